@@ -12,6 +12,9 @@ import (
 	"testing"
 
 	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/httpapi/internal/batch"
+	"github.com/rondohq/rondo/httpapi/internal/render"
+	"github.com/rondohq/rondo/httpapi/internal/rest"
 )
 
 // Markers in the data of team b. Team a has the same rows, with an a for each b.
@@ -21,8 +24,8 @@ const (
 	reasonOfB       = "zq-reason-b" // why a member is away
 )
 
-// An accessFixture is a cluster with teams, a and b, each with an inbox that only its own members may read.
-// Sue supervises, and is on the access list of a only.
+// An accessFixture is a cluster with teams, a and b, each with an inbox that only its own members
+// may read. Sue supervises, and is on the access list of a only.
 type accessFixture struct {
 	securedAPI
 	t    *testing.T
@@ -115,10 +118,10 @@ func newAccessFixture(t *testing.T) *accessFixture {
 
 // send sends a request of the form "METHOD PATH BODY".
 func (c *accessFixture) send(by, request string, headers ...string) testResponse {
-	method, rest, _ := strings.Cut(request, " ")
-	path, body, _ := strings.Cut(rest, " ")
+	method, remainder, _ := strings.Cut(request, " ")
+	path, body, _ := strings.Cut(remainder, " ")
 	if at := slices.IndexFunc(matrixCallers, func(m matrixCaller) bool { return m.name == by }); at >= 0 && matrixCallers[at].actor != "" {
-		headers = append(headers, actorHeader, matrixCallers[at].actor)
+		headers = append(headers, rest.ActorHeader, matrixCallers[at].actor)
 	}
 	return c.request(by, method, path, body, headers...)
 }
@@ -196,26 +199,26 @@ var matrixRequests = map[string][]string{
 }
 
 // requestsFor returns the requests that aim a route at the rows of one side.
-func (c *accessFixture) requestsFor(rt route, side string) (list []string) {
+func (c *accessFixture) requestsFor(rt rest.Route, side string) (list []string) {
 	ids := []string{""}
-	if resourceKind := strings.Split(rt.path+"/", "/")[2]; strings.Contains(rt.path, "{id}") {
+	if resourceKind := strings.Split(rt.Path+"/", "/")[2]; strings.Contains(rt.Path, "{id}") {
 		if ids = matrixIDs[resourceKind]; ids == nil {
 			ids = []string{cmp.Or(c.ids[resourceKind+side], "x1")}
 		}
 	}
-	tails := matrixRequests[rt.method+" "+rt.path]
+	tails := matrixRequests[rt.Method+" "+rt.Path]
 	switch {
 	case tails != nil:
-	case rt.method == http.MethodPatch:
+	case rt.Method == http.MethodPatch:
 		tails = []string{` {"name":"X"}`}
 	default:
-		tails = []string{" " + rt.exampleBody}
+		tails = []string{" " + rt.ExampleBody}
 	}
 	for _, id := range ids {
 		rt := rt
-		rt.path = strings.NewReplacer("{id}", id, "{agent}", "lead-$", "{key}", "message-$").Replace(rt.path)
+		rt.Path = strings.NewReplacer("{id}", id, "{agent}", "lead-$", "{key}", "message-$").Replace(rt.Path)
 		for _, tail := range tails {
-			list = append(list, strings.ReplaceAll(rt.method+" "+examplePath(rt)+tail, "$", side))
+			list = append(list, strings.ReplaceAll(rt.Method+" "+examplePath(rt)+tail, "$", side))
 		}
 	}
 	return list
@@ -249,7 +252,7 @@ func (c *accessFixture) rowsOfB(scoped bool) string {
 		view, _ := s.Views.ByID("view-b")
 		rows = append(rows, offered, team, lead, contact, view, s.Settings)
 	}
-	return string(marshalView(rows))
+	return string(render.MarshalView(rows))
 }
 
 var markerPattern = regexp.MustCompile(`zq-[a-z-]+`)
@@ -272,12 +275,12 @@ func TestAccessMatrix(t *testing.T) {
 	before := map[bool]string{false: c.rowsOfB(false), true: c.rowsOfB(true)}
 	cells, showing, changing := 0, 0, 0
 	for _, rt := range routes {
-		if rt.kind == kindStream || rt.kind == kindBatch || rt.permission == "contract.read" {
+		if rt.Kind == rest.KindStream || rt.Kind == rest.KindBatch || rt.Permission == "contract.read" {
 			continue
 		}
 		for _, plain := range c.requestsFor(rt, "b") {
 			ways := []string{plain}
-			if isAllowedInBatch(&rt) {
+			if batch.IsAllowedInBatch(&rt) {
 				ways = append(ways, inBatch(plain))
 			}
 			for _, by := range matrixCallers {
@@ -288,10 +291,10 @@ func TestAccessMatrix(t *testing.T) {
 					if found := markersIn(request, r, by.hidden); len(found) > 0 {
 						t.Errorf("%s as %s shows %v: %d %.300s", request, by.name, found, r.status, r.body)
 					}
-					if scoped && !rt.requiredRight().Scopable() && request == plain && r.status != http.StatusForbidden {
+					if scoped && !rt.RequiredRight().Scopable() && request == plain && r.status != http.StatusForbidden {
 						t.Errorf("%s is cluster-wide, and %s gets %d", request, by.name, r.status)
 					}
-					if !rt.isWrite() || r.status >= 400 {
+					if !rt.IsWrite() || r.status >= 400 {
 						continue
 					}
 					if c.rowsOfB(scoped) != before[scoped] {
@@ -300,7 +303,7 @@ func TestAccessMatrix(t *testing.T) {
 					c.reset()
 				}
 			}
-			if rt.permission != "access.write" {
+			if rt.Permission != "access.write" {
 				showing += min(1, len(markersIn(plain, c.send("admin", plain), outsiderHides)))
 				if c.rowsOfB(true) != before[true] {
 					changing++
@@ -324,9 +327,9 @@ func TestEventsMatrix(t *testing.T) {
 	defer server.Close()
 	defer server.CloseClientConnections()
 	for _, by := range matrixCallers {
-		headers := []string{secretHeader, "Bearer " + c.secrets[by.name]}
+		headers := []string{rest.SecretHeader, "Bearer " + c.secrets[by.name]}
 		if by.actor != "" {
-			headers = append(headers, actorHeader, by.actor)
+			headers = append(headers, rest.ActorHeader, by.actor)
 		}
 		w := openStream(t, server.URL+"/v1/events?after=0", headers...)
 		if w.response.StatusCode == http.StatusForbidden {
@@ -347,7 +350,7 @@ func TestScopedSupervisor(t *testing.T) {
 	c := newAccessFixture(t)
 	clusterWide := []string{"/v1/rules/order", "/v1/criteria", "/v1/changes", "/v1/views/all", "/v1/contacts/"}
 	for _, rt := range routes {
-		if rt.kind == kindStream || rt.kind == kindBatch || !rt.requiredRight().Scopable() {
+		if rt.Kind == rest.KindStream || rt.Kind == rest.KindBatch || !rt.RequiredRight().Scopable() {
 			continue
 		}
 		for _, request := range c.requestsFor(rt, "a") {

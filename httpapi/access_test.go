@@ -14,6 +14,7 @@ import (
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/auth/secret"
+	"github.com/rondohq/rondo/httpapi/internal/rest"
 )
 
 // securedAPI is a cluster that controls access, with a token for each role.
@@ -44,7 +45,7 @@ func newSecuredAPIWith(t *testing.T, build func(*fakeCluster) http.Handler) secu
 
 func (g securedAPI) request(role, method, path, body string, headers ...string) testResponse {
 	if text := g.secrets[role]; text != "" {
-		headers = append(headers, secretHeader, "Bearer "+text)
+		headers = append(headers, rest.SecretHeader, "Bearer "+text)
 	}
 	return doRequest(g.handler, method, path, body, headers...)
 }
@@ -84,24 +85,24 @@ func TestEveryRouteChecksRoles(t *testing.T) {
 	g.secrets["integration"] = g.secretOf(t, g.mustRequest(t, "admin", "PUT", "/v1/tokens/integration", `{"name":"X","role":"integration"}`))
 	requested := 0
 	for _, rt := range routes {
-		if rt.path == "/v1/access/stop" {
+		if rt.Path == "/v1/access/stop" {
 			continue // it would let everybody in; TestStopAccess asks it
 		}
-		right := fsm.RowOfRight(fsm.Right(rt.permission))
+		right := fsm.RowOfRight(fsm.Right(rt.Permission))
 		for role := range store.RoleCount {
 			requested++
-			r := g.request(role.String(), cmp.Or(nonBlockingMethod(rt), rt.method), examplePath(rt), rt.exampleBody)
+			r := g.request(role.String(), cmp.Or(nonBlockingMethod(rt), rt.Method), examplePath(rt), rt.ExampleBody)
 			rejection := r.status == http.StatusForbidden && (strings.Contains(r.body, `"detail":"this request needs the permission`) || nonBlockingMethod(rt) != "")
 			if rejection == right.Of(role) || r.status == http.StatusUnauthorized {
-				t.Errorf("%s %s as %s: %d %s", rt.method, rt.path, role, r.status, r.body)
+				t.Errorf("%s %s as %s: %d %s", rt.Method, rt.Path, role, r.status, r.body)
 			}
 		}
-		r := g.request("", cmp.Or(nonBlockingMethod(rt), rt.method), examplePath(rt), rt.exampleBody)
+		r := g.request("", cmp.Or(nonBlockingMethod(rt), rt.Method), examplePath(rt), rt.ExampleBody)
 		if (r.status == http.StatusUnauthorized) == right.OfStrangers() {
-			t.Errorf("%s %s as a stranger: %d %s", rt.method, rt.path, r.status, r.body)
+			t.Errorf("%s %s as a stranger: %d %s", rt.Method, rt.Path, r.status, r.body)
 		}
 		if r.status == http.StatusUnauthorized && r.header.Get("WWW-Authenticate") == "" {
-			t.Errorf("%s %s does not say how to sign in", rt.method, rt.path)
+			t.Errorf("%s %s does not say how to sign in", rt.Method, rt.Path)
 		}
 	}
 	if requested < 6*100 {
@@ -110,16 +111,16 @@ func TestEveryRouteChecksRoles(t *testing.T) {
 }
 
 // nonBlockingMethod returns HEAD for a route whose GET would not end.
-func nonBlockingMethod(rt route) string {
-	if rt.kind == kindStream {
+func nonBlockingMethod(rt rest.Route) string {
+	if rt.Kind == rest.KindStream {
 		return http.MethodHead
 	}
 	return ""
 }
 
 // examplePath returns a path of the route. What it names need not be there.
-func examplePath(rt route) string {
-	path := rt.path
+func examplePath(rt rest.Route) string {
+	path := rt.Path
 	for _, v := range pathVariable.FindAllString(path, -1) {
 		path = strings.Replace(path, v, cmp.Or(map[string]string{"{agent}": "mallory", "{revision}": "1"}[v], "x1"), 1)
 	}
@@ -133,7 +134,7 @@ func TestTokens(t *testing.T) {
 		"Bearer " + secret.New(): "401 not_signed_in", "Bearer rondo_short": "401 not_signed_in", "Basic cm9uZG86cm9uZG8=": "401 not_signed_in",
 		"Bearer  " + g.secrets["admin"]: "200", "bearer " + g.secrets["admin"]: "200",
 	} {
-		r := doRequest(g.handler, "GET", "/v1/agents", "", secretHeader, text)
+		r := doRequest(g.handler, "GET", "/v1/agents", "", rest.SecretHeader, text)
 		if got := strings.TrimSpace(fmt.Sprint(r.status, " ", problemCode(r))); got != want {
 			t.Errorf("%q: %s, want %s: %s", text, got, want, r.body)
 		}
@@ -141,26 +142,26 @@ func TestTokens(t *testing.T) {
 	if r := doRequest(g.handler, "GET", "/v1/agents?token="+g.secrets["admin"], ""); r.status != 400 || !strings.Contains(r.body, "replace it now") || strings.Contains(r.body, g.secrets["admin"]) {
 		t.Errorf("a token in an address: %d %s", r.status, r.body)
 	}
-	if r := g.request("admin", "GET", "/v1/agents", "", actorHeader, "agent:mallory"); r.status != 403 {
+	if r := g.request("admin", "GET", "/v1/agents", "", rest.ActorHeader, "agent:mallory"); r.status != 403 {
 		t.Errorf("the admin's token acts for others: %d %s", r.status, r.body)
 	}
-	if r := g.request("agent", "GET", "/v1/agents", "", actorHeader, "agent:mallory"); r.status != 200 {
+	if r := g.request("agent", "GET", "/v1/agents", "", rest.ActorHeader, "agent:mallory"); r.status != 200 {
 		t.Errorf("a token that acts for others does not: %d %s", r.status, r.body)
 	}
-	if r := g.request("agent", "GET", "/v1/agents", "", actorHeader, "agent:malory"); r.status != 403 || !strings.Contains(r.body, `agent \"malory\" does not exist`) {
+	if r := g.request("agent", "GET", "/v1/agents", "", rest.ActorHeader, "agent:malory"); r.status != 403 || !strings.Contains(r.body, `agent \"malory\" does not exist`) {
 		t.Errorf("an agent whom nobody knows: %d %s", r.status, r.body)
 	}
 
 	next := g.secretOf(t, g.mustRequest(t, "admin", "POST", "/v1/tokens/auditor/exchange", `{"keep_seconds":3600}`))
 	before := g.secrets["auditor"]
 	for _, text := range []string{before, next} {
-		if r := doRequest(g.handler, "GET", "/v1/agents", "", secretHeader, "Bearer "+text); r.status != 200 {
+		if r := doRequest(g.handler, "GET", "/v1/agents", "", rest.SecretHeader, "Bearer "+text); r.status != 200 {
 			t.Errorf("while a token is exchanged both are good: %d %s", r.status, r.body)
 		}
 	}
 	g.mustRequest(t, "admin", "DELETE", "/v1/tokens/auditor", "")
 	for _, text := range []string{before, next} {
-		if r := doRequest(g.handler, "GET", "/v1/agents", "", secretHeader, "Bearer "+text); r.status != 401 {
+		if r := doRequest(g.handler, "GET", "/v1/agents", "", rest.SecretHeader, "Bearer "+text); r.status != 401 {
 			t.Errorf("a revoked token: %d %s", r.status, r.body)
 		}
 	}
@@ -175,8 +176,8 @@ func problemCode(r testResponse) string {
 	return code
 }
 
-// TestAccessControlIsEnabledOnlyLocally: nobody from elsewhere locks the others out, and who asks twice
-// under one key learns the secret once.
+// TestAccessControlIsEnabledOnlyLocally: nobody from elsewhere locks the others out, and who asks
+// twice under one key learns the secret once.
 func TestAccessControlIsEnabledOnlyLocally(t *testing.T) {
 	m := newFakeCluster(t)
 	h := newHandler(t, m)
@@ -196,7 +197,7 @@ func TestAccessControlIsEnabledOnlyLocally(t *testing.T) {
 // TestReadyzHidesDetailsFromAnonymousCallers besides whether the node is ready.
 func TestReadyzHidesDetailsFromAnonymousCallers(t *testing.T) {
 	g := newSecuredAPI(t)
-	g.checks = []Check{{"disk", true, "80 % free", Readiness}}
+	g.checks = []Check{{Name: "disk", OK: true, Detail: "80 % free", Fails: Readiness}}
 	if r := g.request("", "GET", "/readyz?verbose", ""); r.status != 200 || r.body != "ready\n" {
 		t.Errorf("a stranger: %d %q", r.status, r.body)
 	}
@@ -235,8 +236,8 @@ func TestPermissionsPage(t *testing.T) {
 	for _, right := range fsm.Rights() {
 		var list []string
 		for _, rt := range routes {
-			if rt.permission == string(right.Right) {
-				list = append(list, "`"+rt.method+" "+rt.path+"`")
+			if rt.Permission == string(right.Right) {
+				list = append(list, "`"+rt.Method+" "+rt.Path+"`")
 			}
 		}
 		slices.Sort(list)
@@ -288,8 +289,8 @@ func TestLimitedTokens(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	r.Header.Set(secretHeader, "Bearer "+g.secrets["limited"])
-	r.Header.Set("Accept", contentTypeNDJSON)
+	r.Header.Set(rest.SecretHeader, "Bearer "+g.secrets["limited"])
+	r.Header.Set("Accept", rest.ContentTypeNDJSON)
 	result, err := server.Client().Do(r)
 	if err != nil {
 		t.Fatal(err)
@@ -314,7 +315,8 @@ func TestLimitedTokens(t *testing.T) {
 	}
 }
 
-// TestLocalOnlyWithoutAccessControl: until access is controlled, a node that others reach answers its own machine.
+// TestLocalOnlyWithoutAccessControl: until access is controlled, a node that others reach answers
+// its own machine.
 func TestLocalOnlyWithoutAccessControl(t *testing.T) {
 	m := newFakeCluster(t)
 	var reported []bool

@@ -6,10 +6,10 @@ import (
 	"net/url"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/httpapi/jobs"
 )
 
 // newNormalizingCluster begins a cluster in which all nodes know normal forms.
@@ -55,8 +55,8 @@ func TestAddressFormatsResolveToOneContact(t *testing.T) {
 	req("GET", "/v1/contacts?address=ann@example.com", "", `"items":[]`)
 }
 
-// TestPhoneRegionOfClusterAndInbox: that of the cluster, or of the inbox, and none on channels where digits
-// are ids.
+// TestPhoneRegionOfClusterAndInbox: that of the cluster, or of the inbox, and none on channels
+// where digits are ids.
 func TestPhoneRegionOfClusterAndInbox(t *testing.T) {
 	_, req := newNormalizingCluster(t)
 	req("PUT", "/v1/contacts/ann", `{"name":"Ann","addresses":["+4915123456789"]}`, `"id":"ann"`)
@@ -88,12 +88,13 @@ func TestSameMessageInAnotherInbox(t *testing.T) {
 	req("POST", "/v1/inboxes/m/messages", `{"id":"M2","from":{"address":"+15550111"}}`, `"opened":false,"reopened":false,"blocked":false,"conversation"`)
 }
 
-// normalizeAllAddresses has a leader read addresses until nothing is left, and returns by how many entries.
+// normalizeAllAddresses has a leader read addresses until nothing is left, and returns by how many
+// entries.
 func normalizeAllAddresses(t *testing.T, m *fakeCluster) (entries uint64) {
 	t.Helper()
 	begun := m.View(0).Index
 	for range 10_000 {
-		if newAddressNormalizer(jobOptions{Cluster: m}).runOnce(context.Background()) == normalizeInterval { // as if another one led each time
+		if jobs.NewAddressNormalizer(jobs.Options{Cluster: m}).RunOnce(context.Background()) == jobs.NormalizeInterval { // as if another one led each time
 			return m.View(0).Index - begun
 		}
 	}
@@ -101,8 +102,8 @@ func normalizeAllAddresses(t *testing.T, m *fakeCluster) (entries uint64) {
 	return 0
 }
 
-// TestLeaderNormalizesOldAddresses: the leader reads what is there, resumes what another one began, reads
-// anew when the country changes, and lists who is one person.
+// TestLeaderNormalizesOldAddresses: the leader reads what is there, resumes what another one began,
+// reads anew when the country changes, and lists who is one person.
 func TestLeaderNormalizesOldAddresses(t *testing.T) {
 	m := newFakeCluster(t)
 	h := newHandler(t, m)
@@ -145,15 +146,4 @@ func TestLeaderNormalizesOldAddresses(t *testing.T) {
 	want("/v1/contacts?address=%2B496641234567", `"items":[]`)
 	doRequest(h, "POST", "/v1/contacts/ann/merge", `{"from":"ann2"}`)
 	want("/v1/doubles", `"items":[]`)
-}
-
-// TestNormalizerStopsAtItsDeadline: however many contacts there are, it stops when its time is over.
-func TestNormalizerStopsAtItsDeadline(t *testing.T) {
-	s := store.NewState()
-	for i := range 1000 {
-		s.Contacts.Put(store.Contact{Handle: store.ContactHandle(i + 1), ID: store.ContactID(fmt.Sprint("c", i)), Addresses: []string{"+15550111"}})
-	}
-	if command := normalizeBatch(s, store.AddressPass{Rules: 1}, time.Time{}); command.Done || command.Next == 0 || command.Next > 100 {
-		t.Errorf("with no time it came to %d, done: %t", command.Next, command.Done)
-	}
 }

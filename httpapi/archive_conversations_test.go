@@ -13,9 +13,10 @@ import (
 	"time"
 
 	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/httpapi/jobs"
 )
 
-// An memoryArchive keeps copies in memory.
+// A memoryArchive keeps copies in memory.
 type memoryArchive struct {
 	files  []string
 	during func() // happens when a copy has been written, before anything is forgotten
@@ -47,8 +48,8 @@ func (a *memoryArchive) ids(t *testing.T) (ids string) {
 	return ids
 }
 
-// newClusterWithExpiredConversations returns a cluster with conversations a, b and c, which were closed over a week ago
-// and may go once there is a copy.
+// newClusterWithExpiredConversations returns a cluster with conversations a, b and c, which were
+// closed over a week ago and may go once there is a copy.
 func newClusterWithExpiredConversations(t *testing.T) (*fakeCluster, http.Handler) {
 	t.Helper()
 	m := newFakeCluster(t)
@@ -79,18 +80,18 @@ func remainingConversations(m *fakeCluster) (ids string) {
 func TestArchiveConversations(t *testing.T) {
 	m, h := newClusterWithExpiredConversations(t)
 	to := &memoryArchive{during: func() { doRequest(h, "PUT", "/v1/conversations/b/tags/late", "") }}
-	a := newArchiver(jobOptions{Cluster: m}, to.store)
-	if rest := a.runOnce(t.Context()); rest != 0 || to.ids(t) != "abc" || remainingConversations(m) != "b" {
+	a := jobs.NewArchiver(jobs.Options{Cluster: m}, to.store)
+	if rest := a.RunOnce(t.Context()); rest != 0 || to.ids(t) != "abc" || remainingConversations(m) != "b" {
 		t.Fatalf("copied %q, left %q, rests for %v", to.ids(t), remainingConversations(m), rest)
 	}
 	if r := doRequest(h, "GET", "/v1/cluster/retention", ""); !strings.Contains(r.body, `"forgotten":2,"due":1,"problem":null`) {
 		t.Errorf("how far it is: %s", r.body)
 	}
 	to.during = nil
-	if a.runOnce(t.Context()); to.ids(t) != "b" || !strings.Contains(to.files[1], `"late"`) || remainingConversations(m) != "" {
+	if a.RunOnce(t.Context()); to.ids(t) != "b" || !strings.Contains(to.files[1], `"late"`) || remainingConversations(m) != "" {
 		t.Errorf("copied %q again, left %q", to.ids(t), remainingConversations(m))
 	}
-	if rest := a.runOnce(t.Context()); rest < archiveInterval || len(to.files) != 2 {
+	if rest := a.RunOnce(t.Context()); rest < jobs.ArchiveInterval || len(to.files) != 2 {
 		t.Errorf("with nothing to do it rests for %v, and there are %d files", rest, len(to.files))
 	}
 }
@@ -100,15 +101,15 @@ func TestArchiveConversations(t *testing.T) {
 func TestArchiveWaits(t *testing.T) {
 	m, h := newClusterWithExpiredConversations(t)
 	doRequest(h, "PUT", "/v1/cluster/retention", `{"closed_days":8}`)
-	if list := conversationsToArchive(m.View(0)); len(list) != 0 {
+	if list := jobs.ConversationsToArchive(m.View(0)); len(list) != 0 {
 		t.Errorf("%d are copied before the day is over", len(list))
 	}
 	doRequest(h, "PUT", "/v1/cluster/retention", `{"closed_days":7}`)
-	if list := conversationsToArchive(m.View(0)); len(list) != 3 {
+	if list := jobs.ConversationsToArchive(m.View(0)); len(list) != 3 {
 		t.Errorf("%d are copied when it is", len(list))
 	}
 	doRequest(h, "PUT", "/v1/cluster/retention", `{"closed_days":null}`)
-	if list := conversationsToArchive(m.View(0)); len(list) != 0 {
+	if list := jobs.ConversationsToArchive(m.View(0)); len(list) != 0 {
 		t.Errorf("%d are copied that stay for ever", len(list))
 	}
 }
@@ -116,8 +117,8 @@ func TestArchiveWaits(t *testing.T) {
 // TestArchiveFails: without a copy nothing is forgotten.
 func TestArchiveFails(t *testing.T) {
 	m, h := newClusterWithExpiredConversations(t)
-	a := newArchiver(jobOptions{Cluster: m}, (&memoryArchive{fail: errors.New("the place is full")}).store)
-	if rest := a.runOnce(t.Context()); rest != archiveRetry || remainingConversations(m) != "abc" {
+	a := jobs.NewArchiver(jobs.Options{Cluster: m}, (&memoryArchive{fail: errors.New("the place is full")}).store)
+	if rest := a.RunOnce(t.Context()); rest != jobs.ArchiveRetry || remainingConversations(m) != "abc" {
 		t.Errorf("left %q, and it rests for %v", remainingConversations(m), rest)
 	}
 	m.nodes = []NodeStatus{{ID: "n1", Leader: true, NodeCondition: NodeCondition{NodeProcess: NodeProcess{}.WithBackups(0, 0, "", "the place is full")}}}
@@ -131,17 +132,17 @@ func TestArchiveFails(t *testing.T) {
 func TestArchiveUnderTwoLeaders(t *testing.T) {
 	m, h := newClusterWithExpiredConversations(t)
 	to := &memoryArchive{during: func() { m.fail = unavailableError{"no_leader", "rejected", 0} }}
-	first := newArchiver(jobOptions{Cluster: m}, to.store)
-	if rest := first.runOnce(t.Context()); rest != archiveInterval || remainingConversations(m) != "abc" || len(first.archived) != 3 {
+	first := jobs.NewArchiver(jobs.Options{Cluster: m}, to.store)
+	if rest := first.RunOnce(t.Context()); rest != jobs.ArchiveInterval || remainingConversations(m) != "abc" || len(first.Archived) != 3 {
 		t.Fatalf("left %q, and it rests for %v", remainingConversations(m), rest)
 	}
 	doRequest(h, "POST", "/v1/conversations/c/reopen", "")
 	to.during = nil
-	next := newArchiver(jobOptions{Cluster: m}, to.store)
-	if next.runOnce(t.Context()); to.ids(t) != "ab" || remainingConversations(m) != "c" {
+	next := jobs.NewArchiver(jobs.Options{Cluster: m}, to.store)
+	if next.RunOnce(t.Context()); to.ids(t) != "ab" || remainingConversations(m) != "c" {
 		t.Errorf("the next one copied %q, and left %q", to.ids(t), remainingConversations(m))
 	}
-	if first.runOnce(t.Context()); len(to.files) != 2 || remainingConversations(m) != "c" {
+	if first.RunOnce(t.Context()); len(to.files) != 2 || remainingConversations(m) != "c" {
 		t.Errorf("the first one made %d files in all, and left %q", len(to.files), remainingConversations(m))
 	}
 }
@@ -171,7 +172,7 @@ func TestArchiveOmitsContactData(t *testing.T) {
 		t.Helper()
 		v := m.View(0)
 		row, _ := v.Conversations.ByID("c")
-		line, err := json.Marshal(viewArchived(v, row))
+		line, err := json.Marshal(jobs.ViewArchived(v, row))
 		if err != nil || strings.Contains(string(line), person) {
 			t.Fatalf("%s, %v", line, err)
 		}

@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/rondohq/rondo/httpapi/auth/audit"
+	"github.com/rondohq/rondo/httpapi/internal/rest"
 )
 
 // newAuditedAPI is a cluster that controls access, and keeps an audit log.
@@ -64,8 +65,8 @@ func TestAudit(t *testing.T) {
 		{"connector", "GET", "/v1/events", "", nil, "refused 403 not_permitted /v1/events connector:connector token:connector"},
 		{"", "GET", "/v1/agents", "", nil, "refused 401 not_signed_in /v1/agents system:anonymous "},
 		{"", "GET", "/metrics", "", nil, "refused 401 not_signed_in /metrics system:anonymous "},
-		{"agent", "PUT", "/v1/agents/mallory/presence", `{"status":"available"}`, []string{actorHeader, "agent:mallory"}, "done 200  /v1/agents/{id}/presence agent:mallory token:agent"},
-		{"agent", "GET", "/v1/agents", "", []string{actorHeader, "agent:+15550111"}, "refused 403 not_permitted /v1/agents agent:hash token:agent"},
+		{"agent", "PUT", "/v1/agents/mallory/presence", `{"status":"available"}`, []string{rest.ActorHeader, "agent:mallory"}, "done 200  /v1/agents/{id}/presence agent:mallory token:agent"},
+		{"agent", "GET", "/v1/agents", "", []string{rest.ActorHeader, "agent:+15550111"}, "refused 403 not_permitted /v1/agents agent:hash token:agent"},
 		{"admin", "GET", "/v1/cluster/snapshot", "", nil, "refused 404 no_snapshots /v1/cluster/snapshot system:admin token:admin"},
 		{"", "GET", "/v1/sign-in/openid/callback?code=x", "", nil, "refused 303  /v1/sign-in/openid/callback system:anonymous asserted"},
 		{"admin", "GET", "/v1/agents", "", nil, ""},
@@ -97,7 +98,7 @@ func TestAudit(t *testing.T) {
 func TestAuditKeys(t *testing.T) {
 	g := newAuditedAPI(t)
 	for range 2 {
-		g.request("admin", "PUT", "/v1/contacts/ann@example.com", `{"name":"Ann"}`, idempotencyKeyHeader, "k1")
+		g.request("admin", "PUT", "/v1/contacts/ann@example.com", `{"name":"Ann"}`, rest.IdempotencyKeyHeader, "k1")
 	}
 	list := g.auditEntries(t, "?actor=system:admin")
 	if len(list) != 2 || list[0].Key != "k1" || list[1].Key != "k1" || list[0].Replayed || !list[1].Replayed {
@@ -107,7 +108,7 @@ func TestAuditKeys(t *testing.T) {
 		t.Errorf("the id is %q", id)
 	}
 	g.request("admin", "PUT", "/v1/agents/ben@example.com", `{"name":"Ben"}`)
-	g.request("agent", "PUT", "/v1/agents/ben@example.com/presence", `{"status":"available"}`, actorHeader, "agent:ben@example.com")
+	g.request("agent", "PUT", "/v1/agents/ben@example.com/presence", `{"status":"available"}`, rest.ActorHeader, "agent:ben@example.com")
 	if list := g.auditEntries(t, "?actor=agent:ben@example.com"); len(list) != 1 || list[0].Actor != "agent:ben@example.com" {
 		t.Errorf("of a colleague with an address: %+v", list)
 	}

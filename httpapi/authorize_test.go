@@ -11,6 +11,8 @@ import (
 
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/auth/secret"
+	"github.com/rondohq/rondo/httpapi/internal/render"
+	"github.com/rondohq/rondo/httpapi/internal/rest"
 )
 
 // expect checks the status of a request, and that its response has a text or, after a !, lacks it.
@@ -27,35 +29,35 @@ func (c *accessFixture) expect(by, request string, status int, texts ...string) 
 	}
 }
 
-// A uncheckedView is the response of a route whose author has not thought about access.
+// An uncheckedView is the response of a route whose author has not thought about access.
 type uncheckedView struct {
-	IDs      []store.ConversationID      `json:"ids"`
-	ByID     map[string]conversationView `json:"by_id"`
-	Rows     []any                       `json:"rows"`
-	Agent    agentView                   `json:"agent"`
+	IDs      []store.ConversationID             `json:"ids"`
+	ByID     map[string]render.ConversationView `json:"by_id"`
+	Rows     []any                              `json:"rows"`
+	Agent    render.AgentView                   `json:"agent"`
 	Customer *struct {
 		Contact string `json:"contact"`
 	} `json:"customer"`
 }
 
-func uncheckedHandler(a *api, c *request) (response, error) {
-	v, err := a.readState(c)
+func uncheckedHandler(a *rest.API, c *rest.Request) (rest.Response, error) {
+	v, err := a.ReadState(c)
 	if err != nil {
-		return response{}, err
+		return rest.Response{}, err
 	}
 	away, _ := v.Agents.ByID("away-b")
-	view := uncheckedView{ByID: map[string]conversationView{}, Agent: viewAgent(v, away)}
+	view := uncheckedView{ByID: map[string]render.ConversationView{}, Agent: render.ViewAgent(v, away)}
 	view.Customer = &struct {
 		Contact string `json:"contact"`
 	}{contactOfB}
 	for _, id := range []store.ConversationID{"zq-talk-a", conversationOfB} {
 		row, _ := v.Conversations.ByID(id)
-		view.IDs, view.ByID[string(id)] = append(view.IDs, id), viewConversation(v, row)
+		view.IDs, view.ByID[string(id)] = append(view.IDs, id), render.ViewConversation(v, row)
 		view.Rows = append(view.Rows, struct {
 			Conversation *string `json:"conversation"`
-		}{orNull(id)})
+		}{render.OrNull(id)})
 	}
-	return okResponse(v, view)
+	return rest.OKResponse(v, view)
 }
 
 // TestNewRouteIsCovered adds routes whose handler checks nothing.
@@ -63,8 +65,8 @@ func TestNewRouteIsCovered(t *testing.T) {
 	table := routes
 	defer func() { routes = table }()
 	routes = append(slices.Clone(table),
-		route{kind: kindRead, method: "GET", path: "/v1/careless", permission: "teams.read", action: readAction[uncheckedView](uncheckedHandler)},
-		route{kind: kindRead, method: "GET", path: "/v1/no-right", action: readAction[uncheckedView](uncheckedHandler)},
+		rest.Route{Kind: rest.KindRead, Method: "GET", Path: "/v1/careless", Permission: "teams.read", Action: rest.ReadAction[uncheckedView](uncheckedHandler)},
+		rest.Route{Kind: rest.KindRead, Method: "GET", Path: "/v1/no-right", Action: rest.ReadAction[uncheckedView](uncheckedHandler)},
 	)
 	c := newAccessFixture(t)
 	c.expect("admin", "GET /v1/careless", 200, outsiderHides...)
@@ -153,7 +155,8 @@ func TestWaitingRunEndsWhenItsPublisherLosesAccess(t *testing.T) {
 	c.expect("admin", "GET /v1/conversations/c1", 200, `"priority":0`, `!"reason":"rule"`)
 }
 
-// TestOwnInboxRevealsNoOtherContact: an address typed into one inbox is no key to another inbox's customer.
+// TestOwnInboxRevealsNoOtherContact: an address typed into one inbox is no key to another inbox's
+// customer.
 func TestOwnInboxRevealsNoOtherContact(t *testing.T) {
 	c := newAccessFixture(t)
 	const by = "connector-of-inbox"
@@ -199,7 +202,7 @@ func TestOpenStreamLosesAccess(t *testing.T) {
 	} {
 		c.send("admin", "DELETE /v1/tokens/"+name)
 		made := c.secretOf(t, c.mustSend("admin", `PUT /v1/tokens/`+name+` {"name":"T",`+test.token+`}`))
-		w := openStream(t, server.URL+"/v1/events", secretHeader, "Bearer "+made) // earlier streams are open, and the feed is behind
+		w := openStream(t, server.URL+"/v1/events", rest.SecretHeader, "Bearer "+made) // earlier streams are open, and the feed is behind
 		c.mustSend("admin", "PUT /v1/conversations/"+conversationOfB+"/tags/before-"+name)
 		if w.count("conversation.tagged", 1) != 1 {
 			t.Fatalf("%s: the stream of a new token ended: %s", name, w.raw.String())
@@ -232,7 +235,7 @@ type clusterWithoutLeader struct{ *fakeCluster }
 
 func (l clusterWithoutLeader) Read(ctx context.Context, stale bool, minIndex uint64) (*store.State, error) {
 	if !stale {
-		return nil, unavailableError{"no_leader", outcomeRejected, 0}
+		return nil, unavailableError{"no_leader", rest.OutcomeRejected, 0}
 	}
 	return l.fakeCluster.Read(ctx, stale, minIndex)
 }
@@ -242,7 +245,7 @@ func TestUnknownTokenIsNotCalledRevokedWithoutTheLeader(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if r := doRequest(h, "GET", "/v1/self", "", secretHeader, "Bearer "+secret.New()); r.status != http.StatusServiceUnavailable || problemCode(r) != "out_of_touch" {
+	if r := doRequest(h, "GET", "/v1/self", "", rest.SecretHeader, "Bearer "+secret.New()); r.status != http.StatusServiceUnavailable || problemCode(r) != "out_of_touch" {
 		t.Errorf("%d %s", r.status, r.body)
 	}
 }

@@ -1,13 +1,12 @@
 package httpapi
 
 import (
-	"errors"
 	"fmt"
 	"net/http"
 	"testing"
 
-	"github.com/rondohq/rondo/fsm"
-	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/httpapi/internal/batch"
+	"github.com/rondohq/rondo/httpapi/internal/rest"
 )
 
 func TestDryRunSeesItsOwnWritesAndChangesNothing(t *testing.T) {
@@ -16,9 +15,9 @@ func TestDryRunSeesItsOwnWritesAndChangesNothing(t *testing.T) {
 	lines := get + putContactLine("ann", "Ann") + get + `{"method":"PATCH","path":"/v1/contacts/ann","body":{"owner":"nobody"}}
 {"method":"POST","path":"/v1/cluster/purge"}
 {"method":"GET","path":"/v1/tokens"}`
-	for range maxDryRuns + 1 { // each run must release its slot
+	for range batch.MaxDryRuns + 1 { // each run must release its slot
 		got := ""
-		for _, l := range parseBatchResults(t, doRequest(h, "POST", "/v1/batch?dry_run=true", lines, "Content-Type", contentTypeNDJSON).body) {
+		for _, l := range parseBatchResults(t, doRequest(h, "POST", "/v1/batch?dry_run=true", lines, "Content-Type", rest.ContentTypeNDJSON).body) {
 			got += fmt.Sprintf("%s%s ", l.Body.Name, l.Body.Code)
 		}
 		if want := "not_found Ann Ann unknown_reference invalid invalid "; got != want {
@@ -34,7 +33,7 @@ func TestDryRunRights(t *testing.T) {
 	g := newSecuredAPI(t)
 	for role, want := range map[string]int{"admin": 201, "agent": 403} {
 		r := doRequest(g.handler, "POST", "/v1/batch?dry_run=true", `{"method":"PUT","path":"/v1/inboxes/new","body":{"name":"N"}}`,
-			"Content-Type", contentTypeNDJSON, secretHeader, "Bearer "+g.secrets[role])
+			"Content-Type", rest.ContentTypeNDJSON, rest.SecretHeader, "Bearer "+g.secrets[role])
 		if got := parseBatchResults(t, r.body); len(got) != 1 || got[0].Status != want {
 			t.Errorf("%s: %s", role, r.body)
 		}
@@ -44,21 +43,8 @@ func TestDryRunRights(t *testing.T) {
 func TestDryRunWithoutAValueIsNoRealRun(t *testing.T) {
 	h := newHandler(t, newFakeCluster(t))
 	for _, query := range []string{"dry_run", "dry_run=", "dry_run=1"} {
-		if r := doRequest(h, "POST", "/v1/batch?"+query, putContactLine("ann", "Ann"), "Content-Type", contentTypeNDJSON); r.status != http.StatusBadRequest {
+		if r := doRequest(h, "POST", "/v1/batch?"+query, putContactLine("ann", "Ann"), "Content-Type", rest.ContentTypeNDJSON); r.status != http.StatusBadRequest {
 			t.Errorf("%s: %d %s", query, r.status, r.body)
 		}
-	}
-}
-
-func TestDryRunWriteLimit(t *testing.T) {
-	c := &dryRunCluster{state: store.NewState(), writes: maxDryRunWrites - 1}
-	item := fsm.NewItem(fsm.DeleteAgent{ID: "ann"}, "system:test", "", store.IdempotencyKey{Source: store.KeyMinted, Text: "k"})
-	if _, _, err := c.Propose(t.Context(), item); err != nil {
-		t.Fatalf("the last write within the limit: %v", err)
-	}
-	before := c.Applied()
-	var p *problem
-	if _, _, err := c.Propose(t.Context(), item); !errors.As(err, &p) || p.body.Status != http.StatusRequestEntityTooLarge || c.Applied() != before {
-		t.Errorf("the first write above the limit: %v", err)
 	}
 }

@@ -16,6 +16,9 @@ import (
 
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/httpapi/internal/batch"
+	"github.com/rondohq/rondo/httpapi/internal/render"
+	"github.com/rondohq/rondo/httpapi/internal/rest"
 	"github.com/rondohq/rondo/httpapi/limit/ratelimit"
 	"github.com/rondohq/rondo/httpapi/pipehttp"
 )
@@ -47,8 +50,8 @@ func parseBatchResults(t *testing.T, text string) (list []batchResultLine) {
 // sendBatch sends lines, and returns those of the answer.
 func sendBatch(t *testing.T, h http.Handler, text string, headers ...string) []batchResultLine {
 	t.Helper()
-	r := doRequest(h, "POST", "/v1/batch", text, append([]string{"Content-Type", contentTypeNDJSON}, headers...)...)
-	if r.status != http.StatusOK || r.header.Get("Content-Type") != contentTypeNDJSON {
+	r := doRequest(h, "POST", "/v1/batch", text, append([]string{"Content-Type", rest.ContentTypeNDJSON}, headers...)...)
+	if r.status != http.StatusOK || r.header.Get("Content-Type") != rest.ContentTypeNDJSON {
 		t.Fatalf("%d %v %s", r.status, r.header, r.body)
 	}
 	return parseBatchResults(t, r.body)
@@ -67,7 +70,7 @@ func TestBatchKeepsOrder(t *testing.T) {
 	const rounds = 100
 	numbers := map[string]int{} // of lines, by their keys as the log has them
 	for line := range 6*rounds + 1 {
-		key := store.IdempotencyKey{Source: store.KeyClient, Scope: anonymousActor, Text: fmt.Sprint("k.", line)}
+		key := store.IdempotencyKey{Source: store.KeyClient, Scope: render.AnonymousActor, Text: fmt.Sprint("k.", line)}
 		numbers[string(fsm.NewItem(fsm.PutGroup{}, "", "", key).Key)] = line
 	}
 	for i := range rounds {
@@ -87,7 +90,7 @@ func TestBatchKeepsOrder(t *testing.T) {
 			last = at
 		}
 	}
-	got := sendBatch(t, h, text.String(), idempotencyKeyHeader, "k")
+	got := sendBatch(t, h, text.String(), rest.IdempotencyKeyHeader, "k")
 	if len(got) != 5*rounds {
 		t.Fatalf("%d answers, want %d", len(got), 5*rounds)
 	}
@@ -117,11 +120,11 @@ func TestBatchIsIdempotent(t *testing.T) {
 {"method":"POST","path":"/v1/conversations","key":"mine","body":{"inbox":"sms","from":{"address":"+15550102"},"direction":"inbound"}}
 {"method":"POST","path":"/v1/inboxes/sms/messages","body":{"id":"SM1","from":{"address":"+15550103"},"direction":"inbound"}}
 `
-	first := sendBatch(t, h, text, idempotencyKeyHeader, "k")
+	first := sendBatch(t, h, text, rest.IdempotencyKeyHeader, "k")
 	open := m.state.Conversations.Len()
-	again := sendBatch(t, h, text, idempotencyKeyHeader, "k")
+	again := sendBatch(t, h, text, rest.IdempotencyKeyHeader, "k")
 	for i, want := range []string{"k.1", "mine", ""} {
-		if first[i].Key != want || first[i].Status != 201 || first[i].Replayed || first[i].Outcome != outcomeCommitted {
+		if first[i].Key != want || first[i].Status != 201 || first[i].Replayed || first[i].Outcome != rest.OutcomeCommitted {
 			t.Errorf("line %d: %+v", i+1, first[i])
 		}
 		if again[i].Key != want || !again[i].Replayed || again[i].Body.Conversation.ID != first[i].Body.Conversation.ID {
@@ -131,7 +134,7 @@ func TestBatchIsIdempotent(t *testing.T) {
 	if now := m.state.Conversations.Len(); now != open || open != 3 {
 		t.Errorf("%d conversations, and %d after the batch was sent again, want 3", open, now)
 	}
-	if r := doRequest(h, "GET", "/v1/operations/k.1", ""); r.status != 200 || !strings.Contains(r.body, outcomeCommitted) {
+	if r := doRequest(h, "GET", "/v1/operations/k.1", ""); r.status != 200 || !strings.Contains(r.body, rest.OutcomeCommitted) {
 		t.Errorf("what became of a line: %d %s", r.status, r.body)
 	}
 }
@@ -139,7 +142,7 @@ func TestBatchIsIdempotent(t *testing.T) {
 // TestBatchRejectsInvalidLines: each has an answer that says what to do, and those behind it go on.
 func TestBatchRejectsInvalidLines(t *testing.T) {
 	h := newHandler(t, newFakeCluster(t))
-	long := `{"method":"PUT","path":"/v1/contacts/c","body":{"name":"` + strings.Repeat("x", 3*maxLineBytes) + `"}}`
+	long := `{"method":"PUT","path":"/v1/contacts/c","body":{"name":"` + strings.Repeat("x", 3*batch.MaxLineBytes) + `"}}`
 	for _, test := range []struct {
 		line, code, says string
 		status           int
@@ -158,7 +161,7 @@ func TestBatchRejectsInvalidLines(t *testing.T) {
 		{`{"method":"PUT","path":"/v1/contacts/c?x=1"}`, "invalid", "unknown parameter", 400},
 		{`{"method":"PATCH","path":"/v1/contacts/nobody","body":{"name":"N"}}`, "not_found", "", 404},
 		{`{"method":"POST","path":"/v1/inboxes/sms/messages","key":"k","body":{}}`, "invalid", "deduplicated by their id", 400},
-		{long, "body_too_large", fmt.Sprint(maxLineBytes), 413},
+		{long, "body_too_large", fmt.Sprint(batch.MaxLineBytes), 413},
 	} {
 		got := sendBatch(t, h, putContactLine("before", "B")+test.line+"\n"+putContactLine("behind", "B"))
 		if len(got) != 3 || got[0].Status/100 != 2 || got[2].Status/100 != 2 {
@@ -183,13 +186,13 @@ func TestRoutesAllowedInABatch(t *testing.T) {
 	h := newHandler(t, newFakeCluster(t))
 	in, out := 0, 0
 	for _, rt := range routes {
-		if !rt.isWrite() && rt.kind != kindHeartbeat && rt.kind != kindPreview {
+		if !rt.IsWrite() && rt.Kind != rest.KindHeartbeat && rt.Kind != rest.KindPreview {
 			continue
 		}
-		got := sendBatch(t, h, fmt.Sprintf(`{"method":%q,"path":%q,"body":{"no such field":1}}`, rt.method, examplePath(rt)))[0]
-		rejection := strings.Contains(got.Body.Detail, fmt.Sprintf("%s %s is not allowed in a batch", rt.method, rt.path))
-		if may := rt.kind == kindWrite || rt.kind == kindMessage; rejection == may || got.Status < 400 {
-			t.Errorf("%s %s: %+v", rt.method, rt.path, got)
+		got := sendBatch(t, h, fmt.Sprintf(`{"method":%q,"path":%q,"body":{"no such field":1}}`, rt.Method, examplePath(rt)))[0]
+		rejection := strings.Contains(got.Body.Detail, fmt.Sprintf("%s %s is not allowed in a batch", rt.Method, rt.Path))
+		if may := rt.Kind == rest.KindWrite || rt.Kind == rest.KindMessage; rejection == may || got.Status < 400 {
+			t.Errorf("%s %s: %+v", rt.Method, rt.Path, got)
 		}
 		if rejection {
 			out++
@@ -211,12 +214,12 @@ func TestInvalidBatchRequests(t *testing.T) {
 	}{
 		{"/v1/batch", "Content-Type", "text/plain", "content_type", 415},
 		{"/v1/batch", "Content-Type", "application/x-www-form-urlencoded", "content_type", 415},
-		{"/v1/batch", idempotencyKeyHeader, strings.Repeat("k", maxBatchKeyBytes+1), "invalid", 400},
-		{"/v1/batch", idempotencyKeyHeader, "minted-1", "invalid", 400},
-		{"/v1/batch?stop_on_refusal=yes", idempotencyKeyHeader, "k", "invalid", 400},
-		{"/v1/batch?stop=true", idempotencyKeyHeader, "k", "invalid", 400},
+		{"/v1/batch", rest.IdempotencyKeyHeader, strings.Repeat("k", batch.MaxBatchKeyBytes+1), "invalid", 400},
+		{"/v1/batch", rest.IdempotencyKeyHeader, "minted-1", "invalid", 400},
+		{"/v1/batch?stop_on_refusal=yes", rest.IdempotencyKeyHeader, "k", "invalid", 400},
+		{"/v1/batch?stop=true", rest.IdempotencyKeyHeader, "k", "invalid", 400},
 	} {
-		headers := []string{"Content-Type", contentTypeNDJSON, test.header, test.value}
+		headers := []string{"Content-Type", rest.ContentTypeNDJSON, test.header, test.value}
 		if r := doRequest(h, "POST", test.path, putContactLine("c", "C"), headers...); r.status != test.status || r.code(t) != test.code {
 			t.Errorf("%s with %s %q: %d %s", test.path, test.header, test.value, r.status, r.body)
 		}
@@ -230,7 +233,7 @@ func TestInvalidBatchRequests(t *testing.T) {
 func TestBatchStopsOnRejection(t *testing.T) {
 	h := newHandler(t, newFakeCluster(t))
 	text := putContactLine("a", "A") + putContactLine("b", "B") + "no\n" + putContactLine("c", "C")
-	r := doRequest(h, "POST", "/v1/batch?stop_on_refusal=true", text, "Content-Type", contentTypeNDJSON)
+	r := doRequest(h, "POST", "/v1/batch?stop_on_refusal=true", text, "Content-Type", rest.ContentTypeNDJSON)
 	if got := parseBatchResults(t, r.body); len(got) != 3 || got[1].Status != 201 || got[2].Status != 400 {
 		t.Errorf("%+v", got)
 	}
@@ -239,35 +242,35 @@ func TestBatchStopsOnRejection(t *testing.T) {
 	}
 }
 
-// TestBatchStopsOnUnknownOutcome: where a line has no outcome, no later one is carried out, and what was
-// sent along says what is known.
+// TestBatchStopsOnUnknownOutcome: where a line has no outcome, no later one is carried out, and
+// what was sent along says what is known.
 func TestBatchStopsOnUnknownOutcome(t *testing.T) {
 	m := newFakeCluster(t)
 	h := newHandler(t, m)
 	var text strings.Builder
-	for i := range 3 * maxChunk {
+	for i := range 3 * batch.MaxChunk {
 		text.WriteString(putContactLine(fmt.Sprint("c", i), "C"))
 	}
 	m.lose = true
-	got := sendBatch(t, h, text.String(), idempotencyKeyHeader, "k")
-	if len(got) != maxChunk {
-		t.Fatalf("%d lines have an answer, want %d", len(got), maxChunk)
+	got := sendBatch(t, h, text.String(), rest.IdempotencyKeyHeader, "k")
+	if len(got) != batch.MaxChunk {
+		t.Fatalf("%d lines have an answer, want %d", len(got), batch.MaxChunk)
 	}
 	for _, l := range got {
-		if l.Status != 503 || l.Outcome != outcomeUnknown || l.Body.Outcome != outcomeUnknown || l.Key != fmt.Sprint("k.", l.Line) {
+		if l.Status != 503 || l.Outcome != rest.OutcomeUnknown || l.Body.Outcome != rest.OutcomeUnknown || l.Key != fmt.Sprint("k.", l.Line) {
 			t.Fatalf("%+v", l)
 		}
 	}
-	if n := m.state.Contacts.Len(); n != maxChunk {
-		t.Errorf("there are %d contacts, want %d", n, maxChunk)
+	if n := m.state.Contacts.Len(); n != batch.MaxChunk {
+		t.Errorf("there are %d contacts, want %d", n, batch.MaxChunk)
 	}
-	for i, l := range sendBatch(t, h, text.String(), idempotencyKeyHeader, "k") {
-		if l.Status != 201 || l.Replayed != (i < maxChunk) {
+	for i, l := range sendBatch(t, h, text.String(), rest.IdempotencyKeyHeader, "k") {
+		if l.Status != 201 || l.Replayed != (i < batch.MaxChunk) {
 			t.Fatalf("sent again: %+v", l)
 		}
 	}
-	if n := m.state.Contacts.Len(); n != 3*maxChunk {
-		t.Errorf("there are %d contacts, want %d", n, 3*maxChunk)
+	if n := m.state.Contacts.Len(); n != 3*batch.MaxChunk {
+		t.Errorf("there are %d contacts, want %d", n, 3*batch.MaxChunk)
 	}
 }
 
@@ -277,13 +280,13 @@ func TestKeyLimitEndsABatch(t *testing.T) {
 	setUpInboxWithTeam(t, m)
 	h := newHandler(t, m)
 	var text strings.Builder
-	for i := range 3 * maxChunk {
+	for i := range 3 * batch.MaxChunk {
 		fmt.Fprintf(&text, `{"method":"POST","path":"/v1/conversations","body":{"id":"c%d","inbox":"sms","contact":"ann"}}`+"\n", i)
 	}
 	m.state.Settings.MaxKeys = uint64(m.state.Keys.Len()) + 1
-	got := sendBatch(t, h, text.String(), idempotencyKeyHeader, "k")
-	if len(got) != maxChunk || got[0].Status != 201 || got[maxChunk-1].Status != 429 {
-		t.Errorf("%d lines have a response, want %d, all but the first with 429", len(got), maxChunk)
+	got := sendBatch(t, h, text.String(), rest.IdempotencyKeyHeader, "k")
+	if len(got) != batch.MaxChunk || got[0].Status != 201 || got[batch.MaxChunk-1].Status != 429 {
+		t.Errorf("%d lines have a response, want %d, all but the first with 429", len(got), batch.MaxChunk)
 	}
 }
 
@@ -298,19 +301,19 @@ func TestUnproposedLineIsRejected(t *testing.T) {
 		status  int
 		outcome string // of the earlier line
 	}{
-		{"key limit", func(m *fakeCluster) { m.state.Settings.MaxKeys = 1 }, 429, outcomeRejected},
-		{"lost response", func(m *fakeCluster) { m.lose = true }, 503, outcomeUnknown},
+		{"key limit", func(m *fakeCluster) { m.state.Settings.MaxKeys = 1 }, 429, rest.OutcomeRejected},
+		{"lost response", func(m *fakeCluster) { m.lose = true }, 503, rest.OutcomeUnknown},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			m := newFakeCluster(t)
 			setUpInboxWithTeam(t, m)
 			h := newHandler(t, m)
 			c.prepare(m)
-			got := sendBatch(t, h, earlier+patch, idempotencyKeyHeader, "k")
+			got := sendBatch(t, h, earlier+patch, rest.IdempotencyKeyHeader, "k")
 			if len(got) != 2 || got[0].Status != c.status || got[0].Outcome != c.outcome {
 				t.Fatalf("%+v", got)
 			}
-			if l := got[1]; l.Status != c.status || l.Body.Code != got[0].Body.Code || l.Outcome != outcomeRejected || l.Body.Outcome != outcomeRejected || l.Key != "k.2" {
+			if l := got[1]; l.Status != c.status || l.Body.Code != got[0].Body.Code || l.Outcome != rest.OutcomeRejected || l.Body.Outcome != rest.OutcomeRejected || l.Key != "k.2" {
 				t.Errorf("the waiting line: %+v", l)
 			}
 			if ann, _ := m.state.Contacts.ByID("ann"); ann.Name == "Changed" {
@@ -325,9 +328,9 @@ func TestUnproposedRequestIsRejected(t *testing.T) {
 	m := newFakeCluster(t)
 	setUpInboxWithTeam(t, m)
 	h := newHandler(t, m)
-	for _, err := range []error{context.DeadlineExceeded, io.ErrUnexpectedEOF, unavailableError{codeDeadline, outcomeUnknown, time.Second}} {
+	for _, err := range []error{context.DeadlineExceeded, io.ErrUnexpectedEOF, unavailableError{rest.CodeDeadline, rest.OutcomeUnknown, time.Second}} {
 		m.fail = err
-		if r := doRequest(h, "PATCH", "/v1/contacts/ann", `{"name":"Changed"}`); r.status < 500 || r.header.Get("Rondo-Outcome") != outcomeRejected {
+		if r := doRequest(h, "PATCH", "/v1/contacts/ann", `{"name":"Changed"}`); r.status < 500 || r.header.Get("Rondo-Outcome") != rest.OutcomeRejected {
 			t.Errorf("%v: %d %v %s", err, r.status, r.header, r.body)
 		}
 	}
@@ -337,9 +340,9 @@ func TestUnproposedRequestIsRejected(t *testing.T) {
 func TestNotUnderstoodEndsABatch(t *testing.T) {
 	m := newFakeCluster(t)
 	h := newHandler(t, m)
-	m.fail = unavailableError{codeNotUnderstood, outcomeRejected, time.Second}
-	if got := sendBatch(t, h, strings.Repeat(putContactLine("c", "C"), 3*maxChunk)); len(got) != maxChunk || got[0].Status != 503 {
-		t.Errorf("%d lines have a response, want %d with 503", len(got), maxChunk)
+	m.fail = unavailableError{rest.CodeNotUnderstood, rest.OutcomeRejected, time.Second}
+	if got := sendBatch(t, h, strings.Repeat(putContactLine("c", "C"), 3*batch.MaxChunk)); len(got) != batch.MaxChunk || got[0].Status != 503 {
+		t.Errorf("%d lines have a response, want %d with 503", len(got), batch.MaxChunk)
 	}
 }
 
@@ -359,7 +362,7 @@ func openBatchSession(t *testing.T, server *httptest.Server) *batchSession {
 	if err != nil {
 		t.Fatal(err)
 	}
-	r.Header.Set("Content-Type", contentTypeNDJSON)
+	r.Header.Set("Content-Type", rest.ContentTypeNDJSON)
 	result, err := server.Client().Do(r)
 	if err != nil {
 		t.Fatal(err)
@@ -387,7 +390,8 @@ func (k *batchSession) readResult() batchResultLine {
 	return parseBatchResults(k.t, line)[0]
 }
 
-// TestBatchStreamsResults: a line is answered while the next is not there yet, also when half of it is.
+// TestBatchStreamsResults: a line is answered while the next is not there yet, also when half of it
+// is.
 func TestBatchStreamsResults(t *testing.T) {
 	k := openBatchSession(t, startEventServer(t, newFakeCluster(t), EventOptions{}))
 	for i := range 20 {
@@ -460,7 +464,7 @@ func TestBatchDoesNotStarveOtherClients(t *testing.T) {
 	ended := make(chan struct{})
 	go func() {
 		defer close(ended)
-		sendBatch(t, h, strings.Repeat(putContactLine("c", "C"), 10*maxChunk))
+		sendBatch(t, h, strings.Repeat(putContactLine("c", "C"), 10*batch.MaxChunk))
 	}()
 	<-m.waiting // a sequence is under way
 	polite := make(chan struct{})
@@ -472,8 +476,8 @@ func TestBatchDoesNotStarveOtherClients(t *testing.T) {
 	m.hold <- struct{}{}
 	m.hold <- struct{}{}
 	<-polite
-	if before := <-sizes; before > maxChunk {
-		t.Errorf("a sequence has %d lines, at most %d are allowed", before, maxChunk)
+	if before := <-sizes; before > batch.MaxChunk {
+		t.Errorf("a sequence has %d lines, at most %d are allowed", before, batch.MaxChunk)
 	}
 	close(m.hold)
 	<-ended
@@ -481,10 +485,10 @@ func TestBatchDoesNotStarveOtherClients(t *testing.T) {
 
 // TestBatchRates: each line counts as a call, and the batch goes as fast as the caller may.
 func TestBatchRates(t *testing.T) {
-	book := newRateLimiter(func() ratelimit.Terms { return ratelimit.Terms{PerSecond: 1, Burst: 10} }, nil)
+	book := rest.NewRateLimiter(func() ratelimit.Terms { return ratelimit.Terms{PerSecond: 1, Burst: 10} }, nil)
 	let := 0
 	for range 100 {
-		if book.batchLineDelay(t.Context(), Principal{}) == 0 {
+		if book.BatchLineDelay(t.Context(), rest.Principal{}) == 0 {
 			let++
 		}
 	}
@@ -506,12 +510,12 @@ func TestBatchRights(t *testing.T) {
 	g := newSecuredAPI(t)
 	text := putContactLine("c", "C") + `{"method":"PUT","path":"/v1/inboxes/new","body":{"name":"N"}}`
 	for role, want := range map[string][2]int{"admin": {201, 201}, "agent": {200, 403}, "auditor": {403, 403}} {
-		got := sendBatch(t, g.handler, text, secretHeader, "Bearer "+g.secrets[role])
+		got := sendBatch(t, g.handler, text, rest.SecretHeader, "Bearer "+g.secrets[role])
 		if len(got) != 2 || got[0].Status/100 != want[0]/100 || got[1].Status/100 != want[1]/100 {
 			t.Errorf("%s: %+v", role, got)
 		}
 	}
-	if r := doRequest(g.handler, "POST", "/v1/batch", text, "Content-Type", contentTypeNDJSON); r.status != 401 {
+	if r := doRequest(g.handler, "POST", "/v1/batch", text, "Content-Type", rest.ContentTypeNDJSON); r.status != 401 {
 		t.Errorf("a stranger: %d %s", r.status, r.body)
 	}
 }

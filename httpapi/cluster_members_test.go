@@ -6,6 +6,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/rondohq/rondo/httpapi/internal/rest"
 )
 
 // A scriptedOperator answers as it is told and keeps what it was asked.
@@ -83,13 +85,13 @@ func TestMembershipErrors(t *testing.T) {
 		t.Fatal(err)
 	}
 	for code, status := range map[string]int{"no_quorum": 409, "not_found": 404, "node_unreachable": 422, "other_cluster": 422, "brand_new": 409} {
-		o.err = &MemberRefusal{code, "because"}
+		o.err = &MemberRefusal{Code: code, Detail: "because"}
 		if r := doRequest(h, "DELETE", "/v1/cluster/nodes/n4", ""); r.status != status || !strings.Contains(r.body, `"code":"`+code+`"`) || !strings.Contains(r.body, "because") {
 			t.Errorf("%s: %d %s", code, r.status, r.body)
 		}
 	}
-	o.err = unavailableError{"deadline", outcomeUnknown, time.Second}
-	if r := doRequest(h, "DELETE", "/v1/cluster/nodes/n4", ""); r.status != 503 || r.header.Get("Rondo-Outcome") != outcomeUnknown {
+	o.err = unavailableError{"deadline", rest.OutcomeUnknown, time.Second}
+	if r := doRequest(h, "DELETE", "/v1/cluster/nodes/n4", ""); r.status != 503 || r.header.Get("Rondo-Outcome") != rest.OutcomeUnknown {
 		t.Errorf("unknown: %d %s %v", r.status, r.body, r.header)
 	}
 	o.err = errors.New("a fault")

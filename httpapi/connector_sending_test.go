@@ -11,6 +11,8 @@ import (
 	"github.com/emersion/go-smtp"
 
 	"github.com/rondohq/rondo/httpapi/egress"
+	"github.com/rondohq/rondo/httpapi/internal/integrations"
+	"github.com/rondohq/rondo/httpapi/internal/rest"
 )
 
 // A sessionWithoutAuth rejects every sign-in, so no other method is reached.
@@ -46,14 +48,14 @@ func TestTestMessageStoresTheRotatedRefreshToken(t *testing.T) {
 	p.mustPut(t, "/v1/connectors/mail", fmt.Sprintf(`{"name":"Mail","kind":"smtp","settings":{"server":%q,"security":"tls","from":"rondo@example.com","username":"rondo",
 		"console":"https://rondo.example.com","auth":"refresh_token","client_id":"app","token_url":%q},
 		"secrets":{"client_secret":"hush-0123456789abcdef","refresh_token":"first-0123456789abcdef"}}`, listener.Addr(), tokens.URL))
-	a := &api{cluster: p.fakeCluster}
-	a.keys, integrationsStateOf(a).egress = p.keys, newEgressClient(func() egress.Hosts { return hosts })
-	integrationsStateOf(a).egress.smtpTLS = &tls.Config{RootCAs: x509.NewCertPool(), MinVersion: tls.VersionTLS12}
-	integrationsStateOf(a).egress.smtpTLS.RootCAs.AddCert(donor.Certificate())
+	a := &rest.API{Cluster: p.fakeCluster}
+	a.Keys, integrations.StateOf(a).Egress = p.keys, integrations.NewEgressClient(func() egress.Hosts { return hosts })
+	integrations.StateOf(a).Egress.SmtpTLS = &tls.Config{RootCAs: x509.NewCertPool(), MinVersion: tls.VersionTLS12}
+	integrations.StateOf(a).Egress.SmtpTLS.RootCAs.AddCert(donor.Certificate())
 	for _, want := range []string{"first-0123456789abcdef+", "first-0123456789abcdef++"} {
-		var result connectorTestView
+		var result integrations.ConnectorTestView
 		connector, _ := p.View(0).Connectors.ByID("mail")
-		if err := testNotifier(connectorTest{a, &request{ctx: t.Context()}, connector, &result}, p.View(0), "chris"); err != nil {
+		if err := integrations.TestNotifier(integrations.ConnectorTest{API: a, Request: &rest.Request{Ctx: t.Context()}, Connector: connector, View: &result}, p.View(0), "chris"); err != nil {
 			t.Fatal(err)
 		}
 		connector, _ = p.View(0).Connectors.ByID("mail")

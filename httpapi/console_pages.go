@@ -9,13 +9,8 @@ import (
 	"strings"
 
 	"github.com/rondohq/rondo/httpapi/console"
+	"github.com/rondohq/rondo/httpapi/internal/rest"
 	"github.com/rondohq/rondo/httpapi/manual"
-)
-
-// Paths of the console's page and its assets.
-const (
-	consolePage  = "/"
-	consoleFiles = "/console/"
 )
 
 // consolePolicy is the console's Content Security Policy. It allows only this node's own
@@ -26,9 +21,9 @@ const consolePolicy = "default-src 'none'; script-src 'self'; style-src 'self'; 
 
 // serveConsole serves the console and reports whether the request was for it. A request for /
 // that does not accept HTML is left to the API.
-func serveConsole(a *api, w http.ResponseWriter, r *http.Request) bool {
-	name, page := strings.CutPrefix(r.URL.Path, consoleFiles)
-	if r.URL.Path == consolePage && acceptsHTML(r) {
+func serveConsole(a *rest.API, w http.ResponseWriter, r *http.Request) bool {
+	name, page := strings.CutPrefix(r.URL.Path, rest.ConsoleFiles)
+	if r.URL.Path == rest.ConsolePage && acceptsHTML(r) {
 		name, page = "index.html", true
 	}
 	file, there := console.Get(name)
@@ -60,12 +55,12 @@ func serveConsole(a *api, w http.ResponseWriter, r *http.Request) bool {
 }
 
 // serveManual serves the manual, which needs no sign-in, and reports whether the request was for it.
-func serveManual(a *api, w http.ResponseWriter, r *http.Request) bool {
+func serveManual(a *rest.API, w http.ResponseWriter, r *http.Request) bool {
 	switch {
 	case r.Method != http.MethodGet && r.Method != http.MethodHead:
 		return false
 	case strings.HasPrefix(r.URL.Path+"/", manual.Path+"/"):
-		manual.Serve(w, r, a.version)
+		manual.Serve(w, r, a.Version)
 	case path.Dir(r.URL.Path) == "/errors": // the type of a problem
 		w.Header().Set("Location", "../manual/api#errors") // relative, for proxies with a path prefix
 		w.WriteHeader(http.StatusFound)
@@ -80,13 +75,13 @@ func acceptsHTML(r *http.Request) bool { return strings.Contains(r.Header.Get("A
 // serveConsolePage serves the page with the other nodes' addresses, so that the console can fail
 // over. Its links are made relative, or start with the path prefix if that is known: relative
 // links would miss the prefix if the page's URL has no trailing slash.
-func serveConsolePage(a *api, w http.ResponseWriter, r *http.Request, file console.File) {
-	others := strings.Join(otherNodeOrigins(a, r), " ")
+func serveConsolePage(a *rest.API, w http.ResponseWriter, r *http.Request, file console.File) {
+	others := strings.Join(rest.OtherNodeOrigins(a, r), " ")
 	header := w.Header()
 	header.Set("Cache-Control", "no-store")
 	header.Set("Vary", "Accept")
 	header.Set("X-Frame-Options", "DENY")
 	header.Set("Content-Security-Policy", strings.TrimSpace(consolePolicy+" "+others))
-	page := bytes.ReplaceAll(file.Text, []byte(`="/`), []byte(`="`+cmp.Or(pathPrefix(r), ".")+"/"))
+	page := bytes.ReplaceAll(file.Text, []byte(`="/`), []byte(`="`+cmp.Or(rest.PathPrefix(r), ".")+"/"))
 	_, _ = w.Write(bytes.Replace(page, []byte("{{nodes}}"), []byte(html.EscapeString(others)), 1))
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/console"
+	"github.com/rondohq/rondo/httpapi/internal/rest"
 )
 
 const browserAccept = "text/html,application/xhtml+xml,*/*;q=0.8"
@@ -62,16 +63,16 @@ func TestConsolePage(t *testing.T) {
 func TestConsoleFiles(t *testing.T) {
 	h := newConsoleHandler(t)
 	for name, media := range map[string]string{"console.js": "text/javascript; charset=utf-8", "console.css": "text/css; charset=utf-8", "icon.svg": "image/svg+xml"} {
-		got := recordRequest(h, "GET", consoleFiles+name, "Accept-Encoding", "gzip")
+		got := recordRequest(h, "GET", rest.ConsoleFiles+name, "Accept-Encoding", "gzip")
 		file, _ := console.Get(name)
 		if got.Code != http.StatusOK || got.Header().Get("Content-Type") != media || got.Header().Get("Content-Encoding") != "gzip" || got.Body.Len() >= len(file.Text) {
 			t.Errorf("%s: %d %v", name, got.Code, got.Header())
 		}
-		if again := recordRequest(h, "GET", consoleFiles+name, "If-None-Match", got.Header().Get("ETag")); again.Code != http.StatusNotModified {
+		if again := recordRequest(h, "GET", rest.ConsoleFiles+name, "If-None-Match", got.Header().Get("ETag")); again.Code != http.StatusNotModified {
 			t.Errorf("%s is sent again: %d", name, again.Code)
 		}
 	}
-	for _, path := range []string{consoleFiles, consoleFiles + "../pages.go", consoleFiles + "nothing.js"} {
+	for _, path := range []string{rest.ConsoleFiles, rest.ConsoleFiles + "../pages.go", rest.ConsoleFiles + "nothing.js"} {
 		if got := recordRequest(h, "GET", path); got.Code != http.StatusNotFound {
 			t.Errorf("%s is answered with %d", path, got.Code)
 		}
@@ -87,7 +88,7 @@ func TestProblemTypeLeadsToTheManual(t *testing.T) {
 
 func TestManualHasTheConsolesSecurityHeaders(t *testing.T) {
 	h := newConsoleHandler(t)
-	want, got := recordRequest(h, "GET", consolePage, "Accept", browserAccept), recordRequest(h, "GET", "/manual/")
+	want, got := recordRequest(h, "GET", rest.ConsolePage, "Accept", browserAccept), recordRequest(h, "GET", "/manual/")
 	for _, name := range []string{"Content-Type", "X-Content-Type-Options", "Referrer-Policy", "X-Frame-Options"} {
 		if got.Header().Get(name) != want.Header().Get(name) {
 			t.Errorf("%s is %q, want %q", name, got.Header().Get(name), want.Header().Get(name))

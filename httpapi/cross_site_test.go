@@ -11,6 +11,7 @@ import (
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/auth/secret"
+	"github.com/rondohq/rondo/httpapi/internal/rest"
 )
 
 // TestCrossSiteWrites asks every route that is not a GET, as current and older browsers would.
@@ -20,21 +21,21 @@ func TestCrossSiteWrites(t *testing.T) {
 	variable := regexp.MustCompile(`\{\w+\}`)
 	for _, b := range []*browser{open, signedIn, {t: t, h: signedIn.h}} {
 		for _, rt := range routes {
-			if rt.method == http.MethodGet {
+			if rt.Method == http.MethodGet {
 				continue
 			}
 			for _, headers := range [][]string{
 				{"Sec-Fetch-Site", "cross-site"}, {"Sec-Fetch-Site", "same-site"}, {"Origin", "https://other.example"}, {"Origin", "null"},
 			} {
 				for _, body := range []string{"", "{}"} {
-					if r := b.request(rt.method, variable.ReplaceAllString(rt.path, "x"), body, headers...); r.status != 403 || problemCode(r) != codeCrossOrigin {
-						t.Fatalf("%s %s with %v: %d %s", rt.method, rt.path, headers, r.status, r.body)
+					if r := b.request(rt.Method, variable.ReplaceAllString(rt.Path, "x"), body, headers...); r.status != 403 || problemCode(r) != rest.CodeCrossOrigin {
+						t.Fatalf("%s %s with %v: %d %s", rt.Method, rt.Path, headers, r.status, r.body)
 					}
 				}
 			}
 		}
 	}
-	if r := open.request("POST", "/v1/sign-out", "", "Sec-Fetch-Site", "cross-site", secretHeader, "Bearer "+secret.New()); r.status != 403 {
+	if r := open.request("POST", "/v1/sign-out", "", "Sec-Fetch-Site", "cross-site", rest.SecretHeader, "Bearer "+secret.New()); r.status != 403 {
 		t.Errorf("with an unknown token: %d %s", r.status, r.body)
 	}
 	const deliveries = "/v1/connectors/x/deliveries"

@@ -17,6 +17,8 @@ import (
 	"github.com/rondohq/rondo/httpapi/auth/keyring"
 	"github.com/rondohq/rondo/httpapi/connectors"
 	"github.com/rondohq/rondo/httpapi/connectors/ingest"
+	"github.com/rondohq/rondo/httpapi/internal/integrations"
+	"github.com/rondohq/rondo/httpapi/internal/rest"
 )
 
 const deliverySecret = "right-secret"
@@ -161,7 +163,7 @@ func TestRejectedDeliveriesAreShown(t *testing.T) {
 		t.Errorf("signed an hour ago: %d %s", w.Code, w.Body)
 	}
 	p.awaitRejection(t, "chatwoot", "late")
-	if w := p.deliver(t, "chatwoot", strings.Repeat("x", maxDeliveryBytes+1), time.Now()); w.Code != 413 {
+	if w := p.deliver(t, "chatwoot", strings.Repeat("x", integrations.MaxDeliveryBytes+1), time.Now()); w.Code != 413 {
 		t.Errorf("too large: %d", w.Code)
 	}
 }
@@ -222,7 +224,7 @@ func TestContactWithoutPhoneNumber(t *testing.T) {
 func TestNoLeader(t *testing.T) {
 	p := newConnectorFixture(t)
 	p.putConnector(t, "whatsapp", "")
-	p.fail = unavailableError{"no_leader", outcomeRejected, 0}
+	p.fail = unavailableError{"no_leader", rest.OutcomeRejected, 0}
 	body := whatsAppMessage(1, `"from":"4915550000111"`)
 	if w := p.deliver(t, "whatsapp", body, time.Now()); w.Code != 503 || w.Header().Get("Retry-After") == "" {
 		t.Errorf("without a leader: %d %s", w.Code, w.Body)
@@ -256,7 +258,7 @@ func (l *laggingStartCluster) View(index uint64) *store.State {
 
 func (l *laggingStartCluster) Read(ctx context.Context, stale bool, index uint64) (*store.State, error) {
 	if !stale && !l.asked.Swap(true) {
-		return nil, unavailableError{"no_leader", outcomeRejected, time.Second}
+		return nil, unavailableError{"no_leader", rest.OutcomeRejected, time.Second}
 	}
 	v, err := l.fakeCluster.Read(ctx, stale, index)
 	if err == nil && !stale {
@@ -288,8 +290,8 @@ func TestDeliveryToNodeWithOldState(t *testing.T) {
 	}
 }
 
-// TestHelpDeskLinksChannelConversation: of a customer whose messages come from the channel, too, the help desk
-// opens nothing, whichever is first. What people do there counts.
+// TestHelpDeskLinksChannelConversation: of a customer whose messages come from the channel, too,
+// the help desk opens nothing, whichever is first. What people do there counts.
 func TestHelpDeskLinksChannelConversation(t *testing.T) {
 	p := newConnectorFixture(t)
 	p.putConnector(t, "whatsapp", "")

@@ -15,9 +15,11 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/connectors"
 	"github.com/rondohq/rondo/httpapi/egress"
+	"github.com/rondohq/rondo/httpapi/internal/integrations"
+	"github.com/rondohq/rondo/httpapi/internal/teams"
 )
 
-// An relayTarget is a server that Rondo may call, and that records its requests.
+// A relayTarget is a server that Rondo may call, and that records its requests.
 type relayTarget struct {
 	url string
 
@@ -118,7 +120,7 @@ func TestFailingRelayMakesTheProviderRetry(t *testing.T) {
 			t.Errorf("status %d: relayed %d times, with %d conversations", status, len(got), p.View(0).Conversations.Len())
 		}
 	}
-	p.awaitRejection(t, "telegram", codeRelayFailed)
+	p.awaitRejection(t, "telegram", integrations.CodeRelayFailed)
 	if r := doRequest(p, "GET", "/v1/connectors/telegram", ""); strings.Contains(r.body, "hush") || strings.Contains(r.body, "private text") {
 		t.Errorf("the URL or a body is shown: %s", r.body)
 	}
@@ -128,7 +130,7 @@ func TestFailingRelayMakesTheProviderRetry(t *testing.T) {
 		t.Errorf("after the retries there are %+v", rows)
 	}
 
-	other.next(200, strings.Repeat("x", maxRelayResponseBytes+1))
+	other.next(200, strings.Repeat("x", integrations.MaxRelayResponseBytes+1))
 	if w := p.deliver(t, "telegram", "Rondo cannot parse this", time.Now()); w.Code != 200 || w.Body.Len() != 0 {
 		t.Errorf("an unreadable delivery with an oversized response: %d, %d bytes", w.Code, w.Body.Len())
 	}
@@ -160,7 +162,7 @@ func TestMetaDeliveryLimitAndInstagramSecret(t *testing.T) {
 	p := newConnectorFixture(t)
 	p.mustPut(t, "/v1/connectors/whatsapp", `{"name":"Meta","kind":"whatsapp","inbox":"support","secrets":{"app_secret":"another","instagram_secret":"`+deliverySecret+`"}}`)
 	body := deliverySample(t, "instagram.json")
-	body += strings.Repeat(" ", maxMetaDeliveryBytes-len(body))
+	body += strings.Repeat(" ", integrations.MaxMetaDeliveryBytes-len(body))
 	p.wantDeliveryStatus(t, "whatsapp", body, 200)
 	p.wantDeliveryStatus(t, "whatsapp", body+" ", 413)
 }
@@ -238,10 +240,10 @@ func TestNotifierSendsATestMessage(t *testing.T) {
 	r := doRequest(p, "PUT", "/v1/agents/chris/preferences", `{"notifications":{"offered":{"slack":true}}}`)
 	var got struct {
 		Connected     []string
-		Notifications map[string]channelPreferences
+		Notifications map[string]teams.ChannelPreferences
 	}
 	if err := json.Unmarshal([]byte(r.body), &got); err != nil || !slices.Equal(got.Connected, []string{"slack"}) ||
-		got.Notifications["offered"] != (channelPreferences{true, true, true, true, false}) || got.Notifications["assigned"].Slack {
+		got.Notifications["offered"] != (teams.ChannelPreferences{List: true, Stream: true, Webhook: true, Slack: true, Email: false}) || got.Notifications["assigned"].Slack {
 		t.Errorf("the preferences are %s", r.body)
 	}
 }

@@ -17,6 +17,7 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/connectors"
 	"github.com/rondohq/rondo/httpapi/connectors/ingest"
+	"github.com/rondohq/rondo/httpapi/internal/render"
 )
 
 // providersOf are the beginnings of the names of samples, by kind of connector.
@@ -146,7 +147,7 @@ func TestNoTextIsKept(t *testing.T) {
 		t.Fatal(err)
 	}
 	for rec := range v.Records.From(store.RecordID{}) {
-		events += fmt.Sprintf("%s\n", marshalView(viewEvent(v, rec)))
+		events += fmt.Sprintf("%s\n", render.MarshalView(render.ViewEvent(v, rec)))
 	}
 	for where, held := range map[string]string{
 		"the log of the cluster": entries.String(), "the state and its backups": state.String(), "the log of the node": log.String(),

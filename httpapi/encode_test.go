@@ -12,13 +12,16 @@ import (
 	"unsafe"
 
 	"github.com/hashicorp/go-hclog"
+
+	"github.com/rondohq/rondo/httpapi/internal/render"
+	"github.com/rondohq/rondo/httpapi/internal/rest"
 )
 
 // TestListsAreEncodedAsOne: a list is written as the library writes it, and an item that cannot be
 // written makes the answer a problem.
 func TestListsAreEncodedAsOne(t *testing.T) {
 	token := "<next>"
-	list := listView{Items: []any{}, NextPageToken: &token}
+	list := render.ListView{Items: []any{}, NextPageToken: &token}
 	for i := range 3 {
 		var want, got bytes.Buffer
 		encoder := json.NewEncoder(&want)
@@ -26,41 +29,17 @@ func TestListsAreEncodedAsOne(t *testing.T) {
 		if err := encoder.Encode(list); err != nil {
 			t.Fatal(err)
 		}
-		if err := encodeBody(&got, list); err != nil || got.String() != want.String() {
+		if err := render.EncodeBody(&got, list); err != nil || got.String() != want.String() {
 			t.Errorf("%d items: %v, %s\nwant %s", i, err, got.String(), want.String())
 		}
 		list.Items = append(list.Items, map[string]any{"n": i, "text": "a < b"})
 	}
 	list.Items = append(list.Items, func() {})
-	a, w := &api{cluster: newFakeCluster(t), log: hclog.NewNullLogger()}, httptest.NewRecorder()
-	broken := response{status: http.StatusOK, body: list, outcome: outcomeCommitted}
-	if status := a.writeResponse(w, broken); status != http.StatusInternalServerError || w.Code != status ||
-		!strings.Contains(w.Body.String(), `"code":"internal"`) || w.Header().Get("Rondo-Outcome") != outcomeCommitted {
+	a, w := &rest.API{Cluster: newFakeCluster(t), Log: hclog.NewNullLogger()}, httptest.NewRecorder()
+	broken := rest.Response{Status: http.StatusOK, Body: list, Outcome: rest.OutcomeCommitted}
+	if status := a.WriteResponse(w, broken); status != http.StatusInternalServerError || w.Code != status ||
+		!strings.Contains(w.Body.String(), `"code":"internal"`) || w.Header().Get("Rondo-Outcome") != rest.OutcomeCommitted {
 		t.Errorf("an item that cannot be written: %d %v %s", status, w.Header(), w.Body)
-	}
-}
-
-// TestTextsAreEncodedAsTheLibraryDoes, also those that a browser or a script might stumble over.
-func TestTextsAreEncodedAsTheLibraryDoes(t *testing.T) {
-	var texts []string
-	for r := range rune(0x2100) {
-		texts = append(texts, "a"+string(r)+"b")
-	}
-	for b := range 256 {
-		texts = append(texts, string([]byte{byte(b)}), "abcdefgh"+string([]byte{byte(b)})+"ijklmnop")
-	}
-	texts = append(texts, "\U0001f600", "\xed\xa0\x80", "\ufffd", "\uffff")
-	for _, text := range texts {
-		var want, got bytes.Buffer
-		encoder := json.NewEncoder(&want)
-		encoder.SetEscapeHTML(false)
-		value := map[string]any{"b": text, "a": &text, text: 1.5}
-		if err := encoder.Encode(value); err != nil {
-			t.Fatal(err)
-		}
-		if err := encodeBody(&got, value); err != nil || got.String() != want.String() {
-			t.Errorf("%q is encoded as %s, %v; want %s", text, got.String(), err, want.String())
-		}
 	}
 }
 
@@ -68,20 +47,20 @@ func TestTextsAreEncodedAsTheLibraryDoes(t *testing.T) {
 func TestViewsAreEncodedAsTheLibraryDoes(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 2))
 	for _, rt := range routes {
-		if rt.action.responseType == nil {
+		if rt.Action.ResponseType == nil {
 			continue
 		}
 		for range 50 {
-			view := reflect.New(rt.action.responseType).Elem()
+			view := reflect.New(rt.Action.ResponseType).Elem()
 			randomizeFields(random, view, 0)
 			var want, got bytes.Buffer
 			encoder := json.NewEncoder(&want)
 			encoder.SetEscapeHTML(false)
 			if err := encoder.Encode(view.Interface()); err != nil {
-				t.Fatalf("%s %s: %v", rt.method, rt.path, err)
+				t.Fatalf("%s %s: %v", rt.Method, rt.Path, err)
 			}
-			if err := encodeBody(&got, view.Interface()); err != nil || got.String() != want.String() {
-				t.Errorf("%s %s: %v, got\n%s\nwant\n%s", rt.method, rt.path, err, got.String(), want.String())
+			if err := render.EncodeBody(&got, view.Interface()); err != nil || got.String() != want.String() {
+				t.Errorf("%s %s: %v, got\n%s\nwant\n%s", rt.Method, rt.Path, err, got.String(), want.String())
 				break
 			}
 		}

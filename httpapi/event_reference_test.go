@@ -19,6 +19,8 @@ import (
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/collation"
 	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/httpapi/internal/rest"
+	"github.com/rondohq/rondo/httpapi/internal/teams"
 )
 
 const (
@@ -227,7 +229,7 @@ func (s *eventScenario) fillNodeFields(pointer any) {
 	case *fsm.PutAgent:
 		c.SortKey, c.Collation = cbor.ByteString(collation.Key(c.Name)), collation.Version
 	case *fsm.PutSchedule:
-		if err := addScheduleHorizon(&api{cluster: s.machine}, c); err != nil {
+		if err := teams.AddScheduleHorizon(&rest.API{Cluster: s.machine}, c); err != nil {
 			s.errorf("%v", err)
 		}
 	case *fsm.PutWebhook:

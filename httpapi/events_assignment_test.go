@@ -8,10 +8,12 @@ import (
 	"testing"
 
 	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/httpapi/internal/events"
+	"github.com/rondohq/rondo/httpapi/internal/rest"
 )
 
-// newIntegrationFixture returns a cluster with access control, a team of two, a contact, and the tokens
-// integration and scoped. Admins can allow public hosts.
+// newIntegrationFixture returns a cluster with access control, a team of two, a contact, and the
+// tokens integration and scoped. Admins can allow public hosts.
 func newIntegrationFixture(t *testing.T) securedAPI {
 	t.Helper()
 	g := newSecuredAPIWith(t, func(m *fakeCluster) http.Handler {
@@ -43,7 +45,7 @@ func TestAssignmentSubscription(t *testing.T) {
 	g.mustRequest(t, "integration", "DELETE", "/v1/conversations/c1/assignee", "")
 	last, url := g.newestEventID(), startEventServer(t, g.fakeCluster, EventOptions{}).URL+"/v1/events?after="+after
 	read := func(query string) (lines []string) {
-		for _, b := range onlyEvents(openStream(t, url+query, secretHeader, "Bearer "+g.secrets["integration"]).readUntil(last)) {
+		for _, b := range onlyEvents(openStream(t, url+query, rest.SecretHeader, "Bearer "+g.secrets["integration"]).readUntil(last)) {
 			var e struct {
 				Data struct{ Assignment json.RawMessage }
 			}
@@ -99,17 +101,17 @@ func TestTeamFilterFollowsATransferOut(t *testing.T) {
 		role, types string
 		want        int
 	}{{"admin", "assignment.changed", 2}, {"sales", "assignment.changed", 1}, {"admin", "conversation.opened,conversation.transferred", 1}} {
-		events := onlyEvents(openStream(t, url+"&types="+c.types, secretHeader, "Bearer "+g.secrets[c.role]).readUntil(last))
-		if len(events) != c.want || c.want == 2 && !strings.Contains(events[0].data, `"team":"care","assignee":"ben","previous_assignee":"ana"`) {
-			t.Errorf("the stream of %s for %s: %v", c.role, c.types, events)
+		eventsList := onlyEvents(openStream(t, url+"&types="+c.types, rest.SecretHeader, "Bearer "+g.secrets[c.role]).readUntil(last))
+		if len(eventsList) != c.want || c.want == 2 && !strings.Contains(eventsList[0].data, `"team":"care","assignee":"ben","previous_assignee":"ana"`) {
+			t.Errorf("the stream of %s for %s: %v", c.role, c.types, eventsList)
 		}
 		id := fmt.Sprint("hook", i)
 		g.mustRequest(t, c.role, "PUT", "/v1/webhooks/"+id, `{"name":"X","url":"https://crm.example.com/","off":true,"team":"sales","types":["`+strings.ReplaceAll(c.types, ",", `","`)+`"]}`)
 		v := g.fakeCluster.View(0)
 		row, _ := v.Webhooks.ByID(store.WebhookID(id))
-		from, _ := parsePosition(after)
+		from, _ := events.ParsePosition(after)
 		wanted := 0
-		for rec := range v.Records.From(nextRecordID(from)) {
+		for rec := range v.Records.From(events.NextRecordID(from)) {
 			if row.Wants(&rec) {
 				wanted++
 			}

@@ -16,6 +16,8 @@ import (
 
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/httpapi/internal/events"
+	"github.com/rondohq/rondo/httpapi/internal/rest"
 )
 
 // TestInvalidEventRequests: what cannot be a stream is a problem like any other.
@@ -50,10 +52,10 @@ func TestInvalidEventRequests(t *testing.T) {
 	if r := doRequest(h, "POST", "/v1/events", ""); r.status != 405 {
 		t.Errorf("POST: %d", r.status)
 	}
-	if r := doRequest(h, "HEAD", "/v1/events", ""); r.status != 200 || r.body != "" || r.header.Get("Content-Type") != contentTypeSSE {
+	if r := doRequest(h, "HEAD", "/v1/events", ""); r.status != 200 || r.body != "" || r.header.Get("Content-Type") != rest.ContentTypeSSE {
 		t.Errorf("HEAD: %d %q %v", r.status, r.body, r.header)
 	}
-	m.fail = unavailableError{"no_leader", outcomeRejected, time.Second}
+	m.fail = unavailableError{"no_leader", rest.OutcomeRejected, time.Second}
 	r := doRequest(h, "GET", "/v1/events?after=900.0", "")
 	if r.status != 503 || r.code(t) != "no_leader" || r.header.Get("Retry-After") == "" {
 		t.Errorf("an id of the future without a leader: %d %v %s", r.status, r.header, r.body)
@@ -77,7 +79,7 @@ func TestEventsReset(t *testing.T) {
 			if b.event == "" {
 				continue
 			}
-			var got resetView
+			var got events.ResetView
 			if err := json.Unmarshal([]byte(b.data), &got); b.event != "reset" || err != nil || got.Reason != reason || got.After != after || got.Oldest == nil {
 				t.Fatalf("after %s: %+v", after, b)
 			}
@@ -126,10 +128,10 @@ func expireOldestRecords(t *testing.T, m *fakeCluster) (id string) {
 	return id
 }
 
-// TestEventsReachManyStreams: more streams than are woken at once see every event that is for them, in
-// order, whether they watch all or one agent.
+// TestEventsReachManyStreams: more streams than are woken at once see every event that is for them,
+// in order, whether they watch all or one agent.
 func TestEventsReachManyStreams(t *testing.T) {
-	const streams, openings = 2*streamsPerGroup + 7, 20
+	const streams, openings = 2*events.StreamsPerGroup + 7, 20
 	m := newFakeCluster(t)
 	setUpInboxWithTeam(t, m)
 	server := startEventServer(t, m, EventOptions{})
@@ -148,16 +150,16 @@ func TestEventsReachManyStreams(t *testing.T) {
 	now := m.View(0)
 	want := make([][]string, len(filters))
 	for i, text := range filters {
-		q, err := parseQuery(text, &routes[slices.IndexFunc(routes, func(rt route) bool { return rt.path == "/v1/events" })])
+		q, err := rest.ParseQuery(text, &routes[slices.IndexFunc(routes, func(rt rest.Route) bool { return rt.Path == "/v1/events" })])
 		if err != nil {
 			t.Fatal(err)
 		}
-		f, err := parseEventFilter(now, Principal{Name: "agent:chris"}, q)
+		f, err := events.ParseEventFilter(now, rest.Principal{Name: "agent:chris"}, q)
 		if err != nil {
 			t.Fatal(err)
 		}
-		for rec := range now.Records.From(nextRecordID(before.Records.Newest())) {
-			if f.accepts(rec) {
+		for rec := range now.Records.From(events.NextRecordID(before.Records.Newest())) {
+			if f.Accepts(rec) {
 				want[i] = append(want[i], rec.ID.String())
 			}
 		}
@@ -232,7 +234,7 @@ func awaitDropped(t *testing.T, registry *prometheus.Registry) {
 		}
 		for _, family := range families {
 			for _, metric := range family.GetMetric() {
-				if family.GetName() == "rondo_event_streams_ended_total" && metric.GetLabel()[0].GetValue() == endedSlow {
+				if family.GetName() == "rondo_event_streams_ended_total" && metric.GetLabel()[0].GetValue() == events.EndedSlow {
 					return
 				}
 			}
@@ -289,7 +291,7 @@ func TestEventsStop(t *testing.T) {
 // be silent.
 func TestStreamsEndWithoutLeaderContact(t *testing.T) {
 	m := newFakeCluster(t)
-	m.checks = []Check{{"contact", false, "has not heard from a leader yet", Readiness}}
+	m.checks = []Check{{Name: "contact", OK: false, Detail: "has not heard from a leader yet", Fails: Readiness}}
 	w := openStream(t, startEventServer(t, m, EventOptions{Heartbeat: time.Millisecond}).URL+"/v1/events")
 	if rest, err := io.ReadAll(w.lines); err != nil || !strings.Contains(string(rest), "lost contact") {
 		t.Errorf("%v %s", err, rest)

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/httpapi/internal/rest"
 )
 
 // TestEventProofByRole: only callers who see every event get numbers and configuration, so that a
@@ -18,7 +19,7 @@ func TestEventProofByRole(t *testing.T) {
 	g.mustRequest(t, "admin", "PUT", "/v1/agents/a1", `{"name":"Zora","email":"zora@example.com","languages":["de"]}`)
 	url := startEventServer(t, g.fakeCluster, EventOptions{}).URL + "/v1/events?after=" + after
 	for role, want := range map[string]bool{"admin": true, "auditor": true, "supervisor": false, "agent": false, "scoped": false} {
-		data := onlyEvents(openStream(t, url, secretHeader, "Bearer "+g.secrets[role]).readUntil(g.newestEventID()))[0].data
+		data := onlyEvents(openStream(t, url, rest.SecretHeader, "Bearer "+g.secrets[role]).readUntil(g.newestEventID()))[0].data
 		if strings.Contains(data, `"number"`) != want || strings.Contains(data, `"languages":["de"]`) != want || strings.Contains(data, "ora") {
 			t.Errorf("%s is sent %s", role, data)
 		}

@@ -20,12 +20,14 @@ import (
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/collation"
 	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/httpapi/internal/render"
+	"github.com/rondohq/rondo/httpapi/internal/rest"
 )
 
 // eventTimeout bounds every wait of these tests.
 const eventTimeout = time.Minute
 
-// A sseMessage is one message of a stream as a browser would take it.
+// An sseMessage is one message of a stream as a browser would take it.
 type sseMessage struct {
 	id, event, data string
 	comment         string
@@ -137,7 +139,7 @@ func (m *fakeCluster) mustApply(t testing.TB, commands ...fsm.Command) {
 	defer m.mu.Unlock()
 	var items []fsm.Item
 	for i, c := range commands {
-		items = append(items, fsm.NewItem(c, "agent:mallory", viaAsserted, store.IdempotencyKey{Source: store.KeyMinted, Text: fmt.Sprint(m.state.Index, i)}))
+		items = append(items, fsm.NewItem(c, "agent:mallory", render.ViaAsserted, store.IdempotencyKey{Source: store.KeyMinted, Text: fmt.Sprint(m.state.Index, i)}))
 	}
 	for _, out := range m.apply(items...) {
 		if out.Rejection != nil {
@@ -203,7 +205,7 @@ func TestEventsGolden(t *testing.T) {
 
 func wantHeaders(t *testing.T, result *http.Response, accept string) {
 	t.Helper()
-	want := map[string]string{"Content-Type": contentTypeSSE, "Cache-Control": "no-store, no-transform", "X-Accel-Buffering": "no"}
+	want := map[string]string{"Content-Type": rest.ContentTypeSSE, "Cache-Control": "no-store, no-transform", "X-Accel-Buffering": "no"}
 	if accept != "" {
 		want["Content-Type"] = accept
 	}

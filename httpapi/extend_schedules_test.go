@@ -11,20 +11,21 @@ import (
 	"github.com/rondohq/rondo/fsm/input/horizon"
 	"github.com/rondohq/rondo/fsm/input/hours"
 	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/httpapi/jobs"
 )
 
-// A extenderFixture is a schedule of which nothing is known yet, and an extender.
+// An extenderFixture is a schedule of which nothing is known yet, and an extender.
 type extenderFixture struct {
 	*fakeCluster
 	t *testing.T
-	k *scheduleExtender
+	k *jobs.ScheduleExtender
 }
 
 func newExtenderFixture(t *testing.T) *extenderFixture {
 	m := newFakeCluster(t)
 	put := fsm.PutSchedule{ID: "office", Name: "Office", Zone: "Europe/Berlin", Weekly: []fsm.WeeklyHours{{Days: []string{"mon", "sat"}, From: "09:00", To: "17:00"}}}
 	m.apply(fsm.NewItem(put, "system:test", "", store.IdempotencyKey{Source: store.KeyMinted, Text: "put"}))
-	return &extenderFixture{m, t, newScheduleExtender(jobOptions{Cluster: m})}
+	return &extenderFixture{m, t, jobs.NewScheduleExtender(jobs.Options{Cluster: m})}
 }
 
 func (k *extenderFixture) row() store.Schedule {
@@ -38,7 +39,7 @@ func (k *extenderFixture) row() store.Schedule {
 
 // runUntilIdle lets the extender look until it rests.
 func (k *extenderFixture) runUntilIdle() {
-	for k.k.runOnce(context.Background()) != extendInterval {
+	for k.k.RunOnce(context.Background()) != jobs.ExtendInterval {
 	}
 }
 
@@ -94,10 +95,10 @@ func TestExtenderAfterAFailover(t *testing.T) {
 func TestTwoExtendersWriteOnce(t *testing.T) {
 	k := newExtenderFixture(t)
 	view := k.View(0)
-	k.k.extendDue(context.Background(), view)
+	k.k.ExtendDue(context.Background(), view)
 	first := k.row()
 	view = view.Clone()
-	newScheduleExtender(jobOptions{Cluster: k.fakeCluster}).extendDue(context.Background(), view)
+	jobs.NewScheduleExtender(jobs.Options{Cluster: k.fakeCluster}).ExtendDue(context.Background(), view)
 	if second := k.row(); !reflect.DeepEqual(first.Ahead, second.Ahead) {
 		t.Errorf("it was written twice: %d, then %d", first.Ahead.UntilMs, second.Ahead.UntilMs)
 	}

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/httpapi/internal/events"
 )
 
 // The whole history of an idle cluster expires, and every reader says so.
@@ -34,10 +35,10 @@ func TestExpiredHistory(t *testing.T) {
 		}
 	}
 	v := m.View(0)
-	if reset := resetTooOld(v, store.RecordID{Index: opening.ID.Index - 1}); reset == nil {
+	if reset := events.ResetTooOld(v, store.RecordID{Index: opening.ID.Index - 1}); reset == nil {
 		t.Error("a stream resumes at an expired event")
 	}
-	if reset := resetTooOld(v, v.Records.Newest()); reset != nil {
+	if reset := events.ResetTooOld(v, v.Records.Newest()); reset != nil {
 		t.Errorf("a stream that has missed nothing is reset: %+v", reset)
 	}
 }

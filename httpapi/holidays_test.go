@@ -7,16 +7,17 @@ import (
 	"testing"
 
 	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/httpapi/internal/teams"
 )
 
 // A holidayImportResult is what the tests look at of an answer.
 type holidayImportResult struct {
-	Schedule struct{ Exceptions []exceptionView }
+	Schedule struct{ Exceptions []teams.ExceptionView }
 	Imported uint64
 	Kept     uint64
-	Closed   []closedDateView
-	Opened   []closedDateView
-	Skipped  []skippedEventView
+	Closed   []teams.ClosedDateView
+	Opened   []teams.ClosedDateView
+	Skipped  []teams.SkippedEventView
 }
 
 // importHolidayFile takes a calendar file and says what became of each date.
@@ -32,7 +33,7 @@ func importHolidayFile(t *testing.T, m *fakeCluster, body map[string]any) (resul
 	}
 	var list []string
 	for _, e := range result.Schedule.Exceptions {
-		list = append(list, strings.TrimSpace(e.Date[5:]+" "+e.toCommand().Name))
+		list = append(list, strings.TrimSpace(e.Date[5:]+" "+e.ToCommand().Name))
 	}
 	return result, strings.Join(list, ", ")
 }
@@ -90,7 +91,7 @@ func TestLargeCalendar(t *testing.T) {
 	if detail != "03-09 Eid" || len(result.Skipped) < 6000 {
 		t.Errorf("%s, %d skipped", detail, len(result.Skipped))
 	}
-	if r := doRequest(newHandler(t, m), "POST", "/v1/schedules/office/holidays", `{"ics":"`+strings.Repeat("x", maxCalendarBytes)+`"}`); r.status != 413 {
+	if r := doRequest(newHandler(t, m), "POST", "/v1/schedules/office/holidays", `{"ics":"`+strings.Repeat("x", teams.MaxCalendarBytes)+`"}`); r.status != 413 {
 		t.Errorf("a larger one: %d %.200s", r.status, r.body)
 	}
 }

@@ -17,6 +17,7 @@ import (
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/auth/secret"
+	"github.com/rondohq/rondo/httpapi/internal/rest"
 )
 
 // A stubAuthority returns the requested name instead of a certificate.
@@ -112,7 +113,7 @@ func TestJoin(t *testing.T) {
 	join(overHTTPS, text, n2, 200)
 	join(overHTTPS, text, n2, 200)
 	join(overHTTPS, text, signingRequest(t, "n2"), 409)
-	if r := g.request("", "GET", "/v1/agents", "", secretHeader, "Bearer "+text); r.status != 401 {
+	if r := g.request("", "GET", "/v1/agents", "", rest.SecretHeader, "Bearer "+text); r.status != 401 {
 		t.Errorf("a join token works as an API token: %d", r.status)
 	}
 	if list := g.mustRequest(t, "auditor", "GET", tokens, "").body; !strings.Contains(list, `"used_by":["n2"]`) || strings.Contains(list, text) {

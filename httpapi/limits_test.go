@@ -20,6 +20,7 @@ import (
 
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/httpapi/internal/rest"
 )
 
 type testResponse struct {
@@ -49,7 +50,7 @@ func doRequest(h http.Handler, method, path, body string, headers ...string) tes
 
 // withoutRequestID leaves out of a problem the id of the call, which is another one each time.
 func withoutRequestID(body string, header http.Header) string {
-	return strings.Replace(body, `,"request":"`+header.Get(requestIDHeader)+`"`, "", 1)
+	return strings.Replace(body, `,"request":"`+header.Get(rest.RequestIDHeader)+`"`, "", 1)
 }
 
 func TestBodyLimit(t *testing.T) {
@@ -62,7 +63,7 @@ func TestBodyLimit(t *testing.T) {
 		t.Errorf("128 KiB: %d %s", r.status, r.body)
 	}
 	r := doRequest(h, "PUT", "/v1/agents/a", pad(128<<10+1))
-	if r.status != 413 || r.code(t) != "body_too_large" || r.header.Get("Connection") != "close" || r.header.Get("Rondo-Outcome") != outcomeRejected {
+	if r.status != 413 || r.code(t) != "body_too_large" || r.header.Get("Connection") != "close" || r.header.Get("Rondo-Outcome") != rest.OutcomeRejected {
 		t.Errorf("one more: %d %s", r.status, r.body)
 	}
 	chunked := httptest.NewRequest("PUT", "/v1/agents/a", io.MultiReader(strings.NewReader(pad(128<<10+1))))
@@ -106,7 +107,7 @@ func TestTooManyInFlight(t *testing.T) {
 	go func() { first <- doRequest(h, "PUT", "/v1/agents/a", `{"name":"A"}`) }()
 	<-m.waiting
 	r := doRequest(h, "PUT", "/v1/agents/b", `{"name":"B"}`)
-	if r.status != 429 || r.header.Get("Retry-After") != "1" || r.code(t) != "too_busy" || r.header.Get("Rondo-Outcome") != outcomeRejected {
+	if r.status != 429 || r.header.Get("Retry-After") != "1" || r.code(t) != "too_busy" || r.header.Get("Rondo-Outcome") != rest.OutcomeRejected {
 		t.Errorf("%d %v %s", r.status, r.header, r.body)
 	}
 	if r := doRequest(h, "GET", "/livez", ""); r.status != 200 {
@@ -132,7 +133,7 @@ func TestDeadline(t *testing.T) {
 		t.Fatal(err)
 	}
 	r := doRequest(h, "PUT", "/v1/agents/a", `{"name":"A"}`, "Idempotency-Key", "k")
-	if r.status != 503 || r.code(t) != "deadline" || r.header.Get("Rondo-Outcome") != outcomeUnknown || !strings.Contains(r.body, `"key":"k"`) {
+	if r.status != 503 || r.code(t) != "deadline" || r.header.Get("Rondo-Outcome") != rest.OutcomeUnknown || !strings.Contains(r.body, `"key":"k"`) {
 		t.Errorf("%d %v %s", r.status, r.header, r.body)
 	}
 }
@@ -147,14 +148,14 @@ func TestInternalErrorIsLoggedNotShown(t *testing.T) {
 	}
 	m.fail = errors.New("the disk is on fire")
 	r := doRequest(h, "PUT", "/v1/agents/a", `{"name":"A"}`)
-	if r.status != 500 || r.code(t) != "internal" || r.header.Get("Rondo-Outcome") != outcomeUnknown || strings.Contains(r.body, "fire") {
+	if r.status != 500 || r.code(t) != "internal" || r.header.Get("Rondo-Outcome") != rest.OutcomeUnknown || strings.Contains(r.body, "fire") {
 		t.Errorf("%d %s", r.status, r.body)
 	}
 	if !strings.Contains(log.String(), "the disk is on fire") {
 		t.Errorf("the log says %q", log.String())
 	}
 	log.Reset()
-	m.fail = unavailableError{"no_leader", outcomeRejected, time.Second}
+	m.fail = unavailableError{"no_leader", rest.OutcomeRejected, time.Second}
 	if r := doRequest(h, "GET", "/v1/agents", ""); r.status != 503 || strings.Count(log.String(), "\n") != 1 || strings.Contains(log.String(), "[ERROR]") {
 		t.Errorf("%d, and the log says %q", r.status, log.String())
 	}
@@ -176,7 +177,7 @@ func TestPanic(t *testing.T) {
 	}
 	for range 2 { // the place in the lane comes back
 		r := doRequest(h, "PUT", "/v1/agents/a", `{"name":"A"}`, "Idempotency-Key", "k")
-		if r.status != 500 || r.code(t) != "internal" || r.header.Get("Rondo-Outcome") != outcomeUnknown || !strings.Contains(r.body, `"key":"k"`) {
+		if r.status != 500 || r.code(t) != "internal" || r.header.Get("Rondo-Outcome") != rest.OutcomeUnknown || !strings.Contains(r.body, `"key":"k"`) {
 			t.Errorf("%d %s", r.status, r.body)
 		}
 	}
@@ -185,43 +186,6 @@ func TestPanic(t *testing.T) {
 	}
 	if r := doRequest(h, "GET", "/v1/agents", ""); r.status != 200 {
 		t.Errorf("afterwards: %d", r.status)
-	}
-}
-
-func TestIdempotencyKeys(t *testing.T) {
-	p := Principal{Name: "agent:a"}
-	now := time.Now()
-	read := func(values ...string) (store.IdempotencyKey, error) {
-		r := httptest.NewRequest("POST", "/", nil)
-		if values != nil {
-			r.Header[idempotencyKeyHeader] = values
-		}
-		return requestIdempotencyKey(r, p, now)
-	}
-	generated, err := read()
-	if err != nil || generated.Source != store.KeyMinted || generated.Scope != "" {
-		t.Fatalf("%+v %v", generated, err)
-	}
-	if again, err := read(generated.Text); err != nil || again != generated {
-		t.Errorf("%+v became %+v, %v", generated, again, err)
-	}
-	if other, _ := read(); other == generated {
-		t.Error("two calls have one key")
-	}
-	if k, err := read(strings.Repeat("~", maxKeyBytes)); err != nil || k != (store.IdempotencyKey{Source: store.KeyClient, Scope: "agent:a", Text: strings.Repeat("~", maxKeyBytes)}) {
-		t.Errorf("%+v %v", k, err)
-	}
-	for _, bad := range [][]string{{""}, {"a b"}, {"a\tb"}, {"ä"}, {"a\x7f"}, {strings.Repeat("a", maxKeyBytes+1)}, {"a", "b"}, {"minted-"}, {"minted-x"}} {
-		if k, err := read(bad...); err == nil {
-			t.Errorf("%q became %+v", bad, k)
-		}
-	}
-	for _, age := range []time.Duration{maxGeneratedKeyAge + 2*time.Second, -maxGeneratedKeyAge - 2*time.Second} {
-		r := httptest.NewRequest("POST", "/", nil)
-		r.Header[idempotencyKeyHeader] = []string{generated.Text}
-		if k, err := requestIdempotencyKey(r, p, now.Add(age)); err == nil {
-			t.Errorf("after %v it is still %+v", age, k)
-		}
 	}
 }
 
@@ -267,7 +231,7 @@ func TestMetrics(t *testing.T) {
 
 func TestProbes(t *testing.T) {
 	m := newFakeCluster(t)
-	m.checks = []Check{{"leader", true, "leader is n1", Readiness}, {"contact", false, "heard from the leader 9s ago", Readiness}, {"applied", true, "", Readiness}}
+	m.checks = []Check{{Name: "leader", OK: true, Detail: "leader is n1", Fails: Readiness}, {Name: "contact", OK: false, Detail: "heard from the leader 9s ago", Fails: Readiness}, {Name: "applied", OK: true, Detail: "", Fails: Readiness}}
 	m.nodes = []NodeStatus{{ID: "n1", HTTP: "127.0.0.1:4600", Cluster: "127.0.0.1:4601", Role: "voter", Leader: true, AppliedIndex: 7, PID: 123, Version: "1", Reachable: true,
 		NodeCondition: NodeCondition{Healthy: true, ClockSkewMs: -3, NodePlace: NodePlace{Zone: "a"}}}}
 	h := newHandler(t, m)

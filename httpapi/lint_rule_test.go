@@ -13,6 +13,8 @@ import (
 	"github.com/rondohq/rondo/fsm/collation"
 	"github.com/rondohq/rondo/fsm/query/rulelint"
 	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/httpapi/internal/rest"
+	"github.com/rondohq/rondo/httpapi/internal/rules"
 )
 
 // newLintCluster has rule r: its draft names a team without members and a webhook, what
@@ -30,10 +32,10 @@ func newLintCluster(t *testing.T) *fakeCluster {
 	return m
 }
 
-func getLintResult(t *testing.T, h http.Handler, path string) lintView {
+func getLintResult(t *testing.T, h http.Handler, path string) rules.LintView {
 	t.Helper()
 	r := doRequest(h, "GET", path, "")
-	var view lintView
+	var view rules.LintView
 	if err := json.Unmarshal([]byte(r.body), &view); r.status != http.StatusOK || err != nil {
 		t.Fatalf("%s: %d %s, %v", path, r.status, r.body, err)
 	}
@@ -67,25 +69,25 @@ func TestLintRoute(t *testing.T) {
 // Errors refuse, and list where; warnings come along.
 func TestLintBeforePublishing(t *testing.T) {
 	m := newLintCluster(t)
-	a := &api{cluster: m, timeout: DefaultTimeout}
-	c := &request{ctx: t.Context(), route: &route{kind: kindWrite}, key: store.IdempotencyKey{Source: store.KeyMinted, Text: "publish"}}
-	var p *problem
-	if _, err := lintDraft(a, c, fsm.PublishRule{ID: "r"}); !errors.As(err, &p) || p.body.Status != http.StatusUnprocessableEntity || p.body.Code != codeLint ||
-		len(p.body.Errors) != 1 || *p.body.Errors[0].Pointer != "/steps/0/assign/team" || p.body.Errors[0].Code != string(rulelint.TeamEmpty) {
+	a := &rest.API{Cluster: m, Timeout: DefaultTimeout}
+	c := &rest.Request{Ctx: t.Context(), Route: &rest.Route{Kind: rest.KindWrite}, Key: store.IdempotencyKey{Source: store.KeyMinted, Text: "publish"}}
+	var p *rest.Problem
+	if _, err := rules.LintDraft(a, c, fsm.PublishRule{ID: "r"}); !errors.As(err, &p) || p.Body.Status != http.StatusUnprocessableEntity || p.Body.Code != rules.CodeLint ||
+		len(p.Body.Errors) != 1 || *p.Body.Errors[0].Pointer != "/steps/0/assign/team" || p.Body.Errors[0].Code != string(rulelint.TeamEmpty) {
 		t.Errorf("refused with %+v", p)
 	}
-	if warnings, err := lintPublished(a, c, fsm.ResumeRule{ID: "r"}); err != nil || warnings != nil {
+	if warnings, err := rules.LintPublished(a, c, fsm.ResumeRule{ID: "r"}); err != nil || warnings != nil {
 		t.Errorf("live: %+v, %v", warnings, err)
 	}
-	if warnings, err := lintDraft(a, c, fsm.PublishRule{ID: "nothing"}); err != nil || warnings != nil {
+	if warnings, err := rules.LintDraft(a, c, fsm.PublishRule{ID: "nothing"}); err != nil || warnings != nil {
 		t.Errorf("nothing: %+v, %v", warnings, err)
 	}
 	m.apply(fsm.NewItem(fsm.PutTeam{ID: "empty", Name: "Empty", Members: []fsm.TeamMember{{Agent: "ana"}}}, "system:test", "", store.IdempotencyKey{Source: store.KeyMinted, Text: "again"}))
-	if warnings, err := lintDraft(a, c, fsm.PublishRule{ID: "r"}); err != nil || len(warnings) != 1 || !strings.HasPrefix(warnings[0].Detail, "steps/1/webhook/url: ") {
+	if warnings, err := rules.LintDraft(a, c, fsm.PublishRule{ID: "r"}); err != nil || len(warnings) != 1 || !strings.HasPrefix(warnings[0].Detail, "steps/1/webhook/url: ") {
 		t.Errorf("warned of %+v, %v", warnings, err)
 	}
-	known := &request{ctx: t.Context(), route: &route{kind: kindWrite}, key: store.IdempotencyKey{Source: store.KeyMinted, Text: "again"}}
-	if warnings, err := lintDraft(a, known, fsm.PublishRule{ID: "r"}); err != nil || warnings != nil {
+	known := &rest.Request{Ctx: t.Context(), Route: &rest.Route{Kind: rest.KindWrite}, Key: store.IdempotencyKey{Source: store.KeyMinted, Text: "again"}}
+	if warnings, err := rules.LintDraft(a, known, fsm.PublishRule{ID: "r"}); err != nil || warnings != nil {
 		t.Errorf("a known key was judged again: %+v, %v", warnings, err)
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/rondohq/rondo/fsm/input/hours"
 	"github.com/rondohq/rondo/fsm/query/rulelint"
 	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/httpapi/internal/rules"
 )
 
 // newShiftCoverageFixture has ana in team sales by way of group day, ben in no team, schedule office,
@@ -67,9 +68,9 @@ func TestLintFindsHoursWithoutCover(t *testing.T) {
 func TestLintSchedule(t *testing.T) {
 	m, _ := newShiftCoverageFixture(t)
 	v := m.View(0)
-	reported := lintScheduleLookup(v)
+	reported := rules.LintScheduleLookup(v)
 	s, ok := reported("office")
-	if !ok || s.Name != "Europe/Berlin" || s.Zone == nil || s.Open != (rulelint.Span{FromMs: v.NowMs, ToMs: v.NowMs + lintHorizonMs}) {
+	if !ok || s.Name != "Europe/Berlin" || s.Zone == nil || s.Open != (rulelint.Span{FromMs: v.NowMs, ToMs: v.NowMs + rules.LintHorizonMs}) {
 		t.Fatalf("%v, %+v", ok, s)
 	}
 	if !slices.Equal(s.Hours, []rulelint.Span{s.Open}) {
@@ -96,12 +97,12 @@ func TestLintSchedule(t *testing.T) {
 	}
 
 	row, _ := v.Schedules.ByID("office")
-	row.Ahead.UntilMs = v.NowMs + lintHorizonMs - 1
-	if s := lintSchedule(v, row); s.Open != (rulelint.Span{}) || len(s.Hours) != 0 || len(s.Shifts[0].Hours) != 0 {
+	row.Ahead.UntilMs = v.NowMs + rules.LintHorizonMs - 1
+	if s := rules.LintSchedule(v, row); s.Open != (rulelint.Span{}) || len(s.Hours) != 0 || len(s.Shifts[0].Hours) != 0 {
 		t.Errorf("of what is not known it is told %+v", s)
 	}
 	row.Zone = "Moon/Tycho"
-	if s := lintSchedule(v, row); s.Zone != nil || s.Name != "Moon/Tycho" {
+	if s := rules.LintSchedule(v, row); s.Zone != nil || s.Name != "Moon/Tycho" {
 		t.Errorf("zone %v, name %q", s.Zone, s.Name)
 	}
 }

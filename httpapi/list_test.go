@@ -13,6 +13,7 @@ import (
 
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/httpapi/internal/render"
 )
 
 // A listFixture is a state with enough in it to list.
@@ -86,7 +87,7 @@ func (w listFixture) filterByFullScan(r *rapid.T, filter url.Values) []string {
 	v := w.m.View(0)
 	ids := []string{}
 	for row := range v.Conversations.All() {
-		data, err := json.Marshal(viewConversation(v, row))
+		data, err := json.Marshal(render.ViewConversation(v, row))
 		if err != nil {
 			r.Fatal(err)
 		}

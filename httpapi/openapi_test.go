@@ -14,6 +14,8 @@ import (
 	"github.com/getkin/kin-openapi/openapi3"
 
 	"github.com/rondohq/rondo/httpapi/contract"
+	"github.com/rondohq/rondo/httpapi/internal/operator"
+	"github.com/rondohq/rondo/httpapi/internal/rest"
 )
 
 // TestOpenAPI: the served document is the one that the generator produces.
@@ -47,26 +49,26 @@ func TestOpenAPI(t *testing.T) {
 // TestRoutesAreDocumented: each route has its words, and each refusal a route.
 func TestRoutesAreDocumented(t *testing.T) {
 	for _, rt := range routes {
-		name := rt.method + " " + rt.path
-		if rt.id == "" || rt.summary == "" {
+		name := rt.Method + " " + rt.Path
+		if rt.ID == "" || rt.Summary == "" {
 			t.Errorf("%s is not documented: its row needs an id and a summary", name)
 		}
-		if takes := rt.isWrite() || rt.kind == kindHeartbeat || rt.kind == kindPreview; takes != (rt.bodyType != nil) {
+		if takes := rt.IsWrite() || rt.Kind == rest.KindHeartbeat || rt.Kind == rest.KindPreview; takes != (rt.BodyType != nil) {
 			t.Errorf("%s: a route that changes something says which type its body is decoded into", name)
 		}
 	}
 	claimed := map[string]bool{"not_signed_in": true, "revision_mismatch": true, "invalid": true, "not_found": true, "idempotency_key_reused": true, "too_many_keys": true, "too_many_tries": true, "expired": true, "other_cluster": true}
 	for _, rt := range routes {
-		for _, r := range rt.rejections {
+		for _, r := range rt.Rejections {
 			claimed[string(r)] = true
 		}
 	}
-	for code := range membershipTitles {
+	for code := range operator.MembershipTitles {
 		if !claimed[code] {
 			t.Errorf("no operation is documented to refuse with %s: add it to their refusals", code)
 		}
 	}
-	for reason := range rejections {
+	for reason := range rest.Rejections {
 		if !claimed[string(reason)] {
 			t.Errorf("no operation is documented to refuse with %s: add it to their refusals", reason)
 		}

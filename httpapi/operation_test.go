@@ -8,6 +8,9 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/rondohq/rondo/httpapi/internal/operator"
+	"github.com/rondohq/rondo/httpapi/internal/rest"
 )
 
 // TestEveryRetryableError: whatever keeps a call from being answered, the answer says what
@@ -15,18 +18,18 @@ import (
 // is not known, where to ask.
 func TestEveryRetryableError(t *testing.T) {
 	failures := []error{
-		unavailableError{"deadline", outcomeUnknown, 0}, // of the cluster: store error, lost forward, transfer
-		unavailableError{"deadline", outcomeRejected, 0},
-		unavailableError{"no_leader", outcomeUnknown, time.Second},
-		unavailableError{"no_leader", outcomeRejected, time.Second},
-		unavailableError{"not_ready", outcomeUnknown, time.Second},
-		unavailableError{"not_ready", outcomeRejected, time.Second},
-		unavailableError{"shutting_down", outcomeUnknown, time.Second},
-		unavailableError{"shutting_down", outcomeRejected, time.Second},
-		unavailableError{"not_understood", outcomeUnknown, time.Second},
-		unavailableError{"not_understood", outcomeRejected, time.Second},
-		unavailableError{"too_busy", outcomeRejected, time.Second},
-		unavailableError{"new_in_a_later_version", outcomeUnknown, 0},
+		unavailableError{"deadline", rest.OutcomeUnknown, 0}, // of the cluster: store error, lost forward, transfer
+		unavailableError{"deadline", rest.OutcomeRejected, 0},
+		unavailableError{"no_leader", rest.OutcomeUnknown, time.Second},
+		unavailableError{"no_leader", rest.OutcomeRejected, time.Second},
+		unavailableError{"not_ready", rest.OutcomeUnknown, time.Second},
+		unavailableError{"not_ready", rest.OutcomeRejected, time.Second},
+		unavailableError{"shutting_down", rest.OutcomeUnknown, time.Second},
+		unavailableError{"shutting_down", rest.OutcomeRejected, time.Second},
+		unavailableError{"not_understood", rest.OutcomeUnknown, time.Second},
+		unavailableError{"not_understood", rest.OutcomeRejected, time.Second},
+		unavailableError{"too_busy", rest.OutcomeRejected, time.Second},
+		unavailableError{"new_in_a_later_version", rest.OutcomeUnknown, 0},
 		errors.New("a fault of this node"),
 	}
 	calls := []struct {
@@ -34,7 +37,7 @@ func TestEveryRetryableError(t *testing.T) {
 		changes                         bool
 	}{
 		{"PUT", "/v1/agents/a", `{"name":"A"}`, "k/1", "k/1", true},
-		{"PUT", "/v1/agents/a", `{"name":"A"}`, "", generatedKeyPrefix, true},
+		{"PUT", "/v1/agents/a", `{"name":"A"}`, "", rest.GeneratedKeyPrefix, true},
 		{"POST", "/v1/conversations/c/close", ``, "k", "k", true},
 		{"POST", "/v1/inboxes/i/messages", `{"id":"M1","from":{"address":"+1"}}`, "", "M1", true},
 		{"GET", "/v1/agents", ``, "", "", false},
@@ -47,7 +50,7 @@ func TestEveryRetryableError(t *testing.T) {
 				m.fail = failure
 				var headers []string
 				if c.header != "" {
-					headers = []string{idempotencyKeyHeader, c.header}
+					headers = []string{rest.IdempotencyKeyHeader, c.header}
 				}
 				r := doRequest(newHandler(t, m), c.method, c.path, c.body, headers...)
 				checkRetryableResponse(t, r, failure, c.key, c.changes)
@@ -64,11 +67,11 @@ func checkRetryableResponse(t *testing.T, r testResponse, failure error, key str
 	}
 	var known unavailableError
 	isTrouble := errors.As(failure, &known)
-	outcome := outcomeUnknown
+	outcome := rest.OutcomeUnknown
 	if isTrouble {
 		outcome = known.outcome
 	} else if !changes {
-		outcome = outcomeRejected
+		outcome = rest.OutcomeRejected
 	}
 	if r.status != 503 && r.status != 429 && isTrouble || r.status != 500 && !isTrouble {
 		t.Errorf("status %d", r.status)
@@ -82,7 +85,7 @@ func checkRetryableResponse(t *testing.T, r testResponse, failure error, key str
 	if r.header.Get("Rondo-Outcome") != outcome || !strings.HasPrefix(body.Key, key) {
 		t.Errorf("%s under key %q, %v", r.body, key, r.header)
 	}
-	if asks := strings.HasPrefix(body.Operation, "/v1/operations/"); asks != (outcome == outcomeUnknown) {
+	if asks := strings.HasPrefix(body.Operation, "/v1/operations/"); asks != (outcome == rest.OutcomeUnknown) {
 		t.Errorf("operation %q, and the outcome is %s", body.Operation, outcome)
 	}
 }
@@ -94,13 +97,13 @@ func TestOperationPending(t *testing.T) {
 	m.hold, m.waiting = make(chan struct{}), make(chan struct{}, 1)
 	h := newHandler(t, m)
 	first := make(chan testResponse)
-	go func() { first <- doRequest(h, "PUT", "/v1/agents/a", `{"name":"A"}`, idempotencyKeyHeader, "k") }()
+	go func() { first <- doRequest(h, "PUT", "/v1/agents/a", `{"name":"A"}`, rest.IdempotencyKeyHeader, "k") }()
 	<-m.waiting
 	r := doRequest(h, "GET", "/v1/operations/k", "")
 	if r.status != http.StatusOK || !strings.Contains(r.body, `"outcome":"pending","status":null`) || r.header.Get("Retry-After") != "1" {
 		t.Errorf("under way: %d %s", r.status, r.body)
 	}
-	if r := doRequest(h, "GET", "/v1/operations/other", ""); r.status != 404 || r.code(t) != codeOperationUnknown {
+	if r := doRequest(h, "GET", "/v1/operations/other", ""); r.status != 404 || r.code(t) != operator.CodeOperationUnknown {
 		t.Errorf("another: %d %s", r.status, r.body)
 	}
 	close(m.hold)

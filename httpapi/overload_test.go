@@ -10,6 +10,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/rondohq/rondo/httpapi/internal/rest"
 )
 
 // TestOverload offers ten times as many calls as may be under way. The node takes as many as
@@ -42,7 +44,7 @@ func TestOverload(t *testing.T) {
 	for range offered - places {
 		r := <-replies
 		again, _ := strconv.Atoi(r.header.Get("Retry-After"))
-		if r.status != http.StatusTooManyRequests || again < 1 || again > int(maxRetryDelay/time.Second) || r.header.Get("Rondo-Outcome") != outcomeRejected {
+		if r.status != http.StatusTooManyRequests || again < 1 || again > int(rest.MaxRetryDelay/time.Second) || r.header.Get("Rondo-Outcome") != rest.OutcomeRejected {
 			t.Fatalf("refused with %d %v %s", r.status, r.header, r.body)
 		}
 	}
@@ -76,39 +78,5 @@ func TestOverload(t *testing.T) {
 		if want := fmt.Sprint("a", i%people); c.Conversation.Assignee != want {
 			t.Errorf("turn %d: %s took %s, want %s", i+1, c.Conversation.Assignee, c.Conversation.ID, want)
 		}
-	}
-}
-
-// TestRetryDelaysAreSpread: who is refused is told when to come, each at a time of his own, so that few
-// come at once; the more are let in, the more may come again.
-func TestRetryDelaysAreSpread(t *testing.T) {
-	var q retryScheduler
-	now := time.Unix(0, 0)
-	if wait := q.nextRetryDelay(now); wait != minRetryDelay {
-		t.Errorf("the first waits %s", wait)
-	}
-	for i := 1; i <= minRetriesPerSecond; i++ {
-		if wait, want := q.nextRetryDelay(now), minRetryDelay+time.Duration(i)*time.Second/minRetriesPerSecond; wait != want {
-			t.Errorf("%d more wait %s, want %s", i, wait, want)
-		}
-	}
-	for range int(maxRetryDelay/time.Second) * minRetriesPerSecond {
-		q.nextRetryDelay(now)
-	}
-	if wait := q.nextRetryDelay(now); wait != maxRetryDelay {
-		t.Errorf("nobody waits longer than %s, but one for %s", maxRetryDelay, wait)
-	}
-
-	now = now.Add(time.Minute)
-	if wait := q.nextRetryDelay(now); wait != minRetryDelay {
-		t.Errorf("after a quiet minute the first waits %s", wait)
-	}
-	for range 4 * admissionsPerRetry * minRetriesPerSecond {
-		q.recordAdmission(now)
-	}
-	now = now.Add(time.Second)
-	before := q.nextRetryDelay(now)
-	if apart := q.nextRetryDelay(now) - before; apart != time.Second/minRetriesPerSecond/4 {
-		t.Errorf("when many are let in, they come %s apart", apart)
 	}
 }

@@ -10,6 +10,8 @@ import (
 
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/httpapi/internal/conversations"
+	"github.com/rondohq/rondo/httpapi/internal/rest"
 )
 
 type listPage struct {
@@ -64,7 +66,7 @@ func TestPagesAreBounded(t *testing.T) {
 	m := newFakeCluster(t)
 	h := newHandler(t, m)
 	setUpTeamAndInbox(t, h)
-	const rows = 2*maxScanned + 500
+	const rows = 2*rest.MaxScanned + 500
 	applyCommands(m, rows, func(i int) fsm.Command {
 		return fsm.OpenConversation{ID: store.ConversationID(fmt.Sprintf("c%05d", i)), Inbox: "m", Contact: "p"}
 	})
@@ -92,7 +94,7 @@ func TestPagesAreBounded(t *testing.T) {
 	}
 
 	// An agent's load is a stored count, so a high load does not shorten a page of agents.
-	applyCommands(m, maxScanned+1, func(i int) fsm.Command {
+	applyCommands(m, rest.MaxScanned+1, func(i int) fsm.Command {
 		return fsm.ClaimConversation{Conversation: store.ConversationID(fmt.Sprintf("c%05d", i+4)), Agent: "a"}
 	})
 	if got := collectPages(t, h, "/v1/agents?limit=10"); len(got) != 1 || !slices.Equal(slices.Concat(got...), []string{"a", "b"}) {
@@ -113,7 +115,7 @@ func TestLongHistory(t *testing.T) {
 		}
 	}
 	applyCommands(m, 1, message("1"))
-	applyCommands(m, maxScanned, message("1"))
+	applyCommands(m, rest.MaxScanned, message("1"))
 	if r := doRequest(h, "PUT", "/v1/conversations/c1/assignee", `{"agent":"b"}`); r.status != 200 {
 		t.Fatal(r.body)
 	}
@@ -126,7 +128,7 @@ func TestLongHistory(t *testing.T) {
 	for id, linked := range map[store.ConversationID]bool{"c1": false, "c2": true} {
 		row, _ := v.Conversations.ByID(id)
 		own := true
-		for rec := range historyFrom(v, row, store.RecordID{}) {
+		for rec := range conversations.HistoryFrom(v, row, store.RecordID{}) {
 			own = own && rec.Conversation == row.Handle
 		}
 		if own != linked {

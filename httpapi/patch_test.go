@@ -11,9 +11,14 @@ import (
 
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/httpapi/internal/contacts"
+	"github.com/rondohq/rondo/httpapi/internal/render"
+	"github.com/rondohq/rondo/httpapi/internal/rest"
+	"github.com/rondohq/rondo/httpapi/internal/strictjson"
+	"github.com/rondohq/rondo/httpapi/internal/teams"
 )
 
-var patchables = []patchable{agentResource.patchable(), groupResource.patchable(), teamResource.patchable(), inboxResource.patchable(), contactResource.patchable()}
+var patchables = []rest.Patchable{teams.AgentResource.Patchable(), teams.GroupResource.Patchable(), teams.TeamResource.Patchable(), teams.InboxResource.Patchable(), contacts.ContactResource.Patchable()}
 
 // A concurrentWriter changes the agent a before each of the next proposals arrives.
 type concurrentWriter struct {
@@ -51,13 +56,13 @@ func newConcurrentWriter(t *testing.T) (*concurrentWriter, http.Handler) {
 	return r, h
 }
 
-func parseAgent(t *testing.T, body string) agentView {
+func parseAgent(t *testing.T, body string) render.AgentView {
 	t.Helper()
-	var a agentView
+	var a render.AgentView
 	if err := json.Unmarshal([]byte(body), &struct {
-		*agentView
+		*render.AgentView
 		Presence any `json:"presence"`
-	}{agentView: &a}); err != nil {
+	}{AgentView: &a}); err != nil {
 		t.Fatalf("%v: %s", err, body)
 	}
 	return a
@@ -66,12 +71,12 @@ func parseAgent(t *testing.T, body string) agentView {
 // TestPatchRetriesAfterConflict: whoever is faster keeps what she did, and so does the patch.
 func TestPatchRetriesAfterConflict(t *testing.T) {
 	r, h := newConcurrentWriter(t)
-	r.times = maxAttempts - 1
+	r.times = rest.MaxAttempts - 1
 	got := doRequest(h, "PATCH", "/v1/agents/a", `{"name":"Anna"}`, "Idempotency-Key", "k")
 	if got.status != http.StatusOK {
 		t.Fatal(got.status, got.body)
 	}
-	if a := parseAgent(t, got.body); a.Name != "Anna" || a.Email == nil || *a.Email != fmt.Sprint("a@", maxAttempts-1) {
+	if a := parseAgent(t, got.body); a.Name != "Anna" || a.Email == nil || *a.Email != fmt.Sprint("a@", rest.MaxAttempts-1) {
 		t.Errorf("%+v", a)
 	}
 	if r.times != 0 {
@@ -86,11 +91,11 @@ func TestPatchRetriesAfterConflict(t *testing.T) {
 // and the key is still good.
 func TestPatchGivesUp(t *testing.T) {
 	r, h := newConcurrentWriter(t)
-	r.times = maxAttempts
+	r.times = rest.MaxAttempts
 	got := doRequest(h, "PATCH", "/v1/agents/a", `{"name":"Anna"}`, "Idempotency-Key", "k")
 	var p struct{ Code string }
 	if err := json.Unmarshal([]byte(got.body), &p); err != nil || got.status != http.StatusServiceUnavailable || p.Code != string(store.Outdated) ||
-		got.header.Get("Retry-After") == "" || got.header.Get("Rondo-Outcome") != outcomeRejected {
+		got.header.Get("Retry-After") == "" || got.header.Get("Rondo-Outcome") != rest.OutcomeRejected {
 		t.Fatal(got.status, got.header, got.body, err)
 	}
 	if op := doRequest(h, "GET", "/v1/operations/k", ""); op.status != http.StatusNotFound {
@@ -162,18 +167,18 @@ func TestGetShowsEveryPutField(t *testing.T) {
 		}
 	}
 	for _, n := range patchables {
-		path := "/v1/" + resourcePlurals[n.kind.String()] + "/x"
-		shown, err := decodeObject([]byte(doRequest(h, "GET", path, "").body))
+		path := "/v1/" + rest.ResourcePlurals[n.Kind.String()] + "/x"
+		shown, err := strictjson.DecodeObject([]byte(doRequest(h, "GET", path, "").body))
 		if err != nil {
 			t.Fatal(err)
 		}
-		checkShown(t, path, n.shape, shown)
+		checkShown(t, path, n.Shape, shown)
 	}
 }
 
-func checkShown(t *testing.T, at string, s *shape, shown map[string]any) {
+func checkShown(t *testing.T, at string, s *strictjson.Shape, shown map[string]any) {
 	t.Helper()
-	for name, f := range s.fields {
+	for name, f := range s.Fields {
 		value, there := shown[name]
 		if !there && at == "/v1/contacts/x" && name == "conversations" {
 			continue // it says what is to be done with the change, and is not kept
@@ -181,8 +186,8 @@ func checkShown(t *testing.T, at string, s *shape, shown map[string]any) {
 		if !there {
 			t.Errorf("%s takes %s and does not show it: a PATCH of another field would lose it", at, name)
 		}
-		if inner, isObject := value.(map[string]any); isObject && f.shape.kind == shapeObject {
-			checkShown(t, at+"/"+name, f.shape, inner)
+		if inner, isObject := value.(map[string]any); isObject && f.Shape.Kind == strictjson.ShapeObject {
+			checkShown(t, at+"/"+name, f.Shape, inner)
 		}
 	}
 }
@@ -196,40 +201,11 @@ func TestEmptyPatch(t *testing.T) {
 	doRequest(h, "PUT", "/v1/inboxes/x", `{"name":"X","channel":{"kind":"sms","address":"+1"},"assignment":{"mode":"rotation","team":"x"}}`)
 	doRequest(h, "PUT", "/v1/contacts/x", `{"name":"X","addresses":["+2","+3"]}`)
 	for _, n := range patchables {
-		path := "/v1/" + resourcePlurals[n.kind.String()] + "/x"
+		path := "/v1/" + rest.ResourcePlurals[n.Kind.String()] + "/x"
 		before := doRequest(h, "GET", path, "")
 		after := doRequest(h, "PATCH", path, `{}`)
 		if tag := before.header.Get("ETag"); after.status != http.StatusOK || tag == "" || after.header.Get("ETag") != tag {
 			t.Errorf("%s had %s %s\nand has %d %s", path, tag, before.body, after.status, after.body)
-		}
-	}
-}
-
-// TestMergePatch are the examples of RFC 7396, appendix A, that are about objects.
-func TestMergePatch(t *testing.T) {
-	for _, c := range [][3]string{
-		{`{"a":"b"}`, `{"a":"c"}`, `{"a":"c"}`},
-		{`{"a":"b"}`, `{"b":"c"}`, `{"a":"b","b":"c"}`},
-		{`{"a":"b"}`, `{"a":null}`, `{}`},
-		{`{"a":"b","b":"c"}`, `{"a":null}`, `{"b":"c"}`},
-		{`{"a":["b"]}`, `{"a":"c"}`, `{"a":"c"}`},
-		{`{"a":"c"}`, `{"a":["b"]}`, `{"a":["b"]}`},
-		{`{"a":{"b":"c"}}`, `{"a":{"b":"d","c":null}}`, `{"a":{"b":"d"}}`},
-		{`{"a":[{"b":"c"}]}`, `{"a":[1]}`, `{"a":[1]}`},
-		{`{"e":null}`, `{"a":1}`, `{"a":1,"e":null}`},
-		{`{}`, `{"a":{"bb":{"ccc":null}}}`, `{"a":{"bb":{}}}`},
-	} {
-		target, err := decodeObject([]byte(c[0]))
-		if err != nil {
-			t.Fatal(err)
-		}
-		patch, err := decodeObject([]byte(c[1]))
-		if err != nil {
-			t.Fatal(err)
-		}
-		got, err := json.Marshal(applyMergePatch(target, patch))
-		if kept, _ := json.Marshal(target); err != nil || string(got) != c[2] || string(kept) != c[0] {
-			t.Errorf("%s with %s gave %s, not %s; the target is %s", c[0], c[1], got, c[2], kept)
 		}
 	}
 }

@@ -13,6 +13,9 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/auth/openid"
 	"github.com/rondohq/rondo/httpapi/client"
+	"github.com/rondohq/rondo/httpapi/internal/access"
+	"github.com/rondohq/rondo/httpapi/internal/integrations"
+	"github.com/rondohq/rondo/httpapi/internal/rest"
 )
 
 func TestCheckPrefix(t *testing.T) {
@@ -46,7 +49,7 @@ func TestMount(t *testing.T) {
 		{"/", browserAccept, "//example.com", 200, `src="./console/console.js"`},
 		{"/", browserAccept, `/"><b>`, 200, `src="./console/console.js"`},
 	} {
-		if got := recordRequest(h, "GET", c.target, "Accept", c.accept, prefixHeader, c.prefix); got.Code != c.status || !strings.Contains(got.Body.String(), c.has) {
+		if got := recordRequest(h, "GET", c.target, "Accept", c.accept, rest.PrefixHeader, c.prefix); got.Code != c.status || !strings.Contains(got.Body.String(), c.has) {
 			t.Errorf("%+v: %d %s", c, got.Code, got.Body)
 		}
 	}
@@ -75,12 +78,12 @@ func TestBehindPrefix(t *testing.T) {
 			defer node.Close()
 			paths.Handle("/rondo/", http.StripPrefix(c.strips, &httputil.ReverseProxy{Rewrite: func(r *httputil.ProxyRequest) {
 				r.Out.URL.Scheme, r.Out.URL.Host = "http", node.Listener.Addr().String()
-				r.Out.Header.Set(prefixHeader, c.tells)
+				r.Out.Header.Set(rest.PrefixHeader, c.tells)
 			}}))
 
 			jar, _ := cookiejar.New(nil)
 			ann := redirectingBrowser{&http.Client{Jar: jar}, t}
-			if at := ann.signIn(site, "test-user2"); at.Path != "/rondo/sign-in" || at.Query().Get("problem") != ssoUnknownAgent {
+			if at := ann.signIn(site, "test-user2"); at.Path != "/rondo/sign-in" || at.Query().Get("problem") != access.SSOUnknownAgent {
 				t.Errorf("an unknown user ends up at %s", at)
 			}
 			api, err := client.New(client.Options{Servers: []string{site + "/"}})
@@ -96,7 +99,7 @@ func TestBehindPrefix(t *testing.T) {
 			}
 			outside, _ := url.Parse(proxy.URL + "/other")
 			inside, _ := url.Parse(site + openid.CallbackPath)
-			if got := jar.Cookies(inside); len(got) != 1 || got[0].Name != sessionCookie || (len(jar.Cookies(outside)) == 0) != (c.known != "") {
+			if got := jar.Cookies(inside); len(got) != 1 || got[0].Name != rest.SessionCookie || (len(jar.Cookies(outside)) == 0) != (c.known != "") {
 				t.Errorf("the cookies are %v under the prefix and %v outside it", got, jar.Cookies(outside))
 			}
 		})
@@ -107,8 +110,8 @@ func TestBehindPrefix(t *testing.T) {
 func TestWebhookURLUnderPrefix(t *testing.T) {
 	const want = "http://example.com/rondo/v1/connectors/sms/deliveries"
 	Mount("/rondo", http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
-		a := &api{auth: &authenticator{}}
-		if address, others := deliveryAddress(a, store.Connector{ID: "sms"}, r); address != want || !slices.Contains(others, "https"+want[len("http"):]) {
+		a := &rest.API{Auth: &rest.Authenticator{}}
+		if address, others := integrations.DeliveryAddress(a, store.Connector{ID: "sms"}, r); address != want || !slices.Contains(others, "https"+want[len("http"):]) {
 			t.Errorf("the URL is %s or one of %v", address, others)
 		}
 	})).ServeHTTP(httptest.NewRecorder(), httptest.NewRequest(http.MethodPost, want, nil))

@@ -11,7 +11,7 @@ import (
 type onePreset struct{}
 
 func (onePreset) All() ([]Preset, error) {
-	return []Preset{{Name: "salesmsg", Title: "Round robin in an inbox", Parameters: []PresetParameter{{"agent", "who gets it", "ana"}}}}, nil
+	return []Preset{{Name: "salesmsg", Title: "Round robin in an inbox", Parameters: []PresetParameter{{Name: "agent", About: "who gets it", Default: "ana"}}}}, nil
 }
 
 func (onePreset) Things(_ string, of PresetNames) ([]PresetThing, error) {
@@ -23,13 +23,13 @@ func (onePreset) Things(_ string, of PresetNames) ([]PresetThing, error) {
 		}
 		who = value
 	}
-	subjects := []PresetThing{{"team", of.Team, map[string]any{"unassign_on_close": true}}}
+	subjects := []PresetThing{{Noun: "team", ID: of.Team, Doc: map[string]any{"unassign_on_close": true}}}
 	for _, inbox := range of.Inboxes {
-		subjects = append(subjects, PresetThing{"inbox", inbox, map[string]any{"assignment": map[string]any{"mode": "rotation", "team": of.Team}}})
+		subjects = append(subjects, PresetThing{Noun: "inbox", ID: inbox, Doc: map[string]any{"assignment": map[string]any{"mode": "rotation", "team": of.Team}}})
 	}
 	steps := []any{map[string]any{"assign": map[string]any{"agent": who}}}
-	return append(subjects, PresetThing{"rule", of.Team + ".old", nil},
-		PresetThing{"rule", of.Team + ".new", map[string]any{"name": "New", "on": map[string]any{"on": "conversation_opened"}, "steps": steps}}), nil
+	return append(subjects, PresetThing{Noun: "rule", ID: of.Team + ".old", Doc: nil},
+		PresetThing{Noun: "rule", ID: of.Team + ".new", Doc: map[string]any{"name": "New", "on": map[string]any{"on": "conversation_opened"}, "steps": steps}}), nil
 }
 
 // TestPresets: what a preset would change is sent as it is, and counts at once.

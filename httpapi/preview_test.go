@@ -4,6 +4,8 @@ import (
 	"net/http"
 	"sync"
 	"testing"
+
+	"github.com/rondohq/rondo/httpapi/internal/rest"
 )
 
 // TestPreviewsAreBounded: each takes a copy of the state, so there are few at once,
@@ -19,7 +21,7 @@ func TestPreviewsAreBounded(t *testing.T) {
 	ask := func() int { return doRequest(h, "POST", "/v1/inboxes/i/preview", `{"contact":"ben"}`).status }
 	m.hold, m.waiting = make(chan struct{}), make(chan struct{})
 	var under sync.WaitGroup
-	for range maxPreviews {
+	for range rest.MaxPreviews {
 		under.Go(func() {
 			if status := ask(); status != http.StatusOK {
 				t.Errorf("one of those that may be under way: %d", status)

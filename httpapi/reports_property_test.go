@@ -16,6 +16,9 @@ import (
 
 	"github.com/rondohq/rondo/fsm/input/hours"
 	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/httpapi/internal/render"
+	"github.com/rondohq/rondo/httpapi/internal/reports"
+	"github.com/rondohq/rondo/httpapi/internal/rest"
 )
 
 // TestReportsAgreeWithTheEvents plays random days at a help desk. Every figure of the waiting
@@ -107,7 +110,7 @@ func playStep(h http.Handler, m *fakeCluster, random *rand.Rand, i int) {
 	if all := slices.Collect(m.state.Conversations.All()); len(all) > 0 {
 		recent = "/v1/conversations/" + string(all[len(all)-1-random.IntN(min(len(all), 8))].ID)
 	}
-	as := []string{actorHeader, "agent:" + agent}
+	as := []string{rest.ActorHeader, "agent:" + agent}
 	switch n := random.IntN(100); {
 	case n < 14:
 		doRequest(h, "POST", "/v1/inboxes/"+inbox+"/messages", fmt.Sprintf(`{"id":"M%d","from":{"address":"+1555%04d"}}`, i, random.IntN(30)))
@@ -119,7 +122,7 @@ func playStep(h http.Handler, m *fakeCluster, random *rand.Rand, i int) {
 	case n < 34:
 		doRequest(h, "POST", recent+"/messages", fmt.Sprintf(`{"id":"M%d","automatic":%t}`, i, n == 33))
 	case n < 54:
-		doRequest(h, "POST", recent+"/messages", fmt.Sprintf(`{"id":"M%d","direction":"outbound","automatic":%t}`, i, n == 53), actorHeader, "agent:"+one(agent, agent, agent, "bot"))
+		doRequest(h, "POST", recent+"/messages", fmt.Sprintf(`{"id":"M%d","direction":"outbound","automatic":%t}`, i, n == 53), rest.ActorHeader, "agent:"+one(agent, agent, agent, "bot"))
 	case n < 58:
 		if row, _ := m.state.Conversations.ByID(store.ConversationID(strings.TrimPrefix(recent, "/v1/conversations/"))); row.Status != store.StatusClosed {
 			doRequest(h, "POST", recent+"/messages", fmt.Sprintf(`{"id":"M%d","direction":"outbound"}`, i))
@@ -139,7 +142,7 @@ func playStep(h http.Handler, m *fakeCluster, random *rand.Rand, i int) {
 	default:
 		for offer := range m.state.Offers.All() {
 			if current, open := m.state.Offers.OpenOf(offer.Conversation); open && current.Handle == offer.Handle {
-				doRequest(h, "POST", fmt.Sprint("/v1/offers/", viewOffer(m.state, offer).ID, "/accept"), "")
+				doRequest(h, "POST", fmt.Sprint("/v1/offers/", render.ViewOffer(m.state, offer).ID, "/accept"), "")
 			}
 		}
 	}
@@ -154,7 +157,7 @@ func compareWithRecount(t *testing.T, h http.Handler, m *fakeCluster, fromMs int
 	path := fmt.Sprintf("/v1/reports/waiting?zone=Asia/Kolkata&within_seconds=%d&compare=previous&hours=%s&from=%s",
 		recountWithinMs/1000, counted.report, time.UnixMilli(fromMs).UTC().Format(time.RFC3339))
 	current := getReport[map[string]any](t, h, path)
-	table, err := csv.NewReader(strings.NewReader(doRequest(h, "GET", path, "", "Accept", contentTypeCSV).body)).ReadAll()
+	table, err := csv.NewReader(strings.NewReader(doRequest(h, "GET", path, "", "Accept", reports.ContentTypeCSV).body)).ReadAll()
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -251,7 +254,7 @@ func compareOverview(t *testing.T, h http.Handler, m *fakeCluster, registry *pro
 	t.Helper()
 	want := wantedStaffFigures(t, h)
 	for c := range m.state.Conversations.All() {
-		team := "team " + stringOrEmpty(teamName(m.state, c.Assignment.Team))
+		team := "team " + reports.StringOrEmpty(render.TeamName(m.state, c.Assignment.Team))
 		if c.Status == store.StatusOpen && c.Assignment.Assignee == 0 && c.Assignment.State != store.StateOutbound {
 			want[team+"/waiting"]++
 			want[team+"/longest_wait_seconds"] = max(want[team+"/longest_wait_seconds"], float64((m.nowMs-c.Assignment.SinceMs)/1000))
@@ -259,7 +262,7 @@ func compareOverview(t *testing.T, h http.Handler, m *fakeCluster, registry *pro
 		if c.Status == store.StatusOpen && !c.Lead && (c.Assignment.Assignee != 0 || c.Assignment.Offered != 0) {
 			want[team+"/open"]++
 		}
-		if level := viewConversationWait(m.state, &c).ServiceLevel; level != nil && level.EndedAt == (formatTimestamp(0)) {
+		if level := render.ViewConversationWait(m.state, &c).ServiceLevel; level != nil && level.EndedAt == (render.FormatTimestamp(0)) {
 			want[team+map[bool]string{true: "/overdue", false: "/due"}[level.Breached]]++
 		}
 	}

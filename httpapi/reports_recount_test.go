@@ -10,6 +10,8 @@ import (
 	"time"
 
 	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/httpapi/internal/render"
+	"github.com/rondohq/rondo/httpapi/internal/reports"
 )
 
 // A reportRecount derives the waiting time report from the definitions in reports.md. It shares no
@@ -425,9 +427,9 @@ func (r *reportRecount) groups(ms int64, inbox store.InboxHandle, team store.Tea
 		return nil
 	}
 	t := time.UnixMilli(ms).In(r.zone)
-	groups := []string{"all ", "team " + stringOrEmpty(teamName(r.s, team)), "day " + t.Format(time.DateOnly), "hour " + strings.ToLower(t.Format("Mon 15"))}
+	groups := []string{"all ", "team " + reports.StringOrEmpty(render.TeamName(r.s, team)), "day " + t.Format(time.DateOnly), "hour " + strings.ToLower(t.Format("Mon 15"))}
 	if inbox != 0 {
-		groups = append(groups, "inbox "+*inboxName(r.s, inbox))
+		groups = append(groups, "inbox "+*render.InboxName(r.s, inbox))
 	}
 	return groups
 }
@@ -436,7 +438,7 @@ func (r *reportRecount) agent(ms int64, agent store.AgentHandle) []string {
 	if agent == 0 || ms < r.fromMs || ms >= r.toMs {
 		return nil
 	}
-	return []string{"agent " + *agentName(r.s, agent)}
+	return []string{"agent " + *render.AgentName(r.s, agent)}
 }
 
 // figures returns every figure that is not zero.

@@ -8,6 +8,9 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/rondohq/rondo/httpapi/internal/reports"
+	"github.com/rondohq/rondo/httpapi/internal/rest"
 )
 
 // getReport asks for a report.
@@ -23,8 +26,8 @@ func getReport[V any](t *testing.T, h http.Handler, path string, headers ...stri
 // A waitingReportJSON is what a client reads.
 type waitingReportJSON struct {
 	From, To   time.Time
-	All        waitingFigures
-	Hours      []hourWaiting
+	All        reports.WaitingFigures
+	Hours      []reports.HourWaiting
 	WaitingNow []struct{ Conversation string } `json:"waiting_now"`
 }
 
@@ -47,7 +50,7 @@ func TestTurnsAddUp(t *testing.T) {
 	doRequest(h, "PUT", "/v1/agents/c/presence", `{"status":"in_break"}`)
 	doRequest(h, "PUT", "/v1/teams/t/members/c", ``)
 	sendCustomerMessages(t, h, "i", 0, 30)
-	got := getReport[turnsReport](t, h, "/v1/reports/turns?team=t")
+	got := getReport[reports.TurnsReport](t, h, "/v1/reports/turns?team=t")
 	fair := 0.0
 	for _, agent := range got.Agents {
 		lost := 0.0
@@ -76,7 +79,7 @@ func TestTurnsAddUp(t *testing.T) {
 	if r := doRequest(h, "POST", "/v1/decisions/"+newest+"/refund", `{"reason":"spam"}`); r.status != http.StatusOK {
 		t.Fatal(r.status, r.body)
 	}
-	got = getReport[turnsReport](t, h, "/v1/reports/turns")
+	got = getReport[reports.TurnsReport](t, h, "/v1/reports/turns")
 	if c := got.Agents[2]; got.Turns != 39 || c.FairShare != 10 {
 		t.Errorf("later: %+v", got)
 	}
@@ -89,7 +92,7 @@ func TestWeightedFairShare(t *testing.T) {
 	doRequest(h, "PATCH", "/v1/teams/t", `{"members":[{"agent":"a","weight":3},{"agent":"b"}],"rotation":{"strategy":"weighted"}}`)
 	sendCustomerMessages(t, h, "i", 0, 40)
 	for i, want := range []float64{30, 10} {
-		if agent := getReport[turnsReport](t, h, "/v1/reports/turns").Agents[i]; agent.FairShare != want || agent.Turns != int(want) {
+		if agent := getReport[reports.TurnsReport](t, h, "/v1/reports/turns").Agents[i]; agent.FairShare != want || agent.Turns != int(want) {
 			t.Errorf("%+v, want %v", agent, want)
 		}
 	}
@@ -105,8 +108,8 @@ func TestWaitingIsMeasured(t *testing.T) {
 	list := getReport[struct{ Items []struct{ ID string } }](t, h, "/v1/conversations?inbox=m").Items
 	for i, minutes := range []int{1, 9, 20} {
 		m.nowMs += int64(minutes) * time.Minute.Milliseconds()
-		doRequest(h, "POST", "/v1/conversations/"+list[i].ID+"/claim", "", actorHeader, "agent:a")
-		doRequest(h, "POST", "/v1/conversations/"+list[i].ID+"/messages", fmt.Sprintf(`{"id":"R%d","direction":"outbound"}`, i), actorHeader, "agent:a")
+		doRequest(h, "POST", "/v1/conversations/"+list[i].ID+"/claim", "", rest.ActorHeader, "agent:a")
+		doRequest(h, "POST", "/v1/conversations/"+list[i].ID+"/messages", fmt.Sprintf(`{"id":"R%d","direction":"outbound"}`, i), rest.ActorHeader, "agent:a")
 	}
 	doRequest(h, "POST", "/v1/conversations/"+list[3].ID+"/close", "")
 	got := getReport[waitingReportJSON](t, h, "/v1/reports/waiting?zone=Asia/Kolkata")
@@ -186,10 +189,10 @@ func TestReportsCountWhatOneSees(t *testing.T) {
 	sendCustomerMessages(t, h, "i", 0, 4)
 	doRequest(h, "PUT", "/v1/inboxes/i/access/b", "")
 	for agent, want := range map[string]int{"a": 0, "b": 4} {
-		if got := getReport[turnsReport](t, h, "/v1/reports/turns", actorHeader, "agent:"+agent); got.Turns != want {
+		if got := getReport[reports.TurnsReport](t, h, "/v1/reports/turns", rest.ActorHeader, "agent:"+agent); got.Turns != want {
 			t.Errorf("agent %s sees %d turns, want %d", agent, got.Turns, want)
 		}
-		if got := getReport[waitingReportJSON](t, h, "/v1/reports/waiting", actorHeader, "agent:"+agent); got.All.Came != want {
+		if got := getReport[waitingReportJSON](t, h, "/v1/reports/waiting", rest.ActorHeader, "agent:"+agent); got.All.Came != want {
 			t.Errorf("agent %s sees %d conversations, want %d", agent, got.All.Came, want)
 		}
 	}
@@ -274,7 +277,7 @@ func TestDeclinedTurns(t *testing.T) {
 			}
 		}
 	}
-	got := getReport[turnsReport](t, h, "/v1/reports/turns").Agents
+	got := getReport[reports.TurnsReport](t, h, "/v1/reports/turns").Agents
 	if a := got[0]; a.Turns != 0 || a.FairShare != 4 || a.Lost[0].Reason != "declined" || a.Lost[0].Turns != 4 {
 		t.Errorf("who declined: %+v", a)
 	}

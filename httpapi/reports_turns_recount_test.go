@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/httpapi/internal/reports"
 )
 
 // A teamMutator changes the teams' members, weights and strategies at random, and refunds turns. It
@@ -170,7 +171,7 @@ func (r *teamMutator) compareTurns(fromMs int64, exercised map[string]bool) {
 	path := "/v1/reports/turns?from=" + time.UnixMilli(fromMs).UTC().Format(time.RFC3339)
 	shown := getReport[struct {
 		Turns  int
-		Agents []agentTurns
+		Agents []reports.AgentTurns
 	}](r.t, r.h, path)
 	got := map[string]float64{"all/turns": float64(shown.Turns)}
 	for _, a := range shown.Agents {
@@ -191,7 +192,7 @@ func (r *teamMutator) compareTurns(fromMs int64, exercised map[string]bool) {
 			r.t.Errorf("%s: %s is %v, want %v", path, name, got[name], want[name])
 		}
 	}
-	table, err := csv.NewReader(strings.NewReader(doRequest(r.h, "GET", path, "", "Accept", contentTypeCSV).body)).ReadAll()
+	table, err := csv.NewReader(strings.NewReader(doRequest(r.h, "GET", path, "", "Accept", reports.ContentTypeCSV).body)).ReadAll()
 	if err != nil || len(table) != 1+len(shown.Agents) {
 		r.t.Fatal(table, err)
 	}

@@ -5,9 +5,12 @@ import (
 	"net/http"
 	"testing"
 	"time"
+
+	"github.com/rondohq/rondo/httpapi/internal/rest"
 )
 
-// A queueFixture has the team "empty" without members behind the inbox "phone", and the staffed team "t".
+// A queueFixture has the team "empty" without members behind the inbox "phone", and the staffed
+// team "t".
 type queueFixture struct {
 	*fakeCluster
 	t *testing.T
@@ -55,8 +58,8 @@ func TestAbandonedRequests(t *testing.T) {
 	d.advanceTime(5 * time.Second)
 	d.send("POST", "/v1/conversations/early/close", "")
 	d.send("PATCH", "/v1/agents/a", `{"role":"supervisor"}`)
-	d.send("POST", "/v1/conversations/spam/close", "", actorHeader, "agent:a")
-	d.send("POST", "/v1/conversations/served/messages", `{"id":"m","direction":"outbound"}`, actorHeader, "agent:a")
+	d.send("POST", "/v1/conversations/spam/close", "", rest.ActorHeader, "agent:a")
+	d.send("POST", "/v1/conversations/served/messages", `{"id":"m","direction":"outbound"}`, rest.ActorHeader, "agent:a")
 	d.advanceTime(30 * time.Second)
 	d.send("POST", "/v1/conversations/late/close", "")
 	d.expect("", map[string]float64{"all /abandoned/count": 3, "all /abandoned/median_seconds": 5, "all /abandoned/longest_seconds": 35, "all /resolution/count": 1,

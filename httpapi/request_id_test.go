@@ -10,6 +10,8 @@ import (
 	"time"
 
 	"github.com/hashicorp/go-hclog"
+
+	"github.com/rondohq/rondo/httpapi/internal/rest"
 )
 
 const someTrace = "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01"
@@ -39,8 +41,8 @@ func TestRequestID(t *testing.T) {
 			t.Errorf("the problem names %q, the header %q, %v", p.Request, got, err)
 		}
 	}
-	a, b := newRequestID(), newRequestID()
-	if a == b || !isRequestID(a) {
+	a, b := rest.NewRequestID(), rest.NewRequestID()
+	if a == b || !rest.IsRequestID(a) {
 		t.Errorf("minted %s and %s", a, b)
 	}
 }
@@ -57,7 +59,7 @@ func TestTraceparent(t *testing.T) {
 		"00_4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01": "",
 		"": "",
 	} {
-		if got := normalizeTraceparent(sent); got != want {
+		if got := rest.NormalizeTraceparent(sent); got != want {
 			t.Errorf("of %q %q is passed on, want %q", sent, got, want)
 		}
 	}
@@ -127,31 +129,4 @@ func toJSON(t *testing.T, v any) string {
 		t.Fatal(err)
 	}
 	return string(text)
-}
-
-// TestClassifyRequest: which calls are worth a warning.
-func TestClassifyRequest(t *testing.T) {
-	usual, probe := &route{kind: kindRead}, &route{kind: kindProbe}
-	flood := response{body: tooManyConnectionsProblem()}
-	for _, c := range []struct {
-		name   string
-		rt     *route
-		got    response
-		status int
-		took   time.Duration
-		want   requestLogClass
-	}{
-		{"good", usual, response{}, 200, 999 * time.Millisecond, requestOK},
-		{"slow", usual, response{}, 200, time.Second, requestSlow},
-		{"slow mistake", usual, response{}, 400, 2 * time.Second, requestSlow},
-		{"failed", usual, response{}, 503, 0, requestFailed},
-		{"failed by us", usual, response{}, 500, 0, requestFailed},
-		{"a long download", usual, response{body: &snapshotDownload{}}, 200, time.Minute, requestOK},
-		{"not ready", probe, response{}, 503, 0, requestOK},
-		{"kept out in a flood", usual, flood, 503, 0, requestOK},
-	} {
-		if got := classifyRequest(c.rt, c.got, c.status, c.took); got != c.want {
-			t.Errorf("%s: judged %d, want %d", c.name, got, c.want)
-		}
-	}
 }

@@ -5,6 +5,8 @@ import (
 	"testing"
 
 	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/httpapi/internal/rest"
+	"github.com/rondohq/rondo/httpapi/internal/strictjson"
 )
 
 // deepBody is the body of rules, to be read as a command's part is.
@@ -14,7 +16,7 @@ type deepBody struct {
 
 // TestDeepRules: the deepest rule can be read, and none is deep enough to hurt.
 func TestDeepRules(t *testing.T) {
-	s := shapeOf[deepBody]()
+	s := strictjson.ShapeOf[deepBody]()
 	leaf := `{"field":"contact.language","op":"in","values":["es"]}`
 	when := strings.Repeat(`{"all":[`, store.MaxConditionDepth-1) + leaf + strings.Repeat("]}", store.MaxConditionDepth-1)
 	steps := `[{"branch":{"if":` + when + `,"then":[{"assign":{"team":"t","strategy":"least_open"}}]}}]`
@@ -27,14 +29,14 @@ func TestDeepRules(t *testing.T) {
 		`{"when":` + strings.Repeat(`{"all":[`, 10_000):                                                        "too_deep",
 		`{"steps":` + strings.Repeat(`[{"branch":{"then":`, 5_000) + `[]` + strings.Repeat("}}]", 5_000) + `}`: "too_deep",
 	} {
-		c := &request{route: &routes[0], body: []byte(body)}
-		_, err := decodeBody[deepBody](c, s)
+		c := &rest.Request{Route: &routes[0], Body: []byte(body)}
+		_, err := rest.DecodeBody[deepBody](c, s)
 		code := ""
-		if len(c.fieldErrors) > 0 {
-			code = c.fieldErrors[0].Code
+		if len(c.FieldErrors) > 0 {
+			code = c.FieldErrors[0].Code
 		}
 		if code != wanted || (err != nil) != (wanted != "") {
-			t.Errorf("%.60s: %v", body, c.fieldErrors)
+			t.Errorf("%.60s: %v", body, c.FieldErrors)
 		}
 	}
 }

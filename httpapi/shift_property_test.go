@@ -15,6 +15,9 @@ import (
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/input/hours"
 	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/httpapi/internal/rest"
+	"github.com/rondohq/rondo/httpapi/internal/teams"
+	"github.com/rondohq/rondo/httpapi/jobs"
 	"github.com/rondohq/rondo/rotation"
 )
 
@@ -64,17 +67,17 @@ func (p *shiftFixture) addAgent() store.AgentID {
 
 func (p *shiftFixture) save() {
 	p.t.Helper()
-	if err := addScheduleHorizon(&api{cluster: p.fakeCluster}, &p.put); err != nil {
+	if err := teams.AddScheduleHorizon(&rest.API{Cluster: p.fakeCluster}, &p.put); err != nil {
 		p.t.Fatal(err)
 	}
 	p.mustApply(p.t, p.put)
 }
 
 func (p *shiftFixture) stateAt(at time.Time) (state struct {
-	Shifts      []onShiftView
+	Shifts      []teams.OnShiftView
 	Transitions []struct {
 		At     time.Time
-		People []onShiftView
+		People []teams.OnShiftView
 	}
 },
 ) {
@@ -82,7 +85,7 @@ func (p *shiftFixture) stateAt(at time.Time) (state struct {
 	return state
 }
 
-func byShift(list []onShiftView) map[string][]store.AgentID {
+func byShift(list []teams.OnShiftView) map[string][]store.AgentID {
 	on := map[string][]store.AgentID{}
 	for _, shift := range list {
 		on[shift.Name] = shift.Agents
@@ -125,7 +128,7 @@ func (p *shiftFixture) anyShift() *fsm.Shift { return &p.put.Shifts[p.rng.IntN(l
 func (p *shiftFixture) wait() {
 	before := p.stateAt(p.Now())
 	p.advanceTime(time.Duration(1+p.rng.IntN(10)) * 30 * time.Minute)
-	for k := newScheduleExtender(jobOptions{Cluster: p.fakeCluster}); k.runOnce(context.Background()) != extendInterval; {
+	for k := jobs.NewScheduleExtender(jobs.Options{Cluster: p.fakeCluster}); k.RunOnce(context.Background()) != jobs.ExtendInterval; {
 		p.apply()
 	}
 	want, complete := before.Shifts, false
@@ -153,7 +156,7 @@ func (p *shiftFixture) cover() {
 	from, agent, shift := p.rng.IntN(20), p.anyAgent(), p.anyShift().Name
 	to := from + 1 + p.rng.IntN(4)
 	p.put.Exceptions = append(p.put.Exceptions, fsm.ScheduleException{Date: hour(12).Format(time.DateOnly), Shift: shift,
-		From: formatTimeOfDay(uint16(60 * from)), To: formatTimeOfDay(uint16(60 * to)), Agents: []fsm.RosterEntry{{Agent: agent}}})
+		From: teams.FormatTimeOfDay(uint16(60 * from)), To: teams.FormatTimeOfDay(uint16(60 * to)), Agents: []fsm.RosterEntry{{Agent: agent}}})
 	p.save()
 	for h, want := range before {
 		if from <= h && h < to {
@@ -248,7 +251,7 @@ func TestPresenceStateAndRoutingAgreeOnShifts(t *testing.T) {
 			{"waiting", p.wait}, {"waiting", p.wait}, {"waiting", p.wait}, {"a cover", p.cover}, {"a swap", p.swap}, {"a roster edit", p.toggle}, {"a roster edit", p.toggle},
 			{"a replacement", p.removeAgent},
 			{"removing covers", func() { p.put.Exceptions = p.put.Exceptions[:len(p.put.Exceptions)/2]; p.save() }},
-			{"new hours", func() { p.put.Shifts[0].From = formatTimeOfDay(uint16(60 * p.rng.IntN(16))); p.save() }},
+			{"new hours", func() { p.put.Shifts[0].From = teams.FormatTimeOfDay(uint16(60 * p.rng.IntN(16))); p.save() }},
 			{"a group edit", func() {
 				p.request("PUT", "/v1/groups/pool", `{"name":"Pool","members":[{"agent":"`+string(p.anyAgent())+`"}]}`, nil)
 			}},

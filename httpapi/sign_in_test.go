@@ -11,6 +11,9 @@ import (
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/auth/secret"
+	"github.com/rondohq/rondo/httpapi/internal/access"
+	"github.com/rondohq/rondo/httpapi/internal/render"
+	"github.com/rondohq/rondo/httpapi/internal/rest"
 )
 
 const (
@@ -28,11 +31,11 @@ type browser struct {
 func (b *browser) request(method, path, body string, headers ...string) testResponse {
 	b.t.Helper()
 	if b.cookie != "" {
-		headers = append(headers, "Cookie", sessionCookie+"="+b.cookie)
+		headers = append(headers, "Cookie", rest.SessionCookie+"="+b.cookie)
 	}
 	r := doRequest(b.h, method, overHTTPS+path, body, headers...)
 	for _, c := range (&http.Response{Header: r.header}).Cookies() {
-		if c.Name != sessionCookie {
+		if c.Name != rest.SessionCookie {
 			continue
 		}
 		if !c.HttpOnly || !c.Secure || c.SameSite != http.SameSiteLaxMode || c.Path != "/" {
@@ -57,7 +60,7 @@ func (b *browser) mustRequest(method, path, body string, headers ...string) test
 // signIn returns a browser in which somebody has signed in.
 func (b browser) signIn(name, password string) (*browser, testResponse) {
 	b.cookie = ""
-	body, err := json.Marshal(signInBody{name, password, true})
+	body, err := json.Marshal(access.SignInBody{Name: name, Password: password, Cookie: true})
 	if err != nil {
 		b.t.Fatal(err)
 	}
@@ -69,7 +72,7 @@ func (b browser) signIn(name, password string) (*browser, testResponse) {
 func (b *browser) invite(g securedAPI, id string) string {
 	b.t.Helper()
 	r := g.mustRequest(b.t, "admin", "POST", "/v1/agents/"+id+"/invite", "")
-	_, rest, _ := strings.Cut(r.body, passwordPage+"#")
+	_, rest, _ := strings.Cut(r.body, rest.PasswordPage+"#")
 	link, _, _ := strings.Cut(rest, `"`)
 	if !secret.Is(link) {
 		b.t.Fatalf("no link in %s", r.body)
@@ -136,16 +139,16 @@ func TestPeopleSignIn(t *testing.T) {
 func TestSessionAsToken(t *testing.T) {
 	g, b := newSignedInBrowser(t)
 	r := b.mustRequest("POST", "/v1/sign-in", `{"name":"ann","password":"`+annsPassword+`"}`)
-	_, rest, _ := strings.Cut(r.body, `"secret":"`)
-	text, _, _ := strings.Cut(rest, `"`)
+	_, remainder, _ := strings.Cut(r.body, `"secret":"`)
+	text, _, _ := strings.Cut(remainder, `"`)
 	if r.header.Get("Set-Cookie") != "" || !secret.Is(text) {
 		t.Fatalf("%v %s", r.header, r.body)
 	}
-	bearer := []string{secretHeader, "Bearer " + text}
+	bearer := []string{rest.SecretHeader, "Bearer " + text}
 	if r := doRequest(g.handler, "GET", "/v1/self", "", bearer...); !strings.Contains(r.body, `"actor":"agent:ann"`) {
 		t.Errorf("%s", r.body)
 	}
-	if r := doRequest(g.handler, "GET", "/v1/agents", "", append(bearer, actorHeader, "agent:mallory")...); r.status != 403 {
+	if r := doRequest(g.handler, "GET", "/v1/agents", "", append(bearer, rest.ActorHeader, "agent:mallory")...); r.status != 403 {
 		t.Errorf("she asks in the name of others: %d %s", r.status, r.body)
 	}
 	g.mustRequest(t, "admin", "DELETE", "/v1/agents/ann", "")
@@ -260,7 +263,7 @@ func TestSignInWithoutControl(t *testing.T) {
 	was := b.cookie
 	b.mustRequest("POST", "/v1/sign-out", "")
 	b.cookie = was
-	if r := b.mustRequest("GET", "/v1/self", ""); !strings.Contains(r.body, anonymousActor) {
+	if r := b.mustRequest("GET", "/v1/self", ""); !strings.Contains(r.body, render.AnonymousActor) {
 		t.Errorf("%s", r.body)
 	}
 	b.mustRequest("PUT", "/v1/agents/ann/presence", `{"status":"available"}`)
@@ -277,7 +280,7 @@ func TestSessionEnds(t *testing.T) {
 				lasted[b.cookie] = at + 6*time.Hour
 			}
 		}
-		g.apply(newNodeItem(fsm.NoteSessions{Marks: []store.SessionMark{store.MarkOf(secret.Hash(busy.cookie))}}, nodePrincipal))
+		g.apply(rest.NewNodeItem(fsm.NoteSessions{Marks: []store.SessionMark{store.MarkOf(secret.Hash(busy.cookie))}}, rest.NodePrincipal))
 		g.advanceTime(6 * time.Hour)
 	}
 	if lasted[idle.cookie] != 12*time.Hour || lasted[busy.cookie] != 7*24*time.Hour {

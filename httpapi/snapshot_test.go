@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/httpapi/internal/rest"
 )
 
 // TestSnapshotDownload: the view that was read, one at a time, and 404 on a node
@@ -43,7 +44,7 @@ func TestSnapshotDownload(t *testing.T) {
 		!strings.Contains(w.Header().Get("Content-Disposition"), ".snapshot") {
 		t.Errorf("%d %v %q", w.Code, w.Header(), w.Body)
 	}
-	m.fail = unavailableError{"no_leader", outcomeRejected, 0} // of the next read that asks the others
+	m.fail = unavailableError{"no_leader", rest.OutcomeRejected, 0} // of the next read that asks the others
 	go func() { first <- get("/v1/cluster/snapshot?consistency=stale") }()
 	select {
 	case <-entered:

@@ -7,6 +7,9 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/rondohq/rondo/httpapi/internal/rest"
+	"github.com/rondohq/rondo/httpapi/internal/strictjson"
 )
 
 // A statusRow is one line of the table of statuses: a request that is answered
@@ -50,7 +53,7 @@ var (
 		{409, "id_taken", "POST", "/v1/conversations", `{"id":"c1","inbox":"i","contact":"p"}`, nil, `"differs":["inbox"]`},
 
 		{412, "revision_mismatch", "PUT", "/v1/agents/a", `{"name":"A"}`, []string{"If-Match", `"999"`}, `"revision":`},
-		{413, "body_too_large", "PUT", "/v1/agents/x", strings.Repeat(" ", maxBodyBytes+1), nil, ""},
+		{413, "body_too_large", "PUT", "/v1/agents/x", strings.Repeat(" ", strictjson.MaxBodyBytes+1), nil, ""},
 		{415, "content_type", "PUT", "/v1/agents/x", "name=X", []string{"Content-Type", "application/x-www-form-urlencoded"}, "application/json"},
 
 		{422, "unknown_reference", "POST", "/v1/conversations", `{"id":"c2","inbox":"nowhere","contact":"p"}`, nil, `"pointer":"/inbox"`},
@@ -85,13 +88,13 @@ func TestStatusTable(t *testing.T) {
 		check(row, doRequest(h, row.method, row.path, row.body, headers...))
 	}
 
-	m.fail = unavailableError{"no_leader", outcomeUnknown, 2 * time.Second}
+	m.fail = unavailableError{"no_leader", rest.OutcomeUnknown, 2 * time.Second}
 	unknown := statusRow{503, "no_leader", "PUT", "/v1/agents/x", `{"name":"X"}`, []string{"Idempotency-Key", "k2"}, `"outcome":"unknown","key":"k2"`}
 	check(unknown, doRequest(h, unknown.method, unknown.path, unknown.body, unknown.headers...))
-	m.fail = unavailableError{"no_leader", outcomeRejected, time.Second}
+	m.fail = unavailableError{"no_leader", rest.OutcomeRejected, time.Second}
 	rejection := statusRow{503, "no_leader", "PUT", "/v1/agents/x", `{"name":"X"}`, nil, `"outcome":"rejected","key":"minted-`}
 	check(rejection, doRequest(h, rejection.method, rejection.path, rejection.body))
-	m.fail = unavailableError{"no_leader", outcomeRejected, time.Second} // one call has taken the other
+	m.fail = unavailableError{"no_leader", rest.OutcomeRejected, time.Second} // one call has taken the other
 	read := statusRow{503, "no_leader", "GET", "/v1/agents", "", nil, `"outcome":"rejected"`}
 	check(read, doRequest(h, read.method, read.path, ""))
 	m.fail = nil
@@ -109,9 +112,9 @@ func TestStatusTable(t *testing.T) {
 			t.Errorf("%d is not promised", status)
 		}
 	}
-	for reason, as := range rejections {
-		if !seen[as.status] {
-			t.Errorf("%s is answered with %d, which no row shows", reason, as.status)
+	for reason, as := range rest.Rejections {
+		if !seen[as.Status] {
+			t.Errorf("%s is answered with %d, which no row shows", reason, as.Status)
 		}
 	}
 }

@@ -7,6 +7,8 @@ import (
 
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/httpapi/internal/rest"
+	"github.com/rondohq/rondo/httpapi/internal/teams"
 )
 
 func TestSuspendedAgentIsLockedOut(t *testing.T) {
@@ -70,10 +72,10 @@ func TestSuspendedAgentDoesNotWork(t *testing.T) {
 
 func TestNotSuspendedNeedsNoUpgrade(t *testing.T) {
 	m := newFakeCluster(t)
-	m.state.Semantics = suspensionFeatureLevel - 1
+	m.state.Semantics = teams.SuspensionFeatureLevel - 1
 	for _, suspended := range []bool{false, true} {
 		put := fsm.PutAgent{ID: "ana", Name: "Ana", Suspended: &suspended}
-		if err := agentResource.prepare(&api{cluster: m}, &put); err != nil || (put.Suspended != nil) != suspended {
+		if err := teams.AgentResource.Prepare(&rest.API{Cluster: m}, &put); err != nil || (put.Suspended != nil) != suspended {
 			t.Errorf("suspended %t: %+v, %v", suspended, put, err)
 		}
 	}

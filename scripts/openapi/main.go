@@ -5,7 +5,7 @@
 //
 //	go run -tags openapi ./scripts/openapi
 //
-// The generator is in httpapi/openapi_*.go, because it reads that package's unexported tables.
+// The generator is in httpapi/internal/openapi.
 // The build tag keeps it out of the rondo binary.
 package main
 

@@ -1,0 +1,302 @@
+package httpapi
+
+import (
+	"context"
+	"fmt"
+	"net/http"
+	"path/filepath"
+	"reflect"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/collation"
+	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/httpapi/auth/keyring"
+	"github.com/rondohq/rondo/httpapi/internal/rest"
+)
+
+// A fakeCluster is a Cluster of one: the real state, and a clock that a test turns.
+type fakeCluster struct {
+	view  *store.State // the last that somebody asked for
+	mu    sync.Mutex
+	state *store.State
+	nowMs int64
+
+	lendsItself bool // as a quiet node does; for one caller at a time
+
+	lose    bool          // the next Propose is carried out and its answer lost
+	fail    error         // of the next Propose or Read
+	hold    chan struct{} // if not nil, Propose says so on waiting and waits for it; set while nothing runs
+	waiting chan struct{}
+
+	holdReads bool            // Read is held, too
+	changed   chan struct{}   // closed at the next entry
+	note      func(fsm.Entry) // is told of each, if not nil
+
+	awaiting  chan struct{} // if not nil, Await says so before it waits
+	impatient bool          // Await does not wait
+	age       time.Duration
+
+	nodes  []NodeStatus
+	checks []Check
+	dead   error
+}
+
+func newFakeCluster(t testing.TB) *fakeCluster {
+	t.Helper()
+	m := &fakeCluster{state: store.NewState(), changed: make(chan struct{}), nowMs: time.Date(2026, 11, 21, 9, 0, 0, 0, time.UTC).UnixMilli()}
+	begin := fsm.BeginTerm{Node: "n1", Term: 1, Semantics: store.Semantics, Collation: collation.Version, ClusterID: "test"}
+	m.apply(fsm.NewItem(begin, "system:node", "", store.IdempotencyKey{Source: store.KeyMinted, Text: "begin"}))
+	m.apply(fsm.NewItem(fsm.AnnounceNode{ID: "n1", HTTP: "127.0.0.1:4600", Cluster: "127.0.0.1:4601", Version: "test", Semantics: 1},
+		"system:node", "", store.IdempotencyKey{Source: store.KeyMinted, Text: "announce"}))
+	return m
+}
+
+// Now implements virtualClock.
+func (m *fakeCluster) Now() time.Time {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return time.UnixMilli(m.nowMs)
+}
+
+// apply writes an entry, a hundredth of a second after the one before.
+func (m *fakeCluster) apply(items ...fsm.Item) []store.Outcome {
+	m.nowMs += 10
+	return m.applyNow(items...)
+}
+
+func (m *fakeCluster) applyNow(items ...fsm.Item) []store.Outcome {
+	for i := range items {
+		items[i].NotAfterMs = m.nowMs + store.MintedKeyLifeMs
+	}
+	entry, err := fsm.DecodeEntry(fsm.EncodeEntry(fsm.Entry{MinSemantics: 1, TimeMs: m.nowMs, Items: items}))
+	if err != nil {
+		panic(err)
+	}
+	if m.note != nil {
+		m.note(entry)
+	}
+	outcomes, err := fsm.Apply(m.state, m.state.Index+1, entry)
+	if err != nil {
+		panic(err)
+	}
+	close(m.changed)
+	m.changed = make(chan struct{})
+	return outcomes
+}
+
+// advanceTime lets time go by as a leader would: an entry at each moment that is due.
+func (m *fakeCluster) advanceTime(d time.Duration) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	end := m.nowMs + d.Milliseconds()
+	for {
+		due, ok := m.state.NextDue()
+		if !ok || due > end {
+			break
+		}
+		m.nowMs = max(m.nowMs, due)
+		m.applyNow()
+	}
+	m.nowMs = end
+}
+
+func (m *fakeCluster) failure() error {
+	err := m.fail
+	m.fail = nil
+	return err
+}
+
+// awaitRelease waits until the test lets a call go on.
+func (m *fakeCluster) awaitRelease(ctx context.Context) error {
+	m.waiting <- struct{}{}
+	select {
+	case <-m.hold:
+		return nil
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+}
+
+func (m *fakeCluster) Propose(ctx context.Context, it fsm.Item) (store.Outcome, uint64, error) {
+	if m.hold != nil {
+		if err := m.awaitRelease(ctx); err != nil {
+			return store.Outcome{}, 0, err
+		}
+	}
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if err := m.failure(); err != nil {
+		return store.Outcome{}, 0, err
+	}
+	out := m.apply(it)[0]
+	if m.lose {
+		m.lose = false
+		return store.Outcome{}, 0, unavailableError{"deadline", rest.OutcomeUnknown, 0}
+	}
+	return out, m.state.Index, nil
+}
+
+// ProposeInOrder writes one entry, as a leader does with a sequence.
+func (m *fakeCluster) ProposeInOrder(ctx context.Context, items []fsm.Item, reported func(store.Outcome, uint64, error)) {
+	outcomes, index, err := m.proposeAll(ctx, items)
+	for _, out := range outcomes {
+		reported(out, index, err)
+	}
+}
+
+func (m *fakeCluster) proposeAll(ctx context.Context, items []fsm.Item) ([]store.Outcome, uint64, error) {
+	none := make([]store.Outcome, len(items))
+	if m.hold != nil {
+		if err := m.awaitRelease(ctx); err != nil {
+			return none, 0, err
+		}
+	}
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if err := m.failure(); err != nil {
+		return none, 0, err
+	}
+	outcomes := m.apply(items...)
+	if m.lose {
+		m.lose = false
+		return none, 0, unavailableError{"deadline", rest.OutcomeUnknown, 0}
+	}
+	return outcomes, m.state.Index, nil
+}
+
+func (m *fakeCluster) Read(ctx context.Context, stale bool, minIndex uint64) (*store.State, error) {
+	if m.holdReads {
+		if err := m.awaitRelease(ctx); err != nil {
+			return nil, err
+		}
+	}
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if !stale {
+		if err := m.failure(); err != nil {
+			return nil, err
+		}
+		m.applyNow() // the fence
+	}
+	if minIndex > m.state.Index {
+		return nil, unavailableError{"deadline", rest.OutcomeRejected, time.Second}
+	}
+	return m.state.Clone(), nil
+}
+
+func (m *fakeCluster) Applied() uint64 {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return m.state.Index
+}
+
+func (m *fakeCluster) Await(ctx context.Context, index uint64) error {
+	for {
+		m.mu.Lock()
+		if m.state.Index >= index {
+			m.mu.Unlock()
+			return nil
+		}
+		changed, impatient := m.changed, m.impatient
+		m.mu.Unlock()
+		if impatient {
+			return context.DeadlineExceeded
+		}
+		if m.awaiting != nil {
+			m.awaiting <- struct{}{}
+		}
+		select {
+		case <-changed:
+		case <-ctx.Done():
+			return ctx.Err()
+		}
+	}
+}
+
+func (m *fakeCluster) Age() time.Duration { return m.age }
+
+// View returns the view that was made last, if it is new enough, as a node does.
+func (m *fakeCluster) View(index uint64) *store.State {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if index > m.state.Index {
+		panic(fmt.Sprintf("a view of %d was asked for at %d", index, m.state.Index))
+	}
+	if index == 0 || m.view == nil || m.view.Index < index {
+		m.view = m.state.Clone()
+	}
+	return m.view
+}
+
+// Borrow spoils a state that is given back, so that whoever still looks at it fails. A table that
+// was taken out of it before is not spoiled.
+func (m *fakeCluster) Borrow(index uint64) (*store.State, func()) {
+	if m.lendsItself {
+		return m.state, func() {}
+	}
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if index > m.state.Index {
+		panic(fmt.Sprintf("a view of %d was asked for at %d", index, m.state.Index))
+	}
+	lent := m.state.Clone()
+	return lent, func() { reflect.ValueOf(lent).Elem().SetZero() }
+}
+
+func (m *fakeCluster) Copy() *store.State {
+	if m.hold != nil {
+		m.waiting <- struct{}{}
+		<-m.hold
+	}
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return m.state.Clone()
+}
+
+func (m *fakeCluster) Changed() <-chan struct{} {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return m.changed
+}
+
+func (m *fakeCluster) Nodes(context.Context) ([]NodeStatus, error) { return m.nodes, nil }
+func (m *fakeCluster) Health() []Check                             { return m.checks }
+func (m *fakeCluster) Alive() error                                { return m.dead }
+func (m *fakeCluster) Upgrade() Upgrade                            { return UpgradeOf(true, store.Semantics, "", 0) }
+
+// unavailableError is an Unavailable.
+type unavailableError struct {
+	code, outcome string
+	retry         time.Duration
+}
+
+func (t unavailableError) Error() string             { return "trouble: " + t.code }
+func (t unavailableError) Code() string              { return t.code }
+func (t unavailableError) Outcome() string           { return t.outcome }
+func (t unavailableError) RetryAfter() time.Duration { return t.retry }
+
+func newHandler(t testing.TB, m *fakeCluster) http.Handler {
+	t.Helper()
+	h, err := New(Options{Cluster: m, Version: "test", Presets: onePreset{}, Trust: Trust{Keys: newTestKeys(t)}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return h
+}
+
+// newTestKeys is what secrets are encrypted with in tests.
+func newTestKeys(t testing.TB) *keyring.Keys {
+	t.Helper()
+	keys, err := keyring.Read(filepath.Join(t.TempDir(), "secrets.key"))
+	if err == nil {
+		_, err = keys.Add(keyring.Prefix + strings.Repeat("a", 52)) // always the same, so that its name in the contract is
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	return keys
+}

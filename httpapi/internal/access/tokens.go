@@ -1,0 +1,123 @@
+package access
+
+import (
+	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/httpapi/internal/render"
+	"github.com/rondohq/rondo/httpapi/internal/rest"
+)
+
+var tokenResource = rest.Resource[store.TokenID, store.TokenHandle, store.Token, tokenView, fsm.PutToken]{
+	Kind: store.NounToken,
+	Rows: func(v *store.State) rest.ResourceTable[store.TokenID, store.TokenHandle, store.Token] {
+		return v.Tokens
+	},
+	Key:          func(row store.Token) (store.TokenID, store.TokenHandle) { return row.ID, row.Handle },
+	View:         viewToken,
+	CommandInput: rest.NewCommandInput[fsm.PutToken](),
+	Computed:     []string{"secret", "secrets", "last_used_at"},
+}
+
+const secretText = "`secret` is returned only once, so store it now. If you lose it, exchange the token's secret. If you send `secret_sha256`, no secret is returned."
+
+var tokenRoutes = []rest.Route{
+	{Kind: rest.KindWrite, Method: "PUT", Path: "/v1/tokens/{id}", Permission: "access.write", Action: rest.BodyAction[fsm.PutToken, tokenView](putToken), RouteDoc: rest.RouteDoc{
+		ID: "putToken", Summary: "Create or replace a token", Statuses: rest.OKOrCreated,
+		Description: "A token gives a program the permissions of its role, within its inboxes and teams. " + secretText + " Replacing an existing token keeps its secret.",
+		Rejections:  []store.Reason{store.UnknownReference, store.TooManyTokens, store.NotPermitted, store.UpgradeUnfinished},
+		ExamplePath: "/v1/tokens/gateway", ExampleBody: `{"name":"WhatsApp gateway","role":"connector","secret_sha256":"9f86d081884c7d659a2feaa0c55ad015a3bf4f1b2b0b822cd15d6c15b0f00a08"}`,
+	}},
+	{Kind: rest.KindWrite, Method: "PATCH", Path: "/v1/tokens/{id}", Permission: "access.write", Action: tokenResource.PatchAction(), RouteDoc: rest.RouteDoc{
+		ID: "patchToken", Summary: "Update a token",
+		Description: rest.PatchText,
+		Rejections:  []store.Reason{store.UnknownReference, store.Outdated, store.NotPermitted, store.UpgradeUnfinished},
+		ExamplePath: "/v1/tokens/gateway", ExampleBody: `{"name":"The gateway"}`,
+	}},
+	{Kind: rest.KindRead, Method: "GET", Path: "/v1/tokens/{id}", Permission: "access.read", Action: tokenResource.GetAction(), RouteDoc: rest.RouteDoc{
+		ID: "getToken", Summary: "Get a token",
+		Description: "The secret is never returned, because only its hash is stored.",
+		ExamplePath: "/v1/tokens/gateway",
+	}},
+	{Kind: rest.KindRead, Method: "GET", Path: "/v1/tokens", Permission: "access.read", Query: rest.ListParameters(), Action: tokenResource.ListAction(), RouteDoc: rest.RouteDoc{
+		ID: "listTokens", Summary: "List tokens",
+		Description: "Returns tokens sorted by id.",
+		ExamplePath: "/v1/tokens",
+	}},
+	{Kind: rest.KindWrite, Method: "POST", Path: "/v1/tokens/{id}/exchange", Permission: "access.write", Action: rest.BodyAction[fsm.ExchangeToken, tokenView](rotateToken), RouteDoc: rest.RouteDoc{
+		ID: "exchangeToken", Summary: "Rotate a token's secret",
+		Description: "The old secret stays valid for one day, or for `keep_seconds`, so that you can switch a running program to the new one. " + secretText,
+		Rejections:  []store.Reason{store.NotPermitted, store.UpgradeUnfinished},
+		ExamplePath: "/v1/tokens/gateway/exchange", ExampleBody: `{"secret_sha256":"2c26b46b68ffc68ff99b453c1d30413413422d706483bfa0f98a5e886266e7ae"}`,
+	}},
+	{Kind: rest.KindWrite, Method: "DELETE", Path: "/v1/tokens/{id}", Permission: "access.write", Action: rest.CommandAction[fsm.DeleteToken](tokenResource.RenderChanged), RouteDoc: rest.RouteDoc{
+		ID: "revokeToken", Summary: "Revoke a token",
+		Description: "The token stops working within a second on every node that is in contact with the leader. A partitioned node accepts it for at most one minute.",
+		Rejections:  []store.Reason{store.LastEntry, store.NotPermitted, store.UpgradeUnfinished},
+	}},
+}
+
+// A tokenView is an API token.
+type tokenView struct {
+	ID         store.TokenID               `json:"id"`
+	Name       string                      `json:"name"`
+	Role       *string                     `json:"role"`            // The token's role; null if it uses its agent's role.
+	Agent      *string                     `json:"agent"`           // The agent that the token acts as; null if it acts as itself.
+	ActsFor    bool                        `json:"acts_for_others"` // Whether the token can act for others with the `Rondo-Actor` header.
+	Inboxes    []string                    `json:"inboxes"`         // The inboxes that the token is scoped to. Empty means all.
+	Teams      []string                    `json:"teams"`           // The teams that the token is scoped to. Empty means all.
+	ExpiresAt  render.Timestamp            `json:"expires_at"`      // When the token expires; null if never.
+	Secrets    []render.SecretValidityView `json:"secrets"`         // The validity periods of the token's secrets. There are two during a rotation, and none after the token expires.
+	LastUsedAt render.Timestamp            `json:"last_used_at"`    // When the token was last used, to the hour; null if never.
+	Secret     *string                     `json:"secret"`          // The secret. Returned only in the response that generates it, and null otherwise.
+	Revision   uint64                      `json:"revision"`        // Increases with every change to this resource.
+}
+
+func (v tokenView) RevisionNumber() uint64 { return v.Revision }
+
+func viewToken(v *store.State, row store.Token) tokenView {
+	view := tokenView{ID: row.ID, Name: row.Name, Agent: render.AgentName(v, row.Agent), ActsFor: row.ActsFor, Inboxes: []string{}, Teams: []string{},
+		ExpiresAt: render.FormatTimestamp(row.ExpiresMs), Secrets: []render.SecretValidityView{}, LastUsedAt: render.FormatTimestamp(row.UsedMs), Revision: row.Revision}
+	if row.Agent == 0 {
+		view.Role = render.OrNull(row.Role.String())
+	}
+	for _, h := range row.Inboxes {
+		view.Inboxes = append(view.Inboxes, *render.InboxName(v, h))
+	}
+	for _, h := range row.Teams {
+		view.Teams = append(view.Teams, *render.TeamName(v, h))
+	}
+	for _, s := range row.Secrets {
+		view.Secrets = append(view.Secrets, render.SecretValidityView{Since: render.FormatTimestamp(s.SinceMs), Until: render.FormatTimestamp(s.UntilMs)})
+	}
+	return view
+}
+
+func putToken(a *rest.API, c *rest.Request) (rest.Response, error) {
+	command, err := tokenResource.Decode(c)
+	if err != nil {
+		return rest.Response{}, err
+	}
+	made := rest.GenerateSecret(&command.NewSecret)
+	return rest.ProposeAndRender(a, c, command, func(d rest.Applied) (tokenView, error) { return renderTokenWithSecret(d, made, d.Created) })
+}
+
+func rotateToken(a *rest.API, c *rest.Request) (rest.Response, error) {
+	command, err := rotateTokenInput.Decode(c)
+	if err != nil {
+		return rest.Response{}, err
+	}
+	made := rest.GenerateSecret(&command.NewSecret)
+	return rest.ProposeAndRender(a, c, command, func(d rest.Applied) (tokenView, error) { return renderTokenWithSecret(d, made, true) })
+}
+
+var rotateTokenInput = rest.NewCommandInput[fsm.ExchangeToken]()
+
+// renderTokenWithSecret renders a token with its generated secret. A replay has no secret, because
+// the valid one was generated by the original request.
+func renderTokenWithSecret(d rest.Applied, made string, given bool) (tokenView, error) {
+	view, err := tokenResource.RenderChanged(d)
+	if given && !d.Replayed {
+		view.Secret = render.OrNull(made)
+	}
+	return view, err
+}

@@ -1,0 +1,23 @@
+// Package batch serves the requests that contain other requests.
+//
+// A batch (batch.go) streams independent writes, in order. A change set (change_set.go) applies
+// several writes atomically. A preset (presets.go) produces a change set.
+package batch
+
+import "github.com/rondohq/rondo/httpapi/internal/rest"
+
+// RouteGroups are the routes of this package, by subject. Package httpapi puts them in order.
+type RouteGroups struct {
+	Changes []rest.Route
+	Batch   []rest.Route
+	Presets []rest.Route
+}
+
+// Routes returns the routes of this package. The caller must not change them.
+func Routes() RouteGroups {
+	return RouteGroups{
+		Changes: changeRoutes,
+		Batch:   batchRoutes,
+		Presets: presetRoutes,
+	}
+}

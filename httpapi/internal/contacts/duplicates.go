@@ -1,0 +1,71 @@
+package contacts
+
+import (
+	"cmp"
+	"net/url"
+	"slices"
+
+	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/httpapi/internal/render"
+	"github.com/rondohq/rondo/httpapi/internal/rest"
+)
+
+var duplicateRoutes = []rest.Route{
+	{Kind: rest.KindRead, Method: "GET", Path: "/v1/doubles", Permission: "contacts.read", Query: []string{"limit", "page_token"}, Action: rest.ListAction[duplicateView](listDuplicates), RouteDoc: rest.RouteDoc{
+		ID: "listDoubles", Summary: "List duplicate contacts", Tag: "contacts",
+		Description: "Returns groups of contacts that have the same address in different formats, sorted by address. Duplicates " +
+			"predate address normalisation; no new ones are created. Until you merge them, a message goes to the contact " +
+			"with the exact same format, or else to one that was saved explicitly. If any of them is blocked, the message " +
+			"is blocked. To merge them, use `POST /v1/contacts/{id}/merge`.",
+		ExamplePath: "/v1/doubles",
+	}},
+}
+
+// A duplicateView is an address shared by several contacts.
+type duplicateView struct {
+	Address  string               `json:"address"`  // The normalised address.
+	Keep     string               `json:"keep"`     // The id of the recommended contact to merge the others into.
+	Contacts []render.ContactView `json:"contacts"` // Up to 64 contacts, oldest first.
+}
+
+func listDuplicates(a *rest.API, c *rest.Request) (rest.Response, error) {
+	l, v, err := rest.BeginList(a, c, 1)
+	if err != nil {
+		return rest.Response{}, err
+	}
+	after := ""
+	if l.After != nil {
+		if after, err = url.PathUnescape(l.After[0]); err != nil {
+			return rest.Response{}, rest.InvalidPageTokenProblem()
+		}
+	}
+	return rest.OKResponse(v, rest.BuildPage(l.Limit, rest.PageSource[store.Double]{
+		Rows:  v.Contacts.Doubles(after),
+		Token: func(d store.Double) rest.PageToken { return l.Token(url.PathEscape(d.Address)) },
+		View: func(d store.Double) (any, int) {
+			view := duplicateView{Address: d.Address, Keep: string(bestMergeTarget(d.Contacts).ID)}
+			for _, row := range d.Contacts {
+				view.Contacts = append(view.Contacts, render.ViewContact(v, row))
+			}
+			return view, len(d.Contacts)
+		},
+	}))
+}
+
+// bestMergeTarget returns the best merge target. It prefers a known contact, then one with an
+// owner, then the oldest.
+func bestMergeTarget(contacts []store.Contact) store.Contact {
+	worth := func(c store.Contact) int {
+		n := 0
+		if c.Known {
+			n += 2
+		}
+		if c.Owner != 0 {
+			n++
+		}
+		return n
+	}
+	return slices.MaxFunc(contacts, func(a, b store.Contact) int {
+		return cmp.Or(cmp.Compare(worth(a), worth(b)), cmp.Compare(b.Handle, a.Handle))
+	})
+}

@@ -1,0 +1,213 @@
+package contacts
+
+import (
+	"fmt"
+	"iter"
+	"math"
+	"slices"
+	"strconv"
+	"strings"
+	"unicode/utf8"
+
+	"github.com/rondohq/rondo/fsm/fold"
+	"github.com/rondohq/rondo/fsm/input/filter"
+	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/httpapi/internal/render"
+	"github.com/rondohq/rondo/httpapi/internal/rest"
+	"github.com/rondohq/rondo/httpapi/internal/strictjson"
+)
+
+// A contactFilter adds the conditions that the contact indexes do not cover.
+type contactFilter struct {
+	store.ContactsWhere
+	unownedIn *store.State // if set, only contacts that have no owner, or one who is deleted in this state
+	followed  store.AnyOf[store.ContactHandle]
+}
+
+func (w contactFilter) matches(row store.Contact) bool {
+	if w.unownedIn != nil {
+		if owner, owned := w.unownedIn.Agents.Get(row.Owner); owned && !owner.Removed {
+			return false
+		}
+	}
+	return w.Matches(row) && w.followed.Has(row.Handle)
+}
+
+// parseContactFilter parses the contact list filters, except address and q.
+func parseContactFilter(v *store.State, q rest.QueryParams) (w contactFilter, filtered bool, err error) {
+	var fieldErrors []strictjson.FieldError
+	flag := func(name string) *bool {
+		text, given := q[name]
+		if !given {
+			return nil
+		}
+		filtered = true
+		value, err := strconv.ParseBool(text)
+		if err != nil || text != "true" && text != "false" {
+			fieldErrors = append(fieldErrors, strictjson.QueryError(name, "unknown_value", fmt.Sprintf("must be true or false, not %q", strictjson.TruncateInput(text))))
+		}
+		return &value
+	}
+	word := func(name string) string {
+		text, given := q[name]
+		filtered = filtered || given
+		if given && text == "" {
+			fieldErrors = append(fieldErrors, strictjson.QueryError(name, "required", "must not be empty; set a value or omit the parameter"))
+		}
+		return text
+	}
+	w.ContactsWhere = store.ContactsWhere{Known: flag("known"), Blocked: flag("blocked"), Tag: word("tag"), Language: word("language"), Region: word("region")}
+	if len(fieldErrors) > 0 {
+		return w, filtered, rest.ValidationProblem(fieldErrors...)
+	}
+	if id, given := q["owner"]; given {
+		switch row, ok := store.EverAgent(v, store.AgentID(id)); {
+		case id == filter.None && (!ok || row.Removed):
+			w.unownedIn = v
+		case !ok:
+			return w, true, rest.UnknownFilterError(v, "owner", "agent", id)
+		default:
+			w.Owner = row.Handle
+		}
+		filtered = true
+	}
+	if id, given := q["follower"]; given {
+		row, ok := v.Agents.ByID(store.AgentID(id))
+		if !ok {
+			return w, true, rest.UnknownFilterError(v, "follower", "agent", id)
+		}
+		w.followed, filtered = store.OneOf(slices.Collect(v.Followers.FollowedBy(row.Handle, 0))...), true
+	}
+	return w, filtered, nil
+}
+
+// listContacts lists contacts by id. Filtered lists use creation order, which is the order of
+// the indexes.
+func listContacts(a *rest.API, c *rest.Request) (rest.Response, error) {
+	l, v, err := rest.BeginList(a, c, 1)
+	if err != nil {
+		return rest.Response{}, err
+	}
+	where, filtered, err := parseContactFilter(v, c.Query)
+	if err != nil {
+		return rest.Response{}, err
+	}
+	if address, given := c.Query["address"]; given {
+		// Addresses are unique. An unknown address is not an error, because the customer may not
+		// have written yet.
+		list := render.ListView{Items: []any{}}
+		if row, found := rest.FindContactByAddress(v, address); found && l.After == nil && where.matches(row) {
+			list.Items = append(list.Items, render.ViewContact(v, row))
+		}
+		return rest.OKResponse(v, list)
+	}
+	q, searched := c.Query["q"]
+	if searched && (strings.TrimSpace(q) == "" || utf8.RuneCountInString(q) > store.MaxNameRunes || !utf8.ValidString(q)) {
+		return rest.Response{}, rest.ValidationProblem(strictjson.QueryError("q", "out_of_range", "must be a name, address or id prefix of 1 to "+strconv.Itoa(store.MaxNameRunes)+" characters"))
+	}
+	filtered = filtered || searched
+	switch {
+	case !filtered && l.Sort != rest.SortCreatedAt:
+		return ContactResource.ListWhere(c, v, l, nil)
+	case l.Sort == rest.SortID:
+		return rest.Response{}, rest.ValidationProblem(strictjson.QueryError("sort", "unexpected", "filtered results are sorted by creation time; omit sort, or use created_at or -created_at"))
+	}
+	after, err := l.AfterNumbers()
+	if err != nil {
+		return rest.Response{}, err
+	}
+	start := store.ContactHandle(0)
+	if l.Descending {
+		start = math.MaxUint64
+	}
+	if after != nil {
+		start = store.ContactHandle(after[0])
+	}
+	sought, rows := ParseContactSearch(v, q), v.Contacts.Walk(where.ContactsWhere, start, l.Descending)
+	if where.followed != nil {
+		rows = CandidateContacts(v, where.followed, start, l.Descending)
+	} else if searched {
+		if found, few := sought.Candidates(v); few {
+			rows = CandidateContacts(v, found, start, l.Descending)
+		}
+	}
+	return rest.OKResponse(v, rest.BuildPage(l.Limit, rest.PageSource[store.Contact]{
+		Rows: rows, Keep: func(row store.Contact) bool { return where.matches(row) && sought.Matches(row) },
+		Token: func(row store.Contact) rest.PageToken { return l.NumericToken(uint64(row.Handle)) }, View: ContactResource.ItemRenderer(v),
+	}))
+}
+
+// maxSearchCandidates limits the candidates that a search sorts. With more matches, scanning all
+// contacts is faster.
+const maxSearchCandidates = 5000
+
+// A contactSearch is a parsed contact search query.
+type contactSearch struct {
+	text      string   // folded: see fold.Text
+	addresses []string // possible prefixes of a normalised address
+}
+
+// ParseContactSearch parses the text of a contact search.
+func ParseContactSearch(v *store.State, text string) contactSearch {
+	how := rest.InboxAddressRules(v, "")
+	s := contactSearch{fold.Text(strings.TrimSpace(text)), append([]string{how.Form(text)}, how.Beginnings(text)...)}
+	if s.text != s.addresses[0] {
+		s.addresses = append(s.addresses, s.text)
+	}
+	return s
+}
+
+// Matches reports whether the query is a prefix of a word in the contact's name, of its id, or of
+// one of its addresses in any format.
+func (s contactSearch) Matches(row store.Contact) bool {
+	if s.text == "" {
+		return true
+	}
+	name := strings.Join(strings.Fields(fold.Text(row.Name)), " ")
+	if strings.HasPrefix(name, s.text) || strings.Contains(name, " "+s.text) || strings.HasPrefix(fold.Text(string(row.ID)), s.text) {
+		return true
+	}
+	for i, written := range row.Addresses {
+		normal := row.Normal(i)
+		if strings.HasPrefix(fold.Text(written), s.text) || strings.HasPrefix(fold.Text(normal), s.text) ||
+			slices.ContainsFunc(s.addresses, func(begin string) bool { return strings.HasPrefix(normal, begin) }) {
+			return true
+		}
+	}
+	return false
+}
+
+// Candidates returns the contacts that may match, in creation order. few is false if there are
+// more than maxSearchCandidates.
+func (s contactSearch) Candidates(v *store.State) (found []store.ContactHandle, few bool) {
+	word, _, _ := strings.Cut(s.text, " ")
+	rowsRead := 0
+	for handle := range v.Contacts.Beginning(word, s.addresses) {
+		if rowsRead++; rowsRead > maxSearchCandidates {
+			return nil, false
+		}
+		found = append(found, handle)
+	}
+	slices.Sort(found)
+	return slices.Compact(found), true
+}
+
+// CandidateContacts yields the candidates that follow after, or precede it if falling.
+func CandidateContacts(v *store.State, found []store.ContactHandle, after store.ContactHandle, descending bool) iter.Seq[store.Contact] {
+	return func(yield func(store.Contact) bool) {
+		at, there := slices.BinarySearch(found, after)
+		rest := found[at:]
+		switch {
+		case descending:
+			rest = slices.Clone(found[:at])
+			slices.Reverse(rest)
+		case there:
+			rest = rest[1:]
+		}
+		for _, handle := range rest {
+			if row, ok := v.Contacts.Get(handle); ok && !yield(row) {
+				return
+			}
+		}
+	}
+}

@@ -1,0 +1,84 @@
+package conversations
+
+import (
+	"cmp"
+	"math"
+	"slices"
+
+	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/httpapi/internal/rest"
+	"github.com/rondohq/rondo/httpapi/internal/strictjson"
+)
+
+// maxDeadlineSteps limits the scan for one page that filters or sorts by deadline. Deadlines have no
+// index, so it allows for as many conversations as a count does.
+const maxDeadlineSteps = StepsPerCount * MaxUpTo
+
+// noDeadline sorts after every deadline.
+const noDeadline = math.MaxUint64
+
+// A deadlinePosition is a position in the order by deadline.
+type deadlinePosition struct {
+	dueMs  uint64
+	handle store.ConversationHandle
+}
+
+func (p deadlinePosition) compare(other deadlinePosition) int {
+	return cmp.Or(cmp.Compare(p.dueMs, other.dueMs), cmp.Compare(p.handle, other.handle))
+}
+
+// A deadlineReader yields the conversations that await a reply by deadline, and then the
+// others in opening order.
+type deadlineReader struct {
+	v       *store.State
+	waiting []deadlinePosition // sorted; all after at
+	others  *store.Selection
+	at      deadlinePosition
+}
+
+func selectByDeadline(v *store.State, w store.Where, after []uint64) (*deadlineReader, error) {
+	r := &deadlineReader{v: v}
+	if after != nil {
+		r.at = deadlinePosition{after[0], store.ConversationHandle(after[1])}
+	}
+	others := w
+	others.Deadline = w.Deadline.And(store.OneOf(0, store.DeadlineMissed, store.DeadlineMet))
+	if len(others.Deadline) == 0 {
+		others.Assignee = store.OneOf[store.AgentHandle]() // also matches nothing, but needs no scan
+	}
+	if r.at.dueMs == noDeadline {
+		r.others = store.Select(v, others, r.at.handle, false, maxDeadlineSteps)
+		return r, nil
+	}
+	r.others = store.Select(v, others, 0, false, maxDeadlineSteps)
+
+	w.Deadline = w.Deadline.And(store.OneOf(store.DeadlineDue, store.DeadlineBreached))
+	w.Status = w.Status.And(store.OneOf(store.StatusOpen, store.StatusSnoozed)) // the clock runs in no other status
+	rows := store.Select(v, w, 0, false, maxDeadlineSteps)
+	for row, ok := rows.Next(); ok; row, ok = rows.Next() {
+		if at := (deadlinePosition{uint64(row.Response.DueMs), row.Handle}); at.compare(r.at) > 0 {
+			r.waiting = append(r.waiting, at)
+		}
+	}
+	if rows.Cut() {
+		return nil, rest.ValidationProblem(strictjson.QueryError("sort", "too_many", "too many open conversations match to sort them by deadline; add a filter such as team or inbox"))
+	}
+	slices.SortFunc(r.waiting, deadlinePosition.compare)
+	return r, nil
+}
+
+// Next implements conversationReader.
+func (r *deadlineReader) Next() (store.Conversation, bool) {
+	if len(r.waiting) > 0 {
+		r.at, r.waiting = r.waiting[0], r.waiting[1:]
+		return r.v.Conversations.Get(r.at.handle)
+	}
+	row, ok := r.others.Next()
+	r.at = deadlinePosition{noDeadline, r.others.At()}
+	return row, ok
+}
+
+// Cut implements conversationReader.
+func (r *deadlineReader) Cut() bool { return r.others.Cut() }
+
+func (r *deadlineReader) position() []uint64 { return []uint64{r.at.dueMs, uint64(r.at.handle)} }

@@ -1,0 +1,123 @@
+package conversations
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/rondohq/rondo/fsm/query/explain"
+	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/httpapi/internal/render"
+	"github.com/rondohq/rondo/httpapi/internal/rest"
+	"github.com/rondohq/rondo/httpapi/internal/strictjson"
+)
+
+// A story is a conversation's timeline: everything that happened to it, in order and in plain
+// language. The sentences can change at any time, so programs use the structured fields.
+
+// maxTimelineEntries limits a timeline to its newest entries.
+const maxTimelineEntries = 500
+
+// A TimelineView is a conversation's timeline.
+type TimelineView struct {
+	Conversation store.ConversationID `json:"conversation"`
+	Moments      []timelineEntryView  `json:"moments"`             // The entries, oldest first.
+	Truncated    bool                 `json:"truncated,omitempty"` // Whether older entries were omitted or are no longer retained.
+}
+
+// A timelineEntryView is one entry in a timeline.
+type timelineEntryView struct {
+	ID       string           `json:"id"` // The event's id, as in `/v1/events`.
+	At       render.Timestamp `json:"at"` // When the event happened, in cluster time.
+	atMs     int64            // At in Unix milliseconds
+	Event    string           `json:"event"`         // The event type, as in `/v1/events`.
+	Actor    string           `json:"actor"`         // The actor who caused the event.
+	Sentence string           `json:"sentence"`      // A plain-language description.
+	Rule     *string          `json:"rule"`          // The rule that caused the event, or whose run it reports.
+	Edition  *uint64          `json:"rule_revision"` // The rule's published version.
+	// How a rule run ended. `done`: it completed. `failed`: it skipped a step that could not be
+	// performed. `too_many_steps`: it exceeded the limit on steps without a wait, on steps per
+	// triggering event, or on waits. `too_deep`: rules triggered each other too many times.
+	// `too_many_rounds`: rules snoozed the conversation 100 times in a row with no other
+	// activity. `already_running`: an earlier run of the rule was waiting. `too_many_runs`: the
+	// limit on waiting runs was reached. `decided_by_person`: a person decided otherwise.
+	// `removed`: the rule was deleted. `ended`: a person ended the run. Also
+	// `conversation_closed`, `webhook_failed` and `webhook_not_allowed`.
+	Outcome  *string              `json:"outcome"`
+	Note     *string              `json:"note,omitempty"` // The text of a note, or its id if it was added without text.
+	Decision *render.DecisionView `json:"decision"`       // The decision, as returned by `GET /v1/decisions/{id}`.
+}
+
+func getTimeline(a *rest.API, c *rest.Request) (rest.Response, error) {
+	plain, err := wantsPlainText(c)
+	if err != nil {
+		return rest.Response{}, err
+	}
+	v, err := a.ReadState(c)
+	if err != nil {
+		return rest.Response{}, err
+	}
+	row, ok := rest.FindVisibleConversation(c, v, c.Path["id"])
+	if !ok {
+		return rest.Response{}, rest.ConversationNotFound(c, v, c.Path["id"])
+	}
+	timeline := viewTimeline(v, row)
+	if plain {
+		return rest.OKResponse(v, timeline.plainText())
+	}
+	return rest.OKResponse(v, timeline)
+}
+
+// wantsPlainText reports whether the request asks for plain text instead of JSON.
+func wantsPlainText(c *rest.Request) (bool, error) {
+	how, given := c.Query["text"]
+	if given && how != "" && how != "true" {
+		return false, rest.ValidationProblem(strictjson.QueryError("text", "unknown_value", fmt.Sprintf("%q is not valid; use text without a value, or omit it", strictjson.TruncateInput(how))))
+	}
+	return given, nil
+}
+
+func viewTimeline(v *store.State, row store.Conversation) TimelineView {
+	timeline := TimelineView{Conversation: row.ID, Moments: []timelineEntryView{}, Truncated: store.Truncated(v, row)}
+	for rec := range v.History(row) {
+		if len(timeline.Moments) == maxTimelineEntries {
+			timeline.Truncated = true
+			break
+		}
+		timeline.Moments = append(timeline.Moments, viewTimelineEntry(v, rec))
+	}
+	slices.Reverse(timeline.Moments)
+	return timeline
+}
+
+func viewTimelineEntry(v *store.State, rec store.Record) timelineEntryView {
+	m := timelineEntryView{
+		ID: rec.ID.String(), At: render.FormatTimestamp(rec.TimeMs), atMs: rec.TimeMs, Event: rec.Event.String(), Actor: rec.Actor,
+		Sentence: explain.Moment(v, rec), Outcome: render.OrNull(rec.Outcome),
+	}
+	if rec.Event == store.ConversationNoted {
+		m.Note = render.OrNull(cmp.Or(rec.Reason, rec.Note))
+	}
+	if rule, ok := v.Rules.Get(rec.Rule); ok {
+		m.Rule, m.Edition = render.OrNull(rule.ID), &rec.Edition
+	}
+	if rec.Decision != nil {
+		decision := render.ViewDecision(v, rec)
+		m.Decision = &decision
+	}
+	return m
+}
+
+// plainText renders the timeline with one line per entry.
+func (s TimelineView) plainText() string {
+	var b strings.Builder
+	fmt.Fprintf(&b, "Conversation %s\n", s.Conversation)
+	if s.Truncated {
+		b.WriteString("Older entries are omitted.\n")
+	}
+	for _, m := range s.Moments {
+		fmt.Fprintf(&b, "%s  %s\n", explain.Time(m.atMs), m.Sentence)
+	}
+	return b.String()
+}

@@ -1,0 +1,248 @@
+package events
+
+import (
+	"context"
+	"iter"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/httpapi/internal/rest"
+)
+
+const (
+	// feedPollInterval is the minimum interval between polls of the state. Each poll clones the state,
+	// which slows later writes slightly, so there are at most 50 per second regardless of load.
+	feedPollInterval = 20 * time.Millisecond
+
+	// Streams are woken in groups of StreamsPerGroup, wakePause apart. Waking thousands at once
+	// would stall other requests. At the default stream limit, each event arrives within 200 ms.
+	// With thousands of streams, each write carries about half a second of events.
+	StreamsPerGroup = 64
+	wakePause       = 20 * time.Millisecond
+
+	// With busyEvents or more in one poll, the pauses are up to doubled, provided that all
+	// groups are still woken within busyRound. Halving the writes leaves more CPU for requests.
+	busyEvents = 1000
+	busyRound  = time.Second
+
+	// maxSharedRecords limits the records that are read once for all streams. Beyond it, each stream
+	// reads for itself. A busy cluster produces this many in two seconds, and waking thousands
+	// of streams takes one.
+	maxSharedRecords = 16384
+)
+
+// An EventFeed polls for new events for all of a node's streams, so that they share one view and
+// one rendering. It is idle while there are no streams.
+type EventFeed struct {
+	Cluster rest.Cluster
+
+	mu      sync.Mutex
+	streams int
+	groups  []*streamGroup
+	screens map[store.AgentHandle]int // number of streams following each agent
+	newest  *EventBatch               // nil while there is no stream
+	stop    context.CancelFunc
+}
+
+// A streamGroup is a group of streams that are woken together.
+type streamGroup struct {
+	streams int
+	newest  *EventBatch
+	next    chan struct{} // closed when newest is replaced
+}
+
+// An EventBatch is the immutable result of one poll: a view and its new events. A stream holds it
+// only while copying from it, so a slow client does not pin old views.
+type EventBatch struct {
+	view   *store.State
+	after  store.RecordID              // events start after this record
+	last   store.RecordID              // and end with this one, the view's newest
+	events []*feedEvent                // nil: too many, so read from the view
+	About  map[store.AgentHandle][]int // indexes into events, by agent
+}
+
+// candidatesFor yields the events that may match f. Most streams follow one agent and can skip the
+// events of all others.
+func (n *EventBatch) candidatesFor(f *eventFilter) iter.Seq[*feedEvent] {
+	return func(yield func(*feedEvent) bool) {
+		agent := f.followedAgent()
+		if agent == 0 {
+			for _, e := range n.events {
+				if !yield(e) {
+					return
+				}
+			}
+			return
+		}
+		for _, i := range n.About[agent] {
+			if !yield(n.events[i]) {
+				return
+			}
+		}
+	}
+}
+
+// Add appends a record's event and indexes it.
+func (n *EventBatch) Add(rec store.Record) {
+	at := len(n.events)
+	n.events = append(n.events, newFeedEvent(n.view, rec))
+	for agent := range agentsInRecord(rec) {
+		if places := n.About[agent]; len(places) == 0 || places[len(places)-1] != at {
+			n.About[agent] = append(places, at)
+		}
+	}
+}
+
+// Join registers a stream that follows agent, or 0 for none. Call it before now, and call leave
+// with the same agent afterwards.
+func (f *EventFeed) Join(agent store.AgentHandle) *streamGroup {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.streams++
+	if f.streams == 1 {
+		ctx, cancel := context.WithCancel(context.Background())
+		v := f.Cluster.View(0)
+		f.newest, f.groups, f.stop = &EventBatch{view: v, after: v.Records.Newest(), last: v.Records.Newest()}, nil, cancel
+		f.screens = map[store.AgentHandle]int{}
+		go f.run(ctx)
+	}
+	f.screens[agent]++
+	for _, c := range f.groups {
+		if c.streams < StreamsPerGroup {
+			c.streams++
+			return c
+		}
+	}
+	c := &streamGroup{streams: 1, newest: f.newest, next: make(chan struct{})}
+	f.groups = append(f.groups, c)
+	return c
+}
+
+// Leave unregisters a stream that Join registered.
+func (f *EventFeed) Leave(c *streamGroup, agent store.AgentHandle) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	c.streams--
+	f.streams--
+	if f.screens[agent]--; f.screens[agent] == 0 {
+		delete(f.screens, agent)
+	}
+	if f.streams == 0 {
+		f.stop()
+		f.newest = nil
+	}
+}
+
+// latest returns a group's latest news, and a channel that is closed when it is replaced.
+func (f *EventFeed) latest(c *streamGroup) (*EventBatch, <-chan struct{}) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	return c.newest, c.next
+}
+
+// run polls until the last stream has left.
+func (f *EventFeed) run(ctx context.Context) {
+	for {
+		changed := f.Cluster.Changed()
+		if !f.publishNewEvents(ctx, f.Cluster.View(0)) {
+			return
+		}
+		rest.SleepUnlessCanceled(ctx, feedPollInterval)
+		select {
+		case <-changed:
+		case <-ctx.Done():
+			return
+		}
+	}
+}
+
+// publishNewEvents publishes any new events, and reports whether to continue.
+func (f *EventFeed) publishNewEvents(ctx context.Context, v *store.State) bool {
+	f.mu.Lock()
+	before := f.newest
+	f.mu.Unlock()
+	if ctx.Err() != nil || before == nil {
+		return false
+	}
+	newest := v.Records.Newest()
+	if newest.Compare(before.last) <= 0 {
+		return true
+	}
+	n := &EventBatch{view: v, after: before.last, last: newest, About: map[store.AgentHandle][]int{}}
+	for rec := range v.Records.From(NextRecordID(before.last)) {
+		if len(n.events) == maxSharedRecords {
+			n.events = nil
+			break
+		}
+		n.Add(rec)
+	}
+	followed, groups := f.FollowedEvents(n)
+	for _, at := range followed {
+		n.events[at].prepare()
+	}
+	between := wakeDelay(groups, len(n.events))
+	for i := 0; f.wakeGroup(ctx, n, i); i++ {
+		rest.SleepUnlessCanceled(ctx, between)
+	}
+	return ctx.Err() == nil
+}
+
+// FollowedEvents returns the sorted indexes of the events about followed agents, and the number of
+// groups. The feed renders those events itself, in order, which improves memory locality and
+// keeps the stacks of thousands of streams small.
+func (f *EventFeed) FollowedEvents(n *EventBatch) (places []int, groups int) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	for agent, about := range n.About {
+		if agent != 0 && f.screens[agent] > 0 && n.events != nil {
+			places = append(places, about...)
+		}
+	}
+	slices.Sort(places)
+	return places, len(f.groups)
+}
+
+// wakeDelay returns the delay between waking two groups.
+func wakeDelay(groups, events int) time.Duration {
+	if events < busyEvents {
+		return wakePause
+	}
+	return min(max(busyRound/time.Duration(max(groups, 1)), wakePause), 2*wakePause)
+}
+
+// wakeGroup wakes the group with the given number, and reports whether more groups follow.
+func (f *EventFeed) wakeGroup(ctx context.Context, n *EventBatch, number int) bool {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if ctx.Err() != nil {
+		return false
+	}
+	f.newest = n
+	c := f.groups[number]
+	close(c.next)
+	c.newest, c.next = n, make(chan struct{})
+	return number+1 < len(f.groups)
+}
+
+// healthCacheTTL is how long a health check is cached, because thousands of streams ask for it.
+const healthCacheTTL = time.Second
+
+// A cachedHealth caches this node's readiness.
+type cachedHealth struct {
+	mu    sync.Mutex
+	at    time.Time
+	ready bool
+}
+
+// isReady reports whether this node is ready. On a node that is not, a client waiting for events
+// would wrongly conclude that nothing is happening.
+func (g *cachedHealth) isReady(c rest.Cluster) bool {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	if now := time.Now(); g.at.IsZero() || now.Sub(g.at) > healthCacheTTL {
+		g.at, g.ready = now, !slices.ContainsFunc(c.Health(), rest.Check.FailsReadiness)
+	}
+	return g.ready
+}

@@ -1,0 +1,80 @@
+package integrations
+
+import (
+	"context"
+	"maps"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/httpapi/internal/rest"
+)
+
+// ActivityFlushInterval is the interval at which a node records connector activity in the cluster.
+// The first activity after a quiet period and a connector's first event are recorded at once, which
+// gives quick feedback during setup.
+const ActivityFlushInterval = time.Minute
+
+// connectorActivity buffers connector activity that this node has not recorded yet.
+type connectorActivity struct {
+	mu        sync.Mutex
+	notes     map[store.ConnectorID]fsm.ConnectorNote
+	flushedAt time.Time
+	pending   bool                       // a flush is scheduled
+	working   map[store.ConnectorID]bool // connectors that have had an event on this node
+}
+
+// record buffers n and schedules a flush.
+func (h *connectorActivity) record(a *rest.API, n fsm.ConnectorNote) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	if h.notes == nil {
+		h.notes = map[store.ConnectorID]fsm.ConnectorNote{}
+	}
+	known := h.notes[n.ID]
+	known.ID, known.Event, known.Refused = n.ID, known.Event || n.Event, known.Refused+n.Refused
+	if n.Refused > 0 {
+		known.Reason, known.Detail = n.Reason, n.Detail
+	}
+	h.notes[n.ID] = known
+	if n.Event && !h.working[n.ID] {
+		if h.working == nil {
+			h.working = map[store.ConnectorID]bool{}
+		}
+		h.working[n.ID], h.flushedAt = true, time.Now()
+		delete(h.notes, n.ID)
+		go proposeConnectorNotes(a, []fsm.ConnectorNote{known})
+		return
+	}
+	if h.pending {
+		return
+	}
+	h.pending = true
+	go h.flushAfter(a, max(0, ActivityFlushInterval-time.Since(h.flushedAt)))
+}
+
+func (h *connectorActivity) flushAfter(a *rest.API, wait time.Duration) {
+	select {
+	case <-time.After(wait):
+	case <-a.Stopping.Done():
+	}
+	h.mu.Lock()
+	notes := h.notes
+	h.notes, h.pending, h.flushedAt = nil, false, time.Now()
+	h.mu.Unlock()
+	list := slices.SortedFunc(maps.Values(notes), func(a, b fsm.ConnectorNote) int { return strings.Compare(string(a.ID), string(b.ID)) })
+	if len(list) > 0 {
+		proposeConnectorNotes(a, list)
+	}
+}
+
+func proposeConnectorNotes(a *rest.API, list []fsm.ConnectorNote) {
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(a.Stopping), a.Timeout)
+	defer cancel()
+	if _, _, err := a.Cluster.Propose(ctx, rest.NewNodeItem(fsm.NoteConnectors{Notes: list}, rest.NodePrincipal)); err != nil {
+		a.Log.Debug("failed to record connector activity", "error", err)
+	}
+}

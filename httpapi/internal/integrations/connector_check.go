@@ -1,0 +1,325 @@
+package integrations
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/httpapi/auth/keyring"
+	"github.com/rondohq/rondo/httpapi/auth/secret"
+	"github.com/rondohq/rondo/httpapi/connectors"
+	"github.com/rondohq/rondo/httpapi/connectors/ingest"
+	"github.com/rondohq/rondo/httpapi/connectors/setupguide"
+	"github.com/rondohq/rondo/httpapi/internal/conversations"
+	"github.com/rondohq/rondo/httpapi/internal/render"
+	"github.com/rondohq/rondo/httpapi/internal/rest"
+	"github.com/rondohq/rondo/httpapi/internal/strictjson"
+)
+
+// A connector test signs a delivery locally and runs it through the production code path,
+// against a disposable copy of the state.
+
+var connectorTestRoutes = []rest.Route{
+	{Kind: rest.KindPreview, Method: "POST", Path: "/v1/connectors/{id}/test", Permission: "connectors.write", Query: rest.SnapshotParameters, Action: rest.BodyAction[ConnectorTestBody, ConnectorTestView](testConnector), RouteDoc: rest.RouteDoc{
+		ID: "testConnector", Summary: "Test a connector",
+		Description: "Builds a delivery as the provider would, signs it with the connector's secrets, and verifies, parses and " +
+			"applies it to a copy of the state. Nothing is changed. `missing` lists the setup steps that remain, and " +
+			"`explanation` says who would get the conversation and why. For the kinds `slack` and `smtp`, it checks the " +
+			"settings and sends a real test message to `agent`.",
+		ExamplePath: "/v1/connectors/whatsapp/test", ExampleBody: `{}`,
+	}},
+}
+
+// ConnectorTestBody is the input of a connector test.
+type ConnectorTestBody struct {
+	// A sample payload from the provider's documentation: JSON, a form or an email. Defaults to
+	// a message from an unknown customer.
+	Sample string `json:"sample"`
+	// For the kinds `slack` and `smtp`: the id of the agent who receives a test message.
+	Agent store.AgentID `json:"agent"`
+}
+
+var connectorTestShape = strictjson.ShapeOf[ConnectorTestBody]()
+
+// A ConnectorTestView is the result of a connector test.
+type ConnectorTestView struct {
+	Connector   store.ConnectorID          `json:"connector"`   // The connector's id.
+	Missing     []ConnectorProblemView     `json:"missing"`     // The steps that remain before messages reach an agent, in order. Empty if there are none.
+	Events      []ProviderEventView        `json:"events"`      // The events in the sample. Empty if it has none or could not be parsed.
+	Preview     *conversations.PreviewView `json:"preview"`     // The conversation that would be opened; null if none.
+	Explanation string                     `json:"explanation"` // A human-readable description of the result.
+}
+
+// A ConnectorProblemView is a problem that keeps messages from arriving or from being assigned.
+type ConnectorProblemView struct {
+	Code   string `json:"code"`   // `no_key`, `no_secret`, `not_set_up`, `not_understood`, `nobody`, `relay_failed`, `paused`, `not_sent`, `not_polled`, or the reason the sample was rejected or a mailbox cannot be read.
+	Name   string `json:"name"`   // The name of the setting or secret concerned, if any.
+	Detail string `json:"detail"` // A human-readable description, and what to do.
+}
+
+// A ProviderEventView is one event in a delivery.
+type ProviderEventView struct {
+	Kind     string  `json:"kind"`     // The kind of event. `answer` is an agent's reply; `assignment`, `status` and `availability` are help desk updates.
+	Type     *string `json:"type"`     // The provider's event type, if Rondo does not recognise it.
+	Channel  *string `json:"channel"`  // The channel, such as `whatsapp` or `sms`.
+	Customer *string `json:"customer"` // The contact's phone number, address or id.
+}
+
+const (
+	codeNoKey    = "no_key"
+	codeNoSecret = "no_secret"
+	codeNobody   = "nobody"
+)
+
+func testConnector(a *rest.API, c *rest.Request) (rest.Response, error) {
+	requested, err := rest.DecodeBody[ConnectorTestBody](c, connectorTestShape)
+	if err != nil {
+		return rest.Response{}, err
+	}
+	v, connector, err := connectorFromPath(a, c)
+	if err != nil {
+		return rest.Response{}, err
+	}
+	view := ConnectorTestView{Connector: connector.ID, Missing: []ConnectorProblemView{}, Events: []ProviderEventView{}}
+	address, _ := publicWebhookURL(a, connector.ID, connector.Setting(ingest.AddressSetting), c.HTTPRequest)
+	t := ConnectorTest{API: a, Request: c, Connector: connector, View: &view}
+	switch {
+	case store.NotifierChannel(connector.Kind) != 0:
+		err = TestNotifier(t, v, requested.Agent)
+	case requested.Agent != "":
+		err = rest.ValidationProblem(strictjson.BodyError("/agent", "unexpected", "only slack and smtp connectors send a test message to an agent; omit it"))
+	default:
+		err = t.run(address, requested.Sample)
+		checkSending(t)
+		checkMapping(t, v)
+	}
+	if err != nil {
+		return rest.Response{}, err
+	}
+	return rest.Response{Status: http.StatusOK, Body: view, Index: v.Index}, nil
+}
+
+// A ConnectorTest is a test delivery in progress.
+type ConnectorTest struct {
+	*rest.API
+	Request   *rest.Request
+	Connector store.Connector
+	View      *ConnectorTestView
+}
+
+func (t ConnectorTest) addProblem(code, name, format string, args ...any) {
+	t.View.Missing = append(t.View.Missing, ConnectorProblemView{code, name, fmt.Sprintf(format, args...)})
+}
+
+func (t ConnectorTest) run(address, sample string) error {
+	channel, err := ingest.ChannelOf(t.Connector)
+	if err != nil {
+		t.addProblem(string(connectors.NotSetUp), ingest.MappingSetting, "%s: %v", ingest.MappingSetting, err)
+		t.View.Explanation = "Deliveries cannot be parsed until the mapping is fixed."
+		return nil
+	}
+	if polled, ok := channel.(connectors.Mailbox); ok {
+		return testMailbox(t, polled, sample)
+	}
+	secrets := t.secrets(channel)
+	d := connectors.Sample(channel, address, time.Now())
+	if sample != "" {
+		d.Body = []byte(sample)
+	} else {
+		t.Connector = withoutInboxMapping(t.Cluster.View(0), t.Connector)
+	}
+	connectors.Sign(channel, &d, secrets)
+	received, err := connectors.Receive(channel, d, secrets)
+	var no *connectors.Refusal
+	if errors.As(err, &no) {
+		t.addProblem(string(no.Reason), "", "%s", no.Detail)
+		t.View.Explanation = "The delivery would be rejected."
+		return nil
+	}
+	if err != nil {
+		return fmt.Errorf("test connector: %w", err)
+	}
+	for _, e := range received.Events {
+		t.View.Events = append(t.View.Events, viewProviderEvent(t.Connector, e))
+	}
+	if known := func(e connectors.Event) bool { return e.Kind != connectors.Unknown }; len(received.Events) > 0 && !slices.ContainsFunc(received.Events, known) {
+		t.addProblem("not_understood", "", "unrecognised event: %s", received.Events[0].Type)
+	}
+	return t.applyEvents(received.Events)
+}
+
+// checkMapping reports mapped inboxes that have been deleted.
+func checkMapping(t ConnectorTest, v *store.State) {
+	mapping, _ := connectors.ParseInboxMap(t.Connector.Kind, t.Connector.Setting(connectors.InboxMapSetting))
+	own, _ := v.Inboxes.Get(t.Connector.Inbox)
+	for _, id := range mapping.Inboxes(own.ID) {
+		if _, exists := v.Inboxes.ByID(id); !exists {
+			t.addProblem(string(connectors.NotSetUp), connectors.InboxMapSetting,
+				"inbox %s was deleted, so its messages are rejected; create it again, or change %s", id, connectors.InboxMapSetting)
+		}
+	}
+}
+
+// withoutInboxMapping returns c without its mapping, and with the inbox of the mapping's first
+// entry. The default sample comes from none of the provider's real inboxes.
+func withoutInboxMapping(v *store.State, c store.Connector) store.Connector {
+	if mapping, _ := connectors.ParseInboxMap(c.Kind, c.Setting(connectors.InboxMapSetting)); len(mapping) > 0 {
+		if inbox, named := v.Inboxes.ByID(mapping[0].Inbox); named {
+			c.Inbox = inbox.Handle
+		}
+		c.Settings = slices.DeleteFunc(slices.Clone(c.Settings), func(s store.Attribute) bool { return s.Name == connectors.InboxMapSetting })
+	}
+	return c
+}
+
+func viewProviderEvent(c store.Connector, e connectors.Event) ProviderEventView {
+	reported := ProviderEventView{Kind: string(e.Kind), Type: render.OrNull(e.Type), Channel: render.OrNull(e.Channel)}
+	if known := e.Addresses(string(c.ID)); len(known) > 0 {
+		reported.Customer = &known[0]
+	}
+	return reported
+}
+
+// secrets returns the connector's secrets. It substitutes a random value for each that is
+// missing or unreadable, so that the test can go on to find other problems.
+func (t ConnectorTest) secrets(channel connectors.Channel) connectors.Secrets {
+	known, err := decryptSecrets(t.API, t.Connector, channel.Secrets())
+	if errors.Is(err, keyring.ErrNoKey) {
+		t.addProblem(codeNoKey, "", "this node cannot decrypt the secrets, so it forwards deliveries to another node; run rondo connector key")
+	} else if err != nil {
+		t.addProblem(codeNoKey, "", "cannot decrypt the secrets: %v", err)
+	}
+	guide, _ := setupguide.To(t.Connector.Kind)
+	set := func(s connectors.Setting) bool { return len(t.Connector.SecretsAt(s.Name, time.Now().UnixMilli())) > 0 }
+	some := slices.ContainsFunc(channel.Secrets(), set)
+	secrets := connectors.Secrets{}
+	for _, s := range channel.Secrets() {
+		value, _ := guide.Value(s.Name, true)
+		optional := value.Use == setupguide.Optional && (some || len(channel.Secrets()) > 1)
+		switch {
+		case len(known[s.Name]) > 0:
+			secrets[s.Name] = known[s.Name]
+		case set(s):
+			secrets[s.Name] = []string{secret.New()}
+		case optional:
+		case some && value.Use == setupguide.Shown: // another secret authenticates the delivery
+		default:
+			t.addProblem(codeNoSecret, s.Name, "%s is not set: enter %s", s.Name, s.Where)
+			secrets[s.Name] = []string{secret.New()}
+		}
+	}
+	return secrets
+}
+
+// applyEvents applies events to a copy of the state.
+func (t ConnectorTest) applyEvents(events []connectors.Event) error {
+	scratch, leave, err := rest.CopyStateForDryRun(t.API)
+	if err != nil {
+		return err
+	}
+	defer leave()
+	r := &connectorTestCluster{trial: t, scratch: scratch, known: t.Cluster.View(0)}
+	taker := newIngester(t.API)
+	taker.Cluster = r
+	if err := taker.Take(t.Request.Ctx, t.Connector, events); err != nil {
+		t.addProblem("not_committed", "", "%v", err)
+	}
+	if t.View.Explanation == "" {
+		t.View.Explanation = t.explainNothingOpened(scratch, events)
+	}
+	return nil
+}
+
+func (t ConnectorTest) explainNothingOpened(v *store.State, events []connectors.Event) string {
+	switch {
+	case len(events) > 0 && events[0].Kind != connectors.Unknown && ingest.Excluded(v, t.Connector, events[0]):
+		return "The delivery would be ignored, because the connector's setting only_inboxes does not include its source."
+	case t.Connector.Links:
+		return "No conversation would be opened. This connector only links help desk conversations to those opened by another connector."
+	case len(t.View.Events) == 0:
+		return "The delivery contains nothing that needs a reply."
+	default:
+		return "No conversation would be opened."
+	}
+}
+
+// A connectorTestCluster is the dry-run cluster of a trial. It implements ingest.Cluster.
+type connectorTestCluster struct {
+	trial   ConnectorTest
+	scratch *store.State
+	known   *store.State // the state before the trial
+}
+
+// View implements ingest.Cluster.
+func (r *connectorTestCluster) View(uint64) *store.State { return r.scratch }
+
+// Propose implements ingest.Cluster.
+func (r *connectorTestCluster) Propose(_ context.Context, it fsm.Item) (store.Outcome, uint64, error) {
+	outcomes, err := fsm.Rehearse(r.scratch, it)
+	if err != nil {
+		return store.Outcome{}, 0, fmt.Errorf("dry-run provider event: %w", err)
+	}
+	if err := r.recordOutcome(outcomes[0]); err != nil {
+		return store.Outcome{}, 0, err
+	}
+	return outcomes[0], r.scratch.Index, nil
+}
+
+// recordOutcome records the first conversation that was opened or received a message.
+func (r *connectorTestCluster) recordOutcome(out store.Outcome) error {
+	view := r.trial.View
+	switch {
+	case view.Explanation != "":
+		return nil
+	case out.Rejection != nil:
+		view.Explanation = out.Rejection.Detail
+		return nil
+	case out.Replayed:
+		view.Explanation = "This message was already received. A duplicate changes nothing."
+		return nil
+	case out.Subject.Noun != store.NounConversation:
+		return nil
+	}
+	d := rest.Applied{Outcome: out, State: r.scratch}
+	action, rec, err := conversations.ViewConversationChange(d)
+	if err != nil {
+		return err
+	}
+	if action.Decision == nil {
+		view.Explanation = fmt.Sprintf("The delivery belongs to the existing conversation %s.", action.Conversation.ID)
+		return nil
+	}
+	shown := conversations.ViewPreview(d, action, rec)
+	if _, known := r.known.Contacts.ByID(shown.Conversation.Contact); !known {
+		shown.Conversation.Contact = render.PlaceholderID
+	}
+	view.Preview, view.Explanation = &shown, shown.Explanation
+	row, _ := r.scratch.Conversations.Get(store.ConversationHandle(out.Subject.Handle))
+	if row.Assignment.State != store.StateAssigned && row.Assignment.State != store.StateOffered {
+		r.trial.addProblem(codeNobody, "", "%s", explainUnassigned(r.scratch, row))
+	}
+	return nil
+}
+
+// explainUnassigned explains why a conversation would stay unassigned, and what to do.
+func explainUnassigned(v *store.State, row store.Conversation) string {
+	inbox, _ := v.Inboxes.Get(row.Inbox)
+	team, _ := v.Teams.Get(row.Assignment.Team)
+	switch row.Assignment.Cause {
+	case store.CauseMode:
+		return fmt.Sprintf("inbox %[1]s does not assign conversations, so an agent must claim them; to assign automatically, run rondo "+
+			"inbox set %[1]s --mode rotation --team TEAM", inbox.ID)
+	case store.NoMembers:
+		return fmt.Sprintf("team %[1]s has no members; run rondo team members add %[1]s AGENT", team.ID)
+	case store.NoOneAvailable:
+		return fmt.Sprintf("no member of team %[1]s is available; run rondo team rotation %[1]s to see why", team.ID)
+	default:
+		return "the conversation would stay unassigned: " + strings.ReplaceAll(row.Assignment.Cause.String(), "_", " ")
+	}
+}

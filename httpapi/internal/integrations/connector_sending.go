@@ -1,0 +1,112 @@
+package integrations
+
+import (
+	"crypto/tls"
+	"fmt"
+	"net/http"
+	"time"
+
+	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/httpapi/auth/keyring"
+	"github.com/rondohq/rondo/httpapi/connectors/outbound"
+	"github.com/rondohq/rondo/httpapi/connectors/setupguide"
+	"github.com/rondohq/rondo/httpapi/egress"
+	"github.com/rondohq/rondo/httpapi/internal/render"
+	"github.com/rondohq/rondo/httpapi/internal/rest"
+	"github.com/rondohq/rondo/httpapi/internal/strictjson"
+	"github.com/rondohq/rondo/httpapi/leaderloop"
+)
+
+// An egressClient makes the requests that a handler waits for: relayed deliveries and test
+// messages.
+type egressClient struct {
+	hosts   func() egress.Hosts
+	client  *http.Client
+	SmtpTLS *tls.Config // for tests; nil: the system's root certificates
+}
+
+// NewEgressClient returns a client that may call only the given hosts. Nil allows none.
+func NewEgressClient(hosts func() egress.Hosts) egressClient {
+	if hosts == nil {
+		hosts = func() egress.Hosts { return egress.Hosts{} }
+	}
+	return egressClient{hosts: hosts, client: egress.NewClient(hosts, nil)}
+}
+
+// SendingNetwork returns the network for the leader's messages and for test messages. Both must
+// store a rotated refresh token, because the provider may revoke the one that they used.
+func SendingNetwork(keys *keyring.Keys, cluster leaderloop.Proposer, client *http.Client, hosts func() egress.Hosts) outbound.Network {
+	return outbound.Network{Client: client, Hosts: hosts, Vault: ConnectorVault(keys, cluster), Open: func(c store.Connector, name string) (string, error) {
+		return ConnectorSecret(keys, c, name, cluster.Latest().NowMs)
+	}}
+}
+
+// leaderProposer is a Cluster as a leaderloop.Proposer.
+type leaderProposer struct{ rest.Cluster }
+
+// Latest implements leaderloop.Proposer.
+func (s leaderProposer) Latest() *store.State { return s.View(s.Applied()) }
+
+// A sendFailureView is a connector's latest failure to send a message.
+type sendFailureView struct {
+	Reason string           `json:"reason"` // The error code, such as `unauthorized`, `not_allowed` or `window_closed`.
+	Detail string           `json:"detail"` // A human-readable description of the error, and what to do.
+	Since  render.Timestamp `json:"since"`  // When sending began to fail.
+}
+
+func viewSendFailure(v *store.State, c store.Connector) *sendFailureView {
+	status := v.PollCursors.At(c.Handle, outbound.StatusStream)
+	if status.Reason == "" || !c.SendsReplies() && store.NotifierChannel(c.Kind) == 0 {
+		return nil
+	}
+	return &sendFailureView{status.Reason, status.Detail, render.FormatTimestamp(status.FailedMs)}
+}
+
+// checkSending adds what keeps a channel from relaying deliveries or sending assignment
+// messages to the result of a test.
+func checkSending(t ConnectorTest) {
+	if why := whyRelayFails(t.API, t.Connector); why != "" {
+		t.addProblem(CodeRelayFailed, "relay_url", "%s", why)
+	}
+	if why := outbound.CannotSend(t.Connector, time.Now().UnixMilli(), StateOf(t.API).Egress.hosts().Allow); why != "" && t.Connector.SendsReplies() {
+		t.addProblem("not_set_up", store.MessageSetting, "to send assignment messages, the connector %s", why)
+	}
+}
+
+// TestNotifier checks a notifier's settings and, if an agent is named, sends a test message.
+func TestNotifier(t ConnectorTest, v *store.State, to store.AgentID) error {
+	agent, known := v.Agents.ByID(to)
+	if to != "" && !known {
+		return rest.ValidationProblem(strictjson.BodyError("/agent", "unknown_reference", fmt.Sprintf("there is no agent %q", strictjson.TruncateInput(string(to)))))
+	}
+	nowMs := time.Now().UnixMilli()
+	guide, _ := setupguide.To(t.Connector.Kind)
+	for _, value := range guide.For(map[string]string{outbound.AuthSetting: t.Connector.Setting(outbound.AuthSetting)}).Values {
+		switch {
+		case value.Use != setupguide.Needed:
+		case value.Secret && len(t.Connector.SecretsAt(value.Name, nowMs)) == 0:
+			t.addProblem(codeNoSecret, value.Name, "%s is not set: enter %s", value.Name, value.Where)
+		case !value.Secret && t.Connector.Setting(value.Name) == "":
+			t.addProblem("not_set_up", value.Name, "%s is not set: enter %s", value.Name, value.Where)
+		}
+	}
+	if v.Settings.Outgoing.Paused() {
+		t.addProblem("paused", "", "outgoing requests are paused; run rondo resume")
+	}
+	t.View.Explanation = "No test message was sent."
+	if len(t.View.Missing) > 0 {
+		return nil
+	}
+	if to == "" {
+		t.View.Explanation = "The settings are complete. Name an agent to send a test message."
+		return nil
+	}
+	network := SendingNetwork(t.Keys, leaderProposer{t.Cluster}, StateOf(t.API).Egress.client, StateOf(t.API).Egress.hosts)
+	network.TLS = StateOf(t.API).Egress.SmtpTLS
+	if f := network.SendTest(t.Request.Ctx, t.Connector, agent); f != nil {
+		t.addProblem("not_sent", "", "%s", f.Error())
+		return nil
+	}
+	t.View.Explanation = fmt.Sprintf("A test message was sent to agent %s.", agent.ID)
+	return nil
+}

@@ -1,0 +1,151 @@
+package integrations
+
+import (
+	"context"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/httpapi/auth/keyring"
+	"github.com/rondohq/rondo/httpapi/connectors"
+	"github.com/rondohq/rondo/httpapi/connectors/desksync"
+	"github.com/rondohq/rondo/httpapi/connectors/ingest"
+	"github.com/rondohq/rondo/httpapi/connectors/oauth"
+	"github.com/rondohq/rondo/httpapi/internal/render"
+	"github.com/rondohq/rondo/httpapi/internal/rest"
+	"github.com/rondohq/rondo/httpapi/leaderloop"
+)
+
+// A connector can link to a help desk. These routes show the help desk's agents and assignments.
+
+var helpDeskRoutes = []rest.Route{
+	connectorSourcesRoute,
+	{Kind: rest.KindRead, Method: "GET", Path: "/v1/connectors/{id}/agents", Permission: "connectors.read", Action: rest.ReadAction[helpDeskView](getHelpDesk), RouteDoc: rest.RouteDoc{
+		ID: "getHelpDesk", Summary: "Match help desk agents",
+		Description: "Matches the help desk's accounts to agents by email address, and reports whether its API is reachable. The list can be up to five minutes old.",
+		ExamplePath: "/v1/connectors/whatsapp/agents",
+	}},
+	{Kind: rest.KindRead, Method: "GET", Path: "/v1/connectors/{id}/comparison", Permission: "connectors.read", Action: rest.ReadAction[comparisonView](getComparison), RouteDoc: rest.RouteDoc{
+		ID: "compareHelpDesk", Summary: "Compare assignments with a help desk",
+		Description: "Covers the newest 10,000 conversations that exist in both systems. If the connector's `assignments` setting " +
+			"is `compare`, neither system is changed and the first assignees are compared, which shows how Rondo would " +
+			"have distributed the conversations. If it is `write`, the response lists the conversations whose help desk " +
+			"assignee is not in sync, and why.",
+		ExamplePath: "/v1/connectors/whatsapp/comparison",
+	}},
+}
+
+// A helpDeskView is a help desk's status and agents.
+type helpDeskView struct {
+	Connector store.ConnectorID  `json:"connector"`    // The id of the help desk's connector.
+	Calls     string             `json:"assignments"`  // The connector's assignment mode: `write`, `compare` or `off`.
+	Reason    *string            `json:"reason"`       // The error code if requests to the help desk fail; null if they succeed or none was made.
+	Detail    *string            `json:"detail"`       // A human-readable description of the error, and what to do.
+	FailedAt  render.Timestamp   `json:"failed_at"`    // When requests began to fail.
+	CaughtAt  render.Timestamp   `json:"caught_up_at"` // The time up to which missed webhook deliveries have been fetched; null if the provider retries deliveries itself, or none were fetched yet.
+	ListedAt  render.Timestamp   `json:"listed_at"`    // When the list of accounts last changed; null if it has not been fetched yet.
+	Matched   []matchedAgentView `json:"matched"`      // People who exist in both systems.
+	OnlyThere []deskAgentView    `json:"only_there"`   // Help desk accounts without a matching agent.
+	OnlyHere  []store.AgentID    `json:"only_here"`    // Agents without a help desk account or without an email address.
+}
+
+// A matchedAgentView is an agent matched to a help desk account.
+type matchedAgentView struct {
+	Agent store.AgentID `json:"agent"` // The agent's id in Rondo.
+	ID    string        `json:"id"`    // The account's id in the help desk.
+	Email string        `json:"email"` // The email address that both share.
+}
+
+// A deskAgentView is an account at a help desk.
+type deskAgentView struct {
+	ID    string  `json:"id"`
+	Name  *string `json:"name"`
+	Email *string `json:"email"` // The email address used for matching; null if the account has none.
+}
+
+func connectorFromPath(a *rest.API, c *rest.Request) (*store.State, store.Connector, error) {
+	v, err := a.ReadState(c)
+	if err != nil {
+		return nil, store.Connector{}, err
+	}
+	row, ok := v.Connectors.ByID(store.ConnectorID(c.Path["id"]))
+	if !ok || !rest.CanSeeConnector(c, v, row) {
+		return nil, row, rest.NotFoundError(v, "connector", c.Path["id"])
+	}
+	return v, row, nil
+}
+
+func getHelpDesk(a *rest.API, c *rest.Request) (rest.Response, error) {
+	v, connector, err := connectorFromPath(a, c)
+	if err != nil {
+		return rest.Response{}, err
+	}
+	desk, _ := v.HelpDesks.Get(connector.Handle)
+	view := helpDeskView{
+		Connector: connector.ID, Calls: "off", Reason: render.OrNull(desk.Reason), Detail: render.OrNull(desk.Detail), FailedAt: render.FormatTimestamp(desk.FailedMs), ListedAt: render.FormatTimestamp(desk.HeardMs), CaughtAt: render.FormatTimestamp(desksync.CaughtUpMs(v, connector.Handle)),
+		Matched: []matchedAgentView{}, OnlyThere: []deskAgentView{}, OnlyHere: []store.AgentID{},
+	}
+	if does := connector.Assignments(); does != "" {
+		view.Calls = does
+	}
+	there := map[string]store.DeskAgent{}
+	for _, one := range desk.Agents {
+		there[strings.ToLower(one.Email)] = one
+	}
+	delete(there, "")
+	here := map[string]bool{}
+	for agent := range v.Agents.FromID("") {
+		email := strings.ToLower(agent.Email)
+		if one, both := there[email]; both {
+			here[email] = true
+			view.Matched = append(view.Matched, matchedAgentView{agent.ID, one.ID, one.Email})
+		} else {
+			view.OnlyHere = append(view.OnlyHere, agent.ID)
+		}
+	}
+	for _, one := range desk.Agents {
+		if !here[strings.ToLower(one.Email)] {
+			view.OnlyThere = append(view.OnlyThere, deskAgentView{one.ID, render.OrNull(one.Name), render.OrNull(one.Email)})
+		}
+	}
+	return rest.OKResponse(v, view)
+}
+
+// ConnectorSecret decrypts the value of a connector's secret that is valid at nowMs. It returns
+// "" if there is none.
+func ConnectorSecret(keys *keyring.Keys, connector store.Connector, name string, nowMs int64) (string, error) {
+	list := connector.SecretsAt(name, nowMs)
+	if len(list) == 0 {
+		return "", nil
+	}
+	text, err := keys.Open(connectorSecretContext(connector.ID, name), list[0])
+	if err != nil {
+		return "", fmt.Errorf("decrypt secret %s of connector %s: %w", name, connector.ID, err)
+	}
+	return text, nil
+}
+
+// ConnectorVault returns the store for connectors' rotated refresh tokens.
+func ConnectorVault(keys *keyring.Keys, cluster leaderloop.Proposer) *oauth.Vault {
+	return &oauth.Vault{Cluster: cluster, Seal: func(id store.ConnectorID, name, text string) (store.Sealed, error) {
+		return keys.Seal(connectorSecretContext(id, name), text)
+	}}
+}
+
+// Missed returns a function that applies a missed delivery, fetched from the provider's API, in
+// the same way as one that arrived.
+func Missed(cluster ingest.Cluster) func(context.Context, store.Connector, []byte) error {
+	taker := ingest.Taker{Cluster: cluster, Read: rest.WithNormalForms}
+	return func(ctx context.Context, c store.Connector, body []byte) error {
+		channel, err := ingest.ChannelOf(c)
+		if err != nil {
+			return fmt.Errorf("parse missed delivery of connector %s: %w", c.ID, err)
+		}
+		events, err := connectors.Fetched(channel, body, time.Now())
+		if err != nil {
+			return fmt.Errorf("parse missed delivery of connector %s: %w", c.ID, err)
+		}
+		return taker.Take(ctx, c, events) //nolint:wrapcheck // it says what it could not do
+	}
+}

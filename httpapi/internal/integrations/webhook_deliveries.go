@@ -1,0 +1,159 @@
+package integrations
+
+import (
+	"context"
+	"iter"
+	"slices"
+	"strconv"
+	"time"
+
+	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/httpapi/internal/render"
+	"github.com/rondohq/rondo/httpapi/internal/rest"
+	"github.com/rondohq/rondo/httpapi/internal/strictjson"
+	"github.com/rondohq/rondo/httpapi/webhook"
+)
+
+// This file lists a webhook's undelivered events and sends test events.
+
+// States of an outgoing delivery.
+const (
+	deliverySending  = "sending"  // in flight, or about to be
+	deliveryRetrying = "retrying" // failed, and waiting for the next attempt
+	deliveryGivenUp  = "given_up" // resent only on request
+)
+
+var deliveryStates = []string{deliverySending, deliveryRetrying, deliveryGivenUp}
+
+// A deliveryView is an event that has not been delivered to a webhook.
+type deliveryView struct {
+	Event        string           `json:"event"`          // The event's id.
+	Type         string           `json:"type"`           // The event type, such as `conversation.opened`.
+	At           render.Timestamp `json:"at"`             // When the event happened.
+	Conversation *string          `json:"conversation"`   // The conversation that the event concerns.
+	State        string           `json:"state"`          // `sending`, `retrying` (an attempt failed) or `given_up`.
+	Tries        uint8            `json:"tries"`          // The number of failed attempts.
+	FirstTriedAt render.Timestamp `json:"first_tried_at"` // The time of the first attempt; null if there has been none.
+	LastTriedAt  render.Timestamp `json:"last_tried_at"`  // The time of the latest failed attempt.
+	NextTryAt    render.Timestamp `json:"next_try_at"`    // The time of the next attempt; null unless the state is `retrying`.
+	failureView
+}
+
+// A failureView is the reason that a delivery attempt failed.
+type failureView struct {
+	// `status`: the response was not 2xx. `redirect`: redirects are not followed. `connection`,
+	// `tls`, `timed_out`: there was no response. `not_allowed`: the nodes may not call the host.
+	// `no_key`: the leader cannot decrypt the signing secret. Null if the attempt did not fail.
+	Reason *string `json:"reason"`
+	Status *uint16 `json:"status"` // The HTTP status; null if there was no response.
+}
+
+func viewFailure(why store.WebhookFailure, status uint16) failureView {
+	view := failureView{Reason: render.OrNull(string(why))}
+	if status != 0 {
+		view.Status = &status
+	}
+	return view
+}
+
+func deliveryState(d store.Delivery) string {
+	switch {
+	case d.Dead:
+		return deliveryGivenUp
+	case d.Failure != "":
+		return deliveryRetrying
+	}
+	return deliverySending
+}
+
+func viewDelivery(v *store.State, d store.Delivery) deliveryView {
+	rec, _ := v.Records.ByID(d.Event)
+	view := deliveryView{Event: d.Event.String(), Type: rec.Event.String(), At: render.FormatTimestamp(rec.TimeMs), Conversation: render.ConversationName(v, rec.Conversation),
+		State: deliveryState(d), Tries: d.Tries, FirstTriedAt: render.FormatTimestamp(d.FirstMs), LastTriedAt: render.FormatTimestamp(d.LastMs), failureView: viewFailure(d.Failure, d.Status)}
+	if view.State == deliveryRetrying {
+		view.NextTryAt = render.FormatTimestamp(d.DueMs)
+	}
+	return view
+}
+
+func listDeliveries(a *rest.API, c *rest.Request) (rest.Response, error) {
+	l, v, err := rest.BeginList(a, c, 2)
+	if err != nil {
+		return rest.Response{}, err
+	}
+	state, given := c.Query["state"]
+	if given && !slices.Contains(deliveryStates, state) {
+		return rest.Response{}, rest.ValidationProblem(strictjson.QueryError("state", "unknown_value", strconv.Quote(strictjson.TruncateInput(state))+" is not one of sending, retrying, given_up"))
+	}
+	row, ok := v.Webhooks.ByID(store.WebhookID(c.Path["id"]))
+	if !ok {
+		return rest.Response{}, rest.NotFoundError(v, "webhook", c.Path["id"])
+	}
+	return rest.ListByNumberPair(v, l, rest.PageSource[store.Delivery]{
+		Rows: v.Deliveries.Of(row.Handle), Keep: func(d store.Delivery) bool { return !given || deliveryState(d) == state },
+		View: func(d store.Delivery) (any, int) { return viewDelivery(v, d), 1 },
+	}, func(d store.Delivery) (uint64, uint64) { return d.Event.Index, uint64(d.Event.N) },
+		func(index, n uint64) iter.Seq[store.Delivery] {
+			return v.Deliveries.Behind(row.Handle, store.RecordID{Index: index, N: uint32(n)}) //nolint:gosec // from a token of ours
+		})
+}
+
+// A webhookTestView is the result of sending a test event.
+type webhookTestView struct {
+	ID     string           `json:"webhook_id"` // The `webhook-id` header that was sent.
+	Taken  bool             `json:"taken"`      // Whether the server responded with 2xx.
+	At     render.Timestamp `json:"at"`         // When the attempt ended; null if it did not end in time.
+	TookMs uint32           `json:"took_ms"`    // The duration of the attempt.
+	failureView
+}
+
+var testWebhookInput = rest.NewCommandInput[fsm.TestWebhook]()
+
+// testWebhook has the leader send a test event, and waits for the result.
+func testWebhook(a *rest.API, c *rest.Request) (rest.Response, error) {
+	command, err := testWebhookInput.Decode(c)
+	if err != nil {
+		return rest.Response{}, err
+	}
+	d, err := a.Propose(c, command)
+	if err != nil {
+		return rest.Response{}, err
+	}
+	ctx, cancel := context.WithTimeout(c.Ctx, testTimeout)
+	defer cancel()
+	d.State = AwaitWebhookTest(ctx, a, d)
+	test := store.WebhookTest{}
+	if row, ok := d.State.Webhooks.Get(store.WebhookHandle(d.Subject.Handle)); ok && row.Test.Seq == d.Seq { //nolint:gosec // it was one
+		test = row.Test
+	}
+	return d.Response(webhookTestView{ID: webhook.TestID(d.Seq), Taken: test.AnsweredMs != 0 && test.Failure == "", At: render.FormatTimestamp(test.AnsweredMs), TookMs: test.TookMs,
+		failureView: viewFailure(test.Failure, test.Status)}), nil
+}
+
+// testTimeout is how long a request waits for the result of a test event.
+const testTimeout = webhook.TestTimeout + 2*time.Second
+
+// AwaitWebhookTest returns a view in which the test has finished or was superseded. On timeout it
+// returns the newest view.
+func AwaitWebhookTest(ctx context.Context, a *rest.API, d rest.Applied) *store.State {
+	for {
+		changed := a.Cluster.Changed()
+		// Use the newest view: a cached one at d's index may predate the result.
+		view := a.Cluster.View(0)
+		row, ok := view.Webhooks.Get(store.WebhookHandle(d.Subject.Handle)) //nolint:gosec // it was one
+		if !ok || row.Test.Seq != d.Seq || row.Test.AnsweredMs != 0 || !waitForChange(ctx, changed) {
+			return view
+		}
+	}
+}
+
+// waitForChange blocks until changed is closed. It returns false if ctx has ended.
+func waitForChange(ctx context.Context, changed <-chan struct{}) bool {
+	select {
+	case <-changed:
+		return ctx.Err() == nil
+	case <-ctx.Done():
+		return false
+	}
+}

@@ -1,0 +1,332 @@
+//go:build openapi
+
+package openapi
+
+import (
+	"cmp"
+	"maps"
+	"reflect"
+	"slices"
+	"strings"
+
+	"go.yaml.in/yaml/v3"
+
+	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/query/report"
+	"github.com/rondohq/rondo/fsm/query/usage"
+	"github.com/rondohq/rondo/fsm/simulate"
+	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/httpapi/auth/audit"
+	"github.com/rondohq/rondo/httpapi/clusterhealth"
+	"github.com/rondohq/rondo/httpapi/internal/integrations"
+	"github.com/rondohq/rondo/httpapi/internal/operator"
+	"github.com/rondohq/rondo/httpapi/internal/render"
+	"github.com/rondohq/rondo/httpapi/internal/rest"
+	"github.com/rondohq/rondo/httpapi/internal/rules"
+	"github.com/rondohq/rondo/httpapi/internal/teams"
+	"github.com/rondohq/rondo/rotation"
+)
+
+// fieldEnums lists the enum values of response fields.
+var fieldEnums = map[string][]string{
+	"audit.Entry.outcome":                            audit.Outcomes,
+	"simulate.Comparison.verdict":                    {simulate.VerdictNone, simulate.VerdictBetter, simulate.VerdictWorse, simulate.VerdictSame, simulate.VerdictMixed, simulate.VerdictDepends},
+	"simulate.Scope.start":                           {simulate.StartHistory, simulate.StartBackup, simulate.StartLog},
+	"rest.NodeLoss.if_lost":                          clusterhealth.Losses,
+	"rest.NodeLoss.if_removed":                       clusterhealth.Removals,
+	"rest.NodePace.pace":                             {"keeps_up", "catches_up", "stuck"},
+	"rest.NodeStatus.role":                           {"voter", "nonvoter"},
+	"operator.limitWarningView.limit":                usage.Limits,
+	"operator.operatorActionView.do":                 clusterhealth.Deeds,
+	"operator.healthView.state":                      clusterhealth.States,
+	"render.teamRules.when_away":                     enumValues(store.WhenAway.String),
+	"render.AgentView.kind":                          enumValues(store.AgentKind.String),
+	"render.inboxAssignmentView.known_without_owner": enumValues(store.KnownWithoutOwner.String),
+	"render.sameCompanyView.by":                      {store.ByDomain, store.ByField, "both"},
+	"contacts.contactAccountView.by":                 {store.ByDomain, store.ByField},
+	"render.inboxAssignmentView.mode":                enumValues(store.Mode.String),
+	"render.inboxAssignmentView.reassign":            enumValues(store.Reassign.String),
+	"render.inboxAssignmentView.when_owner_absent":   enumValues(store.WhenOwnerAbsent.String),
+	"render.assignmentView.reason":                   enumValues(store.Cause.String),
+	"render.assignmentView.state":                    enumValues(store.AssignmentState.String),
+	"render.conversationActivity.kind":               {render.KindConversation, render.KindLead},
+	"render.ConversationView.direction":              enumValues(store.Direction.String),
+	"render.ConversationView.status":                 enumValues(store.ConversationStatus.String),
+	"render.creditView.reason":                       {render.CreditRefund, render.CreditReturned, render.CreditGranted},
+	"render.rateView.period":                         {"day", "week", "month"},
+	"render.rotationConfig.period":                   {"day", "week", "month"},
+	"reports.gainedTurns.cause":                      report.GainNames(),
+	"reports.agentAction.action":                     report.ActionNames(),
+	"reports.turnAdjustment.kind":                    report.AdjustmentKinds,
+	"render.DecisionView.event":                      enumValues(store.Event.String),
+	"render.DecisionView.kind":                       enumValues(store.DecisionKind.String),
+	"render.DecisionView.reason":                     enumValues(store.Cause.String),
+	"render.DecisionView.trigger":                    enumValues(store.Event.String),
+	"render.DecisionView.notes":                      enumValues(store.Note.String),
+	"render.doneEscalationView.do":                   enumValues(store.EscalationDo.String),
+	"render.doneEscalationView.outcome":              enumValues(store.EscalationOutcome.String),
+	"render.doneEscalationView.when":                 enumValues(store.EscalationWhen.String),
+	"render.escalationView.do":                       enumValues(store.EscalationDo.String),
+	"render.escalationView.when":                     enumValues(store.EscalationWhen.String),
+	"teams.referenceView.kind":                       teams.ReferenceKinds,
+	"render.routingView.status":                      enumValues(store.ConversationStatus.String),
+	"render.routingView.state":                       enumValues(store.AssignmentState.String),
+	"render.inboxRouting.mode":                       enumValues(store.Mode.String),
+	"render.eventEscalation.outcome":                 enumValues(store.EscalationOutcome.String),
+	"render.EventResources.status":                   enumValues(rotation.Status.String),
+	"render.EventView.type":                          append(store.EventNames(), store.AssignmentChanged),
+	"render.eventAssignment.event":                   store.EventNames(),
+	"integrations.webhookView.content_type":          {store.CloudEventsJSON, store.PlainJSON},
+	"render.fallbackView.to":                         enumValues(store.FallbackTo.String),
+	"rules.findingView.severity":                     {"error", "warning"},
+	"reports.HourWaiting.day":                        {"mon", "tue", "wed", "thu", "fri", "sat", "sun"},
+	"render.inboxAssignmentView.outside_hours":       enumValues(store.OutsideHours.String),
+	"rules.LintView.of":                              {rules.LintTargetDraft, rules.LintTargetLive},
+	"reports.lostTurns.reason":                       enumValues(rotation.Verdict.String)[1:],
+	"conversations.timelineEntryView.event":          store.EventNames(),
+	"render.nextEscalationView.do":                   enumValues(store.EscalationDo.String),
+	"render.nextEscalationView.when":                 enumValues(store.EscalationWhen.String),
+	"render.NotifiedAgentView.kind":                  store.NoticeKindNames(),
+	"teams.NotificationView.kind":                    store.NoticeKindNames(),
+	"render.OfferView.state":                         fsm.OfferEndNames(),
+	"operator.operationView.outcome":                 {rest.OutcomeCommitted, rest.OutcomeRejected, operator.OutcomePending},
+	"teams.skipDecisionView.reason":                  enumValues(rotation.Verdict.String)[1:],
+	"render.skippedAgentView.reason":                 enumValues(rotation.Verdict.String)[1:],
+	"render.presencePlanView.status":                 enumValues(rotation.Status.String),
+	"events.PositionLine.type":                       {"stream.position", "stream.comment"},
+	"render.PresenceSpan.status":                     enumValues(rotation.Status.String),
+	"batch.plannedChange.method":                     {"PUT", "PATCH", "POST", "DELETE"},
+	"render.PresenceView.status":                     enumValues(rotation.Status.String),
+	"render.profileView.role":                        enumValues(store.Role.String),
+	"events.ResetView.reason":                        {"too_old", "unknown"},
+	"rest.RetryInfo.outcome":                         {rest.OutcomeCommitted, rest.OutcomeRejected, rest.OutcomeUnknown},
+	"teams.ringPositionView.reason":                  enumValues(rotation.Verdict.String)[1:],
+	"render.rotationConfig.assign_to":                enumValues(rotation.Policy.String),
+	"render.rotationConfig.least_open_by":            enumValues(store.LeastOpenBy.String),
+	"render.rotationConfig.on_return":                enumValues(store.OnReturn.String),
+	"render.rotationConfig.order":                    enumValues(store.Order.String),
+	"render.rotationConfig.per":                      enumValues(store.Per.String),
+	"render.rotationConfig.strategy":                 enumValues(store.Strategy.String),
+	"render.RotationView.order":                      enumValues(store.Order.String),
+	"render.RotationView.per":                        enumValues(store.Per.String),
+	"render.RotationView.strategy":                   enumValues(store.Strategy.String),
+	"rules.ruleFieldView.type":                       {string(store.FieldText), string(store.FieldSet), string(store.FieldNumber), string(store.FieldYesNo)},
+	"rules.ruleTestView.state":                       enumValues(store.RuleState.String),
+	"rules.ruleView.state":                           fsm.RuleStateNames(),
+	"rules.runEndView.outcome":                       {fsm.OutcomeEnded},
+	"rules.runView.because":                          store.EventNames(),
+	"rules.runView.waits_for":                        enumValues(store.PendingFor.String),
+	"render.MemberView.reason":                       enumValues(rotation.Verdict.String)[1:],
+	"integrations.failedItemView.kind":               {store.ItemTicket, store.ItemMessage, store.ItemNotification, store.ItemEmail, store.ItemRequest},
+	"integrations.pollingView.state":                 {"starting", "ok", "failing", "paused"},
+	"integrations.connectorView.kind":                fsm.ConnectorKinds(),
+	"integrations.connectorView.address_from":        {integrations.AddressFromSetting, integrations.AddressFromSignIn, integrations.AddressFromNode},
+	"integrations.ProviderEventView.kind":            {"message", "answer", "assignment", "status", "availability", "unknown"},
+	"operator.subjectView.noun":                      slices.Sorted(maps.Keys(rest.ResourcePlurals)),
+	"operator.webhookTroubleView.trouble":            {"gone", "failing", "late", "missed"},
+	"teams.reassignedView.event":                     enumValues(store.Event.String),
+	"reports.teamOverview.trouble":                   report.Troubles,
+}
+
+// neverNull lists the response fields that are never null, although their Go type allows it.
+var neverNull = map[string]bool{
+	"render.assignmentView.since":         true,
+	"operator.clusterView.now":            true,
+	"render.ConversationView.opened_at":   true,
+	"render.creditView.agent":             true,
+	"render.creditView.expires_at":        true,
+	"render.DecisionView.at":              true,
+	"render.deadlineView.deadline":        true,
+	"render.doneEscalationView.at":        true,
+	"render.EventView.time":               true,
+	"contacts.followerView.agent":         true,
+	"contacts.followerView.since":         true,
+	"render.listedAgentView.agent":        true,
+	"conversations.timelineEntryView.at":  true,
+	"render.nextEscalationView.at":        true,
+	"render.NotifiedAgentView.agent":      true,
+	"teams.NotificationView.at":           true,
+	"reports.overviewReport.now":          true,
+	"reports.overviewReport.today":        true,
+	"teams.skipDecisionView.at":           true,
+	"teams.skipDecisionView.conversation": true,
+	"render.skippedAgentView.agent":       true,
+	"render.presencePlanView.from":        true,
+	"render.PresenceSpan.from":            true,
+	"render.PresenceView.since":           true,
+	"conversations.PreviewView.at":        true,
+	"render.rotationTurns.next":           true,
+	"render.MemberView.agent":             true,
+	"teams.summaryView.now":               true,
+	"teams.summaryView.since":             true,
+	"reports.turnAdjustment.at":           true,
+	"teams.reassignedView.at":             true,
+	"teams.reassignedView.conversation":   true,
+	"render.TeamView.seats":               true,
+	"reports.waitingNowView.since":        true,
+	"teams.newMessagesView.at":            true,
+	"teams.newMessagesView.contact":       true,
+}
+
+// componentNames lists the schema names that do not follow from the Go type name.
+var componentNames = map[string]string{
+	"audit.Entry":              "AuditEntry",
+	"fsm.CapacitySettings":     "CapacityInput",
+	"store.Channel":            "InboxChannelInput",
+	"fsm.ChannelPreferences":   "ChannelPreferencesInput",
+	"fsm.EscalationSettings":   "EscalationInput",
+	"store.FallbackSettings":   "FallbackSettingsInput",
+	"fsm.InboxAssignment":      "InboxAssignmentInput",
+	"fsm.LimitSettings":        "LimitsInput",
+	"fsm.ListedAgent":          "ListedAgentInput",
+	"fsm.NoticePreferences":    "NoticePreferencesInput",
+	"fsm.RateSettings":         "RateInput",
+	"fsm.ReplyDesk":            "ReplyDeskInput",
+	"fsm.RosterEntry":          "ParticipantInput",
+	"store.RotationSettings":   "RotationSettingsInput",
+	"fsm.ServiceLevelSettings": "ServiceLevelInput",
+	"fsm.Shift":                "ShiftInput",
+	"fsm.TeamMember":           "TeamMemberInput",
+	"simulate.Comparison":      "SimulationResult",
+	"simulate.Fidelity":        "SimulationFidelity",
+	"simulate.Columns":         "SimulationColumns",
+	"simulate.Figures":         "SimulationFigures",
+	"simulate.Waits":           "SimulationWaits",
+	"simulate.AgentShare":      "SimulationAgentShare",
+	"simulate.Differences":     "SimulationDifferences",
+	"simulate.Difference":      "SimulationDifference",
+	"simulate.Fate":            "SimulationFate",
+	"simulate.Assumption":      "SimulationAssumption",
+	"simulate.Staffing":        "StaffingResult",
+	"simulate.Goal":            "StaffingGoal",
+	"simulate.Workload":        "StaffingWorkload",
+	"simulate.Confirmation":    "StaffingConfirmation",
+	"simulate.Trial":           "StaffingTrial",
+	"simulate.StaffingHour":    "StaffingHour",
+
+	"rest.AnonymousClientView":             "Stranger",
+	"access.accessEnabledView":             "Started",
+	"render.sameCompanyView":               "Colleagues",
+	"integrations.comparedTurnsView":       "Turns",
+	"integrations.connectorRejectionsView": "ConnectorRefusals",
+	"contacts.duplicateView":               "Double",
+	"integrations.matchedAgentView":        "Match",
+	"render.NotifiedAgentView":             "Notice",
+	"batch.presetChangesView":              "FilledPreset",
+	"reports.durationStats":                "TookFigure",
+	"reports.serviceLevelStats":            "LevelFigure",
+	"render.rateUsage":                     "RateUse",
+	"render.requirementView":               "Requires",
+	"rules.ruleRunCountView":               "RuleRan",
+	"rules.unsavedLintView":                "WrittenLint",
+	"rules.UnsavedRuleTestView":            "RuleTried",
+	"rules.testedConversationView":         "TriedConversation",
+	"teams.assignedSummary":                "YoursSummary",
+	"teams.reassignedSummary":              "TakenSummary",
+	"teams.newMessagesSummary":             "WroteSummary",
+	"render.SecretValidityView":            "TokenTimes",
+	"conversations.savedViewView":          "View",
+	"conversations.viewCountsView":         "Badges",
+	"conversations.viewCountView":          "Badge",
+	"operator.joinBody":                    "httpapi.joinBody",
+	"access.passwordBody":                  "httpapi.passwordBody",
+	"access.passwordChangeBody":            "httpapi.passwordChangeBody",
+	"operator.secretsKeyBody":              "httpapi.secretsKeyBody",
+	"access.SignInBody":                    "httpapi.signInBody",
+	"reports.simulationRequest":            "httpapi.simulationRequest",
+	"reports.staffingRequest":              "httpapi.staffingRequest",
+	"rest.NodeStatus":                      "Node",
+	"batch.batchRequest":                   "httpapi.batchCall",
+	"rest.NodeCheck":                       "FailingCheck",
+	"rest.SnapshotNote":                    "NodeSnapshot",
+	"operator.operatorActionView":          "OperatorDeed",
+	"operator.healthView":                  "ClusterHealth",
+	"operator.addNodeBody":                 "AddNode",
+	"render.assignmentView":                "ConversationAssignment",
+	"render.channelView":                   "InboxChannel",
+	"render.replyTargetView":               "ReplyDesk",
+	"rest.EmptyBody":                       "Nothing",
+	"teams.ExceptionView":                  "ScheduleExceptionView",
+	"render.fallbackView":                  "FallbackSettings",
+	"strictjson.FieldError":                "Fault",
+	"teams.heartbeatsBody":                 "HeartbeatsInput",
+	"teams.holidaysBody":                   "HolidaysInput",
+	"teams.hoursView":                      "ScheduleHours",
+	"render.messageView":                   "EventMessage",
+	"render.unmatchedRuleView":             "RuleMissed",
+	"conversations.timelineEntryView":      "StoryMoment",
+	"teams.notificationPreferences":        "NoticePreferences",
+	"teams.skipDecisionView":               "PassedOverDecision",
+	"teams.skipSummaryView":                "PassedOverSummary",
+	"render.skippedAgentView":              "PassedOver",
+	"events.PositionLine":                  "StreamNote",
+	"conversations.PreviewBody":            "PreviewConversation",
+	"rest.ProblemBody":                     "Problem",
+	"teams.ringPositionView":               "RingPlace",
+	"render.rotationConfig":                "RotationSettings",
+	"rules.ruleMatchView":                  "RuleAnswer",
+	"conversations.ruleRunView":            "RulePreview",
+	"rules.ruleTestBody":                   "RuleTrial",
+	"batch.changeSet":                      "MakeChanges",
+	"batch.ChangeRequest":                  "ChangeCall",
+	"batch.changeResultView":               "MadeChange",
+	"batch.changeSetResultView":            "MadeChanges",
+	"rules.ruleTestView":                   "RuleTrialResult",
+	"integrations.ConnectorTestBody":       "ConnectorTrial",
+	"integrations.ConnectorTestView":       "ConnectorTrialResult",
+	"integrations.ConnectorProblemView":    "ConnectorMissing",
+	"integrations.ProviderEventView":       "ToldByProvider",
+	"conversations.TimelineView":           "Story",
+	"operator.subjectView":                 "OperationSubject",
+	"contacts.FormSubmissionView":          "SubmittedForm",
+	"teams.summaryView":                    "InboxSummary",
+	"teams.reassignedView":                 "TakenConversation",
+	"operator.transferBody":                "TransferLeadership",
+	"operator.transferView":                "LeadershipTransfer",
+	"teams.unreadView":                     "UnreadCount",
+	"render.queueView":                     "Waiting",
+	"integrations.webhookProgressView":     "WebhookCourse",
+	"teams.newMessagesView":                "AnsweredConversation",
+}
+
+func (g *generator) viewName(t reflect.Type) string {
+	if name, ok := componentNames[t.String()]; ok {
+		return name
+	}
+	name := strings.TrimSuffix(t.Name(), "View")
+	return strings.ToUpper(name[:1]) + name[1:]
+}
+
+// inputName returns the schema name of a request type, by default the command's type name.
+func (g *generator) inputName(typ string) string {
+	if name, ok := componentNames[typ]; ok {
+		return name
+	}
+	return strings.TrimPrefix(strings.TrimPrefix(typ, "fsm."), "store.")
+}
+
+// describeField sets a field's description from the comment on the Go field. A missing comment
+// fails generation. Outside fsm and store, an obvious name or a described schema is enough.
+func (g *generator) describeField(schema *yaml.Node, typ, name string) {
+	if lookupKey(schema, "$ref") != nil {
+		return // OpenAPI 3.0 ignores the siblings of a $ref
+	}
+	_, fields := g.comments.of(typ)
+	text := cmp.Or(fieldDescriptionOverrides[typ+"."+name], fields[name].text)
+	explained := !strings.HasPrefix(typ, "fsm.") && !strings.HasPrefix(typ, "store.") && (selfExplanatoryFields[name] || lookupKey(schema, "allOf") != nil)
+	if text == "" && !explained {
+		g.errorf("%s: the field %q of %s has no description; add a comment to it", fields[name].file, name, typ)
+	}
+	setKey(schema, "description", text)
+}
+
+// selfExplanatoryFields lists the response fields that need no description.
+var selfExplanatoryFields = map[string]bool{"id": true, "name": true, "items": true, "title": true, "detail": true, "code": true, "status": true, "version": true,
+	"direction": true, "opened_at": true, "closed_at": true, "agent": true, "team": true, "inbox": true, "conversation": true, "addresses": true}
+
+// definedTypeBases maps a type declared as "type A B" to B, which has the field comments.
+var definedTypeBases = map[string]string{"conversations.PreviewBody": "fsm.OpenConversation"}
+
+// fieldDescriptionOverrides describes the fields of a defined type that differ in meaning from
+// those of its base.
+var fieldDescriptionOverrides = map[string]string{"conversations.PreviewBody.id": "Ignored. A preview opens nothing, so the id may already be in use."}

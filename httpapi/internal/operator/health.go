@@ -1,0 +1,120 @@
+package operator
+
+import (
+	"fmt"
+	"net/http"
+	"time"
+
+	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/httpapi/clusterhealth"
+	"github.com/rondohq/rondo/httpapi/internal/render"
+	"github.com/rondohq/rondo/httpapi/internal/rest"
+)
+
+// A healthView is the health of the cluster, as reported by the nodes that currently respond.
+type healthView struct {
+	// `well`: there is a leader and all nodes are healthy. `impaired`: there is a leader,
+	// but the cluster has a problem; see `to_do`. `leaderless`: there is no leader; an election takes less than a
+	// second. `stopped`: too few nodes are healthy for a quorum, so writes fail.
+	State   string               `json:"state"`
+	Says    string               `json:"says"`     // A human-readable summary, with the next step.
+	Voters  int                  `json:"voters"`   // The number of voters.
+	Healthy int                  `json:"healthy"`  // The number of healthy voters or, while there is no leader, of reachable voters.
+	MayFail int                  `json:"may_fail"` // How many more voters can fail without losing quorum.
+	ToDo    []operatorActionView `json:"to_do"`    // Recommended actions, most urgent first.
+	Nodes   []rest.NodeStatus    `json:"nodes"`    // The nodes, as in the node list.
+
+	// Whether new conversations are accepted. False without a leader, and while full disks or
+	// the idempotency key limit reject them.
+	Accepts bool `json:"accepts_work"`
+
+	Outgoing outgoingView         `json:"outgoing"` // The status of outgoing requests to other systems.
+	Webhooks []webhookTroubleView `json:"webhooks"` // Webhooks that need attention.
+	Limits   []limitWarningView   `json:"limits"`   // Limits that are reached, or will be within six hours.
+}
+
+// An operatorActionView is a recommended operator action.
+type operatorActionView struct {
+	// `start_node`: the node does not respond. `mend_node`: the node needs repair; see its
+	// `reason`. `make_room`: the node's disk is nearly full. `add_nodes`: all nodes are healthy,
+	// but the cluster cannot tolerate a failure. `resolve`: the cluster has another problem, such
+	// as a pending promotion, a cloned node or a wrong time; see `says`.
+	Do   string  `json:"do"`
+	Node *string `json:"node"` // The node's id; null if the action concerns the whole cluster.
+	Says string  `json:"says"` // A human-readable description of the action.
+}
+
+func getHealth(a *rest.API, c *rest.Request) (rest.Response, error) {
+	nodes, known, err := nodesWithLossImpact(a, c)
+	if err != nil {
+		return rest.Response{}, err
+	}
+	o := clusterhealth.Of(known)
+	v := a.Cluster.View(0)
+	view := healthView{State: o.State, Says: o.Says(known), Voters: o.Voters, Healthy: o.Healthy, MayFail: o.MayFail, ToDo: []operatorActionView{}, Nodes: nodes,
+		Accepts: o.Accepts, Outgoing: viewOutgoing(v), Webhooks: troubledWebhooks(v), Limits: limitWarnings(v)}
+	for _, d := range o.ToDo {
+		view.ToDo = append(view.ToDo, operatorActionView{d.Do, render.OrNull(d.Node), d.Says(known)})
+	}
+	return rest.Response{Status: http.StatusOK, Body: view}, nil
+}
+
+// nodesWithLossImpact returns the status of each node and the impact of losing or removing it.
+func nodesWithLossImpact(a *rest.API, c *rest.Request) ([]rest.NodeStatus, []clusterhealth.Node, error) {
+	nodes, err := a.Cluster.Nodes(c.Ctx)
+	if err != nil {
+		return nil, nil, fmt.Errorf("get node status: %w", err)
+	}
+	known := make([]clusterhealth.Node, 0, len(nodes))
+	for _, n := range nodes {
+		known = append(known, clusterhealth.Node{
+			ID: n.ID, Voter: n.Role == "voter", Leads: n.Leader, Answers: n.Reachable, Healthy: n.Healthy, Reason: n.Reason, DiskFull: n.Full,
+			Region: n.Region, ReadReplica: n.ReadReplica,
+		})
+		for _, c := range n.Failing {
+			known[len(known)-1].Fails(c.Name, c.Detail)
+		}
+	}
+	for i := range nodes {
+		if nodes[i].Failing == nil {
+			nodes[i].Failing = []rest.NodeCheck{}
+		}
+		nodes[i].IfLost, nodes[i].IfRemoved = clusterhealth.IfLost(known, nodes[i].ID), clusterhealth.IfRemoved(known, nodes[i].ID)
+	}
+	return nodes, known, nil
+}
+
+const (
+	// lateMs is how long deliveries must fail before a webhook is reported as late.
+	lateMs = int64(10 * time.Minute / time.Millisecond)
+
+	// missedMs is how long a webhook is reported after it missed events.
+	missedMs = int64(24 * time.Hour / time.Millisecond)
+)
+
+// A webhookTroubleView is a webhook that needs attention.
+type webhookTroubleView struct {
+	Webhook store.WebhookID `json:"webhook"` // The webhook's id.
+	// `gone`: disabled because its server responded with 410. `failing`: disabled because
+	// deliveries failed for three days. `late`: deliveries have failed for more than ten
+	// minutes. `missed`: within the last day, events expired before they could be delivered.
+	Trouble string           `json:"trouble"`
+	Since   render.Timestamp `json:"since"` // When deliveries began to fail or, for `missed`, when the latest event was missed.
+}
+
+// troubledWebhooks returns the webhooks that need attention, sorted by id.
+func troubledWebhooks(v *store.State) []webhookTroubleView {
+	list := []webhookTroubleView{}
+	for row := range v.Webhooks.FromID("") {
+		switch {
+		case row.Off == store.OffByPerson:
+		case row.Off != store.WebhookIsOn:
+			list = append(list, webhookTroubleView{row.ID, row.Off.String(), render.FormatTimestamp(row.FailingMs)})
+		case row.FailingMs != 0 && v.NowMs-row.FailingMs >= lateMs:
+			list = append(list, webhookTroubleView{row.ID, "late", render.FormatTimestamp(row.FailingMs)})
+		case row.MissedMs != 0 && v.NowMs-row.MissedMs < missedMs:
+			list = append(list, webhookTroubleView{row.ID, "missed", render.FormatTimestamp(row.MissedMs)})
+		}
+	}
+	return list
+}

@@ -1,0 +1,45 @@
+package operator
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+
+	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/httpapi/internal/render"
+)
+
+// TestTroubledWebhooks: the health of the cluster names webhooks that somebody should look at,
+// and no others.
+func TestTroubledWebhooks(t *testing.T) {
+	const now = int64(1_800_000_000_000)
+	v := store.NewState()
+	v.NowMs = now
+	for i, row := range []store.Webhook{
+		{ID: "a-well"},
+		{ID: "b-gone", Off: store.OffSinceGone, WebhookCourse: store.WebhookCourse{FailingMs: now - 1000}},
+		{ID: "c-failing", Off: store.OffSinceFailed, WebhookCourse: store.WebhookCourse{FailingMs: now - 1000}},
+		{ID: "d-by-hand", Off: store.OffByPerson, WebhookCourse: store.WebhookCourse{FailingMs: now - lateMs, MissedMs: now}},
+		{ID: "e-late", WebhookCourse: store.WebhookCourse{FailingMs: now - lateMs}},
+		{ID: "f-just-now", WebhookCourse: store.WebhookCourse{FailingMs: now - lateMs + 1}},
+		{ID: "g-missed", WebhookCourse: store.WebhookCourse{Missed: 3, MissedMs: now - missedMs + 1}},
+		{ID: "h-missed-long-ago", WebhookCourse: store.WebhookCourse{Missed: 3, MissedMs: now - missedMs}},
+	} {
+		row.Handle = store.WebhookHandle(i + 1)
+		v.Webhooks.Put(row)
+	}
+	var got []string
+	for _, trouble := range troubledWebhooks(v) {
+		got = append(got, fmt.Sprintf("%s: %s since %s", trouble.Webhook, trouble.Trouble, *trouble.Since))
+	}
+	var want []string
+	for _, trouble := range []struct {
+		what  string
+		forMs int64
+	}{{"b-gone: gone", 1000}, {"c-failing: failing", 1000}, {"e-late: late", lateMs}, {"g-missed: missed", missedMs - 1}} {
+		want = append(want, trouble.what+" since "+*render.FormatTimestamp(now - trouble.forMs))
+	}
+	if !slices.Equal(got, want) {
+		t.Errorf("%q, want %q", got, want)
+	}
+}

@@ -1,0 +1,63 @@
+package operator
+
+import (
+	"fmt"
+
+	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/httpapi/internal/render"
+	"github.com/rondohq/rondo/httpapi/internal/rest"
+)
+
+var regionRoutes = []rest.Route{
+	{Kind: rest.KindRead, Method: "GET", Path: "/v1/cluster/regions", Permission: "cluster.read", Action: rest.ReadAction[regionsView](getRegions), RouteDoc: rest.RouteDoc{
+		ID: "getRegions", Summary: "Get the preferred leader regions", Tag: "cluster",
+		ExamplePath: "/v1/cluster/regions",
+	}},
+	{Kind: rest.KindWrite, Method: "PUT", Path: "/v1/cluster/regions", Permission: "cluster.write", Action: rest.CommandAction[fsm.PreferRegions](renderRegions), RouteDoc: rest.RouteDoc{
+		ID: "putRegions", Summary: "Set the preferred leader regions", Tag: "cluster", Statuses: rest.OKOrCreated,
+		Description: "Leadership moves to the most preferred region that has a voter that has been healthy for a while. The response warns about regions without nodes.",
+		Rejections:  []store.Reason{store.NotPermitted, store.UpgradeUnfinished},
+		ExamplePath: "/v1/cluster/regions", ExampleBody: `{"preferred":["eu","us"]}`,
+	}},
+}
+
+// A regionsView is the preferred regions for the leader.
+type regionsView struct {
+	Preferred []string `json:"preferred"` // The regions, best first. Empty means no preference.
+	Revision  uint64   `json:"revision"`  // Increases with every change to this resource.
+
+	Warnings []render.WarningView `json:"warnings,omitempty"` // Warnings about regions without nodes. Omitted if there are none.
+}
+
+func (v regionsView) RevisionNumber() uint64 { return v.Revision }
+
+func viewRegions(v *store.State) regionsView {
+	stand := map[string]bool{}
+	for node := range v.Nodes.All() {
+		stand[node.Region] = stand[node.Region] || !node.Forgotten
+	}
+	view := regionsView{Preferred: preferredRegions(v), Revision: v.Settings.Regions.Revision}
+	for _, name := range view.Preferred {
+		if !stand[name] {
+			view.Warnings = append(view.Warnings, render.WarningView{Code: "unknown_region",
+				Detail: fmt.Sprintf("no node is in region %q; check the region setting of each node", name)})
+		}
+	}
+	return view
+}
+
+// preferredRegions never returns nil.
+func preferredRegions(v *store.State) []string {
+	return append([]string{}, v.Settings.Regions.Names...)
+}
+
+func getRegions(a *rest.API, c *rest.Request) (rest.Response, error) {
+	v, err := a.ReadState(c)
+	if err != nil {
+		return rest.Response{}, err
+	}
+	return rest.OKResponse(v, viewRegions(v))
+}
+
+func renderRegions(d rest.Applied) (regionsView, error) { return viewRegions(d.State), nil }

@@ -1,0 +1,65 @@
+package operator
+
+import (
+	"encoding/json"
+	"net/http"
+	"strings"
+
+	"github.com/rondohq/rondo/httpapi/internal/rest"
+)
+
+// Starting returns a handler to use instead of New's while a node loads its data, which takes
+// minutes for a large state. /livez succeeds, /readyz and /servez fail with the result of checks,
+// and /metrics is served if metrics is not nil. All other requests get 503 not_ready. The
+// handler is safe for concurrent use. If access control was on, pass nil for both arguments,
+// because the handler cannot authenticate callers.
+func Starting(checks func() []rest.Check, metrics http.Handler) http.Handler {
+	if checks == nil {
+		checks = func() []rest.Check { return nil }
+	}
+	return rest.WithRequestID(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		header := w.Header()
+		header.Set("Cache-Control", "no-store")
+		header.Set("X-Content-Type-Options", "nosniff")
+		switch {
+		case r.URL.Path == "/livez":
+			writeStarting(w, http.StatusOK, "text/plain; charset=utf-8", "ok\n")
+		case r.URL.Path == "/metrics" && metrics != nil:
+			metrics.ServeHTTP(w, r)
+		case r.URL.Path == "/readyz", r.URL.Path == "/servez":
+			verdict := "not ready\n"
+			if r.URL.Path == "/servez" {
+				verdict = "not serving\n"
+			}
+			var lines strings.Builder
+			for _, c := range checks() {
+				lines.WriteString(c.FormatLine())
+			}
+			header.Set("Retry-After", "1")
+			writeStarting(w, http.StatusServiceUnavailable, "text/plain; charset=utf-8", lines.String()+verdict)
+		default:
+			var doing []string
+			for _, c := range checks() {
+				doing = append(doing, c.Detail)
+			}
+			header.Set("Retry-After", "1")
+			header.Set("Rondo-Outcome", rest.OutcomeRejected)
+			p := rest.NewProblem(http.StatusServiceUnavailable, "not_ready", rest.UnavailableTitle("not_ready"), strings.TrimSuffix("this node is starting: "+strings.Join(doing, "; "), ": "))
+			p.Body.RetryInfo = &rest.RetryInfo{Outcome: rest.OutcomeRejected, Key: r.Header.Get("Idempotency-Key")}
+			p.Body.Request = rest.RequestID(r)
+			body, err := json.Marshal(&p.Body)
+			if err != nil {
+				http.Error(w, err.Error(), http.StatusInternalServerError)
+				return
+			}
+			writeStarting(w, http.StatusServiceUnavailable, "application/problem+json", string(body)+"\n")
+		}
+	}))
+}
+
+// writeStarting sends a response, ignoring write errors.
+func writeStarting(w http.ResponseWriter, status int, contentType, text string) {
+	w.Header().Set("Content-Type", contentType)
+	w.WriteHeader(status)
+	_, _ = w.Write([]byte(text))
+}

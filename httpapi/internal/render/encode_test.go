@@ -1,0 +1,31 @@
+package render
+
+import (
+	"bytes"
+	"encoding/json"
+	"testing"
+)
+
+// TestTextsAreEncodedAsTheLibraryDoes, also those that a browser or a script might stumble over.
+func TestTextsAreEncodedAsTheLibraryDoes(t *testing.T) {
+	var texts []string
+	for r := range rune(0x2100) {
+		texts = append(texts, "a"+string(r)+"b")
+	}
+	for b := range 256 {
+		texts = append(texts, string([]byte{byte(b)}), "abcdefgh"+string([]byte{byte(b)})+"ijklmnop")
+	}
+	texts = append(texts, "\U0001f600", "\xed\xa0\x80", "\ufffd", "\uffff")
+	for _, text := range texts {
+		var want, got bytes.Buffer
+		encoder := json.NewEncoder(&want)
+		encoder.SetEscapeHTML(false)
+		value := map[string]any{"b": text, "a": &text, text: 1.5}
+		if err := encoder.Encode(value); err != nil {
+			t.Fatal(err)
+		}
+		if err := EncodeBody(&got, value); err != nil || got.String() != want.String() {
+			t.Errorf("%q is encoded as %s, %v; want %s", text, got.String(), err, want.String())
+		}
+	}
+}

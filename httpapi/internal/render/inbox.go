@@ -1,0 +1,134 @@
+package render
+
+import (
+	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
+)
+
+// RevisionNumber returns the revision for the ETag.
+func (v InboxView) RevisionNumber() uint64 { return v.Revision }
+
+// RowsRead returns the number of other rows that were read to build the view.
+func (v InboxView) RowsRead() int { return len(v.Access) + len(v.Members) }
+
+// An InboxView is a channel address and its assignment settings.
+type InboxView struct {
+	ID         store.InboxID       `json:"id"`
+	Name       string              `json:"name"`
+	Channel    channelView         `json:"channel"`
+	Assignment inboxAssignmentView `json:"assignment"`
+	Access     []ParticipantView   `json:"access"` // The agents and groups that can read and claim the inbox's conversations. Empty means everyone.
+	// The agents and groups that the rotation can pick, if they also have access and are in the
+	// team. Empty means everyone with access.
+	Members []ParticipantView `json:"members"`
+	// The number of open conversations from this inbox at which an agent gets no more
+	// automatically. A manual assignment can exceed it, with a warning.
+	Capacity capacityView `json:"capacity"`
+	// The country for phone numbers without a country code; null uses the default from `GET
+	// /v1/numbering`.
+	PhoneRegion *string `json:"phone_region"`
+	// The target for replies; null if the target of a conversation's team applies.
+	ServiceLevel *serviceLevelView `json:"service_level"`
+	Revision     uint64            `json:"revision"` // Increases with every change to this resource.
+
+	Warnings []WarningView `json:"warnings,omitempty"` // Warnings about the change. Omitted if there are none.
+}
+
+// A channelView is the channel on which customers reach an inbox.
+type channelView struct {
+	Kind    *string `json:"kind"`    // The kind of channel, such as `sms` or `email`.
+	Address *string `json:"address"` // The address that customers write to.
+}
+
+// An inboxAssignmentView is an inbox's assignment settings.
+type inboxAssignmentView struct {
+	// `manual`: agents claim conversations. `rotation`: the team's rotation assigns them.
+	// `default_assignee`: all go to one agent.
+	Mode  string  `json:"mode"`
+	Team  *string `json:"team"`  // The team whose rotation is used or, in other modes, that the conversations belong to.
+	Agent *string `json:"agent"` // The default assignee.
+	// Whether the rotation assigns conversations from contacts that are not `known` (the
+	// default). If false, an agent must claim them.
+	AssignUnknown bool `json:"assign_unknown"`
+	// Where conversations go if the contact is known but has no owner: `rotation` (the default),
+	// or `team_inbox`, where an agent claims them.
+	KnownWithoutOwner string `json:"known_without_owner"`
+	// What happens if the contact's owner is absent. `reassign` (the default): another agent
+	// gets the conversation. `keep`: the owner gets it anyway. `wait`: the owner gets it on
+	// returning, unless someone claims it first. Ownership does not change.
+	WhenOwnerAbsent string `json:"when_owner_absent"`
+	// Whether the assignee of the contact's last conversation in this inbox gets the next one,
+	// if eligible, without using a turn.
+	LastAssignee bool `json:"last_assignee"`
+	// Unless null, a contact without an owner goes to the owner of their account before the rotation.
+	SameCompany *sameCompanyView `json:"same_company"`
+	// Whether the assignee becomes the owner of a contact that has none: `never` (the default)
+	// or `first_assignee`.
+	SetOwner string `json:"set_owner"`
+	// Who can reassign an assigned conversation and choose its assignee: `anyone` or
+	// `supervisors`. Agents can always claim unassigned conversations and requeue their own. A
+	// bot's conversation moves only by a supervisor or a handoff.
+	Reassign string `json:"reassign"`
+
+	Bot   *string `json:"bot"`   // The bot that gets every new conversation until it hands it off.
+	Hours *string `json:"hours"` // The schedule that defines the inbox's office hours; null if it assigns at any time.
+	// What happens to conversations that arrive outside office hours. `assign`: they are
+	// assigned as usual. `team_inbox`: an agent must claim them. `wait`: unless claimed, they
+	// wait and are assigned in arrival order when the schedule opens. A manual inbox never
+	// assigns automatically.
+	OutsideHours string `json:"outside_hours"`
+	// Whether replying to an unassigned conversation assigns it to the replier, without using a
+	// turn. Does not apply to bots, to supervisors who are not members, or to agents without
+	// access.
+	AnsweringTakes bool `json:"answering_takes"`
+	// Who gets the reply to an outbound conversation that has no `replies_to`. `inbox`: it is
+	// routed like any other conversation. `writer`: the agent who wrote first, if eligible.
+	ReplyGoesTo string `json:"reply_goes_to"`
+	// How long after a conversation is closed a customer's message reopens it. 0 means never.
+	ReopenWithinSeconds int64 `json:"reopen_within_seconds"`
+}
+
+// A sameCompanyView is how an inbox recognises colleagues.
+type sameCompanyView struct {
+	By     string   `json:"by"`     // By email `domain`, by the contact's company `field`, or by `both`.
+	Except []string `json:"except"` // Domains that form no account in this inbox, in addition to free-mail providers.
+}
+
+// A replyTargetView is the team or inbox that gets the reply to an outbound conversation.
+type replyTargetView struct {
+	Team  *string `json:"team,omitempty"`
+	Inbox *string `json:"inbox,omitempty"`
+}
+
+// ViewInbox renders an inbox.
+func ViewInbox(v *store.State, row store.Inbox) InboxView {
+	return InboxView{
+		ID: row.ID, Name: row.Name,
+		Channel: channelView{OrNull(row.Channel.Kind), OrNull(row.Channel.Address)},
+		Assignment: inboxAssignmentView{
+			Mode: row.Mode.String(), Team: TeamName(v, row.Team), Agent: AgentName(v, row.Rules.DefaultAssignee),
+			AssignUnknown: !row.Rules.HoldUnknown, KnownWithoutOwner: row.Rules.KnownWithoutOwner.String(),
+			WhenOwnerAbsent: row.Rules.WhenOwnerAbsent.String(), LastAssignee: row.Rules.LastAssignee, SameCompany: viewSameCompany(row.SameCompany),
+			SetOwner: row.Rules.SetOwner.String(), Reassign: row.Rules.Reassign.String(),
+			Bot: AgentName(v, row.Rules.Bot), Hours: scheduleName(v, row.Rules.Hours), OutsideHours: row.Rules.Outside.String(),
+			AnsweringTakes: !row.Rules.OnlyAnswers, ReplyGoesTo: row.Rules.ReplyGoesTo.String(), ReopenWithinSeconds: fsm.ReopenPeriodMs(row) / 1000,
+		},
+		Access: ViewRoster(v, row.People.Access), Members: ViewRoster(v, row.People.Members),
+		Capacity: viewCapacity(v, row.Capacity), PhoneRegion: OrNull(row.PhoneRegion), ServiceLevel: viewServiceLevel(v, row.ServiceLevel), Revision: row.Revision,
+	}
+}
+
+func viewSameCompany(how *store.SameCompany) *sameCompanyView {
+	if how == nil {
+		return nil
+	}
+	return &sameCompanyView{how.By, OrEmpty(how.Except)}
+}
+
+func viewReplyTarget(v *store.State, row store.Conversation) *replyTargetView {
+	desk := row.RepliesTo
+	if desk == (store.ReplyTarget{}) || row.Lead {
+		return nil
+	}
+	return &replyTargetView{TeamName(v, desk.Team), InboxName(v, desk.Inbox)}
+}

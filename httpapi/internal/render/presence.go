@@ -1,0 +1,115 @@
+package render
+
+import (
+	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
+)
+
+// A PresenceView is an agent's availability. It applies to all their teams.
+type PresenceView struct {
+	Status       string    `json:"status"`
+	Reason       *string   `json:"reason"`        // The reason given for the status. Free text is visible only to the agent, their supervisors and admins.
+	Since        Timestamp `json:"since"`         // When the status began.
+	By           string    `json:"by"`            // The actor who set the status.
+	Until        Timestamp `json:"until"`         // When the status ends; null if it lasts until changed.
+	LeaseSeconds *int64    `json:"lease_seconds"` // The maximum time between heartbeats; null if none are required.
+	// When the agent becomes unavailable without another heartbeat; null if no lease is running.
+	// Heartbeats extend it without changing the revision.
+	LeaseExpires Timestamp         `json:"lease_expires"`
+	Planned      *presencePlanView `json:"planned"` // The next planned presence.
+	Deputy       *string           `json:"deputy"`  // The agent who meanwhile gets conversations that would go to this agent without a turn.
+	// When the agent's wrap-up time ends; null unless the agent is in wrap-up.
+	WrapUpUntil Timestamp `json:"wrap_up_until"`
+
+	of store.AgentHandle
+}
+
+// Redact implements Redactor.
+func (p *PresenceView) Redact(r *Redaction) {
+	if r.By.SeesAbsenceReason(r.View, p.of) {
+		return
+	}
+	p.Reason = publicReason(p.Reason)
+	if p.Planned != nil {
+		p.Planned.Reason = nil
+	}
+}
+
+// publicReason keeps only the reasons that Rondo itself gives, which say nothing about the person.
+func publicReason(reason *string) *string {
+	switch StringOrDefault(reason, "") {
+	case fsm.ReasonLeaseExpired, fsm.ReasonHeartbeat, fsm.ReasonUntilPassed, fsm.ReasonShift, store.ReasonMissedOffers:
+		return reason
+	default:
+		return nil
+	}
+}
+
+// A presencePlanView is a presence that is scheduled to begin later.
+type presencePlanView struct {
+	Status       string    `json:"status"`
+	Reason       *string   `json:"reason"`        // The reason given for the status.
+	From         Timestamp `json:"from"`          // When the status begins.
+	Until        Timestamp `json:"until"`         // When the status ends.
+	LeaseSeconds *int64    `json:"lease_seconds"` // The maximum time between heartbeats; null if none are required.
+	By           string    `json:"by"`            // The actor who planned the status.
+	Deputy       *string   `json:"deputy"`        // The deputy for that period.
+}
+
+// ViewPresence renders an agent's current presence.
+func ViewPresence(v *store.State, row store.Agent) PresenceView {
+	p := row.Presence
+	view := PresenceView{
+		Status: p.Status.String(), Reason: OrNull(p.Reason), Since: FormatTimestamp(p.SinceMs), By: p.By, Until: FormatTimestamp(p.UntilMs),
+		LeaseSeconds: LeaseSecondsOrNull(p.Lease.PeriodMs), LeaseExpires: FormatTimestamp(p.LeaseExpiresMs(v)), Deputy: AgentName(v, p.Deputy), of: row.Handle,
+		WrapUpUntil: FormatTimestamp(row.WrapUpMs),
+	}
+	if plan := row.Plan; plan.FromMs != 0 {
+		view.Planned = &presencePlanView{plan.Status.String(), OrNull(plan.Reason), FormatTimestamp(plan.FromMs), FormatTimestamp(plan.UntilMs), LeaseSecondsOrNull(plan.LeaseMs), plan.By, AgentName(v, plan.Deputy)}
+	}
+	return view
+}
+
+// LeaseSecondsOrNull converts milliseconds to seconds. 0 becomes null.
+func LeaseSecondsOrNull(ms int64) *int64 {
+	if ms == 0 {
+		return nil
+	}
+	return new(ms / 1000)
+}
+
+// A PresenceSpan is one period in an agent's presence history.
+type PresenceSpan struct {
+	ID     string `json:"id"` // The id of the event that began the period.
+	Status string `json:"status"`
+	// The reason given for the status, or `lease_expired`, `heartbeat`, `until_passed` or `missed_offers`.
+	Reason    *string   `json:"reason"`
+	From      Timestamp `json:"from"`       // When the period began.
+	To        Timestamp `json:"to"`         // When the period ended; null for the current one.
+	Until     Timestamp `json:"until"`      // When the period was scheduled to end.
+	By        string    `json:"by"`         // The actor who set the status; `system:timer` for a scheduled change.
+	PlannedBy *string   `json:"planned_by"` // The actor who scheduled the change.
+
+	of store.AgentHandle
+}
+
+// Redact implements Redactor.
+func (p *PresenceSpan) Redact(r *Redaction) {
+	if !r.By.SeesAbsenceReason(r.View, p.of) {
+		p.Reason = publicReason(p.Reason)
+	}
+}
+
+// A PastPresence is a presence record and the time its period ended, or 0 if it is current.
+type PastPresence struct {
+	store.Record
+	ToMs int64
+}
+
+// ViewPresenceSpan renders one period of an agent's presence history.
+func ViewPresenceSpan(p PastPresence) PresenceSpan {
+	return PresenceSpan{
+		ID: p.ID.String(), Status: p.Status.String(), Reason: OrNull(p.Reason), From: FormatTimestamp(p.TimeMs), To: FormatTimestamp(p.ToMs),
+		Until: FormatTimestamp(p.UntilMs), By: p.Actor, PlannedBy: OrNull(p.PlannedBy), of: p.Agent,
+	}
+}

@@ -1,0 +1,179 @@
+package render
+
+import (
+	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
+)
+
+// rotationTurns is a team's past and upcoming turns.
+type rotationTurns struct {
+	Cursors []cursorView `json:"cursors"` // The agent who had the last turn in each of the team's rings.
+	Credits []creditView `json:"credits"` // The agents who go first at their next eligible assignment, oldest credit first.
+	// The agents who get the next turns, if no presence changes. For a team with one ring per
+	// inbox, this needs the `inbox` parameter.
+	Next []*string `json:"next"`
+}
+
+// A cursorView is the position of the last turn in a ring.
+type cursorView struct {
+	Inbox *string `json:"inbox"`
+	// The restriction that these turns apply to, such as `language=es`; null for all other
+	// conversations.
+	Restriction *string `json:"restriction"`
+	Agent       *string `json:"agent"` // The agent who had the last turn; null if no one has yet.
+}
+
+type creditView struct {
+	Agent       *string   `json:"agent"`
+	Reason      string    `json:"reason"`      // `refund`, `returned`, or `credited` by a supervisor.
+	Turns       uint32    `json:"turns"`       // How many times the agent still goes first.
+	Decision    *string   `json:"decision"`    // The id of the decision whose turn was refunded.
+	Inbox       *string   `json:"inbox"`       // For a refund, the inbox of the ring that it applies to.
+	Restriction *string   `json:"restriction"` // For a refund, the restriction that it applies to.
+	ExpiresAt   Timestamp `json:"expires_at"`  // When the credit expires.
+}
+
+// Values of creditView.Reason.
+const (
+	CreditRefund   = "refund"
+	CreditReturned = "returned"
+	CreditGranted  = "credited"
+)
+
+// upcomingTurns is the number of future turns shown.
+const upcomingTurns = 10
+
+func viewRotationTurns(v *store.State, row store.Team, inbox store.InboxHandle) rotationTurns {
+	view := rotationTurns{Cursors: []cursorView{}, Credits: []creditView{}, Next: []*string{}}
+	for cursor := range v.Cursors.OfTeam(row.Handle) {
+		view.Cursors = append(view.Cursors, cursorView{InboxName(v, cursor.Inbox), OrNull(cursor.Restriction), AgentName(v, cursor.Agent)})
+	}
+	for credit := range v.Credits.Of(row.Handle) {
+		shown := creditView{
+			Agent: AgentName(v, credit.Agent), Reason: CreditReturned, Turns: credit.Turns(), Decision: OrNull(credit.Decision.String()),
+			Inbox: InboxName(v, credit.Inbox), Restriction: OrNull(credit.Restriction), ExpiresAt: FormatTimestamp(credit.ExpiresMs),
+		}
+		if !credit.Decision.IsZero() {
+			shown.Reason = CreditRefund
+		} else if credit.Granted > 0 {
+			shown.Reason = CreditGranted
+		}
+		view.Credits = append(view.Credits, shown)
+	}
+	if inbox != 0 || row.Rotation.Per == store.PerTeam {
+		for _, h := range v.NextTurns(row, inbox, upcomingTurns) {
+			view.Next = append(view.Next, AgentName(v, h))
+		}
+	}
+	return view
+}
+
+// A RotationView is the state of a team's rotation: who is next, and why other members are
+// skipped.
+type RotationView struct {
+	Team       store.TeamID `json:"team"`
+	Strategy   string       `json:"strategy"`    // How the next agent is chosen.
+	Order      string       `json:"order"`       // How the ring is ordered.
+	Per        string       `json:"per"`         // Whether there is one ring per team or per inbox.
+	OrderStale bool         `json:"order_stale"` // Whether a rename has left the ring out of name order.
+	rotationTurns
+	Members []MemberView `json:"members"` // The members, in turn order.
+	Waiting queueView    `json:"waiting"`
+}
+
+// A MemberView is a member's state in the rotation.
+type MemberView struct {
+	Agent           *string   `json:"agent"`
+	Eligible        bool      `json:"eligible"`          // Whether the member can be picked now.
+	Reason          *string   `json:"reason"`            // The skip reason, if the member is not eligible.
+	Position        uint32    `json:"position"`          // The member's position in the member list.
+	Draining        bool      `json:"draining"`          // Whether the member has just returned and is receiving queued conversations in batches.
+	Allowance       *uint32   `json:"allowance"`         // How many more queued conversations the member can get in this batch; null for no limit.
+	NextAllowanceAt Timestamp `json:"next_allowance_at"` // When the next batch starts.
+	// The member's open conversations that count against `capacity`.
+	Open uint32 `json:"open"`
+	// The member's limit in this team or overall, whichever leaves fewer free slots; null for none.
+	Capacity *uint32 `json:"capacity"`
+	memberBalance
+}
+
+// A memberBalance is a member's standing in the current period, and their pending corrections.
+type memberBalance struct {
+	Rate *rateUsage `json:"rate"` // The member's use of the team's rate limit or quota; null if they have none.
+	// Under `fewest_given`, the member's assignments in the current period, less refunds; otherwise null.
+	Total    *uint32 `json:"total"`
+	Skips    uint32  `json:"skips"`    // How many turns the member is still to skip.
+	Credited uint32  `json:"credited"` // How many turns that a supervisor credited are still unused.
+}
+
+// A rateUsage is how much of a rate limit or quota a member has used.
+type rateUsage struct {
+	Used     uint32    `json:"used"`      // The automatic assignments in the current window or period.
+	Limit    uint32    `json:"limit"`     // The member's limit.
+	ResumeAt Timestamp `json:"resume_at"` // When the limit allows another assignment; null if it does now.
+}
+
+func viewMemberBalance(v *store.State, team store.Team, m store.Member) memberBalance {
+	view := memberBalance{Skips: m.PendingSkips(), Credited: fsm.CreditedTurns(v, m)}
+	if limit := team.Rate.Of(m.Agent); limit > 0 {
+		view.Rate = &rateUsage{store.RateUsed(v, team, m), limit, FormatTimestamp(m.RateMs)}
+	}
+	if total, kept := store.PeriodTotal(v, team, m); kept {
+		view.Total = &total
+	}
+	return view
+}
+
+// A queueView is the state of a team's queue.
+type queueView struct {
+	Count       uint32    `json:"count"`        // The number of queued conversations.
+	OldestSince Timestamp `json:"oldest_since"` // When the longest-waiting conversation in the queue began to wait.
+	Alerted     bool      `json:"alerted"`      // Whether the oldest has waited longer than `alert_after_seconds`.
+}
+
+// ViewRotation renders a team's rotation, with the next turns of the ring that serves inbox. A
+// team with one ring per inbox has no next turns if inbox is 0.
+func ViewRotation(v *store.State, row store.Team, inbox store.InboxHandle) RotationView {
+	view := RotationView{
+		Team: row.ID, Strategy: row.Rotation.Strategy.String(), Order: row.Rotation.Order.String(), Per: row.Rotation.Per.String(),
+		rotationTurns: viewRotationTurns(v, row, inbox), Members: []MemberView{}, Waiting: viewQueue(v, row.Handle),
+	}
+	var before store.Agent
+	position := fsm.Positions(v, row)
+	for _, m := range v.MembersOf(row.Handle) {
+		agent, _ := v.Agents.Get(m.Agent)
+		view.OrderStale = view.OrderStale || row.Rotation.Order == store.OrderName && before.SortKey > agent.SortKey
+		before = agent
+		view.Members = append(view.Members, ViewMember(v, row, agent, m, position(m)))
+	}
+	return view
+}
+
+// ViewMember renders a member's state in a team's rotation.
+func ViewMember(v *store.State, team store.Team, agent store.Agent, m store.Member, position uint32) MemberView {
+	view := MemberView{
+		Agent: OrNull(agent.ID), Eligible: m.Eligible(), Position: position,
+		Draining: m.Draining, NextAllowanceAt: FormatTimestamp(m.AllowanceMs), memberBalance: viewMemberBalance(v, team, m),
+	}
+	open, limit := fsm.SeatLoad(v, m.Team, m.Agent)
+	view.Open, view.Capacity = open, limitOrNull(limit)
+	if !view.Eligible {
+		view.Reason = OrNull(m.Standing().String())
+	}
+	if m.Draining {
+		view.Allowance = &m.Allowance
+	}
+	return view
+}
+
+func viewQueue(v *store.State, team store.TeamHandle) queueView {
+	queue, ok := v.Queues.Get(team)
+	if !ok {
+		return queueView{}
+	}
+	view := queueView{Count: queue.Waiting, Alerted: queue.Alerted}
+	if c, waits := store.OldestIn(v.Conversations, team); waits {
+		view.OldestSince = FormatTimestamp(c.Assignment.SinceMs)
+	}
+	return view
+}

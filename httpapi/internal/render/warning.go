@@ -1,0 +1,24 @@
+package render
+
+import (
+	"slices"
+
+	"github.com/rondohq/rondo/fsm/store"
+)
+
+// A WarningView is a warning about a request that succeeded.
+type WarningView struct {
+	Code   string `json:"code"`
+	Detail string `json:"detail"`
+}
+
+// ViewWarnings appends a command's warnings to known, skipping duplicate codes. It returns nil
+// if there are none.
+func ViewWarnings(w store.Warnings, known ...WarningView) []WarningView {
+	for code, sentence := range w.All() {
+		if !slices.ContainsFunc(known, func(v WarningView) bool { return v.Code == code }) {
+			known = append(known, WarningView{code, sentence})
+		}
+	}
+	return known
+}

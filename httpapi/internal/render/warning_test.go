@@ -1,0 +1,24 @@
+package render
+
+import (
+	"math"
+	"testing"
+
+	"github.com/rondohq/rondo/fsm/store"
+)
+
+// TestEveryWarningIsShown: every warning of the state is shown, and the edge says a thing
+// once.
+func TestEveryWarningIsShown(t *testing.T) {
+	all := store.Warnings(math.MaxUint32)
+	if stated := ViewWarnings(all); len(stated) != len(all.Names()) || len(stated) < 20 {
+		t.Errorf("the state knows %q, and said are %v", all.Names(), stated)
+	}
+	got := ViewWarnings(store.WarnAssigneeAbsent|store.WarnAssigneeNotMember, WarningView{"assignee_absent", "x"})
+	if len(got) != 2 || got[0].Detail != "x" || got[1].Code != "assignee_not_member" {
+		t.Errorf("%v", got)
+	}
+	if none := ViewWarnings(0); none != nil {
+		t.Errorf("%v of nothing", none)
+	}
+}

@@ -1,0 +1,169 @@
+package reports
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"reflect"
+	"slices"
+
+	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/input/hours"
+	"github.com/rondohq/rondo/fsm/simulate"
+	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/httpapi/internal/batch"
+	"github.com/rondohq/rondo/httpapi/internal/contacts"
+	"github.com/rondohq/rondo/httpapi/internal/render"
+	"github.com/rondohq/rondo/httpapi/internal/rest"
+	"github.com/rondohq/rondo/httpapi/internal/strictjson"
+	"github.com/rondohq/rondo/httpapi/internal/teams"
+)
+
+// A simulation replays revisions as commands. Like PATCH, it gets each from the resource's view, so
+// every field that PUT accepts carries over.
+
+// A replayable converts the revisions of a noun.
+type replayable struct {
+	body    func(v *store.State, r store.Revision) (map[string]any, error) // the body of a PUT
+	command func(body []byte) (fsm.Command, error)
+}
+
+var replayables = map[store.Noun]replayable{
+	store.NounAgent: newReplayable(&teams.AgentResource), store.NounGroup: newReplayable(&teams.GroupResource), store.NounTeam: newReplayable(&teams.TeamResource),
+	store.NounInbox: newReplayable(&teams.InboxResource), store.NounSchedule: newReplayable(&teams.ScheduleResource), store.NounContact: newReplayable(&contacts.ContactResource),
+	store.NounAccount: newReplayable(&contacts.AccountResource),
+}
+
+func newReplayable[ID ~string, H ~uint32 | ~uint64, R any, V rest.Versioned, P fsm.Command](n *rest.Resource[ID, H, R, V, P]) replayable {
+	return replayable{
+		body: func(v *store.State, r store.Revision) (map[string]any, error) {
+			view, err := n.Revisable().View(v, r)
+			if err != nil {
+				return nil, err
+			}
+			shown, err := strictjson.DecodeObject(render.MarshalView(view))
+			body, _ := n.Shape.WritableFields(shown).(map[string]any)
+			return body, err
+		},
+		command: func(body []byte) (fsm.Command, error) {
+			var command P
+			if err := json.Unmarshal(body, &command); err != nil {
+				return nil, fmt.Errorf("decode a revision as a request: %w", err)
+			}
+			for _, complete := range n.Complete {
+				complete(&rest.Request{}, &command)
+			}
+			return command, nil
+		},
+	}
+}
+
+// revisionTranslator converts the revisions of v, with a merge patch for some resources.
+func revisionTranslator(v *store.State, patches map[store.Subject]map[string]any) simulate.Translate {
+	return func(r store.Revision) (fsm.Command, error) {
+		n := replayables[r.Noun]
+		body, err := n.body(v, r)
+		if err != nil {
+			return nil, err
+		}
+		command, err := n.command(render.MarshalView(strictjson.ApplyMergePatch(body, patches[store.Subject{Noun: r.Noun, Handle: r.Handle}])))
+		if put, isTeam := command.(fsm.PutTeam); isTeam && put.TimeZone != "" {
+			return withOffsets(put, r, v.NowMs)
+		}
+		return command, err
+	}
+}
+
+// withOffsets adds the UTC offsets, which no view shows. Those of the revision come first, because
+// the cluster decided by them, whatever this binary's time zone data says.
+func withOffsets(put fsm.PutTeam, r store.Revision, nowMs int64) (fsm.Command, error) {
+	if row, err := store.RowOf[store.Team](r); err == nil && row.Zone != nil && row.Zone.Name == put.TimeZone {
+		put.Offsets = row.Zone.Offsets
+		return put, nil
+	}
+	zone, err := teams.LoadTimeZone("/time_zone", put.TimeZone)
+	if err != nil {
+		return nil, err
+	}
+	put.Offsets = hours.Offsets(zone, cmp.Or(r.TimeMs, nowMs))
+	return put, nil
+}
+
+// draftRights are the permissions of the changes that a draft may contain.
+var draftRights = []string{"agents.write", "groups.write", "teams.write", "inboxes.write", "schedules.write", "rules.write"}
+
+// buildDraft makes the changes on a copy of the state, as the caller. It returns nil if there are
+// none.
+func buildDraft(a *rest.API, c *rest.Request, current *store.State, changes []batch.ChangeRequest) (*simulate.Draft, error) {
+	if len(changes) == 0 {
+		return nil, nil
+	}
+	d := &simulate.Draft{State: current.Clone()}
+	for i, one := range changes {
+		if fieldErrors := one.FieldErrors(fmt.Sprintf("/changes/%d", i)); len(fieldErrors) > 0 {
+			return nil, rest.ValidationProblem(fieldErrors...)
+		}
+		inner, err := one.ToRequest(a, c, d.State)
+		if err == nil && !slices.Contains(draftRights, inner.Route.Permission) {
+			err = rest.ValidationProblem(strictjson.QueryError("path", "unsupported", "a draft can only change agents, groups, teams, inboxes, schedules and rules"))
+		}
+		if err == nil {
+			err = batch.CollectCommand(a, inner)
+		}
+		if err != nil {
+			return nil, batch.ErrorInChange(i, err)
+		}
+	}
+	patches := map[store.Subject]map[string]any{}
+	for rec := range d.State.Records.From(store.RecordID{Index: current.Index + 1}) {
+		subject, changed := simulate.ChangedBy(&rec)
+		if !changed || slices.Contains(d.Changed, subject) {
+			continue
+		}
+		d.Changed = append(d.Changed, subject)
+		var err error
+		if patches[subject], err = configurationPatch(current, d.State, subject); err != nil {
+			return nil, err
+		}
+	}
+	d.Translate = revisionTranslator(d.State, patches)
+	return d, nil
+}
+
+// configurationPatch returns the merge patch from a resource's configuration in one state to that
+// in another.
+func configurationPatch(before, after *store.State, subject store.Subject) (map[string]any, error) {
+	n, hasFields := replayables[subject.Noun]
+	old, existed := store.PresentRevision(before, subject)
+	if !hasFields || !existed {
+		return nil, nil
+	}
+	drafted, _ := store.PresentRevision(after, subject)
+	was, err := n.body(before, old)
+	if err != nil {
+		return nil, err
+	}
+	is, err := n.body(after, drafted)
+	return diffAsMergePatch(was, is), err
+}
+
+// diffAsMergePatch is the inverse of merge.
+func diffAsMergePatch(was, is map[string]any) map[string]any {
+	patch := map[string]any{}
+	for name := range was {
+		if _, stays := is[name]; !stays {
+			patch[name] = nil
+		}
+	}
+	for name, value := range is {
+		old, wasObject := was[name].(map[string]any)
+		switch inner, isObject := value.(map[string]any); {
+		case reflect.DeepEqual(was[name], value):
+		case wasObject && isObject:
+			patch[name] = diffAsMergePatch(old, inner)
+		default:
+			patch[name] = value
+		}
+	}
+	return patch
+}

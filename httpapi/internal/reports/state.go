@@ -1,0 +1,62 @@
+package reports
+
+import (
+	"fmt"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/rondohq/rondo/fsm/query/report"
+	"github.com/rondohq/rondo/fsm/simulate"
+	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/httpapi/internal/rest"
+)
+
+// nodeState is what this package derives from the event history on one node.
+type nodeState struct {
+	ledger report.Ledger // source data for reports
+	jobs   jobRunner     // simulations
+}
+
+func stateOf(a *rest.API) *nodeState { return rest.StateOf[nodeState](a) }
+
+// SetUp must be called once, before a serves requests. It follows the event history until
+// the node stops. offline is nil on a node, and registry may be nil.
+func SetUp(a *rest.API, offline *OfflineHistory, registry *prometheus.Registry) error {
+	s := stateOf(a)
+	s.jobs.offline = offline
+	if registry != nil {
+		if err := registry.Register(teamMetrics{a}); err != nil {
+			return fmt.Errorf("register team metrics: %w", err)
+		}
+	}
+	if a.Stopping.Done() != nil { // otherwise the goroutine would leak
+		go s.ledger.Follow(a.Stopping, func() *store.State { return a.Cluster.View(0) })
+	}
+	return nil
+}
+
+// OfflineHistory has the fields of httpapi.Offline.
+type OfflineHistory struct {
+	State  *store.State
+	Backup *store.State
+	Log    *simulate.History
+}
+
+// history returns the history to simulate. o is nil on a node.
+func (o *OfflineHistory) history(source simulate.Source, pace simulate.Pace) (*simulate.History, error) {
+	if o != nil {
+		if o.Log != nil {
+			return o.Log, nil
+		}
+		source.Backup, source.MaxRecords = o.Backup, 0
+	}
+	return simulate.Recorded(source, pace)
+}
+
+// demand returns a team's demand. o is nil on a node.
+func (o *OfflineHistory) demand(v *store.State, team store.Team, counts func(store.InboxHandle) bool, pace simulate.Pace) (*simulate.Demand, error) {
+	if o != nil && o.Log != nil {
+		return o.Log.Demand(), nil
+	}
+	return simulate.RecordedDemand(v, team, v.NowMs-staffingWeeks*7*daySeconds*1000, counts, pace)
+}

@@ -1,0 +1,170 @@
+package reports
+
+import (
+	"fmt"
+
+	"github.com/rondohq/rondo/fsm/query/report"
+	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/httpapi/internal/render"
+	"github.com/rondohq/rondo/httpapi/internal/rest"
+)
+
+// A TurnsReport is the distribution of turns among agents.
+type TurnsReport struct {
+	reportPeriod
+	// The time from which team membership is known. Earlier turns use the oldest known
+	// membership. Null if it is known for the whole period.
+	MembersSince render.Timestamp `json:"members_since"`
+	PerAgent     bool             `json:"per_agent"` // Whether figures per agent are switched on. If not, `agents` is empty.
+	Turns        int              `json:"turns"`     // The total number of turns.
+	Agents       []AgentTurns     `json:"agents"`    // The agents who had a turn, were members of a team that gave one, or got work as an account's owner.
+	// The number of conversations and leads that went to the owner of an account, without a turn.
+	ToAccountOwners int `json:"to_account_owners"`
+	// The turns that supervisors credited or debited, oldest first. Empty if `per_agent` is false or
+	// the report is limited to inboxes.
+	Adjustments []turnAdjustment `json:"adjustments"`
+	// The turns by required language, region and skills, with the most often queued first.
+	Requirements []requirementTurns `json:"requirements"`
+	Relaxations  int                `json:"relaxations"` // The number of steps in which required skills were relaxed.
+	Relaxed      int                `json:"relaxed"`     // The number of conversations and leads that had at least one such step.
+}
+
+// A requirementTurns counts the decisions that required the same language, region and skills.
+type requirementTurns struct {
+	Requirement string `json:"requirement"` // The requirement at the time of the decision, such as `language=de;skill=billing>=2`.
+	Turns       int    `json:"turns"`       // The turns taken with this requirement, including refunded ones.
+	Queued      int    `json:"queued"`      // How often a conversation with this requirement was queued.
+	Skipped     int    `json:"skipped"`     // How often a turn or offer skipped a member with the reason `requirement`.
+}
+
+// A turnAdjustment is a supervisor's correction of a member's turns.
+type turnAdjustment struct {
+	At     render.Timestamp `json:"at"`     // When the correction was made.
+	Team   store.TeamID     `json:"team"`   // The team's id.
+	Agent  store.AgentID    `json:"agent"`  // The agent's id.
+	Kind   string           `json:"kind"`   // Whether turns were credited or skipped, or pending ones were cancelled.
+	Turns  int              `json:"turns"`  // The turns that the agent gains, or loses if negative.
+	Reason *string          `json:"reason"` // The reason given.
+	Actor  string           `json:"actor"`  // The actor who made the correction.
+}
+
+// An AgentTurns is one agent's share of the turns.
+//
+// The difference equals the turns taken over minus the turns lost.
+type AgentTurns struct {
+	Agent      string      `json:"agent"`      // The agent's id.
+	Name       string      `json:"name"`       // The agent's current name.
+	Turns      int         `json:"turns"`      // The number of turns used, excluding refunded ones.
+	FairShare  float64     `json:"fair_share"` // The expected number of turns, based on the agent's weight while they were a member.
+	Difference float64     `json:"difference"` // `turns` minus `fair_share`.
+	TakenOver  float64     `json:"taken_over"` // The rest of the difference, usually because other agents were skipped. `gains` divides it by cause.
+	Lost       []lostTurns `json:"lost"`       // The turns lost because this agent was skipped, largest first.
+	Text       string      `json:"text"`       // A plain-language explanation of the difference, followed by the agent's adjustments.
+	// The number of conversations and leads that the agent got as the owner of an account, without a turn.
+	AsAccountOwner int `json:"as_account_owner"`
+
+	Gains   []gainedTurns `json:"gains"`   // The causes of `taken_over`, which they add up to.
+	Actions []agentAction `json:"actions"` // The agent's own actions that can change their share of the work.
+}
+
+// A gainedTurns is the turns that an agent gained for one cause.
+type gainedTurns struct {
+	// The agent went first on return (`returned`), on a credit (`credited`) or on a refund (`refunded`), others were
+	// skipped, the round is incomplete, or the cause is unknown.
+	Cause string  `json:"cause"`
+	Turns float64 `json:"turns"` // The turns gained, or lost if negative, for example because others went first.
+}
+
+// An agentAction counts one kind of an agent's own actions.
+type agentAction struct {
+	// The agent took a conversation (`claimed`), created an inbound one or a lead, gave one to a colleague or to
+	// the rotation (`reassigned`), reopened one for a colleague, did not accept an offer (`declined`), closed or
+	// snoozed one within a minute of getting it, left or joined the team (`rejoined`), or changed their own weight.
+	Action string `json:"action"`
+	Times  int    `json:"times"` // How often.
+}
+
+// A lostTurns is the turns that an agent lost for one skip reason.
+type lostTurns struct {
+	Reason string  `json:"reason"` // The skip reason.
+	Times  int     `json:"times"`  // The number of skips.
+	Turns  float64 `json:"turns"`  // The part of the agent's fair share that went to others.
+}
+
+func getTurnsReport(a *rest.API, c *rest.Request) (rest.Response, error) {
+	r, err := parseReportRequest(a, c)
+	if err != nil {
+		return rest.Response{}, err
+	}
+	shares := stateOf(a).ledger.Turns(r.view, r.about)
+	view := TurnsReport{r.shown, render.FormatTimestamp(shares.MembersSinceMs), !r.view.Settings.Reports.HideAgents, shares.Turns, []AgentTurns{}, shares.ToAccountOwners, []turnAdjustment{},
+		[]requirementTurns{}, shares.Requirements.Relaxations, shares.Requirements.Relaxed}
+	for _, row := range shares.Requirements.Demands {
+		view.Requirements = append(view.Requirements, requirementTurns(row))
+	}
+	if !view.PerAgent {
+		shares.Agents, shares.Adjustments = nil, nil
+	}
+	phrases := map[store.AgentHandle]string{}
+	for _, one := range shares.Adjustments {
+		phrases[one.Agent] += "; " + one.Phrase()
+		view.Adjustments = append(view.Adjustments, turnAdjustment{render.FormatTimestamp(one.Ms), r.view.Teams.IDOf(one.Team), r.view.Agents.IDOf(one.Agent),
+			one.Kind, one.Turns, render.OrNull(one.Reason), one.Actor})
+	}
+	for _, share := range shares.Agents {
+		shown := viewAgentTurns(r.view, share)
+		shown.Text += phrases[share.Agent]
+		view.Agents = append(view.Agents, shown)
+	}
+	return reportResponse(c, r.view, "turns", view)
+}
+
+func viewAgentTurns(v *store.State, share report.Share) AgentTurns {
+	agent, _ := v.Agents.Get(share.Agent)
+	view := AgentTurns{
+		Agent: string(agent.ID), Name: agent.Name, Turns: share.Turns, FairShare: hundredthsToTurns(share.Fair), Difference: hundredthsToTurns(100*share.Turns - share.Fair),
+		TakenOver: hundredthsToTurns(share.Gained), Lost: []lostTurns{}, Text: share.Sentence(), AsAccountOwner: share.AsAccountOwner,
+		Gains: []gainedTurns{}, Actions: []agentAction{},
+	}
+	for cause, turns := range share.Gains {
+		if turns != 0 {
+			view.Gains = append(view.Gains, gainedTurns{report.GainWordings[cause].Name, hundredthsToTurns(turns)})
+		}
+	}
+	for action, times := range share.Actions {
+		if times > 0 {
+			view.Actions = append(view.Actions, agentAction{report.ActionWordings[action].Name, times})
+		}
+	}
+	if share.AsAccountOwner > 0 {
+		view.Text += fmt.Sprintf("; %d more as account owner, without a turn", share.AsAccountOwner)
+	}
+	for _, lost := range share.Lost {
+		view.Lost = append(view.Lost, lostTurns{lost.Reason, lost.Times, hundredthsToTurns(lost.Turns)})
+	}
+	return view
+}
+
+func hundredthsToTurns(hundredths int) float64 { return float64(hundredths) / 100 }
+
+// table has a column for every skip reason, so that tables for different periods line up.
+func (r TurnsReport) table() report.Table {
+	reasons := store.PassedOverReasons()
+	t := report.Table{Columns: []string{"agent", "name", "turns", "fair_share", "difference", "taken_over"}}
+	for _, reason := range reasons {
+		t.Columns = append(t.Columns, "lost_"+reason)
+	}
+	t.Columns = append(t.Columns, "as_account_owner", "text")
+	for _, agent := range r.Agents {
+		row := []any{agent.Agent, agent.Name, agent.Turns, agent.FairShare, agent.Difference, agent.TakenOver}
+		lost := map[string]float64{}
+		for _, l := range agent.Lost {
+			lost[l.Reason] = l.Turns
+		}
+		for _, reason := range reasons {
+			row = append(row, lost[reason])
+		}
+		t.Rows = append(t.Rows, append(row, agent.AsAccountOwner, agent.Text))
+	}
+	return t
+}

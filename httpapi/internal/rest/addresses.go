@@ -1,0 +1,83 @@
+package rest
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+
+	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/input/address"
+	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/httpapi/internal/strictjson"
+)
+
+// An address can be written in many ways, and package address reduces them to one normal form.
+// This file chooses the default region for phone numbers without a country code, and adds normal
+// forms to commands and searches.
+
+// NormalFormsFeatureLevel is the feature level from which nodes write normal forms.
+const NormalFormsFeatureLevel = 3
+
+// InboxAddressRules returns the address parsing rules of an inbox. If there is no such inbox, it
+// returns the cluster's default, which applies to contacts created through the API.
+func InboxAddressRules(v *store.State, id store.InboxID) address.Reading {
+	region := v.Settings.Numbering.Region
+	inbox, there := v.Inboxes.ByID(id)
+	if !there {
+		return address.Reading{Region: region}
+	}
+	return AddressRules(inbox, region)
+}
+
+// AddressRules is like InboxAddressRules, given the inbox and the cluster's default region.
+func AddressRules(inbox store.Inbox, region string) address.Reading {
+	how := address.OfChannel(inbox.Channel.Kind, region)
+	how.Region = cmp.Or(inbox.PhoneRegion, how.Region)
+	return how
+}
+
+// WithNormalForms adds the normal forms of its addresses to command, if the feature level
+// allows.
+func WithNormalForms(v *store.State, command fsm.Command) fsm.Command {
+	if v.Semantics < NormalFormsFeatureLevel {
+		return command
+	}
+	return fsm.NormalForms(command, func(inbox store.InboxID, written string) string { return InboxAddressRules(v, inbox).Form(written) })
+}
+
+// NormalizeCommandAddresses applies WithNormalForms to a command before it is proposed.
+func NormalizeCommandAddresses(a *API, command fsm.Command) fsm.Command {
+	switch command.(type) {
+	case fsm.ReceiveMessage, fsm.OpenConversation, fsm.SubmitForm, fsm.PutContact:
+		v, release := a.Cluster.Borrow(0)
+		defer release()
+		return WithNormalForms(v, command)
+	default: // other commands have no addresses, so skip borrowing the state
+		return command
+	}
+}
+
+// FindContactByAddress returns the contact that has the address in any format. A string of digits
+// is also tried as a channel id.
+func FindContactByAddress(v *store.State, written string) (store.Contact, bool) {
+	from := store.Sender{Address: written, Normal: InboxAddressRules(v, "").Form(written)}
+	if row, found := v.Contacts.Writer(from); found {
+		return row, true
+	}
+	return v.Contacts.Writer(store.Sender{Address: written, Normal: address.Reading{}.Form(written)})
+}
+
+// ValidatePhoneRegion returns a validation error if this node has no numbering plan for region.
+func ValidatePhoneRegion(region string) error {
+	if region == "" || address.KnownRegion(region) {
+		return nil
+	}
+	hint := "; use a two-letter ISO 3166 code, such as DE"
+	switch upper := strings.ToUpper(region); {
+	case upper == "UK":
+		hint = "; the United Kingdom is GB"
+	case address.KnownRegion(upper):
+		hint = fmt.Sprintf("; did you mean %s?", upper)
+	}
+	return ValidationProblem(strictjson.BodyError("/phone_region", "country", fmt.Sprintf("%q is not a country code with a known numbering plan%s", strictjson.TruncateInput(region), hint)))
+}

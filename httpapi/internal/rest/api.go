@@ -1,0 +1,113 @@
+package rest
+
+import (
+	"context"
+	"net/http"
+	"sync"
+	"time"
+
+	"github.com/hashicorp/go-hclog"
+	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/httpapi/auth/keyring"
+	"github.com/rondohq/rondo/httpapi/auth/openid"
+	"github.com/rondohq/rondo/httpapi/limit/ratelimit"
+)
+
+// API holds what all handlers share. It is immutable after httpapi.New.
+type API struct {
+	Cluster  Cluster
+	Log      hclog.Logger
+	Version  string
+	Timeout  time.Duration
+	Stopping context.Context // the node's lifetime, not a request's
+	Routes   *RouteIndex
+
+	Auth           *Authenticator
+	RateLimiter    *rateLimiter
+	Lanes          lanes
+	previews       chan struct{} // semaphore for running previews
+	InFlightKeys   inFlightKeys
+	Auditor        *Auditor // nil: no audit log
+	Metrics        *metrics
+	MetricsHandler http.Handler
+
+	Peers
+	WebhookAllowed func(url string) bool   // nil: no URL is allowed
+	AdminHosts     func(*store.State) bool // whether the hosts that admins allow are called; nil: no
+
+	states sync.Map // by reflect.Type; see StateOf
+}
+
+// Config configures NewAPI. The fields are documented on httpapi.Options, which also supplies
+// the defaults.
+type Config struct {
+	Cluster  Cluster
+	Logger   hclog.Logger
+	Version  string
+	Timeout  time.Duration
+	Stopping context.Context
+	Routes   *RouteIndex
+
+	MaxInFlight, MaxOperators, MaxWaiting int
+
+	Access AccessOptions
+	OpenID *openid.Provider
+	Rates  func() ratelimit.Terms
+	Audit  AuditLog
+
+	Registry       *prometheus.Registry
+	MetricsHandler http.Handler
+
+	Neighbours     Neighbours
+	Keys           *keyring.Keys
+	WebhookAllowed func(url string) bool
+	AdminHosts     func(*store.State) bool
+}
+
+// NewAPI returns the request pipeline. It fails if the registry already has the API's metrics.
+func NewAPI(o Config) (*API, error) {
+	a := &API{
+		Cluster: o.Cluster, Log: o.Logger, Version: o.Version, Timeout: o.Timeout, Stopping: o.Stopping, Routes: o.Routes,
+		Lanes: newLanes(o), previews: make(chan struct{}, MaxPreviews), MetricsHandler: o.MetricsHandler,
+		Peers: NewPeers(o.Neighbours, o.Keys), WebhookAllowed: o.WebhookAllowed, AdminHosts: o.AdminHosts,
+	}
+	a.Auth, a.Auditor = NewAuthenticator(a, o.Access), newAuditor(a, o.Audit)
+	a.Auth.SSO = o.OpenID
+	if o.Registry != nil {
+		var err error
+		if a.Metrics, err = newMetrics(o.Registry, func() float64 { return float64(a.Lanes.Regular.Within()) }); err != nil {
+			return nil, err
+		}
+	}
+	a.RateLimiter = NewRateLimiter(o.Rates, a.Metrics)
+	return a, nil
+}
+
+// StateOf returns the state that a resource package keeps for a. Each package has a private type
+// T, which starts as the zero value. It is safe for concurrent use.
+func StateOf[T any](a *API) *T {
+	state, ok := a.states.Load(TypeOf[T]())
+	if !ok {
+		state, _ = a.states.LoadOrStore(TypeOf[T](), new(T))
+	}
+	return state.(*T) // nothing else is stored under this key
+}
+
+// ForDryRun returns an API that runs handlers against cluster. It has no metrics and no audit log,
+// and resource packages start with zero state.
+func (a *API) ForDryRun(cluster Cluster) *API {
+	return &API{
+		Cluster: cluster, Log: a.Log, Version: a.Version, Timeout: a.Timeout, Stopping: a.Stopping, Routes: a.Routes,
+		Auth: a.Auth, Lanes: a.Lanes, Peers: Peers{Keys: a.Keys, dryRun: true}, WebhookAllowed: a.WebhookAllowed, AdminHosts: a.AdminHosts,
+	}
+}
+
+// Default values of Options.
+const (
+	DefaultMaxInFlight  = 1024
+	DefaultMaxOperators = 64
+	DefaultMaxWaiting   = 2048
+	DefaultTimeout      = 10 * time.Second
+)

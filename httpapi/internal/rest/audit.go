@@ -1,0 +1,147 @@
+package rest
+
+import (
+	"cmp"
+	"context"
+	"iter"
+	"maps"
+	"net/http"
+	"net/netip"
+	"strconv"
+	"strings"
+
+	"github.com/gorilla/mux"
+
+	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/httpapi/auth/audit"
+	"github.com/rondohq/rondo/httpapi/auth/openid"
+	"github.com/rondohq/rondo/httpapi/internal/render"
+)
+
+// An AuditLog records requests to this node. It must be safe for concurrent use.
+type AuditLog interface {
+	// Write sets the entry's time and node, and records it without blocking.
+	Write(audit.Entry)
+
+	// Search returns matching entries, including those just passed to Write.
+	Search(context.Context, audit.Query) iter.Seq2[audit.Found, error]
+}
+
+// An Auditor decides which requests go into the audit log.
+type Auditor struct {
+	API     *API
+	Log     AuditLog
+	Streams chan struct{} // semaphore for NDJSON responses
+}
+
+// MaxAuditStreams limits a node's concurrent downloads of the audit log.
+const MaxAuditStreams = 4
+
+func newAuditor(a *API, log AuditLog) *Auditor {
+	if log == nil {
+		return nil
+	}
+	return &Auditor{a, log, make(chan struct{}, MaxAuditStreams)}
+}
+
+// hasSignedIn reports whether the request started a session. Any method can do so: the SSO
+// callback is a GET.
+func hasSignedIn(p Principal) bool { return p.Session == nil && strings.HasPrefix(p.Via, "session:") }
+
+// isAudited reports whether a response is recorded. Changes, sign-ins, snapshot downloads and
+// denied requests are. Rate-limited requests are not, because they were never processed.
+func isAudited(c *Request, status int) bool {
+	if c.Route.Permission == "cluster.snapshot" || c.Route.Path == openid.CallbackPath {
+		return true
+	}
+	switch status {
+	case http.StatusUnauthorized, http.StatusForbidden:
+		return true
+	case http.StatusTooManyRequests:
+		return false
+	}
+	return c.Route.IsWrite() || hasSignedIn(c.Principal)
+}
+
+// Record records a completed request.
+func (u *Auditor) Record(header http.Header, r *http.Request, c *Request, got Response) {
+	if u == nil || !isAudited(c, got.Status) {
+		return
+	}
+	v := u.API.Auth.View()
+	e := audit.Entry{Outcome: auditOutcome(c, got), Status: got.Status, Request: audit.Request{Method: c.Route.Method, Route: c.Route.Path, Replayed: got.Replayed, Change: c.AuditDetail},
+		Caller: audit.Caller{Actor: auditActor(v, c.Principal.Name), Via: c.Principal.Via, Address: fullAddress(r)}}
+	if p, ok := got.Body.(*Problem); ok {
+		e.Code = p.Body.Code
+	}
+	if e.Index = got.Index; e.Index == 0 {
+		e.Index, _ = strconv.ParseUint(header.Get("Rondo-Index"), 10, 64)
+		e.Index = cmp.Or(e.Index, v.Index) // HTML pages have no index
+	}
+	if e.Key = c.Key.Text; c.Key.Source != store.KeyMinted {
+		e.Key = audit.Conceal(v.ClusterID, e.Key)
+	}
+	vars := c.Path
+	if vars == nil { // rejected before the path was parsed
+		vars = mux.Vars(r)
+	}
+	e.IDs = concealPathVariables(v.ClusterID, vars)
+	u.Log.Write(e)
+}
+
+// concealPathVariables applies audit.Conceal to path variables. It returns vars itself if none
+// changes.
+func concealPathVariables(salt string, vars map[string]string) map[string]string {
+	if len(vars) == 0 {
+		return nil
+	}
+	shown := vars
+	for name, id := range vars {
+		if concealed := audit.Conceal(salt, id); concealed != id {
+			shown = maps.Clone(shown)
+			shown[name] = concealed
+		}
+	}
+	return shown
+}
+
+func auditOutcome(c *Request, got Response) string {
+	switch {
+	case c.Route.Path == openid.CallbackPath && !hasSignedIn(c.Principal): // a failed SSO sign-in is also a redirect
+		return audit.Refused
+	case got.Status < http.StatusBadRequest:
+		return audit.Done
+	case got.Status < http.StatusInternalServerError, got.Outcome == OutcomeRejected:
+		return audit.Refused
+	}
+	return audit.Failed
+}
+
+// auditActor returns the actor name to record. Known agents appear verbatim, even if the id is
+// an email address. Other names are chosen by the caller, so they pass through audit.Conceal.
+func auditActor(v *store.State, name string) string {
+	kind, id, _ := strings.Cut(cmp.Or(name, render.AnonymousActor), ":")
+	if _, known := store.EverAgent(v, store.AgentID(id)); kind == "agent" && known {
+		return name
+	}
+	return kind + ":" + audit.Conceal(v.ClusterID, id)
+}
+
+// fullAddress returns the address a request came from. Behind a proxy only the client key is
+// known: an IP address, or the network for IPv6.
+func fullAddress(r *http.Request) string {
+	client := ClientOf(r.Context())
+	if client != "" && !strings.Contains(client, "/") {
+		return client // already a single address
+	}
+	peer, err := netip.ParseAddrPort(r.RemoteAddr)
+	if err != nil {
+		return client
+	}
+	address := peer.Addr().Unmap().WithZone("")
+	network, err := netip.ParsePrefix(client)
+	if client == "" || err == nil && network.Contains(address) {
+		return address.String()
+	}
+	return client
+}

@@ -1,0 +1,248 @@
+package rest
+
+import (
+	"cmp"
+	"context"
+	"maps"
+	"net/http"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/google/uuid"
+
+	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/httpapi/auth/openid"
+	"github.com/rondohq/rondo/httpapi/auth/password"
+	"github.com/rondohq/rondo/httpapi/internal/render"
+	"github.com/rondohq/rondo/httpapi/internal/strictjson"
+)
+
+const (
+	// maxAuthViewAge is the maximum age of the view used for authentication. Taking a view per request
+	// would slow down writes, because each view clones the state.
+	maxAuthViewAge = 100 * time.Millisecond
+
+	// tokenUseInterval and sessionUseInterval are the intervals at which use of a token and of a session is
+	// recorded in the cluster. A session can therefore expire up to sessionUseInterval before its
+	// 12-hour idle timeout.
+	tokenUseInterval   = time.Hour
+	sessionUseInterval = 10 * time.Minute
+
+	maxAnonymousClients      = 1000
+	anonymousClientRetention = 24 * time.Hour // retention of unauthenticated callers
+)
+
+// AccessOptions configure which requests this node accepts. Cluster settings take precedence.
+type AccessOptions struct {
+	// OwnerKey is the hash of a secret that gives this machine's owner full access, regardless
+	// of access control. Zero means none.
+	OwnerKey store.SecretHash
+
+	// NearbyOnly rejects remote requests without a token while access control is off.
+	NearbyOnly bool
+
+	Hosts Hosts
+
+	// Tell, if set, is called with the access control status, once initially and then on every
+	// change. It must return quickly.
+	Tell func(controlled bool)
+
+	// Recall, if set, returns the node's record from its previous run while its state may be older
+	// than that, and otherwise nil. A restarted node cannot replay its log without a quorum.
+	Recall func() Monitors
+}
+
+// Monitors lists the tokens that may use the monitoring routes (route.monitors), by the hashes of
+// their secrets. A nil list means that access control is off.
+type Monitors map[store.SecretHash]store.TokenID
+
+// MonitorsOf returns the Monitors of a state.
+func MonitorsOf(v *store.State) Monitors {
+	if !v.Settings.Access {
+		return nil
+	}
+	list := Monitors{}
+	for token := range v.Tokens.Listed() {
+		if fsm.PermittedRight(v, "", token, "cluster.read") == nil && fsm.PermittedRight(v, "", token, "metrics.read") == nil {
+			for _, s := range token.Secrets {
+				list[s.Hash] = token.ID
+			}
+		}
+	}
+	return list
+}
+
+// Authenticator is a node's authentication state.
+type Authenticator struct {
+	api       *API
+	Freshness freshnessChecker
+	AccessOptions
+
+	Passwords *password.Hasher
+	SSO       *openid.Provider // SSO provider; nil: passwords only
+
+	mu               sync.Mutex
+	state            *store.State
+	recalled         Monitors // see Recall; read before state, so that a nil list never comes with an outdated state
+	at               time.Time
+	useRecordedAt    map[string]time.Time          // when use of a token or session was last recorded, by Via
+	anonymousClients map[anonymousClient]time.Time // latest request of each caller without a token
+}
+
+// An anonymousClient identifies a client without a token while access control is off.
+type anonymousClient struct{ address, actor, program string }
+
+// NewAuthenticator returns the authenticator of a node.
+func NewAuthenticator(a *API, o AccessOptions) *Authenticator {
+	return &Authenticator{api: a, AccessOptions: o, Passwords: password.NewHasher(), useRecordedAt: map[string]time.Time{}, anonymousClients: map[anonymousClient]time.Time{}}
+}
+
+// View returns a state no older than maxAuthViewAge.
+func (d *Authenticator) View() *store.State {
+	v, _ := d.ViewAndMonitors()
+	return v
+}
+
+// IsAccessControlled reports whether access control is on, in the view or in a later state that the
+// node had before its restart.
+func (d *Authenticator) IsAccessControlled() bool {
+	v, recalled := d.ViewAndMonitors()
+	return v.Settings.Access || recalled != nil
+}
+
+// ViewAndMonitors returns the view, and the result of Recall that belongs to it.
+func (d *Authenticator) ViewAndMonitors() (*store.State, Monitors) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if now := time.Now(); d.state == nil || now.Sub(d.at) > maxAuthViewAge {
+		before := d.state
+		if d.Recall != nil {
+			d.recalled = d.Recall()
+		}
+		d.state, d.at = d.api.Cluster.View(0), now
+		if d.Tell != nil && (before == nil || before.Settings.Access != d.state.Settings.Access) {
+			d.Tell(d.state.Settings.Access)
+		}
+	}
+	return d.state, d.recalled
+}
+
+// LocalState returns the current local state.
+func (d *Authenticator) LocalState() *store.State {
+	d.Invalidate()
+	return d.View()
+}
+
+// linearizableState returns a state that includes every acknowledged write, so that a client who
+// signed in on one node can call another immediately. If the other nodes do not respond, it falls
+// back to the local state.
+func (d *Authenticator) linearizableState() *store.State {
+	v, _ := d.ConfirmedState(FreshnessCheckTimeout)
+	return v
+}
+
+// ConfirmedState is like certain, but also returns an error if the other nodes did not respond.
+func (d *Authenticator) ConfirmedState(within time.Duration) (*store.State, error) {
+	ctx, cancel := context.WithTimeout(d.api.Stopping, within)
+	defer cancel()
+	_, err := d.api.Cluster.Read(ctx, false, 0)
+	return d.LocalState(), err
+}
+
+// Invalidate invalidates the cached view.
+func (d *Authenticator) Invalidate() {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.at = time.Time{}
+}
+
+// recordUse periodically records in the cluster that a token or session is in use.
+func (d *Authenticator) recordUse(v *store.State, p Principal) {
+	usedMs, often := p.Token.UsedMs, tokenUseInterval
+	var note fsm.Command = fsm.NoteTokens{IDs: []store.TokenID{p.Token.ID}}
+	if p.Session != nil {
+		usedMs, often, note = p.Session.UsedMs, sessionUseInterval, fsm.NoteSessions{Marks: []store.SessionMark{store.MarkOf(p.Hash)}}
+	}
+	if v.NowMs-usedMs < often.Milliseconds() {
+		return
+	}
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if time.Since(d.useRecordedAt[p.Via]) < often {
+		return
+	}
+	maps.DeleteFunc(d.useRecordedAt, func(_ string, at time.Time) bool { return time.Since(at) > tokenUseInterval })
+	d.useRecordedAt[p.Via] = time.Now()
+	go func() {
+		ctx, cancel := context.WithTimeout(d.api.Stopping, d.api.Timeout)
+		defer cancel()
+		if _, _, err := d.api.Cluster.Propose(ctx, NewNodeItem(note, NodePrincipal)); err != nil {
+			d.api.Log.Debug("failed to record use of a token or session", "of", p.Via, "error", err)
+		}
+	}()
+}
+
+// NodePrincipal is the actor of commands that nodes propose themselves.
+const NodePrincipal = "system:node"
+
+// NewNodeItem wraps a command that originates on this node in an item with a generated idempotency
+// key.
+func NewNodeItem(c fsm.Command, principal string) fsm.Item {
+	return fsm.NewItem(c, principal, "", store.IdempotencyKey{Source: store.KeyMinted, Text: GeneratedKeyPrefix + uuid.NewString()})
+}
+
+// recordAnonymousClient records a caller without a token, so that an admin can see who access control
+// would lock out.
+func (d *Authenticator) recordAnonymousClient(r *http.Request, p Principal) {
+	program, _, _ := strings.Cut(r.UserAgent(), " ")
+	who := anonymousClient{p.Address, p.Name, strictjson.TruncateInput(program)}
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if _, known := d.anonymousClients[who]; !known && len(d.anonymousClients) >= maxAnonymousClients {
+		d.expireAnonymousClients()
+	}
+	d.anonymousClients[who] = time.Now()
+}
+
+// expireAnonymousClients drops callers older than a day. If the table is still full, it drops the
+// least recent one.
+func (d *Authenticator) expireAnonymousClients() {
+	var oldest anonymousClient
+	for who, at := range d.anonymousClients {
+		if time.Since(at) > anonymousClientRetention {
+			delete(d.anonymousClients, who)
+		} else if at.Before(d.anonymousClients[oldest]) || oldest == (anonymousClient{}) {
+			oldest = who
+		}
+	}
+	if len(d.anonymousClients) >= maxAnonymousClients {
+		delete(d.anonymousClients, oldest)
+	}
+}
+
+// RecentAnonymousClients lists the callers without a token in the last day, most recent first.
+func (d *Authenticator) RecentAnonymousClients() []AnonymousClientView {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	list := []AnonymousClientView{}
+	for who, at := range d.anonymousClients {
+		if time.Since(at) <= anonymousClientRetention {
+			list = append(list, AnonymousClientView{who.address, who.actor, render.OrNull(who.program), render.FormatTimestamp(at.UnixMilli())})
+		}
+	}
+	slices.SortFunc(list, func(a, b AnonymousClientView) int {
+		return cmp.Or(cmp.Compare(*b.LastAt, *a.LastAt), cmp.Compare(a.Address, b.Address), cmp.Compare(a.Actor, b.Actor))
+	})
+	return list
+}
+
+// An AnonymousClientView is a client that calls without a token.
+type AnonymousClientView struct {
+	Address string           `json:"address"` // The client's IP address, or its network for IPv6.
+	Actor   string           `json:"actor"`   // The actor that the client claims to be.
+	Program *string          `json:"program"` // The product name from the `User-Agent` header.
+	LastAt  render.Timestamp `json:"last_at"` // The time of the client's latest request.
+}

@@ -1,0 +1,18 @@
+package rest
+
+// Paths of the console's page and its assets.
+const (
+	ConsolePage  = "/"
+	ConsoleFiles = "/console/"
+)
+
+// The sign-in pages. Each is self-contained and uses the public API.
+const (
+	SignInPage   = "/sign-in"
+	PasswordPage = "/set-password"
+	SignedInPage = "/signed-in"
+	ChangePage   = "/change-password"
+)
+
+// An HtmlPage is an HTML response.
+type HtmlPage RawBody

@@ -1,0 +1,124 @@
+package rest
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"mime"
+	"net/http"
+
+	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/httpapi/internal/strictjson"
+)
+
+// A PATCH (RFC 7396) is implemented as a PUT of the GET view with the changes merged in. The PUT
+// applies only if the resource has not changed since it was read (fsm.Amendment), and is retried
+// otherwise. Read-only fields are dropped according to the PUT's shape, so every field that PUT
+// accepts can be patched.
+
+// ContentTypeMergePatch is the media type of RFC 7396. Plain JSON is accepted too.
+const ContentTypeMergePatch = "application/merge-patch+json"
+
+// MaxAttempts limits the attempts of a PATCH that conflicts with concurrent writes.
+const MaxAttempts = 5
+
+// A Patchable is a noun that supports PATCH.
+type Patchable struct {
+	Kind  store.Noun
+	Shape *strictjson.Shape // shape of the PUT body
+
+	view  func(v *store.State, id string) (Versioned, bool)
+	put   handler // applies the merged body
+	again handler // replays a known idempotency key, ignoring the body
+}
+
+// patch is the PATCH handler.
+func (n Patchable) patch(a *API, c *Request) (Response, error) {
+	requested, err := n.read(c)
+	if err != nil {
+		return Response{}, err
+	}
+	canonical, err := json.Marshal(requested)
+	if err != nil {
+		return Response{}, fmt.Errorf("canonicalise patch: %w", err)
+	}
+	return RetryOnConflict(func() (Response, error) { return n.attempt(a, c, requested, canonical) })
+}
+
+// RetryOnConflict retries attempt after a concurrent write, up to MaxAttempts times in all.
+func RetryOnConflict(attempt func() (Response, error)) (Response, error) {
+	for n := 1; ; n++ {
+		got, err := attempt()
+		var p *Problem
+		if n == MaxAttempts || !errors.As(err, &p) || p.Body.Code != string(store.Outdated) {
+			return got, err
+		}
+	}
+}
+
+// read parses the patch. Null is allowed anywhere, and removes the value or resets it to its
+// default.
+func (n Patchable) read(c *Request) (map[string]any, error) {
+	c.FieldErrors = nil
+	if !strictjson.ScanPatch(c.Body, n.Shape, &c.FieldErrors) || len(c.FieldErrors) > 0 {
+		return nil, ValidationProblem(c.FieldErrors[:min(len(c.FieldErrors), strictjson.MaxFieldErrors)]...)
+	}
+	requested, err := strictjson.DecodeObject(c.Body)
+	if err != nil {
+		return nil, ValidationProblem(strictjson.BodyError("", "malformed", strictjson.TruncateInput(err.Error())))
+	}
+	return requested, nil
+}
+
+// attempt merges the patch into the current resource and proposes the result. If the idempotency
+// key is known, it replays the stored outcome, even if the resource has changed since.
+func (n Patchable) attempt(a *API, c *Request, requested map[string]any, canonical []byte) (Response, error) {
+	id := c.Path["id"]
+	v, err := a.ReadState(c)
+	if err != nil {
+		return Response{}, err
+	}
+	if _, known := v.Keys.Operation(c.Key, v.NowMs); known {
+		c.Amends = fsm.AmendmentOf(id, canonical, 0)
+		return n.again(a, c)
+	}
+	shown, ok := n.view(v, id)
+	if !ok {
+		return Response{}, NotFoundError(v, n.Kind.String(), id)
+	}
+	if c.Body, err = PatchedBody(n.Shape, shown, requested); err != nil {
+		return Response{}, err
+	}
+	c.Amends = fsm.AmendmentOf(id, canonical, shown.RevisionNumber())
+	return n.put(a, c)
+}
+
+// PatchedBody returns a PUT body: the writable fields of shown, with the patch applied.
+func PatchedBody(of *strictjson.Shape, shown Versioned, requested map[string]any) ([]byte, error) {
+	data, err := json.Marshal(shown)
+	if err != nil {
+		return nil, fmt.Errorf("encode patch target: %w", err)
+	}
+	now, err := strictjson.DecodeObject(data)
+	if err != nil {
+		return nil, fmt.Errorf("decode patch target: %w", err)
+	}
+	writable, _ := of.WritableFields(now).(map[string]any)
+	if data, err = json.Marshal(strictjson.ApplyMergePatch(writable, requested)); err != nil {
+		return nil, fmt.Errorf("encode patched resource: %w", err)
+	}
+	return data, nil
+}
+
+// rejectOtherPatchFormats rejects other patch formats, which would be misinterpreted as a merge
+// patch.
+func rejectOtherPatchFormats(r *http.Request) error {
+	declared := r.Header.Get("Content-Type")
+	media, _, err := mime.ParseMediaType(declared)
+	if declared == "" || err == nil && (media == ContentTypeMergePatch || media == "application/json") {
+		return nil
+	}
+	return NewProblem(http.StatusUnsupportedMediaType, "content_type", "Body is not a merge patch",
+		fmt.Sprintf("unsupported content type %q; send a UTF-8 JSON merge patch (RFC 7396) with Content-Type: %s", strictjson.TruncateInput(declared), ContentTypeMergePatch))
+}

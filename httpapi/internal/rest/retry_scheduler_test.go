@@ -1,0 +1,40 @@
+package rest
+
+import (
+	"testing"
+	"time"
+)
+
+// TestRetryDelaysAreSpread: who is refused is told when to come, each at a time of his own, so that
+// few come at once; the more are let in, the more may come again.
+func TestRetryDelaysAreSpread(t *testing.T) {
+	var q retryScheduler
+	now := time.Unix(0, 0)
+	if wait := q.nextRetryDelay(now); wait != minRetryDelay {
+		t.Errorf("the first waits %s", wait)
+	}
+	for i := 1; i <= minRetriesPerSecond; i++ {
+		if wait, want := q.nextRetryDelay(now), minRetryDelay+time.Duration(i)*time.Second/minRetriesPerSecond; wait != want {
+			t.Errorf("%d more wait %s, want %s", i, wait, want)
+		}
+	}
+	for range int(MaxRetryDelay/time.Second) * minRetriesPerSecond {
+		q.nextRetryDelay(now)
+	}
+	if wait := q.nextRetryDelay(now); wait != MaxRetryDelay {
+		t.Errorf("nobody waits longer than %s, but one for %s", MaxRetryDelay, wait)
+	}
+
+	now = now.Add(time.Minute)
+	if wait := q.nextRetryDelay(now); wait != minRetryDelay {
+		t.Errorf("after a quiet minute the first waits %s", wait)
+	}
+	for range 4 * admissionsPerRetry * minRetriesPerSecond {
+		q.recordAdmission(now)
+	}
+	now = now.Add(time.Second)
+	before := q.nextRetryDelay(now)
+	if apart := q.nextRetryDelay(now) - before; apart != time.Second/minRetriesPerSecond/4 {
+		t.Errorf("when many are let in, they come %s apart", apart)
+	}
+}

@@ -1,0 +1,43 @@
+package rest
+
+import (
+	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
+)
+
+// A conversation that the caller may not see does not exist for them: lists leave it out, and its
+// path returns 404. Handlers use these functions so that pages and counts are right. Whatever they
+// miss, redact.go removes.
+
+// CanSeeConversation reports whether the caller may see a conversation.
+func CanSeeConversation(c *Request, v *store.State, row store.Conversation) bool {
+	return c.Principal.Caller(v).SeesConversation(v, row)
+}
+
+// FindVisibleConversation returns the conversation with the given id, if the caller may see it.
+func FindVisibleConversation(c *Request, v *store.State, id string) (store.Conversation, bool) {
+	row, ok := v.Conversations.ByID(store.ConversationID(id))
+	return row, ok && CanSeeConversation(c, v, row)
+}
+
+// ConversationNotFound is like absent, but tells a caller who could see the conversation that it
+// was deleted by retention.
+func ConversationNotFound(c *Request, v *store.State, id string) error {
+	row, ever := fsm.EverConversationByID(v, store.ConversationID(id))
+	if !ever || !CanSeeConversation(c, v, row) {
+		return NotFoundError(v, "conversation", id)
+	}
+	p := RejectionProblem(fsm.NoConversation(v, row.ID), store.IdempotencyKey{})
+	p.Index = v.Index
+	return p
+}
+
+// CanSeeDecision reports whether the caller may see the decision's conversation.
+func CanSeeDecision(c *Request, v *store.State, rec store.Record) bool {
+	return c.Principal.Caller(v).SeesRecord(v, rec)
+}
+
+// CanSeeConnector reports whether the caller may see a connector.
+func CanSeeConnector(c *Request, v *store.State, row store.Connector) bool {
+	return c.Principal.Caller(v).SeesConnector(v, row)
+}

@@ -1,0 +1,133 @@
+package rules
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/rondohq/rondo/fsm/input/ruletemplate"
+	"github.com/rondohq/rondo/fsm/query/rulelint"
+	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/httpapi/internal/render"
+	"github.com/rondohq/rondo/httpapi/internal/rest"
+	"github.com/rondohq/rondo/httpapi/internal/strictjson"
+)
+
+// A templateView is a rule template with parameters.
+type templateView struct {
+	Name       string          `json:"name"`       // The template's name, as used in paths.
+	Title      string          `json:"title"`      // The default name of the rule.
+	Sentence   string          `json:"sentence"`   // A description of what the rule does.
+	Needs      []string        `json:"needs"`      // The prerequisites for the rule.
+	Parameters []parameterView `json:"parameters"` // The template's parameters.
+
+	// The rule with the parameters filled in, ready for `PUT /v1/rules/{id}`; null if the
+	// required parameters were not given.
+	Rule     any           `json:"rule"`
+	Findings []findingView `json:"findings"` // The lint findings for `rule`, if there is one.
+}
+
+// A parameterView is a parameter of a rule template.
+type parameterView struct {
+	Name     string  `json:"name"`     // The name of the query parameter.
+	Kind     string  `json:"kind"`     // The type, such as `team`, `agent`, `inbox`, `schedule`, `seconds` or `teams` (pairs such as `de=support-de,fr=support-fr`).
+	About    string  `json:"about"`    // A description of the value.
+	Default  *string `json:"default"`  // The default value.
+	Required bool    `json:"required"` // Whether the parameter is required.
+}
+
+func viewTemplate(t ruletemplate.Template) templateView {
+	view := templateView{Name: t.Name, Title: t.Title, Sentence: t.Sentence, Needs: append([]string{}, t.Needs...), Parameters: []parameterView{}, Findings: []findingView{}}
+	for _, p := range t.Parameters {
+		shown := parameterView{Name: p.Name, Kind: string(p.Kind), About: p.About, Required: p.Required()}
+		if p.Default != "" {
+			shown.Default = &p.Default
+		}
+		view.Parameters = append(view.Parameters, shown)
+	}
+	return view
+}
+
+// templateParameters returns the parameters of all templates. Each template validates its own
+// when it is filled in. If a template file is unreadable, the result is nil and a test fails.
+func templateParameters() []string {
+	names, err := ruletemplate.Parameters()
+	if err != nil {
+		return nil
+	}
+	return names
+}
+
+func describeTemplateParameters() map[string]rest.ParameterDoc {
+	all, err := ruletemplate.All()
+	if err != nil {
+		return nil
+	}
+	described := map[string]rest.ParameterDoc{}
+	for _, t := range all {
+		for _, p := range t.Parameters {
+			schema := `{"type":"string","maxLength":2000}`
+			if p.Kind == ruletemplate.KindTeams {
+				schema = `{"type":"string","maxLength":2000,"pattern":"^[^,]+=[^,]+(,[^,]+=[^,]+)*$"}`
+			}
+			described[p.Name] = rest.ParameterDoc{Description: "For templates with this parameter: " + p.About + ".", Schema: schema}
+		}
+	}
+	return described
+}
+
+func listTemplates(a *rest.API, c *rest.Request) (rest.Response, error) {
+	v, err := a.ReadState(c)
+	if err != nil {
+		return rest.Response{}, err
+	}
+	all, err := ruletemplate.All()
+	if err != nil {
+		return rest.Response{}, err
+	}
+	list := render.ListView{Items: []any{}}
+	for _, t := range all {
+		list.Items = append(list.Items, viewTemplate(t))
+	}
+	return rest.OKResponse(v, list)
+}
+
+func getTemplate(a *rest.API, c *rest.Request) (rest.Response, error) {
+	v, err := a.ReadState(c)
+	if err != nil {
+		return rest.Response{}, err
+	}
+	t, ok, err := ruletemplate.Named(c.Path["name"])
+	if err != nil {
+		return rest.Response{}, err
+	}
+	if !ok {
+		return rest.Response{}, rest.NotFoundError(v, "template", c.Path["name"])
+	}
+	view := viewTemplate(t)
+	values := maps.Clone(map[string]string(c.Query))
+	for _, name := range rest.ReadParameters {
+		delete(values, name)
+	}
+	needed := slices.ContainsFunc(t.Parameters, ruletemplate.Parameter.Required)
+	if len(values) == 0 && needed {
+		return rest.OKResponse(v, view)
+	}
+	filled, fieldErrors, err := t.Fill(values)
+	if err != nil {
+		return rest.Response{}, fmt.Errorf("fill in template: %w", err)
+	}
+	if len(fieldErrors) > 0 {
+		var list []strictjson.FieldError
+		for _, f := range fieldErrors {
+			list = append(list, strictjson.QueryError(f.Parameter, f.Code, f.Detail))
+		}
+		return rest.Response{}, rest.ValidationProblem(list[:min(len(list), strictjson.MaxFieldErrors)]...)
+	}
+	if v.Semantics < ruletemplate.KeepOpenSince {
+		ruletemplate.WithoutKeepOpen(filled.Document)
+	}
+	view.Rule = filled.Document
+	view.Findings = viewFindings(rulelint.Rule(v, store.RuleID(""), filled.RuleBody, lintEnvironment(a, v)))
+	return rest.OKResponse(v, view)
+}

@@ -1,0 +1,125 @@
+package teams
+
+import (
+	"slices"
+
+	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/httpapi/internal/conversations"
+	"github.com/rondohq/rondo/httpapi/internal/render"
+	"github.com/rondohq/rondo/httpapi/internal/rest"
+)
+
+var holdingsRoutes = []rest.Route{
+	{Kind: rest.KindRead, Method: "GET", Path: "/v1/agents/{id}/holdings", Permission: "contacts.read", Action: rest.ReadAction[holdingsView](getHoldings), RouteDoc: rest.RouteDoc{
+		ID: "getHoldings", Summary: "List what an agent owns",
+		Description: "Counts an agent's accounts, contacts, conversations and leads, and lists the settings that refer to the agent. It also " +
+			"works after the agent was deleted. To list the items, use `GET /v1/contacts?owner=` and `GET /v1/conversations?assignee=`.",
+		ExamplePath: "/v1/agents/mallory/holdings",
+	}},
+	{Kind: rest.KindWrite, Method: "POST", Path: "/v1/agents/{id}/redistribute", Permission: "agents.write", Action: rest.CommandAction[fsm.RedistributeAgent](AgentResource.RenderChanged), RouteDoc: rest.RouteDoc{
+		ID: "redistributeAgent", Summary: "Redistribute an agent's work",
+		Description: "Gives the agent's accounts and contacts to a colleague or shares them among a team. Each conversation then goes to its " +
+			"contact's owner, or is requeued if the owner is unavailable or at a limit. It also works after the agent was deleted. " +
+			"If there is much to move, this finishes after the response; see `redistributing` in `GET /v1/agents/{id}/holdings`.",
+		Rejections: []store.Reason{store.UnknownReference, store.NotPermitted, store.UpgradeUnfinished},
+	}},
+}
+
+// A holdingsView is what an agent owns, and the settings that refer to the agent.
+type holdingsView struct {
+	Agent          store.AgentID   `json:"agent"`          // The agent's id.
+	Deleted        bool            `json:"deleted"`        // Whether the agent was deleted.
+	Contacts       int             `json:"contacts"`       // The number of contacts that the agent owns.
+	Accounts       int             `json:"accounts"`       // The number of saved accounts that name the agent as their owner.
+	Conversations  int             `json:"conversations"`  // The number of the agent's open, pending and snoozed conversations that you can see, without leads.
+	Leads          int             `json:"leads"`          // The number of the agent's open leads.
+	Exact          bool            `json:"exact"`          // If false, counting stopped at 100,000 and the numbers are lower bounds.
+	Redistributing bool            `json:"redistributing"` // Whether a redistribution is still under way.
+	References     []referenceView `json:"references"`     // The settings that refer to the agent.
+}
+
+// A referenceView is a setting that refers to an agent.
+type referenceView struct {
+	Kind   string `json:"kind"`            // The setting. It determines whether `id` is that of a rule, team, inbox, agent or token.
+	ID     string `json:"id"`              // The id of the resource that has the setting.
+	Blocks bool   `json:"blocks_deletion"` // Whether you must change the setting before you can delete the agent.
+}
+
+// ReferenceKinds are the kinds of settings that can refer to an agent.
+var ReferenceKinds = []string{"rule", "team_fallback", "team_escalation", "team_supervisor", "inbox_default_assignee", "inbox_bot", "agent_deputy", "token"}
+
+func getHoldings(a *rest.API, c *rest.Request) (rest.Response, error) {
+	v, err := a.ReadState(c)
+	if err != nil {
+		return rest.Response{}, err
+	}
+	agent, ok := store.EverAgent(v, store.AgentID(c.Path["id"]))
+	if !ok {
+		return rest.Response{}, rest.NotFoundError(v, store.NounAgent.String(), c.Path["id"])
+	}
+	by := c.Principal.Caller(v)
+	view := holdingsView{Agent: agent.ID, Deleted: agent.Removed, Redistributing: fsm.Redistributing(v, agent.Handle), References: referencesTo(v, by, agent)}
+	for range fsm.ContactsOf(v, agent.Handle) {
+		if view.Contacts++; view.Contacts == conversations.MaxUpTo {
+			break
+		}
+	}
+	for range v.Accounts.OwnedBy(agent.Handle) {
+		if view.Accounts++; view.Accounts == conversations.MaxUpTo {
+			break
+		}
+	}
+	unclosed := store.Where{Assignee: store.OneOf(agent.Handle), Status: store.OneOf(store.StatusOpen, store.StatusPending, store.StatusSnoozed)}
+	rows := store.Select(v, by.Narrow(v, unclosed), 0, false, conversations.StepsPerCount*conversations.MaxUpTo)
+	row, more := rows.Next()
+	for ; more && view.Conversations+view.Leads < conversations.MaxUpTo; row, more = rows.Next() {
+		if row.Lead {
+			view.Leads++
+		} else {
+			view.Conversations++
+		}
+	}
+	view.Exact = max(view.Contacts, view.Accounts) < conversations.MaxUpTo && !more && !rows.Cut()
+	return rest.OKResponse(v, view)
+}
+
+// referencesTo lists the settings that refer to an agent, as far as the caller may read them.
+func referencesTo(v *store.State, by fsm.Caller, agent store.Agent) []referenceView {
+	list, handle := []referenceView{}, agent.Handle
+	add := func(refers bool, kind, id string, blocks bool) {
+		if refers {
+			list = append(list, referenceView{kind, id, blocks})
+		}
+	}
+	for _, rule := range fsm.RulesNaming(v, store.NounAgent, string(agent.ID)) {
+		add(by.Lacks("rules.read") == nil, "rule", string(rule), false)
+	}
+	for team := range v.Teams.FromID("") {
+		add(slices.ContainsFunc(team.Rotation.Steps(), func(f store.FallbackStep) bool { return f.Agent == handle }), "team_fallback", string(team.ID), true)
+		add(slices.ContainsFunc(team.Escalations, func(e store.EscalationStep) bool { return e.Agent == handle }), "team_escalation", string(team.ID), true)
+		add(slices.Contains(team.Supervisors, handle), "team_supervisor", string(team.ID), false)
+	}
+	for inbox := range v.Inboxes.FromID("") {
+		add(inbox.Mode == store.ModeDefaultAssignee && inbox.Rules.DefaultAssignee == handle, "inbox_default_assignee", string(inbox.ID), true)
+		add(inbox.Rules.Bot == handle, "inbox_bot", string(inbox.ID), true)
+	}
+	for other := range v.Agents.FromID("") {
+		add(other.Presence.Deputy == handle || other.Plan.Deputy == handle, "agent_deputy", string(other.ID), false)
+	}
+	for token := range v.Tokens.Listed() {
+		add(token.Agent == handle && by.Lacks("access.read") == nil, "token", string(token.ID), false)
+	}
+	return list
+}
+
+// renderDeletedAgent renders a deleted agent, and warns if no one is taking over their contacts.
+func renderDeletedAgent(d rest.Applied) (render.AgentView, error) {
+	view, err := AgentResource.RenderChanged(d)
+	handle := store.AgentHandle(d.Subject.Handle)
+	if fsm.OwnsContacts(d.State, handle) && !fsm.Redistributing(d.State, handle) {
+		view.Warnings = append(view.Warnings, render.WarningView{Code: "owns_contacts", Detail: "the deleted agent still owns contacts, which are routed as if they had no owner; " +
+			"list them with GET /v1/contacts?owner=" + string(view.ID) + ", and pass them on with POST /v1/agents/" + string(view.ID) + "/redistribute"})
+	}
+	return view, err
+}

@@ -1,0 +1,200 @@
+package teams
+
+import (
+	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/httpapi/internal/render"
+	"github.com/rondohq/rondo/httpapi/internal/rest"
+)
+
+// These limits keep a summary fast however much work an agent has. A section that reaches one
+// sets Cut.
+const (
+	maxSummaryItems          = 50
+	maxSummaryRecordsScanned = 5000   // conversations, and their records
+	maxSummarySeats          = 20_000 // members, across all the agent's rings
+)
+
+// A summaryView is a summary of what an agent missed.
+type summaryView struct {
+	Agent store.AgentID      `json:"agent"` // The agent's id.
+	Since render.Timestamp   `json:"since"` // The start of the period.
+	Now   render.Timestamp   `json:"now"`   // The cluster time.
+	Offer *render.OfferView  `json:"offer"` // The agent's open offer, if any.
+	Yours assignedSummary    `json:"yours"`
+	Taken reassignedSummary  `json:"taken"`
+	Wrote newMessagesSummary `json:"wrote"`
+	Rings ringsSummary       `json:"rings"`
+}
+
+// An assignedSummary is the open conversations assigned to the agent.
+type assignedSummary struct {
+	Count int                    `json:"count"` // The number of conversations, capped at 5,000.
+	Items []store.ConversationID `json:"items"`
+	Cut   bool                   `json:"cut"` // Whether there are more than are listed.
+}
+
+// A reassignedSummary is the conversations taken from the agent, newest first.
+type reassignedSummary struct {
+	Count int              `json:"count"` // The number of conversations, capped at 5,000.
+	Items []reassignedView `json:"items"`
+	Cut   bool             `json:"cut"` // Whether there are more than are listed.
+}
+
+// A reassignedView is a conversation that was taken from the agent.
+type reassignedView struct {
+	Conversation *string          `json:"conversation"`
+	At           render.Timestamp `json:"at"`       // When the conversation was taken.
+	By           string           `json:"by"`       // The actor who took it.
+	Event        string           `json:"event"`    // The event type.
+	Assignee     *string          `json:"assignee"` // The current assignee.
+}
+
+// A newMessagesSummary is the agent's conversations with new messages.
+type newMessagesSummary struct {
+	Count int               `json:"count"` // The number of conversations. The scan stops after 5,000 events.
+	Items []newMessagesView `json:"items"`
+	Cut   bool              `json:"cut"` // Whether there may be more than are listed.
+}
+
+// A newMessagesView is one of the agent's conversations with new messages.
+type newMessagesView struct {
+	Conversation store.ConversationID `json:"conversation"`
+	Contact      *string              `json:"contact"`  // The contact's id.
+	At           render.Timestamp     `json:"at"`       // The time of the latest message.
+	Messages     int                  `json:"messages"` // The number of new messages.
+}
+
+// A ringsSummary is the agent's position in each of their teams' rings.
+type ringsSummary struct {
+	Items []ringPositionView `json:"items"`
+	Cut   bool               `json:"cut"` // Whether there are more than are listed.
+}
+
+// A ringPositionView is the agent's position in one ring.
+type ringPositionView struct {
+	Team     store.TeamID `json:"team"`
+	Inbox    *string      `json:"inbox"`    // The inbox, if the team has one ring per inbox.
+	Reason   *string      `json:"reason"`   // The skip reason, if the agent is not eligible.
+	Ahead    *int         `json:"ahead"`    // The number of eligible agents ahead of this one; null if this agent is not eligible.
+	Eligible int          `json:"eligible"` // The number of eligible agents.
+}
+
+// getSummary reports what happened since the agent last left, or since a given time.
+func getSummary(a *rest.API, c *rest.Request) (rest.Response, error) {
+	v, row, err := AgentFromPath(a, c)
+	if err != nil {
+		return rest.Response{}, err
+	}
+	sinceMs := max(row.LeftMs, row.CreatedMs)
+	if ms, err := c.Query.Timestamp("since"); err != nil {
+		return rest.Response{}, err
+	} else if ms > 0 {
+		sinceMs = ms
+	}
+	by := c.Principal.Caller(v)
+	view := summaryView{Agent: row.ID, Since: render.FormatTimestamp(sinceMs), Now: render.FormatTimestamp(v.NowMs), Taken: summarizeReassigned(v, by, row, sinceMs), Rings: summarizeRings(v, row)}
+	if offer, ok := v.Offers.OfAgent(row.Handle); ok {
+		shown := render.ViewOffer(v, offer)
+		view.Offer = &shown
+	}
+	view.Yours, view.Wrote = summarizeAssigned(v, by, row, sinceMs)
+	return rest.OKResponse(v, view)
+}
+
+// summarizeAssigned returns the agent's open conversations, and those with messages since sinceMs.
+func summarizeAssigned(v *store.State, by fsm.Caller, agent store.Agent, sinceMs int64) (yours assignedSummary, wrote newMessagesSummary) {
+	yours.Items, wrote.Items = []store.ConversationID{}, []newMessagesView{}
+	looks := maxSummaryRecordsScanned
+	for row := range store.OpenConversationsOf(v, agent.Handle) {
+		if yours.Count == maxSummaryRecordsScanned {
+			yours.Cut, wrote.Cut = true, true
+			break
+		}
+		if !by.SeesConversation(v, row) {
+			continue
+		}
+		if yours.Count++; yours.Count <= maxSummaryItems {
+			yours.Items = append(yours.Items, row.ID)
+		}
+		heard, lastMs := newMessagesView{Conversation: row.ID}, int64(0)
+		for rec := range v.History(row) {
+			if looks--; looks < 0 || rec.TimeMs < sinceMs {
+				break
+			}
+			if rec.MessageID != "" {
+				lastMs = max(lastMs, rec.TimeMs)
+				heard.Messages++
+			}
+		}
+		if heard.Messages == 0 {
+			continue
+		}
+		if wrote.Count++; wrote.Count <= maxSummaryItems {
+			contact, _ := v.Contacts.Get(row.Contact)
+			heard.Contact, heard.At = render.OrNull(contact.ID), render.FormatTimestamp(lastMs)
+			wrote.Items = append(wrote.Items, heard)
+		}
+	}
+	yours.Cut = yours.Cut || yours.Count > maxSummaryItems
+	wrote.Cut = wrote.Cut || wrote.Count > maxSummaryItems || looks < 0
+	return yours, wrote
+}
+
+// summarizeReassigned returns the conversations taken from the agent, newest first and once each. It
+// omits those that the agent gave away.
+func summarizeReassigned(v *store.State, by fsm.Caller, agent store.Agent, sinceMs int64) reassignedSummary {
+	taken := reassignedSummary{Items: []reassignedView{}}
+	seen := map[store.ConversationHandle]bool{}
+	looks := 0
+	for rec := range store.LossesOf(v, agent) {
+		if rec.TimeMs < sinceMs {
+			break
+		}
+		if looks++; looks > maxSummaryRecordsScanned {
+			taken.Cut = true
+			break
+		}
+		row, ok := store.EverConversation(v, rec.Conversation)
+		if !ok || !by.SeesConversation(v, row) || seen[row.Handle] || row.Assignment.Assignee == agent.Handle || rec.Actor == "agent:"+string(agent.ID) {
+			continue
+		}
+		seen[row.Handle] = true
+		if taken.Count++; taken.Count > maxSummaryItems {
+			taken.Cut = true
+			continue
+		}
+		taken.Items = append(taken.Items, reassignedView{render.OrNull(row.ID), render.FormatTimestamp(rec.TimeMs), rec.Actor, rec.Event.String(), render.AgentName(v, row.Assignment.Assignee)})
+	}
+	return taken
+}
+
+// summarizeRings returns the agent's position in each of their teams.
+func summarizeRings(v *store.State, agent store.Agent) ringsSummary {
+	rings := ringsSummary{Items: []ringPositionView{}}
+	budget := maxSummarySeats
+	for handle := range v.Members.TeamsOf(agent.Handle) {
+		team, _ := v.Teams.Get(handle)
+		seat, _ := v.Members.Of(handle, agent.Handle)
+		var places []store.RingPlace
+		places, budget = store.RingPlacesOf(v, team, agent.Handle, budget)
+		for _, p := range places {
+			if len(rings.Items) == maxSummaryItems {
+				rings.Cut = true
+				return rings
+			}
+			view := ringPositionView{Team: team.ID, Inbox: render.InboxName(v, p.Inbox), Eligible: p.Eligible}
+			if seat.Eligible() {
+				view.Ahead = &p.Ahead
+			} else {
+				view.Reason = render.OrNull(seat.Standing().String())
+			}
+			rings.Items = append(rings.Items, view)
+		}
+		if budget < 0 {
+			rings.Cut = true
+			return rings
+		}
+	}
+	return rings
+}

@@ -1,0 +1,82 @@
+package teams
+
+import (
+	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/httpapi/internal/render"
+	"github.com/rondohq/rondo/httpapi/internal/rest"
+)
+
+func getRotation(a *rest.API, c *rest.Request) (rest.Response, error) {
+	v, row, err := teamFromPath(a, c)
+	if err != nil {
+		return rest.Response{}, err
+	}
+	var inbox store.Inbox
+	if id, given := c.Query["inbox"]; given {
+		var ok bool
+		if inbox, ok = v.Inboxes.ByID(store.InboxID(id)); !ok || inbox.Team != row.Handle {
+			return rest.Response{}, rest.UnknownFilterError(v, "inbox", "inbox", id)
+		}
+	}
+	return rest.OKResponse(v, render.ViewRotation(v, row, inbox.Handle))
+}
+
+func getMember(a *rest.API, c *rest.Request) (rest.Response, error) {
+	v, row, err := teamFromPath(a, c)
+	if err != nil {
+		return rest.Response{}, err
+	}
+	agent, ok := v.Agents.ByID(store.AgentID(c.Path["agent"]))
+	if !ok {
+		return rest.Response{}, rest.NotFoundError(v, "agent", c.Path["agent"])
+	}
+	m, ok := v.Members.Of(row.Handle, agent.Handle)
+	if !ok {
+		return rest.Response{}, rest.NotFoundError(v, "member", c.Path["agent"])
+	}
+	return rest.OKResponse(v, memberWithRevision{render.ViewMember(v, row, agent, m, fsm.Positions(v, row)(m)), row.Revision})
+}
+
+var rotationsRoutes = []rest.Route{
+	{Kind: rest.KindRead, Method: "GET", Path: "/v1/rotations", Permission: "teams.read", Query: rest.ListParameters(), Action: rest.ListAction[render.RotationView](listRotations), RouteDoc: rest.RouteDoc{
+		ID: "listRotations", Summary: "List rotations", Tag: "teams",
+		Description: "Returns the rotation of every team, sorted by team id.",
+		ExamplePath: "/v1/rotations",
+	}},
+}
+
+// listRotations returns getRotation's view for every team, so that an overview needs one
+// request.
+func listRotations(a *rest.API, c *rest.Request) (rest.Response, error) {
+	l, v, err := rest.BeginList(a, c, 1)
+	if err != nil {
+		return rest.Response{}, err
+	}
+	after := store.TeamID("")
+	if l.After != nil {
+		after = store.TeamID(l.After[0])
+	}
+	rows := v.Teams.BackID(after)
+	if !l.Descending {
+		if after != "" {
+			after += "\x00" // the smallest id after it
+		}
+		rows = v.Teams.FromID(after)
+	}
+	return rest.OKResponse(v, rest.BuildPage(l.Limit, rest.PageSource[store.Team]{
+		Rows:  rows,
+		Token: func(row store.Team) rest.PageToken { return l.Token(string(row.ID)) },
+		View: func(row store.Team) (any, int) {
+			view := render.ViewRotation(v, row, 0)
+			return view, len(view.Members)
+		},
+	}))
+}
+func (v memberWithRevision) RevisionNumber() uint64 { return v.revision }
+
+// A memberWithRevision is a single team member, returned with the team's revision.
+type memberWithRevision struct {
+	render.MemberView
+	revision uint64
+}

@@ -1,0 +1,126 @@
+package jobs
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/google/uuid"
+	"github.com/hashicorp/go-hclog"
+
+	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/input/horizon"
+	"github.com/rondohq/rondo/fsm/input/hours"
+	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/httpapi/internal/rest"
+	"github.com/rondohq/rondo/httpapi/leaderloop"
+)
+
+const (
+	// extenderActor is the actor that extends schedules.
+	extenderActor = "system:schedule"
+
+	// ExtendInterval is the interval between scans, and extendRetry the delay after a failed proposal.
+	ExtendInterval = time.Minute
+	extendRetry    = 2 * time.Second
+
+	// extendAfterMs is how much of a horizon may elapse before it is extended.
+	extendAfterMs = 24 * 3600 * 1000
+)
+
+// KeepSchedules extends the precomputed horizon of each schedule while this node is the leader.
+// It does so once a day, or within a minute if a schedule has no horizon or this binary has
+// newer time zone data. Failed proposals are retried. It uses the Cluster, Logger and Timeout of
+// o, and returns when ctx ends. Each node runs it once, in its own goroutine.
+func KeepSchedules(ctx context.Context, o Options, node leaderloop.Node) {
+	leaderloop.Do(ctx, node, leaderloop.Duty{Look: NewScheduleExtender(o).RunOnce})
+}
+
+// A ScheduleExtender extends schedule horizons.
+type ScheduleExtender struct {
+	cluster rest.Cluster
+	log     hclog.Logger
+	timeout time.Duration
+	stuck   map[store.ScheduleID]uint64 // revisions with an unknown time zone, so that each is logged once
+}
+
+// NewScheduleExtender returns the job that KeepSchedules runs.
+func NewScheduleExtender(o Options) *ScheduleExtender {
+	k := &ScheduleExtender{cluster: o.Cluster, log: o.Logger, timeout: o.Timeout, stuck: map[store.ScheduleID]uint64{}}
+	if k.log == nil {
+		k.log = hclog.NewNullLogger()
+	}
+	if k.timeout <= 0 {
+		k.timeout = rest.DefaultTimeout
+	}
+	return k
+}
+
+// RunOnce extends the schedules that are due.
+func (k *ScheduleExtender) RunOnce(ctx context.Context) (rest time.Duration) {
+	if k.ExtendDue(ctx, k.cluster.View(0)) {
+		return ExtendInterval
+	}
+	return extendRetry
+}
+
+// ExtendDue proposes the extensions due in v, and reports whether all were accepted.
+func (k *ScheduleExtender) ExtendDue(ctx context.Context, v *store.State) bool {
+	for row := range v.Schedules.FromID("") {
+		if !needsExtension(row, v.NowMs) {
+			continue
+		}
+		zone, err := hours.Load(row.Zone)
+		if err != nil {
+			if k.stuck[row.ID] != row.Revision {
+				k.stuck[row.ID] = row.Revision
+				k.log.Error("cannot extend a schedule; set a different time zone", "schedule", row.ID, "error", err)
+			}
+			continue
+		}
+		if err := k.extend(ctx, fsm.ExtendSchedule{ID: row.ID, Revision: row.Revision, Ahead: horizon.Of(zone, row.Hours, v.NowMs)}); err != nil {
+			k.log.Debug("schedule is not extended yet", "schedule", row.ID, "error", err)
+			return false
+		}
+	}
+	for _, refresh := range hours.ZoneRefreshes(v) {
+		if err := k.extend(ctx, refresh); err != nil {
+			k.log.Debug("time zone of a team is not refreshed yet", "team", refresh.Team, "error", err)
+			return false
+		}
+	}
+	return true
+}
+
+// needsExtension reports whether a schedule's horizon needs extending. A horizon truncated at
+// fsm.MaxFlips is due only after half its transitions have passed, or it would always be due. A
+// node with older time zone data avoids overwriting a horizon computed with newer data.
+func needsExtension(row store.Schedule, nowMs int64) bool {
+	ahead := row.Ahead
+	switch {
+	case ahead.Zones < hours.Version:
+		return true
+	case ahead.Zones > hours.Version && ahead.UntilMs > nowMs+horizon.LengthMs/2:
+		return false
+	default:
+		return ahead.UntilMs < nowMs+horizon.LengthMs-extendAfterMs && len(ahead.Flips) <= store.MaxFlips/2
+	}
+}
+
+func (k *ScheduleExtender) extend(ctx context.Context, command fsm.Command) error {
+	key, err := uuid.NewV7()
+	if err != nil {
+		return fmt.Errorf("generate idempotency key: %w", err)
+	}
+	ctx, cancel := context.WithTimeout(context.WithValue(ctx, rest.OperatorKey{}, true), k.timeout)
+	defer cancel()
+	item := fsm.NewItem(command, extenderActor, "", store.IdempotencyKey{Source: store.KeyMinted, Text: rest.GeneratedKeyPrefix + key.String()})
+	out, _, err := k.cluster.Propose(ctx, item)
+	if err != nil {
+		return fmt.Errorf("propose schedule extension: %w", err)
+	}
+	if out.Rejection != nil { // changed or deleted meanwhile; the next scan sees that
+		return out.Rejection
+	}
+	return nil
+}

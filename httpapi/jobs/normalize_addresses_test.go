@@ -1,0 +1,67 @@
+package jobs
+
+import (
+	"fmt"
+	"testing"
+	"time"
+
+	"github.com/rondohq/rondo/fsm/input/address"
+	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/httpapi/internal/contacts"
+	"github.com/rondohq/rondo/httpapi/internal/rest"
+)
+
+// TestNormalizerStopsAtItsDeadline: however many contacts there are, it stops when its time is over.
+func TestNormalizerStopsAtItsDeadline(t *testing.T) {
+	s := store.NewState()
+	for i := range 1000 {
+		s.Contacts.Put(store.Contact{Handle: store.ContactHandle(i + 1), ID: store.ContactID(fmt.Sprint("c", i)), Addresses: []string{"+15550111"}})
+	}
+	if command := normalizeBatch(s, store.AddressPass{Rules: 1}, time.Time{}); command.Done || command.Next == 0 || command.Next > 100 {
+		t.Errorf("with no time it came to %d, done: %t", command.Next, command.Done)
+	}
+}
+
+// BenchmarkMillionContacts measures what is done with contacts where there are a million.
+func BenchmarkMillionContacts(b *testing.B) {
+	const many = 1_000_000
+	s := store.NewState()
+	s.Semantics = store.Semantics
+	for i := range many {
+		s.Contacts.Put(store.Contact{
+			Handle: store.ContactHandle(i + 1), ID: store.ContactID(fmt.Sprint("c", i)), Name: fmt.Sprintf("Ann%d Example%d", i%5000, i),
+			Addresses: []string{fmt.Sprintf("+49151%08d", i), fmt.Sprintf("Ann%d@Example.com", i)}, Normals: []string{fmt.Sprintf("+49151%08d", i), fmt.Sprintf("ann%d@example.com", i)},
+		})
+	}
+	b.Run("sender", func(b *testing.B) {
+		for i := 0; b.Loop(); i++ {
+			written := fmt.Sprintf("ANN%d@example.com", i*7919%many)
+			if _, found := s.Contacts.Writer(store.Sender{Address: written, Normal: address.Reading{}.Form(written)}); !found {
+				b.Fatal(written)
+			}
+		}
+	})
+	for name, text := range map[string]string{"name": "example777", "number": "+49 151 00077", "common": "ann"} {
+		b.Run("search "+name, func(b *testing.B) {
+			for b.Loop() {
+				sought := contacts.ParseContactSearch(s, text)
+				rows := s.Contacts.Walk(store.ContactsWhere{}, 0, false)
+				if found, few := sought.Candidates(s); few {
+					rows = contacts.CandidateContacts(s, found, 0, false)
+				}
+				got := rest.BuildPage(rest.DefaultLimit, rest.PageSource[store.Contact]{
+					Rows: rows, Keep: sought.Matches, View: func(row store.Contact) (any, int) { return row, 0 },
+					Token: func(store.Contact) rest.PageToken { return rest.PageToken{} },
+				})
+				if len(got.Items) != rest.DefaultLimit {
+					b.Fatalf("%d found", len(got.Items))
+				}
+			}
+		})
+	}
+	b.Run("entry of the reader", func(b *testing.B) {
+		for b.Loop() {
+			normalizeBatch(s, store.AddressPass{Rules: 1, Next: 5000}, time.Now().Add(normalizeTimeSlice))
+		}
+	})
+}

@@ -1,0 +1,64 @@
+package httpapi
+
+import (
+	"crypto/sha256"
+	"embed"
+	"encoding/base64"
+	"net/http"
+	"regexp"
+	"strings"
+
+	"github.com/rondohq/rondo/httpapi/internal/access"
+	"github.com/rondohq/rondo/httpapi/internal/rest"
+)
+
+//go:embed pages
+var pageFiles embed.FS
+
+var pageRoutes = []rest.Route{
+	{Kind: rest.KindProbe, Method: "GET", Path: rest.SignInPage, Permission: "sessions.begin", Query: rest.AnyParameter, Action: pageAction("sign_in.html"), RouteDoc: rest.RouteDoc{
+		ID: "signInPage", Summary: "Show the sign-in page", Tag: "access",
+	}},
+	{Kind: rest.KindProbe, Method: "GET", Path: rest.PasswordPage, Permission: "sessions.begin", Query: rest.AnyParameter, Action: pageAction("set_password.html"), RouteDoc: rest.RouteDoc{
+		ID: "setPasswordPage", Summary: "Show the invitation page for setting a password", Tag: "access",
+	}},
+	{Kind: rest.KindProbe, Method: "GET", Path: rest.SignedInPage, Permission: "sessions.begin", Query: rest.AnyParameter, Action: pageAction("signed_in.html"), RouteDoc: rest.RouteDoc{
+		ID: "signedInPage", Summary: "Show the account and sign-out page", Tag: "access",
+	}},
+	{Kind: rest.KindProbe, Method: "GET", Path: rest.ChangePage, Permission: "sessions.begin", Query: rest.AnyParameter, Action: pageAction("change_password.html"), RouteDoc: rest.RouteDoc{
+		ID: "changePasswordPage", Summary: "Show the change password page", Tag: "access",
+	}},
+}
+
+// pageAction returns the action of a route that serves a page. Its Content Security Policy allows
+// only the page's inline script and style, and requests to the same origin.
+func pageAction(name string) rest.Action {
+	read := func(name string) string {
+		text, err := pageFiles.ReadFile("pages/" + name)
+		if err != nil {
+			panic(err) //tidy:panic the file is compiled in, and every test would meet this
+		}
+		return string(text)
+	}
+	text := strings.NewReplacer("{{style}}", read("style.css"), "{{script}}", read("german.js")+read("shared.js")).Replace(read(name))
+	policy := "default-src 'none'; connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'" +
+		"; script-src " + cspHashes(text, "script") + "; style-src " + cspHashes(text, "style")
+	header := http.Header{"Content-Security-Policy": {policy}, "Referrer-Policy": {"no-referrer"}, "X-Frame-Options": {"DENY"}}
+	return rest.ReadAction[rest.HtmlPage](func(a *rest.API, _ *rest.Request) (rest.Response, error) {
+		shown := text
+		if a.Auth.SSO != nil {
+			shown = strings.Replace(text, "<!-- company -->", `<a class="button second" href=".`+access.SSOPath+`">Use your company account</a>`, 1)
+		}
+		return rest.Response{Status: http.StatusOK, Body: rest.RawBody{ContentType: "text/html; charset=utf-8", Text: shown}, Header: header}, nil
+	})
+}
+
+// cspHashes returns the CSP hash sources for a page's script or style elements.
+func cspHashes(text, element string) string {
+	var list []string
+	for _, found := range regexp.MustCompile(`(?s)<`+element+`>(.*?)</`+element+`>`).FindAllStringSubmatch(text, -1) {
+		sum := sha256.Sum256([]byte(found[1]))
+		list = append(list, "'sha256-"+base64.StdEncoding.EncodeToString(sum[:])+"'")
+	}
+	return strings.Join(list, " ")
+}

@@ -1,0 +1,80 @@
+package httpapi
+
+import (
+	"context"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/httpapi/internal/rest"
+)
+
+// A quietCluster knows how new its view is from the reads that pass through it.
+type quietCluster struct {
+	*fakeCluster
+	read  time.Time
+	asked int
+}
+
+func (q *quietCluster) Age() time.Duration { return time.Since(q.read) }
+
+func (q *quietCluster) Read(ctx context.Context, stale bool, minIndex uint64) (*store.State, error) {
+	v, err := q.fakeCluster.Read(ctx, stale, minIndex)
+	if !stale {
+		q.asked++
+		if err == nil {
+			q.read = time.Now()
+		}
+	}
+	return v, err
+}
+
+// TestIdleNodeConfirmsStateBeforeAuthenticating: a node through which nobody has called for long
+// asks the others, and lets tokens in. Cut off from them it honours none, asks once a second, and
+// goes on when it hears them again.
+func TestIdleNodeConfirmsStateBeforeAuthenticating(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		g := newSecuredAPI(t)
+		q := &quietCluster{fakeCluster: g.fakeCluster, read: time.Now()}
+		h, err := New(Options{Cluster: q})
+		if err != nil {
+			t.Fatal(err)
+		}
+		g.handler = h
+		stale := func() testResponse { return g.request("admin", "GET", "/v1/agents?consistency=stale", "") }
+		time.Sleep(8 * time.Hour) //tidy:sleep virtual time
+		if r := stale(); r.status != 200 || q.asked != 1 {
+			t.Errorf("after a quiet night, and %d questions to the others: %d %s", q.asked, r.status, r.body)
+		}
+
+		synctest.Wait() // the use of the token is noted
+		g.fail = unavailableError{"no_leader", rest.OutcomeRejected, time.Second}
+		time.Sleep(rest.MaxTokenAge) //tidy:sleep virtual time
+		if r := stale(); r.status != 200 {
+			t.Errorf("cut off for a minute: %d %s", r.status, r.body)
+		}
+		time.Sleep(time.Second) //tidy:sleep virtual time
+		if got := countStatuses(100, stale); got[503] != 100 || q.asked != 2 {
+			t.Errorf("cut off for longer: %v after %d questions", got, q.asked)
+		}
+		for _, path := range []string{"/v1/cluster", "/v1/cluster/nodes", "/v1/cluster/health", "/readyz"} {
+			if r := g.request("admin", "GET", path, ""); r.status != 200 {
+				t.Errorf("%s without a quorum: %d %s", path, r.status, r.body)
+			}
+		}
+		for _, path := range []string{"/v1/cluster/snapshot?consistency=stale", "/servez"} {
+			if r := g.request("admin", "GET", path, ""); r.status != 503 {
+				t.Errorf("%s without a quorum: %d", path, r.status)
+			}
+		}
+		if r := g.request("admin", "GET", "/metrics", ""); r.status != 404 { // authorised, but this API has no metrics
+			t.Errorf("/metrics without a quorum: %d %s", r.status, r.body)
+		}
+		g.fail = nil
+		time.Sleep(rest.FreshnessCheckTimeout) //tidy:sleep virtual time
+		if r := stale(); r.status != 200 {
+			t.Errorf("the others are there again: %d %s", r.status, r.body)
+		}
+	})
+}
