@@ -50,7 +50,7 @@ type Options struct {
 	Stopping context.Context
 
 	// Timeout is the request timeout. It must stay well below the one minute for which generated
-	// idempotency keys are retained (see key.go).
+	// idempotency keys are retained (see internal/rest/idempotency_key.go).
 	Timeout time.Duration
 
 	Events EventOptions

@@ -76,7 +76,7 @@ func acceptsHTML(r *http.Request) bool { return strings.Contains(r.Header.Get("A
 // over. Its links are made relative, or start with the path prefix if that is known: relative
 // links would miss the prefix if the page's URL has no trailing slash.
 func serveConsolePage(a *rest.API, w http.ResponseWriter, r *http.Request, file console.File) {
-	others := strings.Join(rest.OtherNodeOrigins(a, r), " ")
+	others := strings.Join(a.OtherNodeOrigins(r), " ")
 	header := w.Header()
 	header.Set("Cache-Control", "no-store")
 	header.Set("Vary", "Accept")

@@ -101,9 +101,9 @@ func TestTeamFilterFollowsATransferOut(t *testing.T) {
 		role, types string
 		want        int
 	}{{"admin", "assignment.changed", 2}, {"sales", "assignment.changed", 1}, {"admin", "conversation.opened,conversation.transferred", 1}} {
-		eventsList := onlyEvents(openStream(t, url+"&types="+c.types, rest.SecretHeader, "Bearer "+g.secrets[c.role]).readUntil(last))
-		if len(eventsList) != c.want || c.want == 2 && !strings.Contains(eventsList[0].data, `"team":"care","assignee":"ben","previous_assignee":"ana"`) {
-			t.Errorf("the stream of %s for %s: %v", c.role, c.types, eventsList)
+		history := onlyEvents(openStream(t, url+"&types="+c.types, rest.SecretHeader, "Bearer "+g.secrets[c.role]).readUntil(last))
+		if len(history) != c.want || c.want == 2 && !strings.Contains(history[0].data, `"team":"care","assignee":"ben","previous_assignee":"ana"`) {
+			t.Errorf("the stream of %s for %s: %v", c.role, c.types, history)
 		}
 		id := fmt.Sprint("hook", i)
 		g.mustRequest(t, c.role, "PUT", "/v1/webhooks/"+id, `{"name":"X","url":"https://crm.example.com/","off":true,"team":"sales","types":["`+strings.ReplaceAll(c.types, ",", `","`)+`"]}`)

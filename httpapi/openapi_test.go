@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"slices"
 	"strings"
 	"sync"
@@ -25,7 +26,8 @@ func TestOpenAPI(t *testing.T) {
 	}
 	// go test cannot see what a subprocess reads. Listing the generator's sources makes a change
 	// to any of them invalidate the cached result.
-	for _, dir := range []string{".", "auth/audit", "simulate", "../fsm", "../fsm/store", "../scripts/openapi"} {
+	internal, _ := filepath.Glob("internal/*") // the pattern is well-formed
+	for _, dir := range append(internal, ".", "auth/audit", "../fsm/simulate", "../fsm", "../fsm/store", "../scripts/openapi") {
 		if _, err := os.ReadDir(dir); err != nil {
 			t.Fatal(err)
 		}

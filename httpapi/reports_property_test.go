@@ -254,7 +254,7 @@ func compareOverview(t *testing.T, h http.Handler, m *fakeCluster, registry *pro
 	t.Helper()
 	want := wantedStaffFigures(t, h)
 	for c := range m.state.Conversations.All() {
-		team := "team " + reports.StringOrEmpty(render.TeamName(m.state, c.Assignment.Team))
+		team := "team " + reports.StringOrEmpty(render.TeamIDOrNull(m.state, c.Assignment.Team))
 		if c.Status == store.StatusOpen && c.Assignment.Assignee == 0 && c.Assignment.State != store.StateOutbound {
 			want[team+"/waiting"]++
 			want[team+"/longest_wait_seconds"] = max(want[team+"/longest_wait_seconds"], float64((m.nowMs-c.Assignment.SinceMs)/1000))

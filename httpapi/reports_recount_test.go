@@ -427,9 +427,9 @@ func (r *reportRecount) groups(ms int64, inbox store.InboxHandle, team store.Tea
 		return nil
 	}
 	t := time.UnixMilli(ms).In(r.zone)
-	groups := []string{"all ", "team " + reports.StringOrEmpty(render.TeamName(r.s, team)), "day " + t.Format(time.DateOnly), "hour " + strings.ToLower(t.Format("Mon 15"))}
+	groups := []string{"all ", "team " + reports.StringOrEmpty(render.TeamIDOrNull(r.s, team)), "day " + t.Format(time.DateOnly), "hour " + strings.ToLower(t.Format("Mon 15"))}
 	if inbox != 0 {
-		groups = append(groups, "inbox "+*render.InboxName(r.s, inbox))
+		groups = append(groups, "inbox "+*render.InboxIDOrNull(r.s, inbox))
 	}
 	return groups
 }
@@ -438,7 +438,7 @@ func (r *reportRecount) agent(ms int64, agent store.AgentHandle) []string {
 	if agent == 0 || ms < r.fromMs || ms >= r.toMs {
 		return nil
 	}
-	return []string{"agent " + *render.AgentName(r.s, agent)}
+	return []string{"agent " + *render.AgentIDOrNull(r.s, agent)}
 }
 
 // figures returns every figure that is not zero.

@@ -44,7 +44,7 @@ func pageAction(name string) rest.Action {
 	policy := "default-src 'none'; connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'" +
 		"; script-src " + cspHashes(text, "script") + "; style-src " + cspHashes(text, "style")
 	header := http.Header{"Content-Security-Policy": {policy}, "Referrer-Policy": {"no-referrer"}, "X-Frame-Options": {"DENY"}}
-	return rest.ReadAction[rest.HtmlPage](func(a *rest.API, _ *rest.Request) (rest.Response, error) {
+	return rest.ReadAction[rest.HTMLPage](func(a *rest.API, _ *rest.Request) (rest.Response, error) {
 		shown := text
 		if a.Auth.SSO != nil {
 			shown = strings.Replace(text, "<!-- company -->", `<a class="button second" href=".`+access.SSOPath+`">Use your company account</a>`, 1)

@@ -275,7 +275,7 @@ func (s *transcriptRunner) maskIDs(body []byte) []byte {
 	})
 }
 
-// unmaskIDs is the inverse of masked.
+// unmaskIDs is the inverse of maskIDs.
 func (s *transcriptRunner) unmaskIDs(text string) string {
 	for i, id := range s.ids {
 		text = strings.ReplaceAll(text, fmt.Sprintf("<id-%d>", i+1), id)

@@ -75,16 +75,16 @@ type tokenView struct {
 func (v tokenView) RevisionNumber() uint64 { return v.Revision }
 
 func viewToken(v *store.State, row store.Token) tokenView {
-	view := tokenView{ID: row.ID, Name: row.Name, Agent: render.AgentName(v, row.Agent), ActsFor: row.ActsFor, Inboxes: []string{}, Teams: []string{},
+	view := tokenView{ID: row.ID, Name: row.Name, Agent: render.AgentIDOrNull(v, row.Agent), ActsFor: row.ActsFor, Inboxes: []string{}, Teams: []string{},
 		ExpiresAt: render.FormatTimestamp(row.ExpiresMs), Secrets: []render.SecretValidityView{}, LastUsedAt: render.FormatTimestamp(row.UsedMs), Revision: row.Revision}
 	if row.Agent == 0 {
 		view.Role = render.OrNull(row.Role.String())
 	}
 	for _, h := range row.Inboxes {
-		view.Inboxes = append(view.Inboxes, *render.InboxName(v, h))
+		view.Inboxes = append(view.Inboxes, *render.InboxIDOrNull(v, h))
 	}
 	for _, h := range row.Teams {
-		view.Teams = append(view.Teams, *render.TeamName(v, h))
+		view.Teams = append(view.Teams, *render.TeamIDOrNull(v, h))
 	}
 	for _, s := range row.Secrets {
 		view.Secrets = append(view.Secrets, render.SecretValidityView{Since: render.FormatTimestamp(s.SinceMs), Until: render.FormatTimestamp(s.UntilMs)})

@@ -42,8 +42,8 @@ const stopParameter = "stop_on_refusal"
 // The lines that have arrived form a chunk of at most MaxChunk lines. Each handler runs until it
 // proposes a command, and the commands are sent together (see Cluster.ProposeInOrder). A line
 // that reads the state first waits for all earlier lines and blocks all later ones. See
-// batch_input.go for reading, batch_line.go for a single line, batch_stream.go for chunks and
-// responses, and batch_company.go for yielding to other clients.
+// input.go for reading, line.go for a single line, stream.go for chunks and
+// responses, and contention.go for yielding to other clients.
 
 const (
 	// maxBatches limits concurrent batches per node. Each uses at most about 1 MiB.
@@ -67,7 +67,7 @@ const (
 
 // ServeBatch serves a whole batch.
 func ServeBatch(a *rest.API, w http.ResponseWriter, r *http.Request, rt *rest.Route, by rest.Principal) {
-	rest.NotifyAuthenticated(r.Context())
+	rest.NotifyJudged(r.Context())
 	defer stateOf(a).batches.Add(-1)
 	s, err := beginBatch(a, w, r, rt, by, stateOf(a).batches.Add(1))
 	if err == nil && s.dry {

@@ -80,7 +80,7 @@ type changeSetPart struct {
 // errCommandCollected ends the handler's first run.
 var errCommandCollected = errors.New("the command was gathered")
 
-// Propose replaces api.propose within a change set.
+// Propose replaces API.Propose within a change set.
 func (p *changeSetPart) Propose(a *rest.API, c *rest.Request, command fsm.Command) (rest.Applied, error) {
 	if p.done != nil {
 		return *p.done, nil
@@ -88,7 +88,7 @@ func (p *changeSetPart) Propose(a *rest.API, c *rest.Request, command fsm.Comman
 	if !fsm.ChangesSettings(fsm.RightOf(command)) {
 		return rest.Applied{}, notAllowedInChangeSet(c.Route)
 	}
-	item, err := c.WithPrecondition(fsm.NewItem(rest.NormalizeCommandAddresses(a, command), "", "", store.IdempotencyKey{}), command)
+	item, err := c.WithPrecondition(fsm.NewItem(a.NormalizeCommandAddresses(command), "", "", store.IdempotencyKey{}), command)
 	if err != nil {
 		return rest.Applied{}, err
 	}

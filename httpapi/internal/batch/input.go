@@ -134,7 +134,7 @@ func (b *idleTimeoutBody) Read(p []byte) (int, error) {
 		return 0, io.ErrClosedPipe
 	}
 	n, err := b.request.Body.Read(p)
-	rest.NotifyAuthenticated(b.request.Context())
+	rest.NotifyJudged(b.request.Context())
 	if errors.Is(err, io.EOF) {
 		b.mu.Lock()
 		defer b.mu.Unlock()

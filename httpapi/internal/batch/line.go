@@ -108,7 +108,7 @@ func (l *batchLine) resolveRoute(requested batchRequest) error {
 		c.Body = []byte("{}")
 	}
 	if limit := cmp.Or(rt.MaxBodyBytes, strictjson.MaxBodyBytes); len(c.Body) > limit {
-		return rest.BodyTooLarge(limit)
+		return rest.BodyTooLargeProblem(limit)
 	}
 	if c.Query, err = rest.ParseQuery(address.RawQuery, rt); err != nil {
 		return err
@@ -156,7 +156,7 @@ func (l *batchLine) run(ctx context.Context) {
 		took := time.Since(began)
 		a.Metrics.CountRequest(c.Route, got.Status, took)
 		a.Metrics.CountOutcome(got)
-		rest.LogRequest(a, r, c.Route, got, got.Status, took)
+		a.LogRequest(r, c.Route, got, got.Status, took)
 	}
 	l.done = lineResult{got.Status, l.encodeResult(got)}
 	c.Borrowed.ReleaseAll()
@@ -176,7 +176,7 @@ func (l *batchLine) runHandler(ctx context.Context) (got rest.Response) {
 		ctx, cancel := context.WithTimeout(ctx, a.Timeout)
 		defer cancel()
 		c.Ctx = ctx
-		got, err = rest.RunAndRedact(a, c)
+		got, err = a.RunAndRedact(c)
 	}
 	var p *rest.Problem
 	switch {

@@ -86,11 +86,11 @@ type accountView struct {
 func (v accountView) RevisionNumber() uint64 { return v.Revision }
 
 func viewAccount(v *store.State, row store.Account) accountView {
-	return accountView{row.ID, row.Name, render.OrEmpty(row.Domains), render.AgentName(v, row.Owner), render.OrEmpty(row.Tags), row.Revision}
+	return accountView{row.ID, row.Name, render.OrEmpty(row.Domains), render.AgentIDOrNull(v, row.Owner), render.OrEmpty(row.Tags), row.Revision}
 }
 
 func listAccounts(a *rest.API, c *rest.Request) (rest.Response, error) {
-	l, v, err := rest.BeginList(a, c, 1)
+	l, v, err := a.BeginList(c, 1)
 	if err != nil {
 		return rest.Response{}, err
 	}
@@ -130,7 +130,7 @@ func getContactAccount(a *rest.API, c *rest.Request) (rest.Response, error) {
 	}
 	owner, colleague := store.AccountOwner(v, all)
 	first := all[0]
-	return rest.OKResponse(v, contactAccountView{&first.Key, &first.By, first.Saved.Handle != 0, render.OrNull(first.Saved.Name), render.AgentName(v, owner), render.OrNull(v.Contacts.IDOf(colleague))})
+	return rest.OKResponse(v, contactAccountView{&first.Key, &first.By, first.Saved.Handle != 0, render.OrNull(first.Saved.Name), render.AgentIDOrNull(v, owner), render.OrNull(v.Contacts.IDOf(colleague))})
 }
 
 // An accountSettingsView is the settings that determine which contacts form an account.

@@ -194,7 +194,7 @@ func listFollowers(a *rest.API, c *rest.Request) (rest.Response, error) {
 	}
 	list := render.ListView{Items: []any{}}
 	for f := range v.Followers.OfFrom(row.Handle, 0) {
-		list.Items = append(list.Items, followerView{render.AgentName(v, f.Agent), render.FormatTimestamp(f.SinceMs)})
+		list.Items = append(list.Items, followerView{render.AgentIDOrNull(v, f.Agent), render.FormatTimestamp(f.SinceMs)})
 	}
 	return rest.OKResponse(v, list)
 }

@@ -29,7 +29,7 @@ type duplicateView struct {
 }
 
 func listDuplicates(a *rest.API, c *rest.Request) (rest.Response, error) {
-	l, v, err := rest.BeginList(a, c, 1)
+	l, v, err := a.BeginList(c, 1)
 	if err != nil {
 		return rest.Response{}, err
 	}

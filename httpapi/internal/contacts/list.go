@@ -84,7 +84,7 @@ func parseContactFilter(v *store.State, q rest.QueryParams) (w contactFilter, fi
 // listContacts lists contacts by id. Filtered lists use creation order, which is the order of
 // the indexes.
 func listContacts(a *rest.API, c *rest.Request) (rest.Response, error) {
-	l, v, err := rest.BeginList(a, c, 1)
+	l, v, err := a.BeginList(c, 1)
 	if err != nil {
 		return rest.Response{}, err
 	}
@@ -192,7 +192,7 @@ func (s contactSearch) Candidates(v *store.State) (found []store.ContactHandle, 
 	return slices.Compact(found), true
 }
 
-// CandidateContacts yields the candidates that follow after, or precede it if falling.
+// CandidateContacts yields the candidates that follow after, or precede it if descending.
 func CandidateContacts(v *store.State, found []store.ContactHandle, after store.ContactHandle, descending bool) iter.Seq[store.Contact] {
 	return func(yield func(store.Contact) bool) {
 		at, there := slices.BinarySearch(found, after)

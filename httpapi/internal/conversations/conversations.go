@@ -329,9 +329,9 @@ func getConversation(a *rest.API, c *rest.Request) (rest.Response, error) {
 	if err != nil {
 		return rest.Response{}, err
 	}
-	row, ok := rest.FindVisibleConversation(c, v, c.Path["id"])
+	row, ok := c.FindVisibleConversation(v, c.Path["id"])
 	if !ok {
-		return rest.Response{}, rest.ConversationNotFound(c, v, c.Path["id"])
+		return rest.Response{}, c.ConversationNotFound(v, c.Path["id"])
 	}
 	return rest.OKResponse(v, render.ViewConversation(v, row))
 }

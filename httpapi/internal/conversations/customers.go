@@ -44,7 +44,7 @@ func listCustomers(a *rest.API, c *rest.Request) (rest.Response, error) {
 	}
 	list := render.ListView{Items: []any{}}
 	for _, id := range ids {
-		row, ok := rest.FindVisibleConversation(c, v, id)
+		row, ok := c.FindVisibleConversation(v, id)
 		if !ok {
 			continue
 		}

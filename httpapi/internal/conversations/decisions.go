@@ -66,7 +66,7 @@ func (f decisionFilter) matches(rec store.Record) bool {
 }
 
 func listDecisions(a *rest.API, c *rest.Request) (rest.Response, error) {
-	l, v, err := rest.BeginList(a, c, 1)
+	l, v, err := a.BeginList(c, 1)
 	if err != nil {
 		return rest.Response{}, err
 	}
@@ -84,7 +84,7 @@ func listDecisions(a *rest.API, c *rest.Request) (rest.Response, error) {
 		}
 	}
 	if id, given := c.Query["conversation"]; given {
-		row, ok := rest.FindVisibleConversation(c, v, id)
+		row, ok := c.FindVisibleConversation(v, id)
 		if f.conversation = &row; !ok {
 			return rest.Response{}, rest.UnknownFilterError(v, "conversation", "conversation", id)
 		}
@@ -93,13 +93,13 @@ func listDecisions(a *rest.API, c *rest.Request) (rest.Response, error) {
 }
 
 func listConversationDecisions(a *rest.API, c *rest.Request) (rest.Response, error) {
-	l, v, err := rest.BeginList(a, c, 1)
+	l, v, err := a.BeginList(c, 1)
 	if err != nil {
 		return rest.Response{}, err
 	}
-	row, ok := rest.FindVisibleConversation(c, v, c.Path["id"])
+	row, ok := c.FindVisibleConversation(v, c.Path["id"])
 	if !ok {
-		return rest.Response{}, rest.ConversationNotFound(c, v, c.Path["id"])
+		return rest.Response{}, c.ConversationNotFound(v, c.Path["id"])
 	}
 	return decisionsPage(c, v, l, decisionFilter{conversation: &row})
 }
@@ -122,7 +122,7 @@ func decisionsPage(c *rest.Request, v *store.State, l rest.ListQuery, f decision
 	}
 	list.ListView = rest.BuildPage(l.Limit, rest.PageSource[store.Record]{
 		Rows:  f.walk(v, at, l.Descending),
-		Keep:  func(rec store.Record) bool { return f.matches(rec) && rest.CanSeeDecision(c, v, rec) },
+		Keep:  func(rec store.Record) bool { return f.matches(rec) && c.CanSeeDecision(v, rec) },
 		Token: func(rec store.Record) rest.PageToken { return l.Token(rec.ID.String()) },
 		View:  func(rec store.Record) (any, int) { return view(rec), 0 },
 	})
@@ -136,7 +136,7 @@ type decisionList struct {
 	Truncated bool `json:"truncated,omitempty"`
 }
 
-// walk yields the records after at, or before it if falling.
+// walk yields the records after at, or before it if descending.
 func (f decisionFilter) walk(v *store.State, at store.RecordID, descending bool) iter.Seq[store.Record] {
 	start := at
 	if !at.IsZero() {
@@ -205,7 +205,7 @@ func getDecision(a *rest.API, c *rest.Request) (rest.Response, error) {
 		p.Index = v.Index
 		return rest.Response{}, p
 	}
-	if !ok || rec.Decision == nil || !rest.CanSeeDecision(c, v, rec) {
+	if !ok || rec.Decision == nil || !c.CanSeeDecision(v, rec) {
 		return rest.Response{}, rest.NotFoundError(v, "decision", c.Path["id"])
 	}
 	view, err := decisionRenderer(c, v)

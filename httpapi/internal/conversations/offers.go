@@ -56,7 +56,7 @@ func canSeeOffer(c *rest.Request, v *store.State, row store.Offer) bool {
 		return true
 	}
 	conversation, ok := v.Conversations.Get(row.Conversation)
-	return ok && rest.CanSeeConversation(c, v, conversation)
+	return ok && c.CanSeeConversation(v, conversation)
 }
 
 // offerFromPath parses the offer id in the path.
@@ -123,7 +123,7 @@ func parseOfferFilter(c *rest.Request, v *store.State) (where store.OffersWhere,
 		}
 	}
 	if id, given := c.Query["conversation"]; given {
-		row, ok := rest.FindVisibleConversation(c, v, id)
+		row, ok := c.FindVisibleConversation(v, id)
 		if where.Conversation = row.Handle; !ok {
 			return where, rest.UnknownFilterError(v, "conversation", "conversation", id)
 		}

@@ -53,7 +53,7 @@ func PreviewInbox(a *rest.API, c *rest.Request) (rest.Response, error) {
 	if _, there := v.Inboxes.ByID(command.Inbox); !there {
 		return rest.Response{}, rest.NotFoundError(v, "inbox", string(command.Inbox))
 	}
-	scratch, leave, err := rest.CopyStateForDryRun(a)
+	scratch, leave, err := a.CopyStateForDryRun()
 	if err != nil {
 		return rest.Response{}, err
 	}

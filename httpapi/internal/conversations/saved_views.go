@@ -102,7 +102,7 @@ type savedViewView struct {
 func (v savedViewView) RevisionNumber() uint64 { return v.Revision }
 
 func viewSavedView(v *store.State, row store.View) savedViewView {
-	return savedViewView{ID: row.ID, Name: row.Name, Owner: render.AgentName(v, row.Owner), Team: render.TeamName(v, row.Team),
+	return savedViewView{ID: row.ID, Name: row.Name, Owner: render.AgentIDOrNull(v, row.Owner), Team: render.TeamIDOrNull(v, row.Team),
 		Filter: row.Filter, Sort: render.OrNull(row.Sort), Revision: row.Revision}
 }
 

@@ -58,9 +58,9 @@ func getTimeline(a *rest.API, c *rest.Request) (rest.Response, error) {
 	if err != nil {
 		return rest.Response{}, err
 	}
-	row, ok := rest.FindVisibleConversation(c, v, c.Path["id"])
+	row, ok := c.FindVisibleConversation(v, c.Path["id"])
 	if !ok {
-		return rest.Response{}, rest.ConversationNotFound(c, v, c.Path["id"])
+		return rest.Response{}, c.ConversationNotFound(v, c.Path["id"])
 	}
 	timeline := viewTimeline(v, row)
 	if plain {

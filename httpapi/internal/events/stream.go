@@ -39,8 +39,8 @@ var eventRoutes = []rest.Route{
 // node, and no id is reused.
 //
 // Each stream reads records from immutable views at its client's pace. There is no queue for a
-// slow client to fill, and writes never wait for a stream. See events_feed.go for the shared
-// state, events_view.go for rendering, events_filter.go and events_wire.go.
+// slow client to fill, and writes never wait for a stream. See feed.go for the shared
+// state, event.go for rendering, filter.go and writer.go.
 
 // Default values of EventOptions.
 const (
@@ -111,7 +111,7 @@ func newEventServer(a *rest.API, o EventOptions) *eventServer {
 
 // serve streams events until the client disconnects.
 func (e *eventServer) serve(w http.ResponseWriter, r *http.Request, rt *rest.Route, by rest.Principal) {
-	rest.NotifyAuthenticated(r.Context())
+	rest.NotifyJudged(r.Context())
 	if rest.IsSpare(r.Context()) {
 		e.api.RejectRequest(w, r, rt, by, rest.TooManyConnectionsProblem())
 		return

@@ -219,7 +219,7 @@ func (t ConnectorTest) secrets(channel connectors.Channel) connectors.Secrets {
 
 // applyEvents applies events to a copy of the state.
 func (t ConnectorTest) applyEvents(events []connectors.Event) error {
-	scratch, leave, err := rest.CopyStateForDryRun(t.API)
+	scratch, leave, err := t.API.CopyStateForDryRun()
 	if err != nil {
 		return err
 	}

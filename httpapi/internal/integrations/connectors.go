@@ -114,7 +114,7 @@ func (v connectorView) RevisionNumber() uint64 { return v.Revision }
 
 func viewConnector(v *store.State, row store.Connector) connectorView {
 	view := connectorView{
-		ID: row.ID, Name: row.Name, Kind: row.Kind, Inbox: render.InboxName(v, row.Inbox), Opens: !row.Links, Settings: map[string]string{}, Set: []setSecretView{},
+		ID: row.ID, Name: row.Name, Kind: row.Kind, Inbox: render.InboxIDOrNull(v, row.Inbox), Opens: !row.Links, Settings: map[string]string{}, Set: []setSecretView{},
 		LastAt: render.FormatTimestamp(row.News.EventMs), Refusals: connectorRejectionsView{row.News.Refused, render.FormatTimestamp(row.News.RefusedMs), render.OrNull(row.News.Reason), render.OrNull(row.News.Detail)}, SendFailure: viewSendFailure(v, row), FailedItems: v.FailedItems.CountShown(row.Handle),
 		Address: connectorWebhookPath(row.ID), AddressFrom: AddressFromNode,
 		Revision: row.Revision,

@@ -46,7 +46,7 @@ func RegisterDeliveryRoute(a *rest.API, r *mux.Router) {
 		if err != nil {
 			got.Body = &rest.Problem{Body: rest.ProblemBody{Code: err.reason}}
 		}
-		rest.LogRequest(a, req, deliveryRoute, got, status, time.Since(started))
+		a.LogRequest(req, deliveryRoute, got, status, time.Since(started))
 	})
 }
 

@@ -69,7 +69,7 @@ func deliveryState(d store.Delivery) string {
 
 func viewDelivery(v *store.State, d store.Delivery) deliveryView {
 	rec, _ := v.Records.ByID(d.Event)
-	view := deliveryView{Event: d.Event.String(), Type: rec.Event.String(), At: render.FormatTimestamp(rec.TimeMs), Conversation: render.ConversationName(v, rec.Conversation),
+	view := deliveryView{Event: d.Event.String(), Type: rec.Event.String(), At: render.FormatTimestamp(rec.TimeMs), Conversation: render.ConversationIDOrNull(v, rec.Conversation),
 		State: deliveryState(d), Tries: d.Tries, FirstTriedAt: render.FormatTimestamp(d.FirstMs), LastTriedAt: render.FormatTimestamp(d.LastMs), failureView: viewFailure(d.Failure, d.Status)}
 	if view.State == deliveryRetrying {
 		view.NextTryAt = render.FormatTimestamp(d.DueMs)
@@ -78,7 +78,7 @@ func viewDelivery(v *store.State, d store.Delivery) deliveryView {
 }
 
 func listDeliveries(a *rest.API, c *rest.Request) (rest.Response, error) {
-	l, v, err := rest.BeginList(a, c, 2)
+	l, v, err := a.BeginList(c, 2)
 	if err != nil {
 		return rest.Response{}, err
 	}

@@ -139,7 +139,7 @@ const maxCountedDeliveries = 10_000
 func (v webhookView) RowsRead() int { return 10 + v.Deliveries.Waiting + v.Deliveries.GivenUp }
 
 func viewWebhook(v *store.State, row store.Webhook) webhookView {
-	view := webhookView{ID: row.ID, Name: row.Name, URL: row.URL, Types: row.TypeNames(), Inbox: render.InboxName(v, row.Inbox), Team: render.TeamName(v, row.Team),
+	view := webhookView{ID: row.ID, Name: row.Name, URL: row.URL, Types: row.TypeNames(), Inbox: render.InboxIDOrNull(v, row.Inbox), Team: render.TeamIDOrNull(v, row.Team),
 		Off: row.Off != store.WebhookIsOn, OffBecause: render.OrNull(row.Off.String()), Secrets: []render.SecretValidityView{}, Warnings: []render.WarningView{}, Revision: row.Revision}
 	view.ContentType, view.IncludeDetails, view.HeaderName = row.Format.ContentType(), row.Format.Details, render.OrNull(row.Format.HeaderName)
 	for _, s := range row.Secrets {

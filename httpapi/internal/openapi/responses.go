@@ -212,7 +212,7 @@ func (g *generator) success(rt *rest.Route, status int, s exampleExchange) *yaml
 		return g.streamResponse()
 	case rest.TypeOf[batch.BatchResult]():
 		return yamlMap("description", "One result line for each request line, in the same order.", "content", yamlMap(rest.ContentTypeNDJSON, yamlMap("schema", g.responseSchema(typ))))
-	case rest.TypeOf[rest.HtmlPage]():
+	case rest.TypeOf[rest.HTMLPage]():
 		return yamlMap("description", about, "content", yamlMap("text/html", yamlMap("schema", yamlMap("type", "string"))))
 	case rest.TypeOf[rest.RawBody]():
 		return yamlMap("description", about, "content", yamlMap("application/yaml", yamlMap("schema", yamlMap("type", "object"))))

@@ -94,7 +94,7 @@ func putRetention(a *rest.API, c *rest.Request) (rest.Response, error) {
 // requireBackupsOnVoters rejects archiving while a node that can become leader has no backup
 // destination. Replays, and clusters below the required feature level, are left to the command.
 func requireBackupsOnVoters(a *rest.API, c *rest.Request) error {
-	if err := rest.AwaitFirstLeaderContact(a, c); err != nil {
+	if err := a.AwaitFirstLeaderContact(c); err != nil {
 		return err
 	}
 	v := a.Cluster.View(0)

@@ -41,7 +41,7 @@ type contactAttributes struct {
 // ViewContact renders a contact.
 func ViewContact(v *store.State, row store.Contact) ContactView {
 	return ContactView{
-		ID: row.ID, Name: row.Name, Addresses: OrEmpty(row.Addresses), Owner: AgentName(v, row.Owner), Known: row.Known,
+		ID: row.ID, Name: row.Name, Addresses: OrEmpty(row.Addresses), Owner: AgentIDOrNull(v, row.Owner), Known: row.Known,
 		Followers: followerIDs(v, row.Handle), Revision: row.Revision, contactAttributes: viewContactAttributes(row),
 	}
 }
@@ -62,7 +62,7 @@ func viewFields(list []store.Attribute) map[string]string {
 func followerIDs(v *store.State, contact store.ContactHandle) []string {
 	names := []string{}
 	for agent := range v.Followers.Of(contact) {
-		if name := AgentName(v, agent); name != nil {
+		if name := AgentIDOrNull(v, agent); name != nil {
 			names = append(names, *name)
 		}
 	}

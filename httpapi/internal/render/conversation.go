@@ -85,9 +85,9 @@ func ViewConversation(v *store.State, row store.Conversation) ConversationView {
 		attributes[a.Name] = a.Value
 	}
 	return ConversationView{
-		ID: row.ID, Inbox: InboxName(v, row.Inbox), Contact: v.Contacts.IDOf(row.Contact),
+		ID: row.ID, Inbox: InboxIDOrNull(v, row.Inbox), Contact: v.Contacts.IDOf(row.Contact),
 		Direction: row.Direction.String(), Status: row.Status.String(),
-		Team: TeamName(v, row.Assignment.Team), Assignee: AgentName(v, row.Assignment.Assignee),
+		Team: TeamIDOrNull(v, row.Assignment.Team), Assignee: AgentIDOrNull(v, row.Assignment.Assignee),
 		OpenedAt: FormatTimestamp(row.OpenedMs), ClosedAt: FormatTimestamp(row.ClosedMs),
 		RepliesTo: viewReplyTarget(v, row), Escalated: viewEscalated(v, row),
 		Attributes: attributes, Priority: row.Priority, Tags: OrEmpty(row.Tags), Requires: viewRequirement(row.Requires, row.Relaxed), Followers: followerIDs(v, row.Contact),
@@ -96,7 +96,7 @@ func ViewConversation(v *store.State, row store.Conversation) ConversationView {
 		Revision:             row.Revision,
 		Assignment: assignmentView{
 			OrNull(row.Assignment.State.String()), OrNull(row.Assignment.Cause.String()), FormatTimestamp(row.Assignment.SinceMs),
-			viewOpenOffer(v, row), agentNames(v, row.Asked),
+			viewOpenOffer(v, row), existingAgentIDs(v, row.Asked),
 		},
 	}
 }

@@ -69,26 +69,26 @@ func ViewDecision(v *store.State, rec store.Record) DecisionView {
 	d := rec.Decision
 	view := DecisionView{
 		ID: rec.ID.String(), At: FormatTimestamp(rec.TimeMs), Actor: rec.Actor, Asserted: rec.Via == ViaAsserted,
-		Conversation: ConversationName(v, rec.Conversation),
+		Conversation: ConversationIDOrNull(v, rec.Conversation),
 		Event:        rec.Event.String(), Trigger: d.Trigger.String(), Kind: d.Kind.String(), Reason: OrNull(d.Cause.String()),
 		Said: OrNull(rec.Reason), Undoes: OrNull(rec.Undoes.String()), Offer: OrNull(rec.Offer.String()),
-		Rule: OrNull(d.Rule), Team: TeamName(v, rec.Team), Inbox: InboxName(v, rec.Inbox), Restriction: OrNull(d.Restriction),
+		Rule: OrNull(d.Rule), Team: TeamIDOrNull(v, rec.Team), Inbox: InboxIDOrNull(v, rec.Inbox), Restriction: OrNull(d.Restriction),
 		RulesMissed: viewUnmatchedRules(v, d.Missed),
-		Assignee:    AgentName(v, d.Assignee), PreviousAssignee: AgentName(v, d.Before),
-		CursorBefore: AgentName(v, d.CursorBefore), CursorAfter: AgentName(v, d.CursorAfter), ConsumedTurn: d.Turn,
+		Assignee:    AgentIDOrNull(v, d.Assignee), PreviousAssignee: AgentIDOrNull(v, d.Before),
+		CursorBefore: AgentIDOrNull(v, d.CursorBefore), CursorAfter: AgentIDOrNull(v, d.CursorAfter), ConsumedTurn: d.Turn,
 		PassedOver:       make([]skippedAgentView, 0, len(d.Passed)),
 		PassedOverCounts: make(map[string]uint32, len(d.Counts)),
 		FallbackStep:     d.FallbackStep,
 		Notes:            make([]string, 0, len(d.Notes)),
 	}
 	if rec.Event == store.OfferMade {
-		view.OfferedTo = AgentName(v, rec.Agent)
+		view.OfferedTo = AgentIDOrNull(v, rec.Agent)
 	}
 	if d.RuleRevision != 0 {
 		view.RuleRevision = &d.RuleRevision
 	}
 	for _, p := range d.Passed {
-		view.PassedOver = append(view.PassedOver, skippedAgentView{AgentName(v, p.Agent), p.Verdict.String()})
+		view.PassedOver = append(view.PassedOver, skippedAgentView{AgentIDOrNull(v, p.Agent), p.Verdict.String()})
 	}
 	for _, c := range d.Counts {
 		view.PassedOverCounts[c.Verdict.String()] += c.N

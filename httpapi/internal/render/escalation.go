@@ -74,7 +74,7 @@ func viewEscalations(v *store.State, steps []store.EscalationStep) []escalationV
 	list := make([]escalationView, 0, len(steps))
 	for _, step := range steps {
 		view := escalationView{When: step.When.String(), AfterSeconds: step.AfterMs / 1000, Do: step.Do.String(),
-			Team: TeamName(v, step.Team), Agent: AgentName(v, step.Agent), OnlyFirst: step.OnlyFirst, Hours: fsm.ClockName(v, step.Clock)}
+			Team: TeamIDOrNull(v, step.Team), Agent: AgentIDOrNull(v, step.Agent), OnlyFirst: step.OnlyFirst, Hours: fsm.ClockName(v, step.Clock)}
 		if step.Do == store.EscalatePriority {
 			view.Priority = &step.Priority
 		}
@@ -90,7 +90,7 @@ func viewEscalated(v *store.State, row store.Conversation) *escalatedView {
 	}
 	view := escalatedView{Done: []doneEscalationView{}}
 	for _, done := range row.Escalated.Done {
-		view.Done = append(view.Done, doneEscalationView{Team: TeamName(v, done.Team), Step: done.Number,
+		view.Done = append(view.Done, doneEscalationView{Team: TeamIDOrNull(v, done.Team), Step: done.Number,
 			When: done.Step.When.String(), Do: done.Step.Do.String(), At: FormatTimestamp(done.AtMs), Outcome: done.Outcome.String()})
 	}
 	if step, number, dueMs, ok := fsm.NextEscalation(v, row); ok {

@@ -112,10 +112,10 @@ func ViewEvent(v *store.State, rec store.Record) EventView {
 // ViewBriefEvent is ViewEvent without EventVerification.
 func ViewBriefEvent(v *store.State, rec store.Record) EventView {
 	subjects := EventResources{
-		Conversation: ConversationName(v, rec.Conversation), Contact: OrNull(v.Contacts.IDOf(rec.Contact)), Inbox: InboxName(v, rec.Inbox),
-		Team: TeamName(v, rec.Team), Agent: AgentName(v, rec.Agent), Node: OrNull(rec.Node), Group: OrNull(v.Groups.IDOf(rec.Group)),
-		View: viewName(v, rec.View), Account: OrNull(v.Accounts.IDOf(rec.Account)),
-		Schedule: OrNull(v.Schedules.IDOf(rec.Schedule)), Rule: RuleName(v, rec.Rule), Webhook: webhookName(v, rec.Webhook),
+		Conversation: ConversationIDOrNull(v, rec.Conversation), Contact: OrNull(v.Contacts.IDOf(rec.Contact)), Inbox: InboxIDOrNull(v, rec.Inbox),
+		Team: TeamIDOrNull(v, rec.Team), Agent: AgentIDOrNull(v, rec.Agent), Node: OrNull(rec.Node), Group: OrNull(v.Groups.IDOf(rec.Group)),
+		View: viewIDOrNull(v, rec.View), Account: OrNull(v.Accounts.IDOf(rec.Account)),
+		Schedule: OrNull(v.Schedules.IDOf(rec.Schedule)), Rule: RuleIDOrNull(v, rec.Rule), Webhook: webhookIDOrNull(v, rec.Webhook),
 	}
 	if rec.Event == store.PresenceChanged || rec.Event == store.PresencePlanned {
 		subjects.Status = OrNull(rec.Status.String())
@@ -167,7 +167,7 @@ type NotifiedAgentView struct {
 func viewNotifiedAgents(v *store.State, rec store.Record) []NotifiedAgentView {
 	list := make([]NotifiedAgentView, 0, len(rec.Notices))
 	for _, n := range rec.Notices {
-		list = append(list, NotifiedAgentView{AgentName(v, n.Agent), n.Kind.String(), n.Channels.Names()})
+		list = append(list, NotifiedAgentView{AgentIDOrNull(v, n.Agent), n.Kind.String(), n.Channels.Names()})
 	}
 	return list
 }

@@ -141,7 +141,7 @@ func viewBaseline(v *store.State, rec store.Record) *baselineView {
 	}
 	for _, c := range b.Conversations {
 		shown.Conversations = append(shown.Conversations, baselineConversation{
-			ConversationName(v, c.Conversation), InboxName(v, c.Inbox), TeamName(v, c.Team), viewRouting(v, c.Routing),
+			ConversationIDOrNull(v, c.Conversation), InboxIDOrNull(v, c.Inbox), TeamIDOrNull(v, c.Team), viewRouting(v, c.Routing),
 			v.Agents.IDOf(c.Assignee), v.Agents.IDOf(c.Offered), v.Agents.IDOf(c.GaveUp), agentIDs(v, c.Asked), agentIDs(v, c.Tried), c.AgainMs})
 	}
 	for _, t := range b.Teams {
@@ -178,10 +178,10 @@ func viewBaselineTeam(v *store.State, t store.BaselineTeam, team baselineResourc
 		for _, b := range c.Balances {
 			balances[v.Agents.IDOf(b.Agent)] = b.Amount
 		}
-		shown.Cursors = append(shown.Cursors, baselineCursor{InboxName(v, c.Inbox), c.Restriction, v.Agents.IDOf(c.Agent), c.Before, c.Seated, c.Slot, c.Slots, balances})
+		shown.Cursors = append(shown.Cursors, baselineCursor{InboxIDOrNull(v, c.Inbox), c.Restriction, v.Agents.IDOf(c.Agent), c.Before, c.Seated, c.Slot, c.Slots, balances})
 	}
 	for _, c := range t.Credits {
-		shown.Credits = append(shown.Credits, baselineCredit{v.Agents.IDOf(c.Agent), c.Seq, c.ExpiresMs, c.Refund, c.Offered, InboxName(v, c.Inbox), c.Restriction})
+		shown.Credits = append(shown.Credits, baselineCredit{v.Agents.IDOf(c.Agent), c.Seq, c.ExpiresMs, c.Refund, c.Offered, InboxIDOrNull(v, c.Inbox), c.Restriction})
 	}
 	return shown
 }

@@ -54,7 +54,7 @@ func viewEventRouting(v *store.State, rec store.Record) (shown eventRouting) {
 func viewRouting(v *store.State, r store.Routing) (shown eventRouting) {
 	shown.Routing = &routingView{
 		Status: r.Status.String(), State: r.State.String(), Priority: r.Priority, QueuedAt: r.QueueSeq,
-		Lead: r.Lead, KeepOpen: r.KeepOpen, ReplyInbox: InboxName(v, r.Desk), Refunded: r.Refunded, Paused: agentIDs(v, r.Paused), ChargedMs: r.ChargedMs,
+		Lead: r.Lead, KeepOpen: r.KeepOpen, ReplyInbox: InboxIDOrNull(v, r.Desk), Refunded: r.Refunded, Paused: agentIDs(v, r.Paused), ChargedMs: r.ChargedMs,
 	}
 	if !r.Requires.IsZero() {
 		shown.Requires = new(r.Requires)
@@ -194,7 +194,7 @@ func viewRevisionConfiguration(v *store.State, r store.Revision) *eventConfigura
 		})
 	case store.NounInbox:
 		return decodeConfiguration(r, func(row store.Inbox) eventConfiguration {
-			return eventConfiguration{Removed: row.Removed, Inbox: &inboxRouting{row.Mode.String(), TeamName(v, row.Team),
+			return eventConfiguration{Removed: row.Removed, Inbox: &inboxRouting{row.Mode.String(), TeamIDOrNull(v, row.Team),
 				ViewRoster(v, row.People.Access), ViewRoster(v, row.People.Members), viewCapacity(v, row.Capacity)}}
 		})
 	case store.NounGroup:

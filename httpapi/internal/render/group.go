@@ -46,7 +46,7 @@ func ViewGroup(v *store.State, row store.Group) GroupView {
 func viewListedAgents(v *store.State, agents []store.AgentHandle) []listedAgentView {
 	list := make([]listedAgentView, 0, len(agents))
 	for _, h := range agents {
-		list = append(list, listedAgentView{AgentName(v, h)})
+		list = append(list, listedAgentView{AgentIDOrNull(v, h)})
 	}
 	return list
 }
@@ -56,7 +56,7 @@ func ViewRoster(v *store.State, roster store.Roster) []ParticipantView {
 	list := make([]ParticipantView, 0, len(roster))
 	for _, p := range roster {
 		group, _ := v.Groups.Get(p.Group)
-		list = append(list, ParticipantView{AgentName(v, p.Agent), OrNull(group.ID)})
+		list = append(list, ParticipantView{AgentIDOrNull(v, p.Agent), OrNull(group.ID)})
 	}
 	return list
 }

@@ -106,11 +106,11 @@ func ViewInbox(v *store.State, row store.Inbox) InboxView {
 		ID: row.ID, Name: row.Name,
 		Channel: channelView{OrNull(row.Channel.Kind), OrNull(row.Channel.Address)},
 		Assignment: inboxAssignmentView{
-			Mode: row.Mode.String(), Team: TeamName(v, row.Team), Agent: AgentName(v, row.Rules.DefaultAssignee),
+			Mode: row.Mode.String(), Team: TeamIDOrNull(v, row.Team), Agent: AgentIDOrNull(v, row.Rules.DefaultAssignee),
 			AssignUnknown: !row.Rules.HoldUnknown, KnownWithoutOwner: row.Rules.KnownWithoutOwner.String(),
 			WhenOwnerAbsent: row.Rules.WhenOwnerAbsent.String(), LastAssignee: row.Rules.LastAssignee, SameCompany: viewSameCompany(row.SameCompany),
 			SetOwner: row.Rules.SetOwner.String(), Reassign: row.Rules.Reassign.String(),
-			Bot: AgentName(v, row.Rules.Bot), Hours: scheduleName(v, row.Rules.Hours), OutsideHours: row.Rules.Outside.String(),
+			Bot: AgentIDOrNull(v, row.Rules.Bot), Hours: scheduleIDOrNull(v, row.Rules.Hours), OutsideHours: row.Rules.Outside.String(),
 			AnsweringTakes: !row.Rules.OnlyAnswers, ReplyGoesTo: row.Rules.ReplyGoesTo.String(), ReopenWithinSeconds: fsm.ReopenPeriodMs(row) / 1000,
 		},
 		Access: ViewRoster(v, row.People.Access), Members: ViewRoster(v, row.People.Members),
@@ -130,5 +130,5 @@ func viewReplyTarget(v *store.State, row store.Conversation) *replyTargetView {
 	if desk == (store.ReplyTarget{}) || row.Lead {
 		return nil
 	}
-	return &replyTargetView{TeamName(v, desk.Team), InboxName(v, desk.Inbox)}
+	return &replyTargetView{TeamIDOrNull(v, desk.Team), InboxIDOrNull(v, desk.Inbox)}
 }

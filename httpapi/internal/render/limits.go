@@ -31,7 +31,7 @@ func viewLimits(l store.Limits) limitsView { return limitsView{limitOrNull(l.Ope
 func viewCapacity(v *store.State, c store.Capacity) capacityView {
 	view := capacityView{Open: limitOrNull(c.Open), Agents: map[string]uint32{}}
 	for _, l := range c.Agents {
-		if name := AgentName(v, l.Agent); name != nil {
+		if name := AgentIDOrNull(v, l.Agent); name != nil {
 			view.Agents[*name] = l.Open
 		}
 	}

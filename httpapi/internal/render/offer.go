@@ -38,14 +38,14 @@ func secondsLeft(v *store.State, row store.Offer) int64 {
 }
 
 func viewOfferTerms(v *store.State, row store.Offer) offerTerms {
-	return offerTerms{row.Handle.String(), AgentName(v, row.Agent), FormatTimestamp(row.MadeMs), FormatTimestamp(row.DueMs), secondsLeft(v, row)}
+	return offerTerms{row.Handle.String(), AgentIDOrNull(v, row.Agent), FormatTimestamp(row.MadeMs), FormatTimestamp(row.DueMs), secondsLeft(v, row)}
 }
 
 // ViewOffer renders an open or ended offer.
 func ViewOffer(v *store.State, row store.Offer) OfferView {
 	view := OfferView{
 		offerTerms:   viewOfferTerms(v, row),
-		Conversation: ConversationName(v, row.Conversation), Team: TeamName(v, row.Team),
+		Conversation: ConversationIDOrNull(v, row.Conversation), Team: TeamIDOrNull(v, row.Team),
 		Decision: row.Made.String(), State: row.EndAt(v.NowMs).String(), EndedAt: FormatTimestamp(row.EndedMs),
 	}
 	if rec, ok := findOfferEnd(v, row); ok {

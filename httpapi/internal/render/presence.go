@@ -61,11 +61,11 @@ func ViewPresence(v *store.State, row store.Agent) PresenceView {
 	p := row.Presence
 	view := PresenceView{
 		Status: p.Status.String(), Reason: OrNull(p.Reason), Since: FormatTimestamp(p.SinceMs), By: p.By, Until: FormatTimestamp(p.UntilMs),
-		LeaseSeconds: LeaseSecondsOrNull(p.Lease.PeriodMs), LeaseExpires: FormatTimestamp(p.LeaseExpiresMs(v)), Deputy: AgentName(v, p.Deputy), of: row.Handle,
+		LeaseSeconds: LeaseSecondsOrNull(p.Lease.PeriodMs), LeaseExpires: FormatTimestamp(p.LeaseExpiresMs(v)), Deputy: AgentIDOrNull(v, p.Deputy), of: row.Handle,
 		WrapUpUntil: FormatTimestamp(row.WrapUpMs),
 	}
 	if plan := row.Plan; plan.FromMs != 0 {
-		view.Planned = &presencePlanView{plan.Status.String(), OrNull(plan.Reason), FormatTimestamp(plan.FromMs), FormatTimestamp(plan.UntilMs), LeaseSecondsOrNull(plan.LeaseMs), plan.By, AgentName(v, plan.Deputy)}
+		view.Planned = &presencePlanView{plan.Status.String(), OrNull(plan.Reason), FormatTimestamp(plan.FromMs), FormatTimestamp(plan.UntilMs), LeaseSecondsOrNull(plan.LeaseMs), plan.By, AgentIDOrNull(v, plan.Deputy)}
 	}
 	return view
 }

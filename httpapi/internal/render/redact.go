@@ -197,7 +197,7 @@ func encodedFields(t reflect.Type) []reflect.StructField {
 	})
 }
 
-// fieldResourceKind returns the noun whose id a field holds, if that says what its object is about.
+// fieldResourceKind returns the kind of resource whose id a field holds, if that says what its object is about.
 func fieldResourceKind(f reflect.StructField) store.Noun {
 	name, _, _ := strings.Cut(f.Tag.Get("json"), ",")
 	text := f.Type.Kind() == reflect.String || f.Type.Kind() == reflect.Pointer && f.Type.Elem().Kind() == reflect.String

@@ -46,12 +46,12 @@ const upcomingTurns = 10
 func viewRotationTurns(v *store.State, row store.Team, inbox store.InboxHandle) rotationTurns {
 	view := rotationTurns{Cursors: []cursorView{}, Credits: []creditView{}, Next: []*string{}}
 	for cursor := range v.Cursors.OfTeam(row.Handle) {
-		view.Cursors = append(view.Cursors, cursorView{InboxName(v, cursor.Inbox), OrNull(cursor.Restriction), AgentName(v, cursor.Agent)})
+		view.Cursors = append(view.Cursors, cursorView{InboxIDOrNull(v, cursor.Inbox), OrNull(cursor.Restriction), AgentIDOrNull(v, cursor.Agent)})
 	}
 	for credit := range v.Credits.Of(row.Handle) {
 		shown := creditView{
-			Agent: AgentName(v, credit.Agent), Reason: CreditReturned, Turns: credit.Turns(), Decision: OrNull(credit.Decision.String()),
-			Inbox: InboxName(v, credit.Inbox), Restriction: OrNull(credit.Restriction), ExpiresAt: FormatTimestamp(credit.ExpiresMs),
+			Agent: AgentIDOrNull(v, credit.Agent), Reason: CreditReturned, Turns: credit.Turns(), Decision: OrNull(credit.Decision.String()),
+			Inbox: InboxIDOrNull(v, credit.Inbox), Restriction: OrNull(credit.Restriction), ExpiresAt: FormatTimestamp(credit.ExpiresMs),
 		}
 		if !credit.Decision.IsZero() {
 			shown.Reason = CreditRefund
@@ -62,7 +62,7 @@ func viewRotationTurns(v *store.State, row store.Team, inbox store.InboxHandle) 
 	}
 	if inbox != 0 || row.Rotation.Per == store.PerTeam {
 		for _, h := range v.NextTurns(row, inbox, upcomingTurns) {
-			view.Next = append(view.Next, AgentName(v, h))
+			view.Next = append(view.Next, AgentIDOrNull(v, h))
 		}
 	}
 	return view

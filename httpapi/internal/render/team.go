@@ -130,7 +130,7 @@ func ViewTeamWithMembers(v *store.State, row store.Team, seats []store.AgentHand
 	names := make([]*string, 0, len(seats))
 	var roster store.Roster
 	for _, agent := range seats {
-		names = append(names, AgentName(v, agent))
+		names = append(names, AgentIDOrNull(v, agent))
 		roster = append(roster, store.Participant{Agent: agent})
 	}
 	if row.Roster != nil {
@@ -163,7 +163,7 @@ func viewRotationConfig(v *store.State, r store.Rotation) rotationConfig {
 func viewFallback(v *store.State, steps []store.FallbackStep) fallbackView {
 	const msPerSecond = 1000
 	step := steps[0]
-	view := fallbackView{To: step.To.String(), Agent: AgentName(v, step.Agent), Team: TeamName(v, step.Team), AfterSeconds: step.AfterMs / msPerSecond}
+	view := fallbackView{To: step.To.String(), Agent: AgentIDOrNull(v, step.Agent), Team: TeamIDOrNull(v, step.Team), AfterSeconds: step.AfterMs / msPerSecond}
 	if len(steps) > 1 {
 		then := viewFallback(v, steps[1:])
 		view.Then = &then

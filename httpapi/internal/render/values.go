@@ -38,18 +38,18 @@ func OrNull[T ~string](s T) *string {
 
 // These functions map handles to ids. Handle 0 becomes null.
 
-// AgentName returns the id of an agent, or nil if there is none.
-func AgentName(v *store.State, h store.AgentHandle) *string {
+// AgentIDOrNull returns the id of an agent, or nil if there is none.
+func AgentIDOrNull(v *store.State, h store.AgentHandle) *string {
 	return OrNull(v.Agents.IDOf(h))
 }
 
-// TeamName returns the id of a team, or nil if there is none.
-func TeamName(v *store.State, h store.TeamHandle) *string {
+// TeamIDOrNull returns the id of a team, or nil if there is none.
+func TeamIDOrNull(v *store.State, h store.TeamHandle) *string {
 	return OrNull(v.Teams.IDOf(h))
 }
 
-// InboxName returns the id of an inbox, or nil if there is none.
-func InboxName(v *store.State, h store.InboxHandle) *string {
+// InboxIDOrNull returns the id of an inbox, or nil if there is none.
+func InboxIDOrNull(v *store.State, h store.InboxHandle) *string {
 	return OrNull(v.Inboxes.IDOf(h))
 }
 
@@ -61,8 +61,8 @@ func OrEmpty[T any](list []T) []T {
 	return list
 }
 
-// ConversationName returns the id of a conversation, or nil if there is none.
-func ConversationName(v *store.State, h store.ConversationHandle) *string {
+// ConversationIDOrNull returns the id of a conversation, or nil if there is none.
+func ConversationIDOrNull(v *store.State, h store.ConversationHandle) *string {
 	if id := v.Conversations.IDOf(h); id != "" {
 		return OrNull(id)
 	}
@@ -70,21 +70,21 @@ func ConversationName(v *store.State, h store.ConversationHandle) *string {
 	return OrNull(row.ID)
 }
 
-func scheduleName(v *store.State, handle store.ScheduleHandle) *string {
+func scheduleIDOrNull(v *store.State, handle store.ScheduleHandle) *string {
 	row, _ := v.Schedules.Get(handle)
 	return OrNull(row.ID)
 }
 
-// RuleName returns the id of a rule, or nil if there is none.
-func RuleName(v *store.State, h store.RuleHandle) *string {
+// RuleIDOrNull returns the id of a rule, or nil if there is none.
+func RuleIDOrNull(v *store.State, h store.RuleHandle) *string {
 	return OrNull(v.Rules.IDOf(h))
 }
 
-func webhookName(v *store.State, h store.WebhookHandle) *string {
+func webhookIDOrNull(v *store.State, h store.WebhookHandle) *string {
 	return OrNull(v.Webhooks.IDOf(h))
 }
 
-func viewName(v *store.State, h store.ViewHandle) *string {
+func viewIDOrNull(v *store.State, h store.ViewHandle) *string {
 	return OrNull(v.Views.IDOf(h))
 }
 
@@ -96,11 +96,11 @@ func agentIDs(v *store.State, agents []store.AgentHandle) []store.AgentID {
 	return ids
 }
 
-// agentNames returns the ids of the agents, omitting handles that no longer have one.
-func agentNames(v *store.State, list []store.AgentHandle) []string {
+// existingAgentIDs returns the ids of the agents, omitting handles that no longer have one.
+func existingAgentIDs(v *store.State, list []store.AgentHandle) []string {
 	names := make([]string, 0, len(list))
 	for _, h := range list {
-		if name := AgentName(v, h); name != nil {
+		if name := AgentIDOrNull(v, h); name != nil {
 			names = append(names, *name)
 		}
 	}

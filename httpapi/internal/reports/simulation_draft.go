@@ -22,7 +22,7 @@ import (
 // A simulation replays revisions as commands. Like PATCH, it gets each from the resource's view, so
 // every field that PUT accepts carries over.
 
-// A replayable converts the revisions of a noun.
+// A replayable converts the revisions of one kind of resource.
 type replayable struct {
 	body    func(v *store.State, r store.Revision) (map[string]any, error) // the body of a PUT
 	command func(body []byte) (fsm.Command, error)
@@ -147,7 +147,7 @@ func configurationPatch(before, after *store.State, subject store.Subject) (map[
 	return diffAsMergePatch(was, is), err
 }
 
-// diffAsMergePatch is the inverse of merge.
+// diffAsMergePatch is the inverse of strictjson.ApplyMergePatch.
 func diffAsMergePatch(was, is map[string]any) map[string]any {
 	patch := map[string]any{}
 	for name := range was {

@@ -78,7 +78,7 @@ func (m teamMetrics) Collect(to chan<- prometheus.Metric) {
 	}
 	inboxes := slices.Sorted(maps.Keys(ofInboxes))
 	for _, handle := range inboxes[:min(len(inboxes), maxMetricRows)] {
-		if id := render.InboxName(v, handle); id != nil {
+		if id := render.InboxIDOrNull(v, handle); id != nil {
 			level(viewServiceLevelStats(ofInboxes[handle]), "inbox", *id)
 		}
 	}

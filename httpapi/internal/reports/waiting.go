@@ -196,7 +196,7 @@ type waitingRenderer struct {
 func (w waitingRenderer) groups(times report.Times) waitingGroups {
 	view := waitingGroups{w.figures(times.All), []teamWaiting{}, []inboxWaiting{}, []agentWaiting{}, []dayWaiting{}}
 	for _, t := range times.Teams {
-		view.Teams = append(view.Teams, teamWaiting{render.TeamName(w.v, t.Team), w.figures(t.Figures)})
+		view.Teams = append(view.Teams, teamWaiting{render.TeamIDOrNull(w.v, t.Team), w.figures(t.Figures)})
 	}
 	for _, t := range times.Inboxes {
 		inbox, _ := w.v.Inboxes.Get(t.Inbox)

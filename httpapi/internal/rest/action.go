@@ -143,7 +143,7 @@ func (in CommandInput[C]) Decode(c *Request, more ...func(*C)) (command C, err e
 
 // parse fills the command that command points to, calls complete, and validates the result.
 func (p commandParser) parse(c *Request, command any, complete func()) error {
-	return decodeInto(c, p.Shape, command, func() {
+	return c.decodeInto(p.Shape, command, func() {
 		row := reflect.ValueOf(command).Elem()
 		for _, f := range p.fields {
 			if id, given := c.Path[f.variable]; given {

@@ -46,7 +46,7 @@ func WithNormalForms(v *store.State, command fsm.Command) fsm.Command {
 }
 
 // NormalizeCommandAddresses applies WithNormalForms to a command before it is proposed.
-func NormalizeCommandAddresses(a *API, command fsm.Command) fsm.Command {
+func (a *API) NormalizeCommandAddresses(command fsm.Command) fsm.Command {
 	switch command.(type) {
 	case fsm.ReceiveMessage, fsm.OpenConversation, fsm.SubmitForm, fsm.PutContact:
 		v, release := a.Cluster.Borrow(0)

@@ -50,7 +50,7 @@ func hasSignedIn(p Principal) bool { return p.Session == nil && strings.HasPrefi
 
 // isAudited reports whether a response is recorded. Changes, sign-ins, snapshot downloads and
 // denied requests are. Rate-limited requests are not, because they were never processed.
-func isAudited(c *Request, status int) bool {
+func (c *Request) isAudited(status int) bool {
 	if c.Route.Permission == "cluster.snapshot" || c.Route.Path == openid.CallbackPath {
 		return true
 	}
@@ -65,11 +65,11 @@ func isAudited(c *Request, status int) bool {
 
 // Record records a completed request.
 func (u *Auditor) Record(header http.Header, r *http.Request, c *Request, got Response) {
-	if u == nil || !isAudited(c, got.Status) {
+	if u == nil || !c.isAudited(got.Status) {
 		return
 	}
 	v := u.API.Auth.View()
-	e := audit.Entry{Outcome: auditOutcome(c, got), Status: got.Status, Request: audit.Request{Method: c.Route.Method, Route: c.Route.Path, Replayed: got.Replayed, Change: c.AuditDetail},
+	e := audit.Entry{Outcome: c.auditOutcome(got), Status: got.Status, Request: audit.Request{Method: c.Route.Method, Route: c.Route.Path, Replayed: got.Replayed, Change: c.AuditDetail},
 		Caller: audit.Caller{Actor: auditActor(v, c.Principal.Name), Via: c.Principal.Via, Address: fullAddress(r)}}
 	if p, ok := got.Body.(*Problem); ok {
 		e.Code = p.Body.Code
@@ -105,7 +105,7 @@ func concealPathVariables(salt string, vars map[string]string) map[string]string
 	return shown
 }
 
-func auditOutcome(c *Request, got Response) string {
+func (c *Request) auditOutcome(got Response) string {
 	switch {
 	case c.Route.Path == openid.CallbackPath && !hasSignedIn(c.Principal): // a failed SSO sign-in is also a redirect
 		return audit.Refused

@@ -144,7 +144,7 @@ func (d *Authenticator) linearizableState() *store.State {
 	return v
 }
 
-// ConfirmedState is like certain, but also returns an error if the other nodes did not respond.
+// ConfirmedState is like LinearizableState, but also returns an error if the other nodes did not respond.
 func (d *Authenticator) ConfirmedState(within time.Duration) (*store.State, error) {
 	ctx, cancel := context.WithTimeout(d.api.Stopping, within)
 	defer cancel()

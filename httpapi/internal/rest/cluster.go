@@ -51,7 +51,7 @@ type Viewer interface {
 	// View returns a view at least as new as index, which this node must have applied.
 	View(index uint64) *store.State
 
-	// Borrow is like View, but the caller calls releaseAll exactly once when done. This saves a
+	// Borrow is like View, but the caller calls release exactly once when done. This saves a
 	// lightly loaded node one clone per write. After releaseAll the state, its tables and its
 	// iterators may change, but rows already read do not. Never calling releaseAll costs one
 	// clone.
@@ -70,9 +70,9 @@ type Proposer interface {
 	Propose(ctx context.Context, it fsm.Item) (store.Outcome, uint64, error)
 
 	// ProposeInOrder proposes several items of one caller, which take effect in order. It calls
-	// told for each item, also in order. A rejection does not stop later items. If an item has
+	// report for each item, also in order. A rejection does not stop later items. If an item has
 	// no outcome, later items take effect only if they were sent together with it.
-	ProposeInOrder(ctx context.Context, items []fsm.Item, reported func(store.Outcome, uint64, error))
+	ProposeInOrder(ctx context.Context, items []fsm.Item, report func(store.Outcome, uint64, error))
 }
 
 // Unavailable is implemented by the errors of Propose and Read.

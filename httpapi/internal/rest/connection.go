@@ -44,8 +44,8 @@ func WithConnection(ctx context.Context, c Connection) context.Context {
 	return context.WithValue(ctx, connectionKey{}, c)
 }
 
-// NotifyAuthenticated tells the request's Connection, if it has one, that the request was judged.
-func NotifyAuthenticated(ctx context.Context) {
+// NotifyJudged tells the request's Connection, if it has one, that the request was judged.
+func NotifyJudged(ctx context.Context) {
 	if c, ok := ctx.Value(connectionKey{}).(Connection); ok {
 		c.Judged()
 	}

@@ -21,7 +21,7 @@ import (
 func readBody(w http.ResponseWriter, r *http.Request, buffer *bytes.Buffer, limit int, until time.Time) ([]byte, error) {
 	if r.ContentLength > int64(limit) {
 		w.Header().Set("Connection", "close") // the body will not be read
-		return nil, BodyTooLarge(limit)
+		return nil, BodyTooLargeProblem(limit)
 	}
 	// The deadline keeps a slow body from holding its slot indefinitely. Test connections do not
 	// support deadlines.
@@ -38,7 +38,7 @@ func readBody(w http.ResponseWriter, r *http.Request, buffer *bytes.Buffer, limi
 		return nil, NewProblem(http.StatusRequestTimeout, "body_incomplete", "Incomplete request body",
 			"the request ended or timed out before the body was complete; send it again")
 	case buffer.Len() > limit:
-		return nil, BodyTooLarge(limit)
+		return nil, BodyTooLargeProblem(limit)
 	case len(bytes.TrimSpace(buffer.Bytes())) == 0:
 		return []byte("{}"), nil
 	case !IsJSON(r.Header.Get("Content-Type")):
@@ -48,8 +48,8 @@ func readBody(w http.ResponseWriter, r *http.Request, buffer *bytes.Buffer, limi
 	return buffer.Bytes(), nil
 }
 
-// BodyTooLarge returns the problem for a body of more than limit bytes.
-func BodyTooLarge(limit int) *Problem {
+// BodyTooLargeProblem returns the problem for a body of more than limit bytes.
+func BodyTooLargeProblem(limit int) *Problem {
 	return TooLargeProblem(fmt.Sprintf("the request body exceeds the limit of %d bytes", limit))
 }
 
@@ -76,12 +76,12 @@ func IsJSON(contentType string) bool {
 // DecodeCommand parses the command in the request body, completes it with fill and validates it. The
 // error lists all validation errors at once.
 func DecodeCommand[C fsm.Command](c *Request, s *strictjson.Shape, fill func(*C)) (command C, err error) {
-	err = decodeInto(c, s, &command, func() { fill(&command) })
+	err = c.decodeInto(s, &command, func() { fill(&command) })
 	return command, err
 }
 
-// decodeInto is decode for a pointer to any command. It is compiled once, not once per command.
-func decodeInto(c *Request, s *strictjson.Shape, command any, fill func()) error {
+// decodeInto is DecodeCommand for a pointer to any command. It is compiled once, not once per command.
+func (c *Request) decodeInto(s *strictjson.Shape, command any, fill func()) error {
 	c.FieldErrors = nil
 	readable := strictjson.Scan(c.Body, s, &c.FieldErrors)
 	if readable {

@@ -14,7 +14,7 @@ import (
 const MaxPreviews = 4
 
 // CopyStateForDryRun returns a copy of the state for a dry run, unless MaxPreviews is reached.
-func CopyStateForDryRun(a *API) (copied *store.State, leave func(), err error) {
+func (a *API) CopyStateForDryRun() (copied *store.State, leave func(), err error) {
 	select {
 	case a.previews <- struct{}{}:
 		return a.Cluster.Copy(), func() { <-a.previews }, nil

@@ -106,7 +106,7 @@ func parseETags(header, list string) (revisions []uint64, err error) {
 // requires. The current revision comes first if the client listed it, so that nothing can intervene
 // between this read and the write. A retry must use the same revision as the original request. The
 // idempotency key accepts no other, so the caller finds it by trying each in turn.
-func resolvePreconditions(a *API, c *Request, command fsm.Command) (demands []fsm.Precondition, err error) {
+func (a *API) resolvePreconditions(c *Request, command fsm.Command) (demands []fsm.Precondition, err error) {
 	about, ok := command.(fsm.Targeted)
 	if len(c.ifMatch) == 0 && len(c.ifNoneMatch) == 0 || !ok {
 		return []fsm.Precondition{c.Precondition}, nil

@@ -119,7 +119,7 @@ func (l lanes) EnterLarge() (leave func(), err error) {
 
 // Enter waits for a slot in the route's lane. On success, the caller must call leave.
 func (l lanes) Enter(ctx context.Context, rt *Route) (leave func(), err error) {
-	NotifyAuthenticated(ctx)
+	NotifyJudged(ctx)
 	lane, client := l.laneFor(rt), ClientOf(ctx)
 	if lane == nil {
 		return func() {}, nil
@@ -143,7 +143,7 @@ func TooBusyProblem(limit int, of string) *Problem {
 }
 
 // ServeMetrics serves the metrics in the operator lane.
-func ServeMetrics(a *API, w http.ResponseWriter, r *http.Request, rt *Route) {
+func (a *API) ServeMetrics(w http.ResponseWriter, r *http.Request, rt *Route) {
 	started := time.Now()
 	leave, err := a.Lanes.Enter(r.Context(), rt)
 	if err != nil {
@@ -158,7 +158,7 @@ func ServeMetrics(a *API, w http.ResponseWriter, r *http.Request, rt *Route) {
 	}()
 	w.WriteHeader(got.status)
 	_, _ = w.Write(got.body.Bytes())
-	LogRequest(a, r, rt, Response{}, got.status, time.Since(started))
+	a.LogRequest(r, rt, Response{}, got.status, time.Since(started))
 }
 
 // A bufferedResponse buffers a response until its lane slot is released, so that a slow reader

@@ -72,7 +72,7 @@ func ListByNumberPair[V any](v *store.State, l ListQuery, rows PageSource[V], at
 
 // BeginList parses the common list parameters and reads the state. tokens is the number of parts in
 // the list's page token.
-func BeginList(a *API, c *Request, tokens int) (ListQuery, *store.State, error) {
+func (a *API) BeginList(c *Request, tokens int) (ListQuery, *store.State, error) {
 	l, err := c.ParseListQuery(tokens)
 	if err != nil {
 		return l, nil, err
@@ -166,7 +166,7 @@ func (c *Request) QueryHash() string {
 // Token returns the token for a page of this query that ends at the given row.
 func (l ListQuery) Token(parts ...string) PageToken { return PageToken{l.queryHash, parts} }
 
-// NumericToken is like token, for numeric parts.
+// NumericToken is like Token, for numeric parts.
 func (l ListQuery) NumericToken(numbers ...uint64) PageToken {
 	t := PageToken{Mark: l.queryHash}
 	for _, n := range numbers {

@@ -42,7 +42,7 @@ func schemeOf(r *http.Request) string {
 // none, because the proxy handles failover. With access control on, only nodes on the same host
 // are listed: the browser would not send the session cookie elsewhere, and unauthenticated
 // callers should learn no more.
-func OtherNodeOrigins(a *API, r *http.Request) []string {
+func (a *API) OtherNodeOrigins(r *http.Request) []string {
 	if len(r.Header["Forwarded"])+len(r.Header["X-Forwarded-For"]) > 0 || PathPrefix(r) != "" {
 		return nil
 	}
@@ -77,7 +77,7 @@ func isFromNodePage(ctx context.Context) bool {
 }
 
 // AllowNodePagesCORS adds CORS headers for the other nodes' pages.
-func AllowNodePagesCORS(a *API, next http.Handler) http.Handler {
+func (a *API) AllowNodePagesCORS(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		origin := r.Header.Get("Origin")
 		if origin == "" || !isNodePage(a.Auth.View(), r, origin) {

@@ -14,5 +14,5 @@ const (
 	ChangePage   = "/change-password"
 )
 
-// An HtmlPage is an HTML response.
-type HtmlPage RawBody
+// An HTMLPage is an HTML response.
+type HTMLPage RawBody

@@ -23,7 +23,7 @@ const ContentTypeMergePatch = "application/merge-patch+json"
 // MaxAttempts limits the attempts of a PATCH that conflicts with concurrent writes.
 const MaxAttempts = 5
 
-// A Patchable is a noun that supports PATCH.
+// A Patchable is a kind of resource that supports PATCH.
 type Patchable struct {
 	Kind  store.Noun
 	Shape *strictjson.Shape // shape of the PUT body

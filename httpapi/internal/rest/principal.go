@@ -48,7 +48,7 @@ func (a *API) Authenticate(r *http.Request, rt *Route) (Principal, error) {
 	shown, err := parseBearerSecret(r, controlled)
 	p := Principal{Name: render.AnonymousActor, claimedActor: stated, asOf: v.Index, ConnectionInfo: NewConnectionInfo(r)}
 	if cookie := secretInCookie(r); err == nil && shown == "" && cookie != "" {
-		if by, known, err := sessionPrincipal(a, r, v, p, cookie, rt); known {
+		if by, known, err := a.sessionPrincipal(r, v, p, cookie, rt); known {
 			return by, err
 		}
 	}
@@ -164,7 +164,7 @@ func (p *Principal) lookUpSecret(v *store.State) bool {
 
 // sessionPrincipal returns the principal for a session cookie. It returns false if the session has
 // ended, because browsers keep sending stale cookies.
-func sessionPrincipal(a *API, r *http.Request, v *store.State, p Principal, cookie string, rt *Route) (Principal, bool, error) {
+func (a *API) sessionPrincipal(r *http.Request, v *store.State, p Principal, cookie string, rt *Route) (Principal, bool, error) {
 	p.Hash = secret.Hash(cookie)
 	if _, known := v.Sessions.BySecret(p.Hash); !known {
 		if a.RateLimiter.RecordInvalidToken(p.Address) != nil {

@@ -83,7 +83,7 @@ func ParseQuery(raw string, rt *Route) (QueryParams, error) {
 	return q, nil
 }
 
-// Number parses a parameter as an integer from least to most. It returns otherwise if the
+// Number parses a parameter as an integer from minimum to limit. It returns otherwise if the
 // parameter is absent.
 func (q QueryParams) Number(name string, minimum, limit, otherwise uint64) (uint64, error) {
 	text, ok := q[name]

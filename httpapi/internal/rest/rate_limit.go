@@ -45,7 +45,7 @@ func NewRateLimiter(terms func() ratelimit.Terms, m *metrics) *rateLimiter {
 }
 
 // AdmitCaller authenticates, authorizes and rate limits a request.
-func AdmitCaller(a *API, r *http.Request, rt *Route) (Principal, error) {
+func (a *API) AdmitCaller(r *http.Request, rt *Route) (Principal, error) {
 	by, err := a.Authenticate(r, rt)
 	if foreign := rejectCrossSite(r, a.Auth.Hosts, err == nil && by.IsAuthenticated()); foreign != nil {
 		err = foreign

@@ -85,7 +85,7 @@ func parseFreshness(q QueryParams, rt *Route) (f freshness, err error) {
 	return f, nil
 }
 
-// duration parses a parameter as a positive duration of at most most. It returns 0 if the
+// duration parses a parameter as a positive duration of at most limit. It returns 0 if the
 // parameter is absent.
 func (q QueryParams) duration(name string, limit time.Duration) (time.Duration, error) {
 	text, ok := q[name]
@@ -101,17 +101,17 @@ func (q QueryParams) duration(name string, limit time.Duration) (time.Duration, 
 
 // runHandler runs the handler. For a long poll, it repeats until there is a change or the wait times
 // out.
-func runHandler(a *API, w http.ResponseWriter, c *Request) (Response, error) {
+func (a *API) runHandler(w http.ResponseWriter, c *Request) (Response, error) {
 	if c.Freshness.Wait == 0 {
-		return RunAndRedact(a, c)
+		return a.RunAndRedact(c)
 	}
 	// The server's one-minute write timeout must not include the wait.
 	_ = http.NewResponseController(w).SetWriteDeadline(time.Now().Add(c.Freshness.Wait + 2*a.Timeout))
 	ctx, cancel := context.WithTimeout(c.Ctx, c.Freshness.Wait)
 	defer cancel()
 	for {
-		got, err := RunAndRedact(a, c)
-		if c.lastRead == nil || endsLongPoll(c, got, err) || ctx.Err() != nil {
+		got, err := a.RunAndRedact(c)
+		if c.lastRead == nil || c.endsLongPoll(got, err) || ctx.Err() != nil {
 			return got, err
 		}
 		rowsRead := c.lastRead.Index
@@ -147,7 +147,7 @@ func awaitNextPoll(ctx context.Context, a *API, c *Request, rowsRead uint64) err
 }
 
 // endsLongPoll reports whether a response should end a long poll.
-func endsLongPoll(c *Request, got Response, err error) bool {
+func (c *Request) endsLongPoll(got Response, err error) bool {
 	var p *Problem
 	if errors.As(err, &p) {
 		return p.Body.Status != http.StatusNotFound // a missing resource may still appear

@@ -49,7 +49,7 @@ func WithRequestID(next http.Handler) http.Handler {
 	})
 }
 
-// RequestID returns the id that numbered ensured.
+// RequestID returns the id that WithRequestID ensured.
 func RequestID(r *http.Request) string { return r.Header.Get(RequestIDHeader) }
 
 // RequestMark returns the request id and the trace context of r.

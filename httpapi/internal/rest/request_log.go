@@ -12,7 +12,7 @@ const slowRequestThreshold = time.Second
 // LogRequest logs a completed request: as an error or warning if it failed on the server side or
 // was slow, and otherwise at debug level. It logs the route but never the path, query or client
 // address, which may contain personal data.
-func LogRequest(a *API, r *http.Request, rt *Route, got Response, status int, took time.Duration) {
+func (a *API) LogRequest(r *http.Request, rt *Route, got Response, status int, took time.Duration) {
 	judged := ClassifyRequest(rt, got, status, took)
 	if judged == RequestOK && !a.Log.IsDebug() {
 		return

@@ -28,7 +28,7 @@ type Resource[ID ~string, H ~uint32 | ~uint64, R any, V Versioned, P fsm.Command
 	ViewPast    func(*store.State, R, store.Revision) V    // renders a revision; nil: use view
 }
 
-// A ResourceTable holds the rows of a noun.
+// A ResourceTable holds the rows of one kind of resource.
 type ResourceTable[ID, H, R any] interface {
 	ByID(id ID) (R, bool)
 	Get(handle H) (R, bool)
@@ -60,7 +60,7 @@ func (n *Resource[ID, H, R, V, P]) GetAction() Action {
 // ListAction returns the action that lists the resources by id.
 func (n *Resource[ID, H, R, V, P]) ListAction() Action {
 	return ListAction[V](func(a *API, c *Request) (Response, error) {
-		l, v, err := BeginList(a, c, 1)
+		l, v, err := a.BeginList(c, 1)
 		if err != nil {
 			return Response{}, err
 		}
@@ -111,7 +111,7 @@ func (n *Resource[ID, H, R, V, P]) RenderChanged(d Applied) (V, error) {
 	return n.renderChangedWithWarnings(d, nil)
 }
 
-// renderChangedWithWarnings is changed with further warnings.
+// renderChangedWithWarnings is RenderChanged with further warnings.
 func (n *Resource[ID, H, R, V, P]) renderChangedWithWarnings(d Applied, more []render.WarningView) (V, error) {
 	row, ok := n.Rows(d.State).Get(H(d.Subject.Handle))
 	if !ok {
@@ -193,7 +193,7 @@ func (n *Resource[ID, H, R, V, P]) Patchable() Patchable {
 	}
 }
 
-// Revisable adapts the noun for the revision routes.
+// Revisable adapts the resource for the revision routes.
 func (n *Resource[ID, H, R, V, P]) Revisable() revisable {
 	return revisable{
 		kind: n.Kind, drop: n.Computed,

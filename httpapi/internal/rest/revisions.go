@@ -52,7 +52,7 @@ type ChangeView struct {
 	After   any    `json:"after"`   // The new value; null if it was removed.
 }
 
-// A revisable is a noun whose resources have revisions.
+// A revisable is a kind of resource that has revisions.
 type revisable struct {
 	kind store.Noun
 	find func(c *Request, v *store.State, id string) (handle uint64, ok bool)
@@ -60,7 +60,7 @@ type revisable struct {
 	drop []string // computed fields to omit
 }
 
-// Routes returns a noun's revision routes. example is the id of a resource that the OpenAPI
+// Routes returns a resource's revision routes. example is the id of a resource that the OpenAPI
 // examples create.
 func (n revisable) Routes(example string) []Route {
 	name := n.kind.String()

@@ -19,10 +19,10 @@ const (
 	KindOperator                      // operator lane; responds from local state
 	KindOperatorRead                  // like reads, in the operator lane
 	KindProbe                         // contacts no other node and is always admitted
-	KindStream                        // responds until the client disconnects; see events.go
+	KindStream                        // responds until the client disconnects; see package events
 	KindHeartbeat                     // heartbeats, which are buffered on this node
 	KindAdmin                         // operator lane; changes the cluster itself, idempotently
-	KindBatch                         // one write or message per line; see batch.go
+	KindBatch                         // one write or message per line; see package batch
 	KindSignIn                        // sign-in, sign-out and joining; no key, because responses contain secrets
 )
 
@@ -49,7 +49,7 @@ func (rt *Route) RequiredRight() fsm.RightRow { return fsm.RowOfRight(fsm.Right(
 // including a slash.
 func RouterPattern(path string) string { return strings.Replace(path, "{key}", "{key:.+}", 1) }
 
-// A handler serves a request. Its error is a *problem, or an internal error that is logged and
+// A handler serves a request. Its error is a *Problem, or an internal error that is logged and
 // becomes a 500.
 type handler func(*API, *Request) (Response, error)
 

@@ -45,7 +45,7 @@ type Request struct {
 // Preconditions are the preconditions and the context of a write.
 type Preconditions struct {
 	Precondition         fsm.Precondition
-	ifMatch, ifNoneMatch []uint64       // revisions from If-Match and If-None-Match; see settle
+	ifMatch, ifNoneMatch []uint64       // revisions from If-Match and If-None-Match; see resolvePreconditions
 	Amends               *fsm.Amendment // set for a PATCH
 	Sandbox              sandbox        // set within a change set
 	Sequencer            sequencer      // set within a batch
@@ -60,7 +60,7 @@ func (c Preconditions) isConditional() bool {
 // A Response is a handler's response.
 type Response struct {
 	Status   int
-	Body     any // encoded as JSON; a string is sent as plain text, a document verbatim
+	Body     any // encoded as JSON; a string is sent as plain text, a RawBody verbatim
 	Index    uint64
 	Outcome  string // set for writes
 	Replayed bool
@@ -82,7 +82,7 @@ func (a *API) ServeRequest(w http.ResponseWriter, r *http.Request, rt *Route, by
 	took := time.Since(started)
 	a.Metrics.CountRequest(rt, status, took)
 	a.Metrics.CountOutcome(got)
-	LogRequest(a, r, rt, got, status, took-c.Freshness.Wait)
+	a.LogRequest(r, rt, got, status, took-c.Freshness.Wait)
 }
 
 // runRequest runs the request and converts any error to a problem response. It also recovers from
@@ -102,7 +102,7 @@ func (a *API) runRequest(w http.ResponseWriter, r *http.Request, c *Request) (go
 		err = a.parseRequest(w, r, c, buffer)
 	}
 	if err == nil {
-		if got, err = runInLane(a, w, r, c); err == nil {
+		if got, err = a.runInLane(w, r, c); err == nil {
 			return got
 		}
 	}
@@ -113,7 +113,7 @@ func (a *API) runRequest(w http.ResponseWriter, r *http.Request, c *Request) (go
 
 // runInLane takes a lane slot and runs the handler. The body must already be read, or slow clients
 // would hold slots.
-func runInLane(a *API, w http.ResponseWriter, r *http.Request, c *Request) (Response, error) {
+func (a *API) runInLane(w http.ResponseWriter, r *http.Request, c *Request) (Response, error) {
 	leave, err := a.Lanes.Enter(r.Context(), c.Route)
 	if err != nil {
 		return Response{}, err
@@ -125,8 +125,8 @@ func runInLane(a *API, w http.ResponseWriter, r *http.Request, c *Request) (Resp
 	if a.Lanes.laneFor(c.Route) == a.Lanes.operators {
 		c.Ctx = context.WithValue(c.Ctx, OperatorKey{}, true)
 	}
-	c.Proposed = c.Route.Kind == KindAdmin || c.Route.Kind == KindSignIn // their handlers bypass api.propose
-	return runHandler(a, w, c)
+	c.Proposed = c.Route.Kind == KindAdmin || c.Route.Kind == KindSignIn // their handlers bypass API.Propose
+	return a.runHandler(w, c)
 }
 
 // parseRequest parses the parts of a request that are common to all routes of a kind.
@@ -157,7 +157,7 @@ func (a *API) parseRequest(w http.ResponseWriter, r *http.Request, c *Request, b
 		if c.Freshness, err = parseFreshness(c.Query, c.Route); err != nil {
 			return err
 		}
-		return readRequestBody(a, w, r, c, buffer)
+		return a.readRequestBody(w, r, c, buffer)
 	default:
 		return nil
 	}
@@ -167,11 +167,11 @@ func (a *API) parseRequest(w http.ResponseWriter, r *http.Request, c *Request, b
 	if (c.Route.Kind == KindAdmin || c.Route.Kind == KindHeartbeat || c.Route.Kind == KindSignIn) && c.Preconditions.isConditional() {
 		return ValidationProblem(strictjson.HeaderError("If-Match", "unsupported", "this route does not support conditional requests; omit the header"))
 	}
-	return readRequestBody(a, w, r, c, buffer)
+	return a.readRequestBody(w, r, c, buffer)
 }
 
 // readRequestBody reads the request body.
-func readRequestBody(a *API, w http.ResponseWriter, r *http.Request, c *Request, buffer *bytes.Buffer) (err error) {
+func (a *API) readRequestBody(w http.ResponseWriter, r *http.Request, c *Request, buffer *bytes.Buffer) (err error) {
 	if r.ContentLength < 0 || r.ContentLength > SmallBodyBytes {
 		leave, err := a.Lanes.EnterLarge()
 		if err != nil {
@@ -191,14 +191,14 @@ func (a *API) RejectRequest(w http.ResponseWriter, r *http.Request, rt *Route, b
 	got := ProblemResponse(p, rt)
 	a.Metrics.CountRequest(rt, a.WriteResponse(w, got), 0)
 	a.Auditor.Record(w.Header(), r, c, got)
-	LogRequest(a, r, rt, got, p.Body.Status, 0)
+	a.LogRequest(r, rt, got, p.Body.Status, 0)
 }
 
 // RejectUnrouted responds to a request that matches no route.
 func (a *API) RejectUnrouted(w http.ResponseWriter, r *http.Request, p *Problem) {
 	got := ProblemResponse(p, noRoute)
 	a.Metrics.CountRequest(noRoute, a.WriteResponse(w, got), 0)
-	LogRequest(a, r, noRoute, got, p.Body.Status, 0)
+	a.LogRequest(r, noRoute, got, p.Body.Status, 0)
 }
 
 // noRoute gives unmatched requests fixed labels in metrics and logs.
@@ -314,7 +314,7 @@ func (got *Response) setHeaders(header http.Header, contentType string, length i
 // Their handlers select rows with fsm.Caller, and TestAccessMatrix checks them.
 
 // RunAndRedact runs a route's handler and redacts its response.
-func RunAndRedact(a *API, c *Request) (Response, error) {
+func (a *API) RunAndRedact(c *Request) (Response, error) {
 	got, err := c.Route.Handler(a, c)
 	if err != nil || got.Body == nil {
 		return got, err

@@ -7,24 +7,24 @@ import (
 
 // A conversation that the caller may not see does not exist for them: lists leave it out, and its
 // path returns 404. Handlers use these functions so that pages and counts are right. Whatever they
-// miss, redact.go removes.
+// miss, render/redact.go removes.
 
 // CanSeeConversation reports whether the caller may see a conversation.
-func CanSeeConversation(c *Request, v *store.State, row store.Conversation) bool {
+func (c *Request) CanSeeConversation(v *store.State, row store.Conversation) bool {
 	return c.Principal.Caller(v).SeesConversation(v, row)
 }
 
 // FindVisibleConversation returns the conversation with the given id, if the caller may see it.
-func FindVisibleConversation(c *Request, v *store.State, id string) (store.Conversation, bool) {
+func (c *Request) FindVisibleConversation(v *store.State, id string) (store.Conversation, bool) {
 	row, ok := v.Conversations.ByID(store.ConversationID(id))
-	return row, ok && CanSeeConversation(c, v, row)
+	return row, ok && c.CanSeeConversation(v, row)
 }
 
-// ConversationNotFound is like absent, but tells a caller who could see the conversation that it
+// ConversationNotFound is like NotFoundError, but tells a caller who could see the conversation that it
 // was deleted by retention.
-func ConversationNotFound(c *Request, v *store.State, id string) error {
+func (c *Request) ConversationNotFound(v *store.State, id string) error {
 	row, ever := fsm.EverConversationByID(v, store.ConversationID(id))
-	if !ever || !CanSeeConversation(c, v, row) {
+	if !ever || !c.CanSeeConversation(v, row) {
 		return NotFoundError(v, "conversation", id)
 	}
 	p := RejectionProblem(fsm.NoConversation(v, row.ID), store.IdempotencyKey{})
@@ -33,7 +33,7 @@ func ConversationNotFound(c *Request, v *store.State, id string) error {
 }
 
 // CanSeeDecision reports whether the caller may see the decision's conversation.
-func CanSeeDecision(c *Request, v *store.State, rec store.Record) bool {
+func (c *Request) CanSeeDecision(v *store.State, rec store.Record) bool {
 	return c.Principal.Caller(v).SeesRecord(v, rec)
 }
 

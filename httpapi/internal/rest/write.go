@@ -33,20 +33,20 @@ type sequencer interface {
 }
 
 // Propose submits a command to the cluster. Any result other than success is an error, usually a
-// *problem.
+// *Problem.
 func (a *API) Propose(c *Request, command fsm.Command) (Applied, error) {
 	if c.Sandbox != nil {
 		return c.Sandbox.Propose(a, c, command)
 	}
-	if err := AwaitFirstLeaderContact(a, c); err != nil {
+	if err := a.AwaitFirstLeaderContact(c); err != nil {
 		return Applied{}, err
 	}
-	command = NormalizeCommandAddresses(a, command)
+	command = a.NormalizeCommandAddresses(command)
 	item, err := c.WithPrecondition(fsm.NewItem(command, c.Principal.Name, c.Principal.Via, c.Key), command)
 	if err != nil {
 		return Applied{}, err
 	}
-	demands, err := resolvePreconditions(a, c, command)
+	demands, err := a.resolvePreconditions(c, command)
 	if err != nil {
 		return Applied{}, err
 	}
@@ -83,7 +83,7 @@ func (a *API) Propose(c *Request, command fsm.Command) (Applied, error) {
 // AwaitFirstLeaderContact waits until a node that has just started has reached a leader once.
 // Before that its state may be empty and at feature level 1, and a command prepared from it would
 // get the oldest behaviour.
-func AwaitFirstLeaderContact(a *API, c *Request) error {
+func (a *API) AwaitFirstLeaderContact(c *Request) error {
 	if a.Cluster.Age() < math.MaxInt64 {
 		return nil
 	}

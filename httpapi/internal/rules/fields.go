@@ -127,7 +127,7 @@ func (t ruleTestBody) resolve(c *rest.Request, v *store.State) (q fsm.RuleTrial,
 	case t.Conversation == "" && !byHand:
 		return q, rest.ValidationProblem(strictjson.BodyError("/conversation", "required", "set either conversation, or inbox and contact"))
 	case t.Conversation != "":
-		row, ok := rest.FindVisibleConversation(c, v, string(t.Conversation))
+		row, ok := c.FindVisibleConversation(v, string(t.Conversation))
 		if !ok {
 			return q, rest.NotFoundError(v, "conversation", string(t.Conversation))
 		}

@@ -210,7 +210,7 @@ func listRules(a *rest.API, c *rest.Request) (rest.Response, error) {
 	if by := strings.TrimPrefix(c.Query["sort"], "-"); by == rest.SortID {
 		parts = 1
 	}
-	l, v, err := rest.BeginList(a, c, parts)
+	l, v, err := a.BeginList(c, parts)
 	if err != nil {
 		return rest.Response{}, err
 	}

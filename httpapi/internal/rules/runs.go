@@ -56,8 +56,8 @@ func viewRun(v *store.State, row store.Run) runView {
 	customer, _ := v.Contacts.Get(contact)
 	schedule, _ := v.Schedules.Get(row.Pending.Schedule)
 	view := runView{
-		ID: row.Handle.String(), Rule: render.RuleName(v, row.Rule), Edition: row.Edition,
-		Conversation: render.ConversationName(v, row.Conversation), Contact: render.OrNull(customer.ID), Because: render.OrNull(row.Because.String()), Actor: render.OrNull(row.By),
+		ID: row.Handle.String(), Rule: render.RuleIDOrNull(v, row.Rule), Edition: row.Edition,
+		Conversation: render.ConversationIDOrNull(v, row.Conversation), Contact: render.OrNull(customer.ID), Because: render.OrNull(row.Because.String()), Actor: render.OrNull(row.By),
 		For: row.Pending.For.String(), Until: render.FormatTimestamp(row.Pending.DueMs), Schedule: render.OrNull(schedule.ID),
 		Step: row.At, Left: row.Pending.Left,
 	}
@@ -73,7 +73,7 @@ func viewRun(v *store.State, row store.Run) runView {
 // canSeeRun reports whether the caller may see the run's conversation, if it has one.
 func canSeeRun(c *rest.Request, v *store.State, row store.Run) bool {
 	conversation, ok := v.Conversations.Get(row.Conversation)
-	return !ok || rest.CanSeeConversation(c, v, conversation)
+	return !ok || c.CanSeeConversation(v, conversation)
 }
 
 // runFromPath parses the run id in the path.
@@ -97,7 +97,7 @@ func getRun(a *rest.API, c *rest.Request) (rest.Response, error) {
 
 // listRuns lists a rule's waiting runs by published version, then by age.
 func listRuns(a *rest.API, c *rest.Request) (rest.Response, error) {
-	l, v, err := rest.BeginList(a, c, 2)
+	l, v, err := a.BeginList(c, 2)
 	if err != nil {
 		return rest.Response{}, err
 	}

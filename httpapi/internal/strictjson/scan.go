@@ -26,7 +26,7 @@ func Scan(data []byte, s *Shape, fieldErrors *[]FieldError) bool {
 	return in.scanBody(s)
 }
 
-// ScanPatch is like scan for a merge patch, in which null may also delete a map entry.
+// ScanPatch is like Scan for a merge patch, in which null may also delete a map entry.
 func ScanPatch(data []byte, s *Shape, fieldErrors *[]FieldError) bool {
 	in := scanner{lexer: lexer{data: data, fieldErrors: fieldErrors}, merging: true}
 	return in.scanBody(s)

@@ -164,7 +164,7 @@ func summarizeReassigned(v *store.State, by fsm.Caller, agent store.Agent, since
 			taken.Cut = true
 			continue
 		}
-		taken.Items = append(taken.Items, reassignedView{render.OrNull(row.ID), render.FormatTimestamp(rec.TimeMs), rec.Actor, rec.Event.String(), render.AgentName(v, row.Assignment.Assignee)})
+		taken.Items = append(taken.Items, reassignedView{render.OrNull(row.ID), render.FormatTimestamp(rec.TimeMs), rec.Actor, rec.Event.String(), render.AgentIDOrNull(v, row.Assignment.Assignee)})
 	}
 	return taken
 }
@@ -183,7 +183,7 @@ func summarizeRings(v *store.State, agent store.Agent) ringsSummary {
 				rings.Cut = true
 				return rings
 			}
-			view := ringPositionView{Team: team.ID, Inbox: render.InboxName(v, p.Inbox), Eligible: p.Eligible}
+			view := ringPositionView{Team: team.ID, Inbox: render.InboxIDOrNull(v, p.Inbox), Eligible: p.Eligible}
 			if seat.Eligible() {
 				view.Ahead = &p.Ahead
 			} else {

@@ -128,10 +128,10 @@ func parseNotificationFilter(c *rest.Request) (keep func(store.Notification) boo
 // viewNotification keeps a notification about a hidden conversation, so that it can be marked as
 // read, but does not name the conversation.
 func viewNotification(v *store.State, by fsm.Caller, row store.Notification) NotificationView {
-	view := NotificationView{ID: row.Record.String(), Kind: row.Kind.String(), At: render.FormatTimestamp(row.TimeMs), Read: row.Read, Team: render.TeamName(v, row.Team)}
+	view := NotificationView{ID: row.Record.String(), Kind: row.Kind.String(), At: render.FormatTimestamp(row.TimeMs), Read: row.Read, Team: render.TeamIDOrNull(v, row.Team)}
 	if c, ok := store.EverConversation(v, row.Conversation); ok && by.SeesConversation(v, c) {
 		contact, _ := v.Contacts.Get(c.Contact)
-		view.Conversation, view.Contact, view.Inbox = render.OrNull(c.ID), render.OrNull(contact.ID), render.InboxName(v, c.Inbox)
+		view.Conversation, view.Contact, view.Inbox = render.OrNull(c.ID), render.OrNull(contact.ID), render.InboxIDOrNull(v, c.Inbox)
 	}
 	if rec, ok := v.Records.ByID(row.Record); ok {
 		view.Actor = render.OrNull(rec.Actor)

@@ -49,7 +49,7 @@ var rotationsRoutes = []rest.Route{
 // listRotations returns getRotation's view for every team, so that an overview needs one
 // request.
 func listRotations(a *rest.API, c *rest.Request) (rest.Response, error) {
-	l, v, err := rest.BeginList(a, c, 1)
+	l, v, err := a.BeginList(c, 1)
 	if err != nil {
 		return rest.Response{}, err
 	}

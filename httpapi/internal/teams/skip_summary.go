@@ -64,11 +64,11 @@ func getSkipSummary(a *rest.API, c *rest.Request) (rest.Response, error) {
 		skipCounts: skipCounts{ByReason: map[string]int{}, ByTeam: map[string]int{}}}
 	var last []skipDecisionView // ring buffer
 	next := search.Each(v, func(rec store.Record, p store.PassedOver) {
-		team := render.TeamName(v, rec.Team)
+		team := render.TeamIDOrNull(v, rec.Team)
 		view.count(rec, p, team)
 		conversation, _ := store.EverConversation(v, rec.Conversation)
 		shown := skipDecisionView{rec.ID.String(), render.FormatTimestamp(rec.TimeMs), p.Verdict.String(), render.OrNull(conversation.ID), team,
-			render.InboxName(v, rec.Inbox), render.AgentName(v, rec.Decision.Assignee)}
+			render.InboxIDOrNull(v, rec.Inbox), render.AgentIDOrNull(v, rec.Decision.Assignee)}
 		if at := (view.Total - 1) % MaxSkipItems; at < len(last) {
 			last[at] = shown
 		} else {
