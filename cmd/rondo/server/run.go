@@ -21,6 +21,7 @@ import (
 	"github.com/rondohq/rondo/fsm/collation"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi"
+	"github.com/rondohq/rondo/httpapi/jobs"
 )
 
 const (
@@ -138,9 +139,9 @@ func openPort(c Config, secured encryption, handler http.Handler, logger hclog.L
 // requests and events. Every node reloads its configuration on request.
 func runBesides(stopping context.Context, b *backend, hooks *hooks, reload *reloader, sup Supervision) {
 	leader := leaderAdapter{b.group, store.NodeID(reload.began.NodeID)}
-	go httpapi.KeepSchedules(stopping, httpapi.Options{Cluster: b, Logger: reload.logger.Named("schedules")}, leader)
-	go httpapi.KeepAddresses(stopping, httpapi.Options{Cluster: b, Logger: reload.logger.Named("contacts")}, leader)
-	go httpapi.ArchiveConversations(stopping, httpapi.Options{Cluster: b, Logger: reload.logger.Named("retention")}, leader, reload.backups.keeper.KeepConversations)
+	go jobs.KeepSchedules(stopping, jobs.Options{Cluster: b, Logger: reload.logger.Named("schedules")}, leader)
+	go jobs.KeepAddresses(stopping, jobs.Options{Cluster: b, Logger: reload.logger.Named("contacts")}, leader)
+	go jobs.ArchiveConversations(stopping, jobs.Options{Cluster: b, Logger: reload.logger.Named("retention")}, leader, reload.backups.keeper.KeepConversations)
 	go recordSharedSettings(stopping, leader, reload)
 	hooks.start(stopping)
 	reload.backups.start(stopping, leader)
