@@ -55,7 +55,7 @@ func TestTestMessageStoresTheRotatedRefreshToken(t *testing.T) {
 	for _, want := range []string{"first-0123456789abcdef+", "first-0123456789abcdef++"} {
 		var result integrations.ConnectorTestView
 		connector, _ := p.View(0).Connectors.ByID("mail")
-		if err := integrations.TestNotifier(integrations.ConnectorTest{API: a, Request: &rest.Request{Ctx: t.Context()}, Connector: connector, View: &result}, p.View(0), "chris"); err != nil {
+		if err := integrations.CheckNotifier(integrations.ConnectorTest{API: a, Request: &rest.Request{Ctx: t.Context()}, Connector: connector, View: &result}, p.View(0), "chris"); err != nil {
 			t.Fatal(err)
 		}
 		connector, _ = p.View(0).Connectors.ByID("mail")

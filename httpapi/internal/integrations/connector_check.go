@@ -91,7 +91,7 @@ func testConnector(a *rest.API, c *rest.Request) (rest.Response, error) {
 	t := ConnectorTest{API: a, Request: c, Connector: connector, View: &view}
 	switch {
 	case store.NotifierChannel(connector.Kind) != 0:
-		err = TestNotifier(t, v, requested.Agent)
+		err = CheckNotifier(t, v, requested.Agent)
 	case requested.Agent != "":
 		err = rest.ValidationProblem(strictjson.BodyError("/agent", "unexpected", "only slack and smtp connectors send a test message to an agent; omit it"))
 	default:

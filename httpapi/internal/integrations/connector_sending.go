@@ -73,8 +73,8 @@ func checkSending(t ConnectorTest) {
 	}
 }
 
-// TestNotifier checks a notifier's settings and, if an agent is named, sends a test message.
-func TestNotifier(t ConnectorTest, v *store.State, to store.AgentID) error {
+// CheckNotifier checks a notifier's settings and, if an agent is named, sends a test message.
+func CheckNotifier(t ConnectorTest, v *store.State, to store.AgentID) error {
 	agent, known := v.Agents.ByID(to)
 	if to != "" && !known {
 		return rest.ValidationProblem(strictjson.BodyError("/agent", "unknown_reference", fmt.Sprintf("there is no agent %q", strictjson.TruncateInput(string(to)))))

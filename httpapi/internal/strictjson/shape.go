@@ -24,6 +24,7 @@ type Shape struct {
 	Ignored []string // object fields that are accepted and ignored
 }
 
+// A shapeKind is the JSON type that a Shape accepts.
 type shapeKind uint8
 
 const (
