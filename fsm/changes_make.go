@@ -63,7 +63,7 @@ func (c MakeChanges) needs() (need uint32) {
 
 // apply runs the changes on a clone first, so that a rejection leaves the state untouched.
 func (c MakeChanges) apply(tx *Tx) (store.Result, error) {
-	scratch := &Tx{State: tx.Clone(), actor: tx.actor, via: tx.via, progress: progress{steps: tx.steps, records: tx.records, seating: tx.seating}}
+	scratch := &Tx{State: tx.Clone(), actor: tx.actor, via: tx.via, steps: tx.steps, records: tx.records, seating: tx.seating}
 	scratch.Conversations.Shares.Note()
 	if _, err := c.make(scratch); err != nil {
 		return store.Result{}, err

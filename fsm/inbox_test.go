@@ -21,7 +21,7 @@ func (l *lab) group(id store.GroupID, members ...int) {
 	}
 	l.state.Groups.Put(row)
 	l.state.Index++
-	tx := &Tx{State: l.state, progress: progress{steps: StepsPerEntry}}
+	tx := &Tx{State: l.state, steps: StepsPerEntry}
 	tx.asTimer()
 	inboxesFollow(tx, row)
 	tx.seal()

@@ -52,7 +52,7 @@ func (p keyPair) sorted(byExpiry bool) []store.KeyRow {
 }
 
 func (p keyPair) forget(t *testing.T, steps int) {
-	tx := &Tx{State: p.state, progress: progress{steps: steps}}
+	tx := &Tx{State: p.state, steps: steps}
 	tx.forgetKeys()
 	for _, row := range p.sorted(true) {
 		if steps > 0 && row.ExpiresMs < p.state.NowMs {

@@ -30,21 +30,11 @@ type execution struct {
 	missed  []store.Missed // rules evaluated before this one; empty after a wait
 	program store.Program
 
-	runProgress
-	halt
-}
-
-// runProgress is the position of a run in its program.
-type runProgress struct {
-	at      int    // the next step
-	number  int    // the current step
-	steps   int    // steps executed so far
-	failure int    // the first step that failed; -1: none
-	why     string // the outcome to report for that failure
-}
-
-// A halt is set by a step to stop execution.
-type halt struct {
+	at      int            // the next step
+	number  int            // the current step
+	steps   int            // steps executed so far
+	failure int            // the first step that failed; -1: none
+	why     string         // the outcome to report for that failure
 	outcome string         // the run ends with this outcome
 	pending *store.Pending // the run waits for this
 }
@@ -56,7 +46,7 @@ func newExecution(tx *Tx, rule store.Rule, f firing) *execution {
 			Handle: store.RunHandle(tx.Mint()), Rule: rule.Handle, Edition: rule.Edition, Conversation: f.conversation,
 			BegunSeq: cmp.Or(f.begunSeq, tx.Seq), Because: f.because, Depth: f.depth, Form: f.form, Agent: f.agent, OfForm: f.ofForm,
 		},
-		rule: rule, program: store.NewProgram(rule.Live.Steps), about: f, runProgress: runProgress{failure: -1},
+		rule: rule, program: store.NewProgram(rule.Live.Steps), about: f, failure: -1,
 	}
 	if f.ofForm {
 		co.run.FormInbox = f.inbox

@@ -15,7 +15,8 @@ type firing struct {
 
 	store.ReplyDeadline // for WaitTriggers: only rules with exactly this deadline match
 	origin
-	going
+	run store.RunHandle // 0: none
+	met bool            // the awaited condition was met
 }
 
 // An origin is the cause of a firing.
@@ -28,12 +29,6 @@ type origin struct {
 	ofForm   bool              // a form caused it, so it is about the contact and its lead, never another conversation
 	left     bool              // the conversation was left to rules, and must be routed in the end
 	named    bool              // already routed to an explicit team or inbox, so a rule must not use a second turn
-}
-
-// A going makes a firing resume a waiting run instead of starting one.
-type going struct {
-	run store.RunHandle // 0: none
-	met bool            // the awaited condition was met
 }
 
 // MaxMissed is the maximum number of unmatched rules listed in a decision.

@@ -75,7 +75,7 @@ func TestWhoWaitsBehindTheTurn(t *testing.T) {
 			Pending: store.Pending{For: store.PendingOpened, Schedule: 7, SinceSeq: since}})
 	}
 	wait(1, l.state.Seq)
-	tx := &Tx{State: l.state, progress: progress{steps: StepsPerEntry}}
+	tx := &Tx{State: l.state, steps: StepsPerEntry}
 	tx.Seq++
 	scheduleFires(tx, 7, true)
 	tx.Seq++ // it closes again, and another run comes to its wait

@@ -57,7 +57,7 @@ func resume(tx *Tx, run store.Run) (*execution, bool) {
 	}
 	rule, _ := tx.Rules.Get(run.Rule)
 	edition, kept := tx.Editions.Get(store.EditionKey{Rule: run.Rule, Edition: run.Edition})
-	co := &execution{run: run, rule: rule, by: run.By, runProgress: runProgress{at: int(run.At), number: int(run.At), failure: -1}}
+	co := &execution{run: run, rule: rule, by: run.By, at: int(run.At), number: int(run.At), failure: -1}
 	co.run.Pending = store.Pending{}
 	co.about.form, co.about.agent, co.about.ofForm, co.about.inbox = run.Form, run.Agent, run.OfForm, run.FormInbox
 	co.program = store.NewProgram(edition.Body.Steps)
@@ -93,7 +93,7 @@ func wakeRuns(tx *Tx, rec *store.Record, about *store.Conversation) {
 	c := about.Handle // capturing about in the loop would make every conversation escape to the heap
 	for run := range tx.Runs.About(c, 0) {
 		if run.Pending.For == store.PendingAssignment {
-			tx.answers.firings = append(tx.answers.firings, firing{conversation: c, going: going{run.Handle, true}})
+			tx.answers.firings = append(tx.answers.firings, firing{conversation: c, run: run.Handle, met: true})
 		}
 	}
 }
@@ -116,7 +116,7 @@ func noneLeft(tx *Tx, c store.ConversationHandle) {
 // runIsDue handles a run's timer: it resumes the run, or advances its webhook step.
 func runIsDue(tx *Tx, handle store.RunHandle) {
 	if !webhookDue(tx, handle) {
-		tx.answers.firings = append(tx.answers.firings, firing{going: going{handle, runDue(tx.State, handle)}})
+		tx.answers.firings = append(tx.answers.firings, firing{run: handle, met: runDue(tx.State, handle)})
 	}
 }
 

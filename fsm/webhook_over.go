@@ -38,5 +38,5 @@ func webhookFailed(tx *Tx, run store.Run, step store.WebhookStep, why store.Webh
 // webhookOver resumes a run after its webhook step. If met is false, the run continues with the
 // step's Otherwise, or ends with outcome if that is empty.
 func webhookOver(tx *Tx, run store.Run, met bool, outcome string) {
-	tx.answers.firings = append(tx.answers.firings, firing{conversation: run.Conversation, word: outcome, going: going{run.Handle, met}})
+	tx.answers.firings = append(tx.answers.firings, firing{conversation: run.Conversation, word: outcome, run: run.Handle, met: met})
 }
