@@ -19,7 +19,7 @@ type StartAccess struct {
 // firstToken is the default id of the token that StartAccess creates.
 const firstToken = "admin"
 
-var joinedRoles = strings.Join(store.RoleNames, ", ")
+var rolesAfterJoin = strings.Join(store.RoleNames, ", ")
 
 // Check implements Command.
 func (c StartAccess) Check() error {
@@ -31,7 +31,7 @@ func (c StartAccess) Check() error {
 	return check.Err()
 }
 
-func (c StartAccess) withoutMinted() Command {
+func (c StartAccess) withoutGenerated() Command {
 	c.Minted = store.SecretHash{}
 	return c
 }
@@ -96,7 +96,7 @@ func (c PutAccessSettings) Check() error {
 	return check.Err()
 }
 
-func (PutAccessSettings) allowed(*Tx, store.Agent) bool { return false }
+func (PutAccessSettings) isAllowed(*Tx, store.Agent) bool { return false }
 
 func (c PutAccessSettings) apply(tx *Tx) (store.Result, error) {
 	tx.Settings.RestrictSupervisors = *cmp.Or(c.RestrictSupervisors, &tx.Settings.RestrictSupervisors)

@@ -38,9 +38,9 @@ func (c PutAccount) Check() error {
 	return check.Err()
 }
 
-// allowed requires a supervisor, because an account directs all of a company's conversations.
-func (PutAccount) allowed(_ *Tx, by store.Agent) bool    { return by.Role == store.RoleSupervisor }
-func (DeleteAccount) allowed(_ *Tx, by store.Agent) bool { return by.Role == store.RoleSupervisor }
+// isAllowed requires a supervisor, because an account directs all of a company's conversations.
+func (PutAccount) isAllowed(_ *Tx, by store.Agent) bool    { return by.Role == store.RoleSupervisor }
+func (DeleteAccount) isAllowed(_ *Tx, by store.Agent) bool { return by.Role == store.RoleSupervisor }
 
 func (c PutAccount) target(s *store.State) Target    { return accountTarget(s, c.ID, true) }
 func (c DeleteAccount) target(s *store.State) Target { return accountTarget(s, c.ID, false) }
@@ -93,7 +93,7 @@ func putAccount(tx *Tx, row store.Account, event store.Event) {
 	case tx.Semantics < narrowReviewSince:
 		reviewReservations(tx)
 	case !store.SameRow(old, row):
-		reviewObsolete(tx, store.ReservationsOfAccounts(tx.State, append(before, store.AccountsNamedBy(tx.State, old, row)...)))
+		scheduleObsoleteReviews(tx, store.ReservationsOfAccounts(tx.State, append(before, store.AccountsNamedBy(tx.State, old, row)...)))
 	}
 }
 
@@ -116,10 +116,10 @@ func (c DeleteAccount) apply(tx *Tx) (store.Result, error) {
 	if !ok {
 		return store.Result{}, store.Reject(store.NotFound, "there is no %s %q", "account", c.ID)
 	}
-	thing := store.Subject{Noun: store.NounAccount, Handle: uint64(old.Handle)}
-	tx.Revisions.DeleteOf(thing) // a sole trader's name and domain are personal data
+	resource := store.Subject{Noun: store.NounAccount, Handle: uint64(old.Handle)}
+	tx.Revisions.DeleteOf(resource) // a sole trader's name and domain are personal data
 	putAccount(tx, store.Account{Handle: old.Handle, ID: old.ID, Removed: true}, store.AccountRemoved)
-	return store.Result{Subject: thing}, nil
+	return store.Result{Subject: resource}, nil
 }
 
 // IsFreeDomain reports whether a folded text is a domain that forms no account.

@@ -43,9 +43,9 @@ func (o accountOwner) decision(s *store.State, trigger store.Event, before store
 	return d
 }
 
-// toAccountOwner assigns c to the owner of its contact's account or to that owner's deputy, or
+// tryAccountOwner assigns c to the owner of its contact's account or to that owner's deputy, or
 // reserves it for the owner. It reports false if the caller must continue routing.
-func toAccountOwner(tx *Tx, c *store.Conversation, inbox store.Inbox, event store.Event) bool {
+func tryAccountOwner(tx *Tx, c *store.Conversation, inbox store.Inbox, event store.Event) bool {
 	account, belongs := accountOwnerOf(tx.State, c, inbox)
 	owner, records := account.agent, tx.records
 	if owner == 0 {
@@ -54,7 +54,7 @@ func toAccountOwner(tx *Tx, c *store.Conversation, inbox store.Inbox, event stor
 		}
 		return false
 	}
-	if !pickable(tx, inbox.Team, owner) && toDeputy(tx, c, inbox, owner, event) {
+	if !isAvailableForTeam(tx, inbox.Team, owner) && tryDeputy(tx, c, inbox, owner, event) {
 		return true
 	}
 	rule := inbox.Rules.WhenOwnerAbsent
@@ -64,17 +64,17 @@ func toAccountOwner(tx *Tx, c *store.Conversation, inbox store.Inbox, event stor
 	case failed == 0:
 		if tx.Semantics >= store.OwnersCheckableSince && tx.records != records { // the work served ahead of c may have changed an owner
 			own := ownerOf(tx.State, store.CustomerOf(tx.State, *c))
-			return own != 0 && toOwner(tx, c, inbox, own, event) || toAccountOwner(tx, c, inbox, event)
+			return own != 0 && tryContactOwner(tx, c, inbox, own, event) || tryAccountOwner(tx, c, inbox, event)
 		}
-		give(tx, c,
+		setAssignment(tx, c,
 			store.Assignment{State: store.StateAssigned, SinceMs: tx.NowMs, Team: inbox.Team, Assignee: owner},
 			account.decision(tx.State, event, c.Assignment.Assignee), event)
 		return true
 	case rule == store.OwnerReassign && holdForWrapUp(tx, c, inbox, owner, event):
 		return true
-	case rule != store.OwnerReassign || onlyWrapUpHolds(tx, inbox.Team, owner):
+	case rule != store.OwnerReassign || isBlockedOnlyByWrapUp(tx, inbox.Team, owner):
 		c.AwaitsAccount = inbox.Handle
-		give(tx, c,
+		setAssignment(tx, c,
 			store.Assignment{State: store.StateManual, Cause: store.CauseAccountOwnerAbsent, SinceMs: tx.NowMs, Team: inbox.Team, For: owner},
 			store.Decision{Kind: store.DecidedWaiting, Trigger: event, Before: c.Assignment.Assignee, Cause: store.CauseAccountOwnerAbsent}, event)
 		return true
@@ -83,8 +83,8 @@ func toAccountOwner(tx *Tx, c *store.Conversation, inbox store.Inbox, event stor
 	return false
 }
 
-// reservedAccount returns the present owner of the account for whose owner c was reserved.
-func reservedAccount(s *store.State, c *store.Conversation) accountOwner {
+// reservedAccountOwner returns the present owner of the account for whose owner c was reserved.
+func reservedAccountOwner(s *store.State, c *store.Conversation) accountOwner {
 	handle := c.AwaitsAccount
 	if c.Assignment.Cause == store.CauseOwnerWrapUp && !c.Lead {
 		handle = c.Inbox
@@ -97,7 +97,7 @@ func reservedAccount(s *store.State, c *store.Conversation) accountOwner {
 // awaitsAccountOwner reports whether c, which was reserved for its account's owner, would still go
 // to the agent in that role.
 func awaitsAccountOwner(s *store.State, c *store.Conversation, agent store.AgentHandle) bool {
-	return reservedAccount(s, c).agent == agent && demandOf(s, c).allows(agent)
+	return reservedAccountOwner(s, c).agent == agent && criteriaOf(s, c).allows(agent)
 }
 
 // addNote adds a note to the next decision once, although several rule steps may try the same route.
@@ -107,32 +107,32 @@ func addNote(tx *Tx, note store.Note) {
 	}
 }
 
-// leadInbox returns the settings with which a lead that is bound for team goes to an owner: those
+// inboxSettingsForLead returns the settings with which a lead that is bound for team goes to an owner: those
 // of the form's inbox, if there is one. Its access list and limits do not apply to a lead.
-func leadInbox(s *store.State, team store.TeamHandle, form store.InboxHandle) store.Inbox {
+func inboxSettingsForLead(s *store.State, team store.TeamHandle, form store.InboxHandle) store.Inbox {
 	inbox, _ := s.Inboxes.Get(form)
 	settings := store.Inbox{Handle: inbox.Handle, Team: team, SameCompany: inbox.SameCompany}
 	settings.Rules.WhenOwnerAbsent, settings.Rules.Reassign = inbox.Rules.WhenOwnerAbsent, inbox.Rules.Reassign
 	return settings
 }
 
-// leadToAccountOwner is toAccountOwner for a lead that is bound for team. It uses the settings of
+// tryAccountOwnerForLead is tryAccountOwner for a lead that is bound for team. It uses the settings of
 // the form's inbox if that routes by account, and otherwise of the team's oldest inbox that does.
-func leadToAccountOwner(tx *Tx, lead *store.Conversation, team store.TeamHandle, form store.InboxHandle, event store.Event) bool {
+func tryAccountOwnerForLead(tx *Tx, lead *store.Conversation, team store.TeamHandle, form store.InboxHandle, event store.Event) bool {
 	if tx.Inboxes.ByCompany.Len() == 0 {
 		return false
 	}
-	inbox := leadInbox(tx.State, team, form)
+	inbox := inboxSettingsForLead(tx.State, team, form)
 	if key, ok := tx.Inboxes.ByCompany.Next(store.CompanyInbox{Team: team}); inbox.SameCompany == nil && ok && key.Team == team {
-		inbox = leadInbox(tx.State, team, key.Inbox)
+		inbox = inboxSettingsForLead(tx.State, team, key.Inbox)
 	}
-	return toAccountOwner(tx, lead, inbox, event)
+	return tryAccountOwner(tx, lead, inbox, event)
 }
 
-// accountFirst assigns c, which is next to be served from team's queue, to the owner that its
+// tryAccountOwnerForQueued assigns c, which is next to be served from team's queue, to the owner that its
 // account has gained while c waited. Otherwise colleagues who wait together would be split among
 // agents. The owner must be a member who could take c now without overtaking anything.
-func accountFirst(tx *Tx, team store.Team, c store.Conversation, trigger store.Event) bool {
+func tryAccountOwnerForQueued(tx *Tx, team store.Team, c store.Conversation, trigger store.Event) bool {
 	if c.AwaitsAccount == 0 {
 		return false
 	}
@@ -141,15 +141,15 @@ func accountFirst(tx *Tx, team store.Team, c store.Conversation, trigger store.E
 	owner := account.agent
 	m, member := tx.Members.Of(team.Handle, owner)
 	direct := directAssignment{route: routeAccountOwner, conversation: &c, team: team.Handle, agent: owner}
-	if !member || m.Verdict != rotation.Eligible || !mayGet(tx.State, team, &c, owner) || direct.failedChecks(tx.State) != 0 ||
-		overtakes(tx, team, c, owner) || heldBack(tx, team.Handle, &c, owner) != 0 {
+	if !member || m.Verdict != rotation.Eligible || !isEligibleFor(tx.State, team, &c, owner) || direct.failedChecks(tx.State) != 0 ||
+		wouldOvertake(tx, team, c, owner) || firstHeldBack(tx, team.Handle, &c, owner) != 0 {
 		return false
 	}
-	if _, reserved := reservedAhead(tx, team, &c, owner); reserved {
+	if _, reserved := firstReservedAhead(tx, team, &c, owner); reserved {
 		return false
 	}
-	leave(tx, &c, team)
-	give(tx, &c,
+	removeFromQueue(tx, &c, team)
+	setAssignment(tx, &c,
 		store.Assignment{State: store.StateAssigned, SinceMs: tx.NowMs, Team: team.Handle, Assignee: owner},
 		account.decision(tx.State, trigger, 0), store.ConversationAssigned)
 	return true

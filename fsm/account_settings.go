@@ -37,7 +37,7 @@ func (c PutAccountSettings) Check() error {
 	return check.Err()
 }
 
-func (PutAccountSettings) allowed(*Tx, store.Agent) bool { return false }
+func (PutAccountSettings) isAllowed(*Tx, store.Agent) bool { return false }
 
 func (PutAccountSettings) target(s *store.State) Target {
 	return Target{"account settings", "field", s.Settings.Accounts.Revision > 0, s.Settings.Accounts.Revision, true}

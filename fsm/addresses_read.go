@@ -2,9 +2,9 @@ package fsm
 
 import "github.com/rondohq/rondo/fsm/store"
 
-// unread schedules a contact for normalisation if its addresses arrived without normal forms.
+// scheduleNormalization schedules a contact for normalisation if its addresses arrived without normal forms.
 // That happens when the proposing node had not yet seen feature level 3.
-func unread(tx *Tx, contact store.ContactHandle, normals []string) {
+func scheduleNormalization(tx *Tx, contact store.ContactHandle, normals []string) {
 	pass := &tx.AddressPass
 	if len(normals) > 0 || tx.Semantics < 3 || !pass.Done && pass.Next <= contact {
 		return
@@ -57,8 +57,8 @@ func (c ReadAddresses) Check() error {
 	return check.Err()
 }
 
-// allowed rejects every agent: only the cluster itself proposes this command.
-func (ReadAddresses) allowed(*Tx, store.Agent) bool { return false }
+// isAllowed rejects every agent: only the cluster itself proposes this command.
+func (ReadAddresses) isAllowed(*Tx, store.Agent) bool { return false }
 
 func (c ReadAddresses) apply(tx *Tx) (store.Result, error) {
 	pass := tx.AddressPass

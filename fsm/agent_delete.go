@@ -40,13 +40,13 @@ func (c DeleteAgent) apply(tx *Tx) (store.Result, error) {
 	if !ok {
 		return store.Result{}, store.Reject(store.NotFound, "there is no agent %q", c.ID)
 	}
-	if err := refuseInUse(tx.State, "agent", string(c.ID), agent.Handle, usesOfAgent); err != nil {
+	if err := rejectIfInUse(tx.State, "agent", string(c.ID), agent.Handle, usesOfAgent); err != nil {
 		return store.Result{}, err
 	}
 	var to store.Succession
 	if c.ToAgent != "" || c.ToTeam != "" {
 		var err error
-		if to, err = c.redistribution().succession(tx.State, agent.Handle); err != nil {
+		if to, err = c.redistribution().resolveSuccessors(tx.State, agent.Handle); err != nil {
 			return store.Result{}, err
 		}
 	}
@@ -55,13 +55,13 @@ func (c DeleteAgent) apply(tx *Tx) (store.Result, error) {
 	agent.Revision = tx.Seq
 	tx.Agents.Put(agent)
 	tx.emit(store.Record{Event: store.AgentRemoved, Agent: agent.Handle}, nil)
-	for _, depart := range departures {
+	for _, depart := range agentRemovalSteps {
 		depart(tx, agent)
 	}
 	if to != (store.Succession{}) {
-		beginSuccession(tx, to, agent.Handle)
+		startRedistribution(tx, to, agent.Handle)
 	} else if c.Conversations != toKeep {
-		beginChore(tx, store.Chore{Kind: store.ChoreRequeue, Agent: agent.Handle, Because: store.AgentRemoved})
+		startJob(tx, store.Chore{Kind: store.ChoreRequeue, Agent: agent.Handle, Because: store.AgentRemoved})
 	}
-	return store.Result{Subject: store.Subject{Noun: store.NounAgent, Handle: uint64(agent.Handle)}, Warnings: warnOfRules(tx.State, store.NounAgent, string(agent.ID))}, nil
+	return store.Result{Subject: store.Subject{Noun: store.NounAgent, Handle: uint64(agent.Handle)}, Warnings: ruleReferenceWarnings(tx.State, store.NounAgent, string(agent.ID))}, nil
 }

@@ -20,12 +20,12 @@ func (c InviteAgent) Check() error {
 	return check.Err()
 }
 
-func (c InviteAgent) withoutMinted() Command {
+func (c InviteAgent) withoutGenerated() Command {
 	c.Minted = store.SecretHash{}
 	return c
 }
 
-func (InviteAgent) allowed(*Tx, store.Agent) bool { return false } // admins only
+func (InviteAgent) isAllowed(*Tx, store.Agent) bool { return false } // admins only
 
 func (c InviteAgent) apply(tx *Tx) (store.Result, error) {
 	agent, ok := tx.Agents.ByID(c.ID)
@@ -52,9 +52,9 @@ func (c SignOut) Check() error {
 	return check.Err()
 }
 
-// allowed lets agents sign themselves out. Admins can sign out anyone.
+// isAllowed lets agents sign themselves out. Admins can sign out anyone.
 // A token that acts for an agent cannot end that agent's sessions if they have a higher role.
-func (c SignOut) allowed(tx *Tx, by store.Agent) bool {
+func (c SignOut) isAllowed(tx *Tx, by store.Agent) bool {
 	agent, _ := tx.Agents.ByID(c.ID)
 	return c.ID == by.ID && agent.Role <= by.Role
 }

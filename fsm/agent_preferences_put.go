@@ -68,27 +68,27 @@ func (p NoticePreferences) byKind() []*ChannelPreferences {
 	return []*ChannelPreferences{p.Assigned, p.Reassigned, p.Unassigned, p.Message, p.Followed, p.Waiting, p.Held, p.Offered, p.Escalated, p.Rule, p.Work, p.Breached, p.Paused}
 }
 
-// muted returns the bit set that is stored in Agent.Muted.
-func (p NoticePreferences) muted() (set uint64) {
+// mutedBits returns the bit set that is stored in Agent.Muted.
+func (p NoticePreferences) mutedBits() (set uint64) {
 	for i, of := range p.byKind() {
 		if of != nil {
-			set |= uint64(of.off()) << store.MutedShift(store.NoticeKind(i+1))
+			set |= uint64(of.disabledChannels()) << store.MutedShift(store.NoticeKind(i+1))
 		}
 	}
 	return set
 }
 
-// optedIn returns the bit set that is stored in Agent.OptedIn.
-func (p NoticePreferences) optedIn() (set uint64) {
+// optedInBits returns the bit set that is stored in Agent.OptedIn.
+func (p NoticePreferences) optedInBits() (set uint64) {
 	for i, of := range p.byKind() {
 		if of != nil {
-			set |= uint64(of.chosen()>>store.ChannelsWidth) << store.OptInShift(store.NoticeKind(i+1))
+			set |= uint64(of.enabledChannels()>>store.ChannelsWidth) << store.OptInShift(store.NoticeKind(i+1))
 		}
 	}
 	return set
 }
 
-func (p ChannelPreferences) chosen() (set store.Channels) {
+func (p ChannelPreferences) enabledChannels() (set store.Channels) {
 	if p.Slack {
 		set |= store.ChannelSlack
 	}
@@ -98,7 +98,7 @@ func (p ChannelPreferences) chosen() (set store.Channels) {
 	return set
 }
 
-func (p ChannelPreferences) off() (set store.Channels) {
+func (p ChannelPreferences) disabledChannels() (set store.Channels) {
 	for i, on := range []*bool{p.List, p.Stream, p.Webhook} {
 		if on != nil && !*on {
 			set |= 1 << i
@@ -107,16 +107,16 @@ func (p ChannelPreferences) off() (set store.Channels) {
 	return set
 }
 
-// plain implements laterDefaults.
-func (c PutPreferences) plain() Command {
+// withoutDefaults implements defaultsClearer.
+func (c PutPreferences) withoutDefaults() Command {
 	n := &c.Notifications
-	n.Work, n.Breached, n.Paused = n.Work.plain(), n.Breached.plain(), n.Paused.plain()
+	n.Work, n.Breached, n.Paused = n.Work.withoutDefaults(), n.Breached.withoutDefaults(), n.Paused.withoutDefaults()
 	return c
 }
 
-// plain returns nil if p holds the defaults.
-func (p *ChannelPreferences) plain() *ChannelPreferences {
-	if p == nil || p.off()|p.chosen() == 0 {
+// withoutDefaults returns nil if p holds the defaults.
+func (p *ChannelPreferences) withoutDefaults() *ChannelPreferences {
+	if p == nil || p.disabledChannels()|p.enabledChannels() == 0 {
 		return nil
 	}
 	return p
@@ -134,7 +134,7 @@ func (c PutPreferences) apply(tx *Tx) (store.Result, error) {
 	if !ok {
 		return store.Result{}, store.Reject(store.NotFound, "there is no agent %q", c.Agent)
 	}
-	if muted, optedIn := c.Notifications.muted(), c.Notifications.optedIn(); muted != row.Muted || optedIn != row.OptedIn {
+	if muted, optedIn := c.Notifications.mutedBits(), c.Notifications.optedInBits(); muted != row.Muted || optedIn != row.OptedIn {
 		row.Muted, row.OptedIn, row.Revision = muted, optedIn, tx.Seq
 		tx.Agents.Put(row)
 		tx.emit(store.Record{Event: store.PreferencesChanged, Agent: row.Handle}, nil)
@@ -144,7 +144,7 @@ func (c PutPreferences) apply(tx *Tx) (store.Result, error) {
 
 func (c PutPreferences) target(s *store.State) Target { return agentTarget(s, c.Agent, false) }
 
-// allowed lets agents set their own preferences, and supervisors set those of any agent.
-func (c PutPreferences) allowed(_ *Tx, by store.Agent) bool {
+// isAllowed lets agents set their own preferences, and supervisors set those of any agent.
+func (c PutPreferences) isAllowed(_ *Tx, by store.Agent) bool {
 	return c.Agent == by.ID || by.Role == store.RoleSupervisor
 }

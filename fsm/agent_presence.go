@@ -20,7 +20,7 @@ const (
 // otherwise, and no position in a rotation changes.
 //
 // Without From, the change applies immediately and leaves any plan in place. With From, it
-// replaces the agent's plan. For what happens at Until, see afterAbsence.
+// replaces the agent's plan. For what happens at Until, see presenceAfterAbsence.
 type PutPresence struct {
 	// The id of the agent.
 	Agent store.AgentID `json:"agent" cbor:"1,keyasint"`
@@ -83,12 +83,12 @@ func (c PutPresence) apply(tx *Tx) (store.Result, error) {
 	if !ok {
 		return store.Result{}, store.Reject(store.NotFound, "there is no agent %q", c.Agent)
 	}
-	fromMs, untilMs, err := c.times(tx.NowMs)
+	fromMs, untilMs, err := c.parseTimes(tx.NowMs)
 	if err != nil {
 		return store.Result{}, err
 	}
 
-	deputy, err := deputyNamed(tx.State, agent.Handle, c.Deputy)
+	deputy, err := resolveDeputy(tx.State, agent.Handle, c.Deputy)
 	if err != nil {
 		return store.Result{}, err
 	}
@@ -97,35 +97,35 @@ func (c PutPresence) apply(tx *Tx) (store.Result, error) {
 	status, _ := rotation.ParseStatus(c.Status)
 	leaseMs := int64(store.ValueOr(c.LeaseSeconds, 0)) * 1000
 	if fromMs > 0 {
-		replan(tx, agent, store.Plan{Status: status, Reason: c.Reason, FromMs: fromMs, UntilMs: untilMs, LeaseMs: leaseMs, By: tx.actor, Deputy: deputy})
+		replacePresencePlan(tx, agent, store.Plan{Status: status, Reason: c.Reason, FromMs: fromMs, UntilMs: untilMs, LeaseMs: leaseMs, By: tx.actor, Deputy: deputy})
 		return result, nil
 	}
-	next := store.Presence{Status: status, Reason: c.Reason, By: tx.actor, UntilMs: untilMs, Lease: leaseFrom(tx, leaseMs), Deputy: deputy}
-	next.Before = formerly(tx, agent.Presence, next, false)
+	next := store.Presence{Status: status, Reason: c.Reason, By: tx.actor, UntilMs: untilMs, Lease: newLease(tx, leaseMs), Deputy: deputy}
+	next.Before = statusesToRestore(tx, agent.Presence, next, false)
 	if agent.Presence.Same(next) {
-		prolong(tx, agent)
+		renewLease(tx, agent)
 		return result, nil
 	}
-	become(tx, agent, next, "")
+	setPresence(tx, agent, next, "")
 	return result, nil
 }
 
-// times parses From and Until, and rejects times in the past or too far in the future.
-func (c PutPresence) times(nowMs int64) (fromMs, untilMs int64, err error) {
+// parseTimes parses From and Until, and rejects times in the past or too far in the future.
+func (c PutPresence) parseTimes(nowMs int64) (fromMs, untilMs int64, err error) {
 	fromMs, _ = parseTime(c.From)
 	untilMs, _ = parseTime(c.Until)
 	var check store.Checker
-	checkAhead(&check, "/from", fromMs, nowMs, "the time is in the past; omit it to apply the change now")
-	checkAhead(&check, "/until", untilMs, nowMs, "the time is in the past; omit it if the end is unknown")
+	checkFutureTime(&check, "/from", fromMs, nowMs, "the time is in the past; omit it to apply the change now")
+	checkFutureTime(&check, "/until", untilMs, nowMs, "the time is in the past; omit it if the end is unknown")
 	if fromMs > 0 && untilMs > 0 && untilMs <= fromMs {
 		check.Add("/until", "order", "must be later than from")
 	}
 	return fromMs, untilMs, check.Err()
 }
 
-// checkAhead rejects a time that is too far in the future or, with the message in format, in the
+// checkFutureTime rejects a time that is too far in the future or, with the message in format, in the
 // past. An ms of 0 means no time was given.
-func checkAhead(c *store.Checker, pointer string, ms, nowMs int64, format string, args ...any) {
+func checkFutureTime(c *store.Checker, pointer string, ms, nowMs int64, format string, args ...any) {
 	switch {
 	case ms == 0:
 	case ms <= nowMs:
@@ -135,16 +135,16 @@ func checkAhead(c *store.Checker, pointer string, ms, nowMs int64, format string
 	}
 }
 
-// aheadOfNow parses an optional end time and checks that it is in the future.
-func aheadOfNow(tx *Tx, pointer, text string) (ms int64, err error) {
+// parseFutureTime parses an optional end time and checks that it is in the future.
+func parseFutureTime(tx *Tx, pointer, text string) (ms int64, err error) {
 	ms, _ = parseTime(text)
 	var check store.Checker
-	checkAhead(&check, pointer, ms, tx.NowMs, "the time is in the past; omit it if the end is unknown")
+	checkFutureTime(&check, pointer, ms, tx.NowMs, "the time is in the past; omit it if the end is unknown")
 	return ms, check.Err()
 }
 
-// replan replaces the agent's plan. The zero Plan cancels it.
-func replan(tx *Tx, agent store.Agent, plan store.Plan) {
+// replacePresencePlan replaces the agent's plan. The zero Plan cancels it.
+func replacePresencePlan(tx *Tx, agent store.Agent, plan store.Plan) {
 	event := store.PresencePlanned
 	if plan.FromMs == 0 {
 		event = store.PlanCancelled
@@ -180,7 +180,7 @@ func (c DeletePlan) apply(tx *Tx) (store.Result, error) {
 	case agent.Plan.FromMs == 0:
 		return store.Result{}, store.Reject(store.NotFound, "agent %q has no planned presence change", c.Agent)
 	}
-	replan(tx, agent, store.Plan{})
+	replacePresencePlan(tx, agent, store.Plan{})
 	return store.Result{Subject: store.Subject{Noun: store.NounAgent, Handle: uint64(agent.Handle)}}, nil
 }
 

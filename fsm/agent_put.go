@@ -71,7 +71,7 @@ func (c PutAgent) Check() error {
 	return check.Err()
 }
 
-func (c PutAgent) withoutMinted() Command {
+func (c PutAgent) withoutGenerated() Command {
 	c.SortKey, c.Collation = "", 0
 	return c
 }
@@ -88,7 +88,7 @@ func (c PutAgent) apply(tx *Tx) (store.Result, error) {
 			return store.Result{}, err
 		}
 	}
-	row := c.over(old)
+	row := c.appliedTo(old)
 	if row.Suspended && !old.Suspended && tx.actor == agentPrincipal+string(c.ID) {
 		return store.Result{}, store.Reject(store.NotPermitted, "you cannot suspend yourself; ask another admin")
 	}
@@ -102,21 +102,21 @@ func (c PutAgent) apply(tx *Tx) (store.Result, error) {
 		tx.Agents.Put(row)
 		tx.emit(store.Record{Event: store.AgentChanged, Agent: row.Handle}, nil)
 		if row.Pending != old.Pending || row.Suspended != old.Suspended || row.Limits != old.Limits {
-			rejudgeEverywhere(tx, row, store.AgentChanged)
+			updateEligibilityInAllTeams(tx, row, store.AgentChanged)
 		}
-		attributesChanged(tx, row)
+		serveAfterAttributeChange(tx, row)
 		if known && row.Suspended && !old.Suspended {
-			suspend(tx, row)
+			suspendAgent(tx, row)
 		}
 		if known && !row.Suspended && old.Suspended {
-			reinstate(tx, row.Handle)
+			reinstateAgent(tx, row.Handle)
 		}
 	}
 	return store.Result{Created: !known, Subject: store.Subject{Noun: store.NounAgent, Handle: uint64(row.Handle)}}, nil
 }
 
-// over returns old with the command's values applied.
-func (c PutAgent) over(old store.Agent) store.Agent {
+// appliedTo returns old with the command's values applied.
+func (c PutAgent) appliedTo(old store.Agent) store.Agent {
 	kind, _ := store.NumberOf(store.AgentKindNames, c.Kind)
 	role, _ := store.NumberOf(store.AgentRoleNames, c.Role)
 	row := old

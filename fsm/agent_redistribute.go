@@ -52,23 +52,23 @@ func (c RedistributeAgent) target(s *store.State) Target {
 	return Target{store.NounAgent.String(), string(c.Agent), ok, row.Revision, false}
 }
 
-func (RedistributeAgent) allowed(*Tx, store.Agent) bool { return false }
+func (RedistributeAgent) isAllowed(*Tx, store.Agent) bool { return false }
 
 func (c RedistributeAgent) apply(tx *Tx) (store.Result, error) {
 	agent, ok := tx.Agents.EverByID(c.Agent)
 	if !ok {
 		return store.Result{}, store.Reject(store.NotFound, "there is no agent %q", c.Agent)
 	}
-	to, err := c.succession(tx.State, agent.Handle)
+	to, err := c.resolveSuccessors(tx.State, agent.Handle)
 	if err != nil {
 		return store.Result{}, err
 	}
-	beginSuccession(tx, to, agent.Handle)
+	startRedistribution(tx, to, agent.Handle)
 	return store.Result{Subject: store.Subject{Noun: store.NounAgent, Handle: uint64(agent.Handle)}}, nil
 }
 
-// succession looks up the successors of leaver, and rejects the command if none can own contacts.
-func (c RedistributeAgent) succession(s *store.State, leaver store.AgentHandle) (store.Succession, error) {
+// resolveSuccessors looks up the successors of leaver, and rejects the command if none can own contacts.
+func (c RedistributeAgent) resolveSuccessors(s *store.State, departing store.AgentHandle) (store.Succession, error) {
 	agent, isAgent := s.Agents.ByID(c.ToAgent)
 	team, isTeam := s.Teams.ByID(c.ToTeam)
 	to := store.Succession{Agent: agent.Handle, Team: team.Handle, Keep: c.Conversations == toKeep}
@@ -78,7 +78,7 @@ func (c RedistributeAgent) succession(s *store.State, leaver store.AgentHandle) 
 		return to, store.RejectUnknown("/to_agent", "agent", string(c.ToAgent))
 	case c.ToTeam != "" && !isTeam:
 		return to, store.RejectUnknown("/to_team", "team", string(c.ToTeam))
-	case to.Next(s, leaver) != 0:
+	case to.Next(s, departing) != 0:
 	case isTeam:
 		check.Add("/to_team", "no_successor", "team %q has no other onboarded member who is not a bot; add one, or choose another team", team.ID)
 	default:
@@ -87,33 +87,33 @@ func (c RedistributeAgent) succession(s *store.State, leaver store.AgentHandle) 
 	return to, check.Err()
 }
 
-// beginSuccession starts the redistribution of leaver's work, replacing one that is under way.
-func beginSuccession(tx *Tx, to store.Succession, leaver store.AgentHandle) {
-	tx.emit(store.Record{Event: store.AgentRedistributed, Agent: leaver, Team: to.Team}, nil)
-	beginChore(tx, store.Chore{Kind: store.ChoreRedistribute, Agent: leaver, Because: store.AgentRedistributed, Succession: to})
+// startRedistribution starts the redistribution of leaver's work, replacing one that is under way.
+func startRedistribution(tx *Tx, to store.Succession, departing store.AgentHandle) {
+	tx.emit(store.Record{Event: store.AgentRedistributed, Agent: departing, Team: to.Team}, nil)
+	startJob(tx, store.Chore{Kind: store.ChoreRedistribute, Agent: departing, Because: store.AgentRedistributed, Succession: to})
 }
 
-// redistributeOne runs one step of ChoreRedistribute. Accounts and contacts go first, so that each
+// stepRedistributeJob runs one step of ChoreRedistribute. Accounts and contacts go first, so that each
 // conversation finds its new owner. If every successor has left in the meantime, the remaining
 // accounts and contacts stay.
-func redistributeOne(tx *Tx, chore store.Chore) (more bool) {
-	team, _ := tx.Teams.Get(chore.Succession.Team)
-	chore.Succession.Last = cmp.Or(team.LastSuccessor, chore.Succession.Last)
-	saved, ownsAccount := store.First(tx.Accounts.OwnedBy(chore.Agent))
-	handle, owns := store.First(ContactsOf(tx.State, chore.Agent))
-	if successor := chore.Succession.Next(tx.State, chore.Agent); (owns || ownsAccount) && successor != 0 {
-		if !tx.step() {
+func stepRedistributeJob(tx *Tx, job store.Chore) (more bool) {
+	team, _ := tx.Teams.Get(job.Succession.Team)
+	job.Succession.Last = cmp.Or(team.LastSuccessor, job.Succession.Last)
+	saved, ownsAccount := store.First(tx.Accounts.OwnedBy(job.Agent))
+	handle, owns := store.First(ContactsOf(tx.State, job.Agent))
+	if successor := job.Succession.Next(tx.State, job.Agent); (owns || ownsAccount) && successor != 0 {
+		if !tx.takeStep() {
 			return false
 		}
 		contact, _ := tx.Contacts.Get(handle)
-		if owner := chore.Succession.OfAccount(tx.State, &contact, chore.Agent); owner != 0 && !ownsAccount {
+		if owner := job.Succession.OfAccount(tx.State, &contact, job.Agent); owner != 0 && !ownsAccount {
 			successor = owner
 		} else {
-			chore.Succession.Last = successor
-			noteSuccessor(tx, team, successor)
+			job.Succession.Last = successor
+			recordSuccessor(tx, team, successor)
 		}
-		tx.Chores.Put(chore)
-		actFor(tx, chore)
+		tx.Chores.Put(job)
+		beginJobStep(tx, job)
 		if ownsAccount {
 			account, _ := tx.Accounts.Get(saved)
 			account.Owner = successor
@@ -121,13 +121,13 @@ func redistributeOne(tx *Tx, chore store.Chore) (more bool) {
 			return true
 		}
 		replaceOwner(tx, contact, successor)
-		endLeadOf(tx, handle)
+		closeWaitingLead(tx, handle)
 		return true
 	}
-	c, found := nextOfAgent(tx.Conversations, chore.Agent, chore.Resume)
-	found = found && !chore.Succession.Keep
-	if more = advanceChore(tx, chore, c, found); found && more && c.Assignment.SinceMs <= chore.BegunMs {
-		passToOwner(tx, chore, c)
+	c, found := nextUnclosedOfAgent(tx.Conversations, job.Agent, job.Resume)
+	found = found && !job.Succession.Keep
+	if more = advanceJob(tx, job, c, found); found && more && c.Assignment.SinceMs <= job.BegunMs {
+		assignToOwnerOrRequeue(tx, job, c)
 	}
 	return more
 }
@@ -136,28 +136,28 @@ func redistributeOne(tx *Tx, chore store.Chore) (more bool) {
 // last one ended, so that many leavers with few contacts do not all favour the first member.
 const successorKeptSince = 10
 
-func noteSuccessor(tx *Tx, team store.Team, successor store.AgentHandle) {
+func recordSuccessor(tx *Tx, team store.Team, successor store.AgentHandle) {
 	if team.Handle != 0 && tx.Semantics >= successorKeptSince {
 		team.LastSuccessor = successor
 		tx.Teams.Put(team)
 	}
 }
 
-// passToOwner gives row to its contact's owner, or requeues it if the owner cannot take it now.
-func passToOwner(tx *Tx, c store.Chore, row store.Conversation) {
-	actFor(tx, c)
+// assignToOwnerOrRequeue gives row to its contact's owner, or requeues it if the owner cannot take it now.
+func assignToOwnerOrRequeue(tx *Tx, c store.Chore, row store.Conversation) {
+	beginJobStep(tx, c)
 	tx.subject = row.Handle
 	owner, team := ownerOf(tx.State, store.CustomerOf(tx.State, row)), row.Assignment.Team
 	direct := directAssignment{route: routeOwner, conversation: &row, team: team, agent: owner}
 	succeeds := owner != 0 && owner != c.Agent && row.Status == store.StatusOpen && direct.failedChecks(tx.State)&^(checkPresence|checkLimits) == 0
 	switch {
 	case succeeds && direct.failedChecksInOrder(tx) == 0:
-		giveOwner(tx, &row, team, owner, store.ConversationAssigned)
+		assignRoutedToOwner(tx, &row, team, owner, store.ConversationAssigned)
 	case succeeds && holdForWrapUp(tx, &row, store.Inbox{Team: team}, owner, store.ConversationUnassigned):
 	default:
-		giveUp(tx, &row)
+		unassignFromRemovedAgent(tx, &row)
 	}
-	tx.rearm()
+	tx.finishUnitOfWork()
 	runRules(tx)
 }
 

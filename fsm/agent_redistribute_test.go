@@ -18,13 +18,13 @@ func TestRedistributeInStepsWithinLimits(t *testing.T) {
 		l.accept(OpenConversation{ID: store.ConversationID(fmt.Sprint("c", i)), Inbox: "i", Contact: store.ContactID(fmt.Sprint("p", i))})
 	}
 	l.accept(OpenConversation{ID: "colleague", Inbox: "i", Contact: "p4"}, AssignConversation{Conversation: "colleague", Agent: agentID(1)}, l.limited(0, 1))
-	leaver := l.agent(2)
+	departing := l.agent(2)
 	l.accept(DeleteAgent{ID: agentID(2), ToTeam: "sales"})
-	if !Redistributing(l.state, leaver) {
+	if !Redistributing(l.state, departing) {
 		t.Error("one entry did all the work")
 	}
 	l.finishChores()
-	for agent, want := range map[store.AgentHandle]int{l.agent(0): contacts / 2, l.agent(1): contacts / 2, leaver: 0} {
+	for agent, want := range map[store.AgentHandle]int{l.agent(0): contacts / 2, l.agent(1): contacts / 2, departing: 0} {
 		if got := len(slices.Collect(ContactsOf(l.state, agent))); got != want {
 			t.Errorf("agent %d owns %d contacts, want %d", agent, got, want)
 		}

@@ -5,17 +5,17 @@ import "github.com/rondohq/rondo/fsm/store"
 // Invariant: a suspended agent cannot act, has no session and is never assigned a conversation.
 // Their password, tokens, contacts and memberships are kept, and count again once they are reinstated.
 
-// suspend takes an agent whose row has just been marked as suspended off duty.
-func suspend(tx *Tx, agent store.Agent) {
+// suspendAgent takes an agent whose row has just been marked as suspended off duty.
+func suspendAgent(tx *Tx, agent store.Agent) {
 	if endSessions(tx, agent.Handle) {
 		tx.emit(store.Record{Event: store.SignedOut, Agent: agent.Handle}, nil)
 	}
 	_, _ = ReleaseAgent{Agent: agent.ID, To: toRequeue}.apply(tx) // it only rejects an unknown agent
 }
 
-// reinstate makes the presence of an agent whose suspension has just ended follow their shifts again.
-func reinstate(tx *Tx, handle store.AgentHandle) {
-	if follows, on := shiftsOf(tx.State, handle); follows {
+// reinstateAgent makes the presence of an agent whose suspension has just ended follow their shifts again.
+func reinstateAgent(tx *Tx, handle store.AgentHandle) {
+	if follows, on := shiftStatus(tx.State, handle); follows {
 		agent, _ := tx.Agents.Get(handle)
 		setShiftPresence(tx, agent, on, on)
 	}
@@ -27,25 +27,25 @@ func isSuspended(s *store.State, id store.AgentID) bool {
 	return agent.Suspended
 }
 
-// takesConversations reports whether an agent is neither removed nor suspended.
-func takesConversations(s *store.State, handle store.AgentHandle) bool {
+// isActiveAgent reports whether an agent is neither removed nor suspended.
+func isActiveAgent(s *store.State, handle store.AgentHandle) bool {
 	agent, there := s.Agents.Shown(handle)
 	return there && !agent.Suspended
 }
 
-// refuseSuspendedCaller rejects a request that acts as a suspended agent, or uses their token.
-func refuseSuspendedCaller(s *store.State, actor string, token store.Token) *store.Rejection {
+// rejectSuspendedCaller rejects a request that acts as a suspended agent, or uses their token.
+func rejectSuspendedCaller(s *store.State, actor string, token store.Token) *store.Rejection {
 	agent, _ := actingAgent(s, actor)
 	if !agent.Suspended {
 		agent, _ = s.Agents.Get(token.Agent)
 	}
 	if agent.Suspended {
-		return rejectSuspended(store.NotPermitted, agent)
+		return suspendedRejection(store.NotPermitted, agent)
 	}
 	return nil
 }
 
-func rejectSuspended(reason store.Reason, agent store.Agent) *store.Rejection {
+func suspendedRejection(reason store.Reason, agent store.Agent) *store.Rejection {
 	return store.Reject(reason, "agent %q is suspended; ask an admin to reinstate the agent", agent.ID)
 }
 

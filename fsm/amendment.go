@@ -21,18 +21,18 @@ func AmendmentOf(id string, body []byte, revision uint64) *Amendment {
 	return &Amendment{store.HashOf(append(append([]byte(id), 0), body...)), revision}
 }
 
-// request returns the bytes that, with the kind, distinguish amendments under one idempotency
+// requestBytes returns the bytes that, with the kind, distinguish amendments under one idempotency
 // key. They cannot collide with a command body, which is a CBOR map.
-func (a *Amendment) request() []byte { return append([]byte("amendment"), a.Asked[:]...) }
+func (a *Amendment) requestBytes() []byte { return append([]byte("amendment"), a.Asked[:]...) }
 
-// outdated reports whether c's target has changed since the body was built. An amended command
+// isOutdated reports whether c's target has changed since the body was built. An amended command
 // without a single target is always outdated.
-func (a *Amendment) outdated(s *store.State, c Command) bool {
+func (a *Amendment) isOutdated(s *store.State, c Command) bool {
 	if a == nil {
 		return false
 	}
 	if several, ok := c.(MakeChanges); ok {
-		return several.outdated(s)
+		return several.isOutdated(s)
 	}
 	targeted, ok := c.(Targeted)
 	if !ok {

@@ -6,19 +6,19 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-func (a InboxAssignment) answering() store.Answering {
+func (a InboxAssignment) answeringSettings() store.Answering {
 	to, _ := store.NumberOf(store.RepliesGoTo, a.ReplyGoesTo)
 	return store.Answering{OnlyAnswers: a.AnsweringTakes != nil && !*a.AnsweringTakes, ReplyGoesTo: store.ReplyGoesTo(to)}
 }
 
-// takeByAnswer assigns c to the agent who just replied, if c is unassigned. A snoozed
+// assignToReplier assigns c to the agent who just replied, if c is unassigned. A snoozed
 // conversation stays snoozed. The message has already been sent, so nothing is rejected: if the
 // agent may not take c, it stays unassigned, with a warning where that is surprising.
-func takeByAnswer(tx *Tx, c *store.Conversation) store.Warnings {
+func assignToReplier(tx *Tx, c *store.Conversation) store.Warnings {
 	inbox, _ := tx.Inboxes.Get(c.Inbox)
 	by, known := actingAgent(tx.State, tx.actor)
 	free := c.Assignment.State != store.StateAssigned && c.Assignment.State != store.StateOutbound && c.Status != store.StatusClosed && !c.Lead
-	if tx.Semantics < 3 || !known || !free || inbox.Rules.OnlyAnswers || !takesByActing(tx.State, *c, by) {
+	if tx.Semantics < 3 || !known || !free || inbox.Rules.OnlyAnswers || !isAssignedByActing(tx.State, *c, by) {
 		return 0
 	}
 	if failed := failedClaimChecks(tx.State, *c, by); failed&checkQuota != 0 || failed != 0 && c.Status != store.StatusSnoozed {
@@ -26,31 +26,31 @@ func takeByAnswer(tx *Tx, c *store.Conversation) store.Warnings {
 	}
 	tx.message, tx.notes = message{}, append(tx.notes, store.HasAnswered)
 	if c.Status == store.StatusSnoozed {
-		giveAsleep(tx, c, by)
+		assignSnoozed(tx, c, by)
 	} else {
-		take(tx, c, by, store.DecidedClaim)
+		assignManually(tx, c, by, store.DecidedClaim)
 	}
-	return warnOfAssignee(tx, *c, by)
+	return assigneeWarnings(tx, *c, by)
 }
 
-// giveAsleep assigns a snoozed conversation without waking it.
-func giveAsleep(tx *Tx, c *store.Conversation, agent store.Agent) {
-	give(tx, c, store.Assignment{State: store.StateAssigned, SinceMs: tx.NowMs, Team: c.Assignment.Team, Assignee: agent.Handle, Individual: true},
+// assignSnoozed assigns a snoozed conversation without waking it.
+func assignSnoozed(tx *Tx, c *store.Conversation, agent store.Agent) {
+	setAssignment(tx, c, store.Assignment{State: store.StateAssigned, SinceMs: tx.NowMs, Team: c.Assignment.Team, Assignee: agent.Handle, Individual: true},
 		store.Decision{Kind: store.DecidedClaim, Trigger: store.ConversationAssigned, Before: c.Assignment.Assignee}, store.ConversationAssigned)
 }
 
-// takesByActing reports whether acting on the unassigned conversation c assigns it to by. The
+// isAssignedByActing reports whether acting on the unassigned conversation c assigns it to by. The
 // agent must have access, and must not be a bot, or a supervisor or admin who is not a member.
-func takesByActing(s *store.State, c store.Conversation, by store.Agent) bool {
+func isAssignedByActing(s *store.State, c store.Conversation, by store.Agent) bool {
 	inbox, _ := s.Inboxes.Get(c.Inbox)
 	team, _ := s.Teams.Get(c.Assignment.Team)
 	return !by.Removed && !by.Suspended && by.Kind != store.Bot && failedClaimChecks(s, c, by)&checkAccessList == 0 &&
-		(by.Role == store.RoleAgent && !slices.Contains(team.Supervisors, by.Handle) || belongs(s, inbox, team, by.Handle))
+		(by.Role == store.RoleAgent && !slices.Contains(team.Supervisors, by.Handle) || belongsToTeamOrInbox(s, inbox, team, by.Handle))
 }
 
-// belongs reports whether the agent is a member of team or, if there is no team, is allowed by
+// belongsToTeamOrInbox reports whether the agent is a member of team or, if there is no team, is allowed by
 // the inbox's lists.
-func belongs(s *store.State, inbox store.Inbox, team store.Team, agent store.AgentHandle) bool {
+func belongsToTeamOrInbox(s *store.State, inbox store.Inbox, team store.Team, agent store.AgentHandle) bool {
 	if team.Handle == 0 {
 		return store.InboxAllowsAgent(s, inbox, agent)
 	}
@@ -58,52 +58,52 @@ func belongs(s *store.State, inbox store.Inbox, team store.Team, agent store.Age
 	return member
 }
 
-// toReopener assigns a closed conversation to the agent who reopens it. It is used when the
+// tryReopener assigns a closed conversation to the agent who reopens it. It is used when the
 // previous assignee is unavailable.
-func toReopener(tx *Tx, c *store.Conversation) bool {
+func tryReopener(tx *Tx, c *store.Conversation) bool {
 	by, known := actingAgent(tx.State, tx.actor)
-	if tx.Semantics < 3 || !tx.reopens || !known || !takesByActing(tx.State, *c, by) || failedClaimChecks(tx.State, *c, by) != 0 {
+	if tx.Semantics < 3 || !tx.reopens || !known || !isAssignedByActing(tx.State, *c, by) || failedClaimChecks(tx.State, *c, by) != 0 {
 		return false
 	}
-	if reopenerBarred(tx, *c, by.Handle) || tx.Semantics >= 6 && reopensUnassigned(tx.State, c) {
+	if isReopenerBarred(tx, *c, by.Handle) || tx.Semantics >= 6 && reopensUnassigned(tx.State, c) {
 		return false
 	}
 	next := store.Assignment{State: store.StateAssigned, SinceMs: tx.NowMs, Team: c.Assignment.Team, Assignee: by.Handle, Individual: true}
-	give(tx, c, next, store.Decision{Kind: store.DecidedClaim, Trigger: store.ConversationReopened, Before: c.Assignment.Assignee, Notes: []store.Note{store.HasReopened}}, store.ConversationReopened)
+	setAssignment(tx, c, next, store.Decision{Kind: store.DecidedClaim, Trigger: store.ConversationReopened, Before: c.Assignment.Assignee, Notes: []store.Note{store.HasReopened}}, store.ConversationReopened)
 	return true
 }
 
-// reopenerBarred reports whether agent is the actor who reopens c, and the inbox's reassign
+// isReopenerBarred reports whether agent is the actor who reopens c, and the inbox's reassign
 // setting forbids them to take c from its previous assignee.
-func reopenerBarred(tx *Tx, c store.Conversation, agent store.AgentHandle) bool {
+func isReopenerBarred(tx *Tx, c store.Conversation, agent store.AgentHandle) bool {
 	if by, known := actingAgent(tx.State, tx.actor); !known || by.Handle != agent {
 		return false
 	}
 	if rec, ok := store.NewestDecision(tx.State, c); ok && rec.Decision.Cause == store.CauseClosed {
 		c.Assignment.Assignee = rec.Decision.Before // so that unassign_on_close is no way around the setting
 	}
-	return barred(tx, c, agent)
+	return isReassignmentBarred(tx, c, agent)
 }
 
 // reopensUnassigned reports whether c's team unassigns on close and c is not assigned
 // automatically. Such a team wants reopened conversations to be claimed, whoever reopens them.
 func reopensUnassigned(s *store.State, c *store.Conversation) bool {
 	team, _ := s.Teams.Get(c.Assignment.Team)
-	_, named := namedTeam(s, *c)
+	_, named := explicitTeam(s, *c)
 	return team.UnassignOnClose && (team.ByHand || !named && servingInbox(s, *c).Mode == store.ModeManual)
 }
 
-// begunBy records the actor as the first writer of an outbound conversation. The agent who
+// recordFirstWriter records the actor as the first writer of an outbound conversation. The agent who
 // opened it counts until someone writes.
-func begunBy(tx *Tx, c *store.Conversation) {
+func recordFirstWriter(tx *Tx, c *store.Conversation) {
 	if by, known := actingAgent(tx.State, tx.actor); tx.Semantics >= 3 && known && !by.Removed && by.Kind != store.Bot {
 		c.Writer = by.Handle
 	}
 }
 
-// toWriter assigns the reply to an outbound conversation to its first writer, if the inbox is
+// tryFirstWriter assigns the reply to an outbound conversation to its first writer, if the inbox is
 // set to do so and the writer is eligible. It is tried only once.
-func toWriter(tx *Tx, c *store.Conversation, inbox store.Inbox, event store.Event) bool {
+func tryFirstWriter(tx *Tx, c *store.Conversation, inbox store.Inbox, event store.Event) bool {
 	writer := c.Writer
 	if writer == 0 || inbox.Rules.ReplyGoesTo != store.ReplyToWriter {
 		return false
@@ -114,7 +114,7 @@ func toWriter(tx *Tx, c *store.Conversation, inbox store.Inbox, event store.Even
 		tx.notes = append(tx.notes, store.WriterAbsent)
 		return false
 	}
-	give(tx, c, store.Assignment{State: store.StateAssigned, SinceMs: tx.NowMs, Team: inbox.Team, Assignee: writer},
+	setAssignment(tx, c, store.Assignment{State: store.StateAssigned, SinceMs: tx.NowMs, Team: inbox.Team, Assignee: writer},
 		store.Decision{Kind: store.DecidedWriter, Trigger: event, Before: c.Assignment.Assignee}, event)
 	return true
 }

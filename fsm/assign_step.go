@@ -12,89 +12,89 @@ import (
 
 // runAssignStep implements act. If the run has no conversation, the step opens a lead for the contact, and
 // the lead's assignee becomes the contact's owner.
-func runAssignStep(tx *Tx, co *execution, in store.Instruction) error {
+func runAssignStep(tx *Tx, exec *ruleExecution, in store.Instruction) error {
 	a := in.Step.Assign
-	c, ok := co.conversation(tx)
+	c, ok := exec.conversation(tx)
 	if !ok {
-		return runAssignStepForContact(tx, a, co, in)
+		return runAssignStepForContact(tx, a, exec, in)
 	}
-	adoptLead(tx, co, &c)
-	tx.subject, tx.because = c.Handle, co.run.Because
+	adoptLead(tx, exec, &c)
+	tx.subject, tx.triggerOverride = c.Handle, exec.run.Because
 	switch {
-	case co.about.named && !a.Nobody: // an explicit team or inbox takes precedence over rules
+	case exec.trigger.named && !a.Nobody: // an explicit team or inbox takes precedence over rules
 		return nil
-	case announcesAgain(co, &c) && !a.Nobody:
+	case isRepeatedFormLead(exec, &c) && !a.Nobody:
 		return nil
 	case c.Status == store.StatusClosed && a.Nobody:
-		letGoClosed(tx, &c)
+		unassignClosed(tx, &c)
 		return nil
 	case c.Status == store.StatusClosed, c.Status == store.StatusPending: // must be reopened or handed off first
-		return otherwise(co, in, "conversation %q is %s", c.ID, c.Status)
-	case c.LeftToRule() && !evenIfOwned(tx.State, co) && ownersFirst(tx, &c):
+		return runOtherwiseOrFail(exec, in, "conversation %q is %s", c.ID, c.Status)
+	case c.LeftToRule() && !overridesOwner(tx.State, exec) && tryOwnersBeforeRule(tx, &c):
 		return nil
-	case c.Assignment.Cause == store.CauseNoRule && !a.Nobody && !evenIfOwned(tx.State, co):
+	case c.Assignment.Cause == store.CauseNoRule && !a.Nobody && !overridesOwner(tx.State, exec):
 		team, _ := tx.Teams.ByID(a.Team)
-		if leadToOwners(tx, &c, cmp.Or(team.Handle, c.Assignment.Team), co.about.inbox, store.ConversationAssigned) {
+		if tryOwnersForLead(tx, &c, cmp.Or(team.Handle, c.Assignment.Team), exec.trigger.inbox, store.ConversationAssigned) {
 			return nil
 		}
 	}
-	return applyAssignStep(tx, a, co, in, &c, store.ConversationAssigned)
+	return applyAssignStep(tx, a, exec, in, &c, store.ConversationAssigned)
 }
 
-// otherwise continues with the step's otherwise branch, or fails the step if it has none.
-func otherwise(co *execution, in store.Instruction, format string, args ...any) error {
+// runOtherwiseOrFail continues with the step's otherwise branch, or fails the step if it has none.
+func runOtherwiseOrFail(exec *ruleExecution, in store.Instruction, format string, args ...any) error {
 	if in.Otherwise == in.Next {
 		return store.Reject(store.NotFound, format, args...)
 	}
-	co.at = in.Otherwise
+	exec.at = in.Otherwise
 	return nil
 }
 
-// evenIfOwned reports whether the run's assignments take precedence over the contact's owner.
-func evenIfOwned(s *store.State, co *execution) bool {
-	if edition, kept := s.Editions.Get(store.EditionKey{Rule: co.run.Rule, Edition: co.run.Edition}); kept {
+// overridesOwner reports whether the run's assignments take precedence over the contact's owner.
+func overridesOwner(s *store.State, exec *ruleExecution) bool {
+	if edition, kept := s.Editions.Get(store.EditionKey{Rule: exec.run.Rule, Edition: exec.run.Edition}); kept {
 		return edition.Body.EvenIfOwned
 	}
-	return co.rule.Live != nil && co.rule.Live.EvenIfOwned
+	return exec.rule.Live != nil && exec.rule.Live.EvenIfOwned
 }
 
-// ownersFirst routes a conversation that was left to a rule to the owner of the contact or of
+// tryOwnersBeforeRule routes a conversation that was left to a rule to the owner of the contact or of
 // their account, as if there were no rule.
-func ownersFirst(tx *Tx, c *store.Conversation) bool {
+func tryOwnersBeforeRule(tx *Tx, c *store.Conversation) bool {
 	owner := ownerOf(tx.State, store.CustomerOf(tx.State, *c))
 	inbox, _ := tx.Inboxes.Get(c.Inbox)
-	return owner != 0 && toOwner(tx, c, inbox, owner, store.ConversationAssigned) || toAccountOwner(tx, c, inbox, store.ConversationAssigned)
+	return owner != 0 && tryContactOwner(tx, c, inbox, owner, store.ConversationAssigned) || tryAccountOwner(tx, c, inbox, store.ConversationAssigned)
 }
 
 // applyAssignStep applies the step to c, which is open, snoozed or a lead that is not stored yet.
-func applyAssignStep(tx *Tx, a *store.AssignStep, co *execution, in store.Instruction, c *store.Conversation, event store.Event) error {
+func applyAssignStep(tx *Tx, a *store.AssignStep, exec *ruleExecution, in store.Instruction, c *store.Conversation, event store.Event) error {
 	switch {
 	case a.Nobody:
-		letGoHeld(tx, c)
+		unassignAndHold(tx, c)
 		return nil
 	case a.Team != "":
 		team, ok := tx.Teams.ByID(a.Team)
 		if !ok {
-			return otherwise(co, in, "there is no team %q", a.Team)
+			return runOtherwiseOrFail(exec, in, "there is no team %q", a.Team)
 		}
 		if !assignStepAllowsTeam(a, tx.State, *c, team) {
-			return otherwise(co, in, "no one in team %q can take the conversation", a.Team)
+			return runOtherwiseOrFail(exec, in, "no one in team %q can take the conversation", a.Team)
 		}
 		assignStepToTeam(tx, a, c, team, event)
-		awaitAssignment(tx, a, co, in, c.Handle)
+		awaitAssignment(tx, a, exec, in, c.Handle)
 		return nil
 	default:
 		agent, kind := a.Target(tx.State, *c)
 		var notes []store.Note
-		if !worksOn(*c, agent) {
+		if !isAlreadyAssignedTo(*c, agent) {
 			var handle store.AgentHandle
-			handle, notes = standIn(tx, c, agent.Handle)
+			handle, notes = agentOrDeputy(tx, c, agent.Handle)
 			agent, _ = tx.Agents.Get(handle)
 		}
-		if !assignStepAllowsAgent(tx, a, *c, agent) || yieldSlots(tx, c.Assignment.Team, c, agent.Handle) && !assignStepAllowsAgent(tx, a, *c, agent) {
-			return otherwise(co, in, "the named agent cannot take the conversation")
+		if !assignStepAllowsAgent(tx, a, *c, agent) || yieldToHeldBack(tx, c.Assignment.Team, c, agent.Handle) && !assignStepAllowsAgent(tx, a, *c, agent) {
+			return runOtherwiseOrFail(exec, in, "the named agent cannot take the conversation")
 		}
-		giveTo(tx, c, agent, store.Decision{Kind: kind, Notes: notes}, event)
+		assignWithoutTurn(tx, c, agent, store.Decision{Kind: kind, Notes: notes}, event)
 		return nil
 	}
 }
@@ -110,17 +110,17 @@ func assignStepAllowsAgent(tx *Tx, a *store.AssignStep, c store.Conversation, ag
 	return agent.Handle != 0 && direct.failedChecks(tx.State) == 0 && (a.FewerThan == 0 || holds || tx.Conversations.Load.Of(agent.Handle) < a.FewerThan)
 }
 
-// giveTo assigns c to the agent without a turn. If the agent already has c, it records no
+// assignWithoutTurn assigns c to the agent without a turn. If the agent already has c, it records no
 // decision.
-func giveTo(tx *Tx, c *store.Conversation, agent store.Agent, d store.Decision, event store.Event) {
-	if worksOn(*c, agent) {
+func assignWithoutTurn(tx *Tx, c *store.Conversation, agent store.Agent, d store.Decision, event store.Event) {
+	if isAlreadyAssignedTo(*c, agent) {
 		return
 	}
 	team, _ := tx.Teams.Get(c.Assignment.Team)
 	d.Trigger, d.Before = event, c.Assignment.Assignee
-	leave(tx, c, team)
-	bringIn(tx, c, agent)
-	give(tx, c,
+	removeFromQueue(tx, c, team)
+	openForAssignee(tx, c, agent)
+	setAssignment(tx, c,
 		store.Assignment{State: store.StateAssigned, SinceMs: tx.NowMs, Team: c.Assignment.Team, Assignee: agent.Handle}, d, event)
 }
 
@@ -131,16 +131,16 @@ func assignStepAllowsTeam(a *store.AssignStep, s *store.State, c store.Conversat
 	if !a.OnlyAvailable && len(a.Otherwise) == 0 {
 		return true
 	}
-	narrow(s, &c, a, team)
+	recordStepConstraints(s, &c, a, team)
 	c.Assignment.Team = team.Handle
 	if a.OnlyAvailable {
 		if !c.Assignment.Queued() {
 			c.Relaxed = nil // it would start a new wait
 		}
-		return !team.Rotation.Excludes(c) && choose(s, team, &c).Found
+		return !team.Rotation.Excludes(c) && pickNext(s, team, &c).Found
 	}
 	c.Relaxed = &store.Relaxation{Seconds: store.MaxRelaxSeconds}
-	demand := demandOf(s, &c)
+	demand := criteriaOf(s, &c)
 	for m := range s.Members.From(store.MemberKey{Team: team.Handle}) {
 		if m.Team != team.Handle {
 			return false
@@ -156,52 +156,52 @@ func assignStepAllowsTeam(a *store.AssignStep, s *store.State, c store.Conversat
 // already queued keeps its age.
 func assignStepToTeam(tx *Tx, a *store.AssignStep, c *store.Conversation, team store.Team, event store.Event) {
 	was, next := c.Assignment, *c
-	narrow(tx.State, &next, a, team)
+	recordStepConstraints(tx.State, &next, a, team)
 	if was.Queued() && was.Team == team.Handle && store.OverrideOf(c) == store.OverrideOf(&next) && store.SameRow(store.StatedRequirement(c), store.StatedRequirement(&next)) {
 		tx.Conversations.Put(next) // keeps its position in the queue
 		return
 	}
 	from, _ := tx.Teams.Get(was.Team)
-	leave(tx, c, from)
+	removeFromQueue(tx, c, from)
 	unsnooze(tx, &next)
 	next.Assignment = c.Assignment
 	*c = next
-	avoid(tx.State, c, cmp.Or(was.Assignee, was.Offered))
-	arrive(tx, c, transferredTo(tx, was, team.Handle), event)
+	avoidAgent(tx.State, c, cmp.Or(was.Assignee, was.Offered))
+	routeToTeamAt(tx, c, assignmentAfterTransfer(tx, was, team.Handle), event)
 }
 
 // awaitAssignment suspends the run until the conversation is assigned, if the step sets WithinSeconds.
 // The run stays at this step, which determines what happens next.
-func awaitAssignment(tx *Tx, a *store.AssignStep, co *execution, in store.Instruction, handle store.ConversationHandle) {
+func awaitAssignment(tx *Tx, a *store.AssignStep, exec *ruleExecution, in store.Instruction, handle store.ConversationHandle) {
 	c, _ := tx.Conversations.Get(handle)
 	if a.WithinSeconds > 0 && c.Status != store.StatusClosed && c.Holder() == 0 {
-		co.at = in.Number
-		co.pending = &store.Pending{For: store.PendingAssignment, DueMs: tx.NowMs + int64(a.WithinSeconds)*1000}
+		exec.at = in.Number
+		exec.pending = &store.Pending{For: store.PendingAssignment, DueMs: tx.NowMs + int64(a.WithinSeconds)*1000}
 	}
 }
 
-// letGoHeld unassigns c and puts it on hold until it is claimed or assigned. Because no person
+// unassignAndHold unassigns c and puts it on hold until it is claimed or assigned. Because no person
 // made this decision, a rule may also assign it.
-func letGoHeld(tx *Tx, c *store.Conversation) {
+func unassignAndHold(tx *Tx, c *store.Conversation) {
 	if c.Assignment.State == store.StateHeld {
 		return
 	}
 	team, _ := tx.Teams.Get(c.Assignment.Team)
 	before := c.Assignment.Assignee
-	avoid(tx.State, c, c.Assignment.Offered)
-	leave(tx, c, team)
-	give(tx, c,
+	avoidAgent(tx.State, c, c.Assignment.Offered)
+	removeFromQueue(tx, c, team)
+	setAssignment(tx, c,
 		store.Assignment{State: store.StateHeld, Cause: store.CauseUnassigned, SinceMs: tx.NowMs, Team: c.Assignment.Team},
 		store.Decision{Kind: store.DecidedUnassign, Trigger: store.ConversationUnassigned, Before: before, Cause: store.CauseUnassigned},
 		store.ConversationUnassigned)
 }
 
-// letGoClosed unassigns a closed conversation.
-func letGoClosed(tx *Tx, c *store.Conversation) {
+// unassignClosed unassigns a closed conversation.
+func unassignClosed(tx *Tx, c *store.Conversation) {
 	if c.Assignment.Assignee == 0 {
 		return
 	}
-	give(tx, c, store.Assignment{Cause: store.CauseClosed, SinceMs: tx.NowMs, Team: c.Assignment.Team},
+	setAssignment(tx, c, store.Assignment{Cause: store.CauseClosed, SinceMs: tx.NowMs, Team: c.Assignment.Team},
 		store.Decision{Kind: store.DecidedUnassign, Trigger: store.ConversationUnassigned, Before: c.Assignment.Assignee, Cause: store.CauseClosed},
 		store.ConversationUnassigned)
 }

@@ -6,7 +6,7 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-func render(template string, g store.TemplateRows) string {
+func renderTemplate(template string, g store.TemplateRows) string {
 	var text strings.Builder
 	for rest, more := template, true; more; {
 		before, name, otherwise, after, found, whole := store.NextField(rest)
@@ -41,13 +41,13 @@ func AssignmentMessage(s *store.State, rec store.Record) (string, bool) {
 	g.Agent, _ = s.Agents.Get(rec.Agent)
 	g.Inbox, _ = s.Inboxes.Get(rec.Inbox)
 	g.Conversation, _ = store.EverConversation(s, rec.Conversation)
-	return render(template, g), true
+	return renderTemplate(template, g), true
 }
 
-// greet is called for every record about a conversation. It emits AssignmentMessageDue if the
+// emitAssignmentMessage is called for every record about a conversation. It emits AssignmentMessageDue if the
 // record assigns an agent whom the customer has not been told about and the team has a template.
 // The caller stores the conversation.
-func greet(tx *Tx, rec *store.Record, about *store.Conversation) {
+func emitAssignmentMessage(tx *Tx, rec *store.Record, about *store.Conversation) {
 	if rec.Decision == nil || about.Holder() == 0 || about.Holder() == about.Greeted ||
 		about.Lead || about.Status == store.StatusPending || about.Status == store.StatusClosed {
 		return

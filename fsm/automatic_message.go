@@ -6,8 +6,8 @@ import "github.com/rondohq/rondo/fsm/store"
 // bounce. It is recorded and has no other effect: it never opens, wakes or reopens a
 // conversation, does not count as a reply, and needs none.
 
-// addAutomatic records an automatic message in c, whatever c's status.
-func addAutomatic(tx *Tx, c *store.Conversation, inbound bool) {
+// addAutomaticMessage records an automatic message in c, whatever c's status.
+func addAutomaticMessage(tx *Tx, c *store.Conversation, inbound bool) {
 	event := store.MessageSent
 	if inbound {
 		event = store.MessageReceived
@@ -18,9 +18,9 @@ func addAutomatic(tx *Tx, c *store.Conversation, inbound bool) {
 	tx.Conversations.Put(*c)
 }
 
-// note records an automatic message in the contact's latest conversation in the inbox. If there
+// applyAutomatic records an automatic message in the contact's latest conversation in the inbox. If there
 // is none, the message is dropped with a warning.
-func (c ReceiveMessage) note(tx *Tx, inbox store.Inbox) store.Result {
+func (c ReceiveMessage) applyAutomatic(tx *Tx, inbox store.Inbox) store.Result {
 	party := c.From
 	if c.To != nil {
 		party = *c.To
@@ -30,6 +30,6 @@ func (c ReceiveMessage) note(tx *Tx, inbox store.Inbox) store.Result {
 	if contact.Handle == 0 || !found {
 		return store.Result{Subject: store.Subject{Noun: store.NounContact, Handle: uint64(contact.Handle)}, Warnings: store.WarnAutomatic}
 	}
-	addAutomatic(tx, &row, c.To == nil)
-	return tx.accept(false)
+	addAutomaticMessage(tx, &row, c.To == nil)
+	return tx.conversationResult(false)
 }

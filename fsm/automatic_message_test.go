@@ -88,9 +88,9 @@ func TestToldOfNewWork(t *testing.T) {
 	}
 	for i, want := range []int{1, 1, 0, 0} {
 		agent, _ := l.state.Agents.ByID(agentID(i))
-		told := slices.DeleteFunc(slices.Collect(l.state.Notifications.Of(agent.Handle)), func(n store.Notification) bool { return n.Kind != store.NoticeWork })
-		if len(told) != want {
-			t.Errorf("agent %d was told %d times, want %d", i, len(told), want)
+		notified := slices.DeleteFunc(slices.Collect(l.state.Notifications.Of(agent.Handle)), func(n store.Notification) bool { return n.Kind != store.NoticeWork })
+		if len(notified) != want {
+			t.Errorf("agent %d was told %d times, want %d", i, len(notified), want)
 		}
 	}
 }

@@ -20,26 +20,26 @@ import (
 // checkable from the oldest retained one.
 const baselinesRetained = 8
 
-var baselineChore = store.Chore{Kind: store.ChoreBaseline}
+var baselineJob = store.Chore{Kind: store.ChoreBaseline}
 
-// beginBaseline starts a baseline.
-func beginBaseline(tx *Tx) {
+// startBaseline starts a baseline.
+func startBaseline(tx *Tx) {
 	tx.Baseline = store.BaselineProgress{}
-	beginChore(tx, baselineChore)
+	startJob(tx, baselineJob)
 }
 
-// renewBaseline starts a baseline if one is due, and writes its first part ahead of the entry's
+// startBaselineIfDue starts a baseline if one is due, and writes its first part ahead of the entry's
 // commands. Only entries with commands call it, so that an idle cluster's history can expire.
-func renewBaseline(tx *Tx) {
-	if tx.Semantics >= 7 && baselineDue(tx.State) && tx.Chores.Find(baselineChore.Key()) == nil {
-		beginBaseline(tx)
-		continueBaseline(tx, baselineChore)
+func startBaselineIfDue(tx *Tx) {
+	if tx.Semantics >= 7 && isBaselineDue(tx.State) && tx.Chores.Find(baselineJob.Key()) == nil {
+		startBaseline(tx)
+		stepBaselineJob(tx, baselineJob)
 	}
 }
 
-// baselineDue reports whether the history has aged or grown by its share since the newest baseline,
+// isBaselineDue reports whether the history has aged or grown by its share since the newest baseline,
 // or since the cluster was created.
-func baselineDue(s *store.State) bool {
+func isBaselineDue(s *store.State) bool {
 	last, lifeMs := s.Baseline, int64(s.Settings.History.Days)*store.DayMs
 	if last.EndedMs == 0 && !s.Forgotten.Any() {
 		last.EndedMs = s.Records.Kept(0).FirstMs

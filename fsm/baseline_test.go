@@ -61,7 +61,7 @@ func TestBaselineLeavesOutOversizedTeamState(t *testing.T) {
 	for i := range 30 {
 		m, _ := l.state.Members.Of(l.team("t"), l.agent(i))
 		for range MaxRateLimit {
-			m.Given = givenAlso(m.Given, l.nowMs)
+			m.Given = withAssignmentTime(m.Given, l.nowMs)
 		}
 		l.state.Members.Put(m)
 	}

@@ -25,12 +25,12 @@ const (
 // than room bytes. They return the handle at which to continue, or 0 at the end, and the size of what
 // they added.
 var baselineStages = [...]func(tx *Tx, b *store.Baseline, from uint64, room int) (next uint64, size int){
-	listGroup, listInbox, listAgent, listConversations, listTeam,
+	addGroupToBaseline, addInboxToBaseline, addAgentToBaseline, addConversationsToBaseline, addTeamToBaseline,
 }
 
-// continueBaseline writes one part of the baseline, and leaves the next to a later entry.
-func continueBaseline(tx *Tx, chore store.Chore) (more bool) {
-	if !tx.step() {
+// stepBaselineJob writes one part of the baseline, and leaves the next to a later entry.
+func stepBaselineJob(tx *Tx, job store.Chore) (more bool) {
+	if !tx.takeStep() {
 		return false
 	}
 	at := &tx.Baseline
@@ -42,41 +42,41 @@ func continueBaseline(tx *Tx, chore store.Chore) (more bool) {
 		}
 		part.Last = int(at.Stage) == len(baselineStages)
 	}
-	tx.asTimer()
+	tx.beginTimerWork()
 	tx.emit(store.Record{Event: store.RoutingBaseline, Baseline: part}, nil)
 	if part.Last {
 		*at = store.BaselineProgress{EndedMs: tx.NowMs, Segment: newestSegment(tx.State)}
-		tx.Chores.Delete(chore)
+		tx.Chores.Delete(job)
 	}
 	return part.Last
 }
 
-func listGroup(tx *Tx, b *store.Baseline, from uint64, _ int) (next uint64, size int) {
+func addGroupToBaseline(tx *Tx, b *store.Baseline, from uint64, _ int) (next uint64, size int) {
 	row, ok := store.First(tx.Groups.From(store.GroupHandle(from)))
 	if !ok {
 		return 0, 0
 	}
-	keepFirst(tx, store.Subject{Noun: store.NounGroup, Handle: uint64(row.Handle)}, row.Revision)
+	saveInitialRevision(tx, store.Subject{Noun: store.NounGroup, Handle: uint64(row.Handle)}, row.Revision)
 	b.Groups = append(b.Groups, row.Handle)
 	return uint64(row.Handle) + 1, configurationBytes + listedBytes*len(row.Members)
 }
 
-func listInbox(tx *Tx, b *store.Baseline, from uint64, _ int) (next uint64, size int) {
+func addInboxToBaseline(tx *Tx, b *store.Baseline, from uint64, _ int) (next uint64, size int) {
 	row, ok := store.First(tx.Inboxes.From(store.InboxHandle(from)))
 	if !ok {
 		return 0, 0
 	}
-	keepFirst(tx, store.Subject{Noun: store.NounInbox, Handle: uint64(row.Handle)}, row.Revision)
+	saveInitialRevision(tx, store.Subject{Noun: store.NounInbox, Handle: uint64(row.Handle)}, row.Revision)
 	b.Inboxes = append(b.Inboxes, row.Handle)
 	return uint64(row.Handle) + 1, configurationBytes + listedBytes*(len(row.People.Access)+len(row.People.Members)+len(row.Capacity.Agents))
 }
 
-func listAgent(tx *Tx, b *store.Baseline, from uint64, _ int) (next uint64, size int) {
+func addAgentToBaseline(tx *Tx, b *store.Baseline, from uint64, _ int) (next uint64, size int) {
 	row, ok := store.First(tx.Agents.From(store.AgentHandle(from)))
 	if !ok {
 		return 0, 0
 	}
-	keepFirst(tx, store.Subject{Noun: store.NounAgent, Handle: uint64(row.Handle)}, row.Revision)
+	saveInitialRevision(tx, store.Subject{Noun: store.NounAgent, Handle: uint64(row.Handle)}, row.Revision)
 	b.Agents = append(b.Agents, store.BaselineAgent{Agent: row.Handle, Status: row.Presence.Status, SinceMs: row.Presence.SinceMs})
 	if row.WrapUpMs != 0 {
 		b.WrappingUp = append(b.WrappingUp, row.Handle)
@@ -84,8 +84,8 @@ func listAgent(tx *Tx, b *store.Baseline, from uint64, _ int) (next uint64, size
 	return uint64(row.Handle) + 1, configurationBytes + listedBytes*(len(row.Languages)+len(row.Regions)+len(row.Skills)+len(row.SkillLevels))
 }
 
-// listConversations fills the part with one query, because a baseline can list millions of conversations.
-func listConversations(tx *Tx, b *store.Baseline, from uint64, room int) (next uint64, size int) {
+// addConversationsToBaseline fills the part with one query, because a baseline can list millions of conversations.
+func addConversationsToBaseline(tx *Tx, b *store.Baseline, from uint64, room int) (next uint64, size int) {
 	const leastItemBytes = 20
 	unclosed := store.Where{Status: store.OneOf(store.StatusOpen, store.StatusPending, store.StatusSnoozed)}
 	selection := store.Select(tx.State, unclosed, store.ConversationHandle(max(from, 1)-1), false, math.MaxInt32)
@@ -112,12 +112,12 @@ func baselineOf(c *store.Conversation) store.BaselineConversation {
 	return item
 }
 
-func listTeam(tx *Tx, b *store.Baseline, from uint64, _ int) (next uint64, size int) {
+func addTeamToBaseline(tx *Tx, b *store.Baseline, from uint64, _ int) (next uint64, size int) {
 	team, ok := store.First(tx.Teams.From(store.TeamHandle(from)))
 	if !ok {
 		return 0, 0
 	}
-	keepFirst(tx, store.Subject{Noun: store.NounTeam, Handle: uint64(team.Handle)}, team.Revision)
+	saveInitialRevision(tx, store.Subject{Noun: store.NounTeam, Handle: uint64(team.Handle)}, team.Revision)
 	item := store.BaselineTeam{Team: team.Handle, Restricted: tx.Cursors.Find(store.CursorKey{Team: team.Handle, Restriction: store.SharedRingRestriction}) != nil}
 	var members []store.Member
 	for seat := range tx.Members.Ring(team.Handle).After(rotation.Key{}) {
@@ -197,7 +197,7 @@ func addRingState(s *store.State, item *store.BaselineTeam, team store.Team, mem
 		if row.Team != team.Handle || size > room {
 			break
 		}
-		cursor := placeCursor(team, row, members)
+		cursor := baselineCursorOf(team, row, members)
 		item.Cursors, size = append(item.Cursors, cursor), size+len(store.Encode(cursor))
 	}
 	for row := range s.Credits.Of(team.Handle) {
@@ -212,8 +212,8 @@ func addRingState(s *store.State, item *store.BaselineTeam, team store.Team, mem
 	return size
 }
 
-// placeCursor locates a cursor among the members, because readers cannot compare ranks.
-func placeCursor(team store.Team, row store.Cursor, members []store.Member) store.BaselineCursor {
+// baselineCursorOf locates a cursor among the members, because readers cannot compare ranks.
+func baselineCursorOf(team store.Team, row store.Cursor, members []store.Member) store.BaselineCursor {
 	cursor := store.BaselineCursor{Inbox: row.Inbox, Restriction: row.Restriction, Agent: row.Agent, Slot: row.Slot.N, Slots: row.Slot.Of, Balances: row.Balances}
 	for _, m := range members {
 		order := m.Key().Compare(row.Key())

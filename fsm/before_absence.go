@@ -7,14 +7,14 @@ import (
 	"github.com/rondohq/rondo/rotation"
 )
 
-// maxBefore limits how many statuses are stacked beneath a shorter absence.
-const maxBefore = 4
+// maxFormerStatuses limits how many statuses are stacked beneath a shorter absence.
+const maxFormerStatuses = 4
 
-// formerly returns the statuses to restore after next, which replaces was. If next has an end,
+// statusesToRestore returns the statuses to restore after next, which replaces was. If next has an end,
 // they are the absences that end later, soonest first, followed by the agent's open-ended
 // status. Nil means available. Setting the same status again corrects the end of the current
 // absence; a plan or a different status nests a new absence inside it.
-func formerly(tx *Tx, was, next store.Presence, planned bool) []store.Former {
+func statusesToRestore(tx *Tx, was, next store.Presence, planned bool) []store.Former {
 	former := store.Former{Status: was.Status, Reason: was.Reason, UntilMs: was.UntilMs, Deputy: was.Deputy}
 	switch {
 	case tx.Semantics < 3, next.UntilMs == 0, was.Status == rotation.StatusAvailable:
@@ -29,45 +29,45 @@ func formerly(tx *Tx, was, next store.Presence, planned bool) []store.Former {
 	if planned || was.Status != next.Status {
 		list = slices.Insert(slices.Clone(list), 0, former)
 	}
-	list = stillToCome(list, next.UntilMs)
-	return store.OrNil(list[max(0, len(list)-maxBefore):])
+	list = withoutEndedAbsences(list, next.UntilMs)
+	return store.OrNil(list[max(0, len(list)-maxFormerStatuses):])
 }
 
-// stillToCome returns list without the absences that have ended by ms.
-func stillToCome(list []store.Former, ms int64) []store.Former {
+// withoutEndedAbsences returns list without the absences that have ended by ms.
+func withoutEndedAbsences(list []store.Former, ms int64) []store.Former {
 	return slices.DeleteFunc(slices.Clone(list), func(f store.Former) bool { return f.UntilMs != 0 && f.UntilMs <= ms })
 }
 
-// afterAbsence returns the agent's presence after a timed absence ends: a longer absence if
+// presenceAfterAbsence returns the agent's presence after a timed absence ends: a longer absence if
 // there is one, off duty if the agent follows a schedule and is not on shift, or else the
 // previous status.
-func afterAbsence(tx *Tx, agent store.Agent) store.Presence {
+func presenceAfterAbsence(tx *Tx, agent store.Agent) store.Presence {
 	lease := agent.Presence.Lease
-	before := stillToCome(agent.Presence.Before, tx.NowMs)
+	before := withoutEndedAbsences(agent.Presence.Before, tx.NowMs)
 	if len(before) > 0 && before[0].UntilMs != 0 {
 		next := before[0]
 		return store.Presence{Status: next.Status, Reason: next.Reason, By: tx.actor, UntilMs: next.UntilMs, Lease: lease, Before: store.OrNil(before[1:]), Deputy: next.Deputy}
 	}
-	follows, on := shiftsAt(tx.State, agent.Handle, tx.NowMs)
+	follows, on := shiftStatusAt(tx.State, agent.Handle, tx.NowMs)
 	switch {
 	case follows && !on:
-		return offDuty(tx, lease)
+		return offDutyPresence(tx, lease)
 	case on && len(before) > 0 && before[0].Reason == ReasonShift: // the agent's shift starts at this moment
-		return onDuty(tx, lease)
+		return onDutyPresence(tx, lease)
 	case len(before) == 0 && lease.PeriodMs > 0:
-		return awaiting(tx, lease, ReasonUntilPassed)
+		return presenceAwaitingHeartbeat(tx, lease, ReasonUntilPassed)
 	case len(before) == 0:
 		return store.Presence{Status: rotation.StatusAvailable, Reason: ReasonUntilPassed, By: tx.actor}
 	case before[0].AwaitMs > 0:
-		return awaiting(tx, store.Lease{PeriodMs: before[0].AwaitMs}, ReasonUntilPassed)
+		return presenceAwaitingHeartbeat(tx, store.Lease{PeriodMs: before[0].AwaitMs}, ReasonUntilPassed)
 	default:
 		return store.Presence{Status: before[0].Status, Reason: before[0].Reason, By: tx.actor, Lease: lease, Deputy: before[0].Deputy}
 	}
 }
 
-// shiftDuringAbsence records a shift change during a timed absence, to take effect when the
+// recordShiftDuringAbsence records a shift change during a timed absence, to take effect when the
 // absence ends.
-func shiftDuringAbsence(tx *Tx, agent store.Agent, begins, on bool) {
+func recordShiftDuringAbsence(tx *Tx, agent store.Agent, begins, on bool) {
 	before := slices.DeleteFunc(slices.Clone(agent.Presence.Before), func(f store.Former) bool { return f.UntilMs == 0 })
 	switch {
 	case begins:

@@ -5,10 +5,10 @@ import "github.com/rondohq/rondo/fsm/store"
 // A message from a blocked contact gets a response and its idempotency key is stored, but it has
 // no other effect.
 
-// turnedAway returns the result for a message from, or a request to open a conversation with, a
+// blockedContactResult returns the result for a message from, or a request to open a conversation with, a
 // blocked contact. The subject is the contact's unclosed conversation in the inbox, or else the
 // contact.
-func turnedAway(tx *Tx, contact store.Contact, inbox store.Inbox) store.Result {
+func blockedContactResult(tx *Tx, contact store.Contact, inbox store.Inbox) store.Result {
 	result := store.Result{Subject: store.Subject{Noun: store.NounContact, Handle: uint64(contact.Handle)}, Warnings: store.WarnContactBlocked}
 	if row, found := tx.Conversations.LatestOf(contact.Handle, inbox.Handle); found && row.Status != store.StatusClosed {
 		result.Subject = store.Subject{Noun: store.NounConversation, Handle: uint64(row.Handle)}
@@ -22,38 +22,38 @@ func blockedSender(s *store.State, from store.Sender) (store.Contact, bool) {
 	return contact, contact.Blocked
 }
 
-// blockFollows closes the waiting conversations of a blocked contact, so that they use no turn.
+// closeWaitingOfBlocked closes the waiting conversations of a blocked contact, so that they use no turn.
 // Like Chore.run, it belongs at the end of a command.
-func blockFollows(tx *Tx, contact store.Contact) {
+func closeWaitingOfBlocked(tx *Tx, contact store.Contact) {
 	if tx.Semantics >= 6 && contact.Blocked {
-		runChore(tx, store.Chore{Kind: store.ChoreBlocked, Because: store.ContactChanged, OfContact: store.OfContact{Contact: contact.Handle}})
+		runJobNow(tx, store.Chore{Kind: store.ChoreBlocked, Because: store.ContactChanged, OfContact: store.OfContact{Contact: contact.Handle}})
 	}
 }
 
-// dismissBlocked closes c if its contact is blocked and it is a lead or would be assigned
+// closeIfBlocked closes c if its contact is blocked and it is a lead or would be assigned
 // automatically. A conversation that has an assignee, is on hold or must be claimed stays open.
-func dismissBlocked(tx *Tx, c store.Conversation) {
+func closeIfBlocked(tx *Tx, c store.Conversation) {
 	at := c.Assignment
 	waits := at.Queued() || at.For != 0 || at.Cause == store.CauseOutsideHours || c.LeftToRule() || c.Aside() && at.Assignee == 0
 	if (waits || c.Lead) && store.CustomerOf(tx.State, c).Blocked {
-		dismiss(tx, c)
+		closeAsSideEffect(tx, c)
 	}
 }
 
-// closeBlocked closes c, which is being requeued, if its contact is blocked, so that it uses no
+// closeRequeuedIfBlocked closes c, which is being requeued, if its contact is blocked, so that it uses no
 // turn. It reports whether it closed c.
-func closeBlocked(tx *Tx, c *store.Conversation) bool {
+func closeRequeuedIfBlocked(tx *Tx, c *store.Conversation) bool {
 	if tx.Semantics < 6 || !store.CustomerOf(tx.State, *c).Blocked {
 		return false
 	}
 	unsnooze(tx, c)
 	c.Status, c.ClosedMs, c.GaveUp = store.StatusClosed, tx.NowMs, 0
-	closeUnassigned(tx, c)
+	unassignOnClose(tx, c)
 	return true
 }
 
-// getsNoTurn reports whether c must stay out of the rotation because its contact is blocked. A new
+// isBlockedFromRotation reports whether c must stay out of the rotation because its contact is blocked. A new
 // conversation needs no lookup, because a blocked contact cannot open one.
-func getsNoTurn(s *store.State, c *store.Conversation) bool {
+func isBlockedFromRotation(s *store.State, c *store.Conversation) bool {
 	return s.Semantics >= 7 && c.Opening != 0 && store.CustomerOf(s, *c).Blocked
 }

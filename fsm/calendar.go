@@ -40,7 +40,7 @@ func (c PutCalendar) Check() error {
 	return check.Err()
 }
 
-func (c PutCalendar) allowed(_ *Tx, by store.Agent) bool {
+func (c PutCalendar) isAllowed(_ *Tx, by store.Agent) bool {
 	return c.Agent == by.ID || by.Role == store.RoleSupervisor
 }
 
@@ -69,7 +69,7 @@ func (c DeleteCalendar) Check() error {
 	return check.Err()
 }
 
-func (c DeleteCalendar) allowed(_ *Tx, by store.Agent) bool {
+func (c DeleteCalendar) isAllowed(_ *Tx, by store.Agent) bool {
 	return c.Agent == by.ID || by.Role == store.RoleSupervisor
 }
 
@@ -86,7 +86,7 @@ func (c DeleteCalendar) apply(tx *Tx) (store.Result, error) {
 	agent.Calendar = nil
 	tx.Agents.Put(agent)
 	if agent.Presence.OfCalendar() {
-		comeBack(tx, agent)
+		endTimedPresence(tx, agent)
 	}
 	return store.Result{Subject: store.Subject{Noun: store.NounAgent, Handle: uint64(agent.Handle)}}, nil
 }
@@ -130,24 +130,24 @@ func (c NoteCalendar) apply(tx *Tx) (store.Result, error) {
 	agent.Calendar = &next
 	tx.Agents.Put(agent)
 	if next.FromMs != was.FromMs || next.UntilMs != was.UntilMs {
-		followCalendar(tx, agent, was)
+		syncPresenceWithCalendar(tx, agent, was)
 	}
 	return store.Result{Subject: store.Subject{Noun: store.NounAgent, Handle: uint64(agent.Handle)}}, nil
 }
 
-// followCalendar sets the agent away when a calendar absence starts, and restores the agent if
+// syncPresenceWithCalendar sets the agent away when a calendar absence starts, and restores the agent if
 // it is deleted or ends early. A status that the agent sets meanwhile holds until the next
 // absence starts.
-func followCalendar(tx *Tx, agent store.Agent, was store.Calendar) {
+func syncPresenceWithCalendar(tx *Tx, agent store.Agent, was store.Calendar) {
 	now, p := agent.Calendar, agent.Presence
 	sameOne := was.FromMs < now.UntilMs && now.FromMs < was.UntilMs
 	switch {
 	case now.UntilMs > tx.NowMs && (p.OfCalendar() || !sameOne):
 		next := store.Presence{Status: rotation.StatusAway, Reason: store.ReasonOutOfOffice, By: store.CalendarPrincipal, UntilMs: now.UntilMs, Lease: p.Lease}
 		next.Lease.Awaiting = false
-		next.Before = formerly(tx, p, next, !p.OfCalendar())
-		become(tx, agent, next, "")
+		next.Before = statusesToRestore(tx, p, next, !p.OfCalendar())
+		setPresence(tx, agent, next, "")
 	case now.UntilMs <= tx.NowMs && p.OfCalendar():
-		comeBack(tx, agent)
+		endTimedPresence(tx, agent)
 	}
 }

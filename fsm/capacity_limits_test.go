@@ -32,33 +32,33 @@ func capacityLimits() []limit {
 	member := func(n int) Command {
 		return team(PutTeam{Members: []TeamMember{{Agent: agentID(0), Weight: number(uint32(n))}}})
 	}
-	least := func(name string, build func(n int) Command, pointer, code string) limit {
+	minimum := func(name string, build func(n int) Command, pointer, code string) limit {
 		return limit{"no " + name, build(1), build(0), pointer, code}
 	}
 	ofTeam := func(s *CapacitySettings) Command { return team(PutTeam{Capacity: s}) }
 	of := "/capacity/agents/" + string(agentID(0))
 	list := []limit{
 		sized("open of an agent", MaxOpenLimit, agent, "/limits/open", "out_of_range"),
-		least("open of an agent", agent, "/limits/open", "out_of_range"),
+		minimum("open of an agent", agent, "/limits/open", "out_of_range"),
 		sized("rate", MaxRateLimit, func(n int) Command { return rate(n, 1) }, "/rate/limit", "out_of_range"),
-		least("rate", func(n int) Command { return rate(n, 1) }, "/rate/limit", "required"),
+		minimum("rate", func(n int) Command { return rate(n, 1) }, "/rate/limit", "required"),
 		sized("rate window", MaxRateWindowSeconds, func(n int) Command { return rate(1, n) }, "/rate/window_seconds", "out_of_range"),
-		least("rate window", func(n int) Command { return rate(1, n) }, "/rate/window_seconds", "required"),
+		minimum("rate window", func(n int) Command { return rate(1, n) }, "/rate/window_seconds", "required"),
 		sized("weight", rotation.MaxWeight, member, "/members/0/weight", "out_of_range"),
-		least("weight", member, "/members/0/weight", "out_of_range"),
+		minimum("weight", member, "/members/0/weight", "out_of_range"),
 		sized("weight of one", rotation.MaxWeight, func(n int) Command {
 			return PutMember{Team: "t", Agent: agentID(0), Weight: number(uint32(n))}
 		}, "/weight", "out_of_range"),
-		least("weight of one", func(n int) Command {
+		minimum("weight of one", func(n int) Command {
 			return PutMember{Team: "t", Agent: agentID(0), Weight: number(uint32(n))}
 		}, "/weight", "out_of_range"),
 	}
 	for name, build := range map[string]func(*CapacitySettings) Command{"team": ofTeam, "inbox": inbox} {
 		list = append(list,
 			sized("capacity of "+name, MaxOpenLimit, func(n int) Command { return build(open(n)) }, "/capacity/open", "out_of_range"),
-			least("capacity of "+name, func(n int) Command { return build(open(n)) }, "/capacity/open", "out_of_range"),
+			minimum("capacity of "+name, func(n int) Command { return build(open(n)) }, "/capacity/open", "out_of_range"),
 			sized("her capacity in "+name, MaxOpenLimit, func(n int) Command { return build(one(n)) }, of, "out_of_range"),
-			least("her capacity in "+name, func(n int) Command { return build(one(n)) }, of, "out_of_range"),
+			minimum("her capacity in "+name, func(n int) Command { return build(one(n)) }, of, "out_of_range"),
 			sized("members with capacity in "+name, store.MaxMembers, func(n int) Command { return build(agents(n)) }, "/capacity/agents", "too_many"))
 	}
 	return list

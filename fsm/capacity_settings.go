@@ -63,15 +63,15 @@ func (s *CapacitySettings) check(c *store.Checker) {
 	checkAgentLimits(c, "/capacity/agents", s.Agents, MaxOpenLimit)
 }
 
-func checkAgentLimits(c *store.Checker, pointer string, limits map[store.AgentID]uint32, most uint32) {
+func checkAgentLimits(c *store.Checker, pointer string, limits map[store.AgentID]uint32, limit uint32) {
 	if store.CheckLimit(c, pointer, len(limits), store.MaxMembers) {
 		return
 	}
 	for _, id := range slices.Sorted(maps.Keys(limits)) {
 		at := pointer + "/" + store.ClipText(string(id))
 		c.ID(at, string(id))
-		if n := limits[id]; n < 1 || n > most {
-			c.Add(at, "out_of_range", "%d is out of range; it must be from 1 to %d, or omit the agent to use the default limit", n, most)
+		if n := limits[id]; n < 1 || n > limit {
+			c.Add(at, "out_of_range", "%d is out of range; it must be from 1 to %d, or omit the agent to use the default limit", n, limit)
 		}
 	}
 }
@@ -96,8 +96,8 @@ func resolveAgentLimits(s *store.State, c *store.Checker, pointer string, limits
 	return list
 }
 
-// leaveLimits removes the agent's overrides from all capacities and rate limits.
-func leaveLimits(tx *Tx, agent store.Agent) {
+// removeAgentLimits removes the agent's overrides from all capacities and rate limits.
+func removeAgentLimits(tx *Tx, agent store.Agent) {
 	names := func(c store.Capacity) bool {
 		return slices.ContainsFunc(c.Agents, func(l store.AgentLimit) bool { return l.Agent == agent.Handle })
 	}
@@ -113,7 +113,7 @@ func leaveLimits(tx *Tx, agent store.Agent) {
 	for _, inbox := range slices.Collect(tx.Inboxes.FromID("")) {
 		if names(inbox.Capacity) {
 			inbox.Capacity = inbox.Capacity.Without(agent.Handle)
-			keepInbox(tx, inbox)
+			storeInbox(tx, inbox)
 		}
 	}
 }

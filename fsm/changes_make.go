@@ -30,12 +30,12 @@ func NewChange(it Item) Change { return Change{it.Kind, it.Body, it.If, it.Amend
 
 func (c Change) item() Item { return Item{Kind: c.Kind, Body: c.Body} }
 
-// settings lists the permissions of the commands that MakeChanges accepts. Commands about
+// batchablePermissions lists the permissions of the commands that MakeChanges accepts. Commands about
 // conversations are always applied individually.
-var settings = []Right{"agents.presence", "agents.write", "groups.write", "inboxes.write", "rules.write", "schedules.write", "teams.write", "views.write"}
+var batchablePermissions = []Right{"agents.presence", "agents.write", "groups.write", "inboxes.write", "rules.write", "schedules.write", "teams.write", "views.write"}
 
 // ChangesSettings reports whether a command with this permission can be part of a MakeChanges.
-func ChangesSettings(right Right) bool { return slices.Contains(settings, right) }
+func ChangesSettings(right Right) bool { return slices.Contains(batchablePermissions, right) }
 
 // Check implements Command.
 func (c MakeChanges) Check() error {
@@ -46,15 +46,15 @@ func (c MakeChanges) Check() error {
 	return check.Err()
 }
 
-// outdated reports whether any change was built on a stale revision.
-func (c MakeChanges) outdated(s *store.State) bool {
+// isOutdated reports whether any change was built on a stale revision.
+func (c MakeChanges) isOutdated(s *store.State) bool {
 	return slices.ContainsFunc(c.Changes, func(one Change) bool {
 		command, err := DecodeItem(one.item())
-		return err == nil && one.Amends.outdated(s, command)
+		return err == nil && one.Amends.isOutdated(s, command)
 	})
 }
 
-func (c MakeChanges) needs() (need uint32) {
+func (c MakeChanges) requiredLevel() (need uint32) {
 	for _, one := range c.Changes {
 		need = max(need, one.item().Needs())
 	}
@@ -63,44 +63,44 @@ func (c MakeChanges) needs() (need uint32) {
 
 // apply runs the changes on a clone first, so that a rejection leaves the state untouched.
 func (c MakeChanges) apply(tx *Tx) (store.Result, error) {
-	scratch := &Tx{State: tx.Clone(), actor: tx.actor, via: tx.via, steps: tx.steps, records: tx.records, seating: tx.seating}
+	scratch := &Tx{State: tx.Clone(), actor: tx.actor, via: tx.via, steps: tx.steps, records: tx.records, seatBudget: tx.seatBudget}
 	scratch.Conversations.Shares.Note()
-	if _, err := c.make(scratch); err != nil {
+	if _, err := c.applyChanges(scratch); err != nil {
 		return store.Result{}, err
 	}
-	return c.make(tx)
+	return c.applyChanges(tx)
 }
 
-// make applies the changes. Each gets its own Seq, as if sent alone, because revisions are named
+// applyChanges applies the changes. Each gets its own Seq, as if sent alone, because revisions are named
 // by Seq.
-func (c MakeChanges) make(tx *Tx) (store.Result, error) {
+func (c MakeChanges) applyChanges(tx *Tx) (store.Result, error) {
 	var done store.Result
-	spent := tx.seating.spent
+	spent := tx.seatBudget.spent
 	for i, one := range c.Changes {
-		tx.begin()
+		tx.resetCommandState()
 		tx.Seq++
 		command, err := DecodeItem(one.item())
 		if err != nil {
 			return store.Result{}, err
 		}
 		if !ChangesSettings(RightOf(command)) {
-			return store.Result{}, inChange(i, store.Reject(store.Invalid, "%s cannot be combined with other changes; send it as a separate request", one.Kind.Name()))
+			return store.Result{}, withChangeNumber(i, store.Reject(store.Invalid, "%s cannot be combined with other changes; send it as a separate request", one.Kind.Name()))
 		}
-		result, err := carryOut(tx, command, one.If)
+		result, err := executeCommand(tx, command, one.If)
 		if err != nil {
-			return store.Result{}, inChange(i, err)
+			return store.Result{}, withChangeNumber(i, err)
 		}
-		if tx.Semantics >= store.SeatBudgetSince && tx.seating.spent-spent > store.MaxSeatsOfChanges {
-			return store.Result{}, inChange(i, store.Reject(store.LimitReached, "these changes rewrite more than %d team memberships; send them in several requests", store.MaxSeatsOfChanges))
+		if tx.Semantics >= store.SeatBudgetSince && tx.seatBudget.spent-spent > store.MaxSeatsOfChanges {
+			return store.Result{}, withChangeNumber(i, store.Reject(store.LimitReached, "these changes rewrite more than %d team memberships; send them in several requests", store.MaxSeatsOfChanges))
 		}
 		done.Each = append(done.Each, result)
 	}
-	tx.begin()
+	tx.resetCommandState()
 	return done, nil
 }
 
-// inChange tags a rejection with the number of the change that caused it.
-func inChange(i int, err error) error {
+// withChangeNumber tags a rejection with the number of the change that caused it.
+func withChangeNumber(i int, err error) error {
 	r, bug := store.AsRejection(err)
 	if bug != nil {
 		return err

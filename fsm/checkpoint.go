@@ -82,7 +82,7 @@ func Digest(s *store.State) (hash [32]byte) {
 	sum := sha256.New()
 	buffered := bufio.NewWriterSize(sum, 64<<10)
 	out := store.NewSnapshotWriter(buffered)
-	store.WriteTables(&out, s, wordlessKeys(s.Keys.Written()))
+	store.WriteTables(&out, s, keysWithoutMessages(s.Keys.Written()))
 	_ = buffered.Flush() // writing to a hash cannot fail
 	sum.Sum(hash[:0])
 	return hash

@@ -33,9 +33,9 @@ type PutLimits struct {
 // Check implements Command.
 func (c PutLimits) Check() error {
 	var check store.Checker
-	within := func(pointer string, n, least, most uint64) {
-		if n != 0 && (n < least || n > most) {
-			check.Add(pointer, "out_of_range", "%d is out of range; it must be from %d to %d, or omitted for the default", n, least, most)
+	within := func(pointer string, n, minimum, limit uint64) {
+		if n != 0 && (n < minimum || n > limit) {
+			check.Add(pointer, "out_of_range", "%d is out of range; it must be from %d to %d, or omitted for the default", n, minimum, limit)
 		}
 	}
 	within("/idempotency_keys", c.IdempotencyKeys, MinKeyLimit, MaxKeyLimit)
@@ -43,7 +43,7 @@ func (c PutLimits) Check() error {
 	return check.Err()
 }
 
-func (PutLimits) allowed(*Tx, store.Agent) bool { return false }
+func (PutLimits) isAllowed(*Tx, store.Agent) bool { return false }
 
 func (PutLimits) target(s *store.State) Target {
 	return Target{"limits", "idempotency_keys", s.Settings.LimitsRevision > 0, s.Settings.LimitsRevision, true}
@@ -60,21 +60,21 @@ func (c PutLimits) apply(tx *Tx) (store.Result, error) {
 	return store.Result{Created: created}, nil
 }
 
-// intake marks the commands that bring in a new message or conversation. Only these are rejected
+// intakeCommand marks the commands that bring in a new message or conversation. Only these are rejected
 // at the idempotency key limit. All others are applied and store their keys above the limit, so
 // that they too are applied exactly once.
-type intake interface{ intake() }
+type intakeCommand interface{ isIntake() }
 
-func (OpenConversation) intake()     {}
-func (ReceiveMessage) intake()       {}
-func (AddMessage) intake()           {}
-func (SubmitForm) intake()           {}
-func (ReceiveTicketMessage) intake() {}
-func (ImportConversation) intake()   {}
+func (OpenConversation) isIntake()     {}
+func (ReceiveMessage) isIntake()       {}
+func (AddMessage) isIntake()           {}
+func (SubmitForm) isIntake()           {}
+func (ReceiveTicketMessage) isIntake() {}
+func (ImportConversation) isIntake()   {}
 
-// refuseNewKey returns the rejection of a command for which there is no room in the key table,
+// rejectAtKeyLimit returns the rejection of a command for which there is no room in the key table,
 // or nil.
-func refuseNewKey(tx *Tx, c Command) *store.Rejection {
+func rejectAtKeyLimit(tx *Tx, c Command) *store.Rejection {
 	limit := tx.Settings.MaxKeys
 	if uint64(tx.Keys.Len()) < limit {
 		return nil
@@ -82,8 +82,8 @@ func refuseNewKey(tx *Tx, c Command) *store.Rejection {
 	if tx.Semantics < limitsSince {
 		return store.Reject(store.TooManyKeys, "idempotency key limit reached (%d keys); retry after older keys have expired", limit)
 	}
-	if _, is := c.(intake); is || tx.held {
-		tx.held = true
+	if _, is := c.(intakeCommand); is || tx.sequenceRejected {
+		tx.sequenceRejected = true
 		return store.Reject(store.TooManyKeys, "idempotency key limit reached (%d keys), so new messages are rejected, and so are later lines of their batch; "+
 			"retry after older keys have expired, or raise the limit with rondo cluster limits", limit)
 	}

@@ -10,7 +10,7 @@ type RequestPurge struct{}
 // Check implements Command.
 func (RequestPurge) Check() error { return nil }
 
-func (RequestPurge) allowed(*Tx, store.Agent) bool { return false }
+func (RequestPurge) isAllowed(*Tx, store.Agent) bool { return false }
 
 func (RequestPurge) apply(tx *Tx) (store.Result, error) {
 	tx.Purge = store.PurgeRequest{Index: tx.Index, AtMs: tx.NowMs}

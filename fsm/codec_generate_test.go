@@ -379,8 +379,8 @@ func fillSome(random *rand.Rand, v reflect.Value, depth, few int) {
 // someBody returns that of a command, or now and then none, or one beyond the limits of the codec.
 func someBody(random *rand.Rand) []byte {
 	if random.IntN(20) == 0 {
-		deep := append(bytes.Repeat([]byte{0x81}, store.MaxEntryNesting-random.IntN(6)), 0)
-		return pick(random, nil, deep, store.Encode(make([]bool, store.MaxDecodedElements+random.IntN(2))))
+		depth := append(bytes.Repeat([]byte{0x81}, store.MaxEntryNesting-random.IntN(6)), 0)
+		return pick(random, nil, depth, store.Encode(make([]bool, store.MaxDecodedElements+random.IntN(2))))
 	}
 	var command OpenConversation
 	fillSome(random, reflect.ValueOf(&command).Elem(), 0, 3)

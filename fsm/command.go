@@ -29,27 +29,27 @@ type Command interface {
 
 // A Minter is a command with fields that the proposing node generates. They differ between
 // retries of one request, so they are excluded when requests are compared.
-type Minter interface{ withoutMinted() Command }
+type Minter interface{ withoutGenerated() Command }
 
-// laterDefaults is implemented by commands with fields added at a later feature level. plain
+// defaultsClearer is implemented by commands with fields added at a later feature level. plain
 // clears those fields if they hold their defaults, so that a PATCH that repeats them does not
 // require a feature level that is not yet active.
-type laterDefaults interface{ plain() Command }
+type defaultsClearer interface{ withoutDefaults() Command }
 
 type registration struct {
-	kind  Kind
-	name  string
-	typ   reflect.Type
-	right RightRow // required permission
-	since uint32   // feature level that introduced the command
-	later bool     // has fields or values from a later feature level
+	kind           Kind
+	name           string
+	typ            reflect.Type
+	permission     RightRow // required permission
+	since          uint32   // feature level that introduced the command
+	hasGatedFields bool     // has fields or values from a later feature level
 }
 
 // registrations holds the rows of commands, sorted by kind. It is read-only.
-var registrations = registered(commands[:])
+var registrations = buildRegistrations(commands[:])
 
-// registered sets each row's kind and drops unused numbers.
-func registered(table []registration) (list []registration) {
+// buildRegistrations sets each row's kind and drops unused numbers.
+func buildRegistrations(table []registration) (list []registration) {
 	for kind, r := range table {
 		if r.typ != nil {
 			r.kind = Kind(kind)
@@ -59,15 +59,15 @@ func registered(table []registration) (list []registration) {
 	return list
 }
 
-// command returns the registration of a command from the first feature level.
-func command(zero Command, name string, right Right) registration {
-	return commandSince(store.FirstSemantics, zero, name, right)
+// registerCommand returns the registration of a command from the first feature level.
+func registerCommand(zero Command, name string, right Right) registration {
+	return registerCommandSince(store.FirstSemantics, zero, name, right)
 }
 
-// commandSince returns the registration of a command introduced at feature level since.
-func commandSince(since uint32, zero Command, name string, right Right) registration {
+// registerCommandSince returns the registration of a command introduced at feature level since.
+func registerCommandSince(since uint32, zero Command, name string, right Right) registration {
 	typ := reflect.TypeOf(zero)
-	return registration{name: name, typ: typ, right: RowOfRight(right), since: since, later: hasLater(typ, map[reflect.Type]bool{})}
+	return registration{name: name, typ: typ, permission: RowOfRight(right), since: since, hasGatedFields: hasGatedFields(typ, map[reflect.Type]bool{})}
 }
 
 func (r *registration) decode(body cbor.RawMessage) (Command, error) {
@@ -95,13 +95,13 @@ func kindOf(c Command) Kind {
 }
 
 // RightOf returns the permission that c requires.
-func RightOf(c Command) Right { return rightOf(c).Right }
+func RightOf(c Command) Right { return permissionRowOf(c).Right }
 
-// rightOf is like RightOf, but returns the permission's table row.
-func rightOf(c Command) RightRow {
+// permissionRowOf is like RightOf, but returns the permission's table row.
+func permissionRowOf(c Command) RightRow {
 	typ := reflect.TypeOf(c)
 	at := slices.IndexFunc(registrations, func(r registration) bool { return r.typ == typ })
-	return registrations[at].right
+	return registrations[at].permission
 }
 
 // Name returns the name of a kind, for logs and metrics.
@@ -133,8 +133,8 @@ func ZeroCommand(name string) (any, bool) {
 	return nil, false
 }
 
-// eachNamed calls f with each non-empty exported string field of c, which includes its ids.
-func eachNamed(c Command, f func(id any)) {
+// forEachStringField calls f with each non-empty exported string field of c, which includes its ids.
+func forEachStringField(c Command, f func(id any)) {
 	v := reflect.ValueOf(c)
 	for i := range v.NumField() {
 		if field := v.Field(i); field.Kind() == reflect.String && field.Len() > 0 && v.Type().Field(i).IsExported() {

@@ -6,8 +6,8 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// comparisonNeeds returns the feature level that a node's operator needs with its field.
-func comparisonNeeds(c *store.Condition) uint32 {
+// comparisonLevel returns the feature level that a node's operator needs with its field.
+func comparisonLevel(c *store.Condition) uint32 {
 	field, _ := store.ConditionFieldOf(c.Field)
 	if field == nil || slices.Contains(store.OperatorsOf[field.Type], c.Op) {
 		return store.FirstSemantics

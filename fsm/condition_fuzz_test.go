@@ -76,9 +76,9 @@ func TestDeepestRuleIsRead(t *testing.T) {
 	if _, err := DecodeEntry(EncodeEntry(entry)); err != nil {
 		t.Error(err)
 	}
-	deep := append([]byte(strings.Repeat("\xa1\x03", 10_000)), 0xa0)
+	depth := append([]byte(strings.Repeat("\xa1\x03", 10_000)), 0xa0)
 	var c store.Condition
-	if err := store.DecMode.Unmarshal(deep, &c); err == nil {
+	if err := store.DecMode.Unmarshal(depth, &c); err == nil {
 		t.Error("10,000 deep and read")
 	}
 }

@@ -44,7 +44,7 @@ func labForRules(t testing.TB) *lab {
 // about returns the facts about a conversation.
 func (l *lab) about(id store.ConversationID) store.Facts {
 	c, _ := l.state.Conversations.ByID(id)
-	return firing{conversation: c.Handle}.facts(l.state)
+	return triggerFiring{conversation: c.Handle}.facts(l.state)
 }
 
 // TestConditionsHold says of each condition whether it holds about c2, and which
@@ -114,7 +114,7 @@ func TestConditionsHold(t *testing.T) {
 
 // TestConditionFaults: each fault is named at the pointer of its node.
 func TestConditionFaults(t *testing.T) {
-	deep := strings.Repeat(`{"not":`, store.MaxConditionDepth) + `{"field":"form","op":"set"}` + strings.Repeat("}", store.MaxConditionDepth)
+	depth := strings.Repeat(`{"not":`, store.MaxConditionDepth) + `{"field":"form","op":"set"}` + strings.Repeat("}", store.MaxConditionDepth)
 	for _, test := range []struct{ condition, fieldErrors string }{
 		{`{}`, " required"},
 		{`{"all":[]}`, "/all required"},
@@ -141,7 +141,7 @@ func TestConditionFaults(t *testing.T) {
 		{`{"field":"conversation.team","of":"x","op":"is","value":"a b"}`, "/of unexpected /value characters"},
 		{`{"field":"schedule.open","op":"is","value":"true"}`, "/of required"},
 		{`{"field":"team.eligible","of":"a b","op":"is","value":"true"}`, "/of characters"},
-		{deep, strings.Repeat("/not", store.MaxConditionDepth) + " too_deep"},
+		{depth, strings.Repeat("/not", store.MaxConditionDepth) + " too_deep"},
 	} {
 		var check store.Checker
 		whenOf(t, test.condition).Check(&check, "")
@@ -273,11 +273,11 @@ func TestConditionsAllocateNothing(t *testing.T) {
 		if f.Of != "" {
 			c.Of = map[string]string{"team": "night", "agent": "ana", "schedule": "hours"}[f.Of]
 		}
-		most := 0.0
+		limit := 0.0
 		if f.Of != "" || f.Number == store.ContactNew || f.Number == store.ContactReturning {
-			most = 16 // a search in an index or two
+			limit = 16 // a search in an index or two
 		}
-		if n := testing.AllocsPerRun(100, func() { c.Met(&about) }); n > most {
+		if n := testing.AllocsPerRun(100, func() { c.Met(&about) }); n > limit {
 			t.Errorf("%s: %v allocations", f.Name, n)
 		}
 	}

@@ -32,6 +32,6 @@ func dropConnectorSecrets(tx *Tx, handle store.ConnectorHandle) {
 	}
 }
 
-func ofConnector(c store.Connector) store.Telling {
+func connectorEventDetails(c store.Connector) store.Telling {
 	return store.Telling{OfThing: store.OfThing{Connector: c.Handle}}
 }

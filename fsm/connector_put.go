@@ -95,7 +95,7 @@ func connectorTarget(s *store.State, id store.ConnectorID, creates bool) Target 
 	return Target{store.NounConnector.String(), string(id), ok, row.Revision, creates}
 }
 
-func (PutConnector) allowed(*Tx, store.Agent) bool { return false }
+func (PutConnector) isAllowed(*Tx, store.Agent) bool { return false }
 
 func (c PutConnector) apply(tx *Tx) (store.Result, error) {
 	inbox, err := c.inbox(tx.State)
@@ -107,7 +107,7 @@ func (c PutConnector) apply(tx *Tx) (store.Result, error) {
 		gone, _ := tx.Connectors.EverByID(c.ID)
 		old = store.Connector{Handle: gone.Handle, ID: c.ID}
 	}
-	row := c.over(old, inbox, tx.NowMs)
+	row := c.appliedTo(old, inbox, tx.NowMs)
 	row.Mapped = nil
 	for _, id := range c.Mapped {
 		mapped, exists := tx.Inboxes.ByID(id)
@@ -116,7 +116,7 @@ func (c PutConnector) apply(tx *Tx) (store.Result, error) {
 		}
 		row.Mapped = append(row.Mapped, mapped.Handle)
 	}
-	switch names := secretNames(row.Secrets); {
+	switch names := countSecretNames(row.Secrets); {
 	case !known && tx.Connectors.Live() >= store.MaxConnectors:
 		return store.Result{}, store.Reject(store.TooManyConnectors, "connector limit reached (%d); delete a connector first", store.MaxConnectors)
 	case names > store.MaxConnectorSecrets:
@@ -133,13 +133,13 @@ func (c PutConnector) apply(tx *Tx) (store.Result, error) {
 				tx.Timers.Put(store.Timer{DueMs: s.UntilMs, Kind: store.TimerConnector, Ref: uint64(row.Handle)})
 			}
 		}
-		tx.emit(store.Record{Event: store.ConnectorChanged, Telling: ofConnector(row)}, nil)
+		tx.emit(store.Record{Event: store.ConnectorChanged, Telling: connectorEventDetails(row)}, nil)
 	}
 	return store.Result{Created: !known, Subject: store.Subject{Noun: store.NounConnector, Handle: uint64(row.Handle)}}, nil
 }
 
-// over returns old with the command's values applied.
-func (c PutConnector) over(old store.Connector, inbox store.Inbox, nowMs int64) store.Connector {
+// appliedTo returns old with the command's values applied.
+func (c PutConnector) appliedTo(old store.Connector, inbox store.Inbox, nowMs int64) store.Connector {
 	row := old
 	row.Name, row.Kind, row.Inbox, row.Links = c.Name, c.Kind, inbox.Handle, c.Opens != nil && !*c.Opens
 	row.Settings = store.SortedAttributes(c.Settings)
@@ -151,8 +151,8 @@ func (c PutConnector) over(old store.Connector, inbox store.Inbox, nowMs int64) 
 	return row
 }
 
-// secretNames counts the distinct names in a sorted list.
-func secretNames(list []store.ConnectorSecret) (n int) {
+// countSecretNames counts the distinct names in a sorted list.
+func countSecretNames(list []store.ConnectorSecret) (n int) {
 	for i, s := range list {
 		if i == 0 || list[i-1].Name != s.Name {
 			n++
@@ -177,7 +177,7 @@ func (c DeleteConnector) Check() error {
 
 func (c DeleteConnector) target(s *store.State) Target { return connectorTarget(s, c.ID, false) }
 
-func (DeleteConnector) allowed(*Tx, store.Agent) bool { return false }
+func (DeleteConnector) isAllowed(*Tx, store.Agent) bool { return false }
 
 func (c DeleteConnector) apply(tx *Tx) (store.Result, error) {
 	row, ok := tx.Connectors.ByID(c.ID)
@@ -190,7 +190,7 @@ func (c DeleteConnector) apply(tx *Tx) (store.Result, error) {
 	tx.HelpDesks.Delete(row.Handle)
 	deletePollCursors(tx, row.Handle)
 	deleteFailedItems(tx, row.Handle)
-	tx.emit(store.Record{Event: store.ConnectorRemoved, Telling: ofConnector(row)}, nil)
+	tx.emit(store.Record{Event: store.ConnectorRemoved, Telling: connectorEventDetails(row)}, nil)
 	return store.Result{Subject: store.Subject{Noun: store.NounConnector, Handle: uint64(row.Handle)}}, nil
 }
 

@@ -15,22 +15,22 @@ type AddressReader func(inbox store.InboxID, written string) (normal string)
 func NormalForms(c Command, read AddressReader) Command {
 	switch c := c.(type) {
 	case ReceiveMessage:
-		c.From.Normal = read.of(c.Inbox, c.From)
+		c.From.Normal = read.normalize(c.Inbox, c.From)
 		if c.To != nil {
-			c.To = &store.Sender{Address: c.To.Address, Name: c.To.Name, Normal: read.of(c.Inbox, *c.To)}
+			c.To = &store.Sender{Address: c.To.Address, Name: c.To.Name, Normal: read.normalize(c.Inbox, *c.To)}
 		}
 		c.Also = slices.Clone(c.Also)
 		for i, other := range c.Also {
-			c.Also[i].Normal = read.of(c.Inbox, other)
+			c.Also[i].Normal = read.normalize(c.Inbox, other)
 		}
 		return c
 	case OpenConversation:
 		if c.From != nil {
-			c.From = &store.Sender{Address: c.From.Address, Name: c.From.Name, Normal: read.of(c.Inbox, *c.From)}
+			c.From = &store.Sender{Address: c.From.Address, Name: c.From.Name, Normal: read.normalize(c.Inbox, *c.From)}
 		}
 		return c
 	case SubmitForm:
-		c.From.Normal = read.of(c.Inbox, c.From)
+		c.From.Normal = read.normalize(c.Inbox, c.From)
 		return c
 	case PutContact:
 		c.Normals = nil
@@ -43,7 +43,7 @@ func NormalForms(c Command, read AddressReader) Command {
 	}
 }
 
-func (read AddressReader) of(inbox store.InboxID, from store.Sender) string {
+func (read AddressReader) normalize(inbox store.InboxID, from store.Sender) string {
 	if from.Address == "" {
 		return ""
 	}

@@ -27,7 +27,7 @@ func (c AssignContact) Check() error {
 	return check.Err()
 }
 
-func (c AssignContact) withoutMinted() Command {
+func (c AssignContact) withoutGenerated() Command {
 	c.MintedID = ""
 	return c
 }
@@ -50,17 +50,17 @@ func (c AssignContact) apply(tx *Tx) (store.Result, error) {
 		r.Assignee = owner.ID
 		return store.Result{}, r
 	case asked && lead.Status != store.StatusClosed:
-		return store.Result{}, lost(tx, lead, store.AlreadyWaiting, "contact %q is already waiting for an owner as lead %q", contact.ID, lead.ID)
+		return store.Result{}, conflictRejection(tx, lead, store.AlreadyWaiting, "contact %q is already waiting for an owner as lead %q", contact.ID, lead.ID)
 	}
 
 	row := newLead(tx, c.MintedID, contact, team.Handle, c.KeepOpen)
 	tx.subject = row.Handle
-	if !leadToAccountOwner(tx, &row, team.Handle, 0, store.ConversationOpened) {
-		enqueue(tx, &row, team, store.ConversationOpened)
+	if !tryAccountOwnerForLead(tx, &row, team.Handle, 0, store.ConversationOpened) {
+		routeToTeam(tx, &row, team, store.ConversationOpened)
 	}
-	result := tx.accept(true)
+	result := tx.conversationResult(true)
 	if row.Status != store.StatusClosed && row.Holder() == 0 {
-		result.Warnings = warnOfTurns(tx, team, store.Inbox{})
+		result.Warnings = inboxRotationWarnings(tx, team, store.Inbox{})
 	}
 	return result, nil
 }

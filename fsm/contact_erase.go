@@ -30,19 +30,19 @@ func (c EraseContact) apply(tx *Tx) (store.Result, error) {
 	tx.Revisions.DeleteOf(store.Subject{Noun: store.NounContact, Handle: uint64(row.Handle)})
 	tx.Contacts.Put(row)
 	eraseMergedIDs(tx, old)
-	takeAwaited(tx, old)
-	unfollowAll(tx, row.Handle)
+	popAwaitedLinks(tx, old)
+	removeAllFollowers(tx, row.Handle)
 	tx.LastAssignees.Take(row.Handle)
-	endRunsAbout(tx, 0, row.Handle)
+	endRunsForErasure(tx, 0, row.Handle)
 	tx.emit(store.Record{Event: store.ContactErased, Contact: row.Handle}, nil)
 	if old.Owner != 0 {
-		letGoOfContact(tx, old)
+		releaseContactReservations(tx, old)
 	}
 	if tx.Semantics >= narrowReviewSince {
 		reviewReservationsOf(tx, row.Handle)
 	}
-	beginErasingTexts(tx, row.Handle)
-	runChore(tx, store.Chore{Kind: store.ChoreErase, Because: store.ContactErased, OfContact: store.OfContact{Contact: row.Handle}})
+	startTextErasure(tx, row.Handle)
+	runJobNow(tx, store.Chore{Kind: store.ChoreErase, Because: store.ContactErased, OfContact: store.OfContact{Contact: row.Handle}})
 	return store.Result{Subject: store.Subject{Noun: store.NounContact, Handle: uint64(row.Handle)}}, nil
 }
 
@@ -54,16 +54,16 @@ const erasedLeadKeptSince = 10
 func eraseConversationData(tx *Tx, c store.Chore, row store.Conversation) {
 	if row.Lead && row.Status != store.StatusClosed {
 		team, _ := tx.Teams.Get(row.Assignment.Team)
-		leave(tx, &row, team)
+		removeFromQueue(tx, &row, team)
 		if row.Assignment.State != store.StateAssigned || tx.Semantics < erasedLeadKeptSince {
 			row.Assignment, row.Asked = store.Assignment{SinceMs: tx.NowMs, Team: team.Handle}, nil
 		}
 		closeLead(tx, &row)
 	}
-	if endRunsAbout(tx, row.Handle, 0) {
+	if endRunsForErasure(tx, row.Handle, 0) {
 		row, _ = tx.Conversations.Get(row.Handle)
 	}
-	forgetOffersOf(tx, row.Handle)
+	deleteEndedOffersOf(tx, row.Handle)
 	unlinkConversation(tx, row.Handle)
 	// A conversation that a tag kept out of the rotation stays out: an erasure assigns nothing.
 	if untag := tx.Semantics >= textsSince && len(row.Tags) > 0; untag || len(row.Attributes) > 0 {
@@ -79,5 +79,5 @@ func (c EraseContact) target(s *store.State) Target { return contactTarget(s, c.
 
 // allowed requires a supervisor, because erasing and merging cannot be undone.
 
-func (EraseContact) allowed(_ *Tx, by store.Agent) bool  { return by.Role == store.RoleSupervisor }
-func (MergeContacts) allowed(_ *Tx, by store.Agent) bool { return by.Role == store.RoleSupervisor }
+func (EraseContact) isAllowed(_ *Tx, by store.Agent) bool  { return by.Role == store.RoleSupervisor }
+func (MergeContacts) isAllowed(_ *Tx, by store.Agent) bool { return by.Role == store.RoleSupervisor }

@@ -2,24 +2,24 @@ package fsm
 
 import "github.com/rondohq/rondo/fsm/store"
 
-// perStep is how many texts one step deletes, or how many contacts it examines.
-const perStep = 16
+// textsErasedPerStep is how many texts one step deletes, or how many contacts it examines.
+const textsErasedPerStep = 16
 
-// beginErasingTexts deletes the free text about an erased contact. Readers stop seeing the text
+// startTextErasure deletes the free text about an erased contact. Readers stop seeing the text
 // at once, however many entries the chore takes.
-func beginErasingTexts(tx *Tx, contact store.ContactHandle) {
+func startTextErasure(tx *Tx, contact store.ContactHandle) {
 	if tx.Semantics >= textsSince {
-		beginChore(tx, store.Chore{Kind: store.ChoreEraseTexts, Because: store.ContactErased, OfContact: store.OfContact{Contact: contact}})
+		startJob(tx, store.Chore{Kind: store.ChoreEraseTexts, Because: store.ContactErased, OfContact: store.OfContact{Contact: contact}})
 	}
 }
 
-// eraseTexts is one step of ChoreEraseTexts. After the contact's own texts it begins the same
+// stepEraseTextsJob is one step of ChoreEraseTexts. After the contact's own texts it begins the same
 // chore for each contact that was merged into it; Resume is the next of their handles.
-func eraseTexts(tx *Tx, c store.Chore) (more bool) {
-	if !tx.step() {
+func stepEraseTextsJob(tx *Tx, c store.Chore) (more bool) {
+	if !tx.takeStep() {
 		return false
 	}
-	if tx.Texts.DeleteOf(c.Contact, perStep) {
+	if tx.Texts.DeleteOf(c.Contact, textsErasedPerStep) {
 		return true
 	}
 	next, ok := tx.Contacts.Merged.Next(store.MergedContactKey{Into: c.Contact, From: store.ContactHandle(c.Resume)})
@@ -34,22 +34,22 @@ func eraseTexts(tx *Tx, c store.Chore) (more bool) {
 	return true
 }
 
-// beginReerasing repeats the erasures of earlier feature levels, which left the tags of
+// startRepeatErasure repeats the erasures of earlier feature levels, which left the tags of
 // conversations in place.
-func beginReerasing(tx *Tx) {
+func startRepeatErasure(tx *Tx) {
 	if tx.Contacts.Len() > 0 {
-		beginChore(tx, store.Chore{Kind: store.ChoreReerase, Because: store.ContactErased})
+		startJob(tx, store.Chore{Kind: store.ChoreReerase, Because: store.ContactErased})
 	}
 }
 
-// reerase is one step of ChoreReerase. Resume is the handle of the next contact.
-func reerase(tx *Tx, c store.Chore) (more bool) {
-	if !tx.step() {
+// stepRepeatErasureJob is one step of ChoreReerase. Resume is the handle of the next contact.
+func stepRepeatErasureJob(tx *Tx, c store.Chore) (more bool) {
+	if !tx.takeStep() {
 		return false
 	}
 	looked := 0
 	for row := range tx.Contacts.From(store.ContactHandle(c.Resume)) {
-		if looked++; looked > perStep {
+		if looked++; looked > textsErasedPerStep {
 			c.Resume = store.ConversationHandle(row.Handle)
 			tx.Chores.Put(c)
 			return true

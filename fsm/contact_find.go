@@ -9,16 +9,16 @@ func findContact(s *store.State, id store.ContactID) (store.Contact, error) {
 	if !ever {
 		return row, store.Reject(store.NotFound, "there is no contact %q", id)
 	}
-	return row, refuseEnded(s, row)
+	return row, rejectMergedOrErased(s, row)
 }
 
-// refuseEnded rejects any operation on a merged or erased contact.
-func refuseEnded(s *store.State, row store.Contact) error {
+// rejectMergedOrErased rejects any operation on a merged or erased contact.
+func rejectMergedOrErased(s *store.State, row store.Contact) error {
 	switch {
 	case row.MergedInto != 0:
 		return MergedRefusal(s, row)
 	case row.ErasedMs != 0:
-		return store.Reject(store.ErasedContact, "contact %q was permanently erased at %s; use a new id for a new contact", row.ID, clockTime(row.ErasedMs))
+		return store.Reject(store.ErasedContact, "contact %q was permanently erased at %s; use a new id for a new contact", row.ID, formatTime(row.ErasedMs))
 	default:
 		return nil
 	}

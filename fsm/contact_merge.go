@@ -53,52 +53,52 @@ func (c MergeContacts) apply(tx *Tx) (store.Result, error) {
 		return store.Result{}, store.Reject(store.TooManyTags, "the merged contact would have %d tags, but at most %d are allowed; remove some first", len(row.Tags), store.MaxTags)
 	}
 
-	keepFirst(tx, store.Subject{Noun: store.NounContact, Handle: uint64(into.Handle)}, into.Revision)
+	saveInitialRevision(tx, store.Subject{Noun: store.NounContact, Handle: uint64(into.Handle)}, into.Revision)
 	tx.Revisions.DeleteOf(store.Subject{Noun: store.NounContact, Handle: uint64(from.Handle)})
 	tx.Contacts.Put(store.Contact{Handle: from.Handle, ID: from.ID, CreatedMs: from.CreatedMs, Revision: tx.Seq, End: store.End{MergedInto: into.Handle}})
 	row.Revision, row.OwnedSeq = tx.Seq, mergedOwnedSeq(row, into, from)
 	tx.Contacts.Put(row)
 	if pass := tx.AddressPass; !pass.Done && pass.Next <= from.Handle {
-		unread(tx, row.Handle, nil)
+		scheduleNormalization(tx, row.Handle, nil)
 	}
 	moveFollowers(tx, from.Handle, row.Handle)
 	moveRuns(tx, from.Handle, row.Handle)
-	mergeAssignees(tx, from.Handle, row.Handle)
+	mergeLastAssignees(tx, from.Handle, row.Handle)
 	tx.emit(store.Record{Event: store.ContactMerged, Contact: row.Handle, Telling: store.Telling{Other: from.Handle}}, nil)
 	if into.Owner != row.Owner && into.Owner != 0 { // the previous owner was removed
-		letGoOfContact(tx, into)
+		releaseContactReservations(tx, into)
 	}
 	if tx.Semantics >= narrowReviewSince {
 		reviewReservationsOf(tx, row.Handle)
 		reviewReservationsOf(tx, from.Handle)
 	}
-	contactFires(tx, row, into)
-	runChore(tx, store.Chore{Kind: store.ChoreMerge, Because: store.ContactMerged, OfContact: store.OfContact{Contact: from.Handle}})
-	blockFollows(tx, row)
+	fireContactTriggers(tx, row, into)
+	runJobNow(tx, store.Chore{Kind: store.ChoreMerge, Because: store.ContactMerged, OfContact: store.OfContact{Contact: from.Handle}})
+	closeWaitingOfBlocked(tx, row)
 	if row.Owner != 0 && (row.Owner != from.Owner || row.Owner != into.Owner) {
-		runChore(tx, withinLimits(tx.State, handOver(row.Handle, 0)))
+		runJobNow(tx, jobWithinLimits(tx.State, ownerChangeJob(row.Handle, 0)))
 	}
 	return store.Result{Subject: store.Subject{Noun: store.NounContact, Handle: uint64(row.Handle)}}, nil
 }
 
-// moveToSurvivor moves a conversation from a merged contact to the surviving contact.
-func moveToSurvivor(tx *Tx, c store.Chore, row store.Conversation) {
+// moveToSurvivingContact moves a conversation from a merged contact to the surviving contact.
+func moveToSurvivingContact(tx *Tx, c store.Chore, row store.Conversation) {
 	from, _ := tx.Contacts.Get(c.Contact)
 	into := store.SurvivorOf(tx.State, from)
 	other, asked := tx.Conversations.LatestOf(into.Handle, 0)
 	row.Contact, row.Revision = into.Handle, tx.Seq
 	tx.Conversations.Put(row)
 	if tx.Semantics >= 6 && row.Lead && row.Status != store.StatusClosed && asked && other.Status != store.StatusClosed {
-		dismiss(tx, laterLead(row, other))
+		closeAsSideEffect(tx, lessAdvancedLead(row, other))
 	}
 	if into.MergedInto != 0 { // the chain of merges is longer than SurvivorOf follows
-		beginChore(tx, store.Chore{Kind: store.ChoreMerge, Because: store.ContactMerged, OfContact: store.OfContact{Contact: into.Handle}})
+		startJob(tx, store.Chore{Kind: store.ChoreMerge, Because: store.ContactMerged, OfContact: store.OfContact{Contact: into.Handle}})
 	}
 }
 
-// laterLead returns which of two open leads is further from being assigned. A contact needs only
+// lessAdvancedLead returns which of two open leads is further from being assigned. A contact needs only
 // one owner, so that lead would waste a turn.
-func laterLead(a, b store.Conversation) store.Conversation {
+func lessAdvancedLead(a, b store.Conversation) store.Conversation {
 	stage := func(c store.Conversation) int {
 		return slices.Index([]store.AssignmentState{store.StateWaiting, store.StateOffered, store.StateAssigned}, c.Assignment.State)
 	}
@@ -108,8 +108,8 @@ func laterLead(a, b store.Conversation) store.Conversation {
 	return a
 }
 
-// dismiss closes a conversation that is not closed, as a side effect of another change.
-func dismiss(tx *Tx, c store.Conversation) {
+// closeAsSideEffect closes a conversation that is not closed, as a side effect of another change.
+func closeAsSideEffect(tx *Tx, c store.Conversation) {
 	_, _ = CloseConversation{c.ID}.apply(tx) // it rejects only unknown and closed conversations
 }
 

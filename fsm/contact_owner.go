@@ -31,7 +31,7 @@ func (c PutContactOwner) Check() error {
 	var check store.Checker
 	check.ID("/contact", string(c.Contact))
 	check.ID("/agent", string(c.Agent))
-	check.OneOf("/conversations", c.Conversations, allOfThem, noneOfThem)
+	check.OneOf("/conversations", c.Conversations, moveAllConversations, moveNoConversations)
 	return check.Err()
 }
 
@@ -48,10 +48,10 @@ func (c PutContactOwner) apply(tx *Tx) (store.Result, error) {
 	row.Owner, row.Known = agent.Handle, true
 	result := putContact(tx, row, contact)
 	result.Created = contact.Owner == 0
-	if c.Conversations != noneOfThem {
-		ownerFollows(tx, row, contact)
+	if c.Conversations != moveNoConversations {
+		cascadeOwnerChange(tx, row, contact)
 	} else {
-		leadsEnd(tx, row, contact)
+		closeLeadsOfOwnedContact(tx, row, contact)
 	}
 	return result, nil
 }
@@ -71,7 +71,7 @@ type DeleteContactOwner struct {
 func (c DeleteContactOwner) Check() error {
 	var check store.Checker
 	check.ID("/contact", string(c.Contact))
-	check.OneOf("/conversations", c.Conversations, allOfThem, noneOfThem)
+	check.OneOf("/conversations", c.Conversations, moveAllConversations, moveNoConversations)
 	return check.Err()
 }
 
@@ -86,8 +86,8 @@ func (c DeleteContactOwner) apply(tx *Tx) (store.Result, error) {
 	row := contact
 	row.Owner = 0
 	result := putContact(tx, row, contact)
-	if c.Conversations != noneOfThem {
-		ownerFollows(tx, row, contact)
+	if c.Conversations != moveNoConversations {
+		cascadeOwnerChange(tx, row, contact)
 	}
 	return result, nil
 }
@@ -95,24 +95,24 @@ func (c DeleteContactOwner) apply(tx *Tx) (store.Result, error) {
 // putContact stores row if it differs from old.
 func putContact(tx *Tx, row, old store.Contact) store.Result {
 	if !row.Equal(old) {
-		keepFirst(tx, store.Subject{Noun: store.NounContact, Handle: uint64(row.Handle)}, old.Revision)
+		saveInitialRevision(tx, store.Subject{Noun: store.NounContact, Handle: uint64(row.Handle)}, old.Revision)
 		row.Revision, row.OwnedSeq = tx.Seq, ownedSeqOf(tx.State, row, old)
 		row.OwnerByAgent = ownerChosenByAgent(tx, row, old)
 		tx.Contacts.Put(row)
 		tx.emit(store.Record{Event: store.ContactChanged, Contact: row.Handle}, nil)
 		if row.Owner != old.Owner && old.Owner != 0 {
-			letGoOfContact(tx, old)
+			releaseContactReservations(tx, old)
 		}
-		reviewColleagues(tx, row, old)
+		reviewAccountReservations(tx, row, old)
 		reviewReservationsOf(tx, row.Handle)
-		contactFires(tx, row, old)
+		fireContactTriggers(tx, row, old)
 	}
 	if row.Equal(old) && !slices.Equal(row.Normals, old.Normals) {
 		tx.Contacts.Put(row) // only the normal forms changed, so no new revision
 	}
 	result := store.Result{Subject: store.Subject{Noun: store.NounContact, Handle: uint64(row.Handle)}}
 	if owner, owned := tx.Agents.Get(row.Owner); owned && row.Owner != old.Owner {
-		result.Warnings = warnOfOwner(owner)
+		result.Warnings = ownerWarnings(owner)
 	}
 	return result
 }

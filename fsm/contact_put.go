@@ -64,7 +64,7 @@ func (c PutContact) Check() error {
 	if c.Region != "" {
 		check.ID("/region", c.Region)
 	}
-	check.OneOf("/conversations", c.Conversations, allOfThem, noneOfThem)
+	check.OneOf("/conversations", c.Conversations, moveAllConversations, moveNoConversations)
 	if len(c.Addresses) > store.MaxAddresses {
 		check.Add("/addresses", "too_many", "%d items, but at most %d are allowed", len(c.Addresses), store.MaxAddresses)
 		return check.Err()
@@ -82,19 +82,19 @@ func (c PutContact) Check() error {
 	return check.Err()
 }
 
-func (c PutContact) withoutMinted() Command {
+func (c PutContact) withoutGenerated() Command {
 	c.Normals = nil
 	return c
 }
 
 func (c PutContact) apply(tx *Tx) (store.Result, error) {
 	if old, ever := tx.Contacts.EverByID(c.ID); ever {
-		if err := refuseEnded(tx.State, old); err != nil {
+		if err := rejectMergedOrErased(tx.State, old); err != nil {
 			return store.Result{}, err
 		}
 	}
 	old, known := tx.Contacts.ByID(c.ID)
-	if other, at := c.taken(tx.Contacts, old); at >= 0 {
+	if other, at := c.findAddressConflict(tx.Contacts, old); at >= 0 {
 		// Omit the address, because stored rejections outlive an erasure.
 		return store.Result{}, store.Reject(store.AddressTaken, "contact %q already has the address at /addresses/%d", other.ID, at)
 	}
@@ -109,25 +109,25 @@ func (c PutContact) apply(tx *Tx) (store.Result, error) {
 	row.Name, row.Known, row.Owner = c.Name, true, owner.Handle
 	row.SetAddresses(c.Addresses, c.Normals)
 	if len(c.Addresses) > 0 {
-		unread(tx, row.Handle, c.Normals)
+		scheduleNormalization(tx, row.Handle, c.Normals)
 	}
 	row.Traits = store.Traits{Tags: store.SortedTags(c.Tags), Fields: store.SortedAttributes(c.Fields), Language: c.Language, Region: c.Region, Blocked: c.Blocked}
 	result := putContact(tx, row, old)
 	result.Created = !known
 	if !old.Blocked {
-		blockFollows(tx, row)
+		closeWaitingOfBlocked(tx, row)
 	}
-	if c.Conversations != noneOfThem {
-		ownerFollows(tx, row, old)
+	if c.Conversations != moveNoConversations {
+		cascadeOwnerChange(tx, row, old)
 	} else {
-		leadsEnd(tx, row, old)
+		closeLeadsOfOwnedContact(tx, row, old)
 	}
 	return result, nil
 }
 
-// taken returns another contact that has one of the addresses, and the index of that address, or
+// findAddressConflict returns another contact that has one of the addresses, and the index of that address, or
 // -1. Addresses that old already has are exempt, because duplicates can predate normalisation.
-func (c PutContact) taken(all store.Contacts, old store.Contact) (other store.Contact, at int) {
+func (c PutContact) findAddressConflict(all store.Contacts, old store.Contact) (other store.Contact, at int) {
 	for i, address := range c.Addresses {
 		from := store.Sender{Address: address}
 		if len(c.Normals) > 0 {

@@ -22,30 +22,30 @@ func (c QualifyContact) apply(tx *Tx) (store.Result, error) {
 		return store.Result{}, err
 	}
 	if contact.QualifiedMs == 0 {
-		becomeQualified(tx, contact)
+		markQualified(tx, contact)
 	}
 	return store.Result{Subject: store.Subject{Noun: store.NounContact, Handle: uint64(contact.Handle)}}, nil
 }
 
 func (c QualifyContact) target(s *store.State) Target { return contactTarget(s, c.Contact) }
 
-// qualify marks the stored contact row as qualified if it meets the criteria for the first time.
-func qualify(tx *Tx, row store.Contact) {
+// qualifyIfCriteriaMet marks the stored contact row as qualified if it meets the criteria for the first time.
+func qualifyIfCriteriaMet(tx *Tx, row store.Contact) {
 	criteria := tx.Settings.Criteria.Qualified
 	if criteria == nil || row.QualifiedMs != 0 || row.End != (store.End{}) {
 		return
 	}
 	if met, _ := criteria.Holds(store.Facts{State: tx.State, Contact: row}); met {
-		becomeQualified(tx, row)
+		markQualified(tx, row)
 	}
 }
 
-func becomeQualified(tx *Tx, row store.Contact) {
-	keepFirst(tx, store.Subject{Noun: store.NounContact, Handle: uint64(row.Handle)}, row.Revision)
+func markQualified(tx *Tx, row store.Contact) {
+	saveInitialRevision(tx, store.Subject{Noun: store.NounContact, Handle: uint64(row.Handle)}, row.Revision)
 	row.QualifiedMs, row.Revision = tx.NowMs, tx.Seq
 	tx.Contacts.Put(row)
 	tx.emit(store.Record{Event: store.ContactQualified, Contact: row.Handle}, nil)
-	f := aboutContact(tx.State, row, store.ContactQualified)
+	f := firingForContact(tx.State, row, store.ContactQualified)
 	f.on = store.OnContactQualified
-	fire(tx, f)
+	queueFiring(tx, f)
 }

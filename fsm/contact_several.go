@@ -9,15 +9,15 @@ import (
 // A provider may identify one person by several addresses, such as a telephone number today and
 // only an id tomorrow. They all resolve to one contact.
 
-// personOf returns the contact that has from or one of also, creating one if needed. It adds to
+// findOrCreateContactByAny returns the contact that has from or one of also, creating one if needed. It adds to
 // that contact any of the addresses that no contact has.
-func personOf(tx *Tx, from store.Sender, also []store.Sender, minted store.ContactID) store.Contact {
+func findOrCreateContactByAny(tx *Tx, from store.Sender, also []store.Sender, generated store.ContactID) store.Contact {
 	if len(also) == 0 {
-		return contactOf(tx, from, minted)
+		return findOrCreateContact(tx, from, generated)
 	}
 	all := append([]store.Sender{from}, also...)
 	known := slices.IndexFunc(all, func(s store.Sender) bool { _, found := tx.Contacts.Writer(s); return found })
-	contact := contactOf(tx, store.Sender{Address: all[max(known, 0)].Address, Name: from.Name, Normal: all[max(known, 0)].Normal}, minted)
+	contact := findOrCreateContact(tx, store.Sender{Address: all[max(known, 0)].Address, Name: from.Name, Normal: all[max(known, 0)].Normal}, generated)
 	row := contact
 	for _, other := range all {
 		if _, taken := tx.Contacts.Writer(other); !taken && len(row.Addresses) < store.MaxAddresses {
@@ -30,7 +30,7 @@ func personOf(tx *Tx, from store.Sender, also []store.Sender, minted store.Conta
 		return contact
 	}
 	if known >= 0 {
-		keepFirst(tx, store.Subject{Noun: store.NounContact, Handle: uint64(row.Handle)}, contact.Revision)
+		saveInitialRevision(tx, store.Subject{Noun: store.NounContact, Handle: uint64(row.Handle)}, contact.Revision)
 	}
 	row.Revision = tx.Seq
 	tx.Contacts.Put(row)
@@ -40,8 +40,8 @@ func personOf(tx *Tx, from store.Sender, also []store.Sender, minted store.Conta
 	return row
 }
 
-// blockedAmong returns a blocked contact that has one of the addresses.
-func blockedAmong(s *store.State, from store.Sender, also []store.Sender) (store.Contact, bool) {
+// findBlockedContact returns a blocked contact that has one of the addresses.
+func findBlockedContact(s *store.State, from store.Sender, also []store.Sender) (store.Contact, bool) {
 	for _, one := range append([]store.Sender{from}, also...) {
 		if contact, blocked := blockedSender(s, one); blocked {
 			return contact, true

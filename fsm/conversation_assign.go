@@ -55,7 +55,7 @@ func (c AssignConversation) Check() error {
 	var check store.Checker
 	check.IDUpTo("/conversation", string(c.Conversation), store.MaxLongIDBytes)
 	check.ID("/agent", string(c.Agent))
-	checkBeliefs(&check, TeamExpectation{}, c.IfAssignee, c.IfDecision)
+	checkExpectations(&check, TeamExpectation{}, c.IfAssignee, c.IfDecision)
 	if c.Team != "" {
 		check.ID("/team", string(c.Team))
 	}
@@ -64,7 +64,7 @@ func (c AssignConversation) Check() error {
 }
 
 func (c AssignConversation) apply(tx *Tx) (store.Result, error) {
-	row, err := findOpen(tx, c.Conversation)
+	row, err := findUnclosedConversation(tx, c.Conversation)
 	if err != nil {
 		return store.Result{}, err
 	}
@@ -77,34 +77,34 @@ func (c AssignConversation) apply(tx *Tx) (store.Result, error) {
 		return store.Result{}, store.RejectUnknown("/team", "team", string(c.Team))
 	}
 	moves := c.Team != "" && team.Handle != row.Assignment.Team
-	isAssignee := worksOn(row, agent)
-	if err := refuseMove(tx, row, move{agent, c.IfAssignee, c.IfDecision, isAssignee && !moves}); err != nil {
+	isAssignee := isAlreadyAssignedTo(row, agent)
+	if err := rejectReassignment(tx, row, reassignment{agent, c.IfAssignee, c.IfDecision, isAssignee && !moves}); err != nil {
 		return store.Result{}, err
 	}
-	if by := callerOf(tx).Agent; by.Handle == agent.Handle && by.Role == store.RoleAgent && !isAssignee {
-		if err := refuseBeyond(tx.State, row, agent); err != nil { // assigning to oneself is a claim
+	if by := caller(tx).Agent; by.Handle == agent.Handle && by.Role == store.RoleAgent && !isAssignee {
+		if err := rejectClaimOverLimit(tx.State, row, agent); err != nil { // assigning to oneself is a claim
 			return store.Result{}, err
 		}
 	}
 	tx.subject = row.Handle
 	switch {
 	case moves:
-		tx.said = string(c.Reason)
+		tx.callerReason = string(c.Reason)
 		row.Home = team.Handle
-		takeInto(tx, &row, agent, store.DecidedTransfer, team.Handle)
+		assignManuallyInTeam(tx, &row, agent, store.DecidedTransfer, team.Handle)
 	case isAssignee:
-		tx.decided = tx.LastDecision(row)
+		tx.lastDecision = tx.LastDecision(row)
 	default:
-		tx.said = string(c.Reason)
-		take(tx, &row, agent, store.DecidedManual)
+		tx.callerReason = string(c.Reason)
+		assignManually(tx, &row, agent, store.DecidedManual)
 	}
-	result := tx.accept(false)
-	result.Warnings = warnOfAssignee(tx, row, agent)
+	result := tx.conversationResult(false)
+	result.Warnings = assigneeWarnings(tx, row, agent)
 	return result, nil
 }
 
-// findOpen returns the conversation with the given id, and rejects a closed one.
-func findOpen(tx *Tx, id store.ConversationID) (store.Conversation, error) {
+// findUnclosedConversation returns the conversation with the given id, and rejects a closed one.
+func findUnclosedConversation(tx *Tx, id store.ConversationID) (store.Conversation, error) {
 	row, ok := tx.Conversations.ByID(id)
 	switch {
 	case !ok:
@@ -116,32 +116,32 @@ func findOpen(tx *Tx, id store.ConversationID) (store.Conversation, error) {
 	}
 }
 
-// take assigns a conversation to an agent outside the rotation.
-func take(tx *Tx, row *store.Conversation, agent store.Agent, kind store.DecisionKind) {
-	takeInto(tx, row, agent, kind, row.Assignment.Team)
+// assignManually assigns a conversation to an agent outside the rotation.
+func assignManually(tx *Tx, row *store.Conversation, agent store.Agent, kind store.DecisionKind) {
+	assignManuallyInTeam(tx, row, agent, kind, row.Assignment.Team)
 }
 
-// takeInto is like take, but also moves the conversation to the team to.
-func takeInto(tx *Tx, row *store.Conversation, agent store.Agent, kind store.DecisionKind, to store.TeamHandle) {
+// assignManuallyInTeam is like take, but also moves the conversation to the team to.
+func assignManuallyInTeam(tx *Tx, row *store.Conversation, agent store.Agent, kind store.DecisionKind, to store.TeamHandle) {
 	team, _ := tx.Teams.Get(row.Assignment.Team)
 	before := row.Assignment.Assignee
-	leave(tx, row, team)
-	bringIn(tx, row, agent)
-	give(tx, row,
+	removeFromQueue(tx, row, team)
+	openForAssignee(tx, row, agent)
+	setAssignment(tx, row,
 		store.Assignment{State: store.StateAssigned, SinceMs: tx.NowMs, Team: to, Assignee: agent.Handle, Individual: true},
 		store.Decision{Kind: kind, Trigger: store.ConversationAssigned, Before: before}, store.ConversationAssigned)
 }
 
-// lost returns the rejection for a request that lost a race. It names the current assignee and
+// conflictRejection returns the rejection for a request that lost a race. It names the current assignee and
 // the latest decision.
-func lost(tx *Tx, row store.Conversation, reason store.Reason, format string, args ...any) *store.Rejection {
-	holder, _ := tx.Agents.Get(row.Assignment.Assignee)
+func conflictRejection(tx *Tx, row store.Conversation, reason store.Reason, format string, args ...any) *store.Rejection {
+	assignee, _ := tx.Agents.Get(row.Assignment.Assignee)
 	r := store.Reject(reason, format, args...)
-	r.Assignee, r.Decision, r.SinceMs = holder.ID, tx.LastDecision(row), row.Assignment.SinceMs
+	r.Assignee, r.Decision, r.SinceMs = assignee.ID, tx.LastDecision(row), row.Assignment.SinceMs
 	return r
 }
 
-func orNobody(id store.AgentID) store.Sentence {
+func agentOrNobody(id store.AgentID) store.Sentence {
 	if id == "" {
 		return store.Say("nobody")
 	}

@@ -56,7 +56,7 @@ func (c AwaitConversation) apply(tx *Tx) (store.Result, error) {
 		}
 	}
 	for _, sender := range c.Customer {
-		row := store.Awaited{Customer: sumOfAddress(cmp.Or(sender.Normal, sender.Address)), Connector: connector.Handle, Remote: c.Remote, URL: c.URL, UntilMs: tx.NowMs + awaitedMs}
+		row := store.Awaited{Customer: hashAddress(cmp.Or(sender.Normal, sender.Address)), Connector: connector.Handle, Remote: c.Remote, URL: c.URL, UntilMs: tx.NowMs + awaitedMs}
 		if _, known := tx.Awaited.Get(row.Customer); known || tx.Awaited.Len() < MaxAwaited {
 			tx.Awaited.Put(row)
 			tx.Timers.Put(store.Timer{DueMs: row.UntilMs, Kind: store.TimerAwaited, Ref: row.Timer()})
@@ -65,12 +65,12 @@ func (c AwaitConversation) apply(tx *Tx) (store.Result, error) {
 	return store.Result{}, nil
 }
 
-func sumOfAddress(normal string) store.KeyHash { return store.HashOf([]byte(normal)) }
+func hashAddress(normal string) store.KeyHash { return store.HashOf([]byte(normal)) }
 
-// linkAwaited links the conversation that the customer just wrote in to the help desk
+// linkAwaitedConversations links the conversation that the customer just wrote in to the help desk
 // conversations that await it.
-func linkAwaited(tx *Tx, customer store.Contact) {
-	for _, row := range takeAwaited(tx, customer) {
+func linkAwaitedConversations(tx *Tx, customer store.Contact) {
+	for _, row := range popAwaitedLinks(tx, customer) {
 		link, _ := tx.Links.At(row.Connector, row.Remote)
 		if known, linked := tx.Conversations.Get(link.Conversation); linked && known.Status != store.StatusClosed {
 			continue // already linked through another address
@@ -82,13 +82,13 @@ func linkAwaited(tx *Tx, customer store.Contact) {
 	}
 }
 
-// takeAwaited removes and returns the customer's Awaited rows.
-func takeAwaited(tx *Tx, customer store.Contact) (list []store.Awaited) {
+// popAwaitedLinks removes and returns the customer's Awaited rows.
+func popAwaitedLinks(tx *Tx, customer store.Contact) (list []store.Awaited) {
 	if tx.Awaited.Len() == 0 {
 		return nil
 	}
 	for i := range customer.Addresses {
-		if row, ok := tx.Awaited.Get(sumOfAddress(customer.Normal(i))); ok {
+		if row, ok := tx.Awaited.Get(hashAddress(customer.Normal(i))); ok {
 			tx.Awaited.Remove(row.Customer)
 			list = append(list, row)
 		}
@@ -96,8 +96,8 @@ func takeAwaited(tx *Tx, customer store.Contact) (list []store.Awaited) {
 	return list
 }
 
-// forgetAwaited deletes an expired Awaited row.
-func forgetAwaited(tx *Tx, t store.Timer) {
+// expireAwaitedLink deletes an expired Awaited row.
+func expireAwaitedLink(tx *Tx, t store.Timer) {
 	var from store.KeyHash
 	binary.BigEndian.PutUint64(from[:8], t.Ref)
 	row, ok := store.First(tx.Awaited.From(from))

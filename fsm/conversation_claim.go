@@ -19,12 +19,12 @@ func (c ClaimConversation) Check() error {
 	var check store.Checker
 	check.IDUpTo("/conversation", string(c.Conversation), store.MaxLongIDBytes)
 	check.ID("/agent", string(c.Agent))
-	checkDecision(&check, "/if_decision", c.IfDecision)
+	checkDecisionID(&check, "/if_decision", c.IfDecision)
 	return check.Err()
 }
 
 func (c ClaimConversation) apply(tx *Tx) (store.Result, error) {
-	row, err := findOpen(tx, c.Conversation)
+	row, err := findUnclosedConversation(tx, c.Conversation)
 	if err != nil {
 		return store.Result{}, err
 	}
@@ -37,29 +37,29 @@ func (c ClaimConversation) apply(tx *Tx) (store.Result, error) {
 		return store.Result{}, store.Reject(store.NoAccess, "agent %q has no access to inbox %q; grant access, or ask a supervisor to assign conversation %q", agent.ID, inbox.ID, row.ID)
 	}
 	tx.subject = row.Handle
-	if err := refusePending(tx, row, agent); err != nil {
+	if err := rejectTakingFromBot(tx, row, agent); err != nil {
 		return store.Result{}, err
 	}
-	if row.Assignment.State == store.StateAssigned && (row.Assignment.Assignee != agent.Handle || worksOn(row, agent)) {
+	if row.Assignment.State == store.StateAssigned && (row.Assignment.Assignee != agent.Handle || isAlreadyAssignedTo(row, agent)) {
 		if row.Assignment.Assignee == agent.Handle {
-			tx.decided = tx.LastDecision(row)
-			result := tx.accept(false)
-			result.Warnings = warnOfAssignee(tx, row, agent)
+			tx.lastDecision = tx.LastDecision(row)
+			result := tx.conversationResult(false)
+			result.Warnings = assigneeWarnings(tx, row, agent)
 			return result, nil
 		}
-		holder, _ := tx.Agents.Get(row.Assignment.Assignee)
-		return store.Result{}, lost(tx, row, store.AlreadyAssigned, "%s has been the assignee of conversation %q since %s",
-			orNobody(holder.ID), row.ID, clockTime(row.Assignment.SinceMs))
+		assignee, _ := tx.Agents.Get(row.Assignment.Assignee)
+		return store.Result{}, conflictRejection(tx, row, store.AlreadyAssigned, "%s has been the assignee of conversation %q since %s",
+			agentOrNobody(assignee.ID), row.ID, formatTime(row.Assignment.SinceMs))
 	}
 	if newest := tx.LastDecision(row); c.IfDecision != "" && c.IfDecision != newest.String() {
-		return store.Result{}, lost(tx, row, store.DecisionChanged, "the latest decision about conversation %q is %s, not %s; review it before you retry", row.ID, newest, c.IfDecision)
+		return store.Result{}, conflictRejection(tx, row, store.DecisionChanged, "the latest decision about conversation %q is %s, not %s; review it before you retry", row.ID, newest, c.IfDecision)
 	}
-	if err := refuseBeyond(tx.State, row, agent); err != nil {
+	if err := rejectClaimOverLimit(tx.State, row, agent); err != nil {
 		return store.Result{}, err
 	}
-	take(tx, &row, agent, store.DecidedClaim)
-	result := tx.accept(false)
-	result.Warnings = warnOfAssignee(tx, row, agent)
+	assignManually(tx, &row, agent, store.DecidedClaim)
+	result := tx.conversationResult(false)
+	result.Warnings = assigneeWarnings(tx, row, agent)
 	return result, nil
 }
 
@@ -72,8 +72,8 @@ func failedClaimChecks(s *store.State, c store.Conversation, agent store.Agent) 
 	return direct.failedChecks(s)
 }
 
-// refuseBeyond rejects a claim that would exceed a limit that binds the agent.
-func refuseBeyond(s *store.State, c store.Conversation, agent store.Agent) error {
+// rejectClaimOverLimit rejects a claim that would exceed a limit that binds the agent.
+func rejectClaimOverLimit(s *store.State, c store.Conversation, agent store.Agent) error {
 	switch failed := failedClaimChecks(s, c, agent); {
 	case failed&checkCapacity != 0:
 		return store.Reject(store.AtCapacity, "agent %q is at capacity, and their limits also apply to claims (binds_people); close one of their "+

@@ -18,14 +18,14 @@ func (c CloseConversation) apply(tx *Tx) (store.Result, error) {
 	case !ok:
 		return store.Result{}, NoConversation(tx.State, c.Conversation)
 	case row.Status == store.StatusClosed:
-		return store.Result{}, store.Reject(store.AlreadyClosed, "conversation %q is already closed (since %s)", row.ID, clockTime(row.ClosedMs))
+		return store.Result{}, store.Reject(store.AlreadyClosed, "conversation %q is already closed (since %s)", row.ID, formatTime(row.ClosedMs))
 	}
 	team, _ := tx.Teams.Get(row.Assignment.Team)
 	tx.subject = row.Handle
 	if row.Assignment.State == store.StateHeld {
-		disarmHeld(tx, row)
+		cancelHoldAlert(tx, row)
 	}
-	leave(tx, &row, team)
+	removeFromQueue(tx, &row, team)
 	unsnooze(tx, &row)
 	letGo := team.UnassignOnClose && row.Status == store.StatusOpen && row.Assignment.State == store.StateAssigned
 	if team.WrapUpMs > 0 && row.Status == store.StatusOpen && row.Assignment.State == store.StateAssigned {
@@ -33,20 +33,20 @@ func (c CloseConversation) apply(tx *Tx) (store.Result, error) {
 	}
 	row.Status, row.ClosedMs, row.Revision, row.GaveUp = store.StatusClosed, tx.NowMs, tx.Seq, 0
 	if letGo {
-		closeUnassigned(tx, &row)
-		return tx.accept(false), nil
+		unassignOnClose(tx, &row)
+		return tx.conversationResult(false), nil
 	}
 	if row.Assignment.State != store.StateAssigned {
 		row.Assignment, row.Asked = store.Assignment{SinceMs: tx.NowMs, Team: row.Assignment.Team}, nil
 	}
 	tx.emit(store.Record{Event: store.ConversationIsClosed}, &row)
 	tx.Conversations.Put(row)
-	return tx.accept(false), nil
+	return tx.conversationResult(false), nil
 }
 
-// closeUnassigned unassigns c as it closes. If reopened, it is routed like a new conversation.
-func closeUnassigned(tx *Tx, c *store.Conversation) {
-	give(tx, c, store.Assignment{Cause: store.CauseClosed, SinceMs: tx.NowMs, Team: c.Assignment.Team},
+// unassignOnClose unassigns c as it closes. If reopened, it is routed like a new conversation.
+func unassignOnClose(tx *Tx, c *store.Conversation) {
+	setAssignment(tx, c, store.Assignment{Cause: store.CauseClosed, SinceMs: tx.NowMs, Team: c.Assignment.Team},
 		store.Decision{Kind: store.DecidedUnassign, Trigger: store.ConversationIsClosed, Before: c.Assignment.Assignee, Cause: store.CauseClosed},
 		store.ConversationIsClosed)
 }
@@ -69,15 +69,15 @@ func (c ReopenConversation) apply(tx *Tx) (store.Result, error) {
 	case row.Status == store.StatusOpen:
 		return store.Result{}, store.Reject(store.AlreadyOpen, "conversation %q is already open", row.ID)
 	case row.Lead:
-		return store.Result{}, refuseLead(row)
+		return store.Result{}, rejectIfLead(row)
 	case row.Status == store.StatusPending:
-		handOff(tx, &row, store.ConversationHandedOff)
-		return tx.accept(false), nil
+		handOffFromBot(tx, &row, store.ConversationHandedOff)
+		return tx.conversationResult(false), nil
 	}
 	if inbox, _ := tx.Inboxes.Get(row.Inbox); inbox.Removed {
 		return store.Result{}, store.Reject(store.InboxRemoved, "inbox %q was deleted; create it again, or open a conversation in another inbox", inbox.ID)
 	}
 	tx.reopens = row.Status == store.StatusClosed
 	reopen(tx, &row)
-	return tx.accept(false), nil
+	return tx.conversationResult(false), nil
 }

@@ -55,7 +55,7 @@ func (c ImportConversation) Check() error {
 	return check.Err()
 }
 
-func (c ImportConversation) withoutMinted() Command {
+func (c ImportConversation) withoutGenerated() Command {
 	c.MintedContact, c.MintedID = "", ""
 	return c
 }
@@ -73,17 +73,17 @@ func (c ImportConversation) connector(s *store.State) (store.Connector, bool) {
 // Fate returns what the import would do in s, and the matching conversation, if any.
 func (c ImportConversation) Fate(s *store.State) (store.ImportFate, store.Conversation) {
 	connector, _ := c.connector(s)
-	if _, blocked := blockedAmong(s, c.From, c.Also); blocked {
+	if _, blocked := findBlockedContact(s, c.From, c.Also); blocked {
 		return store.ImportRefuses, store.Conversation{}
 	}
-	row, known := c.known(s, connector)
+	row, known := c.findExisting(s, connector)
 	agent, _ := s.Agents.ByID(c.Agent)
 	switch {
 	case !known && c.There == "" && !c.ShareOut:
 		return store.ImportLeaves, row
 	case !known:
 		return store.ImportOpens, row
-	case agent.Handle == 0 || agent.Suspended || row.Holder() == agent.Handle || !c.mayGive(s, connector, row):
+	case agent.Handle == 0 || agent.Suspended || row.Holder() == agent.Handle || !c.canReassign(s, connector, row):
 		return store.ImportKeeps, row
 	default:
 		return store.ImportGives, row
@@ -94,15 +94,15 @@ func (c ImportConversation) Fate(s *store.State) (store.ImportFate, store.Conver
 func (c ImportConversation) FateWithNewAgent(s *store.State) store.ImportFate {
 	connector, _ := c.connector(s)
 	fate, row := c.Fate(s)
-	if fate == store.ImportKeeps && c.Agent == "" && c.mayGive(s, connector, row) {
+	if fate == store.ImportKeeps && c.Agent == "" && c.canReassign(s, connector, row) {
 		return store.ImportGives
 	}
 	return fate
 }
 
-// known returns the cluster's conversation for the help desk conversation: the linked one or, if
+// findExisting returns the cluster's conversation for the help desk conversation: the linked one or, if
 // the customer arrived by another route, their open conversation in the same inbox.
-func (c ImportConversation) known(s *store.State, connector store.Connector) (store.Conversation, bool) {
+func (c ImportConversation) findExisting(s *store.State, connector store.Connector) (store.Conversation, bool) {
 	if link, linked := s.Links.At(connector.Handle, c.Remote); linked {
 		return s.Conversations.Get(link.Conversation)
 	}
@@ -118,15 +118,15 @@ func (c ImportConversation) known(s *store.State, connector store.Connector) (st
 	return store.Conversation{}, false
 }
 
-// mayGive reports whether the import may replace row's assignee. It may only override an
+// canReassign reports whether the import may replace row's assignee. It may only override an
 // automatic decision, never a person's. If the connector writes assignments, sync reconciles an
 // assigned conversation instead.
-func (c ImportConversation) mayGive(s *store.State, connector store.Connector, row store.Conversation) bool {
+func (c ImportConversation) canReassign(s *store.State, connector store.Connector, row store.Conversation) bool {
 	if connector.Assignments() == store.AssignmentsWrite && row.Holder() != 0 || row.Status != store.StatusOpen && row.Status != store.StatusPending {
 		return false
 	}
-	rec, told := store.NewestDecision(s, row)
-	return told && !decidedByPerson(s, rec)
+	rec, notified := store.NewestDecision(s, row)
+	return notified && !isDecidedByPerson(s, rec)
 }
 
 func (c ImportConversation) apply(tx *Tx) (store.Result, error) {
@@ -143,7 +143,7 @@ func (c ImportConversation) apply(tx *Tx) (store.Result, error) {
 	case store.ImportLeaves, store.ImportRefuses:
 		return store.Result{}, nil
 	case store.ImportOpens:
-		row = c.open(tx, inbox)
+		row = c.createPending(tx, inbox)
 	case store.ImportGives, store.ImportKeeps:
 	}
 	link := LinkConversation{c.Connector, c.Remote, c.URL, row.ID}
@@ -154,31 +154,31 @@ func (c ImportConversation) apply(tx *Tx) (store.Result, error) {
 	tx.subject = row.Handle
 	if agent, known := tx.Agents.ByID(c.Agent); known && !agent.Suspended && fate != store.ImportKeeps {
 		row.Greeted = agent.Handle // the customer already knows the assignee
-		take(tx, &row, agent, store.DecidedManual)
+		assignManually(tx, &row, agent, store.DecidedManual)
 	}
 	if fate != store.ImportKeeps && c.There != "" {
-		c.equal(tx, connector, row)
+		c.markInSync(tx, connector, row)
 	}
-	return tx.accept(fate == store.ImportOpens), nil
+	return tx.conversationResult(fate == store.ImportOpens), nil
 }
 
-// open creates the conversation as pending, so that routing does not assign it. One that is
+// createPending creates the conversation as pending, so that routing does not assign it. One that is
 // unassigned at the help desk, which implies ShareOut, is routed normally.
-func (c ImportConversation) open(tx *Tx, inbox store.Inbox) store.Conversation {
-	row := openOne(tx, c.MintedID, inbox, personOf(tx, c.From, c.Also, c.MintedContact))
+func (c ImportConversation) createPending(tx *Tx, inbox store.Inbox) store.Conversation {
+	row := newConversation(tx, c.MintedID, inbox, findOrCreateContactByAny(tx, c.From, c.Also, c.MintedContact))
 	row.Attributes, _ = MergeAttributes(nil, c.Attributes)
 	if c.There == "" {
-		begin(tx, &row, inbox, store.StatusOpen.String())
+		routeNew(tx, &row, inbox, store.StatusOpen.String())
 		return row
 	}
 	row.Talk.OutboundMs = tx.NowMs // so that no escalation takes it from an agent who replied long ago
 	row.Response = store.Response{}
-	pend(tx, &row, inbox, 0)
+	setNewPending(tx, &row, inbox, 0)
 	return row
 }
 
-// equal marks both sides as in sync, so that nothing is written to the help desk.
-func (c ImportConversation) equal(tx *Tx, connector store.Connector, row store.Conversation) {
+// markInSync marks both sides as in sync, so that nothing is written to the help desk.
+func (c ImportConversation) markInSync(tx *Tx, connector store.Connector, row store.Conversation) {
 	if m, ok := tx.Mirrors.Get(store.MirrorKey{Conversation: row.Handle, Connector: connector.Handle}); ok {
 		m.Looked, m.There, m.Agent, m.Tried, m.DueMs, m.Message = true, c.There, row.Holder(), "", 0, 0
 		tx.Mirrors.Put(m)

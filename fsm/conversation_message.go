@@ -42,7 +42,7 @@ func (c AddMessage) Check() error {
 	return check.Err()
 }
 
-func (c AddMessage) withoutMinted() Command {
+func (c AddMessage) withoutGenerated() Command {
 	c.MintedID, c.SentAt, c.Reply = "", "", nil
 	return c
 }
@@ -62,23 +62,23 @@ func (c AddMessage) apply(tx *Tx) (store.Result, error) {
 		tx.message.sentMs, _ = parseTime(c.SentAt)
 		return WorkLead{row.ID}.apply(tx)
 	case row.Lead:
-		return store.Result{}, refuseLead(row)
+		return store.Result{}, rejectIfLead(row)
 	case inbound && inbox.Removed:
 		return store.Result{}, store.Reject(store.InboxRemoved, "inbox %q was deleted; create it again, or send the message to another inbox", inbox.ID)
 	}
 
 	if contact := store.CustomerOf(tx.State, row); inbound && contact.Blocked {
-		return turnedAway(tx, contact, inbox), nil
+		return blockedContactResult(tx, contact, inbox), nil
 	}
 	sentMs, _ := parseTime(c.SentAt)
 	tx.message, tx.replyTo = message{c.ID, sentMs}, c.Reply
 	if c.Automatic {
-		addAutomatic(tx, &row, inbound)
-		return tx.accept(false), nil
+		addAutomaticMessage(tx, &row, inbound)
+		return tx.conversationResult(false), nil
 	}
 	if !inbound {
-		warnings := say(tx, &row)
-		result := tx.accept(false)
+		warnings := addOutbound(tx, &row)
+		result := tx.conversationResult(false)
 		result.Warnings = warnings
 		return result, nil
 	}
@@ -87,13 +87,13 @@ func (c AddMessage) apply(tx *Tx) (store.Result, error) {
 			row = latest
 		}
 	}
-	if hear(tx, &row, inbox, nil) {
-		linkAwaited(tx, store.CustomerOf(tx.State, row))
-		return tx.accept(false), nil
+	if addInbound(tx, &row, inbox, nil) {
+		linkAwaitedConversations(tx, store.CustomerOf(tx.State, row))
+		return tx.conversationResult(false), nil
 	}
-	next := openOne(tx, c.MintedID, inbox, store.CustomerOf(tx.State, row))
-	hears(tx, &next.Talk)
-	begin(tx, &next, inbox, "")
-	linkAwaited(tx, store.CustomerOf(tx.State, next))
-	return tx.accept(true), nil
+	next := newConversation(tx, c.MintedID, inbox, store.CustomerOf(tx.State, row))
+	markInbound(tx, &next.Talk)
+	routeNew(tx, &next, inbox, "")
+	linkAwaitedConversations(tx, store.CustomerOf(tx.State, next))
+	return tx.conversationResult(true), nil
 }

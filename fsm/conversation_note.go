@@ -36,10 +36,10 @@ func (c NoteConversation) apply(tx *Tx) (store.Result, error) {
 		return store.Result{}, NoConversation(tx.State, c.Conversation)
 	}
 	tx.subject = row.Handle
-	tx.decided = tx.LastDecision(row)
+	tx.lastDecision = tx.LastDecision(row)
 	tx.emit(store.Record{Event: store.ConversationNoted, Telling: store.Telling{Reason: c.Text, Ruling: store.Ruling{Note: c.Note}}}, &row)
 	tx.Conversations.Put(row)
-	return tx.accept(false), nil
+	return tx.conversationResult(false), nil
 }
 
 func (c NoteConversation) target(s *store.State) Target { return conversationTarget(s, c.Conversation) }

@@ -132,7 +132,7 @@ func checkFields(check *store.Checker, pointer string, fields map[string]string)
 	}
 }
 
-func (c OpenConversation) withoutMinted() Command {
+func (c OpenConversation) withoutGenerated() Command {
 	c.MintedContact, c.MintedID = "", ""
 	if c.From != nil {
 		c.From = &store.Sender{Address: c.From.Address, Name: c.From.Name}
@@ -150,7 +150,7 @@ func (c OpenConversation) apply(tx *Tx) (store.Result, error) {
 		if contact, ok = tx.Contacts.EverByID(c.Contact); !ok {
 			return store.Result{}, store.RejectUnknown("/contact", "contact", string(c.Contact))
 		}
-		if err := refuseEnded(tx.State, contact); err != nil {
+		if err := rejectMergedOrErased(tx.State, contact); err != nil {
 			return store.Result{}, err
 		}
 	} else {
@@ -161,37 +161,37 @@ func (c OpenConversation) apply(tx *Tx) (store.Result, error) {
 		return store.Result{}, err
 	}
 	if old, taken := tx.Conversations.ByID(cmp.Or(c.ID, c.MintedID)); taken {
-		return c.repeat(tx, old, desk)
+		return c.applyDuplicate(tx, old, desk)
 	}
 
 	if err := c.Requires.RefuseUnknown(tx.State); err != nil {
 		return store.Result{}, err
 	}
 	if contact.Blocked {
-		return turnedAway(tx, contact, inbox), nil
+		return blockedContactResult(tx, contact, inbox), nil
 	}
 	if contact.Handle == 0 {
-		contact = newContact(tx, *c.From, c.MintedContact)
+		contact = createContact(tx, *c.From, c.MintedContact)
 	}
 	direction, _ := store.NumberOf(store.DirectionNames, c.Direction)
-	row := openOne(tx, cmp.Or(c.ID, c.MintedID), inbox, contact)
+	row := newConversation(tx, cmp.Or(c.ID, c.MintedID), inbox, contact)
 	row.Direction, row.Attributes = store.Direction(direction), store.SortedAttributes(c.Attributes)
 	row.RepliesTo, row.Priority = desk, c.Priority
 	row.Tags, row.Requires = store.SortedTags(c.Tags), c.Requires.Value()
 	if row.Direction == store.Outbound {
-		begunBy(tx, &row)
-		hold(tx, &row)
+		recordFirstWriter(tx, &row)
+		holdUntilReply(tx, &row)
 	} else {
-		begin(tx, &row, inbox, c.Status)
+		routeNew(tx, &row, inbox, c.Status)
 	}
-	result := tx.accept(true)
-	result.Warnings = warnOfReplies(tx, row)
+	result := tx.conversationResult(true)
+	result.Warnings = replyRoutingWarnings(tx, row)
 	return result, nil
 }
 
-// repeat handles a request whose id already exists. An identical request gets the original
+// applyDuplicate handles a request whose id already exists. An identical request gets the original
 // decision, and a different one is rejected with the fields that differ.
-func (c OpenConversation) repeat(tx *Tx, old store.Conversation, desk store.ReplyTarget) (store.Result, error) {
+func (c OpenConversation) applyDuplicate(tx *Tx, old store.Conversation, desk store.ReplyTarget) (store.Result, error) {
 	var differs []string
 	opening, known := tx.Records.At(old.Opening)
 	if inbox, _ := tx.Inboxes.Get(old.Inbox); inbox.ID != c.Inbox {
@@ -216,7 +216,7 @@ func (c OpenConversation) repeat(tx *Tx, old store.Conversation, desk store.Repl
 	if !store.SameRow(c.Requires.Value(), old.Requires) { // tags are not compared: they can change later
 		differs = append(differs, "requires")
 	}
-	if c.Status != "" && (c.Status == store.StatusPending.String()) != beganPending(opening) && known {
+	if c.Status != "" && (c.Status == store.StatusPending.String()) != wasOpenedPending(opening) && known {
 		differs = append(differs, "status") // nor is the priority
 	}
 	if len(differs) > 0 {
@@ -227,8 +227,8 @@ func (c OpenConversation) repeat(tx *Tx, old store.Conversation, desk store.Repl
 	return store.Result{Subject: store.Subject{Noun: store.NounConversation, Handle: uint64(old.Handle)}, Decision: opening.ID}, nil
 }
 
-// beganPending reports whether the conversation was opened as pending.
-func beganPending(opening store.Record) bool {
+// wasOpenedPending reports whether the conversation was opened as pending.
+func wasOpenedPending(opening store.Record) bool {
 	d := opening.Decision
 	return d != nil && (d.Kind == store.DecidedBot || d.Cause == store.CausePending)
 }

@@ -32,17 +32,17 @@ func checkPriority(check *store.Checker, priority uint8) {
 func (c PutPriority) target(s *store.State) Target { return conversationTarget(s, c.Conversation) }
 
 func (c PutPriority) apply(tx *Tx) (store.Result, error) {
-	row, err := findOpen(tx, c.Conversation)
+	row, err := findUnclosedConversation(tx, c.Conversation)
 	if err != nil {
 		return store.Result{}, err
 	}
 	tx.subject = row.Handle
-	tx.decided = tx.LastDecision(row)
+	tx.lastDecision = tx.LastDecision(row)
 	if row.Priority == *c.Priority {
-		return tx.accept(false), nil
+		return tx.conversationResult(false), nil
 	}
 	row.Priority, row.Revision = *c.Priority, tx.Seq
 	tx.emit(store.Record{Event: store.ConversationPrioritized, Telling: store.Telling{Priority: row.Priority}}, &row)
 	tx.Conversations.Put(row)
-	return tx.accept(false), nil
+	return tx.conversationResult(false), nil
 }

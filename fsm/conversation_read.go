@@ -19,12 +19,12 @@ func (c ReadConversation) apply(tx *Tx) (store.Result, error) {
 		return store.Result{}, NoConversation(tx.State, c.Conversation)
 	}
 	tx.subject = row.Handle
-	tx.decided = tx.LastDecision(row)
-	if row.Talk.Unread == 0 && !unseen(tx.State, &row, tx.actor) {
-		return tx.accept(false), nil
+	tx.lastDecision = tx.LastDecision(row)
+	if row.Talk.Unread == 0 && !isUnseenByAssignee(tx.State, &row, tx.actor) {
+		return tx.conversationResult(false), nil
 	}
 	row.Talk.Unread, row.Revision = 0, tx.Seq
 	tx.emit(store.Record{Event: store.ConversationRead}, &row)
 	tx.Conversations.Put(row)
-	return tx.accept(false), nil
+	return tx.conversationResult(false), nil
 }

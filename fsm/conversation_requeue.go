@@ -22,13 +22,13 @@ type RequeueConversation struct {
 func (c RequeueConversation) Check() error {
 	var check store.Checker
 	check.IDUpTo("/conversation", string(c.Conversation), store.MaxLongIDBytes)
-	checkBeliefs(&check, TeamExpectation{}, c.IfAssignee.expectation(), c.IfDecision)
+	checkExpectations(&check, TeamExpectation{}, c.IfAssignee.expectation(), c.IfDecision)
 	checkRemark(&check, "/reason", c.Reason)
 	return check.Err()
 }
 
 func (c RequeueConversation) apply(tx *Tx) (store.Result, error) {
-	row, err := findOpen(tx, c.Conversation)
+	row, err := findUnclosedConversation(tx, c.Conversation)
 	if err != nil {
 		return store.Result{}, err
 	}
@@ -36,7 +36,7 @@ func (c RequeueConversation) apply(tx *Tx) (store.Result, error) {
 		return store.Result{}, store.Reject(store.ConversationPending, "conversation %q is pending and cannot be requeued; hand it off instead", row.ID)
 	}
 	inbox := servingInbox(tx.State, row)
-	switch _, named := namedTeam(tx.State, row); {
+	switch _, named := explicitTeam(tx.State, row); {
 	case row.Lead && !named:
 		return store.Result{}, store.Reject(store.NoRotation, "the team of lead %q was deleted; assign or claim the lead", row.ID)
 	case inbox.Mode != store.ModeRotation && !named:
@@ -45,40 +45,40 @@ func (c RequeueConversation) apply(tx *Tx) (store.Result, error) {
 	if row.Assignment.State == store.StateWaiting {
 		return store.Result{}, store.Reject(store.AlreadyWaiting, "conversation %q is already queued", row.ID)
 	}
-	if err := refuseMove(tx, row, move{ifAssignee: c.IfAssignee.expectation(), ifDecision: c.IfDecision}); err != nil {
+	if err := rejectReassignment(tx, row, reassignment{ifAssignee: c.IfAssignee.expectation(), ifDecision: c.IfDecision}); err != nil {
 		return store.Result{}, err
 	}
 	unsnooze(tx, &row)
-	avoid(tx.State, &row, row.Assignment.Offered)
-	leave(tx, &row, store.Team{}) // withdraws any open offer
-	tx.said = string(c.Reason)
-	sendBack(tx, &row, store.ConversationRequeued)
-	result := tx.accept(false)
-	result.Warnings = warnOfTakers(tx, row.Handle)
+	avoidAgent(tx.State, &row, row.Assignment.Offered)
+	removeFromQueue(tx, &row, store.Team{}) // withdraws any open offer
+	tx.callerReason = string(c.Reason)
+	requeue(tx, &row, store.ConversationRequeued)
+	result := tx.conversationResult(false)
+	result.Warnings = noEligibleMemberWarnings(tx, row.Handle)
 	return result, nil
 }
 
-// avoid makes the rotation prefer anyone else to the agent, if not 0, until c is assigned or
+// avoidAgent makes the rotation prefer anyone else to the agent, if not 0, until c is assigned or
 // closed.
-func avoid(s *store.State, c *store.Conversation, agent store.AgentHandle) {
+func avoidAgent(s *store.State, c *store.Conversation, agent store.AgentHandle) {
 	if s.Semantics >= 6 && agent != 0 {
 		c.GaveUp = agent
 	}
 }
 
-// sendBack routes c again, to its explicit team or inbox if it has one, or else by its inbox's
+// requeue routes c again, to its explicit team or inbox if it has one, or else by its inbox's
 // mode. It bypasses the contact's owner and last assignee. If the contact is blocked, it closes c.
-func sendBack(tx *Tx, c *store.Conversation, event store.Event) {
+func requeue(tx *Tx, c *store.Conversation, event store.Event) {
 	tx.subject = c.Handle
 	inbox, had := servingInbox(tx.State, *c), c.Assignment.Assignee
-	avoid(tx.State, c, had)
+	avoidAgent(tx.State, c, had)
 	switch {
-	case closeBlocked(tx, c):
-	case toNamed(tx, c, event):
+	case closeRequeuedIfBlocked(tx, c):
+	case tryExplicitDestination(tx, c, event):
 	case inbox.Mode == store.ModeDefaultAssignee && (inbox.Rules.DefaultAssignee == had ||
 		c.GaveUp != 0 && deputyOf(tx, c, inbox, inbox.Rules.DefaultAssignee) == c.GaveUp):
-		leaveToPeople(tx, c, inbox.Team, store.CauseMode, event) // otherwise it would go straight back to the same agent
+		leaveUnassigned(tx, c, inbox.Team, store.CauseMode, event) // otherwise it would go straight back to the same agent
 	default:
-		routeByMode(tx, c, inbox, event)
+		routeByInboxMode(tx, c, inbox, event)
 	}
 }

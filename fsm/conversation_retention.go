@@ -16,24 +16,24 @@ import (
 // (last_assignee.go).
 
 const (
-	// lookedAtOnce is how many conversations one entry examines, so that it takes no longer than
-	// other entries. lookPauseMs is the pause before the next batch, which leaves room for
+	// retentionBatchSize is how many conversations one entry examines, so that it takes no longer than
+	// other entries. retentionPauseMs is the pause before the next batch, which leaves room for
 	// commands. This work does not use the entry's steps, because that would delay queues.
-	lookedAtOnce = 64
-	lookPauseMs  = 20
+	retentionBatchSize = 64
+	retentionPauseMs   = 20
 
 	// Bounds on the time between rounds.
 	minRoundMs = 3600 * 1000
 	maxRoundMs = store.DayMs
 )
 
-// forgetConversations runs the next batch of a round, if it is due.
-func forgetConversations(tx *Tx) {
+// deleteExpiredConversations runs the next batch of a round, if it is due.
+func deleteExpiredConversations(tx *Tx) {
 	if due, ok := store.LeavingDue(tx.State); !ok || due > tx.NowMs {
 		return
 	}
 	lifeMs := tx.Settings.Retention.LifeMs()
-	for range lookedAtOnce {
+	for range retentionBatchSize {
 		next, ok := tx.Conversations.Pulses.Next(store.ActivityKey{Ms: tx.Leaving.Ms, Handle: tx.Leaving.Handle + 1})
 		ok = ok && next.Team == 0 && !next.Assigned
 		if !ok || next.Ms+lifeMs > tx.NowMs {
@@ -45,11 +45,11 @@ func forgetConversations(tx *Tx) {
 			return
 		}
 		tx.Leaving.Ms, tx.Leaving.Handle = next.Ms, next.Handle
-		if row, _ := tx.Conversations.Get(next.Handle); mayLeave(tx.State, row) {
-			forgetConversation(tx, row)
+		if row, _ := tx.Conversations.Get(next.Handle); isDeletable(tx.State, row) {
+			deleteConversation(tx, row)
 		}
 	}
-	tx.Leaving.NextMs = tx.NowMs + lookPauseMs
+	tx.Leaving.NextMs = tx.NowMs + retentionPauseMs
 }
 
 // Leavers yields the conversations that can be deleted now, least recently active first.
@@ -62,26 +62,26 @@ func Leavers(s *store.State) iter.Seq[store.Conversation] {
 			if at.Team != 0 || at.Assigned || at.Ms+s.Settings.Retention.LifeMs() > s.NowMs {
 				return
 			}
-			if row, _ := s.Conversations.Get(at.Handle); mayLeave(s, row) && !yield(row) {
+			if row, _ := s.Conversations.Get(at.Handle); isDeletable(s, row) && !yield(row) {
 				return
 			}
 		}
 	}
 }
 
-// mayLeave reports whether c is closed and no run refers to it.
-func mayLeave(s *store.State, c store.Conversation) bool {
+// isDeletable reports whether c is closed and no run refers to it.
+func isDeletable(s *store.State, c store.Conversation) bool {
 	run, ok := s.Runs.ByConversation.Next(store.SubjectRunKey{Conversation: c.Handle})
 	return c.Status == store.StatusClosed && !(ok && run.Conversation == c.Handle)
 }
 
-// forgetConversation deletes a closed conversation and its dependent rows. Notifications about
+// deleteConversation deletes a closed conversation and its dependent rows. Notifications about
 // it expire separately.
-func forgetConversation(tx *Tx, c store.Conversation) {
-	forgetOffersOf(tx, c.Handle)
+func deleteConversation(tx *Tx, c store.Conversation) {
+	deleteEndedOffersOf(tx, c.Handle)
 	unlinkConversation(tx, c.Handle)
-	rememberAssignee(tx, c)
-	leaveTombstone(tx, c)
+	saveLastAssignee(tx, c)
+	storeTombstone(tx, c)
 	tx.Conversations.Drop(c)
 	tx.Leaving.Left++
 }

@@ -31,7 +31,7 @@ func (l *lab) round() (entries int) {
 		if l.state.Leaving.Handle == 0 {
 			return entries
 		}
-		if due, ok := l.state.NextDue(); !ok || due > next || next != l.nowMs+lookPauseMs {
+		if due, ok := l.state.NextDue(); !ok || due > next || next != l.nowMs+retentionPauseMs {
 			l.t.Fatalf("the next entry is due at %d, %v, and the round goes on at %d; it is %d", due, ok, next, l.nowMs)
 		}
 		l.nowMs = next
@@ -77,7 +77,7 @@ func TestClosedConversationsLeave(t *testing.T) {
 	l := newLab(t)
 	l.staff(2, store.RotationSettings{})
 	l.accept(available(0), openIt("open"), openIt("snoozed"), SnoozeConversation{"snoozed", "2027-12-01T00:00:00Z", nil})
-	const many = 3 * lookedAtOnce
+	const many = 3 * retentionBatchSize
 	closeAll := func(prefix string, n int) {
 		l.acceptAll(openMany(prefix, n))
 		for i := range n {
@@ -96,7 +96,7 @@ func TestClosedConversationsLeave(t *testing.T) {
 	}
 	l.nowMs = l.state.Leaving.NextMs
 	l.apply()
-	if left := l.ids("old"); len(left) <= many-lookedAtOnce-1 || len(left) == many || left[len(left)-1] != fmt.Sprintf("old%04d", many-1) {
+	if left := l.ids("old"); len(left) <= many-retentionBatchSize-1 || len(left) == many || left[len(left)-1] != fmt.Sprintf("old%04d", many-1) {
 		t.Fatalf("one entry left %d of %d", len(left), many)
 	}
 	copied, err := store.ReadSnapshot(bytes.NewReader(snapshotIn(t, l.state)))
@@ -152,7 +152,7 @@ func TestAfterForgetting(t *testing.T) {
 		}
 	}
 	stranger, _ := l.state.Agents.ByID(agentID(2))
-	if r := hides(l.state, stranger, ReopenConversation{"c"}); r == nil || r.Detail != `there is no conversation "c"` {
+	if r := rejectHiddenConversation(l.state, stranger, ReopenConversation{"c"}); r == nil || r.Detail != `there is no conversation "c"` {
 		t.Errorf("who may not see the inbox is told %+v", r)
 	}
 	l.accept(AddMessage{Conversation: "c", ID: "m1", MintedID: "next"})

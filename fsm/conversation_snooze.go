@@ -19,8 +19,8 @@ type SnoozeConversation struct {
 	WakeOnMessage *bool `json:"wake_on_message" cbor:"3,keyasint,omitempty" since:"3"`
 }
 
-// plain implements laterDefaults.
-func (c SnoozeConversation) plain() Command {
+// withoutDefaults implements defaultsClearer.
+func (c SnoozeConversation) withoutDefaults() Command {
 	if c.WakeOnMessage != nil && *c.WakeOnMessage {
 		c.WakeOnMessage = nil
 	}
@@ -43,30 +43,30 @@ func (c SnoozeConversation) target(s *store.State) Target {
 }
 
 func (c SnoozeConversation) apply(tx *Tx) (store.Result, error) {
-	row, err := findOpen(tx, c.Conversation)
+	row, err := findUnclosedConversation(tx, c.Conversation)
 	switch {
 	case err != nil:
 		return store.Result{}, err
 	case row.Lead:
-		return store.Result{}, refuseLead(row)
+		return store.Result{}, rejectIfLead(row)
 	case row.Status == store.StatusPending:
 		return store.Result{}, store.Reject(store.ConversationPending, "conversation %q is pending and cannot be snoozed; hand it off first", row.ID)
 	}
-	untilMs, err := c.until(tx)
+	untilMs, err := c.parseUntil(tx)
 	if err != nil {
 		return store.Result{}, err
 	}
 	tx.subject = row.Handle
-	tx.decided = tx.LastDecision(row)
+	tx.lastDecision = tx.LastDecision(row)
 	sleepsOn := c.WakeOnMessage != nil && !*c.WakeOnMessage
 	if row.Status == store.StatusSnoozed && row.UntilMs == untilMs && row.SleepsOn == sleepsOn {
-		return tx.accept(false), nil
+		return tx.conversationResult(false), nil
 	}
 
 	unsnooze(tx, &row)
 	if row.Assignment.Queued() {
 		team, _ := tx.Teams.Get(row.Assignment.Team)
-		leave(tx, &row, team)
+		removeFromQueue(tx, &row, team)
 		row.Assignment, row.Asked = store.Assignment{SinceMs: tx.NowMs, Team: row.Assignment.Team}, nil
 	}
 	if row.Assignment.For != 0 {
@@ -76,11 +76,11 @@ func (c SnoozeConversation) apply(tx *Tx) (store.Result, error) {
 	tx.Timers.Put(row.WakeTimer())
 	tx.emit(store.Record{Event: store.ConversationSnoozed, Telling: store.Telling{UntilMs: untilMs}}, &row)
 	tx.Conversations.Put(row)
-	return tx.accept(false), nil
+	return tx.conversationResult(false), nil
 }
 
-// until parses Until, and rejects a time in the past or too far in the future.
-func (c SnoozeConversation) until(tx *Tx) (ms int64, err error) {
+// parseUntil parses Until, and rejects a time in the past or too far in the future.
+func (c SnoozeConversation) parseUntil(tx *Tx) (ms int64, err error) {
 	ms, _ = parseTime(c.Until)
 	var check store.Checker
 	switch {

@@ -62,23 +62,23 @@ func (c TransferConversation) Check() error {
 	var check store.Checker
 	check.IDUpTo("/conversation", string(c.Conversation), store.MaxLongIDBytes)
 	check.ID("/team", string(c.Team))
-	checkBeliefs(&check, c.IfTeam, c.IfAssignee, c.IfDecision)
+	checkExpectations(&check, c.IfTeam, c.IfAssignee, c.IfDecision)
 	checkRemark(&check, "/reason", c.Reason)
 	return check.Err()
 }
 
-func checkBeliefs(check *store.Checker, team TeamExpectation, assignee Expectation, decision string) {
+func checkExpectations(check *store.Checker, team TeamExpectation, assignee Expectation, decision string) {
 	if team.Team != "" {
 		check.ID("/if_team", string(team.Team))
 	}
 	if assignee.Agent != "" {
 		check.ID("/if_assignee", string(assignee.Agent))
 	}
-	checkDecision(check, "/if_decision", decision)
+	checkDecisionID(check, "/if_decision", decision)
 }
 
 func (c TransferConversation) apply(tx *Tx) (store.Result, error) {
-	row, err := findOpen(tx, c.Conversation)
+	row, err := findUnclosedConversation(tx, c.Conversation)
 	if err != nil {
 		return store.Result{}, err
 	}
@@ -86,74 +86,74 @@ func (c TransferConversation) apply(tx *Tx) (store.Result, error) {
 	if !ok {
 		return store.Result{}, store.RejectUnknown("/team", "team", string(c.Team))
 	}
-	if err := c.IfTeam.refuse(tx, row); err != nil {
+	if err := c.IfTeam.rejectMismatch(tx, row); err != nil {
 		return store.Result{}, err
 	}
-	reassigns := c.Reassign && waitedFor(&row) != 0 && !withBot(tx.State, &row)
+	reassigns := c.Reassign && responsibleAgent(&row) != 0 && !isWithBot(tx.State, &row)
 	idle := row.Assignment.Team == team.Handle && !reassigns
-	if err := refuseMove(tx, row, move{ifAssignee: c.IfAssignee, ifDecision: c.IfDecision, idle: idle}); err != nil {
+	if err := rejectReassignment(tx, row, reassignment{ifAssignee: c.IfAssignee, ifDecision: c.IfDecision, idle: idle}); err != nil {
 		return store.Result{}, err
 	}
 	tx.subject = row.Handle
 	if idle {
-		tx.decided = tx.LastDecision(row)
-		return tx.accept(false), nil
+		tx.lastDecision = tx.LastDecision(row)
+		return tx.conversationResult(false), nil
 	}
-	tx.said = string(c.Reason)
-	passTo(tx, &row, team, reassigns)
-	result := tx.accept(false)
-	result.Warnings = warnOfTakers(tx, row.Handle)
+	tx.callerReason = string(c.Reason)
+	transferToTeam(tx, &row, team, reassigns)
+	result := tx.conversationResult(false)
+	result.Warnings = noEligibleMemberWarnings(tx, row.Handle)
 	return result, nil
 }
 
-func (e TeamExpectation) refuse(tx *Tx, row store.Conversation) error {
+func (e TeamExpectation) rejectMismatch(tx *Tx, row store.Conversation) error {
 	team, _ := tx.Teams.Get(row.Assignment.Team)
 	if !e.Set || e.Team == team.ID {
 		return nil
 	}
-	return lost(tx, row, store.InAnotherTeam, "the team of conversation %q is now %s, not %s", row.ID, orNone(team.ID), orNone(e.Team))
+	return conflictRejection(tx, row, store.InAnotherTeam, "the team of conversation %q is now %s, not %s", row.ID, teamOrNone(team.ID), teamOrNone(e.Team))
 }
 
-func orNone(id store.TeamID) store.Sentence {
+func teamOrNone(id store.TeamID) store.Sentence {
 	if id == "" {
 		return store.Say("none")
 	}
 	return store.Say("%q", id)
 }
 
-// withBot reports whether c is pending and assigned to a bot.
-func withBot(s *store.State, c *store.Conversation) bool {
+// isWithBot reports whether c is pending and assigned to a bot.
+func isWithBot(s *store.State, c *store.Conversation) bool {
 	assignee, _ := s.Agents.Get(c.Assignment.Assignee)
 	return assignee.Kind == store.Bot && c.Status == store.StatusPending
 }
 
-// passTo moves c to a team. A queued conversation keeps its age. With reassign, an assignee who is a
+// transferToTeam moves c to a team. A queued conversation keeps its age. With reassign, an assignee who is a
 // member does not keep c.
-func passTo(tx *Tx, c *store.Conversation, team store.Team, reassign bool) {
+func transferToTeam(tx *Tx, c *store.Conversation, team store.Team, reassign bool) {
 	was := c.Assignment
 	from, _ := tx.Teams.Get(was.Team)
-	leave(tx, c, from)
+	removeFromQueue(tx, c, from)
 	c.Home = team.Handle
 	switch {
-	case was.State == store.StateOutbound, was.State == store.StateAssigned && (withBot(tx.State, c) || !reassign && assigneeKeeps(tx, routeTransferred, *c, team.Handle)):
+	case was.State == store.StateOutbound, was.State == store.StateAssigned && (isWithBot(tx.State, c) || !reassign && canAssigneeKeep(tx, routeTransferred, *c, team.Handle)):
 		was.Team = team.Handle
-		give(tx, c, was, store.Decision{Kind: store.DecidedTransfer, Trigger: store.ConversationTransferred, Before: was.Assignee, Cause: was.Cause}, store.ConversationTransferred)
+		setAssignment(tx, c, was, store.Decision{Kind: store.DecidedTransfer, Trigger: store.ConversationTransferred, Before: was.Assignee, Cause: was.Cause}, store.ConversationTransferred)
 	case team.ByHand, c.Status != store.StatusOpen:
-		leaveByHand(tx, c, team, decisionContext{trigger: store.ConversationTransferred, event: store.ConversationTransferred})
+		leaveInManualTeam(tx, c, team, decisionContext{trigger: store.ConversationTransferred, event: store.ConversationTransferred})
 	default:
-		avoid(tx.State, c, cmp.Or(was.Assignee, was.Offered))
-		arrive(tx, c, transferredTo(tx, was, team.Handle), store.ConversationTransferred)
+		avoidAgent(tx.State, c, cmp.Or(was.Assignee, was.Offered))
+		routeToTeamAt(tx, c, assignmentAfterTransfer(tx, was, team.Handle), store.ConversationTransferred)
 	}
 }
 
-// leaveByHand leaves c, which must not be queued, to be claimed in a team without automatic
+// leaveInManualTeam leaves c, which must not be queued, to be claimed in a team without automatic
 // assignment.
-func leaveByHand(tx *Tx, c *store.Conversation, team store.Team, o decisionContext) {
+func leaveInManualTeam(tx *Tx, c *store.Conversation, team store.Team, o decisionContext) {
 	d := store.Decision{Kind: store.DecidedWaiting, Trigger: o.trigger, Before: c.Assignment.Assignee, Cause: store.CauseMode, FallbackStep: o.step}
 	if o.event == store.ConversationTransferred {
 		d.Kind, d.Cause = store.DecidedTransfer, store.CauseTransferred
 	}
-	give(tx, c, store.Assignment{State: store.StateManual, Cause: d.Cause, SinceMs: tx.NowMs, Team: team.Handle}, d, o.event)
+	setAssignment(tx, c, store.Assignment{State: store.StateManual, Cause: d.Cause, SinceMs: tx.NowMs, Team: team.Handle}, d, o.event)
 }
 
 // RemoveFromTeam removes a conversation from its team. An assignee keeps it. An unassigned
@@ -179,37 +179,37 @@ type RemoveFromTeam struct {
 func (c RemoveFromTeam) Check() error {
 	var check store.Checker
 	check.IDUpTo("/conversation", string(c.Conversation), store.MaxLongIDBytes)
-	checkBeliefs(&check, c.IfTeam, c.IfAssignee, c.IfDecision)
+	checkExpectations(&check, c.IfTeam, c.IfAssignee, c.IfDecision)
 	checkRemark(&check, "/reason", c.Reason)
 	return check.Err()
 }
 
 func (c RemoveFromTeam) apply(tx *Tx) (store.Result, error) {
-	row, err := findOpen(tx, c.Conversation)
+	row, err := findUnclosedConversation(tx, c.Conversation)
 	if err != nil {
 		return store.Result{}, err
 	}
-	if err := c.IfTeam.refuse(tx, row); err != nil {
+	if err := c.IfTeam.rejectMismatch(tx, row); err != nil {
 		return store.Result{}, err
 	}
-	if err := refuseMove(tx, row, move{ifAssignee: c.IfAssignee, ifDecision: c.IfDecision, idle: row.Assignment.Team == 0}); err != nil {
+	if err := rejectReassignment(tx, row, reassignment{ifAssignee: c.IfAssignee, ifDecision: c.IfDecision, idle: row.Assignment.Team == 0}); err != nil {
 		return store.Result{}, err
 	}
 	tx.subject = row.Handle
 	if row.Assignment.Team == 0 {
-		tx.decided = tx.LastDecision(row)
-		return tx.accept(false), nil
+		tx.lastDecision = tx.LastDecision(row)
+		return tx.conversationResult(false), nil
 	}
-	tx.said = string(c.Reason)
+	tx.callerReason = string(c.Reason)
 	team, _ := tx.Teams.Get(row.Assignment.Team)
 	next := row.Assignment
-	leave(tx, &row, team)
+	removeFromQueue(tx, &row, team)
 	row.Home, next.Team = 0, 0
 	if next.Queued() || next.Cause == store.CauseExcluded || next.Cause == store.CauseOwnerAbsent || next.Cause == store.CauseAccountOwnerAbsent || next.Cause == store.CauseOwnerWrapUp {
 		next = store.Assignment{State: store.StateManual, Cause: store.CauseTransferred, SinceMs: tx.NowMs}
 	}
-	give(tx, &row, next, store.Decision{Kind: store.DecidedTransfer, Trigger: store.ConversationTransferred, Before: row.Assignment.Assignee, Cause: next.Cause}, store.ConversationTransferred)
-	return tx.accept(false), nil
+	setAssignment(tx, &row, next, store.Decision{Kind: store.DecidedTransfer, Trigger: store.ConversationTransferred, Before: row.Assignment.Assignee, Cause: next.Cause}, store.ConversationTransferred)
+	return tx.conversationResult(false), nil
 }
 
 func (c TransferConversation) target(s *store.State) Target {

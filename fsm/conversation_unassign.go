@@ -26,7 +26,7 @@ type UnassignConversation struct {
 func (c UnassignConversation) Check() error {
 	var check store.Checker
 	check.IDUpTo("/conversation", string(c.Conversation), store.MaxLongIDBytes)
-	checkBeliefs(&check, TeamExpectation{}, c.IfAssignee.expectation(), c.IfDecision)
+	checkExpectations(&check, TeamExpectation{}, c.IfAssignee.expectation(), c.IfDecision)
 	checkRemark(&check, "/reason", c.Reason)
 	return check.Err()
 }
@@ -38,31 +38,31 @@ func checkConversation(id store.ConversationID) error {
 }
 
 func (c UnassignConversation) apply(tx *Tx) (store.Result, error) {
-	row, err := findOpen(tx, c.Conversation)
+	row, err := findUnclosedConversation(tx, c.Conversation)
 	if err != nil {
 		return store.Result{}, err
 	}
-	if err := refuseMove(tx, row, move{ifAssignee: c.IfAssignee.expectation(), ifDecision: c.IfDecision, idle: row.Assignment.State == store.StateHeld}); err != nil {
+	if err := rejectReassignment(tx, row, reassignment{ifAssignee: c.IfAssignee.expectation(), ifDecision: c.IfDecision, idle: row.Assignment.State == store.StateHeld}); err != nil {
 		return store.Result{}, err
 	}
 	tx.subject = row.Handle
 	if row.Assignment.State == store.StateHeld {
-		tx.decided = tx.LastDecision(row)
-		return tx.accept(false), nil
+		tx.lastDecision = tx.LastDecision(row)
+		return tx.conversationResult(false), nil
 	}
-	tx.said = string(c.Reason)
+	tx.callerReason = string(c.Reason)
 	team, _ := tx.Teams.Get(row.Assignment.Team)
 	before := row.Assignment.Assignee
-	avoid(tx.State, &row, row.Assignment.Offered)
-	leave(tx, &row, team)
-	give(tx, &row,
+	avoidAgent(tx.State, &row, row.Assignment.Offered)
+	removeFromQueue(tx, &row, team)
+	setAssignment(tx, &row,
 		store.Assignment{State: store.StateHeld, Cause: store.CauseUnassigned, SinceMs: tx.NowMs, Team: row.Assignment.Team, Individual: true},
 		store.Decision{Kind: store.DecidedUnassign, Trigger: store.ConversationUnassigned, Before: before, Cause: store.CauseUnassigned},
 		store.ConversationUnassigned)
-	return tx.accept(false), nil
+	return tx.conversationResult(false), nil
 }
 
-// clockTime formats a time for a message.
-func clockTime(ms int64) string {
+// formatTime formats a time for a message.
+func formatTime(ms int64) string {
 	return time.UnixMilli(ms).UTC().Format("2006-01-02 15:04:05") + " UTC"
 }

@@ -62,13 +62,13 @@ func TestCostOfAssignment(t *testing.T) {
 
 // within fails if an assignment costs more than it may, or so much less that its limit
 // would miss the next change for the worse.
-func within(t *testing.T, what string, got, most uint64) {
+func within(t *testing.T, what string, got, limit uint64) {
 	t.Helper()
 	if underRace {
 		return // the race detector allocates, too
 	}
-	if got > most || got < most*9/10 {
-		t.Errorf("%d %s an assignment, the limit is %d", got, what, most)
+	if got > limit || got < limit*9/10 {
+		t.Errorf("%d %s an assignment, the limit is %d", got, what, limit)
 	}
 }
 
@@ -77,8 +77,8 @@ func within(t *testing.T, what string, got, most uint64) {
 func TestCostOfAttributes(t *testing.T) {
 	fields := map[string]string{"campaign": "spring", "source": "landing page", "plan": "pro", "seats": "12"}
 	var check store.Checker
-	const most = 8
-	if got := testing.AllocsPerRun(100, func() { checkFields(&check, "/attributes", fields) }); got > most || check.Err() != nil {
-		t.Errorf("%.0f allocations, the limit is %d: %v", got, most, check.Err())
+	const limit = 8
+	if got := testing.AllocsPerRun(100, func() { checkFields(&check, "/attributes", fields) }); got > limit || check.Err() != nil {
+		t.Errorf("%.0f allocations, the limit is %d: %v", got, limit, check.Err())
 	}
 }

@@ -20,7 +20,7 @@ func (c PutCriteria) Check() error {
 	var check store.Checker
 	if c.Qualified != nil {
 		c.Qualified.Check(&check, "/qualified")
-		ofContacts(c.Qualified, &check, "/qualified")
+		checkContactFieldsOnly(c.Qualified, &check, "/qualified")
 	}
 	if n := len(store.Encode(c.Qualified)); n > MaxRuleBytes {
 		check.Add("/qualified", "too_large", "the condition is %d bytes, but at most %d are allowed", n, MaxRuleBytes)
@@ -28,25 +28,25 @@ func (c PutCriteria) Check() error {
 	return check.Err()
 }
 
-// ofContacts rejects fields other than contact fields, because the criteria are evaluated
+// checkContactFieldsOnly rejects fields other than contact fields, because the criteria are evaluated
 // without a conversation.
-func ofContacts(c *store.Condition, check *store.Checker, pointer string) {
+func checkContactFieldsOnly(c *store.Condition, check *store.Checker, pointer string) {
 	if c == nil {
 		return
 	}
 	for i := range c.All {
-		ofContacts(&c.All[i], check, fmt.Sprintf("%s/all/%d", pointer, i))
+		checkContactFieldsOnly(&c.All[i], check, fmt.Sprintf("%s/all/%d", pointer, i))
 	}
 	for i := range c.Any {
-		ofContacts(&c.Any[i], check, fmt.Sprintf("%s/any/%d", pointer, i))
+		checkContactFieldsOnly(&c.Any[i], check, fmt.Sprintf("%s/any/%d", pointer, i))
 	}
-	ofContacts(c.Not, check, pointer+"/not")
+	checkContactFieldsOnly(c.Not, check, pointer+"/not")
 	if c.Field != "" && !strings.HasPrefix(c.Field, "contact.") {
 		check.Add(pointer+"/field", "not_here", "%q is not a contact field; qualification criteria can only use contact fields", store.ClipText(c.Field))
 	}
 }
 
-func (PutCriteria) allowed(_ *Tx, by store.Agent) bool { return by.Role == store.RoleSupervisor }
+func (PutCriteria) isAllowed(_ *Tx, by store.Agent) bool { return by.Role == store.RoleSupervisor }
 
 func (c PutCriteria) target(s *store.State) Target {
 	return Target{"criteria", "qualified", s.Settings.Criteria.Revision > 0, s.Settings.Criteria.Revision, true}

@@ -39,23 +39,23 @@ func (c RefundDecision) apply(tx *Tx) (store.Result, error) {
 	switch {
 	case !rec.Decision.Turn:
 		return store.Result{}, store.Reject(store.NoTurn, "decision %s did not use a turn, so there is nothing to refund", id)
-	case tx.Credits.Refunded(id), tx.Semantics >= longRefundsSince && refundedEarlier(tx.State, row, rec):
+	case tx.Credits.Refunded(id), tx.Semantics >= longRefundsSince && isRefunded(tx.State, row, rec):
 		return store.Result{}, store.Reject(store.AlreadyRefunded, "the turn of decision %s was already refunded", id)
 	case tx.Semantics >= longRefundsSince && tx.NowMs-rec.TimeMs >= RefundLifeMs:
-		return store.Result{}, store.Reject(store.RefundTooLate, "decision %s was made at %s; a turn can only be refunded within 30 days", id, clockTime(rec.TimeMs))
+		return store.Result{}, store.Reject(store.RefundTooLate, "decision %s was made at %s; a turn can only be refunded within 30 days", id, formatTime(rec.TimeMs))
 	case tx.Semantics < longRefundsSince && tx.NowMs-rec.TimeMs >= CreditLifeMs: // the credit of an earlier refund may have expired
-		return store.Result{}, store.Reject(store.RefundTooLate, "decision %s was made at %s; a turn can only be refunded within 24 hours", id, clockTime(rec.TimeMs))
+		return store.Result{}, store.Reject(store.RefundTooLate, "decision %s was made at %s; a turn can only be refunded within 24 hours", id, formatTime(rec.TimeMs))
 	case !seated:
 		return store.Result{}, store.Reject(store.NotAMember, "agent %q is no longer a member of team %q", agent.ID, team.ID)
 	}
-	if err := refuseRefunds(tx, team.Handle); err != nil {
+	if err := rejectAtRefundLimit(tx, team.Handle); err != nil {
 		return store.Result{}, err
 	}
 
 	tx.subject = row.Handle
-	giveTurnBack(tx, &row, m, rec, c.Reason)
-	tx.decided = id
-	result := tx.accept(false)
+	refundTurn(tx, &row, m, rec, c.Reason)
+	tx.lastDecision = id
+	result := tx.conversationResult(false)
 	if now, _ := tx.Members.Of(m.Team, m.Agent); now.Given != m.Given {
 		m.Verdict = store.VerdictOn(tx.State, team, agent, now, store.PolicyOverride{}) // the refund may have lifted the rate limit
 	}
@@ -65,9 +65,9 @@ func (c RefundDecision) apply(tx *Tx) (store.Result, error) {
 	return result, nil
 }
 
-// refundedEarlier reports whether c's history has a refund of turn. A refund from before
+// isRefunded reports whether c's history has a refund of turn. A refund from before
 // longRefundsSince can outlive its credit. At most 10,000 records are read.
-func refundedEarlier(s *store.State, c store.Conversation, turn store.Record) bool {
+func isRefunded(s *store.State, c store.Conversation, turn store.Record) bool {
 	if s.NowMs-turn.TimeMs < CreditLifeMs || s.NowMs-turn.TimeMs >= RefundLifeMs {
 		return false
 	}
@@ -81,9 +81,9 @@ func refundedEarlier(s *store.State, c store.Conversation, turn store.Record) bo
 	return false
 }
 
-// refuseRefunds rejects a refund if the team has MaxRefunds unused ones. Up to feature level 6,
+// rejectAtRefundLimit rejects a refund if the team has MaxRefunds unused ones. Up to feature level 6,
 // return credits are counted too, and the limit leaves room for one per member.
-func refuseRefunds(tx *Tx, handle store.TeamHandle) error {
+func rejectAtRefundLimit(tx *Tx, handle store.TeamHandle) error {
 	pending, limit := 0, MaxRefunds
 	if tx.Semantics < 7 {
 		limit += store.MaxMembers
@@ -100,9 +100,9 @@ func refuseRefunds(tx *Tx, handle store.TeamHandle) error {
 	return nil
 }
 
-// giveTurnBack grants m a credit for the turn used by rec, a decision about c. Retention may have
+// refundTurn grants m a credit for the turn used by rec, a decision about c. Retention may have
 // reduced c to a tombstone.
-func giveTurnBack(tx *Tx, c *store.Conversation, m store.Member, rec store.Record, reason string) {
+func refundTurn(tx *Tx, c *store.Conversation, m store.Member, rec store.Record, reason string) {
 	team, _ := tx.Teams.Get(m.Team)
 	credit := store.Credit{Team: team.Handle, Agent: m.Agent, Seq: tx.Seq, ExpiresMs: tx.NowMs + CreditLifeMs,
 		Decision: rec.ID, Restriction: rec.Decision.Restriction}
@@ -124,9 +124,9 @@ func giveTurnBack(tx *Tx, c *store.Conversation, m store.Member, rec store.Recor
 	tx.Credits.Put(credit)
 	tx.Timers.Put(credit.Timer())
 	if tx.emit(refund, c); deleted {
-		leaveTombstone(tx, *c)
+		storeTombstone(tx, *c)
 	} else {
 		tx.Conversations.Put(*c)
 	}
-	uncharge(tx, rec)
+	refundRateLimit(tx, rec)
 }

@@ -23,13 +23,13 @@ func (c UndoDecision) Check() error {
 	if c.Decision == "" {
 		check.Add("/decision", "required", "a decision id is required, such as 1042.0")
 	}
-	checkDecision(&check, "/decision", c.Decision)
+	checkDecisionID(&check, "/decision", c.Decision)
 	checkRemark(&check, "/reason", c.Reason)
 	return check.Err()
 }
 
-// allowed requires a supervisor of the team that the decision was made for.
-func (c UndoDecision) allowed(tx *Tx, by store.Agent) bool {
+// isAllowed requires a supervisor of the team that the decision was made for.
+func (c UndoDecision) isAllowed(tx *Tx, by store.Agent) bool {
 	id, _ := store.ParseRecordID(c.Decision)
 	rec, _ := tx.Records.ByID(id)
 	team, _ := tx.Teams.Get(rec.Team)
@@ -43,56 +43,56 @@ func (c UndoDecision) apply(tx *Tx) (store.Result, error) {
 		return store.Result{}, store.Reject(store.NotFound, "there is no decision %q", c.Decision)
 	}
 	row, _ := store.EverConversation(tx.State, rec.Conversation)
-	if row, err := findOpen(tx, row.ID); err != nil {
+	if row, err := findUnclosedConversation(tx, row.ID); err != nil {
 		return store.Result{}, err
-	} else if err := refuseUndo(tx, row, rec); err != nil {
+	} else if err := rejectInvalidUndo(tx, row, rec); err != nil {
 		return store.Result{}, err
 	}
-	refund, member, err := refundOf(tx, rec)
+	refund, member, err := refundForUndo(tx, rec)
 	if err != nil {
 		return store.Result{}, err
 	}
 
-	tx.subject, tx.said, tx.undoes = row.Handle, string(c.Reason), id
-	putBack(tx, &row, *rec.Decision)
+	tx.subject, tx.callerReason, tx.undoes = row.Handle, string(c.Reason), id
+	restoreBeforeDecision(tx, &row, *rec.Decision)
 	if refund {
 		row, _ = tx.Conversations.Get(row.Handle)
-		giveTurnBack(tx, &row, member, rec, string(c.Reason))
+		refundTurn(tx, &row, member, rec, string(c.Reason))
 	}
-	result := tx.accept(false)
+	result := tx.conversationResult(false)
 	if agent, ok := tx.Agents.Get(row.Assignment.Assignee); ok {
-		result.Warnings = warnOfAssignee(tx, row, agent)
+		result.Warnings = assigneeWarnings(tx, row, agent)
 	}
 	return result, nil
 }
 
-func refuseUndo(tx *Tx, row store.Conversation, rec store.Record) error {
+func rejectInvalidUndo(tx *Tx, row store.Conversation, rec store.Record) error {
 	switch newest := tx.LastDecision(row); {
 	case newest != rec.ID:
-		return lost(tx, row, store.Superseded, "decision %s is no longer the latest about conversation %q; review decision %s and undo that one instead",
+		return conflictRejection(tx, row, store.Superseded, "decision %s is no longer the latest about conversation %q; review decision %s and undo that one instead",
 			rec.ID, row.ID, newest)
 	case tx.NowMs-rec.TimeMs >= CreditLifeMs:
-		return lost(tx, row, store.UndoTooLate, "decision %s was made at %s and can only be undone within 24 hours; assign or unassign conversation %q instead",
-			rec.ID, clockTime(rec.TimeMs), row.ID)
+		return conflictRejection(tx, row, store.UndoTooLate, "decision %s was made at %s and can only be undone within 24 hours; assign or unassign conversation %q instead",
+			rec.ID, formatTime(rec.TimeMs), row.ID)
 	case rec.Decision.Assignee == 0 && rec.Decision.Former == nil:
-		return lost(tx, row, store.NothingToUndo, "decision %s neither assigned nor unassigned conversation %q, so there is nothing to undo", rec.ID, row.ID)
+		return conflictRejection(tx, row, store.NothingToUndo, "decision %s neither assigned nor unassigned conversation %q, so there is nothing to undo", rec.ID, row.ID)
 	}
 	return nil
 }
 
-// refundOf reports whether undoing rec refunds a turn, and to which member. There is no refund
+// refundForUndo reports whether undoing rec refunds a turn, and to which member. There is no refund
 // if the turn was already refunded or the agent has left the team.
-func refundOf(tx *Tx, rec store.Record) (refund bool, member store.Member, err error) {
+func refundForUndo(tx *Tx, rec store.Record) (refund bool, member store.Member, err error) {
 	member, seated := tx.Members.Of(rec.Team, rec.Decision.Assignee)
 	if !rec.Decision.Turn || !seated || tx.Credits.Refunded(rec.ID) {
 		return false, member, nil
 	}
-	return true, member, refuseRefunds(tx, rec.Team)
+	return true, member, rejectAtRefundLimit(tx, rec.Team)
 }
 
-// putBack wakes c and restores its state from before d. The caller must refund d's turn
+// restoreBeforeDecision wakes c and restores its state from before d. The caller must refund d's turn
 // afterwards; otherwise the agent who loses c would be first to get it from the queue.
-func putBack(tx *Tx, c *store.Conversation, d store.Decision) {
+func restoreBeforeDecision(tx *Tx, c *store.Conversation, d store.Decision) {
 	var was store.FormerState
 	if d.Former != nil && d.Former.Status != store.StatusClosed {
 		was = *d.Former
@@ -103,7 +103,7 @@ func putBack(tx *Tx, c *store.Conversation, d store.Decision) {
 	now := c.Assignment
 	from, _ := tx.Teams.Get(now.Team)
 	team, _ := tx.Teams.Get(was.Team)
-	leave(tx, c, from)
+	removeFromQueue(tx, c, from)
 	c.Home = was.Home
 	if was.Status == store.StatusPending {
 		c.Status = store.StatusPending
@@ -112,12 +112,12 @@ func putBack(tx *Tx, c *store.Conversation, d store.Decision) {
 	switch {
 	case team.Removed, was.Cause == store.CauseRule: // the rule has already run
 		back = store.Assignment{}
-	case was.State == store.StateAssigned && takesConversations(tx.State, d.Before):
+	case was.State == store.StateAssigned && isActiveAgent(tx.State, d.Before):
 		back.Assignee, back.SinceMs = d.Before, tx.NowMs
 	case was.State == store.StateAssigned, was.For != 0 && was.For == now.Assignee:
 		back = store.Assignment{}
-	case was.State == store.StateWaiting && (now.Assignee == 0 || !wouldTake(tx.State, team, *c, now.Assignee)):
-		arrive(tx, c, store.Assignment{SinceMs: was.SinceMs, Team: was.Team, Assignee: now.Assignee, QueueSeq: was.QueueSeq,
+	case was.State == store.StateWaiting && (now.Assignee == 0 || !wouldQueueAssign(tx.State, team, *c, now.Assignee)):
+		routeToTeamAt(tx, c, store.Assignment{SinceMs: was.SinceMs, Team: was.Team, Assignee: now.Assignee, QueueSeq: was.QueueSeq,
 			Progress: store.Progress{Chain: was.Team, StepMs: tx.NowMs}}, store.DecisionUndone)
 		return
 	case was.State == store.StateWaiting:
@@ -130,23 +130,23 @@ func putBack(tx *Tx, c *store.Conversation, d store.Decision) {
 	if back.State == store.StateNone {
 		back = store.Assignment{State: store.StateHeld, Cause: store.CauseUnassigned, SinceMs: tx.NowMs, Team: cmp.Or(was.Team, now.Team)}
 	}
-	give(tx, c, back, store.Decision{Kind: store.DecidedUndo, Trigger: store.DecisionUndone, Before: now.Assignee, Cause: back.Cause}, store.DecisionUndone)
+	setAssignment(tx, c, back, store.Decision{Kind: store.DecidedUndo, Trigger: store.DecisionUndone, Before: now.Assignee, Cause: back.Cause}, store.DecisionUndone)
 	if back.For != 0 {
-		letGoOf(tx, back.For, func() []store.ConversationHandle { return []store.ConversationHandle{c.Handle} })
-		ownerReturns(tx, back.For, store.DecisionUndone)
+		releaseObsoleteAmong(tx, back.For, func() []store.ConversationHandle { return []store.ConversationHandle{c.Handle} })
+		serveReservations(tx, back.For, store.DecisionUndone)
 	}
 	if back.Cause == store.CauseOutsideHours { // the inbox may have opened since
 		inbox, _ := tx.Inboxes.Get(c.Inbox)
-		openInbox(tx, inbox, store.DecisionUndone)
+		routeHeldOutsideHours(tx, inbox, store.DecisionUndone)
 	}
 }
 
-// wouldTake reports whether the team's queue would assign c to the agent, either immediately or
+// wouldQueueAssign reports whether the team's queue would assign c to the agent, either immediately or
 // once c no longer occupies the agent's slot or rate allowance.
-func wouldTake(s *store.State, team store.Team, c store.Conversation, agent store.AgentHandle) bool {
+func wouldQueueAssign(s *store.State, team store.Team, c store.Conversation, agent store.AgentHandle) bool {
 	had := c
 	c.Assignment.Team = team.Handle
-	ch := choose(s, team, &c)
+	ch := pickNext(s, team, &c)
 	if ch.Found {
 		return store.AgentHandle(ch.Next.Agent) == agent
 	}

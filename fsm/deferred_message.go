@@ -9,16 +9,16 @@ func awaitsAssignee(tx *Tx, c store.Conversation) bool {
 
 // deferStepMessage stores the current step on c, replacing an earlier one. A step without a template
 // needs no entry, because greet sends the team's message with every new assignee.
-func deferStepMessage(tx *Tx, s *store.MessageStep, co *execution, c store.Conversation) {
+func deferStepMessage(tx *Tx, s *store.MessageStep, exec *ruleExecution, c store.Conversation) {
 	if s.Template != "" {
-		c.Deferred = &store.DeferredMessage{Rule: co.run.Rule, Edition: co.run.Edition, Run: co.run.Handle, Step: uint16(co.number)}
+		c.Deferred = &store.DeferredMessage{Rule: exec.run.Rule, Edition: exec.run.Edition, Run: exec.run.Handle, Step: uint16(exec.number)}
 		tx.Conversations.Put(c)
 	}
 }
 
-// greetDeferred emits c's deferred message once c is open and assigned, and discards it when c is
+// emitDeferredMessage emits c's deferred message once c is open and assigned, and discards it when c is
 // closed. It sets c.Greeted, so the team's message is not sent as well. The caller stores c.
-func greetDeferred(tx *Tx, c *store.Conversation) {
+func emitDeferredMessage(tx *Tx, c *store.Conversation) {
 	if c.Status == store.StatusClosed {
 		c.Deferred = nil
 	}

@@ -12,46 +12,46 @@ import (
 
 // usesOfAgent find the references that block removing an agent.
 var usesOfAgent = []func(s *store.State, agent store.AgentHandle) store.SentenceList{
-	fallbacksTo,
-	defaultsTo,
-	botsOf,
-	escalationsTo,
+	fallbacksUsingAgent,
+	inboxesDefaultingTo,
+	inboxesUsingBot,
+	escalationsUsingAgent,
 }
 
 // usesOfGroup find the references that block removing a group.
 var usesOfGroup = []func(s *store.State, group store.GroupHandle) store.SentenceList{
-	teamsWith,
-	inboxesListing,
-	schedulesListing,
+	teamsUsingGroup,
+	inboxesUsingGroup,
+	schedulesUsingGroup,
 }
 
 // usesOfTeam find the references that block removing a team.
 var usesOfTeam = []func(s *store.State, team store.TeamHandle) store.SentenceList{
-	inboxesTo,
-	fallbacksToTeam,
+	inboxesUsingTeam,
+	fallbacksUsingTeam,
 	viewsSharedWith,
-	escalationsToTeam,
+	escalationsUsingTeam,
 }
 
-// departures remove an agent, whose row is already marked as removed, from everything that lists
+// agentRemovalSteps remove an agent, whose row is already marked as removed, from everything that lists
 // the agent.
-var departures = []func(tx *Tx, agent store.Agent){
-	endPresence,
-	leaveGroups,
-	leaveTeams,
-	leaveInboxes,
-	leaveContacts,
-	stopFollowing,
-	leaveViews,
-	leaveSchedules,
-	leaveLimits,
-	shutOut,
+var agentRemovalSteps = []func(tx *Tx, agent store.Agent){
+	clearPresence,
+	removeAgentFromGroups,
+	removeAgentFromTeams,
+	removeAgentFromInboxes,
+	rerouteReservedForAgent,
+	removeAgentFollows,
+	deleteAgentViews,
+	removeAgentFromSchedules,
+	removeAgentLimits,
+	deleteAgentCredentials,
 	revokeTokens,
 }
 
-// refuseInUse rejects the removal of a resource that is still referenced, and names the first
+// rejectIfInUse rejects the removal of a resource that is still referenced, and names the first
 // few references.
-func refuseInUse[H any](s *store.State, noun, id string, handle H, uses []func(*store.State, H) store.SentenceList) error {
+func rejectIfInUse[H any](s *store.State, resourceKind, id string, handle H, uses []func(*store.State, H) store.SentenceList) error {
 	var list store.SentenceList
 	for _, find := range uses {
 		list = append(list, find(s, handle)...)
@@ -61,12 +61,12 @@ func refuseInUse[H any](s *store.State, noun, id string, handle H, uses []func(*
 	}
 	const shown = 3
 	if more := len(list) - shown; more > 0 {
-		return store.Reject(store.InUse, "%s %q is still in use: it is %s and %d more; remove these references first", noun, id, list[:shown], more)
+		return store.Reject(store.InUse, "%s %q is still in use: it is %s and %d more; remove these references first", resourceKind, id, list[:shown], more)
 	}
-	return store.Reject(store.InUse, "%s %q is still in use: it is %s; remove these references first", noun, id, list)
+	return store.Reject(store.InUse, "%s %q is still in use: it is %s; remove these references first", resourceKind, id, list)
 }
 
-func fallbacksTo(s *store.State, agent store.AgentHandle) (list store.SentenceList) {
+func fallbacksUsingAgent(s *store.State, agent store.AgentHandle) (list store.SentenceList) {
 	for team := range s.Teams.FromID("") {
 		if slices.ContainsFunc(team.Rotation.Steps(), func(f store.FallbackStep) bool { return f.Agent == agent }) {
 			list = append(list, store.Say("the fallback of team %q", team.ID))
@@ -75,7 +75,7 @@ func fallbacksTo(s *store.State, agent store.AgentHandle) (list store.SentenceLi
 	return list
 }
 
-func fallbacksToTeam(s *store.State, team store.TeamHandle) (list store.SentenceList) {
+func fallbacksUsingTeam(s *store.State, team store.TeamHandle) (list store.SentenceList) {
 	for other := range s.Teams.FromID("") {
 		if slices.ContainsFunc(other.Rotation.Steps(), func(f store.FallbackStep) bool { return f.Team == team }) {
 			list = append(list, store.Say("the fallback of team %q", other.ID))
@@ -84,7 +84,7 @@ func fallbacksToTeam(s *store.State, team store.TeamHandle) (list store.Sentence
 	return list
 }
 
-func defaultsTo(s *store.State, agent store.AgentHandle) (list store.SentenceList) {
+func inboxesDefaultingTo(s *store.State, agent store.AgentHandle) (list store.SentenceList) {
 	for inbox := range s.Inboxes.FromID("") {
 		if inbox.Mode == store.ModeDefaultAssignee && inbox.Rules.DefaultAssignee == agent {
 			list = append(list, store.Say("the default assignee of inbox %q", inbox.ID))
@@ -93,7 +93,7 @@ func defaultsTo(s *store.State, agent store.AgentHandle) (list store.SentenceLis
 	return list
 }
 
-func inboxesListing(s *store.State, group store.GroupHandle) (list store.SentenceList) {
+func inboxesUsingGroup(s *store.State, group store.GroupHandle) (list store.SentenceList) {
 	for handle := range s.Inboxes.Naming(store.Participant{Group: group}) {
 		if inbox, _ := s.Inboxes.Get(handle); !inbox.Removed {
 			list = append(list, store.Say("in the access or member list of inbox %q", inbox.ID))
@@ -102,7 +102,7 @@ func inboxesListing(s *store.State, group store.GroupHandle) (list store.Sentenc
 	return list
 }
 
-func teamsWith(s *store.State, group store.GroupHandle) (list store.SentenceList) {
+func teamsUsingGroup(s *store.State, group store.GroupHandle) (list store.SentenceList) {
 	for handle := range s.Teams.OfGroup(group) {
 		team, _ := s.Teams.Get(handle)
 		list = append(list, store.Say("in team %q", team.ID))
@@ -110,7 +110,7 @@ func teamsWith(s *store.State, group store.GroupHandle) (list store.SentenceList
 	return list
 }
 
-func inboxesTo(s *store.State, team store.TeamHandle) (list store.SentenceList) {
+func inboxesUsingTeam(s *store.State, team store.TeamHandle) (list store.SentenceList) {
 	for inbox := range s.Inboxes.FromID("") {
 		if inbox.Team == team {
 			list = append(list, store.Say("the team of inbox %q", inbox.ID))
@@ -119,9 +119,9 @@ func inboxesTo(s *store.State, team store.TeamHandle) (list store.SentenceList) 
 	return list
 }
 
-// endPresence resets a removed agent's presence, plan and timers.
-func endPresence(tx *Tx, agent store.Agent) {
-	disarm(tx, agent)
+// clearPresence resets a removed agent's presence, plan and timers.
+func clearPresence(tx *Tx, agent store.Agent) {
+	cancelPresenceTimers(tx, agent)
 	tx.Timers.Delete(agent.PlanTimer())
 	agent.Presence, agent.Plan, agent.MissedOffers = store.Presence{SinceMs: tx.NowMs, By: tx.actor}, store.Plan{}, 0
 	tx.Agents.Put(agent)
@@ -138,19 +138,19 @@ func endPresence(tx *Tx, agent store.Agent) {
 	}
 }
 
-func leaveGroups(tx *Tx, agent store.Agent) {
+func removeAgentFromGroups(tx *Tx, agent store.Agent) {
 	for _, handle := range slices.Collect(tx.Groups.OfAgent(agent.Handle)) {
 		group, _ := tx.Groups.Get(handle)
 		changeGroup(tx, group, group.Without(agent.Handle))
 	}
 }
 
-// leaveTeams removes the agent as a member and supervisor of all teams. The agent must already
+// removeAgentFromTeams removes the agent as a member and supervisor of all teams. The agent must already
 // have left all groups.
-func leaveTeams(tx *Tx, agent store.Agent) {
+func removeAgentFromTeams(tx *Tx, agent store.Agent) {
 	for _, handle := range slices.Collect(tx.Members.TeamsOf(agent.Handle)) {
 		team, _ := tx.Teams.Get(handle)
-		unlist(tx, team, agent.Handle)
+		removeFromRoster(tx, team, agent.Handle)
 	}
 	for _, team := range slices.Collect(tx.Teams.FromID("")) {
 		if slices.Contains(team.Supervisors, agent.Handle) {
@@ -161,9 +161,9 @@ func leaveTeams(tx *Tx, agent store.Agent) {
 	}
 }
 
-// leaveInboxes removes the agent from inbox access and member lists. The last entry of a list is
+// removeAgentFromInboxes removes the agent from inbox access and member lists. The last entry of a list is
 // kept, because an empty list would allow everyone.
-func leaveInboxes(tx *Tx, agent store.Agent) {
+func removeAgentFromInboxes(tx *Tx, agent store.Agent) {
 	without := func(list store.Roster) store.Roster {
 		if len(list) < 2 {
 			return list
@@ -175,11 +175,13 @@ func leaveInboxes(tx *Tx, agent store.Agent) {
 		row := inbox
 		row.People = store.InboxPeople{Access: without(inbox.People.Access), Members: without(inbox.People.Members)}
 		if !row.People.Equal(inbox.People) {
-			keepInbox(tx, row) // no one gains access, so no queue needs serving
+			storeInbox(tx, row) // no one gains access, so no queue needs serving
 		}
 	}
 }
 
-// leaveContacts reroutes the conversations that are held for the agent as owner. The contacts
+// rerouteReservedForAgent reroutes the conversations that are held for the agent as owner. The contacts
 // keep the agent as their owner, so that recreating the agent restores ownership.
-func leaveContacts(tx *Tx, agent store.Agent) { letGo(tx, agent.Handle) }
+func rerouteReservedForAgent(tx *Tx, agent store.Agent) {
+	releaseObsoleteReservations(tx, agent.Handle)
+}

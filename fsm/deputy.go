@@ -15,11 +15,11 @@ import (
 // maxDeputies limits the length of a chain of deputies.
 const maxDeputies = 8
 
-// toDeputy assigns c to the absent agent's deputy. It reports false if there is no eligible
+// tryDeputy assigns c to the absent agent's deputy. It reports false if there is no eligible
 // deputy, and the caller continues routing.
-func toDeputy(tx *Tx, c *store.Conversation, inbox store.Inbox, absent store.AgentHandle, event store.Event) bool {
+func tryDeputy(tx *Tx, c *store.Conversation, inbox store.Inbox, absent store.AgentHandle, event store.Event) bool {
 	deputy := deputyOf(tx, c, inbox, absent)
-	for deputy != 0 && yieldFrom7(tx, inbox.Team, c, deputy) {
+	for deputy != 0 && yieldToHeldBackSince7(tx, inbox.Team, c, deputy) {
 		deputy = deputyOf(tx, c, inbox, absent)
 	}
 	if deputy == 0 {
@@ -27,16 +27,16 @@ func toDeputy(tx *Tx, c *store.Conversation, inbox store.Inbox, absent store.Age
 	}
 	agent, _ := tx.Agents.Get(absent)
 	verdict := rotation.Judge(agent.Presence.Status, rotation.AssignToAvailable)
-	give(tx, c,
+	setAssignment(tx, c,
 		store.Assignment{State: store.StateAssigned, SinceMs: tx.NowMs, Team: inbox.Team, Assignee: deputy},
 		store.Decision{Kind: store.DecidedDeputy, Trigger: event, Before: c.Assignment.Assignee,
 			Passed: []store.PassedOver{{Agent: absent, Verdict: verdict}}, Counts: []store.Count{{Verdict: verdict, N: 1}}}, event)
 	return true
 }
 
-// standIn returns the named agent's deputy if the agent is absent and has an eligible one, or
+// agentOrDeputy returns the named agent's deputy if the agent is absent and has an eligible one, or
 // else the named agent.
-func standIn(tx *Tx, c *store.Conversation, named store.AgentHandle) (agent store.AgentHandle, notes []store.Note) {
+func agentOrDeputy(tx *Tx, c *store.Conversation, named store.AgentHandle) (agent store.AgentHandle, notes []store.Note) {
 	inbox := servingInbox(tx.State, *c)
 	if tx.Semantics >= 6 {
 		inbox.Team = c.Assignment.Team // the deputy gets c in this team, so its limits apply
@@ -63,8 +63,8 @@ func deputyOf(tx *Tx, c *store.Conversation, inbox store.Inbox, absent store.Age
 	return 0
 }
 
-// deputyNamed resolves and validates the deputy id given for an agent.
-func deputyNamed(s *store.State, agent store.AgentHandle, id store.AgentID) (store.AgentHandle, error) {
+// resolveDeputy resolves and validates the deputy id given for an agent.
+func resolveDeputy(s *store.State, agent store.AgentHandle, id store.AgentID) (store.AgentHandle, error) {
 	if id == "" {
 		return 0, nil
 	}

@@ -2,16 +2,16 @@ package fsm
 
 import "github.com/rondohq/rondo/fsm/store"
 
-// desert starts an episode. Call it after emitting the record of the first conversation.
-func desert(tx *Tx, team store.Team, standIn store.AgentHandle) {
+// markTeamUnstaffed starts an episode. Call it after emitting the record of the first conversation.
+func markTeamUnstaffed(tx *Tx, team store.Team, standIn store.AgentHandle) {
 	if !team.Deserted && store.IsAbsent(tx.State, standIn) {
 		team.Deserted = true
 		tx.Teams.Put(team)
 	}
 }
 
-// rejoin ends the episode. It rereads the team, because callers hold stale rows.
-func rejoin(tx *Tx, handle store.TeamHandle) {
+// markTeamStaffed ends the episode. It rereads the team, because callers hold stale rows.
+func markTeamStaffed(tx *Tx, handle store.TeamHandle) {
 	if team, _ := tx.Teams.Get(handle); team.Deserted {
 		team.Deserted = false
 		tx.Teams.Put(team)

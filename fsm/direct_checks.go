@@ -97,21 +97,21 @@ func (a directAssignment) failedChecks(s *store.State) agentChecks {
 		required |= directRoutes[a.route].optional
 	}
 	required &^= checksAddedAfter(s.Semantics, a.route)
-	return required & (a.failedStatic(s, required) | a.failedPresence(s, required) | a.failedLimits(s, required))
+	return required & (a.failedStaticChecks(s, required) | a.failedPresenceChecks(s, required) | a.failedLimitChecks(s, required))
 }
 
 // failedChecksInOrder is failedChecks for a conversation that must not take a slot from a queued
 // one. If the agent passes, it serves those first and checks the limits again.
 func (a directAssignment) failedChecksInOrder(tx *Tx) agentChecks {
 	failed := a.failedChecks(tx.State)
-	if failed == 0 && yieldsToQueue(tx.Semantics, a.route) && yieldSlots(tx, a.team, a.conversation, a.agent) {
+	if failed == 0 && yieldsToQueue(tx.Semantics, a.route) && yieldToHeldBack(tx, a.team, a.conversation, a.agent) {
 		return a.failedChecks(tx.State) & checkLimits
 	}
 	return failed
 }
 
-// failedStatic runs the checks that depend only on configuration.
-func (a directAssignment) failedStatic(s *store.State, required agentChecks) (failed agentChecks) {
+// failedStaticChecks runs the checks that depend only on configuration.
+func (a directAssignment) failedStaticChecks(s *store.State, required agentChecks) (failed agentChecks) {
 	serving := servingInbox(s, *a.conversation)
 	agent, _ := s.Agents.Get(a.agent)
 	if !store.AgentHasAccess(s, *cmp.Or(a.inbox, &serving), a.agent) {
@@ -123,13 +123,13 @@ func (a directAssignment) failedStatic(s *store.State, required agentChecks) (fa
 	return failed | failIf(!store.InboxAllowsAgent(s, serving, a.agent), checkInboxMember) |
 		failIf(a.team != 0 && !member, checkTeamMember) |
 		failIf(store.ExcludesAgent(s, a.conversation, a.agent), checkNotExcluded) |
-		failIf(required&checkSkills != 0 && !demandOf(s, a.conversation).allows(a.agent), checkSkills) |
+		failIf(required&checkSkills != 0 && !criteriaOf(s, a.conversation).allows(a.agent), checkSkills) |
 		failIf(agent.Pending, checkOnboarded) | failIf(agent.Suspended, checkNotSuspended)
 }
 
-// failedPresence checks availability. A member's verdict may name a limit that the route waives.
-func (a directAssignment) failedPresence(s *store.State, required agentChecks) agentChecks {
-	if required&checkAvailable == 0 || pickableIn(s, a.team, a.agent) {
+// failedPresenceChecks checks availability. A member's verdict may name a limit that the route waives.
+func (a directAssignment) failedPresenceChecks(s *store.State, required agentChecks) agentChecks {
+	if required&checkAvailable == 0 || isAvailableIn(s, a.team, a.agent) {
 		return 0
 	}
 	m, _ := s.Members.Of(a.team, a.agent)
@@ -137,13 +137,13 @@ func (a directAssignment) failedPresence(s *store.State, required agentChecks) a
 	return failIf(limit&^directRoutes[a.route].always == 0, checkAvailable)
 }
 
-func (a directAssignment) failedLimits(s *store.State, required agentChecks) (failed agentChecks) {
+func (a directAssignment) failedLimitChecks(s *store.State, required agentChecks) (failed agentChecks) {
 	if required&checkLimits == 0 || store.HasNoLimits(s) {
 		return 0
 	}
 	c, mayHold := a.conversation, directRoutes[a.route].mayHold
 	if mayHold {
-		failed = failIf(exceeds(s, c, store.Assignment{Team: a.team, Assignee: a.agent}), checkCapacity)
+		failed = failIf(wouldExceedLimit(s, c, store.Assignment{Team: a.team, Assignee: a.agent}), checkCapacity)
 	} else {
 		failed = failIf(store.LimitReachedBy(s, c, a.team, a.agent), checkCapacity)
 	}

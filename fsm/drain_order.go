@@ -17,62 +17,62 @@ import (
 // team. It reports whether there was one, in which case the caller must check the agent's limits
 // again, and whether the agent got it. The caller pays the step.
 func serveHeldBack(tx *Tx, team store.TeamHandle, c *store.Conversation, agent store.AgentHandle, trigger store.Event) (served, taken bool) {
-	handle := heldBack(tx, team, c, agent)
+	handle := firstHeldBack(tx, team, c, agent)
 	if handle == 0 {
 		return false, false
 	}
 	row, _ := tx.Conversations.Get(handle)
-	if choreFirst(tx, row) {
+	if applyPendingContactJobs(tx, row) {
 		return true, false
 	}
 	other, _ := tx.Teams.Get(row.Assignment.Team)
 	a, _ := tx.Agents.Get(agent)
 	m, _ := tx.Members.Of(other.Handle, agent)
-	drained := outOfAllowance(m)
+	drained := isOutOfAllowance(m)
 	if drained {
 		tx.Timers.Delete(m.Timer())
 		m.Allowance, m.AllowanceMs = 1, 0
 		tx.Members.Put(m)
 	}
-	rejudge(tx, other, m, a)
-	if ch := choose(tx.State, other, &row); ch.Found {
-		serveFirst(tx, other, row, ch, trigger)
+	updateEligibility(tx, other, m, a)
+	if ch := pickNext(tx.State, other, &row); ch.Found {
+		serveEarliest(tx, other, row, ch, trigger)
 	}
 	if m, _ = tx.Members.Of(other.Handle, agent); m.Allowance > 0 || !drained {
-		serveLater(tx, other.Handle) // the agent may still be eligible there
+		serveQueueLater(tx, other.Handle) // the agent may still be eligible there
 	}
 	row, _ = tx.Conversations.Get(handle)
-	return true, waitedFor(&row) == agent
+	return true, responsibleAgent(&row) == agent
 }
 
-func outOfAllowance(m store.Member) bool { return m.Draining && m.Allowance == 0 }
+func isOutOfAllowance(m store.Member) bool { return m.Draining && m.Allowance == 0 }
 
 // swapForHeldBack is serveHeldBack for the queued conversation c. If the agent is draining c's team
 // too, the conversation uses that allowance, so that the agent's queues drain no faster in total.
 func swapForHeldBack(tx *Tx, team store.Team, c *store.Conversation, agent store.AgentHandle, trigger store.Event) bool {
 	served, taken := serveHeldBack(tx, team.Handle, c, agent, trigger)
 	if m, _ := tx.Members.Of(team.Handle, agent); taken && m.Allowance > 0 {
-		spendAllowance(tx, team, agent)
+		spendDrainAllowance(tx, team, agent)
 	}
 	return served
 }
 
-// giveReserved assigns the reserved conversation c and returns true, or serves a held-back
+// assignReservedInOrder assigns the reserved conversation c and returns true, or serves a held-back
 // conversation instead.
-func giveReserved(tx *Tx, c *store.Conversation, trigger store.Event) bool {
+func assignReservedInOrder(tx *Tx, c *store.Conversation, trigger store.Event) bool {
 	served, _ := serveHeldBack(tx, c.Assignment.Team, c, c.Assignment.For, trigger)
 	if !served {
-		giveLate(tx, c, c.Assignment.For, trigger)
+		assignReserved(tx, c, c.Assignment.For, trigger)
 	}
 	return !served
 }
 
-// yieldSlots is serveHeldBack for a conversation that is being routed. It serves all conversations
+// yieldToHeldBack is serveHeldBack for a conversation that is being routed. It serves all conversations
 // that c must not displace, as far as the entry has steps, and reports whether it served any.
-func yieldSlots(tx *Tx, team store.TeamHandle, c *store.Conversation, agent store.AgentHandle) (served bool) {
+func yieldToHeldBack(tx *Tx, team store.TeamHandle, c *store.Conversation, agent store.AgentHandle) (served bool) {
 	was := tx.routing
 	tx.routing = c.Handle
-	for heldBack(tx, team, c, agent) != 0 && tx.step() {
+	for firstHeldBack(tx, team, c, agent) != 0 && tx.takeStep() {
 		serveHeldBack(tx, team, c, agent, store.QueueResumed)
 		served = true
 	}
@@ -80,36 +80,36 @@ func yieldSlots(tx *Tx, team store.TeamHandle, c *store.Conversation, agent stor
 	return served
 }
 
-// yieldFrom7 is yieldSlots for the routes that ignored held-back conversations up to feature level 6:
+// yieldToHeldBackSince7 is yieldToHeldBack for the routes that ignored held-back conversations up to feature level 6:
 // escalations, fallback agents, deputies, reopened conversations, and those that follow a new owner.
-func yieldFrom7(tx *Tx, team store.TeamHandle, c *store.Conversation, agent store.AgentHandle) (served bool) {
-	return tx.Semantics >= 7 && yieldSlots(tx, team, c, agent)
+func yieldToHeldBackSince7(tx *Tx, team store.TeamHandle, c *store.Conversation, agent store.AgentHandle) (served bool) {
+	return tx.Semantics >= 7 && yieldToHeldBack(tx, team, c, agent)
 }
 
-// yieldToStandIn calls yieldFrom7 for the agent who would get c in place of the named one.
-func yieldToStandIn(tx *Tx, c *store.Conversation, named store.AgentHandle) (served bool) {
+// yieldToHeldBackForDeputy calls yieldToHeldBackSince7 for the agent who would get c in place of the named one.
+func yieldToHeldBackForDeputy(tx *Tx, c *store.Conversation, named store.AgentHandle) (served bool) {
 	for team := c.Assignment.Team; ; served = true {
-		agent, _ := standIn(tx, c, named)
+		agent, _ := agentOrDeputy(tx, c, named)
 		direct := directAssignment{route: routeFallback, conversation: c, team: team, agent: agent}
-		if direct.failedChecks(tx.State)&checkLimits != 0 || !yieldFrom7(tx, team, c, agent) {
+		if direct.failedChecks(tx.State)&checkLimits != 0 || !yieldToHeldBackSince7(tx, team, c, agent) {
 			return served
 		}
 	}
 }
 
-// chooseInOrder is like choose, but first calls yieldSlots for the chosen member.
-func chooseInOrder(tx *Tx, team store.Team, c *store.Conversation) choice {
+// pickInQueueOrder is like choose, but first calls yieldToHeldBack for the chosen member.
+func pickInQueueOrder(tx *Tx, team store.Team, c *store.Conversation) turnPick {
 	for {
-		if ch := choose(tx.State, team, c); !ch.Found || !yieldSlots(tx, team.Handle, c, store.AgentHandle(ch.Next.Agent)) {
+		if ch := pickNext(tx.State, team, c); !ch.Found || !yieldToHeldBack(tx, team.Handle, c, store.AgentHandle(ch.Next.Agent)) {
 			return ch
 		}
 	}
 }
 
-// heldBack returns the first held-back conversation that would lose a slot if the agent got c in
+// firstHeldBack returns the first held-back conversation that would lose a slot if the agent got c in
 // team, or 0 if the agent has enough slots for c and all that are ahead of c.
-func heldBack(tx *Tx, team store.TeamHandle, c *store.Conversation, agent store.AgentHandle) store.ConversationHandle {
-	if !ordersAcross(tx.State) || store.ClosesOnAssignment(c) || tx.Queues.Len() == 0 || store.HasNoLimits(tx.State) {
+func firstHeldBack(tx *Tx, team store.TeamHandle, c *store.Conversation, agent store.AgentHandle) store.ConversationHandle {
+	if !ordersAcrossTeams(tx.State) || store.ClosesOnAssignment(c) || tx.Queues.Len() == 0 || store.HasNoLimits(tx.State) {
 		return 0
 	}
 	old, _ := tx.Conversations.Get(c.Handle)
@@ -119,7 +119,7 @@ func heldBack(tx *Tx, team store.TeamHandle, c *store.Conversation, agent store.
 			continue // c already has this slot
 		}
 		if limit, load := store.LimitOn(tx.State, at), store.LoadOf(tx.State, at); load < limit {
-			if handle := heldBackIn(tx, at, c, min(limit-load, StepsPerEntry)); handle != 0 {
+			if handle := firstHeldBackUnderLimit(tx, at, c, min(limit-load, StepsPerEntry)); handle != 0 {
 				return handle
 			}
 		}
@@ -127,9 +127,9 @@ func heldBack(tx *Tx, team store.TeamHandle, c *store.Conversation, agent store.
 	return 0
 }
 
-// heldBackIn returns the first of the held-back conversations that are ahead of c and would count
+// firstHeldBackUnderLimit returns the first of the held-back conversations that are ahead of c and would count
 // towards the share at, or 0 if there are fewer than free of them.
-func heldBackIn(tx *Tx, at store.LoadKey, c *store.Conversation, free uint32) store.ConversationHandle {
+func firstHeldBackUnderLimit(tx *Tx, at store.LoadKey, c *store.Conversation, free uint32) store.ConversationHandle {
 	var best store.QueueKey
 	var n uint32
 	for _, handle := range slices.Collect(tx.Members.TeamsOf(at.Agent)) {
@@ -137,13 +137,13 @@ func heldBackIn(tx *Tx, at store.LoadKey, c *store.Conversation, free uint32) st
 		if at.Team != 0 && at.Team != handle || !mayHoldBack(tx.State, m) {
 			continue
 		}
-		search := lineSearch{team: handle, agent: at.Agent, without: tx.routing, takes: func(row *store.Conversation, _ store.AgentHandle) bool {
-			return (at.Inbox == 0 || at.Inbox == row.Inbox) && onlyDrainHolds(tx.State, m, row)
+		search := lineSearch{team: handle, agent: at.Agent, without: tx.routing, canTake: func(row *store.Conversation, _ store.AgentHandle) bool {
+			return (at.Inbox == 0 || at.Inbox == row.Inbox) && isBlockedOnlyByDrain(tx.State, m, row)
 		}}
 		if tx.Semantics >= queueOrderSince {
-			search.before = queuePlaceOf(c)
+			search.before = queueKeyOf(c)
 		}
-		search.each(tx.State, func(head *store.Conversation) bool {
+		search.forEachHead(tx.State, func(head *store.Conversation) bool {
 			ahead := countAhead(tx.State, head, c, free)
 			if ahead > 0 && (best.Handle == 0 || head.Place().Precedes(best)) {
 				best = head.Place()
@@ -160,17 +160,17 @@ func heldBackIn(tx *Tx, at store.LoadKey, c *store.Conversation, free uint32) st
 
 // mayHoldBack reports whether the queue of m's team can have a conversation that is held back from m.
 func mayHoldBack(s *store.State, m store.Member) bool {
-	if s.Queues.Find(m.Team) == nil || s.Semantics < queueOrderSince && !outOfAllowance(m) {
+	if s.Queues.Find(m.Team) == nil || s.Semantics < queueOrderSince && !isOutOfAllowance(m) {
 		return false
 	}
-	return overridesIn(s, m.Team) || onlyDrainHolds(s, m, &store.Conversation{})
+	return hasQueuedOverrides(s, m.Team) || isBlockedOnlyByDrain(s, m, &store.Conversation{})
 }
 
 // countAhead returns how many conversations of a line, from head on, are ahead of c, up to limit.
 func countAhead(s *store.State, head, c *store.Conversation, limit uint32) (n uint32) {
 	from := store.LineKey{QueueLine: store.LineOf(head), QueueKey: head.Place()}
 	for next := range s.Conversations.Lines.From(from) {
-		if n == limit || next.Team != from.Team || next.QueueLine != from.QueueLine || !goesBefore(s, s.Conversations.Find(next.Handle), c) {
+		if n == limit || next.Team != from.Team || next.QueueLine != from.QueueLine || !isServedBefore(s, s.Conversations.Find(next.Handle), c) {
 			break
 		}
 		n++
@@ -178,11 +178,11 @@ func countAhead(s *store.State, head, c *store.Conversation, limit uint32) (n ui
 	return n
 }
 
-// onlyDrainHolds reports whether a queued conversation needs a slot, and m could take it but for
+// isBlockedOnlyByDrain reports whether a queued conversation needs a slot, and m could take it but for
 // the drain allowance.
-func onlyDrainHolds(s *store.State, m store.Member, c *store.Conversation) bool {
+func isBlockedOnlyByDrain(s *store.State, m store.Member, c *store.Conversation) bool {
 	team, _ := s.Teams.Get(m.Team)
 	team, m.Draining = store.OverrideOf(c).Over(team), false
 	return !store.ClosesOnAssignment(c) && !team.ByHand && !team.Rotation.IgnoreCapacity && !store.WasAsked(c, m.Agent) &&
-		store.VerdictOver(s, team, c, m) == rotation.Eligible && demandOf(s, c).takes(m.Agent)
+		store.VerdictOver(s, team, c, m) == rotation.Eligible && criteriaOf(s, c).allowsWithCapacity(m.Agent)
 }

@@ -10,9 +10,9 @@ import (
 // transition, rotations keep their turn, and the hours of a cover apply to the cover alone.
 const shiftEditsSince = 10
 
-// handedOver reports whether the named shift is active in both was and row, with different
+// shiftChangedAgents reports whether the named shift is active in both was and row, with different
 // agents. Before shiftEditsSince, editing the agents of a shift that has no stints does not count.
-func handedOver(tx *Tx, was, row store.Schedule, name string) bool {
+func shiftChangedAgents(tx *Tx, was, row store.Schedule, name string) bool {
 	at := func(r store.Schedule) int {
 		return slices.IndexFunc(r.Hours.Shifts, func(s store.ShiftRow) bool { return s.Name == name })
 	}
@@ -25,9 +25,9 @@ func handedOver(tx *Tx, was, row store.Schedule, name string) bool {
 		!slices.Equal(was.ToldDuty(before).Agents, row.ToldDuty(after).Agents)
 }
 
-// keepTurns sets the TurnOffset of each of shifts, so that it continues its rotation in was. A
+// preserveShiftRotations sets the TurnOffset of each of shifts, so that it continues its rotation in was. A
 // shift with a new name continues the one that it replaces in the list.
-func keepTurns(tx *Tx, was store.Schedule, shifts []store.ShiftRow) {
+func preserveShiftRotations(tx *Tx, was store.Schedule, shifts []store.ShiftRow) {
 	if tx.Semantics < shiftEditsSince {
 		return
 	}
@@ -59,7 +59,7 @@ func turnOffset(was store.Schedule, i int, shift store.ShiftRow, nowMs int64) ui
 	if running := was.Ahead.At(nowMs)>>(1+i)&1 == 1; !known || turn < 0 && !running {
 		return 0
 	}
-	entry, continues := successorIn(shift.Agents, old.Agents, old.EntryAt(turn))
+	entry, continues := successorInRoster(shift.Agents, old.Agents, old.EntryAt(turn))
 	if !continues {
 		return 0
 	}
@@ -67,10 +67,10 @@ func turnOffset(was store.Schedule, i int, shift store.ShiftRow, nowMs int64) ui
 	return uint16(((entry-int(turn))%n + n) % n)
 }
 
-// successorIn returns the index in list of the entry that takes over the turn of old[at]: the same
+// successorInRoster returns the index in list of the entry that takes over the turn of old[at]: the same
 // entry, a new one in its place, or the next one that remains. It returns false if no entry
 // remains, or if their order has changed.
-func successorIn(list, old store.Roster, at int) (entry int, ok bool) {
+func successorInRoster(list, old store.Roster, at int) (entry int, ok bool) {
 	places := make([]int, len(old)) // of each old entry in list; -1 if it is gone
 	for i, p := range old {
 		places[i] = slices.Index(list, p)

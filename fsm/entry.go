@@ -70,8 +70,8 @@ const FollowsSince = limitsSince
 
 // NewItem encodes a command as an item. The caller sets NotAfterMs.
 func NewItem(c Command, principal, via string, key store.IdempotencyKey) Item {
-	if d, ok := c.(laterDefaults); ok {
-		c = d.plain()
+	if d, ok := c.(defaultsClearer); ok {
+		c = d.withoutDefaults()
 	}
 	return Item{
 		Kind:      kindOf(c),

@@ -6,20 +6,20 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// A climb is a due escalation step and its planned outcome.
-type climb struct {
+// A escalationPlan is a due escalation step and its planned outcome.
+type escalationPlan struct {
 	store.EscalationStep
 	number  uint8
 	team    store.Team // the team that defines the step
 	outcome store.EscalationOutcome
 	tried   []store.AgentHandle // for EscalateNext: agents to skip
-	choice  choice
+	choice  turnPick
 	notes   []store.Note // for EscalateToAgent
 }
 
-// escalateDue runs one due escalation step for a conversation. Further due steps each need a
+// runDueEscalation runs one due escalation step for a conversation. Further due steps each need a
 // step of the entry, like all timers.
-func escalateDue(tx *Tx, handle store.ConversationHandle) {
+func runDueEscalation(tx *Tx, handle store.ConversationHandle) {
 	c, ok := tx.Conversations.Get(handle)
 	if !ok || c.Escalated == nil {
 		return
@@ -29,7 +29,7 @@ func escalateDue(tx *Tx, handle store.ConversationHandle) {
 	c.Escalated = &e
 	step, number, dueMs, ok := NextEscalation(tx.State, c)
 	if !ok || dueMs > tx.NowMs {
-		armEscalation(tx, &c)
+		setEscalationTimer(tx, &c)
 		tx.Conversations.Put(c)
 		return
 	}
@@ -41,27 +41,27 @@ func escalateDue(tx *Tx, handle store.ConversationHandle) {
 		tx.Conversations.Put(c)
 		return
 	}
-	plan := planClimb(tx, &c, climb{EscalationStep: step, number: number, team: team})
+	plan := planEscalation(tx, &c, escalationPlan{EscalationStep: step, number: number, team: team})
 	e.Done = append(slices.Clip(e.Done), store.DoneEscalation{Team: team.Handle, Number: number, AtMs: tx.NowMs, Step: step, Outcome: plan.outcome})
 	if step.Do == store.EscalateNext {
 		e.Tried = plan.tried
 	}
-	tx.subject, tx.because = c.Handle, store.ConversationEscalated
+	tx.subject, tx.triggerOverride = c.Handle, store.ConversationEscalated
 	c.Revision = tx.Seq
-	tx.emit(store.Record{Event: store.ConversationEscalated, Agent: waitedFor(&c),
+	tx.emit(store.Record{Event: store.ConversationEscalated, Agent: responsibleAgent(&c),
 		Telling: store.Telling{Escalation: number, Ruling: store.Ruling{Outcome: plan.outcome.String()}}}, &c)
-	plan.carryOut(tx, &c)
+	plan.execute(tx, &c)
 }
 
-// planClimb computes a step's outcome. It first serves the held-back conversations that need the
+// planEscalation computes a step's outcome. It first serves the held-back conversations that need the
 // slot which the step would take.
-func planClimb(tx *Tx, c *store.Conversation, step climb) climb {
+func planEscalation(tx *Tx, c *store.Conversation, step escalationPlan) escalationPlan {
 	for {
 		plan := step
 		if step.Do == store.EscalateToAgent {
-			plan.Agent, plan.notes = standIn(tx, c, step.Agent)
+			plan.Agent, plan.notes = agentOrDeputy(tx, c, step.Agent)
 		}
-		plan.look(tx.State, c)
+		plan.computeOutcome(tx.State, c)
 		if plan.outcome != store.EscalationDone || step.Do != store.EscalateNext && step.Do != store.EscalateToAgent {
 			return plan
 		}
@@ -69,36 +69,36 @@ func planClimb(tx *Tx, c *store.Conversation, step climb) climb {
 		if step.Do == store.EscalateNext {
 			agent = store.AgentHandle(plan.choice.Next.Agent)
 		}
-		if placed.Assignment = placeIn(tx, c, step.team); !yieldFrom7(tx, step.team.Handle, &placed, agent) {
+		if placed.Assignment = queueAssignmentIn(tx, c, step.team); !yieldToHeldBackSince7(tx, step.team.Handle, &placed, agent) {
 			return plan
 		}
 	}
 }
 
-// waitedFor returns the recipient of c's open offer, or else c's assignee.
-func waitedFor(c *store.Conversation) store.AgentHandle {
+// responsibleAgent returns the recipient of c's open offer, or else c's assignee.
+func responsibleAgent(c *store.Conversation) store.AgentHandle {
 	if c.Assignment.State == store.StateOffered {
 		return c.Assignment.Offered
 	}
 	return c.Assignment.Assignee
 }
 
-// look computes the step's outcome without changing the state.
-func (p *climb) look(s *store.State, c *store.Conversation) {
-	if (p.Do == store.EscalateNext || p.Do == store.EscalateToTeam) && getsNoTurn(s, c) {
+// computeOutcome computes the step's outcome without changing the state.
+func (p *escalationPlan) computeOutcome(s *store.State, c *store.Conversation) {
+	if (p.Do == store.EscalateNext || p.Do == store.EscalateToTeam) && isBlockedFromRotation(s, c) {
 		p.outcome = store.EscalationUnnecessary
 		return
 	}
 	switch p.Do {
 	case store.EscalateNext:
-		p.lookForNext(s, c)
+		p.pickNextAgent(s, c)
 	case store.EscalatePriority:
 		if c.Priority >= p.Priority {
 			p.outcome = store.EscalationUnnecessary
 		}
 	case store.EscalateToTeam:
 		if team, _ := s.Teams.Get(p.EscalationStep.Team); s.Semantics >= 3 {
-			p.outcome = inVain(noTaker(s, team, *c))
+			p.outcome = escalationOutcomeOf(teamIneligibilityCause(s, team, *c))
 		}
 	case store.EscalateToAgent:
 		direct := directAssignment{route: routeEscalation, conversation: c, team: p.team.Handle, agent: p.Agent}
@@ -109,7 +109,7 @@ func (p *climb) look(s *store.State, c *store.Conversation) {
 			p.outcome = store.EscalationNoAccess
 		case failed&checkNotExcluded != 0:
 			p.outcome = store.EscalationAgentExcluded
-		case waitedFor(c) == p.Agent && c.Assignment.State == store.StateAssigned:
+		case responsibleAgent(c) == p.Agent && c.Assignment.State == store.StateAssigned:
 			p.outcome = store.EscalationUnnecessary
 		case failed != 0:
 			p.outcome = store.EscalationAtCapacity
@@ -117,29 +117,29 @@ func (p *climb) look(s *store.State, c *store.Conversation) {
 	}
 }
 
-// inVain maps the reason why no member could ever take a conversation to an outcome, or returns
+// escalationOutcomeOf maps the reason why no member could ever take a conversation to an outcome, or returns
 // EscalationDone if there is none.
-func inVain(cause store.Cause) store.EscalationOutcome {
-	if at := stageOf(cause); at >= 0 {
+func escalationOutcomeOf(cause store.Cause) store.EscalationOutcome {
+	if at := causeRank(cause); at >= 0 {
 		return store.EscalationNoMembers + store.EscalationOutcome(at)
 	}
 	return store.EscalationDone
 }
 
-// lookForNext picks the next agent in turn, skipping those who did not respond in this lap. If
+// pickNextAgent picks the next agent in turn, skipping those who did not respond in this lap. If
 // all have been tried, it starts a new lap.
-func (p *climb) lookForNext(s *store.State, c *store.Conversation) {
+func (p *escalationPlan) pickNextAgent(s *store.State, c *store.Conversation) {
 	if p.team.Rotation.Excludes(*c) {
 		p.outcome = store.EscalationNobodyElse // excluded from the rotation
 		return
 	}
-	row, holder := *c, waitedFor(c)
-	for _, tried := range [][]store.AgentHandle{withAgent(c.Escalated.Tried, holder), withAgent(nil, holder)} {
+	row, assignee := *c, responsibleAgent(c)
+	for _, tried := range [][]store.AgentHandle{withAgent(c.Escalated.Tried, assignee), withAgent(nil, assignee)} {
 		p.tried, row.Asked = tried, tried
 		for _, agent := range c.Asked {
 			row.Asked = withAgent(row.Asked, agent)
 		}
-		if p.choice = choose(s, p.team, &row); p.choice.Found {
+		if p.choice = pickNext(s, p.team, &row); p.choice.Found {
 			return
 		}
 	}
@@ -155,16 +155,16 @@ func withAgent(list []store.AgentHandle, agent store.AgentHandle) []store.AgentH
 	return slices.Insert(slices.Clone(list), at, agent)
 }
 
-// carryOut applies the step. It always stores c.
-func (p *climb) carryOut(tx *Tx, c *store.Conversation) {
+// execute applies the step. It always stores c.
+func (p *escalationPlan) execute(tx *Tx, c *store.Conversation) {
 	if p.outcome != store.EscalationDone {
 		tx.Conversations.Put(*c)
 		return
 	}
 	switch p.Do {
 	case store.EscalateNext:
-		at := placeIn(tx, c, p.team)
-		leave(tx, c, p.team)
+		at := queueAssignmentIn(tx, c, p.team)
+		removeFromQueue(tx, c, p.team)
 		if p.team.Rotation.OfferMs > 0 {
 			c.Assignment = at // its position if the offer is declined
 			for _, agent := range p.tried {
@@ -172,9 +172,9 @@ func (p *climb) carryOut(tx *Tx, c *store.Conversation) {
 			}
 		}
 		p.choice.kind = store.DecidedEscalation
-		award(tx, c, p.team, p.choice, decisionContext{trigger: store.ConversationEscalated, event: store.ConversationAssigned})
+		assignTurn(tx, c, p.team, p.choice, decisionContext{trigger: store.ConversationEscalated, event: store.ConversationAssigned})
 	case store.EscalateToTeam:
-		p.passOn(tx, c)
+		p.transferToTeam(tx, c)
 	case store.EscalatePriority:
 		c.Priority = p.Priority
 		tx.emit(store.Record{Event: store.ConversationPrioritized, Telling: store.Telling{Priority: c.Priority}}, c)
@@ -182,8 +182,8 @@ func (p *climb) carryOut(tx *Tx, c *store.Conversation) {
 	case store.EscalateToAgent:
 		before := c.Assignment.Assignee
 		cursor := cursorOf(tx.State, p.team, c)
-		leave(tx, c, p.team)
-		give(tx, c, store.Assignment{State: store.StateAssigned, SinceMs: tx.NowMs, Team: p.team.Handle, Assignee: p.Agent},
+		removeFromQueue(tx, c, p.team)
+		setAssignment(tx, c, store.Assignment{State: store.StateAssigned, SinceMs: tx.NowMs, Team: p.team.Handle, Assignee: p.Agent},
 			store.Decision{Kind: store.DecidedEscalation, Trigger: store.ConversationEscalated, Before: before, Notes: p.notes,
 				CursorBefore: cursor.Agent, CursorAfter: cursor.Agent, Restriction: cursor.Restriction}, store.ConversationAssigned)
 	default: // the record notifies the supervisors
@@ -191,24 +191,24 @@ func (p *climb) carryOut(tx *Tx, c *store.Conversation) {
 	}
 }
 
-// passOn moves c to another team's queue, like a manual transfer.
-func (p *climb) passOn(tx *Tx, c *store.Conversation) {
+// transferToTeam moves c to another team's queue, like a manual transfer.
+func (p *escalationPlan) transferToTeam(tx *Tx, c *store.Conversation) {
 	team, _ := tx.Teams.Get(p.EscalationStep.Team)
-	at := placeIn(tx, c, team)
+	at := queueAssignmentIn(tx, c, team)
 	at.Progress = store.Progress{Chain: team.Handle, StepMs: tx.NowMs}
-	avoid(tx.State, c, waitedFor(c))
-	leave(tx, c, p.team)
+	avoidAgent(tx.State, c, responsibleAgent(c))
+	removeFromQueue(tx, c, p.team)
 	c.Home = team.Handle
 	if team.ByHand {
-		leaveByHand(tx, c, team, decisionContext{trigger: store.ConversationTransferred, event: store.ConversationTransferred})
+		leaveInManualTeam(tx, c, team, decisionContext{trigger: store.ConversationTransferred, event: store.ConversationTransferred})
 		return
 	}
-	arrive(tx, c, at, store.ConversationTransferred)
+	routeToTeamAt(tx, c, at, store.ConversationTransferred)
 }
 
-// placeIn returns c's position in a team's queue. A queued conversation keeps its position, and
+// queueAssignmentIn returns c's position in a team's queue. A queued conversation keeps its position, and
 // an assigned one is ordered by when it was opened.
-func placeIn(tx *Tx, c *store.Conversation, team store.Team) store.Assignment {
+func queueAssignmentIn(tx *Tx, c *store.Conversation, team store.Team) store.Assignment {
 	was := c.Assignment
 	at := store.Assignment{SinceMs: tx.NowMs, Team: team.Handle, Assignee: was.Assignee, QueueSeq: openedSeq(tx.State, c),
 		Progress: store.Progress{Chain: team.Handle, StepMs: tx.NowMs}}

@@ -62,8 +62,8 @@ func checkEscalations(c *store.Checker, own store.TeamID, list []EscalationSetti
 }
 
 func (f EscalationSettings) check(c *store.Checker, at string, own store.TeamID) {
-	required(c, at+"/when", f.When, store.EscalationTriggerNames)
-	required(c, at+"/do", f.Do, store.EscalationActionNames)
+	checkRequiredEnum(c, at+"/when", f.When, store.EscalationTriggerNames)
+	checkRequiredEnum(c, at+"/do", f.Do, store.EscalationActionNames)
 	c.Seconds(at+"/after_seconds", &f.AfterSeconds, MinEscalationSeconds)
 	if f.Hours != "" {
 		c.ID(at+"/hours", f.Hours)
@@ -100,8 +100,8 @@ func (f EscalationSettings) check(c *store.Checker, at string, own store.TeamID)
 	}
 }
 
-// required is like OneOf, for a field without a default.
-func required(c *store.Checker, pointer, value string, allowed []string) {
+// checkRequiredEnum is like OneOf, for a field without a default.
+func checkRequiredEnum(c *store.Checker, pointer, value string, allowed []string) {
 	if value == "" {
 		c.Add(pointer, "required", "one of these values is required: %s", strings.Join(allowed, ", "))
 		return

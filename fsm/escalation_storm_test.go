@@ -29,9 +29,9 @@ func checkWatched(t *rapid.T, s *store.State) {
 			armed[timer] = true
 		}
 	}
-	for chore := range s.Chores.All() {
-		if chore.Kind == store.ChoreEscalate {
-			anew[chore.Team] = true // it has not come to all yet
+	for job := range s.Chores.All() {
+		if job.Kind == store.ChoreEscalate {
+			anew[job.Team] = true // it has not come to all yet
 		}
 	}
 	for c := range s.Conversations.All() {
@@ -133,11 +133,11 @@ func TestEscalationsStorm(t *testing.T) {
 		}
 		w.apply(t, []Item{w.item("system:setup", PutInbox{ID: "k", Name: "K", Assignment: InboxAssignment{Mode: "rotation", Team: "v"}}),
 			w.item("system:setup", DeleteRule{"ra"}), w.item("system:setup", DeleteRule{"rb"})})
-		most := 30
+		limit := 30
 		if underRace {
-			most = 6
+			limit = 6
 		}
-		for range upTo(t, most, "entries") {
+		for range upTo(t, limit, "entries") {
 			w.nowMs += pickOne(t, []int64{0, 0, 1, 4_999, 5_000, 30_000, 60_000, 31 * 60_000}, "passes")
 			var items []Item
 			for range upTo(t, 5, "items") {

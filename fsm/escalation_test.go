@@ -35,7 +35,7 @@ func (s *script) askEscalation(c store.Conversation) {
 	}
 	fmt.Fprintf(&s.out, "  given %d, done [%s]", e.Given, strings.Join(text, ", "))
 	if step, number, due, ok := NextEscalation(s.state, c); ok {
-		fmt.Fprintf(&s.out, ", next %d %s %s at %s", number, step.When, step.Do, clockTime(due)[11:19])
+		fmt.Fprintf(&s.out, ", next %d %s %s at %s", number, step.When, step.Do, formatTime(due)[11:19])
 	}
 	fmt.Fprintln(&s.out)
 }

@@ -11,9 +11,9 @@ func escalationTimer(c store.ConversationHandle, dueMs int64) store.Timer {
 	return store.Timer{DueMs: dueMs, Kind: store.TimerEscalation, Ref: uint64(c)}
 }
 
-// watchEscalation updates c's escalation state from rec, and sets or stops its timer.
+// updateEscalation updates c's escalation state from rec, and sets or stops its timer.
 // consequences calls it for each record, before the caller stores c.
-func watchEscalation(tx *Tx, rec *store.Record, c *store.Conversation) {
+func updateEscalation(tx *Tx, rec *store.Record, c *store.Conversation) {
 	if c.Escalated == nil && !tx.Teams.Escalates(c.Assignment.Team) {
 		return
 	}
@@ -24,21 +24,21 @@ func watchEscalation(tx *Tx, rec *store.Record, c *store.Conversation) {
 		c.Escalated = nil
 		return
 	}
-	c.Escalated = heeded(tx, rec, c)
-	armEscalation(tx, c)
+	c.Escalated = escalationAfterRecord(tx, rec, c)
+	setEscalationTimer(tx, c)
 }
 
-// heeded returns c's escalation state after rec.
-func heeded(tx *Tx, rec *store.Record, c *store.Conversation) *store.Escalation {
+// escalationAfterRecord returns c's escalation state after rec.
+func escalationAfterRecord(tx *Tx, rec *store.Record, c *store.Conversation) *store.Escalation {
 	e := escalationOf(tx.State, c, rec.Previous)
 	d := rec.Decision
-	if c.Escalated == nil && (rec.Previous == 0 || fromClosed(d)) {
+	if c.Escalated == nil && (rec.Previous == 0 || wasClosedBefore(d)) {
 		e.Seq = tx.Seq
 	}
 	if e.Team != c.Assignment.Team {
 		e.Team, e.SinceMs = c.Assignment.Team, tx.NowMs // Seen is kept, because the assignee may be unchanged
 	}
-	byPerson := d != nil && (d.Kind == store.DecidedClaim || d.Kind == store.DecidedManual || decidedByPerson(tx.State, *rec))
+	byPerson := d != nil && (d.Kind == store.DecidedClaim || d.Kind == store.DecidedManual || isDecidedByPerson(tx.State, *rec))
 	if byPerson {
 		e.SinceMs, e.OfferedMs = tx.NowMs, 0
 	}
@@ -46,7 +46,7 @@ func heeded(tx *Tx, rec *store.Record, c *store.Conversation) *store.Escalation 
 	if byPerson || answered {
 		e.Done, e.Tried = nil, nil
 	}
-	if answered || rec.Event == store.ConversationRead && seesFor(tx.State, c, rec.Actor) {
+	if answered || rec.Event == store.ConversationRead && readsAsAssignee(tx.State, c, rec.Actor) {
 		e.Seen = true
 	}
 	if answered { // otherwise finished steps would be due again immediately
@@ -55,11 +55,11 @@ func heeded(tx *Tx, rec *store.Record, c *store.Conversation) *store.Escalation 
 			e.OfferedMs = tx.NowMs
 		}
 	}
-	if gives(rec) {
+	if isAssignmentRecord(rec) {
 		if e.Given < math.MaxUint8 {
 			e.Given++
 		}
-		e.Seen = tookIt(tx.State, rec)
+		e.Seen = isSelfAssignment(tx.State, rec)
 	}
 	switch c.Assignment.State {
 	case store.StateOffered:
@@ -79,7 +79,7 @@ func escalationOf(s *store.State, c *store.Conversation, upTo store.Position) st
 	if c.Escalated != nil {
 		return *c.Escalated
 	}
-	e := store.Escalation{Team: c.Assignment.Team, Given: givenBefore(s, upTo),
+	e := store.Escalation{Team: c.Assignment.Team, Given: countAssignmentsSinceOpen(s, upTo),
 		Seen: c.Talk.Unread == 0 && c.Talk.InboundMs != 0 || c.Talk.OutboundMs != 0 && c.Talk.OutboundMs >= c.Assignment.SinceMs}
 	if offer, open := s.Offers.OpenOf(c.Handle); open {
 		e.OfferedMs = offer.MadeMs
@@ -87,22 +87,22 @@ func escalationOf(s *store.State, c *store.Conversation, upTo store.Position) st
 	return e
 }
 
-// seesFor reports whether a read by reader counts as the assignee having seen c: the reader is
+// readsAsAssignee reports whether a read by reader counts as the assignee having seen c: the reader is
 // the assignee, or a program assumed to act for them.
-func seesFor(s *store.State, c *store.Conversation, reader string) bool {
+func readsAsAssignee(s *store.State, c *store.Conversation, reader string) bool {
 	by, known := actingAgent(s, reader)
 	return !known || by.Handle == c.Assignment.Assignee
 }
 
-// unseen reports whether reader counts as the assignee and has not yet seen c, even if others
+// isUnseenByAssignee reports whether reader counts as the assignee and has not yet seen c, even if others
 // have read it.
-func unseen(s *store.State, c *store.Conversation, reader string) bool {
+func isUnseenByAssignee(s *store.State, c *store.Conversation, reader string) bool {
 	e := c.Escalated
-	return e != nil && !e.Seen && c.Assignment.State == store.StateAssigned && seesFor(s, c, reader)
+	return e != nil && !e.Seen && c.Assignment.State == store.StateAssigned && readsAsAssignee(s, c, reader)
 }
 
-// tookIt reports whether the new assignee took the conversation themselves.
-func tookIt(s *store.State, rec *store.Record) bool {
+// isSelfAssignment reports whether the new assignee took the conversation themselves.
+func isSelfAssignment(s *store.State, rec *store.Record) bool {
 	d := rec.Decision
 	if d.Kind == store.DecidedClaim || d.Kind == store.DecidedOffer && d.Trigger == store.OfferAccepted {
 		return true
@@ -111,27 +111,27 @@ func tookIt(s *store.State, rec *store.Record) bool {
 	return known && by.Handle == d.Assignee && rec.Event == d.Trigger
 }
 
-// gives reports whether rec assigns the conversation, including to its previous assignee on
+// isAssignmentRecord reports whether rec assigns the conversation, including to its previous assignee on
 // reopening.
-func gives(rec *store.Record) bool {
+func isAssignmentRecord(rec *store.Record) bool {
 	d := rec.Decision
-	return d != nil && d.Assignee != 0 && (d.Assignee != d.Before || fromClosed(d))
+	return d != nil && d.Assignee != 0 && (d.Assignee != d.Before || wasClosedBefore(d))
 }
 
-func fromClosed(d *store.Decision) bool {
+func wasClosedBefore(d *store.Decision) bool {
 	return d != nil && d.Former != nil && d.Former.Status == store.StatusClosed
 }
 
-// givenBefore counts the assignments since the conversation was last opened, up to the record
+// countAssignmentsSinceOpen counts the assignments since the conversation was last opened, up to the record
 // at. It reads at most 64 records.
-func givenBefore(s *store.State, at store.Position) (n uint8) {
+func countAssignmentsSinceOpen(s *store.State, at store.Position) (n uint8) {
 	const enough = 64
 	for range enough {
 		rec, ok := s.Records.At(at)
 		if at == 0 || !ok || rec.Event == store.ConversationIsClosed {
 			return n
 		}
-		if gives(&rec) {
+		if isAssignmentRecord(&rec) {
 			n++
 		}
 		at = rec.Previous
@@ -139,8 +139,8 @@ func givenBefore(s *store.State, at store.Position) (n uint8) {
 	return n
 }
 
-// armEscalation sets c's timer for the next step, or stops it. The caller stores c.
-func armEscalation(tx *Tx, c *store.Conversation) {
+// setEscalationTimer sets c's timer for the next step, or stops it. The caller stores c.
+func setEscalationTimer(tx *Tx, c *store.Conversation) {
 	_, _, due, _ := NextEscalation(tx.State, *c)
 	e := c.Escalated
 	if due == e.DueMs {
@@ -156,22 +156,22 @@ func armEscalation(tx *Tx, c *store.Conversation) {
 	c.Escalated = &row
 }
 
-// escalateAnew starts ChoreEscalate if the team's escalations have changed.
-func escalateAnew(tx *Tx, old, row store.Team) {
+// startEscalationJobIfChanged starts ChoreEscalate if the team's escalations have changed.
+func startEscalationJobIfChanged(tx *Tx, old, row store.Team) {
 	if !slices.Equal(old.Escalations, row.Escalations) || old.Removed && len(row.Escalations) > 0 {
-		beginChore(tx, store.Chore{Kind: store.ChoreEscalate, Team: row.Handle, Because: store.TeamChanged})
+		startJob(tx, store.Chore{Kind: store.ChoreEscalate, Team: row.Handle, Because: store.TeamChanged})
 	}
 }
 
-// ofEscalation runs one step of ChoreEscalate. It stores the chore's new position, or deletes
+// stepEscalationJob runs one step of ChoreEscalate. It stores the chore's new position, or deletes
 // the finished chore.
-func ofEscalation(tx *Tx, c store.Chore) {
+func stepEscalationJob(tx *Tx, c store.Chore) {
 	next, found := store.NextOpenOn(tx.Conversations.ByTeam, uint32(c.Team), c.Resume)
 	if !found {
 		tx.Chores.Delete(c)
 		return
 	}
-	if !tx.step() {
+	if !tx.takeStep() {
 		return
 	}
 	c.Resume = store.ConversationHandle(next) + 1
@@ -182,6 +182,6 @@ func ofEscalation(tx *Tx, c store.Chore) {
 	}
 	e := escalationOf(tx.State, &row, row.Latest)
 	row.Escalated = &e
-	armEscalation(tx, &row)
+	setEscalationTimer(tx, &row)
 	tx.Conversations.Put(row)
 }

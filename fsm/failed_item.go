@@ -27,13 +27,13 @@ type NoteFailedItem struct {
 
 // Check implements Command.
 func (c NoteFailedItem) Check() error {
-	check := checkItem(c.Connector, c.Item)
+	check := checkFailedItemID(c.Connector, c.Item)
 	check.Text("/reason", c.Reason, store.MaxIDBytes)
 	check.Text("/detail", c.Detail, store.MaxAttributeRunes)
 	return check.Err()
 }
 
-func checkItem(connector store.ConnectorID, item store.ItemID) (check store.Checker) {
+func checkFailedItemID(connector store.ConnectorID, item store.ItemID) (check store.Checker) {
 	check.ID("/connector", string(connector))
 	check.Text("/item", string(item), maxItemIDRunes)
 	return check
@@ -45,7 +45,7 @@ func (c NoteFailedItem) apply(tx *Tx) (store.Result, error) {
 		return store.Result{}, store.Reject(store.NotFound, "there is no connector %q", c.Connector)
 	}
 	row, _ := tx.FailedItems.At(connector.Handle, c.Item)
-	if c.Reason == "" || c.Final && row.Dismissed || row.Reason == "" && !makeRoomForItem(tx, connector.Handle) {
+	if c.Reason == "" || c.Final && row.Dismissed || row.Reason == "" && !makeRoomForFailedItem(tx, connector.Handle) {
 		tx.FailedItems.Delete(row)
 		return store.Result{}, nil
 	}
@@ -56,12 +56,12 @@ func (c NoteFailedItem) apply(tx *Tx) (store.Result, error) {
 	return store.Result{}, nil
 }
 
-// makeRoomForItem reports whether a connector can have another failed item. At the limit, it
+// makeRoomForFailedItem reports whether a connector can have another failed item. At the limit, it
 // deletes the oldest that is final or dismissed.
 //
 // Invariant: an item that is being retried is never displaced, because its row may be the only
 // record of the work.
-func makeRoomForItem(tx *Tx, connector store.ConnectorHandle) bool {
+func makeRoomForFailedItem(tx *Tx, connector store.ConnectorHandle) bool {
 	var oldest store.FailedItem
 	n := 0
 	for row := range tx.FailedItems.Of(connector) {
@@ -117,21 +117,21 @@ type DismissFailedItems struct {
 
 // Check implements Command.
 func (c RetryFailedItems) Check() error {
-	check := checkItem(c.Connector, c.Item)
+	check := checkFailedItemID(c.Connector, c.Item)
 	return check.Err()
 }
 
 // Check implements Command.
 func (c DismissFailedItems) Check() error {
-	check := checkItem(c.Connector, c.Item)
+	check := checkFailedItemID(c.Connector, c.Item)
 	return check.Err()
 }
 
-func (RetryFailedItems) allowed(*Tx, store.Agent) bool   { return false }
-func (DismissFailedItems) allowed(*Tx, store.Agent) bool { return false }
+func (RetryFailedItems) isAllowed(*Tx, store.Agent) bool   { return false }
+func (DismissFailedItems) isAllowed(*Tx, store.Agent) bool { return false }
 
 func (c RetryFailedItems) apply(tx *Tx) (store.Result, error) {
-	result, rows, err := chooseItems(tx, c.Connector, c.Item)
+	result, rows, err := selectFailedItems(tx, c.Connector, c.Item)
 	if c.Item != "" && err == nil && rows[0].Final {
 		return store.Result{}, store.Reject(store.NotFound, "item %q is final, so there is nothing to retry; dismiss it instead", c.Item)
 	}
@@ -144,7 +144,7 @@ func (c RetryFailedItems) apply(tx *Tx) (store.Result, error) {
 }
 
 func (c DismissFailedItems) apply(tx *Tx) (store.Result, error) {
-	result, rows, err := chooseItems(tx, c.Connector, c.Item)
+	result, rows, err := selectFailedItems(tx, c.Connector, c.Item)
 	for _, row := range rows {
 		if row.Dismissed = true; row.Final {
 			tx.FailedItems.Delete(row)
@@ -155,8 +155,8 @@ func (c DismissFailedItems) apply(tx *Tx) (store.Result, error) {
 	return result, err
 }
 
-// chooseItems returns the item that an operator names or, if item is "", all that they see.
-func chooseItems(tx *Tx, id store.ConnectorID, item store.ItemID) (result store.Result, rows []store.FailedItem, err error) {
+// selectFailedItems returns the item that an operator names or, if item is "", all that they see.
+func selectFailedItems(tx *Tx, id store.ConnectorID, item store.ItemID) (result store.Result, rows []store.FailedItem, err error) {
 	connector, ok := tx.Connectors.ByID(id)
 	if !ok {
 		return result, nil, store.Reject(store.NotFound, "there is no connector %q", id)

@@ -12,7 +12,7 @@ import (
 //   - only a supervisor sets a weight (PutMember.allowed);
 //   - leaving a team keeps a member's counts (former_member.go);
 //   - only a missed turn earns a credit on return (markMissedTurns);
-//   - a peer starts no colleague's wrap-up (startWrapUp) and adds nothing to their total (noteCounts);
+//   - a peer starts no colleague's wrap-up (startWrapUp) and adds nothing to their total (addQuotaNotes);
 //   - a peer withdraws no colleague's offer where only supervisors reassign (rejectPeerAction);
 //   - an owner whom an agent chose owns no account where only supervisors reassign (ownerChosenByAgent).
 
@@ -22,7 +22,7 @@ const FairShareSince = 10
 // actingPeer returns the caller if they are an agent with no authority over the team's other
 // members, and otherwise 0.
 func actingPeer(tx *Tx, team store.Team) store.AgentHandle {
-	if by := callerOf(tx).Agent; isPeer(tx.State, team, by) {
+	if by := caller(tx).Agent; isPeer(tx.State, team, by) {
 		return by.Handle
 	}
 	return 0
@@ -32,15 +32,15 @@ func isPeer(s *store.State, team store.Team, by store.Agent) bool {
 	return s.Semantics >= FairShareSince && by.Handle != 0 && by.Handle != store.NoAgent && by.Kind != store.Bot && by.Role == store.RoleAgent && !store.Supervises(team, by)
 }
 
-// byPeerOf reports whether the caller is a peer other than the agent.
-func byPeerOf(tx *Tx, team store.Team, agent store.AgentHandle) bool {
+// isCalledByPeerOf reports whether the caller is a peer other than the agent.
+func isCalledByPeerOf(tx *Tx, team store.Team, agent store.AgentHandle) bool {
 	peer := actingPeer(tx, team)
 	return peer != 0 && peer != agent
 }
 
-// noteCounts adds the notes that say how d counts for its assignee's quota and total, where the kind of
+// addQuotaNotes adds the notes that say how d counts for its assignee's quota and total, where the kind of
 // decision does not. The caller stores c.
-func noteCounts(tx *Tx, d *store.Decision, c *store.Conversation) {
+func addQuotaNotes(tx *Tx, d *store.Decision, c *store.Conversation) {
 	if tx.Semantics < FairShareSince || tx.Teams.Limited.Len() == 0 || d.Assignee == d.Before {
 		return
 	}
@@ -52,7 +52,7 @@ func noteCounts(tx *Tx, d *store.Decision, c *store.Conversation) {
 	if _, member := tx.Members.Of(team.Handle, d.Assignee); !member {
 		return
 	}
-	if evens && team.Rotation.Totals.Counts(d) && (slices.Contains(c.FormerAssignees, d.Assignee) || !d.Automatic() && byPeerOf(tx, team, d.Assignee)) {
+	if evens && team.Rotation.Totals.Counts(d) && (slices.Contains(c.FormerAssignees, d.Assignee) || !d.Automatic() && isCalledByPeerOf(tx, team, d.Assignee)) {
 		d.Notes = append(d.Notes, store.NotInTotal)
 	}
 	if agent, _ := tx.Agents.Get(d.Assignee); agent.Limits.BindsPeople && team.Rate.Of(d.Assignee) > 0 && isClaim(tx, d) {
@@ -65,7 +65,7 @@ func isClaim(tx *Tx, d *store.Decision) bool {
 	if d.Kind != store.DecidedManual && d.Kind != store.DecidedTransfer {
 		return d.Kind == store.DecidedClaim
 	}
-	by := callerOf(tx).Agent
+	by := caller(tx).Agent
 	return by.Handle == d.Assignee && by.Role == store.RoleAgent
 }
 

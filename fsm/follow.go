@@ -42,10 +42,10 @@ func (c FollowContact) Check() error { return checkFollow(c.Contact, c.Agent) }
 func (c UnfollowContact) Check() error { return checkFollow(c.Contact, c.Agent) }
 
 // Check implements Command.
-func (c FollowConversation) Check() error { return checkFollowThrough(c.Conversation, c.Agent) }
+func (c FollowConversation) Check() error { return checkConversationFollow(c.Conversation, c.Agent) }
 
 // Check implements Command.
-func (c UnfollowConversation) Check() error { return checkFollowThrough(c.Conversation, c.Agent) }
+func (c UnfollowConversation) Check() error { return checkConversationFollow(c.Conversation, c.Agent) }
 
 func checkFollow(contact store.ContactID, agent store.AgentID) error {
 	var check store.Checker
@@ -54,7 +54,7 @@ func checkFollow(contact store.ContactID, agent store.AgentID) error {
 	return check.Err()
 }
 
-func checkFollowThrough(conversation store.ConversationID, agent store.AgentID) error {
+func checkConversationFollow(conversation store.ConversationID, agent store.AgentID) error {
 	var check store.Checker
 	check.IDUpTo("/conversation", string(conversation), store.MaxLongIDBytes)
 	check.ID("/agent", string(agent))
@@ -66,7 +66,7 @@ func (c FollowContact) apply(tx *Tx) (store.Result, error) {
 	if err != nil {
 		return store.Result{}, err
 	}
-	began, err := follow(tx, contact, c.Agent)
+	began, err := addFollower(tx, contact, c.Agent)
 	return store.Result{Created: began, Subject: store.Subject{Noun: store.NounContact, Handle: uint64(contact.Handle)}}, err
 }
 
@@ -75,7 +75,7 @@ func (c UnfollowContact) apply(tx *Tx) (store.Result, error) {
 	if err != nil {
 		return store.Result{}, err
 	}
-	return store.Result{Subject: store.Subject{Noun: store.NounContact, Handle: uint64(contact.Handle)}}, unfollow(tx, contact, c.Agent)
+	return store.Result{Subject: store.Subject{Noun: store.NounContact, Handle: uint64(contact.Handle)}}, removeFollower(tx, contact, c.Agent)
 }
 
 func (c FollowConversation) apply(tx *Tx) (store.Result, error) {
@@ -84,9 +84,9 @@ func (c FollowConversation) apply(tx *Tx) (store.Result, error) {
 		return store.Result{}, NoConversation(tx.State, c.Conversation)
 	}
 	contact := store.CustomerOf(tx.State, row)
-	tx.subject, tx.decided = row.Handle, tx.LastDecision(row)
-	began, err := follow(tx, contact, c.Agent)
-	return tx.accept(began), err
+	tx.subject, tx.lastDecision = row.Handle, tx.LastDecision(row)
+	began, err := addFollower(tx, contact, c.Agent)
+	return tx.conversationResult(began), err
 }
 
 func (c UnfollowConversation) apply(tx *Tx) (store.Result, error) {
@@ -95,13 +95,13 @@ func (c UnfollowConversation) apply(tx *Tx) (store.Result, error) {
 		return store.Result{}, NoConversation(tx.State, c.Conversation)
 	}
 	contact := store.CustomerOf(tx.State, row)
-	tx.subject, tx.decided = row.Handle, tx.LastDecision(row)
-	return tx.accept(false), unfollow(tx, contact, c.Agent)
+	tx.subject, tx.lastDecision = row.Handle, tx.LastDecision(row)
+	return tx.conversationResult(false), removeFollower(tx, contact, c.Agent)
 }
 
-// follow makes the agent a follower of contact and reports whether that is new. Following twice
+// addFollower makes the agent a follower of contact and reports whether that is new. Following twice
 // is not an error.
-func follow(tx *Tx, contact store.Contact, id store.AgentID) (began bool, err error) {
+func addFollower(tx *Tx, contact store.Contact, id store.AgentID) (began bool, err error) {
 	agent, ok := tx.Agents.ByID(id)
 	if !ok {
 		return false, store.RejectUnknown("/agent", "agent", string(id))
@@ -122,7 +122,7 @@ func follow(tx *Tx, contact store.Contact, id store.AgentID) (began bool, err er
 	return true, nil
 }
 
-func unfollow(tx *Tx, contact store.Contact, id store.AgentID) error {
+func removeFollower(tx *Tx, contact store.Contact, id store.AgentID) error {
 	agent, _ := tx.Agents.ByID(id)
 	if _, follows := tx.Followers.Following(contact.Handle, agent.Handle); !follows {
 		return store.Reject(store.NotFound, "agent %q does not follow contact %q", id, contact.ID)
@@ -142,11 +142,11 @@ func (c UnfollowContact) target(s *store.State) Target {
 }
 
 func (c FollowConversation) target(s *store.State) Target {
-	return followTargetThrough(s, c.Conversation, c.Agent, true)
+	return conversationFollowTarget(s, c.Conversation, c.Agent, true)
 }
 
 func (c UnfollowConversation) target(s *store.State) Target {
-	return followTargetThrough(s, c.Conversation, c.Agent, false)
+	return conversationFollowTarget(s, c.Conversation, c.Agent, false)
 }
 
 func followTarget(s *store.State, id store.ContactID, agent store.AgentID, creates bool) Target {
@@ -156,7 +156,7 @@ func followTarget(s *store.State, id store.ContactID, agent store.AgentID, creat
 	return Target{"follower", string(agent), ok && known && follows, contact.Revision, creates && ok && known}
 }
 
-func followTargetThrough(s *store.State, id store.ConversationID, agent store.AgentID, creates bool) Target {
+func conversationFollowTarget(s *store.State, id store.ConversationID, agent store.AgentID, creates bool) Target {
 	row, _ := s.Conversations.ByID(id)
 	contact := store.CustomerOf(s, row)
 	t := followTarget(s, contact.ID, agent, creates)

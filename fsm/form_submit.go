@@ -55,7 +55,7 @@ func (c SubmitForm) Check() error {
 	return check.Err()
 }
 
-func (c SubmitForm) withoutMinted() Command {
+func (c SubmitForm) withoutGenerated() Command {
 	c.MintedContact, c.From.Normal = "", ""
 	return c
 }
@@ -66,11 +66,11 @@ func (c SubmitForm) apply(tx *Tx) (store.Result, error) {
 		return store.Result{}, store.Reject(store.NotFound, "there is no inbox %q", c.Inbox)
 	}
 	if contact, blocked := blockedSender(tx.State, c.From); blocked {
-		return turnedAway(tx, contact, inbox), nil
+		return blockedContactResult(tx, contact, inbox), nil
 	}
 	old, known := tx.Contacts.Writer(c.From)
-	if known && !ownsContact(tx.State, callerOf(tx), old) {
-		c = c.onlyAdding(old)
+	if known && !canOverwriteContact(tx.State, caller(tx), old) {
+		c = c.withoutExistingValues(old)
 	}
 	row := old
 	row.Fields = mergedFields(old.Fields, store.SortedAttributes(c.Fields))
@@ -83,7 +83,7 @@ func (c SubmitForm) apply(tx *Tx) (store.Result, error) {
 	}
 
 	if !known {
-		old = contactOf(tx, c.From, c.MintedContact)
+		old = findOrCreateContact(tx, c.From, c.MintedContact)
 		row.Handle, row.ID, row.CreatedMs, row.Revision = old.Handle, old.ID, old.CreatedMs, old.Revision
 		row.Addresses, row.Normals = old.Addresses, old.Normals
 	}
@@ -99,33 +99,33 @@ func (c SubmitForm) apply(tx *Tx) (store.Result, error) {
 	tx.emit(store.Record{Event: store.FormSubmitted, Contact: row.Handle, Inbox: inbox.Handle}, nil)
 	result := putContact(tx, row, old)
 	result.Created = !known
-	c.fire(tx, row, inbox)
+	c.fireTriggers(tx, row, inbox)
 	return result, nil
 }
 
-// fire fires form_submitted after the triggers for the form's tags, fields and qualification.
-func (c SubmitForm) fire(tx *Tx, contact store.Contact, inbox store.Inbox) {
-	f := aboutContact(tx.State, contact, store.FormSubmitted)
+// fireTriggers fires form_submitted after the triggers for the form's tags, fields and qualification.
+func (c SubmitForm) fireTriggers(tx *Tx, contact store.Contact, inbox store.Inbox) {
+	f := firingForContact(tx.State, contact, store.FormSubmitted)
 	f.on, f.word, f.form, f.inbox = store.OnFormSubmitted, c.Form, c.Form, inbox.Handle
-	if fire(tx, f); tx.Semantics >= leadsSince {
-		for i := range tx.answers.firings {
-			tx.answers.firings[i].keepToLead(tx.State)
+	if queueFiring(tx, f); tx.Semantics >= leadsSince {
+		for i := range tx.rules.firings {
+			tx.rules.firings[i].restrictToLead(tx.State)
 		}
 		if tx.Semantics >= everyFormSince || tx.Rules.Answer(store.OnFormSubmitted) {
-			tx.answers.forms = append(tx.answers.forms, submission{contact.Handle, c.Form, inbox.Handle, tx.Seq})
+			tx.rules.forms = append(tx.rules.forms, formSubmission{contact.Handle, c.Form, inbox.Handle, tx.Seq})
 		}
 	}
 }
 
-// ownsContact reports whether a caller's form may overwrite a contact. Anybody can type any
+// canOverwriteContact reports whether a caller's form may overwrite a contact. Anybody can type any
 // address into a form, so a scoped token may only overwrite a contact that nobody has saved and
 // that has written to no inbox outside the scope.
-func ownsContact(s *store.State, by Caller, contact store.Contact) bool {
+func canOverwriteContact(s *store.State, by Caller, contact store.Contact) bool {
 	return !by.token.Scoped() || !contact.Known && seesInboxesOf(s, by, contact.Handle)
 }
 
-// onlyAdding returns the form without the values that the contact already has.
-func (c SubmitForm) onlyAdding(to store.Contact) SubmitForm {
+// withoutExistingValues returns the form without the values that the contact already has.
+func (c SubmitForm) withoutExistingValues(to store.Contact) SubmitForm {
 	if to.Name != "" {
 		c.From.Name = ""
 	}

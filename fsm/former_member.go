@@ -2,8 +2,8 @@ package fsm
 
 import "github.com/rondohq/rondo/fsm/store"
 
-// keepCounts stores what a leaving member must not lose by rejoining.
-func keepCounts(tx *Tx, m store.Member) {
+// saveFormerMemberCounts stores what a leaving member must not lose by rejoining.
+func saveFormerMemberCounts(tx *Tx, m store.Member) {
 	team, _ := tx.Teams.Get(m.Team)
 	m.Given = m.Charged(tx.State, team)
 	if tx.Semantics < FairShareSince || m.Given == "" && m.Total.Level == 0 && !m.Skips && !m.Draining && len(team.Weights) == 0 {
@@ -14,9 +14,9 @@ func keepCounts(tx *Tx, m store.Member) {
 	tx.Timers.Put(former.Timer())
 }
 
-// restoreCounts returns the new member m with the counts that they had when they left. The caller
+// restoreFormerMemberCounts returns the new member m with the counts that they had when they left. The caller
 // stores the row and calls rejudge.
-func restoreCounts(tx *Tx, team store.Team, m store.Member) store.Member {
+func restoreFormerMemberCounts(tx *Tx, team store.Team, m store.Member) store.Member {
 	former, found := tx.FormerMembers.Of(m.Team, m.Agent)
 	if !found {
 		return m
@@ -31,7 +31,7 @@ func restoreCounts(tx *Tx, team store.Team, m store.Member) store.Member {
 		m.Given = was.Given
 	}
 	q, _ := tx.Queues.Get(m.Team)
-	if was.Draining && q.SinceMs <= former.LeftMs && team.Rotation.Drains() && waitsFor(tx.State, team, m.Agent, 0) {
+	if was.Draining && q.SinceMs <= former.LeftMs && team.Rotation.Drains() && hasQueuedFor(tx.State, team, m.Agent, 0) {
 		if m.Draining, m.Allowance = true, min(was.Allowance, team.Rotation.DrainBurst); m.Allowance == 0 && was.AllowanceMs > tx.NowMs {
 			m.AllowanceMs = was.AllowanceMs
 			tx.Timers.Put(m.Timer())
@@ -58,7 +58,7 @@ func rejoinsMidLap(tx *Tx, team store.Team, agent store.AgentHandle) bool {
 	return false
 }
 
-func debitRejoining(tx *Tx, team store.TeamHandle, agent store.AgentHandle) {
+func debitRejoiningMember(tx *Tx, team store.TeamHandle, agent store.AgentHandle) {
 	if m, _ := tx.Members.Of(team, agent); m.PendingSkips() < MaxPendingTurns {
 		m.SetSkips(m.PendingSkips() + 1)
 		tx.Members.Put(m)

@@ -25,7 +25,7 @@ func (c DeleteGroup) apply(tx *Tx) (store.Result, error) {
 	if !ok {
 		return store.Result{}, store.Reject(store.NotFound, "there is no group %q", c.ID)
 	}
-	if err := refuseInUse(tx.State, "group", string(c.ID), group.Handle, usesOfGroup); err != nil {
+	if err := rejectIfInUse(tx.State, "group", string(c.ID), group.Handle, usesOfGroup); err != nil {
 		return store.Result{}, err
 	}
 	group.Removed, group.Members, group.Revision = true, nil, tx.Seq

@@ -26,21 +26,21 @@ func checkGroupMember(group store.GroupID, agent store.AgentID) error {
 }
 
 func (c PutGroupMember) target(s *store.State) Target {
-	return groupSeatTarget(s, c.Group, c.Agent, true)
+	return groupMemberTarget(s, c.Group, c.Agent, true)
 }
 func (c DeleteGroupMember) target(s *store.State) Target {
-	return groupSeatTarget(s, c.Group, c.Agent, false)
+	return groupMemberTarget(s, c.Group, c.Agent, false)
 }
 
-// groupSeatTarget returns the Target of a group membership, which has the group's revision.
-func groupSeatTarget(s *store.State, group store.GroupID, agent store.AgentID, creates bool) Target {
+// groupMemberTarget returns the Target of a group membership, which has the group's revision.
+func groupMemberTarget(s *store.State, group store.GroupID, agent store.AgentID, creates bool) Target {
 	g, ok := s.Groups.ByID(group)
 	a, known := s.Agents.ByID(agent)
 	return Target{"member", string(agent), ok && known && g.Has(a.Handle), g.Revision, creates && ok && known}
 }
 
 func (c PutGroupMember) apply(tx *Tx) (store.Result, error) {
-	old, agent, err := groupAndAgent(tx, c.Group, c.Agent)
+	old, agent, err := findGroupAndAgent(tx, c.Group, c.Agent)
 	if err != nil {
 		return store.Result{}, err
 	}
@@ -53,10 +53,10 @@ func (c PutGroupMember) apply(tx *Tx) (store.Result, error) {
 	}
 	row := old
 	row.Members = append(slices.Clone(old.Members), agent.Handle)
-	if err := refuseMoreGroups(tx, row.Handle, []store.AgentHandle{agent.Handle}); err != nil {
+	if err := rejectAtGroupLimit(tx, row.Handle, []store.AgentHandle{agent.Handle}); err != nil {
 		return store.Result{}, err
 	}
-	if err := refuseRegroup(tx, old, row); err != nil {
+	if err := rejectGroupOverLimits(tx, old, row); err != nil {
 		return store.Result{}, err
 	}
 	changeGroup(tx, old, row)
@@ -77,7 +77,7 @@ type DeleteGroupMember struct {
 func (c DeleteGroupMember) Check() error { return checkGroupMember(c.Group, c.Agent) }
 
 func (c DeleteGroupMember) apply(tx *Tx) (store.Result, error) {
-	old, agent, err := groupAndAgent(tx, c.Group, c.Agent)
+	old, agent, err := findGroupAndAgent(tx, c.Group, c.Agent)
 	if err != nil {
 		return store.Result{}, err
 	}

@@ -20,7 +20,7 @@ func (c PutGroup) Check() error {
 	var check store.Checker
 	check.ID("/id", string(c.ID))
 	check.Name("/name", c.Name)
-	checkListed(&check, "/members", c.Members, store.MaxMembers)
+	checkAgentList(&check, "/members", c.Members, store.MaxMembers)
 	return check.Err()
 }
 
@@ -31,7 +31,7 @@ func (c PutGroup) target(s *store.State) Target {
 
 func (c PutGroup) apply(tx *Tx) (store.Result, error) {
 	var check store.Checker
-	members := resolveListed(tx.State, &check, "/members", c.Members)
+	members := resolveAgentList(tx.State, &check, "/members", c.Members)
 	if err := check.As(store.UnknownReference); err != nil {
 		return store.Result{}, err
 	}
@@ -44,10 +44,10 @@ func (c PutGroup) apply(tx *Tx) (store.Result, error) {
 	}
 	row := old
 	row.ID, row.Name, row.Members, row.Removed = c.ID, c.Name, members, false
-	if err := refuseMoreGroups(tx, row.Handle, members); err != nil {
+	if err := rejectAtGroupLimit(tx, row.Handle, members); err != nil {
 		return store.Result{}, err
 	}
-	if err := refuseRegroup(tx, old, row); err != nil {
+	if err := rejectGroupOverLimits(tx, old, row); err != nil {
 		return store.Result{}, err
 	}
 
@@ -60,8 +60,8 @@ func (c PutGroup) apply(tx *Tx) (store.Result, error) {
 	return store.Result{Created: !known, Subject: store.Subject{Noun: store.NounGroup, Handle: uint64(row.Handle)}}, nil
 }
 
-// groupAndAgent looks up a group and an agent.
-func groupAndAgent(tx *Tx, group store.GroupID, agent store.AgentID) (store.Group, store.Agent, error) {
+// findGroupAndAgent looks up a group and an agent.
+func findGroupAndAgent(tx *Tx, group store.GroupID, agent store.AgentID) (store.Group, store.Agent, error) {
 	g, ok := tx.Groups.ByID(group)
 	if !ok {
 		return g, store.Agent{}, store.Reject(store.NotFound, "there is no group %q", group)

@@ -6,8 +6,8 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// A move is a requested reassignment with its preconditions.
-type move struct {
+// A reassignment is a requested reassignment with its preconditions.
+type reassignment struct {
 	to         store.Agent // the new assignee; zero: no specific agent
 	ifAssignee Expectation
 	ifDecision string // id of the latest decision the caller has seen; "": not given
@@ -31,87 +31,87 @@ func (b *Belief) UnmarshalJSON(data []byte) error {
 
 func (b Belief) expectation() Expectation { return Expectation{Set: b.Set, Agent: b.Agent} }
 
-// refuseMove rejects a reassignment if the caller lacks permission, a precondition fails, or it
+// rejectReassignment rejects a reassignment if the caller lacks permission, a precondition fails, or it
 // would override a person's decision that the caller has not acknowledged.
-func refuseMove(tx *Tx, row store.Conversation, m move) error {
-	if err := refuseMover(tx, row, m.to); err != nil {
+func rejectReassignment(tx *Tx, row store.Conversation, m reassignment) error {
+	if err := authorizeReassignment(tx, row, m.to); err != nil {
 		return err
 	}
-	holder, _ := tx.Agents.Get(row.Assignment.Assignee)
-	if m.ifAssignee.Set && m.ifAssignee.Agent != holder.ID {
-		return lost(tx, row, store.AssigneeChanged, "%s is now the assignee of conversation %q, not %s",
-			orNobody(holder.ID), row.ID, orNobody(m.ifAssignee.Agent))
+	assignee, _ := tx.Agents.Get(row.Assignment.Assignee)
+	if m.ifAssignee.Set && m.ifAssignee.Agent != assignee.ID {
+		return conflictRejection(tx, row, store.AssigneeChanged, "%s is now the assignee of conversation %q, not %s",
+			agentOrNobody(assignee.ID), row.ID, agentOrNobody(m.ifAssignee.Agent))
 	}
 	if newest := tx.LastDecision(row); m.ifDecision != "" && m.ifDecision != newest.String() {
-		return lost(tx, row, store.DecisionChanged, "the latest decision about conversation %q is %s, not %s; review it before you retry",
+		return conflictRejection(tx, row, store.DecisionChanged, "the latest decision about conversation %q is %s, not %s; review it before you retry",
 			row.ID, newest, m.ifDecision)
 	}
-	return refuseUnseen(tx, row, m)
+	return rejectStaleOverride(tx, row, m)
 }
 
-// refuseMover checks the caller's permission. Like permit, it only restricts known agents.
-func refuseMover(tx *Tx, row store.Conversation, to store.Agent) error {
-	by := callerOf(tx).Agent
+// authorizeReassignment checks the caller's permission. Like permit, it only restricts known agents.
+func authorizeReassignment(tx *Tx, row store.Conversation, to store.Agent) error {
+	by := caller(tx).Agent
 	if by.Handle == 0 {
 		return nil
 	}
 	inbox, _ := tx.Inboxes.Get(row.Inbox)
 	team, _ := tx.Teams.Get(row.Assignment.Team)
-	holder, _ := tx.Agents.Get(row.Assignment.Assignee)
+	assignee, _ := tx.Agents.Get(row.Assignment.Assignee)
 	bot := by.Kind == store.Bot
 	switch restricted := inbox.Rules.Reassign == store.ReassignSupervisors; {
 	case bot && !store.AgentHasAccess(tx.State, inbox, by.Handle):
 		return store.Reject(store.NoAccess, "bot %q has no access to inbox %q; grant it access, or have someone else reassign conversation %q", by.ID, inbox.ID, row.ID)
 	case by.Role == store.RoleAdmin || store.Supervises(team, by):
 		return nil
-	case holder.Kind == store.Bot && holder.Handle != by.Handle && to.Handle == by.Handle:
-		return store.Reject(store.NotPermitted, "bot %q is handling conversation %q; hand the conversation off, or ask a supervisor to reassign it", holder.ID, row.ID)
-	case restricted && holder.Handle != 0 && holder.Handle != by.Handle:
-		return store.Reject(store.NotPermitted, "%q is the assignee of conversation %q, and inbox %q only lets supervisors reassign it; ask a supervisor", holder.ID, row.ID, inbox.ID)
+	case assignee.Kind == store.Bot && assignee.Handle != by.Handle && to.Handle == by.Handle:
+		return store.Reject(store.NotPermitted, "bot %q is handling conversation %q; hand the conversation off, or ask a supervisor to reassign it", assignee.ID, row.ID)
+	case restricted && assignee.Handle != 0 && assignee.Handle != by.Handle:
+		return store.Reject(store.NotPermitted, "%q is the assignee of conversation %q, and inbox %q only lets supervisors reassign it; ask a supervisor", assignee.ID, row.ID, inbox.ID)
 	case restricted && !bot && to.Handle != 0 && to.Handle != by.Handle:
 		return store.Reject(store.NotPermitted, "inbox %q only lets supervisors choose the assignee of conversation %q; claim it, or transfer it to a team", inbox.ID, row.ID)
 	}
 	return nil
 }
 
-// barred reports whether the inbox's reassign setting forbids the caller to move row to an agent,
+// isReassignmentBarred reports whether the inbox's reassign setting forbids the caller to move row to an agent,
 // or to no one if to is 0. It guards requests that move a conversation as a side effect.
-func barred(tx *Tx, row store.Conversation, to store.AgentHandle) bool {
+func isReassignmentBarred(tx *Tx, row store.Conversation, to store.AgentHandle) bool {
 	inbox, _ := tx.Inboxes.Get(row.Inbox)
 	agent, _ := tx.Agents.Get(to)
 	if tx.Semantics < 6 || inbox.Rules.Reassign != store.ReassignSupervisors {
 		return false
 	}
-	return refuseMover(tx, row, agent) != nil || offeredToColleague(tx, row)
+	return authorizeReassignment(tx, row, agent) != nil || isOfferedToColleague(tx, row)
 }
 
-// offeredToColleague reports whether the caller is a peer of an agent who has an open offer of row.
-func offeredToColleague(tx *Tx, row store.Conversation) bool {
+// isOfferedToColleague reports whether the caller is a peer of an agent who has an open offer of row.
+func isOfferedToColleague(tx *Tx, row store.Conversation) bool {
 	offer, open := tx.Offers.OpenOf(row.Handle)
 	team, _ := tx.Teams.Get(row.Assignment.Team)
-	return open && byPeerOf(tx, team, offer.Agent)
+	return open && isCalledByPeerOf(tx, team, offer.Agent)
 }
 
-// refuseUnseen protects a person's decision from automation that may have acted on stale state.
+// rejectStaleOverride protects a person's decision from automation that may have acted on stale state.
 // A precondition of "unassigned" does not prove that the caller saw the decision, because it may
 // also have been true before.
-func refuseUnseen(tx *Tx, row store.Conversation, m move) error {
-	if m.idle || tx.seen || m.ifDecision != "" || m.ifAssignee.Agent != "" || isPerson(tx.State, tx.actor) {
+func rejectStaleOverride(tx *Tx, row store.Conversation, m reassignment) error {
+	if m.idle || tx.matchedRevision || m.ifDecision != "" || m.ifAssignee.Agent != "" || isPerson(tx.State, tx.actor) {
 		return nil
 	}
 	rec, ok := store.NewestDecision(tx.State, row)
-	if !ok || !decidedByPerson(tx.State, rec) {
+	if !ok || !isDecidedByPerson(tx.State, rec) {
 		return nil
 	}
-	r := lost(tx, row, store.DecidedByPerson, "%s made a decision about conversation %q at %s (decision %s) that this request does not acknowledge; review "+
-		"it, and resend the request with if_decision %q if it still applies", rec.Actor, row.ID, clockTime(rec.TimeMs), rec.ID, rec.ID)
+	r := conflictRejection(tx, row, store.DecidedByPerson, "%s made a decision about conversation %q at %s (decision %s) that this request does not acknowledge; review "+
+		"it, and resend the request with if_decision %q if it still applies", rec.Actor, row.ID, formatTime(rec.TimeMs), rec.ID, rec.ID)
 	r.By = rec.Actor
 	return r
 }
 
-// decidedByPerson reports whether a person decided about this specific conversation. Assignments
+// isDecidedByPerson reports whether a person decided about this specific conversation. Assignments
 // that the rotation made as a side effect of someone's action do not count.
-func decidedByPerson(s *store.State, rec store.Record) bool {
+func isDecidedByPerson(s *store.State, rec store.Record) bool {
 	return rec.Event == rec.Decision.Trigger && isPerson(s, rec.Actor)
 }
 
@@ -130,16 +130,16 @@ func actingAgent(s *store.State, principal string) (store.Agent, bool) {
 	return s.Agents.EverByID(store.AgentID(id))
 }
 
-// checkDecision validates an optional decision id.
-func checkDecision(check *store.Checker, pointer, id string) {
+// checkDecisionID validates an optional decision id.
+func checkDecisionID(check *store.Checker, pointer, id string) {
 	if _, err := store.ParseRecordID(id); id != "" && err != nil {
 		check.Add(pointer, "format", "%q is not a decision id; use the form 1042.0", store.ClipText(id))
 	}
 }
 
-// allowed lets agents claim for themselves. Only a supervisor of the team can claim for someone
+// isAllowed lets agents claim for themselves. Only a supervisor of the team can claim for someone
 // else.
-func (c ClaimConversation) allowed(tx *Tx, by store.Agent) bool {
+func (c ClaimConversation) isAllowed(tx *Tx, by store.Agent) bool {
 	row, _ := tx.Conversations.ByID(c.Conversation)
 	team, _ := tx.Teams.Get(row.Assignment.Team)
 	return c.Agent == by.ID || store.Supervises(team, by)

@@ -12,7 +12,7 @@ import (
 // checkHeld: what is held has its alert, as long as that is to come.
 func checkHeld(t *rapid.T, s *store.State) {
 	for c := range s.Conversations.All() {
-		timer, wanted := heldTimer(s, c, c.Assignment.SinceMs)
+		timer, wanted := holdAlertTimer(s, c, c.Assignment.SinceMs)
 		if c.Assignment.State != store.StateHeld || !wanted || timer.DueMs <= s.NowMs {
 			continue
 		}
@@ -133,21 +133,21 @@ func (d *contention) step(t *rapid.T) {
 }
 
 // judge compares what became of a command with what the model says.
-func (d *contention) judge(t *rapid.T, id store.ConversationID, next standing, out store.Outcome, refused, idle bool) {
+func (d *contention) judge(t *rapid.T, id store.ConversationID, next standing, out store.Outcome, rejected, idle bool) {
 	now := d.model[id]
-	if refused != (out.Rejection != nil) {
-		t.Fatalf("%s is %+v: refused %v, want %v", id, now, out.Rejection, refused)
+	if rejected != (out.Rejection != nil) {
+		t.Fatalf("%s is %+v: refused %v, want %v", id, now, out.Rejection, rejected)
 	}
 	if r := out.Rejection; r != nil && (r.Decision.String() != now.decision || r.Assignee != now.assignee || r.SinceMs == 0) {
 		t.Fatalf("the refusal names %s by %s since %d, and it is %+v", r.Assignee, r.Decision, r.SinceMs, now)
 	}
-	if !refused && !idle {
+	if !rejected && !idle {
 		next.decision = out.Decision.String()
 		d.model[id] = next
 	}
 	row, _ := d.s.Conversations.ByID(id)
-	holder, _ := d.s.Agents.Get(row.Assignment.Assignee)
-	if want := d.model[id]; holder.ID != want.assignee || d.s.LastDecision(row).String() != want.decision {
-		t.Fatalf("%q has %s by %s, want %+v", holder.ID, id, d.s.LastDecision(row), want)
+	assignee, _ := d.s.Agents.Get(row.Assignment.Assignee)
+	if want := d.model[id]; assignee.ID != want.assignee || d.s.LastDecision(row).String() != want.decision {
+		t.Fatalf("%q has %s by %s, want %+v", assignee.ID, id, d.s.LastDecision(row), want)
 	}
 }

@@ -15,38 +15,38 @@ func (c PutTeam) handoverRules() (r store.HandoverRules) {
 	return r
 }
 
-// heldTimer returns the alert timer for a conversation held since sinceMs, and whether its team
+// holdAlertTimer returns the alert timer for a conversation held since sinceMs, and whether its team
 // has the alert on.
-func heldTimer(s *store.State, c store.Conversation, sinceMs int64) (store.Timer, bool) {
+func holdAlertTimer(s *store.State, c store.Conversation, sinceMs int64) (store.Timer, bool) {
 	team, _ := s.Teams.Get(c.Assignment.Team)
 	after := team.HeldAlertSeconds() * 1000
 	return store.Timer{DueMs: sinceMs + after, Kind: store.TimerHeld, Ref: uint64(c.Handle)}, after > 0
 }
 
-// armHeld sets the alert for a conversation that has just been put on hold.
-func armHeld(tx *Tx, c store.Conversation) {
-	if t, wanted := heldTimer(tx.State, c, c.Assignment.SinceMs); wanted {
+// setHoldAlert sets the alert for a conversation that has just been put on hold.
+func setHoldAlert(tx *Tx, c store.Conversation) {
+	if t, wanted := holdAlertTimer(tx.State, c, c.Assignment.SinceMs); wanted {
 		tx.Timers.Put(t)
 	}
 }
 
-// disarmHeld cancels the alert. A timer set under earlier settings still fires, and finds that
+// cancelHoldAlert cancels the alert. A timer set under earlier settings still fires, and finds that
 // the hold has ended.
-func disarmHeld(tx *Tx, c store.Conversation) {
-	t, _ := heldTimer(tx.State, c, c.Assignment.SinceMs)
+func cancelHoldAlert(tx *Tx, c store.Conversation) {
+	t, _ := holdAlertTimer(tx.State, c, c.Assignment.SinceMs)
 	tx.Timers.Delete(t)
 }
 
-// endHeld cancels the alert if rec is a decision that ends a hold.
-func endHeld(tx *Tx, rec *store.Record, about *store.Conversation) {
+// cancelHoldAlertOnDecision cancels the alert if rec is a decision that ends a hold.
+func cancelHoldAlertOnDecision(tx *Tx, rec *store.Record, about *store.Conversation) {
 	if d := rec.Decision; d != nil && d.Former != nil && d.Former.State == store.StateHeld {
 		old, _ := tx.Conversations.Get(about.Handle)
-		disarmHeld(tx, old)
+		cancelHoldAlert(tx, old)
 	}
 }
 
-// heldAlert emits HeldAlert, once per hold. For a snoozed conversation it postpones the alert.
-func heldAlert(tx *Tx, handle store.ConversationHandle) {
+// emitHoldAlert emits HeldAlert, once per hold. For a snoozed conversation it postpones the alert.
+func emitHoldAlert(tx *Tx, handle store.ConversationHandle) {
 	c, _ := tx.Conversations.Get(handle)
 	if c.Assignment.State != store.StateHeld || c.Status == store.StatusClosed {
 		return
@@ -55,10 +55,10 @@ func heldAlert(tx *Tx, handle store.ConversationHandle) {
 	if c.Status == store.StatusSnoozed {
 		since = c.UntilMs
 	}
-	t, wanted := heldTimer(tx.State, c, since)
+	t, wanted := holdAlertTimer(tx.State, c, since)
 	switch {
 	case !wanted:
-	case t.DueMs > tx.NowMs: // a new hold, a snooze (see heldWakes) or changed settings
+	case t.DueMs > tx.NowMs: // a new hold, a snooze (see restartHoldAlert) or changed settings
 		tx.Timers.Put(t)
 	default:
 		tx.emit(store.Record{Event: store.HeldAlert}, &c)
@@ -66,14 +66,14 @@ func heldAlert(tx *Tx, handle store.ConversationHandle) {
 	}
 }
 
-// heldWakes restarts a held conversation's alert from its wake time, if the alert was postponed
+// restartHoldAlert restarts a held conversation's alert from its wake time, if the alert was postponed
 // by the snooze. c.UntilMs must still be set.
-func heldWakes(tx *Tx, c store.Conversation) {
-	t, _ := heldTimer(tx.State, c, c.UntilMs)
+func restartHoldAlert(tx *Tx, c store.Conversation) {
+	t, _ := holdAlertTimer(tx.State, c, c.UntilMs)
 	if _, waits := tx.Timers.Get(t); !waits || c.Assignment.State != store.StateHeld {
 		return
 	}
 	tx.Timers.Delete(t)
-	t, _ = heldTimer(tx.State, c, tx.NowMs)
+	t, _ = holdAlertTimer(tx.State, c, tx.NowMs)
 	tx.Timers.Put(t)
 }

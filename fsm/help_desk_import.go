@@ -40,7 +40,7 @@ func (c ImportDesk) Check() error {
 	return check.Err()
 }
 
-func (ImportDesk) allowed(*Tx, store.Agent) bool { return false }
+func (ImportDesk) isAllowed(*Tx, store.Agent) bool { return false }
 
 func (c ImportDesk) apply(tx *Tx) (store.Result, error) {
 	connector, ok := tx.Connectors.ByID(c.Connector)
@@ -79,7 +79,7 @@ func (c StopImport) Check() error {
 	return check.Err()
 }
 
-func (StopImport) allowed(*Tx, store.Agent) bool { return false }
+func (StopImport) isAllowed(*Tx, store.Agent) bool { return false }
 
 func (c StopImport) apply(tx *Tx) (store.Result, error) {
 	connector, ok := tx.Connectors.ByID(c.Connector)
@@ -139,7 +139,7 @@ func (c NoteImport) apply(tx *Tx) (store.Result, error) {
 		return store.Result{}, store.Reject(store.Superseded, "another import is running for connector %q, or this page was already reported", c.Connector)
 	}
 	next := *row.Import
-	next.Page, next.Counts, next.Shares = c.Next, next.Counts.Plus(c.Counts), addShares(next.Shares, c.Shares)
+	next.Page, next.Counts, next.Shares = c.Next, next.Counts.Plus(c.Counts), mergeDeskShares(next.Shares, c.Shares)
 	if c.Detail != "" {
 		next.Detail = c.Detail
 	}
@@ -151,7 +151,7 @@ func (c NoteImport) apply(tx *Tx) (store.Result, error) {
 	return store.Result{}, nil
 }
 
-func addShares(old, more []store.DeskShare) []store.DeskShare {
+func mergeDeskShares(old, more []store.DeskShare) []store.DeskShare {
 	list := slices.Clone(old)
 	for _, s := range more {
 		at, found := slices.BinarySearchFunc(list, s.Agent, func(one store.DeskShare, agent string) int { return strings.Compare(one.Agent, agent) })

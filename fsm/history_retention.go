@@ -31,7 +31,7 @@ func (c PutHistoryRetention) Check() error {
 	return check.Err()
 }
 
-func (PutHistoryRetention) allowed(*Tx, store.Agent) bool { return false }
+func (PutHistoryRetention) isAllowed(*Tx, store.Agent) bool { return false }
 
 func (PutHistoryRetention) target(s *store.State) Target {
 	return Target{"history retention", "days", s.Settings.History.Revision > 0, s.Settings.History.Revision, true}
@@ -45,9 +45,9 @@ func (c PutHistoryRetention) apply(tx *Tx) (store.Result, error) {
 	return store.Result{Created: old.Revision == 0 && tx.Settings.History.Revision != 0}, nil
 }
 
-// expireOldest deletes the expired records of the oldest segment, whose first record has expired.
+// expireOldestSegment deletes the expired records of the oldest segment, whose first record has expired.
 // A quiet cluster can take years to fill a segment, so a segment may lose only its front.
-func expireOldest(r *store.Records, expired func(recordMs int64) bool) {
+func expireOldestSegment(r *store.Records, expired func(recordMs int64) bool) {
 	if len(r.Full) > 0 && expired(r.Kept(1).FirstMs) {
 		store.ForgetOldest(r, false)
 		return
@@ -65,7 +65,7 @@ func expireOldest(r *store.Records, expired func(recordMs int64) bool) {
 			oldest.First, oldest.FirstMs = head.ID, head.TimeMs
 			break
 		}
-		last, size := entryAt(oldest.Data, head.ID.Index)
+		last, size := measureEntryRecords(oldest.Data, head.ID.Index)
 		if last.Compare(f.Last) > 0 { // otherwise it is the rest of an entry that ForgetOldest has hashed
 			f.Last, f.Chain = last, sha256.Sum256(slices.Concat(f.Chain[:], oldest.Data[:size]))
 		}
@@ -85,8 +85,8 @@ func expireOldest(r *store.Records, expired func(recordMs int64) bool) {
 	}
 }
 
-// entryAt measures the records of one entry at the start of data.
-func entryAt(data []byte, index uint64) (last store.RecordID, size int) {
+// measureEntryRecords measures the records of one entry at the start of data.
+func measureEntryRecords(data []byte, index uint64) (last store.RecordID, size int) {
 	for {
 		id, n, ok := store.NextRecord(data[size:])
 		if !ok || id.Index != index {

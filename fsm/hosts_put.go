@@ -38,7 +38,7 @@ func (c PutHosts) Check() error {
 	return check.Err()
 }
 
-func (PutHosts) allowed(*Tx, store.Agent) bool { return false }
+func (PutHosts) isAllowed(*Tx, store.Agent) bool { return false }
 
 func (PutHosts) target(s *store.State) Target {
 	return Target{"hosts", "allowed", s.Settings.Egress.Revision > 0, s.Settings.Egress.Revision, true}

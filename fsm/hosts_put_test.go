@@ -44,7 +44,7 @@ func TestWebhookOptionsAndIntegrationsNeedLevel10(t *testing.T) {
 		}
 	}
 	for level, named := range map[uint32]bool{9: false, 10: true} {
-		if r := lacking(RowOfRight("events.read"), store.RoleConnector, level); strings.Contains(r.Error(), "integration") != named {
+		if r := missingPermissionRejection(RowOfRight("events.read"), store.RoleConnector, level); strings.Contains(r.Error(), "integration") != named {
 			t.Errorf("at level %d: %v", level, r)
 		}
 	}

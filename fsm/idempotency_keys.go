@@ -7,9 +7,9 @@ import "github.com/rondohq/rondo/fsm/store"
 func requestHash(it Item, c Command) store.KeyHash {
 	body := []byte(it.Body)
 	if it.Amends != nil {
-		body = it.Amends.request()
+		body = it.Amends.requestBytes()
 	} else if m, ok := c.(Minter); ok {
-		body = store.Encode(m.withoutMinted())
+		body = store.Encode(m.withoutGenerated())
 	}
 	request := append(append(make([]byte, 0, store.UsualBytes), byte(it.Kind>>8), byte(it.Kind)), body...)
 	if it.If != (Precondition{}) {

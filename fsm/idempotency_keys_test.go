@@ -177,11 +177,11 @@ func TestRefusalsAreKept(t *testing.T) {
 // TestTooManyKeys: below feature level 8, at the limit nothing new is taken and nothing old is forgotten
 // for it: repetitions are still answered, and there is room when keys expire.
 func TestTooManyKeys(t *testing.T) {
-	const most = 5
+	const limit = 5
 	l := newLabAt(t, limitsSince-1)
-	l.state.Settings.MaxKeys = most
+	l.state.Settings.MaxKeys = limit
 	var known Item
-	for i := range most - l.state.Keys.Len() {
+	for i := range limit - l.state.Keys.Len() {
 		known = l.item(putAgent(i))
 		l.apply(known)
 	}
@@ -193,7 +193,7 @@ func TestTooManyKeys(t *testing.T) {
 	if r := l.refuse(putAgent(99)); r.Reason != store.TooManyKeys {
 		t.Fatalf("refused for %s", r.Reason)
 	}
-	if agentExists(l.state, 99) || l.state.Keys.Len() != most {
+	if agentExists(l.state, 99) || l.state.Keys.Len() != limit {
 		t.Fatalf("%d keys", l.state.Keys.Len())
 	}
 	for _, hash := range hashes {
@@ -205,7 +205,7 @@ func TestTooManyKeys(t *testing.T) {
 		t.Fatalf("a known key at the limit: %+v", o)
 	}
 	restored := restore(t, snapshotIn(t, l.state))
-	if restored.Settings.MaxKeys != most {
+	if restored.Settings.MaxKeys != limit {
 		t.Errorf("the limit is %d after a restore", restored.Settings.MaxKeys)
 	}
 

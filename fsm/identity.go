@@ -56,7 +56,7 @@ func (c UnlinkIdentity) Check() error {
 	return check.Err()
 }
 
-func (UnlinkIdentity) allowed(*Tx, store.Agent) bool { return false } // admins only
+func (UnlinkIdentity) isAllowed(*Tx, store.Agent) bool { return false } // admins only
 
 func (c UnlinkIdentity) apply(tx *Tx) (store.Result, error) {
 	agent, ok := tx.Agents.ByID(c.ID)

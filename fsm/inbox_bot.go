@@ -19,8 +19,8 @@ func (a InboxAssignment) bot(s *store.State) store.AgentHandle {
 	return agent.Handle
 }
 
-// botsOf lists the inboxes that use the agent as their bot.
-func botsOf(s *store.State, agent store.AgentHandle) (list store.SentenceList) {
+// inboxesUsingBot lists the inboxes that use the agent as their bot.
+func inboxesUsingBot(s *store.State, agent store.AgentHandle) (list store.SentenceList) {
 	for inbox := range s.Inboxes.FromID("") {
 		if inbox.Rules.Bot == agent {
 			list = append(list, store.Say("the bot of inbox %q", inbox.ID))

@@ -58,8 +58,8 @@ func (c DeleteInboxAccess) Check() error {
 	return check.Err()
 }
 
-// plain implements laterDefaults.
-func (c DeleteInboxAccess) plain() Command {
+// withoutDefaults implements defaultsClearer.
+func (c DeleteInboxAccess) withoutDefaults() Command {
 	if c.Conversations == toKeep {
 		c.Conversations = ""
 	}
@@ -73,27 +73,27 @@ func (c PutInboxMember) Check() error { return checkInboxEntry(c.Inbox, c.Agent)
 func (c DeleteInboxMember) Check() error { return checkInboxEntry(c.Inbox, c.Agent) }
 
 func (c PutInboxAccess) apply(tx *Tx) (store.Result, error) {
-	return putEntry(tx, c.Inbox, c.Agent, store.ListAccess)
+	return putInboxListEntry(tx, c.Inbox, c.Agent, store.ListAccess)
 }
 
 func (c DeleteInboxAccess) apply(tx *Tx) (store.Result, error) {
-	result, err := deleteEntry(tx, c.Inbox, c.Agent, store.ListAccess)
+	result, err := deleteInboxListEntry(tx, c.Inbox, c.Agent, store.ListAccess)
 	if err != nil || c.Conversations != toRequeue {
 		return result, err
 	}
-	inbox, agent, _ := inboxAndAgent(tx, c.Inbox, c.Agent)
+	inbox, agent, _ := findInboxAndAgent(tx, c.Inbox, c.Agent)
 	if !store.AgentHasAccess(tx.State, inbox, agent.Handle) { // the agent may still have access through a group
-		beginChore(tx, store.Chore{Kind: store.ChoreRequeue, Agent: agent.Handle, OfContact: store.OfContact{Inbox: inbox.Handle}, Because: store.InboxChanged})
+		startJob(tx, store.Chore{Kind: store.ChoreRequeue, Agent: agent.Handle, OfContact: store.OfContact{Inbox: inbox.Handle}, Because: store.InboxChanged})
 	}
 	return result, nil
 }
 
 func (c PutInboxMember) apply(tx *Tx) (store.Result, error) {
-	return putEntry(tx, c.Inbox, c.Agent, store.ListMembers)
+	return putInboxListEntry(tx, c.Inbox, c.Agent, store.ListMembers)
 }
 
 func (c DeleteInboxMember) apply(tx *Tx) (store.Result, error) {
-	return deleteEntry(tx, c.Inbox, c.Agent, store.ListMembers)
+	return deleteInboxListEntry(tx, c.Inbox, c.Agent, store.ListMembers)
 }
 
 func checkInboxEntry(inbox store.InboxID, agent store.AgentID) error {
@@ -103,8 +103,8 @@ func checkInboxEntry(inbox store.InboxID, agent store.AgentID) error {
 	return check.Err()
 }
 
-func putEntry(tx *Tx, id store.InboxID, agentID store.AgentID, list store.InboxList) (store.Result, error) {
-	inbox, agent, err := inboxAndAgent(tx, id, agentID)
+func putInboxListEntry(tx *Tx, id store.InboxID, agentID store.AgentID, list store.InboxList) (store.Result, error) {
+	inbox, agent, err := findInboxAndAgent(tx, id, agentID)
 	if err != nil {
 		return store.Result{}, err
 	}
@@ -119,15 +119,15 @@ func putEntry(tx *Tx, id store.InboxID, agentID store.AgentID, list store.InboxL
 		result.Created = true
 	}
 	team, _ := tx.Teams.Get(row.Team)
-	result.Warnings = warnOfInbox(tx, row, team)
+	result.Warnings = inboxWarnings(tx, row, team)
 	if result.Created && len(*entries) == 1 {
 		result.Warnings |= store.WarnNarrowed
 	}
 	return result, nil
 }
 
-func deleteEntry(tx *Tx, id store.InboxID, agentID store.AgentID, list store.InboxList) (store.Result, error) {
-	inbox, agent, err := inboxAndAgent(tx, id, agentID)
+func deleteInboxListEntry(tx *Tx, id store.InboxID, agentID store.AgentID, list store.InboxList) (store.Result, error) {
+	inbox, agent, err := findInboxAndAgent(tx, id, agentID)
 	if err != nil {
 		return store.Result{}, err
 	}
@@ -147,10 +147,10 @@ func deleteEntry(tx *Tx, id store.InboxID, agentID store.AgentID, list store.Inb
 	*entries = slices.Delete(slices.Clone(*entries), at, at+1)
 	putInbox(tx, row, inbox)
 	team, _ := tx.Teams.Get(row.Team)
-	return store.Result{Subject: store.Subject{Noun: store.NounInbox, Handle: uint64(row.Handle)}, Warnings: warnOfInbox(tx, row, team)}, nil
+	return store.Result{Subject: store.Subject{Noun: store.NounInbox, Handle: uint64(row.Handle)}, Warnings: inboxWarnings(tx, row, team)}, nil
 }
 
-func inboxAndAgent(tx *Tx, inbox store.InboxID, agent store.AgentID) (store.Inbox, store.Agent, error) {
+func findInboxAndAgent(tx *Tx, inbox store.InboxID, agent store.AgentID) (store.Inbox, store.Agent, error) {
 	i, ok := tx.Inboxes.ByID(inbox)
 	if !ok {
 		return i, store.Agent{}, store.Reject(store.NotFound, "there is no inbox %q", inbox)

@@ -6,20 +6,20 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// inboxesFollow serves the queues after a group's members change, because agents may have gained
+// serveQueuesAfterGroupChange serves the queues after a group's members change, because agents may have gained
 // access to an inbox. Call it after storing the group.
-func inboxesFollow(tx *Tx, group store.Group) {
-	reviewOffers(tx) // the group may determine who is on a shift
+func serveQueuesAfterGroupChange(tx *Tx, group store.Group) {
+	markStaleOffers(tx) // the group may determine who is on a shift
 	if _, named := store.First(tx.Inboxes.Naming(store.Participant{Group: group.Handle})); named {
-		accessChanged(tx)
+		serveAllQueues(tx)
 	}
 }
 
-// accessChanged serves all queues, because an inbox's conversations can be queued in any team.
+// serveAllQueues serves all queues, because an inbox's conversations can be queued in any team.
 // It visits every queue in this entry. Each assignment costs a step, and later entries finish
 // the rest.
-func accessChanged(tx *Tx) {
-	reviewOffers(tx)
+func serveAllQueues(tx *Tx) {
+	markStaleOffers(tx)
 	var teams []store.TeamHandle
 	for q := range tx.Queues.All() {
 		teams = append(teams, q.Team)
@@ -27,11 +27,11 @@ func accessChanged(tx *Tx) {
 	for _, handle := range teams {
 		team, _ := tx.Teams.Get(handle)
 		for _, agent := range slices.Collect(tx.Members.DrainingIn(handle)) {
-			if !waitsFor(tx.State, team, agent, 0) {
+			if !hasQueuedFor(tx.State, team, agent, 0) {
 				endDrainingOf(tx, team, agent)
 			}
 		}
-		serve(tx, team, store.InboxChanged)
+		serveQueue(tx, team, store.InboxChanged)
 	}
-	ownersReturn(tx, store.InboxChanged)
+	serveAllReservations(tx, store.InboxChanged)
 }

@@ -117,8 +117,8 @@ func (c PutInbox) Check() error {
 	return check.Err()
 }
 
-// plain implements laterDefaults.
-func (c PutInbox) plain() Command {
+// withoutDefaults implements defaultsClearer.
+func (c PutInbox) withoutDefaults() Command {
 	if a := &c.Assignment; a.AnsweringTakes != nil && *a.AnsweringTakes {
 		a.AnsweringTakes = nil
 	}
@@ -181,7 +181,7 @@ func (c PutInbox) apply(tx *Tx) (store.Result, error) {
 	row.Mode, row.Rules = c.Assignment.resolve(to.agent.Handle)
 	row.Rules.Bot = c.Assignment.bot(tx.State)
 	row.Rules.OfficeHours = c.Assignment.officeHours(tx.State)
-	row.Rules.Answering = c.Assignment.answering()
+	row.Rules.Answering = c.Assignment.answeringSettings()
 	row.SameCompany = c.Assignment.SameCompany.Stored()
 	row.Capacity, row.PhoneRegion = to.capacity, c.PhoneRegion
 	row.ServiceLevel = c.ServiceLevel.resolve(tx.State)
@@ -192,52 +192,52 @@ func (c PutInbox) apply(tx *Tx) (store.Result, error) {
 	created := !named || old.Removed
 	if created || !row.Equal(old) {
 		putInbox(tx, row, was)
-		retarget(tx, was.ServiceLevel, row.ServiceLevel, store.InboxChanged)
+		startDeadlineJobIfChanged(tx, was.ServiceLevel, row.ServiceLevel, store.InboxChanged)
 		if row.Rules.Hours != was.Rules.Hours && !created {
-			clocksMoved(tx, store.InboxChanged, func(clock store.ScheduleHandle) bool { return clock == store.ClockOfInbox })
+			resetWorkingHoursTimers(tx, store.InboxChanged, func(clock store.ScheduleHandle) bool { return clock == store.ClockOfInbox })
 		}
 		if old.Removed {
-			accessChanged(tx) // its lists restrict replies routed to it again
+			serveAllQueues(tx) // its lists restrict replies routed to it again
 		}
-		openInbox(tx, row, store.InboxChanged)
+		routeHeldOutsideHours(tx, row, store.InboxChanged)
 	}
 	return store.Result{
 		Created: created, Subject: store.Subject{Noun: store.NounInbox, Handle: uint64(row.Handle)},
-		Warnings: warnOfInbox(tx, row, team) | warnOfMode(c.Assignment, was, row),
+		Warnings: inboxWarnings(tx, row, team) | inboxModeWarnings(c.Assignment, was, row),
 	}, nil
 }
 
 // putInbox stores a changed inbox and assigns any conversations that the change unblocks.
 func putInbox(tx *Tx, row, old store.Inbox) {
-	keepInbox(tx, row)
+	storeInbox(tx, row)
 	if old.Mode == store.ModeDefaultAssignee && (row.Mode != old.Mode || row.Rules.DefaultAssignee != old.Rules.DefaultAssignee) {
-		letGo(tx, old.Rules.DefaultAssignee)
+		releaseObsoleteReservations(tx, old.Rules.DefaultAssignee)
 	}
 	if old.SameCompany != nil && !store.SameRow(row.SameCompany, old.SameCompany) {
 		reviewReservations(tx)
 	}
 	if !row.People.Equal(old.People) || !row.Capacity.Equal(old.Capacity) {
-		accessChanged(tx)
+		serveAllQueues(tx)
 	}
 }
 
-// keepInbox stores a changed inbox and emits InboxChanged.
-func keepInbox(tx *Tx, row store.Inbox) {
+// storeInbox stores a changed inbox and emits InboxChanged.
+func storeInbox(tx *Tx, row store.Inbox) {
 	row.Revision = tx.Seq
 	tx.Inboxes.Put(row)
 	tx.emit(store.Record{Event: store.InboxChanged, Inbox: row.Handle}, nil)
 }
 
-// namedByInbox holds the resolved references of an inbox, other than its access and member
+// inboxReferences holds the resolved references of an inbox, other than its access and member
 // lists.
-type namedByInbox struct {
+type inboxReferences struct {
 	team     store.Team
 	agent    store.Agent // the default assignee
 	capacity store.Capacity
 }
 
 // resolve looks up all references, and reports every unknown one in a single rejection.
-func (c PutInbox) resolve(tx *Tx) (to namedByInbox, people store.InboxPeople, err error) {
+func (c PutInbox) resolve(tx *Tx) (to inboxReferences, people store.InboxPeople, err error) {
 	var check store.Checker
 	if id := c.Assignment.Team; id != "" {
 		var ok bool
@@ -253,7 +253,7 @@ func (c PutInbox) resolve(tx *Tx) (to namedByInbox, people store.InboxPeople, er
 	}
 	c.Assignment.checkBot(tx.State, &check)
 	c.Assignment.checkSchedule(tx.State, &check)
-	c.ServiceLevel.refer(tx.State, &check)
+	c.ServiceLevel.checkSchedule(tx.State, &check)
 	people.Access = resolveRoster(tx.State, &check, "/access", c.Access)
 	people.Members = resolveRoster(tx.State, &check, "/members", c.Members)
 	to.capacity = c.Capacity.resolve(tx.State, &check)
@@ -261,7 +261,7 @@ func (c PutInbox) resolve(tx *Tx) (to namedByInbox, people store.InboxPeople, er
 }
 
 // resolve converts the settings to a Mode and InboxRules. It drops agent if the mode does not
-// use it; warnOfMode reports that.
+// use it; inboxModeWarnings reports that.
 func (a InboxAssignment) resolve(agent store.AgentHandle) (store.Mode, store.InboxRules) {
 	mode, _ := store.NumberOf(store.ModeNames, a.Mode)
 	known, _ := store.NumberOf(store.KnownWithoutOwners, a.KnownWithoutOwner)

@@ -22,9 +22,9 @@ func (l *lab) group(id store.GroupID, members ...int) {
 	l.state.Groups.Put(row)
 	l.state.Index++
 	tx := &Tx{State: l.state, steps: StepsPerEntry}
-	tx.asTimer()
-	inboxesFollow(tx, row)
-	tx.seal()
+	tx.beginTimerWork()
+	serveQueuesAfterGroupChange(tx, row)
+	tx.sealHashChain()
 	checkState(l.t, l.state)
 }
 

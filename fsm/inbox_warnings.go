@@ -5,11 +5,11 @@ import (
 	"github.com/rondohq/rondo/rotation"
 )
 
-// warnOfInbox returns warnings about who will receive the inbox's conversations.
-func warnOfInbox(tx *Tx, inbox store.Inbox, team store.Team) (w store.Warnings) {
+// inboxWarnings returns warnings about who will receive the inbox's conversations.
+func inboxWarnings(tx *Tx, inbox store.Inbox, team store.Team) (w store.Warnings) {
 	switch inbox.Mode {
 	case store.ModeRotation:
-		w = warnOfTurns(tx, team, inbox) | warnOfOnward(tx, team, inbox)
+		w = inboxRotationWarnings(tx, team, inbox) | onwardAccessWarnings(tx, team, inbox)
 	case store.ModeDefaultAssignee:
 		agent, _ := tx.Agents.Get(inbox.Rules.DefaultAssignee)
 		if agent.Presence.Status != rotation.StatusAvailable {
@@ -30,8 +30,8 @@ func warnOfInbox(tx *Tx, inbox store.Inbox, team store.Team) (w store.Warnings) 
 	return w
 }
 
-// warnOfTurns warns if no member of the team can take a turn for the inbox.
-func warnOfTurns(tx *Tx, team store.Team, inbox store.Inbox) store.Warnings {
+// inboxRotationWarnings warns if no member of the team can take a turn for the inbox.
+func inboxRotationWarnings(tx *Tx, team store.Team, inbox store.Inbox) store.Warnings {
 	if team.Members == 0 {
 		return store.WarnTeamEmpty
 	}
@@ -48,8 +48,8 @@ func warnOfTurns(tx *Tx, team store.Team, inbox store.Inbox) store.Warnings {
 	return w
 }
 
-// warnOfMode warns about settings that the new mode turns off.
-func warnOfMode(a InboxAssignment, old, row store.Inbox) (w store.Warnings) {
+// inboxModeWarnings warns about settings that the new mode turns off.
+func inboxModeWarnings(a InboxAssignment, old, row store.Inbox) (w store.Warnings) {
 	if old.Handle != 0 && old.Mode == store.ModeRotation && row.Mode != store.ModeRotation {
 		w |= store.WarnRotationTurnedOff
 	}
@@ -60,12 +60,12 @@ func warnOfMode(a InboxAssignment, old, row store.Inbox) (w store.Warnings) {
 	return w
 }
 
-// warnOfReplies warns in advance about problems with routing the reply to an outbound
+// replyRoutingWarnings warns in advance about problems with routing the reply to an outbound
 // conversation.
-func warnOfReplies(tx *Tx, c store.Conversation) store.Warnings {
+func replyRoutingWarnings(tx *Tx, c store.Conversation) store.Warnings {
 	if team, named := tx.Teams.Get(c.RepliesTo.Team); named {
 		own, _ := tx.Inboxes.Get(c.Inbox)
-		return warnOfTurns(tx, team, own)
+		return inboxRotationWarnings(tx, team, own)
 	}
 	inbox, named := tx.Inboxes.Get(c.RepliesTo.Inbox)
 	switch {
@@ -75,10 +75,10 @@ func warnOfReplies(tx *Tx, c store.Conversation) store.Warnings {
 		return store.WarnRepliesNoRotation
 	}
 	team, _ := tx.Teams.Get(inbox.Team)
-	return warnOfTurns(tx, team, inbox)
+	return inboxRotationWarnings(tx, team, inbox)
 }
 
-func warnOfOwner(owner store.Agent) store.Warnings {
+func ownerWarnings(owner store.Agent) store.Warnings {
 	if owner.Presence.Status != rotation.StatusAvailable {
 		return store.WarnOwnerAbsent
 	}

@@ -41,12 +41,12 @@ func (c CreateJoinToken) Check() error {
 	return check.Err()
 }
 
-func (c CreateJoinToken) withoutMinted() Command {
+func (c CreateJoinToken) withoutGenerated() Command {
 	c.Minted = store.SecretHash{}
 	return c
 }
 
-func (CreateJoinToken) allowed(*Tx, store.Agent) bool { return false } // admins only
+func (CreateJoinToken) isAllowed(*Tx, store.Agent) bool { return false } // admins only
 
 func (c CreateJoinToken) apply(tx *Tx) (store.Result, error) {
 	valid := tx.JoinTokens.Without(func(t store.JoinToken) bool { return t.ExpiresMs <= tx.NowMs })
@@ -78,7 +78,7 @@ func (c RevokeJoinToken) Check() error {
 	return check.Err()
 }
 
-func (RevokeJoinToken) allowed(*Tx, store.Agent) bool { return false } // admins only
+func (RevokeJoinToken) isAllowed(*Tx, store.Agent) bool { return false } // admins only
 
 func (c RevokeJoinToken) apply(tx *Tx) (store.Result, error) {
 	if _, ok := tx.JoinTokens.ByID(c.ID); !ok {
@@ -109,7 +109,7 @@ func (c UseJoinToken) Check() error {
 // Refusal returns why s rejects the command, or nil. Nodes call it before they propose, so that
 // callers without a valid token cannot write to the log.
 func (c UseJoinToken) Refusal(s *store.State) *store.Rejection {
-	at := c.tokenIn(s)
+	at := c.tokenIndex(s)
 	if at < 0 {
 		return store.Reject(store.NotSignedIn, "the join token has expired, was revoked or belongs to another cluster; create a new one on a node: rondo join-token create")
 	}
@@ -133,8 +133,8 @@ func (c UseJoinToken) Refusal(s *store.State) *store.Rejection {
 	return nil
 }
 
-// tokenIn returns the position of the command's token, or -1 if it is unknown or has expired.
-func (c UseJoinToken) tokenIn(s *store.State) int {
+// tokenIndex returns the position of the command's token, or -1 if it is unknown or has expired.
+func (c UseJoinToken) tokenIndex(s *store.State) int {
 	return slices.IndexFunc(s.JoinTokens, func(t store.JoinToken) bool { return t.Hash == c.Hash && t.ExpiresMs > s.NowMs })
 }
 
@@ -143,7 +143,7 @@ func (c UseJoinToken) apply(tx *Tx) (store.Result, error) {
 		return store.Result{}, no
 	}
 	tx.JoinTokens = slices.Clone(tx.JoinTokens)
-	token := &tx.JoinTokens[c.tokenIn(tx.State)]
+	token := &tx.JoinTokens[c.tokenIndex(tx.State)]
 	if by := (store.Joiner{Node: c.Node, Key: c.Key}); !slices.Contains(token.UsedBy, by) {
 		token.UsedBy = append(slices.Clone(token.UsedBy), by)
 	}

@@ -2,14 +2,14 @@ package fsm
 
 import "github.com/rondohq/rondo/fsm/store"
 
-// forgetKeys deletes expired keys while the entry has steps left. Invariant: keys are deleted in
+// deleteExpiredKeys deletes expired keys while the entry has steps left. Invariant: keys are deleted in
 // order of expiry and then hash, so that every node is left with the same ones.
-func (tx *Tx) forgetKeys() {
+func (tx *Tx) deleteExpiredKeys() {
 	t := tx.Keys
 	for ms, ok := t.FirstExpiry(); ok && ms < tx.NowMs && tx.steps > 0; ms, ok = t.FirstExpiry() {
 		other, found := t.Expiry.Next(store.KeyExpiry{})
 		if slot := t.Log.Oldest(); slot == nil || slot.ExpiresMs > ms {
-			tx.step()
+			tx.takeStep()
 			t.Delete(other.Hash)
 			continue
 		}
@@ -18,7 +18,7 @@ func (tx *Tx) forgetKeys() {
 		all := t.Log.After(ms)-t.Log.Skip <= tx.steps && (!found || other.Ms > ms)
 		for slot := t.Log.Oldest(); slot != nil && slot.ExpiresMs == ms; slot = t.Log.Oldest() {
 			if all {
-				tx.step()
+				tx.takeStep()
 			} else {
 				t.PutOther(slot.Row())
 			}

@@ -15,8 +15,8 @@ import (
 
 // A keyPair is a state and a plain map that must hold the same idempotency keys.
 type keyPair struct {
-	state *store.State
-	plain map[store.KeyHash]store.KeyRow
+	state           *store.State
+	withoutDefaults map[store.KeyHash]store.KeyRow
 }
 
 func (p keyPair) put(r *rand.Rand) {
@@ -39,11 +39,11 @@ func (p keyPair) put(r *rand.Rand) {
 		row.Decision, row.Warnings = store.RecordID{Index: row.Index, N: uint32(r.IntN(3))}, 2
 	}
 	p.state.Keys.Put(row)
-	p.plain[row.Hash] = row
+	p.withoutDefaults[row.Hash] = row
 }
 
 func (p keyPair) sorted(byExpiry bool) []store.KeyRow {
-	return slices.SortedFunc(maps.Values(p.plain), func(a, b store.KeyRow) int {
+	return slices.SortedFunc(maps.Values(p.withoutDefaults), func(a, b store.KeyRow) int {
 		if byExpiry && a.ExpiresMs != b.ExpiresMs {
 			return cmp.Compare(a.ExpiresMs, b.ExpiresMs)
 		}
@@ -53,24 +53,24 @@ func (p keyPair) sorted(byExpiry bool) []store.KeyRow {
 
 func (p keyPair) forget(t *testing.T, steps int) {
 	tx := &Tx{State: p.state, steps: steps}
-	tx.forgetKeys()
+	tx.deleteExpiredKeys()
 	for _, row := range p.sorted(true) {
 		if steps > 0 && row.ExpiresMs < p.state.NowMs {
 			steps--
-			delete(p.plain, row.Hash)
+			delete(p.withoutDefaults, row.Hash)
 		}
 	}
-	if tx.steps != steps || p.state.Keys.Len() != len(p.plain) {
-		t.Fatalf("%d steps and %d keys are left, want %d and %d", tx.steps, p.state.Keys.Len(), steps, len(p.plain))
+	if tx.steps != steps || p.state.Keys.Len() != len(p.withoutDefaults) {
+		t.Fatalf("%d steps and %d keys are left, want %d and %d", tx.steps, p.state.Keys.Len(), steps, len(p.withoutDefaults))
 	}
 }
 
 func (p keyPair) check(t *testing.T) {
 	t.Helper()
 	if got := slices.Collect(p.state.Keys.All()); !reflect.DeepEqual(got, p.sorted(false)) {
-		t.Fatalf("the table's %d rows differ from the map's %d", len(got), len(p.plain))
+		t.Fatalf("the table's %d rows differ from the map's %d", len(got), len(p.withoutDefaults))
 	}
-	for hash, want := range p.plain {
+	for hash, want := range p.withoutDefaults {
 		if got, _ := p.state.Keys.Get(hash); !reflect.DeepEqual(got, want) {
 			t.Fatalf("got %+v, want %+v", got, want)
 		}
@@ -93,7 +93,7 @@ func TestKeysMatchAMap(t *testing.T) {
 		if round%20 != 19 {
 			continue
 		}
-		left := keyPair{p.state, maps.Clone(p.plain)}
+		left := keyPair{p.state, maps.Clone(p.withoutDefaults)}
 		switch {
 		case round%120 == 119:
 			p.state = restore(t, snapshotIn(t, p.state))

@@ -2,18 +2,18 @@ package fsm
 
 import "github.com/rondohq/rondo/fsm/store"
 
-// rememberAssignee records the assignee of a conversation that is being deleted, unless that is
+// saveLastAssignee records the assignee of a conversation that is being deleted, unless that is
 // the inbox's bot.
-func rememberAssignee(tx *Tx, c store.Conversation) {
+func saveLastAssignee(tx *Tx, c store.Conversation) {
 	inbox, _ := tx.Inboxes.Get(c.Inbox)
 	if had := c.Assignment.Assignee; c.Inbox != 0 && had != 0 && had != inbox.Rules.Bot {
 		tx.LastAssignees.Put(store.LastAssignee{Contact: c.Contact, Inbox: c.Inbox, Agent: had})
 	}
 }
 
-// mergeAssignees moves the LastAssignee rows of from to into. If both have a row for an inbox,
+// mergeLastAssignees moves the LastAssignee rows of from to into. If both have a row for an inbox,
 // into's row wins.
-func mergeAssignees(tx *Tx, from, into store.ContactHandle) {
+func mergeLastAssignees(tx *Tx, from, into store.ContactHandle) {
 	for _, row := range tx.LastAssignees.Take(from) {
 		if _, own := tx.LastAssignees.Of(into, row.Inbox); !own {
 			row.Contact = into

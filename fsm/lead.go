@@ -16,7 +16,7 @@ const leadsSince = 8
 
 // newLead returns a lead that is not stored yet. A requeue returns it to team, which may be 0.
 func newLead(tx *Tx, id store.ConversationID, contact store.Contact, team store.TeamHandle, keepOpen bool) store.Conversation {
-	lead := openOne(tx, id, store.Inbox{}, contact)
+	lead := newConversation(tx, id, store.Inbox{}, contact)
 	lead.Lead, lead.KeepOpen, lead.RepliesTo = true, keepOpen, store.ReplyTarget{Team: team}
 	if keepOpen {
 		lead.Talk.SinceMs = tx.NowMs // the contact waits for a reply, so no_reply applies
@@ -40,8 +40,8 @@ func closeLead(tx *Tx, c *store.Conversation) {
 	tx.Conversations.Put(*c)
 }
 
-// refuseLead rejects an operation that does not apply to leads, if c is one.
-func refuseLead(c store.Conversation) error {
+// rejectIfLead rejects an operation that does not apply to leads, if c is one.
+func rejectIfLead(c store.Conversation) error {
 	switch {
 	case c.KeepOpen:
 		return store.Reject(store.NotForLeads, "%q is a lead, which cannot be snoozed, reopened, moved to an inbox or sent customer messages; use a conversation with its contact instead", c.ID)

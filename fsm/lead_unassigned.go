@@ -13,43 +13,43 @@ import "github.com/rondohq/rondo/fsm/store"
 // everyFormSince is the feature level from which forms other than lead forms get a lead.
 const everyFormSince = 9
 
-// A submission is a form whose rules are running.
-type submission struct {
+// A formSubmission is a form whose rules are running.
+type formSubmission struct {
 	contact store.ContactHandle
 	form    string
 	inbox   store.InboxHandle
 	seq     uint64 // when its rules began
 }
 
-// awaitLead makes runRules check that r's form has a lead. Call it when r stops waiting.
-func awaitLead(tx *Tx, r store.Run) {
+// requireLeadForForm makes runRules check that r's form has a lead. Call it when r stops waiting.
+func requireLeadForForm(tx *Tx, r store.Run) {
 	if r.DelaysLead() {
-		tx.answers.forms = append(tx.answers.forms, submission{r.Contact, r.Form, r.FormInbox, r.BegunSeq})
+		tx.rules.forms = append(tx.rules.forms, formSubmission{r.Contact, r.Form, r.FormInbox, r.BegunSeq})
 	}
 }
 
 // openMissingLeads opens a lead for each submission whose rules have ended without one. That of a
 // lead form goes to the owner of the contact or account, or else waits to be claimed.
 func openMissingLeads(tx *Tx) {
-	forms := tx.answers.forms
-	tx.answers.forms = nil
+	forms := tx.rules.forms
+	tx.rules.forms = nil
 	for _, form := range forms {
 		row, ok := tx.Contacts.Get(form.contact)
 		contact := store.SurvivorOf(tx.State, row)
-		if !ok || contact.ErasedMs != 0 || contact.Blocked || form.served(tx.State, contact.Handle) {
+		if !ok || contact.ErasedMs != 0 || contact.Blocked || form.hasLead(tx.State, contact.Handle) {
 			continue
 		}
 		team, keepOpen := form.leadTeam(tx.State)
 		if !keepOpen && tx.Semantics < everyFormSince {
 			continue
 		}
-		tx.begin()
-		lead := newLead(tx, leadID(tx.State), contact, team, keepOpen)
-		lead.OfForm, tx.subject, tx.because = keepOpen, lead.Handle, store.FormSubmitted
+		tx.resetCommandState()
+		lead := newLead(tx, generateLeadID(tx.State), contact, team, keepOpen)
+		lead.OfForm, tx.subject, tx.triggerOverride = keepOpen, lead.Handle, store.FormSubmitted
 		if !keepOpen {
 			recordSubmission(tx, &lead)
-		} else if !leadToOwners(tx, &lead, team, form.inbox, store.ConversationOpened) {
-			leaveToPeople(tx, &lead, team, store.CauseNoRule, store.ConversationOpened)
+		} else if !tryOwnersForLead(tx, &lead, team, form.inbox, store.ConversationOpened) {
+			leaveUnassigned(tx, &lead, team, store.CauseNoRule, store.ConversationOpened)
 		}
 	}
 }
@@ -57,13 +57,13 @@ func openMissingLeads(tx *Tx) {
 // recordSubmission opens and closes a lead that nobody is to work.
 func recordSubmission(tx *Tx, lead *store.Conversation) {
 	lead.Response = store.Response{}
-	leaveToPeople(tx, lead, 0, store.CauseNoRule, store.ConversationOpened)
+	leaveUnassigned(tx, lead, 0, store.CauseNoRule, store.ConversationOpened)
 	lead.Assignment = store.Assignment{Cause: store.CauseNoRule, SinceMs: tx.NowMs}
 	closeLead(tx, lead)
 }
 
-// recordsSubmission reports whether c is a lead from recordSubmission.
-func recordsSubmission(c *store.Conversation) bool {
+// isSubmissionRecord reports whether c is a lead from recordSubmission.
+func isSubmissionRecord(c *store.Conversation) bool {
 	return store.ClosesOnAssignment(c) && c.Assignment.Cause == store.CauseNoRule
 }
 
@@ -74,8 +74,8 @@ func LeadSince(s *store.State, contact store.ContactHandle, seq uint64) (store.C
 	return lead, had && (lead.Status != store.StatusClosed || lead.Revision >= seq)
 }
 
-// served reports whether the contact has a lead for the submission, or a waiting run may open one.
-func (f submission) served(s *store.State, contact store.ContactHandle) bool {
+// hasLead reports whether the contact has a lead for the submission, or a waiting run may open one.
+func (f formSubmission) hasLead(s *store.State, contact store.ContactHandle) bool {
 	for run := range s.Runs.About(0, contact) {
 		if run.DelaysLead() {
 			return true
@@ -87,8 +87,8 @@ func (f submission) served(s *store.State, contact store.ContactHandle) bool {
 
 // leadTeam reports whether the form is a lead form. team is the first team to which one of its
 // rules assigns with keep_open, or 0.
-func (f submission) leadTeam(s *store.State) (team store.TeamHandle, wanted bool) {
-	trigger := firing{on: store.OnFormSubmitted, word: f.form, origin: origin{inbox: f.inbox}}
+func (f formSubmission) leadTeam(s *store.State) (team store.TeamHandle, wanted bool) {
+	trigger := triggerFiring{on: store.OnFormSubmitted, word: f.form, firingCause: firingCause{inbox: f.inbox}}
 	for rule := range s.Rules.On(store.OnFormSubmitted) {
 		if !triggerMatches(rule.Live.On, s, trigger, nil) {
 			continue

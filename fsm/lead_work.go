@@ -22,28 +22,28 @@ func (c WorkLead) apply(tx *Tx) (store.Result, error) {
 	case !row.Lead:
 		return store.Result{}, store.Reject(store.NotWorkable, "conversation %q is not a lead; reply to it or close it instead", row.ID)
 	case row.Status == store.StatusClosed:
-		return store.Result{}, store.Reject(store.AlreadyClosed, "conversation %q is already closed (since %s)", row.ID, clockTime(row.ClosedMs))
+		return store.Result{}, store.Reject(store.AlreadyClosed, "conversation %q is already closed (since %s)", row.ID, formatTime(row.ClosedMs))
 	case row.Holder() == 0:
 		return store.Result{}, store.Reject(store.NotWorkable, "lead %q has no assignee; claim it, assign it or accept its offer first", row.ID)
 	}
-	work(tx, row)
-	return tx.accept(false), nil
+	markLeadWorked(tx, row)
+	return tx.conversationResult(false), nil
 }
 
-// work records the first response to an assigned lead, and closes it.
-func work(tx *Tx, lead store.Conversation) {
+// markLeadWorked records the first response to an assigned lead, and closes it.
+func markLeadWorked(tx *Tx, lead store.Conversation) {
 	tx.subject = lead.Handle
 	lead.Talk.Said(tx.NowMs)
 	lead.Talk.FirstReplyMs, lead.Revision = tx.NowMs, tx.Seq
 	tx.emit(store.Record{Event: store.LeadWorked, Agent: lead.Assignment.Assignee}, &lead)
 	tx.Conversations.Put(lead)
 	tx.message = message{}
-	dismiss(tx, lead)
+	closeAsSideEffect(tx, lead)
 }
 
-// workByMessage works the open lead of c's contact if the lead's assignee has just written in c. A
+// markLeadWorkedByMessage works the open lead of c's contact if the lead's assignee has just written in c. A
 // program is assumed to write for c's assignee.
-func workByMessage(tx *Tx, c *store.Conversation) {
+func markLeadWorkedByMessage(tx *Tx, c *store.Conversation) {
 	if tx.Semantics < leadsSince {
 		return
 	}
@@ -56,9 +56,9 @@ func workByMessage(tx *Tx, c *store.Conversation) {
 		writer = by.Handle
 	}
 	if writer == lead.Holder() {
-		was := tx.focus
-		tx.begin()
-		work(tx, lead)
-		tx.focus = was
+		was := tx.commandState
+		tx.resetCommandState()
+		markLeadWorked(tx, lead)
+		tx.commandState = was
 	}
 }

@@ -21,8 +21,8 @@ const (
 // URLAttribute is the conversation attribute that holds the URL where agents read it.
 const URLAttribute = "url"
 
-// unlink deletes a link and its sync state.
-func unlink(tx *Tx, row store.Link) {
+// deleteLink deletes a link and its sync state.
+func deleteLink(tx *Tx, row store.Link) {
 	tx.Links.Delete(row)
 	key := store.MirrorKey{Conversation: row.Conversation, Connector: row.Connector}
 	if m, ok := tx.Mirrors.Get(key); ok && m.Remote == row.Remote {
@@ -57,7 +57,7 @@ func unlinkConnector(tx *Tx, t store.Timer) {
 		links = append(links, row)
 	}
 	for _, row := range links {
-		unlink(tx, row)
+		deleteLink(tx, row)
 	}
 	var mirrors []store.MirrorKey // left over from links that have moved to a later conversation
 	for m := range tx.Mirrors.NewestOf(connector.Handle) {
@@ -108,11 +108,11 @@ func (c LinkConversation) apply(tx *Tx) (store.Result, error) {
 		return store.Result{Subject: store.Subject{Noun: store.NounConversation, Handle: uint64(row.Handle)}}, nil // a link would undo the erasure
 	}
 	if known, _ := tx.Links.At(connector.Handle, c.Remote); c.Remote != "" && known.Conversation != row.Handle {
-		retireMirror(tx, known)
+		stopMirroring(tx, known)
 		tx.Links.Put(store.Link{Connector: connector.Handle, Remote: c.Remote, Conversation: row.Handle, Seq: tx.Seq})
 		dropOldestLink(tx, row.Handle)
 	}
-	mirrored(tx, connector, c.Remote, row)
+	startMirroring(tx, connector, c.Remote, row)
 	if c.URL != "" && store.AttributeNamed(row.Attributes, URLAttribute) == "" && len(row.Attributes) < store.MaxAttributes {
 		row.Attributes = append(slices.Clone(row.Attributes), store.Attribute{Name: URLAttribute, Value: c.URL})
 		store.SortAttributes(row.Attributes)
@@ -131,6 +131,6 @@ func dropOldestLink(tx *Tx, conversation store.ConversationHandle) {
 		}
 	}
 	if n > MaxLinksOfConversation {
-		unlink(tx, oldest)
+		deleteLink(tx, oldest)
 	}
 }

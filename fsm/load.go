@@ -8,18 +8,18 @@ type vacancy struct {
 	because       store.Event // the event that freed the slot
 }
 
-// watchLimits makes agents who have just reached a limit ineligible, and records freed slots.
+// processLoadChanges makes agents who have just reached a limit ineligible, and records freed slots.
 // fillVacancies fills those when the command is done, so that a conversation that arrives with
 // the command cannot overtake the queue.
-func watchLimits(tx *Tx) {
+func processLoadChanges(tx *Tx) {
 	list := tx.Conversations.Shares.Changes.List
 	if len(list) == 0 {
 		return
 	}
-	if overridesAnywhere(tx.State) {
+	if hasAnyQueuedOverride(tx.State) {
 		for _, at := range list {
 			if at.N < 0 { // the agent may now be below an override's FewerThan
-				tx.vacant = append(tx.vacant, vacancy{store.LoadKey{Agent: at.Agent}, tx.told})
+				tx.vacancies = append(tx.vacancies, vacancy{store.LoadKey{Agent: at.Agent}, tx.lastEvent})
 			}
 		}
 	}
@@ -29,19 +29,19 @@ func watchLimits(tx *Tx) {
 	}
 	tx.Conversations.Shares.Changes.List = nil
 	for i, at := range list {
-		crossed(tx, list[:i], list[i:], func(s store.LoadKey) store.LoadKey { return store.LoadKey{Agent: s.Agent} }, at.LoadKey)
+		handleLimitCrossing(tx, list[:i], list[i:], func(s store.LoadKey) store.LoadKey { return store.LoadKey{Agent: s.Agent} }, at.LoadKey)
 		if at.Team != 0 {
-			crossed(tx, list[:i], list[i:], func(s store.LoadKey) store.LoadKey { return store.LoadKey{Agent: s.Agent, Team: s.Team} }, at.LoadKey)
+			handleLimitCrossing(tx, list[:i], list[i:], func(s store.LoadKey) store.LoadKey { return store.LoadKey{Agent: s.Agent, Team: s.Team} }, at.LoadKey)
 		}
 		if at.Inbox != 0 {
-			crossed(tx, list[:i], list[i:], func(s store.LoadKey) store.LoadKey { return store.LoadKey{Agent: s.Agent, Inbox: s.Inbox} }, at.LoadKey)
+			handleLimitCrossing(tx, list[:i], list[i:], func(s store.LoadKey) store.LoadKey { return store.LoadKey{Agent: s.Agent, Inbox: s.Inbox} }, at.LoadKey)
 		}
 	}
 }
 
-// crossed checks whether the changes to the share part(of) crossed its limit in either
+// handleLimitCrossing checks whether the changes to the share part(of) crossed its limit in either
 // direction. Each share is handled once, at its first occurrence in the list.
-func crossed(tx *Tx, before, rest []store.LoadChange, part func(store.LoadKey) store.LoadKey, of store.LoadKey) {
+func handleLimitCrossing(tx *Tx, before, rest []store.LoadChange, part func(store.LoadKey) store.LoadKey, of store.LoadKey) {
 	at, n := part(of), int32(0)
 	for _, c := range before {
 		if part(c.LoadKey) == at {
@@ -60,18 +60,18 @@ func crossed(tx *Tx, before, rest []store.LoadChange, part func(store.LoadKey) s
 	now := store.LoadOf(tx.State, at)
 	was := uint32(int32(now) - n)
 	if n > 0 && now > limit {
-		reviewOffer(tx, at.Agent)
+		markOfferIfStale(tx, at.Agent)
 	}
 	switch {
 	case was >= limit && now < limit:
-		tx.vacant = append(tx.vacant, vacancy{at, tx.told})
+		tx.vacancies = append(tx.vacancies, vacancy{at, tx.lastEvent})
 	case was < limit && now >= limit && at.Inbox == 0:
-		rejudgeSeats(tx, at)
+		updateEligibilityAtLimit(tx, at)
 	}
 }
 
-// rejudgeSeats recomputes the agent's verdict in each team where the reached limit applies.
-func rejudgeSeats(tx *Tx, at store.LoadKey) {
+// updateEligibilityAtLimit recomputes the agent's verdict in each team where the reached limit applies.
+func updateEligibilityAtLimit(tx *Tx, at store.LoadKey) {
 	agent, _ := tx.Agents.Get(at.Agent)
 	for handle := range tx.Members.TeamsOf(at.Agent) {
 		if at.Team != 0 && at.Team != handle {
@@ -79,7 +79,7 @@ func rejudgeSeats(tx *Tx, at store.LoadKey) {
 		}
 		team, _ := tx.Teams.Get(handle)
 		if m, _ := tx.Members.Of(handle, at.Agent); !team.Rotation.IgnoreCapacity {
-			rejudge(tx, team, m, agent)
+			updateEligibility(tx, team, m, agent)
 		}
 	}
 }

@@ -13,7 +13,7 @@ import (
 //
 // An outbound message is from the actor to the customer. It opens an outbound conversation if
 // the contact has no unclosed one, and a reply to an unassigned conversation may assign it; see
-// takeByAnswer.
+// assignToReplier.
 type ReceiveMessage struct {
 	// The id of the inbox.
 	Inbox store.InboxID `json:"inbox" cbor:"1,keyasint"`
@@ -109,9 +109,9 @@ func parseTime(s string) (ms int64, err error) {
 	return t.UnixMilli(), nil
 }
 
-// withoutMinted also clears the fields that a channel may change on redelivery. The id alone
+// withoutGenerated also clears the fields that a channel may change on redelivery. The id alone
 // identifies a message.
-func (c ReceiveMessage) withoutMinted() Command {
+func (c ReceiveMessage) withoutGenerated() Command {
 	c.MintedContact, c.MintedID, c.SentAt, c.From.Name, c.From.Normal, c.Also = "", "", "", "", "", nil
 	c.Reply = nil
 	if c.To != nil {
@@ -127,64 +127,64 @@ func (c ReceiveMessage) apply(tx *Tx) (store.Result, error) {
 		return store.Result{}, store.Reject(store.NotFound, "there is no inbox %q", c.Inbox)
 	}
 
-	if contact, blocked := blockedAmong(tx.State, c.From, c.Also); blocked {
-		return turnedAway(tx, contact, inbox), nil
+	if contact, blocked := findBlockedContact(tx.State, c.From, c.Also); blocked {
+		return blockedContactResult(tx, contact, inbox), nil
 	}
 	sentMs, _ := parseTime(c.SentAt)
 	tx.message, tx.replyTo = message{c.ID, sentMs}, c.Reply
 	if c.Automatic {
-		return c.note(tx, inbox), nil
+		return c.applyAutomatic(tx, inbox), nil
 	}
 	if c.To != nil {
-		return c.send(tx, inbox)
+		return c.applyOutbound(tx, inbox)
 	}
-	contact := personOf(tx, c.From, c.Also, c.MintedContact)
-	if latest, found := tx.Conversations.LatestOf(contact.Handle, inbox.Handle); found && hear(tx, &latest, inbox, c.Tags) {
-		linkAwaited(tx, contact)
-		return tx.accept(false), nil
+	contact := findOrCreateContactByAny(tx, c.From, c.Also, c.MintedContact)
+	if latest, found := tx.Conversations.LatestOf(contact.Handle, inbox.Handle); found && addInbound(tx, &latest, inbox, c.Tags) {
+		linkAwaitedConversations(tx, contact)
+		return tx.conversationResult(false), nil
 	}
-	row := openOne(tx, c.MintedID, inbox, contact)
+	row := newConversation(tx, c.MintedID, inbox, contact)
 	row.Tags, row.Requires, row.Attributes = store.SortedTags(c.Tags), c.Requires.Value(), store.SortedAttributes(c.Attributes)
-	hears(tx, &row.Talk)
-	begin(tx, &row, inbox, "")
-	linkAwaited(tx, contact)
-	return tx.accept(true), nil
+	markInbound(tx, &row.Talk)
+	routeNew(tx, &row, inbox, "")
+	linkAwaitedConversations(tx, contact)
+	return tx.conversationResult(true), nil
 }
 
-// send applies an outbound message.
-func (c ReceiveMessage) send(tx *Tx, inbox store.Inbox) (store.Result, error) {
-	contact := personOf(tx, *c.To, c.Also, c.MintedContact)
+// applyOutbound applies an outbound message.
+func (c ReceiveMessage) applyOutbound(tx *Tx, inbox store.Inbox) (store.Result, error) {
+	contact := findOrCreateContactByAny(tx, *c.To, c.Also, c.MintedContact)
 	if latest, found := tx.Conversations.LatestOf(contact.Handle, inbox.Handle); found && latest.Status != store.StatusClosed {
 		latest.Tags = withTags(latest, c.Tags)
-		warnings := say(tx, &latest)
-		result := tx.accept(false)
+		warnings := addOutbound(tx, &latest)
+		result := tx.conversationResult(false)
 		result.Warnings = warnings
 		return result, nil
 	}
-	row := openOne(tx, c.MintedID, inbox, contact)
+	row := newConversation(tx, c.MintedID, inbox, contact)
 	row.Tags, row.Requires, row.Attributes = store.SortedTags(c.Tags), c.Requires.Value(), store.SortedAttributes(c.Attributes)
-	sayFirst(tx, &row, tx.message)
-	return tx.accept(true), nil
+	startOutbound(tx, &row, tx.message)
+	return tx.conversationResult(true), nil
 }
 
-// appendTo adds a message to an open conversation. The first reply to an outbound conversation
+// appendInbound adds a message to an open conversation. The first reply to an outbound conversation
 // routes it. If the assignee is away, the team's when_away may requeue it.
-func appendTo(tx *Tx, c *store.Conversation, inbox store.Inbox, tags []string) {
+func appendInbound(tx *Tx, c *store.Conversation, inbox store.Inbox, tags []string) {
 	tx.subject = c.Handle
 	if more := withTags(*c, tags); len(more) > len(c.Tags) && c.Assignment.State != store.StateOutbound {
-		tag(tx, c, more)
+		addTags(tx, c, more)
 	} else {
 		c.Tags = more
 	}
-	if c.Assignment.State == store.StateOutbound || returnsNow(tx, *c) {
+	if c.Assignment.State == store.StateOutbound || requeuesOnMessage(tx, *c) {
 		route(tx, c, inbox, store.MessageReceived)
 		return
 	}
-	appendPlain(tx, c)
+	appendWithoutRouting(tx, c)
 }
 
-// appendPlain adds a message without changing the assignment.
-func appendPlain(tx *Tx, c *store.Conversation) {
+// appendWithoutRouting adds a message without changing the assignment.
+func appendWithoutRouting(tx *Tx, c *store.Conversation) {
 	c.Revision = tx.Seq
 	tx.emit(store.Record{Event: store.MessageReceived}, c)
 	tx.Conversations.Put(*c)

@@ -6,9 +6,9 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// mirrored starts syncing a conversation with the help desk conversation remote. An existing row
+// startMirroring starts syncing a conversation with the help desk conversation remote. An existing row
 // for the same remote id is kept.
-func mirrored(tx *Tx, connector store.Connector, remote string, about store.Conversation) {
+func startMirroring(tx *Tx, connector store.Connector, remote string, about store.Conversation) {
 	row, known := tx.Mirrors.Get(store.MirrorKey{Conversation: about.Handle, Connector: connector.Handle})
 	if remote == "" || connector.Assignments() == "" || about.Lead || about.Status == store.StatusClosed || known && row.Remote == remote {
 		return
@@ -16,15 +16,15 @@ func mirrored(tx *Tx, connector store.Connector, remote string, about store.Conv
 	row = store.Mirror{Conversation: about.Handle, Connector: connector.Handle, Remote: remote}
 	requestSync(tx, &row)
 	recordFirstAssignee(tx, &row, about)
-	if at, due := justGreeted(tx, about); due {
-		scheduleGreeting(tx, &row, connector, at)
+	if at, due := recentAssignmentMessage(tx, about); due {
+		scheduleAssignmentMessage(tx, &row, connector, at)
 	}
 	tx.Mirrors.Put(row)
 }
 
-// justGreeted returns a recent assignment.message_due record for the current assignee, which
+// recentAssignmentMessage returns a recent assignment.message_due record for the current assignee, which
 // could not be sent because the conversation was not linked yet.
-func justGreeted(tx *Tx, about store.Conversation) (store.Position, bool) {
+func recentAssignmentMessage(tx *Tx, about store.Conversation) (store.Position, bool) {
 	const nearest = 8 // how many records to search back
 	at := about.Latest
 	for range nearest {
@@ -40,8 +40,8 @@ func justGreeted(tx *Tx, about store.Conversation) (store.Position, bool) {
 	return 0, false
 }
 
-// retireMirror stops syncing a conversation whose link has moved to another conversation.
-func retireMirror(tx *Tx, old store.Link) {
+// stopMirroring stops syncing a conversation whose link has moved to another conversation.
+func stopMirroring(tx *Tx, old store.Link) {
 	if row, ok := tx.Mirrors.Get(store.MirrorKey{Conversation: old.Conversation, Connector: old.Connector}); ok && row.Remote == old.Remote {
 		row.DueMs, row.Message = 0, 0
 		tx.Mirrors.Put(row)
@@ -51,8 +51,8 @@ func retireMirror(tx *Tx, old store.Link) {
 // requestSync requests a sync. The caller stores the row.
 func requestSync(tx *Tx, m *store.Mirror) { m.DueMs, m.Asked, m.Tries = max(tx.NowMs, 1), tx.Seq, 0 }
 
-// scheduleGreeting schedules the assignment message for the record at, if the connector sends them.
-func scheduleGreeting(tx *Tx, m *store.Mirror, connector store.Connector, at store.Position) {
+// scheduleAssignmentMessage schedules the assignment message for the record at, if the connector sends them.
+func scheduleAssignmentMessage(tx *Tx, m *store.Mirror, connector store.Connector, at store.Position) {
 	if !connector.SendsThroughDesk() || claimedByChannel(tx.State, m.Conversation, at) {
 		return
 	}
@@ -72,10 +72,10 @@ func recordFirstAssignee(tx *Tx, m *store.Mirror, about store.Conversation) {
 	}
 }
 
-// watchDesks is called for every record about a conversation. It requests a sync with each
+// scheduleHelpDeskSync is called for every record about a conversation. It requests a sync with each
 // linked help desk if the assignee changed or an assignment message is due. Closed conversations
 // are not synced.
-func watchDesks(tx *Tx, rec *store.Record, about *store.Conversation) {
+func scheduleHelpDeskSync(tx *Tx, rec *store.Record, about *store.Conversation) {
 	greets := rec.Event == store.AssignmentMessageDue
 	if rec.Decision == nil && !greets || tx.Mirrors.Len() == 0 || about.Status == store.StatusClosed {
 		return
@@ -91,7 +91,7 @@ func watchDesks(tx *Tx, rec *store.Record, about *store.Conversation) {
 		known := row.Looked && row.Agent == about.Holder() || !row.Looked && about.Holder() == 0
 		switch {
 		case greets:
-			scheduleGreeting(tx, &row, connector, about.Latest)
+			scheduleAssignmentMessage(tx, &row, connector, about.Latest)
 		case !known:
 			requestSync(tx, &row)
 		}

@@ -27,7 +27,7 @@ func (c LookAtDesk) Check() error {
 	return check.Err()
 }
 
-func (LookAtDesk) allowed(*Tx, store.Agent) bool { return false }
+func (LookAtDesk) isAllowed(*Tx, store.Agent) bool { return false }
 
 func (c LookAtDesk) apply(tx *Tx) (store.Result, error) {
 	connector, _ := tx.Connectors.ByID(c.Connector)
@@ -36,7 +36,7 @@ func (c LookAtDesk) apply(tx *Tx) (store.Result, error) {
 		return store.Result{}, store.Reject(store.NotFound, "no conversation is linked to %q at connector %q", c.Remote, c.Connector)
 	}
 	conversation, _ := tx.Conversations.Get(link.Conversation)
-	mirrored(tx, connector, c.Remote, conversation)
+	startMirroring(tx, connector, c.Remote, conversation)
 	row, ok := tx.Mirrors.Get(store.MirrorKey{Conversation: conversation.Handle, Connector: connector.Handle})
 	if !ok || row.Looked && row.There == c.Assignee || conversation.Status == store.StatusClosed || connector.Assignments() == "" {
 		return store.Result{}, nil
@@ -102,7 +102,7 @@ func (c NoteMirror) apply(tx *Tx) (store.Result, error) {
 		tx.Mirrors.Put(row)
 		return store.Result{}, nil
 	}
-	c.tell(&row)
+	c.applyTo(&row)
 	if c.Looked {
 		agent, _ := tx.Agents.ByID(c.Agent)
 		row.Looked, row.There, row.Agent, row.Tried = true, c.There, agent.Handle, ""
@@ -111,16 +111,16 @@ func (c NoteMirror) apply(tx *Tx) (store.Result, error) {
 	if c.Tried != "" {
 		row.Tried = c.Tried
 	}
-	c.settle(tx, &row, conversation)
+	c.scheduleNextSync(tx, &row, conversation)
 	tx.Mirrors.Put(row)
 	if link, _ := tx.Links.At(connector.Handle, row.Remote); link.Conversation != conversation.Handle {
-		retireMirror(tx, store.Link{Connector: connector.Handle, Remote: row.Remote, Conversation: conversation.Handle})
+		stopMirroring(tx, store.Link{Connector: connector.Handle, Remote: row.Remote, Conversation: conversation.Handle})
 	}
 	return store.Result{}, nil
 }
 
-// tell applies the message's progress to row.
-func (c NotedMessage) tell(row *store.Mirror) {
+// applyTo applies the message's progress to row.
+func (c NotedMessage) applyTo(row *store.Mirror) {
 	if c.Unsent != 0 && row.Message == 0 && row.Sending == c.Unsent {
 		row.Message, row.Sending = c.Unsent, 0
 	}
@@ -130,9 +130,9 @@ func (c NotedMessage) tell(row *store.Mirror) {
 	row.Sent = cmp.Or(c.SentAs, row.Sent)
 }
 
-// settle schedules the next sync: only after a transient failure, or if something has changed
+// scheduleNextSync schedules the next sync: only after a transient failure, or if something has changed
 // since this sync started.
-func (c NoteMirror) settle(tx *Tx, row *store.Mirror, conversation store.Conversation) {
+func (c NoteMirror) scheduleNextSync(tx *Tx, row *store.Mirror, conversation store.Conversation) {
 	row.Reason, row.Detail = c.Reason, c.Detail
 	switch {
 	case c.Again && row.Tries < store.MaxMirrorTries:

@@ -42,14 +42,14 @@ func TestMissedEvents(t *testing.T) {
 		t.Errorf("what is forgotten still waits: %+v", left)
 	}
 	l.apply()
-	told := 0
+	notified := 0
 	for rec := range l.state.Records.From(store.RecordID{}) {
 		if rec.Event == store.WebhookMissed && rec.Webhook == w.Handle {
-			told++
+			notified++
 		}
 	}
-	if told != 1 {
-		t.Errorf("it was told %d times", told)
+	if notified != 1 {
+		t.Errorf("it was told %d times", notified)
 	}
 	waits := uint64(0)
 	for rec := range l.state.Records.From(w.Position.Next()) {
@@ -108,12 +108,12 @@ func TestBacklogs(t *testing.T) {
 		all = append(all, l.webhook(id))
 	}
 	slices.Reverse(all)
-	for _, most := range []int{1, 3, 1000} {
-		for i, b := range store.BacklogsOf(l.state, all, most) {
+	for _, limit := range []int{1, 3, 1000} {
+		for i, b := range store.BacklogsOf(l.state, all, limit) {
 			want := store.Backlog{Exact: true}
 			looked := 0
 			for rec := range l.state.Records.From(all[i].Position.Next()) {
-				if looked++; looked > most {
+				if looked++; looked > limit {
 					want.Exact = false
 					break
 				}
@@ -122,7 +122,7 @@ func TestBacklogs(t *testing.T) {
 				}
 			}
 			if b != want {
-				t.Errorf("%s, at most %d: %+v, want %+v", all[i].ID, most, b, want)
+				t.Errorf("%s, at most %d: %+v, want %+v", all[i].ID, limit, b, want)
 			}
 		}
 	}

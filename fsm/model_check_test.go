@@ -242,7 +242,7 @@ func checkQueues(t *rapid.T, s *store.State) {
 		}
 		team, _ := s.Teams.Get(q.Team)
 		for c := range s.Conversations.Queue(q.Team) {
-			if ch := choose(s, team, &c); ch.Found {
+			if ch := pickNext(s, team, &c); ch.Found {
 				t.Fatalf("%s waits in team %s while agent %d may be picked", c.ID, team.ID, ch.Next.Agent)
 			}
 		}
@@ -290,7 +290,7 @@ func checkTimers(t *rapid.T, s *store.State) {
 		want[former.Timer()] = true
 	}
 	for team := range s.Teams.All() {
-		if _, ms, ok := fallbackDue(s, team.Handle); ok {
+		if _, ms, ok := nextDueFallback(s, team.Handle); ok {
 			want[store.Timer{DueMs: ms, Kind: store.TimerFallback, Team: team.Handle}] = true
 		}
 	}
@@ -410,7 +410,7 @@ func noticeTimers(s *store.State, nowMs int64) (dueMs []int64) {
 			}
 		}
 		dueMs = append(dueMs, timer.DueMs)
-		for range old / forgottenAtOnceOf {
+		for range old / notificationsDeletedPerStep {
 			dueMs = append(dueMs, nowMs)
 		}
 	}

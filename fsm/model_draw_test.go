@@ -109,7 +109,7 @@ func (w *world) compareTeam(t *rapid.T, team *dumbTeam) {
 	}
 	for _, c := range w.model.conversations[max(0, len(w.model.conversations)-6):] { // whoever would take it here
 		asked, _ := w.state.Conversations.ByID(store.ConversationID(c.id))
-		ch := choose(w.state, row, &asked)
+		ch := pickNext(w.state, row, &asked)
 		next, _, _ := w.model.pick(team, c)
 		a, b := w.name(ch.cursor.Agent), nameOfAgent(team.cursors[team.ringName(c)].agent)
 		if next == nil != !ch.Found || next != nil && w.name(store.AgentHandle(ch.Next.Agent)) != next.agent.id || a != b {

@@ -121,11 +121,11 @@ func pickOne[T any](t *rapid.T, pool []T, label string) T {
 
 // upTo draws a number, each as often as any other: rapid's own draws prefer small
 // ones, which suits sizes and leaves kinds of commands out.
-func upTo(t *rapid.T, most int, label string) int {
+func upTo(t *rapid.T, limit int, label string) int {
 	n := rapid.Uint64().Draw(t, label)
 	n = (n ^ n>>33) * 0xff51afd7ed558ccd
 	n = (n ^ n>>33) * 0xc4ceb9fe1a85ec53
-	return int((n ^ n>>33) % uint64(most+1))
+	return int((n ^ n>>33) % uint64(limit+1))
 }
 
 func (w *world) send(c Command, expect func(*dumb) string) sending {
@@ -224,10 +224,10 @@ func (w *world) drawMessage(t *rapid.T) sending {
 // message is one of a channel. Who sends it again, perhaps through another node,
 // mints anew.
 func (w *world) message(inbox store.InboxID, address, id string) sending {
-	minted := fmt.Sprint(id, "-", w.names)
+	generated := fmt.Sprint(id, "-", w.names)
 	s := w.send(
-		ReceiveMessage{Inbox: inbox, ID: id, From: store.Sender{Address: address}, MintedContact: store.ContactID("of-" + minted), MintedID: store.ConversationID(minted)},
-		func(d *dumb) string { return d.message(string(inbox), address, "of-"+minted, minted) })
+		ReceiveMessage{Inbox: inbox, ID: id, From: store.Sender{Address: address}, MintedContact: store.ContactID("of-" + generated), MintedID: store.ConversationID(generated)},
+		func(d *dumb) string { return d.message(string(inbox), address, "of-"+generated, generated) })
 	s.again = func() sending { return w.message(inbox, address, id) }
 	return s
 }

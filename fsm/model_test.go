@@ -297,11 +297,11 @@ func (d *dumb) pick(t *dumbTeam, c *dumbConversation) (next *dumbMember, by *dum
 		if m == next {
 			break
 		}
-		why := t.objectionTo(c, m)
-		if why == "" {
-			why = "busier"
+		reason := t.objectionTo(c, m)
+		if reason == "" {
+			reason = "busier"
 		}
-		passed = append(passed, m.agent.id+" "+why)
+		passed = append(passed, m.agent.id+" "+reason)
 	}
 	return next, nil, passed
 }

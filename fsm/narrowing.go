@@ -5,8 +5,8 @@ import (
 	"github.com/rondohq/rondo/rotation"
 )
 
-// narrow records the step's constraints for team on c. The caller stores c.
-func narrow(s *store.State, c *store.Conversation, step *store.AssignStep, team store.Team) {
+// recordStepConstraints records the step's constraints for team on c. The caller stores c.
+func recordStepConstraints(s *store.State, c *store.Conversation, step *store.AssignStep, team store.Team) {
 	policy, overrides := rotation.ParsePolicy(step.AssignTo)
 	strategy, chooses := store.NumberOf(store.StrategyNames, step.Strategy)
 	override := store.PolicyOverride{FewerThan: step.FewerThan, AnyLoad: step.IgnoreLimit}

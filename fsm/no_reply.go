@@ -6,9 +6,9 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// watchReply sets the timer for the next rule with one of WaitTriggers, or stops it. It must be called before
+// updateNoReplyTimer sets the timer for the next rule with one of WaitTriggers, or stops it. It must be called before
 // storing c whenever the start of the wait or c's status changes.
-func watchReply(tx *Tx, c *store.Conversation) {
+func updateNoReplyTimer(tx *Tx, c *store.Conversation) {
 	p := &c.Talk.ReplyWait
 	due := int64(0)
 	if (p.SinceMs != 0 || c.Talk.OutboundMs != 0) && c.Status == store.StatusOpen {
@@ -20,14 +20,14 @@ func watchReply(tx *Tx, c *store.Conversation) {
 		return
 	}
 	if p.DueMs != 0 {
-		tx.Timers.Delete(replyTimer(c))
+		tx.Timers.Delete(noReplyTimer(c))
 	}
 	if p.DueMs = due; due != 0 {
-		tx.Timers.Put(replyTimer(c))
+		tx.Timers.Put(noReplyTimer(c))
 	}
 }
 
-func replyTimer(c *store.Conversation) store.Timer {
+func noReplyTimer(c *store.Conversation) store.Timer {
 	return store.Timer{DueMs: c.Talk.DueMs, Kind: store.TimerNoReply, Ref: uint64(c.Handle)}
 }
 
@@ -52,9 +52,9 @@ func nextReplyDeadline(s *store.State, c *store.Conversation) (end store.ReplyDe
 	return end, ok
 }
 
-// replyDue triggers the rules for each deadline that has passed. The first matching
+// fireNoReplyTriggers triggers the rules for each deadline that has passed. The first matching
 // rule runs, once per threshold and wait.
-func replyDue(tx *Tx, handle store.ConversationHandle) {
+func fireNoReplyTriggers(tx *Tx, handle store.ConversationHandle) {
 	c, ok := tx.Conversations.Get(handle)
 	if !ok {
 		return
@@ -67,8 +67,8 @@ func replyDue(tx *Tx, handle store.ConversationHandle) {
 			break
 		}
 		c.Talk.Ask(end)
-		fire(tx, firing{on: on, conversation: c.Handle, contact: c.Contact, ReplyDeadline: end})
+		queueFiring(tx, triggerFiring{on: on, conversation: c.Handle, contact: c.Contact, ReplyDeadline: end})
 	}
-	watchReply(tx, &c)
+	updateNoReplyTimer(tx, &c)
 	tx.Conversations.Put(c)
 }

@@ -79,8 +79,8 @@ func (c ReadNotifications) apply(tx *Tx) (store.Result, error) {
 
 func (c ReadNotifications) target(s *store.State) Target { return agentTarget(s, c.Agent, false) }
 
-// allowed admits the agent and supervisors. The same rule governs who may list the
+// isAllowed admits the agent and supervisors. The same rule governs who may list the
 // notifications.
-func (c ReadNotifications) allowed(_ *Tx, by store.Agent) bool {
+func (c ReadNotifications) isAllowed(_ *Tx, by store.Agent) bool {
 	return c.Agent == by.ID || by.Role == store.RoleSupervisor
 }

@@ -26,7 +26,7 @@ func checkPhoneRegion(check *store.Checker, pointer, region string) {
 	}
 }
 
-func (PutNumbering) allowed(*Tx, store.Agent) bool { return false }
+func (PutNumbering) isAllowed(*Tx, store.Agent) bool { return false }
 
 func (c PutNumbering) target(s *store.State) Target {
 	return Target{"numbering", "phone_region", s.Settings.Numbering.Revision > 0, s.Settings.Numbering.Revision, true}

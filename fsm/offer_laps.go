@@ -7,9 +7,9 @@ import (
 	"github.com/rondohq/rondo/rotation"
 )
 
-// addAsked adds the agent to c.Asked. If the list exceeds MaxMembers, agents who have left the
+// addOffered adds the agent to c.Asked. If the list exceeds MaxMembers, agents who have left the
 // team are dropped.
-func addAsked(s *store.State, c *store.Conversation, agent store.AgentHandle) {
+func addOffered(s *store.State, c *store.Conversation, agent store.AgentHandle) {
 	at, found := slices.BinarySearch(c.Asked, agent)
 	if found {
 		return
@@ -36,28 +36,28 @@ func allDeclined(turn rotation.Turn) bool {
 	return declined
 }
 
-// pause schedules the next lap for c, which is queued or about to be. The caller stores c.
-func pause(tx *Tx, c *store.Conversation, team store.Team) {
+// scheduleNextOfferLap schedules the next lap for c, which is queued or about to be. The caller stores c.
+func scheduleNextOfferLap(tx *Tx, c *store.Conversation, team store.Team) {
 	if len(c.Asked) > 0 && c.Assignment.AgainMs == 0 {
 		c.Assignment.AgainMs = tx.NowMs + team.Rotation.Pause()
-		tx.Timers.Put(againTimer(c))
+		tx.Timers.Put(offerLapTimer(c))
 	}
 }
 
-// stopPause cancels the next lap when c leaves the queue. The caller stores c.
-func stopPause(tx *Tx, c *store.Conversation) {
+// cancelNextOfferLap cancels the next lap when c leaves the queue. The caller stores c.
+func cancelNextOfferLap(tx *Tx, c *store.Conversation) {
 	if c.Assignment.AgainMs != 0 {
-		tx.Timers.Delete(againTimer(c))
+		tx.Timers.Delete(offerLapTimer(c))
 		c.Assignment.AgainMs = 0
 	}
 }
 
-func againTimer(c *store.Conversation) store.Timer {
+func offerLapTimer(c *store.Conversation) store.Timer {
 	return store.Timer{DueMs: c.Assignment.AgainMs, Kind: store.TimerOfferAgain, Ref: uint64(c.Handle)}
 }
 
-// askAgain starts a new lap when the pause ends.
-func askAgain(tx *Tx, handle store.ConversationHandle) {
+// startOfferLap starts a new lap when the pause ends.
+func startOfferLap(tx *Tx, handle store.ConversationHandle) {
 	c, ok := tx.Conversations.Get(handle)
 	if !ok || c.Assignment.State != store.StateWaiting || c.Assignment.AgainMs == 0 {
 		return
@@ -65,38 +65,38 @@ func askAgain(tx *Tx, handle store.ConversationHandle) {
 	team, _ := tx.Teams.Get(c.Assignment.Team)
 	c.Asked, c.Assignment.AgainMs, c.Revision = nil, 0, tx.Seq
 	tx.Conversations.Put(c)
-	if q, _ := tx.Queues.Get(team.Handle); q.Unserved || !heads(tx.State, c) {
+	if q, _ := tx.Queues.Get(team.Handle); q.Unserved || !isHeadOfLine(tx.State, c) {
 		return // it is served with the rest of the queue, in order
 	}
 	o := decisionContext{trigger: store.QueueResumed, event: store.ConversationAssigned}
-	ch := chooseInOrder(tx, team, &c)
+	ch := pickInQueueOrder(tx, team, &c)
 	switch {
 	case ch.Found && team.Rotation.Excludes(c):
-		leave(tx, &c, team)
-		exclude(tx, &c, o.trigger, o.event, nil)
+		removeFromQueue(tx, &c, team)
+		excludeFromRotation(tx, &c, o.trigger, o.event, nil)
 	case ch.Found:
-		leave(tx, &c, team)
-		award(tx, &c, team, ch, o)
+		removeFromQueue(tx, &c, team)
+		assignTurn(tx, &c, team, ch, o)
 	case c.Assignment.Cause == store.CauseDeclined:
 		o.event = store.ConversationRequeued
-		waitOn(tx, &c, team, ch.Turn, o)
+		recordQueued(tx, &c, team, ch.Turn, o)
 	}
 }
 
-// heads reports whether the queued conversation c is first in its line.
-func heads(s *store.State, c store.Conversation) bool {
+// isHeadOfLine reports whether the queued conversation c is first in its line.
+func isHeadOfLine(s *store.State, c store.Conversation) bool {
 	head, ok := s.Conversations.Lines.Next(store.LineKey{QueueLine: store.LineOf(&c), QueueKey: store.QueueKey{Team: c.Assignment.Team}})
 	return ok && head.Handle == c.Handle
 }
 
-// maxLapLooks limits the lines examined per team when an offer ends. Further lines wait for the
+// maxLapScans limits the lines examined per team when an offer ends. Further lines wait for the
 // pause.
-const maxLapLooks = 64
+const maxLapScans = 64
 
-// endLaps ends the laps that were waiting only for v's agent. The agent's other offer has ended,
+// endOfferLaps ends the laps that were waiting only for v's agent. The agent's other offer has ended,
 // and the agent is now ineligible, for example at capacity or away. Conversations that everyone
 // else has declined go to the fallback immediately.
-func endLaps(tx *Tx, v vacancy) {
+func endOfferLaps(tx *Tx, v vacancy) {
 	if tx.Queues.Len() == 0 {
 		return
 	}
@@ -106,18 +106,18 @@ func endLaps(tx *Tx, v vacancy) {
 		if team.Rotation.OfferMs == 0 || m.Verdict == rotation.Eligible || m.Verdict == rotation.Offered {
 			continue
 		}
-		for _, conversation := range lapsOver(tx.State, team, v.Agent) {
-			if !tx.step() {
+		for _, conversation := range conversationsWithFinishedLap(tx.State, team, v.Agent) {
+			if !tx.takeStep() {
 				return
 			}
-			endLap(tx, team, conversation, v.because)
+			endOfferLap(tx, team, conversation, v.because)
 		}
 	}
 }
 
-// lapsOver returns the team's queued conversations that have no one left to be offered to.
-func lapsOver(s *store.State, team store.Team, agent store.AgentHandle) (list []store.ConversationHandle) {
-	looks := maxLapLooks
+// conversationsWithFinishedLap returns the team's queued conversations that have no one left to be offered to.
+func conversationsWithFinishedLap(s *store.State, team store.Team, agent store.AgentHandle) (list []store.ConversationHandle) {
+	looks := maxLapScans
 	for head := range store.HeadsOf(s.Conversations.Declined, team.Handle) {
 		c, _ := s.Conversations.Get(head.Handle)
 		if store.WasAsked(&c, agent) || c.Assignment.Cause == store.CauseDeclined {
@@ -126,7 +126,7 @@ func lapsOver(s *store.State, team store.Team, agent store.AgentHandle) (list []
 		if looks--; looks < 0 {
 			break
 		}
-		if ch := choose(s, team, &c); ch.Found || !allDeclined(ch.Turn) {
+		if ch := pickNext(s, team, &c); ch.Found || !allDeclined(ch.Turn) {
 			continue
 		}
 		for at := range s.Conversations.Lines.From(head) {
@@ -139,18 +139,18 @@ func lapsOver(s *store.State, team store.Team, agent store.AgentHandle) (list []
 	return list
 }
 
-func endLap(tx *Tx, team store.Team, handle store.ConversationHandle, because store.Event) {
+func endOfferLap(tx *Tx, team store.Team, handle store.ConversationHandle, trigger store.Event) {
 	c, _ := tx.Conversations.Get(handle)
-	ch := choose(tx.State, team, &c)
+	ch := pickNext(tx.State, team, &c)
 	if c.Assignment.State != store.StateWaiting || c.Assignment.Team != team.Handle || ch.Found || !allDeclined(ch.Turn) {
 		return
 	}
-	o := decisionContext{trigger: because, event: store.ConversationAssigned, allDeclined: true}
-	if _, _, falls := nextStep(tx.State, c.Assignment.Progress); !falls {
+	o := decisionContext{trigger: trigger, event: store.ConversationAssigned, allDeclined: true}
+	if _, _, falls := nextFallbackStep(tx.State, c.Assignment.Progress); !falls {
 		o.cause = store.CauseDeclined
-		waitOn(tx, &c, team, ch.Turn, o) // it stays in the queue
+		recordQueued(tx, &c, team, ch.Turn, o) // it stays in the queue
 		return
 	}
-	leave(tx, &c, team)
-	fall(tx, &c, ch.Turn, o)
+	removeFromQueue(tx, &c, team)
+	runFallback(tx, &c, ch.Turn, o)
 }

@@ -4,12 +4,12 @@ import "github.com/rondohq/rondo/fsm/store"
 
 // makeOffer offers c, which must not be in a queue, to the chosen agent. c keeps its queue
 // position and age.
-func makeOffer(tx *Tx, c *store.Conversation, team store.Team, ch choice, o decisionContext) {
+func makeOffer(tx *Tx, c *store.Conversation, team store.Team, ch turnPick, o decisionContext) {
 	agent := store.AgentHandle(ch.Next.Agent)
 	d := turnDecision(c, ch, o)
 	d.Kind, d.Turn = store.DecidedOffer, false
 	if ch.credit.Seq == 0 {
-		consume(tx, team, ch)
+		consumeTurn(tx, team, ch)
 	}
 	was := c.Assignment
 	c.Assignment = store.Assignment{State: store.StateOffered, SinceMs: was.SinceMs, Team: team.Handle, QueueSeq: was.QueueSeq, Offered: agent, Progress: was.Progress}
@@ -25,19 +25,19 @@ func makeOffer(tx *Tx, c *store.Conversation, team store.Team, ch choice, o deci
 	tx.Conversations.Put(*c)
 	tx.Offers.Put(offer)
 	tx.Timers.Put(offer.Timer())
-	spendAllowance(tx, team, agent)
+	spendDrainAllowance(tx, team, agent)
 	row, _ := tx.Agents.Get(agent)
 	for handle := range tx.Members.TeamsOf(agent) {
 		other, _ := tx.Teams.Get(handle)
 		m, _ := tx.Members.Of(handle, agent)
-		rejudge(tx, other, m, row)
+		updateEligibility(tx, other, m, row)
 	}
-	watchLimits(tx)
+	processLoadChanges(tx)
 }
 
 // endOffer ends an offer. The agent can become eligible again when the command is done. The
 // caller stores c.
-func endOffer(tx *Tx, c *store.Conversation, offer store.Offer, end store.OfferEnd, because store.Event) {
+func endOffer(tx *Tx, c *store.Conversation, offer store.Offer, end store.OfferEnd, trigger store.Event) {
 	tx.Timers.Delete(offer.Timer())
 	offer.End, offer.EndedMs = end, tx.NowMs
 	tx.Offers.Put(offer)
@@ -50,36 +50,36 @@ func endOffer(tx *Tx, c *store.Conversation, offer store.Offer, end store.OfferE
 		resetMissedOffers(tx, offer.Agent)
 	}
 	c.Assignment.State, c.Assignment.Offered = store.StateNone, 0
-	tx.vacant = append(tx.vacant, vacancy{store.LoadKey{Agent: offer.Agent}, because})
+	tx.vacancies = append(tx.vacancies, vacancy{store.LoadKey{Agent: offer.Agent}, trigger})
 }
 
-// turnedDown ends a declined or expired offer. c keeps its queue position and goes to the next
+// endUnacceptedOffer ends a declined or expired offer. c keeps its queue position and goes to the next
 // agent who has not had an offer.
-func turnedDown(tx *Tx, c *store.Conversation, offer store.Offer, end store.OfferEnd, reason string) {
-	because := store.OfferDeclined
+func endUnacceptedOffer(tx *Tx, c *store.Conversation, offer store.Offer, end store.OfferEnd, reason string) {
+	trigger := store.OfferDeclined
 	if end == store.OfferEndTimedOut {
-		because = store.OfferTimedOut
+		trigger = store.OfferTimedOut
 	}
-	endOffer(tx, c, offer, end, because)
-	addAsked(tx.State, c, offer.Agent)
-	tell(tx, c, offer, because, reason)
-	offerOn(tx, c, because)
+	endOffer(tx, c, offer, end, trigger)
+	addOffered(tx.State, c, offer.Agent)
+	emitOfferOutcome(tx, c, offer, trigger, reason)
+	rerouteAfterOffer(tx, c, trigger)
 }
 
-// tell emits the record of an offer's outcome.
-func tell(tx *Tx, c *store.Conversation, offer store.Offer, what store.Event, reason string) {
+// emitOfferOutcome emits the record of an offer's outcome.
+func emitOfferOutcome(tx *Tx, c *store.Conversation, offer store.Offer, what store.Event, reason string) {
 	c.Revision = tx.Seq
 	tx.emit(store.Record{Event: what, Agent: offer.Agent, Telling: store.Telling{Reason: reason, Offering: store.Offering{Offer: offer.Handle}}}, c)
 }
 
-// offerDue expires an offer when its timer fires.
-func offerDue(tx *Tx, handle store.OfferHandle) {
+// expireOffer expires an offer when its timer fires.
+func expireOffer(tx *Tx, handle store.OfferHandle) {
 	offer, ok := tx.Offers.Get(handle)
 	if !ok || offer.End != store.OfferOpen || offer.Because != store.WithdrawnNot {
 		return // already ended, or about to be withdrawn
 	}
 	c, _ := tx.Conversations.Get(offer.Conversation)
 	tx.subject = c.Handle
-	turnedDown(tx, &c, offer, store.OfferEndTimedOut, "")
+	endUnacceptedOffer(tx, &c, offer, store.OfferEndTimedOut, "")
 	countMissedOffer(tx, offer)
 }

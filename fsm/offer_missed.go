@@ -25,7 +25,7 @@ func countMissedOffer(tx *Tx, offer store.Offer) {
 	next := agent.Presence // a timed absence keeps its end
 	next.Status, next.Reason, next.By = rotation.StatusAway, store.ReasonMissedOffers, tx.actor
 	next.Lease.Awaiting = false // a heartbeat does not prove that anyone is there
-	become(tx, agent, next, "")
+	setPresence(tx, agent, next, "")
 }
 
 // resetMissedOffers ends the series of an agent who has responded to an offer.

@@ -32,21 +32,21 @@ func (l *lab) offerOf(i int) store.Offer {
 }
 
 // withdrawnOnly checks that the last entry withdrew an offer to agent 0 for a reason.
-func (l *lab) withdrawnOnly(why store.Withdrawal) {
+func (l *lab) withdrawnOnly(reason store.Withdrawal) {
 	l.t.Helper()
 	for _, rec := range l.records() {
-		if rec.Event == store.OfferWithdrawn && rec.Agent == l.agent(0) && rec.Reason == why.String() {
+		if rec.Event == store.OfferWithdrawn && rec.Agent == l.agent(0) && rec.Reason == reason.String() {
 			return
 		}
 	}
-	l.t.Errorf("nothing was withdrawn for %q: %v", why, l.told())
+	l.t.Errorf("nothing was withdrawn for %q: %v", reason, l.told())
 }
 
 // TestEveryWithdrawal: for each reason there is a command by which an offer is
 // withdrawn in the very entry.
 func TestEveryWithdrawal(t *testing.T) {
 	limited := PutAgent{ID: agentID(0), Name: string(agentID(0)), Limits: &LimitSettings{Open: number(1)}}
-	for why, commands := range map[store.Withdrawal][]Command{
+	for reason, commands := range map[store.Withdrawal][]Command{
 		store.WithdrawnDecided:  {CloseConversation{"c"}},
 		store.WithdrawnPresence: {away(0)},
 		store.WithdrawnMember:   {DeleteMember{Team: "t", Agent: agentID(0)}},
@@ -54,18 +54,18 @@ func TestEveryWithdrawal(t *testing.T) {
 		store.WithdrawnLimits:   {limited, AssignConversation{Conversation: "d", Agent: agentID(0)}},
 		store.WithdrawnSkills:   {PutAgent{ID: agentID(0), Name: string(agentID(0))}},
 	} {
-		t.Run(why.String(), func(t *testing.T) {
+		t.Run(reason.String(), func(t *testing.T) {
 			l := newLab(t)
 			l.staff(1, store.RotationSettings{OfferSeconds: number(60)})
 			open := OpenConversation{ID: "c", Inbox: "i", Contact: "p"}
-			if why == store.WithdrawnSkills {
+			if reason == store.WithdrawnSkills {
 				l.accept(PutAgent{ID: agentID(0), Name: string(agentID(0)), Languages: []string{"es"}})
 				open.Requires = &store.Requirement{Language: "es"}
 			}
 			l.accept(available(0), open, openIt("d"))
 			l.offerOf(0)
 			l.accept(commands...)
-			l.withdrawnOnly(why)
+			l.withdrawnOnly(reason)
 		})
 	}
 }
@@ -179,11 +179,11 @@ func BenchmarkOfferLines(b *testing.B) {
 			draw := rand.New(rand.NewPCG(1, 2))
 			for _, c := range slices.Collect(l.state.Conversations.All()) {
 				for range 6 {
-					addAsked(l.state, &c, l.agent(draw.IntN(500)))
+					addOffered(l.state, &c, l.agent(draw.IntN(500)))
 				}
 				c.Assignment.AgainMs = l.nowMs + 3_600_000
 				l.state.Conversations.Put(c)
-				l.state.Timers.Put(againTimer(&c))
+				l.state.Timers.Put(offerLapTimer(&c))
 			}
 			for i := range 200 {
 				l.accept(available(i))

@@ -35,11 +35,11 @@ func (w *storm) drawOffer(t *rapid.T) Command {
 func TestOffersStorm(t *testing.T) {
 	isLong(t)
 	ends := map[store.OfferEnd]int{}
-	why := map[store.Withdrawal]int{}
+	reason := map[store.Withdrawal]int{}
 	laps := 0
 	few := func() (list []string) { // that each reason occurs is for TestEveryWithdrawal
-		if len(ends) < 5 || len(why) < 3 || laps == 0 {
-			list = append(list, fmt.Sprintf("offers that ended %v, were withdrawn for %v, and %d conversations that waited when all had been asked", ends, why, laps))
+		if len(ends) < 5 || len(reason) < 3 || laps == 0 {
+			list = append(list, fmt.Sprintf("offers that ended %v, were withdrawn for %v, and %d conversations that waited when all had been asked", ends, reason, laps))
 		}
 		return list
 	}
@@ -51,11 +51,11 @@ func TestOffersStorm(t *testing.T) {
 			w.item("system:setup", PutInbox{ID: "k", Name: "K", Assignment: InboxAssignment{Mode: "rotation", Team: "v"}}),
 			w.item("system:setup", DeleteRule{"ra"}), w.item("system:setup", DeleteRule{"rb"}),
 		})
-		most := 30
+		limit := 30
 		if underRace {
-			most = 6
+			limit = 6
 		}
-		for range upTo(t, most, "entries") {
+		for range upTo(t, limit, "entries") {
 			w.nowMs += pickOne(t, []int64{0, 0, 0, 1, 4_999, 5_000, 30_000, 60_000}, "passes")
 			var items []Item
 			for range upTo(t, 5, "items") {
@@ -67,7 +67,7 @@ func TestOffersStorm(t *testing.T) {
 		for row := range w.state.Offers.All() {
 			ends[row.End]++
 			if row.End == store.OfferEndWithdrawn {
-				why[row.Because]++
+				reason[row.Because]++
 			}
 		}
 		for c := range w.state.Conversations.All() {
@@ -125,8 +125,8 @@ func checkOpenOffers(t *rapid.T, s *store.State) {
 			t.Fatalf("%s is offered to %d once more in this lap: %v", c.ID, row.Agent, c.Asked)
 		case row.Because == store.WithdrawnNot && !armed[row.Timer()]:
 			t.Fatalf("nothing ends offer %+v", row)
-		case row.Because == store.WithdrawnNot && stale(s, row) != store.WithdrawnNot:
-			t.Fatalf("offer %+v stands, though %s", row, stale(s, row))
+		case row.Because == store.WithdrawnNot && withdrawalReason(s, row) != store.WithdrawnNot:
+			t.Fatalf("offer %+v stands, though %s", row, withdrawalReason(s, row))
 		}
 		delete(armed, row.Timer())
 		ofAgent[row.Agent], ofConversation[row.Conversation] = true, true
@@ -148,10 +148,10 @@ func checkAsked(t *rapid.T, s *store.State, offered map[store.ConversationHandle
 			t.Fatalf("%s is %+v, an offer is open: %v", c.ID, c.Assignment, offered[c.Handle])
 		case !slices.IsSorted(c.Asked), len(c.Asked) > 0 && !c.Assignment.Queued():
 			t.Fatalf("%s remembers %v, and is %+v", c.ID, c.Asked, c.Assignment)
-		case (c.Assignment.AgainMs != 0) != (waits && len(c.Asked) > 0), c.Assignment.AgainMs != 0 && !armed[againTimer(&c)]:
+		case (c.Assignment.AgainMs != 0) != (waits && len(c.Asked) > 0), c.Assignment.AgainMs != 0 && !armed[offerLapTimer(&c)]:
 			t.Fatalf("%s is %+v, asked %v: nobody will ever be asked again", c.ID, c.Assignment, c.Asked)
 		}
-		delete(armed, againTimer(&c))
+		delete(armed, offerLapTimer(&c))
 	}
 	for timer, of := range armed {
 		if of && timer.DueMs > s.NowMs {

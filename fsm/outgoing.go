@@ -17,10 +17,10 @@ type PauseOutgoing struct{}
 // Check implements Command.
 func (PauseOutgoing) Check() error { return nil }
 
-func (PauseOutgoing) allowed(*Tx, store.Agent) bool { return false }
+func (PauseOutgoing) isAllowed(*Tx, store.Agent) bool { return false }
 
 func (PauseOutgoing) apply(tx *Tx) (store.Result, error) {
-	stopResuming(tx)
+	cancelResumeCallsJob(tx)
 	if tx.Settings.Outgoing.Paused() {
 		return store.Result{}, nil
 	}
@@ -40,7 +40,7 @@ type ResumeOutgoing struct {
 // Check implements Command.
 func (ResumeOutgoing) Check() error { return nil }
 
-func (ResumeOutgoing) allowed(*Tx, store.Agent) bool { return false }
+func (ResumeOutgoing) isAllowed(*Tx, store.Agent) bool { return false }
 
 // apply starts a chore that ends the pause only after it has processed every call, so that no
 // call is made that should be dropped.
@@ -48,17 +48,17 @@ func (c ResumeOutgoing) apply(tx *Tx) (store.Result, error) {
 	if held := tx.Settings.Outgoing; !held.Paused() && held.RestoredMs == 0 {
 		return store.Result{}, nil
 	}
-	stopResuming(tx)
-	chore := store.Chore{Kind: store.ChoreCalls, Because: store.OutgoingResumed}
+	cancelResumeCallsJob(tx)
+	job := store.Chore{Kind: store.ChoreCalls, Because: store.OutgoingResumed}
 	if c.DropRestored {
-		chore.Seq = tx.Settings.Outgoing.Restored
+		job.Seq = tx.Settings.Outgoing.Restored
 	}
-	beginChore(tx, chore)
+	startJob(tx, job)
 	return store.Result{}, nil
 }
 
-// stopResuming cancels an unfinished ChoreCalls from an earlier command.
-func stopResuming(tx *Tx) {
+// cancelResumeCallsJob cancels an unfinished ChoreCalls from an earlier command.
+func cancelResumeCallsJob(tx *Tx) {
 	for _, c := range slices.Collect(tx.Chores.All()) {
 		if c.Kind == store.ChoreCalls {
 			tx.Chores.Delete(c)
@@ -66,12 +66,12 @@ func stopResuming(tx *Tx) {
 	}
 }
 
-// resumeCalls runs one step of ChoreCalls: it releases or drops the webhook call of the next
+// stepResumeCallsJob runs one step of ChoreCalls: it releases or drops the webhook call of the next
 // waiting run.
-func resumeCalls(tx *Tx, c store.Chore) {
+func stepResumeCallsJob(tx *Tx, c store.Chore) {
 	key, found := tx.Runs.Pending.Next(store.PendingRunKey{Waits: store.PendingWebhook, Run: store.RunHandle(c.Resume)})
 	if !found || key.Waits != store.PendingWebhook {
-		tx.asTimer()
+		tx.beginTimerWork()
 		tx.actor, tx.via = c.Actor, c.Via
 		tx.Chores.Delete(c)
 		dropRestoredDeliveries(tx, c.Seq)
@@ -80,25 +80,25 @@ func resumeCalls(tx *Tx, c store.Chore) {
 		runRules(tx)
 		return
 	}
-	if !tx.step() {
+	if !tx.takeStep() {
 		return
 	}
 	c.Resume = store.ConversationHandle(key.Run) + 1
 	tx.Chores.Put(c)
-	tx.asTimer()
+	tx.beginTimerWork()
 	tx.actor, tx.via = c.Actor, c.Via
 	run, _ := tx.Runs.Get(key.Run)
 	step, known := run.Webhook(tx.State)
 	switch {
 	case !known: // its rule was removed, and ChoreDisowned ends the run
 	case run.Pending.Call <= c.Seq:
-		webhookFailed(tx, run, step, store.WebhookDropped, 0)
+		failWebhookAttempt(tx, run, step, store.WebhookDropped, 0)
 	case run.Pending.Held:
 		run.Pending.Held, run.Pending.DueMs = false, tx.NowMs+step.TimeoutMs()+store.WebhookGraceMs
 		tx.Runs.Put(run)
 		tx.Timers.Put(run.Timer())
 	}
-	tx.rearm()
+	tx.finishUnitOfWork()
 	runRules(tx)
 }
 
@@ -121,8 +121,8 @@ type HeldCalls struct {
 	Exact    bool // if false, the counts are lower bounds
 }
 
-// heldMost limits the records examined per webhook when counting its backlog.
-const heldMost = 10_000
+// maxHeldCallsCounted limits the records examined per webhook when counting its backlog.
+const maxHeldCallsCounted = 10_000
 
 // CallsHeld counts the waiting calls. It only reads view.
 func CallsHeld(view *store.State) (held HeldCalls) {
@@ -141,7 +141,7 @@ func CallsHeld(view *store.State) (held HeldCalls) {
 		}
 	}
 	on := slices.DeleteFunc(view.Webhooks.Live(), func(w store.Webhook) bool { return w.Off != store.WebhookIsOn })
-	for _, b := range store.BacklogsOf(view, on, heldMost) {
+	for _, b := range store.BacklogsOf(view, on, maxHeldCallsCounted) {
 		held.All += b.Waiting
 		held.Events += b.Waiting
 		held.Restored += b.Restored

@@ -9,31 +9,31 @@ import (
 // and the inbox is set to wait, the conversation is held in the team inbox, where anyone may
 // claim it, until the owner returns.
 
-// toOwner assigns c to its contact's owner or the owner's deputy, or holds it for the owner. It
+// tryContactOwner assigns c to its contact's owner or the owner's deputy, or holds it for the owner. It
 // reports false if c should be routed as if there were no owner.
-func toOwner(tx *Tx, c *store.Conversation, inbox store.Inbox, owner store.AgentHandle, event store.Event) bool {
+func tryContactOwner(tx *Tx, c *store.Conversation, inbox store.Inbox, owner store.AgentHandle, event store.Event) bool {
 	direct := directAssignment{route: routeOwner, conversation: c, inbox: &inbox, team: inbox.Team, agent: owner}
 	failed := direct.failedChecks(tx.State)
 	if failed&checkNotExcluded != 0 {
 		addNote(tx, store.OwnerExcluded)
 		return false
 	}
-	if failed == 0 && yieldSlots(tx, inbox.Team, c, owner) {
+	if failed == 0 && yieldToHeldBack(tx, inbox.Team, c, owner) {
 		failed = direct.failedChecks(tx.State)
 	}
 	access, rule := failed&checkAccessList == 0, inbox.Rules.WhenOwnerAbsent
 	switch {
-	case !pickable(tx, inbox.Team, owner) && toDeputy(tx, c, inbox, owner, event):
+	case !isAvailableForTeam(tx, inbox.Team, owner) && tryDeputy(tx, c, inbox, owner, event):
 		return true
 	case failed&checkNotSuspended != 0: // a suspension has no end to wait for
 		tx.notes = append(tx.notes, store.OwnerAbsent)
 	case failed == 0, rule == store.OwnerKeep && absentOwnerMayTake(tx, direct):
-		giveOwner(tx, c, inbox.Team, owner, event)
+		assignRoutedToOwner(tx, c, inbox.Team, owner, event)
 		return true
 	case access && rule == store.OwnerReassign && holdForWrapUp(tx, c, inbox, owner, event):
 		return true
-	case access && (rule != store.OwnerReassign || onlyWrapUpHolds(tx, inbox.Team, owner)): // even OwnerKeep does not exceed the owner's capacity
-		give(tx, c,
+	case access && (rule != store.OwnerReassign || isBlockedOnlyByWrapUp(tx, inbox.Team, owner)): // even OwnerKeep does not exceed the owner's capacity
+		setAssignment(tx, c,
 			store.Assignment{State: store.StateManual, Cause: store.CauseOwnerAbsent, SinceMs: tx.NowMs, Team: inbox.Team, For: owner},
 			store.Decision{Kind: store.DecidedWaiting, Trigger: event, Before: c.Assignment.Assignee, Cause: store.CauseOwnerAbsent}, event)
 		return true
@@ -53,20 +53,20 @@ func absentOwnerMayTake(tx *Tx, direct directAssignment) bool {
 	return direct.failedChecksInOrder(tx) == 0
 }
 
-func giveOwner(tx *Tx, c *store.Conversation, team store.TeamHandle, owner store.AgentHandle, event store.Event) {
-	give(tx, c,
+func assignRoutedToOwner(tx *Tx, c *store.Conversation, team store.TeamHandle, owner store.AgentHandle, event store.Event) {
+	setAssignment(tx, c,
 		store.Assignment{State: store.StateAssigned, SinceMs: tx.NowMs, Team: team, Assignee: owner},
 		store.Decision{Kind: store.DecidedOwner, Trigger: event, Before: c.Assignment.Assignee}, event)
 }
 
-// pickable reports whether the agent is available for a team, by the member's verdict or, for a
+// isAvailableForTeam reports whether the agent is available for a team, by the member's verdict or, for a
 // non-member, by presence. A drain allowance is ignored, because a direct assignment uses no
 // turn.
-func pickable(tx *Tx, team store.TeamHandle, handle store.AgentHandle) bool {
-	return pickableIn(tx.State, team, handle)
+func isAvailableForTeam(tx *Tx, team store.TeamHandle, handle store.AgentHandle) bool {
+	return isAvailableIn(tx.State, team, handle)
 }
 
-func pickableIn(s *store.State, team store.TeamHandle, handle store.AgentHandle) bool {
+func isAvailableIn(s *store.State, team store.TeamHandle, handle store.AgentHandle) bool {
 	if m, member := s.Members.Of(team, handle); member {
 		return m.Verdict == rotation.Eligible || m.Verdict == rotation.DrainAllowance
 	}
@@ -80,14 +80,14 @@ func ownerOf(s *store.State, contact store.Contact) store.AgentHandle {
 	return owner.Handle
 }
 
-// giveLate assigns a conversation that was held for an owner or default assignee.
-func giveLate(tx *Tx, c *store.Conversation, owner store.AgentHandle, trigger store.Event) {
+// assignReserved assigns a conversation that was held for an owner or default assignee.
+func assignReserved(tx *Tx, c *store.Conversation, owner store.AgentHandle, trigger store.Event) {
 	d := store.Decision{Kind: store.DecidedOwner, Trigger: trigger}
 	switch cause := c.Assignment.Cause; {
 	case cause == store.CauseMode:
 		d.Kind = store.DecidedDefaultAssignee
 	case (cause == store.CauseAccountOwnerAbsent || cause == store.CauseOwnerWrapUp) && store.CustomerOf(tx.State, *c).Owner != owner:
-		d = reservedAccount(tx.State, c).decision(tx.State, trigger, 0)
+		d = reservedAccountOwner(tx.State, c).decision(tx.State, trigger, 0)
 	}
-	give(tx, c, store.Assignment{State: store.StateAssigned, SinceMs: tx.NowMs, Team: c.Assignment.Team, Assignee: owner}, d, store.ConversationAssigned)
+	setAssignment(tx, c, store.Assignment{State: store.StateAssigned, SinceMs: tx.NowMs, Team: c.Assignment.Team, Assignee: owner}, d, store.ConversationAssigned)
 }

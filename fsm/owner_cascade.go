@@ -7,48 +7,48 @@ import "github.com/rondohq/rondo/fsm/store"
 
 // Request values for what happens to a contact's conversations when its owner changes.
 const (
-	allOfThem  = "all"
-	noneOfThem = "none"
+	moveAllConversations = "all"
+	moveNoConversations  = "none"
 )
 
-// ownerFollows moves the conversations of the stored contact row to its owner, if the owner has
+// cascadeOwnerChange moves the conversations of the stored contact row to its owner, if the owner has
 // changed. A command must call it last, because its decisions get their own sequence numbers.
-func ownerFollows(tx *Tx, row, old store.Contact) {
+func cascadeOwnerChange(tx *Tx, row, old store.Contact) {
 	if row.Owner != old.Owner && old.Handle != 0 {
-		runChore(tx, handOver(row.Handle, old.Owner))
+		runJobNow(tx, ownerChangeJob(row.Handle, old.Owner))
 	}
 }
 
-// leadsEnd closes the leads of a contact that now has an owner, and leaves its conversations
+// closeLeadsOfOwnedContact closes the leads of a contact that now has an owner, and leaves its conversations
 // alone. An open lead would later replace the owner.
-func leadsEnd(tx *Tx, row, old store.Contact) {
+func closeLeadsOfOwnedContact(tx *Tx, row, old store.Contact) {
 	if row.Owner != old.Owner && row.Owner != 0 && old.Handle != 0 {
-		runChore(tx, endLeads(row.Handle))
+		runJobNow(tx, closeLeadsJob(row.Handle))
 	}
 }
 
-func endLeads(contact store.ContactHandle) store.Chore {
+func closeLeadsJob(contact store.ContactHandle) store.Chore {
 	return store.Chore{Kind: store.ChoreLeads, Because: store.ContactChanged, OfContact: store.OfContact{Contact: contact}}
 }
 
-// handOver returns the chore that moves a contact's conversations. before is the previous owner,
+// ownerChangeJob returns the chore that moves a contact's conversations. before is the previous owner,
 // whose conversations are requeued if there is no new owner.
-func handOver(contact store.ContactHandle, before store.AgentHandle) store.Chore {
+func ownerChangeJob(contact store.ContactHandle, before store.AgentHandle) store.Chore {
 	return store.Chore{Kind: store.ChoreOwner, Agent: before, Because: store.ContactChanged, OfContact: store.OfContact{Contact: contact}}
 }
 
-// withinLimits returns the chore for an owner who results from a lead or a merge. Unlike setting
+// jobWithinLimits returns the chore for an owner who results from a lead or a merge. Unlike setting
 // the owner, that is not a manual assignment.
-func withinLimits(s *store.State, c store.Chore) store.Chore {
+func jobWithinLimits(s *store.State, c store.Chore) store.Chore {
 	c.WithinLimits = s.Semantics >= 6
 	return c
 }
 
-// moveToOwnerForChore moves one conversation after its contact's owner has changed. It leaves alone
+// moveToOwnerForJob moves one conversation after its contact's owner has changed. It leaves alone
 // conversations that a person assigned or unassigned individually, those decided since the change,
 // and those that the caller may not reassign. An outbound conversation goes to the owner when the customer replies.
 // It reports whether it first served queued conversations that row must not displace.
-func moveToOwnerForChore(tx *Tx, c store.Chore, row store.Conversation) (served bool) {
+func moveToOwnerForJob(tx *Tx, c store.Chore, row store.Conversation) (served bool) {
 	at := row.Assignment
 	contact, _ := tx.Contacts.Get(c.Contact)
 	owner := ownerOf(tx.State, contact)
@@ -56,40 +56,40 @@ func moveToOwnerForChore(tx *Tx, c store.Chore, row store.Conversation) (served 
 	direct := directAssignment{route: routeNewOwner, conversation: &row, inbox: &inbox, team: at.Team, agent: owner, waiveOptional: !c.WithinLimits}
 	switch failed := direct.failedChecks(tx.State); {
 	case failed&checkNotSuspended != 0:
-		if isObsolete(tx.State, &row) {
-			sendOn(tx, &row)
+		if isReservationObsolete(tx.State, &row) {
+			rerouteReservation(tx, &row)
 		}
 	case store.ClosesOnAssignment(&row) && owner != 0:
-		giveToOwner(tx, &row, owner)
+		reassignToOwner(tx, &row, owner)
 	case row.KeepOpen && c.Kind == store.ChoreLeads: // it will not replace the owner
 	case at.Individual, at.State == store.StateHeld, at.State == store.StateOutbound, at.SinceMs > c.BegunMs:
 	case failed&checkNotExcluded != 0:
-		if at.For != 0 && staleFor(tx.State, &row, at.For) {
-			sendOn(tx, &row)
+		if at.For != 0 && isReservationObsoleteFor(tx.State, &row, at.For) {
+			rerouteReservation(tx, &row)
 		}
 	case c.WithinLimits && servedSinceChange(tx.State, &row, contact):
-	case (at.Assignee != 0 || !c.WithinLimits) && barred(tx, row, owner):
+	case (at.Assignee != 0 || !c.WithinLimits) && isReassignmentBarred(tx, row, owner):
 	case owner == 0:
 		if at.State == store.StateAssigned && at.Assignee == c.Agent && row.Status == store.StatusOpen {
-			sendBack(tx, &row, store.ConversationRequeued)
+			requeue(tx, &row, store.ConversationRequeued)
 		}
 	case failed&checkCapacity != 0:
-		if at.For != 0 && staleFor(tx.State, &row, at.For) {
-			sendOn(tx, &row)
+		if at.For != 0 && isReservationObsoleteFor(tx.State, &row, at.For) {
+			rerouteReservation(tx, &row)
 		}
 	case at.Assignee != owner && at.For != owner && failed == 0:
-		if served = c.WithinLimits && row.Status == store.StatusOpen && yieldFrom7(tx, at.Team, &row, owner); served {
+		if served = c.WithinLimits && row.Status == store.StatusOpen && yieldToHeldBackSince7(tx, at.Team, &row, owner); served {
 			row, _ = tx.Conversations.Get(row.Handle)
-			moveToOwnerForChore(tx, c, row) // the owner may now be at a limit
+			moveToOwnerForJob(tx, c, row) // the owner may now be at a limit
 		} else {
-			giveToOwner(tx, &row, owner)
+			reassignToOwner(tx, &row, owner)
 		}
 	}
 	return served
 }
 
 // servedSinceChange reports whether c took a turn from a queue after the latest change to its
-// contact. choreFirst then found that c could not go to the owner. That result stands even if the
+// contact. applyPendingContactJobs then found that c could not go to the owner. That result stands even if the
 // owner has since freed a slot, because moving c would waste the turn. Events are compared instead
 // of times, which are equal throughout an entry.
 func servedSinceChange(s *store.State, c *store.Conversation, contact store.Contact) bool {
@@ -110,12 +110,12 @@ func servedSinceChange(s *store.State, c *store.Conversation, contact store.Cont
 	return true
 }
 
-func giveToOwner(tx *Tx, c *store.Conversation, owner store.AgentHandle) {
+func reassignToOwner(tx *Tx, c *store.Conversation, owner store.AgentHandle) {
 	tx.subject = c.Handle
 	team, _ := tx.Teams.Get(c.Assignment.Team)
 	before := c.Assignment.Assignee
-	leave(tx, c, team)
-	give(tx, c,
+	removeFromQueue(tx, c, team)
+	setAssignment(tx, c,
 		store.Assignment{State: store.StateAssigned, SinceMs: tx.NowMs, Team: team.Handle, Assignee: owner},
 		store.Decision{Kind: store.DecidedOwner, Trigger: store.ContactChanged, Before: before}, store.ConversationAssigned)
 }

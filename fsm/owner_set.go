@@ -6,9 +6,9 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// assigneeOwns makes c's new assignee the contact's owner, if c is a lead or its inbox is set to
+// makeAssigneeOwner makes c's new assignee the contact's owner, if c is a lead or its inbox is set to
 // do so. The inbox setting never makes a bot an owner. c must already be stored.
-func assigneeOwns(tx *Tx, c *store.Conversation) {
+func makeAssigneeOwner(tx *Tx, c *store.Conversation) {
 	if inbox, _ := tx.Inboxes.Get(c.Inbox); !c.Lead && inbox.Rules.SetOwner == store.NeverSetOwner {
 		return
 	}
@@ -20,8 +20,8 @@ func assigneeOwns(tx *Tx, c *store.Conversation) {
 			if c.OfForm {
 				replaceOwner(tx, contact, agent.Handle)
 			} else {
-				own(tx, contact, agent.Handle)
-				beginChore(tx, withinLimits(tx.State, handOver(contact.Handle, contact.Owner)))
+				setOwnerByAssignment(tx, contact, agent.Handle)
+				startJob(tx, jobWithinLimits(tx.State, ownerChangeJob(contact.Handle, contact.Owner)))
 			}
 		}
 		closeLead(tx, c)
@@ -33,27 +33,27 @@ func assigneeOwns(tx *Tx, c *store.Conversation) {
 		if tx.Semantics < leadsSince || contact.Owner != agent.Handle { // earlier levels also rewrite an unchanged owner
 			replaceOwner(tx, contact, agent.Handle)
 		}
-		endLeadOf(tx, contact.Handle)
+		closeWaitingLead(tx, contact.Handle)
 	}
 }
 
-// endLeadOf ends a waiting lead that would replace the owner whom the contact has just got.
-func endLeadOf(tx *Tx, contact store.ContactHandle) {
+// closeWaitingLead ends a waiting lead that would replace the owner whom the contact has just got.
+func closeWaitingLead(tx *Tx, contact store.ContactHandle) {
 	if lead, asked := tx.Conversations.LatestOf(contact, 0); asked && lead.Status != store.StatusClosed && !lead.KeepOpen {
-		beginChore(tx, endLeads(contact))
+		startJob(tx, closeLeadsJob(contact))
 	}
 }
 
-// noteOwner adds the notes that say what d means for the ownership of c's contact. Ownership that
+// addOwnershipNotes adds the notes that say what d means for the ownership of c's contact. Ownership that
 // came with an open lead always follows the lead. Ownership that came with a conversation follows
 // it only through an escalation, and only if the owner has never responded to the contact.
-func noteOwner(tx *Tx, d *store.Decision, c *store.Conversation) {
+func addOwnershipNotes(tx *Tx, d *store.Decision, c *store.Conversation) {
 	if d.Before == d.Assignee || c.Status == store.StatusClosed {
 		return
 	}
 	contact := store.CustomerOf(tx.State, *c)
 	lost := c.MadeOwner && d.Before != 0 && contact.Owner == d.Before &&
-		(c.Lead || escalates(tx, d) && !c.Talk.Answered() && !hasResponded(tx.State, contact))
+		(c.Lead || isEscalationDecision(tx, d) && !c.Talk.Answered() && !hasResponded(tx.State, contact))
 	if lost {
 		d.Notes = append(d.Notes, store.OwnershipLost)
 	}
@@ -64,9 +64,9 @@ func noteOwner(tx *Tx, d *store.Decision, c *store.Conversation) {
 	}
 }
 
-// watchOwner carries out the note OwnershipLost. If c has no new assignee yet, the contact has no
-// owner until assigneeOwns gives it one. The caller stores c.
-func watchOwner(tx *Tx, rec *store.Record, c *store.Conversation) {
+// transferLostOwnership carries out the note OwnershipLost. If c has no new assignee yet, the contact has no
+// owner until makeAssigneeOwner gives it one. The caller stores c.
+func transferLostOwnership(tx *Tx, rec *store.Record, c *store.Conversation) {
 	d := rec.Decision
 	if !c.MadeOwner || d == nil || d.Before == d.Assignee {
 		return
@@ -80,10 +80,10 @@ func watchOwner(tx *Tx, rec *store.Record, c *store.Conversation) {
 	}
 }
 
-// escalates reports whether d was made by an escalation step or by a no_reply rule.
-func escalates(tx *Tx, d *store.Decision) bool {
-	co := tx.answers.course
-	return d.Trigger == store.ConversationEscalated || co != nil && co.rule.Live != nil && co.rule.Live.On.On == store.OnNoReply
+// isEscalationDecision reports whether d was made by an escalation step or by a no_reply rule.
+func isEscalationDecision(tx *Tx, d *store.Decision) bool {
+	exec := tx.rules.current
+	return d.Trigger == store.ConversationEscalated || exec != nil && exec.rule.Live != nil && exec.rule.Live.On.On == store.OnNoReply
 }
 
 // hasResponded reports whether the contact's owner has a conversation in which the contact was
@@ -91,7 +91,7 @@ func escalates(tx *Tx, d *store.Decision) bool {
 func hasResponded(s *store.State, contact store.Contact) bool {
 	left, forms := 64, 960
 	for c := range s.Conversations.OfContact(contact.Handle) {
-		if recordsSubmission(&c) && forms > 0 {
+		if isSubmissionRecord(&c) && forms > 0 {
 			forms--
 			continue
 		}
@@ -108,13 +108,13 @@ func hasResponded(s *store.State, contact store.Contact) bool {
 // replaceOwner sets a contact's owner without moving its assigned conversations. It may be called
 // while a conversation is being routed, so a timer reroutes those that wait for the previous owner.
 func replaceOwner(tx *Tx, contact store.Contact, owner store.AgentHandle) {
-	own(tx, contact, owner)
-	reviewAfterOwner(tx, contact)
+	setOwnerByAssignment(tx, contact, owner)
+	reviewFormerOwnerReservations(tx, contact)
 }
 
-// own sets a contact's owner as the result of an assignment.
-func own(tx *Tx, contact store.Contact, owner store.AgentHandle) {
-	keepFirst(tx, store.Subject{Noun: store.NounContact, Handle: uint64(contact.Handle)}, contact.Revision)
+// setOwnerByAssignment sets a contact's owner as the result of an assignment.
+func setOwnerByAssignment(tx *Tx, contact store.Contact, owner store.AgentHandle) {
+	saveInitialRevision(tx, store.Subject{Noun: store.NounContact, Handle: uint64(contact.Handle)}, contact.Revision)
 	contact.OwnedSeq = ownedSeqOf(tx.State, store.Contact{Owner: owner}, contact)
 	contact.OwnerByAgent = contact.OwnerByAgent && contact.Owner == owner
 	contact.Owner, contact.Revision = owner, tx.Seq

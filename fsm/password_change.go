@@ -27,7 +27,7 @@ func (c ChangePassword) apply(tx *Tx) (store.Result, error) {
 	if !ok || row.Password == "" || row.Revision != c.Verified {
 		return store.Result{}, store.Reject(store.NotSignedIn, "the password was not changed, because the session ended or the password changed in the meantime; sign in again")
 	}
-	c.succeeded(tx)
+	c.recordSuccess(tx)
 	row.Password, row.Revision, row.Link, row.LinkUntilMs = c.Password, tx.Seq, store.SecretHash{}, 0
 	tx.Credentials.Put(row)
 	tx.emit(store.Record{Event: store.PasswordChanged, Agent: row.Agent}, nil)

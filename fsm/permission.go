@@ -8,16 +8,16 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// A guarded command is restricted to certain agents. Other commands are open to every agent with
+// A restrictedCommand command is restricted to certain agents. Other commands are open to every agent with
 // the command's permission.
-type guarded interface {
-	// allowed reports whether the acting agent may run the command.
-	allowed(tx *Tx, by store.Agent) bool
+type restrictedCommand interface {
+	// isAllowed reports whether the acting agent may run the command.
+	isAllowed(tx *Tx, by store.Agent) bool
 }
 
-// A forbidding command supplies its own rejection for an agent who is not allowed to run it.
-type forbidding interface {
-	forbids(tx *Tx, by store.Agent) *store.Rejection
+// A customForbiddenCommand command supplies its own rejection for an agent who is not allowed to run it.
+type customForbiddenCommand interface {
+	forbiddenRejection(tx *Tx, by store.Agent) *store.Rejection
 }
 
 // anonymous is the principal of an unauthenticated request that was accepted by a node that did
@@ -28,44 +28,44 @@ const anonymous = "system:anonymous"
 // caller owns the machine and has every permission.
 const ViaOwner = "owner"
 
-// permit rejects a command that the caller is not authorised to run. While access control is
+// authorize rejects a command that the caller is not authorised to run. While access control is
 // off, the claimed principal is trusted: systems, connectors and unknown agents may do
 // everything.
-func permit(tx *Tx, c Command) error {
+func authorize(tx *Tx, c Command) error {
 	if _, several := c.(MakeChanges); several {
 		return nil // each change is authorised separately
 	}
 	token, ok := store.TokenVia(tx.State, tx.via)
 	if tx.via != "" { // a connector may still report what the agent did at a help desk
-		if r := refuseSuspendedCaller(tx.State, tx.actor, token); r != nil {
+		if r := rejectSuspendedCaller(tx.State, tx.actor, token); r != nil {
 			return r
 		}
 	}
 	if !tx.Settings.Access {
-		return permitAgent(tx, c, agentOf(tx))
+		return authorizeAgent(tx, c, callerAgent(tx))
 	}
 	switch {
 	case tx.via == "" && tx.actor != anonymous, tx.via == ViaOwner: // proposed by a node or its owner
 		return nil
 	}
 	if !ok {
-		return goneVia(tx.via)
+		return invalidCredentialRejection(tx.via)
 	}
 	if tx.Semantics < store.AccessSemantics {
-		return permitBefore6(tx, token, c)
+		return authorizeBeforeLevel6(tx, token, c)
 	}
 	by := NewCaller(tx.State, tx.actor, &token)
-	if r := cmp.Or(by.Lacks(RightOf(c)), unknownActor(tx.State, tx.actor)); r != nil {
+	if r := cmp.Or(by.Lacks(RightOf(c)), rejectUnknownActor(tx.State, tx.actor)); r != nil {
 		return r
 	}
-	if r := outOfReach(tx.State, by, c); r != nil {
+	if r := rejectOutOfScope(tx.State, by, c); r != nil {
 		return r
 	}
-	return permitAgent(tx, c, by.Agent)
+	return authorizeAgent(tx, c, by.Agent)
 }
 
-// unknownActor rejects a principal that names an agent who does not exist, or was removed.
-func unknownActor(s *store.State, actor string) *store.Rejection {
+// rejectUnknownActor rejects a principal that names an agent who does not exist, or was removed.
+func rejectUnknownActor(s *store.State, actor string) *store.Rejection {
 	id, isAgent := strings.CutPrefix(actor, agentPrincipal)
 	if _, known := s.Agents.ByID(store.AgentID(id)); isAgent && !known {
 		return store.Reject(store.NotPermitted, "the acting agent %q does not exist; create the agent first, or name another one", store.ClipText(id))
@@ -75,20 +75,20 @@ func unknownActor(s *store.State, actor string) *store.Rejection {
 
 // PermittedRight returns why a principal with a token lacks a permission, or nil.
 func PermittedRight(view *store.State, actor string, token store.Token, right Right) *store.Rejection {
-	return cmp.Or(refuseSuspendedCaller(view, actor, token), NewCaller(view, actor, &token).Lacks(right), unknownActor(view, actor))
+	return cmp.Or(rejectSuspendedCaller(view, actor, token), NewCaller(view, actor, &token).Lacks(right), rejectUnknownActor(view, actor))
 }
 
-// goneVia returns the rejection for a session or token that is no longer valid.
-func goneVia(via string) *store.Rejection {
+// invalidCredentialRejection returns the rejection for a session or token that is no longer valid.
+func invalidCredentialRejection(via string) *store.Rejection {
 	if strings.HasPrefix(via, store.ViaSession) {
 		return store.Reject(store.NotSignedIn, "you are signed out; sign in again")
 	}
 	return store.Reject(store.NotSignedIn, "the token has been revoked or has expired; ask an admin for a new one")
 }
 
-// lacking returns a rejection that names the missing permission and the roles that have it.
+// missingPermissionRejection returns a rejection that names the missing permission and the roles that have it.
 // Apply stores the rejection, so it names only the roles of the given feature level.
-func lacking(right RightRow, role store.Role, level uint32) *store.Rejection {
+func missingPermissionRejection(right RightRow, role store.Role, level uint32) *store.Rejection {
 	if level < integrationsSince {
 		right.roles &^= integrations
 	}
@@ -100,8 +100,8 @@ const integrationsSince = 10 // store.RoleIntegration
 // agentPrincipal is the prefix of an agent's principal. The agent's id follows it.
 const agentPrincipal = "agent:"
 
-// agentOf returns the acting agent, even if removed, or the zero Agent.
-func agentOf(tx *Tx) store.Agent {
+// callerAgent returns the acting agent, even if removed, or the zero Agent.
+func callerAgent(tx *Tx) store.Agent {
 	id, isAgent := strings.CutPrefix(tx.actor, agentPrincipal)
 	if !isAgent {
 		return store.Agent{}
@@ -110,81 +110,81 @@ func agentOf(tx *Tx) store.Agent {
 	return by
 }
 
-// permitAgent rejects a guarded command that the agent may not run on its particular target.
+// authorizeAgent rejects a guarded command that the agent may not run on its particular target.
 // Callers that are not agents always pass.
-func permitAgent(tx *Tx, c Command, by store.Agent) error {
+func authorizeAgent(tx *Tx, c Command, by store.Agent) error {
 	if r := rejectPeerAction(tx.State, c, by); r != nil {
 		return r
 	}
-	g, ok := c.(guarded)
+	g, ok := c.(restrictedCommand)
 	switch {
 	case !ok || by.Handle == 0:
 		return nil
 	case by.Removed:
 		return store.Reject(store.NotPermitted, "agent %q has been removed and cannot make this change; ask an admin", by.ID)
-	case by.Role == store.RoleAdmin || g.allowed(tx, by):
+	case by.Role == store.RoleAdmin || g.isAllowed(tx, by):
 		return nil
 	}
 	if by.Handle == store.NoAgent {
 		return store.Reject(store.NotPermitted, "the token has the role %s and names no agent, so it cannot do this; name an agent in Rondo-Actor, or use a token with a higher role", by.Role)
 	}
-	if f, ok := c.(forbidding); ok {
-		return f.forbids(tx, by)
+	if f, ok := c.(customForbiddenCommand); ok {
+		return f.forbiddenRejection(tx, by)
 	}
-	return roleForbids(by)
+	return roleRejection(by)
 }
 
-func roleForbids(by store.Agent) *store.Rejection {
+func roleRejection(by store.Agent) *store.Rejection {
 	return store.Reject(store.NotPermitted, "agent %q has the role %s, which does not allow this; ask a supervisor or an admin", by.ID, by.Role)
 }
 
 // Permitted runs Apply's authorisation check against a read view, for requests that a node
 // serves locally. It returns nil if the command is permitted.
 func Permitted(view *store.State, actor, via string, c Command) *store.Rejection {
-	r, _ := permit(&Tx{State: view, actor: actor, via: via}, c).(*store.Rejection) //nolint:errorlint // permit gives nothing else
+	r, _ := authorize(&Tx{State: view, actor: actor, via: via}, c).(*store.Rejection) //nolint:errorlint // permit gives nothing else
 	return r
 }
 
 // PermittedNotifications returns why a caller may not read an agent's notifications and
 // preferences, or nil.
 func PermittedNotifications(view *store.State, by Caller, agent store.Agent) *store.Rejection {
-	if !by.reachesAgent(view, agent.Handle) {
-		return outOfScope(by)
+	if !by.hasAgentInScope(view, agent.Handle) {
+		return outOfScopeRejection(by)
 	}
-	r, _ := permitAgent(&Tx{State: view}, ReadNotifications{Agent: agent.ID}, by.Agent).(*store.Rejection) //nolint:errorlint // it gives nothing else
+	r, _ := authorizeAgent(&Tx{State: view}, ReadNotifications{Agent: agent.ID}, by.Agent).(*store.Rejection) //nolint:errorlint // it gives nothing else
 	return r
 }
 
 // Admin-only commands.
 
-func (PutAgent) allowed(*Tx, store.Agent) bool          { return false }
-func (DeleteAgent) allowed(*Tx, store.Agent) bool       { return false }
-func (PutGroup) allowed(*Tx, store.Agent) bool          { return false }
-func (PutGroupMember) allowed(*Tx, store.Agent) bool    { return false }
-func (DeleteGroupMember) allowed(*Tx, store.Agent) bool { return false }
-func (DeleteGroup) allowed(*Tx, store.Agent) bool       { return false }
-func (DeleteTeam) allowed(*Tx, store.Agent) bool        { return false }
-func (PutInbox) allowed(*Tx, store.Agent) bool          { return false }
-func (PutInboxAccess) allowed(*Tx, store.Agent) bool    { return false }
-func (DeleteInboxAccess) allowed(*Tx, store.Agent) bool { return false }
-func (PutInboxMember) allowed(*Tx, store.Agent) bool    { return false }
-func (DeleteInboxMember) allowed(*Tx, store.Agent) bool { return false }
-func (DeleteInbox) allowed(*Tx, store.Agent) bool       { return false }
+func (PutAgent) isAllowed(*Tx, store.Agent) bool          { return false }
+func (DeleteAgent) isAllowed(*Tx, store.Agent) bool       { return false }
+func (PutGroup) isAllowed(*Tx, store.Agent) bool          { return false }
+func (PutGroupMember) isAllowed(*Tx, store.Agent) bool    { return false }
+func (DeleteGroupMember) isAllowed(*Tx, store.Agent) bool { return false }
+func (DeleteGroup) isAllowed(*Tx, store.Agent) bool       { return false }
+func (DeleteTeam) isAllowed(*Tx, store.Agent) bool        { return false }
+func (PutInbox) isAllowed(*Tx, store.Agent) bool          { return false }
+func (PutInboxAccess) isAllowed(*Tx, store.Agent) bool    { return false }
+func (DeleteInboxAccess) isAllowed(*Tx, store.Agent) bool { return false }
+func (PutInboxMember) isAllowed(*Tx, store.Agent) bool    { return false }
+func (DeleteInboxMember) isAllowed(*Tx, store.Agent) bool { return false }
+func (DeleteInbox) isAllowed(*Tx, store.Agent) bool       { return false }
 
 // A team can be changed by any supervisor and by the team's own supervisors, but only an admin
 // can change its list of supervisors.
-func (c PutTeam) allowed(tx *Tx, by store.Agent) bool {
+func (c PutTeam) isAllowed(tx *Tx, by store.Agent) bool {
 	team, ok := tx.Teams.ByID(c.ID)
 	if !ok || !store.Supervises(team, by) {
 		return false
 	}
 	var check store.Checker
-	return slices.Equal(resolveListed(tx.State, &check, "", c.Supervisors), team.Supervisors)
+	return slices.Equal(resolveAgentList(tx.State, &check, "", c.Supervisors), team.Supervisors)
 }
 
 // Supervisors can add and remove members, and set weights. Agents can join and leave if the team allows it.
-func (c PutMember) allowed(tx *Tx, by store.Agent) bool {
-	return mayMove(tx, c.Team, c.Agent, by) && !c.changesOwnWeight(tx, by)
+func (c PutMember) isAllowed(tx *Tx, by store.Agent) bool {
+	return canChangeMembership(tx, c.Team, c.Agent, by) && !c.changesOwnWeight(tx, by)
 }
 
 func (c PutMember) changesOwnWeight(tx *Tx, by store.Agent) bool {
@@ -193,41 +193,43 @@ func (c PutMember) changesOwnWeight(tx *Tx, by store.Agent) bool {
 	return tx.Semantics >= FairShareSince && c.Weight != nil && *c.Weight != uint32(max(m.Weight, 1)) && !store.Supervises(team, by)
 }
 
-func (c PutMember) forbids(tx *Tx, by store.Agent) *store.Rejection {
-	if !mayMove(tx, c.Team, c.Agent, by) {
-		return roleForbids(by)
+func (c PutMember) forbiddenRejection(tx *Tx, by store.Agent) *store.Rejection {
+	if !canChangeMembership(tx, c.Team, c.Agent, by) {
+		return roleRejection(by)
 	}
 	return store.Reject(store.NotPermitted, "agent %q cannot set their own weight in team %q; omit weight, or ask a supervisor", by.ID, c.Team)
 }
 
-func (c DeleteMember) allowed(tx *Tx, by store.Agent) bool { return mayMove(tx, c.Team, c.Agent, by) }
+func (c DeleteMember) isAllowed(tx *Tx, by store.Agent) bool {
+	return canChangeMembership(tx, c.Team, c.Agent, by)
+}
 
-func mayMove(tx *Tx, id store.TeamID, agent store.AgentID, by store.Agent) bool {
+func canChangeMembership(tx *Tx, id store.TeamID, agent store.AgentID, by store.Agent) bool {
 	team, _ := tx.Teams.ByID(id)
 	return store.Supervises(team, by) || team.SelfJoin && agent == by.ID
 }
 
 // Re-sorting a ring needs the same authority as changing the team.
-func (c ResortRotation) allowed(tx *Tx, by store.Agent) bool {
+func (c ResortRotation) isAllowed(tx *Tx, by store.Agent) bool {
 	team, _ := tx.Teams.ByID(c.Team)
 	return store.Supervises(team, by)
 }
 
 // Only supervisors can refund turns, so agents cannot refund their own.
-func (RefundDecision) allowed(_ *Tx, by store.Agent) bool { return by.Role == store.RoleSupervisor }
+func (RefundDecision) isAllowed(_ *Tx, by store.Agent) bool { return by.Role == store.RoleSupervisor }
 
 // Agents set their own presence. Supervisors can set anyone's.
-func (c PutPresence) allowed(_ *Tx, by store.Agent) bool {
+func (c PutPresence) isAllowed(_ *Tx, by store.Agent) bool {
 	return c.Agent == by.ID || by.Role == store.RoleSupervisor
 }
-func (c DeletePlan) allowed(_ *Tx, by store.Agent) bool {
+func (c DeletePlan) isAllowed(_ *Tx, by store.Agent) bool {
 	return c.Agent == by.ID || by.Role == store.RoleSupervisor
 }
 
 // Agents renew only their own lease. A gateway that renews many acts as a system or a connector.
-func (c RenewPresence) allowed(_ *Tx, by store.Agent) bool {
+func (c RenewPresence) isAllowed(_ *Tx, by store.Agent) bool {
 	return by.Role == store.RoleSupervisor || !slices.ContainsFunc(c.Agents, func(id store.AgentID) bool { return id != by.ID })
 }
-func (c ReleaseAgent) allowed(_ *Tx, by store.Agent) bool {
+func (c ReleaseAgent) isAllowed(_ *Tx, by store.Agent) bool {
 	return c.Agent == by.ID || by.Role == store.RoleSupervisor
 }

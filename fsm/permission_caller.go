@@ -13,10 +13,10 @@ type Caller struct {
 	// agent's limits apply: for systems, and for tokens with the role admin or a later one.
 	Agent store.Agent
 
-	token      store.Token // the zero value if none was sent
-	controlled bool        // access control is on and a token was sent, so role applies
-	role       store.Role  // the token's role
-	level      uint32      // the cluster's feature level
+	token           store.Token // the zero value if none was sent
+	accessControlOn bool        // access control is on and a token was sent, so role applies
+	role            store.Role  // the token's role
+	level           uint32      // the cluster's feature level
 }
 
 // NewCaller returns the caller for a principal and its token, which may be nil.
@@ -30,7 +30,7 @@ func NewCaller(s *store.State, actor string, token *store.Token) Caller {
 	if !s.Settings.Access {
 		return by
 	}
-	by.controlled, by.role, by.level = true, store.RoleOf(s, *token), s.Semantics
+	by.accessControlOn, by.role, by.level = true, store.RoleOf(s, *token), s.Semantics
 	if by.role < store.RoleAdmin && by.Agent.Handle == 0 {
 		by.Agent = store.Agent{Handle: store.NoAgent, Role: by.role}
 	}
@@ -38,9 +38,9 @@ func NewCaller(s *store.State, actor string, token *store.Token) Caller {
 	return by
 }
 
-// callerOf returns the caller of the command being applied. Its token counts only from
+// caller returns the caller of the command being applied. Its token counts only from
 // AccessSemantics on, so that older entries keep their meaning.
-func callerOf(tx *Tx) Caller {
+func caller(tx *Tx) Caller {
 	if tx.Semantics >= store.AccessSemantics && tx.Settings.Access {
 		if token, ok := store.TokenVia(tx.State, tx.via); ok {
 			return NewCaller(tx.State, tx.actor, &token)
@@ -51,21 +51,21 @@ func callerOf(tx *Tx) Caller {
 
 // Unlimited reports whether nothing is hidden from the caller.
 func (by Caller) Unlimited() bool {
-	return !by.token.Scoped() && (!by.controlled || by.role == store.RoleAdmin) &&
+	return !by.token.Scoped() && (!by.accessControlOn || by.role == store.RoleAdmin) &&
 		(by.Agent.Handle == 0 || by.Agent.Role == store.RoleAdmin && !by.Agent.Removed)
 }
 
 // Lacks returns why the caller does not have a permission, or nil.
 func (by Caller) Lacks(name Right) *store.Rejection {
 	switch right := RowOfRight(name); {
-	case !by.controlled:
+	case !by.accessControlOn:
 		return nil
 	case !right.Of(by.role):
-		return lacking(right, by.role, by.level)
+		return missingPermissionRejection(right, by.role, by.level)
 	case by.token.Scoped() && !right.Scopable():
 		return store.Reject(store.NotPermitted, "token %q is scoped to specific inboxes or teams, but the permission %s is cluster-wide; use an unscoped token", by.token.ID, name)
 	case by.Agent.Handle != 0 && !right.Of(by.Agent.Role):
-		return lacking(right, by.Agent.Role, by.level)
+		return missingPermissionRejection(right, by.Agent.Role, by.level)
 	}
 	return nil
 }
@@ -143,7 +143,7 @@ func (by Caller) SeesConnector(s *store.State, c store.Connector) bool {
 // SeesAbsenceReason reports whether the caller is the agent, one of the agent's supervisors, or an admin.
 func (by Caller) SeesAbsenceReason(s *store.State, agent store.AgentHandle) bool {
 	switch {
-	case by.role > store.RoleAdmin || by.Agent.Removed || !by.reachesAgent(s, agent):
+	case by.role > store.RoleAdmin || by.Agent.Removed || !by.hasAgentInScope(s, agent):
 		return false
 	case by.Agent.Handle == 0 || by.Agent.Handle == agent || by.Agent.Role >= store.RoleSupervisor:
 		return true
@@ -156,9 +156,9 @@ func (by Caller) SeesAbsenceReason(s *store.State, agent store.AgentHandle) bool
 	return false
 }
 
-// reachesAgent reports whether an agent is within the caller's scope: the acting agent is, and so
+// hasAgentInScope reports whether an agent is within the caller's scope: the acting agent is, and so
 // are the members of the scope's teams.
-func (by Caller) reachesAgent(s *store.State, agent store.AgentHandle) bool {
+func (by Caller) hasAgentInScope(s *store.State, agent store.AgentHandle) bool {
 	return !by.token.Scoped() || agent != 0 && agent == by.Agent.Handle || slices.ContainsFunc(by.token.Teams, func(team store.TeamHandle) bool {
 		_, member := s.Members.Of(team, agent)
 		return member

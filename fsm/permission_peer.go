@@ -16,7 +16,7 @@ func rejectPeerAction(s *store.State, c Command, by store.Agent) (r *store.Rejec
 	case s.Settings.RestrictAgents && (right == "contacts.write" || createsWork(c)):
 		return store.Reject(store.NotPermitted, "agents cannot edit contacts or create conversations, inbound messages and leads while restrict_agents is on; ask a supervisor")
 	}
-	eachNamed(c, func(id any) {
+	forEachStringField(c, func(id any) {
 		if id, ok := id.(store.ConversationID); ok && r == nil {
 			if row, found := s.Conversations.ByID(id); found {
 				r = rejectPeerChange(s, c, row, by)

@@ -10,46 +10,46 @@ import (
 	"github.com/rondohq/rondo/rotation"
 )
 
-// A choice is the member who would get a conversation now, and how they were picked.
-type choice struct {
+// A turnPick is the member who would get a conversation now, and how they were picked.
+type turnPick struct {
 	rotation.Turn
 	kind   store.DecisionKind
 	cursor store.Cursor // the ring's cursor before the turn
 	credit store.Credit // the credit that lets the member go first; zero for a regular turn
 
-	skipped []choice            // turns of members who are skipping
-	paused  []store.AgentHandle // see withPaused
+	skipped []turnPick          // turns of members who are skipping
+	paused  []store.AgentHandle // see withPausedMembers
 
-	evens  bool       // picked by fewest_given
-	shares bool       // the turn is taken in the shared ring
-	among  []claimant // if picked by balance: all members
+	byLowestTotal  bool            // picked by fewest_given
+	usesSharedRing bool            // the turn is taken in the shared ring
+	candidates     []turnCandidate // if picked by balance: all members
 }
 
-// choose returns whose turn it is to take c in team, without changing any state. It picks no one
+// pickNext returns whose turn it is to take c in team, without changing any state. It picks no one
 // if the team does not assign automatically.
-func choose(s *store.State, team store.Team, c *store.Conversation) choice {
+func pickNext(s *store.State, team store.Team, c *store.Conversation) turnPick {
 	if c.GaveUp != 0 {
-		if ch := chooseExcept(s, team, c, c.GaveUp); ch.Found {
-			return withPaused(s, team, c, ch)
+		if ch := pickNextExcept(s, team, c, c.GaveUp); ch.Found {
+			return withPausedMembers(s, team, c, ch)
 		}
 	}
-	return withPaused(s, team, c, chooseExcept(s, team, c, 0))
+	return withPausedMembers(s, team, c, pickNextExcept(s, team, c, 0))
 }
 
-// chooseExcept is like choose, but never picks the agent excluded.
-func chooseExcept(s *store.State, team store.Team, c *store.Conversation, excluded store.AgentHandle) choice {
-	ch := chooseWithout(s, team, c, excluded, nil)
+// pickNextExcept is like choose, but never picks the agent excluded.
+func pickNextExcept(s *store.State, team store.Team, c *store.Conversation, excluded store.AgentHandle) turnPick {
+	ch := pickNextSkipping(s, team, c, excluded, nil)
 	if s.Members.Skipping.Len() == 0 {
 		return ch
 	}
-	return passSkips(s, team, c, excluded, ch)
+	return pickPastSkips(s, team, c, excluded, ch)
 }
 
-// chooseWithout is like chooseExcept, but treats the agents in out as skipping this turn.
-func chooseWithout(s *store.State, team store.Team, c *store.Conversation, excluded store.AgentHandle, out []uint32) choice {
-	demand := demandOf(s, c)
+// pickNextSkipping is like pickNextExcept, but treats the agents in out as skipping this turn.
+func pickNextSkipping(s *store.State, team store.Team, c *store.Conversation, excluded store.AgentHandle, out []uint32) turnPick {
+	demand := criteriaOf(s, c)
 	team = store.OverrideOf(c).Over(team)
-	ch := choice{kind: store.DecidedRotation, cursor: cursorFor(s, team, c, demand)}
+	ch := turnPick{kind: store.DecidedRotation, cursor: cursorFor(s, team, c, demand)}
 	if team.Rotation.Strategy == store.LeastOpen {
 		ch.kind = store.DecidedLeastOpen
 	}
@@ -69,31 +69,31 @@ func chooseWithout(s *store.State, team store.Team, c *store.Conversation, exclu
 		start = store.CursorAt(s, store.CursorKey{Team: team.Handle, Inbox: start.Inbox})
 	}
 	ring, from := store.RingOf(s, team, start)
-	ring = judgedFor(s, team, c, demand, ring)
+	ring = ringForConversation(s, team, c, demand, ring)
 	if len(out) > 0 {
 		ring = store.SkippingRing{Ring: ring, Out: out, Excluded: excluded}
 	}
 	switch {
 	case byWait:
-		ch.chooseByWait(s, team, c.Inbox, ring, from)
+		ch.pickByLongestWait(s, team, c.Inbox, ring, from)
 	case team.Rotation.Strategy.PicksLowest():
 		ch.Turn = rotation.LeastOpen(ring, from, store.ScoreBy(s, team, c.Inbox))
 	default:
 		ch.Turn = store.NextTurn(team, ring, from, ch.cursor.Slot)
 	}
 	if team.Rotation.Strategy == store.FewestGiven {
-		ch.byTotals()
+		ch.markFewestGiven()
 	}
 	return ch
 }
 
 // cursorOf returns the cursor of the ring that serves c, or a new cursor if none is stored.
 func cursorOf(s *store.State, team store.Team, c *store.Conversation) store.Cursor {
-	return cursorFor(s, team, c, demandOf(s, c))
+	return cursorFor(s, team, c, criteriaOf(s, c))
 }
 
 // cursorFor is cursorOf for a caller that already has the demand of c.
-func cursorFor(s *store.State, team store.Team, c *store.Conversation, d demand) store.Cursor {
+func cursorFor(s *store.State, team store.Team, c *store.Conversation, d assigneeCriteria) store.Cursor {
 	at := store.CursorKey{Team: team.Handle, Restriction: d.text}
 	if team.Rotation.Per == store.PerInbox {
 		at.Inbox = servingInbox(s, *c).Handle
@@ -101,15 +101,15 @@ func cursorFor(s *store.State, team store.Team, c *store.Conversation, d demand)
 	return store.CursorAt(s, at)
 }
 
-// consume takes the chosen turn. It advances the cursor to the picked member or, if they went
+// consumeTurn takes the chosen turn. It advances the cursor to the picked member or, if they went
 // first on a credit, spends the credit instead.
-func consume(tx *Tx, team store.Team, ch choice) {
+func consumeTurn(tx *Tx, team store.Team, ch turnPick) {
 	if ch.credit.Seq != 0 {
 		spendCredit(tx, ch.credit)
 		return
 	}
-	noteTurn(tx, ch)
-	if settle(tx, ch); ch.shares {
+	recordMemberTurn(tx, ch)
+	if updateRingBalances(tx, ch); ch.usesSharedRing {
 		return
 	}
 	cursor := ch.cursor

@@ -79,12 +79,12 @@ func TestAsksFewerThan(t *testing.T) {
 	c := l.conversation("c1")
 	c.Handle, c.ID, c.Assignment, c.Latest, c.Opening, c.Decided = 900, "c3", store.Assignment{}, 0, 0, 0
 	team, _ := l.state.Teams.ByID("t")
-	ch := choose(l.state, team, &c)
+	ch := pickNext(l.state, team, &c)
 	if ch.Found || ch.Passed[1].Verdict != rotation.AtCapacity {
 		t.Fatalf("with two open ones the choice is %+v", ch.Turn)
 	}
 	l.accept(CloseConversation{"c2"})
-	if ch = choose(l.state, team, &c); !ch.Found {
+	if ch = pickNext(l.state, team, &c); !ch.Found {
 		t.Errorf("with one the choice is %+v", ch.Turn)
 	}
 }
@@ -114,7 +114,7 @@ func TestAsksStrategy(t *testing.T) {
 			team, _ := l.state.Teams.ByID("t")
 			c := l.conversation("c0")
 			c.Home, c.Narrowed = team.Handle, &store.Narrowing{Team: team.Handle, Override: store.PolicyOverride{Strategy: 1 + uint8(strategy)}}
-			ch := choose(l.state, team, &c)
+			ch := pickNext(l.state, team, &c)
 			if !ch.Found || store.AgentHandle(ch.Next.Agent) != l.agent(want) || ch.cursor.Agent != l.agent(1) || ch.cursor.Restriction != "" {
 				t.Errorf("%s in a team of %s chose %+v", strategy, of, ch)
 			}

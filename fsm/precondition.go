@@ -41,8 +41,8 @@ type Targeted interface {
 // TargetOf returns the row that c would act on in s.
 func TargetOf(s *store.State, c Targeted) Target { return c.target(s) }
 
-// refuse checks the precondition. It runs inside Apply, so the check and the change are atomic.
-func (p Precondition) refuse(tx *Tx, c Command) error {
+// rejectIfUnmet checks the precondition. It runs inside Apply, so the check and the change are atomic.
+func (p Precondition) rejectIfUnmet(tx *Tx, c Command) error {
 	if p.Demand == AsksNothing {
 		return nil
 	}
@@ -81,8 +81,10 @@ func (c PutTeam) target(s *store.State) Target {
 	return Target{store.NounTeam.String(), string(c.ID), ok, row.Revision, true}
 }
 
-func (c PutMember) target(s *store.State) Target    { return seatTarget(s, c.Team, c.Agent, true) }
-func (c DeleteMember) target(s *store.State) Target { return seatTarget(s, c.Team, c.Agent, false) }
+func (c PutMember) target(s *store.State) Target { return teamMemberTarget(s, c.Team, c.Agent, true) }
+func (c DeleteMember) target(s *store.State) Target {
+	return teamMemberTarget(s, c.Team, c.Agent, false)
+}
 
 func (c PutInbox) target(s *store.State) Target {
 	row, ok := s.Inboxes.ByID(c.ID)
@@ -128,9 +130,9 @@ func conversationTarget(s *store.State, id store.ConversationID) Target {
 	return Target{store.NounConversation.String(), string(id), ok, row.Revision, false}
 }
 
-// seatTarget returns the target for a team membership, which has no revision of its own and uses
+// teamMemberTarget returns the target for a team membership, which has no revision of its own and uses
 // the team's. A membership cannot be created unless both the team and the agent exist.
-func seatTarget(s *store.State, team store.TeamID, agent store.AgentID, creates bool) Target {
+func teamMemberTarget(s *store.State, team store.TeamID, agent store.AgentID, creates bool) Target {
 	t, ok := s.Teams.ByID(team)
 	a, known := s.Agents.ByID(agent)
 	_, seated := s.Members.Of(t.Handle, a.Handle)

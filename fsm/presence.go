@@ -12,12 +12,12 @@ const (
 	ReasonUntilPassed  = "until_passed"
 )
 
-// become sets and stores an agent's presence, emits the event, and serves the queues of the
+// setPresence sets and stores an agent's presence, emits the event, and serves the queues of the
 // teams in which the agent is now eligible. planned is the principal who scheduled the change,
 // if any.
 //
 // Invariant: every status change goes through become.
-func become(tx *Tx, agent store.Agent, next store.Presence, planned string) {
+func setPresence(tx *Tx, agent store.Agent, next store.Presence, planned string) {
 	was := agent.Presence
 	next.SinceMs = tx.NowMs
 	if next.Status == was.Status {
@@ -25,7 +25,7 @@ func become(tx *Tx, agent store.Agent, next store.Presence, planned string) {
 	} else {
 		agent.MissedOffers = 0
 	}
-	disarm(tx, agent)
+	cancelPresenceTimers(tx, agent)
 	if next.UntilMs > 0 {
 		tx.Timers.Put(store.Timer{DueMs: next.UntilMs, Kind: store.TimerUntil, Agent: agent.Handle})
 	}
@@ -44,28 +44,28 @@ func become(tx *Tx, agent store.Agent, next store.Presence, planned string) {
 		Telling: store.Telling{Reason: next.Reason, UntilMs: next.UntilMs, PlannedBy: planned},
 	}, nil)
 	tx.Agents.Put(agent)
-	inTeams(tx, agent)
+	updateTeamsAfterPresence(tx, agent)
 }
 
-// inTeams re-evaluates an agent in each of their teams after a presence change, and starts
+// updateTeamsAfterPresence re-evaluates an agent in each of their teams after a presence change, and starts
 // requeueing their conversations where a team's when_away requires it.
-func inTeams(tx *Tx, agent store.Agent) {
+func updateTeamsAfterPresence(tx *Tx, agent store.Agent) {
 	for handle := range tx.Members.TeamsOf(agent.Handle) {
 		team, _ := tx.Teams.Get(handle)
-		giveBackLater(tx, team, agent)
+		scheduleAwayRequeue(tx, team, agent)
 	}
-	rejudgeEverywhere(tx, agent, store.PresenceChanged)
+	updateEligibilityInAllTeams(tx, agent, store.PresenceChanged)
 }
 
-// disarm cancels the timers of the agent's current presence.
-func disarm(tx *Tx, agent store.Agent) {
+// cancelPresenceTimers cancels the timers of the agent's current presence.
+func cancelPresenceTimers(tx *Tx, agent store.Agent) {
 	p := agent.Presence
 	tx.Timers.Delete(store.Timer{DueMs: p.UntilMs, Kind: store.TimerUntil, Agent: agent.Handle})
 	tx.Timers.Delete(store.Timer{DueMs: p.Lease.TimerMs, Kind: store.TimerLease, Agent: agent.Handle})
 }
 
-// lapse expires a lease, unless a heartbeat or a new leader has extended it.
-func lapse(tx *Tx, agent store.Agent) {
+// expireLease expires a lease, unless a heartbeat or a new leader has extended it.
+func expireLease(tx *Tx, agent store.Agent) {
 	lease := agent.Presence.Lease
 	due := agent.Presence.LeaseExpiresMs(tx.State)
 	if tx.newTerm {
@@ -79,48 +79,48 @@ func lapse(tx *Tx, agent store.Agent) {
 		tx.Agents.Put(agent)
 		return
 	}
-	become(tx, agent, awaiting(tx, lease, ReasonLeaseExpired), "")
+	setPresence(tx, agent, presenceAwaitingHeartbeat(tx, lease, ReasonLeaseExpired), "")
 }
 
-// awaiting returns the presence of an agent who is unavailable until their next heartbeat.
-func awaiting(tx *Tx, lease store.Lease, reason string) store.Presence {
+// presenceAwaitingHeartbeat returns the presence of an agent who is unavailable until their next heartbeat.
+func presenceAwaitingHeartbeat(tx *Tx, lease store.Lease, reason string) store.Presence {
 	return store.Presence{Status: rotation.StatusUnavailable, Reason: reason, By: tx.actor,
 		Lease: store.Lease{PeriodMs: lease.PeriodMs, ExpiresMs: lease.ExpiresMs, Awaiting: true}}
 }
 
-// comeBack ends a presence that has reached its end time. An agent with a lease becomes
+// endTimedPresence ends a presence that has reached its end time. An agent with a lease becomes
 // available only with a heartbeat, and an off-shift agent only with their next shift.
-func comeBack(tx *Tx, agent store.Agent) {
+func endTimedPresence(tx *Tx, agent store.Agent) {
 	if tx.Semantics >= 3 {
-		become(tx, agent, afterAbsence(tx, agent), "")
+		setPresence(tx, agent, presenceAfterAbsence(tx, agent), "")
 		return
 	}
-	if follows, on := shiftsOf(tx.State, agent.Handle); follows && !on {
-		become(tx, agent, offDuty(tx, agent.Presence.Lease), "")
+	if follows, on := shiftStatus(tx.State, agent.Handle); follows && !on {
+		setPresence(tx, agent, offDutyPresence(tx, agent.Presence.Lease), "")
 		return
 	}
 	if agent.Presence.Lease.PeriodMs > 0 {
-		become(tx, agent, awaiting(tx, agent.Presence.Lease, ReasonUntilPassed), "")
+		setPresence(tx, agent, presenceAwaitingHeartbeat(tx, agent.Presence.Lease, ReasonUntilPassed), "")
 		return
 	}
-	become(tx, agent, store.Presence{Status: rotation.StatusAvailable, Reason: ReasonUntilPassed, By: tx.actor}, "")
+	setPresence(tx, agent, store.Presence{Status: rotation.StatusAvailable, Reason: ReasonUntilPassed, By: tx.actor}, "")
 }
 
-// beginPlan makes the agent's scheduled presence the current one.
-func beginPlan(tx *Tx, agent store.Agent) {
+// startPlannedPresence makes the agent's scheduled presence the current one.
+func startPlannedPresence(tx *Tx, agent store.Agent) {
 	plan := agent.Plan
 	agent.Plan = store.Plan{}
-	next := store.Presence{Status: plan.Status, Reason: plan.Reason, By: plan.By, UntilMs: plan.UntilMs, Lease: leaseFrom(tx, plan.LeaseMs), Deputy: plan.Deputy}
-	next.Before = formerly(tx, agent.Presence, next, true)
+	next := store.Presence{Status: plan.Status, Reason: plan.Reason, By: plan.By, UntilMs: plan.UntilMs, Lease: newLease(tx, plan.LeaseMs), Deputy: plan.Deputy}
+	next.Before = statusesToRestore(tx, agent.Presence, next, true)
 	if agent.Presence.Same(next) {
 		agent.Revision = tx.Seq
 		tx.Agents.Put(agent)
 		return
 	}
-	become(tx, agent, next, plan.By)
+	setPresence(tx, agent, next, plan.By)
 }
 
-func leaseFrom(tx *Tx, periodMs int64) store.Lease {
+func newLease(tx *Tx, periodMs int64) store.Lease {
 	if periodMs == 0 {
 		return store.Lease{}
 	}

@@ -42,17 +42,17 @@ func (c RenewPresence) apply(tx *Tx) (store.Result, error) {
 		switch {
 		case !ok || lease.PeriodMs == 0:
 		case lease.Awaiting:
-			become(tx, agent, store.Presence{Status: rotation.StatusAvailable, Reason: ReasonHeartbeat, By: tx.actor, Lease: leaseFrom(tx, lease.PeriodMs)}, "")
+			setPresence(tx, agent, store.Presence{Status: rotation.StatusAvailable, Reason: ReasonHeartbeat, By: tx.actor, Lease: newLease(tx, lease.PeriodMs)}, "")
 		default:
-			prolong(tx, agent)
+			renewLease(tx, agent)
 		}
 	}
 	return store.Result{}, nil
 }
 
-// prolong renews a running lease. It emits no event and keeps the agent's revision, so
+// renewLease renews a running lease. It emits no event and keeps the agent's revision, so
 // heartbeats do not invalidate a client's If-Match.
-func prolong(tx *Tx, agent store.Agent) {
+func renewLease(tx *Tx, agent store.Agent) {
 	lease := &agent.Presence.Lease
 	if lease.PeriodMs > 0 && !lease.Awaiting {
 		lease.ExpiresMs = tx.NowMs + lease.PeriodMs

@@ -157,16 +157,16 @@ func TestPlanLimits(t *testing.T) {
 // TestAbsenceBefore: in a log of before semantics 3 everybody is available when an absence
 // is over, and a shift calls back who is away.
 func TestAbsenceBefore(t *testing.T) {
-	for semantics, want := range map[uint32]rotation.Status{2: rotation.StatusAvailable, 3: rotation.StatusUnavailable} {
+	for featureLevel, want := range map[uint32]rotation.Status{2: rotation.StatusAvailable, 3: rotation.StatusUnavailable} {
 		l := newLab(t)
-		l.state.Semantics = semantics
+		l.state.Semantics = featureLevel
 		l.staff(1, store.RotationSettings{})
 		until := time.UnixMilli(l.nowMs + 10_000).UTC().Format(time.RFC3339Nano)
 		l.accept(PutPresence{Agent: agentID(0), Status: "unavailable"}, PutPresence{Agent: agentID(0), Status: "away", Until: until})
 		l.nowMs += 10_000
 		l.apply()
 		if got := l.status(0); got != want {
-			t.Errorf("semantics %d: she was off, and after an absence she is %v, not %v", semantics, got, want)
+			t.Errorf("semantics %d: she was off, and after an absence she is %v, not %v", featureLevel, got, want)
 		}
 	}
 }

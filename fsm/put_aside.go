@@ -9,16 +9,16 @@ import (
 // snoozed. It then uses no turn and is in no queue. When it becomes open, route decides who gets
 // it.
 
-// begin routes a new conversation. The inbox's bot gets it first, in any inbox mode, and keeps
+// routeNew routes a new conversation. The inbox's bot gets it first, in any inbox mode, and keeps
 // it until the handoff. status is the status that the caller requested; "" lets the inbox
 // decide.
-func begin(tx *Tx, c *store.Conversation, inbox store.Inbox, status string) {
+func routeNew(tx *Tx, c *store.Conversation, inbox store.Inbox, status string) {
 	bot, there := botOf(tx.State, inbox)
 	switch {
 	case status != store.StatusOpen.String() && there:
-		pend(tx, c, inbox, bot)
+		setNewPending(tx, c, inbox, bot)
 	case status == store.StatusPending.String():
-		pend(tx, c, inbox, 0)
+		setNewPending(tx, c, inbox, 0)
 	default:
 		if status == "" && inbox.Rules.Bot != 0 {
 			tx.notes = append(tx.notes, store.BotAbsent)
@@ -27,50 +27,50 @@ func begin(tx *Tx, c *store.Conversation, inbox store.Inbox, status string) {
 	}
 }
 
-// pend makes a new conversation pending, assigned to bot or, if bot is 0, to no one.
-func pend(tx *Tx, c *store.Conversation, inbox store.Inbox, bot store.AgentHandle) {
+// setNewPending makes a new conversation pending, assigned to bot or, if bot is 0, to no one.
+func setNewPending(tx *Tx, c *store.Conversation, inbox store.Inbox, bot store.AgentHandle) {
 	tx.subject = c.Handle
 	c.Status = store.StatusPending
-	pendWith(tx, c, inbox, bot, store.ConversationOpened)
+	setPending(tx, c, inbox, bot, store.ConversationOpened)
 }
 
-func pendWith(tx *Tx, c *store.Conversation, inbox store.Inbox, bot store.AgentHandle, event store.Event) {
+func setPending(tx *Tx, c *store.Conversation, inbox store.Inbox, bot store.AgentHandle, event store.Event) {
 	next := store.Assignment{State: store.StateManual, Cause: store.CausePending, SinceMs: tx.NowMs, Team: inbox.Team, Assignee: bot}
 	d := store.Decision{Kind: store.DecidedWaiting, Trigger: event, Before: c.Assignment.Assignee, Cause: store.CausePending}
 	if bot != 0 {
 		next.State, next.Cause = store.StateAssigned, store.CauseNone
 		d.Kind, d.Cause = store.DecidedBot, store.CauseNone
 	}
-	give(tx, c, next, d, event)
+	setAssignment(tx, c, next, d, event)
 }
 
 // botOf returns the inbox's bot, and whether it can take conversations.
 func botOf(s *store.State, inbox store.Inbox) (store.AgentHandle, bool) {
-	return inbox.Rules.Bot, botThere(s, inbox.Rules.Bot)
+	return inbox.Rules.Bot, isBotAvailable(s, inbox.Rules.Bot)
 }
 
-// botThere reports whether a bot can take conversations. A bot needs no presence, but once it
+// isBotAvailable reports whether a bot can take conversations. A bot needs no presence, but once it
 // has one it is bypassed unless available, for example after its lease expires.
-func botThere(s *store.State, handle store.AgentHandle) bool {
+func isBotAvailable(s *store.State, handle store.AgentHandle) bool {
 	bot, ok := s.Agents.Shown(handle)
 	saysNothing := bot.LatestPresence == 0
 	return ok && bot.Kind == store.Bot && !bot.Pending && !bot.Suspended && (saysNothing || bot.Presence.Status == rotation.StatusAvailable)
 }
 
-// handOff opens a pending conversation and routes it to people. The turn is taken at this point.
-func handOff(tx *Tx, c *store.Conversation, event store.Event) {
+// handOffFromBot opens a pending conversation and routes it to people. The turn is taken at this point.
+func handOffFromBot(tx *Tx, c *store.Conversation, event store.Event) {
 	inbox, _ := tx.Inboxes.Get(c.Inbox)
 	tx.subject = c.Handle
 	c.Status = store.StatusOpen
 	if had := c.Assignment.Assignee; had != 0 && inbox.Mode == store.ModeDefaultAssignee && inbox.Rules.DefaultAssignee == had {
-		leaveToPeople(tx, c, inbox.Team, store.CauseMode, event) // routing would give it straight back to the bot
+		leaveUnassigned(tx, c, inbox.Team, store.CauseMode, event) // routing would give it straight back to the bot
 		return
 	}
 	route(tx, c, inbox, event)
 }
 
-// wakeDue reopens a conversation whose snooze has ended.
-func wakeDue(tx *Tx, handle store.ConversationHandle) {
+// wakeSnoozed reopens a conversation whose snooze has ended.
+func wakeSnoozed(tx *Tx, handle store.ConversationHandle) {
 	if c, ok := tx.Conversations.Get(handle); ok && c.Status == store.StatusSnoozed {
 		reopen(tx, &c)
 	}
@@ -82,48 +82,48 @@ func unsnooze(tx *Tx, c *store.Conversation) {
 		return
 	}
 	tx.Timers.Delete(c.WakeTimer())
-	heldWakes(tx, *c)
+	restartHoldAlert(tx, *c)
 	c.Status, c.UntilMs, c.SleepsOn = store.StatusOpen, 0, false
 }
 
-// bringIn opens c for the agent who is about to get it. A pending conversation stays pending if
+// openForAssignee opens c for the agent who is about to get it. A pending conversation stays pending if
 // that agent is a bot. The caller stores c.
-func bringIn(tx *Tx, c *store.Conversation, agent store.Agent) {
+func openForAssignee(tx *Tx, c *store.Conversation, agent store.Agent) {
 	unsnooze(tx, c)
 	if c.Status == store.StatusPending && agent.Kind != store.Bot {
 		c.Status = store.StatusOpen
 	}
 }
 
-// worksOn reports whether assigning c to agent would change nothing.
-func worksOn(c store.Conversation, agent store.Agent) bool {
+// isAlreadyAssignedTo reports whether assigning c to agent would change nothing.
+func isAlreadyAssignedTo(c store.Conversation, agent store.Agent) bool {
 	return c.Assignment.State == store.StateAssigned && c.Assignment.Assignee == agent.Handle &&
 		(c.Status == store.StatusOpen || c.Status == store.StatusPending && agent.Kind == store.Bot)
 }
 
-// refusePending rejects taking a conversation from a bot that has not handed it off.
-func refusePending(tx *Tx, c store.Conversation, agent store.Agent) error {
+// rejectTakingFromBot rejects taking a conversation from a bot that has not handed it off.
+func rejectTakingFromBot(tx *Tx, c store.Conversation, agent store.Agent) error {
 	if c.Status != store.StatusPending || c.Assignment.State != store.StateAssigned || c.Assignment.Assignee == agent.Handle {
 		return nil
 	}
-	holder, _ := tx.Agents.Get(c.Assignment.Assignee)
-	return lost(tx, c, store.ConversationPending, "bot %s has been handling conversation %q since %s; wait for the handoff, or ask a supervisor to assign it",
-		orNobody(holder.ID), c.ID, clockTime(c.Assignment.SinceMs))
+	assignee, _ := tx.Agents.Get(c.Assignment.Assignee)
+	return conflictRejection(tx, c, store.ConversationPending, "bot %s has been handling conversation %q since %s; wait for the handoff, or ask a supervisor to assign it",
+		agentOrNobody(assignee.ID), c.ID, formatTime(c.Assignment.SinceMs))
 }
 
-// giveUp unassigns a conversation from a removed agent. An open conversation is requeued, a
+// unassignFromRemovedAgent unassigns a conversation from a removed agent. An open conversation is requeued, a
 // pending one is handed off, and a snoozed one stays unassigned until it wakes.
-func giveUp(tx *Tx, c *store.Conversation) {
+func unassignFromRemovedAgent(tx *Tx, c *store.Conversation) {
 	tx.subject = c.Handle
 	switch c.Status {
 	case store.StatusPending:
-		handOff(tx, c, store.ConversationHandedOff)
+		handOffFromBot(tx, c, store.ConversationHandedOff)
 	case store.StatusSnoozed:
-		give(tx, c, store.Assignment{SinceMs: tx.NowMs, Team: c.Assignment.Team},
+		setAssignment(tx, c, store.Assignment{SinceMs: tx.NowMs, Team: c.Assignment.Team},
 			store.Decision{Kind: store.DecidedUnassign, Trigger: store.ConversationUnassigned, Before: c.Assignment.Assignee}, store.ConversationUnassigned)
 	default:
 		team, _ := tx.Teams.Get(c.Assignment.Team)
-		leave(tx, c, team)
-		sendBack(tx, c, store.ConversationRequeued)
+		removeFromQueue(tx, c, team)
+		requeue(tx, c, store.ConversationRequeued)
 	}
 }

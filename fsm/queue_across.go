@@ -11,50 +11,50 @@ import (
 // earlier position that the same agent can take is served first: in another team's queue, or
 // reserved for the agent.
 
-// ordersAcross reports whether conversations are served in order across teams.
-func ordersAcross(s *store.State) bool { return s.Semantics >= 6 }
+// ordersAcrossTeams reports whether conversations are served in order across teams.
+func ordersAcrossTeams(s *store.State) bool { return s.Semantics >= 6 }
 
-// scarce reports whether an assignment in team can keep the agent from taking a conversation
+// hasSharedLimits reports whether an assignment in team can keep the agent from taking a conversation
 // elsewhere. If not, the order across teams does not matter.
-func scarce(s *store.State, team store.Team) bool {
-	return ordersAcross(s) && (!store.HasNoLimits(s) || team.Rotation.OfferMs > 0 || overridesAnywhere(s))
+func hasSharedLimits(s *store.State, team store.Team) bool {
+	return ordersAcrossTeams(s) && (!store.HasNoLimits(s) || team.Rotation.OfferMs > 0 || hasAnyQueuedOverride(s))
 }
 
-// serveFirst makes one assignment from the queues: c, for which ch is the choice in team, or a
+// serveEarliest makes one assignment from the queues: c, for which ch is the choice in team, or a
 // conversation that c must not overtake.
-func serveFirst(tx *Tx, team store.Team, c store.Conversation, ch choice, trigger store.Event) {
+func serveEarliest(tx *Tx, team store.Team, c store.Conversation, ch turnPick, trigger store.Event) {
 	for { // ends because each conversation precedes the last
-		earlier, found := aheadOf(tx, team, &c, store.AgentHandle(ch.Next.Agent))
+		earlier, found := firstQueuedAhead(tx, team, &c, store.AgentHandle(ch.Next.Agent))
 		if !found {
 			break
 		}
 		c = earlier
 		team, _ = tx.Teams.Get(c.Assignment.Team)
-		ch = choose(tx.State, team, &c)
+		ch = pickNext(tx.State, team, &c)
 	}
-	if colleagueFirst(tx, &c, store.AgentHandle(ch.Next.Agent)) {
+	if fireColleagueTimerFirst(tx, &c, store.AgentHandle(ch.Next.Agent)) {
 		return
 	}
-	if reserved, found := reservedAhead(tx, team, &c, store.AgentHandle(ch.Next.Agent)); found {
-		giveReserved(tx, &reserved, trigger)
+	if reserved, found := firstReservedAhead(tx, team, &c, store.AgentHandle(ch.Next.Agent)); found {
+		assignReservedInOrder(tx, &reserved, trigger)
 		return
 	}
-	if choreFirst(tx, c) || !team.Rotation.Excludes(c) && accountFirst(tx, team, c, trigger) ||
+	if applyPendingContactJobs(tx, c) || !team.Rotation.Excludes(c) && tryAccountOwnerForQueued(tx, team, c, trigger) ||
 		swapForHeldBack(tx, team, &c, store.AgentHandle(ch.Next.Agent), trigger) {
 		return
 	}
-	leave(tx, &c, team)
+	removeFromQueue(tx, &c, team)
 	if team.Rotation.Excludes(c) { // the tag was excluded after c was queued
-		exclude(tx, &c, trigger, store.ConversationAssigned, nil)
+		excludeFromRotation(tx, &c, trigger, store.ConversationAssigned, nil)
 		return
 	}
-	award(tx, &c, team, ch, decisionContext{trigger: trigger, event: store.ConversationAssigned})
+	assignTurn(tx, &c, team, ch, decisionContext{trigger: trigger, event: store.ConversationAssigned})
 }
 
-// aheadOf returns the first queued conversation that precedes c, which is in the team own, and that
+// firstQueuedAhead returns the first queued conversation that precedes c, which is in the team own, and that
 // the agent can take now.
-func aheadOf(tx *Tx, own store.Team, c *store.Conversation, agent store.AgentHandle) (earlier store.Conversation, found bool) {
-	if !ordersAcross(tx.State) {
+func firstQueuedAhead(tx *Tx, own store.Team, c *store.Conversation, agent store.AgentHandle) (earlier store.Conversation, found bool) {
+	if !ordersAcrossTeams(tx.State) {
 		return earlier, false
 	}
 	best := c.Place()
@@ -65,7 +65,7 @@ func aheadOf(tx *Tx, own store.Team, c *store.Conversation, agent store.AgentHan
 		}
 		team, _ := tx.Teams.Get(handle)
 		search, possible := searchEligible(tx.State, team, agent)
-		if !possible || handle != own.Handle && !scarce(tx.State, own) && !scarce(tx.State, team) {
+		if !possible || handle != own.Handle && !hasSharedLimits(tx.State, own) && !hasSharedLimits(tx.State, team) {
 			continue
 		}
 		search.without, search.before = tx.routing, best
@@ -76,45 +76,45 @@ func aheadOf(tx *Tx, own store.Team, c *store.Conversation, agent store.AgentHan
 	return earlier, found
 }
 
-// reservedAhead returns the first conversation that is reserved for the agent, that the agent can take
+// firstReservedAhead returns the first conversation that is reserved for the agent, that the agent can take
 // now, and that precedes c.
-func reservedAhead(tx *Tx, team store.Team, c *store.Conversation, agent store.AgentHandle) (store.Conversation, bool) {
-	if !scarce(tx.State, team) || tx.Conversations.Reserved.Len() == 0 {
+func firstReservedAhead(tx *Tx, team store.Team, c *store.Conversation, agent store.AgentHandle) (store.Conversation, bool) {
+	if !hasSharedLimits(tx.State, team) || tx.Conversations.Reserved.Len() == 0 {
 		return store.Conversation{}, false
 	}
 	for passed := (map[store.ReservationClass]store.QueueKey{}); ; {
 		r, found := nextReserved(tx, agent, passed)
-		if !found || !goesBefore(tx.State, &r, c) {
+		if !found || !isServedBefore(tx.State, &r, c) {
 			return r, false
 		}
-		if stands := r.Handle != tx.routing && !staleFor(tx.State, &r, agent); stands || tx.Semantics < queueOrderSince {
+		if stands := r.Handle != tx.routing && !isReservationObsoleteFor(tx.State, &r, agent); stands || tx.Semantics < queueOrderSince {
 			return r, stands
 		}
 		passed[store.ReservationClassOf(&r)] = r.Place()
 	}
 }
 
-// overtakes reports whether giving the arriving conversation c to the agent would overtake one in
+// wouldOvertake reports whether giving the arriving conversation c to the agent would overtake one in
 // another team's unserved queue. Other queues hold nothing that the agent can take.
-func overtakes(tx *Tx, team store.Team, c store.Conversation, agent store.AgentHandle) bool {
-	earlier, found := aheadOf(tx, team, &c, agent)
+func wouldOvertake(tx *Tx, team store.Team, c store.Conversation, agent store.AgentHandle) bool {
+	earlier, found := firstQueuedAhead(tx, team, &c, agent)
 	return found && earlier.Handle != c.Handle
 }
 
-// takesFreedSlot reports whether the arriving conversation c would take a slot that the current
+// wouldTakeFreedSlot reports whether the arriving conversation c would take a slot that the current
 // command has freed, before the queues are served. Only a policy override sees such a slot.
-func takesFreedSlot(tx *Tx, c *store.Conversation, agent store.AgentHandle) bool {
-	return ordersAcross(tx.State) && store.OverrideOf(c) != store.PolicyOverride{} && tx.Queues.Len() > 0 &&
-		slices.ContainsFunc(tx.vacant, func(v vacancy) bool { return v.Agent == agent })
+func wouldTakeFreedSlot(tx *Tx, c *store.Conversation, agent store.AgentHandle) bool {
+	return ordersAcrossTeams(tx.State) && store.OverrideOf(c) != store.PolicyOverride{} && tx.Queues.Len() > 0 &&
+		slices.ContainsFunc(tx.vacancies, func(v vacancy) bool { return v.Agent == agent })
 }
 
-// serveLater marks a team's queue, if it has one, to be served at the end of the entry.
-func serveLater(tx *Tx, team store.TeamHandle) { setUnserved(tx, team, true) }
+// serveQueueLater marks a team's queue, if it has one, to be served at the end of the entry.
+func serveQueueLater(tx *Tx, team store.TeamHandle) { setUnserved(tx, team, true) }
 
-// serveOnTimer is serveFor after a member's dwell time, rate window or drain interval has ended.
+// serveQueueAfterTimer is serveQueueForAgent after a member's dwell time, rate window or drain interval has ended.
 // It first applies the agent's timers that are also due in other teams, so that the first timer
 // to fire does not decide which team gets the agent's slots.
-func serveOnTimer(tx *Tx, own store.Team, handle store.AgentHandle, trigger store.Event) {
+func serveQueueAfterTimer(tx *Tx, own store.Team, handle store.AgentHandle, trigger store.Event) {
 	agent, _ := tx.Agents.Get(handle)
 	due := func(ms int64) bool { return ms != 0 && ms <= tx.NowMs }
 	teams := []store.Team{own}
@@ -124,7 +124,7 @@ func serveOnTimer(tx *Tx, own store.Team, handle store.AgentHandle, trigger stor
 			continue
 		}
 		team, _ := tx.Teams.Get(other)
-		if !scarce(tx.State, own) && !scarce(tx.State, team) || !waitsFor(tx.State, team, handle, 0) {
+		if !hasSharedLimits(tx.State, own) && !hasSharedLimits(tx.State, team) || !hasQueuedFor(tx.State, team, handle, 0) {
 			continue
 		}
 		if due(m.AllowanceMs) {
@@ -132,13 +132,13 @@ func serveOnTimer(tx *Tx, own store.Team, handle store.AgentHandle, trigger stor
 			m.Allowance, m.AllowanceMs = 1, 0
 			tx.Members.Put(m)
 		}
-		rejudge(tx, team, m, agent)
+		updateEligibility(tx, team, m, agent)
 		teams = append(teams, team)
 	}
 	for _, team := range teams {
-		serveFor(tx, team, handle, trigger)
+		serveQueueForAgent(tx, team, handle, trigger)
 	}
 	if len(teams) > 1 {
-		ownerReturns(tx, handle, trigger) // on behalf of the timers that were cancelled
+		serveReservations(tx, handle, trigger) // on behalf of the timers that were cancelled
 	}
 }

@@ -2,9 +2,9 @@ package fsm
 
 import "github.com/rondohq/rondo/fsm/store"
 
-// setAlert sets the queue's alert timer to fire when the oldest conversation has waited for the
+// setQueueAlert sets the queue's alert timer to fire when the oldest conversation has waited for the
 // team's alert_after_seconds.
-func setAlert(tx *Tx, q *store.Queue, team store.Team, oldestMs int64) {
+func setQueueAlert(tx *Tx, q *store.Queue, team store.Team, oldestMs int64) {
 	tx.Timers.Delete(store.Timer{DueMs: q.AlertMs, Kind: store.TimerAlert, Team: team.Handle})
 	q.AlertMs = 0
 	if team.Rotation.AlertAfterMs > 0 && !q.Alerted {
@@ -13,9 +13,9 @@ func setAlert(tx *Tx, q *store.Queue, team store.Team, oldestMs int64) {
 	}
 }
 
-// alert emits queue.alert, at most once until the queue empties. If the conversation that the
+// emitQueueAlert emits queue.alert, at most once until the queue empties. If the conversation that the
 // timer was set for has left, it sets the timer for the current oldest instead.
-func alert(tx *Tx, team store.Team) {
+func emitQueueAlert(tx *Tx, team store.Team) {
 	q, ok := tx.Queues.Get(team.Handle)
 	oldest, waiting := store.OldestIn(tx.Conversations, team.Handle)
 	if !ok || !waiting {
@@ -23,7 +23,7 @@ func alert(tx *Tx, team store.Team) {
 	}
 	q.AlertMs = 0
 	if oldest.Assignment.SinceMs+team.Rotation.AlertAfterMs > tx.NowMs {
-		setAlert(tx, &q, team, oldest.Assignment.SinceMs)
+		setQueueAlert(tx, &q, team, oldest.Assignment.SinceMs)
 	} else {
 		q.Alerted = true
 		tx.emit(store.Record{Event: store.QueueAlert, Team: team.Handle}, nil)

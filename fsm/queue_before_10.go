@@ -11,8 +11,8 @@ import (
 
 // How queues and reservations were served below feature level 10, for replaying those entries.
 
-// serveBefore10 is serveFor. It decides at the start which lines the agent can take.
-func serveBefore10(tx *Tx, team store.Team, agent store.AgentHandle, trigger store.Event) {
+// serveQueueBeforeLevel10 is serveQueueForAgent. It decides at the start which lines the agent can take.
+func serveQueueBeforeLevel10(tx *Tx, team store.Team, agent store.AgentHandle, trigger store.Event) {
 	q, waiting := tx.Queues.Get(team.Handle)
 	if !waiting {
 		return
@@ -21,13 +21,13 @@ func serveBefore10(tx *Tx, team store.Team, agent store.AgentHandle, trigger sto
 		serveLines(tx, team, trigger, map[store.QueueLine]bool{})
 		return
 	}
-	if team.Rotation.OfferMs > 0 && !q.Unserved && !overridesIn(tx.State, team.Handle) && serveSoon(tx, team, agent, trigger) {
+	if team.Rotation.OfferMs > 0 && !q.Unserved && !hasQueuedOverrides(tx.State, team.Handle) && serveOfferQueueFast(tx, team, agent, trigger) {
 		return
 	}
 	stuck, hers := map[store.QueueLine]bool{}, q.Unserved
 	for head := range store.HeadsOf(tx.Conversations.Lines, team.Handle) {
 		c, _ := tx.Conversations.Get(head.Handle)
-		if mayGet(tx.State, team, &c, agent) {
+		if isEligibleFor(tx.State, team, &c, agent) {
 			hers = true
 		} else if !q.Unserved {
 			stuck[head.QueueLine] = true
@@ -42,23 +42,23 @@ func serveBefore10(tx *Tx, team store.Team, agent store.AgentHandle, trigger sto
 // turn never makes a member eligible, so a stuck line stays stuck.
 func serveLines(tx *Tx, team store.Team, trigger store.Event, stuck map[store.QueueLine]bool) {
 	for {
-		c, ch, ok := nextUnlessStuck(tx, team, stuck)
-		if more := ok && !tx.step(); !ok || more {
+		c, ch, ok := nextInServableLine(tx, team, stuck)
+		if more := ok && !tx.takeStep(); !ok || more {
 			setUnserved(tx, team.Handle, more)
 			return
 		}
 		fired := tx.firedEarly
-		if serveFirst(tx, team, c, ch, trigger); tx.firedEarly != fired {
+		if serveEarliest(tx, team, c, ch, trigger); tx.firedEarly != fired {
 			clear(stuck) // unlike a turn, a timer can make a member eligible
 		}
 	}
 }
 
-// nextUnlessStuck returns the first conversation in serving order that has an eligible member, and that
+// nextInServableLine returns the first conversation in serving order that has an eligible member, and that
 // choice.
-func nextUnlessStuck(tx *Tx, team store.Team, stuck map[store.QueueLine]bool) (store.Conversation, choice, bool) {
-	if !tx.Members.AnyEligible(team.Handle) && !overridesIn(tx.State, team.Handle) {
-		return store.Conversation{}, choice{}, false
+func nextInServableLine(tx *Tx, team store.Team, stuck map[store.QueueLine]bool) (store.Conversation, turnPick, bool) {
+	if !tx.Members.AnyEligible(team.Handle) && !hasQueuedOverrides(tx.State, team.Handle) {
+		return store.Conversation{}, turnPick{}, false
 	}
 	heads := slices.SortedFunc(store.HeadsOf(tx.Conversations.Lines, team.Handle), func(a, b store.LineKey) int { return a.QueueKey.Compare(b.QueueKey) })
 	for _, head := range heads {
@@ -66,53 +66,53 @@ func nextUnlessStuck(tx *Tx, team store.Team, stuck map[store.QueueLine]bool) (s
 			continue
 		}
 		c, _ := tx.Conversations.Get(head.Handle)
-		if ch := chooseIfAny(tx.State, team, &c); ch.Found {
+		if ch := pickIfAnyEligible(tx.State, team, &c); ch.Found {
 			return c, ch, true
 		}
 		stuck[head.QueueLine] = true
 	}
-	return store.Conversation{}, choice{}, false
+	return store.Conversation{}, turnPick{}, false
 }
 
-// maxSoonLooks is how many queued conversations serveSoon examines.
-const maxSoonLooks = 32
+// maxFastPathScans is how many queued conversations serveOfferQueueFast examines.
+const maxFastPathScans = 32
 
-// serveSoon is a fast path of serveFor for teams that use offers, where each conversation may be
+// serveOfferQueueFast is a fast path of serveQueueForAgent for teams that use offers, where each conversation may be
 // in its own line because different agents declined it. The agent gets only one offer, usually
 // from the front of the queue, so there is no need to scan all lines. It reports whether it
 // served the agent and the agent is now ineligible.
-func serveSoon(tx *Tx, team store.Team, agent store.AgentHandle, trigger store.Event) bool {
-	looks := maxSoonLooks
+func serveOfferQueueFast(tx *Tx, team store.Team, agent store.AgentHandle, trigger store.Event) bool {
+	looks := maxFastPathScans
 	for at := range tx.Conversations.Queues.From(store.QueueKey{Team: team.Handle}) {
 		if looks--; at.Team != team.Handle || looks < 0 {
 			return false
 		}
 		c, _ := tx.Conversations.Get(at.Handle)
-		if !mayGet(tx.State, team, &c, agent) {
+		if !isEligibleFor(tx.State, team, &c, agent) {
 			continue
 		}
-		ch := choose(tx.State, team, &c)
-		if !ch.Found || store.AgentHandle(ch.Next.Agent) != agent || team.Rotation.Excludes(c) || !tx.step() {
+		ch := pickNext(tx.State, team, &c)
+		if !ch.Found || store.AgentHandle(ch.Next.Agent) != agent || team.Rotation.Excludes(c) || !tx.takeStep() {
 			return false
 		}
-		serveFirst(tx, team, c, ch, trigger)
+		serveEarliest(tx, team, c, ch, trigger)
 		m, _ := tx.Members.Of(team.Handle, agent)
 		return m.Verdict != rotation.Eligible
 	}
 	return false
 }
 
-// goesBeforeUpTo9 is goesBefore. A reserved conversation had no position, and was compared by the
+// isServedBeforeUpToLevel9 is isServedBefore. A reserved conversation had no position, and was compared by the
 // start of its wait.
-func goesBeforeUpTo9(a, b *store.Conversation) bool {
+func isServedBeforeUpToLevel9(a, b *store.Conversation) bool {
 	if a.Assignment.State == store.StateWaiting && b.Assignment.For == 0 {
-		return a.Place().Precedes(queuePlaceOf(b))
+		return a.Place().Precedes(queueKeyOf(b))
 	}
 	return cmp.Or(cmp.Compare(b.Priority, a.Priority), cmp.Compare(a.Assignment.SinceMs, b.Assignment.SinceMs), cmp.Compare(a.Handle, b.Handle)) < 0
 }
 
-// nextReservedUpTo5 is nextReserved, which ignored priorities.
-func nextReservedUpTo5(tx *Tx, agent store.AgentHandle, done map[store.ReservationClass]store.QueueKey) (store.Conversation, bool) {
+// nextReservedUpToLevel5 is nextReserved, which ignored priorities.
+func nextReservedUpToLevel5(tx *Tx, agent store.AgentHandle, done map[store.ReservationClass]store.QueueKey) (store.Conversation, bool) {
 	var next store.ConversationHandle
 	for at := (store.ReservationKey{Agent: agent}); ; at.Handle = math.MaxUint64 {
 		var ok bool
@@ -122,21 +122,21 @@ func nextReservedUpTo5(tx *Tx, agent store.AgentHandle, done map[store.Reservati
 		at.Handle = done[at.ReservationClass].Handle + 1
 		head, ok := tx.Conversations.Reserved.Next(at)
 		if ok && head.Agent == agent && head.ReservationClass == at.ReservationClass &&
-			(next == 0 || head.Handle < next) && reservationClassOpen(tx, agent, head.ReservationClass) {
+			(next == 0 || head.Handle < next) && canTakeReservationClass(tx, agent, head.ReservationClass) {
 			next = head.Handle
 		}
 	}
 }
 
-// placeReservations runs when the feature level reaches queueOrderSince. It gives each reserved
+// migrateReservationOrder runs when the feature level reaches queueOrderSince. It gives each reserved
 // conversation the position of the decision that reserved it. If that event has been deleted, the
 // conversation is older than any that has one.
-func placeReservations(tx *Tx) {
+func migrateReservationOrder(tx *Tx) {
 	for _, key := range slices.Collect(tx.Conversations.Reserved.From(store.ReservationKey{})) {
 		c, _ := tx.Conversations.Get(key.Handle)
 		decided, _ := tx.Records.At(c.Decided)
 		c.Assignment.QueueSeq = max(decided.Seq, 1)
-		c.Assignment = reserve(tx, &c, c.Assignment)
+		c.Assignment = reservedAssignment(tx, &c, c.Assignment)
 		tx.Conversations.Put(c)
 	}
 }

@@ -16,33 +16,33 @@ import (
 // automatic assignment takes a slot that an earlier conversation is about to get.
 const queueOrderSince = 10
 
-// queuePlaceOf returns the position of c in queue order. One that is not waiting yet is the last of its
+// queueKeyOf returns the position of c in queue order. One that is not waiting yet is the last of its
 // priority.
-func queuePlaceOf(c *store.Conversation) store.QueueKey {
+func queueKeyOf(c *store.Conversation) store.QueueKey {
 	arrival := store.Conversation{Handle: c.Handle, Priority: c.Priority}
 	arrival.Assignment.QueueSeq = cmp.Or(c.Assignment.QueueSeq, math.MaxUint64)
 	return arrival.Place()
 }
 
-// goesBefore reports whether the queued or reserved conversation a is served before b.
-func goesBefore(s *store.State, a, b *store.Conversation) bool {
+// isServedBefore reports whether the queued or reserved conversation a is served before b.
+func isServedBefore(s *store.State, a, b *store.Conversation) bool {
 	if s.Semantics < queueOrderSince {
-		return goesBeforeUpTo9(a, b)
+		return isServedBeforeUpToLevel9(a, b)
 	}
-	return a.Place().Precedes(queuePlaceOf(b))
+	return a.Place().Precedes(queueKeyOf(b))
 }
 
-// joiningSeq returns the QueueSeq of a conversation that joins a queue and was not in one.
-func joiningSeq(tx *Tx, was store.Assignment) uint64 {
+// queueSeqOnJoin returns the QueueSeq of a conversation that joins a queue and was not in one.
+func queueSeqOnJoin(tx *Tx, was store.Assignment) uint64 {
 	if was.For != 0 && was.QueueSeq != 0 {
 		return was.QueueSeq
 	}
 	return tx.Seq
 }
 
-// transferredTo returns the assignment with which a conversation joins the queue of another team.
-func transferredTo(tx *Tx, was store.Assignment, team store.TeamHandle) store.Assignment {
-	at := store.Assignment{SinceMs: tx.NowMs, Team: team, Assignee: was.Assignee, QueueSeq: joiningSeq(tx, was),
+// assignmentAfterTransfer returns the assignment with which a conversation joins the queue of another team.
+func assignmentAfterTransfer(tx *Tx, was store.Assignment, team store.TeamHandle) store.Assignment {
+	at := store.Assignment{SinceMs: tx.NowMs, Team: team, Assignee: was.Assignee, QueueSeq: queueSeqOnJoin(tx, was),
 		Progress: store.Progress{Chain: team, StepMs: tx.NowMs}}
 	if was.Queued() {
 		at.SinceMs, at.QueueSeq = was.SinceMs, was.QueueSeq
@@ -50,8 +50,8 @@ func transferredTo(tx *Tx, was store.Assignment, team store.TeamHandle) store.As
 	return at
 }
 
-// reserve completes next, which reserves c for an agent.
-func reserve(tx *Tx, c *store.Conversation, next store.Assignment) store.Assignment {
+// reservedAssignment completes next, which reserves c for an agent.
+func reservedAssignment(tx *Tx, c *store.Conversation, next store.Assignment) store.Assignment {
 	if tx.Semantics >= queueOrderSince && c.Status == store.StatusOpen {
 		next.QueueSeq = cmp.Or(next.QueueSeq, c.Assignment.QueueSeq, tx.Seq)
 		next.Company = companyFor(tx.State, c, next.Cause)

@@ -114,7 +114,7 @@ func (m *orderModel) command() Command {
 		}
 		return open
 	case roll < 60:
-		held, _ := nextOfAgent(m.state.Conversations, m.agent(m.IntN(orderAgents)), 0)
+		held, _ := nextUnclosedOfAgent(m.state.Conversations, m.agent(m.IntN(orderAgents)), 0)
 		return CloseConversation{cmp.Or(held.ID, id)}
 	case roll < 70:
 		return PutPresence{Agent: m.anyAgent(), Status: drawOne(m, "available", "available", "away")}
@@ -122,7 +122,7 @@ func (m *orderModel) command() Command {
 	return drawOne[Command](m, TransferConversation{Conversation: id, Team: m.anyTeam()}, TransferConversation{Conversation: id, Team: m.anyTeam(), Reassign: true},
 		SnoozeConversation{Conversation: id, Until: time.UnixMilli(m.nowMs + 20_000).UTC().Format(time.RFC3339)}, ReopenConversation{id},
 		RequeueConversation{Conversation: id}, PutPriority{Conversation: id, Priority: new(drawOne[uint8](m, 0, 7))}, EndWrapUp{m.anyAgent()},
-		PutContactOwner{Contact: m.anyContact(), Agent: m.anyAgent(), Conversations: noneOfThem}, DeleteContactOwner{Contact: m.anyContact()},
+		PutContactOwner{Contact: m.anyContact(), Agent: m.anyAgent(), Conversations: moveNoConversations}, DeleteContactOwner{Contact: m.anyContact()},
 		PutAccount{ID: "firm", Domains: []string{fmt.Sprintf("firm%d.example", m.IntN(8))}, Owner: drawOne(m, "", m.anyAgent())}, m.agentWithLimit(m.IntN(orderAgents)))
 }
 
@@ -222,7 +222,7 @@ func (m *orderModel) checkAssignment(before *store.State, rec store.Record) {
 // couldTake reports whether only the slot that c has keeps the agent from taking w.
 func (m *orderModel) couldTake(agent store.Agent, w, c store.Conversation) bool {
 	_, member := m.state.Members.Of(w.Assignment.Team, agent.Handle)
-	wanted := w.Assignment.For == agent.Handle && !staleFor(m.state, &w, agent.Handle) || w.Assignment.For == 0 && member && w.Requires.MetBy(agent)
+	wanted := w.Assignment.For == agent.Handle && !isReservationObsoleteFor(m.state, &w, agent.Handle) || w.Assignment.For == 0 && member && w.Requires.MetBy(agent)
 	return wanted && agent.Presence.Status == rotation.StatusAvailable && !m.hasRoom(agent, w, 0) && m.hasRoom(agent, w, c.Handle)
 }
 
@@ -300,7 +300,7 @@ func TestLineSearchAgreesWithScan(t *testing.T) {
 		l.apply(l.item([]Command{PutPriority{id, new(uint8(random.IntN(3)))}, CloseConversation{id},
 			OpenConversation{ID: id + "+", Inbox: "i", Contact: "p", Requires: new(l.conversation(id).Requires)}}[i%3]))
 		agent, without := l.agent(2+i%6), l.conversation(store.ConversationID(fmt.Sprint("q", random.IntN(300)))).Handle
-		takes := func(c *store.Conversation, agent store.AgentHandle) bool { return demandOf(l.state, c).allows(agent) }
+		takes := func(c *store.Conversation, agent store.AgentHandle) bool { return criteriaOf(l.state, c).allows(agent) }
 		var got, want []store.ConversationID
 		seen := map[store.QueueLine]bool{}
 		for c := range l.state.Conversations.Queue(team.Handle) {
@@ -308,7 +308,7 @@ func TestLineSearchAgreesWithScan(t *testing.T) {
 				want, seen[line] = append(want, c.ID), true
 			}
 		}
-		lineSearch{team: team.Handle, agent: agent, without: without, takes: takes}.each(l.state, func(c *store.Conversation) bool {
+		lineSearch{team: team.Handle, agent: agent, without: without, canTake: takes}.forEachHead(l.state, func(c *store.Conversation) bool {
 			got = append(got, c.ID)
 			return true
 		})

@@ -6,9 +6,9 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// noteServed records the time if rec assigns a conversation out of a queue that is still not
+// recordServeRate records the time if rec assigns a conversation out of a queue that is still not
 // empty.
-func noteServed(tx *Tx, rec *store.Record) {
+func recordServeRate(tx *Tx, rec *store.Record) {
 	d := rec.Decision
 	if d == nil || d.Assignee == 0 || d.Former == nil || d.Former.State != store.StateWaiting || tx.Semantics < serviceLevelsSince {
 		return

@@ -19,17 +19,17 @@ type lineSearch struct {
 	without store.ConversationHandle // treated as not queued
 	before  store.QueueKey           // the search ends here; zero: at the end of the queue
 
-	// takes reports whether an agent can take c. Invariant: it is false if the agent does not meet
+	// canTake reports whether an agent can take c. Invariant: it is false if the agent does not meet
 	// c's requirement, and no requirement or offer turns it from false to true.
-	takes func(c *store.Conversation, agent store.AgentHandle) bool
+	canTake func(c *store.Conversation, agent store.AgentHandle) bool
 }
 
 // unfilteredHeads is how many heads a search reads before it is worth building a lineFilter.
 const unfilteredHeads = 4
 
-// each calls do with the heads that the agent can take, in queue order, until do returns false. For
+// forEachHead calls do with the heads that the agent can take, in queue order, until do returns false. For
 // any member, it may also pass heads that no member can take.
-func (q lineSearch) each(s *store.State, do func(*store.Conversation) bool) {
+func (q lineSearch) forEachHead(s *store.State, do func(*store.Conversation) bool) {
 	filter, read := lineFilter{lineSearch: q}, 0
 	s.Conversations.EachHead(q.team, q.without, func(head store.LineHead) bool {
 		if q.before.Handle != 0 && !head.Precedes(q.before) {
@@ -39,13 +39,13 @@ func (q lineSearch) each(s *store.State, do func(*store.Conversation) bool) {
 			return true
 		}
 		c := s.Conversations.Find(head.Handle)
-		return q.agent != 0 && !q.takes(c, q.agent) || do(c)
+		return q.agent != 0 && !q.canTake(c, q.agent) || do(c)
 	})
 }
 
 // first returns the first head that each would pass on.
 func (q lineSearch) first(s *store.State) (first store.Conversation, found bool) {
-	q.each(s, func(c *store.Conversation) bool {
+	q.forEachHead(s, func(c *store.Conversation) bool {
 		first, found = *c, true
 		return false
 	})
@@ -60,7 +60,7 @@ func (q lineSearch) agents(s *store.State) iter.Seq[store.AgentHandle] {
 			return
 		}
 		ring := s.Members.Ring(q.team)
-		if overridesIn(s, q.team) {
+		if hasQueuedOverrides(s, q.team) {
 			ring.After(rotation.Key{})(func(seat rotation.Seat) bool { return yield(store.AgentHandle(seat.Agent)) })
 			return
 		}
@@ -72,26 +72,26 @@ func (q lineSearch) agents(s *store.State) iter.Seq[store.AgentHandle] {
 // which agents could take it.
 type lineFilter struct {
 	lineSearch
-	byKind map[store.LineKind][]store.AbilitySet
-	kind   store.LineKind     // of the previous head
-	takers []store.AbilitySet // byKind[kind]
+	byKind    map[store.LineKind][]store.AbilitySet
+	kind      store.LineKind     // of the previous head
+	abilities []store.AbilitySet // byKind[kind]
 }
 
 func (f *lineFilter) admits(s *store.State, head *store.LineHead) bool {
 	if f.byKind == nil || head.Kind != f.kind {
-		f.kind, f.takers = head.Kind, f.takersOf(s, head.Kind)
+		f.kind, f.abilities = head.Kind, f.abilitiesFor(s, head.Kind)
 	}
-	return slices.ContainsFunc(f.takers, func(a store.AbilitySet) bool { return a.MayMeet(head) })
+	return slices.ContainsFunc(f.abilities, func(a store.AbilitySet) bool { return a.MayMeet(head) })
 }
 
-func (f *lineFilter) takersOf(s *store.State, kind store.LineKind) []store.AbilitySet {
+func (f *lineFilter) abilitiesFor(s *store.State, kind store.LineKind) []store.AbilitySet {
 	takers, known := f.byKind[kind]
 	if known {
 		return takers
 	}
 	sample := kind.Sample(f.team)
 	for agent := range f.agents(s) {
-		if f.takes(sample, agent) {
+		if f.canTake(sample, agent) {
 			takers = append(takers, store.AbilitySetOf(s.Agents.Find(agent)))
 		}
 	}
@@ -109,10 +109,10 @@ func searchEligible(s *store.State, team store.Team, agent store.AgentHandle) (l
 		m, member := s.Members.Of(team.Handle, agent)
 		return member && m.Verdict == rotation.Eligible
 	}
-	if team.ByHand || !overridesIn(s, team.Handle) && (agent != 0 && !eligible(agent) || !s.Members.AnyEligible(team.Handle)) {
+	if team.ByHand || !hasQueuedOverrides(s, team.Handle) && (agent != 0 && !eligible(agent) || !s.Members.AnyEligible(team.Handle)) {
 		return lineSearch{}, false
 	}
-	return lineSearch{team: team.Handle, agent: agent, takes: func(c *store.Conversation, agent store.AgentHandle) bool {
-		return (store.OverrideOf(c) != store.PolicyOverride{} || eligible(agent)) && mayGet(s, team, c, agent)
+	return lineSearch{team: team.Handle, agent: agent, canTake: func(c *store.Conversation, agent store.AgentHandle) bool {
+		return (store.OverrideOf(c) != store.PolicyOverride{} || eligible(agent)) && isEligibleFor(s, team, c, agent)
 	}}, true
 }

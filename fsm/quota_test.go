@@ -102,7 +102,7 @@ func TestPeriodSpans(t *testing.T) {
 		{setBackAfterMidnight, store.PeriodDay, "2027-11-06 23:30", "2027-11-06 23:00", "2027-11-08 00:00"},
 	} {
 		if from, until := test.zone.Span(test.period, utcMs(test.at)); from != utcMs(test.from) || until != utcMs(test.until) {
-			t.Errorf("the %s of %s is %s to %s, want %s to %s", test.period, test.at, clockTime(from), clockTime(until), test.from, test.until)
+			t.Errorf("the %s of %s is %s to %s, want %s to %s", test.period, test.at, formatTime(from), formatTime(until), test.from, test.until)
 		}
 	}
 }

@@ -7,7 +7,7 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-func givenAlso(g store.AssignmentTimes, ms int64) store.AssignmentTimes {
+func withAssignmentTime(g store.AssignmentTimes, ms int64) store.AssignmentTimes {
 	return store.AssignmentTimes(binary.BigEndian.AppendUint64([]byte(g), uint64(ms)))
 }
 
@@ -32,8 +32,8 @@ func resetRateTimer(tx *Tx, row *store.Member, team store.Team) {
 	}
 }
 
-// charge counts an automatic assignment against a member's rate limit.
-func charge(tx *Tx, handle store.TeamHandle, to store.AgentHandle) {
+// chargeRateLimit counts an automatic assignment against a member's rate limit.
+func chargeRateLimit(tx *Tx, handle store.TeamHandle, to store.AgentHandle) {
 	if tx.Teams.Limited.Len() == 0 {
 		return
 	}
@@ -43,34 +43,34 @@ func charge(tx *Tx, handle store.TeamHandle, to store.AgentHandle) {
 	if !member || limit == 0 {
 		return
 	}
-	m.Given = givenAlso(m.Charged(tx.State, team), tx.NowMs)
+	m.Given = withAssignmentTime(m.Charged(tx.State, team), tx.NowMs)
 	tx.Members.Put(m)
 	if len(m.Given)/store.GivenBytes >= int(limit) {
 		agent, _ := tx.Agents.Get(to)
-		rejudge(tx, team, m, agent)
+		updateEligibility(tx, team, m, agent)
 	}
 }
 
-// uncharge returns the rate allowance that a refunded decision used.
-func uncharge(tx *Tx, rec store.Record) {
+// refundRateLimit returns the rate allowance that a refunded decision used.
+func refundRateLimit(tx *Tx, rec store.Record) {
 	d := rec.Decision
 	if tx.Semantics < 6 || d.Assignee == d.Before {
 		return
 	}
-	takeFromTotal(tx, rec)
+	subtractFromTotal(tx, rec)
 	m, _ := tx.Members.Of(rec.Team, d.Assignee)
 	for i := range len(m.Given) / store.GivenBytes {
 		if store.GivenAt(m.Given, i) == rec.TimeMs {
 			m.Given = m.Given[:i*store.GivenBytes] + m.Given[(i+1)*store.GivenBytes:]
 			tx.Members.Put(m)
-			tx.vacant = append(tx.vacant, vacancy{store.LoadKey{Agent: m.Agent, Team: m.Team}, store.TurnRefunded})
+			tx.vacancies = append(tx.vacancies, vacancy{store.LoadKey{Agent: m.Agent, Team: m.Team}, store.TurnRefunded})
 			return
 		}
 	}
 }
 
-// windowPassed re-evaluates a member after an assignment has left the rate window.
-func windowPassed(tx *Tx, team store.Team, handle store.AgentHandle) {
+// handleRateWindowEnd re-evaluates a member after an assignment has left the rate window.
+func handleRateWindowEnd(tx *Tx, team store.Team, handle store.AgentHandle) {
 	m, ok := tx.Members.Of(team.Handle, handle)
 	if !ok {
 		return
@@ -80,10 +80,10 @@ func windowPassed(tx *Tx, team store.Team, handle store.AgentHandle) {
 		return
 	}
 	agent, _ := tx.Agents.Get(handle)
-	if rejudge(tx, team, m, agent) {
-		serveOnTimer(tx, team, handle, store.WindowPassed)
+	if updateEligibility(tx, team, m, agent) {
+		serveQueueAfterTimer(tx, team, handle, store.WindowPassed)
 	}
-	ownerReturns(tx, handle, store.WindowPassed)
+	serveReservations(tx, handle, store.WindowPassed)
 }
 
 // renewQuotas lifts all limits that have ended in a team, and in the teams that compete for the same
@@ -101,7 +101,7 @@ func renewQuotas(tx *Tx, own store.Team) {
 			agent, _ := tx.Agents.Get(m.Agent)
 			resetRateTimer(tx, &m, team)
 			tx.Members.Put(m)
-			rejudge(tx, team, m, agent)
+			updateEligibility(tx, team, m, agent)
 			agents = append(agents, m.Agent)
 			for handle := range tx.Members.TeamsOf(m.Agent) {
 				if other, _ := tx.Members.Of(handle, m.Agent); due(other) && !slices.Contains(teams, handle) {
@@ -112,9 +112,9 @@ func renewQuotas(tx *Tx, own store.Team) {
 	}
 	for _, handle := range teams {
 		team, _ := tx.Teams.Get(handle)
-		serve(tx, team, store.WindowPassed)
+		serveQueue(tx, team, store.WindowPassed)
 	}
 	for _, agent := range agents {
-		ownerReturns(tx, agent, store.WindowPassed)
+		serveReservations(tx, agent, store.WindowPassed)
 	}
 }

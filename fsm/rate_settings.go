@@ -47,17 +47,17 @@ func (r *RateSettings) check(c *store.Checker) {
 }
 
 // checkAtLeastOne checks that n is from 1 to most. It reports 0 as a missing field.
-func checkAtLeastOne(c *store.Checker, pointer string, n, most uint32) {
+func checkAtLeastOne(c *store.Checker, pointer string, n, limit uint32) {
 	switch {
 	case n == 0:
-		c.Add(pointer, "required", "a value from 1 to %d is required; omit rate for no rate limit", most)
-	case n > most:
-		c.Add(pointer, "out_of_range", "%d is out of range; it must be from 1 to %d", n, most)
+		c.Add(pointer, "required", "a value from 1 to %d is required; omit rate for no rate limit", limit)
+	case n > limit:
+		c.Add(pointer, "out_of_range", "%d is out of range; it must be from 1 to %d", n, limit)
 	}
 }
 
-// plain returns the settings with LongWindow derived from the window.
-func (r *RateSettings) plain() *RateSettings {
+// withoutDefaults returns the settings with LongWindow derived from the window.
+func (r *RateSettings) withoutDefaults() *RateSettings {
 	if r == nil {
 		return nil
 	}

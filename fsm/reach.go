@@ -6,12 +6,12 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// A reach checks the rows that one command touches against the caller's scope and the inboxes'
+// A scopeChecker checks the rows that one command touches against the caller's scope and the inboxes'
 // access lists.
 //
 // Invariant: a scoped token's command passes only if it touches at least one row within the scope
 // and none outside. A command that this file does not know is therefore rejected.
-type reach struct {
+type scopeChecker struct {
 	state *store.State
 	by    Caller
 
@@ -19,154 +19,154 @@ type reach struct {
 	hidden          *store.Rejection // set if an access list denies a row
 }
 
-// outOfReach returns why a caller may not touch the rows of a command, or nil.
-func outOfReach(s *store.State, by Caller, c Command) *store.Rejection {
+// rejectOutOfScope returns why a caller may not touch the rows of a command, or nil.
+func rejectOutOfScope(s *store.State, by Caller, c Command) *store.Rejection {
 	if !by.token.Scoped() && (by.Agent.Handle == 0 || store.SeesAllInboxes(s, by.Agent)) {
 		return nil
 	}
-	r := &reach{state: s, by: by}
+	r := &scopeChecker{state: s, by: by}
 	leading := true
-	eachNamed(c, func(id any) {
+	forEachStringField(c, func(id any) {
 		if agent, ok := id.(store.AgentID); ok && leading { // in a later field an agent is only a value, such as the assignee
-			r.agent(agent)
+			r.checkAgent(agent)
 		}
 		leading = false
-		r.named(id)
+		r.checkID(id)
 	})
-	r.implied(c)
-	r.affected(c)
+	r.checkImpliedRows(c)
+	r.checkAffectedConversations(c)
 	if by.token.Scoped() && (r.outside || !r.inside) {
-		return outOfScope(by)
+		return outOfScopeRejection(by)
 	}
 	return r.hidden
 }
 
-func outOfScope(by Caller) *store.Rejection {
+func outOfScopeRejection(by Caller) *store.Rejection {
 	return store.Reject(store.NotPermitted, "token %q is scoped to specific inboxes or teams, and this request is outside its scope; ask an admin", by.token.ID)
 }
 
-// found notes whether a row is within the scope.
-func (r *reach) found(within bool) {
+// recordScope notes whether a row is within the scope.
+func (r *scopeChecker) recordScope(within bool) {
 	r.inside, r.outside = r.inside || within, r.outside || !within
 }
 
-// named checks the stored row that an id refers to, which is the row that a PUT would replace.
-func (r *reach) named(id any) {
+// checkID checks the stored row that an id refers to, which is the row that a PUT would replace.
+func (r *scopeChecker) checkID(id any) {
 	s, scope := r.state, r.by.token.TokenScope
 	switch id := id.(type) {
 	case store.ConversationID:
-		if row, ok := EverConversationByID(s, id); ok && !r.conversation(row) {
+		if row, ok := EverConversationByID(s, id); ok && !r.checkConversation(row) {
 			r.hidden = store.Reject(store.NotFound, "there is no conversation %q", id)
 		}
 	case store.InboxID:
 		if row, ok := s.Inboxes.ByID(id); ok {
-			r.found(scope.HasInbox(row))
+			r.recordScope(scope.HasInbox(row))
 			if !r.by.onAccessList(s, row) {
 				r.hidden = store.Reject(store.NoAccess, "you are not on the access list of inbox %q; ask an admin to add you", id)
 			}
 		}
 	case store.TeamID:
 		if row, ok := s.Teams.ByID(id); ok && len(scope.Teams) > 0 {
-			r.found(slices.Contains(scope.Teams, row.Handle))
+			r.recordScope(slices.Contains(scope.Teams, row.Handle))
 		}
 	case store.ConnectorID:
 		if row, ok := s.Connectors.ByID(id); ok {
-			r.found(r.by.SeesConnector(s, row))
+			r.recordScope(r.by.SeesConnector(s, row))
 		}
 	case store.WebhookID:
 		if row, ok := s.Webhooks.ByID(id); ok {
-			r.found(scope.Has(row.Inbox, row.Team))
+			r.recordScope(scope.Has(row.Inbox, row.Team))
 		}
 	case store.ViewID:
 		if row, ok := s.Views.ByID(id); ok {
-			r.found(row.Owner != 0 && row.Owner == r.by.Agent.Handle || slices.Contains(scope.Teams, row.Team))
+			r.recordScope(row.Owner != 0 && row.Owner == r.by.Agent.Handle || slices.Contains(scope.Teams, row.Team))
 		}
 	case store.RuleID:
 		if row, ok := s.Rules.ByID(id); ok {
-			r.rule(&row.Draft)
-			r.rule(row.Live)
+			r.checkRule(&row.Draft)
+			r.checkRule(row.Live)
 		}
 	}
 }
 
-// conversation checks a conversation against the scope, and reports whether the caller sees it.
-func (r *reach) conversation(row store.Conversation) bool {
-	r.found(r.by.token.Has(row.Inbox, row.Assignment.Team))
+// checkConversation checks a conversation against the scope, and reports whether the caller sees it.
+func (r *scopeChecker) checkConversation(row store.Conversation) bool {
+	r.recordScope(r.by.token.Has(row.Inbox, row.Assignment.Team))
 	return r.by.SeesConversation(r.state, row)
 }
 
-func (r *reach) agent(id store.AgentID) {
+func (r *scopeChecker) checkAgent(id store.AgentID) {
 	row, _ := r.state.Agents.ByID(id)
-	r.found(r.by.reachesAgent(r.state, row.Handle))
+	r.recordScope(r.by.hasAgentInScope(r.state, row.Handle))
 }
 
-// implied checks the rows that a command refers to by other means than a top-level id.
-func (r *reach) implied(c Command) {
+// checkImpliedRows checks the rows that a command refers to by other means than a top-level id.
+func (r *scopeChecker) checkImpliedRows(c Command) {
 	s := r.state
 	switch c := c.(type) {
 	case UndoDecision:
-		r.decision(c.Decision)
+		r.checkDecision(c.Decision)
 	case RefundDecision:
-		r.decision(c.Decision)
+		r.checkDecision(c.Decision)
 	case AcceptOffer:
-		r.offer(c.Offer)
+		r.checkOffer(c.Offer)
 	case DeclineOffer:
-		r.offer(c.Offer)
+		r.checkOffer(c.Offer)
 	case EndRun:
 		run, _ := s.Runs.Get(c.Run)
-		if row, ok := s.Conversations.Get(run.Conversation); ok && !r.conversation(row) {
+		if row, ok := s.Conversations.Get(run.Conversation); ok && !r.checkConversation(row) {
 			r.hidden = store.Reject(store.NotFound, "there is no %s %q", "run", c.Run.String())
 		}
 	case RenewPresence:
 		for _, id := range c.Agents {
-			r.agent(id)
+			r.checkAgent(id)
 		}
 	case OpenConversation:
 		if c.RepliesTo != nil {
-			r.named(c.RepliesTo.Inbox)
-			r.named(c.RepliesTo.Team)
+			r.checkID(c.RepliesTo.Inbox)
+			r.checkID(c.RepliesTo.Team)
 		}
 	case PutInbox:
 		if _, exists := s.Inboxes.ByID(c.ID); exists {
-			r.named(c.Assignment.Team)
+			r.checkID(c.Assignment.Team)
 		}
 	case PutConnector:
 		for _, id := range c.Mapped {
-			r.named(id)
+			r.checkID(id)
 		}
 	case PutWebhook:
 		inbox, _ := s.Inboxes.ByID(c.Inbox)
 		team, _ := s.Teams.ByID(c.Team)
-		r.found(r.by.token.Has(inbox.Handle, team.Handle))
+		r.recordScope(r.by.token.Has(inbox.Handle, team.Handle))
 	case PutView:
-		r.found(c.Owner != "" && c.Owner == r.by.Agent.ID || c.Team != "" && len(r.by.token.Teams) > 0)
+		r.recordScope(c.Owner != "" && c.Owner == r.by.Agent.ID || c.Team != "" && len(r.by.token.Teams) > 0)
 	case PutRule:
-		r.rule(&c.RuleBody)
+		r.checkRule(&c.RuleBody)
 	case RollBackRule:
-		r.rule(draftAt(s, c.ID, c.Revision))
+		r.checkRule(draftAt(s, c.ID, c.Revision))
 	}
 }
 
-func (r *reach) decision(text string) {
+func (r *scopeChecker) checkDecision(text string) {
 	id, _ := store.ParseRecordID(text)
-	if rec, ok := r.state.Records.ByID(id); ok && rec.Decision != nil && !r.conversation(conversationOf(r.state, rec)) {
+	if rec, ok := r.state.Records.ByID(id); ok && rec.Decision != nil && !r.checkConversation(conversationOf(r.state, rec)) {
 		r.hidden = store.Reject(store.NotFound, "there is no decision %q", text)
 	}
 }
 
-func (r *reach) offer(handle store.OfferHandle) {
+func (r *scopeChecker) checkOffer(handle store.OfferHandle) {
 	offer, _ := r.state.Offers.Get(handle)
-	if row, ok := store.EverConversation(r.state, offer.Conversation); ok && !r.conversation(row) {
+	if row, ok := store.EverConversation(r.state, offer.Conversation); ok && !r.checkConversation(row) {
 		r.hidden = store.Reject(store.NotFound, "there is no %s %q", "offer", handle.String())
 	}
 }
 
-// affected checks the conversations that a command changes without referring to them.
-func (r *reach) affected(c Command) {
+// checkAffectedConversations checks the conversations that a command changes without referring to them.
+func (r *scopeChecker) checkAffectedConversations(c Command) {
 	s, seen := r.state, true
 	switch c := c.(type) {
 	case ReceiveMessage:
-		seen = r.by.role == store.RoleConnector || r.by.role == store.RoleIntegration || seesThread(s, r.by, c) // a customer's message must never be lost
+		seen = r.by.role == store.RoleConnector || r.by.role == store.RoleIntegration || seesMessageTargets(s, r.by, c) // a customer's message must never be lost
 	case ReleaseAgent:
 		agent, _ := s.Agents.ByID(c.Agent)
 		for row := range store.OpenConversationsOf(s, agent.Handle) {
@@ -178,7 +178,7 @@ func (r *reach) affected(c Command) {
 		seen = mayChangeOwner(s, r.by, c.Contact, c.Agent, c.Conversations)
 	case AssignContact:
 		contact, _ := s.Contacts.ByID(c.Contact)
-		seen = seesLiveOf(s, r.by, contact.Handle)
+		seen = seesUnclosedConversationsOf(s, r.by, contact.Handle)
 	case DeleteContactOwner:
 		seen = mayChangeOwner(s, r.by, c.Contact, "", c.Conversations)
 	case MergeContacts:
@@ -194,8 +194,8 @@ func (r *reach) affected(c Command) {
 	}
 }
 
-// seesThread reports whether the caller sees each conversation that a message could be added to.
-func seesThread(s *store.State, by Caller, m ReceiveMessage) bool {
+// seesMessageTargets reports whether the caller sees each conversation that a message could be added to.
+func seesMessageTargets(s *store.State, by Caller, m ReceiveMessage) bool {
 	inbox, ok := s.Inboxes.ByID(m.Inbox)
 	customer := m.From
 	if m.To != nil {
@@ -211,11 +211,11 @@ func seesThread(s *store.State, by Caller, m ReceiveMessage) bool {
 // mayChangeOwner reports whether the caller sees each conversation that would follow a contact's new owner.
 func mayChangeOwner(s *store.State, by Caller, id store.ContactID, owner store.AgentID, conversations string) bool {
 	contact, ok := s.Contacts.ByID(id)
-	return !ok || conversations == "none" || s.Agents.IDOf(contact.Owner) == owner || seesLiveOf(s, by, contact.Handle)
+	return !ok || conversations == "none" || s.Agents.IDOf(contact.Owner) == owner || seesUnclosedConversationsOf(s, by, contact.Handle)
 }
 
-// seesLiveOf reports whether the caller sees every conversation of a contact that is not closed.
-func seesLiveOf(s *store.State, by Caller, contact store.ContactHandle) bool {
+// seesUnclosedConversationsOf reports whether the caller sees every conversation of a contact that is not closed.
+func seesUnclosedConversationsOf(s *store.State, by Caller, contact store.ContactHandle) bool {
 	for key := range s.Conversations.Live.From(store.ContactInboxKey{Contact: contact}) {
 		if key.Contact != contact {
 			break

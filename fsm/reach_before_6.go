@@ -16,7 +16,7 @@ func checkTokenScope(t store.Token, s *store.State, c Command) *store.Rejection 
 		return nil
 	}
 	within, named := true, false
-	eachNamed(c, func(id any) {
+	forEachStringField(c, func(id any) {
 		switch id := id.(type) {
 		case store.ConversationID:
 			if row, ok := EverConversationByID(s, id); ok {
@@ -41,9 +41,9 @@ func checkTokenScope(t store.Token, s *store.State, c Command) *store.Rejection 
 	return store.Reject(store.NotPermitted, "token %q is scoped to specific inboxes or teams, and this request is outside its scope; ask an admin", t.ID)
 }
 
-// hides rejects, as not found, a command on a conversation that the agent may not see.
-func hides(s *store.State, by store.Agent, c Command) (r *store.Rejection) {
-	eachNamed(c, func(id any) {
+// rejectHiddenConversation rejects, as not found, a command on a conversation that the agent may not see.
+func rejectHiddenConversation(s *store.State, by store.Agent, c Command) (r *store.Rejection) {
+	forEachStringField(c, func(id any) {
 		if id, ok := id.(store.ConversationID); ok {
 			if row, known := EverConversationByID(s, id); known && !store.Sees(s, by, row) {
 				r = store.Reject(store.NotFound, "there is no conversation %q", id)
@@ -53,16 +53,16 @@ func hides(s *store.State, by store.Agent, c Command) (r *store.Rejection) {
 	return r
 }
 
-// permitBefore6 authorises a command that was sent with a token.
-func permitBefore6(tx *Tx, token store.Token, c Command) error {
-	right := rightOf(c)
+// authorizeBeforeLevel6 authorises a command that was sent with a token.
+func authorizeBeforeLevel6(tx *Tx, token store.Token, c Command) error {
+	right := permissionRowOf(c)
 	if role := store.RoleOf(tx.State, token); !right.Of(role) {
-		return lacking(right, role, tx.Semantics)
+		return missingPermissionRejection(right, role, tx.Semantics)
 	}
 	if r := checkTokenScope(token, tx.State, c); r != nil {
 		return r
 	}
-	if r := unknownActor(tx.State, tx.actor); r != nil {
+	if r := rejectUnknownActor(tx.State, tx.actor); r != nil {
 		return r
 	}
 	by, isAgent := actingAgent(tx.State, tx.actor)
@@ -70,10 +70,10 @@ func permitBefore6(tx *Tx, token store.Token, c Command) error {
 		return nil
 	}
 	if !right.Of(by.Role) {
-		return lacking(right, by.Role, tx.Semantics)
+		return missingPermissionRejection(right, by.Role, tx.Semantics)
 	}
-	if r := hides(tx.State, by, c); r != nil {
+	if r := rejectHiddenConversation(tx.State, by, c); r != nil {
 		return r
 	}
-	return permitAgent(tx, c, by)
+	return authorizeAgent(tx, c, by)
 }

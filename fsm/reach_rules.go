@@ -11,21 +11,21 @@ import (
 // beyond the caller's reach is rejected when it is written. A rule that names none is checked
 // each time it runs, because access lists change after publishing.
 
-// rule checks the inboxes and teams that a rule names. body may be nil.
-func (r *reach) rule(body *store.RuleBody) {
+// checkRule checks the inboxes and teams that a rule names. body may be nil.
+func (r *scopeChecker) checkRule(body *store.RuleBody) {
 	if body == nil {
 		return
 	}
 	inbox, _ := r.state.Inboxes.ByID(body.On.Inbox)
 	team, _ := r.state.Teams.ByID(body.On.Team)
-	r.found(r.by.token.HasInbox(inbox) || slices.Contains(r.by.token.Teams, team.Handle))
+	r.recordScope(r.by.token.HasInbox(inbox) || slices.Contains(r.by.token.Teams, team.Handle))
 	r.outside = r.outside || changesContact(body.Steps)
 	body.Refer(store.References{State: r.state, Compared: false, Found: func(name store.Reference) {
 		switch name.Noun {
 		case store.NounInbox.String():
-			r.named(store.InboxID(name.ID))
+			r.checkID(store.InboxID(name.ID))
 		case store.NounTeam.String():
-			r.named(store.TeamID(name.ID))
+			r.checkID(store.TeamID(name.ID))
 		}
 	}})
 }
@@ -53,11 +53,11 @@ func draftAt(s *store.State, id store.RuleID, revision uint64) *store.RuleBody {
 	return nil
 }
 
-// publisherOf returns the limits of the current caller, to be stored with an edition; nil if there
+// publisherScope returns the limits of the current caller, to be stored with an edition; nil if there
 // are none. The scope is copied, so that the rule outlives the token.
-func publisherOf(tx *Tx) *store.TokenScope {
-	by := callerOf(tx)
-	if !by.controlled || by.Unlimited() {
+func publisherScope(tx *Tx) *store.TokenScope {
+	by := caller(tx)
+	if !by.accessControlOn || by.Unlimited() {
 		return nil
 	}
 	publisher := &store.TokenScope{Role: store.RoleAdmin, Inboxes: by.token.Inboxes, Teams: by.token.Teams}
@@ -70,12 +70,12 @@ func publisherOf(tx *Tx) *store.TokenScope {
 	return publisher
 }
 
-// takeOverEdition makes the current caller the publisher of a rule's live edition, even if the
+// setRulePublisher makes the current caller the publisher of a rule's live edition, even if the
 // rule has not changed. An edition without limits stays so.
-func takeOverEdition(tx *Tx, handle store.RuleHandle) {
+func setRulePublisher(tx *Tx, handle store.RuleHandle) {
 	rule, _ := tx.Rules.Get(handle)
 	if edition, _ := tx.Editions.Get(store.EditionKey{Rule: handle, Edition: rule.Edition}); edition.Publisher != nil {
-		edition.Publisher = publisherOf(tx)
+		edition.Publisher = publisherScope(tx)
 		tx.Editions.Put(edition)
 	}
 }
@@ -101,11 +101,11 @@ func publisherSees(s *store.State, rule store.RuleHandle, number uint64, c *stor
 	return by.SeesConversation(s, *c)
 }
 
-// lostAccess reports whether a run's conversation left the publisher's reach while the run waited.
-func lostAccess(tx *Tx, co *execution) bool {
-	if co.run.Waits == 0 {
+// hasPublisherLostAccess reports whether a run's conversation left the publisher's reach while the run waited.
+func hasPublisherLostAccess(tx *Tx, exec *ruleExecution) bool {
+	if exec.run.Waits == 0 {
 		return false
 	}
-	c, ok := co.conversation(tx)
-	return ok && !publisherSees(tx.State, co.run.Rule, co.run.Edition, &c)
+	c, ok := exec.conversation(tx)
+	return ok && !publisherSees(tx.State, exec.run.Rule, exec.run.Edition, &c)
 }

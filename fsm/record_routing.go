@@ -10,9 +10,9 @@ func numberRecord(tx *Tx, rec *store.Record) {
 	}
 }
 
-// describeOwner sets rec.Owner if rec reports a change to a contact or a saved account. A blocked
+// fillRecordOwner sets rec.Owner if rec reports a change to a contact or a saved account. A blocked
 // contact has none there, because their owner does not count for the account.
-func describeOwner(tx *Tx, rec *store.Record) {
+func fillRecordOwner(tx *Tx, rec *store.Record) {
 	switch {
 	case tx.Semantics < store.OwnersCheckableSince:
 	case rec.Event == store.AccountChanged:
@@ -25,9 +25,9 @@ func describeOwner(tx *Tx, rec *store.Record) {
 	}
 }
 
-// describeFeatureLevel sets rec.FeatureLevel on the records from which a reader learns a team's settings,
+// fillRecordFeatureLevel sets rec.FeatureLevel on the records from which a reader learns a team's settings,
 // and on those of an upgrade and a restore. Any part of the history then shows which rules applied.
-func describeFeatureLevel(tx *Tx, rec *store.Record) {
+func fillRecordFeatureLevel(tx *Tx, rec *store.Record) {
 	switch rec.Event {
 	case store.TeamChanged, store.RotationResorted, store.RoutingBaseline, store.ClusterUpgraded, store.OutgoingPaused:
 		if tx.Semantics >= FairShareSince {
@@ -37,9 +37,9 @@ func describeFeatureLevel(tx *Tx, rec *store.Record) {
 	}
 }
 
-// describeRouting fills in rec.Routing, and the tags of a new conversation. Tags are free text,
+// fillRecordRouting fills in rec.Routing, and the tags of a new conversation. Tags are free text,
 // so an erasure deletes them; see Text.
-func describeRouting(tx *Tx, rec *store.Record, c *store.Conversation) {
+func fillRecordRouting(tx *Tx, rec *store.Record, c *store.Conversation) {
 	if !rec.HasRouting() {
 		return
 	}
@@ -61,11 +61,11 @@ func describeRouting(tx *Tx, rec *store.Record, c *store.Conversation) {
 	}
 }
 
-// withPaused adds to a choice the members who are ineligible for a reason that begins or ends
+// withPausedMembers adds to a choice the members who are ineligible for a reason that begins or ends
 // without an event, such as a drain allowance. It only looks at members whom the turn affects even
 // if it does not list them as skipped: all members of a ring that has no cursor, and otherwise
 // those with a planned skip.
-func withPaused(s *store.State, team store.Team, c *store.Conversation, ch choice) choice {
+func withPausedMembers(s *store.State, team store.Team, c *store.Conversation, ch turnPick) turnPick {
 	if ch.Found && s.Semantics >= store.CheckableSince && (lacksCursor(s, ch.cursor) || s.Members.Skipping.Len() > 0) {
 		ch.paused = store.PausedMembers(s, store.OverrideOf(c).Over(team), c, lacksCursor(s, ch.cursor))
 	}

@@ -6,9 +6,9 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// wordlessKeys strips the messages from idempotency key rows, as yielded by Keys.written, so
+// keysWithoutMessages strips the messages from idempotency key rows, as yielded by Keys.written, so
 // that nodes can compare them.
-func wordlessKeys(rows iter.Seq[any]) iter.Seq[any] {
+func keysWithoutMessages(rows iter.Seq[any]) iter.Seq[any] {
 	return func(yield func(any) bool) {
 		for row := range rows {
 			if key := row.(*store.KeyRow); key.Rejection != nil {

@@ -39,7 +39,7 @@ func checkReplays(t interface {
 // TestRefusalsAreReplayed: under either semantics, and when the row was written before
 // the newer ones came.
 func TestRefusalsAreReplayed(t *testing.T) {
-	refused := []Command{
+	rejected := []Command{
 		ClaimConversation{Conversation: "none", Agent: "a0000"},
 		PutAgent{ID: "no id", Email: "x"},                      // by its fields
 		AssignConversation{Conversation: "c", Agent: "nobody"}, // by one of them
@@ -48,13 +48,13 @@ func TestRefusalsAreReplayed(t *testing.T) {
 		PutRule{ID: "r", Name: "R", RuleBody: store.RuleBody{On: store.Trigger{On: "tag_aplied"}, When: &store.Condition{Field: "contact.tag", Op: "has"}}},
 		RaiseSemantics{To: store.Semantics + 1},
 	}
-	for _, semantics := range []uint32{store.FirstSemantics, store.Semantics} {
+	for _, featureLevel := range []uint32{store.FirstSemantics, store.Semantics} {
 		l := newLab(t)
-		l.state.Semantics = semantics
+		l.state.Semantics = featureLevel
 		l.staff(1, store.RotationSettings{})
 		l.accept(openIt("c"))
 		var items []Item
-		for _, c := range refused {
+		for _, c := range rejected {
 			items = append(items, l.item(c))
 		}
 		first := l.apply(items...)
@@ -62,7 +62,7 @@ func TestRefusalsAreReplayed(t *testing.T) {
 		l.state.Semantics = store.Semantics
 		for i, again := range l.apply(items...) {
 			if first[i].Rejection == nil {
-				t.Fatalf("%+v was accepted", refused[i])
+				t.Fatalf("%+v was accepted", rejected[i])
 			}
 			if !again.Replayed || !reflect.DeepEqual(again.Rejection, first[i].Rejection) {
 				t.Errorf("first %+v, then %+v", first[i].Rejection, again.Rejection)
@@ -96,16 +96,16 @@ func TestNewerSentences(t *testing.T) {
 // TestDigestHoldsNoWords: states that differ only in how refusals are worded, or in what
 // is put into the words, have one digest.
 func TestDigestHoldsNoWords(t *testing.T) {
-	for _, semantics := range []uint32{store.FirstSemantics, store.Semantics} {
+	for _, featureLevel := range []uint32{store.FirstSemantics, store.Semantics} {
 		l := newLab(t)
-		l.state.Semantics = semantics
-		refused := l.item(PutAgent{ID: "no id"})
-		l.apply(refused)
+		l.state.Semantics = featureLevel
+		rejected := l.item(PutAgent{ID: "no id"})
+		l.apply(rejected)
 		other := l.state.Clone()
-		row, _ := other.Keys.Get(store.HashOf(refused.Key))
+		row, _ := other.Keys.Get(store.HashOf(rejected.Key))
 		r := *row.Rejection
 		r.Fields = slices.Clone(r.Fields)
-		if semantics < 2 {
+		if featureLevel < 2 {
 			r.Detail, r.Fields[0].Detail = "better", "better, too"
 		} else {
 			r.Said = []sentence.Kept{{}, {Number: 1}, {Number: 2, Args: []sentence.Argument{{Text: "better"}}}}
@@ -116,11 +116,11 @@ func TestDigestHoldsNoWords(t *testing.T) {
 			t.Fatal("the states are equal")
 		}
 		if Digest(other) != Digest(l.state) {
-			t.Errorf("semantics %d: other words give another digest", semantics)
+			t.Errorf("semantics %d: other words give another digest", featureLevel)
 		}
 		r.Fields[0].Code = "other"
 		if Digest(other) == Digest(l.state) {
-			t.Errorf("semantics %d: another refusal gives the same digest", semantics)
+			t.Errorf("semantics %d: another refusal gives the same digest", featureLevel)
 		}
 	}
 }
@@ -148,7 +148,7 @@ func checkProse(t testing.TB, s *store.State, heard []byte) {
 			look(name, row)
 		}
 	}
-	for row := range wordlessKeys(s.Keys.Written()) {
+	for row := range keysWithoutMessages(s.Keys.Written()) {
 		look("Keys", reflect.ValueOf(row))
 	}
 	for rec := range s.Records.From(store.RecordID{}) {

@@ -39,7 +39,7 @@ func (c PreferRegions) Check() error {
 	return check.Err()
 }
 
-func (PreferRegions) allowed(*Tx, store.Agent) bool { return false }
+func (PreferRegions) isAllowed(*Tx, store.Agent) bool { return false }
 
 func (c PreferRegions) target(s *store.State) Target {
 	return Target{"regions", "preferred", s.Settings.Regions.Revision > 0, s.Settings.Regions.Revision, true}

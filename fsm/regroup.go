@@ -14,36 +14,36 @@ func changeGroup(tx *Tx, old, row store.Group) {
 	tx.emit(store.Record{Event: store.GroupChanged, Group: row.Handle}, nil)
 	if !slices.Equal(old.Members, row.Members) {
 		moved := slices.Concat(store.MissingFrom(old.Members, row.Members), store.MissingFrom(row.Members, old.Members))
-		reseatTeamsOf(tx, row.Handle, moved)
-		inboxesFollow(tx, row)
-		shiftsFollowGroup(tx, old, moved)
+		syncTeamsOfGroup(tx, row.Handle, moved)
+		serveQueuesAfterGroupChange(tx, row)
+		syncPresenceAfterGroupEdit(tx, old, moved)
 	}
 }
 
-// reseatTeamsOf updates the teams of a group that the agents in moved have joined or left.
-func reseatTeamsOf(tx *Tx, group store.GroupHandle, moved []store.AgentHandle) {
+// syncTeamsOfGroup updates the teams of a group that the agents in moved have joined or left.
+func syncTeamsOfGroup(tx *Tx, group store.GroupHandle, moved []store.AgentHandle) {
 	budgeted := tx.Semantics >= store.SeatBudgetSince
 	if budgeted && len(moved) == 0 {
 		return // teams list a group's members by name, whatever their order in the group
 	}
 	teams := slices.Collect(tx.Teams.OfGroup(group))
-	tx.seating.several = len(teams) > 1
+	tx.seatBudget.several = len(teams) > 1
 	for _, handle := range teams {
 		team, _ := tx.Teams.Get(handle)
 		switch {
-		case overSeatBudget(tx) || store.AwaitsReseat(tx.State, handle):
-			beginChore(tx, store.ReseatChore(handle))
-		case budgeted && len(moved) == 1 && reseatAgent(tx, team, moved[0]):
+		case isOverSeatBudget(tx) || store.AwaitsReseat(tx.State, handle):
+			startJob(tx, store.ReseatChore(handle))
+		case budgeted && len(moved) == 1 && syncMembership(tx, team, moved[0]):
 		default:
-			reseatTeam(tx, team, team, team.Roster, store.ExpandRoster(tx.State, team.Roster))
+			replaceTeamRoster(tx, team, team, team.Roster, store.ExpandRoster(tx.State, team.Roster))
 		}
 	}
-	tx.seating.several = false
-	tx.seating.spent += len(moved) // checking their limits is work too
+	tx.seatBudget.several = false
+	tx.seatBudget.spent += len(moved) // checking their limits is work too
 }
 
-// refuseRegroup rejects a change of a group that would break a limit of teams or seats.
-func refuseRegroup(tx *Tx, old, changed store.Group) error {
+// rejectGroupOverLimits rejects a change of a group that would break a limit of teams or seats.
+func rejectGroupOverLimits(tx *Tx, old, changed store.Group) error {
 	teams, joining := slices.Collect(tx.Teams.OfGroup(changed.Handle)), store.MissingFrom(old.Members, changed.Members)
 	budgeted := tx.Semantics >= store.SeatBudgetSince
 	if budgeted && len(joining) == 0 {
@@ -65,7 +65,7 @@ func refuseRegroup(tx *Tx, old, changed store.Group) error {
 	}
 	waiting := len(store.AwaitingReseat(tx.State)) > 0
 	for _, handle := range joining {
-		has, joins := teamsDue(tx.State, handle, waiting), 0
+		has, joins := teamsOfAgent(tx.State, handle, waiting), 0
 		if len(has)+len(teams) <= store.MaxTeamsOfAgent {
 			continue
 		}
@@ -83,9 +83,9 @@ func refuseRegroup(tx *Tx, old, changed store.Group) error {
 	return store.RefuseMoreSeats(tx.State, more)
 }
 
-// teamsDue returns an agent's teams, sorted. If any team is waiting to be reseated, that
+// teamsOfAgent returns an agent's teams, sorted. If any team is waiting to be reseated, that
 // includes the teams in which the agent is about to get a seat.
-func teamsDue(s *store.State, agent store.AgentHandle, waiting bool) []store.TeamHandle {
+func teamsOfAgent(s *store.State, agent store.AgentHandle, waiting bool) []store.TeamHandle {
 	teams := slices.Collect(s.Members.TeamsOf(agent))
 	if !waiting {
 		return teams
@@ -97,9 +97,9 @@ func teamsDue(s *store.State, agent store.AgentHandle, waiting bool) []store.Tea
 	return slices.Compact(teams)
 }
 
-// refuseMoreGroups enforces MaxGroupsOfAgent. The limit bounds the cost of removing an agent,
+// rejectAtGroupLimit enforces MaxGroupsOfAgent. The limit bounds the cost of removing an agent,
 // which changes each of their groups.
-func refuseMoreGroups(tx *Tx, group store.GroupHandle, agents []store.AgentHandle) error {
+func rejectAtGroupLimit(tx *Tx, group store.GroupHandle, agents []store.AgentHandle) error {
 	for _, handle := range agents {
 		n, member := 0, false
 		for other := range tx.Groups.OfAgent(handle) {

@@ -12,8 +12,8 @@ type Remark string
 
 const sentencesSince = 3
 
-// needs returns the feature level that the remark requires.
-func (r Remark) needs() uint32 {
+// requiredLevel returns the feature level that the remark requires.
+func (r Remark) requiredLevel() uint32 {
 	if len(r) > store.MaxIDBytes || strings.ContainsFunc(string(r), func(letter rune) bool { return !store.IsIDRune(letter) }) {
 		return sentencesSince
 	}

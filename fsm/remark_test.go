@@ -26,10 +26,10 @@ func TestRemarkLimits(t *testing.T) {
 	for remark, code := range map[string]string{
 		strings.Repeat("ä", store.MaxReasonRunes): "", strings.Repeat("ä", store.MaxReasonRunes+1): "too_long", "two\nlines": "characters", "\xff": "encoding",
 	} {
-		var refused *store.Rejection
-		if errors.As(DeclineOffer{Offer: 1, Reason: Remark(remark)}.Check(), &refused); code == "" && refused != nil ||
-			code != "" && (refused == nil || refused.Fields[0].Code != code || refused.Fields[0].Pointer != "/reason") {
-			t.Errorf("%q was answered %v, want %q", remark, refused, code)
+		var rejected *store.Rejection
+		if errors.As(DeclineOffer{Offer: 1, Reason: Remark(remark)}.Check(), &rejected); code == "" && rejected != nil ||
+			code != "" && (rejected == nil || rejected.Fields[0].Code != code || rejected.Fields[0].Pointer != "/reason") {
+			t.Errorf("%q was answered %v, want %q", remark, rejected, code)
 		}
 	}
 }

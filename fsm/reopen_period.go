@@ -35,8 +35,8 @@ func TakesMessage(inbox store.Inbox, c *store.Conversation, nowMs int64) bool {
 	return c.Status != store.StatusClosed || period > 0 && nowMs-c.ClosedMs <= period
 }
 
-// noteReopenPeriod adds a note to the next decision if the default period would have reopened c.
-func noteReopenPeriod(tx *Tx, c *store.Conversation) {
+// addReopenPeriodNote adds a note to the next decision if the default period would have reopened c.
+func addReopenPeriodNote(tx *Tx, c *store.Conversation) {
 	if tx.NowMs-c.ClosedMs <= DefaultReopenMs {
 		addNote(tx, store.NotReopened)
 	}

@@ -9,10 +9,10 @@ import (
 
 // This file carries ranks and cursors over when a ring is reordered.
 
-// numbering returns a function that gives the number by which an agent is ranked. Normally that
+// rankNumberFunc returns a function that gives the number by which an agent is ranked. Normally that
 // is their list position. When a ring switches to least recently assigned, existing members are
 // numbered from the cursor, and new members after them.
-func numbering(tx *Tx, team store.Team, before store.Order, old []rotation.Seat) func(store.Agent, uint32) uint32 {
+func rankNumberFunc(tx *Tx, team store.Team, before store.Order, old []rotation.Seat) func(store.Agent, uint32) uint32 {
 	if team.Rotation.Order != store.OrderLeastRecent || before == store.OrderLeastRecent {
 		return func(_ store.Agent, position uint32) uint32 { return position }
 	}
@@ -29,10 +29,10 @@ func numbering(tx *Tx, team store.Team, before store.Order, old []rotation.Seat)
 	}
 }
 
-// carryCursors moves each cursor to the new rank of its agent, or of the nearest remaining
+// remapCursors moves each cursor to the new rank of its agent, or of the nearest remaining
 // predecessor in the old ring, so that the member who was next stays next. before is the order
 // of the old ring.
-func carryCursors(tx *Tx, team store.Team, before store.Order, old []rotation.Seat) {
+func remapCursors(tx *Tx, team store.Team, before store.Order, old []rotation.Seat) {
 	was := team
 	was.Rotation.Order = before
 	for _, cursor := range slices.Collect(tx.Cursors.OfTeam(team.Handle)) {
@@ -41,10 +41,10 @@ func carryCursors(tx *Tx, team store.Team, before store.Order, old []rotation.Se
 		}
 		ring, from := old, cursor.Key()
 		if before == store.OrderLeastRecent && !store.TurnMovesMember(was, cursor) {
-			ring, from = byHandle(old), rotation.Key{Agent: uint32(cursor.Agent)}
+			ring, from = seatsByHandle(old), rotation.Key{Agent: uint32(cursor.Agent)}
 		}
 		row := store.Cursor{Team: team.Handle, Inbox: cursor.Inbox, Restriction: cursor.Restriction, UsedSeq: cursor.UsedSeq}
-		if m, stays := lastBefore(tx.State, team, ring, from); stays {
+		if m, stays := lastMemberAtOrBefore(tx.State, team, ring, from); stays {
 			row.Rank, row.Agent = m.Rank, m.Agent
 		}
 		if team.Rotation.Order == store.OrderLeastRecent && !store.TurnMovesMember(team, cursor) {
@@ -54,8 +54,8 @@ func carryCursors(tx *Tx, team store.Team, before store.Order, old []rotation.Se
 	}
 }
 
-// lastBefore returns the last remaining member of ring at or before from, wrapping around.
-func lastBefore(s *store.State, team store.Team, ring []rotation.Seat, from rotation.Key) (store.Member, bool) {
+// lastMemberAtOrBefore returns the last remaining member of ring at or before from, wrapping around.
+func lastMemberAtOrBefore(s *store.State, team store.Team, ring []rotation.Seat, from rotation.Key) (store.Member, bool) {
 	for _, seat := range slices.Backward(slices.Collect(rotation.Seats(ring).After(from))) {
 		if m, stays := s.Members.Of(team.Handle, store.AgentHandle(seat.Agent)); stays {
 			return m, true
@@ -64,7 +64,7 @@ func lastBefore(s *store.State, team store.Team, ring []rotation.Seat, from rota
 	return store.Member{}, false
 }
 
-func byHandle(seats []rotation.Seat) []rotation.Seat {
+func seatsByHandle(seats []rotation.Seat) []rotation.Seat {
 	list := make([]rotation.Seat, 0, len(seats))
 	for _, s := range seats {
 		list = append(list, rotation.Seat{Key: rotation.Key{Agent: s.Agent}})

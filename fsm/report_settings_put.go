@@ -11,7 +11,7 @@ type PutReportSettings struct {
 // Check implements Command.
 func (PutReportSettings) Check() error { return nil }
 
-func (PutReportSettings) allowed(*Tx, store.Agent) bool { return false }
+func (PutReportSettings) isAllowed(*Tx, store.Agent) bool { return false }
 
 func (PutReportSettings) target(s *store.State) Target {
 	return Target{"report settings", "per_agent", s.Settings.Reports.Revision > 0, s.Settings.Reports.Revision, true}

@@ -21,10 +21,10 @@ func setRelaxed(c *store.Conversation, seconds uint32) {
 	}
 }
 
-// watchRelax sets or stops c's timer. The timer does not run during an offer; a step that became
+// updateRelaxTimer sets or stops c's timer. The timer does not run during an offer; a step that became
 // due meanwhile applies as soon as c waits again. consequences calls it for each record, before the
 // caller stores c.
-func watchRelax(tx *Tx, c *store.Conversation) {
+func updateRelaxTimer(tx *Tx, c *store.Conversation) {
 	if c.Relaxed == nil && c.Assignment.State != store.StateWaiting {
 		return
 	}
@@ -46,8 +46,8 @@ func watchRelax(tx *Tx, c *store.Conversation) {
 	}
 }
 
-// relaxDue applies a conversation's next step and serves its queue.
-func relaxDue(tx *Tx, t store.Timer) {
+// relaxRequirements applies a conversation's next step and serves its queue.
+func relaxRequirements(tx *Tx, t store.Timer) {
 	c, _ := tx.Conversations.Get(store.ConversationHandle(t.Ref))
 	if c.Assignment.State != store.StateWaiting || c.Relaxed.Value().DueMs != t.DueMs {
 		return
@@ -58,9 +58,9 @@ func relaxDue(tx *Tx, t store.Timer) {
 	tx.Conversations.Put(c)
 	// Steps that are due together all apply before any is served, so that priority decides.
 	if next, ok := tx.Timers.Earliest(); ok && next.Kind == store.TimerRelax && next.DueMs == t.DueMs {
-		serveLater(tx, c.Assignment.Team)
+		serveQueueLater(tx, c.Assignment.Team)
 		return
 	}
 	team, _ := tx.Teams.Get(c.Assignment.Team)
-	serve(tx, team, store.RequirementRelaxed)
+	serveQueue(tx, team, store.RequirementRelaxed)
 }

@@ -5,17 +5,17 @@ import (
 	"github.com/rondohq/rondo/rotation"
 )
 
-// reseatTeam replaces the team old with row, and makes agents, the expansion of roster, its
+// replaceTeamRoster replaces the team old with row, and makes agents, the expansion of roster, its
 // members. Remaining members keep their position. If anything changed, it emits the event,
 // re-evaluates all members and serves the queue.
-func reseatTeam(tx *Tx, old, row store.Team, roster store.Roster, agents []store.Agent) store.Team {
+func replaceTeamRoster(tx *Tx, old, row store.Team, roster store.Roster, agents []store.Agent) store.Team {
 	row.Roster = nil
 	if roster.Grouped() {
 		row.Roster = roster
 	}
 	row.Members = uint32(len(agents))
 	tx.Chores.Delete(store.ReseatChore(row.Handle))
-	if !reseat(tx, row, old.Rotation.Order, agents) && store.SameRow(row, old) {
+	if !setMembers(tx, row, old.Rotation.Order, agents) && store.SameRow(row, old) {
 		return row
 	}
 	listing := make([]store.AgentHandle, len(agents))
@@ -24,32 +24,32 @@ func reseatTeam(tx *Tx, old, row store.Team, roster store.Roster, agents []store
 	}
 	changeTeamListing(tx, row, listing)
 	row.Revision = tx.Seq
-	reconsider(tx, row)
+	updateTeamEligibility(tx, row)
 	return row
 }
 
-// refuseSeats checks the membership limits for an expanded roster, before any member is added.
-func refuseSeats(tx *Tx, team store.Team, roster store.Roster, agents []store.Agent) error {
+// rejectRosterOverLimits checks the membership limits for an expanded roster, before any member is added.
+func rejectRosterOverLimits(tx *Tx, team store.Team, roster store.Roster, agents []store.Agent) error {
 	if len(agents) > store.MaxMembers {
 		return store.Reject(store.TeamFull, "team %q would have %d members; the limit is %d", team.ID, len(agents), store.MaxMembers)
 	}
 	for _, p := range roster {
-		if err := refuseMoreOfGroup(tx, team.Handle, p.Group); err != nil {
+		if err := rejectAtTeamsPerGroupLimit(tx, team.Handle, p.Group); err != nil {
 			return err
 		}
 	}
 	waiting := len(store.AwaitingReseat(tx.State)) > 0
 	for _, agent := range agents {
-		if err := refuseMoreTeams(tx, team.Handle, agent, waiting); err != nil {
+		if err := rejectAtTeamLimit(tx, team.Handle, agent, waiting); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// refuseMoreOfGroup enforces MaxTeamsOfGroup. The limit bounds the cost of changing a group,
+// rejectAtTeamsPerGroupLimit enforces MaxTeamsOfGroup. The limit bounds the cost of changing a group,
 // which updates every team that includes it.
-func refuseMoreOfGroup(tx *Tx, team store.TeamHandle, group store.GroupHandle) error {
+func rejectAtTeamsPerGroupLimit(tx *Tx, team store.TeamHandle, group store.GroupHandle) error {
 	if group == 0 {
 		return nil
 	}
@@ -67,24 +67,24 @@ func refuseMoreOfGroup(tx *Tx, team store.TeamHandle, group store.GroupHandle) e
 	return nil
 }
 
-// rejudgeEverywhere re-evaluates an agent in all their teams, and serves the queues of the teams
+// updateEligibilityInAllTeams re-evaluates an agent in all their teams, and serves the queues of the teams
 // in which they became eligible.
-func rejudgeEverywhere(tx *Tx, agent store.Agent, trigger store.Event) {
+func updateEligibilityInAllTeams(tx *Tx, agent store.Agent, trigger store.Event) {
 	var returned []store.Team
 	for handle := range tx.Members.TeamsOf(agent.Handle) {
 		team, _ := tx.Teams.Get(handle)
 		m, _ := tx.Members.Of(handle, agent.Handle)
-		if rejudge(tx, team, m, agent) {
+		if updateEligibility(tx, team, m, agent) {
 			returned = append(returned, team)
 		}
 	}
 	if agent.Limits.Open > 0 { // only with an overall limit do teams compete for the agent
-		mostUrgentFirst(tx, returned)
+		sortTeamsByUrgency(tx, returned)
 	}
 	for _, team := range returned {
-		serveFor(tx, team, agent.Handle, trigger)
+		serveQueueForAgent(tx, team, agent.Handle, trigger)
 	}
-	ownerReturns(tx, agent.Handle, trigger)
+	serveReservations(tx, agent.Handle, trigger)
 }
 
 // lastPosition returns the position after the last member of a team.

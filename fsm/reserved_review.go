@@ -7,7 +7,7 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// A reservation becomes obsolete when its agent is no longer the owner; see staleFor. A change
+// A reservation becomes obsolete when its agent is no longer the owner; see isReservationObsoleteFor. A change
 // reviews only the reservations that it can affect, so its cost does not depend on how many others
 // there are.
 
@@ -15,9 +15,9 @@ import (
 // of an agent's reservations.
 const narrowReviewSince = queueOrderSince
 
-// letGo reroutes all of an agent's obsolete reservations, even if the agent cannot take
+// releaseObsoleteReservations reroutes all of an agent's obsolete reservations, even if the agent cannot take
 // conversations now. Call it after a change that can affect them all.
-func letGo(tx *Tx, agent store.AgentHandle) {
+func releaseObsoleteReservations(tx *Tx, agent store.AgentHandle) {
 	for at := (store.ReservationKey{Agent: agent}); ; at.Handle++ {
 		next, ok := tx.Conversations.Reserved.Next(at)
 		if !ok || next.Agent != agent {
@@ -25,43 +25,43 @@ func letGo(tx *Tx, agent store.AgentHandle) {
 		}
 		at = next
 		c, _ := tx.Conversations.Get(at.Handle)
-		if !staleFor(tx.State, &c, agent) {
+		if !isReservationObsoleteFor(tx.State, &c, agent) {
 			refreshCompany(tx, c)
 			continue
 		}
-		if !tx.step() {
+		if !tx.takeStep() {
 			tx.Timers.Put(store.Timer{DueMs: tx.NowMs, Kind: store.TimerOwner, Agent: agent})
 			return
 		}
-		sendOn(tx, &c)
+		rerouteReservation(tx, &c)
 	}
 }
 
-// letGoOf is letGo for the reservations that affected returns. Other agents' are left alone.
-func letGoOf(tx *Tx, agent store.AgentHandle, affected func() []store.ConversationHandle) {
+// releaseObsoleteAmong is releaseObsoleteReservations for the reservations that affected returns. Other agents' are left alone.
+func releaseObsoleteAmong(tx *Tx, agent store.AgentHandle, affected func() []store.ConversationHandle) {
 	if tx.Semantics < narrowReviewSince {
-		letGo(tx, agent)
+		releaseObsoleteReservations(tx, agent)
 		return
 	}
 	for _, handle := range affected() {
 		switch c, _ := tx.Conversations.Get(handle); {
-		case c.Assignment.For != agent || !isObsolete(tx.State, &c):
-		case tx.step():
-			sendOn(tx, &c)
+		case c.Assignment.For != agent || !isReservationObsolete(tx.State, &c):
+		case tx.takeStep():
+			rerouteReservation(tx, &c)
 		default:
-			reviewLater(tx, &c)
+			scheduleReservationReview(tx, &c)
 		}
 	}
 }
 
-// letGoOfContact is letGo for the owner of a contact, whose row old has been replaced.
-func letGoOfContact(tx *Tx, old store.Contact) {
-	letGoOf(tx, old.Owner, func() []store.ConversationHandle { return reservationsAround(tx.State, &old) })
+// releaseContactReservations is releaseObsoleteReservations for the owner of a contact, whose row old has been replaced.
+func releaseContactReservations(tx *Tx, old store.Contact) {
+	releaseObsoleteAmong(tx, old.Owner, func() []store.ConversationHandle { return reservationsDependingOn(tx.State, &old) })
 }
 
-// letGoOfWrapUp is letGo for an agent whose wrap-up has ended.
-func letGoOfWrapUp(tx *Tx, agent store.AgentHandle) {
-	letGoOf(tx, agent, func() (held []store.ConversationHandle) {
+// releaseWrapUpReservations is releaseObsoleteReservations for an agent whose wrap-up has ended.
+func releaseWrapUpReservations(tx *Tx, agent store.AgentHandle) {
+	releaseObsoleteAmong(tx, agent, func() (held []store.ConversationHandle) {
 		for at := (store.ReservationKey{Agent: agent}); ; at.Handle++ {
 			var ok bool
 			switch at, ok = tx.Conversations.Reserved.Next(at); {
@@ -76,13 +76,13 @@ func letGoOfWrapUp(tx *Tx, agent store.AgentHandle) {
 	})
 }
 
-func isObsolete(s *store.State, c *store.Conversation) bool {
-	return store.IsReserved(c) && staleFor(s, c, c.Assignment.For)
+func isReservationObsolete(s *store.State, c *store.Conversation) bool {
+	return store.IsReserved(c) && isReservationObsoleteFor(s, c, c.Assignment.For)
 }
 
-// reservationsAround returns the conversations whose reservation can depend on who owns a contact:
+// reservationsDependingOn returns the conversations whose reservation can depend on who owns a contact:
 // their own, and those of colleagues unless a saved account names the owner.
-func reservationsAround(s *store.State, contact *store.Contact) []store.ConversationHandle {
+func reservationsDependingOn(s *store.State, contact *store.Contact) []store.ConversationHandle {
 	if s.Conversations.Reserved.Len() == 0 {
 		return nil
 	}
@@ -101,9 +101,9 @@ func reservationsAround(s *store.State, contact *store.Contact) []store.Conversa
 	return slices.Compact(handles)
 }
 
-// reviewLater sets a timer that reroutes c if its reservation is obsolete, and then assigns the
+// scheduleReservationReview sets a timer that reroutes c if its reservation is obsolete, and then assigns the
 // agent what they can take.
-func reviewLater(tx *Tx, c *store.Conversation) {
+func scheduleReservationReview(tx *Tx, c *store.Conversation) {
 	timer := store.Timer{DueMs: tx.NowMs, Kind: store.TimerOwner, Agent: c.Assignment.For}
 	if tx.Semantics >= narrowReviewSince {
 		timer.Ref = uint64(c.Handle)
@@ -111,23 +111,23 @@ func reviewLater(tx *Tx, c *store.Conversation) {
 	tx.Timers.Put(timer)
 }
 
-// reviewObsolete calls reviewLater for the obsolete reservations among some conversations.
-func reviewObsolete(tx *Tx, handles []store.ConversationHandle) {
+// scheduleObsoleteReviews calls scheduleReservationReview for the obsolete reservations among some conversations.
+func scheduleObsoleteReviews(tx *Tx, handles []store.ConversationHandle) {
 	for _, handle := range handles {
-		if c := tx.Conversations.Find(handle); isObsolete(tx.State, c) {
-			reviewLater(tx, c)
+		if c := tx.Conversations.Find(handle); isReservationObsolete(tx.State, c) {
+			scheduleReservationReview(tx, c)
 		}
 	}
 }
 
-// reviewDue handles a TimerOwner. The timer's own step pays for one conversation.
-func reviewDue(tx *Tx, t store.Timer) {
+// runReservationReview handles a TimerOwner. The timer's own step pays for one conversation.
+func runReservationReview(tx *Tx, t store.Timer) {
 	if t.Ref == 0 {
-		letGo(tx, t.Agent)
-	} else if c, _ := tx.Conversations.Get(store.ConversationHandle(t.Ref)); isObsolete(tx.State, &c) {
-		sendOn(tx, &c)
+		releaseObsoleteReservations(tx, t.Agent)
+	} else if c, _ := tx.Conversations.Get(store.ConversationHandle(t.Ref)); isReservationObsolete(tx.State, &c) {
+		rerouteReservation(tx, &c)
 	}
-	ownerReturns(tx, t.Agent, store.QueueResumed)
+	serveReservations(tx, t.Agent, store.QueueResumed)
 }
 
 // reviewReservations lets timers reroute the reservations that have become obsolete. Call it after a
@@ -158,31 +158,31 @@ func reviewReservationsOf(tx *Tx, contact store.ContactHandle) {
 		}
 		c, _ := tx.Conversations.Get(key.Handle)
 		if refreshCompany(tx, c); c.Assignment.Cause == store.CauseAccountOwnerAbsent && c.Assignment.For != 0 {
-			reviewLater(tx, &c)
+			scheduleReservationReview(tx, &c)
 		}
 	}
 }
 
-// reviewAfterOwner reviews, by timers, what was reserved for the owner of a contact whose row old has
+// reviewFormerOwnerReservations reviews, by timers, what was reserved for the owner of a contact whose row old has
 // been replaced.
-func reviewAfterOwner(tx *Tx, old store.Contact) {
+func reviewFormerOwnerReservations(tx *Tx, old store.Contact) {
 	switch held, ok := tx.Conversations.Reserved.Next(store.ReservationKey{Agent: old.Owner}); {
 	case !ok || held.Agent != old.Owner || tx.Semantics < leadsSince:
 	case tx.Semantics < narrowReviewSince:
 		tx.Timers.Put(store.Timer{DueMs: tx.NowMs, Kind: store.TimerOwner, Agent: old.Owner})
 	default:
-		reviewObsolete(tx, reservationsAround(tx.State, &old))
+		scheduleObsoleteReviews(tx, reservationsDependingOn(tx.State, &old))
 	}
 }
 
-// reviewColleagues reviews, by timers, the reservations in the accounts that a contact joins or leaves
+// reviewAccountReservations reviews, by timers, the reservations in the accounts that a contact joins or leaves
 // as row replaces old, because the contact's owner may own them.
-func reviewColleagues(tx *Tx, row, old store.Contact) {
+func reviewAccountReservations(tx *Tx, row, old store.Contact) {
 	if tx.Semantics < narrowReviewSince || row.Owner == 0 && old.Owner == 0 || tx.Conversations.Reserved.Len() == 0 {
 		return
 	}
 	if row.Owner != old.Owner || row.Blocked != old.Blocked || store.CompanyOf(tx.State, &row) != store.CompanyOf(tx.State, &old) {
-		reviewObsolete(tx, append(reservationsAround(tx.State, &old), reservationsAround(tx.State, &row)...))
+		scheduleObsoleteReviews(tx, append(reservationsDependingOn(tx.State, &old), reservationsDependingOn(tx.State, &row)...))
 	}
 }
 

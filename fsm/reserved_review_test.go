@@ -26,10 +26,10 @@ func TestReviewMissesNoReservation(t *testing.T) {
 			SameCompany: &store.SameCompany{By: pick("domain", "field", "both", "both")}}})
 		for step := range 200 {
 			id := contact()
-			put := PutContact{ID: id, Name: "P", Addresses: []string{string(id) + "@" + domain()}, Conversations: noneOfThem,
+			put := PutContact{ID: id, Name: "P", Addresses: []string{string(id) + "@" + domain()}, Conversations: moveNoConversations,
 				Fields: map[string]string{"company": pick("Acme", "Bolt", "n/a"), "firm": pick("Acme", "Bolt")}}
 			open := OpenConversation{ID: store.ConversationID(fmt.Sprint("c", step)), Inbox: "i", Contact: id}
-			commands := []Command{put, put, open, open, open, PutContactOwner{id, owner(), noneOfThem}, DeleteContactOwner{id, noneOfThem},
+			commands := []Command{put, put, open, open, open, PutContactOwner{id, owner(), moveNoConversations}, DeleteContactOwner{id, moveNoConversations},
 				PutAccount{ID: account(), Name: pick("Acme", "Bolt", ""), Domains: []string{domain(), domain()}, Owner: owner()},
 				DeleteAccount{account()}, PutAccountSettings{Field: pick("company", "firm")}}
 			command := commands[random.IntN(len(commands))]
@@ -44,7 +44,7 @@ func TestReviewMissesNoReservation(t *testing.T) {
 				if c.Assignment.For != key.Agent {
 					reviewed++
 				}
-				if step > 50 && isObsolete(l.state, c) && !isObsolete(before, before.Conversations.Find(key.Handle)) {
+				if step > 50 && isReservationObsolete(l.state, c) && !isReservationObsolete(before, before.Conversations.Find(key.Handle)) {
 					t.Fatalf("seed %d: after %T%+v, %s still waits for agent %d", seed, command, command, c.ID, c.Assignment.For)
 				}
 			}

@@ -51,29 +51,29 @@ func Restore(s *store.State, clusterID string, removed Removed, nowMs int64) (Re
 	defer func() { s.Settings.Access, s.Settings.MaxKeys = settings.Access, settings.MaxKeys }()
 
 	r := restorer{state: s}
-	r.carryOut(RaiseSemantics{To: store.Semantics, Founding: true})
-	r.carryOut(PauseOutgoing{})
+	r.applyCommands(RaiseSemantics{To: store.Semantics, Founding: true})
+	r.applyCommands(PauseOutgoing{})
 	s.Settings.Outgoing = store.Outgoing{PausedMs: max(nowMs, 1), RestoredMs: takenMs, Restored: takenSeq}
 	var done Restoration
-	for batch := range slices.Chunk(erasures(s, removed.Contacts), restoreBatch) {
-		done.Contacts += r.carryOut(batch...)
+	for batch := range slices.Chunk(eraseCommands(s, removed.Contacts), restoreBatch) {
+		done.Contacts += r.applyCommands(batch...)
 	}
-	for batch := range slices.Chunk(revocations(s, removed.Tokens, nowMs), restoreBatch) {
-		done.Tokens += r.carryOut(batch...)
+	for batch := range slices.Chunk(revokeSecrets(s, removed.Tokens, nowMs), restoreBatch) {
+		done.Tokens += r.applyCommands(batch...)
 	}
 	// The backup may hold sessions of agents who have since lost access, so sign everyone out.
-	for batch := range slices.Chunk(signOuts(s), restoreBatch) {
-		r.carryOut(batch...)
+	for batch := range slices.Chunk(signOutCommands(s), restoreBatch) {
+		r.applyCommands(batch...)
 	}
 	for r.err == nil && s.Chores.Len() > 0 {
-		r.carryOut()
+		r.applyCommands()
 	}
 	done.Calls = CallsHeld(s).All
 	return done, r.err
 }
 
-// signOuts returns a SignOut for each agent with a session.
-func signOuts(s *store.State) (list []Command) {
+// signOutCommands returns a SignOut for each agent with a session.
+func signOutCommands(s *store.State) (list []Command) {
 	for row := range s.Sessions.All() {
 		agent, _ := s.Agents.Get(row.Agent)
 		if out := Command(SignOut{agent.ID}); !slices.Contains(list, out) {
@@ -83,8 +83,8 @@ func signOuts(s *store.State) (list []Command) {
 	return list
 }
 
-// erasures returns an EraseContact for each listed contact that is not erased yet.
-func erasures(s *store.State, ids []store.ContactID) (list []Command) {
+// eraseCommands returns an EraseContact for each listed contact that is not erased yet.
+func eraseCommands(s *store.State, ids []store.ContactID) (list []Command) {
 	for _, id := range ids {
 		if row, ok := contactBeforeErasure(s, id); ok && (row.ErasedMs == 0 || row.ID != id) {
 			list = append(list, EraseContact{row.ID})
@@ -93,9 +93,9 @@ func erasures(s *store.State, ids []store.ContactID) (list []Command) {
 	return list
 }
 
-// revocations expires the revoked secrets, and returns a DeleteToken for each token left without
+// revokeSecrets expires the revoked secrets, and returns a DeleteToken for each token left without
 // a valid one.
-func revocations(s *store.State, revoked []RevokedSecrets, nowMs int64) (list []Command) {
+func revokeSecrets(s *store.State, revoked []RevokedSecrets, nowMs int64) (list []Command) {
 	for _, r := range revoked {
 		token, ok := s.Tokens.ByID(r.Token)
 		if !ok {
@@ -125,9 +125,9 @@ type restorer struct {
 	err   error // the first error
 }
 
-// carryOut applies commands as one entry at the state's current time, and returns how many were
+// applyCommands applies commands as one entry at the state's current time, and returns how many were
 // accepted.
-func (r *restorer) carryOut(commands ...Command) (accepted int) {
+func (r *restorer) applyCommands(commands ...Command) (accepted int) {
 	if r.err != nil {
 		return 0
 	}

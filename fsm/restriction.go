@@ -7,20 +7,20 @@ import (
 	"github.com/rondohq/rondo/rotation"
 )
 
-// A demand is everything that a conversation requires of its assignee. The members who meet a
+// A assigneeCriteria is everything that a conversation requires of its assignee. The members who meet a
 // demand take turns separately: text identifies their cursor, if they have one (see OwnRings).
-type demand struct {
+type assigneeCriteria struct {
 	state *store.State
 	text  string
 	needs []store.Need
 
-	full func(agent store.AgentHandle) bool // reports whether an agent is at the inbox's capacity; nil if there is no limit
+	isAtCapacity func(agent store.AgentHandle) bool // reports whether an agent is at the inbox's capacity; nil if there is no limit
 }
 
-// demandOf returns the demand of a conversation. All sources of demands are combined here.
-func demandOf(s *store.State, c *store.Conversation) demand {
+// criteriaOf returns the demand of a conversation. All sources of demands are combined here.
+func criteriaOf(s *store.State, c *store.Conversation) assigneeCriteria {
 	serving, requires := servingInbox(s, *c), store.RequirementOf(c)
-	d := demand{state: s, full: fullOf(s, c, serving)}
+	d := assigneeCriteria{state: s, isAtCapacity: atCapacityFunc(s, c, serving)}
 	if requires.IsZero() && !serving.Demands() {
 		return d
 	}
@@ -38,9 +38,9 @@ func needOfInbox(s *store.State, inbox store.Inbox) store.Need {
 	return store.Need{Name: "inbox", Value: string(inbox.ID), Verdict: rotation.NoAccess, Met: func(a *store.Agent) bool { return store.InboxAllowsAgent(s, inbox, a.Handle) }}
 }
 
-// fullOf returns a function that reports whether an agent is at the capacity of c's inbox, or
+// atCapacityFunc returns a function that reports whether an agent is at the capacity of c's inbox, or
 // nil if no limit applies. serving is c's serving inbox.
-func fullOf(s *store.State, c *store.Conversation, serving store.Inbox) func(store.AgentHandle) bool {
+func atCapacityFunc(s *store.State, c *store.Conversation, serving store.Inbox) func(store.AgentHandle) bool {
 	if s.Inboxes.Limited.Len() == 0 {
 		return nil
 	}
@@ -51,14 +51,14 @@ func fullOf(s *store.State, c *store.Conversation, serving store.Inbox) func(sto
 	if !inbox.Capacity.Limits() || ignoresCapacity(s, c.Assignment.Team) {
 		return nil
 	}
-	return func(agent store.AgentHandle) bool { return inboxFull(s, c, agent) }
+	return func(agent store.AgentHandle) bool { return atInboxLimit(s, c, agent) }
 }
 
 // noAgent stands for an agent who has no row. It is never modified.
 var noAgent store.Agent
 
-// objection returns the verdict of the first need that the agent does not meet, or Eligible.
-func (d demand) objection(agent store.AgentHandle) rotation.Verdict {
+// verdictFor returns the verdict of the first need that the agent does not meet, or Eligible.
+func (d assigneeCriteria) verdictFor(agent store.AgentHandle) rotation.Verdict {
 	if len(d.needs) == 0 {
 		return rotation.Eligible
 	}
@@ -71,31 +71,33 @@ func (d demand) objection(agent store.AgentHandle) rotation.Verdict {
 	return rotation.Eligible
 }
 
-// narrows reports whether the demand can exclude any member.
-func (d demand) narrows() bool { return len(d.needs) > 0 || d.full != nil }
+// canExclude reports whether the demand can exclude any member.
+func (d assigneeCriteria) canExclude() bool { return len(d.needs) > 0 || d.isAtCapacity != nil }
 
-// takes reports whether an agent meets the demand and is below the inbox's capacity.
-func (d demand) takes(agent store.AgentHandle) bool {
-	return d.allows(agent) && (d.full == nil || !d.full(agent))
+// allowsWithCapacity reports whether an agent meets the demand and is below the inbox's capacity.
+func (d assigneeCriteria) allowsWithCapacity(agent store.AgentHandle) bool {
+	return d.allows(agent) && (d.isAtCapacity == nil || !d.isAtCapacity(agent))
 }
 
-func (d demand) allows(agent store.AgentHandle) bool { return d.objection(agent) == rotation.Eligible }
+func (d assigneeCriteria) allows(agent store.AgentHandle) bool {
+	return d.verdictFor(agent) == rotation.Eligible
+}
 
-// attributesChanged serves the queues of an agent's teams after their languages, regions or
+// serveAfterAttributeChange serves the queues of an agent's teams after their languages, regions or
 // skills changed.
-func attributesChanged(tx *Tx, agent store.Agent) {
-	reviewOffer(tx, agent.Handle)
+func serveAfterAttributeChange(tx *Tx, agent store.Agent) {
+	markOfferIfStale(tx, agent.Handle)
 	var teams []store.Team
 	for handle := range tx.Members.TeamsOf(agent.Handle) {
 		team, _ := tx.Teams.Get(handle)
 		m, _ := tx.Members.Of(handle, agent.Handle)
-		if m.Draining && !waitsFor(tx.State, team, agent.Handle, 0) {
+		if m.Draining && !hasQueuedFor(tx.State, team, agent.Handle, 0) {
 			endDrainingOf(tx, team, agent.Handle)
 		} else if m.Verdict == rotation.Eligible {
 			teams = append(teams, team)
 		}
 	}
 	for _, team := range teams {
-		serveFor(tx, team, agent.Handle, store.AgentChanged)
+		serveQueueForAgent(tx, team, agent.Handle, store.AgentChanged)
 	}
 }

@@ -2,24 +2,24 @@ package fsm
 
 import "github.com/rondohq/rondo/fsm/store"
 
-// forgetRecords applies the size and age limits. It must run before the entry writes any
+// deleteExpiredRecords applies the size and age limits. It must run before the entry writes any
 // records, while the chain hash covers all existing ones.
-func (tx *Tx) forgetRecords() {
+func (tx *Tx) deleteExpiredRecords() {
 	for range store.ForgottenAtOnce {
 		due, early, ok := store.SurplusRecordsDue(tx.State)
 		tooLarge := ok && (early || due <= tx.NowMs)
 		expiry, expires := store.HistoryDue(tx.State)
-		if !tooLarge && (!expires || expiry > tx.NowMs) || !tx.step() {
+		if !tooLarge && (!expires || expiry > tx.NowMs) || !tx.takeStep() {
 			return
 		}
 		before := tx.Records
 		if tooLarge {
 			store.ForgetOldest(&tx.Records, due > tx.NowMs)
 		} else {
-			expireOldest(&tx.Records, func(ms int64) bool { return tx.Settings.History.ExpiresMs(ms) <= tx.NowMs })
+			expireOldestSegment(&tx.Records, func(ms int64) bool { return tx.Settings.History.ExpiresMs(ms) <= tx.NowMs })
 		}
 		tx.Forgotten = tx.Records.Forgotten
-		missForgotten(tx, &before, tx.Forgotten.Last)
+		countMissedEvents(tx, &before, tx.Forgotten.Last)
 		tx.Texts.DeleteThrough(tx.Forgotten.Last)
 		tx.Revisions.DeleteThrough(tx.Forgotten.Last)
 	}

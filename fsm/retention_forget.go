@@ -4,7 +4,7 @@ import "github.com/rondohq/rondo/fsm/store"
 
 // MaxArchived limits the conversations in one ForgetArchived, so that its entry is as fast as
 // any other.
-const MaxArchived = lookedAtOnce
+const MaxArchived = retentionBatchSize
 
 // ForgetArchived deletes conversations that have been archived. The leader proposes it once the
 // copies are durable. A conversation that has changed since it was copied, or can no longer be
@@ -38,15 +38,15 @@ func (c ForgetArchived) Check() error {
 	return check.Err()
 }
 
-func (ForgetArchived) allowed(*Tx, store.Agent) bool { return false }
+func (ForgetArchived) isAllowed(*Tx, store.Agent) bool { return false }
 
 func (c ForgetArchived) apply(tx *Tx) (store.Result, error) {
 	rule := tx.Settings.Retention
 	for _, copied := range c.Conversations {
 		row, ok := tx.Conversations.Get(copied.Conversation)
 		old := rule.ClosedDays != 0 && row.ActivityMs()+rule.LifeMs() <= tx.NowMs
-		if ok && old && copied == Archived(row) && mayLeave(tx.State, row) {
-			forgetConversation(tx, row)
+		if ok && old && copied == Archived(row) && isDeletable(tx.State, row) {
+			deleteConversation(tx, row)
 		}
 	}
 	return store.Result{}, nil

@@ -41,7 +41,7 @@ func (c PutRetention) Check() error {
 // Archives reports whether conversations are archived before deletion.
 func (c PutRetention) Archives() bool { return c.ClosedDays != 0 && c.Archive != ArchiveNone }
 
-func (PutRetention) allowed(*Tx, store.Agent) bool { return false }
+func (PutRetention) isAllowed(*Tx, store.Agent) bool { return false }
 
 func (c PutRetention) target(s *store.State) Target {
 	return Target{"retention", "closed_days", s.Settings.Retention.Revision > 0, s.Settings.Retention.Revision, true}

@@ -6,33 +6,33 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// revise saves a resource's current configuration as its newest revision. emit calls it for
+// saveRevision saves a resource's current configuration as its newest revision. emit calls it for
 // every change event, so commands must store the row before they emit.
-func (tx *Tx) revise(thing store.Subject, event store.RecordID) {
-	row, ok := store.PresentRevisionWith(tx.State, thing, tx.seating.listed)
+func (tx *Tx) saveRevision(resource store.Subject, event store.RecordID) {
+	row, ok := store.PresentRevisionWith(tx.State, resource, tx.seatBudget.listed)
 	if !ok {
 		return
 	}
 	row.Revision, row.TimeMs, row.Actor, row.Via = tx.Seq, tx.NowMs, tx.actor, tx.via
-	if tx.Semantics >= store.CheckableSince && store.AffectsRouting(thing.Noun) {
+	if tx.Semantics >= store.CheckableSince && store.AffectsRouting(resource.Noun) {
 		row.Event = event
-		if thing.Noun == store.NounTeam {
-			if ring := ringOrder(tx, store.TeamHandle(thing.Handle)); !slices.Equal(ring, row.Seats) {
+		if resource.Noun == store.NounTeam {
+			if ring := ringOrder(tx, store.TeamHandle(resource.Handle)); !slices.Equal(ring, row.Seats) {
 				row.Ring = ring
 			}
 		}
 	}
-	tx.seating.moved = 0
+	tx.seatBudget.moved = 0
 	tx.Revisions.Put(row)
 }
 
-// keepFirst saves the initial revision of a resource that was created without a change event,
+// saveInitialRevision saves the initial revision of a resource that was created without a change event,
 // such as a contact created by a message. Call it before changing the resource.
-func keepFirst(tx *Tx, thing store.Subject, revision uint64) {
-	if _, kept := store.First(tx.Revisions.Of(thing)); kept || revision == 0 {
+func saveInitialRevision(tx *Tx, resource store.Subject, revision uint64) {
+	if _, kept := store.First(tx.Revisions.Of(resource)); kept || revision == 0 {
 		return
 	}
-	if row, ok := store.PresentRevision(tx.State, thing); ok {
+	if row, ok := store.PresentRevision(tx.State, resource); ok {
 		row.Revision = revision
 		tx.Revisions.Put(row)
 	}

@@ -22,7 +22,7 @@ func TestArchivedRevisions(t *testing.T) {
 	}
 	l.acceptAll(append(commands, group, PutTeam{ID: "t", Name: "T", Members: []TeamMember{{Agent: agentID(500)}, {Group: "g"}}}))
 	team, _ := l.state.Teams.ByID("t")
-	thing := store.Subject{Noun: store.NounTeam, Handle: uint64(team.Handle)}
+	resource := store.Subject{Noun: store.NounTeam, Handle: uint64(team.Handle)}
 
 	var want []store.Revision
 	dice := rand.New(rand.NewPCG(1, 1))
@@ -30,7 +30,7 @@ func TestArchivedRevisions(t *testing.T) {
 		agent := agentID([]int{0, members - 1, dice.IntN(500)}[dice.IntN(3)])
 		for _, change := range []Command{DeleteGroupMember{Group: "g", Agent: agent}, PutGroupMember{Group: "g", Agent: agent}} {
 			l.accept(change)
-			r, _ := l.state.Revisions.InForce(thing, l.state.Seq)
+			r, _ := l.state.Revisions.InForce(resource, l.state.Seq)
 			var ring []store.AgentHandle
 			for seat := range l.state.Members.Ring(team.Handle).After(rotation.Key{}) {
 				ring = append(ring, store.AgentHandle(seat.Agent))
@@ -53,7 +53,7 @@ func TestArchivedRevisions(t *testing.T) {
 				t.Fatalf("revision %d has changed, or is gone", r.Revision)
 			}
 		}
-		if n := len(slices.Collect(s.Revisions.Of(thing))); n != store.MaxRevisions || *s.Revisions.Bytes != *l.state.Revisions.Bytes {
+		if n := len(slices.Collect(s.Revisions.Of(resource))); n != store.MaxRevisions || *s.Revisions.Bytes != *l.state.Revisions.Bytes {
 			t.Errorf("%d revisions are listed, and the archive has %d bytes", n, *s.Revisions.Bytes)
 		}
 	}
@@ -66,7 +66,7 @@ func TestArchivedRevisions(t *testing.T) {
 	for range 20 {
 		l.apply()
 	}
-	if _, kept := l.state.Revisions.InForce(thing, want[0].Revision); kept || *l.state.Revisions.Bytes != 0 {
+	if _, kept := l.state.Revisions.InForce(resource, want[0].Revision); kept || *l.state.Revisions.Bytes != 0 {
 		t.Errorf("the events have expired, but the archive has %d bytes", *l.state.Revisions.Bytes)
 	}
 }

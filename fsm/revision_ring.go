@@ -11,7 +11,7 @@ import (
 // or left since the previous revision, the other seats are not visited.
 func ringOrder(tx *Tx, handle store.TeamHandle) []store.AgentHandle {
 	team, _ := tx.Teams.Get(handle)
-	ring, moved := tx.Members.Ring(handle), tx.seating.moved
+	ring, moved := tx.Members.Ring(handle), tx.seatBudget.moved
 	before, _ := tx.Revisions.InForce(store.Subject{Noun: store.NounTeam, Handle: uint64(handle)}, tx.Seq)
 	list := make([]store.AgentHandle, 0, team.Members+1)
 	if moved == 0 || before.Event.IsZero() || team.Rotation.Order == store.OrderLeastRecent {

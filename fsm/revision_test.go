@@ -13,9 +13,9 @@ import (
 )
 
 // revisionsOf returns the numbers of the revisions of a thing, the oldest first.
-func (l *lab) revisionsOf(thing store.Subject) []uint64 {
+func (l *lab) revisionsOf(resource store.Subject) []uint64 {
 	var list []uint64
-	for r := range l.state.Revisions.Of(thing) {
+	for r := range l.state.Revisions.Of(resource) {
 		list = append(list, r.Revision)
 	}
 	return list
@@ -45,9 +45,9 @@ func checkRevisions(t *testing.T, s *store.State) {
 			t.Errorf("inbox %s has no revision", inbox.ID)
 		}
 	}
-	for thing, r := range newest {
-		now, _ := store.PresentRevision(s, thing)
-		if thing.Noun == store.NounAgent { // its number rises with its presence, too
+	for resource, r := range newest {
+		now, _ := store.PresentRevision(s, resource)
+		if resource.Noun == store.NounAgent { // its number rises with its presence, too
 			now.Row, r.Row = withoutRevision(t, now), withoutRevision(t, r)
 		}
 		if !bytes.Equal(now.Row, r.Row) || !slices.Equal(now.Seats, r.Seats) {
@@ -55,7 +55,7 @@ func checkRevisions(t *testing.T, s *store.State) {
 			current, _ := cbor.Diagnose([]byte(now.Row))
 			t.Errorf("%s %q changed without a new revision. If the field that differs (shown by its cbor number) is not configuration, "+
 				"zero it in PresentRevisionWith in fsm/store/revision.go:\nrevision: %s, members %v\ncurrent:  %s, members %v",
-				thing.Noun, thing.Name(s), stored, r.Seats, current, now.Seats)
+				resource.Noun, resource.Name(s), stored, r.Seats, current, now.Seats)
 		}
 	}
 }
@@ -76,17 +76,17 @@ func TestRevisionsAreOfTheConfiguration(t *testing.T) {
 	l := newLab(t)
 	l.staff(2, store.RotationSettings{})
 	agent, _ := l.state.Agents.ByID(agentID(0))
-	thing := store.Subject{Noun: store.NounAgent, Handle: uint64(agent.Handle)}
-	made := l.revisionsOf(thing)
+	resource := store.Subject{Noun: store.NounAgent, Handle: uint64(agent.Handle)}
+	made := l.revisionsOf(resource)
 
 	l.accept(available(0), putAgent(0))
-	if got := l.revisionsOf(thing); !slices.Equal(got, made) || len(got) != 1 {
+	if got := l.revisionsOf(resource); !slices.Equal(got, made) || len(got) != 1 {
 		t.Fatalf("revisions %v, want the one of its making, %v", got, made)
 	}
 	l.nowMs += 5000
 	l.accept(PutAgent{ID: agentID(0), Name: "Ann", SortKey: "ann"})
 	var list []store.Revision
-	for r := range l.state.Revisions.Of(thing) {
+	for r := range l.state.Revisions.Of(resource) {
 		list = append(list, r)
 	}
 	if len(list) != 2 || list[1].Revision != l.state.Seq || list[1].TimeMs != l.nowMs || list[1].Actor != "agent:x" {
@@ -98,10 +98,10 @@ func TestRevisionsAreOfTheConfiguration(t *testing.T) {
 			t.Errorf("%+v, %v: want the name %s and no presence", row, err, want)
 		}
 	}
-	if r, ok := l.state.Revisions.InForce(thing, l.state.Seq-1); !ok || r.Revision != list[0].Revision {
+	if r, ok := l.state.Revisions.InForce(resource, l.state.Seq-1); !ok || r.Revision != list[0].Revision {
 		t.Errorf("%+v, %v was in force before the change", r, ok)
 	}
-	if r, ok := l.state.Revisions.InForce(thing, list[0].Revision-1); ok {
+	if r, ok := l.state.Revisions.InForce(resource, list[0].Revision-1); ok {
 		t.Errorf("%+v was in force before there was anything", r)
 	}
 	checkRevisions(t, l.state)
@@ -137,15 +137,15 @@ func TestOldRevisionsAreDropped(t *testing.T) {
 	}
 	for id, want := range map[store.InboxID]int{"h": 1, "i": store.MaxRevisions, "j": 1} {
 		inbox, _ := l.state.Inboxes.ByID(id)
-		thing := store.Subject{Noun: store.NounInbox, Handle: uint64(inbox.Handle)}
-		got := l.revisionsOf(thing)
+		resource := store.Subject{Noun: store.NounInbox, Handle: uint64(inbox.Handle)}
+		got := l.revisionsOf(resource)
 		if len(got) != want {
 			t.Errorf("%d revisions of %s, want %d", len(got), id, want)
 		}
 		if id != "i" {
 			continue
 		}
-		oldest, _ := store.First(l.state.Revisions.Of(thing))
+		oldest, _ := store.First(l.state.Revisions.Of(resource))
 		if row, err := store.RowOf[store.Inbox](oldest); err != nil || row.Name != "I5" {
 			t.Errorf("the oldest is %q, %v; want I5", row.Name, err)
 		}
@@ -160,13 +160,13 @@ func TestRevisionsOfContacts(t *testing.T) {
 	l.staff(1, store.RotationSettings{})
 	l.accept(ReceiveMessage{Inbox: "i", ID: "m1", From: store.Sender{Address: "+1", Name: "Ann"}, MintedContact: "ann", MintedID: "c1"})
 	contact, _ := l.state.Contacts.ByID("ann")
-	thing := store.Subject{Noun: store.NounContact, Handle: uint64(contact.Handle)}
-	if got := l.revisionsOf(thing); got != nil {
+	resource := store.Subject{Noun: store.NounContact, Handle: uint64(contact.Handle)}
+	if got := l.revisionsOf(resource); got != nil {
 		t.Fatalf("a contact that nobody has changed has revisions %v", got)
 	}
 	l.accept(PutContact{ID: "ann", Name: "Ann B", Addresses: []string{"+1", "+2"}})
 	var list []store.Contact
-	for r := range l.state.Revisions.Of(thing) {
+	for r := range l.state.Revisions.Of(resource) {
 		row, err := store.RowOf[store.Contact](r)
 		if err != nil {
 			t.Fatal(err)
@@ -182,8 +182,8 @@ func TestRevisionsOfContacts(t *testing.T) {
 	checkRevisions(t, l.state)
 
 	other := l.state.Revisions.Len()
-	l.state.Revisions.DeleteOf(thing)
-	if got := l.revisionsOf(thing); got != nil || l.state.Revisions.Len() != other-2 {
+	l.state.Revisions.DeleteOf(resource)
+	if got := l.revisionsOf(resource); got != nil || l.state.Revisions.Len() != other-2 {
 		t.Fatalf("erased, it has revisions %v, and %d of %d are left", got, l.state.Revisions.Len(), other)
 	}
 }
@@ -206,12 +206,12 @@ func TestOlderSnapshotsHaveNoRevisions(t *testing.T) {
 	l.staff(1, store.RotationSettings{})
 	l.state.Revisions = store.NewRevisions()
 	agent, _ := l.state.Agents.ByID(agentID(0))
-	thing := store.Subject{Noun: store.NounAgent, Handle: uint64(agent.Handle)}
-	if r, ok := store.PresentRevision(l.state, thing); !ok || r.Revision != agent.Revision || r.Actor != "" {
+	resource := store.Subject{Noun: store.NounAgent, Handle: uint64(agent.Handle)}
+	if r, ok := store.PresentRevision(l.state, resource); !ok || r.Revision != agent.Revision || r.Actor != "" {
 		t.Fatalf("%+v, %v, want what there is, by nobody known", r, ok)
 	}
 	l.accept(PutAgent{ID: agentID(0), Name: "Ann", SortKey: "ann"})
-	if got := l.revisionsOf(thing); len(got) != 1 {
+	if got := l.revisionsOf(resource); len(got) != 1 {
 		t.Fatalf("revisions %v, want that of the change", got)
 	}
 }

@@ -12,21 +12,21 @@ import (
 // then only the checks in permission.go apply.
 type Right string
 
-// ofNodes is the permission for commands that nodes propose internally. No token has it.
-const ofNodes Right = "nodes"
+// nodesOnly is the permission for commands that nodes propose internally. No token has it.
+const nodesOnly Right = "nodes"
 
 // A roleSet is a bit set of roles, with one extra bit for unauthenticated callers.
 type roleSet uint8
 
 const (
-	agents       roleSet = 1 << store.RoleAgent
-	supervisors  roleSet = 1 << store.RoleSupervisor
-	admins       roleSet = 1 << store.RoleAdmin
-	operators    roleSet = 1 << store.RoleOperator
-	auditors     roleSet = 1 << store.RoleAuditor
-	connectors   roleSet = 1 << store.RoleConnector
-	integrations roleSet = 1 << store.RoleIntegration
-	strangers    roleSet = 1 << store.RoleCount // callers without a token
+	agents          roleSet = 1 << store.RoleAgent
+	supervisors     roleSet = 1 << store.RoleSupervisor
+	admins          roleSet = 1 << store.RoleAdmin
+	operators       roleSet = 1 << store.RoleOperator
+	auditors        roleSet = 1 << store.RoleAuditor
+	connectors      roleSet = 1 << store.RoleConnector
+	integrations    roleSet = 1 << store.RoleIntegration
+	unauthenticated roleSet = 1 << store.RoleCount // callers without a token
 
 	colleagues = agents | supervisors | admins
 	everybody  = colleagues | operators | auditors | connectors | integrations
@@ -39,9 +39,9 @@ type RightRow struct {
 	About string
 }
 
-// rights lists all permissions, sorted by name. Apply authorises commands with this table, so
+// permissionTable lists all permissions, sorted by name. Apply authorises commands with this table, so
 // changing the roles of a permission requires a new feature level.
-var rights = [...]RightRow{
+var permissionTable = [...]RightRow{
 	{"access.read", admins | auditors, "view tokens (never their secrets) and callers that send no token"},
 	{"access.write", admins, "create and revoke tokens, turn access control on and off, allow public hosts"},
 	{"agents.presence", colleagues, "set presence (agents can set only their own)"},
@@ -74,7 +74,7 @@ var rights = [...]RightRow{
 	{"events.read", colleagues | auditors | integrations, "read and stream events"},
 	{"groups.read", colleagues | auditors | integrations, "view groups"},
 	{"groups.write", admins, "create, update and delete groups"},
-	{"health.read", everybody | strangers, "check the health of a node"},
+	{"health.read", everybody | unauthenticated, "check the health of a node"},
 	{"inboxes.read", colleagues | auditors | connectors | integrations, "view inboxes"},
 	{"inboxes.write", admins, "create, update and delete inboxes"},
 	{"messages.receive", colleagues | connectors | integrations, "submit messages and forms"},
@@ -88,7 +88,7 @@ var rights = [...]RightRow{
 	{"schedules.read", colleagues | auditors | integrations, "view schedules"},
 	{"schedules.write", supervisors | admins, "create, update and delete schedules"},
 	{"self.read", everybody, "view your own identity and permissions"},
-	{"sessions.begin", everybody | strangers, "sign in, set a password with an invitation link, add a node with a join token"},
+	{"sessions.begin", everybody | unauthenticated, "sign in, set a password with an invitation link, add a node with a join token"},
 	{"sessions.end", colleagues, "sign out (admins can also sign out others)"},
 	{"teams.read", colleagues | auditors | integrations, "view teams and whose turn is next"},
 	{"teams.write", colleagues, "update teams and their rotation (agents only for teams that they supervise or can join)"},
@@ -98,9 +98,9 @@ var rights = [...]RightRow{
 	{"webhooks.write", admins, "create, update and delete webhooks"},
 }
 
-// scopable lists the permissions that a scoped token can have. All others are cluster-wide,
+// scopablePermissions lists the permissions that a scoped token can have. All others are cluster-wide,
 // including any new permission until it is added here.
-var scopable = []Right{
+var scopablePermissions = []Right{
 	"agents.presence", "agents.read", "changes.make", "connectors.read", "connectors.write", "contacts.follow", "contract.read",
 	"conversations.assign", "conversations.claim", "conversations.close", "conversations.note", "conversations.open",
 	"conversations.read", "conversations.tag", "decisions.read", "decisions.refund", "decisions.undo", "events.read", "groups.read",
@@ -110,16 +110,16 @@ var scopable = []Right{
 }
 
 // Scopable reports whether a scoped token can have the permission.
-func (r RightRow) Scopable() bool { return slices.Contains(scopable, r.Right) }
+func (r RightRow) Scopable() bool { return slices.Contains(scopablePermissions, r.Right) }
 
 // Rights returns all permissions.
-func Rights() []RightRow { return rights[:] }
+func Rights() []RightRow { return permissionTable[:] }
 
 // Of reports whether role has the permission.
 func (r RightRow) Of(role store.Role) bool { return r.roles&(1<<role) != 0 }
 
 // OfStrangers reports whether callers without a token have the permission.
-func (r RightRow) OfStrangers() bool { return r.roles&strangers != 0 }
+func (r RightRow) OfStrangers() bool { return r.roles&unauthenticated != 0 }
 
 // Roles returns a comma-separated list of the roles that have the permission.
 func (r RightRow) Roles() string {
@@ -134,9 +134,9 @@ func (r RightRow) Roles() string {
 
 // RowOfRight returns the row of a permission. An unknown permission has no roles.
 func RowOfRight(name Right) RightRow {
-	at, ok := slices.BinarySearchFunc(rights[:], name, func(r RightRow, name Right) int { return strings.Compare(string(r.Right), string(name)) })
+	at, ok := slices.BinarySearchFunc(permissionTable[:], name, func(r RightRow, name Right) int { return strings.Compare(string(r.Right), string(name)) })
 	if !ok {
 		return RightRow{Right: name}
 	}
-	return rights[at]
+	return permissionTable[at]
 }

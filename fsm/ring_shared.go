@@ -8,8 +8,8 @@ import (
 	"github.com/rondohq/rondo/rotation"
 )
 
-// A claimant is a member in a turn that has no cursor.
-type claimant struct {
+// A turnCandidate is a member in a turn that has no cursor.
+type turnCandidate struct {
 	agent   store.AgentHandle
 	verdict rotation.Verdict
 	weight  uint8  // 0 unless the member is a candidate
@@ -25,16 +25,16 @@ type waitOrder struct {
 	team    store.TeamHandle
 }
 
-func (o *waitOrder) compare(a, b claimant) int {
+func (o *waitOrder) compare(a, b turnCandidate) int {
 	if a.balance != b.balance {
 		return cmp.Compare(b.balance, a.balance)
 	}
 	return cmp.Or(o.members.FindOf(o.team, a.agent).LastTurn.Compare(o.members.FindOf(o.team, b.agent).LastTurn), cmp.Compare(a.order, b.order))
 }
 
-// reach returns the turn that picks next. It sorts only the skipped members that a turn lists.
-func (o *waitOrder) reach(claimants []claimant, next claimant) rotation.Turn {
-	listed := make([]claimant, 0, rotation.PassedOverLimit+1)
+// turnPicking returns the turn that picks next. It sorts only the skipped members that a turn lists.
+func (o *waitOrder) turnPicking(claimants []turnCandidate, next turnCandidate) rotation.Turn {
+	listed := make([]turnCandidate, 0, rotation.PassedOverLimit+1)
 	var counted [256]uint32
 	for _, c := range claimants {
 		if o.compare(c, next) >= 0 {
@@ -62,34 +62,34 @@ func (o *waitOrder) reach(claimants []claimant, next claimant) rotation.Turn {
 }
 
 // lacksCursor reports whether a turn has no stored cursor to continue from, and must be picked by
-// chooseByWait.
+// pickByLongestWait.
 func lacksCursor(s *store.State, cursor store.Cursor) bool {
 	return s.Semantics >= 6 && cursor.Restriction != "" && cursor.UsedSeq == 0
 }
 
-// chooseByWait completes ch for a restriction without a cursor. ring is the unrestricted ring with
+// pickByLongestWait completes ch for a restriction without a cursor. ring is the unrestricted ring with
 // verdicts for the conversation, and from is its cursor, which breaks ties. Every candidate earns a
 // part of the turn, so it must visit each member, but it does so only once.
-func (ch *choice) chooseByWait(s *store.State, team store.Team, inbox store.InboxHandle, ring rotation.Ring, from rotation.Key) {
+func (ch *turnPick) pickByLongestWait(s *store.State, team store.Team, inbox store.InboxHandle, ring rotation.Ring, from rotation.Key) {
 	if _, some := store.First(ring.Eligible(from)); !some {
 		ch.Turn = rotation.RoundRobin(ring, rotation.Key{}) // lists the skipped members from the top
 		return
 	}
-	ch.shares = !s.Cursors.HasRoom(ch.cursor)
+	ch.usesSharedRing = !s.Cursors.HasRoom(ch.cursor)
 	weighted := team.Rotation.Strategy == store.Weighted
 	var shared store.Cursor
-	if ch.shares || weighted { // waiting times ignore weights
+	if ch.usesSharedRing || weighted { // waiting times ignore weights
 		shared = sharedRingOf(s, ch.cursor)
 	}
 	score := func(uint32) uint32 { return 0 }
 	if team.Rotation.Strategy.PicksLowest() {
 		score = store.ScoreBy(s, team, inbox)
 	}
-	order, claimants := waitOrder{s.Members, team.Handle}, make([]claimant, 0, team.Members)
-	var next claimant
+	order, claimants := waitOrder{s.Members, team.Handle}, make([]turnCandidate, 0, team.Members)
+	var next turnCandidate
 	var nextKey rotation.Key
 	for seat := range ring.After(from) {
-		c := claimant{agent: store.AgentHandle(seat.Agent), verdict: seat.Verdict, order: uint32(len(claimants))}
+		c := turnCandidate{agent: store.AgentHandle(seat.Agent), verdict: seat.Verdict, order: uint32(len(claimants))}
 		if at, found := store.FindBalance(shared.Balances, c.agent); found {
 			c.stored, c.balance = uint16(at), shared.Balances[at].Amount
 		}
@@ -103,17 +103,17 @@ func (ch *choice) chooseByWait(s *store.State, team store.Team, inbox store.Inbo
 		}
 		claimants = append(claimants, c)
 	}
-	ch.Turn = order.reach(claimants, next)
+	ch.Turn = order.turnPicking(claimants, next)
 	if ch.Next = nextKey; weighted {
 		ch.Slot = rotation.Slot{Of: uint32(next.weight)}
 	}
-	if ch.shares || weighted {
+	if ch.usesSharedRing || weighted {
 		for i := range claimants {
 			if claimants[i].score > next.score {
 				claimants[i].weight = 0
 			}
 		}
-		ch.among = claimants
+		ch.candidates = claimants
 	}
 }
 
@@ -122,21 +122,21 @@ func sharedRingOf(s *store.State, cursor store.Cursor) store.Cursor {
 	return store.CursorAt(s, store.CursorKey{Team: cursor.Team, Inbox: cursor.Inbox, Restriction: store.SharedRingRestriction})
 }
 
-// settle updates the balances for a turn that was picked by balance, and drops those of agents
+// updateRingBalances updates the balances for a turn that was picked by balance, and drops those of agents
 // who have left the team.
-func settle(tx *Tx, ch choice) {
-	if ch.among == nil {
+func updateRingBalances(tx *Tx, ch turnPick) {
+	if ch.candidates == nil {
 		return
 	}
 	shared := sharedRingOf(tx.State, ch.cursor)
 	var total int64
-	sameMembers := len(shared.Balances) == len(ch.among)
-	for _, c := range ch.among {
+	sameMembers := len(shared.Balances) == len(ch.candidates)
+	for _, c := range ch.candidates {
 		total += int64(c.weight)
 		sameMembers = sameMembers && int(c.stored) < len(shared.Balances) && shared.Balances[c.stored].Agent == c.agent
 	}
-	balances := make([]store.Balance, len(ch.among))
-	for at, c := range ch.among {
+	balances := make([]store.Balance, len(ch.candidates))
+	for at, c := range ch.candidates {
 		amount := store.WholeTurn * int64(c.weight) / total
 		if uint32(c.agent) == ch.Next.Agent {
 			amount -= store.WholeTurn
@@ -156,9 +156,9 @@ func settle(tx *Tx, ch choice) {
 	tx.Cursors.Put(shared)
 }
 
-// noteTurn records a member's latest turn. A team that has never used a restriction does not pay
+// recordMemberTurn records a member's latest turn. A team that has never used a restriction does not pay
 // for this: its first restricted turn stores the team's shared ring, which switches recording on.
-func noteTurn(tx *Tx, ch choice) {
+func recordMemberTurn(tx *Tx, ch turnPick) {
 	if tx.Semantics < 6 {
 		return
 	}

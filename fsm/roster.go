@@ -35,14 +35,14 @@ func checkRoster(c *store.Checker, pointer string, entries []RosterEntry, limit 
 			c.ID(at+"/agent", string(e.Agent))
 		}
 		if seen[e] && e != (RosterEntry{}) {
-			noun, id := e.what()
-			c.Add(at+"/"+noun, "duplicate", "%s %q is listed twice", noun, store.ClipText(id))
+			resourceKind, id := e.kindAndID()
+			c.Add(at+"/"+resourceKind, "duplicate", "%s %q is listed twice", resourceKind, store.ClipText(id))
 		}
 		seen[e] = true
 	}
 }
 
-func (e RosterEntry) what() (noun, id string) {
+func (e RosterEntry) kindAndID() (resourceKind, id string) {
 	if e.Group != "" {
 		return "group", string(e.Group)
 	}
@@ -56,8 +56,8 @@ func resolveRoster(s *store.State, c *store.Checker, pointer string, entries []R
 		agent, ok := s.Agents.ByID(e.Agent)
 		group, known := s.Groups.ByID(e.Group)
 		if !ok && !known {
-			noun, id := e.what()
-			c.Add(fmt.Sprintf("%s/%d/%s", pointer, i, noun), "unknown_"+noun, "there is no %s %q; create it first", noun, id)
+			resourceKind, id := e.kindAndID()
+			c.Add(fmt.Sprintf("%s/%d/%s", pointer, i, resourceKind), "unknown_"+resourceKind, "there is no %s %q; create it first", resourceKind, id)
 		}
 		roster = append(roster, store.Participant{Agent: agent.Handle, Group: group.Handle})
 	}
@@ -70,7 +70,7 @@ type ListedAgent struct {
 	Agent store.AgentID `json:"agent" cbor:"1,keyasint"`
 }
 
-func checkListed(c *store.Checker, pointer string, list []ListedAgent, limit int) {
+func checkAgentList(c *store.Checker, pointer string, list []ListedAgent, limit int) {
 	entries := make([]RosterEntry, 0, len(list))
 	for _, l := range list {
 		entries = append(entries, RosterEntry{Agent: l.Agent})
@@ -78,7 +78,7 @@ func checkListed(c *store.Checker, pointer string, list []ListedAgent, limit int
 	checkRoster(c, pointer, entries, limit)
 }
 
-func resolveListed(s *store.State, c *store.Checker, pointer string, list []ListedAgent) []store.AgentHandle {
+func resolveAgentList(s *store.State, c *store.Checker, pointer string, list []ListedAgent) []store.AgentHandle {
 	var handles []store.AgentHandle
 	for i, l := range list {
 		agent, ok := s.Agents.ByID(l.Agent)

@@ -42,12 +42,12 @@ func (c CreditTurns) Check() error {
 func (c CancelCredits) Check() error { return SkipTurn{Team: c.Team, Agent: c.Agent}.Check() }
 
 func (c CreditTurns) apply(tx *Tx) (store.Result, error) {
-	m, err := memberNamed(tx, c.Team, c.Agent)
+	m, err := findMember(tx, c.Team, c.Agent)
 	if err != nil {
 		return store.Result{}, err
 	}
 	turns := store.ValueOr(c.Turns, 1)
-	if err := refuseMoreTurns(CreditedTurns(tx.State, m), turns); err != nil {
+	if err := rejectAtPendingTurnLimit(CreditedTurns(tx.State, m), turns); err != nil {
 		return store.Result{}, err
 	}
 	credit := store.Credit{Team: m.Team, Agent: m.Agent, Seq: tx.Seq, ExpiresMs: tx.NowMs + GrantLifeMs, Granted: turns}
@@ -58,7 +58,7 @@ func (c CreditTurns) apply(tx *Tx) (store.Result, error) {
 }
 
 func (c CancelCredits) apply(tx *Tx) (store.Result, error) {
-	m, err := memberNamed(tx, c.Team, c.Agent)
+	m, err := findMember(tx, c.Team, c.Agent)
 	if err != nil {
 		return store.Result{}, err
 	}
@@ -66,25 +66,25 @@ func (c CancelCredits) apply(tx *Tx) (store.Result, error) {
 	if turns == 0 {
 		return store.Result{}, store.Reject(store.NotFound, "agent %q has no credited turns in team %q", c.Agent, c.Team)
 	}
-	for _, credit := range grantsOf(tx.State, m) {
+	for _, credit := range grantedCreditsOf(tx.State, m) {
 		dropCredit(tx, credit)
 	}
 	tx.emit(store.Record{Event: store.CreditCancelled, Team: m.Team, Agent: m.Agent, Telling: store.Telling{Turns: uint8(turns)}}, nil)
 	return store.Result{Subject: store.Subject{Noun: store.NounTeam, Handle: uint64(m.Team)}}, nil
 }
 
-func (c CreditTurns) allowed(tx *Tx, by store.Agent) bool {
-	return SkipTurn{Team: c.Team}.allowed(tx, by)
+func (c CreditTurns) isAllowed(tx *Tx, by store.Agent) bool {
+	return SkipTurn{Team: c.Team}.isAllowed(tx, by)
 }
-func (c CancelCredits) allowed(tx *Tx, by store.Agent) bool {
-	return SkipTurn{Team: c.Team}.allowed(tx, by)
+func (c CancelCredits) isAllowed(tx *Tx, by store.Agent) bool {
+	return SkipTurn{Team: c.Team}.isAllowed(tx, by)
 }
 
 func (c CreditTurns) target(s *store.State) Target   { return ResortRotation{c.Team}.target(s) }
 func (c CancelCredits) target(s *store.State) Target { return ResortRotation{c.Team}.target(s) }
 
-// refuseMoreTurns enforces MaxPendingTurns.
-func refuseMoreTurns(pending, more uint32) error {
+// rejectAtPendingTurnLimit enforces MaxPendingTurns.
+func rejectAtPendingTurnLimit(pending, more uint32) error {
 	var check store.Checker
 	if pending+more > MaxPendingTurns {
 		check.Add("/turns", "too_many", "%d turns are already pending, and the limit is %d; add fewer, or cancel the pending ones", pending, MaxPendingTurns)
@@ -92,8 +92,8 @@ func refuseMoreTurns(pending, more uint32) error {
 	return check.Err()
 }
 
-// grantsOf returns the member's credits that a supervisor granted and that have turns left.
-func grantsOf(s *store.State, m store.Member) (grants []store.Credit) {
+// grantedCreditsOf returns the member's credits that a supervisor granted and that have turns left.
+func grantedCreditsOf(s *store.State, m store.Member) (grants []store.Credit) {
 	for at := range s.Credits.ByMember.From(store.MemberCreditKey{Team: m.Team, Agent: m.Agent}) {
 		if at.Team != m.Team || at.Agent != m.Agent {
 			break
@@ -107,7 +107,7 @@ func grantsOf(s *store.State, m store.Member) (grants []store.Credit) {
 
 // CreditedTurns returns the member's unused credited turns.
 func CreditedTurns(s *store.State, m store.Member) (turns uint32) {
-	for _, credit := range grantsOf(s, m) {
+	for _, credit := range grantedCreditsOf(s, m) {
 		turns += credit.Granted
 	}
 	return turns

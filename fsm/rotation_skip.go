@@ -44,12 +44,12 @@ func (c SkipTurn) Check() error {
 func (c UnskipTurn) Check() error { return SkipTurn{Team: c.Team, Agent: c.Agent}.Check() }
 
 func (c SkipTurn) apply(tx *Tx) (store.Result, error) {
-	m, err := memberNamed(tx, c.Team, c.Agent)
+	m, err := findMember(tx, c.Team, c.Agent)
 	if err != nil {
 		return store.Result{}, err
 	}
 	more := store.ValueOr(c.Turns, 0)
-	if err := refuseMoreTurns(m.PendingSkips(), more); err != nil {
+	if err := rejectAtPendingTurnLimit(m.PendingSkips(), more); err != nil {
 		return store.Result{}, err
 	}
 	if pending := max(m.PendingSkips()+more, 1); pending != m.PendingSkips() {
@@ -61,25 +61,25 @@ func (c SkipTurn) apply(tx *Tx) (store.Result, error) {
 }
 
 func (c UnskipTurn) apply(tx *Tx) (store.Result, error) {
-	m, err := memberNamed(tx, c.Team, c.Agent)
+	m, err := findMember(tx, c.Team, c.Agent)
 	if err != nil {
 		return store.Result{}, err
 	}
 	if !m.Skips {
 		return store.Result{}, store.Reject(store.NotFound, "agent %q has no pending skip in team %q", c.Agent, c.Team)
 	}
-	told := store.Record{Event: store.SkipCancelled, Team: m.Team, Agent: m.Agent}
+	notified := store.Record{Event: store.SkipCancelled, Team: m.Team, Agent: m.Agent}
 	if m.MoreSkips > 0 {
-		told.Turns = uint8(m.PendingSkips())
+		notified.Turns = uint8(m.PendingSkips())
 	}
 	m.SetSkips(0)
 	tx.Members.Put(m)
-	tx.emit(told, nil)
+	tx.emit(notified, nil)
 	return store.Result{Subject: store.Subject{Noun: store.NounTeam, Handle: uint64(m.Team)}}, nil
 }
 
-func memberNamed(tx *Tx, teamID store.TeamID, agentID store.AgentID) (store.Member, error) {
-	team, agent, err := teamAndAgent(tx, teamID, agentID)
+func findMember(tx *Tx, teamID store.TeamID, agentID store.AgentID) (store.Member, error) {
+	team, agent, err := findTeamAndAgent(tx, teamID, agentID)
 	if err != nil {
 		return store.Member{}, err
 	}
@@ -91,40 +91,40 @@ func memberNamed(tx *Tx, teamID store.TeamID, agentID store.AgentID) (store.Memb
 }
 
 // Only a supervisor of the team can skip a turn.
-func (c SkipTurn) allowed(tx *Tx, by store.Agent) bool {
+func (c SkipTurn) isAllowed(tx *Tx, by store.Agent) bool {
 	team, _ := tx.Teams.ByID(c.Team)
 	return store.Supervises(team, by)
 }
 
-func (c UnskipTurn) allowed(tx *Tx, by store.Agent) bool {
-	return SkipTurn{Team: c.Team}.allowed(tx, by)
+func (c UnskipTurn) isAllowed(tx *Tx, by store.Agent) bool {
+	return SkipTurn{Team: c.Team}.isAllowed(tx, by)
 }
 
 func (c SkipTurn) target(s *store.State) Target   { return ResortRotation{c.Team}.target(s) }
 func (c UnskipTurn) target(s *store.State) Target { return ResortRotation{c.Team}.target(s) }
 
-// passSkips passes the turn on until it reaches a member who is not skipping. If there is none,
+// pickPastSkips passes the turn on until it reaches a member who is not skipping. If there is none,
 // the first choice stands.
-func passSkips(s *store.State, team store.Team, c *store.Conversation, excluded store.AgentHandle, first choice) choice {
+func pickPastSkips(s *store.State, team store.Team, c *store.Conversation, excluded store.AgentHandle, first turnPick) turnPick {
 	skips := func(agent uint32) bool {
 		m, _ := s.Members.Of(team.Handle, store.AgentHandle(agent))
 		return m.Skips
 	}
-	taken, skipped := store.SitOut(first, func(ch choice) rotation.Turn { return ch.Turn }, skips,
-		func(out []uint32) choice { return chooseWithout(s, team, c, excluded, out) })
+	taken, skipped := store.SitOut(first, func(ch turnPick) rotation.Turn { return ch.Turn }, skips,
+		func(out []uint32) turnPick { return pickNextSkipping(s, team, c, excluded, out) })
 	taken.skipped = skipped
 	return taken
 }
 
-// skipInVain reports whether the chosen member was due to skip, but no one else could take the
+// wasSkipIgnored reports whether the chosen member was due to skip, but no one else could take the
 // turn.
-func (ch choice) skipInVain() bool { return len(ch.skipped) > 0 && ch.skipped[0].Next == ch.Next }
+func (ch turnPick) wasSkipIgnored() bool { return len(ch.skipped) > 0 && ch.skipped[0].Next == ch.Next }
 
-// useSkips clears the skips that ch used up. A skipped turn counts as taken: it spends the
+// consumeSkips clears the skips that ch used up. A skipped turn counts as taken: it spends the
 // member's credit, or raises their level and moves them to the end of a least-recently-assigned ring.
 // A skip in vain stays pending, except before FairShareSince.
-func useSkips(tx *Tx, team store.Team, ch choice) {
-	inVain := ch.skipInVain()
+func consumeSkips(tx *Tx, team store.Team, ch turnPick) {
+	inVain := ch.wasSkipIgnored()
 	if inVain && tx.Semantics >= FairShareSince {
 		return
 	}
@@ -139,11 +139,11 @@ func useSkips(tx *Tx, team store.Team, ch choice) {
 			tx.Members.Put(m)
 			spendCredit(tx, skipped.credit)
 		default:
-			if m = raiseLevel(tx.State, team, m); store.TurnMovesMember(team, skipped.cursor) {
+			if m = withTurnCounted(tx.State, team, m); store.TurnMovesMember(team, skipped.cursor) {
 				m.Rank = turnRank(tx.Seq, afterJoins+tx.records)
 			}
 			tx.Members.Put(m)
 		}
-		settle(tx, skipped)
+		updateRingBalances(tx, skipped)
 	}
 }

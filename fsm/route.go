@@ -25,88 +25,88 @@ import (
 // rule assigns wait for the opening or go to the team inbox.
 func route(tx *Tx, c *store.Conversation, inbox store.Inbox, event store.Event) {
 	tx.subject = c.Handle
-	if servedByName(tx.State, *c) || !leaveToRule(tx, c, inbox, event) {
-		routeUsual(tx, c, inbox, event)
+	if hasExplicitDestination(tx.State, *c) || !deferToRules(tx, c, inbox, event) {
+		routeWithoutRules(tx, c, inbox, event)
 	}
 }
 
-// routeUsual is route without the rules.
-func routeUsual(tx *Tx, c *store.Conversation, inbox store.Inbox, event store.Event) {
-	switch outsideOf(tx, c, inbox) {
+// routeWithoutRules is route without the rules.
+func routeWithoutRules(tx *Tx, c *store.Conversation, inbox store.Inbox, event store.Event) {
+	switch outsideHoursAction(tx, c, inbox) {
 	case store.OutsideTeamInbox:
-		leaveToPeople(tx, c, inbox.Team, store.CauseAfterHours, event)
+		leaveUnassigned(tx, c, inbox.Team, store.CauseAfterHours, event)
 	case store.OutsideWait:
-		leaveToPeople(tx, c, inbox.Team, store.CauseOutsideHours, event)
+		leaveUnassigned(tx, c, inbox.Team, store.CauseOutsideHours, event)
 	default:
-		routeOpen(tx, c, inbox, event)
+		routeDuringOfficeHours(tx, c, inbox, event)
 	}
 }
 
-// routeOpen is routeUsual without the check of office hours.
-func routeOpen(tx *Tx, c *store.Conversation, inbox store.Inbox, event store.Event) {
+// routeDuringOfficeHours is routeWithoutRules without the check of office hours.
+func routeDuringOfficeHours(tx *Tx, c *store.Conversation, inbox store.Inbox, event store.Event) {
 	tx.subject = c.Handle
 	contact := store.CustomerOf(tx.State, *c)
 	owner := ownerOf(tx.State, contact)
 	switch {
-	case toNamed(tx, c, event):
-	case toWriter(tx, c, inbox, event):
-	case owner != 0 && (event != store.ConversationReopened || !reopenerBarred(tx, *c, owner)) && toOwner(tx, c, inbox, owner, event):
-	case inbox.SameCompany != nil && toAccountOwner(tx, c, inbox, event):
-	case inbox.Rules.LastAssignee && toLastAssignee(tx, c, inbox, event):
+	case tryExplicitDestination(tx, c, event):
+	case tryFirstWriter(tx, c, inbox, event):
+	case owner != 0 && (event != store.ConversationReopened || !isReopenerBarred(tx, *c, owner)) && tryContactOwner(tx, c, inbox, owner, event):
+	case inbox.SameCompany != nil && tryAccountOwner(tx, c, inbox, event):
+	case inbox.Rules.LastAssignee && tryLastAssignee(tx, c, inbox, event):
 	case inbox.Mode == store.ModeRotation && inbox.Rules.HoldUnknown && !contact.Known:
-		leaveToPeople(tx, c, inbox.Team, store.CauseUnknownSender, event)
+		leaveUnassigned(tx, c, inbox.Team, store.CauseUnknownSender, event)
 	case inbox.Mode == store.ModeRotation && inbox.Rules.KnownWithoutOwner == store.KnownToTeamInbox && contact.Known && owner == 0:
-		leaveToPeople(tx, c, inbox.Team, store.CauseKnownWithoutOwner, event)
+		leaveUnassigned(tx, c, inbox.Team, store.CauseKnownWithoutOwner, event)
 	default:
-		routeByMode(tx, c, inbox, event)
+		routeByInboxMode(tx, c, inbox, event)
 	}
 }
 
-// routeByMode routes by the inbox's mode alone. It ignores the contact, so that a conversation
+// routeByInboxMode routes by the inbox's mode alone. It ignores the contact, so that a conversation
 // requeued by the contact's owner does not go straight back to them.
-func routeByMode(tx *Tx, c *store.Conversation, inbox store.Inbox, event store.Event) {
+func routeByInboxMode(tx *Tx, c *store.Conversation, inbox store.Inbox, event store.Event) {
 	tx.subject = c.Handle
 	switch inbox.Mode {
 	case store.ModeRotation:
 		team, _ := tx.Teams.Get(inbox.Team)
-		enqueue(tx, c, team, event)
+		routeToTeam(tx, c, team, event)
 	case store.ModeDefaultAssignee:
-		toDefaultAssignee(tx, c, inbox, event)
+		routeToDefaultAssignee(tx, c, inbox, event)
 	default:
-		leaveToPeople(tx, c, inbox.Team, store.CauseMode, event)
+		leaveUnassigned(tx, c, inbox.Team, store.CauseMode, event)
 	}
 }
 
-// toDefaultAssignee assigns c to the inbox's default assignee or their deputy, or leaves it in the team inbox.
-func toDefaultAssignee(tx *Tx, c *store.Conversation, inbox store.Inbox, event store.Event) {
+// routeToDefaultAssignee assigns c to the inbox's default assignee or their deputy, or leaves it in the team inbox.
+func routeToDefaultAssignee(tx *Tx, c *store.Conversation, inbox store.Inbox, event store.Event) {
 	agent := inbox.Rules.DefaultAssignee
 	direct := directAssignment{route: routeDefaultAssignee, conversation: c, team: inbox.Team, agent: agent}
 	switch {
 	case direct.failedChecks(tx.State)&checkNotExcluded != 0:
-		leaveToPeople(tx, c, inbox.Team, store.CauseAgentExcluded, event)
-	case toDeputy(tx, c, inbox, agent, event):
+		leaveUnassigned(tx, c, inbox.Team, store.CauseAgentExcluded, event)
+	case tryDeputy(tx, c, inbox, agent, event):
 	case direct.failedChecks(tx.State)&checkNotSuspended != 0:
-		leaveToPeople(tx, c, inbox.Team, store.CauseAgentSuspended, event)
+		leaveUnassigned(tx, c, inbox.Team, store.CauseAgentSuspended, event)
 	case direct.failedChecksInOrder(tx) != 0:
-		keepFor(tx, c, inbox.Team, agent, event)
+		reserveForDefaultAssignee(tx, c, inbox.Team, agent, event)
 	default:
-		give(tx, c,
+		setAssignment(tx, c,
 			store.Assignment{State: store.StateAssigned, SinceMs: tx.NowMs, Team: inbox.Team, Assignee: agent},
 			store.Decision{Kind: store.DecidedDefaultAssignee, Trigger: event, Before: c.Assignment.Assignee}, event)
 	}
 }
 
-// leaveToPeople leaves a conversation unassigned in the team inbox, to be claimed.
-func leaveToPeople(tx *Tx, c *store.Conversation, team store.TeamHandle, cause store.Cause, event store.Event) {
-	give(tx, c,
+// leaveUnassigned leaves a conversation unassigned in the team inbox, to be claimed.
+func leaveUnassigned(tx *Tx, c *store.Conversation, team store.TeamHandle, cause store.Cause, event store.Event) {
+	setAssignment(tx, c,
 		store.Assignment{State: store.StateManual, Cause: cause, SinceMs: tx.NowMs, Team: team},
 		store.Decision{Kind: store.DecidedWaiting, Trigger: event, Before: c.Assignment.Assignee, Cause: cause}, event)
 }
 
-// keepFor reserves a conversation for the inbox's default assignee, who is at capacity. It stays
+// reserveForDefaultAssignee reserves a conversation for the inbox's default assignee, who is at capacity. It stays
 // in the team inbox until they have a free slot or someone claims it.
-func keepFor(tx *Tx, c *store.Conversation, team store.TeamHandle, agent store.AgentHandle, event store.Event) {
-	give(tx, c,
+func reserveForDefaultAssignee(tx *Tx, c *store.Conversation, team store.TeamHandle, agent store.AgentHandle, event store.Event) {
+	setAssignment(tx, c,
 		store.Assignment{State: store.StateManual, Cause: store.CauseMode, SinceMs: tx.NowMs, Team: team, For: agent},
 		store.Decision{Kind: store.DecidedWaiting, Trigger: event, Before: c.Assignment.Assignee, Cause: store.CauseMode,
 			Passed: []store.PassedOver{{Agent: agent, Verdict: rotation.AtCapacity}}, Counts: []store.Count{{Verdict: rotation.AtCapacity, N: 1}}}, event)
@@ -122,8 +122,8 @@ func servingInbox(s *store.State, c store.Conversation) store.Inbox {
 	return inbox
 }
 
-// namedTeam returns the team that c was transferred to, or that was named for its replies.
-func namedTeam(s *store.State, c store.Conversation) (store.Team, bool) {
+// explicitTeam returns the team that c was transferred to, or that was named for its replies.
+func explicitTeam(s *store.State, c store.Conversation) (store.Team, bool) {
 	for _, handle := range []store.TeamHandle{c.Home, c.RepliesTo.Team} {
 		if team, named := s.Teams.Get(handle); named && !team.Removed {
 			return team, true
@@ -132,39 +132,39 @@ func namedTeam(s *store.State, c store.Conversation) (store.Team, bool) {
 	return store.Team{}, false
 }
 
-// servedByName reports whether c has an explicit team or inbox that takes precedence over rules.
+// hasExplicitDestination reports whether c has an explicit team or inbox that takes precedence over rules.
 // A team chosen by a rule does not count, because a rule may now choose another.
-func servedByName(s *store.State, c store.Conversation) bool {
+func hasExplicitDestination(s *store.State, c store.Conversation) bool {
 	if c.Narrowed != nil && c.Narrowed.Team == c.Home {
 		c.Home = 0
 	}
-	_, team := namedTeam(s, c)
+	_, team := explicitTeam(s, c)
 	return team || c.RepliesTo.Inbox != 0 && servingInbox(s, c).Handle == c.RepliesTo.Inbox
 }
 
-// toNamed routes c to the team that it was transferred to, or to the team or inbox named for its
+// tryExplicitDestination routes c to the team that it was transferred to, or to the team or inbox named for its
 // replies. It returns false if there is none.
-func toNamed(tx *Tx, c *store.Conversation, event store.Event) bool {
-	if team, named := namedTeam(tx.State, *c); named {
-		enqueue(tx, c, team, event)
+func tryExplicitDestination(tx *Tx, c *store.Conversation, event store.Event) bool {
+	if team, named := explicitTeam(tx.State, *c); named {
+		routeToTeam(tx, c, team, event)
 		return true
 	}
 	inbox := servingInbox(tx.State, *c)
 	if inbox.Handle != c.RepliesTo.Inbox {
 		return false
 	}
-	routeByMode(tx, c, inbox, event)
+	routeByInboxMode(tx, c, inbox, event)
 	return true
 }
 
-// toLastAssignee assigns c to the assignee of the contact's last conversation in the inbox, if
+// tryLastAssignee assigns c to the assignee of the contact's last conversation in the inbox, if
 // that agent is eligible now.
-func toLastAssignee(tx *Tx, c *store.Conversation, inbox store.Inbox, event store.Event) bool {
+func tryLastAssignee(tx *Tx, c *store.Conversation, inbox store.Inbox, event store.Event) bool {
 	last, ok := lastAssignee(tx, *c)
 	if !ok {
 		return false
 	}
-	if !pickable(tx, inbox.Team, last) && toDeputy(tx, c, inbox, last, event) {
+	if !isAvailableForTeam(tx, inbox.Team, last) && tryDeputy(tx, c, inbox, last, event) {
 		return true
 	}
 	direct := directAssignment{route: routeLastAssignee, conversation: c, team: inbox.Team, agent: last}
@@ -172,7 +172,7 @@ func toLastAssignee(tx *Tx, c *store.Conversation, inbox store.Inbox, event stor
 		tx.notes = append(tx.notes, store.LastAssigneeAbsent)
 		return false
 	}
-	give(tx, c,
+	setAssignment(tx, c,
 		store.Assignment{State: store.StateAssigned, SinceMs: tx.NowMs, Team: inbox.Team, Assignee: last},
 		store.Decision{Kind: store.DecidedLastAssignee, Trigger: event, Before: c.Assignment.Assignee}, event)
 	return true
@@ -197,10 +197,10 @@ func lastAssignee(tx *Tx, c store.Conversation) (store.AgentHandle, bool) {
 	return last.Agent, ok && last.Agent != bot
 }
 
-// hold leaves an outbound conversation unassigned until the contact replies.
-func hold(tx *Tx, c *store.Conversation) {
+// holdUntilReply leaves an outbound conversation unassigned until the contact replies.
+func holdUntilReply(tx *Tx, c *store.Conversation) {
 	tx.subject, c.Response = c.Handle, store.Response{}
-	give(tx, c,
+	setAssignment(tx, c,
 		store.Assignment{State: store.StateOutbound, Cause: store.CauseOutbound, SinceMs: tx.NowMs, Team: cmp.Or(c.RepliesTo.Team, servingInbox(tx.State, *c).Team)},
 		store.Decision{Kind: store.DecidedWaiting, Trigger: store.ConversationOpened, Cause: store.CauseOutbound}, store.ConversationOpened)
 }
@@ -221,23 +221,23 @@ func reopen(tx *Tx, c *store.Conversation) {
 	switch {
 	case there && c.Assignment.Assignee == bot:
 		c.Status = store.StatusPending
-		pendWith(tx, c, inbox, bot, store.ConversationReopened)
-	case leftAlone(tx, c):
-	case mayKeep(tx, *c) && (!yieldFrom7(tx, c.Assignment.Team, c, c.Assignment.Assignee) || mayKeep(tx, *c)):
+		setPending(tx, c, inbox, bot, store.ConversationReopened)
+	case reopenWithoutRouting(tx, c):
+	case canKeepOnReopen(tx, *c) && (!yieldToHeldBackSince7(tx, c.Assignment.Team, c, c.Assignment.Assignee) || canKeepOnReopen(tx, *c)):
 		next := c.Assignment
 		next.State, next.SinceMs = store.StateAssigned, tx.NowMs
-		give(tx, c, next,
+		setAssignment(tx, c, next,
 			store.Decision{Kind: store.DecidedLastAssignee, Trigger: store.ConversationReopened, Before: next.Assignee}, store.ConversationReopened)
-	case toReopener(tx, c):
+	case tryReopener(tx, c):
 	default:
 		route(tx, c, inbox, store.ConversationReopened)
 	}
 }
 
-// leftAlone reopens a conversation that was not being assigned automatically before it was
+// reopenWithoutRouting reopens a conversation that was not being assigned automatically before it was
 // snoozed, and leaves it that way. It returns false if c must be routed, as for the reply to an
 // outbound conversation.
-func leftAlone(tx *Tx, c *store.Conversation) bool {
+func reopenWithoutRouting(tx *Tx, c *store.Conversation) bool {
 	at := c.Assignment
 	team, _ := tx.Teams.Get(at.Team)
 	switch {
@@ -246,7 +246,7 @@ func leftAlone(tx *Tx, c *store.Conversation) bool {
 	case at.Cause == store.CauseExcluded && team.Removed:
 		return false
 	case at.Cause == store.CauseExcluded:
-		arrive(tx, c, store.Assignment{SinceMs: at.SinceMs, Team: at.Team, QueueSeq: at.QueueSeq,
+		routeToTeamAt(tx, c, store.Assignment{SinceMs: at.SinceMs, Team: at.Team, QueueSeq: at.QueueSeq,
 			Progress: store.Progress{Chain: at.Team, StepMs: tx.NowMs}}, store.ConversationReopened)
 		return true
 	case at.State != store.StateHeld && at.State != store.StateManual && at.State != store.StateOutbound:
@@ -258,34 +258,34 @@ func leftAlone(tx *Tx, c *store.Conversation) bool {
 	return true
 }
 
-// mayKeep reports whether the previous assignee can keep c when it is reopened.
-func mayKeep(tx *Tx, c store.Conversation) bool {
+// canKeepOnReopen reports whether the previous assignee can keep c when it is reopened.
+func canKeepOnReopen(tx *Tx, c store.Conversation) bool {
 	direct := directAssignment{route: routeReopened, conversation: &c, team: c.Assignment.Team, agent: c.Assignment.Assignee}
 	return direct.agent != 0 && direct.failedChecks(tx.State) == 0
 }
 
-// contactOf returns the contact with the sender's address, creating one with the id minted if
+// findOrCreateContact returns the contact with the sender's address, creating one with the id minted if
 // there is none.
-func contactOf(tx *Tx, from store.Sender, minted store.ContactID) store.Contact {
+func findOrCreateContact(tx *Tx, from store.Sender, generated store.ContactID) store.Contact {
 	if contact, ok := tx.Contacts.Writer(from); ok {
 		return contact
 	}
-	return newContact(tx, from, minted)
+	return createContact(tx, from, generated)
 }
 
-// newContact creates a contact for an unknown address.
-func newContact(tx *Tx, from store.Sender, minted store.ContactID) store.Contact {
-	contact := store.Contact{Handle: store.ContactHandle(tx.Mint()), ID: minted, Name: from.Name, CreatedMs: tx.NowMs, Revision: tx.Seq}
+// createContact creates a contact for an unknown address.
+func createContact(tx *Tx, from store.Sender, generated store.ContactID) store.Contact {
+	contact := store.Contact{Handle: store.ContactHandle(tx.Mint()), ID: generated, Name: from.Name, CreatedMs: tx.NowMs, Revision: tx.Seq}
 	contact.SetAddresses([]string{from.Address}, from.Normals())
-	unread(tx, contact.Handle, from.Normals())
+	scheduleNormalization(tx, contact.Handle, from.Normals())
 	tx.Contacts.Put(contact)
 	return contact
 }
 
-// openOne returns a new conversation that is not stored yet.
-func openOne(tx *Tx, id store.ConversationID, inbox store.Inbox, contact store.Contact) store.Conversation {
+// newConversation returns a new conversation that is not stored yet.
+func newConversation(tx *Tx, id store.ConversationID, inbox store.Inbox, contact store.Contact) store.Conversation {
 	return store.Conversation{
 		Handle: store.ConversationHandle(tx.Mint()), ID: id, Inbox: inbox.Handle, Contact: contact.Handle,
-		OpenedMs: tx.NowMs, Response: owedResponse(tx.State),
+		OpenedMs: tx.NowMs, Response: newResponseWait(tx.State),
 	}
 }

@@ -6,42 +6,42 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// contactFires fires the triggers for changes to a contact's tags, fields and qualification.
+// fireContactTriggers fires the triggers for changes to a contact's tags, fields and qualification.
 // Call it after storing a changed contact. These triggers cannot be derived from records, which
 // omit tags and fields as personal data.
-func contactFires(tx *Tx, row, old store.Contact) {
-	qualify(tx, row)
+func fireContactTriggers(tx *Tx, row, old store.Contact) {
+	qualifyIfCriteriaMet(tx, row)
 	if tx.Rules.Live.Len() == 0 {
 		return
 	}
-	f := aboutContact(tx.State, row, store.ContactChanged)
+	f := firingForContact(tx.State, row, store.ContactChanged)
 	each := func(on string, words []string) {
 		for _, word := range words {
 			f.on, f.word = on, word
-			fire(tx, f)
+			queueFiring(tx, f)
 		}
 	}
-	each(store.OnTagApplied, without(row.Tags, old.Tags))
-	each(store.OnTagRemoved, without(old.Tags, row.Tags))
-	each(store.OnFieldChanged, fieldsChanged(row.Fields, old.Fields))
+	each(store.OnTagApplied, difference(row.Tags, old.Tags))
+	each(store.OnTagRemoved, difference(old.Tags, row.Tags))
+	each(store.OnFieldChanged, changedFieldNames(row.Fields, old.Fields))
 }
 
-// aboutContact returns a firing for a contact and its newest conversation that is not closed, if
+// firingForContact returns a firing for a contact and its newest conversation that is not closed, if
 // any.
-func aboutContact(s *store.State, row store.Contact, because store.Event) firing {
-	return firing{contact: row.Handle, conversation: newestOf(s, row.Handle), origin: origin{because: because}}
+func firingForContact(s *store.State, row store.Contact, trigger store.Event) triggerFiring {
+	return triggerFiring{contact: row.Handle, conversation: newestUnclosedOf(s, row.Handle), firingCause: firingCause{because: trigger}}
 }
 
-// keepToLead makes f a consequence of a form, which must leave the contact's conversations alone.
-func (f *firing) keepToLead(s *store.State) {
+// restrictToLead makes f a consequence of a form, which must leave the contact's conversations alone.
+func (f *triggerFiring) restrictToLead(s *store.State) {
 	f.ofForm = true
 	if c, ok := s.Conversations.Get(f.conversation); ok && !c.Lead {
 		f.conversation, f.contact = 0, c.Contact
 	}
 }
 
-// newestOf returns the newest conversation of a contact that is not closed, or 0.
-func newestOf(s *store.State, contact store.ContactHandle) (newest store.ConversationHandle) {
+// newestUnclosedOf returns the newest conversation of a contact that is not closed, or 0.
+func newestUnclosedOf(s *store.State, contact store.ContactHandle) (newest store.ConversationHandle) {
 	for key := range s.Conversations.Live.From(store.ContactInboxKey{Contact: contact}) {
 		if key.Contact != contact {
 			break
@@ -51,8 +51,8 @@ func newestOf(s *store.State, contact store.ContactHandle) (newest store.Convers
 	return newest
 }
 
-// without returns the elements of list that are not in other.
-func without(list, other []string) (words []string) {
+// difference returns the elements of list that are not in other.
+func difference(list, other []string) (words []string) {
 	for _, word := range list {
 		if !slices.Contains(other, word) {
 			words = append(words, word)
@@ -61,8 +61,8 @@ func without(list, other []string) (words []string) {
 	return words
 }
 
-// fieldsChanged returns the sorted names of the fields that were added, changed or removed.
-func fieldsChanged(row, old []store.Attribute) (names []string) {
+// changedFieldNames returns the sorted names of the fields that were added, changed or removed.
+func changedFieldNames(row, old []store.Attribute) (names []string) {
 	for _, field := range row {
 		if !slices.Contains(old, field) {
 			names = append(names, field.Name)

@@ -2,9 +2,9 @@ package fsm
 
 import "github.com/rondohq/rondo/fsm/store"
 
-// disown deletes all published versions of a rule, which disables its runs immediately, and
+// deleteRuleVersions deletes all published versions of a rule, which disables its runs immediately, and
 // starts the job that ends them.
-func disown(tx *Tx, rule store.Rule) {
+func deleteRuleVersions(tx *Tx, rule store.Rule) {
 	for {
 		edition, ok := store.First(tx.Editions.From(store.EditionKey{Rule: rule.Handle}))
 		if !ok || edition.Rule != rule.Handle {
@@ -12,32 +12,32 @@ func disown(tx *Tx, rule store.Rule) {
 		}
 		tx.Editions.Delete(edition.Rule, edition.Edition)
 	}
-	if _, waits := nextDisowned(tx.State, rule.Handle); waits {
-		beginChore(tx, store.Chore{Kind: store.ChoreDisowned, Because: store.RuleRemoved, OfRule: store.OfRule{Rule: rule.Handle}})
+	if _, waits := nextOrphanedRun(tx.State, rule.Handle); waits {
+		startJob(tx, store.Chore{Kind: store.ChoreDisowned, Because: store.RuleRemoved, OfRule: store.OfRule{Rule: rule.Handle}})
 	}
 }
 
-// nextDisowned returns a run of the rule whose published version was deleted. Runs of a
+// nextOrphanedRun returns a run of the rule whose published version was deleted. Runs of a
 // recreated rule have a later version and sort after it.
-func nextDisowned(s *store.State, rule store.RuleHandle) (store.Run, bool) {
+func nextOrphanedRun(s *store.State, rule store.RuleHandle) (store.Run, bool) {
 	run, ok := store.First(s.Runs.OfRule(rule, 0, 0))
 	return run, ok && !s.Editions.Has(rule, run.Edition)
 }
 
-// endDisowned performs one step of ChoreDisowned. A conversation that was left to the run is
+// stepOrphanedRunsJob performs one step of ChoreDisowned. A conversation that was left to the run is
 // routed normally.
-func endDisowned(tx *Tx, c store.Chore) {
-	run, found := nextDisowned(tx.State, c.Rule)
+func stepOrphanedRunsJob(tx *Tx, c store.Chore) {
+	run, found := nextOrphanedRun(tx.State, c.Rule)
 	if !found {
 		tx.Chores.Delete(c)
 		return
 	}
-	if !tx.step() {
+	if !tx.takeStep() {
 		return
 	}
-	tx.asTimer()
+	tx.beginTimerWork()
 	tx.actor, tx.via = c.Actor, c.Via
 	endRun(tx, run, OutcomeRemoved)
-	tx.rearm()
+	tx.finishUnitOfWork()
 	runRules(tx)
 }

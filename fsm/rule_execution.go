@@ -21,49 +21,49 @@ const (
 	OutcomeEnded           = "ended"               // by a person, because its contact was erased, or because its publisher lost access
 )
 
-// An execution is the in-memory state of a run while it executes steps, until it waits or ends.
-type execution struct {
+// An ruleExecution is the in-memory state of a run while it executes steps, until it waits or ends.
+type ruleExecution struct {
 	run     store.Run
 	rule    store.Rule
 	by      string         // principal who triggered the run
-	about   firing         // the firing; only partly set after a wait
+	trigger triggerFiring  // the firing; only partly set after a wait
 	missed  []store.Missed // rules evaluated before this one; empty after a wait
 	program store.Program
 
-	at      int            // the next step
-	number  int            // the current step
-	steps   int            // steps executed so far
-	failure int            // the first step that failed; -1: none
-	why     string         // the outcome to report for that failure
-	outcome string         // the run ends with this outcome
-	pending *store.Pending // the run waits for this
+	at            int            // the next step
+	number        int            // the current step
+	steps         int            // steps executed so far
+	failure       int            // the first step that failed; -1: none
+	failureReason string         // the outcome to report for that failure
+	outcome       string         // the run ends with this outcome
+	pending       *store.Pending // the run waits for this
 }
 
 // newExecution starts a run of the rule's current published version.
-func newExecution(tx *Tx, rule store.Rule, f firing) *execution {
-	co := &execution{
+func newExecution(tx *Tx, rule store.Rule, f triggerFiring) *ruleExecution {
+	exec := &ruleExecution{
 		run: store.Run{
 			Handle: store.RunHandle(tx.Mint()), Rule: rule.Handle, Edition: rule.Edition, Conversation: f.conversation,
 			BegunSeq: cmp.Or(f.begunSeq, tx.Seq), Because: f.because, Depth: f.depth, Form: f.form, Agent: f.agent, OfForm: f.ofForm,
 		},
-		rule: rule, program: store.NewProgram(rule.Live.Steps), about: f, failure: -1,
+		rule: rule, program: store.NewProgram(rule.Live.Steps), trigger: f, failure: -1,
 	}
 	if f.ofForm {
-		co.run.FormInbox = f.inbox
+		exec.run.FormInbox = f.inbox
 	}
 	if f.conversation == 0 {
 		row, _ := tx.Contacts.Get(f.contact)
-		co.run.Contact = store.SurvivorOf(tx.State, row).Handle
+		exec.run.Contact = store.SurvivorOf(tx.State, row).Handle
 	}
-	return co
+	return exec
 }
 
-// An action performs a step, and must reject before it changes anything. After a Rejection, the
+// An stepAction performs a step, and must reject before it changes anything. After a Rejection, the
 // step is skipped and reported in the run's outcome.
-type action func(tx *Tx, co *execution, in store.Instruction) error
+type stepAction func(tx *Tx, exec *ruleExecution, in store.Instruction) error
 
 // actionOf returns the step's action, or nil.
-func actionOf(s *store.Step) action {
+func actionOf(s *store.Step) stepAction {
 	switch {
 	case s.Assign != nil:
 		return runAssignStep
@@ -107,133 +107,133 @@ func actionOf(s *store.Step) action {
 	return nil
 }
 
-// isDecisive reports whether a step changes a conversation's assignment or status. Such a step
+// changesAssignmentOrStatus reports whether a step changes a conversation's assignment or status. Such a step
 // never overrides a manual hold, or a decision that a person made after the run started.
-func isDecisive(s *store.Step) bool {
+func changesAssignmentOrStatus(s *store.Step) bool {
 	return s.Assign != nil || s.Move != nil || s.Close != nil || s.Reopen != nil || s.Snooze != nil || s.Requeue != nil
 }
 
-// proceed executes steps until the run ends or has to wait.
-func (co *execution) proceed(tx *Tx) {
-	tx.answers.runs++
-	if lostAccess(tx, co) {
-		co.end(tx, OutcomeEnded)
+// runSteps executes steps until the run ends or has to wait.
+func (exec *ruleExecution) runSteps(tx *Tx) {
+	tx.rules.runs++
+	if hasPublisherLostAccess(tx, exec) {
+		exec.end(tx, OutcomeEnded)
 		return
 	}
-	for co.at < len(co.program) {
-		if co.steps >= MaxStepsOfRun || tx.answers.steps >= MaxStepsAtOnce {
-			co.end(tx, OutcomeTooManySteps)
+	for exec.at < len(exec.program) {
+		if exec.steps >= MaxStepsOfRun || tx.rules.steps >= MaxStepsAtOnce {
+			exec.end(tx, OutcomeTooManySteps)
 			return
 		}
-		co.steps++
-		tx.answers.steps++
-		in := co.program[co.at]
-		co.number, co.at = in.Number, in.Next
-		co.carryOut(tx, in)
+		exec.steps++
+		tx.rules.steps++
+		in := exec.program[exec.at]
+		exec.number, exec.at = in.Number, in.Next
+		exec.runStep(tx, in)
 		switch {
-		case co.outcome != "":
-			co.end(tx, co.outcome)
+		case exec.outcome != "":
+			exec.end(tx, exec.outcome)
 			return
-		case co.pending != nil:
-			co.wait(tx)
+		case exec.pending != nil:
+			exec.suspend(tx)
 			return
 		}
 	}
-	if co.failure >= 0 {
-		co.number = co.failure
-		co.end(tx, co.why)
+	if exec.failure >= 0 {
+		exec.number = exec.failure
+		exec.end(tx, exec.failureReason)
 		return
 	}
-	co.end(tx, OutcomeDone)
+	exec.end(tx, OutcomeDone)
 }
 
-// carryOut executes one step. Rules are exempt from the If-Match check that protects people's
+// runStep executes one step. Rules are exempt from the If-Match check that protects people's
 // decisions; overruled protects them instead.
-func (co *execution) carryOut(tx *Tx, in store.Instruction) {
-	tx.begin()
-	tx.seen = true
+func (exec *ruleExecution) runStep(tx *Tx, in store.Instruction) {
+	tx.resetCommandState()
+	tx.matchedRevision = true
 	run := actionOf(in.Step)
 	if run == nil {
 		return
 	}
-	if isDecisive(in.Step) && co.overruled(tx) {
-		co.outcome = OutcomeDecidedByPerson
+	if changesAssignmentOrStatus(in.Step) && exec.isOverruled(tx) {
+		exec.outcome = OutcomeDecidedByPerson
 		return
 	}
-	if err := run(tx, co, in); err != nil {
+	if err := run(tx, exec, in); err != nil {
 		r, bug := store.AsRejection(err)
 		if bug != nil {
-			tx.answers.bug = bug
+			tx.rules.internalErr = bug
 		}
-		if co.failure < 0 {
-			co.failure, co.why = in.Number, OutcomeFailed
+		if exec.failure < 0 {
+			exec.failure, exec.failureReason = in.Number, OutcomeFailed
 			if r != nil && r.Reason == store.DecidedByPerson {
-				co.why = OutcomeDecidedByPerson
+				exec.failureReason = OutcomeDecidedByPerson
 			}
 		}
 	}
-	tx.rearm()
+	tx.finishUnitOfWork()
 }
 
 // conversation returns the run's current conversation, or false if the run has only a contact.
-func (co *execution) conversation(tx *Tx) (store.Conversation, bool) {
-	return tx.Conversations.Get(co.run.Conversation)
+func (exec *ruleExecution) conversation(tx *Tx) (store.Conversation, bool) {
+	return tx.Conversations.Get(exec.run.Conversation)
 }
 
 // contact returns the run's current contact, or false if it was erased.
-func (co *execution) contact(tx *Tx) (store.Contact, bool) {
-	if c, ok := co.conversation(tx); ok {
+func (exec *ruleExecution) contact(tx *Tx) (store.Contact, bool) {
+	if c, ok := exec.conversation(tx); ok {
 		contact := store.CustomerOf(tx.State, c)
 		return contact, contact.ErasedMs == 0
 	}
-	row, ok := tx.Contacts.Get(co.run.Contact)
+	row, ok := tx.Contacts.Get(exec.run.Contact)
 	row = store.SurvivorOf(tx.State, row)
 	return row, ok && row.ErasedMs == 0
 }
 
 // firing returns the firing against which branch conditions are evaluated.
-func (co *execution) firing() firing {
-	f := co.about
-	f.conversation, f.contact = co.run.Conversation, co.run.Contact
+func (exec *ruleExecution) firing() triggerFiring {
+	f := exec.trigger
+	f.conversation, f.contact = exec.run.Conversation, exec.run.Contact
 	return f
 }
 
-// wait stores the run until its pending condition is met.
-func (co *execution) wait(tx *Tx) {
+// suspend stores the run until its pending condition is met.
+func (exec *ruleExecution) suspend(tx *Tx) {
 	if tx.Runs.Len() >= MaxRuns {
-		co.end(tx, OutcomeTooManyRuns)
+		exec.end(tx, OutcomeTooManyRuns)
 		return
 	}
-	if co.run.Waits++; co.run.Waits > MaxWaitsOfRun {
-		co.end(tx, OutcomeTooManySteps)
+	if exec.run.Waits++; exec.run.Waits > MaxWaitsOfRun {
+		exec.end(tx, OutcomeTooManySteps)
 		return
 	}
-	c, about := co.conversation(tx)
-	co.run.Pending = *co.pending
-	co.run.Pending.Left = about && c.LeftToRule()
-	co.run.Pending.SinceSeq = tx.Seq
-	co.run.At, co.run.By = uint16(co.at), co.by
-	tx.Runs.Put(co.run)
-	if co.run.Pending.DueMs > 0 {
-		tx.Timers.Put(co.run.Timer())
+	c, about := exec.conversation(tx)
+	exec.run.Pending = *exec.pending
+	exec.run.Pending.Left = about && c.LeftToRule()
+	exec.run.Pending.SinceSeq = tx.Seq
+	exec.run.At, exec.run.By = uint16(exec.at), exec.by
+	tx.Runs.Put(exec.run)
+	if exec.run.Pending.DueMs > 0 {
+		tx.Timers.Put(exec.run.Timer())
 	}
-	co.tell(tx, store.RuleWaits, store.Telling{UntilMs: co.run.Pending.DueMs, Ruling: store.Ruling{Step: co.run.At}})
+	exec.emitRunEvent(tx, store.RuleWaits, store.Telling{UntilMs: exec.run.Pending.DueMs, Ruling: store.Ruling{Step: exec.run.At}})
 }
 
 // end records the outcome of a run. The run must not be in the Runs table.
-func (co *execution) end(tx *Tx, outcome string) {
-	co.tell(tx, store.RuleRan, store.Telling{Ruling: store.Ruling{Step: uint16(co.number), Outcome: outcome}})
-	dropEdition(tx, co.run.Rule, co.run.Edition)
+func (exec *ruleExecution) end(tx *Tx, outcome string) {
+	exec.emitRunEvent(tx, store.RuleRan, store.Telling{Ruling: store.Ruling{Step: uint16(exec.number), Outcome: outcome}})
+	deleteVersionIfUnused(tx, exec.run.Rule, exec.run.Edition)
 }
 
-// tell emits an event about the run itself. Steps emit their own events.
-func (co *execution) tell(tx *Tx, event store.Event, telling store.Telling) {
-	tx.begin()
-	telling.Rule, telling.Edition, telling.Run = co.run.Rule, co.run.Edition, co.run.Handle
-	if c, ok := co.conversation(tx); ok {
+// emitRunEvent emits an event about the run itself. Steps emit their own events.
+func (exec *ruleExecution) emitRunEvent(tx *Tx, event store.Event, telling store.Telling) {
+	tx.resetCommandState()
+	telling.Rule, telling.Edition, telling.Run = exec.run.Rule, exec.run.Edition, exec.run.Handle
+	if c, ok := exec.conversation(tx); ok {
 		tx.emit(store.Record{Event: event, Telling: telling}, &c)
 		tx.Conversations.Put(c)
 		return
 	}
-	tx.emit(store.Record{Event: event, Contact: co.run.Contact, Telling: telling}, nil)
+	tx.emit(store.Record{Event: event, Contact: exec.run.Contact, Telling: telling}, nil)
 }

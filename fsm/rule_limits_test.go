@@ -141,16 +141,16 @@ func TestStepsOfAnEntryAreBounded(t *testing.T) {
 // TestRunsAboutWhatTheyHaveOpened: a rule whose first step sets it off again, and whose
 // second one opens a conversation, has one run about that.
 func TestRunsAboutWhatTheyHaveOpened(t *testing.T) {
-	for semantics, want := range map[uint32]int{3: 2, 4: 1} {
+	for featureLevel, want := range map[uint32]int{3: 2, 4: 1} {
 		l := newRuled(t)
-		l.state.Semantics = semantics
+		l.state.Semantics = featureLevel
 		l.accept(PutPresence{Agent: "a", Status: "away"})
 		inForce(l.state, "r", store.RuleBody{On: store.Trigger{On: store.OnTagApplied}, Steps: []store.Step{
 			{AddTag: &store.TagStep{Tag: "seen"}}, {Assign: &store.AssignStep{Team: "t"}}, {Wait: &store.WaitStep{Seconds: 3600}},
 		}})
 		l.accept(PutContact{ID: "lead", Name: "L", Tags: []string{"x"}})
 		if got := l.state.Runs.Len(); got != want {
-			t.Errorf("by semantics %d: %d runs wait, %v, want %d", semantics, got, l.outcomes(), want)
+			t.Errorf("by semantics %d: %d runs wait, %v, want %d", featureLevel, got, l.outcomes(), want)
 		}
 	}
 }
@@ -158,15 +158,15 @@ func TestRunsAboutWhatTheyHaveOpened(t *testing.T) {
 // TestTwoTagsBeginOneRun: one change of a contact triggers a rule twice, and the first run opens a
 // conversation. Before feature level 4 both runs wait, and neither is nested.
 func TestTwoTagsBeginOneRun(t *testing.T) {
-	for semantics, want := range map[uint32]int{1: 2, 4: 1} {
+	for featureLevel, want := range map[uint32]int{1: 2, 4: 1} {
 		l := newRuled(t)
-		l.state.Semantics = semantics
+		l.state.Semantics = featureLevel
 		l.accept(PutPresence{Agent: "a", Status: "away"})
 		inForce(l.state, "r", store.RuleBody{On: store.Trigger{On: store.OnTagApplied}, Steps: []store.Step{{Assign: &store.AssignStep{Team: "t"}}, {Wait: &store.WaitStep{Seconds: 3600}}}})
 		l.accept(PutContact{ID: "lead", Name: "L", Tags: []string{"x", "y"}})
 		runs := slices.Collect(l.state.Runs.All())
 		if len(runs) != want || want == 2 && (runs[0].Conversation != runs[1].Conversation || runs[1].Depth != 0 || !mayRepeatBeforeLevel4(runs[0], runs[1])) {
-			t.Errorf("at level %d: %+v, want %d runs", semantics, runs, want)
+			t.Errorf("at level %d: %+v, want %d runs", featureLevel, runs, want)
 		}
 	}
 }

@@ -2,9 +2,9 @@ package fsm
 
 import "github.com/rondohq/rondo/fsm/store"
 
-// A firing is one occurrence of a trigger. It holds handles, because rows are read only when it
+// A triggerFiring is one occurrence of a trigger. It holds handles, because rows are read only when it
 // is processed, after the command, timer or step that caused it.
-type firing struct {
+type triggerFiring struct {
 	on           string
 	conversation store.ConversationHandle
 	contact      store.ContactHandle
@@ -14,13 +14,13 @@ type firing struct {
 	rule         store.RuleHandle     // for OnRule: the rule to run
 
 	store.ReplyDeadline // for WaitTriggers: only rules with exactly this deadline match
-	origin
+	firingCause
 	run store.RunHandle // 0: none
 	met bool            // the awaited condition was met
 }
 
-// An origin is the cause of a firing.
-type origin struct {
+// An firingCause is the cause of a firing.
+type firingCause struct {
 	because  store.Event       // the event that caused it
 	depth    uint8             // number of rules in the chain that led to it
 	begunSeq uint64            // Seq at which that chain started, or 0; later decisions by people are not overridden
@@ -36,12 +36,12 @@ const MaxMissed = 16
 
 // matchRule returns the first rule that matches a firing, and the earlier rules whose conditions
 // failed.
-func matchRule(s *store.State, f firing) (rule store.Rule, missed []store.Missed, ok bool) {
-	return matchRuleAbout(s, f, f.facts(s))
+func matchRule(s *store.State, f triggerFiring) (rule store.Rule, missed []store.Missed, ok bool) {
+	return matchRuleWithFacts(s, f, f.facts(s))
 }
 
-// matchRuleAbout is matchRule for a caller that already has the facts.
-func matchRuleAbout(s *store.State, f firing, about store.Facts) (rule store.Rule, missed []store.Missed, ok bool) {
+// matchRuleWithFacts is matchRule for a caller that already has the facts.
+func matchRuleWithFacts(s *store.State, f triggerFiring, about store.Facts) (rule store.Rule, missed []store.Missed, ok bool) {
 	for row := range s.Rules.On(f.on) {
 		if !triggerMatches(row.Live.On, s, f, about.Conversation) || f.rule != 0 && f.rule != row.Handle || f.Seconds != 0 && (f.Seconds != row.Live.On.ForSeconds || f.Clock != row.Live.On.Clock(s)) {
 			continue
@@ -59,10 +59,10 @@ func matchRuleAbout(s *store.State, f firing, about store.Facts) (rule store.Rul
 	return store.Rule{}, missed, false
 }
 
-func (f firing) facts(s *store.State) store.Facts {
+func (f triggerFiring) facts(s *store.State) store.Facts {
 	about := store.Facts{State: s, Agent: f.agent, Form: f.form}
 	if f.ofForm && f.conversation == 0 {
-		f.conversation = newestOf(s, f.contact) // conditions may read what steps must not change
+		f.conversation = newestUnclosedOf(s, f.contact) // conditions may read what steps must not change
 	}
 	if c, ok := s.Conversations.Get(f.conversation); ok {
 		about.Conversation = &c

@@ -31,8 +31,8 @@ func TestRemovalsWarnOfRules(t *testing.T) {
 				l.accept(PauseRule{"r"})
 			}
 			remove := map[string]Command{"team": DeleteTeam{"team"}, "agent": DeleteAgent{ID: "agent"}, "inbox": DeleteInbox{"inbox"}, "schedule": DeleteSchedule{"schedule"}}
-			noun := map[string]store.Noun{"team": store.NounTeam, "agent": store.NounAgent, "inbox": store.NounInbox, "schedule": store.NounSchedule}[name]
-			named := slices.Equal(RulesNaming(l.state, noun, name), []store.RuleID{"r"})
+			resourceKind := map[string]store.Noun{"team": store.NounTeam, "agent": store.NounAgent, "inbox": store.NounInbox, "schedule": store.NounSchedule}[name]
+			named := slices.Equal(RulesNaming(l.state, resourceKind, name), []store.RuleID{"r"})
 			if got := l.accept(remove[name])[0].Result.Warnings; got&store.WarnNamedByRules != want || named != (want != 0) {
 				t.Errorf("%s, %s: %v, named %v", name, state, got.Names(), named)
 			}

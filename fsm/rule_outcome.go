@@ -2,11 +2,11 @@ package fsm
 
 import "github.com/rondohq/rondo/fsm/store"
 
-// ruledOutcome updates a command's result after rules have run. It reports the newest decision
+// updateResultAfterRules updates a command's result after rules have run. It reports the newest decision
 // about the conversation or, for a contact, the newest decision that a rule made.
-func ruledOutcome(tx *Tx, r *store.Result) {
-	decided := tx.answers.decided
-	tx.answers.decided = store.RecordID{}
+func updateResultAfterRules(tx *Tx, r *store.Result) {
+	decided := tx.rules.decided
+	tx.rules.decided = store.RecordID{}
 	switch r.Subject.Noun {
 	case store.NounConversation:
 		row, ok := tx.Conversations.Get(store.ConversationHandle(r.Subject.Handle))

@@ -10,8 +10,8 @@ import (
 // and that is the only loop through timers that no other limit ends.
 const MaxRounds = 100
 
-// noteWill updates c.Willed from a record. The caller stores c.
-func noteWill(tx *Tx, rec *store.Record, c *store.Conversation) {
+// trackManualDecision updates c.Willed from a record. The caller stores c.
+func trackManualDecision(tx *Tx, rec *store.Record, c *store.Conversation) {
 	switch byRule := strings.HasPrefix(rec.Actor, rulePrincipal); {
 	case !byRule && rec.Actor != timerPrincipal:
 		c.Rounds = 0
@@ -20,12 +20,12 @@ func noteWill(tx *Tx, rec *store.Record, c *store.Conversation) {
 	}
 	switch {
 	case rec.Decision != nil:
-		if decidedByPerson(tx.State, *rec) {
+		if isDecidedByPerson(tx.State, *rec) {
 			c.WilledSeq = rec.Seq
 		}
 		return
 	case rec.Event == store.ConversationSnoozed, rec.Event == store.ConversationIsClosed, rec.Event == store.ConversationReopened:
-		if isPerson(tx.State, rec.Actor) || tx.Semantics >= 2 && rec.Event == store.ConversationSnoozed && fromOutside(rec.Actor) {
+		if isPerson(tx.State, rec.Actor) || tx.Semantics >= 2 && rec.Event == store.ConversationSnoozed && isExternalPrincipal(rec.Actor) {
 			c.WilledSeq = rec.Seq
 		}
 	case rec.Event == store.ConversationPrioritized:
@@ -36,17 +36,17 @@ func noteWill(tx *Tx, rec *store.Record, c *store.Conversation) {
 	}
 }
 
-// fromOutside reports whether a principal is an external caller rather than a rule or a timer. A
+// isExternalPrincipal reports whether a principal is an external caller rather than a rule or a timer. A
 // snooze by an integration is deliberate and is protected like a person's. A close is not,
 // because it may only mark the end of an exchange, so rules may reopen the conversation.
-func fromOutside(principal string) bool {
+func isExternalPrincipal(principal string) bool {
 	return principal != timerPrincipal && !strings.HasPrefix(principal, rulePrincipal)
 }
 
-// overruled reports whether a person has put the conversation on hold, or has decided about it
+// isOverruled reports whether a person has put the conversation on hold, or has decided about it
 // since the run started.
-func (co *execution) overruled(tx *Tx) bool {
-	c, ok := co.conversation(tx)
+func (exec *ruleExecution) isOverruled(tx *Tx) bool {
+	c, ok := exec.conversation(tx)
 	if !ok {
 		return false
 	}
@@ -55,5 +55,5 @@ func (co *execution) overruled(tx *Tx) bool {
 			return true
 		}
 	}
-	return c.WilledSeq > co.run.BegunSeq
+	return c.WilledSeq > exec.run.BegunSeq
 }

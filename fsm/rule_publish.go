@@ -65,41 +65,41 @@ func (c PauseRule) target(s *store.State) Target    { return ruleTarget(s, c.ID,
 func (c ResumeRule) target(s *store.State) Target   { return ruleTarget(s, c.ID, false) }
 func (c RollBackRule) target(s *store.State) Target { return ruleTarget(s, c.ID, false) }
 
-func (PublishRule) allowed(_ *Tx, by store.Agent) bool  { return by.Role == store.RoleSupervisor }
-func (PauseRule) allowed(_ *Tx, by store.Agent) bool    { return by.Role == store.RoleSupervisor }
-func (ResumeRule) allowed(_ *Tx, by store.Agent) bool   { return by.Role == store.RoleSupervisor }
-func (RollBackRule) allowed(_ *Tx, by store.Agent) bool { return by.Role == store.RoleSupervisor }
+func (PublishRule) isAllowed(_ *Tx, by store.Agent) bool  { return by.Role == store.RoleSupervisor }
+func (PauseRule) isAllowed(_ *Tx, by store.Agent) bool    { return by.Role == store.RoleSupervisor }
+func (ResumeRule) isAllowed(_ *Tx, by store.Agent) bool   { return by.Role == store.RoleSupervisor }
+func (RollBackRule) isAllowed(_ *Tx, by store.Agent) bool { return by.Role == store.RoleSupervisor }
 
 func (c PublishRule) apply(tx *Tx) (store.Result, error) {
 	row, ok := tx.Rules.ByID(c.ID)
 	if !ok {
 		return store.Result{}, store.Reject(store.NotFound, "there is no rule %q", c.ID)
 	}
-	if err := putInForce(tx, row, row.Draft); err != nil {
+	if err := publishRule(tx, row, row.Draft); err != nil {
 		return store.Result{}, err
 	}
-	takeOverEdition(tx, row.Handle)
+	setRulePublisher(tx, row.Handle)
 	return store.Result{Subject: store.Subject{Noun: store.NounRule, Handle: uint64(row.Handle)}}, nil
 }
 
 func (c PauseRule) apply(tx *Tx) (store.Result, error) {
-	row, err := everPublished(tx, c.ID)
+	row, err := findPublishedRule(tx, c.ID)
 	if err != nil {
 		return store.Result{}, err
 	}
 	if row.State == store.RulePublished {
 		row.State = store.RulePaused
-		keepRule(tx, row, store.RuleIsPaused)
+		storeRule(tx, row, store.RuleIsPaused)
 	}
 	return store.Result{Subject: store.Subject{Noun: store.NounRule, Handle: uint64(row.Handle)}}, nil
 }
 
 func (c ResumeRule) apply(tx *Tx) (store.Result, error) {
-	row, err := everPublished(tx, c.ID)
+	row, err := findPublishedRule(tx, c.ID)
 	if err != nil {
 		return store.Result{}, err
 	}
-	if err := putInForce(tx, row, *row.Live); err != nil {
+	if err := publishRule(tx, row, *row.Live); err != nil {
 		return store.Result{}, err
 	}
 	return store.Result{Subject: store.Subject{Noun: store.NounRule, Handle: uint64(row.Handle)}}, nil
@@ -121,14 +121,14 @@ func (c RollBackRule) apply(tx *Tx) (store.Result, error) {
 		return store.Result{}, err
 	}
 	row.Draft = then.Draft
-	if err := putInForce(tx, row, then.Draft); err != nil {
+	if err := publishRule(tx, row, then.Draft); err != nil {
 		return store.Result{}, err
 	}
 	return store.Result{Subject: store.Subject{Noun: store.NounRule, Handle: uint64(row.Handle)}}, nil
 }
 
-// everPublished returns a rule, or a rejection if it has never been published.
-func everPublished(tx *Tx, id store.RuleID) (store.Rule, error) {
+// findPublishedRule returns a rule, or a rejection if it has never been published.
+func findPublishedRule(tx *Tx, id store.RuleID) (store.Rule, error) {
 	row, ok := tx.Rules.ByID(id)
 	if !ok {
 		return row, store.Reject(store.NotFound, "there is no rule %q", id)
@@ -139,22 +139,22 @@ func everPublished(tx *Tx, id store.RuleID) (store.Rule, error) {
 	return row, nil
 }
 
-// putInForce publishes body. An unchanged body keeps its version number. A body with unknown
+// publishRule publishes body. An unchanged body keeps its version number. A body with unknown
 // references is rejected.
-func putInForce(tx *Tx, row store.Rule, body store.RuleBody) error {
+func publishRule(tx *Tx, row store.Rule, body store.RuleBody) error {
 	if err := body.RefuseUnknown(tx.State); err != nil {
 		return err
 	}
 	before := row.Edition
 	if row.Live == nil || !store.SameRow(*row.Live, body) {
 		row.Live, row.Edition = &body, tx.Seq
-		tx.Editions.Put(store.Edition{Rule: row.Handle, Edition: row.Edition, Body: body, Publisher: publisherOf(tx)})
+		tx.Editions.Put(store.Edition{Rule: row.Handle, Edition: row.Edition, Body: body, Publisher: publisherScope(tx)})
 	}
 	row.State = store.RulePublished
 	if old, _ := tx.Rules.Get(row.Handle); store.SameRow(row, old) {
 		return nil
 	}
-	keepRule(tx, row, store.RuleIsPublished)
-	dropEdition(tx, row.Handle, before)
+	storeRule(tx, row, store.RuleIsPublished)
+	deleteVersionIfUnused(tx, row.Handle, before)
 	return nil
 }

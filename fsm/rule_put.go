@@ -49,8 +49,8 @@ func ruleTarget(s *store.State, id store.RuleID, creates bool) Target {
 }
 
 // Supervisors manage rules, because they are responsible for routing.
-func (PutRule) allowed(_ *Tx, by store.Agent) bool    { return by.Role == store.RoleSupervisor }
-func (DeleteRule) allowed(_ *Tx, by store.Agent) bool { return by.Role == store.RoleSupervisor }
+func (PutRule) isAllowed(_ *Tx, by store.Agent) bool    { return by.Role == store.RoleSupervisor }
+func (DeleteRule) isAllowed(_ *Tx, by store.Agent) bool { return by.Role == store.RoleSupervisor }
 
 func (c PutRule) apply(tx *Tx) (store.Result, error) {
 	old, known := tx.Rules.ByID(c.ID)
@@ -60,7 +60,7 @@ func (c PutRule) apply(tx *Tx) (store.Result, error) {
 	row := old
 	if !known {
 		gone, _ := tx.Rules.EverByID(c.ID)
-		row = store.Rule{Handle: gone.Handle, ID: c.ID, Place: lastPlace(tx.State)}
+		row = store.Rule{Handle: gone.Handle, ID: c.ID, Place: nextRulePosition(tx.State)}
 	}
 	if row.Handle == 0 {
 		row.Handle = store.RuleHandle(tx.MintSmall())
@@ -70,25 +70,25 @@ func (c PutRule) apply(tx *Tx) (store.Result, error) {
 		row.Place = *c.Place
 	}
 	if !known || !store.SameRow(row, old) {
-		keepRule(tx, row, store.RuleChanged)
+		storeRule(tx, row, store.RuleChanged)
 	}
 	return store.Result{Created: !known, Subject: store.Subject{Noun: store.NounRule, Handle: uint64(row.Handle)}}, nil
 }
 
-// lastPlace returns the place after the last rule.
-func lastPlace(s *store.State) uint32 {
+// nextRulePosition returns the place after the last rule.
+func nextRulePosition(s *store.State) uint32 {
 	for row := range s.Rules.Order.Back(store.RuleOrderKey{Place: MaxRulePlace, Handle: ^store.RuleHandle(0)}) {
 		return min(row.Place+1, MaxRulePlace)
 	}
 	return 1
 }
 
-// keepRule stores a changed rule and emits event.
-func keepRule(tx *Tx, row store.Rule, event store.Event) {
+// storeRule stores a changed rule and emits event.
+func storeRule(tx *Tx, row store.Rule, event store.Event) {
 	row.Revision = tx.Seq
 	old, _ := tx.Rules.Get(row.Handle)
 	tx.Rules.Put(row)
-	startReplyTimersChore(tx, row, old)
+	startReplyTimersJob(tx, row, old)
 	tx.emit(store.Record{Event: event, Telling: store.Telling{Ruling: store.Ruling{Rule: row.Handle, Edition: row.Edition}}}, nil)
 }
 
@@ -116,8 +116,8 @@ func (c DeleteRule) apply(tx *Tx) (store.Result, error) {
 		return store.Result{}, store.Reject(store.NotFound, "there is no rule %q", c.ID)
 	}
 	row.Removed = true
-	keepRule(tx, row, store.RuleRemoved)
-	disown(tx, row)
+	storeRule(tx, row, store.RuleRemoved)
+	deleteRuleVersions(tx, row)
 	return store.Result{Subject: store.Subject{Noun: store.NounRule, Handle: uint64(row.Handle)}}, nil
 }
 

@@ -8,15 +8,15 @@ import (
 
 // rounds lets time pass until a run has ended, or 2,000 timers have fired, and
 // returns how often an event was told and the outcome of the run.
-func (l *lab) rounds(event store.Event) (told int, outcome string) {
+func (l *lab) rounds(event store.Event) (notified int, outcome string) {
 	l.t.Helper()
 	for range 2000 {
 		for _, rec := range l.records() {
 			if rec.Event == event {
-				told++
+				notified++
 			}
 			if rec.Event == store.RuleRan && rec.Outcome != OutcomeDone {
-				return told, rec.Outcome
+				return notified, rec.Outcome
 			}
 		}
 		due, ok := l.state.NextDue()
@@ -26,7 +26,7 @@ func (l *lab) rounds(event store.Event) (told int, outcome string) {
 		l.nowMs = max(l.nowMs, due)
 		l.apply()
 	}
-	return told, ""
+	return notified, ""
 }
 
 // TestRoundsAreLimited: a rule that snoozes what has woken goes round MaxRounds times,
@@ -40,8 +40,8 @@ func TestRoundsAreLimited(t *testing.T) {
 	l.accept(openIt("c1"), CloseConversation{"c1"})
 	l.accept(ReopenConversation{"c1"})
 	for range 2 {
-		if told, outcome := l.rounds(store.ConversationSnoozed); told != MaxRounds || outcome != OutcomeTooManyRounds {
-			t.Fatalf("it was put aside %d times, and ended with %q; want %d times and %s", told, outcome, MaxRounds, OutcomeTooManyRounds)
+		if notified, outcome := l.rounds(store.ConversationSnoozed); notified != MaxRounds || outcome != OutcomeTooManyRounds {
+			t.Fatalf("it was put aside %d times, and ended with %q; want %d times and %s", notified, outcome, MaxRounds, OutcomeTooManyRounds)
 		}
 		if now := l.conversation("c1"); now.Status != store.StatusOpen || now.LeftToRule() {
 			t.Fatalf("%+v, want it routed the usual way", now.Assignment)
@@ -59,8 +59,8 @@ func TestWaitsOfARunAreLimited(t *testing.T) {
 	c.Steps = []store.Step{{Label: "top", Wait: &store.WaitStep{Seconds: 1}}, {Jump: &store.JumpStep{To: "top"}}}
 	l.accept(c, PublishRule{"r"})
 	l.accept(openIt("c1"))
-	if told, outcome := l.rounds(store.RuleWaits); told != MaxWaitsOfRun || outcome != OutcomeTooManySteps {
-		t.Fatalf("it waited %d times, and ended with %q; want %d times and %s", told, outcome, MaxWaitsOfRun, OutcomeTooManySteps)
+	if notified, outcome := l.rounds(store.RuleWaits); notified != MaxWaitsOfRun || outcome != OutcomeTooManySteps {
+		t.Fatalf("it waited %d times, and ended with %q; want %d times and %s", notified, outcome, MaxWaitsOfRun, OutcomeTooManySteps)
 	}
 }
 
@@ -77,7 +77,7 @@ func TestWhoWaitsBehindTheTurn(t *testing.T) {
 	wait(1, l.state.Seq)
 	tx := &Tx{State: l.state, steps: StepsPerEntry}
 	tx.Seq++
-	scheduleFires(tx, 7, true)
+	startScheduleTriggerJobs(tx, 7, true)
 	tx.Seq++ // it closes again, and another run comes to its wait
 	wait(2, tx.Seq)
 	l.apply()

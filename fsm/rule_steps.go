@@ -11,9 +11,9 @@ import (
 // A step that has an equivalent command applies that command as the rule, so tagging, closing
 // and following each have one implementation. A step that has nothing to change succeeds.
 
-// perform applies a command. Rejections with a reason in already mean that there was nothing to
+// applyStepCommand applies a command. Rejections with a reason in already mean that there was nothing to
 // change, and are ignored.
-func perform(tx *Tx, c Command, already ...store.Reason) error {
+func applyStepCommand(tx *Tx, c Command, already ...store.Reason) error {
 	_, err := c.apply(tx)
 	var r *store.Rejection
 	if errors.As(err, &r) && slices.Contains(already, r.Reason) {
@@ -22,18 +22,18 @@ func perform(tx *Tx, c Command, already ...store.Reason) error {
 	return err
 }
 
-// subject returns the run's conversation, or a rejection if it has none.
-func (co *execution) subject(tx *Tx) (store.Conversation, error) {
-	c, ok := co.conversation(tx)
+// requireConversation returns the run's conversation, or a rejection if it has none.
+func (exec *ruleExecution) requireConversation(tx *Tx) (store.Conversation, error) {
+	c, ok := exec.conversation(tx)
 	if !ok {
 		return c, store.Reject(store.NotFound, "this step needs a conversation, but the run has only a contact")
 	}
 	return c, nil
 }
 
-// customer returns the run's contact, or a rejection if it was erased.
-func (co *execution) customer(tx *Tx) (store.Contact, error) {
-	contact, ok := co.contact(tx)
+// requireContact returns the run's contact, or a rejection if it was erased.
+func (exec *ruleExecution) requireContact(tx *Tx) (store.Contact, error) {
+	contact, ok := exec.contact(tx)
 	if !ok {
 		return contact, store.Reject(store.NotFound, "the contact no longer exists")
 	}
@@ -42,53 +42,53 @@ func (co *execution) customer(tx *Tx) (store.Contact, error) {
 
 // tagsContact reports whether the step tags the contact: either explicitly, or by default because
 // the run has no conversation.
-func tagsContact(s *store.TagStep, co *execution) bool {
-	return s.Of == store.OfTheContact || s.Of == "" && co.run.Conversation == 0
+func tagsContact(s *store.TagStep, exec *ruleExecution) bool {
+	return s.Of == store.OfTheContact || s.Of == "" && exec.run.Conversation == 0
 }
 
-func runAddTagStep(tx *Tx, co *execution, in store.Instruction) error {
+func runAddTagStep(tx *Tx, exec *ruleExecution, in store.Instruction) error {
 	s := in.Step.AddTag
-	if tagsContact(s, co) {
-		contact, err := co.customer(tx)
+	if tagsContact(s, exec) {
+		contact, err := exec.requireContact(tx)
 		if err != nil {
 			return err
 		}
-		return perform(tx, PutContactTag{contact.ID, s.Tag})
+		return applyStepCommand(tx, PutContactTag{contact.ID, s.Tag})
 	}
-	c, err := co.subject(tx)
+	c, err := exec.requireConversation(tx)
 	if err != nil {
 		return err
 	}
-	return perform(tx, PutTag{c.ID, s.Tag})
+	return applyStepCommand(tx, PutTag{c.ID, s.Tag})
 }
 
-func runRemoveTagStep(tx *Tx, co *execution, in store.Instruction) error {
+func runRemoveTagStep(tx *Tx, exec *ruleExecution, in store.Instruction) error {
 	s := in.Step.RemoveTag
-	if tagsContact(s, co) {
-		contact, err := co.customer(tx)
+	if tagsContact(s, exec) {
+		contact, err := exec.requireContact(tx)
 		if err != nil {
 			return err
 		}
-		return perform(tx, DeleteContactTag{contact.ID, s.Tag}, store.NotFound)
+		return applyStepCommand(tx, DeleteContactTag{contact.ID, s.Tag}, store.NotFound)
 	}
-	c, err := co.subject(tx)
+	c, err := exec.requireConversation(tx)
 	if err != nil {
 		return err
 	}
-	return perform(tx, DeleteTag{c.ID, s.Tag}, store.NotFound)
+	return applyStepCommand(tx, DeleteTag{c.ID, s.Tag}, store.NotFound)
 }
 
-func runSetFieldStep(tx *Tx, co *execution, in store.Instruction) error {
+func runSetFieldStep(tx *Tx, exec *ruleExecution, in store.Instruction) error {
 	s := in.Step.SetField
-	contact, err := co.customer(tx)
+	contact, err := exec.requireContact(tx)
 	if err != nil {
 		return err
 	}
-	return setFields(tx, contact, []store.Attribute{{Name: s.Field, Value: s.Value}})
+	return setContactFields(tx, contact, []store.Attribute{{Name: s.Field, Value: s.Value}})
 }
 
-// setFields sets fields of a contact. An empty value removes the field.
-func setFields(tx *Tx, contact store.Contact, fields []store.Attribute) error {
+// setContactFields sets fields of a contact. An empty value removes the field.
+func setContactFields(tx *Tx, contact store.Contact, fields []store.Attribute) error {
 	row := contact
 	row.Fields = slices.Clone(contact.Fields)
 	for _, field := range fields {
@@ -111,71 +111,71 @@ func setFields(tx *Tx, contact store.Contact, fields []store.Attribute) error {
 	return nil
 }
 
-func runSetPriorityStep(tx *Tx, co *execution, in store.Instruction) error {
+func runSetPriorityStep(tx *Tx, exec *ruleExecution, in store.Instruction) error {
 	s := in.Step.SetPriority
-	c, err := co.subject(tx)
+	c, err := exec.requireConversation(tx)
 	if err != nil {
 		return err
 	}
-	if c.RankedSeq > co.run.BegunSeq && c.Priority != s.Priority {
+	if c.RankedSeq > exec.run.BegunSeq && c.Priority != s.Priority {
 		return store.Reject(store.DecidedByPerson, "a person changed the priority after the run started")
 	}
-	return perform(tx, PutPriority{c.ID, &s.Priority})
+	return applyStepCommand(tx, PutPriority{c.ID, &s.Priority})
 }
 
-func runFollowStep(tx *Tx, co *execution, in store.Instruction) error {
+func runFollowStep(tx *Tx, exec *ruleExecution, in store.Instruction) error {
 	s := in.Step.Follow
-	contact, err := co.customer(tx)
+	contact, err := exec.requireContact(tx)
 	if err != nil {
 		return err
 	}
-	return perform(tx, FollowContact{contact.ID, s.Agent})
+	return applyStepCommand(tx, FollowContact{contact.ID, s.Agent})
 }
 
-func runCloseStep(tx *Tx, co *execution, _ store.Instruction) error {
-	c, err := co.subject(tx)
+func runCloseStep(tx *Tx, exec *ruleExecution, _ store.Instruction) error {
+	c, err := exec.requireConversation(tx)
 	if err != nil {
 		return err
 	}
-	return perform(tx, CloseConversation{c.ID}, store.AlreadyClosed)
+	return applyStepCommand(tx, CloseConversation{c.ID}, store.AlreadyClosed)
 }
 
-func runReopenStep(tx *Tx, co *execution, _ store.Instruction) error {
-	c, err := co.subject(tx)
+func runReopenStep(tx *Tx, exec *ruleExecution, _ store.Instruction) error {
+	c, err := exec.requireConversation(tx)
 	if err != nil {
 		return err
 	}
-	return perform(tx, ReopenConversation{c.ID}, store.AlreadyOpen)
+	return applyStepCommand(tx, ReopenConversation{c.ID}, store.AlreadyOpen)
 }
 
-func runRequeueStep(tx *Tx, co *execution, _ store.Instruction) error {
-	c, err := co.subject(tx)
+func runRequeueStep(tx *Tx, exec *ruleExecution, _ store.Instruction) error {
+	c, err := exec.requireConversation(tx)
 	if err != nil {
 		return err
 	}
-	adoptLead(tx, co, &c)
-	return perform(tx, RequeueConversation{Conversation: c.ID}, store.AlreadyWaiting)
+	adoptLead(tx, exec, &c)
+	return applyStepCommand(tx, RequeueConversation{Conversation: c.ID}, store.AlreadyWaiting)
 }
 
-func runSnoozeStep(tx *Tx, co *execution, in store.Instruction) error {
+func runSnoozeStep(tx *Tx, exec *ruleExecution, in store.Instruction) error {
 	s := in.Step.Snooze
-	c, err := co.subject(tx)
+	c, err := exec.requireConversation(tx)
 	if err != nil {
 		return err
 	}
 	if c.Rounds >= MaxRounds {
-		co.outcome = OutcomeTooManyRounds
+		exec.outcome = OutcomeTooManyRounds
 		return nil
 	}
 	until := time.UnixMilli(tx.NowMs + int64(s.Seconds)*1000).UTC().Format("2006-01-02T15:04:05.000Z07:00")
-	return perform(tx, SnoozeConversation{c.ID, until, s.WakeOnMessage})
+	return applyStepCommand(tx, SnoozeConversation{c.ID, until, s.WakeOnMessage})
 }
 
-func runAddCommentStep(tx *Tx, co *execution, in store.Instruction) error {
+func runAddCommentStep(tx *Tx, exec *ruleExecution, in store.Instruction) error {
 	s := in.Step.AddComment
-	c, err := co.subject(tx)
+	c, err := exec.requireConversation(tx)
 	if err != nil {
 		return err
 	}
-	return perform(tx, NoteConversation{Conversation: c.ID, Note: s.Note})
+	return applyStepCommand(tx, NoteConversation{Conversation: c.ID, Note: s.Note})
 }

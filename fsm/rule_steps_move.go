@@ -6,16 +6,16 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-func runMoveStep(tx *Tx, co *execution, in store.Instruction) error {
+func runMoveStep(tx *Tx, exec *ruleExecution, in store.Instruction) error {
 	s := in.Step.Move
-	c, err := co.subject(tx)
+	c, err := exec.requireConversation(tx)
 	if err != nil {
 		return err
 	}
 	if s.Inbox == "" {
-		return perform(tx, TransferConversation{Conversation: c.ID, Team: s.Team})
+		return applyStepCommand(tx, TransferConversation{Conversation: c.ID, Team: s.Team})
 	}
-	row, err := findOpen(tx, c.ID)
+	row, err := findUnclosedConversation(tx, c.ID)
 	if err != nil {
 		return err
 	}
@@ -24,38 +24,38 @@ func runMoveStep(tx *Tx, co *execution, in store.Instruction) error {
 	case !ok:
 		return store.Reject(store.NotFound, "there is no inbox %q", s.Inbox)
 	case row.Lead:
-		return refuseLead(row)
+		return rejectIfLead(row)
 	case row.Inbox != inbox.Handle:
-		moveInto(tx, &row, inbox)
+		moveToInbox(tx, &row, inbox)
 	}
 	return nil
 }
 
-// moveInto moves a conversation to another inbox, and clears its transfer team and reply target.
+// moveToInbox moves a conversation to another inbox, and clears its transfer team and reply target.
 // The assignee keeps it if they have access to the new inbox and capacity there. An unassigned
 // conversation is routed as if it had arrived there, unless it is pending, snoozed, outbound, held
 // or left to a rule.
-func moveInto(tx *Tx, c *store.Conversation, inbox store.Inbox) {
+func moveToInbox(tx *Tx, c *store.Conversation, inbox store.Inbox) {
 	tx.subject = c.Handle
 	was := c.Assignment
 	team, _ := tx.Teams.Get(was.Team)
-	leave(tx, c, team)
+	removeFromQueue(tx, c, team)
 	c.Inbox, c.Home, c.RepliesTo = inbox.Handle, 0, store.ReplyTarget{}
 	stays := c.Status != store.StatusOpen || slices.Contains([]store.AssignmentState{store.StateOutbound, store.StateHeld}, was.State) || c.LeftToRule()
 	if was.Assignee != 0 {
-		stays = assigneeKeeps(tx, routeMoved, *c, inbox.Team)
+		stays = canAssigneeKeep(tx, routeMoved, *c, inbox.Team)
 	}
 	switch {
 	case stays:
 		was.Team = inbox.Team
-		give(tx, c, was, store.Decision{Kind: store.DecidedTransfer, Trigger: store.ConversationMoved, Before: was.Assignee, Cause: was.Cause}, store.ConversationMoved)
+		setAssignment(tx, c, was, store.Decision{Kind: store.DecidedTransfer, Trigger: store.ConversationMoved, Before: was.Assignee, Cause: was.Cause}, store.ConversationMoved)
 	case c.Status != store.StatusOpen:
 		next := store.Assignment{SinceMs: tx.NowMs, Team: inbox.Team}
 		if c.Status == store.StatusPending {
 			next.State, next.Cause = store.StateManual, store.CausePending
 		}
-		give(tx, c, next, store.Decision{Kind: store.DecidedTransfer, Trigger: store.ConversationMoved, Before: was.Assignee, Cause: next.Cause}, store.ConversationMoved)
+		setAssignment(tx, c, next, store.Decision{Kind: store.DecidedTransfer, Trigger: store.ConversationMoved, Before: was.Assignee, Cause: next.Cause}, store.ConversationMoved)
 	default:
-		routeUsual(tx, c, inbox, store.ConversationMoved)
+		routeWithoutRules(tx, c, inbox, store.ConversationMoved)
 	}
 }

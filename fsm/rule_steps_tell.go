@@ -3,10 +3,10 @@ package fsm
 import "github.com/rondohq/rondo/fsm/store"
 
 // runNotifyStep sends the rule's notification. Agents who cannot see the inbox are not notified.
-func runNotifyStep(tx *Tx, co *execution, in store.Instruction) error {
+func runNotifyStep(tx *Tx, exec *ruleExecution, in store.Instruction) error {
 	s := in.Step.Notify
-	c, about := co.conversation(tx)
-	rec := store.Record{Event: store.RuleNotified, Contact: co.run.Contact}
+	c, about := exec.conversation(tx)
+	rec := store.Record{Event: store.RuleNotified, Contact: exec.run.Contact}
 	switch {
 	case s.Agent != "":
 		agent, ok := tx.Agents.ByID(s.Agent)
@@ -40,14 +40,14 @@ func runNotifyStep(tx *Tx, co *execution, in store.Instruction) error {
 
 // runSendMessageStep emits assignment.message_due, with the step's template or else the team's. The team's
 // template is used only once for the same assignee. Without an assignee, the message is deferred.
-func runSendMessageStep(tx *Tx, co *execution, in store.Instruction) error {
+func runSendMessageStep(tx *Tx, exec *ruleExecution, in store.Instruction) error {
 	s := in.Step.SendMessage
-	c, err := co.subject(tx)
+	c, err := exec.requireConversation(tx)
 	if err != nil {
 		return err
 	}
 	team, _ := tx.Teams.Get(c.Assignment.Team)
-	contact, there := co.contact(tx)
+	contact, there := exec.contact(tx)
 	waits := awaitsAssignee(tx, c)
 	switch {
 	case !waits && (c.Holder() == 0 || c.Lead || c.Status != store.StatusOpen):
@@ -57,7 +57,7 @@ func runSendMessageStep(tx *Tx, co *execution, in store.Instruction) error {
 	case s.Template == "" && team.Greeting == "":
 		return store.Reject(store.NotFound, "neither the step nor team %q has an assignment message template", team.ID)
 	case waits:
-		deferStepMessage(tx, s, co, c)
+		deferStepMessage(tx, s, exec, c)
 		return nil
 	case s.Template == "" && c.Greeted == c.Holder():
 		return nil

@@ -41,7 +41,7 @@ func TryRule(b store.RuleBody, s *store.State, q RuleTrial) store.RuleTrialResul
 // tryFormRule is Try for form_submitted. A form opens no conversation, so the trial uses the contact
 // and its newest conversation, and matches the inbox filter against the form's inbox.
 func tryFormRule(b store.RuleBody, s *store.State, q RuleTrial, given store.Facts) store.RuleTrialResult {
-	about := aboutContact(s, given.Contact, store.FormSubmitted).facts(s)
+	about := firingForContact(s, given.Contact, store.FormSubmitted).facts(s)
 	about.Form = q.Form
 	by := q.Inbox
 	if c, ok := s.Conversations.Get(q.Conversation); ok {
@@ -55,7 +55,7 @@ func tryFormRule(b store.RuleBody, s *store.State, q RuleTrial, given store.Fact
 }
 
 func (q RuleTrial) facts(s *store.State) store.Facts {
-	about := firing{conversation: q.Conversation, contact: q.Contact}.facts(s)
+	about := triggerFiring{conversation: q.Conversation, contact: q.Contact}.facts(s)
 	about.Form = q.Form
 	if inbox, ok := s.Inboxes.Get(q.Inbox); ok && about.Conversation == nil {
 		about.Conversation = &store.Conversation{

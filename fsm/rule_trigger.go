@@ -4,12 +4,12 @@ import "github.com/rondohq/rondo/fsm/store"
 
 // triggerMatches reports whether a firing matches the trigger. c is the firing's conversation, which may
 // be nil or not yet stored.
-func triggerMatches(t store.Trigger, s *store.State, f firing, c *store.Conversation) bool {
+func triggerMatches(t store.Trigger, s *store.State, f triggerFiring, c *store.Conversation) bool {
 	return t.On == f.on && firstMissedFilter(t, s, f, c) == ""
 }
 
 // firstMissedFilter returns the name of the first filter that the firing does not match, or "".
-func firstMissedFilter(t store.Trigger, s *store.State, f firing, c *store.Conversation) string {
+func firstMissedFilter(t store.Trigger, s *store.State, f triggerFiring, c *store.Conversation) string {
 	switch {
 	case t.Tag != "" && t.Tag != f.word:
 		return "tag"

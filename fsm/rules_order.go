@@ -35,7 +35,7 @@ func (c OrderRules) Check() error {
 	return check.Err()
 }
 
-func (OrderRules) allowed(_ *Tx, by store.Agent) bool { return by.Role == store.RoleSupervisor }
+func (OrderRules) isAllowed(_ *Tx, by store.Agent) bool { return by.Role == store.RoleSupervisor }
 
 func (c OrderRules) apply(tx *Tx) (store.Result, error) {
 	var check store.Checker
@@ -62,7 +62,7 @@ func (c OrderRules) apply(tx *Tx) (store.Result, error) {
 		if place := uint32(i + 1); row.Place != place {
 			row.Place, row.Revision, moved = place, tx.Seq, true
 			tx.Rules.Put(row)
-			tx.revise(store.Subject{Noun: store.NounRule, Handle: uint64(row.Handle)}, store.RecordID{})
+			tx.saveRevision(store.Subject{Noun: store.NounRule, Handle: uint64(row.Handle)}, store.RecordID{})
 		}
 	}
 	if moved {

@@ -62,7 +62,7 @@ func (c AnswerRun) Check() error {
 }
 
 // No agent other than an admin can report results.
-func (AnswerRun) allowed(*Tx, store.Agent) bool { return false }
+func (AnswerRun) isAllowed(*Tx, store.Agent) bool { return false }
 
 func (c AnswerRun) apply(tx *Tx) (store.Result, error) {
 	run, _ := tx.Runs.Get(c.Run)
@@ -74,7 +74,7 @@ func (c AnswerRun) apply(tx *Tx) (store.Result, error) {
 		return store.Result{}, store.Reject(store.NotFound, "the response to attempt %d of call %d of run %d arrived too late", c.Try, c.Call, c.Run)
 	}
 	if !c.OK {
-		webhookFailed(tx, run, step, c.Failure, c.Status)
+		failWebhookAttempt(tx, run, step, c.Failure, c.Status)
 		return store.Result{Subject: store.Subject{Noun: store.NounRun, Handle: uint64(c.Run)}}, nil
 	}
 	emitWebhookStepEvent(tx, &run, store.WebhookAnswered, webhookAnswered)
@@ -83,6 +83,6 @@ func (c AnswerRun) apply(tx *Tx) (store.Result, error) {
 	tx.actor, tx.via = rulePrincipal+string(rule.ID), by
 	saveWebhookValues(tx, step, &run, c.Values)
 	tx.actor, tx.via = by, via
-	webhookOver(tx, run, true, "")
+	resumeAfterWebhook(tx, run, true, "")
 	return store.Result{Subject: store.Subject{Noun: store.NounRun, Handle: uint64(c.Run)}}, nil
 }

@@ -27,4 +27,4 @@ func (c EndRun) apply(tx *Tx) (store.Result, error) {
 	return store.Result{Subject: store.Subject{Noun: store.NounRun, Handle: uint64(c.Run)}}, nil
 }
 
-func (EndRun) allowed(_ *Tx, by store.Agent) bool { return by.Role == store.RoleSupervisor }
+func (EndRun) isAllowed(_ *Tx, by store.Agent) bool { return by.Role == store.RoleSupervisor }

@@ -12,9 +12,9 @@ type DeleteSchedule struct {
 // usesOfSchedule lists the functions that find uses of a schedule. Add one for each new kind of
 // use.
 var usesOfSchedule = []func(s *store.State, schedule store.ScheduleHandle) store.SentenceList{
-	inboxesBy,
-	escalationsBy,
-	serviceLevelsBy,
+	inboxesUsingSchedule,
+	escalationsUsingSchedule,
+	serviceLevelsUsingSchedule,
 }
 
 // Check implements Command.
@@ -26,23 +26,23 @@ func (c DeleteSchedule) Check() error {
 
 func (c DeleteSchedule) target(s *store.State) Target { return scheduleTarget(s, c.ID, false) }
 
-func (DeleteSchedule) allowed(_ *Tx, by store.Agent) bool { return by.Role == store.RoleSupervisor }
+func (DeleteSchedule) isAllowed(_ *Tx, by store.Agent) bool { return by.Role == store.RoleSupervisor }
 
 func (c DeleteSchedule) apply(tx *Tx) (store.Result, error) {
 	was, ok := tx.Schedules.ByID(c.ID)
 	if !ok {
 		return store.Result{}, store.Reject(store.NotFound, "there is no schedule %q", c.ID)
 	}
-	if err := refuseInUse(tx.State, "schedule", string(c.ID), was.Handle, usesOfSchedule); err != nil {
+	if err := rejectIfInUse(tx.State, "schedule", string(c.ID), was.Handle, usesOfSchedule); err != nil {
 		return store.Result{}, err
 	}
-	clocksMoved(tx, store.ScheduleRemoved, func(clock store.ScheduleHandle) bool { return clock == was.Handle })
+	resetWorkingHoursTimers(tx, store.ScheduleRemoved, func(clock store.ScheduleHandle) bool { return clock == was.Handle })
 	tx.Timers.Delete(was.Timer())
 	row := was
 	row.Removed, row.Revision, row.Hours, row.Ahead, row.Lived = true, tx.Seq, store.ScheduleHours{}, store.Horizon{}, nil
 	tx.Schedules.Put(row)
-	tellFlip(tx, was, row, 0)
-	scheduleGone(tx, row.Handle)
+	emitScheduleTransition(tx, was, row, 0)
+	resumeRunsOfDeletedSchedule(tx, row.Handle)
 	tx.emit(store.Record{Event: store.ScheduleRemoved, Telling: store.Telling{OfSchedule: store.OfSchedule{Schedule: row.Handle}}}, nil)
-	return store.Result{Subject: store.Subject{Noun: store.NounSchedule, Handle: uint64(row.Handle)}, Warnings: warnOfRules(tx.State, store.NounSchedule, string(row.ID))}, nil
+	return store.Result{Subject: store.Subject{Noun: store.NounSchedule, Handle: uint64(row.Handle)}, Warnings: ruleReferenceWarnings(tx.State, store.NounSchedule, string(row.ID))}, nil
 }

@@ -28,7 +28,7 @@ func (c ExtendSchedule) Check() error {
 func (c ExtendSchedule) target(s *store.State) Target { return scheduleTarget(s, c.ID, false) }
 
 // The cluster extends schedules itself; no agent other than an admin can.
-func (ExtendSchedule) allowed(*Tx, store.Agent) bool { return false }
+func (ExtendSchedule) isAllowed(*Tx, store.Agent) bool { return false }
 
 func (c ExtendSchedule) apply(tx *Tx) (store.Result, error) {
 	row, ok := tx.Schedules.ByID(c.ID)
@@ -45,7 +45,7 @@ func (c ExtendSchedule) apply(tx *Tx) (store.Result, error) {
 		return store.Result{}, check.Err()
 	}
 	if c.Ahead.UntilMs > row.Ahead.UntilMs+minTopUpMs || c.Ahead.Zones != row.Ahead.Zones {
-		foresee(tx, row, row, c.Ahead)
+		storeScheduleHorizon(tx, row, row, c.Ahead)
 	}
 	return store.Result{Subject: store.Subject{Noun: store.NounSchedule, Handle: uint64(row.Handle)}}, nil
 }

@@ -99,8 +99,8 @@ type Shift struct {
 	RotateFrom string `json:"rotate_from" cbor:"7,keyasint,omitempty" since:"3"`
 }
 
-// plain implements laterDefaults.
-func (c PutSchedule) plain() Command {
+// withoutDefaults implements defaultsClearer.
+func (c PutSchedule) withoutDefaults() Command {
 	c.Shifts = slices.Clone(c.Shifts)
 	for i := range c.Shifts {
 		if c.Shifts[i].Rotate == store.RotateNames[0] {
@@ -130,7 +130,7 @@ func (c PutSchedule) Check() error {
 	if store.CheckLimit(&check, "/shifts", len(c.Shifts), store.MaxShifts) {
 		c.Shifts = nil
 	}
-	c.hours(&check)
+	c.parseHours(&check)
 	c.Ahead.Check(&check, len(c.Shifts))
 	return check.Err()
 }
@@ -139,7 +139,7 @@ func (c PutSchedule) Check() error {
 // The command must have passed Check.
 func (c PutSchedule) Hours(s *store.State) store.ScheduleHours {
 	var check store.Checker
-	rows := c.hours(&check)
+	rows := c.parseHours(&check)
 	if s.Semantics < shiftEditsSince {
 		return rows
 	}
@@ -153,7 +153,7 @@ func (c PutSchedule) Hours(s *store.State) store.ScheduleHours {
 	return rows
 }
 
-func (c PutSchedule) hours(check *store.Checker) (rows store.ScheduleHours) {
+func (c PutSchedule) parseHours(check *store.Checker) (rows store.ScheduleHours) {
 	for i, w := range c.Weekly {
 		rows.Weekly = append(rows.Weekly, hoursRow(check, fmt.Sprintf("/weekly/%d", i), w.Days, w.From, w.To))
 	}
@@ -162,7 +162,7 @@ func (c PutSchedule) hours(check *store.Checker) (rows store.ScheduleHours) {
 	for i, s := range c.Shifts {
 		at := fmt.Sprintf("/shifts/%d", i)
 		row := store.ShiftRow{Name: s.Name, Hours: hoursRow(check, at, s.Days, s.From, s.To)}
-		row.Rotate, row.FirstDate = s.rotation(check, at)
+		row.Rotate, row.FirstDate = s.parseRotation(check, at)
 		rows.Shifts = append(rows.Shifts, row)
 		if s.Name == "" {
 			check.Add(at+"/name", "required", "a shift name is required, such as early")
@@ -195,19 +195,19 @@ func hoursRow(c *store.Checker, pointer string, days []string, from, to string) 
 			row.Days |= 1 << day
 		}
 	}
-	row.From, row.To = timesOfDay(c, pointer, from, to)
+	row.From, row.To = parseTimeRange(c, pointer, from, to)
 	return row
 }
 
-func timesOfDay(c *store.Checker, pointer, from, to string) (begin, end uint16) {
-	begin, ok := timeOfDay(from)
+func parseTimeRange(c *store.Checker, pointer, from, to string) (begin, end uint16) {
+	begin, ok := parseTimeOfDay(from)
 	switch {
 	case from == "":
 		c.Add(pointer+"/from", "required", "a start time is required, such as 09:00")
 	case !ok || begin == dayMinutes:
 		c.Add(pointer+"/from", "time_of_day", "not a valid time of day; use HH:MM, such as 09:00")
 	}
-	switch end, ok = timeOfDay(to); {
+	switch end, ok = parseTimeOfDay(to); {
 	case to == "":
 		c.Add(pointer+"/to", "required", "an end time is required, such as 17:30")
 	case !ok:
@@ -218,8 +218,8 @@ func timesOfDay(c *store.Checker, pointer, from, to string) (begin, end uint16) 
 
 const dayMinutes = 24 * 60
 
-// timeOfDay parses HH:MM, from 00:00 to 24:00.
-func timeOfDay(text string) (minutes uint16, ok bool) {
+// parseTimeOfDay parses HH:MM, from 00:00 to 24:00.
+func parseTimeOfDay(text string) (minutes uint16, ok bool) {
 	if len(text) != len("09:00") || text[2] != ':' {
 		return 0, false
 	}
@@ -232,22 +232,22 @@ func timeOfDay(text string) (minutes uint16, ok bool) {
 	return h*60 + m, m < 60 && h*60+m <= dayMinutes
 }
 
-// rotation parses how the agents of a shift take turns.
-func (s Shift) rotation(c *store.Checker, pointer string) (rotate store.Rotate, first int32) {
+// parseRotation parses how the agents of a shift take turns.
+func (s Shift) parseRotation(c *store.Checker, pointer string) (rotate store.Rotate, first int32) {
 	c.OneOf(pointer+"/rotate", s.Rotate, store.RotateNames...)
 	n, _ := store.NumberOf(store.RotateNames, s.Rotate)
 	if s.RotateFrom == "" {
 		return store.Rotate(n), 0
 	}
-	first, ok := dateNumber(c, pointer+"/rotate_from", s.RotateFrom)
+	first, ok := parseDate(c, pointer+"/rotate_from", s.RotateFrom)
 	if ok && n == 0 {
 		c.Add(pointer+"/rotate_from", "unexpected", "allowed only when rotate is daily or weekly")
 	}
 	return store.Rotate(n), first
 }
 
-// dateNumber parses a date into days since 1970-01-01.
-func dateNumber(c *store.Checker, pointer, text string) (days int32, ok bool) {
+// parseDate parses a date into days since 1970-01-01.
+func parseDate(c *store.Checker, pointer, text string) (days int32, ok bool) {
 	day, err := time.Parse(time.DateOnly, text)
 	if err != nil || day.Year() < 1970 {
 		c.Add(pointer, "date", "not a valid date; use YYYY-MM-DD, such as 2026-12-24")
@@ -277,7 +277,7 @@ func (c PutSchedule) exceptionRows(check *store.Checker) (rows []store.Exception
 	for i, e := range c.Exceptions {
 		at := fmt.Sprintf("/exceptions/%d", i)
 		c.checkCover(check, at, e)
-		date, ok := dateNumber(check, at+"/date", e.Date)
+		date, ok := parseDate(check, at+"/date", e.Date)
 		if !ok {
 			continue
 		}
@@ -293,7 +293,7 @@ func (c PutSchedule) exceptionRows(check *store.Checker) (rows []store.Exception
 		case !e.Closed && e.From == "" && e.To == "":
 			check.Add(at, "required", `either "closed":true or from and to is required`)
 		case !e.Closed:
-			row.From, row.To = timesOfDay(check, at, e.From, e.To)
+			row.From, row.To = parseTimeRange(check, at, e.From, e.To)
 		}
 		if closed, twice := seen[row.Date]; twice && (closed || e.Closed) {
 			check.Add(at+"/date", "duplicate", "%s is already listed; a closed date can appear only once", e.Date)
@@ -315,13 +315,13 @@ func scheduleTarget(s *store.State, id store.ScheduleID, creates bool) Target {
 	return Target{store.NounSchedule.String(), string(id), ok, row.Revision, creates}
 }
 
-// withoutMinted drops the horizon, which depends on the time of the request.
-func (c PutSchedule) withoutMinted() Command {
+// withoutGenerated drops the horizon, which depends on the time of the request.
+func (c PutSchedule) withoutGenerated() Command {
 	c.Ahead = store.Horizon{}
 	return c
 }
 
-func (PutSchedule) allowed(_ *Tx, by store.Agent) bool { return by.Role == store.RoleSupervisor }
+func (PutSchedule) isAllowed(_ *Tx, by store.Agent) bool { return by.Role == store.RoleSupervisor }
 
 func (c PutSchedule) apply(tx *Tx) (store.Result, error) {
 	var check store.Checker
@@ -343,7 +343,7 @@ func (c PutSchedule) apply(tx *Tx) (store.Result, error) {
 		old, _ = tx.Schedules.EverByID(c.ID)
 	}
 
-	keepTurns(tx, old, hours.Shifts)
+	preserveShiftRotations(tx, old, hours.Shifts)
 	row := old
 	row.ID, row.Name, row.Zone, row.Hours, row.Presence, row.Removed = c.ID, c.Name, c.Zone, hours, c.Presence, false
 	if row.Handle == 0 {
@@ -352,7 +352,7 @@ func (c PutSchedule) apply(tx *Tx) (store.Result, error) {
 	if !store.SameRow(row, old) {
 		changeSchedule(tx, row)
 		row.Revision = tx.Seq
-		foresee(tx, old, row, c.Ahead)
+		storeScheduleHorizon(tx, old, row, c.Ahead)
 	}
 	return store.Result{Created: !known, Subject: store.Subject{Noun: store.NounSchedule, Handle: uint64(row.Handle)}}, nil
 }

@@ -28,11 +28,11 @@ func (h *transcriptHorizon) UnmarshalJSON(data []byte) error {
 	*h = transcriptHorizon{Zones: text.Zones, FromMs: text.From.UnixMilli(), UntilMs: text.Until.UnixMilli(), On: text.On, Stints: text.Stints}
 	for _, line := range text.Turns {
 		at, on, _ := strings.Cut(line, " ")
-		moment, err := time.Parse(time.RFC3339, at)
+		timestamp, err := time.Parse(time.RFC3339, at)
 		if err != nil {
 			return err
 		}
-		turn := store.Flip{AtMs: moment.UnixMilli()}
+		turn := store.Flip{AtMs: timestamp.UnixMilli()}
 		if _, err := fmt.Sscan(on, &turn.On); err != nil {
 			return err
 		}
@@ -244,7 +244,7 @@ func TestScheduleLimits(t *testing.T) {
 func TestTimesOfDay(t *testing.T) {
 	for text, want := range map[string]int{"00:00": 0, "09:05": 545, "23:59": 1439, "24:00": 1440,
 		"": -1, "9:00": -1, "24:01": -1, "12:60": -1, "+1:00": -1, "12.00": -1, "12:0a": -1, "99:99": -1, "12:00 ": -1} {
-		if got, ok := timeOfDay(text); ok != (want >= 0) || ok && int(got) != want {
+		if got, ok := parseTimeOfDay(text); ok != (want >= 0) || ok && int(got) != want {
 			t.Errorf("%q is %d, %v", text, got, ok)
 		}
 	}

@@ -7,7 +7,7 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// The struct tags that give a field's feature level, and the enumeration of its values in laterWords.
+// The struct tags that give a field's feature level, and the enumeration of its values in gatedEnumValues.
 const (
 	sinceTag = "since"
 	enumTag  = "enum"
@@ -25,16 +25,16 @@ func (it Item) Needs() uint32 {
 		return store.Semantics + 1
 	}
 	r := registrations[at]
-	if !r.later && r.typ != reflect.TypeFor[MakeChanges]() {
+	if !r.hasGatedFields && r.typ != reflect.TypeFor[MakeChanges]() {
 		return r.since
 	}
 	command, err := r.decode(it.Body)
 	if err != nil {
 		return store.Semantics + 1
 	}
-	need := max(r.since, neededBy(reflect.ValueOf(command)))
+	need := max(r.since, levelRequiredBy(reflect.ValueOf(command)))
 	if several, ok := command.(MakeChanges); ok {
-		need = max(need, several.needs())
+		need = max(need, several.requiredLevel())
 	}
 	return need
 }
@@ -53,30 +53,30 @@ func NewEntry(inForce uint32, timeMs int64, items []Item) Entry {
 	return e
 }
 
-// neededBy returns the highest feature level required by the fields and enum values set in v.
-func neededBy(v reflect.Value) (need uint32) {
+// levelRequiredBy returns the highest feature level required by the fields and enum values set in v.
+func levelRequiredBy(v reflect.Value) (need uint32) {
 	need = store.FirstSemantics
 	switch v.Kind() {
 	case reflect.String:
 		if v.Type() == remarkType {
-			need = Remark(v.String()).needs()
+			need = Remark(v.String()).requiredLevel()
 		}
 	case reflect.Pointer, reflect.Interface:
 		if !v.IsNil() {
-			need = neededBy(v.Elem())
+			need = levelRequiredBy(v.Elem())
 		}
 	case reflect.Slice, reflect.Array:
 		for i := range v.Len() {
-			need = max(need, neededBy(v.Index(i)))
+			need = max(need, levelRequiredBy(v.Index(i)))
 		}
 	case reflect.Struct:
 		if v.Type() == conditionType {
-			need = comparisonNeeds(&store.Condition{Field: v.FieldByName("Field").String(), Op: v.FieldByName("Op").String()})
+			need = comparisonLevel(&store.Condition{Field: v.FieldByName("Field").String(), Op: v.FieldByName("Op").String()})
 		}
 		for i := range v.NumField() {
 			if field := v.Field(i); !field.IsZero() {
 				f := v.Type().Field(i)
-				need = max(need, fieldLevel(f), wordLevel(f.Tag.Get(enumTag), field), neededBy(field))
+				need = max(need, fieldLevel(f), enumValueLevel(f.Tag.Get(enumTag), field), levelRequiredBy(field))
 			}
 		}
 	default: // scalars, and maps, which hold no gated values
@@ -93,28 +93,28 @@ func fieldLevel(f reflect.StructField) uint32 {
 	return uint32(store.Must(strconv.ParseUint(tag, 10, 32)))
 }
 
-// wordLevel returns the highest feature level among the values of an enumeration in v.
-func wordLevel(enum string, v reflect.Value) (need uint32) {
+// enumValueLevel returns the highest feature level among the values of an enumeration in v.
+func enumValueLevel(enum string, v reflect.Value) (need uint32) {
 	if enum == "" {
 		return 0
 	}
 	switch v.Kind() {
 	case reflect.String:
-		need = laterWords[enum+" "+v.String()]
+		need = gatedEnumValues[enum+" "+v.String()]
 	case reflect.Slice:
 		for i := range v.Len() {
-			need = max(need, wordLevel(enum, v.Index(i)))
+			need = max(need, enumValueLevel(enum, v.Index(i)))
 		}
 	case reflect.Pointer:
-		need = wordLevel(enum, v.Elem())
+		need = enumValueLevel(enum, v.Elem())
 	default: // has no enum values
 	}
 	return need
 }
 
-// hasLater reports whether a type contains a gated field or value at any depth. seen stops the
+// hasGatedFields reports whether a type contains a gated field or value at any depth. seen stops the
 // recursion in recursive types.
-func hasLater(t reflect.Type, seen map[reflect.Type]bool) bool {
+func hasGatedFields(t reflect.Type, seen map[reflect.Type]bool) bool {
 	if t == remarkType {
 		return true
 	}
@@ -124,10 +124,10 @@ func hasLater(t reflect.Type, seen map[reflect.Type]bool) bool {
 	seen[t] = true
 	switch t.Kind() {
 	case reflect.Pointer, reflect.Slice, reflect.Array:
-		return hasLater(t.Elem(), seen)
+		return hasGatedFields(t.Elem(), seen)
 	case reflect.Struct:
 		for i := range t.NumField() {
-			if f := t.Field(i); f.Tag.Get(sinceTag) != "" || f.Tag.Get(enumTag) != "" || hasLater(f.Type, seen) {
+			if f := t.Field(i); f.Tag.Get(sinceTag) != "" || f.Tag.Get(enumTag) != "" || hasGatedFields(f.Type, seen) {
 				return true
 			}
 		}

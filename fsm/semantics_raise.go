@@ -40,14 +40,14 @@ func (c RaiseSemantics) apply(tx *Tx) (store.Result, error) {
 		revokeOrphanedTokens(tx)
 	}
 	if tx.Semantics < textsSince && c.To >= textsSince {
-		beginReerasing(tx)
+		startRepeatErasure(tx)
 	}
 	if tx.Semantics < 7 && c.To >= 7 && (!c.Founding || tx.actor == restorePrincipal) {
-		beginBaseline(tx)
+		startBaseline(tx)
 	}
 	places := tx.Semantics < queueOrderSince && c.To >= queueOrderSince
 	if tx.Semantics = c.To; places {
-		placeReservations(tx)
+		migrateReservationOrder(tx)
 	}
 	if c.Founding && c.To >= foundedAtSince && tx.actor != restorePrincipal {
 		tx.FoundedAt = c.To

@@ -26,7 +26,7 @@ var laterRights = map[Right]uint32{"backups.read": 4, "backups.write": 4, "chang
 // laterTables are tables of the state that came as a whole.
 var laterTables = map[string]uint32{"accounts": 8, "formermembers": 10, "tokens": 2, "sessions": 2, "credentials": 2, "tries": 2, "connectors": 5, "links": 5, "awaited": 5, "webhooks": 5, "deliveries": 5, "mirrors": 5, "helpdesks": 5, "pollcursors": 7, "traces": 5, "lastassignees": 5, "texts": 6, "replypaths": 7, "faileditems": 10}
 
-// taggedWord matches a row of laterWords that a field refers to with its enum tag. A release may lack
+// taggedWord matches a row of gatedEnumValues that a field refers to with its enum tag. A release may lack
 // the tag, so only TestReleasedValues can tell whether such a line is new.
 var taggedWord = regexp.MustCompile(`/\d+ takes `)
 
@@ -37,9 +37,9 @@ func TestSemantics(t *testing.T) {
 	found := catalogue(t)
 	for n := uint32(store.FirstSemantics); n <= store.Semantics; n++ {
 		var have []string
-		for thing, since := range found {
+		for resource, since := range found {
 			if since == n {
-				have = append(have, thing)
+				have = append(have, resource)
 			}
 		}
 		slices.Sort(have)
@@ -60,17 +60,17 @@ func TestSemantics(t *testing.T) {
 		if n == store.Semantics {
 			next++
 		}
-		for _, thing := range have {
-			if !slices.Contains(released, thing) && !taggedWord.MatchString(thing) {
+		for _, resource := range have {
+			if !slices.Contains(released, resource) && !taggedWord.MatchString(resource) {
 				t.Errorf("%q is new, but feature level %d is released. Declare it as level %d: "+
 					"for a field, add a since tag; for a command, use commandSince in fsm/commands.go; "+
 					"for an enum value, event, cause, note, verdict or warning, add a row to laterWords in fsm/semantics_words.go; "+
-					"for a table, add one to laterTables. If Semantics in fsm/store/semantics.go is lower, raise it", thing, n, next)
+					"for a table, add one to laterTables. If Semantics in fsm/store/semantics.go is lower, raise it", resource, n, next)
 			}
 		}
-		for _, thing := range released {
-			if !slices.Contains(have, thing) {
-				t.Errorf("%q was released at feature level %d, but is missing or declared as newer. Restore it: stored logs and snapshots contain it", thing, n)
+		for _, resource := range released {
+			if !slices.Contains(have, resource) {
+				t.Errorf("%q was released at feature level %d, but is missing or declared as newer. Restore it: stored logs and snapshots contain it", resource, n)
 			}
 		}
 	}
@@ -80,9 +80,9 @@ func TestSemantics(t *testing.T) {
 // semantics it came.
 func catalogue(t *testing.T) map[string]uint32 {
 	found := map[string]uint32{}
-	add := func(thing string, since uint32) {
-		if was, ok := found[thing]; !ok || since < was {
-			found[thing] = since
+	add := func(resource string, since uint32) {
+		if was, ok := found[resource]; !ok || since < was {
+			found[resource] = since
 		}
 	}
 	for _, r := range registrations {
@@ -101,10 +101,10 @@ func catalogue(t *testing.T) map[string]uint32 {
 			fieldsOf(t, row, "row of "+name, max(store.FirstSemantics, laterTables[name]), add, nil)
 		}
 	}
-	for _, right := range rights {
+	for _, right := range permissionTable {
 		for role := range store.RoleCount {
 			if right.Of(role) {
-				add(fmt.Sprintf("right %s of %s", right.Right, role), max(2, laterRights[right.Right], laterWords["role "+role.String()])) // Apply judges by them
+				add(fmt.Sprintf("right %s of %s", right.Right, role), max(2, laterRights[right.Right], gatedEnumValues["role "+role.String()])) // Apply judges by them
 			}
 		}
 	}
@@ -115,7 +115,7 @@ func catalogue(t *testing.T) map[string]uint32 {
 	}
 	for list, words := range lists {
 		for _, word := range words {
-			add(list+" "+word, max(store.FirstSemantics, laterWords[list+" "+word]))
+			add(list+" "+word, max(store.FirstSemantics, gatedEnumValues[list+" "+word]))
 		}
 	}
 	every := slices.Concat(samples, slices.Collect(maps.Values(laterSamples)))
@@ -124,7 +124,7 @@ func catalogue(t *testing.T) map[string]uint32 {
 	}
 	for _, list := range [][]string{store.TriggerNames(), store.ConditionFieldNames(), store.GreetingNames()} {
 		for _, word := range list {
-			add("word of rules "+word, max(store.FirstSemantics, laterWords["word of rules "+word]))
+			add("word of rules "+word, max(store.FirstSemantics, gatedEnumValues["word of rules "+word]))
 		}
 	}
 	for level := uint32(domains.FirstLevel); level <= store.Semantics; level++ {
@@ -136,7 +136,7 @@ func catalogue(t *testing.T) map[string]uint32 {
 // fieldsOf adds the fields of a type by their numbers, at any depth.
 func fieldsOf(t *testing.T, typ reflect.Type, at string, since uint32, add func(string, uint32), above []reflect.Type) {
 	for typ.Kind() == reflect.Pointer || typ.Kind() == reflect.Slice || typ.Kind() == reflect.Array || typ.Kind() == reflect.Map {
-		if typ.Kind() == reflect.Map && hasLater(typ.Elem(), map[reflect.Type]bool{}) {
+		if typ.Kind() == reflect.Map && hasGatedFields(typ.Elem(), map[reflect.Type]bool{}) {
 			t.Errorf("%s of %s holds something later, and neededBy does not look into maps", typ, at)
 		}
 		typ = typ.Elem()
@@ -162,7 +162,7 @@ func fieldsOf(t *testing.T, typ reflect.Type, at string, since uint32, add func(
 			t.Errorf("%s.%s came with semantics %d and is always written: add omitempty or omitzero", typ, f.Name, came)
 		}
 		add(at+"/"+number, came)
-		for row, n := range laterWords {
+		for row, n := range gatedEnumValues {
 			if word, ok := strings.CutPrefix(row, f.Tag.Get(enumTag)+" "); ok {
 				add(at+"/"+number+" takes "+word, n)
 			}
@@ -187,7 +187,7 @@ func wordsOf(c Command, add func(string, uint32)) {
 		for _, f := range r.Fields {
 			if _, list, ok := strings.Cut(f.Detail, " is not one of "); ok {
 				for word := range strings.SplitSeq(list, ", ") {
-					add(fmt.Sprintf("%s %s takes %s", kindOf(c).Name(), f.Pointer, word), max(since, laterWords[field.Tag.Get(enumTag)+" "+word]))
+					add(fmt.Sprintf("%s %s takes %s", kindOf(c).Name(), f.Pointer, word), max(since, gatedEnumValues[field.Tag.Get(enumTag)+" "+word]))
 				}
 			}
 		}
@@ -277,11 +277,11 @@ func TestNeededSemantics(t *testing.T) {
 		{newerCommand{Parts: []newerPart{{}, {2}}}, 7},
 		{newerCommand{One: &newerPart{1}}, 7},
 	} {
-		if need := neededBy(reflect.ValueOf(c.command)); need != c.need {
+		if need := levelRequiredBy(reflect.ValueOf(c.command)); need != c.need {
 			t.Errorf("%+v needs %d, not %d", c.command, need, c.need)
 		}
 	}
-	if !hasLater(reflect.TypeFor[newerCommand](), map[reflect.Type]bool{}) || hasLater(reflect.TypeFor[PutMember](), map[reflect.Type]bool{}) {
+	if !hasGatedFields(reflect.TypeFor[newerCommand](), map[reflect.Type]bool{}) || hasGatedFields(reflect.TypeFor[PutMember](), map[reflect.Type]bool{}) {
 		t.Error("which types hold something later is not known")
 	}
 }
@@ -294,7 +294,7 @@ func keepsTo(t interface {
 }, s *store.State,
 ) {
 	t.Helper()
-	if need := neededBy(reflect.ValueOf(s.Meta)); need > s.Semantics {
+	if need := levelRequiredBy(reflect.ValueOf(s.Meta)); need > s.Semantics {
 		t.Fatalf("what the state knows of itself needs semantics %d, and %d are in force: %+v", need, s.Semantics, s.Meta)
 	}
 	tables := reflect.ValueOf(s).Elem()
@@ -304,13 +304,13 @@ func keepsTo(t interface {
 			continue
 		}
 		for row := range all.Call(nil)[0].Seq() {
-			if need := neededBy(row); need > s.Semantics {
+			if need := levelRequiredBy(row); need > s.Semantics {
 				t.Fatalf("a row needs semantics %d, and %d are in force: %+v", need, s.Semantics, row)
 			}
 		}
 	}
 	for rec := range s.Records.From(store.RecordID{}) {
-		if need := max(neededBy(reflect.ValueOf(rec)), laterWords["event "+rec.Event.String()]); need > s.Semantics {
+		if need := max(levelRequiredBy(reflect.ValueOf(rec)), gatedEnumValues["event "+rec.Event.String()]); need > s.Semantics {
 			t.Fatalf("a record needs semantics %d, and %d are in force: %+v", need, s.Semantics, rec)
 		}
 	}

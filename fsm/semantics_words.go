@@ -1,11 +1,11 @@
 package fsm
 
-// laterWords holds the feature level of every enum value and event type that came after the first
+// gatedEnumValues holds the feature level of every enum value and event type that came after the first
 // release. A key is the name of the enumeration, a space, and the value. It is read-only.
 //
 // A string field names its enumeration with the tag enum:"NAME", and Item.Needs then looks its
 // value up here. Apply writes such a value only behind `if tx.Semantics >= N`.
-var laterWords = map[string]uint32{
+var gatedEnumValues = map[string]uint32{
 	"event cluster.upgraded":    2,
 	"event turn.skip_planned":   2,
 	"event turn.skip_cancelled": 2,

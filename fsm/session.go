@@ -35,8 +35,8 @@ func setSessionTimer(tx *Tx, row store.Session) {
 	tx.Timers.Put(store.Timer{DueMs: row.EndMs(), Kind: store.TimerSession, Ref: uint64(store.MarkOf(row.Hash))})
 }
 
-// sessionDue ends an expired session, or resets the timer if the session has been used since.
-func sessionDue(tx *Tx, mark store.SessionMark) {
+// expireSession ends an expired session, or resets the timer if the session has been used since.
+func expireSession(tx *Tx, mark store.SessionMark) {
 	row, ok := tx.Sessions.Get(mark)
 	switch {
 	case !ok:
@@ -60,8 +60,8 @@ func endSessions(tx *Tx, agent store.AgentHandle) (were bool) {
 	return len(marks) > 0
 }
 
-// shutOut deletes the sessions and credentials of a removed agent.
-func shutOut(tx *Tx, agent store.Agent) {
+// deleteAgentCredentials deletes the sessions and credentials of a removed agent.
+func deleteAgentCredentials(tx *Tx, agent store.Agent) {
 	endSessions(tx, agent.Handle)
 	tx.Credentials.Delete(agent.Handle)
 }

@@ -21,7 +21,7 @@ func (c TrySignIn) apply(tx *Tx) (store.Result, error) {
 	if pause := c.PauseMs(tx.State); pause > 0 {
 		return store.Result{}, store.Reject(store.TooManyTries, "too many failed sign-in attempts; try again in %d s", (pause+999)/1000)
 	}
-	c.count(tx)
+	c.recordFailure(tx)
 	return store.Result{}, nil
 }
 
@@ -60,10 +60,10 @@ func (c SignIn) apply(tx *Tx) (store.Result, error) {
 		return store.Result{}, store.Reject(store.NotSignedIn, "the password was changed or the agent was removed during sign-in; sign in again")
 	}
 	if agent.Suspended {
-		return store.Result{}, rejectSuspended(store.NotSignedIn, agent)
+		return store.Result{}, suspendedRejection(store.NotSignedIn, agent)
 	}
 	if c.Password != 0 {
-		c.succeeded(tx)
+		c.recordSuccess(tx)
 		tx.Credentials.Put(row.Came(c.Address))
 	} else if err := linkIdentity(tx, agent, c); err != nil {
 		return store.Result{}, err
@@ -72,7 +72,7 @@ func (c SignIn) apply(tx *Tx) (store.Result, error) {
 		agent.Role, agent.Revision = store.Role(role), tx.Seq
 		tx.Agents.Put(agent)
 		tx.emit(store.Record{Event: store.AgentChanged, Agent: agent.Handle}, nil)
-		attributesChanged(tx, agent)
+		serveAfterAttributeChange(tx, agent)
 	}
 	startSession(tx, agent.Handle, c.Minted)
 	return store.Result{Subject: store.Subject{Noun: store.NounAgent, Handle: uint64(agent.Handle)}}, nil
@@ -115,7 +115,7 @@ func (c SetPassword) apply(tx *Tx) (store.Result, error) {
 		return store.Result{}, LinkIsUsed()
 	}
 	if agent.Suspended {
-		return store.Result{}, rejectSuspended(store.NotSignedIn, agent)
+		return store.Result{}, suspendedRejection(store.NotSignedIn, agent)
 	}
 	row.Password, row.Revision, row.Link, row.LinkUntilMs = c.Password, tx.Seq, store.SecretHash{}, 0
 	tx.Credentials.Put(row.Came(c.Address))

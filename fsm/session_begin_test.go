@@ -27,7 +27,7 @@ func TestSignInLimits(t *testing.T) {
 	if row, _ = l.state.Credentials.Get(agent.Handle); len(row.Places) != store.MaxPlacesKnown || row.Knows(1) || !row.Knows(store.MaxSessions+1) {
 		t.Errorf("she is known from %v", row.Places)
 	}
-	for i := range ofAddress.free {
+	for i := range backoffByAddress.freeAttempts {
 		l.accept(TrySignIn{TryMarks{Name: store.TryMark(1000 + i), Address: 999}})
 	}
 	if r := l.refuse(TrySignIn{TryMarks{Name: 1, Address: 999}}); r.Reason != store.TooManyTries {

@@ -8,17 +8,17 @@ import (
 // MaxDwellSeconds is the maximum of dwell_seconds.
 const MaxDwellSeconds = 3600
 
-// settling reports whether an otherwise eligible member is still within the team's dwell time,
+// isInDwellTime reports whether an otherwise eligible member is still within the team's dwell time,
 // which keeps agents with a flapping connection from being picked. The dwell does not apply if
 // the team ignores presence, or if the member was already eligible or only at the drain limit.
 //
 // It also maintains the member's timer. The caller stores the row.
-func settling(tx *Tx, team store.Team, row *store.Member, agent store.Agent) bool {
+func isInDwellTime(tx *Tx, team store.Team, row *store.Member, agent store.Agent) bool {
 	tx.Timers.Delete(row.SettledTimer())
 	was := row.Verdict
 	row.SettledMs = 0
 	if team.DwellMs == 0 || team.Rotation.AssignTo == rotation.AssignToAnyone ||
-		mayTake(was) {
+		isPresentVerdict(was) {
 		return false
 	}
 	due := agent.Presence.SinceMs + team.DwellMs
@@ -30,12 +30,12 @@ func settling(tx *Tx, team store.Team, row *store.Member, agent store.Agent) boo
 	return true
 }
 
-// hasSettled re-evaluates a member whose dwell time has ended.
-func hasSettled(tx *Tx, agent store.Agent, handle store.TeamHandle) {
+// endDwellTime re-evaluates a member whose dwell time has ended.
+func endDwellTime(tx *Tx, agent store.Agent, handle store.TeamHandle) {
 	team, _ := tx.Teams.Get(handle)
 	m, ok := tx.Members.Of(handle, agent.Handle)
-	if ok && rejudge(tx, team, m, agent) {
-		serveOnTimer(tx, team, agent.Handle, store.PresenceChanged)
+	if ok && updateEligibility(tx, team, m, agent) {
+		serveQueueAfterTimer(tx, team, agent.Handle, store.PresenceChanged)
 	}
-	ownerReturns(tx, agent.Handle, store.PresenceChanged)
+	serveReservations(tx, agent.Handle, store.PresenceChanged)
 }

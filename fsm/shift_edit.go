@@ -6,9 +6,9 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// followEdit updates the presence of the agents whom an edit has put on a running shift or taken
+// syncPresenceAfterShiftEdit updates the presence of the agents whom an edit has put on a running shift or taken
 // off it. A schedule that no longer controls presence leaves it as it is.
-func followEdit(tx *Tx, was, row store.Schedule) {
+func syncPresenceAfterShiftEdit(tx *Tx, was, row store.Schedule) {
 	if !row.Presence || row.Removed {
 		return
 	}
@@ -16,12 +16,12 @@ func followEdit(tx *Tx, was, row store.Schedule) {
 	if was.Presence {
 		before = was.ToldRoster().Handles(tx.State, nil)
 	}
-	followDuties(tx, before, row.ToldRoster().Handles(tx.State, nil))
+	syncChangedDuties(tx, before, row.ToldRoster().Handles(tx.State, nil))
 }
 
-// shiftsFollowGroup is like followEdit for the running shifts of a group that the agents in moved
+// syncPresenceAfterGroupEdit is like syncPresenceAfterShiftEdit for the running shifts of a group that the agents in moved
 // have joined or left. old is the group's previous row.
-func shiftsFollowGroup(tx *Tx, old store.Group, moved []store.AgentHandle) {
+func syncPresenceAfterGroupEdit(tx *Tx, old store.Group, moved []store.AgentHandle) {
 	present := func(agent store.AgentHandle) bool { _, ok := tx.Agents.Shown(agent); return ok }
 	if tx.Semantics < shiftEditsSince || !slices.ContainsFunc(moved, present) {
 		return // a deleted agent is still in their teams, so no queue may be served yet
@@ -33,22 +33,22 @@ func shiftsFollowGroup(tx *Tx, old store.Group, moved []store.AgentHandle) {
 			continue
 		}
 		if running = true; row.Presence {
-			followDuties(tx, roster.Handles(tx.State, &old), roster.Handles(tx.State, nil))
+			syncChangedDuties(tx, roster.Handles(tx.State, &old), roster.Handles(tx.State, nil))
 		}
 	}
 	if running {
-		reviewOffers(tx)
-		serveOverrides(tx)
+		markStaleOffers(tx)
+		serveQueuesWithOverrides(tx)
 	}
 }
 
-// followDuties updates the agents who are in only one of two sorted lists of agents on duty. Those
+// syncChangedDuties updates the agents who are in only one of two sorted lists of agents on duty. Those
 // who leave come first, so that they get nothing from the queues. If the entry runs out of steps,
 // each remaining agent gets a timer.
-func followDuties(tx *Tx, before, after []store.AgentHandle) {
+func syncChangedDuties(tx *Tx, before, after []store.AgentHandle) {
 	follow := func(agent store.AgentHandle) {
-		if tx.step() {
-			followDuty(tx, agent)
+		if tx.takeStep() {
+			syncPresenceWithDuty(tx, agent)
 		} else {
 			tx.Timers.Put(store.Timer{DueMs: tx.NowMs, Kind: store.TimerShift, Agent: agent})
 		}
@@ -57,7 +57,7 @@ func followDuties(tx *Tx, before, after []store.AgentHandle) {
 		if _, stays := slices.BinarySearch(after, agent); stays {
 			continue
 		}
-		if _, on := shiftsOf(tx.State, agent); !on {
+		if _, on := shiftStatus(tx.State, agent); !on {
 			follow(agent)
 		}
 	}
@@ -68,10 +68,10 @@ func followDuties(tx *Tx, before, after []store.AgentHandle) {
 	}
 }
 
-// followDuty sets an agent's presence by whether they are on shift now.
-func followDuty(tx *Tx, handle store.AgentHandle) {
+// syncPresenceWithDuty sets an agent's presence by whether they are on shift now.
+func syncPresenceWithDuty(tx *Tx, handle store.AgentHandle) {
 	if agent, _ := tx.Agents.Get(handle); !agent.Removed {
-		_, on := shiftsOf(tx.State, handle)
+		_, on := shiftStatus(tx.State, handle)
 		setShiftPresence(tx, agent, on, on)
 	}
 }

@@ -10,9 +10,9 @@ import (
 // ReasonShift is the reason of a presence set by a shift.
 const ReasonShift = "shift"
 
-// shiftsFlipped compares two states of a schedule. A deleted shift does not count as ended, so
+// diffShifts compares two states of a schedule. A deleted shift does not count as ended, so
 // its agents keep their presence.
-func shiftsFlipped(tx *Tx, was, row store.Schedule) (t store.ShiftFlip) {
+func diffShifts(tx *Tx, was, row store.Schedule) (t store.ShiftFlip) {
 	before, after := was.Told(), row.Told()
 	for i, shift := range row.Hours.Shifts {
 		begun, on := slices.Contains(before, shift.Name), slices.Contains(after, shift.Name)
@@ -21,7 +21,7 @@ func shiftsFlipped(tx *Tx, was, row store.Schedule) (t store.ShiftFlip) {
 			t.Began |= 1 << (1 + i)
 		case begun && !on:
 			t.Ended |= 1 << (1 + i)
-		case handedOver(tx, was, row, shift.Name):
+		case shiftChangedAgents(tx, was, row, shift.Name):
 			t.Began |= 1 << (1 + i)
 			t.Ended |= 1 << (1 + i)
 		}
@@ -29,14 +29,14 @@ func shiftsFlipped(tx *Tx, was, row store.Schedule) (t store.ShiftFlip) {
 	return t
 }
 
-// followShifts updates the presence of the agents affected by a transition, if the schedule
+// syncPresenceWithShifts updates the presence of the agents affected by a transition, if the schedule
 // controls presence. Agents whose shift starts become available, and agents who are no longer on
 // any such shift become unavailable. This overrides a manually set presence, unless it has an
 // end time in the future.
 //
 // It starts after the agent last. If the entry runs out of steps, it continues with a timer at
 // dueMs, the time of the transition, which fires before any later timer.
-func followShifts(tx *Tx, row store.Schedule, t store.ShiftFlip, last store.AgentHandle, dueMs int64) {
+func syncPresenceWithShifts(tx *Tx, row store.Schedule, t store.ShiftFlip, last store.AgentHandle, dueMs int64) {
 	if !row.Presence || row.Removed {
 		return
 	}
@@ -46,16 +46,16 @@ func followShifts(tx *Tx, row store.Schedule, t store.ShiftFlip, last store.Agen
 		if handle <= rest.Agent {
 			continue
 		}
-		if !tx.step() {
+		if !tx.takeStep() {
 			tx.Timers.Put(rest)
 			return
 		}
 		if rest.Agent = handle; tx.instantMs == 0 {
-			followShift(tx, row, t, handle)
+			syncAgentWithShift(tx, row, t, handle)
 			continue
 		}
-		tx.Timers.Put(rest) // so that colleagueFirst can start the other agents' shifts
-		followShift(tx, row, t, handle)
+		tx.Timers.Put(rest) // so that fireColleagueTimerFirst can start the other agents' shifts
+		syncAgentWithShift(tx, row, t, handle)
 		if tx.Timers.Find(rest) == nil {
 			return
 		}
@@ -63,24 +63,24 @@ func followShifts(tx *Tx, row store.Schedule, t store.ShiftFlip, last store.Agen
 	}
 }
 
-// followMore continues followShifts. The timer holds the last agent processed and the ShiftFlip.
-func followMore(tx *Tx, t store.Timer) {
+// continueShiftSync continues syncPresenceWithShifts. The timer holds the last agent processed and the ShiftFlip.
+func continueShiftSync(tx *Tx, t store.Timer) {
 	if t.Ref == 0 {
-		followDuty(tx, t.Agent)
+		syncPresenceWithDuty(tx, t.Agent)
 		return
 	}
 	row, _ := tx.Schedules.Get(store.ScheduleHandle(t.Ref))
-	followShifts(tx, row, store.ShiftFlip{Began: uint32(t.Resume >> 32), Ended: uint32(t.Resume)}, t.Agent, t.DueMs)
+	syncPresenceWithShifts(tx, row, store.ShiftFlip{Began: uint32(t.Resume >> 32), Ended: uint32(t.Resume)}, t.Agent, t.DueMs)
 }
 
-func followShift(tx *Tx, row store.Schedule, t store.ShiftFlip, handle store.AgentHandle) {
+func syncAgentWithShift(tx *Tx, row store.Schedule, t store.ShiftFlip, handle store.AgentHandle) {
 	begins := false
 	for i := range row.Hours.Shifts {
 		bit := uint32(1) << (1 + i)
 		begins = begins || row.Ahead.On&t.Began&bit != 0 && row.ToldDuty(i).Has(tx.State, handle)
 	}
 	agent, _ := tx.Agents.Get(handle)
-	_, on := shiftsOf(tx.State, handle)
+	_, on := shiftStatus(tx.State, handle)
 	setShiftPresence(tx, agent, begins, on)
 }
 
@@ -95,41 +95,41 @@ func setShiftPresence(tx *Tx, agent store.Agent, begins, on bool) {
 	}
 	switch {
 	case absent && tx.Semantics >= 3:
-		shiftDuringAbsence(tx, agent, begins, on)
+		recordShiftDuringAbsence(tx, agent, begins, on)
 	case begins && was.Status != rotation.StatusAvailable:
-		become(tx, agent, onDuty(tx, was.Lease), "")
+		setPresence(tx, agent, onDutyPresence(tx, was.Lease), "")
 	case !begins && !on && was.Status != rotation.StatusUnavailable:
-		become(tx, agent, offDuty(tx, was.Lease), "")
+		setPresence(tx, agent, offDutyPresence(tx, was.Lease), "")
 	}
 }
 
-// onDuty returns the presence of an agent whose shift is active. An agent with a lease becomes
+// onDutyPresence returns the presence of an agent whose shift is active. An agent with a lease becomes
 // available only with a heartbeat.
-func onDuty(tx *Tx, lease store.Lease) store.Presence {
+func onDutyPresence(tx *Tx, lease store.Lease) store.Presence {
 	if lease.PeriodMs > 0 {
-		return awaiting(tx, lease, ReasonShift)
+		return presenceAwaitingHeartbeat(tx, lease, ReasonShift)
 	}
 	return store.Presence{Status: rotation.StatusAvailable, Reason: ReasonShift, By: tx.actor}
 }
 
-func offDuty(tx *Tx, lease store.Lease) store.Presence {
+func offDutyPresence(tx *Tx, lease store.Lease) store.Presence {
 	lease.Awaiting = false
 	return store.Presence{Status: rotation.StatusUnavailable, Reason: ReasonShift, By: tx.actor, Lease: lease}
 }
 
-// shiftsOf reports whether an agent's presence follows any schedule, and whether the agent is on
+// shiftStatus reports whether an agent's presence follows any schedule, and whether the agent is on
 // one of those shifts as of the last applied transition.
-func shiftsOf(s *store.State, agent store.AgentHandle) (follows, on bool) {
-	return shiftsBy(s, agent, func(ahead store.Horizon) int64 { return ahead.FromMs })
+func shiftStatus(s *store.State, agent store.AgentHandle) (follows, on bool) {
+	return shiftStatusBy(s, agent, func(ahead store.Horizon) int64 { return ahead.FromMs })
 }
 
-// shiftsAt is like shiftsOf at time ms, even if a transition at ms has not been applied yet. ms
+// shiftStatusAt is like shiftStatus at time ms, even if a transition at ms has not been applied yet. ms
 // must not be in the past.
-func shiftsAt(s *store.State, agent store.AgentHandle, ms int64) (follows, on bool) {
-	return shiftsBy(s, agent, func(store.Horizon) int64 { return ms })
+func shiftStatusAt(s *store.State, agent store.AgentHandle, ms int64) (follows, on bool) {
+	return shiftStatusBy(s, agent, func(store.Horizon) int64 { return ms })
 }
 
-func shiftsBy(s *store.State, agent store.AgentHandle, at func(store.Horizon) int64) (follows, on bool) {
+func shiftStatusBy(s *store.State, agent store.AgentHandle, at func(store.Horizon) int64) (follows, on bool) {
 	for handle := range s.Schedules.Followed(s, agent) {
 		row, _ := s.Schedules.Get(handle)
 		follows = true

@@ -26,24 +26,24 @@ func deadlineTimer(c *store.Conversation) store.Timer {
 	return store.Timer{DueMs: c.Response.DueMs + 1, Kind: store.TimerDeadline, Ref: uint64(c.Handle)}
 }
 
-// owedResponse returns the state of a wait that starts with the conversation's next record.
-func owedResponse(s *store.State) store.Response {
+// newResponseWait returns the state of a wait that starts with the conversation's next record.
+func newResponseWait(s *store.State) store.Response {
 	return store.Response{Owed: s.Semantics >= serviceLevelsSince}
 }
 
-// customerReturns starts a new wait, because the customer has written after c was closed.
-func customerReturns(tx *Tx, c *store.Conversation) {
+// restartResponseWait starts a new wait, because the customer has written after c was closed.
+func restartResponseWait(tx *Tx, c *store.Conversation) {
 	if c.Response.Later { // it is running if a help desk reported the reopening first
 		tx.Timers.Delete(deadlineTimer(c))
 	}
-	if c.Response = owedResponse(tx.State); tx.Semantics >= returnsSince {
+	if c.Response = newResponseWait(tx.State); tx.Semantics >= returnsSince {
 		c.Talk.ReturnedMs = tx.NowMs
 	}
 }
 
-// watchResponse updates c's wait from rec. consequences calls it for each record, before the
+// updateResponseWait updates c's wait from rec. consequences calls it for each record, before the
 // caller stores c.
-func watchResponse(tx *Tx, rec *store.Record, c *store.Conversation) {
+func updateResponseWait(tx *Tx, rec *store.Record, c *store.Conversation) {
 	r := &c.Response
 	if rec.Event == store.ServiceLevelMet || rec.Event == store.ServiceLevelBreached {
 		return
@@ -59,9 +59,9 @@ func watchResponse(tx *Tx, rec *store.Record, c *store.Conversation) {
 		setDeadline(tx, c) // the team, inbox or priority may have changed
 	}
 	if by, answered := responder(tx.State, rec, c); answered {
-		respond(tx, c, by)
+		recordResponse(tx, c, by)
 	} else if r.Waits() && (c.Status == store.StatusClosed || c.Status == store.StatusPending) {
-		suspendResponse(tx, c)
+		pauseResponseClock(tx, c)
 	}
 }
 
@@ -100,24 +100,24 @@ func responder(s *store.State, rec *store.Record, c *store.Conversation) (store.
 	return c.Holder(), c.Status != store.StatusPending
 }
 
-// respond ends the wait with a response.
-func respond(tx *Tx, c *store.Conversation, by store.AgentHandle) {
+// recordResponse ends the wait with a response.
+func recordResponse(tx *Tx, c *store.Conversation, by store.AgentHandle) {
 	r := &c.Response
 	if r.DueMs == 0 {
 		*r = store.Response{}
 		return
 	}
-	if breachIfLate(tx, c); !r.Breached {
+	if recordBreachIfLate(tx, c); !r.Breached {
 		tx.Timers.Delete(deadlineTimer(c))
-		emitAside(tx, outcomeRecord(tx.State, store.ServiceLevelMet, by, c), c)
+		emitSideRecord(tx, outcomeRecord(tx.State, store.ServiceLevelMet, by, c), c)
 	}
 	r.EndedMs = tx.NowMs
 }
 
-// suspendResponse stops the clock of a conversation that was closed, or returned to a bot,
+// pauseResponseClock stops the clock of a conversation that was closed, or returned to a bot,
 // without a response. Unless it was breached, the clock restarts when people get it again.
-func suspendResponse(tx *Tx, c *store.Conversation) {
-	if breachIfLate(tx, c); c.Response.Breached {
+func pauseResponseClock(tx *Tx, c *store.Conversation) {
+	if recordBreachIfLate(tx, c); c.Response.Breached {
 		c.Response.EndedMs = tx.NowMs
 		return
 	}
@@ -147,13 +147,13 @@ func setDeadline(tx *Tx, c *store.Conversation) {
 	}
 }
 
-// breachIfLate records the breach if the deadline has passed. Commands call it too, because a
+// recordBreachIfLate records the breach if the deadline has passed. Commands call it too, because a
 // timer is late if its entry runs out of steps.
-func breachIfLate(tx *Tx, c *store.Conversation) {
+func recordBreachIfLate(tx *Tx, c *store.Conversation) {
 	if c.Response.Running() && tx.NowMs > c.Response.DueMs {
 		tx.Timers.Delete(deadlineTimer(c))
 		c.Response.Breached = true
-		emitAside(tx, outcomeRecord(tx.State, store.ServiceLevelBreached, c.Holder(), c), c)
+		emitSideRecord(tx, outcomeRecord(tx.State, store.ServiceLevelBreached, c.Holder(), c), c)
 	}
 }
 
@@ -163,37 +163,37 @@ func outcomeRecord(s *store.State, event store.Event, agent store.AgentHandle, c
 	return store.Record{Event: event, Agent: agent, LaterReply: c.Response.Later, Telling: store.Telling{Priority: times.Priority}}
 }
 
-// emitAside emits a record that is neither the command's message nor the trigger of later
+// emitSideRecord emits a record that is neither the command's message nor the trigger of later
 // decisions.
-func emitAside(tx *Tx, rec store.Record, c *store.Conversation) {
-	sent, told := tx.message, tx.told
+func emitSideRecord(tx *Tx, rec store.Record, c *store.Conversation) {
+	sent, notified := tx.message, tx.lastEvent
 	tx.message = message{}
 	tx.emit(rec, c)
-	tx.message, tx.told = sent, told
+	tx.message, tx.lastEvent = sent, notified
 }
 
-// deadlineDue handles TimerDeadline. It recomputes the deadline first, which can be early if it
+// handleDeadlineTimer handles TimerDeadline. It recomputes the deadline first, which can be early if it
 // was beyond a schedule's horizon.
-func deadlineDue(tx *Tx, handle store.ConversationHandle) {
+func handleDeadlineTimer(tx *Tx, handle store.ConversationHandle) {
 	if c, ok := tx.Conversations.Get(handle); ok {
 		setDeadline(tx, &c)
-		breachIfLate(tx, &c)
+		recordBreachIfLate(tx, &c)
 		tx.Conversations.Put(c)
 	}
 }
 
-// retarget starts ChoreDeadlines if a change of target moves deadlines.
-func retarget(tx *Tx, was, now store.ServiceLevel, because store.Event) {
+// startDeadlineJobIfChanged starts ChoreDeadlines if a change of target moves deadlines.
+func startDeadlineJobIfChanged(tx *Tx, was, now store.ServiceLevel, trigger store.Event) {
 	if !was.SameDeadlines(now) {
-		beginChore(tx, store.Chore{Kind: store.ChoreDeadlines, Because: because})
+		startJob(tx, store.Chore{Kind: store.ChoreDeadlines, Because: trigger})
 	}
 }
 
-// moveDeadline runs one step of ChoreDeadlines. Snoozed conversations catch up when they wake.
-func moveDeadline(tx *Tx, chore store.Chore) (more bool) {
-	next, found := store.NextOpenOn(tx.Conversations.Marks, store.MarkPhase, chore.Resume)
+// stepDeadlineJob runs one step of ChoreDeadlines. Snoozed conversations catch up when they wake.
+func stepDeadlineJob(tx *Tx, job store.Chore) (more bool) {
+	next, found := store.NextOpenOn(tx.Conversations.Marks, store.MarkPhase, job.Resume)
 	c, _ := tx.Conversations.Get(store.ConversationHandle(next))
-	if more = advanceChore(tx, chore, c, found); !more || !found {
+	if more = advanceJob(tx, job, c, found); !more || !found {
 		return more
 	}
 	was := c.Response.DueMs

@@ -76,8 +76,8 @@ func checkPriorityTargets(c *store.Checker, targets []PriorityTargetSettings) {
 	}
 }
 
-// refer reports an unknown schedule.
-func (t *ServiceLevelSettings) refer(s *store.State, c *store.Checker) {
+// checkSchedule reports an unknown schedule.
+func (t *ServiceLevelSettings) checkSchedule(s *store.State, c *store.Checker) {
 	if t == nil {
 		return
 	}
@@ -112,13 +112,13 @@ func ServiceLevelOf(s *store.State, inbox store.InboxHandle, team store.TeamHand
 	return ofTeam.ServiceLevel
 }
 
-// serviceLevelsBy describes the targets that use a schedule.
-func serviceLevelsBy(s *store.State, schedule store.ScheduleHandle) store.SentenceList {
-	return serviceLevelsOn(s, func(clock store.ScheduleHandle) bool { return clock == schedule })
+// serviceLevelsUsingSchedule describes the targets that use a schedule.
+func serviceLevelsUsingSchedule(s *store.State, schedule store.ScheduleHandle) store.SentenceList {
+	return serviceLevelsMatchingClock(s, func(clock store.ScheduleHandle) bool { return clock == schedule })
 }
 
-// serviceLevelsOn describes the targets that count working hours on a matching clock.
-func serviceLevelsOn(s *store.State, matches func(clock store.ScheduleHandle) bool) (list store.SentenceList) {
+// serviceLevelsMatchingClock describes the targets that count working hours on a matching clock.
+func serviceLevelsMatchingClock(s *store.State, matches func(clock store.ScheduleHandle) bool) (list store.SentenceList) {
 	for team := range s.Teams.All() {
 		if clock := team.ServiceLevel.Clock; clock != 0 && !team.Removed && matches(clock) {
 			list = append(list, store.Say("in the service level of team %q", team.ID))

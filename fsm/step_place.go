@@ -14,12 +14,12 @@ func StepPlace(s *store.State, rule store.RuleHandle, edition uint64, n uint16) 
 	if !kept {
 		return "", false
 	}
-	return placeOf(row.Body.Steps, int(n), "", 1), true
+	return outlineNumber(row.Body.Steps, int(n), "", 1), true
 }
 
-// placeOf returns the outline number of step n within steps, which are numbered from first under
+// outlineNumber returns the outline number of step n within steps, which are numbered from first under
 // the prefix above.
-func placeOf(steps []store.Step, n int, above string, first int) string {
+func outlineNumber(steps []store.Step, n int, above string, first int) string {
 	for i := range steps {
 		size, number := steps[i].Size(), above+strconv.Itoa(first+i)
 		switch then, otherwise := steps[i].Nested(); {
@@ -28,9 +28,9 @@ func placeOf(steps []store.Step, n int, above string, first int) string {
 		case n >= size:
 			n -= size
 		case n <= store.SizeOf(then):
-			return placeOf(then, n-1, number+".", 1)
+			return outlineNumber(then, n-1, number+".", 1)
 		default:
-			return placeOf(otherwise, n-1-store.SizeOf(then), number+".", 1+len(then))
+			return outlineNumber(otherwise, n-1-store.SizeOf(then), number+".", 1+len(then))
 		}
 	}
 	return ""

@@ -17,7 +17,7 @@ func TestStepPlace(t *testing.T) {
 	}
 	var places []string
 	for n := range store.SizeOf(steps) + 1 {
-		places = append(places, placeOf(steps, n, "", 1))
+		places = append(places, outlineNumber(steps, n, "", 1))
 	}
 	if got, want := strings.Join(places, " "), "1 2 2.1 2.2 2.2.1 2.3 3 "; got != want {
 		t.Errorf("places are %q, want %q", got, want)

@@ -107,9 +107,9 @@ func (w *storm) minted() string { return fmt.Sprint("x", w.n) }
 
 func (w *storm) drawTalk(t *rapid.T) Command {
 	from := w.sender(t)
-	minted := store.ContactID(pickOne(t, []string{"m1", "m2", w.minted()}, "minted"))
-	if _, taken := w.state.Contacts.EverByID(minted); taken {
-		minted = store.ContactID(w.minted())
+	generated := store.ContactID(pickOne(t, []string{"m1", "m2", w.minted()}, "minted"))
+	if _, taken := w.state.Contacts.EverByID(generated); taken {
+		generated = store.ContactID(w.minted())
 	}
 	inbox, id := stormInbox(t), store.ConversationID(w.minted())
 	var tags []string
@@ -118,13 +118,13 @@ func (w *storm) drawTalk(t *rapid.T) Command {
 	}
 	switch upTo(t, 7, "talk") {
 	case 0, 1:
-		return ReceiveMessage{Inbox: inbox, ID: w.minted(), From: from, Tags: tags, MintedContact: minted, MintedID: id}
+		return ReceiveMessage{Inbox: inbox, ID: w.minted(), From: from, Tags: tags, MintedContact: generated, MintedID: id}
 	case 2:
-		return ReceiveMessage{Inbox: inbox, ID: w.minted(), Direction: "outbound", To: &from, Automatic: upTo(t, 5, "automatic") == 0, MintedContact: minted, MintedID: id}
+		return ReceiveMessage{Inbox: inbox, ID: w.minted(), Direction: "outbound", To: &from, Automatic: upTo(t, 5, "automatic") == 0, MintedContact: generated, MintedID: id}
 	case 3:
 		return AddMessage{Conversation: w.conversation(t), ID: w.minted(), Direction: pickOne(t, []string{"inbound", "outbound"}, "direction"), Automatic: upTo(t, 5, "automatic") == 0, MintedID: id}
 	case 4:
-		return OpenConversation{ID: id, Inbox: inbox, From: &from, MintedContact: minted, Attributes: map[string]string{"order": secret}}
+		return OpenConversation{ID: id, Inbox: inbox, From: &from, MintedContact: generated, Attributes: map[string]string{"order": secret}}
 	case 5:
 		return OpenConversation{ID: id, Inbox: inbox, Contact: stormContact(t), Direction: "outbound", RepliesTo: &ReplyDesk{Team: stormTeam(t)}}
 	case 6:

@@ -125,12 +125,12 @@ func stormHours(id store.ScheduleID, agent store.AgentID, presence bool, ahead s
 
 // drawHorizon draws moments, some so near that they come within the storm.
 func (w *storm) drawHorizon(t *rapid.T, shifts int) store.Horizon {
-	most := 1<<(1+min(shifts, 1)) - 1
-	h := store.Horizon{Zones: pickOne(t, []string{"2026a", "2026b"}, "zones"), FromMs: w.nowMs - pickOne(t, []int64{0, 0, 5000}, "late"), On: uint32(upTo(t, most, "on"))}
+	limit := 1<<(1+min(shifts, 1)) - 1
+	h := store.Horizon{Zones: pickOne(t, []string{"2026a", "2026b"}, "zones"), FromMs: w.nowMs - pickOne(t, []int64{0, 0, 5000}, "late"), On: uint32(upTo(t, limit, "on"))}
 	at := h.FromMs
 	for range upTo(t, 5, "turns") {
 		at += pickOne(t, []int64{1, 500, 60_000, 20 * 60_000, 3_600_000, 3 * store.DayMs}, "turn")
-		h.Flips = append(h.Flips, store.Flip{AtMs: at, On: uint32(upTo(t, most, "on"))})
+		h.Flips = append(h.Flips, store.Flip{AtMs: at, On: uint32(upTo(t, limit, "on"))})
 	}
 	h.UntilMs = at + 1000
 	return h
@@ -175,9 +175,9 @@ func drawTrigger(t *rapid.T) store.Trigger {
 	return on
 }
 
-func drawCondition(t *rapid.T, deep int) *store.Condition {
-	if deep > 0 && upTo(t, 2, "tree") == 0 {
-		a, b := drawCondition(t, deep-1), drawCondition(t, deep-1)
+func drawCondition(t *rapid.T, depth int) *store.Condition {
+	if depth > 0 && upTo(t, 2, "tree") == 0 {
+		a, b := drawCondition(t, depth-1), drawCondition(t, depth-1)
 		return pickOne(t, []*store.Condition{{All: []store.Condition{*a, *b}}, {Any: []store.Condition{*a, *b}}, {Not: a}}, "tree")
 	}
 	return pickOne(t, []*store.Condition{
@@ -189,18 +189,18 @@ func drawCondition(t *rapid.T, deep int) *store.Condition {
 	}, "condition")
 }
 
-func (w *storm) drawSteps(t *rapid.T, deep int) (steps []store.Step) {
+func (w *storm) drawSteps(t *rapid.T, depth int) (steps []store.Step) {
 	for range upTo(t, 3, "steps") {
-		if deep > 0 && upTo(t, 2, "who") == 0 {
-			steps = append(steps, store.Step{Assign: w.drawAssign(t, deep)})
+		if depth > 0 && upTo(t, 2, "who") == 0 {
+			steps = append(steps, store.Step{Assign: w.drawAssign(t, depth)})
 			continue
 		}
-		steps = append(steps, w.drawStep(t, deep))
+		steps = append(steps, w.drawStep(t, depth))
 	}
 	return steps
 }
 
-func (w *storm) drawStep(t *rapid.T, deep int) store.Step {
+func (w *storm) drawStep(t *rapid.T, depth int) store.Step {
 	switch kind := upTo(t, 19, "step"); {
 	case kind == 0:
 		return store.Step{AddTag: &store.TagStep{Tag: stormTag(t), Of: pickOne(t, []string{"", store.OfTheContact}, "of")}}
@@ -222,8 +222,8 @@ func (w *storm) drawStep(t *rapid.T, deep int) store.Step {
 		return store.Step{Follow: &store.FollowStep{Agent: stormAgent(t)}}
 	case kind < 13:
 		return pickOne(t, []store.Step{{Close: &store.PlainStep{}}, {Reopen: &store.PlainStep{}}, {Requeue: &store.PlainStep{}}, {Snooze: &store.SnoozeStep{Seconds: 60}}}, "life")
-	case kind == 13 && deep > 0:
-		return store.Step{Branch: &store.BranchStep{If: drawCondition(t, 1), Then: append(w.drawSteps(t, deep-1), store.Step{SetPriority: &store.PriorityStep{Priority: 1}}), Else: w.drawSteps(t, deep-1)}}
+	case kind == 13 && depth > 0:
+		return store.Step{Branch: &store.BranchStep{If: drawCondition(t, 1), Then: append(w.drawSteps(t, depth-1), store.Step{SetPriority: &store.PriorityStep{Priority: 1}}), Else: w.drawSteps(t, depth-1)}}
 	case kind < 16:
 		return store.Step{Wait: pickOne(t, []*store.WaitStep{{Seconds: 1}, {Seconds: 60}, {Seconds: 40 * 60}, {Schedule: "s", Until: "opened"}, {Schedule: "s", Until: "closed"}}, "wait")}
 	case kind == 16:
@@ -232,17 +232,17 @@ func (w *storm) drawStep(t *rapid.T, deep int) store.Step {
 		return store.Step{TriggerRule: &store.RuleStep{Rule: stormRule(t)}}
 	default:
 		return store.Step{Webhook: &store.WebhookStep{URL: fmt.Sprintf("https://crm.example/%d", w.n), TimeoutSeconds: 5, Retries: uint8(upTo(t, 1, "retries")),
-			Save: map[string]string{"f": "data.f"}, Otherwise: w.drawSteps(t, max(deep-1, 0)*upTo(t, 1, "else"))}}
+			Save: map[string]string{"f": "data.f"}, Otherwise: w.drawSteps(t, max(depth-1, 0)*upTo(t, 1, "else"))}}
 	}
 }
 
-func (w *storm) drawAssign(t *rapid.T, deep int) *store.AssignStep {
+func (w *storm) drawAssign(t *rapid.T, depth int) *store.AssignStep {
 	free := upTo(t, 3, "free") == 0
 	switch upTo(t, 8, "assign") {
 	case 0:
-		return &store.AssignStep{Agent: stormAgent(t), OnlyAvailable: free, Otherwise: w.drawSteps(t, deep-1)}
+		return &store.AssignStep{Agent: stormAgent(t), OnlyAvailable: free, Otherwise: w.drawSteps(t, depth-1)}
 	case 1:
-		return &store.AssignStep{Owner: true, FewerThan: uint32(upTo(t, 2, "fewer")), Otherwise: w.drawSteps(t, deep-1)}
+		return &store.AssignStep{Owner: true, FewerThan: uint32(upTo(t, 2, "fewer")), Otherwise: w.drawSteps(t, depth-1)}
 	case 2:
 		return &store.AssignStep{Field: "f", OnlyAvailable: free}
 	case 3:
@@ -251,6 +251,6 @@ func (w *storm) drawAssign(t *rapid.T, deep int) *store.AssignStep {
 		within := pickOne(t, []uint32{0, 1, 60, 3600}, "within")
 		how := pickOne(t, []store.AssignTeam{{}, {}, {}, {Strategy: "least_open"}, {AssignTo: "anyone"}, {AssignTo: "not_away", IgnoreLimit: true}, {Schedule: "s"},
 			{Match: []string{"language"}}, {Requires: &store.Requirement{Skill: "vip"}}}, "how")
-		return &store.AssignStep{Team: stormTeam(t), AssignTeam: how, OnlyAvailable: free, WithinSeconds: within, Otherwise: w.drawSteps(t, deep-1)}
+		return &store.AssignStep{Team: stormTeam(t), AssignTeam: how, OnlyAvailable: free, WithinSeconds: within, Otherwise: w.drawSteps(t, depth-1)}
 	}
 }

@@ -17,7 +17,7 @@ func (w *storm) checkRules(t *rapid.T) {
 	w.checkRuns(t, busy)
 	checkRuleTimers(t, s, busy)
 	for c := range s.Conversations.All() {
-		if c.LeftToRule() && c.Status == store.StatusOpen && !awaited(s, c.Handle) {
+		if c.LeftToRule() && c.Status == store.StatusOpen && !isDeferredToRun(s, c.Handle) {
 			t.Fatalf("%s is left to a rule, and none is under way that says who gets it", c.ID)
 		}
 	}
@@ -108,7 +108,7 @@ func checkRuleTimers(t *rapid.T, s *store.State, busy bool) {
 			ok = there && run.Timer() == timer
 		case store.TimerNoReply:
 			c, there := s.Conversations.Get(store.ConversationHandle(timer.Ref))
-			ok = there && replyTimer(&c) == timer && c.Status == store.StatusOpen && c.Talk.SinceMs != 0
+			ok = there && noReplyTimer(&c) == timer && c.Status == store.StatusOpen && c.Talk.SinceMs != 0
 		case store.TimerSchedule:
 			row, there := s.Schedules.Get(store.ScheduleHandle(timer.Ref))
 			ok = there && !row.Removed && row.Timer() == timer

@@ -25,13 +25,13 @@ import (
 func TestStorm(t *testing.T) {
 	isLong(t)
 	met := map[string]int{}
-	most := 40
+	limit := 40
 	if underRace {
-		most = 6
+		limit = 6
 	}
 	checkUntilMet(t, func() []string { return stormMissed(met) }, func(t *rapid.T) {
 		w := newStorm(t, met)
-		for range upTo(t, most, "entries") {
+		for range upTo(t, limit, "entries") {
 			w.blow(t)
 		}
 		w.calm(t)
@@ -366,13 +366,13 @@ func (r recount) follow(t *rapid.T, s *store.State, index uint64, items []Item, 
 		if rec.Event == store.AgentRemoved {
 			delete(r, rec.Agent)
 		}
-		var told []store.AgentHandle
+		var notified []store.AgentHandle
 		for _, n := range rec.Notices {
 			agent, _ := s.Agents.Get(n.Agent)
-			if slices.Contains(told, n.Agent) || n.Channels == 0 || rec.Actor == "agent:"+string(agent.ID) {
+			if slices.Contains(notified, n.Agent) || n.Channels == 0 || rec.Actor == "agent:"+string(agent.ID) {
 				t.Fatalf("%s by %s tells %s: %+v", rec.Event, rec.Actor, agent.ID, rec.Notices)
 			}
-			told = append(told, n.Agent)
+			notified = append(notified, n.Agent)
 			if n.Channels&store.ChannelList != 0 {
 				r[n.Agent] = append(r[n.Agent], store.Notification{Agent: n.Agent, Kind: n.Kind, Team: rec.Team, Record: rec.ID, Conversation: rec.Conversation, TimeMs: rec.TimeMs})
 			}
@@ -403,7 +403,7 @@ func (r recount) compare(t *rapid.T, s *store.State) {
 	agents := 0
 	for agent, list := range r {
 		list = list[max(0, len(list)-MaxNotifications):]
-		for len(list) > 0 && list[0].TimeMs+NotificationLifeMs <= s.NowMs-forgetHourly {
+		for len(list) > 0 && list[0].TimeMs+NotificationLifeMs <= s.NowMs-notificationExpiryStepMs {
 			list = list[1:]
 		}
 		got := slices.Collect(s.Notifications.Of(agent))

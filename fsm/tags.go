@@ -31,19 +31,19 @@ func (c PutTag) apply(tx *Tx) (store.Result, error) {
 		return store.Result{}, NoConversation(tx.State, c.Conversation)
 	}
 	tx.subject = row.Handle
-	tx.decided = tx.LastDecision(row)
+	tx.lastDecision = tx.LastDecision(row)
 	if slices.Contains(row.Tags, c.Tag) {
-		return tx.accept(false), nil
+		return tx.conversationResult(false), nil
 	}
 	if len(row.Tags) >= store.MaxTags {
 		return store.Result{}, store.Reject(store.TooManyTags, "conversation %q already has %d tags, which is the limit; remove one first", row.ID, len(row.Tags))
 	}
-	tag(tx, &row, []string{c.Tag})
-	return tx.accept(true), nil
+	addTags(tx, &row, []string{c.Tag})
+	return tx.conversationResult(true), nil
 }
 
-// tag adds tags to a stored conversation.
-func tag(tx *Tx, c *store.Conversation, tags []string) {
+// addTags adds tags to a stored conversation.
+func addTags(tx *Tx, c *store.Conversation, tags []string) {
 	added := slices.DeleteFunc(store.SortedTags(tags), func(tag string) bool { return slices.Contains(c.Tags, tag) })
 	c.Tags = store.SortedTags(append(slices.Clone(c.Tags), tags...))
 	c.Revision = tx.Seq
@@ -51,8 +51,8 @@ func tag(tx *Tx, c *store.Conversation, tags []string) {
 	tx.Conversations.Put(*c)
 	team, _ := tx.Teams.Get(c.Assignment.Team)
 	if c.Assignment.Queued() && team.Rotation.Excludes(*c) {
-		leave(tx, c, team)
-		exclude(tx, c, store.ConversationTagged, store.ConversationTagged, nil)
+		removeFromQueue(tx, c, team)
+		excludeFromRotation(tx, c, store.ConversationTagged, store.ConversationTagged, nil)
 	}
 }
 
@@ -81,7 +81,7 @@ func (c DeleteTag) apply(tx *Tx) (store.Result, error) {
 		return store.Result{}, store.Reject(store.NotFound, "conversation %q has no tag %q", row.ID, c.Tag)
 	}
 	tx.subject = row.Handle
-	tx.decided = tx.LastDecision(row)
+	tx.lastDecision = tx.LastDecision(row)
 	row.Tags = slices.Delete(slices.Clone(row.Tags), at, at+1)
 	if len(row.Tags) == 0 {
 		row.Tags = nil
@@ -93,18 +93,18 @@ func (c DeleteTag) apply(tx *Tx) (store.Result, error) {
 	switch was := row.Assignment; {
 	case row.Status != store.StatusOpen, was.Cause != store.CauseExcluded || team.Rotation.Excludes(row) && !team.Removed:
 	case team.Removed:
-		sendBack(tx, &row, store.ConversationUntagged)
+		requeue(tx, &row, store.ConversationUntagged)
 	default:
-		arrive(tx, &row, store.Assignment{SinceMs: was.SinceMs, Team: was.Team, QueueSeq: was.QueueSeq,
+		routeToTeamAt(tx, &row, store.Assignment{SinceMs: was.SinceMs, Team: was.Team, QueueSeq: was.QueueSeq,
 			Progress: store.Progress{Chain: was.Team, StepMs: tx.NowMs}}, store.ConversationUntagged)
 	}
-	return tx.accept(false), nil
+	return tx.conversationResult(false), nil
 }
 
-// exclude leaves c to be claimed, and preserves its waiting time. c must not be queued.
-func exclude(tx *Tx, c *store.Conversation, trigger, event store.Event, step *uint8) {
+// excludeFromRotation leaves c to be claimed, and preserves its waiting time. c must not be queued.
+func excludeFromRotation(tx *Tx, c *store.Conversation, trigger, event store.Event, step *uint8) {
 	at := c.Assignment
-	give(tx, c, store.Assignment{State: store.StateManual, Cause: store.CauseExcluded, SinceMs: at.SinceMs, Team: at.Team, QueueSeq: at.QueueSeq},
+	setAssignment(tx, c, store.Assignment{State: store.StateManual, Cause: store.CauseExcluded, SinceMs: at.SinceMs, Team: at.Team, QueueSeq: at.QueueSeq},
 		store.Decision{Kind: store.DecidedWaiting, Trigger: trigger, Before: at.Assignee, Cause: store.CauseExcluded, FallbackStep: step}, event)
 }
 

@@ -11,10 +11,10 @@ import (
 // presence and limits. If none could, waiting is pointless, so Rondo warns both when a
 // conversation is sent to the team and when such a route is configured.
 
-// noTaker returns why no member of team could ever take c, or CauseNone. It reports the furthest
+// teamIneligibilityCause returns why no member of team could ever take c, or CauseNone. It reports the furthest
 // check in lackings at which a member failed. A team that does not assign automatically requires
 // only inbox access.
-func noTaker(s *store.State, team store.Team, c store.Conversation) store.Cause {
+func teamIneligibilityCause(s *store.State, team store.Team, c store.Conversation) store.Cause {
 	if c.Assignment.Team != team.Handle {
 		c.Assignment.Team, c.Home = team.Handle, team.Handle
 	}
@@ -24,23 +24,23 @@ func noTaker(s *store.State, team store.Team, c store.Conversation) store.Cause 
 		if m.Team != team.Handle {
 			break
 		}
-		cause := lacks(s, team, inbox, needs, m.Agent)
+		cause := memberIneligibilityCause(s, team, inbox, needs, m.Agent)
 		if cause == store.CauseNone {
 			return store.CauseNone
 		}
-		if stageOf(cause) > stageOf(reached) {
+		if causeRank(cause) > causeRank(reached) {
 			reached = cause
 		}
 	}
 	return reached
 }
 
-// lackings lists the reasons why no member can take a conversation, in the order in which they
+// ineligibilityCauses lists the reasons why no member can take a conversation, in the order in which they
 // are checked.
-var lackings = []store.Cause{store.NoMembers, store.CauseNoAccess, store.CauseNoLanguage, store.CauseNoRegion, store.CauseNoSkill, store.CauseAgentExcluded}
+var ineligibilityCauses = []store.Cause{store.NoMembers, store.CauseNoAccess, store.CauseNoLanguage, store.CauseNoRegion, store.CauseNoSkill, store.CauseAgentExcluded}
 
-func stageOf(cause store.Cause) int {
-	for i, c := range lackings {
+func causeRank(cause store.Cause) int {
+	for i, c := range ineligibilityCauses {
 		if c == cause {
 			return i
 		}
@@ -48,9 +48,9 @@ func stageOf(cause store.Cause) int {
 	return -1
 }
 
-// lacks returns the first reason why a member can never take a conversation with this inbox and
+// memberIneligibilityCause returns the first reason why a member can never take a conversation with this inbox and
 // requirement, or CauseNone.
-func lacks(s *store.State, team store.Team, inbox store.Inbox, needs store.Requirement, handle store.AgentHandle) store.Cause {
+func memberIneligibilityCause(s *store.State, team store.Team, inbox store.Inbox, needs store.Requirement, handle store.AgentHandle) store.Cause {
 	agent, _ := s.Agents.Get(handle)
 	switch {
 	case team.ByHand && store.AgentHasAccess(s, inbox, handle):
@@ -70,9 +70,9 @@ func lacks(s *store.State, team store.Team, inbox store.Inbox, needs store.Requi
 	}
 }
 
-// whyNobody returns the cause for a turn that found no one, preferring a permanent cause over
+// unassignedCause returns the cause for a turn that found no one, preferring a permanent cause over
 // NoOneAvailable.
-func whyNobody(s *store.State, team store.Team, c *store.Conversation, turn rotation.Turn) store.Cause {
+func unassignedCause(s *store.State, team store.Team, c *store.Conversation, turn rotation.Turn) store.Cause {
 	if team.Members == 0 {
 		return store.NoMembers
 	}
@@ -81,21 +81,21 @@ func whyNobody(s *store.State, team store.Team, c *store.Conversation, turn rota
 		never = never && (n.Verdict == rotation.NoAccess || n.Verdict == rotation.Requirement)
 	}
 	if never {
-		if cause := noTaker(s, team, *c); cause != store.CauseNone {
+		if cause := teamIneligibilityCause(s, team, *c); cause != store.CauseNone {
 			return cause
 		}
 	}
 	return store.NoOneAvailable
 }
 
-// warnOfTakers warns if no member of the conversation's team can ever take it.
-func warnOfTakers(tx *Tx, handle store.ConversationHandle) store.Warnings {
+// noEligibleMemberWarnings warns if no member of the conversation's team can ever take it.
+func noEligibleMemberWarnings(tx *Tx, handle store.ConversationHandle) store.Warnings {
 	c, _ := tx.Conversations.Get(handle)
 	team, inTeam := tx.Teams.Get(c.Assignment.Team)
 	if tx.Semantics < 3 || !inTeam || c.Assignment.State != store.StateWaiting && c.Assignment.State != store.StateManual {
 		return 0
 	}
-	switch noTaker(tx.State, team, c) {
+	switch teamIneligibilityCause(tx.State, team, c) {
 	case store.NoMembers:
 		return store.WarnTeamNoMembers
 	case store.CauseNoAccess:
@@ -109,9 +109,9 @@ func warnOfTakers(tx *Tx, handle store.ConversationHandle) store.Warnings {
 	}
 }
 
-// warnOfOnward warns if a team's fallback or escalations lead to an agent without access to the
+// onwardAccessWarnings warns if a team's fallback or escalations lead to an agent without access to the
 // inbox, or to a team in which no member can take its conversations.
-func warnOfOnward(tx *Tx, team store.Team, inbox store.Inbox) store.Warnings {
+func onwardAccessWarnings(tx *Tx, team store.Team, inbox store.Inbox) store.Warnings {
 	if tx.Semantics < 3 {
 		return 0
 	}
@@ -123,7 +123,7 @@ func warnOfOnward(tx *Tx, team store.Team, inbox store.Inbox) store.Warnings {
 	}
 	for _, handle := range onwardTeams(team) {
 		next, named := tx.Teams.Get(handle)
-		if named && noTaker(tx.State, next, store.Conversation{Inbox: inbox.Handle}) != store.CauseNone {
+		if named && teamIneligibilityCause(tx.State, next, store.Conversation{Inbox: inbox.Handle}) != store.CauseNone {
 			return store.WarnOnwardNobody
 		}
 	}
@@ -152,14 +152,14 @@ func onwardAgents(team store.Team) (onward []directAssignment) {
 	return slices.DeleteFunc(onward, func(direct directAssignment) bool { return direct.agent == 0 })
 }
 
-// warnOfOnwards calls warnOfOnward for every inbox that routes to team.
-func warnOfOnwards(tx *Tx, team store.Team) (w store.Warnings) {
+// allOnwardAccessWarnings calls onwardAccessWarnings for every inbox that routes to team.
+func allOnwardAccessWarnings(tx *Tx, team store.Team) (w store.Warnings) {
 	if len(onwardTeams(team)) == 0 && len(onwardAgents(team)) == 0 {
 		return 0
 	}
 	for inbox := range tx.Inboxes.FromID("") {
 		if inbox.Team == team.Handle && inbox.Mode == store.ModeRotation {
-			w |= warnOfOnward(tx, team, inbox)
+			w |= onwardAccessWarnings(tx, team, inbox)
 		}
 	}
 	return w

@@ -8,20 +8,20 @@ import (
 )
 
 // experts puts a team "u" that cannot take what comes to the inbox "i", for a reason.
-func experts(l *lab, why string) {
+func experts(l *lab, reason string) {
 	l.t.Helper()
 	l.staff(2, store.RotationSettings{})
 	l.accept(PutAgent{ID: "zoe", Name: "zoe", SortKey: "zoe", Languages: []string{"de"}}, available(0), PutPresence{Agent: "zoe", Status: "available"})
 	team := PutTeam{ID: "u", Name: "U", Members: []TeamMember{{Agent: "zoe"}}}
-	if why == "no_members" {
+	if reason == "no_members" {
 		team.Members = nil
 	}
 	l.accept(team)
-	if why == "no_access" {
+	if reason == "no_access" {
 		l.accept(PutInboxAccess{Inbox: "i", Agent: agentID(0)}, PutInboxAccess{Inbox: "i", Agent: agentID(1)})
 	}
 	open := OpenConversation{ID: "c", Inbox: "i", Contact: "p"}
-	if why == "no_language" {
+	if reason == "no_language" {
 		l.accept(PutAgent{ID: agentID(0), Name: "a", SortKey: "a", Languages: []string{"es"}})
 		open.Requires = &store.Requirement{Language: "es"}
 	}
@@ -31,15 +31,15 @@ func experts(l *lab, why string) {
 // TestPassedOnToNobody: who passes a conversation on to a team where nobody could ever take
 // it is told why, and the conversation says so, too.
 func TestPassedOnToNobody(t *testing.T) {
-	for why, warning := range map[string]store.Warnings{
+	for reason, warning := range map[string]store.Warnings{
 		"no_members": store.WarnTeamNoMembers, "no_access": store.WarnTeamNoAccess, "no_language": store.WarnTeamNoLanguage, "": 0,
 	} {
 		l := newLab(t)
-		experts(l, why)
+		experts(l, reason)
 		o := l.accept(TransferConversation{Conversation: "c", Team: "u"})[0]
 		c := l.conversation("c")
-		if o.Warnings != warning || c.Assignment.Cause.String() != why {
-			t.Errorf("%q: warnings %v, and it waits because of %q", why, o.Warnings.Names(), c.Assignment.Cause)
+		if o.Warnings != warning || c.Assignment.Cause.String() != reason {
+			t.Errorf("%q: warnings %v, and it waits because of %q", reason, o.Warnings.Names(), c.Assignment.Cause)
 		}
 	}
 }
@@ -57,30 +57,30 @@ func TestReasonBefore(t *testing.T) {
 // TestEscalatedToNobody: an escalation to a team, or an agent, that could never take it
 // leaves it where it is, says why, and supervisors know.
 func TestEscalatedToNobody(t *testing.T) {
-	for _, why := range []string{"no_members", "no_access", "no_language", ""} {
+	for _, reason := range []string{"no_members", "no_access", "no_language", ""} {
 		l := newLab(t)
 		l.accept(PutAgent{ID: "boss", Name: "boss", SortKey: "boss", Role: "admin"})
-		experts(l, why)
+		experts(l, reason)
 		o := l.accept(PutTeam{ID: "t", Name: "T", Members: []TeamMember{{Agent: agentID(0)}, {Agent: agentID(1)}},
 			Escalations: []EscalationSettings{{When: "no_reply", AfterSeconds: 60, Do: "team", Team: "u"}}})[0]
-		if warned := o.Warnings&store.WarnOnwardNobody != 0; warned != (why == "no_members" || why == "no_access") {
-			t.Errorf("%q: set up with the warnings %v", why, o.Warnings.Names())
+		if warned := o.Warnings&store.WarnOnwardNobody != 0; warned != (reason == "no_members" || reason == "no_access") {
+			t.Errorf("%q: set up with the warnings %v", reason, o.Warnings.Names())
 		}
 		l.accept(ReceiveMessage{Inbox: "i", ID: "m", From: store.Sender{Address: "+1"}, MintedContact: "x", MintedID: "d", Requires: requirementOfRow(l.conversation("c"))})
 		l.runTo(60_000)
 		d := l.conversation("d")
-		if why == "" {
+		if reason == "" {
 			if l.holderIn("d") != "zoe" {
 				t.Errorf("it is not with the team that can take it: %+v", d.Assignment)
 			}
 			continue
 		}
-		if l.holderIn("d") != agentID(0) || len(d.Escalated.Done) != 1 || d.Escalated.Done[0].Outcome.String() != why {
-			t.Errorf("%q: %+v, done %+v", why, d.Assignment, d.Escalated.Done)
+		if l.holderIn("d") != agentID(0) || len(d.Escalated.Done) != 1 || d.Escalated.Done[0].Outcome.String() != reason {
+			t.Errorf("%q: %+v, done %+v", reason, d.Assignment, d.Escalated.Done)
 		}
 		boss, _ := l.state.Agents.ByID("boss")
 		if !slices.ContainsFunc(slices.Collect(l.state.Notifications.Of(boss.Handle)), func(n store.Notification) bool { return n.Kind == store.NoticeEscalated }) {
-			t.Errorf("%q: nobody was told", why)
+			t.Errorf("%q: nobody was told", reason)
 		}
 	}
 }

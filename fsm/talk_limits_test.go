@@ -60,7 +60,7 @@ func TestNotificationsAreLimited(t *testing.T) {
 	if kept, _ := l.state.Notifications.Counts(agent); kept != MaxNotifications {
 		t.Errorf("%d are kept before their time is over", kept)
 	}
-	for l.nowMs = oldest.TimeMs + NotificationLifeMs + forgetHourly; ; {
+	for l.nowMs = oldest.TimeMs + NotificationLifeMs + notificationExpiryStepMs; ; {
 		due, ok := l.state.NextDue()
 		if !ok || due > l.nowMs {
 			break

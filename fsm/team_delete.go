@@ -31,17 +31,17 @@ func (c DeleteTeam) apply(tx *Tx) (store.Result, error) {
 	if !ok {
 		return store.Result{}, store.Reject(store.NotFound, "there is no team %q", c.ID)
 	}
-	if err := refuseInUse(tx.State, "team", string(c.ID), team.Handle, usesOfTeam); err != nil {
+	if err := rejectIfInUse(tx.State, "team", string(c.ID), team.Handle, usesOfTeam); err != nil {
 		return store.Result{}, err
 	}
 	for _, s := range slices.Collect(tx.Members.Ring(team.Handle).After(rotation.Key{})) {
-		unseat(tx, team.Handle, store.AgentHandle(s.Agent))
+		deleteMemberRow(tx, team.Handle, store.AgentHandle(s.Agent))
 	}
-	tx.seating.spent += int(team.Members)
+	tx.seatBudget.spent += int(team.Members)
 	team.Removed, team.Members, team.Roster, team.Supervisors, team.Revision = true, 0, nil, nil, tx.Seq
 	team.Deserted, team.LastSuccessor = false, 0
 	tx.Teams.Put(team)
 	tx.emit(store.Record{Event: store.TeamRemoved, Team: team.Handle}, nil)
-	beginChore(tx, store.Chore{Kind: store.ChoreRehome, Team: team.Handle, Because: store.TeamRemoved})
-	return store.Result{Subject: store.Subject{Noun: store.NounTeam, Handle: uint64(team.Handle)}, Warnings: warnOfRules(tx.State, store.NounTeam, string(team.ID))}, nil
+	startJob(tx, store.Chore{Kind: store.ChoreRehome, Team: team.Handle, Because: store.TeamRemoved})
+	return store.Result{Subject: store.Subject{Noun: store.NounTeam, Handle: uint64(team.Handle)}, Warnings: ruleReferenceWarnings(tx.State, store.NounTeam, string(team.ID))}, nil
 }

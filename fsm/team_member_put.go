@@ -35,33 +35,33 @@ func (c PutMember) Check() error {
 }
 
 func (c PutMember) apply(tx *Tx) (store.Result, error) {
-	team, agent, err := teamAndAgent(tx, c.Team, c.Agent)
+	team, agent, err := findTeamAndAgent(tx, c.Team, c.Agent)
 	if err != nil {
 		return store.Result{}, err
 	}
 	result := store.Result{Subject: store.Subject{Noun: store.NounTeam, Handle: uint64(team.Handle)}}
 	if store.ValueOr(c.Weight, 1) > 1 {
-		result.Warnings = warnOfWeights(tx, team)
+		result.Warnings = weightWarnings(tx, team)
 	}
 	_, member := tx.Members.Of(team.Handle, agent.Handle)
 	if member && (team.Roster == nil || team.Roster.Lists(agent.Handle)) {
-		reweigh(tx, team, agent.Handle, c.Weight)
+		setMemberWeight(tx, team, agent.Handle, c.Weight)
 		return result, nil
 	}
-	if err := refuseMember(tx, team, agent, member); err != nil {
+	if err := rejectMemberOverLimits(tx, team, agent, member); err != nil {
 		return store.Result{}, err
 	}
 
 	result.Created = !member
 	if rejoinsMidLap(tx, team, agent.Handle) {
-		defer debitRejoining(tx, team.Handle, agent.Handle) // its event follows that of the change
+		defer debitRejoiningMember(tx, team.Handle, agent.Handle) // its event follows that of the change
 	}
 	was := team
 	team.Weights = team.Weighing(agent.Handle, c.Weight)
 	if team.Roster != nil {
 		// A direct entry keeps the agent in the team even if they leave its groups.
 		roster := append(slices.Clone(team.Roster), store.Participant{Agent: agent.Handle})
-		reseatTeam(tx, was, team, roster, store.ExpandRoster(tx.State, roster))
+		replaceTeamRoster(tx, was, team, roster, store.ExpandRoster(tx.State, roster))
 		return result, nil
 	}
 	position := lastPosition(tx, team.Handle)
@@ -70,20 +70,20 @@ func (c PutMember) apply(tx *Tx) (store.Result, error) {
 	tx.Members.Put(m)
 	team.Members++
 	changeTeam(tx, team)
-	if rejudge(tx, team, m, agent) {
-		serveFor(tx, team, agent.Handle, store.TeamChanged)
+	if updateEligibility(tx, team, m, agent) {
+		serveQueueForAgent(tx, team, agent.Handle, store.TeamChanged)
 	}
-	ownerReturns(tx, agent.Handle, store.TeamChanged)
+	serveReservations(tx, agent.Handle, store.TeamChanged)
 	return result, nil
 }
 
 // newMember returns the row of an agent who joins a team, without a rank. The caller stores it.
 func newMember(tx *Tx, team store.Team, agent store.AgentHandle) store.Member {
-	return restoreCounts(tx, team, store.Member{Team: team.Handle, Agent: agent, JoinedMs: tx.NowMs, Verdict: rotation.Unavailable, Weight: weightOf(tx.State, team, agent)})
+	return restoreFormerMemberCounts(tx, team, store.Member{Team: team.Handle, Agent: agent, JoinedMs: tx.NowMs, Verdict: rotation.Unavailable, Weight: weightOf(tx.State, team, agent)})
 }
 
-// refuseMember rejects a new seat that would break a limit.
-func refuseMember(tx *Tx, team store.Team, agent store.Agent, seated bool) error {
+// rejectMemberOverLimits rejects a new seat that would break a limit.
+func rejectMemberOverLimits(tx *Tx, team store.Team, agent store.Agent, seated bool) error {
 	if store.AwaitsReseat(tx.State, team.Handle) {
 		seated = team.Roster.EntryOf(tx.State, agent.Handle) >= 0
 	}
@@ -93,7 +93,7 @@ func refuseMember(tx *Tx, team store.Team, agent store.Agent, seated bool) error
 	if n := store.SeatsDue(tx.State, team); n >= store.MaxMembers {
 		return store.Reject(store.TeamFull, "team %q already has %d members, which is the limit", team.ID, n)
 	}
-	if err := refuseMoreTeams(tx, team.Handle, agent, len(store.AwaitingReseat(tx.State)) > 0); err != nil {
+	if err := rejectAtTeamLimit(tx, team.Handle, agent, len(store.AwaitingReseat(tx.State)) > 0); err != nil {
 		return err
 	}
 	return store.RefuseMoreSeats(tx.State, 1)
@@ -120,42 +120,42 @@ func (c DeleteMember) Check() error {
 }
 
 func (c DeleteMember) apply(tx *Tx) (store.Result, error) {
-	team, agent, err := teamAndAgent(tx, c.Team, c.Agent)
+	team, agent, err := findTeamAndAgent(tx, c.Team, c.Agent)
 	if err != nil {
 		return store.Result{}, err
 	}
 	if _, member := tx.Members.Of(team.Handle, agent.Handle); !member {
 		return store.Result{}, store.Reject(store.NotFound, "agent %q is not in team %q", agent.ID, team.ID)
 	}
-	if group, through := seatingGroup(tx, team, agent.Handle); through {
+	if group, through := groupProvidingMember(tx, team, agent.Handle); through {
 		return store.Result{}, store.Reject(store.ThroughGroup, "agent %q is in team %q through group %q; remove the agent from the group, or the group from the team",
 			agent.ID, team.ID, group.ID)
 	}
-	team = unlist(tx, team, agent.Handle)
+	team = removeFromRoster(tx, team, agent.Handle)
 	if c.Conversations == toRequeue {
-		beginChore(tx, store.Chore{Kind: store.ChoreRequeue, Agent: agent.Handle, Team: team.Handle, Because: store.MemberRemoved})
+		startJob(tx, store.Chore{Kind: store.ChoreRequeue, Agent: agent.Handle, Team: team.Handle, Because: store.MemberRemoved})
 	}
-	return store.Result{Subject: store.Subject{Noun: store.NounTeam, Handle: uint64(team.Handle)}, Warnings: warnOfTeam(tx, team)}, nil
+	return store.Result{Subject: store.Subject{Noun: store.NounTeam, Handle: uint64(team.Handle)}, Warnings: teamWarnings(tx, team)}, nil
 }
 
-// unlist removes an agent from a team. The agent must not be in any of the team's groups.
-func unlist(tx *Tx, team store.Team, agent store.AgentHandle) store.Team {
+// removeFromRoster removes an agent from a team. The agent must not be in any of the team's groups.
+func removeFromRoster(tx *Tx, team store.Team, agent store.AgentHandle) store.Team {
 	was := team
 	team.Weights = team.Weighing(agent, new(uint32(1)))
 	if team.Roster != nil {
 		roster := team.Roster.Without(agent)
-		if !overSeatBudget(tx) {
-			return reseatTeam(tx, was, team, roster, store.ExpandRoster(tx.State, roster))
+		if !isOverSeatBudget(tx) {
+			return replaceTeamRoster(tx, was, team, roster, store.ExpandRoster(tx.State, roster))
 		}
 		team.Roster = roster
-		beginChore(tx, store.ReseatChore(team.Handle)) // the seat goes now; the others are ranked again later
+		startJob(tx, store.ReseatChore(team.Handle)) // the seat goes now; the others are ranked again later
 	}
-	tx.seating.spent += store.CostOfTeam
-	return dropSeat(tx, team, agent)
+	tx.seatBudget.spent += store.CostOfTeam
+	return removeMember(tx, team, agent)
 }
 
-// seatingGroup returns one of the team's groups that contains the agent.
-func seatingGroup(tx *Tx, team store.Team, agent store.AgentHandle) (store.Group, bool) {
+// groupProvidingMember returns one of the team's groups that contains the agent.
+func groupProvidingMember(tx *Tx, team store.Team, agent store.AgentHandle) (store.Group, bool) {
 	for _, p := range team.Roster {
 		if group, ok := tx.Groups.Get(p.Group); ok && group.Has(agent) {
 			return group, true
@@ -164,7 +164,7 @@ func seatingGroup(tx *Tx, team store.Team, agent store.AgentHandle) (store.Group
 	return store.Group{}, false
 }
 
-func teamAndAgent(tx *Tx, team store.TeamID, agent store.AgentID) (store.Team, store.Agent, error) {
+func findTeamAndAgent(tx *Tx, team store.TeamID, agent store.AgentID) (store.Team, store.Agent, error) {
 	t, ok := tx.Teams.ByID(team)
 	if !ok {
 		return t, store.Agent{}, store.Reject(store.NotFound, "there is no team %q", team)
@@ -195,10 +195,10 @@ func rankOf(tx *Tx, order store.Order, a store.Agent, position uint32) cbor.Byte
 }
 
 // hasAllowedMember reports whether the team has an eligible member who meets d.
-func hasAllowedMember(t store.Members, team store.TeamHandle, d demand) bool {
+func hasAllowedMember(t store.Members, team store.TeamHandle, d assigneeCriteria) bool {
 	allowed := false
 	t.Eligible.Each(store.EligibleKey{Team: team}, func(s store.EligibleKey) bool {
-		allowed = s.Team == team && d.takes(store.AgentHandle(s.Agent))
+		allowed = s.Team == team && d.allowsWithCapacity(store.AgentHandle(s.Agent))
 		return s.Team == team && !allowed
 	})
 	return allowed

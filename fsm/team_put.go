@@ -85,7 +85,7 @@ func (c PutTeam) Check() error {
 	check.Name("/name", c.Name)
 	c.Rotation.Check(&check)
 	checkTeamMembers(&check, c.Members)
-	checkListed(&check, "/supervisors", c.Supervisors, store.MaxSupervisors)
+	checkAgentList(&check, "/supervisors", c.Supervisors, store.MaxSupervisors)
 	check.OneOf("/when_away", c.WhenAway, store.WhenAwayNames...)
 	store.CheckGreeting(&check, "/assignment_message", c.Greeting)
 	if n := c.DwellSeconds; n != nil && *n > MaxDwellSeconds {
@@ -103,9 +103,9 @@ func (c PutTeam) Check() error {
 	return check.Err()
 }
 
-// plain implements laterDefaults.
-func (c PutTeam) plain() Command {
-	c.Rotation, c.Rate = c.Rotation.Plain(), c.Rate.plain()
+// withoutDefaults implements defaultsClearer.
+func (c PutTeam) withoutDefaults() Command {
+	c.Rotation, c.Rate = c.Rotation.Plain(), c.Rate.withoutDefaults()
 	c.Escalations = slices.Clone(c.Escalations)
 	for i := range c.Escalations {
 		if c.Escalations[i].Hours == store.HoursAlways {
@@ -115,8 +115,8 @@ func (c PutTeam) plain() Command {
 	return c
 }
 
-// withoutMinted implements Minter. Nodes may have different time zone data.
-func (c PutTeam) withoutMinted() Command {
+// withoutGenerated implements Minter. Nodes may have different time zone data.
+func (c PutTeam) withoutGenerated() Command {
 	c.Offsets = nil
 	return c
 }
@@ -135,7 +135,7 @@ func (c PutTeam) apply(tx *Tx) (store.Result, error) {
 		return store.Result{}, err
 	}
 	agents := store.ExpandRoster(tx.State, roster)
-	if err := refuseSeats(tx, store.Team{Handle: old.Handle, ID: c.ID}, roster, agents); err != nil {
+	if err := rejectRosterOverLimits(tx, store.Team{Handle: old.Handle, ID: c.ID}, roster, agents); err != nil {
 		return store.Result{}, err
 	}
 	if err := store.RefuseMoreSeats(tx.State, len(agents)-store.SeatsDue(tx.State, old)); err != nil {
@@ -158,11 +158,11 @@ func (c PutTeam) apply(tx *Tx) (store.Result, error) {
 	}
 	row.Weights = weightings(tx.State, c.Members)
 	row.ServiceLevel = c.ServiceLevel.resolve(tx.State)
-	restartTotals(tx, old, row)
-	row = reseatTeam(tx, old, row, roster, agents)
-	escalateAnew(tx, old, row)
-	retarget(tx, old.ServiceLevel, row.ServiceLevel, store.TeamChanged)
-	return store.Result{Created: !known, Subject: store.Subject{Noun: store.NounTeam, Handle: uint64(row.Handle)}, Warnings: warnOfTeam(tx, row)}, nil
+	resetTotalsIfChanged(tx, old, row)
+	row = replaceTeamRoster(tx, old, row, roster, agents)
+	startEscalationJobIfChanged(tx, old, row)
+	startDeadlineJobIfChanged(tx, old.ServiceLevel, row.ServiceLevel, store.TeamChanged)
+	return store.Result{Created: !known, Subject: store.Subject{Noun: store.NounTeam, Handle: uint64(row.Handle)}, Warnings: teamWarnings(tx, row)}, nil
 }
 
 // resolve looks up the command's references and sets them in row. It reports all unknown ones in
@@ -170,10 +170,10 @@ func (c PutTeam) apply(tx *Tx) (store.Result, error) {
 func (c PutTeam) resolve(tx *Tx, row *store.Team) (store.Roster, error) {
 	var check store.Checker
 	roster := resolveRoster(tx.State, &check, "/members", entriesOf(c.Members))
-	row.Supervisors = resolveListed(tx.State, &check, "/supervisors", c.Supervisors)
+	row.Supervisors = resolveAgentList(tx.State, &check, "/supervisors", c.Supervisors)
 	row.Capacity, row.Rate = c.Capacity.resolve(tx.State, &check), c.Rate.resolve(tx.State, &check)
 	row.Escalations = resolveEscalations(tx.State, &check, c.Escalations)
-	c.ServiceLevel.refer(tx.State, &check)
+	c.ServiceLevel.checkSchedule(tx.State, &check)
 	if c.Rotation != nil {
 		c.Rotation.Fallback.Refer(tx.State, c.ID, &check)
 	}
@@ -186,25 +186,25 @@ func (c PutTeam) resolve(tx *Tx, row *store.Team) (store.Roster, error) {
 	return roster, nil
 }
 
-// refuseMoreTeams enforces MaxTeamsOfAgent. The limit bounds the cost of a presence change,
-// which touches each of the agent's teams. For waiting, see teamsDue.
-func refuseMoreTeams(tx *Tx, team store.TeamHandle, agent store.Agent, waiting bool) error {
+// rejectAtTeamLimit enforces MaxTeamsOfAgent. The limit bounds the cost of a presence change,
+// which touches each of the agent's teams. For waiting, see teamsOfAgent.
+func rejectAtTeamLimit(tx *Tx, team store.TeamHandle, agent store.Agent, waiting bool) error {
 	if _, member := tx.Members.Of(team, agent.Handle); member {
 		return nil
 	}
-	if teams := teamsDue(tx.State, agent.Handle, waiting); len(teams) >= store.MaxTeamsOfAgent && !slices.Contains(teams, team) {
+	if teams := teamsOfAgent(tx.State, agent.Handle, waiting); len(teams) >= store.MaxTeamsOfAgent && !slices.Contains(teams, team) {
 		return store.Reject(store.TooManyTeams, "agent %q is already in %d teams, which is the limit; remove the agent from a team first", agent.ID, len(teams))
 	}
 	return nil
 }
 
-// reseat makes agents the members of team, and reports whether anything changed. Ranks are kept
+// setMembers makes agents the members of team, and reports whether anything changed. Ranks are kept
 // unless the team is ordered by list or its order changes; in those cases the cursors are
 // carried over to the new ranks.
-func reseat(tx *Tx, team store.Team, before store.Order, agents []store.Agent) (changed bool) {
+func setMembers(tx *Tx, team store.Team, before store.Order, agents []store.Agent) (changed bool) {
 	ring := slices.Collect(tx.Members.Ring(team.Handle).After(rotation.Key{}))
 	rerank := team.Rotation.Order == store.OrderList || team.Rotation.Order != before
-	number := numbering(tx, team, before, ring)
+	number := rankNumberFunc(tx, team, before, ring)
 	rank := func(a store.Agent, position uint32) cbor.ByteString {
 		return rankOf(tx, team.Rotation.Order, a, number(a, position))
 	}
@@ -212,7 +212,7 @@ func reseat(tx *Tx, team store.Team, before store.Order, agents []store.Agent) (
 		entries := team.Roster.Entries(tx.State, nil)
 		rank = func(a store.Agent, _ uint32) cbor.ByteString { return store.RosterRank(entries[a.Handle], a) }
 	}
-	tx.seating.spent += store.CostOfTeam + max(len(ring), len(agents))
+	tx.seatBudget.spent += store.CostOfTeam + max(len(ring), len(agents))
 
 	keep := make([]store.AgentHandle, 0, len(agents))
 	for _, a := range agents {
@@ -221,7 +221,7 @@ func reseat(tx *Tx, team store.Team, before store.Order, agents []store.Agent) (
 	slices.Sort(keep)
 	for _, s := range ring {
 		if _, stays := slices.BinarySearch(keep, store.AgentHandle(s.Agent)); !stays {
-			unseat(tx, team.Handle, store.AgentHandle(s.Agent))
+			deleteMemberRow(tx, team.Handle, store.AgentHandle(s.Agent))
 			changed = true
 		}
 	}
@@ -246,58 +246,58 @@ func reseat(tx *Tx, team store.Team, before store.Order, agents []store.Agent) (
 	}
 	// Repeating a request must not restart a weighted lap, which no event would report.
 	if rerank && (changed && !keepsRanks || team.Rotation.Order != before || tx.Semantics < store.CheckableSince) {
-		carryCursors(tx, team, before, ring)
+		remapCursors(tx, team, before, ring)
 	}
 	return changed
 }
 
-// unseat removes a member with their timers and credits. A cursor that points at the member
+// deleteMemberRow removes a member with their timers and credits. A cursor that points at the member
 // stays valid.
-func unseat(tx *Tx, team store.TeamHandle, agent store.AgentHandle) {
+func deleteMemberRow(tx *Tx, team store.TeamHandle, agent store.AgentHandle) {
 	if m, ok := tx.Members.Of(team, agent); ok {
-		loseCredits(tx, m)
-		keepCounts(tx, m)
+		cancelMemberCredits(tx, m)
+		saveFormerMemberCounts(tx, m)
 		tx.Timers.Delete(m.Timer())
 		tx.Timers.Delete(m.SettledTimer())
 		tx.Timers.Delete(m.RateTimer())
 		tx.Members.Delete(team, agent)
-		reviewOffer(tx, agent)
+		markOfferIfStale(tx, agent)
 	}
 }
 
-// reconsider re-evaluates every member and serves the queue after a team has changed.
-func reconsider(tx *Tx, team store.Team) {
+// updateTeamEligibility re-evaluates every member and serves the queue after a team has changed.
+func updateTeamEligibility(tx *Tx, team store.Team) {
 	if !team.Rotation.Drains() {
 		endDraining(tx, team)
 	}
 	seats := slices.Collect(tx.Members.Ring(team.Handle).After(rotation.Key{}))
-	inOrder := scarce(tx.State, team) // serving the queue also serves the reservations that precede it
+	inOrder := hasSharedLimits(tx.State, team) // serving the queue also serves the reservations that precede it
 	for _, s := range seats {
 		m, _ := tx.Members.Of(team.Handle, store.AgentHandle(s.Agent))
 		agent, _ := tx.Agents.Get(m.Agent)
-		if rejudge(tx, team, m, agent); !inOrder {
-			ownerReturns(tx, m.Agent, store.TeamChanged)
+		if updateEligibility(tx, team, m, agent); !inOrder {
+			serveReservations(tx, m.Agent, store.TeamChanged)
 		}
 	}
-	if serveChanged(tx, team); inOrder {
+	if serveChangedTeam(tx, team); inOrder {
 		for _, s := range seats {
-			ownerReturns(tx, store.AgentHandle(s.Agent), store.TeamChanged)
+			serveReservations(tx, store.AgentHandle(s.Agent), store.TeamChanged)
 		}
 	}
 }
 
-// serveChanged serves the queue and the fallbacks of a team that has changed.
-func serveChanged(tx *Tx, team store.Team) {
+// serveChangedTeam serves the queue and the fallbacks of a team that has changed.
+func serveChangedTeam(tx *Tx, team store.Team) {
 	if q, ok := tx.Queues.Get(team.Handle); ok {
 		oldest, _ := store.OldestIn(tx.Conversations, team.Handle)
-		setAlert(tx, &q, team, oldest.Assignment.SinceMs)
+		setQueueAlert(tx, &q, team, oldest.Assignment.SinceMs)
 		tx.Queues.Put(q)
-		if tx.seating.several && tx.Queues.Len() > 1 && scarce(tx.State, team) {
-			serveLater(tx, team.Handle)
+		if tx.seatBudget.several && tx.Queues.Len() > 1 && hasSharedLimits(tx.State, team) {
+			serveQueueLater(tx, team.Handle)
 		} else {
-			serve(tx, team, store.TeamChanged)
+			serveQueue(tx, team, store.TeamChanged)
 		}
 	}
-	fallDue(tx, team.Handle, store.TeamChanged)
-	tx.waits = append(tx.waits, team.Handle)
+	runDueFallbacks(tx, team.Handle, store.TeamChanged)
+	tx.fallbackChains = append(tx.fallbackChains, team.Handle)
 }

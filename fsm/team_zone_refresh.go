@@ -26,7 +26,7 @@ func (c RefreshZone) Check() error {
 func (c RefreshZone) target(s *store.State) Target { return ResortRotation{c.Team}.target(s) }
 
 // The cluster refreshes zones itself; no agent other than an admin can.
-func (RefreshZone) allowed(*Tx, store.Agent) bool { return false }
+func (RefreshZone) isAllowed(*Tx, store.Agent) bool { return false }
 
 func (c RefreshZone) apply(tx *Tx) (store.Result, error) {
 	team, ok := tx.Teams.ByID(c.Team)
@@ -36,7 +36,7 @@ func (c RefreshZone) apply(tx *Tx) (store.Result, error) {
 	if team.Zone != nil && team.Zone.Name == c.Zone.Name && !slices.Equal(team.Zone.Offsets, c.Zone.Offsets) {
 		team.Zone = &c.Zone
 		changeTeam(tx, team)
-		reconsider(tx, team)
+		updateTeamEligibility(tx, team)
 	}
 	return store.Result{Subject: store.Subject{Noun: store.NounTeam, Handle: uint64(team.Handle)}}, nil
 }

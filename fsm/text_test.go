@@ -103,7 +103,7 @@ func TestErasingTextsIsBounded(t *testing.T) {
 	l := newTextLab(t, store.Semantics)
 	l.accept(openIt("c"))
 	var notes []Command
-	for i := range 2 * StepsPerEntry * perStep {
+	for i := range 2 * StepsPerEntry * textsErasedPerStep {
 		notes = append(notes, NoteConversation{Conversation: "c", Note: fmt.Sprint("Zyxwvut", i)})
 	}
 	l.acceptAll(notes)

@@ -136,7 +136,7 @@ type ticketTx struct {
 	deleted   bool
 }
 
-func (t Ticket) begin(tx *Tx) (*ticketTx, error) {
+func (t Ticket) beginTx(tx *Tx) (*ticketTx, error) {
 	connector, ok := tx.Connectors.ByID(t.Connector)
 	if !ok {
 		return nil, store.Reject(store.NotFound, "there is no connector %q", t.Connector)
@@ -153,72 +153,72 @@ func (t Ticket) begin(tx *Tx) (*ticketTx, error) {
 	return x, nil
 }
 
-// late reports whether a newer report has been followed. Some providers round to seconds.
-func (x *ticketTx) late() bool { return x.AtMs != 0 && x.AtMs/1000 < x.link.AtMs/1000 }
+// isOutdated reports whether a newer report has been followed. Some providers round to seconds.
+func (x *ticketTx) isOutdated() bool { return x.AtMs != 0 && x.AtMs/1000 < x.link.AtMs/1000 }
 
-// create prepares a new conversation for the ticket. The caller routes and stores it, and then
+// prepareConversation prepares a new conversation for the ticket. The caller routes and stores it, and then
 // calls attach. ok is false if the ticket cannot have one.
-func (x *ticketTx) create() (inbox store.Inbox, ok bool) {
+func (x *ticketTx) prepareConversation() (inbox store.Inbox, ok bool) {
 	tx, contact := x.tx, store.CustomerOf(x.tx.State, x.row)
 	inbox, ok = tx.Inboxes.ByID(x.Inbox)
 	switch {
 	case !ok || x.connector.Links || contact.Blocked, x.row.Handle == 0 && len(x.Customer) == 0:
 		return inbox, false
 	case x.row.Handle == 0:
-		if _, blocked := blockedAmong(tx.State, x.Customer[0], x.Customer[1:]); blocked {
+		if _, blocked := findBlockedContact(tx.State, x.Customer[0], x.Customer[1:]); blocked {
 			return inbox, false
 		}
-		contact = personOf(tx, x.Customer[0], x.Customer[1:], x.MintedContact)
+		contact = findOrCreateContactByAny(tx, x.Customer[0], x.Customer[1:], x.MintedContact)
 	}
 	id := x.FirstID
 	if _, taken := EverConversationByID(tx.State, id); taken {
 		id = x.MintedID
 	}
-	x.row = openOne(tx, id, inbox, contact)
+	x.row = newConversation(tx, id, inbox, contact)
 	x.row.Attributes, _ = MergeAttributes(nil, x.Attributes)
 	x.row.Attributes, _ = MergeAttributes(x.row.Attributes, map[string]string{URLAttribute: x.URL})
 	x.Status, tx.subject = cmp.Or(x.Status, TicketOpen), x.row.Handle
 	return inbox, true
 }
 
-// start makes the first decision about a new conversation. Only an open, unassigned ticket is
+// routeNewTicket makes the first decision about a new conversation. Only an open, unassigned ticket is
 // routed and uses a turn.
-func (x *ticketTx) start(inbox store.Inbox) {
+func (x *ticketTx) routeNewTicket(inbox store.Inbox) {
 	switch {
 	case x.There != "":
 		x.row.Assignment.Team = inbox.Team
-		x.adopt(store.ConversationOpened, false)
+		x.adoptAssignee(store.ConversationOpened, false)
 	case x.Status == TicketOpen:
-		begin(x.tx, &x.row, inbox, "")
+		routeNew(x.tx, &x.row, inbox, "")
 	default:
-		pend(x.tx, &x.row, inbox, 0)
+		setNewPending(x.tx, &x.row, inbox, 0)
 	}
 }
 
-// attach links a new conversation to the ticket and gives it the ticket's status.
-func (x *ticketTx) attach() {
+// linkConversation links a new conversation to the ticket and gives it the ticket's status.
+func (x *ticketTx) linkConversation() {
 	if x.link.Conversation != 0 {
-		unlink(x.tx, x.link)
+		deleteLink(x.tx, x.link)
 	}
 	x.link = store.Link{Connector: x.connector.Handle, Remote: x.Remote, Conversation: x.row.Handle, Seq: x.tx.Seq}
-	x.store()
-	mirrored(x.tx, x.connector, x.Remote, x.row)
+	x.storeLink()
+	startMirroring(x.tx, x.connector, x.Remote, x.row)
 	if x.There != "" {
-		x.synced()
+		x.markSynced()
 	}
 	x.tx.message = message{}
-	x.setAside()
+	x.closeOrSnooze()
 }
 
-// store records that the ticket's status has been followed.
-func (x *ticketTx) store() {
+// storeLink records that the ticket's status has been followed.
+func (x *ticketTx) storeLink() {
 	x.link.Status, x.link.AtMs = x.Status, max(x.link.AtMs, x.AtMs)
 	x.tx.Links.Put(x.link)
 }
 
-// adopt gives the conversation the ticket's assignee, and opens it. If the ticket is unassigned,
+// adoptAssignee gives the conversation the ticket's assignee, and opens it. If the ticket is unassigned,
 // or its assignee is no agent here, the conversation is put on hold so that routing leaves it alone.
-func (x *ticketTx) adopt(event store.Event, greets bool) {
+func (x *ticketTx) adoptAssignee(event store.Event, greets bool) {
 	tx, c := x.tx, &x.row
 	team, _ := tx.Teams.Get(c.Assignment.Team)
 	next := store.Assignment{State: store.StateHeld, Cause: store.CauseUnassigned, SinceMs: tx.NowMs, Team: c.Assignment.Team, Individual: true}
@@ -230,10 +230,10 @@ func (x *ticketTx) adopt(event store.Event, greets bool) {
 			c.Greeted = agent.Handle
 		}
 	}
-	leave(tx, c, team)
+	removeFromQueue(tx, c, team)
 	unsnooze(tx, c)
 	c.Status, c.ClosedMs = store.StatusOpen, 0
-	give(tx, c, next, d, event)
+	setAssignment(tx, c, next, d, event)
 	x.reload()
 	c.WilledSeq = tx.Seq + 1 // also binds the rules that this command triggers
 	tx.Conversations.Put(*c)
@@ -241,9 +241,9 @@ func (x *ticketTx) adopt(event store.Event, greets bool) {
 
 func (x *ticketTx) reload() { x.row, _ = x.tx.Conversations.Get(x.row.Handle) }
 
-// setAside closes or snoozes the conversation if its ticket is closed or snoozed. A conversation
+// closeOrSnooze closes or snoozes the conversation if its ticket is closed or snoozed. A conversation
 // that is still pending is not snoozed, because it already occupies no one.
-func (x *ticketTx) setAside() {
+func (x *ticketTx) closeOrSnooze() {
 	x.reload()
 	switch { // neither command can be rejected in these statuses
 	case x.Status == TicketClosed && x.row.Status != store.StatusClosed:
@@ -255,16 +255,16 @@ func (x *ticketTx) setAside() {
 	x.reload()
 }
 
-// synced records that the conversation's assignee reflects the ticket's.
-func (x *ticketTx) synced() {
+// markSynced records that the conversation's assignee reflects the ticket's.
+func (x *ticketTx) markSynced() {
 	if m, ok := x.tx.Mirrors.Get(store.MirrorKey{Conversation: x.row.Handle, Connector: x.connector.Handle}); ok && x.connector.Assignments() == store.AssignmentsWrite {
 		m.Looked, m.There, m.Agent, m.Tried, m.FirstThere = true, x.There, x.row.Holder(), "", cmp.Or(m.FirstThere, x.There)
 		x.tx.Mirrors.Put(m)
 	}
 }
 
-// verify asks the leader to read the ticket, because a webhook may be out of date.
-func (x *ticketTx) verify() {
+// requestVerification asks the leader to read the ticket, because a webhook may be out of date.
+func (x *ticketTx) requestVerification() {
 	if x.connector.Assignments() == "" {
 		return
 	}

@@ -23,32 +23,32 @@ func (c FollowTicket) Check() error {
 	return check.Err()
 }
 
-func (c FollowTicket) withoutMinted() Command {
+func (c FollowTicket) withoutGenerated() Command {
 	return FollowTicket{Ticket: Ticket{Connector: c.Connector, Remote: c.Remote}}
 }
 
 func (c FollowTicket) apply(tx *Tx) (store.Result, error) {
-	x, err := c.begin(tx)
+	x, err := c.beginTx(tx)
 	if err != nil {
 		return store.Result{}, err
 	}
-	current := x.Status != "" && (c.Read || !x.late())
+	current := x.Status != "" && (c.Read || !x.isOutdated())
 	if !x.own {
 		if current && takeOverTicket(x) {
-			return tx.accept(true), nil
+			return tx.conversationResult(true), nil
 		}
 		return store.Result{}, nil
 	}
 	if current {
 		if relocateTicket(x) {
-			return tx.accept(true), nil
+			return tx.conversationResult(true), nil
 		}
-		x.follow(c.Assigns)
+		x.applyStatusChange(c.Assigns)
 	}
 	if !c.Read {
-		x.verify()
+		x.requestVerification()
 	}
-	return tx.accept(false), nil
+	return tx.conversationResult(false), nil
 }
 
 // takeOverTicket opens a conversation for an unresolved ticket that has none of its own. A ticket that
@@ -58,19 +58,19 @@ func takeOverTicket(x *ticketTx) (opened bool) {
 	linked := x.link.Conversation != 0
 	if first, had := x.tx.Conversations.ByID(x.FirstID); had && !linked {
 		if x.row = first; x.Status == TicketClosed {
-			x.setAside()
+			x.closeOrSnooze()
 		}
 		return false
 	}
 	if x.Status != TicketClosed {
-		if inbox, ok := x.create(); ok {
-			x.start(inbox)
-			x.attach()
+		if inbox, ok := x.prepareConversation(); ok {
+			x.routeNewTicket(inbox)
+			x.linkConversation()
 			return true
 		}
 	}
 	if linked {
-		x.store()
+		x.storeLink()
 	}
 	return false
 }
@@ -84,13 +84,13 @@ func relocateTicket(x *ticketTx) (moved bool) {
 	}
 	old := x.row
 	if inbox, _ := x.tx.Inboxes.ByID(x.Inbox); len(x.connector.Mapped) > 0 && inbox.Handle != old.Inbox && x.Status != TicketClosed {
-		if _, ok := x.create(); ok {
+		if _, ok := x.prepareConversation(); ok {
 			_, _ = CloseConversation{old.ID}.apply(x.tx) // rejected if it is closed already
-			x.tx.rearm()
-			x.tx.begin()
+			x.tx.finishUnitOfWork()
+			x.tx.resetCommandState()
 			x.tx.subject = x.row.Handle
-			x.start(inbox)
-			x.attach()
+			x.routeNewTicket(inbox)
+			x.linkConversation()
 			return true
 		}
 	}
@@ -99,11 +99,11 @@ func relocateTicket(x *ticketTx) (moved bool) {
 	return false
 }
 
-// follow applies a change of the ticket's status, and its assignee if assigns is set.
-func (x *ticketTx) follow(assigns bool) {
+// applyStatusChange applies a change of the ticket's status, and its assignee if assigns is set.
+func (x *ticketTx) applyStatusChange(assigns bool) {
 	before := x.link.Status
 	if x.Status == before && !assigns {
-		x.store()
+		x.storeLink()
 		return
 	}
 	x.link.Kept = 0
@@ -112,24 +112,26 @@ func (x *ticketTx) follow(assigns bool) {
 	case closed && (x.Status == TicketClosed || !mayReopenTicket(x)):
 	case x.Status == TicketPending:
 		leaveToDeskBot(x)
-	case assigns, x.There != "" && x.row.Status == store.StatusPending && before != TicketOpen, closed && isWithStranger(x):
+	case assigns, x.There != "" && x.row.Status == store.StatusPending && before != TicketOpen, closed && hasUnknownAssignee(x):
 		assignTicket(x)
 	case x.Status == TicketClosed:
 	case closed, x.Status == TicketOpen && x.row.Status == store.StatusSnoozed:
 		resumeTicket(x)
 	case x.Status == TicketOpen && x.row.Status == store.StatusPending:
-		handOff(x.tx, &x.row, store.ConversationHandedOff)
+		handOffFromBot(x.tx, &x.row, store.ConversationHandedOff)
 	}
 	if closed && x.row.Status != store.StatusClosed && x.tx.Semantics >= returnsSince {
 		x.link.ReopenedMs = cmp.Or(x.AtMs, x.tx.NowMs)
 	}
-	x.store()
-	x.setAside()
+	x.storeLink()
+	x.closeOrSnooze()
 }
 
-// isWithStranger reports whether the ticket's assignee is no agent here. Closing ends the hold
+// hasUnknownAssignee reports whether the ticket's assignee is no agent here. Closing ends the hold
 // that protects such a ticket from routing, so reopening must restore it.
-func isWithStranger(x *ticketTx) bool { return x.There != "" && x.Agent == "" && x.row.Holder() == 0 }
+func hasUnknownAssignee(x *ticketTx) bool {
+	return x.There != "" && x.Agent == "" && x.row.Holder() == 0
+}
 
 // mayReopenTicket is false if the inbox is gone, or if the connector only links and the channel has
 // opened a newer conversation for the customer.
@@ -144,13 +146,13 @@ func assignTicket(x *ticketTx) {
 	agent, known := x.tx.Agents.ByID(x.Agent)
 	switch {
 	case x.row.Status == store.StatusClosed:
-		x.adopt(store.ConversationReopened, x.Status == TicketOpen)
-	case known && !worksOn(x.row, agent):
-		x.adopt(store.ConversationAssigned, x.Status == TicketOpen)
+		x.adoptAssignee(store.ConversationReopened, x.Status == TicketOpen)
+	case known && !isAlreadyAssignedTo(x.row, agent):
+		x.adoptAssignee(store.ConversationAssigned, x.Status == TicketOpen)
 	case !known && (x.row.Assignment.State != store.StateHeld || x.row.Status != store.StatusOpen):
-		x.adopt(store.ConversationUnassigned, false)
+		x.adoptAssignee(store.ConversationUnassigned, false)
 	}
-	x.synced()
+	x.markSynced()
 }
 
 // leaveToDeskBot makes the conversation pending and unassigned while the help desk's bot has the ticket.
@@ -163,12 +165,12 @@ func leaveToDeskBot(x *ticketTx) {
 		}
 		inbox, _ := tx.Inboxes.Get(c.Inbox)
 		team, _ := tx.Teams.Get(c.Assignment.Team)
-		leave(tx, c, team)
+		removeFromQueue(tx, c, team)
 		unsnooze(tx, c)
 		c.Status, c.ClosedMs = store.StatusPending, 0
-		pendWith(tx, c, inbox, 0, event)
+		setPending(tx, c, inbox, 0, event)
 	}
-	x.synced()
+	x.markSynced()
 }
 
 // resumeTicket reopens or wakes the conversation. Unlike reopen, it keeps an assignee who is away or
@@ -180,11 +182,11 @@ func resumeTicket(x *ticketTx) {
 		reopen(tx, c)
 		return
 	}
-	eligible := mayKeep(tx, *c)
+	eligible := canKeepOnReopen(tx, *c)
 	unsnooze(tx, c)
 	next := c.Assignment
 	c.Status, c.ClosedMs, next.SinceMs = store.StatusOpen, 0, tx.NowMs
-	give(tx, c, next, store.Decision{Kind: store.DecidedLastAssignee, Trigger: store.ConversationReopened, Before: next.Assignee, Notes: []store.Note{store.ReopenedAtDesk}}, store.ConversationReopened)
+	setAssignment(tx, c, next, store.Decision{Kind: store.DecidedLastAssignee, Trigger: store.ConversationReopened, Before: next.Assignee, Notes: []store.Note{store.ReopenedAtDesk}}, store.ConversationReopened)
 	if !eligible {
 		x.link.Kept = c.Decided
 	}

@@ -30,10 +30,10 @@ func (c ReceiveTicketMessage) Check() error {
 	return check.Err()
 }
 
-func (c ReceiveTicketMessage) withoutMinted() Command { return ReceiveTicketMessage{ID: c.ID} }
+func (c ReceiveTicketMessage) withoutGenerated() Command { return ReceiveTicketMessage{ID: c.ID} }
 
 func (c ReceiveTicketMessage) apply(tx *Tx) (store.Result, error) {
-	x, err := c.begin(tx)
+	x, err := c.beginTx(tx)
 	if err != nil {
 		return store.Result{}, err
 	}
@@ -43,16 +43,16 @@ func (c ReceiveTicketMessage) apply(tx *Tx) (store.Result, error) {
 	case !x.own || inbox.Removed:
 		return c.open(x, sent), nil
 	case contact.Blocked && !c.Outbound:
-		return turnedAway(tx, contact, inbox), nil
+		return blockedContactResult(tx, contact, inbox), nil
 	case c.Automatic:
 		tx.message = sent
-		addAutomatic(tx, &x.row, !c.Outbound)
+		addAutomaticMessage(tx, &x.row, !c.Outbound)
 	case c.Outbound:
-		sayInTicket(x, sent)
+		addTicketReply(x, sent)
 	default:
-		hearInTicket(x, inbox, sent)
+		addTicketInbound(x, inbox, sent)
 	}
-	return tx.accept(false), nil
+	return tx.conversationResult(false), nil
 }
 
 func (c ReceiveTicketMessage) open(x *ticketTx, sent message) store.Result {
@@ -60,43 +60,43 @@ func (c ReceiveTicketMessage) open(x *ticketTx, sent message) store.Result {
 	if c.Automatic {
 		return store.Result{}
 	}
-	inbox, ok := x.create()
+	inbox, ok := x.prepareConversation()
 	if !ok {
-		return c.refused(tx, inbox)
+		return c.recordBlocked(tx, inbox)
 	}
 	switch {
 	case !c.Outbound:
 		tx.message = sent
-		hears(tx, &x.row.Talk)
-		x.start(inbox)
+		markInbound(tx, &x.row.Talk)
+		x.routeNewTicket(inbox)
 	case x.There == "":
-		sayFirst(tx, &x.row, sent)
+		startOutbound(tx, &x.row, sent)
 	default:
 		x.row.Direction, x.row.Response = store.Outbound, store.Response{} // no customer is waiting
-		x.start(inbox)
-		sayInTicket(x, sent)
+		x.routeNewTicket(inbox)
+		addTicketReply(x, sent)
 	}
-	x.attach()
-	return tx.accept(true)
+	x.linkConversation()
+	return tx.conversationResult(true)
 }
 
-// refused records the message of a blocked customer.
-func (c ReceiveTicketMessage) refused(tx *Tx, inbox store.Inbox) store.Result {
+// recordBlocked records the message of a blocked customer.
+func (c ReceiveTicketMessage) recordBlocked(tx *Tx, inbox store.Inbox) store.Result {
 	if len(c.Customer) > 0 && inbox.Handle != 0 {
-		if contact, blocked := blockedAmong(tx.State, c.Customer[0], c.Customer[1:]); blocked {
-			return turnedAway(tx, contact, inbox)
+		if contact, blocked := findBlockedContact(tx.State, c.Customer[0], c.Customer[1:]); blocked {
+			return blockedContactResult(tx, contact, inbox)
 		}
 	}
 	return store.Result{}
 }
 
-// sayInTicket records an agent's reply. It claims the conversation only if the ticket is unassigned, so
+// addTicketReply records an agent's reply. It claims the conversation only if the ticket is unassigned, so
 // that helping out on a colleague's ticket does not take it from them.
-func sayInTicket(x *ticketTx, sent message) {
+func addTicketReply(x *ticketTx, sent message) {
 	tx, c := x.tx, &x.row
 	tx.message = sent
 	if x.There == "" || x.connector.Assignments() != store.AssignmentsWrite {
-		say(tx, c)
+		addOutbound(tx, c)
 		return
 	}
 	c.Talk.Said(tx.NowMs)
@@ -104,13 +104,13 @@ func sayInTicket(x *ticketTx, sent message) {
 	tx.emit(store.Record{Event: store.MessageSent}, c)
 	tx.Conversations.Put(*c)
 	if c.Holder() == 0 {
-		x.verify()
+		x.requestVerification()
 	}
 }
 
-// hearInTicket records a customer's message. It reopens the conversation, however long ago that was
+// addTicketInbound records a customer's message. It reopens the conversation, however long ago that was
 // closed, unless the bot has the ticket or the message predates the ticket's status.
-func hearInTicket(x *ticketTx, inbox store.Inbox, sent message) {
+func addTicketInbound(x *ticketTx, inbox store.Inbox, sent message) {
 	tx, c := x.tx, &x.row
 	before, kept := x.link.Status, x.link.Kept != 0 && x.link.Kept == c.Decided && c.Status == store.StatusOpen
 	if x.Status == "" && before == TicketPending || x.Status == TicketPending {
@@ -122,24 +122,24 @@ func hearInTicket(x *ticketTx, inbox store.Inbox, sent message) {
 	case kept && x.AtMs <= x.link.AtMs+sameActionMs: // the customer reopened it, so the assignee must be eligible
 		matchReopening(x)
 		tx.message = sent
-		hears(tx, &c.Talk)
+		markInbound(tx, &c.Talk)
 		route(tx, c, inbox, store.MessageReceived)
 		return
-	case x.late() && before != TicketOpen:
+	case x.isOutdated() && before != TicketOpen:
 		tx.message = sent
-		hears(tx, &c.Talk)
-		appendPlain(tx, c)
-	case x.late():
+		markInbound(tx, &c.Talk)
+		appendWithoutRouting(tx, c)
+	case x.isOutdated():
 		deliverToTicket(x, inbox, sent)
 	default:
-		if x.Status == TicketPending || before != TicketOpen && (c.Status == store.StatusPending || isWithStranger(x)) {
-			x.follow(false)
+		if x.Status == TicketPending || before != TicketOpen && (c.Status == store.StatusPending || hasUnknownAssignee(x)) {
+			x.applyStatusChange(false)
 		}
-		x.store()
+		x.storeLink()
 		deliverToTicket(x, inbox, sent)
 	}
 	if before != TicketOpen || x.Status != TicketOpen {
-		x.verify()
+		x.requestVerification()
 	}
 }
 
@@ -154,7 +154,7 @@ func matchReopening(x *ticketTx) {
 		if x.tx.returned = true; x.row.Response.Running() && !x.row.Response.Later { // an unanswered wait resumed with the reopening
 			x.row.Talk.ReturnedMs = x.tx.NowMs
 		} else {
-			customerReturns(x.tx, &x.row)
+			restartResponseWait(x.tx, &x.row)
 		}
 	}
 	x.link.ReopenedMs = 0

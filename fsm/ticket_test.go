@@ -56,8 +56,8 @@ func (l *ticketLab) want(remote string, status store.ConversationStatus, agent s
 	l.t.Helper()
 	connector, _ := l.state.Connectors.ByID("cw")
 	_, row, own := TicketAt(l.state, connector.Handle, remote)
-	if holder, _ := l.state.Agents.Get(row.Holder()); !own || row.Status != status || holder.ID != agent {
-		l.t.Errorf("ticket %s: own %v, %s with %q; want %s with %q", remote, own, row.Status, holder.ID, status, agent)
+	if assignee, _ := l.state.Agents.Get(row.Holder()); !own || row.Status != status || assignee.ID != agent {
+		l.t.Errorf("ticket %s: own %v, %s with %q; want %s with %q", remote, own, row.Status, assignee.ID, status, agent)
 	}
 	return row
 }

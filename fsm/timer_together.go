@@ -15,33 +15,33 @@ import (
 // enablingTimers are the kinds that can make an agent eligible.
 var enablingTimers = []store.TimerKind{store.TimerAllowance, store.TimerSettled, store.TimerPlan, store.TimerUntil, store.TimerRate, store.TimerSchedule, store.TimerShift, store.TimerWrapUp}
 
-// colleagueFirst fires one such timer if the agent is about to get back the queued conversation c.
+// fireColleagueTimerFirst fires one such timer if the agent is about to get back the queued conversation c.
 // It reports whether it did, in which case the caller must choose again. The caller pays the step.
-func colleagueFirst(tx *Tx, c *store.Conversation, agent store.AgentHandle) bool {
+func fireColleagueTimerFirst(tx *Tx, c *store.Conversation, agent store.AgentHandle) bool {
 	if tx.instantMs == 0 || tx.routing != 0 || agent != c.GaveUp {
 		return false
 	}
-	t, found := simultaneous(tx, agent)
+	t, found := simultaneousTimer(tx, agent)
 	if !found {
 		return false
 	}
 	for _, handle := range slices.Collect(tx.Members.TeamsOf(agent)) {
 		team, _ := tx.Teams.Get(handle)
 		m, _ := tx.Members.Of(handle, agent)
-		if (m.Verdict == rotation.Eligible || overridesIn(tx.State, handle)) && waitsFor(tx.State, team, agent, 0) {
-			serveLater(tx, handle) // so that the timer serves all lines in order, not only its own agent's
+		if (m.Verdict == rotation.Eligible || hasQueuedOverrides(tx.State, handle)) && hasQueuedFor(tx.State, team, agent, 0) {
+			serveQueueLater(tx, handle) // so that the timer serves all lines in order, not only its own agent's
 		}
 	}
-	was := tx.focus
-	tx.begin()
-	tx.fire(tx, t)
-	tx.focus = was
+	was := tx.commandState
+	tx.resetCommandState()
+	tx.timerHandler(tx, t)
+	tx.commandState = was
 	tx.firedEarly++
 	return true
 }
 
-// simultaneous returns an enabling timer of the current instant that is not the agent's own.
-func simultaneous(tx *Tx, agent store.AgentHandle) (store.Timer, bool) {
+// simultaneousTimer returns an enabling timer of the current instant that is not the agent's own.
+func simultaneousTimer(tx *Tx, agent store.AgentHandle) (store.Timer, bool) {
 	for _, kind := range enablingTimers {
 		for t := range tx.Timers.From(store.Timer{DueMs: tx.instantMs, Kind: kind}) {
 			if t.DueMs != tx.instantMs || t.Kind != kind {

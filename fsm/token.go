@@ -2,8 +2,8 @@ package fsm
 
 import "github.com/rondohq/rondo/fsm/store"
 
-// dropSecrets deletes a token's expired secrets. A token without secrets is no longer valid.
-func dropSecrets(tx *Tx, handle store.TokenHandle) {
+// dropTokenSecrets deletes a token's expired secrets. A token without secrets is no longer valid.
+func dropTokenSecrets(tx *Tx, handle store.TokenHandle) {
 	token, ok := tx.Tokens.Shown(handle)
 	if !ok {
 		return

@@ -74,19 +74,19 @@ func (c PutToken) Check() error {
 			check.Add("/acts_for_others", "ambiguous", "a token that acts as an agent cannot act for others; omit acts_for_others")
 		}
 	case c.Role == "":
-		check.Add("/role", "required", "a role is required (one of %s), unless you set agent", joinedRoles)
+		check.Add("/role", "required", "a role is required (one of %s), unless you set agent", rolesAfterJoin)
 	case c.Role == store.RoleNames[store.RoleAgent] && !c.ActsFor:
 		check.Add("/agent", "required", "a token with the role agent needs an agent; set agent, or set acts_for_others if it serves several agents")
 	}
-	places(&check, "/inboxes", c.Inboxes)
-	places(&check, "/teams", c.Teams)
+	checkScopeIDs(&check, "/inboxes", c.Inboxes)
+	checkScopeIDs(&check, "/teams", c.Teams)
 	checkTime(&check, "/expires_at", c.ExpiresAt)
 	c.check(&check)
 	return check.Err()
 }
 
-// places validates the inboxes or teams of a token's scope.
-func places[ID ~string](check *store.Checker, pointer string, list []ID) {
+// checkScopeIDs validates the inboxes or teams of a token's scope.
+func checkScopeIDs[ID ~string](check *store.Checker, pointer string, list []ID) {
 	if len(list) > store.MaxTokenPlaces {
 		check.Add(pointer, "too_many", "%d items, but at most %d are allowed", len(list), store.MaxTokenPlaces)
 		return
@@ -99,7 +99,7 @@ func places[ID ~string](check *store.Checker, pointer string, list []ID) {
 	}
 }
 
-func (c PutToken) withoutMinted() Command {
+func (c PutToken) withoutGenerated() Command {
 	c.Minted = store.SecretHash{}
 	return c
 }
@@ -117,7 +117,7 @@ func (c PutToken) apply(tx *Tx) (store.Result, error) {
 		gone, _ := tx.Tokens.EverByID(c.ID)
 		old = store.Token{Handle: gone.Handle, ID: c.ID}
 	}
-	row, err := c.over(tx.State, old)
+	row, err := c.appliedTo(tx.State, old)
 	switch {
 	case err != nil:
 		return store.Result{}, err
@@ -139,8 +139,8 @@ func (c PutToken) apply(tx *Tx) (store.Result, error) {
 	return store.Result{Created: !known, Subject: store.Subject{Noun: store.NounToken, Handle: uint64(row.Handle)}}, nil
 }
 
-// over returns old with the command applied.
-func (c PutToken) over(s *store.State, old store.Token) (store.Token, error) {
+// appliedTo returns old with the command applied.
+func (c PutToken) appliedTo(s *store.State, old store.Token) (store.Token, error) {
 	var check store.Checker
 	row := old
 	role, _ := store.NumberOf(store.RoleNames, c.Role)
@@ -198,7 +198,7 @@ func (c ExchangeToken) Check() error {
 	return check.Err()
 }
 
-func (c ExchangeToken) withoutMinted() Command {
+func (c ExchangeToken) withoutGenerated() Command {
 	c.Minted = store.SecretHash{}
 	return c
 }
@@ -253,14 +253,14 @@ func (c DeleteToken) apply(tx *Tx) (store.Result, error) {
 	switch {
 	case !ok:
 		return store.Result{}, store.Reject(store.NotFound, "there is no token %q", c.ID)
-	case tx.Settings.Access && lastAdmin(tx.State, token):
+	case tx.Settings.Access && isLastAdminToken(tx.State, token):
 		return store.Result{}, store.Reject(store.LastEntry, "token %q is the last admin token, and revoking it would lock everyone out; create another one first, or turn off access control", c.ID)
 	}
-	revoke(tx, token)
+	revokeToken(tx, token)
 	return store.Result{Subject: store.Subject{Noun: store.NounToken, Handle: uint64(token.Handle)}}, nil
 }
 
-func revoke(tx *Tx, token store.Token) {
+func revokeToken(tx *Tx, token store.Token) {
 	token.Removed, token.Secrets, token.Revision = true, nil, tx.Seq
 	tx.Tokens.Put(token)
 	tx.emit(store.Record{Event: store.TokenRevoked, Telling: store.OfToken(token)}, nil)
@@ -278,13 +278,13 @@ func revokeTokens(tx *Tx, _ store.Agent) {
 func revokeOrphanedTokens(tx *Tx) {
 	for _, token := range slices.Collect(tx.Tokens.Listed()) {
 		if agent, _ := tx.Agents.Get(token.Agent); agent.Removed {
-			revoke(tx, token)
+			revokeToken(tx, token)
 		}
 	}
 }
 
-// lastAdmin reports whether token is the only one that can create tokens.
-func lastAdmin(s *store.State, token store.Token) bool {
+// isLastAdminToken reports whether token is the only one that can create tokens.
+func isLastAdminToken(s *store.State, token store.Token) bool {
 	if store.RoleOf(s, token) != store.RoleAdmin {
 		return false
 	}

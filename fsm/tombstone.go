@@ -2,8 +2,8 @@ package fsm
 
 import "github.com/rondohq/rondo/fsm/store"
 
-// leaveTombstone stores a tombstone for c if any of its records are still retained.
-func leaveTombstone(tx *Tx, c store.Conversation) {
+// storeTombstone stores a tombstone for c if any of its records are still retained.
+func storeTombstone(tx *Tx, c store.Conversation) {
 	if c.Latest >= tx.Forgotten.Start() {
 		tx.Tombstones.Put(store.Tombstone{Handle: c.Handle, ID: c.ID, Inbox: c.Inbox, Contact: c.Contact, Team: c.Assignment.Team, Assignee: c.Assignment.Assignee, Lead: c.Lead, Latest: c.Latest})
 	}
@@ -14,7 +14,7 @@ func leaveTombstone(tx *Tx, c store.Conversation) {
 func expireTombstones(tx *Tx) {
 	for {
 		oldest, ok := tx.Tombstones.Ends.Next(store.TombstoneAgeKey{})
-		if !ok || oldest.Latest >= tx.Forgotten.Start() || !tx.step() {
+		if !ok || oldest.Latest >= tx.Forgotten.Start() || !tx.takeStep() {
 			return
 		}
 		tx.Tombstones.Delete(oldest.Handle)

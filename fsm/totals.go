@@ -29,9 +29,9 @@ func addToTotal(tx *Tx, handle store.TeamHandle, d *store.Decision) {
 	tx.Members.Put(m)
 }
 
-// restartTotals clears the totals of a team that has just selected fewest_given, or another period or
+// resetTotalsIfChanged clears the totals of a team that has just selected fewest_given, or another period or
 // time zone. Otherwise totals from earlier in the period would count again.
-func restartTotals(tx *Tx, old, row store.Team) {
+func resetTotalsIfChanged(tx *Tx, old, row store.Team) {
 	zone := func(team store.Team) string { return cmp.Or(team.Zone, &store.Zone{}).Name }
 	if tx.Semantics < FairShareSince || row.Rotation.Strategy != store.FewestGiven ||
 		old.Rotation.Strategy == store.FewestGiven && old.Rotation.Totals.Period() == row.Rotation.Totals.Period() && zone(old) == zone(row) {
@@ -47,8 +47,8 @@ func restartTotals(tx *Tx, old, row store.Team) {
 	}
 }
 
-// raiseLevel returns m with one more turn in their level, if the team keeps totals.
-func raiseLevel(s *store.State, team store.Team, m store.Member) store.Member {
+// withTurnCounted returns m with one more turn in their level, if the team keeps totals.
+func withTurnCounted(s *store.State, team store.Team, m store.Member) store.Member {
 	if team.Rotation.Strategy == store.FewestGiven {
 		m.Total = store.ScoreboardOf(s, team).Of(m)
 		m.Total.Level++
@@ -56,9 +56,9 @@ func raiseLevel(s *store.State, team store.Team, m store.Member) store.Member {
 	return m
 }
 
-// takeFromTotal removes a refunded turn from the displayed total. The refund's credit makes up for
+// subtractFromTotal removes a refunded turn from the displayed total. The refund's credit makes up for
 // its level.
-func takeFromTotal(tx *Tx, rec store.Record) {
+func subtractFromTotal(tx *Tx, rec store.Record) {
 	m, _ := tx.Members.Of(rec.Team, rec.Decision.Assignee)
 	if m.Total.Count > 0 && rec.TimeMs >= m.Total.FromMs && m.Agent != rec.Decision.Before {
 		m.Total.Count--
@@ -66,10 +66,10 @@ func takeFromTotal(tx *Tx, rec store.Record) {
 	}
 }
 
-// byTotals marks a choice as made by fewest_given, in which eligible members are skipped for their
+// markFewestGiven marks a choice as made by fewest_given, in which eligible members are skipped for their
 // level and not for their load.
-func (ch *choice) byTotals() {
-	ch.evens = true
+func (ch *turnPick) markFewestGiven() {
+	ch.byLowestTotal = true
 	for i := range ch.Passed {
 		if ch.Passed[i].Verdict == rotation.Busier {
 			ch.Passed[i].Verdict = rotation.Ahead

@@ -435,11 +435,11 @@ func (s *script) ask(words []string) {
 			fmt.Fprintf(&s.out, "  %s %s\n", s.name(m.Agent), m.Standing())
 		}
 		for credit := range s.state.Credits.Of(team.Handle) {
-			why := "she returned"
+			reason := "she returned"
 			if !credit.Decision.IsZero() {
-				why = "refund of " + credit.Decision.String()
+				reason = "refund of " + credit.Decision.String()
 			}
-			fmt.Fprintf(&s.out, "  first: %s, %s%s\n", s.name(credit.Agent), why, demanded(credit.Restriction))
+			fmt.Fprintf(&s.out, "  first: %s, %s%s\n", s.name(credit.Agent), reason, demanded(credit.Restriction))
 		}
 	case "conversation":
 		c, _ := s.state.Conversations.ByID(store.ConversationID(words[1]))

@@ -8,21 +8,21 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// A slowness is a backoff policy. After free attempts, the delay starts at one second and
+// A backoffPolicy is a backoff policy. After free attempts, the delay starts at one second and
 // doubles up to maxMs.
-type slowness struct {
-	free  uint32
-	maxMs int64
+type backoffPolicy struct {
+	freeAttempts uint32
+	maxMs        int64
 }
 
 var (
-	ofName    = slowness{5, 30_000}
-	ofAddress = slowness{20, 60_000} // a whole office may share one address
+	backoffByName    = backoffPolicy{5, 30_000}
+	backoffByAddress = backoffPolicy{20, 60_000} // a whole office may share one address
 )
 
 const (
-	triesForgottenMs = 3600 * 1000 // a count expires this long after the last attempt
-	maxTries         = 100_000     // rows; further marks are not counted
+	attemptRetentionMs = 3600 * 1000 // a count expires this long after the last attempt
+	maxTrackedAttempts = 100_000     // rows; further marks are not counted
 )
 
 // TryMarks identifies the name and the address that a sign-in attempt counts against.
@@ -36,53 +36,53 @@ type TryMarks struct {
 // MarksOf returns the marks of an attempt. agent is the agent with that name, or 0. Known and
 // unknown names are throttled alike.
 func MarksOf(s *store.State, name string, agent store.AgentHandle, address string) TryMarks {
-	name, from := strings.ToLower(name), tryMark("address", address)
+	name, from := strings.ToLower(name), attemptKey("address", address)
 	if row, ok := s.Credentials.Get(agent); ok && row.Knows(from) {
-		return TryMarks{tryMark("name at address", name+" "+address), from}
+		return TryMarks{attemptKey("name at address", name+" "+address), from}
 	}
-	return TryMarks{tryMark("name", name), from}
+	return TryMarks{attemptKey("name", name), from}
 }
 
-func tryMark(kind, text string) store.TryMark {
+func attemptKey(kind, text string) store.TryMark {
 	sum := sha256.Sum256([]byte(kind + "\x00" + text))
 	return store.TryMark(binary.BigEndian.Uint64(sum[:8]))
 }
 
 // PauseMs returns how long the next attempt must wait, or 0.
 func (m TryMarks) PauseMs(s *store.State) int64 {
-	return max(ofName.pauseMs(s, m.Name), ofAddress.pauseMs(s, m.Address), 0)
+	return max(backoffByName.pauseMs(s, m.Name), backoffByAddress.pauseMs(s, m.Address), 0)
 }
 
-func (w slowness) pauseMs(s *store.State, mark store.TryMark) int64 {
+func (w backoffPolicy) pauseMs(s *store.State, mark store.TryMark) int64 {
 	row, ok := s.Tries.Get(mark)
-	if !ok || row.Count < w.free {
+	if !ok || row.Count < w.freeAttempts {
 		return 0
 	}
 	const second = 1000
 	pause := w.maxMs
-	if doubled := row.Count - w.free; doubled < 10 {
+	if doubled := row.Count - w.freeAttempts; doubled < 10 {
 		pause = min(second<<doubled, w.maxMs)
 	}
 	return row.LastMs + pause - s.NowMs
 }
 
-// count records an attempt as failed. succeeded reverses it.
-func (m TryMarks) count(tx *Tx) {
+// recordFailure records an attempt as failed. succeeded reverses it.
+func (m TryMarks) recordFailure(tx *Tx) {
 	for _, mark := range []store.TryMark{m.Name, m.Address} {
 		row, known := tx.Tries.Get(mark)
 		switch {
 		case known:
-		case tx.Tries.Len() >= maxTries:
+		case tx.Tries.Len() >= maxTrackedAttempts:
 			continue
 		default:
-			tx.Timers.Put(store.Timer{DueMs: tx.NowMs + triesForgottenMs, Kind: store.TimerTries, Ref: uint64(mark)})
+			tx.Timers.Put(store.Timer{DueMs: tx.NowMs + attemptRetentionMs, Kind: store.TimerTries, Ref: uint64(mark)})
 		}
 		tx.Tries.Put(store.Try{Mark: mark, Count: row.Count + 1, LastMs: tx.NowMs})
 	}
 }
 
-// succeeded resets the count for the name, and decrements the count for the address.
-func (m TryMarks) succeeded(tx *Tx) {
+// recordSuccess resets the count for the name, and decrements the count for the address.
+func (m TryMarks) recordSuccess(tx *Tx) {
 	tx.Tries.Remove(m.Name)
 	if row, ok := tx.Tries.Get(m.Address); ok && row.Count > 1 {
 		row.Count--
@@ -92,10 +92,10 @@ func (m TryMarks) succeeded(tx *Tx) {
 	}
 }
 
-// forgetTries deletes an expired count, or resets its timer if there was a later attempt.
-func forgetTries(tx *Tx, mark store.TryMark) {
+// expireSignInAttempts deletes an expired count, or resets its timer if there was a later attempt.
+func expireSignInAttempts(tx *Tx, mark store.TryMark) {
 	row, ok := tx.Tries.Get(mark)
-	switch end := row.LastMs + triesForgottenMs; {
+	switch end := row.LastMs + attemptRetentionMs; {
 	case !ok:
 	case end > tx.NowMs:
 		tx.Timers.Put(store.Timer{DueMs: end, Kind: store.TimerTries, Ref: uint64(mark)})

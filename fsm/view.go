@@ -8,8 +8,8 @@ const (
 	MaxFilterRunes = 2000 // characters in the filter text
 )
 
-// leaveViews deletes the private views of a removed agent.
-func leaveViews(tx *Tx, agent store.Agent) {
+// deleteAgentViews deletes the private views of a removed agent.
+func deleteAgentViews(tx *Tx, agent store.Agent) {
 	var hers []store.View
 	for view := range tx.Views.Of(agent.Handle, 0) {
 		hers = append(hers, view)

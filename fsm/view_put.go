@@ -52,7 +52,7 @@ func viewTarget(s *store.State, id store.ViewID, creates bool) Target {
 	return Target{store.NounView.String(), string(id), ok, row.Revision, creates}
 }
 
-func (c PutView) allowed(tx *Tx, by store.Agent) bool {
+func (c PutView) isAllowed(tx *Tx, by store.Agent) bool {
 	old, known := tx.Views.ByID(c.ID)
 	owner, _ := tx.Agents.ByID(c.Owner)
 	team, _ := tx.Teams.ByID(c.Team)
@@ -88,7 +88,7 @@ func (c PutView) apply(tx *Tx) (store.Result, error) {
 			n++
 		}
 		if n >= MaxViews {
-			return store.Result{}, store.Reject(store.TooManyViews, "the limit of %d views %s has been reached; delete one first", n, c.whose())
+			return store.Result{}, store.Reject(store.TooManyViews, "the limit of %d views %s has been reached; delete one first", n, c.describeOwner())
 		}
 	}
 
@@ -96,9 +96,9 @@ func (c PutView) apply(tx *Tx) (store.Result, error) {
 		row.Handle = store.ViewHandle(tx.MintSmall())
 	}
 	if row != old {
-		thing := store.Subject{Noun: store.NounView, Handle: uint64(row.Handle)}
+		resource := store.Subject{Noun: store.NounView, Handle: uint64(row.Handle)}
 		if row.Owner != max(old.Owner, gone.Owner) {
-			tx.Revisions.DeleteOf(thing) // do not expose the previous owner's private revisions
+			tx.Revisions.DeleteOf(resource) // do not expose the previous owner's private revisions
 		}
 		row.Revision = tx.Seq
 		tx.Views.Put(row)
@@ -107,7 +107,7 @@ func (c PutView) apply(tx *Tx) (store.Result, error) {
 	return store.Result{Created: !known, Subject: store.Subject{Noun: store.NounView, Handle: uint64(row.Handle)}}, nil
 }
 
-func (c PutView) whose() store.Sentence {
+func (c PutView) describeOwner() store.Sentence {
 	switch {
 	case c.Owner != "":
 		return store.Say("owned by agent %s", c.Owner)
@@ -133,7 +133,7 @@ func (c DeleteView) Check() error {
 
 func (c DeleteView) target(s *store.State) Target { return viewTarget(s, c.ID, false) }
 
-func (c DeleteView) allowed(tx *Tx, by store.Agent) bool {
+func (c DeleteView) isAllowed(tx *Tx, by store.Agent) bool {
 	view, known := tx.Views.ByID(c.ID)
 	return !known || view.MayChange(tx.State, by)
 }

@@ -2,28 +2,28 @@ package fsm
 
 import "github.com/rondohq/rondo/fsm/store"
 
-// vital marks the commands that are accepted while disks are nearly full: those that the cluster
+// vitalCommand marks the commands that are accepted while disks are nearly full: those that the cluster
 // needs to operate, presence changes, and those that finish existing work. All others are
 // rejected until there is space.
-type vital interface{ vital() }
+type vitalCommand interface{ isVital() }
 
-func (BeginTerm) vital()         {}
-func (AnnounceNode) vital()      {}
-func (PutPresence) vital()       {}
-func (DeletePlan) vital()        {}
-func (RenewPresence) vital()     {}
-func (CloseConversation) vital() {}
+func (BeginTerm) isVital()         {}
+func (AnnounceNode) isVital()      {}
+func (PutPresence) isVital()       {}
+func (DeletePlan) isVital()        {}
+func (RenewPresence) isVital()     {}
+func (CloseConversation) isVital() {}
 
 // Adding a node with a larger disk is one way to get space.
 
-func (CreateJoinToken) vital() {}
-func (RevokeJoinToken) vital() {}
-func (UseJoinToken) vital()    {}
+func (CreateJoinToken) isVital() {}
+func (RevokeJoinToken) isVital() {}
+func (UseJoinToken) isVital()    {}
 
 // Answering an offer writes less than letting it expire.
 
-func (AcceptOffer) vital()  {}
-func (DeclineOffer) vital() {}
+func (AcceptOffer) isVital()  {}
+func (DeclineOffer) isVital() {}
 
 // Repeated reports whether s knows the item's idempotency key. Applying such an item
 // changes nothing and only returns an outcome.
@@ -38,6 +38,6 @@ func Vital(it Item) bool {
 	if err != nil {
 		return true // let Apply report the error
 	}
-	_, ok := c.(vital)
+	_, ok := c.(vitalCommand)
 	return ok
 }

@@ -5,8 +5,8 @@ import (
 	"github.com/rondohq/rondo/rotation"
 )
 
-// warnOfAssignee returns the warnings for a manual assignment.
-func warnOfAssignee(tx *Tx, row store.Conversation, agent store.Agent) (w store.Warnings) {
+// assigneeWarnings returns the warnings for a manual assignment.
+func assigneeWarnings(tx *Tx, row store.Conversation, agent store.Agent) (w store.Warnings) {
 	if agent.Presence.Status != rotation.StatusAvailable {
 		w |= store.WarnAssigneeAbsent
 	}
@@ -15,7 +15,7 @@ func warnOfAssignee(tx *Tx, row store.Conversation, agent store.Agent) (w store.
 			w |= store.WarnAssigneeNotMember
 		}
 	}
-	if overLimit(tx.State, row) {
+	if isOverLimit(tx.State, row) {
 		w |= store.WarnOverCapacity
 	}
 	if inbox, _ := tx.Inboxes.Get(row.Inbox); !store.AgentHasAccess(tx.State, inbox, agent.Handle) {
@@ -24,9 +24,9 @@ func warnOfAssignee(tx *Tx, row store.Conversation, agent store.Agent) (w store.
 	return w
 }
 
-// warnOfTeam returns the warnings for a changed team. An empty team causes a warning only if an
+// teamWarnings returns the warnings for a changed team. An empty team causes a warning only if an
 // inbox routes to it, so creating one does not.
-func warnOfTeam(tx *Tx, team store.Team) (w store.Warnings) {
+func teamWarnings(tx *Tx, team store.Team) (w store.Warnings) {
 	for _, step := range team.Rotation.Steps() {
 		if agent, ok := tx.Agents.Get(step.Agent); ok && agent.Presence.Status != rotation.StatusAvailable {
 			w |= store.WarnFallbackAbsent
@@ -35,7 +35,7 @@ func warnOfTeam(tx *Tx, team store.Team) (w store.Warnings) {
 	if team.Rotation.Order == store.OrderLeastRecent && team.Rotation.Per == store.PerInbox {
 		w |= store.WarnTurnsByInbox
 	}
-	w |= warnOfOnwards(tx, team) | warnOfWeights(tx, team)
+	w |= allOnwardAccessWarnings(tx, team) | weightWarnings(tx, team)
 	if team.Members == 0 {
 		for inbox := range tx.Inboxes.All() {
 			if inbox.Mode == store.ModeRotation && inbox.Team == team.Handle && !inbox.Removed {
@@ -46,8 +46,8 @@ func warnOfTeam(tx *Tx, team store.Team) (w store.Warnings) {
 	return w
 }
 
-// warnOfWeights warns if a team combines weights with offers.
-func warnOfWeights(tx *Tx, team store.Team) store.Warnings {
+// weightWarnings warns if a team combines weights with offers.
+func weightWarnings(tx *Tx, team store.Team) store.Warnings {
 	if tx.Semantics >= 6 && team.Rotation.Strategy == store.Weighted && team.Rotation.OfferMs > 0 {
 		return store.WarnWeightsWithOffers
 	}

@@ -15,7 +15,7 @@ const (
 	WebhookKeepMs = 24 * 3600 * 1000
 )
 
-func ofWebhook(w store.Webhook) store.Telling {
+func webhookEventDetails(w store.Webhook) store.Telling {
 	return store.Telling{OfThing: store.OfThing{Webhook: w.Handle}}
 }
 
@@ -31,5 +31,5 @@ func dropWebhookSecrets(tx *Tx, handle store.WebhookHandle) {
 	}
 	row.Secrets, row.Revision = left, tx.Seq
 	tx.Webhooks.Put(row)
-	tx.emit(store.Record{Event: store.WebhookChanged, Telling: ofWebhook(row)}, nil)
+	tx.emit(store.Record{Event: store.WebhookChanged, Telling: webhookEventDetails(row)}, nil)
 }

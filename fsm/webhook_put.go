@@ -91,7 +91,7 @@ func (c PutWebhook) Check() error {
 	return check.Err()
 }
 
-func (c PutWebhook) withoutMinted() Command {
+func (c PutWebhook) withoutGenerated() Command {
 	c.Minted = nil
 	return c
 }
@@ -103,7 +103,7 @@ func webhookTarget(s *store.State, id store.WebhookID, creates bool) Target {
 	return Target{store.NounWebhook.String(), string(id), ok, row.Revision, creates}
 }
 
-func (PutWebhook) allowed(_ *Tx, by store.Agent) bool { return by.Role == store.RoleAdmin }
+func (PutWebhook) isAllowed(_ *Tx, by store.Agent) bool { return by.Role == store.RoleAdmin }
 
 func (c PutWebhook) apply(tx *Tx) (store.Result, error) {
 	old, known := tx.Webhooks.ByID(c.ID)
@@ -111,10 +111,10 @@ func (c PutWebhook) apply(tx *Tx) (store.Result, error) {
 		gone, _ := tx.Webhooks.EverByID(c.ID)
 		old = store.Webhook{Handle: gone.Handle, ID: c.ID}
 	}
-	row, err := c.over(tx.State, old)
-	row.WithinTeam = row.Assignments && len(callerOf(tx).token.Teams) > 0
+	row, err := c.appliedTo(tx.State, old)
+	row.WithinTeam = row.Assignments && len(caller(tx).token.Teams) > 0
 	if err == nil {
-		row.Format, err = c.format(tx, old)
+		row.Format, err = c.resolveFormat(tx, old)
 	}
 	switch {
 	case err != nil:
@@ -142,13 +142,13 @@ func (c PutWebhook) apply(tx *Tx) (store.Result, error) {
 	if !store.SameRow(row, old) {
 		row.Revision = tx.Seq
 		tx.Webhooks.Put(row)
-		tx.emit(store.Record{Event: store.WebhookChanged, Telling: ofWebhook(row)}, nil)
+		tx.emit(store.Record{Event: store.WebhookChanged, Telling: webhookEventDetails(row)}, nil)
 	}
 	return store.Result{Created: !known, Subject: store.Subject{Noun: store.NounWebhook, Handle: uint64(row.Handle)}}, nil
 }
 
-// over returns old with the command applied.
-func (c PutWebhook) over(s *store.State, old store.Webhook) (store.Webhook, error) {
+// appliedTo returns old with the command applied.
+func (c PutWebhook) appliedTo(s *store.State, old store.Webhook) (store.Webhook, error) {
 	var check store.Checker
 	row := old
 	row.Name, row.URL = c.Name, c.URL
@@ -212,19 +212,19 @@ func (c ExchangeWebhookSecret) Check() error {
 	return check.Err()
 }
 
-func (c ExchangeWebhookSecret) withoutMinted() Command {
+func (c ExchangeWebhookSecret) withoutGenerated() Command {
 	c.Minted = nil
 	return c
 }
 
 func (c ExchangeWebhookSecret) target(s *store.State) Target { return webhookTarget(s, c.ID, false) }
 
-func (ExchangeWebhookSecret) allowed(_ *Tx, by store.Agent) bool { return by.Role == store.RoleAdmin }
+func (ExchangeWebhookSecret) isAllowed(_ *Tx, by store.Agent) bool { return by.Role == store.RoleAdmin }
 
 func (c ExchangeWebhookSecret) apply(tx *Tx) (store.Result, error) {
 	row, ok := tx.Webhooks.ByID(c.ID)
 	if !ok {
-		return store.Result{}, noWebhook(c.ID)
+		return store.Result{}, webhookNotFound(c.ID)
 	}
 	keepMs := int64(WebhookKeepMs)
 	if c.KeepSeconds != nil {
@@ -233,11 +233,11 @@ func (c ExchangeWebhookSecret) apply(tx *Tx) (store.Result, error) {
 	renewWebhookSecret(tx, &row, c.sealed(), keepMs)
 	row.Revision = tx.Seq
 	tx.Webhooks.Put(row)
-	tx.emit(store.Record{Event: store.WebhookChanged, Telling: ofWebhook(row)}, nil)
+	tx.emit(store.Record{Event: store.WebhookChanged, Telling: webhookEventDetails(row)}, nil)
 	return store.Result{Subject: store.Subject{Noun: store.NounWebhook, Handle: uint64(row.Handle)}}, nil
 }
 
-func noWebhook(id store.WebhookID) *store.Rejection {
+func webhookNotFound(id store.WebhookID) *store.Rejection {
 	return store.Reject(store.NotFound, "there is no webhook %q", id)
 }
 
@@ -256,12 +256,12 @@ func (c DeleteWebhook) Check() error {
 
 func (c DeleteWebhook) target(s *store.State) Target { return webhookTarget(s, c.ID, false) }
 
-func (DeleteWebhook) allowed(_ *Tx, by store.Agent) bool { return by.Role == store.RoleAdmin }
+func (DeleteWebhook) isAllowed(_ *Tx, by store.Agent) bool { return by.Role == store.RoleAdmin }
 
 func (c DeleteWebhook) apply(tx *Tx) (store.Result, error) {
 	row, ok := tx.Webhooks.ByID(c.ID)
 	if !ok {
-		return store.Result{}, noWebhook(c.ID)
+		return store.Result{}, webhookNotFound(c.ID)
 	}
 	for _, d := range slices.Collect(tx.Deliveries.Of(row.Handle)) {
 		tx.Deliveries.Delete(d)
@@ -269,6 +269,6 @@ func (c DeleteWebhook) apply(tx *Tx) (store.Result, error) {
 	row.Removed, row.Secrets, row.Revision, row.WebhookCourse = true, nil, tx.Seq, store.WebhookCourse{}
 	row.Format = store.WebhookFormat{}
 	tx.Webhooks.Put(row)
-	tx.emit(store.Record{Event: store.WebhookRemoved, Telling: ofWebhook(row)}, nil)
+	tx.emit(store.Record{Event: store.WebhookRemoved, Telling: webhookEventDetails(row)}, nil)
 	return store.Result{Subject: store.Subject{Noun: store.NounWebhook, Handle: uint64(row.Handle)}}, nil
 }

@@ -93,18 +93,18 @@ func (r DeliveryReport) apply(tx *Tx, row store.Webhook) {
 	}
 	row.Delivered += uint64(r.Delivered)
 	row.DeliveredMs, row.FailingMs = max(row.DeliveredMs, r.DeliveredMs), r.FailingMs
-	row.Missed += dropSurplusLetters(tx, row.Handle)
+	row.Missed += trimDeadLetters(tx, row.Handle)
 	if r.Off != store.WebhookIsOn && row.Off == store.WebhookIsOn {
 		row.Off, row.Revision = r.Off, tx.Seq
 		tx.Webhooks.Put(row)
-		tx.emit(store.Record{Event: store.WebhookStopped, Telling: ofWebhook(row)}, nil)
+		tx.emit(store.Record{Event: store.WebhookStopped, Telling: webhookEventDetails(row)}, nil)
 		return
 	}
 	tx.Webhooks.Put(row)
 }
 
-// dropSurplusLetters drops the oldest dead letters beyond MaxDeadLetters.
-func dropSurplusLetters(tx *Tx, webhook store.WebhookHandle) (dropped uint64) {
+// trimDeadLetters drops the oldest dead letters beyond MaxDeadLetters.
+func trimDeadLetters(tx *Tx, webhook store.WebhookHandle) (dropped uint64) {
 	dead := slices.Collect(tx.Deliveries.Dead(webhook))
 	for _, d := range dead[:max(0, len(dead)-MaxDeadLetters)] {
 		tx.Deliveries.Delete(d)
@@ -113,9 +113,9 @@ func dropSurplusLetters(tx *Tx, webhook store.WebhookHandle) (dropped uint64) {
 	return dropped
 }
 
-// missForgotten counts the undelivered events that each webhook loses when the records up to
+// countMissedEvents counts the undelivered events that each webhook loses when the records up to
 // last are deleted. before is the history before the deletion.
-func missForgotten(tx *Tx, before *store.Records, last store.RecordID) {
+func countMissedEvents(tx *Tx, before *store.Records, last store.RecordID) {
 	var behind []store.UndeliveredEvents
 	for _, row := range tx.Webhooks.Live() {
 		if oldest, waits := store.First(tx.Deliveries.Of(row.Handle)); row.Position.Compare(last) < 0 || waits && oldest.Event.Compare(last) <= 0 {
@@ -137,12 +137,12 @@ func missForgotten(tx *Tx, before *store.Records, last store.RecordID) {
 		}
 	}
 	for i, o := range behind {
-		forgetDeliveries(tx, o.Webhook, last, missed[i])
+		skipDeletedEvents(tx, o.Webhook, last, missed[i])
 	}
 }
 
-// forgetDeliveries advances a webhook past last, and schedules an event if it has missed any.
-func forgetDeliveries(tx *Tx, row store.Webhook, last store.RecordID, missed uint64) {
+// skipDeletedEvents advances a webhook past last, and schedules an event if it has missed any.
+func skipDeletedEvents(tx *Tx, row store.Webhook, last store.RecordID, missed uint64) {
 	for _, d := range slices.Collect(tx.Deliveries.Of(row.Handle)) {
 		if d.Event.Compare(last) <= 0 {
 			tx.Deliveries.Delete(d)
@@ -176,8 +176,8 @@ func holdNextDelivery(tx *Tx, w store.Webhook, d store.Delivery, last store.Reco
 // reported.
 const missedNoticeMs = 3600 * 1000
 
-func tellMissed(tx *Tx, handle store.WebhookHandle) {
+func emitMissedEvents(tx *Tx, handle store.WebhookHandle) {
 	if row, ok := tx.Webhooks.Shown(handle); ok {
-		tx.emit(store.Record{Event: store.WebhookMissed, Telling: ofWebhook(row)}, nil)
+		tx.emit(store.Record{Event: store.WebhookMissed, Telling: webhookEventDetails(row)}, nil)
 	}
 }

@@ -62,16 +62,16 @@ func (c TestWebhook) Check() error {
 	return check.Err()
 }
 
-func (ResendDeliveries) allowed(_ *Tx, by store.Agent) bool { return by.Role == store.RoleAdmin }
-func (DropDeliveries) allowed(_ *Tx, by store.Agent) bool   { return by.Role == store.RoleAdmin }
-func (TestWebhook) allowed(_ *Tx, by store.Agent) bool      { return by.Role == store.RoleAdmin }
+func (ResendDeliveries) isAllowed(_ *Tx, by store.Agent) bool { return by.Role == store.RoleAdmin }
+func (DropDeliveries) isAllowed(_ *Tx, by store.Agent) bool   { return by.Role == store.RoleAdmin }
+func (TestWebhook) isAllowed(_ *Tx, by store.Agent) bool      { return by.Role == store.RoleAdmin }
 
-// letters returns a webhook and the delivery of event or, if event is "", all its failed
+// findFailedDeliveries returns a webhook and the delivery of event or, if event is "", all its failed
 // deliveries.
-func letters(tx *Tx, webhook store.WebhookID, event string) (row store.Webhook, list []store.Delivery, err error) {
+func findFailedDeliveries(tx *Tx, webhook store.WebhookID, event string) (row store.Webhook, list []store.Delivery, err error) {
 	row, ok := tx.Webhooks.ByID(webhook)
 	if !ok {
-		return row, nil, noWebhook(webhook)
+		return row, nil, webhookNotFound(webhook)
 	}
 	if event == "" {
 		return row, slices.Collect(tx.Deliveries.Dead(row.Handle)), nil
@@ -85,7 +85,7 @@ func letters(tx *Tx, webhook store.WebhookID, event string) (row store.Webhook, 
 }
 
 func (c ResendDeliveries) apply(tx *Tx) (store.Result, error) {
-	row, list, err := letters(tx, c.Webhook, c.Event)
+	row, list, err := findFailedDeliveries(tx, c.Webhook, c.Event)
 	if err != nil {
 		return store.Result{}, err
 	}
@@ -105,7 +105,7 @@ func (c ResendDeliveries) apply(tx *Tx) (store.Result, error) {
 }
 
 func (c DropDeliveries) apply(tx *Tx) (store.Result, error) {
-	row, list, err := letters(tx, c.Webhook, c.Event)
+	row, list, err := findFailedDeliveries(tx, c.Webhook, c.Event)
 	if err != nil {
 		return store.Result{}, err
 	}
@@ -128,7 +128,7 @@ func (c TestWebhook) apply(tx *Tx) (store.Result, error) {
 	row, ok := tx.Webhooks.ByID(c.Webhook)
 	switch {
 	case !ok:
-		return store.Result{}, noWebhook(c.Webhook)
+		return store.Result{}, webhookNotFound(c.Webhook)
 	case tx.Settings.Outgoing.Paused():
 		return store.Result{}, store.Reject(store.CallsPaused, "outgoing requests are paused; run rondo resume first")
 	}

@@ -39,17 +39,17 @@ func beginWebhookStep(tx *Tx, s store.WebhookStep, run *store.Run) {
 // failWebhookStep ends a failed attempt. If again is true, the run waits for a retry, and the caller stores
 // the run and sets its timer. Otherwise the step has failed, and outcome is the run's outcome if
 // the step has no Otherwise.
-func failWebhookStep(tx *Tx, s store.WebhookStep, run *store.Run, why store.WebhookFailure, status uint16) (again bool, outcome string) {
-	word := string(why)
-	if why == store.WebhookStatus {
+func failWebhookStep(tx *Tx, s store.WebhookStep, run *store.Run, reason store.WebhookFailure, status uint16) (again bool, outcome string) {
+	word := string(reason)
+	if reason == store.WebhookStatus {
 		word = fmt.Sprintf("http_%d", status)
 	}
 	emitWebhookStepEvent(tx, run, store.WebhookAnswered, word)
 	tries := run.Pending.Tries
 	switch {
-	case why == store.WebhookNotAllowed:
+	case reason == store.WebhookNotAllowed:
 		return false, OutcomeWebhookNotAllowed
-	case why == store.WebhookDropped:
+	case reason == store.WebhookDropped:
 		return false, OutcomeWebhookDropped
 	case tries > min(s.Retries, store.MaxWebhookRetries):
 		return false, OutcomeWebhookFailed
@@ -83,10 +83,10 @@ func saveWebhookValues(tx *Tx, s store.WebhookStep, run *store.Run, values map[s
 		fields[f.Name] = f.Value
 	}
 	for _, wanted := range store.SortedAttributes(s.Save) { // Name is the contact field, Value the response field
-		value, told := values[wanted.Value]
+		value, notified := values[wanted.Value]
 		_, had := fields[wanted.Name]
 		switch {
-		case !told || !fitsField(wanted.Name, value) || !had && len(fields) >= store.MaxAttributes:
+		case !notified || !fitsField(wanted.Name, value) || !had && len(fields) >= store.MaxAttributes:
 		case value == "":
 			delete(fields, wanted.Name)
 		default:

@@ -77,8 +77,8 @@ func weightOf(s *store.State, team store.Team, agent store.AgentHandle) uint8 {
 	return 0
 }
 
-// reweigh changes a member's weight without moving any cursor.
-func reweigh(tx *Tx, team store.Team, agent store.AgentHandle, weight *uint32) {
+// setMemberWeight changes a member's weight without moving any cursor.
+func setMemberWeight(tx *Tx, team store.Team, agent store.AgentHandle, weight *uint32) {
 	weights := team.Weighing(agent, weight)
 	if slices.Equal(weights, team.Weights) {
 		return

@@ -5,14 +5,14 @@ import (
 	"github.com/rondohq/rondo/rotation"
 )
 
-// absent reports whether the team's when_away policy applies to the agent's status.
-func absent(team store.Team, agent store.Agent) bool {
+// isAwayForTeam reports whether the team's when_away policy applies to the agent's status.
+func isAwayForTeam(team store.Team, agent store.Agent) bool {
 	status := agent.Presence.Status
 	return status != rotation.StatusInBreak && rotation.Judge(status, team.Rotation.AssignTo) != rotation.Eligible
 }
 
-// returnsNow reports whether a new message requeues c because its assignee is absent.
-func returnsNow(tx *Tx, c store.Conversation) bool {
+// requeuesOnMessage reports whether a new message requeues c because its assignee is absent.
+func requeuesOnMessage(tx *Tx, c store.Conversation) bool {
 	if c.Assignment.State != store.StateAssigned || c.Assignment.Team == 0 {
 		return false
 	}
@@ -21,40 +21,40 @@ func returnsNow(tx *Tx, c store.Conversation) bool {
 		return false
 	}
 	agent, _ := tx.Agents.Get(c.Assignment.Assignee)
-	return absent(team, agent)
+	return isAwayForTeam(team, agent)
 }
 
-// giveBackLater starts requeueing an absent agent's conversations in a team whose policy is
+// scheduleAwayRequeue starts requeueing an absent agent's conversations in a team whose policy is
 // at_once. A timer does the work, so even thousands of conversations stay within each entry's
 // step budget.
-func giveBackLater(tx *Tx, team store.Team, agent store.Agent) {
-	if team.WhenAway == store.AtOnce && absent(team, agent) {
+func scheduleAwayRequeue(tx *Tx, team store.Team, agent store.Agent) {
+	if team.WhenAway == store.AtOnce && isAwayForTeam(team, agent) {
 		tx.Timers.Put(store.Timer{DueMs: tx.NowMs, Kind: store.TimerGiveBack, Team: team.Handle, Agent: agent.Handle})
 	}
 }
 
-// giveBack requeues one conversation and sets the timer for the next, as long as the agent is
+// requeueNextOfAwayAgent requeues one conversation and sets the timer for the next, as long as the agent is
 // absent.
-func giveBack(tx *Tx, agent store.Agent, t store.Timer) {
+func requeueNextOfAwayAgent(tx *Tx, agent store.Agent, t store.Timer) {
 	team, _ := tx.Teams.Get(t.Team)
-	if team.WhenAway != store.AtOnce || !absent(team, agent) {
+	if team.WhenAway != store.AtOnce || !isAwayForTeam(team, agent) {
 		return
 	}
-	c, found := nextOf(tx, t)
+	c, found := nextToRequeue(tx, t)
 	if c.Handle == 0 {
 		return
 	}
 	t.DueMs, t.Resume = tx.NowMs, c.Handle+1
 	tx.Timers.Put(t)
 	if found {
-		sendBack(tx, &c, store.ConversationReturned)
+		requeue(tx, &c, store.ConversationReturned)
 	}
 }
 
-// nextOf returns the next conversation of the timer's agent in the timer's team. After 64
+// nextToRequeue returns the next conversation of the timer's agent in the timer's team. After 64
 // conversations of other teams, it returns the last of them and false, and the search continues
 // in another step.
-func nextOf(tx *Tx, t store.Timer) (last store.Conversation, found bool) {
+func nextToRequeue(tx *Tx, t store.Timer) (last store.Conversation, found bool) {
 	const enough = 64
 	looked := 0
 	for key := range tx.Conversations.OpenByAssignee.From(store.AssigneeKey{Agent: t.Agent, Handle: t.Resume}) {

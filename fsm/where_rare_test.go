@@ -91,15 +91,15 @@ func contactsUpTo(n store.ContactHandle) store.AnyOf[store.ContactHandle] {
 // built-in views, the first page has it all after a few looks, in every order, also
 // where it is what nearly all others are in other companies.
 func TestRareThingsAreFoundAtOnce(t *testing.T) {
-	const rows, few, most, enough = 15_000, 6, 10_000, 400
+	const rows, few, limit, enough = 15_000, 6, 10_000, 400
 	for name, r := range rarities {
 		s := mostly(rows, few, r.rare, r.common)
 		want := dumbRows(s, r.where)
 		if len(want) < few || len(want) > 10 {
 			t.Fatalf("%s: there are %d", name, len(want))
 		}
-		for order, x := range map[string]rowReader{"opened_at": opened(s, r.where, false, most)(nil), "-opened_at": opened(s, r.where, true, most)(nil),
-			"-activity": recent(s, r.where, true, most)(nil), "-priority": urgent(s, r.where, most)(nil)} {
+		for order, x := range map[string]rowReader{"opened_at": opened(s, r.where, false, limit)(nil), "-opened_at": opened(s, r.where, true, limit)(nil),
+			"-activity": recent(s, r.where, true, limit)(nil), "-priority": urgent(s, r.where, limit)(nil)} {
 			n := 0
 			for _, ok := x.Next(); ok; _, ok = x.Next() {
 				n++

@@ -80,10 +80,10 @@ var filters = map[string]func(w *store.Where, draw drawer){
 	"before":   func(w *store.Where, draw drawer) { w.OpenedBeforeMs = int64(900 + draw(800)) },
 }
 
-func some[T ~uint8 | ~uint32 | ~uint64](draw drawer, least, beyond int) store.AnyOf[T] {
+func some[T ~uint8 | ~uint32 | ~uint64](draw drawer, minimum, beyond int) store.AnyOf[T] {
 	var list []T
 	for range 1 + draw(3) {
-		list = append(list, T(least+draw(beyond-least)))
+		list = append(list, T(minimum+draw(beyond-minimum)))
 	}
 	return store.OneOf(list...)
 }
@@ -144,39 +144,39 @@ func pages(t interface{ Fatalf(string, ...any) }, limit int, begin func(last row
 	}
 }
 
-func idsOf(rows []store.Conversation, falling bool) (ids []store.ConversationID) {
+func idsOf(rows []store.Conversation, descending bool) (ids []store.ConversationID) {
 	for _, c := range rows {
 		ids = append(ids, c.ID)
 	}
-	if falling {
+	if descending {
 		slices.Reverse(ids)
 	}
 	return ids
 }
 
-func opened(s *store.State, w store.Where, falling bool, steps int) func(rowReader) rowReader {
+func opened(s *store.State, w store.Where, descending bool, steps int) func(rowReader) rowReader {
 	return func(last rowReader) rowReader {
 		at := store.ConversationHandle(0)
-		if falling {
+		if descending {
 			at = math.MaxUint64
 		}
 		if last != nil {
 			at = last.(*store.Selection).At()
 		}
-		return store.Select(s, w, at, falling, steps)
+		return store.Select(s, w, at, descending, steps)
 	}
 }
 
-func recent(s *store.State, w store.Where, falling bool, steps int) func(rowReader) rowReader {
+func recent(s *store.State, w store.Where, descending bool, steps int) func(rowReader) rowReader {
 	return func(last rowReader) rowReader {
 		at := store.FirstMoment
-		if falling {
+		if descending {
 			at = store.LastMoment
 		}
 		if last != nil {
 			at = last.(*store.Recent).At()
 		}
-		return store.SelectRecent(s, w, at, falling, steps)
+		return store.SelectRecent(s, w, at, descending, steps)
 	}
 }
 
@@ -204,15 +204,15 @@ func TestSelectionsAgreeWithADumbFilter(t *testing.T) {
 			for range draw(4) {
 				filters[rapid.SampledFrom(names).Draw(r, "filter")](&w, draw)
 			}
-			falling := draw(2) == 0
+			descending := draw(2) == 0
 			steps, limit := 1+draw(60), 1+draw(20)
 			want := dumbRows(s, w)
-			if got := pages(r, limit, opened(s, w, falling, steps)); !slices.Equal(got, idsOf(want, falling)) {
-				r.Fatalf("%+v falling %v\ngot  %v\nwant %v", w, falling, got, idsOf(want, falling))
+			if got := pages(r, limit, opened(s, w, descending, steps)); !slices.Equal(got, idsOf(want, descending)) {
+				r.Fatalf("%+v falling %v\ngot  %v\nwant %v", w, descending, got, idsOf(want, descending))
 			}
 			slices.SortFunc(want, func(a, b store.Conversation) int { return a.Moment().Compare(b.Moment()) })
-			if got := pages(r, limit, recent(s, w, falling, steps)); !slices.Equal(got, idsOf(want, falling)) {
-				r.Fatalf("%+v by activity, falling %v\ngot  %v\nwant %v", w, falling, got, idsOf(want, falling))
+			if got := pages(r, limit, recent(s, w, descending, steps)); !slices.Equal(got, idsOf(want, descending)) {
+				r.Fatalf("%+v by activity, falling %v\ngot  %v\nwant %v", w, descending, got, idsOf(want, descending))
 			}
 			slices.SortFunc(want, func(a, b store.Conversation) int {
 				if a.Priority != b.Priority {
@@ -293,7 +293,7 @@ func TestPagesLookAtFewRows(t *testing.T) {
 // is. A page of them is cut, and the next one goes on.
 func TestPagesOfNothing(t *testing.T) {
 	s := store.NewState()
-	const n, most = 20_000, 1000
+	const n, limit = 20_000, 1000
 	for i := range n {
 		c := store.Conversation{Handle: store.ConversationHandle(s.Mint()), Tags: []string{[]string{"even", "odd"}[i%2]}}
 		c.ID = store.ConversationID(fmt.Sprint("c", c.Handle))
@@ -301,7 +301,7 @@ func TestPagesOfNothing(t *testing.T) {
 	}
 	w := store.Where{Tags: []store.AnyOf[string]{store.OneOf("even"), store.OneOf("odd")}}
 	looked, count := 0, 0
-	begin := opened(s, w, false, most)
+	begin := opened(s, w, false, limit)
 	if got := pages(t, 10, func(last rowReader) rowReader {
 		x := begin(last)
 		if last != nil {
@@ -309,7 +309,7 @@ func TestPagesOfNothing(t *testing.T) {
 			count++
 		}
 		return x
-	}); len(got) > 0 || looked > most+10 || count < n/most-2 {
+	}); len(got) > 0 || looked > limit+10 || count < n/limit-2 {
 		t.Errorf("%d rows in %d pages of up to %d steps", len(got), count, looked)
 	}
 }

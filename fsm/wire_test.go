@@ -443,7 +443,7 @@ func TestOldEntriesAreRead(t *testing.T) {
 func TestDamageIsSeen(t *testing.T) {
 	for _, c := range samples {
 		data := EncodeEntry(sampleEntry(c))
-		refused := func(damaged []byte, what string) {
+		rejected := func(damaged []byte, what string) {
 			t.Helper()
 			if VerifyEntry(damaged) == nil {
 				t.Fatalf("%T: VerifyEntry accepted %s", c, what)
@@ -453,18 +453,18 @@ func TestDamageIsSeen(t *testing.T) {
 			}
 		}
 		for at := range data {
-			refused(data[:at], fmt.Sprint("only the first bytes, ", at))
+			rejected(data[:at], fmt.Sprint("only the first bytes, ", at))
 			for mask := 1; mask < 256; mask <<= 1 {
 				damaged := bytes.Clone(data)
 				damaged[at] ^= byte(mask)
-				refused(damaged, fmt.Sprintf("byte %d with bits %02x flipped", at, mask))
+				rejected(damaged, fmt.Sprintf("byte %d with bits %02x flipped", at, mask))
 			}
 			zeroed := append(bytes.Clone(data[:at]), make([]byte, len(data)-at)...)
 			if !bytes.Equal(zeroed, data) {
-				refused(zeroed, fmt.Sprint("zeros from byte ", at))
+				rejected(zeroed, fmt.Sprint("zeros from byte ", at))
 			}
 		}
-		refused(append(bytes.Clone(data), 0), "a byte behind it")
+		rejected(append(bytes.Clone(data), 0), "a byte behind it")
 	}
 }
 
@@ -486,16 +486,16 @@ func TestNewerWritersAreRefused(t *testing.T) {
 		Tenth uint64 `cbor:"10,keyasint"`
 	}
 	entry := sampleEntry(samples[1])
-	unknownKind, unknownField, semantics := sampleEntry(samples[1]), sampleEntry(samples[1]), sampleEntry(samples[1])
+	unknownKind, unknownField, featureLevel := sampleEntry(samples[1]), sampleEntry(samples[1]), sampleEntry(samples[1])
 	unknownKind.Items[0].Kind = 9999
 	unknownField.Items[0].Body = store.Encode(newerAgent{samples[1].(PutAgent), 1})
-	semantics.MinSemantics = store.Semantics + 1
+	featureLevel.MinSemantics = store.Semantics + 1
 	format := EncodeEntry(entry)
 	format[0]++
 
 	for name, data := range map[string][]byte{
 		"format": format, "kind": EncodeEntry(unknownKind), "field of a command": EncodeEntry(unknownField),
-		"semantics": EncodeEntry(semantics), "field of an entry": sealed(store.Encode(newerEntry{entry, 1})),
+		"semantics": EncodeEntry(featureLevel), "field of an entry": sealed(store.Encode(newerEntry{entry, 1})),
 	} {
 		s := store.NewState()
 		before := snapshotIn(t, s)

@@ -27,8 +27,8 @@ func ClockName(s *store.State, clock store.ScheduleHandle) string {
 	}
 }
 
-// live appends the openings and closings of was, up to untilMs, to row.Lived.
-func live(tx *Tx, was store.Schedule, row *store.Schedule, untilMs int64) {
+// appendScheduleHistory appends the openings and closings of was, up to untilMs, to row.Lived.
+func appendScheduleHistory(tx *Tx, was store.Schedule, row *store.Schedule, untilMs int64) {
 	if tx.Semantics < 3 || was.Ahead.UntilMs == 0 {
 		return
 	}
@@ -46,43 +46,43 @@ func live(tx *Tx, was store.Schedule, row *store.Schedule, untilMs int64) {
 	row.Lived = lived[max(0, len(lived)-MaxLived):]
 }
 
-// hoursMoved resets the timers that depend on a schedule, if its future opening hours have
+// resetTimersIfHoursChanged resets the timers that depend on a schedule, if its future opening hours have
 // changed.
-func hoursMoved(tx *Tx, was, row store.Schedule) {
+func resetTimersIfHoursChanged(tx *Tx, was, row store.Schedule) {
 	if tx.Semantics < 3 || was.Ahead.UntilMs == 0 || slices.Equal(was.Opening(tx.NowMs, row), row.Opening(tx.NowMs, was)) {
 		return
 	}
-	clocksMoved(tx, store.ScheduleChanged, func(clock store.ScheduleHandle) bool {
-		return clock == row.Handle || clock == store.ClockOfInbox && len(inboxesBy(tx.State, row.Handle)) > 0
+	resetWorkingHoursTimers(tx, store.ScheduleChanged, func(clock store.ScheduleHandle) bool {
+		return clock == row.Handle || clock == store.ClockOfInbox && len(inboxesUsingSchedule(tx.State, row.Handle)) > 0
 	})
 }
 
-// clocksMoved resets the timers of the escalations, service levels and rules whose clock
+// resetWorkingHoursTimers resets the timers of the escalations, service levels and rules whose clock
 // satisfies moved.
-func clocksMoved(tx *Tx, because store.Event, moved func(clock store.ScheduleHandle) bool) {
+func resetWorkingHoursTimers(tx *Tx, trigger store.Event, moved func(clock store.ScheduleHandle) bool) {
 	if tx.Semantics < 3 {
 		return
 	}
 	for handle := range tx.Teams.Escalating.From(0) {
 		team, _ := tx.Teams.Get(handle)
 		if slices.ContainsFunc(team.Escalations, func(f store.EscalationStep) bool { return f.Clock != 0 && moved(f.Clock) }) {
-			beginChore(tx, store.Chore{Kind: store.ChoreEscalate, Team: handle, Because: because})
+			startJob(tx, store.Chore{Kind: store.ChoreEscalate, Team: handle, Because: trigger})
 		}
 	}
-	if len(serviceLevelsOn(tx.State, moved)) > 0 {
-		beginChore(tx, store.Chore{Kind: store.ChoreDeadlines, Because: because})
+	if len(serviceLevelsMatchingClock(tx.State, moved)) > 0 {
+		startJob(tx, store.Chore{Kind: store.ChoreDeadlines, Because: trigger})
 	}
 	for _, on := range store.WaitTriggers {
 		for rule := range tx.Rules.On(on) {
 			if clock := rule.Live.On.Clock(tx.State); clock != 0 && moved(clock) {
-				beginChore(tx, store.Chore{Kind: store.ChoreReplyTimers, Because: because})
+				startJob(tx, store.Chore{Kind: store.ChoreReplyTimers, Because: trigger})
 				return
 			}
 		}
 	}
 }
 
-// escalationsBy describes the escalations that use a schedule.
-func escalationsBy(s *store.State, schedule store.ScheduleHandle) store.SentenceList {
-	return escalationsNaming(s, func(f store.EscalationStep) bool { return f.Clock == schedule })
+// escalationsUsingSchedule describes the escalations that use a schedule.
+func escalationsUsingSchedule(s *store.State, schedule store.ScheduleHandle) store.SentenceList {
+	return escalationsMatching(s, func(f store.EscalationStep) bool { return f.Clock == schedule })
 }

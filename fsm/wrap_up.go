@@ -25,8 +25,8 @@ type EndWrapUp struct {
 // Check implements Command.
 func (c EndWrapUp) Check() error { return DeletePlan(c).Check() }
 
-func (c EndWrapUp) target(s *store.State) Target        { return DeletePlan(c).target(s) }
-func (c EndWrapUp) allowed(tx *Tx, by store.Agent) bool { return DeletePlan(c).allowed(tx, by) }
+func (c EndWrapUp) target(s *store.State) Target          { return DeletePlan(c).target(s) }
+func (c EndWrapUp) isAllowed(tx *Tx, by store.Agent) bool { return DeletePlan(c).isAllowed(tx, by) }
 
 // apply accepts an agent who is not in wrap-up, because the request races with the timer.
 func (c EndWrapUp) apply(tx *Tx) (store.Result, error) {
@@ -44,7 +44,7 @@ func (c EndWrapUp) apply(tx *Tx) (store.Result, error) {
 func startWrapUp(tx *Tx, team store.Team, handle store.AgentHandle) {
 	agent, ok := tx.Agents.Shown(handle)
 	untilMs := tx.NowMs + team.WrapUpMs
-	if !ok || agent.Kind == store.Bot || tx.answers.course != nil || untilMs <= agent.WrapUpMs || byPeerOf(tx, team, handle) {
+	if !ok || agent.Kind == store.Bot || tx.rules.current != nil || untilMs <= agent.WrapUpMs || isCalledByPeerOf(tx, team, handle) {
 		return
 	}
 	tx.Timers.Delete(agent.WrapUpTimer())
@@ -68,29 +68,29 @@ func endWrapUp(tx *Tx, agent store.Agent) {
 	agent.WrapUpMs = 0
 	tx.Agents.Put(agent)
 	tx.emit(store.Record{Event: store.WrapUpEnded, Agent: agent.Handle}, nil)
-	rejudgeEverywhere(tx, agent, store.WrapUpEnded)
-	letGoOfWrapUp(tx, agent.Handle)
+	updateEligibilityInAllTeams(tx, agent, store.WrapUpEnded)
+	releaseWrapUpReservations(tx, agent.Handle)
 }
 
-// onlyWrapUpHolds reports whether the agent would be available for a team but for wrap-up.
-func onlyWrapUpHolds(tx *Tx, team store.TeamHandle, agent store.AgentHandle) bool {
+// isBlockedOnlyByWrapUp reports whether the agent would be available for a team but for wrap-up.
+func isBlockedOnlyByWrapUp(tx *Tx, team store.TeamHandle, agent store.AgentHandle) bool {
 	if m, member := tx.Members.Of(team, agent); member {
 		return m.Verdict == rotation.WrapUp
 	}
-	return store.InWrapUp(tx.State, agent) && pickable(tx, team, agent) && !store.IsLimitReached(tx.State, store.LoadKey{Agent: agent})
+	return store.InWrapUp(tx.State, agent) && isAvailableForTeam(tx, team, agent) && !store.IsLimitReached(tx.State, store.LoadKey{Agent: agent})
 }
 
 // holdForWrapUp reserves c for an owner who could take it but for wrap-up, and reports whether it
 // did. A lead has no inbox, so it remembers the one whose settings apply.
 func holdForWrapUp(tx *Tx, c *store.Conversation, inbox store.Inbox, owner store.AgentHandle, event store.Event) bool {
 	team := inbox.Team
-	if c.Lead && tx.Semantics < 9 || !onlyWrapUpHolds(tx, team, owner) {
+	if c.Lead && tx.Semantics < 9 || !isBlockedOnlyByWrapUp(tx, team, owner) {
 		return false
 	}
 	if c.Lead {
 		c.AwaitsAccount = inbox.Handle
 	}
-	give(tx, c,
+	setAssignment(tx, c,
 		store.Assignment{State: store.StateManual, Cause: store.CauseOwnerWrapUp, SinceMs: tx.NowMs, Team: team, For: owner},
 		store.Decision{Kind: store.DecidedWaiting, Trigger: event, Before: c.Assignment.Assignee, Cause: store.CauseOwnerWrapUp}, event)
 	return true
