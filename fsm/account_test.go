@@ -28,39 +28,39 @@ func init() {
 	})
 }
 
-// companyLab has three available agents in team t, whose inbox i routes by account.
-func companyLab(t *testing.T, how store.SameCompany) *lab {
-	l := newLab(t)
-	l.staff(3, store.RotationSettings{})
-	l.accept(available(0), available(1), available(2),
+// newAccountHarness has three available agents in team t, whose inbox i routes by account.
+func newAccountHarness(t *testing.T, how store.SameCompany) *harness {
+	l := newHarness(t)
+	l.setUpTeam(3, store.RotationSettings{})
+	l.mustApply(setAvailable(0), setAvailable(1), setAvailable(2),
 		PutInbox{ID: "i", Name: "I", Assignment: InboxAssignment{Mode: "rotation", Team: "t", SetOwner: "first_assignee", SameCompany: &how}})
 	return l
 }
 
-// writes opens a conversation for a new contact. Both get the address as their id.
-func (l *lab) writes(address string) {
-	l.accept(OpenConversation{ID: store.ConversationID(address), Inbox: "i", From: &store.Sender{Address: address}, MintedContact: store.ContactID(address)})
+// openFromAddress opens a conversation for a new contact. Both get the address as their id.
+func (l *harness) openFromAddress(address string) {
+	l.mustApply(OpenConversation{ID: store.ConversationID(address), Inbox: "i", From: &store.Sender{Address: address}, MintedContact: store.ContactID(address)})
 }
 
 // wantDecision checks the assignee of a conversation and its latest decision.
-func (l *lab) wantDecision(id string, agent int, kind store.DecisionKind, notes ...store.Note) {
+func (l *harness) wantDecision(id string, agent int, kind store.DecisionKind, notes ...store.Note) {
 	l.t.Helper()
 	c := l.conversation(store.ConversationID(id))
 	rec, _ := l.state.Records.At(c.Decided)
-	if d := rec.Decision; d.Assignee != l.agent(agent) || d.Kind != kind || !slices.Equal(d.Notes, notes) {
+	if d := rec.Decision; d.Assignee != l.agentHandle(agent) || d.Kind != kind || !slices.Equal(d.Notes, notes) {
 		l.t.Errorf("%s went to %q by %s %v, want %s by %s %v", id, l.state.Agents.IDOf(d.Assignee), d.Kind, d.Notes, agentID(agent), kind, notes)
 	}
 }
 
-func (l *lab) wantRoute(address string, agent int, kind store.DecisionKind, notes ...store.Note) {
+func (l *harness) wantRoute(address string, agent int, kind store.DecisionKind, notes ...store.Note) {
 	l.t.Helper()
-	l.writes(address)
+	l.openFromAddress(address)
 	l.wantDecision(address, agent, kind, notes...)
 }
 
-func TestColleaguesShareAnOwner(t *testing.T) {
-	l := companyLab(t, store.SameCompany{Except: []string{"inbox.example"}})
-	l.accept(PutAccountSettings{Free: []string{"free.example"}, Business: []string{"web.de"}})
+func TestContactsOfOneAccountShareOwner(t *testing.T) {
+	l := newAccountHarness(t, store.SameCompany{Except: []string{"inbox.example"}})
+	l.mustApply(PutAccountSettings{Free: []string{"free.example"}, Business: []string{"web.de"}})
 	l.wantRoute("kim@acme.co.uk", 0, store.DecidedRotation)
 	l.wantRoute("lou@eu.ACME.co.uk", 0, store.DecidedAccountOwner)
 	l.wantRoute("max@other.co.uk", 1, store.DecidedRotation)
@@ -75,15 +75,15 @@ func TestColleaguesShareAnOwner(t *testing.T) {
 	l.wantRoute("b@web.de", 2, store.DecidedAccountOwner)
 }
 
-func TestStandInDoesNotTakeTheAccount(t *testing.T) {
-	l := companyLab(t, store.SameCompany{})
-	l.accept(PutContact{ID: "older", Addresses: []string{"old@acme.example"}})
+func TestDeputyDoesNotBecomeAccountOwner(t *testing.T) {
+	l := newAccountHarness(t, store.SameCompany{})
+	l.mustApply(PutContact{ID: "older", Addresses: []string{"old@acme.example"}})
 	l.wantRoute("kim@acme.example", 0, store.DecidedRotation)
-	l.accept(l.limited(0, 1))
+	l.mustApply(l.limitedAgent(0, 1))
 	l.wantRoute("old@acme.example", 1, store.DecidedRotation, store.AccountOwnerSkipped)
-	l.accept(l.limited(0, 9), PutPresence{Agent: agentID(0), Status: "away", Deputy: agentID(2)})
+	l.mustApply(l.limitedAgent(0, 9), PutPresence{Agent: agentID(0), Status: "away", Deputy: agentID(2)})
 	l.wantRoute("lou@acme.example", 2, store.DecidedDeputy)
-	l.accept(available(0))
+	l.mustApply(setAvailable(0))
 	l.wantRoute("max@acme.example", 0, store.DecidedAccountOwner)
 }
 
@@ -102,8 +102,8 @@ func TestAccountOwnerAfterChanges(t *testing.T) {
 		"subsidiary":     {PutAccount{ID: "eu", Domains: []string{"eu.acme.example"}}, 1},
 	} {
 		t.Run(name, func(t *testing.T) {
-			l := companyLab(t, store.SameCompany{})
-			l.accept(PutContact{ID: "private", Addresses: []string{"first@gmail.com"}},
+			l := newAccountHarness(t, store.SameCompany{})
+			l.mustApply(PutContact{ID: "private", Addresses: []string{"first@gmail.com"}},
 				PutContact{ID: "first", Addresses: []string{"first@eu.acme.example"}, Owner: agentID(2)},
 				PutContact{ID: "second", Addresses: []string{"second@acme.example"}, Owner: agentID(1)}, c.change)
 			var snapshot bytes.Buffer
@@ -117,49 +117,49 @@ func TestAccountOwnerAfterChanges(t *testing.T) {
 }
 
 func TestLeadsGoToTheAccountOwner(t *testing.T) {
-	l := companyLab(t, store.SameCompany{By: store.ByField})
-	l.accept(PutAccountSettings{Field: "firm"}, PutContact{ID: "kim", Fields: map[string]string{"firm": "Müller AG"}, Owner: agentID(2)},
+	l := newAccountHarness(t, store.SameCompany{By: store.ByField})
+	l.mustApply(PutAccountSettings{Field: "firm"}, PutContact{ID: "kim", Fields: map[string]string{"firm": "Müller AG"}, Owner: agentID(2)},
 		PutContact{ID: "lou", Fields: map[string]string{"firm": " MÜLLER ag"}}, AssignContact{Contact: "lou", Team: "t", MintedID: "lead"})
 	l.wantDecision("lead", 2, store.DecidedAccountOwner)
 
 	for i, evenIfOwned := range []bool{false, true} {
 		id := store.ContactID(fmt.Sprint("form", i))
-		l.accept(PutRule{ID: "r", Name: "R", RuleBody: store.RuleBody{On: store.Trigger{On: store.OnFormSubmitted}, EvenIfOwned: evenIfOwned, Steps: []store.Step{{Assign: &store.AssignStep{Team: "t"}}}}}, PublishRule{"r"},
+		l.mustApply(PutRule{ID: "r", Name: "R", RuleBody: store.RuleBody{On: store.Trigger{On: store.OnFormSubmitted}, EvenIfOwned: evenIfOwned, Steps: []store.Step{{Assign: &store.AssignStep{Team: "t"}}}}}, PublishRule{"r"},
 			SubmitForm{Inbox: "i", ID: string(id), Form: "demo", From: store.Sender{Address: string(id)}, Fields: map[string]string{"firm": "müller ag"}, MintedContact: id})
-		if contact, _ := l.state.Contacts.ByID(id); contact.Owner != l.agent(2-2*i) {
+		if contact, _ := l.state.Contacts.ByID(id); contact.Owner != l.agentHandle(2-2*i) {
 			t.Errorf("even_if_owned %t: the owner is %q", evenIfOwned, l.state.Agents.IDOf(contact.Owner))
 		}
 	}
 }
 
-func TestColleaguesWhoWaitTogether(t *testing.T) {
-	l := companyLab(t, store.SameCompany{})
+func TestQueuedContactsOfOneAccountShareOwner(t *testing.T) {
+	l := newAccountHarness(t, store.SameCompany{})
 	team := PutTeam{ID: "t", Name: "T"}
-	l.accept(team)
+	l.mustApply(team)
 	for _, address := range []string{"kim@acme.example", "lou@acme.example", "max@other.example"} {
-		l.writes(address)
+		l.openFromAddress(address)
 	}
 	team.Members = []TeamMember{{Agent: agentID(0)}, {Agent: agentID(1)}}
-	l.accept(team)
+	l.mustApply(team)
 	l.wantDecision("kim@acme.example", 0, store.DecidedRotation)
 	l.wantDecision("lou@acme.example", 0, store.DecidedAccountOwner)
 	l.wantDecision("max@other.example", 1, store.DecidedRotation)
 }
 
 func TestRedistributionKeepsAccountsTogether(t *testing.T) {
-	l := companyLab(t, store.SameCompany{})
-	l.accept(PutAccount{ID: "acme", Domains: []string{"acme.example"}, Owner: agentID(0)})
+	l := newAccountHarness(t, store.SameCompany{})
+	l.mustApply(PutAccount{ID: "acme", Domains: []string{"acme.example"}, Owner: agentID(0)})
 	addresses := []string{"a@acme.example", "b@acme.example", "a@other.example", "b@other.example"}
 	for _, address := range addresses {
-		l.accept(PutContact{ID: store.ContactID(address), Addresses: []string{address}, Owner: agentID(0)})
+		l.mustApply(PutContact{ID: store.ContactID(address), Addresses: []string{address}, Owner: agentID(0)})
 	}
-	l.accept(DeleteAgent{ID: agentID(0)}, RedistributeAgent{Agent: agentID(0), ToTeam: "t"})
+	l.mustApply(DeleteAgent{ID: agentID(0)}, RedistributeAgent{Agent: agentID(0), ToTeam: "t"})
 	for i, address := range addresses {
-		if contact, _ := l.state.Contacts.ByID(store.ContactID(address)); contact.Owner != l.agent(1+i/2) {
+		if contact, _ := l.state.Contacts.ByID(store.ContactID(address)); contact.Owner != l.agentHandle(1+i/2) {
 			t.Errorf("%s is owned by %q", address, l.state.Agents.IDOf(contact.Owner))
 		}
 	}
-	if account, _ := l.state.Accounts.ByID("acme"); account.Owner != l.agent(1) {
+	if account, _ := l.state.Accounts.ByID("acme"); account.Owner != l.agentHandle(1) {
 		t.Errorf("the account is owned by %q", l.state.Agents.IDOf(account.Owner))
 	}
 }
@@ -172,22 +172,22 @@ func TestInvalidAccounts(t *testing.T) {
 	wantFieldError(t, PutAccountSettings{Free: make([]string, store.MaxListedDomains+1)}, "/free_domains")
 	wantFieldError(t, PutAccountSettings{Free: []string{"a.com"}, Business: []string{"b.a.com"}}, "/business_domains/0")
 
-	l := companyLab(t, store.SameCompany{})
-	l.accept(PutAccount{ID: "a", Domains: []string{"a.example"}})
-	l.refuseAs(store.AddressTaken, PutAccount{ID: "b", Domains: []string{"a.example"}})
-	l.refuseAs(store.Invalid, PutAccount{ID: "b", Domains: []string{"gmail.com"}})
-	l.refuseAs(store.Invalid, PutAccount{ID: "b", Domains: []string{"co.uk"}})
-	l.refuseAs(store.UnknownReference, PutAccount{ID: "b", Owner: "nobody"})
-	if o := l.as(agentID(0), PutAccount{ID: "b"}); o.Rejection == nil || o.Rejection.Reason != store.NotPermitted {
+	l := newAccountHarness(t, store.SameCompany{})
+	l.mustApply(PutAccount{ID: "a", Domains: []string{"a.example"}})
+	l.mustRejectWith(store.AddressTaken, PutAccount{ID: "b", Domains: []string{"a.example"}})
+	l.mustRejectWith(store.Invalid, PutAccount{ID: "b", Domains: []string{"gmail.com"}})
+	l.mustRejectWith(store.Invalid, PutAccount{ID: "b", Domains: []string{"co.uk"}})
+	l.mustRejectWith(store.UnknownReference, PutAccount{ID: "b", Owner: "nobody"})
+	if o := l.applyAs(agentID(0), PutAccount{ID: "b"}); o.Rejection == nil || o.Rejection.Reason != store.NotPermitted {
 		t.Errorf("an agent saved an account: %+v", o)
 	}
-	l.accept(DeleteAccount{"a"}, PutAccount{ID: "b", Domains: []string{"a.example"}})
+	l.mustApply(DeleteAccount{"a"}, PutAccount{ID: "b", Domains: []string{"a.example"}})
 }
 
 func TestTotalsCanIgnoreAccountOwners(t *testing.T) {
 	for counted, next := range map[bool]int{true: 1, false: 0} {
-		l := companyLab(t, store.SameCompany{})
-		l.accept(PutTeam{ID: "t", Name: "T", Members: []TeamMember{{Agent: agentID(0)}, {Agent: agentID(1)}},
+		l := newAccountHarness(t, store.SameCompany{})
+		l.mustApply(PutTeam{ID: "t", Name: "T", Members: []TeamMember{{Agent: agentID(0)}, {Agent: agentID(1)}},
 			Rotation: &store.RotationSettings{Strategy: "fewest_given", CountOwned: &counted}})
 		l.wantRoute("kim@acme.example", 0, store.DecidedRotation, store.LowestTotal)
 		l.wantRoute("lou@acme.example", 0, store.DecidedAccountOwner)
@@ -197,8 +197,8 @@ func TestTotalsCanIgnoreAccountOwners(t *testing.T) {
 }
 
 func TestPlaceholdersFormNoAccount(t *testing.T) {
-	l := companyLab(t, store.SameCompany{})
-	l.accept(PutAccount{ID: "nordic", Name: "NO"})
+	l := newAccountHarness(t, store.SameCompany{})
+	l.mustApply(PutAccount{ID: "nordic", Name: "NO"})
 	for name, want := range map[string]int{"N/A": 0, " - ": 0, "n.a.": 0, "Self-employed": 0, "None Such Ltd": 1, "no": 1} {
 		contact := store.Contact{Addresses: []string{"kim@tuta.com"}, Traits: store.Traits{Fields: []store.Attribute{{Name: "company", Value: name}}}}
 		for level, want := range map[uint32]int{8: 2, 9: want} { // level 9 also lists tuta.com as free mail

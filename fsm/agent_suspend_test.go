@@ -13,16 +13,16 @@ func init() {
 	maps.Copy(laterRows, map[string]any{"agents, suspended": store.Agent{Handle: 1, ID: "chris", Suspended: true}})
 }
 
-// suspendZ also makes z available again, as a supervisor could.
-func suspendZ(s *directScene) {
+// suspendTargetAgent also makes z available again, as a supervisor could.
+func suspendTargetAgent(s *directRouteFixture) {
 	s.z.Suspended = new(true)
-	s.accept(s.z, PutPresence{Agent: "z", Status: "available"})
+	s.mustApply(s.z, PutPresence{Agent: "z", Status: "available"})
 }
 
 func TestNoRouteLeadsToASuspendedAgent(t *testing.T) {
 	for route := range directRouteCount {
 		for _, strict := range []bool{false, true} {
-			if reachesDirectly(t, store.Semantics, route, strict, checkNotSuspended, suspendZ) {
+			if reachesDirectly(t, store.Semantics, route, strict, checkNotSuspended, suspendTargetAgent) {
 				t.Errorf("%s, strict %t: the suspended agent got the conversation", directRouteCases[route].name, strict)
 			}
 		}
@@ -30,14 +30,14 @@ func TestNoRouteLeadsToASuspendedAgent(t *testing.T) {
 }
 
 func TestSuspensionReleasesReservations(t *testing.T) {
-	s := newDirectScene(t, store.Semantics, true)
+	s := newDirectRouteFixture(t, store.Semantics, true)
 	s.inbox.Assignment.WhenOwnerAbsent = "wait"
-	s.accept(s.inbox, PutContactOwner{Contact: "p", Agent: "z"}, PutPresence{Agent: "z", Status: "away"}, openIt("before"))
+	s.mustApply(s.inbox, PutContactOwner{Contact: "p", Agent: "z"}, PutPresence{Agent: "z", Status: "away"}, openCommand("before"))
 	if s.conversation("before").Assignment.For == 0 {
 		t.Fatal("the conversation does not wait for its owner")
 	}
-	suspendZ(s)
-	s.accept(openIt("after"))
+	suspendTargetAgent(s)
+	s.mustApply(openCommand("after"))
 	for _, id := range []store.ConversationID{"before", "after"} {
 		if c := s.conversation(id); s.state.Agents.IDOf(c.Holder()) != "ann" || s.state.Agents.IDOf(store.CustomerOf(s.state, c).Owner) != "z" {
 			t.Errorf("%s: %+v, want it with ann, and the contact with z", id, c.Assignment)
@@ -46,14 +46,14 @@ func TestSuspensionReleasesReservations(t *testing.T) {
 }
 
 func TestReinstatedAgentFollowsTheShift(t *testing.T) {
-	l := newLab(t)
+	l := newHarness(t)
 	ben := PutAgent{ID: "ben", Name: "Ben"}
-	staffed, empty := office(horizon(l.nowMs, 3), "day"), office(horizon(l.nowMs, 3), "day")
+	staffed, empty := officeSchedule(newHorizon(l.nowMs, 3), "day"), officeSchedule(newHorizon(l.nowMs, 3), "day")
 	staffed.Presence, empty.Presence = true, true
 	staffed.Shifts[0].Agents = []RosterEntry{{Agent: "ben"}}
 	suspended, reinstated := ben, ben
 	suspended.Suspended, reinstated.Suspended = new(true), new(false)
-	l.accept(ben, empty)
+	l.mustApply(ben, empty)
 	for i, step := range []struct {
 		command   Command
 		available bool
@@ -62,7 +62,7 @@ func TestReinstatedAgentFollowsTheShift(t *testing.T) {
 		{suspended, false}, {empty, false}, {staffed, false}, {reinstated, true},
 		{suspended, false}, {empty, false}, {reinstated, false},
 	} {
-		l.accept(step.command)
+		l.mustApply(step.command)
 		if row, _ := l.state.Agents.ByID("ben"); (row.Presence.Status == rotation.StatusAvailable) != step.available {
 			t.Errorf("step %d: ben is %s", i, row.Presence.Status)
 		}

@@ -7,10 +7,10 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// amended is the item of a node that has merged what was asked into the agent as
+// amendmentItem is the item of a node that has merged what was asked into the agent as
 // she was at a revision.
-func (l *lab) amended(c PutAgent, asked string, revision uint64, key store.IdempotencyKey) Item {
-	it := l.keyed(c, key)
+func (l *harness) amendmentItem(c PutAgent, asked string, revision uint64, key store.IdempotencyKey) Item {
+	it := l.itemWithKey(c, key)
 	it.Amends = AmendmentOf(string(c.ID), []byte(asked), revision)
 	return it
 }
@@ -18,15 +18,15 @@ func (l *lab) amended(c PutAgent, asked string, revision uint64, key store.Idemp
 // TestAmendments: what was made of an old state is refused without a trace and
 // made anew under the same key, which answers then whatever the body is.
 func TestAmendments(t *testing.T) {
-	l := newLab(t)
-	l.accept(putAgent(1), putAgent(2))
+	l := newHarness(t)
+	l.mustApply(putAgent(1), putAgent(2))
 	row, _ := l.state.Agents.ByID(agentID(1))
 	key := store.IdempotencyKey{Source: store.KeyClient, Scope: "agent:a", Text: "k"}
 	renamed := PutAgent{ID: agentID(1), Name: "Ann", Collation: l.state.Collation}
 
 	rows, chain := l.state.Keys.Len(), l.state.Chain
 	for _, revision := range []uint64{0, row.Revision - 1, row.Revision + 1} {
-		o := l.apply(l.amended(renamed, `{"name":"Ann"}`, revision, key))[0]
+		o := l.apply(l.amendmentItem(renamed, `{"name":"Ann"}`, revision, key))[0]
 		if o.Rejection == nil || o.Rejection.Reason != store.Outdated {
 			t.Fatalf("made of revision %d: %+v", revision, o)
 		}
@@ -34,16 +34,16 @@ func TestAmendments(t *testing.T) {
 	if l.state.Keys.Len() != rows || l.state.Chain != chain {
 		t.Fatal("an outdated amendment left something behind")
 	}
-	first := l.apply(l.amended(renamed, `{"name":"Ann"}`, row.Revision, key))[0]
+	first := l.apply(l.amendmentItem(renamed, `{"name":"Ann"}`, row.Revision, key))[0]
 	if first.Rejection != nil || first.Replayed || first.Created {
 		t.Fatalf("made of what is there: %+v", first)
 	}
 
-	l.accept(PutAgent{ID: agentID(1), Name: "Bea", Collation: l.state.Collation})
+	l.mustApply(PutAgent{ID: agentID(1), Name: "Bea", Collation: l.state.Collation})
 	other := renamed
 	other.Email = "bea@example.com" // somebody has set that meanwhile, so another body is made
 	first.Replayed = true
-	if o := l.apply(l.amended(other, `{"name":"Ann"}`, 0, key))[0]; !reflect.DeepEqual(o, first) {
+	if o := l.apply(l.amendmentItem(other, `{"name":"Ann"}`, 0, key))[0]; !reflect.DeepEqual(o, first) {
 		t.Errorf("again: %+v, want %+v", o, first)
 	}
 	if now, _ := l.state.Agents.ByID(agentID(1)); now.Name != "Bea" {
@@ -52,11 +52,11 @@ func TestAmendments(t *testing.T) {
 
 	renamed.ID = agentID(2)
 	for what, it := range map[string]Item{
-		"another wish":  l.amended(other, `{"name":"Zoe"}`, 0, key),
-		"another agent": l.amended(renamed, `{"name":"Ann"}`, 0, key),
-		"no amendment":  l.keyed(renamed, key),
+		"another wish":  l.amendmentItem(other, `{"name":"Zoe"}`, 0, key),
+		"another agent": l.amendmentItem(renamed, `{"name":"Ann"}`, 0, key),
+		"no amendment":  l.itemWithKey(renamed, key),
 		"a precondition": func() Item {
-			it := l.amended(other, `{"name":"Ann"}`, 0, key)
+			it := l.amendmentItem(other, `{"name":"Ann"}`, 0, key)
 			it.If = Precondition{Demand: MustExist}
 			return it
 		}(),
@@ -70,9 +70,9 @@ func TestAmendments(t *testing.T) {
 // TestAmendmentsNeverCreate: who is not there, or not any more, cannot be amended;
 // nor can what is no one thing.
 func TestAmendmentsNeverCreate(t *testing.T) {
-	l := newLab(t)
+	l := newHarness(t)
 	nobody := PutAgent{ID: "nobody", Name: "Nobody", Collation: l.state.Collation}
-	if o := l.apply(l.amended(nobody, `{}`, 0, store.IdempotencyKey{Source: store.KeyClient, Scope: "agent:a", Text: "k"}))[0]; o.Rejection == nil || o.Rejection.Reason != store.Outdated {
+	if o := l.apply(l.amendmentItem(nobody, `{}`, 0, store.IdempotencyKey{Source: store.KeyClient, Scope: "agent:a", Text: "k"}))[0]; o.Rejection == nil || o.Rejection.Reason != store.Outdated {
 		t.Errorf("nobody: %+v", o)
 	}
 	if _, there := l.state.Agents.ByID("nobody"); there {
@@ -88,15 +88,15 @@ func TestAmendmentsNeverCreate(t *testing.T) {
 // TestPreconditionOfAnAmendment: what a client says must hold is judged when the
 // body is about what is there, and finally then.
 func TestPreconditionOfAnAmendment(t *testing.T) {
-	l := newLab(t)
-	l.accept(putAgent(1))
+	l := newHarness(t)
+	l.mustApply(putAgent(1))
 	row, _ := l.state.Agents.ByID(agentID(1))
 	for _, step := range []struct {
 		madeOf   uint64
 		want     store.Reason
 		replayed bool
 	}{{row.Revision - 1, store.Outdated, false}, {row.Revision, store.RevisionMismatch, false}, {row.Revision - 1, store.RevisionMismatch, true}} {
-		it := l.amended(PutAgent{ID: agentID(1), Name: "Ann", Collation: l.state.Collation}, `{}`, step.madeOf, store.IdempotencyKey{Source: store.KeyClient, Scope: "agent:a", Text: "k"})
+		it := l.amendmentItem(PutAgent{ID: agentID(1), Name: "Ann", Collation: l.state.Collation}, `{}`, step.madeOf, store.IdempotencyKey{Source: store.KeyClient, Scope: "agent:a", Text: "k"})
 		it.If = Precondition{MustHaveRevision, row.Revision + 1}
 		if o := l.apply(it)[0]; o.Rejection == nil || o.Rejection.Reason != step.want || o.Replayed != step.replayed {
 			t.Fatalf("%+v: %+v", step, o)

@@ -7,8 +7,8 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// ruled says of a decision which rule made it, and which were asked before.
-func (s *script) ruled(d *store.Decision) string {
+// describeRuleDecision says of a decision which rule made it, and which were asked before.
+func (s *transcriptRunner) describeRuleDecision(d *store.Decision) string {
 	var b strings.Builder
 	if d.Rule != "" {
 		fmt.Fprintf(&b, ", rule %s", d.Rule)

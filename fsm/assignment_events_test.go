@@ -36,13 +36,13 @@ func checkAssignmentEvents(t interface{ Fatalf(string, ...any) }, before, after 
 
 func TestErasureKeepsTheAssigneeOfALead(t *testing.T) {
 	for level, want := range map[uint32]store.AgentID{erasedLeadKeptSince - 1: "", erasedLeadKeptSince: agentID(0)} {
-		l := salesLab(t, PutTeam{})
+		l := newSalesHarness(t, PutTeam{})
 		l.state.Semantics = level
 		before := l.state.Clone()
 		l.openLead("lead", "p")
-		l.wantHolder("lead", agentID(0), store.StatusOpen)
-		l.accept(EraseContact{"p"})
-		l.wantHolder("lead", want, store.StatusClosed)
+		l.wantAssignee("lead", agentID(0), store.StatusOpen)
+		l.mustApply(EraseContact{"p"})
+		l.wantAssignee("lead", want, store.StatusClosed)
 		checkAssignmentEvents(t, before, l.state)
 	}
 }

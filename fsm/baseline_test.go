@@ -9,21 +9,21 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-func (l *lab) baselineParts() []store.Record {
+func (l *harness) baselineParts() []store.Record {
 	return slices.DeleteFunc(slices.Collect(l.state.Records.From(store.RecordID{})), func(rec store.Record) bool { return rec.Baseline == nil })
 }
 
 func TestBaselineIsWrittenInBoundedParts(t *testing.T) {
 	const conversations = 6000
-	l := newLabAt(t, 6)
-	l.staff(300, store.RotationSettings{})
-	commands := []Command{available(0)}
+	l := newHarnessAt(t, 6)
+	l.setUpTeam(300, store.RotationSettings{})
+	commands := []Command{setAvailable(0)}
 	for i := range conversations {
 		commands = append(commands, OpenConversation{ID: store.ConversationID(fmt.Sprint("c", i)), Inbox: "i", Contact: "p", Tags: []string{"personal"}})
 	}
-	l.acceptAll(append(commands, CloseConversation{"c7"}, SnoozeConversation{Conversation: "c8", Until: l.inSeconds(3600)}))
-	l.accept(RaiseSemantics{To: 7})
-	l.finishChores()
+	l.mustApplyAll(append(commands, CloseConversation{"c7"}, SnoozeConversation{Conversation: "c8", Until: l.inSeconds(3600)}))
+	l.mustApply(RaiseSemantics{To: 7})
+	l.finishJobs()
 
 	parts, agents, listed, cuts := l.baselineParts(), 0, 0, 0
 	for i, rec := range parts {
@@ -56,35 +56,35 @@ func TestBaselineIsWrittenInBoundedParts(t *testing.T) {
 }
 
 func TestBaselineLeavesOutOversizedTeamState(t *testing.T) {
-	l := newLabAt(t, 6)
-	l.staff(30, store.RotationSettings{})
+	l := newHarnessAt(t, 6)
+	l.setUpTeam(30, store.RotationSettings{})
 	for i := range 30 {
-		m, _ := l.state.Members.Of(l.team("t"), l.agent(i))
+		m, _ := l.state.Members.Of(l.teamHandle("t"), l.agentHandle(i))
 		for range MaxRateLimit {
 			m.Given = withAssignmentTime(m.Given, l.nowMs)
 		}
 		l.state.Members.Put(m)
 	}
-	l.accept(RaiseSemantics{To: 7})
+	l.mustApply(RaiseSemantics{To: 7})
 	if team := l.baselineParts()[0].Baseline.Teams[0]; !team.Partial || len(team.Ring) != 30 || team.Ring[0].GivenMs != nil {
 		t.Errorf("partial %t, with %d members", team.Partial, len(team.Ring))
 	}
 }
 
 func TestRetentionLeavesBaselines(t *testing.T) {
-	l := newLab(t)
-	l.staff(1, store.RotationSettings{})
-	l.accept(available(0), PutHistoryRetention{Days: MinHistoryDays})
+	l := newHarness(t)
+	l.setUpTeam(1, store.RotationSettings{})
+	l.mustApply(setAvailable(0), PutHistoryRetention{Days: MinHistoryDays})
 	for i := range 4 * 24 {
 		l.nowMs += store.DayMs / 4
-		l.accept(openIt(fmt.Sprint("c", i)))
+		l.mustApply(openCommand(fmt.Sprint("c", i)))
 	}
 	if n := len(l.baselineParts()); n < baselinesRetained-1 || n > baselinesRetained+1 {
 		t.Errorf("%d baselines are retained, want about %d", n, baselinesRetained)
 	}
 
 	l.nowMs += 2 * MinHistoryDays * store.DayMs
-	l.accept(openIt("later"))
+	l.mustApply(openCommand("later"))
 	if oldest, _ := store.First(l.state.Records.From(store.RecordID{})); oldest.Baseline == nil {
 		t.Errorf("after everything has expired, the history starts with %s", oldest.Event)
 	}

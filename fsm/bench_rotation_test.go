@@ -14,19 +14,19 @@ func BenchmarkRotation(b *testing.B) {
 		for _, order := range []string{"name", "least_recently_assigned"} {
 			for _, there := range []int{store.MaxMembers, 1} {
 				b.Run(fmt.Sprintf("%s/%s/%d-of-%d", strategy, order, there, store.MaxMembers), func(b *testing.B) {
-					l := newLab(b)
-					l.staff(store.MaxMembers, store.RotationSettings{Strategy: strategy, Order: order})
+					l := newHarness(b)
+					l.setUpTeam(store.MaxMembers, store.RotationSettings{Strategy: strategy, Order: order})
 					var arrive []Command
 					for i := range there {
-						arrive = append(arrive, available(store.MaxMembers-1-i))
+						arrive = append(arrive, setAvailable(store.MaxMembers-1-i))
 					}
 					for i := range store.MaxMembers { // nobody is without anything, which would be the end of the search
-						arrive = append(arrive, openIt(fmt.Sprint("first-", i)))
+						arrive = append(arrive, openCommand(fmt.Sprint("first-", i)))
 					}
-					l.acceptAll(arrive)
+					l.mustApplyAll(arrive)
 					for n := 0; b.Loop(); n++ {
 						l.nowMs++
-						l.apply(l.item(openIt(fmt.Sprint("c", n))))
+						l.apply(l.item(openCommand(fmt.Sprint("c", n))))
 					}
 				})
 			}
@@ -34,13 +34,13 @@ func BenchmarkRotation(b *testing.B) {
 	}
 }
 
-// restricted returns a lab with a team of 20, all away but those who are there, and
+// newRestrictedHarness returns a lab with a team of 20, all away but those who are there, and
 // 10,000 conversations that wait in 65 lines: 64 restrictions, and those without.
 // Nobody meets a restriction.
-func restricted(b *testing.B) *lab {
+func newRestrictedHarness(b *testing.B) *harness {
 	const lines, waiting = store.MaxRestrictions + 1, 10_000
-	l := newLab(b)
-	l.staff(20, store.RotationSettings{DrainBurst: number(0)})
+	l := newHarness(b)
+	l.setUpTeam(20, store.RotationSettings{DrainBurst: uint32Ptr(0)})
 	var batch []Command
 	for i := range waiting {
 		c := OpenConversation{ID: store.ConversationID(fmt.Sprint("w", i)), Inbox: "i", Contact: "p"}
@@ -49,47 +49,47 @@ func restricted(b *testing.B) *lab {
 		}
 		batch = append(batch, c)
 	}
-	l.acceptAll(batch)
+	l.mustApplyAll(batch)
 	if q, _ := l.queue(); q.Waiting != waiting {
 		b.Fatalf("%d wait", q.Waiting)
 	}
-	l.forgetKeys()
+	l.expireKeys()
 	return l
 }
 
-// BenchmarkWaiting is what happens while 10,000 wait in 65 lines: one more arrives
+// BenchmarkLongQueue is what happens while 10,000 wait in 65 lines: one more arrives
 // that nobody may take, one that somebody takes at once, somebody comes for whom
 // nothing waits, and one waiting is served.
-func BenchmarkWaiting(b *testing.B) {
-	l := restricted(b)
+func BenchmarkLongQueue(b *testing.B) {
+	l := newRestrictedHarness(b)
 	b.Run("one-more-waits", func(b *testing.B) {
 		for n := 0; b.Loop(); n++ {
 			l.nowMs++
-			l.apply(l.item(OpenConversation{ID: store.ConversationID(fmt.Sprint(b.N, "-", l.minted)), Inbox: "i", Contact: "p", Requires: &store.Requirement{Language: "l7"}}))
+			l.apply(l.item(OpenConversation{ID: store.ConversationID(fmt.Sprint(b.N, "-", l.keyCount)), Inbox: "i", Contact: "p", Requires: &store.Requirement{Language: "l7"}}))
 		}
 	})
 	b.Run("somebody-comes-and-takes-one", func(b *testing.B) {
-		l.accept(PutTeam{ID: "t", Name: "T", Members: []TeamMember{{Agent: agentID(0)}}, Rotation: &store.RotationSettings{DrainBurst: number(1)}})
+		l.mustApply(PutTeam{ID: "t", Name: "T", Members: []TeamMember{{Agent: agentID(0)}}, Rotation: &store.RotationSettings{DrainBurst: uint32Ptr(1)}})
 		for b.Loop() {
 			l.nowMs++
-			l.apply(l.item(available(0)))
+			l.apply(l.item(setAvailable(0)))
 			l.apply(l.item(PutPresence{Agent: agentID(0), Status: "away"}))
 		}
 	})
 	b.Run("somebody-comes-for-nothing", func(b *testing.B) {
-		l := restricted(b)
-		l.accept(available(0)) // takes those without a restriction
+		l := newRestrictedHarness(b)
+		l.mustApply(setAvailable(0)) // takes those without a restriction
 		for b.Loop() {
 			l.nowMs++
-			l.apply(l.item(available(1)), l.item(PutPresence{Agent: agentID(1), Status: "away"}))
+			l.apply(l.item(setAvailable(1)), l.item(PutPresence{Agent: agentID(1), Status: "away"}))
 		}
 	})
 	b.Run("taken-at-once", func(b *testing.B) {
-		l := restricted(b)
-		l.accept(available(0))
+		l := newRestrictedHarness(b)
+		l.mustApply(setAvailable(0))
 		for b.Loop() {
 			l.nowMs++
-			l.apply(l.item(openIt(fmt.Sprint("t", l.minted))))
+			l.apply(l.item(openCommand(fmt.Sprint("t", l.keyCount))))
 		}
 	})
 }

@@ -9,44 +9,44 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// crowd returns a lab with n conversations, a tenth as many contacts, 20 agents in
+// newLargeHarness returns a lab with n conversations, a tenth as many contacts, 20 agents in
 // one team, and the bytes of heap that each conversation took, with its records
 // and its share of the contacts, without keys.
-func crowd(b *testing.B, n int) (*lab, float64) {
+func newLargeHarness(b *testing.B, n int) (*harness, float64) {
 	b.Helper()
-	l := newLab(b)
-	l.staff(20, store.RotationSettings{})
+	l := newHarness(b)
+	l.setUpTeam(20, store.RotationSettings{})
 	for i := range 20 {
-		l.accept(available(i))
+		l.mustApply(setAvailable(i))
 	}
-	before := heap()
+	before := heapBytes()
 	var batch []Command
 	for i := range n {
 		if i < n/10 {
 			batch = append(batch, PutContact{ID: store.ContactID(fmt.Sprint("contact-", i)), Name: "Ann Example", Addresses: []string{fmt.Sprint("+1555", i)}})
 		}
-		batch = append(batch, openOf(i, n/10))
+		batch = append(batch, openCommandNumbered(i, n/10))
 		if len(batch) > MaxEntryItems-2 {
 			l.nowMs += store.MintedKeyLifeMs + 1
-			l.accept(batch...)
+			l.mustApply(batch...)
 			batch = batch[:0]
 		}
 	}
-	l.accept(batch...)
-	l.forgetKeys()
+	l.mustApply(batch...)
+	l.expireKeys()
 	if l.state.Conversations.Len() != n {
 		b.Fatalf("%d conversations", l.state.Conversations.Len())
 	}
-	return l, float64(heap()-before) / float64(n)
+	return l, float64(heapBytes()-before) / float64(n)
 }
 
-// openOf opens conversation i for one of so many contacts, under an id of the
+// openCommandNumbered opens conversation i for one of so many contacts, under an id of the
 // length of a minted one.
-func openOf(i, contacts int) Command {
+func openCommandNumbered(i, contacts int) Command {
 	return OpenConversation{ID: store.ConversationID(fmt.Sprintf("01KAM8Q4TZ5R0W9%011d", i)), Inbox: "i", Contact: store.ContactID(fmt.Sprint("contact-", i%contacts))}
 }
 
-func heap() int64 {
+func heapBytes() int64 {
 	runtime.GC()
 	runtime.GC()
 	var m runtime.MemStats
@@ -59,7 +59,7 @@ func heap() int64 {
 // entries and after every one.
 func BenchmarkOpen(b *testing.B) {
 	const existing = 500_000
-	l, size := crowd(b, existing)
+	l, size := newLargeHarness(b, existing)
 	next := existing
 	for _, every := range []int{0, 64, 1} {
 		b.Run(fmt.Sprint("clone-every-", every), func(b *testing.B) {
@@ -67,7 +67,7 @@ func BenchmarkOpen(b *testing.B) {
 			var view *store.State
 			for n := 0; b.Loop(); n++ {
 				l.nowMs++
-				l.apply(l.item(openOf(next, existing/10)))
+				l.apply(l.item(openCommandNumbered(next, existing/10)))
 				next++
 				if every > 0 && n%every == 0 {
 					view = store.ViewOf(l.state, view)
@@ -82,8 +82,8 @@ func BenchmarkOpen(b *testing.B) {
 // BenchmarkSnapshot writes and reads a state of 200,000 conversations.
 func BenchmarkSnapshot(b *testing.B) {
 	const existing = 200_000
-	l, _ := crowd(b, existing)
-	data := snapshotIn(b, l.state)
+	l, _ := newLargeHarness(b, existing)
+	data := snapshotBytes(b, l.state)
 	perConversation := float64(len(data)) / existing
 	b.Run("write", func(b *testing.B) {
 		var out bytes.Buffer
@@ -114,9 +114,9 @@ func BenchmarkSnapshot(b *testing.B) {
 // BenchmarkRecordByID finds a record in the middle of a segment, as every answer
 // with a decision does.
 func BenchmarkRecordByID(b *testing.B) {
-	l, _ := crowd(b, 20_000)
-	l.accept(openOf(20_000, 2000))
-	newest := l.records()[0].ID
+	l, _ := newLargeHarness(b, 20_000)
+	l.mustApply(openCommandNumbered(20_000, 2000))
+	newest := l.lastRecords()[0].ID
 	for b.Loop() {
 		if _, ok := l.state.Records.ByID(newest); !ok {
 			b.Fatal("it is not there")

@@ -9,22 +9,22 @@ import (
 )
 
 // seconds and other numbers of a RotationSettings.
-func number(n uint32) *uint32 { return new(n) }
+func uint32Ptr(n uint32) *uint32 { return new(n) }
 
-// openMany opens conversations prefix0000 and so on.
-func openMany(prefix string, n int) []Command {
+// openCommands opens conversations prefix0000 and so on.
+func openCommands(prefix string, n int) []Command {
 	var commands []Command
 	for i := range n {
-		commands = append(commands, openIt(fmt.Sprintf("%s%04d", prefix, i)))
+		commands = append(commands, openCommand(fmt.Sprintf("%s%04d", prefix, i)))
 	}
 	return commands
 }
 
-// served returns the ids of the conversations that the last entry gave to
+// lastAssignedIDs returns the ids of the conversations that the last entry gave to
 // somebody, in order.
-func (l *lab) served() []string {
+func (l *harness) lastAssignedIDs() []string {
 	var ids []string
-	for _, rec := range l.records() {
+	for _, rec := range l.lastRecords() {
 		if rec.Decision != nil && rec.Decision.Assignee != 0 {
 			c, _ := l.state.Conversations.Get(rec.Conversation)
 			ids = append(ids, string(c.ID))
@@ -33,16 +33,16 @@ func (l *lab) served() []string {
 	return ids
 }
 
-// TestBacklogIsServedInPortions: 1,000 wait and one agent without a limit comes
+// TestBacklogIsServedInBatches: 1,000 wait and one agent without a limit comes
 // back. Each entry serves 256 of them, the next one is due at once, and who comes
 // meanwhile goes to the end.
-func TestBacklogIsServedInPortions(t *testing.T) {
-	l := newLab(t)
-	l.staff(2, store.RotationSettings{DrainBurst: number(0)})
-	l.acceptAll(openMany("c", 1000))
+func TestBacklogIsServedInBatches(t *testing.T) {
+	l := newHarness(t)
+	l.setUpTeam(2, store.RotationSettings{DrainBurst: uint32Ptr(0)})
+	l.mustApplyAll(openCommands("c", 1000))
 
-	l.accept(available(0))
-	order := l.served()
+	l.mustApply(setAvailable(0))
+	order := l.lastAssignedIDs()
 	if len(order) != StepsPerEntry {
 		t.Fatalf("the first entry served %d, want %d", len(order), StepsPerEntry)
 	}
@@ -52,16 +52,16 @@ func TestBacklogIsServedInPortions(t *testing.T) {
 		}
 		switch round {
 		case 0: // an arrival finds the queue before it
-			l.accept(openIt("late0"))
+			l.mustApply(openCommand("late0"))
 			if c := l.conversation("late0"); c.Assignment.State != store.StateWaiting || c.Assignment.Cause != store.QueueAhead {
 				t.Fatalf("the late one is %+v", c.Assignment)
 			}
 		case 1: // so does one behind which another agent comes
-			l.accept(openIt("late1"), available(1))
+			l.mustApply(openCommand("late1"), setAvailable(1))
 		default:
 			l.apply()
 		}
-		served := l.served()
+		served := l.lastAssignedIDs()
 		if len(served) > StepsPerEntry {
 			t.Fatalf("round %d served %d", round, len(served))
 		}
@@ -89,15 +89,15 @@ func TestBacklogIsServedInPortions(t *testing.T) {
 	}
 }
 
-// TestOwnCommandsAreNotCounted: an entry serves all that its own commands bring,
+// TestCommandsDoNotUseStepBudget: an entry serves all that its own commands bring,
 // however many steps it has.
-func TestOwnCommandsAreNotCounted(t *testing.T) {
-	l := newLab(t)
+func TestCommandsDoNotUseStepBudget(t *testing.T) {
+	l := newHarness(t)
 	const waiting, own = 50, MaxEntryItems - 1
-	l.staff(3, store.RotationSettings{DrainBurst: number(0)})
-	l.accept(openMany("early", waiting)...)
-	l.accept(append([]Command{available(0)}, openMany("c", own)...)...)
-	if n := len(l.served()); n != waiting+own || l.state.Queues.Len() != 0 {
+	l.setUpTeam(3, store.RotationSettings{DrainBurst: uint32Ptr(0)})
+	l.mustApply(openCommands("early", waiting)...)
+	l.mustApply(append([]Command{setAvailable(0)}, openCommands("c", own)...)...)
+	if n := len(l.lastAssignedIDs()); n != waiting+own || l.state.Queues.Len() != 0 {
 		t.Fatalf("%d of %d served, %d queues", n, waiting+own, l.state.Queues.Len())
 	}
 }
@@ -105,24 +105,24 @@ func TestOwnCommandsAreNotCounted(t *testing.T) {
 // TestStepsAreSharedByTheWholeEntry: two teams come back in one entry that has
 // steps for one and a half; the rest of the second comes first in the next.
 func TestStepsAreSharedByTheWholeEntry(t *testing.T) {
-	l := newLab(t)
-	l.staff(1, store.RotationSettings{DrainBurst: number(0)})
-	l.accept(putAgent(9),
-		PutTeam{ID: "u", Name: "U", Members: []TeamMember{{Agent: agentID(9)}}, Rotation: &store.RotationSettings{DrainBurst: number(0)}},
+	l := newHarness(t)
+	l.setUpTeam(1, store.RotationSettings{DrainBurst: uint32Ptr(0)})
+	l.mustApply(putAgent(9),
+		PutTeam{ID: "u", Name: "U", Members: []TeamMember{{Agent: agentID(9)}}, Rotation: &store.RotationSettings{DrainBurst: uint32Ptr(0)}},
 		PutInbox{ID: "j", Name: "J", Assignment: InboxAssignment{Mode: "rotation", Team: "u"}})
-	l.accept(openMany("c", 200)...)
+	l.mustApply(openCommands("c", 200)...)
 	for i := range 100 {
-		l.accept(OpenConversation{ID: store.ConversationID(fmt.Sprint("d", i)), Inbox: "j", Contact: "p"})
+		l.mustApply(OpenConversation{ID: store.ConversationID(fmt.Sprint("d", i)), Inbox: "j", Contact: "p"})
 	}
-	l.accept(available(0), available(9))
-	if n := len(l.served()); n != StepsPerEntry {
+	l.mustApply(setAvailable(0), setAvailable(9))
+	if n := len(l.lastAssignedIDs()); n != StepsPerEntry {
 		t.Fatalf("%d served in one entry, want %d", n, StepsPerEntry)
 	}
 	l.apply()
-	if n := len(l.served()); n != 300-StepsPerEntry || l.state.Queues.Len() != 0 {
+	if n := len(l.lastAssignedIDs()); n != 300-StepsPerEntry || l.state.Queues.Len() != 0 {
 		t.Fatalf("%d served by the next entry, %d queues left", n, l.state.Queues.Len())
 	}
-	for _, rec := range l.records() {
+	for _, rec := range l.lastRecords() {
 		if rec.Actor != "system:timer" || rec.Decision.Trigger != store.QueueResumed {
 			t.Fatalf("%+v, want it told as a resumed queue", rec)
 		}
@@ -132,19 +132,19 @@ func TestStepsAreSharedByTheWholeEntry(t *testing.T) {
 // TestManyTimersAtOnce: 10,000 alerts are due in one moment. Each entry fires
 // 256 of them, the oldest first, and all fire exactly once.
 func TestManyTimersAtOnce(t *testing.T) {
-	isLong(t)
+	skipIfShort(t)
 	const teams = 10_000
-	l := newLab(t)
-	l.accept(PutContact{ID: "p", Name: "P"})
+	l := newHarness(t)
+	l.mustApply(PutContact{ID: "p", Name: "P"})
 	var commands []Command
 	for i := range teams {
 		team, inbox := store.TeamID(fmt.Sprint("t", i)), store.InboxID(fmt.Sprint("i", i))
 		commands = append(commands,
-			PutTeam{ID: team, Name: "T", Rotation: &store.RotationSettings{AlertAfterSeconds: number(10)}},
+			PutTeam{ID: team, Name: "T", Rotation: &store.RotationSettings{AlertAfterSeconds: uint32Ptr(10)}},
 			PutInbox{ID: inbox, Name: "I", Assignment: InboxAssignment{Mode: "rotation", Team: team}},
 			OpenConversation{ID: store.ConversationID(fmt.Sprint("c", i)), Inbox: inbox, Contact: "p"})
 	}
-	l.acceptAll(commands)
+	l.mustApplyAll(commands)
 	if n := l.state.Timers.Len(); n != teams {
 		t.Fatalf("%d timers, want %d", n, teams)
 	}
@@ -158,10 +158,10 @@ func TestManyTimersAtOnce(t *testing.T) {
 		seq := l.state.Seq
 		l.apply()
 		want := min(StepsPerEntry, teams-len(alerted))
-		if n := len(l.records()); n != want || l.state.Seq != seq+uint64(want) {
+		if n := len(l.lastRecords()); n != want || l.state.Seq != seq+uint64(want) {
 			t.Fatalf("%d alerts and %d numbers in an entry, want %d", n, l.state.Seq-seq, want)
 		}
-		for _, rec := range l.records() {
+		for _, rec := range l.lastRecords() {
 			if rec.Event != store.QueueAlert {
 				t.Fatalf("%+v, want an alert", rec)
 			}
@@ -173,17 +173,17 @@ func TestManyTimersAtOnce(t *testing.T) {
 	}
 }
 
-// TestManyPortionsAtOnce: 300 agents drain a queue one by one and are all due at
+// TestManyDrainTimersAtOnce: 300 agents drain a queue one by one and are all due at
 // once. Whatever an entry has steps for, the queue leaves in its order.
-func TestManyPortionsAtOnce(t *testing.T) {
+func TestManyDrainTimersAtOnce(t *testing.T) {
 	const agents, backlog = 300, 1500
-	l := newLab(t)
-	l.staff(agents, store.RotationSettings{DrainBurst: number(1), DrainIntervalSeconds: number(10), AlertAfterSeconds: number(0)})
-	l.acceptAll(openMany("c", backlog))
+	l := newHarness(t)
+	l.setUpTeam(agents, store.RotationSettings{DrainBurst: uint32Ptr(1), DrainIntervalSeconds: uint32Ptr(10), AlertAfterSeconds: uint32Ptr(0)})
+	l.mustApplyAll(openCommands("c", backlog))
 	var order []string
 	for i := range agents {
-		l.accept(available(i))
-		order = append(order, l.served()...)
+		l.mustApply(setAvailable(i))
+		order = append(order, l.lastAssignedIDs()...)
 	}
 	if len(order) != agents {
 		t.Fatalf("%d served, want one each", len(order))
@@ -196,7 +196,7 @@ func TestManyPortionsAtOnce(t *testing.T) {
 		}
 		l.nowMs = max(l.nowMs, due)
 		l.apply()
-		served := l.served()
+		served := l.lastAssignedIDs()
 		if len(served) > StepsPerEntry {
 			t.Fatalf("an entry served %d", len(served))
 		}
@@ -219,14 +219,14 @@ func TestManyPortionsAtOnce(t *testing.T) {
 	}
 }
 
-// TestKeysAreForgottenInPortions: 1,000 keys expire at once; each entry forgets
+// TestKeysExpireInBatches: 1,000 keys expire at once; each entry forgets
 // 256, and one that is not forgotten yet is dead all the same.
-func TestKeysAreForgottenInPortions(t *testing.T) {
-	l := newLab(t)
-	l.staff(1, store.RotationSettings{})
-	l.forgetKeys()
-	l.acceptAll(openMany("c", 1000))
-	last := l.item(openIt("c0999"))
+func TestKeysExpireInBatches(t *testing.T) {
+	l := newHarness(t)
+	l.setUpTeam(1, store.RotationSettings{})
+	l.expireKeys()
+	l.mustApplyAll(openCommands("c", 1000))
+	last := l.item(openCommand("c0999"))
 
 	l.nowMs += store.MintedKeyLifeMs + 1
 	for want := 1000 - StepsPerEntry; want > 0; want -= StepsPerEntry {
@@ -244,7 +244,7 @@ func TestKeysAreForgottenInPortions(t *testing.T) {
 		dead = row
 	}
 	for i := range 1000 {
-		if key := (store.IdempotencyKey{Source: store.KeyMinted, Scope: "", Text: fmt.Sprint(l.minted - 1 - i)}); key.Hash() == dead.Hash {
+		if key := (store.IdempotencyKey{Source: store.KeyMinted, Scope: "", Text: fmt.Sprint(l.keyCount - 1 - i)}); key.Hash() == dead.Hash {
 			last.Key = key.Bytes()
 		}
 	}

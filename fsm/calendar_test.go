@@ -15,17 +15,17 @@ func init() {
 	)
 }
 
-// TestCalendarMakesAbsent until the event ends; what she says herself meanwhile stands.
-func TestCalendarMakesAbsent(t *testing.T) {
-	l := connectorLab(t)
-	l.accept(PutAgent{ID: "ann", Name: "Ann"}, PutPresence{Agent: "ann", Status: "available"},
+// TestCalendarEventSetsAgentAway until the event ends; what she says herself meanwhile stands.
+func TestCalendarEventSetsAgentAway(t *testing.T) {
+	l := newConnectorHarness(t)
+	l.mustApply(PutAgent{ID: "ann", Name: "Ann"}, PutPresence{Agent: "ann", Status: "available"},
 		PutCalendar{Agent: "ann", Zone: "UTC", Host: "calendar.example.com", Address: store.Sealed{1}})
 	const hour = 3600_000
 	began := l.nowMs
 	says := func(fromMs, untilMs int64) func() {
 		return func() {
 			agent, _ := l.state.Agents.ByID("ann")
-			l.accept(NoteCalendar{Agent: "ann", SetMs: agent.Calendar.SetMs, FromMs: fromMs, UntilMs: untilMs})
+			l.mustApply(NoteCalendar{Agent: "ann", SetMs: agent.Calendar.SetMs, FromMs: fromMs, UntilMs: untilMs})
 		}
 	}
 	later := func(hours int64) func() { return func() { l.nowMs = began + hours*hour; l.apply() } }
@@ -37,7 +37,7 @@ func TestCalendarMakesAbsent(t *testing.T) {
 	}{
 		{"an event has begun", rotation.StatusAway, 4, says(began, began+4*hour)},
 		{"it is longer", rotation.StatusAway, 6, says(began, began+6*hour)},
-		{"she says that she is there", rotation.StatusAvailable, 0, func() { l.as("ann", PutPresence{Agent: "ann", Status: "available"}) }},
+		{"she says that she is there", rotation.StatusAvailable, 0, func() { l.applyAs("ann", PutPresence{Agent: "ann", Status: "available"}) }},
 		{"it is still longer", rotation.StatusAvailable, 0, says(began, began+8*hour)},
 		{"it is over", rotation.StatusAvailable, 0, says(0, 0)},
 		{"another one has begun", rotation.StatusAway, 12, says(began+10*hour, began+12*hour)},
@@ -45,7 +45,7 @@ func TestCalendarMakesAbsent(t *testing.T) {
 		{"one has begun that is taken away", rotation.StatusAway, 20, says(began+12*hour, began+20*hour)},
 		{"it is taken away", rotation.StatusAvailable, 0, says(0, 0)},
 		{"the last one", rotation.StatusAway, 30, says(began+12*hour, began+30*hour)},
-		{"she has no calendar any more", rotation.StatusAvailable, 0, func() { l.accept(DeleteCalendar{"ann"}) }},
+		{"she has no calendar any more", rotation.StatusAvailable, 0, func() { l.mustApply(DeleteCalendar{"ann"}) }},
 	} {
 		step.do()
 		agent, _ := l.state.Agents.ByID("ann")
@@ -59,10 +59,10 @@ func TestCalendarMakesAbsent(t *testing.T) {
 	}
 }
 
-// TestCalendarLeavesWithAgent: whoever comes under the same id has one of her own.
-func TestCalendarLeavesWithAgent(t *testing.T) {
-	l := connectorLab(t)
-	l.accept(PutAgent{ID: "ann", Name: "Ann"}, PutCalendar{Agent: "ann", Zone: "UTC", Host: "calendar.example.com", Address: store.Sealed{1}},
+// TestCalendarIsDeletedWithAgent: whoever comes under the same id has one of her own.
+func TestCalendarIsDeletedWithAgent(t *testing.T) {
+	l := newConnectorHarness(t)
+	l.mustApply(PutAgent{ID: "ann", Name: "Ann"}, PutCalendar{Agent: "ann", Zone: "UTC", Host: "calendar.example.com", Address: store.Sealed{1}},
 		DeleteAgent{ID: "ann"}, PutAgent{ID: "ann", Name: "Another Ann"})
 	if agent, _ := l.state.Agents.ByID("ann"); agent.Calendar != nil {
 		t.Errorf("she has the calendar of who was there before: %+v", agent.Calendar)

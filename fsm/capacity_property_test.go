@@ -12,13 +12,13 @@ import (
 	"github.com/rondohq/rondo/rotation"
 )
 
-// A throng is a state with limits everywhere, and what was seen of it. It counts by
+// A capacityFixture is a state with limits everywhere, and what was seen of it. It counts by
 // walking over everything, and looks at no verdict, tally or window of the state.
-type throng struct {
-	*lab
-	t     *rapid.T
-	given map[[2]uint32][]int64 // when automation gave something, by team and agent
-	met   map[string]int
+type capacityFixture struct {
+	*harness
+	t        *rapid.T
+	given    map[[2]uint32][]int64 // when automation gave something, by team and agent
+	coverage map[string]int
 
 	later []store.Record // of the same entry: a team without limits may have given her more by then
 }
@@ -31,33 +31,33 @@ func TestAutomationNeverExceedsLimits(t *testing.T) {
 	if underRace {
 		steps = 12
 	}
-	missing := notMet(met, "at_capacity", "rate_limited", "over_capacity", "on conversation.closed", "on conversation.snoozed", "on window.passed",
+	missing := uncoveredCases(met, "at_capacity", "rate_limited", "over_capacity", "on conversation.closed", "on conversation.snoozed", "on window.passed",
 		"rotation", "least_open", "owner", "last_assignee", "default_assignee", "fallback", "transfer", "undo")
-	checkUntilMet(t, missing, func(r *rapid.T) {
-		w := &throng{lab: newLab(t), t: r, given: map[[2]uint32][]int64{}, met: met}
-		w.furnish()
+	checkUntilCovered(t, missing, func(r *rapid.T) {
+		w := &capacityFixture{harness: newHarness(t), t: r, given: map[[2]uint32][]int64{}, coverage: met}
+		w.setUp()
 		for n := range steps {
-			if upTo(r, 4, "action") == 0 {
-				w.nowMs += pickOne(r, []int64{0, 1000, 20_000, 60_000, 280_000}, "pass")
-				w.happen()
+			if drawUpTo(r, 4, "action") == 0 {
+				w.nowMs += drawFrom(r, []int64{0, 1000, 20_000, 60_000, 280_000}, "pass")
+				w.applyAndCheck()
 			} else {
-				w.happen(w.item(w.draw(n)))
+				w.applyAndCheck(w.item(w.draw(n)))
 			}
 		}
 	})
 	t.Log(met)
 }
 
-func (w *throng) furnish() {
+func (w *capacityFixture) setUp() {
 	r := w.t
 	for i := range 4 {
-		w.accept(w.agentWith(i, pickOne(r, []int{0, 1, 2, 3, 5, 8}, "limit")), available(i))
+		w.mustApply(w.agentWith(i, drawFrom(r, []int{0, 1, 2, 3, 5, 8}, "limit")), setAvailable(i))
 	}
-	w.accept(w.teamWith("t", []int{0, 1, 2}), w.teamWith("u", []int{1, 2, 3}))
+	w.mustApply(w.drawTeam("t", []int{0, 1, 2}), w.drawTeam("u", []int{1, 2, 3}))
 	capacity := func() *CapacitySettings {
-		return &CapacitySettings{Open: limitOrNil(pickOne(r, []int{0, 0, 2, 6}, "inbox limit")), Agents: map[store.AgentID]uint32{agentID(1): 2}}
+		return &CapacitySettings{Open: limitOrNil(drawFrom(r, []int{0, 0, 2, 6}, "inbox limit")), Agents: map[store.AgentID]uint32{agentID(1): 2}}
 	}
-	w.accept(
+	w.mustApply(
 		PutInbox{ID: "i", Name: "I", Assignment: InboxAssignment{Mode: "rotation", Team: "t", LastAssignee: true}, Capacity: capacity()},
 		PutInbox{ID: "j", Name: "J", Assignment: InboxAssignment{Mode: "rotation", Team: "u", WhenOwnerAbsent: "wait"}, Capacity: capacity()},
 		PutInbox{ID: "k", Name: "K", Assignment: InboxAssignment{Mode: "default_assignee", Team: "t", Agent: agentID(0)}, Capacity: capacity()})
@@ -66,7 +66,7 @@ func (w *throng) furnish() {
 		if i < 2 {
 			contact.Owner = agentID(i + 1)
 		}
-		w.accept(contact)
+		w.mustApply(contact)
 	}
 }
 
@@ -77,42 +77,42 @@ func limitOrNil(n int) *uint32 {
 	return new(uint32(n))
 }
 
-func (w *throng) agentWith(i, limit int) PutAgent {
+func (w *capacityFixture) agentWith(i, limit int) PutAgent {
 	c := putAgent(i).(PutAgent)
 	c.Limits = &LimitSettings{Open: limitOrNil(limit)}
 	return c
 }
 
-// teamWith draws a team. Its rate is the same whenever it is drawn.
-func (w *throng) teamWith(id store.TeamID, agents []int) PutTeam {
+// drawTeam draws a team. Its rate is the same whenever it is drawn.
+func (w *capacityFixture) drawTeam(id store.TeamID, agents []int) PutTeam {
 	c := PutTeam{ID: id, Name: string(id), Rate: &RateSettings{Limit: 2, WindowSeconds: 300},
-		Capacity: &CapacitySettings{Open: limitOrNil(pickOne(w.t, []int{0, 1, 2, 3, 6}, "team limit"))},
-		Rotation: &store.RotationSettings{Strategy: pickOne(w.t, []string{"round_robin", "least_open", "weighted"}, "strategy")}}
+		Capacity: &CapacitySettings{Open: limitOrNil(drawFrom(w.t, []int{0, 1, 2, 3, 6}, "team limit"))},
+		Rotation: &store.RotationSettings{Strategy: drawFrom(w.t, []string{"round_robin", "least_open", "weighted"}, "strategy")}}
 	for _, i := range agents {
 		c.Members = append(c.Members, TeamMember{Agent: agentID(i), Weight: new(uint32(i + 1))})
 	}
 	if id == "t" {
 		c.Rate = nil
-		c.Rotation.RespectCapacity = new(upTo(w.t, 5, "respected") > 0)
+		c.Rotation.RespectCapacity = new(drawUpTo(w.t, 5, "respected") > 0)
 		c.Rotation.Fallback = &store.FallbackSettings{To: "agent", Agent: agentID(3), AfterSeconds: new(uint32(30))}
 	}
 	return c
 }
 
-func (w *throng) draw(n int) Command {
+func (w *capacityFixture) draw(n int) Command {
 	r := w.t
-	some := store.ConversationID(fmt.Sprint("c", max(0, n-upTo(r, 20, "conversation"))))
-	agent := upTo(r, 3, "agent")
-	switch upTo(r, 19, "command") {
+	some := store.ConversationID(fmt.Sprint("c", max(0, n-drawUpTo(r, 20, "conversation"))))
+	agent := drawUpTo(r, 3, "agent")
+	switch drawUpTo(r, 19, "command") {
 	case 0, 1, 2, 3, 4, 5:
-		return OpenConversation{ID: store.ConversationID(fmt.Sprint("c", n)), Inbox: pickOne(r, []store.InboxID{"i", "i", "j", "j", "k"}, "inbox"),
-			Contact: store.ContactID(fmt.Sprint("p", upTo(r, 4, "contact")))}
+		return OpenConversation{ID: store.ConversationID(fmt.Sprint("c", n)), Inbox: drawFrom(r, []store.InboxID{"i", "i", "j", "j", "k"}, "inbox"),
+			Contact: store.ContactID(fmt.Sprint("p", drawUpTo(r, 4, "contact")))}
 	case 6, 7:
 		return CloseConversation{some}
 	case 8:
 		return ReopenConversation{some}
 	case 9:
-		until := w.nowMs + pickOne(r, []int64{1000, 60_000}, "until")
+		until := w.nowMs + drawFrom(r, []int64{1000, 60_000}, "until")
 		return SnoozeConversation{Conversation: some, Until: time.UnixMilli(until).UTC().Format(time.RFC3339)}
 	case 10, 11:
 		return AssignConversation{Conversation: some, Agent: agentID(agent)}
@@ -121,7 +121,7 @@ func (w *throng) draw(n int) Command {
 	case 13:
 		return RequeueConversation{Conversation: some}
 	case 14:
-		return TransferConversation{Conversation: some, Team: pickOne(r, []store.TeamID{"t", "u"}, "team")}
+		return TransferConversation{Conversation: some, Team: drawFrom(r, []store.TeamID{"t", "u"}, "team")}
 	case 15:
 		c, _ := w.state.Conversations.ByID(some)
 		rec, ok := w.state.Records.At(c.Decided)
@@ -130,21 +130,21 @@ func (w *throng) draw(n int) Command {
 		}
 		return UndoDecision{Decision: rec.ID.String()}
 	case 16:
-		return w.agentWith(agent, pickOne(r, []int{0, 1, 2, 3, 5, 8}, "limit"))
+		return w.agentWith(agent, drawFrom(r, []int{0, 1, 2, 3, 5, 8}, "limit"))
 	case 17:
-		if upTo(r, 1, "team") == 0 {
-			return w.teamWith("t", []int{0, 1, 2})
+		if drawUpTo(r, 1, "team") == 0 {
+			return w.drawTeam("t", []int{0, 1, 2})
 		}
-		return w.teamWith("u", []int{1, 2, 3})
+		return w.drawTeam("u", []int{1, 2, 3})
 	default:
-		return PutPresence{Agent: agentID(agent), Status: pickOne(r, []string{"available", "available", "away", "in_break"}, "status")}
+		return PutPresence{Agent: agentID(agent), Status: drawFrom(r, []string{"available", "available", "away", "in_break"}, "status")}
 	}
 }
 
-// happen applies an entry, and looks at what automation has done in it.
-func (w *throng) happen(items ...Item) {
+// applyAndCheck applies an entry, and looks at what automation has done in it.
+func (w *capacityFixture) applyAndCheck(items ...Item) {
 	w.apply(items...)
-	records := w.records()
+	records := w.lastRecords()
 	for i, rec := range records {
 		if refunded, ok := w.state.Records.ByID(rec.Refunds); ok && rec.Event == store.TurnRefunded {
 			w.refund(refunded)
@@ -153,13 +153,13 @@ func (w *throng) happen(items ...Item) {
 		if d == nil {
 			continue
 		}
-		w.met[d.Kind.String()]++
-		w.met["on "+d.Trigger.String()]++
+		w.coverage[d.Kind.String()]++
+		w.coverage["on "+d.Trigger.String()]++
 		for _, p := range d.Passed {
-			w.met[p.Verdict.String()]++
+			w.coverage[p.Verdict.String()]++
 		}
 		for _, note := range d.Notes {
-			w.met[note.String()]++
+			w.coverage[note.String()]++
 		}
 		c, _ := w.state.Conversations.Get(rec.Conversation)
 		if d.Assignee == 0 || !slices.Contains([]store.DecisionKind{store.DecidedRotation, store.DecidedLeastOpen, store.DecidedOwner, store.DecidedLastAssignee,
@@ -170,28 +170,28 @@ func (w *throng) happen(items ...Item) {
 			w.given[[2]uint32{uint32(rec.Team), uint32(d.Assignee)}] = append(w.given[[2]uint32{uint32(rec.Team), uint32(d.Assignee)}], w.nowMs)
 		}
 		w.later = records[i+1:]
-		if broken := w.exceeded(c, rec.Team, d.Assignee, 0); broken != "" {
+		if broken := w.exceededLimit(c, rec.Team, d.Assignee, 0); broken != "" {
 			w.t.Fatalf("%s was given to %d as %s on %s, and so she is above %s", c.ID, d.Assignee, d.Kind, d.Trigger, broken)
 		}
-		if n := w.ofLate(rec.Team, d.Assignee); d.Assignee != d.Before && n > w.rateOf(rec.Team) {
+		if n := w.countInRateWindow(rec.Team, d.Assignee); d.Assignee != d.Before && n > w.rateOf(rec.Team) {
 			w.t.Fatalf("%s was given to %d as the %dth within the window of team %d", c.ID, d.Assignee, n, rec.Team)
 		}
 	}
 	w.later = nil
-	w.checkPlaces()
+	w.checkNoFreeSlotWhileQueued()
 }
 
 // refund returns the rate allowance that a refunded turn used.
-func (w *throng) refund(turn store.Record) {
+func (w *capacityFixture) refund(turn store.Record) {
 	key := [2]uint32{uint32(turn.Team), uint32(turn.Decision.Assignee)}
 	if i := slices.Index(w.given[key], turn.TimeMs); i >= 0 && turn.Decision.Assignee != turn.Decision.Before {
 		w.given[key] = slices.Delete(w.given[key], i, i+1)
 	}
 }
 
-// exceeded names the limit that an agent is above, had she so many more, and none of
+// exceededLimit names the limit that an agent is above, had she so many more, and none of
 // what came later; "" if none.
-func (w *throng) exceeded(c store.Conversation, team store.TeamHandle, agent store.AgentHandle, more int) string {
+func (w *capacityFixture) exceededLimit(c store.Conversation, team store.TeamHandle, agent store.AgentHandle, more int) string {
 	t, _ := w.state.Teams.Get(team)
 	if t.Rotation.IgnoreCapacity {
 		return ""
@@ -234,15 +234,15 @@ func (w *throng) exceeded(c store.Conversation, team store.TeamHandle, agent sto
 	}
 }
 
-func (w *throng) rateOf(team store.TeamHandle) int {
+func (w *capacityFixture) rateOf(team store.TeamHandle) int {
 	if t, _ := w.state.Teams.Get(team); t.Rate.Limit > 0 {
 		return int(t.Rate.Limit)
 	}
 	return 1 << 20
 }
 
-// ofLate counts what an agent who is a member was given within the team's window.
-func (w *throng) ofLate(team store.TeamHandle, agent store.AgentHandle) (n int) {
+// countInRateWindow counts what an agent who is a member was given within the team's window.
+func (w *capacityFixture) countInRateWindow(team store.TeamHandle, agent store.AgentHandle) (n int) {
 	t, _ := w.state.Teams.Get(team)
 	if _, member := w.state.Members.Of(team, agent); !member {
 		return 0
@@ -255,8 +255,8 @@ func (w *throng) ofLate(team store.TeamHandle, agent store.AgentHandle) (n int) 
 	return n
 }
 
-// checkPlaces: nothing waits that somebody who is there has a place for.
-func (w *throng) checkPlaces() {
+// checkNoFreeSlotWhileQueued: nothing waits that somebody who is there has a place for.
+func (w *capacityFixture) checkNoFreeSlotWhileQueued() {
 	for c := range w.state.Conversations.All() {
 		at := c.Assignment
 		var mayGet []store.AgentHandle
@@ -275,7 +275,7 @@ func (w *throng) checkPlaces() {
 			agent, _ := w.state.Agents.Get(handle)
 			m, _ := w.state.Members.Of(at.Team, handle)
 			if agent.Presence.Status == rotation.StatusAvailable && m.Verdict != rotation.DrainAllowance &&
-				w.exceeded(c, at.Team, handle, 1) == "" && w.ofLate(at.Team, handle) < w.rateOf(at.Team) {
+				w.exceededLimit(c, at.Team, handle, 1) == "" && w.countInRateWindow(at.Team, handle) < w.rateOf(at.Team) {
 				w.t.Fatalf("%s waits in team %d, and %s is there and has a place", c.ID, at.Team, agent.ID)
 			}
 		}

@@ -14,7 +14,7 @@ import (
 // chainErrors returns what each reader says of s. A snapshot of s has a valid checksum.
 func chainErrors(t *testing.T, s *store.State) map[string]error {
 	t.Helper()
-	data := snapshotIn(t, s)
+	data := snapshotBytes(t, s)
 	_, read := store.ReadSnapshot(bytes.NewReader(data))
 	_, _, scan := store.ScanSnapshot(bytes.NewReader(data))
 	return map[string]error{"VerifyChain": VerifyChain(s), "ReadSnapshot": read, "ScanSnapshot": scan}
@@ -43,10 +43,10 @@ func TestAlteredHistoryIsRejected(t *testing.T) {
 		"the chain":                   func(s *store.State) { s.Chain[0]++ },
 		"the start of the chain":      func(s *store.State) { s.Forgotten.Chain[0]++ },
 	}
-	l := newLab(t)
-	l.staff(40, store.RotationSettings{})
+	l := newHarness(t)
+	l.setUpTeam(40, store.RotationSettings{})
 	l.state.Settings.RecordBytes = 3 * store.SegmentBytes
-	l.fill(5)
+	l.fillSegments(5)
 	for _, deleted := range []uint64{0, 2} {
 		if l.state.Forgotten.Segments != deleted {
 			t.Fatalf("%d segments are deleted, want %d", l.state.Forgotten.Segments, deleted)

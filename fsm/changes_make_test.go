@@ -16,9 +16,9 @@ func init() {
 
 func changeOf(c Command) Change { return NewChange(NewItem(c, "", "", store.IdempotencyKey{})) }
 
-// TestSeveralChanges: all are made, each with a revision of its own, or none.
-func TestSeveralChanges(t *testing.T) {
-	l := newLab(t)
+// TestMakeChangesIsAtomic: all are made, each with a revision of its own, or none.
+func TestMakeChangesIsAtomic(t *testing.T) {
+	l := newHarness(t)
 	put := []Change{
 		changeOf(PutAgent{ID: "ana", Name: "Ana"}), changeOf(PutPresence{Agent: "ana", Status: "available"}),
 		changeOf(PutTeam{ID: "sales", Name: "Sales", Members: []TeamMember{{Agent: "ana"}}}),
@@ -27,13 +27,13 @@ func TestSeveralChanges(t *testing.T) {
 	for i := range put {
 		t.Run(fmt.Sprint("refused at ", i), func(t *testing.T) {
 			wrong := append(append([]Change{}, put[:i]...), changeOf(PutMember{Team: "nobody", Agent: "nobody"}))
-			r := l.refuse(MakeChanges{wrong})
+			r := l.mustReject(MakeChanges{wrong})
 			if int(r.Change) != i+1 {
 				t.Errorf("change %d is said to be wrong, and it was %d: %s", r.Change, i+1, r.Detail)
 			}
 		})
 	}
-	done := l.accept(MakeChanges{put})[0]
+	done := l.mustApply(MakeChanges{put})[0]
 	if len(done.Each) != len(put) || !done.Each[3].Created || done.Each[3].Subject.Noun != store.NounInbox {
 		t.Errorf("they did %+v", done.Each)
 	}

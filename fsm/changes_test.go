@@ -4,13 +4,13 @@ import "testing"
 
 // TestChangedSince compares with what a reader of every record would say.
 func TestChangedSince(t *testing.T) {
-	l := newLab(t)
+	l := newHarness(t)
 	type change struct{ index, revision uint64 }
 	var changes []change
 	for i := range 20 {
 		c := putAgent(i % 5).(PutAgent)
 		c.Name += string(rune('a' + i))
-		l.accept(c)
+		l.mustApply(c)
 		l.apply() // an entry without a record
 		a, _ := l.state.Agents.ByID(agentID(i % 5))
 		changes = append(changes, change{l.state.Index - 1, a.Revision})

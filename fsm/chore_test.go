@@ -7,21 +7,21 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// TestManyConversationsComeBack: an agent with 1,000 conversations is removed. Each
+// TestDeletedAgentsConversationsAreRequeued: an agent with 1,000 conversations is removed. Each
 // entry sends 256 of them on, the oldest first, the next one is due at once, a
 // replica that comes from a snapshot in the middle does the same, and what somebody
 // gave meanwhile is left alone.
-func TestManyConversationsComeBack(t *testing.T) {
+func TestDeletedAgentsConversationsAreRequeued(t *testing.T) {
 	const many = 1000
-	l := newLab(t)
-	l.staff(2, store.RotationSettings{DrainBurst: number(0)})
-	l.accept(available(0))
-	l.acceptAll(openMany("c", many))
-	l.accept(PutPresence{Agent: agentID(0), Status: "away"}, available(1))
+	l := newHarness(t)
+	l.setUpTeam(2, store.RotationSettings{DrainBurst: uint32Ptr(0)})
+	l.mustApply(setAvailable(0))
+	l.mustApplyAll(openCommands("c", many))
+	l.mustApply(PutPresence{Agent: agentID(0), Status: "away"}, setAvailable(1))
 
 	l.nowMs += 10
-	l.accept(ReleaseAgent{Agent: agentID(0), To: "requeue"})
-	order := l.served()
+	l.mustApply(ReleaseAgent{Agent: agentID(0), To: "requeue"})
+	order := l.lastAssignedIDs()
 	for round := 0; l.state.Chores.Len() > 0; round++ {
 		if len(order) != (round+1)*StepsPerEntry {
 			t.Fatalf("after round %d %d are with the other, want %d an entry", round, len(order), StepsPerEntry)
@@ -29,7 +29,7 @@ func TestManyConversationsComeBack(t *testing.T) {
 		if due, ok := l.state.NextDue(); !ok || due != 0 {
 			t.Fatalf("after round %d the next entry is due at %d, %v, want at once", round, due, ok)
 		}
-		replica := restore(t, snapshotIn(t, l.state))
+		replica := restoreSnapshot(t, snapshotBytes(t, l.state))
 		l.nowMs += 10
 		var items []Item
 		if round == 1 { // somebody wants her to have this one again
@@ -39,15 +39,15 @@ func TestManyConversationsComeBack(t *testing.T) {
 		if _, err := Apply(replica, l.state.Index, Entry{Format: EntryFormat, MinSemantics: 1, TimeMs: l.nowMs, Items: items}); err != nil {
 			t.Fatal(err)
 		}
-		if !bytes.Equal(snapshotIn(t, l.state), snapshotIn(t, replica)) {
+		if !bytes.Equal(snapshotBytes(t, l.state), snapshotBytes(t, replica)) {
 			t.Fatalf("after round %d a replica from a snapshot differs", round)
 		}
-		for _, id := range l.served() {
+		for _, id := range l.lastAssignedIDs() {
 			if id != "c0000" {
 				order = append(order, id)
 			}
 		}
-		for _, rec := range l.records() {
+		for _, rec := range l.lastRecords() {
 			if rec.Actor != "agent:x" || rec.Decision == nil || rec.Decision.Trigger != store.AgentReleased && rec.Event != store.ConversationAssigned {
 				t.Fatalf("%+v, want it told as a release by who asked", rec)
 			}
@@ -67,32 +67,32 @@ func TestManyConversationsComeBack(t *testing.T) {
 	}
 }
 
-// TestBackAfterRemoval: a team that is put again while what waits in it goes
+// TestTeamRecreatedDuringReroute: a team that is put again while what waits in it goes
 // elsewhere serves the rest itself.
-func TestBackAfterRemoval(t *testing.T) {
+func TestTeamRecreatedDuringReroute(t *testing.T) {
 	const many = 600
-	l := newLab(t)
-	l.staff(1, store.RotationSettings{DrainBurst: number(0)})
-	l.acceptAll(openMany("c", many))
-	l.accept(PutInbox{ID: "i", Name: "I"})
-	l.accept(DeleteTeam{"t"})
+	l := newHarness(t)
+	l.setUpTeam(1, store.RotationSettings{DrainBurst: uint32Ptr(0)})
+	l.mustApplyAll(openCommands("c", many))
+	l.mustApply(PutInbox{ID: "i", Name: "I"})
+	l.mustApply(DeleteTeam{"t"})
 	if n := l.state.Chores.Len(); n != 1 {
 		t.Fatalf("%d chores", n)
 	}
-	l.accept(PutTeam{ID: "t", Name: "T", Members: []TeamMember{{Agent: agentID(0)}}, Rotation: &store.RotationSettings{DrainBurst: number(0)}})
-	if n, q := l.state.Chores.Len(), l.waiting(); n != 0 || q != many-StepsPerEntry {
+	l.mustApply(PutTeam{ID: "t", Name: "T", Members: []TeamMember{{Agent: agentID(0)}}, Rotation: &store.RotationSettings{DrainBurst: uint32Ptr(0)}})
+	if n, q := l.state.Chores.Len(), l.queuedCount(); n != 0 || q != many-StepsPerEntry {
 		t.Fatalf("%d chores and %d waiting, want none and %d", n, q, many-StepsPerEntry)
 	}
-	l.accept(available(0))
+	l.mustApply(setAvailable(0))
 	for range many / StepsPerEntry {
 		l.apply()
 	}
 	if l.state.Queues.Len() != 0 {
-		t.Errorf("%d wait for ever", l.waiting())
+		t.Errorf("%d wait for ever", l.queuedCount())
 	}
 }
 
-func (l *lab) waiting() int {
+func (l *harness) queuedCount() int {
 	q, _ := l.queue()
 	return int(q.Waiting)
 }

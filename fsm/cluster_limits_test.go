@@ -24,15 +24,15 @@ func TestPutLimits(t *testing.T) {
 			t.Errorf("%+v: %v", c, err)
 		}
 	}
-	l := newLab(t)
-	if l.accept(PutLimits{store.DefaultMaxKeys, 0}); l.state.Settings.LimitsRevision != 0 {
+	l := newHarness(t)
+	if l.mustApply(PutLimits{store.DefaultMaxKeys, 0}); l.state.Settings.LimitsRevision != 0 {
 		t.Error("setting the defaults changed the revision")
 	}
-	created := l.accept(PutLimits{5000, 64})[0].Created
-	if s := restore(t, snapshotIn(t, l.state)).Settings; !created || s.MaxKeys != 5000 || s.HistoryLimit() != 64<<20 {
+	created := l.mustApply(PutLimits{5000, 64})[0].Created
+	if s := restoreSnapshot(t, snapshotBytes(t, l.state)).Settings; !created || s.MaxKeys != 5000 || s.HistoryLimit() != 64<<20 {
 		t.Errorf("created %v, %d keys, %d bytes", created, s.MaxKeys, s.HistoryLimit())
 	}
-	created = l.accept(PutLimits{})[0].Created
+	created = l.mustApply(PutLimits{})[0].Created
 	if s := l.state.Settings; created || s.MaxKeys != store.DefaultMaxKeys || s.HistoryLimit() != store.DefaultRecordBytes {
 		t.Errorf("created %v, %d keys, %d bytes", created, s.MaxKeys, s.HistoryLimit())
 	}
@@ -47,9 +47,9 @@ func messageNumbered(n int) ReceiveMessage {
 // a snapshot on the way. Only messages are rejected, every retry within 24 hours gets its first
 // outcome, and messages are accepted again when keys expire.
 func TestPastTheKeyLimit(t *testing.T) {
-	r, l := rand.New(rand.NewPCG(41, 8)), newLab(t)
-	l.staff(2, store.RotationSettings{})
-	l.accept(available(0), available(1), PutLimits{IdempotencyKeys: MinKeyLimit})
+	r, l := rand.New(rand.NewPCG(41, 8)), newHarness(t)
+	l.setUpTeam(2, store.RotationSettings{})
+	l.mustApply(setAvailable(0), setAvailable(1), PutLimits{IdempotencyKeys: MinKeyLimit})
 	type sent struct {
 		item  Item
 		first store.Outcome
@@ -58,7 +58,7 @@ func TestPastTheKeyLimit(t *testing.T) {
 	var applied []sent
 	var open []store.ConversationID
 	send := func(c Command) store.Outcome {
-		it := l.keyed(c, store.IdempotencyKey{Source: store.KeyClient, Scope: "agent:x", Text: fmt.Sprint(l.minted)})
+		it := l.itemWithKey(c, store.IdempotencyKey{Source: store.KeyClient, Scope: "agent:x", Text: fmt.Sprint(l.keyCount)})
 		out := l.apply(it)[0]
 		if out.Rejection == nil {
 			applied = append(applied, sent{it, out, l.nowMs})
@@ -78,7 +78,7 @@ func TestPastTheKeyLimit(t *testing.T) {
 			open, recovered = append(open, messageNumbered(n).MintedID), recovered+min(rejected, 1)
 		}
 		if n%6 == 0 {
-			other := []Command{available(r.IntN(2)), CloseConversation{open[0]}, putAgent(2)}[r.IntN(3)]
+			other := []Command{setAvailable(r.IntN(2)), CloseConversation{open[0]}, putAgent(2)}[r.IntN(3)]
 			if out := send(other); out.Rejection != nil {
 				t.Fatalf("%T with %d keys: %+v", other, l.state.Keys.Len(), out.Rejection)
 			}
@@ -91,7 +91,7 @@ func TestPastTheKeyLimit(t *testing.T) {
 			}
 		}
 		if n == 1100 {
-			l.state = restore(t, snapshotIn(t, l.state))
+			l.state = restoreSnapshot(t, snapshotBytes(t, l.state))
 		}
 	}
 	if rejected < 200 || recovered < 500 {
@@ -99,12 +99,12 @@ func TestPastTheKeyLimit(t *testing.T) {
 	}
 }
 
-// TestKeyLimitHoldsASequence: an item that follows a rejected message must not overtake it, but
+// TestKeyLimitRejectsRestOfSequence: an item that follows a rejected message must not overtake it, but
 // other items of the entry are applied. Raising the limit takes effect at once.
-func TestKeyLimitHoldsASequence(t *testing.T) {
-	l := newLab(t)
-	l.staff(1, store.RotationSettings{})
-	known := l.item(available(0))
+func TestKeyLimitRejectsRestOfSequence(t *testing.T) {
+	l := newHarness(t)
+	l.setUpTeam(1, store.RotationSettings{})
+	known := l.item(setAvailable(0))
 	l.apply(known)
 	l.state.Settings.MaxKeys = 1
 	items := []Item{l.item(putAgent(1)), l.item(messageNumbered(1)), known, l.item(putAgent(2)), l.item(putAgent(3)), l.item(putAgent(4)),

@@ -12,8 +12,8 @@ import (
 // FuzzConditionJSON: whatever JSON says, check and holds come to an end without a
 // panic, and what was checked survives the log.
 func FuzzConditionJSON(f *testing.F) {
-	l := labForRules(f)
-	about := l.about("c2")
+	l := newConditionHarness(f)
+	about := l.factsOf("c2")
 	f.Add([]byte(`{"all":[{"field":"contact.tags","op":"has","value":"vip"},{"not":{"any":[{"field":"form","op":"set"}]}}]}`))
 	f.Add([]byte(`{"field":"contact.field.a","of":"b","op":"in","values":["",""]}`))
 	f.Add([]byte(`{"all":[],"any":[{}],"not":{}}`))
@@ -41,7 +41,7 @@ func FuzzConditionJSON(f *testing.F) {
 
 // FuzzRuleCBOR: no bytes make the decoder of rules panic, nor the checks behind it.
 func FuzzRuleCBOR(f *testing.F) {
-	l := labForRules(f)
+	l := newConditionHarness(f)
 	f.Add(store.Encode(store.RuleBody{On: store.Trigger{On: store.OnOpened}, When: &store.Condition{Field: "form", Op: "set"}, Steps: []store.Step{{Assign: &store.AssignStep{Team: "sales"}}}}))
 	f.Add([]byte(strings.Repeat("\xa1\x03", 10_000)))
 	f.Fuzz(func(t *testing.T, data []byte) {
@@ -56,9 +56,9 @@ func FuzzRuleCBOR(f *testing.F) {
 	})
 }
 
-// TestDeepestRuleIsRead: what check lets pass can be read from an entry, and what is
+// TestDeepestRuleDecodes: what check lets pass can be read from an entry, and what is
 // far deeper is refused by the decoder.
-func TestDeepestRuleIsRead(t *testing.T) {
+func TestDeepestRuleDecodes(t *testing.T) {
 	when := store.Condition{Field: "contact.language", Op: "in", Values: []string{"es"}}
 	for range store.MaxConditionDepth - 1 {
 		when = store.Condition{All: []store.Condition{when}}
@@ -83,22 +83,22 @@ func TestDeepestRuleIsRead(t *testing.T) {
 	}
 }
 
-// dumbly is holds as one would write it without a thought for cost: node by node,
+// evaluateNaively is holds as one would write it without a thought for cost: node by node,
 // the fields by their names.
-func dumbly(c store.Condition, fields map[string]any) bool {
+func evaluateNaively(c store.Condition, fields map[string]any) bool {
 	switch {
 	case len(c.All) > 0:
 		n := 0
 		for _, node := range c.All {
-			if dumbly(node, fields) {
+			if evaluateNaively(node, fields) {
 				n++
 			}
 		}
 		return n == len(c.All)
 	case len(c.Any) > 0:
-		return !dumbly(store.Condition{All: denied(c.Any)}, fields)
+		return !evaluateNaively(store.Condition{All: negateAll(c.Any)}, fields)
 	case c.Not != nil:
-		return !dumbly(*c.Not, fields)
+		return !evaluateNaively(*c.Not, fields)
 	}
 	has := func(list []string, value string) bool {
 		return strings.Contains("\n"+strings.Join(list, "\n")+"\n", "\n"+value+"\n")
@@ -118,17 +118,17 @@ func dumbly(c store.Condition, fields map[string]any) bool {
 	}
 }
 
-func denied(list []store.Condition) (all []store.Condition) {
+func negateAll(list []store.Condition) (all []store.Condition) {
 	for i := range list {
 		all = append(all, store.Condition{Not: &list[i]})
 	}
 	return all
 }
 
-// TestConditionsAgreeWithDumbOnes draws trees, and what fails must be what is named.
-func TestConditionsAgreeWithDumbOnes(t *testing.T) {
-	l := labForRules(t)
-	about := l.about("c2")
+// TestConditionsMatchNaiveEvaluation draws trees, and what fails must be what is named.
+func TestConditionsMatchNaiveEvaluation(t *testing.T) {
+	l := newConditionHarness(t)
+	about := l.factsOf("c2")
 	fields := map[string]any{"contact.tags": []string{"gold", "vip"}, "conversation.tags": []string{"billing"}, "contact.language": "es", "contact.region": "US-CA",
 		"conversation.inbox": "sms", "contact.field.plan": "pro", "contact.field.none": ""}
 	names := []string{"contact.tags", "conversation.tags", "contact.language", "contact.region", "conversation.inbox", "contact.field.plan", "contact.field.none"}
@@ -171,13 +171,13 @@ func TestConditionsAgreeWithDumbOnes(t *testing.T) {
 	for range 5000 {
 		c := draw(5)
 		met, failed := c.Holds(about)
-		if met != dumbly(c, fields) {
+		if met != evaluateNaively(c, fields) {
 			data, _ := json.Marshal(c)
 			t.Fatalf("%s: %v", data, met)
 		}
 		if met {
 			held++
-		} else if node := c.At(failed); dumbly(*node, fields) || len(node.All) > 0 {
+		} else if node := c.At(failed); evaluateNaively(*node, fields) || len(node.All) > 0 {
 			t.Fatalf("%s is not what failed of %+v", failed, c)
 		}
 	}

@@ -10,7 +10,7 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-func TestNumbersAndDates(t *testing.T) {
+func TestNumberAndDateConditions(t *testing.T) {
 	now := time.Date(2026, 3, 10, 15, 0, 0, 0, time.UTC).UnixMilli()
 	for _, c := range []struct {
 		op, value, accepted, rejected string
@@ -71,8 +71,8 @@ func TestRandomComparisons(t *testing.T) {
 }
 
 func TestConditionsOnAddressesAndAccounts(t *testing.T) {
-	l := labForRules(t)
-	l.accept(PutAccount{ID: "acme", Domains: []string{"acme.example"}, Owner: "ana", Tags: []string{"key"}},
+	l := newConditionHarness(t)
+	l.mustApply(PutAccount{ID: "acme", Domains: []string{"acme.example"}, Owner: "ana", Tags: []string{"key"}},
 		PutContact{ID: "p1", Addresses: []string{"+15550100", "kim@gmail.com", "Kim@EU.Acme.example"}, Tags: []string{"VIP"}, Fields: map[string]string{"town": "GIESSEN"}})
 	for text, want := range map[string]bool{
 		`"contact.field.town","op":"is","value":"Gießen"`:                        false,
@@ -89,15 +89,15 @@ func TestConditionsOnAddressesAndAccounts(t *testing.T) {
 		`"contact.account_owner","op":"is","value":"ana"`:                        true,
 		`"contact.account_tags","op":"has","value":"key"`:                        true,
 	} {
-		when := whenOf(t, `{"field":`+text+`}`)
-		if met, _ := when.Holds(l.about("c2")); met != want || (PutCriteria{when}).Check() != nil {
+		when := parseCondition(t, `{"field":`+text+`}`)
+		if met, _ := when.Holds(l.factsOf("c2")); met != want || (PutCriteria{when}).Check() != nil {
 			t.Errorf("%s: got %t, %v", text, met, PutCriteria{when}.Check())
 		}
 		if newer := !strings.HasSuffix(text, `"Gießen"`); newer != (l.item(PutCriteria{&store.Condition{Not: when}}).Needs() == 8) {
 			t.Errorf("%s needs the wrong feature level", text)
 		}
 	}
-	if met, _ := whenOf(t, `{"field":"contact.account","op":"not_set"}`).Holds(l.about("c1")); !met {
+	if met, _ := parseCondition(t, `{"field":"contact.account","op":"not_set"}`).Holds(l.factsOf("c1")); !met {
 		t.Error("a contact without addresses has an account")
 	}
 	for field, need := range map[string]uint32{"contact.field.n": 8, "conversation.priority": store.FirstSemantics} {
@@ -119,7 +119,7 @@ func TestInvalidComparisons(t *testing.T) {
 		`"field":"contact.domain","op":"is","value":"@acme.example"`:            "/value",
 		`"field":"contact.language","op":"before","value":"today"`:              "/op",
 	} {
-		wantFieldError(t, PutCriteria{whenOf(t, "{"+text+"}")}, "/qualified"+pointer)
+		wantFieldError(t, PutCriteria{parseCondition(t, "{"+text+"}")}, "/qualified"+pointer)
 	}
 }
 

@@ -12,7 +12,7 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-func whenOf(t testing.TB, text string) *store.Condition {
+func parseCondition(t testing.TB, text string) *store.Condition {
 	t.Helper()
 	var c store.Condition
 	if err := json.Unmarshal([]byte(text), &c); err != nil {
@@ -21,10 +21,10 @@ func whenOf(t testing.TB, text string) *store.Condition {
 	return &c
 }
 
-// labForRules is a state in which each field of a condition has something to find.
-func labForRules(t testing.TB) *lab {
-	l := newLab(t)
-	l.accept(
+// newConditionHarness is a state in which each field of a condition has something to find.
+func newConditionHarness(t testing.TB) *harness {
+	l := newHarness(t)
+	l.mustApply(
 		PutAgent{ID: "ana", Name: "Ana"}, PutAgent{ID: "ben", Name: "Ben"}, PutPresence{Agent: "ana", Status: "available"},
 		PutTeam{ID: "sales", Name: "Sales", Members: []TeamMember{{Agent: "ana"}}}, PutTeam{ID: "night", Name: "Night", Members: []TeamMember{{Agent: "ben"}}},
 		PutInbox{ID: "sms", Name: "SMS", Channel: store.Channel{Kind: "sms", Address: "+1"}, Assignment: InboxAssignment{Mode: "rotation", Team: "sales"}},
@@ -35,23 +35,23 @@ func labForRules(t testing.TB) *lab {
 		OpenConversation{ID: "c2", Inbox: "sms", Contact: "p1", Tags: []string{"billing"}, Priority: 5, Attributes: map[string]string{"source": "ads", "page": "x"}},
 	)
 	l.nowMs += 60_000
-	l.accept(OpenConversation{ID: "w1", Inbox: "late", Contact: "p2"}, OpenConversation{ID: "w2", Inbox: "late", Contact: "p1", Priority: 2})
+	l.mustApply(OpenConversation{ID: "w1", Inbox: "late", Contact: "p2"}, OpenConversation{ID: "w2", Inbox: "late", Contact: "p1", Priority: 2})
 	l.nowMs += 30_000
-	l.accept(PutTag{"c1", "seen"})
+	l.mustApply(PutTag{"c1", "seen"})
 	return l
 }
 
-// about returns the facts about a conversation.
-func (l *lab) about(id store.ConversationID) store.Facts {
+// factsOf returns the facts about a conversation.
+func (l *harness) factsOf(id store.ConversationID) store.Facts {
 	c, _ := l.state.Conversations.ByID(id)
 	return triggerFiring{conversation: c.Handle}.facts(l.state)
 }
 
-// TestConditionsHold says of each condition whether it holds about c2, and which
+// TestConditionEvaluation says of each condition whether it holds about c2, and which
 // node fails.
-func TestConditionsHold(t *testing.T) {
-	l := labForRules(t)
-	about := l.about("c2")
+func TestConditionEvaluation(t *testing.T) {
+	l := newConditionHarness(t)
+	about := l.factsOf("c2")
 	for _, test := range []struct{ condition, failed string }{
 		{`{"field":"contact.tags","op":"has","value":"vip"}`, "met"},
 		{`{"field":"contact.tags","op":"has_not","value":"vip"}`, ""},
@@ -96,7 +96,7 @@ func TestConditionsHold(t *testing.T) {
 		{`{"field":"contact.shoe_size","op":"is","value":"43"}`, ""},
 		{`{"field":"contact.tags","op":"resembles","value":"vip"}`, ""},
 	} {
-		met, failed := whenOf(t, test.condition).Holds(about)
+		met, failed := parseCondition(t, test.condition).Holds(about)
 		if met {
 			failed = "met"
 		}
@@ -107,13 +107,13 @@ func TestConditionsHold(t *testing.T) {
 	if met, _ := (*store.Condition)(nil).Holds(store.Facts{}); !met {
 		t.Error("no condition always holds")
 	}
-	if met, _ := whenOf(t, `{"field":"contact.returning","op":"is","value":"true"}`).Holds(l.about("w2")); !met {
+	if met, _ := parseCondition(t, `{"field":"contact.returning","op":"is","value":"true"}`).Holds(l.factsOf("w2")); !met {
 		t.Error("w2 is not the first conversation of p1")
 	}
 }
 
-// TestConditionFaults: each fault is named at the pointer of its node.
-func TestConditionFaults(t *testing.T) {
+// TestConditionValidationErrors: each fault is named at the pointer of its node.
+func TestConditionValidationErrors(t *testing.T) {
 	depth := strings.Repeat(`{"not":`, store.MaxConditionDepth) + `{"field":"form","op":"set"}` + strings.Repeat("}", store.MaxConditionDepth)
 	for _, test := range []struct{ condition, fieldErrors string }{
 		{`{}`, " required"},
@@ -144,7 +144,7 @@ func TestConditionFaults(t *testing.T) {
 		{depth, strings.Repeat("/not", store.MaxConditionDepth) + " too_deep"},
 	} {
 		var check store.Checker
-		whenOf(t, test.condition).Check(&check, "")
+		parseCondition(t, test.condition).Check(&check, "")
 		var fieldErrors []string
 		for _, f := range check.Fields {
 			fieldErrors = append(fieldErrors, f.Pointer+" "+f.Code)
@@ -154,7 +154,7 @@ func TestConditionFaults(t *testing.T) {
 		}
 	}
 	var check store.Checker
-	whenOf(t, `{"field":"contact.tag","op":"has","value":"x"}`).Check(&check, "/when")
+	parseCondition(t, `{"field":"contact.tag","op":"has","value":"x"}`).Check(&check, "/when")
 	if detail := check.Fields[0].Detail; !strings.Contains(detail, `did you mean "contact.tags"?`) {
 		t.Errorf("no hint: %s", detail)
 	}
@@ -206,9 +206,9 @@ func TestConditionLimits(t *testing.T) {
 	}
 }
 
-// TestConditionFieldsAreForEver: a field keeps its name, type and operators, because old logs
+// TestConditionFieldsAreStable: a field keeps its name, type and operators, because old logs
 // refer to them. The golden file is edited by hand, so that regenerating cannot hide a break.
-func TestConditionFieldsAreForEver(t *testing.T) {
+func TestConditionFieldsAreStable(t *testing.T) {
 	const golden = "testdata/conditions.golden"
 	var b strings.Builder
 	for _, f := range ConditionFields() {
@@ -230,8 +230,8 @@ func TestConditionFieldsAreForEver(t *testing.T) {
 	}
 }
 
-// TestQualifiedIsAsked: once a contact knows when it was qualified, conditions must.
-func TestQualifiedIsAsked(t *testing.T) {
+// TestConditionOnQualifiedContact: once a contact knows when it was qualified, conditions must.
+func TestConditionOnQualifiedContact(t *testing.T) {
 	var c store.Contact
 	row := map[string]any{}
 	data, _ := json.Marshal(c)
@@ -248,9 +248,9 @@ func TestQualifiedIsAsked(t *testing.T) {
 
 // BenchmarkCondition is a tree of ten nodes that holds, so that all are looked at.
 func BenchmarkCondition(b *testing.B) {
-	l := labForRules(b)
-	about := l.about("c2")
-	c := whenOf(b, `{"all":[{"field":"contact.vip","op":"is","value":"true"},{"field":"contact.tags","op":"has_any","values":["lead","gold"]},
+	l := newConditionHarness(b)
+	about := l.factsOf("c2")
+	c := parseCondition(b, `{"all":[{"field":"contact.vip","op":"is","value":"true"},{"field":"contact.tags","op":"has_any","values":["lead","gold"]},
 		{"not":{"field":"contact.language","op":"in","values":["en","fr"]}},{"any":[{"field":"conversation.inbox","op":"is","value":"chat"},
 		{"field":"conversation.priority","op":"at_least","value":"5"}]},{"field":"team.queue_length","of":"night","op":"more_than","value":"1"},
 		{"field":"contact.field.plan","op":"is","value":"pro"},{"field":"contact.new","op":"is","value":"true"}]}`)
@@ -265,8 +265,8 @@ func BenchmarkCondition(b *testing.B) {
 // TestConditionsAllocateNothing: rules are asked for each message. Only the search
 // in an index allocates.
 func TestConditionsAllocateNothing(t *testing.T) {
-	l := labForRules(t)
-	about := l.about("c2")
+	l := newConditionHarness(t)
+	about := l.factsOf("c2")
 	for i := range store.ConditionFields {
 		f := store.ConditionFields[i]
 		c := &store.Condition{Field: f.Name, Op: f.Operators()[0], Value: "1"}

@@ -17,18 +17,18 @@ func init() {
 	)
 }
 
-func connectorLab(t *testing.T) *lab {
-	l := newLab(t)
-	l.accept(PutInbox{ID: "support", Name: "Support"})
+func newConnectorHarness(t *testing.T) *harness {
+	l := newHarness(t)
+	l.mustApply(PutInbox{ID: "support", Name: "Support"})
 	return l
 }
 
-// TestSecretsOfConnectorsChange: for a day the secret before is good, too, and what is not
+// TestConnectorSecretRotation: for a day the secret before is good, too, and what is not
 // named stays.
-func TestSecretsOfConnectorsChange(t *testing.T) {
-	l := connectorLab(t)
+func TestConnectorSecretRotation(t *testing.T) {
+	l := newConnectorHarness(t)
 	put := func(secrets ...NamedSealed) {
-		l.accept(PutConnector{ID: "wa", Name: "WhatsApp", Kind: "whatsapp", Inbox: "support", Sealed: secrets})
+		l.mustApply(PutConnector{ID: "wa", Name: "WhatsApp", Kind: "whatsapp", Inbox: "support", Sealed: secrets})
 	}
 	good := func(name string) string {
 		row, _ := l.state.Connectors.ByID("wa")
@@ -65,16 +65,16 @@ func TestSecretsOfConnectorsChange(t *testing.T) {
 }
 
 func TestConnectorsAreLimited(t *testing.T) {
-	l := connectorLab(t)
+	l := newConnectorHarness(t)
 	put := PutConnector{ID: "wa", Name: "WhatsApp", Kind: "whatsapp", Inbox: "support"}
 	for want, change := range map[string]func(c *PutConnector){
 		"/kind":              func(c *PutConnector) { c.Kind = "pigeon" },
 		"/inbox":             func(c *PutConnector) { c.Inbox = "no-such" },
-		"/settings":          func(c *PutConnector) { c.Settings = attributes(store.MaxConnectorSettings + 1) },
-		"/settings/mapping":  func(c *PutConnector) { c.Settings = map[string]string{"mapping": text(store.MaxSettingRunes + 1)} },
+		"/settings":          func(c *PutConnector) { c.Settings = numberedAttributes(store.MaxConnectorSettings + 1) },
+		"/settings/mapping":  func(c *PutConnector) { c.Settings = map[string]string{"mapping": asciiText(store.MaxSettingRunes + 1)} },
 		"/secrets/app a":     func(c *PutConnector) { c.Sealed = []NamedSealed{{"app a", store.Sealed{1}}} },
 		"/secrets/token":     func(c *PutConnector) { c.Sealed = []NamedSealed{{"token", make(store.Sealed, store.MaxSealedBytes+1)}} },
-		"/secrets/app_token": func(c *PutConnector) { c.Secrets = map[string]string{"app_token": text(store.MaxSecretBytes + 1)} },
+		"/secrets/app_token": func(c *PutConnector) { c.Secrets = map[string]string{"app_token": asciiText(store.MaxSecretBytes + 1)} },
 		"/secrets":           func(c *PutConnector) { c.Sealed = make([]NamedSealed, store.MaxConnectorSecrets+1) },
 	} {
 		c := put
@@ -85,53 +85,53 @@ func TestConnectorsAreLimited(t *testing.T) {
 			}
 			continue
 		}
-		if r := l.refuse(c); len(r.Fields) != 1 || r.Fields[0].Pointer != want {
+		if r := l.mustReject(c); len(r.Fields) != 1 || r.Fields[0].Pointer != want {
 			t.Errorf("%s: refused for %+v", want, r.Fields)
 		}
 	}
 	for i := range store.MaxConnectors {
 		put.ID = store.ConnectorID(fmt.Sprint("c", i))
-		l.accept(put)
+		l.mustApply(put)
 	}
 	put.ID = "one-more"
-	if r := l.refuse(put); r.Reason != store.TooManyConnectors {
+	if r := l.mustReject(put); r.Reason != store.TooManyConnectors {
 		t.Errorf("one more than may be: %s", r.Reason)
 	}
 	put.ID = "c0"
 	for i := range store.MaxConnectorSecrets {
 		put.Sealed = []NamedSealed{{fmt.Sprint("s", i), store.Sealed{1}}}
-		l.accept(put)
+		l.mustApply(put)
 	}
 	put.Sealed = []NamedSealed{{"another", store.Sealed{1}}}
-	if r := l.refuse(put); r.Reason != store.ListFull {
+	if r := l.mustReject(put); r.Reason != store.ListFull {
 		t.Errorf("one secret more than may be: %s", r.Reason)
 	}
 }
 
-// TestConnectorsComeBack: a snapshot holds them, and one that was removed is the same when it
+// TestConnectorsSurviveSnapshot: a snapshot holds them, and one that was removed is the same when it
 // is put again, without its secrets.
-func TestConnectorsComeBack(t *testing.T) {
-	l := connectorLab(t)
+func TestConnectorsSurviveSnapshot(t *testing.T) {
+	l := newConnectorHarness(t)
 	put := PutConnector{ID: "wa", Name: "WhatsApp", Kind: "whatsapp", Inbox: "support", Settings: map[string]string{"b": "2", "a": "1"}, Sealed: []NamedSealed{{"app_secret", store.Sealed{1}}}}
-	l.accept(put, NoteConnectors{[]ConnectorNote{{ID: "wa", Event: true}, {ID: "wa", Refused: 3, Reason: "late", Detail: "x"}, {ID: "no-such", Refused: 1}}})
+	l.mustApply(put, NoteConnectors{[]ConnectorNote{{ID: "wa", Event: true}, {ID: "wa", Refused: 3, Reason: "late", Detail: "x"}, {ID: "no-such", Refused: 1}}})
 	first, _ := l.state.Connectors.ByID("wa")
 	if first.News != (store.ConnectorNews{EventMs: l.nowMs, Refused: 3, RefusedMs: l.nowMs, Reason: "late", Detail: "x"}) || first.Setting("a") != "1" {
 		t.Errorf("it is %+v", first)
 	}
-	written := snapshotIn(t, l.state)
+	written := snapshotBytes(t, l.state)
 	read, err := store.ReadSnapshot(bytes.NewReader(written))
 	if err != nil {
 		t.Fatal(err)
 	}
-	if again, _ := read.Connectors.ByID("wa"); !store.SameRow(again, first) || !bytes.Equal(snapshotIn(t, read), written) {
+	if again, _ := read.Connectors.ByID("wa"); !store.SameRow(again, first) || !bytes.Equal(snapshotBytes(t, read), written) {
 		t.Errorf("the snapshot gives back %+v", again)
 	}
-	l.accept(DeleteConnector{"wa"})
+	l.mustApply(DeleteConnector{"wa"})
 	if _, ok := l.state.Connectors.ByID("wa"); ok {
 		t.Error("it is there after it was removed")
 	}
 	put.Sealed = nil
-	l.accept(put)
+	l.mustApply(put)
 	if again, _ := l.state.Connectors.ByID("wa"); again.Handle != first.Handle || len(again.Secrets) != 0 || again.News != (store.ConnectorNews{}) {
 		t.Errorf("put again it is %+v", again)
 	}

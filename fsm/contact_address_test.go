@@ -41,23 +41,23 @@ func checkAddresses(t interface {
 	}
 }
 
-// knowing begins a state in which all nodes know normal forms.
-func knowing(t *testing.T) *lab {
-	l := newLab(t)
+// newNormalizingHarness begins a state in which all nodes know normal forms.
+func newNormalizingHarness(t *testing.T) *harness {
+	l := newHarness(t)
 	l.state.Semantics = store.Semantics
-	l.staff(2, store.RotationSettings{})
-	l.accept(available(0), available(1))
+	l.setUpTeam(2, store.RotationSettings{})
+	l.mustApply(setAvailable(0), setAvailable(1))
 	return l
 }
 
-func spelled(id, written, normal string) ReceiveMessage {
+func messageFromAddress(id, written, normal string) ReceiveMessage {
 	return ReceiveMessage{Inbox: "i", ID: id, From: store.Sender{Address: written, Normal: normal}, MintedContact: store.ContactID("of-" + id), MintedID: store.ConversationID("c-" + id)}
 }
 
-// writer returns the contact to whom a message went.
-func (l *lab) writer(m ReceiveMessage) store.ContactID {
+// contactOfMessage returns the contact to whom a message went.
+func (l *harness) contactOfMessage(m ReceiveMessage) store.ContactID {
 	l.t.Helper()
-	out := l.accept(m)
+	out := l.mustApply(m)
 	about := out[0].Subject
 	if about.Noun == store.NounContact {
 		row, _ := l.state.Contacts.Get(store.ContactHandle(about.Handle))
@@ -68,17 +68,17 @@ func (l *lab) writer(m ReceiveMessage) store.ContactID {
 	return row.ID
 }
 
-// TestOneWriterInManySpellings: whoever is known by one spelling is known by all, and is
+// TestAddressSpellingsMatchOneContact: whoever is known by one spelling is known by all, and is
 // shown as she was written.
-func TestOneWriterInManySpellings(t *testing.T) {
-	l := knowing(t)
-	l.accept(PutContact{ID: "ann", Name: "Ann", Addresses: []string{"Ann@Example.com", "+1 (555) 010-0111"}, Normals: []string{"ann@example.com", "+15550100111"}})
+func TestAddressSpellingsMatchOneContact(t *testing.T) {
+	l := newNormalizingHarness(t)
+	l.mustApply(PutContact{ID: "ann", Name: "Ann", Addresses: []string{"Ann@Example.com", "+1 (555) 010-0111"}, Normals: []string{"ann@example.com", "+15550100111"}})
 	for i, m := range []ReceiveMessage{
-		spelled("m0", "ann@example.com", "ann@example.com"), spelled("m1", "ANN@example.com", "ann@example.com"),
-		spelled("m2", "+15550100111", "+15550100111"), spelled("m3", "0015550100111", "+15550100111"),
-		spelled("m4", "Ann@Example.com", ""), // from a node that knows no normal forms yet
+		messageFromAddress("m0", "ann@example.com", "ann@example.com"), messageFromAddress("m1", "ANN@example.com", "ann@example.com"),
+		messageFromAddress("m2", "+15550100111", "+15550100111"), messageFromAddress("m3", "0015550100111", "+15550100111"),
+		messageFromAddress("m4", "Ann@Example.com", ""), // from a node that knows no normal forms yet
 	} {
-		if who := l.writer(m); who != "ann" {
+		if who := l.contactOfMessage(m); who != "ann" {
 			t.Errorf("message %d is of %s", i, who)
 		}
 	}
@@ -86,47 +86,47 @@ func TestOneWriterInManySpellings(t *testing.T) {
 	if !slices.Equal(ann.Addresses, []string{"Ann@Example.com", "+1 (555) 010-0111"}) {
 		t.Errorf("she is shown with %q", ann.Addresses)
 	}
-	if r := l.refuse(PutContact{ID: "eve", Addresses: []string{"aNN@example.com"}, Normals: []string{"ann@example.com"}}); r.Reason != store.AddressTaken {
+	if r := l.mustReject(PutContact{ID: "eve", Addresses: []string{"aNN@example.com"}, Normals: []string{"ann@example.com"}}); r.Reason != store.AddressTaken {
 		t.Errorf("another contact with the address: %s", r.Reason)
 	}
-	l.accept(PutContact{ID: "ann", Name: "Ann", Addresses: []string{"Ann@Example.com"}, Normals: []string{"ann@example.com"}})
-	if who := l.writer(spelled("m9", "+15550100111", "+15550100111")); who != "of-m9" {
+	l.mustApply(PutContact{ID: "ann", Name: "Ann", Addresses: []string{"Ann@Example.com"}, Normals: []string{"ann@example.com"}})
+	if who := l.contactOfMessage(messageFromAddress("m9", "+15550100111", "+15550100111")); who != "of-m9" {
 		t.Errorf("the number that she has no more is still that of %s", who)
 	}
 	checkAddresses(t, l.state)
 }
 
-// TestDigitsThatAreNoNumber: an id of a channel finds the contact that was put with it,
+// TestNumericChannelIDIsNotPhoneNumber: an id of a channel finds the contact that was put with it,
 // though its digits were read as a number; a number that is written so in another country
 // does not.
-func TestDigitsThatAreNoNumber(t *testing.T) {
-	l := knowing(t)
-	l.accept(PutContact{ID: "tom", Name: "Tom", Addresses: []string{"301234567"}, Normals: []string{"+49301234567"}})
-	if who := l.writer(spelled("m1", "301234567", "301234567")); who != "tom" {
+func TestNumericChannelIDIsNotPhoneNumber(t *testing.T) {
+	l := newNormalizingHarness(t)
+	l.mustApply(PutContact{ID: "tom", Name: "Tom", Addresses: []string{"301234567"}, Normals: []string{"+49301234567"}})
+	if who := l.contactOfMessage(messageFromAddress("m1", "301234567", "301234567")); who != "tom" {
 		t.Errorf("the id is that of %s", who)
 	}
-	if who := l.writer(spelled("m2", "301234567", "+33301234567")); who != "of-m2" {
+	if who := l.contactOfMessage(messageFromAddress("m2", "301234567", "+33301234567")); who != "of-m2" {
 		t.Errorf("the number in France is that of %s", who)
 	}
 }
 
-// TestDoublesFromBefore: contacts that were there before there were normal forms stay usable,
+// TestDuplicateContactsFromBeforeNormalization: contacts that were there before there were normal forms stay usable,
 // are found as doubles, and a blocked one counts for all of them.
-func TestDoublesFromBefore(t *testing.T) {
-	l := newLab(t)
-	l.staff(2, store.RotationSettings{})
-	l.accept(PutContact{ID: "ann", Name: "Ann", Addresses: []string{"ann@example.com"}}, PutContact{ID: "ann2", Name: "Ann", Addresses: []string{"Ann@Example.com"}},
+func TestDuplicateContactsFromBeforeNormalization(t *testing.T) {
+	l := newHarness(t)
+	l.setUpTeam(2, store.RotationSettings{})
+	l.mustApply(PutContact{ID: "ann", Name: "Ann", Addresses: []string{"ann@example.com"}}, PutContact{ID: "ann2", Name: "Ann", Addresses: []string{"Ann@Example.com"}},
 		PutContact{ID: "bob", Name: "Bob", Addresses: []string{"bob@example.com"}})
 	l.state.Semantics = store.Semantics
 	read := func(from, next store.ContactHandle, done bool, list ...ContactReadings) ReadAddresses {
 		return ReadAddresses{Rules: 1, From: from, Next: next, Done: done, Contacts: list}
 	}
 	ann2, _ := l.state.Contacts.ByID("ann2")
-	l.accept(read(0, ann2.Handle+1, false, ContactReadings{ann2.Handle, ann2.Revision, []string{"ann@example.com"}}))
-	if r := l.refuse(read(0, ann2.Handle+1, false)); r.Reason != store.RevisionMismatch {
+	l.mustApply(read(0, ann2.Handle+1, false, ContactReadings{ann2.Handle, ann2.Revision, []string{"ann@example.com"}}))
+	if r := l.mustReject(read(0, ann2.Handle+1, false)); r.Reason != store.RevisionMismatch {
 		t.Errorf("the same again: %s", r.Reason)
 	}
-	l.accept(read(ann2.Handle+1, ann2.Handle+9, true))
+	l.mustApply(read(ann2.Handle+1, ann2.Handle+9, true))
 	if after, _ := l.state.Contacts.ByID("ann2"); after.Revision != ann2.Revision {
 		t.Error("nobody has changed the contact, and it has a new revision")
 	}
@@ -135,17 +135,17 @@ func TestDoublesFromBefore(t *testing.T) {
 		t.Fatalf("doubles: %+v", doubles)
 	}
 	for written, want := range map[string]store.ContactID{"Ann@Example.com": "ann2", "ann@example.com": "ann", "ANN@example.com": "ann"} {
-		if who := l.writer(spelled("to-"+written, written, "ann@example.com")); who != want {
+		if who := l.contactOfMessage(messageFromAddress("to-"+written, written, "ann@example.com")); who != want {
 			t.Errorf("%s is written by %s, want %s", written, who, want)
 		}
 	}
 	put := PutContact{ID: "ann2", Name: "Ann II", Addresses: []string{"Ann@Example.com"}, Normals: []string{"ann@example.com"}, Blocked: true}
-	l.accept(put)
-	if who := l.writer(spelled("blocked", "ann@example.com", "ann@example.com")); who != "ann2" {
+	l.mustApply(put)
+	if who := l.contactOfMessage(messageFromAddress("blocked", "ann@example.com", "ann@example.com")); who != "ann2" {
 		t.Errorf("%s is heard though she is blocked under another spelling", who)
 	}
 	put.Blocked = false
-	l.accept(put, MergeContacts{"ann", "ann2"})
+	l.mustApply(put, MergeContacts{"ann", "ann2"})
 	checkAddresses(t, l.state)
 	ann, _ := l.state.Contacts.ByID("ann")
 	if left := slices.Collect(l.state.Contacts.Doubles("")); len(left) != 0 || !slices.Equal(ann.Addresses, []string{"ann@example.com"}) {
@@ -154,23 +154,23 @@ func TestDoublesFromBefore(t *testing.T) {
 	checkRevisions(t, l.state)
 }
 
-// TestAddressesOfNodesThatLagBehind: what comes without a normal form, once there are some, is
+// TestAddressesFromOlderNodesAreNormalized: what comes without a normal form, once there are some, is
 // looked at again.
-func TestAddressesOfNodesThatLagBehind(t *testing.T) {
-	l := knowing(t)
-	l.accept(ReadAddresses{Rules: 1, Next: 1000, Done: true}, spelled("m1", "Ann@Example.com", "ann@example.com"))
+func TestAddressesFromOlderNodesAreNormalized(t *testing.T) {
+	l := newNormalizingHarness(t)
+	l.mustApply(ReadAddresses{Rules: 1, Next: 1000, Done: true}, messageFromAddress("m1", "Ann@Example.com", "ann@example.com"))
 	if !l.state.AddressPass.Done {
 		t.Fatal("a message with a normal form has the pass go on")
 	}
-	l.accept(spelled("m2", "Bob@Example.com", ""))
+	l.mustApply(messageFromAddress("m2", "Bob@Example.com", ""))
 	bob, _ := l.state.Contacts.ByAddress("Bob@Example.com")
 	if pass := l.state.AddressPass; pass.Done || pass.Next != bob.Handle {
 		t.Errorf("the pass is at %+v, want at %d", pass, bob.Handle)
 	}
 }
 
-// TestManyDoublesOfOneAddress: nobody looks at more than a few.
-func TestManyDoublesOfOneAddress(t *testing.T) {
+// TestDuplicateContactLookupIsBounded: nobody looks at more than a few.
+func TestDuplicateContactLookupIsBounded(t *testing.T) {
 	s := store.NewState()
 	s.Semantics = store.Semantics
 	for i := range 3 * store.MaxSharing {

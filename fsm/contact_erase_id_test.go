@@ -12,12 +12,12 @@ func TestErasureReplacesAnIDThatIsAnAddress(t *testing.T) {
 		"kim@example.com": true, "+12025550100": true, "whatsapp:+12025550100": true, "202-555-0111": true, "9876543210": false, "kim": false, "5550111x": false,
 		"555-050-0022": true, "030.1234567": true, "2026-000123": false, "1234-5678-9012-3456": false,
 	} {
-		l := newLab(t)
-		l.accept(PutContact{ID: id, Addresses: []string{"+12025550111"}}, PutContact{ID: "lee@example.com"}, PutContact{ID: "k@example.com"})
-		l.accept(MergeContacts{"lee@example.com", "k@example.com"}, MergeContacts{id, "lee@example.com"})
+		l := newHarness(t)
+		l.mustApply(PutContact{ID: id, Addresses: []string{"+12025550111"}}, PutContact{ID: "lee@example.com"}, PutContact{ID: "k@example.com"})
+		l.mustApply(MergeContacts{"lee@example.com", "k@example.com"}, MergeContacts{id, "lee@example.com"})
 		backup := l.state.Clone()
 		before, _ := l.state.Contacts.ByID(id)
-		l.accept(EraseContact{id})
+		l.mustApply(EraseContact{id})
 		after, _ := l.state.Contacts.Get(before.Handle)
 		if _, found := l.state.Contacts.EverByID(id); found == replaced || (after.ID != id) != replaced {
 			t.Errorf("%s became %s", id, after.ID)
@@ -37,13 +37,13 @@ func TestErasureReplacesAnIDThatIsAnAddress(t *testing.T) {
 
 func TestErasingAgainReplacesAnIDThatWasLeft(t *testing.T) {
 	const id = "kim@example.com"
-	l := newLabAt(t, erasedIDsSince-1)
-	l.accept(PutContact{ID: id}, EraseContact{id})
-	if r := l.refuse(EraseContact{id}); r.Reason != store.ErasedContact {
+	l := newHarnessAt(t, erasedIDsSince-1)
+	l.mustApply(PutContact{ID: id}, EraseContact{id})
+	if r := l.mustReject(EraseContact{id}); r.Reason != store.ErasedContact {
 		t.Errorf("rejected with %+v", r)
 	}
 	l.state.Semantics = erasedIDsSince
-	l.accept(EraseContact{id})
+	l.mustApply(EraseContact{id})
 	if row, found := l.state.Contacts.EverByID(id); found {
 		t.Errorf("left %+v", row)
 	}

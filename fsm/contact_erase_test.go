@@ -11,12 +11,12 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// marks are what nobody would find by chance.
-var marks = []string{"Zyxwvut", "+49777123", "zyx@vut.example", "fieldvalue77", "fieldname77", "tagmark77", "zz-lang77", "region77", "attrvalue77", "secondname77"}
+// personalDataMarkers are what nobody would find by chance.
+var personalDataMarkers = []string{"Zyxwvut", "+49777123", "zyx@vut.example", "fieldvalue77", "fieldname77", "tagmark77", "zz-lang77", "region77", "attrvalue77", "secondname77"}
 
-// marked returns which of the marks stand in data.
-func marked(data []byte) (found []string) {
-	for _, mark := range marks {
+// findMarkers returns which of the marks stand in data.
+func findMarkers(data []byte) (found []string) {
+	for _, mark := range personalDataMarkers {
 		if bytes.Contains(data, []byte(mark)) {
 			found = append(found, mark)
 		}
@@ -24,12 +24,12 @@ func marked(data []byte) (found []string) {
 	return found
 }
 
-// person is two contacts with a mark in everything, who have written, were changed,
+// createMarkedContacts is two contacts with a mark in everything, who have written, were changed,
 // and were refused things.
-func (l *lab) person() {
+func (l *harness) createMarkedContacts() {
 	l.t.Helper()
-	l.staff(2, store.RotationSettings{})
-	l.accept(available(0),
+	l.setUpTeam(2, store.RotationSettings{})
+	l.mustApply(setAvailable(0),
 		PutContact{ID: "x", Name: "Zyxwvut", Addresses: []string{"+49777123"}, Tags: []string{"tagmark77"},
 			Fields: map[string]string{"fieldname77": "fieldvalue77"}, Language: "zz-lang77", Region: "region77"},
 		PutContact{ID: "y", Name: "secondname77", Addresses: []string{"zyx@vut.example"}},
@@ -47,34 +47,34 @@ func (l *lab) person() {
 		OpenConversation{ID: "c1", Inbox: "i", From: &store.Sender{Address: "zyx@vut.example", Name: "Zyxwvut"}, MintedContact: "m3", Attributes: map[string]string{"order": "attrvalue77b"}},
 		PutContact{ID: "x", Name: "Zyxwvut", Addresses: []string{"zyx@vut.example"}},
 	} {
-		_ = l.refuse(c)
+		_ = l.mustReject(c)
 	}
 }
 
 // TestNothingOfAnErasedContactIsLeft: not in any table, record, revision, index or
 // refusal; and the chain of hashes still verifies.
 func TestNothingOfAnErasedContactIsLeft(t *testing.T) {
-	l := newLab(t)
-	l.person()
-	before := snapshotIn(t, l.state)
-	if found := marked(before); len(found) != len(marks) {
-		t.Fatalf("before, only %v are found of %v: the test looks at nothing", found, marks)
+	l := newHarness(t)
+	l.createMarkedContacts()
+	before := snapshotBytes(t, l.state)
+	if found := findMarkers(before); len(found) != len(personalDataMarkers) {
+		t.Fatalf("before, only %v are found of %v: the test looks at nothing", found, personalDataMarkers)
 	}
 	var records bytes.Buffer
 	for rec := range l.state.Records.From(store.RecordID{}) {
 		records.Write(store.Encode(rec))
 	}
-	if found := marked(records.Bytes()); found != nil {
+	if found := findMarkers(records.Bytes()); found != nil {
 		t.Fatalf("the records hold %v", found)
 	}
 
-	l.accept(MergeContacts{"x", "y"})
-	l.accept(EraseContact{"x"})
-	after := snapshotIn(t, l.state)
-	if found := marked(after); found != nil {
+	l.mustApply(MergeContacts{"x", "y"})
+	l.mustApply(EraseContact{"x"})
+	after := snapshotBytes(t, l.state)
+	if found := findMarkers(after); found != nil {
 		t.Errorf("the snapshot still holds %v", found)
 	}
-	for _, s := range []*store.State{l.state, restore(t, after)} {
+	for _, s := range []*store.State{l.state, restoreSnapshot(t, after)} {
 		contact, _ := s.Contacts.ByID("x")
 		if contact.ErasedMs != l.nowMs || contact.Name != "" {
 			t.Errorf("the row is %+v", contact)
@@ -91,14 +91,14 @@ func TestNothingOfAnErasedContactIsLeft(t *testing.T) {
 	if l.conversation("lead").Status != store.StatusClosed {
 		t.Error("the lead still waits")
 	}
-	if got, want := chainOf(l.state), l.state.Chain; got != want {
+	if got, want := computeHashChain(l.state), l.state.Chain; got != want {
 		t.Errorf("the records give the chain %x, want %x", got, want)
 	}
 	checkRevisions(t, l.state)
 }
 
-// chainOf computes the chain of hashes from the records alone.
-func chainOf(s *store.State) (chain [32]byte) {
+// computeHashChain computes the chain of hashes from the records alone.
+func computeHashChain(s *store.State) (chain [32]byte) {
 	entries, order := map[uint64][]byte{}, []uint64(nil)
 	for _, rec := range store.PackedRecords(&s.Records) {
 		if !slices.Contains(order, rec.ID.Index) {
@@ -112,19 +112,19 @@ func chainOf(s *store.State) (chain [32]byte) {
 	return chain
 }
 
-// TestMoreConversationsThanStepsGoOn: what an owner, a merge or an erasure has to do
+// TestContactJobsContinueAcrossEntries: what an owner, a merge or an erasure has to do
 // for more conversations than an entry has steps is done by the next ones, by whoever
 // asked for it; and all of it is done once.
-func TestMoreConversationsThanStepsGoOn(t *testing.T) {
+func TestContactJobsContinueAcrossEntries(t *testing.T) {
 	const many = 2*StepsPerEntry + 10
-	l := newLab(t)
-	l.staff(1, store.RotationSettings{})
-	l.accept(available(0), putAgent(1), putAgent(2), PutContact{ID: "q", Name: "Q"})
+	l := newHarness(t)
+	l.setUpTeam(1, store.RotationSettings{})
+	l.mustApply(setAvailable(0), putAgent(1), putAgent(2), PutContact{ID: "q", Name: "Q"})
 	var opens []Command
 	for i := range many {
 		opens = append(opens, OpenConversation{ID: store.ConversationID(fmt.Sprint("c", i)), Inbox: "i", Contact: "p", Attributes: map[string]string{"a": "b"}})
 	}
-	l.acceptAll(opens)
+	l.mustApplyAll(opens)
 	settle := func() {
 		for range 4 {
 			l.apply()
@@ -146,39 +146,39 @@ func TestMoreConversationsThanStepsGoOn(t *testing.T) {
 		}
 	}
 
-	l.accept(PutContactOwner{Contact: "p", Agent: agentID(1)})
-	if n := l.state.OpenOf(handleOf(l, 1)); n == 0 || n > StepsPerEntry {
+	l.mustApply(PutContactOwner{Contact: "p", Agent: agentID(1)})
+	if n := l.state.OpenOf(agentHandleOf(l, 1)); n == 0 || n > StepsPerEntry {
 		t.Fatalf("%d were given in the entry itself", n)
 	}
 	if due, ok := l.state.NextDue(); !ok || due != 0 {
 		t.Fatal("nobody goes on")
 	}
-	l.accept(PutContactOwner{Contact: "p", Agent: agentID(2)}) // who comes later wins
+	l.mustApply(PutContactOwner{Contact: "p", Agent: agentID(2)}) // who comes later wins
 	settle()
-	count("are the last owner's", func(c store.Conversation) bool { return c.Assignment.Assignee == handleOf(l, 2) })
+	count("are the last owner's", func(c store.Conversation) bool { return c.Assignment.Assignee == agentHandleOf(l, 2) })
 	for rec := range l.state.Records.From(store.RecordID{}) {
 		if rec.Event == store.ConversationAssigned && !strings.HasPrefix(rec.Actor, "agent:x") {
 			t.Fatalf("%+v was not by who asked", rec)
 		}
 	}
 
-	l.accept(MergeContacts{"q", "p"})
+	l.mustApply(MergeContacts{"q", "p"})
 	settle()
 	q, _ := l.state.Contacts.ByID("q")
 	count("were moved", func(c store.Conversation) bool { return c.Contact == q.Handle })
-	l.accept(EraseContact{"q"})
+	l.mustApply(EraseContact{"q"})
 	settle()
 	count("are blank", func(c store.Conversation) bool { return c.Attributes == nil })
 }
 
-func handleOf(l *lab, i int) store.AgentHandle {
+func agentHandleOf(l *harness, i int) store.AgentHandle {
 	agent, _ := l.state.Agents.ByID(agentID(i))
 	return agent.Handle
 }
 
 // TestMergeLimits: what would be too much for one contact is refused.
 func TestMergeLimits(t *testing.T) {
-	l := newLab(t)
+	l := newHarness(t)
 	full := func(id string) PutContact {
 		c := PutContact{ID: store.ContactID(id), Fields: map[string]string{}}
 		for i := range store.MaxAddresses {
@@ -194,14 +194,14 @@ func TestMergeLimits(t *testing.T) {
 	for i := range store.MaxAttributes {
 		fields.Fields[fmt.Sprint("f", i)] = "v"
 	}
-	l.accept(full("a"), PutContact{ID: "b", Addresses: []string{"one"}}, tags, fields, more, other)
+	l.mustApply(full("a"), PutContact{ID: "b", Addresses: []string{"one"}}, tags, fields, more, other)
 	for c, want := range map[Command]store.Reason{
 		MergeContacts{"a", "b"}: store.ListFull, MergeContacts{"tags", "more"}: store.TooManyTags, MergeContacts{"other", "fields"}: store.ListFull,
 		PutContactTag{"tags", "new"}: store.TooManyTags,
 	} {
-		if r := l.refuse(c); r.Reason != want {
+		if r := l.mustReject(c); r.Reason != want {
 			t.Errorf("%+v: %s, want %s", c, r.Reason, want)
 		}
 	}
-	l.accept(PutContactTag{"tags", "t0"}, MergeContacts{"tags", "fields"})
+	l.mustApply(PutContactTag{"tags", "t0"}, MergeContacts{"tags", "fields"})
 }

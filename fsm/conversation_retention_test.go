@@ -18,11 +18,13 @@ func init() {
 	laterRows["last assignees"] = store.LastAssignee{Contact: 1, Inbox: 2, Agent: 3}
 }
 
-// keepFor says how long closed conversations are kept.
-func (l *lab) keepFor(days uint32) { l.accept(PutRetention{ClosedDays: days, Archive: ArchiveNone}) }
+// setRetentionDays says how long closed conversations are kept.
+func (l *harness) setRetentionDays(days uint32) {
+	l.mustApply(PutRetention{ClosedDays: days, Archive: ArchiveNone})
+}
 
-// round applies entries when they are due, until a round of forgetting is over.
-func (l *lab) round() (entries int) {
+// runRetentionRound applies entries when they are due, until a round of forgetting is over.
+func (l *harness) runRetentionRound() (entries int) {
 	l.t.Helper()
 	for {
 		l.apply()
@@ -38,8 +40,8 @@ func (l *lab) round() (entries int) {
 	}
 }
 
-// ids returns what there is of some prefix.
-func (l *lab) ids(prefix string) (ids []string) {
+// conversationIDs returns what there is of some prefix.
+func (l *harness) conversationIDs(prefix string) (ids []string) {
 	for c := range l.state.Conversations.FromID(store.ConversationID(prefix)) {
 		if strings.HasPrefix(string(c.ID), prefix) {
 			ids = append(ids, string(c.ID))
@@ -49,7 +51,7 @@ func (l *lab) ids(prefix string) (ids []string) {
 }
 
 func TestPutRetention(t *testing.T) {
-	l := newLab(t)
+	l := newHarness(t)
 	for fieldError, c := range map[string]PutRetention{
 		"closed_days: 6 is out of range; it must be from 7 to 36500": {6, ArchiveNone},
 		"closed_days: 36501 is out of range":                         {36501, ArchiveNone},
@@ -59,95 +61,95 @@ func TestPutRetention(t *testing.T) {
 			t.Errorf("%+v: %v, want %s", c, err, fieldError)
 		}
 	}
-	l.keepFor(7)
+	l.setRetentionDays(7)
 	put := l.state.Settings.Retention
-	l.keepFor(7)
+	l.setRetentionDays(7)
 	if again := l.state.Settings.Retention; again != put || put.Revision == 0 {
 		t.Errorf("put twice: %+v, and it was %+v", again, put)
 	}
-	l.accept(PutRetention{})
+	l.mustApply(PutRetention{})
 	if _, due := store.LeavingDue(l.state); due || l.state.Settings.Retention.ClosedDays != 0 {
 		t.Error("they are kept for ever, and an entry is due for them")
 	}
 }
 
-// TestClosedConversationsLeave: those without activity for long enough go, the oldest first and
+// TestClosedConversationsExpire: those without activity for long enough go, the oldest first and
 // a few in each entry; what is not closed stays, however old it is.
-func TestClosedConversationsLeave(t *testing.T) {
-	l := newLab(t)
-	l.staff(2, store.RotationSettings{})
-	l.accept(available(0), openIt("open"), openIt("snoozed"), SnoozeConversation{"snoozed", "2027-12-01T00:00:00Z", nil})
+func TestClosedConversationsExpire(t *testing.T) {
+	l := newHarness(t)
+	l.setUpTeam(2, store.RotationSettings{})
+	l.mustApply(setAvailable(0), openCommand("open"), openCommand("snoozed"), SnoozeConversation{"snoozed", "2027-12-01T00:00:00Z", nil})
 	const many = 3 * retentionBatchSize
 	closeAll := func(prefix string, n int) {
-		l.acceptAll(openMany(prefix, n))
+		l.mustApplyAll(openCommands(prefix, n))
 		for i := range n {
-			l.accept(CloseConversation{store.ConversationID(fmt.Sprintf("%s%04d", prefix, i))})
+			l.mustApply(CloseConversation{store.ConversationID(fmt.Sprintf("%s%04d", prefix, i))})
 		}
 	}
 	closeAll("old", many)
 	l.nowMs += store.DayMs
 	closeAll("new", 2)
-	l.accept(CloseConversation{"snoozed"}, ReopenConversation{"snoozed"})
+	l.mustApply(CloseConversation{"snoozed"}, ReopenConversation{"snoozed"})
 
 	l.nowMs += 7*store.DayMs - store.DayMs - 1
-	l.keepFor(7)
-	if l.round(); len(l.ids("old")) != many {
+	l.setRetentionDays(7)
+	if l.runRetentionRound(); len(l.conversationIDs("old")) != many {
 		t.Fatal("some went a moment too early")
 	}
 	l.nowMs = l.state.Leaving.NextMs
 	l.apply()
-	if left := l.ids("old"); len(left) <= many-retentionBatchSize-1 || len(left) == many || left[len(left)-1] != fmt.Sprintf("old%04d", many-1) {
+	if left := l.conversationIDs("old"); len(left) <= many-retentionBatchSize-1 || len(left) == many || left[len(left)-1] != fmt.Sprintf("old%04d", many-1) {
 		t.Fatalf("one entry left %d of %d", len(left), many)
 	}
-	copied, err := store.ReadSnapshot(bytes.NewReader(snapshotIn(t, l.state)))
+	copied, err := store.ReadSnapshot(bytes.NewReader(snapshotBytes(t, l.state)))
 	if err != nil {
 		t.Fatal(err)
 	}
-	if entries := l.round(); entries < 2 || len(l.ids("old")) != 0 || len(l.ids("new")) != 2 || l.state.Leaving.Left != many {
-		t.Fatalf("%d entries left %v, and %v", entries, l.ids("old"), l.ids("new"))
+	if entries := l.runRetentionRound(); entries < 2 || len(l.conversationIDs("old")) != 0 || len(l.conversationIDs("new")) != 2 || l.state.Leaving.Left != many {
+		t.Fatalf("%d entries left %v, and %v", entries, l.conversationIDs("old"), l.conversationIDs("new"))
 	}
 	l.conversation("open")
 	l.conversation("snoozed")
-	if kept, made := derivedOf(l.state), derivedOf(restoredOf(t, l.state)); kept != made {
+	if kept, made := dumpDerivedState(l.state), dumpDerivedState(roundTripSnapshot(t, l.state)); kept != made {
 		t.Fatalf("the indexes have drifted:\n%s", firstDifference(kept, made))
 	}
 
 	l.state = copied // in the middle of the round: a restored node goes on there
-	if l.round(); len(l.ids("old")) != 0 || l.state.Leaving.Left != many {
-		t.Errorf("behind the snapshot %d are left", len(l.ids("old")))
+	if l.runRetentionRound(); len(l.conversationIDs("old")) != 0 || l.state.Leaving.Left != many {
+		t.Errorf("behind the snapshot %d are left", len(l.conversationIDs("old")))
 	}
 }
 
-func restoredOf(t *testing.T, s *store.State) *store.State {
+func roundTripSnapshot(t *testing.T, s *store.State) *store.State {
 	t.Helper()
-	restored, err := store.ReadSnapshot(bytes.NewReader(snapshotIn(t, s)))
+	restored, err := store.ReadSnapshot(bytes.NewReader(snapshotBytes(t, s)))
 	if err != nil {
 		t.Fatal(err)
 	}
 	return restored
 }
 
-// TestAfterForgetting: a customer whose conversation was forgotten meets whoever had it, by a new
+// TestCustomerReturnsAfterRetentionDeletion: a customer whose conversation was forgotten meets whoever had it, by a new
 // message or by one to the old conversation; everybody else is told that it has left, but for those
 // who could never see it.
-func TestAfterForgetting(t *testing.T) {
-	l := newLab(t)
-	l.staff(3, store.RotationSettings{})
-	l.accept(available(0), available(1), available(2),
+func TestCustomerReturnsAfterRetentionDeletion(t *testing.T) {
+	l := newHarness(t)
+	l.setUpTeam(3, store.RotationSettings{})
+	l.mustApply(setAvailable(0), setAvailable(1), setAvailable(2),
 		PutInbox{ID: "i", Name: "I", Access: []RosterEntry{{Agent: agentID(0)}, {Agent: agentID(1)}}, Assignment: InboxAssignment{Mode: "rotation", Team: "t", LastAssignee: true}},
-		openIt("c"), AssignConversation{Conversation: "c", Agent: agentID(1)}, CloseConversation{"c"})
+		openCommand("c"), AssignConversation{Conversation: "c", Agent: agentID(1)}, CloseConversation{"c"})
 	had := l.conversation("c").Assignment.Assignee
 	decided, _ := l.state.Records.At(l.conversation("c").Decided)
-	l.keepFor(7)
+	l.setRetentionDays(7)
 	l.nowMs += 8 * store.DayMs
-	l.round()
+	l.runRetentionRound()
 
 	if row, ever := store.EverConversation(l.state, decided.Conversation); !ever || row.ID != "c" || row.Assignment.Assignee != had {
 		t.Fatalf("what is left of it: %+v", row)
 	}
 	for _, c := range []Command{ReopenConversation{"c"}, UndoDecision{Decision: decided.ID.String()},
 		AddMessage{Conversation: "c", ID: "m0", Direction: "outbound", MintedID: "m0"}, AddMessage{Conversation: "c", ID: "m0", Automatic: true, MintedID: "m0"}} {
-		if r := l.refuse(c); r.Reason != store.NotFound || !strings.Contains(r.Detail, "deleted under the retention policy") {
+		if r := l.mustReject(c); r.Reason != store.NotFound || !strings.Contains(r.Detail, "deleted under the retention policy") {
 			t.Errorf("%+v: %+v", c, r)
 		}
 	}
@@ -155,39 +157,39 @@ func TestAfterForgetting(t *testing.T) {
 	if r := rejectHiddenConversation(l.state, stranger, ReopenConversation{"c"}); r == nil || r.Detail != `there is no conversation "c"` {
 		t.Errorf("who may not see the inbox is told %+v", r)
 	}
-	l.accept(AddMessage{Conversation: "c", ID: "m1", MintedID: "next"})
+	l.mustApply(AddMessage{Conversation: "c", ID: "m1", MintedID: "next"})
 	if next := l.conversation("next"); next.Assignment.Assignee != had {
 		t.Errorf("the next one is with %d, want %d", next.Assignment.Assignee, had)
 	}
-	l.accept(CloseConversation{"next"}, openIt("c")) // the id names a new one now
+	l.mustApply(CloseConversation{"next"}, openCommand("c")) // the id names a new one now
 	if again := l.conversation("c"); again.Status != store.StatusOpen || again.Assignment.Assignee != had {
 		t.Errorf("opened again by its id: %+v", again)
 	}
-	l.accept(PutContact{ID: "q", Name: "Q"}, MergeContacts{Contact: "q", From: "p"})
+	l.mustApply(PutContact{ID: "q", Name: "Q"}, MergeContacts{Contact: "q", From: "p"})
 	into, _ := l.state.Contacts.ByID("q")
 	if row, kept := l.state.LastAssignees.Of(into.Handle, l.conversation("c").Inbox); !kept || row.Agent != had || l.state.LastAssignees.Len() != 1 {
 		t.Errorf("merged: %+v, %d rows", row, l.state.LastAssignees.Len())
 	}
-	if l.accept(EraseContact{"q"}); l.state.LastAssignees.Len() != 0 {
+	if l.mustApply(EraseContact{"q"}); l.state.LastAssignees.Len() != 0 {
 		t.Error("who had the conversations of an erased contact is still known")
 	}
 }
 
 // TestTombstonesExpire: a trace goes with the last record that names its conversation.
 func TestTombstonesExpire(t *testing.T) {
-	l := newLab(t)
-	l.staff(1, store.RotationSettings{})
+	l := newHarness(t)
+	l.setUpTeam(1, store.RotationSettings{})
 	l.state.Settings.RecordBytes = 2 * store.SegmentBytes
-	l.accept(openIt("c"), CloseConversation{"c"})
-	l.keepFor(7)
+	l.mustApply(openCommand("c"), CloseConversation{"c"})
+	l.setRetentionDays(7)
 	l.nowMs += 8 * store.DayMs
-	l.round()
+	l.runRetentionRound()
 	if l.state.Tombstones.Len() != 1 {
 		t.Fatalf("%d traces", l.state.Tombstones.Len())
 	}
-	l.fill(4)
+	l.fillSegments(4)
 	l.nowMs += store.KeyLifeMs + 1
-	l.forgetKeys()
+	l.expireKeys()
 	if l.state.Forgotten.Segments == 0 || l.state.Tombstones.Len() != 0 {
 		t.Fatalf("%d segments are forgotten, and %d traces are left", l.state.Forgotten.Segments, l.state.Tombstones.Len())
 	}

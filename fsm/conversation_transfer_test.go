@@ -20,15 +20,15 @@ func TestTransferReassigns(t *testing.T) {
 		"it returns if no one else is online": {team: "u", reassign: true, alone: true, want: 0},
 	} {
 		t.Run(name, func(t *testing.T) {
-			l := newLab(t)
-			l.staff(2, store.RotationSettings{})
-			l.accept(available(0), PutTeam{ID: "u", Name: "U", Members: both}, openIt("c"))
+			l := newHarness(t)
+			l.setUpTeam(2, store.RotationSettings{})
+			l.mustApply(setAvailable(0), PutTeam{ID: "u", Name: "U", Members: both}, openCommand("c"))
 			if !c.alone {
-				l.accept(available(1))
+				l.mustApply(setAvailable(1))
 			}
-			l.accept(TransferConversation{Conversation: "c", Team: c.team, Reassign: c.reassign})
-			l.mustHave("c", c.want)
-			if got := l.conversation("c").Assignment.Team; got != l.team(c.team) {
+			l.mustApply(TransferConversation{Conversation: "c", Team: c.team, Reassign: c.reassign})
+			l.wantAssignedTo("c", c.want)
+			if got := l.conversation("c").Assignment.Team; got != l.teamHandle(c.team) {
 				t.Errorf("the conversation is in team %d, want %s", got, c.team)
 			}
 		})

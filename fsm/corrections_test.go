@@ -9,14 +9,14 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// corrected runs a transcript at feature levels 5 and 6, and compares the final state of all
+// requireChangedAtLevel6 runs a transcript at feature levels 5 and 6, and compares the final state of all
 // conversations, in the form "c1:ana c2:waiting", with before and after.
-func corrected(t *testing.T, name, transcript, before, after string) {
+func requireChangedAtLevel6(t *testing.T, name, transcript, before, after string) {
 	t.Helper()
 	for i, want := range []string{before, after} {
 		level := uint32(5 + i)
 		t.Run(fmt.Sprint(name, " at level ", level), func(t *testing.T) {
-			s := newScript(t)
+			s := newTranscriptRunner(t)
 			s.state.Semantics, s.replica.Semantics = level, level
 			out := s.replay(transcript)
 			var got []string
@@ -61,8 +61,8 @@ func statusLine(agent, status string) string {
 	return fmt.Sprintf(`> agent.presence {"agent":%q,"status":%q}`+"\n", agent, status)
 }
 
-// actLine returns the line for a command that takes only a conversation.
-func actLine(command, id string) string {
+// conversationCommandLine returns the line for a command that takes only a conversation.
+func conversationCommandLine(command, id string) string {
 	return fmt.Sprintf(`> %s {"conversation":%q}`+"\n", command, id)
 }
 
@@ -73,18 +73,18 @@ func TestOrderAcrossTeams(t *testing.T) {
 	queued := openLine("high", "t", 9) + openLine("mid", "u", 8) + openLine("low", "t", 0)
 	const before, after = "high:a mid:waiting low:a", "high:a mid:a low:waiting"
 
-	corrected(t, "return", away+limit+two("")+queued+back, before, after)
-	corrected(t, "age", away+limit+two("")+openLine("high", "t", 0)+openLine("mid", "u", 0)+openLine("low", "t", 0)+back, before, after)
-	corrected(t, "dwell", away+limit+two(`,"dwell_seconds":5`)+queued+back+"+6s\n", before, after)
-	corrected(t, "drain interval", away+`> agent.put {"id":"a","name":"A","limits":{"open":3}}`+"\n"+two(`,"rotation":{"drain_burst":1}`)+
+	requireChangedAtLevel6(t, "return", away+limit+two("")+queued+back, before, after)
+	requireChangedAtLevel6(t, "age", away+limit+two("")+openLine("high", "t", 0)+openLine("mid", "u", 0)+openLine("low", "t", 0)+back, before, after)
+	requireChangedAtLevel6(t, "dwell", away+limit+two(`,"dwell_seconds":5`)+queued+back+"+6s\n", before, after)
+	requireChangedAtLevel6(t, "drain interval", away+`> agent.put {"id":"a","name":"A","limits":{"open":3}}`+"\n"+two(`,"rotation":{"drain_burst":1}`)+
 		queued+openLine("next", "u", 7)+back+"+61s\n", "high:a mid:a low:a next:waiting", "high:a mid:a low:waiting next:a")
-	corrected(t, "offers", away+two(`,"rotation":{"offer_seconds":30}`)+openLine("low", "t", 0)+openLine("high", "u", 9)+back,
+	requireChangedAtLevel6(t, "offers", away+two(`,"rotation":{"offer_seconds":30}`)+openLine("low", "t", 0)+openLine("high", "u", 9)+back,
 		"low:a high:waiting", "low:waiting high:a")
-	corrected(t, "group", givenThree+limit+`> group.put {"id":"g","name":"G"}
+	requireChangedAtLevel6(t, "group", givenThree+limit+`> group.put {"id":"g","name":"G"}
 > team.put {"id":"t","name":"T","members":[{"group":"g"}]}
 > team.put {"id":"u","name":"U","members":[{"group":"g"}]}
 `+inboxLine("t", "t", "")+inboxLine("u", "u", "")+queued+`> group.put {"id":"g","name":"G","members":[{"agent":"a"}]}`, before, after)
-	corrected(t, "reserved", away+limit+teamLine("t", "a", "")+inboxLine("u", "t", `,"when_owner_absent":"wait"`)+`> contact.put {"id":"q","name":"Q","owner":"a"}
+	requireChangedAtLevel6(t, "reserved", away+limit+teamLine("t", "a", "")+inboxLine("u", "t", `,"when_owner_absent":"wait"`)+`> contact.put {"id":"q","name":"Q","owner":"a"}
 > conversation.open {"id":"old","inbox":"u","contact":"q"}
 > conversation.open {"id":"urgent","inbox":"u","contact":"q","priority":9}
 `+openLine("mid", "t", 8)+openLine("low", "t", 0)+back, "old:manual urgent:manual mid:a low:a", "old:manual urgent:a mid:a low:waiting")
@@ -93,14 +93,14 @@ func TestOrderAcrossTeams(t *testing.T) {
 const rateOfOne = `,"rate":{"limit":1,"window_seconds":3600}`
 
 func TestLeadsCountAgainstRate(t *testing.T) {
-	corrected(t, "leads", givenThree+teamLine("t", "a", rateOfOne)+`> contact.assign {"contact":"p","team":"t"}
+	requireChangedAtLevel6(t, "leads", givenThree+teamLine("t", "a", rateOfOne)+`> contact.assign {"contact":"p","team":"t"}
 > contact.assign {"contact":"q","team":"t"}`, "lead:a lead:a", "lead:a lead:waiting")
 }
 
 func TestRateHoldsForAbsentAgents(t *testing.T) {
 	away, both := givenThree+statusLine("a", "away"), openLine("c1", "t", 0)+openLine("c2", "t", 0)
-	corrected(t, "fallback", away+teamLine("t", "a", rateOfOne+`,"rotation":{"fallback":{"to":"agent","agent":"a"}}`)+both, "c1:a c2:a", "c1:a c2:waiting")
-	corrected(t, "owner", away+teamLine("t", "a", rateOfOne)+inboxLine("t", "t", `,"when_owner_absent":"keep"`)+
+	requireChangedAtLevel6(t, "fallback", away+teamLine("t", "a", rateOfOne+`,"rotation":{"fallback":{"to":"agent","agent":"a"}}`)+both, "c1:a c2:a", "c1:a c2:waiting")
+	requireChangedAtLevel6(t, "owner", away+teamLine("t", "a", rateOfOne)+inboxLine("t", "t", `,"when_owner_absent":"keep"`)+
 		`> contact.put {"id":"p","name":"P","owner":"a"}`+"\n"+both, "c1:a c2:a", "c1:a c2:manual")
 }
 
@@ -108,67 +108,67 @@ func TestRulesRespectLimits(t *testing.T) {
 	rule := func(assign string) string {
 		return `! r {"on":{"on":"conversation_opened"},"steps":[{"assign":` + assign + "}]}\n" + openLine("c1", "t", 0) + openLine("c2", "t", 0)
 	}
-	corrected(t, "capacity", givenThree+limitOfA+teamLine("t", "b", "")+rule(`{"agent":"a","otherwise":[{"assign":{"agent":"c"}}]}`), "c1:a c2:a", "c1:a c2:c")
-	corrected(t, "rate", givenThree+teamLine("t", "ab", rateOfOne)+rule(`{"agent":"a"}`), "c1:a c2:a", "c1:a c2:b")
-	corrected(t, "switched off", givenThree+limitOfA+teamLine("t", "b", `,"rotation":{"respect_capacity":false}`)+rule(`{"agent":"a"}`), "c1:a c2:a", "c1:a c2:a")
+	requireChangedAtLevel6(t, "capacity", givenThree+limitOfA+teamLine("t", "b", "")+rule(`{"agent":"a","otherwise":[{"assign":{"agent":"c"}}]}`), "c1:a c2:a", "c1:a c2:c")
+	requireChangedAtLevel6(t, "rate", givenThree+teamLine("t", "ab", rateOfOne)+rule(`{"agent":"a"}`), "c1:a c2:a", "c1:a c2:b")
+	requireChangedAtLevel6(t, "switched off", givenThree+limitOfA+teamLine("t", "b", `,"rotation":{"respect_capacity":false}`)+rule(`{"agent":"a"}`), "c1:a c2:a", "c1:a c2:a")
 }
 
 func TestDeputyRespectsLimitsOfCurrentTeam(t *testing.T) {
-	corrected(t, "fallback", givenThree+`> agent.presence {"agent":"a","status":"away","deputy":"b"}`+"\n"+
+	requireChangedAtLevel6(t, "fallback", givenThree+`> agent.presence {"agent":"a","status":"away","deputy":"b"}`+"\n"+
 		teamLine("u", "a", `,"capacity":{"open":1},"rotation":{"fallback":{"to":"agent","agent":"a"}}`)+
 		teamLine("t", "a", `,"rotation":{"fallback":{"to":"team","team":"u"}}`)+openLine("c1", "t", 0)+openLine("c2", "t", 0), "c1:b c2:b", "c1:b c2:a")
 }
 
 func TestMovesRespectCapacity(t *testing.T) {
 	setup := givenThree + teamLine("t", "a", "") + teamLine("u", "ab", `,"capacity":{"open":1}`) + openLine("c1", "u", 0) + openLine("c2", "t", 0)
-	corrected(t, "transfer", setup+`> conversation.transfer {"conversation":"c2","team":"u"}`, "c1:a c2:a", "c1:a c2:b")
-	corrected(t, "inbox", setup+`! r {"on":{"on":"tag_applied"},"steps":[{"move":{"inbox":"u"}}]}
+	requireChangedAtLevel6(t, "transfer", setup+`> conversation.transfer {"conversation":"c2","team":"u"}`, "c1:a c2:a", "c1:a c2:b")
+	requireChangedAtLevel6(t, "inbox", setup+`! r {"on":{"on":"tag_applied"},"steps":[{"move":{"inbox":"u"}}]}
 > conversation.tag_put {"conversation":"c2","tag":"x"}`, "c1:a c2:a", "c1:a c2:b")
 }
 
 func TestNewOwnerRespectsCapacity(t *testing.T) {
 	setup := givenThree + limitOfA + teamLine("t", "b", "") + teamLine("u", "a", "") + openLine("c1", "t", 0) + openLine("c2", "t", 0)
-	corrected(t, "lead", setup+`> contact.assign {"contact":"p","team":"u"}`, "c1:a c2:a lead:a", "c1:a c2:b lead:a")
-	corrected(t, "merge", setup+`> contact.put {"id":"q","name":"Q","owner":"a"}
+	requireChangedAtLevel6(t, "lead", setup+`> contact.assign {"contact":"p","team":"u"}`, "c1:a c2:a lead:a", "c1:a c2:b lead:a")
+	requireChangedAtLevel6(t, "merge", setup+`> contact.put {"id":"q","name":"Q","owner":"a"}
 > contact.merge {"contact":"q","from":"p"}`, "c1:a c2:a", "c1:a c2:b")
-	corrected(t, "manual", setup+`> contact.put {"id":"p","name":"P","owner":"a"}`, "c1:a c2:a", "c1:a c2:a")
+	requireChangedAtLevel6(t, "manual", setup+`> contact.put {"id":"p","name":"P","owner":"a"}`, "c1:a c2:a", "c1:a c2:a")
 }
 
 func TestRefundReturnsRateAllowance(t *testing.T) {
 	setup := givenThree + teamLine("t", "a", rateOfOne)
 	both := setup + openLine("c1", "t", 0) + openLine("c2", "t", 0) + openLine("c3", "t", 0)
-	corrected(t, "refund", both+`> decision.refund {"decision":"5.0"}`, "c1:a c2:waiting c3:waiting", "c1:a c2:a c3:waiting")
-	corrected(t, "undo", both+`> decision.undo {"decision":"5.0"}`, "c1:held c2:waiting c3:waiting", "c1:held c2:a c3:waiting")
-	corrected(t, "undo does not repeat the decision", setup+statusLine("a", "away")+openLine("c1", "t", 0)+statusLine("a", "available")+
+	requireChangedAtLevel6(t, "refund", both+`> decision.refund {"decision":"5.0"}`, "c1:a c2:waiting c3:waiting", "c1:a c2:a c3:waiting")
+	requireChangedAtLevel6(t, "undo", both+`> decision.undo {"decision":"5.0"}`, "c1:held c2:waiting c3:waiting", "c1:held c2:a c3:waiting")
+	requireChangedAtLevel6(t, "undo does not repeat the decision", setup+statusLine("a", "away")+openLine("c1", "t", 0)+statusLine("a", "available")+
 		`> decision.undo {"decision":"7.1"}`, "c1:waiting", "c1:held")
 }
 
 func TestRequeueAvoidsPreviousAssignee(t *testing.T) {
 	both := openLine("c1", "t", 0) + openLine("c2", "t", 0)
-	setup, requeue := givenThree+teamLine("t", "ab", "")+both, actLine("conversation.requeue", "c1")
+	setup, requeue := givenThree+teamLine("t", "ab", "")+both, conversationCommandLine("conversation.requeue", "c1")
 	const before, after = "c1:a c2:b", "c1:b c2:b"
 
-	corrected(t, "requeue", setup+requeue, before, after)
-	corrected(t, "no one else", setup+statusLine("b", "away")+requeue, before, before)
-	corrected(t, "refunded", setup+`> decision.refund {"decision":"5.0"}`+"\n"+requeue, before, after)
-	corrected(t, "held first", setup+actLine("conversation.unassign", "c1")+requeue, before, after)
-	corrected(t, "queued first", setup+statusLine("a", "away")+statusLine("b", "away")+requeue+teamLine("t", "ab", `,"rotation":{"assign_to":"anyone"}`), before, after)
-	corrected(t, "least open", givenThree+teamLine("t", "ab", `,"rotation":{"strategy":"least_open"}`)+both+requeue, before, after)
-	corrected(t, "offers", setup+teamLine("t", "ab", `,"rotation":{"offer_seconds":30}`)+requeue, before, after)
-	corrected(t, "rule", setup+teamLine("u", "ab", "")+`! r {"on":{"on":"tag_applied"},"steps":[{"assign":{"team":"u"}}]}
+	requireChangedAtLevel6(t, "requeue", setup+requeue, before, after)
+	requireChangedAtLevel6(t, "no one else", setup+statusLine("b", "away")+requeue, before, before)
+	requireChangedAtLevel6(t, "refunded", setup+`> decision.refund {"decision":"5.0"}`+"\n"+requeue, before, after)
+	requireChangedAtLevel6(t, "held first", setup+conversationCommandLine("conversation.unassign", "c1")+requeue, before, after)
+	requireChangedAtLevel6(t, "queued first", setup+statusLine("a", "away")+statusLine("b", "away")+requeue+teamLine("t", "ab", `,"rotation":{"assign_to":"anyone"}`), before, after)
+	requireChangedAtLevel6(t, "least open", givenThree+teamLine("t", "ab", `,"rotation":{"strategy":"least_open"}`)+both+requeue, before, after)
+	requireChangedAtLevel6(t, "offers", setup+teamLine("t", "ab", `,"rotation":{"offer_seconds":30}`)+requeue, before, after)
+	requireChangedAtLevel6(t, "rule", setup+teamLine("u", "ab", "")+`! r {"on":{"on":"tag_applied"},"steps":[{"assign":{"team":"u"}}]}
 > conversation.tag_put {"conversation":"c1","tag":"x"}`, before, after)
-	corrected(t, "transfer and fallback", setup+teamLine("u", "", `,"rotation":{"fallback":{"to":"team","team":"t"}}`)+
+	requireChangedAtLevel6(t, "transfer and fallback", setup+teamLine("u", "", `,"rotation":{"fallback":{"to":"team","team":"t"}}`)+
 		`> conversation.transfer {"conversation":"c1","team":"u"}`, before, after)
-	corrected(t, "escalation", givenThree+teamLine("u", "ab", "")+
+	requireChangedAtLevel6(t, "escalation", givenThree+teamLine("u", "ab", "")+
 		teamLine("t", "a", `,"escalations":[{"when":"no_acceptance","after_seconds":5,"do":"team","team":"u"}]`)+openLine("c1", "t", 0)+"+6s", "c1:a", "c1:b")
-	corrected(t, "deputy of the default assignee", givenThree+teamLine("t", "b", "")+openLine("c1", "t", 0)+`> agent.presence {"agent":"a","status":"away","deputy":"b"}
+	requireChangedAtLevel6(t, "deputy of the default assignee", givenThree+teamLine("t", "b", "")+openLine("c1", "t", 0)+`> agent.presence {"agent":"a","status":"away","deputy":"b"}
 > inbox.put {"id":"t","name":"I","assignment":{"mode":"default_assignee","agent":"a"}}
 > agent.release {"agent":"b","to":"requeue"}
 `+`& agent.presence {"agent":"b","status":"available"}`, "c1:b", "c1:manual")
 }
 
 func TestMergeLeavesOneLead(t *testing.T) {
-	corrected(t, "two leads", givenThree+statusLine("a", "away")+teamLine("t", "a", "")+`> contact.assign {"contact":"q","team":"t"}
+	requireChangedAtLevel6(t, "two leads", givenThree+statusLine("a", "away")+teamLine("t", "a", "")+`> contact.assign {"contact":"q","team":"t"}
 > contact.assign {"contact":"p","team":"t"}
 > contact.merge {"contact":"p","from":"q"}
 `+statusLine("a", "available"), "lead:a lead:a", "lead:a lead:closed")
@@ -179,8 +179,8 @@ func TestBlockingClosesWaitingWork(t *testing.T) {
 		`> contact.assign {"contact":"p","team":"t"}` + "\n"
 	back := "\n" + statusLine("a", "available")
 	const before, after = "c1:a c2:a lead:a", "c1:a c2:closed lead:closed"
-	corrected(t, "block", setup+`> contact.put {"id":"p","name":"P","blocked":true}`+back, before, after)
-	corrected(t, "merge", setup+`> contact.put {"id":"q","name":"Q","blocked":true}
+	requireChangedAtLevel6(t, "block", setup+`> contact.put {"id":"p","name":"P","blocked":true}`+back, before, after)
+	requireChangedAtLevel6(t, "merge", setup+`> contact.put {"id":"q","name":"Q","blocked":true}
 > contact.merge {"contact":"p","from":"q"}`+back, before, after)
 }
 
@@ -189,46 +189,46 @@ func TestQueuedWorkFollowsNewOwner(t *testing.T) {
 	const lead = `> contact.assign {"contact":"p","team":"t"}` + "\n"
 	rest := `> conversation.open {"id":"c2","inbox":"t","contact":"q"}
 > team.put {"id":"t","name":"T","members":[{"agent":"a"},{"agent":"b"}],"rotation":{"assign_to":"anyone"}}`
-	corrected(t, "conversation", setup+lead+openLine("c1", "t", 0)+rest, "lead:a c1:a c2:a", "lead:a c1:a c2:b")
-	corrected(t, "lead", setup+inboxLine("t", "t", `,"set_owner":"first_assignee"`)+openLine("c1", "t", 0)+lead+rest, "c1:b lead:b c2:a", "c1:a lead:a c2:b")
+	requireChangedAtLevel6(t, "conversation", setup+lead+openLine("c1", "t", 0)+rest, "lead:a c1:a c2:a", "lead:a c1:a c2:b")
+	requireChangedAtLevel6(t, "lead", setup+inboxLine("t", "t", `,"set_owner":"first_assignee"`)+openLine("c1", "t", 0)+lead+rest, "c1:b lead:b c2:a", "c1:a lead:a c2:b")
 }
 
-func TestReassignHasNoSideDoor(t *testing.T) {
+func TestReassignSettingCannotBeBypassed(t *testing.T) {
 	setup := func(settings string) string {
 		return givenThree + teamLine("t", "ac", settings) + inboxLine("t", "t", `,"reassign":"supervisors","set_owner":"first_assignee"`) + openLine("c1", "t", 0)
 	}
 	const take = `> @agent:b contact.put {"id":"p","name":"P","owner":"b"}`
-	closeAndReopen := actLine("@agent:b conversation.close", "c1") + actLine("@agent:b conversation.reopen", "c1")
+	closeAndReopen := conversationCommandLine("@agent:b conversation.close", "c1") + conversationCommandLine("@agent:b conversation.reopen", "c1")
 
-	corrected(t, "new owner", setup("")+take, "c1:b", "c1:a")
-	corrected(t, "no owner", setup("")+`> @agent:b contact.put {"id":"p","name":"P"}`, "c1:c", "c1:a")
-	corrected(t, "supervisor", setup(`,"supervisors":[{"agent":"b"}]`)+take, "c1:b", "c1:b")
-	corrected(t, "lead", setup("")+teamLine("u", "b", "")+`> contact.put {"id":"p","name":"P","conversations":"none"}
+	requireChangedAtLevel6(t, "new owner", setup("")+take, "c1:b", "c1:a")
+	requireChangedAtLevel6(t, "no owner", setup("")+`> @agent:b contact.put {"id":"p","name":"P"}`, "c1:c", "c1:a")
+	requireChangedAtLevel6(t, "supervisor", setup(`,"supervisors":[{"agent":"b"}]`)+take, "c1:b", "c1:b")
+	requireChangedAtLevel6(t, "lead", setup("")+teamLine("u", "b", "")+`> contact.put {"id":"p","name":"P","conversations":"none"}
 > @agent:b contact.assign {"contact":"p","team":"u"}`, "c1:b lead:b", "c1:a lead:b")
-	corrected(t, "reopen", setup("")+statusLine("a", "away")+closeAndReopen, "c1:b", "c1:c")
-	corrected(t, "unassign on close", setup(`,"unassign_on_close":true`)+closeAndReopen, "c1:b", "c1:a")
+	requireChangedAtLevel6(t, "reopen", setup("")+statusLine("a", "away")+closeAndReopen, "c1:b", "c1:c")
+	requireChangedAtLevel6(t, "unassign on close", setup(`,"unassign_on_close":true`)+closeAndReopen, "c1:b", "c1:a")
 
 	const own = `> @agent:b contact.put {"id":"p","name":"P","owner":"b","conversations":"none"}` + "\n"
 	snooze := `> @agent:b conversation.snooze {"conversation":"c1","until":"2026-11-21T12:00:00Z"}` + "\n"
-	corrected(t, "owner reopens", setup("")+statusLine("a", "in_break")+own+closeAndReopen, "c1:b", "c1:c")
-	corrected(t, "owner wakes", setup("")+statusLine("a", "in_break")+own+snooze+actLine("@agent:b conversation.reopen", "c1"), "c1:b", "c1:c")
-	corrected(t, "owner reopens after unassign on close", setup(`,"unassign_on_close":true`)+own+closeAndReopen, "c1:b", "c1:c")
-	corrected(t, "an application reopens", setup("")+statusLine("a", "in_break")+own+
-		actLine("conversation.close", "c1")+actLine("conversation.reopen", "c1"), "c1:b", "c1:b")
+	requireChangedAtLevel6(t, "owner reopens", setup("")+statusLine("a", "in_break")+own+closeAndReopen, "c1:b", "c1:c")
+	requireChangedAtLevel6(t, "owner wakes", setup("")+statusLine("a", "in_break")+own+snooze+conversationCommandLine("@agent:b conversation.reopen", "c1"), "c1:b", "c1:c")
+	requireChangedAtLevel6(t, "owner reopens after unassign on close", setup(`,"unassign_on_close":true`)+own+closeAndReopen, "c1:b", "c1:c")
+	requireChangedAtLevel6(t, "an application reopens", setup("")+statusLine("a", "in_break")+own+
+		conversationCommandLine("conversation.close", "c1")+conversationCommandLine("conversation.reopen", "c1"), "c1:b", "c1:b")
 }
 
-func TestReopenByHandStaysUnassigned(t *testing.T) {
-	corrected(t, "no automatic assignment", givenThree+teamLine("t", "ab", `,"unassign_on_close":true,"auto_assign":false`)+openLine("c1", "t", 0)+
-		`> conversation.claim {"conversation":"c1","agent":"a"}`+"\n"+actLine("conversation.close", "c1")+actLine("@agent:b conversation.reopen", "c1"), "c1:b", "c1:manual")
+func TestManualReopenStaysUnassigned(t *testing.T) {
+	requireChangedAtLevel6(t, "no automatic assignment", givenThree+teamLine("t", "ab", `,"unassign_on_close":true,"auto_assign":false`)+openLine("c1", "t", 0)+
+		`> conversation.claim {"conversation":"c1","agent":"a"}`+"\n"+conversationCommandLine("conversation.close", "c1")+conversationCommandLine("@agent:b conversation.reopen", "c1"), "c1:b", "c1:manual")
 }
 
 func TestWeightsWithOffersWarn(t *testing.T) {
 	three, seconds := uint32(3), uint32(30)
 	for level, want := range map[uint32]store.Warnings{5: 0, 6: store.WarnWeightsWithOffers} {
-		l := newLab(t)
+		l := newHarness(t)
 		l.state.Semantics = level
-		l.accept(putAgent(0))
-		for _, o := range l.accept(PutTeam{ID: "t", Name: "T", Rotation: &store.RotationSettings{Strategy: "weighted", OfferSeconds: &seconds}},
+		l.mustApply(putAgent(0))
+		for _, o := range l.mustApply(PutTeam{ID: "t", Name: "T", Rotation: &store.RotationSettings{Strategy: "weighted", OfferSeconds: &seconds}},
 			PutMember{Team: "t", Agent: agentID(0), Weight: &three}) {
 			if o.Warnings != want {
 				t.Errorf("level %d: got the warnings %v, want %v", level, o.Warnings.Names(), want.Names())
@@ -253,16 +253,16 @@ func TestDrainLimitCostsNoSlot(t *testing.T) {
 	)
 	waits := inboxLine("u", "u", `,"when_owner_absent":"wait"`)
 
-	corrected(t, "queued", setup(4)+low+back, before, queued)
-	corrected(t, "arrival", setup(4)+back+low, before, queued)
-	corrected(t, "reserved", setup(4)+waits+ofOwner+back, before, kept)
-	corrected(t, "owner", setup(4)+waits+back+ofOwner, before, kept)
-	corrected(t, "default assignee", setup(4)+`> inbox.put {"id":"u","name":"I","assignment":{"mode":"default_assignee","agent":"a"}}`+"\n"+back+low, before, kept)
-	corrected(t, "rule", setup(4)+back+`! r {"on":{"on":"conversation_opened"},"steps":[{"assign":{"agent":"a"}}]}`+"\n"+low, before, queued)
-	corrected(t, "not the last slot", setup(5)+back+low, before, burst+"h4:a h5:a low:waiting")
-	corrected(t, "slots for all", setup(6)+back+low, before, before)
-	corrected(t, "higher priority", setup(4)+back+openLine("low", "u", 9), before, before)
-	corrected(t, "uses the other team's allowance", setup(5)+teamLine("u", "a", `,"rotation":{"drain_burst":1}`)+low+back, before, queued)
+	requireChangedAtLevel6(t, "queued", setup(4)+low+back, before, queued)
+	requireChangedAtLevel6(t, "arrival", setup(4)+back+low, before, queued)
+	requireChangedAtLevel6(t, "reserved", setup(4)+waits+ofOwner+back, before, kept)
+	requireChangedAtLevel6(t, "owner", setup(4)+waits+back+ofOwner, before, kept)
+	requireChangedAtLevel6(t, "default assignee", setup(4)+`> inbox.put {"id":"u","name":"I","assignment":{"mode":"default_assignee","agent":"a"}}`+"\n"+back+low, before, kept)
+	requireChangedAtLevel6(t, "rule", setup(4)+back+`! r {"on":{"on":"conversation_opened"},"steps":[{"assign":{"agent":"a"}}]}`+"\n"+low, before, queued)
+	requireChangedAtLevel6(t, "not the last slot", setup(5)+back+low, before, burst+"h4:a h5:a low:waiting")
+	requireChangedAtLevel6(t, "slots for all", setup(6)+back+low, before, before)
+	requireChangedAtLevel6(t, "higher priority", setup(4)+back+openLine("low", "u", 9), before, before)
+	requireChangedAtLevel6(t, "uses the other team's allowance", setup(5)+teamLine("u", "a", `,"rotation":{"drain_burst":1}`)+low+back, before, queued)
 }
 
 func TestRecipientOfOfferIsAvoided(t *testing.T) {
@@ -273,16 +273,16 @@ func TestRecipientOfOfferIsAvoided(t *testing.T) {
 	const transfer = `> conversation.transfer {"conversation":"c1","team":"u"}`
 	// The agent is still marked as offered while the offer is withdrawn, so the conversation is made to wait.
 	closed, opened := teamLine("u", "", ""), "\n"+teamLine("u", "ab", "")
-	corrected(t, "transfer", setup+closed+transfer+opened, "c1:a", "c1:b")
-	corrected(t, "rule", setup+closed+rule(`{"assign":{"team":"u"}}`)+opened, "c1:a", "c1:b")
-	corrected(t, "unassign", setup+actLine("conversation.unassign", "c1")+transfer, "c1:a", "c1:b")
+	requireChangedAtLevel6(t, "transfer", setup+closed+transfer+opened, "c1:a", "c1:b")
+	requireChangedAtLevel6(t, "rule", setup+closed+rule(`{"assign":{"team":"u"}}`)+opened, "c1:a", "c1:b")
+	requireChangedAtLevel6(t, "unassign", setup+conversationCommandLine("conversation.unassign", "c1")+transfer, "c1:a", "c1:b")
 }
 
 func TestRequeueClosesConversationOfBlockedContact(t *testing.T) {
 	setup := givenThree + teamLine("t", "abc", "") + openLine("c1", "t", 0) + `> contact.put {"id":"p","name":"P","blocked":true}` + "\n"
 	const next = `> conversation.open {"id":"c2","inbox":"t","contact":"q"}`
-	corrected(t, "requeue", setup+actLine("conversation.requeue", "c1")+next, "c1:b c2:c", "c1:closed c2:b")
-	corrected(t, "release", setup+`> agent.release {"agent":"a","to":"requeue"}`+"\n"+next, "c1:b c2:c", "c1:closed c2:b")
+	requireChangedAtLevel6(t, "requeue", setup+conversationCommandLine("conversation.requeue", "c1")+next, "c1:b c2:c", "c1:closed c2:b")
+	requireChangedAtLevel6(t, "release", setup+`> agent.release {"agent":"a","to":"requeue"}`+"\n"+next, "c1:b c2:c", "c1:closed c2:b")
 }
 
 // Queued conversations of merged contacts are assigned like those of one contact.
@@ -295,7 +295,7 @@ func TestMergeCostsNoExtraTurn(t *testing.T) {
 		{"owner", "", owner, "c1:c c2:c"},
 	} {
 		setup, serve := givenThree+teamLine("t", "", "")+inboxLine("t", "t", c.settings)+openLine("c1", "t", 0), teamLine("t", "ab", "")
-		corrected(t, c.name+", one contact", setup+openLine("c2", "t", 0)+c.then+serve, c.want, c.want)
-		corrected(t, c.name+", merged", setup+second+c.then+merge+serve, c.want, c.want)
+		requireChangedAtLevel6(t, c.name+", one contact", setup+openLine("c2", "t", 0)+c.then+serve, c.want, c.want)
+		requireChangedAtLevel6(t, c.name+", merged", setup+second+c.then+merge+serve, c.want, c.want)
 	}
 }

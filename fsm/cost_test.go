@@ -19,21 +19,21 @@ const (
 // TestCostOfAssignment: see assignmentAllocations.
 func TestCostOfAssignment(t *testing.T) {
 	const existing, entries, batch = 20_000, 100, 32
-	l := newLab(t)
-	l.staff(20, store.RotationSettings{})
+	l := newHarness(t)
+	l.setUpTeam(20, store.RotationSettings{})
 	for i := range 20 {
-		l.accept(available(i))
+		l.mustApply(setAvailable(i))
 	}
 	next := 0
 	openings := func(n int) []Item {
 		items := make([]Item, n)
 		for i := range items {
-			items[i] = l.item(openOf(next, 1))
+			items[i] = l.item(openCommandNumbered(next, 1))
 			next++
 		}
 		return items
 	}
-	l.accept(PutContact{ID: "contact-0", Name: "Ann Example"})
+	l.mustApply(PutContact{ID: "contact-0", Name: "Ann Example"})
 	for next < existing {
 		l.apply(openings(200)...)
 	}
@@ -56,13 +56,13 @@ func TestCostOfAssignment(t *testing.T) {
 	allocations := (after.Mallocs - before.Mallocs) / (entries * batch)
 	bytes := (after.TotalAlloc - before.TotalAlloc) / (entries * batch)
 	t.Logf("%d allocations, %d bytes an assignment", allocations, bytes)
-	within(t, "allocations", allocations, assignmentAllocations)
-	within(t, "bytes", bytes, assignmentBytes)
+	requireCostWithin(t, "allocations", allocations, assignmentAllocations)
+	requireCostWithin(t, "bytes", bytes, assignmentBytes)
 }
 
-// within fails if an assignment costs more than it may, or so much less that its limit
+// requireCostWithin fails if an assignment costs more than it may, or so much less that its limit
 // would miss the next change for the worse.
-func within(t *testing.T, what string, got, limit uint64) {
+func requireCostWithin(t *testing.T, what string, got, limit uint64) {
 	t.Helper()
 	if underRace {
 		return // the race detector allocates, too

@@ -53,14 +53,14 @@ func TestDeferredMessage(t *testing.T) {
 		"not to a blocked contact": {7, []Command{PutContact{ID: "p", Name: "P", Blocked: true}, available}, nil},
 	} {
 		t.Run(name, func(t *testing.T) {
-			l := newLabAt(t, test.level)
-			l.accept(PutAgent{ID: "ann", Name: "Ann"}, PutAgent{ID: "ben", Name: "Ben"}, team, PutInbox{ID: "i", Name: "I"}, PutContact{ID: "p", Name: "P"})
-			l.accept(messageRule("Hello from {{agent.name}}"), PublishRule{"r"}, OpenConversation{ID: "c", Inbox: "i", Contact: "p"})
+			l := newHarnessAt(t, test.level)
+			l.mustApply(PutAgent{ID: "ann", Name: "Ann"}, PutAgent{ID: "ben", Name: "Ben"}, team, PutInbox{ID: "i", Name: "I"}, PutContact{ID: "p", Name: "P"})
+			l.mustApply(messageRule("Hello from {{agent.name}}"), PublishRule{"r"}, OpenConversation{ID: "c", Inbox: "i", Contact: "p"})
 			if early := messagesDue(l.state); len(early) > 0 || l.state.Runs.Len() > 0 {
 				t.Fatalf("before the assignment: messages %q, %d waiting runs", early, l.state.Runs.Len())
 			}
 			for _, command := range test.then {
-				l.accept(command)
+				l.mustApply(command)
 			}
 			if got := messagesDue(l.state); !slices.Equal(got, test.want) {
 				t.Errorf("got %q, want %q", got, test.want)

@@ -11,10 +11,10 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// A directScene sends conversation "c" of contact "p" to the agent "z". Team "t" serves inbox "i",
+// A directRouteFixture sends conversation "c" of contact "p" to the agent "z". Team "t" serves inbox "i",
 // and its other member is "ann".
-type directScene struct {
-	*lab
+type directRouteFixture struct {
+	*harness
 	strict   bool // the route's optional checks apply
 	z        PutAgent
 	team     PutTeam
@@ -22,35 +22,35 @@ type directScene struct {
 	requires store.Requirement
 }
 
-func newDirectScene(t *testing.T, level uint32, strict bool) *directScene {
+func newDirectRouteFixture(t *testing.T, level uint32, strict bool) *directRouteFixture {
 	agent := func(id store.AgentID) PutAgent {
 		return PutAgent{ID: id, Name: string(id), SortKey: cbor.ByteString(id), Skills: []string{"tax"}}
 	}
-	s := &directScene{lab: newLabAt(t, level), strict: strict, z: agent("z"), requires: store.Requirement{Skill: "tax"},
+	s := &directRouteFixture{harness: newHarnessAt(t, level), strict: strict, z: agent("z"), requires: store.Requirement{Skill: "tax"},
 		team:  PutTeam{ID: "t", Name: "T", Members: []TeamMember{{Agent: "ann"}, {Agent: "z"}}},
 		inbox: PutInbox{ID: "i", Name: "I", Assignment: InboxAssignment{Mode: "rotation", Team: "t"}}}
-	s.accept(agent("ann"), agent("bob"), s.z, s.team, s.inbox, PutTeam{ID: "u", Name: "U"},
+	s.mustApply(agent("ann"), agent("bob"), s.z, s.team, s.inbox, PutTeam{ID: "u", Name: "U"},
 		PutInbox{ID: "other", Name: "Other", Assignment: s.inbox.Assignment}, PutInbox{ID: "manual", Name: "Manual"},
 		PutContact{ID: "p", Name: "P", Addresses: []string{"p@acme.com"}}, PutContact{ID: "owned", Name: "Owned", Owner: "z"},
 		PutPresence{Agent: "ann", Status: "available"}, PutPresence{Agent: "z", Status: "available"})
 	return s
 }
 
-func (s *directScene) save() { s.accept(s.z, s.team, s.inbox) }
+func (s *directRouteFixture) save() { s.mustApply(s.z, s.team, s.inbox) }
 
-func (s *directScene) open(inbox store.InboxID) {
-	s.accept(OpenConversation{ID: "c", Inbox: inbox, Contact: "p", Requires: &s.requires})
+func (s *directRouteFixture) open(inbox store.InboxID) {
+	s.mustApply(OpenConversation{ID: "c", Inbox: inbox, Contact: "p", Requires: &s.requires})
 }
 
-func (s *directScene) openInbox() { s.open("i") }
+func (s *directRouteFixture) openInbox() { s.open("i") }
 
-func (s *directScene) assignIn(inbox store.InboxID) {
+func (s *directRouteFixture) assignIn(inbox store.InboxID) {
 	s.open(inbox)
-	s.accept(AssignConversation{Conversation: "c", Agent: "z"})
+	s.mustApply(AssignConversation{Conversation: "c", Agent: "z"})
 }
 
 // keepOwner waives the presence of owners unless the scene is strict.
-func (s *directScene) keepOwner() {
+func (s *directRouteFixture) keepOwner() {
 	if !s.strict {
 		s.inbox.Assignment.WhenOwnerAbsent = "keep"
 	}
@@ -59,110 +59,110 @@ func (s *directScene) keepOwner() {
 // directRouteCases sets up each route before the agent fails a check, and then runs it.
 var directRouteCases = [directRouteCount]struct {
 	name       string // in the manual
-	setUp, run func(*directScene)
+	setUp, run func(*directRouteFixture)
 }{
-	routeOwner: {"Contact's owner", func(s *directScene) {
+	routeOwner: {"Contact's owner", func(s *directRouteFixture) {
 		s.keepOwner()
-		s.accept(PutContactOwner{Contact: "p", Agent: "z"})
-	}, (*directScene).openInbox},
-	routeAccountOwner: {"Account's owner", func(s *directScene) {
+		s.mustApply(PutContactOwner{Contact: "p", Agent: "z"})
+	}, (*directRouteFixture).openInbox},
+	routeAccountOwner: {"Account's owner", func(s *directRouteFixture) {
 		s.keepOwner()
 		s.inbox.Assignment.SameCompany = &store.SameCompany{By: "domain"}
-		s.accept(PutAccount{ID: "acme", Name: "Acme", Domains: []string{"acme.com"}, Owner: "z"})
-	}, (*directScene).openInbox},
-	routeNewOwner: {"New owner of the contact", (*directScene).openInbox, func(s *directScene) {
+		s.mustApply(PutAccount{ID: "acme", Name: "Acme", Domains: []string{"acme.com"}, Owner: "z"})
+	}, (*directRouteFixture).openInbox},
+	routeNewOwner: {"New owner of the contact", (*directRouteFixture).openInbox, func(s *directRouteFixture) {
 		if s.strict {
-			s.accept(PutContact{ID: "q", Name: "Q", Owner: "z"}, MergeContacts{Contact: "q", From: "p"})
+			s.mustApply(PutContact{ID: "q", Name: "Q", Owner: "z"}, MergeContacts{Contact: "q", From: "p"})
 		} else {
-			s.accept(PutContactOwner{Contact: "p", Agent: "z"})
+			s.mustApply(PutContactOwner{Contact: "p", Agent: "z"})
 		}
 	}},
-	routeLastAssignee: {"Last assignee", func(s *directScene) {
+	routeLastAssignee: {"Last assignee", func(s *directRouteFixture) {
 		s.inbox.Assignment.LastAssignee = true
-		s.accept(openIt("old"), AssignConversation{Conversation: "old", Agent: "z"}, CloseConversation{"old"})
-	}, (*directScene).openInbox},
-	routeWriter: {"Writer", func(s *directScene) {
+		s.mustApply(openCommand("old"), AssignConversation{Conversation: "old", Agent: "z"}, CloseConversation{"old"})
+	}, (*directRouteFixture).openInbox},
+	routeWriter: {"Writer", func(s *directRouteFixture) {
 		s.inbox.Assignment.ReplyGoesTo = "writer"
-		s.acceptBy("z", OpenConversation{ID: "c", Inbox: "i", Contact: "p", Direction: "outbound", Requires: &s.requires})
-	}, func(s *directScene) {
-		s.accept(AddMessage{Conversation: "c", ID: "m", Direction: "inbound", MintedID: "new"})
+		s.mustApplyByAgent("z", OpenConversation{ID: "c", Inbox: "i", Contact: "p", Direction: "outbound", Requires: &s.requires})
+	}, func(s *directRouteFixture) {
+		s.mustApply(AddMessage{Conversation: "c", ID: "m", Direction: "inbound", MintedID: "new"})
 	}},
-	routeDeputy: {"Deputy", func(s *directScene) {
-		s.accept(PutContactOwner{Contact: "p", Agent: "bob"}, PutPresence{Agent: "bob", Status: "away", Deputy: "z"})
-	}, (*directScene).openInbox},
-	routeDefaultAssignee: {"Default assignee", func(s *directScene) {
+	routeDeputy: {"Deputy", func(s *directRouteFixture) {
+		s.mustApply(PutContactOwner{Contact: "p", Agent: "bob"}, PutPresence{Agent: "bob", Status: "away", Deputy: "z"})
+	}, (*directRouteFixture).openInbox},
+	routeDefaultAssignee: {"Default assignee", func(s *directRouteFixture) {
 		s.inbox.Assignment.Mode, s.inbox.Assignment.Agent = "default_assignee", "z"
-	}, (*directScene).openInbox},
-	routeFallback: {"Fallback", func(s *directScene) {
+	}, (*directRouteFixture).openInbox},
+	routeFallback: {"Fallback", func(s *directRouteFixture) {
 		s.team.Rotation = &store.RotationSettings{Fallback: &store.FallbackSettings{To: "agent", Agent: "z"}}
-	}, func(s *directScene) {
-		s.accept(PutPresence{Agent: "ann", Status: "away"}, PutPresence{Agent: "z", Status: "away"})
+	}, func(s *directRouteFixture) {
+		s.mustApply(PutPresence{Agent: "ann", Status: "away"}, PutPresence{Agent: "z", Status: "away"})
 		s.openInbox()
 	}},
-	routeEscalation: {"Escalation", func(s *directScene) {
+	routeEscalation: {"Escalation", func(s *directRouteFixture) {
 		s.team.Escalations = []EscalationSettings{{When: "no_acceptance", AfterSeconds: 60, Do: "agent", Agent: "z"}}
 		s.save()
 		s.openInbox()
-	}, func(s *directScene) {
+	}, func(s *directRouteFixture) {
 		s.nowMs += 60_000
 		s.apply()
 	}},
-	routeRule: {"Rule", func(s *directScene) {
-		inForce(s.state, "r", store.RuleBody{On: store.Trigger{On: "conversation_opened", Inbox: "i"},
+	routeRule: {"Rule", func(s *directRouteFixture) {
+		publishRuleDirectly(s.state, "r", store.RuleBody{On: store.Trigger{On: "conversation_opened", Inbox: "i"},
 			Steps: []store.Step{{Assign: &store.AssignStep{Agent: "z", OnlyAvailable: s.strict}}}})
-	}, (*directScene).openInbox},
-	routeReopened: {"Assignee, on reopening", func(s *directScene) {
+	}, (*directRouteFixture).openInbox},
+	routeReopened: {"Assignee, on reopening", func(s *directRouteFixture) {
 		s.assignIn("i")
-		s.accept(CloseConversation{"c"})
-	}, func(s *directScene) { s.accept(ReopenConversation{"c"}) }},
-	routeTransferred: {"Assignee, on a transfer", func(s *directScene) {
+		s.mustApply(CloseConversation{"c"})
+	}, func(s *directRouteFixture) { s.mustApply(ReopenConversation{"c"}) }},
+	routeTransferred: {"Assignee, on a transfer", func(s *directRouteFixture) {
 		s.openInbox()
-		s.accept(AssignConversation{Conversation: "c", Agent: "z", Team: "u"})
-	}, func(s *directScene) { s.accept(TransferConversation{Conversation: "c", Team: "t"}) }},
-	routeMoved: {"Assignee, on a move to another inbox", func(s *directScene) {
+		s.mustApply(AssignConversation{Conversation: "c", Agent: "z", Team: "u"})
+	}, func(s *directRouteFixture) { s.mustApply(TransferConversation{Conversation: "c", Team: "t"}) }},
+	routeMoved: {"Assignee, on a move to another inbox", func(s *directRouteFixture) {
 		s.assignIn("manual")
-		inForce(s.state, "r", store.RuleBody{On: store.Trigger{On: store.OnTagApplied}, Steps: []store.Step{{Move: &store.MoveStep{Inbox: "i"}}}})
-	}, func(s *directScene) { s.accept(PutTag{Conversation: "c", Tag: "moved"}) }},
-	routeClaim: {"Claim", func(s *directScene) {
+		publishRuleDirectly(s.state, "r", store.RuleBody{On: store.Trigger{On: store.OnTagApplied}, Steps: []store.Step{{Move: &store.MoveStep{Inbox: "i"}}}})
+	}, func(s *directRouteFixture) { s.mustApply(PutTag{Conversation: "c", Tag: "moved"}) }},
+	routeClaim: {"Claim", func(s *directRouteFixture) {
 		s.z.Limits = &LimitSettings{BindsPeople: s.strict}
 		s.openInbox()
-		s.accept(UnassignConversation{Conversation: "c"})
-	}, func(s *directScene) { s.apply(s.item(ClaimConversation{Conversation: "c", Agent: "z"})) }},
+		s.mustApply(UnassignConversation{Conversation: "c"})
+	}, func(s *directRouteFixture) { s.apply(s.item(ClaimConversation{Conversation: "c", Agent: "z"})) }},
 }
 
 // directCheckCases makes z fail each check, and no other.
 var directCheckCases = []struct {
 	column string // in the manual
 	check  agentChecks
-	fail   func(*directScene)
+	fail   func(*directRouteFixture)
 }{
-	{"Access list", checkAccess, func(s *directScene) { s.inbox.Access = []RosterEntry{{Agent: "ann"}, {Agent: "bob"}} }},
-	{"Access list", checkAdminAccess, func(s *directScene) {
+	{"Access list", checkAccess, func(s *directRouteFixture) { s.inbox.Access = []RosterEntry{{Agent: "ann"}, {Agent: "bob"}} }},
+	{"Access list", checkAdminAccess, func(s *directRouteFixture) {
 		s.inbox.Access, s.z.Role = []RosterEntry{{Agent: "ann"}, {Agent: "bob"}}, "admin"
 	}},
-	{"Inbox member", checkInboxMember, func(s *directScene) { s.inbox.Members = []RosterEntry{{Agent: "ann"}} }},
-	{"Team member", checkTeamMember, func(s *directScene) { s.team.Members = s.team.Members[:1] }},
-	{"Not excluded", checkNotExcluded, func(*directScene) {}}, // set before the conversation is opened
-	{"Skills", checkSkills, func(s *directScene) { s.z.Skills = nil }},
-	{"Onboarded", checkOnboarded, func(s *directScene) { s.z.Onboarded = new(false) }},
-	{"Available", checkAvailable, func(s *directScene) { s.accept(PutPresence{Agent: "z", Status: "away"}) }},
-	{"Capacity", checkCapacity, func(s *directScene) {
-		s.accept(OpenConversation{ID: "load", Inbox: "other", Contact: "owned"})
+	{"Inbox member", checkInboxMember, func(s *directRouteFixture) { s.inbox.Members = []RosterEntry{{Agent: "ann"}} }},
+	{"Team member", checkTeamMember, func(s *directRouteFixture) { s.team.Members = s.team.Members[:1] }},
+	{"Not excluded", checkNotExcluded, func(*directRouteFixture) {}}, // set before the conversation is opened
+	{"Skills", checkSkills, func(s *directRouteFixture) { s.z.Skills = nil }},
+	{"Onboarded", checkOnboarded, func(s *directRouteFixture) { s.z.Onboarded = new(false) }},
+	{"Available", checkAvailable, func(s *directRouteFixture) { s.mustApply(PutPresence{Agent: "z", Status: "away"}) }},
+	{"Capacity", checkCapacity, func(s *directRouteFixture) {
+		s.mustApply(OpenConversation{ID: "load", Inbox: "other", Contact: "owned"})
 		s.team.Capacity = &CapacitySettings{Agents: map[store.AgentID]uint32{"z": 1}}
 	}},
-	{"Quota", checkQuota, func(s *directScene) {
+	{"Quota", checkQuota, func(s *directRouteFixture) {
 		s.team.Rate = &RateSettings{Period: "month", Agents: map[store.AgentID]uint32{"z": 1}}
-		s.accept(s.team, OpenConversation{ID: "load", Inbox: "other", Contact: "owned"})
+		s.mustApply(s.team, OpenConversation{ID: "load", Inbox: "other", Contact: "owned"})
 	}},
-	{"Wrap-up", checkWrapUp, func(s *directScene) {
+	{"Wrap-up", checkWrapUp, func(s *directRouteFixture) {
 		s.team.WrapUpSeconds = 3600
-		s.accept(s.team, OpenConversation{ID: "load", Inbox: "other", Contact: "owned"}, CloseConversation{"load"})
+		s.mustApply(s.team, OpenConversation{ID: "load", Inbox: "other", Contact: "owned"}, CloseConversation{"load"})
 	}},
 }
 
 // reachesDirectly reports whether z gets the conversation without a turn.
-func reachesDirectly(t *testing.T, level uint32, route directRoute, strict bool, check agentChecks, fail func(*directScene)) bool {
-	s := newDirectScene(t, level, strict)
+func reachesDirectly(t *testing.T, level uint32, route directRoute, strict bool, check agentChecks, fail func(*directRouteFixture)) bool {
+	s := newDirectRouteFixture(t, level, strict)
 	if check == checkNotExcluded {
 		s.requires.Not = []store.AgentID{"z"}
 	}
@@ -175,8 +175,8 @@ func reachesDirectly(t *testing.T, level uint32, route directRoute, strict bool,
 	return s.state.Agents.IDOf(rec.Decision.Assignee) == "z" && !rec.Decision.Turn
 }
 
-// manualDirectChecks returns the cells of the manual's table, by row and column.
-func manualDirectChecks(t *testing.T) map[[2]string]string {
+// documentedDirectChecks returns the cells of the manual's table, by row and column.
+func documentedDirectChecks(t *testing.T) map[[2]string]string {
 	page, err := os.ReadFile("../httpapi/manual/routing.md")
 	if err != nil {
 		t.Fatal(err)
@@ -195,7 +195,7 @@ func manualDirectChecks(t *testing.T) map[[2]string]string {
 
 // TestDirectRoutesMakeTheirChecks runs every cell of the manual's table, with the route's setting on and off.
 func TestDirectRoutesMakeTheirChecks(t *testing.T) {
-	cells := manualDirectChecks(t)
+	cells := documentedDirectChecks(t)
 	for route := range directRouteCount {
 		t.Run(directRouteCases[route].name, func(t *testing.T) {
 			var documented routeChecks
@@ -213,7 +213,7 @@ func TestDirectRoutesMakeTheirChecks(t *testing.T) {
 				t.Errorf("directRoutes has %+v, but the manual says %+v", row, documented)
 			}
 			for _, strict := range []bool{false, true} {
-				if !reachesDirectly(t, store.Semantics, route, strict, 0, func(*directScene) {}) {
+				if !reachesDirectly(t, store.Semantics, route, strict, 0, func(*directRouteFixture) {}) {
 					t.Fatal("an agent who passes every check does not get the conversation")
 				}
 				for _, c := range directCheckCases {
@@ -237,10 +237,10 @@ func TestDirectChecksOfOlderLevels(t *testing.T) {
 }
 
 func TestFallbackWithoutAccessWarnsAndIsExplained(t *testing.T) {
-	s := newDirectScene(t, store.Semantics, true)
+	s := newDirectRouteFixture(t, store.Semantics, true)
 	s.team.Members, s.inbox.Access = s.team.Members[:1], []RosterEntry{{Agent: "ann"}}
 	directRouteCases[routeFallback].setUp(s)
-	if outcomes := s.accept(s.team, s.inbox, s.team); outcomes[0].Warnings&store.WarnOnwardNobody != 0 ||
+	if outcomes := s.mustApply(s.team, s.inbox, s.team); outcomes[0].Warnings&store.WarnOnwardNobody != 0 ||
 		outcomes[1].Warnings&outcomes[2].Warnings&store.WarnOnwardNobody == 0 {
 		t.Errorf("onward_nobody must be returned once the fallback agent has no access: %+v", outcomes)
 	}

@@ -7,8 +7,8 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// TestTurnOn counts turns in whole days: weeks from a weekday on, or the days of the shift.
-func TestTurnOn(t *testing.T) {
+// TestShiftRotationOnDate counts turns in whole days: weeks from a weekday on, or the days of the shift.
+func TestShiftRotationOnDate(t *testing.T) {
 	date := func(text string) int {
 		at, err := time.Parse(time.DateOnly, text)
 		if err != nil {

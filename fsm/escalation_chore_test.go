@@ -7,27 +7,27 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// TestChangedEscalationsReachWhatIsOpen: new steps come to what waits already, 256 an
+// TestChangedEscalationsApplyToOpenConversations: new steps come to what waits already, 256 an
 // entry, and count from when it began to wait; a replica from a snapshot in the middle
 // does the same; and when the steps are gone no timer is left.
-func TestChangedEscalationsReachWhatIsOpen(t *testing.T) {
+func TestChangedEscalationsApplyToOpenConversations(t *testing.T) {
 	const many = 600
-	l := newLab(t)
-	l.staff(1, store.RotationSettings{})
-	l.acceptAll(openMany("c", many))
-	timers := l.timers()
+	l := newHarness(t)
+	l.setUpTeam(1, store.RotationSettings{})
+	l.mustApplyAll(openCommands("c", many))
+	timers := l.timerCount()
 	team := PutTeam{ID: "t", Name: "T", Members: []TeamMember{{Agent: agentID(0)}}}
 	put := func(list ...EscalationSettings) (rounds int) {
 		team.Escalations = list
-		l.accept(team)
+		l.mustApply(team)
 		for ; l.state.Chores.Len() > 0; rounds++ {
-			replica := restore(t, snapshotIn(t, l.state))
+			replica := restoreSnapshot(t, snapshotBytes(t, l.state))
 			l.nowMs++
 			l.apply()
 			if _, err := Apply(replica, l.state.Index, Entry{Format: EntryFormat, MinSemantics: 1, TimeMs: l.nowMs}); err != nil {
 				t.Fatal(err)
 			}
-			if !bytes.Equal(snapshotIn(t, l.state), snapshotIn(t, replica)) {
+			if !bytes.Equal(snapshotBytes(t, l.state), snapshotBytes(t, replica)) {
 				t.Fatalf("after round %d a replica from a snapshot differs", rounds)
 			}
 			if rounds > many/StepsPerEntry+2 {
@@ -44,11 +44,11 @@ func TestChangedEscalationsReachWhatIsOpen(t *testing.T) {
 			t.Fatalf("%s waits since %d: %+v", c.ID, c.Assignment.SinceMs, c.Escalated)
 		}
 	}
-	if n := l.timers(); n != timers+many {
+	if n := l.timerCount(); n != timers+many {
 		t.Errorf("%d timers, want %d", n, timers+many)
 	}
 	put()
-	if n := l.timers(); n != timers {
+	if n := l.timerCount(); n != timers {
 		t.Errorf("%d timers when nothing is escalated any more, want %d", n, timers)
 	}
 }

@@ -3,7 +3,7 @@ package fsm
 import "github.com/rondohq/rondo/fsm/store"
 
 // escalationLimits are those of the escalations of a team.
-func escalationLimits() []limit {
+func escalationLimits() []limitCase {
 	put := func(list ...EscalationSettings) Command {
 		return PutTeam{ID: "t-escalations", Name: "T", Escalations: list}
 	}
@@ -20,10 +20,10 @@ func escalationLimits() []limit {
 	priority := func(n int) Command {
 		return put(EscalationSettings{When: "no_reply", AfterSeconds: MinEscalationSeconds, Do: "priority", Priority: new(uint8(n))})
 	}
-	return []limit{
-		sized("escalations", MaxEscalations, many, "/escalations", "too_many"),
-		sized("escalation seconds", store.MaxSeconds, after, "/escalations/0/after_seconds", "out_of_range"),
+	return []limitCase{
+		newLimitCase("escalations", MaxEscalations, many, "/escalations", "too_many"),
+		newLimitCase("escalation seconds", store.MaxSeconds, after, "/escalations/0/after_seconds", "out_of_range"),
 		{"no escalation seconds", after(MinEscalationSeconds), after(MinEscalationSeconds - 1), "/escalations/0/after_seconds", "out_of_range"},
-		sized("escalation priority", store.MaxPriority, priority, "/escalations/0/priority", "out_of_range"),
+		newLimitCase("escalation priority", store.MaxPriority, priority, "/escalations/0/priority", "out_of_range"),
 	}
 }

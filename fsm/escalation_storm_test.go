@@ -9,11 +9,11 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// stormEscalations draws the steps of a team, with none of them mostly.
-func stormEscalations(t *rapid.T) []EscalationSettings {
+// drawEscalations draws the steps of a team, with none of them mostly.
+func drawEscalations(t *rapid.T) []EscalationSettings {
 	next := EscalationSettings{When: "no_reply", AfterSeconds: 60, Do: "next"}
 	accept := EscalationSettings{When: "no_acceptance", AfterSeconds: 5, Do: "next"}
-	return pickOne(t, [][]EscalationSettings{nil, nil, {next, next}, {accept, next, accept},
+	return drawFrom(t, [][]EscalationSettings{nil, nil, {next, next}, {accept, next, accept},
 		{{When: "waiting", AfterSeconds: 60, Do: "priority", Priority: new(uint8(3))}, {When: "waiting", AfterSeconds: 1800, Do: "team", Team: "u"}},
 		{{When: "no_reply", AfterSeconds: 5, Do: "team", Team: "u"}, {When: "waiting", AfterSeconds: 5, Do: "agent", Agent: "b"}},
 		{{When: "no_first_reply", AfterSeconds: 60, Do: "agent", Agent: "c"}, {When: "no_reply", AfterSeconds: 5, Do: "supervisors", OnlyFirst: true}},
@@ -21,8 +21,8 @@ func stormEscalations(t *rapid.T) []EscalationSettings {
 		{{When: "no_acceptance", AfterSeconds: 30, Do: "team", Team: "t"}}}, "escalations")
 }
 
-// checkWatched: what must hold of escalations between entries.
-func checkWatched(t *rapid.T, s *store.State) {
+// checkEscalationTimers: what must hold of escalations between entries.
+func checkEscalationTimers(t *rapid.T, s *store.State) {
 	armed, anew := map[store.Timer]bool{}, map[store.TeamHandle]bool{}
 	for timer := range s.Timers.All() {
 		if timer.Kind == store.TimerEscalation {
@@ -59,15 +59,15 @@ func checkWatched(t *rapid.T, s *store.State) {
 			t.Fatalf("%s is to be escalated at %d, not %d: %+v, %+v", c.ID, due, e.DueMs, e, c.Assignment)
 		}
 		delete(armed, timer)
-		checkDone(t, c)
+		checkEscalationStepCounts(t, c)
 	}
 	for timer := range armed {
 		t.Fatalf("timer %+v is for nothing", timer)
 	}
 }
 
-// checkDone: no step is done more often than it stands in a list.
-func checkDone(t *rapid.T, c store.Conversation) {
+// checkEscalationStepCounts: no step is done more often than it stands in a list.
+func checkEscalationStepCounts(t *rapid.T, c store.Conversation) {
 	done := map[store.DoneEscalation]int{}
 	for _, one := range c.Escalated.Done {
 		key := store.DoneEscalation{Team: one.Team, Step: one.Step}
@@ -77,10 +77,10 @@ func checkDone(t *rapid.T, c store.Conversation) {
 	}
 }
 
-// checkClimbs: what an entry has escalated was due before it, and neither held, put off,
+// checkEscalationsWereDue: what an entry has escalated was due before it, and neither held, put off,
 // pending nor closed; and nobody had decided about it, or answered, since too short a
 // time. before is the state in front of the entry.
-func checkClimbs(t *rapid.T, before, s *store.State, met map[string]int) {
+func checkEscalationsWereDue(t *rapid.T, before, s *store.State, met map[string]int) {
 	seen := map[store.ConversationHandle]bool{}
 	for rec := range s.Records.From(store.RecordID{Index: s.Index, N: 0}) {
 		if rec.Event != store.ConversationEscalated || rec.ID.Index != s.Index || seen[rec.Conversation] {
@@ -119,17 +119,17 @@ func checkClimbs(t *rapid.T, before, s *store.State, met map[string]int) {
 	}
 }
 
-// TestEscalationsStorm: with steps of all kinds in three teams that send to each other,
+// TestEscalationsUnderRandomCommands: with steps of all kinds in three teams that send to each other,
 // some of which offer, the invariants of escalations hold after every entry.
-func TestEscalationsStorm(t *testing.T) {
-	isLong(t)
+func TestEscalationsUnderRandomCommands(t *testing.T) {
+	skipIfShort(t)
 	met := map[string]int{}
-	missing := notMet(met, "escalated next", "escalated team", "escalated supervisors", "escalated priority", "escalated agent", "escalated after waiting", "escalated after no_acceptance", "escalated after no_first_reply", "escalated after no_reply")
-	checkUntilMet(t, missing, func(t *rapid.T) {
-		w := newStorm(t, met)
+	missing := uncoveredCases(met, "escalated next", "escalated team", "escalated supervisors", "escalated priority", "escalated agent", "escalated after waiting", "escalated after no_acceptance", "escalated after no_first_reply", "escalated after no_reply")
+	checkUntilCovered(t, missing, func(t *rapid.T) {
+		w := newStressRun(t, met)
 		for _, team := range []store.TeamID{"v", "u", "t"} {
-			w.apply(t, []Item{w.item("system:setup", PutTeam{ID: team, Name: "T", Members: []TeamMember{{Agent: "a"}, {Agent: "b"}, {Agent: "c"}}, Escalations: stormEscalations(t),
-				Rotation: &store.RotationSettings{OfferSeconds: stormOffers(t)}})})
+			w.apply(t, []Item{w.item("system:setup", PutTeam{ID: team, Name: "T", Members: []TeamMember{{Agent: "a"}, {Agent: "b"}, {Agent: "c"}}, Escalations: drawEscalations(t),
+				Rotation: &store.RotationSettings{OfferSeconds: drawOfferSeconds(t)}})})
 		}
 		w.apply(t, []Item{w.item("system:setup", PutInbox{ID: "k", Name: "K", Assignment: InboxAssignment{Mode: "rotation", Team: "v"}}),
 			w.item("system:setup", DeleteRule{"ra"}), w.item("system:setup", DeleteRule{"rb"})})
@@ -137,25 +137,25 @@ func TestEscalationsStorm(t *testing.T) {
 		if underRace {
 			limit = 6
 		}
-		for range upTo(t, limit, "entries") {
-			w.nowMs += pickOne(t, []int64{0, 0, 1, 4_999, 5_000, 30_000, 60_000, 31 * 60_000}, "passes")
+		for range drawUpTo(t, limit, "entries") {
+			w.nowMs += drawFrom(t, []int64{0, 0, 1, 4_999, 5_000, 30_000, 60_000, 31 * 60_000}, "passes")
 			var items []Item
-			for range upTo(t, 5, "items") {
-				actor := pickOne(t, []string{"agent:a", "agent:c", "system:crm"}, "actor")
+			for range drawUpTo(t, 5, "items") {
+				actor := drawFrom(t, []string{"agent:a", "agent:c", "system:crm"}, "actor")
 				c := w.drawAroundOffers(t)
-				switch upTo(t, 8, "escalations") {
+				switch drawUpTo(t, 8, "escalations") {
 				case 0, 1:
-					c = AddMessage{Conversation: w.conversation(t), ID: w.minted(), Direction: pickOne(t, []string{"inbound", "inbound", "outbound"}, "direction"), MintedID: store.ConversationID(w.minted())}
+					c = AddMessage{Conversation: w.drawConversationID(t), ID: w.newID(), Direction: drawFrom(t, []string{"inbound", "inbound", "outbound"}, "direction"), MintedID: store.ConversationID(w.newID())}
 				case 2:
-					c = w.drawLife(t)
+					c = w.drawStatusChange(t)
 				case 3:
-					c = w.drawPlaces(t)
+					c = w.drawConfiguration(t)
 				default:
 				}
 				items = append(items, w.item(actor, c))
 			}
 			w.apply(t, items)
 		}
-		w.calm(t)
+		w.drainAndCheckErasure(t)
 	})
 }

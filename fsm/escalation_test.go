@@ -21,8 +21,8 @@ func describeEscalation(b *strings.Builder, rec store.Record) {
 	}
 }
 
-// askEscalation shows how far a conversation has come in the escalations of its team.
-func (s *script) askEscalation(c store.Conversation) {
+// printEscalation shows how far a conversation has come in the escalations of its team.
+func (s *transcriptRunner) printEscalation(c store.Conversation) {
 	e := c.Escalated
 	if e == nil {
 		fmt.Fprint(&s.out, "  none\n")

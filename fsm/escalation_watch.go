@@ -74,7 +74,7 @@ func escalationAfterRecord(tx *Tx, rec *store.Record, c *store.Conversation) *st
 }
 
 // escalationOf returns c's escalation state, creating it if needed. Earlier assignments are
-// counted from the history up to upTo.
+// counted from the history up to drawUpTo.
 func escalationOf(s *store.State, c *store.Conversation, upTo store.Position) store.Escalation {
 	if c.Escalated != nil {
 		return *c.Escalated

@@ -17,34 +17,34 @@ func init() {
 	}
 }
 
-func failedItemsIn(l *lab) []store.FailedItem { return slices.Collect(l.state.FailedItems.All()) }
+func failedItemsIn(l *harness) []store.FailedItem { return slices.Collect(l.state.FailedItems.All()) }
 
 func TestRetryAndDismissFailedItems(t *testing.T) {
-	l := replyLab(t)
-	l.accept(NoteFailedItem{Connector: "sms", Item: "message:1", Conversation: "c1", Reason: "expired", Final: true}, NoteFailedItem{Connector: "sms", Item: "message:2", Reason: "limited"})
-	_ = l.refuse(RetryFailedItems{"sms", "message:1"})
-	_ = l.refuse(DismissFailedItems{"sms", "message:3"})
-	l.accept(RetryFailedItems{Connector: "sms"})
+	l := newReplyHarness(t)
+	l.mustApply(NoteFailedItem{Connector: "sms", Item: "message:1", Conversation: "c1", Reason: "expired", Final: true}, NoteFailedItem{Connector: "sms", Item: "message:2", Reason: "limited"})
+	_ = l.mustReject(RetryFailedItems{"sms", "message:1"})
+	_ = l.mustReject(DismissFailedItems{"sms", "message:3"})
+	l.mustApply(RetryFailedItems{Connector: "sms"})
 	items := failedItemsIn(l)
 	if len(items) != 2 || items[0].RetrySeq != 0 || items[0].Conversation != l.conversation("c1").Handle || items[1].RetrySeq != l.state.Seq {
 		t.Errorf("after a retry: %+v", items)
 	}
-	if read, err := store.ReadSnapshot(bytes.NewReader(snapshotIn(t, l.state))); err != nil || !slices.Equal(slices.Collect(read.FailedItems.All()), items) {
+	if read, err := store.ReadSnapshot(bytes.NewReader(snapshotBytes(t, l.state))); err != nil || !slices.Equal(slices.Collect(read.FailedItems.All()), items) {
 		t.Errorf("the snapshot lost the items: %v", err)
 	}
-	l.accept(DismissFailedItems{Connector: "sms"}, NoteFailedItem{Connector: "sms", Item: "message:2", Reason: "refused"})
+	l.mustApply(DismissFailedItems{Connector: "sms"}, NoteFailedItem{Connector: "sms", Item: "message:2", Reason: "refused"})
 	if items = failedItemsIn(l); len(items) != 1 || items[0].IsShown() {
 		t.Errorf("after a dismissal and another failure: %+v", items)
 	}
-	if l.accept(DeleteConnector{"sms"}); len(failedItemsIn(l)) != 0 {
+	if l.mustApply(DeleteConnector{"sms"}); len(failedItemsIn(l)) != 0 {
 		t.Error("a deleted connector has items")
 	}
 }
 
 func TestFailedItemLimitKeepsPendingWork(t *testing.T) {
-	l := replyLab(t)
+	l := newReplyHarness(t)
 	for i := range store.MaxFailedItems + 2 {
-		l.accept(NoteFailedItem{Connector: "sms", Item: store.ItemID(fmt.Sprint("email:", 1000+i)), Reason: "server_error", Final: i == 1})
+		l.mustApply(NoteFailedItem{Connector: "sms", Item: store.ItemID(fmt.Sprint("email:", 1000+i)), Reason: "server_error", Final: i == 1})
 	}
 	items := failedItemsIn(l)
 	if last := items[len(items)-1]; len(items) != store.MaxFailedItems || items[0].ID != "email:1000" || items[1].ID != "email:1002" || last.ID != "email:1500" {
@@ -53,13 +53,13 @@ func TestFailedItemLimitKeepsPendingWork(t *testing.T) {
 }
 
 func TestClaimedMessageIsMarkedAsSending(t *testing.T) {
-	l := replyLab(t)
+	l := newReplyHarness(t)
 	due := replyPathIn(l).Due
-	l.accept(ClaimReply{Conversation: "c1", Message: due})
+	l.mustApply(ClaimReply{Conversation: "c1", Message: due})
 	if items := failedItemsIn(l); len(items) != 1 || !items[0].Sending || items[0].IsShown() {
 		t.Errorf("after the claim: %+v", items)
 	}
-	if l.accept(ClaimReply{"c1", due, ReleaseReply}); len(failedItemsIn(l)) != 0 {
+	if l.mustApply(ClaimReply{"c1", due, ReleaseReply}); len(failedItemsIn(l)) != 0 {
 		t.Errorf("after the release: %+v", failedItemsIn(l))
 	}
 }
@@ -69,14 +69,14 @@ func mailboxWithToken(token byte, inbox store.InboxID) PutConnector {
 }
 
 func TestRotatedSecretNeverReplacesAnOperators(t *testing.T) {
-	l := replyLab(t)
+	l := newReplyHarness(t)
 	inbox, _ := l.state.Inboxes.Get(l.conversation("c1").Inbox)
-	l.accept(mailboxWithToken(1, inbox.ID))
+	l.mustApply(mailboxWithToken(1, inbox.ID))
 	before, _ := l.state.Connectors.ByID("mail")
-	l.accept(RotateConnectorSecret{"mail", "refresh_token", store.Sealed{1}, store.Sealed{2}})
+	l.mustApply(RotateConnectorSecret{"mail", "refresh_token", store.Sealed{1}, store.Sealed{2}})
 	if c, _ := l.state.Connectors.ByID("mail"); c.Revision != before.Revision || len(c.Secrets) != 1 || c.Secrets[0].Sealed[0] != 2 || before.Secrets[0].Sealed[0] != 1 {
 		t.Errorf("%+v became %+v", before, c)
 	}
-	l.accept(mailboxWithToken(9, inbox.ID))
-	_ = l.refuse(RotateConnectorSecret{"mail", "refresh_token", store.Sealed{2}, store.Sealed{3}})
+	l.mustApply(mailboxWithToken(9, inbox.ID))
+	_ = l.mustReject(RotateConnectorSecret{"mail", "refresh_token", store.Sealed{2}, store.Sealed{3}})
 }

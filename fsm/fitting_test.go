@@ -7,8 +7,8 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// TestFitting: whatever others write, a command takes what comes of it, and has all that fits.
-func TestFitting(t *testing.T) {
+// TestSanitizedTextPassesValidation: whatever others write, a command takes what comes of it, and has all that fits.
+func TestSanitizedTextPassesValidation(t *testing.T) {
 	for text, want := range map[string]string{
 		"Ann Lee": "Ann Lee", " Ann\r\n\tLee\x00 ": "Ann Lee", "caf\xc3": "caf", strings.Repeat("ü", 30): strings.Repeat("ü", 20), "\u0085": "",
 	} {

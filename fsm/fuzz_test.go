@@ -18,7 +18,7 @@ func FuzzDecodeEntry(f *testing.F) {
 	}
 	f.Fuzz(func(t *testing.T, data []byte) {
 		// Damage is refused by the checksum, so the decoder behind it is asked too.
-		for _, data := range [][]byte{data, sealed(data)} {
+		for _, data := range [][]byte{data, entryWithChecksum(data)} {
 			e, err := DecodeEntry(data)
 			if err != nil {
 				continue
@@ -30,15 +30,15 @@ func FuzzDecodeEntry(f *testing.F) {
 			if e.Items == nil {
 				e.Items = []Item{}
 			}
-			if !reflect.DeepEqual(normal(again), normal(e)) {
+			if !reflect.DeepEqual(normalizeEntry(again), normalizeEntry(e)) {
 				t.Fatalf("got  %+v\nwant %+v", again, e)
 			}
 		}
 	})
 }
 
-// normal makes absent bytes and no bytes the same.
-func normal(e Entry) Entry {
+// normalizeEntry makes absent bytes and no bytes the same.
+func normalizeEntry(e Entry) Entry {
 	for i := range e.Items {
 		e.Items[i].Key = append([]byte{}, e.Items[i].Key...)
 		e.Items[i].Body = append([]byte{}, e.Items[i].Body...)
@@ -54,10 +54,10 @@ func FuzzApply(f *testing.F) {
 		it := NewItem(c, "agent:mallory", "", store.IdempotencyKey{Source: store.KeyClient, Scope: "agent:mallory", Text: "k"})
 		f.Add(int64(i), int64(60_000), uint16(it.Kind), []byte(it.Body), "agent:mallory", it.Key, uint16(8), store.Encode(samples[7]))
 	}
-	base := newLab(f)
-	base.staff(3, store.RotationSettings{})
-	base.accept(available(0), openIt("c1"))
-	base.accept(PutPresence{Agent: agentID(0), Status: "away"}, openIt("c2"),
+	base := newHarness(f)
+	base.setUpTeam(3, store.RotationSettings{})
+	base.mustApply(setAvailable(0), openCommand("c1"))
+	base.mustApply(PutPresence{Agent: agentID(0), Status: "away"}, openCommand("c2"),
 		PutAgent{ID: "chris", Name: "Chris"}, PutAgent{ID: "uk", Name: "UK"}, PutAgent{ID: "boss", Name: "Boss"},
 		PutTeam{ID: "sales", Name: "Sales", Members: []TeamMember{{Agent: "chris"}}},
 		PutInbox{ID: "sms", Name: "SMS", Assignment: InboxAssignment{Mode: "rotation", Team: "sales"}},
@@ -67,7 +67,7 @@ func FuzzApply(f *testing.F) {
 			{Kind: Kind(kind), Principal: principal, Key: key, NotAfterMs: base.nowMs + lifeMs, Body: body},
 			{Kind: Kind(kind2), Principal: principal, Key: append(key, 1), NotAfterMs: base.nowMs + lifeMs, Body: body2},
 		}}
-		e, ok := proposed(e)
+		e, ok := roundTripIfValid(e)
 		if !ok {
 			return
 		}
@@ -84,20 +84,20 @@ func FuzzApply(f *testing.F) {
 		if _, err := Apply(s, s.Index+1, Entry{MinSemantics: 1, TimeMs: e.TimeMs}); err != nil {
 			t.Fatalf("a tick behind it: %v", err)
 		}
-		data := snapshotIn(t, s)
+		data := snapshotBytes(t, s)
 		restored, err := store.ReadSnapshot(bytes.NewReader(data))
 		if err != nil {
 			t.Fatalf("its snapshot cannot be read: %v", err)
 		}
-		if !bytes.Equal(snapshotIn(t, restored), data) {
+		if !bytes.Equal(snapshotBytes(t, restored), data) {
 			t.Fatal("its snapshot has changed on the way")
 		}
 	})
 }
 
-// proposed returns e as it comes out of the log, if a leader would propose it: it
+// roundTripIfValid returns e as it comes out of the log, if a leader would propose it: it
 // reads what it wrote before it does.
-func proposed(e Entry) (read Entry, ok bool) {
+func roundTripIfValid(e Entry) (read Entry, ok bool) {
 	for _, it := range e.Items {
 		if store.DecMode.Wellformed(it.Body) != nil { // bodies come out of a decoder as strict
 			return read, false

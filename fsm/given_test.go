@@ -19,8 +19,8 @@ var (
 	givenContact = regexp.MustCompile(`^(?:given|and) a contact (\S+)$`)
 )
 
-// given applies the lines that say what there is, and returns how many they are.
-func (s *script) given(lines []string) int {
+// applyGivenLines applies the lines that say what there is, and returns how many they are.
+func (s *transcriptRunner) applyGivenLines(lines []string) int {
 	s.t.Helper()
 	var agents, contacts, presences []string
 	n := 0
@@ -43,7 +43,7 @@ func (s *script) given(lines []string) int {
 	var items []Item
 	for _, list := range [][]string{agents, contacts, presences} {
 		for _, line := range list {
-			items = append(items, s.item(line))
+			items = append(items, s.parseItem(line))
 		}
 	}
 	s.nowMs += 10

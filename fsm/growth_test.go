@@ -35,7 +35,7 @@ type growthCase struct {
 	name    string    // the command's, and after a comma what is special about the case
 	grows   string    // the respects in which its job grows, so that its cost may grow in proportion
 	setUp   []Command // applied first
-	command func(l *lab) Command
+	command func(l *harness) Command
 }
 
 // A cost is counted, not timed, so that it does not depend on the machine.
@@ -51,12 +51,12 @@ func TestEveryCommandHasAGrowthCase(t *testing.T) {
 	}
 }
 
-// TestCostGrowsOnlyWithTheJob: at ten times the size, a command costs at most twice as much, or 15
+// TestCommandCostIsIndependentOfClusterSize: at ten times the size, a command costs at most twice as much, or 15
 // times if its job grows.
-func TestCostGrowsOnlyWithTheJob(t *testing.T) {
-	usual := newGrowthLab(t, usualSize)
+func TestCommandCostIsIndependentOfClusterSize(t *testing.T) {
+	usual := newGrowthHarness(t, usualSize)
 	for _, respect := range slices.Sorted(maps.Keys(tenfold)) {
-		large := newGrowthLab(t, tenfold[respect])
+		large := newGrowthHarness(t, tenfold[respect])
 		for _, c := range growthCases() {
 			factor := uint64(2)
 			if strings.Contains(c.grows, respect) {
@@ -69,8 +69,8 @@ func TestCostGrowsOnlyWithTheJob(t *testing.T) {
 
 // TestCostAtLargeSizes: the commonest requests stay cheap at the limits of the product.
 func TestCostAtLargeSizes(t *testing.T) {
-	isLong(t)
-	few, many := newGrowthLab(t, growthSize{100, 20, 1}), newGrowthLab(t, growthSize{10_000, 20, 1})
+	skipIfShort(t)
+	few, many := newGrowthHarness(t, growthSize{100, 20, 1}), newGrowthHarness(t, growthSize{10_000, 20, 1})
 	for _, c := range growthCases() {
 		if !strings.Contains(c.grows, "waiting") {
 			c.compare(t, "waiting", few, many, 3)
@@ -87,7 +87,7 @@ func BenchmarkGrowth(b *testing.B) {
 	}
 	for _, name := range slices.Sorted(maps.Keys(sizes)) {
 		b.Run(name, func(b *testing.B) {
-			base := newGrowthLab(b, sizes[name])
+			base := newGrowthHarness(b, sizes[name])
 			for _, c := range growthCases() {
 				b.Run(c.name, func(b *testing.B) {
 					l, item := c.prepare(b, base)
@@ -95,7 +95,7 @@ func BenchmarkGrowth(b *testing.B) {
 						b.StopTimer()
 						run := l.fork(b)
 						b.StartTimer()
-						run.complete(item)
+						run.applyToCompletion(item)
 					}
 				})
 			}
@@ -108,7 +108,7 @@ func (c growthCase) kind() string {
 	return kind
 }
 
-func (c growthCase) compare(t *testing.T, respect string, small, large *lab, factor uint64) {
+func (c growthCase) compare(t *testing.T, respect string, small, large *harness, factor uint64) {
 	t.Run(respect+"/"+c.name, func(t *testing.T) {
 		const slack = 40 // for the cheapest commands, one more level in a tree is a large share
 		a, b := c.measure(t, small), c.measure(t, large)
@@ -119,10 +119,10 @@ func (c growthCase) compare(t *testing.T, respect string, small, large *lab, fac
 	})
 }
 
-func (c growthCase) prepare(t testing.TB, base *lab) (*lab, Item) {
+func (c growthCase) prepare(t testing.TB, base *harness) (*harness, Item) {
 	l := base.fork(t)
 	for _, command := range c.setUp {
-		l.complete(l.item(command))
+		l.applyToCompletion(l.item(command))
 	}
 	item := l.item(c.command(l))
 	if item.Kind.Name() != c.kind() {
@@ -131,14 +131,14 @@ func (c growthCase) prepare(t testing.TB, base *lab) (*lab, Item) {
 	return l, item
 }
 
-func (c growthCase) measure(t *testing.T, base *lab) (spent cost) {
+func (c growthCase) measure(t *testing.T, base *harness) (spent cost) {
 	l, item := c.prepare(t, base)
 	l = l.fork(t) // so that every page is shared, as it is with the views of a running node
 	defer countLookups[store.NumberKey](l.state.Conversations.Queues, &spent.lookups)()
 	defer countLookups[store.TextKey](l.state.Conversations.Lines, &spent.lookups)()
 	var before, after runtime.MemStats
 	runtime.ReadMemStats(&before)
-	l.complete(item)
+	l.applyToCompletion(item)
 	runtime.ReadMemStats(&after)
 	spent.allocations = after.Mallocs - before.Mallocs
 	return spent
@@ -153,12 +153,12 @@ func countLookups[K any](index any, n *uint64) (stop func()) {
 	return func() { order.Find = find }
 }
 
-func (l *lab) fork(t testing.TB) *lab {
-	return &lab{t: t, state: l.state.Clone(), nowMs: l.nowMs, minted: l.minted}
+func (l *harness) fork(t testing.TB) *harness {
+	return &harness{t: t, state: l.state.Clone(), nowMs: l.nowMs, keyCount: l.keyCount}
 }
 
-// complete applies an item that must be accepted, and all the background work that it causes.
-func (l *lab) complete(item Item) {
+// applyToCompletion applies an item that must be accepted, and all the background work that it causes.
+func (l *harness) applyToCompletion(item Item) {
 	l.t.Helper()
 	if rejection := l.apply(item)[0].Rejection; rejection != nil {
 		l.t.Fatalf("%s was rejected: %s %v", item.Kind.Name(), rejection.Detail, rejection)
@@ -170,8 +170,8 @@ func (l *lab) complete(item Item) {
 
 const growthSkills = 20
 
-// skilled returns an agent who has every skill at a level.
-func skilled(id store.AgentID, level uint8) PutAgent {
+// agentWithAllSkills returns an agent who has every skill at a level.
+func agentWithAllSkills(id store.AgentID, level uint8) PutAgent {
 	a := PutAgent{ID: id, Name: string(id), SkillLevels: map[string]uint8{}}
 	for i := range growthSkills {
 		a.Skills = append(a.Skills, fmt.Sprint("s", i))
@@ -189,25 +189,25 @@ func variedSkills(random *rand.Rand) *store.Requirement {
 	return &store.Requirement{Skills: []store.SkillNeed{need(0), need(1)}}
 }
 
-// newGrowthLab returns a cluster of a size. In team t, every member has one conversation and no free
+// newGrowthHarness returns a cluster of a size. In team t, every member has one conversation and no free
 // slot: "expert", who can take anything, has "c-expert", and "novice", who can take nothing that
 // waits, has "c-novice". The queue ends with "queued". The agent "absent" owns the accounts.
-func newGrowthLab(t testing.TB, size growthSize) *lab {
-	l, random := newLab(t), rand.New(rand.NewPCG(1, 2))
+func newGrowthHarness(t testing.TB, size growthSize) *harness {
+	l, random := newHarness(t), rand.New(rand.NewPCG(1, 2))
 	full := PutTeam{ID: "t", Name: "T", Capacity: &CapacitySettings{Open: new(uint32(1))}}
 	idle := PutTeam{ID: "idle", Name: "Idle"}
 	commands := []Command{PutAgent{ID: "absent", Name: "Absent"}, PutAgent{ID: "spare", Name: "Spare"}, PutPresence{Agent: "spare", Status: "available"}}
 	for i := range size.members {
-		member := skilled(agentID(i), uint8(2+random.IntN(5)))
+		member := agentWithAllSkills(agentID(i), uint8(2+random.IntN(5)))
 		if i < 2 {
-			member = skilled([]store.AgentID{"expert", "novice"}[i], []uint8{6, 1}[i])
+			member = agentWithAllSkills([]store.AgentID{"expert", "novice"}[i], []uint8{6, 1}[i])
 		}
 		commands = append(commands, member, PutPresence{Agent: member.ID, Status: "available"})
 		full.Members = append(full.Members, TeamMember{Agent: member.ID})
 	}
 	idle.Members = full.Members
 	commands = append(commands, full, idle, PutTeam{ID: "small", Name: "Small", Members: []TeamMember{{Agent: "spare"}}}, PutContact{ID: "p", Name: "P"},
-		rotating("i", "t"), rotating("idle", "idle"), rotating("small", "small"),
+		rotationInbox("i", "t"), rotationInbox("idle", "idle"), rotationInbox("small", "small"),
 		PutInbox{ID: "firms", Name: "Firms", Assignment: InboxAssignment{Mode: "rotation", Team: "small", WhenOwnerAbsent: "wait", SameCompany: &store.SameCompany{}}})
 	arrive := func(id string, inbox store.InboxID, domain string, requires *store.Requirement) {
 		commands = append(commands, OpenConversation{ID: store.ConversationID(id), Inbox: inbox, Requires: requires,
@@ -219,7 +219,7 @@ func newGrowthLab(t testing.TB, size growthSize) *lab {
 	}
 	for i := range size.waiting {
 		if i%10 == 0 {
-			commands = append(commands, firm(i/10, "absent"))
+			commands = append(commands, numberedAccount(i/10, "absent"))
 		}
 		arrive(fmt.Sprint("r", i), "firms", fmt.Sprintf("firm%d.example", i/10), nil)
 		arrive(fmt.Sprint("q", i), "i", "gmail.com", variedSkills(random))
@@ -230,21 +230,21 @@ func newGrowthLab(t testing.TB, size growthSize) *lab {
 	}
 	for i := range size.others {
 		id := fmt.Sprint("other", i)
-		commands = append(commands, PutTeam{ID: store.TeamID(id), Name: id}, rotating(store.InboxID(id), store.TeamID(id)),
+		commands = append(commands, PutTeam{ID: store.TeamID(id), Name: id}, rotationInbox(store.InboxID(id), store.TeamID(id)),
 			PutGroup{ID: store.GroupID(id), Name: id}, PutAgent{ID: store.AgentID(id), Name: id})
 	}
-	l.acceptAll(commands)
-	l.complete(l.item(BeginCheckpoint{}))
+	l.mustApplyAll(commands)
+	l.applyToCompletion(l.item(BeginCheckpoint{}))
 	if q, _ := l.queue(); int(q.Waiting) != size.waiting+1 || l.state.Conversations.Reserved.Len() != size.waiting {
 		t.Fatalf("%d are queued and %d reserved", q.Waiting, l.state.Conversations.Reserved.Len())
 	}
 	return l
 }
 
-func rotating(id store.InboxID, team store.TeamID) PutInbox {
+func rotationInbox(id store.InboxID, team store.TeamID) PutInbox {
 	return PutInbox{ID: id, Name: string(id), Assignment: InboxAssignment{Mode: "rotation", Team: team}}
 }
 
-func firm(i int, owner store.AgentID) PutAccount {
+func numberedAccount(i int, owner store.AgentID) PutAccount {
 	return PutAccount{ID: store.AccountID(fmt.Sprint("firm", i)), Domains: []string{fmt.Sprintf("firm%d.example", i)}, Owner: owner}
 }

@@ -9,8 +9,8 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// checkHeld: what is held has its alert, as long as that is to come.
-func checkHeld(t *rapid.T, s *store.State) {
+// checkHoldAlerts: what is held has its alert, as long as that is to come.
+func checkHoldAlerts(t *rapid.T, s *store.State) {
 	for c := range s.Conversations.All() {
 		timer, wanted := holdAlertTimer(s, c, c.Assignment.SinceMs)
 		if c.Assignment.State != store.StateHeld || !wanted || timer.DueMs <= s.NowMs {
@@ -22,58 +22,58 @@ func checkHeld(t *rapid.T, s *store.State) {
 	}
 }
 
-// TestNobodysDecisionIsOverwritten lets people and automation, each with what it
+// TestConcurrentDecisionsAreNotOverwritten lets people and automation, each with what it
 // last saw, go for the same conversations in random order, and judges every outcome
 // by a model of a few lines: of those who go by the same state one wins, and what a
 // person decided is changed only by who shows to have seen it.
-func TestNobodysDecisionIsOverwritten(t *testing.T) {
+func TestConcurrentDecisionsAreNotOverwritten(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		d := newContention(t)
+		d := newContentionFixture(t)
 		for range rapid.IntRange(1, 60).Draw(t, "steps") {
 			d.step(t)
 		}
 	})
 }
 
-// contention is a desk with people, and what each of those who act has seen.
-type contention struct {
+// contentionFixture is a desk with people, and what each of those who act has seen.
+type contentionFixture struct {
 	s     *store.State
 	index uint64
 	who   []string
-	seen  map[string]sight // by actor and conversation
-	model map[store.ConversationID]standing
+	seen  map[string]observedAssignment // by actor and conversation
+	model map[store.ConversationID]expectedAssignment
 }
 
-// A sight is what somebody believes of a conversation.
-type sight struct {
+// A observedAssignment is what somebody believes of a conversation.
+type observedAssignment struct {
 	decision string
 	assignee store.AgentID
 }
 
-// A standing is what the model knows of one.
-type standing struct {
-	sight
+// A expectedAssignment is what the model knows of one.
+type expectedAssignment struct {
+	observedAssignment
 	person bool // decided it
 	held   bool
 }
 
-func newContention(t *rapid.T) *contention {
-	d := &contention{s: store.NewState(), who: []string{"agent:a", "agent:b", "agent:c", "system:crm", "connector:wa"},
-		seen: map[string]sight{}, model: map[store.ConversationID]standing{}}
+func newContentionFixture(t *rapid.T) *contentionFixture {
+	d := &contentionFixture{s: store.NewState(), who: []string{"agent:a", "agent:b", "agent:c", "system:crm", "connector:wa"},
+		seen: map[string]observedAssignment{}, model: map[store.ConversationID]expectedAssignment{}}
 	for _, id := range []store.AgentID{"a", "b", "c"} {
-		d.must(t, "system:setup", PutAgent{ID: id, Name: string(id)})
+		d.mustApply(t, "system:setup", PutAgent{ID: id, Name: string(id)})
 	}
-	d.must(t, "system:setup", PutContact{ID: "p", Name: "P"})
-	d.must(t, "system:setup", PutTeam{ID: "t", Name: "T"})
-	d.must(t, "system:setup", PutInbox{ID: "i", Name: "I", Assignment: InboxAssignment{Team: "t"}})
+	d.mustApply(t, "system:setup", PutContact{ID: "p", Name: "P"})
+	d.mustApply(t, "system:setup", PutTeam{ID: "t", Name: "T"})
+	d.mustApply(t, "system:setup", PutInbox{ID: "i", Name: "I", Assignment: InboxAssignment{Team: "t"}})
 	for _, id := range []store.ConversationID{"c1", "c2"} {
-		out := d.must(t, "system:setup", OpenConversation{ID: id, Inbox: "i", Contact: "p"})
-		d.model[id] = standing{sight: sight{decision: out.Decision.String()}}
+		out := d.mustApply(t, "system:setup", OpenConversation{ID: id, Inbox: "i", Contact: "p"})
+		d.model[id] = expectedAssignment{observedAssignment: observedAssignment{decision: out.Decision.String()}}
 	}
 	return d
 }
 
-func (d *contention) do(t *rapid.T, actor string, c Command) store.Outcome {
+func (d *contentionFixture) apply(t *rapid.T, actor string, c Command) store.Outcome {
 	d.index++
 	it := NewItem(c, actor, "asserted", store.IdempotencyKey{Source: store.KeyMinted, Text: fmt.Sprint(d.index)})
 	it.NotAfterMs = 1_800_000_030_000
@@ -84,8 +84,8 @@ func (d *contention) do(t *rapid.T, actor string, c Command) store.Outcome {
 	return outs[0]
 }
 
-func (d *contention) must(t *rapid.T, actor string, c Command) store.Outcome {
-	out := d.do(t, actor, c)
+func (d *contentionFixture) mustApply(t *rapid.T, actor string, c Command) store.Outcome {
+	out := d.apply(t, actor, c)
 	if out.Rejection != nil {
 		t.Fatalf("%s: %v", actor, out.Rejection)
 	}
@@ -93,7 +93,7 @@ func (d *contention) must(t *rapid.T, actor string, c Command) store.Outcome {
 }
 
 // step lets somebody look, or act on what she saw when she last looked.
-func (d *contention) step(t *rapid.T) {
+func (d *contentionFixture) step(t *rapid.T) {
 	actor := rapid.SampledFrom(d.who).Draw(t, "actor")
 	id := rapid.SampledFrom([]store.ConversationID{"c1", "c2"}).Draw(t, "conversation")
 	now, believed := d.model[id], d.seen[actor+string(id)]
@@ -109,12 +109,12 @@ func (d *contention) step(t *rapid.T) {
 	}
 	shown := ifDecision != "" || expect.Agent != ""
 	stale := ifDecision != "" && ifDecision != now.decision || expect.Set && expect.Agent != now.assignee
-	next := standing{sight: sight{assignee: to}, person: person}
+	next := expectedAssignment{observedAssignment: observedAssignment{assignee: to}, person: person}
 	var c Command
 	var idle bool
 	switch rapid.SampledFrom([]string{"look", "claim", "assign", "unassign"}).Draw(t, "what") {
 	case "look":
-		d.seen[actor+string(id)] = now.sight
+		d.seen[actor+string(id)] = now.observedAssignment
 		return
 	case "claim":
 		to = store.AgentID(actor[len("agent:"):])
@@ -129,11 +129,11 @@ func (d *contention) step(t *rapid.T) {
 		next.assignee, next.held = "", true
 		c, idle = UnassignConversation{Conversation: id, IfAssignee: Belief{expect.Set, expect.Agent}, IfDecision: ifDecision}, now.held
 	}
-	d.judge(t, id, next, d.do(t, actor, c), stale || now.person && !person && !shown && !idle, idle)
+	d.checkOutcome(t, id, next, d.apply(t, actor, c), stale || now.person && !person && !shown && !idle, idle)
 }
 
-// judge compares what became of a command with what the model says.
-func (d *contention) judge(t *rapid.T, id store.ConversationID, next standing, out store.Outcome, rejected, idle bool) {
+// checkOutcome compares what became of a command with what the model says.
+func (d *contentionFixture) checkOutcome(t *rapid.T, id store.ConversationID, next expectedAssignment, out store.Outcome, rejected, idle bool) {
 	now := d.model[id]
 	if rejected != (out.Rejection != nil) {
 		t.Fatalf("%s is %+v: refused %v, want %v", id, now, out.Rejection, rejected)

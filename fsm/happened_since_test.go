@@ -9,13 +9,13 @@ import (
 // TestHappenedSince finds a rare event behind a record, among many and after some were forgotten,
 // and says what a look at each record says.
 func TestHappenedSince(t *testing.T) {
-	l := newLab(t)
-	l.person()
+	l := newHarness(t)
+	l.createMarkedContacts()
 	before := l.state.Records.Newest()
 	if store.HappenedSince(l.state, before, store.ContactErased) {
 		t.Error("nobody has been erased yet")
 	}
-	l.accept(EraseContact{"x"})
+	l.mustApply(EraseContact{"x"})
 	erased := l.state.Records.Newest()
 	for rec := range l.state.Records.From(store.RecordID{}) {
 		want := false
@@ -29,7 +29,7 @@ func TestHappenedSince(t *testing.T) {
 	if store.HappenedSince(l.state, before, store.TokenRevoked) {
 		t.Error("no token was revoked")
 	}
-	l.fill(3)
+	l.fillSegments(3)
 	if !store.HappenedSince(l.state, before, store.ContactErased) || store.HappenedSince(l.state, erased, store.ContactErased) {
 		t.Error("segments later it is found no more, or twice")
 	}

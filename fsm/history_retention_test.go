@@ -18,7 +18,7 @@ func init() {
 }
 
 // catchUpHistory applies entries while the state asks for one.
-func (l *lab) catchUpHistory() {
+func (l *harness) catchUpHistory() {
 	for due, ok := l.state.NextDue(); ok && due <= l.nowMs; due, ok = l.state.NextDue() {
 		before := l.state.Forgotten.Segments
 		if l.apply(); l.state.Forgotten.Segments > before+store.ForgottenAtOnce {
@@ -33,7 +33,7 @@ func TestPutHistoryRetention(t *testing.T) {
 			t.Errorf("%d days: %v", days, err)
 		}
 	}
-	l := newLab(t)
+	l := newHarness(t)
 	l.nowMs += 1000 * store.DayMs
 	if l.apply(); l.state.Forgotten.Any() {
 		t.Error("history expires by default")
@@ -43,10 +43,10 @@ func TestPutHistoryRetention(t *testing.T) {
 // Quiet days, busy days and long pauses: exactly the unexpired records are kept, at their positions,
 // and a node that restarts from a snapshot continues like one that does not.
 func TestHistoryExpires(t *testing.T) {
-	isLong(t)
+	skipIfShort(t)
 	rng := rand.New(rand.NewPCG(1, 2))
-	l := newTextLab(t, store.Semantics)
-	l.accept(PutHistoryRetention{7})
+	l := newTextHarness(t, store.Semantics)
+	l.mustApply(PutHistoryRetention{7})
 	var written []store.Record
 	var emptied, trimmed int
 	for round := range 40 {
@@ -54,22 +54,22 @@ func TestHistoryExpires(t *testing.T) {
 		if round%13 == 12 {
 			l.nowMs += 8 * store.DayMs
 		}
-		twin := &lab{t: t, state: restore(t, snapshotIn(t, l.state)), nowMs: l.nowMs, minted: l.minted}
-		for _, l := range []*lab{l, twin} {
+		twin := &harness{t: t, state: restoreSnapshot(t, snapshotBytes(t, l.state)), nowMs: l.nowMs, keyCount: l.keyCount}
+		for _, l := range []*harness{l, twin} {
 			l.catchUpHistory()
 			if l.state.Records.Oldest().IsZero() {
 				emptied++
-				l.state = restore(t, snapshotIn(t, l.state))
+				l.state = restoreSnapshot(t, snapshotBytes(t, l.state))
 			}
 			if l.state.Records.Newest() != l.state.Forgotten.Last && l.state.Records.Oldest().IsZero() {
 				t.Fatalf("an empty history ends at %s, not at %s", l.state.Records.Newest(), l.state.Forgotten.Last)
 			}
-			l.plant(store.ConversationID(fmt.Sprint("c", round)), "p", "text")
+			l.writeFreeText(store.ConversationID(fmt.Sprint("c", round)), "p", "text")
 			if round%13 == 8 {
-				l.fill(l.state.Forgotten.Segments + uint64(store.SegmentCount(&l.state.Records)) + 1)
+				l.fillSegments(l.state.Forgotten.Segments + uint64(store.SegmentCount(&l.state.Records)) + 1)
 			}
 		}
-		if !bytes.Equal(snapshotIn(t, l.state), snapshotIn(t, twin.state)) {
+		if !bytes.Equal(snapshotBytes(t, l.state), snapshotBytes(t, twin.state)) {
 			t.Fatalf("round %d: the restarted node differs", round)
 		}
 		trimmed += int(store.BoolToBit(l.state.Forgotten.Offset > 0))
@@ -109,9 +109,9 @@ func checkHistory(t *testing.T, s *store.State, written []store.Record) []store.
 }
 
 func TestExpiredHistoryAtTheBoundary(t *testing.T) {
-	l := newTextLab(t, store.Semantics)
-	l.hook("crm")
-	decision := l.accept(openIt("c"), PutHistoryRetention{7})[0].Decision
+	l := newTextHarness(t, store.Semantics)
+	l.putWebhook("crm")
+	decision := l.mustApply(openCommand("c"), PutHistoryRetention{7})[0].Decision
 	expiry := l.state.Settings.History.ExpiresMs(l.nowMs)
 	l.nowMs = expiry - 1
 	if l.catchUpHistory(); l.state.Forgotten.Misses(decision) || l.state.Records.Oldest().IsZero() {
@@ -119,8 +119,8 @@ func TestExpiredHistoryAtTheBoundary(t *testing.T) {
 	}
 	l.nowMs = expiry
 	l.catchUpHistory()
-	l.accept(PutHistoryRetention{7}) // the first command writes a baseline
-	if r := l.refuse(UndoDecision{Decision: decision.String()}); r.Reason != store.NotFound {
+	l.mustApply(PutHistoryRetention{7}) // the first command writes a baseline
+	if r := l.mustReject(UndoDecision{Decision: decision.String()}); r.Reason != store.NotFound {
 		t.Errorf("undo of an expired decision: %+v", r)
 	}
 	if w := l.webhook("crm"); w.Missed == 0 || w.Position != l.state.Forgotten.Last {
@@ -129,6 +129,6 @@ func TestExpiredHistoryAtTheBoundary(t *testing.T) {
 	if !store.Truncated(l.state, l.conversation("c")) {
 		t.Error("the conversation's history does not say that it is truncated")
 	}
-	l.accept(AssignConversation{Conversation: "c", Agent: agentID(1)}, CloseConversation{"c"})
+	l.mustApply(AssignConversation{Conversation: "c", Agent: agentID(1)}, CloseConversation{"c"})
 	verifyChain(t, l.state)
 }

@@ -27,7 +27,7 @@ func TestHostsLimit(t *testing.T) {
 	for i := range MaxHosts {
 		c.Hosts = append(c.Hosts, fmt.Sprintf("h%d.example.com", i))
 	}
-	newLab(t).accept(c)
+	newHarness(t).mustApply(c)
 	c.Hosts = append(c.Hosts, "more.example.com")
 	if err := c.Check(); err == nil || !strings.Contains(err.Error(), "at most 200") {
 		t.Errorf("one host too many: %v", err)

@@ -7,8 +7,8 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// keyed is item under a key of the test's own.
-func (l *lab) keyed(c Command, key store.IdempotencyKey) Item {
+// itemWithKey is item under a key of the test's own.
+func (l *harness) itemWithKey(c Command, key store.IdempotencyKey) Item {
 	it := l.item(c)
 	it.Key = key.Bytes()
 	return it
@@ -41,31 +41,31 @@ func TestKeysNeverCollide(t *testing.T) {
 	}
 }
 
-// TestSourcesAndScopesAreApart: one text from another source or for another scope
+// TestKeySourcesAndScopesAreDistinct: one text from another source or for another scope
 // is another request; in its own it is a repetition.
-func TestSourcesAndScopesAreApart(t *testing.T) {
-	l := newLab(t)
+func TestKeySourcesAndScopesAreDistinct(t *testing.T) {
+	l := newHarness(t)
 	keys := []store.IdempotencyKey{{Source: store.KeyMessage, Scope: "sms", Text: "1"}, {Source: store.KeyMessage, Scope: "web", Text: "1"}, {Source: store.KeyClient, Scope: "sms", Text: "1"}, {Source: store.KeyClient, Scope: "agent:a", Text: "1"},
 		{Source: store.KeyClient, Scope: "agent:b", Text: "1"}, {Source: store.KeyMinted, Scope: "", Text: "1-"}, {Source: store.KeyMinted, Scope: "", Text: "2-"}}
 	for i, key := range keys {
-		if o := l.apply(l.keyed(putAgent(i), key))[0]; o.Replayed || !o.Created {
+		if o := l.apply(l.itemWithKey(putAgent(i), key))[0]; o.Replayed || !o.Created {
 			t.Fatalf("%+v met another key: %+v", key, o)
 		}
 	}
 	for i, key := range keys {
-		if o := l.apply(l.keyed(putAgent(i), key))[0]; !o.Replayed || !o.Created {
+		if o := l.apply(l.itemWithKey(putAgent(i), key))[0]; !o.Replayed || !o.Created {
 			t.Fatalf("%+v was not known again: %+v", key, o)
 		}
-		o := l.apply(l.keyed(putAgent(i+100), key))[0]
+		o := l.apply(l.itemWithKey(putAgent(i+100), key))[0]
 		if o.Rejection == nil || o.Rejection.Reason != store.KeyReused || o.Replayed || agentExists(l.state, i+100) {
 			t.Fatalf("another request under %+v: %+v", key, o)
 		}
 	}
 }
 
-// TestKeysLiveAsLongAsTheyMust: a client's key and a message id for 24 hours, a
+// TestIdempotencyKeyLifetimes: a client's key and a message id for 24 hours, a
 // minted one for a minute, to the millisecond; then the key may be used anew.
-func TestKeysLiveAsLongAsTheyMust(t *testing.T) {
+func TestIdempotencyKeyLifetimes(t *testing.T) {
 	for _, test := range []struct {
 		key    store.IdempotencyKey
 		lifeMs int64
@@ -74,19 +74,19 @@ func TestKeysLiveAsLongAsTheyMust(t *testing.T) {
 		{store.IdempotencyKey{Source: store.KeyMessage, Scope: "sms", Text: "k"}, 24 * 60 * 60 * 1000},
 		{store.IdempotencyKey{Source: store.KeyMinted, Scope: "", Text: "k"}, 60 * 1000},
 	} {
-		l := newLab(t)
-		first := l.apply(l.keyed(putAgent(1), test.key))[0]
+		l := newHarness(t)
+		first := l.apply(l.itemWithKey(putAgent(1), test.key))[0]
 
 		l.nowMs += test.lifeMs
 		want := first
 		want.Replayed = true
 		for range 2 { // the last moment may see many entries
-			if o := l.apply(l.keyed(putAgent(1), test.key))[0]; !reflect.DeepEqual(o, want) {
+			if o := l.apply(l.itemWithKey(putAgent(1), test.key))[0]; !reflect.DeepEqual(o, want) {
 				t.Errorf("%+v at the end of its life: got %+v, want %+v", test.key, o, want)
 			}
 		}
 		l.nowMs++
-		if o := l.apply(l.keyed(putAgent(1), test.key))[0]; o.Replayed || o.Created || o.Rejection != nil || o.Index != l.state.Index {
+		if o := l.apply(l.itemWithKey(putAgent(1), test.key))[0]; o.Replayed || o.Created || o.Rejection != nil || o.Index != l.state.Index {
 			t.Errorf("%+v after its life: %+v", test.key, o)
 		}
 		l.nowMs += test.lifeMs + 1
@@ -96,17 +96,17 @@ func TestKeysLiveAsLongAsTheyMust(t *testing.T) {
 	}
 }
 
-// TestNoCopyIsAppliedTwice: an item is sent again at every moment until long
+// TestRetriedItemIsAppliedOnce: an item is sent again at every moment until long
 // after it has expired. It is applied once, then answered, then refused.
-func TestNoCopyIsAppliedTwice(t *testing.T) {
+func TestRetriedItemIsAppliedOnce(t *testing.T) {
 	for _, key := range []store.IdempotencyKey{{Source: store.KeyMinted, Scope: "", Text: "x"}, {Source: store.KeyClient, Scope: "agent:a", Text: "x"}} {
-		l := newLab(t)
-		l.staff(1, store.RotationSettings{})
-		it := l.keyed(openIt("c"), key)
+		l := newHarness(t)
+		l.setUpTeam(1, store.RotationSettings{})
+		it := l.itemWithKey(openCommand("c"), key)
 		l.apply(it)
-		closing := l.keyed(CloseConversation{"c"}, store.IdempotencyKey{Source: key.Source, Scope: key.Scope, Text: "close"})
+		closing := l.itemWithKey(CloseConversation{"c"}, store.IdempotencyKey{Source: key.Source, Scope: key.Scope, Text: "close"})
 		l.apply(closing)
-		reopening := l.keyed(ReopenConversation{"c"}, store.IdempotencyKey{Source: key.Source, Scope: key.Scope, Text: "reopen"})
+		reopening := l.itemWithKey(ReopenConversation{"c"}, store.IdempotencyKey{Source: key.Source, Scope: key.Scope, Text: "reopen"})
 		l.apply(reopening)
 		revision := l.conversation("c").Revision
 		for _, step := range []int64{0, 1, 59_998, 1, 1, 1, 60_000, 24 * 3_600_000, 1} {
@@ -123,14 +123,14 @@ func TestNoCopyIsAppliedTwice(t *testing.T) {
 	}
 }
 
-// TestNotAfter: an item that comes too late is refused and leaves no key, so that
+// TestExpiredItemIsRejected: an item that comes too late is refused and leaves no key, so that
 // the client may send it again; one that was applied in time is answered however
 // late its copy is.
-func TestNotAfter(t *testing.T) {
-	l := newLab(t)
+func TestExpiredItemIsRejected(t *testing.T) {
+	l := newHarness(t)
 	key := store.IdempotencyKey{Source: store.KeyClient, Scope: "agent:a", Text: "k"}
-	late := l.keyed(putAgent(1), key)
-	inTime := l.keyed(putAgent(2), store.IdempotencyKey{Source: store.KeyClient, Scope: "agent:a", Text: "other"})
+	late := l.itemWithKey(putAgent(1), key)
+	inTime := l.itemWithKey(putAgent(2), store.IdempotencyKey{Source: store.KeyClient, Scope: "agent:a", Text: "other"})
 	l.apply(inTime)
 	rows := l.state.Keys.Len()
 
@@ -152,21 +152,21 @@ func TestNotAfter(t *testing.T) {
 	}
 }
 
-// TestRefusalsAreKept: a refused request is refused in the same words when it
+// TestRejectionsAreStoredUnderKey: a refused request is refused in the same words when it
 // comes again, whatever has changed meanwhile, and a state that was restored
 // knows it too.
-func TestRefusalsAreKept(t *testing.T) {
-	l := newLab(t)
-	l.staff(2, store.RotationSettings{})
-	l.accept(available(0), openIt("c"))
-	it := l.keyed(ClaimConversation{Conversation: "c", Agent: agentID(1)}, store.IdempotencyKey{Source: store.KeyClient, Scope: "agent:a", Text: "k"})
+func TestRejectionsAreStoredUnderKey(t *testing.T) {
+	l := newHarness(t)
+	l.setUpTeam(2, store.RotationSettings{})
+	l.mustApply(setAvailable(0), openCommand("c"))
+	it := l.itemWithKey(ClaimConversation{Conversation: "c", Agent: agentID(1)}, store.IdempotencyKey{Source: store.KeyClient, Scope: "agent:a", Text: "k"})
 	first := l.apply(it)[0]
 	if first.Rejection == nil || first.Rejection.Reason != store.AlreadyAssigned || first.Rejection.Assignee != agentID(0) {
 		t.Fatalf("the claim: %+v", first)
 	}
-	l.accept(UnassignConversation{Conversation: "c"})
+	l.mustApply(UnassignConversation{Conversation: "c"})
 	first.Replayed = true
-	for _, s := range []*store.State{l.state, restore(t, snapshotIn(t, l.state))} {
+	for _, s := range []*store.State{l.state, restoreSnapshot(t, snapshotBytes(t, l.state))} {
 		outcomes, err := Apply(s, s.Index+1, Entry{MinSemantics: 1, TimeMs: l.nowMs, Items: []Item{it}})
 		if err != nil || !reflect.DeepEqual(outcomes[0], first) {
 			t.Errorf("again: %+v (%v), want %+v", outcomes, err, first)
@@ -178,7 +178,7 @@ func TestRefusalsAreKept(t *testing.T) {
 // for it: repetitions are still answered, and there is room when keys expire.
 func TestTooManyKeys(t *testing.T) {
 	const limit = 5
-	l := newLabAt(t, limitsSince-1)
+	l := newHarnessAt(t, limitsSince-1)
 	l.state.Settings.MaxKeys = limit
 	var known Item
 	for i := range limit - l.state.Keys.Len() {
@@ -190,7 +190,7 @@ func TestTooManyKeys(t *testing.T) {
 		hashes = append(hashes, row.Hash)
 	}
 
-	if r := l.refuse(putAgent(99)); r.Reason != store.TooManyKeys {
+	if r := l.mustReject(putAgent(99)); r.Reason != store.TooManyKeys {
 		t.Fatalf("refused for %s", r.Reason)
 	}
 	if agentExists(l.state, 99) || l.state.Keys.Len() != limit {
@@ -204,7 +204,7 @@ func TestTooManyKeys(t *testing.T) {
 	if o := l.apply(known)[0]; !o.Replayed || !o.Created {
 		t.Fatalf("a known key at the limit: %+v", o)
 	}
-	restored := restore(t, snapshotIn(t, l.state))
+	restored := restoreSnapshot(t, snapshotBytes(t, l.state))
 	if restored.Settings.MaxKeys != limit {
 		t.Errorf("the limit is %d after a restore", restored.Settings.MaxKeys)
 	}

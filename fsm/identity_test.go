@@ -16,9 +16,9 @@ func init() {
 // TestSignInBeforeIdentities: a single sign-on without an identity, as nodes propose it until
 // feature level 6 is in force, writes nothing that an older node could not read.
 func TestSignInBeforeIdentities(t *testing.T) {
-	l := newLabAt(t, 5)
-	l.accept(PutAgent{ID: "ann", Name: "Ann"}, SignIn{ID: "ann", Role: "admin", Minted: store.SecretHash{1}})
-	keepsTo(t, l.state)
+	l := newHarnessAt(t, 5)
+	l.mustApply(PutAgent{ID: "ann", Name: "Ann"}, SignIn{ID: "ann", Role: "admin", Minted: store.SecretHash{1}})
+	checkWithinFeatureLevel(t, l.state)
 	if n := l.state.Credentials.Len(); n != 0 {
 		t.Errorf("%d credentials were written, and feature level 5 writes none", n)
 	}

@@ -18,9 +18,9 @@ func init() {
 	laterSamples["later entry of connector.import, new agents"] = ImportDesk{Connector: "cw", DryRun: true, NewAgents: []string{"9"}}
 }
 
-func importLab(t *testing.T, assignments string) *lab {
-	l := connectorLab(t)
-	l.accept(PutConnector{ID: "cw", Name: "Chatwoot", Kind: "chatwoot", Inbox: "support", Settings: map[string]string{store.AssignmentsSetting: assignments}},
+func newImportHarness(t *testing.T, assignments string) *harness {
+	l := newConnectorHarness(t)
+	l.mustApply(PutConnector{ID: "cw", Name: "Chatwoot", Kind: "chatwoot", Inbox: "support", Settings: map[string]string{store.AssignmentsSetting: assignments}},
 		PutAgent{ID: "ann", Name: "Ann"}, PutAgent{ID: "bob", Name: "Bob"},
 		PutTeam{ID: "care", Name: "Care", Greeting: "{{agent.name}} is here", Members: []TeamMember{{Agent: "bob"}}},
 		PutInbox{ID: "support", Name: "Support", Assignment: InboxAssignment{Mode: "rotation", Team: "care"}},
@@ -28,14 +28,14 @@ func importLab(t *testing.T, assignments string) *lab {
 	return l
 }
 
-// brought is conversation 51 of a help desk, which ann has there.
-func brought(id store.ConversationID) ImportConversation {
+// importCommand is conversation 51 of a help desk, which ann has there.
+func importCommand(id store.ConversationID) ImportConversation {
 	return ImportConversation{Connector: "cw", Remote: "51", URL: "https://chat.example.com/51", From: store.Sender{Address: "+1555", Name: "Cara"},
 		There: "7", Agent: "ann", MintedContact: "p1", MintedID: id}
 }
 
-// brings applies what no person asks for.
-func (l *lab) brings(c Command) {
+// applyAsSystem applies what no person asks for.
+func (l *harness) applyAsSystem(c Command) {
 	l.t.Helper()
 	it := l.item(c)
 	it.Principal = "connector:cw"
@@ -44,21 +44,21 @@ func (l *lab) brings(c Command) {
 	}
 }
 
-func (l *lab) holds(id store.ConversationID, want store.AgentID) {
+func (l *harness) wantImportedAssignee(id store.ConversationID, want store.AgentID) {
 	l.t.Helper()
-	if agent := l.holderIn(id); agent != want {
+	if agent := l.assigneeOf(id); agent != want {
 		l.t.Errorf("%q has conversation %s, want %q", agent, id, want)
 	}
 }
 
-// TestImportKeepsWhoHasIt: who has a conversation there has it here, the customer is told
+// TestImportKeepsAssignee: who has a conversation there has it here, the customer is told
 // nothing, and the next message joins it.
-func TestImportKeepsWhoHasIt(t *testing.T) {
-	l := importLab(t, store.AssignmentsWrite)
-	l.brings(brought("c1"))
-	l.holds("c1", "ann")
+func TestImportKeepsAssignee(t *testing.T) {
+	l := newImportHarness(t, store.AssignmentsWrite)
+	l.applyAsSystem(importCommand("c1"))
+	l.wantImportedAssignee("c1", "ann")
 	c := l.conversation("c1")
-	for _, rec := range l.records() {
+	for _, rec := range l.lastRecords() {
 		if rec.Event == store.AssignmentMessageDue {
 			t.Error("the customer is to be told who has her conversation")
 		}
@@ -67,27 +67,27 @@ func TestImportKeepsWhoHasIt(t *testing.T) {
 	if link, ok := l.state.Links.At(connector.Handle, "51"); !ok || link.Conversation != c.Handle || store.AttributeNamed(c.Attributes, URLAttribute) == "" {
 		t.Errorf("it is linked as %+v, with attributes %v", link, c.Attributes)
 	}
-	l.brings(ReceiveMessage{Inbox: "support", ID: "m1", From: store.Sender{Address: "+1555"}, MintedContact: "p9", MintedID: "c9"})
+	l.applyAsSystem(ReceiveMessage{Inbox: "support", ID: "m1", From: store.Sender{Address: "+1555"}, MintedContact: "p9", MintedID: "c9"})
 	if l.state.Conversations.Len() != 1 {
 		t.Error("the next message has opened another conversation")
 	}
-	l.holds("c1", "ann")
+	l.wantImportedAssignee("c1", "ann")
 }
 
-// TestImportAgain does nothing twice, and leaves alone what a person has decided since.
-func TestImportAgain(t *testing.T) {
-	l := importLab(t, store.AssignmentsCompare)
-	l.brings(brought("c1"))
+// TestImportIsIdempotent does nothing twice, and leaves alone what a person has decided since.
+func TestImportIsIdempotent(t *testing.T) {
+	l := newImportHarness(t, store.AssignmentsCompare)
+	l.applyAsSystem(importCommand("c1"))
 	before := l.conversation("c1")
-	l.brings(brought("c2"))
+	l.applyAsSystem(importCommand("c2"))
 	if after := l.conversation("c1"); after.Revision != before.Revision || l.state.Conversations.Len() != 1 {
 		t.Error("the same conversation was taken over twice")
 	}
-	l.as("bob", AssignConversation{Conversation: "c1", Agent: "bob"})
-	l.brings(brought("c3"))
-	l.holds("c1", "bob")
-	l.accept(CloseConversation{Conversation: "c1"})
-	l.brings(brought("c4"))
+	l.applyAs("bob", AssignConversation{Conversation: "c1", Agent: "bob"})
+	l.applyAsSystem(importCommand("c3"))
+	l.wantImportedAssignee("c1", "bob")
+	l.mustApply(CloseConversation{Conversation: "c1"})
+	l.applyAsSystem(importCommand("c4"))
 	if c := l.conversation("c1"); c.Status != store.StatusClosed || l.state.Conversations.Len() != 1 {
 		t.Error("what was closed here is open again")
 	}
@@ -96,63 +96,63 @@ func TestImportAgain(t *testing.T) {
 // TestImportAfterComparing: what the cluster has only tried out gives way to who has it there.
 func TestImportAfterComparing(t *testing.T) {
 	for assignments, want := range map[string]store.AgentID{store.AssignmentsCompare: "ann", store.AssignmentsWrite: "bob"} {
-		l := importLab(t, assignments)
-		l.brings(ReceiveMessage{Inbox: "support", ID: "m1", From: store.Sender{Address: "+1555"}, MintedContact: "p9", MintedID: "c9"})
-		l.holds("c9", "bob")
-		l.brings(brought("c1"))
-		l.holds("c9", want)
+		l := newImportHarness(t, assignments)
+		l.applyAsSystem(ReceiveMessage{Inbox: "support", ID: "m1", From: store.Sender{Address: "+1555"}, MintedContact: "p9", MintedID: "c9"})
+		l.wantImportedAssignee("c9", "bob")
+		l.applyAsSystem(importCommand("c1"))
+		l.wantImportedAssignee("c9", want)
 	}
 }
 
-// TestImportOfNobodys: what nobody has there is left there, or goes to whoever's turn it is;
+// TestImportOfUnassignedConversation: what nobody has there is left there, or goes to whoever's turn it is;
 // what a stranger has is nobody's here until she is known.
-func TestImportOfNobodys(t *testing.T) {
-	l := importLab(t, store.AssignmentsCompare)
-	nobodys := brought("c1")
+func TestImportOfUnassignedConversation(t *testing.T) {
+	l := newImportHarness(t, store.AssignmentsCompare)
+	nobodys := importCommand("c1")
 	nobodys.There, nobodys.Agent = "", ""
-	l.brings(nobodys)
+	l.applyAsSystem(nobodys)
 	if l.state.Conversations.Len() != 0 {
 		t.Error("what nobody has there was opened here")
 	}
 	nobodys.ShareOut = true
-	l.brings(nobodys)
-	l.holds("c1", "bob")
+	l.applyAsSystem(nobodys)
+	l.wantImportedAssignee("c1", "bob")
 
-	strangers := brought("c2")
+	strangers := importCommand("c2")
 	strangers.Remote, strangers.From.Address, strangers.Agent, strangers.MintedContact = "52", "+1556", "", "p2"
-	l.brings(strangers)
-	l.holds("c2", "")
-	l.brings(ReceiveMessage{Inbox: "support", ID: "m1", From: store.Sender{Address: "+1556"}, MintedContact: "p9", MintedID: "c9"})
-	l.holds("c2", "")
+	l.applyAsSystem(strangers)
+	l.wantImportedAssignee("c2", "")
+	l.applyAsSystem(ReceiveMessage{Inbox: "support", ID: "m1", From: store.Sender{Address: "+1556"}, MintedContact: "p9", MintedID: "c9"})
+	l.wantImportedAssignee("c2", "")
 	strangers.Agent = "ann"
-	l.brings(strangers)
-	l.holds("c2", "ann")
+	l.applyAsSystem(strangers)
+	l.wantImportedAssignee("c2", "ann")
 }
 
 // TestImportProgress is told once for each page, and a new run begins anew.
 func TestImportProgress(t *testing.T) {
-	l := importLab(t, store.AssignmentsCompare)
+	l := newImportHarness(t, store.AssignmentsCompare)
 	connector, _ := l.state.Connectors.ByID("cw")
 	at := func() store.DeskImport {
 		row, _ := l.state.HelpDesks.Get(connector.Handle)
 		return *row.Import
 	}
-	l.accept(ImportDesk{Connector: "cw"})
+	l.mustApply(ImportDesk{Connector: "cw"})
 	first := NoteImport{Connector: "cw", Run: at().Run, Next: "0.2", Counts: store.ImportCounts{Opened: 2}, Shares: []store.DeskShare{{Agent: "7", Conversations: 1}, {Agent: "", Conversations: 1}}}
-	l.accept(first)
-	_ = l.refuse(first)
-	l.accept(ImportDesk{Connector: "cw"})
+	l.mustApply(first)
+	_ = l.mustReject(first)
+	l.mustApply(ImportDesk{Connector: "cw"})
 	if at().Page != "0.2" {
 		t.Error("asked for again, an import that is under way begins anew")
 	}
-	l.accept(NoteImport{Connector: "cw", Run: at().Run, Page: "0.2", Counts: store.ImportCounts{Opened: 1, Kept: 1}, Shares: []store.DeskShare{{Agent: "7", Conversations: 2}}})
+	l.mustApply(NoteImport{Connector: "cw", Run: at().Run, Page: "0.2", Counts: store.ImportCounts{Opened: 1, Kept: 1}, Shares: []store.DeskShare{{Agent: "7", Conversations: 2}}})
 	if i := at(); i.EndedMs == 0 || i.Counts != (store.ImportCounts{Opened: 3, Kept: 1}) || !slices.Equal(i.Shares, []store.DeskShare{{Agent: "", Conversations: 1}, {Agent: "7", Conversations: 3}}) {
 		t.Errorf("it ended as %+v", i)
 	}
-	l.accept(ImportDesk{Connector: "cw", DryRun: true}, StopImport{Connector: "cw"})
+	l.mustApply(ImportDesk{Connector: "cw", DryRun: true}, StopImport{Connector: "cw"})
 	if i := at(); !i.Stopped || i.Counts != (store.ImportCounts{}) {
 		t.Errorf("stopped at once it is %+v", i)
 	}
-	l.accept(PauseOutgoing{})
-	_ = l.refuse(ImportDesk{Connector: "cw"})
+	l.mustApply(PauseOutgoing{})
+	_ = l.mustReject(ImportDesk{Connector: "cw"})
 }

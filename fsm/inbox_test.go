@@ -7,8 +7,8 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// group puts a group row as its command would, and tells the inboxes.
-func (l *lab) group(id store.GroupID, members ...int) {
+// putGroup puts a group row as its command would, and tells the inboxes.
+func (l *harness) putGroup(id store.GroupID, members ...int) {
 	l.t.Helper()
 	row, known := l.state.Groups.ByID(id)
 	if !known {
@@ -34,7 +34,7 @@ func checkState(t testing.TB, s *store.State) {
 	}
 }
 
-func (l *lab) holder(id string) store.AgentID {
+func (l *harness) assigneeID(id string) store.AgentID {
 	l.t.Helper()
 	agent, _ := l.state.Agents.Get(l.conversation(store.ConversationID(id)).Assignment.Assignee)
 	return agent.ID
@@ -44,54 +44,54 @@ func (l *lab) holder(id string) store.AgentID {
 // once; who leaves the group leaves the ring, who comes takes what waits, and access
 // through a group is access.
 func TestGroupsOfAnInbox(t *testing.T) {
-	l := newLab(t)
-	l.staff(4, store.RotationSettings{})
+	l := newHarness(t)
+	l.setUpTeam(4, store.RotationSettings{})
 	for i := range 4 {
-		l.accept(available(i))
+		l.mustApply(setAvailable(i))
 	}
-	l.group("g", 0, 1)
-	l.accept(PutInbox{ID: "i", Name: "I", Assignment: InboxAssignment{Mode: "rotation", Team: "t"},
+	l.putGroup("g", 0, 1)
+	l.mustApply(PutInbox{ID: "i", Name: "I", Assignment: InboxAssignment{Mode: "rotation", Team: "t"},
 		Access: []RosterEntry{{Group: "g"}, {Agent: agentID(1)}}, Members: []RosterEntry{{Group: "g"}}})
 	for n, want := range []int{0, 1, 0, 1} {
-		l.accept(openIt(fmt.Sprint("c", n)))
-		if got := l.holder(fmt.Sprint("c", n)); got != agentID(want) {
+		l.mustApply(openCommand(fmt.Sprint("c", n)))
+		if got := l.assigneeID(fmt.Sprint("c", n)); got != agentID(want) {
 			t.Fatalf("conversation %d went to %s, want %s", n, got, agentID(want))
 		}
 	}
-	if r := l.refuse(DeleteInboxAccess{Inbox: "i", Agent: agentID(0)}); r.Reason != store.NotFound {
+	if r := l.mustReject(DeleteInboxAccess{Inbox: "i", Agent: agentID(0)}); r.Reason != store.NotFound {
 		t.Errorf("taking out who is there through a group: %+v", r)
 	}
 
-	l.group("g", 2)
-	l.accept(openIt("waits")) // 2 is a member through the group, with access through it
-	if got := l.holder("waits"); got != agentID(2) {
+	l.putGroup("g", 2)
+	l.mustApply(openCommand("waits")) // 2 is a member through the group, with access through it
+	if got := l.assigneeID("waits"); got != agentID(2) {
 		t.Fatalf("it went to %s, who is not in the group any more", got)
 	}
-	l.group("g")
-	l.accept(openIt("late"))
-	if got := l.holder("late"); got != "" {
+	l.putGroup("g")
+	l.mustApply(openCommand("late"))
+	if got := l.assigneeID("late"); got != "" {
 		t.Fatalf("a group without members let %s in", got)
 	}
-	l.group("g", 3)
-	if got := l.holder("late"); got != agentID(3) {
+	l.putGroup("g", 3)
+	if got := l.assigneeID("late"); got != agentID(3) {
 		t.Fatalf("what waited is with %q after the group let somebody in", got)
 	}
 }
 
-// TestOwnerOfMany: more waits for an owner than one entry can give; the next goes
+// TestOwnerBacklogSpansEntries: more waits for an owner than one entry can give; the next goes
 // on at once, and nothing is given twice.
-func TestOwnerOfMany(t *testing.T) {
-	l := newLab(t)
-	l.staff(1, store.RotationSettings{})
-	l.accept(PutInbox{ID: "i", Name: "I", Assignment: InboxAssignment{Mode: "rotation", Team: "t", WhenOwnerAbsent: "wait"}},
+func TestOwnerBacklogSpansEntries(t *testing.T) {
+	l := newHarness(t)
+	l.setUpTeam(1, store.RotationSettings{})
+	l.mustApply(PutInbox{ID: "i", Name: "I", Assignment: InboxAssignment{Mode: "rotation", Team: "t", WhenOwnerAbsent: "wait"}},
 		PutContact{ID: "p", Name: "P", Owner: agentID(0)})
 	const many = StepsPerEntry + 10
 	var opens []Command
 	for i := range many {
-		opens = append(opens, openIt(fmt.Sprint("c", i)))
+		opens = append(opens, openCommand(fmt.Sprint("c", i)))
 	}
-	l.acceptAll(opens)
-	l.accept(available(0))
+	l.mustApplyAll(opens)
+	l.mustApply(setAvailable(0))
 	agent, _ := l.state.Agents.ByID(agentID(0))
 	if !ownsContacts(l.state, agent.Handle) {
 		t.Error("she owns a contact")
@@ -111,22 +111,22 @@ func TestOwnerOfMany(t *testing.T) {
 
 // TestLimitsOfAnInbox: as many entries as it may have, and not one more.
 func TestLimitsOfAnInbox(t *testing.T) {
-	l := newLab(t)
+	l := newHarness(t)
 	var agents []Command
 	var full []RosterEntry
 	for i := range store.MaxMembers + 1 {
 		agents = append(agents, putAgent(i))
 		full = append(full, RosterEntry{Agent: agentID(i)})
 	}
-	l.acceptAll(agents)
-	l.accept(PutInbox{ID: "i", Name: "I", Access: full[:store.MaxMembers], Members: full[:store.MaxMembers]})
+	l.mustApplyAll(agents)
+	l.mustApply(PutInbox{ID: "i", Name: "I", Access: full[:store.MaxMembers], Members: full[:store.MaxMembers]})
 	for _, c := range []Command{PutInboxAccess{"i", agentID(store.MaxMembers)}, PutInboxMember{"i", agentID(store.MaxMembers)}} {
-		if r := l.refuse(c); r.Reason != store.ListFull {
+		if r := l.mustReject(c); r.Reason != store.ListFull {
 			t.Errorf("%T: %+v", c, r)
 		}
 	}
 	for _, c := range []Command{PutInbox{ID: "i", Name: "I", Access: full}, PutInbox{ID: "i", Name: "I", Members: full}} {
-		if r := l.refuse(c); r.Reason != store.Invalid || r.Fields[0].Code != "too_many" {
+		if r := l.mustReject(c); r.Reason != store.Invalid || r.Fields[0].Code != "too_many" {
 			t.Errorf("%+v", r)
 		}
 	}

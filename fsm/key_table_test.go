@@ -13,13 +13,13 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// A keyPair is a state and a plain map that must hold the same idempotency keys.
-type keyPair struct {
+// A keyTableFixture is a state and a plain map that must hold the same idempotency keys.
+type keyTableFixture struct {
 	state           *store.State
 	withoutDefaults map[store.KeyHash]store.KeyRow
 }
 
-func (p keyPair) put(r *rand.Rand) {
+func (p keyTableFixture) put(r *rand.Rand) {
 	counter := func() uint64 { return r.Uint64N(1<<40 + 1<<35) } // a few are too large for a slot
 	// Few prefixes and few hashes, so that prefixes collide and keys are used again.
 	row := store.KeyRow{Hash: store.KeyHash{0: byte(r.IntN(256)), 1: 255, 2: 255, 3: 255, 15: byte(r.IntN(16))}, Request: store.KeyHash{byte(r.IntN(256))},
@@ -42,7 +42,7 @@ func (p keyPair) put(r *rand.Rand) {
 	p.withoutDefaults[row.Hash] = row
 }
 
-func (p keyPair) sorted(byExpiry bool) []store.KeyRow {
+func (p keyTableFixture) sorted(byExpiry bool) []store.KeyRow {
 	return slices.SortedFunc(maps.Values(p.withoutDefaults), func(a, b store.KeyRow) int {
 		if byExpiry && a.ExpiresMs != b.ExpiresMs {
 			return cmp.Compare(a.ExpiresMs, b.ExpiresMs)
@@ -51,7 +51,7 @@ func (p keyPair) sorted(byExpiry bool) []store.KeyRow {
 	})
 }
 
-func (p keyPair) forget(t *testing.T, steps int) {
+func (p keyTableFixture) deleteExpired(t *testing.T, steps int) {
 	tx := &Tx{State: p.state, steps: steps}
 	tx.deleteExpiredKeys()
 	for _, row := range p.sorted(true) {
@@ -65,7 +65,7 @@ func (p keyPair) forget(t *testing.T, steps int) {
 	}
 }
 
-func (p keyPair) check(t *testing.T) {
+func (p keyTableFixture) check(t *testing.T) {
 	t.Helper()
 	if got := slices.Collect(p.state.Keys.All()); !reflect.DeepEqual(got, p.sorted(false)) {
 		t.Fatalf("the table's %d rows differ from the map's %d", len(got), len(p.withoutDefaults))
@@ -81,22 +81,22 @@ func (p keyPair) check(t *testing.T) {
 // that are written to, successors, restores, and slot numbers that wrap around.
 func TestKeysMatchAMap(t *testing.T) {
 	r := rand.New(rand.NewPCG(1, 2))
-	p := keyPair{store.NewState(), map[store.KeyHash]store.KeyRow{}}
+	p := keyTableFixture{store.NewState(), map[store.KeyHash]store.KeyRow{}}
 	p.state.Keys.Log.Base = math.MaxUint32 - 2*store.ChunkSlots
-	var earlier []keyPair
+	var earlier []keyTableFixture
 	for round := range 240 {
 		for range r.IntN(80) {
 			p.put(r)
 		}
 		p.state.NowMs += r.Int64N(4)
-		p.forget(t, r.IntN(100))
+		p.deleteExpired(t, r.IntN(100))
 		if round%20 != 19 {
 			continue
 		}
-		left := keyPair{p.state, maps.Clone(p.withoutDefaults)}
+		left := keyTableFixture{p.state, maps.Clone(p.withoutDefaults)}
 		switch {
 		case round%120 == 119:
-			p.state = restore(t, snapshotIn(t, p.state))
+			p.state = restoreSnapshot(t, snapshotBytes(t, p.state))
 		case round%40 == 19:
 			p.state = store.Successor(p.state)
 		default:
@@ -111,7 +111,7 @@ func TestKeysMatchAMap(t *testing.T) {
 		left.check(t)
 	}
 	p.state.NowMs += 100
-	if p.forget(t, math.MaxInt); len(p.state.Keys.Log.Full) > 0 {
+	if p.deleteExpired(t, math.MaxInt); len(p.state.Keys.Log.Full) > 0 {
 		t.Errorf("%d chunks are left after all keys have expired", len(p.state.Keys.Log.Full))
 	}
 }
@@ -119,18 +119,18 @@ func TestKeysMatchAMap(t *testing.T) {
 // TestViewsShareUnchangedTables: a view equals a clone, stays as it is, and reuses the tables of
 // the previous view.
 func TestViewsShareUnchangedTables(t *testing.T) {
-	l := everything(t)
-	views, want := []*store.State{store.ViewOf(l.state, nil)}, [][]byte{snapshotIn(t, l.state)}
+	l := newFullHarness(t)
+	views, want := []*store.State{store.ViewOf(l.state, nil)}, [][]byte{snapshotBytes(t, l.state)}
 	for _, c := range []Command{putAgent(90), PutContact{ID: "seen", Name: "Seen"}, PutAgent{ID: agentID(90), Name: "Renamed"}, EraseContact{"seen"}} {
-		l.accept(c)
+		l.mustApply(c)
 		view := store.ViewOf(l.state, views[len(views)-1])
-		if derivedOf(view) != derivedOf(l.state) {
-			t.Fatalf("after %T: %s", c, firstDifference(derivedOf(view), derivedOf(l.state)))
+		if dumpDerivedState(view) != dumpDerivedState(l.state) {
+			t.Fatalf("after %T: %s", c, firstDifference(dumpDerivedState(view), dumpDerivedState(l.state)))
 		}
-		views, want = append(views, view), append(want, snapshotIn(t, l.state))
+		views, want = append(views, view), append(want, snapshotBytes(t, l.state))
 	}
 	for i, view := range views {
-		if !bytes.Equal(snapshotIn(t, view), want[i]) {
+		if !bytes.Equal(snapshotBytes(t, view), want[i]) {
 			t.Errorf("view %d differs from the state that it was made of", i)
 		}
 	}

@@ -11,35 +11,35 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// A lab is a state with a clock and fresh keys, for tests that say what they mean
+// A harness is a state with a clock and fresh keys, for tests that say what they mean
 // in commands.
-type lab struct {
-	t      testing.TB
-	state  *store.State
-	nowMs  int64
-	minted int
+type harness struct {
+	t        testing.TB
+	state    *store.State
+	nowMs    int64
+	keyCount int
 }
 
-func newLab(t testing.TB) *lab { return newLabAt(t, store.Semantics) }
+func newHarness(t testing.TB) *harness { return newHarnessAt(t, store.Semantics) }
 
-// newLabAt starts a cluster at the given feature level.
-func newLabAt(t testing.TB, level uint32) *lab {
-	l := &lab{t: t, state: store.NewState(), nowMs: 1_800_000_000_000}
+// newHarnessAt starts a cluster at the given feature level.
+func newHarnessAt(t testing.TB, level uint32) *harness {
+	l := &harness{t: t, state: store.NewState(), nowMs: 1_800_000_000_000}
 	l.state.Semantics = level
-	l.accept(BeginTerm{Node: "n1", Term: 1, ClusterID: "test"})
+	l.mustApply(BeginTerm{Node: "n1", Term: 1, ClusterID: "test"})
 	return l
 }
 
 // item packs a command under a key of its own that is good for a minute.
-func (l *lab) item(c Command) Item {
-	l.minted++
-	it := NewItem(c, "agent:x", "", store.IdempotencyKey{Source: store.KeyMinted, Scope: "", Text: fmt.Sprint(l.minted)})
+func (l *harness) item(c Command) Item {
+	l.keyCount++
+	it := NewItem(c, "agent:x", "", store.IdempotencyKey{Source: store.KeyMinted, Scope: "", Text: fmt.Sprint(l.keyCount)})
 	it.NotAfterMs = l.nowMs + 60_000
 	return it
 }
 
 // apply applies one entry, the next one.
-func (l *lab) apply(items ...Item) []store.Outcome {
+func (l *harness) apply(items ...Item) []store.Outcome {
 	l.t.Helper()
 	outcomes, err := Apply(l.state, l.state.Index+1, Entry{Format: EntryFormat, MinSemantics: 1, TimeMs: l.nowMs, Items: items})
 	if err != nil {
@@ -48,8 +48,8 @@ func (l *lab) apply(items ...Item) []store.Outcome {
 	return outcomes
 }
 
-// accept applies one entry and fails if anything in it is refused.
-func (l *lab) accept(commands ...Command) []store.Outcome {
+// mustApply applies one entry and fails if anything in it is refused.
+func (l *harness) mustApply(commands ...Command) []store.Outcome {
 	l.t.Helper()
 	var items []Item
 	for _, c := range commands {
@@ -64,34 +64,34 @@ func (l *lab) accept(commands ...Command) []store.Outcome {
 	return outcomes
 }
 
-// tryBy applies one command for an agent, and returns its outcome.
-func (l *lab) tryBy(agent store.AgentID, c Command) store.Outcome {
+// applyByAgent applies one command for an agent, and returns its outcome.
+func (l *harness) applyByAgent(agent store.AgentID, c Command) store.Outcome {
 	l.t.Helper()
 	it := l.item(c)
 	it.Principal = agentPrincipal + string(agent)
 	return l.apply(it)[0]
 }
 
-// acceptBy is tryBy for commands that must be accepted.
-func (l *lab) acceptBy(agent store.AgentID, commands ...Command) {
+// mustApplyByAgent is applyByAgent for commands that must be accepted.
+func (l *harness) mustApplyByAgent(agent store.AgentID, commands ...Command) {
 	l.t.Helper()
 	for _, c := range commands {
-		if r := l.tryBy(agent, c).Rejection; r != nil {
+		if r := l.applyByAgent(agent, c).Rejection; r != nil {
 			l.t.Fatalf("%+v was rejected: %s", c, r.Detail)
 		}
 	}
 }
 
-// acceptAll is accept in as many entries as it takes.
-func (l *lab) acceptAll(commands []Command) {
+// mustApplyAll is accept in as many entries as it takes.
+func (l *harness) mustApplyAll(commands []Command) {
 	l.t.Helper()
 	for chunk := range slices.Chunk(commands, MaxEntryItems) {
-		l.accept(chunk...)
+		l.mustApply(chunk...)
 	}
 }
 
-// forgetKeys lets all minted keys expire and be forgotten.
-func (l *lab) forgetKeys() {
+// expireKeys lets all minted keys expire and be forgotten.
+func (l *harness) expireKeys() {
 	l.t.Helper()
 	l.nowMs += store.MintedKeyLifeMs + 1
 	for range l.state.Keys.Len()/StepsPerEntry + 1 {
@@ -102,9 +102,9 @@ func (l *lab) forgetKeys() {
 	}
 }
 
-// refuse applies one command that must be refused, and must leave nothing but its
+// mustReject applies one command that must be refused, and must leave nothing but its
 // number and its key.
-func (l *lab) refuse(c Command) *store.Rejection {
+func (l *harness) mustReject(c Command) *store.Rejection {
 	l.t.Helper()
 	before := l.state.Clone()
 	outcome := l.apply(l.item(c))[0]
@@ -113,13 +113,13 @@ func (l *lab) refuse(c Command) *store.Rejection {
 	}
 	after := l.state.Clone()
 	after.Keys, after.Seq, after.Index, after.NowMs = before.Keys, before.Seq, before.Index, before.NowMs
-	if !bytes.Equal(snapshotIn(l.t, before), snapshotIn(l.t, after)) {
+	if !bytes.Equal(snapshotBytes(l.t, before), snapshotBytes(l.t, after)) {
 		l.t.Fatalf("%+v left a trace though it was refused", c)
 	}
 	return outcome.Rejection
 }
 
-func snapshotIn(t testing.TB, s *store.State) []byte {
+func snapshotBytes(t testing.TB, s *store.State) []byte {
 	t.Helper()
 	var b bytes.Buffer
 	if err := s.WriteSnapshot(&b); err != nil {
@@ -128,12 +128,12 @@ func snapshotIn(t testing.TB, s *store.State) []byte {
 	return b.Bytes()
 }
 
-// records returns what the last entry told.
-func (l *lab) records() []store.Record {
+// lastRecords returns what the last entry told.
+func (l *harness) lastRecords() []store.Record {
 	return slices.Collect(l.state.Records.From(store.RecordID{Index: l.state.Index, N: 0}))
 }
 
-func (l *lab) conversation(id store.ConversationID) store.Conversation {
+func (l *harness) conversation(id store.ConversationID) store.Conversation {
 	l.t.Helper()
 	c, ok := l.state.Conversations.ByID(id)
 	if !ok {
@@ -143,7 +143,7 @@ func (l *lab) conversation(id store.ConversationID) store.Conversation {
 }
 
 // queue returns the queue of team "t".
-func (l *lab) queue() (store.Queue, bool) {
+func (l *harness) queue() (store.Queue, bool) {
 	team, _ := l.state.Teams.ByID("t")
 	return l.state.Queues.Get(team.Handle)
 }
@@ -154,9 +154,9 @@ func putAgent(i int) Command {
 	return PutAgent{ID: agentID(i), Name: string(agentID(i)), SortKey: cbor.ByteString(agentID(i))}
 }
 
-// staff puts agents a0000 and so on, a team "t" of all of them, an inbox "i" that
+// setUpTeam puts agents a0000 and so on, a team "t" of all of them, an inbox "i" that
 // it serves and a contact "p".
-func (l *lab) staff(n int, rotation store.RotationSettings) {
+func (l *harness) setUpTeam(n int, rotation store.RotationSettings) {
 	l.t.Helper()
 	var commands []Command
 	team := PutTeam{ID: "t", Name: "T", Rotation: &rotation}
@@ -164,19 +164,19 @@ func (l *lab) staff(n int, rotation store.RotationSettings) {
 		commands = append(commands, putAgent(i))
 		team.Members = append(team.Members, TeamMember{Agent: agentID(i)})
 	}
-	l.acceptAll(append(commands, team,
+	l.mustApplyAll(append(commands, team,
 		PutInbox{ID: "i", Name: "I", Assignment: InboxAssignment{Mode: "rotation", Team: "t"}},
 		PutContact{ID: "p", Name: "P"}))
 }
 
-func openIt(id string) Command {
+func openCommand(id string) Command {
 	return OpenConversation{ID: store.ConversationID(id), Inbox: "i", Contact: "p"}
 }
 
-func available(i int) Command { return PutPresence{Agent: agentID(i), Status: "available"} }
+func setAvailable(i int) Command { return PutPresence{Agent: agentID(i), Status: "available"} }
 
-// timers counts what is due some day, but for what forgets notifications.
-func (l *lab) timers() (n int) {
+// timerCount counts what is due some day, but for what forgets notifications.
+func (l *harness) timerCount() (n int) {
 	for timer := range l.state.Timers.All() {
 		if timer.Kind != store.TimerNotices && timer.Kind != store.TimerFormerMember {
 			n++

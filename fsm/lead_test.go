@@ -23,44 +23,44 @@ func init() {
 	})
 }
 
-// salesLab has the available agents 0 and 1 in the team "sales", and agent 2 in the team "t", which
+// newSalesHarness has the available agents 0 and 1 in the team "sales", and agent 2 in the team "t", which
 // serves the inbox "i".
-func salesLab(t *testing.T, sales PutTeam) *lab {
-	l := newLab(t)
-	l.staff(3, store.RotationSettings{})
+func newSalesHarness(t *testing.T, sales PutTeam) *harness {
+	l := newHarness(t)
+	l.setUpTeam(3, store.RotationSettings{})
 	sales.ID, sales.Name, sales.Members = "sales", "Sales", []TeamMember{{Agent: agentID(0)}, {Agent: agentID(1)}}
-	l.accept(sales, PutTeam{ID: "t", Name: "T", Members: []TeamMember{{Agent: agentID(2)}}}, available(0), available(1), available(2),
+	l.mustApply(sales, PutTeam{ID: "t", Name: "T", Members: []TeamMember{{Agent: agentID(2)}}}, setAvailable(0), setAvailable(1), setAvailable(2),
 		PutContact{ID: "p", Name: "P", Addresses: []string{"p@example.com"}})
 	return l
 }
 
-func (l *lab) publishRule(id store.RuleID, on string, steps ...store.Step) {
-	l.accept(PutRule{ID: id, Name: "R", RuleBody: store.RuleBody{On: store.Trigger{On: on}, Steps: steps}}, PublishRule{ID: id})
+func (l *harness) publishRule(id store.RuleID, on string, steps ...store.Step) {
+	l.mustApply(PutRule{ID: id, Name: "R", RuleBody: store.RuleBody{On: store.Trigger{On: on}, Steps: steps}}, PublishRule{ID: id})
 }
 
-func toSales(keepOpen bool) store.Step {
+func assignToSalesStep(keepOpen bool) store.Step {
 	return store.Step{Assign: &store.AssignStep{Team: "sales", KeepOpen: keepOpen}}
 }
 
-// submit sends a form for the contact "p" and returns the contact's leads.
-func (l *lab) submit(tags ...string) (leads []store.Conversation) {
-	l.accept(SubmitForm{Inbox: "i", ID: fmt.Sprint("f", l.state.Seq), Form: "demo", From: store.Sender{Address: "p@example.com"}, Tags: tags, MintedContact: "new"})
+// submitForm sends a form for the contact "p" and returns the contact's leads.
+func (l *harness) submitForm(tags ...string) (leads []store.Conversation) {
+	l.mustApply(SubmitForm{Inbox: "i", ID: fmt.Sprint("f", l.state.Seq), Form: "demo", From: store.Sender{Address: "p@example.com"}, Tags: tags, MintedContact: "new"})
 	contact, _ := l.state.Contacts.ByID("p")
 	return slices.DeleteFunc(slices.Collect(l.state.Conversations.OfContact(contact.Handle)), func(c store.Conversation) bool { return !c.Lead })
 }
 
-func (l *lab) openLead(id store.ConversationID, contact store.ContactID) {
-	l.accept(PutContact{ID: contact, Name: "P"}, AssignContact{contact, "sales", true, id})
+func (l *harness) openLead(id store.ConversationID, contact store.ContactID) {
+	l.mustApply(PutContact{ID: contact, Name: "P"}, AssignContact{contact, "sales", true, id})
 }
 
-func (l *lab) wantOwner(id store.ContactID, want store.AgentID) {
+func (l *harness) wantOwner(id store.ContactID, want store.AgentID) {
 	l.t.Helper()
 	if contact, _ := l.state.Contacts.ByID(id); l.state.Agents.IDOf(contact.Owner) != want {
 		l.t.Errorf("the owner of %s is %q, want %q", id, l.state.Agents.IDOf(contact.Owner), want)
 	}
 }
 
-func (l *lab) wantHolder(id store.ConversationID, want store.AgentID, status store.ConversationStatus) {
+func (l *harness) wantAssignee(id store.ConversationID, want store.AgentID, status store.ConversationStatus) {
 	l.t.Helper()
 	if c := l.conversation(id); l.state.Agents.IDOf(c.Holder()) != want || c.Status != status {
 		l.t.Errorf("%s is %s with %q, want %s with %q", id, c.Status, l.state.Agents.IDOf(c.Holder()), status, want)
@@ -68,90 +68,90 @@ func (l *lab) wantHolder(id store.ConversationID, want store.AgentID, status sto
 }
 
 func TestFormLeavesConversationsAlone(t *testing.T) {
-	for name, rules := range map[string]func(*lab, store.Step){
-		"directly":   func(l *lab, s store.Step) { l.publishRule("r", store.OnFormSubmitted, s) },
-		"by its tag": func(l *lab, s store.Step) { l.publishRule("r", store.OnTagApplied, s) },
-		"by two rules": func(l *lab, s store.Step) {
+	for name, rules := range map[string]func(*harness, store.Step){
+		"directly":   func(l *harness, s store.Step) { l.publishRule("r", store.OnFormSubmitted, s) },
+		"by its tag": func(l *harness, s store.Step) { l.publishRule("r", store.OnTagApplied, s) },
+		"by two rules": func(l *harness, s store.Step) {
 			l.publishRule("r", store.OnFormSubmitted, s)
 			l.publishRule("s", store.OnTagApplied, s)
 		},
-		"by a triggered rule": func(l *lab, s store.Step) {
+		"by a triggered rule": func(l *harness, s store.Step) {
 			l.publishRule("s", store.OnRule, s)
 			l.publishRule("r", store.OnFormSubmitted, store.Step{TriggerRule: &store.RuleStep{Rule: "s"}})
 		},
-		"by a rule's field": func(l *lab, s store.Step) {
+		"by a rule's field": func(l *harness, s store.Step) {
 			l.publishRule("s", store.OnFieldChanged, s)
 			l.publishRule("r", store.OnFormSubmitted, store.Step{SetField: &store.FieldStep{Field: "plan", Value: "pro"}})
 		},
 	} {
 		for _, keepOpen := range []bool{false, true} {
 			t.Run(fmt.Sprint(name, " ", keepOpen), func(t *testing.T) {
-				l := salesLab(t, PutTeam{})
-				rules(l, toSales(keepOpen))
-				l.accept(openIt("ticket"))
-				leads := l.submit("hot")
+				l := newSalesHarness(t, PutTeam{})
+				rules(l, assignToSalesStep(keepOpen))
+				l.mustApply(openCommand("ticket"))
+				leads := l.submitForm("hot")
 				if len(leads) != 1 || (leads[0].Status == store.StatusOpen) != keepOpen {
 					t.Fatalf("leads: %+v", leads)
 				}
 				l.wantOwner("p", agentID(0))
-				l.wantHolder("ticket", agentID(2), store.StatusOpen)
+				l.wantAssignee("ticket", agentID(2), store.StatusOpen)
 			})
 		}
 	}
 }
 
 func TestFormBeforeLevel8TakesTheConversation(t *testing.T) {
-	l := salesLab(t, PutTeam{})
+	l := newSalesHarness(t, PutTeam{})
 	l.state.Semantics = leadsSince - 1
-	l.publishRule("r", store.OnFormSubmitted, toSales(false))
-	l.accept(openIt("ticket"))
-	if leads := l.submit(); len(leads) != 0 {
+	l.publishRule("r", store.OnFormSubmitted, assignToSalesStep(false))
+	l.mustApply(openCommand("ticket"))
+	if leads := l.submitForm(); len(leads) != 0 {
 		t.Errorf("leads: %+v", leads)
 	}
-	l.wantHolder("ticket", agentID(0), store.StatusOpen)
+	l.wantAssignee("ticket", agentID(0), store.StatusOpen)
 }
 
 func TestFormOfAnOwnedContact(t *testing.T) {
-	l := salesLab(t, PutTeam{})
-	l.publishRule("r", store.OnFormSubmitted, toSales(true))
-	l.accept(PutContactOwner{Contact: "p", Agent: agentID(1)})
-	l.submit()
-	leads := l.submit()
+	l := newSalesHarness(t, PutTeam{})
+	l.publishRule("r", store.OnFormSubmitted, assignToSalesStep(true))
+	l.mustApply(PutContactOwner{Contact: "p", Agent: agentID(1)})
+	l.submitForm()
+	leads := l.submitForm()
 	if len(leads) != 1 {
 		t.Fatalf("a repeated form made %d leads", len(leads))
 	}
-	l.wantHolder(leads[0].ID, agentID(1), store.StatusOpen)
+	l.wantAssignee(leads[0].ID, agentID(1), store.StatusOpen)
 
-	l.accept(WorkLead{leads[0].ID}, PutPresence{Agent: agentID(1), Status: "away"})
-	l.wantHolder(l.submit()[1].ID, agentID(0), store.StatusOpen)
+	l.mustApply(WorkLead{leads[0].ID}, PutPresence{Agent: agentID(1), Status: "away"})
+	l.wantAssignee(l.submitForm()[1].ID, agentID(0), store.StatusOpen)
 	l.wantOwner("p", agentID(1))
 }
 
 func TestOpenLeadsTakeSlotsUntilWorked(t *testing.T) {
-	l := salesLab(t, PutTeam{Capacity: &CapacitySettings{Open: new(uint32(1))}, ServiceLevel: &ServiceLevelSettings{WithinSeconds: 60}})
+	l := newSalesHarness(t, PutTeam{Capacity: &CapacitySettings{Open: new(uint32(1))}, ServiceLevel: &ServiceLevelSettings{WithinSeconds: 60}})
 	for _, id := range []string{"p", "q", "r", "s"} {
 		l.openLead(store.ConversationID("l"+id), store.ContactID(id))
 	}
-	l.wantHolder("lr", "", store.StatusOpen)
-	if r := l.refuse(WorkLead{"lr"}); r.Reason != store.NotWorkable {
+	l.wantAssignee("lr", "", store.StatusOpen)
+	if r := l.mustReject(WorkLead{"lr"}); r.Reason != store.NotWorkable {
 		t.Errorf("an unassigned lead: %v", r)
 	}
 	if !l.conversation("lp").Response.Running() {
 		t.Error("the assignment ended the wait for a response")
 	}
-	l.accept(WorkLead{"lp"})
-	l.wantHolder("lp", agentID(0), store.StatusClosed)
-	l.wantHolder("lr", agentID(0), store.StatusOpen)
-	l.accept(AddMessage{Conversation: "lq", ID: "m", Direction: "outbound", MintedID: "x"})
-	l.wantHolder("ls", agentID(1), store.StatusOpen)
+	l.mustApply(WorkLead{"lp"})
+	l.wantAssignee("lp", agentID(0), store.StatusClosed)
+	l.wantAssignee("lr", agentID(0), store.StatusOpen)
+	l.mustApply(AddMessage{Conversation: "lq", ID: "m", Direction: "outbound", MintedID: "x"})
+	l.wantAssignee("ls", agentID(1), store.StatusOpen)
 
-	l.accept(OpenConversation{ID: "mail", Inbox: "i", Contact: "r", Direction: "outbound"})
-	l.as(agentID(2), AddMessage{Conversation: "mail", ID: "m1", Direction: "outbound", MintedID: "x"})
-	l.wantHolder("lr", agentID(0), store.StatusOpen)
-	l.as(agentID(0), AddMessage{Conversation: "mail", ID: "m2", Direction: "outbound", MintedID: "x"})
-	l.wantHolder("lr", agentID(0), store.StatusClosed)
+	l.mustApply(OpenConversation{ID: "mail", Inbox: "i", Contact: "r", Direction: "outbound"})
+	l.applyAs(agentID(2), AddMessage{Conversation: "mail", ID: "m1", Direction: "outbound", MintedID: "x"})
+	l.wantAssignee("lr", agentID(0), store.StatusOpen)
+	l.applyAs(agentID(0), AddMessage{Conversation: "mail", ID: "m2", Direction: "outbound", MintedID: "x"})
+	l.wantAssignee("lr", agentID(0), store.StatusClosed)
 
-	l.accept(CloseConversation{"ls"})
+	l.mustApply(CloseConversation{"ls"})
 	if met := slices.DeleteFunc(slices.Collect(l.state.Records.From(store.RecordID{})), func(r store.Record) bool { return r.Event != store.ServiceLevelMet }); len(met) != 3 {
 		t.Errorf("%d leads met the target, want the 3 that were worked", len(met))
 	}
@@ -159,15 +159,15 @@ func TestOpenLeadsTakeSlotsUntilWorked(t *testing.T) {
 
 func TestOwnershipFollowsAnOpenLead(t *testing.T) {
 	for _, when := range []string{"no_acceptance", "no_first_reply", "no_reply"} {
-		l := salesLab(t, PutTeam{Escalations: []EscalationSettings{{When: when, AfterSeconds: 60, Do: "next"}}})
+		l := newSalesHarness(t, PutTeam{Escalations: []EscalationSettings{{When: when, AfterSeconds: 60, Do: "next"}}})
 		l.openLead("lead", "p")
 		l.wantOwner("p", agentID(0))
 		l.passSeconds(61)
-		l.wantHolder("lead", agentID(1), store.StatusOpen)
+		l.wantAssignee("lead", agentID(1), store.StatusOpen)
 		l.wantOwner("p", agentID(1))
-		l.accept(UnassignConversation{Conversation: "lead"})
+		l.mustApply(UnassignConversation{Conversation: "lead"})
 		l.wantOwner("p", "")
-		l.as(agentID(0), ClaimConversation{Conversation: "lead", Agent: agentID(0)})
+		l.applyAs(agentID(0), ClaimConversation{Conversation: "lead", Agent: agentID(0)})
 		l.wantOwner("p", agentID(0))
 	}
 }
@@ -184,49 +184,49 @@ func TestOwnershipFollowsAnEscalation(t *testing.T) {
 		"never responded":     {leadsSince, nil, nil, 1},
 		"at level 7":          {leadsSince - 1, nil, nil, 0},
 		"responded":           {leadsSince, nil, []Command{reply("c")}, 0},
-		"responded elsewhere": {leadsSince, nil, []Command{openIt("other"), reply("other")}, 0},
+		"responded elsewhere": {leadsSince, nil, []Command{openCommand("other"), reply("other")}, 0},
 		"owner beforehand":    {leadsSince, []Command{PutContactOwner{Contact: "p", Agent: agentID(0)}}, nil, 0},
 	} {
 		t.Run(name, func(t *testing.T) {
-			l := salesLab(t, PutTeam{Escalations: []EscalationSettings{{When: "no_reply", AfterSeconds: 60, Do: "next"}}})
+			l := newSalesHarness(t, PutTeam{Escalations: []EscalationSettings{{When: "no_reply", AfterSeconds: 60, Do: "next"}}})
 			l.state.Semantics = c.level
-			l.accept(append(c.before, PutInbox{ID: "web", Name: "Web", Assignment: InboxAssignment{Mode: "rotation", Team: "sales", SetOwner: "first_assignee"}},
+			l.mustApply(append(c.before, PutInbox{ID: "web", Name: "Web", Assignment: InboxAssignment{Mode: "rotation", Team: "sales", SetOwner: "first_assignee"}},
 				OpenConversation{ID: "c", Inbox: "web", Contact: "p"})...)
-			l.accept(append(c.after, AddMessage{Conversation: "c", ID: "in", MintedID: "x"})...)
+			l.mustApply(append(c.after, AddMessage{Conversation: "c", ID: "in", MintedID: "x"})...)
 			l.passSeconds(61)
-			l.wantHolder("c", agentID(1), store.StatusOpen)
+			l.wantAssignee("c", agentID(1), store.StatusOpen)
 			l.wantOwner("p", agentID(c.owner))
 		})
 	}
 }
 
 func TestRefundWithin30Days(t *testing.T) {
-	l := salesLab(t, PutTeam{})
-	l.keepFor(7)
-	junk := l.accept(AssignContact{Contact: "p", Team: "sales", MintedID: "junk"})[0].Decision.String()
-	late := l.accept(PutContact{ID: "q", Name: "Q"}, AssignContact{Contact: "q", Team: "sales", MintedID: "late"})[1].Decision.String()
+	l := newSalesHarness(t, PutTeam{})
+	l.setRetentionDays(7)
+	junk := l.mustApply(AssignContact{Contact: "p", Team: "sales", MintedID: "junk"})[0].Decision.String()
+	late := l.mustApply(PutContact{ID: "q", Name: "Q"}, AssignContact{Contact: "q", Team: "sales", MintedID: "late"})[1].Decision.String()
 	l.openLead("third", "r")
 	l.passSeconds(29 * 24 * 3600)
 	if _, kept := l.state.Conversations.ByID("junk"); kept {
 		t.Fatal("retention has not deleted the lead")
 	}
-	l.accept(RefundDecision{Decision: junk})
-	if _, back := l.state.Conversations.Get(0); back || l.refuse(RefundDecision{Decision: junk}).Reason != store.AlreadyRefunded {
+	l.mustApply(RefundDecision{Decision: junk})
+	if _, back := l.state.Conversations.Get(0); back || l.mustReject(RefundDecision{Decision: junk}).Reason != store.AlreadyRefunded {
 		t.Error("the refund of a deleted lead stored a row, or can be repeated")
 	}
 	l.passSeconds(29 * 24 * 3600)
-	l.refuseAs(store.RefundTooLate, RefundDecision{Decision: late})
+	l.mustRejectWith(store.RefundTooLate, RefundDecision{Decision: late})
 	l.openLead("fourth", "s")
-	l.wantHolder("fourth", agentID(0), store.StatusOpen) // it is agent 1's turn
+	l.wantAssignee("fourth", agentID(0), store.StatusOpen) // it is agent 1's turn
 }
 
 func TestRefundAtLevel7IsNotRepeated(t *testing.T) {
-	l := salesLab(t, PutTeam{})
+	l := newSalesHarness(t, PutTeam{})
 	l.state.Semantics = longRefundsSince - 1
-	refund := RefundDecision{Decision: l.accept(openIt("c"))[0].Decision.String()}
-	l.accept(refund)
+	refund := RefundDecision{Decision: l.mustApply(openCommand("c"))[0].Decision.String()}
+	l.mustApply(refund)
 	l.passSeconds(2 * 24 * 3600)
-	l.refuseAs(store.RefundTooLate, refund)
+	l.mustRejectWith(store.RefundTooLate, refund)
 	l.state.Semantics = longRefundsSince
-	l.refuseAs(store.AlreadyRefunded, refund)
+	l.mustRejectWith(store.AlreadyRefunded, refund)
 }

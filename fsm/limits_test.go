@@ -11,26 +11,26 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// A limit is a command as large as one may be, the same one size up, and how that
+// A limitCase is a command as large as one may be, the same one size up, and how that
 // is refused: where, and in which word.
-type limit struct {
+type limitCase struct {
 	name          string
 	at, beyond    Command
 	pointer, code string
 }
 
-// sized builds both commands of a limit.
-func sized(name string, most int, build func(n int) Command, pointer, code string) limit {
-	return limit{name, build(most), build(most + 1), pointer, code}
+// newLimitCase builds both commands of a limit.
+func newLimitCase(name string, maximum int, build func(n int) Command, pointer, code string) limitCase {
+	return limitCase{name, build(maximum), build(maximum + 1), pointer, code}
 }
 
-func text(n int) string { return strings.Repeat("x", n) }
+func asciiText(n int) string { return strings.Repeat("x", n) }
 
-// runes are four bytes each, so that a limit in runes cannot pass for one in
+// wideText are four bytes each, so that a limit in runes cannot pass for one in
 // bytes.
-func runes(n int) string { return strings.Repeat("𝄞", n) }
+func wideText(n int) string { return strings.Repeat("𝄞", n) }
 
-func attributes(n int) map[string]string {
+func numberedAttributes(n int) map[string]string {
 	all := map[string]string{}
 	for i := range n {
 		all[fmt.Sprint("name", i)] = "value"
@@ -38,71 +38,71 @@ func attributes(n int) map[string]string {
 	return all
 }
 
-func idLimits() []limit {
+func idLimits() []limitCase {
 	from := &store.Sender{Address: "+1"}
-	return []limit{
-		sized("agent id", store.MaxIDBytes, func(n int) Command { return PutAgent{ID: store.AgentID(text(n)), Name: "A"} }, "/id", "too_long"),
-		sized("team id", store.MaxIDBytes, func(n int) Command { return PutTeam{ID: store.TeamID(text(n)), Name: "T"} }, "/id", "too_long"),
-		sized("inbox id", store.MaxIDBytes, func(n int) Command { return PutInbox{ID: store.InboxID(text(n)), Name: "I"} }, "/id", "too_long"),
-		sized("contact id", store.MaxIDBytes, func(n int) Command { return PutContact{ID: store.ContactID(text(n))} }, "/id", "too_long"),
-		sized("node id", store.MaxIDBytes, func(n int) Command { return AnnounceNode{ID: store.NodeID(text(n)), HTTP: "h", Cluster: "c"} }, "/id", "too_long"),
-		sized("cluster id", store.MaxIDBytes, func(n int) Command {
+	return []limitCase{
+		newLimitCase("agent id", store.MaxIDBytes, func(n int) Command { return PutAgent{ID: store.AgentID(asciiText(n)), Name: "A"} }, "/id", "too_long"),
+		newLimitCase("team id", store.MaxIDBytes, func(n int) Command { return PutTeam{ID: store.TeamID(asciiText(n)), Name: "T"} }, "/id", "too_long"),
+		newLimitCase("inbox id", store.MaxIDBytes, func(n int) Command { return PutInbox{ID: store.InboxID(asciiText(n)), Name: "I"} }, "/id", "too_long"),
+		newLimitCase("contact id", store.MaxIDBytes, func(n int) Command { return PutContact{ID: store.ContactID(asciiText(n))} }, "/id", "too_long"),
+		newLimitCase("node id", store.MaxIDBytes, func(n int) Command { return AnnounceNode{ID: store.NodeID(asciiText(n)), HTTP: "h", Cluster: "c"} }, "/id", "too_long"),
+		newLimitCase("cluster id", store.MaxIDBytes, func(n int) Command {
 			// At the limit it is well formed and still another cluster's: see below.
-			return BeginTerm{Node: "n1", ClusterID: text(n)}
+			return BeginTerm{Node: "n1", ClusterID: asciiText(n)}
 		}, "/cluster_id", "too_long"),
-		sized("channel kind", store.MaxIDBytes, func(n int) Command {
-			return PutInbox{ID: "j", Name: "I", Channel: store.Channel{Kind: text(n), Address: "+2"}}
+		newLimitCase("channel kind", store.MaxIDBytes, func(n int) Command {
+			return PutInbox{ID: "j", Name: "I", Channel: store.Channel{Kind: asciiText(n), Address: "+2"}}
 		}, "/channel/kind", "too_long"),
-		sized("attribute name", store.MaxIDBytes, func(n int) Command {
-			return OpenConversation{ID: "c-name", Inbox: "i", Contact: "p", Attributes: map[string]string{text(n): "v"}}
-		}, "/attributes/"+store.ClipText(text(store.MaxIDBytes+1)), "too_long"),
-		sized("conversation id", store.MaxLongIDBytes, func(n int) Command { return openIt(text(n)) }, "/id", "too_long"),
-		sized("minted id", store.MaxLongIDBytes, func(n int) Command {
-			return OpenConversation{MintedID: store.ConversationID("y" + text(n-1)), Inbox: "i", Contact: "p"}
+		newLimitCase("attribute name", store.MaxIDBytes, func(n int) Command {
+			return OpenConversation{ID: "c-name", Inbox: "i", Contact: "p", Attributes: map[string]string{asciiText(n): "v"}}
+		}, "/attributes/"+store.ClipText(asciiText(store.MaxIDBytes+1)), "too_long"),
+		newLimitCase("conversation id", store.MaxLongIDBytes, func(n int) Command { return openCommand(asciiText(n)) }, "/id", "too_long"),
+		newLimitCase("minted id", store.MaxLongIDBytes, func(n int) Command {
+			return OpenConversation{MintedID: store.ConversationID("y" + asciiText(n-1)), Inbox: "i", Contact: "p"}
 		}, "/id", "too_long"),
-		sized("message id", store.MaxLongIDBytes, func(n int) Command {
-			return ReceiveMessage{Inbox: "i", ID: text(n), From: *from, MintedContact: "p-m", MintedID: "m"}
+		newLimitCase("message id", store.MaxLongIDBytes, func(n int) Command {
+			return ReceiveMessage{Inbox: "i", ID: asciiText(n), From: *from, MintedContact: "p-m", MintedID: "m"}
 		}, "/id", "too_long"),
-		{"conversation to close", CloseConversation{store.ConversationID(text(store.MaxLongIDBytes))}, CloseConversation{store.ConversationID(text(store.MaxLongIDBytes + 1))},
+		{"conversation to close", CloseConversation{store.ConversationID(asciiText(store.MaxLongIDBytes))}, CloseConversation{store.ConversationID(asciiText(store.MaxLongIDBytes + 1))},
 			"/conversation", "too_long"},
 	}
 }
 
-func textLimits() []limit {
-	return []limit{
-		sized("agent name", store.MaxNameRunes, func(n int) Command { return PutAgent{ID: "a-name", Name: runes(n)} }, "/name", "too_long"),
-		sized("team name", store.MaxNameRunes, func(n int) Command { return PutTeam{ID: "t-name", Name: runes(n)} }, "/name", "too_long"),
-		sized("inbox name", store.MaxNameRunes, func(n int) Command { return PutInbox{ID: "i-name", Name: runes(n)} }, "/name", "too_long"),
-		sized("contact name", store.MaxNameRunes, func(n int) Command { return PutContact{ID: "p-name", Name: runes(n)} }, "/name", "too_long"),
-		sized("sender name", store.MaxNameRunes, func(n int) Command {
-			return OpenConversation{ID: "c-sender", Inbox: "i", From: &store.Sender{Address: "+3", Name: runes(n)}, MintedContact: "p-sender"}
+func textLimits() []limitCase {
+	return []limitCase{
+		newLimitCase("agent name", store.MaxNameRunes, func(n int) Command { return PutAgent{ID: "a-name", Name: wideText(n)} }, "/name", "too_long"),
+		newLimitCase("team name", store.MaxNameRunes, func(n int) Command { return PutTeam{ID: "t-name", Name: wideText(n)} }, "/name", "too_long"),
+		newLimitCase("inbox name", store.MaxNameRunes, func(n int) Command { return PutInbox{ID: "i-name", Name: wideText(n)} }, "/name", "too_long"),
+		newLimitCase("contact name", store.MaxNameRunes, func(n int) Command { return PutContact{ID: "p-name", Name: wideText(n)} }, "/name", "too_long"),
+		newLimitCase("sender name", store.MaxNameRunes, func(n int) Command {
+			return OpenConversation{ID: "c-sender", Inbox: "i", From: &store.Sender{Address: "+3", Name: wideText(n)}, MintedContact: "p-sender"}
 		}, "/from/name", "too_long"),
-		sized("message sender name", store.MaxNameRunes, func(n int) Command {
-			return ReceiveMessage{Inbox: "i", ID: "m1", From: store.Sender{Address: "+4", Name: runes(n)}, MintedContact: "p-4", MintedID: "m4"}
+		newLimitCase("message sender name", store.MaxNameRunes, func(n int) Command {
+			return ReceiveMessage{Inbox: "i", ID: "m1", From: store.Sender{Address: "+4", Name: wideText(n)}, MintedContact: "p-4", MintedID: "m4"}
 		}, "/from/name", "too_long"),
-		sized("reason", store.MaxReasonRunes, func(n int) Command {
-			return PutPresence{Agent: agentID(0), Status: "away", Reason: runes(n)}
+		newLimitCase("reason", store.MaxReasonRunes, func(n int) Command {
+			return PutPresence{Agent: agentID(0), Status: "away", Reason: wideText(n)}
 		}, "/reason", "too_long"),
-		sized("contact address", store.MaxAddressBytes, func(n int) Command { return PutContact{ID: "p-address", Addresses: []string{"+9", text(n)}} },
+		newLimitCase("contact address", store.MaxAddressBytes, func(n int) Command { return PutContact{ID: "p-address", Addresses: []string{"+9", asciiText(n)}} },
 			"/addresses/1", "too_long"),
-		sized("channel address", store.MaxAddressBytes, func(n int) Command {
-			return PutInbox{ID: "i-address", Name: "I", Channel: store.Channel{Kind: "sms", Address: text(n)}}
+		newLimitCase("channel address", store.MaxAddressBytes, func(n int) Command {
+			return PutInbox{ID: "i-address", Name: "I", Channel: store.Channel{Kind: "sms", Address: asciiText(n)}}
 		}, "/channel/address", "too_long"),
-		sized("sender address", store.MaxAddressBytes, func(n int) Command {
-			return ReceiveMessage{Inbox: "i", ID: "m2", From: store.Sender{Address: "y" + text(n-1)}, MintedContact: "p-5", MintedID: "m5"}
+		newLimitCase("sender address", store.MaxAddressBytes, func(n int) Command {
+			return ReceiveMessage{Inbox: "i", ID: "m2", From: store.Sender{Address: "y" + asciiText(n-1)}, MintedContact: "p-5", MintedID: "m5"}
 		}, "/from/address", "too_long"),
-		sized("node address", store.MaxAddressBytes, func(n int) Command { return AnnounceNode{ID: "n2", HTTP: text(n), Cluster: "c"} }, "/http", "too_long"),
-		sized("node zone", store.MaxNameRunes, func(n int) Command { return AnnounceNode{ID: "n2", HTTP: "h", Cluster: "c", Zone: runes(n)} }, "/zone", "too_long"),
-		sized("sort key", store.MaxSortKeyBytes, func(n int) Command {
-			return PutAgent{ID: "a-key", Name: "A", SortKey: cbor.ByteString(text(n))}
+		newLimitCase("node address", store.MaxAddressBytes, func(n int) Command { return AnnounceNode{ID: "n2", HTTP: asciiText(n), Cluster: "c"} }, "/http", "too_long"),
+		newLimitCase("node zone", store.MaxNameRunes, func(n int) Command { return AnnounceNode{ID: "n2", HTTP: "h", Cluster: "c", Zone: wideText(n)} }, "/zone", "too_long"),
+		newLimitCase("sort key", store.MaxSortKeyBytes, func(n int) Command {
+			return PutAgent{ID: "a-key", Name: "A", SortKey: cbor.ByteString(asciiText(n))}
 		}, "/name", "too_long"),
-		sized("attribute value", store.MaxAttributeRunes, func(n int) Command {
-			return OpenConversation{ID: "c-value", Inbox: "i", Contact: "p", Attributes: map[string]string{text(store.MaxIDBytes): runes(n)}}
-		}, "/attributes/"+text(store.MaxIDBytes), "too_long"),
+		newLimitCase("attribute value", store.MaxAttributeRunes, func(n int) Command {
+			return OpenConversation{ID: "c-value", Inbox: "i", Contact: "p", Attributes: map[string]string{asciiText(store.MaxIDBytes): wideText(n)}}
+		}, "/attributes/"+asciiText(store.MaxIDBytes), "too_long"),
 	}
 }
 
-func numberLimits() []limit {
+func numberLimits() []limitCase {
 	team := func(r store.RotationSettings) Command { return PutTeam{ID: "t-number", Name: "T", Rotation: &r} }
 	members := func(n int) Command {
 		c := PutTeam{ID: "t-full", Name: "T"}
@@ -111,36 +111,36 @@ func numberLimits() []limit {
 		}
 		return c
 	}
-	return []limit{
-		sized("addresses", store.MaxAddresses, func(n int) Command {
+	return []limitCase{
+		newLimitCase("addresses", store.MaxAddresses, func(n int) Command {
 			c := PutContact{ID: "p-many"}
 			for i := range n {
 				c.Addresses = append(c.Addresses, fmt.Sprint("+5", i))
 			}
 			return c
 		}, "/addresses", "too_many"),
-		sized("attributes", store.MaxAttributes, func(n int) Command {
-			return OpenConversation{ID: "c-many", Inbox: "i", Contact: "p", Attributes: attributes(n)}
+		newLimitCase("attributes", store.MaxAttributes, func(n int) Command {
+			return OpenConversation{ID: "c-many", Inbox: "i", Contact: "p", Attributes: numberedAttributes(n)}
 		}, "/attributes", "too_many"),
-		sized("members", store.MaxMembers, members, "/members", "too_many"),
-		sized("drain burst", store.MaxMembers, func(n int) Command { return team(store.RotationSettings{DrainBurst: number(uint32(n))}) },
+		newLimitCase("members", store.MaxMembers, members, "/members", "too_many"),
+		newLimitCase("drain burst", store.MaxMembers, func(n int) Command { return team(store.RotationSettings{DrainBurst: uint32Ptr(uint32(n))}) },
 			"/rotation/drain_burst", "too_large"),
-		sized("drain interval", store.MaxSeconds, func(n int) Command { return team(store.RotationSettings{DrainIntervalSeconds: number(uint32(n))}) },
+		newLimitCase("drain interval", store.MaxSeconds, func(n int) Command { return team(store.RotationSettings{DrainIntervalSeconds: uint32Ptr(uint32(n))}) },
 			"/rotation/drain_interval_seconds", "out_of_range"),
-		{"no drain interval", team(store.RotationSettings{DrainIntervalSeconds: number(1)}), team(store.RotationSettings{DrainIntervalSeconds: number(0)}),
+		{"no drain interval", team(store.RotationSettings{DrainIntervalSeconds: uint32Ptr(1)}), team(store.RotationSettings{DrainIntervalSeconds: uint32Ptr(0)}),
 			"/rotation/drain_interval_seconds", "out_of_range"},
-		sized("lease", MaxLeaseSeconds, func(n int) Command { return leased(0, uint32(n)) }, "/lease_seconds", "out_of_range"),
-		{"short lease", leased(0, MinLeaseSeconds), leased(0, MinLeaseSeconds-1), "/lease_seconds", "out_of_range"},
-		sized("dwell", MaxDwellSeconds, func(n int) Command { return PutTeam{ID: "t-dwell", Name: "T", DwellSeconds: number(uint32(n))} },
+		newLimitCase("lease", MaxLeaseSeconds, func(n int) Command { return leasedPresence(0, uint32(n)) }, "/lease_seconds", "out_of_range"),
+		{"short lease", leasedPresence(0, MinLeaseSeconds), leasedPresence(0, MinLeaseSeconds-1), "/lease_seconds", "out_of_range"},
+		newLimitCase("dwell", MaxDwellSeconds, func(n int) Command { return PutTeam{ID: "t-dwell", Name: "T", DwellSeconds: uint32Ptr(uint32(n))} },
 			"/dwell_seconds", "out_of_range"),
-		sized("renewed", MaxRenewed, func(n int) Command {
+		newLimitCase("renewed", MaxRenewed, func(n int) Command {
 			var c RenewPresence
 			for i := range n {
 				c.Agents = append(c.Agents, agentID(i))
 			}
 			return c
 		}, "/agents", "too_many"),
-		sized("alert", store.MaxSeconds, func(n int) Command { return team(store.RotationSettings{AlertAfterSeconds: number(uint32(n))}) },
+		newLimitCase("alert", store.MaxSeconds, func(n int) Command { return team(store.RotationSettings{AlertAfterSeconds: uint32Ptr(uint32(n))}) },
 			"/rotation/alert_after_seconds", "out_of_range"),
 	}
 }
@@ -148,15 +148,15 @@ func numberLimits() []limit {
 // TestLimits: each is accepted as large as it may be, and one more is refused by
 // the pointer of the field, before it is proposed and when it is applied.
 func TestLimits(t *testing.T) {
-	few := newLab(t)
-	few.staff(1, store.RotationSettings{})
+	few := newHarness(t)
+	few.setUpTeam(1, store.RotationSettings{})
 	for _, x := range slices.Concat(idLimits(), textLimits(), numberLimits(), rotationLimits(), capacityLimits(), offerLimits(), escalationLimits()) {
 		t.Run(x.name, func(t *testing.T) {
 			l := few
 			l.t = t
 			if strings.HasPrefix(x.name, "members") {
-				l = newLab(t)
-				l.staff(store.MaxMembers, store.RotationSettings{})
+				l = newHarness(t)
+				l.setUpTeam(store.MaxMembers, store.RotationSettings{})
 			}
 			if err := x.at.Check(); err != nil {
 				t.Fatalf("at the limit: %v", err)
@@ -165,7 +165,7 @@ func TestLimits(t *testing.T) {
 			if _, begins := x.at.(BeginTerm); o.Rejection != nil && !(begins && o.Rejection.Reason == store.OtherCluster) {
 				t.Errorf("at the limit it was refused: %s", o.Rejection.Detail)
 			}
-			r := l.refuse(x.beyond)
+			r := l.mustReject(x.beyond)
 			if checked, _ := store.AsRejection(x.beyond.Check()); checked == nil || checked.Detail != r.Detail {
 				t.Errorf("the edge says %v and the state says %v", checked, r)
 			}
@@ -179,36 +179,36 @@ func TestLimits(t *testing.T) {
 // TestOneMemberTooMany: the limit of a team holds for members that are put one by
 // one, and that of an agent's teams either way.
 func TestOneMemberTooMany(t *testing.T) {
-	l := newLab(t)
-	l.staff(store.MaxMembers, store.RotationSettings{})
-	l.accept(putAgent(store.MaxMembers))
-	if r := l.refuse(PutMember{Team: "t", Agent: agentID(store.MaxMembers)}); r.Reason != store.TeamFull {
+	l := newHarness(t)
+	l.setUpTeam(store.MaxMembers, store.RotationSettings{})
+	l.mustApply(putAgent(store.MaxMembers))
+	if r := l.mustReject(PutMember{Team: "t", Agent: agentID(store.MaxMembers)}); r.Reason != store.TeamFull {
 		t.Errorf("refused for %s", r.Reason)
 	}
-	l.accept(DeleteMember{Team: "t", Agent: agentID(7)})
-	l.accept(PutMember{Team: "t", Agent: agentID(store.MaxMembers)})
+	l.mustApply(DeleteMember{Team: "t", Agent: agentID(7)})
+	l.mustApply(PutMember{Team: "t", Agent: agentID(store.MaxMembers)})
 
 	var teams []Command
 	for i := range store.MaxTeamsOfAgent - 1 { // she is in "t" already
 		teams = append(teams, PutTeam{ID: store.TeamID(fmt.Sprint("u", i)), Name: "U", Members: []TeamMember{{Agent: agentID(0)}}})
 	}
-	l.acceptAll(append(teams, PutTeam{ID: "last", Name: "Last"}))
+	l.mustApplyAll(append(teams, PutTeam{ID: "last", Name: "Last"}))
 	for _, c := range []Command{PutMember{Team: "last", Agent: agentID(0)}, PutTeam{ID: "last", Name: "Last", Members: []TeamMember{{Agent: agentID(1)}, {Agent: agentID(0)}}}} {
-		if r := l.refuse(c); r.Reason != store.TooManyTeams {
+		if r := l.mustReject(c); r.Reason != store.TooManyTeams {
 			t.Errorf("%T was refused for %s", c, r.Reason)
 		}
 	}
-	l.accept(PutTeam{ID: "u0", Name: "renamed", Members: []TeamMember{{Agent: agentID(0)}}}) // no new one
-	l.accept(DeleteMember{Team: "u0", Agent: agentID(0)})
-	l.accept(PutMember{Team: "last", Agent: agentID(0)})
+	l.mustApply(PutTeam{ID: "u0", Name: "renamed", Members: []TeamMember{{Agent: agentID(0)}}}) // no new one
+	l.mustApply(DeleteMember{Team: "u0", Agent: agentID(0)})
+	l.mustApply(PutMember{Team: "last", Agent: agentID(0)})
 }
 
-// TestFaultsAreListedTogether, and not without end.
-func TestFaultsAreListedTogether(t *testing.T) {
-	l := newLab(t)
+// TestValidationErrorsAreListedTogether, and not without end.
+func TestValidationErrorsAreListedTogether(t *testing.T) {
+	l := newHarness(t)
 	c := PutTeam{ID: "no spaces", Name: "bell\a", Rotation: &store.RotationSettings{Order: "backwards", Fallback: &store.FallbackSettings{To: "wait", Agent: "a"}}}
 	var pointers []string
-	for _, f := range l.refuse(c).Fields {
+	for _, f := range l.mustReject(c).Fields {
 		pointers = append(pointers, f.Pointer)
 	}
 	if want := []string{"/id", "/name", "/rotation/order", "/rotation/fallback/agent"}; !slices.Equal(pointers, want) {
@@ -217,11 +217,11 @@ func TestFaultsAreListedTogether(t *testing.T) {
 	for range 100 {
 		c.Members = append(c.Members, TeamMember{Agent: "!"})
 	}
-	if n := len(l.refuse(c).Fields); n != 50 {
+	if n := len(l.mustReject(c).Fields); n != 50 {
 		t.Errorf("%d faults listed", n)
 	}
 	open := OpenConversation{ID: "c", Inbox: "i", Contact: "p", Attributes: map[string]string{"a/b~c": "v"}}
-	if f := l.refuse(open).Fields; len(f) != 1 || f[0].Pointer != "/attributes/a~1b~0c" {
+	if f := l.mustReject(open).Fields; len(f) != 1 || f[0].Pointer != "/attributes/a~1b~0c" {
 		t.Errorf("got %+v, want an escaped pointer", f)
 	}
 }
@@ -229,7 +229,7 @@ func TestFaultsAreListedTogether(t *testing.T) {
 // TestEntriesAreBounded: too many items are refused, and the largest commands
 // there may be fit into an entry.
 func TestEntriesAreBounded(t *testing.T) {
-	l := newLab(t)
+	l := newHarness(t)
 	var items []Item
 	for i := range MaxEntryItems + 1 {
 		items = append(items, l.item(putAgent(i)))
@@ -241,20 +241,20 @@ func TestEntriesAreBounded(t *testing.T) {
 		t.Errorf("%d items: %v", len(items), err)
 	}
 
-	team := PutTeam{ID: store.TeamID(text(store.MaxIDBytes)), Name: runes(store.MaxNameRunes), Rotation: samples[3].(PutTeam).Rotation}
+	team := PutTeam{ID: store.TeamID(asciiText(store.MaxIDBytes)), Name: wideText(store.MaxNameRunes), Rotation: samples[3].(PutTeam).Rotation}
 	for i := range store.MaxMembers {
 		team.Members = append(team.Members, TeamMember{Agent: store.AgentID(fmt.Sprintf("%064d", i))})
 	}
-	contact := PutContact{ID: store.ContactID(text(store.MaxIDBytes)), Name: runes(store.MaxNameRunes)}
+	contact := PutContact{ID: store.ContactID(asciiText(store.MaxIDBytes)), Name: wideText(store.MaxNameRunes)}
 	for i := range store.MaxAddresses {
 		contact.Addresses = append(contact.Addresses, fmt.Sprintf("%0200d", i))
 	}
 	all := map[string]string{}
 	for i := range store.MaxAttributes {
-		all[fmt.Sprintf("%064d", i)] = runes(store.MaxAttributeRunes)
+		all[fmt.Sprintf("%064d", i)] = wideText(store.MaxAttributeRunes)
 	}
-	open := OpenConversation{ID: store.ConversationID(text(store.MaxLongIDBytes)), Inbox: "i", Attributes: all,
-		From: &store.Sender{Address: text(store.MaxAddressBytes), Name: runes(store.MaxNameRunes)}, MintedContact: store.ContactID(text(store.MaxIDBytes))}
+	open := OpenConversation{ID: store.ConversationID(asciiText(store.MaxLongIDBytes)), Inbox: "i", Attributes: all,
+		From: &store.Sender{Address: asciiText(store.MaxAddressBytes), Name: wideText(store.MaxNameRunes)}, MintedContact: store.ContactID(asciiText(store.MaxIDBytes))}
 	for _, c := range []Command{team, contact, open} {
 		if err := c.Check(); err != nil {
 			t.Errorf("%T: %v", c, err)

@@ -7,23 +7,23 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// TestMissedEvents: records that go before a webhook was sent them are counted, and told once;
+// TestWebhookMissedEvents: records that go before a webhook was sent them are counted, and told once;
 // it goes on behind them.
-func TestMissedEvents(t *testing.T) {
-	l := newLab(t)
-	l.staff(2, store.RotationSettings{})
-	l.hook("crm")
+func TestWebhookMissedEvents(t *testing.T) {
+	l := newHarness(t)
+	l.setUpTeam(2, store.RotationSettings{})
+	l.putWebhook("crm")
 	began := l.webhook("crm").Position
-	stuck := l.conversationAfter("stuck")
+	stuck := l.openAndGet("stuck")
 	opened, _ := l.state.Records.At(stuck.Opening)
-	l.accept(ReportDeliveries{[]DeliveryReport{{Webhook: l.webhook("crm").Handle, Era: l.webhook("crm").Era, From: began, Position: l.state.Records.Newest(),
+	l.mustApply(ReportDeliveries{[]DeliveryReport{{Webhook: l.webhook("crm").Handle, Era: l.webhook("crm").Era, From: began, Position: l.state.Records.Newest(),
 		Waiting: []store.Delivery{{Event: opened.ID, Seq: opened.Seq, Conversation: stuck.Handle, Trials: store.Trials{Tries: 1, Failure: store.WebhookStatus, Status: 500}}}}}, l.state.Term})
 	l.state.Settings.RecordBytes = store.SegmentBytes
 	all := l.state.Clone()
-	l.fill(2)
+	l.fillSegments(2)
 	for l.state.Forgotten.Segments == 0 {
 		all = l.state.Clone()
-		l.fill(l.state.Forgotten.Segments + uint64(store.SegmentCount(&l.state.Records)) + 1)
+		l.fillSegments(l.state.Forgotten.Segments + uint64(store.SegmentCount(&l.state.Records)) + 1)
 	}
 	wanted := func(upTo store.RecordID) (n uint64) {
 		w := l.webhook("crm")
@@ -62,49 +62,49 @@ func TestMissedEvents(t *testing.T) {
 	}
 }
 
-// TestSurplusLetters: beyond MaxDeadLetters the oldest go, and count as missed.
-func TestSurplusLetters(t *testing.T) {
-	l := newLab(t)
-	l.hook("crm")
+// TestDeadLetterLimit: beyond MaxDeadLetters the oldest go, and count as missed.
+func TestDeadLetterLimit(t *testing.T) {
+	l := newHarness(t)
+	l.putWebhook("crm")
 	w := l.webhook("crm")
 	report := DeliveryReport{Webhook: w.Handle, Era: w.Era, From: w.Position, Position: w.Position}
 	for i := range MaxDeadLetters + 3 {
 		report.Waiting = append(report.Waiting, store.Delivery{Event: store.RecordID{Index: 1, N: uint32(i)}, Dead: true})
 	}
-	l.accept(ReportDeliveries{[]DeliveryReport{report}, l.state.Term})
+	l.mustApply(ReportDeliveries{[]DeliveryReport{report}, l.state.Term})
 	oldest, _ := store.First(l.state.Deliveries.Of(w.Handle))
 	if b := store.BacklogOf(l.state, l.webhook("crm"), 10); b.Dead != MaxDeadLetters || l.webhook("crm").Missed != 3 || oldest.Event != (store.RecordID{Index: 1, N: 3}) {
 		t.Errorf("%+v, missed %d, the oldest is %s", b, l.webhook("crm").Missed, oldest.Event)
 	}
 }
 
-// TestLateReport: what a former leader tells after the next one has begun changes nothing.
-func TestLateReport(t *testing.T) {
-	l := newLab(t)
-	l.hook("crm")
+// TestDeliveryReportFromFormerLeader: what a former leader tells after the next one has begun changes nothing.
+func TestDeliveryReportFromFormerLeader(t *testing.T) {
+	l := newHarness(t)
+	l.putWebhook("crm")
 	w := l.webhook("crm")
 	late := ReportDeliveries{[]DeliveryReport{{Webhook: w.Handle, Era: w.Era, From: w.Position, Position: store.RecordID{Index: 99, N: 0}, Waiting: []store.Delivery{{Event: store.RecordID{Index: 98, N: 0}}},
 		DeliveryNews: DeliveryNews{Delivered: 3}}}, l.state.Term}
-	l.accept(BeginTerm{Node: "n2", Term: l.state.Term + 1, ClusterID: l.state.ClusterID})
-	l.accept(late)
+	l.mustApply(BeginTerm{Node: "n2", Term: l.state.Term + 1, ClusterID: l.state.ClusterID})
+	l.mustApply(late)
 	if now := l.webhook("crm"); now.WebhookCourse != w.WebhookCourse || l.state.Deliveries.Len() != 0 {
 		t.Errorf("%+v, it was %+v", now.WebhookCourse, w.WebhookCourse)
 	}
 	late.Term++
-	l.accept(late)
+	l.mustApply(late)
 	if now := l.webhook("crm"); now.Delivered != 3 || now.Position != (store.RecordID{Index: 99, N: 0}) || l.state.Deliveries.Len() != 1 {
 		t.Errorf("a report in time leaves %+v", now.WebhookCourse)
 	}
 }
 
-// TestBacklogs: counted together, webhooks wait for what each waits for alone.
-func TestBacklogs(t *testing.T) {
-	l := newLab(t)
-	l.staff(2, store.RotationSettings{})
+// TestWebhookBacklogs: counted together, webhooks wait for what each waits for alone.
+func TestWebhookBacklogs(t *testing.T) {
+	l := newHarness(t)
+	l.setUpTeam(2, store.RotationSettings{})
 	var all []store.Webhook
 	for _, id := range []store.WebhookID{"a", "b", "c", "d"} {
-		l.hook(id)
-		l.conversationAfter("after-" + store.ConversationID(id))
+		l.putWebhook(id)
+		l.openAndGet("after-" + store.ConversationID(id))
 		all = append(all, l.webhook(id))
 	}
 	slices.Reverse(all)

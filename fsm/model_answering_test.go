@@ -9,23 +9,23 @@ import (
 // What the dumb model knows of who takes a conversation by what she does with it, and of
 // what nobody in a team could ever take.
 
-// answer is somebody who writes to the customer: what nobody has is hers from then on.
-func (d *dumb) answer(id, agent string) string {
+// addReply is somebody who writes to the customer: what nobody has is hers from then on.
+func (d *model) addReply(id, agent string) string {
 	c, a := d.conversation(id), d.agent(agent)
 	switch {
 	case c == nil:
 		return string(store.NotFound)
 	case a == nil, c.closed, c.state == "assigned", c.state == "outbound":
-		return wordOK
+		return outcomeOK
 	}
-	d.leave(c)
-	d.give(c, "assigned", a, dumbDecision{kind: "claim", trigger: "conversation.assigned"})
+	d.removeFromQueue(c)
+	d.setAssignment(c, "assigned", a, modelDecision{kind: "claim", trigger: "conversation.assigned"})
 	c.individual = true
-	return wordOK
+	return outcomeOK
 }
 
-// whyNobody says why nobody in a team takes a conversation.
-func (t *dumbTeam) whyNobody(c *dumbConversation) string {
+// unassignedCause says why nobody in a team takes a conversation.
+func (t *modelTeam) unassignedCause(c *modelConversation) string {
 	speak, able := 0, 0
 	for _, m := range t.members {
 		if c.language == "" || slices.Contains(m.agent.languages, c.language) {
@@ -47,8 +47,8 @@ func (t *dumbTeam) whyNobody(c *dumbConversation) string {
 	}
 }
 
-// by lets an agent ask for what is sent.
-func (s sending) by(agent store.AgentID) sending {
+// asAgent lets an agent ask for what is sent.
+func (s modelRequest) asAgent(agent store.AgentID) modelRequest {
 	s.item.Principal = "agent:" + string(agent)
 	return s
 }

@@ -13,9 +13,9 @@ import (
 	"github.com/rondohq/rondo/rotation"
 )
 
-// A witness follows one state through its entries and says what must hold for
+// A invariantChecker follows one state through its entries and says what must hold for
 // any state, whatever the commands were.
-type witness struct {
+type invariantChecker struct {
 	clone   *store.State // of before the entry
 	bytes   []byte       // of its snapshot, nil if this entry's copies are not looked at
 	indexes string
@@ -24,7 +24,7 @@ type witness struct {
 	lines      map[store.TeamHandle][]store.ConversationHandle // who waits, as the records tell
 	aged       map[store.ConversationHandle]bool               // who waits, but not behind all others
 	threads    map[store.ConversationHandle][]store.RecordID   // all records about it, oldest first
-	fairness   map[string]map[[2]*dumbMember]*turnDistance     // by ring
+	fairness   map[string]map[[2]*modelMember]*turnDistance    // by ring
 	links      map[uint64][32]byte                             // the chain after each entry
 }
 
@@ -32,24 +32,24 @@ type witness struct {
 // be picked, and the least and the most it has been.
 type turnDistance struct{ now, least, most int }
 
-func newWitness() *witness {
-	return &witness{
+func newInvariantChecker() *invariantChecker {
+	return &invariantChecker{
 		lines: map[store.TeamHandle][]store.ConversationHandle{}, aged: map[store.ConversationHandle]bool{}, threads: map[store.ConversationHandle][]store.RecordID{},
-		fairness: map[string]map[[2]*dumbMember]*turnDistance{}, links: map[uint64][32]byte{},
+		fairness: map[string]map[[2]*modelMember]*turnDistance{}, links: map[uint64][32]byte{},
 	}
 }
 
-func (w *witness) before(t *rapid.T, s *store.State) {
+func (w *invariantChecker) beforeEntry(t *rapid.T, s *store.State) {
 	w.clone = s.Clone()
 	w.bytes, w.indexes = nil, ""
 	if few := 40; s.Conversations.Len() < few || s.Index%4 == 0 { // copies of a large state take their time
-		w.bytes, w.indexes = bytesOf(t, w.clone), derivedOf(w.clone)
+		w.bytes, w.indexes = rapidSnapshotBytes(t, w.clone), dumpDerivedState(w.clone)
 	}
 }
 
-// after checks everything once the entry at index has been applied to s. e is
+// checkAfterEntry checks everything once the entry at index has been applied to s. e is
 // that entry and d the model after it.
-func (w *witness) after(t *rapid.T, s *store.State, index uint64, e Entry, d *dumb) {
+func (w *invariantChecker) checkAfterEntry(t *rapid.T, s *store.State, index uint64, e Entry, d *model) {
 	if w.bytes != nil {
 		w.checkCopies(t, s, index, e)
 		checkAssignmentEvents(t, w.clone, s)
@@ -60,12 +60,12 @@ func (w *witness) after(t *rapid.T, s *store.State, index uint64, e Entry, d *du
 	}
 	checkQueues(t, s)
 	checkTimers(t, s)
-	checkHeld(t, s)
+	checkHoldAlerts(t, s)
 	w.checkRevisions(t, s)
 	w.checkFairness(t, d)
 }
 
-func bytesOf(t *rapid.T, s *store.State) []byte {
+func rapidSnapshotBytes(t *rapid.T, s *store.State) []byte {
 	var b bytes.Buffer
 	if err := s.WriteSnapshot(&b); err != nil {
 		t.Fatal(err)
@@ -75,31 +75,31 @@ func bytesOf(t *rapid.T, s *store.State) []byte {
 
 // checkCopies: the clone made before has not moved, and whoever was restored from
 // its snapshot goes the same way, to the byte.
-func (w *witness) checkCopies(t *rapid.T, s *store.State, index uint64, e Entry) {
-	if !bytes.Equal(bytesOf(t, w.clone), w.bytes) || derivedOf(w.clone) != w.indexes {
+func (w *invariantChecker) checkCopies(t *rapid.T, s *store.State, index uint64, e Entry) {
+	if !bytes.Equal(rapidSnapshotBytes(t, w.clone), w.bytes) || dumpDerivedState(w.clone) != w.indexes {
 		t.Fatalf("entry %d changed a clone that was made before it", index)
 	}
 	twin, err := store.ReadSnapshot(bytes.NewReader(w.bytes))
 	if err != nil {
 		t.Fatal(err)
 	}
-	if index%8 == 1 && !bytes.Equal(bytesOf(t, twin), w.bytes) {
+	if index%8 == 1 && !bytes.Equal(rapidSnapshotBytes(t, twin), w.bytes) {
 		t.Fatalf("a snapshot changed on its way through a state, before entry %d", index)
 	}
 	if _, err := Apply(twin, index, e); err != nil {
 		t.Fatal(err)
 	}
-	if !bytes.Equal(bytesOf(t, twin), bytesOf(t, s)) {
+	if !bytes.Equal(rapidSnapshotBytes(t, twin), rapidSnapshotBytes(t, s)) {
 		t.Fatalf("a restored state went another way in entry %d", index)
 	}
-	if kept, made := derivedOf(s), derivedOf(twin); kept != made {
+	if kept, made := dumpDerivedState(s), dumpDerivedState(twin); kept != made {
 		t.Fatalf("the indexes have drifted in entry %d:\nkept  %s\nmade  %s", index, kept, made)
 	}
 }
 
 // checkRecords: ids rise strictly, nothing overtakes, and each conversation's
 // records name each other back to its opening.
-func (w *witness) checkRecords(t *rapid.T, s *store.State, index uint64) {
+func (w *invariantChecker) checkRecords(t *rapid.T, s *store.State, index uint64) {
 	touched := map[store.ConversationHandle]bool{}
 	n := uint32(0)
 	for rec := range s.Records.From(store.RecordID{Index: index, N: 0}) {
@@ -113,7 +113,7 @@ func (w *witness) checkRecords(t *rapid.T, s *store.State, index uint64) {
 		}
 		touched[rec.Conversation] = true
 		w.threads[rec.Conversation] = append(w.threads[rec.Conversation], rec.ID)
-		w.checkLine(t, s, rec)
+		w.checkQueueOrder(t, s, rec)
 	}
 	for handle := range touched {
 		c, _ := store.EverConversation(s, handle) // a turn can be refunded after retention has deleted the conversation
@@ -136,10 +136,10 @@ func (w *witness) checkRecords(t *rapid.T, s *store.State, index uint64) {
 	}
 }
 
-// checkLine follows the queues by their records alone: the rotation takes whoever
+// checkQueueOrder follows the queues by their records alone: the rotation takes whoever
 // has waited longest of those that the same agents may take, and who has just come
 // only when none of them waits. People and fallbacks may take anyone out.
-func (w *witness) checkLine(t *rapid.T, s *store.State, rec store.Record) {
+func (w *invariantChecker) checkQueueOrder(t *rapid.T, s *store.State, rec store.Record) {
 	if rec.Decision == nil && rec.Event != store.ConversationIsClosed {
 		return
 	}
@@ -173,7 +173,7 @@ func (w *witness) checkLine(t *rapid.T, s *store.State, rec store.Record) {
 }
 
 // checkChain computes the chain anew from the packed records alone.
-func (w *witness) checkChain(t *rapid.T, s *store.State) {
+func (w *invariantChecker) checkChain(t *rapid.T, s *store.State) {
 	var link [32]byte
 	sum := sha256.New()
 	open := uint64(0)
@@ -305,7 +305,7 @@ func checkTimers(t *rapid.T, s *store.State) {
 	got := map[store.Timer]bool{}
 	for timer := range s.Timers.All() {
 		switch timer.Kind {
-		case store.TimerGiveBack, store.TimerHeld, store.TimerNotices: // see checkHeld
+		case store.TimerGiveBack, store.TimerHeld, store.TimerNotices: // see checkHoldAlerts
 			continue // it goes by itself
 		}
 		got[timer] = true
@@ -323,7 +323,7 @@ func checkTimers(t *rapid.T, s *store.State) {
 
 // checkRevisions: a row that has changed carries the number of what changed it,
 // and no row's number has gone back.
-func (w *witness) checkRevisions(t *rapid.T, s *store.State) {
+func (w *invariantChecker) checkRevisions(t *rapid.T, s *store.State) {
 	judge := func(what any, before, after uint64, same bool) {
 		if after < before || after > s.Seq || !same && (after == before || after <= w.clone.Seq) {
 			t.Fatalf("%v went from revision %d to %d while Seq went from %d to %d (unchanged: %v)", what, before, after, w.clone.Seq, s.Seq, same)
@@ -364,18 +364,18 @@ func (w *witness) checkRevisions(t *rapid.T, s *store.State) {
 
 // checkFairness: as long as two members of a ring could both be picked at every
 // turn, neither is ever more than one turn ahead since any moment in between.
-func (w *witness) checkFairness(t *rapid.T, d *dumb) {
+func (w *invariantChecker) checkFairness(t *rapid.T, d *model) {
 	for _, turn := range d.turns {
 		if !turn.even {
 			continue
 		}
-		pairs := map[[2]*dumbMember]*turnDistance{}
+		pairs := map[[2]*modelMember]*turnDistance{}
 		for _, a := range turn.eligible {
 			for _, b := range turn.eligible {
 				if a.agent.born >= b.agent.born {
 					continue
 				}
-				distance := w.fairness[turn.ring][[2]*dumbMember{a, b}]
+				distance := w.fairness[turn.ring][[2]*modelMember{a, b}]
 				if distance == nil {
 					distance = &turnDistance{}
 				}
@@ -389,16 +389,16 @@ func (w *witness) checkFairness(t *rapid.T, d *dumb) {
 				if distance.most-distance.least > 1 {
 					t.Fatalf("in ring %s %s and %s have drifted apart: %+v", turn.ring, a.agent.id, b.agent.id, *distance)
 				}
-				pairs[[2]*dumbMember{a, b}] = distance
+				pairs[[2]*modelMember{a, b}] = distance
 			}
 		}
 		w.fairness[turn.ring] = pairs // whoever could not be picked begins anew
 	}
 }
 
-// noticeTimers is when lists of notifications are weeded until nowMs, and how often.
+// notificationTimersDue is when lists of notifications are weeded until nowMs, and how often.
 // The model does not know who is told what; that it happens counts as a step.
-func noticeTimers(s *store.State, nowMs int64) (dueMs []int64) {
+func notificationTimersDue(s *store.State, nowMs int64) (dueMs []int64) {
 	for timer := range s.Timers.All() {
 		if timer.Kind != store.TimerNotices || timer.DueMs > nowMs {
 			continue

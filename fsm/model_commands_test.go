@@ -12,73 +12,73 @@ import (
 // "created", "ok", or the reason of a refusal.
 
 const (
-	wordCreated = "created"
-	wordOK      = "ok"
+	outcomeCreated = "created"
+	outcomeOK      = "ok"
 )
 
-func (d *dumb) putAgent(id, name string, languages, skills []string) string {
+func (d *model) putAgent(id, name string, languages, skills []string) string {
 	a := d.agent(id)
 	if a == nil {
-		d.agents = append(d.agents, &dumbAgent{id, name, "unavailable", len(d.agents) + 1, languages, skills})
-		return wordCreated
+		d.agents = append(d.agents, &modelAgent{id, name, "unavailable", len(d.agents) + 1, languages, skills})
+		return outcomeCreated
 	}
 	if a.name == name && slices.Equal(a.languages, languages) && slices.Equal(a.skills, skills) {
-		return wordOK
+		return outcomeOK
 	}
 	a.name, a.languages, a.skills = name, languages, skills
-	var able []*dumbTeam
+	var able []*modelTeam
 	for _, t := range d.teams {
 		switch m := t.member(a); {
 		case m == nil:
-		case m.draining && !d.waitsFor(t, m):
+		case m.draining && !d.hasQueuedFor(t, m):
 			m.draining, m.allowance, m.refillMs = false, 0, 0
-		case t.objection(m) == "":
+		case t.skipReason(m) == "":
 			able = append(able, t)
 		}
 	}
 	for _, t := range able {
-		d.serve(t, "agent.changed")
+		d.serveQueue(t, "agent.changed")
 	}
-	return wordOK
+	return outcomeOK
 }
 
-func (d *dumb) putPresence(id, status string) string {
+func (d *model) putPresence(id, status string) string {
 	a := d.agent(id)
 	switch {
 	case a == nil:
 		return string(store.NotFound)
 	case a.status == status:
-		return wordOK
+		return outcomeOK
 	}
 	was := a.status
-	var back []*dumbTeam
+	var back []*modelTeam
 	for _, t := range d.teams {
 		m := t.member(a)
 		if m == nil {
 			continue
 		}
-		before := t.objection(m)
+		before := t.skipReason(m)
 		a.status = status
-		d.rejudge(t, m, t.accepts(was))
-		if before != "" && t.objection(m) == "" {
+		d.updateEligibility(t, m, t.accepts(was))
+		if before != "" && t.skipReason(m) == "" {
 			back = append(back, t)
 		}
 		a.status = was
 	}
 	a.status = status
 	for _, t := range back {
-		d.serve(t, "agent.presence_changed")
+		d.serveQueue(t, "agent.presence_changed")
 	}
-	return wordOK
+	return outcomeOK
 }
 
-func (d *dumb) putMember(team, agent string) string {
+func (d *model) putMember(team, agent string) string {
 	t, a := d.team(team), d.agent(agent)
 	switch {
 	case t == nil, a == nil:
 		return string(store.NotFound)
 	case t.member(a) != nil:
-		return wordOK
+		return outcomeOK
 	}
 	m := d.newMember(t, a)
 	for _, other := range t.members {
@@ -86,19 +86,19 @@ func (d *dumb) putMember(team, agent string) string {
 	}
 	m.rank = d.rankOf(t, m)
 	t.members = append(t.members, m)
-	d.rejudge(t, m, false)
-	if t.objection(m) == "" {
-		d.serve(t, "team.changed")
+	d.updateEligibility(t, m, false)
+	if t.skipReason(m) == "" {
+		d.serveQueue(t, "team.changed")
 	}
-	return wordCreated
+	return outcomeCreated
 }
 
-func (d *dumb) rankOf(t *dumbTeam, m *dumbMember) string {
+func (d *model) rankOf(t *modelTeam, m *modelMember) string {
 	switch t.rules.order {
 	case "list":
 		return fmt.Sprintf("%06d", m.position)
 	case "least_recently_assigned":
-		return d.lastPlace()
+		return d.lastRank()
 	default:
 		return sortText(m.agent.name)
 	}
@@ -107,16 +107,16 @@ func (d *dumb) rankOf(t *dumbTeam, m *dumbMember) string {
 // sortText stands for the collation, which the edge computes.
 func sortText(name string) string { return strings.ToLower(name) }
 
-func (d *dumb) deleteMember(team, agent string) string {
+func (d *model) deleteMember(team, agent string) string {
 	t, a := d.team(team), d.agent(agent)
 	if t == nil || a == nil || t.member(a) == nil {
 		return string(store.NotFound)
 	}
-	d.lose(t, func(m *dumbMember) bool { return m.agent == a })
-	return wordOK
+	d.removeMembers(t, func(m *modelMember) bool { return m.agent == a })
+	return outcomeOK
 }
 
-func (d *dumb) putTeam(id, name string, members []string, rules dumbRules) string {
+func (d *model) putTeam(id, name string, members []string, rules modelSettings) string {
 	for _, m := range members {
 		if d.agent(m) == nil {
 			return string(store.UnknownReference)
@@ -128,62 +128,62 @@ func (d *dumb) putTeam(id, name string, members []string, rules dumbRules) strin
 		}
 	}
 	for _, s := range rules.fallback {
-		if s.to == "team" && (s.team == id || d.leadsTo(s.team, id)) {
+		if s.to == "team" && (s.team == id || d.fallbackLeadsTo(s.team, id)) {
 			return string(store.FallbackCycle)
 		}
 	}
-	word := wordOK
+	word := outcomeOK
 	t := d.team(id)
 	if t == nil {
-		t = &dumbTeam{id: id, cursors: map[string]dumbPlace{}, balances: map[string]map[*dumbAgent]int64{}}
+		t = &modelTeam{id: id, cursors: map[string]modelCursor{}, balances: map[string]map[*modelAgent]int64{}}
 		d.teams = append(d.teams, t)
-		word = wordCreated
+		word = outcomeCreated
 	}
 	before := t.describe()
-	accepted := map[*dumbMember]bool{} // under the old rules
+	accepted := map[*modelMember]bool{} // under the old rules
 	for _, m := range t.members {
 		accepted[m] = t.accepts(m.agent.status)
 	}
 	rerank := rules.order == "list" || rules.order != t.rules.order
 	order := t.rules.order
-	var old []dumbMember // with their old ranks
+	var old []modelMember // with their old ranks
 	for _, m := range t.ring() {
 		old = append(old, *m)
 	}
-	around := t.inTurn(wholeRing)
+	around := t.membersInTurnOrder(wholeRing)
 	t.name, t.rules = name, rules
-	d.seat(t, members, rerank, around)
-	unmoved := func(a dumbMember, b *dumbMember) bool { return a.agent == b.agent && a.rank == b.rank }
+	d.setMembers(t, members, rerank, around)
+	unmoved := func(a modelMember, b *modelMember) bool { return a.agent == b.agent && a.rank == b.rank }
 	if rerank && (order != rules.order || !slices.EqualFunc(old, t.ring(), unmoved)) {
-		t.carry(old, order)
-		if order != rules.order || !slices.Equal(t.staying(old), t.stayed(old)) {
+		t.remapCursors(old, order)
+		if order != rules.order || !slices.Equal(t.remainingInOldOrder(old), t.remainingInNewOrder(old)) {
 			t.sortings++
 		}
 	}
-	if t.describe() == before && word == wordOK {
+	if t.describe() == before && word == outcomeOK {
 		return word
 	}
-	if !t.portions() {
-		t.endPortions()
+	if !t.hasDrainLimit() {
+		t.endDraining()
 	}
 	for _, m := range t.ring() {
-		d.rejudge(t, m, accepted[m])
+		d.updateEligibility(t, m, accepted[m])
 	}
 	if t.episode != nil {
 		t.episode.alertMs = 0
 		if rules.alertMs > 0 && !t.episode.alerted {
-			t.episode.alertMs = d.waiting(t)[0].sinceMs + rules.alertMs
+			t.episode.alertMs = d.queuedIn(t)[0].sinceMs + rules.alertMs
 		}
-		d.serve(t, "team.changed")
+		d.serveQueue(t, "team.changed")
 	}
-	d.fallDue(t, "team.changed")
+	d.runDueFallbacks(t, "team.changed")
 	return word
 }
 
-// leadsTo says whether the fallback of a team may end in another one.
-func (d *dumb) leadsTo(from, to string) bool {
+// fallbackLeadsTo says whether the fallback of a team may end in another one.
+func (d *model) fallbackLeadsTo(from, to string) bool {
 	for _, s := range d.team(from).rules.fallback {
-		if s.to == "team" && (s.team == to || d.leadsTo(s.team, to)) {
+		if s.to == "team" && (s.team == to || d.fallbackLeadsTo(s.team, to)) {
 			return true
 		}
 	}
@@ -191,7 +191,7 @@ func (d *dumb) leadsTo(from, to string) bool {
 }
 
 // describe is all that a PUT of the team can change.
-func (t *dumbTeam) describe() string {
+func (t *modelTeam) describe() string {
 	s := fmt.Sprintf("%s %+v", t.name, t.rules)
 	for _, m := range t.ring() {
 		s += fmt.Sprintf(" %s %s %d", m.agent.id, m.rank, m.position)
@@ -199,16 +199,16 @@ func (t *dumbTeam) describe() string {
 	return s
 }
 
-// seat brings the members to a list. around is the old ring from its next turn on:
+// setMembers brings the members to a list. around is the old ring from its next turn on:
 // so far whoever comes first there has waited longest.
-func (d *dumb) seat(t *dumbTeam, ids []string, rerank bool, around []*dumbMember) {
-	d.lose(t, func(m *dumbMember) bool { return !slices.Contains(ids, m.agent.id) })
+func (d *model) setMembers(t *modelTeam, ids []string, rerank bool, around []*modelMember) {
+	d.removeMembers(t, func(m *modelMember) bool { return !slices.Contains(ids, m.agent.id) })
 	if rerank && t.rules.order == "least_recently_assigned" {
 		for _, m := range around {
-			m.rank = d.lastPlace()
+			m.rank = d.lastRank()
 		}
 	}
-	var list []*dumbMember
+	var list []*modelMember
 	for i, id := range ids {
 		m := t.member(d.agent(id))
 		isNew := m == nil
@@ -224,9 +224,9 @@ func (d *dumb) seat(t *dumbTeam, ids []string, rerank bool, around []*dumbMember
 	t.members = list
 }
 
-// staying and stayed are those of an old ring who are still there, in its order
+// remainingInOldOrder and remainingInNewOrder are those of an old ring who are still there, in its order
 // and in the order of now.
-func (t *dumbTeam) staying(old []dumbMember) (list []*dumbAgent) {
+func (t *modelTeam) remainingInOldOrder(old []modelMember) (list []*modelAgent) {
 	for _, m := range old {
 		if t.member(m.agent) != nil {
 			list = append(list, m.agent)
@@ -235,27 +235,27 @@ func (t *dumbTeam) staying(old []dumbMember) (list []*dumbAgent) {
 	return list
 }
 
-func (t *dumbTeam) stayed(old []dumbMember) (list []*dumbAgent) {
+func (t *modelTeam) remainingInNewOrder(old []modelMember) (list []*modelAgent) {
 	for _, m := range t.ring() {
-		if slices.Contains(t.staying(old), m.agent) {
+		if slices.Contains(t.remainingInOldOrder(old), m.agent) {
 			list = append(list, m.agent)
 		}
 	}
 	return list
 }
 
-// carry moves the cursors of a ring that was sorted anew: each to the last of
+// remapCursors moves the cursors of a ring that was sorted anew: each to the last of
 // those up to whom it stood who is still there, going round backwards.
-func (t *dumbTeam) carry(old []dumbMember, order string) {
+func (t *modelTeam) remapCursors(old []modelMember, order string) {
 	for name, cursor := range t.cursors {
 		if cursor.agent == nil {
 			continue
 		}
-		var upTo, behind []dumbMember
+		var upTo, behind []modelMember
 		ring, circle := old, order == "least_recently_assigned" && name != wholeRing
 		if circle {
 			ring = slices.Clone(old)
-			slices.SortFunc(ring, func(a, b dumbMember) int { return a.agent.born - b.agent.born })
+			slices.SortFunc(ring, func(a, b modelMember) int { return a.agent.born - b.agent.born })
 		}
 		for _, m := range ring {
 			if circle && m.agent.born <= cursor.agent.born || !circle && (m.rank < cursor.rank || m.rank == cursor.rank && m.agent.born <= cursor.agent.born) {
@@ -264,70 +264,70 @@ func (t *dumbTeam) carry(old []dumbMember, order string) {
 				behind = append(behind, m)
 			}
 		}
-		t.cursors[name] = dumbPlace{}
+		t.cursors[name] = modelCursor{}
 		for _, m := range append(behind, upTo...) {
 			if stays := t.member(m.agent); stays != nil {
-				t.cursors[name] = dumbPlace{rank: stays.rank, agent: stays.agent}
+				t.cursors[name] = modelCursor{rank: stays.rank, agent: stays.agent}
 			}
 		}
 	}
 }
 
-func (d *dumb) putInbox(id, mode, team string) string {
+func (d *model) putInbox(id, mode, team string) string {
 	t := d.team(team)
 	if team != "" && t == nil {
 		return string(store.UnknownReference)
 	}
 	if i := d.inbox(id); i != nil {
 		i.mode, i.team = mode, t
-		return wordOK
+		return outcomeOK
 	}
-	d.inboxes = append(d.inboxes, &dumbInbox{id, mode, t})
-	return wordCreated
+	d.inboxes = append(d.inboxes, &modelInbox{id, mode, t})
+	return outcomeCreated
 }
 
-func (d *dumb) putContact(id, address, owner string) string {
-	writes := find(d.contacts, func(c *dumbContact) bool { return c.address == address })
+func (d *model) putContact(id, address, owner string) string {
+	writes := find(d.contacts, func(c *modelContact) bool { return c.address == address })
 	if writes != nil && writes.id != id {
 		return string(store.AddressTaken)
 	}
 	if owner != "" && d.agent(owner) == nil {
 		return string(store.UnknownReference)
 	}
-	if c := find(d.contacts, func(c *dumbContact) bool { return c.id == id }); c != nil {
+	if c := find(d.contacts, func(c *modelContact) bool { return c.id == id }); c != nil {
 		before := c.owner
 		c.address, c.owner = address, d.agent(owner)
-		d.ownerChanged(c, before)
-		return wordOK
+		d.cascadeOwnerChange(c, before)
+		return outcomeOK
 	}
-	d.contacts = append(d.contacts, &dumbContact{id, address, d.agent(owner)})
-	return wordCreated
+	d.contacts = append(d.contacts, &modelContact{id, address, d.agent(owner)})
+	return outcomeCreated
 }
 
-func (d *dumb) open(id, inbox, contact, direction, language, skill string, tags []string) string {
-	i, p := d.inbox(inbox), find(d.contacts, func(c *dumbContact) bool { return c.id == contact })
+func (d *model) open(id, inbox, contact, direction, language, skill string, tags []string) string {
+	i, p := d.inbox(inbox), find(d.contacts, func(c *modelContact) bool { return c.id == contact })
 	if i == nil || p == nil {
 		return string(store.UnknownReference)
 	}
 	if c := d.conversation(id); c != nil {
 		if c.inbox == i && c.contact == p && c.direction == direction && c.language == language && c.skill == skill {
-			return wordOK
+			return outcomeOK
 		}
 		return string(store.IDTaken)
 	}
-	c := &dumbConversation{id: id, inbox: i, contact: p, direction: direction, language: language, skill: skill, tags: tags}
+	c := &modelConversation{id: id, inbox: i, contact: p, direction: direction, language: language, skill: skill, tags: tags}
 	d.conversations = append(d.conversations, c)
 	if direction == "outbound" {
 		c.team = i.team
-		d.give(c, "outbound", nil, dumbDecision{kind: "waiting", trigger: "conversation.opened", cause: "outbound"})
-		return wordCreated
+		d.setAssignment(c, "outbound", nil, modelDecision{kind: "waiting", trigger: "conversation.opened", cause: "outbound"})
+		return outcomeCreated
 	}
 	d.route(c, "conversation.opened")
-	return wordCreated
+	return outcomeCreated
 }
 
 // route goes to the owner of the contact, if she is there, and else by the mode.
-func (d *dumb) route(c *dumbConversation, event string) {
+func (d *model) route(c *modelConversation, event string) {
 	owner, t := c.contact.owner, c.inbox.team
 	if owner != nil {
 		there := owner.status == "available"
@@ -336,33 +336,33 @@ func (d *dumb) route(c *dumbConversation, event string) {
 		}
 		if there {
 			c.team = t
-			d.give(c, "assigned", owner, dumbDecision{kind: "owner", trigger: event})
+			d.setAssignment(c, "assigned", owner, modelDecision{kind: "owner", trigger: event})
 			return
 		}
 	}
 	d.routeByMode(c, event)
 }
 
-func (d *dumb) routeByMode(c *dumbConversation, event string) {
+func (d *model) routeByMode(c *modelConversation, event string) {
 	if c.inbox.mode == "rotation" {
-		d.enqueue(c, c.inbox.team, event)
+		d.routeToTeam(c, c.inbox.team, event)
 		return
 	}
 	c.team = c.inbox.team
-	d.give(c, "manual", nil, dumbDecision{kind: "waiting", trigger: event, cause: "mode"})
+	d.setAssignment(c, "manual", nil, modelDecision{kind: "waiting", trigger: event, cause: "mode"})
 }
 
-func (d *dumb) message(inbox, address, mintedContact, mintedID string) string {
+func (d *model) receiveMessage(inbox, address, mintedContact, mintedID string) string {
 	i := d.inbox(inbox)
 	if i == nil {
 		return string(store.NotFound)
 	}
-	p := find(d.contacts, func(c *dumbContact) bool { return c.address == address })
+	p := find(d.contacts, func(c *modelContact) bool { return c.address == address })
 	if p == nil {
-		p = &dumbContact{mintedContact, address, nil}
+		p = &modelContact{mintedContact, address, nil}
 		d.contacts = append(d.contacts, p)
 	}
-	var latest *dumbConversation
+	var latest *modelConversation
 	for _, c := range d.conversations {
 		if c.contact == p && c.inbox == i && (latest == nil || latest.closed || !c.closed) {
 			latest = c // the newest that is not closed, or the newest
@@ -374,20 +374,20 @@ func (d *dumb) message(inbox, address, mintedContact, mintedID string) string {
 		if latest.state == "outbound" {
 			d.route(latest, "message.received")
 		}
-		return wordOK
+		return outcomeOK
 	case latest != nil && d.nowMs-latest.closedMs <= week:
-		d.wake(latest, nil)
-		return wordOK
+		d.reopenClosed(latest, nil)
+		return outcomeOK
 	default:
-		c := &dumbConversation{id: mintedID, inbox: i, contact: p, direction: "inbound"}
+		c := &modelConversation{id: mintedID, inbox: i, contact: p, direction: "inbound"}
 		d.conversations = append(d.conversations, c)
 		d.route(c, "conversation.opened")
-		return wordCreated
+		return outcomeCreated
 	}
 }
 
-// wake opens a closed conversation again: hers if she may be picked.
-func (d *dumb) wake(c *dumbConversation, by *dumbAgent) {
+// reopenClosed opens a closed conversation again: hers if she may be picked.
+func (d *model) reopenClosed(c *modelConversation, by *modelAgent) {
 	c.closed, c.closedMs = false, 0
 	keeps := false
 	switch {
@@ -399,30 +399,30 @@ func (d *dumb) wake(c *dumbConversation, by *dumbAgent) {
 	}
 	if keeps {
 		defer c.keepIndividual(c.individual)
-		d.give(c, "assigned", c.assignee, dumbDecision{kind: "last_assignee", trigger: "conversation.reopened"})
+		d.setAssignment(c, "assigned", c.assignee, modelDecision{kind: "last_assignee", trigger: "conversation.reopened"})
 		return
 	}
 	if by != nil { // who opens it again works on it
-		d.give(c, "assigned", by, dumbDecision{kind: "claim", trigger: "conversation.reopened"})
+		d.setAssignment(c, "assigned", by, modelDecision{kind: "claim", trigger: "conversation.reopened"})
 		c.individual = true
 		return
 	}
 	d.route(c, "conversation.reopened")
 }
 
-func (d *dumb) reopen(id, by string) string {
+func (d *model) reopen(id, by string) string {
 	switch c := d.conversation(id); {
 	case c == nil:
 		return string(store.NotFound)
 	case !c.closed:
 		return string(store.AlreadyOpen)
 	default:
-		d.wake(c, d.agent(by))
-		return wordOK
+		d.reopenClosed(c, d.agent(by))
+		return outcomeOK
 	}
 }
 
-func (d *dumb) closeIt(id string) string {
+func (d *model) closeConversation(id string) string {
 	c := d.conversation(id)
 	switch {
 	case c == nil:
@@ -431,15 +431,15 @@ func (d *dumb) closeIt(id string) string {
 		return string(store.AlreadyClosed)
 	}
 	had := c.state == "assigned"
-	d.leave(c)
+	d.removeFromQueue(c)
 	c.closed, c.closedMs, c.gaveUp = true, d.nowMs, nil
 	if !had {
 		c.state, c.assignee, c.individual = "", nil, false
 	}
-	return wordOK
+	return outcomeOK
 }
 
-func (d *dumb) assign(id, agent string, expected *string) string {
+func (d *model) assign(id, agent string, expected *string) string {
 	c, a := d.conversation(id), d.agent(agent)
 	switch {
 	case c == nil:
@@ -451,15 +451,15 @@ func (d *dumb) assign(id, agent string, expected *string) string {
 	case expected != nil && *expected != nameOfAgent(c.assignee):
 		return string(store.AssigneeChanged)
 	case c.state == "assigned" && c.assignee == a:
-		return wordOK
+		return outcomeOK
 	}
-	d.leave(c)
-	d.give(c, "assigned", a, dumbDecision{kind: "manual", trigger: "conversation.assigned"})
+	d.removeFromQueue(c)
+	d.setAssignment(c, "assigned", a, modelDecision{kind: "manual", trigger: "conversation.assigned"})
 	c.individual = true
-	return wordOK
+	return outcomeOK
 }
 
-func (d *dumb) claim(id, agent string) string {
+func (d *model) claim(id, agent string) string {
 	c, a := d.conversation(id), d.agent(agent)
 	switch {
 	case c == nil:
@@ -469,17 +469,17 @@ func (d *dumb) claim(id, agent string) string {
 	case a == nil:
 		return string(store.UnknownReference)
 	case c.state == "assigned" && c.assignee == a:
-		return wordOK
+		return outcomeOK
 	case c.state == "assigned":
 		return string(store.AlreadyAssigned)
 	}
-	d.leave(c)
-	d.give(c, "assigned", a, dumbDecision{kind: "claim", trigger: "conversation.assigned"})
+	d.removeFromQueue(c)
+	d.setAssignment(c, "assigned", a, modelDecision{kind: "claim", trigger: "conversation.assigned"})
 	c.individual = true
-	return wordOK
+	return outcomeOK
 }
 
-func (d *dumb) unassign(id string) string {
+func (d *model) unassign(id string) string {
 	c := d.conversation(id)
 	switch {
 	case c == nil:
@@ -487,23 +487,23 @@ func (d *dumb) unassign(id string) string {
 	case c.closed:
 		return string(store.ConversationClosed)
 	case c.state == "held":
-		return wordOK
+		return outcomeOK
 	}
-	d.leave(c)
-	d.give(c, "held", nil, dumbDecision{kind: "unassign", trigger: "conversation.unassigned", cause: "unassigned"})
+	d.removeFromQueue(c)
+	d.setAssignment(c, "held", nil, modelDecision{kind: "unassign", trigger: "conversation.unassigned", cause: "unassigned"})
 	c.individual = true
-	return wordOK
+	return outcomeOK
 }
 
-func (d *dumb) resort(id string) string {
+func (d *model) resort(id string) string {
 	t := d.team(id)
 	if t == nil {
 		return string(store.NotFound)
 	}
 	if t.rules.order != "name" {
-		return wordOK
+		return outcomeOK
 	}
-	var old []dumbMember
+	var old []modelMember
 	for _, m := range t.ring() {
 		old = append(old, *m)
 	}
@@ -513,49 +513,49 @@ func (d *dumb) resort(id string) string {
 		m.rank = sortText(m.agent.name)
 	}
 	if stale {
-		t.carry(old, "name")
+		t.remapCursors(old, "name")
 		t.sortings++
 	}
-	return wordOK
+	return outcomeOK
 }
 
-func (d *dumb) putTag(id, tag string) string {
+func (d *model) putTag(id, tag string) string {
 	c := d.conversation(id)
 	switch {
 	case c == nil:
 		return string(store.NotFound)
 	case slices.Contains(c.tags, tag):
-		return wordOK
+		return outcomeOK
 	}
 	c.tags = append(slices.Clone(c.tags), tag)
-	if c.state == "waiting" && c.excluded(c.team) {
-		d.leave(c)
-		d.give(c, "manual", nil, dumbDecision{kind: "waiting", trigger: "conversation.tagged", cause: "excluded"})
+	if c.state == "waiting" && c.isExcludedFrom(c.team) {
+		d.removeFromQueue(c)
+		d.setAssignment(c, "manual", nil, modelDecision{kind: "waiting", trigger: "conversation.tagged", cause: "excluded"})
 	}
-	return wordCreated
+	return outcomeCreated
 }
 
-func (d *dumb) deleteTag(id, tag string) string {
+func (d *model) deleteTag(id, tag string) string {
 	c := d.conversation(id)
 	if c == nil || !slices.Contains(c.tags, tag) {
 		return string(store.NotFound)
 	}
 	c.tags = slices.DeleteFunc(slices.Clone(c.tags), func(other string) bool { return other == tag })
-	if c.state == "manual" && c.cause == "excluded" && !c.excluded(c.team) {
-		d.arrive(c, "conversation.untagged")
+	if c.state == "manual" && c.cause == "excluded" && !c.isExcludedFrom(c.team) {
+		d.routeWithinTeam(c, "conversation.untagged")
 	}
-	return wordOK
+	return outcomeOK
 }
 
-// A dumbPick is a turn as a refund finds it.
-type dumbPick struct {
+// A modelRefundableTurn is a turn as a refund finds it.
+type modelRefundableTurn struct {
 	id, team, agent    string
 	inbox, restriction string
 	ms                 int64
 	turn               bool
 }
 
-func (d *dumb) refund(p dumbPick) string {
+func (d *model) refund(p modelRefundableTurn) string {
 	t := d.team(p.team)
 	done := false
 	for _, team := range d.teams {
@@ -573,6 +573,6 @@ func (d *dumb) refund(p dumbPick) string {
 	case t.member(d.agent(p.agent)) == nil:
 		return string(store.NotAMember)
 	}
-	t.credit(&dumbCredit{member: t.member(d.agent(p.agent)), seq: d.seq, expiresMs: d.nowMs + 30*24*3600*1000, decision: p.id, ring: t.ringOf(p.inbox, p.restriction)})
-	return wordOK
+	t.addCredit(&modelCredit{member: t.member(d.agent(p.agent)), seq: d.seq, expiresMs: d.nowMs + 30*24*3600*1000, decision: p.id, ring: t.ringOf(p.inbox, p.restriction)})
+	return outcomeOK
 }

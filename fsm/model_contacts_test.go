@@ -2,13 +2,13 @@ package fsm
 
 import "slices"
 
-// ownerChanged gives what a contact has open to its new owner; without one, what
+// cascadeOwnerChange gives what a contact has open to its new owner; without one, what
 // the old one has goes back to the rotation.
-func (d *dumb) ownerChanged(p *dumbContact, before *dumbAgent) {
+func (d *model) cascadeOwnerChange(p *modelContact, before *modelAgent) {
 	if p.owner == before {
 		return
 	}
-	var live []*dumbConversation
+	var live []*modelConversation
 	for _, i := range d.inboxes {
 		for _, c := range d.conversations {
 			if c.contact == p && c.inbox == i && !c.closed {
@@ -27,17 +27,17 @@ func (d *dumb) ownerChanged(p *dumbContact, before *dumbAgent) {
 		case c.individual, slices.Contains([]string{"held", "outbound"}, c.state):
 		case p.owner == nil:
 			if c.state == "assigned" && c.assignee == before {
-				if c.inbox.mode == "rotation" && !c.excluded(c.inbox.team) {
-					d.busy(c.inbox.team, "conversation.requeued") // those that wait there are served first
+				if c.inbox.mode == "rotation" && !c.isExcludedFrom(c.inbox.team) {
+					d.hasBacklog(c.inbox.team, "conversation.requeued") // those that wait there are served first
 				}
 				c.gaveUp = before
 				d.routeByMode(c, "contact.changed")
 			}
 		case c.assignee != p.owner:
-			d.leave(c)
-			d.give(c, "assigned", p.owner, dumbDecision{kind: "owner", trigger: "contact.changed"})
+			d.removeFromQueue(c)
+			d.setAssignment(c, "assigned", p.owner, modelDecision{kind: "owner", trigger: "contact.changed"})
 		}
 	}
 }
 
-func (c *dumbConversation) keepIndividual(was bool) { c.individual = was }
+func (c *modelConversation) keepIndividual(was bool) { c.individual = was }

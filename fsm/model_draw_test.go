@@ -10,7 +10,7 @@ import (
 	"github.com/rondohq/rondo/rotation"
 )
 
-func fallbackOf(steps []dumbStep) *store.FallbackSettings {
+func fallbackOf(steps []modelFallbackStep) *store.FallbackSettings {
 	if len(steps) == 0 {
 		return nil
 	}
@@ -18,30 +18,30 @@ func fallbackOf(steps []dumbStep) *store.FallbackSettings {
 		AfterSeconds: new(uint32(steps[0].afterMs / 1000)), Then: fallbackOf(steps[1:])}
 }
 
-func drawRules(t *rapid.T) dumbRules {
-	r := dumbRules{
-		strategy:   pickOne(t, []string{"round_robin", "round_robin", "round_robin", "least_open", "weighted"}, "strategy"),
-		order:      pickOne(t, store.OrderNames, "order"),
-		onReturn:   pickOne(t, []string{"wait_turn", "wait_turn", "wait_turn", "next"}, "on return"),
-		assignTo:   pickOne(t, []string{"available", "available", "available", "available", "not_away", "anyone"}, "assign to"),
-		per:        pickOne(t, store.PerNames, "per"),
-		burst:      upTo(t, 3, "burst"),
-		intervalMs: pickOne(t, []int64{1000, 30_000}, "interval"),
-		alertMs:    pickOne(t, []int64{0, 4000, 4000, 300_000}, "alert"),
+func drawRules(t *rapid.T) modelSettings {
+	r := modelSettings{
+		strategy:   drawFrom(t, []string{"round_robin", "round_robin", "round_robin", "least_open", "weighted"}, "strategy"),
+		order:      drawFrom(t, store.OrderNames, "order"),
+		onReturn:   drawFrom(t, []string{"wait_turn", "wait_turn", "wait_turn", "next"}, "on return"),
+		assignTo:   drawFrom(t, []string{"available", "available", "available", "available", "not_away", "anyone"}, "assign to"),
+		per:        drawFrom(t, store.PerNames, "per"),
+		burst:      drawUpTo(t, 3, "burst"),
+		intervalMs: drawFrom(t, []int64{1000, 30_000}, "interval"),
+		alertMs:    drawFrom(t, []int64{0, 4000, 4000, 300_000}, "alert"),
 	}
 	if r.strategy == "weighted" && r.order == "least_recently_assigned" {
 		r.order = "list" // the other way round it is refused
 	}
-	if upTo(t, 2, "excludes") == 0 {
+	if drawUpTo(t, 2, "excludes") == 0 {
 		r.exclude = []string{"spam"}
 	}
-	for range 1 + upTo(t, 2, "more steps") {
-		step := dumbStep{to: pickOne(t, fallbackPool, "fallback"), afterMs: pickOne(t, []int64{0, 0, 4000, 31_000}, "after")}
+	for range 1 + drawUpTo(t, 2, "more steps") {
+		step := modelFallbackStep{to: drawFrom(t, fallbackPool, "fallback"), afterMs: drawFrom(t, []int64{0, 0, 4000, 31_000}, "after")}
 		switch step.to {
 		case "agent":
-			step.agent = string(pickOne(t, agentPool, "fallback agent"))
+			step.agent = string(drawFrom(t, agentPool, "fallback agent"))
 		case "team":
-			step.team = string(pickOne(t, []store.TeamID{"t0", "t1", "t2"}, "fallback team"))
+			step.team = string(drawFrom(t, []store.TeamID{"t0", "t1", "t2"}, "fallback team"))
 		}
 		r.fallback = append(r.fallback, step)
 		if step.to == "agent" || step.to == "team_inbox" {
@@ -53,52 +53,52 @@ func drawRules(t *rapid.T) dumbRules {
 
 // drawAgent is somebody who is called something else or has learned something,
 // perhaps what a conversation waits for.
-func (w *world) drawAgent(t *rapid.T, id store.AgentID) sending {
-	name := pickOne(t, namePool, "name")
-	languages, skills := pickOne(t, languagePool, "languages"), pickOne(t, [][]string{nil, {"vip"}}, "skills")
-	lacked := func(c *dumbConversation) bool { return c.state == "waiting" && c.restriction() != "" }
-	if c := find(w.model.conversations, lacked); c != nil && upTo(t, 3, "learns") > 0 {
+func (w *modelRun) drawAgent(t *rapid.T, id store.AgentID) modelRequest {
+	name := drawFrom(t, namePool, "name")
+	languages, skills := drawFrom(t, languagePool, "languages"), drawFrom(t, [][]string{nil, {"vip"}}, "skills")
+	lacked := func(c *modelConversation) bool { return c.state == "waiting" && c.restriction() != "" }
+	if c := find(w.model.conversations, lacked); c != nil && drawUpTo(t, 3, "learns") > 0 {
 		languages, skills = []string{"de", "es"}, []string{"vip"}
-		if there := find(c.team.members, func(m *dumbMember) bool { return c.team.objection(m) == "" }); there != nil {
+		if there := find(c.team.members, func(m *modelMember) bool { return c.team.skipReason(m) == "" }); there != nil {
 			id = store.AgentID(there.agent.id)
 		}
 	}
-	return w.agent(id, name, languages, skills)
+	return w.agentRequest(id, name, languages, skills)
 }
 
 // drawResort prefers a team whose order has grown stale.
-func (w *world) drawResort(t *rapid.T, id store.TeamID) sending {
-	stale := func(team *dumbTeam) bool {
-		renamed := func(m *dumbMember) bool { return m.rank != sortText(m.agent.name) }
+func (w *modelRun) drawResort(t *rapid.T, id store.TeamID) modelRequest {
+	stale := func(team *modelTeam) bool {
+		renamed := func(m *modelMember) bool { return m.rank != sortText(m.agent.name) }
 		return team.rules.order == "name" && slices.ContainsFunc(team.members, renamed)
 	}
-	if team := find(w.model.teams, stale); team != nil && upTo(t, 3, "stale") > 0 {
+	if team := find(w.model.teams, stale); team != nil && drawUpTo(t, 3, "stale") > 0 {
 		id = store.TeamID(team.id)
 	}
-	return w.send(ResortRotation{id}, func(d *dumb) string { return d.resort(string(id)) })
+	return w.newRequest(ResortRotation{id}, func(d *model) string { return d.resort(string(id)) })
 }
 
 // drawUntag prefers a conversation that its tags keep out of the rotation.
-func (w *world) drawUntag(t *rapid.T, id store.ConversationID) sending {
-	tag := pickOne(t, tagPool, "tag")
-	excluded := func(c *dumbConversation) bool { return c.state == "manual" && c.cause == "excluded" }
-	if c := find(w.model.conversations, excluded); c != nil && upTo(t, 3, "excluded") > 0 {
+func (w *modelRun) drawUntag(t *rapid.T, id store.ConversationID) modelRequest {
+	tag := drawFrom(t, tagPool, "tag")
+	excluded := func(c *modelConversation) bool { return c.state == "manual" && c.cause == "excluded" }
+	if c := find(w.model.conversations, excluded); c != nil && drawUpTo(t, 3, "excluded") > 0 {
 		id, tag = store.ConversationID(c.id), "spam"
 	}
-	return w.send(DeleteTag{id, tag}, func(d *dumb) string { return d.deleteTag(string(id), tag) })
+	return w.newRequest(DeleteTag{id, tag}, func(d *model) string { return d.deleteTag(string(id), tag) })
 }
 
 // compareTeam compares a team's ring, whose turn is next in each, its portions
 // and its queue.
-func (w *world) compareTeam(t *rapid.T, team *dumbTeam) {
+func (w *modelRun) compareTeam(t *rapid.T, team *modelTeam) {
 	row, _ := w.state.Teams.ByID(store.TeamID(team.id))
 	var got, want []string
 	for seat := range w.state.Members.Ring(row.Handle).After(rotation.Key{}) {
 		m, _ := w.state.Members.Of(row.Handle, store.AgentHandle(seat.Agent))
-		got = append(got, fmt.Sprintln(w.name(m.Agent), m.Verdict, m.Position, m.Draining, m.Allowance, m.AllowanceMs))
+		got = append(got, fmt.Sprintln(w.agentName(m.Agent), m.Verdict, m.Position, m.Draining, m.Allowance, m.AllowanceMs))
 	}
 	for _, m := range team.ring() {
-		verdict := team.objection(m)
+		verdict := team.skipReason(m)
 		if verdict == "" {
 			verdict = "eligible"
 		}
@@ -111,8 +111,8 @@ func (w *world) compareTeam(t *rapid.T, team *dumbTeam) {
 		asked, _ := w.state.Conversations.ByID(store.ConversationID(c.id))
 		ch := pickNext(w.state, row, &asked)
 		next, _, _ := w.model.pick(team, c)
-		a, b := w.name(ch.cursor.Agent), nameOfAgent(team.cursors[team.ringName(c)].agent)
-		if next == nil != !ch.Found || next != nil && w.name(store.AgentHandle(ch.Next.Agent)) != next.agent.id || a != b {
+		a, b := w.agentName(ch.cursor.Agent), nameOfAgent(team.cursors[team.ringName(c)].agent)
+		if next == nil != !ch.Found || next != nil && w.agentName(store.AgentHandle(ch.Next.Agent)) != next.agent.id || a != b {
 			t.Fatalf("%s in %s: cursor %q and next %+v, want %q and %+v\nconversation %+v\nin the model %+v", c.id, team.id, a, ch, b, next, asked, *c)
 		}
 	}

@@ -8,8 +8,8 @@ import (
 
 // The dumb model, continued: fallbacks, and who goes first.
 
-// steps are what a team's fallback does: a wait only puts off what comes after it.
-func (t *dumbTeam) steps() (list []dumbStep) {
+// fallbackSteps are what a team's fallback does: a wait only puts off what comes after it.
+func (t *modelTeam) fallbackSteps() (list []modelFallbackStep) {
 	wait := int64(0)
 	for i, s := range t.rules.fallback {
 		wait += s.afterMs
@@ -21,9 +21,9 @@ func (t *dumbTeam) steps() (list []dumbStep) {
 	return list
 }
 
-// due is when the next step of the fallback comes for c, if one does.
-func (c *dumbConversation) due() (ms int64, step dumbStep, ok bool) {
-	steps := c.chain.steps()
+// nextFallback is when the next step of the fallback comes for c, if one does.
+func (c *modelConversation) nextFallback() (ms int64, step modelFallbackStep, ok bool) {
+	steps := c.chain.fallbackSteps()
 	if len(steps) == 0 {
 		return 0, step, false
 	}
@@ -31,12 +31,12 @@ func (c *dumbConversation) due() (ms int64, step dumbStep, ok bool) {
 	return c.stepMs + step.afterMs, step, true
 }
 
-// fall takes c, for whom nobody may be picked, through its fallback.
-func (d *dumb) fall(c *dumbConversation, x dumbDecision) {
+// runFallback takes c, for whom nobody may be picked, through its fallback.
+func (d *model) runFallback(c *modelConversation, x modelDecision) {
 	for {
-		ms, step, ok := c.due()
+		ms, step, ok := c.nextFallback()
 		if !ok || ms > d.nowMs {
-			d.wait(c, x)
+			d.addToQueue(c, x)
 			return
 		}
 		x.step, x.restriction = fmt.Sprint(step.number), c.restriction()
@@ -45,43 +45,43 @@ func (d *dumb) fall(c *dumbConversation, x dumbDecision) {
 		x.kind = "fallback"
 		switch step.to {
 		case "agent":
-			d.give(c, "assigned", d.agent(step.agent), x)
+			d.setAssignment(c, "assigned", d.agent(step.agent), x)
 			return
 		case "team_inbox":
 			x.cause = "fallback"
-			d.give(c, "manual", nil, x)
+			d.setAssignment(c, "manual", nil, x)
 			return
 		}
 		home := c.chain
 		c.team, c.stepMs = d.team(step.team), d.nowMs
-		if c.step++; c.step >= len(home.steps()) {
+		if c.step++; c.step >= len(home.fallbackSteps()) {
 			c.chain, c.step = c.team, 0
 		}
-		if c.excluded(c.team) {
-			d.give(c, "manual", nil, dumbDecision{kind: "waiting", trigger: x.trigger, cause: "excluded", step: x.step})
+		if c.isExcludedFrom(c.team) {
+			d.setAssignment(c, "manual", nil, modelDecision{kind: "waiting", trigger: x.trigger, cause: "excluded", step: x.step})
 			return
 		}
-		if d.busy(c.team, x.trigger) {
+		if d.hasBacklog(c.team, x.trigger) {
 			x.cause, x.passed = "queue_ahead", nil
-			d.wait(c, x)
+			d.addToQueue(c, x)
 			return
 		}
 		next, by, passed := d.pick(c.team, c)
 		x.passed = passed
 		if next != nil {
-			d.award(c.team, c, next, by, x)
+			d.assignTurn(c.team, c, next, by, x)
 			return
 		}
 	}
 }
 
-// dueIn returns what is due first in the chain of a team.
-func (d *dumb) dueIn(chain *dumbTeam) (first *dumbConversation, ms int64) {
+// nextDueFallback returns what is due first in the chain of a team.
+func (d *model) nextDueFallback(chain *modelTeam) (first *modelConversation, ms int64) {
 	for _, c := range d.conversations {
 		if c.state != "waiting" || c.chain != chain {
 			continue
 		}
-		due, _, ok := c.due()
+		due, _, ok := c.nextFallback()
 		sooner := ok && (first == nil || cmp.Or(cmp.Compare(due, ms), cmp.Compare(c.step, first.step), cmp.Compare(c.stepMs, first.stepMs)) < 0)
 		if sooner {
 			first, ms = c, due
@@ -90,9 +90,9 @@ func (d *dumb) dueIn(chain *dumbTeam) (first *dumbConversation, ms int64) {
 	return first, ms
 }
 
-func (d *dumb) fallDue(chain *dumbTeam, trigger string) {
+func (d *model) runDueFallbacks(chain *modelTeam, trigger string) {
 	for free := true; ; free = false {
-		c, ms := d.dueIn(chain)
+		c, ms := d.nextDueFallback(chain)
 		if c == nil || ms > d.nowMs || !free && d.steps == 0 {
 			return
 		}
@@ -100,43 +100,43 @@ func (d *dumb) fallDue(chain *dumbTeam, trigger string) {
 			d.steps--
 		}
 		if c.team.episode.unserved {
-			if d.busy(c.team, trigger) {
+			if d.hasBacklog(c.team, trigger) {
 				return
 			}
 			continue
 		}
 		_, _, passed := d.pick(c.team, c)
-		d.leave(c)
-		if c.excluded(c.team) {
-			d.give(c, "manual", nil, dumbDecision{kind: "waiting", trigger: trigger, cause: "excluded"})
+		d.removeFromQueue(c)
+		if c.isExcludedFrom(c.team) {
+			d.setAssignment(c, "manual", nil, modelDecision{kind: "waiting", trigger: trigger, cause: "excluded"})
 			continue
 		}
-		d.fall(c, dumbDecision{trigger: trigger, passed: passed})
+		d.runFallback(c, modelDecision{trigger: trigger, passed: passed})
 	}
 }
 
-// rejudge is a member of whom it is asked anew whether she may be picked. One who
+// updateEligibility is a member of whom it is asked anew whether she may be picked. One who
 // returns while something waits for her gets her portion, once an episode.
-func (d *dumb) rejudge(t *dumbTeam, m *dumbMember, could bool) {
+func (d *model) updateEligibility(t *modelTeam, m *modelMember, could bool) {
 	can := t.accepts(m.agent.status)
-	if can && !could && !m.draining && t.portions() && d.waitsFor(t, m) {
+	if can && !could && !m.draining && t.hasDrainLimit() && d.hasQueuedFor(t, m) {
 		m.draining, m.allowance = true, t.rules.burst
 	}
-	returned := func(c *dumbCredit) bool { return c.member == m && c.decision == "" }
+	returned := func(c *modelCredit) bool { return c.member == m && c.decision == "" }
 	if could && !can || t.rules.onReturn != "next" {
 		t.credits = slices.DeleteFunc(t.credits, returned)
 	}
 	if can && !could && m.was && m.missed && t.rules.onReturn == "next" && !slices.ContainsFunc(t.credits, returned) {
-		t.credit(&dumbCredit{member: m, seq: d.seq, expiresMs: d.nowMs + 24*3600*1000})
+		t.addCredit(&modelCredit{member: m, seq: d.seq, expiresMs: d.nowMs + 24*3600*1000})
 	}
 	m.was, m.missed = m.was || can, m.missed && !can && t.rules.onReturn == "next"
 }
 
-// credit adds one: the oldest first, and of those that are equally old the one of
+// addCredit adds one: the oldest first, and of those that are equally old the one of
 // the agent who was born first.
-func (t *dumbTeam) credit(c *dumbCredit) {
+func (t *modelTeam) addCredit(c *modelCredit) {
 	t.credits = append(t.credits, c)
-	slices.SortStableFunc(t.credits, func(a, b *dumbCredit) int {
+	slices.SortStableFunc(t.credits, func(a, b *modelCredit) int {
 		return cmp.Or(cmp.Compare(a.seq, b.seq), cmp.Compare(a.member.agent.born, b.member.agent.born))
 	})
 }

@@ -6,7 +6,7 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-func (d *dumb) requeue(id string) string {
+func (d *model) requeue(id string) string {
 	c := d.conversation(id)
 	switch {
 	case c == nil:
@@ -20,5 +20,5 @@ func (d *dumb) requeue(id string) string {
 	}
 	c.gaveUp = cmp.Or(c.assignee, c.gaveUp)
 	d.routeByMode(c, "conversation.requeued")
-	return wordOK
+	return outcomeOK
 }

@@ -9,12 +9,12 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// The dumb model: the rules of assignment in slices, names and walks over everything.
+// The model model: the rules of assignment in slices, names and walks over everything.
 // It shares no code with the state machine and keeps no index, no handle and no
 // verdict: whatever it needs to know it looks up anew. It says for every entry which
 // decisions there must be, in which order and in which words. It knows no limits,
 // rates, office hours or rules: capacity_property_test.go counts limits by itself.
-type dumb struct {
+type model struct {
 	instantMs int64 // when the timer being fired was due
 
 	nowMs int64
@@ -22,27 +22,27 @@ type dumb struct {
 	steps int // left in this entry
 	moved int // how often somebody joined or took a turn, for rings by who has waited longest
 
-	agents        []*dumbAgent
-	teams         []*dumbTeam
-	inboxes       []*dumbInbox
-	contacts      []*dumbContact
-	conversations []*dumbConversation // oldest first
+	agents        []*modelAgent
+	teams         []*modelTeam
+	inboxes       []*modelInbox
+	contacts      []*modelContact
+	conversations []*modelConversation // oldest first
 
-	decisions []string   // of this entry, as describeDecision renders them
-	turns     []dumbTurn // of this entry
-	weeds     []int64    // when lists of notifications are weeded
-	beyond    bool       // an entry asked for more than its steps of one contact: the case is dropped
+	decisions            []string    // of this entry, as describeDecision renders them
+	turns                []modelTurn // of this entry
+	notificationExpiries []int64     // when lists of notifications are weeded
+	beyond               bool        // an entry asked for more than its steps of one contact: the case is dropped
 }
 
-type dumbAgent struct {
+type modelAgent struct {
 	id, name, status string
 	born             int
 	languages        []string
 	skills           []string
 }
 
-type dumbMember struct {
-	agent     *dumbAgent
+type modelMember struct {
+	agent     *modelAgent
 	rank      string
 	position  int
 	draining  bool
@@ -53,23 +53,23 @@ type dumbMember struct {
 	lastTurn  int  // counts like dumb.moved; 0: none since the team first used a restriction
 }
 
-type dumbRules struct {
+type modelSettings struct {
 	strategy, order, assignTo, per, onReturn string
-	fallback                                 []dumbStep
+	fallback                                 []modelFallbackStep
 	exclude                                  []string
 	burst                                    int
 	intervalMs, alertMs                      int64
 }
 
-type dumbStep struct {
+type modelFallbackStep struct {
 	to, agent, team string
 	afterMs         int64
 	number          int
 }
 
-// A dumbCredit lets somebody go first once.
-type dumbCredit struct {
-	member    *dumbMember
+// A modelCredit lets somebody go first once.
+type modelCredit struct {
+	member    *modelMember
 	seq       uint64
 	expiresMs int64
 	decision  string // "": she returned
@@ -77,54 +77,54 @@ type dumbCredit struct {
 	spent     bool
 }
 
-// A dumbPlace is where a cursor stands: behind everybody up to this rank.
-type dumbPlace struct {
+// A modelCursor is where a cursor stands: behind everybody up to this rank.
+type modelCursor struct {
 	rank  string
-	agent *dumbAgent // nil: before the top
-	slot  dumbSlot   // of a lap
+	agent *modelAgent // nil: before the top
+	slot  modelSlot   // of a lap
 }
 
-type dumbTeam struct {
+type modelTeam struct {
 	id, name string
-	rules    dumbRules
-	members  []*dumbMember
-	former   []dumbFormer
-	cursors  map[string]dumbPlace // by inbox, if each has its own ring, and restriction
-	credits  []*dumbCredit
-	episode  *dumbEpisode // while something waits
-	sortings int          // how often those who stayed were put into another order
+	rules    modelSettings
+	members  []*modelMember
+	former   []modelFormerMember
+	cursors  map[string]modelCursor // by inbox, if each has its own ring, and restriction
+	credits  []*modelCredit
+	episode  *modelQueueEpisode // while something waits
+	sortings int                // how often those who stayed were put into another order
 
-	restricted bool                            // a restricted conversation has used a turn
-	balances   map[string]map[*dumbAgent]int64 // by unrestricted ring
+	restricted bool                             // a restricted conversation has used a turn
+	balances   map[string]map[*modelAgent]int64 // by unrestricted ring
 }
 
-type dumbEpisode struct {
+type modelQueueEpisode struct {
 	sinceMs           int64
 	alertMs           int64
 	alerted, unserved bool
 }
 
-type dumbInbox struct {
+type modelInbox struct {
 	id, mode string
-	team     *dumbTeam
+	team     *modelTeam
 }
 
-type dumbContact struct {
+type modelContact struct {
 	id      string
 	address string
-	owner   *dumbAgent
+	owner   *modelAgent
 }
 
-type dumbConversation struct {
+type modelConversation struct {
 	id        string
-	inbox     *dumbInbox
-	contact   *dumbContact
+	inbox     *modelInbox
+	contact   *modelContact
 	direction string
 	closed    bool
 	closedMs  int64
 	state     string // assigned, waiting, held, manual, outbound, "" (closed), or arriving
-	team      *dumbTeam
-	assignee  *dumbAgent
+	team      *modelTeam
+	assignee  *modelAgent
 	sinceMs   int64
 	queueSeq  uint64
 
@@ -132,14 +132,14 @@ type dumbConversation struct {
 	language, skill string // that whoever takes it must have
 	cause           string
 	individual      bool // a person said so
-	chain           *dumbTeam
+	chain           *modelTeam
 	step            int
 	stepMs          int64
-	toldMs          int64      // since when it was held that has been told
-	gaveUp          *dumbAgent // gets it only if no one else can
+	toldMs          int64       // since when it was held that has been told
+	gaveUp          *modelAgent // gets it only if no one else can
 }
 
-func (c *dumbConversation) restriction() string {
+func (c *modelConversation) restriction() string {
 	var parts []string
 	if c.language != "" {
 		parts = append(parts, "language="+c.language)
@@ -150,19 +150,19 @@ func (c *dumbConversation) restriction() string {
 	return strings.Join(parts, ";")
 }
 
-func (c *dumbConversation) suits(a *dumbAgent) bool {
+func (c *modelConversation) isSuitedTo(a *modelAgent) bool {
 	return (c.language == "" || slices.Contains(a.languages, c.language)) && (c.skill == "" || slices.Contains(a.skills, c.skill))
 }
 
-func (c *dumbConversation) excluded(t *dumbTeam) bool {
+func (c *modelConversation) isExcludedFrom(t *modelTeam) bool {
 	return slices.ContainsFunc(c.tags, func(tag string) bool { return slices.Contains(t.rules.exclude, tag) })
 }
 
-// A dumbTurn says who could have been picked when somebody was.
-type dumbTurn struct {
+// A modelTurn says who could have been picked when somebody was.
+type modelTurn struct {
 	ring     string // team and, where each has a ring of its own, inbox
-	eligible []*dumbMember
-	picked   *dumbMember
+	eligible []*modelMember
+	picked   *modelMember
 	even     bool // turns go round: by neither credit nor load
 }
 
@@ -174,38 +174,40 @@ func find[T any](list []*T, is func(*T) bool) *T {
 	return list[at]
 }
 
-func (d *dumb) agent(id string) *dumbAgent {
-	return find(d.agents, func(a *dumbAgent) bool { return a.id == id })
+func (d *model) agent(id string) *modelAgent {
+	return find(d.agents, func(a *modelAgent) bool { return a.id == id })
 }
 
-func (d *dumb) team(id string) *dumbTeam {
-	return find(d.teams, func(t *dumbTeam) bool { return t.id == id })
+func (d *model) team(id string) *modelTeam {
+	return find(d.teams, func(t *modelTeam) bool { return t.id == id })
 }
 
-func (d *dumb) inbox(id string) *dumbInbox {
-	return find(d.inboxes, func(i *dumbInbox) bool { return i.id == id })
+func (d *model) inbox(id string) *modelInbox {
+	return find(d.inboxes, func(i *modelInbox) bool { return i.id == id })
 }
 
-func (d *dumb) conversation(id string) *dumbConversation {
-	return find(d.conversations, func(c *dumbConversation) bool { return c.id == id })
+func (d *model) conversation(id string) *modelConversation {
+	return find(d.conversations, func(c *modelConversation) bool { return c.id == id })
 }
 
-func (t *dumbTeam) member(a *dumbAgent) *dumbMember {
-	return find(t.members, func(m *dumbMember) bool { return m.agent == a })
+func (t *modelTeam) member(a *modelAgent) *modelMember {
+	return find(t.members, func(m *modelMember) bool { return m.agent == a })
 }
 
 // ring returns the members in the order of their turns, from the top.
-func (t *dumbTeam) ring() []*dumbMember {
+func (t *modelTeam) ring() []*modelMember {
 	list := slices.Clone(t.members)
-	slices.SortFunc(list, func(a, b *dumbMember) int {
+	slices.SortFunc(list, func(a, b *modelMember) int {
 		return cmp.Or(strings.Compare(a.rank, b.rank), cmp.Compare(a.agent.born, b.agent.born))
 	})
 	return list
 }
 
-func (t *dumbTeam) ringName(c *dumbConversation) string { return t.ringOf(c.inbox.id, c.restriction()) }
+func (t *modelTeam) ringName(c *modelConversation) string {
+	return t.ringOf(c.inbox.id, c.restriction())
+}
 
-func (t *dumbTeam) ringOf(inbox, restriction string) string {
+func (t *modelTeam) ringOf(inbox, restriction string) string {
 	if t.rules.per == "inbox" {
 		return inbox + "|" + restriction
 	}
@@ -215,7 +217,7 @@ func (t *dumbTeam) ringOf(inbox, restriction string) string {
 // wholeRing is the one that goes by who has waited longest, where one does.
 const wholeRing = "|"
 
-func (t *dumbTeam) accepts(status string) bool {
+func (t *modelTeam) accepts(status string) bool {
 	switch t.rules.assignTo {
 	case "anyone":
 		return true
@@ -226,8 +228,8 @@ func (t *dumbTeam) accepts(status string) bool {
 	}
 }
 
-// objection is the one reason why a member may not be picked, or "".
-func (t *dumbTeam) objection(m *dumbMember) string {
+// skipReason is the one reason why a member may not be picked, or "".
+func (t *modelTeam) skipReason(m *modelMember) string {
 	switch {
 	case !t.accepts(m.agent.status):
 		return m.agent.status
@@ -238,30 +240,30 @@ func (t *dumbTeam) objection(m *dumbMember) string {
 	}
 }
 
-func (t *dumbTeam) portions() bool { return t.rules.burst > 0 }
+func (t *modelTeam) hasDrainLimit() bool { return t.rules.burst > 0 }
 
-func (t *dumbTeam) objectionTo(c *dumbConversation, m *dumbMember) string {
-	if !c.suits(m.agent) { // it does not pass by itself, so it comes first
+func (t *modelTeam) skipReasonFor(c *modelConversation, m *modelMember) string {
+	if !c.isSuitedTo(m.agent) { // it does not pass by itself, so it comes first
 		return "requirement"
 	}
-	if t.objection(m) == "" && m.agent == c.gaveUp &&
-		slices.ContainsFunc(t.members, func(o *dumbMember) bool { return o != m && c.suits(o.agent) && t.objection(o) == "" }) {
+	if t.skipReason(m) == "" && m.agent == c.gaveUp &&
+		slices.ContainsFunc(t.members, func(o *modelMember) bool { return o != m && c.isSuitedTo(o.agent) && t.skipReason(o) == "" }) {
 		return "excluded"
 	}
-	return t.objection(m)
+	return t.skipReason(m)
 }
 
-// inTurn returns the members from the one behind the cursor, going round.
-func (t *dumbTeam) inTurn(ring string) []*dumbMember {
+// membersInTurnOrder returns the members from the one behind the cursor, going round.
+func (t *modelTeam) membersInTurnOrder(ring string) []*modelMember {
 	cursor, list := t.cursors[ring], t.ring()
 	longest := t.rules.order == "least_recently_assigned"
 	switch {
 	case longest && ring == wholeRing:
 		return list
 	case longest:
-		slices.SortFunc(list, func(a, b *dumbMember) int { return cmp.Compare(a.agent.born, b.agent.born) })
+		slices.SortFunc(list, func(a, b *modelMember) int { return cmp.Compare(a.agent.born, b.agent.born) })
 	}
-	var ahead, behind []*dumbMember
+	var ahead, behind []*modelMember
 	for _, m := range list {
 		here := cursor.agent != nil && (m.rank < cursor.rank || m.rank == cursor.rank && m.agent.born <= cursor.agent.born)
 		if longest {
@@ -277,11 +279,11 @@ func (t *dumbTeam) inTurn(ring string) []*dumbMember {
 }
 
 // pick says who takes c: by a credit, or else by the strategy of the team.
-func (d *dumb) pick(t *dumbTeam, c *dumbConversation) (next *dumbMember, by *dumbCredit, passed []string) {
+func (d *model) pick(t *modelTeam, c *modelConversation) (next *modelMember, by *modelCredit, passed []string) {
 	ring := t.ringName(c)
 	for _, credit := range t.credits {
-		if !credit.spent && t.objectionTo(c, credit.member) == "" && credit.expiresMs >= d.nowMs && (credit.decision == "" || credit.ring == ring) {
-			rival := func(m *dumbMember) bool { return m != credit.member && t.objectionTo(c, m) == "" }
+		if !credit.spent && t.skipReasonFor(c, credit.member) == "" && credit.expiresMs >= d.nowMs && (credit.decision == "" || credit.ring == ring) {
+			rival := func(m *modelMember) bool { return m != credit.member && t.skipReasonFor(c, m) == "" }
 			if credit.decision == "" || slices.ContainsFunc(t.members, rival) {
 				return credit.member, credit, nil
 			}
@@ -289,7 +291,7 @@ func (d *dumb) pick(t *dumbTeam, c *dumbConversation) (next *dumbMember, by *dum
 	}
 	around := t.searchOrder(c)
 	for _, m := range around {
-		if t.objectionTo(c, m) == "" && (next == nil || t.rules.strategy == "least_open" && d.load(m) < d.load(next)) {
+		if t.skipReasonFor(c, m) == "" && (next == nil || t.rules.strategy == "least_open" && d.load(m) < d.load(next)) {
 			next = m
 		}
 	}
@@ -297,7 +299,7 @@ func (d *dumb) pick(t *dumbTeam, c *dumbConversation) (next *dumbMember, by *dum
 		if m == next {
 			break
 		}
-		reason := t.objectionTo(c, m)
+		reason := t.skipReasonFor(c, m)
 		if reason == "" {
 			reason = "busier"
 		}
@@ -307,18 +309,18 @@ func (d *dumb) pick(t *dumbTeam, c *dumbConversation) (next *dumbMember, by *dum
 }
 
 // searchOrder returns the members in the order in which a turn for c reaches them.
-func (t *dumbTeam) searchOrder(c *dumbConversation) []*dumbMember {
+func (t *modelTeam) searchOrder(c *modelConversation) []*modelMember {
 	ring := t.ringName(c)
 	if t.lacksCursor(c) {
-		return t.byWait(c)
+		return t.membersByLongestWait(c)
 	}
-	if t.rules.strategy == "weighted" && slices.ContainsFunc(t.members, func(m *dumbMember) bool { return t.objectionTo(c, m) == "" }) {
-		return t.inLap(t.cursors[ring]) // of nobody's turn there is no lap
+	if t.rules.strategy == "weighted" && slices.ContainsFunc(t.members, func(m *modelMember) bool { return t.skipReasonFor(c, m) == "" }) {
+		return t.membersInLapOrder(t.cursors[ring]) // of nobody's turn there is no lap
 	}
-	return t.inTurn(ring)
+	return t.membersInTurnOrder(ring)
 }
 
-func (d *dumb) load(m *dumbMember) (open int) {
+func (d *model) load(m *modelMember) (open int) {
 	for _, c := range d.conversations {
 		if c.assignee == m.agent && !c.closed {
 			open++
@@ -327,40 +329,40 @@ func (d *dumb) load(m *dumbMember) (open int) {
 	return open
 }
 
-// waiting returns what waits in a team, first come first.
-func (d *dumb) waiting(t *dumbTeam) []*dumbConversation {
-	var list []*dumbConversation
+// queuedIn returns what waits in a team, first come first.
+func (d *model) queuedIn(t *modelTeam) []*modelConversation {
+	var list []*modelConversation
 	for _, c := range d.conversations {
 		if c.state == "waiting" && c.team == t {
 			list = append(list, c)
 		}
 	}
-	slices.SortFunc(list, func(a, b *dumbConversation) int { return cmp.Compare(a.queueSeq, b.queueSeq) })
+	slices.SortFunc(list, func(a, b *modelConversation) int { return cmp.Compare(a.queueSeq, b.queueSeq) })
 	return list
 }
 
-// dumbDecision is a decision in words.
-type dumbDecision struct {
+// modelDecision is a decision in words.
+type modelDecision struct {
 	conversation, kind, trigger, before, assignee, cause, cursor, after string
 	passed                                                              []string
 	turn, absent                                                        bool
 	restriction, step, note                                             string
 }
 
-func (x dumbDecision) String() string {
+func (x modelDecision) String() string {
 	return fmt.Sprintf("%s: %s on %s from %q to %q (%s) cursor %q to %q turn %v absent %v passed %s by %q step %s %s",
 		x.conversation, x.kind, x.trigger, x.before, x.assignee, x.cause, x.cursor, x.after, x.turn, x.absent, strings.Join(x.passed, ", "), x.restriction, x.step, x.note)
 }
 
-func nameOfAgent(a *dumbAgent) string {
+func nameOfAgent(a *modelAgent) string {
 	if a == nil {
 		return ""
 	}
 	return a.id
 }
 
-// give hands c to somebody, or to nobody, and writes it down.
-func (d *dumb) give(c *dumbConversation, state string, to *dumbAgent, x dumbDecision) {
+// setAssignment hands c to somebody, or to nobody, and writes it down.
+func (d *model) setAssignment(c *modelConversation, state string, to *modelAgent, x modelDecision) {
 	x.conversation, x.before, x.assignee = c.id, nameOfAgent(c.assignee), nameOfAgent(to)
 	x.absent = to != nil && to.status != "available"
 	if to != nil {
@@ -375,63 +377,63 @@ func (d *dumb) give(c *dumbConversation, state string, to *dumbAgent, x dumbDeci
 	d.decisions = append(d.decisions, x.String())
 }
 
-// enqueue is a conversation that comes to a team: behind all that wait there.
-func (d *dumb) enqueue(c *dumbConversation, t *dumbTeam, event string) {
+// routeToTeam is a conversation that comes to a team: behind all that wait there.
+func (d *model) routeToTeam(c *modelConversation, t *modelTeam, event string) {
 	c.team, c.queueSeq, c.sinceMs = t, d.seq, d.nowMs
-	d.arrive(c, event)
+	d.routeWithinTeam(c, event)
 }
 
-// arrive is enqueue for one that may have its age already.
-func (d *dumb) arrive(c *dumbConversation, event string) {
+// routeWithinTeam is enqueue for one that may have its age already.
+func (d *model) routeWithinTeam(c *modelConversation, event string) {
 	t := c.team
 	c.state, c.chain, c.step, c.stepMs = "arriving", t, 0, d.nowMs
-	if c.excluded(t) {
-		d.give(c, "manual", nil, dumbDecision{kind: "waiting", trigger: event, cause: "excluded"})
+	if c.isExcludedFrom(t) {
+		d.setAssignment(c, "manual", nil, modelDecision{kind: "waiting", trigger: event, cause: "excluded"})
 		return
 	}
-	if d.busy(t, event) {
-		d.wait(c, dumbDecision{trigger: event, cause: "queue_ahead"})
+	if d.hasBacklog(t, event) {
+		d.addToQueue(c, modelDecision{trigger: event, cause: "queue_ahead"})
 		return
 	}
 	next, by, passed := d.pick(t, c)
 	if next == nil {
-		d.fall(c, dumbDecision{trigger: event, passed: passed})
+		d.runFallback(c, modelDecision{trigger: event, passed: passed})
 		return
 	}
-	d.award(t, c, next, by, dumbDecision{trigger: event, passed: passed})
+	d.assignTurn(t, c, next, by, modelDecision{trigger: event, passed: passed})
 }
 
-// busy says whether something waits that somebody may take and the entry has no
+// hasBacklog says whether something waits that somebody may take and the entry has no
 // steps left for.
-func (d *dumb) busy(t *dumbTeam, trigger string) bool {
+func (d *model) hasBacklog(t *modelTeam, trigger string) bool {
 	if t.episode != nil && t.episode.unserved {
-		d.serve(t, trigger)
+		d.serveQueue(t, trigger)
 	}
 	return t.episode != nil && t.episode.unserved
 }
 
-func (d *dumb) wait(c *dumbConversation, x dumbDecision) {
+func (d *model) addToQueue(c *modelConversation, x modelDecision) {
 	t := c.team
 	if x.cause != "queue_ahead" {
-		x.cause = t.whyNobody(c)
+		x.cause = t.unassignedCause(c)
 	}
 	x.kind, x.restriction = "waiting", c.restriction()
 	x.cursor = nameOfAgent(t.cursors[t.ringName(c)].agent)
 	x.after = x.cursor
-	d.give(c, "waiting", nil, x)
+	d.setAssignment(c, "waiting", nil, x)
 	if t.episode == nil {
-		t.episode = &dumbEpisode{sinceMs: d.nowMs}
+		t.episode = &modelQueueEpisode{sinceMs: d.nowMs}
 		if t.rules.alertMs > 0 {
 			t.episode.alertMs = c.sinceMs + t.rules.alertMs
 		}
 	}
 }
 
-// serve gives the oldest that somebody may take, again and again.
-func (d *dumb) serve(t *dumbTeam, trigger string) {
+// serveQueue gives the oldest that somebody may take, again and again.
+func (d *model) serveQueue(t *modelTeam, trigger string) {
 	for t.episode != nil {
-		var c *dumbConversation
-		for _, waiting := range d.waiting(t) {
+		var c *modelConversation
+		for _, waiting := range d.queuedIn(t) {
 			if next, _, _ := d.pick(t, waiting); next != nil {
 				c = waiting
 				break
@@ -446,26 +448,26 @@ func (d *dumb) serve(t *dumbTeam, trigger string) {
 		if next.agent == c.gaveUp && d.refillColleague(next.agent) {
 			continue
 		}
-		d.leave(c)
-		if c.excluded(t) {
-			d.give(c, "manual", nil, dumbDecision{kind: "waiting", trigger: trigger, cause: "excluded"})
+		d.removeFromQueue(c)
+		if c.isExcludedFrom(t) {
+			d.setAssignment(c, "manual", nil, modelDecision{kind: "waiting", trigger: trigger, cause: "excluded"})
 			continue
 		}
-		d.award(t, c, next, by, dumbDecision{trigger: trigger, passed: passed})
+		d.assignTurn(t, c, next, by, modelDecision{trigger: trigger, passed: passed})
 	}
 }
 
-// award is a turn.
-func (d *dumb) award(t *dumbTeam, c *dumbConversation, next *dumbMember, by *dumbCredit, x dumbDecision) {
+// assignTurn is a turn.
+func (d *model) assignTurn(t *modelTeam, c *modelConversation, next *modelMember, by *modelCredit, x modelDecision) {
 	ring := t.ringName(c)
-	turn := dumbTurn{ring: fmt.Sprint(t.id, " ", ring, " ", t.sortings), picked: next, even: by == nil && t.rules.strategy == "round_robin"}
+	turn := modelTurn{ring: fmt.Sprint(t.id, " ", ring, " ", t.sortings), picked: next, even: by == nil && t.rules.strategy == "round_robin"}
 	for _, m := range t.members {
-		if t.objectionTo(c, m) == "" {
+		if t.skipReasonFor(c, m) == "" {
 			turn.eligible = append(turn.eligible, m)
 		}
 	}
 	if d.turns = append(d.turns, turn); by == nil {
-		d.markMissed(t, c, next)
+		d.markMissedTurns(t, c, next)
 	}
 	x.cursor = nameOfAgent(t.cursors[ring].agent)
 	x.kind, x.after, x.turn, x.restriction = "rotation", next.agent.id, true, c.restriction()
@@ -483,16 +485,16 @@ func (d *dumb) award(t *dumbTeam, c *dumbConversation, next *dumbMember, by *dum
 		}
 	case by == nil:
 		if t.rules.order == "least_recently_assigned" && ring == wholeRing {
-			next.rank = d.lastPlace()
+			next.rank = d.lastRank()
 		}
-		t.cursors[ring] = dumbPlace{next.rank, next.agent, t.slotOf(next, t.cursors[ring])}
+		t.cursors[ring] = modelCursor{next.rank, next.agent, t.slotOf(next, t.cursors[ring])}
 	case by.decision == "":
 		x.note, x.after = "returned", x.cursor
-		t.credits = slices.DeleteFunc(t.credits, func(c *dumbCredit) bool { return c == by })
+		t.credits = slices.DeleteFunc(t.credits, func(c *modelCredit) bool { return c == by })
 	default:
 		x.note, x.after, by.spent = "turn_refunded", x.cursor, true
 	}
-	d.give(c, "assigned", next.agent, x)
+	d.setAssignment(c, "assigned", next.agent, x)
 	if next.draining {
 		if next.allowance--; next.allowance == 0 {
 			next.refillMs = d.nowMs + t.rules.intervalMs
@@ -500,41 +502,41 @@ func (d *dumb) award(t *dumbTeam, c *dumbConversation, next *dumbMember, by *dum
 	}
 }
 
-// lastPlace is behind everybody in a ring by who has waited longest.
-func (d *dumb) lastPlace() string {
+// lastRank is behind everybody in a ring by who has waited longest.
+func (d *model) lastRank() string {
 	d.moved++
 	return fmt.Sprintf("%09d", d.moved)
 }
 
-// leave takes c out of its queue; the last one ends the episode, and the portions
+// removeFromQueue takes c out of its queue; the last one ends the episode, and the portions
 // of those for whom nothing waits any more end, too.
-func (d *dumb) leave(c *dumbConversation) {
+func (d *model) removeFromQueue(c *modelConversation) {
 	if c.state != "waiting" {
 		return
 	}
 	c.state = ""
 	for _, m := range c.team.members {
-		if !d.waitsFor(c.team, m) {
+		if !d.hasQueuedFor(c.team, m) {
 			m.draining, m.allowance, m.refillMs = false, 0, 0
 		}
 	}
-	if len(d.waiting(c.team)) == 0 {
+	if len(d.queuedIn(c.team)) == 0 {
 		c.team.episode = nil
 	}
 }
 
-func (d *dumb) waitsFor(t *dumbTeam, m *dumbMember) bool {
-	return slices.ContainsFunc(d.waiting(t), func(c *dumbConversation) bool { return c.suits(m.agent) })
+func (d *model) hasQueuedFor(t *modelTeam, m *modelMember) bool {
+	return slices.ContainsFunc(d.queuedIn(t), func(c *modelConversation) bool { return c.isSuitedTo(m.agent) })
 }
 
-func (t *dumbTeam) endPortions() {
+func (t *modelTeam) endDraining() {
 	for _, m := range t.members {
 		m.draining, m.allowance, m.refillMs = false, 0, 0
 	}
 }
 
-// begin is the start of an entry: its time, and what has become due.
-func (d *dumb) begin(nowMs int64) {
+// beginEntry is the start of an entry: its time, and what has become due.
+func (d *model) beginEntry(nowMs int64) {
 	d.nowMs, d.steps = max(d.nowMs, nowMs), StepsPerEntry
 	d.decisions, d.turns = nil, nil
 	defer func() { d.instantMs = 0 }()
@@ -551,28 +553,28 @@ func (d *dumb) begin(nowMs int64) {
 			continue
 		}
 		if timers[0].kind == 65 {
-			d.weeds = slices.Delete(d.weeds, 0, 1) // in the order of their times
+			d.notificationExpiries = slices.Delete(d.notificationExpiries, 0, 1) // in the order of their times
 			continue
 		}
 		t := d.teams[timers[0].team]
 		if timers[0].kind == 30 {
-			d.fallDue(t, "fallback.due")
+			d.runDueFallbacks(t, "fallback.due")
 			continue
 		}
 		if timers[0].kind == int(store.TimerFormerMember) {
-			t.former = slices.DeleteFunc(t.former, func(f dumbFormer) bool { return f.dumbMember == timers[0].of })
+			t.former = slices.DeleteFunc(t.former, func(f modelFormerMember) bool { return f.modelMember == timers[0].of })
 			continue
 		}
 		if credit := timers[0].credit; credit != nil {
-			t.credits = slices.DeleteFunc(t.credits, func(c *dumbCredit) bool { return c == credit })
+			t.credits = slices.DeleteFunc(t.credits, func(c *modelCredit) bool { return c == credit })
 			continue
 		}
 		if m := timers[0].of; m != nil {
-			d.refill(t, m)
+			d.refillDrainAllowance(t, m)
 			continue
 		}
 		t.episode.alertMs = 0
-		if due := d.waiting(t)[0].sinceMs + t.rules.alertMs; due > d.nowMs {
+		if due := d.queuedIn(t)[0].sinceMs + t.rules.alertMs; due > d.nowMs {
 			t.episode.alertMs = due
 		} else {
 			t.episode.alerted = true
@@ -580,13 +582,13 @@ func (d *dumb) begin(nowMs int64) {
 	}
 }
 
-// end is the end of an entry: queues that an earlier one could not finish.
-func (d *dumb) end() {
+// endEntry is the end of an entry: queues that an earlier one could not finish.
+func (d *model) endEntry() {
 	for _, t := range d.teams {
 		if t.episode != nil && t.episode.unserved && d.steps > 0 {
 			t.episode.unserved = false
 			d.seq++
-			d.serve(t, "queue.resumed")
+			d.serveQueue(t, "queue.resumed")
 		}
 	}
 }

@@ -8,34 +8,34 @@ import (
 // The dumb model, continued: a weighted rotation. Its lap is written out as a list of
 // all turns of all members, each with where it stands on the way round.
 
-// dumbWeight is how many turns somebody has in a lap, in every team.
-func dumbWeight(agent string) int { return 1 + int(agent[len(agent)-1])%3 }
+// modelWeight is how many turns somebody has in a lap, in every team.
+func modelWeight(agent string) int { return 1 + int(agent[len(agent)-1])%3 }
 
-// A dumbSlot is one of the turns that a member has in a lap: the nth of so many,
+// A modelSlot is one of the turns that a member has in a lap: the nth of so many,
 // counting from 0. The zero value is the only one of one.
-type dumbSlot struct{ n, of int }
+type modelSlot struct{ n, of int }
 
-// A dumbStop is where a turn stands, in twelfths of a member's share of the way round.
-type dumbStop struct {
+// A modelLapPosition is where a turn stands, in twelfths of a member's share of the way round.
+type modelLapPosition struct {
 	at, member int
-	of         *dumbMember
-	slot       dumbSlot
+	of         *modelMember
+	slot       modelSlot
 }
 
-// stop says where a slot stands whose owner has a place in the ring, given in halves:
+// lapPosition says where a slot stands whose owner has a place in the ring, given in halves:
 // whoever has gone stood between two of those who are there.
-func (t *dumbTeam) stop(halves int, s dumbSlot) int {
+func (t *modelTeam) lapPosition(halves int, s modelSlot) int {
 	return (2*len(t.members)*s.n + halves) * 6 / max(s.of, 1) // weights are 1 to 3
 }
 
 // lap returns the turns that follow the last one by a cursor, once round.
-func (t *dumbTeam) lap(cursor dumbPlace) []dumbStop {
-	var stops []dumbStop
+func (t *modelTeam) lap(cursor modelCursor) []modelLapPosition {
+	var stops []modelLapPosition
 	last, halves := 0, 0 // how many are before who took the last turn
 	for i, m := range t.ring() {
-		for n := range dumbWeight(m.agent.id) {
-			slot := dumbSlot{n, dumbWeight(m.agent.id)}
-			stops = append(stops, dumbStop{t.stop(2*i+1, slot), i, m, slot})
+		for n := range modelWeight(m.agent.id) {
+			slot := modelSlot{n, modelWeight(m.agent.id)}
+			stops = append(stops, modelLapPosition{t.lapPosition(2*i+1, slot), i, m, slot})
 		}
 		if cursor.agent == nil {
 			continue
@@ -47,12 +47,14 @@ func (t *dumbTeam) lap(cursor dumbPlace) []dumbStop {
 			last, halves = i, 2*i+1
 		}
 	}
-	slices.SortFunc(stops, func(a, b dumbStop) int { return cmp.Or(cmp.Compare(a.at, b.at), cmp.Compare(a.member, b.member)) })
+	slices.SortFunc(stops, func(a, b modelLapPosition) int {
+		return cmp.Or(cmp.Compare(a.at, b.at), cmp.Compare(a.member, b.member))
+	})
 	if cursor.agent == nil {
 		return stops
 	}
-	here, beyond := halves%2, t.stop(halves, cursor.slot)
-	from := slices.IndexFunc(stops, func(s dumbStop) bool {
+	here, beyond := halves%2, t.lapPosition(halves, cursor.slot)
+	from := slices.IndexFunc(stops, func(s modelLapPosition) bool {
 		return s.at > beyond || s.at == beyond && s.member >= last+here
 	})
 	if from < 0 {
@@ -61,8 +63,8 @@ func (t *dumbTeam) lap(cursor dumbPlace) []dumbStop {
 	return slices.Concat(stops[from:], stops[:from])
 }
 
-// inLap returns the members in the order of their next turns.
-func (t *dumbTeam) inLap(cursor dumbPlace) (list []*dumbMember) {
+// membersInLapOrder returns the members in the order of their next turns.
+func (t *modelTeam) membersInLapOrder(cursor modelCursor) (list []*modelMember) {
 	for _, s := range t.lap(cursor) {
 		if !slices.Contains(list, s.of) {
 			list = append(list, s.of)
@@ -72,10 +74,10 @@ func (t *dumbTeam) inLap(cursor dumbPlace) (list []*dumbMember) {
 }
 
 // slotOf returns which of her turns a member takes next.
-func (t *dumbTeam) slotOf(m *dumbMember, cursor dumbPlace) dumbSlot {
+func (t *modelTeam) slotOf(m *modelMember, cursor modelCursor) modelSlot {
 	if t.rules.strategy != "weighted" {
-		return dumbSlot{}
+		return modelSlot{}
 	}
 	stops := t.lap(cursor)
-	return stops[slices.IndexFunc(stops, func(s dumbStop) bool { return s.of == m })].slot
+	return stops[slices.IndexFunc(stops, func(s modelLapPosition) bool { return s.of == m })].slot
 }

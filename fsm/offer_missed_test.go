@@ -30,24 +30,24 @@ func TestPauseAfterMissedOffers(t *testing.T) {
 		{0, "mmmm", false}, {1, "m", true}, {2, "m", false}, {2, "mm", true},
 		{2, "mam", false}, {2, "mdm", false}, {2, "mbm", false}, {2, "mwm", true}, {2, "mamm", true},
 	} {
-		l := newLab(t)
-		l.staff(1, store.RotationSettings{OfferSeconds: number(5), PauseAfterMissed: c.limit})
-		l.accept(available(0))
+		l := newHarness(t)
+		l.setUpTeam(1, store.RotationSettings{OfferSeconds: uint32Ptr(5), PauseAfterMissed: c.limit})
+		l.mustApply(setAvailable(0))
 		for i, letter := range c.script {
 			id := store.ConversationID(fmt.Sprint("c", i))
-			l.accept(openIt(string(id)))
+			l.mustApply(openCommand(string(id)))
 			offer, _ := l.state.Offers.OpenOf(l.conversation(id).Handle)
 			switch letter {
 			case 'm':
 				l.nowMs += 5000
 			case 'a':
-				l.accept(AcceptOffer{offer.Handle})
+				l.mustApply(AcceptOffer{offer.Handle})
 			case 'd':
-				l.accept(DeclineOffer{Offer: offer.Handle})
+				l.mustApply(DeclineOffer{Offer: offer.Handle})
 			case 'b':
-				l.accept(PutPresence{Agent: agentID(0), Status: "in_break"}, available(0))
+				l.mustApply(PutPresence{Agent: agentID(0), Status: "in_break"}, setAvailable(0))
 			}
-			l.accept(CloseConversation{id})
+			l.mustApply(CloseConversation{id})
 		}
 		agent, _ := l.state.Agents.ByID(agentID(0))
 		notices := 0
@@ -64,16 +64,16 @@ func TestPauseAfterMissedOffers(t *testing.T) {
 }
 
 func TestHeartbeatDoesNotEndAPause(t *testing.T) {
-	l := newLab(t)
-	l.staff(1, store.RotationSettings{OfferSeconds: number(5), PauseAfterMissed: 1})
-	l.accept(PutPresence{Agent: agentID(0), Status: "available", LeaseSeconds: number(600)}, openIt("c"))
+	l := newHarness(t)
+	l.setUpTeam(1, store.RotationSettings{OfferSeconds: uint32Ptr(5), PauseAfterMissed: 1})
+	l.mustApply(PutPresence{Agent: agentID(0), Status: "available", LeaseSeconds: uint32Ptr(600)}, openCommand("c"))
 	l.nowMs += 5000
 	l.apply()
 	l.nowMs += 120_000 // past the pause between rounds
-	if l.accept(RenewPresence{[]store.AgentID{agentID(0)}}); l.conversation("c").Assignment.State != store.StateWaiting {
+	if l.mustApply(RenewPresence{[]store.AgentID{agentID(0)}}); l.conversation("c").Assignment.State != store.StateWaiting {
 		t.Errorf("after a heartbeat: %+v", l.conversation("c").Assignment)
 	}
-	if l.acceptBy(agentID(0), available(0)); l.conversation("c").Assignment.State != store.StateOffered {
+	if l.mustApplyByAgent(agentID(0), setAvailable(0)); l.conversation("c").Assignment.State != store.StateOffered {
 		t.Errorf("after resuming: %+v", l.conversation("c").Assignment)
 	}
 }

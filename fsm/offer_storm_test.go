@@ -11,10 +11,12 @@ import (
 	"github.com/rondohq/rondo/rotation"
 )
 
-func stormOffers(t *rapid.T) *uint32 { return limitOrNil(pickOne(t, []int{0, 0, 5, 30}, "offer")) }
+func drawOfferSeconds(t *rapid.T) *uint32 {
+	return limitOrNil(drawFrom(t, []int{0, 0, 5, 30}, "offer"))
+}
 
 // drawOffer answers an offer: mostly an open one, else one that has ended or never was.
-func (w *storm) drawOffer(t *rapid.T) Command {
+func (w *stressRun) drawOffer(t *rapid.T) Command {
 	list := []store.OfferHandle{99_999}
 	for row := range w.state.Offers.All() {
 		if row.End == store.OfferOpen {
@@ -22,32 +24,32 @@ func (w *storm) drawOffer(t *rapid.T) Command {
 		}
 		list = append(list, row.Handle)
 	}
-	offer := list[len(list)-1-upTo(t, min(len(list)-1, 8), "offer")]
-	if upTo(t, 1, "answer") == 0 {
+	offer := list[len(list)-1-drawUpTo(t, min(len(list)-1, 8), "offer")]
+	if drawUpTo(t, 1, "answer") == 0 {
 		return AcceptOffer{offer}
 	}
-	return DeclineOffer{offer, Remark(pickOne(t, []string{"", "busy"}, "reason"))}
+	return DeclineOffer{offer, Remark(drawFrom(t, []string{"", "busy"}, "reason"))}
 }
 
-// TestOffersStorm: in teams that offer, with people who come and go, limits, rates,
+// TestOffersUnderRandomCommands: in teams that offer, with people who come and go, limits, rates,
 // fallbacks and rules of the house that change under way, the invariants of offers
 // hold after every entry.
-func TestOffersStorm(t *testing.T) {
-	isLong(t)
+func TestOffersUnderRandomCommands(t *testing.T) {
+	skipIfShort(t)
 	ends := map[store.OfferEnd]int{}
 	reason := map[store.Withdrawal]int{}
 	laps := 0
-	few := func() (list []string) { // that each reason occurs is for TestEveryWithdrawal
+	few := func() (list []string) { // that each reason occurs is for TestEveryOfferWithdrawalReason
 		if len(ends) < 5 || len(reason) < 3 || laps == 0 {
 			list = append(list, fmt.Sprintf("offers that ended %v, were withdrawn for %v, and %d conversations that waited when all had been asked", ends, reason, laps))
 		}
 		return list
 	}
-	checkUntilMet(t, few, func(t *rapid.T) {
-		w := newStorm(t, map[string]int{})
+	checkUntilCovered(t, few, func(t *rapid.T) {
+		w := newStressRun(t, map[string]int{})
 		w.apply(t, []Item{
-			w.item("system:setup", PutTeam{ID: "t", Name: "T", Members: []TeamMember{{Agent: "a"}, {Agent: "b"}, {Agent: "c"}}, Rotation: &store.RotationSettings{OfferSeconds: number(30)}}),
-			w.item("system:setup", PutTeam{ID: "v", Name: "V", Members: []TeamMember{{Agent: "a"}, {Agent: "d"}}, Rotation: &store.RotationSettings{OfferSeconds: number(60), OfferPauseSeconds: number(5)}}),
+			w.item("system:setup", PutTeam{ID: "t", Name: "T", Members: []TeamMember{{Agent: "a"}, {Agent: "b"}, {Agent: "c"}}, Rotation: &store.RotationSettings{OfferSeconds: uint32Ptr(30)}}),
+			w.item("system:setup", PutTeam{ID: "v", Name: "V", Members: []TeamMember{{Agent: "a"}, {Agent: "d"}}, Rotation: &store.RotationSettings{OfferSeconds: uint32Ptr(60), OfferPauseSeconds: uint32Ptr(5)}}),
 			w.item("system:setup", PutInbox{ID: "k", Name: "K", Assignment: InboxAssignment{Mode: "rotation", Team: "v"}}),
 			w.item("system:setup", DeleteRule{"ra"}), w.item("system:setup", DeleteRule{"rb"}),
 		})
@@ -55,11 +57,11 @@ func TestOffersStorm(t *testing.T) {
 		if underRace {
 			limit = 6
 		}
-		for range upTo(t, limit, "entries") {
-			w.nowMs += pickOne(t, []int64{0, 0, 0, 1, 4_999, 5_000, 30_000, 60_000}, "passes")
+		for range drawUpTo(t, limit, "entries") {
+			w.nowMs += drawFrom(t, []int64{0, 0, 0, 1, 4_999, 5_000, 30_000, 60_000}, "passes")
 			var items []Item
-			for range upTo(t, 5, "items") {
-				actor := pickOne(t, []string{"agent:a", "agent:c", "system:crm"}, "actor")
+			for range drawUpTo(t, 5, "items") {
+				actor := drawFrom(t, []string{"agent:a", "agent:c", "system:crm"}, "actor")
 				items = append(items, w.item(actor, w.drawAroundOffers(t)))
 			}
 			w.apply(t, items)
@@ -73,29 +75,29 @@ func TestOffersStorm(t *testing.T) {
 		for c := range w.state.Conversations.All() {
 			laps += int(store.BoolToBit(c.Assignment.Cause == store.CauseDeclined))
 		}
-		w.calm(t)
+		w.drainAndCheckErasure(t)
 	})
 }
 
 // drawAroundOffers draws what matters to offers: half of it is arrivals and answers.
-func (w *storm) drawAroundOffers(t *rapid.T) Command {
-	switch upTo(t, 11, "around") {
+func (w *stressRun) drawAroundOffers(t *rapid.T) Command {
+	switch drawUpTo(t, 11, "around") {
 	case 0, 1, 2:
-		return OpenConversation{ID: store.ConversationID(w.minted()), Inbox: pickOne(t, []store.InboxID{"i", "i", "k"}, "inbox"), Contact: pickOne(t, []store.ContactID{"p", "q"}, "contact"),
-			Priority: uint8(upTo(t, 1, "priority")), Requires: pickOne(t, []*store.Requirement{nil, nil, nil, {Language: "es"}}, "requires")}
+		return OpenConversation{ID: store.ConversationID(w.newID()), Inbox: drawFrom(t, []store.InboxID{"i", "i", "k"}, "inbox"), Contact: drawFrom(t, []store.ContactID{"p", "q"}, "contact"),
+			Priority: uint8(drawUpTo(t, 1, "priority")), Requires: drawFrom(t, []*store.Requirement{nil, nil, nil, {Language: "es"}}, "requires")}
 	case 3, 4, 5:
 		return w.drawOffer(t)
 	case 6:
-		return PutPresence{Agent: stormAgent(t), Status: pickOne(t, []string{"available", "available", "away", "in_break", "unavailable"}, "status")}
+		return PutPresence{Agent: drawAgentID(t), Status: drawFrom(t, []string{"available", "available", "away", "in_break", "unavailable"}, "status")}
 	case 7:
-		agent := pickOne(t, []store.AgentID{"a", "b", "c", "d"}, "agent")
-		return PutAgent{ID: agent, Name: string(agent), SortKey: sortKeyOf(string(agent)), Role: "supervisor", Languages: pickOne(t, [][]string{nil, {"es"}}, "languages"),
-			Limits: &LimitSettings{Open: stormLimit(t)}}
+		agent := drawFrom(t, []store.AgentID{"a", "b", "c", "d"}, "agent")
+		return PutAgent{ID: agent, Name: string(agent), SortKey: sortKeyOf(string(agent)), Role: "supervisor", Languages: drawFrom(t, [][]string{nil, {"es"}}, "languages"),
+			Limits: &LimitSettings{Open: drawLimit(t)}}
 	case 8:
-		return pickOne(t, []Command{DeleteMember{Team: stormTeam(t), Agent: stormAgent(t)}, PutMember{Team: stormTeam(t), Agent: stormAgent(t)},
-			PutInboxAccess{stormInbox(t), stormAgent(t)}, DeleteInboxAccess{Inbox: stormInbox(t), Agent: stormAgent(t)}, PutGroupMember{"g", "b"}, DeleteGroupMember{"g", "b"}}, "people")
+		return drawFrom(t, []Command{DeleteMember{Team: drawTeamID(t), Agent: drawAgentID(t)}, PutMember{Team: drawTeamID(t), Agent: drawAgentID(t)},
+			PutInboxAccess{drawInboxID(t), drawAgentID(t)}, DeleteInboxAccess{Inbox: drawInboxID(t), Agent: drawAgentID(t)}, PutGroupMember{"g", "b"}, DeleteGroupMember{"g", "b"}}, "people")
 	case 9:
-		return w.drawMove(t)
+		return w.drawReassignment(t)
 	default:
 		return w.draw(t)
 	}
@@ -136,11 +138,11 @@ func checkOpenOffers(t *rapid.T, s *store.State) {
 			}
 		}
 	}
-	checkAsked(t, s, ofConversation, armed)
+	checkOfferedConversations(t, s, ofConversation, armed)
 }
 
-// checkAsked is checkOpenOffers of conversations.
-func checkAsked(t *rapid.T, s *store.State, offered map[store.ConversationHandle]bool, armed map[store.Timer]bool) {
+// checkOfferedConversations is checkOpenOffers of conversations.
+func checkOfferedConversations(t *rapid.T, s *store.State, offered map[store.ConversationHandle]bool, armed map[store.Timer]bool) {
 	for c := range s.Conversations.All() {
 		waits := c.Assignment.State == store.StateWaiting
 		switch {

@@ -8,25 +8,25 @@ import (
 )
 
 // openOffers counts the offers that are open.
-func (l *lab) openOffers() int { return l.state.Offers.OpenByAgent.Len() }
+func (l *harness) openOffers() int { return l.state.Offers.OpenByAgent.Len() }
 
-// TestManyOffersAreWithdrawnInPortions: when a whole team may not have what was offered
+// TestOffersAreWithdrawnInBatches: when a whole team may not have what was offered
 // any more, no entry does more than its share, nothing can be accepted meanwhile, and
 // all waits in the end, with its age.
-func TestManyOffersAreWithdrawnInPortions(t *testing.T) {
+func TestOffersAreWithdrawnInBatches(t *testing.T) {
 	const n = 600
-	l := newLab(t)
-	l.staff(n, store.RotationSettings{OfferSeconds: number(60)})
+	l := newHarness(t)
+	l.setUpTeam(n, store.RotationSettings{OfferSeconds: uint32Ptr(60)})
 	var come []Command
 	for i := range n {
-		come = append(come, available(i))
+		come = append(come, setAvailable(i))
 	}
-	l.acceptAll(come)
-	l.acceptAll(openMany("c", n))
+	l.mustApplyAll(come)
+	l.mustApplyAll(openCommands("c", n))
 	if l.openOffers() != n {
 		t.Fatalf("%d offers are open, want %d", l.openOffers(), n)
 	}
-	l.accept(putAgent(n), PutInboxAccess{"i", agentID(n)})
+	l.mustApply(putAgent(n), PutInboxAccess{"i", agentID(n)})
 	for round := 0; l.openOffers() > 0; round++ {
 		before := l.openOffers()
 		var last store.OfferHandle
@@ -40,8 +40,8 @@ func TestManyOffersAreWithdrawnInPortions(t *testing.T) {
 			t.Fatalf("round %d withdrew %d", round, withdrawn)
 		}
 	}
-	if l.waiting() != n {
-		t.Fatalf("%d wait, want %d", l.waiting(), n)
+	if l.queuedCount() != n {
+		t.Fatalf("%d wait, want %d", l.queuedCount(), n)
 	}
 	for c := range l.state.Conversations.All() {
 		if c.Assignment.SinceMs != c.OpenedMs || len(c.Asked) > 0 {
@@ -50,38 +50,38 @@ func TestManyOffersAreWithdrawnInPortions(t *testing.T) {
 	}
 }
 
-// TestEndedOffersAreForgotten: what became of an offer is known for a day.
-func TestEndedOffersAreForgotten(t *testing.T) {
-	l := newLab(t)
-	l.staff(1, store.RotationSettings{OfferSeconds: number(60)})
-	l.accept(available(0), openIt("c"))
-	offer, open := l.state.Offers.OfAgent(l.agent(0))
+// TestEndedOffersExpire: what became of an offer is known for a day.
+func TestEndedOffersExpire(t *testing.T) {
+	l := newHarness(t)
+	l.setUpTeam(1, store.RotationSettings{OfferSeconds: uint32Ptr(60)})
+	l.mustApply(setAvailable(0), openCommand("c"))
+	offer, open := l.state.Offers.OfAgent(l.agentHandle(0))
 	if !open {
 		t.Fatal("nobody was asked")
 	}
-	l.accept(AcceptOffer{offer.Handle})
+	l.mustApply(AcceptOffer{offer.Handle})
 	l.nowMs += store.OfferKeptMs
 	l.apply()
-	if r := l.refuse(AcceptOffer{offer.Handle}); r.Reason != store.OfferEnded {
+	if r := l.mustReject(AcceptOffer{offer.Handle}); r.Reason != store.OfferEnded {
 		t.Fatalf("a day later: %+v", r)
 	}
 	l.nowMs += time.Second.Milliseconds()
 	l.apply()
-	if r := l.refuse(AcceptOffer{offer.Handle}); r.Reason != store.NotFound {
+	if r := l.mustReject(AcceptOffer{offer.Handle}); r.Reason != store.NotFound {
 		t.Fatalf("after a day: %+v", r)
 	}
 }
 
-// TestALapAsksEverybodyOnce: where nobody ever answers, each conversation is offered to
+// TestOfferLapOffersToEachMemberOnce: where nobody ever answers, each conversation is offered to
 // each member once, and again to somebody when the pause is over.
-func TestALapAsksEverybodyOnce(t *testing.T) {
+func TestOfferLapOffersToEachMemberOnce(t *testing.T) {
 	const n = 5
-	l := newLab(t)
-	l.staff(n, store.RotationSettings{OfferSeconds: number(5), OfferPauseSeconds: number(3600)})
+	l := newHarness(t)
+	l.setUpTeam(n, store.RotationSettings{OfferSeconds: uint32Ptr(5), OfferPauseSeconds: uint32Ptr(3600)})
 	for i := range n {
-		l.accept(available(i))
+		l.mustApply(setAvailable(i))
 	}
-	l.acceptAll(openMany("c", n))
+	l.mustApplyAll(openCommands("c", n))
 	for range 3 * n {
 		l.nowMs += 5000
 		l.apply()
@@ -101,8 +101,8 @@ func TestALapAsksEverybodyOnce(t *testing.T) {
 			t.Errorf("conversation %d was offered to agent %d %d times in a lap", at.conversation, at.agent, times)
 		}
 	}
-	if len(asked) != n*n || l.waiting() != n {
-		t.Errorf("%d offers were made, want %d; %d wait, want %d", len(asked), n*n, l.waiting(), n)
+	if len(asked) != n*n || l.queuedCount() != n {
+		t.Errorf("%d offers were made, want %d; %d wait, want %d", len(asked), n*n, l.queuedCount(), n)
 	}
 	l.nowMs += 3600 * 1000
 	l.apply()

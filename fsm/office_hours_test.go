@@ -9,35 +9,35 @@ import (
 	"github.com/rondohq/rondo/rotation"
 )
 
-// hours puts an inbox that waits for the schedule office, which opens after ms.
-func (l *lab) hours(ms int64) {
+// putInboxWithOfficeHours puts an inbox that waits for the schedule office, which opens after ms.
+func (l *harness) putInboxWithOfficeHours(ms int64) {
 	l.t.Helper()
-	l.accept(office(horizon(l.nowMs, 0, store.Flip{AtMs: l.nowMs + ms, On: 1})))
-	l.accept(PutInbox{ID: "i", Name: "I", Assignment: InboxAssignment{Mode: "rotation", Team: "t", Hours: "office", OutsideHours: "wait"}})
+	l.mustApply(officeSchedule(newHorizon(l.nowMs, 0, store.Flip{AtMs: l.nowMs + ms, On: 1})))
+	l.mustApply(PutInbox{ID: "i", Name: "I", Assignment: InboxAssignment{Mode: "rotation", Team: "t", Hours: "office", OutsideHours: "wait"}})
 }
 
-// TestManyWaitForTheMorning: they go on in the order in which they came, however
+// TestBacklogIsRoutedWhenOfficeOpens: they go on in the order in which they came, however
 // many entries that takes, and what comes meanwhile waits behind them.
-func TestManyWaitForTheMorning(t *testing.T) {
+func TestBacklogIsRoutedWhenOfficeOpens(t *testing.T) {
 	const n = StepsPerEntry + 50
-	l := newLab(t)
-	l.staff(2, store.RotationSettings{})
-	l.accept(available(0), available(1))
-	l.hours(1000)
+	l := newHarness(t)
+	l.setUpTeam(2, store.RotationSettings{})
+	l.mustApply(setAvailable(0), setAvailable(1))
+	l.putInboxWithOfficeHours(1000)
 	for i := range n {
-		l.accept(openIt(fmt.Sprintf("c%04d", i)))
+		l.mustApply(openCommand(fmt.Sprintf("c%04d", i)))
 	}
 	l.nowMs += 1000
 	var order []string
 	look := func() {
-		for _, rec := range l.records() {
+		for _, rec := range l.lastRecords() {
 			if rec.Event == store.ConversationRequeued {
 				c, _ := l.state.Conversations.Get(rec.Conversation)
 				order = append(order, string(c.ID))
 			}
 		}
 	}
-	l.accept(openIt("late"))
+	l.mustApply(openCommand("late"))
 	look()
 	if got := l.conversation("late").Assignment; got.Cause != store.CauseOutsideHours {
 		t.Errorf("what came while others waited is %s (%s)", got.State, got.Cause)
@@ -51,18 +51,18 @@ func TestManyWaitForTheMorning(t *testing.T) {
 	}
 }
 
-// TestManyFollowAShift: an entry changes no more presences than it has steps, and
+// TestShiftPresenceChangesInBatches: an entry changes no more presences than it has steps, and
 // the next ones go on until all have followed.
-func TestManyFollowAShift(t *testing.T) {
+func TestShiftPresenceChangesInBatches(t *testing.T) {
 	const n = StepsPerEntry + 100
-	l := newLab(t)
-	l.staff(n, store.RotationSettings{})
-	put := office(horizon(l.nowMs, 0, store.Flip{AtMs: l.nowMs + 1000, On: 3}, store.Flip{AtMs: l.nowMs + 2000, On: 0}), "early")
+	l := newHarness(t)
+	l.setUpTeam(n, store.RotationSettings{})
+	put := officeSchedule(newHorizon(l.nowMs, 0, store.Flip{AtMs: l.nowMs + 1000, On: 3}, store.Flip{AtMs: l.nowMs + 2000, On: 0}), "early")
 	put.Presence = true
 	for i := range n {
 		put.Shifts[0].Agents = append(put.Shifts[0].Agents, RosterEntry{Agent: agentID(i)})
 	}
-	l.accept(put)
+	l.mustApply(put)
 	there := func() (count int) {
 		for i := range n {
 			if l.status(i) == rotation.StatusAvailable {
@@ -89,20 +89,20 @@ func TestManyFollowAShift(t *testing.T) {
 	}
 }
 
-// TestAskSchedules: what rules ask is answered for now, with groups expanded, and a
+// TestScheduleQueriesForRules: what rules ask is answered for now, with groups expanded, and a
 // removed schedule is closed.
-func TestAskSchedules(t *testing.T) {
-	l := newLab(t)
-	l.staff(3, store.RotationSettings{})
-	l.group("g", 1)
-	put := office(horizon(l.nowMs, 0, store.Flip{AtMs: l.nowMs + 1000, On: 3}), "early")
+func TestScheduleQueriesForRules(t *testing.T) {
+	l := newHarness(t)
+	l.setUpTeam(3, store.RotationSettings{})
+	l.putGroup("g", 1)
+	put := officeSchedule(newHorizon(l.nowMs, 0, store.Flip{AtMs: l.nowMs + 1000, On: 3}), "early")
 	put.Shifts[0].Agents = []RosterEntry{{Agent: agentID(0)}, {Group: "g"}}
-	l.accept(put)
+	l.mustApply(put)
 	row, _ := l.state.Schedules.ByID("office")
 	ask := func() string {
 		said := []string{fmt.Sprint(store.ScheduleOpen(l.state, row.Handle))}
 		for i := range 3 {
-			said = append(said, fmt.Sprint(store.OnShift(l.state, row.Handle, l.agent(i))))
+			said = append(said, fmt.Sprint(store.OnShift(l.state, row.Handle, l.agentHandle(i))))
 		}
 		return strings.Join(said, " ")
 	}
@@ -114,7 +114,7 @@ func TestAskSchedules(t *testing.T) {
 	if got := ask(); got != "true true true false" {
 		t.Errorf("when it is on: %s", got)
 	}
-	l.accept(DeleteSchedule{"office"})
+	l.mustApply(DeleteSchedule{"office"})
 	if got := ask(); got != "false false false false" {
 		t.Errorf("when it is removed: %s", got)
 	}

@@ -12,24 +12,24 @@ import (
 // TestOldConversationsArePacked: packing changes no result, skips conversations that wait, and
 // also happens when a snapshot is read.
 func TestOldConversationsArePacked(t *testing.T) {
-	l := newLab(t)
-	l.staff(1, store.RotationSettings{})
-	l.accept(available(0), openIt("a"), openIt("b"), UnassignConversation{Conversation: "b"})
+	l := newHarness(t)
+	l.setUpTeam(1, store.RotationSettings{})
+	l.mustApply(setAvailable(0), openCommand("a"), openCommand("b"), UnassignConversation{Conversation: "b"})
 	before := l.conversation("a")
 	l.state.LastHandle += store.RecentHandles
-	l.accept(openIt("c"))
-	for _, s := range []*store.State{l.state, restore(t, snapshotIn(t, l.state))} {
+	l.mustApply(openCommand("c"))
+	for _, s := range []*store.State{l.state, restoreSnapshot(t, snapshotBytes(t, l.state))} {
 		for id, want := range map[store.ConversationID]bool{"a": true, "b": false, "c": false} {
 			stored, _ := store.StoredRows(s.Conversations.Named).Get(store.NumberKeyOf(l.conversation(id).Handle))
 			if _, packed := stored.(*store.PackedRow); packed != want {
 				t.Errorf("%s is packed: %v", id, packed)
 			}
 		}
-		if !store.SameRow(l.conversation("a"), before) || derivedOf(s) != derivedOf(l.state) || !bytes.Equal(snapshotIn(t, s), snapshotIn(t, l.state)) {
+		if !store.SameRow(l.conversation("a"), before) || dumpDerivedState(s) != dumpDerivedState(l.state) || !bytes.Equal(snapshotBytes(t, s), snapshotBytes(t, l.state)) {
 			t.Error("packing changed the state")
 		}
 	}
-	l.accept(CloseConversation{"a"})
+	l.mustApply(CloseConversation{"a"})
 	if open := l.state.Conversations.Load.Of(before.Assignment.Assignee); open != 1 {
 		t.Errorf("the agent has %d open conversations", open)
 	}
@@ -69,11 +69,11 @@ func TestOldContactsArePacked(t *testing.T) {
 // TestRecordLookupsAgree compares the lookups that skip records with a plain scan, across a
 // segment boundary and for entries older than Records.recent.
 func TestRecordLookupsAgree(t *testing.T) {
-	l := newLab(t)
-	l.staff(1, store.RotationSettings{})
+	l := newHarness(t)
+	l.setUpTeam(1, store.RotationSettings{})
 	var outcomes []store.Outcome
 	for i := 0; len(l.state.Records.Full) == 0 || len(l.state.Records.Tail.Data) < store.SegmentBytes/4; i++ {
-		items := []Item{l.item(putAgent(0)), l.item(openIt(fmt.Sprint("c", i))), l.item(PutContact{ID: "c", Name: fmt.Sprint(i)})}
+		items := []Item{l.item(putAgent(0)), l.item(openCommand(fmt.Sprint("c", i))), l.item(PutContact{ID: "c", Name: fmt.Sprint(i)})}
 		for k := range items {
 			items[k].Principal = fmt.Sprintf("agent:%02000d", 0)
 		}

@@ -10,8 +10,8 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// searched returns what a search finds, a page of `most` records at a time.
-func searched(s *store.State, q store.PassedOverSearch) (list []string, pages int) {
+// searchPassedOver returns what a search finds, a page of `most` records at a time.
+func searchPassedOver(s *store.State, q store.PassedOverSearch) (list []string, pages int) {
 	for {
 		pages++
 		q.From = q.Each(s, func(rec store.Record, p store.PassedOver) { list = append(list, fmt.Sprint(rec.ID, p.Verdict)) })
@@ -21,8 +21,8 @@ func searched(s *store.State, q store.PassedOverSearch) (list []string, pages in
 	}
 }
 
-// plainly is the dumb search.
-func plainly(s *store.State, q store.PassedOverSearch) (list []string) {
+// searchPassedOverNaively is the dumb search.
+func searchPassedOverNaively(s *store.State, q store.PassedOverSearch) (list []string) {
 	for rec := range s.Records.From(store.RecordID{}) {
 		if rec.Decision == nil || rec.TimeMs < q.SinceMs || q.UntilMs > 0 && rec.TimeMs >= q.UntilMs {
 			continue
@@ -39,21 +39,21 @@ func plainly(s *store.State, q store.PassedOverSearch) (list []string) {
 // TestPassedOverSearch: it finds what a walk over every record finds, over several
 // segments, from and to any moment, in pages of any size, and after a restore.
 func TestPassedOverSearch(t *testing.T) {
-	l := newLab(t)
-	l.staff(4, store.RotationSettings{DrainBurst: number(0)})
-	l.accept(available(0), available(1))
+	l := newHarness(t)
+	l.setUpTeam(4, store.RotationSettings{DrainBurst: uint32Ptr(0)})
+	l.mustApply(setAvailable(0), setAvailable(1))
 	var moments []int64
 	for i := range 900 {
 		l.nowMs += 1000
-		l.accept(openIt(fmt.Sprint("c", i)), PutPresence{Agent: agentID(1), Status: []string{"away", "available"}[i%2], Reason: strings.Repeat("\u20ac", 150)})
+		l.mustApply(openCommand(fmt.Sprint("c", i)), PutPresence{Agent: agentID(1), Status: []string{"away", "available"}[i%2], Reason: strings.Repeat("\u20ac", 150)})
 		moments = append(moments, l.nowMs)
 	}
 	l.nowMs++
-	l.accept(available(2))
+	l.mustApply(setAvailable(2))
 	if n := len(l.state.Records.Full); n < 1 {
 		t.Fatalf("%d full segments", n)
 	}
-	restored := restore(t, snapshotIn(t, l.state))
+	restored := restoreSnapshot(t, snapshotBytes(t, l.state))
 	for i := range 4 {
 		row, _ := l.state.Agents.ByID(agentID(i))
 		for _, q := range []store.PassedOverSearch{
@@ -61,25 +61,25 @@ func TestPassedOverSearch(t *testing.T) {
 			{SinceMs: moments[len(moments)-1]}, {SinceMs: l.nowMs + 1}, {UntilMs: moments[0]},
 		} {
 			q.Agent = row.Handle
-			want := plainly(l.state, q)
+			want := searchPassedOverNaively(l.state, q)
 			for _, q.Most = range []int{50, 100_000} {
-				if got, _ := searched(l.state, q); !slices.Equal(got, want) {
+				if got, _ := searchPassedOver(l.state, q); !slices.Equal(got, want) {
 					t.Errorf("%+v finds %d, not %d", q, len(got), len(want))
 				}
-				if got, pages := searched(restored, q); !slices.Equal(got, want) || q.Most > 10_000 && pages != 1 {
+				if got, pages := searchPassedOver(restored, q); !slices.Equal(got, want) || q.Most > 10_000 && pages != 1 {
 					t.Errorf("%+v finds %d, not %d, in %d pages after a restore", q, len(got), len(want), pages)
 				}
 			}
 		}
 	}
-	if want := plainly(l.state, store.PassedOverSearch{Agent: 0}); len(want) > 0 {
+	if want := searchPassedOverNaively(l.state, store.PassedOverSearch{Agent: 0}); len(want) > 0 {
 		t.Errorf("nobody was passed over: %v", want)
 	}
 }
 
-// TestPeeking: what is peeked at is what is written, for the fullest record there
+// TestPeekedRecordMatchesDecoded: what is peeked at is what is written, for the fullest record there
 // is, and nothing that is cut off is believed.
-func TestPeeking(t *testing.T) {
+func TestPeekedRecordMatchesDecoded(t *testing.T) {
 	packed := store.Encode(sampleRecord)
 	p, ok := store.PeekRecord(packed)
 	if !ok || p.ID != sampleRecord.ID || p.TimeMs != sampleRecord.TimeMs {

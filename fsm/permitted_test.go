@@ -6,11 +6,11 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// TestWhoMaySendHeartbeats: a view says what Apply says.
-func TestWhoMaySendHeartbeats(t *testing.T) {
-	l := newLab(t)
-	l.accept(putAgent(0), putAgent(1), PutAgent{ID: agentID(2), Name: "Boss", Role: "supervisor", Collation: l.state.Collation})
-	l.accept(putAgent(3), DeleteAgent{ID: agentID(3)})
+// TestHeartbeatPermissions: a view says what Apply says.
+func TestHeartbeatPermissions(t *testing.T) {
+	l := newHarness(t)
+	l.mustApply(putAgent(0), putAgent(1), PutAgent{ID: agentID(2), Name: "Boss", Role: "supervisor", Collation: l.state.Collation})
+	l.mustApply(putAgent(3), DeleteAgent{ID: agentID(3)})
 	for actor, may := range map[string]bool{
 		"agent:" + string(agentID(0)): false, "agent:" + string(agentID(2)): true, "agent:" + string(agentID(3)): false,
 		"agent:unknown": true, "system:heartbeat": true, "connector:gateway": true,

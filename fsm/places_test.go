@@ -15,18 +15,18 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// placeLog names the file with the log that a process of TestPlaces applies.
-const placeLog = "RONDO_TEST_PLACE_LOG"
+// localeLogVariable names the file with the log that a process of TestResultsAreIndependentOfLocale applies.
+const localeLogVariable = "RONDO_TEST_PLACE_LOG"
 
-// TestPlaces: machines anywhere in the world, whatever they take for the time of day,
+// TestResultsAreIndependentOfLocale: machines anywhere in the world, whatever they take for the time of day,
 // the language or the database of zones, come from one log to one state.
-func TestPlaces(t *testing.T) {
-	if path := os.Getenv(placeLog); path != "" {
-		applyPlaceLog(t, path)
+func TestResultsAreIndependentOfLocale(t *testing.T) {
+	if path := os.Getenv(localeLogVariable); path != "" {
+		applyLocaleLog(t, path)
 		return
 	}
 	path := filepath.Join(t.TempDir(), "log")
-	if err := os.WriteFile(path, store.Encode(placeEntries()), 0o600); err != nil {
+	if err := os.WriteFile(path, store.Encode(localeTestEntries()), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	self, err := os.Executable()
@@ -38,8 +38,8 @@ func TestPlaces(t *testing.T) {
 		{"TZ=UTC", "LANG=C"}, {"TZ=Pacific/Auckland", "LANG=tr_TR.UTF-8", "LC_ALL=tr_TR.UTF-8"},
 		{"TZ=America/St_Johns", "LANG=de_DE.UTF-8", "ZONEINFO=" + filepath.Join(t.TempDir(), "none")},
 	} {
-		run := exec.CommandContext(t.Context(), self, "-test.run=^TestPlaces$", "-test.v")
-		run.Env = append(append(os.Environ(), placeLog+"="+path), env...)
+		run := exec.CommandContext(t.Context(), self, "-test.run=^TestResultsAreIndependentOfLocale$", "-test.v")
+		run.Env = append(append(os.Environ(), localeLogVariable+"="+path), env...)
 		out, err := run.CombinedOutput()
 		if err != nil {
 			t.Fatalf("%v: %v\n%s", env, err, out)
@@ -55,8 +55,8 @@ func TestPlaces(t *testing.T) {
 	}
 }
 
-// applyPlaceLog prints what a log leads to. One that told too little shows nothing.
-func applyPlaceLog(t *testing.T, path string) {
+// applyLocaleLog prints what a log leads to. One that told too little shows nothing.
+func applyLocaleLog(t *testing.T, path string) {
 	data, err := os.ReadFile(path)
 	if err != nil {
 		t.Fatal(err)
@@ -90,8 +90,8 @@ func applyPlaceLog(t *testing.T, path string) {
 	fmt.Printf("state %x\n", sha256.Sum256(b.Bytes()))
 }
 
-// placeEntries is a day or two of a team with shifts, hours and rules.
-func placeEntries() (entries []Entry) {
+// localeTestEntries is a day or two of a team with shifts, hours and rules.
+func localeTestEntries() (entries []Entry) {
 	nowMs, n := int64(1_800_000_000_000), 0
 	entry := func(commands ...Command) {
 		e := Entry{Format: EntryFormat, MinSemantics: 1, TimeMs: nowMs}
@@ -109,7 +109,7 @@ func placeEntries() (entries []Entry) {
 	}
 	entry(BeginTerm{Node: "n1", Term: 1, ClusterID: "test"})
 	entry(PutAgent{ID: "a", Name: "İrem"}, PutAgent{ID: "b", Name: "Zoë"}, PutPresence{Agent: "a", Status: "available"},
-		PutGroup{ID: "g", Name: "G", Members: []ListedAgent{{"b"}}}, stormHours("s", "a", true, ahead),
+		PutGroup{ID: "g", Name: "G", Members: []ListedAgent{{"b"}}}, scheduleWithShift("s", "a", true, ahead),
 		PutTeam{ID: "t", Name: "T", Members: []TeamMember{{Agent: "a"}, {Agent: "b"}}},
 		PutInbox{ID: "i", Name: "I", Assignment: InboxAssignment{Mode: "rotation", Team: "t", Hours: "s"}},
 		PutRule{ID: "r", Name: "R", RuleBody: store.RuleBody{On: store.Trigger{On: store.OnOpened, Inbox: "i"}, Steps: []store.Step{

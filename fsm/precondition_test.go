@@ -22,8 +22,8 @@ func conditionalEntry() Entry {
 	return e
 }
 
-// conditionOf reads a precondition as transcripts write it.
-func conditionOf(t *testing.T, word string) Precondition {
+// parsePrecondition reads a precondition as transcripts write it.
+func parsePrecondition(t *testing.T, word string) Precondition {
 	switch word {
 	case "*":
 		return Precondition{Demand: MustExist}
@@ -67,9 +67,9 @@ func TestPreconditionIsPartOfTheRequest(t *testing.T) {
 	}
 }
 
-// TestWhoHasNoTarget: a command that may not have a precondition is one that is
+// TestCommandsWithoutPreconditionTarget: a command that may not have a precondition is one that is
 // about nothing that is there already.
-func TestWhoHasNoTarget(t *testing.T) {
+func TestCommandsWithoutPreconditionTarget(t *testing.T) {
 	without := map[string]bool{
 		"term.begin": true, "node.announce": true, "node.forget": true, "checkpoint.begin": true, "checkpoint.report": true,
 		"conversation.open": true, "message.receive": true, "presence.renew": true, "decision.refund": true,
@@ -96,9 +96,9 @@ func TestWhoHasNoTarget(t *testing.T) {
 	}
 }
 
-// conditional sends one command alone, with a precondition of every sort, and
+// sendWithPrecondition sends one command alone, with a precondition of every sort, and
 // once more under its key.
-func (w *world) conditional(t *rapid.T) {
+func (w *modelRun) sendWithPrecondition(t *rapid.T) {
 	if due, ok := w.state.NextDue(); ok && due <= w.nowMs {
 		return // a timer would come between the look and the item
 	}
@@ -112,7 +112,7 @@ func (w *world) conditional(t *rapid.T) {
 		return
 	}
 	is := targeted.target(w.state)
-	p := pickOne(t, []Precondition{
+	p := drawFrom(t, []Precondition{
 		{MustHaveRevision, is.Revision}, {MustHaveRevision, is.Revision}, {MustHaveRevision, is.Revision + 1}, {MustHaveRevision, 1},
 		{Demand: MustExist}, {Demand: MustNotExist},
 	}, "condition")
@@ -120,15 +120,15 @@ func (w *world) conditional(t *rapid.T) {
 		p.Demand == MustHaveRevision && p.Revision == is.Revision && is.Revision != 0
 	s.item.If, s.request = p, fmt.Sprint(s.request, p)
 	carryOut := s.expect
-	s.expect = func(d *dumb) string {
+	s.expect = func(d *model) string {
 		if !holds && (is.Exists || is.Creates) {
-			w.met["condition failed"]++
+			w.coverage["condition failed"]++
 			return string(store.RevisionMismatch)
 		}
-		w.met["condition held"]++
+		w.coverage["condition held"]++
 		return carryOut(d)
 	}
-	w.apply(t, 0, []sending{s})
-	w.apply(t, 0, []sending{s})
+	w.apply(t, 0, []modelRequest{s})
+	w.apply(t, 0, []modelRequest{s})
 	w.sent = w.sent[:max(0, len(w.sent)-2)] // later its expectation would be another
 }

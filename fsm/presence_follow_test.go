@@ -8,18 +8,18 @@ func init() {
 
 // TestAvailabilityFollowsHelpDesk, and what she says here herself comes first.
 func TestAvailabilityFollowsHelpDesk(t *testing.T) {
-	l := connectorLab(t)
-	l.accept(PutConnector{ID: "ic", Name: "Intercom", Kind: "intercom", Inbox: "support"}, PutAgent{ID: "ann", Name: "Ann"})
+	l := newConnectorHarness(t)
+	l.mustApply(PutConnector{ID: "ic", Name: "Intercom", Kind: "intercom", Inbox: "support"}, PutAgent{ID: "ann", Name: "Ann"})
 	there := func(status string) func() {
-		return func() { l.accept(FollowAvailability{Connector: "ic", There: "7", Agent: "ann", Status: status}) }
+		return func() { l.mustApply(FollowAvailability{Connector: "ic", There: "7", Agent: "ann", Status: status}) }
 	}
 	found := func(status string) func() {
 		return func() {
-			l.accept(FollowAvailability{Connector: "ic", There: "7", Agent: "ann", Status: status, Found: true})
+			l.mustApply(FollowAvailability{Connector: "ic", There: "7", Agent: "ann", Status: status, Found: true})
 		}
 	}
 	here := func(status string) func() {
-		return func() { l.as("ann", PutPresence{Agent: "ann", Status: status}) }
+		return func() { l.applyAs("ann", PutPresence{Agent: "ann", Status: status}) }
 	}
 	for _, step := range []struct {
 		when, status, by string
@@ -49,8 +49,8 @@ func TestAvailabilityFollowsHelpDesk(t *testing.T) {
 // TestAvailabilityBeforeFirstChange: what a new connector finds is no news to who has said
 // something here.
 func TestAvailabilityBeforeFirstChange(t *testing.T) {
-	l := connectorLab(t)
-	l.accept(PutConnector{ID: "ic", Name: "Intercom", Kind: "intercom", Inbox: "support"}, PutAgent{ID: "ann", Name: "Ann"},
+	l := newConnectorHarness(t)
+	l.mustApply(PutConnector{ID: "ic", Name: "Intercom", Kind: "intercom", Inbox: "support"}, PutAgent{ID: "ann", Name: "Ann"},
 		PutPresence{Agent: "ann", Status: "available"},
 		FollowAvailability{Connector: "ic", There: "7", Agent: "ann", Status: "away", Found: true})
 	if agent, _ := l.state.Agents.ByID("ann"); agent.Presence.Status.String() != "available" {

@@ -9,12 +9,12 @@ import (
 	"github.com/rondohq/rondo/rotation"
 )
 
-// leased makes an agent available for as long as she is heard of.
-func leased(i int, seconds uint32) Command {
+// leasedPresence makes an agent available for as long as she is heard of.
+func leasedPresence(i int, seconds uint32) Command {
 	return PutPresence{Agent: agentID(i), Status: "available", LeaseSeconds: &seconds}
 }
 
-func (l *lab) status(i int) rotation.Status {
+func (l *harness) status(i int) rotation.Status {
 	l.t.Helper()
 	row, _ := l.state.Agents.ByID(agentID(i))
 	return row.Presence.Status
@@ -23,11 +23,11 @@ func (l *lab) status(i int) rotation.Status {
 // TestNewTermEndsNoLease: a leader that begins a night later, in the very entry
 // in which every lease is long over, gives each a whole period.
 func TestNewTermEndsNoLease(t *testing.T) {
-	l := newLab(t)
-	l.staff(2, store.RotationSettings{})
-	l.accept(leased(0, 10), leased(1, 3600))
+	l := newHarness(t)
+	l.setUpTeam(2, store.RotationSettings{})
+	l.mustApply(leasedPresence(0, 10), leasedPresence(1, 3600))
 	l.nowMs += 8 * 3600 * 1000
-	l.accept(BeginTerm{Node: "n2", Term: 2, ClusterID: "test"})
+	l.mustApply(BeginTerm{Node: "n2", Term: 2, ClusterID: "test"})
 	l.nowMs += 9_999
 	l.apply()
 	if l.status(0) != rotation.StatusAvailable || l.status(1) != rotation.StatusAvailable {
@@ -42,14 +42,14 @@ func TestNewTermEndsNoLease(t *testing.T) {
 
 // TestHeartbeatsCostNoTimers: a renewal changes one row, and says nothing.
 func TestHeartbeatsCostNoTimers(t *testing.T) {
-	l := newLab(t)
-	l.staff(1, store.RotationSettings{})
-	l.accept(leased(0, 30))
+	l := newHarness(t)
+	l.setUpTeam(1, store.RotationSettings{})
+	l.mustApply(leasedPresence(0, 30))
 	before, _ := l.state.Agents.ByID(agentID(0))
 	records := l.state.Records.Newest()
 	for range 100 {
 		l.nowMs += 10_000
-		l.accept(RenewPresence{[]store.AgentID{agentID(0)}})
+		l.mustApply(RenewPresence{[]store.AgentID{agentID(0)}})
 	}
 	after, _ := l.state.Agents.ByID(agentID(0))
 	switch {
@@ -59,8 +59,8 @@ func TestHeartbeatsCostNoTimers(t *testing.T) {
 		t.Error("a heartbeat left a record")
 	case after.Revision != before.Revision:
 		t.Error("a heartbeat changed the revision")
-	case l.timers() != 1:
-		t.Errorf("%d timers for one lease", l.timers())
+	case l.timerCount() != 1:
+		t.Errorf("%d timers for one lease", l.timerCount())
 	}
 	l.nowMs += 30_000
 	l.apply()
@@ -69,17 +69,17 @@ func TestHeartbeatsCostNoTimers(t *testing.T) {
 	}
 }
 
-// TestManyGoBack in portions: an entry does no more than its steps, and the next
+// TestAwayRequeueRunsInBatches in portions: an entry does no more than its steps, and the next
 // ones go on until all are back.
-func TestManyGoBack(t *testing.T) {
+func TestAwayRequeueRunsInBatches(t *testing.T) {
 	const n = StepsPerEntry + 100
-	l := newLab(t)
-	l.staff(2, store.RotationSettings{})
-	l.accept(PutTeam{ID: "t", Name: "T", WhenAway: "at_once", Members: []TeamMember{{Agent: agentID(0)}, {Agent: agentID(1)}}}, available(0))
+	l := newHarness(t)
+	l.setUpTeam(2, store.RotationSettings{})
+	l.mustApply(PutTeam{ID: "t", Name: "T", WhenAway: "at_once", Members: []TeamMember{{Agent: agentID(0)}, {Agent: agentID(1)}}}, setAvailable(0))
 	for i := range n {
-		l.accept(openIt(fmt.Sprint("c", i)))
+		l.mustApply(openCommand(fmt.Sprint("c", i)))
 	}
-	l.accept(available(1), PutPresence{Agent: agentID(0), Status: "away"})
+	l.mustApply(setAvailable(1), PutPresence{Agent: agentID(0), Status: "away"})
 	agents := [2]store.Agent{}
 	for i := range agents {
 		agents[i], _ = l.state.Agents.ByID(agentID(i))
@@ -105,25 +105,25 @@ func TestManyGoBack(t *testing.T) {
 	}
 }
 
-// TestOneWhoReturnsKeepsTheRest: what has not gone back yet stays hers.
-func TestOneWhoReturnsKeepsTheRest(t *testing.T) {
-	l := newLab(t)
-	l.staff(2, store.RotationSettings{})
-	l.accept(PutTeam{ID: "t", Name: "T", WhenAway: "at_once", Members: []TeamMember{{Agent: agentID(0)}, {Agent: agentID(1)}}}, available(0))
-	l.accept(openIt("c1"))
-	l.accept(available(1), PutPresence{Agent: agentID(0), Status: "away"}, available(0))
+// TestReturningAgentKeepsRemainingConversations: what has not gone back yet stays hers.
+func TestReturningAgentKeepsRemainingConversations(t *testing.T) {
+	l := newHarness(t)
+	l.setUpTeam(2, store.RotationSettings{})
+	l.mustApply(PutTeam{ID: "t", Name: "T", WhenAway: "at_once", Members: []TeamMember{{Agent: agentID(0)}, {Agent: agentID(1)}}}, setAvailable(0))
+	l.mustApply(openCommand("c1"))
+	l.mustApply(setAvailable(1), PutPresence{Agent: agentID(0), Status: "away"}, setAvailable(0))
 	l.apply()
 	agent, _ := l.state.Agents.ByID(agentID(0))
-	if l.state.OpenOf(agent.Handle) != 1 || l.timers() != 0 {
+	if l.state.OpenOf(agent.Handle) != 1 || l.timerCount() != 0 {
 		t.Error("she was back before anything was given away, and lost it")
 	}
 }
 
-// TestPositionOfSomebodyElse: a page token that was made up shows nothing.
-func TestPositionOfSomebodyElse(t *testing.T) {
-	l := newLab(t)
-	l.staff(2, store.RotationSettings{})
-	l.accept(available(0), available(1))
+// TestForgedPageTokenShowsNothing: a page token that was made up shows nothing.
+func TestForgedPageTokenShowsNothing(t *testing.T) {
+	l := newHarness(t)
+	l.setUpTeam(2, store.RotationSettings{})
+	l.mustApply(setAvailable(0), setAvailable(1))
 	a, _ := l.state.Agents.ByID(agentID(0))
 	b, _ := l.state.Agents.ByID(agentID(1))
 	for _, at := range []store.Position{b.LatestPresence, a.LatestPresence + 1, 1, 1 << 60} {
@@ -135,8 +135,8 @@ func TestPositionOfSomebodyElse(t *testing.T) {
 
 // TestPlanLimits: a year is the most, and in the millisecond of now is too late.
 func TestPlanLimits(t *testing.T) {
-	l := newLab(t)
-	l.staff(1, store.RotationSettings{})
+	l := newHarness(t)
+	l.setUpTeam(1, store.RotationSettings{})
 	at := func(ms int64) string { return time.UnixMilli(ms).UTC().Format(time.RFC3339Nano) }
 	for _, field := range []string{"/from", "/until"} {
 		put := func(ms int64) Command {
@@ -146,23 +146,23 @@ func TestPlanLimits(t *testing.T) {
 			return PutPresence{Agent: agentID(0), Status: "away", Until: at(ms)}
 		}
 		for _, ms := range []int64{l.nowMs, l.nowMs + MaxPlanMs + 1} {
-			if r := l.refuse(put(ms)); r.Reason != store.Invalid || r.Fields[0].Pointer != field {
+			if r := l.mustReject(put(ms)); r.Reason != store.Invalid || r.Fields[0].Pointer != field {
 				t.Errorf("%+v", r)
 			}
 		}
-		l.accept(put(l.nowMs+1), put(l.nowMs+MaxPlanMs))
+		l.mustApply(put(l.nowMs+1), put(l.nowMs+MaxPlanMs))
 	}
 }
 
-// TestAbsenceBefore: in a log of before semantics 3 everybody is available when an absence
+// TestAbsenceAtOlderFeatureLevel: in a log of before semantics 3 everybody is available when an absence
 // is over, and a shift calls back who is away.
-func TestAbsenceBefore(t *testing.T) {
+func TestAbsenceAtOlderFeatureLevel(t *testing.T) {
 	for featureLevel, want := range map[uint32]rotation.Status{2: rotation.StatusAvailable, 3: rotation.StatusUnavailable} {
-		l := newLab(t)
+		l := newHarness(t)
 		l.state.Semantics = featureLevel
-		l.staff(1, store.RotationSettings{})
+		l.setUpTeam(1, store.RotationSettings{})
 		until := time.UnixMilli(l.nowMs + 10_000).UTC().Format(time.RFC3339Nano)
-		l.accept(PutPresence{Agent: agentID(0), Status: "unavailable"}, PutPresence{Agent: agentID(0), Status: "away", Until: until})
+		l.mustApply(PutPresence{Agent: agentID(0), Status: "unavailable"}, PutPresence{Agent: agentID(0), Status: "away", Until: until})
 		l.nowMs += 10_000
 		l.apply()
 		if got := l.status(0); got != want {

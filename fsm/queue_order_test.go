@@ -15,14 +15,14 @@ import (
 
 var orderSeeds = flag.Uint64("order-seeds", 40, "how many seeds TestQueueOrderHolds runs")
 
-// An orderModel plays random commands, and keeps the queue order by itself from the events.
-type orderModel struct {
-	*lab
+// An queueOrderModel plays random commands, and keeps the queue order by itself from the events.
+type queueOrderModel struct {
+	*harness
 	*rand.Rand
-	opened int
-	seq    map[store.ConversationHandle]uint64 // of those that wait
-	began  map[store.ConversationHandle]uint64
-	met    map[string]int
+	opened   int
+	seq      map[store.ConversationHandle]uint64 // of those that wait
+	began    map[store.ConversationHandle]uint64
+	coverage map[string]int
 }
 
 const orderAgents = 4
@@ -38,15 +38,15 @@ func TestQueueOrderHolds(t *testing.T) {
 	}
 	for _, seed := range seeds {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
-			m := &orderModel{lab: newLabAt(t, queueOrderSince-uint32(store.BoolToBit(seed%3 == 0))), Rand: rand.New(rand.NewPCG(seed, 1)),
-				seq: map[store.ConversationHandle]uint64{}, began: map[store.ConversationHandle]uint64{}, met: met}
-			m.furnish()
+			m := &queueOrderModel{harness: newHarnessAt(t, queueOrderSince-uint32(store.BoolToBit(seed%3 == 0))), Rand: rand.New(rand.NewPCG(seed, 1)),
+				seq: map[store.ConversationHandle]uint64{}, began: map[store.ConversationHandle]uint64{}, coverage: met}
+			m.setUp()
 			for step := range 300 {
 				if step == 100 {
-					m.play(RaiseSemantics{To: queueOrderSince})
+					m.applyAndCheck(RaiseSemantics{To: queueOrderSince})
 				}
 				m.advance(drawOne[int64](m, 0, 0, 1000, 9000))
-				m.play(m.command())
+				m.applyAndCheck(m.drawCommand())
 			}
 		})
 	}
@@ -58,41 +58,41 @@ func TestQueueOrderHolds(t *testing.T) {
 	}
 }
 
-func drawOne[T any](m *orderModel, values ...T) T { return values[m.IntN(len(values))] }
+func drawOne[T any](m *queueOrderModel, values ...T) T { return values[m.IntN(len(values))] }
 
-func (m *orderModel) anyAgent() store.AgentID { return agentID(m.IntN(orderAgents)) }
-func (m *orderModel) anyTeam() store.TeamID   { return drawOne[store.TeamID](m, "t", "u") }
-func (m *orderModel) anyContact() store.ContactID {
+func (m *queueOrderModel) anyAgent() store.AgentID { return agentID(m.IntN(orderAgents)) }
+func (m *queueOrderModel) anyTeam() store.TeamID   { return drawOne[store.TeamID](m, "t", "u") }
+func (m *queueOrderModel) anyContact() store.ContactID {
 	return store.ContactID(fmt.Sprint("p", m.IntN(12)))
 }
 
-func (m *orderModel) furnish() {
+func (m *queueOrderModel) setUp() {
 	for i := range orderAgents {
-		m.accept(m.agentWithLimit(i), available(i))
+		m.mustApply(m.agentWithLimit(i), setAvailable(i))
 	}
-	m.accept(PutTeam{ID: "t", Name: "T"}, PutTeam{ID: "u", Name: "U"}, m.team("t", "u", 0), m.team("u", "t", 1))
+	m.mustApply(PutTeam{ID: "t", Name: "T"}, PutTeam{ID: "u", Name: "U"}, m.drawTeam("t", "u", 0), m.drawTeam("u", "t", 1))
 	for _, id := range []store.InboxID{"i", "j", "k"} {
 		inbox := PutInbox{ID: id, Name: "I", Capacity: &CapacitySettings{Open: limitOrNil(drawOne(m, 0, 0, 0, 1))}, Assignment: InboxAssignment{Mode: "rotation", Team: m.anyTeam(),
 			LastAssignee: m.IntN(3) == 0, WhenOwnerAbsent: drawOne(m, "wait", "wait", "keep", "reassign"), SameCompany: drawOne(m, nil, &store.SameCompany{})}}
 		if id == "k" && m.IntN(2) == 0 {
 			inbox.Assignment.Mode, inbox.Assignment.Agent = "default_assignee", m.anyAgent()
 		}
-		m.accept(inbox)
+		m.mustApply(inbox)
 	}
 	for i := range 12 {
-		m.accept(PutContact{ID: store.ContactID(fmt.Sprint("p", i)), Name: "P", Addresses: []string{fmt.Sprintf("p%d@firm%d.example", i, i%8)},
+		m.mustApply(PutContact{ID: store.ContactID(fmt.Sprint("p", i)), Name: "P", Addresses: []string{fmt.Sprintf("p%d@firm%d.example", i, i%8)},
 			Owner: drawOne(m, "", "", m.anyAgent())})
 	}
 }
 
-func (m *orderModel) agentWithLimit(i int) PutAgent {
+func (m *queueOrderModel) agentWithLimit(i int) PutAgent {
 	a := putAgent(i).(PutAgent)
 	a.Limits, a.Skills = &LimitSettings{Open: limitOrNil(drawOne(m, 0, 1, 1, 2, 3))}, []string{"law", "tax"}
 	a.SkillLevels = map[string]uint8{"law": uint8(1 + m.IntN(4)), "tax": uint8(1 + m.IntN(4))}
 	return a
 }
 
-func (m *orderModel) team(id, other store.TeamID, first int) PutTeam {
+func (m *queueOrderModel) drawTeam(id, other store.TeamID, first int) PutTeam {
 	return PutTeam{ID: id, Name: "T", Members: []TeamMember{{Agent: agentID(first)}, {Agent: agentID(first + 1)}, {Agent: agentID(first + 2)}},
 		Capacity: &CapacitySettings{Open: limitOrNil(drawOne(m, 0, 1, 2))}, WrapUpSeconds: drawOne[uint32](m, 0, 5, 20),
 		Rotation: &store.RotationSettings{DrainBurst: new(drawOne[uint32](m, 0, 1, 3)), Fallback: drawOne(m, nil, nil,
@@ -103,7 +103,7 @@ func (m *orderModel) team(id, other store.TeamID, first int) PutTeam {
 			[]EscalationSettings{{When: "waiting", AfterSeconds: 30, Do: "priority", Priority: new(uint8(7))}})}
 }
 
-func (m *orderModel) command() Command {
+func (m *queueOrderModel) drawCommand() Command {
 	id := store.ConversationID(fmt.Sprint("c", m.opened-m.IntN(15)))
 	switch roll := m.IntN(100); {
 	case roll < 30:
@@ -114,7 +114,7 @@ func (m *orderModel) command() Command {
 		}
 		return open
 	case roll < 60:
-		held, _ := nextUnclosedOfAgent(m.state.Conversations, m.agent(m.IntN(orderAgents)), 0)
+		held, _ := nextUnclosedOfAgent(m.state.Conversations, m.agentHandle(m.IntN(orderAgents)), 0)
 		return CloseConversation{cmp.Or(held.ID, id)}
 	case roll < 70:
 		return PutPresence{Agent: m.anyAgent(), Status: drawOne(m, "available", "available", "away")}
@@ -127,8 +127,8 @@ func (m *orderModel) command() Command {
 }
 
 // advance lets time pass, with an entry for each instant at which timers are due.
-func (m *orderModel) advance(ms int64) {
-	for end := m.nowMs + ms; ; m.play() {
+func (m *queueOrderModel) advance(ms int64) {
+	for end := m.nowMs + ms; ; m.applyAndCheck() {
 		timer, set := m.state.Timers.Earliest()
 		if !set || timer.DueMs > end {
 			m.nowMs = end
@@ -138,25 +138,25 @@ func (m *orderModel) advance(ms int64) {
 	}
 }
 
-// play applies an entry and checks it.
-func (m *orderModel) play(commands ...Command) {
+// applyAndCheck applies an entry and checks it.
+func (m *queueOrderModel) applyAndCheck(commands ...Command) {
 	before := m.state.Clone()
 	var items []Item
 	for _, c := range commands {
 		items = append(items, m.item(c))
 	}
 	m.apply(items...)
-	for _, rec := range m.records() {
+	for _, rec := range m.lastRecords() {
 		if d := rec.Decision; d != nil && d.Assignee != 0 && d.Assignee != d.Before && d.Kind != store.DecidedTransfer && before.Semantics >= queueOrderSince {
 			m.checkAssignment(before, rec)
 		}
-		m.follow(rec, before.Semantics)
+		m.trackRecord(rec, before.Semantics)
 	}
 	m.checkQueues()
 }
 
-// follow updates the model's order from an event.
-func (m *orderModel) follow(rec store.Record, level uint32) {
+// trackRecord updates the model's order from an event.
+func (m *queueOrderModel) trackRecord(rec store.Record, level uint32) {
 	if rec.Event == store.ConversationOpened {
 		m.began[rec.Conversation] = rec.Seq
 	}
@@ -168,10 +168,10 @@ func (m *orderModel) follow(rec store.Record, level uint32) {
 		return
 	}
 	for _, word := range []string{d.Kind.String(), d.Cause.String(), "on " + d.Trigger.String()} {
-		m.met[word]++
+		m.coverage[word]++
 	}
 	for _, skip := range d.Passed {
-		m.met[skip.Verdict.String()]++
+		m.coverage[skip.Verdict.String()]++
 	}
 	waits := rec.Routing.State == store.StateWaiting || rec.Routing.State == store.StateManual && rec.Routing.Status == store.StatusOpen &&
 		(len(d.Passed) > 0 || slices.Contains([]store.Cause{store.CauseOwnerAbsent, store.CauseAccountOwnerAbsent, store.CauseOwnerWrapUp}, d.Cause))
@@ -184,26 +184,26 @@ func (m *orderModel) follow(rec store.Record, level uint32) {
 }
 
 // seqOf returns the position that the conversation of a decision has, or would get.
-func (m *orderModel) seqOf(rec store.Record) uint64 {
+func (m *queueOrderModel) seqOf(rec store.Record) uint64 {
 	if d := rec.Decision; d.Trigger == store.ConversationEscalated && d.Former.State != store.StateWaiting {
 		return cmp.Or(rec.Routing.QueueSeq, m.began[rec.Conversation]) // a return after a close counts as the opening
 	}
 	return cmp.Or(m.seq[rec.Conversation], rec.Seq)
 }
 
-func (m *orderModel) compare(a, b store.Conversation) int {
+func (m *queueOrderModel) compare(a, b store.Conversation) int {
 	return cmp.Or(cmp.Compare(b.Priority, a.Priority), cmp.Compare(m.seq[a.Handle], m.seq[b.Handle]), cmp.Compare(a.Handle, b.Handle))
 }
 
 // checkAssignment fails if rec took the slot of an earlier conversation that has waited throughout
 // the entry.
-func (m *orderModel) checkAssignment(before *store.State, rec store.Record) {
+func (m *queueOrderModel) checkAssignment(before *store.State, rec store.Record) {
 	c, _ := m.state.Conversations.Get(rec.Conversation)
 	agent, _ := m.state.Agents.Get(rec.Decision.Assignee)
 	freesLater := func(r store.Record) bool {
 		return r.Seq > rec.Seq && r.Decision != nil && r.Decision.Before == agent.Handle
 	}
-	if c.Latest != c.Decided || c.Assignment.Assignee != agent.Handle || agent.WrapUpMs != 0 || slices.ContainsFunc(m.records(), freesLater) {
+	if c.Latest != c.Decided || c.Assignment.Assignee != agent.Handle || agent.WrapUpMs != 0 || slices.ContainsFunc(m.lastRecords(), freesLater) {
 		return
 	}
 	m.seq[c.Handle], c.Priority = m.seqOf(rec), rec.Routing.Priority
@@ -215,18 +215,18 @@ func (m *orderModel) checkAssignment(before *store.State, rec store.Record) {
 			m.t.Fatalf("event %s: %s (priority %d) went to %s as %s on %s, and overtook %s (priority %d, %s)",
 				rec.ID, c.ID, c.Priority, agent.ID, rec.Decision.Kind, rec.Decision.Trigger, w.ID, w.Priority, w.Assignment.Cause)
 		}
-		m.met[map[bool]string{true: "ahead of a queued one", false: "ahead of a reserved one"}[w.Assignment.For == 0]]++
+		m.coverage[map[bool]string{true: "ahead of a queued one", false: "ahead of a reserved one"}[w.Assignment.For == 0]]++
 	}
 }
 
 // couldTake reports whether only the slot that c has keeps the agent from taking w.
-func (m *orderModel) couldTake(agent store.Agent, w, c store.Conversation) bool {
+func (m *queueOrderModel) couldTake(agent store.Agent, w, c store.Conversation) bool {
 	_, member := m.state.Members.Of(w.Assignment.Team, agent.Handle)
 	wanted := w.Assignment.For == agent.Handle && !isReservationObsoleteFor(m.state, &w, agent.Handle) || w.Assignment.For == 0 && member && w.Requires.MetBy(agent)
 	return wanted && agent.Presence.Status == rotation.StatusAvailable && !m.hasRoom(agent, w, 0) && m.hasRoom(agent, w, c.Handle)
 }
 
-func (m *orderModel) hasRoom(agent store.Agent, w store.Conversation, without store.ConversationHandle) bool {
+func (m *queueOrderModel) hasRoom(agent store.Agent, w store.Conversation, without store.ConversationHandle) bool {
 	var all, inTeam, inInbox uint32
 	for c := range m.state.Conversations.All() {
 		if c.Status == store.StatusOpen && c.Assignment.Assignee == agent.Handle && c.Handle != without {
@@ -242,7 +242,7 @@ func (m *orderModel) hasRoom(agent store.Agent, w store.Conversation, without st
 }
 
 // checkQueues compares the lists and positions of the queues with the model's order.
-func (m *orderModel) checkQueues() {
+func (m *queueOrderModel) checkQueues() {
 	for team := range m.state.Teams.All() {
 		queue := slices.Collect(m.state.Conversations.QueueFrom(team.Handle, store.FirstPlace))
 		for i := range queue {
@@ -253,20 +253,20 @@ func (m *orderModel) checkQueues() {
 	}
 }
 
-// escalatedBeforeReserved leaves the only slot of a0000 in team t to "busy". The queue starts with
+// setUpEscalatedBeforeReserved leaves the only slot of a0000 in team t to "busy". The queue starts with
 // "escalated", which arrived first but joined last, and "owned", the newest, waits for a0000.
-func escalatedBeforeReserved(l *lab) {
-	l.accept(putAgent(0), putAgent(1), available(0), available(1),
+func setUpEscalatedBeforeReserved(l *harness) {
+	l.mustApply(putAgent(0), putAgent(1), setAvailable(0), setAvailable(1),
 		PutTeam{ID: "t", Name: "T", Members: []TeamMember{{Agent: agentID(0)}}, Capacity: &CapacitySettings{Open: new(uint32(1))}},
 		PutTeam{ID: "front", Name: "Front", Members: []TeamMember{{Agent: agentID(1)}},
 			Escalations: []EscalationSettings{{When: "no_first_reply", AfterSeconds: 5, Do: "team", Team: "t"}}},
-		PutInbox{ID: "i", Name: "I", Assignment: InboxAssignment{Mode: "rotation", Team: "t", WhenOwnerAbsent: "wait"}}, rotating("desk", "front"),
+		PutInbox{ID: "i", Name: "I", Assignment: InboxAssignment{Mode: "rotation", Team: "t", WhenOwnerAbsent: "wait"}}, rotationInbox("desk", "front"),
 		PutContact{ID: "p", Name: "P"}, PutContact{ID: "customer", Name: "C", Owner: agentID(0)})
-	l.accept(openIt("busy"), OpenConversation{ID: "escalated", Inbox: "desk", Contact: "p"}, openIt("queued"))
+	l.mustApply(openCommand("busy"), OpenConversation{ID: "escalated", Inbox: "desk", Contact: "p"}, openCommand("queued"))
 	l.nowMs += 1000
-	l.accept(OpenConversation{ID: "owned", Inbox: "i", Contact: "customer"})
+	l.mustApply(OpenConversation{ID: "owned", Inbox: "i", Contact: "customer"})
 	l.nowMs += 5000
-	l.accept(openIt("last"))
+	l.mustApply(openCommand("last"))
 }
 
 func TestReservationsKeepQueueOrder(t *testing.T) {
@@ -280,12 +280,12 @@ func TestReservationsKeepQueueOrder(t *testing.T) {
 		"replayed": {queueOrderSince - 1, queueOrderSince - 1, []store.ConversationID{"busy", "owned", "escalated", "queued", "last"}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			l := newLabAt(t, c.from)
-			escalatedBeforeReserved(l)
-			l.accept(RaiseSemantics{To: c.to})
+			l := newHarnessAt(t, c.from)
+			setUpEscalatedBeforeReserved(l)
+			l.mustApply(RaiseSemantics{To: c.to})
 			for _, id := range c.served {
-				l.wantHolder(id, agentID(0), store.StatusOpen)
-				l.accept(CloseConversation{id})
+				l.wantAssignee(id, agentID(0), store.StatusOpen)
+				l.mustApply(CloseConversation{id})
 			}
 		})
 	}
@@ -293,13 +293,13 @@ func TestReservationsKeepQueueOrder(t *testing.T) {
 
 // A queue has many lines, most of which an agent cannot take. The search must agree with a scan.
 func TestLineSearchAgreesWithScan(t *testing.T) {
-	l, random := newGrowthLab(t, growthSize{300, 8, 0}), rand.New(rand.NewPCG(3, 4))
+	l, random := newGrowthHarness(t, growthSize{300, 8, 0}), rand.New(rand.NewPCG(3, 4))
 	team, _ := l.state.Teams.ByID("t")
 	for i := range 200 {
 		id := store.ConversationID(fmt.Sprint("q", random.IntN(300)))
 		l.apply(l.item([]Command{PutPriority{id, new(uint8(random.IntN(3)))}, CloseConversation{id},
 			OpenConversation{ID: id + "+", Inbox: "i", Contact: "p", Requires: new(l.conversation(id).Requires)}}[i%3]))
-		agent, without := l.agent(2+i%6), l.conversation(store.ConversationID(fmt.Sprint("q", random.IntN(300)))).Handle
+		agent, without := l.agentHandle(2+i%6), l.conversation(store.ConversationID(fmt.Sprint("q", random.IntN(300)))).Handle
 		takes := func(c *store.Conversation, agent store.AgentHandle) bool { return criteriaOf(l.state, c).allows(agent) }
 		var got, want []store.ConversationID
 		seen := map[store.QueueLine]bool{}

@@ -11,15 +11,15 @@ import (
 // over is told from the cursor of the conversation's own inbox, even while one of
 // another inbox is first in line.
 func TestWaitingIsExplainedByItsOwnRing(t *testing.T) {
-	l := newLab(t)
-	l.staff(3, store.RotationSettings{Per: "inbox"})
-	l.accept(PutInbox{ID: "j", Name: "J", Assignment: InboxAssignment{Mode: "rotation", Team: "t"}},
-		available(0), available(1), openIt("c1")) // the cursor of i stands on the first, that of j at the top
+	l := newHarness(t)
+	l.setUpTeam(3, store.RotationSettings{Per: "inbox"})
+	l.mustApply(PutInbox{ID: "j", Name: "J", Assignment: InboxAssignment{Mode: "rotation", Team: "t"}},
+		setAvailable(0), setAvailable(1), openCommand("c1")) // the cursor of i stands on the first, that of j at the top
 	for i := range 2 {
-		l.accept(PutPresence{Agent: agentID(i), Status: "away"})
+		l.mustApply(PutPresence{Agent: agentID(i), Status: "away"})
 	}
-	l.accept(openIt("c2"))
-	l.accept(OpenConversation{ID: "d1", Inbox: "j", Contact: "p"})
+	l.mustApply(openCommand("c2"))
+	l.mustApply(OpenConversation{ID: "d1", Inbox: "j", Contact: "p"})
 
 	for id, want := range map[store.ConversationID][]store.AgentHandle{"c2": {2, 3, 1}, "d1": {1, 2, 3}} {
 		rec, _ := l.state.Records.At(l.conversation(id).Opening)
@@ -33,13 +33,13 @@ func TestWaitingIsExplainedByItsOwnRing(t *testing.T) {
 	}
 }
 
-// TestSmallHandlesLast: conversations and contacts may use up more numbers than
+// TestSmallHandlesAreNotExhausted: conversations and contacts may use up more numbers than
 // fit into the handle of an agent; she must not become somebody else by that.
-func TestSmallHandlesLast(t *testing.T) {
-	l := newLab(t)
-	l.staff(1, store.RotationSettings{})
+func TestSmallHandlesAreNotExhausted(t *testing.T) {
+	l := newHarness(t)
+	l.setUpTeam(1, store.RotationSettings{})
 	l.state.LastHandle = 1 << 32
-	l.accept(putAgent(1), openIt("c"),
+	l.mustApply(putAgent(1), openCommand("c"),
 		PutTeam{ID: "u", Name: "U", Members: []TeamMember{{Agent: agentID(1)}}},
 		PutInbox{ID: "j", Name: "J", Assignment: InboxAssignment{Mode: "rotation", Team: "u"}})
 	for _, i := range []int{0, 1} {
@@ -56,18 +56,18 @@ func TestSmallHandlesLast(t *testing.T) {
 	}
 }
 
-// TestAlertFollowsTheOldest: the alert is about who waits now. When the one it
+// TestQueueAlertFollowsOldestConversation: the alert is about who waits now. When the one it
 // was set for is gone it waits for the next, and it comes once.
-func TestAlertFollowsTheOldest(t *testing.T) {
-	l := newLab(t)
-	l.staff(2, store.RotationSettings{AlertAfterSeconds: number(10)})
+func TestQueueAlertFollowsOldestConversation(t *testing.T) {
+	l := newHarness(t)
+	l.setUpTeam(2, store.RotationSettings{AlertAfterSeconds: uint32Ptr(10)})
 	start := l.nowMs
 	at := func(ms int64, commands ...Command) {
 		l.nowMs = start + ms
-		l.accept(commands...)
+		l.mustApply(commands...)
 	}
-	at(0, openIt("c1"))
-	at(4000, openIt("c2"))
+	at(0, openCommand("c1"))
+	at(4000, openCommand("c2"))
 	at(5000, ClaimConversation{Conversation: "c1", Agent: agentID(1)})
 
 	var alerts []int64
@@ -76,33 +76,33 @@ func TestAlertFollowsTheOldest(t *testing.T) {
 		if !ok || due > start+30_000 {
 			break
 		}
-		if l.nowMs = due; l.timers() != 1 {
-			t.Fatalf("%d timers, want one", l.timers())
+		if l.nowMs = due; l.timerCount() != 1 {
+			t.Fatalf("%d timers, want one", l.timerCount())
 		}
 		l.apply()
-		for range l.records() {
+		for range l.lastRecords() {
 			alerts = append(alerts, l.nowMs-start)
 		}
 	}
 	if !slices.Equal(alerts, []int64{14_000}) {
 		t.Errorf("alerts at %v ms, want one at 14000", alerts)
 	}
-	at(40_000, openIt("c3"), PutTeam{ID: "t", Name: "renamed", Members: []TeamMember{{Agent: agentID(0)}}, Rotation: &store.RotationSettings{AlertAfterSeconds: number(1)}})
-	if n := l.timers(); n != 0 {
+	at(40_000, openCommand("c3"), PutTeam{ID: "t", Name: "renamed", Members: []TeamMember{{Agent: agentID(0)}}, Rotation: &store.RotationSettings{AlertAfterSeconds: uint32Ptr(1)}})
+	if n := l.timerCount(); n != 0 {
 		t.Errorf("%d timers after the alert of this episode", n)
 	}
 }
 
-// TestAlertIsSetAnew when a team's setting changes while something waits: there
+// TestQueueAlertIsResetBySettingChange when a team's setting changes while something waits: there
 // is never more than one timer for it.
-func TestAlertIsSetAnew(t *testing.T) {
-	l := newLab(t)
-	l.staff(1, store.RotationSettings{AlertAfterSeconds: number(10)})
+func TestQueueAlertIsResetBySettingChange(t *testing.T) {
+	l := newHarness(t)
+	l.setUpTeam(1, store.RotationSettings{AlertAfterSeconds: uint32Ptr(10)})
 	opened := l.nowMs
-	l.accept(openIt("c1"))
+	l.mustApply(openCommand("c1"))
 	l.nowMs += 2000
 	for _, seconds := range []uint32{60, 3, 0, 20} {
-		l.accept(PutTeam{ID: "t", Name: "T", Members: []TeamMember{{Agent: agentID(0)}}, Rotation: &store.RotationSettings{AlertAfterSeconds: number(seconds)}})
+		l.mustApply(PutTeam{ID: "t", Name: "T", Members: []TeamMember{{Agent: agentID(0)}}, Rotation: &store.RotationSettings{AlertAfterSeconds: uint32Ptr(seconds)}})
 		var due []int64
 		for timer := range l.state.Timers.All() {
 			due = append(due, timer.DueMs-opened)
@@ -117,26 +117,26 @@ func TestAlertIsSetAnew(t *testing.T) {
 	}
 }
 
-// TestCursorOfWhoLeftIsCarried: the one who took the last turn has left, and then
+// TestCursorOfRemovedMemberIsRemapped: the one who took the last turn has left, and then
 // the ring is sorted anew. Whoever was next is still next.
-func TestCursorOfWhoLeftIsCarried(t *testing.T) {
+func TestCursorOfRemovedMemberIsRemapped(t *testing.T) {
 	for took, next := range []int{1, 2, 3, 0} {
-		l := newLab(t)
-		l.staff(4, store.RotationSettings{})
+		l := newHarness(t)
+		l.setUpTeam(4, store.RotationSettings{})
 		for i := range 4 {
-			l.accept(available(i))
+			l.mustApply(setAvailable(i))
 		}
 		for n := range took + 1 {
-			l.accept(openIt(string(rune('a' + n))))
+			l.mustApply(openCommand(string(rune('a' + n))))
 		}
-		l.accept(DeleteMember{Team: "t", Agent: agentID(took)})
+		l.mustApply(DeleteMember{Team: "t", Agent: agentID(took)})
 		c := PutTeam{ID: "t", Name: "T", Rotation: &store.RotationSettings{Order: "list"}}
 		for i := range 4 {
 			if i != took {
 				c.Members = append(c.Members, TeamMember{Agent: agentID(i)})
 			}
 		}
-		l.accept(c, openIt("z"))
+		l.mustApply(c, openCommand("z"))
 		got, _ := l.state.Agents.Get(l.conversation("z").Assignment.Assignee)
 		if got.ID != agentID(next) {
 			t.Errorf("%s took the last turn and left: %s is next, want %s", agentID(took), got.ID, agentID(next))
@@ -144,26 +144,26 @@ func TestCursorOfWhoLeftIsCarried(t *testing.T) {
 	}
 }
 
-// TestClonesGoTheirOwnWays: two clones and the state they were made from go on
+// TestClonesAreIndependent: two clones and the state they were made from go on
 // with entries of their own, and none sees what the others wrote.
-func TestClonesGoTheirOwnWays(t *testing.T) {
-	l := newLab(t)
-	l.staff(2, store.RotationSettings{})
-	l.accept(available(0), openIt("c0"))
+func TestClonesAreIndependent(t *testing.T) {
+	l := newHarness(t)
+	l.setUpTeam(2, store.RotationSettings{})
+	l.mustApply(setAvailable(0), openCommand("c0"))
 	states := []*store.State{l.state, l.state.Clone(), l.state.Clone()}
 	states = append(states, states[2].Clone())
 	index := l.state.Index + 1
 	var want [][]byte
 	var indexes []string
 	for i, s := range states {
-		items := []Item{l.item(openIt(string(rune('a' + i)))), l.item(PutContact{ID: "q", Name: "Q", Addresses: []string{string(rune('0' + i))}})}
+		items := []Item{l.item(openCommand(string(rune('a' + i)))), l.item(PutContact{ID: "q", Name: "Q", Addresses: []string{string(rune('0' + i))}})}
 		if _, err := Apply(s, index, Entry{MinSemantics: 1, TimeMs: l.nowMs + int64(i), Items: items}); err != nil {
 			t.Fatal(err)
 		}
-		want, indexes = append(want, snapshotIn(t, s)), append(indexes, derivedOf(s))
+		want, indexes = append(want, snapshotBytes(t, s)), append(indexes, dumpDerivedState(s))
 	}
 	for i, s := range states {
-		if got := snapshotIn(t, s); string(got) != string(want[i]) || derivedOf(s) != indexes[i] {
+		if got := snapshotBytes(t, s); string(got) != string(want[i]) || dumpDerivedState(s) != indexes[i] {
 			t.Errorf("state %d was changed by another one", i)
 		}
 		rec, _ := s.Records.ByID(store.RecordID{Index: index, N: 0})
@@ -178,22 +178,22 @@ func TestClonesGoTheirOwnWays(t *testing.T) {
 	}
 }
 
-// TestTimersLeaveWithTheirMember, whichever way she is taken out: a portion that
+// TestTimersAreDeletedWithMember, whichever way she is taken out: a portion that
 // is due for nobody must not keep the cluster awake.
-func TestTimersLeaveWithTheirMember(t *testing.T) {
-	rotation := store.RotationSettings{DrainBurst: number(1), AlertAfterSeconds: number(0)}
+func TestTimersAreDeletedWithMember(t *testing.T) {
+	rotation := store.RotationSettings{DrainBurst: uint32Ptr(1), AlertAfterSeconds: uint32Ptr(0)}
 	for _, leave := range []Command{
 		DeleteMember{Team: "t", Agent: agentID(0)},
 		PutTeam{ID: "t", Name: "T", Members: []TeamMember{{Agent: agentID(1)}}, Rotation: &rotation},
 	} {
-		l := newLab(t)
-		l.staff(2, rotation)
-		l.accept(openIt("c1"), openIt("c2"), openIt("c3"), available(0))
-		if n := l.timers(); n != 1 {
+		l := newHarness(t)
+		l.setUpTeam(2, rotation)
+		l.mustApply(openCommand("c1"), openCommand("c2"), openCommand("c3"), setAvailable(0))
+		if n := l.timerCount(); n != 1 {
 			t.Fatalf("%d timers, want one for her next portion", n)
 		}
-		l.accept(leave)
-		if n := l.timers(); n != 0 {
+		l.mustApply(leave)
+		if n := l.timerCount(); n != 0 {
 			t.Errorf("%T left %d timers", leave, n)
 		}
 		if q, _ := l.queue(); q.Waiting != 2 {

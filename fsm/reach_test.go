@@ -12,12 +12,12 @@ func init() {
 	laterRows["editions, with a publisher"] = store.Edition{Rule: 1, Edition: 3, Publisher: &store.TokenScope{Role: store.RoleSupervisor, Agent: 2, Inboxes: []store.InboxHandle{4}, Teams: []store.TeamHandle{5}}}
 }
 
-// tokenLab is a cluster at a feature level, with access control on and one token called t.
-func tokenLab(t *testing.T, level uint32, token PutToken) *lab {
-	l := newLab(t)
+// newTokenHarness is a cluster at a feature level, with access control on and one token called t.
+func newTokenHarness(t *testing.T, level uint32, token PutToken) *harness {
+	l := newHarness(t)
 	l.state.Semantics = level
 	token.ID, token.Name = "t", "T"
-	l.accept(putAgent(0), PutInbox{ID: "own", Name: "Own"}, token)
+	l.mustApply(putAgent(0), PutInbox{ID: "own", Name: "Own"}, token)
 	l.state.Settings.Access = true
 	return l
 }
@@ -25,7 +25,7 @@ func tokenLab(t *testing.T, level uint32, token PutToken) *lab {
 // TestScopeDeniesByDefault: every command, also one that is added later, is rejected unless it
 // touches a row within the scope.
 func TestScopeDeniesByDefault(t *testing.T) {
-	l := tokenLab(t, store.Semantics, PutToken{Role: "admin", Inboxes: []store.InboxID{"own"}})
+	l := newTokenHarness(t, store.Semantics, PutToken{Role: "admin", Inboxes: []store.InboxID{"own"}})
 	for _, c := range samples {
 		if _, several := c.(MakeChanges); !several && Permitted(l.state, "system:t", store.ViaToken("t"), c) == nil {
 			t.Errorf("%T is permitted", c)
@@ -38,7 +38,7 @@ func TestScopeDeniesByDefault(t *testing.T) {
 
 func TestOldEntriesKeepTheirPermissions(t *testing.T) {
 	for level, want := range map[uint32]bool{5: true, 6: false} {
-		l := tokenLab(t, level, PutToken{Role: "supervisor"})
+		l := newTokenHarness(t, level, PutToken{Role: "supervisor"})
 		if r := Permitted(l.state, "system:t", store.ViaToken("t"), PutTeam{ID: "new"}); (r == nil) != want {
 			t.Errorf("level %d: a supervisor token creates a team: %v", level, r)
 		}
@@ -47,12 +47,12 @@ func TestOldEntriesKeepTheirPermissions(t *testing.T) {
 
 func TestRemovedAgentsTokenStaysRevoked(t *testing.T) {
 	for _, level := range []uint32{5, 6} {
-		l := tokenLab(t, level, PutToken{Agent: agentID(0)})
-		l.accept(DeleteAgent{ID: agentID(0)})
+		l := newTokenHarness(t, level, PutToken{Agent: agentID(0)})
+		l.mustApply(DeleteAgent{ID: agentID(0)})
 		if _, alive := l.state.Tokens.ByID("t"); alive != (level == 5) {
 			t.Errorf("level %d: the token is alive: %v", level, alive)
 		}
-		l.accept(RaiseSemantics{To: 6}, putAgent(0))
+		l.mustApply(RaiseSemantics{To: 6}, putAgent(0))
 		if _, alive := store.TokenVia(l.state, store.ViaToken("t")); alive {
 			t.Errorf("level %d: the token works for the next agent with that id", level)
 		}
@@ -61,14 +61,14 @@ func TestRemovedAgentsTokenStaysRevoked(t *testing.T) {
 
 // Neither an upgrade nor a restore may show supervisors an inbox that was hidden from them.
 func TestSupervisorsStayRestricted(t *testing.T) {
-	old := func() *lab {
-		l := newLab(t)
+	old := func() *harness {
+		l := newHarness(t)
 		l.state.Semantics = 5
 		return l
 	}
 	for _, founding := range []bool{true, false} {
 		l := old()
-		l.accept(RaiseSemantics{To: 6, Founding: founding})
+		l.mustApply(RaiseSemantics{To: 6, Founding: founding})
 		if !l.state.Settings.RestrictSupervisors {
 			t.Errorf("founding is %v, and the setting is off", founding)
 		}

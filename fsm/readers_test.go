@@ -15,9 +15,9 @@ import (
 // reader also finds in its clone exactly what was there when it was made.
 func TestReadersOfClones(t *testing.T) {
 	const entries, readers = 120, 3
-	l := newLab(t)
-	l.staff(4, store.RotationSettings{DrainBurst: number(0)})
-	l.accept(available(0), available(1))
+	l := newHarness(t)
+	l.setUpTeam(4, store.RotationSettings{DrainBurst: uint32Ptr(0)})
+	l.mustApply(setAvailable(0), setAvailable(1))
 
 	views := make(chan *store.State)
 	failures := make(chan string, readers)
@@ -36,7 +36,7 @@ func TestReadersOfClones(t *testing.T) {
 	}
 	for i := range entries {
 		status := []string{"available", "away"}[i/10%2]
-		l.accept(openIt(fmt.Sprint("c", i)), PutPresence{Agent: agentID(0), Status: status}, PutPresence{Agent: agentID(1), Status: status})
+		l.mustApply(openCommand(fmt.Sprint("c", i)), PutPresence{Agent: agentID(0), Status: status}, PutPresence{Agent: agentID(1), Status: status})
 		views <- l.state.Clone()
 	}
 	close(views)
@@ -67,18 +67,18 @@ func readAll(view *store.State) error {
 	return view.WriteSnapshot(io.Discard)
 }
 
-// TestSuccessor: it adds records in place, unless its state had them from another one, and leaves
+// TestSuccessorStateAppendsRecords: it adds records in place, unless its state had them from another one, and leaves
 // that state as it was.
-func TestSuccessor(t *testing.T) {
-	l := newLab(t)
-	l.staff(1, store.RotationSettings{})
+func TestSuccessorStateAppendsRecords(t *testing.T) {
+	l := newHarness(t)
+	l.setUpTeam(1, store.RotationSettings{})
 	for _, left := range []*store.State{l.state.Clone(), l.state} {
-		before := snapshotIn(t, left)
+		before := snapshotBytes(t, left)
 		next := *l
 		next.state = store.Successor(left)
-		next.accept(openIt("c1"))
+		next.mustApply(openCommand("c1"))
 		inPlace := cap(next.state.Records.Tail.Data) < store.SegmentBytes // a copy has room for a whole segment
-		if inPlace != (left == l.state) || !bytes.Equal(snapshotIn(t, left), before) {
+		if inPlace != (left == l.state) || !bytes.Equal(snapshotBytes(t, left), before) {
 			t.Errorf("of a clone: %t, in place: %t, or its state has changed", left != l.state, inPlace)
 		}
 	}

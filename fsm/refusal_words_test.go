@@ -36,9 +36,9 @@ func checkReplays(t interface {
 	}
 }
 
-// TestRefusalsAreReplayed: under either semantics, and when the row was written before
+// TestRejectionsAreReplayed: under either semantics, and when the row was written before
 // the newer ones came.
-func TestRefusalsAreReplayed(t *testing.T) {
+func TestRejectionsAreReplayed(t *testing.T) {
 	rejected := []Command{
 		ClaimConversation{Conversation: "none", Agent: "a0000"},
 		PutAgent{ID: "no id", Email: "x"},                      // by its fields
@@ -49,10 +49,10 @@ func TestRefusalsAreReplayed(t *testing.T) {
 		RaiseSemantics{To: store.Semantics + 1},
 	}
 	for _, featureLevel := range []uint32{store.FirstSemantics, store.Semantics} {
-		l := newLab(t)
+		l := newHarness(t)
 		l.state.Semantics = featureLevel
-		l.staff(1, store.RotationSettings{})
-		l.accept(openIt("c"))
+		l.setUpTeam(1, store.RotationSettings{})
+		l.mustApply(openCommand("c"))
 		var items []Item
 		for _, c := range rejected {
 			items = append(items, l.item(c))
@@ -71,9 +71,9 @@ func TestRefusalsAreReplayed(t *testing.T) {
 	}
 }
 
-// TestNewerSentences: one that this version does not know, or not with such arguments,
+// TestUnknownMessageNumbers: one that this version does not know, or not with such arguments,
 // leaves an answer all the same.
-func TestNewerSentences(t *testing.T) {
+func TestUnknownMessageNumbers(t *testing.T) {
 	known := store.Say("there is no conversation %q", "c").Kept
 	for _, s := range []sentence.Kept{
 		{Number: 65535}, {}, {Number: known.Number}, {Number: known.Number, Args: make([]sentence.Argument, 2)},
@@ -93,11 +93,11 @@ func TestNewerSentences(t *testing.T) {
 	}
 }
 
-// TestDigestHoldsNoWords: states that differ only in how refusals are worded, or in what
+// TestDigestIgnoresMessageWording: states that differ only in how refusals are worded, or in what
 // is put into the words, have one digest.
-func TestDigestHoldsNoWords(t *testing.T) {
+func TestDigestIgnoresMessageWording(t *testing.T) {
 	for _, featureLevel := range []uint32{store.FirstSemantics, store.Semantics} {
-		l := newLab(t)
+		l := newHarness(t)
 		l.state.Semantics = featureLevel
 		rejected := l.item(PutAgent{ID: "no id"})
 		l.apply(rejected)
@@ -112,7 +112,7 @@ func TestDigestHoldsNoWords(t *testing.T) {
 		}
 		row.Rejection = &r
 		other.Keys.Put(row)
-		if bytes.Equal(snapshotIn(t, other), snapshotIn(t, l.state)) {
+		if bytes.Equal(snapshotBytes(t, other), snapshotBytes(t, l.state)) {
 			t.Fatal("the states are equal")
 		}
 		if Digest(other) != Digest(l.state) {
@@ -125,11 +125,11 @@ func TestDigestHoldsNoWords(t *testing.T) {
 	}
 }
 
-// checkProse: of what nodes compare, only what somebody has written holds a space.
-func checkProse(t testing.TB, s *store.State, heard []byte) {
+// checkNoMessagesInDigest: of what nodes compare, only what somebody has written holds a space.
+func checkNoMessagesInDigest(t testing.TB, s *store.State, heard []byte) {
 	t.Helper()
 	look := func(what string, row reflect.Value) {
-		eachTextIn(row, func(text string) {
+		forEachString(row, func(text string) {
 			text = text[strings.LastIndex(text, "/")+1:] // pointers end in what somebody has written
 			if strings.Contains(text, " ") && !bytes.Contains(heard, []byte(text)) {
 				t.Fatalf("%s: the state holds a sentence, which another version may word differently: %q", what, text)
@@ -156,39 +156,39 @@ func checkProse(t testing.TB, s *store.State, heard []byte) {
 	}
 }
 
-// eachTextIn calls f for each text in v, at any depth.
-func eachTextIn(v reflect.Value, f func(string)) {
+// forEachString calls f for each text in v, at any depth.
+func forEachString(v reflect.Value, f func(string)) {
 	switch v.Kind() {
 	case reflect.String:
 		f(v.String())
 	case reflect.Pointer, reflect.Interface:
 		if !v.IsNil() {
-			eachTextIn(v.Elem(), f)
+			forEachString(v.Elem(), f)
 		}
 	case reflect.Slice, reflect.Array:
 		if v.Type().Elem().Kind() == reflect.Uint8 {
 			return // hashes, and revisions as they were put
 		}
 		for i := range v.Len() {
-			eachTextIn(v.Index(i), f)
+			forEachString(v.Index(i), f)
 		}
 	case reflect.Struct:
 		for i := range v.NumField() {
-			eachTextIn(v.Field(i), f)
+			forEachString(v.Field(i), f)
 		}
 	case reflect.Map:
 		for _, key := range v.MapKeys() {
-			eachTextIn(key, f)
-			eachTextIn(v.MapIndex(key), f)
+			forEachString(key, f)
+			forEachString(v.MapIndex(key), f)
 		}
 	default: // no text
 	}
 }
 
-// TestFirstLevelKeepsFirstWords: the first release hashes the stored text of a rejection.
-func TestFirstLevelKeepsFirstWords(t *testing.T) {
-	l := newLabAt(t, store.FirstSemantics)
-	if r := l.refuse(PutAgent{Name: "Ann"}); !strings.Contains(r.Detail, "id: an id is needed") {
+// TestFirstLevelKeepsOriginalMessages: the first release hashes the stored text of a rejection.
+func TestFirstLevelKeepsOriginalMessages(t *testing.T) {
+	l := newHarnessAt(t, store.FirstSemantics)
+	if r := l.mustReject(PutAgent{Name: "Ann"}); !strings.Contains(r.Detail, "id: an id is needed") {
 		t.Errorf("the rejection is %q", r.Detail)
 	}
 }

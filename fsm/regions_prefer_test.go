@@ -23,10 +23,10 @@ func init() {
 // TestPreferRegions: the list is replaced as a whole, and one that cannot be meant changes
 // nothing.
 func TestPreferRegions(t *testing.T) {
-	l := newLab(t)
-	l.accept(PreferRegions{[]string{"eu", "us"}})
+	l := newHarness(t)
+	l.mustApply(PreferRegions{[]string{"eu", "us"}})
 	put := l.state.Settings.Regions
-	l.accept(PreferRegions{[]string{"eu", "us"}})
+	l.mustApply(PreferRegions{[]string{"eu", "us"}})
 	if again := l.state.Settings.Regions; !slices.Equal(again.Names, []string{"eu", "us"}) || again.Revision != put.Revision || put.Revision == 0 {
 		t.Errorf("put twice: %v, and it was %v", again, put)
 	}
@@ -41,7 +41,7 @@ func TestPreferRegions(t *testing.T) {
 			t.Errorf("%q: %v, want %s", regions, err, want)
 		}
 	}
-	l.accept(PreferRegions{})
+	l.mustApply(PreferRegions{})
 	if none := l.state.Settings.Regions; len(none.Names) != 0 || none.Revision == put.Revision {
 		t.Errorf("none: %v", none)
 	}

@@ -21,10 +21,10 @@ func groupOf(from, n int) PutGroup {
 	return group
 }
 
-// groupInTeams creates 2n agents, and puts agents 1 to n into teams of every order through
+// newGroupHarness creates 2n agents, and puts agents 1 to n into teams of every order through
 // group "g". Agent 0 sorts before all of them.
-func groupInTeams(t testing.TB, n, teams int) *lab {
-	l := newLab(t)
+func newGroupHarness(t testing.TB, n, teams int) *harness {
+	l := newHarness(t)
 	var commands []Command
 	for i := range 2*n + 1 {
 		commands = append(commands, putAgent(i))
@@ -34,11 +34,11 @@ func groupInTeams(t testing.TB, n, teams int) *lab {
 		commands = append(commands, PutTeam{ID: teamID(i), Name: "T", Members: []TeamMember{{Group: "g"}},
 			Rotation: &store.RotationSettings{Order: []string{"name", "list", "least_recently_assigned"}[i%3]}})
 	}
-	l.acceptAll(commands)
+	l.mustApplyAll(commands)
 	return l
 }
 
-func (l *lab) finishChores() (entries int) {
+func (l *harness) finishJobs() (entries int) {
 	for ; l.state.Chores.Len() > 0; entries++ {
 		l.apply()
 	}
@@ -46,7 +46,7 @@ func (l *lab) finishChores() (entries int) {
 }
 
 // checkSeats compares seats, positions and list order with the expanded rosters.
-func (l *lab) checkSeats() {
+func (l *harness) checkSeats() {
 	l.t.Helper()
 	for team := range l.state.Teams.FromID("") {
 		want, seats := store.ExpandRoster(l.state, team.Roster), l.state.MembersOf(team.Handle)
@@ -65,7 +65,7 @@ func (l *lab) checkSeats() {
 	}
 }
 
-func mallocs(f func()) uint64 {
+func countAllocations(f func()) uint64 {
 	var before, after runtime.MemStats
 	runtime.ReadMemStats(&before)
 	f()
@@ -77,9 +77,9 @@ func mallocs(f func()) uint64 {
 // the change is complete within its own entry.
 func TestCostOfOneGroupMember(t *testing.T) {
 	const teams, mostPerTeam = 30, 300
-	l := groupInTeams(t, 500, teams)
+	l := newGroupHarness(t, 500, teams)
 	for _, c := range []Command{PutGroupMember{"g", agentID(0)}, DeleteGroupMember{"g", agentID(1)}, DeleteAgent{ID: agentID(2)}, groupOf(3, 498)} {
-		if n := mallocs(func() { l.accept(c) }) / teams; n > mostPerTeam && !underRace {
+		if n := countAllocations(func() { l.mustApply(c) }) / teams; n > mostPerTeam && !underRace {
 			t.Errorf("%T: %d allocations per team, the limit is %d", c, n, mostPerTeam)
 		}
 		if n := l.state.Chores.Len(); n > 0 {
@@ -88,18 +88,18 @@ func TestCostOfOneGroupMember(t *testing.T) {
 		l.checkSeats()
 	}
 	l.state.Semantics = store.SeatBudgetSince - 1
-	if n := mallocs(func() { l.accept(PutGroupMember{"g", agentID(0)}) }) / teams; n <= mostPerTeam {
+	if n := countAllocations(func() { l.mustApply(PutGroupMember{"g", agentID(0)}) }) / teams; n <= mostPerTeam {
 		t.Errorf("reseating a whole team takes only %d allocations: lower the limit", n)
 	}
 }
 
-func TestReplacedGroupIsReseatedInPortions(t *testing.T) {
+func TestReplacedGroupIsSyncedInBatches(t *testing.T) {
 	const size, teams = 500, 30
-	l := groupInTeams(t, size, teams)
-	l.accept(groupOf(size+1, size))
+	l := newGroupHarness(t, size, teams)
+	l.mustApply(groupOf(size+1, size))
 	for changed := 0; changed < teams; l.apply() {
 		n := 0
-		for _, rec := range l.records() {
+		for _, rec := range l.lastRecords() {
 			if rec.Event == store.TeamChanged && rec.Actor == "agent:x" {
 				n++
 			}
@@ -113,43 +113,43 @@ func TestReplacedGroupIsReseatedInPortions(t *testing.T) {
 
 // TestRemovedAgentLosesSeatsAtOnce, even in teams that wait to be reseated.
 func TestRemovedAgentLosesSeatsAtOnce(t *testing.T) {
-	l := groupInTeams(t, 500, 30)
+	l := newGroupHarness(t, 500, 30)
 	agent, _ := l.state.Agents.ByID(agentID(1))
-	l.accept(groupOf(501, 500), DeleteAgent{ID: agent.ID})
+	l.mustApply(groupOf(501, 500), DeleteAgent{ID: agent.ID})
 	if teams := slices.Collect(l.state.Members.TeamsOf(agent.Handle)); len(teams) > 0 || l.state.Chores.Len() == 0 {
 		t.Errorf("%d seats are left, with %d chores", len(teams), l.state.Chores.Len())
 	}
-	l.finishChores()
+	l.finishJobs()
 	l.checkSeats()
 }
 
-// TestReseatingByFeatureLevel: older entries reseat every team at once and number the seats.
+// TestMemberSyncByFeatureLevel: older entries reseat every team at once and number the seats.
 // After the upgrade those teams take single members in the right place.
-func TestReseatingByFeatureLevel(t *testing.T) {
-	l := groupInTeams(t, 500, 12)
+func TestMemberSyncByFeatureLevel(t *testing.T) {
+	l := newGroupHarness(t, 500, 12)
 	l.state.Semantics = store.SeatBudgetSince - 1
-	l.accept(groupOf(501, 500))
+	l.mustApply(groupOf(501, 500))
 	if n := l.state.Chores.Len(); n > 0 {
 		t.Fatalf("%d chores", n)
 	}
 	l.checkSeats()
 	l.state.Semantics = store.SeatBudgetSince
-	l.accept(PutGroupMember{"g", agentID(0)})
-	l.finishChores()
+	l.mustApply(PutGroupMember{"g", agentID(0)})
+	l.finishJobs()
 	l.checkSeats()
 }
 
 // TestSeatsFollowOverlappingGroups changes rosters at random, with and without budget left.
 func TestSeatsFollowOverlappingGroups(t *testing.T) {
 	const agents = 12
-	r, l := rand.New(rand.NewPCG(1, 2)), groupInTeams(t, store.MaxMembers/4, 0)
+	r, l := rand.New(rand.NewPCG(1, 2)), newGroupHarness(t, store.MaxMembers/4, 0)
 	groups := []store.GroupID{"x", "y", "z"}
 	for _, id := range groups {
-		l.accept(PutGroup{ID: id, Name: "G"})
+		l.mustApply(PutGroup{ID: id, Name: "G"})
 	}
 	for i := range 6 {
-		l.accept(PutTeam{ID: teamID(i), Name: "T", Rotation: &store.RotationSettings{Order: []string{"list", "name"}[i/3]},
-			Members: []TeamMember{{Group: groups[i%3], Weight: number(2)}, {Agent: agentID(i)}, {Group: groups[(i+1)%3]}}})
+		l.mustApply(PutTeam{ID: teamID(i), Name: "T", Rotation: &store.RotationSettings{Order: []string{"list", "name"}[i/3]},
+			Members: []TeamMember{{Group: groups[i%3], Weight: uint32Ptr(2)}, {Agent: agentID(i)}, {Group: groups[(i+1)%3]}}})
 	}
 	large := PutTeam{ID: "large", Name: "L", Members: []TeamMember{{Group: "g"}}}
 	for range 300 {
@@ -165,14 +165,14 @@ func TestSeatsFollowOverlappingGroups(t *testing.T) {
 			}[r.IntN(8)]))
 		}
 		l.apply(items...)
-		l.finishChores()
+		l.finishJobs()
 		l.checkSeats()
 	}
 }
 
 // BenchmarkLargeGroup measures one entry on a group of 1,000 that is in 200 teams.
 func BenchmarkLargeGroup(b *testing.B) {
-	l := groupInTeams(b, 1000, store.MaxTeamsOfGroup)
+	l := newGroupHarness(b, 1000, store.MaxTeamsOfGroup)
 	state := l.state
 	for _, bench := range []struct {
 		name    string
@@ -186,7 +186,7 @@ func BenchmarkLargeGroup(b *testing.B) {
 		b.Run(bench.name, func(b *testing.B) {
 			for b.Loop() {
 				l.state = state.Clone()
-				l.accept(bench.command)
+				l.mustApply(bench.command)
 			}
 		})
 	}

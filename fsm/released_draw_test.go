@@ -11,10 +11,10 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// A routingDraw draws a busy desk: few agents in overlapping teams, long queues, and time that
+// A routingGenerator draws a busy desk: few agents in overlapping teams, long queues, and time that
 // passes in seconds. The storm rarely reaches those states, and most corrections concern them.
-type routingDraw struct {
-	*storm
+type routingGenerator struct {
+	*stressRun
 	random *rand.Rand
 }
 
@@ -26,24 +26,24 @@ var (
 
 const routingContacts = 10
 
-func newRoutingDraw(w *storm, seed uint64) routingDraw {
-	return routingDraw{w, rand.New(rand.NewPCG(uint64(w.state.Semantics), seed))}
+func newRoutingGenerator(w *stressRun, seed uint64) routingGenerator {
+	return routingGenerator{w, rand.New(rand.NewPCG(uint64(w.state.Semantics), seed))}
 }
 
-func anyOf[T any](d routingDraw, values ...T) T { return values[d.random.IntN(len(values))] }
+func anyOf[T any](d routingGenerator, values ...T) T { return values[d.random.IntN(len(values))] }
 
-// sometimes returns value in one of three draws, and otherwise the zero value.
-func sometimes[T any](d routingDraw, value T) (zero T) { return anyOf(d, value, zero, zero) }
+// valueOrZero returns value in one of three draws, and otherwise the zero value.
+func valueOrZero[T any](d routingGenerator, value T) (zero T) { return anyOf(d, value, zero, zero) }
 
-func (d routingDraw) agent() store.AgentID { return anyOf(d, routingAgents...) }
-func (d routingDraw) team() store.TeamID   { return anyOf(d, routingTeams...) }
-func (d routingDraw) few() *uint32         { return new(1 + d.random.Uint32N(3)) }
-func (d routingDraw) contact() store.ContactID {
+func (d routingGenerator) agent() store.AgentID    { return anyOf(d, routingAgents...) }
+func (d routingGenerator) team() store.TeamID      { return anyOf(d, routingTeams...) }
+func (d routingGenerator) drawSmallLimit() *uint32 { return new(1 + d.random.Uint32N(3)) }
+func (d routingGenerator) contact() store.ContactID {
 	return store.ContactID(fmt.Sprint("p", d.random.IntN(routingContacts)))
 }
 
-// proposable draws until the command is valid at the state's feature level.
-func (d routingDraw) proposable(draw func() (actor string, c Command)) Item {
+// drawValidItem draws until the command is valid at the state's feature level.
+func (d routingGenerator) drawValidItem(draw func() (actor string, c Command)) Item {
 	for {
 		actor, c := draw()
 		if it := d.item(actor, c); c.Check() == nil && it.Needs() <= d.state.Semantics {
@@ -52,9 +52,9 @@ func (d routingDraw) proposable(draw func() (actor string, c Command)) Item {
 	}
 }
 
-func (d routingDraw) drawSetup(*rapid.T) (items []Item) {
+func (d routingGenerator) drawSetup(*rapid.T) (items []Item) {
 	add := func(draw func() Command) {
-		items = append(items, d.proposable(func() (string, Command) { return "system:crm", draw() }))
+		items = append(items, d.drawValidItem(func() (string, Command) { return "system:crm", draw() }))
 	}
 	for _, id := range routingAgents {
 		add(func() Command { return d.putAgent(id) })
@@ -73,13 +73,13 @@ func (d routingDraw) drawSetup(*rapid.T) (items []Item) {
 	return items
 }
 
-func (d routingDraw) drawEntry(t *rapid.T) (items []Item) {
+func (d routingGenerator) drawEntry(t *rapid.T) (items []Item) {
 	d.nowMs += anyOf[int64](d, 0, 0, 1000, 5000, 20_000, 60_000)
 	if d.random.IntN(50) == 0 {
 		d.nowMs += store.DayMs
 	}
 	for range 1 + d.random.IntN(4) {
-		items = append(items, d.proposable(func() (string, Command) {
+		items = append(items, d.drawValidItem(func() (string, Command) {
 			me := d.agent()
 			return anyOf(d, "system:crm", "agent:"+string(me)), d.command(t, me)
 		}))
@@ -87,12 +87,12 @@ func (d routingDraw) drawEntry(t *rapid.T) (items []Item) {
 	return items
 }
 
-func (d routingDraw) command(t *rapid.T, me store.AgentID) Command {
-	id, team, contact := d.conversation(t), d.team(), d.contact()
+func (d routingGenerator) command(t *rapid.T, me store.AgentID) Command {
+	id, team, contact := d.drawConversationID(t), d.team(), d.contact()
 	switch roll := d.random.IntN(100); {
 	case roll < 26:
 		return OpenConversation{ID: store.ConversationID(fmt.Sprint("c", d.state.Conversations.Len())), Inbox: anyOf(d, routingInboxes...), Contact: contact,
-			Priority: sometimes(d, anyOf[uint8](d, 3, 7)), Requires: sometimes(d, anyOf(d, &store.Requirement{Language: "de"},
+			Priority: valueOrZero(d, anyOf[uint8](d, 3, 7)), Requires: valueOrZero(d, anyOf(d, &store.Requirement{Language: "de"},
 				&store.Requirement{Skills: []store.SkillNeed{{Skill: "law", Level: 3, Relax: []store.RelaxStep{{AfterSeconds: 20, Level: 1}}}}}))}
 	case roll < 42:
 		agent, _ := d.state.Agents.ByID(me)
@@ -109,54 +109,54 @@ func (d routingDraw) command(t *rapid.T, me store.AgentID) Command {
 	case roll < 50:
 		return PutPresence{Agent: me, Status: "available"}
 	case roll < 57:
-		return PutPresence{Agent: me, Status: anyOf(d, "away", "in_break"), Until: sometimes(d, timeText(d.nowMs+30_000)), Deputy: sometimes(d, d.agent())}
+		return PutPresence{Agent: me, Status: anyOf(d, "away", "in_break"), Until: valueOrZero(d, formatRFC3339(d.nowMs+30_000)), Deputy: valueOrZero(d, d.agent())}
 	case roll < 72:
-		return anyOf[Command](d, d.drawMove(t), ClaimConversation{Conversation: id, Agent: me}, CloseConversation{id}, ReopenConversation{id},
-			SnoozeConversation{Conversation: id, Until: timeText(d.nowMs + 30_000)}, PutPriority{id, new(anyOf[uint8](d, 0, 5, 9))},
-			AddMessage{Conversation: id, ID: d.minted(), Direction: anyOf(d, "inbound", "outbound"), MintedID: store.ConversationID(d.minted())})
+		return anyOf[Command](d, d.drawReassignment(t), ClaimConversation{Conversation: id, Agent: me}, CloseConversation{id}, ReopenConversation{id},
+			SnoozeConversation{Conversation: id, Until: formatRFC3339(d.nowMs + 30_000)}, PutPriority{id, new(anyOf[uint8](d, 0, 5, 9))},
+			AddMessage{Conversation: id, ID: d.newID(), Direction: anyOf(d, "inbound", "outbound"), MintedID: store.ConversationID(d.newID())})
 	case roll < 82:
-		return anyOf[Command](d, AssignContact{Contact: contact, Team: team, KeepOpen: sometimes(d, true), MintedID: store.ConversationID(d.minted())},
+		return anyOf[Command](d, AssignContact{Contact: contact, Team: team, KeepOpen: valueOrZero(d, true), MintedID: store.ConversationID(d.newID())},
 			PutContactOwner{Contact: contact, Agent: me}, DeleteContactOwner{Contact: contact}, d.putContact(contact),
-			PutAccount{ID: "firm", Domains: []string{"firm0.example"}, Owner: sometimes(d, me)})
+			PutAccount{ID: "firm", Domains: []string{"firm0.example"}, Owner: valueOrZero(d, me)})
 	case roll < 94:
-		return anyOf[Command](d, PutMember{Team: team, Agent: me, Weight: d.few()}, DeleteMember{Team: team, Agent: me}, EndWrapUp{Agent: me},
-			CreditTurns{Team: team, Agent: me, Turns: d.few()}, SkipTurn{Team: team, Agent: me}, RedistributeAgent{Agent: me, ToTeam: team}, ReleaseAgent{Agent: me})
+		return anyOf[Command](d, PutMember{Team: team, Agent: me, Weight: d.drawSmallLimit()}, DeleteMember{Team: team, Agent: me}, EndWrapUp{Agent: me},
+			CreditTurns{Team: team, Agent: me, Turns: d.drawSmallLimit()}, SkipTurn{Team: team, Agent: me}, RedistributeAgent{Agent: me, ToTeam: team}, ReleaseAgent{Agent: me})
 	default:
 		return anyOf[Command](d, d.putTeam(team), d.putInbox(anyOf(d, routingInboxes...), team), d.putAgent(me))
 	}
 }
 
-func (d routingDraw) putAgent(id store.AgentID) Command {
+func (d routingGenerator) putAgent(id store.AgentID) Command {
 	return PutAgent{ID: id, Name: string(id), SortKey: sortKeyOf(string(id)), Languages: anyOf(d, nil, []string{"de"}), Skills: []string{"law"},
-		SkillLevels: sometimes(d, map[string]uint8{"law": 3}), Limits: anyOf(d, nil, &LimitSettings{Open: d.few(), BindsPeople: sometimes(d, true)})}
+		SkillLevels: valueOrZero(d, map[string]uint8{"law": 3}), Limits: anyOf(d, nil, &LimitSettings{Open: d.drawSmallLimit(), BindsPeople: valueOrZero(d, true)})}
 }
 
-func (d routingDraw) putContact(id store.ContactID) Command {
-	return PutContact{ID: id, Name: "P", Addresses: []string{fmt.Sprintf("%s@firm%d.example", id, d.random.IntN(4))}, Owner: sometimes(d, sometimes(d, d.agent()))}
+func (d routingGenerator) putContact(id store.ContactID) Command {
+	return PutContact{ID: id, Name: "P", Addresses: []string{fmt.Sprintf("%s@firm%d.example", id, d.random.IntN(4))}, Owner: valueOrZero(d, valueOrZero(d, d.agent()))}
 }
 
-func (d routingDraw) putTeam(id store.TeamID) Command {
-	c := PutTeam{ID: id, Name: "T", SelfJoin: true, WhenAway: sometimes(d, anyOf(d, store.WhenAwayNames...)), WrapUpSeconds: anyOf[uint32](d, 0, 30),
-		Capacity: sometimes(d, &CapacitySettings{Open: d.few()}), ServiceLevel: sometimes(d, &ServiceLevelSettings{WithinSeconds: 60}),
-		Rate: sometimes(d, anyOf(d, &RateSettings{Limit: 2, WindowSeconds: 120}, &RateSettings{Limit: 4, Period: "day"})),
+func (d routingGenerator) putTeam(id store.TeamID) Command {
+	c := PutTeam{ID: id, Name: "T", SelfJoin: true, WhenAway: valueOrZero(d, anyOf(d, store.WhenAwayNames...)), WrapUpSeconds: anyOf[uint32](d, 0, 30),
+		Capacity: valueOrZero(d, &CapacitySettings{Open: d.drawSmallLimit()}), ServiceLevel: valueOrZero(d, &ServiceLevelSettings{WithinSeconds: 60}),
+		Rate: valueOrZero(d, anyOf(d, &RateSettings{Limit: 2, WindowSeconds: 120}, &RateSettings{Limit: 4, Period: "day"})),
 		Escalations: anyOf(d, nil, nil, []EscalationSettings{{When: "no_first_reply", AfterSeconds: 60, Do: "next"}},
 			[]EscalationSettings{{When: anyOf(d, "waiting", "no_first_reply"), AfterSeconds: 40, Do: "team", Team: d.team()}},
 			[]EscalationSettings{{When: "waiting", AfterSeconds: 20, Do: "priority", Priority: new(uint8(5))}, {When: "waiting", AfterSeconds: 90, Do: "agent", Agent: d.agent()}}),
-		Rotation: &store.RotationSettings{Strategy: anyOf(d, store.StrategyNames...), Order: sometimes(d, anyOf(d, store.OrderNames...)), Per: sometimes(d, "inbox"),
-			OnReturn: sometimes(d, "next"), DrainBurst: sometimes(d, d.few()), OfferSeconds: sometimes(d, sometimes(d, new(uint32(30)))),
-			Fallback: sometimes(d, anyOf(d, &store.FallbackSettings{To: "agent", Agent: d.agent(), AfterSeconds: anyOf(d, nil, new(uint32(30)))},
+		Rotation: &store.RotationSettings{Strategy: anyOf(d, store.StrategyNames...), Order: valueOrZero(d, anyOf(d, store.OrderNames...)), Per: valueOrZero(d, "inbox"),
+			OnReturn: valueOrZero(d, "next"), DrainBurst: valueOrZero(d, d.drawSmallLimit()), OfferSeconds: valueOrZero(d, valueOrZero(d, new(uint32(30)))),
+			Fallback: valueOrZero(d, anyOf(d, &store.FallbackSettings{To: "agent", Agent: d.agent(), AfterSeconds: anyOf(d, nil, new(uint32(30)))},
 				&store.FallbackSettings{To: "team", Team: d.team(), AfterSeconds: anyOf(d, nil, new(uint32(30)))}))}}
 	for _, i := range d.random.Perm(len(routingAgents))[:2+d.random.IntN(3)] {
-		c.Members = append(c.Members, TeamMember{Agent: routingAgents[i], Weight: d.few()})
+		c.Members = append(c.Members, TeamMember{Agent: routingAgents[i], Weight: d.drawSmallLimit()})
 	}
 	return c
 }
 
-func (d routingDraw) putInbox(id store.InboxID, team store.TeamID) Command {
-	c := PutInbox{ID: id, Name: "I", Assignment: InboxAssignment{Mode: "rotation", Team: team, LastAssignee: sometimes(d, true),
-		SetOwner: sometimes(d, "first_assignee"), Reassign: sometimes(d, "supervisors"), WhenOwnerAbsent: anyOf(d, store.WhenOwnerAbsentNames...),
+func (d routingGenerator) putInbox(id store.InboxID, team store.TeamID) Command {
+	c := PutInbox{ID: id, Name: "I", Assignment: InboxAssignment{Mode: "rotation", Team: team, LastAssignee: valueOrZero(d, true),
+		SetOwner: valueOrZero(d, "first_assignee"), Reassign: valueOrZero(d, "supervisors"), WhenOwnerAbsent: anyOf(d, store.WhenOwnerAbsentNames...),
 		SameCompany: anyOf(d, nil, &store.SameCompany{By: "domain"})}}
-	for _, i := range d.random.Perm(len(routingAgents))[:sometimes(d, 3)] {
+	for _, i := range d.random.Perm(len(routingAgents))[:valueOrZero(d, 3)] {
 		c.Access = append(c.Access, RosterEntry{Agent: routingAgents[i]})
 	}
 	return c

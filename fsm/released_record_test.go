@@ -75,7 +75,7 @@ func transcriptLogs(t *testing.T, level uint32, recorded []recordedLog) (logs []
 		if slices.ContainsFunc(recorded, func(l recordedLog) bool { return l.Name == name }) {
 			continue
 		}
-		s := newScript(t)
+		s := newTranscriptRunner(t)
 		s.replay(string(store.Must(os.ReadFile(path))))
 		if !slices.ContainsFunc(s.log, func(e Entry) bool { return NewEntry(level, 0, e.Items).MinSemantics > level }) {
 			logs = append(logs, compactLog(recordedLog{Name: name, Level: level}, s.log))
@@ -107,7 +107,7 @@ func sampleLog(level uint32) recordedLog {
 // randomLog draws a log of the storm, or else one that concentrates on routing.
 func randomLog(level uint32, n int, ofStorm bool) recordedLog {
 	return rapid.Custom(func(t *rapid.T) recordedLog {
-		w := &storm{state: store.NewState(), nowMs: 1_800_000_000_000}
+		w := &stressRun{state: store.NewState(), nowMs: 1_800_000_000_000}
 		w.state.Semantics = level
 		var entries []Entry
 		add := func(items []Item) {
@@ -117,7 +117,7 @@ func randomLog(level uint32, n int, ofStorm bool) recordedLog {
 		add([]Item{w.item("system:node", BeginTerm{Node: "n1", Term: 1, ClusterID: "test"})})
 		name, setup, next, length := "storm", w.drawSetup, w.drawEntry, stormEntries
 		if !ofStorm {
-			d := newRoutingDraw(w, uint64(n))
+			d := newRoutingGenerator(w, uint64(n))
 			name, setup, next, length = "routing", d.drawSetup, d.drawEntry, routingEntries
 		}
 		add(setup(t))

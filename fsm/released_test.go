@@ -134,7 +134,7 @@ func replayEntries(t *testing.T, entries []Entry) []entryResult {
 		}
 		results[i] = entryResult{Outcomes: outcomes, Chain: s.Chain}
 		if (i+1)%snapshotInterval == 0 || i+1 == len(entries) {
-			sum := sha256.Sum256(snapshotIn(t, s))
+			sum := sha256.Sum256(snapshotBytes(t, s))
 			results[i].Snapshot = sum[:]
 		}
 	}

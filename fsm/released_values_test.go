@@ -42,7 +42,7 @@ func TestReleasedValues(t *testing.T) {
 		}
 		if accepted[v.name()] != level {
 			t.Errorf("%s could be proposed at feature level %d, but that is not the level of the release that introduced it. "+
-				"Give an enum value a row in laterWords and its field an enum tag; for a wider range, see RateSettings.LongWindow", v.name(), level)
+				"Give an enum value a row in gatedEnumValues and its field an enum tag; for a wider range, see RateSettings.LongWindow", v.name(), level)
 		}
 		delete(accepted, v.name())
 	})

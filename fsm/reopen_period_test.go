@@ -10,7 +10,7 @@ import (
 
 func init() {
 	maps.Copy(laterSamples, map[string]Command{
-		"later entry of inbox.put, reopen period": PutInbox{ID: "wa", Name: "WhatsApp", Assignment: InboxAssignment{ReopenWithinSeconds: number(0)}},
+		"later entry of inbox.put, reopen period": PutInbox{ID: "wa", Name: "WhatsApp", Assignment: InboxAssignment{ReopenWithinSeconds: uint32Ptr(0)}},
 	})
 	maps.Copy(laterRows, map[string]any{"inboxes, reopen period": store.Inbox{Handle: 4, ID: "sms", Rules: store.InboxRules{ReopenMs: neverReopens}}})
 }
@@ -31,18 +31,18 @@ func TestReopenPeriod(t *testing.T) {
 	}{
 		{nil, DefaultReopenMs, true, false},
 		{nil, DefaultReopenMs + 1, false, false},
-		{number(0), 0, false, true},
-		{number(60), 60_000, true, false},
-		{number(60), 60_001, false, true},
-		{number(store.MaxSeconds), 30 * store.DayMs, true, false},
+		{uint32Ptr(0), 0, false, true},
+		{uint32Ptr(60), 60_000, true, false},
+		{uint32Ptr(60), 60_001, false, true},
+		{uint32Ptr(store.MaxSeconds), 30 * store.DayMs, true, false},
 	} {
 		for name, message := range messages {
-			l := newLab(t)
-			l.staff(1, store.RotationSettings{})
-			l.accept(inboxReopening(c.seconds), available(0), PutContact{ID: "p", Name: "P", Addresses: []string{"kim"}}, openIt("c"), CloseConversation{"c"})
+			l := newHarness(t)
+			l.setUpTeam(1, store.RotationSettings{})
+			l.mustApply(inboxReopening(c.seconds), setAvailable(0), PutContact{ID: "p", Name: "P", Addresses: []string{"kim"}}, openCommand("c"), CloseConversation{"c"})
 			l.nowMs += c.afterMs
-			opened := l.accept(message)[0].Created
-			noted := slices.ContainsFunc(l.records(), func(rec store.Record) bool {
+			opened := l.mustApply(message)[0].Created
+			noted := slices.ContainsFunc(l.lastRecords(), func(rec store.Record) bool {
 				return rec.Decision != nil && slices.Contains(rec.Decision.Notes, store.NotReopened)
 			})
 			if reopened := l.conversation("c").Status == store.StatusOpen; reopened != c.reopens || opened == c.reopens || noted != c.noted {
@@ -53,25 +53,25 @@ func TestReopenPeriod(t *testing.T) {
 }
 
 func TestTicketsAndPeopleIgnoreTheReopenPeriod(t *testing.T) {
-	l := newLab(t)
-	l.staff(1, store.RotationSettings{})
+	l := newHarness(t)
+	l.setUpTeam(1, store.RotationSettings{})
 	ticket := Ticket{Connector: "desk", Remote: "7", Inbox: "i", Customer: []store.Sender{{Address: "kim"}}, FirstID: "c", MintedContact: "kim", MintedID: "new"}
-	l.accept(inboxReopening(number(0)), PutConnector{ID: "desk", Name: "Desk", Kind: "chatwoot", Inbox: "i"}, ReceiveTicketMessage{Ticket: ticket, ID: "m1"})
+	l.mustApply(inboxReopening(uint32Ptr(0)), PutConnector{ID: "desk", Name: "Desk", Kind: "chatwoot", Inbox: "i"}, ReceiveTicketMessage{Ticket: ticket, ID: "m1"})
 	for _, reopening := range []Command{ReceiveTicketMessage{Ticket: ticket, ID: "m2"}, ReopenConversation{"c"}} {
-		if l.accept(CloseConversation{"c"}, reopening); l.conversation("c").Status != store.StatusOpen {
+		if l.mustApply(CloseConversation{"c"}, reopening); l.conversation("c").Status != store.StatusOpen {
 			t.Errorf("%T did not reopen the conversation", reopening)
 		}
 	}
 }
 
 func TestReopenPeriodLimit(t *testing.T) {
-	l := newLab(t)
-	l.staff(1, store.RotationSettings{})
-	if r := l.refuse(inboxReopening(number(store.MaxSeconds + 1))); r.Fields[0].Pointer != "/assignment/reopen_within_seconds" {
+	l := newHarness(t)
+	l.setUpTeam(1, store.RotationSettings{})
+	if r := l.mustReject(inboxReopening(uint32Ptr(store.MaxSeconds + 1))); r.Fields[0].Pointer != "/assignment/reopen_within_seconds" {
 		t.Errorf("got %+v", r)
 	}
-	week := NewItem(inboxReopening(number(DefaultReopenMs/1000)), "system:test", "", store.IdempotencyKey{})
-	if never := NewItem(inboxReopening(number(0)), "system:test", "", store.IdempotencyKey{}); week.Needs() == 10 || never.Needs() != 10 {
+	week := NewItem(inboxReopening(uint32Ptr(DefaultReopenMs/1000)), "system:test", "", store.IdempotencyKey{})
+	if never := NewItem(inboxReopening(uint32Ptr(0)), "system:test", "", store.IdempotencyKey{}); week.Needs() == 10 || never.Needs() != 10 {
 		t.Errorf("the default needs feature level %d, and never %d", week.Needs(), never.Needs())
 	}
 }

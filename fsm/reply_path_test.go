@@ -15,10 +15,10 @@ func init() {
 	laterRows["agents, opted in"] = store.Agent{Handle: 1, ID: "chris", OptedIn: 2}
 }
 
-// replyLab has conversation c1, which came by SMS, was assigned to ann and has a message due.
-func replyLab(t *testing.T) *lab {
-	l := newLab(t)
-	l.accept(PutAgent{ID: "ann", Name: "Ann"}, PutAgent{ID: "bob", Name: "Bob"}, PutPresence{Agent: "ann", Status: "available"},
+// newReplyHarness has conversation c1, which came by SMS, was assigned to ann and has a message due.
+func newReplyHarness(t *testing.T) *harness {
+	l := newHarness(t)
+	l.mustApply(PutAgent{ID: "ann", Name: "Ann"}, PutAgent{ID: "bob", Name: "Bob"}, PutPresence{Agent: "ann", Status: "available"},
 		PutTeam{ID: "help", Name: "Help", Members: []TeamMember{{Agent: "ann"}}, Greeting: "{{agent.name}} is here"},
 		PutInbox{ID: "support", Name: "Support", Assignment: InboxAssignment{Mode: "rotation", Team: "help"}},
 		PutConnector{ID: "sms", Name: "SMS", Kind: "twilio", Inbox: "support", Settings: map[string]string{store.MessageSetting: store.MessageOn}},
@@ -27,32 +27,32 @@ func replyLab(t *testing.T) *lab {
 	return l
 }
 
-func replyPathIn(l *lab) store.ReplyPath {
+func replyPathIn(l *harness) store.ReplyPath {
 	row, _ := l.state.ReplyPaths.Get(l.conversation("c1").Handle)
 	return row
 }
 
 func TestReplyIsClaimedOnce(t *testing.T) {
-	l := replyLab(t)
+	l := newReplyHarness(t)
 	path := replyPathIn(l)
 	if text, _, ok := DueReply(l.state, path); !ok || text != "Ann is here" || path.Address.To != "+1555" {
 		t.Fatalf("due is %q, %v on %+v", text, ok, path)
 	}
-	read, err := store.ReadSnapshot(bytes.NewReader(snapshotIn(t, l.state)))
+	read, err := store.ReadSnapshot(bytes.NewReader(snapshotBytes(t, l.state)))
 	if err != nil || !slices.Equal(slices.Collect(read.ReplyPaths.DueAt(path.Connector)), []store.ReplyPath{path}) {
 		t.Errorf("the snapshot lost the due message: %v", err)
 	}
 	claim := ClaimReply{Conversation: "c1", Message: path.Due}
-	l.accept(claim)
-	_ = l.refuse(claim)
-	l.accept(ClaimReply{"c1", path.Due, ReleaseReply}, claim)
+	l.mustApply(claim)
+	_ = l.mustReject(claim)
+	l.mustApply(ClaimReply{"c1", path.Due, ReleaseReply}, claim)
 
-	l.accept(AssignConversation{Conversation: "c1", Agent: "bob"}, ClaimReply{"c1", path.Due, ReleaseReply})
-	_ = l.refuse(claim)
+	l.mustApply(AssignConversation{Conversation: "c1", Agent: "bob"}, ClaimReply{"c1", path.Due, ReleaseReply})
+	_ = l.mustReject(claim)
 	if text, _, _ := DueReply(l.state, replyPathIn(l)); text != "Bob is here" {
 		t.Errorf("releasing an older message left %q due", text)
 	}
-	l.accept(ClaimReply{"c1", replyPathIn(l).Due, DropReply})
+	l.mustApply(ClaimReply{"c1", replyPathIn(l).Due, DropReply})
 	if due := slices.Collect(l.state.ReplyPaths.DueAt(path.Connector)); len(due) != 0 {
 		t.Errorf("still due: %+v", due)
 	}
@@ -60,15 +60,15 @@ func TestReplyIsClaimedOnce(t *testing.T) {
 
 func TestOnlyOneOfChannelAndHelpDeskSends(t *testing.T) {
 	link := LinkConversation{Connector: "cw", Remote: "51", Conversation: "c1"}
-	l := replyLab(t)
-	l.accept(ClaimReply{Conversation: "c1", Message: replyPathIn(l).Due}, link)
+	l := newReplyHarness(t)
+	l.mustApply(ClaimReply{Conversation: "c1", Message: replyPathIn(l).Due}, link)
 	if l.mirror().Message != 0 {
 		t.Error("the help desk repeats the message that the channel claimed")
 	}
 
-	l = replyLab(t)
-	l.accept(link)
-	_ = l.refuse(ClaimReply{Conversation: "c1", Message: replyPathIn(l).Due})
+	l = newReplyHarness(t)
+	l.mustApply(link)
+	_ = l.mustReject(ClaimReply{Conversation: "c1", Message: replyPathIn(l).Due})
 	if l.mirror().Message == 0 {
 		t.Error("neither sends the message")
 	}
@@ -80,8 +80,8 @@ func TestObsoleteRepliesAreNotSent(t *testing.T) {
 		"unassigned": UnassignConversation{Conversation: "c1"},
 		"opted out":  AddMessage{Conversation: "c1", ID: "m2", MintedID: "c2", Reply: &store.ReplyAddress{Connector: "sms", To: "+1555", OptedOut: true}},
 	} {
-		l := replyLab(t)
-		l.accept(command)
+		l := newReplyHarness(t)
+		l.mustApply(command)
 		if text, _, ok := DueReply(l.state, replyPathIn(l)); ok {
 			t.Errorf("%s: %q is sent", name, text)
 		}
@@ -89,9 +89,9 @@ func TestObsoleteRepliesAreNotSent(t *testing.T) {
 }
 
 func TestReplyPathFollowsTheNewestMessageAndIsErased(t *testing.T) {
-	l := replyLab(t)
+	l := newReplyHarness(t)
 	write := func(id, from string, sentMs int64) {
-		l.accept(AddMessage{Conversation: "c1", ID: id, MintedID: "c2", SentAt: time.UnixMilli(sentMs).UTC().Format(time.RFC3339), Reply: &store.ReplyAddress{Connector: "sms", From: from, To: "+1555"}})
+		l.mustApply(AddMessage{Conversation: "c1", ID: id, MintedID: "c2", SentAt: time.UnixMilli(sentMs).UTC().Format(time.RFC3339), Reply: &store.ReplyAddress{Connector: "sms", From: from, To: "+1555"}})
 	}
 	l.nowMs += 60_000
 	write("ahead", "+200", l.nowMs+3600_000)
@@ -99,7 +99,7 @@ func TestReplyPathFollowsTheNewestMessageAndIsErased(t *testing.T) {
 	if path := replyPathIn(l); path.Address.From != "+200" || path.WroteMs != l.state.NowMs {
 		t.Errorf("the path is %+v at %d", path, l.state.NowMs)
 	}
-	l.accept(EraseContact{Contact: "p1"})
+	l.mustApply(EraseContact{Contact: "p1"})
 	l.finishErasing()
 	if l.state.ReplyPaths.Len() != 0 {
 		t.Error("the number outlives its contact")
@@ -107,16 +107,16 @@ func TestReplyPathFollowsTheNewestMessageAndIsErased(t *testing.T) {
 }
 
 func TestNotifiersHaveNoInboxAndAreUnique(t *testing.T) {
-	l := connectorLab(t)
+	l := newConnectorHarness(t)
 	slack := PutConnector{ID: "slack", Name: "Slack", Kind: store.SlackKind}
 	if need := l.item(slack).Needs(); need != 7 {
 		t.Errorf("a notifier needs feature level %d", need)
 	}
-	l.accept(slack, slack)
-	if r := l.refuse(PutConnector{ID: "second", Name: "Slack", Kind: store.SlackKind}); r.Reason != store.TooManyConnectors {
+	l.mustApply(slack, slack)
+	if r := l.mustReject(PutConnector{ID: "second", Name: "Slack", Kind: store.SlackKind}); r.Reason != store.TooManyConnectors {
 		t.Errorf("a second notifier: %+v", r)
 	}
-	if r := l.refuse(PutConnector{ID: "mail", Name: "Mail", Kind: store.SMTPKind, Inbox: "support"}); len(r.Fields) != 1 || r.Fields[0].Pointer != "/inbox" {
+	if r := l.mustReject(PutConnector{ID: "mail", Name: "Mail", Kind: store.SMTPKind, Inbox: "support"}); len(r.Fields) != 1 || r.Fields[0].Pointer != "/inbox" {
 		t.Errorf("a notifier with an inbox: %+v", r)
 	}
 	if got := store.NotifierChannels(l.state); got != store.ChannelSlack {
@@ -125,8 +125,8 @@ func TestNotifiersHaveNoInboxAndAreUnique(t *testing.T) {
 }
 
 func TestSlackAndEmailAreOptIn(t *testing.T) {
-	l := newLab(t)
-	l.accept(PutAgent{ID: "ann", Name: "Ann"}, PutPreferences{Agent: "ann", Notifications: NoticePreferences{
+	l := newHarness(t)
+	l.mustApply(PutAgent{ID: "ann", Name: "Ann"}, PutPreferences{Agent: "ann", Notifications: NoticePreferences{
 		Offered: &ChannelPreferences{Slack: true, Stream: new(false)}, Work: &ChannelPreferences{Email: true}, Breached: &ChannelPreferences{Slack: true},
 	}})
 	ann, _ := l.state.Agents.ByID("ann")

@@ -20,26 +20,26 @@ func init() {
 	})
 }
 
-// skilledLab has one available agent for each level of the skill "tax". Level 0 lacks the skill.
-func skilledLab(t *testing.T, levels ...uint8) *lab {
-	l := newLab(t)
-	l.staff(len(levels), store.RotationSettings{})
+// newSkillHarness has one available agent for each level of the skill "tax". Level 0 lacks the skill.
+func newSkillHarness(t *testing.T, levels ...uint8) *harness {
+	l := newHarness(t)
+	l.setUpTeam(len(levels), store.RotationSettings{})
 	for i, level := range levels {
 		agent := PutAgent{ID: agentID(i), Name: string(agentID(i)), SortKey: sortKeyOf(string(agentID(i))), Skills: []string{"law"}, Limits: &LimitSettings{Open: new(uint32(1))}}
 		if level > 0 {
 			agent.Skills, agent.SkillLevels = []string{"law", "tax"}, map[string]uint8{"tax": level}
 		}
-		l.accept(agent, available(i))
+		l.mustApply(agent, setAvailable(i))
 	}
 	return l
 }
 
-func needsTax(id store.ConversationID, priority uint8) OpenConversation {
+func openRequiringTaxSkill(id store.ConversationID, priority uint8) OpenConversation {
 	return OpenConversation{ID: id, Inbox: "i", Contact: "p", Priority: priority,
 		Requires: &store.Requirement{Skills: []store.SkillNeed{{Skill: "law"}, {Skill: "tax", Level: 4, Relax: []store.RelaxStep{{AfterSeconds: 60, Level: 2}, {AfterSeconds: 300, Level: 0}}}}}}
 }
 
-func (l *lab) wantWaiting(ids ...store.ConversationID) {
+func (l *harness) wantWaiting(ids ...store.ConversationID) {
 	l.t.Helper()
 	for _, id := range ids {
 		if at := l.conversation(id).Assignment; at.State != store.StateWaiting {
@@ -49,8 +49,8 @@ func (l *lab) wantWaiting(ids ...store.ConversationID) {
 }
 
 func TestSkillsRelaxInSteps(t *testing.T) {
-	l := skilledLab(t, 0, 2, 5)
-	l.accept(needsTax("a", 0), needsTax("b", 0), needsTax("urgent", 5), needsTax("closed", 0), CloseConversation{"closed"})
+	l := newSkillHarness(t, 0, 2, 5)
+	l.mustApply(openRequiringTaxSkill("a", 0), openRequiringTaxSkill("b", 0), openRequiringTaxSkill("urgent", 5), openRequiringTaxSkill("closed", 0), CloseConversation{"closed"})
 	l.wantDecision("a", 2, store.DecidedRotation)
 	l.passSeconds(59)
 	l.wantWaiting("b", "urgent")
@@ -61,9 +61,9 @@ func TestSkillsRelaxInSteps(t *testing.T) {
 	l.passSeconds(1)
 	l.wantDecision("b", 0, store.DecidedRotation)
 
-	l.accept(RequeueConversation{Conversation: "b"})
+	l.mustApply(RequeueConversation{Conversation: "b"})
 	l.wantWaiting("b") // a new wait starts with the full requirement
-	l.accept(CloseConversation{"b"})
+	l.mustApply(CloseConversation{"b"})
 	for timer := range l.state.Timers.All() {
 		if timer.Kind == store.TimerRelax {
 			t.Errorf("a timer is left for conversation %d", timer.Ref)
@@ -72,8 +72,8 @@ func TestSkillsRelaxInSteps(t *testing.T) {
 }
 
 func TestOverdueStepsPreferTheMoreSkilled(t *testing.T) {
-	l := skilledLab(t, 0, 2)
-	l.accept(needsTax("a", 0))
+	l := newSkillHarness(t, 0, 2)
+	l.mustApply(openRequiringTaxSkill("a", 0))
 	if cause := l.conversation("a").Assignment.Cause; cause != store.NoOneAvailable {
 		t.Errorf("it waits because of %s, although a later step admits a member", cause)
 	}
@@ -82,14 +82,14 @@ func TestOverdueStepsPreferTheMoreSkilled(t *testing.T) {
 }
 
 func TestExcludedAgentsShareTheRestFairly(t *testing.T) {
-	l := newLab(t)
-	l.staff(4, store.RotationSettings{})
-	l.accept(available(0), available(1), available(2), available(3))
+	l := newHarness(t)
+	l.setUpTeam(4, store.RotationSettings{})
+	l.mustApply(setAvailable(0), setAvailable(1), setAvailable(2), setAvailable(3))
 	turns := map[store.AgentID]int{}
 	for i := range 30 {
 		id := store.ConversationID(fmt.Sprint("c", i))
-		l.accept(OpenConversation{ID: id, Inbox: "i", Contact: "p", Requires: &store.Requirement{Not: []store.AgentID{agentID(1)}}})
-		turns[l.holderIn(id)]++
+		l.mustApply(OpenConversation{ID: id, Inbox: "i", Contact: "p", Requires: &store.Requirement{Not: []store.AgentID{agentID(1)}}})
+		turns[l.assigneeOf(id)]++
 	}
 	if want := map[store.AgentID]int{agentID(0): 10, agentID(2): 10, agentID(3): 10}; !maps.Equal(turns, want) {
 		t.Errorf("turns: %v", turns)
@@ -106,15 +106,15 @@ func TestExclusionBindsDirectRoutes(t *testing.T) {
 		"escalation":       {PutTeam{ID: "t", Name: "T", Members: members, Escalations: []EscalationSettings{{When: "waiting", AfterSeconds: 30, Do: "agent", Agent: author}}}},
 		"rule":             {PutRule{ID: "r", Name: "R", RuleBody: store.RuleBody{On: store.Trigger{On: store.OnOpened}, Steps: []store.Step{{Assign: &store.AssignStep{Agent: author}}}}}, PublishRule{"r"}},
 	} {
-		l := newLab(t)
-		l.staff(1, store.RotationSettings{})
-		l.accept(append(setup, available(0), OpenConversation{ID: "c", Inbox: "i", Contact: "p", Requires: &store.Requirement{Not: []store.AgentID{author}}})...)
+		l := newHarness(t)
+		l.setUpTeam(1, store.RotationSettings{})
+		l.mustApply(append(setup, setAvailable(0), OpenConversation{ID: "c", Inbox: "i", Contact: "p", Requires: &store.Requirement{Not: []store.AgentID{author}}})...)
 		l.passSeconds(60)
-		l.accept(PutContactOwner{Contact: "p", Agent: author})
+		l.mustApply(PutContactOwner{Contact: "p", Agent: author})
 		if at := l.conversation("c").Assignment; at.Assignee != 0 || at.Cause != store.CauseAgentExcluded {
 			t.Errorf("%s: %+v", name, at)
 		}
-		l.accept(AssignConversation{Conversation: "c", Agent: author}) // a person still can
+		l.mustApply(AssignConversation{Conversation: "c", Agent: author}) // a person still can
 	}
 }
 
@@ -134,5 +134,5 @@ func TestInvalidRequirements(t *testing.T) {
 	}
 	wantFieldError(t, PutAgent{ID: "a", Name: "A", SkillLevels: map[string]uint8{"tax": 2}}, "/skill_levels/tax")
 	wantFieldError(t, PutAgent{ID: "a", Name: "A", Skills: []string{"tax"}, SkillLevels: map[string]uint8{"tax": 0}}, "/skill_levels/tax")
-	skilledLab(t, 1).refuseAs(store.UnknownReference, OpenConversation{ID: "c", Inbox: "i", Contact: "p", Requires: &store.Requirement{Not: []store.AgentID{"nobody"}}})
+	newSkillHarness(t, 1).mustRejectWith(store.UnknownReference, OpenConversation{ID: "c", Inbox: "i", Contact: "p", Requires: &store.Requirement{Not: []store.AgentID{"nobody"}}})
 }

@@ -13,7 +13,7 @@ import (
 func TestReviewMissesNoReservation(t *testing.T) {
 	reviewed := 0
 	for seed := range uint64(30) {
-		l, random := newLabAt(t, narrowReviewSince-uint32(seed%2)), rand.New(rand.NewPCG(seed, 0))
+		l, random := newHarnessAt(t, narrowReviewSince-uint32(seed%2)), rand.New(rand.NewPCG(seed, 0))
 		pick := func(values ...string) string { return values[random.IntN(len(values))] }
 		domain := func() string {
 			return pick("acme.example", "eu.acme.example", "bolt.example", "cora.example", "gmail.com")
@@ -21,8 +21,8 @@ func TestReviewMissesNoReservation(t *testing.T) {
 		owner := func() store.AgentID { return store.AgentID(pick("", "a0000", "a0001", "a0002")) }
 		contact := func() store.ContactID { return store.ContactID(fmt.Sprint("p", random.IntN(12))) }
 		account := func() store.AccountID { return store.AccountID(pick("acme", "x", "y")) }
-		l.staff(3, store.RotationSettings{})
-		l.accept(PutInbox{ID: "i", Name: "I", Assignment: InboxAssignment{Mode: "rotation", Team: "t", WhenOwnerAbsent: "wait",
+		l.setUpTeam(3, store.RotationSettings{})
+		l.mustApply(PutInbox{ID: "i", Name: "I", Assignment: InboxAssignment{Mode: "rotation", Team: "t", WhenOwnerAbsent: "wait",
 			SameCompany: &store.SameCompany{By: pick("domain", "field", "both", "both")}}})
 		for step := range 200 {
 			id := contact()
@@ -38,7 +38,7 @@ func TestReviewMissesNoReservation(t *testing.T) {
 			}
 			before := l.state.Clone()
 			l.apply(l.item(command))
-			l.complete(l.item(BeginCheckpoint{}))
+			l.applyToCompletion(l.item(BeginCheckpoint{}))
 			for key := range before.Conversations.Reserved.From(store.ReservationKey{}) {
 				c := l.state.Conversations.Find(key.Handle)
 				if c.Assignment.For != key.Agent {

@@ -14,23 +14,23 @@ func init() {
 	laterRows["runs, of a webhook that is held"] = store.Pending{For: store.PendingWebhook, DueMs: 1, Schedule: 2, Tries: 1, Left: true, Paused: true, Call: 7, SinceSeq: 7, Held: true}
 }
 
-// calling puts a rule in force that calls another system for each new conversation.
-func (l *lab) calling() {
+// publishWebhookRule puts a rule in force that calls another system for each new conversation.
+func (l *harness) publishWebhookRule() {
 	l.t.Helper()
 	steps := []store.Step{{Webhook: &store.WebhookStep{URL: "https://h.example.com/", Otherwise: []store.Step{{AddTag: &store.TagStep{Tag: "failed"}}}}}, {AddTag: &store.TagStep{Tag: "behind"}}}
-	l.accept(PutRule{ID: "call", Name: "Call", RuleBody: store.RuleBody{On: store.Trigger{On: store.OnOpened}, Steps: steps}}, PublishRule{"call"})
+	l.mustApply(PutRule{ID: "call", Name: "Call", RuleBody: store.RuleBody{On: store.Trigger{On: store.OnOpened}, Steps: steps}}, PublishRule{"call"})
 }
 
 // TestRestore: what was erased and revoked after a backup is gone again before the first
 // leader begins, and nothing else has changed.
 func TestRestore(t *testing.T) {
-	l := newLab(t)
-	l.person()
+	l := newHarness(t)
+	l.createMarkedContacts()
 	hash := func(b byte) NewSecret { return NewSecret{Minted: store.SecretHash{b}} }
-	l.accept(StartAccess{NewSecret: hash(1)})
+	l.mustApply(StartAccess{NewSecret: hash(1)})
 	l.nowMs += 1000
-	l.acceptAs(ViaOwner, PutToken{ID: "young", Name: "Y", Role: "operator", NewSecret: hash(2)})
-	l.accept(PutAgent{ID: "left", Name: "L"})
+	l.mustApplyVia(ViaOwner, PutToken{ID: "young", Name: "Y", Role: "operator", NewSecret: hash(2)})
+	l.mustApply(PutAgent{ID: "left", Name: "L"})
 	left, _ := l.state.Agents.ByID("left")
 	l.state.Sessions.Put(store.Session{Hash: store.SecretHash{7}, Agent: left.Handle, SinceMs: l.nowMs, UsedMs: l.nowMs})
 	backup := l.state.Clone()
@@ -44,7 +44,7 @@ func TestRestore(t *testing.T) {
 	if restored.Contacts != 2 || restored.Tokens != 1 {
 		t.Errorf("taken out: %+v", restored)
 	}
-	if found := marked(snapshotIn(t, backup)); len(found) > 0 {
+	if found := findMarkers(snapshotBytes(t, backup)); len(found) > 0 {
 		t.Errorf("these are left: %q", found)
 	}
 	_, admin := backup.Tokens.ByID("admin")
@@ -63,8 +63,8 @@ func TestRestore(t *testing.T) {
 	}
 }
 
-// acceptAs is accept for somebody who has proven who asks.
-func (l *lab) acceptAs(via string, c Command) {
+// mustApplyVia is accept for somebody who has proven who asks.
+func (l *harness) mustApplyVia(via string, c Command) {
 	l.t.Helper()
 	it := l.item(c)
 	it.Principal, it.Via = "system:test", via
@@ -73,17 +73,17 @@ func (l *lab) acceptAs(via string, c Command) {
 	}
 }
 
-// TestRestoreIsTheSame everywhere: who restores the same backup twice gets the same state.
-func TestRestoreIsTheSame(t *testing.T) {
-	l := newLab(t)
-	l.person()
+// TestRestoreIsDeterministic everywhere: who restores the same backup twice gets the same state.
+func TestRestoreIsDeterministic(t *testing.T) {
+	l := newHarness(t)
+	l.createMarkedContacts()
 	once, twice := l.state.Clone(), l.state.Clone()
 	for _, s := range []*store.State{once, twice} {
 		if _, err := Restore(s, "another", Removed{Contacts: []store.ContactID{"x"}}, 7); err != nil {
 			t.Fatal(err)
 		}
 	}
-	if !bytes.Equal(snapshotIn(t, once), snapshotIn(t, twice)) {
+	if !bytes.Equal(snapshotBytes(t, once), snapshotBytes(t, twice)) {
 		t.Error("they differ")
 	}
 }
@@ -93,20 +93,20 @@ func TestRestoreIsTheSame(t *testing.T) {
 func TestRestoredCalls(t *testing.T) {
 	const before, behind = 300, 20
 	for _, drop := range []bool{false, true} {
-		l := newLab(t)
-		l.staff(1, store.RotationSettings{})
-		l.calling()
+		l := newHarness(t)
+		l.setUpTeam(1, store.RotationSettings{})
+		l.publishWebhookRule()
 		for i := range before {
-			l.accept(openIt(fmt.Sprint("old", i)))
+			l.mustApply(openCommand(fmt.Sprint("old", i)))
 		}
 		restored, err := Restore(l.state, "another", Removed{}, l.nowMs)
 		if err != nil || restored.Calls != before {
 			t.Fatalf("%+v, %v", restored, err)
 		}
 		l.nowMs += 3_600_000
-		l.accept(BeginTerm{Node: "n1", Term: 2, ClusterID: "another"})
+		l.mustApply(BeginTerm{Node: "n1", Term: 2, ClusterID: "another"})
 		for i := range behind {
-			l.accept(openIt(fmt.Sprint("new", i)))
+			l.mustApply(openCommand(fmt.Sprint("new", i)))
 		}
 		l.nowMs += 60_000
 		for range 3 {
@@ -115,7 +115,7 @@ func TestRestoredCalls(t *testing.T) {
 		if held := CallsHeld(l.state); held != (HeldCalls{All: before + behind, Restored: before, Exact: true}) || len(slices.Collect(DueWebhooks(l.state))) > 0 {
 			t.Fatalf("%+v wait, and some are called", held)
 		}
-		l.accept(ResumeOutgoing{drop})
+		l.mustApply(ResumeOutgoing{drop})
 		for range 4 {
 			if due := len(slices.Collect(DueWebhooks(l.state))); l.state.Settings.Outgoing.Paused() && due > 0 {
 				t.Fatalf("%d are called before every call was seen to", due)
@@ -138,23 +138,23 @@ func TestRestoredCalls(t *testing.T) {
 	}
 }
 
-// TestPauseAgain: who pauses while the calls of a long pause are still looked at, pauses.
-func TestPauseAgain(t *testing.T) {
-	l := newLab(t)
-	l.staff(1, store.RotationSettings{})
-	l.calling()
-	l.accept(PauseOutgoing{})
+// TestPauseOutgoingWhileResuming: who pauses while the calls of a long pause are still looked at, pauses.
+func TestPauseOutgoingWhileResuming(t *testing.T) {
+	l := newHarness(t)
+	l.setUpTeam(1, store.RotationSettings{})
+	l.publishWebhookRule()
+	l.mustApply(PauseOutgoing{})
 	for i := range StepsPerEntry + 10 {
-		l.accept(openIt(fmt.Sprint("c", i)))
+		l.mustApply(openCommand(fmt.Sprint("c", i)))
 	}
 	l.nowMs += 60_000
 	l.apply()
 	l.apply()
-	l.accept(ResumeOutgoing{})
+	l.mustApply(ResumeOutgoing{})
 	if !l.state.Settings.Outgoing.Paused() {
 		t.Fatal("one entry has seen to all calls: make more")
 	}
-	l.accept(PauseOutgoing{})
+	l.mustApply(PauseOutgoing{})
 	l.nowMs += 60_000
 	for range 4 {
 		l.apply()

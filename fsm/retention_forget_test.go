@@ -7,8 +7,8 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// leaverIDs returns what may be forgotten now, in its order.
-func leaverIDs(s *store.State) (ids []store.ConversationID) {
+// deletableIDs returns what may be forgotten now, in its order.
+func deletableIDs(s *store.State) (ids []store.ConversationID) {
 	for c := range Leavers(s) {
 		ids = append(ids, c.ID)
 	}
@@ -18,17 +18,17 @@ func leaverIDs(s *store.State) (ids []store.ConversationID) {
 // TestForgetArchived: where copies are to be kept, nothing goes by itself, and of what was copied
 // goes what has not changed since and may still leave.
 func TestForgetArchived(t *testing.T) {
-	l := newLab(t)
-	l.staff(1, store.RotationSettings{})
+	l := newHarness(t)
+	l.setUpTeam(1, store.RotationSettings{})
 	for _, id := range []store.ConversationID{"open", "b", "a", "tagged", "noted", "young"} {
 		if l.nowMs++; id == "young" {
 			l.nowMs += store.DayMs
 		}
-		if l.accept(openIt(string(id))); id != "open" {
-			l.accept(CloseConversation{id})
+		if l.mustApply(openCommand(string(id))); id != "open" {
+			l.mustApply(CloseConversation{id})
 		}
 	}
-	l.accept(PutRetention{ClosedDays: 7})
+	l.mustApply(PutRetention{ClosedDays: 7})
 	if kept := l.state.Settings.Retention; !kept.Archived {
 		t.Fatalf("copies are not meant when nothing is said: %+v", kept)
 	}
@@ -37,7 +37,7 @@ func TestForgetArchived(t *testing.T) {
 	}
 	l.nowMs += 7*store.DayMs - 1
 	l.apply()
-	if ids := leaverIDs(l.state); !slices.Equal(ids, []store.ConversationID{"b", "a", "tagged", "noted"}) || l.state.Leaving.Left != 0 {
+	if ids := deletableIDs(l.state); !slices.Equal(ids, []store.ConversationID{"b", "a", "tagged", "noted"}) || l.state.Leaving.Left != 0 {
 		t.Fatalf("%q may leave, and %d have left", ids, l.state.Leaving.Left)
 	}
 
@@ -48,16 +48,16 @@ func TestForgetArchived(t *testing.T) {
 		return c
 	}
 	before := copied()
-	l.accept(PutTag{"tagged", "vip"}, NoteConversation{Conversation: "noted", Note: "n1"}, PutRetention{})
-	if l.accept(before); l.state.Conversations.Len() != 6 {
+	l.mustApply(PutTag{"tagged", "vip"}, NoteConversation{Conversation: "noted", Note: "n1"}, PutRetention{})
+	if l.mustApply(before); l.state.Conversations.Len() != 6 {
 		t.Fatal("some were forgotten while all are to be kept for ever")
 	}
-	l.accept(PutRetention{ClosedDays: 7}, before, before)
-	if ids := leaverIDs(l.state); !slices.Equal(ids, []store.ConversationID{"tagged", "noted"}) || l.state.Leaving.Left != 2 || l.state.Conversations.Len() != 4 {
+	l.mustApply(PutRetention{ClosedDays: 7}, before, before)
+	if ids := deletableIDs(l.state); !slices.Equal(ids, []store.ConversationID{"tagged", "noted"}) || l.state.Leaving.Left != 2 || l.state.Conversations.Len() != 4 {
 		t.Fatalf("%q are left that may leave, %d have left, and %d are there", ids, l.state.Leaving.Left, l.state.Conversations.Len())
 	}
-	l.accept(copied())
-	if ids := leaverIDs(l.state); len(ids) != 0 || l.state.Conversations.Len() != 2 {
+	l.mustApply(copied())
+	if ids := deletableIDs(l.state); len(ids) != 0 || l.state.Conversations.Len() != 2 {
 		t.Errorf("copied again: %q are left, and %d are there", ids, l.state.Conversations.Len())
 	}
 	if r := (ForgetArchived{make([]ArchivedConversation, MaxArchived+1)}).Check(); r == nil {

@@ -40,23 +40,23 @@ func verifyChain(t testing.TB, s *store.State) {
 	}
 }
 
-// fill opens conversations until so many segments have been begun.
-func (l *lab) fill(segments uint64) {
+// fillSegments opens conversations until so many segments have been begun.
+func (l *harness) fillSegments(segments uint64) {
 	l.t.Helper()
 	for l.state.Forgotten.Segments+uint64(store.SegmentCount(&l.state.Records)) < segments {
-		l.minted++
-		l.accept(openMany(fmt.Sprint("fill", l.minted, "-"), 60)...)
+		l.keyCount++
+		l.mustApply(openCommands(fmt.Sprint("fill", l.keyCount, "-"), 60)...)
 	}
 }
 
 // TestRecordsAreBounded: beyond the limit goes what is older than any key, and
 // nothing younger.
 func TestRecordsAreBounded(t *testing.T) {
-	l := newLab(t)
-	l.staff(40, store.RotationSettings{})
+	l := newHarness(t)
+	l.setUpTeam(40, store.RotationSettings{})
 	l.state.Settings.RecordBytes = 3 * store.SegmentBytes
-	first := l.conversationAfter("first")
-	l.fill(5)
+	first := l.openAndGet("first")
+	l.fillSegments(5)
 	if f := l.state.Forgotten; f.Segments != 0 {
 		t.Fatalf("%d segments are forgotten on the day they were written", f.Segments)
 	}
@@ -97,10 +97,10 @@ func TestRecordsAreBounded(t *testing.T) {
 	}
 }
 
-// conversationAfter opens a conversation and returns it.
-func (l *lab) conversationAfter(id store.ConversationID) store.Conversation {
+// openAndGet opens a conversation and returns it.
+func (l *harness) openAndGet(id store.ConversationID) store.Conversation {
 	l.t.Helper()
-	l.accept(openIt(string(id)))
+	l.mustApply(openCommand(string(id)))
 	return l.conversation(id)
 }
 
@@ -108,26 +108,26 @@ func (l *lab) conversationAfter(id store.ConversationID) store.Conversation {
 // and it is said. Every entry's records are verified with what is kept, positions
 // stay good, and a state restored on the way goes the same way.
 func TestRecordsHardBound(t *testing.T) {
-	isLong(t)
-	l := newLab(t)
-	l.staff(40, store.RotationSettings{})
+	skipIfShort(t)
+	l := newHarness(t)
+	l.setUpTeam(40, store.RotationSettings{})
 	l.state.Settings.RecordBytes = store.SegmentBytes
-	twin := restore(t, snapshotIn(t, l.state))
+	twin := restoreSnapshot(t, snapshotBytes(t, l.state))
 	for round := range 24 {
-		l.minted++
+		l.keyCount++
 		var items []Item
-		for _, c := range openMany(fmt.Sprint("r", round, "-"), 100+round*37%156) {
+		for _, c := range openCommands(fmt.Sprint("r", round, "-"), 100+round*37%156) {
 			items = append(items, l.item(c))
 		}
 		l.apply(items...)
 		if _, err := Apply(twin, twin.Index+1, Entry{MinSemantics: 1, TimeMs: l.nowMs, Items: items}); err != nil {
 			t.Fatal(err)
 		}
-		data := snapshotIn(t, l.state)
-		if !bytes.Equal(data, snapshotIn(t, twin)) {
+		data := snapshotBytes(t, l.state)
+		if !bytes.Equal(data, snapshotBytes(t, twin)) {
 			t.Fatalf("round %d: the restored state went another way", round)
 		}
-		twin = restore(t, data)
+		twin = restoreSnapshot(t, data)
 		if twin.Records.Newest() != l.state.Records.Newest() {
 			t.Fatalf("the newest is %s, restored %s", l.state.Records.Newest(), twin.Records.Newest())
 		}
@@ -144,12 +144,12 @@ func TestRecordsHardBound(t *testing.T) {
 	}
 }
 
-// TestForgottenSteps: an entry forgets a few segments, and asks for another entry
+// TestRecordDeletionRunsInBatches: an entry forgets a few segments, and asks for another entry
 // at once until it is done.
-func TestForgottenSteps(t *testing.T) {
-	l := newLab(t)
-	l.staff(40, store.RotationSettings{})
-	l.fill(2*store.ForgottenAtOnce + 4)
+func TestRecordDeletionRunsInBatches(t *testing.T) {
+	l := newHarness(t)
+	l.setUpTeam(40, store.RotationSettings{})
+	l.fillSegments(2*store.ForgottenAtOnce + 4)
 	l.state.Settings.RecordBytes = 1
 	for want := uint64(store.ForgottenAtOnce); want <= 2*store.ForgottenAtOnce; want += store.ForgottenAtOnce {
 		if due, ok := l.state.NextDue(); !ok || due != 0 {
@@ -163,26 +163,26 @@ func TestForgottenSteps(t *testing.T) {
 	}
 }
 
-// TestRepeatAfterForgetting: the outcome of a key outlives the record of its
+// TestRetryAfterRecordDeletion: the outcome of a key outlives the record of its
 // decision.
-func TestRepeatAfterForgetting(t *testing.T) {
-	l := newLab(t)
-	l.staff(2, store.RotationSettings{})
-	l.accept(available(0))
+func TestRetryAfterRecordDeletion(t *testing.T) {
+	l := newHarness(t)
+	l.setUpTeam(2, store.RotationSettings{})
+	l.mustApply(setAvailable(0))
 	l.state.Settings.RecordBytes = 1
-	it := l.item(openIt("c1"))
+	it := l.item(openCommand("c1"))
 	decided := l.apply(it)[0]
-	l.fill(3)
+	l.fillSegments(3)
 	l.apply()
 	again := l.apply(it)[0]
 	if _, ok := l.state.Records.ByID(decided.Decision); ok || !again.Replayed || again.Decision != decided.Decision || again.Rejection != nil {
 		t.Errorf("%+v, first %+v", again, decided)
 	}
 	// Commands that look back in the records find nothing, and say so alike.
-	if out := l.accept(OpenConversation{ID: "c1", Inbox: "i", Contact: "p"})[0]; !out.Decision.IsZero() {
+	if out := l.mustApply(OpenConversation{ID: "c1", Inbox: "i", Contact: "p"})[0]; !out.Decision.IsZero() {
 		t.Errorf("a repeated id is answered with decision %s, which is gone", out.Decision)
 	}
-	if r := l.refuse(ClaimConversation{Conversation: "c1", Agent: agentID(1)}); r.Assignee != agentID(0) || !r.Decision.IsZero() {
+	if r := l.mustReject(ClaimConversation{Conversation: "c1", Agent: agentID(1)}); r.Assignee != agentID(0) || !r.Decision.IsZero() {
 		t.Errorf("%+v", r)
 	}
 }

@@ -14,13 +14,13 @@ import (
 // readable while its event is retained, costs little, and goes when the event does.
 func TestArchivedRevisions(t *testing.T) {
 	const members, changes = 1000, 200
-	l := newLab(t)
+	l := newHarness(t)
 	var commands []Command
 	group := PutGroup{ID: "g", Name: "G"}
 	for i := range members {
 		commands, group.Members = append(commands, putAgent(i)), append(group.Members, ListedAgent{agentID(i)})
 	}
-	l.acceptAll(append(commands, group, PutTeam{ID: "t", Name: "T", Members: []TeamMember{{Agent: agentID(500)}, {Group: "g"}}}))
+	l.mustApplyAll(append(commands, group, PutTeam{ID: "t", Name: "T", Members: []TeamMember{{Agent: agentID(500)}, {Group: "g"}}}))
 	team, _ := l.state.Teams.ByID("t")
 	resource := store.Subject{Noun: store.NounTeam, Handle: uint64(team.Handle)}
 
@@ -29,7 +29,7 @@ func TestArchivedRevisions(t *testing.T) {
 	for range changes / 2 {
 		agent := agentID([]int{0, members - 1, dice.IntN(500)}[dice.IntN(3)])
 		for _, change := range []Command{DeleteGroupMember{Group: "g", Agent: agent}, PutGroupMember{Group: "g", Agent: agent}} {
-			l.accept(change)
+			l.mustApply(change)
 			r, _ := l.state.Revisions.InForce(resource, l.state.Seq)
 			var ring []store.AgentHandle
 			for seat := range l.state.Members.Ring(team.Handle).After(rotation.Key{}) {
@@ -42,7 +42,7 @@ func TestArchivedRevisions(t *testing.T) {
 		}
 	}
 
-	restored, err := store.ReadSnapshot(bytes.NewReader(snapshotIn(t, l.state)))
+	restored, err := store.ReadSnapshot(bytes.NewReader(snapshotBytes(t, l.state)))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -61,7 +61,7 @@ func TestArchivedRevisions(t *testing.T) {
 		t.Errorf("a change to the group and its team takes %d bytes in the archive", each)
 	}
 
-	l.accept(PutHistoryRetention{Days: MinHistoryDays})
+	l.mustApply(PutHistoryRetention{Days: MinHistoryDays})
 	l.nowMs += (MinHistoryDays + 1) * store.DayMs
 	for range 20 {
 		l.apply()
@@ -73,15 +73,15 @@ func TestArchivedRevisions(t *testing.T) {
 
 // TestOpeningTagsAreErased: the tags on an opening event are free text about the contact.
 func TestOpeningTagsAreErased(t *testing.T) {
-	l := newLab(t)
-	l.staff(1, store.RotationSettings{})
-	l.accept(OpenConversation{ID: "c", Inbox: "i", Contact: "p", Priority: 7, Tags: []string{"diabetes"}})
-	opening := l.records()[0]
+	l := newHarness(t)
+	l.setUpTeam(1, store.RotationSettings{})
+	l.mustApply(OpenConversation{ID: "c", Inbox: "i", Contact: "p", Priority: 7, Tags: []string{"diabetes"}})
+	opening := l.lastRecords()[0]
 	if opening.Routing.Priority != 7 || len(opening.Tags) != 1 {
 		t.Fatalf("the opening event is %+v", opening)
 	}
-	l.accept(EraseContact{Contact: "p"})
-	if bytes.Contains(snapshotIn(t, l.state), []byte("diabetes")) {
+	l.mustApply(EraseContact{Contact: "p"})
+	if bytes.Contains(snapshotBytes(t, l.state), []byte("diabetes")) {
 		t.Error("the tag is still stored")
 	}
 }

@@ -13,7 +13,7 @@ import (
 )
 
 // revisionsOf returns the numbers of the revisions of a thing, the oldest first.
-func (l *lab) revisionsOf(resource store.Subject) []uint64 {
+func (l *harness) revisionsOf(resource store.Subject) []uint64 {
 	var list []uint64
 	for r := range l.state.Revisions.Of(resource) {
 		list = append(list, r.Revision)
@@ -73,18 +73,18 @@ func withoutRevision(t *testing.T, r store.Revision) []byte {
 // TestRevisionsAreOfTheConfiguration: a change makes one, with who made it and
 // when; presence, and a change to what is there already, make none.
 func TestRevisionsAreOfTheConfiguration(t *testing.T) {
-	l := newLab(t)
-	l.staff(2, store.RotationSettings{})
+	l := newHarness(t)
+	l.setUpTeam(2, store.RotationSettings{})
 	agent, _ := l.state.Agents.ByID(agentID(0))
 	resource := store.Subject{Noun: store.NounAgent, Handle: uint64(agent.Handle)}
 	made := l.revisionsOf(resource)
 
-	l.accept(available(0), putAgent(0))
+	l.mustApply(setAvailable(0), putAgent(0))
 	if got := l.revisionsOf(resource); !slices.Equal(got, made) || len(got) != 1 {
 		t.Fatalf("revisions %v, want the one of its making, %v", got, made)
 	}
 	l.nowMs += 5000
-	l.accept(PutAgent{ID: agentID(0), Name: "Ann", SortKey: "ann"})
+	l.mustApply(PutAgent{ID: agentID(0), Name: "Ann", SortKey: "ann"})
 	var list []store.Revision
 	for r := range l.state.Revisions.Of(resource) {
 		list = append(list, r)
@@ -109,11 +109,11 @@ func TestRevisionsAreOfTheConfiguration(t *testing.T) {
 
 // TestRevisionsOfTeamsKeepTheSeats: however the list is changed.
 func TestRevisionsOfTeamsKeepTheSeats(t *testing.T) {
-	l := newLab(t)
-	l.staff(2, store.RotationSettings{Order: "list"})
-	l.accept(putAgent(7))
-	l.accept(PutMember{Team: "t", Agent: agentID(7)})
-	l.accept(DeleteMember{Team: "t", Agent: agentID(0)})
+	l := newHarness(t)
+	l.setUpTeam(2, store.RotationSettings{Order: "list"})
+	l.mustApply(putAgent(7))
+	l.mustApply(PutMember{Team: "t", Agent: agentID(7)})
+	l.mustApply(DeleteMember{Team: "t", Agent: agentID(0)})
 	team, _ := l.state.Teams.ByID("t")
 	var counts []int
 	var last store.Revision
@@ -130,10 +130,10 @@ func TestRevisionsOfTeamsKeepTheSeats(t *testing.T) {
 // TestOldRevisionsAreDropped: the newest fifty of each thing stay, and the
 // neighbours keep theirs.
 func TestOldRevisionsAreDropped(t *testing.T) {
-	l := newLab(t)
-	l.accept(PutInbox{ID: "h", Name: "H"}, PutInbox{ID: "i", Name: "I"}, PutInbox{ID: "j", Name: "J"})
+	l := newHarness(t)
+	l.mustApply(PutInbox{ID: "h", Name: "H"}, PutInbox{ID: "i", Name: "I"}, PutInbox{ID: "j", Name: "J"})
 	for i := range store.MaxRevisions + 5 {
-		l.accept(PutInbox{ID: "i", Name: fmt.Sprint("I", i)})
+		l.mustApply(PutInbox{ID: "i", Name: fmt.Sprint("I", i)})
 	}
 	for id, want := range map[store.InboxID]int{"h": 1, "i": store.MaxRevisions, "j": 1} {
 		inbox, _ := l.state.Inboxes.ByID(id)
@@ -156,15 +156,15 @@ func TestOldRevisionsAreDropped(t *testing.T) {
 // TestRevisionsOfContacts: one that a message made has none until somebody changes
 // it, and then as it was before, too; erased, it leaves none.
 func TestRevisionsOfContacts(t *testing.T) {
-	l := newLab(t)
-	l.staff(1, store.RotationSettings{})
-	l.accept(ReceiveMessage{Inbox: "i", ID: "m1", From: store.Sender{Address: "+1", Name: "Ann"}, MintedContact: "ann", MintedID: "c1"})
+	l := newHarness(t)
+	l.setUpTeam(1, store.RotationSettings{})
+	l.mustApply(ReceiveMessage{Inbox: "i", ID: "m1", From: store.Sender{Address: "+1", Name: "Ann"}, MintedContact: "ann", MintedID: "c1"})
 	contact, _ := l.state.Contacts.ByID("ann")
 	resource := store.Subject{Noun: store.NounContact, Handle: uint64(contact.Handle)}
 	if got := l.revisionsOf(resource); got != nil {
 		t.Fatalf("a contact that nobody has changed has revisions %v", got)
 	}
-	l.accept(PutContact{ID: "ann", Name: "Ann B", Addresses: []string{"+1", "+2"}})
+	l.mustApply(PutContact{ID: "ann", Name: "Ann B", Addresses: []string{"+1", "+2"}})
 	var list []store.Contact
 	for r := range l.state.Revisions.Of(resource) {
 		row, err := store.RowOf[store.Contact](r)
@@ -190,7 +190,7 @@ func TestRevisionsOfContacts(t *testing.T) {
 
 // TestRevisionsOfGroups are packed as those of everything else.
 func TestRevisionsOfGroups(t *testing.T) {
-	l := newLab(t)
+	l := newHarness(t)
 	l.state.Groups.Put(store.Group{Handle: 9, ID: "g", Name: "G", Members: []store.AgentHandle{3, 4}, Revision: 12})
 	r, ok := store.PresentRevision(l.state, store.Subject{Noun: store.NounGroup, Handle: 9})
 	row, err := store.RowOf[store.Group](r)
@@ -202,15 +202,15 @@ func TestRevisionsOfGroups(t *testing.T) {
 // TestOlderSnapshotsHaveNoRevisions: what was kept before there were any is read,
 // and the next change keeps one.
 func TestOlderSnapshotsHaveNoRevisions(t *testing.T) {
-	l := newLab(t)
-	l.staff(1, store.RotationSettings{})
+	l := newHarness(t)
+	l.setUpTeam(1, store.RotationSettings{})
 	l.state.Revisions = store.NewRevisions()
 	agent, _ := l.state.Agents.ByID(agentID(0))
 	resource := store.Subject{Noun: store.NounAgent, Handle: uint64(agent.Handle)}
 	if r, ok := store.PresentRevision(l.state, resource); !ok || r.Revision != agent.Revision || r.Actor != "" {
 		t.Fatalf("%+v, %v, want what there is, by nobody known", r, ok)
 	}
-	l.accept(PutAgent{ID: agentID(0), Name: "Ann", SortKey: "ann"})
+	l.mustApply(PutAgent{ID: agentID(0), Name: "Ann", SortKey: "ann"})
 	if got := l.revisionsOf(resource); len(got) != 1 {
 		t.Fatalf("revisions %v, want that of the change", got)
 	}

@@ -9,7 +9,7 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-func rotationLimits() []limit {
+func rotationLimits() []limitCase {
 	tags := func(n int) (list []string) {
 		for i := range n {
 			list = append(list, fmt.Sprint("tag", i))
@@ -19,7 +19,7 @@ func rotationLimits() []limit {
 	chain := func(n int) *store.FallbackSettings {
 		f := &store.FallbackSettings{To: "team_inbox"}
 		for range n - 1 {
-			f = &store.FallbackSettings{To: "wait", AfterSeconds: number(1), Then: f}
+			f = &store.FallbackSettings{To: "wait", AfterSeconds: uint32Ptr(1), Then: f}
 		}
 		return f
 	}
@@ -27,57 +27,57 @@ func rotationLimits() []limit {
 	for range store.MaxFallbackSteps {
 		beyond += "/then"
 	}
-	return []limit{
-		sized("tags", store.MaxTags, func(n int) Command {
+	return []limitCase{
+		newLimitCase("tags", store.MaxTags, func(n int) Command {
 			return OpenConversation{ID: "c-tags", Inbox: "i", Contact: "p", Tags: tags(n)}
 		}, "/tags", "too_many"),
-		sized("message tags", store.MaxTags, func(n int) Command {
+		newLimitCase("message tags", store.MaxTags, func(n int) Command {
 			return ReceiveMessage{Inbox: "i", ID: "m-tags", From: store.Sender{Address: "+7"}, MintedContact: "p-7", MintedID: "m7", Tags: tags(n)}
 		}, "/tags", "too_many"),
-		sized("excluded tags", store.MaxTags, func(n int) Command {
+		newLimitCase("excluded tags", store.MaxTags, func(n int) Command {
 			return PutTeam{ID: "t-tags", Name: "T", Rotation: &store.RotationSettings{ExcludeTags: tags(n)}}
 		}, "/rotation/exclude_tags", "too_many"),
-		sized("fallback steps", store.MaxFallbackSteps, func(n int) Command {
+		newLimitCase("fallback steps", store.MaxFallbackSteps, func(n int) Command {
 			return PutTeam{ID: "t-steps", Name: "T", Rotation: &store.RotationSettings{Fallback: chain(n)}}
 		}, beyond, "too_many"),
 	}
 }
 
-// TestTagsOneByOne: the limit holds for tags that are put one by one, and a message
+// TestTagLimitAppliesToSingleTags: the limit holds for tags that are put one by one, and a message
 // with more than there is room for is taken with as many as fit.
-func TestTagsOneByOne(t *testing.T) {
-	l := newLab(t)
-	l.staff(1, store.RotationSettings{})
+func TestTagLimitAppliesToSingleTags(t *testing.T) {
+	l := newHarness(t)
+	l.setUpTeam(1, store.RotationSettings{})
 	from := store.Sender{Address: "+1"}
-	l.accept(ReceiveMessage{Inbox: "i", ID: "m1", From: from, MintedContact: "q", MintedID: "c"})
+	l.mustApply(ReceiveMessage{Inbox: "i", ID: "m1", From: from, MintedContact: "q", MintedID: "c"})
 	for i := range store.MaxTags - 1 {
-		l.accept(PutTag{"c", fmt.Sprint("tag", i)})
+		l.mustApply(PutTag{"c", fmt.Sprint("tag", i)})
 	}
-	l.accept(ReceiveMessage{Inbox: "i", ID: "m2", From: from, MintedContact: "q2", MintedID: "c2", Tags: []string{"x", "tag3", "y"}})
+	l.mustApply(ReceiveMessage{Inbox: "i", ID: "m2", From: from, MintedContact: "q2", MintedID: "c2", Tags: []string{"x", "tag3", "y"}})
 	if tags := l.conversation("c").Tags; len(tags) != store.MaxTags || tags[store.MaxTags-1] != "x" {
 		t.Errorf("it has %d tags: %v", len(tags), tags)
 	}
-	if r := l.refuse(PutTag{"c", "z"}); r.Reason != store.TooManyTags {
+	if r := l.mustReject(PutTag{"c", "z"}); r.Reason != store.TooManyTags {
 		t.Errorf("refused for %s", r.Reason)
 	}
-	l.accept(PutTag{"c", "tag3"}) // it has that
-	l.accept(DeleteTag{"c", "x"}, PutTag{"c", "z"})
+	l.mustApply(PutTag{"c", "tag3"}) // it has that
+	l.mustApply(DeleteTag{"c", "x"}, PutTag{"c", "z"})
 }
 
 // TestRestrictionsOfARing: of more than there may be, the one that was used least
 // recently loses its cursor; neither another one nor the unrestricted one does, and
 // other rings are not counted.
 func TestRestrictionsOfARing(t *testing.T) {
-	l := newLab(t)
+	l := newHarness(t)
 	l.state.Semantics = 5 // later levels drop no cursor
-	l.staff(1, store.RotationSettings{})
+	l.setUpTeam(1, store.RotationSettings{})
 	var languages, regions []string
 	for n := range 9 {
 		languages, regions = append(languages, fmt.Sprint("l", n)), append(regions, fmt.Sprint("r", n))
 	}
-	l.accept(PutAgent{ID: agentID(0), Name: "A", SortKey: cbor.ByteString("a"), Languages: languages, Regions: regions}, available(0), openIt("free"))
+	l.mustApply(PutAgent{ID: agentID(0), Name: "A", SortKey: cbor.ByteString("a"), Languages: languages, Regions: regions}, setAvailable(0), openCommand("free"))
 	use := func(n int) {
-		l.accept(OpenConversation{ID: store.ConversationID(fmt.Sprint("c", l.minted)), Inbox: "i", Contact: "p",
+		l.mustApply(OpenConversation{ID: store.ConversationID(fmt.Sprint("c", l.keyCount)), Inbox: "i", Contact: "p",
 			Requires: &store.Requirement{Language: languages[n/9], Region: regions[n%9]}})
 	}
 	kept := func() map[string]bool {
@@ -102,36 +102,36 @@ func TestRestrictionsOfARing(t *testing.T) {
 	}
 }
 
-// TestRefundsToCome: a team owes a bounded number of turns; once one is taken there
+// TestPendingRefundLimit: a team owes a bounded number of turns; once one is taken there
 // is room for another.
-func TestRefundsToCome(t *testing.T) {
+func TestPendingRefundLimit(t *testing.T) {
 	testRefundLimit(t, 6, MaxRefunds+store.MaxMembers)
 	testRefundLimit(t, 7, MaxRefunds)
 }
 
 func testRefundLimit(t *testing.T, level uint32, limit int) {
-	l := newLabAt(t, level)
-	l.staff(1, store.RotationSettings{})
-	l.accept(available(0))
+	l := newHarnessAt(t, level)
+	l.setUpTeam(1, store.RotationSettings{})
+	l.mustApply(setAvailable(0))
 	var batch []Command
 	for n := range limit + 1 {
-		batch = append(batch, openIt(fmt.Sprint("c", n)))
+		batch = append(batch, openCommand(fmt.Sprint("c", n)))
 	}
-	l.acceptAll(batch)
+	l.mustApplyAll(batch)
 	batch = batch[:0]
 	for rec := range l.state.Records.From(store.RecordID{}) {
 		if rec.Decision != nil {
-			batch = append(batch, RefundDecision{Decision: rec.ID.String(), Reason: runes(store.MaxReasonRunes)})
+			batch = append(batch, RefundDecision{Decision: rec.ID.String(), Reason: wideText(store.MaxReasonRunes)})
 		}
 	}
 	last := batch[len(batch)-1]
-	l.acceptAll(batch[:len(batch)-1])
-	if r := l.refuse(last); r.Reason != store.TooManyRefunds {
+	l.mustApplyAll(batch[:len(batch)-1])
+	if r := l.mustReject(last); r.Reason != store.TooManyRefunds {
 		t.Errorf("refused for %s", r.Reason)
 	}
-	if r := l.refuse(RefundDecision{Decision: "1.0", Reason: runes(store.MaxReasonRunes + 1)}); len(r.Fields) != 1 || r.Fields[0].Pointer != "/reason" {
+	if r := l.mustReject(RefundDecision{Decision: "1.0", Reason: wideText(store.MaxReasonRunes + 1)}); len(r.Fields) != 1 || r.Fields[0].Pointer != "/reason" {
 		t.Errorf("a long reason is refused for %s %+v", r.Reason, r.Fields)
 	}
-	l.accept(openIt("takes-one"))
-	l.accept(last)
+	l.mustApply(openCommand("takes-one"))
+	l.mustApply(last)
 }

@@ -24,11 +24,11 @@ func TestSkippedTurns(t *testing.T) {
 		"weighted":              {Strategy: "weighted"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			l := newLab(t)
-			l.staff(4, settings)
-			l.accept(available(0), available(1), available(2), available(3))
+			l := newHarness(t)
+			l.setUpTeam(4, settings)
+			l.mustApply(setAvailable(0), setAvailable(1), setAvailable(2), setAvailable(3))
 			open := func(i int) store.AgentHandle {
-				l.accept(openIt(fmt.Sprint("c", i)))
+				l.mustApply(openCommand(fmt.Sprint("c", i)))
 				return l.conversation(store.ConversationID(fmt.Sprint("c", i))).Assignment.Assignee
 			}
 			open(0)
@@ -37,7 +37,7 @@ func TestSkippedTurns(t *testing.T) {
 			skips := []store.AgentHandle{without[0], without[2]}
 			for _, handle := range skips {
 				agent, _ := l.state.Agents.Get(handle)
-				l.accept(SkipTurn{Team: "t", Agent: agent.ID})
+				l.mustApply(SkipTurn{Team: "t", Agent: agent.ID})
 			}
 			forecast := l.state.NextTurns(team, 0, 8)
 			if slices.Equal(forecast, without) || forecast[0] != without[1] {

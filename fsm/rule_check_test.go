@@ -24,8 +24,8 @@ func fieldErrorsOf(t testing.TB, body string) string {
 	return strings.Join(fieldErrors, " ")
 }
 
-// TestTriggerFaults: what does not belong to a trigger is refused.
-func TestTriggerFaults(t *testing.T) {
+// TestTriggerValidationErrors: what does not belong to a trigger is refused.
+func TestTriggerValidationErrors(t *testing.T) {
 	for on, want := range map[string]string{
 		`{}`:                                                         "/on/on required",
 		`{"on":"conversation_open"}`:                                 "/on/on unknown_value",
@@ -47,8 +47,8 @@ func TestTriggerFaults(t *testing.T) {
 	}
 }
 
-// TestStepFaults: each fault of a step stands at its node.
-func TestStepFaults(t *testing.T) {
+// TestStepValidationErrors: each fault of a step stands at its node.
+func TestStepValidationErrors(t *testing.T) {
 	for step, want := range map[string]string{
 		`{}`:                                  " required",
 		`{"close":{},"jump":{"to":"a"}}`:      "/jump ambiguous",
@@ -125,10 +125,10 @@ func TestRuleLimits(t *testing.T) {
 	}
 }
 
-// TestRulesNameWhatIsThere: a rule is not put in force with a reference to nothing.
+// TestRuleReferencesMustExist: a rule is not put in force with a reference to nothing.
 // With what a condition compares is no such reference.
-func TestRulesNameWhatIsThere(t *testing.T) {
-	l := labForRules(t)
+func TestRuleReferencesMustExist(t *testing.T) {
+	l := newConditionHarness(t)
 	body := `{"on":{"on":"no_reply","for_seconds":5,"inbox":"%[1]s","team":"%[2]s"},
 		"when":{"any":[{"field":"team.eligible","of":"%[2]s","op":"is","value":"true"},{"field":"conversation.assignee","op":"in","values":["ana","%[3]s"]}]},
 		"steps":[{"assign":{"team":"%[2]s","otherwise":[{"follow":{"agent":"%[3]s"}}]}},{"branch":{"if":{"field":"conversation.inbox","op":"is","value":"%[1]s"},"else":[{"move":{"inbox":"%[1]s"}}]}}%[4]s]}`
@@ -143,12 +143,12 @@ func TestRulesNameWhatIsThere(t *testing.T) {
 			t.Fatal(err)
 		}
 		id := store.RuleID("r" + arguments[0])
-		l.accept(PutRule{ID: id, Name: "R", RuleBody: b})
+		l.mustApply(PutRule{ID: id, Name: "R", RuleBody: b})
 		check := struct{ fields []store.FieldError }{}
 		if want != "" {
-			check.fields = l.refuse(PublishRule{id}).Fields
+			check.fields = l.mustReject(PublishRule{id}).Fields
 		} else {
-			l.accept(PublishRule{id})
+			l.mustApply(PublishRule{id})
 		}
 		var fieldErrors []string
 		for _, f := range check.fields {
@@ -160,9 +160,9 @@ func TestRulesNameWhatIsThere(t *testing.T) {
 	}
 }
 
-// TestRulesAreTried: the answer names what failed, with what was found there.
-func TestRulesAreTried(t *testing.T) {
-	l := labForRules(t)
+// TestRuleDryRun: the answer names what failed, with what was found there.
+func TestRuleDryRun(t *testing.T) {
+	l := newConditionHarness(t)
 	c, _ := l.state.Conversations.ByID("c2")
 	p2, _ := l.state.Contacts.ByID("p2")
 	late, _ := l.state.Inboxes.ByID("late")

@@ -8,9 +8,9 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// inPortions applies empty entries for as long as there are chores. A replica that
+// runJobsCountingEntries applies empty entries for as long as there are chores. A replica that
 // comes from a snapshot before each of them does the same.
-func (l *lab) inPortions(t *testing.T) (rounds int) {
+func (l *harness) runJobsCountingEntries(t *testing.T) (rounds int) {
 	t.Helper()
 	for ; l.state.Chores.Len() > 0; rounds++ {
 		if rounds > 50 {
@@ -19,12 +19,12 @@ func (l *lab) inPortions(t *testing.T) (rounds int) {
 		if due, ok := l.state.NextDue(); !ok || due != 0 {
 			t.Fatalf("after round %d the next entry is due at %d, %v, want at once", rounds, due, ok)
 		}
-		replica := restore(t, snapshotIn(t, l.state))
+		replica := restoreSnapshot(t, snapshotBytes(t, l.state))
 		l.apply()
 		if _, err := Apply(replica, l.state.Index, Entry{Format: EntryFormat, MinSemantics: 1, TimeMs: l.nowMs}); err != nil {
 			t.Fatal(err)
 		}
-		if !bytes.Equal(snapshotIn(t, l.state), snapshotIn(t, replica)) {
+		if !bytes.Equal(snapshotBytes(t, l.state), snapshotBytes(t, replica)) {
 			t.Fatalf("after round %d a replica from a snapshot differs", rounds)
 		}
 	}
@@ -37,33 +37,33 @@ func inboundFrom(i int) Command {
 		MintedContact: store.ContactID(fmt.Sprint("p", i)), MintedID: store.ConversationID(fmt.Sprint("c", i))}
 }
 
-// TestReplyWaitIsArmedInPortions: 600 customers wait when a rule about them comes in
+// TestNoReplyTimersAreSetInBatches: 600 customers wait when a rule about them comes in
 // force. Each entry sets the timers of some; another rule that is published in the
 // middle is theirs, too, and all have been asked in the end.
-func TestReplyWaitIsArmedInPortions(t *testing.T) {
+func TestNoReplyTimersAreSetInBatches(t *testing.T) {
 	const many = 600
-	l := newLab(t)
-	l.staff(2, store.RotationSettings{DrainBurst: number(0)})
+	l := newHarness(t)
+	l.setUpTeam(2, store.RotationSettings{DrainBurst: uint32Ptr(0)})
 	var messages []Command
 	for i := range many {
 		messages = append(messages, inboundFrom(i))
 	}
-	l.acceptAll(messages)
+	l.mustApplyAll(messages)
 	late := func(id string, seconds uint32) PutRule {
-		c := ruleCalled(id)
+		c := ruleWithID(id)
 		c.RuleBody = store.RuleBody{On: store.Trigger{On: store.OnNoReply, ForSeconds: seconds}, Steps: []store.Step{{AddComment: &store.CommentStep{Note: id}}}}
 		return c
 	}
-	before := l.timers()
-	l.accept(late("hour", 3600), late("minute", 60), PublishRule{"hour"})
-	if n := l.timers() - before; n == 0 || n > StepsPerEntry {
+	before := l.timerCount()
+	l.mustApply(late("hour", 3600), late("minute", 60), PublishRule{"hour"})
+	if n := l.timerCount() - before; n == 0 || n > StepsPerEntry {
 		t.Fatalf("the first entry has set %d timers, want some and at most %d", n, StepsPerEntry)
 	}
-	l.accept(PublishRule{"minute"})
-	if rounds := l.inPortions(t); rounds < many/StepsPerEntry-1 {
+	l.mustApply(PublishRule{"minute"})
+	if rounds := l.runJobsCountingEntries(t); rounds < many/StepsPerEntry-1 {
 		t.Errorf("it took %d entries more, want a portion each", rounds)
 	}
-	if n := l.timers() - before; n != many {
+	if n := l.timerCount() - before; n != many {
 		t.Fatalf("%d timers are set, want one of each of %d who wait", n, many)
 	}
 	for c := range l.state.Conversations.All() {
@@ -73,23 +73,23 @@ func TestReplyWaitIsArmedInPortions(t *testing.T) {
 	}
 }
 
-// TestReplyWaitOfAPausedRule: what is paused before the chore is through is asked about
+// TestNoReplyTimersOfPausedRule: what is paused before the chore is through is asked about
 // by no timer more, and the chore ends.
-func TestReplyWaitOfAPausedRule(t *testing.T) {
-	l := newLab(t)
-	l.staff(2, store.RotationSettings{DrainBurst: number(0)})
+func TestNoReplyTimersOfPausedRule(t *testing.T) {
+	l := newHarness(t)
+	l.setUpTeam(2, store.RotationSettings{DrainBurst: uint32Ptr(0)})
 	var messages []Command
 	for i := range 2 * StepsPerEntry {
 		messages = append(messages, inboundFrom(i))
 	}
-	l.acceptAll(messages)
-	c := ruleCalled("r")
+	l.mustApplyAll(messages)
+	c := ruleWithID("r")
 	c.On = store.Trigger{On: store.OnNoReply, ForSeconds: 60}
-	before := l.timers()
-	l.accept(c, PublishRule{"r"})
-	set := l.timers() - before
-	l.accept(PauseRule{"r"})
-	if l.state.Chores.Len() > 0 || l.timers()-before != set {
-		t.Errorf("%d chores and %d timers more behind the pause, want none", l.state.Chores.Len(), l.timers()-before-set)
+	before := l.timerCount()
+	l.mustApply(c, PublishRule{"r"})
+	set := l.timerCount() - before
+	l.mustApply(PauseRule{"r"})
+	if l.state.Chores.Len() > 0 || l.timerCount()-before != set {
+		t.Errorf("%d chores and %d timers more behind the pause, want none", l.state.Chores.Len(), l.timerCount()-before-set)
 	}
 }

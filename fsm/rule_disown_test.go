@@ -11,13 +11,13 @@ import (
 // deleted. They end a step each, what was left to them goes the usual way, none of them
 // does anything in between, and the rule may be there again before the last has ended.
 func TestRunsOfARemovedRuleEnd(t *testing.T) {
-	l := newRuled(t)
-	rule := inForce(l.state, "r", store.RuleBody{On: store.Trigger{On: store.OnTagApplied}, Steps: []store.Step{{Wait: &store.WaitStep{Seconds: 60}}, {SetPriority: &store.PriorityStep{}}}})
+	l := newRuleHarness(t)
+	rule := publishRuleDirectly(l.state, "r", store.RuleBody{On: store.Trigger{On: store.OnTagApplied}, Steps: []store.Step{{Wait: &store.WaitStep{Seconds: 60}}, {SetPriority: &store.PriorityStep{}}}})
 	const n = 2*StepsPerEntry + 10
 	last := store.ConversationID("")
 	for i := range n {
 		last = store.ConversationID(fmt.Sprint("x", i))
-		l.accept(OpenConversation{ID: last, Inbox: "i", Contact: "p"})
+		l.mustApply(OpenConversation{ID: last, Inbox: "i", Contact: "p"})
 		c := l.conversation(last)
 		c.Assignment = store.Assignment{State: store.StateManual, Cause: store.CauseRule, SinceMs: l.nowMs}
 		l.state.Conversations.Put(c)
@@ -26,17 +26,17 @@ func TestRunsOfARemovedRuleEnd(t *testing.T) {
 		l.state.Runs.Put(run)
 		l.state.Timers.Put(run.Timer())
 	}
-	l.accept(DeleteRule{"r"})
-	if ended := l.outcomes()[OutcomeRemoved]; ended == 0 || ended > StepsPerEntry || l.state.Editions.Len() != 0 {
+	l.mustApply(DeleteRule{"r"})
+	if ended := l.runOutcomes()[OutcomeRemoved]; ended == 0 || ended > StepsPerEntry || l.state.Editions.Len() != 0 {
 		t.Fatalf("%d of %d runs ended in one entry, want at most %d; %d editions are kept", ended, n, StepsPerEntry, l.state.Editions.Len())
 	}
-	again := ruleCalled("r")
+	again := ruleWithID("r")
 	again.RuleBody = store.RuleBody{On: store.Trigger{On: store.OnTagApplied}, Steps: []store.Step{{Wait: &store.WaitStep{Seconds: 60}}}}
 	before := l.state.Runs.Len()
-	l.accept(again, PublishRule{"r"}, PutTag{last, "x"})
-	ended := l.outcomes()[OutcomeRemoved]
+	l.mustApply(again, PublishRule{"r"}, PutTag{last, "x"})
+	ended := l.runOutcomes()[OutcomeRemoved]
 	if ended == 0 || ended > StepsPerEntry || l.state.Runs.Len() != before-ended+1 {
-		t.Fatalf("%v, %d wait of %d; the rule that is there again begins anew", l.outcomes(), l.state.Runs.Len(), before)
+		t.Fatalf("%v, %d wait of %d; the rule that is there again begins anew", l.runOutcomes(), l.state.Runs.Len(), before)
 	}
 	for range 3 {
 		l.nowMs++

@@ -8,10 +8,10 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// newRuled is a lab with an agent, a team, an inbox, a contact and a conversation.
-func newRuled(t *testing.T) *lab {
-	l := newLab(t)
-	l.accept(
+// newRuleHarness is a lab with an agent, a team, an inbox, a contact and a conversation.
+func newRuleHarness(t *testing.T) *harness {
+	l := newHarness(t)
+	l.mustApply(
 		PutAgent{ID: "a", Name: "A"}, PutPresence{Agent: "a", Status: "available"},
 		PutTeam{ID: "t", Name: "T", Members: []TeamMember{{Agent: "a"}}},
 		PutInbox{ID: "i", Name: "I", Assignment: InboxAssignment{Mode: "rotation", Team: "t"}},
@@ -21,10 +21,10 @@ func newRuled(t *testing.T) *lab {
 	return l
 }
 
-// outcomes returns how the runs of the last entry have ended.
-func (l *lab) outcomes() map[string]int {
+// runOutcomes returns how the runs of the last entry have ended.
+func (l *harness) runOutcomes() map[string]int {
 	ended := map[string]int{}
-	for _, rec := range l.records() {
+	for _, rec := range l.lastRecords() {
 		if rec.Event == store.RuleRan {
 			ended[rec.Outcome]++
 		}
@@ -36,9 +36,9 @@ func (l *lab) outcomes() map[string]int {
 // runs for as many as may, and the rest is told once, and dropped.
 func TestRunsAtOnceAreBounded(t *testing.T) {
 	for _, n := range []int{store.MaxTags, store.MaxTags + 1} {
-		l := newRuled(t)
-		inForce(l.state, "r", store.RuleBody{On: store.Trigger{On: store.OnTagApplied}})
-		inForce(l.state, "f", store.RuleBody{On: store.Trigger{On: store.OnFieldChanged}})
+		l := newRuleHarness(t)
+		publishRuleDirectly(l.state, "r", store.RuleBody{On: store.Trigger{On: store.OnTagApplied}})
+		publishRuleDirectly(l.state, "f", store.RuleBody{On: store.Trigger{On: store.OnFieldChanged}})
 		var tags []string
 		for i := range store.MaxTags {
 			tags = append(tags, fmt.Sprint("t", i))
@@ -47,8 +47,8 @@ func TestRunsAtOnceAreBounded(t *testing.T) {
 		for i := range n - store.MaxTags {
 			fields[fmt.Sprint("f", i)] = "x"
 		}
-		l.accept(PutContact{ID: "p", Name: "P", Tags: tags, Fields: fields})
-		got := l.outcomes()
+		l.mustApply(PutContact{ID: "p", Name: "P", Tags: tags, Fields: fields})
+		got := l.runOutcomes()
 		if got[OutcomeDone] != min(n, MaxRunsAtOnce) || got[OutcomeTooManySteps] != max(0, min(1, n-MaxRunsAtOnce)) {
 			t.Errorf("%d things happened: %v", n, got)
 		}
@@ -57,18 +57,18 @@ func TestRunsAtOnceAreBounded(t *testing.T) {
 
 // TestStepsAtOnceAreBounded: also when no run by itself does too many.
 func TestStepsAtOnceAreBounded(t *testing.T) {
-	l := newRuled(t)
+	l := newRuleHarness(t)
 	var steps []store.Step
 	for range 50 {
 		steps = append(steps, store.Step{SetPriority: &store.PriorityStep{}})
 	}
-	inForce(l.state, "r", store.RuleBody{On: store.Trigger{On: store.OnTagApplied}, Steps: steps})
+	publishRuleDirectly(l.state, "r", store.RuleBody{On: store.Trigger{On: store.OnTagApplied}, Steps: steps})
 	var tags []string
 	for i := range 12 {
 		tags = append(tags, fmt.Sprint("t", i))
 	}
-	l.accept(PutContact{ID: "p", Name: "P", Tags: tags})
-	if got := l.outcomes(); got[OutcomeDone] != MaxStepsAtOnce/50 || got[OutcomeTooManySteps] != 1 {
+	l.mustApply(PutContact{ID: "p", Name: "P", Tags: tags})
+	if got := l.runOutcomes(); got[OutcomeDone] != MaxStepsAtOnce/50 || got[OutcomeTooManySteps] != 1 {
 		t.Errorf("%v", got)
 	}
 }
@@ -76,31 +76,31 @@ func TestStepsAtOnceAreBounded(t *testing.T) {
 // TestRunsThatWaitAreBounded: one more than may ends where it would have to wait, and
 // one at most waits of a rule for a conversation.
 func TestRunsThatWaitAreBounded(t *testing.T) {
-	l := newRuled(t)
-	rule := inForce(l.state, "r", store.RuleBody{On: store.Trigger{On: store.OnTagApplied}, Steps: []store.Step{{Wait: &store.WaitStep{Seconds: 3600}}}})
-	l.accept(PutTag{"c", "x"})
-	l.accept(PutTag{"c", "y"})
-	if got := l.outcomes(); got[OutcomeAlreadyRunning] != 1 || l.state.Runs.Len() != 1 {
+	l := newRuleHarness(t)
+	rule := publishRuleDirectly(l.state, "r", store.RuleBody{On: store.Trigger{On: store.OnTagApplied}, Steps: []store.Step{{Wait: &store.WaitStep{Seconds: 3600}}}})
+	l.mustApply(PutTag{"c", "x"})
+	l.mustApply(PutTag{"c", "y"})
+	if got := l.runOutcomes(); got[OutcomeAlreadyRunning] != 1 || l.state.Runs.Len() != 1 {
 		t.Errorf("a second run beside one that waits: %v, %d wait", got, l.state.Runs.Len())
 	}
 	for l.state.Runs.Len() < MaxRuns {
 		l.state.Runs.Put(store.Run{Handle: store.RunHandle(l.state.Mint()), Rule: rule.Handle, Edition: rule.Edition, Conversation: 1 << 40})
 	}
-	l.accept(OpenConversation{ID: "d", Inbox: "i", Contact: "p"}, PutTag{"d", "x"})
-	if got := l.outcomes(); got[OutcomeTooManyRuns] != 1 || l.state.Runs.Len() != MaxRuns {
+	l.mustApply(OpenConversation{ID: "d", Inbox: "i", Contact: "p"}, PutTag{"d", "x"})
+	if got := l.runOutcomes(); got[OutcomeTooManyRuns] != 1 || l.state.Runs.Len() != MaxRuns {
 		t.Errorf("beyond %d that wait: %v, %d wait", MaxRuns, got, l.state.Runs.Len())
 	}
 }
 
-// TestLeftIsNeverDropped: what was left to a rule that gives it to nobody goes the
+// TestConversationDeferredToRuleIsRouted: what was left to a rule that gives it to nobody goes the
 // usual way, when its run ends and not before.
-func TestLeftIsNeverDropped(t *testing.T) {
-	l := newRuled(t)
-	rule := inForce(l.state, "r", store.RuleBody{On: store.Trigger{On: store.OnTagApplied}, Steps: []store.Step{{Wait: &store.WaitStep{Seconds: 60}}}})
+func TestConversationDeferredToRuleIsRouted(t *testing.T) {
+	l := newRuleHarness(t)
+	rule := publishRuleDirectly(l.state, "r", store.RuleBody{On: store.Trigger{On: store.OnTagApplied}, Steps: []store.Step{{Wait: &store.WaitStep{Seconds: 60}}}})
 	c := l.conversation("c")
 	c.Assignment = store.Assignment{State: store.StateManual, Cause: store.CauseRule, SinceMs: l.nowMs}
 	l.state.Conversations.Put(c)
-	l.accept(PutTag{"c", "x"})
+	l.mustApply(PutTag{"c", "x"})
 	if run, _ := store.First(l.state.Runs.OfRule(rule.Handle, 0, 0)); !run.Pending.Left || l.conversation("c").Assignment.Cause != store.CauseRule {
 		t.Errorf("it is not left to a run that waits: %+v", run)
 	}
@@ -114,18 +114,18 @@ func TestLeftIsNeverDropped(t *testing.T) {
 // TestStepsOfAnEntryAreBounded: runs that are due at once, each of which does as much
 // as a run may, do not all do it in one entry. The next ones go on at once.
 func TestStepsOfAnEntryAreBounded(t *testing.T) {
-	l := newRuled(t)
-	inForce(l.state, "r", store.RuleBody{On: store.Trigger{On: store.OnOpened}, Steps: []store.Step{{Wait: &store.WaitStep{Seconds: 60}},
+	l := newRuleHarness(t)
+	publishRuleDirectly(l.state, "r", store.RuleBody{On: store.Trigger{On: store.OnOpened}, Steps: []store.Step{{Wait: &store.WaitStep{Seconds: 60}},
 		{Label: "again", SetPriority: &store.PriorityStep{}}, {Jump: &store.JumpStep{To: "again"}}}})
 	const runs = 20
 	for i := range runs {
-		l.accept(OpenConversation{ID: store.ConversationID(fmt.Sprint("c", i)), Inbox: "i", Contact: "p"})
+		l.mustApply(OpenConversation{ID: store.ConversationID(fmt.Sprint("c", i)), Inbox: "i", Contact: "p"})
 	}
 	l.nowMs += 60_000
 	entries := 0
 	for l.state.Runs.Len() > 0 && entries < 2*runs {
 		l.apply()
-		if got := l.outcomes()[OutcomeTooManySteps]; got > StepsPerEntry/MaxStepsOfRun+1 {
+		if got := l.runOutcomes()[OutcomeTooManySteps]; got > StepsPerEntry/MaxStepsOfRun+1 {
 			t.Fatalf("%d runs of %d steps in one entry", got, MaxStepsOfRun)
 		}
 		entries++
@@ -138,19 +138,19 @@ func TestStepsOfAnEntryAreBounded(t *testing.T) {
 	}
 }
 
-// TestRunsAboutWhatTheyHaveOpened: a rule whose first step sets it off again, and whose
+// TestRuleThatTriggersItself: a rule whose first step sets it off again, and whose
 // second one opens a conversation, has one run about that.
-func TestRunsAboutWhatTheyHaveOpened(t *testing.T) {
+func TestRuleThatTriggersItself(t *testing.T) {
 	for featureLevel, want := range map[uint32]int{3: 2, 4: 1} {
-		l := newRuled(t)
+		l := newRuleHarness(t)
 		l.state.Semantics = featureLevel
-		l.accept(PutPresence{Agent: "a", Status: "away"})
-		inForce(l.state, "r", store.RuleBody{On: store.Trigger{On: store.OnTagApplied}, Steps: []store.Step{
+		l.mustApply(PutPresence{Agent: "a", Status: "away"})
+		publishRuleDirectly(l.state, "r", store.RuleBody{On: store.Trigger{On: store.OnTagApplied}, Steps: []store.Step{
 			{AddTag: &store.TagStep{Tag: "seen"}}, {Assign: &store.AssignStep{Team: "t"}}, {Wait: &store.WaitStep{Seconds: 3600}},
 		}})
-		l.accept(PutContact{ID: "lead", Name: "L", Tags: []string{"x"}})
+		l.mustApply(PutContact{ID: "lead", Name: "L", Tags: []string{"x"}})
 		if got := l.state.Runs.Len(); got != want {
-			t.Errorf("by semantics %d: %d runs wait, %v, want %d", featureLevel, got, l.outcomes(), want)
+			t.Errorf("by semantics %d: %d runs wait, %v, want %d", featureLevel, got, l.runOutcomes(), want)
 		}
 	}
 }
@@ -159,11 +159,11 @@ func TestRunsAboutWhatTheyHaveOpened(t *testing.T) {
 // conversation. Before feature level 4 both runs wait, and neither is nested.
 func TestTwoTagsBeginOneRun(t *testing.T) {
 	for featureLevel, want := range map[uint32]int{1: 2, 4: 1} {
-		l := newRuled(t)
+		l := newRuleHarness(t)
 		l.state.Semantics = featureLevel
-		l.accept(PutPresence{Agent: "a", Status: "away"})
-		inForce(l.state, "r", store.RuleBody{On: store.Trigger{On: store.OnTagApplied}, Steps: []store.Step{{Assign: &store.AssignStep{Team: "t"}}, {Wait: &store.WaitStep{Seconds: 3600}}}})
-		l.accept(PutContact{ID: "lead", Name: "L", Tags: []string{"x", "y"}})
+		l.mustApply(PutPresence{Agent: "a", Status: "away"})
+		publishRuleDirectly(l.state, "r", store.RuleBody{On: store.Trigger{On: store.OnTagApplied}, Steps: []store.Step{{Assign: &store.AssignStep{Team: "t"}}, {Wait: &store.WaitStep{Seconds: 3600}}}})
+		l.mustApply(PutContact{ID: "lead", Name: "L", Tags: []string{"x", "y"}})
 		runs := slices.Collect(l.state.Runs.All())
 		if len(runs) != want || want == 2 && (runs[0].Conversation != runs[1].Conversation || runs[1].Depth != 0 || !mayRepeatBeforeLevel4(runs[0], runs[1])) {
 			t.Errorf("at level %d: %+v, want %d runs", featureLevel, runs, want)

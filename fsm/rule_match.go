@@ -15,8 +15,8 @@ type triggerFiring struct {
 
 	store.ReplyDeadline // for WaitTriggers: only rules with exactly this deadline match
 	firingCause
-	run store.RunHandle // 0: none
-	met bool            // the awaited condition was met
+	run      store.RunHandle // 0: none
+	coverage bool            // the awaited condition was met
 }
 
 // An firingCause is the cause of a firing.

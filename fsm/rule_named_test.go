@@ -20,52 +20,52 @@ func TestRemovalsWarnOfRules(t *testing.T) {
 		"schedule": {On: store.Trigger{On: store.OnOpened}, Steps: []store.Step{{Wait: &store.WaitStep{Schedule: "schedule", Until: "opened"}}}},
 	} {
 		for state, want := range map[string]store.Warnings{"draft": 0, "paused": 0, "published": store.WarnNamedByRules} {
-			l := newLab(t)
-			l.accept(PutAgent{ID: "agent", Name: "A"}, PutTeam{ID: "team", Name: "T"}, PutInbox{ID: "inbox", Name: "I"},
+			l := newHarness(t)
+			l.mustApply(PutAgent{ID: "agent", Name: "A"}, PutTeam{ID: "team", Name: "T"}, PutInbox{ID: "inbox", Name: "I"},
 				PutSchedule{ID: "schedule", Name: "S", Zone: "UTC", Weekly: []WeeklyHours{{[]string{"mon"}, "09:00", "17:00"}}})
-			l.accept(PutRule{ID: "r", Name: "R", RuleBody: body})
+			l.mustApply(PutRule{ID: "r", Name: "R", RuleBody: body})
 			if state != "draft" {
-				l.accept(PublishRule{"r"})
+				l.mustApply(PublishRule{"r"})
 			}
 			if state == "paused" {
-				l.accept(PauseRule{"r"})
+				l.mustApply(PauseRule{"r"})
 			}
 			remove := map[string]Command{"team": DeleteTeam{"team"}, "agent": DeleteAgent{ID: "agent"}, "inbox": DeleteInbox{"inbox"}, "schedule": DeleteSchedule{"schedule"}}
 			resourceKind := map[string]store.Noun{"team": store.NounTeam, "agent": store.NounAgent, "inbox": store.NounInbox, "schedule": store.NounSchedule}[name]
 			named := slices.Equal(RulesNaming(l.state, resourceKind, name), []store.RuleID{"r"})
-			if got := l.accept(remove[name])[0].Result.Warnings; got&store.WarnNamedByRules != want || named != (want != 0) {
+			if got := l.mustApply(remove[name])[0].Result.Warnings; got&store.WarnNamedByRules != want || named != (want != 0) {
 				t.Errorf("%s, %s: %v, named %v", name, state, got.Names(), named)
 			}
 		}
 	}
 }
 
-// TestWhatWentBeforePublishing: what is deleted behind the writing of a rule is found
+// TestReferenceDeletedBeforePublishing: what is deleted behind the writing of a rule is found
 // when it is put in force, by publishing, resuming or rolling back.
-func TestWhatWentBeforePublishing(t *testing.T) {
-	l := newLab(t)
-	body := ruleCalled("r")
+func TestReferenceDeletedBeforePublishing(t *testing.T) {
+	l := newHarness(t)
+	body := ruleWithID("r")
 	body.Steps = []store.Step{{Assign: &store.AssignStep{Team: "team"}}}
-	l.accept(PutTeam{ID: "team", Name: "T"}, body, PublishRule{"r"})
+	l.mustApply(PutTeam{ID: "team", Name: "T"}, body, PublishRule{"r"})
 	row, _ := l.state.Rules.ByID("r")
-	l.accept(PauseRule{"r"}, DeleteTeam{"team"})
+	l.mustApply(PauseRule{"r"}, DeleteTeam{"team"})
 	for _, c := range []Command{PublishRule{"r"}, ResumeRule{"r"}, RollBackRule{"r", row.Revision}} {
-		r := l.refuse(c)
+		r := l.mustReject(c)
 		if r.Reason != store.UnknownReference || len(r.Fields) != 1 || r.Fields[0].Pointer != "/steps/0/assign/team" || r.Fields[0].Code != "unknown_team" {
 			t.Errorf("%T: %+v", c, r)
 		}
 	}
-	l.accept(PutTeam{ID: "team", Name: "T"}, ResumeRule{"r"})
+	l.mustApply(PutTeam{ID: "team", Name: "T"}, ResumeRule{"r"})
 }
 
 // TestUnknownReferencesAreLimited: a refusal names the first of them only.
 func TestUnknownReferencesAreLimited(t *testing.T) {
 	for _, n := range []int{store.MaxUnknownTold, store.MaxUnknownTold + 1} {
-		l := newLab(t)
-		body := ruleCalled("r")
+		l := newHarness(t)
+		body := ruleWithID("r")
 		body.Steps = slices.Repeat([]store.Step{{Follow: &store.FollowStep{Agent: "x"}}}, n)
-		l.accept(body)
-		if r := l.refuse(PublishRule{"r"}); len(r.Fields) != store.MaxUnknownTold {
+		l.mustApply(body)
+		if r := l.mustReject(PublishRule{"r"}); len(r.Fields) != store.MaxUnknownTold {
 			t.Errorf("%d of %d are named", len(r.Fields), n)
 		}
 	}

@@ -6,12 +6,12 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// rounds lets time pass until a run has ended, or 2,000 timers have fired, and
+// runUntilRunEnds lets time pass until a run has ended, or 2,000 timers have fired, and
 // returns how often an event was told and the outcome of the run.
-func (l *lab) rounds(event store.Event) (notified int, outcome string) {
+func (l *harness) runUntilRunEnds(event store.Event) (notified int, outcome string) {
 	l.t.Helper()
 	for range 2000 {
-		for _, rec := range l.records() {
+		for _, rec := range l.lastRecords() {
 			if rec.Event == event {
 				notified++
 			}
@@ -29,46 +29,46 @@ func (l *lab) rounds(event store.Event) (notified int, outcome string) {
 	return notified, ""
 }
 
-// TestRoundsAreLimited: a rule that snoozes what has woken goes round MaxRounds times,
+// TestRuleRoundsAreLimited: a rule that snoozes what has woken goes round MaxRounds times,
 // and says so; whatever is done with the conversation lets it begin anew.
-func TestRoundsAreLimited(t *testing.T) {
-	l := newLab(t)
-	l.staff(2, store.RotationSettings{})
-	c := ruleCalled("r")
+func TestRuleRoundsAreLimited(t *testing.T) {
+	l := newHarness(t)
+	l.setUpTeam(2, store.RotationSettings{})
+	c := ruleWithID("r")
 	c.RuleBody = store.RuleBody{On: store.Trigger{On: store.OnReopened}, Steps: []store.Step{{Snooze: &store.SnoozeStep{Seconds: 1}}}}
-	l.accept(c, PublishRule{"r"})
-	l.accept(openIt("c1"), CloseConversation{"c1"})
-	l.accept(ReopenConversation{"c1"})
+	l.mustApply(c, PublishRule{"r"})
+	l.mustApply(openCommand("c1"), CloseConversation{"c1"})
+	l.mustApply(ReopenConversation{"c1"})
 	for range 2 {
-		if notified, outcome := l.rounds(store.ConversationSnoozed); notified != MaxRounds || outcome != OutcomeTooManyRounds {
+		if notified, outcome := l.runUntilRunEnds(store.ConversationSnoozed); notified != MaxRounds || outcome != OutcomeTooManyRounds {
 			t.Fatalf("it was put aside %d times, and ended with %q; want %d times and %s", notified, outcome, MaxRounds, OutcomeTooManyRounds)
 		}
 		if now := l.conversation("c1"); now.Status != store.StatusOpen || now.LeftToRule() {
 			t.Fatalf("%+v, want it routed the usual way", now.Assignment)
 		}
-		l.accept(CloseConversation{"c1"})
-		l.accept(ReopenConversation{"c1"})
+		l.mustApply(CloseConversation{"c1"})
+		l.mustApply(ReopenConversation{"c1"})
 	}
 }
 
 // TestWaitsOfARunAreLimited: a run that jumps back to a wait ends in the end.
 func TestWaitsOfARunAreLimited(t *testing.T) {
-	l := newLab(t)
-	l.staff(2, store.RotationSettings{})
-	c := ruleCalled("r")
+	l := newHarness(t)
+	l.setUpTeam(2, store.RotationSettings{})
+	c := ruleWithID("r")
 	c.Steps = []store.Step{{Label: "top", Wait: &store.WaitStep{Seconds: 1}}, {Jump: &store.JumpStep{To: "top"}}}
-	l.accept(c, PublishRule{"r"})
-	l.accept(openIt("c1"))
-	if notified, outcome := l.rounds(store.RuleWaits); notified != MaxWaitsOfRun || outcome != OutcomeTooManySteps {
+	l.mustApply(c, PublishRule{"r"})
+	l.mustApply(openCommand("c1"))
+	if notified, outcome := l.runUntilRunEnds(store.RuleWaits); notified != MaxWaitsOfRun || outcome != OutcomeTooManySteps {
 		t.Fatalf("it waited %d times, and ended with %q; want %d times and %s", notified, outcome, MaxWaitsOfRun, OutcomeTooManySteps)
 	}
 }
 
-// TestWhoWaitsBehindTheTurn: runs that began to wait after a schedule had opened and
+// TestRunsWaitingAfterScheduleTransition: runs that began to wait after a schedule had opened and
 // closed again wait for its next opening, though the chore of the first is not through.
-func TestWhoWaitsBehindTheTurn(t *testing.T) {
-	l := newLab(t)
-	l.accept(ruleCalled("r"), PublishRule{"r"})
+func TestRunsWaitingAfterScheduleTransition(t *testing.T) {
+	l := newHarness(t)
+	l.mustApply(ruleWithID("r"), PublishRule{"r"})
 	rule, _ := l.state.Rules.ByID("r")
 	wait := func(h store.RunHandle, since uint64) {
 		l.state.Runs.Put(store.Run{Handle: h, Rule: rule.Handle, Edition: rule.Edition,

@@ -9,8 +9,8 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// publish puts a rule in force, as publishing its draft would: "vip {...}".
-func (s *script) publish(line string) {
+// publishRule puts a rule in force, as publishing its draft would: "vip {...}".
+func (s *transcriptRunner) publishRule(line string) {
 	s.t.Helper()
 	id, text, _ := strings.Cut(line, " ")
 	var body store.RuleBody
@@ -19,12 +19,12 @@ func (s *script) publish(line string) {
 	if err := d.Decode(&body); err != nil {
 		s.t.Fatalf("rule %s: %v", line, err)
 	}
-	inForce(s.state, store.RuleID(id), body)
-	inForce(s.replica, store.RuleID(id), body)
+	publishRuleDirectly(s.state, store.RuleID(id), body)
+	publishRuleDirectly(s.replica, store.RuleID(id), body)
 }
 
-// inForce puts a rule in force behind all others, or in place of its old edition.
-func inForce(s *store.State, id store.RuleID, body store.RuleBody) store.Rule {
+// publishRuleDirectly puts a rule in force behind all others, or in place of its old edition.
+func publishRuleDirectly(s *store.State, id store.RuleID, body store.RuleBody) store.Rule {
 	row, known := s.Rules.ByID(id)
 	if !known {
 		row = store.Rule{Handle: store.RuleHandle(s.MintSmall()), ID: id, Name: string(id), Place: uint32(s.Rules.Count() + 1)}
@@ -36,7 +36,7 @@ func inForce(s *store.State, id store.RuleID, body store.RuleBody) store.Rule {
 	return row
 }
 
-func (s *script) describeRuling(b *strings.Builder, rec store.Record) {
+func (s *transcriptRunner) describeRuleRun(b *strings.Builder, rec store.Record) {
 	if rec.Note != "" {
 		fmt.Fprintf(b, " note %s", rec.Note)
 	}
@@ -58,8 +58,8 @@ func (s *script) describeRuling(b *strings.Builder, rec store.Record) {
 	}
 }
 
-// askRuns shows the runs that wait.
-func (s *script) askRuns() {
+// printRuns shows the runs that wait.
+func (s *transcriptRunner) printRuns() {
 	for run := range s.state.Runs.All() {
 		rule, _ := s.state.Rules.Get(run.Rule)
 		fmt.Fprintf(&s.out, "  %s at %d", rule.ID, run.At)

@@ -6,12 +6,12 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// TestRulesOfFormsAreTried: a form is about its contact and what is open of it, in the
+// TestFormRuleDryRun: a form is about its contact and what is open of it, in the
 // inbox by which it comes, as when it is submitted: not about a conversation that the
 // contact would open there.
-func TestRulesOfFormsAreTried(t *testing.T) {
-	l := newRuled(t)
-	l.accept(PutInbox{ID: "web", Name: "Web"}, PutContact{ID: "q", Name: "Q"})
+func TestFormRuleDryRun(t *testing.T) {
+	l := newRuleHarness(t)
+	l.mustApply(PutInbox{ID: "web", Name: "Web"}, PutContact{ID: "q", Name: "Q"})
 	web, _ := l.state.Inboxes.ByID("web")
 	p, _ := l.state.Contacts.ByID("p")
 	q, _ := l.state.Contacts.ByID("q")

@@ -10,31 +10,31 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-func ruleCalled(id string) PutRule {
+func ruleWithID(id string) PutRule {
 	return PutRule{ID: store.RuleID(id), Name: "R", RuleBody: store.RuleBody{On: store.Trigger{On: store.OnOpened}, Steps: []store.Step{{Close: &store.PlainStep{}}}}}
 }
 
 // TestRulesAreLimited: one more rule than there may be is refused, a draft of one that
 // is there is not, and one that is deleted makes room.
 func TestRulesAreLimited(t *testing.T) {
-	l := newLab(t)
+	l := newHarness(t)
 	for i := range MaxRules {
-		l.accept(ruleCalled(fmt.Sprint("r", i)))
+		l.mustApply(ruleWithID(fmt.Sprint("r", i)))
 	}
-	beyond := ruleCalled("beyond")
-	if r := l.refuse(beyond); r.Reason != store.TooManyRules {
+	beyond := ruleWithID("beyond")
+	if r := l.mustReject(beyond); r.Reason != store.TooManyRules {
 		t.Errorf("rule %d: %+v", MaxRules+1, r)
 	}
-	l.accept(ruleCalled("r0"), DeleteRule{"r0"}, beyond)
+	l.mustApply(ruleWithID("r0"), DeleteRule{"r0"}, beyond)
 	if n := l.state.Rules.Count(); n != MaxRules {
 		t.Errorf("%d rules, want %d", n, MaxRules)
 	}
 }
 
 func TestRuleFormLimits(t *testing.T) {
-	at := func(place uint32) PutRule { c := ruleCalled("r"); c.Place = &place; return c }
+	at := func(place uint32) PutRule { c := ruleWithID("r"); c.Place = &place; return c }
 	long := func(n int) PutRule {
-		c := ruleCalled("r")
+		c := ruleWithID("r")
 		c.Steps = []store.Step{{SendMessage: &store.MessageStep{Template: strings.Repeat("x", n)}}}
 		return c
 	}
@@ -57,8 +57,8 @@ func TestRuleFormLimits(t *testing.T) {
 		{"bytes beyond", long(size + 1), "/steps", "too_large"},
 		{"order", order(MaxRules), "/rules", ""},
 		{"order beyond", order(MaxRules + 1), "/rules", "too_many"},
-		{"id", ruleCalled(text(store.MaxIDBytes)), "/id", ""},
-		{"id beyond", ruleCalled(text(store.MaxIDBytes + 1)), "/id", "too_long"},
+		{"id", ruleWithID(asciiText(store.MaxIDBytes)), "/id", ""},
+		{"id beyond", ruleWithID(asciiText(store.MaxIDBytes + 1)), "/id", "too_long"},
 	} {
 		var r *store.Rejection
 		got := ""
@@ -73,16 +73,16 @@ func TestRuleFormLimits(t *testing.T) {
 	}
 }
 
-// TestEditionsOfRunsAreKept: what a rule said stays for as long as a run that began
+// TestRuleVersionsInUseAreKept: what a rule said stays for as long as a run that began
 // with it is under way, and no longer; deleting the rule ends its runs.
-func TestEditionsOfRunsAreKept(t *testing.T) {
-	l := newLab(t)
-	l.accept(ruleCalled("r"), PublishRule{"r"})
+func TestRuleVersionsInUseAreKept(t *testing.T) {
+	l := newHarness(t)
+	l.mustApply(ruleWithID("r"), PublishRule{"r"})
 	row, _ := l.state.Rules.ByID("r")
 	l.state.Runs.Put(store.Run{Handle: 1, Rule: row.Handle, Edition: row.Edition})
-	next := ruleCalled("r")
+	next := ruleWithID("r")
 	next.Steps = append(next.Steps, store.Step{Reopen: &store.PlainStep{}})
-	l.accept(next, PublishRule{"r"})
+	l.mustApply(next, PublishRule{"r"})
 	if n := l.state.Editions.Len(); n != 2 {
 		t.Fatalf("%d editions while a run of the first is under way, want 2", n)
 	}
@@ -95,7 +95,7 @@ func TestEditionsOfRunsAreKept(t *testing.T) {
 		t.Fatalf("%d editions are kept, want only the one in force", l.state.Editions.Len())
 	}
 	l.state.Runs.Put(store.Run{Handle: 2, Rule: row.Handle, Edition: now.Edition})
-	l.accept(DeleteRule{"r"})
+	l.mustApply(DeleteRule{"r"})
 	if l.state.Editions.Len() != 0 || l.state.Runs.Len() != 0 {
 		t.Errorf("%d editions and %d runs of a rule that was deleted", l.state.Editions.Len(), l.state.Runs.Len())
 	}

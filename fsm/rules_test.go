@@ -9,7 +9,7 @@ import (
 )
 
 // describeRule renders what a record tells of a rule.
-func (s *script) describeRule(b *strings.Builder, rec store.Record) {
+func (s *transcriptRunner) describeRule(b *strings.Builder, rec store.Record) {
 	rule, ok := s.state.Rules.Get(rec.Rule)
 	if !ok {
 		return
@@ -23,8 +23,8 @@ func (s *script) describeRule(b *strings.Builder, rec store.Record) {
 	}
 }
 
-// askRules answers "rules", "rule ID" and "rule ID live".
-func (s *script) askRules(words []string) {
+// printRules answers "rules", "rule ID" and "rule ID live".
+func (s *transcriptRunner) printRules(words []string) {
 	if words[0] == "rules" {
 		for row := range s.state.Rules.InOrder() {
 			fmt.Fprintf(&s.out, "  %d %s %s\n", row.Place, row.ID, row.State)

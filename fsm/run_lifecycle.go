@@ -24,7 +24,7 @@ func hasWaitingRun(s *store.State, rule store.RuleHandle, conversation store.Con
 // the outcome to end with when the step has no otherwise steps.
 func resumeRun(tx *Tx, f triggerFiring) {
 	run, ok := tx.Runs.Get(f.run)
-	if !ok || f.met && wasAssignmentUndone(tx.State, run) {
+	if !ok || f.coverage && wasAssignmentUndone(tx.State, run) {
 		return
 	}
 	exec, known := loadWaitingRun(tx, run)
@@ -43,7 +43,7 @@ func resumeRun(tx *Tx, f triggerFiring) {
 	case f.word != "" && lacksOtherwiseSteps(exec):
 		exec.end(tx, f.word)
 	default:
-		exec.continueAfterWait(run.Pending.For, f.met)
+		exec.continueAfterWait(run.Pending.For, f.coverage)
 		exec.runSteps(tx)
 	}
 }
@@ -93,7 +93,7 @@ func wakeRunsAwaitingAssignment(tx *Tx, rec *store.Record, about *store.Conversa
 	c := about.Handle // capturing about in the loop would make every conversation escape to the heap
 	for run := range tx.Runs.About(c, 0) {
 		if run.Pending.For == store.PendingAssignment {
-			tx.rules.firings = append(tx.rules.firings, triggerFiring{conversation: c, run: run.Handle, met: true})
+			tx.rules.firings = append(tx.rules.firings, triggerFiring{conversation: c, run: run.Handle, coverage: true})
 		}
 	}
 }
@@ -116,7 +116,7 @@ func clearDeferredFlag(tx *Tx, c store.ConversationHandle) {
 // handleRunTimer handles a run's timer: it resumes the run, or advances its webhook step.
 func handleRunTimer(tx *Tx, handle store.RunHandle) {
 	if !handleWebhookTimer(tx, handle) {
-		tx.rules.firings = append(tx.rules.firings, triggerFiring{run: handle, met: waitsOnlyForTimer(tx.State, handle)})
+		tx.rules.firings = append(tx.rules.firings, triggerFiring{run: handle, coverage: waitsOnlyForTimer(tx.State, handle)})
 	}
 }
 

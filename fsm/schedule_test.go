@@ -41,7 +41,7 @@ func (h *transcriptHorizon) UnmarshalJSON(data []byte) error {
 	return nil
 }
 
-func (s *script) describeSchedule(b *strings.Builder, rec store.Record) {
+func (s *transcriptRunner) describeSchedule(b *strings.Builder, rec store.Record) {
 	if row, ok := s.state.Schedules.Get(rec.Schedule); ok {
 		fmt.Fprintf(b, " %s", row.ID)
 	}
@@ -50,11 +50,11 @@ func (s *script) describeSchedule(b *strings.Builder, rec store.Record) {
 	}
 }
 
-func horizon(fromMs int64, on uint32, turns ...store.Flip) store.Horizon {
+func newHorizon(fromMs int64, on uint32, turns ...store.Flip) store.Horizon {
 	return store.Horizon{Zones: "1", FromMs: fromMs, UntilMs: fromMs + 35*store.DayMs, On: on, Flips: turns}
 }
 
-func office(ahead store.Horizon, shifts ...string) PutSchedule {
+func officeSchedule(ahead store.Horizon, shifts ...string) PutSchedule {
 	c := PutSchedule{ID: "office", Name: "Office", Zone: "UTC", Ahead: ahead}
 	for _, name := range shifts {
 		c.Shifts = append(c.Shifts, Shift{Name: name, Days: []string{"mon"}, From: "09:00", To: "17:00"})
@@ -62,28 +62,28 @@ func office(ahead store.Horizon, shifts ...string) PutSchedule {
 	return c
 }
 
-// told returns what the last entry told of schedules.
-func (l *lab) told() (list []string) {
+// scheduleEvents returns what the last entry told of schedules.
+func (l *harness) scheduleEvents() (list []string) {
 	for rec := range l.state.Records.From(store.RecordID{Index: l.state.Index, N: 0}) {
 		list = append(list, strings.TrimSpace(rec.Event.String()+" "+rec.Shift))
 	}
 	return list
 }
 
-func (l *lab) tells(want ...string) {
+func (l *harness) wantScheduleEvents(want ...string) {
 	l.t.Helper()
-	if got := l.told(); fmt.Sprint(got) != fmt.Sprint(want) {
+	if got := l.scheduleEvents(); fmt.Sprint(got) != fmt.Sprint(want) {
 		l.t.Errorf("told %q, not %q", got, want)
 	}
 }
 
 // What a node computed a while before it is applied holds from then on: what has
 // turned meanwhile is not told as a turn of its own.
-func TestHorizonFromNowOn(t *testing.T) {
-	l := newLab(t)
+func TestHorizonAppliesFromCurrentTime(t *testing.T) {
+	l := newHarness(t)
 	now := l.nowMs
-	l.accept(office(horizon(now-10, 0, store.Flip{AtMs: now - 5, On: 1}, store.Flip{AtMs: now, On: 3}, store.Flip{AtMs: now + 1000, On: 0}), "early"))
-	l.tells("schedule.changed", "schedule.opened", "shift.began early")
+	l.mustApply(officeSchedule(newHorizon(now-10, 0, store.Flip{AtMs: now - 5, On: 1}, store.Flip{AtMs: now, On: 3}, store.Flip{AtMs: now + 1000, On: 0}), "early"))
+	l.wantScheduleEvents("schedule.changed", "schedule.opened", "shift.began early")
 	row, _ := l.state.Schedules.ByID("office")
 	if len(row.Ahead.Flips) != 1 || row.Ahead.FromMs != now {
 		t.Errorf("kept %+v", row.Ahead)
@@ -94,13 +94,13 @@ func TestHorizonFromNowOn(t *testing.T) {
 }
 
 // Every turn is told with the moment it was due, in order, however late.
-func TestTurnsAfterStandstill(t *testing.T) {
-	l := newLab(t)
+func TestScheduleTransitionsAfterDowntime(t *testing.T) {
+	l := newHarness(t)
 	now := l.nowMs
-	l.accept(office(horizon(now, 1, store.Flip{AtMs: now + 1000, On: 0}, store.Flip{AtMs: now + 2000, On: 1}), "early"))
+	l.mustApply(officeSchedule(newHorizon(now, 1, store.Flip{AtMs: now + 1000, On: 0}, store.Flip{AtMs: now + 2000, On: 1}), "early"))
 	l.nowMs += 10_000
 	l.apply()
-	l.tells("schedule.closed", "schedule.opened")
+	l.wantScheduleEvents("schedule.closed", "schedule.opened")
 	due := []int64{now + 1000, now + 2000}
 	for rec := range l.state.Records.From(store.RecordID{Index: l.state.Index, N: 0}) {
 		if rec.FromMs != due[0] || rec.Actor != "system:timer" {
@@ -115,10 +115,10 @@ func TestTurnsAfterStandstill(t *testing.T) {
 
 // Whether it is open is exact for every arrival, also while timers wait for their
 // steps.
-func TestOpenWithoutTimers(t *testing.T) {
+func TestScheduleIsOpenBeforeTimersFire(t *testing.T) {
 	now := int64(1_800_000_000_000)
 	row := store.Schedule{Hours: store.ScheduleHours{Shifts: []store.ShiftRow{{Name: "a"}, {Name: "b"}}},
-		Ahead: horizon(now, 0, store.Flip{AtMs: now + 10, On: 1 | 4}, store.Flip{AtMs: now + 20, On: 2})}
+		Ahead: newHorizon(now, 0, store.Flip{AtMs: now + 10, On: 1 | 4}, store.Flip{AtMs: now + 20, On: 2})}
 	for _, test := range []struct {
 		after  int64
 		open   bool
@@ -136,15 +136,15 @@ func TestOpenWithoutTimers(t *testing.T) {
 
 // A change of the shifts is judged by their names, not by their places.
 func TestShiftsByName(t *testing.T) {
-	l := newLab(t)
-	l.accept(office(horizon(l.nowMs, 1|2), "early", "late"))
-	l.accept(office(horizon(l.nowMs, 1|4), "late", "early"))
-	l.tells("schedule.changed")
-	l.accept(office(horizon(l.nowMs, 1|2), "night"))
-	l.tells("schedule.changed", "shift.ended early", "shift.began night")
-	l.accept(DeleteSchedule{"office"})
-	l.tells("shift.ended night", "schedule.closed", "schedule.removed")
-	l.accept(office(horizon(l.nowMs, 0)))
+	l := newHarness(t)
+	l.mustApply(officeSchedule(newHorizon(l.nowMs, 1|2), "early", "late"))
+	l.mustApply(officeSchedule(newHorizon(l.nowMs, 1|4), "late", "early"))
+	l.wantScheduleEvents("schedule.changed")
+	l.mustApply(officeSchedule(newHorizon(l.nowMs, 1|2), "night"))
+	l.wantScheduleEvents("schedule.changed", "shift.ended early", "shift.began night")
+	l.mustApply(DeleteSchedule{"office"})
+	l.wantScheduleEvents("shift.ended night", "schedule.closed", "schedule.removed")
+	l.mustApply(officeSchedule(newHorizon(l.nowMs, 0)))
 	if row, _ := l.state.Schedules.ByID("office"); row.Handle != 1 {
 		t.Errorf("it came back as %d", row.Handle)
 	}
@@ -152,38 +152,38 @@ func TestShiftsByName(t *testing.T) {
 
 // A top-up that was computed from another schedule, or is out of order, changes
 // nothing; one by other zones holds from now on.
-func TestExtend(t *testing.T) {
-	l := newLab(t)
+func TestExtendSchedule(t *testing.T) {
+	l := newHarness(t)
 	now := l.nowMs
-	l.accept(office(horizon(now, 0, store.Flip{AtMs: now + 1000, On: 1})))
+	l.mustApply(officeSchedule(newHorizon(now, 0, store.Flip{AtMs: now + 1000, On: 1})))
 	row, _ := l.state.Schedules.ByID("office")
-	other := horizon(now, 0, store.Flip{AtMs: now + 5000, On: 1})
-	if r := l.refuse(ExtendSchedule{"office", row.Revision + 1, other}); r.Reason != store.RevisionMismatch || r.Revision != row.Revision {
+	other := newHorizon(now, 0, store.Flip{AtMs: now + 5000, On: 1})
+	if r := l.mustReject(ExtendSchedule{"office", row.Revision + 1, other}); r.Reason != store.RevisionMismatch || r.Revision != row.Revision {
 		t.Errorf("refused for %+v", r)
 	}
 	for name, bad := range map[string]store.Horizon{
-		"falling": horizon(now, 0, store.Flip{AtMs: now + 2, On: 1}, store.Flip{AtMs: now + 1, On: 0}),
-		"before":  horizon(now, 0, store.Flip{AtMs: now, On: 1}), "behind": horizon(now, 0, store.Flip{AtMs: now + 35*store.DayMs, On: 1}),
-		"no such shift": horizon(now, 2), "no such shift later": horizon(now, 0, store.Flip{AtMs: now + 1, On: 2}),
+		"falling": newHorizon(now, 0, store.Flip{AtMs: now + 2, On: 1}, store.Flip{AtMs: now + 1, On: 0}),
+		"before":  newHorizon(now, 0, store.Flip{AtMs: now, On: 1}), "behind": newHorizon(now, 0, store.Flip{AtMs: now + 35*store.DayMs, On: 1}),
+		"no such shift": newHorizon(now, 2), "no such shift later": newHorizon(now, 0, store.Flip{AtMs: now + 1, On: 2}),
 		"far": {FromMs: now, UntilMs: now + store.MaxHorizonMs + 1}, "backwards": {FromMs: now, UntilMs: now - 1},
 	} {
-		if r := l.refuse(ExtendSchedule{"office", row.Revision, bad}); r.Reason != store.Invalid {
+		if r := l.mustReject(ExtendSchedule{"office", row.Revision, bad}); r.Reason != store.Invalid {
 			t.Errorf("%s: %+v", name, r)
 		}
 	}
-	l.accept(ExtendSchedule{"office", row.Revision, other})
+	l.mustApply(ExtendSchedule{"office", row.Revision, other})
 	if now, _ := l.state.Schedules.ByID("office"); now.Ahead.Flips[0].AtMs != l.nowMs+1000 || now.Revision != row.Revision {
 		t.Errorf("one that knows no more was taken: %+v", now.Ahead)
 	}
 	other.Zones = "2"
-	l.accept(ExtendSchedule{"office", row.Revision, other})
+	l.mustApply(ExtendSchedule{"office", row.Revision, other})
 	if due, _ := l.state.NextDue(); due != now+5000 || l.state.Timers.Len() != 1 {
 		t.Errorf("the next is due at %d, of %d timers", due-now, l.state.Timers.Len())
 	}
 }
 
 func TestScheduleLimits(t *testing.T) {
-	l := newLab(t)
+	l := newHarness(t)
 	hours := func(n int) (list []WeeklyHours) {
 		for range n {
 			list = append(list, WeeklyHours{[]string{"mon"}, "09:00", "10:00"})
@@ -201,10 +201,10 @@ func TestScheduleLimits(t *testing.T) {
 		for i := range n {
 			names = append(names, fmt.Sprint(i))
 		}
-		return office(store.Horizon{}, names...).Shifts
+		return officeSchedule(store.Horizon{}, names...).Shifts
 	}
 	turns := func(n int) store.Horizon {
-		h := horizon(l.nowMs, 0)
+		h := newHorizon(l.nowMs, 0)
 		for i := range n {
 			h.Flips = append(h.Flips, store.Flip{AtMs: h.FromMs + 1 + int64(i), On: 1})
 		}
@@ -222,23 +222,23 @@ func TestScheduleLimits(t *testing.T) {
 		},
 		"/shifts": func(n int) PutSchedule { return PutSchedule{Shifts: shifts(store.MaxShifts + n)} },
 		"/shifts/0/name": func(n int) PutSchedule {
-			return office(store.Horizon{}, strings.Repeat("é", store.MaxShiftNameRunes+n))
+			return officeSchedule(store.Horizon{}, strings.Repeat("é", store.MaxShiftNameRunes+n))
 		},
 		"/zone":    func(n int) PutSchedule { return PutSchedule{Zone: strings.Repeat("z", store.MaxZoneBytes+n)} },
 		"/weekly ": func(n int) PutSchedule { return PutSchedule{Ahead: turns(store.MaxFlips + n)} },
 	} {
-		l.accept(of(make(0)))
-		if r := l.refuse(of(make(1))); r.Reason != store.Invalid || len(r.Fields) != 1 || r.Fields[0].Pointer != strings.TrimSpace(pointer) {
+		l.mustApply(of(make(0)))
+		if r := l.mustReject(of(make(1))); r.Reason != store.Invalid || len(r.Fields) != 1 || r.Fields[0].Pointer != strings.TrimSpace(pointer) {
 			t.Errorf("%s: %+v", pointer, r)
 		}
 	}
 	for i := range store.MaxSchedules - 1 {
-		l.accept(PutSchedule{ID: store.ScheduleID(fmt.Sprint(i)), Name: "N", Zone: "UTC"})
+		l.mustApply(PutSchedule{ID: store.ScheduleID(fmt.Sprint(i)), Name: "N", Zone: "UTC"})
 	}
-	if r := l.refuse(PutSchedule{ID: "more", Name: "N", Zone: "UTC"}); r.Reason != store.TooManySchedules {
+	if r := l.mustReject(PutSchedule{ID: "more", Name: "N", Zone: "UTC"}); r.Reason != store.TooManySchedules {
 		t.Errorf("refused for %+v", r)
 	}
-	l.accept(office(store.Horizon{}), DeleteSchedule{"7"}, PutSchedule{ID: "more", Name: "N", Zone: "UTC"})
+	l.mustApply(officeSchedule(store.Horizon{}), DeleteSchedule{"7"}, PutSchedule{ID: "more", Name: "N", Zone: "UTC"})
 }
 
 func TestTimesOfDay(t *testing.T) {

@@ -11,8 +11,8 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// uncompressed returns a clone of s whose segments are not compressed.
-func uncompressed(s *store.State) *store.State {
+// uncompressedClone returns a clone of s whose segments are not compressed.
+func uncompressedClone(s *store.State) *store.State {
 	plain := s.Clone()
 	plain.Records.Full = nil
 	for _, full := range s.Records.Full {
@@ -25,21 +25,21 @@ func uncompressed(s *store.State) *store.State {
 // the front of the history expires and after a restore.
 func TestCompressedHistoryReadsBack(t *testing.T) {
 	random := rand.New(rand.NewPCG(4, 1))
-	l := newLab(t)
-	l.staff(3, store.RotationSettings{})
-	l.accept(available(0), PutHistoryRetention{Days: 7})
+	l := newHarness(t)
+	l.setUpTeam(3, store.RotationSettings{})
+	l.mustApply(setAvailable(0), PutHistoryRetention{Days: 7})
 	written := slices.Collect(l.state.Records.From(store.RecordID{}))
 	for round := 0; l.state.Forgotten.Segments < 2; round++ {
 		l.nowMs += store.DayMs / 16
 		items := make([]Item, 1+random.IntN(80))
 		for k := range items {
-			items[k] = l.item(openIt(fmt.Sprint("c", round, "-", k)))
+			items[k] = l.item(openCommand(fmt.Sprint("c", round, "-", k)))
 			if random.IntN(40) == 0 { // larger than a block
 				items[k].Principal = fmt.Sprintf("agent:%05000d", k)
 			}
 		}
 		l.apply(items...)
-		written = append(written, l.records()...)
+		written = append(written, l.lastRecords()...)
 		if round%40 == 39 {
 			checkReaders(t, l.state, written, random)
 		}
@@ -47,8 +47,8 @@ func TestCompressedHistoryReadsBack(t *testing.T) {
 	if r := &l.state.Records; len(r.Full) < 2 || r.Full[1].Blocks == nil {
 		t.Fatalf("%d full segments, and the second is not compressed", len(r.Full))
 	}
-	data := snapshotIn(t, l.state)
-	if !bytes.Equal(data, snapshotIn(t, uncompressed(l.state))) {
+	data := snapshotBytes(t, l.state)
+	if !bytes.Equal(data, snapshotBytes(t, uncompressedClone(l.state))) {
 		t.Error("compression changes the snapshot")
 	}
 	restored, err := store.ReadSnapshot(bytes.NewReader(data))
@@ -102,10 +102,10 @@ func startsWith(records iter.Seq[store.Record], want []store.Record) bool {
 }
 
 func TestHistoryIsCompressedToLessThanHalf(t *testing.T) {
-	l := newLab(t)
-	l.staff(20, store.RotationSettings{})
-	l.accept(available(0), available(7))
-	l.fill(3)
+	l := newHarness(t)
+	l.setUpTeam(20, store.RotationSettings{})
+	l.mustApply(setAvailable(0), setAvailable(7))
+	l.fillSegments(3)
 	if full := l.state.Records.Full[1]; full.Data != nil || cap(full.Compressed) > store.SegmentBytes/2 {
 		t.Errorf("a full segment keeps %d uncompressed and %d compressed bytes", len(full.Data), cap(full.Compressed))
 	}

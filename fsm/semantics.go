@@ -39,7 +39,7 @@ func (it Item) Needs() uint32 {
 	return need
 }
 
-// NewEntry returns an entry for items in a cluster at feature level inForce. The entry is
+// NewEntry returns an entry for items in a cluster at feature level publishRuleDirectly. The entry is
 // stamped with the highest level that it needs, so a node that cannot read an item stops with an
 // error before applying it.
 func NewEntry(inForce uint32, timeMs int64, items []Item) Entry {

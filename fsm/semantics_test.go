@@ -30,11 +30,11 @@ var laterTables = map[string]uint32{"accounts": 8, "formermembers": 10, "tokens"
 // the tag, so only TestReleasedValues can tell whether such a line is new.
 var taggedWord = regexp.MustCompile(`/\d+ takes `)
 
-// TestSemantics: each command, field and word came with the semantics that it
+// TestFeatureLevelCatalog: each command, field and word came with the semantics that it
 // says. Those that testdata/semantics lists are released: other versions run
 // beside this one that know exactly them.
-func TestSemantics(t *testing.T) {
-	found := catalogue(t)
+func TestFeatureLevelCatalog(t *testing.T) {
+	found := wireCatalog(t)
 	for n := uint32(store.FirstSemantics); n <= store.Semantics; n++ {
 		var have []string
 		for resource, since := range found {
@@ -63,8 +63,8 @@ func TestSemantics(t *testing.T) {
 		for _, resource := range have {
 			if !slices.Contains(released, resource) && !taggedWord.MatchString(resource) {
 				t.Errorf("%q is new, but feature level %d is released. Declare it as level %d: "+
-					"for a field, add a since tag; for a command, use commandSince in fsm/commands.go; "+
-					"for an enum value, event, cause, note, verdict or warning, add a row to laterWords in fsm/semantics_words.go; "+
+					"for a field, add a since tag; for a command, use registerCommandSince in fsm/commands.go; "+
+					"for an enum value, event, cause, note, verdict or warning, add a row to gatedEnumValues in fsm/semantics.go; "+
 					"for a table, add one to laterTables. If Semantics in fsm/store/semantics.go is lower, raise it", resource, n, next)
 			}
 		}
@@ -76,9 +76,9 @@ func TestSemantics(t *testing.T) {
 	}
 }
 
-// catalogue returns everything that stands in a log or a snapshot, and with which
+// wireCatalog returns everything that stands in a log or a snapshot, and with which
 // semantics it came.
-func catalogue(t *testing.T) map[string]uint32 {
+func wireCatalog(t *testing.T) map[string]uint32 {
 	found := map[string]uint32{}
 	add := func(resource string, since uint32) {
 		if was, ok := found[resource]; !ok || since < was {
@@ -87,18 +87,18 @@ func catalogue(t *testing.T) map[string]uint32 {
 	}
 	for _, r := range registrations {
 		add("command "+r.name, r.since)
-		fieldsOf(t, r.typ, r.name, r.since, add, nil)
+		collectFields(t, r.typ, r.name, r.since, add, nil)
 	}
-	fieldsOf(t, reflect.TypeFor[Entry](), "entry", store.FirstSemantics, add, nil)
-	fieldsOf(t, reflect.TypeFor[store.SnapshotHeader](), "header", store.FirstSemantics, add, nil)
-	fieldsOf(t, reflect.TypeFor[store.Record](), "record", store.FirstSemantics, add, nil)
+	collectFields(t, reflect.TypeFor[Entry](), "entry", store.FirstSemantics, add, nil)
+	collectFields(t, reflect.TypeFor[store.SnapshotHeader](), "header", store.FirstSemantics, add, nil)
+	collectFields(t, reflect.TypeFor[store.Record](), "record", store.FirstSemantics, add, nil)
 	state := reflect.TypeFor[store.State]()
 	for i := range state.NumField() {
 		if all, ok := state.Field(i).Type.MethodByName("All"); ok {
 			row := all.Type.Out(0).In(0).In(0) // iter.Seq[row]
 			// The table of tombstones was released under the name "traces".
 			name := strings.Replace(strings.ToLower(state.Field(i).Name), "tombstones", "traces", 1)
-			fieldsOf(t, row, "row of "+name, max(store.FirstSemantics, laterTables[name]), add, nil)
+			collectFields(t, row, "row of "+name, max(store.FirstSemantics, laterTables[name]), add, nil)
 		}
 	}
 	for _, right := range permissionTable {
@@ -120,7 +120,7 @@ func catalogue(t *testing.T) map[string]uint32 {
 	}
 	every := slices.Concat(samples, slices.Collect(maps.Values(laterSamples)))
 	for _, c := range every {
-		wordsOf(c, add)
+		collectEnumValues(c, add)
 	}
 	for _, list := range [][]string{store.TriggerNames(), store.ConditionFieldNames(), store.GreetingNames()} {
 		for _, word := range list {
@@ -133,11 +133,11 @@ func catalogue(t *testing.T) map[string]uint32 {
 	return found
 }
 
-// fieldsOf adds the fields of a type by their numbers, at any depth.
-func fieldsOf(t *testing.T, typ reflect.Type, at string, since uint32, add func(string, uint32), above []reflect.Type) {
+// collectFields adds the fields of a type by their numbers, at any depth.
+func collectFields(t *testing.T, typ reflect.Type, at string, since uint32, add func(string, uint32), above []reflect.Type) {
 	for typ.Kind() == reflect.Pointer || typ.Kind() == reflect.Slice || typ.Kind() == reflect.Array || typ.Kind() == reflect.Map {
 		if typ.Kind() == reflect.Map && hasGatedFields(typ.Elem(), map[reflect.Type]bool{}) {
-			t.Errorf("%s of %s holds something later, and neededBy does not look into maps", typ, at)
+			t.Errorf("%s of %s holds something later, and levelRequiredBy does not look into maps", typ, at)
 		}
 		typ = typ.Elem()
 	}
@@ -152,7 +152,7 @@ func fieldsOf(t *testing.T, typ reflect.Type, at string, since uint32, add func(
 		case number == "-":
 			continue
 		case f.Anonymous && number == "":
-			fieldsOf(t, f.Type, at, since, add, above)
+			collectFields(t, f.Type, at, since, add, above)
 			continue
 		case number == "":
 			number = f.Name // of an array, where the place counts
@@ -167,16 +167,16 @@ func fieldsOf(t *testing.T, typ reflect.Type, at string, since uint32, add func(
 				add(at+"/"+number+" takes "+word, n)
 			}
 		}
-		fieldsOf(t, f.Type, at+"/"+number, came, add, above)
+		collectFields(t, f.Type, at+"/"+number, came, add, above)
 	}
 }
 
-// wordsOf adds the words that the fields of a command take: those that its check
+// collectEnumValues adds the words that the fields of a command take: those that its check
 // lists when it meets another.
-func wordsOf(c Command, add func(string, uint32)) {
+func collectEnumValues(c Command, add func(string, uint32)) {
 	at, _ := searchKind(kindOf(c))
 	since := registrations[at].since
-	eachText(reflect.ValueOf(&c).Elem(), func(set func(string), field reflect.StructField) {
+	forEachSettableString(reflect.ValueOf(&c).Elem(), func(set func(string), field reflect.StructField) {
 		since := max(since, fieldLevel(field))
 		set("no such word")
 		r, _ := c.Check().(*store.Rejection) //nolint:errorlint // Check gives nothing else
@@ -194,8 +194,8 @@ func wordsOf(c Command, add func(string, uint32)) {
 	})
 }
 
-// eachText calls f for each text in v, which f may set.
-func eachText(v reflect.Value, f func(set func(string), field reflect.StructField)) {
+// forEachSettableString calls f for each text in v, which f may set.
+func forEachSettableString(v reflect.Value, f func(set func(string), field reflect.StructField)) {
 	var walk func(v reflect.Value, field reflect.StructField, put func(reflect.Value))
 	walk = func(v reflect.Value, field reflect.StructField, put func(reflect.Value)) {
 		switch v.Kind() {
@@ -263,8 +263,8 @@ type newerPart struct {
 	Size int `cbor:"1,keyasint,omitempty" since:"7"`
 }
 
-// TestNeededSemantics: what is set and what is said decide, not what could be.
-func TestNeededSemantics(t *testing.T) {
+// TestRequiredFeatureLevel: what is set and what is said decide, not what could be.
+func TestRequiredFeatureLevel(t *testing.T) {
 	for _, c := range []struct {
 		command newerCommand
 		need    uint32
@@ -286,9 +286,9 @@ func TestNeededSemantics(t *testing.T) {
 	}
 }
 
-// keepsTo fails if a state holds what came with semantics that are not in force: a
+// checkWithinFeatureLevel fails if a state holds what came with semantics that are not in force: a
 // member of an older version could not read its snapshot.
-func keepsTo(t interface {
+func checkWithinFeatureLevel(t interface {
 	Helper()
 	Fatalf(format string, args ...any)
 }, s *store.State,

@@ -9,14 +9,14 @@ import (
 // TestSignInLimits: one session more ends the oldest, a place that she has not used for long
 // is forgotten, and a whole office may mistype more often than one person.
 func TestSignInLimits(t *testing.T) {
-	l := newLab(t)
-	l.accept(putAgent(0), InviteAgent{ID: agentID(0), NewSecret: NewSecret{Minted: store.SecretHash{1}}})
-	l.accept(SetPassword{Link: store.SecretHash{1}, Password: "$argon2id$x", Address: 1, Minted: store.SecretHash{1}})
+	l := newHarness(t)
+	l.mustApply(putAgent(0), InviteAgent{ID: agentID(0), NewSecret: NewSecret{Minted: store.SecretHash{1}}})
+	l.mustApply(SetPassword{Link: store.SecretHash{1}, Password: "$argon2id$x", Address: 1, Minted: store.SecretHash{1}})
 	agent, _ := l.state.Agents.ByID(agentID(0))
 	row, _ := l.state.Credentials.Get(agent.Handle)
 	for i := range store.MaxSessions {
 		l.nowMs++
-		l.accept(SignIn{ID: agent.ID, Password: row.Revision, TryMarks: TryMarks{1, store.TryMark(i + 2)}, Minted: store.SecretHash{byte(i + 2)}})
+		l.mustApply(SignIn{ID: agent.ID, Password: row.Revision, TryMarks: TryMarks{1, store.TryMark(i + 2)}, Minted: store.SecretHash{byte(i + 2)}})
 	}
 	if n := l.state.Sessions.Len(); n != store.MaxSessions {
 		t.Errorf("she has %d sessions", n)
@@ -28,9 +28,9 @@ func TestSignInLimits(t *testing.T) {
 		t.Errorf("she is known from %v", row.Places)
 	}
 	for i := range backoffByAddress.freeAttempts {
-		l.accept(TrySignIn{TryMarks{Name: store.TryMark(1000 + i), Address: 999}})
+		l.mustApply(TrySignIn{TryMarks{Name: store.TryMark(1000 + i), Address: 999}})
 	}
-	if r := l.refuse(TrySignIn{TryMarks{Name: 1, Address: 999}}); r.Reason != store.TooManyTries {
+	if r := l.mustReject(TrySignIn{TryMarks{Name: 1, Address: 999}}); r.Reason != store.TooManyTries {
 		t.Errorf("%+v", r)
 	}
 }

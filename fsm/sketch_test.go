@@ -10,18 +10,18 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// TestSketches: a sketch says what the whole record says, of each that reports count, from
+// TestRecordSketchesMatchRecords: a sketch says what the whole record says, of each that reports count, from
 // any record on and over several segments.
-func TestSketches(t *testing.T) {
-	l := newLab(t)
-	l.staff(4, store.RotationSettings{OfferSeconds: number(30)})
-	l.accept(available(0), available(1))
+func TestRecordSketchesMatchRecords(t *testing.T) {
+	l := newHarness(t)
+	l.setUpTeam(4, store.RotationSettings{OfferSeconds: uint32Ptr(30)})
+	l.mustApply(setAvailable(0), setAvailable(1))
 	for i := range 700 {
 		id := store.ConversationID(fmt.Sprint("c", i))
-		l.accept(openIt(string(id)), PutPresence{Agent: agentID(1), Status: []string{"away", "available"}[i%2], Reason: strings.Repeat("\u20ac", 150)})
-		l.accept(AddMessage{Conversation: id, ID: fmt.Sprint("m", i), MintedID: id + "n", Direction: store.Outbound.String(), Automatic: i%3 == 0})
+		l.mustApply(openCommand(string(id)), PutPresence{Agent: agentID(1), Status: []string{"away", "available"}[i%2], Reason: strings.Repeat("\u20ac", 150)})
+		l.mustApply(AddMessage{Conversation: id, ID: fmt.Sprint("m", i), MintedID: id + "n", Direction: store.Outbound.String(), Automatic: i%3 == 0})
 		if i%5 == 0 {
-			l.accept(CloseConversation{Conversation: id})
+			l.mustApply(CloseConversation{Conversation: id})
 		}
 		l.nowMs += 20_000
 	}

@@ -18,8 +18,8 @@ func init() {
 }
 
 func tieredTarget() ServiceLevelSettings {
-	return ServiceLevelSettings{WithinSeconds: 1000, NextWithinSeconds: number(2000),
-		ByPriority: []PriorityTargetSettings{{Priority: 9, WithinSeconds: 10}, {Priority: 5, WithinSeconds: 100, NextWithinSeconds: number(200)}}}
+	return ServiceLevelSettings{WithinSeconds: 1000, NextWithinSeconds: uint32Ptr(2000),
+		ByPriority: []PriorityTargetSettings{{Priority: 9, WithinSeconds: 10}, {Priority: 5, WithinSeconds: 100, NextWithinSeconds: uint32Ptr(200)}}}
 }
 
 func teamWithTarget(target ServiceLevelSettings) PutTeam {
@@ -27,9 +27,9 @@ func teamWithTarget(target ServiceLevelSettings) PutTeam {
 }
 
 func TestDeadlinesFollowThePriority(t *testing.T) {
-	l := newLab(t)
-	l.staff(1, store.RotationSettings{})
-	l.accept(teamWithTarget(tieredTarget()), openIt("first"), openIt("later"),
+	l := newHarness(t)
+	l.setUpTeam(1, store.RotationSettings{})
+	l.mustApply(teamWithTarget(tieredTarget()), openCommand("first"), openCommand("later"),
 		AddMessage{Conversation: "later", ID: "m1", Direction: "outbound", MintedID: "x"}, AddMessage{Conversation: "later", ID: "m2", MintedID: "x"})
 	startMs := l.nowMs
 	wantSeconds := func(first, later int64) {
@@ -42,29 +42,29 @@ func TestDeadlinesFollowThePriority(t *testing.T) {
 	}
 	for _, c := range [][3]int64{{4, 1000, 2000}, {5, 100, 200}, {8, 100, 200}, {0, 1000, 2000}, {9, 10, 200}} {
 		l.nowMs += 1000
-		l.accept(PutPriority{"first", new(uint8(c[0]))}, PutPriority{"later", new(uint8(c[0]))})
+		l.mustApply(PutPriority{"first", new(uint8(c[0]))}, PutPriority{"later", new(uint8(c[0]))})
 		wantSeconds(c[1], c[2])
 	}
 	changed := tieredTarget()
 	changed.ByPriority = []PriorityTargetSettings{{Priority: 1, WithinSeconds: 50}}
-	l.accept(teamWithTarget(changed))
+	l.mustApply(teamWithTarget(changed))
 	wantSeconds(50, 2000)
 }
 
 func TestInvalidTargets(t *testing.T) {
-	l := newLab(t)
-	l.staff(1, store.RotationSettings{})
+	l := newHarness(t)
+	l.setUpTeam(1, store.RotationSettings{})
 	for pointer, spoil := range map[string]func(*ServiceLevelSettings){
-		"next_within_seconds":               func(s *ServiceLevelSettings) { s.NextWithinSeconds = number(0) },
+		"next_within_seconds":               func(s *ServiceLevelSettings) { s.NextWithinSeconds = uint32Ptr(0) },
 		"by_priority":                       func(s *ServiceLevelSettings) { s.ByPriority = make([]PriorityTargetSettings, 10) },
 		"by_priority/0/priority":            func(s *ServiceLevelSettings) { s.ByPriority[0].Priority = 10 },
 		"by_priority/1/priority":            func(s *ServiceLevelSettings) { s.ByPriority[1].Priority = 9 },
 		"by_priority/0/within_seconds":      func(s *ServiceLevelSettings) { s.ByPriority[0].WithinSeconds = 0 },
-		"by_priority/1/next_within_seconds": func(s *ServiceLevelSettings) { s.ByPriority[1].NextWithinSeconds = number(store.MaxSeconds + 1) },
+		"by_priority/1/next_within_seconds": func(s *ServiceLevelSettings) { s.ByPriority[1].NextWithinSeconds = uint32Ptr(store.MaxSeconds + 1) },
 	} {
 		target := tieredTarget()
 		spoil(&target)
-		if r := l.refuse(teamWithTarget(target)); len(r.Fields) != 1 || r.Fields[0].Pointer != "/service_level/"+pointer {
+		if r := l.mustReject(teamWithTarget(target)); len(r.Fields) != 1 || r.Fields[0].Pointer != "/service_level/"+pointer {
 			t.Errorf("%s: got %+v", pointer, r.Fields)
 		}
 	}

@@ -11,7 +11,7 @@ import (
 
 // TestScanCountsWhatReadRestores, and notices what it notices.
 func TestScanCountsWhatReadRestores(t *testing.T) {
-	s := everything(t).state
+	s := newFullHarness(t).state
 	var whole bytes.Buffer
 	if err := s.WriteSnapshot(&whole); err != nil {
 		t.Fatal(err)
@@ -47,7 +47,7 @@ func TestScanCountsWhatReadRestores(t *testing.T) {
 
 // TestRefound: another cluster, without the machines of the old one, with all else.
 func TestRefound(t *testing.T) {
-	s := everything(t).state
+	s := newFullHarness(t).state
 	other := s.Clone()
 	Refound(other, "another")
 	if other.ClusterID != "another" || other.Leader != "" || other.Nodes.Len() != 0 {

@@ -14,15 +14,15 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// everything is a lab whose state has a row in every table.
-func everything(t *testing.T) *lab {
-	l := newLab(t)
-	l.staff(5, store.RotationSettings{Per: "inbox", DrainBurst: number(1)})
-	l.accept(available(0), openIt("c1"), openIt("c2"), PutPresence{Agent: agentID(0), Status: "away"}, openIt("c3"), openIt("c4"), openIt("c5"))
-	l.accept(available(1), AnnounceNode{ID: "n1", HTTP: "127.0.0.1:4600", Cluster: "127.0.0.1:4601"},
+// newFullHarness is a lab whose state has a row in every table.
+func newFullHarness(t *testing.T) *harness {
+	l := newHarness(t)
+	l.setUpTeam(5, store.RotationSettings{Per: "inbox", DrainBurst: uint32Ptr(1)})
+	l.mustApply(setAvailable(0), openCommand("c1"), openCommand("c2"), PutPresence{Agent: agentID(0), Status: "away"}, openCommand("c3"), openCommand("c4"), openCommand("c5"))
+	l.mustApply(setAvailable(1), AnnounceNode{ID: "n1", HTTP: "127.0.0.1:4600", Cluster: "127.0.0.1:4601"},
 		CloseConversation{"c1"}, ReceiveMessage{Inbox: "i", ID: "m1", From: store.Sender{Address: "+1", Name: "Ann"}, MintedContact: "p-m1", MintedID: "m1"})
-	_ = l.refuse(ClaimConversation{Conversation: "c2", Agent: agentID(3)})
-	l.accept(office(horizon(l.nowMs, 1, store.Flip{AtMs: l.nowMs + 1000, On: 3}), "early"))
+	_ = l.mustReject(ClaimConversation{Conversation: "c2", Agent: agentID(3)})
+	l.mustApply(officeSchedule(newHorizon(l.nowMs, 1, store.Flip{AtMs: l.nowMs + 1000, On: 3}), "early"))
 	s := l.state
 	for name, rows := range map[string]int{
 		"agents": s.Agents.Len(), "teams": s.Teams.Len(), "members": s.Members.Len(), "cursors": s.Cursors.Len(), "inboxes": s.Inboxes.Len(),
@@ -37,7 +37,7 @@ func everything(t *testing.T) *lab {
 	return l
 }
 
-func refused(t *testing.T, data []byte, what string) {
+func requireSnapshotRejected(t *testing.T, data []byte, what string) {
 	t.Helper()
 	s, err := store.ReadSnapshot(bytes.NewReader(data))
 	if err == nil || s != nil {
@@ -48,11 +48,11 @@ func refused(t *testing.T, data []byte, what string) {
 	}
 }
 
-// TestDamagedSnapshotsAreRefused: whichever byte has changed, and wherever it
+// TestCorruptSnapshotsAreRejected: whichever byte has changed, and wherever it
 // ends.
-func TestDamagedSnapshotsAreRefused(t *testing.T) {
-	isLong(t)
-	data := snapshotIn(t, everything(t).state)
+func TestCorruptSnapshotsAreRejected(t *testing.T) {
+	skipIfShort(t)
+	data := snapshotBytes(t, newFullHarness(t).state)
 	random := rand.New(rand.NewPCG(1, 2))
 	for at := range data {
 		if underRace && at%16 > 0 {
@@ -60,43 +60,43 @@ func TestDamagedSnapshotsAreRefused(t *testing.T) {
 		}
 		damaged := bytes.Clone(data)
 		damaged[at] ^= byte(1 + random.IntN(255))
-		refused(t, damaged, fmt.Sprintf("byte %d changed from %02x to %02x", at, data[at], damaged[at]))
+		requireSnapshotRejected(t, damaged, fmt.Sprintf("byte %d changed from %02x to %02x", at, data[at], damaged[at]))
 		if at%7 == 0 || at > len(data)-2*sha256.Size {
-			refused(t, data[:at], fmt.Sprint("only the first bytes, ", at))
+			requireSnapshotRejected(t, data[:at], fmt.Sprint("only the first bytes, ", at))
 		}
 	}
-	refused(t, append(bytes.Clone(data), 0), "a byte behind it")
-	refused(t, append(bytes.Clone(data), data...), "itself behind it")
-	refused(t, nil, "nothing")
-	if _, err := store.ReadSnapshot(io.MultiReader(bytes.NewReader(data[:100]), failing{})); !errors.Is(err, errDisk) {
+	requireSnapshotRejected(t, append(bytes.Clone(data), 0), "a byte behind it")
+	requireSnapshotRejected(t, append(bytes.Clone(data), data...), "itself behind it")
+	requireSnapshotRejected(t, nil, "nothing")
+	if _, err := store.ReadSnapshot(io.MultiReader(bytes.NewReader(data[:100]), failingIO{})); !errors.Is(err, errDisk) {
 		t.Errorf("got %v, want the error of the disk", err)
 	}
 }
 
 var errDisk = errors.New("the disk is gone")
 
-type failing struct{}
+type failingIO struct{}
 
-func (failing) Read([]byte) (int, error)  { return 0, errDisk }
-func (failing) Write([]byte) (int, error) { return 0, errDisk }
+func (failingIO) Read([]byte) (int, error)  { return 0, errDisk }
+func (failingIO) Write([]byte) (int, error) { return 0, errDisk }
 
-// TestSnapshotWriterReportsTheDisk whenever it fails.
-func TestSnapshotWriterReportsTheDisk(t *testing.T) {
-	s := everything(t).state
-	size := len(snapshotIn(t, s))
+// TestSnapshotWriterReportsDiskErrors whenever it fails.
+func TestSnapshotWriterReportsDiskErrors(t *testing.T) {
+	s := newFullHarness(t).state
+	size := len(snapshotBytes(t, s))
 	for _, room := range []int{0, 1, size / 2, size - sha256.Size, size - 1} {
-		if err := s.WriteSnapshot(&smallDisk{room}); !errors.Is(err, errDisk) {
+		if err := s.WriteSnapshot(&limitedWriter{room}); !errors.Is(err, errDisk) {
 			t.Errorf("with room for %d of %d bytes: %v", room, size, err)
 		}
 	}
-	if err := s.WriteSnapshot(&smallDisk{size}); err != nil {
+	if err := s.WriteSnapshot(&limitedWriter{size}); err != nil {
 		t.Error(err)
 	}
 }
 
-type smallDisk struct{ room int }
+type limitedWriter struct{ room int }
 
-func (d *smallDisk) Write(p []byte) (int, error) {
+func (d *limitedWriter) Write(p []byte) (int, error) {
 	if len(p) > d.room {
 		return d.room, errDisk
 	}
@@ -104,8 +104,8 @@ func (d *smallDisk) Write(p []byte) (int, error) {
 	return len(p), nil
 }
 
-// resealed replaces the header of a snapshot and makes its checksum right again.
-func resealed(t *testing.T, data []byte, change func(*store.SnapshotHeader)) []byte {
+// withSnapshotHeader replaces the header of a snapshot and makes its checksum right again.
+func withSnapshotHeader(t *testing.T, data []byte, change func(*store.SnapshotHeader)) []byte {
 	t.Helper()
 	var header store.SnapshotHeader
 	rest, err := store.DecMode.UnmarshalFirst(data[:len(data)-sha256.Size], &header)
@@ -118,23 +118,23 @@ func resealed(t *testing.T, data []byte, change func(*store.SnapshotHeader)) []b
 	return append(body, sum[:]...)
 }
 
-// TestNewerSnapshotsAreRefused by an error that says what to do.
-func TestNewerSnapshotsAreRefused(t *testing.T) {
-	data := snapshotIn(t, everything(t).state)
-	if same := resealed(t, data, func(*store.SnapshotHeader) {}); !bytes.Equal(same, data) {
+// TestNewerSnapshotsAreRejected by an error that says what to do.
+func TestNewerSnapshotsAreRejected(t *testing.T) {
+	data := snapshotBytes(t, newFullHarness(t).state)
+	if same := withSnapshotHeader(t, data, func(*store.SnapshotHeader) {}); !bytes.Equal(same, data) {
 		t.Fatal("the test writes snapshots in another way")
 	}
 	for name, change := range map[string]func(*store.SnapshotHeader){
 		"format":    func(h *store.SnapshotHeader) { h.Format++ },
 		"semantics": func(h *store.SnapshotHeader) { h.Meta.Semantics++ },
 	} {
-		newer := resealed(t, data, change)
-		refused(t, newer, "a newer "+name)
+		newer := withSnapshotHeader(t, data, change)
+		requireSnapshotRejected(t, newer, "a newer "+name)
 		if _, err := store.ReadSnapshot(bytes.NewReader(newer)); !strings.Contains(err.Error(), "upgrade") {
 			t.Errorf("a newer %s: %v, want an error that asks for an upgrade", name, err)
 		}
 	}
-	refused(t, resealed(t, data, func(h *store.SnapshotHeader) { h.Magic = "other" }), "another magic word")
+	requireSnapshotRejected(t, withSnapshotHeader(t, data, func(h *store.SnapshotHeader) { h.Magic = "other" }), "another magic word")
 
 	type newerHeader struct {
 		store.SnapshotHeader
@@ -148,7 +148,7 @@ func TestNewerSnapshotsAreRefused(t *testing.T) {
 	body := append(store.Encode(newerHeader{header, 1}), rest...)
 	sum := sha256.Sum256(body)
 	newer := append(body, sum[:]...)
-	refused(t, newer, "a field nobody knows")
+	requireSnapshotRejected(t, newer, "a field nobody knows")
 	if _, err := store.ReadSnapshot(bytes.NewReader(newer)); !strings.Contains(err.Error(), "upgrade") {
 		t.Errorf("a newer field: %v, want an error that asks for an upgrade", err)
 	}
@@ -158,29 +158,29 @@ func TestNewerSnapshotsAreRefused(t *testing.T) {
 // wherever their segments end, also after a restore and behind what is written
 // then.
 func TestRecordsOverManySegments(t *testing.T) {
-	l := newLab(t)
-	l.staff(40, store.RotationSettings{}) // all absent: each decision names 32 of them
+	l := newHarness(t)
+	l.setUpTeam(40, store.RotationSettings{}) // all absent: each decision names 32 of them
 	for i := 0; store.SegmentCount(&l.state.Records) < 5; i++ {
-		l.accept(openMany(fmt.Sprint("c", i, "-"), 50)...)
+		l.mustApply(openCommands(fmt.Sprint("c", i, "-"), 50)...)
 	}
-	data := snapshotIn(t, l.state)
-	twin := restore(t, data)
-	if !bytes.Equal(snapshotIn(t, twin), data) {
+	data := snapshotBytes(t, l.state)
+	twin := restoreSnapshot(t, data)
+	if !bytes.Equal(snapshotBytes(t, twin), data) {
 		t.Fatal("the snapshot has changed on its way")
 	}
 	view := l.state.Clone()
 	seen := slices.Collect(view.Records.From(store.RecordID{}))
 
 	// Both go on, and the view stays.
-	it := l.item(openIt("later"))
+	it := l.item(openCommand("later"))
 	l.apply(it)
 	if _, err := Apply(twin, twin.Index+1, Entry{MinSemantics: 1, TimeMs: l.nowMs, Items: []Item{it}}); err != nil {
 		t.Fatal(err)
 	}
-	if !bytes.Equal(snapshotIn(t, twin), snapshotIn(t, l.state)) {
+	if !bytes.Equal(snapshotBytes(t, twin), snapshotBytes(t, l.state)) {
 		t.Fatal("the restored state went another way")
 	}
-	if !bytes.Equal(snapshotIn(t, view), data) {
+	if !bytes.Equal(snapshotBytes(t, view), data) {
 		t.Fatal("the view has changed")
 	}
 
@@ -272,17 +272,17 @@ func checkRecordsOf(t *testing.T, name string, s *store.State, count int) {
 	}
 }
 
-// TestTwins: a state that went through a snapshot and one that never did stay
+// TestRestoredStateMatchesOriginal: a state that went through a snapshot and one that never did stay
 // equal to the byte over 500 random entries, however often one of them is copied.
-func TestTwins(t *testing.T) {
+func TestRestoredStateMatchesOriginal(t *testing.T) {
 	random := rand.New(rand.NewPCG(3, 4))
-	l := newLab(t)
-	l.staff(6, store.RotationSettings{DrainBurst: number(2), DrainIntervalSeconds: number(5), AlertAfterSeconds: number(30)})
-	twin := restore(t, snapshotIn(t, l.state))
+	l := newHarness(t)
+	l.setUpTeam(6, store.RotationSettings{DrainBurst: uint32Ptr(2), DrainIntervalSeconds: uint32Ptr(5), AlertAfterSeconds: uint32Ptr(30)})
+	twin := restoreSnapshot(t, snapshotBytes(t, l.state))
 	for n := range 500 {
 		var items []Item
 		for range random.IntN(4) {
-			items = append(items, l.item(randomCommand(random, l.minted)))
+			items = append(items, l.item(randomCommand(random, l.keyCount)))
 		}
 		l.nowMs += random.Int64N(4000)
 		e := Entry{MinSemantics: 1, TimeMs: l.nowMs, Items: items}
@@ -297,14 +297,14 @@ func TestTwins(t *testing.T) {
 		if n%3 == 0 {
 			l.state.Clone()
 		}
-		if n%20 == 0 && !bytes.Equal(snapshotIn(t, l.state), snapshotIn(t, twin)) {
+		if n%20 == 0 && !bytes.Equal(snapshotBytes(t, l.state), snapshotBytes(t, twin)) {
 			t.Fatalf("after entry %d the twins differ", n)
 		}
 		if n%60 == 59 {
-			twin = restore(t, snapshotIn(t, twin))
+			twin = restoreSnapshot(t, snapshotBytes(t, twin))
 		}
 	}
-	if !bytes.Equal(snapshotIn(t, l.state), snapshotIn(t, twin)) || derivedOf(l.state) != derivedOf(twin) {
+	if !bytes.Equal(snapshotBytes(t, l.state), snapshotBytes(t, twin)) || dumpDerivedState(l.state) != dumpDerivedState(twin) {
 		t.Fatal("the twins differ")
 	}
 	if l.state.Conversations.Len() < 100 || l.state.Chain == [32]byte{} {
@@ -317,7 +317,7 @@ func randomCommand(random *rand.Rand, n int) Command {
 	some := store.ConversationID(fmt.Sprint("c", max(0, n-random.IntN(20))))
 	switch random.IntN(12) {
 	case 0, 1, 2, 3:
-		return openIt(fmt.Sprint("c", n))
+		return openCommand(fmt.Sprint("c", n))
 	case 4, 5:
 		return PutPresence{Agent: agentID(agent), Status: []string{"available", "away", "in_break"}[random.IntN(3)]}
 	case 6:
@@ -342,8 +342,8 @@ func randomCommand(random *rand.Rand, n int) Command {
 // TestEqualStatesGiveEqualBytes whichever way they were reached: rows are written
 // in the order of their keys, not in that of their making.
 func TestEqualStatesGiveEqualBytes(t *testing.T) {
-	s := everything(t).state
-	want := snapshotIn(t, s)
+	s := newFullHarness(t).state
+	want := snapshotBytes(t, s)
 	again := store.NewState()
 	again.Meta = s.Meta
 	for _, row := range slices.Backward(slices.Collect(s.Agents.All())) {
@@ -357,7 +357,7 @@ func TestEqualStatesGiveEqualBytes(t *testing.T) {
 	}
 	other := s.Clone()
 	other.Agents, other.Members, other.Keys = again.Agents, again.Members, again.Keys
-	if !bytes.Equal(snapshotIn(t, other), want) || derivedOf(other) != derivedOf(s) {
+	if !bytes.Equal(snapshotBytes(t, other), want) || dumpDerivedState(other) != dumpDerivedState(s) {
 		t.Error("rows that were put in another order are written in another order")
 	}
 }
@@ -365,7 +365,7 @@ func TestEqualStatesGiveEqualBytes(t *testing.T) {
 // An older version knew fewer tables: those it did not know are empty, and one
 // that this version does not know is refused.
 func TestSnapshotOfAnOlderVersion(t *testing.T) {
-	s := everything(t).state
+	s := newFullHarness(t).state
 	write := func(names ...string) *bytes.Buffer {
 		var file bytes.Buffer
 		sum := sha256.New()

@@ -8,7 +8,7 @@ import (
 )
 
 // Every step has the place that people count it by, in the order of its index.
-func TestStepPlace(t *testing.T) {
+func TestStepOutlineNumber(t *testing.T) {
 	closes := store.Step{Close: &store.PlainStep{}}
 	steps := []store.Step{
 		closes,

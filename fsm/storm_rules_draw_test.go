@@ -12,87 +12,87 @@ import (
 // What the storm draws of rules and schedules. What it writes is well formed, if not
 // sensible: rules go round in circles, set each other off, and name what is gone.
 
-func stormRule(t *rapid.T) store.RuleID {
-	return pickOne(t, []store.RuleID{"ra", "ra", "rb", "rb", "rc", "rd", "no-such"}, "rule")
+func drawRuleID(t *rapid.T) store.RuleID {
+	return drawFrom(t, []store.RuleID{"ra", "ra", "rb", "rb", "rc", "rd", "no-such"}, "rule")
 }
 
-func stormTag(t *rapid.T) string { return pickOne(t, []string{"spam", "vip", "ruled"}, "rule's tag") }
+func drawTag(t *rapid.T) string { return drawFrom(t, []string{"spam", "vip", "ruled"}, "rule's tag") }
 
-func stormSchedule(t *rapid.T) store.ScheduleID {
-	return pickOne(t, []store.ScheduleID{"s", "s", "s", "z"}, "schedule")
+func drawScheduleID(t *rapid.T) store.ScheduleID {
+	return drawFrom(t, []store.ScheduleID{"s", "s", "s", "z"}, "schedule")
 }
 
 // drawRules writes rules, and decides which of them are in force.
-func (w *storm) drawRules(t *rapid.T) Command {
-	id := stormRule(t)
-	switch upTo(t, 14, "rules") {
+func (w *stressRun) drawRules(t *rapid.T) Command {
+	id := drawRuleID(t)
+	switch drawUpTo(t, 14, "rules") {
 	case 0, 1, 2, 3:
 		rule := PutRule{ID: id, Name: "R", RuleBody: w.drawBody(t)}
-		if upTo(t, 3, "placed") == 0 {
-			rule.Place = new(uint32(1 + upTo(t, 3, "place")))
+		if drawUpTo(t, 3, "placed") == 0 {
+			rule.Place = new(uint32(1 + drawUpTo(t, 3, "place")))
 		}
 		return rule
 	case 4, 5, 6, 7, 8:
 		return PublishRule{id}
 	case 9:
-		return pickOne(t, []Command{PauseRule{id}, ResumeRule{id}}, "force")
+		return drawFrom(t, []Command{PauseRule{id}, ResumeRule{id}}, "force")
 	case 10:
 		return RollBackRule{id, w.drawRevision(t, id)}
 	case 11:
-		return OrderRules{pickOne(t, [][]store.RuleID{{"rb", "ra"}, {"ra"}, {id}}, "order")}
+		return OrderRules{drawFrom(t, [][]store.RuleID{{"rb", "ra"}, {"ra"}, {id}}, "order")}
 	case 12:
-		return PutCriteria{pickOne(t, []*store.Condition{nil, {Field: "contact.tags", Op: "has", Value: "vip"}, {Field: "contact.field.f", Op: "set"}}, "criteria")}
+		return PutCriteria{drawFrom(t, []*store.Condition{nil, {Field: "contact.tags", Op: "has", Value: "vip"}, {Field: "contact.field.f", Op: "set"}}, "criteria")}
 	default:
 		return DeleteRule{id}
 	}
 }
 
-func (w *storm) drawRevision(t *rapid.T, id store.RuleID) uint64 {
+func (w *stressRun) drawRevision(t *rapid.T, id store.RuleID) uint64 {
 	kept := []uint64{1}
 	row, _ := w.state.Rules.ByID(id)
 	for r := range w.state.Revisions.Of(store.Subject{Noun: store.NounRule, Handle: uint64(row.Handle)}) {
 		kept = append(kept, r.Revision)
 	}
-	return pickOne(t, kept, "revision")
+	return drawFrom(t, kept, "revision")
 }
 
-// drawRuled is what rules answer to, beside all the rest, and what becomes of runs.
-func (w *storm) drawRuled(t *rapid.T) Command {
+// drawRuleTriggeringCommand is what rules answer to, beside all the rest, and what becomes of runs.
+func (w *stressRun) drawRuleTriggeringCommand(t *rapid.T) Command {
 	run := w.drawRun(t)
-	switch upTo(t, 14, "ruled") {
+	switch drawUpTo(t, 14, "ruled") {
 	case 0, 1:
-		return SubmitForm{Inbox: stormInbox(t), ID: w.minted(), Form: pickOne(t, []string{"f1", "f2"}, "form"), From: w.sender(t),
-			Fields: map[string]string{"f": pickOne(t, []string{"", "a", "b", secret}, "value")}, Tags: pickOne(t, [][]string{nil, {"vip"}}, "form's tags"),
-			MintedContact: store.ContactID(w.minted())}
+		return SubmitForm{Inbox: drawInboxID(t), ID: w.newID(), Form: drawFrom(t, []string{"f1", "f2"}, "form"), From: w.drawSender(t),
+			Fields: map[string]string{"f": drawFrom(t, []string{"", "a", "b", secret}, "value")}, Tags: drawFrom(t, [][]string{nil, {"vip"}}, "form's tags"),
+			MintedContact: store.ContactID(w.newID())}
 	case 2:
-		return NoteConversation{Conversation: w.conversation(t), Note: w.minted()}
+		return NoteConversation{Conversation: w.drawConversationID(t), Note: w.newID()}
 	case 3:
-		return QualifyContact{stormContact(t)}
+		return QualifyContact{drawContactID(t)}
 	case 4:
 		return EndRun{run.Handle}
 	case 5, 6, 7:
-		answer := AnswerRun{WebhookTry: store.WebhookTry{Run: run.Handle, Call: max(run.Pending.Call, 1), Try: max(run.Pending.Tries, 1)}, OK: upTo(t, 1, "ok") == 0, Status: 200}
+		answer := AnswerRun{WebhookTry: store.WebhookTry{Run: run.Handle, Call: max(run.Pending.Call, 1), Try: max(run.Pending.Tries, 1)}, OK: drawUpTo(t, 1, "ok") == 0, Status: 200}
 		if answer.OK {
 			answer.Values = map[string]string{"data.f": secret}
 		} else {
-			answer.Failure = pickOne(t, WebhookFailures(), "failure")
+			answer.Failure = drawFrom(t, WebhookFailures(), "failure")
 		}
 		return answer
 	case 8, 9:
-		return PutContactTag{stormContact(t), "vip"}
+		return PutContactTag{drawContactID(t), "vip"}
 	case 10:
 		return EndRun{run.Handle}
 	case 12:
 		return PauseOutgoing{}
 	case 13, 14:
-		return ResumeOutgoing{upTo(t, 1, "drop") == 0}
+		return ResumeOutgoing{drawUpTo(t, 1, "drop") == 0}
 	default:
-		return DeleteContactTag{stormContact(t), "vip"}
+		return DeleteContactTag{drawContactID(t), "vip"}
 	}
 }
 
 // drawRun draws a run that waits; one that waits for an answer, if there is any.
-func (w *storm) drawRun(t *rapid.T) store.Run {
+func (w *stressRun) drawRun(t *rapid.T) store.Run {
 	runs := []store.Run{{Handle: 1 << 40}}
 	for run := range w.state.Runs.All() {
 		if run.Pending.For == store.PendingWebhook {
@@ -102,15 +102,15 @@ func (w *storm) drawRun(t *rapid.T) store.Run {
 			break
 		}
 	}
-	return pickOne(t, runs, "run")
+	return drawFrom(t, runs, "run")
 }
 
-func (w *storm) drawSchedule(t *rapid.T) Command {
-	id := stormSchedule(t)
+func (w *stressRun) drawSchedule(t *rapid.T) Command {
+	id := drawScheduleID(t)
 	row, _ := w.state.Schedules.ByID(id)
-	switch upTo(t, 6, "hours") {
+	switch drawUpTo(t, 6, "hours") {
 	case 0, 1, 2:
-		return stormHours(id, stormAgent(t), upTo(t, 1, "presence") == 0, w.drawHorizon(t, 1))
+		return scheduleWithShift(id, drawAgentID(t), drawUpTo(t, 1, "presence") == 0, w.drawHorizon(t, 1))
 	case 3, 4, 5:
 		return ExtendSchedule{id, row.Revision, w.drawHorizon(t, len(row.Hours.Shifts))}
 	default:
@@ -118,27 +118,27 @@ func (w *storm) drawSchedule(t *rapid.T) Command {
 	}
 }
 
-func stormHours(id store.ScheduleID, agent store.AgentID, presence bool, ahead store.Horizon) PutSchedule {
+func scheduleWithShift(id store.ScheduleID, agent store.AgentID, presence bool, ahead store.Horizon) PutSchedule {
 	return PutSchedule{ID: id, Name: "S", Zone: "Europe/Berlin", Weekly: []WeeklyHours{{[]string{"mon"}, "09:00", "17:00"}}, Presence: presence,
 		Shifts: []Shift{{Name: "early", Days: []string{"mon"}, From: "06:00", To: "14:00", Agents: []RosterEntry{{Agent: agent}, {Group: "g"}}}}, Ahead: ahead}
 }
 
 // drawHorizon draws moments, some so near that they come within the storm.
-func (w *storm) drawHorizon(t *rapid.T, shifts int) store.Horizon {
+func (w *stressRun) drawHorizon(t *rapid.T, shifts int) store.Horizon {
 	limit := 1<<(1+min(shifts, 1)) - 1
-	h := store.Horizon{Zones: pickOne(t, []string{"2026a", "2026b"}, "zones"), FromMs: w.nowMs - pickOne(t, []int64{0, 0, 5000}, "late"), On: uint32(upTo(t, limit, "on"))}
+	h := store.Horizon{Zones: drawFrom(t, []string{"2026a", "2026b"}, "zones"), FromMs: w.nowMs - drawFrom(t, []int64{0, 0, 5000}, "late"), On: uint32(drawUpTo(t, limit, "on"))}
 	at := h.FromMs
-	for range upTo(t, 5, "turns") {
-		at += pickOne(t, []int64{1, 500, 60_000, 20 * 60_000, 3_600_000, 3 * store.DayMs}, "turn")
-		h.Flips = append(h.Flips, store.Flip{AtMs: at, On: uint32(upTo(t, limit, "on"))})
+	for range drawUpTo(t, 5, "turns") {
+		at += drawFrom(t, []int64{1, 500, 60_000, 20 * 60_000, 3_600_000, 3 * store.DayMs}, "turn")
+		h.Flips = append(h.Flips, store.Flip{AtMs: at, On: uint32(drawUpTo(t, limit, "on"))})
 	}
 	h.UntilMs = at + 1000
 	return h
 }
 
-func (w *storm) drawBody(t *rapid.T) store.RuleBody {
-	body := store.RuleBody{On: drawTrigger(t), EvenIfOwned: upTo(t, 3, "even if owned") == 0, Steps: w.drawSteps(t, 2)}
-	if upTo(t, 2, "conditional") == 0 {
+func (w *stressRun) drawBody(t *rapid.T) store.RuleBody {
+	body := store.RuleBody{On: drawTrigger(t), EvenIfOwned: drawUpTo(t, 3, "even if owned") == 0, Steps: w.drawSteps(t, 2)}
+	if drawUpTo(t, 2, "conditional") == 0 {
 		body.When = drawCondition(t, 2)
 	}
 	if len(body.Steps) > 0 {
@@ -148,39 +148,39 @@ func (w *storm) drawBody(t *rapid.T) store.RuleBody {
 }
 
 func drawTrigger(t *rapid.T) store.Trigger {
-	on := store.Trigger{On: pickOne(t, append([]string{store.OnOpened, store.OnOpened, store.OnOpened, store.OnOpened, store.OnReopened, store.OnNoReply, store.OnFirstInbound}, ruleTriggers...), "trigger")}
-	narrow := upTo(t, 3, "narrow") == 0
+	on := store.Trigger{On: drawFrom(t, append([]string{store.OnOpened, store.OnOpened, store.OnOpened, store.OnOpened, store.OnReopened, store.OnNoReply, store.OnFirstInbound}, ruleTriggers...), "trigger")}
+	narrow := drawUpTo(t, 3, "narrow") == 0
 	switch on.On {
 	case store.OnTagApplied, store.OnTagRemoved:
-		on.Tag = pickOne(t, []string{"", "vip", "ruled"}, "of tag")
+		on.Tag = drawFrom(t, []string{"", "vip", "ruled"}, "of tag")
 	case store.OnFieldChanged:
-		on.Field = pickOne(t, []string{"", "f"}, "of field")
+		on.Field = drawFrom(t, []string{"", "f"}, "of field")
 	case store.OnFormSubmitted:
-		on.Form = pickOne(t, []string{"", "f1"}, "of form")
+		on.Form = drawFrom(t, []string{"", "f1"}, "of form")
 	case store.OnPresence:
-		on.Status = pickOne(t, []string{"", "away"}, "of status")
+		on.Status = drawFrom(t, []string{"", "away"}, "of status")
 	case store.OnNoReply:
-		on.ForSeconds = pickOne(t, []uint32{1, 60, 3600}, "for")
-		on.Hours = pickOne(t, []string{"", "", "inbox"}, "hours")
+		on.ForSeconds = drawFrom(t, []uint32{1, 60, 3600}, "for")
+		on.Hours = drawFrom(t, []string{"", "", "inbox"}, "hours")
 	case store.OnScheduleOpened, store.OnScheduleClosed:
 		on.Schedule, on.Team = "s", "t"
 	case store.OnShiftEnded:
-		on.Schedule, on.Shift = "s", pickOne(t, []string{"", "early"}, "of shift")
+		on.Schedule, on.Shift = "s", drawFrom(t, []string{"", "early"}, "of shift")
 	case store.OnRule, store.OnContactQualified:
 	default:
 		if narrow {
-			on.Inbox = stormInbox(t)
+			on.Inbox = drawInboxID(t)
 		}
 	}
 	return on
 }
 
 func drawCondition(t *rapid.T, depth int) *store.Condition {
-	if depth > 0 && upTo(t, 2, "tree") == 0 {
+	if depth > 0 && drawUpTo(t, 2, "tree") == 0 {
 		a, b := drawCondition(t, depth-1), drawCondition(t, depth-1)
-		return pickOne(t, []*store.Condition{{All: []store.Condition{*a, *b}}, {Any: []store.Condition{*a, *b}}, {Not: a}}, "tree")
+		return drawFrom(t, []*store.Condition{{All: []store.Condition{*a, *b}}, {Any: []store.Condition{*a, *b}}, {Not: a}}, "tree")
 	}
-	return pickOne(t, []*store.Condition{
+	return drawFrom(t, []*store.Condition{
 		{Field: "contact.new", Op: "is", Value: "true"}, {Field: "contact.tags", Op: "has_not", Value: "vip"}, {Field: "contact.owner", Op: "not_set"},
 		{Field: "contact.field.f", Op: "is_not", Value: "b"}, {Field: "contact.qualified", Op: "is", Value: "false"}, {Field: "conversation.inbox", Op: "in", Values: []string{"i", "j"}},
 		{Field: "conversation.tags", Op: "has", Value: "ruled"}, {Field: "conversation.unread", Op: "less_than", Value: "3"}, {Field: "conversation.assignee", Op: "set"},
@@ -189,9 +189,9 @@ func drawCondition(t *rapid.T, depth int) *store.Condition {
 	}, "condition")
 }
 
-func (w *storm) drawSteps(t *rapid.T, depth int) (steps []store.Step) {
-	for range upTo(t, 3, "steps") {
-		if depth > 0 && upTo(t, 2, "who") == 0 {
+func (w *stressRun) drawSteps(t *rapid.T, depth int) (steps []store.Step) {
+	for range drawUpTo(t, 3, "steps") {
+		if depth > 0 && drawUpTo(t, 2, "who") == 0 {
 			steps = append(steps, store.Step{Assign: w.drawAssign(t, depth)})
 			continue
 		}
@@ -200,57 +200,57 @@ func (w *storm) drawSteps(t *rapid.T, depth int) (steps []store.Step) {
 	return steps
 }
 
-func (w *storm) drawStep(t *rapid.T, depth int) store.Step {
-	switch kind := upTo(t, 19, "step"); {
+func (w *stressRun) drawStep(t *rapid.T, depth int) store.Step {
+	switch kind := drawUpTo(t, 19, "step"); {
 	case kind == 0:
-		return store.Step{AddTag: &store.TagStep{Tag: stormTag(t), Of: pickOne(t, []string{"", store.OfTheContact}, "of")}}
+		return store.Step{AddTag: &store.TagStep{Tag: drawTag(t), Of: drawFrom(t, []string{"", store.OfTheContact}, "of")}}
 	case kind == 1:
-		return store.Step{RemoveTag: &store.TagStep{Tag: stormTag(t), Of: pickOne(t, []string{"", store.OfTheContact}, "of")}}
+		return store.Step{RemoveTag: &store.TagStep{Tag: drawTag(t), Of: drawFrom(t, []string{"", store.OfTheContact}, "of")}}
 	case kind == 2:
-		return store.Step{SetField: &store.FieldStep{Field: "f", Value: pickOne(t, []string{"", "a", "b"}, "value")}}
+		return store.Step{SetField: &store.FieldStep{Field: "f", Value: drawFrom(t, []string{"", "a", "b"}, "value")}}
 	case kind == 3:
-		return store.Step{SetPriority: &store.PriorityStep{Priority: uint8(upTo(t, 10, "priority"))}}
+		return store.Step{SetPriority: &store.PriorityStep{Priority: uint8(drawUpTo(t, 10, "priority"))}}
 	case kind == 4:
-		return store.Step{Move: pickOne(t, []*store.MoveStep{{Inbox: stormInbox(t)}, {Team: stormTeam(t)}}, "move")}
+		return store.Step{Move: drawFrom(t, []*store.MoveStep{{Inbox: drawInboxID(t)}, {Team: drawTeamID(t)}}, "move")}
 	case kind == 5:
 		return store.Step{SendMessage: &store.MessageStep{Template: "Hello {{agent.name}}"}}
 	case kind == 6:
 		return store.Step{AddComment: &store.CommentStep{Note: "n" + strconv.Itoa(w.n)}}
 	case kind == 7:
-		return store.Step{Notify: pickOne(t, []*store.NotifyStep{{Agent: stormAgent(t)}, {Assignee: true}, {Supervisors: "t"}}, "notify")}
+		return store.Step{Notify: drawFrom(t, []*store.NotifyStep{{Agent: drawAgentID(t)}, {Assignee: true}, {Supervisors: "t"}}, "notify")}
 	case kind == 8:
-		return store.Step{Follow: &store.FollowStep{Agent: stormAgent(t)}}
+		return store.Step{Follow: &store.FollowStep{Agent: drawAgentID(t)}}
 	case kind < 13:
-		return pickOne(t, []store.Step{{Close: &store.PlainStep{}}, {Reopen: &store.PlainStep{}}, {Requeue: &store.PlainStep{}}, {Snooze: &store.SnoozeStep{Seconds: 60}}}, "life")
+		return drawFrom(t, []store.Step{{Close: &store.PlainStep{}}, {Reopen: &store.PlainStep{}}, {Requeue: &store.PlainStep{}}, {Snooze: &store.SnoozeStep{Seconds: 60}}}, "life")
 	case kind == 13 && depth > 0:
 		return store.Step{Branch: &store.BranchStep{If: drawCondition(t, 1), Then: append(w.drawSteps(t, depth-1), store.Step{SetPriority: &store.PriorityStep{Priority: 1}}), Else: w.drawSteps(t, depth-1)}}
 	case kind < 16:
-		return store.Step{Wait: pickOne(t, []*store.WaitStep{{Seconds: 1}, {Seconds: 60}, {Seconds: 40 * 60}, {Schedule: "s", Until: "opened"}, {Schedule: "s", Until: "closed"}}, "wait")}
+		return store.Step{Wait: drawFrom(t, []*store.WaitStep{{Seconds: 1}, {Seconds: 60}, {Seconds: 40 * 60}, {Schedule: "s", Until: "opened"}, {Schedule: "s", Until: "closed"}}, "wait")}
 	case kind == 16:
 		return store.Step{Jump: &store.JumpStep{To: "top"}}
 	case kind == 17:
-		return store.Step{TriggerRule: &store.RuleStep{Rule: stormRule(t)}}
+		return store.Step{TriggerRule: &store.RuleStep{Rule: drawRuleID(t)}}
 	default:
-		return store.Step{Webhook: &store.WebhookStep{URL: fmt.Sprintf("https://crm.example/%d", w.n), TimeoutSeconds: 5, Retries: uint8(upTo(t, 1, "retries")),
-			Save: map[string]string{"f": "data.f"}, Otherwise: w.drawSteps(t, max(depth-1, 0)*upTo(t, 1, "else"))}}
+		return store.Step{Webhook: &store.WebhookStep{URL: fmt.Sprintf("https://crm.example/%d", w.n), TimeoutSeconds: 5, Retries: uint8(drawUpTo(t, 1, "retries")),
+			Save: map[string]string{"f": "data.f"}, Otherwise: w.drawSteps(t, max(depth-1, 0)*drawUpTo(t, 1, "else"))}}
 	}
 }
 
-func (w *storm) drawAssign(t *rapid.T, depth int) *store.AssignStep {
-	free := upTo(t, 3, "free") == 0
-	switch upTo(t, 8, "assign") {
+func (w *stressRun) drawAssign(t *rapid.T, depth int) *store.AssignStep {
+	free := drawUpTo(t, 3, "free") == 0
+	switch drawUpTo(t, 8, "assign") {
 	case 0:
-		return &store.AssignStep{Agent: stormAgent(t), OnlyAvailable: free, Otherwise: w.drawSteps(t, depth-1)}
+		return &store.AssignStep{Agent: drawAgentID(t), OnlyAvailable: free, Otherwise: w.drawSteps(t, depth-1)}
 	case 1:
-		return &store.AssignStep{Owner: true, FewerThan: uint32(upTo(t, 2, "fewer")), Otherwise: w.drawSteps(t, depth-1)}
+		return &store.AssignStep{Owner: true, FewerThan: uint32(drawUpTo(t, 2, "fewer")), Otherwise: w.drawSteps(t, depth-1)}
 	case 2:
 		return &store.AssignStep{Field: "f", OnlyAvailable: free}
 	case 3:
 		return &store.AssignStep{Nobody: true}
 	default:
-		within := pickOne(t, []uint32{0, 1, 60, 3600}, "within")
-		how := pickOne(t, []store.AssignTeam{{}, {}, {}, {Strategy: "least_open"}, {AssignTo: "anyone"}, {AssignTo: "not_away", IgnoreLimit: true}, {Schedule: "s"},
+		within := drawFrom(t, []uint32{0, 1, 60, 3600}, "within")
+		how := drawFrom(t, []store.AssignTeam{{}, {}, {}, {Strategy: "least_open"}, {AssignTo: "anyone"}, {AssignTo: "not_away", IgnoreLimit: true}, {Schedule: "s"},
 			{Match: []string{"language"}}, {Requires: &store.Requirement{Skill: "vip"}}}, "how")
-		return &store.AssignStep{Team: stormTeam(t), AssignTeam: how, OnlyAvailable: free, WithinSeconds: within, Otherwise: w.drawSteps(t, depth-1)}
+		return &store.AssignStep{Team: drawTeamID(t), AssignTeam: how, OnlyAvailable: free, WithinSeconds: within, Otherwise: w.drawSteps(t, depth-1)}
 	}
 }

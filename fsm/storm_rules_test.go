@@ -7,7 +7,7 @@ import (
 )
 
 // checkRules: what rules and schedules leave behind is in order.
-func (w *storm) checkRules(t *rapid.T) {
+func (w *stressRun) checkRules(t *rapid.T) {
 	s := w.state
 	busy := s.Chores.Len() > 0
 	if due, ok := s.NextDue(); ok && due <= s.NowMs {
@@ -49,7 +49,7 @@ func checkEditions(t *rapid.T, s *store.State) {
 
 // checkRuns: each run has a rule, its edition, something that it is about, and at most
 // one of its rule is about that.
-func (w *storm) checkRuns(t *rapid.T, busy bool) {
+func (w *stressRun) checkRuns(t *rapid.T, busy bool) {
 	s := w.state
 	type about struct {
 		rule         store.RuleHandle
@@ -82,7 +82,7 @@ func (w *storm) checkRuns(t *rapid.T, busy bool) {
 			t.Fatalf("run %+v is about a contact that is none any more", run)
 		}
 		seen[subject] = run
-		w.met["run waits for "+pendingNames[run.Pending.For]]++
+		w.coverage["run waits for "+pendingNames[run.Pending.For]]++
 	}
 }
 
@@ -142,19 +142,19 @@ var ruleFloors = map[string]int{
 	"schedule opened": 20, "shift ended": 10,
 }
 
-// followRules counts what the records of an entry tell of rules.
-func (w *storm) followRules(t *rapid.T, index uint64) {
+// countRuleCoverage counts what the records of an entry tell of rules.
+func (w *stressRun) countRuleCoverage(t *rapid.T, index uint64) {
 	for rec := range w.state.Records.From(store.RecordID{Index: index, N: 0}) {
 		switch rec.Event {
 		case store.RuleRan:
-			w.met["rule ran: "+rec.Outcome]++
+			w.coverage["rule ran: "+rec.Outcome]++
 		case store.ScheduleOpened:
-			w.met["schedule opened"]++
+			w.coverage["schedule opened"]++
 		case store.ShiftEnded:
-			w.met["shift ended"]++
+			w.coverage["shift ended"]++
 		}
 		if d := rec.Decision; d != nil && d.Rule != "" {
-			w.met["decided by a rule"]++
+			w.coverage["decided by a rule"]++
 			if rec.Rule != 0 && rec.Edition != d.RuleRevision {
 				t.Fatalf("decision %+v of rule %s edition %d stands in a record of edition %d", d, d.Rule, d.RuleRevision, rec.Edition)
 			}

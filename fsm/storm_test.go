@@ -17,30 +17,30 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// TestStorm throws commands of every kind at states that were reached by others, by
+// TestInvariantsUnderRandomCommands throws commands of every kind at states that were reached by others, by
 // whoever and about whatever: what was closed, merged, erased or removed, too. No
 // entry fails, a refusal leaves no trace, indexes are what they would be if they were
 // made anew, copies stay as they were, replicas are equal, what waits is counted,
 // and nothing of a person stands outside of rows.
-func TestStorm(t *testing.T) {
-	isLong(t)
+func TestInvariantsUnderRandomCommands(t *testing.T) {
+	skipIfShort(t)
 	met := map[string]int{}
 	limit := 40
 	if underRace {
 		limit = 6
 	}
-	checkUntilMet(t, func() []string { return stormMissed(met) }, func(t *rapid.T) {
-		w := newStorm(t, met)
-		for range upTo(t, limit, "entries") {
-			w.blow(t)
+	checkUntilCovered(t, func() []string { return missingStressCoverage(met) }, func(t *rapid.T) {
+		w := newStressRun(t, met)
+		for range drawUpTo(t, limit, "entries") {
+			w.applyRandomEntry(t)
 		}
-		w.calm(t)
-		keepsTo(t, w.state)
+		w.drainAndCheckErasure(t)
+		checkWithinFeatureLevel(t, w.state)
 	})
 }
 
-// stormMissed names what the storms have done too little of.
-func stormMissed(met map[string]int) (list []string) {
+// missingStressCoverage names what the storms have done too little of.
+func missingStressCoverage(met map[string]int) (list []string) {
 	for _, what := range slices.Sorted(maps.Keys(ruleFloors)) {
 		if met[what] < ruleFloors[what] {
 			list = append(list, what)
@@ -48,18 +48,18 @@ func stormMissed(met map[string]int) (list []string) {
 	}
 	accepted := 0
 	for name := range met {
-		if _, less := stormless[name]; !less && !strings.Contains(name, " ") {
+		if _, less := commandsNotStressed[name]; !less && !strings.Contains(name, " ") {
 			accepted++
 		}
 	}
-	if want := (len(registrations) - len(stormless)) * 3 / 4; accepted < want {
+	if want := (len(registrations) - len(commandsNotStressed)) * 3 / 4; accepted < want {
 		list = append(list, fmt.Sprintf("%d kinds of commands; only %d were ever accepted", want, accepted))
 	}
 	return list
 }
 
-// stormless are the commands that have tests of their own, and why.
-var stormless = map[string]string{
+// commandsNotStressed are the commands that have tests of their own, and why.
+var commandsNotStressed = map[string]string{
 	"term.begin": "once, at the beginning", "agent.presence_plan_delete": "plans are not drawn", "checkpoint.begin": "of the cluster", "checkpoint.report": "of the cluster",
 	"semantics.raise": "of the cluster", "node.announce": "of the cluster", "node.forget": "of the cluster", "presence.renew": "leases are not drawn",
 	"regions.prefer": "of the cluster", "retention.put": "once, at the beginning",
@@ -90,25 +90,25 @@ const (
 // secret marks all that tells of a person: it may stand in rows only.
 const secret = "Zyxwvut"
 
-type storm struct {
-	state, twin *store.State
-	nowMs       int64
-	n           int
-	met         map[string]int
-	told        recount
+type stressRun struct {
+	state, replica *store.State
+	nowMs          int64
+	n              int
+	coverage       map[string]int
+	told           notificationModel
 }
 
-func newStorm(t *rapid.T, met map[string]int) *storm {
-	w := &storm{state: store.NewState(), twin: store.NewState(), nowMs: 1_800_000_000_000, met: met, told: recount{}}
-	w.state.Semantics = pickOne(t, []uint32{store.FirstSemantics, store.Semantics}, "semantics")
-	w.twin.Semantics = w.state.Semantics
+func newStressRun(t *rapid.T, met map[string]int) *stressRun {
+	w := &stressRun{state: store.NewState(), replica: store.NewState(), nowMs: 1_800_000_000_000, coverage: met, told: notificationModel{}}
+	w.state.Semantics = drawFrom(t, []uint32{store.FirstSemantics, store.Semantics}, "semantics")
+	w.replica.Semantics = w.state.Semantics
 	w.apply(t, []Item{w.item("system:setup", BeginTerm{Node: "n1", Term: 1, ClusterID: "test"})})
 	w.apply(t, w.drawSetup(t))
 	return w
 }
 
 // drawSetup returns the items that create the storm's agents, teams, inboxes, contacts and rules.
-func (w *storm) drawSetup(t *rapid.T) (items []Item) {
+func (w *stressRun) drawSetup(t *rapid.T) (items []Item) {
 	for _, c := range []Command{
 		PutAgent{ID: "a", Name: "A"}, PutAgent{ID: "b", Name: "B"}, PutAgent{ID: "c", Name: "C", Role: "supervisor"},
 		PutAgent{ID: "d", Name: "D", Role: "admin"}, PutAgent{ID: "bot", Name: "Bot", Kind: "bot"},
@@ -119,7 +119,7 @@ func (w *storm) drawSetup(t *rapid.T) (items []Item) {
 		PutInbox{ID: "j", Name: "J", Assignment: InboxAssignment{Mode: "rotation", Team: "u", Bot: "bot"}},
 		PutContact{ID: "p", Name: secret, Addresses: []string{secret + "0"}},
 		PutContact{ID: "q", Name: secret, Addresses: []string{secret + "1"}, Owner: "a"},
-		stormHours("s", "a", false, w.drawHorizon(t, 1)), PutRetention{MinClosedDays, pickOne(t, []string{ArchiveBackups, ArchiveNone}, "archive")},
+		scheduleWithShift("s", "a", false, w.drawHorizon(t, 1)), PutRetention{MinClosedDays, drawFrom(t, []string{ArchiveBackups, ArchiveNone}, "archive")},
 		PutRule{ID: "ra", Name: "R", RuleBody: w.drawBody(t)}, PutRule{ID: "rb", Name: "R", RuleBody: w.drawBody(t)}, PublishRule{"ra"}, PublishRule{"rb"},
 	} {
 		if it := w.item("system:setup", c); it.Needs() <= w.state.Semantics {
@@ -129,21 +129,21 @@ func (w *storm) drawSetup(t *rapid.T) (items []Item) {
 	return items
 }
 
-func (w *storm) item(actor string, c Command) Item {
+func (w *stressRun) item(actor string, c Command) Item {
 	w.n++
 	it := NewItem(c, actor, "asserted", store.IdempotencyKey{Source: store.KeyMinted, Scope: "", Text: fmt.Sprint(w.n)})
 	it.NotAfterMs = w.nowMs + 60_000
 	return it
 }
 
-// blow applies one entry of a few random commands, or time passes.
-func (w *storm) blow(t *rapid.T) { w.apply(t, w.drawEntry(t)) }
+// applyRandomEntry applies one entry of a few random commands, or time passes.
+func (w *stressRun) applyRandomEntry(t *rapid.T) { w.apply(t, w.drawEntry(t)) }
 
 // drawEntry advances the clock and returns the items of the next entry.
-func (w *storm) drawEntry(t *rapid.T) (items []Item) {
-	w.nowMs += pickOne(t, []int64{0, 0, 1, 1000, 60_000, 31 * 60_000, 3_600_000, 8 * 24 * 3_600_000, 31 * 24 * 3_600_000}, "passes")
-	for range upTo(t, 6, "items") {
-		actor := pickOne(t, []string{"agent:a", "agent:b", "agent:c", "agent:d", "agent:bot", "agent:nobody", "system:crm", "connector:wa"}, "actor")
+func (w *stressRun) drawEntry(t *rapid.T) (items []Item) {
+	w.nowMs += drawFrom(t, []int64{0, 0, 1, 1000, 60_000, 31 * 60_000, 3_600_000, 8 * 24 * 3_600_000, 31 * 24 * 3_600_000}, "passes")
+	for range drawUpTo(t, 6, "items") {
+		actor := drawFrom(t, []string{"agent:a", "agent:b", "agent:c", "agent:d", "agent:bot", "agent:nobody", "system:crm", "connector:wa"}, "actor")
 		if it := w.item(actor, w.draw(t)); it.Needs() <= w.state.Semantics { // nobody proposes others
 			items = append(items, it)
 		}
@@ -151,68 +151,68 @@ func (w *storm) drawEntry(t *rapid.T) (items []Item) {
 	return items
 }
 
-func (w *storm) apply(t *rapid.T, items []Item) {
+func (w *stressRun) apply(t *rapid.T, items []Item) {
 	entry := Entry{Format: EntryFormat, MinSemantics: 1, TimeMs: w.nowMs, Items: items}
 	due, ok := w.state.NextDue()
 	idle := !ok || due > w.nowMs
 	before := w.state.Clone()
-	was, wasIndexes := bytesOf(t, before), derivedOf(before)
+	was, wasIndexes := rapidSnapshotBytes(t, before), dumpDerivedState(before)
 
 	index := w.state.Index + 1
 	out, err := Apply(w.state, index, entry)
-	other, errToo := Apply(w.twin, index, entry)
+	other, errToo := Apply(w.replica, index, entry)
 	if err != nil || errToo != nil {
 		t.Fatal(err, errToo)
 	}
-	is := bytesOf(t, w.state)
-	if !bytes.Equal(store.Encode(out), store.Encode(other)) || !bytes.Equal(is, bytesOf(t, w.twin)) {
+	is := rapidSnapshotBytes(t, w.state)
+	if !bytes.Equal(store.Encode(out), store.Encode(other)) || !bytes.Equal(is, rapidSnapshotBytes(t, w.replica)) {
 		t.Fatal("replicas differ")
 	}
-	if !bytes.Equal(bytesOf(t, before), was) || derivedOf(before) != wasIndexes {
+	if !bytes.Equal(rapidSnapshotBytes(t, before), was) || dumpDerivedState(before) != wasIndexes {
 		t.Fatal("the copy from before has changed")
 	}
 	rebuilt, err := store.ReadSnapshot(bytes.NewReader(is))
 	if err != nil {
 		t.Fatal(err)
 	}
-	if kept, made := derivedOf(w.state), derivedOf(rebuilt); kept != made {
+	if kept, made := dumpDerivedState(w.state), dumpDerivedState(rebuilt); kept != made {
 		t.Fatalf("the indexes have drifted:\n%s", firstDifference(kept, made))
 	}
 	if w.n%3 == 0 {
-		w.twin = rebuilt
+		w.replica = rebuilt
 	}
 	if idle && len(items) == 1 && out[0].Rejection != nil {
-		w.checkNoTombstone(t, before, out[0])
+		w.checkRejectionChangesNothing(t, before, out[0])
 	}
 	for i, o := range out {
 		if o.Rejection == nil {
-			w.met[items[i].Kind.Name()]++
+			w.coverage[items[i].Kind.Name()]++
 		}
 	}
 	checkReplays(t, w.state, items, out)
 	checkQueues(t, w.state)
-	checkHeld(t, w.state)
+	checkHoldAlerts(t, w.state)
 	checkOpenOffers(t, w.state)
-	checkWatched(t, w.state)
+	checkEscalationTimers(t, w.state)
 	checkAssignmentEvents(t, before, w.state)
-	checkClimbs(t, before, w.state, w.met)
+	checkEscalationsWereDue(t, before, w.state, w.coverage)
 	w.checkRows(t)
 	w.checkRules(t)
-	w.followRules(t, index)
-	w.told.follow(t, w.state, index, items, out)
+	w.countRuleCoverage(t, index)
+	w.told.trackRecords(t, w.state, index, items, out)
 }
 
-// checkNoTombstone: a refusal leaves its number and its key.
-func (w *storm) checkNoTombstone(t *rapid.T, before *store.State, o store.Outcome) {
+// checkRejectionChangesNothing: a refusal leaves its number and its key.
+func (w *stressRun) checkRejectionChangesNothing(t *rapid.T, before *store.State, o store.Outcome) {
 	after := w.state.Clone()
 	after.Keys, after.Seq, after.Index, after.NowMs = before.Keys, before.Seq, before.Index, before.NowMs
-	if !bytes.Equal(bytesOf(t, before), bytesOf(t, after)) {
+	if !bytes.Equal(rapidSnapshotBytes(t, before), rapidSnapshotBytes(t, after)) {
 		t.Fatalf("refused by %s, and it left a trace", o.Rejection.Detail)
 	}
 }
 
 // checkRows: what cannot be, is not.
-func (w *storm) checkRows(t *rapid.T) {
+func (w *stressRun) checkRows(t *rapid.T) {
 	s := w.state
 	for c := range s.Conversations.All() {
 		waits := c.Assignment.State == store.StateWaiting
@@ -229,7 +229,7 @@ func (w *storm) checkRows(t *rapid.T) {
 			t.Fatalf("%s is that of a contact that is part of another one", c.ID)
 		case contact.ErasedMs != 0 && (len(c.Attributes) > 0 || c.Lead && c.Status != store.StatusClosed):
 			t.Fatalf("%s of an erased contact is %+v", c.ID, c)
-		case store.ClosesOnAssignment(&c) && c.Status != store.StatusClosed && ownedBefore(s, contact) && !ruleOpened(s, c):
+		case store.ClosesOnAssignment(&c) && c.Status != store.StatusClosed && hasUnchangedOwner(s, contact) && !wasOpenedByRule(s, c):
 			t.Fatalf("lead %s waits though its contact %s has an owner", c.ID, contact.ID)
 		}
 	}
@@ -241,22 +241,22 @@ func (w *storm) checkRows(t *rapid.T) {
 	}
 }
 
-// ownedBefore says whether a contact has an owner who was not put since: one who was
+// hasUnchangedOwner says whether a contact has an owner who was not put since: one who was
 // removed, and is back, is an owner again of what may be waiting for one meanwhile.
-func ownedBefore(s *store.State, contact store.Contact) bool {
+func hasUnchangedOwner(s *store.State, contact store.Contact) bool {
 	owner, owned := s.Agents.Shown(contact.Owner)
 	return owned && owner.Revision <= contact.Revision
 }
 
-// ruleOpened says whether a rule has opened a lead: one that comes before owners
+// wasOpenedByRule says whether a rule has opened a lead: one that comes before owners
 // (even_if_owned) does so for a contact that has one.
-func ruleOpened(s *store.State, lead store.Conversation) bool {
+func wasOpenedByRule(s *store.State, lead store.Conversation) bool {
 	rec, kept := s.Records.At(lead.Opening)
 	return !kept || strings.HasPrefix(rec.Actor, "rule:")
 }
 
-// calm lets all that is due happen, and looks for what tells of a person.
-func (w *storm) calm(t *rapid.T) {
+// drainAndCheckErasure lets all that is due happen, and looks for what tells of a person.
+func (w *stressRun) drainAndCheckErasure(t *rapid.T) {
 	for range 20 {
 		w.apply(t, nil)
 	}
@@ -275,9 +275,9 @@ func (w *storm) calm(t *rapid.T) {
 	}
 }
 
-// derivedOf writes all that is derived from rows: every index and every count that a
+// dumpDerivedState writes all that is derived from rows: every index and every count that a
 // table has, so that none is forgotten when it is new.
-func derivedOf(s *store.State) string {
+func dumpDerivedState(s *store.State) string {
 	var out strings.Builder
 	var walk func(path string, v reflect.Value)
 	walk = func(path string, v reflect.Value) {
@@ -340,10 +340,10 @@ func firstDifference(kept, made string) string {
 	return "one has more"
 }
 
-// TestAllThatIsDerivedIsCompared: derivedOf finds what is known to be there.
-func TestAllThatIsDerivedIsCompared(t *testing.T) {
-	l := everything(t)
-	found := derivedOf(l.state)
+// TestDerivedStateDumpIsComplete: dumpDerivedState finds what is known to be there.
+func TestDerivedStateDumpIsComplete(t *testing.T) {
+	l := newFullHarness(t)
+	found := dumpDerivedState(l.state)
 	for _, part := range []string{".Conversations.waiting.Ages.keys [{", ".Conversations.Named.ids.keys [{", ".Conversations.unqueued.Aside.keys ", ".Notifications.counts.entries [", ".Followers.FollowedCounts.counts ", ".Keys ", ".Conversations.Load.counts [{"} {
 		if !strings.Contains(found, part) {
 			t.Errorf("%s is not compared", part)
@@ -356,12 +356,12 @@ func TestAllThatIsDerivedIsCompared(t *testing.T) {
 
 func sortKeyOf(name string) cbor.ByteString { return cbor.ByteString(strings.ToLower(name)) }
 
-// A recount is what lists of notifications must hold, counted from the records: one
+// A notificationModel is what lists of notifications must hold, counted from the records: one
 // for each agent and record that names her on that channel, the newest
 // MaxNotifications, as long as they live.
-type recount map[store.AgentHandle][]store.Notification
+type notificationModel map[store.AgentHandle][]store.Notification
 
-func (r recount) follow(t *rapid.T, s *store.State, index uint64, items []Item, out []store.Outcome) {
+func (r notificationModel) trackRecords(t *rapid.T, s *store.State, index uint64, items []Item, out []store.Outcome) {
 	for rec := range s.Records.From(store.RecordID{Index: index, N: 0}) {
 		if rec.Event == store.AgentRemoved {
 			delete(r, rec.Agent)
@@ -378,12 +378,12 @@ func (r recount) follow(t *rapid.T, s *store.State, index uint64, items []Item, 
 			}
 		}
 	}
-	r.read(s, items, out)
+	r.markRead(s, items, out)
 	r.compare(t, s)
 }
 
-// read marks what an accepted command says was read.
-func (r recount) read(s *store.State, items []Item, out []store.Outcome) {
+// markRead marks what an accepted command says was read.
+func (r notificationModel) markRead(s *store.State, items []Item, out []store.Outcome) {
 	for i, it := range items {
 		command, _ := DecodeItem(it)
 		c, reads := command.(ReadNotifications)
@@ -399,7 +399,7 @@ func (r recount) read(s *store.State, items []Item, out []store.Outcome) {
 	}
 }
 
-func (r recount) compare(t *rapid.T, s *store.State) {
+func (r notificationModel) compare(t *rapid.T, s *store.State) {
 	agents := 0
 	for agent, list := range r {
 		list = list[max(0, len(list)-MaxNotifications):]

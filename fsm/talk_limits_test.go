@@ -12,7 +12,7 @@ func contactID(i int) store.ContactID { return store.ContactID(fmt.Sprintf("p%05
 // TestFollowersAreLimited: a hundred follow a contact, and an agent follows ten
 // thousand; who goes makes room.
 func TestFollowersAreLimited(t *testing.T) {
-	l := newLab(t)
+	l := newHarness(t)
 	var commands []Command
 	for i := range store.MaxFollowers + 1 {
 		commands = append(commands, putAgent(i))
@@ -26,28 +26,28 @@ func TestFollowersAreLimited(t *testing.T) {
 	for i := 1; i < store.MaxFollowing; i++ {
 		commands = append(commands, FollowContact{contactID(i), agentID(0)})
 	}
-	l.acceptAll(commands)
-	if r := l.refuse(FollowContact{contactID(0), agentID(store.MaxFollowers)}); r.Reason != store.TooManyFollowers {
+	l.mustApplyAll(commands)
+	if r := l.mustReject(FollowContact{contactID(0), agentID(store.MaxFollowers)}); r.Reason != store.TooManyFollowers {
 		t.Error(r.Detail)
 	}
-	if r := l.refuse(FollowContact{contactID(store.MaxFollowing), agentID(0)}); r.Reason != store.TooManyFollowers {
+	if r := l.mustReject(FollowContact{contactID(store.MaxFollowing), agentID(0)}); r.Reason != store.TooManyFollowers {
 		t.Error(r.Detail)
 	}
-	l.accept(UnfollowContact{contactID(0), agentID(0)},
+	l.mustApply(UnfollowContact{contactID(0), agentID(0)},
 		FollowContact{contactID(0), agentID(store.MaxFollowers)}, FollowContact{contactID(store.MaxFollowing), agentID(0)})
 }
 
 // TestNotificationsAreLimited: the newest five hundred are kept, for thirty days.
 func TestNotificationsAreLimited(t *testing.T) {
-	l := newLab(t)
-	l.staff(1, store.RotationSettings{})
-	l.accept(available(0))
+	l := newHarness(t)
+	l.setUpTeam(1, store.RotationSettings{})
+	l.mustApply(setAvailable(0))
 	var commands []Command
 	for i := range MaxNotifications + 7 {
-		commands = append(commands, openIt(fmt.Sprint("c", i)))
+		commands = append(commands, openCommand(fmt.Sprint("c", i)))
 	}
-	l.acceptAll(commands)
-	agent := l.agent(0)
+	l.mustApplyAll(commands)
+	agent := l.agentHandle(0)
 	if kept, unread := l.state.Notifications.Counts(agent); kept != MaxNotifications || unread != MaxNotifications {
 		t.Errorf("%d are kept, %d of them unread", kept, unread)
 	}
@@ -56,7 +56,7 @@ func TestNotificationsAreLimited(t *testing.T) {
 		t.Errorf("the oldest is of conversation %d, want that of c7", oldest.Conversation)
 	}
 	l.nowMs = oldest.TimeMs + NotificationLifeMs - 1
-	l.accept(openIt("late"))
+	l.mustApply(openCommand("late"))
 	if kept, _ := l.state.Notifications.Counts(agent); kept != MaxNotifications {
 		t.Errorf("%d are kept before their time is over", kept)
 	}
@@ -74,8 +74,8 @@ func TestNotificationsAreLimited(t *testing.T) {
 
 // TestViewsAreLimited: each agent, each team and all together have so many.
 func TestViewsAreLimited(t *testing.T) {
-	l := newLab(t)
-	l.staff(1, store.RotationSettings{})
+	l := newHarness(t)
+	l.setUpTeam(1, store.RotationSettings{})
 	var commands []Command
 	whose := map[string]func(i int) PutView{
 		"shared": func(i int) PutView { return PutView{ID: store.ViewID(fmt.Sprint("s", i)), Name: "S"} },
@@ -89,26 +89,26 @@ func TestViewsAreLimited(t *testing.T) {
 			commands = append(commands, view(i))
 		}
 	}
-	l.acceptAll(commands)
+	l.mustApplyAll(commands)
 	for name, view := range whose {
-		if r := l.refuse(view(MaxViews)); r.Reason != store.TooManyViews {
+		if r := l.mustReject(view(MaxViews)); r.Reason != store.TooManyViews {
 			t.Errorf("%s: %s", name, r.Detail)
 		}
-		l.accept(view(0), DeleteView{view(0).ID}, view(MaxViews))
+		l.mustApply(view(0), DeleteView{view(0).ID}, view(MaxViews))
 	}
 }
 
 // TestSnoozeIsLimited to a year ahead, and to what is ahead at all.
 func TestSnoozeIsLimited(t *testing.T) {
-	l := newLab(t)
-	l.staff(1, store.RotationSettings{})
-	l.accept(openIt("c"))
+	l := newHarness(t)
+	l.setUpTeam(1, store.RotationSettings{})
+	l.mustApply(openCommand("c"))
 	for _, ms := range []int64{-1, 0, MaxSnoozeMs + 1} {
-		if r := l.refuse(SnoozeConversation{Conversation: "c", Until: timeText(l.nowMs + ms)}); len(r.Fields) != 1 || r.Fields[0].Pointer != "/until" {
+		if r := l.mustReject(SnoozeConversation{Conversation: "c", Until: formatRFC3339(l.nowMs + ms)}); len(r.Fields) != 1 || r.Fields[0].Pointer != "/until" {
 			t.Errorf("%d ms ahead: %s", ms, r.Detail)
 		}
 	}
-	l.accept(SnoozeConversation{Conversation: "c", Until: timeText(l.nowMs + MaxSnoozeMs)})
+	l.mustApply(SnoozeConversation{Conversation: "c", Until: formatRFC3339(l.nowMs + MaxSnoozeMs)})
 }
 
 // TestPriorityIsLimited: 0 to 9.

@@ -47,7 +47,7 @@ func TestTranscripts(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			got := newScript(t).replay(string(want))
+			got := newTranscriptRunner(t).replay(string(want))
 			if *update {
 				if err := os.WriteFile(path, []byte(got), 0o644); err != nil {
 					t.Fatal(err)
@@ -59,7 +59,7 @@ func TestTranscripts(t *testing.T) {
 	}
 }
 
-type script struct {
+type transcriptRunner struct {
 	t       *testing.T
 	out     strings.Builder
 	state   *store.State // clones and goes through snapshots
@@ -71,49 +71,49 @@ type script struct {
 	quiet   bool    // nothing is printed
 }
 
-func newScript(t *testing.T) *script {
-	s := &script{t: t, state: store.NewState(), replica: store.NewState(), nowMs: time.Date(2026, 11, 21, 9, 0, 0, 0, time.UTC).UnixMilli()}
+func newTranscriptRunner(t *testing.T) *transcriptRunner {
+	s := &transcriptRunner{t: t, state: store.NewState(), replica: store.NewState(), nowMs: time.Date(2026, 11, 21, 9, 0, 0, 0, time.UTC).UnixMilli()}
 	s.state.Semantics, s.replica.Semantics = store.Semantics, store.Semantics
 	s.apply(NewItem(BeginTerm{Node: "n1", Term: 1, Semantics: store.Semantics, Collation: collation.Version, ClusterID: "test"}, "system:node", "", store.IdempotencyKey{Source: store.KeyMinted, Scope: "", Text: "begin"}))
 	return s
 }
 
-func (s *script) replay(text string) string {
+func (s *transcriptRunner) replay(text string) string {
 	lines := strings.Split(strings.TrimSuffix(text, "\n"), "\n")
 	for i := 0; i < len(lines); i++ {
 		line := lines[i]
 		switch {
 		case strings.HasPrefix(line, "> "):
-			items := []Item{s.item(line[2:])}
+			items := []Item{s.parseItem(line[2:])}
 			fmt.Fprintln(&s.out, line)
 			for i+1 < len(lines) && strings.HasPrefix(lines[i+1], "& ") {
 				i++
 				fmt.Fprintln(&s.out, lines[i])
-				items = append(items, s.item(lines[i][2:]))
+				items = append(items, s.parseItem(lines[i][2:]))
 			}
 			s.nowMs += 10
 			s.apply(items...)
 		case strings.HasPrefix(line, "given "):
-			i += s.given(lines[i:]) - 1
+			i += s.applyGivenLines(lines[i:]) - 1
 		case strings.HasPrefix(line, "+"):
 			fmt.Fprintln(&s.out, line)
-			s.pass(line[1:])
+			s.advanceTime(line[1:])
 		case strings.HasPrefix(line, "! "):
 			fmt.Fprintln(&s.out, line)
-			s.publish(line[2:])
+			s.publishRule(line[2:])
 		case strings.HasPrefix(line, "? "):
 			fmt.Fprintln(&s.out, line)
-			s.ask(strings.Fields(line[2:]))
+			s.runQuery(strings.Fields(line[2:]))
 		case strings.HasPrefix(line, "#"), line == "":
 			fmt.Fprintln(&s.out, line)
 		}
 	}
-	checkProse(s.t, s.state, s.heard)
+	checkNoMessagesInDigest(s.t, s.state, s.heard)
 	return s.out.String()
 }
 
-// pass lets time go by as a leader would: an entry at each moment that is due.
-func (s *script) pass(d string) {
+// advanceTime lets time go by as a leader would: an entry at each moment that is due.
+func (s *transcriptRunner) advanceTime(d string) {
 	step, err := time.ParseDuration(d)
 	if err != nil {
 		s.t.Fatal(err)
@@ -130,7 +130,7 @@ func (s *script) pass(d string) {
 	s.nowMs = end
 }
 
-func (s *script) item(line string) Item {
+func (s *transcriptRunner) parseItem(line string) Item {
 	s.t.Helper()
 	actor, via, key, condition := "system:anonymous", "", store.IdempotencyKey{}, Precondition{}
 	for strings.ContainsAny(line[:1], "@~#=") {
@@ -146,7 +146,7 @@ func (s *script) item(line string) Item {
 		case '#':
 			key = store.IdempotencyKey{Source: store.KeyClient, Scope: actor, Text: word[1:]}
 		default:
-			condition = conditionOf(s.t, word[1:])
+			condition = parsePrecondition(s.t, word[1:])
 		}
 		line = rest
 	}
@@ -174,13 +174,13 @@ func (s *script) item(line string) Item {
 	if key.Text == "" {
 		key = store.IdempotencyKey{Source: store.KeyMinted, Scope: "", Text: fmt.Sprint(s.minted)}
 	}
-	it := NewItem(s.mint(pointer), actor, via, key)
+	it := NewItem(s.fillGenerated(pointer), actor, via, key)
 	it.If = condition
 	return it
 }
 
-// mint fills in what a node would.
-func (s *script) mint(pointer any) Command {
+// fillGenerated fills in what a node would.
+func (s *transcriptRunner) fillGenerated(pointer any) Command {
 	switch c := pointer.(type) {
 	case *PutAgent:
 		c.SortKey, c.Collation = cbor.ByteString(collation.Key(c.Name)), collation.Version
@@ -212,10 +212,10 @@ func (s *script) mint(pointer any) Command {
 	case *ReceiveMessage:
 		c.MintedContact, c.MintedID = store.ContactID(fmt.Sprintf("contact-%d", s.minted)), store.ConversationID(fmt.Sprintf("conversation-%d", s.minted))
 	}
-	return dereference(pointer)
+	return dereferenceCommand(pointer)
 }
 
-func (s *script) apply(items ...Item) {
+func (s *transcriptRunner) apply(items ...Item) {
 	s.t.Helper()
 	for i := range items {
 		items[i].NotAfterMs = s.nowMs + 60_000
@@ -232,7 +232,7 @@ func (s *script) apply(items ...Item) {
 
 	s.log = append(s.log, entry)
 	before, was := s.state.Clone(), snapshotOf(s.t, s.state)
-	restored := restore(s.t, was)
+	restored := restoreSnapshot(s.t, was)
 	index := s.state.Index + 1
 	var outcomes []store.Outcome
 	for _, replica := range []*store.State{restored, s.state, s.replica} {
@@ -252,14 +252,14 @@ func (s *script) apply(items ...Item) {
 	checkIndexes(s.t, s.state)
 	checkRevisions(s.t, s.state)
 	checkAssignmentEvents(s.t, before, s.state)
-	s.checkRefusals(before, outcomes)
+	s.checkRejections(before, outcomes)
 	checkReplays(s.t, s.state, items, outcomes)
 	s.print(index, outcomes)
 }
 
-// checkRefusals: an entry whose items were all refused leaves nothing behind but
+// checkRejections: an entry whose items were all refused leaves nothing behind but
 // their keys and their numbers.
-func (s *script) checkRefusals(before *store.State, outcomes []store.Outcome) {
+func (s *transcriptRunner) checkRejections(before *store.State, outcomes []store.Outcome) {
 	if len(outcomes) == 0 {
 		return
 	}
@@ -275,7 +275,7 @@ func (s *script) checkRefusals(before *store.State, outcomes []store.Outcome) {
 	}
 }
 
-func (s *script) print(index uint64, outcomes []store.Outcome) {
+func (s *transcriptRunner) print(index uint64, outcomes []store.Outcome) {
 	if index == 1 {
 		return
 	}
@@ -327,7 +327,7 @@ func (s *script) print(index uint64, outcomes []store.Outcome) {
 }
 
 // describe renders a record in one line.
-func (s *script) describe(rec store.Record) string {
+func (s *transcriptRunner) describe(rec store.Record) string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "%s %s", rec.ID, rec.Event)
 	if c, ok := s.state.Conversations.Get(rec.Conversation); ok {
@@ -337,7 +337,7 @@ func (s *script) describe(rec store.Record) string {
 		fmt.Fprintf(&b, " %s", team.ID)
 	}
 	if rec.Agent != 0 {
-		fmt.Fprintf(&b, " %s", s.name(rec.Agent))
+		fmt.Fprintf(&b, " %s", s.agentName(rec.Agent))
 	}
 	if !rec.Refunds.IsZero() {
 		fmt.Fprintf(&b, " %s", rec.Refunds)
@@ -345,7 +345,7 @@ func (s *script) describe(rec store.Record) string {
 	describePresence(&b, rec)
 	describeOffer(&b, rec)
 	s.describeSchedule(&b, rec)
-	s.describeRuling(&b, rec)
+	s.describeRuleRun(&b, rec)
 	describeEscalation(&b, rec)
 	if rec.Actor != "system:anonymous" {
 		fmt.Fprintf(&b, " by %s", rec.Actor)
@@ -356,7 +356,7 @@ func (s *script) describe(rec store.Record) string {
 	}
 	fmt.Fprintf(&b, ": %s", d.Kind)
 	if d.Assignee != 0 {
-		fmt.Fprintf(&b, " -> %s", s.name(d.Assignee))
+		fmt.Fprintf(&b, " -> %s", s.agentName(d.Assignee))
 	}
 	if d.Cause != 0 {
 		fmt.Fprintf(&b, " (%s)", d.Cause)
@@ -365,18 +365,18 @@ func (s *script) describe(rec store.Record) string {
 		fmt.Fprintf(&b, " on %s", d.Trigger)
 	}
 	if d.Before != 0 {
-		fmt.Fprintf(&b, ", was %s", s.name(d.Before))
+		fmt.Fprintf(&b, ", was %s", s.agentName(d.Before))
 	}
 	if d.FallbackStep != nil && *d.FallbackStep > 0 {
 		fmt.Fprintf(&b, ", step %d", *d.FallbackStep)
 	}
-	b.WriteString(demanded(d.Restriction))
+	b.WriteString(formatRestriction(d.Restriction))
 	if d.Turn {
-		fmt.Fprintf(&b, ", turn %s to %s", s.name(d.CursorBefore), s.name(d.CursorAfter))
+		fmt.Fprintf(&b, ", turn %s to %s", s.agentName(d.CursorBefore), s.agentName(d.CursorAfter))
 	}
-	b.WriteString(s.ruled(d))
+	b.WriteString(s.describeRuleDecision(d))
 	for i, p := range d.Passed {
-		fmt.Fprintf(&b, "%s%s is %s", map[bool]string{true: "; ", false: ", "}[i == 0], s.name(p.Agent), p.Verdict)
+		fmt.Fprintf(&b, "%s%s is %s", map[bool]string{true: "; ", false: ", "}[i == 0], s.agentName(p.Agent), p.Verdict)
 	}
 	for _, n := range d.Notes {
 		fmt.Fprintf(&b, "; note %s", n)
@@ -384,8 +384,8 @@ func (s *script) describe(rec store.Record) string {
 	return b.String()
 }
 
-// demanded is a restriction as it stands in a transcript.
-func demanded(restriction string) string {
+// formatRestriction is a restriction as it stands in a transcript.
+func formatRestriction(restriction string) string {
 	if restriction == "" {
 		return ""
 	}
@@ -412,7 +412,7 @@ func describePresence(b *strings.Builder, rec store.Record) {
 	}
 }
 
-func (s *script) name(h store.AgentHandle) string {
+func (s *transcriptRunner) agentName(h store.AgentHandle) string {
 	a, ok := s.state.Agents.Get(h)
 	if !ok {
 		return "-"
@@ -420,36 +420,36 @@ func (s *script) name(h store.AgentHandle) string {
 	return string(a.ID)
 }
 
-// ask answers "ring TEAM", "conversation ID", "queue TEAM", "history AGENT", "lease
+// runQuery answers "ring TEAM", "conversation ID", "queue TEAM", "history AGENT", "lease
 // AGENT" and "timers".
-func (s *script) ask(words []string) {
+func (s *transcriptRunner) runQuery(words []string) {
 	switch words[0] {
 	case "ring":
 		team, _ := s.state.Teams.ByID(store.TeamID(words[1]))
 		for cursor := range s.state.Cursors.OfTeam(team.Handle) {
 			inbox, _ := s.state.Inboxes.Get(cursor.Inbox)
-			fmt.Fprintf(&s.out, "  cursor %s %s%s\n", inbox.ID, s.name(cursor.Agent), demanded(cursor.Restriction))
+			fmt.Fprintf(&s.out, "  cursor %s %s%s\n", inbox.ID, s.agentName(cursor.Agent), formatRestriction(cursor.Restriction))
 		}
 		for seat := range s.state.Members.Ring(team.Handle).After(rotation.Key{}) {
 			m, _ := s.state.Members.Of(team.Handle, store.AgentHandle(seat.Agent))
-			fmt.Fprintf(&s.out, "  %s %s\n", s.name(m.Agent), m.Standing())
+			fmt.Fprintf(&s.out, "  %s %s\n", s.agentName(m.Agent), m.Standing())
 		}
 		for credit := range s.state.Credits.Of(team.Handle) {
 			reason := "she returned"
 			if !credit.Decision.IsZero() {
 				reason = "refund of " + credit.Decision.String()
 			}
-			fmt.Fprintf(&s.out, "  first: %s, %s%s\n", s.name(credit.Agent), reason, demanded(credit.Restriction))
+			fmt.Fprintf(&s.out, "  first: %s, %s%s\n", s.agentName(credit.Agent), reason, formatRestriction(credit.Restriction))
 		}
 	case "conversation":
 		c, _ := s.state.Conversations.ByID(store.ConversationID(words[1]))
-		fmt.Fprintf(&s.out, "  %s %s %s %s\n", c.Status, c.Assignment.State, s.name(c.Assignment.Assignee), c.Assignment.Cause)
+		fmt.Fprintf(&s.out, "  %s %s %s %s\n", c.Status, c.Assignment.State, s.agentName(c.Assignment.Assignee), c.Assignment.Cause)
 	case "escalation":
 		c, _ := s.state.Conversations.ByID(store.ConversationID(words[1]))
-		s.askEscalation(c)
+		s.printEscalation(c)
 	case "talk":
 		c, _ := s.state.Conversations.ByID(store.ConversationID(words[1]))
-		fmt.Fprintf(&s.out, "  unread %d, in %v, out %v, first reply %v\n", c.Talk.Unread, clockOf(c.Talk.InboundMs), clockOf(c.Talk.OutboundMs), clockOf(c.Talk.FirstReplyMs))
+		fmt.Fprintf(&s.out, "  unread %d, in %v, out %v, first reply %v\n", c.Talk.Unread, formatTimeOfDay(c.Talk.InboundMs), formatTimeOfDay(c.Talk.OutboundMs), formatTimeOfDay(c.Talk.FirstReplyMs))
 	case "history":
 		agent, _ := s.state.Agents.ByID(store.AgentID(words[1]))
 		for rec := range store.PresenceHistory(s.state, agent, 0) {
@@ -468,11 +468,11 @@ func (s *script) ask(words []string) {
 		}
 		fmt.Fprintln(&s.out)
 	case "told", "notifications":
-		s.askNotices(words)
+		s.printNotifications(words)
 	case "rule", "rules":
-		s.askRules(words)
+		s.printRules(words)
 	case "runs":
-		s.askRuns()
+		s.printRuns()
 	case "keys":
 		fmt.Fprintf(&s.out, "  %d\n", s.state.Keys.Len())
 	case "checkpoint":
@@ -490,8 +490,8 @@ func (s *script) ask(words []string) {
 	}
 }
 
-// clockOf is the time of day, or "-".
-func clockOf(ms int64) string {
+// formatTimeOfDay is the time of day, or "-".
+func formatTimeOfDay(ms int64) string {
 	if ms == 0 {
 		return "-"
 	}
@@ -507,7 +507,7 @@ func snapshotOf(t *testing.T, s *store.State) []byte {
 	return b.Bytes()
 }
 
-func restore(t *testing.T, data []byte) *store.State {
+func restoreSnapshot(t *testing.T, data []byte) *store.State {
 	t.Helper()
 	s, err := store.ReadSnapshot(bytes.NewReader(data))
 	if err != nil {
@@ -528,13 +528,13 @@ func checkIndexes(t *testing.T, s *store.State) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if kept, made := derivedOf(s), derivedOf(rebuilt); kept != made {
+	if kept, made := dumpDerivedState(s), dumpDerivedState(rebuilt); kept != made {
 		t.Fatalf("the indexes have drifted:\nkept  %s\nmade  %s", kept, made)
 	}
 }
 
-// isLong skips a test under -short.
-func isLong(t *testing.T) {
+// skipIfShort skips a test under -short.
+func skipIfShort(t *testing.T) {
 	t.Helper()
 	if testing.Short() {
 		t.Skip("long test: run scripts/test --all")

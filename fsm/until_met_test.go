@@ -10,10 +10,10 @@ import (
 
 var randomSeeds = flag.Bool("random-seeds", false, "run the property tests with random seeds instead of fixed ones")
 
-// checkUntilMet checks a property in rounds, until missing reports no case that the draws have
+// checkUntilCovered checks a property in rounds, until missing reports no case that the draws have
 // not covered. Each round has a fixed seed, unless -rapid.seed or -random-seeds is given. Under
 // the race detector, or with few draws, it runs one round and does not require coverage.
-func checkUntilMet(t *testing.T, missing func() []string, property func(*rapid.T)) {
+func checkUntilCovered(t *testing.T, missing func() []string, property func(*rapid.T)) {
 	t.Helper()
 	draws := 0
 	counted := func(t *rapid.T) {
@@ -41,8 +41,8 @@ func checkUntilMet(t *testing.T, missing func() []string, property func(*rapid.T
 	t.Errorf("after %d draws it has never met, or not often enough, and so proves nothing about: %q", draws, left)
 }
 
-// notMet returns those of the names that were never counted.
-func notMet(met map[string]int, names ...string) func() []string {
+// uncoveredCases returns those of the names that were never counted.
+func uncoveredCases(met map[string]int, names ...string) func() []string {
 	return func() (left []string) {
 		for _, name := range names {
 			if met[name] == 0 {

@@ -8,7 +8,7 @@ import (
 
 // The runs of an erased contact end one conversation after the other, over many
 // entries. An answer that comes in between brings it no fields back.
-func TestAnswerForErasedContact(t *testing.T) {
+func TestWebhookResponseForErasedContact(t *testing.T) {
 	s := store.NewState()
 	s.Contacts.Put(store.Contact{Handle: 7, ID: "p", End: store.End{ErasedMs: 1}})
 	s.Conversations.Put(store.Conversation{Handle: 9, ID: "c", Contact: 7})

@@ -38,5 +38,5 @@ func failWebhookAttempt(tx *Tx, run store.Run, step store.WebhookStep, reason st
 // resumeAfterWebhook resumes a run after its webhook step. If met is false, the run continues with the
 // step's Otherwise, or ends with outcome if that is empty.
 func resumeAfterWebhook(tx *Tx, run store.Run, met bool, outcome string) {
-	tx.rules.firings = append(tx.rules.firings, triggerFiring{conversation: run.Conversation, word: outcome, run: run.Handle, met: met})
+	tx.rules.firings = append(tx.rules.firings, triggerFiring{conversation: run.Conversation, word: outcome, run: run.Handle, coverage: met})
 }

@@ -34,14 +34,14 @@ func init() {
 	laterRecords["record of a webhook"] = store.Record{ID: store.RecordID{Index: 8, N: 1}, Actor: "system:webhook", Event: store.WebhookStopped, Telling: store.Telling{OfThing: store.OfThing{Webhook: 3}}}
 }
 
-// hook puts a webhook that wants everything about conversations opened and closed.
-func (l *lab) hook(id store.WebhookID) {
+// putWebhook puts a webhook that wants everything about conversations opened and closed.
+func (l *harness) putWebhook(id store.WebhookID) {
 	l.t.Helper()
-	l.accept(PutWebhook{ID: id, Name: "Hook", URL: "https://hooks.example.com/", Types: []string{"conversation.opened", "conversation.closed"},
+	l.mustApply(PutWebhook{ID: id, Name: "Hook", URL: "https://hooks.example.com/", Types: []string{"conversation.opened", "conversation.closed"},
 		NewWebhookSecret: NewWebhookSecret{Minted: store.Sealed("first")}})
 }
 
-func (l *lab) webhook(id store.WebhookID) store.Webhook {
+func (l *harness) webhook(id store.WebhookID) store.Webhook {
 	l.t.Helper()
 	row, ok := l.state.Webhooks.ByID(id)
 	if !ok {
@@ -53,8 +53,8 @@ func (l *lab) webhook(id store.WebhookID) store.Webhook {
 // TestWebhookSecrets: a secret that changes signs beside the one before for a day, also where
 // it is given by a PUT, and the same one again changes nothing.
 func TestWebhookSecrets(t *testing.T) {
-	l := newLab(t)
-	l.hook("crm")
+	l := newHarness(t)
+	l.putWebhook("crm")
 	put := PutWebhook{ID: "crm", Name: "Hook", URL: "https://hooks.example.com/", NewWebhookSecret: NewWebhookSecret{Minted: store.Sealed("nobody's")}}
 	signs := func() (list []string) {
 		for _, s := range l.webhook("crm").Secrets {
@@ -62,16 +62,16 @@ func TestWebhookSecrets(t *testing.T) {
 		}
 		return list
 	}
-	l.accept(put)
+	l.mustApply(put)
 	if got := signs(); !slices.Equal(got, []string{"first"}) {
 		t.Errorf("a PUT without a secret has left %v", got)
 	}
 	put.Given = store.Sealed("second")
-	l.accept(put, put)
+	l.mustApply(put, put)
 	if got := signs(); !slices.Equal(got, []string{"first", "second"}) {
 		t.Errorf("a new secret leaves %v", got)
 	}
-	l.accept(ExchangeWebhookSecret{ID: "crm", NewWebhookSecret: NewWebhookSecret{Minted: store.Sealed("third")}})
+	l.mustApply(ExchangeWebhookSecret{ID: "crm", NewWebhookSecret: NewWebhookSecret{Minted: store.Sealed("third")}})
 	if got := signs(); !slices.Equal(got, []string{"second", "third"}) {
 		t.Errorf("one more leaves %v", got)
 	}
@@ -84,15 +84,15 @@ func TestWebhookSecrets(t *testing.T) {
 
 // TestWebhookLimits: what is too much is refused, and says what to do.
 func TestWebhookLimits(t *testing.T) {
-	l := newLab(t)
+	l := newHarness(t)
 	for i := range MaxWebhooks {
-		l.hook(store.WebhookID(fmt.Sprint("w", i)))
+		l.putWebhook(store.WebhookID(fmt.Sprint("w", i)))
 	}
 	one := PutWebhook{ID: "more", Name: "More", URL: "https://hooks.example.com/", NewWebhookSecret: NewWebhookSecret{Minted: store.Sealed("x")}}
-	if r := l.refuse(one); r.Reason != store.TooManyWebhooks {
+	if r := l.mustReject(one); r.Reason != store.TooManyWebhooks {
 		t.Errorf("one more: %+v", r)
 	}
-	l.accept(DeleteWebhook{"w1"}, one)
+	l.mustApply(DeleteWebhook{"w1"}, one)
 	for field, bad := range map[string]PutWebhook{
 		"/url":     {ID: "w2", Name: "W", URL: "hooks.example.com"},
 		"/types/0": {ID: "w2", Name: "W", URL: "https://a.example.com", Types: []string{"conversation.exploded"}},
@@ -101,7 +101,7 @@ func TestWebhookLimits(t *testing.T) {
 		"/team":    {ID: "w2", Name: "W", URL: "https://a.example.com", Team: "nobody"},
 		"/name":    {ID: "w2", URL: "https://a.example.com"},
 	} {
-		if r := l.refuse(bad); len(r.Fields) != 1 || r.Fields[0].Pointer != field || strings.TrimSpace(r.Fields[0].Detail) == "" {
+		if r := l.mustReject(bad); len(r.Fields) != 1 || r.Fields[0].Pointer != field || strings.TrimSpace(r.Fields[0].Detail) == "" {
 			t.Errorf("%s: %+v", field, r)
 		}
 	}

@@ -11,34 +11,34 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// A drawer draws numbers below n.
-type drawer func(n int) int
+// A intGenerator draws numbers below n.
+type intGenerator func(n int) int
 
-// pseudo draws the same numbers in every run, for states too large to be drawn one
+// seededGenerator draws the same numbers in every run, for states too large to be drawn one
 // by one.
-func pseudo(seed uint64) drawer {
+func seededGenerator(seed uint64) intGenerator {
 	return func(n int) int {
 		seed = seed*6364136223846793005 + 1442695040888963407
 		return int(seed >> 33 % uint64(n))
 	}
 }
 
-// fill puts conversations that commands may not make yet, and contacts with owners.
-func fill(s *store.State, n int, draw drawer) {
+// fillConversations puts conversations that commands may not make yet, and contacts with owners.
+func fillConversations(s *store.State, n int, draw intGenerator) {
 	for range 6 {
 		h := store.ContactHandle(s.Mint())
 		s.Contacts.Put(store.Contact{Handle: h, ID: store.ContactID(fmt.Sprint("p", h)), Owner: store.AgentHandle(draw(3))})
 	}
 	for i := range n {
 		h := store.ConversationHandle(s.Mint())
-		s.Conversations.Put(drawn(s, h, int64(1000+i/3*10), draw))
+		s.Conversations.Put(randomConversation(s, h, int64(1000+i/3*10), draw))
 		if i%4 == 0 { // it changes, and the indexes with it
-			s.Conversations.Put(drawn(s, h, int64(1000+i/3*10), draw))
+			s.Conversations.Put(randomConversation(s, h, int64(1000+i/3*10), draw))
 		}
 	}
 }
 
-func drawn(s *store.State, h store.ConversationHandle, openedMs int64, draw drawer) store.Conversation {
+func randomConversation(s *store.State, h store.ConversationHandle, openedMs int64, draw intGenerator) store.Conversation {
 	c := store.Conversation{
 		Handle: h, ID: store.ConversationID(fmt.Sprint("c", h)), Inbox: store.InboxHandle(draw(4)), Contact: store.ContactHandle(1 + draw(6)),
 		Direction: store.Direction(draw(5) / 4), Status: store.ConversationStatus(draw(4)), OpenedMs: openedMs, Lead: draw(9) == 0,
@@ -60,27 +60,27 @@ func drawn(s *store.State, h store.ConversationHandle, openedMs int64, draw draw
 }
 
 // filters are questions by one field each.
-var filters = map[string]func(w *store.Where, draw drawer){
-	"assignee": func(w *store.Where, draw drawer) { w.Assignee = some[store.AgentHandle](draw, 0, 5) },
-	"nobody":   func(w *store.Where, _ drawer) { w.Assignee = store.OneOf[store.AgentHandle](0) },
-	"team":     func(w *store.Where, draw drawer) { w.Team = some[store.TeamHandle](draw, 1, 4) },
-	"inbox":    func(w *store.Where, draw drawer) { w.Inbox = some[store.InboxHandle](draw, 0, 4) },
-	"contact":  func(w *store.Where, draw drawer) { w.Contact = some[store.ContactHandle](draw, 1, 7) },
-	"owner":    func(w *store.Where, draw drawer) { w.Owner = some[store.AgentHandle](draw, 0, 3) },
-	"status":   func(w *store.Where, draw drawer) { w.Status = some[store.ConversationStatus](draw, 0, 4) },
-	"state":    func(w *store.Where, draw drawer) { w.State = some[store.AssignmentState](draw, 0, 6) },
-	"tag": func(w *store.Where, draw drawer) {
+var filters = map[string]func(w *store.Where, draw intGenerator){
+	"assignee": func(w *store.Where, draw intGenerator) { w.Assignee = drawSubset[store.AgentHandle](draw, 0, 5) },
+	"nobody":   func(w *store.Where, _ intGenerator) { w.Assignee = store.OneOf[store.AgentHandle](0) },
+	"team":     func(w *store.Where, draw intGenerator) { w.Team = drawSubset[store.TeamHandle](draw, 1, 4) },
+	"inbox":    func(w *store.Where, draw intGenerator) { w.Inbox = drawSubset[store.InboxHandle](draw, 0, 4) },
+	"contact":  func(w *store.Where, draw intGenerator) { w.Contact = drawSubset[store.ContactHandle](draw, 1, 7) },
+	"owner":    func(w *store.Where, draw intGenerator) { w.Owner = drawSubset[store.AgentHandle](draw, 0, 3) },
+	"status":   func(w *store.Where, draw intGenerator) { w.Status = drawSubset[store.ConversationStatus](draw, 0, 4) },
+	"state":    func(w *store.Where, draw intGenerator) { w.State = drawSubset[store.AssignmentState](draw, 0, 6) },
+	"tag": func(w *store.Where, draw intGenerator) {
 		w.Tags = append(w.Tags, store.OneOf([]string{"red", "green", "blue"}[draw(3):]...))
 	},
-	"priority": func(w *store.Where, draw drawer) { w.Priority = some[uint8](draw, 0, 4) },
-	"unread":   func(w *store.Where, draw drawer) { w.Unread = store.OneOf(uint8(draw(2))) },
-	"outbound": func(w *store.Where, draw drawer) { w.Outbound = store.OneOf(uint8(draw(2))) },
-	"lead":     func(w *store.Where, draw drawer) { w.Lead = store.OneOf(uint8(draw(2))) },
-	"from":     func(w *store.Where, draw drawer) { w.OpenedFromMs = int64(900 + draw(800)) },
-	"before":   func(w *store.Where, draw drawer) { w.OpenedBeforeMs = int64(900 + draw(800)) },
+	"priority": func(w *store.Where, draw intGenerator) { w.Priority = drawSubset[uint8](draw, 0, 4) },
+	"unread":   func(w *store.Where, draw intGenerator) { w.Unread = store.OneOf(uint8(draw(2))) },
+	"outbound": func(w *store.Where, draw intGenerator) { w.Outbound = store.OneOf(uint8(draw(2))) },
+	"lead":     func(w *store.Where, draw intGenerator) { w.Lead = store.OneOf(uint8(draw(2))) },
+	"from":     func(w *store.Where, draw intGenerator) { w.OpenedFromMs = int64(900 + draw(800)) },
+	"before":   func(w *store.Where, draw intGenerator) { w.OpenedBeforeMs = int64(900 + draw(800)) },
 }
 
-func some[T ~uint8 | ~uint32 | ~uint64](draw drawer, minimum, beyond int) store.AnyOf[T] {
+func drawSubset[T ~uint8 | ~uint32 | ~uint64](draw intGenerator, minimum, beyond int) store.AnyOf[T] {
 	var list []T
 	for range 1 + draw(3) {
 		list = append(list, T(minimum+draw(beyond-minimum)))
@@ -88,9 +88,9 @@ func some[T ~uint8 | ~uint32 | ~uint64](draw drawer, minimum, beyond int) store.
 	return store.OneOf(list...)
 }
 
-// dumbRows are all rows that are asked for, found the long way: by fields, without
+// filterNaively are all rows that are asked for, found the long way: by fields, without
 // anything that the lists are made of.
-func dumbRows(s *store.State, w store.Where) (list []store.Conversation) {
+func filterNaively(s *store.State, w store.Where) (list []store.Conversation) {
 	has := func(asked bool, found bool) bool { return !asked || found }
 	for c := range s.Conversations.All() {
 		owner, _ := s.Contacts.Get(c.Contact)
@@ -119,9 +119,9 @@ type rowReader interface {
 	Steps() int
 }
 
-// pages reads a list page by page, each of them beginning where the one before
+// readAllPages reads a list page by page, each of them beginning where the one before
 // stood, until one is not cut short.
-func pages(t interface{ Fatalf(string, ...any) }, limit int, begin func(last rowReader) rowReader) (ids []store.ConversationID) {
+func readAllPages(t interface{ Fatalf(string, ...any) }, limit int, begin func(last rowReader) rowReader) (ids []store.ConversationID) {
 	var x rowReader
 	for page := 0; ; page++ {
 		if page > 20_000 {
@@ -154,7 +154,7 @@ func idsOf(rows []store.Conversation, descending bool) (ids []store.Conversation
 	return ids
 }
 
-func opened(s *store.State, w store.Where, descending bool, steps int) func(rowReader) rowReader {
+func readerByOpened(s *store.State, w store.Where, descending bool, steps int) func(rowReader) rowReader {
 	return func(last rowReader) rowReader {
 		at := store.ConversationHandle(0)
 		if descending {
@@ -167,7 +167,7 @@ func opened(s *store.State, w store.Where, descending bool, steps int) func(rowR
 	}
 }
 
-func recent(s *store.State, w store.Where, descending bool, steps int) func(rowReader) rowReader {
+func readerByActivity(s *store.State, w store.Where, descending bool, steps int) func(rowReader) rowReader {
 	return func(last rowReader) rowReader {
 		at := store.FirstMoment
 		if descending {
@@ -180,7 +180,7 @@ func recent(s *store.State, w store.Where, descending bool, steps int) func(rowR
 	}
 }
 
-func urgent(s *store.State, w store.Where, steps int) func(rowReader) rowReader {
+func readerByUrgency(s *store.State, w store.Where, steps int) func(rowReader) rowReader {
 	return func(last rowReader) rowReader {
 		priority, at := uint8(math.MaxUint8), store.ConversationHandle(0)
 		if last != nil {
@@ -190,15 +190,15 @@ func urgent(s *store.State, w store.Where, steps int) func(rowReader) rowReader 
 	}
 }
 
-// TestSelectionsAgreeWithADumbFilter: whatever is asked for, in whatever order and
+// TestSelectionsMatchNaiveFilter: whatever is asked for, in whatever order and
 // in pages of whatever size, however few steps each may take, is what somebody would
 // find who looks at every row.
-func TestSelectionsAgreeWithADumbFilter(t *testing.T) {
+func TestSelectionsMatchNaiveFilter(t *testing.T) {
 	names := sortedNames()
 	rapid.Check(t, func(r *rapid.T) {
 		s := store.NewState()
 		draw := func(n int) int { return rapid.IntRange(0, n-1).Draw(r, "n") }
-		fill(s, 30+draw(60), pseudo(uint64(rapid.Uint32().Draw(r, "seed"))))
+		fillConversations(s, 30+draw(60), seededGenerator(uint64(rapid.Uint32().Draw(r, "seed"))))
 		for range 12 {
 			var w store.Where
 			for range draw(4) {
@@ -206,12 +206,12 @@ func TestSelectionsAgreeWithADumbFilter(t *testing.T) {
 			}
 			descending := draw(2) == 0
 			steps, limit := 1+draw(60), 1+draw(20)
-			want := dumbRows(s, w)
-			if got := pages(r, limit, opened(s, w, descending, steps)); !slices.Equal(got, idsOf(want, descending)) {
+			want := filterNaively(s, w)
+			if got := readAllPages(r, limit, readerByOpened(s, w, descending, steps)); !slices.Equal(got, idsOf(want, descending)) {
 				r.Fatalf("%+v falling %v\ngot  %v\nwant %v", w, descending, got, idsOf(want, descending))
 			}
 			slices.SortFunc(want, func(a, b store.Conversation) int { return a.Moment().Compare(b.Moment()) })
-			if got := pages(r, limit, recent(s, w, descending, steps)); !slices.Equal(got, idsOf(want, descending)) {
+			if got := readAllPages(r, limit, readerByActivity(s, w, descending, steps)); !slices.Equal(got, idsOf(want, descending)) {
 				r.Fatalf("%+v by activity, falling %v\ngot  %v\nwant %v", w, descending, got, idsOf(want, descending))
 			}
 			slices.SortFunc(want, func(a, b store.Conversation) int {
@@ -220,17 +220,17 @@ func TestSelectionsAgreeWithADumbFilter(t *testing.T) {
 				}
 				return int(a.Handle) - int(b.Handle)
 			})
-			if got := pages(r, limit, urgent(s, w, steps)); !slices.Equal(got, idsOf(want, false)) {
+			if got := readAllPages(r, limit, readerByUrgency(s, w, steps)); !slices.Equal(got, idsOf(want, false)) {
 				r.Fatalf("%+v by priority\ngot  %v\nwant %v", w, got, idsOf(want, false))
 			}
 		}
-		sameIndexes(r, s)
+		requireSameIndexes(r, s)
 	})
 }
 
-// sameIndexes compares the indexes of conversations with those of a state to which
+// requireSameIndexes compares the indexes of conversations with those of a state to which
 // the rows were put once.
-func sameIndexes(r *rapid.T, s *store.State) {
+func requireSameIndexes(r *rapid.T, s *store.State) {
 	fresh := store.NewState()
 	for c := range s.Conversations.All() {
 		fresh.Conversations.Put(c)
@@ -238,7 +238,7 @@ func sameIndexes(r *rapid.T, s *store.State) {
 	shelves := func(t store.Conversations) string {
 		only := store.NewState()
 		only.Conversations.ListIndexes, only.Conversations.ByTeam, only.Conversations.ByAssignee = t.ListIndexes, t.ByTeam, t.ByAssignee
-		return derivedOf(only)
+		return dumpDerivedState(only)
 	}
 	if got, want := shelves(s.Conversations), shelves(fresh.Conversations); got != want {
 		r.Fatalf("the indexes have drifted:\nkept %s\nmade %s", got, want)
@@ -253,20 +253,20 @@ func sortedNames() (names []string) {
 	return names
 }
 
-// TestPagesLookAtFewRows: among 100,000 conversations a page by any two filters is
+// TestPagesScanFewRows: among 100,000 conversations a page by any two filters is
 // full after a few hundred looks, where the filters let through what fills it, and
 // no page ever takes more steps than it may, by any order.
-func TestPagesLookAtFewRows(t *testing.T) {
+func TestPagesScanFewRows(t *testing.T) {
 	s := store.NewState()
-	fill(s, 100_000, pseudo(7))
-	const limit, most, slack = 50, 10_000, 2_000 // slack: to find the ways
+	fillConversations(s, 100_000, seededGenerator(7))
+	const limit, maximum, slack = 50, 10_000, 2_000 // slack: to find the ways
 	names := sortedNames()
 	for i, one := range names {
 		for _, other := range names[i:] {
 			var w store.Where
-			filters[one](&w, pseudo(uint64(i)))
-			filters[other](&w, pseudo(uint64(i)+99))
-			for order, begin := range map[string]func(rowReader) rowReader{"-opened_at": opened(s, w, true, most), "-activity": recent(s, w, true, most), "-priority": urgent(s, w, most)} {
+			filters[one](&w, seededGenerator(uint64(i)))
+			filters[other](&w, seededGenerator(uint64(i)+99))
+			for order, begin := range map[string]func(rowReader) rowReader{"-opened_at": readerByOpened(s, w, true, maximum), "-activity": readerByActivity(s, w, true, maximum), "-priority": readerByUrgency(s, w, maximum)} {
 				x, n := begin(nil), 0
 				for n < limit {
 					if _, ok := x.Next(); !ok {
@@ -276,10 +276,10 @@ func TestPagesLookAtFewRows(t *testing.T) {
 				}
 				bound := limit * 60
 				if order == "-activity" {
-					bound = 3 * most // it may sort a few thousand
+					bound = 3 * maximum // it may sort a few thousand
 				}
 				if order == "-priority" || n < limit && !x.Cut() {
-					bound = most
+					bound = maximum
 				}
 				if x.Steps() > bound+slack || n < limit && x.Cut() {
 					t.Errorf("%s and %s by %s: %d rows after %d steps, cut %v", one, other, order, n, x.Steps(), x.Cut())
@@ -289,9 +289,9 @@ func TestPagesLookAtFewRows(t *testing.T) {
 	}
 }
 
-// TestPagesOfNothing: two filters that never meet, row for row, are the worst there
+// TestPagesOfDisjointFilters: two filters that never meet, row for row, are the worst there
 // is. A page of them is cut, and the next one goes on.
-func TestPagesOfNothing(t *testing.T) {
+func TestPagesOfDisjointFilters(t *testing.T) {
 	s := store.NewState()
 	const n, limit = 20_000, 1000
 	for i := range n {
@@ -301,8 +301,8 @@ func TestPagesOfNothing(t *testing.T) {
 	}
 	w := store.Where{Tags: []store.AnyOf[string]{store.OneOf("even"), store.OneOf("odd")}}
 	looked, count := 0, 0
-	begin := opened(s, w, false, limit)
-	if got := pages(t, 10, func(last rowReader) rowReader {
+	begin := readerByOpened(s, w, false, limit)
+	if got := readAllPages(t, 10, func(last rowReader) rowReader {
 		x := begin(last)
 		if last != nil {
 			looked = max(looked, last.Steps())

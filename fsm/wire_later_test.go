@@ -94,7 +94,7 @@ var laterRecords = map[string]store.Record{
 		Telling: store.Telling{Notices: []store.Notice{{Agent: 3, Kind: store.NoticeMessage, Channels: store.ChannelStream}, {Agent: 4, Kind: store.NoticeFollowed, Channels: store.AllChannels}}}},
 }
 
-func checkReads(t *testing.T, name, value string, want Command) {
+func checkDecodes(t *testing.T, name, value string, want Command) {
 	t.Helper()
 	raw, err := hex.DecodeString(value)
 	if err != nil {

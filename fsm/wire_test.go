@@ -407,7 +407,7 @@ func TestOldEntriesAreRead(t *testing.T) {
 	for line := range strings.Lines(string(data)) {
 		name, value, _ := strings.Cut(strings.TrimSpace(line), ": ")
 		if sample, later := laterSamples[name]; later {
-			checkReads(t, name, value, sample)
+			checkDecodes(t, name, value, sample)
 			n++
 		}
 		kind, isEntry := strings.CutPrefix(name, "entry of ")
@@ -438,9 +438,9 @@ func TestOldEntriesAreRead(t *testing.T) {
 	}
 }
 
-// TestDamageIsSeen: no entry with a flipped bit, cut off or with something behind
+// TestCorruptEntriesAreDetected: no entry with a flipped bit, cut off or with something behind
 // it is ever accepted.
-func TestDamageIsSeen(t *testing.T) {
+func TestCorruptEntriesAreDetected(t *testing.T) {
 	for _, c := range samples {
 		data := EncodeEntry(sampleEntry(c))
 		rejected := func(damaged []byte, what string) {
@@ -468,15 +468,15 @@ func TestDamageIsSeen(t *testing.T) {
 	}
 }
 
-// sealed returns the data of an entry of any body, with a right checksum.
-func sealed(body []byte) []byte {
+// entryWithChecksum returns the data of an entry of any body, with a right checksum.
+func entryWithChecksum(body []byte) []byte {
 	data := append([]byte{EntryFormat}, binary.BigEndian.AppendUint32(nil, crc32.Checksum(body, castagnoli))...)
 	return append(data, body...)
 }
 
-// TestNewerWritersAreRefused: what this binary cannot know is an error that says
+// TestNewerEntriesAreRejected: what this binary cannot know is an error that says
 // what to do, and changes nothing.
-func TestNewerWritersAreRefused(t *testing.T) {
+func TestNewerEntriesAreRejected(t *testing.T) {
 	type newerEntry struct {
 		Entry
 		Tenth uint64 `cbor:"10,keyasint"`
@@ -495,10 +495,10 @@ func TestNewerWritersAreRefused(t *testing.T) {
 
 	for name, data := range map[string][]byte{
 		"format": format, "kind": EncodeEntry(unknownKind), "field of a command": EncodeEntry(unknownField),
-		"semantics": EncodeEntry(featureLevel), "field of an entry": sealed(store.Encode(newerEntry{entry, 1})),
+		"semantics": EncodeEntry(featureLevel), "field of an entry": entryWithChecksum(store.Encode(newerEntry{entry, 1})),
 	} {
 		s := store.NewState()
-		before := snapshotIn(t, s)
+		before := snapshotBytes(t, s)
 		e, err := DecodeEntry(data)
 		if err == nil {
 			_, err = Apply(s, 1, e)
@@ -506,7 +506,7 @@ func TestNewerWritersAreRefused(t *testing.T) {
 		if err == nil || !strings.Contains(err.Error(), "upgrade") || errors.Is(err, store.ErrCorrupt) {
 			t.Errorf("a newer %s: %v, want an error that asks for an upgrade", name, err)
 		}
-		if !bytes.Equal(before, snapshotIn(t, s)) {
+		if !bytes.Equal(before, snapshotBytes(t, s)) {
 			t.Errorf("a newer %s changed the state", name)
 		}
 	}
@@ -514,8 +514,8 @@ func TestNewerWritersAreRefused(t *testing.T) {
 
 // TestOneUnreadableItemStopsTheWholeEntry before anything is written.
 func TestOneUnreadableItemStopsTheWholeEntry(t *testing.T) {
-	l := newLab(t)
-	before := snapshotIn(t, l.state)
+	l := newHarness(t)
+	before := snapshotBytes(t, l.state)
 	bad := l.item(putAgent(2))
 	bad.Body = bad.Body[:len(bad.Body)-1]
 	e := Entry{MinSemantics: 1, TimeMs: l.nowMs + 1, Items: []Item{l.item(putAgent(1)), bad}}
@@ -525,7 +525,7 @@ func TestOneUnreadableItemStopsTheWholeEntry(t *testing.T) {
 	if _, err := Apply(l.state, 1, Entry{MinSemantics: 1}); err == nil {
 		t.Error("an entry was applied a second time")
 	}
-	if !bytes.Equal(before, snapshotIn(t, l.state)) {
+	if !bytes.Equal(before, snapshotBytes(t, l.state)) {
 		t.Error("the state has changed")
 	}
 }

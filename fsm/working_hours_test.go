@@ -8,19 +8,19 @@ import (
 
 const hourMs = 3_600_000
 
-// hoursOf returns a schedule that opens and closes by turns at the given times, in
+// scheduleWithTransitions returns a schedule that opens and closes by turns at the given times, in
 // milliseconds from now, and is open at first.
-func hoursOf(l *lab, id store.ScheduleID, flips ...int64) PutSchedule {
+func scheduleWithTransitions(l *harness, id store.ScheduleID, flips ...int64) PutSchedule {
 	h := store.Horizon{Zones: "test", FromMs: l.nowMs, UntilMs: l.nowMs + 35*store.DayMs, On: 1}
 	for i, at := range flips {
 		h.Flips = append(h.Flips, store.Flip{AtMs: l.nowMs + at, On: uint32(i % 2)})
 	}
 	return PutSchedule{ID: id, Name: string(id), Zone: "UTC", Ahead: h,
-		Weekly: []WeeklyHours{{Days: []string{"mon"}, From: "09:00", To: timeText(l.nowMs + int64(len(flips))*60_000)[11:16]}}}
+		Weekly: []WeeklyHours{{Days: []string{"mon"}, From: "09:00", To: formatRFC3339(l.nowMs + int64(len(flips))*60_000)[11:16]}}}
 }
 
-// runTo lets everything happen that is due up to a moment from now on.
-func (l *lab) runTo(ms int64) {
+// advanceBy lets everything happen that is due up to a moment from now on.
+func (l *harness) advanceBy(ms int64) {
 	l.t.Helper()
 	for end := l.nowMs + ms; ; {
 		due, ok := l.state.NextDue()
@@ -34,13 +34,13 @@ func (l *lab) runTo(ms int64) {
 	}
 }
 
-func waitingCustomer(l *lab, hours string) {
-	l.staff(2, store.RotationSettings{})
-	l.accept(hoursOf(l, "office", hourMs, 16*hourMs, 24*hourMs))
-	l.accept(PutTeam{ID: "t", Name: "T", Members: []TeamMember{{Agent: agentID(0)}, {Agent: agentID(1)}},
+func setUpWaitingCustomer(l *harness, hours string) {
+	l.setUpTeam(2, store.RotationSettings{})
+	l.mustApply(scheduleWithTransitions(l, "office", hourMs, 16*hourMs, 24*hourMs))
+	l.mustApply(PutTeam{ID: "t", Name: "T", Members: []TeamMember{{Agent: agentID(0)}, {Agent: agentID(1)}},
 		Escalations: []EscalationSettings{{When: "no_reply", AfterSeconds: 4 * 3600, Do: "next", Hours: hours}}},
 		PutInbox{ID: "i", Name: "I", Assignment: InboxAssignment{Mode: "rotation", Team: "t", Hours: "office"}},
-		available(0), available(1), ReceiveMessage{Inbox: "i", ID: "m", From: store.Sender{Address: "+1"}, MintedContact: "x", MintedID: "c"})
+		setAvailable(0), setAvailable(1), ReceiveMessage{Inbox: "i", ID: "m", From: store.Sender{Address: "+1"}, MintedContact: "x", MintedID: "c"})
 }
 
 // TestEscalationInWorkingHours: one hour is left today and three are to come tomorrow, so
@@ -50,14 +50,14 @@ func TestEscalationInWorkingHours(t *testing.T) {
 		hours  string
 		passed int64 // when it goes on to the next
 	}{{"", 4 * hourMs}, {"always", 4 * hourMs}, {"inbox", 19 * hourMs}, {"office", 19 * hourMs}} {
-		l := newLab(t)
-		waitingCustomer(l, c.hours)
-		l.runTo(c.passed - 1)
-		if l.holderIn("c") != agentID(0) {
+		l := newHarness(t)
+		setUpWaitingCustomer(l, c.hours)
+		l.advanceBy(c.passed - 1)
+		if l.assigneeOf("c") != agentID(0) {
 			t.Errorf("hours %q: it went on too early", c.hours)
 		}
-		l.runTo(1)
-		if l.holderIn("c") != agentID(1) {
+		l.advanceBy(1)
+		if l.assigneeOf("c") != agentID(1) {
 			t.Errorf("hours %q: it did not go on when it was due", c.hours)
 		}
 	}
@@ -74,45 +74,45 @@ func TestChangedScheduleMovesTheClock(t *testing.T) {
 		{"it opens again at once", nil, 3 * hourMs},
 		{"tomorrow is a holiday", []int64{0, 38 * hourMs}, 41 * hourMs},
 	} {
-		l := newLab(t)
-		waitingCustomer(l, "inbox")
-		l.runTo(2 * hourMs)
-		next := hoursOf(l, "office", c.flips...)
+		l := newHarness(t)
+		setUpWaitingCustomer(l, "inbox")
+		l.advanceBy(2 * hourMs)
+		next := scheduleWithTransitions(l, "office", c.flips...)
 		if len(c.flips) > 0 {
 			next.Ahead.On, next.Ahead.Flips = 0, []store.Flip{{AtMs: l.nowMs + c.flips[1], On: 1}}
 		}
 		next.Name = c.name
-		l.accept(next)
-		l.runTo(c.passed - 1)
-		if l.holderIn("c") != agentID(0) {
+		l.mustApply(next)
+		l.advanceBy(c.passed - 1)
+		if l.assigneeOf("c") != agentID(0) {
 			t.Errorf("%s: it went on too early", c.name)
 		}
-		l.runTo(1)
-		if l.holderIn("c") != agentID(1) {
+		l.advanceBy(1)
+		if l.assigneeOf("c") != agentID(1) {
 			t.Errorf("%s: it did not go on when it was due", c.name)
 		}
 	}
 }
 
-// TestInboxTakesOtherHours: the clock of the inbox is that of its schedule, also when it
+// TestInboxScheduleChangeMovesClock: the clock of the inbox is that of its schedule, also when it
 // gets another one, or none.
-func TestInboxTakesOtherHours(t *testing.T) {
-	l := newLab(t)
-	waitingCustomer(l, "inbox")
-	l.runTo(2 * hourMs)
-	l.accept(PutInbox{ID: "i", Name: "I", Assignment: InboxAssignment{Mode: "rotation", Team: "t"}})
-	l.runTo(2*hourMs - 1)
-	if l.holderIn("c") != agentID(0) {
+func TestInboxScheduleChangeMovesClock(t *testing.T) {
+	l := newHarness(t)
+	setUpWaitingCustomer(l, "inbox")
+	l.advanceBy(2 * hourMs)
+	l.mustApply(PutInbox{ID: "i", Name: "I", Assignment: InboxAssignment{Mode: "rotation", Team: "t"}})
+	l.advanceBy(2*hourMs - 1)
+	if l.assigneeOf("c") != agentID(0) {
 		t.Error("it went on too early")
 	}
-	l.runTo(1)
-	if l.holderIn("c") != agentID(1) {
+	l.advanceBy(1)
+	if l.assigneeOf("c") != agentID(1) {
 		t.Error("it did not go on when it was due")
 	}
 }
 
-// TestOpenFor compares the time that a schedule was open with a count minute by minute.
-func TestOpenFor(t *testing.T) {
+// TestScheduleOpenDuration compares the time that a schedule was open with a count minute by minute.
+func TestScheduleOpenDuration(t *testing.T) {
 	lived := []store.Flip{{AtMs: 0, On: 1}, {AtMs: 10, On: 0}, {AtMs: 20, On: 1}}
 	r := store.Schedule{Lived: lived, Ahead: store.Horizon{FromMs: 25, UntilMs: 100, On: 3, Flips: []store.Flip{{AtMs: 27, On: 1}, {AtMs: 30, On: 0}, {AtMs: 50, On: 1}, {AtMs: 60, On: 2}}}}
 	open := func(ms int64) bool { return ms < 10 || ms >= 20 && ms < 30 || ms >= 50 && ms < 60 || ms >= 100 }
@@ -138,41 +138,41 @@ func TestOpenFor(t *testing.T) {
 // TestRulesInWorkingHours: a rule about a customer who waits stands still, too, and one that
 // counts all the time answers before it, though it waits for longer.
 func TestRulesInWorkingHours(t *testing.T) {
-	l := newLab(t)
-	l.staff(2, store.RotationSettings{})
-	l.accept(hoursOf(l, "office", hourMs, 16*hourMs, 24*hourMs),
-		PutInbox{ID: "i", Name: "I", Assignment: InboxAssignment{Mode: "rotation", Team: "t", Hours: "office"}}, available(0))
+	l := newHarness(t)
+	l.setUpTeam(2, store.RotationSettings{})
+	l.mustApply(scheduleWithTransitions(l, "office", hourMs, 16*hourMs, 24*hourMs),
+		PutInbox{ID: "i", Name: "I", Assignment: InboxAssignment{Mode: "rotation", Team: "t", Hours: "office"}}, setAvailable(0))
 	for id, on := range map[store.RuleID]store.Trigger{
 		"open": {On: store.OnNoReply, ForSeconds: 4 * 3600, Hours: "inbox"},
 		"all":  {On: store.OnNoReply, ForSeconds: 5 * 3600},
 	} {
-		l.accept(PutRule{ID: id, Name: string(id), RuleBody: store.RuleBody{On: on, Steps: []store.Step{{AddTag: &store.TagStep{Tag: string(id)}}}}}, PublishRule{id})
+		l.mustApply(PutRule{ID: id, Name: string(id), RuleBody: store.RuleBody{On: on, Steps: []store.Step{{AddTag: &store.TagStep{Tag: string(id)}}}}}, PublishRule{id})
 	}
-	l.accept(ReceiveMessage{Inbox: "i", ID: "m", From: store.Sender{Address: "+1"}, MintedContact: "x", MintedID: "c"})
+	l.mustApply(ReceiveMessage{Inbox: "i", ID: "m", From: store.Sender{Address: "+1"}, MintedContact: "x", MintedID: "c"})
 	for _, c := range []struct {
 		after int64
 		tags  int
 	}{{5*hourMs - 1, 0}, {1, 1}, {14*hourMs - 1, 1}, {1, 2}} {
-		l.runTo(c.after)
+		l.advanceBy(c.after)
 		if got := l.conversation("c").Tags; len(got) != c.tags {
 			t.Errorf("after %d more: %v, want %d tags", c.after, got, c.tags)
 		}
 	}
-	l.as(agentID(0), answerIn("c", "a"))
+	l.applyAs(agentID(0), replyCommand("c", "a"))
 	if p := l.conversation("c").Talk.ReplyWait; p.AskedBy != nil || p.Asked != 0 {
 		t.Errorf("an answer begins anew: %+v", p)
 	}
 }
 
-// TestScheduleOfEscalationsStays: a schedule by which an escalation counts is not removed.
-func TestScheduleOfEscalationsStays(t *testing.T) {
-	l := newLab(t)
-	waitingCustomer(l, "office")
-	l.accept(PutInbox{ID: "i", Name: "I", Assignment: InboxAssignment{Mode: "rotation", Team: "t"}})
-	if r := l.refuse(DeleteSchedule{"office"}); r.Reason != store.InUse {
+// TestScheduleUsedByEscalationCannotBeDeleted: a schedule by which an escalation counts is not removed.
+func TestScheduleUsedByEscalationCannotBeDeleted(t *testing.T) {
+	l := newHarness(t)
+	setUpWaitingCustomer(l, "office")
+	l.mustApply(PutInbox{ID: "i", Name: "I", Assignment: InboxAssignment{Mode: "rotation", Team: "t"}})
+	if r := l.mustReject(DeleteSchedule{"office"}); r.Reason != store.InUse {
 		t.Errorf("it was refused as %s", r.Reason)
 	}
-	if r := l.refuse(PutTeam{ID: "t", Name: "T", Escalations: []EscalationSettings{{When: "waiting", AfterSeconds: 60, Do: "supervisors", Hours: "no-such"}}}); r.Reason != store.UnknownReference {
+	if r := l.mustReject(PutTeam{ID: "t", Name: "T", Escalations: []EscalationSettings{{When: "waiting", AfterSeconds: 60, Do: "supervisors", Hours: "no-such"}}}); r.Reason != store.UnknownReference {
 		t.Errorf("a schedule that is not there was refused as %s", r.Reason)
 	}
 }
