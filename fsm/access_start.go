@@ -55,7 +55,7 @@ func (c StartAccess) apply(tx *Tx) (store.Result, error) {
 			token.Handle = store.TokenHandle(tx.MintSmall())
 		}
 	}
-	renewSecret(tx, &token, c.hash(), 0)
+	tx.renewSecret(&token, c.hash(), 0)
 	tx.Settings.Access = true
 	tx.emit(store.Record{Event: store.AccessStarted, Telling: store.OfToken(token)}, nil)
 	return store.Result{Created: !known, Subject: store.Subject{Noun: store.NounToken, Handle: uint64(token.Handle)}}, nil

@@ -75,14 +75,14 @@ func (c PutAccount) apply(tx *Tx) (store.Result, error) {
 		row.Handle = store.AccountHandle(tx.MintSmall())
 	}
 	if !store.SameRow(row, old) {
-		putAccount(tx, row, store.AccountChanged)
+		tx.putAccount(row, store.AccountChanged)
 	}
 	return store.Result{Created: !ever || old.Removed, Subject: store.Subject{Noun: store.NounAccount, Handle: uint64(row.Handle)}}, nil
 }
 
 // putAccount stores row, and reviews the reservations of the accounts that gain or lose contacts or
 // an owner through it.
-func putAccount(tx *Tx, row store.Account, event store.Event) {
+func (tx *Tx) putAccount(row store.Account, event store.Event) {
 	old, _ := tx.Accounts.Get(row.Handle)
 	before := store.AccountsNamedBy(tx.State, old, row)
 	row.Revision = tx.Seq
@@ -91,9 +91,9 @@ func putAccount(tx *Tx, row store.Account, event store.Event) {
 	old.Tags, old.Revision = row.Tags, row.Revision
 	switch {
 	case tx.Semantics < narrowReviewSince:
-		reviewReservations(tx)
+		tx.reviewReservations()
 	case !store.SameRow(old, row):
-		scheduleObsoleteReviews(tx, store.ReservationsOfAccounts(tx.State, append(before, store.AccountsNamedBy(tx.State, old, row)...)))
+		tx.scheduleObsoleteReviews(store.ReservationsOfAccounts(tx.State, append(before, store.AccountsNamedBy(tx.State, old, row)...)))
 	}
 }
 
@@ -118,7 +118,7 @@ func (c DeleteAccount) apply(tx *Tx) (store.Result, error) {
 	}
 	resource := store.Subject{Noun: store.NounAccount, Handle: uint64(old.Handle)}
 	tx.Revisions.DeleteOf(resource) // a sole trader's name and domain are personal data
-	putAccount(tx, store.Account{Handle: old.Handle, ID: old.ID, Removed: true}, store.AccountRemoved)
+	tx.putAccount(store.Account{Handle: old.Handle, ID: old.ID, Removed: true}, store.AccountRemoved)
 	return store.Result{Subject: resource}, nil
 }
 

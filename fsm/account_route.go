@@ -45,7 +45,7 @@ func (o accountOwner) decision(s *store.State, trigger store.Event, before store
 
 // tryAccountOwner assigns c to the owner of its contact's account or to that owner's deputy, or
 // reserves it for the owner. It reports false if the caller must continue routing.
-func tryAccountOwner(tx *Tx, c *store.Conversation, inbox store.Inbox, event store.Event) bool {
+func (tx *Tx) tryAccountOwner(c *store.Conversation, inbox store.Inbox, event store.Event) bool {
 	account, belongs := accountOwnerOf(tx.State, c, inbox)
 	owner, records := account.agent, tx.records
 	if owner == 0 {
@@ -54,7 +54,7 @@ func tryAccountOwner(tx *Tx, c *store.Conversation, inbox store.Inbox, event sto
 		}
 		return false
 	}
-	if !isAvailableForTeam(tx, inbox.Team, owner) && tryDeputy(tx, c, inbox, owner, event) {
+	if !tx.isAvailableForTeam(inbox.Team, owner) && tx.tryDeputy(c, inbox, owner, event) {
 		return true
 	}
 	rule := inbox.Rules.WhenOwnerAbsent
@@ -64,22 +64,22 @@ func tryAccountOwner(tx *Tx, c *store.Conversation, inbox store.Inbox, event sto
 	case failed == 0:
 		if tx.Semantics >= store.OwnersCheckableSince && tx.records != records { // the work served ahead of c may have changed an owner
 			own := ownerOf(tx.State, store.CustomerOf(tx.State, *c))
-			return own != 0 && tryContactOwner(tx, c, inbox, own, event) || tryAccountOwner(tx, c, inbox, event)
+			return own != 0 && tx.tryContactOwner(c, inbox, own, event) || tx.tryAccountOwner(c, inbox, event)
 		}
-		setAssignment(tx, c,
+		tx.setAssignment(c,
 			store.Assignment{State: store.StateAssigned, SinceMs: tx.NowMs, Team: inbox.Team, Assignee: owner},
 			account.decision(tx.State, event, c.Assignment.Assignee), event)
 		return true
-	case rule == store.OwnerReassign && holdForWrapUp(tx, c, inbox, owner, event):
+	case rule == store.OwnerReassign && tx.holdForWrapUp(c, inbox, owner, event):
 		return true
-	case rule != store.OwnerReassign || isBlockedOnlyByWrapUp(tx, inbox.Team, owner):
+	case rule != store.OwnerReassign || tx.isBlockedOnlyByWrapUp(inbox.Team, owner):
 		c.AwaitsAccount = inbox.Handle
-		setAssignment(tx, c,
+		tx.setAssignment(c,
 			store.Assignment{State: store.StateManual, Cause: store.CauseAccountOwnerAbsent, SinceMs: tx.NowMs, Team: inbox.Team, For: owner},
 			store.Decision{Kind: store.DecidedWaiting, Trigger: event, Before: c.Assignment.Assignee, Cause: store.CauseAccountOwnerAbsent}, event)
 		return true
 	}
-	addNote(tx, store.AccountOwnerSkipped)
+	tx.addNote(store.AccountOwnerSkipped)
 	return false
 }
 
@@ -101,7 +101,7 @@ func awaitsAccountOwner(s *store.State, c *store.Conversation, agent store.Agent
 }
 
 // addNote adds a note to the next decision once, although several rule steps may try the same route.
-func addNote(tx *Tx, note store.Note) {
+func (tx *Tx) addNote(note store.Note) {
 	if !slices.Contains(tx.notes, note) {
 		tx.notes = append(tx.notes, note)
 	}
@@ -118,7 +118,7 @@ func inboxSettingsForLead(s *store.State, team store.TeamHandle, form store.Inbo
 
 // tryAccountOwnerForLead is tryAccountOwner for a lead that is bound for team. It uses the settings of
 // the form's inbox if that routes by account, and otherwise of the team's oldest inbox that does.
-func tryAccountOwnerForLead(tx *Tx, lead *store.Conversation, team store.TeamHandle, form store.InboxHandle, event store.Event) bool {
+func (tx *Tx) tryAccountOwnerForLead(lead *store.Conversation, team store.TeamHandle, form store.InboxHandle, event store.Event) bool {
 	if tx.Inboxes.ByCompany.Len() == 0 {
 		return false
 	}
@@ -126,13 +126,13 @@ func tryAccountOwnerForLead(tx *Tx, lead *store.Conversation, team store.TeamHan
 	if key, ok := tx.Inboxes.ByCompany.Next(store.CompanyInbox{Team: team}); inbox.SameCompany == nil && ok && key.Team == team {
 		inbox = inboxSettingsForLead(tx.State, team, key.Inbox)
 	}
-	return tryAccountOwner(tx, lead, inbox, event)
+	return tx.tryAccountOwner(lead, inbox, event)
 }
 
 // tryAccountOwnerForQueued assigns c, which is next to be served from team's queue, to the owner that its
 // account has gained while c waited. Otherwise colleagues who wait together would be split among
 // agents. The owner must be a member who could take c now without overtaking anything.
-func tryAccountOwnerForQueued(tx *Tx, team store.Team, c store.Conversation, trigger store.Event) bool {
+func (tx *Tx) tryAccountOwnerForQueued(team store.Team, c store.Conversation, trigger store.Event) bool {
 	if c.AwaitsAccount == 0 {
 		return false
 	}
@@ -142,14 +142,14 @@ func tryAccountOwnerForQueued(tx *Tx, team store.Team, c store.Conversation, tri
 	m, member := tx.Members.Of(team.Handle, owner)
 	direct := directAssignment{route: routeAccountOwner, conversation: &c, team: team.Handle, agent: owner}
 	if !member || m.Verdict != rotation.Eligible || !isEligibleFor(tx.State, team, &c, owner) || direct.failedChecks(tx.State) != 0 ||
-		wouldOvertake(tx, team, c, owner) || firstHeldBack(tx, team.Handle, &c, owner) != 0 {
+		tx.wouldOvertake(team, c, owner) || tx.firstHeldBack(team.Handle, &c, owner) != 0 {
 		return false
 	}
-	if _, reserved := firstReservedAhead(tx, team, &c, owner); reserved {
+	if _, reserved := tx.firstReservedAhead(team, &c, owner); reserved {
 		return false
 	}
-	removeFromQueue(tx, &c, team)
-	setAssignment(tx, &c,
+	tx.removeFromQueue(&c, team)
+	tx.setAssignment(&c,
 		store.Assignment{State: store.StateAssigned, SinceMs: tx.NowMs, Team: team.Handle, Assignee: owner},
 		account.decision(tx.State, trigger, 0), store.ConversationAssigned)
 	return true

@@ -52,7 +52,7 @@ func (c PutAccountSettings) apply(tx *Tx) (store.Result, error) {
 	if !store.SameRow(next, old) {
 		next.Revision = tx.Seq
 		tx.Settings.Accounts = next
-		reviewReservations(tx)
+		tx.reviewReservations()
 	}
 	return store.Result{Created: old.Revision == 0 && tx.Settings.Accounts.Revision != 0}, nil
 }

@@ -4,7 +4,7 @@ import "github.com/rondohq/rondo/fsm/store"
 
 // scheduleNormalization schedules a contact for normalisation if its addresses arrived without normal forms.
 // That happens when the proposing node had not yet seen feature level 3.
-func scheduleNormalization(tx *Tx, contact store.ContactHandle, normals []string) {
+func (tx *Tx) scheduleNormalization(contact store.ContactHandle, normals []string) {
 	pass := &tx.AddressPass
 	if len(normals) > 0 || tx.Semantics < 3 || !pass.Done && pass.Next <= contact {
 		return

@@ -59,9 +59,9 @@ func (c DeleteAgent) apply(tx *Tx) (store.Result, error) {
 		depart(tx, agent)
 	}
 	if to != (store.Succession{}) {
-		startRedistribution(tx, to, agent.Handle)
+		tx.startRedistribution(to, agent.Handle)
 	} else if c.Conversations != toKeep {
-		startJob(tx, store.Chore{Kind: store.ChoreRequeue, Agent: agent.Handle, Because: store.AgentRemoved})
+		tx.startJob(store.Chore{Kind: store.ChoreRequeue, Agent: agent.Handle, Because: store.AgentRemoved})
 	}
 	return store.Result{Subject: store.Subject{Noun: store.NounAgent, Handle: uint64(agent.Handle)}, Warnings: ruleReferenceWarnings(tx.State, store.NounAgent, string(agent.ID))}, nil
 }

@@ -64,7 +64,7 @@ func (c SignOut) apply(tx *Tx) (store.Result, error) {
 	if !ok {
 		return store.Result{}, store.Reject(store.NotFound, "there is no agent %q", c.ID)
 	}
-	if endSessions(tx, agent.Handle) {
+	if tx.endSessions(agent.Handle) {
 		tx.emit(store.Record{Event: store.SignedOut, Agent: agent.Handle}, nil)
 	}
 	return store.Result{Subject: store.Subject{Noun: store.NounAgent, Handle: uint64(agent.Handle)}}, nil

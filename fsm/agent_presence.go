@@ -97,16 +97,16 @@ func (c PutPresence) apply(tx *Tx) (store.Result, error) {
 	status, _ := rotation.ParseStatus(c.Status)
 	leaseMs := int64(store.ValueOr(c.LeaseSeconds, 0)) * 1000
 	if fromMs > 0 {
-		replacePresencePlan(tx, agent, store.Plan{Status: status, Reason: c.Reason, FromMs: fromMs, UntilMs: untilMs, LeaseMs: leaseMs, By: tx.actor, Deputy: deputy})
+		tx.replacePresencePlan(agent, store.Plan{Status: status, Reason: c.Reason, FromMs: fromMs, UntilMs: untilMs, LeaseMs: leaseMs, By: tx.actor, Deputy: deputy})
 		return result, nil
 	}
-	next := store.Presence{Status: status, Reason: c.Reason, By: tx.actor, UntilMs: untilMs, Lease: newLease(tx, leaseMs), Deputy: deputy}
-	next.Before = statusesToRestore(tx, agent.Presence, next, false)
+	next := store.Presence{Status: status, Reason: c.Reason, By: tx.actor, UntilMs: untilMs, Lease: tx.newLease(leaseMs), Deputy: deputy}
+	next.Before = tx.statusesToRestore(agent.Presence, next, false)
 	if agent.Presence.Same(next) {
-		renewLease(tx, agent)
+		tx.renewLease(agent)
 		return result, nil
 	}
-	setPresence(tx, agent, next, "")
+	tx.setPresence(agent, next, "")
 	return result, nil
 }
 
@@ -136,7 +136,7 @@ func checkFutureTime(c *store.Checker, pointer string, ms, nowMs int64, format s
 }
 
 // parseFutureTime parses an optional end time and checks that it is in the future.
-func parseFutureTime(tx *Tx, pointer, text string) (ms int64, err error) {
+func (tx *Tx) parseFutureTime(pointer, text string) (ms int64, err error) {
 	ms, _ = parseTime(text)
 	var check store.Checker
 	checkFutureTime(&check, pointer, ms, tx.NowMs, "the time is in the past; omit it if the end is unknown")
@@ -144,7 +144,7 @@ func parseFutureTime(tx *Tx, pointer, text string) (ms int64, err error) {
 }
 
 // replacePresencePlan replaces the agent's plan. The zero Plan cancels it.
-func replacePresencePlan(tx *Tx, agent store.Agent, plan store.Plan) {
+func (tx *Tx) replacePresencePlan(agent store.Agent, plan store.Plan) {
 	event := store.PresencePlanned
 	if plan.FromMs == 0 {
 		event = store.PlanCancelled
@@ -180,7 +180,7 @@ func (c DeletePlan) apply(tx *Tx) (store.Result, error) {
 	case agent.Plan.FromMs == 0:
 		return store.Result{}, store.Reject(store.NotFound, "agent %q has no planned presence change", c.Agent)
 	}
-	replacePresencePlan(tx, agent, store.Plan{})
+	tx.replacePresencePlan(agent, store.Plan{})
 	return store.Result{Subject: store.Subject{Noun: store.NounAgent, Handle: uint64(agent.Handle)}}, nil
 }
 

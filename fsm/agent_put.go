@@ -102,14 +102,14 @@ func (c PutAgent) apply(tx *Tx) (store.Result, error) {
 		tx.Agents.Put(row)
 		tx.emit(store.Record{Event: store.AgentChanged, Agent: row.Handle}, nil)
 		if row.Pending != old.Pending || row.Suspended != old.Suspended || row.Limits != old.Limits {
-			updateEligibilityInAllTeams(tx, row, store.AgentChanged)
+			tx.updateEligibilityInAllTeams(row, store.AgentChanged)
 		}
-		serveAfterAttributeChange(tx, row)
+		tx.serveAfterAttributeChange(row)
 		if known && row.Suspended && !old.Suspended {
-			suspendAgent(tx, row)
+			tx.suspendAgent(row)
 		}
 		if known && !row.Suspended && old.Suspended {
-			reinstateAgent(tx, row.Handle)
+			tx.reinstateAgent(row.Handle)
 		}
 	}
 	return store.Result{Created: !known, Subject: store.Subject{Noun: store.NounAgent, Handle: uint64(row.Handle)}}, nil

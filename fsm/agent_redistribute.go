@@ -63,7 +63,7 @@ func (c RedistributeAgent) apply(tx *Tx) (store.Result, error) {
 	if err != nil {
 		return store.Result{}, err
 	}
-	startRedistribution(tx, to, agent.Handle)
+	tx.startRedistribution(to, agent.Handle)
 	return store.Result{Subject: store.Subject{Noun: store.NounAgent, Handle: uint64(agent.Handle)}}, nil
 }
 
@@ -88,15 +88,15 @@ func (c RedistributeAgent) resolveSuccessors(s *store.State, departing store.Age
 }
 
 // startRedistribution starts the redistribution of leaver's work, replacing one that is under way.
-func startRedistribution(tx *Tx, to store.Succession, departing store.AgentHandle) {
+func (tx *Tx) startRedistribution(to store.Succession, departing store.AgentHandle) {
 	tx.emit(store.Record{Event: store.AgentRedistributed, Agent: departing, Team: to.Team}, nil)
-	startJob(tx, store.Chore{Kind: store.ChoreRedistribute, Agent: departing, Because: store.AgentRedistributed, Succession: to})
+	tx.startJob(store.Chore{Kind: store.ChoreRedistribute, Agent: departing, Because: store.AgentRedistributed, Succession: to})
 }
 
 // stepRedistributeJob runs one step of ChoreRedistribute. Accounts and contacts go first, so that each
 // conversation finds its new owner. If every successor has left in the meantime, the remaining
 // accounts and contacts stay.
-func stepRedistributeJob(tx *Tx, job store.Chore) (more bool) {
+func (tx *Tx) stepRedistributeJob(job store.Chore) (more bool) {
 	team, _ := tx.Teams.Get(job.Succession.Team)
 	job.Succession.Last = cmp.Or(team.LastSuccessor, job.Succession.Last)
 	saved, ownsAccount := store.First(tx.Accounts.OwnedBy(job.Agent))
@@ -110,24 +110,24 @@ func stepRedistributeJob(tx *Tx, job store.Chore) (more bool) {
 			successor = owner
 		} else {
 			job.Succession.Last = successor
-			recordSuccessor(tx, team, successor)
+			tx.recordSuccessor(team, successor)
 		}
 		tx.Chores.Put(job)
-		beginJobStep(tx, job)
+		tx.beginJobStep(job)
 		if ownsAccount {
 			account, _ := tx.Accounts.Get(saved)
 			account.Owner = successor
-			putAccount(tx, account, store.AccountChanged)
+			tx.putAccount(account, store.AccountChanged)
 			return true
 		}
-		replaceOwner(tx, contact, successor)
-		closeWaitingLead(tx, handle)
+		tx.replaceOwner(contact, successor)
+		tx.closeWaitingLead(handle)
 		return true
 	}
 	c, found := nextUnclosedOfAgent(tx.Conversations, job.Agent, job.Resume)
 	found = found && !job.Succession.Keep
-	if more = advanceJob(tx, job, c, found); found && more && c.Assignment.SinceMs <= job.BegunMs {
-		assignToOwnerOrRequeue(tx, job, c)
+	if more = tx.advanceJob(job, c, found); found && more && c.Assignment.SinceMs <= job.BegunMs {
+		tx.assignToOwnerOrRequeue(job, c)
 	}
 	return more
 }
@@ -136,7 +136,7 @@ func stepRedistributeJob(tx *Tx, job store.Chore) (more bool) {
 // last one ended, so that many leavers with few contacts do not all favour the first member.
 const successorKeptSince = 10
 
-func recordSuccessor(tx *Tx, team store.Team, successor store.AgentHandle) {
+func (tx *Tx) recordSuccessor(team store.Team, successor store.AgentHandle) {
 	if team.Handle != 0 && tx.Semantics >= successorKeptSince {
 		team.LastSuccessor = successor
 		tx.Teams.Put(team)
@@ -144,21 +144,21 @@ func recordSuccessor(tx *Tx, team store.Team, successor store.AgentHandle) {
 }
 
 // assignToOwnerOrRequeue gives row to its contact's owner, or requeues it if the owner cannot take it now.
-func assignToOwnerOrRequeue(tx *Tx, c store.Chore, row store.Conversation) {
-	beginJobStep(tx, c)
+func (tx *Tx) assignToOwnerOrRequeue(c store.Chore, row store.Conversation) {
+	tx.beginJobStep(c)
 	tx.subject = row.Handle
 	owner, team := ownerOf(tx.State, store.CustomerOf(tx.State, row)), row.Assignment.Team
 	direct := directAssignment{route: routeOwner, conversation: &row, team: team, agent: owner}
 	succeeds := owner != 0 && owner != c.Agent && row.Status == store.StatusOpen && direct.failedChecks(tx.State)&^(checkPresence|checkLimits) == 0
 	switch {
 	case succeeds && direct.failedChecksInOrder(tx) == 0:
-		assignRoutedToOwner(tx, &row, team, owner, store.ConversationAssigned)
-	case succeeds && holdForWrapUp(tx, &row, store.Inbox{Team: team}, owner, store.ConversationUnassigned):
+		tx.assignRoutedToOwner(&row, team, owner, store.ConversationAssigned)
+	case succeeds && tx.holdForWrapUp(&row, store.Inbox{Team: team}, owner, store.ConversationUnassigned):
 	default:
-		unassignFromRemovedAgent(tx, &row)
+		tx.unassignFromRemovedAgent(&row)
 	}
 	tx.finishUnitOfWork()
-	runRules(tx)
+	tx.runRules()
 }
 
 // ContactsOf yields the contacts that an agent owns, oldest first. A deleted agent keeps their contacts.

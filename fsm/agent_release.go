@@ -40,25 +40,25 @@ func (c ReleaseAgent) apply(tx *Tx) (store.Result, error) {
 	if !ok {
 		return store.Result{}, store.Reject(store.NotFound, "there is no agent %q", c.Agent)
 	}
-	untilMs, err := parseFutureTime(tx, "/until", c.Until)
+	untilMs, err := tx.parseFutureTime("/until", c.Until)
 	if err != nil {
 		return store.Result{}, err
 	}
 	tx.emit(store.Record{Event: store.AgentReleased, Agent: agent.Handle}, nil)
 	next := store.Presence{Status: rotation.StatusUnavailable, Reason: c.Reason, By: tx.actor, UntilMs: untilMs}
-	next.Before = statusesToRestore(tx, agent.Presence, next, false)
+	next.Before = tx.statusesToRestore(agent.Presence, next, false)
 	if !agent.Presence.Same(next) {
-		setPresence(tx, agent, next, "")
+		tx.setPresence(agent, next, "")
 	}
-	markOfferForWithdrawal(tx, agent.Handle)
+	tx.markOfferForWithdrawal(agent.Handle)
 	if c.To == toRequeue {
-		startJob(tx, store.Chore{Kind: store.ChoreRequeue, Agent: agent.Handle, Because: store.AgentReleased})
+		tx.startJob(store.Chore{Kind: store.ChoreRequeue, Agent: agent.Handle, Because: store.AgentReleased})
 	}
-	return store.Result{Subject: store.Subject{Noun: store.NounAgent, Handle: uint64(agent.Handle)}, Warnings: releasedAgentWarnings(tx, agent)}, nil
+	return store.Result{Subject: store.Subject{Noun: store.NounAgent, Handle: uint64(agent.Handle)}, Warnings: tx.releasedAgentWarnings(agent)}, nil
 }
 
 // releasedAgentWarnings warns if the agent is still eligible in a team that ignores presence.
-func releasedAgentWarnings(tx *Tx, agent store.Agent) store.Warnings {
+func (tx *Tx) releasedAgentWarnings(agent store.Agent) store.Warnings {
 	for handle := range tx.Members.TeamsOf(agent.Handle) {
 		if m, _ := tx.Members.Of(handle, agent.Handle); m.Verdict == rotation.Eligible {
 			return store.WarnStillPicked

@@ -6,18 +6,18 @@ import "github.com/rondohq/rondo/fsm/store"
 // Their password, tokens, contacts and memberships are kept, and count again once they are reinstated.
 
 // suspendAgent takes an agent whose row has just been marked as suspended off duty.
-func suspendAgent(tx *Tx, agent store.Agent) {
-	if endSessions(tx, agent.Handle) {
+func (tx *Tx) suspendAgent(agent store.Agent) {
+	if tx.endSessions(agent.Handle) {
 		tx.emit(store.Record{Event: store.SignedOut, Agent: agent.Handle}, nil)
 	}
 	_, _ = ReleaseAgent{Agent: agent.ID, To: toRequeue}.apply(tx) // it only rejects an unknown agent
 }
 
 // reinstateAgent makes the presence of an agent whose suspension has just ended follow their shifts again.
-func reinstateAgent(tx *Tx, handle store.AgentHandle) {
+func (tx *Tx) reinstateAgent(handle store.AgentHandle) {
 	if follows, on := shiftStatus(tx.State, handle); follows {
 		agent, _ := tx.Agents.Get(handle)
-		setShiftPresence(tx, agent, on, on)
+		tx.setShiftPresence(agent, on, on)
 	}
 }
 

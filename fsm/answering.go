@@ -14,7 +14,7 @@ func (a InboxAssignment) answeringSettings() store.Answering {
 // assignToReplier assigns c to the agent who just replied, if c is unassigned. A snoozed
 // conversation stays snoozed. The message has already been sent, so nothing is rejected: if the
 // agent may not take c, it stays unassigned, with a warning where that is surprising.
-func assignToReplier(tx *Tx, c *store.Conversation) store.Warnings {
+func (tx *Tx) assignToReplier(c *store.Conversation) store.Warnings {
 	inbox, _ := tx.Inboxes.Get(c.Inbox)
 	by, known := actingAgent(tx.State, tx.actor)
 	free := c.Assignment.State != store.StateAssigned && c.Assignment.State != store.StateOutbound && c.Status != store.StatusClosed && !c.Lead
@@ -26,16 +26,16 @@ func assignToReplier(tx *Tx, c *store.Conversation) store.Warnings {
 	}
 	tx.message, tx.notes = message{}, append(tx.notes, store.HasAnswered)
 	if c.Status == store.StatusSnoozed {
-		assignSnoozed(tx, c, by)
+		tx.assignSnoozed(c, by)
 	} else {
-		assignManually(tx, c, by, store.DecidedClaim)
+		tx.assignManually(c, by, store.DecidedClaim)
 	}
-	return assigneeWarnings(tx, *c, by)
+	return tx.assigneeWarnings(*c, by)
 }
 
 // assignSnoozed assigns a snoozed conversation without waking it.
-func assignSnoozed(tx *Tx, c *store.Conversation, agent store.Agent) {
-	setAssignment(tx, c, store.Assignment{State: store.StateAssigned, SinceMs: tx.NowMs, Team: c.Assignment.Team, Assignee: agent.Handle, Individual: true},
+func (tx *Tx) assignSnoozed(c *store.Conversation, agent store.Agent) {
+	tx.setAssignment(c, store.Assignment{State: store.StateAssigned, SinceMs: tx.NowMs, Team: c.Assignment.Team, Assignee: agent.Handle, Individual: true},
 		store.Decision{Kind: store.DecidedClaim, Trigger: store.ConversationAssigned, Before: c.Assignment.Assignee}, store.ConversationAssigned)
 }
 
@@ -60,29 +60,29 @@ func belongsToTeamOrInbox(s *store.State, inbox store.Inbox, team store.Team, ag
 
 // tryReopener assigns a closed conversation to the agent who reopens it. It is used when the
 // previous assignee is unavailable.
-func tryReopener(tx *Tx, c *store.Conversation) bool {
+func (tx *Tx) tryReopener(c *store.Conversation) bool {
 	by, known := actingAgent(tx.State, tx.actor)
 	if tx.Semantics < 3 || !tx.reopens || !known || !isAssignedByActing(tx.State, *c, by) || failedClaimChecks(tx.State, *c, by) != 0 {
 		return false
 	}
-	if isReopenerBarred(tx, *c, by.Handle) || tx.Semantics >= 6 && reopensUnassigned(tx.State, c) {
+	if tx.isReopenerBarred(*c, by.Handle) || tx.Semantics >= 6 && reopensUnassigned(tx.State, c) {
 		return false
 	}
 	next := store.Assignment{State: store.StateAssigned, SinceMs: tx.NowMs, Team: c.Assignment.Team, Assignee: by.Handle, Individual: true}
-	setAssignment(tx, c, next, store.Decision{Kind: store.DecidedClaim, Trigger: store.ConversationReopened, Before: c.Assignment.Assignee, Notes: []store.Note{store.HasReopened}}, store.ConversationReopened)
+	tx.setAssignment(c, next, store.Decision{Kind: store.DecidedClaim, Trigger: store.ConversationReopened, Before: c.Assignment.Assignee, Notes: []store.Note{store.HasReopened}}, store.ConversationReopened)
 	return true
 }
 
 // isReopenerBarred reports whether agent is the actor who reopens c, and the inbox's reassign
 // setting forbids them to take c from its previous assignee.
-func isReopenerBarred(tx *Tx, c store.Conversation, agent store.AgentHandle) bool {
+func (tx *Tx) isReopenerBarred(c store.Conversation, agent store.AgentHandle) bool {
 	if by, known := actingAgent(tx.State, tx.actor); !known || by.Handle != agent {
 		return false
 	}
 	if rec, ok := store.NewestDecision(tx.State, c); ok && rec.Decision.Cause == store.CauseClosed {
 		c.Assignment.Assignee = rec.Decision.Before // so that unassign_on_close is no way around the setting
 	}
-	return isReassignmentBarred(tx, c, agent)
+	return tx.isReassignmentBarred(c, agent)
 }
 
 // reopensUnassigned reports whether c's team unassigns on close and c is not assigned
@@ -95,7 +95,7 @@ func reopensUnassigned(s *store.State, c *store.Conversation) bool {
 
 // recordFirstWriter records the actor as the first writer of an outbound conversation. The agent who
 // opened it counts until someone writes.
-func recordFirstWriter(tx *Tx, c *store.Conversation) {
+func (tx *Tx) recordFirstWriter(c *store.Conversation) {
 	if by, known := actingAgent(tx.State, tx.actor); tx.Semantics >= 3 && known && !by.Removed && by.Kind != store.Bot {
 		c.Writer = by.Handle
 	}
@@ -103,7 +103,7 @@ func recordFirstWriter(tx *Tx, c *store.Conversation) {
 
 // tryFirstWriter assigns the reply to an outbound conversation to its first writer, if the inbox is
 // set to do so and the writer is eligible. It is tried only once.
-func tryFirstWriter(tx *Tx, c *store.Conversation, inbox store.Inbox, event store.Event) bool {
+func (tx *Tx) tryFirstWriter(c *store.Conversation, inbox store.Inbox, event store.Event) bool {
 	writer := c.Writer
 	if writer == 0 || inbox.Rules.ReplyGoesTo != store.ReplyToWriter {
 		return false
@@ -114,7 +114,7 @@ func tryFirstWriter(tx *Tx, c *store.Conversation, inbox store.Inbox, event stor
 		tx.notes = append(tx.notes, store.WriterAbsent)
 		return false
 	}
-	setAssignment(tx, c, store.Assignment{State: store.StateAssigned, SinceMs: tx.NowMs, Team: inbox.Team, Assignee: writer},
+	tx.setAssignment(c, store.Assignment{State: store.StateAssigned, SinceMs: tx.NowMs, Team: inbox.Team, Assignee: writer},
 		store.Decision{Kind: store.DecidedWriter, Trigger: event, Before: c.Assignment.Assignee}, event)
 	return true
 }

@@ -16,9 +16,9 @@ func runAssignStep(tx *Tx, exec *ruleExecution, in store.Instruction) error {
 	a := in.Step.Assign
 	c, ok := exec.conversation(tx)
 	if !ok {
-		return runAssignStepForContact(tx, a, exec, in)
+		return tx.runAssignStepForContact(a, exec, in)
 	}
-	adoptLead(tx, exec, &c)
+	tx.adoptLead(exec, &c)
 	tx.subject, tx.triggerOverride = c.Handle, exec.run.Because
 	switch {
 	case exec.trigger.named && !a.Nobody: // an explicit team or inbox takes precedence over rules
@@ -26,19 +26,19 @@ func runAssignStep(tx *Tx, exec *ruleExecution, in store.Instruction) error {
 	case isRepeatedFormLead(exec, &c) && !a.Nobody:
 		return nil
 	case c.Status == store.StatusClosed && a.Nobody:
-		unassignClosed(tx, &c)
+		tx.unassignClosed(&c)
 		return nil
 	case c.Status == store.StatusClosed, c.Status == store.StatusPending: // must be reopened or handed off first
 		return runOtherwiseOrFail(exec, in, "conversation %q is %s", c.ID, c.Status)
-	case c.LeftToRule() && !overridesOwner(tx.State, exec) && tryOwnersBeforeRule(tx, &c):
+	case c.LeftToRule() && !overridesOwner(tx.State, exec) && tx.tryOwnersBeforeRule(&c):
 		return nil
 	case c.Assignment.Cause == store.CauseNoRule && !a.Nobody && !overridesOwner(tx.State, exec):
 		team, _ := tx.Teams.ByID(a.Team)
-		if tryOwnersForLead(tx, &c, cmp.Or(team.Handle, c.Assignment.Team), exec.trigger.inbox, store.ConversationAssigned) {
+		if tx.tryOwnersForLead(&c, cmp.Or(team.Handle, c.Assignment.Team), exec.trigger.inbox, store.ConversationAssigned) {
 			return nil
 		}
 	}
-	return applyAssignStep(tx, a, exec, in, &c, store.ConversationAssigned)
+	return tx.applyAssignStep(a, exec, in, &c, store.ConversationAssigned)
 }
 
 // runOtherwiseOrFail continues with the step's otherwise branch, or fails the step if it has none.
@@ -60,17 +60,17 @@ func overridesOwner(s *store.State, exec *ruleExecution) bool {
 
 // tryOwnersBeforeRule routes a conversation that was left to a rule to the owner of the contact or of
 // their account, as if there were no rule.
-func tryOwnersBeforeRule(tx *Tx, c *store.Conversation) bool {
+func (tx *Tx) tryOwnersBeforeRule(c *store.Conversation) bool {
 	owner := ownerOf(tx.State, store.CustomerOf(tx.State, *c))
 	inbox, _ := tx.Inboxes.Get(c.Inbox)
-	return owner != 0 && tryContactOwner(tx, c, inbox, owner, store.ConversationAssigned) || tryAccountOwner(tx, c, inbox, store.ConversationAssigned)
+	return owner != 0 && tx.tryContactOwner(c, inbox, owner, store.ConversationAssigned) || tx.tryAccountOwner(c, inbox, store.ConversationAssigned)
 }
 
 // applyAssignStep applies the step to c, which is open, snoozed or a lead that is not stored yet.
-func applyAssignStep(tx *Tx, a *store.AssignStep, exec *ruleExecution, in store.Instruction, c *store.Conversation, event store.Event) error {
+func (tx *Tx) applyAssignStep(a *store.AssignStep, exec *ruleExecution, in store.Instruction, c *store.Conversation, event store.Event) error {
 	switch {
 	case a.Nobody:
-		unassignAndHold(tx, c)
+		tx.unassignAndHold(c)
 		return nil
 	case a.Team != "":
 		team, ok := tx.Teams.ByID(a.Team)
@@ -80,28 +80,28 @@ func applyAssignStep(tx *Tx, a *store.AssignStep, exec *ruleExecution, in store.
 		if !assignStepAllowsTeam(a, tx.State, *c, team) {
 			return runOtherwiseOrFail(exec, in, "no one in team %q can take the conversation", a.Team)
 		}
-		assignStepToTeam(tx, a, c, team, event)
-		awaitAssignment(tx, a, exec, in, c.Handle)
+		tx.assignStepToTeam(a, c, team, event)
+		tx.awaitAssignment(a, exec, in, c.Handle)
 		return nil
 	default:
 		agent, kind := a.Target(tx.State, *c)
 		var notes []store.Note
 		if !isAlreadyAssignedTo(*c, agent) {
 			var handle store.AgentHandle
-			handle, notes = agentOrDeputy(tx, c, agent.Handle)
+			handle, notes = tx.agentOrDeputy(c, agent.Handle)
 			agent, _ = tx.Agents.Get(handle)
 		}
-		if !assignStepAllowsAgent(tx, a, *c, agent) || yieldToHeldBack(tx, c.Assignment.Team, c, agent.Handle) && !assignStepAllowsAgent(tx, a, *c, agent) {
+		if !tx.assignStepAllowsAgent(a, *c, agent) || tx.yieldToHeldBack(c.Assignment.Team, c, agent.Handle) && !tx.assignStepAllowsAgent(a, *c, agent) {
 			return runOtherwiseOrFail(exec, in, "the named agent cannot take the conversation")
 		}
-		assignWithoutTurn(tx, c, agent, store.Decision{Kind: kind, Notes: notes}, event)
+		tx.assignWithoutTurn(c, agent, store.Decision{Kind: kind, Notes: notes}, event)
 		return nil
 	}
 }
 
 // assignStepAllowsAgent reports whether the step may assign c to the agent, who must exist, pass the
 // checks of routeRule and meet the step's condition on their load.
-func assignStepAllowsAgent(tx *Tx, a *store.AssignStep, c store.Conversation, agent store.Agent) bool {
+func (tx *Tx) assignStepAllowsAgent(a *store.AssignStep, c store.Conversation, agent store.Agent) bool {
 	holds := c.Holder() == agent.Handle && c.Status == store.StatusOpen // c is already part of the load
 	if c.Status = store.StatusOpen; c.Narrowed != nil {
 		c.Narrowed = &store.Narrowing{Team: c.Narrowed.Team, Requires: c.Narrowed.Requires} // ignore_limits of an earlier step does not apply
@@ -112,15 +112,15 @@ func assignStepAllowsAgent(tx *Tx, a *store.AssignStep, c store.Conversation, ag
 
 // assignWithoutTurn assigns c to the agent without a turn. If the agent already has c, it records no
 // decision.
-func assignWithoutTurn(tx *Tx, c *store.Conversation, agent store.Agent, d store.Decision, event store.Event) {
+func (tx *Tx) assignWithoutTurn(c *store.Conversation, agent store.Agent, d store.Decision, event store.Event) {
 	if isAlreadyAssignedTo(*c, agent) {
 		return
 	}
 	team, _ := tx.Teams.Get(c.Assignment.Team)
 	d.Trigger, d.Before = event, c.Assignment.Assignee
-	removeFromQueue(tx, c, team)
-	openForAssignee(tx, c, agent)
-	setAssignment(tx, c,
+	tx.removeFromQueue(c, team)
+	tx.openForAssignee(c, agent)
+	tx.setAssignment(c,
 		store.Assignment{State: store.StateAssigned, SinceMs: tx.NowMs, Team: c.Assignment.Team, Assignee: agent.Handle}, d, event)
 }
 
@@ -154,7 +154,7 @@ func assignStepAllowsTeam(a *store.AssignStep, s *store.State, c store.Conversat
 
 // assignStepToTeam sends c to team, which assigns it by rotation or queues it. A conversation that is
 // already queued keeps its age.
-func assignStepToTeam(tx *Tx, a *store.AssignStep, c *store.Conversation, team store.Team, event store.Event) {
+func (tx *Tx) assignStepToTeam(a *store.AssignStep, c *store.Conversation, team store.Team, event store.Event) {
 	was, next := c.Assignment, *c
 	recordStepConstraints(tx.State, &next, a, team)
 	if was.Queued() && was.Team == team.Handle && store.OverrideOf(c) == store.OverrideOf(&next) && store.SameRow(store.StatedRequirement(c), store.StatedRequirement(&next)) {
@@ -162,17 +162,17 @@ func assignStepToTeam(tx *Tx, a *store.AssignStep, c *store.Conversation, team s
 		return
 	}
 	from, _ := tx.Teams.Get(was.Team)
-	removeFromQueue(tx, c, from)
-	unsnooze(tx, &next)
+	tx.removeFromQueue(c, from)
+	tx.unsnooze(&next)
 	next.Assignment = c.Assignment
 	*c = next
 	avoidAgent(tx.State, c, cmp.Or(was.Assignee, was.Offered))
-	routeToTeamAt(tx, c, assignmentAfterTransfer(tx, was, team.Handle), event)
+	tx.routeToTeamAt(c, tx.assignmentAfterTransfer(was, team.Handle), event)
 }
 
 // awaitAssignment suspends the run until the conversation is assigned, if the step sets WithinSeconds.
 // The run stays at this step, which determines what happens next.
-func awaitAssignment(tx *Tx, a *store.AssignStep, exec *ruleExecution, in store.Instruction, handle store.ConversationHandle) {
+func (tx *Tx) awaitAssignment(a *store.AssignStep, exec *ruleExecution, in store.Instruction, handle store.ConversationHandle) {
 	c, _ := tx.Conversations.Get(handle)
 	if a.WithinSeconds > 0 && c.Status != store.StatusClosed && c.Holder() == 0 {
 		exec.at = in.Number
@@ -182,26 +182,26 @@ func awaitAssignment(tx *Tx, a *store.AssignStep, exec *ruleExecution, in store.
 
 // unassignAndHold unassigns c and puts it on hold until it is claimed or assigned. Because no person
 // made this decision, a rule may also assign it.
-func unassignAndHold(tx *Tx, c *store.Conversation) {
+func (tx *Tx) unassignAndHold(c *store.Conversation) {
 	if c.Assignment.State == store.StateHeld {
 		return
 	}
 	team, _ := tx.Teams.Get(c.Assignment.Team)
 	before := c.Assignment.Assignee
 	avoidAgent(tx.State, c, c.Assignment.Offered)
-	removeFromQueue(tx, c, team)
-	setAssignment(tx, c,
+	tx.removeFromQueue(c, team)
+	tx.setAssignment(c,
 		store.Assignment{State: store.StateHeld, Cause: store.CauseUnassigned, SinceMs: tx.NowMs, Team: c.Assignment.Team},
 		store.Decision{Kind: store.DecidedUnassign, Trigger: store.ConversationUnassigned, Before: before, Cause: store.CauseUnassigned},
 		store.ConversationUnassigned)
 }
 
 // unassignClosed unassigns a closed conversation.
-func unassignClosed(tx *Tx, c *store.Conversation) {
+func (tx *Tx) unassignClosed(c *store.Conversation) {
 	if c.Assignment.Assignee == 0 {
 		return
 	}
-	setAssignment(tx, c, store.Assignment{Cause: store.CauseClosed, SinceMs: tx.NowMs, Team: c.Assignment.Team},
+	tx.setAssignment(c, store.Assignment{Cause: store.CauseClosed, SinceMs: tx.NowMs, Team: c.Assignment.Team},
 		store.Decision{Kind: store.DecidedUnassign, Trigger: store.ConversationUnassigned, Before: c.Assignment.Assignee, Cause: store.CauseClosed},
 		store.ConversationUnassigned)
 }

@@ -47,7 +47,7 @@ func AssignmentMessage(s *store.State, rec store.Record) (string, bool) {
 // emitAssignmentMessage is called for every record about a conversation. It emits AssignmentMessageDue if the
 // record assigns an agent whom the customer has not been told about and the team has a template.
 // The caller stores the conversation.
-func emitAssignmentMessage(tx *Tx, rec *store.Record, about *store.Conversation) {
+func (tx *Tx) emitAssignmentMessage(rec *store.Record, about *store.Conversation) {
 	if rec.Decision == nil || about.Holder() == 0 || about.Holder() == about.Greeted ||
 		about.Lead || about.Status == store.StatusPending || about.Status == store.StatusClosed {
 		return

@@ -7,7 +7,7 @@ import "github.com/rondohq/rondo/fsm/store"
 // conversation, does not count as a reply, and needs none.
 
 // addAutomaticMessage records an automatic message in c, whatever c's status.
-func addAutomaticMessage(tx *Tx, c *store.Conversation, inbound bool) {
+func (tx *Tx) addAutomaticMessage(c *store.Conversation, inbound bool) {
 	event := store.MessageSent
 	if inbound {
 		event = store.MessageReceived
@@ -30,6 +30,6 @@ func (c ReceiveMessage) applyAutomatic(tx *Tx, inbox store.Inbox) store.Result {
 	if contact.Handle == 0 || !found {
 		return store.Result{Subject: store.Subject{Noun: store.NounContact, Handle: uint64(contact.Handle)}, Warnings: store.WarnAutomatic}
 	}
-	addAutomaticMessage(tx, &row, c.To == nil)
+	tx.addAutomaticMessage(&row, c.To == nil)
 	return tx.conversationResult(false)
 }

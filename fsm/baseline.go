@@ -23,17 +23,17 @@ const baselinesRetained = 8
 var baselineJob = store.Chore{Kind: store.ChoreBaseline}
 
 // startBaseline starts a baseline.
-func startBaseline(tx *Tx) {
+func (tx *Tx) startBaseline() {
 	tx.Baseline = store.BaselineProgress{}
-	startJob(tx, baselineJob)
+	tx.startJob(baselineJob)
 }
 
 // startBaselineIfDue starts a baseline if one is due, and writes its first part ahead of the entry's
 // commands. Only entries with commands call it, so that an idle cluster's history can expire.
-func startBaselineIfDue(tx *Tx) {
+func (tx *Tx) startBaselineIfDue() {
 	if tx.Semantics >= 7 && isBaselineDue(tx.State) && tx.Chores.Find(baselineJob.Key()) == nil {
-		startBaseline(tx)
-		stepBaselineJob(tx, baselineJob)
+		tx.startBaseline()
+		tx.stepBaselineJob(baselineJob)
 	}
 }
 

@@ -29,7 +29,7 @@ var baselineStages = [...]func(tx *Tx, b *store.Baseline, from uint64, room int)
 }
 
 // stepBaselineJob writes one part of the baseline, and leaves the next to a later entry.
-func stepBaselineJob(tx *Tx, job store.Chore) (more bool) {
+func (tx *Tx) stepBaselineJob(job store.Chore) (more bool) {
 	if !tx.takeStep() {
 		return false
 	}
@@ -56,7 +56,7 @@ func addGroupToBaseline(tx *Tx, b *store.Baseline, from uint64, _ int) (next uin
 	if !ok {
 		return 0, 0
 	}
-	saveInitialRevision(tx, store.Subject{Noun: store.NounGroup, Handle: uint64(row.Handle)}, row.Revision)
+	tx.saveInitialRevision(store.Subject{Noun: store.NounGroup, Handle: uint64(row.Handle)}, row.Revision)
 	b.Groups = append(b.Groups, row.Handle)
 	return uint64(row.Handle) + 1, configurationBytes + listedBytes*len(row.Members)
 }
@@ -66,7 +66,7 @@ func addInboxToBaseline(tx *Tx, b *store.Baseline, from uint64, _ int) (next uin
 	if !ok {
 		return 0, 0
 	}
-	saveInitialRevision(tx, store.Subject{Noun: store.NounInbox, Handle: uint64(row.Handle)}, row.Revision)
+	tx.saveInitialRevision(store.Subject{Noun: store.NounInbox, Handle: uint64(row.Handle)}, row.Revision)
 	b.Inboxes = append(b.Inboxes, row.Handle)
 	return uint64(row.Handle) + 1, configurationBytes + listedBytes*(len(row.People.Access)+len(row.People.Members)+len(row.Capacity.Agents))
 }
@@ -76,7 +76,7 @@ func addAgentToBaseline(tx *Tx, b *store.Baseline, from uint64, _ int) (next uin
 	if !ok {
 		return 0, 0
 	}
-	saveInitialRevision(tx, store.Subject{Noun: store.NounAgent, Handle: uint64(row.Handle)}, row.Revision)
+	tx.saveInitialRevision(store.Subject{Noun: store.NounAgent, Handle: uint64(row.Handle)}, row.Revision)
 	b.Agents = append(b.Agents, store.BaselineAgent{Agent: row.Handle, Status: row.Presence.Status, SinceMs: row.Presence.SinceMs})
 	if row.WrapUpMs != 0 {
 		b.WrappingUp = append(b.WrappingUp, row.Handle)
@@ -117,7 +117,7 @@ func addTeamToBaseline(tx *Tx, b *store.Baseline, from uint64, _ int) (next uint
 	if !ok {
 		return 0, 0
 	}
-	saveInitialRevision(tx, store.Subject{Noun: store.NounTeam, Handle: uint64(team.Handle)}, team.Revision)
+	tx.saveInitialRevision(store.Subject{Noun: store.NounTeam, Handle: uint64(team.Handle)}, team.Revision)
 	item := store.BaselineTeam{Team: team.Handle, Restricted: tx.Cursors.Find(store.CursorKey{Team: team.Handle, Restriction: store.SharedRingRestriction}) != nil}
 	var members []store.Member
 	for seat := range tx.Members.Ring(team.Handle).After(rotation.Key{}) {

@@ -14,7 +14,7 @@ const maxFormerStatuses = 4
 // they are the absences that end later, soonest first, followed by the agent's open-ended
 // status. Nil means available. Setting the same status again corrects the end of the current
 // absence; a plan or a different status nests a new absence inside it.
-func statusesToRestore(tx *Tx, was, next store.Presence, planned bool) []store.Former {
+func (tx *Tx) statusesToRestore(was, next store.Presence, planned bool) []store.Former {
 	former := store.Former{Status: was.Status, Reason: was.Reason, UntilMs: was.UntilMs, Deputy: was.Deputy}
 	switch {
 	case tx.Semantics < 3, next.UntilMs == 0, was.Status == rotation.StatusAvailable:
@@ -41,7 +41,7 @@ func withoutEndedAbsences(list []store.Former, ms int64) []store.Former {
 // presenceAfterAbsence returns the agent's presence after a timed absence ends: a longer absence if
 // there is one, off duty if the agent follows a schedule and is not on shift, or else the
 // previous status.
-func presenceAfterAbsence(tx *Tx, agent store.Agent) store.Presence {
+func (tx *Tx) presenceAfterAbsence(agent store.Agent) store.Presence {
 	lease := agent.Presence.Lease
 	before := withoutEndedAbsences(agent.Presence.Before, tx.NowMs)
 	if len(before) > 0 && before[0].UntilMs != 0 {
@@ -51,15 +51,15 @@ func presenceAfterAbsence(tx *Tx, agent store.Agent) store.Presence {
 	follows, on := shiftStatusAt(tx.State, agent.Handle, tx.NowMs)
 	switch {
 	case follows && !on:
-		return offDutyPresence(tx, lease)
+		return tx.offDutyPresence(lease)
 	case on && len(before) > 0 && before[0].Reason == ReasonShift: // the agent's shift starts at this moment
-		return onDutyPresence(tx, lease)
+		return tx.onDutyPresence(lease)
 	case len(before) == 0 && lease.PeriodMs > 0:
-		return presenceAwaitingHeartbeat(tx, lease, ReasonUntilPassed)
+		return tx.presenceAwaitingHeartbeat(lease, ReasonUntilPassed)
 	case len(before) == 0:
 		return store.Presence{Status: rotation.StatusAvailable, Reason: ReasonUntilPassed, By: tx.actor}
 	case before[0].AwaitMs > 0:
-		return presenceAwaitingHeartbeat(tx, store.Lease{PeriodMs: before[0].AwaitMs}, ReasonUntilPassed)
+		return tx.presenceAwaitingHeartbeat(store.Lease{PeriodMs: before[0].AwaitMs}, ReasonUntilPassed)
 	default:
 		return store.Presence{Status: before[0].Status, Reason: before[0].Reason, By: tx.actor, Lease: lease, Deputy: before[0].Deputy}
 	}
@@ -67,7 +67,7 @@ func presenceAfterAbsence(tx *Tx, agent store.Agent) store.Presence {
 
 // recordShiftDuringAbsence records a shift change during a timed absence, to take effect when the
 // absence ends.
-func recordShiftDuringAbsence(tx *Tx, agent store.Agent, begins, on bool) {
+func (tx *Tx) recordShiftDuringAbsence(agent store.Agent, begins, on bool) {
 	before := slices.DeleteFunc(slices.Clone(agent.Presence.Before), func(f store.Former) bool { return f.UntilMs == 0 })
 	switch {
 	case begins:

@@ -8,7 +8,7 @@ import "github.com/rondohq/rondo/fsm/store"
 // blockedContactResult returns the result for a message from, or a request to open a conversation with, a
 // blocked contact. The subject is the contact's unclosed conversation in the inbox, or else the
 // contact.
-func blockedContactResult(tx *Tx, contact store.Contact, inbox store.Inbox) store.Result {
+func (tx *Tx) blockedContactResult(contact store.Contact, inbox store.Inbox) store.Result {
 	result := store.Result{Subject: store.Subject{Noun: store.NounContact, Handle: uint64(contact.Handle)}, Warnings: store.WarnContactBlocked}
 	if row, found := tx.Conversations.LatestOf(contact.Handle, inbox.Handle); found && row.Status != store.StatusClosed {
 		result.Subject = store.Subject{Noun: store.NounConversation, Handle: uint64(row.Handle)}
@@ -24,31 +24,31 @@ func blockedSender(s *store.State, from store.Sender) (store.Contact, bool) {
 
 // closeWaitingOfBlocked closes the waiting conversations of a blocked contact, so that they use no turn.
 // Like Chore.run, it belongs at the end of a command.
-func closeWaitingOfBlocked(tx *Tx, contact store.Contact) {
+func (tx *Tx) closeWaitingOfBlocked(contact store.Contact) {
 	if tx.Semantics >= 6 && contact.Blocked {
-		runJobNow(tx, store.Chore{Kind: store.ChoreBlocked, Because: store.ContactChanged, OfContact: store.OfContact{Contact: contact.Handle}})
+		tx.runJobNow(store.Chore{Kind: store.ChoreBlocked, Because: store.ContactChanged, OfContact: store.OfContact{Contact: contact.Handle}})
 	}
 }
 
 // closeIfBlocked closes c if its contact is blocked and it is a lead or would be assigned
 // automatically. A conversation that has an assignee, is on hold or must be claimed stays open.
-func closeIfBlocked(tx *Tx, c store.Conversation) {
+func (tx *Tx) closeIfBlocked(c store.Conversation) {
 	at := c.Assignment
 	waits := at.Queued() || at.For != 0 || at.Cause == store.CauseOutsideHours || c.LeftToRule() || c.Aside() && at.Assignee == 0
 	if (waits || c.Lead) && store.CustomerOf(tx.State, c).Blocked {
-		closeAsSideEffect(tx, c)
+		tx.closeAsSideEffect(c)
 	}
 }
 
 // closeRequeuedIfBlocked closes c, which is being requeued, if its contact is blocked, so that it uses no
 // turn. It reports whether it closed c.
-func closeRequeuedIfBlocked(tx *Tx, c *store.Conversation) bool {
+func (tx *Tx) closeRequeuedIfBlocked(c *store.Conversation) bool {
 	if tx.Semantics < 6 || !store.CustomerOf(tx.State, *c).Blocked {
 		return false
 	}
-	unsnooze(tx, c)
+	tx.unsnooze(c)
 	c.Status, c.ClosedMs, c.GaveUp = store.StatusClosed, tx.NowMs, 0
-	unassignOnClose(tx, c)
+	tx.unassignOnClose(c)
 	return true
 }
 

@@ -86,7 +86,7 @@ func (c DeleteCalendar) apply(tx *Tx) (store.Result, error) {
 	agent.Calendar = nil
 	tx.Agents.Put(agent)
 	if agent.Presence.OfCalendar() {
-		endTimedPresence(tx, agent)
+		tx.endTimedPresence(agent)
 	}
 	return store.Result{Subject: store.Subject{Noun: store.NounAgent, Handle: uint64(agent.Handle)}}, nil
 }
@@ -130,7 +130,7 @@ func (c NoteCalendar) apply(tx *Tx) (store.Result, error) {
 	agent.Calendar = &next
 	tx.Agents.Put(agent)
 	if next.FromMs != was.FromMs || next.UntilMs != was.UntilMs {
-		syncPresenceWithCalendar(tx, agent, was)
+		tx.syncPresenceWithCalendar(agent, was)
 	}
 	return store.Result{Subject: store.Subject{Noun: store.NounAgent, Handle: uint64(agent.Handle)}}, nil
 }
@@ -138,16 +138,16 @@ func (c NoteCalendar) apply(tx *Tx) (store.Result, error) {
 // syncPresenceWithCalendar sets the agent away when a calendar absence starts, and restores the agent if
 // it is deleted or ends early. A status that the agent sets meanwhile holds until the next
 // absence starts.
-func syncPresenceWithCalendar(tx *Tx, agent store.Agent, was store.Calendar) {
+func (tx *Tx) syncPresenceWithCalendar(agent store.Agent, was store.Calendar) {
 	now, p := agent.Calendar, agent.Presence
 	sameOne := was.FromMs < now.UntilMs && now.FromMs < was.UntilMs
 	switch {
 	case now.UntilMs > tx.NowMs && (p.OfCalendar() || !sameOne):
 		next := store.Presence{Status: rotation.StatusAway, Reason: store.ReasonOutOfOffice, By: store.CalendarPrincipal, UntilMs: now.UntilMs, Lease: p.Lease}
 		next.Lease.Awaiting = false
-		next.Before = statusesToRestore(tx, p, next, !p.OfCalendar())
-		setPresence(tx, agent, next, "")
+		next.Before = tx.statusesToRestore(p, next, !p.OfCalendar())
+		tx.setPresence(agent, next, "")
 	case now.UntilMs <= tx.NowMs && p.OfCalendar():
-		endTimedPresence(tx, agent)
+		tx.endTimedPresence(agent)
 	}
 }

@@ -97,7 +97,7 @@ func resolveAgentLimits(s *store.State, c *store.Checker, pointer string, limits
 }
 
 // removeAgentLimits removes the agent's overrides from all capacities and rate limits.
-func removeAgentLimits(tx *Tx, agent store.Agent) {
+func (tx *Tx) removeAgentLimits(agent store.Agent) {
 	names := func(c store.Capacity) bool {
 		return slices.ContainsFunc(c.Agents, func(l store.AgentLimit) bool { return l.Agent == agent.Handle })
 	}
@@ -107,13 +107,13 @@ func removeAgentLimits(tx *Tx, agent store.Agent) {
 			if !team.Rate.Limits() {
 				team.Rate = store.Rate{}
 			}
-			changeTeam(tx, team)
+			tx.changeTeam(team)
 		}
 	}
 	for _, inbox := range slices.Collect(tx.Inboxes.FromID("")) {
 		if names(inbox.Capacity) {
 			inbox.Capacity = inbox.Capacity.Without(agent.Handle)
-			storeInbox(tx, inbox)
+			tx.storeInbox(inbox)
 		}
 	}
 }

@@ -86,7 +86,7 @@ func (c MakeChanges) applyChanges(tx *Tx) (store.Result, error) {
 		if !ChangesSettings(RightOf(command)) {
 			return store.Result{}, withChangeNumber(i, store.Reject(store.Invalid, "%s cannot be combined with other changes; send it as a separate request", one.Kind.Name()))
 		}
-		result, err := executeCommand(tx, command, one.If)
+		result, err := tx.executeCommand(command, one.If)
 		if err != nil {
 			return store.Result{}, withChangeNumber(i, err)
 		}

@@ -5,38 +5,38 @@ import "github.com/rondohq/rondo/fsm/store"
 // jobHandlers maps each kind to its step function, which reports whether the entry may continue with
 // more chores. A duplicate number does not compile.
 var jobHandlers = [...]func(*Tx, store.Chore) (more bool){
-	store.ChoreRequeue:     stepRequeueJob,
-	store.ChoreRehome:      stepRerouteJob,
-	store.ChoreReseat:      stepSyncMembersJob,
-	store.ChoreMerge:       runContactJob,
-	store.ChoreOwner:       runContactJob,
-	store.ChoreErase:       runContactJob,
-	store.ChoreLeads:       runContactJob,
-	store.ChoreBlocked:     runContactJob,
-	store.ChoreRule:        func(tx *Tx, c store.Chore) bool { stepRuleJob(tx, c); return tx.steps > 0 },
-	store.ChoreReplyTimers: func(tx *Tx, c store.Chore) bool { stepReplyTimersJob(tx, c); return tx.steps > 0 },
-	store.ChoreDisowned:    func(tx *Tx, c store.Chore) bool { stepOrphanedRunsJob(tx, c); return tx.steps > 0 },
-	store.ChoreCalls:       func(tx *Tx, c store.Chore) bool { stepResumeCallsJob(tx, c); return tx.steps > 0 },
-	store.ChoreEscalate:    func(tx *Tx, c store.Chore) bool { stepEscalationJob(tx, c); return tx.steps > 0 },
-	store.ChoreDeadlines:   stepDeadlineJob,
+	store.ChoreRequeue:     (*Tx).stepRequeueJob,
+	store.ChoreRehome:      (*Tx).stepRerouteJob,
+	store.ChoreReseat:      (*Tx).stepSyncMembersJob,
+	store.ChoreMerge:       (*Tx).runContactJob,
+	store.ChoreOwner:       (*Tx).runContactJob,
+	store.ChoreErase:       (*Tx).runContactJob,
+	store.ChoreLeads:       (*Tx).runContactJob,
+	store.ChoreBlocked:     (*Tx).runContactJob,
+	store.ChoreRule:        func(tx *Tx, c store.Chore) bool { tx.stepRuleJob(c); return tx.steps > 0 },
+	store.ChoreReplyTimers: func(tx *Tx, c store.Chore) bool { tx.stepReplyTimersJob(c); return tx.steps > 0 },
+	store.ChoreDisowned:    func(tx *Tx, c store.Chore) bool { tx.stepOrphanedRunsJob(c); return tx.steps > 0 },
+	store.ChoreCalls:       func(tx *Tx, c store.Chore) bool { tx.stepResumeCallsJob(c); return tx.steps > 0 },
+	store.ChoreEscalate:    func(tx *Tx, c store.Chore) bool { tx.stepEscalationJob(c); return tx.steps > 0 },
+	store.ChoreDeadlines:   (*Tx).stepDeadlineJob,
 
-	store.ChoreRedistribute: stepRedistributeJob,
+	store.ChoreRedistribute: (*Tx).stepRedistributeJob,
 
-	store.ChoreEraseTexts: stepEraseTextsJob,
-	store.ChoreReerase:    stepRepeatErasureJob,
+	store.ChoreEraseTexts: (*Tx).stepEraseTextsJob,
+	store.ChoreReerase:    (*Tx).stepRepeatErasureJob,
 
-	store.ChoreBaseline: stepBaselineJob,
+	store.ChoreBaseline: (*Tx).stepBaselineJob,
 }
 
 // startJob stores the chore with the current command's actor. It starts after the entry's commands.
-func startJob(tx *Tx, c store.Chore) {
+func (tx *Tx) startJob(c store.Chore) {
 	c.Actor, c.Via, c.BegunMs = tx.actor, tx.via, tx.NowMs
 	tx.Chores.Put(c)
 }
 
 // runJobs runs chores until the entry has no steps left. NextDue requests another entry while
 // any remain.
-func runJobs(tx *Tx) {
+func (tx *Tx) runJobs() {
 	for tx.Chores.Len() > 0 { // iterating allocates, even over an empty table
 		job, _ := store.First(tx.Chores.All())
 		if !jobHandlers[job.Kind](tx, job) {
@@ -46,36 +46,36 @@ func runJobs(tx *Tx) {
 }
 
 // stepRequeueJob requeues the agent's next conversation.
-func stepRequeueJob(tx *Tx, job store.Chore) (more bool) {
+func (tx *Tx) stepRequeueJob(job store.Chore) (more bool) {
 	c, found := nextUnclosedOfAgent(tx.Conversations, job.Agent, job.Resume)
-	more = advanceJob(tx, job, c, found)
+	more = tx.advanceJob(job, c, found)
 	if found && more && c.Assignment.SinceMs <= job.BegunMs && (job.Team == 0 || c.Assignment.Team == job.Team) &&
 		(job.Inbox == 0 || c.Inbox == job.Inbox) {
-		unassignForJob(tx, job, c)
+		tx.unassignForJob(job, c)
 	}
 	return more
 }
 
 // stepRerouteJob reroutes the next conversation that is queued in a removed team or by that team's
 // fallback.
-func stepRerouteJob(tx *Tx, job store.Chore) (more bool) {
-	c, found := nextToReroute(tx, job)
-	more = advanceJob(tx, job, c, found)
+func (tx *Tx) stepRerouteJob(job store.Chore) (more bool) {
+	c, found := tx.nextToReroute(job)
+	more = tx.advanceJob(job, c, found)
 	switch {
 	case !found || !more:
 	case c.Assignment.Team == job.Team:
-		unassignForJob(tx, job, c)
+		tx.unassignForJob(job, c)
 	default:
-		restartFallbackChain(tx, &c)
+		tx.restartFallbackChain(&c)
 		tx.finishUnitOfWork()
-		runRules(tx)
+		tx.runRules()
 	}
 	return more
 }
 
 // advanceJob spends a step on next and advances the chore past it. If found is false, it deletes the
 // chore.
-func advanceJob(tx *Tx, c store.Chore, next store.Conversation, found bool) (more bool) {
+func (tx *Tx) advanceJob(c store.Chore, next store.Conversation, found bool) (more bool) {
 	if !found {
 		tx.Chores.Delete(c)
 		return true
@@ -89,21 +89,21 @@ func advanceJob(tx *Tx, c store.Chore, next store.Conversation, found bool) (mor
 }
 
 // beginJobStep starts a unit of work on behalf of the chore's actor.
-func beginJobStep(tx *Tx, c store.Chore) {
+func (tx *Tx) beginJobStep(c store.Chore) {
 	tx.beginTimerWork()
 	tx.actor, tx.via, tx.triggerOverride = c.Actor, c.Via, c.Because
 }
 
 // unassignForJob takes row from its assignee on behalf of the chore's actor.
-func unassignForJob(tx *Tx, c store.Chore, row store.Conversation) {
-	beginJobStep(tx, c)
-	unassignFromRemovedAgent(tx, &row)
+func (tx *Tx) unassignForJob(c store.Chore, row store.Conversation) {
+	tx.beginJobStep(c)
+	tx.unassignFromRemovedAgent(&row)
 	tx.finishUnitOfWork()
-	runRules(tx)
+	tx.runRules()
 }
 
 // nextToReroute returns the next conversation for ChoreRehome.
-func nextToReroute(tx *Tx, c store.Chore) (store.Conversation, bool) {
+func (tx *Tx) nextToReroute(c store.Chore) (store.Conversation, bool) {
 	if team, _ := tx.Teams.Get(c.Team); !team.Removed {
 		return store.Conversation{}, false // the team was restored and serves its own queue
 	}

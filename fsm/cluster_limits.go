@@ -74,7 +74,7 @@ func (ImportConversation) isIntake()   {}
 
 // rejectAtKeyLimit returns the rejection of a command for which there is no room in the key table,
 // or nil.
-func rejectAtKeyLimit(tx *Tx, c Command) *store.Rejection {
+func (tx *Tx) rejectAtKeyLimit(c Command) *store.Rejection {
 	limit := tx.Settings.MaxKeys
 	if uint64(tx.Keys.Len()) < limit {
 		return nil

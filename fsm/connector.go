@@ -20,7 +20,7 @@ var connectorKinds = []string{"whatsapp", "twilio", "chatwoot", "intercom", "zen
 func ConnectorKinds() []string { return slices.Clone(connectorKinds) }
 
 // dropConnectorSecrets deletes the connector's expired secrets.
-func dropConnectorSecrets(tx *Tx, handle store.ConnectorHandle) {
+func (tx *Tx) dropConnectorSecrets(handle store.ConnectorHandle) {
 	row, ok := tx.Connectors.Shown(handle)
 	if !ok {
 		return

@@ -188,8 +188,8 @@ func (c DeleteConnector) apply(tx *Tx) (store.Result, error) {
 	tx.Connectors.Put(row)
 	tx.Timers.Put(store.Timer{DueMs: tx.NowMs, Kind: store.TimerUnlink, Ref: uint64(row.Handle)})
 	tx.HelpDesks.Delete(row.Handle)
-	deletePollCursors(tx, row.Handle)
-	deleteFailedItems(tx, row.Handle)
+	tx.deletePollCursors(row.Handle)
+	tx.deleteFailedItems(row.Handle)
 	tx.emit(store.Record{Event: store.ConnectorRemoved, Telling: connectorEventDetails(row)}, nil)
 	return store.Result{Subject: store.Subject{Noun: store.NounConnector, Handle: uint64(row.Handle)}}, nil
 }

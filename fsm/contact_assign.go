@@ -50,17 +50,17 @@ func (c AssignContact) apply(tx *Tx) (store.Result, error) {
 		r.Assignee = owner.ID
 		return store.Result{}, r
 	case asked && lead.Status != store.StatusClosed:
-		return store.Result{}, conflictRejection(tx, lead, store.AlreadyWaiting, "contact %q is already waiting for an owner as lead %q", contact.ID, lead.ID)
+		return store.Result{}, tx.conflictRejection(lead, store.AlreadyWaiting, "contact %q is already waiting for an owner as lead %q", contact.ID, lead.ID)
 	}
 
-	row := newLead(tx, c.MintedID, contact, team.Handle, c.KeepOpen)
+	row := tx.newLead(c.MintedID, contact, team.Handle, c.KeepOpen)
 	tx.subject = row.Handle
-	if !tryAccountOwnerForLead(tx, &row, team.Handle, 0, store.ConversationOpened) {
-		routeToTeam(tx, &row, team, store.ConversationOpened)
+	if !tx.tryAccountOwnerForLead(&row, team.Handle, 0, store.ConversationOpened) {
+		tx.routeToTeam(&row, team, store.ConversationOpened)
 	}
 	result := tx.conversationResult(true)
 	if row.Status != store.StatusClosed && row.Holder() == 0 {
-		result.Warnings = inboxRotationWarnings(tx, team, store.Inbox{})
+		result.Warnings = tx.inboxRotationWarnings(team, store.Inbox{})
 	}
 	return result, nil
 }

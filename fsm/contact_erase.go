@@ -29,20 +29,20 @@ func (c EraseContact) apply(tx *Tx) (store.Result, error) {
 	row := store.Contact{Handle: old.Handle, ID: id, CreatedMs: old.CreatedMs, Revision: tx.Seq, Known: true, End: store.End{ErasedMs: tx.NowMs}}
 	tx.Revisions.DeleteOf(store.Subject{Noun: store.NounContact, Handle: uint64(row.Handle)})
 	tx.Contacts.Put(row)
-	eraseMergedIDs(tx, old)
-	popAwaitedLinks(tx, old)
-	removeAllFollowers(tx, row.Handle)
+	tx.eraseMergedIDs(old)
+	tx.popAwaitedLinks(old)
+	tx.removeAllFollowers(row.Handle)
 	tx.LastAssignees.Take(row.Handle)
-	endRunsForErasure(tx, 0, row.Handle)
+	tx.endRunsForErasure(0, row.Handle)
 	tx.emit(store.Record{Event: store.ContactErased, Contact: row.Handle}, nil)
 	if old.Owner != 0 {
-		releaseContactReservations(tx, old)
+		tx.releaseContactReservations(old)
 	}
 	if tx.Semantics >= narrowReviewSince {
-		reviewReservationsOf(tx, row.Handle)
+		tx.reviewReservationsOf(row.Handle)
 	}
-	startTextErasure(tx, row.Handle)
-	runJobNow(tx, store.Chore{Kind: store.ChoreErase, Because: store.ContactErased, OfContact: store.OfContact{Contact: row.Handle}})
+	tx.startTextErasure(row.Handle)
+	tx.runJobNow(store.Chore{Kind: store.ChoreErase, Because: store.ContactErased, OfContact: store.OfContact{Contact: row.Handle}})
 	return store.Result{Subject: store.Subject{Noun: store.NounContact, Handle: uint64(row.Handle)}}, nil
 }
 
@@ -51,20 +51,20 @@ func (c EraseContact) apply(tx *Tx) (store.Result, error) {
 const erasedLeadKeptSince = 10
 
 // eraseConversationData removes personal data from one conversation, and closes it if it is a lead.
-func eraseConversationData(tx *Tx, c store.Chore, row store.Conversation) {
+func (tx *Tx) eraseConversationData(c store.Chore, row store.Conversation) {
 	if row.Lead && row.Status != store.StatusClosed {
 		team, _ := tx.Teams.Get(row.Assignment.Team)
-		removeFromQueue(tx, &row, team)
+		tx.removeFromQueue(&row, team)
 		if row.Assignment.State != store.StateAssigned || tx.Semantics < erasedLeadKeptSince {
 			row.Assignment, row.Asked = store.Assignment{SinceMs: tx.NowMs, Team: team.Handle}, nil
 		}
-		closeLead(tx, &row)
+		tx.closeLead(&row)
 	}
-	if endRunsForErasure(tx, row.Handle, 0) {
+	if tx.endRunsForErasure(row.Handle, 0) {
 		row, _ = tx.Conversations.Get(row.Handle)
 	}
-	deleteEndedOffersOf(tx, row.Handle)
-	unlinkConversation(tx, row.Handle)
+	tx.deleteEndedOffersOf(row.Handle)
+	tx.unlinkConversation(row.Handle)
 	// A conversation that a tag kept out of the rotation stays out: an erasure assigns nothing.
 	if untag := tx.Semantics >= textsSince && len(row.Tags) > 0; untag || len(row.Attributes) > 0 {
 		row.Attributes, row.Revision = nil, tx.Seq

@@ -25,7 +25,7 @@ func erasedID(s *store.State, row store.Contact, addresses []string) store.Conta
 }
 
 // eraseMergedIDs replaces the ids of the contacts that were merged into erased, if they are addresses.
-func eraseMergedIDs(tx *Tx, erased store.Contact) {
+func (tx *Tx) eraseMergedIDs(erased store.Contact) {
 	if tx.Semantics < erasedIDsSince {
 		return
 	}

@@ -7,15 +7,15 @@ const textsErasedPerStep = 16
 
 // startTextErasure deletes the free text about an erased contact. Readers stop seeing the text
 // at once, however many entries the chore takes.
-func startTextErasure(tx *Tx, contact store.ContactHandle) {
+func (tx *Tx) startTextErasure(contact store.ContactHandle) {
 	if tx.Semantics >= textsSince {
-		startJob(tx, store.Chore{Kind: store.ChoreEraseTexts, Because: store.ContactErased, OfContact: store.OfContact{Contact: contact}})
+		tx.startJob(store.Chore{Kind: store.ChoreEraseTexts, Because: store.ContactErased, OfContact: store.OfContact{Contact: contact}})
 	}
 }
 
 // stepEraseTextsJob is one step of ChoreEraseTexts. After the contact's own texts it begins the same
 // chore for each contact that was merged into it; Resume is the next of their handles.
-func stepEraseTextsJob(tx *Tx, c store.Chore) (more bool) {
+func (tx *Tx) stepEraseTextsJob(c store.Chore) (more bool) {
 	if !tx.takeStep() {
 		return false
 	}
@@ -36,14 +36,14 @@ func stepEraseTextsJob(tx *Tx, c store.Chore) (more bool) {
 
 // startRepeatErasure repeats the erasures of earlier feature levels, which left the tags of
 // conversations in place.
-func startRepeatErasure(tx *Tx) {
+func (tx *Tx) startRepeatErasure() {
 	if tx.Contacts.Len() > 0 {
-		startJob(tx, store.Chore{Kind: store.ChoreReerase, Because: store.ContactErased})
+		tx.startJob(store.Chore{Kind: store.ChoreReerase, Because: store.ContactErased})
 	}
 }
 
 // stepRepeatErasureJob is one step of ChoreReerase. Resume is the handle of the next contact.
-func stepRepeatErasureJob(tx *Tx, c store.Chore) (more bool) {
+func (tx *Tx) stepRepeatErasureJob(c store.Chore) (more bool) {
 	if !tx.takeStep() {
 		return false
 	}

@@ -53,46 +53,46 @@ func (c MergeContacts) apply(tx *Tx) (store.Result, error) {
 		return store.Result{}, store.Reject(store.TooManyTags, "the merged contact would have %d tags, but at most %d are allowed; remove some first", len(row.Tags), store.MaxTags)
 	}
 
-	saveInitialRevision(tx, store.Subject{Noun: store.NounContact, Handle: uint64(into.Handle)}, into.Revision)
+	tx.saveInitialRevision(store.Subject{Noun: store.NounContact, Handle: uint64(into.Handle)}, into.Revision)
 	tx.Revisions.DeleteOf(store.Subject{Noun: store.NounContact, Handle: uint64(from.Handle)})
 	tx.Contacts.Put(store.Contact{Handle: from.Handle, ID: from.ID, CreatedMs: from.CreatedMs, Revision: tx.Seq, End: store.End{MergedInto: into.Handle}})
 	row.Revision, row.OwnedSeq = tx.Seq, mergedOwnedSeq(row, into, from)
 	tx.Contacts.Put(row)
 	if pass := tx.AddressPass; !pass.Done && pass.Next <= from.Handle {
-		scheduleNormalization(tx, row.Handle, nil)
+		tx.scheduleNormalization(row.Handle, nil)
 	}
-	moveFollowers(tx, from.Handle, row.Handle)
-	moveRuns(tx, from.Handle, row.Handle)
-	mergeLastAssignees(tx, from.Handle, row.Handle)
+	tx.moveFollowers(from.Handle, row.Handle)
+	tx.moveRuns(from.Handle, row.Handle)
+	tx.mergeLastAssignees(from.Handle, row.Handle)
 	tx.emit(store.Record{Event: store.ContactMerged, Contact: row.Handle, Telling: store.Telling{Other: from.Handle}}, nil)
 	if into.Owner != row.Owner && into.Owner != 0 { // the previous owner was removed
-		releaseContactReservations(tx, into)
+		tx.releaseContactReservations(into)
 	}
 	if tx.Semantics >= narrowReviewSince {
-		reviewReservationsOf(tx, row.Handle)
-		reviewReservationsOf(tx, from.Handle)
+		tx.reviewReservationsOf(row.Handle)
+		tx.reviewReservationsOf(from.Handle)
 	}
-	fireContactTriggers(tx, row, into)
-	runJobNow(tx, store.Chore{Kind: store.ChoreMerge, Because: store.ContactMerged, OfContact: store.OfContact{Contact: from.Handle}})
-	closeWaitingOfBlocked(tx, row)
+	tx.fireContactTriggers(row, into)
+	tx.runJobNow(store.Chore{Kind: store.ChoreMerge, Because: store.ContactMerged, OfContact: store.OfContact{Contact: from.Handle}})
+	tx.closeWaitingOfBlocked(row)
 	if row.Owner != 0 && (row.Owner != from.Owner || row.Owner != into.Owner) {
-		runJobNow(tx, jobWithinLimits(tx.State, ownerChangeJob(row.Handle, 0)))
+		tx.runJobNow(jobWithinLimits(tx.State, ownerChangeJob(row.Handle, 0)))
 	}
 	return store.Result{Subject: store.Subject{Noun: store.NounContact, Handle: uint64(row.Handle)}}, nil
 }
 
 // moveToSurvivingContact moves a conversation from a merged contact to the surviving contact.
-func moveToSurvivingContact(tx *Tx, c store.Chore, row store.Conversation) {
+func (tx *Tx) moveToSurvivingContact(c store.Chore, row store.Conversation) {
 	from, _ := tx.Contacts.Get(c.Contact)
 	into := store.SurvivorOf(tx.State, from)
 	other, asked := tx.Conversations.LatestOf(into.Handle, 0)
 	row.Contact, row.Revision = into.Handle, tx.Seq
 	tx.Conversations.Put(row)
 	if tx.Semantics >= 6 && row.Lead && row.Status != store.StatusClosed && asked && other.Status != store.StatusClosed {
-		closeAsSideEffect(tx, lessAdvancedLead(row, other))
+		tx.closeAsSideEffect(lessAdvancedLead(row, other))
 	}
 	if into.MergedInto != 0 { // the chain of merges is longer than SurvivorOf follows
-		startJob(tx, store.Chore{Kind: store.ChoreMerge, Because: store.ContactMerged, OfContact: store.OfContact{Contact: into.Handle}})
+		tx.startJob(store.Chore{Kind: store.ChoreMerge, Because: store.ContactMerged, OfContact: store.OfContact{Contact: into.Handle}})
 	}
 }
 
@@ -109,7 +109,7 @@ func lessAdvancedLead(a, b store.Conversation) store.Conversation {
 }
 
 // closeAsSideEffect closes a conversation that is not closed, as a side effect of another change.
-func closeAsSideEffect(tx *Tx, c store.Conversation) {
+func (tx *Tx) closeAsSideEffect(c store.Conversation) {
 	_, _ = CloseConversation{c.ID}.apply(tx) // it rejects only unknown and closed conversations
 }
 

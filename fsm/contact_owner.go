@@ -46,12 +46,12 @@ func (c PutContactOwner) apply(tx *Tx) (store.Result, error) {
 	}
 	row := contact
 	row.Owner, row.Known = agent.Handle, true
-	result := putContact(tx, row, contact)
+	result := tx.putContact(row, contact)
 	result.Created = contact.Owner == 0
 	if c.Conversations != moveNoConversations {
-		cascadeOwnerChange(tx, row, contact)
+		tx.cascadeOwnerChange(row, contact)
 	} else {
-		closeLeadsOfOwnedContact(tx, row, contact)
+		tx.closeLeadsOfOwnedContact(row, contact)
 	}
 	return result, nil
 }
@@ -85,27 +85,27 @@ func (c DeleteContactOwner) apply(tx *Tx) (store.Result, error) {
 	}
 	row := contact
 	row.Owner = 0
-	result := putContact(tx, row, contact)
+	result := tx.putContact(row, contact)
 	if c.Conversations != moveNoConversations {
-		cascadeOwnerChange(tx, row, contact)
+		tx.cascadeOwnerChange(row, contact)
 	}
 	return result, nil
 }
 
 // putContact stores row if it differs from old.
-func putContact(tx *Tx, row, old store.Contact) store.Result {
+func (tx *Tx) putContact(row, old store.Contact) store.Result {
 	if !row.Equal(old) {
-		saveInitialRevision(tx, store.Subject{Noun: store.NounContact, Handle: uint64(row.Handle)}, old.Revision)
+		tx.saveInitialRevision(store.Subject{Noun: store.NounContact, Handle: uint64(row.Handle)}, old.Revision)
 		row.Revision, row.OwnedSeq = tx.Seq, ownedSeqOf(tx.State, row, old)
-		row.OwnerByAgent = ownerChosenByAgent(tx, row, old)
+		row.OwnerByAgent = tx.ownerChosenByAgent(row, old)
 		tx.Contacts.Put(row)
 		tx.emit(store.Record{Event: store.ContactChanged, Contact: row.Handle}, nil)
 		if row.Owner != old.Owner && old.Owner != 0 {
-			releaseContactReservations(tx, old)
+			tx.releaseContactReservations(old)
 		}
-		reviewAccountReservations(tx, row, old)
-		reviewReservationsOf(tx, row.Handle)
-		fireContactTriggers(tx, row, old)
+		tx.reviewAccountReservations(row, old)
+		tx.reviewReservationsOf(row.Handle)
+		tx.fireContactTriggers(row, old)
 	}
 	if row.Equal(old) && !slices.Equal(row.Normals, old.Normals) {
 		tx.Contacts.Put(row) // only the normal forms changed, so no new revision

@@ -109,18 +109,18 @@ func (c PutContact) apply(tx *Tx) (store.Result, error) {
 	row.Name, row.Known, row.Owner = c.Name, true, owner.Handle
 	row.SetAddresses(c.Addresses, c.Normals)
 	if len(c.Addresses) > 0 {
-		scheduleNormalization(tx, row.Handle, c.Normals)
+		tx.scheduleNormalization(row.Handle, c.Normals)
 	}
 	row.Traits = store.Traits{Tags: store.SortedTags(c.Tags), Fields: store.SortedAttributes(c.Fields), Language: c.Language, Region: c.Region, Blocked: c.Blocked}
-	result := putContact(tx, row, old)
+	result := tx.putContact(row, old)
 	result.Created = !known
 	if !old.Blocked {
-		closeWaitingOfBlocked(tx, row)
+		tx.closeWaitingOfBlocked(row)
 	}
 	if c.Conversations != moveNoConversations {
-		cascadeOwnerChange(tx, row, old)
+		tx.cascadeOwnerChange(row, old)
 	} else {
-		closeLeadsOfOwnedContact(tx, row, old)
+		tx.closeLeadsOfOwnedContact(row, old)
 	}
 	return result, nil
 }

@@ -22,7 +22,7 @@ func (c QualifyContact) apply(tx *Tx) (store.Result, error) {
 		return store.Result{}, err
 	}
 	if contact.QualifiedMs == 0 {
-		markQualified(tx, contact)
+		tx.markQualified(contact)
 	}
 	return store.Result{Subject: store.Subject{Noun: store.NounContact, Handle: uint64(contact.Handle)}}, nil
 }
@@ -30,22 +30,22 @@ func (c QualifyContact) apply(tx *Tx) (store.Result, error) {
 func (c QualifyContact) target(s *store.State) Target { return contactTarget(s, c.Contact) }
 
 // qualifyIfCriteriaMet marks the stored contact row as qualified if it meets the criteria for the first time.
-func qualifyIfCriteriaMet(tx *Tx, row store.Contact) {
+func (tx *Tx) qualifyIfCriteriaMet(row store.Contact) {
 	criteria := tx.Settings.Criteria.Qualified
 	if criteria == nil || row.QualifiedMs != 0 || row.End != (store.End{}) {
 		return
 	}
 	if met, _ := criteria.Holds(store.Facts{State: tx.State, Contact: row}); met {
-		markQualified(tx, row)
+		tx.markQualified(row)
 	}
 }
 
-func markQualified(tx *Tx, row store.Contact) {
-	saveInitialRevision(tx, store.Subject{Noun: store.NounContact, Handle: uint64(row.Handle)}, row.Revision)
+func (tx *Tx) markQualified(row store.Contact) {
+	tx.saveInitialRevision(store.Subject{Noun: store.NounContact, Handle: uint64(row.Handle)}, row.Revision)
 	row.QualifiedMs, row.Revision = tx.NowMs, tx.Seq
 	tx.Contacts.Put(row)
 	tx.emit(store.Record{Event: store.ContactQualified, Contact: row.Handle}, nil)
 	f := firingForContact(tx.State, row, store.ContactQualified)
 	f.on = store.OnContactQualified
-	queueFiring(tx, f)
+	tx.queueFiring(f)
 }

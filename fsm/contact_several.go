@@ -11,13 +11,13 @@ import (
 
 // findOrCreateContactByAny returns the contact that has from or one of also, creating one if needed. It adds to
 // that contact any of the addresses that no contact has.
-func findOrCreateContactByAny(tx *Tx, from store.Sender, also []store.Sender, generated store.ContactID) store.Contact {
+func (tx *Tx) findOrCreateContactByAny(from store.Sender, also []store.Sender, generated store.ContactID) store.Contact {
 	if len(also) == 0 {
-		return findOrCreateContact(tx, from, generated)
+		return tx.findOrCreateContact(from, generated)
 	}
 	all := append([]store.Sender{from}, also...)
 	known := slices.IndexFunc(all, func(s store.Sender) bool { _, found := tx.Contacts.Writer(s); return found })
-	contact := findOrCreateContact(tx, store.Sender{Address: all[max(known, 0)].Address, Name: from.Name, Normal: all[max(known, 0)].Normal}, generated)
+	contact := tx.findOrCreateContact(store.Sender{Address: all[max(known, 0)].Address, Name: from.Name, Normal: all[max(known, 0)].Normal}, generated)
 	row := contact
 	for _, other := range all {
 		if _, taken := tx.Contacts.Writer(other); !taken && len(row.Addresses) < store.MaxAddresses {
@@ -30,7 +30,7 @@ func findOrCreateContactByAny(tx *Tx, from store.Sender, also []store.Sender, ge
 		return contact
 	}
 	if known >= 0 {
-		saveInitialRevision(tx, store.Subject{Noun: store.NounContact, Handle: uint64(row.Handle)}, contact.Revision)
+		tx.saveInitialRevision(store.Subject{Noun: store.NounContact, Handle: uint64(row.Handle)}, contact.Revision)
 	}
 	row.Revision = tx.Seq
 	tx.Contacts.Put(row)

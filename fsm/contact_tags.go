@@ -36,7 +36,7 @@ func (c PutContactTag) apply(tx *Tx) (store.Result, error) {
 	if row.Tags = store.SortedTags(append(slices.Clone(contact.Tags), c.Tag)); len(row.Tags) > store.MaxTags {
 		return store.Result{}, store.Reject(store.TooManyTags, "contact %q already has the maximum of %d tags; remove one first", row.ID, store.MaxTags)
 	}
-	result := putContact(tx, row, contact)
+	result := tx.putContact(row, contact)
 	result.Created = len(row.Tags) > len(contact.Tags)
 	return result, nil
 }
@@ -63,7 +63,7 @@ func (c DeleteContactTag) apply(tx *Tx) (store.Result, error) {
 		// Omit the tag, because stored rejections outlive an erasure.
 		return store.Result{}, store.Reject(store.NotFound, "contact %q has no such tag", row.ID)
 	}
-	return putContact(tx, row, contact), nil
+	return tx.putContact(row, contact), nil
 }
 
 func (c PutContactTag) target(s *store.State) Target    { return contactTarget(s, c.Contact) }

@@ -64,7 +64,7 @@ func (c AssignConversation) Check() error {
 }
 
 func (c AssignConversation) apply(tx *Tx) (store.Result, error) {
-	row, err := findUnclosedConversation(tx, c.Conversation)
+	row, err := tx.findUnclosedConversation(c.Conversation)
 	if err != nil {
 		return store.Result{}, err
 	}
@@ -78,10 +78,10 @@ func (c AssignConversation) apply(tx *Tx) (store.Result, error) {
 	}
 	moves := c.Team != "" && team.Handle != row.Assignment.Team
 	isAssignee := isAlreadyAssignedTo(row, agent)
-	if err := rejectReassignment(tx, row, reassignment{agent, c.IfAssignee, c.IfDecision, isAssignee && !moves}); err != nil {
+	if err := tx.rejectReassignment(row, reassignment{agent, c.IfAssignee, c.IfDecision, isAssignee && !moves}); err != nil {
 		return store.Result{}, err
 	}
-	if by := caller(tx).Agent; by.Handle == agent.Handle && by.Role == store.RoleAgent && !isAssignee {
+	if by := tx.caller().Agent; by.Handle == agent.Handle && by.Role == store.RoleAgent && !isAssignee {
 		if err := rejectClaimOverLimit(tx.State, row, agent); err != nil { // assigning to oneself is a claim
 			return store.Result{}, err
 		}
@@ -91,20 +91,20 @@ func (c AssignConversation) apply(tx *Tx) (store.Result, error) {
 	case moves:
 		tx.callerReason = string(c.Reason)
 		row.Home = team.Handle
-		assignManuallyInTeam(tx, &row, agent, store.DecidedTransfer, team.Handle)
+		tx.assignManuallyInTeam(&row, agent, store.DecidedTransfer, team.Handle)
 	case isAssignee:
 		tx.lastDecision = tx.LastDecision(row)
 	default:
 		tx.callerReason = string(c.Reason)
-		assignManually(tx, &row, agent, store.DecidedManual)
+		tx.assignManually(&row, agent, store.DecidedManual)
 	}
 	result := tx.conversationResult(false)
-	result.Warnings = assigneeWarnings(tx, row, agent)
+	result.Warnings = tx.assigneeWarnings(row, agent)
 	return result, nil
 }
 
 // findUnclosedConversation returns the conversation with the given id, and rejects a closed one.
-func findUnclosedConversation(tx *Tx, id store.ConversationID) (store.Conversation, error) {
+func (tx *Tx) findUnclosedConversation(id store.ConversationID) (store.Conversation, error) {
 	row, ok := tx.Conversations.ByID(id)
 	switch {
 	case !ok:
@@ -117,24 +117,24 @@ func findUnclosedConversation(tx *Tx, id store.ConversationID) (store.Conversati
 }
 
 // assignManually assigns a conversation to an agent outside the rotation.
-func assignManually(tx *Tx, row *store.Conversation, agent store.Agent, kind store.DecisionKind) {
-	assignManuallyInTeam(tx, row, agent, kind, row.Assignment.Team)
+func (tx *Tx) assignManually(row *store.Conversation, agent store.Agent, kind store.DecisionKind) {
+	tx.assignManuallyInTeam(row, agent, kind, row.Assignment.Team)
 }
 
 // assignManuallyInTeam is like take, but also moves the conversation to the team to.
-func assignManuallyInTeam(tx *Tx, row *store.Conversation, agent store.Agent, kind store.DecisionKind, to store.TeamHandle) {
+func (tx *Tx) assignManuallyInTeam(row *store.Conversation, agent store.Agent, kind store.DecisionKind, to store.TeamHandle) {
 	team, _ := tx.Teams.Get(row.Assignment.Team)
 	before := row.Assignment.Assignee
-	removeFromQueue(tx, row, team)
-	openForAssignee(tx, row, agent)
-	setAssignment(tx, row,
+	tx.removeFromQueue(row, team)
+	tx.openForAssignee(row, agent)
+	tx.setAssignment(row,
 		store.Assignment{State: store.StateAssigned, SinceMs: tx.NowMs, Team: to, Assignee: agent.Handle, Individual: true},
 		store.Decision{Kind: kind, Trigger: store.ConversationAssigned, Before: before}, store.ConversationAssigned)
 }
 
 // conflictRejection returns the rejection for a request that lost a race. It names the current assignee and
 // the latest decision.
-func conflictRejection(tx *Tx, row store.Conversation, reason store.Reason, format string, args ...any) *store.Rejection {
+func (tx *Tx) conflictRejection(row store.Conversation, reason store.Reason, format string, args ...any) *store.Rejection {
 	assignee, _ := tx.Agents.Get(row.Assignment.Assignee)
 	r := store.Reject(reason, format, args...)
 	r.Assignee, r.Decision, r.SinceMs = assignee.ID, tx.LastDecision(row), row.Assignment.SinceMs

@@ -69,8 +69,8 @@ func hashAddress(normal string) store.KeyHash { return store.HashOf([]byte(norma
 
 // linkAwaitedConversations links the conversation that the customer just wrote in to the help desk
 // conversations that await it.
-func linkAwaitedConversations(tx *Tx, customer store.Contact) {
-	for _, row := range popAwaitedLinks(tx, customer) {
+func (tx *Tx) linkAwaitedConversations(customer store.Contact) {
+	for _, row := range tx.popAwaitedLinks(customer) {
 		link, _ := tx.Links.At(row.Connector, row.Remote)
 		if known, linked := tx.Conversations.Get(link.Conversation); linked && known.Status != store.StatusClosed {
 			continue // already linked through another address
@@ -83,7 +83,7 @@ func linkAwaitedConversations(tx *Tx, customer store.Contact) {
 }
 
 // popAwaitedLinks removes and returns the customer's Awaited rows.
-func popAwaitedLinks(tx *Tx, customer store.Contact) (list []store.Awaited) {
+func (tx *Tx) popAwaitedLinks(customer store.Contact) (list []store.Awaited) {
 	if tx.Awaited.Len() == 0 {
 		return nil
 	}
@@ -97,7 +97,7 @@ func popAwaitedLinks(tx *Tx, customer store.Contact) (list []store.Awaited) {
 }
 
 // expireAwaitedLink deletes an expired Awaited row.
-func expireAwaitedLink(tx *Tx, t store.Timer) {
+func (tx *Tx) expireAwaitedLink(t store.Timer) {
 	var from store.KeyHash
 	binary.BigEndian.PutUint64(from[:8], t.Ref)
 	row, ok := store.First(tx.Awaited.From(from))

@@ -24,7 +24,7 @@ func (c ClaimConversation) Check() error {
 }
 
 func (c ClaimConversation) apply(tx *Tx) (store.Result, error) {
-	row, err := findUnclosedConversation(tx, c.Conversation)
+	row, err := tx.findUnclosedConversation(c.Conversation)
 	if err != nil {
 		return store.Result{}, err
 	}
@@ -37,29 +37,29 @@ func (c ClaimConversation) apply(tx *Tx) (store.Result, error) {
 		return store.Result{}, store.Reject(store.NoAccess, "agent %q has no access to inbox %q; grant access, or ask a supervisor to assign conversation %q", agent.ID, inbox.ID, row.ID)
 	}
 	tx.subject = row.Handle
-	if err := rejectTakingFromBot(tx, row, agent); err != nil {
+	if err := tx.rejectTakingFromBot(row, agent); err != nil {
 		return store.Result{}, err
 	}
 	if row.Assignment.State == store.StateAssigned && (row.Assignment.Assignee != agent.Handle || isAlreadyAssignedTo(row, agent)) {
 		if row.Assignment.Assignee == agent.Handle {
 			tx.lastDecision = tx.LastDecision(row)
 			result := tx.conversationResult(false)
-			result.Warnings = assigneeWarnings(tx, row, agent)
+			result.Warnings = tx.assigneeWarnings(row, agent)
 			return result, nil
 		}
 		assignee, _ := tx.Agents.Get(row.Assignment.Assignee)
-		return store.Result{}, conflictRejection(tx, row, store.AlreadyAssigned, "%s has been the assignee of conversation %q since %s",
+		return store.Result{}, tx.conflictRejection(row, store.AlreadyAssigned, "%s has been the assignee of conversation %q since %s",
 			agentOrNobody(assignee.ID), row.ID, formatTime(row.Assignment.SinceMs))
 	}
 	if newest := tx.LastDecision(row); c.IfDecision != "" && c.IfDecision != newest.String() {
-		return store.Result{}, conflictRejection(tx, row, store.DecisionChanged, "the latest decision about conversation %q is %s, not %s; review it before you retry", row.ID, newest, c.IfDecision)
+		return store.Result{}, tx.conflictRejection(row, store.DecisionChanged, "the latest decision about conversation %q is %s, not %s; review it before you retry", row.ID, newest, c.IfDecision)
 	}
 	if err := rejectClaimOverLimit(tx.State, row, agent); err != nil {
 		return store.Result{}, err
 	}
-	assignManually(tx, &row, agent, store.DecidedClaim)
+	tx.assignManually(&row, agent, store.DecidedClaim)
 	result := tx.conversationResult(false)
-	result.Warnings = assigneeWarnings(tx, row, agent)
+	result.Warnings = tx.assigneeWarnings(row, agent)
 	return result, nil
 }
 

@@ -23,17 +23,17 @@ func (c CloseConversation) apply(tx *Tx) (store.Result, error) {
 	team, _ := tx.Teams.Get(row.Assignment.Team)
 	tx.subject = row.Handle
 	if row.Assignment.State == store.StateHeld {
-		cancelHoldAlert(tx, row)
+		tx.cancelHoldAlert(row)
 	}
-	removeFromQueue(tx, &row, team)
-	unsnooze(tx, &row)
+	tx.removeFromQueue(&row, team)
+	tx.unsnooze(&row)
 	letGo := team.UnassignOnClose && row.Status == store.StatusOpen && row.Assignment.State == store.StateAssigned
 	if team.WrapUpMs > 0 && row.Status == store.StatusOpen && row.Assignment.State == store.StateAssigned {
-		defer startWrapUp(tx, team, row.Assignment.Assignee) // its event follows that of the close
+		defer tx.startWrapUp(team, row.Assignment.Assignee) // its event follows that of the close
 	}
 	row.Status, row.ClosedMs, row.Revision, row.GaveUp = store.StatusClosed, tx.NowMs, tx.Seq, 0
 	if letGo {
-		unassignOnClose(tx, &row)
+		tx.unassignOnClose(&row)
 		return tx.conversationResult(false), nil
 	}
 	if row.Assignment.State != store.StateAssigned {
@@ -45,8 +45,8 @@ func (c CloseConversation) apply(tx *Tx) (store.Result, error) {
 }
 
 // unassignOnClose unassigns c as it closes. If reopened, it is routed like a new conversation.
-func unassignOnClose(tx *Tx, c *store.Conversation) {
-	setAssignment(tx, c, store.Assignment{Cause: store.CauseClosed, SinceMs: tx.NowMs, Team: c.Assignment.Team},
+func (tx *Tx) unassignOnClose(c *store.Conversation) {
+	tx.setAssignment(c, store.Assignment{Cause: store.CauseClosed, SinceMs: tx.NowMs, Team: c.Assignment.Team},
 		store.Decision{Kind: store.DecidedUnassign, Trigger: store.ConversationIsClosed, Before: c.Assignment.Assignee, Cause: store.CauseClosed},
 		store.ConversationIsClosed)
 }
@@ -71,13 +71,13 @@ func (c ReopenConversation) apply(tx *Tx) (store.Result, error) {
 	case row.Lead:
 		return store.Result{}, rejectIfLead(row)
 	case row.Status == store.StatusPending:
-		handOffFromBot(tx, &row, store.ConversationHandedOff)
+		tx.handOffFromBot(&row, store.ConversationHandedOff)
 		return tx.conversationResult(false), nil
 	}
 	if inbox, _ := tx.Inboxes.Get(row.Inbox); inbox.Removed {
 		return store.Result{}, store.Reject(store.InboxRemoved, "inbox %q was deleted; create it again, or open a conversation in another inbox", inbox.ID)
 	}
 	tx.reopens = row.Status == store.StatusClosed
-	reopen(tx, &row)
+	tx.reopen(&row)
 	return tx.conversationResult(false), nil
 }

@@ -17,13 +17,13 @@ func (c HandOffConversation) target(s *store.State) Target {
 }
 
 func (c HandOffConversation) apply(tx *Tx) (store.Result, error) {
-	row, err := findUnclosedConversation(tx, c.Conversation)
+	row, err := tx.findUnclosedConversation(c.Conversation)
 	switch {
 	case err != nil:
 		return store.Result{}, err
 	case row.Status != store.StatusPending:
 		return store.Result{}, store.Reject(store.NotPending, "conversation %q is %s, not pending, so it cannot be handed off; requeue or assign it instead", row.ID, row.Status)
 	}
-	handOffFromBot(tx, &row, store.ConversationHandedOff)
+	tx.handOffFromBot(&row, store.ConversationHandedOff)
 	return tx.conversationResult(false), nil
 }

@@ -154,7 +154,7 @@ func (c ImportConversation) apply(tx *Tx) (store.Result, error) {
 	tx.subject = row.Handle
 	if agent, known := tx.Agents.ByID(c.Agent); known && !agent.Suspended && fate != store.ImportKeeps {
 		row.Greeted = agent.Handle // the customer already knows the assignee
-		assignManually(tx, &row, agent, store.DecidedManual)
+		tx.assignManually(&row, agent, store.DecidedManual)
 	}
 	if fate != store.ImportKeeps && c.There != "" {
 		c.markInSync(tx, connector, row)
@@ -165,15 +165,15 @@ func (c ImportConversation) apply(tx *Tx) (store.Result, error) {
 // createPending creates the conversation as pending, so that routing does not assign it. One that is
 // unassigned at the help desk, which implies ShareOut, is routed normally.
 func (c ImportConversation) createPending(tx *Tx, inbox store.Inbox) store.Conversation {
-	row := newConversation(tx, c.MintedID, inbox, findOrCreateContactByAny(tx, c.From, c.Also, c.MintedContact))
+	row := tx.newConversation(c.MintedID, inbox, tx.findOrCreateContactByAny(c.From, c.Also, c.MintedContact))
 	row.Attributes, _ = MergeAttributes(nil, c.Attributes)
 	if c.There == "" {
-		routeNew(tx, &row, inbox, store.StatusOpen.String())
+		tx.routeNew(&row, inbox, store.StatusOpen.String())
 		return row
 	}
 	row.Talk.OutboundMs = tx.NowMs // so that no escalation takes it from an agent who replied long ago
 	row.Response = store.Response{}
-	setNewPending(tx, &row, inbox, 0)
+	tx.setNewPending(&row, inbox, 0)
 	return row
 }
 

@@ -68,16 +68,16 @@ func (c AddMessage) apply(tx *Tx) (store.Result, error) {
 	}
 
 	if contact := store.CustomerOf(tx.State, row); inbound && contact.Blocked {
-		return blockedContactResult(tx, contact, inbox), nil
+		return tx.blockedContactResult(contact, inbox), nil
 	}
 	sentMs, _ := parseTime(c.SentAt)
 	tx.message, tx.replyTo = message{c.ID, sentMs}, c.Reply
 	if c.Automatic {
-		addAutomaticMessage(tx, &row, inbound)
+		tx.addAutomaticMessage(&row, inbound)
 		return tx.conversationResult(false), nil
 	}
 	if !inbound {
-		warnings := addOutbound(tx, &row)
+		warnings := tx.addOutbound(&row)
 		result := tx.conversationResult(false)
 		result.Warnings = warnings
 		return result, nil
@@ -87,13 +87,13 @@ func (c AddMessage) apply(tx *Tx) (store.Result, error) {
 			row = latest
 		}
 	}
-	if addInbound(tx, &row, inbox, nil) {
-		linkAwaitedConversations(tx, store.CustomerOf(tx.State, row))
+	if tx.addInbound(&row, inbox, nil) {
+		tx.linkAwaitedConversations(store.CustomerOf(tx.State, row))
 		return tx.conversationResult(false), nil
 	}
-	next := newConversation(tx, c.MintedID, inbox, store.CustomerOf(tx.State, row))
-	markInbound(tx, &next.Talk)
-	routeNew(tx, &next, inbox, "")
-	linkAwaitedConversations(tx, store.CustomerOf(tx.State, next))
+	next := tx.newConversation(c.MintedID, inbox, store.CustomerOf(tx.State, row))
+	tx.markInbound(&next.Talk)
+	tx.routeNew(&next, inbox, "")
+	tx.linkAwaitedConversations(store.CustomerOf(tx.State, next))
 	return tx.conversationResult(true), nil
 }

@@ -168,24 +168,24 @@ func (c OpenConversation) apply(tx *Tx) (store.Result, error) {
 		return store.Result{}, err
 	}
 	if contact.Blocked {
-		return blockedContactResult(tx, contact, inbox), nil
+		return tx.blockedContactResult(contact, inbox), nil
 	}
 	if contact.Handle == 0 {
-		contact = createContact(tx, *c.From, c.MintedContact)
+		contact = tx.createContact(*c.From, c.MintedContact)
 	}
 	direction, _ := store.NumberOf(store.DirectionNames, c.Direction)
-	row := newConversation(tx, cmp.Or(c.ID, c.MintedID), inbox, contact)
+	row := tx.newConversation(cmp.Or(c.ID, c.MintedID), inbox, contact)
 	row.Direction, row.Attributes = store.Direction(direction), store.SortedAttributes(c.Attributes)
 	row.RepliesTo, row.Priority = desk, c.Priority
 	row.Tags, row.Requires = store.SortedTags(c.Tags), c.Requires.Value()
 	if row.Direction == store.Outbound {
-		recordFirstWriter(tx, &row)
-		holdUntilReply(tx, &row)
+		tx.recordFirstWriter(&row)
+		tx.holdUntilReply(&row)
 	} else {
-		routeNew(tx, &row, inbox, c.Status)
+		tx.routeNew(&row, inbox, c.Status)
 	}
 	result := tx.conversationResult(true)
-	result.Warnings = replyRoutingWarnings(tx, row)
+	result.Warnings = tx.replyRoutingWarnings(row)
 	return result, nil
 }
 

@@ -32,7 +32,7 @@ func checkPriority(check *store.Checker, priority uint8) {
 func (c PutPriority) target(s *store.State) Target { return conversationTarget(s, c.Conversation) }
 
 func (c PutPriority) apply(tx *Tx) (store.Result, error) {
-	row, err := findUnclosedConversation(tx, c.Conversation)
+	row, err := tx.findUnclosedConversation(c.Conversation)
 	if err != nil {
 		return store.Result{}, err
 	}

@@ -28,7 +28,7 @@ func (c RequeueConversation) Check() error {
 }
 
 func (c RequeueConversation) apply(tx *Tx) (store.Result, error) {
-	row, err := findUnclosedConversation(tx, c.Conversation)
+	row, err := tx.findUnclosedConversation(c.Conversation)
 	if err != nil {
 		return store.Result{}, err
 	}
@@ -45,16 +45,16 @@ func (c RequeueConversation) apply(tx *Tx) (store.Result, error) {
 	if row.Assignment.State == store.StateWaiting {
 		return store.Result{}, store.Reject(store.AlreadyWaiting, "conversation %q is already queued", row.ID)
 	}
-	if err := rejectReassignment(tx, row, reassignment{ifAssignee: c.IfAssignee.expectation(), ifDecision: c.IfDecision}); err != nil {
+	if err := tx.rejectReassignment(row, reassignment{ifAssignee: c.IfAssignee.expectation(), ifDecision: c.IfDecision}); err != nil {
 		return store.Result{}, err
 	}
-	unsnooze(tx, &row)
+	tx.unsnooze(&row)
 	avoidAgent(tx.State, &row, row.Assignment.Offered)
-	removeFromQueue(tx, &row, store.Team{}) // withdraws any open offer
+	tx.removeFromQueue(&row, store.Team{}) // withdraws any open offer
 	tx.callerReason = string(c.Reason)
-	requeue(tx, &row, store.ConversationRequeued)
+	tx.requeue(&row, store.ConversationRequeued)
 	result := tx.conversationResult(false)
-	result.Warnings = noEligibleMemberWarnings(tx, row.Handle)
+	result.Warnings = tx.noEligibleMemberWarnings(row.Handle)
 	return result, nil
 }
 
@@ -68,17 +68,17 @@ func avoidAgent(s *store.State, c *store.Conversation, agent store.AgentHandle) 
 
 // requeue routes c again, to its explicit team or inbox if it has one, or else by its inbox's
 // mode. It bypasses the contact's owner and last assignee. If the contact is blocked, it closes c.
-func requeue(tx *Tx, c *store.Conversation, event store.Event) {
+func (tx *Tx) requeue(c *store.Conversation, event store.Event) {
 	tx.subject = c.Handle
 	inbox, had := servingInbox(tx.State, *c), c.Assignment.Assignee
 	avoidAgent(tx.State, c, had)
 	switch {
-	case closeRequeuedIfBlocked(tx, c):
-	case tryExplicitDestination(tx, c, event):
+	case tx.closeRequeuedIfBlocked(c):
+	case tx.tryExplicitDestination(c, event):
 	case inbox.Mode == store.ModeDefaultAssignee && (inbox.Rules.DefaultAssignee == had ||
-		c.GaveUp != 0 && deputyOf(tx, c, inbox, inbox.Rules.DefaultAssignee) == c.GaveUp):
-		leaveUnassigned(tx, c, inbox.Team, store.CauseMode, event) // otherwise it would go straight back to the same agent
+		c.GaveUp != 0 && tx.deputyOf(c, inbox, inbox.Rules.DefaultAssignee) == c.GaveUp):
+		tx.leaveUnassigned(c, inbox.Team, store.CauseMode, event) // otherwise it would go straight back to the same agent
 	default:
-		routeByInboxMode(tx, c, inbox, event)
+		tx.routeByInboxMode(c, inbox, event)
 	}
 }

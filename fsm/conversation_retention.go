@@ -28,7 +28,7 @@ const (
 )
 
 // deleteExpiredConversations runs the next batch of a round, if it is due.
-func deleteExpiredConversations(tx *Tx) {
+func (tx *Tx) deleteExpiredConversations() {
 	if due, ok := store.LeavingDue(tx.State); !ok || due > tx.NowMs {
 		return
 	}
@@ -46,7 +46,7 @@ func deleteExpiredConversations(tx *Tx) {
 		}
 		tx.Leaving.Ms, tx.Leaving.Handle = next.Ms, next.Handle
 		if row, _ := tx.Conversations.Get(next.Handle); isDeletable(tx.State, row) {
-			deleteConversation(tx, row)
+			tx.deleteConversation(row)
 		}
 	}
 	tx.Leaving.NextMs = tx.NowMs + retentionPauseMs
@@ -77,11 +77,11 @@ func isDeletable(s *store.State, c store.Conversation) bool {
 
 // deleteConversation deletes a closed conversation and its dependent rows. Notifications about
 // it expire separately.
-func deleteConversation(tx *Tx, c store.Conversation) {
-	deleteEndedOffersOf(tx, c.Handle)
-	unlinkConversation(tx, c.Handle)
-	saveLastAssignee(tx, c)
-	storeTombstone(tx, c)
+func (tx *Tx) deleteConversation(c store.Conversation) {
+	tx.deleteEndedOffersOf(c.Handle)
+	tx.unlinkConversation(c.Handle)
+	tx.saveLastAssignee(c)
+	tx.storeTombstone(c)
 	tx.Conversations.Drop(c)
 	tx.Leaving.Left++
 }

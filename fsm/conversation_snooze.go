@@ -43,7 +43,7 @@ func (c SnoozeConversation) target(s *store.State) Target {
 }
 
 func (c SnoozeConversation) apply(tx *Tx) (store.Result, error) {
-	row, err := findUnclosedConversation(tx, c.Conversation)
+	row, err := tx.findUnclosedConversation(c.Conversation)
 	switch {
 	case err != nil:
 		return store.Result{}, err
@@ -63,10 +63,10 @@ func (c SnoozeConversation) apply(tx *Tx) (store.Result, error) {
 		return tx.conversationResult(false), nil
 	}
 
-	unsnooze(tx, &row)
+	tx.unsnooze(&row)
 	if row.Assignment.Queued() {
 		team, _ := tx.Teams.Get(row.Assignment.Team)
-		removeFromQueue(tx, &row, team)
+		tx.removeFromQueue(&row, team)
 		row.Assignment, row.Asked = store.Assignment{SinceMs: tx.NowMs, Team: row.Assignment.Team}, nil
 	}
 	if row.Assignment.For != 0 {

@@ -78,7 +78,7 @@ func checkExpectations(check *store.Checker, team TeamExpectation, assignee Expe
 }
 
 func (c TransferConversation) apply(tx *Tx) (store.Result, error) {
-	row, err := findUnclosedConversation(tx, c.Conversation)
+	row, err := tx.findUnclosedConversation(c.Conversation)
 	if err != nil {
 		return store.Result{}, err
 	}
@@ -91,7 +91,7 @@ func (c TransferConversation) apply(tx *Tx) (store.Result, error) {
 	}
 	reassigns := c.Reassign && responsibleAgent(&row) != 0 && !isWithBot(tx.State, &row)
 	idle := row.Assignment.Team == team.Handle && !reassigns
-	if err := rejectReassignment(tx, row, reassignment{ifAssignee: c.IfAssignee, ifDecision: c.IfDecision, idle: idle}); err != nil {
+	if err := tx.rejectReassignment(row, reassignment{ifAssignee: c.IfAssignee, ifDecision: c.IfDecision, idle: idle}); err != nil {
 		return store.Result{}, err
 	}
 	tx.subject = row.Handle
@@ -100,9 +100,9 @@ func (c TransferConversation) apply(tx *Tx) (store.Result, error) {
 		return tx.conversationResult(false), nil
 	}
 	tx.callerReason = string(c.Reason)
-	transferToTeam(tx, &row, team, reassigns)
+	tx.transferToTeam(&row, team, reassigns)
 	result := tx.conversationResult(false)
-	result.Warnings = noEligibleMemberWarnings(tx, row.Handle)
+	result.Warnings = tx.noEligibleMemberWarnings(row.Handle)
 	return result, nil
 }
 
@@ -111,7 +111,7 @@ func (e TeamExpectation) rejectMismatch(tx *Tx, row store.Conversation) error {
 	if !e.Set || e.Team == team.ID {
 		return nil
 	}
-	return conflictRejection(tx, row, store.InAnotherTeam, "the team of conversation %q is now %s, not %s", row.ID, teamOrNone(team.ID), teamOrNone(e.Team))
+	return tx.conflictRejection(row, store.InAnotherTeam, "the team of conversation %q is now %s, not %s", row.ID, teamOrNone(team.ID), teamOrNone(e.Team))
 }
 
 func teamOrNone(id store.TeamID) store.Sentence {
@@ -129,31 +129,31 @@ func isWithBot(s *store.State, c *store.Conversation) bool {
 
 // transferToTeam moves c to a team. A queued conversation keeps its age. With reassign, an assignee who is a
 // member does not keep c.
-func transferToTeam(tx *Tx, c *store.Conversation, team store.Team, reassign bool) {
+func (tx *Tx) transferToTeam(c *store.Conversation, team store.Team, reassign bool) {
 	was := c.Assignment
 	from, _ := tx.Teams.Get(was.Team)
-	removeFromQueue(tx, c, from)
+	tx.removeFromQueue(c, from)
 	c.Home = team.Handle
 	switch {
-	case was.State == store.StateOutbound, was.State == store.StateAssigned && (isWithBot(tx.State, c) || !reassign && canAssigneeKeep(tx, routeTransferred, *c, team.Handle)):
+	case was.State == store.StateOutbound, was.State == store.StateAssigned && (isWithBot(tx.State, c) || !reassign && tx.canAssigneeKeep(routeTransferred, *c, team.Handle)):
 		was.Team = team.Handle
-		setAssignment(tx, c, was, store.Decision{Kind: store.DecidedTransfer, Trigger: store.ConversationTransferred, Before: was.Assignee, Cause: was.Cause}, store.ConversationTransferred)
+		tx.setAssignment(c, was, store.Decision{Kind: store.DecidedTransfer, Trigger: store.ConversationTransferred, Before: was.Assignee, Cause: was.Cause}, store.ConversationTransferred)
 	case team.ByHand, c.Status != store.StatusOpen:
-		leaveInManualTeam(tx, c, team, decisionContext{trigger: store.ConversationTransferred, event: store.ConversationTransferred})
+		tx.leaveInManualTeam(c, team, decisionContext{trigger: store.ConversationTransferred, event: store.ConversationTransferred})
 	default:
 		avoidAgent(tx.State, c, cmp.Or(was.Assignee, was.Offered))
-		routeToTeamAt(tx, c, assignmentAfterTransfer(tx, was, team.Handle), store.ConversationTransferred)
+		tx.routeToTeamAt(c, tx.assignmentAfterTransfer(was, team.Handle), store.ConversationTransferred)
 	}
 }
 
 // leaveInManualTeam leaves c, which must not be queued, to be claimed in a team without automatic
 // assignment.
-func leaveInManualTeam(tx *Tx, c *store.Conversation, team store.Team, o decisionContext) {
+func (tx *Tx) leaveInManualTeam(c *store.Conversation, team store.Team, o decisionContext) {
 	d := store.Decision{Kind: store.DecidedWaiting, Trigger: o.trigger, Before: c.Assignment.Assignee, Cause: store.CauseMode, FallbackStep: o.step}
 	if o.event == store.ConversationTransferred {
 		d.Kind, d.Cause = store.DecidedTransfer, store.CauseTransferred
 	}
-	setAssignment(tx, c, store.Assignment{State: store.StateManual, Cause: d.Cause, SinceMs: tx.NowMs, Team: team.Handle}, d, o.event)
+	tx.setAssignment(c, store.Assignment{State: store.StateManual, Cause: d.Cause, SinceMs: tx.NowMs, Team: team.Handle}, d, o.event)
 }
 
 // RemoveFromTeam removes a conversation from its team. An assignee keeps it. An unassigned
@@ -185,14 +185,14 @@ func (c RemoveFromTeam) Check() error {
 }
 
 func (c RemoveFromTeam) apply(tx *Tx) (store.Result, error) {
-	row, err := findUnclosedConversation(tx, c.Conversation)
+	row, err := tx.findUnclosedConversation(c.Conversation)
 	if err != nil {
 		return store.Result{}, err
 	}
 	if err := c.IfTeam.rejectMismatch(tx, row); err != nil {
 		return store.Result{}, err
 	}
-	if err := rejectReassignment(tx, row, reassignment{ifAssignee: c.IfAssignee, ifDecision: c.IfDecision, idle: row.Assignment.Team == 0}); err != nil {
+	if err := tx.rejectReassignment(row, reassignment{ifAssignee: c.IfAssignee, ifDecision: c.IfDecision, idle: row.Assignment.Team == 0}); err != nil {
 		return store.Result{}, err
 	}
 	tx.subject = row.Handle
@@ -203,12 +203,12 @@ func (c RemoveFromTeam) apply(tx *Tx) (store.Result, error) {
 	tx.callerReason = string(c.Reason)
 	team, _ := tx.Teams.Get(row.Assignment.Team)
 	next := row.Assignment
-	removeFromQueue(tx, &row, team)
+	tx.removeFromQueue(&row, team)
 	row.Home, next.Team = 0, 0
 	if next.Queued() || next.Cause == store.CauseExcluded || next.Cause == store.CauseOwnerAbsent || next.Cause == store.CauseAccountOwnerAbsent || next.Cause == store.CauseOwnerWrapUp {
 		next = store.Assignment{State: store.StateManual, Cause: store.CauseTransferred, SinceMs: tx.NowMs}
 	}
-	setAssignment(tx, &row, next, store.Decision{Kind: store.DecidedTransfer, Trigger: store.ConversationTransferred, Before: row.Assignment.Assignee, Cause: next.Cause}, store.ConversationTransferred)
+	tx.setAssignment(&row, next, store.Decision{Kind: store.DecidedTransfer, Trigger: store.ConversationTransferred, Before: row.Assignment.Assignee, Cause: next.Cause}, store.ConversationTransferred)
 	return tx.conversationResult(false), nil
 }
 

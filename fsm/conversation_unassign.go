@@ -38,11 +38,11 @@ func checkConversation(id store.ConversationID) error {
 }
 
 func (c UnassignConversation) apply(tx *Tx) (store.Result, error) {
-	row, err := findUnclosedConversation(tx, c.Conversation)
+	row, err := tx.findUnclosedConversation(c.Conversation)
 	if err != nil {
 		return store.Result{}, err
 	}
-	if err := rejectReassignment(tx, row, reassignment{ifAssignee: c.IfAssignee.expectation(), ifDecision: c.IfDecision, idle: row.Assignment.State == store.StateHeld}); err != nil {
+	if err := tx.rejectReassignment(row, reassignment{ifAssignee: c.IfAssignee.expectation(), ifDecision: c.IfDecision, idle: row.Assignment.State == store.StateHeld}); err != nil {
 		return store.Result{}, err
 	}
 	tx.subject = row.Handle
@@ -54,8 +54,8 @@ func (c UnassignConversation) apply(tx *Tx) (store.Result, error) {
 	team, _ := tx.Teams.Get(row.Assignment.Team)
 	before := row.Assignment.Assignee
 	avoidAgent(tx.State, &row, row.Assignment.Offered)
-	removeFromQueue(tx, &row, team)
-	setAssignment(tx, &row,
+	tx.removeFromQueue(&row, team)
+	tx.setAssignment(&row,
 		store.Assignment{State: store.StateHeld, Cause: store.CauseUnassigned, SinceMs: tx.NowMs, Team: row.Assignment.Team, Individual: true},
 		store.Decision{Kind: store.DecidedUnassign, Trigger: store.ConversationUnassigned, Before: before, Cause: store.CauseUnassigned},
 		store.ConversationUnassigned)

@@ -48,12 +48,12 @@ func (c RefundDecision) apply(tx *Tx) (store.Result, error) {
 	case !seated:
 		return store.Result{}, store.Reject(store.NotAMember, "agent %q is no longer a member of team %q", agent.ID, team.ID)
 	}
-	if err := rejectAtRefundLimit(tx, team.Handle); err != nil {
+	if err := tx.rejectAtRefundLimit(team.Handle); err != nil {
 		return store.Result{}, err
 	}
 
 	tx.subject = row.Handle
-	refundTurn(tx, &row, m, rec, c.Reason)
+	tx.refundTurn(&row, m, rec, c.Reason)
 	tx.lastDecision = id
 	result := tx.conversationResult(false)
 	if now, _ := tx.Members.Of(m.Team, m.Agent); now.Given != m.Given {
@@ -83,7 +83,7 @@ func isRefunded(s *store.State, c store.Conversation, turn store.Record) bool {
 
 // rejectAtRefundLimit rejects a refund if the team has MaxRefunds unused ones. Up to feature level 6,
 // return credits are counted too, and the limit leaves room for one per member.
-func rejectAtRefundLimit(tx *Tx, handle store.TeamHandle) error {
+func (tx *Tx) rejectAtRefundLimit(handle store.TeamHandle) error {
 	pending, limit := 0, MaxRefunds
 	if tx.Semantics < 7 {
 		limit += store.MaxMembers
@@ -102,7 +102,7 @@ func rejectAtRefundLimit(tx *Tx, handle store.TeamHandle) error {
 
 // refundTurn grants m a credit for the turn used by rec, a decision about c. Retention may have
 // reduced c to a tombstone.
-func refundTurn(tx *Tx, c *store.Conversation, m store.Member, rec store.Record, reason string) {
+func (tx *Tx) refundTurn(c *store.Conversation, m store.Member, rec store.Record, reason string) {
 	team, _ := tx.Teams.Get(m.Team)
 	credit := store.Credit{Team: team.Handle, Agent: m.Agent, Seq: tx.Seq, ExpiresMs: tx.NowMs + CreditLifeMs,
 		Decision: rec.ID, Restriction: rec.Decision.Restriction}
@@ -124,9 +124,9 @@ func refundTurn(tx *Tx, c *store.Conversation, m store.Member, rec store.Record,
 	tx.Credits.Put(credit)
 	tx.Timers.Put(credit.Timer())
 	if tx.emit(refund, c); deleted {
-		storeTombstone(tx, *c)
+		tx.storeTombstone(*c)
 	} else {
 		tx.Conversations.Put(*c)
 	}
-	refundRateLimit(tx, rec)
+	tx.refundRateLimit(rec)
 }

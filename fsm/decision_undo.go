@@ -43,67 +43,67 @@ func (c UndoDecision) apply(tx *Tx) (store.Result, error) {
 		return store.Result{}, store.Reject(store.NotFound, "there is no decision %q", c.Decision)
 	}
 	row, _ := store.EverConversation(tx.State, rec.Conversation)
-	if row, err := findUnclosedConversation(tx, row.ID); err != nil {
+	if row, err := tx.findUnclosedConversation(row.ID); err != nil {
 		return store.Result{}, err
-	} else if err := rejectInvalidUndo(tx, row, rec); err != nil {
+	} else if err := tx.rejectInvalidUndo(row, rec); err != nil {
 		return store.Result{}, err
 	}
-	refund, member, err := refundForUndo(tx, rec)
+	refund, member, err := tx.refundForUndo(rec)
 	if err != nil {
 		return store.Result{}, err
 	}
 
 	tx.subject, tx.callerReason, tx.undoes = row.Handle, string(c.Reason), id
-	restoreBeforeDecision(tx, &row, *rec.Decision)
+	tx.restoreBeforeDecision(&row, *rec.Decision)
 	if refund {
 		row, _ = tx.Conversations.Get(row.Handle)
-		refundTurn(tx, &row, member, rec, string(c.Reason))
+		tx.refundTurn(&row, member, rec, string(c.Reason))
 	}
 	result := tx.conversationResult(false)
 	if agent, ok := tx.Agents.Get(row.Assignment.Assignee); ok {
-		result.Warnings = assigneeWarnings(tx, row, agent)
+		result.Warnings = tx.assigneeWarnings(row, agent)
 	}
 	return result, nil
 }
 
-func rejectInvalidUndo(tx *Tx, row store.Conversation, rec store.Record) error {
+func (tx *Tx) rejectInvalidUndo(row store.Conversation, rec store.Record) error {
 	switch newest := tx.LastDecision(row); {
 	case newest != rec.ID:
-		return conflictRejection(tx, row, store.Superseded, "decision %s is no longer the latest about conversation %q; review decision %s and undo that one instead",
+		return tx.conflictRejection(row, store.Superseded, "decision %s is no longer the latest about conversation %q; review decision %s and undo that one instead",
 			rec.ID, row.ID, newest)
 	case tx.NowMs-rec.TimeMs >= CreditLifeMs:
-		return conflictRejection(tx, row, store.UndoTooLate, "decision %s was made at %s and can only be undone within 24 hours; assign or unassign conversation %q instead",
+		return tx.conflictRejection(row, store.UndoTooLate, "decision %s was made at %s and can only be undone within 24 hours; assign or unassign conversation %q instead",
 			rec.ID, formatTime(rec.TimeMs), row.ID)
 	case rec.Decision.Assignee == 0 && rec.Decision.Former == nil:
-		return conflictRejection(tx, row, store.NothingToUndo, "decision %s neither assigned nor unassigned conversation %q, so there is nothing to undo", rec.ID, row.ID)
+		return tx.conflictRejection(row, store.NothingToUndo, "decision %s neither assigned nor unassigned conversation %q, so there is nothing to undo", rec.ID, row.ID)
 	}
 	return nil
 }
 
 // refundForUndo reports whether undoing rec refunds a turn, and to which member. There is no refund
 // if the turn was already refunded or the agent has left the team.
-func refundForUndo(tx *Tx, rec store.Record) (refund bool, member store.Member, err error) {
+func (tx *Tx) refundForUndo(rec store.Record) (refund bool, member store.Member, err error) {
 	member, seated := tx.Members.Of(rec.Team, rec.Decision.Assignee)
 	if !rec.Decision.Turn || !seated || tx.Credits.Refunded(rec.ID) {
 		return false, member, nil
 	}
-	return true, member, rejectAtRefundLimit(tx, rec.Team)
+	return true, member, tx.rejectAtRefundLimit(rec.Team)
 }
 
 // restoreBeforeDecision wakes c and restores its state from before d. The caller must refund d's turn
 // afterwards; otherwise the agent who loses c would be first to get it from the queue.
-func restoreBeforeDecision(tx *Tx, c *store.Conversation, d store.Decision) {
+func (tx *Tx) restoreBeforeDecision(c *store.Conversation, d store.Decision) {
 	var was store.FormerState
 	if d.Former != nil && d.Former.Status != store.StatusClosed {
 		was = *d.Former
 	} else if d.Former != nil {
 		was.Home = d.Former.Home
 	}
-	unsnooze(tx, c)
+	tx.unsnooze(c)
 	now := c.Assignment
 	from, _ := tx.Teams.Get(now.Team)
 	team, _ := tx.Teams.Get(was.Team)
-	removeFromQueue(tx, c, from)
+	tx.removeFromQueue(c, from)
 	c.Home = was.Home
 	if was.Status == store.StatusPending {
 		c.Status = store.StatusPending
@@ -117,7 +117,7 @@ func restoreBeforeDecision(tx *Tx, c *store.Conversation, d store.Decision) {
 	case was.State == store.StateAssigned, was.For != 0 && was.For == now.Assignee:
 		back = store.Assignment{}
 	case was.State == store.StateWaiting && (now.Assignee == 0 || !wouldQueueAssign(tx.State, team, *c, now.Assignee)):
-		routeToTeamAt(tx, c, store.Assignment{SinceMs: was.SinceMs, Team: was.Team, Assignee: now.Assignee, QueueSeq: was.QueueSeq,
+		tx.routeToTeamAt(c, store.Assignment{SinceMs: was.SinceMs, Team: was.Team, Assignee: now.Assignee, QueueSeq: was.QueueSeq,
 			Progress: store.Progress{Chain: was.Team, StepMs: tx.NowMs}}, store.DecisionUndone)
 		return
 	case was.State == store.StateWaiting:
@@ -130,14 +130,14 @@ func restoreBeforeDecision(tx *Tx, c *store.Conversation, d store.Decision) {
 	if back.State == store.StateNone {
 		back = store.Assignment{State: store.StateHeld, Cause: store.CauseUnassigned, SinceMs: tx.NowMs, Team: cmp.Or(was.Team, now.Team)}
 	}
-	setAssignment(tx, c, back, store.Decision{Kind: store.DecidedUndo, Trigger: store.DecisionUndone, Before: now.Assignee, Cause: back.Cause}, store.DecisionUndone)
+	tx.setAssignment(c, back, store.Decision{Kind: store.DecidedUndo, Trigger: store.DecisionUndone, Before: now.Assignee, Cause: back.Cause}, store.DecisionUndone)
 	if back.For != 0 {
-		releaseObsoleteAmong(tx, back.For, func() []store.ConversationHandle { return []store.ConversationHandle{c.Handle} })
-		serveReservations(tx, back.For, store.DecisionUndone)
+		tx.releaseObsoleteAmong(back.For, func() []store.ConversationHandle { return []store.ConversationHandle{c.Handle} })
+		tx.serveReservations(back.For, store.DecisionUndone)
 	}
 	if back.Cause == store.CauseOutsideHours { // the inbox may have opened since
 		inbox, _ := tx.Inboxes.Get(c.Inbox)
-		routeHeldOutsideHours(tx, inbox, store.DecisionUndone)
+		tx.routeHeldOutsideHours(inbox, store.DecisionUndone)
 	}
 }
 

@@ -3,13 +3,13 @@ package fsm
 import "github.com/rondohq/rondo/fsm/store"
 
 // awaitsAssignee reports whether a message step must wait for c to be assigned.
-func awaitsAssignee(tx *Tx, c store.Conversation) bool {
+func (tx *Tx) awaitsAssignee(c store.Conversation) bool {
 	return tx.Semantics >= 7 && !c.Lead && c.Status != store.StatusClosed && (c.Holder() == 0 || c.Status == store.StatusPending)
 }
 
 // deferStepMessage stores the current step on c, replacing an earlier one. A step without a template
 // needs no entry, because greet sends the team's message with every new assignee.
-func deferStepMessage(tx *Tx, s *store.MessageStep, exec *ruleExecution, c store.Conversation) {
+func (tx *Tx) deferStepMessage(s *store.MessageStep, exec *ruleExecution, c store.Conversation) {
 	if s.Template != "" {
 		c.Deferred = &store.DeferredMessage{Rule: exec.run.Rule, Edition: exec.run.Edition, Run: exec.run.Handle, Step: uint16(exec.number)}
 		tx.Conversations.Put(c)
@@ -18,7 +18,7 @@ func deferStepMessage(tx *Tx, s *store.MessageStep, exec *ruleExecution, c store
 
 // emitDeferredMessage emits c's deferred message once c is open and assigned, and discards it when c is
 // closed. It sets c.Greeted, so the team's message is not sent as well. The caller stores c.
-func emitDeferredMessage(tx *Tx, c *store.Conversation) {
+func (tx *Tx) emitDeferredMessage(c *store.Conversation) {
 	if c.Status == store.StatusClosed {
 		c.Deferred = nil
 	}

@@ -18,7 +18,7 @@ const (
 )
 
 // resumeWebhook resets the attempts of all pending deliveries, so that they are retried immediately.
-func resumeWebhook(tx *Tx, w *store.Webhook) {
+func (tx *Tx) resumeWebhook(w *store.Webhook) {
 	w.Era, w.FailingMs = tx.Seq, 0
 	for _, d := range slices.Collect(tx.Deliveries.Of(w.Handle)) {
 		if !d.Dead {

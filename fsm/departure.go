@@ -36,17 +36,17 @@ var usesOfTeam = []func(s *store.State, team store.TeamHandle) store.SentenceLis
 // agentRemovalSteps remove an agent, whose row is already marked as removed, from everything that lists
 // the agent.
 var agentRemovalSteps = []func(tx *Tx, agent store.Agent){
-	clearPresence,
-	removeAgentFromGroups,
-	removeAgentFromTeams,
-	removeAgentFromInboxes,
-	rerouteReservedForAgent,
-	removeAgentFollows,
-	deleteAgentViews,
-	removeAgentFromSchedules,
-	removeAgentLimits,
-	deleteAgentCredentials,
-	revokeTokens,
+	(*Tx).clearPresence,
+	(*Tx).removeAgentFromGroups,
+	(*Tx).removeAgentFromTeams,
+	(*Tx).removeAgentFromInboxes,
+	(*Tx).rerouteReservedForAgent,
+	(*Tx).removeAgentFollows,
+	(*Tx).deleteAgentViews,
+	(*Tx).removeAgentFromSchedules,
+	(*Tx).removeAgentLimits,
+	(*Tx).deleteAgentCredentials,
+	(*Tx).revokeTokens,
 }
 
 // rejectIfInUse rejects the removal of a resource that is still referenced, and names the first
@@ -120,8 +120,8 @@ func inboxesUsingTeam(s *store.State, team store.TeamHandle) (list store.Sentenc
 }
 
 // clearPresence resets a removed agent's presence, plan and timers.
-func clearPresence(tx *Tx, agent store.Agent) {
-	cancelPresenceTimers(tx, agent)
+func (tx *Tx) clearPresence(agent store.Agent) {
+	tx.cancelPresenceTimers(agent)
 	tx.Timers.Delete(agent.PlanTimer())
 	agent.Presence, agent.Plan, agent.MissedOffers = store.Presence{SinceMs: tx.NowMs, By: tx.actor}, store.Plan{}, 0
 	tx.Agents.Put(agent)
@@ -138,32 +138,32 @@ func clearPresence(tx *Tx, agent store.Agent) {
 	}
 }
 
-func removeAgentFromGroups(tx *Tx, agent store.Agent) {
+func (tx *Tx) removeAgentFromGroups(agent store.Agent) {
 	for _, handle := range slices.Collect(tx.Groups.OfAgent(agent.Handle)) {
 		group, _ := tx.Groups.Get(handle)
-		changeGroup(tx, group, group.Without(agent.Handle))
+		tx.changeGroup(group, group.Without(agent.Handle))
 	}
 }
 
 // removeAgentFromTeams removes the agent as a member and supervisor of all teams. The agent must already
 // have left all groups.
-func removeAgentFromTeams(tx *Tx, agent store.Agent) {
+func (tx *Tx) removeAgentFromTeams(agent store.Agent) {
 	for _, handle := range slices.Collect(tx.Members.TeamsOf(agent.Handle)) {
 		team, _ := tx.Teams.Get(handle)
-		removeFromRoster(tx, team, agent.Handle)
+		tx.removeFromRoster(team, agent.Handle)
 	}
 	for _, team := range slices.Collect(tx.Teams.FromID("")) {
 		if slices.Contains(team.Supervisors, agent.Handle) {
 			team.Supervisors = slices.DeleteFunc(slices.Clone(team.Supervisors), func(h store.AgentHandle) bool { return h == agent.Handle })
 			team.Supervisors = store.OrNil(team.Supervisors)
-			changeTeam(tx, team)
+			tx.changeTeam(team)
 		}
 	}
 }
 
 // removeAgentFromInboxes removes the agent from inbox access and member lists. The last entry of a list is
 // kept, because an empty list would allow everyone.
-func removeAgentFromInboxes(tx *Tx, agent store.Agent) {
+func (tx *Tx) removeAgentFromInboxes(agent store.Agent) {
 	without := func(list store.Roster) store.Roster {
 		if len(list) < 2 {
 			return list
@@ -175,13 +175,13 @@ func removeAgentFromInboxes(tx *Tx, agent store.Agent) {
 		row := inbox
 		row.People = store.InboxPeople{Access: without(inbox.People.Access), Members: without(inbox.People.Members)}
 		if !row.People.Equal(inbox.People) {
-			storeInbox(tx, row) // no one gains access, so no queue needs serving
+			tx.storeInbox(row) // no one gains access, so no queue needs serving
 		}
 	}
 }
 
 // rerouteReservedForAgent reroutes the conversations that are held for the agent as owner. The contacts
 // keep the agent as their owner, so that recreating the agent restores ownership.
-func rerouteReservedForAgent(tx *Tx, agent store.Agent) {
-	releaseObsoleteReservations(tx, agent.Handle)
+func (tx *Tx) rerouteReservedForAgent(agent store.Agent) {
+	tx.releaseObsoleteReservations(agent.Handle)
 }

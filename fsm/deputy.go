@@ -17,17 +17,17 @@ const maxDeputies = 8
 
 // tryDeputy assigns c to the absent agent's deputy. It reports false if there is no eligible
 // deputy, and the caller continues routing.
-func tryDeputy(tx *Tx, c *store.Conversation, inbox store.Inbox, absent store.AgentHandle, event store.Event) bool {
-	deputy := deputyOf(tx, c, inbox, absent)
-	for deputy != 0 && yieldToHeldBackSince7(tx, inbox.Team, c, deputy) {
-		deputy = deputyOf(tx, c, inbox, absent)
+func (tx *Tx) tryDeputy(c *store.Conversation, inbox store.Inbox, absent store.AgentHandle, event store.Event) bool {
+	deputy := tx.deputyOf(c, inbox, absent)
+	for deputy != 0 && tx.yieldToHeldBackSince7(inbox.Team, c, deputy) {
+		deputy = tx.deputyOf(c, inbox, absent)
 	}
 	if deputy == 0 {
 		return false
 	}
 	agent, _ := tx.Agents.Get(absent)
 	verdict := rotation.Judge(agent.Presence.Status, rotation.AssignToAvailable)
-	setAssignment(tx, c,
+	tx.setAssignment(c,
 		store.Assignment{State: store.StateAssigned, SinceMs: tx.NowMs, Team: inbox.Team, Assignee: deputy},
 		store.Decision{Kind: store.DecidedDeputy, Trigger: event, Before: c.Assignment.Assignee,
 			Passed: []store.PassedOver{{Agent: absent, Verdict: verdict}}, Counts: []store.Count{{Verdict: verdict, N: 1}}}, event)
@@ -36,12 +36,12 @@ func tryDeputy(tx *Tx, c *store.Conversation, inbox store.Inbox, absent store.Ag
 
 // agentOrDeputy returns the named agent's deputy if the agent is absent and has an eligible one, or
 // else the named agent.
-func agentOrDeputy(tx *Tx, c *store.Conversation, named store.AgentHandle) (agent store.AgentHandle, notes []store.Note) {
+func (tx *Tx) agentOrDeputy(c *store.Conversation, named store.AgentHandle) (agent store.AgentHandle, notes []store.Note) {
 	inbox := servingInbox(tx.State, *c)
 	if tx.Semantics >= 6 {
 		inbox.Team = c.Assignment.Team // the deputy gets c in this team, so its limits apply
 	}
-	if deputy := deputyOf(tx, c, inbox, named); deputy != 0 {
+	if deputy := tx.deputyOf(c, inbox, named); deputy != 0 {
 		return deputy, []store.Note{store.DeputyInstead}
 	}
 	return named, nil
@@ -49,7 +49,7 @@ func agentOrDeputy(tx *Tx, c *store.Conversation, named store.AgentHandle) (agen
 
 // deputyOf returns the absent agent's deputy, or 0. If the deputy cannot take c, for example
 // because of absence, capacity or access, the deputy's own deputy is tried.
-func deputyOf(tx *Tx, c *store.Conversation, inbox store.Inbox, absent store.AgentHandle) store.AgentHandle {
+func (tx *Tx) deputyOf(c *store.Conversation, inbox store.Inbox, absent store.AgentHandle) store.AgentHandle {
 	agent, _ := tx.Agents.Shown(absent)
 	asked := []store.AgentHandle{absent}
 	for at := agent.Presence.Deputy; at != 0 && !slices.Contains(asked, at) && len(asked) <= maxDeputies; {

@@ -3,7 +3,7 @@ package fsm
 import "github.com/rondohq/rondo/fsm/store"
 
 // markTeamUnstaffed starts an episode. Call it after emitting the record of the first conversation.
-func markTeamUnstaffed(tx *Tx, team store.Team, standIn store.AgentHandle) {
+func (tx *Tx) markTeamUnstaffed(team store.Team, standIn store.AgentHandle) {
 	if !team.Deserted && store.IsAbsent(tx.State, standIn) {
 		team.Deserted = true
 		tx.Teams.Put(team)
@@ -11,7 +11,7 @@ func markTeamUnstaffed(tx *Tx, team store.Team, standIn store.AgentHandle) {
 }
 
 // markTeamStaffed ends the episode. It rereads the team, because callers hold stale rows.
-func markTeamStaffed(tx *Tx, handle store.TeamHandle) {
+func (tx *Tx) markTeamStaffed(handle store.TeamHandle) {
 	if team, _ := tx.Teams.Get(handle); team.Deserted {
 		team.Deserted = false
 		tx.Teams.Put(team)

@@ -104,7 +104,7 @@ func (a directAssignment) failedChecks(s *store.State) agentChecks {
 // one. If the agent passes, it serves those first and checks the limits again.
 func (a directAssignment) failedChecksInOrder(tx *Tx) agentChecks {
 	failed := a.failedChecks(tx.State)
-	if failed == 0 && yieldsToQueue(tx.Semantics, a.route) && yieldToHeldBack(tx, a.team, a.conversation, a.agent) {
+	if failed == 0 && yieldsToQueue(tx.Semantics, a.route) && tx.yieldToHeldBack(a.team, a.conversation, a.agent) {
 		return a.failedChecks(tx.State) & checkLimits
 	}
 	return failed

@@ -16,13 +16,13 @@ import (
 // serveHeldBack serves one held-back conversation that would lose a slot if the agent got c in
 // team. It reports whether there was one, in which case the caller must check the agent's limits
 // again, and whether the agent got it. The caller pays the step.
-func serveHeldBack(tx *Tx, team store.TeamHandle, c *store.Conversation, agent store.AgentHandle, trigger store.Event) (served, taken bool) {
-	handle := firstHeldBack(tx, team, c, agent)
+func (tx *Tx) serveHeldBack(team store.TeamHandle, c *store.Conversation, agent store.AgentHandle, trigger store.Event) (served, taken bool) {
+	handle := tx.firstHeldBack(team, c, agent)
 	if handle == 0 {
 		return false, false
 	}
 	row, _ := tx.Conversations.Get(handle)
-	if applyPendingContactJobs(tx, row) {
+	if tx.applyPendingContactJobs(row) {
 		return true, false
 	}
 	other, _ := tx.Teams.Get(row.Assignment.Team)
@@ -34,12 +34,12 @@ func serveHeldBack(tx *Tx, team store.TeamHandle, c *store.Conversation, agent s
 		m.Allowance, m.AllowanceMs = 1, 0
 		tx.Members.Put(m)
 	}
-	updateEligibility(tx, other, m, a)
+	tx.updateEligibility(other, m, a)
 	if ch := pickNext(tx.State, other, &row); ch.Found {
-		serveEarliest(tx, other, row, ch, trigger)
+		tx.serveEarliest(other, row, ch, trigger)
 	}
 	if m, _ = tx.Members.Of(other.Handle, agent); m.Allowance > 0 || !drained {
-		serveQueueLater(tx, other.Handle) // the agent may still be eligible there
+		tx.serveQueueLater(other.Handle) // the agent may still be eligible there
 	}
 	row, _ = tx.Conversations.Get(handle)
 	return true, responsibleAgent(&row) == agent
@@ -49,31 +49,31 @@ func isOutOfAllowance(m store.Member) bool { return m.Draining && m.Allowance ==
 
 // swapForHeldBack is serveHeldBack for the queued conversation c. If the agent is draining c's team
 // too, the conversation uses that allowance, so that the agent's queues drain no faster in total.
-func swapForHeldBack(tx *Tx, team store.Team, c *store.Conversation, agent store.AgentHandle, trigger store.Event) bool {
-	served, taken := serveHeldBack(tx, team.Handle, c, agent, trigger)
+func (tx *Tx) swapForHeldBack(team store.Team, c *store.Conversation, agent store.AgentHandle, trigger store.Event) bool {
+	served, taken := tx.serveHeldBack(team.Handle, c, agent, trigger)
 	if m, _ := tx.Members.Of(team.Handle, agent); taken && m.Allowance > 0 {
-		spendDrainAllowance(tx, team, agent)
+		tx.spendDrainAllowance(team, agent)
 	}
 	return served
 }
 
 // assignReservedInOrder assigns the reserved conversation c and returns true, or serves a held-back
 // conversation instead.
-func assignReservedInOrder(tx *Tx, c *store.Conversation, trigger store.Event) bool {
-	served, _ := serveHeldBack(tx, c.Assignment.Team, c, c.Assignment.For, trigger)
+func (tx *Tx) assignReservedInOrder(c *store.Conversation, trigger store.Event) bool {
+	served, _ := tx.serveHeldBack(c.Assignment.Team, c, c.Assignment.For, trigger)
 	if !served {
-		assignReserved(tx, c, c.Assignment.For, trigger)
+		tx.assignReserved(c, c.Assignment.For, trigger)
 	}
 	return !served
 }
 
 // yieldToHeldBack is serveHeldBack for a conversation that is being routed. It serves all conversations
 // that c must not displace, as far as the entry has steps, and reports whether it served any.
-func yieldToHeldBack(tx *Tx, team store.TeamHandle, c *store.Conversation, agent store.AgentHandle) (served bool) {
+func (tx *Tx) yieldToHeldBack(team store.TeamHandle, c *store.Conversation, agent store.AgentHandle) (served bool) {
 	was := tx.routing
 	tx.routing = c.Handle
-	for firstHeldBack(tx, team, c, agent) != 0 && tx.takeStep() {
-		serveHeldBack(tx, team, c, agent, store.QueueResumed)
+	for tx.firstHeldBack(team, c, agent) != 0 && tx.takeStep() {
+		tx.serveHeldBack(team, c, agent, store.QueueResumed)
 		served = true
 	}
 	tx.routing = was
@@ -82,25 +82,25 @@ func yieldToHeldBack(tx *Tx, team store.TeamHandle, c *store.Conversation, agent
 
 // yieldToHeldBackSince7 is yieldToHeldBack for the routes that ignored held-back conversations up to feature level 6:
 // escalations, fallback agents, deputies, reopened conversations, and those that follow a new owner.
-func yieldToHeldBackSince7(tx *Tx, team store.TeamHandle, c *store.Conversation, agent store.AgentHandle) (served bool) {
-	return tx.Semantics >= 7 && yieldToHeldBack(tx, team, c, agent)
+func (tx *Tx) yieldToHeldBackSince7(team store.TeamHandle, c *store.Conversation, agent store.AgentHandle) (served bool) {
+	return tx.Semantics >= 7 && tx.yieldToHeldBack(team, c, agent)
 }
 
 // yieldToHeldBackForDeputy calls yieldToHeldBackSince7 for the agent who would get c in place of the named one.
-func yieldToHeldBackForDeputy(tx *Tx, c *store.Conversation, named store.AgentHandle) (served bool) {
+func (tx *Tx) yieldToHeldBackForDeputy(c *store.Conversation, named store.AgentHandle) (served bool) {
 	for team := c.Assignment.Team; ; served = true {
-		agent, _ := agentOrDeputy(tx, c, named)
+		agent, _ := tx.agentOrDeputy(c, named)
 		direct := directAssignment{route: routeFallback, conversation: c, team: team, agent: agent}
-		if direct.failedChecks(tx.State)&checkLimits != 0 || !yieldToHeldBackSince7(tx, team, c, agent) {
+		if direct.failedChecks(tx.State)&checkLimits != 0 || !tx.yieldToHeldBackSince7(team, c, agent) {
 			return served
 		}
 	}
 }
 
 // pickInQueueOrder is like choose, but first calls yieldToHeldBack for the chosen member.
-func pickInQueueOrder(tx *Tx, team store.Team, c *store.Conversation) turnPick {
+func (tx *Tx) pickInQueueOrder(team store.Team, c *store.Conversation) turnPick {
 	for {
-		if ch := pickNext(tx.State, team, c); !ch.Found || !yieldToHeldBack(tx, team.Handle, c, store.AgentHandle(ch.Next.Agent)) {
+		if ch := pickNext(tx.State, team, c); !ch.Found || !tx.yieldToHeldBack(team.Handle, c, store.AgentHandle(ch.Next.Agent)) {
 			return ch
 		}
 	}
@@ -108,7 +108,7 @@ func pickInQueueOrder(tx *Tx, team store.Team, c *store.Conversation) turnPick {
 
 // firstHeldBack returns the first held-back conversation that would lose a slot if the agent got c in
 // team, or 0 if the agent has enough slots for c and all that are ahead of c.
-func firstHeldBack(tx *Tx, team store.TeamHandle, c *store.Conversation, agent store.AgentHandle) store.ConversationHandle {
+func (tx *Tx) firstHeldBack(team store.TeamHandle, c *store.Conversation, agent store.AgentHandle) store.ConversationHandle {
 	if !ordersAcrossTeams(tx.State) || store.ClosesOnAssignment(c) || tx.Queues.Len() == 0 || store.HasNoLimits(tx.State) {
 		return 0
 	}
@@ -119,7 +119,7 @@ func firstHeldBack(tx *Tx, team store.TeamHandle, c *store.Conversation, agent s
 			continue // c already has this slot
 		}
 		if limit, load := store.LimitOn(tx.State, at), store.LoadOf(tx.State, at); load < limit {
-			if handle := firstHeldBackUnderLimit(tx, at, c, min(limit-load, StepsPerEntry)); handle != 0 {
+			if handle := tx.firstHeldBackUnderLimit(at, c, min(limit-load, StepsPerEntry)); handle != 0 {
 				return handle
 			}
 		}
@@ -129,7 +129,7 @@ func firstHeldBack(tx *Tx, team store.TeamHandle, c *store.Conversation, agent s
 
 // firstHeldBackUnderLimit returns the first of the held-back conversations that are ahead of c and would count
 // towards the share at, or 0 if there are fewer than free of them.
-func firstHeldBackUnderLimit(tx *Tx, at store.LoadKey, c *store.Conversation, free uint32) store.ConversationHandle {
+func (tx *Tx) firstHeldBackUnderLimit(at store.LoadKey, c *store.Conversation, free uint32) store.ConversationHandle {
 	var best store.QueueKey
 	var n uint32
 	for _, handle := range slices.Collect(tx.Members.TeamsOf(at.Agent)) {

@@ -12,7 +12,7 @@ const shiftEditsSince = 10
 
 // shiftChangedAgents reports whether the named shift is active in both was and row, with different
 // agents. Before shiftEditsSince, editing the agents of a shift that has no stints does not count.
-func shiftChangedAgents(tx *Tx, was, row store.Schedule, name string) bool {
+func (tx *Tx) shiftChangedAgents(was, row store.Schedule, name string) bool {
 	at := func(r store.Schedule) int {
 		return slices.IndexFunc(r.Hours.Shifts, func(s store.ShiftRow) bool { return s.Name == name })
 	}
@@ -27,7 +27,7 @@ func shiftChangedAgents(tx *Tx, was, row store.Schedule, name string) bool {
 
 // preserveShiftRotations sets the TurnOffset of each of shifts, so that it continues its rotation in was. A
 // shift with a new name continues the one that it replaces in the list.
-func preserveShiftRotations(tx *Tx, was store.Schedule, shifts []store.ShiftRow) {
+func (tx *Tx) preserveShiftRotations(was store.Schedule, shifts []store.ShiftRow) {
 	if tx.Semantics < shiftEditsSince {
 		return
 	}

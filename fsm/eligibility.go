@@ -14,30 +14,30 @@ import (
 // A member who returns to a non-empty queue drains it gradually: a burst, then one conversation
 // per interval until the queue is empty. The burst is granted once per episode, so leaving and
 // returning does not earn another.
-func updateEligibility(tx *Tx, team store.Team, m store.Member, agent store.Agent) (returned bool) {
+func (tx *Tx) updateEligibility(team store.Team, m store.Member, agent store.Agent) (returned bool) {
 	row := m
 	switch {
 	case agent.Pending || agent.Suspended || rotation.Judge(agent.Presence.Status, team.Rotation.AssignTo) != rotation.Eligible:
 		tx.Timers.Delete(row.SettledTimer())
 		row.SettledMs = 0
-		resetRateTimer(tx, &row, team) // the rate window still matters for policy overrides
-	case isInDwellTime(tx, team, &row, agent):
+		tx.resetRateTimer(&row, team) // the rate window still matters for policy overrides
+	case tx.isInDwellTime(team, &row, agent):
 	default:
 		came := !isPresentVerdict(m.Verdict)
 		if came && !m.Draining && team.Rotation.Drains() && hasQueuedFor(tx.State, team, m.Agent, 0) {
 			row.Draining, row.Allowance = true, team.Rotation.DrainBurst
 		}
-		resetRateTimer(tx, &row, team)
+		tx.resetRateTimer(&row, team)
 	}
 	row.Verdict = store.VerdictOn(tx.State, team, agent, row, store.PolicyOverride{})
-	row = updateReturnCredit(tx, team, m, row)
+	row = tx.updateReturnCredit(team, m, row)
 	if isPresentVerdict(row.Verdict) && !isPresentVerdict(m.Verdict) {
-		markTeamStaffed(tx, team.Handle)
+		tx.markTeamStaffed(team.Handle)
 	}
 	if row != m {
 		tx.Members.Put(row)
 	}
-	markOfferIfStale(tx, m.Agent)
+	tx.markOfferIfStale(m.Agent)
 	return row.Verdict == rotation.Eligible && m.Verdict != rotation.Eligible || hasQueuedOverrides(tx.State, team.Handle)
 }
 

@@ -19,7 +19,7 @@ type escalationPlan struct {
 
 // runDueEscalation runs one due escalation step for a conversation. Further due steps each need a
 // step of the entry, like all timers.
-func runDueEscalation(tx *Tx, handle store.ConversationHandle) {
+func (tx *Tx) runDueEscalation(handle store.ConversationHandle) {
 	c, ok := tx.Conversations.Get(handle)
 	if !ok || c.Escalated == nil {
 		return
@@ -29,7 +29,7 @@ func runDueEscalation(tx *Tx, handle store.ConversationHandle) {
 	c.Escalated = &e
 	step, number, dueMs, ok := NextEscalation(tx.State, c)
 	if !ok || dueMs > tx.NowMs {
-		setEscalationTimer(tx, &c)
+		tx.setEscalationTimer(&c)
 		tx.Conversations.Put(c)
 		return
 	}
@@ -41,7 +41,7 @@ func runDueEscalation(tx *Tx, handle store.ConversationHandle) {
 		tx.Conversations.Put(c)
 		return
 	}
-	plan := planEscalation(tx, &c, escalationPlan{EscalationStep: step, number: number, team: team})
+	plan := tx.planEscalation(&c, escalationPlan{EscalationStep: step, number: number, team: team})
 	e.Done = append(slices.Clip(e.Done), store.DoneEscalation{Team: team.Handle, Number: number, AtMs: tx.NowMs, Step: step, Outcome: plan.outcome})
 	if step.Do == store.EscalateNext {
 		e.Tried = plan.tried
@@ -55,11 +55,11 @@ func runDueEscalation(tx *Tx, handle store.ConversationHandle) {
 
 // planEscalation computes a step's outcome. It first serves the held-back conversations that need the
 // slot which the step would take.
-func planEscalation(tx *Tx, c *store.Conversation, step escalationPlan) escalationPlan {
+func (tx *Tx) planEscalation(c *store.Conversation, step escalationPlan) escalationPlan {
 	for {
 		plan := step
 		if step.Do == store.EscalateToAgent {
-			plan.Agent, plan.notes = agentOrDeputy(tx, c, step.Agent)
+			plan.Agent, plan.notes = tx.agentOrDeputy(c, step.Agent)
 		}
 		plan.computeOutcome(tx.State, c)
 		if plan.outcome != store.EscalationDone || step.Do != store.EscalateNext && step.Do != store.EscalateToAgent {
@@ -69,7 +69,7 @@ func planEscalation(tx *Tx, c *store.Conversation, step escalationPlan) escalati
 		if step.Do == store.EscalateNext {
 			agent = store.AgentHandle(plan.choice.Next.Agent)
 		}
-		if placed.Assignment = queueAssignmentIn(tx, c, step.team); !yieldToHeldBackSince7(tx, step.team.Handle, &placed, agent) {
+		if placed.Assignment = tx.queueAssignmentIn(c, step.team); !tx.yieldToHeldBackSince7(step.team.Handle, &placed, agent) {
 			return plan
 		}
 	}
@@ -163,8 +163,8 @@ func (p *escalationPlan) execute(tx *Tx, c *store.Conversation) {
 	}
 	switch p.Do {
 	case store.EscalateNext:
-		at := queueAssignmentIn(tx, c, p.team)
-		removeFromQueue(tx, c, p.team)
+		at := tx.queueAssignmentIn(c, p.team)
+		tx.removeFromQueue(c, p.team)
 		if p.team.Rotation.OfferMs > 0 {
 			c.Assignment = at // its position if the offer is declined
 			for _, agent := range p.tried {
@@ -172,7 +172,7 @@ func (p *escalationPlan) execute(tx *Tx, c *store.Conversation) {
 			}
 		}
 		p.choice.kind = store.DecidedEscalation
-		assignTurn(tx, c, p.team, p.choice, decisionContext{trigger: store.ConversationEscalated, event: store.ConversationAssigned})
+		tx.assignTurn(c, p.team, p.choice, decisionContext{trigger: store.ConversationEscalated, event: store.ConversationAssigned})
 	case store.EscalateToTeam:
 		p.transferToTeam(tx, c)
 	case store.EscalatePriority:
@@ -182,8 +182,8 @@ func (p *escalationPlan) execute(tx *Tx, c *store.Conversation) {
 	case store.EscalateToAgent:
 		before := c.Assignment.Assignee
 		cursor := cursorOf(tx.State, p.team, c)
-		removeFromQueue(tx, c, p.team)
-		setAssignment(tx, c, store.Assignment{State: store.StateAssigned, SinceMs: tx.NowMs, Team: p.team.Handle, Assignee: p.Agent},
+		tx.removeFromQueue(c, p.team)
+		tx.setAssignment(c, store.Assignment{State: store.StateAssigned, SinceMs: tx.NowMs, Team: p.team.Handle, Assignee: p.Agent},
 			store.Decision{Kind: store.DecidedEscalation, Trigger: store.ConversationEscalated, Before: before, Notes: p.notes,
 				CursorBefore: cursor.Agent, CursorAfter: cursor.Agent, Restriction: cursor.Restriction}, store.ConversationAssigned)
 	default: // the record notifies the supervisors
@@ -194,21 +194,21 @@ func (p *escalationPlan) execute(tx *Tx, c *store.Conversation) {
 // transferToTeam moves c to another team's queue, like a manual transfer.
 func (p *escalationPlan) transferToTeam(tx *Tx, c *store.Conversation) {
 	team, _ := tx.Teams.Get(p.EscalationStep.Team)
-	at := queueAssignmentIn(tx, c, team)
+	at := tx.queueAssignmentIn(c, team)
 	at.Progress = store.Progress{Chain: team.Handle, StepMs: tx.NowMs}
 	avoidAgent(tx.State, c, responsibleAgent(c))
-	removeFromQueue(tx, c, p.team)
+	tx.removeFromQueue(c, p.team)
 	c.Home = team.Handle
 	if team.ByHand {
-		leaveInManualTeam(tx, c, team, decisionContext{trigger: store.ConversationTransferred, event: store.ConversationTransferred})
+		tx.leaveInManualTeam(c, team, decisionContext{trigger: store.ConversationTransferred, event: store.ConversationTransferred})
 		return
 	}
-	routeToTeamAt(tx, c, at, store.ConversationTransferred)
+	tx.routeToTeamAt(c, at, store.ConversationTransferred)
 }
 
 // queueAssignmentIn returns c's position in a team's queue. A queued conversation keeps its position, and
 // an assigned one is ordered by when it was opened.
-func queueAssignmentIn(tx *Tx, c *store.Conversation, team store.Team) store.Assignment {
+func (tx *Tx) queueAssignmentIn(c *store.Conversation, team store.Team) store.Assignment {
 	was := c.Assignment
 	at := store.Assignment{SinceMs: tx.NowMs, Team: team.Handle, Assignee: was.Assignee, QueueSeq: openedSeq(tx.State, c),
 		Progress: store.Progress{Chain: team.Handle, StepMs: tx.NowMs}}

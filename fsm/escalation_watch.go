@@ -13,7 +13,7 @@ func escalationTimer(c store.ConversationHandle, dueMs int64) store.Timer {
 
 // updateEscalation updates c's escalation state from rec, and sets or stops its timer.
 // consequences calls it for each record, before the caller stores c.
-func updateEscalation(tx *Tx, rec *store.Record, c *store.Conversation) {
+func (tx *Tx) updateEscalation(rec *store.Record, c *store.Conversation) {
 	if c.Escalated == nil && !tx.Teams.Escalates(c.Assignment.Team) {
 		return
 	}
@@ -24,12 +24,12 @@ func updateEscalation(tx *Tx, rec *store.Record, c *store.Conversation) {
 		c.Escalated = nil
 		return
 	}
-	c.Escalated = escalationAfterRecord(tx, rec, c)
-	setEscalationTimer(tx, c)
+	c.Escalated = tx.escalationAfterRecord(rec, c)
+	tx.setEscalationTimer(c)
 }
 
 // escalationAfterRecord returns c's escalation state after rec.
-func escalationAfterRecord(tx *Tx, rec *store.Record, c *store.Conversation) *store.Escalation {
+func (tx *Tx) escalationAfterRecord(rec *store.Record, c *store.Conversation) *store.Escalation {
 	e := escalationOf(tx.State, c, rec.Previous)
 	d := rec.Decision
 	if c.Escalated == nil && (rec.Previous == 0 || wasClosedBefore(d)) {
@@ -140,7 +140,7 @@ func countAssignmentsSinceOpen(s *store.State, at store.Position) (n uint8) {
 }
 
 // setEscalationTimer sets c's timer for the next step, or stops it. The caller stores c.
-func setEscalationTimer(tx *Tx, c *store.Conversation) {
+func (tx *Tx) setEscalationTimer(c *store.Conversation) {
 	_, _, due, _ := NextEscalation(tx.State, *c)
 	e := c.Escalated
 	if due == e.DueMs {
@@ -157,15 +157,15 @@ func setEscalationTimer(tx *Tx, c *store.Conversation) {
 }
 
 // startEscalationJobIfChanged starts ChoreEscalate if the team's escalations have changed.
-func startEscalationJobIfChanged(tx *Tx, old, row store.Team) {
+func (tx *Tx) startEscalationJobIfChanged(old, row store.Team) {
 	if !slices.Equal(old.Escalations, row.Escalations) || old.Removed && len(row.Escalations) > 0 {
-		startJob(tx, store.Chore{Kind: store.ChoreEscalate, Team: row.Handle, Because: store.TeamChanged})
+		tx.startJob(store.Chore{Kind: store.ChoreEscalate, Team: row.Handle, Because: store.TeamChanged})
 	}
 }
 
 // stepEscalationJob runs one step of ChoreEscalate. It stores the chore's new position, or deletes
 // the finished chore.
-func stepEscalationJob(tx *Tx, c store.Chore) {
+func (tx *Tx) stepEscalationJob(c store.Chore) {
 	next, found := store.NextOpenOn(tx.Conversations.ByTeam, uint32(c.Team), c.Resume)
 	if !found {
 		tx.Chores.Delete(c)
@@ -182,6 +182,6 @@ func stepEscalationJob(tx *Tx, c store.Chore) {
 	}
 	e := escalationOf(tx.State, &row, row.Latest)
 	row.Escalated = &e
-	setEscalationTimer(tx, &row)
+	tx.setEscalationTimer(&row)
 	tx.Conversations.Put(row)
 }

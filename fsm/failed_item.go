@@ -45,7 +45,7 @@ func (c NoteFailedItem) apply(tx *Tx) (store.Result, error) {
 		return store.Result{}, store.Reject(store.NotFound, "there is no connector %q", c.Connector)
 	}
 	row, _ := tx.FailedItems.At(connector.Handle, c.Item)
-	if c.Reason == "" || c.Final && row.Dismissed || row.Reason == "" && !makeRoomForFailedItem(tx, connector.Handle) {
+	if c.Reason == "" || c.Final && row.Dismissed || row.Reason == "" && !tx.makeRoomForFailedItem(connector.Handle) {
 		tx.FailedItems.Delete(row)
 		return store.Result{}, nil
 	}
@@ -61,7 +61,7 @@ func (c NoteFailedItem) apply(tx *Tx) (store.Result, error) {
 //
 // Invariant: an item that is being retried is never displaced, because its row may be the only
 // record of the work.
-func makeRoomForFailedItem(tx *Tx, connector store.ConnectorHandle) bool {
+func (tx *Tx) makeRoomForFailedItem(connector store.ConnectorHandle) bool {
 	var oldest store.FailedItem
 	n := 0
 	for row := range tx.FailedItems.Of(connector) {
@@ -81,7 +81,7 @@ func makeRoomForFailedItem(tx *Tx, connector store.ConnectorHandle) bool {
 
 // setSending records whether the leader is sending a claimed message, so that its successor can
 // report a message whose result was never stored.
-func setSending(tx *Tx, path store.ReplyPath, message store.Position, sending bool) {
+func (tx *Tx) setSending(path store.ReplyPath, message store.Position, sending bool) {
 	if _, exists := tx.Connectors.Shown(path.Connector); !exists || tx.Semantics < store.FailedItemLevel {
 		return
 	}
@@ -93,7 +93,7 @@ func setSending(tx *Tx, path store.ReplyPath, message store.Position, sending bo
 	}
 }
 
-func deleteFailedItems(tx *Tx, connector store.ConnectorHandle) {
+func (tx *Tx) deleteFailedItems(connector store.ConnectorHandle) {
 	for _, row := range slices.Collect(tx.FailedItems.Of(connector)) {
 		tx.FailedItems.Delete(row)
 	}
@@ -131,7 +131,7 @@ func (RetryFailedItems) isAllowed(*Tx, store.Agent) bool   { return false }
 func (DismissFailedItems) isAllowed(*Tx, store.Agent) bool { return false }
 
 func (c RetryFailedItems) apply(tx *Tx) (store.Result, error) {
-	result, rows, err := selectFailedItems(tx, c.Connector, c.Item)
+	result, rows, err := tx.selectFailedItems(c.Connector, c.Item)
 	if c.Item != "" && err == nil && rows[0].Final {
 		return store.Result{}, store.Reject(store.NotFound, "item %q is final, so there is nothing to retry; dismiss it instead", c.Item)
 	}
@@ -144,7 +144,7 @@ func (c RetryFailedItems) apply(tx *Tx) (store.Result, error) {
 }
 
 func (c DismissFailedItems) apply(tx *Tx) (store.Result, error) {
-	result, rows, err := selectFailedItems(tx, c.Connector, c.Item)
+	result, rows, err := tx.selectFailedItems(c.Connector, c.Item)
 	for _, row := range rows {
 		if row.Dismissed = true; row.Final {
 			tx.FailedItems.Delete(row)
@@ -156,7 +156,7 @@ func (c DismissFailedItems) apply(tx *Tx) (store.Result, error) {
 }
 
 // selectFailedItems returns the item that an operator names or, if item is "", all that they see.
-func selectFailedItems(tx *Tx, id store.ConnectorID, item store.ItemID) (result store.Result, rows []store.FailedItem, err error) {
+func (tx *Tx) selectFailedItems(id store.ConnectorID, item store.ItemID) (result store.Result, rows []store.FailedItem, err error) {
 	connector, ok := tx.Connectors.ByID(id)
 	if !ok {
 		return result, nil, store.Reject(store.NotFound, "there is no connector %q", id)

@@ -21,8 +21,8 @@ const FairShareSince = 10
 
 // actingPeer returns the caller if they are an agent with no authority over the team's other
 // members, and otherwise 0.
-func actingPeer(tx *Tx, team store.Team) store.AgentHandle {
-	if by := caller(tx).Agent; isPeer(tx.State, team, by) {
+func (tx *Tx) actingPeer(team store.Team) store.AgentHandle {
+	if by := tx.caller().Agent; isPeer(tx.State, team, by) {
 		return by.Handle
 	}
 	return 0
@@ -33,14 +33,14 @@ func isPeer(s *store.State, team store.Team, by store.Agent) bool {
 }
 
 // isCalledByPeerOf reports whether the caller is a peer other than the agent.
-func isCalledByPeerOf(tx *Tx, team store.Team, agent store.AgentHandle) bool {
-	peer := actingPeer(tx, team)
+func (tx *Tx) isCalledByPeerOf(team store.Team, agent store.AgentHandle) bool {
+	peer := tx.actingPeer(team)
 	return peer != 0 && peer != agent
 }
 
 // addQuotaNotes adds the notes that say how d counts for its assignee's quota and total, where the kind of
 // decision does not. The caller stores c.
-func addQuotaNotes(tx *Tx, d *store.Decision, c *store.Conversation) {
+func (tx *Tx) addQuotaNotes(d *store.Decision, c *store.Conversation) {
 	if tx.Semantics < FairShareSince || tx.Teams.Limited.Len() == 0 || d.Assignee == d.Before {
 		return
 	}
@@ -52,30 +52,30 @@ func addQuotaNotes(tx *Tx, d *store.Decision, c *store.Conversation) {
 	if _, member := tx.Members.Of(team.Handle, d.Assignee); !member {
 		return
 	}
-	if evens && team.Rotation.Totals.Counts(d) && (slices.Contains(c.FormerAssignees, d.Assignee) || !d.Automatic() && isCalledByPeerOf(tx, team, d.Assignee)) {
+	if evens && team.Rotation.Totals.Counts(d) && (slices.Contains(c.FormerAssignees, d.Assignee) || !d.Automatic() && tx.isCalledByPeerOf(team, d.Assignee)) {
 		d.Notes = append(d.Notes, store.NotInTotal)
 	}
-	if agent, _ := tx.Agents.Get(d.Assignee); agent.Limits.BindsPeople && team.Rate.Of(d.Assignee) > 0 && isClaim(tx, d) {
+	if agent, _ := tx.Agents.Get(d.Assignee); agent.Limits.BindsPeople && team.Rate.Of(d.Assignee) > 0 && tx.isClaim(d) {
 		d.Notes = append(d.Notes, store.ClaimUsesQuota)
 	}
 }
 
 // isClaim reports whether d is a claim, or an agent's assignment to themself.
-func isClaim(tx *Tx, d *store.Decision) bool {
+func (tx *Tx) isClaim(d *store.Decision) bool {
 	if d.Kind != store.DecidedManual && d.Kind != store.DecidedTransfer {
 		return d.Kind == store.DecidedClaim
 	}
-	by := caller(tx).Agent
+	by := tx.caller().Agent
 	return by.Handle == d.Assignee && by.Role == store.RoleAgent
 }
 
 // ownerChosenByAgent returns the OwnerByAgent of row, which replaces old. Moving an owned contact
 // into another account counts as choosing that account's owner.
-func ownerChosenByAgent(tx *Tx, row, old store.Contact) bool {
+func (tx *Tx) ownerChosenByAgent(row, old store.Contact) bool {
 	switch {
 	case row.Owner == 0:
 		return false
-	case actingPeer(tx, store.Team{}) == 0:
+	case tx.actingPeer(store.Team{}) == 0:
 		return old.OwnerByAgent && row.Owner == old.Owner
 	case row.Owner != old.Owner || old.OwnerByAgent:
 		return true

@@ -66,7 +66,7 @@ func (c FollowContact) apply(tx *Tx) (store.Result, error) {
 	if err != nil {
 		return store.Result{}, err
 	}
-	began, err := addFollower(tx, contact, c.Agent)
+	began, err := tx.addFollower(contact, c.Agent)
 	return store.Result{Created: began, Subject: store.Subject{Noun: store.NounContact, Handle: uint64(contact.Handle)}}, err
 }
 
@@ -75,7 +75,7 @@ func (c UnfollowContact) apply(tx *Tx) (store.Result, error) {
 	if err != nil {
 		return store.Result{}, err
 	}
-	return store.Result{Subject: store.Subject{Noun: store.NounContact, Handle: uint64(contact.Handle)}}, removeFollower(tx, contact, c.Agent)
+	return store.Result{Subject: store.Subject{Noun: store.NounContact, Handle: uint64(contact.Handle)}}, tx.removeFollower(contact, c.Agent)
 }
 
 func (c FollowConversation) apply(tx *Tx) (store.Result, error) {
@@ -85,7 +85,7 @@ func (c FollowConversation) apply(tx *Tx) (store.Result, error) {
 	}
 	contact := store.CustomerOf(tx.State, row)
 	tx.subject, tx.lastDecision = row.Handle, tx.LastDecision(row)
-	began, err := addFollower(tx, contact, c.Agent)
+	began, err := tx.addFollower(contact, c.Agent)
 	return tx.conversationResult(began), err
 }
 
@@ -96,12 +96,12 @@ func (c UnfollowConversation) apply(tx *Tx) (store.Result, error) {
 	}
 	contact := store.CustomerOf(tx.State, row)
 	tx.subject, tx.lastDecision = row.Handle, tx.LastDecision(row)
-	return tx.conversationResult(false), removeFollower(tx, contact, c.Agent)
+	return tx.conversationResult(false), tx.removeFollower(contact, c.Agent)
 }
 
 // addFollower makes the agent a follower of contact and reports whether that is new. Following twice
 // is not an error.
-func addFollower(tx *Tx, contact store.Contact, id store.AgentID) (began bool, err error) {
+func (tx *Tx) addFollower(contact store.Contact, id store.AgentID) (began bool, err error) {
 	agent, ok := tx.Agents.ByID(id)
 	if !ok {
 		return false, store.RejectUnknown("/agent", "agent", string(id))
@@ -122,7 +122,7 @@ func addFollower(tx *Tx, contact store.Contact, id store.AgentID) (began bool, e
 	return true, nil
 }
 
-func removeFollower(tx *Tx, contact store.Contact, id store.AgentID) error {
+func (tx *Tx) removeFollower(contact store.Contact, id store.AgentID) error {
 	agent, _ := tx.Agents.ByID(id)
 	if _, follows := tx.Followers.Following(contact.Handle, agent.Handle); !follows {
 		return store.Reject(store.NotFound, "agent %q does not follow contact %q", id, contact.ID)

@@ -66,10 +66,10 @@ func (c SubmitForm) apply(tx *Tx) (store.Result, error) {
 		return store.Result{}, store.Reject(store.NotFound, "there is no inbox %q", c.Inbox)
 	}
 	if contact, blocked := blockedSender(tx.State, c.From); blocked {
-		return blockedContactResult(tx, contact, inbox), nil
+		return tx.blockedContactResult(contact, inbox), nil
 	}
 	old, known := tx.Contacts.Writer(c.From)
-	if known && !canOverwriteContact(tx.State, caller(tx), old) {
+	if known && !canOverwriteContact(tx.State, tx.caller(), old) {
 		c = c.withoutExistingValues(old)
 	}
 	row := old
@@ -83,7 +83,7 @@ func (c SubmitForm) apply(tx *Tx) (store.Result, error) {
 	}
 
 	if !known {
-		old = findOrCreateContact(tx, c.From, c.MintedContact)
+		old = tx.findOrCreateContact(c.From, c.MintedContact)
 		row.Handle, row.ID, row.CreatedMs, row.Revision = old.Handle, old.ID, old.CreatedMs, old.Revision
 		row.Addresses, row.Normals = old.Addresses, old.Normals
 	}
@@ -97,7 +97,7 @@ func (c SubmitForm) apply(tx *Tx) (store.Result, error) {
 		row.Region = c.Region
 	}
 	tx.emit(store.Record{Event: store.FormSubmitted, Contact: row.Handle, Inbox: inbox.Handle}, nil)
-	result := putContact(tx, row, old)
+	result := tx.putContact(row, old)
 	result.Created = !known
 	c.fireTriggers(tx, row, inbox)
 	return result, nil
@@ -107,7 +107,7 @@ func (c SubmitForm) apply(tx *Tx) (store.Result, error) {
 func (c SubmitForm) fireTriggers(tx *Tx, contact store.Contact, inbox store.Inbox) {
 	f := firingForContact(tx.State, contact, store.FormSubmitted)
 	f.on, f.word, f.form, f.inbox = store.OnFormSubmitted, c.Form, c.Form, inbox.Handle
-	if queueFiring(tx, f); tx.Semantics >= leadsSince {
+	if tx.queueFiring(f); tx.Semantics >= leadsSince {
 		for i := range tx.rules.firings {
 			tx.rules.firings[i].restrictToLead(tx.State)
 		}

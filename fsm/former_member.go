@@ -3,7 +3,7 @@ package fsm
 import "github.com/rondohq/rondo/fsm/store"
 
 // saveFormerMemberCounts stores what a leaving member must not lose by rejoining.
-func saveFormerMemberCounts(tx *Tx, m store.Member) {
+func (tx *Tx) saveFormerMemberCounts(m store.Member) {
 	team, _ := tx.Teams.Get(m.Team)
 	m.Given = m.Charged(tx.State, team)
 	if tx.Semantics < FairShareSince || m.Given == "" && m.Total.Level == 0 && !m.Skips && !m.Draining && len(team.Weights) == 0 {
@@ -16,7 +16,7 @@ func saveFormerMemberCounts(tx *Tx, m store.Member) {
 
 // restoreFormerMemberCounts returns the new member m with the counts that they had when they left. The caller
 // stores the row and calls rejudge.
-func restoreFormerMemberCounts(tx *Tx, team store.Team, m store.Member) store.Member {
+func (tx *Tx) restoreFormerMemberCounts(team store.Team, m store.Member) store.Member {
 	former, found := tx.FormerMembers.Of(m.Team, m.Agent)
 	if !found {
 		return m
@@ -45,9 +45,9 @@ func restoreFormerMemberCounts(tx *Tx, team store.Team, m store.Member) store.Me
 // rejoinsMidLap reports whether the agent is rejoining a team with weights by themself, after a turn was
 // taken without them. The slots of a weighted lap shift with the team's size, so their slot could come
 // twice in one lap; PutMember therefore debits one turn.
-func rejoinsMidLap(tx *Tx, team store.Team, agent store.AgentHandle) bool {
+func (tx *Tx) rejoinsMidLap(team store.Team, agent store.AgentHandle) bool {
 	former, found := tx.FormerMembers.Of(team.Handle, agent)
-	if !found || len(team.Weights) == 0 || actingPeer(tx, team) != agent {
+	if !found || len(team.Weights) == 0 || tx.actingPeer(team) != agent {
 		return false
 	}
 	for cursor := range tx.Cursors.OfTeam(team.Handle) {
@@ -58,7 +58,7 @@ func rejoinsMidLap(tx *Tx, team store.Team, agent store.AgentHandle) bool {
 	return false
 }
 
-func debitRejoiningMember(tx *Tx, team store.TeamHandle, agent store.AgentHandle) {
+func (tx *Tx) debitRejoiningMember(team store.TeamHandle, agent store.AgentHandle) {
 	if m, _ := tx.Members.Of(team, agent); m.PendingSkips() < MaxPendingTurns {
 		m.SetSkips(m.PendingSkips() + 1)
 		tx.Members.Put(m)

@@ -40,7 +40,7 @@ func groupMemberTarget(s *store.State, group store.GroupID, agent store.AgentID,
 }
 
 func (c PutGroupMember) apply(tx *Tx) (store.Result, error) {
-	old, agent, err := findGroupAndAgent(tx, c.Group, c.Agent)
+	old, agent, err := tx.findGroupAndAgent(c.Group, c.Agent)
 	if err != nil {
 		return store.Result{}, err
 	}
@@ -53,13 +53,13 @@ func (c PutGroupMember) apply(tx *Tx) (store.Result, error) {
 	}
 	row := old
 	row.Members = append(slices.Clone(old.Members), agent.Handle)
-	if err := rejectAtGroupLimit(tx, row.Handle, []store.AgentHandle{agent.Handle}); err != nil {
+	if err := tx.rejectAtGroupLimit(row.Handle, []store.AgentHandle{agent.Handle}); err != nil {
 		return store.Result{}, err
 	}
-	if err := rejectGroupOverLimits(tx, old, row); err != nil {
+	if err := tx.rejectGroupOverLimits(old, row); err != nil {
 		return store.Result{}, err
 	}
-	changeGroup(tx, old, row)
+	tx.changeGroup(old, row)
 	result.Created = true
 	return result, nil
 }
@@ -77,13 +77,13 @@ type DeleteGroupMember struct {
 func (c DeleteGroupMember) Check() error { return checkGroupMember(c.Group, c.Agent) }
 
 func (c DeleteGroupMember) apply(tx *Tx) (store.Result, error) {
-	old, agent, err := findGroupAndAgent(tx, c.Group, c.Agent)
+	old, agent, err := tx.findGroupAndAgent(c.Group, c.Agent)
 	if err != nil {
 		return store.Result{}, err
 	}
 	if !old.Has(agent.Handle) {
 		return store.Result{}, store.Reject(store.NotFound, "agent %q is not in group %q", agent.ID, old.ID)
 	}
-	changeGroup(tx, old, old.Without(agent.Handle))
+	tx.changeGroup(old, old.Without(agent.Handle))
 	return store.Result{Subject: store.Subject{Noun: store.NounGroup, Handle: uint64(old.Handle)}}, nil
 }

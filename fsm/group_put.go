@@ -44,10 +44,10 @@ func (c PutGroup) apply(tx *Tx) (store.Result, error) {
 	}
 	row := old
 	row.ID, row.Name, row.Members, row.Removed = c.ID, c.Name, members, false
-	if err := rejectAtGroupLimit(tx, row.Handle, members); err != nil {
+	if err := tx.rejectAtGroupLimit(row.Handle, members); err != nil {
 		return store.Result{}, err
 	}
-	if err := rejectGroupOverLimits(tx, old, row); err != nil {
+	if err := tx.rejectGroupOverLimits(old, row); err != nil {
 		return store.Result{}, err
 	}
 
@@ -55,13 +55,13 @@ func (c PutGroup) apply(tx *Tx) (store.Result, error) {
 		row.Handle = store.GroupHandle(tx.MintSmall())
 	}
 	if !store.SameRow(row, old) {
-		changeGroup(tx, old, row)
+		tx.changeGroup(old, row)
 	}
 	return store.Result{Created: !known, Subject: store.Subject{Noun: store.NounGroup, Handle: uint64(row.Handle)}}, nil
 }
 
 // findGroupAndAgent looks up a group and an agent.
-func findGroupAndAgent(tx *Tx, group store.GroupID, agent store.AgentID) (store.Group, store.Agent, error) {
+func (tx *Tx) findGroupAndAgent(group store.GroupID, agent store.AgentID) (store.Group, store.Agent, error) {
 	g, ok := tx.Groups.ByID(group)
 	if !ok {
 		return g, store.Agent{}, store.Reject(store.NotFound, "there is no group %q", group)

@@ -33,25 +33,25 @@ func (b Belief) expectation() Expectation { return Expectation{Set: b.Set, Agent
 
 // rejectReassignment rejects a reassignment if the caller lacks permission, a precondition fails, or it
 // would override a person's decision that the caller has not acknowledged.
-func rejectReassignment(tx *Tx, row store.Conversation, m reassignment) error {
-	if err := authorizeReassignment(tx, row, m.to); err != nil {
+func (tx *Tx) rejectReassignment(row store.Conversation, m reassignment) error {
+	if err := tx.authorizeReassignment(row, m.to); err != nil {
 		return err
 	}
 	assignee, _ := tx.Agents.Get(row.Assignment.Assignee)
 	if m.ifAssignee.Set && m.ifAssignee.Agent != assignee.ID {
-		return conflictRejection(tx, row, store.AssigneeChanged, "%s is now the assignee of conversation %q, not %s",
+		return tx.conflictRejection(row, store.AssigneeChanged, "%s is now the assignee of conversation %q, not %s",
 			agentOrNobody(assignee.ID), row.ID, agentOrNobody(m.ifAssignee.Agent))
 	}
 	if newest := tx.LastDecision(row); m.ifDecision != "" && m.ifDecision != newest.String() {
-		return conflictRejection(tx, row, store.DecisionChanged, "the latest decision about conversation %q is %s, not %s; review it before you retry",
+		return tx.conflictRejection(row, store.DecisionChanged, "the latest decision about conversation %q is %s, not %s; review it before you retry",
 			row.ID, newest, m.ifDecision)
 	}
-	return rejectStaleOverride(tx, row, m)
+	return tx.rejectStaleOverride(row, m)
 }
 
 // authorizeReassignment checks the caller's permission. Like permit, it only restricts known agents.
-func authorizeReassignment(tx *Tx, row store.Conversation, to store.Agent) error {
-	by := caller(tx).Agent
+func (tx *Tx) authorizeReassignment(row store.Conversation, to store.Agent) error {
+	by := tx.caller().Agent
 	if by.Handle == 0 {
 		return nil
 	}
@@ -76,26 +76,26 @@ func authorizeReassignment(tx *Tx, row store.Conversation, to store.Agent) error
 
 // isReassignmentBarred reports whether the inbox's reassign setting forbids the caller to move row to an agent,
 // or to no one if to is 0. It guards requests that move a conversation as a side effect.
-func isReassignmentBarred(tx *Tx, row store.Conversation, to store.AgentHandle) bool {
+func (tx *Tx) isReassignmentBarred(row store.Conversation, to store.AgentHandle) bool {
 	inbox, _ := tx.Inboxes.Get(row.Inbox)
 	agent, _ := tx.Agents.Get(to)
 	if tx.Semantics < 6 || inbox.Rules.Reassign != store.ReassignSupervisors {
 		return false
 	}
-	return authorizeReassignment(tx, row, agent) != nil || isOfferedToColleague(tx, row)
+	return tx.authorizeReassignment(row, agent) != nil || tx.isOfferedToColleague(row)
 }
 
 // isOfferedToColleague reports whether the caller is a peer of an agent who has an open offer of row.
-func isOfferedToColleague(tx *Tx, row store.Conversation) bool {
+func (tx *Tx) isOfferedToColleague(row store.Conversation) bool {
 	offer, open := tx.Offers.OpenOf(row.Handle)
 	team, _ := tx.Teams.Get(row.Assignment.Team)
-	return open && isCalledByPeerOf(tx, team, offer.Agent)
+	return open && tx.isCalledByPeerOf(team, offer.Agent)
 }
 
 // rejectStaleOverride protects a person's decision from automation that may have acted on stale state.
 // A precondition of "unassigned" does not prove that the caller saw the decision, because it may
 // also have been true before.
-func rejectStaleOverride(tx *Tx, row store.Conversation, m reassignment) error {
+func (tx *Tx) rejectStaleOverride(row store.Conversation, m reassignment) error {
 	if m.idle || tx.matchedRevision || m.ifDecision != "" || m.ifAssignee.Agent != "" || isPerson(tx.State, tx.actor) {
 		return nil
 	}
@@ -103,7 +103,7 @@ func rejectStaleOverride(tx *Tx, row store.Conversation, m reassignment) error {
 	if !ok || !isDecidedByPerson(tx.State, rec) {
 		return nil
 	}
-	r := conflictRejection(tx, row, store.DecidedByPerson, "%s made a decision about conversation %q at %s (decision %s) that this request does not acknowledge; review "+
+	r := tx.conflictRejection(row, store.DecidedByPerson, "%s made a decision about conversation %q at %s (decision %s) that this request does not acknowledge; review "+
 		"it, and resend the request with if_decision %q if it still applies", rec.Actor, row.ID, formatTime(rec.TimeMs), rec.ID, rec.ID)
 	r.By = rec.Actor
 	return r

@@ -24,7 +24,7 @@ func holdAlertTimer(s *store.State, c store.Conversation, sinceMs int64) (store.
 }
 
 // setHoldAlert sets the alert for a conversation that has just been put on hold.
-func setHoldAlert(tx *Tx, c store.Conversation) {
+func (tx *Tx) setHoldAlert(c store.Conversation) {
 	if t, wanted := holdAlertTimer(tx.State, c, c.Assignment.SinceMs); wanted {
 		tx.Timers.Put(t)
 	}
@@ -32,21 +32,21 @@ func setHoldAlert(tx *Tx, c store.Conversation) {
 
 // cancelHoldAlert cancels the alert. A timer set under earlier settings still fires, and finds that
 // the hold has ended.
-func cancelHoldAlert(tx *Tx, c store.Conversation) {
+func (tx *Tx) cancelHoldAlert(c store.Conversation) {
 	t, _ := holdAlertTimer(tx.State, c, c.Assignment.SinceMs)
 	tx.Timers.Delete(t)
 }
 
 // cancelHoldAlertOnDecision cancels the alert if rec is a decision that ends a hold.
-func cancelHoldAlertOnDecision(tx *Tx, rec *store.Record, about *store.Conversation) {
+func (tx *Tx) cancelHoldAlertOnDecision(rec *store.Record, about *store.Conversation) {
 	if d := rec.Decision; d != nil && d.Former != nil && d.Former.State == store.StateHeld {
 		old, _ := tx.Conversations.Get(about.Handle)
-		cancelHoldAlert(tx, old)
+		tx.cancelHoldAlert(old)
 	}
 }
 
 // emitHoldAlert emits HeldAlert, once per hold. For a snoozed conversation it postpones the alert.
-func emitHoldAlert(tx *Tx, handle store.ConversationHandle) {
+func (tx *Tx) emitHoldAlert(handle store.ConversationHandle) {
 	c, _ := tx.Conversations.Get(handle)
 	if c.Assignment.State != store.StateHeld || c.Status == store.StatusClosed {
 		return
@@ -68,7 +68,7 @@ func emitHoldAlert(tx *Tx, handle store.ConversationHandle) {
 
 // restartHoldAlert restarts a held conversation's alert from its wake time, if the alert was postponed
 // by the snooze. c.UntilMs must still be set.
-func restartHoldAlert(tx *Tx, c store.Conversation) {
+func (tx *Tx) restartHoldAlert(c store.Conversation) {
 	t, _ := holdAlertTimer(tx.State, c, c.UntilMs)
 	if _, waits := tx.Timers.Get(t); !waits || c.Assignment.State != store.StateHeld {
 		return

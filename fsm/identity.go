@@ -14,7 +14,7 @@ func LinkedAgent(s *store.State, id store.Identity, relinkBeforeMs int64) (store
 // linkIdentity links the identity of a single sign-on to the agent, or rejects the sign-in if
 // either is linked elsewhere. Before feature level 6 no command carries an identity and no
 // agent has a link, so older entries are replayed unchanged.
-func linkIdentity(tx *Tx, agent store.Agent, c SignIn) error {
+func (tx *Tx) linkIdentity(agent store.Agent, c SignIn) error {
 	row, _ := tx.Credentials.Get(agent.Handle)
 	if row.Linked(tx.State, c.RelinkBeforeMs) {
 		if row.Identity != c.Identity {
@@ -29,14 +29,14 @@ func linkIdentity(tx *Tx, agent store.Agent, c SignIn) error {
 		if other.Linked(tx.State, c.RelinkBeforeMs) {
 			return store.Reject(store.NotPermitted, "the company account is linked to another agent; sign in again")
 		}
-		unlinkIdentity(tx, other)
+		tx.unlinkIdentity(other)
 	}
 	row.Agent, row.Identity, row.LinkedMs = agent.Handle, c.Identity, tx.NowMs
 	tx.Credentials.Put(row)
 	return nil
 }
 
-func unlinkIdentity(tx *Tx, row store.Credential) {
+func (tx *Tx) unlinkIdentity(row store.Credential) {
 	row.Identity, row.LinkedMs = store.Identity{}, 0
 	tx.Credentials.Put(row)
 }
@@ -64,8 +64,8 @@ func (c UnlinkIdentity) apply(tx *Tx) (store.Result, error) {
 		return store.Result{}, store.Reject(store.NotFound, "there is no agent %q", c.ID)
 	}
 	if row, _ := tx.Credentials.Get(agent.Handle); row.Identity != (store.Identity{}) {
-		unlinkIdentity(tx, row)
-		if endSessions(tx, agent.Handle) {
+		tx.unlinkIdentity(row)
+		if tx.endSessions(agent.Handle) {
 			tx.emit(store.Record{Event: store.SignedOut, Agent: agent.Handle}, nil)
 		}
 	}

@@ -31,7 +31,7 @@ func (c DeleteInbox) apply(tx *Tx) (store.Result, error) {
 	tx.Inboxes.Put(row)
 	tx.emit(store.Record{Event: store.InboxChanged, Inbox: row.Handle}, nil)
 	if row.Demands() {
-		serveAllQueues(tx) // its lists no longer restrict queued replies that were routed to it
+		tx.serveAllQueues() // its lists no longer restrict queued replies that were routed to it
 	}
 	return store.Result{Subject: store.Subject{Noun: store.NounInbox, Handle: uint64(row.Handle)}, Warnings: ruleReferenceWarnings(tx.State, store.NounInbox, string(row.ID))}, nil
 }

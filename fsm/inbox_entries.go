@@ -73,27 +73,27 @@ func (c PutInboxMember) Check() error { return checkInboxEntry(c.Inbox, c.Agent)
 func (c DeleteInboxMember) Check() error { return checkInboxEntry(c.Inbox, c.Agent) }
 
 func (c PutInboxAccess) apply(tx *Tx) (store.Result, error) {
-	return putInboxListEntry(tx, c.Inbox, c.Agent, store.ListAccess)
+	return tx.putInboxListEntry(c.Inbox, c.Agent, store.ListAccess)
 }
 
 func (c DeleteInboxAccess) apply(tx *Tx) (store.Result, error) {
-	result, err := deleteInboxListEntry(tx, c.Inbox, c.Agent, store.ListAccess)
+	result, err := tx.deleteInboxListEntry(c.Inbox, c.Agent, store.ListAccess)
 	if err != nil || c.Conversations != toRequeue {
 		return result, err
 	}
-	inbox, agent, _ := findInboxAndAgent(tx, c.Inbox, c.Agent)
+	inbox, agent, _ := tx.findInboxAndAgent(c.Inbox, c.Agent)
 	if !store.AgentHasAccess(tx.State, inbox, agent.Handle) { // the agent may still have access through a group
-		startJob(tx, store.Chore{Kind: store.ChoreRequeue, Agent: agent.Handle, OfContact: store.OfContact{Inbox: inbox.Handle}, Because: store.InboxChanged})
+		tx.startJob(store.Chore{Kind: store.ChoreRequeue, Agent: agent.Handle, OfContact: store.OfContact{Inbox: inbox.Handle}, Because: store.InboxChanged})
 	}
 	return result, nil
 }
 
 func (c PutInboxMember) apply(tx *Tx) (store.Result, error) {
-	return putInboxListEntry(tx, c.Inbox, c.Agent, store.ListMembers)
+	return tx.putInboxListEntry(c.Inbox, c.Agent, store.ListMembers)
 }
 
 func (c DeleteInboxMember) apply(tx *Tx) (store.Result, error) {
-	return deleteInboxListEntry(tx, c.Inbox, c.Agent, store.ListMembers)
+	return tx.deleteInboxListEntry(c.Inbox, c.Agent, store.ListMembers)
 }
 
 func checkInboxEntry(inbox store.InboxID, agent store.AgentID) error {
@@ -103,8 +103,8 @@ func checkInboxEntry(inbox store.InboxID, agent store.AgentID) error {
 	return check.Err()
 }
 
-func putInboxListEntry(tx *Tx, id store.InboxID, agentID store.AgentID, list store.InboxList) (store.Result, error) {
-	inbox, agent, err := findInboxAndAgent(tx, id, agentID)
+func (tx *Tx) putInboxListEntry(id store.InboxID, agentID store.AgentID, list store.InboxList) (store.Result, error) {
+	inbox, agent, err := tx.findInboxAndAgent(id, agentID)
 	if err != nil {
 		return store.Result{}, err
 	}
@@ -115,19 +115,19 @@ func putInboxListEntry(tx *Tx, id store.InboxID, agentID store.AgentID, list sto
 			return store.Result{}, store.Reject(store.ListFull, "the %s list of inbox %q already has the maximum of %d entries; use a group instead", list, inbox.ID, len(*entries))
 		}
 		*entries = append(slices.Clip(*entries), store.Participant{Agent: agent.Handle})
-		putInbox(tx, row, inbox)
+		tx.putInbox(row, inbox)
 		result.Created = true
 	}
 	team, _ := tx.Teams.Get(row.Team)
-	result.Warnings = inboxWarnings(tx, row, team)
+	result.Warnings = tx.inboxWarnings(row, team)
 	if result.Created && len(*entries) == 1 {
 		result.Warnings |= store.WarnNarrowed
 	}
 	return result, nil
 }
 
-func deleteInboxListEntry(tx *Tx, id store.InboxID, agentID store.AgentID, list store.InboxList) (store.Result, error) {
-	inbox, agent, err := findInboxAndAgent(tx, id, agentID)
+func (tx *Tx) deleteInboxListEntry(id store.InboxID, agentID store.AgentID, list store.InboxList) (store.Result, error) {
+	inbox, agent, err := tx.findInboxAndAgent(id, agentID)
 	if err != nil {
 		return store.Result{}, err
 	}
@@ -145,12 +145,12 @@ func deleteInboxListEntry(tx *Tx, id store.InboxID, agentID store.AgentID, list 
 				"restriction, update the inbox with an empty list", agent.ID, list, inbox.ID)
 	}
 	*entries = slices.Delete(slices.Clone(*entries), at, at+1)
-	putInbox(tx, row, inbox)
+	tx.putInbox(row, inbox)
 	team, _ := tx.Teams.Get(row.Team)
-	return store.Result{Subject: store.Subject{Noun: store.NounInbox, Handle: uint64(row.Handle)}, Warnings: inboxWarnings(tx, row, team)}, nil
+	return store.Result{Subject: store.Subject{Noun: store.NounInbox, Handle: uint64(row.Handle)}, Warnings: tx.inboxWarnings(row, team)}, nil
 }
 
-func findInboxAndAgent(tx *Tx, inbox store.InboxID, agent store.AgentID) (store.Inbox, store.Agent, error) {
+func (tx *Tx) findInboxAndAgent(inbox store.InboxID, agent store.AgentID) (store.Inbox, store.Agent, error) {
 	i, ok := tx.Inboxes.ByID(inbox)
 	if !ok {
 		return i, store.Agent{}, store.Reject(store.NotFound, "there is no inbox %q", inbox)

@@ -8,18 +8,18 @@ import (
 
 // serveQueuesAfterGroupChange serves the queues after a group's members change, because agents may have gained
 // access to an inbox. Call it after storing the group.
-func serveQueuesAfterGroupChange(tx *Tx, group store.Group) {
-	markStaleOffers(tx) // the group may determine who is on a shift
+func (tx *Tx) serveQueuesAfterGroupChange(group store.Group) {
+	tx.markStaleOffers() // the group may determine who is on a shift
 	if _, named := store.First(tx.Inboxes.Naming(store.Participant{Group: group.Handle})); named {
-		serveAllQueues(tx)
+		tx.serveAllQueues()
 	}
 }
 
 // serveAllQueues serves all queues, because an inbox's conversations can be queued in any team.
 // It visits every queue in this entry. Each assignment costs a step, and later entries finish
 // the rest.
-func serveAllQueues(tx *Tx) {
-	markStaleOffers(tx)
+func (tx *Tx) serveAllQueues() {
+	tx.markStaleOffers()
 	var teams []store.TeamHandle
 	for q := range tx.Queues.All() {
 		teams = append(teams, q.Team)
@@ -28,10 +28,10 @@ func serveAllQueues(tx *Tx) {
 		team, _ := tx.Teams.Get(handle)
 		for _, agent := range slices.Collect(tx.Members.DrainingIn(handle)) {
 			if !hasQueuedFor(tx.State, team, agent, 0) {
-				endDrainingOf(tx, team, agent)
+				tx.endDrainingOf(team, agent)
 			}
 		}
-		serveQueue(tx, team, store.InboxChanged)
+		tx.serveQueue(team, store.InboxChanged)
 	}
-	serveAllReservations(tx, store.InboxChanged)
+	tx.serveAllReservations(store.InboxChanged)
 }

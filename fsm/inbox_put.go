@@ -191,38 +191,38 @@ func (c PutInbox) apply(tx *Tx) (store.Result, error) {
 	}
 	created := !named || old.Removed
 	if created || !row.Equal(old) {
-		putInbox(tx, row, was)
-		startDeadlineJobIfChanged(tx, was.ServiceLevel, row.ServiceLevel, store.InboxChanged)
+		tx.putInbox(row, was)
+		tx.startDeadlineJobIfChanged(was.ServiceLevel, row.ServiceLevel, store.InboxChanged)
 		if row.Rules.Hours != was.Rules.Hours && !created {
-			resetWorkingHoursTimers(tx, store.InboxChanged, func(clock store.ScheduleHandle) bool { return clock == store.ClockOfInbox })
+			tx.resetWorkingHoursTimers(store.InboxChanged, func(clock store.ScheduleHandle) bool { return clock == store.ClockOfInbox })
 		}
 		if old.Removed {
-			serveAllQueues(tx) // its lists restrict replies routed to it again
+			tx.serveAllQueues() // its lists restrict replies routed to it again
 		}
-		routeHeldOutsideHours(tx, row, store.InboxChanged)
+		tx.routeHeldOutsideHours(row, store.InboxChanged)
 	}
 	return store.Result{
 		Created: created, Subject: store.Subject{Noun: store.NounInbox, Handle: uint64(row.Handle)},
-		Warnings: inboxWarnings(tx, row, team) | inboxModeWarnings(c.Assignment, was, row),
+		Warnings: tx.inboxWarnings(row, team) | inboxModeWarnings(c.Assignment, was, row),
 	}, nil
 }
 
 // putInbox stores a changed inbox and assigns any conversations that the change unblocks.
-func putInbox(tx *Tx, row, old store.Inbox) {
-	storeInbox(tx, row)
+func (tx *Tx) putInbox(row, old store.Inbox) {
+	tx.storeInbox(row)
 	if old.Mode == store.ModeDefaultAssignee && (row.Mode != old.Mode || row.Rules.DefaultAssignee != old.Rules.DefaultAssignee) {
-		releaseObsoleteReservations(tx, old.Rules.DefaultAssignee)
+		tx.releaseObsoleteReservations(old.Rules.DefaultAssignee)
 	}
 	if old.SameCompany != nil && !store.SameRow(row.SameCompany, old.SameCompany) {
-		reviewReservations(tx)
+		tx.reviewReservations()
 	}
 	if !row.People.Equal(old.People) || !row.Capacity.Equal(old.Capacity) {
-		serveAllQueues(tx)
+		tx.serveAllQueues()
 	}
 }
 
 // storeInbox stores a changed inbox and emits InboxChanged.
-func storeInbox(tx *Tx, row store.Inbox) {
+func (tx *Tx) storeInbox(row store.Inbox) {
 	row.Revision = tx.Seq
 	tx.Inboxes.Put(row)
 	tx.emit(store.Record{Event: store.InboxChanged, Inbox: row.Handle}, nil)

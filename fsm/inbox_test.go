@@ -23,7 +23,7 @@ func (l *harness) putGroup(id store.GroupID, members ...int) {
 	l.state.Index++
 	tx := &Tx{State: l.state, steps: StepsPerEntry}
 	tx.beginTimerWork()
-	serveQueuesAfterGroupChange(tx, row)
+	tx.serveQueuesAfterGroupChange(row)
 	tx.sealHashChain()
 	checkState(l.t, l.state)
 }

@@ -6,10 +6,10 @@ import (
 )
 
 // inboxWarnings returns warnings about who will receive the inbox's conversations.
-func inboxWarnings(tx *Tx, inbox store.Inbox, team store.Team) (w store.Warnings) {
+func (tx *Tx) inboxWarnings(inbox store.Inbox, team store.Team) (w store.Warnings) {
 	switch inbox.Mode {
 	case store.ModeRotation:
-		w = inboxRotationWarnings(tx, team, inbox) | onwardAccessWarnings(tx, team, inbox)
+		w = tx.inboxRotationWarnings(team, inbox) | tx.onwardAccessWarnings(team, inbox)
 	case store.ModeDefaultAssignee:
 		agent, _ := tx.Agents.Get(inbox.Rules.DefaultAssignee)
 		if agent.Presence.Status != rotation.StatusAvailable {
@@ -31,7 +31,7 @@ func inboxWarnings(tx *Tx, inbox store.Inbox, team store.Team) (w store.Warnings
 }
 
 // inboxRotationWarnings warns if no member of the team can take a turn for the inbox.
-func inboxRotationWarnings(tx *Tx, team store.Team, inbox store.Inbox) store.Warnings {
+func (tx *Tx) inboxRotationWarnings(team store.Team, inbox store.Inbox) store.Warnings {
 	if team.Members == 0 {
 		return store.WarnTeamEmpty
 	}
@@ -62,10 +62,10 @@ func inboxModeWarnings(a InboxAssignment, old, row store.Inbox) (w store.Warning
 
 // replyRoutingWarnings warns in advance about problems with routing the reply to an outbound
 // conversation.
-func replyRoutingWarnings(tx *Tx, c store.Conversation) store.Warnings {
+func (tx *Tx) replyRoutingWarnings(c store.Conversation) store.Warnings {
 	if team, named := tx.Teams.Get(c.RepliesTo.Team); named {
 		own, _ := tx.Inboxes.Get(c.Inbox)
-		return inboxRotationWarnings(tx, team, own)
+		return tx.inboxRotationWarnings(team, own)
 	}
 	inbox, named := tx.Inboxes.Get(c.RepliesTo.Inbox)
 	switch {
@@ -75,7 +75,7 @@ func replyRoutingWarnings(tx *Tx, c store.Conversation) store.Warnings {
 		return store.WarnRepliesNoRotation
 	}
 	team, _ := tx.Teams.Get(inbox.Team)
-	return inboxRotationWarnings(tx, team, inbox)
+	return tx.inboxRotationWarnings(team, inbox)
 }
 
 func ownerWarnings(owner store.Agent) store.Warnings {

@@ -15,8 +15,8 @@ import "github.com/rondohq/rondo/fsm/store"
 const leadsSince = 8
 
 // newLead returns a lead that is not stored yet. A requeue returns it to team, which may be 0.
-func newLead(tx *Tx, id store.ConversationID, contact store.Contact, team store.TeamHandle, keepOpen bool) store.Conversation {
-	lead := newConversation(tx, id, store.Inbox{}, contact)
+func (tx *Tx) newLead(id store.ConversationID, contact store.Contact, team store.TeamHandle, keepOpen bool) store.Conversation {
+	lead := tx.newConversation(id, store.Inbox{}, contact)
 	lead.Lead, lead.KeepOpen, lead.RepliesTo = true, keepOpen, store.ReplyTarget{Team: team}
 	if keepOpen {
 		lead.Talk.SinceMs = tx.NowMs // the contact waits for a reply, so no_reply applies
@@ -34,7 +34,7 @@ func openLeadOf(s *store.State, contact store.ContactHandle) (store.Conversation
 }
 
 // closeLead closes the lead c and stores it.
-func closeLead(tx *Tx, c *store.Conversation) {
+func (tx *Tx) closeLead(c *store.Conversation) {
 	c.Status, c.ClosedMs, c.Revision = store.StatusClosed, tx.NowMs, tx.Seq
 	tx.emit(store.Record{Event: store.ConversationIsClosed}, c)
 	tx.Conversations.Put(*c)

@@ -9,7 +9,7 @@ import (
 // runAssignStepForContact runs an assign step for a contact when the run has no conversation. It opens a
 // lead, or uses the one that is open. If the contact has an owner and the rule does not take
 // precedence over owners, only a form opens a lead, which goes to the owner.
-func runAssignStepForContact(tx *Tx, a *store.AssignStep, exec *ruleExecution, in store.Instruction) error {
+func (tx *Tx) runAssignStepForContact(a *store.AssignStep, exec *ruleExecution, in store.Instruction) error {
 	contact, ok := exec.contact(tx)
 	owner := ownerOf(tx.State, contact)
 	if overridesOwner(tx.State, exec) {
@@ -35,21 +35,21 @@ func runAssignStepForContact(tx *Tx, a *store.AssignStep, exec *ruleExecution, i
 	case owner != 0 && had && lead.OfForm && lead.Revision >= exec.run.BegunSeq:
 		return nil // an earlier step or rule has already made this form's lead
 	}
-	return openLeadByStep(tx, a, exec, in, contact, owner)
+	return tx.openLeadByStep(a, exec, in, contact, owner)
 }
 
 // openLeadByStep opens a lead and assigns it, to owner if that is not 0 and the owner can take it.
-func openLeadByStep(tx *Tx, a *store.AssignStep, exec *ruleExecution, in store.Instruction, contact store.Contact, owner store.AgentHandle) (err error) {
+func (tx *Tx) openLeadByStep(a *store.AssignStep, exec *ruleExecution, in store.Instruction, contact store.Contact, owner store.AgentHandle) (err error) {
 	team, _ := tx.Teams.ByID(a.Team)
-	lead := newLead(tx, generateLeadID(tx.State), contact, team.Handle, a.KeepOpen)
+	lead := tx.newLead(generateLeadID(tx.State), contact, team.Handle, a.KeepOpen)
 	lead.OfForm, lead.ReplacesOwner = exec.run.OfForm, a.KeepOpen && overridesOwner(tx.State, exec)
 	tx.subject, tx.triggerOverride = lead.Handle, exec.run.Because
 	switch {
 	case isActiveAgent(tx.State, owner) && !a.KeepOpen:
-		assignRoutedToOwner(tx, &lead, 0, owner, store.ConversationOpened) // in no team, so that no limit or turn is affected
-	case tx.Semantics >= leadsSince && !overridesOwner(tx.State, exec) && tryOwnersForLead(tx, &lead, team.Handle, exec.trigger.inbox, store.ConversationOpened):
+		tx.assignRoutedToOwner(&lead, 0, owner, store.ConversationOpened) // in no team, so that no limit or turn is affected
+	case tx.Semantics >= leadsSince && !overridesOwner(tx.State, exec) && tx.tryOwnersForLead(&lead, team.Handle, exec.trigger.inbox, store.ConversationOpened):
 	default:
-		err = applyAssignStep(tx, a, exec, in, &lead, store.ConversationOpened)
+		err = tx.applyAssignStep(a, exec, in, &lead, store.ConversationOpened)
 	}
 	if _, opened := tx.Conversations.Get(lead.Handle); opened {
 		setRunSubject(exec, lead)
@@ -59,11 +59,11 @@ func openLeadByStep(tx *Tx, a *store.AssignStep, exec *ruleExecution, in store.I
 
 // tryOwnersForLead routes an unassigned lead that is bound for team to the owner of its contact or, if
 // there is none, of its account. It reports false if the caller must continue routing.
-func tryOwnersForLead(tx *Tx, lead *store.Conversation, team store.TeamHandle, form store.InboxHandle, event store.Event) bool {
+func (tx *Tx) tryOwnersForLead(lead *store.Conversation, team store.TeamHandle, form store.InboxHandle, event store.Event) bool {
 	if owner := ownerOf(tx.State, store.CustomerOf(tx.State, *lead)); owner != 0 {
-		return tryContactOwner(tx, lead, inboxSettingsForLead(tx.State, team, form), owner, event)
+		return tx.tryContactOwner(lead, inboxSettingsForLead(tx.State, team, form), owner, event)
 	}
-	return tryAccountOwnerForLead(tx, lead, team, form, event)
+	return tx.tryAccountOwnerForLead(lead, team, form, event)
 }
 
 // isRepeatedFormLead reports whether c is an assigned, offered or reserved lead that was open before the run began, and the
@@ -78,7 +78,7 @@ func isRepeatedFormLead(exec *ruleExecution, c *store.Conversation) bool {
 
 // adoptLead makes c the form's lead, if it is an open lead that a form's run is about to route.
 // Otherwise the contact's conversations would follow it to the new owner.
-func adoptLead(tx *Tx, exec *ruleExecution, c *store.Conversation) {
+func (tx *Tx) adoptLead(exec *ruleExecution, c *store.Conversation) {
 	if tx.Semantics >= everyFormSince && exec.run.OfForm && store.ClosesOnAssignment(c) && c.Status == store.StatusOpen && !c.OfForm {
 		c.OfForm = true
 		tx.Conversations.Put(*c)

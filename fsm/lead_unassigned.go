@@ -22,7 +22,7 @@ type formSubmission struct {
 }
 
 // requireLeadForForm makes runRules check that r's form has a lead. Call it when r stops waiting.
-func requireLeadForForm(tx *Tx, r store.Run) {
+func (tx *Tx) requireLeadForForm(r store.Run) {
 	if r.DelaysLead() {
 		tx.rules.forms = append(tx.rules.forms, formSubmission{r.Contact, r.Form, r.FormInbox, r.BegunSeq})
 	}
@@ -30,7 +30,7 @@ func requireLeadForForm(tx *Tx, r store.Run) {
 
 // openMissingLeads opens a lead for each submission whose rules have ended without one. That of a
 // lead form goes to the owner of the contact or account, or else waits to be claimed.
-func openMissingLeads(tx *Tx) {
+func (tx *Tx) openMissingLeads() {
 	forms := tx.rules.forms
 	tx.rules.forms = nil
 	for _, form := range forms {
@@ -44,22 +44,22 @@ func openMissingLeads(tx *Tx) {
 			continue
 		}
 		tx.resetCommandState()
-		lead := newLead(tx, generateLeadID(tx.State), contact, team, keepOpen)
+		lead := tx.newLead(generateLeadID(tx.State), contact, team, keepOpen)
 		lead.OfForm, tx.subject, tx.triggerOverride = keepOpen, lead.Handle, store.FormSubmitted
 		if !keepOpen {
-			recordSubmission(tx, &lead)
-		} else if !tryOwnersForLead(tx, &lead, team, form.inbox, store.ConversationOpened) {
-			leaveUnassigned(tx, &lead, team, store.CauseNoRule, store.ConversationOpened)
+			tx.recordSubmission(&lead)
+		} else if !tx.tryOwnersForLead(&lead, team, form.inbox, store.ConversationOpened) {
+			tx.leaveUnassigned(&lead, team, store.CauseNoRule, store.ConversationOpened)
 		}
 	}
 }
 
 // recordSubmission opens and closes a lead that nobody is to work.
-func recordSubmission(tx *Tx, lead *store.Conversation) {
+func (tx *Tx) recordSubmission(lead *store.Conversation) {
 	lead.Response = store.Response{}
-	leaveUnassigned(tx, lead, 0, store.CauseNoRule, store.ConversationOpened)
+	tx.leaveUnassigned(lead, 0, store.CauseNoRule, store.ConversationOpened)
 	lead.Assignment = store.Assignment{Cause: store.CauseNoRule, SinceMs: tx.NowMs}
-	closeLead(tx, lead)
+	tx.closeLead(lead)
 }
 
 // isSubmissionRecord reports whether c is a lead from recordSubmission.

@@ -26,24 +26,24 @@ func (c WorkLead) apply(tx *Tx) (store.Result, error) {
 	case row.Holder() == 0:
 		return store.Result{}, store.Reject(store.NotWorkable, "lead %q has no assignee; claim it, assign it or accept its offer first", row.ID)
 	}
-	markLeadWorked(tx, row)
+	tx.markLeadWorked(row)
 	return tx.conversationResult(false), nil
 }
 
 // markLeadWorked records the first response to an assigned lead, and closes it.
-func markLeadWorked(tx *Tx, lead store.Conversation) {
+func (tx *Tx) markLeadWorked(lead store.Conversation) {
 	tx.subject = lead.Handle
 	lead.Talk.Said(tx.NowMs)
 	lead.Talk.FirstReplyMs, lead.Revision = tx.NowMs, tx.Seq
 	tx.emit(store.Record{Event: store.LeadWorked, Agent: lead.Assignment.Assignee}, &lead)
 	tx.Conversations.Put(lead)
 	tx.message = message{}
-	closeAsSideEffect(tx, lead)
+	tx.closeAsSideEffect(lead)
 }
 
 // markLeadWorkedByMessage works the open lead of c's contact if the lead's assignee has just written in c. A
 // program is assumed to write for c's assignee.
-func markLeadWorkedByMessage(tx *Tx, c *store.Conversation) {
+func (tx *Tx) markLeadWorkedByMessage(c *store.Conversation) {
 	if tx.Semantics < leadsSince {
 		return
 	}
@@ -58,7 +58,7 @@ func markLeadWorkedByMessage(tx *Tx, c *store.Conversation) {
 	if writer == lead.Holder() {
 		was := tx.commandState
 		tx.resetCommandState()
-		markLeadWorked(tx, lead)
+		tx.markLeadWorked(lead)
 		tx.commandState = was
 	}
 }

@@ -22,7 +22,7 @@ const (
 const URLAttribute = "url"
 
 // deleteLink deletes a link and its sync state.
-func deleteLink(tx *Tx, row store.Link) {
+func (tx *Tx) deleteLink(row store.Link) {
 	tx.Links.Delete(row)
 	key := store.MirrorKey{Conversation: row.Conversation, Connector: row.Connector}
 	if m, ok := tx.Mirrors.Get(key); ok && m.Remote == row.Remote {
@@ -32,7 +32,7 @@ func deleteLink(tx *Tx, row store.Link) {
 
 // unlinkConversation deletes all of a conversation's links and sync state. Provider ids may be
 // personal data.
-func unlinkConversation(tx *Tx, conversation store.ConversationHandle) {
+func (tx *Tx) unlinkConversation(conversation store.ConversationHandle) {
 	tx.ReplyPaths.Delete(conversation)
 	for _, row := range slices.Collect(tx.Links.Of(conversation)) {
 		tx.Links.Delete(row)
@@ -44,7 +44,7 @@ func unlinkConversation(tx *Tx, conversation store.ConversationHandle) {
 
 // unlinkConnector deletes the next batch of a removed connector's links, and then of its Mirror
 // rows. A connector that has been recreated keeps the rest.
-func unlinkConnector(tx *Tx, t store.Timer) {
+func (tx *Tx) unlinkConnector(t store.Timer) {
 	connector, _ := tx.Connectors.Get(store.ConnectorHandle(t.Ref))
 	if !connector.Removed {
 		return
@@ -57,7 +57,7 @@ func unlinkConnector(tx *Tx, t store.Timer) {
 		links = append(links, row)
 	}
 	for _, row := range links {
-		deleteLink(tx, row)
+		tx.deleteLink(row)
 	}
 	var mirrors []store.MirrorKey // left over from links that have moved to a later conversation
 	for m := range tx.Mirrors.NewestOf(connector.Handle) {
@@ -108,11 +108,11 @@ func (c LinkConversation) apply(tx *Tx) (store.Result, error) {
 		return store.Result{Subject: store.Subject{Noun: store.NounConversation, Handle: uint64(row.Handle)}}, nil // a link would undo the erasure
 	}
 	if known, _ := tx.Links.At(connector.Handle, c.Remote); c.Remote != "" && known.Conversation != row.Handle {
-		stopMirroring(tx, known)
+		tx.stopMirroring(known)
 		tx.Links.Put(store.Link{Connector: connector.Handle, Remote: c.Remote, Conversation: row.Handle, Seq: tx.Seq})
-		dropOldestLink(tx, row.Handle)
+		tx.dropOldestLink(row.Handle)
 	}
-	startMirroring(tx, connector, c.Remote, row)
+	tx.startMirroring(connector, c.Remote, row)
 	if c.URL != "" && store.AttributeNamed(row.Attributes, URLAttribute) == "" && len(row.Attributes) < store.MaxAttributes {
 		row.Attributes = append(slices.Clone(row.Attributes), store.Attribute{Name: URLAttribute, Value: c.URL})
 		store.SortAttributes(row.Attributes)
@@ -122,7 +122,7 @@ func (c LinkConversation) apply(tx *Tx) (store.Result, error) {
 	return store.Result{Subject: store.Subject{Noun: store.NounConversation, Handle: uint64(row.Handle)}}, nil
 }
 
-func dropOldestLink(tx *Tx, conversation store.ConversationHandle) {
+func (tx *Tx) dropOldestLink(conversation store.ConversationHandle) {
 	var oldest store.Link
 	n := 0
 	for row := range tx.Links.Of(conversation) {
@@ -131,6 +131,6 @@ func dropOldestLink(tx *Tx, conversation store.ConversationHandle) {
 		}
 	}
 	if n > MaxLinksOfConversation {
-		deleteLink(tx, oldest)
+		tx.deleteLink(oldest)
 	}
 }

@@ -11,7 +11,7 @@ type vacancy struct {
 // processLoadChanges makes agents who have just reached a limit ineligible, and records freed slots.
 // fillVacancies fills those when the command is done, so that a conversation that arrives with
 // the command cannot overtake the queue.
-func processLoadChanges(tx *Tx) {
+func (tx *Tx) processLoadChanges() {
 	list := tx.Conversations.Shares.Changes.List
 	if len(list) == 0 {
 		return
@@ -29,19 +29,19 @@ func processLoadChanges(tx *Tx) {
 	}
 	tx.Conversations.Shares.Changes.List = nil
 	for i, at := range list {
-		handleLimitCrossing(tx, list[:i], list[i:], func(s store.LoadKey) store.LoadKey { return store.LoadKey{Agent: s.Agent} }, at.LoadKey)
+		tx.handleLimitCrossing(list[:i], list[i:], func(s store.LoadKey) store.LoadKey { return store.LoadKey{Agent: s.Agent} }, at.LoadKey)
 		if at.Team != 0 {
-			handleLimitCrossing(tx, list[:i], list[i:], func(s store.LoadKey) store.LoadKey { return store.LoadKey{Agent: s.Agent, Team: s.Team} }, at.LoadKey)
+			tx.handleLimitCrossing(list[:i], list[i:], func(s store.LoadKey) store.LoadKey { return store.LoadKey{Agent: s.Agent, Team: s.Team} }, at.LoadKey)
 		}
 		if at.Inbox != 0 {
-			handleLimitCrossing(tx, list[:i], list[i:], func(s store.LoadKey) store.LoadKey { return store.LoadKey{Agent: s.Agent, Inbox: s.Inbox} }, at.LoadKey)
+			tx.handleLimitCrossing(list[:i], list[i:], func(s store.LoadKey) store.LoadKey { return store.LoadKey{Agent: s.Agent, Inbox: s.Inbox} }, at.LoadKey)
 		}
 	}
 }
 
 // handleLimitCrossing checks whether the changes to the share part(of) crossed its limit in either
 // direction. Each share is handled once, at its first occurrence in the list.
-func handleLimitCrossing(tx *Tx, before, rest []store.LoadChange, part func(store.LoadKey) store.LoadKey, of store.LoadKey) {
+func (tx *Tx) handleLimitCrossing(before, rest []store.LoadChange, part func(store.LoadKey) store.LoadKey, of store.LoadKey) {
 	at, n := part(of), int32(0)
 	for _, c := range before {
 		if part(c.LoadKey) == at {
@@ -60,18 +60,18 @@ func handleLimitCrossing(tx *Tx, before, rest []store.LoadChange, part func(stor
 	now := store.LoadOf(tx.State, at)
 	was := uint32(int32(now) - n)
 	if n > 0 && now > limit {
-		markOfferIfStale(tx, at.Agent)
+		tx.markOfferIfStale(at.Agent)
 	}
 	switch {
 	case was >= limit && now < limit:
 		tx.vacancies = append(tx.vacancies, vacancy{at, tx.lastEvent})
 	case was < limit && now >= limit && at.Inbox == 0:
-		updateEligibilityAtLimit(tx, at)
+		tx.updateEligibilityAtLimit(at)
 	}
 }
 
 // updateEligibilityAtLimit recomputes the agent's verdict in each team where the reached limit applies.
-func updateEligibilityAtLimit(tx *Tx, at store.LoadKey) {
+func (tx *Tx) updateEligibilityAtLimit(at store.LoadKey) {
 	agent, _ := tx.Agents.Get(at.Agent)
 	for handle := range tx.Members.TeamsOf(at.Agent) {
 		if at.Team != 0 && at.Team != handle {
@@ -79,7 +79,7 @@ func updateEligibilityAtLimit(tx *Tx, at store.LoadKey) {
 		}
 		team, _ := tx.Teams.Get(handle)
 		if m, _ := tx.Members.Of(handle, at.Agent); !team.Rotation.IgnoreCapacity {
-			updateEligibility(tx, team, m, agent)
+			tx.updateEligibility(team, m, agent)
 		}
 	}
 }

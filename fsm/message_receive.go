@@ -128,7 +128,7 @@ func (c ReceiveMessage) apply(tx *Tx) (store.Result, error) {
 	}
 
 	if contact, blocked := findBlockedContact(tx.State, c.From, c.Also); blocked {
-		return blockedContactResult(tx, contact, inbox), nil
+		return tx.blockedContactResult(contact, inbox), nil
 	}
 	sentMs, _ := parseTime(c.SentAt)
 	tx.message, tx.replyTo = message{c.ID, sentMs}, c.Reply
@@ -138,53 +138,53 @@ func (c ReceiveMessage) apply(tx *Tx) (store.Result, error) {
 	if c.To != nil {
 		return c.applyOutbound(tx, inbox)
 	}
-	contact := findOrCreateContactByAny(tx, c.From, c.Also, c.MintedContact)
-	if latest, found := tx.Conversations.LatestOf(contact.Handle, inbox.Handle); found && addInbound(tx, &latest, inbox, c.Tags) {
-		linkAwaitedConversations(tx, contact)
+	contact := tx.findOrCreateContactByAny(c.From, c.Also, c.MintedContact)
+	if latest, found := tx.Conversations.LatestOf(contact.Handle, inbox.Handle); found && tx.addInbound(&latest, inbox, c.Tags) {
+		tx.linkAwaitedConversations(contact)
 		return tx.conversationResult(false), nil
 	}
-	row := newConversation(tx, c.MintedID, inbox, contact)
+	row := tx.newConversation(c.MintedID, inbox, contact)
 	row.Tags, row.Requires, row.Attributes = store.SortedTags(c.Tags), c.Requires.Value(), store.SortedAttributes(c.Attributes)
-	markInbound(tx, &row.Talk)
-	routeNew(tx, &row, inbox, "")
-	linkAwaitedConversations(tx, contact)
+	tx.markInbound(&row.Talk)
+	tx.routeNew(&row, inbox, "")
+	tx.linkAwaitedConversations(contact)
 	return tx.conversationResult(true), nil
 }
 
 // applyOutbound applies an outbound message.
 func (c ReceiveMessage) applyOutbound(tx *Tx, inbox store.Inbox) (store.Result, error) {
-	contact := findOrCreateContactByAny(tx, *c.To, c.Also, c.MintedContact)
+	contact := tx.findOrCreateContactByAny(*c.To, c.Also, c.MintedContact)
 	if latest, found := tx.Conversations.LatestOf(contact.Handle, inbox.Handle); found && latest.Status != store.StatusClosed {
 		latest.Tags = withTags(latest, c.Tags)
-		warnings := addOutbound(tx, &latest)
+		warnings := tx.addOutbound(&latest)
 		result := tx.conversationResult(false)
 		result.Warnings = warnings
 		return result, nil
 	}
-	row := newConversation(tx, c.MintedID, inbox, contact)
+	row := tx.newConversation(c.MintedID, inbox, contact)
 	row.Tags, row.Requires, row.Attributes = store.SortedTags(c.Tags), c.Requires.Value(), store.SortedAttributes(c.Attributes)
-	startOutbound(tx, &row, tx.message)
+	tx.startOutbound(&row, tx.message)
 	return tx.conversationResult(true), nil
 }
 
 // appendInbound adds a message to an open conversation. The first reply to an outbound conversation
 // routes it. If the assignee is away, the team's when_away may requeue it.
-func appendInbound(tx *Tx, c *store.Conversation, inbox store.Inbox, tags []string) {
+func (tx *Tx) appendInbound(c *store.Conversation, inbox store.Inbox, tags []string) {
 	tx.subject = c.Handle
 	if more := withTags(*c, tags); len(more) > len(c.Tags) && c.Assignment.State != store.StateOutbound {
-		addTags(tx, c, more)
+		tx.addTags(c, more)
 	} else {
 		c.Tags = more
 	}
-	if c.Assignment.State == store.StateOutbound || requeuesOnMessage(tx, *c) {
-		route(tx, c, inbox, store.MessageReceived)
+	if c.Assignment.State == store.StateOutbound || tx.requeuesOnMessage(*c) {
+		tx.route(c, inbox, store.MessageReceived)
 		return
 	}
-	appendWithoutRouting(tx, c)
+	tx.appendWithoutRouting(c)
 }
 
 // appendWithoutRouting adds a message without changing the assignment.
-func appendWithoutRouting(tx *Tx, c *store.Conversation) {
+func (tx *Tx) appendWithoutRouting(c *store.Conversation) {
 	c.Revision = tx.Seq
 	tx.emit(store.Record{Event: store.MessageReceived}, c)
 	tx.Conversations.Put(*c)

@@ -36,12 +36,12 @@ func (c LookAtDesk) apply(tx *Tx) (store.Result, error) {
 		return store.Result{}, store.Reject(store.NotFound, "no conversation is linked to %q at connector %q", c.Remote, c.Connector)
 	}
 	conversation, _ := tx.Conversations.Get(link.Conversation)
-	startMirroring(tx, connector, c.Remote, conversation)
+	tx.startMirroring(connector, c.Remote, conversation)
 	row, ok := tx.Mirrors.Get(store.MirrorKey{Conversation: conversation.Handle, Connector: connector.Handle})
 	if !ok || row.Looked && row.There == c.Assignee || conversation.Status == store.StatusClosed || connector.Assignments() == "" {
 		return store.Result{}, nil
 	}
-	requestSync(tx, &row)
+	tx.requestSync(&row)
 	tx.Mirrors.Put(row)
 	return store.Result{}, nil
 }
@@ -114,7 +114,7 @@ func (c NoteMirror) apply(tx *Tx) (store.Result, error) {
 	c.scheduleNextSync(tx, &row, conversation)
 	tx.Mirrors.Put(row)
 	if link, _ := tx.Links.At(connector.Handle, row.Remote); link.Conversation != conversation.Handle {
-		stopMirroring(tx, store.Link{Connector: connector.Handle, Remote: row.Remote, Conversation: conversation.Handle})
+		tx.stopMirroring(store.Link{Connector: connector.Handle, Remote: row.Remote, Conversation: conversation.Handle})
 	}
 	return store.Result{}, nil
 }

@@ -8,7 +8,7 @@ import (
 
 // updateNoReplyTimer sets the timer for the next rule with one of WaitTriggers, or stops it. It must be called before
 // storing c whenever the start of the wait or c's status changes.
-func updateNoReplyTimer(tx *Tx, c *store.Conversation) {
+func (tx *Tx) updateNoReplyTimer(c *store.Conversation) {
 	p := &c.Talk.ReplyWait
 	due := int64(0)
 	if (p.SinceMs != 0 || c.Talk.OutboundMs != 0) && c.Status == store.StatusOpen {
@@ -54,7 +54,7 @@ func nextReplyDeadline(s *store.State, c *store.Conversation) (end store.ReplyDe
 
 // fireNoReplyTriggers triggers the rules for each deadline that has passed. The first matching
 // rule runs, once per threshold and wait.
-func fireNoReplyTriggers(tx *Tx, handle store.ConversationHandle) {
+func (tx *Tx) fireNoReplyTriggers(handle store.ConversationHandle) {
 	c, ok := tx.Conversations.Get(handle)
 	if !ok {
 		return
@@ -67,8 +67,8 @@ func fireNoReplyTriggers(tx *Tx, handle store.ConversationHandle) {
 			break
 		}
 		c.Talk.Ask(end)
-		queueFiring(tx, triggerFiring{on: on, conversation: c.Handle, contact: c.Contact, ReplyDeadline: end})
+		tx.queueFiring(triggerFiring{on: on, conversation: c.Handle, contact: c.Contact, ReplyDeadline: end})
 	}
-	updateNoReplyTimer(tx, &c)
+	tx.updateNoReplyTimer(&c)
 	tx.Conversations.Put(c)
 }

@@ -28,27 +28,27 @@ func checkOffer(check *store.Checker, offer store.OfferHandle) {
 }
 
 func (c AcceptOffer) apply(tx *Tx) (store.Result, error) {
-	offer, row, err := findOpenOffer(tx, c.Offer)
+	offer, row, err := tx.findOpenOffer(c.Offer)
 	if err != nil {
 		return store.Result{}, err
 	}
 	agent, _ := tx.Agents.Get(offer.Agent)
 	tx.subject = row.Handle
-	endOffer(tx, &row, offer, store.OfferEndAccepted, store.OfferAccepted)
-	emitOfferOutcome(tx, &row, offer, store.OfferAccepted, "")
-	assignAcceptedOffer(tx, &row, offer)
+	tx.endOffer(&row, offer, store.OfferEndAccepted, store.OfferAccepted)
+	tx.emitOfferOutcome(&row, offer, store.OfferAccepted, "")
+	tx.assignAcceptedOffer(&row, offer)
 	result := tx.conversationResult(false)
-	result.Warnings = assigneeWarnings(tx, row, agent)
+	result.Warnings = tx.assigneeWarnings(row, agent)
 	return result, nil
 }
 
 // assignAcceptedOffer assigns c to the agent who accepted the offer. The cursor already moved when the
 // offer was made.
-func assignAcceptedOffer(tx *Tx, c *store.Conversation, offer store.Offer) {
+func (tx *Tx) assignAcceptedOffer(c *store.Conversation, offer store.Offer) {
 	team, _ := tx.Teams.Get(offer.Team)
 	cursor := cursorOf(tx.State, team, c)
 	tx.offer = offer.Handle
-	setAssignment(tx, c, store.Assignment{State: store.StateAssigned, SinceMs: tx.NowMs, Team: offer.Team, Assignee: offer.Agent},
+	tx.setAssignment(c, store.Assignment{State: store.StateAssigned, SinceMs: tx.NowMs, Team: offer.Team, Assignee: offer.Agent},
 		store.Decision{Kind: store.DecidedOffer, Trigger: store.OfferAccepted, Turn: true,
 			CursorBefore: cursor.Agent, CursorAfter: cursor.Agent, Restriction: cursor.Restriction},
 		store.ConversationAssigned)
@@ -74,17 +74,17 @@ func (c DeclineOffer) Check() error {
 }
 
 func (c DeclineOffer) apply(tx *Tx) (store.Result, error) {
-	offer, row, err := findOpenOffer(tx, c.Offer)
+	offer, row, err := tx.findOpenOffer(c.Offer)
 	if err != nil {
 		return store.Result{}, err
 	}
 	tx.subject = row.Handle
-	endUnacceptedOffer(tx, &row, offer, store.OfferEndDeclined, string(c.Reason))
+	tx.endUnacceptedOffer(&row, offer, store.OfferEndDeclined, string(c.Reason))
 	return tx.conversationResult(false), nil
 }
 
 // findOpenOffer returns an offer that is still open, and its conversation.
-func findOpenOffer(tx *Tx, handle store.OfferHandle) (store.Offer, store.Conversation, error) {
+func (tx *Tx) findOpenOffer(handle store.OfferHandle) (store.Offer, store.Conversation, error) {
 	offer, ok := tx.Offers.Get(handle)
 	if !ok {
 		return offer, store.Conversation{}, store.Reject(store.NotFound, "there is no offer %d; it never existed, or it ended and is no longer retained", handle)
@@ -95,18 +95,18 @@ func findOpenOffer(tx *Tx, handle store.OfferHandle) (store.Offer, store.Convers
 	case store.OfferOpen:
 		return offer, row, nil
 	case store.OfferEndAccepted:
-		return offer, row, offerEndedRejection(tx, offer, row, "agent %q already accepted offer %d for conversation %q at %s", agent.ID, handle, row.ID, formatTime(offer.EndedMs))
+		return offer, row, tx.offerEndedRejection(offer, row, "agent %q already accepted offer %d for conversation %q at %s", agent.ID, handle, row.ID, formatTime(offer.EndedMs))
 	case store.OfferEndDeclined:
-		return offer, row, offerEndedRejection(tx, offer, row, "agent %q already declined offer %d for conversation %q at %s", agent.ID, handle, row.ID, formatTime(offer.EndedMs))
+		return offer, row, tx.offerEndedRejection(offer, row, "agent %q already declined offer %d for conversation %q at %s", agent.ID, handle, row.ID, formatTime(offer.EndedMs))
 	case store.OfferEndTimedOut:
-		return offer, row, offerEndedRejection(tx, offer, row, "offer %d for conversation %q expired at %s", handle, row.ID, formatTime(offer.DueMs))
+		return offer, row, tx.offerEndedRejection(offer, row, "offer %d for conversation %q expired at %s", handle, row.ID, formatTime(offer.DueMs))
 	default:
-		return offer, row, offerEndedRejection(tx, offer, row, "offer %d for conversation %q to agent %q was withdrawn (reason: %s)", handle, row.ID, agent.ID, offer.Because)
+		return offer, row, tx.offerEndedRejection(offer, row, "offer %d for conversation %q to agent %q was withdrawn (reason: %s)", handle, row.ID, agent.ID, offer.Because)
 	}
 }
 
-func offerEndedRejection(tx *Tx, offer store.Offer, row store.Conversation, format string, args ...any) *store.Rejection {
-	r := conflictRejection(tx, row, store.OfferEnded, format, args...)
+func (tx *Tx) offerEndedRejection(offer store.Offer, row store.Conversation, format string, args ...any) *store.Rejection {
+	r := tx.conflictRejection(row, store.OfferEnded, format, args...)
 	r.SinceMs = offer.EndedMs
 	if offer.End == store.OfferOpen {
 		r.SinceMs = min(offer.DueMs, tx.NowMs)
@@ -116,21 +116,21 @@ func offerEndedRejection(tx *Tx, offer store.Offer, row store.Conversation, form
 
 // isAllowed admits the offer's recipient and the team's supervisors.
 func (c AcceptOffer) isAllowed(tx *Tx, by store.Agent) bool {
-	return canRespondToOffer(tx, c.Offer, by)
+	return tx.canRespondToOffer(c.Offer, by)
 }
 func (c DeclineOffer) isAllowed(tx *Tx, by store.Agent) bool {
-	return canRespondToOffer(tx, c.Offer, by)
+	return tx.canRespondToOffer(c.Offer, by)
 }
 
 func (c AcceptOffer) forbiddenRejection(tx *Tx, by store.Agent) *store.Rejection {
-	return notRecipientRejection(tx, c.Offer, by)
+	return tx.notRecipientRejection(c.Offer, by)
 }
 func (c DeclineOffer) forbiddenRejection(tx *Tx, by store.Agent) *store.Rejection {
-	return notRecipientRejection(tx, c.Offer, by)
+	return tx.notRecipientRejection(c.Offer, by)
 }
 
 // notRecipientRejection returns the rejection for an agent who responds to someone else's offer.
-func notRecipientRejection(tx *Tx, handle store.OfferHandle, by store.Agent) *store.Rejection {
+func (tx *Tx) notRecipientRejection(handle store.OfferHandle, by store.Agent) *store.Rejection {
 	offer, _ := tx.Offers.Get(handle)
 	agent, _ := tx.Agents.Get(offer.Agent)
 	team, _ := tx.Teams.Get(offer.Team)
@@ -138,7 +138,7 @@ func notRecipientRejection(tx *Tx, handle store.OfferHandle, by store.Agent) *st
 		agent.ID, handle, by.ID, team.ID)
 }
 
-func canRespondToOffer(tx *Tx, handle store.OfferHandle, by store.Agent) bool {
+func (tx *Tx) canRespondToOffer(handle store.OfferHandle, by store.Agent) bool {
 	offer, known := tx.Offers.Get(handle)
 	team, _ := tx.Teams.Get(offer.Team)
 	return !known || offer.Agent == by.Handle || store.Supervises(team, by) // an unknown offer is reported as not found

@@ -37,7 +37,7 @@ func allDeclined(turn rotation.Turn) bool {
 }
 
 // scheduleNextOfferLap schedules the next lap for c, which is queued or about to be. The caller stores c.
-func scheduleNextOfferLap(tx *Tx, c *store.Conversation, team store.Team) {
+func (tx *Tx) scheduleNextOfferLap(c *store.Conversation, team store.Team) {
 	if len(c.Asked) > 0 && c.Assignment.AgainMs == 0 {
 		c.Assignment.AgainMs = tx.NowMs + team.Rotation.Pause()
 		tx.Timers.Put(offerLapTimer(c))
@@ -45,7 +45,7 @@ func scheduleNextOfferLap(tx *Tx, c *store.Conversation, team store.Team) {
 }
 
 // cancelNextOfferLap cancels the next lap when c leaves the queue. The caller stores c.
-func cancelNextOfferLap(tx *Tx, c *store.Conversation) {
+func (tx *Tx) cancelNextOfferLap(c *store.Conversation) {
 	if c.Assignment.AgainMs != 0 {
 		tx.Timers.Delete(offerLapTimer(c))
 		c.Assignment.AgainMs = 0
@@ -57,7 +57,7 @@ func offerLapTimer(c *store.Conversation) store.Timer {
 }
 
 // startOfferLap starts a new lap when the pause ends.
-func startOfferLap(tx *Tx, handle store.ConversationHandle) {
+func (tx *Tx) startOfferLap(handle store.ConversationHandle) {
 	c, ok := tx.Conversations.Get(handle)
 	if !ok || c.Assignment.State != store.StateWaiting || c.Assignment.AgainMs == 0 {
 		return
@@ -69,17 +69,17 @@ func startOfferLap(tx *Tx, handle store.ConversationHandle) {
 		return // it is served with the rest of the queue, in order
 	}
 	o := decisionContext{trigger: store.QueueResumed, event: store.ConversationAssigned}
-	ch := pickInQueueOrder(tx, team, &c)
+	ch := tx.pickInQueueOrder(team, &c)
 	switch {
 	case ch.Found && team.Rotation.Excludes(c):
-		removeFromQueue(tx, &c, team)
-		excludeFromRotation(tx, &c, o.trigger, o.event, nil)
+		tx.removeFromQueue(&c, team)
+		tx.excludeFromRotation(&c, o.trigger, o.event, nil)
 	case ch.Found:
-		removeFromQueue(tx, &c, team)
-		assignTurn(tx, &c, team, ch, o)
+		tx.removeFromQueue(&c, team)
+		tx.assignTurn(&c, team, ch, o)
 	case c.Assignment.Cause == store.CauseDeclined:
 		o.event = store.ConversationRequeued
-		recordQueued(tx, &c, team, ch.Turn, o)
+		tx.recordQueued(&c, team, ch.Turn, o)
 	}
 }
 
@@ -96,7 +96,7 @@ const maxLapScans = 64
 // endOfferLaps ends the laps that were waiting only for v's agent. The agent's other offer has ended,
 // and the agent is now ineligible, for example at capacity or away. Conversations that everyone
 // else has declined go to the fallback immediately.
-func endOfferLaps(tx *Tx, v vacancy) {
+func (tx *Tx) endOfferLaps(v vacancy) {
 	if tx.Queues.Len() == 0 {
 		return
 	}
@@ -110,7 +110,7 @@ func endOfferLaps(tx *Tx, v vacancy) {
 			if !tx.takeStep() {
 				return
 			}
-			endOfferLap(tx, team, conversation, v.because)
+			tx.endOfferLap(team, conversation, v.because)
 		}
 	}
 }
@@ -139,7 +139,7 @@ func conversationsWithFinishedLap(s *store.State, team store.Team, agent store.A
 	return list
 }
 
-func endOfferLap(tx *Tx, team store.Team, handle store.ConversationHandle, trigger store.Event) {
+func (tx *Tx) endOfferLap(team store.Team, handle store.ConversationHandle, trigger store.Event) {
 	c, _ := tx.Conversations.Get(handle)
 	ch := pickNext(tx.State, team, &c)
 	if c.Assignment.State != store.StateWaiting || c.Assignment.Team != team.Handle || ch.Found || !allDeclined(ch.Turn) {
@@ -148,9 +148,9 @@ func endOfferLap(tx *Tx, team store.Team, handle store.ConversationHandle, trigg
 	o := decisionContext{trigger: trigger, event: store.ConversationAssigned, allDeclined: true}
 	if _, _, falls := nextFallbackStep(tx.State, c.Assignment.Progress); !falls {
 		o.cause = store.CauseDeclined
-		recordQueued(tx, &c, team, ch.Turn, o) // it stays in the queue
+		tx.recordQueued(&c, team, ch.Turn, o) // it stays in the queue
 		return
 	}
-	removeFromQueue(tx, &c, team)
-	runFallback(tx, &c, ch.Turn, o)
+	tx.removeFromQueue(&c, team)
+	tx.runFallback(&c, ch.Turn, o)
 }

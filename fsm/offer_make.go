@@ -4,12 +4,12 @@ import "github.com/rondohq/rondo/fsm/store"
 
 // makeOffer offers c, which must not be in a queue, to the chosen agent. c keeps its queue
 // position and age.
-func makeOffer(tx *Tx, c *store.Conversation, team store.Team, ch turnPick, o decisionContext) {
+func (tx *Tx) makeOffer(c *store.Conversation, team store.Team, ch turnPick, o decisionContext) {
 	agent := store.AgentHandle(ch.Next.Agent)
 	d := turnDecision(c, ch, o)
 	d.Kind, d.Turn = store.DecidedOffer, false
 	if ch.credit.Seq == 0 {
-		consumeTurn(tx, team, ch)
+		tx.consumeTurn(team, ch)
 	}
 	was := c.Assignment
 	c.Assignment = store.Assignment{State: store.StateOffered, SinceMs: was.SinceMs, Team: team.Handle, QueueSeq: was.QueueSeq, Offered: agent, Progress: was.Progress}
@@ -25,29 +25,29 @@ func makeOffer(tx *Tx, c *store.Conversation, team store.Team, ch turnPick, o de
 	tx.Conversations.Put(*c)
 	tx.Offers.Put(offer)
 	tx.Timers.Put(offer.Timer())
-	spendDrainAllowance(tx, team, agent)
+	tx.spendDrainAllowance(team, agent)
 	row, _ := tx.Agents.Get(agent)
 	for handle := range tx.Members.TeamsOf(agent) {
 		other, _ := tx.Teams.Get(handle)
 		m, _ := tx.Members.Of(handle, agent)
-		updateEligibility(tx, other, m, row)
+		tx.updateEligibility(other, m, row)
 	}
-	processLoadChanges(tx)
+	tx.processLoadChanges()
 }
 
 // endOffer ends an offer. The agent can become eligible again when the command is done. The
 // caller stores c.
-func endOffer(tx *Tx, c *store.Conversation, offer store.Offer, end store.OfferEnd, trigger store.Event) {
+func (tx *Tx) endOffer(c *store.Conversation, offer store.Offer, end store.OfferEnd, trigger store.Event) {
 	tx.Timers.Delete(offer.Timer())
 	offer.End, offer.EndedMs = end, tx.NowMs
 	tx.Offers.Put(offer)
 	if offer.Credit != 0 && end != store.OfferEndWithdrawn {
 		if credit, ok := tx.Credits.Get(store.CreditKey{Team: offer.Team, Seq: offer.Credit, Agent: offer.Agent}); ok && !credit.Spent {
-			spendCredit(tx, credit)
+			tx.spendCredit(credit)
 		}
 	}
 	if end == store.OfferEndAccepted || end == store.OfferEndDeclined {
-		resetMissedOffers(tx, offer.Agent)
+		tx.resetMissedOffers(offer.Agent)
 	}
 	c.Assignment.State, c.Assignment.Offered = store.StateNone, 0
 	tx.vacancies = append(tx.vacancies, vacancy{store.LoadKey{Agent: offer.Agent}, trigger})
@@ -55,31 +55,31 @@ func endOffer(tx *Tx, c *store.Conversation, offer store.Offer, end store.OfferE
 
 // endUnacceptedOffer ends a declined or expired offer. c keeps its queue position and goes to the next
 // agent who has not had an offer.
-func endUnacceptedOffer(tx *Tx, c *store.Conversation, offer store.Offer, end store.OfferEnd, reason string) {
+func (tx *Tx) endUnacceptedOffer(c *store.Conversation, offer store.Offer, end store.OfferEnd, reason string) {
 	trigger := store.OfferDeclined
 	if end == store.OfferEndTimedOut {
 		trigger = store.OfferTimedOut
 	}
-	endOffer(tx, c, offer, end, trigger)
+	tx.endOffer(c, offer, end, trigger)
 	addOffered(tx.State, c, offer.Agent)
-	emitOfferOutcome(tx, c, offer, trigger, reason)
-	rerouteAfterOffer(tx, c, trigger)
+	tx.emitOfferOutcome(c, offer, trigger, reason)
+	tx.rerouteAfterOffer(c, trigger)
 }
 
 // emitOfferOutcome emits the record of an offer's outcome.
-func emitOfferOutcome(tx *Tx, c *store.Conversation, offer store.Offer, what store.Event, reason string) {
+func (tx *Tx) emitOfferOutcome(c *store.Conversation, offer store.Offer, what store.Event, reason string) {
 	c.Revision = tx.Seq
 	tx.emit(store.Record{Event: what, Agent: offer.Agent, Telling: store.Telling{Reason: reason, Offering: store.Offering{Offer: offer.Handle}}}, c)
 }
 
 // expireOffer expires an offer when its timer fires.
-func expireOffer(tx *Tx, handle store.OfferHandle) {
+func (tx *Tx) expireOffer(handle store.OfferHandle) {
 	offer, ok := tx.Offers.Get(handle)
 	if !ok || offer.End != store.OfferOpen || offer.Because != store.WithdrawnNot {
 		return // already ended, or about to be withdrawn
 	}
 	c, _ := tx.Conversations.Get(offer.Conversation)
 	tx.subject = c.Handle
-	endUnacceptedOffer(tx, &c, offer, store.OfferEndTimedOut, "")
-	countMissedOffer(tx, offer)
+	tx.endUnacceptedOffer(&c, offer, store.OfferEndTimedOut, "")
+	tx.countMissedOffer(offer)
 }

@@ -12,7 +12,7 @@ import (
 // since the agent last responded to an offer or changed status.
 
 // countMissedOffer counts an expired offer, and pauses its recipient at the team's limit.
-func countMissedOffer(tx *Tx, offer store.Offer) {
+func (tx *Tx) countMissedOffer(offer store.Offer) {
 	team, _ := tx.Teams.Get(offer.Team)
 	agent, _ := tx.Agents.Get(offer.Agent)
 	if team.Rotation.PauseAfterMissed == 0 || agent.Presence.Status == rotation.StatusAway {
@@ -25,11 +25,11 @@ func countMissedOffer(tx *Tx, offer store.Offer) {
 	next := agent.Presence // a timed absence keeps its end
 	next.Status, next.Reason, next.By = rotation.StatusAway, store.ReasonMissedOffers, tx.actor
 	next.Lease.Awaiting = false // a heartbeat does not prove that anyone is there
-	setPresence(tx, agent, next, "")
+	tx.setPresence(agent, next, "")
 }
 
 // resetMissedOffers ends the series of an agent who has responded to an offer.
-func resetMissedOffers(tx *Tx, handle store.AgentHandle) {
+func (tx *Tx) resetMissedOffers(handle store.AgentHandle) {
 	if agent, _ := tx.Agents.Get(handle); agent.MissedOffers != 0 {
 		agent.MissedOffers = 0
 		tx.Agents.Put(agent)

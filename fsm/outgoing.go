@@ -20,7 +20,7 @@ func (PauseOutgoing) Check() error { return nil }
 func (PauseOutgoing) isAllowed(*Tx, store.Agent) bool { return false }
 
 func (PauseOutgoing) apply(tx *Tx) (store.Result, error) {
-	cancelResumeCallsJob(tx)
+	tx.cancelResumeCallsJob()
 	if tx.Settings.Outgoing.Paused() {
 		return store.Result{}, nil
 	}
@@ -48,17 +48,17 @@ func (c ResumeOutgoing) apply(tx *Tx) (store.Result, error) {
 	if held := tx.Settings.Outgoing; !held.Paused() && held.RestoredMs == 0 {
 		return store.Result{}, nil
 	}
-	cancelResumeCallsJob(tx)
+	tx.cancelResumeCallsJob()
 	job := store.Chore{Kind: store.ChoreCalls, Because: store.OutgoingResumed}
 	if c.DropRestored {
 		job.Seq = tx.Settings.Outgoing.Restored
 	}
-	startJob(tx, job)
+	tx.startJob(job)
 	return store.Result{}, nil
 }
 
 // cancelResumeCallsJob cancels an unfinished ChoreCalls from an earlier command.
-func cancelResumeCallsJob(tx *Tx) {
+func (tx *Tx) cancelResumeCallsJob() {
 	for _, c := range slices.Collect(tx.Chores.All()) {
 		if c.Kind == store.ChoreCalls {
 			tx.Chores.Delete(c)
@@ -68,16 +68,16 @@ func cancelResumeCallsJob(tx *Tx) {
 
 // stepResumeCallsJob runs one step of ChoreCalls: it releases or drops the webhook call of the next
 // waiting run.
-func stepResumeCallsJob(tx *Tx, c store.Chore) {
+func (tx *Tx) stepResumeCallsJob(c store.Chore) {
 	key, found := tx.Runs.Pending.Next(store.PendingRunKey{Waits: store.PendingWebhook, Run: store.RunHandle(c.Resume)})
 	if !found || key.Waits != store.PendingWebhook {
 		tx.beginTimerWork()
 		tx.actor, tx.via = c.Actor, c.Via
 		tx.Chores.Delete(c)
-		dropRestoredDeliveries(tx, c.Seq)
+		tx.dropRestoredDeliveries(c.Seq)
 		tx.Settings.Outgoing = store.Outgoing{}
 		tx.emit(store.Record{Event: store.OutgoingResumed}, nil)
-		runRules(tx)
+		tx.runRules()
 		return
 	}
 	if !tx.takeStep() {
@@ -92,19 +92,19 @@ func stepResumeCallsJob(tx *Tx, c store.Chore) {
 	switch {
 	case !known: // its rule was removed, and ChoreDisowned ends the run
 	case run.Pending.Call <= c.Seq:
-		failWebhookAttempt(tx, run, step, store.WebhookDropped, 0)
+		tx.failWebhookAttempt(run, step, store.WebhookDropped, 0)
 	case run.Pending.Held:
 		run.Pending.Held, run.Pending.DueMs = false, tx.NowMs+step.TimeoutMs()+store.WebhookGraceMs
 		tx.Runs.Put(run)
 		tx.Timers.Put(run.Timer())
 	}
 	tx.finishUnitOfWork()
-	runRules(tx)
+	tx.runRules()
 }
 
 // holdRun suspends a run at its webhook step until calls resume. The pending attempt is made then,
 // or the next attempt if that one had failed.
-func holdRun(tx *Tx, r store.Run) {
+func (tx *Tx) holdRun(r store.Run) {
 	if r.Pending.Paused {
 		r.Pending.Paused = false
 		r.Pending.Tries++

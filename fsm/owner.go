@@ -11,29 +11,29 @@ import (
 
 // tryContactOwner assigns c to its contact's owner or the owner's deputy, or holds it for the owner. It
 // reports false if c should be routed as if there were no owner.
-func tryContactOwner(tx *Tx, c *store.Conversation, inbox store.Inbox, owner store.AgentHandle, event store.Event) bool {
+func (tx *Tx) tryContactOwner(c *store.Conversation, inbox store.Inbox, owner store.AgentHandle, event store.Event) bool {
 	direct := directAssignment{route: routeOwner, conversation: c, inbox: &inbox, team: inbox.Team, agent: owner}
 	failed := direct.failedChecks(tx.State)
 	if failed&checkNotExcluded != 0 {
-		addNote(tx, store.OwnerExcluded)
+		tx.addNote(store.OwnerExcluded)
 		return false
 	}
-	if failed == 0 && yieldToHeldBack(tx, inbox.Team, c, owner) {
+	if failed == 0 && tx.yieldToHeldBack(inbox.Team, c, owner) {
 		failed = direct.failedChecks(tx.State)
 	}
 	access, rule := failed&checkAccessList == 0, inbox.Rules.WhenOwnerAbsent
 	switch {
-	case !isAvailableForTeam(tx, inbox.Team, owner) && tryDeputy(tx, c, inbox, owner, event):
+	case !tx.isAvailableForTeam(inbox.Team, owner) && tx.tryDeputy(c, inbox, owner, event):
 		return true
 	case failed&checkNotSuspended != 0: // a suspension has no end to wait for
 		tx.notes = append(tx.notes, store.OwnerAbsent)
-	case failed == 0, rule == store.OwnerKeep && absentOwnerMayTake(tx, direct):
-		assignRoutedToOwner(tx, c, inbox.Team, owner, event)
+	case failed == 0, rule == store.OwnerKeep && tx.absentOwnerMayTake(direct):
+		tx.assignRoutedToOwner(c, inbox.Team, owner, event)
 		return true
-	case access && rule == store.OwnerReassign && holdForWrapUp(tx, c, inbox, owner, event):
+	case access && rule == store.OwnerReassign && tx.holdForWrapUp(c, inbox, owner, event):
 		return true
-	case access && (rule != store.OwnerReassign || isBlockedOnlyByWrapUp(tx, inbox.Team, owner)): // even OwnerKeep does not exceed the owner's capacity
-		setAssignment(tx, c,
+	case access && (rule != store.OwnerReassign || tx.isBlockedOnlyByWrapUp(inbox.Team, owner)): // even OwnerKeep does not exceed the owner's capacity
+		tx.setAssignment(c,
 			store.Assignment{State: store.StateManual, Cause: store.CauseOwnerAbsent, SinceMs: tx.NowMs, Team: inbox.Team, For: owner},
 			store.Decision{Kind: store.DecidedWaiting, Trigger: event, Before: c.Assignment.Assignee, Cause: store.CauseOwnerAbsent}, event)
 		return true
@@ -46,15 +46,15 @@ func tryContactOwner(tx *Tx, c *store.Conversation, inbox store.Inbox, owner sto
 }
 
 // absentOwnerMayTake reports whether the owner passes every check but presence.
-func absentOwnerMayTake(tx *Tx, direct directAssignment) bool {
+func (tx *Tx) absentOwnerMayTake(direct directAssignment) bool {
 	if direct.waiveOptional = true; tx.Semantics < 8 {
 		return direct.failedChecks(tx.State) == 0
 	}
 	return direct.failedChecksInOrder(tx) == 0
 }
 
-func assignRoutedToOwner(tx *Tx, c *store.Conversation, team store.TeamHandle, owner store.AgentHandle, event store.Event) {
-	setAssignment(tx, c,
+func (tx *Tx) assignRoutedToOwner(c *store.Conversation, team store.TeamHandle, owner store.AgentHandle, event store.Event) {
+	tx.setAssignment(c,
 		store.Assignment{State: store.StateAssigned, SinceMs: tx.NowMs, Team: team, Assignee: owner},
 		store.Decision{Kind: store.DecidedOwner, Trigger: event, Before: c.Assignment.Assignee}, event)
 }
@@ -62,7 +62,7 @@ func assignRoutedToOwner(tx *Tx, c *store.Conversation, team store.TeamHandle, o
 // isAvailableForTeam reports whether the agent is available for a team, by the member's verdict or, for a
 // non-member, by presence. A drain allowance is ignored, because a direct assignment uses no
 // turn.
-func isAvailableForTeam(tx *Tx, team store.TeamHandle, handle store.AgentHandle) bool {
+func (tx *Tx) isAvailableForTeam(team store.TeamHandle, handle store.AgentHandle) bool {
 	return isAvailableIn(tx.State, team, handle)
 }
 
@@ -81,7 +81,7 @@ func ownerOf(s *store.State, contact store.Contact) store.AgentHandle {
 }
 
 // assignReserved assigns a conversation that was held for an owner or default assignee.
-func assignReserved(tx *Tx, c *store.Conversation, owner store.AgentHandle, trigger store.Event) {
+func (tx *Tx) assignReserved(c *store.Conversation, owner store.AgentHandle, trigger store.Event) {
 	d := store.Decision{Kind: store.DecidedOwner, Trigger: trigger}
 	switch cause := c.Assignment.Cause; {
 	case cause == store.CauseMode:
@@ -89,5 +89,5 @@ func assignReserved(tx *Tx, c *store.Conversation, owner store.AgentHandle, trig
 	case (cause == store.CauseAccountOwnerAbsent || cause == store.CauseOwnerWrapUp) && store.CustomerOf(tx.State, *c).Owner != owner:
 		d = reservedAccountOwner(tx.State, c).decision(tx.State, trigger, 0)
 	}
-	setAssignment(tx, c, store.Assignment{State: store.StateAssigned, SinceMs: tx.NowMs, Team: c.Assignment.Team, Assignee: owner}, d, store.ConversationAssigned)
+	tx.setAssignment(c, store.Assignment{State: store.StateAssigned, SinceMs: tx.NowMs, Team: c.Assignment.Team, Assignee: owner}, d, store.ConversationAssigned)
 }

@@ -13,17 +13,17 @@ const (
 
 // cascadeOwnerChange moves the conversations of the stored contact row to its owner, if the owner has
 // changed. A command must call it last, because its decisions get their own sequence numbers.
-func cascadeOwnerChange(tx *Tx, row, old store.Contact) {
+func (tx *Tx) cascadeOwnerChange(row, old store.Contact) {
 	if row.Owner != old.Owner && old.Handle != 0 {
-		runJobNow(tx, ownerChangeJob(row.Handle, old.Owner))
+		tx.runJobNow(ownerChangeJob(row.Handle, old.Owner))
 	}
 }
 
 // closeLeadsOfOwnedContact closes the leads of a contact that now has an owner, and leaves its conversations
 // alone. An open lead would later replace the owner.
-func closeLeadsOfOwnedContact(tx *Tx, row, old store.Contact) {
+func (tx *Tx) closeLeadsOfOwnedContact(row, old store.Contact) {
 	if row.Owner != old.Owner && row.Owner != 0 && old.Handle != 0 {
-		runJobNow(tx, closeLeadsJob(row.Handle))
+		tx.runJobNow(closeLeadsJob(row.Handle))
 	}
 }
 
@@ -48,7 +48,7 @@ func jobWithinLimits(s *store.State, c store.Chore) store.Chore {
 // conversations that a person assigned or unassigned individually, those decided since the change,
 // and those that the caller may not reassign. An outbound conversation goes to the owner when the customer replies.
 // It reports whether it first served queued conversations that row must not displace.
-func moveToOwnerForJob(tx *Tx, c store.Chore, row store.Conversation) (served bool) {
+func (tx *Tx) moveToOwnerForJob(c store.Chore, row store.Conversation) (served bool) {
 	at := row.Assignment
 	contact, _ := tx.Contacts.Get(c.Contact)
 	owner := ownerOf(tx.State, contact)
@@ -57,32 +57,32 @@ func moveToOwnerForJob(tx *Tx, c store.Chore, row store.Conversation) (served bo
 	switch failed := direct.failedChecks(tx.State); {
 	case failed&checkNotSuspended != 0:
 		if isReservationObsolete(tx.State, &row) {
-			rerouteReservation(tx, &row)
+			tx.rerouteReservation(&row)
 		}
 	case store.ClosesOnAssignment(&row) && owner != 0:
-		reassignToOwner(tx, &row, owner)
+		tx.reassignToOwner(&row, owner)
 	case row.KeepOpen && c.Kind == store.ChoreLeads: // it will not replace the owner
 	case at.Individual, at.State == store.StateHeld, at.State == store.StateOutbound, at.SinceMs > c.BegunMs:
 	case failed&checkNotExcluded != 0:
 		if at.For != 0 && isReservationObsoleteFor(tx.State, &row, at.For) {
-			rerouteReservation(tx, &row)
+			tx.rerouteReservation(&row)
 		}
 	case c.WithinLimits && servedSinceChange(tx.State, &row, contact):
-	case (at.Assignee != 0 || !c.WithinLimits) && isReassignmentBarred(tx, row, owner):
+	case (at.Assignee != 0 || !c.WithinLimits) && tx.isReassignmentBarred(row, owner):
 	case owner == 0:
 		if at.State == store.StateAssigned && at.Assignee == c.Agent && row.Status == store.StatusOpen {
-			requeue(tx, &row, store.ConversationRequeued)
+			tx.requeue(&row, store.ConversationRequeued)
 		}
 	case failed&checkCapacity != 0:
 		if at.For != 0 && isReservationObsoleteFor(tx.State, &row, at.For) {
-			rerouteReservation(tx, &row)
+			tx.rerouteReservation(&row)
 		}
 	case at.Assignee != owner && at.For != owner && failed == 0:
-		if served = c.WithinLimits && row.Status == store.StatusOpen && yieldToHeldBackSince7(tx, at.Team, &row, owner); served {
+		if served = c.WithinLimits && row.Status == store.StatusOpen && tx.yieldToHeldBackSince7(at.Team, &row, owner); served {
 			row, _ = tx.Conversations.Get(row.Handle)
-			moveToOwnerForJob(tx, c, row) // the owner may now be at a limit
+			tx.moveToOwnerForJob(c, row) // the owner may now be at a limit
 		} else {
-			reassignToOwner(tx, &row, owner)
+			tx.reassignToOwner(&row, owner)
 		}
 	}
 	return served
@@ -110,12 +110,12 @@ func servedSinceChange(s *store.State, c *store.Conversation, contact store.Cont
 	return true
 }
 
-func reassignToOwner(tx *Tx, c *store.Conversation, owner store.AgentHandle) {
+func (tx *Tx) reassignToOwner(c *store.Conversation, owner store.AgentHandle) {
 	tx.subject = c.Handle
 	team, _ := tx.Teams.Get(c.Assignment.Team)
 	before := c.Assignment.Assignee
-	removeFromQueue(tx, c, team)
-	setAssignment(tx, c,
+	tx.removeFromQueue(c, team)
+	tx.setAssignment(c,
 		store.Assignment{State: store.StateAssigned, SinceMs: tx.NowMs, Team: team.Handle, Assignee: owner},
 		store.Decision{Kind: store.DecidedOwner, Trigger: store.ContactChanged, Before: before}, store.ConversationAssigned)
 }

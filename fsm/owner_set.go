@@ -8,7 +8,7 @@ import (
 
 // makeAssigneeOwner makes c's new assignee the contact's owner, if c is a lead or its inbox is set to
 // do so. The inbox setting never makes a bot an owner. c must already be stored.
-func makeAssigneeOwner(tx *Tx, c *store.Conversation) {
+func (tx *Tx) makeAssigneeOwner(c *store.Conversation) {
 	if inbox, _ := tx.Inboxes.Get(c.Inbox); !c.Lead && inbox.Rules.SetOwner == store.NeverSetOwner {
 		return
 	}
@@ -18,42 +18,42 @@ func makeAssigneeOwner(tx *Tx, c *store.Conversation) {
 	case store.ClosesOnAssignment(c):
 		if contact.End == (store.End{}) && contact.Owner != agent.Handle {
 			if c.OfForm {
-				replaceOwner(tx, contact, agent.Handle)
+				tx.replaceOwner(contact, agent.Handle)
 			} else {
-				setOwnerByAssignment(tx, contact, agent.Handle)
-				startJob(tx, jobWithinLimits(tx.State, ownerChangeJob(contact.Handle, contact.Owner)))
+				tx.setOwnerByAssignment(contact, agent.Handle)
+				tx.startJob(jobWithinLimits(tx.State, ownerChangeJob(contact.Handle, contact.Owner)))
 			}
 		}
-		closeLead(tx, c)
+		tx.closeLead(c)
 	case (c.Lead || agent.Kind != store.Bot) && contact.End == (store.End{}) && (c.ReplacesOwner || ownerOf(tx.State, contact) == 0):
 		if tx.Semantics >= leadsSince {
 			c.MadeOwner, c.ReplacesOwner = true, false
 			tx.Conversations.Put(*c)
 		}
 		if tx.Semantics < leadsSince || contact.Owner != agent.Handle { // earlier levels also rewrite an unchanged owner
-			replaceOwner(tx, contact, agent.Handle)
+			tx.replaceOwner(contact, agent.Handle)
 		}
-		closeWaitingLead(tx, contact.Handle)
+		tx.closeWaitingLead(contact.Handle)
 	}
 }
 
 // closeWaitingLead ends a waiting lead that would replace the owner whom the contact has just got.
-func closeWaitingLead(tx *Tx, contact store.ContactHandle) {
+func (tx *Tx) closeWaitingLead(contact store.ContactHandle) {
 	if lead, asked := tx.Conversations.LatestOf(contact, 0); asked && lead.Status != store.StatusClosed && !lead.KeepOpen {
-		startJob(tx, closeLeadsJob(contact))
+		tx.startJob(closeLeadsJob(contact))
 	}
 }
 
 // addOwnershipNotes adds the notes that say what d means for the ownership of c's contact. Ownership that
 // came with an open lead always follows the lead. Ownership that came with a conversation follows
 // it only through an escalation, and only if the owner has never responded to the contact.
-func addOwnershipNotes(tx *Tx, d *store.Decision, c *store.Conversation) {
+func (tx *Tx) addOwnershipNotes(d *store.Decision, c *store.Conversation) {
 	if d.Before == d.Assignee || c.Status == store.StatusClosed {
 		return
 	}
 	contact := store.CustomerOf(tx.State, *c)
 	lost := c.MadeOwner && d.Before != 0 && contact.Owner == d.Before &&
-		(c.Lead || isEscalationDecision(tx, d) && !c.Talk.Answered() && !hasResponded(tx.State, contact))
+		(c.Lead || tx.isEscalationDecision(d) && !c.Talk.Answered() && !hasResponded(tx.State, contact))
 	if lost {
 		d.Notes = append(d.Notes, store.OwnershipLost)
 	}
@@ -66,7 +66,7 @@ func addOwnershipNotes(tx *Tx, d *store.Decision, c *store.Conversation) {
 
 // transferLostOwnership carries out the note OwnershipLost. If c has no new assignee yet, the contact has no
 // owner until makeAssigneeOwner gives it one. The caller stores c.
-func transferLostOwnership(tx *Tx, rec *store.Record, c *store.Conversation) {
+func (tx *Tx) transferLostOwnership(rec *store.Record, c *store.Conversation) {
 	d := rec.Decision
 	if !c.MadeOwner || d == nil || d.Before == d.Assignee {
 		return
@@ -76,12 +76,12 @@ func transferLostOwnership(tx *Tx, rec *store.Record, c *store.Conversation) {
 		if slices.Contains(d.Notes, store.BecameOwner) {
 			next, c.MadeOwner = d.Assignee, true
 		}
-		replaceOwner(tx, store.CustomerOf(tx.State, *c), next)
+		tx.replaceOwner(store.CustomerOf(tx.State, *c), next)
 	}
 }
 
 // isEscalationDecision reports whether d was made by an escalation step or by a no_reply rule.
-func isEscalationDecision(tx *Tx, d *store.Decision) bool {
+func (tx *Tx) isEscalationDecision(d *store.Decision) bool {
 	exec := tx.rules.current
 	return d.Trigger == store.ConversationEscalated || exec != nil && exec.rule.Live != nil && exec.rule.Live.On.On == store.OnNoReply
 }
@@ -107,18 +107,18 @@ func hasResponded(s *store.State, contact store.Contact) bool {
 
 // replaceOwner sets a contact's owner without moving its assigned conversations. It may be called
 // while a conversation is being routed, so a timer reroutes those that wait for the previous owner.
-func replaceOwner(tx *Tx, contact store.Contact, owner store.AgentHandle) {
-	setOwnerByAssignment(tx, contact, owner)
-	reviewFormerOwnerReservations(tx, contact)
+func (tx *Tx) replaceOwner(contact store.Contact, owner store.AgentHandle) {
+	tx.setOwnerByAssignment(contact, owner)
+	tx.reviewFormerOwnerReservations(contact)
 }
 
 // setOwnerByAssignment sets a contact's owner as the result of an assignment.
-func setOwnerByAssignment(tx *Tx, contact store.Contact, owner store.AgentHandle) {
-	saveInitialRevision(tx, store.Subject{Noun: store.NounContact, Handle: uint64(contact.Handle)}, contact.Revision)
+func (tx *Tx) setOwnerByAssignment(contact store.Contact, owner store.AgentHandle) {
+	tx.saveInitialRevision(store.Subject{Noun: store.NounContact, Handle: uint64(contact.Handle)}, contact.Revision)
 	contact.OwnedSeq = ownedSeqOf(tx.State, store.Contact{Owner: owner}, contact)
 	contact.OwnerByAgent = contact.OwnerByAgent && contact.Owner == owner
 	contact.Owner, contact.Revision = owner, tx.Seq
 	tx.Contacts.Put(contact)
 	tx.emit(store.Record{Event: store.ContactChanged, Contact: contact.Handle}, nil)
-	reviewReservationsOf(tx, contact.Handle)
+	tx.reviewReservationsOf(contact.Handle)
 }

@@ -31,7 +31,7 @@ const ViaOwner = "owner"
 // authorize rejects a command that the caller is not authorised to run. While access control is
 // off, the claimed principal is trusted: systems, connectors and unknown agents may do
 // everything.
-func authorize(tx *Tx, c Command) error {
+func (tx *Tx) authorize(c Command) error {
 	if _, several := c.(MakeChanges); several {
 		return nil // each change is authorised separately
 	}
@@ -42,7 +42,7 @@ func authorize(tx *Tx, c Command) error {
 		}
 	}
 	if !tx.Settings.Access {
-		return authorizeAgent(tx, c, callerAgent(tx))
+		return tx.authorizeAgent(c, tx.callerAgent())
 	}
 	switch {
 	case tx.via == "" && tx.actor != anonymous, tx.via == ViaOwner: // proposed by a node or its owner
@@ -52,7 +52,7 @@ func authorize(tx *Tx, c Command) error {
 		return invalidCredentialRejection(tx.via)
 	}
 	if tx.Semantics < store.AccessSemantics {
-		return authorizeBeforeLevel6(tx, token, c)
+		return tx.authorizeBeforeLevel6(token, c)
 	}
 	by := NewCaller(tx.State, tx.actor, &token)
 	if r := cmp.Or(by.Lacks(RightOf(c)), rejectUnknownActor(tx.State, tx.actor)); r != nil {
@@ -61,7 +61,7 @@ func authorize(tx *Tx, c Command) error {
 	if r := rejectOutOfScope(tx.State, by, c); r != nil {
 		return r
 	}
-	return authorizeAgent(tx, c, by.Agent)
+	return tx.authorizeAgent(c, by.Agent)
 }
 
 // rejectUnknownActor rejects a principal that names an agent who does not exist, or was removed.
@@ -101,7 +101,7 @@ const integrationsSince = 10 // store.RoleIntegration
 const agentPrincipal = "agent:"
 
 // callerAgent returns the acting agent, even if removed, or the zero Agent.
-func callerAgent(tx *Tx) store.Agent {
+func (tx *Tx) callerAgent() store.Agent {
 	id, isAgent := strings.CutPrefix(tx.actor, agentPrincipal)
 	if !isAgent {
 		return store.Agent{}
@@ -112,7 +112,7 @@ func callerAgent(tx *Tx) store.Agent {
 
 // authorizeAgent rejects a guarded command that the agent may not run on its particular target.
 // Callers that are not agents always pass.
-func authorizeAgent(tx *Tx, c Command, by store.Agent) error {
+func (tx *Tx) authorizeAgent(c Command, by store.Agent) error {
 	if r := rejectPeerAction(tx.State, c, by); r != nil {
 		return r
 	}
@@ -141,7 +141,7 @@ func roleRejection(by store.Agent) *store.Rejection {
 // Permitted runs Apply's authorisation check against a read view, for requests that a node
 // serves locally. It returns nil if the command is permitted.
 func Permitted(view *store.State, actor, via string, c Command) *store.Rejection {
-	r, _ := authorize(&Tx{State: view, actor: actor, via: via}, c).(*store.Rejection) //nolint:errorlint // permit gives nothing else
+	r, _ := (&Tx{State: view, actor: actor, via: via}).authorize(c).(*store.Rejection) //nolint:errorlint // permit gives nothing else
 	return r
 }
 
@@ -151,7 +151,7 @@ func PermittedNotifications(view *store.State, by Caller, agent store.Agent) *st
 	if !by.hasAgentInScope(view, agent.Handle) {
 		return outOfScopeRejection(by)
 	}
-	r, _ := authorizeAgent(&Tx{State: view}, ReadNotifications{Agent: agent.ID}, by.Agent).(*store.Rejection) //nolint:errorlint // it gives nothing else
+	r, _ := (&Tx{State: view}).authorizeAgent(ReadNotifications{Agent: agent.ID}, by.Agent).(*store.Rejection) //nolint:errorlint // it gives nothing else
 	return r
 }
 
@@ -184,7 +184,7 @@ func (c PutTeam) isAllowed(tx *Tx, by store.Agent) bool {
 
 // Supervisors can add and remove members, and set weights. Agents can join and leave if the team allows it.
 func (c PutMember) isAllowed(tx *Tx, by store.Agent) bool {
-	return canChangeMembership(tx, c.Team, c.Agent, by) && !c.changesOwnWeight(tx, by)
+	return tx.canChangeMembership(c.Team, c.Agent, by) && !c.changesOwnWeight(tx, by)
 }
 
 func (c PutMember) changesOwnWeight(tx *Tx, by store.Agent) bool {
@@ -194,17 +194,17 @@ func (c PutMember) changesOwnWeight(tx *Tx, by store.Agent) bool {
 }
 
 func (c PutMember) forbiddenRejection(tx *Tx, by store.Agent) *store.Rejection {
-	if !canChangeMembership(tx, c.Team, c.Agent, by) {
+	if !tx.canChangeMembership(c.Team, c.Agent, by) {
 		return roleRejection(by)
 	}
 	return store.Reject(store.NotPermitted, "agent %q cannot set their own weight in team %q; omit weight, or ask a supervisor", by.ID, c.Team)
 }
 
 func (c DeleteMember) isAllowed(tx *Tx, by store.Agent) bool {
-	return canChangeMembership(tx, c.Team, c.Agent, by)
+	return tx.canChangeMembership(c.Team, c.Agent, by)
 }
 
-func canChangeMembership(tx *Tx, id store.TeamID, agent store.AgentID, by store.Agent) bool {
+func (tx *Tx) canChangeMembership(id store.TeamID, agent store.AgentID, by store.Agent) bool {
 	team, _ := tx.Teams.ByID(id)
 	return store.Supervises(team, by) || team.SelfJoin && agent == by.ID
 }

@@ -40,7 +40,7 @@ func NewCaller(s *store.State, actor string, token *store.Token) Caller {
 
 // caller returns the caller of the command being applied. Its token counts only from
 // AccessSemantics on, so that older entries keep their meaning.
-func caller(tx *Tx) Caller {
+func (tx *Tx) caller() Caller {
 	if tx.Semantics >= store.AccessSemantics && tx.Settings.Access {
 		if token, ok := store.TokenVia(tx.State, tx.via); ok {
 			return NewCaller(tx.State, tx.actor, &token)

@@ -103,13 +103,13 @@ func cursorFor(s *store.State, team store.Team, c *store.Conversation, d assigne
 
 // consumeTurn takes the chosen turn. It advances the cursor to the picked member or, if they went
 // first on a credit, spends the credit instead.
-func consumeTurn(tx *Tx, team store.Team, ch turnPick) {
+func (tx *Tx) consumeTurn(team store.Team, ch turnPick) {
 	if ch.credit.Seq != 0 {
-		spendCredit(tx, ch.credit)
+		tx.spendCredit(ch.credit)
 		return
 	}
-	recordMemberTurn(tx, ch)
-	if updateRingBalances(tx, ch); ch.usesSharedRing {
+	tx.recordMemberTurn(ch)
+	if tx.updateRingBalances(ch); ch.usesSharedRing {
 		return
 	}
 	cursor := ch.cursor

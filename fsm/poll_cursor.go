@@ -12,7 +12,7 @@ const (
 	MaxPollPositionRunes = 32000
 )
 
-func deletePollCursors(tx *Tx, connector store.ConnectorHandle) {
+func (tx *Tx) deletePollCursors(connector store.ConnectorHandle) {
 	for _, row := range slices.Collect(tx.PollCursors.Of(connector)) {
 		tx.PollCursors.Remove(store.RemoteKey{Connector: connector, Remote: row.Stream})
 	}

@@ -17,7 +17,7 @@ const (
 // if any.
 //
 // Invariant: every status change goes through become.
-func setPresence(tx *Tx, agent store.Agent, next store.Presence, planned string) {
+func (tx *Tx) setPresence(agent store.Agent, next store.Presence, planned string) {
 	was := agent.Presence
 	next.SinceMs = tx.NowMs
 	if next.Status == was.Status {
@@ -25,7 +25,7 @@ func setPresence(tx *Tx, agent store.Agent, next store.Presence, planned string)
 	} else {
 		agent.MissedOffers = 0
 	}
-	cancelPresenceTimers(tx, agent)
+	tx.cancelPresenceTimers(agent)
 	if next.UntilMs > 0 {
 		tx.Timers.Put(store.Timer{DueMs: next.UntilMs, Kind: store.TimerUntil, Agent: agent.Handle})
 	}
@@ -44,28 +44,28 @@ func setPresence(tx *Tx, agent store.Agent, next store.Presence, planned string)
 		Telling: store.Telling{Reason: next.Reason, UntilMs: next.UntilMs, PlannedBy: planned},
 	}, nil)
 	tx.Agents.Put(agent)
-	updateTeamsAfterPresence(tx, agent)
+	tx.updateTeamsAfterPresence(agent)
 }
 
 // updateTeamsAfterPresence re-evaluates an agent in each of their teams after a presence change, and starts
 // requeueing their conversations where a team's when_away requires it.
-func updateTeamsAfterPresence(tx *Tx, agent store.Agent) {
+func (tx *Tx) updateTeamsAfterPresence(agent store.Agent) {
 	for handle := range tx.Members.TeamsOf(agent.Handle) {
 		team, _ := tx.Teams.Get(handle)
-		scheduleAwayRequeue(tx, team, agent)
+		tx.scheduleAwayRequeue(team, agent)
 	}
-	updateEligibilityInAllTeams(tx, agent, store.PresenceChanged)
+	tx.updateEligibilityInAllTeams(agent, store.PresenceChanged)
 }
 
 // cancelPresenceTimers cancels the timers of the agent's current presence.
-func cancelPresenceTimers(tx *Tx, agent store.Agent) {
+func (tx *Tx) cancelPresenceTimers(agent store.Agent) {
 	p := agent.Presence
 	tx.Timers.Delete(store.Timer{DueMs: p.UntilMs, Kind: store.TimerUntil, Agent: agent.Handle})
 	tx.Timers.Delete(store.Timer{DueMs: p.Lease.TimerMs, Kind: store.TimerLease, Agent: agent.Handle})
 }
 
 // expireLease expires a lease, unless a heartbeat or a new leader has extended it.
-func expireLease(tx *Tx, agent store.Agent) {
+func (tx *Tx) expireLease(agent store.Agent) {
 	lease := agent.Presence.Lease
 	due := agent.Presence.LeaseExpiresMs(tx.State)
 	if tx.newTerm {
@@ -79,48 +79,48 @@ func expireLease(tx *Tx, agent store.Agent) {
 		tx.Agents.Put(agent)
 		return
 	}
-	setPresence(tx, agent, presenceAwaitingHeartbeat(tx, lease, ReasonLeaseExpired), "")
+	tx.setPresence(agent, tx.presenceAwaitingHeartbeat(lease, ReasonLeaseExpired), "")
 }
 
 // presenceAwaitingHeartbeat returns the presence of an agent who is unavailable until their next heartbeat.
-func presenceAwaitingHeartbeat(tx *Tx, lease store.Lease, reason string) store.Presence {
+func (tx *Tx) presenceAwaitingHeartbeat(lease store.Lease, reason string) store.Presence {
 	return store.Presence{Status: rotation.StatusUnavailable, Reason: reason, By: tx.actor,
 		Lease: store.Lease{PeriodMs: lease.PeriodMs, ExpiresMs: lease.ExpiresMs, Awaiting: true}}
 }
 
 // endTimedPresence ends a presence that has reached its end time. An agent with a lease becomes
 // available only with a heartbeat, and an off-shift agent only with their next shift.
-func endTimedPresence(tx *Tx, agent store.Agent) {
+func (tx *Tx) endTimedPresence(agent store.Agent) {
 	if tx.Semantics >= 3 {
-		setPresence(tx, agent, presenceAfterAbsence(tx, agent), "")
+		tx.setPresence(agent, tx.presenceAfterAbsence(agent), "")
 		return
 	}
 	if follows, on := shiftStatus(tx.State, agent.Handle); follows && !on {
-		setPresence(tx, agent, offDutyPresence(tx, agent.Presence.Lease), "")
+		tx.setPresence(agent, tx.offDutyPresence(agent.Presence.Lease), "")
 		return
 	}
 	if agent.Presence.Lease.PeriodMs > 0 {
-		setPresence(tx, agent, presenceAwaitingHeartbeat(tx, agent.Presence.Lease, ReasonUntilPassed), "")
+		tx.setPresence(agent, tx.presenceAwaitingHeartbeat(agent.Presence.Lease, ReasonUntilPassed), "")
 		return
 	}
-	setPresence(tx, agent, store.Presence{Status: rotation.StatusAvailable, Reason: ReasonUntilPassed, By: tx.actor}, "")
+	tx.setPresence(agent, store.Presence{Status: rotation.StatusAvailable, Reason: ReasonUntilPassed, By: tx.actor}, "")
 }
 
 // startPlannedPresence makes the agent's scheduled presence the current one.
-func startPlannedPresence(tx *Tx, agent store.Agent) {
+func (tx *Tx) startPlannedPresence(agent store.Agent) {
 	plan := agent.Plan
 	agent.Plan = store.Plan{}
-	next := store.Presence{Status: plan.Status, Reason: plan.Reason, By: plan.By, UntilMs: plan.UntilMs, Lease: newLease(tx, plan.LeaseMs), Deputy: plan.Deputy}
-	next.Before = statusesToRestore(tx, agent.Presence, next, true)
+	next := store.Presence{Status: plan.Status, Reason: plan.Reason, By: plan.By, UntilMs: plan.UntilMs, Lease: tx.newLease(plan.LeaseMs), Deputy: plan.Deputy}
+	next.Before = tx.statusesToRestore(agent.Presence, next, true)
 	if agent.Presence.Same(next) {
 		agent.Revision = tx.Seq
 		tx.Agents.Put(agent)
 		return
 	}
-	setPresence(tx, agent, next, plan.By)
+	tx.setPresence(agent, next, plan.By)
 }
 
-func newLease(tx *Tx, periodMs int64) store.Lease {
+func (tx *Tx) newLease(periodMs int64) store.Lease {
 	if periodMs == 0 {
 		return store.Lease{}
 	}

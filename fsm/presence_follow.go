@@ -61,15 +61,15 @@ func (c FollowAvailability) apply(tx *Tx) (store.Result, error) {
 	if before == "" && c.Found && !silent {
 		return result, nil // the status may be older than the presence in Rondo
 	}
-	if next, follows := presenceFromHelpDesk(tx, connector, agent.Presence, c.Status, silent); follows {
-		setPresence(tx, agent, next, "")
+	if next, follows := tx.presenceFromHelpDesk(connector, agent.Presence, c.Status, silent); follows {
+		tx.setPresence(agent, next, "")
 	}
 	return result, nil
 }
 
 // presenceFromHelpDesk returns the presence that results from a help desk status, or false if the current
 // presence stays.
-func presenceFromHelpDesk(tx *Tx, connector store.Connector, was store.Presence, says string, silent bool) (store.Presence, bool) {
+func (tx *Tx) presenceFromHelpDesk(connector store.Connector, was store.Presence, says string, silent bool) (store.Presence, bool) {
 	status, _ := rotation.ParseStatus(says)
 	by := "connector:" + string(connector.ID)
 	next := store.Presence{Status: status, Reason: connector.Name, By: by, Lease: was.Lease}
@@ -80,7 +80,7 @@ func presenceFromHelpDesk(tx *Tx, connector store.Connector, was store.Presence,
 	case was.Status != rotation.StatusAvailable && was.By != by && !silent:
 		return next, false // the absence was set by someone else, who must end it
 	case status == rotation.StatusAvailable && was.Lease.PeriodMs > 0:
-		next = presenceAwaitingHeartbeat(tx, was.Lease, connector.Name)
+		next = tx.presenceAwaitingHeartbeat(was.Lease, connector.Name)
 		next.By = by
 		return next, !was.Lease.Awaiting
 	default:

@@ -42,9 +42,9 @@ func (c RenewPresence) apply(tx *Tx) (store.Result, error) {
 		switch {
 		case !ok || lease.PeriodMs == 0:
 		case lease.Awaiting:
-			setPresence(tx, agent, store.Presence{Status: rotation.StatusAvailable, Reason: ReasonHeartbeat, By: tx.actor, Lease: newLease(tx, lease.PeriodMs)}, "")
+			tx.setPresence(agent, store.Presence{Status: rotation.StatusAvailable, Reason: ReasonHeartbeat, By: tx.actor, Lease: tx.newLease(lease.PeriodMs)}, "")
 		default:
-			renewLease(tx, agent)
+			tx.renewLease(agent)
 		}
 	}
 	return store.Result{}, nil
@@ -52,7 +52,7 @@ func (c RenewPresence) apply(tx *Tx) (store.Result, error) {
 
 // renewLease renews a running lease. It emits no event and keeps the agent's revision, so
 // heartbeats do not invalidate a client's If-Match.
-func renewLease(tx *Tx, agent store.Agent) {
+func (tx *Tx) renewLease(agent store.Agent) {
 	lease := &agent.Presence.Lease
 	if lease.PeriodMs > 0 && !lease.Awaiting {
 		lease.ExpiresMs = tx.NowMs + lease.PeriodMs

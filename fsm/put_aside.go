@@ -12,36 +12,36 @@ import (
 // routeNew routes a new conversation. The inbox's bot gets it first, in any inbox mode, and keeps
 // it until the handoff. status is the status that the caller requested; "" lets the inbox
 // decide.
-func routeNew(tx *Tx, c *store.Conversation, inbox store.Inbox, status string) {
+func (tx *Tx) routeNew(c *store.Conversation, inbox store.Inbox, status string) {
 	bot, there := botOf(tx.State, inbox)
 	switch {
 	case status != store.StatusOpen.String() && there:
-		setNewPending(tx, c, inbox, bot)
+		tx.setNewPending(c, inbox, bot)
 	case status == store.StatusPending.String():
-		setNewPending(tx, c, inbox, 0)
+		tx.setNewPending(c, inbox, 0)
 	default:
 		if status == "" && inbox.Rules.Bot != 0 {
 			tx.notes = append(tx.notes, store.BotAbsent)
 		}
-		route(tx, c, inbox, store.ConversationOpened)
+		tx.route(c, inbox, store.ConversationOpened)
 	}
 }
 
 // setNewPending makes a new conversation pending, assigned to bot or, if bot is 0, to no one.
-func setNewPending(tx *Tx, c *store.Conversation, inbox store.Inbox, bot store.AgentHandle) {
+func (tx *Tx) setNewPending(c *store.Conversation, inbox store.Inbox, bot store.AgentHandle) {
 	tx.subject = c.Handle
 	c.Status = store.StatusPending
-	setPending(tx, c, inbox, bot, store.ConversationOpened)
+	tx.setPending(c, inbox, bot, store.ConversationOpened)
 }
 
-func setPending(tx *Tx, c *store.Conversation, inbox store.Inbox, bot store.AgentHandle, event store.Event) {
+func (tx *Tx) setPending(c *store.Conversation, inbox store.Inbox, bot store.AgentHandle, event store.Event) {
 	next := store.Assignment{State: store.StateManual, Cause: store.CausePending, SinceMs: tx.NowMs, Team: inbox.Team, Assignee: bot}
 	d := store.Decision{Kind: store.DecidedWaiting, Trigger: event, Before: c.Assignment.Assignee, Cause: store.CausePending}
 	if bot != 0 {
 		next.State, next.Cause = store.StateAssigned, store.CauseNone
 		d.Kind, d.Cause = store.DecidedBot, store.CauseNone
 	}
-	setAssignment(tx, c, next, d, event)
+	tx.setAssignment(c, next, d, event)
 }
 
 // botOf returns the inbox's bot, and whether it can take conversations.
@@ -58,38 +58,38 @@ func isBotAvailable(s *store.State, handle store.AgentHandle) bool {
 }
 
 // handOffFromBot opens a pending conversation and routes it to people. The turn is taken at this point.
-func handOffFromBot(tx *Tx, c *store.Conversation, event store.Event) {
+func (tx *Tx) handOffFromBot(c *store.Conversation, event store.Event) {
 	inbox, _ := tx.Inboxes.Get(c.Inbox)
 	tx.subject = c.Handle
 	c.Status = store.StatusOpen
 	if had := c.Assignment.Assignee; had != 0 && inbox.Mode == store.ModeDefaultAssignee && inbox.Rules.DefaultAssignee == had {
-		leaveUnassigned(tx, c, inbox.Team, store.CauseMode, event) // routing would give it straight back to the bot
+		tx.leaveUnassigned(c, inbox.Team, store.CauseMode, event) // routing would give it straight back to the bot
 		return
 	}
-	route(tx, c, inbox, event)
+	tx.route(c, inbox, event)
 }
 
 // wakeSnoozed reopens a conversation whose snooze has ended.
-func wakeSnoozed(tx *Tx, handle store.ConversationHandle) {
+func (tx *Tx) wakeSnoozed(handle store.ConversationHandle) {
 	if c, ok := tx.Conversations.Get(handle); ok && c.Status == store.StatusSnoozed {
-		reopen(tx, &c)
+		tx.reopen(&c)
 	}
 }
 
 // unsnooze ends a snooze without routing the conversation. The caller stores c.
-func unsnooze(tx *Tx, c *store.Conversation) {
+func (tx *Tx) unsnooze(c *store.Conversation) {
 	if c.Status != store.StatusSnoozed {
 		return
 	}
 	tx.Timers.Delete(c.WakeTimer())
-	restartHoldAlert(tx, *c)
+	tx.restartHoldAlert(*c)
 	c.Status, c.UntilMs, c.SleepsOn = store.StatusOpen, 0, false
 }
 
 // openForAssignee opens c for the agent who is about to get it. A pending conversation stays pending if
 // that agent is a bot. The caller stores c.
-func openForAssignee(tx *Tx, c *store.Conversation, agent store.Agent) {
-	unsnooze(tx, c)
+func (tx *Tx) openForAssignee(c *store.Conversation, agent store.Agent) {
+	tx.unsnooze(c)
 	if c.Status == store.StatusPending && agent.Kind != store.Bot {
 		c.Status = store.StatusOpen
 	}
@@ -102,28 +102,28 @@ func isAlreadyAssignedTo(c store.Conversation, agent store.Agent) bool {
 }
 
 // rejectTakingFromBot rejects taking a conversation from a bot that has not handed it off.
-func rejectTakingFromBot(tx *Tx, c store.Conversation, agent store.Agent) error {
+func (tx *Tx) rejectTakingFromBot(c store.Conversation, agent store.Agent) error {
 	if c.Status != store.StatusPending || c.Assignment.State != store.StateAssigned || c.Assignment.Assignee == agent.Handle {
 		return nil
 	}
 	assignee, _ := tx.Agents.Get(c.Assignment.Assignee)
-	return conflictRejection(tx, c, store.ConversationPending, "bot %s has been handling conversation %q since %s; wait for the handoff, or ask a supervisor to assign it",
+	return tx.conflictRejection(c, store.ConversationPending, "bot %s has been handling conversation %q since %s; wait for the handoff, or ask a supervisor to assign it",
 		agentOrNobody(assignee.ID), c.ID, formatTime(c.Assignment.SinceMs))
 }
 
 // unassignFromRemovedAgent unassigns a conversation from a removed agent. An open conversation is requeued, a
 // pending one is handed off, and a snoozed one stays unassigned until it wakes.
-func unassignFromRemovedAgent(tx *Tx, c *store.Conversation) {
+func (tx *Tx) unassignFromRemovedAgent(c *store.Conversation) {
 	tx.subject = c.Handle
 	switch c.Status {
 	case store.StatusPending:
-		handOffFromBot(tx, c, store.ConversationHandedOff)
+		tx.handOffFromBot(c, store.ConversationHandedOff)
 	case store.StatusSnoozed:
-		setAssignment(tx, c, store.Assignment{SinceMs: tx.NowMs, Team: c.Assignment.Team},
+		tx.setAssignment(c, store.Assignment{SinceMs: tx.NowMs, Team: c.Assignment.Team},
 			store.Decision{Kind: store.DecidedUnassign, Trigger: store.ConversationUnassigned, Before: c.Assignment.Assignee}, store.ConversationUnassigned)
 	default:
 		team, _ := tx.Teams.Get(c.Assignment.Team)
-		removeFromQueue(tx, c, team)
-		requeue(tx, c, store.ConversationRequeued)
+		tx.removeFromQueue(c, team)
+		tx.requeue(c, store.ConversationRequeued)
 	}
 }

@@ -22,9 +22,9 @@ func hasSharedLimits(s *store.State, team store.Team) bool {
 
 // serveEarliest makes one assignment from the queues: c, for which ch is the choice in team, or a
 // conversation that c must not overtake.
-func serveEarliest(tx *Tx, team store.Team, c store.Conversation, ch turnPick, trigger store.Event) {
+func (tx *Tx) serveEarliest(team store.Team, c store.Conversation, ch turnPick, trigger store.Event) {
 	for { // ends because each conversation precedes the last
-		earlier, found := firstQueuedAhead(tx, team, &c, store.AgentHandle(ch.Next.Agent))
+		earlier, found := tx.firstQueuedAhead(team, &c, store.AgentHandle(ch.Next.Agent))
 		if !found {
 			break
 		}
@@ -32,28 +32,28 @@ func serveEarliest(tx *Tx, team store.Team, c store.Conversation, ch turnPick, t
 		team, _ = tx.Teams.Get(c.Assignment.Team)
 		ch = pickNext(tx.State, team, &c)
 	}
-	if fireColleagueTimerFirst(tx, &c, store.AgentHandle(ch.Next.Agent)) {
+	if tx.fireColleagueTimerFirst(&c, store.AgentHandle(ch.Next.Agent)) {
 		return
 	}
-	if reserved, found := firstReservedAhead(tx, team, &c, store.AgentHandle(ch.Next.Agent)); found {
-		assignReservedInOrder(tx, &reserved, trigger)
+	if reserved, found := tx.firstReservedAhead(team, &c, store.AgentHandle(ch.Next.Agent)); found {
+		tx.assignReservedInOrder(&reserved, trigger)
 		return
 	}
-	if applyPendingContactJobs(tx, c) || !team.Rotation.Excludes(c) && tryAccountOwnerForQueued(tx, team, c, trigger) ||
-		swapForHeldBack(tx, team, &c, store.AgentHandle(ch.Next.Agent), trigger) {
+	if tx.applyPendingContactJobs(c) || !team.Rotation.Excludes(c) && tx.tryAccountOwnerForQueued(team, c, trigger) ||
+		tx.swapForHeldBack(team, &c, store.AgentHandle(ch.Next.Agent), trigger) {
 		return
 	}
-	removeFromQueue(tx, &c, team)
+	tx.removeFromQueue(&c, team)
 	if team.Rotation.Excludes(c) { // the tag was excluded after c was queued
-		excludeFromRotation(tx, &c, trigger, store.ConversationAssigned, nil)
+		tx.excludeFromRotation(&c, trigger, store.ConversationAssigned, nil)
 		return
 	}
-	assignTurn(tx, &c, team, ch, decisionContext{trigger: trigger, event: store.ConversationAssigned})
+	tx.assignTurn(&c, team, ch, decisionContext{trigger: trigger, event: store.ConversationAssigned})
 }
 
 // firstQueuedAhead returns the first queued conversation that precedes c, which is in the team own, and that
 // the agent can take now.
-func firstQueuedAhead(tx *Tx, own store.Team, c *store.Conversation, agent store.AgentHandle) (earlier store.Conversation, found bool) {
+func (tx *Tx) firstQueuedAhead(own store.Team, c *store.Conversation, agent store.AgentHandle) (earlier store.Conversation, found bool) {
 	if !ordersAcrossTeams(tx.State) {
 		return earlier, false
 	}
@@ -78,12 +78,12 @@ func firstQueuedAhead(tx *Tx, own store.Team, c *store.Conversation, agent store
 
 // firstReservedAhead returns the first conversation that is reserved for the agent, that the agent can take
 // now, and that precedes c.
-func firstReservedAhead(tx *Tx, team store.Team, c *store.Conversation, agent store.AgentHandle) (store.Conversation, bool) {
+func (tx *Tx) firstReservedAhead(team store.Team, c *store.Conversation, agent store.AgentHandle) (store.Conversation, bool) {
 	if !hasSharedLimits(tx.State, team) || tx.Conversations.Reserved.Len() == 0 {
 		return store.Conversation{}, false
 	}
 	for passed := (map[store.ReservationClass]store.QueueKey{}); ; {
-		r, found := nextReserved(tx, agent, passed)
+		r, found := tx.nextReserved(agent, passed)
 		if !found || !isServedBefore(tx.State, &r, c) {
 			return r, false
 		}
@@ -96,25 +96,25 @@ func firstReservedAhead(tx *Tx, team store.Team, c *store.Conversation, agent st
 
 // wouldOvertake reports whether giving the arriving conversation c to the agent would overtake one in
 // another team's unserved queue. Other queues hold nothing that the agent can take.
-func wouldOvertake(tx *Tx, team store.Team, c store.Conversation, agent store.AgentHandle) bool {
-	earlier, found := firstQueuedAhead(tx, team, &c, agent)
+func (tx *Tx) wouldOvertake(team store.Team, c store.Conversation, agent store.AgentHandle) bool {
+	earlier, found := tx.firstQueuedAhead(team, &c, agent)
 	return found && earlier.Handle != c.Handle
 }
 
 // wouldTakeFreedSlot reports whether the arriving conversation c would take a slot that the current
 // command has freed, before the queues are served. Only a policy override sees such a slot.
-func wouldTakeFreedSlot(tx *Tx, c *store.Conversation, agent store.AgentHandle) bool {
+func (tx *Tx) wouldTakeFreedSlot(c *store.Conversation, agent store.AgentHandle) bool {
 	return ordersAcrossTeams(tx.State) && store.OverrideOf(c) != store.PolicyOverride{} && tx.Queues.Len() > 0 &&
 		slices.ContainsFunc(tx.vacancies, func(v vacancy) bool { return v.Agent == agent })
 }
 
 // serveQueueLater marks a team's queue, if it has one, to be served at the end of the entry.
-func serveQueueLater(tx *Tx, team store.TeamHandle) { setUnserved(tx, team, true) }
+func (tx *Tx) serveQueueLater(team store.TeamHandle) { tx.setUnserved(team, true) }
 
 // serveQueueAfterTimer is serveQueueForAgent after a member's dwell time, rate window or drain interval has ended.
 // It first applies the agent's timers that are also due in other teams, so that the first timer
 // to fire does not decide which team gets the agent's slots.
-func serveQueueAfterTimer(tx *Tx, own store.Team, handle store.AgentHandle, trigger store.Event) {
+func (tx *Tx) serveQueueAfterTimer(own store.Team, handle store.AgentHandle, trigger store.Event) {
 	agent, _ := tx.Agents.Get(handle)
 	due := func(ms int64) bool { return ms != 0 && ms <= tx.NowMs }
 	teams := []store.Team{own}
@@ -132,13 +132,13 @@ func serveQueueAfterTimer(tx *Tx, own store.Team, handle store.AgentHandle, trig
 			m.Allowance, m.AllowanceMs = 1, 0
 			tx.Members.Put(m)
 		}
-		updateEligibility(tx, team, m, agent)
+		tx.updateEligibility(team, m, agent)
 		teams = append(teams, team)
 	}
 	for _, team := range teams {
-		serveQueueForAgent(tx, team, handle, trigger)
+		tx.serveQueueForAgent(team, handle, trigger)
 	}
 	if len(teams) > 1 {
-		serveReservations(tx, handle, trigger) // on behalf of the timers that were cancelled
+		tx.serveReservations(handle, trigger) // on behalf of the timers that were cancelled
 	}
 }

@@ -12,16 +12,16 @@ import (
 // How queues and reservations were served below feature level 10, for replaying those entries.
 
 // serveQueueBeforeLevel10 is serveQueueForAgent. It decides at the start which lines the agent can take.
-func serveQueueBeforeLevel10(tx *Tx, team store.Team, agent store.AgentHandle, trigger store.Event) {
+func (tx *Tx) serveQueueBeforeLevel10(team store.Team, agent store.AgentHandle, trigger store.Event) {
 	q, waiting := tx.Queues.Get(team.Handle)
 	if !waiting {
 		return
 	}
 	if agent == 0 {
-		serveLines(tx, team, trigger, map[store.QueueLine]bool{})
+		tx.serveLines(team, trigger, map[store.QueueLine]bool{})
 		return
 	}
-	if team.Rotation.OfferMs > 0 && !q.Unserved && !hasQueuedOverrides(tx.State, team.Handle) && serveOfferQueueFast(tx, team, agent, trigger) {
+	if team.Rotation.OfferMs > 0 && !q.Unserved && !hasQueuedOverrides(tx.State, team.Handle) && tx.serveOfferQueueFast(team, agent, trigger) {
 		return
 	}
 	stuck, hers := map[store.QueueLine]bool{}, q.Unserved
@@ -34,21 +34,21 @@ func serveQueueBeforeLevel10(tx *Tx, team store.Team, agent store.AgentHandle, t
 		}
 	}
 	if hers {
-		serveLines(tx, team, trigger, stuck)
+		tx.serveLines(team, trigger, stuck)
 	}
 }
 
 // serveLines serves all lines except those in stuck, which have no eligible member. Taking a
 // turn never makes a member eligible, so a stuck line stays stuck.
-func serveLines(tx *Tx, team store.Team, trigger store.Event, stuck map[store.QueueLine]bool) {
+func (tx *Tx) serveLines(team store.Team, trigger store.Event, stuck map[store.QueueLine]bool) {
 	for {
-		c, ch, ok := nextInServableLine(tx, team, stuck)
+		c, ch, ok := tx.nextInServableLine(team, stuck)
 		if more := ok && !tx.takeStep(); !ok || more {
-			setUnserved(tx, team.Handle, more)
+			tx.setUnserved(team.Handle, more)
 			return
 		}
 		fired := tx.firedEarly
-		if serveEarliest(tx, team, c, ch, trigger); tx.firedEarly != fired {
+		if tx.serveEarliest(team, c, ch, trigger); tx.firedEarly != fired {
 			clear(stuck) // unlike a turn, a timer can make a member eligible
 		}
 	}
@@ -56,7 +56,7 @@ func serveLines(tx *Tx, team store.Team, trigger store.Event, stuck map[store.Qu
 
 // nextInServableLine returns the first conversation in serving order that has an eligible member, and that
 // choice.
-func nextInServableLine(tx *Tx, team store.Team, stuck map[store.QueueLine]bool) (store.Conversation, turnPick, bool) {
+func (tx *Tx) nextInServableLine(team store.Team, stuck map[store.QueueLine]bool) (store.Conversation, turnPick, bool) {
 	if !tx.Members.AnyEligible(team.Handle) && !hasQueuedOverrides(tx.State, team.Handle) {
 		return store.Conversation{}, turnPick{}, false
 	}
@@ -81,7 +81,7 @@ const maxFastPathScans = 32
 // in its own line because different agents declined it. The agent gets only one offer, usually
 // from the front of the queue, so there is no need to scan all lines. It reports whether it
 // served the agent and the agent is now ineligible.
-func serveOfferQueueFast(tx *Tx, team store.Team, agent store.AgentHandle, trigger store.Event) bool {
+func (tx *Tx) serveOfferQueueFast(team store.Team, agent store.AgentHandle, trigger store.Event) bool {
 	looks := maxFastPathScans
 	for at := range tx.Conversations.Queues.From(store.QueueKey{Team: team.Handle}) {
 		if looks--; at.Team != team.Handle || looks < 0 {
@@ -95,7 +95,7 @@ func serveOfferQueueFast(tx *Tx, team store.Team, agent store.AgentHandle, trigg
 		if !ch.Found || store.AgentHandle(ch.Next.Agent) != agent || team.Rotation.Excludes(c) || !tx.takeStep() {
 			return false
 		}
-		serveEarliest(tx, team, c, ch, trigger)
+		tx.serveEarliest(team, c, ch, trigger)
 		m, _ := tx.Members.Of(team.Handle, agent)
 		return m.Verdict != rotation.Eligible
 	}
@@ -112,7 +112,7 @@ func isServedBeforeUpToLevel9(a, b *store.Conversation) bool {
 }
 
 // nextReservedUpToLevel5 is nextReserved, which ignored priorities.
-func nextReservedUpToLevel5(tx *Tx, agent store.AgentHandle, done map[store.ReservationClass]store.QueueKey) (store.Conversation, bool) {
+func (tx *Tx) nextReservedUpToLevel5(agent store.AgentHandle, done map[store.ReservationClass]store.QueueKey) (store.Conversation, bool) {
 	var next store.ConversationHandle
 	for at := (store.ReservationKey{Agent: agent}); ; at.Handle = math.MaxUint64 {
 		var ok bool
@@ -122,7 +122,7 @@ func nextReservedUpToLevel5(tx *Tx, agent store.AgentHandle, done map[store.Rese
 		at.Handle = done[at.ReservationClass].Handle + 1
 		head, ok := tx.Conversations.Reserved.Next(at)
 		if ok && head.Agent == agent && head.ReservationClass == at.ReservationClass &&
-			(next == 0 || head.Handle < next) && canTakeReservationClass(tx, agent, head.ReservationClass) {
+			(next == 0 || head.Handle < next) && tx.canTakeReservationClass(agent, head.ReservationClass) {
 			next = head.Handle
 		}
 	}
@@ -131,12 +131,12 @@ func nextReservedUpToLevel5(tx *Tx, agent store.AgentHandle, done map[store.Rese
 // migrateReservationOrder runs when the feature level reaches queueOrderSince. It gives each reserved
 // conversation the position of the decision that reserved it. If that event has been deleted, the
 // conversation is older than any that has one.
-func migrateReservationOrder(tx *Tx) {
+func (tx *Tx) migrateReservationOrder() {
 	for _, key := range slices.Collect(tx.Conversations.Reserved.From(store.ReservationKey{})) {
 		c, _ := tx.Conversations.Get(key.Handle)
 		decided, _ := tx.Records.At(c.Decided)
 		c.Assignment.QueueSeq = max(decided.Seq, 1)
-		c.Assignment = reservedAssignment(tx, &c, c.Assignment)
+		c.Assignment = tx.reservedAssignment(&c, c.Assignment)
 		tx.Conversations.Put(c)
 	}
 }

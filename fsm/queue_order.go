@@ -33,7 +33,7 @@ func isServedBefore(s *store.State, a, b *store.Conversation) bool {
 }
 
 // queueSeqOnJoin returns the QueueSeq of a conversation that joins a queue and was not in one.
-func queueSeqOnJoin(tx *Tx, was store.Assignment) uint64 {
+func (tx *Tx) queueSeqOnJoin(was store.Assignment) uint64 {
 	if was.For != 0 && was.QueueSeq != 0 {
 		return was.QueueSeq
 	}
@@ -41,8 +41,8 @@ func queueSeqOnJoin(tx *Tx, was store.Assignment) uint64 {
 }
 
 // assignmentAfterTransfer returns the assignment with which a conversation joins the queue of another team.
-func assignmentAfterTransfer(tx *Tx, was store.Assignment, team store.TeamHandle) store.Assignment {
-	at := store.Assignment{SinceMs: tx.NowMs, Team: team, Assignee: was.Assignee, QueueSeq: queueSeqOnJoin(tx, was),
+func (tx *Tx) assignmentAfterTransfer(was store.Assignment, team store.TeamHandle) store.Assignment {
+	at := store.Assignment{SinceMs: tx.NowMs, Team: team, Assignee: was.Assignee, QueueSeq: tx.queueSeqOnJoin(was),
 		Progress: store.Progress{Chain: team, StepMs: tx.NowMs}}
 	if was.Queued() {
 		at.SinceMs, at.QueueSeq = was.SinceMs, was.QueueSeq
@@ -51,7 +51,7 @@ func assignmentAfterTransfer(tx *Tx, was store.Assignment, team store.TeamHandle
 }
 
 // reservedAssignment completes next, which reserves c for an agent.
-func reservedAssignment(tx *Tx, c *store.Conversation, next store.Assignment) store.Assignment {
+func (tx *Tx) reservedAssignment(c *store.Conversation, next store.Assignment) store.Assignment {
 	if tx.Semantics >= queueOrderSince && c.Status == store.StatusOpen {
 		next.QueueSeq = cmp.Or(next.QueueSeq, c.Assignment.QueueSeq, tx.Seq)
 		next.Company = companyFor(tx.State, c, next.Cause)

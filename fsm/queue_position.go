@@ -8,7 +8,7 @@ import (
 
 // recordServeRate records the time if rec assigns a conversation out of a queue that is still not
 // empty.
-func recordServeRate(tx *Tx, rec *store.Record) {
+func (tx *Tx) recordServeRate(rec *store.Record) {
 	d := rec.Decision
 	if d == nil || d.Assignee == 0 || d.Former == nil || d.Former.State != store.StateWaiting || tx.Semantics < serviceLevelsSince {
 		return

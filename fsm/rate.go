@@ -13,7 +13,7 @@ func withAssignmentTime(g store.AssignmentTimes, ms int64) store.AssignmentTimes
 
 // resetRateTimer drops expired assignment times and resets the member's rate timer. The caller stores
 // the row.
-func resetRateTimer(tx *Tx, row *store.Member, team store.Team) {
+func (tx *Tx) resetRateTimer(row *store.Member, team store.Team) {
 	if row.RateMs != 0 {
 		tx.Timers.Delete(row.RateTimer())
 		row.RateMs = 0
@@ -33,7 +33,7 @@ func resetRateTimer(tx *Tx, row *store.Member, team store.Team) {
 }
 
 // chargeRateLimit counts an automatic assignment against a member's rate limit.
-func chargeRateLimit(tx *Tx, handle store.TeamHandle, to store.AgentHandle) {
+func (tx *Tx) chargeRateLimit(handle store.TeamHandle, to store.AgentHandle) {
 	if tx.Teams.Limited.Len() == 0 {
 		return
 	}
@@ -47,17 +47,17 @@ func chargeRateLimit(tx *Tx, handle store.TeamHandle, to store.AgentHandle) {
 	tx.Members.Put(m)
 	if len(m.Given)/store.GivenBytes >= int(limit) {
 		agent, _ := tx.Agents.Get(to)
-		updateEligibility(tx, team, m, agent)
+		tx.updateEligibility(team, m, agent)
 	}
 }
 
 // refundRateLimit returns the rate allowance that a refunded decision used.
-func refundRateLimit(tx *Tx, rec store.Record) {
+func (tx *Tx) refundRateLimit(rec store.Record) {
 	d := rec.Decision
 	if tx.Semantics < 6 || d.Assignee == d.Before {
 		return
 	}
-	subtractFromTotal(tx, rec)
+	tx.subtractFromTotal(rec)
 	m, _ := tx.Members.Of(rec.Team, d.Assignee)
 	for i := range len(m.Given) / store.GivenBytes {
 		if store.GivenAt(m.Given, i) == rec.TimeMs {
@@ -70,26 +70,26 @@ func refundRateLimit(tx *Tx, rec store.Record) {
 }
 
 // handleRateWindowEnd re-evaluates a member after an assignment has left the rate window.
-func handleRateWindowEnd(tx *Tx, team store.Team, handle store.AgentHandle) {
+func (tx *Tx) handleRateWindowEnd(team store.Team, handle store.AgentHandle) {
 	m, ok := tx.Members.Of(team.Handle, handle)
 	if !ok {
 		return
 	}
 	if team.Rate.Period != 0 {
-		renewQuotas(tx, team)
+		tx.renewQuotas(team)
 		return
 	}
 	agent, _ := tx.Agents.Get(handle)
-	if updateEligibility(tx, team, m, agent) {
-		serveQueueAfterTimer(tx, team, handle, store.WindowPassed)
+	if tx.updateEligibility(team, m, agent) {
+		tx.serveQueueAfterTimer(team, handle, store.WindowPassed)
 	}
-	serveReservations(tx, handle, store.WindowPassed)
+	tx.serveReservations(handle, store.WindowPassed)
 }
 
 // renewQuotas lifts all limits that have ended in a team, and in the teams that compete for the same
 // agents, before it serves any queue. Otherwise the member whose timer fires first would get all the
 // work that waited for the new period.
-func renewQuotas(tx *Tx, own store.Team) {
+func (tx *Tx) renewQuotas(own store.Team) {
 	due := func(m store.Member) bool { return m.RateMs != 0 && m.RateMs <= tx.NowMs }
 	teams, agents := []store.TeamHandle{own.Handle}, []store.AgentHandle(nil)
 	for i := 0; i < len(teams); i++ {
@@ -99,9 +99,9 @@ func renewQuotas(tx *Tx, own store.Team) {
 				continue
 			}
 			agent, _ := tx.Agents.Get(m.Agent)
-			resetRateTimer(tx, &m, team)
+			tx.resetRateTimer(&m, team)
 			tx.Members.Put(m)
-			updateEligibility(tx, team, m, agent)
+			tx.updateEligibility(team, m, agent)
 			agents = append(agents, m.Agent)
 			for handle := range tx.Members.TeamsOf(m.Agent) {
 				if other, _ := tx.Members.Of(handle, m.Agent); due(other) && !slices.Contains(teams, handle) {
@@ -112,9 +112,9 @@ func renewQuotas(tx *Tx, own store.Team) {
 	}
 	for _, handle := range teams {
 		team, _ := tx.Teams.Get(handle)
-		serveQueue(tx, team, store.WindowPassed)
+		tx.serveQueue(team, store.WindowPassed)
 	}
 	for _, agent := range agents {
-		serveReservations(tx, agent, store.WindowPassed)
+		tx.serveReservations(agent, store.WindowPassed)
 	}
 }

@@ -54,7 +54,7 @@ func rejectHiddenConversation(s *store.State, by store.Agent, c Command) (r *sto
 }
 
 // authorizeBeforeLevel6 authorises a command that was sent with a token.
-func authorizeBeforeLevel6(tx *Tx, token store.Token, c Command) error {
+func (tx *Tx) authorizeBeforeLevel6(token store.Token, c Command) error {
 	right := permissionRowOf(c)
 	if role := store.RoleOf(tx.State, token); !right.Of(role) {
 		return missingPermissionRejection(right, role, tx.Semantics)
@@ -75,5 +75,5 @@ func authorizeBeforeLevel6(tx *Tx, token store.Token, c Command) error {
 	if r := rejectHiddenConversation(tx.State, by, c); r != nil {
 		return r
 	}
-	return authorizeAgent(tx, c, by)
+	return tx.authorizeAgent(c, by)
 }

@@ -55,8 +55,8 @@ func draftAt(s *store.State, id store.RuleID, revision uint64) *store.RuleBody {
 
 // publisherScope returns the limits of the current caller, to be stored with an edition; nil if there
 // are none. The scope is copied, so that the rule outlives the token.
-func publisherScope(tx *Tx) *store.TokenScope {
-	by := caller(tx)
+func (tx *Tx) publisherScope() *store.TokenScope {
+	by := tx.caller()
 	if !by.accessControlOn || by.Unlimited() {
 		return nil
 	}
@@ -72,10 +72,10 @@ func publisherScope(tx *Tx) *store.TokenScope {
 
 // setRulePublisher makes the current caller the publisher of a rule's live edition, even if the
 // rule has not changed. An edition without limits stays so.
-func setRulePublisher(tx *Tx, handle store.RuleHandle) {
+func (tx *Tx) setRulePublisher(handle store.RuleHandle) {
 	rule, _ := tx.Rules.Get(handle)
 	if edition, _ := tx.Editions.Get(store.EditionKey{Rule: handle, Edition: rule.Edition}); edition.Publisher != nil {
-		edition.Publisher = publisherScope(tx)
+		edition.Publisher = tx.publisherScope()
 		tx.Editions.Put(edition)
 	}
 }
@@ -102,7 +102,7 @@ func publisherSees(s *store.State, rule store.RuleHandle, number uint64, c *stor
 }
 
 // hasPublisherLostAccess reports whether a run's conversation left the publisher's reach while the run waited.
-func hasPublisherLostAccess(tx *Tx, exec *ruleExecution) bool {
+func (tx *Tx) hasPublisherLostAccess(exec *ruleExecution) bool {
 	if exec.run.Waits == 0 {
 		return false
 	}

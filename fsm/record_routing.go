@@ -3,7 +3,7 @@ package fsm
 import "github.com/rondohq/rondo/fsm/store"
 
 // numberRecord gives a record its Number.
-func numberRecord(tx *Tx, rec *store.Record) {
+func (tx *Tx) numberRecord(rec *store.Record) {
 	if tx.Semantics >= store.CheckableSince {
 		tx.Events++
 		rec.Number = tx.Events
@@ -12,7 +12,7 @@ func numberRecord(tx *Tx, rec *store.Record) {
 
 // fillRecordOwner sets rec.Owner if rec reports a change to a contact or a saved account. A blocked
 // contact has none there, because their owner does not count for the account.
-func fillRecordOwner(tx *Tx, rec *store.Record) {
+func (tx *Tx) fillRecordOwner(rec *store.Record) {
 	switch {
 	case tx.Semantics < store.OwnersCheckableSince:
 	case rec.Event == store.AccountChanged:
@@ -27,7 +27,7 @@ func fillRecordOwner(tx *Tx, rec *store.Record) {
 
 // fillRecordFeatureLevel sets rec.FeatureLevel on the records from which a reader learns a team's settings,
 // and on those of an upgrade and a restore. Any part of the history then shows which rules applied.
-func fillRecordFeatureLevel(tx *Tx, rec *store.Record) {
+func (tx *Tx) fillRecordFeatureLevel(rec *store.Record) {
 	switch rec.Event {
 	case store.TeamChanged, store.RotationResorted, store.RoutingBaseline, store.ClusterUpgraded, store.OutgoingPaused:
 		if tx.Semantics >= FairShareSince {
@@ -39,7 +39,7 @@ func fillRecordFeatureLevel(tx *Tx, rec *store.Record) {
 
 // fillRecordRouting fills in rec.Routing, and the tags of a new conversation. Tags are free text,
 // so an erasure deletes them; see Text.
-func fillRecordRouting(tx *Tx, rec *store.Record, c *store.Conversation) {
+func (tx *Tx) fillRecordRouting(rec *store.Record, c *store.Conversation) {
 	if !rec.HasRouting() {
 		return
 	}

@@ -8,20 +8,20 @@ import (
 
 // changeGroup stores a changed group, emits the event, and updates the teams and inboxes that
 // list it.
-func changeGroup(tx *Tx, old, row store.Group) {
+func (tx *Tx) changeGroup(old, row store.Group) {
 	row.Revision = tx.Seq
 	tx.Groups.Put(row)
 	tx.emit(store.Record{Event: store.GroupChanged, Group: row.Handle}, nil)
 	if !slices.Equal(old.Members, row.Members) {
 		moved := slices.Concat(store.MissingFrom(old.Members, row.Members), store.MissingFrom(row.Members, old.Members))
-		syncTeamsOfGroup(tx, row.Handle, moved)
-		serveQueuesAfterGroupChange(tx, row)
-		syncPresenceAfterGroupEdit(tx, old, moved)
+		tx.syncTeamsOfGroup(row.Handle, moved)
+		tx.serveQueuesAfterGroupChange(row)
+		tx.syncPresenceAfterGroupEdit(old, moved)
 	}
 }
 
 // syncTeamsOfGroup updates the teams of a group that the agents in moved have joined or left.
-func syncTeamsOfGroup(tx *Tx, group store.GroupHandle, moved []store.AgentHandle) {
+func (tx *Tx) syncTeamsOfGroup(group store.GroupHandle, moved []store.AgentHandle) {
 	budgeted := tx.Semantics >= store.SeatBudgetSince
 	if budgeted && len(moved) == 0 {
 		return // teams list a group's members by name, whatever their order in the group
@@ -31,11 +31,11 @@ func syncTeamsOfGroup(tx *Tx, group store.GroupHandle, moved []store.AgentHandle
 	for _, handle := range teams {
 		team, _ := tx.Teams.Get(handle)
 		switch {
-		case isOverSeatBudget(tx) || store.AwaitsReseat(tx.State, handle):
-			startJob(tx, store.ReseatChore(handle))
-		case budgeted && len(moved) == 1 && syncMembership(tx, team, moved[0]):
+		case tx.isOverSeatBudget() || store.AwaitsReseat(tx.State, handle):
+			tx.startJob(store.ReseatChore(handle))
+		case budgeted && len(moved) == 1 && tx.syncMembership(team, moved[0]):
 		default:
-			replaceTeamRoster(tx, team, team, team.Roster, store.ExpandRoster(tx.State, team.Roster))
+			tx.replaceTeamRoster(team, team, team.Roster, store.ExpandRoster(tx.State, team.Roster))
 		}
 	}
 	tx.seatBudget.several = false
@@ -43,7 +43,7 @@ func syncTeamsOfGroup(tx *Tx, group store.GroupHandle, moved []store.AgentHandle
 }
 
 // rejectGroupOverLimits rejects a change of a group that would break a limit of teams or seats.
-func rejectGroupOverLimits(tx *Tx, old, changed store.Group) error {
+func (tx *Tx) rejectGroupOverLimits(old, changed store.Group) error {
 	teams, joining := slices.Collect(tx.Teams.OfGroup(changed.Handle)), store.MissingFrom(old.Members, changed.Members)
 	budgeted := tx.Semantics >= store.SeatBudgetSince
 	if budgeted && len(joining) == 0 {
@@ -99,7 +99,7 @@ func teamsOfAgent(s *store.State, agent store.AgentHandle, waiting bool) []store
 
 // rejectAtGroupLimit enforces MaxGroupsOfAgent. The limit bounds the cost of removing an agent,
 // which changes each of their groups.
-func rejectAtGroupLimit(tx *Tx, group store.GroupHandle, agents []store.AgentHandle) error {
+func (tx *Tx) rejectAtGroupLimit(group store.GroupHandle, agents []store.AgentHandle) error {
 	for _, handle := range agents {
 		n, member := 0, false
 		for other := range tx.Groups.OfAgent(handle) {

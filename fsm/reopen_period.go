@@ -36,8 +36,8 @@ func TakesMessage(inbox store.Inbox, c *store.Conversation, nowMs int64) bool {
 }
 
 // addReopenPeriodNote adds a note to the next decision if the default period would have reopened c.
-func addReopenPeriodNote(tx *Tx, c *store.Conversation) {
+func (tx *Tx) addReopenPeriodNote(c *store.Conversation) {
 	if tx.NowMs-c.ClosedMs <= DefaultReopenMs {
-		addNote(tx, store.NotReopened)
+		tx.addNote(store.NotReopened)
 	}
 }

@@ -12,7 +12,7 @@ import (
 // rankNumberFunc returns a function that gives the number by which an agent is ranked. Normally that
 // is their list position. When a ring switches to least recently assigned, existing members are
 // numbered from the cursor, and new members after them.
-func rankNumberFunc(tx *Tx, team store.Team, before store.Order, old []rotation.Seat) func(store.Agent, uint32) uint32 {
+func (tx *Tx) rankNumberFunc(team store.Team, before store.Order, old []rotation.Seat) func(store.Agent, uint32) uint32 {
 	if team.Rotation.Order != store.OrderLeastRecent || before == store.OrderLeastRecent {
 		return func(_ store.Agent, position uint32) uint32 { return position }
 	}
@@ -32,7 +32,7 @@ func rankNumberFunc(tx *Tx, team store.Team, before store.Order, old []rotation.
 // remapCursors moves each cursor to the new rank of its agent, or of the nearest remaining
 // predecessor in the old ring, so that the member who was next stays next. before is the order
 // of the old ring.
-func remapCursors(tx *Tx, team store.Team, before store.Order, old []rotation.Seat) {
+func (tx *Tx) remapCursors(team store.Team, before store.Order, old []rotation.Seat) {
 	was := team
 	was.Rotation.Order = before
 	for _, cursor := range slices.Collect(tx.Cursors.OfTeam(team.Handle)) {

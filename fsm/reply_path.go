@@ -9,7 +9,7 @@ import (
 // storeReplyPath is called for every record about a conversation, before greet, so that an
 // assignment message finds the path of the customer's message that caused it. A late delivery
 // does not replace the path of a newer message.
-func storeReplyPath(tx *Tx, about *store.Conversation) {
+func (tx *Tx) storeReplyPath(about *store.Conversation) {
 	address := tx.replyTo
 	if address == nil || about.Handle != tx.subject {
 		return
@@ -27,7 +27,7 @@ func storeReplyPath(tx *Tx, about *store.Conversation) {
 
 // queueReply is called for every record about a conversation. A newer assignment message
 // replaces one that has not been claimed.
-func queueReply(tx *Tx, rec *store.Record, about *store.Conversation) {
+func (tx *Tx) queueReply(rec *store.Record, about *store.Conversation) {
 	if rec.Event != store.AssignmentMessageDue {
 		return
 	}
@@ -77,14 +77,14 @@ func (c ClaimReply) apply(tx *Tx) (store.Result, error) {
 	switch {
 	case ok && c.Do == ReleaseReply && row.Claimed == c.Message:
 		row.Due, row.Claimed = cmp.Or(row.Due, c.Message), 0
-		setSending(tx, row, c.Message, false)
+		tx.setSending(row, c.Message, false)
 	case ok && c.Do == DropReply && row.Due == c.Message:
 		row.Due = 0
 	case c.Do != "": // a newer message has taken its place
 		return store.Result{}, nil
 	case ok && row.Due == c.Message && !sentThroughDesk(tx.State, conversation.Handle):
 		row.Due, row.Claimed = 0, c.Message
-		setSending(tx, row, c.Message, true)
+		tx.setSending(row, c.Message, true)
 	default:
 		return store.Result{}, store.Reject(store.NotFound, "the message was already sent or has been replaced by a newer one")
 	}

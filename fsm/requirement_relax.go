@@ -24,7 +24,7 @@ func setRelaxed(c *store.Conversation, seconds uint32) {
 // updateRelaxTimer sets or stops c's timer. The timer does not run during an offer; a step that became
 // due meanwhile applies as soon as c waits again. consequences calls it for each record, before the
 // caller stores c.
-func updateRelaxTimer(tx *Tx, c *store.Conversation) {
+func (tx *Tx) updateRelaxTimer(c *store.Conversation) {
 	if c.Relaxed == nil && c.Assignment.State != store.StateWaiting {
 		return
 	}
@@ -47,7 +47,7 @@ func updateRelaxTimer(tx *Tx, c *store.Conversation) {
 }
 
 // relaxRequirements applies a conversation's next step and serves its queue.
-func relaxRequirements(tx *Tx, t store.Timer) {
+func (tx *Tx) relaxRequirements(t store.Timer) {
 	c, _ := tx.Conversations.Get(store.ConversationHandle(t.Ref))
 	if c.Assignment.State != store.StateWaiting || c.Relaxed.Value().DueMs != t.DueMs {
 		return
@@ -58,9 +58,9 @@ func relaxRequirements(tx *Tx, t store.Timer) {
 	tx.Conversations.Put(c)
 	// Steps that are due together all apply before any is served, so that priority decides.
 	if next, ok := tx.Timers.Earliest(); ok && next.Kind == store.TimerRelax && next.DueMs == t.DueMs {
-		serveQueueLater(tx, c.Assignment.Team)
+		tx.serveQueueLater(c.Assignment.Team)
 		return
 	}
 	team, _ := tx.Teams.Get(c.Assignment.Team)
-	serveQueue(tx, team, store.RequirementRelaxed)
+	tx.serveQueue(team, store.RequirementRelaxed)
 }

@@ -17,7 +17,7 @@ const narrowReviewSince = queueOrderSince
 
 // releaseObsoleteReservations reroutes all of an agent's obsolete reservations, even if the agent cannot take
 // conversations now. Call it after a change that can affect them all.
-func releaseObsoleteReservations(tx *Tx, agent store.AgentHandle) {
+func (tx *Tx) releaseObsoleteReservations(agent store.AgentHandle) {
 	for at := (store.ReservationKey{Agent: agent}); ; at.Handle++ {
 		next, ok := tx.Conversations.Reserved.Next(at)
 		if !ok || next.Agent != agent {
@@ -26,42 +26,42 @@ func releaseObsoleteReservations(tx *Tx, agent store.AgentHandle) {
 		at = next
 		c, _ := tx.Conversations.Get(at.Handle)
 		if !isReservationObsoleteFor(tx.State, &c, agent) {
-			refreshCompany(tx, c)
+			tx.refreshCompany(c)
 			continue
 		}
 		if !tx.takeStep() {
 			tx.Timers.Put(store.Timer{DueMs: tx.NowMs, Kind: store.TimerOwner, Agent: agent})
 			return
 		}
-		rerouteReservation(tx, &c)
+		tx.rerouteReservation(&c)
 	}
 }
 
 // releaseObsoleteAmong is releaseObsoleteReservations for the reservations that affected returns. Other agents' are left alone.
-func releaseObsoleteAmong(tx *Tx, agent store.AgentHandle, affected func() []store.ConversationHandle) {
+func (tx *Tx) releaseObsoleteAmong(agent store.AgentHandle, affected func() []store.ConversationHandle) {
 	if tx.Semantics < narrowReviewSince {
-		releaseObsoleteReservations(tx, agent)
+		tx.releaseObsoleteReservations(agent)
 		return
 	}
 	for _, handle := range affected() {
 		switch c, _ := tx.Conversations.Get(handle); {
 		case c.Assignment.For != agent || !isReservationObsolete(tx.State, &c):
 		case tx.takeStep():
-			rerouteReservation(tx, &c)
+			tx.rerouteReservation(&c)
 		default:
-			scheduleReservationReview(tx, &c)
+			tx.scheduleReservationReview(&c)
 		}
 	}
 }
 
 // releaseContactReservations is releaseObsoleteReservations for the owner of a contact, whose row old has been replaced.
-func releaseContactReservations(tx *Tx, old store.Contact) {
-	releaseObsoleteAmong(tx, old.Owner, func() []store.ConversationHandle { return reservationsDependingOn(tx.State, &old) })
+func (tx *Tx) releaseContactReservations(old store.Contact) {
+	tx.releaseObsoleteAmong(old.Owner, func() []store.ConversationHandle { return reservationsDependingOn(tx.State, &old) })
 }
 
 // releaseWrapUpReservations is releaseObsoleteReservations for an agent whose wrap-up has ended.
-func releaseWrapUpReservations(tx *Tx, agent store.AgentHandle) {
-	releaseObsoleteAmong(tx, agent, func() (held []store.ConversationHandle) {
+func (tx *Tx) releaseWrapUpReservations(agent store.AgentHandle) {
+	tx.releaseObsoleteAmong(agent, func() (held []store.ConversationHandle) {
 		for at := (store.ReservationKey{Agent: agent}); ; at.Handle++ {
 			var ok bool
 			switch at, ok = tx.Conversations.Reserved.Next(at); {
@@ -103,7 +103,7 @@ func reservationsDependingOn(s *store.State, contact *store.Contact) []store.Con
 
 // scheduleReservationReview sets a timer that reroutes c if its reservation is obsolete, and then assigns the
 // agent what they can take.
-func scheduleReservationReview(tx *Tx, c *store.Conversation) {
+func (tx *Tx) scheduleReservationReview(c *store.Conversation) {
 	timer := store.Timer{DueMs: tx.NowMs, Kind: store.TimerOwner, Agent: c.Assignment.For}
 	if tx.Semantics >= narrowReviewSince {
 		timer.Ref = uint64(c.Handle)
@@ -112,27 +112,27 @@ func scheduleReservationReview(tx *Tx, c *store.Conversation) {
 }
 
 // scheduleObsoleteReviews calls scheduleReservationReview for the obsolete reservations among some conversations.
-func scheduleObsoleteReviews(tx *Tx, handles []store.ConversationHandle) {
+func (tx *Tx) scheduleObsoleteReviews(handles []store.ConversationHandle) {
 	for _, handle := range handles {
 		if c := tx.Conversations.Find(handle); isReservationObsolete(tx.State, c) {
-			scheduleReservationReview(tx, c)
+			tx.scheduleReservationReview(c)
 		}
 	}
 }
 
 // runReservationReview handles a TimerOwner. The timer's own step pays for one conversation.
-func runReservationReview(tx *Tx, t store.Timer) {
+func (tx *Tx) runReservationReview(t store.Timer) {
 	if t.Ref == 0 {
-		releaseObsoleteReservations(tx, t.Agent)
+		tx.releaseObsoleteReservations(t.Agent)
 	} else if c, _ := tx.Conversations.Get(store.ConversationHandle(t.Ref)); isReservationObsolete(tx.State, &c) {
-		rerouteReservation(tx, &c)
+		tx.rerouteReservation(&c)
 	}
-	serveReservations(tx, t.Agent, store.QueueResumed)
+	tx.serveReservations(t.Agent, store.QueueResumed)
 }
 
 // reviewReservations lets timers reroute the reservations that have become obsolete. Call it after a
 // change that can give every account another owner.
-func reviewReservations(tx *Tx) {
+func (tx *Tx) reviewReservations() {
 	for at := (store.ReservationKey{Agent: 1}); ; {
 		next, ok := tx.Conversations.Reserved.Next(at)
 		if !ok {
@@ -148,7 +148,7 @@ func reviewReservations(tx *Tx) {
 }
 
 // reviewReservationsOf is reviewReservations for one contact, whose owner or account may have changed.
-func reviewReservationsOf(tx *Tx, contact store.ContactHandle) {
+func (tx *Tx) reviewReservationsOf(contact store.ContactHandle) {
 	if tx.Inboxes.ByCompany.Len() == 0 && tx.Semantics < narrowReviewSince || tx.Conversations.Reserved.Len() == 0 {
 		return
 	}
@@ -157,32 +157,32 @@ func reviewReservationsOf(tx *Tx, contact store.ContactHandle) {
 			return
 		}
 		c, _ := tx.Conversations.Get(key.Handle)
-		if refreshCompany(tx, c); c.Assignment.Cause == store.CauseAccountOwnerAbsent && c.Assignment.For != 0 {
-			scheduleReservationReview(tx, &c)
+		if tx.refreshCompany(c); c.Assignment.Cause == store.CauseAccountOwnerAbsent && c.Assignment.For != 0 {
+			tx.scheduleReservationReview(&c)
 		}
 	}
 }
 
 // reviewFormerOwnerReservations reviews, by timers, what was reserved for the owner of a contact whose row old has
 // been replaced.
-func reviewFormerOwnerReservations(tx *Tx, old store.Contact) {
+func (tx *Tx) reviewFormerOwnerReservations(old store.Contact) {
 	switch held, ok := tx.Conversations.Reserved.Next(store.ReservationKey{Agent: old.Owner}); {
 	case !ok || held.Agent != old.Owner || tx.Semantics < leadsSince:
 	case tx.Semantics < narrowReviewSince:
 		tx.Timers.Put(store.Timer{DueMs: tx.NowMs, Kind: store.TimerOwner, Agent: old.Owner})
 	default:
-		scheduleObsoleteReviews(tx, reservationsDependingOn(tx.State, &old))
+		tx.scheduleObsoleteReviews(reservationsDependingOn(tx.State, &old))
 	}
 }
 
 // reviewAccountReservations reviews, by timers, the reservations in the accounts that a contact joins or leaves
 // as row replaces old, because the contact's owner may own them.
-func reviewAccountReservations(tx *Tx, row, old store.Contact) {
+func (tx *Tx) reviewAccountReservations(row, old store.Contact) {
 	if tx.Semantics < narrowReviewSince || row.Owner == 0 && old.Owner == 0 || tx.Conversations.Reserved.Len() == 0 {
 		return
 	}
 	if row.Owner != old.Owner || row.Blocked != old.Blocked || store.CompanyOf(tx.State, &row) != store.CompanyOf(tx.State, &old) {
-		scheduleObsoleteReviews(tx, append(reservationsDependingOn(tx.State, &old), reservationsDependingOn(tx.State, &row)...))
+		tx.scheduleObsoleteReviews(append(reservationsDependingOn(tx.State, &old), reservationsDependingOn(tx.State, &row)...))
 	}
 }
 
@@ -195,7 +195,7 @@ func companyFor(s *store.State, c *store.Conversation, cause store.Cause) string
 }
 
 // refreshCompany updates Assignment.Company after the contact or the company field has changed.
-func refreshCompany(tx *Tx, c store.Conversation) {
+func (tx *Tx) refreshCompany(c store.Conversation) {
 	if tx.Semantics < narrowReviewSince || !store.IsReserved(&c) {
 		return
 	}

@@ -110,7 +110,7 @@ func revokeSecrets(s *store.State, revoked []RevokedSecrets, nowMs int64) (list 
 			open = open || token.Secrets[i].UntilMs == 0 || token.Secrets[i].UntilMs > nowMs
 		}
 		s.Tokens.Put(token)
-		setSecretTimers(&Tx{State: s}, token)
+		(&Tx{State: s}).setSecretTimers(token)
 		if gone := Command(DeleteToken{r.Token}); !open && !slices.Contains(list, gone) {
 			list = append(list, gone)
 		}

@@ -85,19 +85,19 @@ func (d assigneeCriteria) allows(agent store.AgentHandle) bool {
 
 // serveAfterAttributeChange serves the queues of an agent's teams after their languages, regions or
 // skills changed.
-func serveAfterAttributeChange(tx *Tx, agent store.Agent) {
-	markOfferIfStale(tx, agent.Handle)
+func (tx *Tx) serveAfterAttributeChange(agent store.Agent) {
+	tx.markOfferIfStale(agent.Handle)
 	var teams []store.Team
 	for handle := range tx.Members.TeamsOf(agent.Handle) {
 		team, _ := tx.Teams.Get(handle)
 		m, _ := tx.Members.Of(handle, agent.Handle)
 		if m.Draining && !hasQueuedFor(tx.State, team, agent.Handle, 0) {
-			endDrainingOf(tx, team, agent.Handle)
+			tx.endDrainingOf(team, agent.Handle)
 		} else if m.Verdict == rotation.Eligible {
 			teams = append(teams, team)
 		}
 	}
 	for _, team := range teams {
-		serveQueueForAgent(tx, team, agent.Handle, store.AgentChanged)
+		tx.serveQueueForAgent(team, agent.Handle, store.AgentChanged)
 	}
 }

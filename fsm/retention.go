@@ -19,7 +19,7 @@ func (tx *Tx) deleteExpiredRecords() {
 			expireOldestSegment(&tx.Records, func(ms int64) bool { return tx.Settings.History.ExpiresMs(ms) <= tx.NowMs })
 		}
 		tx.Forgotten = tx.Records.Forgotten
-		countMissedEvents(tx, &before, tx.Forgotten.Last)
+		tx.countMissedEvents(&before, tx.Forgotten.Last)
 		tx.Texts.DeleteThrough(tx.Forgotten.Last)
 		tx.Revisions.DeleteThrough(tx.Forgotten.Last)
 	}

@@ -46,7 +46,7 @@ func (c ForgetArchived) apply(tx *Tx) (store.Result, error) {
 		row, ok := tx.Conversations.Get(copied.Conversation)
 		old := rule.ClosedDays != 0 && row.ActivityMs()+rule.LifeMs() <= tx.NowMs
 		if ok && old && copied == Archived(row) && isDeletable(tx.State, row) {
-			deleteConversation(tx, row)
+			tx.deleteConversation(row)
 		}
 	}
 	return store.Result{}, nil

@@ -17,7 +17,7 @@ func (tx *Tx) saveRevision(resource store.Subject, event store.RecordID) {
 	if tx.Semantics >= store.CheckableSince && store.AffectsRouting(resource.Noun) {
 		row.Event = event
 		if resource.Noun == store.NounTeam {
-			if ring := ringOrder(tx, store.TeamHandle(resource.Handle)); !slices.Equal(ring, row.Seats) {
+			if ring := tx.ringOrder(store.TeamHandle(resource.Handle)); !slices.Equal(ring, row.Seats) {
 				row.Ring = ring
 			}
 		}
@@ -28,7 +28,7 @@ func (tx *Tx) saveRevision(resource store.Subject, event store.RecordID) {
 
 // saveInitialRevision saves the initial revision of a resource that was created without a change event,
 // such as a contact created by a message. Call it before changing the resource.
-func saveInitialRevision(tx *Tx, resource store.Subject, revision uint64) {
+func (tx *Tx) saveInitialRevision(resource store.Subject, revision uint64) {
 	if _, kept := store.First(tx.Revisions.Of(resource)); kept || revision == 0 {
 		return
 	}

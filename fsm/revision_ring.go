@@ -9,7 +9,7 @@ import (
 
 // ringOrder returns a team's members in the order of its ring. If only tx.seating.moved has joined
 // or left since the previous revision, the other seats are not visited.
-func ringOrder(tx *Tx, handle store.TeamHandle) []store.AgentHandle {
+func (tx *Tx) ringOrder(handle store.TeamHandle) []store.AgentHandle {
 	team, _ := tx.Teams.Get(handle)
 	ring, moved := tx.Members.Ring(handle), tx.seatBudget.moved
 	before, _ := tx.Revisions.InForce(store.Subject{Noun: store.NounTeam, Handle: uint64(handle)}, tx.Seq)

@@ -124,7 +124,7 @@ func sharedRingOf(s *store.State, cursor store.Cursor) store.Cursor {
 
 // updateRingBalances updates the balances for a turn that was picked by balance, and drops those of agents
 // who have left the team.
-func updateRingBalances(tx *Tx, ch turnPick) {
+func (tx *Tx) updateRingBalances(ch turnPick) {
 	if ch.candidates == nil {
 		return
 	}
@@ -158,7 +158,7 @@ func updateRingBalances(tx *Tx, ch turnPick) {
 
 // recordMemberTurn records a member's latest turn. A team that has never used a restriction does not pay
 // for this: its first restricted turn stores the team's shared ring, which switches recording on.
-func recordMemberTurn(tx *Tx, ch turnPick) {
+func (tx *Tx) recordMemberTurn(ch turnPick) {
 	if tx.Semantics < 6 {
 		return
 	}

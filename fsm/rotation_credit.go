@@ -42,7 +42,7 @@ func (c CreditTurns) Check() error {
 func (c CancelCredits) Check() error { return SkipTurn{Team: c.Team, Agent: c.Agent}.Check() }
 
 func (c CreditTurns) apply(tx *Tx) (store.Result, error) {
-	m, err := findMember(tx, c.Team, c.Agent)
+	m, err := tx.findMember(c.Team, c.Agent)
 	if err != nil {
 		return store.Result{}, err
 	}
@@ -58,7 +58,7 @@ func (c CreditTurns) apply(tx *Tx) (store.Result, error) {
 }
 
 func (c CancelCredits) apply(tx *Tx) (store.Result, error) {
-	m, err := findMember(tx, c.Team, c.Agent)
+	m, err := tx.findMember(c.Team, c.Agent)
 	if err != nil {
 		return store.Result{}, err
 	}
@@ -67,7 +67,7 @@ func (c CancelCredits) apply(tx *Tx) (store.Result, error) {
 		return store.Result{}, store.Reject(store.NotFound, "agent %q has no credited turns in team %q", c.Agent, c.Team)
 	}
 	for _, credit := range grantedCreditsOf(tx.State, m) {
-		dropCredit(tx, credit)
+		tx.dropCredit(credit)
 	}
 	tx.emit(store.Record{Event: store.CreditCancelled, Team: m.Team, Agent: m.Agent, Telling: store.Telling{Turns: uint8(turns)}}, nil)
 	return store.Result{Subject: store.Subject{Noun: store.NounTeam, Handle: uint64(m.Team)}}, nil
@@ -113,7 +113,7 @@ func CreditedTurns(s *store.State, m store.Member) (turns uint32) {
 	return turns
 }
 
-func dropCredit(tx *Tx, credit store.Credit) {
+func (tx *Tx) dropCredit(credit store.Credit) {
 	tx.Timers.Delete(credit.Timer())
 	tx.Credits.Delete(credit.Key())
 }

@@ -42,7 +42,7 @@ func (c ResortRotation) apply(tx *Tx) (store.Result, error) {
 		}
 	}
 	if changed {
-		remapCursors(tx, team, store.OrderName, old)
+		tx.remapCursors(team, store.OrderName, old)
 		team.Revision = tx.Seq
 		tx.Teams.Put(team)
 		tx.emit(store.Record{Event: store.RotationResorted, Team: team.Handle}, nil)

@@ -44,7 +44,7 @@ func (c SkipTurn) Check() error {
 func (c UnskipTurn) Check() error { return SkipTurn{Team: c.Team, Agent: c.Agent}.Check() }
 
 func (c SkipTurn) apply(tx *Tx) (store.Result, error) {
-	m, err := findMember(tx, c.Team, c.Agent)
+	m, err := tx.findMember(c.Team, c.Agent)
 	if err != nil {
 		return store.Result{}, err
 	}
@@ -61,7 +61,7 @@ func (c SkipTurn) apply(tx *Tx) (store.Result, error) {
 }
 
 func (c UnskipTurn) apply(tx *Tx) (store.Result, error) {
-	m, err := findMember(tx, c.Team, c.Agent)
+	m, err := tx.findMember(c.Team, c.Agent)
 	if err != nil {
 		return store.Result{}, err
 	}
@@ -78,8 +78,8 @@ func (c UnskipTurn) apply(tx *Tx) (store.Result, error) {
 	return store.Result{Subject: store.Subject{Noun: store.NounTeam, Handle: uint64(m.Team)}}, nil
 }
 
-func findMember(tx *Tx, teamID store.TeamID, agentID store.AgentID) (store.Member, error) {
-	team, agent, err := findTeamAndAgent(tx, teamID, agentID)
+func (tx *Tx) findMember(teamID store.TeamID, agentID store.AgentID) (store.Member, error) {
+	team, agent, err := tx.findTeamAndAgent(teamID, agentID)
 	if err != nil {
 		return store.Member{}, err
 	}
@@ -123,7 +123,7 @@ func (ch turnPick) wasSkipIgnored() bool { return len(ch.skipped) > 0 && ch.skip
 // consumeSkips clears the skips that ch used up. A skipped turn counts as taken: it spends the
 // member's credit, or raises their level and moves them to the end of a least-recently-assigned ring.
 // A skip in vain stays pending, except before FairShareSince.
-func consumeSkips(tx *Tx, team store.Team, ch turnPick) {
+func (tx *Tx) consumeSkips(team store.Team, ch turnPick) {
 	inVain := ch.wasSkipIgnored()
 	if inVain && tx.Semantics >= FairShareSince {
 		return
@@ -137,13 +137,13 @@ func consumeSkips(tx *Tx, team store.Team, ch turnPick) {
 			continue
 		case skipped.credit.Seq != 0:
 			tx.Members.Put(m)
-			spendCredit(tx, skipped.credit)
+			tx.spendCredit(skipped.credit)
 		default:
 			if m = withTurnCounted(tx.State, team, m); store.TurnMovesMember(team, skipped.cursor) {
 				m.Rank = turnRank(tx.Seq, afterJoins+tx.records)
 			}
 			tx.Members.Put(m)
 		}
-		updateRingBalances(tx, skipped)
+		tx.updateRingBalances(skipped)
 	}
 }

@@ -23,90 +23,90 @@ import (
 //
 // Outside the inbox's office hours, its outside_hours setting can make a conversation that no
 // rule assigns wait for the opening or go to the team inbox.
-func route(tx *Tx, c *store.Conversation, inbox store.Inbox, event store.Event) {
+func (tx *Tx) route(c *store.Conversation, inbox store.Inbox, event store.Event) {
 	tx.subject = c.Handle
-	if hasExplicitDestination(tx.State, *c) || !deferToRules(tx, c, inbox, event) {
-		routeWithoutRules(tx, c, inbox, event)
+	if hasExplicitDestination(tx.State, *c) || !tx.deferToRules(c, inbox, event) {
+		tx.routeWithoutRules(c, inbox, event)
 	}
 }
 
 // routeWithoutRules is route without the rules.
-func routeWithoutRules(tx *Tx, c *store.Conversation, inbox store.Inbox, event store.Event) {
-	switch outsideHoursAction(tx, c, inbox) {
+func (tx *Tx) routeWithoutRules(c *store.Conversation, inbox store.Inbox, event store.Event) {
+	switch tx.outsideHoursAction(c, inbox) {
 	case store.OutsideTeamInbox:
-		leaveUnassigned(tx, c, inbox.Team, store.CauseAfterHours, event)
+		tx.leaveUnassigned(c, inbox.Team, store.CauseAfterHours, event)
 	case store.OutsideWait:
-		leaveUnassigned(tx, c, inbox.Team, store.CauseOutsideHours, event)
+		tx.leaveUnassigned(c, inbox.Team, store.CauseOutsideHours, event)
 	default:
-		routeDuringOfficeHours(tx, c, inbox, event)
+		tx.routeDuringOfficeHours(c, inbox, event)
 	}
 }
 
 // routeDuringOfficeHours is routeWithoutRules without the check of office hours.
-func routeDuringOfficeHours(tx *Tx, c *store.Conversation, inbox store.Inbox, event store.Event) {
+func (tx *Tx) routeDuringOfficeHours(c *store.Conversation, inbox store.Inbox, event store.Event) {
 	tx.subject = c.Handle
 	contact := store.CustomerOf(tx.State, *c)
 	owner := ownerOf(tx.State, contact)
 	switch {
-	case tryExplicitDestination(tx, c, event):
-	case tryFirstWriter(tx, c, inbox, event):
-	case owner != 0 && (event != store.ConversationReopened || !isReopenerBarred(tx, *c, owner)) && tryContactOwner(tx, c, inbox, owner, event):
-	case inbox.SameCompany != nil && tryAccountOwner(tx, c, inbox, event):
-	case inbox.Rules.LastAssignee && tryLastAssignee(tx, c, inbox, event):
+	case tx.tryExplicitDestination(c, event):
+	case tx.tryFirstWriter(c, inbox, event):
+	case owner != 0 && (event != store.ConversationReopened || !tx.isReopenerBarred(*c, owner)) && tx.tryContactOwner(c, inbox, owner, event):
+	case inbox.SameCompany != nil && tx.tryAccountOwner(c, inbox, event):
+	case inbox.Rules.LastAssignee && tx.tryLastAssignee(c, inbox, event):
 	case inbox.Mode == store.ModeRotation && inbox.Rules.HoldUnknown && !contact.Known:
-		leaveUnassigned(tx, c, inbox.Team, store.CauseUnknownSender, event)
+		tx.leaveUnassigned(c, inbox.Team, store.CauseUnknownSender, event)
 	case inbox.Mode == store.ModeRotation && inbox.Rules.KnownWithoutOwner == store.KnownToTeamInbox && contact.Known && owner == 0:
-		leaveUnassigned(tx, c, inbox.Team, store.CauseKnownWithoutOwner, event)
+		tx.leaveUnassigned(c, inbox.Team, store.CauseKnownWithoutOwner, event)
 	default:
-		routeByInboxMode(tx, c, inbox, event)
+		tx.routeByInboxMode(c, inbox, event)
 	}
 }
 
 // routeByInboxMode routes by the inbox's mode alone. It ignores the contact, so that a conversation
 // requeued by the contact's owner does not go straight back to them.
-func routeByInboxMode(tx *Tx, c *store.Conversation, inbox store.Inbox, event store.Event) {
+func (tx *Tx) routeByInboxMode(c *store.Conversation, inbox store.Inbox, event store.Event) {
 	tx.subject = c.Handle
 	switch inbox.Mode {
 	case store.ModeRotation:
 		team, _ := tx.Teams.Get(inbox.Team)
-		routeToTeam(tx, c, team, event)
+		tx.routeToTeam(c, team, event)
 	case store.ModeDefaultAssignee:
-		routeToDefaultAssignee(tx, c, inbox, event)
+		tx.routeToDefaultAssignee(c, inbox, event)
 	default:
-		leaveUnassigned(tx, c, inbox.Team, store.CauseMode, event)
+		tx.leaveUnassigned(c, inbox.Team, store.CauseMode, event)
 	}
 }
 
 // routeToDefaultAssignee assigns c to the inbox's default assignee or their deputy, or leaves it in the team inbox.
-func routeToDefaultAssignee(tx *Tx, c *store.Conversation, inbox store.Inbox, event store.Event) {
+func (tx *Tx) routeToDefaultAssignee(c *store.Conversation, inbox store.Inbox, event store.Event) {
 	agent := inbox.Rules.DefaultAssignee
 	direct := directAssignment{route: routeDefaultAssignee, conversation: c, team: inbox.Team, agent: agent}
 	switch {
 	case direct.failedChecks(tx.State)&checkNotExcluded != 0:
-		leaveUnassigned(tx, c, inbox.Team, store.CauseAgentExcluded, event)
-	case tryDeputy(tx, c, inbox, agent, event):
+		tx.leaveUnassigned(c, inbox.Team, store.CauseAgentExcluded, event)
+	case tx.tryDeputy(c, inbox, agent, event):
 	case direct.failedChecks(tx.State)&checkNotSuspended != 0:
-		leaveUnassigned(tx, c, inbox.Team, store.CauseAgentSuspended, event)
+		tx.leaveUnassigned(c, inbox.Team, store.CauseAgentSuspended, event)
 	case direct.failedChecksInOrder(tx) != 0:
-		reserveForDefaultAssignee(tx, c, inbox.Team, agent, event)
+		tx.reserveForDefaultAssignee(c, inbox.Team, agent, event)
 	default:
-		setAssignment(tx, c,
+		tx.setAssignment(c,
 			store.Assignment{State: store.StateAssigned, SinceMs: tx.NowMs, Team: inbox.Team, Assignee: agent},
 			store.Decision{Kind: store.DecidedDefaultAssignee, Trigger: event, Before: c.Assignment.Assignee}, event)
 	}
 }
 
 // leaveUnassigned leaves a conversation unassigned in the team inbox, to be claimed.
-func leaveUnassigned(tx *Tx, c *store.Conversation, team store.TeamHandle, cause store.Cause, event store.Event) {
-	setAssignment(tx, c,
+func (tx *Tx) leaveUnassigned(c *store.Conversation, team store.TeamHandle, cause store.Cause, event store.Event) {
+	tx.setAssignment(c,
 		store.Assignment{State: store.StateManual, Cause: cause, SinceMs: tx.NowMs, Team: team},
 		store.Decision{Kind: store.DecidedWaiting, Trigger: event, Before: c.Assignment.Assignee, Cause: cause}, event)
 }
 
 // reserveForDefaultAssignee reserves a conversation for the inbox's default assignee, who is at capacity. It stays
 // in the team inbox until they have a free slot or someone claims it.
-func reserveForDefaultAssignee(tx *Tx, c *store.Conversation, team store.TeamHandle, agent store.AgentHandle, event store.Event) {
-	setAssignment(tx, c,
+func (tx *Tx) reserveForDefaultAssignee(c *store.Conversation, team store.TeamHandle, agent store.AgentHandle, event store.Event) {
+	tx.setAssignment(c,
 		store.Assignment{State: store.StateManual, Cause: store.CauseMode, SinceMs: tx.NowMs, Team: team, For: agent},
 		store.Decision{Kind: store.DecidedWaiting, Trigger: event, Before: c.Assignment.Assignee, Cause: store.CauseMode,
 			Passed: []store.PassedOver{{Agent: agent, Verdict: rotation.AtCapacity}}, Counts: []store.Count{{Verdict: rotation.AtCapacity, N: 1}}}, event)
@@ -144,27 +144,27 @@ func hasExplicitDestination(s *store.State, c store.Conversation) bool {
 
 // tryExplicitDestination routes c to the team that it was transferred to, or to the team or inbox named for its
 // replies. It returns false if there is none.
-func tryExplicitDestination(tx *Tx, c *store.Conversation, event store.Event) bool {
+func (tx *Tx) tryExplicitDestination(c *store.Conversation, event store.Event) bool {
 	if team, named := explicitTeam(tx.State, *c); named {
-		routeToTeam(tx, c, team, event)
+		tx.routeToTeam(c, team, event)
 		return true
 	}
 	inbox := servingInbox(tx.State, *c)
 	if inbox.Handle != c.RepliesTo.Inbox {
 		return false
 	}
-	routeByInboxMode(tx, c, inbox, event)
+	tx.routeByInboxMode(c, inbox, event)
 	return true
 }
 
 // tryLastAssignee assigns c to the assignee of the contact's last conversation in the inbox, if
 // that agent is eligible now.
-func tryLastAssignee(tx *Tx, c *store.Conversation, inbox store.Inbox, event store.Event) bool {
-	last, ok := lastAssignee(tx, *c)
+func (tx *Tx) tryLastAssignee(c *store.Conversation, inbox store.Inbox, event store.Event) bool {
+	last, ok := tx.lastAssignee(*c)
 	if !ok {
 		return false
 	}
-	if !isAvailableForTeam(tx, inbox.Team, last) && tryDeputy(tx, c, inbox, last, event) {
+	if !tx.isAvailableForTeam(inbox.Team, last) && tx.tryDeputy(c, inbox, last, event) {
 		return true
 	}
 	direct := directAssignment{route: routeLastAssignee, conversation: c, team: inbox.Team, agent: last}
@@ -172,7 +172,7 @@ func tryLastAssignee(tx *Tx, c *store.Conversation, inbox store.Inbox, event sto
 		tx.notes = append(tx.notes, store.LastAssigneeAbsent)
 		return false
 	}
-	setAssignment(tx, c,
+	tx.setAssignment(c,
 		store.Assignment{State: store.StateAssigned, SinceMs: tx.NowMs, Team: inbox.Team, Assignee: last},
 		store.Decision{Kind: store.DecidedLastAssignee, Trigger: event, Before: c.Assignment.Assignee}, event)
 	return true
@@ -180,7 +180,7 @@ func tryLastAssignee(tx *Tx, c *store.Conversation, inbox store.Inbox, event sto
 
 // lastAssignee returns the most recent assignee of the contact's earlier conversations in the
 // inbox. It looks back at most 16 conversations.
-func lastAssignee(tx *Tx, c store.Conversation) (store.AgentHandle, bool) {
+func (tx *Tx) lastAssignee(c store.Conversation) (store.AgentHandle, bool) {
 	const enough = 16
 	looked := 0
 	inbox, _ := tx.Inboxes.Get(c.Inbox)
@@ -198,9 +198,9 @@ func lastAssignee(tx *Tx, c store.Conversation) (store.AgentHandle, bool) {
 }
 
 // holdUntilReply leaves an outbound conversation unassigned until the contact replies.
-func holdUntilReply(tx *Tx, c *store.Conversation) {
+func (tx *Tx) holdUntilReply(c *store.Conversation) {
 	tx.subject, c.Response = c.Handle, store.Response{}
-	setAssignment(tx, c,
+	tx.setAssignment(c,
 		store.Assignment{State: store.StateOutbound, Cause: store.CauseOutbound, SinceMs: tx.NowMs, Team: cmp.Or(c.RepliesTo.Team, servingInbox(tx.State, *c).Team)},
 		store.Decision{Kind: store.DecidedWaiting, Trigger: store.ConversationOpened, Cause: store.CauseOutbound}, store.ConversationOpened)
 }
@@ -209,9 +209,9 @@ func holdUntilReply(tx *Tx, c *store.Conversation) {
 // they are eligible. Otherwise it goes to the person who reopened it or is routed like a new
 // one, so it never stays with an absent agent. A conversation that the inbox's bot had goes back
 // to the bot.
-func reopen(tx *Tx, c *store.Conversation) {
+func (tx *Tx) reopen(c *store.Conversation) {
 	tx.subject = c.Handle
-	unsnooze(tx, c)
+	tx.unsnooze(c)
 	if tx.message.id != "" && c.Status == store.StatusClosed {
 		c.FormerAssignees = nil // the customer has a new enquiry
 	}
@@ -221,23 +221,23 @@ func reopen(tx *Tx, c *store.Conversation) {
 	switch {
 	case there && c.Assignment.Assignee == bot:
 		c.Status = store.StatusPending
-		setPending(tx, c, inbox, bot, store.ConversationReopened)
-	case reopenWithoutRouting(tx, c):
-	case canKeepOnReopen(tx, *c) && (!yieldToHeldBackSince7(tx, c.Assignment.Team, c, c.Assignment.Assignee) || canKeepOnReopen(tx, *c)):
+		tx.setPending(c, inbox, bot, store.ConversationReopened)
+	case tx.reopenWithoutRouting(c):
+	case tx.canKeepOnReopen(*c) && (!tx.yieldToHeldBackSince7(c.Assignment.Team, c, c.Assignment.Assignee) || tx.canKeepOnReopen(*c)):
 		next := c.Assignment
 		next.State, next.SinceMs = store.StateAssigned, tx.NowMs
-		setAssignment(tx, c, next,
+		tx.setAssignment(c, next,
 			store.Decision{Kind: store.DecidedLastAssignee, Trigger: store.ConversationReopened, Before: next.Assignee}, store.ConversationReopened)
-	case tryReopener(tx, c):
+	case tx.tryReopener(c):
 	default:
-		route(tx, c, inbox, store.ConversationReopened)
+		tx.route(c, inbox, store.ConversationReopened)
 	}
 }
 
 // reopenWithoutRouting reopens a conversation that was not being assigned automatically before it was
 // snoozed, and leaves it that way. It returns false if c must be routed, as for the reply to an
 // outbound conversation.
-func reopenWithoutRouting(tx *Tx, c *store.Conversation) bool {
+func (tx *Tx) reopenWithoutRouting(c *store.Conversation) bool {
 	at := c.Assignment
 	team, _ := tx.Teams.Get(at.Team)
 	switch {
@@ -246,7 +246,7 @@ func reopenWithoutRouting(tx *Tx, c *store.Conversation) bool {
 	case at.Cause == store.CauseExcluded && team.Removed:
 		return false
 	case at.Cause == store.CauseExcluded:
-		routeToTeamAt(tx, c, store.Assignment{SinceMs: at.SinceMs, Team: at.Team, QueueSeq: at.QueueSeq,
+		tx.routeToTeamAt(c, store.Assignment{SinceMs: at.SinceMs, Team: at.Team, QueueSeq: at.QueueSeq,
 			Progress: store.Progress{Chain: at.Team, StepMs: tx.NowMs}}, store.ConversationReopened)
 		return true
 	case at.State != store.StateHeld && at.State != store.StateManual && at.State != store.StateOutbound:
@@ -259,31 +259,31 @@ func reopenWithoutRouting(tx *Tx, c *store.Conversation) bool {
 }
 
 // canKeepOnReopen reports whether the previous assignee can keep c when it is reopened.
-func canKeepOnReopen(tx *Tx, c store.Conversation) bool {
+func (tx *Tx) canKeepOnReopen(c store.Conversation) bool {
 	direct := directAssignment{route: routeReopened, conversation: &c, team: c.Assignment.Team, agent: c.Assignment.Assignee}
 	return direct.agent != 0 && direct.failedChecks(tx.State) == 0
 }
 
 // findOrCreateContact returns the contact with the sender's address, creating one with the id minted if
 // there is none.
-func findOrCreateContact(tx *Tx, from store.Sender, generated store.ContactID) store.Contact {
+func (tx *Tx) findOrCreateContact(from store.Sender, generated store.ContactID) store.Contact {
 	if contact, ok := tx.Contacts.Writer(from); ok {
 		return contact
 	}
-	return createContact(tx, from, generated)
+	return tx.createContact(from, generated)
 }
 
 // createContact creates a contact for an unknown address.
-func createContact(tx *Tx, from store.Sender, generated store.ContactID) store.Contact {
+func (tx *Tx) createContact(from store.Sender, generated store.ContactID) store.Contact {
 	contact := store.Contact{Handle: store.ContactHandle(tx.Mint()), ID: generated, Name: from.Name, CreatedMs: tx.NowMs, Revision: tx.Seq}
 	contact.SetAddresses([]string{from.Address}, from.Normals())
-	scheduleNormalization(tx, contact.Handle, from.Normals())
+	tx.scheduleNormalization(contact.Handle, from.Normals())
 	tx.Contacts.Put(contact)
 	return contact
 }
 
 // newConversation returns a new conversation that is not stored yet.
-func newConversation(tx *Tx, id store.ConversationID, inbox store.Inbox, contact store.Contact) store.Conversation {
+func (tx *Tx) newConversation(id store.ConversationID, inbox store.Inbox, contact store.Contact) store.Conversation {
 	return store.Conversation{
 		Handle: store.ConversationHandle(tx.Mint()), ID: id, Inbox: inbox.Handle, Contact: contact.Handle,
 		OpenedMs: tx.NowMs, Response: newResponseWait(tx.State),

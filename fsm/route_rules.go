@@ -19,7 +19,7 @@ type evaluatedRules struct {
 
 // deferToRules leaves c to the rules if one matches the event. Otherwise it notes the evaluated
 // rules for the next decision and returns false. It costs one lookup if no rule is published.
-func deferToRules(tx *Tx, c *store.Conversation, inbox store.Inbox, event store.Event) bool {
+func (tx *Tx) deferToRules(c *store.Conversation, inbox store.Inbox, event store.Event) bool {
 	if tx.Rules.Live.Len() == 0 {
 		return false
 	}
@@ -27,13 +27,13 @@ func deferToRules(tx *Tx, c *store.Conversation, inbox store.Inbox, event store.
 	left.Assignment = store.Assignment{State: store.StateManual, Cause: store.CauseRule, SinceMs: tx.NowMs, Team: inbox.Team}
 	about := store.Facts{State: tx.State, Conversation: &left, Contact: store.CustomerOf(tx.State, *c)}
 	var missed []store.Missed
-	for _, on := range triggersOf(tx, c, event) {
+	for _, on := range tx.triggersOf(c, event) {
 		rule, before, ok := matchRuleWithFacts(tx.State, triggerFiring{on: on, conversation: c.Handle, contact: c.Contact}, about)
 		missed = append(missed, before...)
 		missed = missed[:min(len(missed), MaxMissed)]
 		if ok {
 			tx.evaluatedRules = evaluatedRules{rule.ID, rule.Edition, missed}
-			leaveUnassigned(tx, c, inbox.Team, store.CauseRule, event)
+			tx.leaveUnassigned(c, inbox.Team, store.CauseRule, event)
 			return true
 		}
 	}
@@ -42,7 +42,7 @@ func deferToRules(tx *Tx, c *store.Conversation, inbox store.Inbox, event store.
 }
 
 // addRuleToDecision adds to d the rule that made it and the rules evaluated before.
-func addRuleToDecision(tx *Tx, d *store.Decision) {
+func (tx *Tx) addRuleToDecision(d *store.Decision) {
 	if exec := tx.rules.current; exec != nil {
 		d.Rule, d.RuleRevision, d.Missed = string(exec.rule.ID), exec.run.Edition, exec.missed
 		return

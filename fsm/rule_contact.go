@@ -9,8 +9,8 @@ import (
 // fireContactTriggers fires the triggers for changes to a contact's tags, fields and qualification.
 // Call it after storing a changed contact. These triggers cannot be derived from records, which
 // omit tags and fields as personal data.
-func fireContactTriggers(tx *Tx, row, old store.Contact) {
-	qualifyIfCriteriaMet(tx, row)
+func (tx *Tx) fireContactTriggers(row, old store.Contact) {
+	tx.qualifyIfCriteriaMet(row)
 	if tx.Rules.Live.Len() == 0 {
 		return
 	}
@@ -18,7 +18,7 @@ func fireContactTriggers(tx *Tx, row, old store.Contact) {
 	each := func(on string, words []string) {
 		for _, word := range words {
 			f.on, f.word = on, word
-			queueFiring(tx, f)
+			tx.queueFiring(f)
 		}
 	}
 	each(store.OnTagApplied, difference(row.Tags, old.Tags))

@@ -4,7 +4,7 @@ import "github.com/rondohq/rondo/fsm/store"
 
 // deleteRuleVersions deletes all published versions of a rule, which disables its runs immediately, and
 // starts the job that ends them.
-func deleteRuleVersions(tx *Tx, rule store.Rule) {
+func (tx *Tx) deleteRuleVersions(rule store.Rule) {
 	for {
 		edition, ok := store.First(tx.Editions.From(store.EditionKey{Rule: rule.Handle}))
 		if !ok || edition.Rule != rule.Handle {
@@ -13,7 +13,7 @@ func deleteRuleVersions(tx *Tx, rule store.Rule) {
 		tx.Editions.Delete(edition.Rule, edition.Edition)
 	}
 	if _, waits := nextOrphanedRun(tx.State, rule.Handle); waits {
-		startJob(tx, store.Chore{Kind: store.ChoreDisowned, Because: store.RuleRemoved, OfRule: store.OfRule{Rule: rule.Handle}})
+		tx.startJob(store.Chore{Kind: store.ChoreDisowned, Because: store.RuleRemoved, OfRule: store.OfRule{Rule: rule.Handle}})
 	}
 }
 
@@ -26,7 +26,7 @@ func nextOrphanedRun(s *store.State, rule store.RuleHandle) (store.Run, bool) {
 
 // stepOrphanedRunsJob performs one step of ChoreDisowned. A conversation that was left to the run is
 // routed normally.
-func stepOrphanedRunsJob(tx *Tx, c store.Chore) {
+func (tx *Tx) stepOrphanedRunsJob(c store.Chore) {
 	run, found := nextOrphanedRun(tx.State, c.Rule)
 	if !found {
 		tx.Chores.Delete(c)
@@ -37,7 +37,7 @@ func stepOrphanedRunsJob(tx *Tx, c store.Chore) {
 	}
 	tx.beginTimerWork()
 	tx.actor, tx.via = c.Actor, c.Via
-	endRun(tx, run, OutcomeRemoved)
+	tx.endRun(run, OutcomeRemoved)
 	tx.finishUnitOfWork()
-	runRules(tx)
+	tx.runRules()
 }

@@ -40,7 +40,7 @@ type ruleExecution struct {
 }
 
 // newExecution starts a run of the rule's current published version.
-func newExecution(tx *Tx, rule store.Rule, f triggerFiring) *ruleExecution {
+func (tx *Tx) newExecution(rule store.Rule, f triggerFiring) *ruleExecution {
 	exec := &ruleExecution{
 		run: store.Run{
 			Handle: store.RunHandle(tx.Mint()), Rule: rule.Handle, Edition: rule.Edition, Conversation: f.conversation,
@@ -116,7 +116,7 @@ func changesAssignmentOrStatus(s *store.Step) bool {
 // runSteps executes steps until the run ends or has to wait.
 func (exec *ruleExecution) runSteps(tx *Tx) {
 	tx.rules.runs++
-	if hasPublisherLostAccess(tx, exec) {
+	if tx.hasPublisherLostAccess(exec) {
 		exec.end(tx, OutcomeEnded)
 		return
 	}
@@ -223,7 +223,7 @@ func (exec *ruleExecution) suspend(tx *Tx) {
 // end records the outcome of a run. The run must not be in the Runs table.
 func (exec *ruleExecution) end(tx *Tx, outcome string) {
 	exec.emitRunEvent(tx, store.RuleRan, store.Telling{Ruling: store.Ruling{Step: uint16(exec.number), Outcome: outcome}})
-	deleteVersionIfUnused(tx, exec.run.Rule, exec.run.Edition)
+	tx.deleteVersionIfUnused(exec.run.Rule, exec.run.Edition)
 }
 
 // emitRunEvent emits an event about the run itself. Steps emit their own events.

@@ -4,7 +4,7 @@ import "github.com/rondohq/rondo/fsm/store"
 
 // updateResultAfterRules updates a command's result after rules have run. It reports the newest decision
 // about the conversation or, for a contact, the newest decision that a rule made.
-func updateResultAfterRules(tx *Tx, r *store.Result) {
+func (tx *Tx) updateResultAfterRules(r *store.Result) {
 	decided := tx.rules.decided
 	tx.rules.decided = store.RecordID{}
 	switch r.Subject.Noun {

@@ -11,7 +11,7 @@ import (
 const MaxRounds = 100
 
 // trackManualDecision updates c.Willed from a record. The caller stores c.
-func trackManualDecision(tx *Tx, rec *store.Record, c *store.Conversation) {
+func (tx *Tx) trackManualDecision(rec *store.Record, c *store.Conversation) {
 	switch byRule := strings.HasPrefix(rec.Actor, rulePrincipal); {
 	case !byRule && rec.Actor != timerPrincipal:
 		c.Rounds = 0

@@ -75,31 +75,31 @@ func (c PublishRule) apply(tx *Tx) (store.Result, error) {
 	if !ok {
 		return store.Result{}, store.Reject(store.NotFound, "there is no rule %q", c.ID)
 	}
-	if err := publishRule(tx, row, row.Draft); err != nil {
+	if err := tx.publishRule(row, row.Draft); err != nil {
 		return store.Result{}, err
 	}
-	setRulePublisher(tx, row.Handle)
+	tx.setRulePublisher(row.Handle)
 	return store.Result{Subject: store.Subject{Noun: store.NounRule, Handle: uint64(row.Handle)}}, nil
 }
 
 func (c PauseRule) apply(tx *Tx) (store.Result, error) {
-	row, err := findPublishedRule(tx, c.ID)
+	row, err := tx.findPublishedRule(c.ID)
 	if err != nil {
 		return store.Result{}, err
 	}
 	if row.State == store.RulePublished {
 		row.State = store.RulePaused
-		storeRule(tx, row, store.RuleIsPaused)
+		tx.storeRule(row, store.RuleIsPaused)
 	}
 	return store.Result{Subject: store.Subject{Noun: store.NounRule, Handle: uint64(row.Handle)}}, nil
 }
 
 func (c ResumeRule) apply(tx *Tx) (store.Result, error) {
-	row, err := findPublishedRule(tx, c.ID)
+	row, err := tx.findPublishedRule(c.ID)
 	if err != nil {
 		return store.Result{}, err
 	}
-	if err := publishRule(tx, row, *row.Live); err != nil {
+	if err := tx.publishRule(row, *row.Live); err != nil {
 		return store.Result{}, err
 	}
 	return store.Result{Subject: store.Subject{Noun: store.NounRule, Handle: uint64(row.Handle)}}, nil
@@ -121,14 +121,14 @@ func (c RollBackRule) apply(tx *Tx) (store.Result, error) {
 		return store.Result{}, err
 	}
 	row.Draft = then.Draft
-	if err := publishRule(tx, row, then.Draft); err != nil {
+	if err := tx.publishRule(row, then.Draft); err != nil {
 		return store.Result{}, err
 	}
 	return store.Result{Subject: store.Subject{Noun: store.NounRule, Handle: uint64(row.Handle)}}, nil
 }
 
 // findPublishedRule returns a rule, or a rejection if it has never been published.
-func findPublishedRule(tx *Tx, id store.RuleID) (store.Rule, error) {
+func (tx *Tx) findPublishedRule(id store.RuleID) (store.Rule, error) {
 	row, ok := tx.Rules.ByID(id)
 	if !ok {
 		return row, store.Reject(store.NotFound, "there is no rule %q", id)
@@ -141,20 +141,20 @@ func findPublishedRule(tx *Tx, id store.RuleID) (store.Rule, error) {
 
 // publishRule publishes body. An unchanged body keeps its version number. A body with unknown
 // references is rejected.
-func publishRule(tx *Tx, row store.Rule, body store.RuleBody) error {
+func (tx *Tx) publishRule(row store.Rule, body store.RuleBody) error {
 	if err := body.RefuseUnknown(tx.State); err != nil {
 		return err
 	}
 	before := row.Edition
 	if row.Live == nil || !store.SameRow(*row.Live, body) {
 		row.Live, row.Edition = &body, tx.Seq
-		tx.Editions.Put(store.Edition{Rule: row.Handle, Edition: row.Edition, Body: body, Publisher: publisherScope(tx)})
+		tx.Editions.Put(store.Edition{Rule: row.Handle, Edition: row.Edition, Body: body, Publisher: tx.publisherScope()})
 	}
 	row.State = store.RulePublished
 	if old, _ := tx.Rules.Get(row.Handle); store.SameRow(row, old) {
 		return nil
 	}
-	storeRule(tx, row, store.RuleIsPublished)
-	deleteVersionIfUnused(tx, row.Handle, before)
+	tx.storeRule(row, store.RuleIsPublished)
+	tx.deleteVersionIfUnused(row.Handle, before)
 	return nil
 }

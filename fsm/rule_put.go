@@ -70,7 +70,7 @@ func (c PutRule) apply(tx *Tx) (store.Result, error) {
 		row.Place = *c.Place
 	}
 	if !known || !store.SameRow(row, old) {
-		storeRule(tx, row, store.RuleChanged)
+		tx.storeRule(row, store.RuleChanged)
 	}
 	return store.Result{Created: !known, Subject: store.Subject{Noun: store.NounRule, Handle: uint64(row.Handle)}}, nil
 }
@@ -84,11 +84,11 @@ func nextRulePosition(s *store.State) uint32 {
 }
 
 // storeRule stores a changed rule and emits event.
-func storeRule(tx *Tx, row store.Rule, event store.Event) {
+func (tx *Tx) storeRule(row store.Rule, event store.Event) {
 	row.Revision = tx.Seq
 	old, _ := tx.Rules.Get(row.Handle)
 	tx.Rules.Put(row)
-	startReplyTimersJob(tx, row, old)
+	tx.startReplyTimersJob(row, old)
 	tx.emit(store.Record{Event: event, Telling: store.Telling{Ruling: store.Ruling{Rule: row.Handle, Edition: row.Edition}}}, nil)
 }
 
@@ -116,8 +116,8 @@ func (c DeleteRule) apply(tx *Tx) (store.Result, error) {
 		return store.Result{}, store.Reject(store.NotFound, "there is no rule %q", c.ID)
 	}
 	row.Removed = true
-	storeRule(tx, row, store.RuleRemoved)
-	deleteRuleVersions(tx, row)
+	tx.storeRule(row, store.RuleRemoved)
+	tx.deleteRuleVersions(row)
 	return store.Result{Subject: store.Subject{Noun: store.NounRule, Handle: uint64(row.Handle)}}, nil
 }
 

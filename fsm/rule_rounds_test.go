@@ -77,7 +77,7 @@ func TestRunsWaitingAfterScheduleTransition(t *testing.T) {
 	wait(1, l.state.Seq)
 	tx := &Tx{State: l.state, steps: StepsPerEntry}
 	tx.Seq++
-	startScheduleTriggerJobs(tx, 7, true)
+	tx.startScheduleTriggerJobs(7, true)
 	tx.Seq++ // it closes again, and another run comes to its wait
 	wait(2, tx.Seq)
 	l.apply()

@@ -13,7 +13,7 @@ import (
 
 // applyStepCommand applies a command. Rejections with a reason in already mean that there was nothing to
 // change, and are ignored.
-func applyStepCommand(tx *Tx, c Command, already ...store.Reason) error {
+func (tx *Tx) applyStepCommand(c Command, already ...store.Reason) error {
 	_, err := c.apply(tx)
 	var r *store.Rejection
 	if errors.As(err, &r) && slices.Contains(already, r.Reason) {
@@ -53,13 +53,13 @@ func runAddTagStep(tx *Tx, exec *ruleExecution, in store.Instruction) error {
 		if err != nil {
 			return err
 		}
-		return applyStepCommand(tx, PutContactTag{contact.ID, s.Tag})
+		return tx.applyStepCommand(PutContactTag{contact.ID, s.Tag})
 	}
 	c, err := exec.requireConversation(tx)
 	if err != nil {
 		return err
 	}
-	return applyStepCommand(tx, PutTag{c.ID, s.Tag})
+	return tx.applyStepCommand(PutTag{c.ID, s.Tag})
 }
 
 func runRemoveTagStep(tx *Tx, exec *ruleExecution, in store.Instruction) error {
@@ -69,13 +69,13 @@ func runRemoveTagStep(tx *Tx, exec *ruleExecution, in store.Instruction) error {
 		if err != nil {
 			return err
 		}
-		return applyStepCommand(tx, DeleteContactTag{contact.ID, s.Tag}, store.NotFound)
+		return tx.applyStepCommand(DeleteContactTag{contact.ID, s.Tag}, store.NotFound)
 	}
 	c, err := exec.requireConversation(tx)
 	if err != nil {
 		return err
 	}
-	return applyStepCommand(tx, DeleteTag{c.ID, s.Tag}, store.NotFound)
+	return tx.applyStepCommand(DeleteTag{c.ID, s.Tag}, store.NotFound)
 }
 
 func runSetFieldStep(tx *Tx, exec *ruleExecution, in store.Instruction) error {
@@ -84,11 +84,11 @@ func runSetFieldStep(tx *Tx, exec *ruleExecution, in store.Instruction) error {
 	if err != nil {
 		return err
 	}
-	return setContactFields(tx, contact, []store.Attribute{{Name: s.Field, Value: s.Value}})
+	return tx.setContactFields(contact, []store.Attribute{{Name: s.Field, Value: s.Value}})
 }
 
 // setContactFields sets fields of a contact. An empty value removes the field.
-func setContactFields(tx *Tx, contact store.Contact, fields []store.Attribute) error {
+func (tx *Tx) setContactFields(contact store.Contact, fields []store.Attribute) error {
 	row := contact
 	row.Fields = slices.Clone(contact.Fields)
 	for _, field := range fields {
@@ -107,7 +107,7 @@ func setContactFields(tx *Tx, contact store.Contact, fields []store.Attribute) e
 	}
 	row.Fields = store.OrNil(row.Fields)
 	store.SortAttributes(row.Fields)
-	putContact(tx, row, contact)
+	tx.putContact(row, contact)
 	return nil
 }
 
@@ -120,7 +120,7 @@ func runSetPriorityStep(tx *Tx, exec *ruleExecution, in store.Instruction) error
 	if c.RankedSeq > exec.run.BegunSeq && c.Priority != s.Priority {
 		return store.Reject(store.DecidedByPerson, "a person changed the priority after the run started")
 	}
-	return applyStepCommand(tx, PutPriority{c.ID, &s.Priority})
+	return tx.applyStepCommand(PutPriority{c.ID, &s.Priority})
 }
 
 func runFollowStep(tx *Tx, exec *ruleExecution, in store.Instruction) error {
@@ -129,7 +129,7 @@ func runFollowStep(tx *Tx, exec *ruleExecution, in store.Instruction) error {
 	if err != nil {
 		return err
 	}
-	return applyStepCommand(tx, FollowContact{contact.ID, s.Agent})
+	return tx.applyStepCommand(FollowContact{contact.ID, s.Agent})
 }
 
 func runCloseStep(tx *Tx, exec *ruleExecution, _ store.Instruction) error {
@@ -137,7 +137,7 @@ func runCloseStep(tx *Tx, exec *ruleExecution, _ store.Instruction) error {
 	if err != nil {
 		return err
 	}
-	return applyStepCommand(tx, CloseConversation{c.ID}, store.AlreadyClosed)
+	return tx.applyStepCommand(CloseConversation{c.ID}, store.AlreadyClosed)
 }
 
 func runReopenStep(tx *Tx, exec *ruleExecution, _ store.Instruction) error {
@@ -145,7 +145,7 @@ func runReopenStep(tx *Tx, exec *ruleExecution, _ store.Instruction) error {
 	if err != nil {
 		return err
 	}
-	return applyStepCommand(tx, ReopenConversation{c.ID}, store.AlreadyOpen)
+	return tx.applyStepCommand(ReopenConversation{c.ID}, store.AlreadyOpen)
 }
 
 func runRequeueStep(tx *Tx, exec *ruleExecution, _ store.Instruction) error {
@@ -153,8 +153,8 @@ func runRequeueStep(tx *Tx, exec *ruleExecution, _ store.Instruction) error {
 	if err != nil {
 		return err
 	}
-	adoptLead(tx, exec, &c)
-	return applyStepCommand(tx, RequeueConversation{Conversation: c.ID}, store.AlreadyWaiting)
+	tx.adoptLead(exec, &c)
+	return tx.applyStepCommand(RequeueConversation{Conversation: c.ID}, store.AlreadyWaiting)
 }
 
 func runSnoozeStep(tx *Tx, exec *ruleExecution, in store.Instruction) error {
@@ -168,7 +168,7 @@ func runSnoozeStep(tx *Tx, exec *ruleExecution, in store.Instruction) error {
 		return nil
 	}
 	until := time.UnixMilli(tx.NowMs + int64(s.Seconds)*1000).UTC().Format("2006-01-02T15:04:05.000Z07:00")
-	return applyStepCommand(tx, SnoozeConversation{c.ID, until, s.WakeOnMessage})
+	return tx.applyStepCommand(SnoozeConversation{c.ID, until, s.WakeOnMessage})
 }
 
 func runAddCommentStep(tx *Tx, exec *ruleExecution, in store.Instruction) error {
@@ -177,5 +177,5 @@ func runAddCommentStep(tx *Tx, exec *ruleExecution, in store.Instruction) error 
 	if err != nil {
 		return err
 	}
-	return applyStepCommand(tx, NoteConversation{Conversation: c.ID, Note: s.Note})
+	return tx.applyStepCommand(NoteConversation{Conversation: c.ID, Note: s.Note})
 }

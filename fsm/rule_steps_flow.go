@@ -65,6 +65,6 @@ func runTriggerRuleStep(tx *Tx, exec *ruleExecution, in store.Instruction) error
 	}
 	f := exec.firing()
 	f.on, f.rule, f.firingCause, f.Seconds = store.OnRule, rule.Handle, firingCause{because: exec.run.Because, form: f.form}, 0
-	queueFiring(tx, f)
+	tx.queueFiring(f)
 	return nil
 }

@@ -13,9 +13,9 @@ func runMoveStep(tx *Tx, exec *ruleExecution, in store.Instruction) error {
 		return err
 	}
 	if s.Inbox == "" {
-		return applyStepCommand(tx, TransferConversation{Conversation: c.ID, Team: s.Team})
+		return tx.applyStepCommand(TransferConversation{Conversation: c.ID, Team: s.Team})
 	}
-	row, err := findUnclosedConversation(tx, c.ID)
+	row, err := tx.findUnclosedConversation(c.ID)
 	if err != nil {
 		return err
 	}
@@ -26,7 +26,7 @@ func runMoveStep(tx *Tx, exec *ruleExecution, in store.Instruction) error {
 	case row.Lead:
 		return rejectIfLead(row)
 	case row.Inbox != inbox.Handle:
-		moveToInbox(tx, &row, inbox)
+		tx.moveToInbox(&row, inbox)
 	}
 	return nil
 }
@@ -35,27 +35,27 @@ func runMoveStep(tx *Tx, exec *ruleExecution, in store.Instruction) error {
 // The assignee keeps it if they have access to the new inbox and capacity there. An unassigned
 // conversation is routed as if it had arrived there, unless it is pending, snoozed, outbound, held
 // or left to a rule.
-func moveToInbox(tx *Tx, c *store.Conversation, inbox store.Inbox) {
+func (tx *Tx) moveToInbox(c *store.Conversation, inbox store.Inbox) {
 	tx.subject = c.Handle
 	was := c.Assignment
 	team, _ := tx.Teams.Get(was.Team)
-	removeFromQueue(tx, c, team)
+	tx.removeFromQueue(c, team)
 	c.Inbox, c.Home, c.RepliesTo = inbox.Handle, 0, store.ReplyTarget{}
 	stays := c.Status != store.StatusOpen || slices.Contains([]store.AssignmentState{store.StateOutbound, store.StateHeld}, was.State) || c.LeftToRule()
 	if was.Assignee != 0 {
-		stays = canAssigneeKeep(tx, routeMoved, *c, inbox.Team)
+		stays = tx.canAssigneeKeep(routeMoved, *c, inbox.Team)
 	}
 	switch {
 	case stays:
 		was.Team = inbox.Team
-		setAssignment(tx, c, was, store.Decision{Kind: store.DecidedTransfer, Trigger: store.ConversationMoved, Before: was.Assignee, Cause: was.Cause}, store.ConversationMoved)
+		tx.setAssignment(c, was, store.Decision{Kind: store.DecidedTransfer, Trigger: store.ConversationMoved, Before: was.Assignee, Cause: was.Cause}, store.ConversationMoved)
 	case c.Status != store.StatusOpen:
 		next := store.Assignment{SinceMs: tx.NowMs, Team: inbox.Team}
 		if c.Status == store.StatusPending {
 			next.State, next.Cause = store.StateManual, store.CausePending
 		}
-		setAssignment(tx, c, next, store.Decision{Kind: store.DecidedTransfer, Trigger: store.ConversationMoved, Before: was.Assignee, Cause: next.Cause}, store.ConversationMoved)
+		tx.setAssignment(c, next, store.Decision{Kind: store.DecidedTransfer, Trigger: store.ConversationMoved, Before: was.Assignee, Cause: next.Cause}, store.ConversationMoved)
 	default:
-		routeWithoutRules(tx, c, inbox, store.ConversationMoved)
+		tx.routeWithoutRules(c, inbox, store.ConversationMoved)
 	}
 }

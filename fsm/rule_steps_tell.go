@@ -48,7 +48,7 @@ func runSendMessageStep(tx *Tx, exec *ruleExecution, in store.Instruction) error
 	}
 	team, _ := tx.Teams.Get(c.Assignment.Team)
 	contact, there := exec.contact(tx)
-	waits := awaitsAssignee(tx, c)
+	waits := tx.awaitsAssignee(c)
 	switch {
 	case !waits && (c.Holder() == 0 || c.Lead || c.Status != store.StatusOpen):
 		return store.Reject(store.NotFound, "an assignment message needs an open, assigned conversation that is not a lead")
@@ -57,7 +57,7 @@ func runSendMessageStep(tx *Tx, exec *ruleExecution, in store.Instruction) error
 	case s.Template == "" && team.Greeting == "":
 		return store.Reject(store.NotFound, "neither the step nor team %q has an assignment message template", team.ID)
 	case waits:
-		deferStepMessage(tx, s, exec, c)
+		tx.deferStepMessage(s, exec, c)
 		return nil
 	case s.Template == "" && c.Greeted == c.Holder():
 		return nil

@@ -9,7 +9,7 @@ func runWebhookStep(tx *Tx, exec *ruleExecution, in store.Instruction) error {
 	s := in.Step.Webhook
 	exec.at, exec.run.At = in.Number, uint16(in.Number)
 	if tx.Runs.Len() < MaxRuns { // otherwise the run is about to end, and no call must be announced
-		beginWebhookStep(tx, *s, &exec.run)
+		tx.beginWebhookStep(*s, &exec.run)
 	}
 	exec.pending = &exec.run.Pending
 	return nil

@@ -88,9 +88,9 @@ func TestRuleVersionsInUseAreKept(t *testing.T) {
 	}
 	l.state.Runs.Delete(1)
 	tx := &Tx{State: l.state}
-	deleteVersionIfUnused(tx, row.Handle, row.Edition)
+	tx.deleteVersionIfUnused(row.Handle, row.Edition)
 	now, _ := l.state.Rules.ByID("r")
-	deleteVersionIfUnused(tx, row.Handle, now.Edition)
+	tx.deleteVersionIfUnused(row.Handle, now.Edition)
 	if _, kept := l.state.Editions.Get(store.EditionKey{Rule: row.Handle, Edition: now.Edition}); !kept || l.state.Editions.Len() != 1 {
 		t.Fatalf("%d editions are kept, want only the one in force", l.state.Editions.Len())
 	}

@@ -74,15 +74,15 @@ func (c AnswerRun) apply(tx *Tx) (store.Result, error) {
 		return store.Result{}, store.Reject(store.NotFound, "the response to attempt %d of call %d of run %d arrived too late", c.Try, c.Call, c.Run)
 	}
 	if !c.OK {
-		failWebhookAttempt(tx, run, step, c.Failure, c.Status)
+		tx.failWebhookAttempt(run, step, c.Failure, c.Status)
 		return store.Result{Subject: store.Subject{Noun: store.NounRun, Handle: uint64(c.Run)}}, nil
 	}
-	emitWebhookStepEvent(tx, &run, store.WebhookAnswered, webhookAnswered)
+	tx.emitWebhookStepEvent(&run, store.WebhookAnswered, webhookAnswered)
 	rule, _ := tx.Rules.Get(run.Rule)
 	by, via := tx.actor, tx.via
 	tx.actor, tx.via = rulePrincipal+string(rule.ID), by
-	saveWebhookValues(tx, step, &run, c.Values)
+	tx.saveWebhookValues(step, &run, c.Values)
 	tx.actor, tx.via = by, via
-	resumeAfterWebhook(tx, run, true, "")
+	tx.resumeAfterWebhook(run, true, "")
 	return store.Result{Subject: store.Subject{Noun: store.NounRun, Handle: uint64(c.Run)}}, nil
 }

@@ -23,7 +23,7 @@ func (c EndRun) apply(tx *Tx) (store.Result, error) {
 	if !ok {
 		return store.Result{}, store.Reject(store.NotFound, "run %d is not waiting; it has ended or never existed", c.Run)
 	}
-	endRun(tx, run, OutcomeEnded)
+	tx.endRun(run, OutcomeEnded)
 	return store.Result{Subject: store.Subject{Noun: store.NounRun, Handle: uint64(c.Run)}}, nil
 }
 

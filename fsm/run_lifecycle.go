@@ -22,19 +22,19 @@ func hasWaitingRun(s *store.State, rule store.RuleHandle, conversation store.Con
 
 // resumeRun resumes a waiting run. f.met is false if the wait failed or timed out. f.word, if set, is
 // the outcome to end with when the step has no otherwise steps.
-func resumeRun(tx *Tx, f triggerFiring) {
+func (tx *Tx) resumeRun(f triggerFiring) {
 	run, ok := tx.Runs.Get(f.run)
 	if !ok || f.coverage && wasAssignmentUndone(tx.State, run) {
 		return
 	}
-	exec, known := loadWaitingRun(tx, run)
-	enterRun(tx, exec)
-	defer exitRun(tx)
+	exec, known := tx.loadWaitingRun(run)
+	tx.enterRun(exec)
+	defer tx.exitRun()
 	c, about := exec.conversation(tx)
 	if run.Pending.Left {
 		tx.rules.deferred = append(tx.rules.deferred, triggerFiring{conversation: run.Conversation, firingCause: firingCause{because: run.Because}})
 	}
-	requireLeadForForm(tx, run)
+	tx.requireLeadForForm(run)
 	switch {
 	case !known:
 		exec.end(tx, OutcomeRemoved)
@@ -50,7 +50,7 @@ func resumeRun(tx *Tx, f triggerFiring) {
 
 // loadWaitingRun removes a run from the Runs table and returns its execution, with false if its rule was
 // deleted.
-func loadWaitingRun(tx *Tx, run store.Run) (*ruleExecution, bool) {
+func (tx *Tx) loadWaitingRun(run store.Run) (*ruleExecution, bool) {
 	tx.Runs.Delete(run.Handle)
 	if run.Pending.DueMs > 0 {
 		tx.Timers.Delete(run.Timer())
@@ -79,12 +79,12 @@ func (exec *ruleExecution) continueAfterWait(waited store.PendingFor, met bool) 
 
 // wakeRunsAwaitingAssignment resumes the runs that wait for an assignment, once the conversation is assigned or
 // closed.
-func wakeRunsAwaitingAssignment(tx *Tx, rec *store.Record, about *store.Conversation) {
+func (tx *Tx) wakeRunsAwaitingAssignment(rec *store.Record, about *store.Conversation) {
 	if tx.Runs.Len() == 0 {
 		return
 	}
 	if !about.LeftToRule() || about.Status != store.StatusOpen {
-		clearDeferredFlag(tx, about.Handle)
+		tx.clearDeferredFlag(about.Handle)
 	}
 	got := rec.Decision != nil && rec.Decision.Assignee != 0
 	if !got && about.Status != store.StatusClosed {
@@ -100,7 +100,7 @@ func wakeRunsAwaitingAssignment(tx *Tx, rec *store.Record, about *store.Conversa
 
 // clearDeferredFlag clears Pending.Left on a conversation's runs after something else has decided about
 // it. If it is left to a rule again, those runs no longer delay its routing.
-func clearDeferredFlag(tx *Tx, c store.ConversationHandle) {
+func (tx *Tx) clearDeferredFlag(c store.ConversationHandle) {
 	var stale []store.Run
 	for run := range tx.Runs.About(c, 0) {
 		if run.Pending.Left {
@@ -114,8 +114,8 @@ func clearDeferredFlag(tx *Tx, c store.ConversationHandle) {
 }
 
 // handleRunTimer handles a run's timer: it resumes the run, or advances its webhook step.
-func handleRunTimer(tx *Tx, handle store.RunHandle) {
-	if !handleWebhookTimer(tx, handle) {
+func (tx *Tx) handleRunTimer(handle store.RunHandle) {
+	if !tx.handleWebhookTimer(handle) {
 		tx.rules.firings = append(tx.rules.firings, triggerFiring{run: handle, coverage: waitsOnlyForTimer(tx.State, handle)})
 	}
 }
@@ -127,15 +127,15 @@ func waitsOnlyForTimer(s *store.State, handle store.RunHandle) bool {
 }
 
 // endRun ends a waiting run.
-func endRun(tx *Tx, run store.Run, outcome string) {
+func (tx *Tx) endRun(run store.Run, outcome string) {
 	actor, via, was := tx.actor, tx.via, tx.commandState
-	exec, _ := loadWaitingRun(tx, run)
-	enterRun(tx, exec)
+	exec, _ := tx.loadWaitingRun(run)
+	tx.enterRun(exec)
 	exec.end(tx, outcome)
-	exitRun(tx)
+	tx.exitRun()
 	tx.actor, tx.via, tx.commandState = actor, via, was
 	if tx.Semantics >= everyFormSince {
-		requireLeadForForm(tx, run)
+		tx.requireLeadForForm(run)
 	}
 	if run.Pending.Left {
 		tx.rules.firings = append(tx.rules.firings, triggerFiring{conversation: run.Conversation, firingCause: firingCause{because: run.Because, left: true}})
@@ -144,20 +144,20 @@ func endRun(tx *Tx, run store.Run, outcome string) {
 
 // endRunsForErasure ends the runs for a conversation, or for a contact without one, during an
 // erasure. It reports whether there were any.
-func endRunsForErasure(tx *Tx, conversation store.ConversationHandle, contact store.ContactHandle) bool {
+func (tx *Tx) endRunsForErasure(conversation store.ConversationHandle, contact store.ContactHandle) bool {
 	runs := slices.Collect(tx.Runs.About(conversation, contact))
 	for _, run := range runs {
-		endRun(tx, run, OutcomeEnded)
+		tx.endRun(run, OutcomeEnded)
 	}
 	return len(runs) > 0
 }
 
 // moveRuns moves the runs of the contact from to into after a merge. If into already has a run
 // of the same rule, from's run ends.
-func moveRuns(tx *Tx, from, into store.ContactHandle) {
+func (tx *Tx) moveRuns(from, into store.ContactHandle) {
 	for _, run := range slices.Collect(tx.Runs.About(0, from)) {
 		if hasWaitingRun(tx.State, run.Rule, 0, into) {
-			endRun(tx, run, OutcomeAlreadyRunning)
+			tx.endRun(run, OutcomeAlreadyRunning)
 			continue
 		}
 		run.Contact = into

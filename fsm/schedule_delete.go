@@ -36,13 +36,13 @@ func (c DeleteSchedule) apply(tx *Tx) (store.Result, error) {
 	if err := rejectIfInUse(tx.State, "schedule", string(c.ID), was.Handle, usesOfSchedule); err != nil {
 		return store.Result{}, err
 	}
-	resetWorkingHoursTimers(tx, store.ScheduleRemoved, func(clock store.ScheduleHandle) bool { return clock == was.Handle })
+	tx.resetWorkingHoursTimers(store.ScheduleRemoved, func(clock store.ScheduleHandle) bool { return clock == was.Handle })
 	tx.Timers.Delete(was.Timer())
 	row := was
 	row.Removed, row.Revision, row.Hours, row.Ahead, row.Lived = true, tx.Seq, store.ScheduleHours{}, store.Horizon{}, nil
 	tx.Schedules.Put(row)
-	emitScheduleTransition(tx, was, row, 0)
-	resumeRunsOfDeletedSchedule(tx, row.Handle)
+	tx.emitScheduleTransition(was, row, 0)
+	tx.resumeRunsOfDeletedSchedule(row.Handle)
 	tx.emit(store.Record{Event: store.ScheduleRemoved, Telling: store.Telling{OfSchedule: store.OfSchedule{Schedule: row.Handle}}}, nil)
 	return store.Result{Subject: store.Subject{Noun: store.NounSchedule, Handle: uint64(row.Handle)}, Warnings: ruleReferenceWarnings(tx.State, store.NounSchedule, string(row.ID))}, nil
 }

@@ -45,7 +45,7 @@ func (c ExtendSchedule) apply(tx *Tx) (store.Result, error) {
 		return store.Result{}, check.Err()
 	}
 	if c.Ahead.UntilMs > row.Ahead.UntilMs+minTopUpMs || c.Ahead.Zones != row.Ahead.Zones {
-		storeScheduleHorizon(tx, row, row, c.Ahead)
+		tx.storeScheduleHorizon(row, row, c.Ahead)
 	}
 	return store.Result{Subject: store.Subject{Noun: store.NounSchedule, Handle: uint64(row.Handle)}}, nil
 }

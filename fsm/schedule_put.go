@@ -343,16 +343,16 @@ func (c PutSchedule) apply(tx *Tx) (store.Result, error) {
 		old, _ = tx.Schedules.EverByID(c.ID)
 	}
 
-	preserveShiftRotations(tx, old, hours.Shifts)
+	tx.preserveShiftRotations(old, hours.Shifts)
 	row := old
 	row.ID, row.Name, row.Zone, row.Hours, row.Presence, row.Removed = c.ID, c.Name, c.Zone, hours, c.Presence, false
 	if row.Handle == 0 {
 		row.Handle = store.ScheduleHandle(tx.MintSmall())
 	}
 	if !store.SameRow(row, old) {
-		changeSchedule(tx, row)
+		tx.changeSchedule(row)
 		row.Revision = tx.Seq
-		storeScheduleHorizon(tx, old, row, c.Ahead)
+		tx.storeScheduleHorizon(old, row, c.Ahead)
 	}
 	return store.Result{Created: !known, Subject: store.Subject{Noun: store.NounSchedule, Handle: uint64(row.Handle)}}, nil
 }

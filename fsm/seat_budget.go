@@ -11,14 +11,14 @@ type seatBudget struct {
 	several bool // a group is changing several teams, whose queues may compete for its members
 }
 
-func isOverSeatBudget(tx *Tx) bool {
+func (tx *Tx) isOverSeatBudget() bool {
 	return tx.Semantics >= store.SeatBudgetSince && tx.seatBudget.spent >= store.SeatsPerEntry
 }
 
 // stepSyncMembersJob is ChoreReseat. It reads the groups as they are now, so one chore covers any number
 // of changes.
-func stepSyncMembersJob(tx *Tx, job store.Chore) (more bool) {
-	if isOverSeatBudget(tx) || !tx.takeStep() {
+func (tx *Tx) stepSyncMembersJob(job store.Chore) (more bool) {
+	if tx.isOverSeatBudget() || !tx.takeStep() {
 		return false
 	}
 	tx.Chores.Delete(job)
@@ -28,8 +28,8 @@ func stepSyncMembersJob(tx *Tx, job store.Chore) (more bool) {
 	}
 	tx.beginTimerWork()
 	tx.actor, tx.via = job.Actor, job.Via
-	replaceTeamRoster(tx, team, team, team.Roster, store.ExpandRoster(tx.State, team.Roster))
+	tx.replaceTeamRoster(team, team, team.Roster, store.ExpandRoster(tx.State, team.Roster))
 	tx.finishUnitOfWork()
-	runRules(tx)
+	tx.runRules()
 	return true
 }

@@ -10,7 +10,7 @@ import (
 // syncMembership updates one agent's seat in a team after they joined or left one of its groups,
 // without visiting the other seats. It returns false, having changed nothing, if the whole team
 // must be reseated instead.
-func syncMembership(tx *Tx, team store.Team, handle store.AgentHandle) (done bool) {
+func (tx *Tx) syncMembership(team store.Team, handle store.AgentHandle) (done bool) {
 	byList := team.Rotation.Order == store.OrderList
 	if seat, some := store.First(tx.Members.Ring(team.Handle).After(rotation.Key{})); byList && some && len(seat.Rank) == len(store.PositionRank(0)) {
 		return false // ranked before feature level 6
@@ -21,43 +21,43 @@ func syncMembership(tx *Tx, team store.Team, handle store.AgentHandle) (done boo
 	tx.seatBudget.spent += store.CostOfTeam
 	switch {
 	case seated && entry < 0:
-		serveChangedTeam(tx, removeMember(tx, team, handle))
+		tx.serveChangedTeam(tx.removeMember(team, handle))
 	case agent.Removed || entry < 0: // a removed agent is about to leave every other list
 	case seated:
 		return m.Weight == weightOf(tx.State, team, handle) && (!byList || m.Rank == store.RosterRank(entry, agent))
 	default:
-		addMember(tx, team, agent, entry)
+		tx.addMember(team, agent, entry)
 	}
 	return true
 }
 
 // addMember seats an agent whom the given entry of the team's roster includes.
-func addMember(tx *Tx, team store.Team, agent store.Agent, entry int) {
+func (tx *Tx) addMember(team store.Team, agent store.Agent, entry int) {
 	listing, rank := listedMembers(tx.State, team), store.RosterRank(entry, agent)
 	at := indexInListing(tx.State, team, listing, store.NameKey{Key: rank, Handle: agent.Handle})
 	if team.Rotation.Order != store.OrderList {
-		rank = rankOf(tx, team.Rotation.Order, agent, uint32(at))
+		rank = tx.rankOf(team.Rotation.Order, agent, uint32(at))
 	}
-	m := newMember(tx, team, agent.Handle)
+	m := tx.newMember(team, agent.Handle)
 	m.Rank = rank
 	tx.Members.Put(m)
 	team.Members++
 	tx.seatBudget.moved = agent.Handle
-	changeTeamListing(tx, team, slices.Concat(listing[:at], []store.AgentHandle{agent.Handle}, listing[at:]))
-	updateEligibility(tx, team, m, agent)
-	serveReservations(tx, agent.Handle, store.TeamChanged)
-	serveChangedTeam(tx, team)
+	tx.changeTeamListing(team, slices.Concat(listing[:at], []store.AgentHandle{agent.Handle}, listing[at:]))
+	tx.updateEligibility(team, m, agent)
+	tx.serveReservations(agent.Handle, store.TeamChanged)
+	tx.serveChangedTeam(team)
 }
 
 // removeMember removes a seated agent's seat, and stores and returns the team.
-func removeMember(tx *Tx, team store.Team, agent store.AgentHandle) store.Team {
+func (tx *Tx) removeMember(team store.Team, agent store.AgentHandle) store.Team {
 	var listing []store.AgentHandle
 	if tx.Semantics >= store.SeatBudgetSince {
 		listing = slices.DeleteFunc(slices.Clone(listedMembers(tx.State, team)), func(h store.AgentHandle) bool { return h == agent })
 	}
-	deleteMemberRow(tx, team.Handle, agent)
+	tx.deleteMemberRow(team.Handle, agent)
 	team.Members--
 	tx.seatBudget.moved = agent
-	changeTeamListing(tx, team, listing)
+	tx.changeTeamListing(team, listing)
 	return team
 }

@@ -38,8 +38,8 @@ func indexInListing(s *store.State, team store.Team, listing []store.AgentHandle
 
 // changeTeamListing is changeTeam for a caller who knows the new listing, which spares the
 // revision a visit to every seat. A nil listing is computed.
-func changeTeamListing(tx *Tx, team store.Team, listing []store.AgentHandle) {
+func (tx *Tx) changeTeamListing(team store.Team, listing []store.AgentHandle) {
 	tx.seatBudget.listed = listing
-	changeTeam(tx, team)
+	tx.changeTeam(team)
 	tx.seatBudget.listed = nil
 }

@@ -37,17 +37,17 @@ func (c RaiseSemantics) apply(tx *Tx) (store.Result, error) {
 	}
 	if tx.Semantics < store.AccessSemantics && c.To >= store.AccessSemantics {
 		tx.Settings.RestrictSupervisors = true // earlier levels hid closed inboxes from supervisors too
-		revokeOrphanedTokens(tx)
+		tx.revokeOrphanedTokens()
 	}
 	if tx.Semantics < textsSince && c.To >= textsSince {
-		startRepeatErasure(tx)
+		tx.startRepeatErasure()
 	}
 	if tx.Semantics < 7 && c.To >= 7 && (!c.Founding || tx.actor == restorePrincipal) {
-		startBaseline(tx)
+		tx.startBaseline()
 	}
 	places := tx.Semantics < queueOrderSince && c.To >= queueOrderSince
 	if tx.Semantics = c.To; places {
-		migrateReservationOrder(tx)
+		tx.migrateReservationOrder()
 	}
 	if c.Founding && c.To >= foundedAtSince && tx.actor != restorePrincipal {
 		tx.FoundedAt = c.To

@@ -14,10 +14,10 @@ func ViaSession(secret store.SecretHash) string {
 }
 
 // startSession creates a session, and ends the agent's oldest one if that exceeds MaxSessions.
-func startSession(tx *Tx, agent store.AgentHandle, secret store.SecretHash) {
+func (tx *Tx) startSession(agent store.AgentHandle, secret store.SecretHash) {
 	row := store.Session{Hash: secret, Agent: agent, SinceMs: tx.NowMs, UsedMs: tx.NowMs}
 	tx.Sessions.Put(row)
-	setSessionTimer(tx, row)
+	tx.setSessionTimer(row)
 	tx.emit(store.Record{Event: store.SignedIn, Agent: agent}, nil)
 	var oldest store.Session
 	n := 0
@@ -31,17 +31,17 @@ func startSession(tx *Tx, agent store.AgentHandle, secret store.SecretHash) {
 	}
 }
 
-func setSessionTimer(tx *Tx, row store.Session) {
+func (tx *Tx) setSessionTimer(row store.Session) {
 	tx.Timers.Put(store.Timer{DueMs: row.EndMs(), Kind: store.TimerSession, Ref: uint64(store.MarkOf(row.Hash))})
 }
 
 // expireSession ends an expired session, or resets the timer if the session has been used since.
-func expireSession(tx *Tx, mark store.SessionMark) {
+func (tx *Tx) expireSession(mark store.SessionMark) {
 	row, ok := tx.Sessions.Get(mark)
 	switch {
 	case !ok:
 	case row.EndMs() > tx.NowMs:
-		setSessionTimer(tx, row)
+		tx.setSessionTimer(row)
 	default:
 		tx.Sessions.Delete(mark)
 		tx.emit(store.Record{Event: store.SignedOut, Agent: row.Agent}, nil)
@@ -49,7 +49,7 @@ func expireSession(tx *Tx, mark store.SessionMark) {
 }
 
 // endSessions ends all of an agent's sessions, and reports whether there were any.
-func endSessions(tx *Tx, agent store.AgentHandle) (were bool) {
+func (tx *Tx) endSessions(agent store.AgentHandle) (were bool) {
 	var marks []store.SessionMark
 	for s := range tx.Sessions.Of(agent) {
 		marks = append(marks, store.MarkOf(s.Hash))
@@ -61,7 +61,7 @@ func endSessions(tx *Tx, agent store.AgentHandle) (were bool) {
 }
 
 // deleteAgentCredentials deletes the sessions and credentials of a removed agent.
-func deleteAgentCredentials(tx *Tx, agent store.Agent) {
-	endSessions(tx, agent.Handle)
+func (tx *Tx) deleteAgentCredentials(agent store.Agent) {
+	tx.endSessions(agent.Handle)
 	tx.Credentials.Delete(agent.Handle)
 }

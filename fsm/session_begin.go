@@ -65,16 +65,16 @@ func (c SignIn) apply(tx *Tx) (store.Result, error) {
 	if c.Password != 0 {
 		c.recordSuccess(tx)
 		tx.Credentials.Put(row.Came(c.Address))
-	} else if err := linkIdentity(tx, agent, c); err != nil {
+	} else if err := tx.linkIdentity(agent, c); err != nil {
 		return store.Result{}, err
 	}
 	if role, _ := store.NumberOf(store.AgentRoleNames, c.Role); c.Role != "" && agent.Role != store.Role(role) {
 		agent.Role, agent.Revision = store.Role(role), tx.Seq
 		tx.Agents.Put(agent)
 		tx.emit(store.Record{Event: store.AgentChanged, Agent: agent.Handle}, nil)
-		serveAfterAttributeChange(tx, agent)
+		tx.serveAfterAttributeChange(agent)
 	}
-	startSession(tx, agent.Handle, c.Minted)
+	tx.startSession(agent.Handle, c.Minted)
 	return store.Result{Subject: store.Subject{Noun: store.NounAgent, Handle: uint64(agent.Handle)}}, nil
 }
 
@@ -120,8 +120,8 @@ func (c SetPassword) apply(tx *Tx) (store.Result, error) {
 	row.Password, row.Revision, row.Link, row.LinkUntilMs = c.Password, tx.Seq, store.SecretHash{}, 0
 	tx.Credentials.Put(row.Came(c.Address))
 	tx.emit(store.Record{Event: store.PasswordChanged, Agent: agent.Handle}, nil)
-	endSessions(tx, agent.Handle)
-	startSession(tx, agent.Handle, c.Minted)
+	tx.endSessions(agent.Handle)
+	tx.startSession(agent.Handle, c.Minted)
 	return store.Result{Subject: store.Subject{Noun: store.NounAgent, Handle: uint64(agent.Handle)}}, nil
 }
 

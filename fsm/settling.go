@@ -13,7 +13,7 @@ const MaxDwellSeconds = 3600
 // the team ignores presence, or if the member was already eligible or only at the drain limit.
 //
 // It also maintains the member's timer. The caller stores the row.
-func isInDwellTime(tx *Tx, team store.Team, row *store.Member, agent store.Agent) bool {
+func (tx *Tx) isInDwellTime(team store.Team, row *store.Member, agent store.Agent) bool {
 	tx.Timers.Delete(row.SettledTimer())
 	was := row.Verdict
 	row.SettledMs = 0
@@ -31,11 +31,11 @@ func isInDwellTime(tx *Tx, team store.Team, row *store.Member, agent store.Agent
 }
 
 // endDwellTime re-evaluates a member whose dwell time has ended.
-func endDwellTime(tx *Tx, agent store.Agent, handle store.TeamHandle) {
+func (tx *Tx) endDwellTime(agent store.Agent, handle store.TeamHandle) {
 	team, _ := tx.Teams.Get(handle)
 	m, ok := tx.Members.Of(handle, agent.Handle)
-	if ok && updateEligibility(tx, team, m, agent) {
-		serveQueueAfterTimer(tx, team, agent.Handle, store.PresenceChanged)
+	if ok && tx.updateEligibility(team, m, agent) {
+		tx.serveQueueAfterTimer(team, agent.Handle, store.PresenceChanged)
 	}
-	serveReservations(tx, agent.Handle, store.PresenceChanged)
+	tx.serveReservations(agent.Handle, store.PresenceChanged)
 }

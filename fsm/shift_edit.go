@@ -8,7 +8,7 @@ import (
 
 // syncPresenceAfterShiftEdit updates the presence of the agents whom an edit has put on a running shift or taken
 // off it. A schedule that no longer controls presence leaves it as it is.
-func syncPresenceAfterShiftEdit(tx *Tx, was, row store.Schedule) {
+func (tx *Tx) syncPresenceAfterShiftEdit(was, row store.Schedule) {
 	if !row.Presence || row.Removed {
 		return
 	}
@@ -16,12 +16,12 @@ func syncPresenceAfterShiftEdit(tx *Tx, was, row store.Schedule) {
 	if was.Presence {
 		before = was.ToldRoster().Handles(tx.State, nil)
 	}
-	syncChangedDuties(tx, before, row.ToldRoster().Handles(tx.State, nil))
+	tx.syncChangedDuties(before, row.ToldRoster().Handles(tx.State, nil))
 }
 
 // syncPresenceAfterGroupEdit is like syncPresenceAfterShiftEdit for the running shifts of a group that the agents in moved
 // have joined or left. old is the group's previous row.
-func syncPresenceAfterGroupEdit(tx *Tx, old store.Group, moved []store.AgentHandle) {
+func (tx *Tx) syncPresenceAfterGroupEdit(old store.Group, moved []store.AgentHandle) {
 	present := func(agent store.AgentHandle) bool { _, ok := tx.Agents.Shown(agent); return ok }
 	if tx.Semantics < shiftEditsSince || !slices.ContainsFunc(moved, present) {
 		return // a deleted agent is still in their teams, so no queue may be served yet
@@ -33,22 +33,22 @@ func syncPresenceAfterGroupEdit(tx *Tx, old store.Group, moved []store.AgentHand
 			continue
 		}
 		if running = true; row.Presence {
-			syncChangedDuties(tx, roster.Handles(tx.State, &old), roster.Handles(tx.State, nil))
+			tx.syncChangedDuties(roster.Handles(tx.State, &old), roster.Handles(tx.State, nil))
 		}
 	}
 	if running {
-		markStaleOffers(tx)
-		serveQueuesWithOverrides(tx)
+		tx.markStaleOffers()
+		tx.serveQueuesWithOverrides()
 	}
 }
 
 // syncChangedDuties updates the agents who are in only one of two sorted lists of agents on duty. Those
 // who leave come first, so that they get nothing from the queues. If the entry runs out of steps,
 // each remaining agent gets a timer.
-func syncChangedDuties(tx *Tx, before, after []store.AgentHandle) {
+func (tx *Tx) syncChangedDuties(before, after []store.AgentHandle) {
 	follow := func(agent store.AgentHandle) {
 		if tx.takeStep() {
-			syncPresenceWithDuty(tx, agent)
+			tx.syncPresenceWithDuty(agent)
 		} else {
 			tx.Timers.Put(store.Timer{DueMs: tx.NowMs, Kind: store.TimerShift, Agent: agent})
 		}
@@ -69,9 +69,9 @@ func syncChangedDuties(tx *Tx, before, after []store.AgentHandle) {
 }
 
 // syncPresenceWithDuty sets an agent's presence by whether they are on shift now.
-func syncPresenceWithDuty(tx *Tx, handle store.AgentHandle) {
+func (tx *Tx) syncPresenceWithDuty(handle store.AgentHandle) {
 	if agent, _ := tx.Agents.Get(handle); !agent.Removed {
 		_, on := shiftStatus(tx.State, handle)
-		setShiftPresence(tx, agent, on, on)
+		tx.setShiftPresence(agent, on, on)
 	}
 }

@@ -12,7 +12,7 @@ const ReasonShift = "shift"
 
 // diffShifts compares two states of a schedule. A deleted shift does not count as ended, so
 // its agents keep their presence.
-func diffShifts(tx *Tx, was, row store.Schedule) (t store.ShiftFlip) {
+func (tx *Tx) diffShifts(was, row store.Schedule) (t store.ShiftFlip) {
 	before, after := was.Told(), row.Told()
 	for i, shift := range row.Hours.Shifts {
 		begun, on := slices.Contains(before, shift.Name), slices.Contains(after, shift.Name)
@@ -21,7 +21,7 @@ func diffShifts(tx *Tx, was, row store.Schedule) (t store.ShiftFlip) {
 			t.Began |= 1 << (1 + i)
 		case begun && !on:
 			t.Ended |= 1 << (1 + i)
-		case shiftChangedAgents(tx, was, row, shift.Name):
+		case tx.shiftChangedAgents(was, row, shift.Name):
 			t.Began |= 1 << (1 + i)
 			t.Ended |= 1 << (1 + i)
 		}
@@ -36,7 +36,7 @@ func diffShifts(tx *Tx, was, row store.Schedule) (t store.ShiftFlip) {
 //
 // It starts after the agent last. If the entry runs out of steps, it continues with a timer at
 // dueMs, the time of the transition, which fires before any later timer.
-func syncPresenceWithShifts(tx *Tx, row store.Schedule, t store.ShiftFlip, last store.AgentHandle, dueMs int64) {
+func (tx *Tx) syncPresenceWithShifts(row store.Schedule, t store.ShiftFlip, last store.AgentHandle, dueMs int64) {
 	if !row.Presence || row.Removed {
 		return
 	}
@@ -51,11 +51,11 @@ func syncPresenceWithShifts(tx *Tx, row store.Schedule, t store.ShiftFlip, last 
 			return
 		}
 		if rest.Agent = handle; tx.instantMs == 0 {
-			syncAgentWithShift(tx, row, t, handle)
+			tx.syncAgentWithShift(row, t, handle)
 			continue
 		}
 		tx.Timers.Put(rest) // so that fireColleagueTimerFirst can start the other agents' shifts
-		syncAgentWithShift(tx, row, t, handle)
+		tx.syncAgentWithShift(row, t, handle)
 		if tx.Timers.Find(rest) == nil {
 			return
 		}
@@ -64,16 +64,16 @@ func syncPresenceWithShifts(tx *Tx, row store.Schedule, t store.ShiftFlip, last 
 }
 
 // continueShiftSync continues syncPresenceWithShifts. The timer holds the last agent processed and the ShiftFlip.
-func continueShiftSync(tx *Tx, t store.Timer) {
+func (tx *Tx) continueShiftSync(t store.Timer) {
 	if t.Ref == 0 {
-		syncPresenceWithDuty(tx, t.Agent)
+		tx.syncPresenceWithDuty(t.Agent)
 		return
 	}
 	row, _ := tx.Schedules.Get(store.ScheduleHandle(t.Ref))
-	syncPresenceWithShifts(tx, row, store.ShiftFlip{Began: uint32(t.Resume >> 32), Ended: uint32(t.Resume)}, t.Agent, t.DueMs)
+	tx.syncPresenceWithShifts(row, store.ShiftFlip{Began: uint32(t.Resume >> 32), Ended: uint32(t.Resume)}, t.Agent, t.DueMs)
 }
 
-func syncAgentWithShift(tx *Tx, row store.Schedule, t store.ShiftFlip, handle store.AgentHandle) {
+func (tx *Tx) syncAgentWithShift(row store.Schedule, t store.ShiftFlip, handle store.AgentHandle) {
 	begins := false
 	for i := range row.Hours.Shifts {
 		bit := uint32(1) << (1 + i)
@@ -81,12 +81,12 @@ func syncAgentWithShift(tx *Tx, row store.Schedule, t store.ShiftFlip, handle st
 	}
 	agent, _ := tx.Agents.Get(handle)
 	_, on := shiftStatus(tx.State, handle)
-	setShiftPresence(tx, agent, begins, on)
+	tx.setShiftPresence(agent, begins, on)
 }
 
 // setShiftPresence updates the presence of an agent after a shift change. begins means that one of
 // their shifts starts, and on that they are on any shift.
-func setShiftPresence(tx *Tx, agent store.Agent, begins, on bool) {
+func (tx *Tx) setShiftPresence(agent store.Agent, begins, on bool) {
 	was := agent.Presence
 	begins = begins && !agent.Suspended
 	absent := was.UntilMs > tx.NowMs
@@ -95,24 +95,24 @@ func setShiftPresence(tx *Tx, agent store.Agent, begins, on bool) {
 	}
 	switch {
 	case absent && tx.Semantics >= 3:
-		recordShiftDuringAbsence(tx, agent, begins, on)
+		tx.recordShiftDuringAbsence(agent, begins, on)
 	case begins && was.Status != rotation.StatusAvailable:
-		setPresence(tx, agent, onDutyPresence(tx, was.Lease), "")
+		tx.setPresence(agent, tx.onDutyPresence(was.Lease), "")
 	case !begins && !on && was.Status != rotation.StatusUnavailable:
-		setPresence(tx, agent, offDutyPresence(tx, was.Lease), "")
+		tx.setPresence(agent, tx.offDutyPresence(was.Lease), "")
 	}
 }
 
 // onDutyPresence returns the presence of an agent whose shift is active. An agent with a lease becomes
 // available only with a heartbeat.
-func onDutyPresence(tx *Tx, lease store.Lease) store.Presence {
+func (tx *Tx) onDutyPresence(lease store.Lease) store.Presence {
 	if lease.PeriodMs > 0 {
-		return presenceAwaitingHeartbeat(tx, lease, ReasonShift)
+		return tx.presenceAwaitingHeartbeat(lease, ReasonShift)
 	}
 	return store.Presence{Status: rotation.StatusAvailable, Reason: ReasonShift, By: tx.actor}
 }
 
-func offDutyPresence(tx *Tx, lease store.Lease) store.Presence {
+func (tx *Tx) offDutyPresence(lease store.Lease) store.Presence {
 	lease.Awaiting = false
 	return store.Presence{Status: rotation.StatusUnavailable, Reason: ReasonShift, By: tx.actor, Lease: lease}
 }

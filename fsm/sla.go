@@ -32,7 +32,7 @@ func newResponseWait(s *store.State) store.Response {
 }
 
 // restartResponseWait starts a new wait, because the customer has written after c was closed.
-func restartResponseWait(tx *Tx, c *store.Conversation) {
+func (tx *Tx) restartResponseWait(c *store.Conversation) {
 	if c.Response.Later { // it is running if a help desk reported the reopening first
 		tx.Timers.Delete(deadlineTimer(c))
 	}
@@ -43,31 +43,31 @@ func restartResponseWait(tx *Tx, c *store.Conversation) {
 
 // updateResponseWait updates c's wait from rec. consequences calls it for each record, before the
 // caller stores c.
-func updateResponseWait(tx *Tx, rec *store.Record, c *store.Conversation) {
+func (tx *Tx) updateResponseWait(rec *store.Record, c *store.Conversation) {
 	r := &c.Response
 	if rec.Event == store.ServiceLevelMet || rec.Event == store.ServiceLevelBreached {
 		return
 	}
 	if !r.Owed && !r.Waits() {
-		awaitLaterReply(tx, c, rec.Event == store.ConversationReopened || rec.Event == store.ConversationHandedOff)
+		tx.awaitLaterReply(c, rec.Event == store.ConversationReopened || rec.Event == store.ConversationHandedOff)
 		return
 	}
 	if r.Owed && c.Status != store.StatusPending && c.Status != store.StatusClosed {
 		*r = store.Response{SinceMs: tx.NowMs, Later: r.Later}
-		setDeadline(tx, c)
+		tx.setDeadline(c)
 	} else if rec.Decision != nil || rec.Event == store.ConversationReopened || rec.Event == store.ConversationPrioritized && tx.Semantics >= priorityTargetsSince {
-		setDeadline(tx, c) // the team, inbox or priority may have changed
+		tx.setDeadline(c) // the team, inbox or priority may have changed
 	}
 	if by, answered := responder(tx.State, rec, c); answered {
-		recordResponse(tx, c, by)
+		tx.recordResponse(c, by)
 	} else if r.Waits() && (c.Status == store.StatusClosed || c.Status == store.StatusPending) {
-		pauseResponseClock(tx, c)
+		tx.pauseResponseClock(c)
 	}
 }
 
 // awaitLaterReply starts a wait if c has an unanswered message that no wait has covered, and a target
 // for later replies applies. resumed means that c has needed a person only from now on.
-func awaitLaterReply(tx *Tx, c *store.Conversation, resumed bool) {
+func (tx *Tx) awaitLaterReply(c *store.Conversation, resumed bool) {
 	r, sinceMs := &c.Response, c.Talk.SinceMs
 	if sinceMs == 0 || c.Talk.OutboundMs == 0 || c.Talk.InboundMs < r.EndedMs || r.Owed || r.Waits() ||
 		c.Status == store.StatusPending || c.Status == store.StatusClosed {
@@ -82,7 +82,7 @@ func awaitLaterReply(tx *Tx, c *store.Conversation, resumed bool) {
 		sinceMs = c.Talk.InboundMs
 	}
 	*r = store.Response{SinceMs: sinceMs, Later: true}
-	setDeadline(tx, c)
+	tx.setDeadline(c)
 }
 
 // responder reports whether rec is a response, and returns the agent to credit. A program is
@@ -101,23 +101,23 @@ func responder(s *store.State, rec *store.Record, c *store.Conversation) (store.
 }
 
 // recordResponse ends the wait with a response.
-func recordResponse(tx *Tx, c *store.Conversation, by store.AgentHandle) {
+func (tx *Tx) recordResponse(c *store.Conversation, by store.AgentHandle) {
 	r := &c.Response
 	if r.DueMs == 0 {
 		*r = store.Response{}
 		return
 	}
-	if recordBreachIfLate(tx, c); !r.Breached {
+	if tx.recordBreachIfLate(c); !r.Breached {
 		tx.Timers.Delete(deadlineTimer(c))
-		emitSideRecord(tx, outcomeRecord(tx.State, store.ServiceLevelMet, by, c), c)
+		tx.emitSideRecord(outcomeRecord(tx.State, store.ServiceLevelMet, by, c), c)
 	}
 	r.EndedMs = tx.NowMs
 }
 
 // pauseResponseClock stops the clock of a conversation that was closed, or returned to a bot,
 // without a response. Unless it was breached, the clock restarts when people get it again.
-func pauseResponseClock(tx *Tx, c *store.Conversation) {
-	if recordBreachIfLate(tx, c); c.Response.Breached {
+func (tx *Tx) pauseResponseClock(c *store.Conversation) {
+	if tx.recordBreachIfLate(c); c.Response.Breached {
 		c.Response.EndedMs = tx.NowMs
 		return
 	}
@@ -126,7 +126,7 @@ func pauseResponseClock(tx *Tx, c *store.Conversation) {
 }
 
 // setDeadline computes the deadline of a wait that has not been breached, and sets its timer.
-func setDeadline(tx *Tx, c *store.Conversation) {
+func (tx *Tx) setDeadline(c *store.Conversation) {
 	r := &c.Response
 	if !r.Waits() || r.Breached {
 		return
@@ -149,11 +149,11 @@ func setDeadline(tx *Tx, c *store.Conversation) {
 
 // recordBreachIfLate records the breach if the deadline has passed. Commands call it too, because a
 // timer is late if its entry runs out of steps.
-func recordBreachIfLate(tx *Tx, c *store.Conversation) {
+func (tx *Tx) recordBreachIfLate(c *store.Conversation) {
 	if c.Response.Running() && tx.NowMs > c.Response.DueMs {
 		tx.Timers.Delete(deadlineTimer(c))
 		c.Response.Breached = true
-		emitSideRecord(tx, outcomeRecord(tx.State, store.ServiceLevelBreached, c.Holder(), c), c)
+		tx.emitSideRecord(outcomeRecord(tx.State, store.ServiceLevelBreached, c.Holder(), c), c)
 	}
 }
 
@@ -165,7 +165,7 @@ func outcomeRecord(s *store.State, event store.Event, agent store.AgentHandle, c
 
 // emitSideRecord emits a record that is neither the command's message nor the trigger of later
 // decisions.
-func emitSideRecord(tx *Tx, rec store.Record, c *store.Conversation) {
+func (tx *Tx) emitSideRecord(rec store.Record, c *store.Conversation) {
 	sent, notified := tx.message, tx.lastEvent
 	tx.message = message{}
 	tx.emit(rec, c)
@@ -174,31 +174,31 @@ func emitSideRecord(tx *Tx, rec store.Record, c *store.Conversation) {
 
 // handleDeadlineTimer handles TimerDeadline. It recomputes the deadline first, which can be early if it
 // was beyond a schedule's horizon.
-func handleDeadlineTimer(tx *Tx, handle store.ConversationHandle) {
+func (tx *Tx) handleDeadlineTimer(handle store.ConversationHandle) {
 	if c, ok := tx.Conversations.Get(handle); ok {
-		setDeadline(tx, &c)
-		recordBreachIfLate(tx, &c)
+		tx.setDeadline(&c)
+		tx.recordBreachIfLate(&c)
 		tx.Conversations.Put(c)
 	}
 }
 
 // startDeadlineJobIfChanged starts ChoreDeadlines if a change of target moves deadlines.
-func startDeadlineJobIfChanged(tx *Tx, was, now store.ServiceLevel, trigger store.Event) {
+func (tx *Tx) startDeadlineJobIfChanged(was, now store.ServiceLevel, trigger store.Event) {
 	if !was.SameDeadlines(now) {
-		startJob(tx, store.Chore{Kind: store.ChoreDeadlines, Because: trigger})
+		tx.startJob(store.Chore{Kind: store.ChoreDeadlines, Because: trigger})
 	}
 }
 
 // stepDeadlineJob runs one step of ChoreDeadlines. Snoozed conversations catch up when they wake.
-func stepDeadlineJob(tx *Tx, job store.Chore) (more bool) {
+func (tx *Tx) stepDeadlineJob(job store.Chore) (more bool) {
 	next, found := store.NextOpenOn(tx.Conversations.Marks, store.MarkPhase, job.Resume)
 	c, _ := tx.Conversations.Get(store.ConversationHandle(next))
-	if more = advanceJob(tx, job, c, found); !more || !found {
+	if more = tx.advanceJob(job, c, found); !more || !found {
 		return more
 	}
 	was := c.Response.DueMs
-	awaitLaterReply(tx, &c, false)
-	if setDeadline(tx, &c); c.Response.DueMs != was {
+	tx.awaitLaterReply(&c, false)
+	if tx.setDeadline(&c); c.Response.DueMs != was {
 		c.Response.Quiet = c.Response.DueMs != 0 && c.Response.DueMs < tx.NowMs
 		tx.Conversations.Put(c)
 	}

@@ -38,12 +38,12 @@ func (c PutTag) apply(tx *Tx) (store.Result, error) {
 	if len(row.Tags) >= store.MaxTags {
 		return store.Result{}, store.Reject(store.TooManyTags, "conversation %q already has %d tags, which is the limit; remove one first", row.ID, len(row.Tags))
 	}
-	addTags(tx, &row, []string{c.Tag})
+	tx.addTags(&row, []string{c.Tag})
 	return tx.conversationResult(true), nil
 }
 
 // addTags adds tags to a stored conversation.
-func addTags(tx *Tx, c *store.Conversation, tags []string) {
+func (tx *Tx) addTags(c *store.Conversation, tags []string) {
 	added := slices.DeleteFunc(store.SortedTags(tags), func(tag string) bool { return slices.Contains(c.Tags, tag) })
 	c.Tags = store.SortedTags(append(slices.Clone(c.Tags), tags...))
 	c.Revision = tx.Seq
@@ -51,8 +51,8 @@ func addTags(tx *Tx, c *store.Conversation, tags []string) {
 	tx.Conversations.Put(*c)
 	team, _ := tx.Teams.Get(c.Assignment.Team)
 	if c.Assignment.Queued() && team.Rotation.Excludes(*c) {
-		removeFromQueue(tx, c, team)
-		excludeFromRotation(tx, c, store.ConversationTagged, store.ConversationTagged, nil)
+		tx.removeFromQueue(c, team)
+		tx.excludeFromRotation(c, store.ConversationTagged, store.ConversationTagged, nil)
 	}
 }
 
@@ -93,18 +93,18 @@ func (c DeleteTag) apply(tx *Tx) (store.Result, error) {
 	switch was := row.Assignment; {
 	case row.Status != store.StatusOpen, was.Cause != store.CauseExcluded || team.Rotation.Excludes(row) && !team.Removed:
 	case team.Removed:
-		requeue(tx, &row, store.ConversationUntagged)
+		tx.requeue(&row, store.ConversationUntagged)
 	default:
-		routeToTeamAt(tx, &row, store.Assignment{SinceMs: was.SinceMs, Team: was.Team, QueueSeq: was.QueueSeq,
+		tx.routeToTeamAt(&row, store.Assignment{SinceMs: was.SinceMs, Team: was.Team, QueueSeq: was.QueueSeq,
 			Progress: store.Progress{Chain: was.Team, StepMs: tx.NowMs}}, store.ConversationUntagged)
 	}
 	return tx.conversationResult(false), nil
 }
 
 // excludeFromRotation leaves c to be claimed, and preserves its waiting time. c must not be queued.
-func excludeFromRotation(tx *Tx, c *store.Conversation, trigger, event store.Event, step *uint8) {
+func (tx *Tx) excludeFromRotation(c *store.Conversation, trigger, event store.Event, step *uint8) {
 	at := c.Assignment
-	setAssignment(tx, c, store.Assignment{State: store.StateManual, Cause: store.CauseExcluded, SinceMs: at.SinceMs, Team: at.Team, QueueSeq: at.QueueSeq},
+	tx.setAssignment(c, store.Assignment{State: store.StateManual, Cause: store.CauseExcluded, SinceMs: at.SinceMs, Team: at.Team, QueueSeq: at.QueueSeq},
 		store.Decision{Kind: store.DecidedWaiting, Trigger: trigger, Before: at.Assignee, Cause: store.CauseExcluded, FallbackStep: step}, event)
 }
 

@@ -89,7 +89,7 @@ func unassignedCause(s *store.State, team store.Team, c *store.Conversation, tur
 }
 
 // noEligibleMemberWarnings warns if no member of the conversation's team can ever take it.
-func noEligibleMemberWarnings(tx *Tx, handle store.ConversationHandle) store.Warnings {
+func (tx *Tx) noEligibleMemberWarnings(handle store.ConversationHandle) store.Warnings {
 	c, _ := tx.Conversations.Get(handle)
 	team, inTeam := tx.Teams.Get(c.Assignment.Team)
 	if tx.Semantics < 3 || !inTeam || c.Assignment.State != store.StateWaiting && c.Assignment.State != store.StateManual {
@@ -111,7 +111,7 @@ func noEligibleMemberWarnings(tx *Tx, handle store.ConversationHandle) store.War
 
 // onwardAccessWarnings warns if a team's fallback or escalations lead to an agent without access to the
 // inbox, or to a team in which no member can take its conversations.
-func onwardAccessWarnings(tx *Tx, team store.Team, inbox store.Inbox) store.Warnings {
+func (tx *Tx) onwardAccessWarnings(team store.Team, inbox store.Inbox) store.Warnings {
 	if tx.Semantics < 3 {
 		return 0
 	}
@@ -153,13 +153,13 @@ func onwardAgents(team store.Team) (onward []directAssignment) {
 }
 
 // allOnwardAccessWarnings calls onwardAccessWarnings for every inbox that routes to team.
-func allOnwardAccessWarnings(tx *Tx, team store.Team) (w store.Warnings) {
+func (tx *Tx) allOnwardAccessWarnings(team store.Team) (w store.Warnings) {
 	if len(onwardTeams(team)) == 0 && len(onwardAgents(team)) == 0 {
 		return 0
 	}
 	for inbox := range tx.Inboxes.FromID("") {
 		if inbox.Team == team.Handle && inbox.Mode == store.ModeRotation {
-			w |= onwardAccessWarnings(tx, team, inbox)
+			w |= tx.onwardAccessWarnings(team, inbox)
 		}
 	}
 	return w

@@ -35,13 +35,13 @@ func (c DeleteTeam) apply(tx *Tx) (store.Result, error) {
 		return store.Result{}, err
 	}
 	for _, s := range slices.Collect(tx.Members.Ring(team.Handle).After(rotation.Key{})) {
-		deleteMemberRow(tx, team.Handle, store.AgentHandle(s.Agent))
+		tx.deleteMemberRow(team.Handle, store.AgentHandle(s.Agent))
 	}
 	tx.seatBudget.spent += int(team.Members)
 	team.Removed, team.Members, team.Roster, team.Supervisors, team.Revision = true, 0, nil, nil, tx.Seq
 	team.Deserted, team.LastSuccessor = false, 0
 	tx.Teams.Put(team)
 	tx.emit(store.Record{Event: store.TeamRemoved, Team: team.Handle}, nil)
-	startJob(tx, store.Chore{Kind: store.ChoreRehome, Team: team.Handle, Because: store.TeamRemoved})
+	tx.startJob(store.Chore{Kind: store.ChoreRehome, Team: team.Handle, Because: store.TeamRemoved})
 	return store.Result{Subject: store.Subject{Noun: store.NounTeam, Handle: uint64(team.Handle)}, Warnings: ruleReferenceWarnings(tx.State, store.NounTeam, string(team.ID))}, nil
 }

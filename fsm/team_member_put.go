@@ -35,55 +35,55 @@ func (c PutMember) Check() error {
 }
 
 func (c PutMember) apply(tx *Tx) (store.Result, error) {
-	team, agent, err := findTeamAndAgent(tx, c.Team, c.Agent)
+	team, agent, err := tx.findTeamAndAgent(c.Team, c.Agent)
 	if err != nil {
 		return store.Result{}, err
 	}
 	result := store.Result{Subject: store.Subject{Noun: store.NounTeam, Handle: uint64(team.Handle)}}
 	if store.ValueOr(c.Weight, 1) > 1 {
-		result.Warnings = weightWarnings(tx, team)
+		result.Warnings = tx.weightWarnings(team)
 	}
 	_, member := tx.Members.Of(team.Handle, agent.Handle)
 	if member && (team.Roster == nil || team.Roster.Lists(agent.Handle)) {
-		setMemberWeight(tx, team, agent.Handle, c.Weight)
+		tx.setMemberWeight(team, agent.Handle, c.Weight)
 		return result, nil
 	}
-	if err := rejectMemberOverLimits(tx, team, agent, member); err != nil {
+	if err := tx.rejectMemberOverLimits(team, agent, member); err != nil {
 		return store.Result{}, err
 	}
 
 	result.Created = !member
-	if rejoinsMidLap(tx, team, agent.Handle) {
-		defer debitRejoiningMember(tx, team.Handle, agent.Handle) // its event follows that of the change
+	if tx.rejoinsMidLap(team, agent.Handle) {
+		defer tx.debitRejoiningMember(team.Handle, agent.Handle) // its event follows that of the change
 	}
 	was := team
 	team.Weights = team.Weighing(agent.Handle, c.Weight)
 	if team.Roster != nil {
 		// A direct entry keeps the agent in the team even if they leave its groups.
 		roster := append(slices.Clone(team.Roster), store.Participant{Agent: agent.Handle})
-		replaceTeamRoster(tx, was, team, roster, store.ExpandRoster(tx.State, roster))
+		tx.replaceTeamRoster(was, team, roster, store.ExpandRoster(tx.State, roster))
 		return result, nil
 	}
-	position := lastPosition(tx, team.Handle)
-	m := newMember(tx, team, agent.Handle)
-	m.Position, m.Rank = position, rankOf(tx, team.Rotation.Order, agent, position)
+	position := tx.lastPosition(team.Handle)
+	m := tx.newMember(team, agent.Handle)
+	m.Position, m.Rank = position, tx.rankOf(team.Rotation.Order, agent, position)
 	tx.Members.Put(m)
 	team.Members++
-	changeTeam(tx, team)
-	if updateEligibility(tx, team, m, agent) {
-		serveQueueForAgent(tx, team, agent.Handle, store.TeamChanged)
+	tx.changeTeam(team)
+	if tx.updateEligibility(team, m, agent) {
+		tx.serveQueueForAgent(team, agent.Handle, store.TeamChanged)
 	}
-	serveReservations(tx, agent.Handle, store.TeamChanged)
+	tx.serveReservations(agent.Handle, store.TeamChanged)
 	return result, nil
 }
 
 // newMember returns the row of an agent who joins a team, without a rank. The caller stores it.
-func newMember(tx *Tx, team store.Team, agent store.AgentHandle) store.Member {
-	return restoreFormerMemberCounts(tx, team, store.Member{Team: team.Handle, Agent: agent, JoinedMs: tx.NowMs, Verdict: rotation.Unavailable, Weight: weightOf(tx.State, team, agent)})
+func (tx *Tx) newMember(team store.Team, agent store.AgentHandle) store.Member {
+	return tx.restoreFormerMemberCounts(team, store.Member{Team: team.Handle, Agent: agent, JoinedMs: tx.NowMs, Verdict: rotation.Unavailable, Weight: weightOf(tx.State, team, agent)})
 }
 
 // rejectMemberOverLimits rejects a new seat that would break a limit.
-func rejectMemberOverLimits(tx *Tx, team store.Team, agent store.Agent, seated bool) error {
+func (tx *Tx) rejectMemberOverLimits(team store.Team, agent store.Agent, seated bool) error {
 	if store.AwaitsReseat(tx.State, team.Handle) {
 		seated = team.Roster.EntryOf(tx.State, agent.Handle) >= 0
 	}
@@ -93,7 +93,7 @@ func rejectMemberOverLimits(tx *Tx, team store.Team, agent store.Agent, seated b
 	if n := store.SeatsDue(tx.State, team); n >= store.MaxMembers {
 		return store.Reject(store.TeamFull, "team %q already has %d members, which is the limit", team.ID, n)
 	}
-	if err := rejectAtTeamLimit(tx, team.Handle, agent, len(store.AwaitingReseat(tx.State)) > 0); err != nil {
+	if err := tx.rejectAtTeamLimit(team.Handle, agent, len(store.AwaitingReseat(tx.State)) > 0); err != nil {
 		return err
 	}
 	return store.RefuseMoreSeats(tx.State, 1)
@@ -120,42 +120,42 @@ func (c DeleteMember) Check() error {
 }
 
 func (c DeleteMember) apply(tx *Tx) (store.Result, error) {
-	team, agent, err := findTeamAndAgent(tx, c.Team, c.Agent)
+	team, agent, err := tx.findTeamAndAgent(c.Team, c.Agent)
 	if err != nil {
 		return store.Result{}, err
 	}
 	if _, member := tx.Members.Of(team.Handle, agent.Handle); !member {
 		return store.Result{}, store.Reject(store.NotFound, "agent %q is not in team %q", agent.ID, team.ID)
 	}
-	if group, through := groupProvidingMember(tx, team, agent.Handle); through {
+	if group, through := tx.groupProvidingMember(team, agent.Handle); through {
 		return store.Result{}, store.Reject(store.ThroughGroup, "agent %q is in team %q through group %q; remove the agent from the group, or the group from the team",
 			agent.ID, team.ID, group.ID)
 	}
-	team = removeFromRoster(tx, team, agent.Handle)
+	team = tx.removeFromRoster(team, agent.Handle)
 	if c.Conversations == toRequeue {
-		startJob(tx, store.Chore{Kind: store.ChoreRequeue, Agent: agent.Handle, Team: team.Handle, Because: store.MemberRemoved})
+		tx.startJob(store.Chore{Kind: store.ChoreRequeue, Agent: agent.Handle, Team: team.Handle, Because: store.MemberRemoved})
 	}
-	return store.Result{Subject: store.Subject{Noun: store.NounTeam, Handle: uint64(team.Handle)}, Warnings: teamWarnings(tx, team)}, nil
+	return store.Result{Subject: store.Subject{Noun: store.NounTeam, Handle: uint64(team.Handle)}, Warnings: tx.teamWarnings(team)}, nil
 }
 
 // removeFromRoster removes an agent from a team. The agent must not be in any of the team's groups.
-func removeFromRoster(tx *Tx, team store.Team, agent store.AgentHandle) store.Team {
+func (tx *Tx) removeFromRoster(team store.Team, agent store.AgentHandle) store.Team {
 	was := team
 	team.Weights = team.Weighing(agent, new(uint32(1)))
 	if team.Roster != nil {
 		roster := team.Roster.Without(agent)
-		if !isOverSeatBudget(tx) {
-			return replaceTeamRoster(tx, was, team, roster, store.ExpandRoster(tx.State, roster))
+		if !tx.isOverSeatBudget() {
+			return tx.replaceTeamRoster(was, team, roster, store.ExpandRoster(tx.State, roster))
 		}
 		team.Roster = roster
-		startJob(tx, store.ReseatChore(team.Handle)) // the seat goes now; the others are ranked again later
+		tx.startJob(store.ReseatChore(team.Handle)) // the seat goes now; the others are ranked again later
 	}
 	tx.seatBudget.spent += store.CostOfTeam
-	return removeMember(tx, team, agent)
+	return tx.removeMember(team, agent)
 }
 
 // groupProvidingMember returns one of the team's groups that contains the agent.
-func groupProvidingMember(tx *Tx, team store.Team, agent store.AgentHandle) (store.Group, bool) {
+func (tx *Tx) groupProvidingMember(team store.Team, agent store.AgentHandle) (store.Group, bool) {
 	for _, p := range team.Roster {
 		if group, ok := tx.Groups.Get(p.Group); ok && group.Has(agent) {
 			return group, true
@@ -164,7 +164,7 @@ func groupProvidingMember(tx *Tx, team store.Team, agent store.AgentHandle) (sto
 	return store.Group{}, false
 }
 
-func findTeamAndAgent(tx *Tx, team store.TeamID, agent store.AgentID) (store.Team, store.Agent, error) {
+func (tx *Tx) findTeamAndAgent(team store.TeamID, agent store.AgentID) (store.Team, store.Agent, error) {
 	t, ok := tx.Teams.ByID(team)
 	if !ok {
 		return t, store.Agent{}, store.Reject(store.NotFound, "there is no team %q", team)
@@ -176,14 +176,14 @@ func findTeamAndAgent(tx *Tx, team store.TeamID, agent store.AgentID) (store.Tea
 	return t, a, nil
 }
 
-func changeTeam(tx *Tx, team store.Team) {
+func (tx *Tx) changeTeam(team store.Team) {
 	team.Revision = tx.Seq
 	tx.Teams.Put(team)
 	tx.emit(store.Record{Event: store.TeamChanged, Team: team.Handle}, nil)
 }
 
 // rankOf returns a member's rank in a ring of this order.
-func rankOf(tx *Tx, order store.Order, a store.Agent, position uint32) cbor.ByteString {
+func (tx *Tx) rankOf(order store.Order, a store.Agent, position uint32) cbor.ByteString {
 	switch order {
 	case store.OrderList:
 		return store.PositionRank(position)

@@ -135,7 +135,7 @@ func (c PutTeam) apply(tx *Tx) (store.Result, error) {
 		return store.Result{}, err
 	}
 	agents := store.ExpandRoster(tx.State, roster)
-	if err := rejectRosterOverLimits(tx, store.Team{Handle: old.Handle, ID: c.ID}, roster, agents); err != nil {
+	if err := tx.rejectRosterOverLimits(store.Team{Handle: old.Handle, ID: c.ID}, roster, agents); err != nil {
 		return store.Result{}, err
 	}
 	if err := store.RefuseMoreSeats(tx.State, len(agents)-store.SeatsDue(tx.State, old)); err != nil {
@@ -158,11 +158,11 @@ func (c PutTeam) apply(tx *Tx) (store.Result, error) {
 	}
 	row.Weights = weightings(tx.State, c.Members)
 	row.ServiceLevel = c.ServiceLevel.resolve(tx.State)
-	resetTotalsIfChanged(tx, old, row)
-	row = replaceTeamRoster(tx, old, row, roster, agents)
-	startEscalationJobIfChanged(tx, old, row)
-	startDeadlineJobIfChanged(tx, old.ServiceLevel, row.ServiceLevel, store.TeamChanged)
-	return store.Result{Created: !known, Subject: store.Subject{Noun: store.NounTeam, Handle: uint64(row.Handle)}, Warnings: teamWarnings(tx, row)}, nil
+	tx.resetTotalsIfChanged(old, row)
+	row = tx.replaceTeamRoster(old, row, roster, agents)
+	tx.startEscalationJobIfChanged(old, row)
+	tx.startDeadlineJobIfChanged(old.ServiceLevel, row.ServiceLevel, store.TeamChanged)
+	return store.Result{Created: !known, Subject: store.Subject{Noun: store.NounTeam, Handle: uint64(row.Handle)}, Warnings: tx.teamWarnings(row)}, nil
 }
 
 // resolve looks up the command's references and sets them in row. It reports all unknown ones in
@@ -188,7 +188,7 @@ func (c PutTeam) resolve(tx *Tx, row *store.Team) (store.Roster, error) {
 
 // rejectAtTeamLimit enforces MaxTeamsOfAgent. The limit bounds the cost of a presence change,
 // which touches each of the agent's teams. For waiting, see teamsOfAgent.
-func rejectAtTeamLimit(tx *Tx, team store.TeamHandle, agent store.Agent, waiting bool) error {
+func (tx *Tx) rejectAtTeamLimit(team store.TeamHandle, agent store.Agent, waiting bool) error {
 	if _, member := tx.Members.Of(team, agent.Handle); member {
 		return nil
 	}
@@ -201,12 +201,12 @@ func rejectAtTeamLimit(tx *Tx, team store.TeamHandle, agent store.Agent, waiting
 // setMembers makes agents the members of team, and reports whether anything changed. Ranks are kept
 // unless the team is ordered by list or its order changes; in those cases the cursors are
 // carried over to the new ranks.
-func setMembers(tx *Tx, team store.Team, before store.Order, agents []store.Agent) (changed bool) {
+func (tx *Tx) setMembers(team store.Team, before store.Order, agents []store.Agent) (changed bool) {
 	ring := slices.Collect(tx.Members.Ring(team.Handle).After(rotation.Key{}))
 	rerank := team.Rotation.Order == store.OrderList || team.Rotation.Order != before
-	number := rankNumberFunc(tx, team, before, ring)
+	number := tx.rankNumberFunc(team, before, ring)
 	rank := func(a store.Agent, position uint32) cbor.ByteString {
-		return rankOf(tx, team.Rotation.Order, a, number(a, position))
+		return tx.rankOf(team.Rotation.Order, a, number(a, position))
 	}
 	if store.HasNoPositions(tx.State, team) && team.Rotation.Order == store.OrderList {
 		entries := team.Roster.Entries(tx.State, nil)
@@ -221,7 +221,7 @@ func setMembers(tx *Tx, team store.Team, before store.Order, agents []store.Agen
 	slices.Sort(keep)
 	for _, s := range ring {
 		if _, stays := slices.BinarySearch(keep, store.AgentHandle(s.Agent)); !stays {
-			deleteMemberRow(tx, team.Handle, store.AgentHandle(s.Agent))
+			tx.deleteMemberRow(team.Handle, store.AgentHandle(s.Agent))
 			changed = true
 		}
 	}
@@ -230,7 +230,7 @@ func setMembers(tx *Tx, team store.Team, before store.Order, agents []store.Agen
 		m, member := tx.Members.Of(team.Handle, a.Handle)
 		row := m
 		if !member {
-			row = newMember(tx, team, a.Handle)
+			row = tx.newMember(team, a.Handle)
 		}
 		row.Weight = weightOf(tx.State, team, a.Handle)
 		if !store.HasNoPositions(tx.State, team) {
@@ -246,58 +246,58 @@ func setMembers(tx *Tx, team store.Team, before store.Order, agents []store.Agen
 	}
 	// Repeating a request must not restart a weighted lap, which no event would report.
 	if rerank && (changed && !keepsRanks || team.Rotation.Order != before || tx.Semantics < store.CheckableSince) {
-		remapCursors(tx, team, before, ring)
+		tx.remapCursors(team, before, ring)
 	}
 	return changed
 }
 
 // deleteMemberRow removes a member with their timers and credits. A cursor that points at the member
 // stays valid.
-func deleteMemberRow(tx *Tx, team store.TeamHandle, agent store.AgentHandle) {
+func (tx *Tx) deleteMemberRow(team store.TeamHandle, agent store.AgentHandle) {
 	if m, ok := tx.Members.Of(team, agent); ok {
-		cancelMemberCredits(tx, m)
-		saveFormerMemberCounts(tx, m)
+		tx.cancelMemberCredits(m)
+		tx.saveFormerMemberCounts(m)
 		tx.Timers.Delete(m.Timer())
 		tx.Timers.Delete(m.SettledTimer())
 		tx.Timers.Delete(m.RateTimer())
 		tx.Members.Delete(team, agent)
-		markOfferIfStale(tx, agent)
+		tx.markOfferIfStale(agent)
 	}
 }
 
 // updateTeamEligibility re-evaluates every member and serves the queue after a team has changed.
-func updateTeamEligibility(tx *Tx, team store.Team) {
+func (tx *Tx) updateTeamEligibility(team store.Team) {
 	if !team.Rotation.Drains() {
-		endDraining(tx, team)
+		tx.endDraining(team)
 	}
 	seats := slices.Collect(tx.Members.Ring(team.Handle).After(rotation.Key{}))
 	inOrder := hasSharedLimits(tx.State, team) // serving the queue also serves the reservations that precede it
 	for _, s := range seats {
 		m, _ := tx.Members.Of(team.Handle, store.AgentHandle(s.Agent))
 		agent, _ := tx.Agents.Get(m.Agent)
-		if updateEligibility(tx, team, m, agent); !inOrder {
-			serveReservations(tx, m.Agent, store.TeamChanged)
+		if tx.updateEligibility(team, m, agent); !inOrder {
+			tx.serveReservations(m.Agent, store.TeamChanged)
 		}
 	}
-	if serveChangedTeam(tx, team); inOrder {
+	if tx.serveChangedTeam(team); inOrder {
 		for _, s := range seats {
-			serveReservations(tx, store.AgentHandle(s.Agent), store.TeamChanged)
+			tx.serveReservations(store.AgentHandle(s.Agent), store.TeamChanged)
 		}
 	}
 }
 
 // serveChangedTeam serves the queue and the fallbacks of a team that has changed.
-func serveChangedTeam(tx *Tx, team store.Team) {
+func (tx *Tx) serveChangedTeam(team store.Team) {
 	if q, ok := tx.Queues.Get(team.Handle); ok {
 		oldest, _ := store.OldestIn(tx.Conversations, team.Handle)
-		setQueueAlert(tx, &q, team, oldest.Assignment.SinceMs)
+		tx.setQueueAlert(&q, team, oldest.Assignment.SinceMs)
 		tx.Queues.Put(q)
 		if tx.seatBudget.several && tx.Queues.Len() > 1 && hasSharedLimits(tx.State, team) {
-			serveQueueLater(tx, team.Handle)
+			tx.serveQueueLater(team.Handle)
 		} else {
-			serveQueue(tx, team, store.TeamChanged)
+			tx.serveQueue(team, store.TeamChanged)
 		}
 	}
-	runDueFallbacks(tx, team.Handle, store.TeamChanged)
+	tx.runDueFallbacks(team.Handle, store.TeamChanged)
 	tx.fallbackChains = append(tx.fallbackChains, team.Handle)
 }

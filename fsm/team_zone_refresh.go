@@ -35,8 +35,8 @@ func (c RefreshZone) apply(tx *Tx) (store.Result, error) {
 	}
 	if team.Zone != nil && team.Zone.Name == c.Zone.Name && !slices.Equal(team.Zone.Offsets, c.Zone.Offsets) {
 		team.Zone = &c.Zone
-		changeTeam(tx, team)
-		updateTeamEligibility(tx, team)
+		tx.changeTeam(team)
+		tx.updateTeamEligibility(team)
 	}
 	return store.Result{Subject: store.Subject{Noun: store.NounTeam, Handle: uint64(team.Handle)}}, nil
 }

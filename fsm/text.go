@@ -7,7 +7,7 @@ const textsSince = 6
 
 // storeRecord appends a record to the event history; see Records.add. Free text goes to Texts, or
 // nowhere if the contact is already erased.
-func storeRecord(tx *Tx, rec *store.Record) (store.Position, []byte) {
+func (tx *Tx) storeRecord(rec *store.Record) (store.Position, []byte) {
 	if tx.Semantics < textsSince || !store.HasText(rec) {
 		return tx.Records.Add(rec)
 	}

@@ -168,13 +168,13 @@ func (x *ticketTx) prepareConversation() (inbox store.Inbox, ok bool) {
 		if _, blocked := findBlockedContact(tx.State, x.Customer[0], x.Customer[1:]); blocked {
 			return inbox, false
 		}
-		contact = findOrCreateContactByAny(tx, x.Customer[0], x.Customer[1:], x.MintedContact)
+		contact = tx.findOrCreateContactByAny(x.Customer[0], x.Customer[1:], x.MintedContact)
 	}
 	id := x.FirstID
 	if _, taken := EverConversationByID(tx.State, id); taken {
 		id = x.MintedID
 	}
-	x.row = newConversation(tx, id, inbox, contact)
+	x.row = tx.newConversation(id, inbox, contact)
 	x.row.Attributes, _ = MergeAttributes(nil, x.Attributes)
 	x.row.Attributes, _ = MergeAttributes(x.row.Attributes, map[string]string{URLAttribute: x.URL})
 	x.Status, tx.subject = cmp.Or(x.Status, TicketOpen), x.row.Handle
@@ -189,20 +189,20 @@ func (x *ticketTx) routeNewTicket(inbox store.Inbox) {
 		x.row.Assignment.Team = inbox.Team
 		x.adoptAssignee(store.ConversationOpened, false)
 	case x.Status == TicketOpen:
-		routeNew(x.tx, &x.row, inbox, "")
+		x.tx.routeNew(&x.row, inbox, "")
 	default:
-		setNewPending(x.tx, &x.row, inbox, 0)
+		x.tx.setNewPending(&x.row, inbox, 0)
 	}
 }
 
 // linkConversation links a new conversation to the ticket and gives it the ticket's status.
 func (x *ticketTx) linkConversation() {
 	if x.link.Conversation != 0 {
-		deleteLink(x.tx, x.link)
+		x.tx.deleteLink(x.link)
 	}
 	x.link = store.Link{Connector: x.connector.Handle, Remote: x.Remote, Conversation: x.row.Handle, Seq: x.tx.Seq}
 	x.storeLink()
-	startMirroring(x.tx, x.connector, x.Remote, x.row)
+	x.tx.startMirroring(x.connector, x.Remote, x.row)
 	if x.There != "" {
 		x.markSynced()
 	}
@@ -230,10 +230,10 @@ func (x *ticketTx) adoptAssignee(event store.Event, greets bool) {
 			c.Greeted = agent.Handle
 		}
 	}
-	removeFromQueue(tx, c, team)
-	unsnooze(tx, c)
+	tx.removeFromQueue(c, team)
+	tx.unsnooze(c)
 	c.Status, c.ClosedMs = store.StatusOpen, 0
-	setAssignment(tx, c, next, d, event)
+	tx.setAssignment(c, next, d, event)
 	x.reload()
 	c.WilledSeq = tx.Seq + 1 // also binds the rules that this command triggers
 	tx.Conversations.Put(*c)
@@ -272,7 +272,7 @@ func (x *ticketTx) requestVerification() {
 	if m.Remote != x.Remote {
 		m = store.Mirror{Conversation: x.row.Handle, Connector: x.connector.Handle, Remote: x.Remote}
 	}
-	requestSync(x.tx, &m)
+	x.tx.requestSync(&m)
 	if x.deleted {
 		m.DueMs += deletedLagMs
 	}

@@ -34,13 +34,13 @@ func (c FollowTicket) apply(tx *Tx) (store.Result, error) {
 	}
 	current := x.Status != "" && (c.Read || !x.isOutdated())
 	if !x.own {
-		if current && takeOverTicket(x) {
+		if current && x.takeOverTicket() {
 			return tx.conversationResult(true), nil
 		}
 		return store.Result{}, nil
 	}
 	if current {
-		if relocateTicket(x) {
+		if x.relocateTicket() {
 			return tx.conversationResult(true), nil
 		}
 		x.applyStatusChange(c.Assigns)
@@ -54,7 +54,7 @@ func (c FollowTicket) apply(tx *Tx) (store.Result, error) {
 // takeOverTicket opens a conversation for an unresolved ticket that has none of its own. A ticket that
 // had one, until its contact was erased, gets another only when the customer writes; its old
 // conversation still closes with it.
-func takeOverTicket(x *ticketTx) (opened bool) {
+func (x *ticketTx) takeOverTicket() (opened bool) {
 	linked := x.link.Conversation != 0
 	if first, had := x.tx.Conversations.ByID(x.FirstID); had && !linked {
 		if x.row = first; x.Status == TicketClosed {
@@ -77,7 +77,7 @@ func takeOverTicket(x *ticketTx) (opened bool) {
 
 // relocateTicket updates the conversation's attributes. If the ticket has moved to a group or team
 // that maps to another inbox, the conversation is closed and continues as a new one there.
-func relocateTicket(x *ticketTx) (moved bool) {
+func (x *ticketTx) relocateTicket() (moved bool) {
 	merged, changed := MergeAttributes(x.row.Attributes, x.Attributes)
 	if !changed {
 		return false
@@ -109,16 +109,16 @@ func (x *ticketTx) applyStatusChange(assigns bool) {
 	x.link.Kept = 0
 	closed := x.row.Status == store.StatusClosed
 	switch {
-	case closed && (x.Status == TicketClosed || !mayReopenTicket(x)):
+	case closed && (x.Status == TicketClosed || !x.mayReopenTicket()):
 	case x.Status == TicketPending:
-		leaveToDeskBot(x)
-	case assigns, x.There != "" && x.row.Status == store.StatusPending && before != TicketOpen, closed && hasUnknownAssignee(x):
-		assignTicket(x)
+		x.leaveToDeskBot()
+	case assigns, x.There != "" && x.row.Status == store.StatusPending && before != TicketOpen, closed && x.hasUnknownAssignee():
+		x.assignTicket()
 	case x.Status == TicketClosed:
 	case closed, x.Status == TicketOpen && x.row.Status == store.StatusSnoozed:
-		resumeTicket(x)
+		x.resumeTicket()
 	case x.Status == TicketOpen && x.row.Status == store.StatusPending:
-		handOffFromBot(x.tx, &x.row, store.ConversationHandedOff)
+		x.tx.handOffFromBot(&x.row, store.ConversationHandedOff)
 	}
 	if closed && x.row.Status != store.StatusClosed && x.tx.Semantics >= returnsSince {
 		x.link.ReopenedMs = cmp.Or(x.AtMs, x.tx.NowMs)
@@ -129,20 +129,20 @@ func (x *ticketTx) applyStatusChange(assigns bool) {
 
 // hasUnknownAssignee reports whether the ticket's assignee is no agent here. Closing ends the hold
 // that protects such a ticket from routing, so reopening must restore it.
-func hasUnknownAssignee(x *ticketTx) bool {
+func (x *ticketTx) hasUnknownAssignee() bool {
 	return x.There != "" && x.Agent == "" && x.row.Holder() == 0
 }
 
 // mayReopenTicket is false if the inbox is gone, or if the connector only links and the channel has
 // opened a newer conversation for the customer.
-func mayReopenTicket(x *ticketTx) bool {
+func (x *ticketTx) mayReopenTicket() bool {
 	inbox, _ := x.tx.Inboxes.Get(x.row.Inbox)
 	latest, _ := x.tx.Conversations.LatestOf(x.row.Contact, x.row.Inbox)
 	return !inbox.Removed && (!x.connector.Links || latest.Handle == x.row.Handle)
 }
 
 // assignTicket applies a person's choice of assignee.
-func assignTicket(x *ticketTx) {
+func (x *ticketTx) assignTicket() {
 	agent, known := x.tx.Agents.ByID(x.Agent)
 	switch {
 	case x.row.Status == store.StatusClosed:
@@ -156,7 +156,7 @@ func assignTicket(x *ticketTx) {
 }
 
 // leaveToDeskBot makes the conversation pending and unassigned while the help desk's bot has the ticket.
-func leaveToDeskBot(x *ticketTx) {
+func (x *ticketTx) leaveToDeskBot() {
 	tx, c := x.tx, &x.row
 	if c.Status != store.StatusPending {
 		event := store.ConversationUnassigned
@@ -165,28 +165,28 @@ func leaveToDeskBot(x *ticketTx) {
 		}
 		inbox, _ := tx.Inboxes.Get(c.Inbox)
 		team, _ := tx.Teams.Get(c.Assignment.Team)
-		removeFromQueue(tx, c, team)
-		unsnooze(tx, c)
+		tx.removeFromQueue(c, team)
+		tx.unsnooze(c)
 		c.Status, c.ClosedMs = store.StatusPending, 0
-		setPending(tx, c, inbox, 0, event)
+		tx.setPending(c, inbox, 0, event)
 	}
 	x.markSynced()
 }
 
 // resumeTicket reopens or wakes the conversation. Unlike reopen, it keeps an assignee who is away or
 // at capacity, because a person at the help desk may have reopened the ticket for them.
-func resumeTicket(x *ticketTx) {
+func (x *ticketTx) resumeTicket() {
 	tx, c := x.tx, &x.row
 	agent, known := tx.Agents.Shown(c.Holder())
 	if !known || agent.Suspended || agent.Kind == store.Bot {
-		reopen(tx, c)
+		tx.reopen(c)
 		return
 	}
-	eligible := canKeepOnReopen(tx, *c)
-	unsnooze(tx, c)
+	eligible := tx.canKeepOnReopen(*c)
+	tx.unsnooze(c)
 	next := c.Assignment
 	c.Status, c.ClosedMs, next.SinceMs = store.StatusOpen, 0, tx.NowMs
-	setAssignment(tx, c, next, store.Decision{Kind: store.DecidedLastAssignee, Trigger: store.ConversationReopened, Before: next.Assignee, Notes: []store.Note{store.ReopenedAtDesk}}, store.ConversationReopened)
+	tx.setAssignment(c, next, store.Decision{Kind: store.DecidedLastAssignee, Trigger: store.ConversationReopened, Before: next.Assignee, Notes: []store.Note{store.ReopenedAtDesk}}, store.ConversationReopened)
 	if !eligible {
 		x.link.Kept = c.Decided
 	}

@@ -43,14 +43,14 @@ func (c ReceiveTicketMessage) apply(tx *Tx) (store.Result, error) {
 	case !x.own || inbox.Removed:
 		return c.open(x, sent), nil
 	case contact.Blocked && !c.Outbound:
-		return blockedContactResult(tx, contact, inbox), nil
+		return tx.blockedContactResult(contact, inbox), nil
 	case c.Automatic:
 		tx.message = sent
-		addAutomaticMessage(tx, &x.row, !c.Outbound)
+		tx.addAutomaticMessage(&x.row, !c.Outbound)
 	case c.Outbound:
-		addTicketReply(x, sent)
+		x.addTicketReply(sent)
 	default:
-		addTicketInbound(x, inbox, sent)
+		x.addTicketInbound(inbox, sent)
 	}
 	return tx.conversationResult(false), nil
 }
@@ -67,14 +67,14 @@ func (c ReceiveTicketMessage) open(x *ticketTx, sent message) store.Result {
 	switch {
 	case !c.Outbound:
 		tx.message = sent
-		markInbound(tx, &x.row.Talk)
+		tx.markInbound(&x.row.Talk)
 		x.routeNewTicket(inbox)
 	case x.There == "":
-		startOutbound(tx, &x.row, sent)
+		tx.startOutbound(&x.row, sent)
 	default:
 		x.row.Direction, x.row.Response = store.Outbound, store.Response{} // no customer is waiting
 		x.routeNewTicket(inbox)
-		addTicketReply(x, sent)
+		x.addTicketReply(sent)
 	}
 	x.linkConversation()
 	return tx.conversationResult(true)
@@ -84,7 +84,7 @@ func (c ReceiveTicketMessage) open(x *ticketTx, sent message) store.Result {
 func (c ReceiveTicketMessage) recordBlocked(tx *Tx, inbox store.Inbox) store.Result {
 	if len(c.Customer) > 0 && inbox.Handle != 0 {
 		if contact, blocked := findBlockedContact(tx.State, c.Customer[0], c.Customer[1:]); blocked {
-			return blockedContactResult(tx, contact, inbox)
+			return tx.blockedContactResult(contact, inbox)
 		}
 	}
 	return store.Result{}
@@ -92,11 +92,11 @@ func (c ReceiveTicketMessage) recordBlocked(tx *Tx, inbox store.Inbox) store.Res
 
 // addTicketReply records an agent's reply. It claims the conversation only if the ticket is unassigned, so
 // that helping out on a colleague's ticket does not take it from them.
-func addTicketReply(x *ticketTx, sent message) {
+func (x *ticketTx) addTicketReply(sent message) {
 	tx, c := x.tx, &x.row
 	tx.message = sent
 	if x.There == "" || x.connector.Assignments() != store.AssignmentsWrite {
-		addOutbound(tx, c)
+		tx.addOutbound(c)
 		return
 	}
 	c.Talk.Said(tx.NowMs)
@@ -110,7 +110,7 @@ func addTicketReply(x *ticketTx, sent message) {
 
 // addTicketInbound records a customer's message. It reopens the conversation, however long ago that was
 // closed, unless the bot has the ticket or the message predates the ticket's status.
-func addTicketInbound(x *ticketTx, inbox store.Inbox, sent message) {
+func (x *ticketTx) addTicketInbound(inbox store.Inbox, sent message) {
 	tx, c := x.tx, &x.row
 	before, kept := x.link.Status, x.link.Kept != 0 && x.link.Kept == c.Decided && c.Status == store.StatusOpen
 	if x.Status == "" && before == TicketPending || x.Status == TicketPending {
@@ -120,23 +120,23 @@ func addTicketInbound(x *ticketTx, inbox store.Inbox, sent message) {
 	}
 	switch {
 	case kept && x.AtMs <= x.link.AtMs+sameActionMs: // the customer reopened it, so the assignee must be eligible
-		matchReopening(x)
+		x.matchReopening()
 		tx.message = sent
-		markInbound(tx, &c.Talk)
-		route(tx, c, inbox, store.MessageReceived)
+		tx.markInbound(&c.Talk)
+		tx.route(c, inbox, store.MessageReceived)
 		return
 	case x.isOutdated() && before != TicketOpen:
 		tx.message = sent
-		markInbound(tx, &c.Talk)
-		appendWithoutRouting(tx, c)
+		tx.markInbound(&c.Talk)
+		tx.appendWithoutRouting(c)
 	case x.isOutdated():
-		deliverToTicket(x, inbox, sent)
+		x.deliverToTicket(inbox, sent)
 	default:
-		if x.Status == TicketPending || before != TicketOpen && (c.Status == store.StatusPending || hasUnknownAssignee(x)) {
+		if x.Status == TicketPending || before != TicketOpen && (c.Status == store.StatusPending || x.hasUnknownAssignee()) {
 			x.applyStatusChange(false)
 		}
 		x.storeLink()
-		deliverToTicket(x, inbox, sent)
+		x.deliverToTicket(inbox, sent)
 	}
 	if before != TicketOpen || x.Status != TicketOpen {
 		x.requestVerification()
@@ -145,7 +145,7 @@ func addTicketInbound(x *ticketTx, inbox store.Inbox, sent message) {
 
 // matchReopening treats the customer as returning if this message is what reopened the ticket.
 // A help desk reports the message and the new status in either order.
-func matchReopening(x *ticketTx) {
+func (x *ticketTx) matchReopening() {
 	if x.link.ReopenedMs == 0 {
 		return
 	}
@@ -154,15 +154,15 @@ func matchReopening(x *ticketTx) {
 		if x.tx.returned = true; x.row.Response.Running() && !x.row.Response.Later { // an unanswered wait resumed with the reopening
 			x.row.Talk.ReturnedMs = x.tx.NowMs
 		} else {
-			restartResponseWait(x.tx, &x.row)
+			x.tx.restartResponseWait(&x.row)
 		}
 	}
 	x.link.ReopenedMs = 0
 	x.tx.Links.Put(x.link)
 }
 
-func deliverToTicket(x *ticketTx, inbox store.Inbox, sent message) {
-	matchReopening(x)
+func (x *ticketTx) deliverToTicket(inbox store.Inbox, sent message) {
+	x.matchReopening()
 	x.tx.message = sent
-	deliverInbound(x.tx, &x.row, inbox, nil)
+	x.tx.deliverInbound(&x.row, inbox, nil)
 }

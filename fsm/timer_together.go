@@ -17,11 +17,11 @@ var enablingTimers = []store.TimerKind{store.TimerAllowance, store.TimerSettled,
 
 // fireColleagueTimerFirst fires one such timer if the agent is about to get back the queued conversation c.
 // It reports whether it did, in which case the caller must choose again. The caller pays the step.
-func fireColleagueTimerFirst(tx *Tx, c *store.Conversation, agent store.AgentHandle) bool {
+func (tx *Tx) fireColleagueTimerFirst(c *store.Conversation, agent store.AgentHandle) bool {
 	if tx.instantMs == 0 || tx.routing != 0 || agent != c.GaveUp {
 		return false
 	}
-	t, found := simultaneousTimer(tx, agent)
+	t, found := tx.simultaneousTimer(agent)
 	if !found {
 		return false
 	}
@@ -29,7 +29,7 @@ func fireColleagueTimerFirst(tx *Tx, c *store.Conversation, agent store.AgentHan
 		team, _ := tx.Teams.Get(handle)
 		m, _ := tx.Members.Of(handle, agent)
 		if (m.Verdict == rotation.Eligible || hasQueuedOverrides(tx.State, handle)) && hasQueuedFor(tx.State, team, agent, 0) {
-			serveQueueLater(tx, handle) // so that the timer serves all lines in order, not only its own agent's
+			tx.serveQueueLater(handle) // so that the timer serves all lines in order, not only its own agent's
 		}
 	}
 	was := tx.commandState
@@ -41,7 +41,7 @@ func fireColleagueTimerFirst(tx *Tx, c *store.Conversation, agent store.AgentHan
 }
 
 // simultaneousTimer returns an enabling timer of the current instant that is not the agent's own.
-func simultaneousTimer(tx *Tx, agent store.AgentHandle) (store.Timer, bool) {
+func (tx *Tx) simultaneousTimer(agent store.AgentHandle) (store.Timer, bool) {
 	for _, kind := range enablingTimers {
 		for t := range tx.Timers.From(store.Timer{DueMs: tx.instantMs, Kind: kind}) {
 			if t.DueMs != tx.instantMs || t.Kind != kind {

@@ -3,7 +3,7 @@ package fsm
 import "github.com/rondohq/rondo/fsm/store"
 
 // dropTokenSecrets deletes a token's expired secrets. A token without secrets is no longer valid.
-func dropTokenSecrets(tx *Tx, handle store.TokenHandle) {
+func (tx *Tx) dropTokenSecrets(handle store.TokenHandle) {
 	token, ok := tx.Tokens.Shown(handle)
 	if !ok {
 		return
@@ -24,7 +24,7 @@ func dropTokenSecrets(tx *Tx, handle store.TokenHandle) {
 
 // setSecretTimers sets a timer for each secret's expiry. Stale timers are harmless, so they are
 // not cancelled.
-func setSecretTimers(tx *Tx, token store.Token) {
+func (tx *Tx) setSecretTimers(token store.Token) {
 	for _, s := range token.Secrets {
 		if end := token.EndOf(s); end != 0 {
 			tx.Timers.Put(store.Timer{DueMs: end, Kind: store.TimerToken, Ref: uint64(token.Handle)})

@@ -133,7 +133,7 @@ func (c PutToken) apply(tx *Tx) (store.Result, error) {
 	if !store.SameRow(row, old) {
 		row.Revision = tx.Seq
 		tx.Tokens.Put(row)
-		setSecretTimers(tx, row)
+		tx.setSecretTimers(row)
 		tx.emit(store.Record{Event: store.TokenChanged, Telling: store.OfToken(row)}, nil)
 	}
 	return store.Result{Created: !known, Subject: store.Subject{Noun: store.NounToken, Handle: uint64(row.Handle)}}, nil
@@ -214,13 +214,13 @@ func (c ExchangeToken) apply(tx *Tx) (store.Result, error) {
 	if c.KeepSeconds != nil {
 		keepMs = int64(*c.KeepSeconds) * 1000
 	}
-	renewSecret(tx, &token, c.hash(), keepMs)
+	tx.renewSecret(&token, c.hash(), keepMs)
 	return store.Result{Subject: store.Subject{Noun: store.NounToken, Handle: uint64(token.Handle)}}, nil
 }
 
 // renewSecret adds a secret to a token. The previous one stays valid for keepMs, and older ones
 // are dropped.
-func renewSecret(tx *Tx, token *store.Token, secret store.SecretHash, keepMs int64) {
+func (tx *Tx) renewSecret(token *store.Token, secret store.SecretHash, keepMs int64) {
 	var secrets []store.TokenSecret
 	if n := len(token.Secrets); n > 0 && keepMs > 0 {
 		last := token.Secrets[n-1]
@@ -229,7 +229,7 @@ func renewSecret(tx *Tx, token *store.Token, secret store.SecretHash, keepMs int
 	}
 	token.Secrets, token.Revision = append(secrets, store.TokenSecret{Hash: secret, SinceMs: tx.NowMs}), tx.Seq
 	tx.Tokens.Put(*token)
-	setSecretTimers(tx, *token)
+	tx.setSecretTimers(*token)
 	tx.emit(store.Record{Event: store.TokenChanged, Telling: store.OfToken(*token)}, nil)
 }
 
@@ -256,29 +256,29 @@ func (c DeleteToken) apply(tx *Tx) (store.Result, error) {
 	case tx.Settings.Access && isLastAdminToken(tx.State, token):
 		return store.Result{}, store.Reject(store.LastEntry, "token %q is the last admin token, and revoking it would lock everyone out; create another one first, or turn off access control", c.ID)
 	}
-	revokeToken(tx, token)
+	tx.revokeToken(token)
 	return store.Result{Subject: store.Subject{Noun: store.NounToken, Handle: uint64(token.Handle)}}, nil
 }
 
-func revokeToken(tx *Tx, token store.Token) {
+func (tx *Tx) revokeToken(token store.Token) {
 	token.Removed, token.Secrets, token.Revision = true, nil, tx.Seq
 	tx.Tokens.Put(token)
 	tx.emit(store.Record{Event: store.TokenRevoked, Telling: store.OfToken(token)}, nil)
 }
 
 // revokeTokens revokes the tokens of an agent who was just removed.
-func revokeTokens(tx *Tx, _ store.Agent) {
+func (tx *Tx) revokeTokens(_ store.Agent) {
 	if tx.Semantics >= store.AccessSemantics {
-		revokeOrphanedTokens(tx)
+		tx.revokeOrphanedTokens()
 	}
 }
 
 // revokeOrphanedTokens revokes the tokens of removed agents. An agent's handle is reused with the
 // id, so such a token would otherwise work again for the next person with that id.
-func revokeOrphanedTokens(tx *Tx) {
+func (tx *Tx) revokeOrphanedTokens() {
 	for _, token := range slices.Collect(tx.Tokens.Listed()) {
 		if agent, _ := tx.Agents.Get(token.Agent); agent.Removed {
-			revokeToken(tx, token)
+			tx.revokeToken(token)
 		}
 	}
 }

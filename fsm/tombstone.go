@@ -3,7 +3,7 @@ package fsm
 import "github.com/rondohq/rondo/fsm/store"
 
 // storeTombstone stores a tombstone for c if any of its records are still retained.
-func storeTombstone(tx *Tx, c store.Conversation) {
+func (tx *Tx) storeTombstone(c store.Conversation) {
 	if c.Latest >= tx.Forgotten.Start() {
 		tx.Tombstones.Put(store.Tombstone{Handle: c.Handle, ID: c.ID, Inbox: c.Inbox, Contact: c.Contact, Team: c.Assignment.Team, Assignee: c.Assignment.Assignee, Lead: c.Lead, Latest: c.Latest})
 	}
@@ -11,7 +11,7 @@ func storeTombstone(tx *Tx, c store.Conversation) {
 
 // expireTombstones deletes the tombstones whose records are all gone. It needs no timer, because
 // records are deleted only while an entry is applied.
-func expireTombstones(tx *Tx) {
+func (tx *Tx) expireTombstones() {
 	for {
 		oldest, ok := tx.Tombstones.Ends.Next(store.TombstoneAgeKey{})
 		if !ok || oldest.Latest >= tx.Forgotten.Start() || !tx.takeStep() {

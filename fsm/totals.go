@@ -9,7 +9,7 @@ import (
 )
 
 // addToTotal counts a decision that gave a conversation of a team to a new assignee.
-func addToTotal(tx *Tx, handle store.TeamHandle, d *store.Decision) {
+func (tx *Tx) addToTotal(handle store.TeamHandle, d *store.Decision) {
 	if tx.Teams.Limited.Len() == 0 {
 		return
 	}
@@ -31,7 +31,7 @@ func addToTotal(tx *Tx, handle store.TeamHandle, d *store.Decision) {
 
 // resetTotalsIfChanged clears the totals of a team that has just selected fewest_given, or another period or
 // time zone. Otherwise totals from earlier in the period would count again.
-func resetTotalsIfChanged(tx *Tx, old, row store.Team) {
+func (tx *Tx) resetTotalsIfChanged(old, row store.Team) {
 	zone := func(team store.Team) string { return cmp.Or(team.Zone, &store.Zone{}).Name }
 	if tx.Semantics < FairShareSince || row.Rotation.Strategy != store.FewestGiven ||
 		old.Rotation.Strategy == store.FewestGiven && old.Rotation.Totals.Period() == row.Rotation.Totals.Period() && zone(old) == zone(row) {
@@ -58,7 +58,7 @@ func withTurnCounted(s *store.State, team store.Team, m store.Member) store.Memb
 
 // subtractFromTotal removes a refunded turn from the displayed total. The refund's credit makes up for
 // its level.
-func subtractFromTotal(tx *Tx, rec store.Record) {
+func (tx *Tx) subtractFromTotal(rec store.Record) {
 	m, _ := tx.Members.Of(rec.Team, rec.Decision.Assignee)
 	if m.Total.Count > 0 && rec.TimeMs >= m.Total.FromMs && m.Agent != rec.Decision.Before {
 		m.Total.Count--

@@ -93,7 +93,7 @@ func (m TryMarks) recordSuccess(tx *Tx) {
 }
 
 // expireSignInAttempts deletes an expired count, or resets its timer if there was a later attempt.
-func expireSignInAttempts(tx *Tx, mark store.TryMark) {
+func (tx *Tx) expireSignInAttempts(mark store.TryMark) {
 	row, ok := tx.Tries.Get(mark)
 	switch end := row.LastMs + attemptRetentionMs; {
 	case !ok:

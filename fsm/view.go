@@ -9,17 +9,17 @@ const (
 )
 
 // deleteAgentViews deletes the private views of a removed agent.
-func deleteAgentViews(tx *Tx, agent store.Agent) {
+func (tx *Tx) deleteAgentViews(agent store.Agent) {
 	var hers []store.View
 	for view := range tx.Views.Of(agent.Handle, 0) {
 		hers = append(hers, view)
 	}
 	for _, view := range hers {
-		removeView(tx, view)
+		tx.removeView(view)
 	}
 }
 
-func removeView(tx *Tx, view store.View) {
+func (tx *Tx) removeView(view store.View) {
 	view.Removed, view.Revision = true, tx.Seq
 	tx.Views.Put(view)
 	tx.emit(store.Record{Event: store.ViewRemoved, Telling: store.Telling{OfThing: store.OfThing{View: view.Handle}}}, nil)

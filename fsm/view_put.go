@@ -143,6 +143,6 @@ func (c DeleteView) apply(tx *Tx) (store.Result, error) {
 	if !ok {
 		return store.Result{}, store.Reject(store.NotFound, "there is no view %q", c.ID)
 	}
-	removeView(tx, view)
+	tx.removeView(view)
 	return store.Result{Subject: store.Subject{Noun: store.NounView, Handle: uint64(view.Handle)}}, nil
 }

@@ -6,7 +6,7 @@ import (
 )
 
 // assigneeWarnings returns the warnings for a manual assignment.
-func assigneeWarnings(tx *Tx, row store.Conversation, agent store.Agent) (w store.Warnings) {
+func (tx *Tx) assigneeWarnings(row store.Conversation, agent store.Agent) (w store.Warnings) {
 	if agent.Presence.Status != rotation.StatusAvailable {
 		w |= store.WarnAssigneeAbsent
 	}
@@ -26,7 +26,7 @@ func assigneeWarnings(tx *Tx, row store.Conversation, agent store.Agent) (w stor
 
 // teamWarnings returns the warnings for a changed team. An empty team causes a warning only if an
 // inbox routes to it, so creating one does not.
-func teamWarnings(tx *Tx, team store.Team) (w store.Warnings) {
+func (tx *Tx) teamWarnings(team store.Team) (w store.Warnings) {
 	for _, step := range team.Rotation.Steps() {
 		if agent, ok := tx.Agents.Get(step.Agent); ok && agent.Presence.Status != rotation.StatusAvailable {
 			w |= store.WarnFallbackAbsent
@@ -35,7 +35,7 @@ func teamWarnings(tx *Tx, team store.Team) (w store.Warnings) {
 	if team.Rotation.Order == store.OrderLeastRecent && team.Rotation.Per == store.PerInbox {
 		w |= store.WarnTurnsByInbox
 	}
-	w |= allOnwardAccessWarnings(tx, team) | weightWarnings(tx, team)
+	w |= tx.allOnwardAccessWarnings(team) | tx.weightWarnings(team)
 	if team.Members == 0 {
 		for inbox := range tx.Inboxes.All() {
 			if inbox.Mode == store.ModeRotation && inbox.Team == team.Handle && !inbox.Removed {
@@ -47,7 +47,7 @@ func teamWarnings(tx *Tx, team store.Team) (w store.Warnings) {
 }
 
 // weightWarnings warns if a team combines weights with offers.
-func weightWarnings(tx *Tx, team store.Team) store.Warnings {
+func (tx *Tx) weightWarnings(team store.Team) store.Warnings {
 	if tx.Semantics >= 6 && team.Rotation.Strategy == store.Weighted && team.Rotation.OfferMs > 0 {
 		return store.WarnWeightsWithOffers
 	}

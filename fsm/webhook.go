@@ -20,7 +20,7 @@ func webhookEventDetails(w store.Webhook) store.Telling {
 }
 
 // dropWebhookSecrets deletes a webhook's expired secrets.
-func dropWebhookSecrets(tx *Tx, handle store.WebhookHandle) {
+func (tx *Tx) dropWebhookSecrets(handle store.WebhookHandle) {
 	row, ok := tx.Webhooks.Shown(handle)
 	if !ok {
 		return

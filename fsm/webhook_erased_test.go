@@ -14,7 +14,7 @@ func TestWebhookResponseForErasedContact(t *testing.T) {
 	s.Conversations.Put(store.Conversation{Handle: 9, ID: "c", Contact: 7})
 	tx := &Tx{State: s}
 	for _, run := range []store.Run{{Handle: 1, Conversation: 9}, {Handle: 2, Contact: 7}} {
-		saveWebhookValues(tx, store.WebhookStep{Save: map[string]string{"plan": "plan"}}, &run, map[string]string{"plan": "gold"})
+		tx.saveWebhookValues(store.WebhookStep{Save: map[string]string{"plan": "plan"}}, &run, map[string]string{"plan": "gold"})
 		if row, _ := s.Contacts.Get(7); len(row.Fields) != 0 {
 			t.Errorf("run %d: an erased contact has the fields %v", run.Handle, row.Fields)
 		}

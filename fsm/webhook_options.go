@@ -68,7 +68,7 @@ func isPrintable(text string) bool {
 func (c PutWebhook) resolveFormat(tx *Tx, old store.Webhook) (store.WebhookFormat, error) {
 	f := store.WebhookFormat{PlainJSON: c.ContentType == store.PlainJSON, Details: c.IncludeDetails, HeaderName: c.HeaderName, HeaderValue: c.HeaderSealed}
 	if f.Details {
-		if r := caller(tx).Lacks("contacts.read"); r != nil {
+		if r := tx.caller().Lacks("contacts.read"); r != nil {
 			return f, r
 		}
 	}

@@ -4,31 +4,31 @@ import "github.com/rondohq/rondo/fsm/store"
 
 // handleWebhookTimer handles the timer of a run that waits in a webhook step: it times out the current
 // attempt or starts the next. It returns false if the run waits for something else.
-func handleWebhookTimer(tx *Tx, handle store.RunHandle) bool {
+func (tx *Tx) handleWebhookTimer(handle store.RunHandle) bool {
 	run, _ := tx.Runs.Get(handle)
 	step, ok := run.Webhook(tx.State)
 	switch {
 	case !ok || run.Pending.For != store.PendingWebhook:
 		return false
 	case tx.Settings.Outgoing.Paused():
-		holdRun(tx, run)
+		tx.holdRun(run)
 	case run.Pending.Paused:
-		beginWebhookStep(tx, step, &run)
+		tx.beginWebhookStep(step, &run)
 		tx.Runs.Put(run)
 		tx.Timers.Put(run.Timer())
 	default:
-		failWebhookAttempt(tx, run, step, store.WebhookTimedOut, 0)
+		tx.failWebhookAttempt(run, step, store.WebhookTimedOut, 0)
 	}
 	return true
 }
 
 // failWebhookAttempt fails the pending attempt. The run then waits for a retry, or continues without
 // a response.
-func failWebhookAttempt(tx *Tx, run store.Run, step store.WebhookStep, reason store.WebhookFailure, status uint16) {
+func (tx *Tx) failWebhookAttempt(run store.Run, step store.WebhookStep, reason store.WebhookFailure, status uint16) {
 	tx.Timers.Delete(run.Timer())
-	again, outcome := failWebhookStep(tx, step, &run, reason, status)
+	again, outcome := tx.failWebhookStep(step, &run, reason, status)
 	if !again {
-		resumeAfterWebhook(tx, run, false, outcome)
+		tx.resumeAfterWebhook(run, false, outcome)
 		return
 	}
 	tx.Runs.Put(run)
@@ -37,6 +37,6 @@ func failWebhookAttempt(tx *Tx, run store.Run, step store.WebhookStep, reason st
 
 // resumeAfterWebhook resumes a run after its webhook step. If met is false, the run continues with the
 // step's Otherwise, or ends with outcome if that is empty.
-func resumeAfterWebhook(tx *Tx, run store.Run, met bool, outcome string) {
+func (tx *Tx) resumeAfterWebhook(run store.Run, met bool, outcome string) {
 	tx.rules.firings = append(tx.rules.firings, triggerFiring{conversation: run.Conversation, word: outcome, run: run.Handle, coverage: met})
 }

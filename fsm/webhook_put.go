@@ -112,7 +112,7 @@ func (c PutWebhook) apply(tx *Tx) (store.Result, error) {
 		old = store.Webhook{Handle: gone.Handle, ID: c.ID}
 	}
 	row, err := c.appliedTo(tx.State, old)
-	row.WithinTeam = row.Assignments && len(caller(tx).token.Teams) > 0
+	row.WithinTeam = row.Assignments && len(tx.caller().token.Teams) > 0
 	if err == nil {
 		row.Format, err = c.resolveFormat(tx, old)
 	}
@@ -134,10 +134,10 @@ func (c PutWebhook) apply(tx *Tx) (store.Result, error) {
 		row.Position, row.Era = tx.Records.Newest(), tx.Seq
 		row.Secrets = []store.WebhookSecret{{Sealed: c.sealed(), SinceMs: tx.NowMs}}
 	case c.Given != nil:
-		renewWebhookSecret(tx, &row, c.Given, WebhookKeepMs)
+		tx.renewWebhookSecret(&row, c.Given, WebhookKeepMs)
 	}
 	if old.Off != store.WebhookIsOn && row.Off == store.WebhookIsOn && known {
-		resumeWebhook(tx, &row)
+		tx.resumeWebhook(&row)
 	}
 	if !store.SameRow(row, old) {
 		row.Revision = tx.Seq
@@ -175,7 +175,7 @@ func (c PutWebhook) appliedTo(s *store.State, old store.Webhook) (store.Webhook,
 
 // renewWebhookSecret adds a signing secret. The previous one keeps signing for keepMs. Passing the
 // current secret changes nothing.
-func renewWebhookSecret(tx *Tx, w *store.Webhook, secret store.Sealed, keepMs int64) {
+func (tx *Tx) renewWebhookSecret(w *store.Webhook, secret store.Sealed, keepMs int64) {
 	last := w.Secrets[len(w.Secrets)-1]
 	if bytes.Equal(last.Sealed, secret) {
 		return
@@ -230,7 +230,7 @@ func (c ExchangeWebhookSecret) apply(tx *Tx) (store.Result, error) {
 	if c.KeepSeconds != nil {
 		keepMs = int64(*c.KeepSeconds) * 1000
 	}
-	renewWebhookSecret(tx, &row, c.sealed(), keepMs)
+	tx.renewWebhookSecret(&row, c.sealed(), keepMs)
 	row.Revision = tx.Seq
 	tx.Webhooks.Put(row)
 	tx.emit(store.Record{Event: store.WebhookChanged, Telling: webhookEventDetails(row)}, nil)

@@ -93,7 +93,7 @@ func (r DeliveryReport) apply(tx *Tx, row store.Webhook) {
 	}
 	row.Delivered += uint64(r.Delivered)
 	row.DeliveredMs, row.FailingMs = max(row.DeliveredMs, r.DeliveredMs), r.FailingMs
-	row.Missed += trimDeadLetters(tx, row.Handle)
+	row.Missed += tx.trimDeadLetters(row.Handle)
 	if r.Off != store.WebhookIsOn && row.Off == store.WebhookIsOn {
 		row.Off, row.Revision = r.Off, tx.Seq
 		tx.Webhooks.Put(row)
@@ -104,7 +104,7 @@ func (r DeliveryReport) apply(tx *Tx, row store.Webhook) {
 }
 
 // trimDeadLetters drops the oldest dead letters beyond MaxDeadLetters.
-func trimDeadLetters(tx *Tx, webhook store.WebhookHandle) (dropped uint64) {
+func (tx *Tx) trimDeadLetters(webhook store.WebhookHandle) (dropped uint64) {
 	dead := slices.Collect(tx.Deliveries.Dead(webhook))
 	for _, d := range dead[:max(0, len(dead)-MaxDeadLetters)] {
 		tx.Deliveries.Delete(d)
@@ -115,7 +115,7 @@ func trimDeadLetters(tx *Tx, webhook store.WebhookHandle) (dropped uint64) {
 
 // countMissedEvents counts the undelivered events that each webhook loses when the records up to
 // last are deleted. before is the history before the deletion.
-func countMissedEvents(tx *Tx, before *store.Records, last store.RecordID) {
+func (tx *Tx) countMissedEvents(before *store.Records, last store.RecordID) {
 	var behind []store.UndeliveredEvents
 	for _, row := range tx.Webhooks.Live() {
 		if oldest, waits := store.First(tx.Deliveries.Of(row.Handle)); row.Position.Compare(last) < 0 || waits && oldest.Event.Compare(last) <= 0 {
@@ -137,16 +137,16 @@ func countMissedEvents(tx *Tx, before *store.Records, last store.RecordID) {
 		}
 	}
 	for i, o := range behind {
-		skipDeletedEvents(tx, o.Webhook, last, missed[i])
+		tx.skipDeletedEvents(o.Webhook, last, missed[i])
 	}
 }
 
 // skipDeletedEvents advances a webhook past last, and schedules an event if it has missed any.
-func skipDeletedEvents(tx *Tx, row store.Webhook, last store.RecordID, missed uint64) {
+func (tx *Tx) skipDeletedEvents(row store.Webhook, last store.RecordID, missed uint64) {
 	for _, d := range slices.Collect(tx.Deliveries.Of(row.Handle)) {
 		if d.Event.Compare(last) <= 0 {
 			tx.Deliveries.Delete(d)
-			holdNextDelivery(tx, row, d, last)
+			tx.holdNextDelivery(row, d, last)
 		}
 	}
 	if row.Position.Compare(last) < 0 {
@@ -163,7 +163,7 @@ func skipDeletedEvents(tx *Tx, row store.Webhook, last store.RecordID, missed ui
 
 // holdNextDelivery replaces the pending delivery of a deleted event with the conversation's next
 // undelivered event.
-func holdNextDelivery(tx *Tx, w store.Webhook, d store.Delivery, last store.RecordID) {
+func (tx *Tx) holdNextDelivery(w store.Webhook, d store.Delivery, last store.RecordID) {
 	if d.Dead || d.Conversation == 0 {
 		return
 	}
@@ -176,7 +176,7 @@ func holdNextDelivery(tx *Tx, w store.Webhook, d store.Delivery, last store.Reco
 // reported.
 const missedNoticeMs = 3600 * 1000
 
-func emitMissedEvents(tx *Tx, handle store.WebhookHandle) {
+func (tx *Tx) emitMissedEvents(handle store.WebhookHandle) {
 	if row, ok := tx.Webhooks.Shown(handle); ok {
 		tx.emit(store.Record{Event: store.WebhookMissed, Telling: webhookEventDetails(row)}, nil)
 	}

@@ -68,7 +68,7 @@ func (TestWebhook) isAllowed(_ *Tx, by store.Agent) bool      { return by.Role =
 
 // findFailedDeliveries returns a webhook and the delivery of event or, if event is "", all its failed
 // deliveries.
-func findFailedDeliveries(tx *Tx, webhook store.WebhookID, event string) (row store.Webhook, list []store.Delivery, err error) {
+func (tx *Tx) findFailedDeliveries(webhook store.WebhookID, event string) (row store.Webhook, list []store.Delivery, err error) {
 	row, ok := tx.Webhooks.ByID(webhook)
 	if !ok {
 		return row, nil, webhookNotFound(webhook)
@@ -85,7 +85,7 @@ func findFailedDeliveries(tx *Tx, webhook store.WebhookID, event string) (row st
 }
 
 func (c ResendDeliveries) apply(tx *Tx) (store.Result, error) {
-	row, list, err := findFailedDeliveries(tx, c.Webhook, c.Event)
+	row, list, err := tx.findFailedDeliveries(c.Webhook, c.Event)
 	if err != nil {
 		return store.Result{}, err
 	}
@@ -97,7 +97,7 @@ func (c ResendDeliveries) apply(tx *Tx) (store.Result, error) {
 		tx.Deliveries.Put(d)
 	}
 	if c.Event == "" {
-		resumeWebhook(tx, &row)
+		tx.resumeWebhook(&row)
 	}
 	row.Era = tx.Seq
 	tx.Webhooks.Put(row)
@@ -105,7 +105,7 @@ func (c ResendDeliveries) apply(tx *Tx) (store.Result, error) {
 }
 
 func (c DropDeliveries) apply(tx *Tx) (store.Result, error) {
-	row, list, err := findFailedDeliveries(tx, c.Webhook, c.Event)
+	row, list, err := tx.findFailedDeliveries(c.Webhook, c.Event)
 	if err != nil {
 		return store.Result{}, err
 	}
@@ -139,7 +139,7 @@ func (c TestWebhook) apply(tx *Tx) (store.Result, error) {
 
 // dropRestoredDeliveries skips the events that were undelivered when the backup was taken, at
 // seq, because the original cluster went on to send them. It does nothing if seq is 0.
-func dropRestoredDeliveries(tx *Tx, seq uint64) {
+func (tx *Tx) dropRestoredDeliveries(seq uint64) {
 	if seq == 0 {
 		return
 	}

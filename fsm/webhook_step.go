@@ -24,7 +24,7 @@ const (
 
 // beginWebhookStep starts the first attempt or a retry. The run then waits for an AnswerRun or for the
 // attempt's deadline. The caller stores the run and sets its timer.
-func beginWebhookStep(tx *Tx, s store.WebhookStep, run *store.Run) {
+func (tx *Tx) beginWebhookStep(s store.WebhookStep, run *store.Run) {
 	next := store.Pending{
 		For: store.PendingWebhook, DueMs: tx.NowMs + s.TimeoutMs() + store.WebhookGraceMs,
 		Tries: 1, Call: tx.Seq, Left: run.Pending.Left,
@@ -33,18 +33,18 @@ func beginWebhookStep(tx *Tx, s store.WebhookStep, run *store.Run) {
 		next.Tries, next.Call = before.Tries+1, before.Call
 	}
 	run.Pending = next
-	emitWebhookStepEvent(tx, run, store.WebhookDue, "")
+	tx.emitWebhookStepEvent(run, store.WebhookDue, "")
 }
 
 // failWebhookStep ends a failed attempt. If again is true, the run waits for a retry, and the caller stores
 // the run and sets its timer. Otherwise the step has failed, and outcome is the run's outcome if
 // the step has no Otherwise.
-func failWebhookStep(tx *Tx, s store.WebhookStep, run *store.Run, reason store.WebhookFailure, status uint16) (again bool, outcome string) {
+func (tx *Tx) failWebhookStep(s store.WebhookStep, run *store.Run, reason store.WebhookFailure, status uint16) (again bool, outcome string) {
 	word := string(reason)
 	if reason == store.WebhookStatus {
 		word = fmt.Sprintf("http_%d", status)
 	}
-	emitWebhookStepEvent(tx, run, store.WebhookAnswered, word)
+	tx.emitWebhookStepEvent(run, store.WebhookAnswered, word)
 	tries := run.Pending.Tries
 	switch {
 	case reason == store.WebhookNotAllowed:
@@ -59,7 +59,7 @@ func failWebhookStep(tx *Tx, s store.WebhookStep, run *store.Run, reason store.W
 }
 
 // emitWebhookStepEvent emits an event about the run's webhook step.
-func emitWebhookStepEvent(tx *Tx, r *store.Run, event store.Event, outcome string) {
+func (tx *Tx) emitWebhookStepEvent(r *store.Run, event store.Event, outcome string) {
 	rec := store.Record{Event: event, Contact: r.Contact,
 		Telling: store.Telling{Ruling: store.Ruling{Rule: r.Rule, Edition: r.Edition, Run: r.Handle, Step: r.At, Outcome: outcome}}}
 	c, ok := tx.Conversations.Get(r.Conversation)
@@ -73,7 +73,7 @@ func emitWebhookStepEvent(tx *Tx, r *store.Run, event store.Event, outcome strin
 
 // saveWebhookValues copies the response values named in Save to the contact's fields. An empty value removes
 // the field. Invalid values, and new fields beyond MaxAttributes, are ignored.
-func saveWebhookValues(tx *Tx, s store.WebhookStep, run *store.Run, values map[string]string) {
+func (tx *Tx) saveWebhookValues(s store.WebhookStep, run *store.Run, values map[string]string) {
 	contact, ok := run.Customer(tx.State)
 	if !ok {
 		return
@@ -95,7 +95,7 @@ func saveWebhookValues(tx *Tx, s store.WebhookStep, run *store.Run, values map[s
 	}
 	row := contact
 	row.Fields = store.SortedAttributes(fields)
-	putContact(tx, row, contact)
+	tx.putContact(row, contact)
 }
 
 func fitsField(name, value string) bool {

@@ -78,7 +78,7 @@ func weightOf(s *store.State, team store.Team, agent store.AgentHandle) uint8 {
 }
 
 // setMemberWeight changes a member's weight without moving any cursor.
-func setMemberWeight(tx *Tx, team store.Team, agent store.AgentHandle, weight *uint32) {
+func (tx *Tx) setMemberWeight(team store.Team, agent store.AgentHandle, weight *uint32) {
 	weights := team.Weighing(agent, weight)
 	if slices.Equal(weights, team.Weights) {
 		return
@@ -87,5 +87,5 @@ func setMemberWeight(tx *Tx, team store.Team, agent store.AgentHandle, weight *u
 	m, _ := tx.Members.Of(team.Handle, agent)
 	m.Weight = weightOf(tx.State, team, agent)
 	tx.Members.Put(m)
-	changeTeam(tx, team)
+	tx.changeTeam(team)
 }

@@ -12,7 +12,7 @@ func isAwayForTeam(team store.Team, agent store.Agent) bool {
 }
 
 // requeuesOnMessage reports whether a new message requeues c because its assignee is absent.
-func requeuesOnMessage(tx *Tx, c store.Conversation) bool {
+func (tx *Tx) requeuesOnMessage(c store.Conversation) bool {
 	if c.Assignment.State != store.StateAssigned || c.Assignment.Team == 0 {
 		return false
 	}
@@ -27,7 +27,7 @@ func requeuesOnMessage(tx *Tx, c store.Conversation) bool {
 // scheduleAwayRequeue starts requeueing an absent agent's conversations in a team whose policy is
 // at_once. A timer does the work, so even thousands of conversations stay within each entry's
 // step budget.
-func scheduleAwayRequeue(tx *Tx, team store.Team, agent store.Agent) {
+func (tx *Tx) scheduleAwayRequeue(team store.Team, agent store.Agent) {
 	if team.WhenAway == store.AtOnce && isAwayForTeam(team, agent) {
 		tx.Timers.Put(store.Timer{DueMs: tx.NowMs, Kind: store.TimerGiveBack, Team: team.Handle, Agent: agent.Handle})
 	}
@@ -35,26 +35,26 @@ func scheduleAwayRequeue(tx *Tx, team store.Team, agent store.Agent) {
 
 // requeueNextOfAwayAgent requeues one conversation and sets the timer for the next, as long as the agent is
 // absent.
-func requeueNextOfAwayAgent(tx *Tx, agent store.Agent, t store.Timer) {
+func (tx *Tx) requeueNextOfAwayAgent(agent store.Agent, t store.Timer) {
 	team, _ := tx.Teams.Get(t.Team)
 	if team.WhenAway != store.AtOnce || !isAwayForTeam(team, agent) {
 		return
 	}
-	c, found := nextToRequeue(tx, t)
+	c, found := tx.nextToRequeue(t)
 	if c.Handle == 0 {
 		return
 	}
 	t.DueMs, t.Resume = tx.NowMs, c.Handle+1
 	tx.Timers.Put(t)
 	if found {
-		requeue(tx, &c, store.ConversationReturned)
+		tx.requeue(&c, store.ConversationReturned)
 	}
 }
 
 // nextToRequeue returns the next conversation of the timer's agent in the timer's team. After 64
 // conversations of other teams, it returns the last of them and false, and the search continues
 // in another step.
-func nextToRequeue(tx *Tx, t store.Timer) (last store.Conversation, found bool) {
+func (tx *Tx) nextToRequeue(t store.Timer) (last store.Conversation, found bool) {
 	const enough = 64
 	looked := 0
 	for key := range tx.Conversations.OpenByAssignee.From(store.AssigneeKey{Agent: t.Agent, Handle: t.Resume}) {

@@ -28,7 +28,7 @@ func ClockName(s *store.State, clock store.ScheduleHandle) string {
 }
 
 // appendScheduleHistory appends the openings and closings of was, up to untilMs, to row.Lived.
-func appendScheduleHistory(tx *Tx, was store.Schedule, row *store.Schedule, untilMs int64) {
+func (tx *Tx) appendScheduleHistory(was store.Schedule, row *store.Schedule, untilMs int64) {
 	if tx.Semantics < 3 || was.Ahead.UntilMs == 0 {
 		return
 	}
@@ -48,34 +48,34 @@ func appendScheduleHistory(tx *Tx, was store.Schedule, row *store.Schedule, unti
 
 // resetTimersIfHoursChanged resets the timers that depend on a schedule, if its future opening hours have
 // changed.
-func resetTimersIfHoursChanged(tx *Tx, was, row store.Schedule) {
+func (tx *Tx) resetTimersIfHoursChanged(was, row store.Schedule) {
 	if tx.Semantics < 3 || was.Ahead.UntilMs == 0 || slices.Equal(was.Opening(tx.NowMs, row), row.Opening(tx.NowMs, was)) {
 		return
 	}
-	resetWorkingHoursTimers(tx, store.ScheduleChanged, func(clock store.ScheduleHandle) bool {
+	tx.resetWorkingHoursTimers(store.ScheduleChanged, func(clock store.ScheduleHandle) bool {
 		return clock == row.Handle || clock == store.ClockOfInbox && len(inboxesUsingSchedule(tx.State, row.Handle)) > 0
 	})
 }
 
 // resetWorkingHoursTimers resets the timers of the escalations, service levels and rules whose clock
 // satisfies moved.
-func resetWorkingHoursTimers(tx *Tx, trigger store.Event, moved func(clock store.ScheduleHandle) bool) {
+func (tx *Tx) resetWorkingHoursTimers(trigger store.Event, moved func(clock store.ScheduleHandle) bool) {
 	if tx.Semantics < 3 {
 		return
 	}
 	for handle := range tx.Teams.Escalating.From(0) {
 		team, _ := tx.Teams.Get(handle)
 		if slices.ContainsFunc(team.Escalations, func(f store.EscalationStep) bool { return f.Clock != 0 && moved(f.Clock) }) {
-			startJob(tx, store.Chore{Kind: store.ChoreEscalate, Team: handle, Because: trigger})
+			tx.startJob(store.Chore{Kind: store.ChoreEscalate, Team: handle, Because: trigger})
 		}
 	}
 	if len(serviceLevelsMatchingClock(tx.State, moved)) > 0 {
-		startJob(tx, store.Chore{Kind: store.ChoreDeadlines, Because: trigger})
+		tx.startJob(store.Chore{Kind: store.ChoreDeadlines, Because: trigger})
 	}
 	for _, on := range store.WaitTriggers {
 		for rule := range tx.Rules.On(on) {
 			if clock := rule.Live.On.Clock(tx.State); clock != 0 && moved(clock) {
-				startJob(tx, store.Chore{Kind: store.ChoreReplyTimers, Because: trigger})
+				tx.startJob(store.Chore{Kind: store.ChoreReplyTimers, Because: trigger})
 				return
 			}
 		}

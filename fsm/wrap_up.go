@@ -34,17 +34,17 @@ func (c EndWrapUp) apply(tx *Tx) (store.Result, error) {
 	if !ok {
 		return store.Result{}, store.Reject(store.NotFound, "there is no agent %q", c.Agent)
 	}
-	endWrapUp(tx, agent)
+	tx.endWrapUp(agent)
 	return store.Result{Subject: store.Subject{Noun: store.NounAgent, Handle: uint64(agent.Handle)}}, nil
 }
 
 // startWrapUp starts or extends an agent's wrap-up after one of their conversations in team was
 // closed. A conversation that a rule or a peer closes leaves no work to wrap up. It must run before the
 // freed slot is filled.
-func startWrapUp(tx *Tx, team store.Team, handle store.AgentHandle) {
+func (tx *Tx) startWrapUp(team store.Team, handle store.AgentHandle) {
 	agent, ok := tx.Agents.Shown(handle)
 	untilMs := tx.NowMs + team.WrapUpMs
-	if !ok || agent.Kind == store.Bot || tx.rules.current != nil || untilMs <= agent.WrapUpMs || isCalledByPeerOf(tx, team, handle) {
+	if !ok || agent.Kind == store.Bot || tx.rules.current != nil || untilMs <= agent.WrapUpMs || tx.isCalledByPeerOf(team, handle) {
 		return
 	}
 	tx.Timers.Delete(agent.WrapUpTimer())
@@ -60,7 +60,7 @@ func startWrapUp(tx *Tx, team store.Team, handle store.AgentHandle) {
 	}
 }
 
-func endWrapUp(tx *Tx, agent store.Agent) {
+func (tx *Tx) endWrapUp(agent store.Agent) {
 	if agent.WrapUpMs == 0 {
 		return
 	}
@@ -68,29 +68,29 @@ func endWrapUp(tx *Tx, agent store.Agent) {
 	agent.WrapUpMs = 0
 	tx.Agents.Put(agent)
 	tx.emit(store.Record{Event: store.WrapUpEnded, Agent: agent.Handle}, nil)
-	updateEligibilityInAllTeams(tx, agent, store.WrapUpEnded)
-	releaseWrapUpReservations(tx, agent.Handle)
+	tx.updateEligibilityInAllTeams(agent, store.WrapUpEnded)
+	tx.releaseWrapUpReservations(agent.Handle)
 }
 
 // isBlockedOnlyByWrapUp reports whether the agent would be available for a team but for wrap-up.
-func isBlockedOnlyByWrapUp(tx *Tx, team store.TeamHandle, agent store.AgentHandle) bool {
+func (tx *Tx) isBlockedOnlyByWrapUp(team store.TeamHandle, agent store.AgentHandle) bool {
 	if m, member := tx.Members.Of(team, agent); member {
 		return m.Verdict == rotation.WrapUp
 	}
-	return store.InWrapUp(tx.State, agent) && isAvailableForTeam(tx, team, agent) && !store.IsLimitReached(tx.State, store.LoadKey{Agent: agent})
+	return store.InWrapUp(tx.State, agent) && tx.isAvailableForTeam(team, agent) && !store.IsLimitReached(tx.State, store.LoadKey{Agent: agent})
 }
 
 // holdForWrapUp reserves c for an owner who could take it but for wrap-up, and reports whether it
 // did. A lead has no inbox, so it remembers the one whose settings apply.
-func holdForWrapUp(tx *Tx, c *store.Conversation, inbox store.Inbox, owner store.AgentHandle, event store.Event) bool {
+func (tx *Tx) holdForWrapUp(c *store.Conversation, inbox store.Inbox, owner store.AgentHandle, event store.Event) bool {
 	team := inbox.Team
-	if c.Lead && tx.Semantics < 9 || !isBlockedOnlyByWrapUp(tx, team, owner) {
+	if c.Lead && tx.Semantics < 9 || !tx.isBlockedOnlyByWrapUp(team, owner) {
 		return false
 	}
 	if c.Lead {
 		c.AwaitsAccount = inbox.Handle
 	}
-	setAssignment(tx, c,
+	tx.setAssignment(c,
 		store.Assignment{State: store.StateManual, Cause: store.CauseOwnerWrapUp, SinceMs: tx.NowMs, Team: team, For: owner},
 		store.Decision{Kind: store.DecidedWaiting, Trigger: event, Before: c.Assignment.Assignee, Cause: store.CauseOwnerWrapUp}, event)
 	return true
