@@ -1,10 +1,247 @@
 package fsm
 
 import (
+	"cmp"
+	"fmt"
 	"slices"
 
 	"github.com/rondohq/rondo/fsm/store"
 )
+
+// PutConnector creates or replaces a connector. Secrets that the request does not mention are
+// kept.
+//
+// The proposing node encrypts Secrets into Sealed, so the log never holds them in plain text.
+type PutConnector struct {
+	// The id of the connector.
+	ID store.ConnectorID `json:"id" cbor:"1,keyasint"`
+	// The display name, at most 200 characters.
+	Name string `json:"name" cbor:"2,keyasint"`
+	// The provider. `whatsapp` also covers Messenger and Instagram. `slack` and `smtp` send
+	// notifications to agents. Required.
+	Kind string `json:"kind" cbor:"3,keyasint" enum:"connector kind"`
+	// The id of the inbox that receives the connector's conversations. Required, except for the
+	// kinds `slack` and `smtp`, which have no inbox.
+	Inbox store.InboxID `json:"inbox" cbor:"4,keyasint"`
+	// Whether the connector's messages open conversations. The default is true. If false, it only
+	// links conversations that another connector opened for the same customers.
+	Opens *bool `json:"opens" cbor:"5,keyasint,omitempty"`
+	// Provider-specific settings by name, such as `site`, the address where agents open the help
+	// desk. At most 32. Each connector's documentation page lists its settings.
+	Settings map[string]string `json:"settings" cbor:"6,keyasint,omitempty"`
+
+	// The provider's secrets by name, such as `app_secret`. At most 8, of up to 4000 bytes each. A
+	// new value replaces the previous one, which stays valid for one more day. An empty value
+	// removes the secret.
+	Secrets map[string]string `json:"secrets" cbor:"-"`
+	Sealed  []NamedSealed     `json:"-" cbor:"7,keyasint,omitempty"`
+
+	// Mapped lists the inboxes that the setting only_inboxes maps to. The proposing node parses it.
+	Mapped []store.InboxID `json:"-" cbor:"70,keyasint,omitempty" since:"7"`
+}
+
+// A NamedSealed is an encrypted connector secret. An empty value removes the secret.
+type NamedSealed struct {
+	Name   string       `cbor:"1,keyasint"`
+	Sealed store.Sealed `cbor:"2,keyasint,omitempty"`
+}
+
+// Check implements Command.
+func (c PutConnector) Check() error {
+	var check store.Checker
+	check.ID("/id", string(c.ID))
+	check.Name("/name", c.Name)
+	if c.Kind == "" {
+		check.Add("/kind", "required", "the provider kind is required")
+	}
+	check.OneOf("/kind", c.Kind, connectorKinds...)
+	c.checkInbox(&check)
+	checkSettings(&check, c.Settings)
+	if len(c.Secrets) > store.MaxConnectorSecrets || len(c.Sealed) > store.MaxConnectorSecrets {
+		check.Add("/secrets", "too_many", "%d items, but at most %d are allowed", max(len(c.Secrets), len(c.Sealed)), store.MaxConnectorSecrets)
+		return check.Err()
+	}
+	for _, s := range store.SortedAttributes(c.Secrets) {
+		check.ID(store.FieldPointer("/secrets", s.Name), s.Name)
+		if len(s.Value) > store.MaxSecretBytes {
+			check.Add(store.FieldPointer("/secrets", s.Name), "too_long", "%d bytes, but at most %d are allowed", len(s.Value), store.MaxSecretBytes)
+		}
+	}
+	for _, s := range c.Sealed {
+		check.ID(store.FieldPointer("/secrets", s.Name), s.Name)
+		if len(s.Sealed) > store.MaxSealedBytes {
+			check.Add(store.FieldPointer("/secrets", s.Name), "too_long", "%d bytes, but at most %d are allowed", len(s.Sealed), store.MaxSealedBytes)
+		}
+	}
+	return check.Err()
+}
+
+func checkSettings(check *store.Checker, settings map[string]string) {
+	if len(settings) > store.MaxConnectorSettings {
+		check.Add("/settings", "too_many", "%d items, but at most %d are allowed", len(settings), store.MaxConnectorSettings)
+		return
+	}
+	for _, s := range store.SortedAttributes(settings) {
+		at := store.FieldPointer("/settings", s.Name)
+		check.ID(at, s.Name)
+		check.Text(at, s.Value, store.MaxSettingRunes)
+	}
+}
+
+func (c PutConnector) target(s *store.State) Target { return connectorTarget(s, c.ID, true) }
+
+func connectorTarget(s *store.State, id store.ConnectorID, creates bool) Target {
+	row, ok := s.Connectors.ByID(id)
+	return Target{store.NounConnector.String(), string(id), ok, row.Revision, creates}
+}
+
+func (PutConnector) isAllowed(*Tx, store.Agent) bool { return false }
+
+func (c PutConnector) apply(tx *Tx) (store.Result, error) {
+	inbox, err := c.inbox(tx.State)
+	if err != nil {
+		return store.Result{}, err
+	}
+	old, known := tx.Connectors.ByID(c.ID)
+	if !known {
+		gone, _ := tx.Connectors.EverByID(c.ID)
+		old = store.Connector{Handle: gone.Handle, ID: c.ID}
+	}
+	row := c.appliedTo(old, inbox, tx.NowMs)
+	row.Mapped = nil
+	for _, id := range c.Mapped {
+		mapped, exists := tx.Inboxes.ByID(id)
+		if !exists {
+			return store.Result{}, store.RejectUnknown("/settings/only_inboxes", "inbox", string(id))
+		}
+		row.Mapped = append(row.Mapped, mapped.Handle)
+	}
+	switch names := countSecretNames(row.Secrets); {
+	case !known && tx.Connectors.Live() >= store.MaxConnectors:
+		return store.Result{}, store.Reject(store.TooManyConnectors, "connector limit reached (%d); delete a connector first", store.MaxConnectors)
+	case names > store.MaxConnectorSecrets:
+		return store.Result{}, store.Reject(store.ListFull, "the connector would have %d secrets, but at most %d are allowed; remove one first", names, store.MaxConnectorSecrets)
+	}
+	if row.Handle == 0 {
+		row.Handle = store.ConnectorHandle(tx.MintSmall())
+	}
+	if !known || !store.SameRow(row, old) {
+		row.Revision = tx.Seq
+		tx.Connectors.Put(row)
+		for _, s := range row.Secrets {
+			if s.UntilMs != 0 {
+				tx.Timers.Put(store.Timer{DueMs: s.UntilMs, Kind: store.TimerConnector, Ref: uint64(row.Handle)})
+			}
+		}
+		tx.emit(store.Record{Event: store.ConnectorChanged, Telling: connectorEventDetails(row)}, nil)
+	}
+	return store.Result{Created: !known, Subject: store.Subject{Noun: store.NounConnector, Handle: uint64(row.Handle)}}, nil
+}
+
+// appliedTo returns old with the command's values applied.
+func (c PutConnector) appliedTo(old store.Connector, inbox store.Inbox, nowMs int64) store.Connector {
+	row := old
+	row.Name, row.Kind, row.Inbox, row.Links = c.Name, c.Kind, inbox.Handle, c.Opens != nil && !*c.Opens
+	row.Settings = store.SortedAttributes(c.Settings)
+	for _, s := range c.Sealed {
+		row.Secrets = row.WithSecret(s.Name, s.Sealed, nowMs)
+	}
+	row.Secrets = slices.Clone(row.Secrets)
+	slices.SortStableFunc(row.Secrets, func(a, b store.ConnectorSecret) int { return cmp.Compare(a.Name, b.Name) })
+	return row
+}
+
+// countSecretNames counts the distinct names in a sorted list.
+func countSecretNames(list []store.ConnectorSecret) (n int) {
+	for i, s := range list {
+		if i == 0 || list[i-1].Name != s.Name {
+			n++
+		}
+	}
+	return n
+}
+
+// DeleteConnector removes a connector. Further deliveries from its provider are rejected. Its
+// conversations are kept.
+type DeleteConnector struct {
+	// The id of the connector.
+	ID store.ConnectorID `json:"id" cbor:"1,keyasint"`
+}
+
+// Check implements Command.
+func (c DeleteConnector) Check() error {
+	var check store.Checker
+	check.ID("/id", string(c.ID))
+	return check.Err()
+}
+
+func (c DeleteConnector) target(s *store.State) Target { return connectorTarget(s, c.ID, false) }
+
+func (DeleteConnector) isAllowed(*Tx, store.Agent) bool { return false }
+
+func (c DeleteConnector) apply(tx *Tx) (store.Result, error) {
+	row, ok := tx.Connectors.ByID(c.ID)
+	if !ok {
+		return store.Result{}, store.Reject(store.NotFound, "there is no connector %q", c.ID)
+	}
+	row.Removed, row.Secrets, row.News, row.Revision = true, nil, store.ConnectorNews{}, tx.Seq
+	tx.Connectors.Put(row)
+	tx.Timers.Put(store.Timer{DueMs: tx.NowMs, Kind: store.TimerUnlink, Ref: uint64(row.Handle)})
+	tx.HelpDesks.Delete(row.Handle)
+	tx.deletePollCursors(row.Handle)
+	tx.deleteFailedItems(row.Handle)
+	tx.emit(store.Record{Event: store.ConnectorRemoved, Telling: connectorEventDetails(row)}, nil)
+	return store.Result{Subject: store.Subject{Noun: store.NounConnector, Handle: uint64(row.Handle)}}, nil
+}
+
+// NoteConnectors reports a node's connector statistics since its last report.
+type NoteConnectors struct {
+	// One report per connector, at most 200.
+	Notes []ConnectorNote `json:"notes" cbor:"1,keyasint"`
+}
+
+// A ConnectorNote is one node's report about one connector.
+type ConnectorNote struct {
+	// The id of the connector.
+	ID      store.ConnectorID `json:"id" cbor:"1,keyasint"`
+	Event   bool              `json:"event" cbor:"2,keyasint,omitempty"`   // a delivery was accepted
+	Refused uint64            `json:"refused" cbor:"3,keyasint,omitempty"` // number of rejected deliveries
+	Reason  string            `json:"reason" cbor:"4,keyasint,omitempty"`  // error code of the last rejection
+	// The error message of the last rejection.
+	Detail string `json:"detail" cbor:"5,keyasint,omitempty"`
+}
+
+// Check implements Command.
+func (c NoteConnectors) Check() error {
+	var check store.Checker
+	if len(c.Notes) > store.MaxConnectors {
+		check.Add("/notes", "too_many", "%d items, but at most %d are allowed", len(c.Notes), store.MaxConnectors)
+		return check.Err()
+	}
+	for i, n := range c.Notes {
+		check.Text(fmt.Sprintf("/notes/%d/reason", i), n.Reason, store.MaxIDBytes)
+		check.Text(fmt.Sprintf("/notes/%d/detail", i), n.Detail, store.MaxAttributeRunes)
+	}
+	return check.Err()
+}
+
+func (c NoteConnectors) apply(tx *Tx) (store.Result, error) {
+	for _, n := range c.Notes {
+		row, ok := tx.Connectors.ByID(n.ID)
+		if !ok {
+			continue
+		}
+		if n.Event {
+			row.News.EventMs = tx.NowMs
+		}
+		if n.Refused > 0 {
+			row.News.Refused += n.Refused
+			row.News.RefusedMs, row.News.Reason, row.News.Detail = tx.NowMs, n.Reason, n.Detail
+		}
+		tx.Connectors.Put(row)
+	}
+	return store.Result{}, nil
+}
 
 // The kinds of connector that poll a mailbox.
 const (
@@ -34,4 +271,70 @@ func (tx *Tx) dropConnectorSecrets(handle store.ConnectorHandle) {
 
 func connectorEventDetails(c store.Connector) store.Telling {
 	return store.Telling{OfThing: store.OfThing{Connector: c.Handle}}
+}
+
+// RotateConnectorSecret stores the value with which a provider has replaced a secret, such as a
+// refresh token. The connector keeps its revision, because no one has changed it.
+type RotateConnectorSecret struct {
+	// The id of the connector.
+	Connector store.ConnectorID `json:"connector" cbor:"1,keyasint"`
+	// The name of the secret.
+	Name string `json:"name" cbor:"2,keyasint"`
+
+	// Old is the stored value that the provider was shown. If an operator has entered another
+	// since, the command is rejected.
+	Old store.Sealed `json:"-" cbor:"3,keyasint"`
+	New store.Sealed `json:"-" cbor:"4,keyasint"`
+}
+
+// Check implements Command.
+func (c RotateConnectorSecret) Check() error {
+	var check store.Checker
+	check.ID("/connector", string(c.Connector))
+	check.ID("/name", c.Name)
+	c.Old.Check(&check, "/old")
+	c.New.Check(&check, "/new")
+	return check.Err()
+}
+
+func (c RotateConnectorSecret) apply(tx *Tx) (store.Result, error) {
+	row, _ := tx.Connectors.ByID(c.Connector)
+	at := slices.IndexFunc(row.Secrets, func(s store.ConnectorSecret) bool {
+		return s.Name == c.Name && s.UntilMs == 0 && slices.Equal(s.Sealed, c.Old)
+	})
+	if at < 0 {
+		return store.Result{}, store.Reject(store.Superseded, "the secret %s of connector %q has been replaced or removed", c.Name, c.Connector)
+	}
+	row.Secrets = slices.Clone(row.Secrets)
+	row.Secrets[at].Sealed = c.New
+	tx.Connectors.Put(row)
+	return store.Result{}, nil
+}
+
+// checkInbox validates the inbox, which every connector except a notifier needs.
+func (c PutConnector) checkInbox(check *store.Checker) {
+	switch {
+	case store.NotifierChannel(c.Kind) == 0:
+		check.ID("/inbox", string(c.Inbox))
+	case c.Inbox != "":
+		check.Add("/inbox", "unexpected", "a connector of the kind %s sends notifications and has no inbox; omit it", c.Kind)
+	}
+}
+
+// inbox returns the connector's inbox, which is the zero value for a notifier. It rejects a
+// second notifier of a kind, which would send every notification twice.
+func (c PutConnector) inbox(s *store.State) (store.Inbox, error) {
+	if store.NotifierChannel(c.Kind) == 0 {
+		inbox, ok := s.Inboxes.ByID(c.Inbox)
+		if !ok {
+			return inbox, store.RejectUnknown("/inbox", "inbox", string(c.Inbox))
+		}
+		return inbox, nil
+	}
+	for other := range s.Connectors.Listed() {
+		if other.Kind == c.Kind && other.ID != c.ID {
+			return store.Inbox{}, store.Reject(store.TooManyConnectors, "connector %q already sends notifications through %s; change or delete it", other.ID, c.Kind)
+		}
+	}
+	return store.Inbox{}, nil
 }

@@ -49,3 +49,82 @@ func (read AddressReader) normalize(inbox store.InboxID, from store.Sender) stri
 	}
 	return read(inbox, from.Address)
 }
+
+// scheduleNormalization schedules a contact for normalisation if its addresses arrived without normal forms.
+// That happens when the proposing node had not yet seen feature level 3.
+func (tx *Tx) scheduleNormalization(contact store.ContactHandle, normals []string) {
+	pass := &tx.AddressPass
+	if len(normals) > 0 || tx.Semantics < 3 || !pass.Done && pass.Next <= contact {
+		return
+	}
+	if pass.Done {
+		pass.Before = pass.Region
+	}
+	pass.Done, pass.Next = false, contact
+}
+
+// ReadAddresses stores the normal forms of a batch of contacts' addresses. The leader proposes
+// it repeatedly until the pass is complete. Contacts whose addresses are already in normal form
+// are omitted.
+type ReadAddresses struct {
+	// The version of the normalisation rules.
+	Rules uint32 `json:"rules" cbor:"1,keyasint"`
+	// The phone region of the pass.
+	Region string              `json:"region" cbor:"2,keyasint,omitempty"`
+	From   store.ContactHandle `json:"from" cbor:"3,keyasint,omitempty"` // position of the pass before this batch; 0 starts a pass
+	Next   store.ContactHandle `json:"next" cbor:"4,keyasint"`           // position after this batch
+	// Whether this batch completes the pass.
+	Done bool `json:"done" cbor:"5,keyasint,omitempty"`
+	// The normal forms, for at most 250 contacts.
+	Contacts []ContactReadings `json:"contacts" cbor:"6,keyasint,omitempty"`
+}
+
+// ContactReadings holds the normal forms of one contact's addresses.
+type ContactReadings struct {
+	// The handle of the contact.
+	Contact  store.ContactHandle `json:"contact" cbor:"1,keyasint"`
+	Revision uint64              `json:"revision" cbor:"2,keyasint"` // revision that was read; the contact is skipped if it has changed
+	// The normal form of each address, in order.
+	Normals []string `json:"normals" cbor:"3,keyasint"`
+}
+
+// MaxReadings limits the contacts in one ReadAddresses, so that its entry takes no longer to
+// apply than an entry full of messages.
+const MaxReadings = 250
+
+// Check implements Command.
+func (c ReadAddresses) Check() error {
+	var check store.Checker
+	if len(c.Contacts) > MaxReadings {
+		check.Add("/contacts", "too_many", "%d items, but at most %d are allowed", len(c.Contacts), MaxReadings)
+	}
+	checkPhoneRegion(&check, "/region", c.Region)
+	if c.Rules == 0 || c.Next < c.From {
+		check.Add("/next", "out_of_range", "rules must be set, and next must not be less than from")
+	}
+	return check.Err()
+}
+
+// isAllowed rejects every agent: only the cluster itself proposes this command.
+func (ReadAddresses) isAllowed(*Tx, store.Agent) bool { return false }
+
+func (c ReadAddresses) apply(tx *Tx) (store.Result, error) {
+	pass := tx.AddressPass
+	if pass.Done || pass.Rules == 0 {
+		pass = store.AddressPass{Rules: c.Rules, Region: c.Region, Before: pass.Region}
+	}
+	if c.From != pass.Next || c.Rules != pass.Rules || c.Region != pass.Region {
+		return store.Result{}, store.Reject(store.RevisionMismatch, "the address normalisation pass has moved to another position; read its position again")
+	}
+	for _, read := range c.Contacts {
+		row, ok := tx.Contacts.Get(read.Contact)
+		if !ok || row.Revision != read.Revision || len(row.Addresses) != len(read.Normals) {
+			continue
+		}
+		row.ReadAs(read.Normals)
+		tx.Contacts.Put(row)
+	}
+	pass.Next, pass.Done = c.Next, c.Done
+	tx.AddressPass = pass
+	return store.Result{Subject: store.Subject{Noun: store.NounContact}}, nil
+}

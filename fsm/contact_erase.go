@@ -1,6 +1,10 @@
 package fsm
 
-import "github.com/rondohq/rondo/fsm/store"
+import (
+	"fmt"
+
+	"github.com/rondohq/rondo/fsm/store"
+)
 
 // EraseContact permanently deletes a contact's personal data: name, addresses, tags, fields,
 // language, region, owner, followers and revisions, and the attributes, tags and free text of
@@ -81,3 +85,127 @@ func (c EraseContact) target(s *store.State) Target { return contactTarget(s, c.
 
 func (EraseContact) isAllowed(_ *Tx, by store.Agent) bool  { return by.Role == store.RoleSupervisor }
 func (MergeContacts) isAllowed(_ *Tx, by store.Agent) bool { return by.Role == store.RoleSupervisor }
+
+// erasedIDsSince is the feature level from which erasure replaces an id that is an address.
+const erasedIDsSince = 10
+
+// erasedIDFormat has a contact's handle and creation time, which identify it in an earlier backup.
+const erasedIDFormat = "erased-%d-%d"
+
+// erasedID returns the id that row has after an erasure. addresses are those of the erased person.
+func erasedID(s *store.State, row store.Contact, addresses []string) store.ContactID {
+	if s.Semantics < erasedIDsSince || !store.IsAddress(string(row.ID), addresses) {
+		return row.ID
+	}
+	for id := store.ContactID(fmt.Sprintf(erasedIDFormat, row.Handle, row.CreatedMs)); ; id += "x" {
+		if _, taken := s.Contacts.EverByID(id); !taken {
+			return id
+		}
+	}
+}
+
+// eraseMergedIDs replaces the ids of the contacts that were merged into erased, if they are addresses.
+func (tx *Tx) eraseMergedIDs(erased store.Contact) {
+	if tx.Semantics < erasedIDsSince {
+		return
+	}
+	for list := []store.ContactHandle{erased.Handle}; len(list) > 0; list = list[1:] {
+		for key := range tx.Contacts.Merged.From(store.MergedContactKey{Into: list[0]}) {
+			if key.Into != list[0] {
+				break
+			}
+			list = append(list, key.From)
+		}
+		row, _ := tx.Contacts.Get(list[0])
+		if id := erasedID(tx.State, row, erased.Addresses); id != row.ID {
+			row.ID, row.Revision = id, tx.Seq
+			tx.Contacts.Put(row)
+		}
+	}
+}
+
+// contactBeforeErasure returns the contact that has an id, or that a later erasure gave that id.
+func contactBeforeErasure(s *store.State, id store.ContactID) (store.Contact, bool) {
+	if row, ok := s.Contacts.ByID(id); ok {
+		return row, true
+	}
+	var handle store.ContactHandle
+	var createdMs int64
+	if _, err := fmt.Sscanf(string(id), erasedIDFormat, &handle, &createdMs); err != nil {
+		return store.Contact{}, false
+	}
+	row, ok := s.Contacts.Shown(handle)
+	return row, ok && row.CreatedMs == createdMs
+}
+
+// textsErasedPerStep is how many texts one step deletes, or how many contacts it examines.
+const textsErasedPerStep = 16
+
+// startTextErasure deletes the free text about an erased contact. Readers stop seeing the text
+// at once, however many entries the chore takes.
+func (tx *Tx) startTextErasure(contact store.ContactHandle) {
+	if tx.Semantics >= textsSince {
+		tx.startJob(store.Chore{Kind: store.ChoreEraseTexts, Because: store.ContactErased, OfContact: store.OfContact{Contact: contact}})
+	}
+}
+
+// stepEraseTextsJob is one step of ChoreEraseTexts. After the contact's own texts it begins the same
+// chore for each contact that was merged into it; Resume is the next of their handles.
+func (tx *Tx) stepEraseTextsJob(c store.Chore) (more bool) {
+	if !tx.takeStep() {
+		return false
+	}
+	if tx.Texts.DeleteOf(c.Contact, textsErasedPerStep) {
+		return true
+	}
+	next, ok := tx.Contacts.Merged.Next(store.MergedContactKey{Into: c.Contact, From: store.ContactHandle(c.Resume)})
+	if !ok || next.Into != c.Contact {
+		tx.Chores.Delete(c)
+		return true
+	}
+	c.Resume = store.ConversationHandle(next.From) + 1
+	tx.Chores.Put(c)
+	c.Contact, c.Resume = next.From, 0
+	tx.Chores.Put(c)
+	return true
+}
+
+// startRepeatErasure repeats the erasures of earlier feature levels, which left the tags of
+// conversations in place.
+func (tx *Tx) startRepeatErasure() {
+	if tx.Contacts.Len() > 0 {
+		tx.startJob(store.Chore{Kind: store.ChoreReerase, Because: store.ContactErased})
+	}
+}
+
+// stepRepeatErasureJob is one step of ChoreReerase. Resume is the handle of the next contact.
+func (tx *Tx) stepRepeatErasureJob(c store.Chore) (more bool) {
+	if !tx.takeStep() {
+		return false
+	}
+	looked := 0
+	for row := range tx.Contacts.From(store.ContactHandle(c.Resume)) {
+		if looked++; looked > textsErasedPerStep {
+			c.Resume = store.ConversationHandle(row.Handle)
+			tx.Chores.Put(c)
+			return true
+		}
+		if row.ErasedMs != 0 {
+			again := c
+			again.Kind, again.Contact, again.Resume = store.ChoreErase, row.Handle, 0
+			tx.Chores.Put(again)
+		}
+	}
+	tx.Chores.Delete(c)
+	return true
+}
+
+// Erasing reports whether an erasure still has data to delete from the state.
+func Erasing(s *store.State) bool {
+	for c := range s.Chores.From(store.ChoreKey{Kind: store.ChoreErase}) {
+		if c.Kind == store.ChoreErase || c.Kind == store.ChoreEraseTexts || c.Kind == store.ChoreReerase {
+			return true
+		}
+	}
+	return false
+}

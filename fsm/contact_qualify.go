@@ -1,6 +1,11 @@
 package fsm
 
-import "github.com/rondohq/rondo/fsm/store"
+import (
+	"fmt"
+	"strings"
+
+	"github.com/rondohq/rondo/fsm/store"
+)
 
 // QualifyContact marks a contact as qualified regardless of the criteria, for example after a
 // bot has asked its questions. Repeating it has no effect.
@@ -48,4 +53,58 @@ func (tx *Tx) markQualified(row store.Contact) {
 	f := firingForContact(tx.State, row, store.ContactQualified)
 	f.on = store.OnContactQualified
 	tx.queueFiring(f)
+}
+
+// PutCriteria sets the condition under which a contact is qualified automatically. Contacts that
+// already meet it are qualified at their next change.
+type PutCriteria struct {
+	// The condition that a contact must meet. It can only use `contact.` fields. With null,
+	// contacts are only qualified manually.
+	Qualified *store.Condition `json:"qualified" cbor:"1,keyasint,omitempty"`
+}
+
+// Check implements Command.
+func (c PutCriteria) Check() error {
+	var check store.Checker
+	if c.Qualified != nil {
+		c.Qualified.Check(&check, "/qualified")
+		checkContactFieldsOnly(c.Qualified, &check, "/qualified")
+	}
+	if n := len(store.Encode(c.Qualified)); n > MaxRuleBytes {
+		check.Add("/qualified", "too_large", "the condition is %d bytes, but at most %d are allowed", n, MaxRuleBytes)
+	}
+	return check.Err()
+}
+
+// checkContactFieldsOnly rejects fields other than contact fields, because the criteria are evaluated
+// without a conversation.
+func checkContactFieldsOnly(c *store.Condition, check *store.Checker, pointer string) {
+	if c == nil {
+		return
+	}
+	for i := range c.All {
+		checkContactFieldsOnly(&c.All[i], check, fmt.Sprintf("%s/all/%d", pointer, i))
+	}
+	for i := range c.Any {
+		checkContactFieldsOnly(&c.Any[i], check, fmt.Sprintf("%s/any/%d", pointer, i))
+	}
+	checkContactFieldsOnly(c.Not, check, pointer+"/not")
+	if c.Field != "" && !strings.HasPrefix(c.Field, "contact.") {
+		check.Add(pointer+"/field", "not_here", "%q is not a contact field; qualification criteria can only use contact fields", store.ClipText(c.Field))
+	}
+}
+
+func (PutCriteria) isAllowed(_ *Tx, by store.Agent) bool { return by.Role == store.RoleSupervisor }
+
+func (c PutCriteria) target(s *store.State) Target {
+	return Target{"criteria", "qualified", s.Settings.Criteria.Revision > 0, s.Settings.Criteria.Revision, true}
+}
+
+func (c PutCriteria) apply(tx *Tx) (store.Result, error) {
+	old := tx.Settings.Criteria
+	if !store.SameRow(old.Qualified, c.Qualified) {
+		tx.Settings.Criteria = store.Criteria{Qualified: c.Qualified, Revision: tx.Seq}
+		tx.emit(store.Record{Event: store.CriteriaChanged}, nil)
+	}
+	return store.Result{Created: old.Revision == 0 && tx.Settings.Criteria.Revision != 0}, nil
 }

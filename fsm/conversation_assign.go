@@ -3,6 +3,7 @@ package fsm
 import (
 	"errors"
 	"strconv"
+	"time"
 
 	"github.com/rondohq/rondo/fsm/store"
 )
@@ -146,4 +147,149 @@ func agentOrNobody(id store.AgentID) store.Sentence {
 		return store.Say("nobody")
 	}
 	return store.Say("%q", id)
+}
+
+// ClaimConversation lets an agent take an unassigned conversation. If two agents claim it at the
+// same time, exactly one succeeds.
+type ClaimConversation struct {
+	// The id of the conversation.
+	Conversation store.ConversationID `json:"conversation" cbor:"1,keyasint"`
+	// The id of the agent who claims the conversation.
+	Agent store.AgentID `json:"agent" cbor:"2,keyasint"`
+	// Reject the request with `decision_changed` unless this is the id of the latest decision
+	// about the conversation.
+	IfDecision string `json:"if_decision" cbor:"20,keyasint,omitempty"`
+}
+
+// Check implements Command.
+func (c ClaimConversation) Check() error {
+	var check store.Checker
+	check.IDUpTo("/conversation", string(c.Conversation), store.MaxLongIDBytes)
+	check.ID("/agent", string(c.Agent))
+	checkDecisionID(&check, "/if_decision", c.IfDecision)
+	return check.Err()
+}
+
+func (c ClaimConversation) apply(tx *Tx) (store.Result, error) {
+	row, err := tx.findUnclosedConversation(c.Conversation)
+	if err != nil {
+		return store.Result{}, err
+	}
+	agent, err := findAssignee(tx.State, c.Agent)
+	if err != nil {
+		return store.Result{}, err
+	}
+	inbox, _ := tx.Inboxes.Get(row.Inbox)
+	if failedClaimChecks(tx.State, row, agent)&checkAccessList != 0 {
+		return store.Result{}, store.Reject(store.NoAccess, "agent %q has no access to inbox %q; grant access, or ask a supervisor to assign conversation %q", agent.ID, inbox.ID, row.ID)
+	}
+	tx.subject = row.Handle
+	if err := tx.rejectTakingFromBot(row, agent); err != nil {
+		return store.Result{}, err
+	}
+	if row.Assignment.State == store.StateAssigned && (row.Assignment.Assignee != agent.Handle || isAlreadyAssignedTo(row, agent)) {
+		if row.Assignment.Assignee == agent.Handle {
+			tx.lastDecision = tx.LastDecision(row)
+			result := tx.conversationResult(false)
+			result.Warnings = tx.assigneeWarnings(row, agent)
+			return result, nil
+		}
+		assignee, _ := tx.Agents.Get(row.Assignment.Assignee)
+		return store.Result{}, tx.conflictRejection(row, store.AlreadyAssigned, "%s has been the assignee of conversation %q since %s",
+			agentOrNobody(assignee.ID), row.ID, formatTime(row.Assignment.SinceMs))
+	}
+	if newest := tx.LastDecision(row); c.IfDecision != "" && c.IfDecision != newest.String() {
+		return store.Result{}, tx.conflictRejection(row, store.DecisionChanged, "the latest decision about conversation %q is %s, not %s; review it before you retry", row.ID, newest, c.IfDecision)
+	}
+	if err := rejectClaimOverLimit(tx.State, row, agent); err != nil {
+		return store.Result{}, err
+	}
+	tx.assignManually(&row, agent, store.DecidedClaim)
+	result := tx.conversationResult(false)
+	result.Warnings = tx.assigneeWarnings(row, agent)
+	return result, nil
+}
+
+// failedClaimChecks returns what keeps the agent from taking c themself. Limits apply only if they
+// bind the agent (BindsPeople).
+func failedClaimChecks(s *store.State, c store.Conversation, agent store.Agent) agentChecks {
+	inbox, _ := s.Inboxes.Get(c.Inbox)
+	c.Status = store.StatusOpen // its status once taken
+	direct := directAssignment{route: routeClaim, conversation: &c, inbox: &inbox, team: c.Assignment.Team, agent: agent.Handle, waiveOptional: !agent.Limits.BindsPeople}
+	return direct.failedChecks(s)
+}
+
+// rejectClaimOverLimit rejects a claim that would exceed a limit that binds the agent.
+func rejectClaimOverLimit(s *store.State, c store.Conversation, agent store.Agent) error {
+	switch failed := failedClaimChecks(s, c, agent); {
+	case failed&checkCapacity != 0:
+		return store.Reject(store.AtCapacity, "agent %q is at capacity, and their limits also apply to claims (binds_people); close one of their "+
+			"conversations first, or ask a supervisor to assign conversation %q", agent.ID, c.ID)
+	case failed&checkQuota != 0:
+		return store.Reject(store.AtCapacity, "agent %q has reached the team's rate limit or quota, which also applies to their claims (binds_people); "+
+			"wait until it is renewed, or ask a supervisor to assign conversation %q", agent.ID, c.ID)
+	default:
+		return nil
+	}
+}
+
+// UnassignConversation removes a conversation's assignee and puts it on hold. Automatic
+// assignment ignores it until it is requeued or claimed.
+type UnassignConversation struct {
+	// The id of the conversation.
+	Conversation store.ConversationID `json:"conversation" cbor:"1,keyasint"`
+	// Reject the request with `assignee_changed` unless this agent is the current assignee. With
+	// null, the conversation must be unassigned.
+	IfAssignee Belief `json:"if_assignee" cbor:"20,keyasint,omitzero"`
+	// Reject the request with `decision_changed` unless this is the id of the latest decision
+	// about the conversation.
+	IfDecision string `json:"if_decision" cbor:"21,keyasint,omitempty"`
+	// The reason, shown in the event history. At most 200 characters. Do not include personal data
+	// about the customer.
+	Reason Remark `json:"reason" cbor:"22,keyasint,omitempty"`
+}
+
+// Check implements Command.
+func (c UnassignConversation) Check() error {
+	var check store.Checker
+	check.IDUpTo("/conversation", string(c.Conversation), store.MaxLongIDBytes)
+	checkExpectations(&check, TeamExpectation{}, c.IfAssignee.expectation(), c.IfDecision)
+	checkRemark(&check, "/reason", c.Reason)
+	return check.Err()
+}
+
+func checkConversation(id store.ConversationID) error {
+	var check store.Checker
+	check.IDUpTo("/conversation", string(id), store.MaxLongIDBytes)
+	return check.Err()
+}
+
+func (c UnassignConversation) apply(tx *Tx) (store.Result, error) {
+	row, err := tx.findUnclosedConversation(c.Conversation)
+	if err != nil {
+		return store.Result{}, err
+	}
+	if err := tx.rejectReassignment(row, reassignment{ifAssignee: c.IfAssignee.expectation(), ifDecision: c.IfDecision, idle: row.Assignment.State == store.StateHeld}); err != nil {
+		return store.Result{}, err
+	}
+	tx.subject = row.Handle
+	if row.Assignment.State == store.StateHeld {
+		tx.lastDecision = tx.LastDecision(row)
+		return tx.conversationResult(false), nil
+	}
+	tx.callerReason = string(c.Reason)
+	team, _ := tx.Teams.Get(row.Assignment.Team)
+	before := row.Assignment.Assignee
+	avoidAgent(tx.State, &row, row.Assignment.Offered)
+	tx.removeFromQueue(&row, team)
+	tx.setAssignment(&row,
+		store.Assignment{State: store.StateHeld, Cause: store.CauseUnassigned, SinceMs: tx.NowMs, Team: row.Assignment.Team, Individual: true},
+		store.Decision{Kind: store.DecidedUnassign, Trigger: store.ConversationUnassigned, Before: before, Cause: store.CauseUnassigned},
+		store.ConversationUnassigned)
+	return tx.conversationResult(false), nil
+}
+
+// formatTime formats a time for a message.
+func formatTime(ms int64) string {
+	return time.UnixMilli(ms).UTC().Format("2006-01-02 15:04:05") + " UTC"
 }

@@ -1,8 +1,14 @@
 package fsm
 
 import (
+	"bytes"
 	"fmt"
+	"maps"
+	"slices"
 	"strings"
+	"testing"
+
+	"pgregory.net/rapid"
 
 	"github.com/rondohq/rondo/fsm/store"
 )
@@ -38,4 +44,239 @@ func (s *transcriptRunner) printEscalation(c store.Conversation) {
 		fmt.Fprintf(&s.out, ", next %d %s %s at %s", number, step.When, step.Do, formatTime(due)[11:19])
 	}
 	fmt.Fprintln(&s.out)
+}
+
+// TestChangedEscalationsApplyToOpenConversations: new steps come to what waits already, 256 an
+// entry, and count from when it began to wait; a replica from a snapshot in the middle
+// does the same; and when the steps are gone no timer is left.
+func TestChangedEscalationsApplyToOpenConversations(t *testing.T) {
+	const many = 600
+	l := newHarness(t)
+	l.setUpTeam(1, store.RotationSettings{})
+	l.mustApplyAll(openCommands("c", many))
+	timers := l.timerCount()
+	team := PutTeam{ID: "t", Name: "T", Members: []TeamMember{{Agent: agentID(0)}}}
+	put := func(list ...EscalationSettings) (rounds int) {
+		team.Escalations = list
+		l.mustApply(team)
+		for ; l.state.Chores.Len() > 0; rounds++ {
+			replica := restoreSnapshot(t, snapshotBytes(t, l.state))
+			l.nowMs++
+			l.apply()
+			if _, err := Apply(replica, l.state.Index, Entry{Format: EntryFormat, MinSemantics: 1, TimeMs: l.nowMs}); err != nil {
+				t.Fatal(err)
+			}
+			if !bytes.Equal(snapshotBytes(t, l.state), snapshotBytes(t, replica)) {
+				t.Fatalf("after round %d a replica from a snapshot differs", rounds)
+			}
+			if rounds > many/StepsPerEntry+2 {
+				t.Fatal("it does not end")
+			}
+		}
+		return rounds
+	}
+	if rounds := put(EscalationSettings{When: "waiting", AfterSeconds: 3600, Do: "priority", Priority: new(uint8(3))}); rounds < 2 {
+		t.Errorf("%d conversations in %d more entries", many, rounds)
+	}
+	for c := range l.state.Conversations.All() {
+		if c.Escalated == nil || c.Escalated.DueMs != c.Assignment.SinceMs+3_600_000 {
+			t.Fatalf("%s waits since %d: %+v", c.ID, c.Assignment.SinceMs, c.Escalated)
+		}
+	}
+	if n := l.timerCount(); n != timers+many {
+		t.Errorf("%d timers, want %d", n, timers+many)
+	}
+	put()
+	if n := l.timerCount(); n != timers {
+		t.Errorf("%d timers when nothing is escalated any more, want %d", n, timers)
+	}
+}
+
+// escalationLimits are those of the escalations of a team.
+func escalationLimits() []limitCase {
+	put := func(list ...EscalationSettings) Command {
+		return PutTeam{ID: "t-escalations", Name: "T", Escalations: list}
+	}
+	many := func(n int) Command {
+		list := []EscalationSettings{}
+		for range n {
+			list = append(list, EscalationSettings{When: "no_reply", AfterSeconds: MinEscalationSeconds, Do: "next"})
+		}
+		return put(list...)
+	}
+	after := func(n int) Command {
+		return put(EscalationSettings{When: "no_reply", AfterSeconds: uint32(n), Do: "next"})
+	}
+	priority := func(n int) Command {
+		return put(EscalationSettings{When: "no_reply", AfterSeconds: MinEscalationSeconds, Do: "priority", Priority: new(uint8(n))})
+	}
+	return []limitCase{
+		newLimitCase("escalations", MaxEscalations, many, "/escalations", "too_many"),
+		newLimitCase("escalation seconds", store.MaxSeconds, after, "/escalations/0/after_seconds", "out_of_range"),
+		{"no escalation seconds", after(MinEscalationSeconds), after(MinEscalationSeconds - 1), "/escalations/0/after_seconds", "out_of_range"},
+		newLimitCase("escalation priority", store.MaxPriority, priority, "/escalations/0/priority", "out_of_range"),
+	}
+}
+
+// drawEscalations draws the steps of a team, with none of them mostly.
+func drawEscalations(t *rapid.T) []EscalationSettings {
+	next := EscalationSettings{When: "no_reply", AfterSeconds: 60, Do: "next"}
+	accept := EscalationSettings{When: "no_acceptance", AfterSeconds: 5, Do: "next"}
+	return drawFrom(t, [][]EscalationSettings{nil, nil, {next, next}, {accept, next, accept},
+		{{When: "waiting", AfterSeconds: 60, Do: "priority", Priority: new(uint8(3))}, {When: "waiting", AfterSeconds: 1800, Do: "team", Team: "u"}},
+		{{When: "no_reply", AfterSeconds: 5, Do: "team", Team: "u"}, {When: "waiting", AfterSeconds: 5, Do: "agent", Agent: "b"}},
+		{{When: "no_first_reply", AfterSeconds: 60, Do: "agent", Agent: "c"}, {When: "no_reply", AfterSeconds: 5, Do: "supervisors", OnlyFirst: true}},
+		{{When: "no_reply", AfterSeconds: 60, Do: "next", Hours: "inbox"}, {When: "waiting", AfterSeconds: 5, Do: "team", Team: "v", Hours: "always"}},
+		{{When: "no_acceptance", AfterSeconds: 30, Do: "team", Team: "t"}}}, "escalations")
+}
+
+// checkEscalationTimers: what must hold of escalations between entries.
+func checkEscalationTimers(t *rapid.T, s *store.State) {
+	armed, anew := map[store.Timer]bool{}, map[store.TeamHandle]bool{}
+	for timer := range s.Timers.All() {
+		if timer.Kind == store.TimerEscalation {
+			armed[timer] = true
+		}
+	}
+	for job := range s.Chores.All() {
+		if job.Kind == store.ChoreEscalate {
+			anew[job.Team] = true // it has not come to all yet
+		}
+	}
+	for c := range s.Conversations.All() {
+		e := c.Escalated
+		team, _ := s.Teams.Get(c.Assignment.Team)
+		if e == nil {
+			if _, _, due, ok := NextEscalation(s, c); ok || due != 0 {
+				t.Fatalf("%s: a step is due at %d of nothing", c.ID, due)
+			}
+			if len(team.Escalations) > 0 && !team.Removed && !anew[team.Handle] && (c.Assignment.Queued() || c.Assignment.State == store.StateAssigned) && c.Status == store.StatusOpen {
+				t.Fatalf("%s is %+v, and nobody watches it", c.ID, c.Assignment)
+			}
+			continue
+		}
+		_, _, due, _ := NextEscalation(s, c)
+		timer := escalationTimer(c.Handle, e.DueMs)
+		switch {
+		case c.Status == store.StatusClosed:
+			t.Fatalf("%s is closed, and escalated: %+v", c.ID, e)
+		case (e.DueMs != 0) != armed[timer]:
+			t.Fatalf("%s is to be escalated at %d, a timer is there: %v", c.ID, e.DueMs, armed[timer])
+		case e.DueMs != 0 && due > e.DueMs && slices.ContainsFunc(team.Escalations, func(f store.EscalationStep) bool { return f.Clock != 0 }):
+			// its hours are known further ahead now: it is looked at in time
+		case due != e.DueMs && !anew[e.Team] && !team.Removed:
+			t.Fatalf("%s is to be escalated at %d, not %d: %+v, %+v", c.ID, due, e.DueMs, e, c.Assignment)
+		}
+		delete(armed, timer)
+		checkEscalationStepCounts(t, c)
+	}
+	for timer := range armed {
+		t.Fatalf("timer %+v is for nothing", timer)
+	}
+}
+
+// checkEscalationStepCounts: no step is done more often than it stands in a list.
+func checkEscalationStepCounts(t *rapid.T, c store.Conversation) {
+	done := map[store.DoneEscalation]int{}
+	for _, one := range c.Escalated.Done {
+		key := store.DoneEscalation{Team: one.Team, Step: one.Step}
+		if done[key]++; done[key] > 2 || len(c.Escalated.Done) > MaxStepsOfEpisode {
+			t.Fatalf("%s did a step once more: %+v", c.ID, c.Escalated.Done)
+		}
+	}
+}
+
+// checkEscalationsWereDue: what an entry has escalated was due before it, and neither held, put off,
+// pending nor closed; and nobody had decided about it, or answered, since too short a
+// time. before is the state in front of the entry.
+func checkEscalationsWereDue(t *rapid.T, before, s *store.State, met map[string]int) {
+	seen := map[store.ConversationHandle]bool{}
+	for rec := range s.Records.From(store.RecordID{Index: s.Index, N: 0}) {
+		if rec.Event != store.ConversationEscalated || rec.ID.Index != s.Index || seen[rec.Conversation] {
+			continue
+		}
+		seen[rec.Conversation] = true
+		if earlier, ok := s.Records.At(rec.Previous); ok && earlier.ID.Index == s.Index {
+			continue // an offer that has ended in this very entry, say
+		}
+		was, _ := before.Conversations.Get(rec.Conversation)
+		if begins := slices.ContainsFunc(slices.Collect(before.Chores.All()), func(c store.Chore) bool { return c.Kind == store.ChoreEscalate }); begins {
+			continue // its steps may have come in this very entry
+		}
+		step, number, due, ok := NextEscalation(before, was)
+		met["escalated "+step.Do.String()]++
+		met["escalated after "+step.When.String()]++
+		met["escalated: "+rec.Outcome]++
+		switch {
+		case !ok || due > s.NowMs || number != rec.Escalation:
+			t.Fatalf("%s was escalated by step %d at %d; due was %d at %d: %+v, %+v", was.ID, rec.Escalation, s.NowMs, number, due, was.Assignment, was.Escalated)
+		case was.Status != store.StatusOpen || was.Assignment.State != store.StateWaiting && was.Assignment.State != store.StateOffered && was.Assignment.State != store.StateAssigned:
+			t.Fatalf("%s was escalated, and was %s and %+v", was.ID, was.Status, was.Assignment)
+		}
+		at := rec.Previous
+		for range 30 {
+			earlier, ok := s.Records.At(at)
+			if at == 0 || !ok || earlier.TimeMs <= s.NowMs-step.AfterMs {
+				break
+			}
+			d := earlier.Decision
+			if d != nil && (d.Kind == store.DecidedClaim || d.Kind == store.DecidedManual) || earlier.Event == store.MessageSent && step.When == store.WhenNoReply {
+				t.Fatalf("%s was escalated at %d, %d ms are needed since %s at %d", was.ID, s.NowMs, step.AfterMs, earlier.Event, earlier.TimeMs)
+			}
+			at = earlier.Previous
+		}
+	}
+}
+
+// TestEscalationsUnderRandomCommands: with steps of all kinds in three teams that send to each other,
+// some of which offer, the invariants of escalations hold after every entry.
+func TestEscalationsUnderRandomCommands(t *testing.T) {
+	skipIfShort(t)
+	met := map[string]int{}
+	missing := uncoveredCases(met, "escalated next", "escalated team", "escalated supervisors", "escalated priority", "escalated agent", "escalated after waiting", "escalated after no_acceptance", "escalated after no_first_reply", "escalated after no_reply")
+	checkUntilCovered(t, missing, func(t *rapid.T) {
+		w := newStressRun(t, met)
+		for _, team := range []store.TeamID{"v", "u", "t"} {
+			w.apply(t, []Item{w.item("system:setup", PutTeam{ID: team, Name: "T", Members: []TeamMember{{Agent: "a"}, {Agent: "b"}, {Agent: "c"}}, Escalations: drawEscalations(t),
+				Rotation: &store.RotationSettings{OfferSeconds: drawOfferSeconds(t)}})})
+		}
+		w.apply(t, []Item{w.item("system:setup", PutInbox{ID: "k", Name: "K", Assignment: InboxAssignment{Mode: "rotation", Team: "v"}}),
+			w.item("system:setup", DeleteRule{"ra"}), w.item("system:setup", DeleteRule{"rb"})})
+		limit := 30
+		if underRace {
+			limit = 6
+		}
+		for range drawUpTo(t, limit, "entries") {
+			w.nowMs += drawFrom(t, []int64{0, 0, 1, 4_999, 5_000, 30_000, 60_000, 31 * 60_000}, "passes")
+			var items []Item
+			for range drawUpTo(t, 5, "items") {
+				actor := drawFrom(t, []string{"agent:a", "agent:c", "system:crm"}, "actor")
+				c := w.drawAroundOffers(t)
+				switch drawUpTo(t, 8, "escalations") {
+				case 0, 1:
+					c = AddMessage{Conversation: w.drawConversationID(t), ID: w.newID(), Direction: drawFrom(t, []string{"inbound", "inbound", "outbound"}, "direction"), MintedID: store.ConversationID(w.newID())}
+				case 2:
+					c = w.drawStatusChange(t)
+				case 3:
+					c = w.drawConfiguration(t)
+				default:
+				}
+				items = append(items, w.item(actor, c))
+			}
+			w.apply(t, items)
+		}
+		w.drainAndCheckErasure(t)
+	})
+}
+
+func init() {
+	maps.Copy(laterSamples, map[string]Command{
+		"later entry of team.put, escalations": PutTeam{ID: "sales", Name: "Sales", Escalations: []EscalationSettings{
+			{When: "no_reply", AfterSeconds: 300, Do: "next", OnlyFirst: true}, {When: "waiting", AfterSeconds: 60, Do: "team", Team: "night"},
+			{When: "no_acceptance", AfterSeconds: 30, Do: "agent", Agent: "boss"}, {When: "no_first_reply", AfterSeconds: 30, Do: "priority", Priority: new(uint8(3))}}},
+	})
+	maps.Copy(laterRecords, map[string]store.Record{
+		"record of an escalation": {ID: store.RecordID{Index: 8, N: 3}, Actor: "system:timer", Event: store.ConversationEscalated, Conversation: 9, Agent: 3,
+			Telling: store.Telling{Escalation: 2, Ruling: store.Ruling{Outcome: "nobody_else"}}},
+	})
 }

@@ -1,6 +1,10 @@
 package fsm
 
-import "github.com/rondohq/rondo/fsm/store"
+import (
+	"strconv"
+
+	"github.com/rondohq/rondo/fsm/store"
+)
 
 // A lead is a conversation without an inbox or messages, whose assignee becomes the contact's
 // owner. By default it closes as soon as it is assigned. With KeepOpen it stays open until it is
@@ -50,3 +54,224 @@ func rejectIfLead(c store.Conversation) error {
 	}
 	return nil
 }
+
+// runAssignStepForContact runs an assign step for a contact when the run has no conversation. It opens a
+// lead, or uses the one that is open. If the contact has an owner and the rule does not take
+// precedence over owners, only a form opens a lead, which goes to the owner.
+func (tx *Tx) runAssignStepForContact(a *store.AssignStep, exec *ruleExecution, in store.Instruction) error {
+	contact, ok := exec.contact(tx)
+	owner := ownerOf(tx.State, contact)
+	if overridesOwner(tx.State, exec) {
+		owner = 0
+	}
+	lead, had := tx.Conversations.LatestOf(contact.Handle, 0)
+	switch {
+	case !ok:
+		return runOtherwiseOrFail(exec, in, "the contact no longer exists")
+	case contact.Blocked:
+		return runOtherwiseOrFail(exec, in, "contact %q is blocked", contact.ID)
+	case owner != 0 && (!exec.run.OfForm || exec.run.Because != store.FormSubmitted):
+		return nil
+	case had && lead.Status != store.StatusClosed:
+		setRunSubject(exec, lead)
+		if exec.isOverruled(tx) { // carryOut did not check this lead
+			exec.outcome = OutcomeDecidedByPerson
+			return nil
+		}
+		return runAssignStep(tx, exec, in)
+	case a.Nobody:
+		return nil // already unassigned
+	case owner != 0 && had && lead.OfForm && lead.Revision >= exec.run.BegunSeq:
+		return nil // an earlier step or rule has already made this form's lead
+	}
+	return tx.openLeadByStep(a, exec, in, contact, owner)
+}
+
+// openLeadByStep opens a lead and assigns it, to owner if that is not 0 and the owner can take it.
+func (tx *Tx) openLeadByStep(a *store.AssignStep, exec *ruleExecution, in store.Instruction, contact store.Contact, owner store.AgentHandle) (err error) {
+	team, _ := tx.Teams.ByID(a.Team)
+	lead := tx.newLead(generateLeadID(tx.State), contact, team.Handle, a.KeepOpen)
+	lead.OfForm, lead.ReplacesOwner = exec.run.OfForm, a.KeepOpen && overridesOwner(tx.State, exec)
+	tx.subject, tx.triggerOverride = lead.Handle, exec.run.Because
+	switch {
+	case isActiveAgent(tx.State, owner) && !a.KeepOpen:
+		tx.assignRoutedToOwner(&lead, 0, owner, store.ConversationOpened) // in no team, so that no limit or turn is affected
+	case tx.Semantics >= leadsSince && !overridesOwner(tx.State, exec) && tx.tryOwnersForLead(&lead, team.Handle, exec.trigger.inbox, store.ConversationOpened):
+	default:
+		err = tx.applyAssignStep(a, exec, in, &lead, store.ConversationOpened)
+	}
+	if _, opened := tx.Conversations.Get(lead.Handle); opened {
+		setRunSubject(exec, lead)
+	}
+	return err
+}
+
+// tryOwnersForLead routes an unassigned lead that is bound for team to the owner of its contact or, if
+// there is none, of its account. It reports false if the caller must continue routing.
+func (tx *Tx) tryOwnersForLead(lead *store.Conversation, team store.TeamHandle, form store.InboxHandle, event store.Event) bool {
+	if owner := ownerOf(tx.State, store.CustomerOf(tx.State, *lead)); owner != 0 {
+		return tx.tryContactOwner(lead, inboxSettingsForLead(tx.State, team, form), owner, event)
+	}
+	return tx.tryAccountOwnerForLead(lead, team, form, event)
+}
+
+// isRepeatedFormLead reports whether c is an assigned, offered or reserved lead that was open before the run began, and the
+// run was started by the lead's opening, another form or the contact's qualification. Assigning c
+// again would use a second turn.
+func isRepeatedFormLead(exec *ruleExecution, c *store.Conversation) bool {
+	again := exec.run.OfForm || exec.run.Because == store.ContactQualified || exec.run.Because == store.ConversationOpened
+	at := c.Assignment
+	placed := c.KeepOpen && (c.Holder() != 0 || at.Offered != 0 || at.For != 0) || c.Lead && (at.Cause == store.CauseAccountOwnerAbsent || at.Cause == store.CauseOwnerWrapUp)
+	return again && exec.run.Waits == 0 && placed && c.Status == store.StatusOpen && uint64(c.Handle) < uint64(exec.run.Handle) // both are minted from one counter
+}
+
+// adoptLead makes c the form's lead, if it is an open lead that a form's run is about to route.
+// Otherwise the contact's conversations would follow it to the new owner.
+func (tx *Tx) adoptLead(exec *ruleExecution, c *store.Conversation) {
+	if tx.Semantics >= everyFormSince && exec.run.OfForm && store.ClosesOnAssignment(c) && c.Status == store.StatusOpen && !c.OfForm {
+		c.OfForm = true
+		tx.Conversations.Put(*c)
+	}
+}
+
+// setRunSubject makes c the subject of the run's later steps.
+func setRunSubject(exec *ruleExecution, c store.Conversation) {
+	exec.run.Conversation, exec.run.Contact = c.Handle, 0
+}
+
+// generateLeadID generates an id for a new lead from the handle that it will get.
+func generateLeadID(s *store.State) store.ConversationID {
+	id := store.ConversationID("lead-" + strconv.FormatUint(s.LastHandle+1, 10))
+	for {
+		if _, taken := s.Conversations.ByID(id); !taken {
+			return id
+		}
+		id += "." // a client has already used this id
+	}
+}
+
+// WorkLead records that the contact of an assigned lead has been approached, for example by phone.
+// It ends the lead's wait for a response and closes the lead. The contact's owner is unchanged.
+type WorkLead struct {
+	// The id of the lead.
+	Conversation store.ConversationID `json:"conversation" cbor:"1,keyasint"`
+}
+
+// Check implements Command.
+func (c WorkLead) Check() error { return checkConversation(c.Conversation) }
+
+func (c WorkLead) target(s *store.State) Target { return conversationTarget(s, c.Conversation) }
+
+func (c WorkLead) apply(tx *Tx) (store.Result, error) {
+	row, ok := tx.Conversations.ByID(c.Conversation)
+	switch {
+	case !ok:
+		return store.Result{}, NoConversation(tx.State, c.Conversation)
+	case !row.Lead:
+		return store.Result{}, store.Reject(store.NotWorkable, "conversation %q is not a lead; reply to it or close it instead", row.ID)
+	case row.Status == store.StatusClosed:
+		return store.Result{}, store.Reject(store.AlreadyClosed, "conversation %q is already closed (since %s)", row.ID, formatTime(row.ClosedMs))
+	case row.Holder() == 0:
+		return store.Result{}, store.Reject(store.NotWorkable, "lead %q has no assignee; claim it, assign it or accept its offer first", row.ID)
+	}
+	tx.markLeadWorked(row)
+	return tx.conversationResult(false), nil
+}
+
+// markLeadWorked records the first response to an assigned lead, and closes it.
+func (tx *Tx) markLeadWorked(lead store.Conversation) {
+	tx.subject = lead.Handle
+	lead.Talk.Said(tx.NowMs)
+	lead.Talk.FirstReplyMs, lead.Revision = tx.NowMs, tx.Seq
+	tx.emit(store.Record{Event: store.LeadWorked, Agent: lead.Assignment.Assignee}, &lead)
+	tx.Conversations.Put(lead)
+	tx.message = message{}
+	tx.closeAsSideEffect(lead)
+}
+
+// markLeadWorkedByMessage works the open lead of c's contact if the lead's assignee has just written in c. A
+// program is assumed to write for c's assignee.
+func (tx *Tx) markLeadWorkedByMessage(c *store.Conversation) {
+	if tx.Semantics < leadsSince {
+		return
+	}
+	lead, open := openLeadOf(tx.State, c.Contact)
+	if !open || lead.Holder() == 0 {
+		return
+	}
+	writer := c.Holder()
+	if by, known := actingAgent(tx.State, tx.actor); known {
+		writer = by.Handle
+	}
+	if writer == lead.Holder() {
+		was := tx.commandState
+		tx.resetCommandState()
+		tx.markLeadWorked(lead)
+		tx.commandState = was
+	}
+}
+
+// AssignContact finds an owner for a contact through a team's rotation, without a conversation.
+// It creates a lead, which is queued, falls back, and can be claimed or assigned like a
+// conversation. The assignee becomes the contact's owner, and the lead closes unless
+// `keep_open` is set.
+type AssignContact struct {
+	// The id of the contact.
+	Contact store.ContactID `json:"contact" cbor:"1,keyasint"`
+	// The id of the team whose rotation picks the owner.
+	Team store.TeamID `json:"team" cbor:"2,keyasint"`
+	// If true, the lead stays open after it is assigned, until it is worked or closed. Capacity,
+	// escalations and the service level target then apply to it. The default is false.
+	KeepOpen bool `json:"keep_open" cbor:"90,keyasint,omitempty" since:"8"`
+
+	MintedID store.ConversationID `json:"-" cbor:"21,keyasint"` // id of the lead
+}
+
+// Check implements Command.
+func (c AssignContact) Check() error {
+	var check store.Checker
+	check.ID("/contact", string(c.Contact))
+	check.ID("/team", string(c.Team))
+	check.IDUpTo("/lead", string(c.MintedID), store.MaxLongIDBytes)
+	return check.Err()
+}
+
+func (c AssignContact) withoutGenerated() Command {
+	c.MintedID = ""
+	return c
+}
+
+func (c AssignContact) apply(tx *Tx) (store.Result, error) {
+	contact, err := findContact(tx.State, c.Contact)
+	if err != nil {
+		return store.Result{}, err
+	}
+	team, ok := tx.Teams.ByID(c.Team)
+	if !ok {
+		return store.Result{}, store.RejectUnknown("/team", "team", string(c.Team))
+	}
+	lead, asked := tx.Conversations.LatestOf(contact.Handle, 0)
+	switch owner, owned := tx.Agents.Shown(contact.Owner); {
+	case contact.Blocked:
+		return store.Result{}, store.Reject(store.BlockedContact, "contact %q is blocked and cannot be assigned an owner", contact.ID)
+	case owned:
+		r := store.Reject(store.AlreadyOwned, "agent %q already owns contact %q; change the owner, or remove the owner first", owner.ID, contact.ID)
+		r.Assignee = owner.ID
+		return store.Result{}, r
+	case asked && lead.Status != store.StatusClosed:
+		return store.Result{}, tx.conflictRejection(lead, store.AlreadyWaiting, "contact %q is already waiting for an owner as lead %q", contact.ID, lead.ID)
+	}
+
+	row := tx.newLead(c.MintedID, contact, team.Handle, c.KeepOpen)
+	tx.subject = row.Handle
+	if !tx.tryAccountOwnerForLead(&row, team.Handle, 0, store.ConversationOpened) {
+		tx.routeToTeam(&row, team, store.ConversationOpened)
+	}
+	result := tx.conversationResult(true)
+	if row.Status != store.StatusClosed && row.Holder() == 0 {
+		result.Warnings = tx.inboxRotationWarnings(team, store.Inbox{})
+	}
+	return result, nil
+}
+
+func (c AssignContact) target(s *store.State) Target { return contactTarget(s, c.Contact) }

@@ -1,6 +1,10 @@
 package fsm
 
-import "github.com/rondohq/rondo/fsm/store"
+import (
+	"slices"
+
+	"github.com/rondohq/rondo/fsm/store"
+)
 
 // setQueueAlert sets the queue's alert timer to fire when the oldest conversation has waited for the
 // team's alert_after_seconds.
@@ -29,4 +33,47 @@ func (tx *Tx) emitQueueAlert(team store.Team) {
 		tx.emit(store.Record{Event: store.QueueAlert, Team: team.Handle}, nil)
 	}
 	tx.Queues.Put(q)
+}
+
+// WaitingSince returns when the longest-waiting queued conversation began to wait, or false if
+// all queues are empty. If attended is set, it only considers teams with a member at work,
+// however busy. It costs one search per non-empty queue.
+func WaitingSince(s *store.State, attended bool) (sinceMs int64, ok bool) {
+	for q := range s.Queues.All() {
+		oldest, waits := s.Conversations.Ages.Next(store.QueueAgeKey{Team: q.Team})
+		if !waits || oldest.Team != q.Team || ok && oldest.SinceMs >= sinceMs || attended && !store.IsAttended(s, q.Team) {
+			continue
+		}
+		sinceMs, ok = oldest.SinceMs, true
+	}
+	return sinceMs, ok
+}
+
+// recordServeRate records the time if rec assigns a conversation out of a queue that is still not
+// empty.
+func (tx *Tx) recordServeRate(rec *store.Record) {
+	d := rec.Decision
+	if d == nil || d.Assignee == 0 || d.Former == nil || d.Former.State != store.StateWaiting || tx.Semantics < serviceLevelsSince {
+		return
+	}
+	if q, ok := tx.Queues.Get(d.Former.Team); ok {
+		q.Served = append(slices.Clip(q.Served[max(0, len(q.Served)-store.MaxServed):]), tx.NowMs)
+		tx.Queues.Put(q)
+	}
+}
+
+// markTeamUnstaffed starts an episode. Call it after emitting the record of the first conversation.
+func (tx *Tx) markTeamUnstaffed(team store.Team, standIn store.AgentHandle) {
+	if !team.Deserted && store.IsAbsent(tx.State, standIn) {
+		team.Deserted = true
+		tx.Teams.Put(team)
+	}
+}
+
+// markTeamStaffed ends the episode. It rereads the team, because callers hold stale rows.
+func (tx *Tx) markTeamStaffed(handle store.TeamHandle) {
+	if team, _ := tx.Teams.Get(handle); team.Deserted {
+		team.Deserted = false
+		tx.Teams.Put(team)
+	}
 }

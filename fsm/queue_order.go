@@ -3,6 +3,7 @@ package fsm
 import (
 	"cmp"
 	"math"
+	"slices"
 
 	"github.com/rondohq/rondo/fsm/store"
 )
@@ -57,4 +58,141 @@ func (tx *Tx) reservedAssignment(c *store.Conversation, next store.Assignment) s
 		next.Company = companyFor(tx.State, c, next.Cause)
 	}
 	return next
+}
+
+// Queues are served one team at a time, but an agent's teams compete for the agent's slots. From
+// feature level 6, before a conversation takes a slot, anything with a higher priority or an
+// earlier position that the same agent can take is served first: in another team's queue, or
+// reserved for the agent.
+
+// ordersAcrossTeams reports whether conversations are served in order across teams.
+func ordersAcrossTeams(s *store.State) bool { return s.Semantics >= 6 }
+
+// hasSharedLimits reports whether an assignment in team can keep the agent from taking a conversation
+// elsewhere. If not, the order across teams does not matter.
+func hasSharedLimits(s *store.State, team store.Team) bool {
+	return ordersAcrossTeams(s) && (!store.HasNoLimits(s) || team.Rotation.OfferMs > 0 || hasAnyQueuedOverride(s))
+}
+
+// serveEarliest makes one assignment from the queues: c, for which ch is the choice in team, or a
+// conversation that c must not overtake.
+func (tx *Tx) serveEarliest(team store.Team, c store.Conversation, ch turnPick, trigger store.Event) {
+	for { // ends because each conversation precedes the last
+		earlier, found := tx.firstQueuedAhead(team, &c, store.AgentHandle(ch.Next.Agent))
+		if !found {
+			break
+		}
+		c = earlier
+		team, _ = tx.Teams.Get(c.Assignment.Team)
+		ch = pickNext(tx.State, team, &c)
+	}
+	if tx.fireColleagueTimerFirst(&c, store.AgentHandle(ch.Next.Agent)) {
+		return
+	}
+	if reserved, found := tx.firstReservedAhead(team, &c, store.AgentHandle(ch.Next.Agent)); found {
+		tx.assignReservedInOrder(&reserved, trigger)
+		return
+	}
+	if tx.applyPendingContactJobs(c) || !team.Rotation.Excludes(c) && tx.tryAccountOwnerForQueued(team, c, trigger) ||
+		tx.swapForHeldBack(team, &c, store.AgentHandle(ch.Next.Agent), trigger) {
+		return
+	}
+	tx.removeFromQueue(&c, team)
+	if team.Rotation.Excludes(c) { // the tag was excluded after c was queued
+		tx.excludeFromRotation(&c, trigger, store.ConversationAssigned, nil)
+		return
+	}
+	tx.assignTurn(&c, team, ch, decisionContext{trigger: trigger, event: store.ConversationAssigned})
+}
+
+// firstQueuedAhead returns the first queued conversation that precedes c, which is in the team own, and that
+// the agent can take now.
+func (tx *Tx) firstQueuedAhead(own store.Team, c *store.Conversation, agent store.AgentHandle) (earlier store.Conversation, found bool) {
+	if !ordersAcrossTeams(tx.State) {
+		return earlier, false
+	}
+	best := c.Place()
+	for _, handle := range slices.Collect(tx.Members.TeamsOf(agent)) {
+		top, waits := tx.Conversations.Queues.Next(store.QueueKey{Team: handle})
+		if !waits || top.Team != handle || !top.Precedes(best) || handle == own.Handle && tx.Semantics < queueOrderSince {
+			continue
+		}
+		team, _ := tx.Teams.Get(handle)
+		search, possible := searchEligible(tx.State, team, agent)
+		if !possible || handle != own.Handle && !hasSharedLimits(tx.State, own) && !hasSharedLimits(tx.State, team) {
+			continue
+		}
+		search.without, search.before = tx.routing, best
+		if row, ok := search.first(tx.State); ok {
+			earlier, found, best = row, true, row.Place()
+		}
+	}
+	return earlier, found
+}
+
+// firstReservedAhead returns the first conversation that is reserved for the agent, that the agent can take
+// now, and that precedes c.
+func (tx *Tx) firstReservedAhead(team store.Team, c *store.Conversation, agent store.AgentHandle) (store.Conversation, bool) {
+	if !hasSharedLimits(tx.State, team) || tx.Conversations.Reserved.Len() == 0 {
+		return store.Conversation{}, false
+	}
+	for passed := (map[store.ReservationClass]store.QueueKey{}); ; {
+		r, found := tx.nextReserved(agent, passed)
+		if !found || !isServedBefore(tx.State, &r, c) {
+			return r, false
+		}
+		if stands := r.Handle != tx.routing && !isReservationObsoleteFor(tx.State, &r, agent); stands || tx.Semantics < queueOrderSince {
+			return r, stands
+		}
+		passed[store.ReservationClassOf(&r)] = r.Place()
+	}
+}
+
+// wouldOvertake reports whether giving the arriving conversation c to the agent would overtake one in
+// another team's unserved queue. Other queues hold nothing that the agent can take.
+func (tx *Tx) wouldOvertake(team store.Team, c store.Conversation, agent store.AgentHandle) bool {
+	earlier, found := tx.firstQueuedAhead(team, &c, agent)
+	return found && earlier.Handle != c.Handle
+}
+
+// wouldTakeFreedSlot reports whether the arriving conversation c would take a slot that the current
+// command has freed, before the queues are served. Only a policy override sees such a slot.
+func (tx *Tx) wouldTakeFreedSlot(c *store.Conversation, agent store.AgentHandle) bool {
+	return ordersAcrossTeams(tx.State) && store.OverrideOf(c) != store.PolicyOverride{} && tx.Queues.Len() > 0 &&
+		slices.ContainsFunc(tx.vacancies, func(v vacancy) bool { return v.Agent == agent })
+}
+
+// serveQueueLater marks a team's queue, if it has one, to be served at the end of the entry.
+func (tx *Tx) serveQueueLater(team store.TeamHandle) { tx.setUnserved(team, true) }
+
+// serveQueueAfterTimer is serveQueueForAgent after a member's dwell time, rate window or drain interval has ended.
+// It first applies the agent's timers that are also due in other teams, so that the first timer
+// to fire does not decide which team gets the agent's slots.
+func (tx *Tx) serveQueueAfterTimer(own store.Team, handle store.AgentHandle, trigger store.Event) {
+	agent, _ := tx.Agents.Get(handle)
+	due := func(ms int64) bool { return ms != 0 && ms <= tx.NowMs }
+	teams := []store.Team{own}
+	for _, other := range slices.Collect(tx.Members.TeamsOf(handle)) {
+		m, _ := tx.Members.Of(other, handle)
+		if other == own.Handle || !due(m.SettledMs) && !due(m.RateMs) && !due(m.AllowanceMs) {
+			continue
+		}
+		team, _ := tx.Teams.Get(other)
+		if !hasSharedLimits(tx.State, own) && !hasSharedLimits(tx.State, team) || !hasQueuedFor(tx.State, team, handle, 0) {
+			continue
+		}
+		if due(m.AllowanceMs) {
+			tx.Timers.Delete(m.Timer())
+			m.Allowance, m.AllowanceMs = 1, 0
+			tx.Members.Put(m)
+		}
+		tx.updateEligibility(team, m, agent)
+		teams = append(teams, team)
+	}
+	for _, team := range teams {
+		tx.serveQueueForAgent(team, handle, trigger)
+	}
+	if len(teams) > 1 {
+		tx.serveReservations(handle, trigger) // on behalf of the timers that were cancelled
+	}
 }

@@ -1,6 +1,159 @@
 package fsm
 
-import "github.com/rondohq/rondo/fsm/store"
+import (
+	"slices"
+
+	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/rotation"
+)
+
+// CreditLifeMs is how long a return credit is valid, and how long a decision can be undone.
+const CreditLifeMs = 24 * 3600 * 1000
+
+// RefundLifeMs is how long a turn can be refunded, and how long the refund's credit is valid. Up to
+// feature level 7, both are CreditLifeMs.
+const RefundLifeMs = 30 * store.DayMs
+
+// longRefundsSince is the feature level from which RefundLifeMs applies.
+const longRefundsSince = 8
+
+// MaxRefunds limits the unused refunds of a team.
+const MaxRefunds = 1000
+
+// creditFor returns the oldest credit that lets a member go first for c in the cursor's ring.
+func creditFor(s *store.State, team store.Team, c *store.Conversation, cursor store.Cursor, out []uint32) (store.Credit, bool) {
+	if s.Credits.Pending.Len() == 0 {
+		return store.Credit{}, false
+	}
+	return oldestCredit(s, team, c, cursor, out)
+}
+
+// oldestCredit is the slow path of creditFor. It is separate so that the common case, with no
+// credits, allocates nothing.
+func oldestCredit(s *store.State, team store.Team, c *store.Conversation, cursor store.Cursor, out []uint32) (store.Credit, bool) {
+	for credit := range s.Credits.Of(cursor.Team) {
+		m, seated := s.Members.Of(cursor.Team, credit.Agent)
+		if seated && !slices.Contains(out, uint32(m.Agent)) && (m.Verdict == rotation.Eligible || store.OverrideOf(c) != store.PolicyOverride{}) && credit.ExpiresMs >= s.NowMs && credit.Serves(cursor) && isEligibleFor(s, team, c, credit.Agent) {
+			if s.Semantics < FairShareSince || credit.Seq == m.ReturnSeq || hasOtherEligibleMember(s, team, c, append(slices.Clip(out), uint32(m.Agent))) {
+				return credit, true
+			}
+		}
+	}
+	return store.Credit{}, false
+}
+
+// hasOtherEligibleMember reports whether a member who is not in out is eligible for c. Without one, going first
+// gains nothing, so a refund or a supervisor's credit is kept for later.
+func hasOtherEligibleMember(s *store.State, team store.Team, c *store.Conversation, out []uint32) bool {
+	for key := range ringForConversation(s, team, c, criteriaOf(s, c), s.Members.Ring(team.Handle)).Eligible(rotation.Key{}) {
+		if !slices.Contains(out, key.Agent) {
+			return true
+		}
+	}
+	return false
+}
+
+// markMissedTurns marks the absent members who would have had the turn ch, if that earns them a credit
+// on return. A ring without a moving cursor keeps an absent member's place, and so needs none.
+func (tx *Tx) markMissedTurns(team store.Team, c *store.Conversation, ch turnPick) {
+	if tx.Semantics < FairShareSince || team.Rotation.OnReturn != store.GoNext || len(ch.Passed) == 0 ||
+		lacksCursor(tx.State, ch.cursor) || store.TurnMovesMember(team, ch.cursor) {
+		return
+	}
+	team = store.OverrideOf(c).Over(team)
+	ring, from := store.RingOf(tx.State, team, ch.cursor)
+	demand, score := criteriaOf(tx.State, c), func(uint32) uint32 { return 0 }
+	if team.Rotation.Strategy.PicksLowest() {
+		score = store.ScoreBy(tx.State, team, c.Inbox)
+	}
+	passed := ch.Passed
+	if len(passed) == rotation.PassedOverLimit {
+		passed = store.SeatsBefore(team, ring, from, ch.cursor.Slot, ch.Next)
+	}
+	for _, seat := range passed {
+		m, _ := tx.Members.Of(team.Handle, store.AgentHandle(seat.Agent))
+		if !isPresentVerdict(m.Verdict) && !m.MissedTurn && demand.allows(m.Agent) && score(seat.Agent) <= score(ch.Next.Agent) {
+			m.MissedTurn = true
+			tx.Members.Put(m)
+		}
+	}
+}
+
+// updateReturnCredit grants a credit to a member who has returned after missing a turn, if the team is set to,
+// and revokes it if the member leaves again. before is the previous row, and row is not stored yet.
+func (tx *Tx) updateReturnCredit(team store.Team, before, row store.Member) store.Member {
+	could, can := isPresentVerdict(before.Verdict), isPresentVerdict(row.Verdict)
+	if could && !can || team.Rotation.OnReturn != store.GoNext {
+		row = tx.dropReturnCredit(row)
+	}
+	missed := row.MissedTurn || tx.Semantics < FairShareSince
+	if can && !could && missed && row.CouldBefore && row.ReturnSeq == 0 && team.Rotation.OnReturn == store.GoNext {
+		credit := store.Credit{Team: row.Team, Agent: row.Agent, Seq: tx.Seq, ExpiresMs: tx.NowMs + CreditLifeMs}
+		tx.Credits.Put(credit)
+		tx.Timers.Put(credit.Timer())
+		row.ReturnSeq = credit.Seq
+	}
+	row.CouldBefore = row.CouldBefore || can
+	row.MissedTurn = row.MissedTurn && !can && team.Rotation.OnReturn == store.GoNext
+	return row
+}
+
+func (tx *Tx) dropReturnCredit(row store.Member) store.Member {
+	if credit, ok := tx.Credits.Get(store.CreditKey{Team: row.Team, Seq: row.ReturnSeq, Agent: row.Agent}); ok && row.ReturnSeq != 0 {
+		tx.dropCredit(credit)
+	}
+	row.ReturnSeq = 0
+	return row
+}
+
+// spendCredit uses up one turn of a credit.
+func (tx *Tx) spendCredit(credit store.Credit) {
+	if credit.Granted > 0 {
+		if credit.Granted--; credit.Granted == 0 {
+			tx.dropCredit(credit)
+		} else {
+			tx.Credits.Put(credit)
+		}
+		return
+	}
+	if !credit.Decision.IsZero() {
+		credit.Spent = true // kept until it expires
+		tx.Credits.Put(credit)
+		return
+	}
+	m, _ := tx.Members.Of(credit.Team, credit.Agent)
+	if team, _ := tx.Teams.Get(credit.Team); tx.Semantics >= FairShareSince {
+		m = withTurnCounted(tx.State, team, m) // the missed turn has already lowered it
+	}
+	tx.Members.Put(tx.dropReturnCredit(m))
+}
+
+// expireCredit deletes an expired credit.
+func (tx *Tx) expireCredit(key store.CreditKey) {
+	credit, ok := tx.Credits.Get(key)
+	if !ok {
+		return
+	}
+	tx.Credits.Delete(key)
+	if m, seated := tx.Members.Of(key.Team, key.Agent); seated && credit.Decision.IsZero() && credit.Granted == 0 {
+		m.ReturnSeq = 0
+		tx.Members.Put(m)
+	}
+}
+
+// cancelMemberCredits cancels the credits of a member who leaves the team.
+func (tx *Tx) cancelMemberCredits(m store.Member) {
+	tx.dropReturnCredit(m)
+	for {
+		at, ok := tx.Credits.ByMember.Next(store.MemberCreditKey{Team: m.Team, Agent: m.Agent})
+		if !ok || at.Team != m.Team || at.Agent != m.Agent {
+			return
+		}
+		credit, _ := tx.Credits.Get(store.CreditKey{Team: at.Team, Seq: at.Seq, Agent: at.Agent})
+		credit.Spent = true
+		tx.Credits.Put(credit)
+	}
+}
 
 const (
 	// MaxPendingTurns limits a member's pending skips, and their unused credited turns.

@@ -135,3 +135,127 @@ func hasGatedFields(t reflect.Type, seen map[reflect.Type]bool) bool {
 	}
 	return false
 }
+
+// gatedEnumValues holds the feature level of every enum value and event type that came after the first
+// release. A key is the name of the enumeration, a space, and the value. It is read-only.
+//
+// A string field names its enumeration with the tag enum:"NAME", and Item.Needs then looks its
+// value up here. Apply writes such a value only behind `if tx.Semantics >= N`.
+var gatedEnumValues = map[string]uint32{
+	"event cluster.upgraded":    2,
+	"event turn.skip_planned":   2,
+	"event turn.skip_cancelled": 2,
+	"note skip_in_vain":         2,
+	"decision deputy":           3,
+	"verdict skipping":          2,
+	"event access.started":      2,
+	"event access.stopped":      2,
+	"event token.changed":       2,
+	"event token.revoked":       2,
+	"event token.expired":       2,
+
+	"event agent.invited":          2,
+	"event agent.password_changed": 2,
+	"event agent.signed_in":        2,
+	"event agent.signed_out":       2,
+
+	"note answered":       3,
+	"note reopened_it":    3,
+	"note writer_absent":  3,
+	"note deputy_instead": 3,
+	"decision writer":     3,
+	"warning limit_binds": 3,
+
+	"warning team_no_members":  3,
+	"warning team_no_access":   3,
+	"warning team_no_language": 3,
+	"warning team_no_ability":  3,
+	"warning onward_nobody":    3,
+	"warning automatic":        3,
+	"cause no_access":          3,
+	"cause no_language":        3,
+	"cause no_region":          3,
+	"cause no_skill":           3,
+	"channel slack":            7,
+	"channel email":            7,
+	"notice new_work":          3,
+
+	"event outgoing.paused":  4,
+	"event outgoing.resumed": 4,
+
+	"event connector.changed": 5,
+	"event connector.removed": 5,
+
+	"event webhook.changed": 5,
+	"event webhook.removed": 5,
+	"event webhook.stopped": 5,
+	"event webhook.missed":  5,
+
+	"event conversation.service_level_met":      7,
+	"event conversation.service_level_breached": 7,
+	"notice service_level_breached":             7,
+
+	"note ownership_lost":       8,
+	"note became_owner":         8,
+	"event lead.worked":         8,
+	"event agent.redistributed": 8,
+
+	"note shared_ring":            6,
+	"warning weights_with_offers": 6,
+
+	"cause contact_blocked":  7,
+	"note ticket_reopened":   7,
+	"event routing.baseline": 7,
+
+	"event conversation.requirement_relaxed": 8,
+	"event account.changed":                  8,
+	"event account.removed":                  8,
+	"decision account_owner":                 8,
+	"note account_owner_skipped":             8,
+	"note owner_excluded":                    8,
+	"cause account_owner_absent":             8,
+	"cause no_rule":                          8,
+	"cause agent_excluded":                   8,
+	"cause owner_wrap_up":                    8,
+	"event turn.credited":                    8,
+	"event turn.credit_cancelled":            8,
+	"event agent.wrap_up_started":            8,
+	"event agent.wrap_up_ended":              8,
+	"note turn_credited":                     8,
+	"note fewest_given":                      8,
+	"note not_in_total":                      10,
+	"note claim_uses_quota":                  10,
+	"verdict wrap_up":                        8,
+	"verdict ahead":                          8,
+	"word of rules customer_silent":          8,
+
+	"word of rules contact.account":       8,
+	"word of rules contact.account_owner": 8,
+	"word of rules contact.account_tags":  8,
+	"word of rules contact.address":       8,
+	"word of rules contact.domain":        8,
+	"strategy fewest_given":               8,
+	"same company domain":                 8,
+	"same company field":                  8,
+	"same company both":                   8,
+
+	"connector kind imap":         7,
+	"connector kind microsoft365": 7,
+	"connector kind slack":        7,
+	"connector kind smtp":         7,
+
+	"lost access keep":     3,
+	"lost access requeue":  3,
+	"reply goes to inbox":  3,
+	"reply goes to writer": 3,
+	"rotate none":          3,
+	"rotate daily":         3,
+	"rotate weekly":        3,
+
+	"event assignment.changed": 10,
+	"role integration":         10,
+	"note not_reopened":        10,
+	"notice paused":            10,
+	"verdict suspended":        10,
+	"cause agent_suspended":    10,
+}

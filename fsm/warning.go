@@ -1,6 +1,8 @@
 package fsm
 
 import (
+	"slices"
+
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/rotation"
 )
@@ -52,4 +54,242 @@ func (tx *Tx) weightWarnings(team store.Team) store.Warnings {
 		return store.WarnWeightsWithOffers
 	}
 	return 0
+}
+
+// inboxWarnings returns warnings about who will receive the inbox's conversations.
+func (tx *Tx) inboxWarnings(inbox store.Inbox, team store.Team) (w store.Warnings) {
+	switch inbox.Mode {
+	case store.ModeRotation:
+		w = tx.inboxRotationWarnings(team, inbox) | tx.onwardAccessWarnings(team, inbox)
+	case store.ModeDefaultAssignee:
+		agent, _ := tx.Agents.Get(inbox.Rules.DefaultAssignee)
+		if agent.Presence.Status != rotation.StatusAvailable {
+			w |= store.WarnDefaultAssigneeAbsent
+		}
+		if !store.AgentHasAccess(tx.State, inbox, agent.Handle) {
+			w |= store.WarnDefaultAssigneeNoAccess
+		}
+	}
+	if len(inbox.People.Access) == 0 {
+		return w
+	}
+	for _, agent := range store.ExpandRoster(tx.State, inbox.People.Members) {
+		if !store.AgentHasAccess(tx.State, inbox, agent.Handle) {
+			return w | store.WarnMemberNoAccess
+		}
+	}
+	return w
+}
+
+// inboxRotationWarnings warns if no member of the team can take a turn for the inbox.
+func (tx *Tx) inboxRotationWarnings(team store.Team, inbox store.Inbox) store.Warnings {
+	if team.Members == 0 {
+		return store.WarnTeamEmpty
+	}
+	w := store.WarnInboxNobody
+	for s := range tx.Members.Ring(team.Handle).After(rotation.Key{}) {
+		if !store.InboxAllowsAgent(tx.State, inbox, store.AgentHandle(s.Agent)) {
+			continue
+		}
+		if s.Verdict == rotation.Eligible || s.Verdict == rotation.DrainAllowance {
+			return 0
+		}
+		w = store.WarnTeamUnavailable
+	}
+	return w
+}
+
+// inboxModeWarnings warns about settings that the new mode turns off.
+func inboxModeWarnings(a InboxAssignment, old, row store.Inbox) (w store.Warnings) {
+	if old.Handle != 0 && old.Mode == store.ModeRotation && row.Mode != store.ModeRotation {
+		w |= store.WarnRotationTurnedOff
+	}
+	named := a.Agent != "" || old.Handle != 0 && old.Mode == store.ModeDefaultAssignee
+	if named && row.Mode != store.ModeDefaultAssignee {
+		w |= store.WarnDefaultAssigneeTurnedOff
+	}
+	return w
+}
+
+// replyRoutingWarnings warns in advance about problems with routing the reply to an outbound
+// conversation.
+func (tx *Tx) replyRoutingWarnings(c store.Conversation) store.Warnings {
+	if team, named := tx.Teams.Get(c.RepliesTo.Team); named {
+		own, _ := tx.Inboxes.Get(c.Inbox)
+		return tx.inboxRotationWarnings(team, own)
+	}
+	inbox, named := tx.Inboxes.Get(c.RepliesTo.Inbox)
+	switch {
+	case !named:
+		return 0
+	case inbox.Mode != store.ModeRotation:
+		return store.WarnRepliesNoRotation
+	}
+	team, _ := tx.Teams.Get(inbox.Team)
+	return tx.inboxRotationWarnings(team, inbox)
+}
+
+func ownerWarnings(owner store.Agent) store.Warnings {
+	if owner.Presence.Status != rotation.StatusAvailable {
+		return store.WarnOwnerAbsent
+	}
+	return 0
+}
+
+// This file checks whether any member of a team could ever take a conversation, ignoring
+// presence and limits. If none could, waiting is pointless, so Rondo warns both when a
+// conversation is sent to the team and when such a route is configured.
+
+// teamIneligibilityCause returns why no member of team could ever take c, or CauseNone. It reports the furthest
+// check in lackings at which a member failed. A team that does not assign automatically requires
+// only inbox access.
+func teamIneligibilityCause(s *store.State, team store.Team, c store.Conversation) store.Cause {
+	if c.Assignment.Team != team.Handle {
+		c.Assignment.Team, c.Home = team.Handle, team.Handle
+	}
+	reached := store.NoMembers
+	inbox, needs := servingInbox(s, c), store.StatedRequirement(&c).Loosest()
+	for m := range s.Members.From(store.MemberKey{Team: team.Handle}) {
+		if m.Team != team.Handle {
+			break
+		}
+		cause := memberIneligibilityCause(s, team, inbox, needs, m.Agent)
+		if cause == store.CauseNone {
+			return store.CauseNone
+		}
+		if causeRank(cause) > causeRank(reached) {
+			reached = cause
+		}
+	}
+	return reached
+}
+
+// ineligibilityCauses lists the reasons why no member can take a conversation, in the order in which they
+// are checked.
+var ineligibilityCauses = []store.Cause{store.NoMembers, store.CauseNoAccess, store.CauseNoLanguage, store.CauseNoRegion, store.CauseNoSkill, store.CauseAgentExcluded}
+
+func causeRank(cause store.Cause) int {
+	for i, c := range ineligibilityCauses {
+		if c == cause {
+			return i
+		}
+	}
+	return -1
+}
+
+// memberIneligibilityCause returns the first reason why a member can never take a conversation with this inbox and
+// requirement, or CauseNone.
+func memberIneligibilityCause(s *store.State, team store.Team, inbox store.Inbox, needs store.Requirement, handle store.AgentHandle) store.Cause {
+	agent, _ := s.Agents.Get(handle)
+	switch {
+	case team.ByHand && store.AgentHasAccess(s, inbox, handle):
+		return store.CauseNone
+	case team.ByHand, !store.InboxAllowsAgent(s, inbox, handle):
+		return store.CauseNoAccess
+	case !(store.Requirement{Language: needs.Language}).MetBy(agent):
+		return store.CauseNoLanguage
+	case !(store.Requirement{Region: needs.Region}).MetBy(agent):
+		return store.CauseNoRegion
+	case !(store.Requirement{Skill: needs.Skill, Skills: needs.Skills}).MetBy(agent):
+		return store.CauseNoSkill
+	case !needs.MetBy(agent):
+		return store.CauseAgentExcluded
+	default:
+		return store.CauseNone
+	}
+}
+
+// unassignedCause returns the cause for a turn that found no one, preferring a permanent cause over
+// NoOneAvailable.
+func unassignedCause(s *store.State, team store.Team, c *store.Conversation, turn rotation.Turn) store.Cause {
+	if team.Members == 0 {
+		return store.NoMembers
+	}
+	never := s.Semantics >= 3 && len(turn.Counts) > 0
+	for _, n := range turn.Counts {
+		never = never && (n.Verdict == rotation.NoAccess || n.Verdict == rotation.Requirement)
+	}
+	if never {
+		if cause := teamIneligibilityCause(s, team, *c); cause != store.CauseNone {
+			return cause
+		}
+	}
+	return store.NoOneAvailable
+}
+
+// noEligibleMemberWarnings warns if no member of the conversation's team can ever take it.
+func (tx *Tx) noEligibleMemberWarnings(handle store.ConversationHandle) store.Warnings {
+	c, _ := tx.Conversations.Get(handle)
+	team, inTeam := tx.Teams.Get(c.Assignment.Team)
+	if tx.Semantics < 3 || !inTeam || c.Assignment.State != store.StateWaiting && c.Assignment.State != store.StateManual {
+		return 0
+	}
+	switch teamIneligibilityCause(tx.State, team, c) {
+	case store.NoMembers:
+		return store.WarnTeamNoMembers
+	case store.CauseNoAccess:
+		return store.WarnTeamNoAccess
+	case store.CauseNoLanguage:
+		return store.WarnTeamNoLanguage
+	case store.CauseNoRegion, store.CauseNoSkill, store.CauseAgentExcluded:
+		return store.WarnTeamNoAbility
+	default:
+		return 0
+	}
+}
+
+// onwardAccessWarnings warns if a team's fallback or escalations lead to an agent without access to the
+// inbox, or to a team in which no member can take its conversations.
+func (tx *Tx) onwardAccessWarnings(team store.Team, inbox store.Inbox) store.Warnings {
+	if tx.Semantics < 3 {
+		return 0
+	}
+	for _, direct := range onwardAgents(team) {
+		direct.conversation, direct.inbox = &store.Conversation{}, &inbox
+		if tx.Semantics >= directChecksSince && direct.failedChecks(tx.State)&checkAccessList != 0 {
+			return store.WarnOnwardNobody
+		}
+	}
+	for _, handle := range onwardTeams(team) {
+		next, named := tx.Teams.Get(handle)
+		if named && teamIneligibilityCause(tx.State, next, store.Conversation{Inbox: inbox.Handle}) != store.CauseNone {
+			return store.WarnOnwardNobody
+		}
+	}
+	return 0
+}
+
+// onwardTeams returns the teams that a team's fallback and escalations lead to.
+func onwardTeams(team store.Team) (onward []store.TeamHandle) {
+	for _, step := range team.Rotation.Steps() {
+		onward = append(onward, step.Team)
+	}
+	for _, step := range team.Escalations {
+		onward = append(onward, step.Team)
+	}
+	return slices.DeleteFunc(onward, func(handle store.TeamHandle) bool { return handle == 0 })
+}
+
+// onwardAgents returns the agents that a team's fallback and escalations name, each with its route.
+func onwardAgents(team store.Team) (onward []directAssignment) {
+	for _, step := range team.Rotation.Steps() {
+		onward = append(onward, directAssignment{route: routeFallback, agent: step.Agent})
+	}
+	for _, step := range team.Escalations {
+		onward = append(onward, directAssignment{route: routeEscalation, agent: step.Agent})
+	}
+	return slices.DeleteFunc(onward, func(direct directAssignment) bool { return direct.agent == 0 })
+}
+
+// allOnwardAccessWarnings calls onwardAccessWarnings for every inbox that routes to team.
+func (tx *Tx) allOnwardAccessWarnings(team store.Team) (w store.Warnings) {
+	if len(onwardTeams(team)) == 0 && len(onwardAgents(team)) == 0 {
+		return 0
+	}
+	for inbox := range tx.Inboxes.FromID("") {
+		if inbox.Team == team.Handle && inbox.Mode == store.ModeRotation {
+			w |= tx.onwardAccessWarnings(team, inbox)
+		}
+	}
+	return w
 }

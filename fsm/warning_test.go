@@ -1,6 +1,7 @@
 package fsm
 
 import (
+	"slices"
 	"testing"
 
 	"github.com/rondohq/rondo/fsm/store"
@@ -17,5 +18,111 @@ func TestWarningsHaveRows(t *testing.T) {
 	}
 	if bit != store.WarningEnd {
 		t.Errorf("there are rows below bit %b, and warnings below %b: give each a row", bit, store.WarningEnd)
+	}
+}
+
+// putIneligibleTeam puts a team "u" that cannot take what comes to the inbox "i", for a reason.
+func putIneligibleTeam(l *harness, reason string) {
+	l.t.Helper()
+	l.setUpTeam(2, store.RotationSettings{})
+	l.mustApply(PutAgent{ID: "zoe", Name: "zoe", SortKey: "zoe", Languages: []string{"de"}}, setAvailable(0), PutPresence{Agent: "zoe", Status: "available"})
+	team := PutTeam{ID: "u", Name: "U", Members: []TeamMember{{Agent: "zoe"}}}
+	if reason == "no_members" {
+		team.Members = nil
+	}
+	l.mustApply(team)
+	if reason == "no_access" {
+		l.mustApply(PutInboxAccess{Inbox: "i", Agent: agentID(0)}, PutInboxAccess{Inbox: "i", Agent: agentID(1)})
+	}
+	open := OpenConversation{ID: "c", Inbox: "i", Contact: "p"}
+	if reason == "no_language" {
+		l.mustApply(PutAgent{ID: agentID(0), Name: "a", SortKey: "a", Languages: []string{"es"}})
+		open.Requires = &store.Requirement{Language: "es"}
+	}
+	l.mustApply(open)
+}
+
+// TestTransferToTeamWithoutEligibleMember: who passes a conversation on to a team where nobody could ever take
+// it is told why, and the conversation says so, too.
+func TestTransferToTeamWithoutEligibleMember(t *testing.T) {
+	for reason, warning := range map[string]store.Warnings{
+		"no_members": store.WarnTeamNoMembers, "no_access": store.WarnTeamNoAccess, "no_language": store.WarnTeamNoLanguage, "": 0,
+	} {
+		l := newHarness(t)
+		putIneligibleTeam(l, reason)
+		o := l.mustApply(TransferConversation{Conversation: "c", Team: "u"})[0]
+		c := l.conversation("c")
+		if o.Warnings != warning || c.Assignment.Cause.String() != reason {
+			t.Errorf("%q: warnings %v, and it waits because of %q", reason, o.Warnings.Names(), c.Assignment.Cause)
+		}
+	}
+}
+
+// TestUnassignedCauseAtOlderFeatureLevel: with the semantics of the release before the reason is as it was.
+func TestUnassignedCauseAtOlderFeatureLevel(t *testing.T) {
+	l := newHarness(t)
+	l.state.Semantics = 2
+	putIneligibleTeam(l, "no_access")
+	if o := l.mustApply(TransferConversation{Conversation: "c", Team: "u"})[0]; o.Warnings != 0 || l.conversation("c").Assignment.Cause != store.NoOneAvailable {
+		t.Errorf("warnings %v, cause %s", o.Warnings.Names(), l.conversation("c").Assignment.Cause)
+	}
+}
+
+// TestEscalationToIneligibleTarget: an escalation to a team, or an agent, that could never take it
+// leaves it where it is, says why, and supervisors know.
+func TestEscalationToIneligibleTarget(t *testing.T) {
+	for _, reason := range []string{"no_members", "no_access", "no_language", ""} {
+		l := newHarness(t)
+		l.mustApply(PutAgent{ID: "boss", Name: "boss", SortKey: "boss", Role: "admin"})
+		putIneligibleTeam(l, reason)
+		o := l.mustApply(PutTeam{ID: "t", Name: "T", Members: []TeamMember{{Agent: agentID(0)}, {Agent: agentID(1)}},
+			Escalations: []EscalationSettings{{When: "no_reply", AfterSeconds: 60, Do: "team", Team: "u"}}})[0]
+		if warned := o.Warnings&store.WarnOnwardNobody != 0; warned != (reason == "no_members" || reason == "no_access") {
+			t.Errorf("%q: set up with the warnings %v", reason, o.Warnings.Names())
+		}
+		l.mustApply(ReceiveMessage{Inbox: "i", ID: "m", From: store.Sender{Address: "+1"}, MintedContact: "x", MintedID: "d", Requires: requirementOfRow(l.conversation("c"))})
+		l.advanceBy(60_000)
+		d := l.conversation("d")
+		if reason == "" {
+			if l.assigneeOf("d") != "zoe" {
+				t.Errorf("it is not with the team that can take it: %+v", d.Assignment)
+			}
+			continue
+		}
+		if l.assigneeOf("d") != agentID(0) || len(d.Escalated.Done) != 1 || d.Escalated.Done[0].Outcome.String() != reason {
+			t.Errorf("%q: %+v, done %+v", reason, d.Assignment, d.Escalated.Done)
+		}
+		boss, _ := l.state.Agents.ByID("boss")
+		if !slices.ContainsFunc(slices.Collect(l.state.Notifications.Of(boss.Handle)), func(n store.Notification) bool { return n.Kind == store.NoticeEscalated }) {
+			t.Errorf("%q: nobody was told", reason)
+		}
+	}
+}
+
+func requirementOfRow(c store.Conversation) *store.Requirement {
+	if c.Requires.IsZero() {
+		return nil
+	}
+	return &c.Requires
+}
+
+// TestAgentLosesInboxAccess: what an agent has of an inbox that is closed to her goes back, or stays.
+func TestAgentLosesInboxAccess(t *testing.T) {
+	for _, c := range []struct {
+		conversations string
+		want          store.AgentID
+	}{{"", agentID(0)}, {"keep", agentID(0)}, {"requeue", agentID(1)}} {
+		l := newHarness(t)
+		l.setUpTeam(2, store.RotationSettings{})
+		l.mustApply(PutInbox{ID: "j", Name: "J", Assignment: InboxAssignment{Mode: "rotation", Team: "t"}},
+			PutInboxAccess{Inbox: "i", Agent: agentID(0)}, PutInboxAccess{Inbox: "i", Agent: agentID(1)}, setAvailable(0), openCommand("c"),
+			OpenConversation{ID: "d", Inbox: "j", Contact: "p"}, setAvailable(1))
+		l.mustApply(DeleteInboxAccess{Inbox: "i", Agent: agentID(0), Conversations: c.conversations})
+		if got := l.assigneeOf("c"); got != c.want {
+			t.Errorf("%q: %q has it, want %q", c.conversations, got, c.want)
+		}
+		if got := l.assigneeOf("d"); got != agentID(0) {
+			t.Errorf("%q: what came by another inbox is with %q", c.conversations, got)
+		}
 	}
 }

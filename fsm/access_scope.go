@@ -1,0 +1,310 @@
+package fsm
+
+import (
+	"slices"
+
+	"github.com/rondohq/rondo/fsm/store"
+)
+
+// A scopeChecker checks the rows that one command touches against the caller's scope and the inboxes'
+// access lists.
+//
+// Invariant: a scoped token's command passes only if it touches at least one row within the scope
+// and none outside. A command that this file does not know is therefore rejected.
+type scopeChecker struct {
+	state *store.State
+	by    Caller
+
+	inside, outside bool             // a row was found inside, or outside, the scope
+	hidden          *store.Rejection // set if an access list denies a row
+}
+
+// rejectOutOfScope returns why a caller may not touch the rows of a command, or nil.
+func rejectOutOfScope(s *store.State, by Caller, c Command) *store.Rejection {
+	if !by.token.Scoped() && (by.Agent.Handle == 0 || store.SeesAllInboxes(s, by.Agent)) {
+		return nil
+	}
+	r := &scopeChecker{state: s, by: by}
+	leading := true
+	forEachStringField(c, func(id any) {
+		if agent, ok := id.(store.AgentID); ok && leading { // in a later field an agent is only a value, such as the assignee
+			r.checkAgent(agent)
+		}
+		leading = false
+		r.checkID(id)
+	})
+	r.checkImpliedRows(c)
+	r.checkAffectedConversations(c)
+	if by.token.Scoped() && (r.outside || !r.inside) {
+		return outOfScopeRejection(by)
+	}
+	return r.hidden
+}
+
+func outOfScopeRejection(by Caller) *store.Rejection {
+	return store.Reject(store.NotPermitted, "token %q is scoped to specific inboxes or teams, and this request is outside its scope; ask an admin", by.token.ID)
+}
+
+// recordScope notes whether a row is within the scope.
+func (r *scopeChecker) recordScope(within bool) {
+	r.inside, r.outside = r.inside || within, r.outside || !within
+}
+
+// checkID checks the stored row that an id refers to, which is the row that a PUT would replace.
+func (r *scopeChecker) checkID(id any) {
+	s, scope := r.state, r.by.token.TokenScope
+	switch id := id.(type) {
+	case store.ConversationID:
+		if row, ok := EverConversationByID(s, id); ok && !r.checkConversation(row) {
+			r.hidden = store.Reject(store.NotFound, "there is no conversation %q", id)
+		}
+	case store.InboxID:
+		if row, ok := s.Inboxes.ByID(id); ok {
+			r.recordScope(scope.HasInbox(row))
+			if !r.by.onAccessList(s, row) {
+				r.hidden = store.Reject(store.NoAccess, "you are not on the access list of inbox %q; ask an admin to add you", id)
+			}
+		}
+	case store.TeamID:
+		if row, ok := s.Teams.ByID(id); ok && len(scope.Teams) > 0 {
+			r.recordScope(slices.Contains(scope.Teams, row.Handle))
+		}
+	case store.ConnectorID:
+		if row, ok := s.Connectors.ByID(id); ok {
+			r.recordScope(r.by.SeesConnector(s, row))
+		}
+	case store.WebhookID:
+		if row, ok := s.Webhooks.ByID(id); ok {
+			r.recordScope(scope.Has(row.Inbox, row.Team))
+		}
+	case store.ViewID:
+		if row, ok := s.Views.ByID(id); ok {
+			r.recordScope(row.Owner != 0 && row.Owner == r.by.Agent.Handle || slices.Contains(scope.Teams, row.Team))
+		}
+	case store.RuleID:
+		if row, ok := s.Rules.ByID(id); ok {
+			r.checkRule(&row.Draft)
+			r.checkRule(row.Live)
+		}
+	}
+}
+
+// checkConversation checks a conversation against the scope, and reports whether the caller sees it.
+func (r *scopeChecker) checkConversation(row store.Conversation) bool {
+	r.recordScope(r.by.token.Has(row.Inbox, row.Assignment.Team))
+	return r.by.SeesConversation(r.state, row)
+}
+
+func (r *scopeChecker) checkAgent(id store.AgentID) {
+	row, _ := r.state.Agents.ByID(id)
+	r.recordScope(r.by.hasAgentInScope(r.state, row.Handle))
+}
+
+// checkImpliedRows checks the rows that a command refers to by other means than a top-level id.
+func (r *scopeChecker) checkImpliedRows(c Command) {
+	s := r.state
+	switch c := c.(type) {
+	case UndoDecision:
+		r.checkDecision(c.Decision)
+	case RefundDecision:
+		r.checkDecision(c.Decision)
+	case AcceptOffer:
+		r.checkOffer(c.Offer)
+	case DeclineOffer:
+		r.checkOffer(c.Offer)
+	case EndRun:
+		run, _ := s.Runs.Get(c.Run)
+		if row, ok := s.Conversations.Get(run.Conversation); ok && !r.checkConversation(row) {
+			r.hidden = store.Reject(store.NotFound, "there is no %s %q", "run", c.Run.String())
+		}
+	case RenewPresence:
+		for _, id := range c.Agents {
+			r.checkAgent(id)
+		}
+	case OpenConversation:
+		if c.RepliesTo != nil {
+			r.checkID(c.RepliesTo.Inbox)
+			r.checkID(c.RepliesTo.Team)
+		}
+	case PutInbox:
+		if _, exists := s.Inboxes.ByID(c.ID); exists {
+			r.checkID(c.Assignment.Team)
+		}
+	case PutConnector:
+		for _, id := range c.Mapped {
+			r.checkID(id)
+		}
+	case PutWebhook:
+		inbox, _ := s.Inboxes.ByID(c.Inbox)
+		team, _ := s.Teams.ByID(c.Team)
+		r.recordScope(r.by.token.Has(inbox.Handle, team.Handle))
+	case PutView:
+		r.recordScope(c.Owner != "" && c.Owner == r.by.Agent.ID || c.Team != "" && len(r.by.token.Teams) > 0)
+	case PutRule:
+		r.checkRule(&c.RuleBody)
+	case RollBackRule:
+		r.checkRule(draftAt(s, c.ID, c.Revision))
+	}
+}
+
+func (r *scopeChecker) checkDecision(text string) {
+	id, _ := store.ParseRecordID(text)
+	if rec, ok := r.state.Records.ByID(id); ok && rec.Decision != nil && !r.checkConversation(conversationOf(r.state, rec)) {
+		r.hidden = store.Reject(store.NotFound, "there is no decision %q", text)
+	}
+}
+
+func (r *scopeChecker) checkOffer(handle store.OfferHandle) {
+	offer, _ := r.state.Offers.Get(handle)
+	if row, ok := store.EverConversation(r.state, offer.Conversation); ok && !r.checkConversation(row) {
+		r.hidden = store.Reject(store.NotFound, "there is no %s %q", "offer", handle.String())
+	}
+}
+
+// checkAffectedConversations checks the conversations that a command changes without referring to them.
+func (r *scopeChecker) checkAffectedConversations(c Command) {
+	s, seen := r.state, true
+	switch c := c.(type) {
+	case ReceiveMessage:
+		seen = r.by.role == store.RoleConnector || r.by.role == store.RoleIntegration || seesMessageTargets(s, r.by, c) // a customer's message must never be lost
+	case ReleaseAgent:
+		agent, _ := s.Agents.ByID(c.Agent)
+		for row := range store.OpenConversationsOf(s, agent.Handle) {
+			seen = seen && r.by.SeesConversation(s, row)
+		}
+	case PutContact:
+		seen = mayChangeOwner(s, r.by, c.ID, c.Owner, c.Conversations)
+	case PutContactOwner:
+		seen = mayChangeOwner(s, r.by, c.Contact, c.Agent, c.Conversations)
+	case AssignContact:
+		contact, _ := s.Contacts.ByID(c.Contact)
+		seen = seesUnclosedConversationsOf(s, r.by, contact.Handle)
+	case DeleteContactOwner:
+		seen = mayChangeOwner(s, r.by, c.Contact, "", c.Conversations)
+	case MergeContacts:
+		into, _ := s.Contacts.ByID(c.Contact)
+		from, _ := s.Contacts.ByID(c.From)
+		seen = seesInboxesOf(s, r.by, into.Handle) && seesInboxesOf(s, r.by, from.Handle)
+	case EraseContact:
+		contact, _ := s.Contacts.ByID(c.Contact)
+		seen = seesInboxesOf(s, r.by, contact.Handle)
+	}
+	if !seen && r.hidden == nil {
+		r.hidden = store.Reject(store.NoAccess, "this request would change conversations that you do not have access to; ask an admin")
+	}
+}
+
+// seesMessageTargets reports whether the caller sees each conversation that a message could be added to.
+func seesMessageTargets(s *store.State, by Caller, m ReceiveMessage) bool {
+	inbox, ok := s.Inboxes.ByID(m.Inbox)
+	customer := m.From
+	if m.To != nil {
+		customer = *m.To
+	}
+	return !ok || !slices.ContainsFunc(append([]store.Sender{customer}, m.Also...), func(sender store.Sender) bool {
+		contact, known := s.Contacts.Writer(sender)
+		row, found := s.Conversations.LatestOf(contact.Handle, inbox.Handle)
+		return known && found && TakesMessage(inbox, &row, s.NowMs) && !by.SeesConversation(s, row)
+	})
+}
+
+// mayChangeOwner reports whether the caller sees each conversation that would follow a contact's new owner.
+func mayChangeOwner(s *store.State, by Caller, id store.ContactID, owner store.AgentID, conversations string) bool {
+	contact, ok := s.Contacts.ByID(id)
+	return !ok || conversations == "none" || s.Agents.IDOf(contact.Owner) == owner || seesUnclosedConversationsOf(s, by, contact.Handle)
+}
+
+// seesUnclosedConversationsOf reports whether the caller sees every conversation of a contact that is not closed.
+func seesUnclosedConversationsOf(s *store.State, by Caller, contact store.ContactHandle) bool {
+	for key := range s.Conversations.Live.From(store.ContactInboxKey{Contact: contact}) {
+		if key.Contact != contact {
+			break
+		}
+		if row, _ := s.Conversations.Get(key.Handle); !by.SeesConversation(s, row) {
+			return false
+		}
+	}
+	return true
+}
+
+// seesInboxesOf reports whether the caller sees every inbox in which a contact has a conversation.
+func seesInboxesOf(s *store.State, by Caller, contact store.ContactHandle) bool {
+	for handle := range s.Conversations.InboxesOf(contact) {
+		if inbox, ok := s.Inboxes.Get(handle); ok && !by.SeesInbox(s, inbox) {
+			return false
+		}
+	}
+	return true
+}
+
+// Below feature level 6, a command is authorised only by the ids in its own fields. Log entries of
+// those levels must replay with that meaning, so this file never changes. See reach.go.
+
+// checkTokenScope returns why a scoped token may not run a command, or nil. The command must name at
+// least one row, and every row that it names must be within the scope.
+func checkTokenScope(t store.Token, s *store.State, c Command) *store.Rejection {
+	if len(t.Inboxes) == 0 && len(t.Teams) == 0 {
+		return nil
+	}
+	within, named := true, false
+	forEachStringField(c, func(id any) {
+		switch id := id.(type) {
+		case store.ConversationID:
+			if row, ok := EverConversationByID(s, id); ok {
+				named = true
+				within = within && t.Has(row.Inbox, row.Assignment.Team)
+			}
+		case store.InboxID:
+			if row, ok := s.Inboxes.ByID(id); ok && len(t.Inboxes) > 0 {
+				named = true
+				within = within && slices.Contains(t.Inboxes, row.Handle)
+			}
+		case store.TeamID:
+			if row, ok := s.Teams.ByID(id); ok && len(t.Teams) > 0 {
+				named = true
+				within = within && slices.Contains(t.Teams, row.Handle)
+			}
+		}
+	})
+	if within && named {
+		return nil
+	}
+	return store.Reject(store.NotPermitted, "token %q is scoped to specific inboxes or teams, and this request is outside its scope; ask an admin", t.ID)
+}
+
+// rejectHiddenConversation rejects, as not found, a command on a conversation that the agent may not see.
+func rejectHiddenConversation(s *store.State, by store.Agent, c Command) (r *store.Rejection) {
+	forEachStringField(c, func(id any) {
+		if id, ok := id.(store.ConversationID); ok {
+			if row, known := EverConversationByID(s, id); known && !store.Sees(s, by, row) {
+				r = store.Reject(store.NotFound, "there is no conversation %q", id)
+			}
+		}
+	})
+	return r
+}
+
+// authorizeBeforeLevel6 authorises a command that was sent with a token.
+func (tx *Tx) authorizeBeforeLevel6(token store.Token, c Command) error {
+	right := permissionRowOf(c)
+	if role := store.RoleOf(tx.State, token); !right.Of(role) {
+		return missingPermissionRejection(right, role, tx.Semantics)
+	}
+	if r := checkTokenScope(token, tx.State, c); r != nil {
+		return r
+	}
+	if r := rejectUnknownActor(tx.State, tx.actor); r != nil {
+		return r
+	}
+	by, isAgent := actingAgent(tx.State, tx.actor)
+	if !isAgent {
+		return nil
+	}
+	if !right.Of(by.Role) {
+		return missingPermissionRejection(right, by.Role, tx.Semantics)
+	}
+	if r := rejectHiddenConversation(tx.State, by, c); r != nil {
+		return r
+	}
+	return tx.authorizeAgent(c, by)
+}

@@ -1,0 +1,255 @@
+package fsm
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/rondohq/rondo/fsm/store"
+)
+
+// ViaSession returns the Via of requests made in a session.
+func ViaSession(secret store.SecretHash) string {
+	digits := strconv.FormatUint(uint64(store.MarkOf(secret)), 16)
+	return store.ViaSession + strings.Repeat("0", store.MarkHexadecimal-len(digits)) + digits
+}
+
+// startSession creates a session, and ends the agent's oldest one if that exceeds MaxSessions.
+func (tx *Tx) startSession(agent store.AgentHandle, secret store.SecretHash) {
+	row := store.Session{Hash: secret, Agent: agent, SinceMs: tx.NowMs, UsedMs: tx.NowMs}
+	tx.Sessions.Put(row)
+	tx.setSessionTimer(row)
+	tx.emit(store.Record{Event: store.SignedIn, Agent: agent}, nil)
+	var oldest store.Session
+	n := 0
+	for s := range tx.Sessions.Of(agent) {
+		if n++; s.Hash != secret && (oldest.SinceMs == 0 || s.SinceMs < oldest.SinceMs) {
+			oldest = s
+		}
+	}
+	if n > store.MaxSessions {
+		tx.Sessions.Delete(store.MarkOf(oldest.Hash))
+	}
+}
+
+func (tx *Tx) setSessionTimer(row store.Session) {
+	tx.Timers.Put(store.Timer{DueMs: row.EndMs(), Kind: store.TimerSession, Ref: uint64(store.MarkOf(row.Hash))})
+}
+
+// expireSession ends an expired session, or resets the timer if the session has been used since.
+func (tx *Tx) expireSession(mark store.SessionMark) {
+	row, ok := tx.Sessions.Get(mark)
+	switch {
+	case !ok:
+	case row.EndMs() > tx.NowMs:
+		tx.setSessionTimer(row)
+	default:
+		tx.Sessions.Delete(mark)
+		tx.emit(store.Record{Event: store.SignedOut, Agent: row.Agent}, nil)
+	}
+}
+
+// endSessions ends all of an agent's sessions, and reports whether there were any.
+func (tx *Tx) endSessions(agent store.AgentHandle) (were bool) {
+	var marks []store.SessionMark
+	for s := range tx.Sessions.Of(agent) {
+		marks = append(marks, store.MarkOf(s.Hash))
+	}
+	for _, mark := range marks {
+		tx.Sessions.Delete(mark)
+	}
+	return len(marks) > 0
+}
+
+// deleteAgentCredentials deletes the sessions and credentials of a removed agent.
+func (tx *Tx) deleteAgentCredentials(agent store.Agent) {
+	tx.endSessions(agent.Handle)
+	tx.Credentials.Delete(agent.Handle)
+}
+
+// Nodes propose these commands during sign-in. Only the node sees the password; the state
+// machine checks that what the node verified is still current. No token can send these commands,
+// and none contains a plaintext password.
+
+// TrySignIn counts a sign-in attempt before the password is checked, or rejects it while
+// attempts are throttled. Counting first ensures that concurrent attempts on any node all count.
+type TrySignIn struct{ TryMarks }
+
+// Check implements Command.
+func (TrySignIn) Check() error { return nil }
+
+func (c TrySignIn) apply(tx *Tx) (store.Result, error) {
+	if pause := c.PauseMs(tx.State); pause > 0 {
+		return store.Result{}, store.Reject(store.TooManyTries, "too many failed sign-in attempts; try again in %d s", (pause+999)/1000)
+	}
+	c.recordFailure(tx)
+	return store.Result{}, nil
+}
+
+// SignIn starts a session for an agent whom a node has authenticated.
+type SignIn struct {
+	// The id of the agent.
+	ID store.AgentID `json:"id" cbor:"1,keyasint"`
+	// The revision of the verified password, or 0 for single sign-on.
+	Password uint64 `json:"password" cbor:"2,keyasint,omitempty"`
+	// The role from the identity provider. Empty keeps the current role.
+	Role string `json:"role" cbor:"3,keyasint,omitempty"`
+
+	// The account at the identity provider, for single sign-on. Links made before
+	// `relink_before_ms` are replaced instead of enforced.
+	Identity store.Identity `json:"identity" cbor:"4,keyasint,omitzero" since:"6"`
+	// The time, in Unix milliseconds, before which identity links are replaced instead of enforced.
+	RelinkBeforeMs int64 `json:"relink_before_ms" cbor:"5,keyasint,omitempty" since:"6"`
+
+	TryMarks
+	Minted store.SecretHash `json:"-" cbor:"20,keyasint"` // hash of the session's secret
+}
+
+// Check implements Command.
+func (c SignIn) Check() error {
+	var check store.Checker
+	check.ID("/id", string(c.ID))
+	check.OneOf("/role", c.Role, store.AgentRoleNames...)
+	c.Identity.Check(&check)
+	return check.Err()
+}
+
+func (c SignIn) apply(tx *Tx) (store.Result, error) {
+	agent, ok := tx.Agents.ByID(c.ID)
+	row, _ := tx.Credentials.Get(agent.Handle)
+	if !ok || c.Password != 0 && row.Revision != c.Password {
+		return store.Result{}, store.Reject(store.NotSignedIn, "the password was changed or the agent was removed during sign-in; sign in again")
+	}
+	if agent.Suspended {
+		return store.Result{}, suspendedRejection(store.NotSignedIn, agent)
+	}
+	if c.Password != 0 {
+		c.recordSuccess(tx)
+		tx.Credentials.Put(row.Came(c.Address))
+	} else if err := tx.linkIdentity(agent, c); err != nil {
+		return store.Result{}, err
+	}
+	if role, _ := store.NumberOf(store.AgentRoleNames, c.Role); c.Role != "" && agent.Role != store.Role(role) {
+		agent.Role, agent.Revision = store.Role(role), tx.Seq
+		tx.Agents.Put(agent)
+		tx.emit(store.Record{Event: store.AgentChanged, Agent: agent.Handle}, nil)
+		tx.serveAfterAttributeChange(agent)
+	}
+	tx.startSession(agent.Handle, c.Minted)
+	return store.Result{Subject: store.Subject{Noun: store.NounAgent, Handle: uint64(agent.Handle)}}, nil
+}
+
+// SetPassword sets an agent's password with a single-use invitation link. It ends the agent's
+// sessions and starts a new one.
+type SetPassword struct {
+	// The hash of the invitation link's secret.
+	Link store.SecretHash `json:"link" cbor:"1,keyasint"`
+	// The hash of the password, as a PHC string.
+	Password string `json:"password" cbor:"2,keyasint"`
+	// The hash of the client's address.
+	Address store.TryMark    `json:"address" cbor:"11,keyasint,omitempty"`
+	Minted  store.SecretHash `json:"-" cbor:"20,keyasint"` // hash of the session's secret
+}
+
+// LinkIsUsed returns the rejection for an invitation link that is no longer valid.
+func LinkIsUsed() *store.Rejection {
+	return store.Reject(store.LinkUsed, "this link has already been used, has expired or was replaced by a newer one; ask an admin for a new link")
+}
+
+const maxPHCBytes = 256
+
+// Check implements Command.
+func (c SetPassword) Check() error { return checkPasswordHash(c.Password) }
+
+func checkPasswordHash(hash string) error {
+	var check store.Checker
+	if !strings.HasPrefix(hash, "$argon2id$") || len(hash) > maxPHCBytes {
+		check.Add("/password", "format", "not a valid password hash")
+	}
+	return check.Err()
+}
+
+func (c SetPassword) apply(tx *Tx) (store.Result, error) {
+	row, ok := ByLink(tx.State, c.Link)
+	agent, there := tx.Agents.Shown(row.Agent)
+	if !ok || !there {
+		return store.Result{}, LinkIsUsed()
+	}
+	if agent.Suspended {
+		return store.Result{}, suspendedRejection(store.NotSignedIn, agent)
+	}
+	row.Password, row.Revision, row.Link, row.LinkUntilMs = c.Password, tx.Seq, store.SecretHash{}, 0
+	tx.Credentials.Put(row.Came(c.Address))
+	tx.emit(store.Record{Event: store.PasswordChanged, Agent: agent.Handle}, nil)
+	tx.endSessions(agent.Handle)
+	tx.startSession(agent.Handle, c.Minted)
+	return store.Result{Subject: store.Subject{Noun: store.NounAgent, Handle: uint64(agent.Handle)}}, nil
+}
+
+// NoteSessions updates the last-used time of sessions. Nodes propose it periodically.
+type NoteSessions struct {
+	// The sessions that were used, at most 1000.
+	Marks []store.SessionMark `json:"marks" cbor:"1,keyasint"`
+}
+
+// Check implements Command.
+func (c NoteSessions) Check() error {
+	var check store.Checker
+	if len(c.Marks) > store.MaxTokens {
+		check.Add("/marks", "too_many", "%d items, but at most %d are allowed", len(c.Marks), store.MaxTokens)
+	}
+	return check.Err()
+}
+
+func (c NoteSessions) apply(tx *Tx) (store.Result, error) {
+	for _, mark := range c.Marks {
+		if row, ok := tx.Sessions.Get(mark); ok {
+			row.UsedMs = tx.NowMs
+			tx.Sessions.Put(row)
+		}
+	}
+	return store.Result{}, nil
+}
+
+// ByLink returns the credential that an invitation link belongs to, if the link is still valid.
+func ByLink(s *store.State, link store.SecretHash) (row store.Credential, ok bool) {
+	key, found := s.Credentials.Links.Next(store.InvitationKey{Hash: link})
+	if !found || key.Hash != link || link == (store.SecretHash{}) {
+		return row, false
+	}
+	row, ok = s.Credentials.Get(key.Agent)
+	return row, ok && row.LinkUntilMs > s.NowMs
+}
+
+// ChangePassword replaces the password of a signed-in agent, whose current password a node has
+// verified. It ends the agent's other sessions and voids an open invitation.
+type ChangePassword struct {
+	Session store.SecretHash `json:"-" cbor:"1,keyasint"` // the session that requested the change
+	// The revision of the password that was verified.
+	Verified uint64 `json:"verified" cbor:"2,keyasint"`
+	// The hash of the new password, as a PHC string.
+	Password string `json:"password" cbor:"3,keyasint"`
+
+	TryMarks
+}
+
+// Check implements Command.
+func (c ChangePassword) Check() error { return checkPasswordHash(c.Password) }
+
+func (c ChangePassword) apply(tx *Tx) (store.Result, error) {
+	session, ok := tx.Sessions.BySecret(c.Session)
+	row, _ := tx.Credentials.Get(session.Agent)
+	if !ok || row.Password == "" || row.Revision != c.Verified {
+		return store.Result{}, store.Reject(store.NotSignedIn, "the password was not changed, because the session ended or the password changed in the meantime; sign in again")
+	}
+	c.recordSuccess(tx)
+	row.Password, row.Revision, row.Link, row.LinkUntilMs = c.Password, tx.Seq, store.SecretHash{}, 0
+	tx.Credentials.Put(row)
+	tx.emit(store.Record{Event: store.PasswordChanged, Agent: row.Agent}, nil)
+	for _, other := range slices.Collect(tx.Sessions.Of(row.Agent)) {
+		if other.Hash != c.Session {
+			tx.Sessions.Delete(store.MarkOf(other.Hash))
+		}
+	}
+	return store.Result{Subject: store.Subject{Noun: store.NounAgent, Handle: uint64(row.Agent)}}, nil
+}

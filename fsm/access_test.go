@@ -1,0 +1,233 @@
+package fsm
+
+import (
+	"fmt"
+	"testing"
+
+	"github.com/rondohq/rondo/fsm/store"
+)
+
+func init() {
+	samples = append(samples, PutAccessSettings{RestrictSupervisors: new(true)})
+	laterSamples["later entry of access.settings_put, restrict_agents"] = PutAccessSettings{RestrictAgents: new(true)}
+	laterRows["editions, with a publisher"] = store.Edition{Rule: 1, Edition: 3, Publisher: &store.TokenScope{Role: store.RoleSupervisor, Agent: 2, Inboxes: []store.InboxHandle{4}, Teams: []store.TeamHandle{5}}}
+}
+
+// newTokenHarness is a cluster at a feature level, with access control on and one token called t.
+func newTokenHarness(t *testing.T, level uint32, token PutToken) *harness {
+	l := newHarness(t)
+	l.state.Semantics = level
+	token.ID, token.Name = "t", "T"
+	l.mustApply(putAgent(0), PutInbox{ID: "own", Name: "Own"}, token)
+	l.state.Settings.Access = true
+	return l
+}
+
+// TestScopeDeniesByDefault: every command, also one that is added later, is rejected unless it
+// touches a row within the scope.
+func TestScopeDeniesByDefault(t *testing.T) {
+	l := newTokenHarness(t, store.Semantics, PutToken{Role: "admin", Inboxes: []store.InboxID{"own"}})
+	for _, c := range samples {
+		if _, several := c.(MakeChanges); !several && Permitted(l.state, "system:t", store.ViaToken("t"), c) == nil {
+			t.Errorf("%T is permitted", c)
+		}
+	}
+	if r := Permitted(l.state, "system:t", store.ViaToken("t"), PutInbox{ID: "own"}); r != nil {
+		t.Errorf("its own inbox: %v", r)
+	}
+}
+
+func TestOldEntriesKeepTheirPermissions(t *testing.T) {
+	for level, want := range map[uint32]bool{5: true, 6: false} {
+		l := newTokenHarness(t, level, PutToken{Role: "supervisor"})
+		if r := Permitted(l.state, "system:t", store.ViaToken("t"), PutTeam{ID: "new"}); (r == nil) != want {
+			t.Errorf("level %d: a supervisor token creates a team: %v", level, r)
+		}
+	}
+}
+
+func TestRemovedAgentsTokenStaysRevoked(t *testing.T) {
+	for _, level := range []uint32{5, 6} {
+		l := newTokenHarness(t, level, PutToken{Agent: agentID(0)})
+		l.mustApply(DeleteAgent{ID: agentID(0)})
+		if _, alive := l.state.Tokens.ByID("t"); alive != (level == 5) {
+			t.Errorf("level %d: the token is alive: %v", level, alive)
+		}
+		l.mustApply(RaiseSemantics{To: 6}, putAgent(0))
+		if _, alive := store.TokenVia(l.state, store.ViaToken("t")); alive {
+			t.Errorf("level %d: the token works for the next agent with that id", level)
+		}
+	}
+}
+
+// Neither an upgrade nor a restore may show supervisors an inbox that was hidden from them.
+func TestSupervisorsStayRestricted(t *testing.T) {
+	old := func() *harness {
+		l := newHarness(t)
+		l.state.Semantics = 5
+		return l
+	}
+	for _, founding := range []bool{true, false} {
+		l := old()
+		l.mustApply(RaiseSemantics{To: 6, Founding: founding})
+		if !l.state.Settings.RestrictSupervisors {
+			t.Errorf("founding is %v, and the setting is off", founding)
+		}
+	}
+	l := old()
+	if _, err := Restore(l.state, "restored", Removed{}, l.nowMs); err != nil || !l.state.Settings.RestrictSupervisors {
+		t.Errorf("a restored backup of level 5: %v, %+v", err, l.state.Settings)
+	}
+	l.state.Settings.RestrictSupervisors = false
+	if _, err := Restore(l.state, "again", Removed{}, l.nowMs); err != nil || l.state.Settings.RestrictSupervisors {
+		t.Errorf("a restored backup with the setting off: %v, %+v", err, l.state.Settings)
+	}
+}
+
+// TestHeartbeatPermissions: a view says what Apply says.
+func TestHeartbeatPermissions(t *testing.T) {
+	l := newHarness(t)
+	l.mustApply(putAgent(0), putAgent(1), PutAgent{ID: agentID(2), Name: "Boss", Role: "supervisor", Collation: l.state.Collation})
+	l.mustApply(putAgent(3), DeleteAgent{ID: agentID(3)})
+	for actor, may := range map[string]bool{
+		"agent:" + string(agentID(0)): false, "agent:" + string(agentID(2)): true, "agent:" + string(agentID(3)): false,
+		"agent:unknown": true, "system:heartbeat": true, "connector:gateway": true,
+	} {
+		for _, c := range []Command{RenewPresence{Agents: []store.AgentID{agentID(0), agentID(1)}}, RenewPresence{Agents: []store.AgentID{agentID(1)}}} {
+			it := l.item(c)
+			it.Principal = actor
+			seen := Permitted(l.state, actor, "asserted", c)
+			if o := l.apply(it)[0]; (o.Rejection == nil) != may || (seen == nil) != may || !may && o.Rejection.Reason != store.NotPermitted {
+				t.Errorf("%s sends %+v: %+v, and a view says %v", actor, c, o.Rejection, seen)
+			}
+		}
+	}
+	own := l.item(RenewPresence{Agents: []store.AgentID{agentID(0)}})
+	own.Principal = "agent:" + string(agentID(0))
+	if o := l.apply(own)[0]; o.Rejection != nil {
+		t.Errorf("her own: %v", o.Rejection)
+	}
+}
+
+func init() {
+	id := store.Identity{Issuer: "https://id.example.com", Subject: "248289761001"}
+	samples = append(samples, UnlinkIdentity{"chris"})
+	laterSamples["later entry of session.begin, identity"] = SignIn{ID: "chris", Identity: id, RelinkBeforeMs: 5, Minted: store.SecretHash{1}}
+	laterRows["credentials, identity"] = store.Credential{Agent: 1, Password: "$argon2id$x", Revision: 2, Link: store.SecretHash{3}, LinkUntilMs: 4, Places: []store.TryMark{5}, Identity: id, LinkedMs: 6}
+}
+
+// TestSignInBeforeIdentities: a single sign-on without an identity, as nodes propose it until
+// feature level 6 is in force, writes nothing that an older node could not read.
+func TestSignInBeforeIdentities(t *testing.T) {
+	l := newHarnessAt(t, 5)
+	l.mustApply(PutAgent{ID: "ann", Name: "Ann"}, SignIn{ID: "ann", Role: "admin", Minted: store.SecretHash{1}})
+	checkWithinFeatureLevel(t, l.state)
+	if n := l.state.Credentials.Len(); n != 0 {
+		t.Errorf("%d credentials were written, and feature level 5 writes none", n)
+	}
+	for _, c := range []Command{SignIn{ID: "ann", Identity: store.Identity{Issuer: "i", Subject: "s"}}, SignIn{ID: "ann", RelinkBeforeMs: 1}, UnlinkIdentity{"ann"}} {
+		if need := l.item(c).Needs(); need != 6 {
+			t.Errorf("%+v needs feature level %d, want 6", c, need)
+		}
+	}
+}
+
+// TestSignInLimits: one session more ends the oldest, a place that she has not used for long
+// is forgotten, and a whole office may mistype more often than one person.
+func TestSignInLimits(t *testing.T) {
+	l := newHarness(t)
+	l.mustApply(putAgent(0), InviteAgent{ID: agentID(0), NewSecret: NewSecret{Minted: store.SecretHash{1}}})
+	l.mustApply(SetPassword{Link: store.SecretHash{1}, Password: "$argon2id$x", Address: 1, Minted: store.SecretHash{1}})
+	agent, _ := l.state.Agents.ByID(agentID(0))
+	row, _ := l.state.Credentials.Get(agent.Handle)
+	for i := range store.MaxSessions {
+		l.nowMs++
+		l.mustApply(SignIn{ID: agent.ID, Password: row.Revision, TryMarks: TryMarks{1, store.TryMark(i + 2)}, Minted: store.SecretHash{byte(i + 2)}})
+	}
+	if n := l.state.Sessions.Len(); n != store.MaxSessions {
+		t.Errorf("she has %d sessions", n)
+	}
+	if _, in := l.state.Sessions.BySecret(store.SecretHash{1}); in {
+		t.Error("the oldest has not ended")
+	}
+	if row, _ = l.state.Credentials.Get(agent.Handle); len(row.Places) != store.MaxPlacesKnown || row.Knows(1) || !row.Knows(store.MaxSessions+1) {
+		t.Errorf("she is known from %v", row.Places)
+	}
+	for i := range backoffByAddress.freeAttempts {
+		l.mustApply(TrySignIn{TryMarks{Name: store.TryMark(1000 + i), Address: 999}})
+	}
+	if r := l.mustReject(TrySignIn{TryMarks{Name: 1, Address: 999}}); r.Reason != store.TooManyTries {
+		t.Errorf("%+v", r)
+	}
+}
+
+func init() {
+	samples = append(samples, CreateJoinToken{"first", 2, 60, NewSecret{Minted: store.SecretHash{1}}}, RevokeJoinToken{"first"}, UseJoinToken{"n2", [32]byte{2}, store.SecretHash{1}})
+	laterRows["join token"] = store.JoinToken{ID: "first", Hash: store.SecretHash{1}, ExpiresMs: 2, Uses: 3, UsedBy: []store.Joiner{{Node: "n2", Key: [32]byte{4}}}}
+}
+
+func joinToken(id string, uses, seconds uint32) CreateJoinToken {
+	return CreateJoinToken{id, uses, seconds, NewSecret{Minted: store.SecretHash{id[0]}}}
+}
+
+func useJoinTokenCommand(token string, node store.NodeID, key byte) UseJoinToken {
+	return UseJoinToken{node, [32]byte{key}, store.SecretHash{token[0]}}
+}
+
+func TestJoinTokens(t *testing.T) {
+	l := newTextHarness(t, store.Semantics)
+	l.mustApply(AnnounceNode{ID: "n1", HTTP: "a:1", Cluster: "a:2"})
+	l.mustApply(ForgetNode{"gone"})
+	l.mustApply(joinToken("a", 2, 60))
+	l.mustApply(joinToken("b", 0, 0))
+	before := l.state.Clone()
+	for i, step := range []struct {
+		afterMs int64
+		command Command
+		want    store.Reason
+	}{
+		{0, joinToken("a", 1, 60), store.IDTaken},
+		{0, joinToken("c", MaxJoinUses+1, 60), store.Invalid},
+		{0, joinToken("c", 1, MaxJoinSeconds+1), store.Invalid},
+		{0, useJoinTokenCommand("unknown", "n2", 2), store.NotSignedIn},
+		{0, useJoinTokenCommand("a", "n1", 2), store.IDTaken},
+		{0, useJoinTokenCommand("a", "gone", 2), store.NodeRemoved},
+		{0, useJoinTokenCommand("a", "n2", 2), ""},
+		{0, useJoinTokenCommand("a", "n2", 2), ""}, // a retry
+		{0, useJoinTokenCommand("a", "n2", 9), store.IDTaken},
+		{0, useJoinTokenCommand("b", "n2", 9), store.IDTaken},
+		{0, useJoinTokenCommand("a", "n3", 3), ""},
+		{0, useJoinTokenCommand("a", "n4", 4), store.NotSignedIn},
+		{0, useJoinTokenCommand("a", "n3", 3), ""}, // a retry needs no use
+		{60_000, useJoinTokenCommand("a", "n3", 3), store.NotSignedIn},
+		{0, useJoinTokenCommand("b", "n3", 9), ""}, // n3 never started, and its claim has expired
+		{0, useJoinTokenCommand("b", "n4", 4), store.NotSignedIn},
+		{0, joinToken("a", MaxJoinUses, MaxJoinSeconds), ""},
+		{0, RevokeJoinToken{"a"}, ""},
+		{0, RevokeJoinToken{"a"}, store.NotFound},
+		{0, useJoinTokenCommand("a", "n4", 4), store.NotSignedIn},
+	} {
+		l.nowMs += step.afterMs
+		l.state = restoreSnapshot(t, snapshotBytes(t, l.state))
+		var got store.Reason
+		if no := l.apply(l.item(step.command))[0].Rejection; no != nil {
+			got = no.Reason
+		}
+		if got != step.want {
+			t.Fatalf("step %d, %+v: got %q, want %q", i, step.command, got, step.want)
+		}
+	}
+	successor := &harness{t: t, state: before.Clone(), nowMs: before.NowMs, keyCount: l.keyCount}
+	if successor.mustApply(useJoinTokenCommand("a", "n2", 2)); len(before.JoinTokens[0].UsedBy) > 0 {
+		t.Error("using a join token changed an earlier view")
+	}
+	for i := 1; i < MaxJoinTokens; i++ {
+		l.mustApply(joinToken(fmt.Sprint("t", i), 1, 60))
+	}
+	if no := l.apply(l.item(joinToken("over", 1, 60)))[0].Rejection; no == nil || no.Reason != store.TooManyTokens {
+		t.Errorf("a token beyond the limit: %v", no)
+	}
+	if Refound(l.state, "restored"); len(l.state.JoinTokens) > 0 {
+		t.Error("a restore brings back join tokens, which may have been revoked since")
+	}
+}

@@ -1,0 +1,168 @@
+package fsm
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"testing"
+
+	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/rotation"
+)
+
+// TestAgentWithEmail: an address is compared without its case, and one that several have is
+// nobody's, or the work of one would go to the other.
+func TestAgentWithEmail(t *testing.T) {
+	l := newConnectorHarness(t)
+	l.mustApply(PutAgent{ID: "ann", Name: "Ann", Email: "Ann@example.com"}, PutAgent{ID: "bea", Name: "Bea", Email: "both@example.com"},
+		PutAgent{ID: "cleo", Name: "Cleo", Email: "BOTH@example.com"}, PutAgent{ID: "dan", Name: "Dan"},
+		PutAgent{ID: "kris", Name: "Kris", Email: "kris@example.com"})
+	for address, want := range map[string]store.AgentID{"ann@EXAMPLE.com": "ann", "both@example.com": "", "": "", "nobody@example.com": "",
+		"KRIS@example.com": "kris", "kri\u017f@example.com": "", "\u212aris@example.com": ""} {
+		if agent, ok := l.state.Agents.WithEmail(address); agent.ID != want || ok != (want != "") {
+			t.Errorf("%q is %q's, %v; want %q", address, agent.ID, ok, want)
+		}
+	}
+}
+
+func TestRedistributeInStepsWithinLimits(t *testing.T) {
+	l := newSalesHarness(t, PutTeam{})
+	const contacts = 2 * StepsPerEntry
+	for i := range contacts {
+		l.mustApply(PutContact{ID: store.ContactID(fmt.Sprint("p", i)), Name: "P", Owner: agentID(2)})
+	}
+	for i := range 3 {
+		l.mustApply(OpenConversation{ID: store.ConversationID(fmt.Sprint("c", i)), Inbox: "i", Contact: store.ContactID(fmt.Sprint("p", i))})
+	}
+	l.mustApply(OpenConversation{ID: "colleague", Inbox: "i", Contact: "p4"}, AssignConversation{Conversation: "colleague", Agent: agentID(1)}, l.limitedAgent(0, 1))
+	departing := l.agentHandle(2)
+	l.mustApply(DeleteAgent{ID: agentID(2), ToTeam: "sales"})
+	if !Redistributing(l.state, departing) {
+		t.Error("one entry did all the work")
+	}
+	l.finishJobs()
+	for agent, want := range map[store.AgentHandle]int{l.agentHandle(0): contacts / 2, l.agentHandle(1): contacts / 2, departing: 0} {
+		if got := len(slices.Collect(ContactsOf(l.state, agent))); got != want {
+			t.Errorf("agent %d owns %d contacts, want %d", agent, got, want)
+		}
+	}
+	l.wantAssignee("c0", agentID(0), store.StatusOpen)
+	l.wantAssignee("c1", agentID(1), store.StatusOpen)
+	l.wantAssignee("c2", "", store.StatusOpen) // its owner is at capacity
+	l.wantAssignee("colleague", agentID(1), store.StatusOpen)
+}
+
+func TestRedistributionContinuesWhereTheLastEnded(t *testing.T) {
+	for level, want := range map[uint32][]int{successorKeptSince - 1: {6, 0, 0}, successorKeptSince: {2, 2, 2}} {
+		l := newHarnessAt(t, level)
+		l.setUpTeam(3, store.RotationSettings{})
+		for i := 10; i < 16; i++ {
+			l.mustApply(putAgent(i), PutContact{ID: store.ContactID(fmt.Sprint("p", i)), Name: "P", Owner: agentID(i)})
+		}
+		l.mustApply(DeleteAgent{ID: agentID(10), ToTeam: "t"})
+		revised, _ := l.state.Teams.ByID("t")
+		same := PutTeam{ID: "t", Name: "T", Members: []TeamMember{{Agent: agentID(0)}, {Agent: agentID(1)}, {Agent: agentID(2)}}}
+		l.mustApply(same, DeleteAgent{ID: agentID(11), ToTeam: "t"}, DeleteAgent{ID: agentID(12), ToTeam: "t"})
+		if team, _ := l.state.Teams.ByID("t"); team.Revision != revised.Revision {
+			t.Errorf("level %d: the team has a new revision", level)
+		}
+		for i := 13; i < 16; i++ {
+			same.Name += "!"
+			l.mustApply(same, RedistributeAgent{Agent: agentID(i), ToTeam: "t"})
+		}
+		for i, n := range want {
+			if got := len(slices.Collect(ContactsOf(l.state, l.agentHandle(i)))); got != n {
+				t.Errorf("level %d: member %d got %d contacts, want %d", level, i, got, n)
+			}
+		}
+	}
+}
+
+func TestRedistributeAfterDeletion(t *testing.T) {
+	l := newSalesHarness(t, PutTeam{})
+	l.mustApply(PutContactOwner{Contact: "p", Agent: agentID(2)}, openCommand("c"))
+	l.mustRejectWith(store.Invalid, DeleteAgent{ID: agentID(2), ToTeam: "t"})
+	l.mustRejectWith(store.Invalid, DeleteAgent{ID: agentID(2), ToAgent: agentID(2)})
+	l.mustRejectWith(store.Invalid, RedistributeAgent{Agent: agentID(2)})
+	l.mustRejectWith(store.Invalid, RedistributeAgent{agentID(2), agentID(0), "sales", ""})
+	l.mustRejectWith(store.UnknownReference, RedistributeAgent{Agent: agentID(2), ToAgent: "nobody"})
+
+	l.mustApply(DeleteAgent{ID: agentID(2), Conversations: toKeep})
+	l.mustApply(RedistributeAgent{Agent: agentID(2), ToAgent: agentID(1), Conversations: toKeep})
+	l.wantOwner("p", agentID(1))
+	l.wantAssignee("c", agentID(2), store.StatusOpen)
+	l.mustApply(RedistributeAgent{Agent: agentID(2), ToTeam: "sales"})
+	l.wantAssignee("c", agentID(1), store.StatusOpen)
+}
+
+// Leaving a group serves the queues of its inboxes while the agent is still in the team.
+func TestAgentTakesNoTurnWhileBeingDeleted(t *testing.T) {
+	l := newHarness(t)
+	l.setUpTeam(2, store.RotationSettings{AssignTo: "not_away"})
+	l.mustApply(PutPresence{Agent: agentID(0), Status: "away"}, PutPresence{Agent: agentID(1), Status: "away"},
+		PutGroup{ID: "g", Name: "G", Members: []ListedAgent{{Agent: agentID(0)}}},
+		PutInbox{ID: "i", Name: "I", Access: []RosterEntry{{Group: "g"}, {Agent: agentID(0)}}, Assignment: InboxAssignment{Mode: "rotation", Team: "t"}},
+		openCommand("c"), DeleteAgent{ID: agentID(0), Conversations: "keep"})
+	l.wantAssignee("c", "", store.StatusOpen)
+}
+
+func init() {
+	maps.Copy(laterSamples, map[string]Command{"later entry of agent.put, suspended": PutAgent{ID: "chris", Name: "Chris", Suspended: new(true), Collation: 1}})
+	maps.Copy(laterRows, map[string]any{"agents, suspended": store.Agent{Handle: 1, ID: "chris", Suspended: true}})
+}
+
+// suspendTargetAgent also makes z available again, as a supervisor could.
+func suspendTargetAgent(s *directRouteFixture) {
+	s.z.Suspended = new(true)
+	s.mustApply(s.z, PutPresence{Agent: "z", Status: "available"})
+}
+
+func TestNoRouteLeadsToASuspendedAgent(t *testing.T) {
+	for route := range directRouteCount {
+		for _, strict := range []bool{false, true} {
+			if reachesDirectly(t, store.Semantics, route, strict, checkNotSuspended, suspendTargetAgent) {
+				t.Errorf("%s, strict %t: the suspended agent got the conversation", directRouteCases[route].name, strict)
+			}
+		}
+	}
+}
+
+func TestSuspensionReleasesReservations(t *testing.T) {
+	s := newDirectRouteFixture(t, store.Semantics, true)
+	s.inbox.Assignment.WhenOwnerAbsent = "wait"
+	s.mustApply(s.inbox, PutContactOwner{Contact: "p", Agent: "z"}, PutPresence{Agent: "z", Status: "away"}, openCommand("before"))
+	if s.conversation("before").Assignment.For == 0 {
+		t.Fatal("the conversation does not wait for its owner")
+	}
+	suspendTargetAgent(s)
+	s.mustApply(openCommand("after"))
+	for _, id := range []store.ConversationID{"before", "after"} {
+		if c := s.conversation(id); s.state.Agents.IDOf(c.Holder()) != "ann" || s.state.Agents.IDOf(store.CustomerOf(s.state, c).Owner) != "z" {
+			t.Errorf("%s: %+v, want it with ann, and the contact with z", id, c.Assignment)
+		}
+	}
+}
+
+func TestReinstatedAgentFollowsTheShift(t *testing.T) {
+	l := newHarness(t)
+	ben := PutAgent{ID: "ben", Name: "Ben"}
+	staffed, empty := officeSchedule(newHorizon(l.nowMs, 3), "day"), officeSchedule(newHorizon(l.nowMs, 3), "day")
+	staffed.Presence, empty.Presence = true, true
+	staffed.Shifts[0].Agents = []RosterEntry{{Agent: "ben"}}
+	suspended, reinstated := ben, ben
+	suspended.Suspended, reinstated.Suspended = new(true), new(false)
+	l.mustApply(ben, empty)
+	for i, step := range []struct {
+		command   Command
+		available bool
+	}{
+		{staffed, true}, {suspended, false}, {ben, false}, {reinstated, true},
+		{suspended, false}, {empty, false}, {staffed, false}, {reinstated, true},
+		{suspended, false}, {empty, false}, {reinstated, false},
+	} {
+		l.mustApply(step.command)
+		if row, _ := l.state.Agents.ByID("ben"); (row.Presence.Status == rotation.StatusAvailable) != step.available {
+			t.Errorf("step %d: ben is %s", i, row.Presence.Status)
+		}
+	}
+}

@@ -1,0 +1,357 @@
+package fsm
+
+import (
+	"bytes"
+	"fmt"
+	"runtime"
+	"testing"
+
+	"github.com/rondohq/rondo/fsm/store"
+)
+
+// What an assignment may cost in the state: allocations and bytes, in entries of 32 with a
+// view of the state after each, as a busy leader has them. They do not depend on the
+// machine, so whoever makes the way of every call dearer is told here. Where they fall by
+// more than a tenth, lower them.
+const (
+	assignmentAllocations = 42
+	assignmentBytes       = 10_400
+)
+
+// TestCostOfAssignment: see assignmentAllocations.
+func TestCostOfAssignment(t *testing.T) {
+	const existing, entries, batch = 20_000, 100, 32
+	l := newHarness(t)
+	l.setUpTeam(20, store.RotationSettings{})
+	for i := range 20 {
+		l.mustApply(setAvailable(i))
+	}
+	next := 0
+	openings := func(n int) []Item {
+		items := make([]Item, n)
+		for i := range items {
+			items[i] = l.item(openCommandNumbered(next, 1))
+			next++
+		}
+		return items
+	}
+	l.mustApply(PutContact{ID: "contact-0", Name: "Ann Example"})
+	for next < existing {
+		l.apply(openings(200)...)
+	}
+	var made [entries][]Item
+	for i := range made {
+		made[i] = openings(batch)
+	}
+	var before, after runtime.MemStats
+	var view *store.State
+	runtime.GC()
+	runtime.ReadMemStats(&before)
+	for _, items := range made {
+		l.apply(items...)
+		view = store.ViewOf(l.state, view)
+	}
+	runtime.ReadMemStats(&after)
+	if n := view.Conversations.Len(); n != existing+entries*batch {
+		t.Fatalf("%d conversations", n)
+	}
+	allocations := (after.Mallocs - before.Mallocs) / (entries * batch)
+	bytes := (after.TotalAlloc - before.TotalAlloc) / (entries * batch)
+	t.Logf("%d allocations, %d bytes an assignment", allocations, bytes)
+	requireCostWithin(t, "allocations", allocations, assignmentAllocations)
+	requireCostWithin(t, "bytes", bytes, assignmentBytes)
+}
+
+// requireCostWithin fails if an assignment costs more than it may, or so much less that its limit
+// would miss the next change for the worse.
+func requireCostWithin(t *testing.T, what string, got, limit uint64) {
+	t.Helper()
+	if underRace {
+		return // the race detector allocates, too
+	}
+	if got > limit || got < limit*9/10 {
+		t.Errorf("%d %s an assignment, the limit is %d", got, what, limit)
+	}
+}
+
+// TestCostOfAttributes: every node checks each attribute, so a good one costs no more than the
+// name of its place.
+func TestCostOfAttributes(t *testing.T) {
+	fields := map[string]string{"campaign": "spring", "source": "landing page", "plan": "pro", "seats": "12"}
+	var check store.Checker
+	const limit = 8
+	if got := testing.AllocsPerRun(100, func() { checkFields(&check, "/attributes", fields) }); got > limit || check.Err() != nil {
+		t.Errorf("%.0f allocations, the limit is %d: %v", got, limit, check.Err())
+	}
+}
+
+// newLargeHarness returns a lab with n conversations, a tenth as many contacts, 20 agents in
+// one team, and the bytes of heap that each conversation took, with its records
+// and its share of the contacts, without keys.
+func newLargeHarness(b *testing.B, n int) (*harness, float64) {
+	b.Helper()
+	l := newHarness(b)
+	l.setUpTeam(20, store.RotationSettings{})
+	for i := range 20 {
+		l.mustApply(setAvailable(i))
+	}
+	before := heapBytes()
+	var batch []Command
+	for i := range n {
+		if i < n/10 {
+			batch = append(batch, PutContact{ID: store.ContactID(fmt.Sprint("contact-", i)), Name: "Ann Example", Addresses: []string{fmt.Sprint("+1555", i)}})
+		}
+		batch = append(batch, openCommandNumbered(i, n/10))
+		if len(batch) > MaxEntryItems-2 {
+			l.nowMs += store.MintedKeyLifeMs + 1
+			l.mustApply(batch...)
+			batch = batch[:0]
+		}
+	}
+	l.mustApply(batch...)
+	l.expireKeys()
+	if l.state.Conversations.Len() != n {
+		b.Fatalf("%d conversations", l.state.Conversations.Len())
+	}
+	return l, float64(heapBytes()-before) / float64(n)
+}
+
+// openCommandNumbered opens conversation i for one of so many contacts, under an id of the
+// length of a minted one.
+func openCommandNumbered(i, contacts int) Command {
+	return OpenConversation{ID: store.ConversationID(fmt.Sprintf("01KAM8Q4TZ5R0W9%011d", i)), Inbox: "i", Contact: store.ContactID(fmt.Sprint("contact-", i%contacts))}
+}
+
+func heapBytes() int64 {
+	runtime.GC()
+	runtime.GC()
+	var m runtime.MemStats
+	runtime.ReadMemStats(&m)
+	return int64(m.HeapAlloc)
+}
+
+// BenchmarkOpen is one decision, in an entry of its own, at half a million
+// conversations: without copies, and with a view of the state made every 64
+// entries and after every one.
+func BenchmarkOpen(b *testing.B) {
+	const existing = 500_000
+	l, size := newLargeHarness(b, existing)
+	next := existing
+	for _, every := range []int{0, 64, 1} {
+		b.Run(fmt.Sprint("clone-every-", every), func(b *testing.B) {
+			b.ReportAllocs()
+			var view *store.State
+			for n := 0; b.Loop(); n++ {
+				l.nowMs++
+				l.apply(l.item(openCommandNumbered(next, existing/10)))
+				next++
+				if every > 0 && n%every == 0 {
+					view = store.ViewOf(l.state, view)
+				}
+			}
+			b.ReportMetric(size, "B/conversation")
+			runtime.KeepAlive(view)
+		})
+	}
+}
+
+// BenchmarkSnapshot writes and reads a state of 200,000 conversations.
+func BenchmarkSnapshot(b *testing.B) {
+	const existing = 200_000
+	l, _ := newLargeHarness(b, existing)
+	data := snapshotBytes(b, l.state)
+	perConversation := float64(len(data)) / existing
+	b.Run("write", func(b *testing.B) {
+		var out bytes.Buffer
+		for b.Loop() {
+			out.Reset()
+			if err := l.state.WriteSnapshot(&out); err != nil {
+				b.Fatal(err)
+			}
+		}
+		b.SetBytes(int64(len(data)))
+		b.ReportMetric(perConversation, "B/conversation")
+	})
+	b.Run("read", func(b *testing.B) {
+		for b.Loop() {
+			if _, err := store.ReadSnapshot(bytes.NewReader(data)); err != nil {
+				b.Fatal(err)
+			}
+		}
+		b.SetBytes(int64(len(data)))
+	})
+	b.Run("clone", func(b *testing.B) {
+		for b.Loop() {
+			l.state.Clone()
+		}
+	})
+}
+
+// BenchmarkRecordByID finds a record in the middle of a segment, as every answer
+// with a decision does.
+func BenchmarkRecordByID(b *testing.B) {
+	l, _ := newLargeHarness(b, 20_000)
+	l.mustApply(openCommandNumbered(20_000, 2000))
+	newest := l.lastRecords()[0].ID
+	for b.Loop() {
+		if _, ok := l.state.Records.ByID(newest); !ok {
+			b.Fatal("it is not there")
+		}
+	}
+}
+
+// BenchmarkLargeChanges measures commands that touch a great deal in one entry, on
+// a state as large as the limits allow, or a tenth of it where that takes too long.
+func BenchmarkLargeChanges(b *testing.B) {
+	for _, bench := range []struct {
+		name string
+		make func(l *harness) Command
+	}{
+		{"group of 2000 in 20 teams grows", setUpLargeGroup},
+		{"team of 2000 with credits is removed", setUpManyCredits},
+		{"agent in the lists of 1000 inboxes is removed, each with a line that waits", setUpManyInboxes},
+	} {
+		b.Run(bench.name, func(b *testing.B) {
+			l := newHarness(b)
+			command := bench.make(l)
+			state := l.state
+			for b.Loop() {
+				l.state = state.Clone()
+				l.mustApply(command)
+			}
+		})
+	}
+}
+
+func setUpLargeGroup(l *harness) Command {
+	var commands []Command
+	group := PutGroup{ID: "g", Name: "G"}
+	for i := range store.MaxMembers {
+		commands = append(commands, putAgent(i))
+		group.Members = append(group.Members, ListedAgent{agentID(i)})
+	}
+	last := group.Members[store.MaxMembers-1].Agent
+	group.Members = group.Members[:store.MaxMembers-1]
+	l.mustApplyAll(append(commands, group))
+	for i := range store.MaxTeamsOfGroup / 10 {
+		l.mustApply(PutTeam{ID: store.TeamID(fmt.Sprint("t", i)), Name: "T", Members: []TeamMember{{Group: "g"}}})
+	}
+	return PutGroupMember{"g", last}
+}
+
+func setUpManyCredits(l *harness) Command {
+	l.setUpTeam(store.MaxMembers, store.RotationSettings{OnReturn: "next"})
+	var commands []Command
+	for _, status := range []string{"available", "away", "available"} {
+		for i := range store.MaxMembers {
+			commands = append(commands, PutPresence{Agent: agentID(i), Status: status})
+		}
+	}
+	l.mustApplyAll(append(commands, PutInbox{ID: "i", Name: "I"}))
+	if n := l.state.Credits.Len(); n != store.MaxMembers {
+		l.t.Fatalf("%d credits", n)
+	}
+	return DeleteTeam{"t"}
+}
+
+func setUpManyInboxes(l *harness) Command {
+	l.setUpTeam(3, store.RotationSettings{})
+	var commands []Command
+	for i := range 1000 {
+		commands = append(commands, PutInbox{ID: store.InboxID(fmt.Sprint("i", i)), Name: "I",
+			Access:     []RosterEntry{{Agent: agentID(0)}, {Agent: agentID(1)}},
+			Assignment: InboxAssignment{Mode: "rotation", Team: "t"}})
+	}
+	for i := range 1000 {
+		commands = append(commands, OpenConversation{ID: store.ConversationID(fmt.Sprint("c", i)), Inbox: store.InboxID(fmt.Sprint("i", i)), Contact: "p"})
+	}
+	l.mustApplyAll(append(commands, setAvailable(2)))
+	return DeleteAgent{ID: agentID(0)}
+}
+
+// BenchmarkRotation is one decision, in an entry of its own, in a team of 2,000:
+// by either strategy, in each order, and with all or one of them there.
+func BenchmarkRotation(b *testing.B) {
+	for _, strategy := range []string{"round_robin", "least_open"} {
+		for _, order := range []string{"name", "least_recently_assigned"} {
+			for _, there := range []int{store.MaxMembers, 1} {
+				b.Run(fmt.Sprintf("%s/%s/%d-of-%d", strategy, order, there, store.MaxMembers), func(b *testing.B) {
+					l := newHarness(b)
+					l.setUpTeam(store.MaxMembers, store.RotationSettings{Strategy: strategy, Order: order})
+					var arrive []Command
+					for i := range there {
+						arrive = append(arrive, setAvailable(store.MaxMembers-1-i))
+					}
+					for i := range store.MaxMembers { // nobody is without anything, which would be the end of the search
+						arrive = append(arrive, openCommand(fmt.Sprint("first-", i)))
+					}
+					l.mustApplyAll(arrive)
+					for n := 0; b.Loop(); n++ {
+						l.nowMs++
+						l.apply(l.item(openCommand(fmt.Sprint("c", n))))
+					}
+				})
+			}
+		}
+	}
+}
+
+// newRestrictedHarness returns a lab with a team of 20, all away but those who are there, and
+// 10,000 conversations that wait in 65 lines: 64 restrictions, and those without.
+// Nobody meets a restriction.
+func newRestrictedHarness(b *testing.B) *harness {
+	const lines, waiting = store.MaxRestrictions + 1, 10_000
+	l := newHarness(b)
+	l.setUpTeam(20, store.RotationSettings{DrainBurst: uint32Ptr(0)})
+	var batch []Command
+	for i := range waiting {
+		c := OpenConversation{ID: store.ConversationID(fmt.Sprint("w", i)), Inbox: "i", Contact: "p"}
+		if n := i % lines; n > 0 {
+			c.Requires = &store.Requirement{Language: fmt.Sprint("l", n)}
+		}
+		batch = append(batch, c)
+	}
+	l.mustApplyAll(batch)
+	if q, _ := l.queue(); q.Waiting != waiting {
+		b.Fatalf("%d wait", q.Waiting)
+	}
+	l.expireKeys()
+	return l
+}
+
+// BenchmarkLongQueue is what happens while 10,000 wait in 65 lines: one more arrives
+// that nobody may take, one that somebody takes at once, somebody comes for whom
+// nothing waits, and one waiting is served.
+func BenchmarkLongQueue(b *testing.B) {
+	l := newRestrictedHarness(b)
+	b.Run("one-more-waits", func(b *testing.B) {
+		for n := 0; b.Loop(); n++ {
+			l.nowMs++
+			l.apply(l.item(OpenConversation{ID: store.ConversationID(fmt.Sprint(b.N, "-", l.keyCount)), Inbox: "i", Contact: "p", Requires: &store.Requirement{Language: "l7"}}))
+		}
+	})
+	b.Run("somebody-comes-and-takes-one", func(b *testing.B) {
+		l.mustApply(PutTeam{ID: "t", Name: "T", Members: []TeamMember{{Agent: agentID(0)}}, Rotation: &store.RotationSettings{DrainBurst: uint32Ptr(1)}})
+		for b.Loop() {
+			l.nowMs++
+			l.apply(l.item(setAvailable(0)))
+			l.apply(l.item(PutPresence{Agent: agentID(0), Status: "away"}))
+		}
+	})
+	b.Run("somebody-comes-for-nothing", func(b *testing.B) {
+		l := newRestrictedHarness(b)
+		l.mustApply(setAvailable(0)) // takes those without a restriction
+		for b.Loop() {
+			l.nowMs++
+			l.apply(l.item(setAvailable(1)), l.item(PutPresence{Agent: agentID(1), Status: "away"}))
+		}
+	})
+	b.Run("taken-at-once", func(b *testing.B) {
+		l := newRestrictedHarness(b)
+		l.mustApply(setAvailable(0))
+		for b.Loop() {
+			l.nowMs++
+			l.apply(l.item(openCommand(fmt.Sprint("t", l.keyCount))))
+		}
+	})
+}

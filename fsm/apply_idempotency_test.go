@@ -1,0 +1,349 @@
+package fsm
+
+import (
+	"bytes"
+	"cmp"
+	"maps"
+	"math"
+	"math/rand/v2"
+	"reflect"
+	"slices"
+	"testing"
+
+	"github.com/rondohq/rondo/fsm/store"
+)
+
+// itemWithKey is item under a key of the test's own.
+func (l *harness) itemWithKey(c Command, key store.IdempotencyKey) Item {
+	it := l.item(c)
+	it.Key = key.Bytes()
+	return it
+}
+
+func agentExists(s *store.State, i int) bool {
+	_, ok := s.Agents.ByID(agentID(i))
+	return ok
+}
+
+// TestKeysNeverCollide: a source, a scope and a text are one key, and however
+// they are cut, no other three are.
+func TestKeysNeverCollide(t *testing.T) {
+	texts := []string{"", "a", "b", "aa", "ab", "a:b", "\x01", "\x02", "\x03", "\x01a", "agent:a", "0"}
+	seen := map[store.KeyHash]store.IdempotencyKey{}
+	rows := map[string]store.IdempotencyKey{}
+	for _, source := range []store.KeySource{store.KeyMessage, store.KeyClient, store.KeyMinted} {
+		for _, scope := range texts {
+			for _, text := range texts {
+				k := store.IdempotencyKey{Source: source, Scope: scope, Text: text}
+				if other, taken := seen[k.Hash()]; taken {
+					t.Errorf("%+v and %+v have one hash", k, other)
+				}
+				if other, taken := rows[string(k.Bytes())]; taken {
+					t.Errorf("%+v and %+v are written alike", k, other)
+				}
+				seen[k.Hash()], rows[string(k.Bytes())] = k, k
+			}
+		}
+	}
+}
+
+// TestKeySourcesAndScopesAreDistinct: one text from another source or for another scope
+// is another request; in its own it is a repetition.
+func TestKeySourcesAndScopesAreDistinct(t *testing.T) {
+	l := newHarness(t)
+	keys := []store.IdempotencyKey{{Source: store.KeyMessage, Scope: "sms", Text: "1"}, {Source: store.KeyMessage, Scope: "web", Text: "1"}, {Source: store.KeyClient, Scope: "sms", Text: "1"}, {Source: store.KeyClient, Scope: "agent:a", Text: "1"},
+		{Source: store.KeyClient, Scope: "agent:b", Text: "1"}, {Source: store.KeyMinted, Scope: "", Text: "1-"}, {Source: store.KeyMinted, Scope: "", Text: "2-"}}
+	for i, key := range keys {
+		if o := l.apply(l.itemWithKey(putAgent(i), key))[0]; o.Replayed || !o.Created {
+			t.Fatalf("%+v met another key: %+v", key, o)
+		}
+	}
+	for i, key := range keys {
+		if o := l.apply(l.itemWithKey(putAgent(i), key))[0]; !o.Replayed || !o.Created {
+			t.Fatalf("%+v was not known again: %+v", key, o)
+		}
+		o := l.apply(l.itemWithKey(putAgent(i+100), key))[0]
+		if o.Rejection == nil || o.Rejection.Reason != store.KeyReused || o.Replayed || agentExists(l.state, i+100) {
+			t.Fatalf("another request under %+v: %+v", key, o)
+		}
+	}
+}
+
+// TestIdempotencyKeyLifetimes: a client's key and a message id for 24 hours, a
+// minted one for a minute, to the millisecond; then the key may be used anew.
+func TestIdempotencyKeyLifetimes(t *testing.T) {
+	for _, test := range []struct {
+		key    store.IdempotencyKey
+		lifeMs int64
+	}{
+		{store.IdempotencyKey{Source: store.KeyClient, Scope: "agent:a", Text: "k"}, 24 * 60 * 60 * 1000},
+		{store.IdempotencyKey{Source: store.KeyMessage, Scope: "sms", Text: "k"}, 24 * 60 * 60 * 1000},
+		{store.IdempotencyKey{Source: store.KeyMinted, Scope: "", Text: "k"}, 60 * 1000},
+	} {
+		l := newHarness(t)
+		first := l.apply(l.itemWithKey(putAgent(1), test.key))[0]
+
+		l.nowMs += test.lifeMs
+		want := first
+		want.Replayed = true
+		for range 2 { // the last moment may see many entries
+			if o := l.apply(l.itemWithKey(putAgent(1), test.key))[0]; !reflect.DeepEqual(o, want) {
+				t.Errorf("%+v at the end of its life: got %+v, want %+v", test.key, o, want)
+			}
+		}
+		l.nowMs++
+		if o := l.apply(l.itemWithKey(putAgent(1), test.key))[0]; o.Replayed || o.Created || o.Rejection != nil || o.Index != l.state.Index {
+			t.Errorf("%+v after its life: %+v", test.key, o)
+		}
+		l.nowMs += test.lifeMs + 1
+		if l.apply(); l.state.Keys.Len() != 0 {
+			t.Errorf("%+v is still there after its second life", test.key)
+		}
+	}
+}
+
+// TestRetriedItemIsAppliedOnce: an item is sent again at every moment until long
+// after it has expired. It is applied once, then answered, then refused.
+func TestRetriedItemIsAppliedOnce(t *testing.T) {
+	for _, key := range []store.IdempotencyKey{{Source: store.KeyMinted, Scope: "", Text: "x"}, {Source: store.KeyClient, Scope: "agent:a", Text: "x"}} {
+		l := newHarness(t)
+		l.setUpTeam(1, store.RotationSettings{})
+		it := l.itemWithKey(openCommand("c"), key)
+		l.apply(it)
+		closing := l.itemWithKey(CloseConversation{"c"}, store.IdempotencyKey{Source: key.Source, Scope: key.Scope, Text: "close"})
+		l.apply(closing)
+		reopening := l.itemWithKey(ReopenConversation{"c"}, store.IdempotencyKey{Source: key.Source, Scope: key.Scope, Text: "reopen"})
+		l.apply(reopening)
+		revision := l.conversation("c").Revision
+		for _, step := range []int64{0, 1, 59_998, 1, 1, 1, 60_000, 24 * 3_600_000, 1} {
+			l.nowMs += step
+			for _, o := range l.apply(closing, reopening, it) {
+				if !o.Replayed && (o.Rejection == nil || o.Rejection.Reason != store.Expired) {
+					t.Fatalf("%+v after %d ms: %+v", key, l.nowMs-it.NotAfterMs, o)
+				}
+			}
+			if c := l.conversation("c"); c.Revision != revision {
+				t.Fatalf("a copy changed the conversation: %+v", c)
+			}
+		}
+	}
+}
+
+// TestExpiredItemIsRejected: an item that comes too late is refused and leaves no key, so that
+// the client may send it again; one that was applied in time is answered however
+// late its copy is.
+func TestExpiredItemIsRejected(t *testing.T) {
+	l := newHarness(t)
+	key := store.IdempotencyKey{Source: store.KeyClient, Scope: "agent:a", Text: "k"}
+	late := l.itemWithKey(putAgent(1), key)
+	inTime := l.itemWithKey(putAgent(2), store.IdempotencyKey{Source: store.KeyClient, Scope: "agent:a", Text: "other"})
+	l.apply(inTime)
+	rows := l.state.Keys.Len()
+
+	l.nowMs = late.NotAfterMs + 1
+	before := l.state.Clone()
+	o := l.apply(late)[0]
+	if o.Rejection == nil || o.Rejection.Reason != store.Expired || o.Seq != before.Seq+1 {
+		t.Fatalf("a late item: %+v", o)
+	}
+	if l.state.Keys.Len() > rows || agentExists(l.state, 1) || l.state.Chain != before.Chain {
+		t.Fatal("a late item left something behind")
+	}
+	if o := l.apply(inTime)[0]; !o.Replayed || !o.Created {
+		t.Fatalf("a late copy: %+v", o)
+	}
+	late.NotAfterMs = l.nowMs // the last moment is good
+	if o := l.apply(late)[0]; o.Replayed || !o.Created {
+		t.Fatalf("sent again: %+v", o)
+	}
+}
+
+// TestRejectionsAreStoredUnderKey: a refused request is refused in the same words when it
+// comes again, whatever has changed meanwhile, and a state that was restored
+// knows it too.
+func TestRejectionsAreStoredUnderKey(t *testing.T) {
+	l := newHarness(t)
+	l.setUpTeam(2, store.RotationSettings{})
+	l.mustApply(setAvailable(0), openCommand("c"))
+	it := l.itemWithKey(ClaimConversation{Conversation: "c", Agent: agentID(1)}, store.IdempotencyKey{Source: store.KeyClient, Scope: "agent:a", Text: "k"})
+	first := l.apply(it)[0]
+	if first.Rejection == nil || first.Rejection.Reason != store.AlreadyAssigned || first.Rejection.Assignee != agentID(0) {
+		t.Fatalf("the claim: %+v", first)
+	}
+	l.mustApply(UnassignConversation{Conversation: "c"})
+	first.Replayed = true
+	for _, s := range []*store.State{l.state, restoreSnapshot(t, snapshotBytes(t, l.state))} {
+		outcomes, err := Apply(s, s.Index+1, Entry{MinSemantics: 1, TimeMs: l.nowMs, Items: []Item{it}})
+		if err != nil || !reflect.DeepEqual(outcomes[0], first) {
+			t.Errorf("again: %+v (%v), want %+v", outcomes, err, first)
+		}
+	}
+}
+
+// TestTooManyKeys: below feature level 8, at the limit nothing new is taken and nothing old is forgotten
+// for it: repetitions are still answered, and there is room when keys expire.
+func TestTooManyKeys(t *testing.T) {
+	const limit = 5
+	l := newHarnessAt(t, limitsSince-1)
+	l.state.Settings.MaxKeys = limit
+	var known Item
+	for i := range limit - l.state.Keys.Len() {
+		known = l.item(putAgent(i))
+		l.apply(known)
+	}
+	var hashes []store.KeyHash
+	for row := range l.state.Keys.All() {
+		hashes = append(hashes, row.Hash)
+	}
+
+	if r := l.mustReject(putAgent(99)); r.Reason != store.TooManyKeys {
+		t.Fatalf("refused for %s", r.Reason)
+	}
+	if agentExists(l.state, 99) || l.state.Keys.Len() != limit {
+		t.Fatalf("%d keys", l.state.Keys.Len())
+	}
+	for _, hash := range hashes {
+		if _, ok := l.state.Keys.Get(hash); !ok {
+			t.Errorf("%x was evicted", hash)
+		}
+	}
+	if o := l.apply(known)[0]; !o.Replayed || !o.Created {
+		t.Fatalf("a known key at the limit: %+v", o)
+	}
+	restored := restoreSnapshot(t, snapshotBytes(t, l.state))
+	if restored.Settings.MaxKeys != limit {
+		t.Errorf("the limit is %d after a restore", restored.Settings.MaxKeys)
+	}
+
+	l.nowMs += store.MintedKeyLifeMs + 1
+	l.apply()
+	if o := l.apply(l.item(putAgent(99)))[0]; o.Rejection != nil {
+		t.Fatalf("there is room again: %s", o.Rejection.Detail)
+	}
+}
+
+// A keyTableFixture is a state and a plain map that must hold the same idempotency keys.
+type keyTableFixture struct {
+	state           *store.State
+	withoutDefaults map[store.KeyHash]store.KeyRow
+}
+
+func (p keyTableFixture) put(r *rand.Rand) {
+	counter := func() uint64 { return r.Uint64N(1<<40 + 1<<35) } // a few are too large for a slot
+	// Few prefixes and few hashes, so that prefixes collide and keys are used again.
+	row := store.KeyRow{Hash: store.KeyHash{0: byte(r.IntN(256)), 1: 255, 2: 255, 3: 255, 15: byte(r.IntN(16))}, Request: store.KeyHash{byte(r.IntN(256))},
+		ExpiresMs: p.state.NowMs + 40, Created: r.IntN(2) == 0, Subject: store.Subject{Noun: store.NounConversation, Handle: counter()}, Seq: counter(), Index: counter()}
+	switch r.IntN(16) {
+	case 0:
+		row.Rejection = &store.Rejection{Reason: store.NotFound}
+	case 1:
+		row.Each = []store.Result{{Created: true}}
+	case 2:
+		row.Decision = store.RecordID{Index: 7, N: 1}
+	case 3:
+		row.Decision = store.RecordID{Index: row.Index, N: math.MaxUint16 - 1 + uint32(r.IntN(3))}
+	case 4:
+		row.ExpiresMs -= 30
+	case 5:
+		row.Decision, row.Warnings = store.RecordID{Index: row.Index, N: uint32(r.IntN(3))}, 2
+	}
+	p.state.Keys.Put(row)
+	p.withoutDefaults[row.Hash] = row
+}
+
+func (p keyTableFixture) sorted(byExpiry bool) []store.KeyRow {
+	return slices.SortedFunc(maps.Values(p.withoutDefaults), func(a, b store.KeyRow) int {
+		if byExpiry && a.ExpiresMs != b.ExpiresMs {
+			return cmp.Compare(a.ExpiresMs, b.ExpiresMs)
+		}
+		return bytes.Compare(a.Hash[:], b.Hash[:])
+	})
+}
+
+func (p keyTableFixture) deleteExpired(t *testing.T, steps int) {
+	tx := &Tx{State: p.state, steps: steps}
+	tx.deleteExpiredKeys()
+	for _, row := range p.sorted(true) {
+		if steps > 0 && row.ExpiresMs < p.state.NowMs {
+			steps--
+			delete(p.withoutDefaults, row.Hash)
+		}
+	}
+	if tx.steps != steps || p.state.Keys.Len() != len(p.withoutDefaults) {
+		t.Fatalf("%d steps and %d keys are left, want %d and %d", tx.steps, p.state.Keys.Len(), steps, len(p.withoutDefaults))
+	}
+}
+
+func (p keyTableFixture) check(t *testing.T) {
+	t.Helper()
+	if got := slices.Collect(p.state.Keys.All()); !reflect.DeepEqual(got, p.sorted(false)) {
+		t.Fatalf("the table's %d rows differ from the map's %d", len(got), len(p.withoutDefaults))
+	}
+	for hash, want := range p.withoutDefaults {
+		if got, _ := p.state.Keys.Get(hash); !reflect.DeepEqual(got, want) {
+			t.Fatalf("got %+v, want %+v", got, want)
+		}
+	}
+}
+
+// TestKeysMatchAMap covers what decides where a key is stored: its contents, its expiry, clones
+// that are written to, successors, restores, and slot numbers that wrap around.
+func TestKeysMatchAMap(t *testing.T) {
+	r := rand.New(rand.NewPCG(1, 2))
+	p := keyTableFixture{store.NewState(), map[store.KeyHash]store.KeyRow{}}
+	p.state.Keys.Log.Base = math.MaxUint32 - 2*store.ChunkSlots
+	var earlier []keyTableFixture
+	for round := range 240 {
+		for range r.IntN(80) {
+			p.put(r)
+		}
+		p.state.NowMs += r.Int64N(4)
+		p.deleteExpired(t, r.IntN(100))
+		if round%20 != 19 {
+			continue
+		}
+		left := keyTableFixture{p.state, maps.Clone(p.withoutDefaults)}
+		switch {
+		case round%120 == 119:
+			p.state = restoreSnapshot(t, snapshotBytes(t, p.state))
+		case round%40 == 19:
+			p.state = store.Successor(p.state)
+		default:
+			left.state = p.state.Clone()
+			left.put(r)
+			left.put(r)
+		}
+		p.check(t)
+		earlier = append(earlier, left)
+	}
+	for _, left := range earlier {
+		left.check(t)
+	}
+	p.state.NowMs += 100
+	if p.deleteExpired(t, math.MaxInt); len(p.state.Keys.Log.Full) > 0 {
+		t.Errorf("%d chunks are left after all keys have expired", len(p.state.Keys.Log.Full))
+	}
+}
+
+// TestViewsShareUnchangedTables: a view equals a clone, stays as it is, and reuses the tables of
+// the previous view.
+func TestViewsShareUnchangedTables(t *testing.T) {
+	l := newFullHarness(t)
+	views, want := []*store.State{store.ViewOf(l.state, nil)}, [][]byte{snapshotBytes(t, l.state)}
+	for _, c := range []Command{putAgent(90), PutContact{ID: "seen", Name: "Seen"}, PutAgent{ID: agentID(90), Name: "Renamed"}, EraseContact{"seen"}} {
+		l.mustApply(c)
+		view := store.ViewOf(l.state, views[len(views)-1])
+		if dumpDerivedState(view) != dumpDerivedState(l.state) {
+			t.Fatalf("after %T: %s", c, firstDifference(dumpDerivedState(view), dumpDerivedState(l.state)))
+		}
+		views, want = append(views, view), append(want, snapshotBytes(t, l.state))
+	}
+	for i, view := range views {
+		if !bytes.Equal(snapshotBytes(t, view), want[i]) {
+			t.Errorf("view %d differs from the state that it was made of", i)
+		}
+	}
+	if views[0].Groups != views[len(views)-1].Groups {
+		t.Error("the unchanged groups were cloned")
+	}
+}

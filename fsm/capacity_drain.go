@@ -1,0 +1,273 @@
+package fsm
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/rotation"
+)
+
+// spendDrainAllowance deducts a turn from a draining member's allowance.
+func (tx *Tx) spendDrainAllowance(team store.Team, agent store.AgentHandle) {
+	m, ok := tx.Members.Of(team.Handle, agent)
+	if !ok || !m.Draining {
+		return
+	}
+	if m.Allowance--; m.Allowance == 0 {
+		if m.Verdict == rotation.Eligible {
+			m.Verdict = rotation.DrainAllowance
+		}
+		m.AllowanceMs = tx.NowMs + team.Rotation.DrainIntervalMs
+		tx.Timers.Put(m.Timer())
+	}
+	tx.Members.Put(m)
+}
+
+// hasQueuedFor reports whether the team's queue holds a conversation, other than without, that the
+// agent could take if eligible.
+func hasQueuedFor(s *store.State, team store.Team, agent store.AgentHandle, without store.ConversationHandle) bool {
+	_, found := lineSearch{team: team.Handle, agent: agent, without: without, canTake: func(c *store.Conversation, agent store.AgentHandle) bool {
+		return !store.WasAsked(c, agent) && criteriaOf(s, c).allows(agent)
+	}}.first(s)
+	return found
+}
+
+// updateDrainingAfterDequeue is called after c leaves the queue. It ends draining for members who have nothing
+// left to take.
+func (tx *Tx) updateDrainingAfterDequeue(team store.Team, c *store.Conversation) {
+	if _, drains := store.First(tx.Members.DrainingIn(team.Handle)); !drains {
+		return
+	}
+	line := store.LineOf(c)
+	for at := range tx.Conversations.Lines.From(store.LineKey{QueueLine: line, QueueKey: store.QueueKey{Team: team.Handle}}) {
+		if at.Team != team.Handle || at.QueueLine != line {
+			break
+		}
+		if at.Handle != c.Handle {
+			return // anyone who could take c can take this one
+		}
+	}
+	for _, agent := range slices.Collect(tx.Members.DrainingIn(team.Handle)) {
+		if !hasQueuedFor(tx.State, team, agent, c.Handle) {
+			tx.endDrainingOf(team, agent)
+		}
+	}
+}
+
+func (tx *Tx) endDrainingOf(team store.Team, agent store.AgentHandle) {
+	m, _ := tx.Members.Of(team.Handle, agent)
+	tx.Timers.Delete(m.Timer())
+	m.Draining, m.Allowance, m.AllowanceMs = false, 0, 0
+	if m.Verdict == rotation.DrainAllowance {
+		m.Verdict = rotation.Eligible
+	}
+	tx.Members.Put(m)
+}
+
+// endDraining ends draining for all members, once the team's queue is empty.
+func (tx *Tx) endDraining(team store.Team) {
+	for {
+		handle, ok := store.First(tx.Members.DrainingIn(team.Handle))
+		if !ok {
+			return
+		}
+		tx.endDrainingOf(team, handle)
+	}
+}
+
+func (tx *Tx) refillDrainAllowance(team store.Team, agent store.AgentHandle) {
+	m, ok := tx.Members.Of(team.Handle, agent)
+	if !ok || !m.Draining {
+		return
+	}
+	if !hasQueuedFor(tx.State, team, agent, 0) { // the agent can no longer take anything in the queue
+		tx.endDrainingOf(team, agent)
+		return
+	}
+	m.Allowance, m.AllowanceMs = 1, 0
+	tx.Members.Put(m)
+	a, _ := tx.Agents.Get(agent)
+	if tx.updateEligibility(team, m, a) {
+		tx.serveQueueAfterTimer(team, agent, store.AllowanceDue)
+	}
+}
+
+// The drain limit delays a queued conversation, but must not cost it a slot. From feature level 6,
+// if a conversation is about to take a slot that an earlier one needs, and only the agent's drain
+// allowance holds the earlier one back, the earlier one is served instead. No slot is kept idle.
+// From queueOrderSince, one whose queue has merely not been served yet counts as held back too.
+
+// serveHeldBack serves one held-back conversation that would lose a slot if the agent got c in
+// team. It reports whether there was one, in which case the caller must check the agent's limits
+// again, and whether the agent got it. The caller pays the step.
+func (tx *Tx) serveHeldBack(team store.TeamHandle, c *store.Conversation, agent store.AgentHandle, trigger store.Event) (served, taken bool) {
+	handle := tx.firstHeldBack(team, c, agent)
+	if handle == 0 {
+		return false, false
+	}
+	row, _ := tx.Conversations.Get(handle)
+	if tx.applyPendingContactJobs(row) {
+		return true, false
+	}
+	other, _ := tx.Teams.Get(row.Assignment.Team)
+	a, _ := tx.Agents.Get(agent)
+	m, _ := tx.Members.Of(other.Handle, agent)
+	drained := isOutOfAllowance(m)
+	if drained {
+		tx.Timers.Delete(m.Timer())
+		m.Allowance, m.AllowanceMs = 1, 0
+		tx.Members.Put(m)
+	}
+	tx.updateEligibility(other, m, a)
+	if ch := pickNext(tx.State, other, &row); ch.Found {
+		tx.serveEarliest(other, row, ch, trigger)
+	}
+	if m, _ = tx.Members.Of(other.Handle, agent); m.Allowance > 0 || !drained {
+		tx.serveQueueLater(other.Handle) // the agent may still be eligible there
+	}
+	row, _ = tx.Conversations.Get(handle)
+	return true, responsibleAgent(&row) == agent
+}
+
+func isOutOfAllowance(m store.Member) bool { return m.Draining && m.Allowance == 0 }
+
+// swapForHeldBack is serveHeldBack for the queued conversation c. If the agent is draining c's team
+// too, the conversation uses that allowance, so that the agent's queues drain no faster in total.
+func (tx *Tx) swapForHeldBack(team store.Team, c *store.Conversation, agent store.AgentHandle, trigger store.Event) bool {
+	served, taken := tx.serveHeldBack(team.Handle, c, agent, trigger)
+	if m, _ := tx.Members.Of(team.Handle, agent); taken && m.Allowance > 0 {
+		tx.spendDrainAllowance(team, agent)
+	}
+	return served
+}
+
+// assignReservedInOrder assigns the reserved conversation c and returns true, or serves a held-back
+// conversation instead.
+func (tx *Tx) assignReservedInOrder(c *store.Conversation, trigger store.Event) bool {
+	served, _ := tx.serveHeldBack(c.Assignment.Team, c, c.Assignment.For, trigger)
+	if !served {
+		tx.assignReserved(c, c.Assignment.For, trigger)
+	}
+	return !served
+}
+
+// yieldToHeldBack is serveHeldBack for a conversation that is being routed. It serves all conversations
+// that c must not displace, as far as the entry has steps, and reports whether it served any.
+func (tx *Tx) yieldToHeldBack(team store.TeamHandle, c *store.Conversation, agent store.AgentHandle) (served bool) {
+	was := tx.routing
+	tx.routing = c.Handle
+	for tx.firstHeldBack(team, c, agent) != 0 && tx.takeStep() {
+		tx.serveHeldBack(team, c, agent, store.QueueResumed)
+		served = true
+	}
+	tx.routing = was
+	return served
+}
+
+// yieldToHeldBackSince7 is yieldToHeldBack for the routes that ignored held-back conversations up to feature level 6:
+// escalations, fallback agents, deputies, reopened conversations, and those that follow a new owner.
+func (tx *Tx) yieldToHeldBackSince7(team store.TeamHandle, c *store.Conversation, agent store.AgentHandle) (served bool) {
+	return tx.Semantics >= 7 && tx.yieldToHeldBack(team, c, agent)
+}
+
+// yieldToHeldBackForDeputy calls yieldToHeldBackSince7 for the agent who would get c in place of the named one.
+func (tx *Tx) yieldToHeldBackForDeputy(c *store.Conversation, named store.AgentHandle) (served bool) {
+	for team := c.Assignment.Team; ; served = true {
+		agent, _ := tx.agentOrDeputy(c, named)
+		direct := directAssignment{route: routeFallback, conversation: c, team: team, agent: agent}
+		if direct.failedChecks(tx.State)&checkLimits != 0 || !tx.yieldToHeldBackSince7(team, c, agent) {
+			return served
+		}
+	}
+}
+
+// pickInQueueOrder is like choose, but first calls yieldToHeldBack for the chosen member.
+func (tx *Tx) pickInQueueOrder(team store.Team, c *store.Conversation) turnPick {
+	for {
+		if ch := pickNext(tx.State, team, c); !ch.Found || !tx.yieldToHeldBack(team.Handle, c, store.AgentHandle(ch.Next.Agent)) {
+			return ch
+		}
+	}
+}
+
+// firstHeldBack returns the first held-back conversation that would lose a slot if the agent got c in
+// team, or 0 if the agent has enough slots for c and all that are ahead of c.
+func (tx *Tx) firstHeldBack(team store.TeamHandle, c *store.Conversation, agent store.AgentHandle) store.ConversationHandle {
+	if !ordersAcrossTeams(tx.State) || store.ClosesOnAssignment(c) || tx.Queues.Len() == 0 || store.HasNoLimits(tx.State) {
+		return 0
+	}
+	old, _ := tx.Conversations.Get(c.Handle)
+	has := store.ShareOf(&old)
+	for _, at := range [...]store.LoadKey{{Agent: agent}, {Agent: agent, Team: team}, {Agent: agent, Inbox: c.Inbox}} {
+		if has.Agent == agent && (tx.Semantics < 7 || cmp.Or(at.Team, has.Team) == has.Team && cmp.Or(at.Inbox, has.Inbox) == has.Inbox) {
+			continue // c already has this slot
+		}
+		if limit, load := store.LimitOn(tx.State, at), store.LoadOf(tx.State, at); load < limit {
+			if handle := tx.firstHeldBackUnderLimit(at, c, min(limit-load, StepsPerEntry)); handle != 0 {
+				return handle
+			}
+		}
+	}
+	return 0
+}
+
+// firstHeldBackUnderLimit returns the first of the held-back conversations that are ahead of c and would count
+// towards the share at, or 0 if there are fewer than free of them.
+func (tx *Tx) firstHeldBackUnderLimit(at store.LoadKey, c *store.Conversation, free uint32) store.ConversationHandle {
+	var best store.QueueKey
+	var n uint32
+	for _, handle := range slices.Collect(tx.Members.TeamsOf(at.Agent)) {
+		m, _ := tx.Members.Of(handle, at.Agent)
+		if at.Team != 0 && at.Team != handle || !mayHoldBack(tx.State, m) {
+			continue
+		}
+		search := lineSearch{team: handle, agent: at.Agent, without: tx.routing, canTake: func(row *store.Conversation, _ store.AgentHandle) bool {
+			return (at.Inbox == 0 || at.Inbox == row.Inbox) && isBlockedOnlyByDrain(tx.State, m, row)
+		}}
+		if tx.Semantics >= queueOrderSince {
+			search.before = queueKeyOf(c)
+		}
+		search.forEachHead(tx.State, func(head *store.Conversation) bool {
+			ahead := countAhead(tx.State, head, c, free)
+			if ahead > 0 && (best.Handle == 0 || head.Place().Precedes(best)) {
+				best = head.Place()
+			}
+			n += ahead
+			return n < free || head.Place().Precedes(best)
+		})
+	}
+	if n < free {
+		return 0
+	}
+	return best.Handle
+}
+
+// mayHoldBack reports whether the queue of m's team can have a conversation that is held back from m.
+func mayHoldBack(s *store.State, m store.Member) bool {
+	if s.Queues.Find(m.Team) == nil || s.Semantics < queueOrderSince && !isOutOfAllowance(m) {
+		return false
+	}
+	return hasQueuedOverrides(s, m.Team) || isBlockedOnlyByDrain(s, m, &store.Conversation{})
+}
+
+// countAhead returns how many conversations of a line, from head on, are ahead of c, up to limit.
+func countAhead(s *store.State, head, c *store.Conversation, limit uint32) (n uint32) {
+	from := store.LineKey{QueueLine: store.LineOf(head), QueueKey: head.Place()}
+	for next := range s.Conversations.Lines.From(from) {
+		if n == limit || next.Team != from.Team || next.QueueLine != from.QueueLine || !isServedBefore(s, s.Conversations.Find(next.Handle), c) {
+			break
+		}
+		n++
+	}
+	return n
+}
+
+// isBlockedOnlyByDrain reports whether a queued conversation needs a slot, and m could take it but for
+// the drain allowance.
+func isBlockedOnlyByDrain(s *store.State, m store.Member, c *store.Conversation) bool {
+	team, _ := s.Teams.Get(m.Team)
+	team, m.Draining = store.OverrideOf(c).Over(team), false
+	return !store.ClosesOnAssignment(c) && !team.ByHand && !team.Rotation.IgnoreCapacity && !store.WasAsked(c, m.Agent) &&
+		store.VerdictOver(s, team, c, m) == rotation.Eligible && criteriaOf(s, c).allowsWithCapacity(m.Agent)
+}

@@ -1,0 +1,326 @@
+package fsm
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/rondohq/rondo/fsm/store"
+)
+
+// berlin has the offsets of Europe/Berlin in 2027.
+var berlin = []store.Offset{{Seconds: 3600}, {FromMs: utcMs("2027-03-28 01:00"), Seconds: 7200}, {FromMs: utcMs("2027-10-31 01:00"), Seconds: 3600}}
+
+func init() {
+	samples = append(samples, CreditTurns{Team: "sales", Agent: "uk", Turns: uint32Ptr(3), Reason: "no-shows"}, CancelCredits{"sales", "uk"}, EndWrapUp{"uk"},
+		RefreshZone{"sales", store.Zone{Name: "Europe/Berlin", Offsets: berlin}})
+	laterSamples["later entry of team.put, quotas and totals"] = PutTeam{ID: "sales", Name: "Sales", TimeZone: "Europe/Berlin", Offsets: berlin, WrapUpSeconds: 30,
+		Rate:     &RateSettings{Limit: 5, Period: "week", Agents: map[store.AgentID]uint32{"uk": 2}},
+		Rotation: &store.RotationSettings{Strategy: "fewest_given", Period: "day", CountManual: new(false), CountOwned: new(false), MaxCatchUp: uint32Ptr(2)}}
+	laterSamples["later entry of rotation.skip, several turns"] = SkipTurn{Team: "sales", Agent: "uk", Turns: uint32Ptr(3)}
+	laterRows["teams, quotas and totals"] = store.Team{Handle: 1, ID: "sales", Zone: &store.Zone{Name: "Europe/Berlin", Offsets: berlin}, WrapUpMs: 2,
+		Rate: store.Rate{Period: store.PeriodWeek, Agents: []store.AgentLimit{{Agent: 3, Open: 4}}}, Rotation: store.Rotation{Strategy: store.FewestGiven, Totals: store.Totals{Per: store.PeriodDay, IgnoreManual: true, IgnoreOwned: true, CatchUp: 5}}}
+	laterRows["members, a total and skips"] = store.Member{Team: 1, Agent: 2, Skips: true, MoreSkips: 3, Total: store.Total{FromMs: 4, Count: 5, Level: 6}}
+	laterRows["credits, granted"] = store.Credit{Team: 1, Agent: 2, Seq: 3, Granted: 4}
+	laterRows["agents, in wrap-up"] = store.Agent{Handle: 1, ID: "uk", WrapUpMs: 2}
+}
+
+func utcMs(text string) int64 { return store.Must(time.Parse("2006-01-02 15:04", text)).UnixMilli() }
+
+// A quotaHarness has the agents 0 to 2 in team t, and numbers its conversations.
+type quotaHarness struct {
+	*harness
+	opened int
+}
+
+func newQuotaHarness(t *testing.T, team PutTeam) *quotaHarness {
+	l := &quotaHarness{harness: newHarness(t)}
+	l.setUpTeam(3, store.RotationSettings{})
+	team.ID, team.Name, team.Members = "t", "T", []TeamMember{{Agent: agentID(0)}, {Agent: agentID(1)}, {Agent: agentID(2)}}
+	l.mustApply(team, setAvailable(0), setAvailable(1), setAvailable(2))
+	return l
+}
+
+func (l *quotaHarness) id(n int) store.ConversationID {
+	return store.ConversationID(fmt.Sprint("c", n))
+}
+
+// assignees returns the number of the assignee of each conversation from the first on, or - for none.
+func (l *quotaHarness) assignees(first int) string {
+	var b strings.Builder
+	for n := first; n < l.opened; n++ {
+		id := "-" + l.state.Agents.IDOf(l.conversation(l.id(n)).Assignment.Assignee)
+		b.WriteByte(id[len(id)-1])
+	}
+	return b.String()
+}
+
+// openAndWantAssignees opens one conversation for each character of want, and compares their assignees with it.
+func (l *quotaHarness) openAndWantAssignees(want string) {
+	l.t.Helper()
+	for range want {
+		l.mustApply(openCommand(string(l.id(l.opened))))
+		l.opened++
+	}
+	l.wantAssignees(l.opened-len(want), want)
+}
+
+func (l *quotaHarness) wantAssignees(first int, want string) {
+	l.t.Helper()
+	if got := l.assignees(first); got != want {
+		l.t.Fatalf("from conversation %d, the assignees are %s, want %s", first, got, want)
+	}
+}
+
+func (l *quotaHarness) advanceTo(ms int64) {
+	l.nowMs = ms
+	l.apply()
+}
+
+func (l *quotaHarness) refund(n int) {
+	rec, _ := l.state.Records.At(l.conversation(l.id(n)).Decided)
+	l.mustApply(RefundDecision{Decision: rec.ID.String()})
+}
+
+func TestPeriodSpans(t *testing.T) {
+	zone := &store.Zone{Offsets: berlin}
+	midnightJumps := &store.Zone{Offsets: []store.Offset{{Seconds: -5 * 3600}, {FromMs: utcMs("2027-03-14 05:00"), Seconds: -4 * 3600}, {FromMs: utcMs("2027-11-07 05:00"), Seconds: -5 * 3600}}}
+	setBackAfterMidnight := &store.Zone{Offsets: []store.Offset{{Seconds: 3600}, {FromMs: utcMs("2027-11-06 23:01")}}}
+	for _, test := range []struct {
+		zone            *store.Zone
+		period          store.Period
+		at, from, until string
+	}{
+		{nil, store.PeriodDay, "2027-01-15 00:00", "2027-01-15 00:00", "2027-01-16 00:00"},
+		{nil, store.PeriodWeek, "2027-01-03 23:59", "2026-12-28 00:00", "2027-01-04 00:00"},
+		{nil, store.PeriodMonth, "2028-02-29 12:00", "2028-02-01 00:00", "2028-03-01 00:00"},
+		{zone, store.PeriodDay, "2027-03-28 12:00", "2027-03-27 23:00", "2027-03-28 22:00"},
+		{zone, store.PeriodDay, "2027-10-31 22:30", "2027-10-30 22:00", "2027-10-31 23:00"},
+		{zone, store.PeriodWeek, "2027-03-28 22:00", "2027-03-28 22:00", "2027-04-04 22:00"},
+		{zone, store.PeriodMonth, "2027-02-28 23:00", "2027-02-28 23:00", "2027-03-31 22:00"},
+		{midnightJumps, store.PeriodDay, "2027-03-14 05:00", "2027-03-14 05:00", "2027-03-15 04:00"},
+		{midnightJumps, store.PeriodDay, "2027-11-07 05:30", "2027-11-07 04:00", "2027-11-08 05:00"},
+		{setBackAfterMidnight, store.PeriodDay, "2027-11-06 23:30", "2027-11-06 23:00", "2027-11-08 00:00"},
+	} {
+		if from, until := test.zone.Span(test.period, utcMs(test.at)); from != utcMs(test.from) || until != utcMs(test.until) {
+			t.Errorf("the %s of %s is %s to %s, want %s to %s", test.period, test.at, formatTime(from), formatTime(until), test.from, test.until)
+		}
+	}
+}
+
+func TestQuotaRenewsAtLocalMidnight(t *testing.T) {
+	l := newQuotaHarness(t, PutTeam{TimeZone: "Europe/Berlin", Offsets: berlin, Rate: &RateSettings{Limit: 2, Period: "day", Agents: map[store.AgentID]uint32{agentID(1): 1}}})
+	l.advanceTo(utcMs("2027-03-28 12:00")) // a day of 23 hours
+	l.openAndWantAssignees("01202----")
+	l.refund(1)
+	l.wantAssignees(5, "1---")
+	l.advanceTo(utcMs("2027-03-28 22:00") - 1)
+	l.wantAssignees(5, "1---")
+	l.advanceTo(utcMs("2027-03-28 22:00"))
+	// The waiting work is shared, and does not go to the member whose timer fires first. Agent 1 kept the refund while nobody else was eligible.
+	l.wantAssignees(5, "1120")
+	l.refund(0) // yesterday's turn frees nothing today
+	l.openAndWantAssignees("02-")
+}
+
+func TestQuotaOfOneAgentOnly(t *testing.T) {
+	l := newQuotaHarness(t, PutTeam{Rate: &RateSettings{Period: "month", Agents: map[store.AgentID]uint32{agentID(0): 1}}})
+	l.openAndWantAssignees("0121212")
+	l.mustApply(DeleteAgent{ID: agentID(0)})
+	if team, _ := l.state.Teams.ByID("t"); team.Rate.Limits() || team.Rate.Period != 0 {
+		t.Errorf("the rate of a deleted agent remains: %+v", team.Rate)
+	}
+}
+
+func TestFewestGiven(t *testing.T) {
+	evens := func(r store.RotationSettings) *quotaHarness {
+		r.Strategy = "fewest_given"
+		return newQuotaHarness(t, PutTeam{Rotation: &r})
+	}
+	byHand := func(l *quotaHarness) {
+		l.openAndWantAssignees("012")
+		l.mustApply(AssignConversation{Conversation: "c1", Agent: agentID(0)}, AssignConversation{Conversation: "c2", Agent: agentID(0)})
+	}
+	l := evens(store.RotationSettings{})
+	byHand(l)
+	l.openAndWantAssignees("1212012")
+
+	l = evens(store.RotationSettings{CountManual: new(false)})
+	byHand(l)
+	l.openAndWantAssignees("012")
+
+	l = evens(store.RotationSettings{MaxCatchUp: uint32Ptr(2)})
+	l.mustApply(PutPresence{Agent: agentID(0), Status: "away"})
+	l.openAndWantAssignees("121212121212")
+	l.mustApply(setAvailable(0))
+	l.openAndWantAssignees("00120120") // six behind, and two are made up
+
+	l = evens(store.RotationSettings{Period: "week"})
+	byHand(l)
+	l.advanceTo(l.nowMs + 7*store.DayMs)
+	l.openAndWantAssignees("012")
+
+	l = evens(store.RotationSettings{})
+	l.mustApply(SkipTurn{Team: "t", Agent: agentID(0), Turns: uint32Ptr(2)}, CreditTurns{Team: "t", Agent: agentID(2), Turns: uint32Ptr(2)})
+	team, _ := l.state.Teams.ByID("t")
+	var forecast strings.Builder
+	for _, agent := range l.state.NextTurns(team, 0, 12) {
+		forecast.WriteString(string(l.state.Agents.IDOf(agent)[4:]))
+	}
+	l.openAndWantAssignees("221212012012") // the strategy does not take the corrections back
+	l.wantAssignees(0, forecast.String())
+}
+
+func TestSeveralTurnsCreditedAndSkipped(t *testing.T) {
+	l := newQuotaHarness(t, PutTeam{})
+	l.mustApply(SkipTurn{Team: "t", Agent: agentID(0), Turns: uint32Ptr(1)}, SkipTurn{Team: "t", Agent: agentID(0), Turns: uint32Ptr(1)}, SkipTurn{Team: "t", Agent: agentID(0)})
+	l.openAndWantAssignees("1212012")
+	l.mustApply(CreditTurns{Team: "t", Agent: agentID(1), Turns: uint32Ptr(3)})
+	l.openAndWantAssignees("11")
+	l.mustApply(PutPresence{Agent: agentID(1), Status: "away"})
+	l.advanceTo(l.nowMs + GrantLifeMs - 1)
+	l.mustApply(setAvailable(1))
+	l.openAndWantAssignees("1012")
+
+	l.mustApply(CreditTurns{Team: "t", Agent: agentID(2), Turns: uint32Ptr(MaxPendingTurns)}, SkipTurn{Team: "t", Agent: agentID(0), Turns: uint32Ptr(MaxPendingTurns)})
+	for _, c := range []Command{CreditTurns{Team: "t", Agent: agentID(2)}, SkipTurn{Team: "t", Agent: agentID(0), Turns: uint32Ptr(1)}, CreditTurns{Team: "t", Agent: agentID(1), Turns: uint32Ptr(0)}} {
+		if r := l.mustReject(c); len(r.Fields) != 1 || r.Fields[0].Pointer != "/turns" {
+			t.Errorf("%+v: %+v", c, r)
+		}
+	}
+	l.mustApply(CancelCredits{"t", agentID(2)}, UnskipTurn{"t", agentID(0)}, CreditTurns{Team: "t", Agent: agentID(1)})
+	l.advanceTo(l.nowMs + GrantLifeMs)
+	l.openAndWantAssignees("012")
+}
+
+func TestWrapUp(t *testing.T) {
+	l := newQuotaHarness(t, PutTeam{WrapUpSeconds: 30, Capacity: &CapacitySettings{Open: uint32Ptr(1)}})
+	l.openAndWantAssignees("012--")
+	l.mustApply(CloseConversation{"c0"}, CloseConversation{"c1"}, CloseConversation{"c2"})
+	l.wantAssignees(3, "--")
+	l.mustApply(ReopenConversation{"c2"})
+	l.wantAssignees(2, "2--")
+	l.mustApply(EndWrapUp{agentID(1)}, EndWrapUp{agentID(1)})
+	l.wantAssignees(3, "1-")
+	l.advanceTo(l.nowMs + 29_999)
+	l.wantAssignees(3, "1-")
+	l.advanceTo(l.nowMs + 1)
+	l.wantAssignees(3, "10")
+}
+
+func TestWrapUpKeepsTheOwner(t *testing.T) {
+	l := newQuotaHarness(t, PutTeam{WrapUpSeconds: 30})
+	l.openAndWantAssignees("0")
+	l.mustApply(PutContact{ID: "p", Name: "P"}, PutContactOwner{Contact: "p", Agent: agentID(0)}, CloseConversation{"c0"}, OpenConversation{ID: "c1", Inbox: "i", Contact: "p"})
+	l.opened++
+	l.wantAssignees(1, "-")
+	l.advanceTo(l.nowMs + 30_000)
+	l.wantAssignees(1, "0")
+}
+
+func TestSilentCustomerFreesTheSlot(t *testing.T) {
+	l := newQuotaHarness(t, PutTeam{Capacity: &CapacitySettings{Open: uint32Ptr(1)}})
+	l.openAndWantAssignees("012-")
+	write := func(n int, direction string) {
+		l.mustApply(AddMessage{Conversation: l.id(n), ID: fmt.Sprint("m", l.keyCount), Direction: direction, MintedID: "next"})
+	}
+	write(0, "inbound")
+	write(0, "outbound")
+	write(1, "outbound")
+	l.mustApply(PutRule{ID: "r", Name: "R", RuleBody: store.RuleBody{On: store.Trigger{On: store.OnCustomerSilent, ForSeconds: 60}, Steps: []store.Step{{Snooze: &store.SnoozeStep{Seconds: 3600}}}}}, PublishRule{ID: "r"})
+	l.advanceTo(l.nowMs + 59_999)
+	write(1, "inbound")
+	l.wantAssignees(3, "-")
+	l.advanceTo(l.nowMs + 1)
+	l.wantAssignees(0, "0120")
+	l.mustApply(CloseConversation{"c3"})
+	write(0, "inbound")
+	l.openAndWantAssignees("-") // c0 counts again
+	write(0, "outbound")
+	l.advanceTo(l.nowMs + 60_000)
+	l.wantAssignees(4, "0")
+	if status := l.conversation("c1").Status; status != store.StatusOpen {
+		t.Errorf("a customer who waits for a reply is %s", status)
+	}
+}
+
+func TestQuotaSettings(t *testing.T) {
+	l := newQuotaHarness(t, PutTeam{})
+	for pointer, team := range map[string]PutTeam{
+		"/rate/period":           {Rate: &RateSettings{Limit: 1, WindowSeconds: 60, Period: "day"}},
+		"/rate/limit":            {Rate: &RateSettings{Period: "day"}},
+		"/rate/agents/a0000":     {Rate: &RateSettings{Period: "day", Agents: map[store.AgentID]uint32{agentID(0): MaxRateLimit + 1}}},
+		"/rate/agents/nobody":    {Rate: &RateSettings{Period: "day", Agents: map[store.AgentID]uint32{"nobody": 1}}},
+		"/rotation/period":       {Rotation: &store.RotationSettings{Period: "year"}},
+		"/rotation/max_catch_up": {Rotation: &store.RotationSettings{MaxCatchUp: uint32Ptr(store.MaxCatchUp + 1)}},
+		"/wrap_up_seconds":       {WrapUpSeconds: MaxWrapUpSeconds + 1},
+		"/time_zone":             {TimeZone: "X", Offsets: []store.Offset{{FromMs: 2}, {FromMs: 1}}},
+	} {
+		team.ID, team.Name = "t", "T"
+		if r := l.mustReject(team); len(r.Fields) != 1 || r.Fields[0].Pointer != pointer {
+			t.Errorf("%s: %+v", pointer, r)
+		}
+	}
+	for want, team := range map[uint32]PutTeam{
+		store.FirstSemantics: {Rate: &RateSettings{Limit: 1, WindowSeconds: shortWindowSeconds},
+			Rotation: &store.RotationSettings{Period: "month", CountManual: new(true), CountOwned: new(true), MaxCatchUp: uint32Ptr(store.DefaultCatchUp)}},
+		8: {Rate: &RateSettings{Limit: 1, WindowSeconds: shortWindowSeconds + 1}},
+	} {
+		if got := l.item(team).Needs(); got != want {
+			t.Errorf("%+v needs feature level %d, want %d", team.Rate, got, want)
+		}
+	}
+}
+
+// newWrapUpHarness is a newAccountHarness in which agent 0 owns kim@acme.example and is in wrap-up for 30 seconds.
+func newWrapUpHarness(t *testing.T) *quotaHarness {
+	l := &quotaHarness{harness: newAccountHarness(t, store.SameCompany{})}
+	l.mustApply(PutTeam{ID: "t", Name: "T", WrapUpSeconds: 30, Members: []TeamMember{{Agent: agentID(0)}, {Agent: agentID(1)}, {Agent: agentID(2)}}})
+	l.wantRoute("kim@acme.example", 0, store.DecidedRotation)
+	l.mustApply(CloseConversation{"kim@acme.example"})
+	return l
+}
+
+func (l *quotaHarness) wantHeld(id store.ConversationID, agent int) {
+	l.t.Helper()
+	if at := l.conversation(id).Assignment; at.Cause != store.CauseOwnerWrapUp || at.For != l.agentHandle(agent) || at.Assignee != 0 {
+		l.t.Fatalf("%s is not held for the wrap-up of %s: %+v", id, agentID(agent), at)
+	}
+}
+
+func TestOwnerWhoLeavesDuringWrapUpHoldsNothing(t *testing.T) {
+	l := newWrapUpHarness(t)
+	l.mustApply(OpenConversation{ID: "again", Inbox: "i", Contact: "kim@acme.example"})
+	l.openFromAddress("lou@acme.example")
+	l.wantHeld("again", 0)
+	l.mustApply(PutPresence{Agent: agentID(0), Status: "unavailable"})
+	l.advanceTo(l.nowMs + 30_000)
+	l.wantDecision("again", 1, store.DecidedRotation, store.OwnerAbsent)
+	l.wantDecision("lou@acme.example", 2, store.DecidedRotation, store.AccountOwnerSkipped)
+}
+
+func TestRedistributionWaitsForWrapUp(t *testing.T) {
+	l := newWrapUpHarness(t)
+	l.wantRoute("max@other.example", 1, store.DecidedRotation)
+	l.mustApply(RedistributeAgent{Agent: agentID(1), ToAgent: agentID(0)})
+	l.wantHeld("max@other.example", 0)
+	l.mustApply(EndWrapUp{agentID(0)})
+	l.wantDecision("max@other.example", 0, store.DecidedOwner)
+}
+
+func TestLeadWaitsOnlyForTheWrapUp(t *testing.T) {
+	for _, owner := range []store.AgentID{"", agentID(0)} {
+		for status, want := range map[string]int{"available": 0, "unavailable": 1} {
+			l := newWrapUpHarness(t)
+			l.mustApply(PutContact{ID: "p", Addresses: []string{"p@example.com", "p@acme.example"}, Owner: owner}, PutAccountSettings{Free: []string{"example.com"}})
+			l.publishRule("r", store.OnFormSubmitted, store.Step{Assign: &store.AssignStep{Team: "t", KeepOpen: true}})
+			l.submitForm()
+			lead := l.submitForm()[0].ID
+			l.wantHeld(lead, 0)
+			l.mustApply(PutPresence{Agent: agentID(0), Status: status})
+			l.advanceTo(l.nowMs + 30_000)
+			l.wantAssignee(lead, agentID(want), store.StatusOpen)
+		}
+	}
+}

@@ -1,0 +1,193 @@
+package fsm
+
+import (
+	"encoding/binary"
+	"slices"
+
+	"github.com/rondohq/rondo/fsm/store"
+)
+
+func withAssignmentTime(g store.AssignmentTimes, ms int64) store.AssignmentTimes {
+	return store.AssignmentTimes(binary.BigEndian.AppendUint64([]byte(g), uint64(ms)))
+}
+
+// resetRateTimer drops expired assignment times and resets the member's rate timer. The caller stores
+// the row.
+func (tx *Tx) resetRateTimer(row *store.Member, team store.Team) {
+	if row.RateMs != 0 {
+		tx.Timers.Delete(row.RateTimer())
+		row.RateMs = 0
+	}
+	limit := team.Rate.Of(row.Agent)
+	if limit == 0 {
+		row.Given = ""
+		return
+	}
+	row.Given = row.Charged(tx.State, team)
+	if over := len(row.Given)/store.GivenBytes - int(limit); over >= 0 {
+		if row.RateMs = store.GivenAt(row.Given, over) + team.Rate.WindowMs; team.Rate.Period != 0 {
+			_, row.RateMs = team.Zone.Span(team.Rate.Period, tx.NowMs)
+		}
+		tx.Timers.Put(row.RateTimer())
+	}
+}
+
+// chargeRateLimit counts an automatic assignment against a member's rate limit.
+func (tx *Tx) chargeRateLimit(handle store.TeamHandle, to store.AgentHandle) {
+	if tx.Teams.Limited.Len() == 0 {
+		return
+	}
+	team, _ := tx.Teams.Get(handle)
+	m, member := tx.Members.Of(handle, to)
+	limit := team.Rate.Of(to)
+	if !member || limit == 0 {
+		return
+	}
+	m.Given = withAssignmentTime(m.Charged(tx.State, team), tx.NowMs)
+	tx.Members.Put(m)
+	if len(m.Given)/store.GivenBytes >= int(limit) {
+		agent, _ := tx.Agents.Get(to)
+		tx.updateEligibility(team, m, agent)
+	}
+}
+
+// refundRateLimit returns the rate allowance that a refunded decision used.
+func (tx *Tx) refundRateLimit(rec store.Record) {
+	d := rec.Decision
+	if tx.Semantics < 6 || d.Assignee == d.Before {
+		return
+	}
+	tx.subtractFromTotal(rec)
+	m, _ := tx.Members.Of(rec.Team, d.Assignee)
+	for i := range len(m.Given) / store.GivenBytes {
+		if store.GivenAt(m.Given, i) == rec.TimeMs {
+			m.Given = m.Given[:i*store.GivenBytes] + m.Given[(i+1)*store.GivenBytes:]
+			tx.Members.Put(m)
+			tx.vacancies = append(tx.vacancies, vacancy{store.LoadKey{Agent: m.Agent, Team: m.Team}, store.TurnRefunded})
+			return
+		}
+	}
+}
+
+// handleRateWindowEnd re-evaluates a member after an assignment has left the rate window.
+func (tx *Tx) handleRateWindowEnd(team store.Team, handle store.AgentHandle) {
+	m, ok := tx.Members.Of(team.Handle, handle)
+	if !ok {
+		return
+	}
+	if team.Rate.Period != 0 {
+		tx.renewQuotas(team)
+		return
+	}
+	agent, _ := tx.Agents.Get(handle)
+	if tx.updateEligibility(team, m, agent) {
+		tx.serveQueueAfterTimer(team, handle, store.WindowPassed)
+	}
+	tx.serveReservations(handle, store.WindowPassed)
+}
+
+// renewQuotas lifts all limits that have ended in a team, and in the teams that compete for the same
+// agents, before it serves any queue. Otherwise the member whose timer fires first would get all the
+// work that waited for the new period.
+func (tx *Tx) renewQuotas(own store.Team) {
+	due := func(m store.Member) bool { return m.RateMs != 0 && m.RateMs <= tx.NowMs }
+	teams, agents := []store.TeamHandle{own.Handle}, []store.AgentHandle(nil)
+	for i := 0; i < len(teams); i++ {
+		team, _ := tx.Teams.Get(teams[i])
+		for _, m := range tx.MembersOf(team.Handle) {
+			if !due(m) {
+				continue
+			}
+			agent, _ := tx.Agents.Get(m.Agent)
+			tx.resetRateTimer(&m, team)
+			tx.Members.Put(m)
+			tx.updateEligibility(team, m, agent)
+			agents = append(agents, m.Agent)
+			for handle := range tx.Members.TeamsOf(m.Agent) {
+				if other, _ := tx.Members.Of(handle, m.Agent); due(other) && !slices.Contains(teams, handle) {
+					teams = append(teams, handle)
+				}
+			}
+		}
+	}
+	for _, handle := range teams {
+		team, _ := tx.Teams.Get(handle)
+		tx.serveQueue(team, store.WindowPassed)
+	}
+	for _, agent := range agents {
+		tx.serveReservations(agent, store.WindowPassed)
+	}
+}
+
+// Bounds of a rate limit.
+const (
+	MaxRateLimit         = 1000
+	MaxRateWindowSeconds = 31 * 24 * 3600
+
+	shortWindowSeconds = 7 * 24 * 3600 // the longest window up to feature level 7
+)
+
+// RateSettings is a limit on how many conversations and leads are automatically assigned to each
+// member, either within a sliding time window or, as a quota, per calendar period. Set exactly one
+// of `window_seconds` and `period`. Null means no limit.
+type RateSettings struct {
+	// The maximum number of automatic assignments per member, from 1 to 1000. Required unless
+	// `agents` is set, in which case omitting it leaves the other members without a limit.
+	Limit uint32 `json:"limit" cbor:"1,keyasint"`
+	// The length of the sliding window in seconds, from 1 to 2678400 (31 days).
+	WindowSeconds uint32 `json:"window_seconds" cbor:"2,keyasint"`
+	// The calendar period of a quota, in the team's `time_zone`: `day`, `week` (from Monday) or
+	// `month`.
+	Period string `json:"period" cbor:"110,keyasint,omitempty" since:"8"`
+	// Limits for individual agents, by agent id, that override `limit`. Each is from 1 to 1000.
+	Agents map[store.AgentID]uint32 `json:"agents" cbor:"111,keyasint,omitempty" since:"8"`
+
+	// LongWindow makes a window beyond shortWindowSeconds require feature level 8.
+	LongWindow bool `json:"-" cbor:"112,keyasint,omitempty" since:"8"`
+}
+
+func (r *RateSettings) check(c *store.Checker) {
+	if r == nil {
+		return
+	}
+	if r.Limit != 0 || len(r.Agents) == 0 {
+		checkAtLeastOne(c, "/rate/limit", r.Limit, MaxRateLimit)
+	}
+	c.OneOf("/rate/period", r.Period, store.PeriodNames[1:]...)
+	switch {
+	case r.Period == "":
+		checkAtLeastOne(c, "/rate/window_seconds", r.WindowSeconds, MaxRateWindowSeconds)
+	case r.WindowSeconds != 0:
+		c.Add("/rate/period", "ambiguous", "a rate has either a period or a sliding window; set period or window_seconds to null")
+	}
+	checkAgentLimits(c, "/rate/agents", r.Agents, MaxRateLimit)
+}
+
+// checkAtLeastOne checks that n is from 1 to most. It reports 0 as a missing field.
+func checkAtLeastOne(c *store.Checker, pointer string, n, limit uint32) {
+	switch {
+	case n == 0:
+		c.Add(pointer, "required", "a value from 1 to %d is required; omit rate for no rate limit", limit)
+	case n > limit:
+		c.Add(pointer, "out_of_range", "%d is out of range; it must be from 1 to %d", n, limit)
+	}
+}
+
+// withoutDefaults returns the settings with LongWindow derived from the window.
+func (r *RateSettings) withoutDefaults() *RateSettings {
+	if r == nil {
+		return nil
+	}
+	marked := *r
+	marked.LongWindow = r.WindowSeconds > shortWindowSeconds
+	return &marked
+}
+
+// resolve converts the settings to a Rate and reports unknown agents to c.
+func (r *RateSettings) resolve(s *store.State, c *store.Checker) store.Rate {
+	if r == nil {
+		return store.Rate{}
+	}
+	return store.Rate{Limit: r.Limit, WindowMs: int64(r.WindowSeconds) * 1000, Period: store.PeriodNamed(r.Period),
+		Agents: resolveAgentLimits(s, c, "/rate/agents", r.Agents)}
+}

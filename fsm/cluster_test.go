@@ -1,0 +1,238 @@
+package fsm
+
+import (
+	"fmt"
+	"maps"
+	"math/rand/v2"
+	"reflect"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/rondohq/rondo/fsm/store"
+)
+
+func init() {
+	samples = append(samples, PutLimits{30_000_000, 4096})
+	laterRows["header, with limits"] = store.SnapshotHeader{Magic: store.SnapshotMagic, Format: store.SnapshotFormat, Meta: store.Meta{Index: 1, Settings: store.Settings{MaxKeys: 1, RecordBytes: 2, LimitsRevision: 3}}}
+	laterRows["item that follows"] = Item{Kind: 1, Body: []byte{0xa0}, Follows: true}
+}
+
+func TestPutLimits(t *testing.T) {
+	for c, valid := range map[PutLimits]bool{
+		{}: true, {MinKeyLimit, MinHistoryMiB}: true, {MaxKeyLimit, MaxHistoryMiB}: true,
+		{MinKeyLimit - 1, 0}: false, {MaxKeyLimit + 1, 0}: false, {0, MinHistoryMiB - 1}: false, {0, MaxHistoryMiB + 1}: false,
+	} {
+		if err := c.Check(); (err == nil) != valid {
+			t.Errorf("%+v: %v", c, err)
+		}
+	}
+	l := newHarness(t)
+	if l.mustApply(PutLimits{store.DefaultMaxKeys, 0}); l.state.Settings.LimitsRevision != 0 {
+		t.Error("setting the defaults changed the revision")
+	}
+	created := l.mustApply(PutLimits{5000, 64})[0].Created
+	if s := restoreSnapshot(t, snapshotBytes(t, l.state)).Settings; !created || s.MaxKeys != 5000 || s.HistoryLimit() != 64<<20 {
+		t.Errorf("created %v, %d keys, %d bytes", created, s.MaxKeys, s.HistoryLimit())
+	}
+	created = l.mustApply(PutLimits{})[0].Created
+	if s := l.state.Settings; created || s.MaxKeys != store.DefaultMaxKeys || s.HistoryLimit() != store.DefaultRecordBytes {
+		t.Errorf("created %v, %d keys, %d bytes", created, s.MaxKeys, s.HistoryLimit())
+	}
+}
+
+func messageNumbered(n int) ReceiveMessage {
+	id := fmt.Sprint("m", n)
+	return ReceiveMessage{Inbox: "i", ID: id, From: store.Sender{Address: id}, MintedContact: store.ContactID(id), MintedID: store.ConversationID(id)}
+}
+
+// TestPastTheKeyLimit sends more messages a day than the limit allows, for two days, and restores
+// a snapshot on the way. Only messages are rejected, every retry within 24 hours gets its first
+// outcome, and messages are accepted again when keys expire.
+func TestPastTheKeyLimit(t *testing.T) {
+	r, l := rand.New(rand.NewPCG(41, 8)), newHarness(t)
+	l.setUpTeam(2, store.RotationSettings{})
+	l.mustApply(setAvailable(0), setAvailable(1), PutLimits{IdempotencyKeys: MinKeyLimit})
+	type sent struct {
+		item  Item
+		first store.Outcome
+		atMs  int64
+	}
+	var applied []sent
+	var open []store.ConversationID
+	send := func(c Command) store.Outcome {
+		it := l.itemWithKey(c, store.IdempotencyKey{Source: store.KeyClient, Scope: "agent:x", Text: fmt.Sprint(l.keyCount)})
+		out := l.apply(it)[0]
+		if out.Rejection == nil {
+			applied = append(applied, sent{it, out, l.nowMs})
+		}
+		return out
+	}
+	rejected, recovered := 0, 0
+	for n, endMs := 0, l.nowMs+2*store.KeyLifeMs; l.nowMs < endMs; n++ {
+		l.nowMs += r.Int64N(140_000)
+		full := l.state.Keys.Len() >= MinKeyLimit
+		switch out := send(messageNumbered(n)); {
+		case full != (out.Rejection != nil) || full && out.Rejection.Reason != store.TooManyKeys:
+			t.Fatalf("message %d with %d keys: %+v", n, l.state.Keys.Len(), out.Rejection)
+		case full:
+			rejected++
+		default:
+			open, recovered = append(open, messageNumbered(n).MintedID), recovered+min(rejected, 1)
+		}
+		if n%6 == 0 {
+			other := []Command{setAvailable(r.IntN(2)), CloseConversation{open[0]}, putAgent(2)}[r.IntN(3)]
+			if out := send(other); out.Rejection != nil {
+				t.Fatalf("%T with %d keys: %+v", other, l.state.Keys.Len(), out.Rejection)
+			}
+			open = open[1:]
+		}
+		if again := applied[r.IntN(len(applied))]; l.nowMs-again.atMs <= store.KeyLifeMs {
+			again.first.Replayed = true
+			if out := l.apply(again.item)[0]; !reflect.DeepEqual(out, again.first) {
+				t.Fatalf("a retry got %+v, want %+v", out, again.first)
+			}
+		}
+		if n == 1100 {
+			l.state = restoreSnapshot(t, snapshotBytes(t, l.state))
+		}
+	}
+	if rejected < 200 || recovered < 500 {
+		t.Errorf("%d messages were rejected, and %d accepted after the first rejection", rejected, recovered)
+	}
+}
+
+// TestKeyLimitRejectsRestOfSequence: an item that follows a rejected message must not overtake it, but
+// other items of the entry are applied. Raising the limit takes effect at once.
+func TestKeyLimitRejectsRestOfSequence(t *testing.T) {
+	l := newHarness(t)
+	l.setUpTeam(1, store.RotationSettings{})
+	known := l.item(setAvailable(0))
+	l.apply(known)
+	l.state.Settings.MaxKeys = 1
+	items := []Item{l.item(putAgent(1)), l.item(messageNumbered(1)), known, l.item(putAgent(2)), l.item(putAgent(3)), l.item(putAgent(4)),
+		l.item(PutLimits{}), l.item(messageNumbered(1))}
+	for _, i := range []int{1, 2, 3, 5} {
+		items[i].Follows = true
+	}
+	for i, out := range l.apply(items...) {
+		if want := i == 1 || i == 3; (out.Rejection != nil) != want || out.Retryable() != want {
+			t.Errorf("item %d: %+v", i, out.Rejection)
+		}
+	}
+}
+
+// TestForgottenNodesAreBounded: the id that was removed first may come back when
+// there are too many; nodes that are there are never dropped.
+func TestForgottenNodesAreBounded(t *testing.T) {
+	nodes := store.NewNodes()
+	nodes.Put(store.Node{ID: "n1", Revision: 1})
+	for i := range MaxForgottenNodes + 3 {
+		nodes.Put(store.Node{ID: store.NodeID(fmt.Sprintf("old%d", MaxForgottenNodes+3-i)), Forgotten: true, Revision: uint64(2 + i)})
+		nodes.DropOldest(MaxForgottenNodes)
+	}
+	if nodes.Len() != MaxForgottenNodes+1 || nodes.CountKnown() != 1 {
+		t.Fatalf("%d rows, %d known", nodes.Len(), nodes.CountKnown())
+	}
+	first, last := store.NodeID(fmt.Sprintf("old%d", MaxForgottenNodes+3)), store.NodeID("old1")
+	if nodes.IsForgotten(first) || !nodes.IsForgotten(last) {
+		t.Errorf("kept the first: %v, the last: %v", nodes.IsForgotten(first), nodes.IsForgotten(last))
+	}
+	if _, ok := nodes.Known("n1"); !ok {
+		t.Error("a node that is there was dropped")
+	}
+	if _, ok := nodes.Known(last); ok {
+		t.Error("a removed node is known")
+	}
+}
+
+func init() {
+	samples = append(samples, PreferRegions{[]string{"eu", "us"}})
+	maps.Copy(laterSamples, map[string]Command{
+		"entry with node.announce, read replica": AnnounceNode{ID: "n4", HTTP: "10.0.0.4:4600", Cluster: "10.0.0.4:4601", Version: "2", Semantics: 5, ReadReplica: true},
+	})
+	maps.Copy(laterRows, map[string]any{
+		"preferred regions":   store.PreferredRegions{Names: []string{"eu", "us"}, Revision: 3},
+		"nodes, read replica": store.Node{ID: "n4", HTTP: "10.0.0.4:4600", Cluster: "10.0.0.4:4601", Version: "2", Semantics: 5, Revision: 3, ReadReplica: true},
+	})
+}
+
+// TestPreferRegions: the list is replaced as a whole, and one that cannot be meant changes
+// nothing.
+func TestPreferRegions(t *testing.T) {
+	l := newHarness(t)
+	l.mustApply(PreferRegions{[]string{"eu", "us"}})
+	put := l.state.Settings.Regions
+	l.mustApply(PreferRegions{[]string{"eu", "us"}})
+	if again := l.state.Settings.Regions; !slices.Equal(again.Names, []string{"eu", "us"}) || again.Revision != put.Revision || put.Revision == 0 {
+		t.Errorf("put twice: %v, and it was %v", again, put)
+	}
+	for want, regions := range map[string][]string{
+		"preferred/1: \"eu\" is listed twice":          {"eu", "eu"},
+		"preferred/0: a region name is required":       {""},
+		"preferred/0: control characters":              {"e\nu"},
+		"preferred: 17 regions, but at most 16":        strings.Split("a b c d e f g h i j k l m n o p q", " "),
+		"preferred/0: 201 characters, but at most 200": {strings.Repeat("é", 201)},
+	} {
+		if err := (PreferRegions{regions}).Check(); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%q: %v, want %s", regions, err, want)
+		}
+	}
+	l.mustApply(PreferRegions{})
+	if none := l.state.Settings.Regions; len(none.Names) != 0 || none.Revision == put.Revision {
+		t.Errorf("none: %v", none)
+	}
+}
+
+func init() {
+	node := store.NodeSettings{WebhookHosts: []string{"10.0.0.7"}, AdminHosts: "on", HasSecret: true}
+	samples = append(samples, PutHosts{[]string{"crm.example.com"}}, NoteNodeSettings{node})
+	laterSamples["entry with webhook.put, options"] = PutWebhook{ID: "crm", Name: "CRM", URL: "https://crm.example.com/", Types: []string{store.AssignmentChanged},
+		WebhookOptions: WebhookOptions{ContentType: store.PlainJSON, IncludeDetails: true, HeaderName: "X-Api-Key", HeaderSealed: store.Sealed("sealed")}}
+	maps.Copy(laterRows, map[string]any{
+		"egress":                  store.Egress{Hosts: []string{"crm.example.com"}, Revision: 3, Leader: node},
+		"webhooks, within a team": store.Webhook{Handle: 3, ID: "crm", WantedEvents: store.WantedEvents{Team: 2, Assignments: true, WithinTeam: true}},
+		"webhooks, options": store.Webhook{Handle: 3, ID: "crm", WantedEvents: store.WantedEvents{Assignments: true},
+			Format: store.WebhookFormat{PlainJSON: true, Details: true, HeaderName: "X-Api-Key", HeaderValue: store.Sealed("sealed")}},
+	})
+}
+
+func TestHostsLimit(t *testing.T) {
+	var c PutHosts
+	for i := range MaxHosts {
+		c.Hosts = append(c.Hosts, fmt.Sprintf("h%d.example.com", i))
+	}
+	newHarness(t).mustApply(c)
+	c.Hosts = append(c.Hosts, "more.example.com")
+	if err := c.Check(); err == nil || !strings.Contains(err.Error(), "at most 200") {
+		t.Errorf("one host too many: %v", err)
+	}
+}
+
+func TestWebhookOptionsAndIntegrationsNeedLevel10(t *testing.T) {
+	for _, c := range []Command{
+		PutWebhook{Types: []string{store.AssignmentChanged}}, PutWebhook{WebhookOptions: WebhookOptions{ContentType: store.PlainJSON}},
+		PutWebhook{WebhookOptions: WebhookOptions{HeaderName: "X-Api-Key"}}, PutToken{Role: "integration"}, PutHosts{}, NoteNodeSettings{},
+	} {
+		if level := NewItem(c, "system:test", "", store.IdempotencyKey{}).Needs(); level != 10 {
+			t.Errorf("%+v needs level %d", c, level)
+		}
+	}
+	for level, named := range map[uint32]bool{9: false, 10: true} {
+		if r := missingPermissionRejection(RowOfRight("events.read"), store.RoleConnector, level); strings.Contains(r.Error(), "integration") != named {
+			t.Errorf("at level %d: %v", level, r)
+		}
+	}
+}
+
+// TestFoundedAt: neither an upgrade nor the restore of an old backup makes a cluster new.
+func TestFoundedAt(t *testing.T) {
+	for raise, want := range map[RaiseSemantics]uint32{{store.Semantics, true}: store.Semantics, {store.Semantics, false}: 0, {5, true}: 0} {
+		l := newHarness(t)
+		l.state.Semantics = store.FirstSemantics
+		l.mustApply(raise)
+		if _, err := Restore(l.state, "restored", Removed{}, l.nowMs); err != nil || l.state.FoundedAt != want {
+			t.Errorf("%+v: founded at %d, want %d: %v", raise, l.state.FoundedAt, want, err)
+		}
+	}
+}

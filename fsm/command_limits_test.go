@@ -1,0 +1,477 @@
+package fsm
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/fxamacker/cbor/v2"
+
+	"github.com/rondohq/rondo/fsm/store"
+)
+
+// A limitCase is a command as large as one may be, the same one size up, and how that
+// is refused: where, and in which word.
+type limitCase struct {
+	name          string
+	at, beyond    Command
+	pointer, code string
+}
+
+// newLimitCase builds both commands of a limit.
+func newLimitCase(name string, maximum int, build func(n int) Command, pointer, code string) limitCase {
+	return limitCase{name, build(maximum), build(maximum + 1), pointer, code}
+}
+
+func asciiText(n int) string { return strings.Repeat("x", n) }
+
+// wideText are four bytes each, so that a limit in runes cannot pass for one in
+// bytes.
+func wideText(n int) string { return strings.Repeat("𝄞", n) }
+
+func numberedAttributes(n int) map[string]string {
+	all := map[string]string{}
+	for i := range n {
+		all[fmt.Sprint("name", i)] = "value"
+	}
+	return all
+}
+
+func idLimits() []limitCase {
+	from := &store.Sender{Address: "+1"}
+	return []limitCase{
+		newLimitCase("agent id", store.MaxIDBytes, func(n int) Command { return PutAgent{ID: store.AgentID(asciiText(n)), Name: "A"} }, "/id", "too_long"),
+		newLimitCase("team id", store.MaxIDBytes, func(n int) Command { return PutTeam{ID: store.TeamID(asciiText(n)), Name: "T"} }, "/id", "too_long"),
+		newLimitCase("inbox id", store.MaxIDBytes, func(n int) Command { return PutInbox{ID: store.InboxID(asciiText(n)), Name: "I"} }, "/id", "too_long"),
+		newLimitCase("contact id", store.MaxIDBytes, func(n int) Command { return PutContact{ID: store.ContactID(asciiText(n))} }, "/id", "too_long"),
+		newLimitCase("node id", store.MaxIDBytes, func(n int) Command { return AnnounceNode{ID: store.NodeID(asciiText(n)), HTTP: "h", Cluster: "c"} }, "/id", "too_long"),
+		newLimitCase("cluster id", store.MaxIDBytes, func(n int) Command {
+			// At the limit it is well formed and still another cluster's: see below.
+			return BeginTerm{Node: "n1", ClusterID: asciiText(n)}
+		}, "/cluster_id", "too_long"),
+		newLimitCase("channel kind", store.MaxIDBytes, func(n int) Command {
+			return PutInbox{ID: "j", Name: "I", Channel: store.Channel{Kind: asciiText(n), Address: "+2"}}
+		}, "/channel/kind", "too_long"),
+		newLimitCase("attribute name", store.MaxIDBytes, func(n int) Command {
+			return OpenConversation{ID: "c-name", Inbox: "i", Contact: "p", Attributes: map[string]string{asciiText(n): "v"}}
+		}, "/attributes/"+store.ClipText(asciiText(store.MaxIDBytes+1)), "too_long"),
+		newLimitCase("conversation id", store.MaxLongIDBytes, func(n int) Command { return openCommand(asciiText(n)) }, "/id", "too_long"),
+		newLimitCase("minted id", store.MaxLongIDBytes, func(n int) Command {
+			return OpenConversation{MintedID: store.ConversationID("y" + asciiText(n-1)), Inbox: "i", Contact: "p"}
+		}, "/id", "too_long"),
+		newLimitCase("message id", store.MaxLongIDBytes, func(n int) Command {
+			return ReceiveMessage{Inbox: "i", ID: asciiText(n), From: *from, MintedContact: "p-m", MintedID: "m"}
+		}, "/id", "too_long"),
+		{"conversation to close", CloseConversation{store.ConversationID(asciiText(store.MaxLongIDBytes))}, CloseConversation{store.ConversationID(asciiText(store.MaxLongIDBytes + 1))},
+			"/conversation", "too_long"},
+	}
+}
+
+func textLimits() []limitCase {
+	return []limitCase{
+		newLimitCase("agent name", store.MaxNameRunes, func(n int) Command { return PutAgent{ID: "a-name", Name: wideText(n)} }, "/name", "too_long"),
+		newLimitCase("team name", store.MaxNameRunes, func(n int) Command { return PutTeam{ID: "t-name", Name: wideText(n)} }, "/name", "too_long"),
+		newLimitCase("inbox name", store.MaxNameRunes, func(n int) Command { return PutInbox{ID: "i-name", Name: wideText(n)} }, "/name", "too_long"),
+		newLimitCase("contact name", store.MaxNameRunes, func(n int) Command { return PutContact{ID: "p-name", Name: wideText(n)} }, "/name", "too_long"),
+		newLimitCase("sender name", store.MaxNameRunes, func(n int) Command {
+			return OpenConversation{ID: "c-sender", Inbox: "i", From: &store.Sender{Address: "+3", Name: wideText(n)}, MintedContact: "p-sender"}
+		}, "/from/name", "too_long"),
+		newLimitCase("message sender name", store.MaxNameRunes, func(n int) Command {
+			return ReceiveMessage{Inbox: "i", ID: "m1", From: store.Sender{Address: "+4", Name: wideText(n)}, MintedContact: "p-4", MintedID: "m4"}
+		}, "/from/name", "too_long"),
+		newLimitCase("reason", store.MaxReasonRunes, func(n int) Command {
+			return PutPresence{Agent: agentID(0), Status: "away", Reason: wideText(n)}
+		}, "/reason", "too_long"),
+		newLimitCase("contact address", store.MaxAddressBytes, func(n int) Command { return PutContact{ID: "p-address", Addresses: []string{"+9", asciiText(n)}} },
+			"/addresses/1", "too_long"),
+		newLimitCase("channel address", store.MaxAddressBytes, func(n int) Command {
+			return PutInbox{ID: "i-address", Name: "I", Channel: store.Channel{Kind: "sms", Address: asciiText(n)}}
+		}, "/channel/address", "too_long"),
+		newLimitCase("sender address", store.MaxAddressBytes, func(n int) Command {
+			return ReceiveMessage{Inbox: "i", ID: "m2", From: store.Sender{Address: "y" + asciiText(n-1)}, MintedContact: "p-5", MintedID: "m5"}
+		}, "/from/address", "too_long"),
+		newLimitCase("node address", store.MaxAddressBytes, func(n int) Command { return AnnounceNode{ID: "n2", HTTP: asciiText(n), Cluster: "c"} }, "/http", "too_long"),
+		newLimitCase("node zone", store.MaxNameRunes, func(n int) Command { return AnnounceNode{ID: "n2", HTTP: "h", Cluster: "c", Zone: wideText(n)} }, "/zone", "too_long"),
+		newLimitCase("sort key", store.MaxSortKeyBytes, func(n int) Command {
+			return PutAgent{ID: "a-key", Name: "A", SortKey: cbor.ByteString(asciiText(n))}
+		}, "/name", "too_long"),
+		newLimitCase("attribute value", store.MaxAttributeRunes, func(n int) Command {
+			return OpenConversation{ID: "c-value", Inbox: "i", Contact: "p", Attributes: map[string]string{asciiText(store.MaxIDBytes): wideText(n)}}
+		}, "/attributes/"+asciiText(store.MaxIDBytes), "too_long"),
+	}
+}
+
+func numberLimits() []limitCase {
+	team := func(r store.RotationSettings) Command { return PutTeam{ID: "t-number", Name: "T", Rotation: &r} }
+	members := func(n int) Command {
+		c := PutTeam{ID: "t-full", Name: "T"}
+		for i := range n {
+			c.Members = append(c.Members, TeamMember{Agent: agentID(i)})
+		}
+		return c
+	}
+	return []limitCase{
+		newLimitCase("addresses", store.MaxAddresses, func(n int) Command {
+			c := PutContact{ID: "p-many"}
+			for i := range n {
+				c.Addresses = append(c.Addresses, fmt.Sprint("+5", i))
+			}
+			return c
+		}, "/addresses", "too_many"),
+		newLimitCase("attributes", store.MaxAttributes, func(n int) Command {
+			return OpenConversation{ID: "c-many", Inbox: "i", Contact: "p", Attributes: numberedAttributes(n)}
+		}, "/attributes", "too_many"),
+		newLimitCase("members", store.MaxMembers, members, "/members", "too_many"),
+		newLimitCase("drain burst", store.MaxMembers, func(n int) Command { return team(store.RotationSettings{DrainBurst: uint32Ptr(uint32(n))}) },
+			"/rotation/drain_burst", "too_large"),
+		newLimitCase("drain interval", store.MaxSeconds, func(n int) Command { return team(store.RotationSettings{DrainIntervalSeconds: uint32Ptr(uint32(n))}) },
+			"/rotation/drain_interval_seconds", "out_of_range"),
+		{"no drain interval", team(store.RotationSettings{DrainIntervalSeconds: uint32Ptr(1)}), team(store.RotationSettings{DrainIntervalSeconds: uint32Ptr(0)}),
+			"/rotation/drain_interval_seconds", "out_of_range"},
+		newLimitCase("lease", MaxLeaseSeconds, func(n int) Command { return leasedPresence(0, uint32(n)) }, "/lease_seconds", "out_of_range"),
+		{"short lease", leasedPresence(0, MinLeaseSeconds), leasedPresence(0, MinLeaseSeconds-1), "/lease_seconds", "out_of_range"},
+		newLimitCase("dwell", MaxDwellSeconds, func(n int) Command { return PutTeam{ID: "t-dwell", Name: "T", DwellSeconds: uint32Ptr(uint32(n))} },
+			"/dwell_seconds", "out_of_range"),
+		newLimitCase("renewed", MaxRenewed, func(n int) Command {
+			var c RenewPresence
+			for i := range n {
+				c.Agents = append(c.Agents, agentID(i))
+			}
+			return c
+		}, "/agents", "too_many"),
+		newLimitCase("alert", store.MaxSeconds, func(n int) Command { return team(store.RotationSettings{AlertAfterSeconds: uint32Ptr(uint32(n))}) },
+			"/rotation/alert_after_seconds", "out_of_range"),
+	}
+}
+
+// TestLimits: each is accepted as large as it may be, and one more is refused by
+// the pointer of the field, before it is proposed and when it is applied.
+func TestLimits(t *testing.T) {
+	few := newHarness(t)
+	few.setUpTeam(1, store.RotationSettings{})
+	for _, x := range slices.Concat(idLimits(), textLimits(), numberLimits(), rotationLimits(), capacityLimits(), offerLimits(), escalationLimits()) {
+		t.Run(x.name, func(t *testing.T) {
+			l := few
+			l.t = t
+			if strings.HasPrefix(x.name, "members") {
+				l = newHarness(t)
+				l.setUpTeam(store.MaxMembers, store.RotationSettings{})
+			}
+			if err := x.at.Check(); err != nil {
+				t.Fatalf("at the limit: %v", err)
+			}
+			o := l.apply(l.item(x.at))[0]
+			if _, begins := x.at.(BeginTerm); o.Rejection != nil && !(begins && o.Rejection.Reason == store.OtherCluster) {
+				t.Errorf("at the limit it was refused: %s", o.Rejection.Detail)
+			}
+			r := l.mustReject(x.beyond)
+			if checked, _ := store.AsRejection(x.beyond.Check()); checked == nil || checked.Detail != r.Detail {
+				t.Errorf("the edge says %v and the state says %v", checked, r)
+			}
+			if r.Reason != store.Invalid || len(r.Fields) != 1 || r.Fields[0].Pointer != x.pointer || r.Fields[0].Code != x.code {
+				t.Errorf("refused by %s %+v, want %s %s", r.Reason, r.Fields, x.pointer, x.code)
+			}
+		})
+	}
+}
+
+// TestOneMemberTooMany: the limit of a team holds for members that are put one by
+// one, and that of an agent's teams either way.
+func TestOneMemberTooMany(t *testing.T) {
+	l := newHarness(t)
+	l.setUpTeam(store.MaxMembers, store.RotationSettings{})
+	l.mustApply(putAgent(store.MaxMembers))
+	if r := l.mustReject(PutMember{Team: "t", Agent: agentID(store.MaxMembers)}); r.Reason != store.TeamFull {
+		t.Errorf("refused for %s", r.Reason)
+	}
+	l.mustApply(DeleteMember{Team: "t", Agent: agentID(7)})
+	l.mustApply(PutMember{Team: "t", Agent: agentID(store.MaxMembers)})
+
+	var teams []Command
+	for i := range store.MaxTeamsOfAgent - 1 { // she is in "t" already
+		teams = append(teams, PutTeam{ID: store.TeamID(fmt.Sprint("u", i)), Name: "U", Members: []TeamMember{{Agent: agentID(0)}}})
+	}
+	l.mustApplyAll(append(teams, PutTeam{ID: "last", Name: "Last"}))
+	for _, c := range []Command{PutMember{Team: "last", Agent: agentID(0)}, PutTeam{ID: "last", Name: "Last", Members: []TeamMember{{Agent: agentID(1)}, {Agent: agentID(0)}}}} {
+		if r := l.mustReject(c); r.Reason != store.TooManyTeams {
+			t.Errorf("%T was refused for %s", c, r.Reason)
+		}
+	}
+	l.mustApply(PutTeam{ID: "u0", Name: "renamed", Members: []TeamMember{{Agent: agentID(0)}}}) // no new one
+	l.mustApply(DeleteMember{Team: "u0", Agent: agentID(0)})
+	l.mustApply(PutMember{Team: "last", Agent: agentID(0)})
+}
+
+// TestValidationErrorsAreListedTogether, and not without end.
+func TestValidationErrorsAreListedTogether(t *testing.T) {
+	l := newHarness(t)
+	c := PutTeam{ID: "no spaces", Name: "bell\a", Rotation: &store.RotationSettings{Order: "backwards", Fallback: &store.FallbackSettings{To: "wait", Agent: "a"}}}
+	var pointers []string
+	for _, f := range l.mustReject(c).Fields {
+		pointers = append(pointers, f.Pointer)
+	}
+	if want := []string{"/id", "/name", "/rotation/order", "/rotation/fallback/agent"}; !slices.Equal(pointers, want) {
+		t.Errorf("got %v, want %v", pointers, want)
+	}
+	for range 100 {
+		c.Members = append(c.Members, TeamMember{Agent: "!"})
+	}
+	if n := len(l.mustReject(c).Fields); n != 50 {
+		t.Errorf("%d faults listed", n)
+	}
+	open := OpenConversation{ID: "c", Inbox: "i", Contact: "p", Attributes: map[string]string{"a/b~c": "v"}}
+	if f := l.mustReject(open).Fields; len(f) != 1 || f[0].Pointer != "/attributes/a~1b~0c" {
+		t.Errorf("got %+v, want an escaped pointer", f)
+	}
+}
+
+// TestEntriesAreBounded: too many items are refused, and the largest commands
+// there may be fit into an entry.
+func TestEntriesAreBounded(t *testing.T) {
+	l := newHarness(t)
+	var items []Item
+	for i := range MaxEntryItems + 1 {
+		items = append(items, l.item(putAgent(i)))
+	}
+	if _, err := DecodeEntry(EncodeEntry(Entry{Items: items[:MaxEntryItems]})); err != nil {
+		t.Errorf("%d items: %v", MaxEntryItems, err)
+	}
+	if _, err := DecodeEntry(EncodeEntry(Entry{Items: items})); err == nil || !strings.Contains(err.Error(), "257 items") {
+		t.Errorf("%d items: %v", len(items), err)
+	}
+
+	team := PutTeam{ID: store.TeamID(asciiText(store.MaxIDBytes)), Name: wideText(store.MaxNameRunes), Rotation: samples[3].(PutTeam).Rotation}
+	for i := range store.MaxMembers {
+		team.Members = append(team.Members, TeamMember{Agent: store.AgentID(fmt.Sprintf("%064d", i))})
+	}
+	contact := PutContact{ID: store.ContactID(asciiText(store.MaxIDBytes)), Name: wideText(store.MaxNameRunes)}
+	for i := range store.MaxAddresses {
+		contact.Addresses = append(contact.Addresses, fmt.Sprintf("%0200d", i))
+	}
+	all := map[string]string{}
+	for i := range store.MaxAttributes {
+		all[fmt.Sprintf("%064d", i)] = wideText(store.MaxAttributeRunes)
+	}
+	open := OpenConversation{ID: store.ConversationID(asciiText(store.MaxLongIDBytes)), Inbox: "i", Attributes: all,
+		From: &store.Sender{Address: asciiText(store.MaxAddressBytes), Name: wideText(store.MaxNameRunes)}, MintedContact: store.ContactID(asciiText(store.MaxIDBytes))}
+	for _, c := range []Command{team, contact, open} {
+		if err := c.Check(); err != nil {
+			t.Errorf("%T: %v", c, err)
+		}
+		if n := len(EncodeEntry(Entry{Items: []Item{l.item(c)}})); n > MaxEntryBytes-1024 {
+			t.Errorf("the largest %T makes an entry of %d bytes, and %d are allowed", c, n, MaxEntryBytes)
+		}
+	}
+}
+
+func (l *harness) mustRejectWith(want store.Reason, c Command) {
+	l.t.Helper()
+	if r := l.apply(l.item(c))[0].Rejection; r == nil || r.Reason != want {
+		l.t.Fatalf("%T: %+v, want %s", c, r, want)
+	}
+}
+
+func TestSizeLimits(t *testing.T) {
+	for _, test := range []struct {
+		name        string
+		limit       int
+		put, remove func(i int) Command
+	}{
+		{"agents", store.MaxAgents, putAgent, func(i int) Command { return DeleteAgent{ID: agentID(i)} }},
+		{"teams", store.MaxTeams, func(i int) Command { return PutTeam{ID: teamID(i), Name: "T"} }, func(i int) Command { return DeleteTeam{teamID(i)} }},
+		{"groups", store.MaxGroups, func(i int) Command { return PutGroup{ID: store.GroupID(teamID(i)), Name: "G"} }, func(i int) Command { return DeleteGroup{store.GroupID(teamID(i))} }},
+		{"inboxes", store.MaxInboxes, func(i int) Command { return PutInbox{ID: store.InboxID(teamID(i)), Name: "I"} }, func(i int) Command { return DeleteInbox{Inbox: store.InboxID(teamID(i))} }},
+	} {
+		t.Run(test.name, func(t *testing.T) {
+			l := newHarness(t)
+			var commands []Command
+			for i := range test.limit {
+				commands = append(commands, test.put(i))
+			}
+			l.mustApplyAll(commands)
+			l.mustRejectWith(store.LimitReached, test.put(test.limit))
+
+			l.state.Semantics = store.SizeLimitsSince - 1
+			l.mustApply(test.put(test.limit))
+			l.state.Semantics = store.SizeLimitsSince
+			l.mustApply(test.put(0), test.remove(0))
+			l.mustRejectWith(store.LimitReached, test.put(0))
+			l.mustApply(test.remove(1), test.put(0))
+		})
+	}
+}
+
+// paddedMemberTable is a table of seats that claims to have more rows, since a million real ones take too long.
+type paddedMemberTable struct {
+	store.Table[store.MemberKey, store.Member]
+	more int
+}
+
+func (c paddedMemberTable) Len() int { return c.Table.Len() + c.more }
+
+func TestSeatLimit(t *testing.T) {
+	l := newGroupHarness(t, 10, 3)
+	l.mustApply(PutTeam{ID: "plain", Name: "P"})
+	seats := l.state.Members.Table
+	leave := func(room int) { l.state.Members.Table = paddedMemberTable{seats, store.MaxSeats - seats.Len() - room} }
+
+	leave(2)
+	l.mustRejectWith(store.LimitReached, PutGroupMember{"g", agentID(0)})
+	l.mustRejectWith(store.LimitReached, PutTeam{ID: "new", Name: "N", Members: []TeamMember{{Group: "g"}}})
+	leave(3)
+	l.mustApply(PutGroupMember{"g", agentID(0)})
+	l.mustRejectWith(store.LimitReached, PutMember{Team: "plain", Agent: agentID(0)})
+
+	leave(-100)
+	l.mustApply(groupOf(5, 11), DeleteGroupMember{"g", agentID(5)}, PutTeam{ID: teamID(0), Name: "Renamed", Members: []TeamMember{{Group: "g"}}})
+	l.mustRejectWith(store.LimitReached, PutGroupMember{"g", agentID(5)})
+}
+
+// TestLimitsCountSeatsThatAreDue: requests cannot outrun the chores that add seats.
+func TestLimitsCountSeatsThatAreDue(t *testing.T) {
+	const size = 100
+	l := newGroupHarness(t, size, store.MaxTeamsOfGroup)
+	commands := []Command{PutGroup{ID: "h", Name: "H"}}
+	for i := range store.MaxTeamsOfAgent - store.MaxTeamsOfGroup + 1 {
+		commands = append(commands, PutTeam{ID: store.TeamID(fmt.Sprint("h", i)), Name: "H", Members: []TeamMember{{Group: "h"}}})
+	}
+	l.mustApplyAll(commands)
+	seats := l.state.Members.Table
+	l.state.Members.Table = paddedMemberTable{seats, store.MaxSeats - seats.Len() - 2*store.MaxTeamsOfGroup}
+	l.mustApply(groupOf(1, size+2))
+	l.mustRejectWith(store.TooManyTeams, PutGroupMember{"h", agentID(size + 2)})
+	l.mustRejectWith(store.LimitReached, PutMember{Team: "h0", Agent: agentID(0)})
+	if l.state.Chores.Len() == 0 {
+		t.Error("no team was waiting")
+	}
+}
+
+func TestSeatsOfChangesAreBounded(t *testing.T) {
+	const size = 500
+	l := newGroupHarness(t, size, 0)
+	var several MakeChanges
+	for i := range store.MaxSeatsOfChanges/size + 1 {
+		several.Changes = append(several.Changes, NewChange(l.item(PutTeam{ID: teamID(i), Name: "T", Members: []TeamMember{{Group: "g"}}})))
+	}
+	if r := l.mustReject(several); r.Reason != store.LimitReached {
+		t.Errorf("%+v", r)
+	}
+	l.mustApply(MakeChanges{several.Changes[:10]})
+}
+
+func contactID(i int) store.ContactID { return store.ContactID(fmt.Sprintf("p%05d", i)) }
+
+// TestFollowersAreLimited: a hundred follow a contact, and an agent follows ten
+// thousand; who goes makes room.
+func TestFollowersAreLimited(t *testing.T) {
+	l := newHarness(t)
+	var commands []Command
+	for i := range store.MaxFollowers + 1 {
+		commands = append(commands, putAgent(i))
+	}
+	for i := range store.MaxFollowing + 1 {
+		commands = append(commands, PutContact{ID: contactID(i), Name: "P"})
+	}
+	for i := range store.MaxFollowers {
+		commands = append(commands, FollowContact{contactID(0), agentID(i)})
+	}
+	for i := 1; i < store.MaxFollowing; i++ {
+		commands = append(commands, FollowContact{contactID(i), agentID(0)})
+	}
+	l.mustApplyAll(commands)
+	if r := l.mustReject(FollowContact{contactID(0), agentID(store.MaxFollowers)}); r.Reason != store.TooManyFollowers {
+		t.Error(r.Detail)
+	}
+	if r := l.mustReject(FollowContact{contactID(store.MaxFollowing), agentID(0)}); r.Reason != store.TooManyFollowers {
+		t.Error(r.Detail)
+	}
+	l.mustApply(UnfollowContact{contactID(0), agentID(0)},
+		FollowContact{contactID(0), agentID(store.MaxFollowers)}, FollowContact{contactID(store.MaxFollowing), agentID(0)})
+}
+
+// TestNotificationsAreLimited: the newest five hundred are kept, for thirty days.
+func TestNotificationsAreLimited(t *testing.T) {
+	l := newHarness(t)
+	l.setUpTeam(1, store.RotationSettings{})
+	l.mustApply(setAvailable(0))
+	var commands []Command
+	for i := range MaxNotifications + 7 {
+		commands = append(commands, openCommand(fmt.Sprint("c", i)))
+	}
+	l.mustApplyAll(commands)
+	agent := l.agentHandle(0)
+	if kept, unread := l.state.Notifications.Counts(agent); kept != MaxNotifications || unread != MaxNotifications {
+		t.Errorf("%d are kept, %d of them unread", kept, unread)
+	}
+	oldest, _ := store.First(l.state.Notifications.Of(agent))
+	if c := l.conversation("c7"); oldest.Conversation != c.Handle {
+		t.Errorf("the oldest is of conversation %d, want that of c7", oldest.Conversation)
+	}
+	l.nowMs = oldest.TimeMs + NotificationLifeMs - 1
+	l.mustApply(openCommand("late"))
+	if kept, _ := l.state.Notifications.Counts(agent); kept != MaxNotifications {
+		t.Errorf("%d are kept before their time is over", kept)
+	}
+	for l.nowMs = oldest.TimeMs + NotificationLifeMs + notificationExpiryStepMs; ; {
+		due, ok := l.state.NextDue()
+		if !ok || due > l.nowMs {
+			break
+		}
+		l.apply()
+	}
+	if kept, unread := l.state.Notifications.Counts(agent); kept != 1 || unread != 1 {
+		t.Errorf("%d are kept, %d of them unread, when all but one are too old", kept, unread)
+	}
+}
+
+// TestViewsAreLimited: each agent, each team and all together have so many.
+func TestViewsAreLimited(t *testing.T) {
+	l := newHarness(t)
+	l.setUpTeam(1, store.RotationSettings{})
+	var commands []Command
+	whose := map[string]func(i int) PutView{
+		"shared": func(i int) PutView { return PutView{ID: store.ViewID(fmt.Sprint("s", i)), Name: "S"} },
+		"hers": func(i int) PutView {
+			return PutView{ID: store.ViewID(fmt.Sprint("h", i)), Name: "H", Owner: agentID(0)}
+		},
+		"team's": func(i int) PutView { return PutView{ID: store.ViewID(fmt.Sprint("t", i)), Name: "T", Team: "t"} },
+	}
+	for _, view := range whose {
+		for i := range MaxViews {
+			commands = append(commands, view(i))
+		}
+	}
+	l.mustApplyAll(commands)
+	for name, view := range whose {
+		if r := l.mustReject(view(MaxViews)); r.Reason != store.TooManyViews {
+			t.Errorf("%s: %s", name, r.Detail)
+		}
+		l.mustApply(view(0), DeleteView{view(0).ID}, view(MaxViews))
+	}
+}
+
+// TestSnoozeIsLimited to a year ahead, and to what is ahead at all.
+func TestSnoozeIsLimited(t *testing.T) {
+	l := newHarness(t)
+	l.setUpTeam(1, store.RotationSettings{})
+	l.mustApply(openCommand("c"))
+	for _, ms := range []int64{-1, 0, MaxSnoozeMs + 1} {
+		if r := l.mustReject(SnoozeConversation{Conversation: "c", Until: formatRFC3339(l.nowMs + ms)}); len(r.Fields) != 1 || r.Fields[0].Pointer != "/until" {
+			t.Errorf("%d ms ahead: %s", ms, r.Detail)
+		}
+	}
+	l.mustApply(SnoozeConversation{Conversation: "c", Until: formatRFC3339(l.nowMs + MaxSnoozeMs)})
+}
+
+// TestPriorityIsLimited: 0 to 9.
+func TestPriorityIsLimited(t *testing.T) {
+	for priority, good := range map[uint8]bool{0: true, store.MaxPriority: true, store.MaxPriority + 1: false, 255: false} {
+		if err := (PutPriority{"c", &priority}).Check(); (err == nil) != good {
+			t.Errorf("%d: %v", priority, err)
+		}
+	}
+	if err := (PutPriority{"c", nil}).Check(); err == nil {
+		t.Error("none is taken for one")
+	}
+}

@@ -1,0 +1,325 @@
+package fsm
+
+import (
+	"errors"
+	"fmt"
+	"reflect"
+	"strconv"
+	"strings"
+	"testing"
+
+	"pgregory.net/rapid"
+
+	"github.com/rondohq/rondo/fsm/store"
+)
+
+var sampleRejection = store.Rejection{
+	Reason: store.RevisionMismatch, Detail: "x", Fields: []store.FieldError{{Pointer: "/a", Code: "b", Detail: "c"}},
+	Assignee: "uk", Decision: store.RecordID{Index: 7, N: 8}, Differs: []string{"inbox"}, Revision: 9,
+}
+
+func conditionalEntry() Entry {
+	e := sampleEntry(CloseConversation{"c1"})
+	e.Items[0].If = Precondition{MustHaveRevision, 77}
+	return e
+}
+
+// parsePrecondition reads a precondition as transcripts write it.
+func parsePrecondition(t *testing.T, word string) Precondition {
+	switch word {
+	case "*":
+		return Precondition{Demand: MustExist}
+	case "!":
+		return Precondition{Demand: MustNotExist}
+	}
+	revision, err := strconv.ParseUint(word, 10, 64)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return Precondition{MustHaveRevision, revision}
+}
+
+// TestPreconditionOnTheWire: an item without one is the bytes it always was, so
+// old logs mean what they meant; one with it comes back as it was.
+func TestPreconditionOnTheWire(t *testing.T) {
+	want := conditionalEntry()
+	got, err := DecodeEntry(EncodeEntry(want))
+	if err != nil || !reflect.DeepEqual(got, want) {
+		t.Errorf("%+v %v", got, err)
+	}
+	plain := sampleEntry(CloseConversation{"c1"})
+	if a, b := len(EncodeEntry(plain)), len(EncodeEntry(want)); a >= b {
+		t.Errorf("%d bytes without, %d with", a, b)
+	}
+}
+
+// TestPreconditionIsPartOfTheRequest: a key is not used for another wish.
+func TestPreconditionIsPartOfTheRequest(t *testing.T) {
+	hash := func(p Precondition) store.KeyHash {
+		it := NewItem(CloseConversation{"c1"}, "a", "", store.IdempotencyKey{Source: store.KeyClient, Scope: "a", Text: "k"})
+		it.If = p
+		return requestHash(it, CloseConversation{"c1"})
+	}
+	seen := map[store.KeyHash]Precondition{}
+	for _, p := range []Precondition{{}, {MustHaveRevision, 1}, {MustHaveRevision, 2}, {Demand: MustExist}, {Demand: MustNotExist}} {
+		if other, again := seen[hash(p)]; again {
+			t.Errorf("%+v and %+v are one request", p, other)
+		}
+		seen[hash(p)] = p
+	}
+}
+
+// TestCommandsWithoutPreconditionTarget: a command that may not have a precondition is one that is
+// about nothing that is there already.
+func TestCommandsWithoutPreconditionTarget(t *testing.T) {
+	without := map[string]bool{
+		"term.begin": true, "node.announce": true, "node.forget": true, "checkpoint.begin": true, "checkpoint.report": true,
+		"conversation.open": true, "message.receive": true, "presence.renew": true, "decision.refund": true,
+		"decision.undo":        true,
+		"conversation.message": true, "run.answer": true, "form.submit": true, "run.end": true,
+		"rules.order": true, "offer.accept": true, "offer.decline": true, "semantics.raise": true,
+		"addresses.read": true, "changes.make": true, "access.start": true, "access.stop": true, "token.note": true,
+		"session.try": true, "session.begin": true, "session.note": true, "password.set": true, "password.change": true, "agent.invite": true, "agent.sign_out": true, "agent.identity_unlink": true, "access.settings_put": true,
+		"join_token.create": true, "join_token.revoke": true, "join_token.use": true,
+		"outgoing.pause": true, "outgoing.resume": true, "connector.note": true, "conversation.link": true, "conversation.await": true,
+		"webhook.resend": true, "webhook.drop": true, "webhook.test": true, "webhook.report": true,
+		"mirror.look": true, "mirror.note": true, "help_desk.note": true, "connector.cursor_put": true,
+		"help_desk.import": true, "help_desk.import_stop": true, "help_desk.import_note": true, "conversation.import": true,
+		"ticket.follow": true, "ticket.message": true,
+		"presence.follow": true, "agent.calendar_note": true, "retention.forget": true, "cluster.purge": true,
+		"reply.claim": true, "node_settings.note": true,
+		"connector.item_note": true, "connector.items_retry": true, "connector.items_dismiss": true, "connector.secret_rotate": true,
+	}
+	for _, c := range samples {
+		name := kindOf(c).Name()
+		if _, ok := c.(Targeted); ok == without[name] {
+			t.Errorf("%s: target %v", name, ok)
+		}
+	}
+}
+
+// sendWithPrecondition sends one command alone, with a precondition of every sort, and
+// once more under its key.
+func (w *modelRun) sendWithPrecondition(t *rapid.T) {
+	if due, ok := w.state.NextDue(); ok && due <= w.nowMs {
+		return // a timer would come between the look and the item
+	}
+	s := w.draw(t)
+	c, err := DecodeItem(s.item)
+	if err != nil {
+		t.Fatal(err)
+	}
+	targeted, ok := c.(Targeted)
+	if !ok || s.item.Key[0] == byte(store.KeyMessage) {
+		return
+	}
+	is := targeted.target(w.state)
+	p := drawFrom(t, []Precondition{
+		{MustHaveRevision, is.Revision}, {MustHaveRevision, is.Revision}, {MustHaveRevision, is.Revision + 1}, {MustHaveRevision, 1},
+		{Demand: MustExist}, {Demand: MustNotExist},
+	}, "condition")
+	holds := p.Demand == MustExist && is.Exists || p.Demand == MustNotExist && !is.Exists ||
+		p.Demand == MustHaveRevision && p.Revision == is.Revision && is.Revision != 0
+	s.item.If, s.request = p, fmt.Sprint(s.request, p)
+	carryOut := s.expect
+	s.expect = func(d *model) string {
+		if !holds && (is.Exists || is.Creates) {
+			w.coverage["condition failed"]++
+			return string(store.RevisionMismatch)
+		}
+		w.coverage["condition held"]++
+		return carryOut(d)
+	}
+	w.apply(t, 0, []modelRequest{s})
+	w.apply(t, 0, []modelRequest{s})
+	w.sent = w.sent[:max(0, len(w.sent)-2)] // later its expectation would be another
+}
+
+// amendmentItem is the item of a node that has merged what was asked into the agent as
+// she was at a revision.
+func (l *harness) amendmentItem(c PutAgent, asked string, revision uint64, key store.IdempotencyKey) Item {
+	it := l.itemWithKey(c, key)
+	it.Amends = AmendmentOf(string(c.ID), []byte(asked), revision)
+	return it
+}
+
+// TestAmendments: what was made of an old state is refused without a trace and
+// made anew under the same key, which answers then whatever the body is.
+func TestAmendments(t *testing.T) {
+	l := newHarness(t)
+	l.mustApply(putAgent(1), putAgent(2))
+	row, _ := l.state.Agents.ByID(agentID(1))
+	key := store.IdempotencyKey{Source: store.KeyClient, Scope: "agent:a", Text: "k"}
+	renamed := PutAgent{ID: agentID(1), Name: "Ann", Collation: l.state.Collation}
+
+	rows, chain := l.state.Keys.Len(), l.state.Chain
+	for _, revision := range []uint64{0, row.Revision - 1, row.Revision + 1} {
+		o := l.apply(l.amendmentItem(renamed, `{"name":"Ann"}`, revision, key))[0]
+		if o.Rejection == nil || o.Rejection.Reason != store.Outdated {
+			t.Fatalf("made of revision %d: %+v", revision, o)
+		}
+	}
+	if l.state.Keys.Len() != rows || l.state.Chain != chain {
+		t.Fatal("an outdated amendment left something behind")
+	}
+	first := l.apply(l.amendmentItem(renamed, `{"name":"Ann"}`, row.Revision, key))[0]
+	if first.Rejection != nil || first.Replayed || first.Created {
+		t.Fatalf("made of what is there: %+v", first)
+	}
+
+	l.mustApply(PutAgent{ID: agentID(1), Name: "Bea", Collation: l.state.Collation})
+	other := renamed
+	other.Email = "bea@example.com" // somebody has set that meanwhile, so another body is made
+	first.Replayed = true
+	if o := l.apply(l.amendmentItem(other, `{"name":"Ann"}`, 0, key))[0]; !reflect.DeepEqual(o, first) {
+		t.Errorf("again: %+v, want %+v", o, first)
+	}
+	if now, _ := l.state.Agents.ByID(agentID(1)); now.Name != "Bea" {
+		t.Errorf("the repetition changed the agent: %+v", now)
+	}
+
+	renamed.ID = agentID(2)
+	for what, it := range map[string]Item{
+		"another wish":  l.amendmentItem(other, `{"name":"Zoe"}`, 0, key),
+		"another agent": l.amendmentItem(renamed, `{"name":"Ann"}`, 0, key),
+		"no amendment":  l.itemWithKey(renamed, key),
+		"a precondition": func() Item {
+			it := l.amendmentItem(other, `{"name":"Ann"}`, 0, key)
+			it.If = Precondition{Demand: MustExist}
+			return it
+		}(),
+	} {
+		if o := l.apply(it)[0]; o.Rejection == nil || o.Rejection.Reason != store.KeyReused {
+			t.Errorf("%s under the key: %+v", what, o)
+		}
+	}
+}
+
+// TestAmendmentsNeverCreate: who is not there, or not any more, cannot be amended;
+// nor can what is no one thing.
+func TestAmendmentsNeverCreate(t *testing.T) {
+	l := newHarness(t)
+	nobody := PutAgent{ID: "nobody", Name: "Nobody", Collation: l.state.Collation}
+	if o := l.apply(l.amendmentItem(nobody, `{}`, 0, store.IdempotencyKey{Source: store.KeyClient, Scope: "agent:a", Text: "k"}))[0]; o.Rejection == nil || o.Rejection.Reason != store.Outdated {
+		t.Errorf("nobody: %+v", o)
+	}
+	if _, there := l.state.Agents.ByID("nobody"); there {
+		t.Error("nobody is somebody now")
+	}
+	it := l.item(RenewPresence{Agents: []store.AgentID{"a"}})
+	it.Amends = &Amendment{}
+	if o := l.apply(it)[0]; o.Rejection == nil || o.Rejection.Reason != store.Outdated {
+		t.Errorf("heartbeats: %+v", o)
+	}
+}
+
+// TestPreconditionOfAnAmendment: what a client says must hold is judged when the
+// body is about what is there, and finally then.
+func TestPreconditionOfAnAmendment(t *testing.T) {
+	l := newHarness(t)
+	l.mustApply(putAgent(1))
+	row, _ := l.state.Agents.ByID(agentID(1))
+	for _, step := range []struct {
+		madeOf   uint64
+		want     store.Reason
+		replayed bool
+	}{{row.Revision - 1, store.Outdated, false}, {row.Revision, store.RevisionMismatch, false}, {row.Revision - 1, store.RevisionMismatch, true}} {
+		it := l.amendmentItem(PutAgent{ID: agentID(1), Name: "Ann", Collation: l.state.Collation}, `{}`, step.madeOf, store.IdempotencyKey{Source: store.KeyClient, Scope: "agent:a", Text: "k"})
+		it.If = Precondition{MustHaveRevision, row.Revision + 1}
+		if o := l.apply(it)[0]; o.Rejection == nil || o.Rejection.Reason != step.want || o.Replayed != step.replayed {
+			t.Fatalf("%+v: %+v", step, o)
+		}
+	}
+}
+
+func amendingEntry() Entry {
+	e := sampleEntry(CloseConversation{"c1"})
+	e.Items[0].Amends = AmendmentOf("c1", []byte(`{}`), 77)
+	return e
+}
+
+// TestAmendmentInTheLog: it comes back as it was written.
+func TestAmendmentInTheLog(t *testing.T) {
+	want := amendingEntry()
+	got, err := DecodeEntry(EncodeEntry(want))
+	if err != nil || !reflect.DeepEqual(got.Items[0].Amends, want.Items[0].Amends) {
+		t.Errorf("%+v, %v", got.Items[0].Amends, err)
+	}
+}
+
+func init() {
+	samples = append(samples, MakeChanges{[]Change{changeOf(PutAgent{ID: "chris", Name: "Chris"})}})
+	laterRows["keys, of several changes"] = store.KeyRow{Hash: store.KeyHash{1}, Request: store.KeyHash{2}, ExpiresMs: 3, Each: []store.Result{{Created: true, Subject: store.Subject{Noun: store.NounAgent, Handle: 7}}},
+		Rejection: &store.Rejection{Reason: store.Invalid, Change: 2}}
+	laterRows["refusals, of one of several changes"] = store.Rejection{Reason: store.Invalid, Detail: "no", Change: 2}
+}
+
+func changeOf(c Command) Change { return NewChange(NewItem(c, "", "", store.IdempotencyKey{})) }
+
+// TestMakeChangesIsAtomic: all are made, each with a revision of its own, or none.
+func TestMakeChangesIsAtomic(t *testing.T) {
+	l := newHarness(t)
+	put := []Change{
+		changeOf(PutAgent{ID: "ana", Name: "Ana"}), changeOf(PutPresence{Agent: "ana", Status: "available"}),
+		changeOf(PutTeam{ID: "sales", Name: "Sales", Members: []TeamMember{{Agent: "ana"}}}),
+		changeOf(PutInbox{ID: "sms", Name: "SMS", Assignment: InboxAssignment{Mode: "rotation", Team: "sales"}}),
+	}
+	for i := range put {
+		t.Run(fmt.Sprint("refused at ", i), func(t *testing.T) {
+			wrong := append(append([]Change{}, put[:i]...), changeOf(PutMember{Team: "nobody", Agent: "nobody"}))
+			r := l.mustReject(MakeChanges{wrong})
+			if int(r.Change) != i+1 {
+				t.Errorf("change %d is said to be wrong, and it was %d: %s", r.Change, i+1, r.Detail)
+			}
+		})
+	}
+	done := l.mustApply(MakeChanges{put})[0]
+	if len(done.Each) != len(put) || !done.Each[3].Created || done.Each[3].Subject.Noun != store.NounInbox {
+		t.Errorf("they did %+v", done.Each)
+	}
+	team, _ := l.state.Teams.ByID("sales")
+	inbox, _ := l.state.Inboxes.ByID("sms")
+	if team.Revision != done.Seq+3 || inbox.Revision != done.Seq+4 {
+		t.Errorf("the revisions are %d and %d behind %d", team.Revision, inbox.Revision, done.Seq)
+	}
+}
+
+// A reason in one word may stand in the log of every version, a sentence may not.
+func TestRemarks(t *testing.T) {
+	for remark, need := range map[Remark]uint32{"": 1, "busy": 1, "on.the-phone": 1, "on the phone": 3, "später": 3} {
+		for _, c := range []Command{
+			DeclineOffer{Reason: remark}, RequeueConversation{Reason: remark}, UnassignConversation{Reason: remark}, UndoDecision{Reason: remark},
+			AssignConversation{Reason: remark}, TransferConversation{Reason: remark}, RemoveFromTeam{Reason: remark},
+		} {
+			if got := NewItem(c, "agent:ana", "", store.IdempotencyKey{}).Needs(); got != need {
+				t.Errorf("%T with the reason %q needs semantics %d, not %d", c, remark, got, need)
+			}
+		}
+	}
+}
+
+func TestRemarkLimits(t *testing.T) {
+	for remark, code := range map[string]string{
+		strings.Repeat("ä", store.MaxReasonRunes): "", strings.Repeat("ä", store.MaxReasonRunes+1): "too_long", "two\nlines": "characters", "\xff": "encoding",
+	} {
+		var rejected *store.Rejection
+		if errors.As(DeclineOffer{Offer: 1, Reason: Remark(remark)}.Check(), &rejected); code == "" && rejected != nil ||
+			code != "" && (rejected == nil || rejected.Fields[0].Code != code || rejected.Fields[0].Pointer != "/reason") {
+			t.Errorf("%q was answered %v, want %q", remark, rejected, code)
+		}
+	}
+}
+
+// TestSanitizedTextPassesValidation: whatever others write, a command takes what comes of it, and has all that fits.
+func TestSanitizedTextPassesValidation(t *testing.T) {
+	for text, want := range map[string]string{
+		"Ann Lee": "Ann Lee", " Ann\r\n\tLee\x00 ": "Ann Lee", "caf\xc3": "caf", strings.Repeat("ü", 30): strings.Repeat("ü", 20), "\u0085": "",
+	} {
+		got := Fitting(text, 20)
+		var check store.Checker
+		check.Text("/name", got, 20)
+		if err := check.Err(); got != want || err != nil {
+			t.Errorf("%q becomes %q, want %q: %v", text, got, want, err)
+		}
+	}
+}

@@ -1,0 +1,77 @@
+package fsm
+
+import (
+	"iter"
+	"strings"
+	"unicode"
+	"unicode/utf8"
+
+	"github.com/rondohq/rondo/fsm/store"
+)
+
+// Fitting sanitises external text so that it passes checker.text. It drops invalid UTF-8,
+// collapses control characters and white space to single spaces, and truncates to limit runes.
+func Fitting(text string, limit int) string {
+	blank := func(r rune) rune {
+		if unicode.IsControl(r) {
+			return ' '
+		}
+		return r
+	}
+	text = strings.Join(strings.Fields(strings.Map(blank, strings.ToValidUTF8(text, ""))), " ")
+	if utf8.RuneCountInString(text) > limit {
+		text = string([]rune(text)[:limit])
+	}
+	return text
+}
+
+// keysWithoutMessages strips the messages from idempotency key rows, as yielded by Keys.written, so
+// that nodes can compare them.
+func keysWithoutMessages(rows iter.Seq[any]) iter.Seq[any] {
+	return func(yield func(any) bool) {
+		for row := range rows {
+			if key := row.(*store.KeyRow); key.Rejection != nil {
+				plain := *key
+				plain.Rejection = key.Rejection.Wordless()
+				row = &plain
+			}
+			if !yield(row) {
+				return
+			}
+		}
+	}
+}
+
+// A Remark is the reason that a person gives for a decision about a conversation. It is stored
+// as a Text. Before feature level 3 it was one word.
+type Remark string
+
+const sentencesSince = 3
+
+// requiredLevel returns the feature level that the remark requires.
+func (r Remark) requiredLevel() uint32 {
+	if len(r) > store.MaxIDBytes || strings.ContainsFunc(string(r), func(letter rune) bool { return !store.IsIDRune(letter) }) {
+		return sentencesSince
+	}
+	return store.FirstSemantics
+}
+
+func checkRemark(check *store.Checker, pointer string, r Remark) {
+	check.Text(pointer, string(r), store.MaxReasonRunes)
+}
+
+// MaxOffsets limits the UTC offsets of a Zone.
+const MaxOffsets = 200
+
+func checkZone(c *store.Checker, name string, offsets []store.Offset) {
+	if len(name) > store.MaxZoneBytes {
+		c.Add("/time_zone", "too_long", "%d bytes, but at most %d are allowed", len(name), store.MaxZoneBytes)
+	}
+	valid := len(offsets) <= MaxOffsets
+	for i, o := range offsets {
+		valid = valid && max(int64(o.Seconds), -int64(o.Seconds))*1000 < store.DayMs && (i == 0 || offsets[i-1].FromMs < o.FromMs)
+	}
+	if !valid {
+		c.Add("/time_zone", "format", "the UTC offsets of the time zone are invalid; choose another time zone")
+	}
+}

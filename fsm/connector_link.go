@@ -1,0 +1,237 @@
+package fsm
+
+import (
+	"cmp"
+	"encoding/binary"
+	"slices"
+
+	"github.com/rondohq/rondo/fsm/store"
+)
+
+const (
+	// MaxLinksOfConversation limits the provider conversations linked to one conversation.
+	// Beyond it, the oldest link is dropped.
+	MaxLinksOfConversation = 8
+
+	maxRemoteBytes = 200
+	maxURLRunes    = store.MaxAttributeRunes
+
+	// linksPerStep is how many links of a removed connector one step deletes.
+	linksPerStep = 16
+)
+
+// URLAttribute is the conversation attribute that holds the URL where agents read it.
+const URLAttribute = "url"
+
+// deleteLink deletes a link and its sync state.
+func (tx *Tx) deleteLink(row store.Link) {
+	tx.Links.Delete(row)
+	key := store.MirrorKey{Conversation: row.Conversation, Connector: row.Connector}
+	if m, ok := tx.Mirrors.Get(key); ok && m.Remote == row.Remote {
+		tx.Mirrors.Delete(key)
+	}
+}
+
+// unlinkConversation deletes all of a conversation's links and sync state. Provider ids may be
+// personal data.
+func (tx *Tx) unlinkConversation(conversation store.ConversationHandle) {
+	tx.ReplyPaths.Delete(conversation)
+	for _, row := range slices.Collect(tx.Links.Of(conversation)) {
+		tx.Links.Delete(row)
+	}
+	for _, m := range slices.Collect(tx.Mirrors.Of(conversation)) {
+		tx.Mirrors.Delete(m.Key())
+	}
+}
+
+// unlinkConnector deletes the next batch of a removed connector's links, and then of its Mirror
+// rows. A connector that has been recreated keeps the rest.
+func (tx *Tx) unlinkConnector(t store.Timer) {
+	connector, _ := tx.Connectors.Get(store.ConnectorHandle(t.Ref))
+	if !connector.Removed {
+		return
+	}
+	var links []store.Link
+	for row := range tx.Links.By(connector.Handle) {
+		if len(links) == linksPerStep {
+			break
+		}
+		links = append(links, row)
+	}
+	for _, row := range links {
+		tx.deleteLink(row)
+	}
+	var mirrors []store.MirrorKey // left over from links that have moved to a later conversation
+	for m := range tx.Mirrors.NewestOf(connector.Handle) {
+		if len(links)+len(mirrors) == linksPerStep {
+			break
+		}
+		mirrors = append(mirrors, m.Key())
+	}
+	for _, key := range mirrors {
+		tx.Mirrors.Delete(key)
+	}
+	if len(links)+len(mirrors) == linksPerStep {
+		tx.Timers.Put(t)
+	}
+}
+
+// LinkConversation links a provider's conversation to a conversation in the cluster, and records
+// its URL. It is idempotent.
+type LinkConversation struct {
+	// The id of the connector.
+	Connector store.ConnectorID `json:"connector" cbor:"1,keyasint"`
+	Remote    string            `json:"remote" cbor:"2,keyasint"`        // conversation id at the provider
+	URL       string            `json:"url" cbor:"3,keyasint,omitempty"` // "": unknown
+	// The id of the conversation.
+	Conversation store.ConversationID `json:"conversation" cbor:"4,keyasint"`
+}
+
+// Check implements Command.
+func (c LinkConversation) Check() error {
+	var check store.Checker
+	check.ID("/connector", string(c.Connector))
+	check.IDUpTo("/conversation", string(c.Conversation), store.MaxLongIDBytes)
+	check.Text("/remote", c.Remote, maxRemoteBytes)
+	check.Text("/url", c.URL, maxURLRunes)
+	return check.Err()
+}
+
+func (c LinkConversation) apply(tx *Tx) (store.Result, error) {
+	connector, ok := tx.Connectors.ByID(c.Connector)
+	if !ok {
+		return store.Result{}, store.Reject(store.NotFound, "there is no connector %q", c.Connector)
+	}
+	row, ok := tx.Conversations.ByID(c.Conversation)
+	if !ok {
+		return store.Result{}, NoConversation(tx.State, c.Conversation)
+	}
+	if tx.Semantics >= TicketLevel && store.CustomerOf(tx.State, row).ErasedMs != 0 {
+		return store.Result{Subject: store.Subject{Noun: store.NounConversation, Handle: uint64(row.Handle)}}, nil // a link would undo the erasure
+	}
+	if known, _ := tx.Links.At(connector.Handle, c.Remote); c.Remote != "" && known.Conversation != row.Handle {
+		tx.stopMirroring(known)
+		tx.Links.Put(store.Link{Connector: connector.Handle, Remote: c.Remote, Conversation: row.Handle, Seq: tx.Seq})
+		tx.dropOldestLink(row.Handle)
+	}
+	tx.startMirroring(connector, c.Remote, row)
+	if c.URL != "" && store.AttributeNamed(row.Attributes, URLAttribute) == "" && len(row.Attributes) < store.MaxAttributes {
+		row.Attributes = append(slices.Clone(row.Attributes), store.Attribute{Name: URLAttribute, Value: c.URL})
+		store.SortAttributes(row.Attributes)
+		row.Revision = tx.Seq
+		tx.Conversations.Put(row)
+	}
+	return store.Result{Subject: store.Subject{Noun: store.NounConversation, Handle: uint64(row.Handle)}}, nil
+}
+
+func (tx *Tx) dropOldestLink(conversation store.ConversationHandle) {
+	var oldest store.Link
+	n := 0
+	for row := range tx.Links.Of(conversation) {
+		if n++; oldest.Seq == 0 || row.Seq < oldest.Seq {
+			oldest = row
+		}
+	}
+	if n > MaxLinksOfConversation {
+		tx.deleteLink(oldest)
+	}
+}
+
+const (
+	// awaitedMs is how long a help desk conversation waits for the matching conversation from
+	// the channel. Channel providers retry failed deliveries within minutes. After the timeout,
+	// the help desk's next event links the two, and a message on another channel is no longer
+	// assumed to be the same conversation.
+	awaitedMs = 15 * 60 * 1000
+
+	// MaxAwaited limits the Awaited rows. Further conversations are linked at the help desk's
+	// next event.
+	MaxAwaited = 10_000
+)
+
+// AwaitConversation reports that a customer wrote in a help desk conversation that also arrives
+// through a channel connector. It is linked to the customer's open conversation, or else to the
+// next one that they open.
+type AwaitConversation struct {
+	// The id of the connector.
+	Connector store.ConnectorID `json:"connector" cbor:"1,keyasint"`
+	// The id of the conversation at the help desk.
+	Remote string `json:"remote" cbor:"2,keyasint"`
+	// The URL of the conversation at the help desk.
+	URL      string         `json:"url" cbor:"3,keyasint,omitempty"`
+	Customer []store.Sender `json:"customer" cbor:"4,keyasint"` // the customer's addresses
+}
+
+// Check implements Command.
+func (c AwaitConversation) Check() error {
+	var check store.Checker
+	check.ID("/connector", string(c.Connector))
+	check.Text("/remote", c.Remote, maxRemoteBytes)
+	check.Text("/url", c.URL, maxURLRunes)
+	for _, sender := range c.Customer {
+		check.Address("/customer/address", sender.Address)
+	}
+	return check.Err()
+}
+
+func (c AwaitConversation) apply(tx *Tx) (store.Result, error) {
+	connector, ok := tx.Connectors.ByID(c.Connector)
+	if !ok {
+		return store.Result{}, store.Reject(store.NotFound, "there is no connector %q", c.Connector)
+	}
+	for _, sender := range c.Customer {
+		contact, known := tx.Contacts.Writer(sender)
+		if row, open := tx.Conversations.OpenOf(contact.Handle, connector.Inbox); known && open {
+			return LinkConversation{c.Connector, c.Remote, c.URL, row.ID}.apply(tx)
+		}
+	}
+	for _, sender := range c.Customer {
+		row := store.Awaited{Customer: hashAddress(cmp.Or(sender.Normal, sender.Address)), Connector: connector.Handle, Remote: c.Remote, URL: c.URL, UntilMs: tx.NowMs + awaitedMs}
+		if _, known := tx.Awaited.Get(row.Customer); known || tx.Awaited.Len() < MaxAwaited {
+			tx.Awaited.Put(row)
+			tx.Timers.Put(store.Timer{DueMs: row.UntilMs, Kind: store.TimerAwaited, Ref: row.Timer()})
+		}
+	}
+	return store.Result{}, nil
+}
+
+func hashAddress(normal string) store.KeyHash { return store.HashOf([]byte(normal)) }
+
+// linkAwaitedConversations links the conversation that the customer just wrote in to the help desk
+// conversations that await it.
+func (tx *Tx) linkAwaitedConversations(customer store.Contact) {
+	for _, row := range tx.popAwaitedLinks(customer) {
+		link, _ := tx.Links.At(row.Connector, row.Remote)
+		if known, linked := tx.Conversations.Get(link.Conversation); linked && known.Status != store.StatusClosed {
+			continue // already linked through another address
+		}
+		connector, _ := tx.Connectors.Get(row.Connector)
+		conversation, _ := tx.Conversations.Get(tx.subject)
+		// If the connector was removed meanwhile, this is rejected and nothing is linked.
+		_, _ = LinkConversation{connector.ID, row.Remote, row.URL, conversation.ID}.apply(tx)
+	}
+}
+
+// popAwaitedLinks removes and returns the customer's Awaited rows.
+func (tx *Tx) popAwaitedLinks(customer store.Contact) (list []store.Awaited) {
+	if tx.Awaited.Len() == 0 {
+		return nil
+	}
+	for i := range customer.Addresses {
+		if row, ok := tx.Awaited.Get(hashAddress(customer.Normal(i))); ok {
+			tx.Awaited.Remove(row.Customer)
+			list = append(list, row)
+		}
+	}
+	return list
+}
+
+// expireAwaitedLink deletes an expired Awaited row.
+func (tx *Tx) expireAwaitedLink(t store.Timer) {
+	var from store.KeyHash
+	binary.BigEndian.PutUint64(from[:8], t.Ref)
+	row, ok := store.First(tx.Awaited.From(from))
+	if ok && row.Timer() == t.Ref && row.UntilMs <= tx.NowMs {
+		tx.Awaited.Remove(row.Customer)
+	}
+}

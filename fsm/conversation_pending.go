@@ -1,0 +1,155 @@
+package fsm
+
+import (
+	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/rotation"
+)
+
+// A conversation is set aside while it is pending (with a bot, or awaiting a handoff) or
+// snoozed. It then uses no turn and is in no queue. When it becomes open, route decides who gets
+// it.
+
+// routeNew routes a new conversation. The inbox's bot gets it first, in any inbox mode, and keeps
+// it until the handoff. status is the status that the caller requested; "" lets the inbox
+// decide.
+func (tx *Tx) routeNew(c *store.Conversation, inbox store.Inbox, status string) {
+	bot, there := botOf(tx.State, inbox)
+	switch {
+	case status != store.StatusOpen.String() && there:
+		tx.setNewPending(c, inbox, bot)
+	case status == store.StatusPending.String():
+		tx.setNewPending(c, inbox, 0)
+	default:
+		if status == "" && inbox.Rules.Bot != 0 {
+			tx.notes = append(tx.notes, store.BotAbsent)
+		}
+		tx.route(c, inbox, store.ConversationOpened)
+	}
+}
+
+// setNewPending makes a new conversation pending, assigned to bot or, if bot is 0, to no one.
+func (tx *Tx) setNewPending(c *store.Conversation, inbox store.Inbox, bot store.AgentHandle) {
+	tx.subject = c.Handle
+	c.Status = store.StatusPending
+	tx.setPending(c, inbox, bot, store.ConversationOpened)
+}
+
+func (tx *Tx) setPending(c *store.Conversation, inbox store.Inbox, bot store.AgentHandle, event store.Event) {
+	next := store.Assignment{State: store.StateManual, Cause: store.CausePending, SinceMs: tx.NowMs, Team: inbox.Team, Assignee: bot}
+	d := store.Decision{Kind: store.DecidedWaiting, Trigger: event, Before: c.Assignment.Assignee, Cause: store.CausePending}
+	if bot != 0 {
+		next.State, next.Cause = store.StateAssigned, store.CauseNone
+		d.Kind, d.Cause = store.DecidedBot, store.CauseNone
+	}
+	tx.setAssignment(c, next, d, event)
+}
+
+// botOf returns the inbox's bot, and whether it can take conversations.
+func botOf(s *store.State, inbox store.Inbox) (store.AgentHandle, bool) {
+	return inbox.Rules.Bot, isBotAvailable(s, inbox.Rules.Bot)
+}
+
+// isBotAvailable reports whether a bot can take conversations. A bot needs no presence, but once it
+// has one it is bypassed unless available, for example after its lease expires.
+func isBotAvailable(s *store.State, handle store.AgentHandle) bool {
+	bot, ok := s.Agents.Shown(handle)
+	saysNothing := bot.LatestPresence == 0
+	return ok && bot.Kind == store.Bot && !bot.Pending && !bot.Suspended && (saysNothing || bot.Presence.Status == rotation.StatusAvailable)
+}
+
+// handOffFromBot opens a pending conversation and routes it to people. The turn is taken at this point.
+func (tx *Tx) handOffFromBot(c *store.Conversation, event store.Event) {
+	inbox, _ := tx.Inboxes.Get(c.Inbox)
+	tx.subject = c.Handle
+	c.Status = store.StatusOpen
+	if had := c.Assignment.Assignee; had != 0 && inbox.Mode == store.ModeDefaultAssignee && inbox.Rules.DefaultAssignee == had {
+		tx.leaveUnassigned(c, inbox.Team, store.CauseMode, event) // routing would give it straight back to the bot
+		return
+	}
+	tx.route(c, inbox, event)
+}
+
+// wakeSnoozed reopens a conversation whose snooze has ended.
+func (tx *Tx) wakeSnoozed(handle store.ConversationHandle) {
+	if c, ok := tx.Conversations.Get(handle); ok && c.Status == store.StatusSnoozed {
+		tx.reopen(&c)
+	}
+}
+
+// unsnooze ends a snooze without routing the conversation. The caller stores c.
+func (tx *Tx) unsnooze(c *store.Conversation) {
+	if c.Status != store.StatusSnoozed {
+		return
+	}
+	tx.Timers.Delete(c.WakeTimer())
+	tx.restartHoldAlert(*c)
+	c.Status, c.UntilMs, c.SleepsOn = store.StatusOpen, 0, false
+}
+
+// openForAssignee opens c for the agent who is about to get it. A pending conversation stays pending if
+// that agent is a bot. The caller stores c.
+func (tx *Tx) openForAssignee(c *store.Conversation, agent store.Agent) {
+	tx.unsnooze(c)
+	if c.Status == store.StatusPending && agent.Kind != store.Bot {
+		c.Status = store.StatusOpen
+	}
+}
+
+// isAlreadyAssignedTo reports whether assigning c to agent would change nothing.
+func isAlreadyAssignedTo(c store.Conversation, agent store.Agent) bool {
+	return c.Assignment.State == store.StateAssigned && c.Assignment.Assignee == agent.Handle &&
+		(c.Status == store.StatusOpen || c.Status == store.StatusPending && agent.Kind == store.Bot)
+}
+
+// rejectTakingFromBot rejects taking a conversation from a bot that has not handed it off.
+func (tx *Tx) rejectTakingFromBot(c store.Conversation, agent store.Agent) error {
+	if c.Status != store.StatusPending || c.Assignment.State != store.StateAssigned || c.Assignment.Assignee == agent.Handle {
+		return nil
+	}
+	assignee, _ := tx.Agents.Get(c.Assignment.Assignee)
+	return tx.conflictRejection(c, store.ConversationPending, "bot %s has been handling conversation %q since %s; wait for the handoff, or ask a supervisor to assign it",
+		agentOrNobody(assignee.ID), c.ID, formatTime(c.Assignment.SinceMs))
+}
+
+// unassignFromRemovedAgent unassigns a conversation from a removed agent. An open conversation is requeued, a
+// pending one is handed off, and a snoozed one stays unassigned until it wakes.
+func (tx *Tx) unassignFromRemovedAgent(c *store.Conversation) {
+	tx.subject = c.Handle
+	switch c.Status {
+	case store.StatusPending:
+		tx.handOffFromBot(c, store.ConversationHandedOff)
+	case store.StatusSnoozed:
+		tx.setAssignment(c, store.Assignment{SinceMs: tx.NowMs, Team: c.Assignment.Team},
+			store.Decision{Kind: store.DecidedUnassign, Trigger: store.ConversationUnassigned, Before: c.Assignment.Assignee}, store.ConversationUnassigned)
+	default:
+		team, _ := tx.Teams.Get(c.Assignment.Team)
+		tx.removeFromQueue(c, team)
+		tx.requeue(c, store.ConversationRequeued)
+	}
+}
+
+// HandOffConversation hands a pending conversation, which is with a bot or unassigned, to the
+// inbox's normal routing. A turn is used only at this point.
+type HandOffConversation struct {
+	// The id of the conversation.
+	Conversation store.ConversationID `json:"conversation" cbor:"1,keyasint"`
+}
+
+// Check implements Command.
+func (c HandOffConversation) Check() error { return checkConversation(c.Conversation) }
+
+func (c HandOffConversation) target(s *store.State) Target {
+	return conversationTarget(s, c.Conversation)
+}
+
+func (c HandOffConversation) apply(tx *Tx) (store.Result, error) {
+	row, err := tx.findUnclosedConversation(c.Conversation)
+	switch {
+	case err != nil:
+		return store.Result{}, err
+	case row.Status != store.StatusPending:
+		return store.Result{}, store.Reject(store.NotPending, "conversation %q is %s, not pending, so it cannot be handed off; requeue or assign it instead", row.ID, row.Status)
+	}
+	tx.handOffFromBot(&row, store.ConversationHandedOff)
+	return tx.conversationResult(false), nil
+}

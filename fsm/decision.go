@@ -1,0 +1,282 @@
+package fsm
+
+import (
+	"cmp"
+
+	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/rotation"
+)
+
+// UndoDecision undoes the latest decision about a conversation, within 24 hours. It restores the
+// previous assignee or state, and refunds the turn if one was used. Undoing a conversation's
+// first automatic assignment puts it on hold, because it had no earlier assignee.
+type UndoDecision struct {
+	// The id of the decision, such as `1042.0`.
+	Decision string `json:"decision" cbor:"1,keyasint"`
+	// The reason, shown in the event history. At most 200 characters. Do not include personal data
+	// about the customer.
+	Reason Remark `json:"reason" cbor:"2,keyasint,omitempty"`
+}
+
+// Check implements Command.
+func (c UndoDecision) Check() error {
+	var check store.Checker
+	if c.Decision == "" {
+		check.Add("/decision", "required", "a decision id is required, such as 1042.0")
+	}
+	checkDecisionID(&check, "/decision", c.Decision)
+	checkRemark(&check, "/reason", c.Reason)
+	return check.Err()
+}
+
+// isAllowed requires a supervisor of the team that the decision was made for.
+func (c UndoDecision) isAllowed(tx *Tx, by store.Agent) bool {
+	id, _ := store.ParseRecordID(c.Decision)
+	rec, _ := tx.Records.ByID(id)
+	team, _ := tx.Teams.Get(rec.Team)
+	return store.Supervises(team, by)
+}
+
+func (c UndoDecision) apply(tx *Tx) (store.Result, error) {
+	id, _ := store.ParseRecordID(c.Decision)
+	rec, ok := tx.Records.ByID(id)
+	if !ok || rec.Decision == nil {
+		return store.Result{}, store.Reject(store.NotFound, "there is no decision %q", c.Decision)
+	}
+	row, _ := store.EverConversation(tx.State, rec.Conversation)
+	if row, err := tx.findUnclosedConversation(row.ID); err != nil {
+		return store.Result{}, err
+	} else if err := tx.rejectInvalidUndo(row, rec); err != nil {
+		return store.Result{}, err
+	}
+	refund, member, err := tx.refundForUndo(rec)
+	if err != nil {
+		return store.Result{}, err
+	}
+
+	tx.subject, tx.callerReason, tx.undoes = row.Handle, string(c.Reason), id
+	tx.restoreBeforeDecision(&row, *rec.Decision)
+	if refund {
+		row, _ = tx.Conversations.Get(row.Handle)
+		tx.refundTurn(&row, member, rec, string(c.Reason))
+	}
+	result := tx.conversationResult(false)
+	if agent, ok := tx.Agents.Get(row.Assignment.Assignee); ok {
+		result.Warnings = tx.assigneeWarnings(row, agent)
+	}
+	return result, nil
+}
+
+func (tx *Tx) rejectInvalidUndo(row store.Conversation, rec store.Record) error {
+	switch newest := tx.LastDecision(row); {
+	case newest != rec.ID:
+		return tx.conflictRejection(row, store.Superseded, "decision %s is no longer the latest about conversation %q; review decision %s and undo that one instead",
+			rec.ID, row.ID, newest)
+	case tx.NowMs-rec.TimeMs >= CreditLifeMs:
+		return tx.conflictRejection(row, store.UndoTooLate, "decision %s was made at %s and can only be undone within 24 hours; assign or unassign conversation %q instead",
+			rec.ID, formatTime(rec.TimeMs), row.ID)
+	case rec.Decision.Assignee == 0 && rec.Decision.Former == nil:
+		return tx.conflictRejection(row, store.NothingToUndo, "decision %s neither assigned nor unassigned conversation %q, so there is nothing to undo", rec.ID, row.ID)
+	}
+	return nil
+}
+
+// refundForUndo reports whether undoing rec refunds a turn, and to which member. There is no refund
+// if the turn was already refunded or the agent has left the team.
+func (tx *Tx) refundForUndo(rec store.Record) (refund bool, member store.Member, err error) {
+	member, seated := tx.Members.Of(rec.Team, rec.Decision.Assignee)
+	if !rec.Decision.Turn || !seated || tx.Credits.Refunded(rec.ID) {
+		return false, member, nil
+	}
+	return true, member, tx.rejectAtRefundLimit(rec.Team)
+}
+
+// restoreBeforeDecision wakes c and restores its state from before d. The caller must refund d's turn
+// afterwards; otherwise the agent who loses c would be first to get it from the queue.
+func (tx *Tx) restoreBeforeDecision(c *store.Conversation, d store.Decision) {
+	var was store.FormerState
+	if d.Former != nil && d.Former.Status != store.StatusClosed {
+		was = *d.Former
+	} else if d.Former != nil {
+		was.Home = d.Former.Home
+	}
+	tx.unsnooze(c)
+	now := c.Assignment
+	from, _ := tx.Teams.Get(now.Team)
+	team, _ := tx.Teams.Get(was.Team)
+	tx.removeFromQueue(c, from)
+	c.Home = was.Home
+	if was.Status == store.StatusPending {
+		c.Status = store.StatusPending
+	}
+	back := store.Assignment{State: was.State, Cause: was.Cause, SinceMs: was.SinceMs, Team: was.Team, For: was.For, Individual: was.Individual}
+	switch {
+	case team.Removed, was.Cause == store.CauseRule: // the rule has already run
+		back = store.Assignment{}
+	case was.State == store.StateAssigned && isActiveAgent(tx.State, d.Before):
+		back.Assignee, back.SinceMs = d.Before, tx.NowMs
+	case was.State == store.StateAssigned, was.For != 0 && was.For == now.Assignee:
+		back = store.Assignment{}
+	case was.State == store.StateWaiting && (now.Assignee == 0 || !wouldQueueAssign(tx.State, team, *c, now.Assignee)):
+		tx.routeToTeamAt(c, store.Assignment{SinceMs: was.SinceMs, Team: was.Team, Assignee: now.Assignee, QueueSeq: was.QueueSeq,
+			Progress: store.Progress{Chain: was.Team, StepMs: tx.NowMs}}, store.DecisionUndone)
+		return
+	case was.State == store.StateWaiting:
+		back = store.Assignment{}
+	case was.State == store.StateManual && was.Cause == store.CauseExcluded, was.For != 0:
+		back.QueueSeq = was.QueueSeq
+	case was.State == store.StateHeld:
+		back.SinceMs = tx.NowMs // the hold starts again
+	}
+	if back.State == store.StateNone {
+		back = store.Assignment{State: store.StateHeld, Cause: store.CauseUnassigned, SinceMs: tx.NowMs, Team: cmp.Or(was.Team, now.Team)}
+	}
+	tx.setAssignment(c, back, store.Decision{Kind: store.DecidedUndo, Trigger: store.DecisionUndone, Before: now.Assignee, Cause: back.Cause}, store.DecisionUndone)
+	if back.For != 0 {
+		tx.releaseObsoleteAmong(back.For, func() []store.ConversationHandle { return []store.ConversationHandle{c.Handle} })
+		tx.serveReservations(back.For, store.DecisionUndone)
+	}
+	if back.Cause == store.CauseOutsideHours { // the inbox may have opened since
+		inbox, _ := tx.Inboxes.Get(c.Inbox)
+		tx.routeHeldOutsideHours(inbox, store.DecisionUndone)
+	}
+}
+
+// wouldQueueAssign reports whether the team's queue would assign c to the agent, either immediately or
+// once c no longer occupies the agent's slot or rate allowance.
+func wouldQueueAssign(s *store.State, team store.Team, c store.Conversation, agent store.AgentHandle) bool {
+	had := c
+	c.Assignment.Team = team.Handle
+	ch := pickNext(s, team, &c)
+	if ch.Found {
+		return store.AgentHandle(ch.Next.Agent) == agent
+	}
+	m, member := s.Members.Of(team.Handle, agent)
+	return store.ShareOf(&had).Agent == agent && store.LimitReachedBy(s, &c, team.Handle, agent) || s.Semantics >= 6 && member && m.HasRateLimit(s, team)
+}
+
+// RefundDecision refunds the turn that a decision used, for example because the conversation was
+// spam. The agent goes first, once, for the next conversation they are eligible for within 30
+// days. The conversation is unchanged. A turn can be refunded once, within 30 days of the
+// decision.
+type RefundDecision struct {
+	// The id of the decision, such as `1042.0`.
+	Decision string `json:"decision" cbor:"1,keyasint"`
+	// The reason for the refund, such as spam. At most 200 characters.
+	Reason string `json:"reason" cbor:"2,keyasint,omitempty"`
+}
+
+// Check implements Command.
+func (c RefundDecision) Check() error {
+	var check store.Checker
+	if _, err := store.ParseRecordID(c.Decision); err != nil {
+		check.Add("/decision", "format", "%q is not a decision id; use the form 1042.0", store.ClipText(c.Decision))
+	}
+	check.Text("/reason", c.Reason, store.MaxReasonRunes)
+	return check.Err()
+}
+
+func (c RefundDecision) apply(tx *Tx) (store.Result, error) {
+	id, _ := store.ParseRecordID(c.Decision)
+	rec, ok := tx.Records.ByID(id)
+	if !ok || rec.Decision == nil {
+		return store.Result{}, store.Reject(store.NotFound, "there is no decision %q", c.Decision)
+	}
+	agent, _ := tx.Agents.Get(rec.Decision.Assignee)
+	team, _ := tx.Teams.Get(rec.Team)
+	row, _ := store.EverConversation(tx.State, rec.Conversation)
+	m, seated := tx.Members.Of(rec.Team, agent.Handle)
+	switch {
+	case !rec.Decision.Turn:
+		return store.Result{}, store.Reject(store.NoTurn, "decision %s did not use a turn, so there is nothing to refund", id)
+	case tx.Credits.Refunded(id), tx.Semantics >= longRefundsSince && isRefunded(tx.State, row, rec):
+		return store.Result{}, store.Reject(store.AlreadyRefunded, "the turn of decision %s was already refunded", id)
+	case tx.Semantics >= longRefundsSince && tx.NowMs-rec.TimeMs >= RefundLifeMs:
+		return store.Result{}, store.Reject(store.RefundTooLate, "decision %s was made at %s; a turn can only be refunded within 30 days", id, formatTime(rec.TimeMs))
+	case tx.Semantics < longRefundsSince && tx.NowMs-rec.TimeMs >= CreditLifeMs: // the credit of an earlier refund may have expired
+		return store.Result{}, store.Reject(store.RefundTooLate, "decision %s was made at %s; a turn can only be refunded within 24 hours", id, formatTime(rec.TimeMs))
+	case !seated:
+		return store.Result{}, store.Reject(store.NotAMember, "agent %q is no longer a member of team %q", agent.ID, team.ID)
+	}
+	if err := tx.rejectAtRefundLimit(team.Handle); err != nil {
+		return store.Result{}, err
+	}
+
+	tx.subject = row.Handle
+	tx.refundTurn(&row, m, rec, c.Reason)
+	tx.lastDecision = id
+	result := tx.conversationResult(false)
+	if now, _ := tx.Members.Of(m.Team, m.Agent); now.Given != m.Given {
+		m.Verdict = store.VerdictOn(tx.State, team, agent, now, store.PolicyOverride{}) // the refund may have lifted the rate limit
+	}
+	if m.Verdict != rotation.Eligible {
+		result.Warnings = store.WarnRefundedAbsent
+	}
+	return result, nil
+}
+
+// isRefunded reports whether c's history has a refund of turn. A refund from before
+// longRefundsSince can outlive its credit. At most 10,000 records are read.
+func isRefunded(s *store.State, c store.Conversation, turn store.Record) bool {
+	if s.NowMs-turn.TimeMs < CreditLifeMs || s.NowMs-turn.TimeMs >= RefundLifeMs {
+		return false
+	}
+	rec, ok := s.Records.At(c.Latest)
+	for left := 10_000; ok && left > 0 && rec.ID.Compare(turn.ID) > 0; left-- {
+		if rec.Refunds == turn.ID {
+			return true
+		}
+		rec, ok = s.Records.At(rec.Previous)
+	}
+	return false
+}
+
+// rejectAtRefundLimit rejects a refund if the team has MaxRefunds unused ones. Up to feature level 6,
+// return credits are counted too, and the limit leaves room for one per member.
+func (tx *Tx) rejectAtRefundLimit(handle store.TeamHandle) error {
+	pending, limit := 0, MaxRefunds
+	if tx.Semantics < 7 {
+		limit += store.MaxMembers
+	}
+	for credit := range tx.Credits.Of(handle) {
+		if tx.Semantics < 7 || !credit.Decision.IsZero() {
+			pending++
+		}
+	}
+	if pending >= limit {
+		team, _ := tx.Teams.Get(handle)
+		return store.Reject(store.TooManyRefunds, "team %q already has %d unused refunds; wait until some are used", team.ID, pending)
+	}
+	return nil
+}
+
+// refundTurn grants m a credit for the turn used by rec, a decision about c. Retention may have
+// reduced c to a tombstone.
+func (tx *Tx) refundTurn(c *store.Conversation, m store.Member, rec store.Record, reason string) {
+	team, _ := tx.Teams.Get(m.Team)
+	credit := store.Credit{Team: team.Handle, Agent: m.Agent, Seq: tx.Seq, ExpiresMs: tx.NowMs + CreditLifeMs,
+		Decision: rec.ID, Restriction: rec.Decision.Restriction}
+	if tx.Semantics < textsSince { // later levels omit it: it is never shown, and an erasure could not find it
+		credit.Reason = reason
+	}
+	refund := store.Record{Event: store.TurnRefunded, Agent: m.Agent, Refunds: rec.ID}
+	if tx.Semantics >= longRefundsSince {
+		credit.ExpiresMs = tx.NowMs + RefundLifeMs
+		refund.UntilMs = credit.ExpiresMs
+	}
+	_, deleted := tx.Tombstones.Get(c.Handle)
+	if deleted {
+		c.RepliesTo.Inbox = rec.Routing.Desk
+	}
+	if team.Rotation.Per == store.PerInbox {
+		credit.Inbox = servingInbox(tx.State, *c).Handle
+	}
+	tx.Credits.Put(credit)
+	tx.Timers.Put(credit.Timer())
+	if tx.emit(refund, c); deleted {
+		tx.storeTombstone(*c)
+	} else {
+		tx.Conversations.Put(*c)
+	}
+	tx.refundRateLimit(rec)
+}

@@ -1,0 +1,240 @@
+package fsm
+
+import (
+	"bytes"
+	"flag"
+	"fmt"
+	"reflect"
+	"slices"
+	"strconv"
+	"testing"
+
+	"github.com/fxamacker/cbor/v2"
+	"pgregory.net/rapid"
+
+	"github.com/rondohq/rondo/fsm/store"
+)
+
+// A harness is a state with a clock and fresh keys, for tests that say what they mean
+// in commands.
+type harness struct {
+	t        testing.TB
+	state    *store.State
+	nowMs    int64
+	keyCount int
+}
+
+func newHarness(t testing.TB) *harness { return newHarnessAt(t, store.Semantics) }
+
+// newHarnessAt starts a cluster at the given feature level.
+func newHarnessAt(t testing.TB, level uint32) *harness {
+	l := &harness{t: t, state: store.NewState(), nowMs: 1_800_000_000_000}
+	l.state.Semantics = level
+	l.mustApply(BeginTerm{Node: "n1", Term: 1, ClusterID: "test"})
+	return l
+}
+
+// item packs a command under a key of its own that is good for a minute.
+func (l *harness) item(c Command) Item {
+	l.keyCount++
+	it := NewItem(c, "agent:x", "", store.IdempotencyKey{Source: store.KeyMinted, Scope: "", Text: fmt.Sprint(l.keyCount)})
+	it.NotAfterMs = l.nowMs + 60_000
+	return it
+}
+
+// apply applies one entry, the next one.
+func (l *harness) apply(items ...Item) []store.Outcome {
+	l.t.Helper()
+	outcomes, err := Apply(l.state, l.state.Index+1, Entry{Format: EntryFormat, MinSemantics: 1, TimeMs: l.nowMs, Items: items})
+	if err != nil {
+		l.t.Fatal(err)
+	}
+	return outcomes
+}
+
+// mustApply applies one entry and fails if anything in it is refused.
+func (l *harness) mustApply(commands ...Command) []store.Outcome {
+	l.t.Helper()
+	var items []Item
+	for _, c := range commands {
+		items = append(items, l.item(c))
+	}
+	outcomes := l.apply(items...)
+	for i, o := range outcomes {
+		if o.Rejection != nil {
+			l.t.Fatalf("%+v was refused: %s", commands[i], o.Rejection.Detail)
+		}
+	}
+	return outcomes
+}
+
+// applyByAgent applies one command for an agent, and returns its outcome.
+func (l *harness) applyByAgent(agent store.AgentID, c Command) store.Outcome {
+	l.t.Helper()
+	it := l.item(c)
+	it.Principal = agentPrincipal + string(agent)
+	return l.apply(it)[0]
+}
+
+// mustApplyByAgent is applyByAgent for commands that must be accepted.
+func (l *harness) mustApplyByAgent(agent store.AgentID, commands ...Command) {
+	l.t.Helper()
+	for _, c := range commands {
+		if r := l.applyByAgent(agent, c).Rejection; r != nil {
+			l.t.Fatalf("%+v was rejected: %s", c, r.Detail)
+		}
+	}
+}
+
+// mustApplyAll is accept in as many entries as it takes.
+func (l *harness) mustApplyAll(commands []Command) {
+	l.t.Helper()
+	for chunk := range slices.Chunk(commands, MaxEntryItems) {
+		l.mustApply(chunk...)
+	}
+}
+
+// expireKeys lets all minted keys expire and be forgotten.
+func (l *harness) expireKeys() {
+	l.t.Helper()
+	l.nowMs += store.MintedKeyLifeMs + 1
+	for range l.state.Keys.Len()/StepsPerEntry + 1 {
+		l.apply()
+	}
+	if n := l.state.Keys.Len(); n != 0 {
+		l.t.Fatalf("%d keys are left after their lives", n)
+	}
+}
+
+// mustReject applies one command that must be refused, and must leave nothing but its
+// number and its key.
+func (l *harness) mustReject(c Command) *store.Rejection {
+	l.t.Helper()
+	before := l.state.Clone()
+	outcome := l.apply(l.item(c))[0]
+	if outcome.Rejection == nil {
+		l.t.Fatalf("%+v was accepted", c)
+	}
+	after := l.state.Clone()
+	after.Keys, after.Seq, after.Index, after.NowMs = before.Keys, before.Seq, before.Index, before.NowMs
+	if !bytes.Equal(snapshotBytes(l.t, before), snapshotBytes(l.t, after)) {
+		l.t.Fatalf("%+v left a trace though it was refused", c)
+	}
+	return outcome.Rejection
+}
+
+func snapshotBytes(t testing.TB, s *store.State) []byte {
+	t.Helper()
+	var b bytes.Buffer
+	if err := s.WriteSnapshot(&b); err != nil {
+		t.Fatal(err)
+	}
+	return b.Bytes()
+}
+
+// lastRecords returns what the last entry told.
+func (l *harness) lastRecords() []store.Record {
+	return slices.Collect(l.state.Records.From(store.RecordID{Index: l.state.Index, N: 0}))
+}
+
+func (l *harness) conversation(id store.ConversationID) store.Conversation {
+	l.t.Helper()
+	c, ok := l.state.Conversations.ByID(id)
+	if !ok {
+		l.t.Fatalf("there is no conversation %s", id)
+	}
+	return c
+}
+
+// queue returns the queue of team "t".
+func (l *harness) queue() (store.Queue, bool) {
+	team, _ := l.state.Teams.ByID("t")
+	return l.state.Queues.Get(team.Handle)
+}
+
+func agentID(i int) store.AgentID { return store.AgentID(fmt.Sprintf("a%04d", i)) }
+
+func putAgent(i int) Command {
+	return PutAgent{ID: agentID(i), Name: string(agentID(i)), SortKey: cbor.ByteString(agentID(i))}
+}
+
+// setUpTeam puts agents a0000 and so on, a team "t" of all of them, an inbox "i" that
+// it serves and a contact "p".
+func (l *harness) setUpTeam(n int, rotation store.RotationSettings) {
+	l.t.Helper()
+	var commands []Command
+	team := PutTeam{ID: "t", Name: "T", Rotation: &rotation}
+	for i := range n {
+		commands = append(commands, putAgent(i))
+		team.Members = append(team.Members, TeamMember{Agent: agentID(i)})
+	}
+	l.mustApplyAll(append(commands, team,
+		PutInbox{ID: "i", Name: "I", Assignment: InboxAssignment{Mode: "rotation", Team: "t"}},
+		PutContact{ID: "p", Name: "P"}))
+}
+
+func openCommand(id string) Command {
+	return OpenConversation{ID: store.ConversationID(id), Inbox: "i", Contact: "p"}
+}
+
+func setAvailable(i int) Command { return PutPresence{Agent: agentID(i), Status: "available"} }
+
+// timerCount counts what is due some day, but for what forgets notifications.
+func (l *harness) timerCount() (n int) {
+	for timer := range l.state.Timers.All() {
+		if timer.Kind != store.TimerNotices && timer.Kind != store.TimerFormerMember {
+			n++
+		}
+	}
+	return n
+}
+
+// dereferenceCommand returns the command that pointer points to.
+func dereferenceCommand(pointer any) Command {
+	return reflect.ValueOf(pointer).Elem().Interface().(Command)
+}
+
+var randomSeeds = flag.Bool("random-seeds", false, "run the property tests with random seeds instead of fixed ones")
+
+// checkUntilCovered checks a property in rounds, until missing reports no case that the draws have
+// not covered. Each round has a fixed seed, unless -rapid.seed or -random-seeds is given. Under
+// the race detector, or with few draws, it runs one round and does not require coverage.
+func checkUntilCovered(t *testing.T, missing func() []string, property func(*rapid.T)) {
+	t.Helper()
+	draws := 0
+	counted := func(t *rapid.T) {
+		draws++
+		property(t)
+	}
+	var left []string
+	seed := flag.Lookup("rapid.seed").Value
+	given := seed.String()
+	defer func() { _ = seed.Set(given) }() // it was valid before
+	for round := range 10 {
+		if given == "0" && !*randomSeeds {
+			if err := seed.Set(strconv.Itoa(1 + round*1_000_000)); err != nil {
+				t.Fatal(err)
+			}
+		}
+		rapid.Check(t, counted)
+		if t.Failed() || underRace || draws < 20 {
+			return
+		}
+		if left = missing(); len(left) == 0 {
+			return
+		}
+	}
+	t.Errorf("after %d draws it has never met, or not often enough, and so proves nothing about: %q", draws, left)
+}
+
+// uncoveredCases returns those of the names that were never counted.
+func uncoveredCases(met map[string]int, names ...string) func() []string {
+	return func() (left []string) {
+		for _, name := range names {
+			if met[name] == 0 {
+				left = append(left, name)
+			}
+		}
+		return left
+	}
+}

@@ -1,0 +1,243 @@
+package fsm
+
+import (
+	"cmp"
+
+	"github.com/rondohq/rondo/fsm/store"
+)
+
+// startMirroring starts syncing a conversation with the help desk conversation remote. An existing row
+// for the same remote id is kept.
+func (tx *Tx) startMirroring(connector store.Connector, remote string, about store.Conversation) {
+	row, known := tx.Mirrors.Get(store.MirrorKey{Conversation: about.Handle, Connector: connector.Handle})
+	if remote == "" || connector.Assignments() == "" || about.Lead || about.Status == store.StatusClosed || known && row.Remote == remote {
+		return
+	}
+	row = store.Mirror{Conversation: about.Handle, Connector: connector.Handle, Remote: remote}
+	tx.requestSync(&row)
+	tx.recordFirstAssignee(&row, about)
+	if at, due := tx.recentAssignmentMessage(about); due {
+		tx.scheduleAssignmentMessage(&row, connector, at)
+	}
+	tx.Mirrors.Put(row)
+}
+
+// recentAssignmentMessage returns a recent assignment.message_due record for the current assignee, which
+// could not be sent because the conversation was not linked yet.
+func (tx *Tx) recentAssignmentMessage(about store.Conversation) (store.Position, bool) {
+	const nearest = 8 // how many records to search back
+	at := about.Latest
+	for range nearest {
+		rec, ok := tx.Records.At(at)
+		switch {
+		case !ok || rec.TimeMs < tx.NowMs-store.LinkGraceMs:
+			return 0, false
+		case rec.Event == store.AssignmentMessageDue:
+			return at, rec.Agent == about.Holder()
+		}
+		at = rec.Previous
+	}
+	return 0, false
+}
+
+// stopMirroring stops syncing a conversation whose link has moved to another conversation.
+func (tx *Tx) stopMirroring(old store.Link) {
+	if row, ok := tx.Mirrors.Get(store.MirrorKey{Conversation: old.Conversation, Connector: old.Connector}); ok && row.Remote == old.Remote {
+		row.DueMs, row.Message = 0, 0
+		tx.Mirrors.Put(row)
+	}
+}
+
+// requestSync requests a sync. The caller stores the row.
+func (tx *Tx) requestSync(m *store.Mirror) { m.DueMs, m.Asked, m.Tries = max(tx.NowMs, 1), tx.Seq, 0 }
+
+// scheduleAssignmentMessage schedules the assignment message for the record at, if the connector sends them.
+func (tx *Tx) scheduleAssignmentMessage(m *store.Mirror, connector store.Connector, at store.Position) {
+	if !connector.SendsThroughDesk() || claimedByChannel(tx.State, m.Conversation, at) {
+		return
+	}
+	m.Message, m.MessageMs = at, tx.NowMs
+	tx.requestSync(m)
+}
+
+// recordFirstAssignee records the conversation's first assignee in the cluster. A claim does not count,
+// because it uses no turn.
+func (tx *Tx) recordFirstAssignee(m *store.Mirror, about store.Conversation) {
+	agent := cmp.Or(about.Holder(), about.Assignment.Offered)
+	if m.First != 0 || agent == 0 {
+		return
+	}
+	if rec, ok := tx.Records.At(about.Decided); ok && rec.Decision != nil && rec.Decision.Kind != store.DecidedClaim {
+		m.First, m.FirstAt = agent, about.Decided
+	}
+}
+
+// scheduleHelpDeskSync is called for every record about a conversation. It requests a sync with each
+// linked help desk if the assignee changed or an assignment message is due. Closed conversations
+// are not synced.
+func (tx *Tx) scheduleHelpDeskSync(rec *store.Record, about *store.Conversation) {
+	greets := rec.Event == store.AssignmentMessageDue
+	if rec.Decision == nil && !greets || tx.Mirrors.Len() == 0 || about.Status == store.StatusClosed {
+		return
+	}
+	for row := range tx.Mirrors.Of(about.Handle) {
+		connector, _ := tx.Connectors.Get(row.Connector)
+		link, _ := tx.Links.At(row.Connector, row.Remote)
+		if connector.Assignments() == "" || link.Conversation != about.Handle { // sync is off, or the link has moved on
+			continue
+		}
+		before := row
+		tx.recordFirstAssignee(&row, *about)
+		known := row.Looked && row.Agent == about.Holder() || !row.Looked && about.Holder() == 0
+		switch {
+		case greets:
+			tx.scheduleAssignmentMessage(&row, connector, about.Latest)
+		case !known:
+			tx.requestSync(&row)
+		}
+		if row != before {
+			tx.Mirrors.Put(row)
+		}
+	}
+}
+
+// maxDeskIDRunes limits the length of help desk ids.
+const maxDeskIDRunes = 200
+
+// LookAtDesk requests a sync because the help desk reported a new assignee. An assignee that the
+// cluster already knows is the echo of its own write, and is ignored.
+type LookAtDesk struct {
+	// The id of the connector.
+	Connector store.ConnectorID `json:"connector" cbor:"1,keyasint"`
+	Remote    string            `json:"remote" cbor:"2,keyasint"`   // conversation id at the help desk
+	Assignee  string            `json:"assignee" cbor:"3,keyasint"` // help desk id; "": unassigned
+}
+
+// Check implements Command.
+func (c LookAtDesk) Check() error {
+	var check store.Checker
+	check.ID("/connector", string(c.Connector))
+	check.Text("/remote", c.Remote, maxDeskIDRunes)
+	check.Text("/assignee", c.Assignee, maxDeskIDRunes)
+	return check.Err()
+}
+
+func (LookAtDesk) isAllowed(*Tx, store.Agent) bool { return false }
+
+func (c LookAtDesk) apply(tx *Tx) (store.Result, error) {
+	connector, _ := tx.Connectors.ByID(c.Connector)
+	link, ok := tx.Links.At(connector.Handle, c.Remote)
+	if !ok {
+		return store.Result{}, store.Reject(store.NotFound, "no conversation is linked to %q at connector %q", c.Remote, c.Connector)
+	}
+	conversation, _ := tx.Conversations.Get(link.Conversation)
+	tx.startMirroring(connector, c.Remote, conversation)
+	row, ok := tx.Mirrors.Get(store.MirrorKey{Conversation: conversation.Handle, Connector: connector.Handle})
+	if !ok || row.Looked && row.There == c.Assignee || conversation.Status == store.StatusClosed || connector.Assignments() == "" {
+		return store.Result{}, nil
+	}
+	tx.requestSync(&row)
+	tx.Mirrors.Put(row)
+	return store.Result{}, nil
+}
+
+// NoteMirror reports the result of the leader's sync with a help desk.
+type NoteMirror struct {
+	// The id of the connector.
+	Connector store.ConnectorID `json:"connector" cbor:"1,keyasint"`
+	// The id of the conversation.
+	Conversation store.ConversationID `json:"conversation" cbor:"2,keyasint"`
+	Asked        uint64               `json:"asked" cbor:"3,keyasint"` // Mirror.Asked when the sync started
+
+	Looked bool          `json:"looked" cbor:"4,keyasint,omitempty"` // the help desk's assignee is known
+	There  string        `json:"there" cbor:"5,keyasint,omitempty"`  // help desk id; "": unassigned
+	Agent  store.AgentID `json:"agent" cbor:"6,keyasint,omitempty"`  // the cluster's assignee, who matches There or has no help desk account
+	Tried  string        `json:"tried" cbor:"7,keyasint,omitempty"`  // possible help desk assignee, if the response was lost
+
+	Reason string `json:"reason" cbor:"8,keyasint,omitempty"` // error code if out of sync
+	// The error message.
+	Detail string `json:"detail" cbor:"9,keyasint,omitempty"`
+	Again  bool   `json:"again" cbor:"10,keyasint,omitempty"` // a retry may succeed
+
+	NotedMessage
+}
+
+// A NotedMessage reports the progress of an assignment message.
+type NotedMessage struct {
+	Sends  store.Position `json:"sends" cbor:"11,keyasint,omitempty"`   // about to be sent; the leader must not send it if this is rejected
+	Unsent store.Position `json:"unsent" cbor:"12,keyasint,omitempty"`  // definitely not sent
+	Over   store.Position `json:"over" cbor:"13,keyasint,omitempty"`    // sent, or the result is unknowable
+	SentAs string         `json:"sent_as" cbor:"14,keyasint,omitempty"` // message id at the help desk; "": unknown
+}
+
+// Check implements Command.
+func (c NoteMirror) Check() error {
+	var check store.Checker
+	check.ID("/connector", string(c.Connector))
+	check.IDUpTo("/conversation", string(c.Conversation), store.MaxLongIDBytes)
+	check.Text("/there", c.There, maxDeskIDRunes)
+	check.Text("/tried", c.Tried, maxDeskIDRunes)
+	check.Text("/sent_as", c.SentAs, maxDeskIDRunes)
+	check.Text("/reason", c.Reason, store.MaxIDBytes)
+	check.Text("/detail", c.Detail, store.MaxAttributeRunes)
+	return check.Err()
+}
+
+func (c NoteMirror) apply(tx *Tx) (store.Result, error) {
+	connector, _ := tx.Connectors.ByID(c.Connector)
+	conversation, _ := tx.Conversations.ByID(c.Conversation)
+	row, ok := tx.Mirrors.Get(store.MirrorKey{Conversation: conversation.Handle, Connector: connector.Handle})
+	switch {
+	case !ok:
+		return store.Result{}, store.Reject(store.NotFound, "conversation %q is not linked to connector %q", c.Conversation, c.Connector)
+	case c.Sends != 0 && row.Message != c.Sends:
+		return store.Result{}, store.Reject(store.NotFound, "the message was already sent or has been replaced by a newer one")
+	case c.Sends != 0:
+		row.Sending, row.Message = row.Message, 0
+		tx.Mirrors.Put(row)
+		return store.Result{}, nil
+	}
+	c.applyTo(&row)
+	if c.Looked {
+		agent, _ := tx.Agents.ByID(c.Agent)
+		row.Looked, row.There, row.Agent, row.Tried = true, c.There, agent.Handle, ""
+		row.FirstThere = cmp.Or(row.FirstThere, c.There)
+	}
+	if c.Tried != "" {
+		row.Tried = c.Tried
+	}
+	c.scheduleNextSync(tx, &row, conversation)
+	tx.Mirrors.Put(row)
+	if link, _ := tx.Links.At(connector.Handle, row.Remote); link.Conversation != conversation.Handle {
+		tx.stopMirroring(store.Link{Connector: connector.Handle, Remote: row.Remote, Conversation: conversation.Handle})
+	}
+	return store.Result{}, nil
+}
+
+// applyTo applies the message's progress to row.
+func (c NotedMessage) applyTo(row *store.Mirror) {
+	if c.Unsent != 0 && row.Message == 0 && row.Sending == c.Unsent {
+		row.Message, row.Sending = c.Unsent, 0
+	}
+	if c.Over != 0 && row.Sending == c.Over {
+		row.Sending = 0
+	}
+	row.Sent = cmp.Or(c.SentAs, row.Sent)
+}
+
+// scheduleNextSync schedules the next sync: only after a transient failure, or if something has changed
+// since this sync started.
+func (c NoteMirror) scheduleNextSync(tx *Tx, row *store.Mirror, conversation store.Conversation) {
+	row.Reason, row.Detail = c.Reason, c.Detail
+	switch {
+	case c.Again && row.Tries < store.MaxMirrorTries:
+		row.Tries++
+		row.DueMs = tx.NowMs + store.BackOffMs(row.Tries)
+	case c.Asked != row.Asked && (conversation.Status != store.StatusClosed || tx.Semantics >= TicketLevel):
+	default:
+		row.DueMs, row.Tries = 0, 0
+		if c.Again || conversation.Status == store.StatusClosed {
+			row.Message = 0 // the message is stale
+		}
+	}
+}

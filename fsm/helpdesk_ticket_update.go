@@ -1,0 +1,354 @@
+package fsm
+
+import (
+	"cmp"
+
+	"github.com/rondohq/rondo/fsm/store"
+)
+
+// FollowTicket applies a ticket's state to its conversation, or opens one for it.
+type FollowTicket struct {
+	Ticket
+	// Whether the report comes from the help desk's API. Otherwise it is ignored if a newer one
+	// has been followed, and the leader is asked to verify it.
+	Read bool `json:"read" cbor:"11,keyasint,omitempty"`
+	// Whether a person chose the ticket's assignee, who then replaces the conversation's.
+	Assigns bool `json:"assigns" cbor:"12,keyasint,omitempty"`
+}
+
+// Check implements Command.
+func (c FollowTicket) Check() error {
+	var check store.Checker
+	c.check(&check)
+	return check.Err()
+}
+
+func (c FollowTicket) withoutGenerated() Command {
+	return FollowTicket{Ticket: Ticket{Connector: c.Connector, Remote: c.Remote}}
+}
+
+func (c FollowTicket) apply(tx *Tx) (store.Result, error) {
+	x, err := c.beginTx(tx)
+	if err != nil {
+		return store.Result{}, err
+	}
+	current := x.Status != "" && (c.Read || !x.isOutdated())
+	if !x.own {
+		if current && x.takeOverTicket() {
+			return tx.conversationResult(true), nil
+		}
+		return store.Result{}, nil
+	}
+	if current {
+		if x.relocateTicket() {
+			return tx.conversationResult(true), nil
+		}
+		x.applyStatusChange(c.Assigns)
+	}
+	if !c.Read {
+		x.requestVerification()
+	}
+	return tx.conversationResult(false), nil
+}
+
+// takeOverTicket opens a conversation for an unresolved ticket that has none of its own. A ticket that
+// had one, until its contact was erased, gets another only when the customer writes; its old
+// conversation still closes with it.
+func (x *ticketTx) takeOverTicket() (opened bool) {
+	linked := x.link.Conversation != 0
+	if first, had := x.tx.Conversations.ByID(x.FirstID); had && !linked {
+		if x.row = first; x.Status == TicketClosed {
+			x.closeOrSnooze()
+		}
+		return false
+	}
+	if x.Status != TicketClosed {
+		if inbox, ok := x.prepareConversation(); ok {
+			x.routeNewTicket(inbox)
+			x.linkConversation()
+			return true
+		}
+	}
+	if linked {
+		x.storeLink()
+	}
+	return false
+}
+
+// relocateTicket updates the conversation's attributes. If the ticket has moved to a group or team
+// that maps to another inbox, the conversation is closed and continues as a new one there.
+func (x *ticketTx) relocateTicket() (moved bool) {
+	merged, changed := MergeAttributes(x.row.Attributes, x.Attributes)
+	if !changed {
+		return false
+	}
+	old := x.row
+	if inbox, _ := x.tx.Inboxes.ByID(x.Inbox); len(x.connector.Mapped) > 0 && inbox.Handle != old.Inbox && x.Status != TicketClosed {
+		if _, ok := x.prepareConversation(); ok {
+			_, _ = CloseConversation{old.ID}.apply(x.tx) // rejected if it is closed already
+			x.tx.finishUnitOfWork()
+			x.tx.resetCommandState()
+			x.tx.subject = x.row.Handle
+			x.routeNewTicket(inbox)
+			x.linkConversation()
+			return true
+		}
+	}
+	x.row.Attributes, x.row.Revision = merged, x.tx.Seq
+	x.tx.Conversations.Put(x.row)
+	return false
+}
+
+// applyStatusChange applies a change of the ticket's status, and its assignee if assigns is set.
+func (x *ticketTx) applyStatusChange(assigns bool) {
+	before := x.link.Status
+	if x.Status == before && !assigns {
+		x.storeLink()
+		return
+	}
+	x.link.Kept = 0
+	closed := x.row.Status == store.StatusClosed
+	switch {
+	case closed && (x.Status == TicketClosed || !x.mayReopenTicket()):
+	case x.Status == TicketPending:
+		x.leaveToDeskBot()
+	case assigns, x.There != "" && x.row.Status == store.StatusPending && before != TicketOpen, closed && x.hasUnknownAssignee():
+		x.assignTicket()
+	case x.Status == TicketClosed:
+	case closed, x.Status == TicketOpen && x.row.Status == store.StatusSnoozed:
+		x.resumeTicket()
+	case x.Status == TicketOpen && x.row.Status == store.StatusPending:
+		x.tx.handOffFromBot(&x.row, store.ConversationHandedOff)
+	}
+	if closed && x.row.Status != store.StatusClosed && x.tx.Semantics >= returnsSince {
+		x.link.ReopenedMs = cmp.Or(x.AtMs, x.tx.NowMs)
+	}
+	x.storeLink()
+	x.closeOrSnooze()
+}
+
+// hasUnknownAssignee reports whether the ticket's assignee is no agent here. Closing ends the hold
+// that protects such a ticket from routing, so reopening must restore it.
+func (x *ticketTx) hasUnknownAssignee() bool {
+	return x.There != "" && x.Agent == "" && x.row.Holder() == 0
+}
+
+// mayReopenTicket is false if the inbox is gone, or if the connector only links and the channel has
+// opened a newer conversation for the customer.
+func (x *ticketTx) mayReopenTicket() bool {
+	inbox, _ := x.tx.Inboxes.Get(x.row.Inbox)
+	latest, _ := x.tx.Conversations.LatestOf(x.row.Contact, x.row.Inbox)
+	return !inbox.Removed && (!x.connector.Links || latest.Handle == x.row.Handle)
+}
+
+// assignTicket applies a person's choice of assignee.
+func (x *ticketTx) assignTicket() {
+	agent, known := x.tx.Agents.ByID(x.Agent)
+	switch {
+	case x.row.Status == store.StatusClosed:
+		x.adoptAssignee(store.ConversationReopened, x.Status == TicketOpen)
+	case known && !isAlreadyAssignedTo(x.row, agent):
+		x.adoptAssignee(store.ConversationAssigned, x.Status == TicketOpen)
+	case !known && (x.row.Assignment.State != store.StateHeld || x.row.Status != store.StatusOpen):
+		x.adoptAssignee(store.ConversationUnassigned, false)
+	}
+	x.markSynced()
+}
+
+// leaveToDeskBot makes the conversation pending and unassigned while the help desk's bot has the ticket.
+func (x *ticketTx) leaveToDeskBot() {
+	tx, c := x.tx, &x.row
+	if c.Status != store.StatusPending {
+		event := store.ConversationUnassigned
+		if c.Status == store.StatusClosed {
+			event = store.ConversationReopened
+		}
+		inbox, _ := tx.Inboxes.Get(c.Inbox)
+		team, _ := tx.Teams.Get(c.Assignment.Team)
+		tx.removeFromQueue(c, team)
+		tx.unsnooze(c)
+		c.Status, c.ClosedMs = store.StatusPending, 0
+		tx.setPending(c, inbox, 0, event)
+	}
+	x.markSynced()
+}
+
+// resumeTicket reopens or wakes the conversation. Unlike reopen, it keeps an assignee who is away or
+// at capacity, because a person at the help desk may have reopened the ticket for them.
+func (x *ticketTx) resumeTicket() {
+	tx, c := x.tx, &x.row
+	agent, known := tx.Agents.Shown(c.Holder())
+	if !known || agent.Suspended || agent.Kind == store.Bot {
+		tx.reopen(c)
+		return
+	}
+	eligible := tx.canKeepOnReopen(*c)
+	tx.unsnooze(c)
+	next := c.Assignment
+	c.Status, c.ClosedMs, next.SinceMs = store.StatusOpen, 0, tx.NowMs
+	tx.setAssignment(c, next, store.Decision{Kind: store.DecidedLastAssignee, Trigger: store.ConversationReopened, Before: next.Assignee, Notes: []store.Note{store.ReopenedAtDesk}}, store.ConversationReopened)
+	if !eligible {
+		x.link.Kept = c.Decided
+	}
+}
+
+// sameActionMs is how far apart a help desk may date a customer's message and the reopening
+// that it caused.
+const sameActionMs = 10_000
+
+// ReceiveTicketMessage records a message, without its text, in its ticket's conversation, and
+// opens that conversation if there is none. It never joins another conversation of the customer.
+type ReceiveTicketMessage struct {
+	Ticket
+	// The id of the message, at most 128 bytes.
+	ID string `json:"id" cbor:"11,keyasint"`
+	// Whether the message is to the customer.
+	Outbound bool `json:"outbound" cbor:"12,keyasint,omitempty"`
+	// Whether the message was machine-generated. It then opens and reopens nothing.
+	Automatic bool `json:"automatic" cbor:"13,keyasint,omitempty"`
+}
+
+// Check implements Command.
+func (c ReceiveTicketMessage) Check() error {
+	var check store.Checker
+	c.check(&check)
+	check.IDUpTo("/id", c.ID, store.MaxLongIDBytes)
+	return check.Err()
+}
+
+func (c ReceiveTicketMessage) withoutGenerated() Command { return ReceiveTicketMessage{ID: c.ID} }
+
+func (c ReceiveTicketMessage) apply(tx *Tx) (store.Result, error) {
+	x, err := c.beginTx(tx)
+	if err != nil {
+		return store.Result{}, err
+	}
+	sent := message{c.ID, c.AtMs}
+	inbox, _ := tx.Inboxes.Get(x.row.Inbox)
+	switch contact := store.CustomerOf(tx.State, x.row); {
+	case !x.own || inbox.Removed:
+		return c.open(x, sent), nil
+	case contact.Blocked && !c.Outbound:
+		return tx.blockedContactResult(contact, inbox), nil
+	case c.Automatic:
+		tx.message = sent
+		tx.addAutomaticMessage(&x.row, !c.Outbound)
+	case c.Outbound:
+		x.addTicketReply(sent)
+	default:
+		x.addTicketInbound(inbox, sent)
+	}
+	return tx.conversationResult(false), nil
+}
+
+func (c ReceiveTicketMessage) open(x *ticketTx, sent message) store.Result {
+	tx := x.tx
+	if c.Automatic {
+		return store.Result{}
+	}
+	inbox, ok := x.prepareConversation()
+	if !ok {
+		return c.recordBlocked(tx, inbox)
+	}
+	switch {
+	case !c.Outbound:
+		tx.message = sent
+		tx.markInbound(&x.row.Talk)
+		x.routeNewTicket(inbox)
+	case x.There == "":
+		tx.startOutbound(&x.row, sent)
+	default:
+		x.row.Direction, x.row.Response = store.Outbound, store.Response{} // no customer is waiting
+		x.routeNewTicket(inbox)
+		x.addTicketReply(sent)
+	}
+	x.linkConversation()
+	return tx.conversationResult(true)
+}
+
+// recordBlocked records the message of a blocked customer.
+func (c ReceiveTicketMessage) recordBlocked(tx *Tx, inbox store.Inbox) store.Result {
+	if len(c.Customer) > 0 && inbox.Handle != 0 {
+		if contact, blocked := findBlockedContact(tx.State, c.Customer[0], c.Customer[1:]); blocked {
+			return tx.blockedContactResult(contact, inbox)
+		}
+	}
+	return store.Result{}
+}
+
+// addTicketReply records an agent's reply. It claims the conversation only if the ticket is unassigned, so
+// that helping out on a colleague's ticket does not take it from them.
+func (x *ticketTx) addTicketReply(sent message) {
+	tx, c := x.tx, &x.row
+	tx.message = sent
+	if x.There == "" || x.connector.Assignments() != store.AssignmentsWrite {
+		tx.addOutbound(c)
+		return
+	}
+	c.Talk.Said(tx.NowMs)
+	c.Revision = tx.Seq
+	tx.emit(store.Record{Event: store.MessageSent}, c)
+	tx.Conversations.Put(*c)
+	if c.Holder() == 0 {
+		x.requestVerification()
+	}
+}
+
+// addTicketInbound records a customer's message. It reopens the conversation, however long ago that was
+// closed, unless the bot has the ticket or the message predates the ticket's status.
+func (x *ticketTx) addTicketInbound(inbox store.Inbox, sent message) {
+	tx, c := x.tx, &x.row
+	before, kept := x.link.Status, x.link.Kept != 0 && x.link.Kept == c.Decided && c.Status == store.StatusOpen
+	if x.Status == "" && before == TicketPending || x.Status == TicketPending {
+		x.Status = TicketPending
+	} else {
+		x.Status = TicketOpen
+	}
+	switch {
+	case kept && x.AtMs <= x.link.AtMs+sameActionMs: // the customer reopened it, so the assignee must be eligible
+		x.matchReopening()
+		tx.message = sent
+		tx.markInbound(&c.Talk)
+		tx.route(c, inbox, store.MessageReceived)
+		return
+	case x.isOutdated() && before != TicketOpen:
+		tx.message = sent
+		tx.markInbound(&c.Talk)
+		tx.appendWithoutRouting(c)
+	case x.isOutdated():
+		x.deliverToTicket(inbox, sent)
+	default:
+		if x.Status == TicketPending || before != TicketOpen && (c.Status == store.StatusPending || x.hasUnknownAssignee()) {
+			x.applyStatusChange(false)
+		}
+		x.storeLink()
+		x.deliverToTicket(inbox, sent)
+	}
+	if before != TicketOpen || x.Status != TicketOpen {
+		x.requestVerification()
+	}
+}
+
+// matchReopening treats the customer as returning if this message is what reopened the ticket.
+// A help desk reports the message and the new status in either order.
+func (x *ticketTx) matchReopening() {
+	if x.link.ReopenedMs == 0 {
+		return
+	}
+	apart := cmp.Or(x.AtMs, x.tx.NowMs) - x.link.ReopenedMs
+	if max(apart, -apart) <= sameActionMs && x.row.Status != store.StatusClosed {
+		if x.tx.returned = true; x.row.Response.Running() && !x.row.Response.Later { // an unanswered wait resumed with the reopening
+			x.row.Talk.ReturnedMs = x.tx.NowMs
+		} else {
+			x.tx.restartResponseWait(&x.row)
+		}
+	}
+	x.link.ReopenedMs = 0
+	x.tx.Links.Put(x.link)
+}
+
+func (x *ticketTx) deliverToTicket(inbox store.Inbox, sent message) {
+	x.matchReopening()
+	x.tx.message = sent
+	x.tx.deliverInbound(&x.row, inbox, nil)
+}

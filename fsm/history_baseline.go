@@ -1,0 +1,272 @@
+package fsm
+
+import (
+	"cmp"
+	"math"
+	"slices"
+
+	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/rotation"
+)
+
+// A baseline copies the state of routing into the event history, so that `rondo verify` can check
+// later decisions without the events before it. One is written when a cluster reaches feature level
+// 7, and again often enough that retention leaves several.
+//
+// A baseline is written in parts of bounded size, and commands run in between. Each part is true at
+// its own place in the history, and a reader follows later changes through the ordinary events.
+//
+// Invariant: a baseline holds handles and routing inputs, and no contact, name or free text. The
+// configuration is that of the revisions in force, which are kept as long as the record.
+
+// baselinesRetained is the number of baselines per retention period or size limit. Decisions are
+// checkable from the oldest retained one.
+const baselinesRetained = 8
+
+var baselineJob = store.Chore{Kind: store.ChoreBaseline}
+
+// startBaseline starts a baseline.
+func (tx *Tx) startBaseline() {
+	tx.Baseline = store.BaselineProgress{}
+	tx.startJob(baselineJob)
+}
+
+// startBaselineIfDue starts a baseline if one is due, and writes its first part ahead of the entry's
+// commands. Only entries with commands call it, so that an idle cluster's history can expire.
+func (tx *Tx) startBaselineIfDue() {
+	if tx.Semantics >= 7 && isBaselineDue(tx.State) && tx.Chores.Find(baselineJob.Key()) == nil {
+		tx.startBaseline()
+		tx.stepBaselineJob(baselineJob)
+	}
+}
+
+// isBaselineDue reports whether the history has aged or grown by its share since the newest baseline,
+// or since the cluster was created.
+func isBaselineDue(s *store.State) bool {
+	last, lifeMs := s.Baseline, int64(s.Settings.History.Days)*store.DayMs
+	if last.EndedMs == 0 && !s.Forgotten.Any() {
+		last.EndedMs = s.Records.Kept(0).FirstMs
+	}
+	segments := cmp.Or(s.Settings.RecordBytes, store.DefaultRecordBytes) / store.SegmentBytes / baselinesRetained
+	return lifeMs != 0 && s.NowMs-last.EndedMs >= lifeMs/baselinesRetained || newestSegment(s)-last.Segment > segments
+}
+
+func newestSegment(s *store.State) uint64 { return s.Forgotten.Segments + uint64(len(s.Records.Full)) }
+
+// A part of a baseline ends once it has partBytes. Its last item can be a team of maxTeamBytes, and
+// the sum must fit into a segment.
+const (
+	partBytes    = 32 << 10
+	maxTeamBytes = 160 << 10
+
+	// What a configuration and each entry of its lists count towards a part. They are not stored in
+	// the record, but are part of its event.
+	configurationBytes = 128
+	listedBytes        = 8
+)
+
+// baselineStages each add the first item from a handle on, and may add more while they have used less
+// than room bytes. They return the handle at which to continue, or 0 at the end, and the size of what
+// they added.
+var baselineStages = [...]func(tx *Tx, b *store.Baseline, from uint64, room int) (next uint64, size int){
+	addGroupToBaseline, addInboxToBaseline, addAgentToBaseline, addConversationsToBaseline, addTeamToBaseline,
+}
+
+// stepBaselineJob writes one part of the baseline, and leaves the next to a later entry.
+func (tx *Tx) stepBaselineJob(job store.Chore) (more bool) {
+	if !tx.takeStep() {
+		return false
+	}
+	at := &tx.Baseline
+	part := &store.Baseline{First: at.Stage == 0 && at.Next == 0}
+	for total := 0; total < partBytes && !part.Last; {
+		next, size := baselineStages[at.Stage](tx, part, at.Next, partBytes-total)
+		if at.Next, total = next, total+size; next == 0 {
+			at.Stage++
+		}
+		part.Last = int(at.Stage) == len(baselineStages)
+	}
+	tx.beginTimerWork()
+	tx.emit(store.Record{Event: store.RoutingBaseline, Baseline: part}, nil)
+	if part.Last {
+		*at = store.BaselineProgress{EndedMs: tx.NowMs, Segment: newestSegment(tx.State)}
+		tx.Chores.Delete(job)
+	}
+	return part.Last
+}
+
+func addGroupToBaseline(tx *Tx, b *store.Baseline, from uint64, _ int) (next uint64, size int) {
+	row, ok := store.First(tx.Groups.From(store.GroupHandle(from)))
+	if !ok {
+		return 0, 0
+	}
+	tx.saveInitialRevision(store.Subject{Noun: store.NounGroup, Handle: uint64(row.Handle)}, row.Revision)
+	b.Groups = append(b.Groups, row.Handle)
+	return uint64(row.Handle) + 1, configurationBytes + listedBytes*len(row.Members)
+}
+
+func addInboxToBaseline(tx *Tx, b *store.Baseline, from uint64, _ int) (next uint64, size int) {
+	row, ok := store.First(tx.Inboxes.From(store.InboxHandle(from)))
+	if !ok {
+		return 0, 0
+	}
+	tx.saveInitialRevision(store.Subject{Noun: store.NounInbox, Handle: uint64(row.Handle)}, row.Revision)
+	b.Inboxes = append(b.Inboxes, row.Handle)
+	return uint64(row.Handle) + 1, configurationBytes + listedBytes*(len(row.People.Access)+len(row.People.Members)+len(row.Capacity.Agents))
+}
+
+func addAgentToBaseline(tx *Tx, b *store.Baseline, from uint64, _ int) (next uint64, size int) {
+	row, ok := store.First(tx.Agents.From(store.AgentHandle(from)))
+	if !ok {
+		return 0, 0
+	}
+	tx.saveInitialRevision(store.Subject{Noun: store.NounAgent, Handle: uint64(row.Handle)}, row.Revision)
+	b.Agents = append(b.Agents, store.BaselineAgent{Agent: row.Handle, Status: row.Presence.Status, SinceMs: row.Presence.SinceMs})
+	if row.WrapUpMs != 0 {
+		b.WrappingUp = append(b.WrappingUp, row.Handle)
+	}
+	return uint64(row.Handle) + 1, configurationBytes + listedBytes*(len(row.Languages)+len(row.Regions)+len(row.Skills)+len(row.SkillLevels))
+}
+
+// addConversationsToBaseline fills the part with one query, because a baseline can list millions of conversations.
+func addConversationsToBaseline(tx *Tx, b *store.Baseline, from uint64, room int) (next uint64, size int) {
+	const leastItemBytes = 20
+	unclosed := store.Where{Status: store.OneOf(store.StatusOpen, store.StatusPending, store.StatusSnoozed)}
+	selection := store.Select(tx.State, unclosed, store.ConversationHandle(max(from, 1)-1), false, math.MaxInt32)
+	b.Conversations = slices.Grow(b.Conversations, min(room/leastItemBytes, tx.Conversations.Len()))
+	var w store.CodeWriter
+	for size < room {
+		c, ok := selection.Next()
+		if !ok {
+			return 0, size
+		}
+		b.Conversations = append(b.Conversations, baselineOf(&c))
+		next, size = uint64(c.Handle)+1, size+b.Conversations[len(b.Conversations)-1].EncodedSize(&w)
+	}
+	return next, size
+}
+
+func baselineOf(c *store.Conversation) store.BaselineConversation {
+	at := c.Assignment
+	item := store.BaselineConversation{Conversation: c.Handle, Inbox: c.Inbox, Team: at.Team, Routing: store.RoutingOf(c),
+		Assignee: at.Assignee, Offered: at.Offered, GaveUp: c.GaveUp, Asked: c.Asked, AgainMs: at.AgainMs}
+	if c.Escalated != nil {
+		item.Tried = c.Escalated.Tried
+	}
+	return item
+}
+
+func addTeamToBaseline(tx *Tx, b *store.Baseline, from uint64, _ int) (next uint64, size int) {
+	team, ok := store.First(tx.Teams.From(store.TeamHandle(from)))
+	if !ok {
+		return 0, 0
+	}
+	tx.saveInitialRevision(store.Subject{Noun: store.NounTeam, Handle: uint64(team.Handle)}, team.Revision)
+	item := store.BaselineTeam{Team: team.Handle, Restricted: tx.Cursors.Find(store.CursorKey{Team: team.Handle, Restriction: store.SharedRingRestriction}) != nil}
+	var members []store.Member
+	for seat := range tx.Members.Ring(team.Handle).After(rotation.Key{}) {
+		m, _ := tx.Members.Of(team.Handle, store.AgentHandle(seat.Agent))
+		members = append(members, m)
+		item.Ring = append(item.Ring, store.BaselineMember{Agent: m.Agent, Weight: m.Weight, Skips: m.Skips, CouldBefore: m.CouldBefore,
+			Draining: m.Draining, Allowance: m.Allowance, AllowanceMs: m.AllowanceMs, LastTurn: m.LastTurn})
+	}
+	size = len(store.Encode(item))
+	totals := totalsOf(tx.State, members)
+	for _, total := range totals {
+		size += len(store.Encode(total))
+	}
+	absences := absencesOf(tx.State, team, members)
+	for _, absence := range absences {
+		size += len(store.Encode(absence))
+	}
+	whole := item
+	whole.Ring = slices.Clone(item.Ring)
+	if size += addRingState(tx.State, &whole, team, members, maxTeamBytes-size); size > maxTeamBytes || len(b.Absences)+len(absences) > store.MaxDecodedElements {
+		item.Partial = true
+	} else {
+		item, b.Totals, b.Absences = whole, append(b.Totals, totals...), append(b.Absences, absences...)
+	}
+	b.Teams = append(b.Teams, item)
+	return uint64(team.Handle) + 1, configurationBytes + size
+}
+
+func totalsOf(s *store.State, members []store.Member) (totals []store.BaselineTotal) {
+	for _, m := range members {
+		total := store.BaselineTotal{Team: m.Team, Agent: m.Agent, FromMs: m.Total.FromMs, Level: m.Total.Level, MoreSkips: m.MoreSkips}
+		if CreditedTurns(s, m) > 0 {
+			for credit := range s.Credits.Of(m.Team) {
+				if credit.Agent == m.Agent {
+					total.Granted = append(total.Granted, credit.Granted)
+				}
+			}
+		}
+		if total.Level > 0 || total.MoreSkips > 0 || total.Granted != nil {
+			totals = append(totals, total)
+		}
+	}
+	return totals
+}
+
+func absencesOf(s *store.State, team store.Team, members []store.Member) (absences []store.BaselineAbsence) {
+	for _, m := range members {
+		if m.MissedTurn {
+			absences = append(absences, store.BaselineAbsence{Team: team.Handle, Member: store.BaselineMember{Agent: m.Agent}})
+		}
+	}
+	for former := range s.FormerMembers.OfTeam(team.Handle) {
+		m := former.Member
+		absences = append(absences, store.BaselineAbsence{Team: team.Handle, LeftMs: former.LeftMs, Total: m.Total, Skips: m.PendingSkips(),
+			Member: store.BaselineMember{Agent: m.Agent, Draining: m.Draining, Allowance: m.Allowance, AllowanceMs: m.AllowanceMs, GivenMs: chargedTimes(m)}})
+	}
+	return absences
+}
+
+func chargedTimes(m store.Member) (times []int64) {
+	for n := range len(m.Given) / store.GivenBytes {
+		times = append(times, store.GivenAt(m.Given, n))
+	}
+	return times
+}
+
+// addRingState adds a team's rate windows, cursors and credits, and returns their size. It stops once
+// that exceeds room.
+func addRingState(s *store.State, item *store.BaselineTeam, team store.Team, members []store.Member, room int) (size int) {
+	for i, m := range members {
+		if size += len(m.Given) / store.GivenBytes * (store.GivenBytes + 1); size > room {
+			return size
+		}
+		item.Ring[i].GivenMs = chargedTimes(m)
+	}
+	for row := range s.Cursors.From(store.CursorKey{Team: team.Handle}) {
+		if row.Team != team.Handle || size > room {
+			break
+		}
+		cursor := baselineCursorOf(team, row, members)
+		item.Cursors, size = append(item.Cursors, cursor), size+len(store.Encode(cursor))
+	}
+	for row := range s.Credits.Of(team.Handle) {
+		if size > room {
+			break
+		}
+		offer, open := s.Offers.OfAgent(row.Agent)
+		credit := store.BaselineCredit{Agent: row.Agent, Seq: row.Seq, ExpiresMs: row.ExpiresMs, Refund: !row.Decision.IsZero(),
+			Offered: open && offer.Team == row.Team && offer.Credit == row.Seq, Inbox: row.Inbox, Restriction: row.Restriction}
+		item.Credits, size = append(item.Credits, credit), size+len(store.Encode(credit))
+	}
+	return size
+}
+
+// baselineCursorOf locates a cursor among the members, because readers cannot compare ranks.
+func baselineCursorOf(team store.Team, row store.Cursor, members []store.Member) store.BaselineCursor {
+	cursor := store.BaselineCursor{Inbox: row.Inbox, Restriction: row.Restriction, Agent: row.Agent, Slot: row.Slot.N, Slots: row.Slot.Of, Balances: row.Balances}
+	for _, m := range members {
+		order := m.Key().Compare(row.Key())
+		if team.Rotation.Order == store.OrderLeastRecent && !store.TurnMovesMember(team, row) {
+			order = cmp.Compare(m.Agent, row.Agent) // see circle
+		}
+		if cursor.Seated = cursor.Seated || order == 0; order < 0 {
+			cursor.Before++
+		}
+	}
+	return cursor
+}

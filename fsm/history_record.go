@@ -1,0 +1,159 @@
+package fsm
+
+import (
+	"slices"
+
+	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/rotation"
+)
+
+// numberRecord gives a record its Number.
+func (tx *Tx) numberRecord(rec *store.Record) {
+	if tx.Semantics >= store.CheckableSince {
+		tx.Events++
+		rec.Number = tx.Events
+	}
+}
+
+// fillRecordOwner sets rec.Owner if rec reports a change to a contact or a saved account. A blocked
+// contact has none there, because their owner does not count for the account.
+func (tx *Tx) fillRecordOwner(rec *store.Record) {
+	switch {
+	case tx.Semantics < store.OwnersCheckableSince:
+	case rec.Event == store.AccountChanged:
+		account, _ := tx.Accounts.Get(rec.Account)
+		rec.Owner = account.Owner
+	case rec.Event == store.ContactChanged, rec.Event == store.ContactMerged:
+		if contact, _ := tx.Contacts.Get(rec.Contact); !contact.Blocked {
+			rec.Owner = contact.Owner
+		}
+	}
+}
+
+// fillRecordFeatureLevel sets rec.FeatureLevel on the records from which a reader learns a team's settings,
+// and on those of an upgrade and a restore. Any part of the history then shows which rules applied.
+func (tx *Tx) fillRecordFeatureLevel(rec *store.Record) {
+	switch rec.Event {
+	case store.TeamChanged, store.RotationResorted, store.RoutingBaseline, store.ClusterUpgraded, store.OutgoingPaused:
+		if tx.Semantics >= FairShareSince {
+			rec.FeatureLevel = tx.Semantics
+		}
+	default:
+	}
+}
+
+// fillRecordRouting fills in rec.Routing, and the tags of a new conversation. Tags are free text,
+// so an erasure deletes them; see Text.
+func (tx *Tx) fillRecordRouting(rec *store.Record, c *store.Conversation) {
+	if !rec.HasRouting() {
+		return
+	}
+	rec.Routing = store.RoutingOf(c)
+	if d := rec.Decision; d != nil && (rec.Event == store.OfferMade || d.Turn && d.Kind != store.DecidedOffer) {
+		rec.Routing.Paused = tx.paused
+	}
+	switch rec.Event {
+	case store.ConversationOpened:
+		rec.Tags = c.Tags
+	case store.TurnRefunded:
+		if turn, _ := tx.Records.ByID(rec.Refunds); turn.Decision != nil {
+			rec.Team, rec.Routing.Refunded = turn.Team, turn.Decision.Restriction // c may be in another team by now
+			if team, _ := tx.Teams.Get(turn.Team); tx.Semantics >= 7 && team.Rate.Limits() && turn.Decision.Assignee != turn.Decision.Before {
+				rec.Routing.ChargedMs = turn.TimeMs
+			}
+		}
+	default:
+	}
+}
+
+// withPausedMembers adds to a choice the members who are ineligible for a reason that begins or ends
+// without an event, such as a drain allowance. It only looks at members whom the turn affects even
+// if it does not list them as skipped: all members of a ring that has no cursor, and otherwise
+// those with a planned skip.
+func withPausedMembers(s *store.State, team store.Team, c *store.Conversation, ch turnPick) turnPick {
+	if ch.Found && s.Semantics >= store.CheckableSince && (lacksCursor(s, ch.cursor) || s.Members.Skipping.Len() > 0) {
+		ch.paused = store.PausedMembers(s, store.OverrideOf(c).Over(team), c, lacksCursor(s, ch.cursor))
+	}
+	return ch
+}
+
+// textsSince is the feature level from which free text is stored outside the hash chain.
+const textsSince = 6
+
+// storeRecord appends a record to the event history; see Records.add. Free text goes to Texts, or
+// nowhere if the contact is already erased.
+func (tx *Tx) storeRecord(rec *store.Record) (store.Position, []byte) {
+	if tx.Semantics < textsSince || !store.HasText(rec) {
+		return tx.Records.Add(rec)
+	}
+	text := store.Text{Record: rec.ID, Contact: rec.Contact, Reason: rec.Reason, Tags: rec.Tags, Note: rec.Note}
+	if !store.IsErased(&tx.Contacts, rec.Contact) {
+		tx.Texts.Put(text)
+	}
+	store.Text{}.PutInto(rec)
+	defer text.PutInto(rec) // rules still need the tags
+	return tx.Records.Add(rec)
+}
+
+// Redact returns a record that was read from an older state without the text that s hides.
+func Redact(s *store.State, rec store.Record) store.Record {
+	store.CompleteRecord(&s.Records, &rec)
+	return rec
+}
+
+// saveRevision saves a resource's current configuration as its newest revision. emit calls it for
+// every change event, so commands must store the row before they emit.
+func (tx *Tx) saveRevision(resource store.Subject, event store.RecordID) {
+	row, ok := store.PresentRevisionWith(tx.State, resource, tx.seatBudget.listed)
+	if !ok {
+		return
+	}
+	row.Revision, row.TimeMs, row.Actor, row.Via = tx.Seq, tx.NowMs, tx.actor, tx.via
+	if tx.Semantics >= store.CheckableSince && store.AffectsRouting(resource.Noun) {
+		row.Event = event
+		if resource.Noun == store.NounTeam {
+			if ring := tx.ringOrder(store.TeamHandle(resource.Handle)); !slices.Equal(ring, row.Seats) {
+				row.Ring = ring
+			}
+		}
+	}
+	tx.seatBudget.moved = 0
+	tx.Revisions.Put(row)
+}
+
+// saveInitialRevision saves the initial revision of a resource that was created without a change event,
+// such as a contact created by a message. Call it before changing the resource.
+func (tx *Tx) saveInitialRevision(resource store.Subject, revision uint64) {
+	if _, kept := store.First(tx.Revisions.Of(resource)); kept || revision == 0 {
+		return
+	}
+	if row, ok := store.PresentRevision(tx.State, resource); ok {
+		row.Revision = revision
+		tx.Revisions.Put(row)
+	}
+}
+
+// ringOrder returns a team's members in the order of its ring. If only tx.seating.moved has joined
+// or left since the previous revision, the other seats are not visited.
+func (tx *Tx) ringOrder(handle store.TeamHandle) []store.AgentHandle {
+	team, _ := tx.Teams.Get(handle)
+	ring, moved := tx.Members.Ring(handle), tx.seatBudget.moved
+	before, _ := tx.Revisions.InForce(store.Subject{Noun: store.NounTeam, Handle: uint64(handle)}, tx.Seq)
+	list := make([]store.AgentHandle, 0, team.Members+1)
+	if moved == 0 || before.Event.IsZero() || team.Rotation.Order == store.OrderLeastRecent {
+		for seat := range ring.After(rotation.Key{}) {
+			list = append(list, store.AgentHandle(seat.Agent))
+		}
+		return list
+	}
+
+	list = append(list, before.RingOrder()...)
+	m, joined := tx.Members.Of(handle, moved)
+	if !joined {
+		return slices.DeleteFunc(list, func(agent store.AgentHandle) bool { return agent == moved })
+	}
+	if next, _ := store.First(ring.After(m.Key())); next.Compare(m.Key()) > 0 {
+		return slices.Insert(list, slices.Index(list, store.AgentHandle(next.Agent)), moved)
+	}
+	return append(list, moved)
+}

@@ -1,0 +1,298 @@
+package fsm
+
+import (
+	"time"
+
+	"github.com/rondohq/rondo/fsm/store"
+)
+
+// ReceiveMessage records a message from a channel, without its text. An inbound message joins
+// the contact's open or pending conversation in the inbox without using a turn, wakes a snoozed
+// conversation, or reopens one that was closed within the inbox's reopen period. Otherwise it
+// opens a new conversation.
+//
+// An outbound message is from the actor to the customer. It opens an outbound conversation if
+// the contact has no unclosed one, and a reply to an unassigned conversation may assign it; see
+// assignToReplier.
+type ReceiveMessage struct {
+	// The id of the inbox.
+	Inbox store.InboxID `json:"inbox" cbor:"1,keyasint"`
+	// The channel's id of the message, at most 128 bytes. It serves as the idempotency key: a
+	// redelivered message changes nothing and gets the original decision.
+	ID string `json:"id" cbor:"2,keyasint"`
+	// `inbound` (the default) for a message from the customer, or `outbound` for a message to the
+	// customer.
+	Direction string `json:"direction" cbor:"3,keyasint,omitempty"`
+	// The sender of an inbound message. Not allowed for an outbound message.
+	From store.Sender `json:"from" cbor:"4,keyasint"`
+	// When the channel says the message was sent, in RFC 3339. It is recorded, but never affects a
+	// decision.
+	SentAt string `json:"sent_at" cbor:"5,keyasint,omitempty"`
+	// The recipient of an `outbound` message, in place of `from`. If the contact has no unclosed
+	// conversation in the inbox, the message opens an outbound one.
+	To *store.Sender `json:"to" cbor:"17,keyasint,omitempty"`
+
+	// Whether the message was machine-generated, such as an out-of-office reply, a receipt or a
+	// bounce. An automatic message is recorded, but never opens, wakes or reopens a conversation,
+	// does not count as a reply, and needs none.
+	Automatic bool `json:"automatic" cbor:"18,keyasint,omitempty" since:"3"`
+
+	// Also lists other addresses of the customer that a connector knows.
+	Also []store.Sender `json:"-" cbor:"19,keyasint,omitempty" since:"5"`
+	// Reply is set by a connector that sends assignment messages to the sender.
+	Reply *store.ReplyAddress `json:"-" cbor:"85,keyasint,omitempty" since:"7"`
+
+	// Tags to add to the conversation, at most 32, in the same format as ids.
+	Tags []string `json:"tags" cbor:"15,keyasint,omitempty"`
+	// The language, region and skill that the assignee must have, if this message opens a
+	// conversation. An existing conversation keeps its own requirements.
+	Requires *store.Requirement `json:"requires" cbor:"16,keyasint,omitempty"`
+	// Attributes are set by a connector, for the conversation that this message may open.
+	Attributes map[string]string `json:"-" cbor:"70,keyasint,omitempty" since:"7"`
+
+	MintedContact store.ContactID      `json:"-" cbor:"20,keyasint"`
+	MintedID      store.ConversationID `json:"-" cbor:"21,keyasint"`
+}
+
+// Check implements Command.
+func (c ReceiveMessage) Check() error {
+	var check store.Checker
+	check.ID("/inbox", string(c.Inbox))
+	check.IDUpTo("/id", c.ID, store.MaxLongIDBytes)
+	c.checkParties(&check)
+	check.ID("/from", string(c.MintedContact))
+	check.IDUpTo("/from", string(c.MintedID), store.MaxLongIDBytes)
+	check.OneOf("/direction", c.Direction, store.DirectionNames...)
+	checkFields(&check, "/attributes", c.Attributes)
+	store.CheckTags(&check, "/tags", c.Tags)
+	c.Requires.Check(&check, "/requires")
+	checkSentAt(&check, c.SentAt)
+	c.Reply.Check(&check)
+	for _, other := range c.Also {
+		check.Address("/from/address", other.Address)
+	}
+	return check.Err()
+}
+
+// checkParties validates the customer: From for an inbound message, To for an outbound one.
+func (c ReceiveMessage) checkParties(check *store.Checker) {
+	switch outbound := c.Direction == store.Outbound.String(); {
+	case outbound && c.From != (store.Sender{}):
+		check.Add("/from", "unexpected", `the sender of an outbound message is the actor; specify the recipient in "to" instead`)
+	case outbound && c.To == nil:
+		check.Add("/to", "required", "the recipient of an outbound message is required")
+	case outbound:
+		check.Address("/to/address", c.To.Address)
+		check.Text("/to/name", c.To.Name, store.MaxNameRunes)
+	case c.To != nil:
+		check.Add("/to", "unexpected", `only allowed with "direction":"outbound"; the recipient of an inbound message is the inbox`)
+	default:
+		check.Address("/from/address", c.From.Address)
+		check.Text("/from/name", c.From.Name, store.MaxNameRunes)
+	}
+}
+
+func checkSentAt(check *store.Checker, text string) {
+	if _, err := parseTime(text); err != nil {
+		check.Add("/sent_at", "format", "invalid time; use RFC 3339, such as 2026-11-21T09:14:02Z")
+	}
+}
+
+func parseTime(s string) (ms int64, err error) {
+	if s == "" {
+		return 0, nil
+	}
+	t, err := time.Parse(time.RFC3339, s)
+	if err != nil {
+		return 0, err
+	}
+	return t.UnixMilli(), nil
+}
+
+// withoutGenerated also clears the fields that a channel may change on redelivery. The id alone
+// identifies a message.
+func (c ReceiveMessage) withoutGenerated() Command {
+	c.MintedContact, c.MintedID, c.SentAt, c.From.Name, c.From.Normal, c.Also = "", "", "", "", "", nil
+	c.Reply = nil
+	if c.To != nil {
+		c.To = &store.Sender{Address: c.To.Address}
+	}
+	c.Attributes = nil
+	return c
+}
+
+func (c ReceiveMessage) apply(tx *Tx) (store.Result, error) {
+	inbox, ok := tx.Inboxes.ByID(c.Inbox)
+	if !ok {
+		return store.Result{}, store.Reject(store.NotFound, "there is no inbox %q", c.Inbox)
+	}
+
+	if contact, blocked := findBlockedContact(tx.State, c.From, c.Also); blocked {
+		return tx.blockedContactResult(contact, inbox), nil
+	}
+	sentMs, _ := parseTime(c.SentAt)
+	tx.message, tx.replyTo = message{c.ID, sentMs}, c.Reply
+	if c.Automatic {
+		return c.applyAutomatic(tx, inbox), nil
+	}
+	if c.To != nil {
+		return c.applyOutbound(tx, inbox)
+	}
+	contact := tx.findOrCreateContactByAny(c.From, c.Also, c.MintedContact)
+	if latest, found := tx.Conversations.LatestOf(contact.Handle, inbox.Handle); found && tx.addInbound(&latest, inbox, c.Tags) {
+		tx.linkAwaitedConversations(contact)
+		return tx.conversationResult(false), nil
+	}
+	row := tx.newConversation(c.MintedID, inbox, contact)
+	row.Tags, row.Requires, row.Attributes = store.SortedTags(c.Tags), c.Requires.Value(), store.SortedAttributes(c.Attributes)
+	tx.markInbound(&row.Talk)
+	tx.routeNew(&row, inbox, "")
+	tx.linkAwaitedConversations(contact)
+	return tx.conversationResult(true), nil
+}
+
+// applyOutbound applies an outbound message.
+func (c ReceiveMessage) applyOutbound(tx *Tx, inbox store.Inbox) (store.Result, error) {
+	contact := tx.findOrCreateContactByAny(*c.To, c.Also, c.MintedContact)
+	if latest, found := tx.Conversations.LatestOf(contact.Handle, inbox.Handle); found && latest.Status != store.StatusClosed {
+		latest.Tags = withTags(latest, c.Tags)
+		warnings := tx.addOutbound(&latest)
+		result := tx.conversationResult(false)
+		result.Warnings = warnings
+		return result, nil
+	}
+	row := tx.newConversation(c.MintedID, inbox, contact)
+	row.Tags, row.Requires, row.Attributes = store.SortedTags(c.Tags), c.Requires.Value(), store.SortedAttributes(c.Attributes)
+	tx.startOutbound(&row, tx.message)
+	return tx.conversationResult(true), nil
+}
+
+// appendInbound adds a message to an open conversation. The first reply to an outbound conversation
+// routes it. If the assignee is away, the team's when_away may requeue it.
+func (tx *Tx) appendInbound(c *store.Conversation, inbox store.Inbox, tags []string) {
+	tx.subject = c.Handle
+	if more := withTags(*c, tags); len(more) > len(c.Tags) && c.Assignment.State != store.StateOutbound {
+		tx.addTags(c, more)
+	} else {
+		c.Tags = more
+	}
+	if c.Assignment.State == store.StateOutbound || tx.requeuesOnMessage(*c) {
+		tx.route(c, inbox, store.MessageReceived)
+		return
+	}
+	tx.appendWithoutRouting(c)
+}
+
+// appendWithoutRouting adds a message without changing the assignment.
+func (tx *Tx) appendWithoutRouting(c *store.Conversation) {
+	c.Revision = tx.Seq
+	tx.emit(store.Record{Event: store.MessageReceived}, c)
+	tx.Conversations.Put(*c)
+}
+
+// markInbound calls heard for the current command's message, and notes whether it is the customer's
+// first.
+func (tx *Tx) markInbound(t *store.Talk) {
+	tx.isFirstInbound = t.InboundMs == 0
+	t.Heard(tx.NowMs)
+}
+
+// addInbound adds a customer's message to c. If the inbox's reopen period has passed, it leaves c alone
+// and returns false: the message needs a new conversation.
+func (tx *Tx) addInbound(c *store.Conversation, inbox store.Inbox, tags []string) bool {
+	if !TakesMessage(inbox, c, tx.NowMs) {
+		tx.addReopenPeriodNote(c)
+		return false
+	}
+	tx.deliverInbound(c, inbox, tags)
+	return true
+}
+
+// deliverInbound adds a customer's message to c, however long ago c was closed.
+func (tx *Tx) deliverInbound(c *store.Conversation, inbox store.Inbox, tags []string) {
+	if c.Status == store.StatusClosed {
+		tx.restartResponseWait(c)
+	} else if c.Direction == store.Outbound && c.Talk.InboundMs == 0 {
+		c.Response = newResponseWait(tx.State)
+	}
+	tx.markInbound(&c.Talk)
+	if c.SleepsOn {
+		c.Tags, tx.subject = withTags(*c, tags), c.Handle
+		tx.appendWithoutRouting(c)
+		return
+	}
+	switch c.Status {
+	case store.StatusClosed, store.StatusSnoozed:
+		c.Tags = withTags(*c, tags)
+		tx.reopen(c)
+	case store.StatusPending:
+		c.Tags = withTags(*c, tags)
+		bot := c.Assignment.Assignee
+		if c.Assignment.State == store.StateAssigned && !isBotAvailable(tx.State, bot) {
+			tx.handOffFromBot(c, store.MessageReceived) // do not make the customer wait for an unavailable bot
+			return
+		}
+		tx.subject = c.Handle
+		tx.appendWithoutRouting(c)
+	default:
+		tx.appendInbound(c, inbox, tags)
+	}
+}
+
+// addOutbound adds an outgoing message to c in any status. The message has already been sent, so it is
+// never rejected.
+func (tx *Tx) addOutbound(c *store.Conversation) store.Warnings {
+	tx.subject = c.Handle
+	if c.Assignment.State == store.StateOutbound && c.Talk.OutboundMs == 0 {
+		tx.recordFirstWriter(c)
+	}
+	c.Talk.Said(tx.NowMs)
+	c.Revision = tx.Seq
+	tx.emit(store.Record{Event: store.MessageSent}, c)
+	tx.Conversations.Put(*c)
+	warnings := tx.assignToReplier(c)
+	tx.markLeadWorkedByMessage(c)
+	return warnings
+}
+
+// startOutbound starts an outbound conversation with a message to the customer. The conversation
+// stays unassigned until there is a reply.
+func (tx *Tx) startOutbound(c *store.Conversation, m message) {
+	tx.message = message{} // only the message's own event carries its id
+	c.Direction = store.Outbound
+	tx.holdUntilReply(c)
+	tx.message = m
+	tx.addOutbound(c)
+}
+
+// An automatic message is machine-generated, such as an out-of-office reply, a receipt or a
+// bounce. It is recorded and has no other effect: it never opens, wakes or reopens a
+// conversation, does not count as a reply, and needs none.
+
+// addAutomaticMessage records an automatic message in c, whatever c's status.
+func (tx *Tx) addAutomaticMessage(c *store.Conversation, inbound bool) {
+	event := store.MessageSent
+	if inbound {
+		event = store.MessageReceived
+	}
+	tx.subject = c.Handle
+	c.Revision = tx.Seq
+	tx.emit(store.Record{Event: event, Telling: store.Telling{Automatic: true}}, c)
+	tx.Conversations.Put(*c)
+}
+
+// applyAutomatic records an automatic message in the contact's latest conversation in the inbox. If there
+// is none, the message is dropped with a warning.
+func (c ReceiveMessage) applyAutomatic(tx *Tx, inbox store.Inbox) store.Result {
+	party := c.From
+	if c.To != nil {
+		party = *c.To
+	}
+	contact, _ := tx.Contacts.Writer(party)
+	row, found := tx.Conversations.LatestOf(contact.Handle, inbox.Handle)
+	if contact.Handle == 0 || !found {
+		return store.Result{Subject: store.Subject{Noun: store.NounContact, Handle: uint64(contact.Handle)}, Warnings: store.WarnAutomatic}
+	}
+	tx.addAutomaticMessage(&row, c.To == nil)
+	return tx.conversationResult(false)
+}

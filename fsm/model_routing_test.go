@@ -1,0 +1,520 @@
+package fsm
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/rondohq/rondo/fsm/store"
+)
+
+// The model of members who miss turns, leave and rejoin.
+
+// A modelFormerMember is a member as she was when she left.
+type modelFormerMember struct {
+	*modelMember
+	leftMs int64
+}
+
+// removeMembers takes members out: what they had to come is not theirs any more.
+func (d *model) removeMembers(t *modelTeam, who func(*modelMember) bool) {
+	weighted := slices.ContainsFunc(t.members, func(m *modelMember) bool { return modelWeight(m.agent.id) > 1 })
+	for _, m := range t.members {
+		if who(m) && (m.draining || weighted) {
+			t.former = append(t.former, modelFormerMember{m, d.nowMs})
+		}
+	}
+	for _, c := range t.credits {
+		c.spent = c.spent || who(c.member)
+	}
+	t.credits = slices.DeleteFunc(t.credits, func(c *modelCredit) bool { return c.decision == "" && who(c.member) })
+	t.members = slices.DeleteFunc(t.members, who)
+}
+
+// newMember returns an agent who joins. If she left during this episode, her portion goes on.
+func (d *model) newMember(t *modelTeam, a *modelAgent) *modelMember {
+	m := &modelMember{agent: a}
+	at := slices.IndexFunc(t.former, func(f modelFormerMember) bool { return f.agent == a })
+	if at < 0 {
+		return m
+	}
+	was := t.former[at]
+	t.former = slices.Delete(t.former, at, at+1)
+	if was.draining && t.episode != nil && t.episode.sinceMs <= was.leftMs && t.hasDrainLimit() && d.hasQueuedFor(t, m) {
+		if m.draining, m.allowance = true, min(was.allowance, t.rules.burst); m.allowance == 0 && was.refillMs > d.nowMs {
+			m.refillMs = was.refillMs
+		} else {
+			m.allowance = max(m.allowance, 1)
+		}
+	}
+	return m
+}
+
+// markMissedTurns marks the absent members who would have had the turn that next takes.
+func (d *model) markMissedTurns(t *modelTeam, c *modelConversation, next *modelMember) {
+	if t.rules.onReturn != "next" || t.lacksCursor(c) || t.rules.order == "least_recently_assigned" && t.ringName(c) == wholeRing {
+		return
+	}
+	for _, m := range t.searchOrder(c) {
+		if m == next {
+			return
+		}
+		if !t.accepts(m.agent.status) && c.isSuitedTo(m.agent) && (t.rules.strategy != "least_open" || d.load(m) <= d.load(next)) {
+			m.missed = true
+		}
+	}
+}
+
+// What the dumb model knows of who takes a conversation by what she does with it, and of
+// what nobody in a team could ever take.
+
+// addReply is somebody who writes to the customer: what nobody has is hers from then on.
+func (d *model) addReply(id, agent string) string {
+	c, a := d.conversation(id), d.agent(agent)
+	switch {
+	case c == nil:
+		return string(store.NotFound)
+	case a == nil, c.closed, c.state == "assigned", c.state == "outbound":
+		return outcomeOK
+	}
+	d.removeFromQueue(c)
+	d.setAssignment(c, "assigned", a, modelDecision{kind: "claim", trigger: "conversation.assigned"})
+	c.individual = true
+	return outcomeOK
+}
+
+// unassignedCause says why nobody in a team takes a conversation.
+func (t *modelTeam) unassignedCause(c *modelConversation) string {
+	speak, able := 0, 0
+	for _, m := range t.members {
+		if c.language == "" || slices.Contains(m.agent.languages, c.language) {
+			speak++
+			if c.skill == "" || slices.Contains(m.agent.skills, c.skill) {
+				able++
+			}
+		}
+	}
+	switch {
+	case len(t.members) == 0:
+		return "no_members"
+	case speak == 0:
+		return "no_language"
+	case able == 0:
+		return "no_skill"
+	default:
+		return "no_one_available"
+	}
+}
+
+// asAgent lets an agent ask for what is sent.
+func (s modelRequest) asAgent(agent store.AgentID) modelRequest {
+	s.item.Principal = "agent:" + string(agent)
+	return s
+}
+
+// cascadeOwnerChange gives what a contact has open to its new owner; without one, what
+// the old one has goes back to the rotation.
+func (d *model) cascadeOwnerChange(p *modelContact, before *modelAgent) {
+	if p.owner == before {
+		return
+	}
+	var live []*modelConversation
+	for _, i := range d.inboxes {
+		for _, c := range d.conversations {
+			if c.contact == p && c.inbox == i && !c.closed {
+				live = append(live, c)
+			}
+		}
+	}
+	if len(live) > d.steps {
+		d.beyond = true // the rest is for the next entries, which the model does not carry on
+		return
+	}
+	for _, c := range live {
+		d.seq++
+		d.steps--
+		switch {
+		case c.individual, slices.Contains([]string{"held", "outbound"}, c.state):
+		case p.owner == nil:
+			if c.state == "assigned" && c.assignee == before {
+				if c.inbox.mode == "rotation" && !c.isExcludedFrom(c.inbox.team) {
+					d.hasBacklog(c.inbox.team, "conversation.requeued") // those that wait there are served first
+				}
+				c.gaveUp = before
+				d.routeByMode(c, "contact.changed")
+			}
+		case c.assignee != p.owner:
+			d.removeFromQueue(c)
+			d.setAssignment(c, "assigned", p.owner, modelDecision{kind: "owner", trigger: "contact.changed"})
+		}
+	}
+}
+
+func (c *modelConversation) keepIndividual(was bool) { c.individual = was }
+
+// The dumb model, continued: fallbacks, and who goes first.
+
+// fallbackSteps are what a team's fallback does: a wait only puts off what comes after it.
+func (t *modelTeam) fallbackSteps() (list []modelFallbackStep) {
+	wait := int64(0)
+	for i, s := range t.rules.fallback {
+		wait += s.afterMs
+		if s.to != "wait" {
+			s.afterMs, s.number, wait = wait, i, 0
+			list = append(list, s)
+		}
+	}
+	return list
+}
+
+// nextFallback is when the next step of the fallback comes for c, if one does.
+func (c *modelConversation) nextFallback() (ms int64, step modelFallbackStep, ok bool) {
+	steps := c.chain.fallbackSteps()
+	if len(steps) == 0 {
+		return 0, step, false
+	}
+	step = steps[min(c.step, len(steps)-1)]
+	return c.stepMs + step.afterMs, step, true
+}
+
+// runFallback takes c, for whom nobody may be picked, through its fallback.
+func (d *model) runFallback(c *modelConversation, x modelDecision) {
+	for {
+		ms, step, ok := c.nextFallback()
+		if !ok || ms > d.nowMs {
+			d.addToQueue(c, x)
+			return
+		}
+		x.step, x.restriction = fmt.Sprint(step.number), c.restriction()
+		x.cursor = nameOfAgent(c.team.cursors[c.team.ringName(c)].agent)
+		x.after = x.cursor
+		x.kind = "fallback"
+		switch step.to {
+		case "agent":
+			d.setAssignment(c, "assigned", d.agent(step.agent), x)
+			return
+		case "team_inbox":
+			x.cause = "fallback"
+			d.setAssignment(c, "manual", nil, x)
+			return
+		}
+		home := c.chain
+		c.team, c.stepMs = d.team(step.team), d.nowMs
+		if c.step++; c.step >= len(home.fallbackSteps()) {
+			c.chain, c.step = c.team, 0
+		}
+		if c.isExcludedFrom(c.team) {
+			d.setAssignment(c, "manual", nil, modelDecision{kind: "waiting", trigger: x.trigger, cause: "excluded", step: x.step})
+			return
+		}
+		if d.hasBacklog(c.team, x.trigger) {
+			x.cause, x.passed = "queue_ahead", nil
+			d.addToQueue(c, x)
+			return
+		}
+		next, by, passed := d.pick(c.team, c)
+		x.passed = passed
+		if next != nil {
+			d.assignTurn(c.team, c, next, by, x)
+			return
+		}
+	}
+}
+
+// nextDueFallback returns what is due first in the chain of a team.
+func (d *model) nextDueFallback(chain *modelTeam) (first *modelConversation, ms int64) {
+	for _, c := range d.conversations {
+		if c.state != "waiting" || c.chain != chain {
+			continue
+		}
+		due, _, ok := c.nextFallback()
+		sooner := ok && (first == nil || cmp.Or(cmp.Compare(due, ms), cmp.Compare(c.step, first.step), cmp.Compare(c.stepMs, first.stepMs)) < 0)
+		if sooner {
+			first, ms = c, due
+		}
+	}
+	return first, ms
+}
+
+func (d *model) runDueFallbacks(chain *modelTeam, trigger string) {
+	for free := true; ; free = false {
+		c, ms := d.nextDueFallback(chain)
+		if c == nil || ms > d.nowMs || !free && d.steps == 0 {
+			return
+		}
+		if !free {
+			d.steps--
+		}
+		if c.team.episode.unserved {
+			if d.hasBacklog(c.team, trigger) {
+				return
+			}
+			continue
+		}
+		_, _, passed := d.pick(c.team, c)
+		d.removeFromQueue(c)
+		if c.isExcludedFrom(c.team) {
+			d.setAssignment(c, "manual", nil, modelDecision{kind: "waiting", trigger: trigger, cause: "excluded"})
+			continue
+		}
+		d.runFallback(c, modelDecision{trigger: trigger, passed: passed})
+	}
+}
+
+// updateEligibility is a member of whom it is asked anew whether she may be picked. One who
+// returns while something waits for her gets her portion, once an episode.
+func (d *model) updateEligibility(t *modelTeam, m *modelMember, could bool) {
+	can := t.accepts(m.agent.status)
+	if can && !could && !m.draining && t.hasDrainLimit() && d.hasQueuedFor(t, m) {
+		m.draining, m.allowance = true, t.rules.burst
+	}
+	returned := func(c *modelCredit) bool { return c.member == m && c.decision == "" }
+	if could && !can || t.rules.onReturn != "next" {
+		t.credits = slices.DeleteFunc(t.credits, returned)
+	}
+	if can && !could && m.was && m.missed && t.rules.onReturn == "next" && !slices.ContainsFunc(t.credits, returned) {
+		t.addCredit(&modelCredit{member: m, seq: d.seq, expiresMs: d.nowMs + 24*3600*1000})
+	}
+	m.was, m.missed = m.was || can, m.missed && !can && t.rules.onReturn == "next"
+}
+
+// addCredit adds one: the oldest first, and of those that are equally old the one of
+// the agent who was born first.
+func (t *modelTeam) addCredit(c *modelCredit) {
+	t.credits = append(t.credits, c)
+	slices.SortStableFunc(t.credits, func(a, b *modelCredit) int {
+		return cmp.Or(cmp.Compare(a.seq, b.seq), cmp.Compare(a.member.agent.born, b.member.agent.born))
+	})
+}
+
+func (d *model) requeue(id string) string {
+	c := d.conversation(id)
+	switch {
+	case c == nil:
+		return string(store.NotFound)
+	case c.closed:
+		return string(store.ConversationClosed)
+	case c.inbox.mode != "rotation":
+		return string(store.NoRotation)
+	case c.state == "waiting":
+		return string(store.AlreadyWaiting)
+	}
+	c.gaveUp = cmp.Or(c.assignee, c.gaveUp)
+	d.routeByMode(c, "conversation.requeued")
+	return outcomeOK
+}
+
+// The model of restrictions that have no cursor.
+
+func (t *modelTeam) lacksCursor(c *modelConversation) bool {
+	_, has := t.cursors[t.ringName(c)]
+	return !has && c.restriction() != ""
+}
+
+// usesSharedRing reports whether all cursors are taken, and whether the turn goes by balance.
+func (t *modelTeam) usesSharedRing(c *modelConversation) (shares, byBalance bool) {
+	plain, n := t.ringOf(c.inbox.id, ""), 0
+	for name := range t.cursors {
+		if name != plain && strings.HasPrefix(name, plain) {
+			n++
+		}
+	}
+	return n >= 7, n >= 7 || t.rules.strategy == "weighted"
+}
+
+func (t *modelTeam) membersByLongestWait(c *modelConversation) []*modelMember {
+	plain := t.ringOf(c.inbox.id, "")
+	list := t.membersInTurnOrder(plain)
+	if !slices.ContainsFunc(list, func(m *modelMember) bool { return t.skipReasonFor(c, m) == "" }) {
+		if t.rules.per == "inbox" {
+			return t.membersInTurnOrder(t.ringName(c))
+		}
+		return t.ring()
+	}
+	slices.SortStableFunc(list, func(a, b *modelMember) int { return cmp.Compare(a.lastTurn, b.lastTurn) })
+	if _, byBalance := t.usesSharedRing(c); byBalance {
+		slices.SortStableFunc(list, func(a, b *modelMember) int {
+			return cmp.Compare(t.balances[plain][b.agent], t.balances[plain][a.agent])
+		})
+	}
+	return list
+}
+
+// turnByWait takes a turn without a cursor, and reports whether it was in the shared ring.
+func (d *model) turnByWait(t *modelTeam, c *modelConversation, next *modelMember, eligible []*modelMember) bool {
+	plain, place := t.ringOf(c.inbox.id, ""), modelCursor{rank: next.rank, agent: next.agent}
+	weights, total := map[*modelMember]int64{}, int64(0)
+	for _, m := range eligible {
+		switch {
+		case t.rules.strategy == "weighted":
+			weights[m], place.slot.of = int64(modelWeight(m.agent.id)), modelWeight(next.agent.id)
+		case t.rules.strategy != "least_open" || d.load(m) == d.load(next):
+			weights[m] = 1
+		}
+		total += weights[m]
+	}
+	shares, byBalance := t.usesSharedRing(c)
+	if byBalance {
+		const unit = 720720 << 20
+		balances := map[*modelAgent]int64{}
+		for _, m := range t.members {
+			balances[m.agent] = t.balances[plain][m.agent] + unit*weights[m]/total
+		}
+		balances[next.agent] -= unit
+		t.balances[plain] = balances
+	}
+	if !shares {
+		t.cursors[t.ringName(c)] = place
+	}
+	return shares
+}
+
+// A modelTimer is due at a time; kinds and then the older team and agent first.
+type modelTimer struct {
+	ms   int64
+	kind int
+	team int
+	of   *modelMember
+
+	credit *modelCredit
+	held   *modelConversation
+}
+
+func (d *model) timers() []modelTimer {
+	var list []modelTimer
+	for i, t := range d.teams {
+		for _, m := range t.members {
+			if m.refillMs > 0 {
+				list = append(list, modelTimer{m.refillMs, 1, i, m, nil, nil})
+			}
+		}
+		if t.episode != nil && t.episode.alertMs > 0 {
+			list = append(list, modelTimer{t.episode.alertMs, 2, i, nil, nil, nil})
+		}
+		if c, ms := d.nextDueFallback(t); c != nil {
+			list = append(list, modelTimer{ms, 30, i, nil, nil, nil})
+		}
+		for _, f := range t.former {
+			list = append(list, modelTimer{f.leftMs + 31*24*3600*1000, int(store.TimerFormerMember), i, f.modelMember, nil, nil})
+		}
+		for _, c := range t.credits {
+			list = append(list, modelTimer{c.expiresMs, 31, i, c.member, c, nil})
+		}
+	}
+	for _, c := range d.conversations {
+		if c.state == "held" && !c.closed && c.toldMs != c.sinceMs {
+			list = append(list, modelTimer{c.sinceMs + store.DefaultHeldAlertSeconds*1000, 60, 0, nil, nil, c})
+		}
+	}
+	for _, ms := range d.notificationExpiries {
+		list = append(list, modelTimer{ms, 65, 0, nil, nil, nil})
+	}
+	slices.SortStableFunc(list, func(a, b modelTimer) int {
+		return cmp.Or(cmp.Compare(a.ms, b.ms), cmp.Compare(a.kind, b.kind), cmp.Compare(a.team, b.team),
+			cmp.Compare(creationOrder(a.of), creationOrder(b.of)))
+	}) // stable: of two credits the older one
+	return list
+}
+
+func creationOrder(m *modelMember) int {
+	if m == nil {
+		return 0
+	}
+	return m.agent.born
+}
+
+func (d *model) refillDrainAllowance(t *modelTeam, m *modelMember) {
+	m.allowance, m.refillMs = 1, 0
+	if t.skipReason(m) == "" {
+		d.serveQueue(t, "allowance.due")
+	}
+}
+
+// refillColleague fires another agent's drain timer of the current instant, if there is one.
+func (d *model) refillColleague(agent *modelAgent) bool {
+	for _, timer := range d.timers() {
+		if timer.kind == 1 && timer.ms == d.instantMs && timer.of.agent != agent {
+			d.refillDrainAllowance(d.teams[timer.team], timer.of)
+			return true
+		}
+	}
+	return false
+}
+
+// The dumb model, continued: a weighted rotation. Its lap is written out as a list of
+// all turns of all members, each with where it stands on the way round.
+
+// modelWeight is how many turns somebody has in a lap, in every team.
+func modelWeight(agent string) int { return 1 + int(agent[len(agent)-1])%3 }
+
+// A modelSlot is one of the turns that a member has in a lap: the nth of so many,
+// counting from 0. The zero value is the only one of one.
+type modelSlot struct{ n, of int }
+
+// A modelLapPosition is where a turn stands, in twelfths of a member's share of the way round.
+type modelLapPosition struct {
+	at, member int
+	of         *modelMember
+	slot       modelSlot
+}
+
+// lapPosition says where a slot stands whose owner has a place in the ring, given in halves:
+// whoever has gone stood between two of those who are there.
+func (t *modelTeam) lapPosition(halves int, s modelSlot) int {
+	return (2*len(t.members)*s.n + halves) * 6 / max(s.of, 1) // weights are 1 to 3
+}
+
+// lap returns the turns that follow the last one by a cursor, once round.
+func (t *modelTeam) lap(cursor modelCursor) []modelLapPosition {
+	var stops []modelLapPosition
+	last, halves := 0, 0 // how many are before who took the last turn
+	for i, m := range t.ring() {
+		for n := range modelWeight(m.agent.id) {
+			slot := modelSlot{n, modelWeight(m.agent.id)}
+			stops = append(stops, modelLapPosition{t.lapPosition(2*i+1, slot), i, m, slot})
+		}
+		if cursor.agent == nil {
+			continue
+		}
+		switch before := cmp.Or(cmp.Compare(m.rank, cursor.rank), cmp.Compare(m.agent.born, cursor.agent.born)); {
+		case before < 0:
+			last, halves = i+1, 2*i+2
+		case before == 0:
+			last, halves = i, 2*i+1
+		}
+	}
+	slices.SortFunc(stops, func(a, b modelLapPosition) int {
+		return cmp.Or(cmp.Compare(a.at, b.at), cmp.Compare(a.member, b.member))
+	})
+	if cursor.agent == nil {
+		return stops
+	}
+	here, beyond := halves%2, t.lapPosition(halves, cursor.slot)
+	from := slices.IndexFunc(stops, func(s modelLapPosition) bool {
+		return s.at > beyond || s.at == beyond && s.member >= last+here
+	})
+	if from < 0 {
+		return stops
+	}
+	return slices.Concat(stops[from:], stops[:from])
+}
+
+// membersInLapOrder returns the members in the order of their next turns.
+func (t *modelTeam) membersInLapOrder(cursor modelCursor) (list []*modelMember) {
+	for _, s := range t.lap(cursor) {
+		if !slices.Contains(list, s.of) {
+			list = append(list, s.of)
+		}
+	}
+	return list
+}
+
+// slotOf returns which of her turns a member takes next.
+func (t *modelTeam) slotOf(m *modelMember, cursor modelCursor) modelSlot {
+	if t.rules.strategy != "weighted" {
+		return modelSlot{}
+	}
+	stops := t.lap(cursor)
+	return stops[slices.IndexFunc(stops, func(s modelLapPosition) bool { return s.of == m })].slot
+}

@@ -1,0 +1,213 @@
+package fsm
+
+import (
+	"slices"
+
+	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/rotation"
+)
+
+// ReasonShift is the reason of a presence set by a shift.
+const ReasonShift = "shift"
+
+// diffShifts compares two states of a schedule. A deleted shift does not count as ended, so
+// its agents keep their presence.
+func (tx *Tx) diffShifts(was, row store.Schedule) (t store.ShiftFlip) {
+	before, after := was.Told(), row.Told()
+	for i, shift := range row.Hours.Shifts {
+		begun, on := slices.Contains(before, shift.Name), slices.Contains(after, shift.Name)
+		switch {
+		case on && !begun:
+			t.Began |= 1 << (1 + i)
+		case begun && !on:
+			t.Ended |= 1 << (1 + i)
+		case tx.shiftChangedAgents(was, row, shift.Name):
+			t.Began |= 1 << (1 + i)
+			t.Ended |= 1 << (1 + i)
+		}
+	}
+	return t
+}
+
+// syncPresenceWithShifts updates the presence of the agents affected by a transition, if the schedule
+// controls presence. Agents whose shift starts become available, and agents who are no longer on
+// any such shift become unavailable. This overrides a manually set presence, unless it has an
+// end time in the future.
+//
+// It starts after the agent last. If the entry runs out of steps, it continues with a timer at
+// dueMs, the time of the transition, which fires before any later timer.
+func (tx *Tx) syncPresenceWithShifts(row store.Schedule, t store.ShiftFlip, last store.AgentHandle, dueMs int64) {
+	if !row.Presence || row.Removed {
+		return
+	}
+	rest := store.Timer{DueMs: dueMs, Kind: store.TimerShift, Agent: last, Ref: uint64(row.Handle),
+		Resume: store.ConversationHandle(uint64(t.Began)<<32 | uint64(t.Ended))}
+	for _, handle := range row.Flipping(tx.State, t) {
+		if handle <= rest.Agent {
+			continue
+		}
+		if !tx.takeStep() {
+			tx.Timers.Put(rest)
+			return
+		}
+		if rest.Agent = handle; tx.instantMs == 0 {
+			tx.syncAgentWithShift(row, t, handle)
+			continue
+		}
+		tx.Timers.Put(rest) // so that fireColleagueTimerFirst can start the other agents' shifts
+		tx.syncAgentWithShift(row, t, handle)
+		if tx.Timers.Find(rest) == nil {
+			return
+		}
+		tx.Timers.Delete(rest)
+	}
+}
+
+// continueShiftSync continues syncPresenceWithShifts. The timer holds the last agent processed and the ShiftFlip.
+func (tx *Tx) continueShiftSync(t store.Timer) {
+	if t.Ref == 0 {
+		tx.syncPresenceWithDuty(t.Agent)
+		return
+	}
+	row, _ := tx.Schedules.Get(store.ScheduleHandle(t.Ref))
+	tx.syncPresenceWithShifts(row, store.ShiftFlip{Began: uint32(t.Resume >> 32), Ended: uint32(t.Resume)}, t.Agent, t.DueMs)
+}
+
+func (tx *Tx) syncAgentWithShift(row store.Schedule, t store.ShiftFlip, handle store.AgentHandle) {
+	begins := false
+	for i := range row.Hours.Shifts {
+		bit := uint32(1) << (1 + i)
+		begins = begins || row.Ahead.On&t.Began&bit != 0 && row.ToldDuty(i).Has(tx.State, handle)
+	}
+	agent, _ := tx.Agents.Get(handle)
+	_, on := shiftStatus(tx.State, handle)
+	tx.setShiftPresence(agent, begins, on)
+}
+
+// setShiftPresence updates the presence of an agent after a shift change. begins means that one of
+// their shifts starts, and on that they are on any shift.
+func (tx *Tx) setShiftPresence(agent store.Agent, begins, on bool) {
+	was := agent.Presence
+	begins = begins && !agent.Suspended
+	absent := was.UntilMs > tx.NowMs
+	if absent && was.Status == rotation.StatusUnavailable && tx.Semantics < 3 {
+		return
+	}
+	switch {
+	case absent && tx.Semantics >= 3:
+		tx.recordShiftDuringAbsence(agent, begins, on)
+	case begins && was.Status != rotation.StatusAvailable:
+		tx.setPresence(agent, tx.onDutyPresence(was.Lease), "")
+	case !begins && !on && was.Status != rotation.StatusUnavailable:
+		tx.setPresence(agent, tx.offDutyPresence(was.Lease), "")
+	}
+}
+
+// onDutyPresence returns the presence of an agent whose shift is active. An agent with a lease becomes
+// available only with a heartbeat.
+func (tx *Tx) onDutyPresence(lease store.Lease) store.Presence {
+	if lease.PeriodMs > 0 {
+		return tx.presenceAwaitingHeartbeat(lease, ReasonShift)
+	}
+	return store.Presence{Status: rotation.StatusAvailable, Reason: ReasonShift, By: tx.actor}
+}
+
+func (tx *Tx) offDutyPresence(lease store.Lease) store.Presence {
+	lease.Awaiting = false
+	return store.Presence{Status: rotation.StatusUnavailable, Reason: ReasonShift, By: tx.actor, Lease: lease}
+}
+
+// shiftStatus reports whether an agent's presence follows any schedule, and whether the agent is on
+// one of those shifts as of the last applied transition.
+func shiftStatus(s *store.State, agent store.AgentHandle) (follows, on bool) {
+	return shiftStatusBy(s, agent, func(ahead store.Horizon) int64 { return ahead.FromMs })
+}
+
+// shiftStatusAt is like shiftStatus at time ms, even if a transition at ms has not been applied yet. ms
+// must not be in the past.
+func shiftStatusAt(s *store.State, agent store.AgentHandle, ms int64) (follows, on bool) {
+	return shiftStatusBy(s, agent, func(store.Horizon) int64 { return ms })
+}
+
+func shiftStatusBy(s *store.State, agent store.AgentHandle, at func(store.Horizon) int64) (follows, on bool) {
+	for handle := range s.Schedules.Followed(s, agent) {
+		row, _ := s.Schedules.Get(handle)
+		follows = true
+		for shift := range row.OnShift(at(row.Ahead)) {
+			if shift.Has(s, agent) {
+				return true, true
+			}
+		}
+	}
+	return follows, false
+}
+
+// syncPresenceAfterShiftEdit updates the presence of the agents whom an edit has put on a running shift or taken
+// off it. A schedule that no longer controls presence leaves it as it is.
+func (tx *Tx) syncPresenceAfterShiftEdit(was, row store.Schedule) {
+	if !row.Presence || row.Removed {
+		return
+	}
+	var before []store.AgentHandle
+	if was.Presence {
+		before = was.ToldRoster().Handles(tx.State, nil)
+	}
+	tx.syncChangedDuties(before, row.ToldRoster().Handles(tx.State, nil))
+}
+
+// syncPresenceAfterGroupEdit is like syncPresenceAfterShiftEdit for the running shifts of a group that the agents in moved
+// have joined or left. old is the group's previous row.
+func (tx *Tx) syncPresenceAfterGroupEdit(old store.Group, moved []store.AgentHandle) {
+	present := func(agent store.AgentHandle) bool { _, ok := tx.Agents.Shown(agent); return ok }
+	if tx.Semantics < shiftEditsSince || !slices.ContainsFunc(moved, present) {
+		return // a deleted agent is still in their teams, so no queue may be served yet
+	}
+	running := false
+	for _, row := range slices.Collect(tx.Schedules.FromID("")) {
+		roster := row.ToldRoster()
+		if old.Handle == 0 || !slices.Contains(roster, store.Participant{Group: old.Handle}) {
+			continue
+		}
+		if running = true; row.Presence {
+			tx.syncChangedDuties(roster.Handles(tx.State, &old), roster.Handles(tx.State, nil))
+		}
+	}
+	if running {
+		tx.markStaleOffers()
+		tx.serveQueuesWithOverrides()
+	}
+}
+
+// syncChangedDuties updates the agents who are in only one of two sorted lists of agents on duty. Those
+// who leave come first, so that they get nothing from the queues. If the entry runs out of steps,
+// each remaining agent gets a timer.
+func (tx *Tx) syncChangedDuties(before, after []store.AgentHandle) {
+	follow := func(agent store.AgentHandle) {
+		if tx.takeStep() {
+			tx.syncPresenceWithDuty(agent)
+		} else {
+			tx.Timers.Put(store.Timer{DueMs: tx.NowMs, Kind: store.TimerShift, Agent: agent})
+		}
+	}
+	for _, agent := range before {
+		if _, stays := slices.BinarySearch(after, agent); stays {
+			continue
+		}
+		if _, on := shiftStatus(tx.State, agent); !on {
+			follow(agent)
+		}
+	}
+	for _, agent := range after {
+		if _, stays := slices.BinarySearch(before, agent); !stays {
+			follow(agent)
+		}
+	}
+}
+
+// syncPresenceWithDuty sets an agent's presence by whether they are on shift now.
+func (tx *Tx) syncPresenceWithDuty(handle store.AgentHandle) {
+	if agent, _ := tx.Agents.Get(handle); !agent.Removed {
+		_, on := shiftStatus(tx.State, handle)
+		tx.setShiftPresence(agent, on, on)
+	}
+}

@@ -1,0 +1,312 @@
+package fsm
+
+import (
+	"bytes"
+	"crypto/sha256"
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"testing"
+
+	"github.com/rondohq/rondo/fsm/store"
+)
+
+// verifyChain recomputes the chain from what is kept.
+func verifyChain(t testing.TB, s *store.State) {
+	t.Helper()
+	link, open := s.Forgotten.Chain, uint64(0)
+	sum := sha256.New()
+	seal := func() {
+		if open != 0 {
+			sum.Sum(link[:0])
+		}
+	}
+	for _, rec := range store.PackedRecords(&s.Records) {
+		if rec.ID.Compare(s.Forgotten.Last) <= 0 {
+			continue
+		}
+		if rec.ID.Index != open {
+			seal()
+			open = rec.ID.Index
+			sum.Reset()
+			sum.Write(link[:])
+		}
+		sum.Write(rec.Framed)
+	}
+	if seal(); link != s.Chain {
+		t.Fatalf("at entry %d: the chain is %x, what is kept behind %s gives %x", s.Index, s.Chain, s.Forgotten.Last, link)
+	}
+	if err := VerifyChain(s); err != nil {
+		t.Fatalf("at entry %d: %v", s.Index, err)
+	}
+}
+
+// fillSegments opens conversations until so many segments have been begun.
+func (l *harness) fillSegments(segments uint64) {
+	l.t.Helper()
+	for l.state.Forgotten.Segments+uint64(store.SegmentCount(&l.state.Records)) < segments {
+		l.keyCount++
+		l.mustApply(openCommands(fmt.Sprint("fill", l.keyCount, "-"), 60)...)
+	}
+}
+
+// TestRecordsAreBounded: beyond the limit goes what is older than any key, and
+// nothing younger.
+func TestRecordsAreBounded(t *testing.T) {
+	l := newHarness(t)
+	l.setUpTeam(40, store.RotationSettings{})
+	l.state.Settings.RecordBytes = 3 * store.SegmentBytes
+	first := l.openAndGet("first")
+	l.fillSegments(5)
+	if f := l.state.Forgotten; f.Segments != 0 {
+		t.Fatalf("%d segments are forgotten on the day they were written", f.Segments)
+	}
+	wrote := l.nowMs
+	if due, ok := store.RecordsDue(l.state); !ok || due != wrote+store.KeyLifeMs+1 {
+		t.Errorf("records are due at %d, %v, want %d", due, ok, wrote+store.KeyLifeMs+1)
+	}
+	all := slices.Collect(l.state.Records.From(store.RecordID{}))
+	view := l.state.Clone()
+
+	l.nowMs = wrote + store.KeyLifeMs
+	l.apply()
+	if f := l.state.Forgotten; f.Segments != 0 {
+		t.Fatalf("%d segments are forgotten while a key of their day may live", f.Segments)
+	}
+	l.nowMs++
+	l.apply()
+	f := l.state.Forgotten
+	if f.Segments != 2 || f.Early != 0 || l.state.Records.Bytes() > 3*store.SegmentBytes {
+		t.Fatalf("%+v, %d bytes are left", f, l.state.Records.Bytes())
+	}
+	verifyChain(t, l.state)
+	kept := slices.DeleteFunc(slices.Collect(l.state.Records.From(store.RecordID{})), func(r store.Record) bool { return r.TimeMs > wrote }) // an alert came meanwhile
+	if at := slices.IndexFunc(all, func(r store.Record) bool { return r.ID == kept[0].ID }); at < 1 || all[at-1].ID != f.Last || len(all)-at != len(kept) {
+		t.Errorf("%d of %d records are kept, from %s on, number %d; the last forgotten is %s, behind %s", len(kept), len(all), kept[0].ID, at, f.Last, all[max(at, 1)-1].ID)
+	}
+	if kept[0].ID.N != 0 || l.state.Records.Oldest() != kept[0].ID || !f.Misses(store.RecordID{Index: f.Last.Index, N: f.Last.N - 1}) || f.Misses(f.Last) {
+		t.Errorf("what is kept begins with %s, in the middle of an entry", kept[0].ID)
+	}
+	if _, ok := l.state.Records.ByID(f.Last); ok || !store.Truncated(l.state, first) || store.Truncated(view, first) {
+		t.Error("what is forgotten is still found, or a view has lost it")
+	}
+	if got := slices.Collect(view.Records.From(store.RecordID{})); len(got) != len(all) {
+		t.Errorf("a view made before has %d records, of %d", len(got), len(all))
+	}
+	if _, ok := store.RecordsDue(l.state); ok {
+		t.Error("something is due though the records are within their limit")
+	}
+}
+
+// openAndGet opens a conversation and returns it.
+func (l *harness) openAndGet(id store.ConversationID) store.Conversation {
+	l.t.Helper()
+	l.mustApply(openCommand(string(id)))
+	return l.conversation(id)
+}
+
+// TestRecordsHardBound: at twice the limit the oldest go however young they are,
+// and it is said. Every entry's records are verified with what is kept, positions
+// stay good, and a state restored on the way goes the same way.
+func TestRecordsHardBound(t *testing.T) {
+	skipIfShort(t)
+	l := newHarness(t)
+	l.setUpTeam(40, store.RotationSettings{})
+	l.state.Settings.RecordBytes = store.SegmentBytes
+	twin := restoreSnapshot(t, snapshotBytes(t, l.state))
+	for round := range 24 {
+		l.keyCount++
+		var items []Item
+		for _, c := range openCommands(fmt.Sprint("r", round, "-"), 100+round*37%156) {
+			items = append(items, l.item(c))
+		}
+		l.apply(items...)
+		if _, err := Apply(twin, twin.Index+1, Entry{MinSemantics: 1, TimeMs: l.nowMs, Items: items}); err != nil {
+			t.Fatal(err)
+		}
+		data := snapshotBytes(t, l.state)
+		if !bytes.Equal(data, snapshotBytes(t, twin)) {
+			t.Fatalf("round %d: the restored state went another way", round)
+		}
+		twin = restoreSnapshot(t, data)
+		if twin.Records.Newest() != l.state.Records.Newest() {
+			t.Fatalf("the newest is %s, restored %s", l.state.Records.Newest(), twin.Records.Newest())
+		}
+		verifyChain(t, l.state)
+		for c := range twin.Conversations.All() {
+			if rec, ok := twin.Records.At(c.Opening); ok == store.Truncated(twin, c) || ok && rec.Conversation != c.Handle {
+				t.Fatalf("the opening of %s is %+v, %v", c.ID, rec, ok)
+			}
+		}
+	}
+	f := l.state.Forgotten
+	if f.Early == 0 || f.Early != f.Segments || l.state.Records.Bytes() > 3*store.SegmentBytes {
+		t.Errorf("%+v, %d bytes", f, l.state.Records.Bytes())
+	}
+}
+
+// TestRecordDeletionRunsInBatches: an entry forgets a few segments, and asks for another entry
+// at once until it is done.
+func TestRecordDeletionRunsInBatches(t *testing.T) {
+	l := newHarness(t)
+	l.setUpTeam(40, store.RotationSettings{})
+	l.fillSegments(2*store.ForgottenAtOnce + 4)
+	l.state.Settings.RecordBytes = 1
+	for want := uint64(store.ForgottenAtOnce); want <= 2*store.ForgottenAtOnce; want += store.ForgottenAtOnce {
+		if due, ok := l.state.NextDue(); !ok || due != 0 {
+			t.Fatalf("the next entry is due at %d, %v", due, ok)
+		}
+		l.apply()
+		if got := l.state.Forgotten.Segments; got != want {
+			t.Fatalf("%d segments are forgotten, want %d", got, want)
+		}
+		verifyChain(t, l.state)
+	}
+}
+
+// TestRetryAfterRecordDeletion: the outcome of a key outlives the record of its
+// decision.
+func TestRetryAfterRecordDeletion(t *testing.T) {
+	l := newHarness(t)
+	l.setUpTeam(2, store.RotationSettings{})
+	l.mustApply(setAvailable(0))
+	l.state.Settings.RecordBytes = 1
+	it := l.item(openCommand("c1"))
+	decided := l.apply(it)[0]
+	l.fillSegments(3)
+	l.apply()
+	again := l.apply(it)[0]
+	if _, ok := l.state.Records.ByID(decided.Decision); ok || !again.Replayed || again.Decision != decided.Decision || again.Rejection != nil {
+		t.Errorf("%+v, first %+v", again, decided)
+	}
+	// Commands that look back in the records find nothing, and say so alike.
+	if out := l.mustApply(OpenConversation{ID: "c1", Inbox: "i", Contact: "p"})[0]; !out.Decision.IsZero() {
+		t.Errorf("a repeated id is answered with decision %s, which is gone", out.Decision)
+	}
+	if r := l.mustReject(ClaimConversation{Conversation: "c1", Agent: agentID(1)}); r.Assignee != agentID(0) || !r.Decision.IsZero() {
+		t.Errorf("%+v", r)
+	}
+}
+
+func init() {
+	samples = append(samples, PutHistoryRetention{90}, RequestPurge{})
+	laterRows["history retention"] = store.HistoryRetention{Days: 90, Revision: 3}
+	laterRows["purge request"] = store.PurgeRequest{Index: 1, AtMs: 2}
+	laterRows["forgotten, with an offset"] = store.Forgotten{Segments: 1, Last: store.RecordID{Index: 2, N: 3}, Chain: [32]byte{4}, Early: 5, Offset: 6}
+}
+
+// catchUpHistory applies entries while the state asks for one.
+func (l *harness) catchUpHistory() {
+	for due, ok := l.state.NextDue(); ok && due <= l.nowMs; due, ok = l.state.NextDue() {
+		before := l.state.Forgotten.Segments
+		if l.apply(); l.state.Forgotten.Segments > before+store.ForgottenAtOnce {
+			l.t.Fatalf("one entry deleted %d segments", l.state.Forgotten.Segments-before)
+		}
+	}
+}
+
+func TestPutHistoryRetention(t *testing.T) {
+	for days, valid := range map[uint32]bool{0: true, 6: false, 7: true, 36500: true, 36501: false} {
+		if err := (PutHistoryRetention{days}).Check(); (err == nil) != valid {
+			t.Errorf("%d days: %v", days, err)
+		}
+	}
+	l := newHarness(t)
+	l.nowMs += 1000 * store.DayMs
+	if l.apply(); l.state.Forgotten.Any() {
+		t.Error("history expires by default")
+	}
+}
+
+// Quiet days, busy days and long pauses: exactly the unexpired records are kept, at their positions,
+// and a node that restarts from a snapshot continues like one that does not.
+func TestHistoryExpires(t *testing.T) {
+	skipIfShort(t)
+	rng := rand.New(rand.NewPCG(1, 2))
+	l := newTextHarness(t, store.Semantics)
+	l.mustApply(PutHistoryRetention{7})
+	var written []store.Record
+	var emptied, trimmed int
+	for round := range 40 {
+		l.nowMs += rng.Int64N(3 * store.DayMs)
+		if round%13 == 12 {
+			l.nowMs += 8 * store.DayMs
+		}
+		twin := &harness{t: t, state: restoreSnapshot(t, snapshotBytes(t, l.state)), nowMs: l.nowMs, keyCount: l.keyCount}
+		for _, l := range []*harness{l, twin} {
+			l.catchUpHistory()
+			if l.state.Records.Oldest().IsZero() {
+				emptied++
+				l.state = restoreSnapshot(t, snapshotBytes(t, l.state))
+			}
+			if l.state.Records.Newest() != l.state.Forgotten.Last && l.state.Records.Oldest().IsZero() {
+				t.Fatalf("an empty history ends at %s, not at %s", l.state.Records.Newest(), l.state.Forgotten.Last)
+			}
+			l.writeFreeText(store.ConversationID(fmt.Sprint("c", round)), "p", "text")
+			if round%13 == 8 {
+				l.fillSegments(l.state.Forgotten.Segments + uint64(store.SegmentCount(&l.state.Records)) + 1)
+			}
+		}
+		if !bytes.Equal(snapshotBytes(t, l.state), snapshotBytes(t, twin.state)) {
+			t.Fatalf("round %d: the restarted node differs", round)
+		}
+		trimmed += int(store.BoolToBit(l.state.Forgotten.Offset > 0))
+		written = checkHistory(t, l.state, written)
+	}
+	if emptied == 0 || trimmed == 0 {
+		t.Errorf("the history was empty %d times and began inside a segment %d times", emptied, trimmed)
+	}
+}
+
+// checkHistory compares the history with the records that were written before, and returns those
+// that are kept now.
+func checkHistory(t *testing.T, s *store.State, written []store.Record) []store.Record {
+	t.Helper()
+	verifyChain(t, s)
+	kept := slices.Collect(s.Records.From(store.RecordID{}))
+	want := slices.DeleteFunc(written, func(rec store.Record) bool { return s.Settings.History.ExpiresMs(rec.TimeMs) <= s.NowMs })
+	if len(kept) < len(want) || !slices.EqualFunc(kept[:len(want)], want, store.SameRow) || kept[0].TimeMs < s.NowMs-7*store.DayMs-store.ExpiryStepMs {
+		t.Fatalf("%d records are kept from %s on, want %d and the new ones", len(kept), kept[0].ID, len(want))
+	}
+	texts, about := 0, 0
+	for _, rec := range kept {
+		texts += int(store.BoolToBit(store.HasText(&rec)))
+		about += int(store.BoolToBit(rec.Conversation != 0))
+	}
+	for c := range s.Conversations.All() {
+		for rec := range s.History(c) {
+			if about--; rec.Conversation != c.Handle {
+				t.Fatalf("the history of %s leads to %+v", c.ID, rec)
+			}
+		}
+	}
+	if about != 0 || texts != s.Texts.Len() {
+		t.Fatalf("%d records are not found by position; %d records have text, and there are %d texts", about, texts, s.Texts.Len())
+	}
+	return kept
+}
+
+func TestExpiredHistoryAtTheBoundary(t *testing.T) {
+	l := newTextHarness(t, store.Semantics)
+	l.putWebhook("crm")
+	decision := l.mustApply(openCommand("c"), PutHistoryRetention{7})[0].Decision
+	expiry := l.state.Settings.History.ExpiresMs(l.nowMs)
+	l.nowMs = expiry - 1
+	if l.catchUpHistory(); l.state.Forgotten.Misses(decision) || l.state.Records.Oldest().IsZero() {
+		t.Fatal("the decision expired early")
+	}
+	l.nowMs = expiry
+	l.catchUpHistory()
+	l.mustApply(PutHistoryRetention{7}) // the first command writes a baseline
+	if r := l.mustReject(UndoDecision{Decision: decision.String()}); r.Reason != store.NotFound {
+		t.Errorf("undo of an expired decision: %+v", r)
+	}
+	if w := l.webhook("crm"); w.Missed == 0 || w.Position != l.state.Forgotten.Last {
+		t.Errorf("the webhook: %+v", w.WebhookCourse)
+	}
+	if !store.Truncated(l.state, l.conversation("c")) {
+		t.Error("the conversation's history does not say that it is truncated")
+	}
+	l.mustApply(AssignConversation{Conversation: "c", Agent: agentID(1)}, CloseConversation{"c"})
+	verifyChain(t, l.state)
+}

@@ -1,0 +1,241 @@
+package fsm
+
+import (
+	"cmp"
+	"iter"
+
+	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/rotation"
+)
+
+// updateEligibility updates a member's stored verdict from the agent's status and the team's policy. It
+// reports whether the member has become eligible, or may have, because a queued conversation has
+// a policy override.
+//
+// A member who returns to a non-empty queue drains it gradually: a burst, then one conversation
+// per interval until the queue is empty. The burst is granted once per episode, so leaving and
+// returning does not earn another.
+func (tx *Tx) updateEligibility(team store.Team, m store.Member, agent store.Agent) (returned bool) {
+	row := m
+	switch {
+	case agent.Pending || agent.Suspended || rotation.Judge(agent.Presence.Status, team.Rotation.AssignTo) != rotation.Eligible:
+		tx.Timers.Delete(row.SettledTimer())
+		row.SettledMs = 0
+		tx.resetRateTimer(&row, team) // the rate window still matters for policy overrides
+	case tx.isInDwellTime(team, &row, agent):
+	default:
+		came := !isPresentVerdict(m.Verdict)
+		if came && !m.Draining && team.Rotation.Drains() && hasQueuedFor(tx.State, team, m.Agent, 0) {
+			row.Draining, row.Allowance = true, team.Rotation.DrainBurst
+		}
+		tx.resetRateTimer(&row, team)
+	}
+	row.Verdict = store.VerdictOn(tx.State, team, agent, row, store.PolicyOverride{})
+	row = tx.updateReturnCredit(team, m, row)
+	if isPresentVerdict(row.Verdict) && !isPresentVerdict(m.Verdict) {
+		tx.markTeamStaffed(team.Handle)
+	}
+	if row != m {
+		tx.Members.Put(row)
+	}
+	tx.markOfferIfStale(m.Agent)
+	return row.Verdict == rotation.Eligible && m.Verdict != rotation.Eligible || hasQueuedOverrides(tx.State, team.Handle)
+}
+
+// isPresentVerdict reports whether v means that the member is present, and at most busy. Getting a free
+// slot therefore does not count as returning.
+func isPresentVerdict(v rotation.Verdict) bool {
+	switch v {
+	case rotation.Eligible, rotation.DrainAllowance, rotation.AtCapacity, rotation.RateLimited, rotation.Offered, rotation.WrapUp:
+		return true
+	default:
+		return false
+	}
+}
+
+// isEligibleFor reports whether the agent is eligible for c. Unless c has a policy override, the caller
+// must have checked the agent's stored verdict.
+func isEligibleFor(s *store.State, team store.Team, c *store.Conversation, agent store.AgentHandle) bool {
+	if store.WasAsked(c, agent) || !criteriaOf(s, c).allowsWithCapacity(agent) {
+		return false
+	}
+	if store.OverrideOf(c) == (store.PolicyOverride{}) {
+		return true
+	}
+	m, seated := s.Members.Of(team.Handle, agent)
+	return seated && store.VerdictOver(s, store.OverrideOf(c).Over(team), c, m) == rotation.Eligible
+}
+
+// conversationRing is a ring with verdicts for one specific conversation.
+type conversationRing struct {
+	rotation.Ring
+	c               *store.Conversation
+	demand          assigneeCriteria
+	overrideVerdict func(store.AgentHandle) rotation.Verdict // verdict under the policy override; nil if there is none
+}
+
+// ringForConversation returns ring with verdicts for c. team must already have c's override applied.
+func ringForConversation(s *store.State, team store.Team, c *store.Conversation, d assigneeCriteria, ring rotation.Ring) rotation.Ring {
+	own := store.OverrideOf(c) != store.PolicyOverride{}
+	if !own && !d.canExclude() && len(c.Asked) == 0 {
+		return ring // the stored verdicts suffice
+	}
+	r := &conversationRing{Ring: ring, c: c, demand: d}
+	if own {
+		r.overrideVerdict = overrideVerdictFunc(s, team, c)
+	}
+	return r
+}
+
+// overrideVerdictFunc is a separate function so that team escapes to the heap only when there is an
+// override.
+func overrideVerdictFunc(s *store.State, team store.Team, c *store.Conversation) func(store.AgentHandle) rotation.Verdict {
+	return func(agent store.AgentHandle) rotation.Verdict {
+		m, _ := s.Members.Of(team.Handle, agent)
+		return store.VerdictOver(s, team, c, m)
+	}
+}
+
+func (r *conversationRing) verdict(seat rotation.Seat) rotation.Verdict {
+	agent := store.AgentHandle(seat.Agent)
+	if never := r.demand.verdictFor(agent); never != rotation.Eligible {
+		return never
+	}
+	verdict := seat.Verdict
+	if r.overrideVerdict != nil {
+		verdict = r.overrideVerdict(agent)
+	}
+	switch {
+	case verdict == rotation.Eligible && r.demand.isAtCapacity != nil && r.demand.isAtCapacity(agent):
+		return rotation.AtCapacity
+	case (verdict == rotation.Eligible || verdict == rotation.Offered) && store.WasAsked(r.c, agent):
+		return rotation.Declined
+	default:
+		return verdict
+	}
+}
+
+// After implements rotation.Ring.
+func (r *conversationRing) After(cursor rotation.Key) iter.Seq[rotation.Seat] {
+	return func(yield func(rotation.Seat) bool) {
+		for seat := range r.Ring.After(cursor) {
+			if seat.Verdict = r.verdict(seat); !yield(seat) {
+				return
+			}
+		}
+	}
+}
+
+// Eligible implements rotation.Ring.
+func (r *conversationRing) Eligible(cursor rotation.Key) iter.Seq[rotation.Key] {
+	return func(yield func(rotation.Key) bool) {
+		if r.overrideVerdict != nil {
+			for seat := range r.After(cursor) {
+				if seat.Verdict == rotation.Eligible && !yield(seat.Key) {
+					return
+				}
+			}
+			return
+		}
+		for key := range r.Ring.Eligible(cursor) {
+			if agent := store.AgentHandle(key.Agent); r.demand.allowsWithCapacity(agent) && !store.WasAsked(r.c, agent) && !yield(key) {
+				return
+			}
+		}
+	}
+}
+
+// A assigneeCriteria is everything that a conversation requires of its assignee. The members who meet a
+// demand take turns separately: text identifies their cursor, if they have one (see OwnRings).
+type assigneeCriteria struct {
+	state *store.State
+	text  string
+	needs []store.Need
+
+	isAtCapacity func(agent store.AgentHandle) bool // reports whether an agent is at the inbox's capacity; nil if there is no limit
+}
+
+// criteriaOf returns the demand of a conversation. All sources of demands are combined here.
+func criteriaOf(s *store.State, c *store.Conversation) assigneeCriteria {
+	serving, requires := servingInbox(s, *c), store.RequirementOf(c)
+	d := assigneeCriteria{state: s, isAtCapacity: atCapacityFunc(s, c, serving)}
+	if requires.IsZero() && !serving.Demands() {
+		return d
+	}
+	needs := requires.Needs()
+	if serving.Demands() {
+		needs = append(needs, needOfInbox(s, serving))
+	}
+	store.SortNeeds(needs)
+	d.text, d.needs = store.TextOf(needs), needs
+	return d
+}
+
+// needOfInbox returns the need that the assignee is allowed by the inbox's lists.
+func needOfInbox(s *store.State, inbox store.Inbox) store.Need {
+	return store.Need{Name: "inbox", Value: string(inbox.ID), Verdict: rotation.NoAccess, Met: func(a *store.Agent) bool { return store.InboxAllowsAgent(s, inbox, a.Handle) }}
+}
+
+// atCapacityFunc returns a function that reports whether an agent is at the capacity of c's inbox, or
+// nil if no limit applies. serving is c's serving inbox.
+func atCapacityFunc(s *store.State, c *store.Conversation, serving store.Inbox) func(store.AgentHandle) bool {
+	if s.Inboxes.Limited.Len() == 0 {
+		return nil
+	}
+	inbox := serving
+	if serving.Handle != c.Inbox {
+		inbox, _ = s.Inboxes.Get(c.Inbox)
+	}
+	if !inbox.Capacity.Limits() || ignoresCapacity(s, c.Assignment.Team) {
+		return nil
+	}
+	return func(agent store.AgentHandle) bool { return atInboxLimit(s, c, agent) }
+}
+
+// noAgent stands for an agent who has no row. It is never modified.
+var noAgent store.Agent
+
+// verdictFor returns the verdict of the first need that the agent does not meet, or Eligible.
+func (d assigneeCriteria) verdictFor(agent store.AgentHandle) rotation.Verdict {
+	if len(d.needs) == 0 {
+		return rotation.Eligible
+	}
+	row := cmp.Or(d.state.Agents.Find(agent), &noAgent)
+	for _, a := range d.needs {
+		if !a.Met(row) {
+			return a.Verdict
+		}
+	}
+	return rotation.Eligible
+}
+
+// canExclude reports whether the demand can exclude any member.
+func (d assigneeCriteria) canExclude() bool { return len(d.needs) > 0 || d.isAtCapacity != nil }
+
+// allowsWithCapacity reports whether an agent meets the demand and is below the inbox's capacity.
+func (d assigneeCriteria) allowsWithCapacity(agent store.AgentHandle) bool {
+	return d.allows(agent) && (d.isAtCapacity == nil || !d.isAtCapacity(agent))
+}
+
+func (d assigneeCriteria) allows(agent store.AgentHandle) bool {
+	return d.verdictFor(agent) == rotation.Eligible
+}
+
+// serveAfterAttributeChange serves the queues of an agent's teams after their languages, regions or
+// skills changed.
+func (tx *Tx) serveAfterAttributeChange(agent store.Agent) {
+	tx.markOfferIfStale(agent.Handle)
+	var teams []store.Team
+	for handle := range tx.Members.TeamsOf(agent.Handle) {
+		team, _ := tx.Teams.Get(handle)
+		m, _ := tx.Members.Of(handle, agent.Handle)
+		if m.Draining && !hasQueuedFor(tx.State, team, agent.Handle, 0) {
+			tx.endDrainingOf(team, agent.Handle)
+		} else if m.Verdict == rotation.Eligible {
+			teams = append(teams, team)
+		}
+	}
+	for _, team := range teams {
+		tx.serveQueueForAgent(team, agent.Handle, store.AgentChanged)
+	}
+}

@@ -1,0 +1,186 @@
+package fsm
+
+import (
+	"cmp"
+
+	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/rotation"
+)
+
+// A direct assignment gives a conversation to a named agent, without a turn. directRoutes says what
+// each route checks, and failedChecks is the only function that runs those checks. For the
+// members of a rotation, see eligibility.go.
+
+// An agentChecks is a set of conditions that a named agent can fail.
+type agentChecks uint16
+
+const (
+	checkAccess      agentChecks = 1 << iota // is on the inbox's access list, or is an admin
+	checkAdminAccess                         // is on that list, if an admin
+	checkInboxMember                         // passes the inbox's members list
+	checkTeamMember                          // is a member of the conversation's team, if it has one
+	checkNotExcluded                         // is not in the conversation's requires.not
+	checkSkills                              // has the required language, region and skills
+	checkOnboarded
+	checkAvailable // the team's rotation accepts their status, and they have no open offer
+	checkCapacity
+	checkQuota // the team's rate limit or quota
+	checkWrapUp
+	checkNotSuspended // every route checks it
+
+	checkAccessList = checkAccess | checkAdminAccess
+	checkPresence   = checkOnboarded | checkAvailable
+	checkLimits     = checkCapacity | checkQuota | checkWrapUp
+)
+
+// A directRoute is a way for a conversation to reach a named agent.
+type directRoute uint8
+
+const (
+	routeOwner directRoute = iota
+	routeAccountOwner
+	routeNewOwner // the contact's owner has changed, and its conversations follow
+	routeLastAssignee
+	routeWriter
+	routeDeputy
+	routeDefaultAssignee
+	routeFallback
+	routeEscalation
+	routeRule
+	routeReopened    // the assignee keeps a reopened conversation
+	routeTransferred // the assignee keeps it in another team
+	routeMoved       // the assignee keeps it in another inbox
+	routeClaim       // also by replying or reopening
+	directRouteCount
+)
+
+// routeChecks is a row of directRoutes. A route waives every check that is in neither set.
+type routeChecks struct {
+	always   agentChecks
+	optional agentChecks // a setting decides; see directAssignment.waiveOptional
+	mayHold  bool        // the agent may have the conversation already, so limits that it counts towards are ignored
+}
+
+// directRoutes is the table in the manual's section "Checks for a named agent". A test compares them.
+var directRoutes = [directRouteCount]routeChecks{
+	routeOwner:           {always: checkAccessList | checkNotExcluded | checkLimits, optional: checkPresence},
+	routeAccountOwner:    {always: checkAccessList | checkInboxMember | checkNotExcluded | checkSkills | checkLimits, optional: checkPresence},
+	routeNewOwner:        {always: checkAccessList | checkNotExcluded, optional: checkCapacity, mayHold: true},
+	routeLastAssignee:    {always: checkAccessList | checkInboxMember | checkNotExcluded | checkSkills | checkPresence | checkLimits},
+	routeWriter:          {always: checkAccessList | checkNotExcluded | checkPresence | checkLimits},
+	routeDeputy:          {always: checkAccessList | checkInboxMember | checkNotExcluded | checkSkills | checkPresence | checkLimits},
+	routeDefaultAssignee: {always: checkNotExcluded | checkLimits},
+	routeFallback:        {always: checkAccess | checkNotExcluded | checkLimits},
+	routeEscalation:      {always: checkAccessList | checkNotExcluded | checkLimits},
+	routeRule:            {always: checkAccessList | checkNotExcluded | checkOnboarded | checkLimits, optional: checkAvailable, mayHold: true},
+	routeReopened:        {always: checkAccessList | checkInboxMember | checkTeamMember | checkPresence | checkCapacity},
+	routeTransferred:     {always: checkTeamMember | checkCapacity, mayHold: true},
+	routeMoved:           {always: checkAccessList | checkCapacity, mayHold: true},
+	routeClaim:           {always: checkAccessList, optional: checkCapacity | checkQuota, mayHold: true},
+}
+
+// A directAssignment is a proposal to give a conversation to a named agent.
+type directAssignment struct {
+	route         directRoute
+	conversation  *store.Conversation
+	inbox         *store.Inbox     // whose access list applies; nil: the serving inbox
+	team          store.TeamHandle // in which the agent would have the conversation
+	agent         store.AgentHandle
+	waiveOptional bool
+}
+
+// failedChecks returns the checks of the route that the agent fails. The agent may take the
+// conversation if there are none.
+func (a directAssignment) failedChecks(s *store.State) agentChecks {
+	required := directRoutes[a.route].always | checkNotSuspended
+	if !a.waiveOptional {
+		required |= directRoutes[a.route].optional
+	}
+	required &^= checksAddedAfter(s.Semantics, a.route)
+	return required & (a.failedStaticChecks(s, required) | a.failedPresenceChecks(s, required) | a.failedLimitChecks(s, required))
+}
+
+// failedChecksInOrder is failedChecks for a conversation that must not take a slot from a queued
+// one. If the agent passes, it serves those first and checks the limits again.
+func (a directAssignment) failedChecksInOrder(tx *Tx) agentChecks {
+	failed := a.failedChecks(tx.State)
+	if failed == 0 && yieldsToQueue(tx.Semantics, a.route) && tx.yieldToHeldBack(a.team, a.conversation, a.agent) {
+		return a.failedChecks(tx.State) & checkLimits
+	}
+	return failed
+}
+
+// failedStaticChecks runs the checks that depend only on configuration.
+func (a directAssignment) failedStaticChecks(s *store.State, required agentChecks) (failed agentChecks) {
+	serving := servingInbox(s, *a.conversation)
+	agent, _ := s.Agents.Get(a.agent)
+	if !store.AgentHasAccess(s, *cmp.Or(a.inbox, &serving), a.agent) {
+		if failed = checkAccess; agent.Role == store.RoleAdmin {
+			failed = checkAdminAccess
+		}
+	}
+	_, member := s.Members.Of(a.team, a.agent)
+	return failed | failIf(!store.InboxAllowsAgent(s, serving, a.agent), checkInboxMember) |
+		failIf(a.team != 0 && !member, checkTeamMember) |
+		failIf(store.ExcludesAgent(s, a.conversation, a.agent), checkNotExcluded) |
+		failIf(required&checkSkills != 0 && !criteriaOf(s, a.conversation).allows(a.agent), checkSkills) |
+		failIf(agent.Pending, checkOnboarded) | failIf(agent.Suspended, checkNotSuspended)
+}
+
+// failedPresenceChecks checks availability. A member's verdict may name a limit that the route waives.
+func (a directAssignment) failedPresenceChecks(s *store.State, required agentChecks) agentChecks {
+	if required&checkAvailable == 0 || isAvailableIn(s, a.team, a.agent) {
+		return 0
+	}
+	m, _ := s.Members.Of(a.team, a.agent)
+	limit := failIf(m.Verdict == rotation.RateLimited, checkQuota) | failIf(m.Verdict == rotation.WrapUp, checkWrapUp)
+	return failIf(limit&^directRoutes[a.route].always == 0, checkAvailable)
+}
+
+func (a directAssignment) failedLimitChecks(s *store.State, required agentChecks) (failed agentChecks) {
+	if required&checkLimits == 0 || store.HasNoLimits(s) {
+		return 0
+	}
+	c, mayHold := a.conversation, directRoutes[a.route].mayHold
+	if mayHold {
+		failed = failIf(wouldExceedLimit(s, c, store.Assignment{Team: a.team, Assignee: a.agent}), checkCapacity)
+	} else {
+		failed = failIf(store.LimitReachedBy(s, c, a.team, a.agent), checkCapacity)
+	}
+	if mayHold && (c.Assignment.Assignee == a.agent || c.Assignment.Offered == a.agent) {
+		return failed
+	}
+	m, member := s.Members.Of(a.team, a.agent)
+	return failed | failIf(member && store.AtRate(s, m), checkQuota) | failIf(store.InWrapUp(s, a.agent), checkWrapUp)
+}
+
+func failIf(condition bool, check agentChecks) agentChecks {
+	if condition {
+		return check
+	}
+	return 0
+}
+
+// directChecksSince is the feature level from which a fallback checks access, and a quota binds claims.
+const directChecksSince = 10
+
+// checksAddedAfter returns the checks that a route did not make yet at a feature level.
+func checksAddedAfter(level uint32, route directRoute) agentChecks {
+	switch {
+	case level >= directChecksSince:
+		return 0
+	case route == routeFallback, route == routeEscalation && level < 3:
+		return checkAccessList
+	case route == routeClaim:
+		return checkQuota
+	case level < 6 && (route == routeRule || route == routeTransferred || route == routeMoved):
+		return checkLimits
+	default:
+		return 0
+	}
+}
+
+// yieldsToQueue reports whether, at a feature level, a route lets held-back conversations go first.
+func yieldsToQueue(level uint32, route directRoute) bool {
+	return level >= 7 || route != routeWriter && route != routeTransferred && route != routeMoved
+}

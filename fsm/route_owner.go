@@ -1,0 +1,315 @@
+package fsm
+
+import (
+	"slices"
+
+	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/rotation"
+)
+
+// A contact's owner receives the contact's conversations without a turn. If the owner is absent
+// and the inbox is set to wait, the conversation is held in the team inbox, where anyone may
+// claim it, until the owner returns.
+
+// tryContactOwner assigns c to its contact's owner or the owner's deputy, or holds it for the owner. It
+// reports false if c should be routed as if there were no owner.
+func (tx *Tx) tryContactOwner(c *store.Conversation, inbox store.Inbox, owner store.AgentHandle, event store.Event) bool {
+	direct := directAssignment{route: routeOwner, conversation: c, inbox: &inbox, team: inbox.Team, agent: owner}
+	failed := direct.failedChecks(tx.State)
+	if failed&checkNotExcluded != 0 {
+		tx.addNote(store.OwnerExcluded)
+		return false
+	}
+	if failed == 0 && tx.yieldToHeldBack(inbox.Team, c, owner) {
+		failed = direct.failedChecks(tx.State)
+	}
+	access, rule := failed&checkAccessList == 0, inbox.Rules.WhenOwnerAbsent
+	switch {
+	case !tx.isAvailableForTeam(inbox.Team, owner) && tx.tryDeputy(c, inbox, owner, event):
+		return true
+	case failed&checkNotSuspended != 0: // a suspension has no end to wait for
+		tx.notes = append(tx.notes, store.OwnerAbsent)
+	case failed == 0, rule == store.OwnerKeep && tx.absentOwnerMayTake(direct):
+		tx.assignRoutedToOwner(c, inbox.Team, owner, event)
+		return true
+	case access && rule == store.OwnerReassign && tx.holdForWrapUp(c, inbox, owner, event):
+		return true
+	case access && (rule != store.OwnerReassign || tx.isBlockedOnlyByWrapUp(inbox.Team, owner)): // even OwnerKeep does not exceed the owner's capacity
+		tx.setAssignment(c,
+			store.Assignment{State: store.StateManual, Cause: store.CauseOwnerAbsent, SinceMs: tx.NowMs, Team: inbox.Team, For: owner},
+			store.Decision{Kind: store.DecidedWaiting, Trigger: event, Before: c.Assignment.Assignee, Cause: store.CauseOwnerAbsent}, event)
+		return true
+	case !access:
+		tx.notes = append(tx.notes, store.OwnerNoAccess)
+	default:
+		tx.notes = append(tx.notes, store.OwnerAbsent)
+	}
+	return false
+}
+
+// absentOwnerMayTake reports whether the owner passes every check but presence.
+func (tx *Tx) absentOwnerMayTake(direct directAssignment) bool {
+	if direct.waiveOptional = true; tx.Semantics < 8 {
+		return direct.failedChecks(tx.State) == 0
+	}
+	return direct.failedChecksInOrder(tx) == 0
+}
+
+func (tx *Tx) assignRoutedToOwner(c *store.Conversation, team store.TeamHandle, owner store.AgentHandle, event store.Event) {
+	tx.setAssignment(c,
+		store.Assignment{State: store.StateAssigned, SinceMs: tx.NowMs, Team: team, Assignee: owner},
+		store.Decision{Kind: store.DecidedOwner, Trigger: event, Before: c.Assignment.Assignee}, event)
+}
+
+// isAvailableForTeam reports whether the agent is available for a team, by the member's verdict or, for a
+// non-member, by presence. A drain allowance is ignored, because a direct assignment uses no
+// turn.
+func (tx *Tx) isAvailableForTeam(team store.TeamHandle, handle store.AgentHandle) bool {
+	return isAvailableIn(tx.State, team, handle)
+}
+
+func isAvailableIn(s *store.State, team store.TeamHandle, handle store.AgentHandle) bool {
+	if m, member := s.Members.Of(team, handle); member {
+		return m.Verdict == rotation.Eligible || m.Verdict == rotation.DrainAllowance
+	}
+	agent, ok := s.Agents.Shown(handle)
+	return ok && !agent.Pending && !agent.Suspended && agent.Presence.Status == rotation.StatusAvailable
+}
+
+// ownerOf returns the contact's owner, or 0 if there is none or the owner was removed.
+func ownerOf(s *store.State, contact store.Contact) store.AgentHandle {
+	owner, _ := s.Agents.Shown(contact.Owner)
+	return owner.Handle
+}
+
+// assignReserved assigns a conversation that was held for an owner or default assignee.
+func (tx *Tx) assignReserved(c *store.Conversation, owner store.AgentHandle, trigger store.Event) {
+	d := store.Decision{Kind: store.DecidedOwner, Trigger: trigger}
+	switch cause := c.Assignment.Cause; {
+	case cause == store.CauseMode:
+		d.Kind = store.DecidedDefaultAssignee
+	case (cause == store.CauseAccountOwnerAbsent || cause == store.CauseOwnerWrapUp) && store.CustomerOf(tx.State, *c).Owner != owner:
+		d = reservedAccountOwner(tx.State, c).decision(tx.State, trigger, 0)
+	}
+	tx.setAssignment(c, store.Assignment{State: store.StateAssigned, SinceMs: tx.NowMs, Team: c.Assignment.Team, Assignee: owner}, d, store.ConversationAssigned)
+}
+
+// An accountOwner is the owner of a contact's account, and what makes them the owner.
+type accountOwner struct {
+	agent     store.AgentHandle   // 0: none
+	saved     store.AccountHandle // 0: the account has no row
+	colleague store.ContactHandle // 0: the saved account names the agent
+}
+
+// accountOwnerOf returns the owner of the account of c's contact under the inbox's setting, and
+// whether the contact has an account. A contact with an owner of their own has none here.
+func accountOwnerOf(s *store.State, c *store.Conversation, inbox store.Inbox) (owner accountOwner, belongs bool) {
+	if inbox.SameCompany == nil {
+		return owner, false
+	}
+	contact := store.CustomerOf(s, *c)
+	if contact.Blocked || ownerOf(s, contact) != 0 {
+		return owner, false
+	}
+	accounts := store.MembershipsOf(s, &contact, inbox.SameCompany)
+	for i, m := range accounts {
+		accounts[i].IgnoreAgentChoices = inbox.Rules.Reassign == store.ReassignSupervisors
+		if agent, colleague := store.AccountOwner(s, accounts[i:i+1]); agent != 0 {
+			return accountOwner{agent, m.Saved.Handle, colleague}, true
+		}
+	}
+	return owner, len(accounts) > 0
+}
+
+// decision returns the decision that gives a conversation to o.
+func (o accountOwner) decision(s *store.State, trigger store.Event, before store.AgentHandle) store.Decision {
+	d := store.Decision{Kind: store.DecidedAccountOwner, Trigger: trigger, Before: before}
+	if s.Semantics >= store.OwnersCheckableSince {
+		d.Account, d.Colleague = o.saved, o.colleague
+	}
+	return d
+}
+
+// tryAccountOwner assigns c to the owner of its contact's account or to that owner's deputy, or
+// reserves it for the owner. It reports false if the caller must continue routing.
+func (tx *Tx) tryAccountOwner(c *store.Conversation, inbox store.Inbox, event store.Event) bool {
+	account, belongs := accountOwnerOf(tx.State, c, inbox)
+	owner, records := account.agent, tx.records
+	if owner == 0 {
+		if belongs {
+			c.AwaitsAccount = inbox.Handle
+		}
+		return false
+	}
+	if !tx.isAvailableForTeam(inbox.Team, owner) && tx.tryDeputy(c, inbox, owner, event) {
+		return true
+	}
+	rule := inbox.Rules.WhenOwnerAbsent
+	direct := directAssignment{route: routeAccountOwner, conversation: c, inbox: &inbox, team: inbox.Team, agent: owner, waiveOptional: rule == store.OwnerKeep}
+	switch failed := direct.failedChecksInOrder(tx); {
+	case failed&^(checkPresence|checkLimits) != 0: // waiting would not help
+	case failed == 0:
+		if tx.Semantics >= store.OwnersCheckableSince && tx.records != records { // the work served ahead of c may have changed an owner
+			own := ownerOf(tx.State, store.CustomerOf(tx.State, *c))
+			return own != 0 && tx.tryContactOwner(c, inbox, own, event) || tx.tryAccountOwner(c, inbox, event)
+		}
+		tx.setAssignment(c,
+			store.Assignment{State: store.StateAssigned, SinceMs: tx.NowMs, Team: inbox.Team, Assignee: owner},
+			account.decision(tx.State, event, c.Assignment.Assignee), event)
+		return true
+	case rule == store.OwnerReassign && tx.holdForWrapUp(c, inbox, owner, event):
+		return true
+	case rule != store.OwnerReassign || tx.isBlockedOnlyByWrapUp(inbox.Team, owner):
+		c.AwaitsAccount = inbox.Handle
+		tx.setAssignment(c,
+			store.Assignment{State: store.StateManual, Cause: store.CauseAccountOwnerAbsent, SinceMs: tx.NowMs, Team: inbox.Team, For: owner},
+			store.Decision{Kind: store.DecidedWaiting, Trigger: event, Before: c.Assignment.Assignee, Cause: store.CauseAccountOwnerAbsent}, event)
+		return true
+	}
+	tx.addNote(store.AccountOwnerSkipped)
+	return false
+}
+
+// reservedAccountOwner returns the present owner of the account for whose owner c was reserved.
+func reservedAccountOwner(s *store.State, c *store.Conversation) accountOwner {
+	handle := c.AwaitsAccount
+	if c.Assignment.Cause == store.CauseOwnerWrapUp && !c.Lead {
+		handle = c.Inbox
+	}
+	inbox, _ := s.Inboxes.Get(handle)
+	owner, _ := accountOwnerOf(s, c, inbox)
+	return owner
+}
+
+// awaitsAccountOwner reports whether c, which was reserved for its account's owner, would still go
+// to the agent in that role.
+func awaitsAccountOwner(s *store.State, c *store.Conversation, agent store.AgentHandle) bool {
+	return reservedAccountOwner(s, c).agent == agent && criteriaOf(s, c).allows(agent)
+}
+
+// addNote adds a note to the next decision once, although several rule steps may try the same route.
+func (tx *Tx) addNote(note store.Note) {
+	if !slices.Contains(tx.notes, note) {
+		tx.notes = append(tx.notes, note)
+	}
+}
+
+// inboxSettingsForLead returns the settings with which a lead that is bound for team goes to an owner: those
+// of the form's inbox, if there is one. Its access list and limits do not apply to a lead.
+func inboxSettingsForLead(s *store.State, team store.TeamHandle, form store.InboxHandle) store.Inbox {
+	inbox, _ := s.Inboxes.Get(form)
+	settings := store.Inbox{Handle: inbox.Handle, Team: team, SameCompany: inbox.SameCompany}
+	settings.Rules.WhenOwnerAbsent, settings.Rules.Reassign = inbox.Rules.WhenOwnerAbsent, inbox.Rules.Reassign
+	return settings
+}
+
+// tryAccountOwnerForLead is tryAccountOwner for a lead that is bound for team. It uses the settings of
+// the form's inbox if that routes by account, and otherwise of the team's oldest inbox that does.
+func (tx *Tx) tryAccountOwnerForLead(lead *store.Conversation, team store.TeamHandle, form store.InboxHandle, event store.Event) bool {
+	if tx.Inboxes.ByCompany.Len() == 0 {
+		return false
+	}
+	inbox := inboxSettingsForLead(tx.State, team, form)
+	if key, ok := tx.Inboxes.ByCompany.Next(store.CompanyInbox{Team: team}); inbox.SameCompany == nil && ok && key.Team == team {
+		inbox = inboxSettingsForLead(tx.State, team, key.Inbox)
+	}
+	return tx.tryAccountOwner(lead, inbox, event)
+}
+
+// tryAccountOwnerForQueued assigns c, which is next to be served from team's queue, to the owner that its
+// account has gained while c waited. Otherwise colleagues who wait together would be split among
+// agents. The owner must be a member who could take c now without overtaking anything.
+func (tx *Tx) tryAccountOwnerForQueued(team store.Team, c store.Conversation, trigger store.Event) bool {
+	if c.AwaitsAccount == 0 {
+		return false
+	}
+	inbox, _ := tx.Inboxes.Get(c.AwaitsAccount)
+	account, _ := accountOwnerOf(tx.State, &c, inbox)
+	owner := account.agent
+	m, member := tx.Members.Of(team.Handle, owner)
+	direct := directAssignment{route: routeAccountOwner, conversation: &c, team: team.Handle, agent: owner}
+	if !member || m.Verdict != rotation.Eligible || !isEligibleFor(tx.State, team, &c, owner) || direct.failedChecks(tx.State) != 0 ||
+		tx.wouldOvertake(team, c, owner) || tx.firstHeldBack(team.Handle, &c, owner) != 0 {
+		return false
+	}
+	if _, reserved := tx.firstReservedAhead(team, &c, owner); reserved {
+		return false
+	}
+	tx.removeFromQueue(&c, team)
+	tx.setAssignment(&c,
+		store.Assignment{State: store.StateAssigned, SinceMs: tx.NowMs, Team: team.Handle, Assignee: owner},
+		account.decision(tx.State, trigger, 0), store.ConversationAssigned)
+	return true
+}
+
+// An absent agent can name a deputy. The deputy receives the conversations that would go to the
+// agent without a turn: as owner, last assignee or default assignee, or by name from a rule,
+// fallback or escalation. Rotations skip the absent agent as usual, because otherwise the deputy
+// would get two turns.
+
+// maxDeputies limits the length of a chain of deputies.
+const maxDeputies = 8
+
+// tryDeputy assigns c to the absent agent's deputy. It reports false if there is no eligible
+// deputy, and the caller continues routing.
+func (tx *Tx) tryDeputy(c *store.Conversation, inbox store.Inbox, absent store.AgentHandle, event store.Event) bool {
+	deputy := tx.deputyOf(c, inbox, absent)
+	for deputy != 0 && tx.yieldToHeldBackSince7(inbox.Team, c, deputy) {
+		deputy = tx.deputyOf(c, inbox, absent)
+	}
+	if deputy == 0 {
+		return false
+	}
+	agent, _ := tx.Agents.Get(absent)
+	verdict := rotation.Judge(agent.Presence.Status, rotation.AssignToAvailable)
+	tx.setAssignment(c,
+		store.Assignment{State: store.StateAssigned, SinceMs: tx.NowMs, Team: inbox.Team, Assignee: deputy},
+		store.Decision{Kind: store.DecidedDeputy, Trigger: event, Before: c.Assignment.Assignee,
+			Passed: []store.PassedOver{{Agent: absent, Verdict: verdict}}, Counts: []store.Count{{Verdict: verdict, N: 1}}}, event)
+	return true
+}
+
+// agentOrDeputy returns the named agent's deputy if the agent is absent and has an eligible one, or
+// else the named agent.
+func (tx *Tx) agentOrDeputy(c *store.Conversation, named store.AgentHandle) (agent store.AgentHandle, notes []store.Note) {
+	inbox := servingInbox(tx.State, *c)
+	if tx.Semantics >= 6 {
+		inbox.Team = c.Assignment.Team // the deputy gets c in this team, so its limits apply
+	}
+	if deputy := tx.deputyOf(c, inbox, named); deputy != 0 {
+		return deputy, []store.Note{store.DeputyInstead}
+	}
+	return named, nil
+}
+
+// deputyOf returns the absent agent's deputy, or 0. If the deputy cannot take c, for example
+// because of absence, capacity or access, the deputy's own deputy is tried.
+func (tx *Tx) deputyOf(c *store.Conversation, inbox store.Inbox, absent store.AgentHandle) store.AgentHandle {
+	agent, _ := tx.Agents.Shown(absent)
+	asked := []store.AgentHandle{absent}
+	for at := agent.Presence.Deputy; at != 0 && !slices.Contains(asked, at) && len(asked) <= maxDeputies; {
+		deputy, there := tx.Agents.Shown(at)
+		direct := directAssignment{route: routeDeputy, conversation: c, inbox: &inbox, team: inbox.Team, agent: at}
+		if there && direct.failedChecks(tx.State) == 0 {
+			return at
+		}
+		asked, at = append(asked, at), deputy.Presence.Deputy
+	}
+	return 0
+}
+
+// resolveDeputy resolves and validates the deputy id given for an agent.
+func resolveDeputy(s *store.State, agent store.AgentHandle, id store.AgentID) (store.AgentHandle, error) {
+	if id == "" {
+		return 0, nil
+	}
+	var check store.Checker
+	deputy, ok := s.Agents.ByID(id)
+	switch {
+	case !ok:
+		check.Add("/deputy", "unknown_agent", "there is no agent %q; create it first", id)
+	case deputy.Handle == agent:
+		check.Add("/deputy", "ambiguous", "an agent cannot be their own deputy; specify another agent")
+	}
+	return deputy.Handle, check.As(store.UnknownReference)
+}

@@ -1,0 +1,110 @@
+package fsm
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/rotation"
+)
+
+func sortedLevels(levels map[string]uint8) (list []store.SkillLevel) {
+	for skill, level := range levels { //tidy:ordered sorted below
+		list = append(list, store.SkillLevel{Skill: skill, Level: level})
+	}
+	slices.SortFunc(list, func(a, b store.SkillLevel) int { return strings.Compare(a.Skill, b.Skill) })
+	return list
+}
+
+func checkSkillLevels(c *store.Checker, levels map[string]uint8, skills []string) {
+	for _, has := range store.CapList(c, "/skill_levels", sortedLevels(levels), store.MaxAbilities) {
+		switch pointer := store.FieldPointer("/skill_levels", has.Skill); {
+		case !slices.Contains(skills, has.Skill):
+			c.Add(pointer, "unknown_value", "%q is not in the agent's skills; add it to skills, or remove its level", store.ClipText(store.Printable(has.Skill)))
+		case has.Level < 1 || has.Level > store.MaxSkillLevel:
+			c.Add(pointer, "out_of_range", "a skill level must be from 1 to %d", store.MaxSkillLevel)
+		}
+	}
+}
+
+// nextRelaxStep returns the wait after which c's next step is due, or 0 if none is left.
+func nextRelaxStep(c *store.Conversation) (seconds uint32) {
+	for _, need := range store.StatedRequirement(c).Skills {
+		for _, step := range need.Relax {
+			if step.AfterSeconds > c.Relaxed.Value().Seconds && (seconds == 0 || step.AfterSeconds < seconds) {
+				seconds = step.AfterSeconds
+			}
+		}
+	}
+	return seconds
+}
+
+// setRelaxed sets the wait up to which c's steps apply. The caller stores c.
+func setRelaxed(c *store.Conversation, seconds uint32) {
+	if c.Relaxed != nil {
+		c.Relaxed = &store.Relaxation{Seconds: seconds, DueMs: c.Relaxed.DueMs}
+	}
+}
+
+// updateRelaxTimer sets or stops c's timer. The timer does not run during an offer; a step that became
+// due meanwhile applies as soon as c waits again. consequences calls it for each record, before the
+// caller stores c.
+func (tx *Tx) updateRelaxTimer(c *store.Conversation) {
+	if c.Relaxed == nil && c.Assignment.State != store.StateWaiting {
+		return
+	}
+	was := c.Relaxed.Value()
+	next := store.Relaxation{Seconds: was.Seconds}
+	if c.Status == store.StatusClosed {
+		next.Seconds = 0
+	} else if seconds := nextRelaxStep(c); seconds != 0 && c.Assignment.State == store.StateWaiting {
+		next.DueMs = c.Assignment.SinceMs + int64(seconds)*1000
+	}
+	if was.DueMs != 0 && was.DueMs != next.DueMs {
+		tx.Timers.Delete(store.Timer{DueMs: was.DueMs, Kind: store.TimerRelax, Ref: uint64(c.Handle)})
+	}
+	if c.Relaxed = nil; next != (store.Relaxation{}) {
+		c.Relaxed = new(next)
+	}
+	if next.DueMs != 0 {
+		tx.Timers.Put(store.Timer{DueMs: next.DueMs, Kind: store.TimerRelax, Ref: uint64(c.Handle)})
+	}
+}
+
+// relaxRequirements applies a conversation's next step and serves its queue.
+func (tx *Tx) relaxRequirements(t store.Timer) {
+	c, _ := tx.Conversations.Get(store.ConversationHandle(t.Ref))
+	if c.Assignment.State != store.StateWaiting || c.Relaxed.Value().DueMs != t.DueMs {
+		return
+	}
+	setRelaxed(&c, nextRelaxStep(&c))
+	c.Revision = tx.Seq
+	tx.emit(store.Record{Event: store.RequirementRelaxed}, &c)
+	tx.Conversations.Put(c)
+	// Steps that are due together all apply before any is served, so that priority decides.
+	if next, ok := tx.Timers.Earliest(); ok && next.Kind == store.TimerRelax && next.DueMs == t.DueMs {
+		tx.serveQueueLater(c.Assignment.Team)
+		return
+	}
+	team, _ := tx.Teams.Get(c.Assignment.Team)
+	tx.serveQueue(team, store.RequirementRelaxed)
+}
+
+// recordStepConstraints records the step's constraints for team on c. The caller stores c.
+func recordStepConstraints(s *store.State, c *store.Conversation, step *store.AssignStep, team store.Team) {
+	policy, overrides := rotation.ParsePolicy(step.AssignTo)
+	strategy, chooses := store.NumberOf(store.StrategyNames, step.Strategy)
+	override := store.PolicyOverride{FewerThan: step.FewerThan, AnyLoad: step.IgnoreLimit}
+	if overrides {
+		override.AssignTo = 1 + uint8(policy)
+	}
+	if chooses {
+		override.Strategy = 1 + uint8(strategy)
+	}
+	if step.Schedule != "" {
+		override.Shift, _ = store.ScheduleNamed(s, step.Schedule)
+	}
+	c.Home = team.Handle
+	next := store.Narrowing{Team: team.Handle, Requires: step.Required(store.CustomerOf(s, *c)), Override: override}
+	c.Narrowed = &next
+}

@@ -1,0 +1,146 @@
+package fsm
+
+import (
+	"slices"
+
+	"github.com/rondohq/rondo/fsm/store"
+)
+
+// startPresenceTriggerJob starts the job that fires presence_changed for an agent's conversations.
+func (tx *Tx) startPresenceTriggerJob(rec *store.Record) {
+	if tx.Rules.Answer(store.OnPresence) {
+		tx.startJob(store.Chore{Kind: store.ChoreRule, Agent: rec.Agent, Because: rec.Event,
+			OfRule: store.OfRule{On: store.OnPresence, Word: rec.Status.String()}})
+	}
+}
+
+// startShiftEndTriggerJob starts the job that fires shift_ended for an agent's conversations. Call it for
+// each agent who was on the shift and is now on none.
+func (tx *Tx) startShiftEndTriggerJob(schedule store.ScheduleHandle, shift string, agent store.AgentHandle) {
+	if tx.Rules.Answer(store.OnShiftEnded) {
+		tx.startJob(store.Chore{Kind: store.ChoreRule, Agent: agent, Because: store.ShiftEnded,
+			OfRule: store.OfRule{On: store.OnShiftEnded, Schedule: schedule, Word: shift}})
+	}
+}
+
+// startScheduleTriggerJobs starts the jobs for a schedule that opens or closes. They resume the runs that
+// wait for it, and fire the trigger for the conversations of the teams and inboxes that rules
+// name.
+func (tx *Tx) startScheduleTriggerJobs(schedule store.ScheduleHandle, opens bool) {
+	on, waits, trigger := store.OnScheduleClosed, store.PendingClosed, store.ScheduleClosed
+	if opens {
+		on, waits, trigger = store.OnScheduleOpened, store.PendingOpened, store.ScheduleOpened
+	}
+	tx.startResumeRunsJob(schedule, waits, trigger)
+	for rule := range tx.Rules.On(on) {
+		if handle, ok := store.ScheduleNamed(tx.State, rule.Live.On.Schedule); !ok || handle != schedule {
+			continue
+		}
+		of := store.OfRule{On: on, Schedule: schedule}
+		if team, ok := tx.Teams.ByID(rule.Live.On.Team); ok {
+			tx.startJob(store.Chore{Kind: store.ChoreRule, Team: team.Handle, Because: trigger, OfRule: of})
+		} else if inbox, ok := tx.Inboxes.ByID(rule.Live.On.Inbox); ok {
+			tx.startJob(store.Chore{Kind: store.ChoreRule, Because: trigger, OfRule: of, OfContact: store.OfContact{Inbox: inbox.Handle}})
+		}
+	}
+}
+
+// resumeRunsOfDeletedSchedule resumes all runs that wait for a deleted schedule, which would otherwise wait
+// forever.
+func (tx *Tx) resumeRunsOfDeletedSchedule(schedule store.ScheduleHandle) {
+	tx.startResumeRunsJob(schedule, store.PendingOpened, store.ScheduleRemoved)
+	tx.startResumeRunsJob(schedule, store.PendingClosed, store.ScheduleRemoved)
+}
+
+// startResumeRunsJob starts the job that resumes the runs waiting for a schedule, if there are any.
+func (tx *Tx) startResumeRunsJob(schedule store.ScheduleHandle, waits store.PendingFor, trigger store.Event) {
+	if key, ok := tx.Runs.Pending.Next(store.PendingRunKey{Waits: waits, Schedule: schedule}); ok && key.Waits == waits && key.Schedule == schedule {
+		tx.startJob(store.Chore{Kind: store.ChoreRule, Because: trigger, OfRule: store.OfRule{Schedule: schedule, Waits: waits, Seq: tx.Seq}})
+	}
+}
+
+// stepRuleJob performs one step of ChoreRule: it fires the trigger for the next open conversation, or
+// resumes the next waiting run. It then stores the job's progress, or deletes the finished job.
+func (tx *Tx) stepRuleJob(c store.Chore) {
+	next, found := c.NextOfRule(tx.State)
+	if !found {
+		tx.Chores.Delete(c)
+		return
+	}
+	if !tx.takeStep() {
+		return
+	}
+	c.Resume = store.ConversationHandle(next) + 1
+	tx.Chores.Put(c)
+	tx.beginTimerWork()
+	tx.actor, tx.via = c.Actor, c.Via
+	if run, _ := tx.Runs.Get(store.RunHandle(next)); c.On == "" && run.Pending.SinceSeq > c.Seq {
+		return // the run began waiting after this transition
+	} else if c.On == "" {
+		tx.rules.firings = append(tx.rules.firings, triggerFiring{run: store.RunHandle(next), coverage: true})
+	} else if row, ok := tx.Conversations.Get(store.ConversationHandle(next)); ok && shouldJobFire(tx.State, c, row) {
+		tx.queueFiring(triggerFiring{on: c.On, conversation: row.Handle, contact: row.Contact, agent: c.Agent, schedule: c.Schedule, word: c.Word,
+			firingCause: firingCause{because: c.Because}})
+	}
+	tx.runRules()
+}
+
+// shouldJobFire reports whether the job should fire for a conversation. An inbox's job skips
+// conversations that their team's job covers.
+func shouldJobFire(s *store.State, c store.Chore, row store.Conversation) bool {
+	if c.Inbox == 0 {
+		return true
+	}
+	team, _ := s.Teams.Get(row.Assignment.Team)
+	for rule := range s.Rules.On(c.On) {
+		if handle, ok := store.ScheduleNamed(s, rule.Live.On.Schedule); ok && handle == c.Schedule && rule.Live.On.Team == team.ID && team.ID != "" {
+			return false
+		}
+	}
+	return true
+}
+
+// fireScheduleTriggers fires the triggers and resumes the runs for a schedule's transition from was to
+// row.
+func (tx *Tx) fireScheduleTriggers(was, row store.Schedule) {
+	wasOpen, open := was.Ahead.On&1 == 1, row.Ahead.On&1 == 1
+	if wasOpen != open {
+		tx.startScheduleTriggerJobs(row.Handle, open)
+	}
+	tx.markStaleOffers()
+	tx.serveQueuesOnShiftStart(was, row)
+	if !tx.Rules.Answer(store.OnShiftEnded) {
+		return
+	}
+	on := row.Told()
+	for i, shift := range was.Hours.Shifts {
+		if was.Ahead.On>>(1+i)&1 == 0 || slices.Contains(on, shift.Name) && !tx.shiftChangedAgents(was, row, shift.Name) {
+			continue
+		}
+		for _, agent := range was.ToldDuty(i).Agents.Expand(tx.State) {
+			if !store.OnShift(tx.State, row.Handle, agent.Handle) {
+				tx.startShiftEndTriggerJob(row.Handle, shift.Name, agent.Handle)
+			}
+		}
+	}
+}
+
+// serveQueuesOnShiftStart serves the queues that may be waiting for an on-shift agent, when a shift starts.
+func (tx *Tx) serveQueuesOnShiftStart(was, row store.Schedule) {
+	changes := func(s store.ShiftRow) bool { return tx.shiftChangedAgents(was, row, s.Name) }
+	edited := tx.Semantics >= shiftEditsSince && was.Revision != row.Revision // a new shift can have the bit of an old one
+	if edited && row.Ahead.On>>1 != 0 || row.Ahead.On>>1&^(was.Ahead.On>>1) != 0 || slices.ContainsFunc(row.Hours.Shifts, changes) {
+		tx.serveQueuesWithOverrides()
+	}
+}
+
+// serveQueuesWithOverrides serves the queues that hold conversations with an override, such as a shift.
+func (tx *Tx) serveQueuesWithOverrides() {
+	if !hasAnyQueuedOverride(tx.State) {
+		return
+	}
+	for _, waits := range tx.Conversations.Overriding.Keys() {
+		team, _ := tx.Teams.Get(waits)
+		tx.serveQueue(team, store.ShiftBegan)
+	}
+}

@@ -1,0 +1,138 @@
+package fsm
+
+import (
+	"bytes"
+	"fmt"
+	"testing"
+
+	"github.com/rondohq/rondo/fsm/store"
+)
+
+// runJobsCountingEntries applies empty entries for as long as there are chores. A replica that
+// comes from a snapshot before each of them does the same.
+func (l *harness) runJobsCountingEntries(t *testing.T) (rounds int) {
+	t.Helper()
+	for ; l.state.Chores.Len() > 0; rounds++ {
+		if rounds > 50 {
+			t.Fatal("it does not end")
+		}
+		if due, ok := l.state.NextDue(); !ok || due != 0 {
+			t.Fatalf("after round %d the next entry is due at %d, %v, want at once", rounds, due, ok)
+		}
+		replica := restoreSnapshot(t, snapshotBytes(t, l.state))
+		l.apply()
+		if _, err := Apply(replica, l.state.Index, Entry{Format: EntryFormat, MinSemantics: 1, TimeMs: l.nowMs}); err != nil {
+			t.Fatal(err)
+		}
+		if !bytes.Equal(snapshotBytes(t, l.state), snapshotBytes(t, replica)) {
+			t.Fatalf("after round %d a replica from a snapshot differs", rounds)
+		}
+	}
+	return rounds
+}
+
+// inboundFrom is a customer's message, each from somebody else.
+func inboundFrom(i int) Command {
+	return ReceiveMessage{Inbox: "i", ID: fmt.Sprint("m", i), Direction: "inbound", From: store.Sender{Address: fmt.Sprint("+", i)},
+		MintedContact: store.ContactID(fmt.Sprint("p", i)), MintedID: store.ConversationID(fmt.Sprint("c", i))}
+}
+
+// TestNoReplyTimersAreSetInBatches: 600 customers wait when a rule about them comes in
+// force. Each entry sets the timers of some; another rule that is published in the
+// middle is theirs, too, and all have been asked in the end.
+func TestNoReplyTimersAreSetInBatches(t *testing.T) {
+	const many = 600
+	l := newHarness(t)
+	l.setUpTeam(2, store.RotationSettings{DrainBurst: uint32Ptr(0)})
+	var messages []Command
+	for i := range many {
+		messages = append(messages, inboundFrom(i))
+	}
+	l.mustApplyAll(messages)
+	late := func(id string, seconds uint32) PutRule {
+		c := ruleWithID(id)
+		c.RuleBody = store.RuleBody{On: store.Trigger{On: store.OnNoReply, ForSeconds: seconds}, Steps: []store.Step{{AddComment: &store.CommentStep{Note: id}}}}
+		return c
+	}
+	before := l.timerCount()
+	l.mustApply(late("hour", 3600), late("minute", 60), PublishRule{"hour"})
+	if n := l.timerCount() - before; n == 0 || n > StepsPerEntry {
+		t.Fatalf("the first entry has set %d timers, want some and at most %d", n, StepsPerEntry)
+	}
+	l.mustApply(PublishRule{"minute"})
+	if rounds := l.runJobsCountingEntries(t); rounds < many/StepsPerEntry-1 {
+		t.Errorf("it took %d entries more, want a portion each", rounds)
+	}
+	if n := l.timerCount() - before; n != many {
+		t.Fatalf("%d timers are set, want one of each of %d who wait", n, many)
+	}
+	for c := range l.state.Conversations.All() {
+		if c.Talk.DueMs != c.Talk.SinceMs+60_000 {
+			t.Fatalf("%s is due %d ms behind its message, want when the shorter wait is over", c.ID, c.Talk.DueMs-c.Talk.SinceMs)
+		}
+	}
+}
+
+// TestNoReplyTimersOfPausedRule: what is paused before the chore is through is asked about
+// by no timer more, and the chore ends.
+func TestNoReplyTimersOfPausedRule(t *testing.T) {
+	l := newHarness(t)
+	l.setUpTeam(2, store.RotationSettings{DrainBurst: uint32Ptr(0)})
+	var messages []Command
+	for i := range 2 * StepsPerEntry {
+		messages = append(messages, inboundFrom(i))
+	}
+	l.mustApplyAll(messages)
+	c := ruleWithID("r")
+	c.On = store.Trigger{On: store.OnNoReply, ForSeconds: 60}
+	before := l.timerCount()
+	l.mustApply(c, PublishRule{"r"})
+	set := l.timerCount() - before
+	l.mustApply(PauseRule{"r"})
+	if l.state.Chores.Len() > 0 || l.timerCount()-before != set {
+		t.Errorf("%d chores and %d timers more behind the pause, want none", l.state.Chores.Len(), l.timerCount()-before-set)
+	}
+}
+
+// TestRunsOfARemovedRuleEnd: a rule with more runs than an entry has steps for is
+// deleted. They end a step each, what was left to them goes the usual way, none of them
+// does anything in between, and the rule may be there again before the last has ended.
+func TestRunsOfARemovedRuleEnd(t *testing.T) {
+	l := newRuleHarness(t)
+	rule := publishRuleDirectly(l.state, "r", store.RuleBody{On: store.Trigger{On: store.OnTagApplied}, Steps: []store.Step{{Wait: &store.WaitStep{Seconds: 60}}, {SetPriority: &store.PriorityStep{}}}})
+	const n = 2*StepsPerEntry + 10
+	last := store.ConversationID("")
+	for i := range n {
+		last = store.ConversationID(fmt.Sprint("x", i))
+		l.mustApply(OpenConversation{ID: last, Inbox: "i", Contact: "p"})
+		c := l.conversation(last)
+		c.Assignment = store.Assignment{State: store.StateManual, Cause: store.CauseRule, SinceMs: l.nowMs}
+		l.state.Conversations.Put(c)
+		run := store.Run{Handle: store.RunHandle(l.state.Mint()), Rule: rule.Handle, Edition: rule.Edition, Conversation: c.Handle,
+			Pending: store.Pending{For: store.PendingTime, Left: true, DueMs: l.nowMs + 60_000}}
+		l.state.Runs.Put(run)
+		l.state.Timers.Put(run.Timer())
+	}
+	l.mustApply(DeleteRule{"r"})
+	if ended := l.runOutcomes()[OutcomeRemoved]; ended == 0 || ended > StepsPerEntry || l.state.Editions.Len() != 0 {
+		t.Fatalf("%d of %d runs ended in one entry, want at most %d; %d editions are kept", ended, n, StepsPerEntry, l.state.Editions.Len())
+	}
+	again := ruleWithID("r")
+	again.RuleBody = store.RuleBody{On: store.Trigger{On: store.OnTagApplied}, Steps: []store.Step{{Wait: &store.WaitStep{Seconds: 60}}}}
+	before := l.state.Runs.Len()
+	l.mustApply(again, PublishRule{"r"}, PutTag{last, "x"})
+	ended := l.runOutcomes()[OutcomeRemoved]
+	if ended == 0 || ended > StepsPerEntry || l.state.Runs.Len() != before-ended+1 {
+		t.Fatalf("%v, %d wait of %d; the rule that is there again begins anew", l.runOutcomes(), l.state.Runs.Len(), before)
+	}
+	for range 3 {
+		l.nowMs++
+		l.apply()
+	}
+	if l.state.Runs.Len() != 1 || l.state.Chores.Len() != 0 || l.state.Timers.Len() == 0 {
+		t.Errorf("%d runs wait and %d chores are there, want the run of the new rule alone", l.state.Runs.Len(), l.state.Chores.Len())
+	}
+	if c := l.conversation("x0"); c.LeftToRule() || c.Assignment.State != store.StateAssigned {
+		t.Errorf("what was left to a run of the rule: %+v", c.Assignment)
+	}
+}

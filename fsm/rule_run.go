@@ -1,0 +1,203 @@
+package fsm
+
+import (
+	"slices"
+
+	"github.com/rondohq/rondo/fsm/store"
+)
+
+// MaxRuns limits the waiting runs across all rules.
+const MaxRuns = 10_000
+
+// hasWaitingRun reports whether a run of the rule is waiting for the same conversation or contact.
+// Runs from before the rule was deleted do not count.
+func hasWaitingRun(s *store.State, rule store.RuleHandle, conversation store.ConversationHandle, contact store.ContactHandle) bool {
+	for run := range s.Runs.About(conversation, contact) {
+		if run.Rule == rule && s.Editions.Has(rule, run.Edition) {
+			return true
+		}
+	}
+	return false
+}
+
+// resumeRun resumes a waiting run. f.met is false if the wait failed or timed out. f.word, if set, is
+// the outcome to end with when the step has no otherwise steps.
+func (tx *Tx) resumeRun(f triggerFiring) {
+	run, ok := tx.Runs.Get(f.run)
+	if !ok || f.coverage && wasAssignmentUndone(tx.State, run) {
+		return
+	}
+	exec, known := tx.loadWaitingRun(run)
+	tx.enterRun(exec)
+	defer tx.exitRun()
+	c, about := exec.conversation(tx)
+	if run.Pending.Left {
+		tx.rules.deferred = append(tx.rules.deferred, triggerFiring{conversation: run.Conversation, firingCause: firingCause{because: run.Because}})
+	}
+	tx.requireLeadForForm(run)
+	switch {
+	case !known:
+		exec.end(tx, OutcomeRemoved)
+	case run.Pending.For == store.PendingAssignment && about && c.Status == store.StatusClosed:
+		exec.end(tx, OutcomeClosed)
+	case f.word != "" && lacksOtherwiseSteps(exec):
+		exec.end(tx, f.word)
+	default:
+		exec.continueAfterWait(run.Pending.For, f.coverage)
+		exec.runSteps(tx)
+	}
+}
+
+// loadWaitingRun removes a run from the Runs table and returns its execution, with false if its rule was
+// deleted.
+func (tx *Tx) loadWaitingRun(run store.Run) (*ruleExecution, bool) {
+	tx.Runs.Delete(run.Handle)
+	if run.Pending.DueMs > 0 {
+		tx.Timers.Delete(run.Timer())
+	}
+	rule, _ := tx.Rules.Get(run.Rule)
+	edition, kept := tx.Editions.Get(store.EditionKey{Rule: run.Rule, Edition: run.Edition})
+	exec := &ruleExecution{run: run, rule: rule, by: run.By, at: int(run.At), number: int(run.At), failure: -1}
+	exec.run.Pending = store.Pending{}
+	exec.trigger.form, exec.trigger.agent, exec.trigger.ofForm, exec.trigger.inbox = run.Form, run.Agent, run.OfForm, run.FormInbox
+	exec.program = store.NewProgram(edition.Body.Steps)
+	return exec, kept && !rule.Removed
+}
+
+// continueAfterWait selects the step that follows a wait. A run that waits for an assignment or a webhook is
+// still at that step, and continues with its otherwise steps unless met is true.
+func (exec *ruleExecution) continueAfterWait(waited store.PendingFor, met bool) {
+	if waited != store.PendingAssignment && waited != store.PendingWebhook || exec.at >= len(exec.program) {
+		return
+	}
+	in := exec.program[exec.at]
+	exec.at = in.Next
+	if !met {
+		exec.at = in.Otherwise
+	}
+}
+
+// wakeRunsAwaitingAssignment resumes the runs that wait for an assignment, once the conversation is assigned or
+// closed.
+func (tx *Tx) wakeRunsAwaitingAssignment(rec *store.Record, about *store.Conversation) {
+	if tx.Runs.Len() == 0 {
+		return
+	}
+	if !about.LeftToRule() || about.Status != store.StatusOpen {
+		tx.clearDeferredFlag(about.Handle)
+	}
+	got := rec.Decision != nil && rec.Decision.Assignee != 0
+	if !got && about.Status != store.StatusClosed {
+		return
+	}
+	c := about.Handle // capturing about in the loop would make every conversation escape to the heap
+	for run := range tx.Runs.About(c, 0) {
+		if run.Pending.For == store.PendingAssignment {
+			tx.rules.firings = append(tx.rules.firings, triggerFiring{conversation: c, run: run.Handle, coverage: true})
+		}
+	}
+}
+
+// clearDeferredFlag clears Pending.Left on a conversation's runs after something else has decided about
+// it. If it is left to a rule again, those runs no longer delay its routing.
+func (tx *Tx) clearDeferredFlag(c store.ConversationHandle) {
+	var stale []store.Run
+	for run := range tx.Runs.About(c, 0) {
+		if run.Pending.Left {
+			stale = append(stale, run)
+		}
+	}
+	for _, run := range stale {
+		run.Pending.Left = false
+		tx.Runs.Put(run)
+	}
+}
+
+// handleRunTimer handles a run's timer: it resumes the run, or advances its webhook step.
+func (tx *Tx) handleRunTimer(handle store.RunHandle) {
+	if !tx.handleWebhookTimer(handle) {
+		tx.rules.firings = append(tx.rules.firings, triggerFiring{run: handle, coverage: waitsOnlyForTimer(tx.State, handle)})
+	}
+}
+
+// waitsOnlyForTimer reports whether a run was waiting only for its timer.
+func waitsOnlyForTimer(s *store.State, handle store.RunHandle) bool {
+	run, _ := s.Runs.Get(handle)
+	return run.Pending.For == store.PendingTime
+}
+
+// endRun ends a waiting run.
+func (tx *Tx) endRun(run store.Run, outcome string) {
+	actor, via, was := tx.actor, tx.via, tx.commandState
+	exec, _ := tx.loadWaitingRun(run)
+	tx.enterRun(exec)
+	exec.end(tx, outcome)
+	tx.exitRun()
+	tx.actor, tx.via, tx.commandState = actor, via, was
+	if tx.Semantics >= everyFormSince {
+		tx.requireLeadForForm(run)
+	}
+	if run.Pending.Left {
+		tx.rules.firings = append(tx.rules.firings, triggerFiring{conversation: run.Conversation, firingCause: firingCause{because: run.Because, left: true}})
+	}
+}
+
+// endRunsForErasure ends the runs for a conversation, or for a contact without one, during an
+// erasure. It reports whether there were any.
+func (tx *Tx) endRunsForErasure(conversation store.ConversationHandle, contact store.ContactHandle) bool {
+	runs := slices.Collect(tx.Runs.About(conversation, contact))
+	for _, run := range runs {
+		tx.endRun(run, OutcomeEnded)
+	}
+	return len(runs) > 0
+}
+
+// moveRuns moves the runs of the contact from to into after a merge. If into already has a run
+// of the same rule, from's run ends.
+func (tx *Tx) moveRuns(from, into store.ContactHandle) {
+	for _, run := range slices.Collect(tx.Runs.About(0, from)) {
+		if hasWaitingRun(tx.State, run.Rule, 0, into) {
+			tx.endRun(run, OutcomeAlreadyRunning)
+			continue
+		}
+		run.Contact = into
+		tx.Runs.Put(run)
+	}
+}
+
+// wasAssignmentUndone reports whether the assignment that a run waited for was undone by another step
+// before the run could resume.
+func wasAssignmentUndone(s *store.State, run store.Run) bool {
+	if run.Pending.For != store.PendingAssignment {
+		return false
+	}
+	c, ok := s.Conversations.Get(run.Conversation)
+	return ok && c.Status != store.StatusClosed && c.Holder() == 0
+}
+
+// EndRun ends a waiting run without executing its remaining steps. A conversation that was
+// waiting for the run to assign it is routed normally.
+type EndRun struct {
+	// The number of the run.
+	Run store.RunHandle `json:"run" cbor:"1,keyasint"`
+}
+
+// Check implements Command.
+func (c EndRun) Check() error {
+	var check store.Checker
+	if c.Run == 0 {
+		check.Add("/run", "required", "a run is required; list them with GET /v1/rules/{id}/runs")
+	}
+	return check.Err()
+}
+
+func (c EndRun) apply(tx *Tx) (store.Result, error) {
+	run, ok := tx.Runs.Get(c.Run)
+	if !ok {
+		return store.Result{}, store.Reject(store.NotFound, "run %d is not waiting; it has ended or never existed", c.Run)
+	}
+	tx.endRun(run, OutcomeEnded)
+	return store.Result{Subject: store.Subject{Noun: store.NounRun, Handle: uint64(c.Run)}}, nil
+}
+
+func (EndRun) isAllowed(_ *Tx, by store.Agent) bool { return by.Role == store.RoleSupervisor }
