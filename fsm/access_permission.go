@@ -8,14 +8,15 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// A restrictedCommand command is restricted to certain agents. Other commands are open to every agent with
-// the command's permission.
+// A restrictedCommand command is restricted to certain agents. Other commands are open to every
+// agent with the command's permission.
 type restrictedCommand interface {
 	// isAllowed reports whether the acting agent may run the command.
 	isAllowed(tx *Tx, by store.Agent) bool
 }
 
-// A customForbiddenCommand command supplies its own rejection for an agent who is not allowed to run it.
+// A customForbiddenCommand command supplies its own rejection for an agent who is not allowed to
+// run it.
 type customForbiddenCommand interface {
 	forbiddenRejection(tx *Tx, by store.Agent) *store.Rejection
 }
@@ -86,8 +87,8 @@ func invalidCredentialRejection(via string) *store.Rejection {
 	return store.Reject(store.NotSignedIn, "the token has been revoked or has expired; ask an admin for a new one")
 }
 
-// missingPermissionRejection returns a rejection that names the missing permission and the roles that have it.
-// Apply stores the rejection, so it names only the roles of the given feature level.
+// missingPermissionRejection returns a rejection that names the missing permission and the roles
+// that have it. Apply stores the rejection, so it names only the roles of the given feature level.
 func missingPermissionRejection(right RightRow, role store.Role, level uint32) *store.Rejection {
 	if level < integrationsSince {
 		right.roles &^= integrations

@@ -8,8 +8,8 @@ import (
 )
 
 // A Right is a permission. Every command (see commands.go) and every API route names the one
-// that it needs. Permissions are enforced once access control is on (see access_start.go); until
-// then only the checks in permission.go apply.
+// that it needs. Permissions are enforced once access control is on (see access_control.go); until
+// then only the checks in access_permission.go apply.
 type Right string
 
 // nodesOnly is the permission for commands that nodes propose internally. No token has it.
@@ -39,8 +39,8 @@ type RightRow struct {
 	About string
 }
 
-// permissionTable lists all permissions, sorted by name. Apply authorises commands with this table, so
-// changing the roles of a permission requires a new feature level.
+// permissionTable lists all permissions, sorted by name. Apply authorises commands with this table,
+// so changing the roles of a permission requires a new feature level.
 var permissionTable = [...]RightRow{
 	{"access.read", admins | auditors, "view tokens (never their secrets) and callers that send no token"},
 	{"access.write", admins, "create and revoke tokens, turn access control on and off, allow public hosts"},
@@ -98,8 +98,8 @@ var permissionTable = [...]RightRow{
 	{"webhooks.write", admins, "create, update and delete webhooks"},
 }
 
-// scopablePermissions lists the permissions that a scoped token can have. All others are cluster-wide,
-// including any new permission until it is added here.
+// scopablePermissions lists the permissions that a scoped token can have. All others are
+// cluster-wide, including any new permission until it is added here.
 var scopablePermissions = []Right{
 	"agents.presence", "agents.read", "changes.make", "connectors.read", "connectors.write", "contacts.follow", "contract.read",
 	"conversations.assign", "conversations.claim", "conversations.close", "conversations.note", "conversations.open",

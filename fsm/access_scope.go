@@ -161,7 +161,8 @@ func (r *scopeChecker) checkOffer(handle store.OfferHandle) {
 	}
 }
 
-// checkAffectedConversations checks the conversations that a command changes without referring to them.
+// checkAffectedConversations checks the conversations that a command changes without referring to
+// them.
 func (r *scopeChecker) checkAffectedConversations(c Command) {
 	s, seen := r.state, true
 	switch c := c.(type) {
@@ -194,7 +195,8 @@ func (r *scopeChecker) checkAffectedConversations(c Command) {
 	}
 }
 
-// seesMessageTargets reports whether the caller sees each conversation that a message could be added to.
+// seesMessageTargets reports whether the caller sees each conversation that a message could be
+// added to.
 func seesMessageTargets(s *store.State, by Caller, m ReceiveMessage) bool {
 	inbox, ok := s.Inboxes.ByID(m.Inbox)
 	customer := m.From
@@ -214,7 +216,8 @@ func mayChangeOwner(s *store.State, by Caller, id store.ContactID, owner store.A
 	return !ok || conversations == "none" || s.Agents.IDOf(contact.Owner) == owner || seesUnclosedConversationsOf(s, by, contact.Handle)
 }
 
-// seesUnclosedConversationsOf reports whether the caller sees every conversation of a contact that is not closed.
+// seesUnclosedConversationsOf reports whether the caller sees every conversation of a contact that
+// is not closed.
 func seesUnclosedConversationsOf(s *store.State, by Caller, contact store.ContactHandle) bool {
 	for key := range s.Conversations.Live.From(store.ContactInboxKey{Contact: contact}) {
 		if key.Contact != contact {
@@ -238,7 +241,7 @@ func seesInboxesOf(s *store.State, by Caller, contact store.ContactHandle) bool 
 }
 
 // Below feature level 6, a command is authorised only by the ids in its own fields. Log entries of
-// those levels must replay with that meaning, so this file never changes. See reach.go.
+// those levels must replay with that meaning, so the code below never changes. See scopeChecker.
 
 // checkTokenScope returns why a scoped token may not run a command, or nil. The command must name at
 // least one row, and every row that it names must be within the scope.
@@ -272,7 +275,8 @@ func checkTokenScope(t store.Token, s *store.State, c Command) *store.Rejection 
 	return store.Reject(store.NotPermitted, "token %q is scoped to specific inboxes or teams, and this request is outside its scope; ask an admin", t.ID)
 }
 
-// rejectHiddenConversation rejects, as not found, a command on a conversation that the agent may not see.
+// rejectHiddenConversation rejects, as not found, a command on a conversation that the agent may
+// not see.
 func rejectHiddenConversation(s *store.State, by store.Agent, c Command) (r *store.Rejection) {
 	forEachStringField(c, func(id any) {
 		if id, ok := id.(store.ConversationID); ok {

@@ -15,32 +15,32 @@ func init() {
 
 // newTokenHarness is a cluster at a feature level, with access control on and one token called t.
 func newTokenHarness(t *testing.T, level uint32, token PutToken) *harness {
-	l := newHarness(t)
-	l.state.Semantics = level
+	h := newHarness(t)
+	h.state.Semantics = level
 	token.ID, token.Name = "t", "T"
-	l.mustApply(putAgent(0), PutInbox{ID: "own", Name: "Own"}, token)
-	l.state.Settings.Access = true
-	return l
+	h.mustApply(putAgent(0), PutInbox{ID: "own", Name: "Own"}, token)
+	h.state.Settings.Access = true
+	return h
 }
 
 // TestScopeDeniesByDefault: every command, also one that is added later, is rejected unless it
 // touches a row within the scope.
 func TestScopeDeniesByDefault(t *testing.T) {
-	l := newTokenHarness(t, store.Semantics, PutToken{Role: "admin", Inboxes: []store.InboxID{"own"}})
+	h := newTokenHarness(t, store.Semantics, PutToken{Role: "admin", Inboxes: []store.InboxID{"own"}})
 	for _, c := range samples {
-		if _, several := c.(MakeChanges); !several && Permitted(l.state, "system:t", store.ViaToken("t"), c) == nil {
+		if _, several := c.(MakeChanges); !several && Permitted(h.state, "system:t", store.ViaToken("t"), c) == nil {
 			t.Errorf("%T is permitted", c)
 		}
 	}
-	if r := Permitted(l.state, "system:t", store.ViaToken("t"), PutInbox{ID: "own"}); r != nil {
+	if r := Permitted(h.state, "system:t", store.ViaToken("t"), PutInbox{ID: "own"}); r != nil {
 		t.Errorf("its own inbox: %v", r)
 	}
 }
 
 func TestOldEntriesKeepTheirPermissions(t *testing.T) {
 	for level, want := range map[uint32]bool{5: true, 6: false} {
-		l := newTokenHarness(t, level, PutToken{Role: "supervisor"})
-		if r := Permitted(l.state, "system:t", store.ViaToken("t"), PutTeam{ID: "new"}); (r == nil) != want {
+		h := newTokenHarness(t, level, PutToken{Role: "supervisor"})
+		if r := Permitted(h.state, "system:t", store.ViaToken("t"), PutTeam{ID: "new"}); (r == nil) != want {
 			t.Errorf("level %d: a supervisor token creates a team: %v", level, r)
 		}
 	}
@@ -48,13 +48,13 @@ func TestOldEntriesKeepTheirPermissions(t *testing.T) {
 
 func TestRemovedAgentsTokenStaysRevoked(t *testing.T) {
 	for _, level := range []uint32{5, 6} {
-		l := newTokenHarness(t, level, PutToken{Agent: agentID(0)})
-		l.mustApply(DeleteAgent{ID: agentID(0)})
-		if _, alive := l.state.Tokens.ByID("t"); alive != (level == 5) {
+		h := newTokenHarness(t, level, PutToken{Agent: agentID(0)})
+		h.mustApply(DeleteAgent{ID: agentID(0)})
+		if _, alive := h.state.Tokens.ByID("t"); alive != (level == 5) {
 			t.Errorf("level %d: the token is alive: %v", level, alive)
 		}
-		l.mustApply(RaiseSemantics{To: 6}, putAgent(0))
-		if _, alive := store.TokenVia(l.state, store.ViaToken("t")); alive {
+		h.mustApply(RaiseSemantics{To: 6}, putAgent(0))
+		if _, alive := store.TokenVia(h.state, store.ViaToken("t")); alive {
 			t.Errorf("level %d: the token works for the next agent with that id", level)
 		}
 	}
@@ -63,48 +63,48 @@ func TestRemovedAgentsTokenStaysRevoked(t *testing.T) {
 // Neither an upgrade nor a restore may show supervisors an inbox that was hidden from them.
 func TestSupervisorsStayRestricted(t *testing.T) {
 	old := func() *harness {
-		l := newHarness(t)
-		l.state.Semantics = 5
-		return l
+		h := newHarness(t)
+		h.state.Semantics = 5
+		return h
 	}
 	for _, founding := range []bool{true, false} {
-		l := old()
-		l.mustApply(RaiseSemantics{To: 6, Founding: founding})
-		if !l.state.Settings.RestrictSupervisors {
+		h := old()
+		h.mustApply(RaiseSemantics{To: 6, Founding: founding})
+		if !h.state.Settings.RestrictSupervisors {
 			t.Errorf("founding is %v, and the setting is off", founding)
 		}
 	}
-	l := old()
-	if _, err := Restore(l.state, "restored", Removed{}, l.nowMs); err != nil || !l.state.Settings.RestrictSupervisors {
-		t.Errorf("a restored backup of level 5: %v, %+v", err, l.state.Settings)
+	h := old()
+	if _, err := Restore(h.state, "restored", Removed{}, h.nowMs); err != nil || !h.state.Settings.RestrictSupervisors {
+		t.Errorf("a restored backup of level 5: %v, %+v", err, h.state.Settings)
 	}
-	l.state.Settings.RestrictSupervisors = false
-	if _, err := Restore(l.state, "again", Removed{}, l.nowMs); err != nil || l.state.Settings.RestrictSupervisors {
-		t.Errorf("a restored backup with the setting off: %v, %+v", err, l.state.Settings)
+	h.state.Settings.RestrictSupervisors = false
+	if _, err := Restore(h.state, "again", Removed{}, h.nowMs); err != nil || h.state.Settings.RestrictSupervisors {
+		t.Errorf("a restored backup with the setting off: %v, %+v", err, h.state.Settings)
 	}
 }
 
 // TestHeartbeatPermissions: a view says what Apply says.
 func TestHeartbeatPermissions(t *testing.T) {
-	l := newHarness(t)
-	l.mustApply(putAgent(0), putAgent(1), PutAgent{ID: agentID(2), Name: "Boss", Role: "supervisor", Collation: l.state.Collation})
-	l.mustApply(putAgent(3), DeleteAgent{ID: agentID(3)})
+	h := newHarness(t)
+	h.mustApply(putAgent(0), putAgent(1), PutAgent{ID: agentID(2), Name: "Boss", Role: "supervisor", Collation: h.state.Collation})
+	h.mustApply(putAgent(3), DeleteAgent{ID: agentID(3)})
 	for actor, may := range map[string]bool{
 		"agent:" + string(agentID(0)): false, "agent:" + string(agentID(2)): true, "agent:" + string(agentID(3)): false,
 		"agent:unknown": true, "system:heartbeat": true, "connector:gateway": true,
 	} {
 		for _, c := range []Command{RenewPresence{Agents: []store.AgentID{agentID(0), agentID(1)}}, RenewPresence{Agents: []store.AgentID{agentID(1)}}} {
-			it := l.item(c)
+			it := h.item(c)
 			it.Principal = actor
-			seen := Permitted(l.state, actor, "asserted", c)
-			if o := l.apply(it)[0]; (o.Rejection == nil) != may || (seen == nil) != may || !may && o.Rejection.Reason != store.NotPermitted {
+			seen := Permitted(h.state, actor, "asserted", c)
+			if o := h.apply(it)[0]; (o.Rejection == nil) != may || (seen == nil) != may || !may && o.Rejection.Reason != store.NotPermitted {
 				t.Errorf("%s sends %+v: %+v, and a view says %v", actor, c, o.Rejection, seen)
 			}
 		}
 	}
-	own := l.item(RenewPresence{Agents: []store.AgentID{agentID(0)}})
+	own := h.item(RenewPresence{Agents: []store.AgentID{agentID(0)}})
 	own.Principal = "agent:" + string(agentID(0))
-	if o := l.apply(own)[0]; o.Rejection != nil {
+	if o := h.apply(own)[0]; o.Rejection != nil {
 		t.Errorf("her own: %v", o.Rejection)
 	}
 }
@@ -119,14 +119,14 @@ func init() {
 // TestSignInBeforeIdentities: a single sign-on without an identity, as nodes propose it until
 // feature level 6 is in force, writes nothing that an older node could not read.
 func TestSignInBeforeIdentities(t *testing.T) {
-	l := newHarnessAt(t, 5)
-	l.mustApply(PutAgent{ID: "ann", Name: "Ann"}, SignIn{ID: "ann", Role: "admin", Minted: store.SecretHash{1}})
-	checkWithinFeatureLevel(t, l.state)
-	if n := l.state.Credentials.Len(); n != 0 {
+	h := newHarnessAt(t, 5)
+	h.mustApply(PutAgent{ID: "ann", Name: "Ann"}, SignIn{ID: "ann", Role: "admin", Minted: store.SecretHash{1}})
+	checkWithinFeatureLevel(t, h.state)
+	if n := h.state.Credentials.Len(); n != 0 {
 		t.Errorf("%d credentials were written, and feature level 5 writes none", n)
 	}
 	for _, c := range []Command{SignIn{ID: "ann", Identity: store.Identity{Issuer: "i", Subject: "s"}}, SignIn{ID: "ann", RelinkBeforeMs: 1}, UnlinkIdentity{"ann"}} {
-		if need := l.item(c).Needs(); need != 6 {
+		if need := h.item(c).Needs(); need != 6 {
 			t.Errorf("%+v needs feature level %d, want 6", c, need)
 		}
 	}
@@ -135,28 +135,28 @@ func TestSignInBeforeIdentities(t *testing.T) {
 // TestSignInLimits: one session more ends the oldest, a place that she has not used for long
 // is forgotten, and a whole office may mistype more often than one person.
 func TestSignInLimits(t *testing.T) {
-	l := newHarness(t)
-	l.mustApply(putAgent(0), InviteAgent{ID: agentID(0), NewSecret: NewSecret{Minted: store.SecretHash{1}}})
-	l.mustApply(SetPassword{Link: store.SecretHash{1}, Password: "$argon2id$x", Address: 1, Minted: store.SecretHash{1}})
-	agent, _ := l.state.Agents.ByID(agentID(0))
-	row, _ := l.state.Credentials.Get(agent.Handle)
+	h := newHarness(t)
+	h.mustApply(putAgent(0), InviteAgent{ID: agentID(0), NewSecret: NewSecret{Minted: store.SecretHash{1}}})
+	h.mustApply(SetPassword{Link: store.SecretHash{1}, Password: "$argon2id$x", Address: 1, Minted: store.SecretHash{1}})
+	agent, _ := h.state.Agents.ByID(agentID(0))
+	row, _ := h.state.Credentials.Get(agent.Handle)
 	for i := range store.MaxSessions {
-		l.nowMs++
-		l.mustApply(SignIn{ID: agent.ID, Password: row.Revision, TryMarks: TryMarks{1, store.TryMark(i + 2)}, Minted: store.SecretHash{byte(i + 2)}})
+		h.nowMs++
+		h.mustApply(SignIn{ID: agent.ID, Password: row.Revision, TryMarks: TryMarks{1, store.TryMark(i + 2)}, Minted: store.SecretHash{byte(i + 2)}})
 	}
-	if n := l.state.Sessions.Len(); n != store.MaxSessions {
+	if n := h.state.Sessions.Len(); n != store.MaxSessions {
 		t.Errorf("she has %d sessions", n)
 	}
-	if _, in := l.state.Sessions.BySecret(store.SecretHash{1}); in {
+	if _, in := h.state.Sessions.BySecret(store.SecretHash{1}); in {
 		t.Error("the oldest has not ended")
 	}
-	if row, _ = l.state.Credentials.Get(agent.Handle); len(row.Places) != store.MaxPlacesKnown || row.Knows(1) || !row.Knows(store.MaxSessions+1) {
+	if row, _ = h.state.Credentials.Get(agent.Handle); len(row.Places) != store.MaxPlacesKnown || row.Knows(1) || !row.Knows(store.MaxSessions+1) {
 		t.Errorf("she is known from %v", row.Places)
 	}
 	for i := range backoffByAddress.freeAttempts {
-		l.mustApply(TrySignIn{TryMarks{Name: store.TryMark(1000 + i), Address: 999}})
+		h.mustApply(TrySignIn{TryMarks{Name: store.TryMark(1000 + i), Address: 999}})
 	}
-	if r := l.mustReject(TrySignIn{TryMarks{Name: 1, Address: 999}}); r.Reason != store.TooManyTries {
+	if r := h.mustReject(TrySignIn{TryMarks{Name: 1, Address: 999}}); r.Reason != store.TooManyTries {
 		t.Errorf("%+v", r)
 	}
 }
@@ -175,12 +175,12 @@ func useJoinTokenCommand(token string, node store.NodeID, key byte) UseJoinToken
 }
 
 func TestJoinTokens(t *testing.T) {
-	l := newTextHarness(t, store.Semantics)
-	l.mustApply(AnnounceNode{ID: "n1", HTTP: "a:1", Cluster: "a:2"})
-	l.mustApply(ForgetNode{"gone"})
-	l.mustApply(joinToken("a", 2, 60))
-	l.mustApply(joinToken("b", 0, 0))
-	before := l.state.Clone()
+	h := newTextHarness(t, store.Semantics)
+	h.mustApply(AnnounceNode{ID: "n1", HTTP: "a:1", Cluster: "a:2"})
+	h.mustApply(ForgetNode{"gone"})
+	h.mustApply(joinToken("a", 2, 60))
+	h.mustApply(joinToken("b", 0, 0))
+	before := h.state.Clone()
 	for i, step := range []struct {
 		afterMs int64
 		command Command
@@ -207,27 +207,27 @@ func TestJoinTokens(t *testing.T) {
 		{0, RevokeJoinToken{"a"}, store.NotFound},
 		{0, useJoinTokenCommand("a", "n4", 4), store.NotSignedIn},
 	} {
-		l.nowMs += step.afterMs
-		l.state = restoreSnapshot(t, snapshotBytes(t, l.state))
+		h.nowMs += step.afterMs
+		h.state = restoreSnapshot(t, snapshotBytes(t, h.state))
 		var got store.Reason
-		if no := l.apply(l.item(step.command))[0].Rejection; no != nil {
+		if no := h.apply(h.item(step.command))[0].Rejection; no != nil {
 			got = no.Reason
 		}
 		if got != step.want {
 			t.Fatalf("step %d, %+v: got %q, want %q", i, step.command, got, step.want)
 		}
 	}
-	successor := &harness{t: t, state: before.Clone(), nowMs: before.NowMs, keyCount: l.keyCount}
+	successor := &harness{t: t, state: before.Clone(), nowMs: before.NowMs, keyCount: h.keyCount}
 	if successor.mustApply(useJoinTokenCommand("a", "n2", 2)); len(before.JoinTokens[0].UsedBy) > 0 {
 		t.Error("using a join token changed an earlier view")
 	}
 	for i := 1; i < MaxJoinTokens; i++ {
-		l.mustApply(joinToken(fmt.Sprint("t", i), 1, 60))
+		h.mustApply(joinToken(fmt.Sprint("t", i), 1, 60))
 	}
-	if no := l.apply(l.item(joinToken("over", 1, 60)))[0].Rejection; no == nil || no.Reason != store.TooManyTokens {
+	if no := h.apply(h.item(joinToken("over", 1, 60)))[0].Rejection; no == nil || no.Reason != store.TooManyTokens {
 		t.Errorf("a token beyond the limit: %v", no)
 	}
-	if Refound(l.state, "restored"); len(l.state.JoinTokens) > 0 {
+	if Refound(h.state, "restored"); len(h.state.JoinTokens) > 0 {
 		t.Error("a restore brings back join tokens, which may have been revoked since")
 	}
 }

@@ -30,61 +30,61 @@ func init() {
 
 // newAccountHarness has three available agents in team t, whose inbox i routes by account.
 func newAccountHarness(t *testing.T, how store.SameCompany) *harness {
-	l := newHarness(t)
-	l.setUpTeam(3, store.RotationSettings{})
-	l.mustApply(setAvailable(0), setAvailable(1), setAvailable(2),
+	h := newHarness(t)
+	h.setUpTeam(3, store.RotationSettings{})
+	h.mustApply(setAvailable(0), setAvailable(1), setAvailable(2),
 		PutInbox{ID: "i", Name: "I", Assignment: InboxAssignment{Mode: "rotation", Team: "t", SetOwner: "first_assignee", SameCompany: &how}})
-	return l
+	return h
 }
 
 // openFromAddress opens a conversation for a new contact. Both get the address as their id.
-func (l *harness) openFromAddress(address string) {
-	l.mustApply(OpenConversation{ID: store.ConversationID(address), Inbox: "i", From: &store.Sender{Address: address}, MintedContact: store.ContactID(address)})
+func (h *harness) openFromAddress(address string) {
+	h.mustApply(OpenConversation{ID: store.ConversationID(address), Inbox: "i", From: &store.Sender{Address: address}, MintedContact: store.ContactID(address)})
 }
 
 // wantDecision checks the assignee of a conversation and its latest decision.
-func (l *harness) wantDecision(id string, agent int, kind store.DecisionKind, notes ...store.Note) {
-	l.t.Helper()
-	c := l.conversation(store.ConversationID(id))
-	rec, _ := l.state.Records.At(c.Decided)
-	if d := rec.Decision; d.Assignee != l.agentHandle(agent) || d.Kind != kind || !slices.Equal(d.Notes, notes) {
-		l.t.Errorf("%s went to %q by %s %v, want %s by %s %v", id, l.state.Agents.IDOf(d.Assignee), d.Kind, d.Notes, agentID(agent), kind, notes)
+func (h *harness) wantDecision(id string, agent int, kind store.DecisionKind, notes ...store.Note) {
+	h.t.Helper()
+	c := h.conversation(store.ConversationID(id))
+	rec, _ := h.state.Records.At(c.Decided)
+	if d := rec.Decision; d.Assignee != h.agentHandle(agent) || d.Kind != kind || !slices.Equal(d.Notes, notes) {
+		h.t.Errorf("%s went to %q by %s %v, want %s by %s %v", id, h.state.Agents.IDOf(d.Assignee), d.Kind, d.Notes, agentID(agent), kind, notes)
 	}
 }
 
-func (l *harness) wantRoute(address string, agent int, kind store.DecisionKind, notes ...store.Note) {
-	l.t.Helper()
-	l.openFromAddress(address)
-	l.wantDecision(address, agent, kind, notes...)
+func (h *harness) wantRoute(address string, agent int, kind store.DecisionKind, notes ...store.Note) {
+	h.t.Helper()
+	h.openFromAddress(address)
+	h.wantDecision(address, agent, kind, notes...)
 }
 
 func TestContactsOfOneAccountShareOwner(t *testing.T) {
-	l := newAccountHarness(t, store.SameCompany{Except: []string{"inbox.example"}})
-	l.mustApply(PutAccountSettings{Free: []string{"free.example"}, Business: []string{"web.de"}})
-	l.wantRoute("kim@acme.co.uk", 0, store.DecidedRotation)
-	l.wantRoute("lou@eu.ACME.co.uk", 0, store.DecidedAccountOwner)
-	l.wantRoute("max@other.co.uk", 1, store.DecidedRotation)
+	h := newAccountHarness(t, store.SameCompany{Except: []string{"inbox.example"}})
+	h.mustApply(PutAccountSettings{Free: []string{"free.example"}, Business: []string{"web.de"}})
+	h.wantRoute("kim@acme.co.uk", 0, store.DecidedRotation)
+	h.wantRoute("lou@eu.ACME.co.uk", 0, store.DecidedAccountOwner)
+	h.wantRoute("max@other.co.uk", 1, store.DecidedRotation)
 	next := 2
 	for _, domain := range []string{"gmail.com", "mx.free.example", "inbox.example"} {
 		for _, name := range []string{"a@", "b@"} {
-			l.wantRoute(name+domain, next%3, store.DecidedRotation)
+			h.wantRoute(name+domain, next%3, store.DecidedRotation)
 			next++
 		}
 	}
-	l.wantRoute("a@web.de", 2, store.DecidedRotation)
-	l.wantRoute("b@web.de", 2, store.DecidedAccountOwner)
+	h.wantRoute("a@web.de", 2, store.DecidedRotation)
+	h.wantRoute("b@web.de", 2, store.DecidedAccountOwner)
 }
 
 func TestDeputyDoesNotBecomeAccountOwner(t *testing.T) {
-	l := newAccountHarness(t, store.SameCompany{})
-	l.mustApply(PutContact{ID: "older", Addresses: []string{"old@acme.example"}})
-	l.wantRoute("kim@acme.example", 0, store.DecidedRotation)
-	l.mustApply(l.limitedAgent(0, 1))
-	l.wantRoute("old@acme.example", 1, store.DecidedRotation, store.AccountOwnerSkipped)
-	l.mustApply(l.limitedAgent(0, 9), PutPresence{Agent: agentID(0), Status: "away", Deputy: agentID(2)})
-	l.wantRoute("lou@acme.example", 2, store.DecidedDeputy)
-	l.mustApply(setAvailable(0))
-	l.wantRoute("max@acme.example", 0, store.DecidedAccountOwner)
+	h := newAccountHarness(t, store.SameCompany{})
+	h.mustApply(PutContact{ID: "older", Addresses: []string{"old@acme.example"}})
+	h.wantRoute("kim@acme.example", 0, store.DecidedRotation)
+	h.mustApply(h.limitedAgent(0, 1))
+	h.wantRoute("old@acme.example", 1, store.DecidedRotation, store.AccountOwnerSkipped)
+	h.mustApply(h.limitedAgent(0, 9), PutPresence{Agent: agentID(0), Status: "away", Deputy: agentID(2)})
+	h.wantRoute("lou@acme.example", 2, store.DecidedDeputy)
+	h.mustApply(setAvailable(0))
+	h.wantRoute("max@acme.example", 0, store.DecidedAccountOwner)
 }
 
 func TestAccountOwnerAfterChanges(t *testing.T) {
@@ -102,65 +102,65 @@ func TestAccountOwnerAfterChanges(t *testing.T) {
 		"subsidiary":     {PutAccount{ID: "eu", Domains: []string{"eu.acme.example"}}, 1},
 	} {
 		t.Run(name, func(t *testing.T) {
-			l := newAccountHarness(t, store.SameCompany{})
-			l.mustApply(PutContact{ID: "private", Addresses: []string{"first@gmail.com"}},
+			h := newAccountHarness(t, store.SameCompany{})
+			h.mustApply(PutContact{ID: "private", Addresses: []string{"first@gmail.com"}},
 				PutContact{ID: "first", Addresses: []string{"first@eu.acme.example"}, Owner: agentID(2)},
 				PutContact{ID: "second", Addresses: []string{"second@acme.example"}, Owner: agentID(1)}, c.change)
 			var snapshot bytes.Buffer
-			if err := l.state.WriteSnapshot(&snapshot); err != nil {
+			if err := h.state.WriteSnapshot(&snapshot); err != nil {
 				t.Fatal(err)
 			}
-			l.state = store.Must(store.ReadSnapshot(&snapshot))
-			l.wantRoute("new@acme.example", c.owner, store.DecidedAccountOwner)
+			h.state = store.Must(store.ReadSnapshot(&snapshot))
+			h.wantRoute("new@acme.example", c.owner, store.DecidedAccountOwner)
 		})
 	}
 }
 
 func TestLeadsGoToTheAccountOwner(t *testing.T) {
-	l := newAccountHarness(t, store.SameCompany{By: store.ByField})
-	l.mustApply(PutAccountSettings{Field: "firm"}, PutContact{ID: "kim", Fields: map[string]string{"firm": "Müller AG"}, Owner: agentID(2)},
+	h := newAccountHarness(t, store.SameCompany{By: store.ByField})
+	h.mustApply(PutAccountSettings{Field: "firm"}, PutContact{ID: "kim", Fields: map[string]string{"firm": "Müller AG"}, Owner: agentID(2)},
 		PutContact{ID: "lou", Fields: map[string]string{"firm": " MÜLLER ag"}}, AssignContact{Contact: "lou", Team: "t", MintedID: "lead"})
-	l.wantDecision("lead", 2, store.DecidedAccountOwner)
+	h.wantDecision("lead", 2, store.DecidedAccountOwner)
 
 	for i, evenIfOwned := range []bool{false, true} {
 		id := store.ContactID(fmt.Sprint("form", i))
-		l.mustApply(PutRule{ID: "r", Name: "R", RuleBody: store.RuleBody{On: store.Trigger{On: store.OnFormSubmitted}, EvenIfOwned: evenIfOwned, Steps: []store.Step{{Assign: &store.AssignStep{Team: "t"}}}}}, PublishRule{"r"},
+		h.mustApply(PutRule{ID: "r", Name: "R", RuleBody: store.RuleBody{On: store.Trigger{On: store.OnFormSubmitted}, EvenIfOwned: evenIfOwned, Steps: []store.Step{{Assign: &store.AssignStep{Team: "t"}}}}}, PublishRule{"r"},
 			SubmitForm{Inbox: "i", ID: string(id), Form: "demo", From: store.Sender{Address: string(id)}, Fields: map[string]string{"firm": "müller ag"}, MintedContact: id})
-		if contact, _ := l.state.Contacts.ByID(id); contact.Owner != l.agentHandle(2-2*i) {
-			t.Errorf("even_if_owned %t: the owner is %q", evenIfOwned, l.state.Agents.IDOf(contact.Owner))
+		if contact, _ := h.state.Contacts.ByID(id); contact.Owner != h.agentHandle(2-2*i) {
+			t.Errorf("even_if_owned %t: the owner is %q", evenIfOwned, h.state.Agents.IDOf(contact.Owner))
 		}
 	}
 }
 
 func TestQueuedContactsOfOneAccountShareOwner(t *testing.T) {
-	l := newAccountHarness(t, store.SameCompany{})
+	h := newAccountHarness(t, store.SameCompany{})
 	team := PutTeam{ID: "t", Name: "T"}
-	l.mustApply(team)
+	h.mustApply(team)
 	for _, address := range []string{"kim@acme.example", "lou@acme.example", "max@other.example"} {
-		l.openFromAddress(address)
+		h.openFromAddress(address)
 	}
 	team.Members = []TeamMember{{Agent: agentID(0)}, {Agent: agentID(1)}}
-	l.mustApply(team)
-	l.wantDecision("kim@acme.example", 0, store.DecidedRotation)
-	l.wantDecision("lou@acme.example", 0, store.DecidedAccountOwner)
-	l.wantDecision("max@other.example", 1, store.DecidedRotation)
+	h.mustApply(team)
+	h.wantDecision("kim@acme.example", 0, store.DecidedRotation)
+	h.wantDecision("lou@acme.example", 0, store.DecidedAccountOwner)
+	h.wantDecision("max@other.example", 1, store.DecidedRotation)
 }
 
 func TestRedistributionKeepsAccountsTogether(t *testing.T) {
-	l := newAccountHarness(t, store.SameCompany{})
-	l.mustApply(PutAccount{ID: "acme", Domains: []string{"acme.example"}, Owner: agentID(0)})
+	h := newAccountHarness(t, store.SameCompany{})
+	h.mustApply(PutAccount{ID: "acme", Domains: []string{"acme.example"}, Owner: agentID(0)})
 	addresses := []string{"a@acme.example", "b@acme.example", "a@other.example", "b@other.example"}
 	for _, address := range addresses {
-		l.mustApply(PutContact{ID: store.ContactID(address), Addresses: []string{address}, Owner: agentID(0)})
+		h.mustApply(PutContact{ID: store.ContactID(address), Addresses: []string{address}, Owner: agentID(0)})
 	}
-	l.mustApply(DeleteAgent{ID: agentID(0)}, RedistributeAgent{Agent: agentID(0), ToTeam: "t"})
+	h.mustApply(DeleteAgent{ID: agentID(0)}, RedistributeAgent{Agent: agentID(0), ToTeam: "t"})
 	for i, address := range addresses {
-		if contact, _ := l.state.Contacts.ByID(store.ContactID(address)); contact.Owner != l.agentHandle(1+i/2) {
-			t.Errorf("%s is owned by %q", address, l.state.Agents.IDOf(contact.Owner))
+		if contact, _ := h.state.Contacts.ByID(store.ContactID(address)); contact.Owner != h.agentHandle(1+i/2) {
+			t.Errorf("%s is owned by %q", address, h.state.Agents.IDOf(contact.Owner))
 		}
 	}
-	if account, _ := l.state.Accounts.ByID("acme"); account.Owner != l.agentHandle(1) {
-		t.Errorf("the account is owned by %q", l.state.Agents.IDOf(account.Owner))
+	if account, _ := h.state.Accounts.ByID("acme"); account.Owner != h.agentHandle(1) {
+		t.Errorf("the account is owned by %q", h.state.Agents.IDOf(account.Owner))
 	}
 }
 
@@ -172,38 +172,38 @@ func TestInvalidAccounts(t *testing.T) {
 	wantFieldError(t, PutAccountSettings{Free: make([]string, store.MaxListedDomains+1)}, "/free_domains")
 	wantFieldError(t, PutAccountSettings{Free: []string{"a.com"}, Business: []string{"b.a.com"}}, "/business_domains/0")
 
-	l := newAccountHarness(t, store.SameCompany{})
-	l.mustApply(PutAccount{ID: "a", Domains: []string{"a.example"}})
-	l.mustRejectWith(store.AddressTaken, PutAccount{ID: "b", Domains: []string{"a.example"}})
-	l.mustRejectWith(store.Invalid, PutAccount{ID: "b", Domains: []string{"gmail.com"}})
-	l.mustRejectWith(store.Invalid, PutAccount{ID: "b", Domains: []string{"co.uk"}})
-	l.mustRejectWith(store.UnknownReference, PutAccount{ID: "b", Owner: "nobody"})
-	if o := l.applyAs(agentID(0), PutAccount{ID: "b"}); o.Rejection == nil || o.Rejection.Reason != store.NotPermitted {
+	h := newAccountHarness(t, store.SameCompany{})
+	h.mustApply(PutAccount{ID: "a", Domains: []string{"a.example"}})
+	h.mustRejectWith(store.AddressTaken, PutAccount{ID: "b", Domains: []string{"a.example"}})
+	h.mustRejectWith(store.Invalid, PutAccount{ID: "b", Domains: []string{"gmail.com"}})
+	h.mustRejectWith(store.Invalid, PutAccount{ID: "b", Domains: []string{"co.uk"}})
+	h.mustRejectWith(store.UnknownReference, PutAccount{ID: "b", Owner: "nobody"})
+	if o := h.applyAs(agentID(0), PutAccount{ID: "b"}); o.Rejection == nil || o.Rejection.Reason != store.NotPermitted {
 		t.Errorf("an agent saved an account: %+v", o)
 	}
-	l.mustApply(DeleteAccount{"a"}, PutAccount{ID: "b", Domains: []string{"a.example"}})
+	h.mustApply(DeleteAccount{"a"}, PutAccount{ID: "b", Domains: []string{"a.example"}})
 }
 
 func TestTotalsCanIgnoreAccountOwners(t *testing.T) {
 	for counted, next := range map[bool]int{true: 1, false: 0} {
-		l := newAccountHarness(t, store.SameCompany{})
-		l.mustApply(PutTeam{ID: "t", Name: "T", Members: []TeamMember{{Agent: agentID(0)}, {Agent: agentID(1)}},
+		h := newAccountHarness(t, store.SameCompany{})
+		h.mustApply(PutTeam{ID: "t", Name: "T", Members: []TeamMember{{Agent: agentID(0)}, {Agent: agentID(1)}},
 			Rotation: &store.RotationSettings{Strategy: "fewest_given", CountOwned: &counted}})
-		l.wantRoute("kim@acme.example", 0, store.DecidedRotation, store.LowestTotal)
-		l.wantRoute("lou@acme.example", 0, store.DecidedAccountOwner)
-		l.wantRoute("max@b.example", 1, store.DecidedRotation, store.LowestTotal)
-		l.wantRoute("ned@c.example", next, store.DecidedRotation, store.LowestTotal)
+		h.wantRoute("kim@acme.example", 0, store.DecidedRotation, store.LowestTotal)
+		h.wantRoute("lou@acme.example", 0, store.DecidedAccountOwner)
+		h.wantRoute("max@b.example", 1, store.DecidedRotation, store.LowestTotal)
+		h.wantRoute("ned@c.example", next, store.DecidedRotation, store.LowestTotal)
 	}
 }
 
 func TestPlaceholdersFormNoAccount(t *testing.T) {
-	l := newAccountHarness(t, store.SameCompany{})
-	l.mustApply(PutAccount{ID: "nordic", Name: "NO"})
+	h := newAccountHarness(t, store.SameCompany{})
+	h.mustApply(PutAccount{ID: "nordic", Name: "NO"})
 	for name, want := range map[string]int{"N/A": 0, " - ": 0, "n.a.": 0, "Self-employed": 0, "None Such Ltd": 1, "no": 1} {
 		contact := store.Contact{Addresses: []string{"kim@tuta.com"}, Traits: store.Traits{Fields: []store.Attribute{{Name: "company", Value: name}}}}
 		for level, want := range map[uint32]int{8: 2, 9: want} { // level 9 also lists tuta.com as free mail
-			if l.state.Semantics = level; len(store.MembershipsOf(l.state, &contact, nil)) != want {
-				t.Errorf("at level %d, %q has the accounts %+v", level, name, store.MembershipsOf(l.state, &contact, nil))
+			if h.state.Semantics = level; len(store.MembershipsOf(h.state, &contact, nil)) != want {
+				t.Errorf("at level %d, %q has the accounts %+v", level, name, store.MembershipsOf(h.state, &contact, nil))
 			}
 		}
 	}
@@ -213,17 +213,18 @@ func companyInboxWith(absent string) PutInbox {
 	return PutInbox{ID: "i", Name: "I", Assignment: InboxAssignment{Mode: "rotation", Team: "t", SetOwner: "first_assignee", WhenOwnerAbsent: absent, SameCompany: &store.SameCompany{}}}
 }
 
-// newAbsentOwnerHarness is newAccountHarness in which agent 2 owns acme.example through the contact "kim", and is away.
+// newAbsentOwnerHarness is newAccountHarness in which agent 2 owns acme.example through the contact
+// "kim", and is away.
 func newAbsentOwnerHarness(t *testing.T, absent string) *harness {
-	l := newAccountHarness(t, store.SameCompany{})
-	l.mustApply(companyInboxWith(absent), PutContact{ID: "kim", Addresses: []string{"kim@acme.example"}, Owner: agentID(2)}, PutPresence{Agent: agentID(2), Status: "away"})
-	return l
+	h := newAccountHarness(t, store.SameCompany{})
+	h.mustApply(companyInboxWith(absent), PutContact{ID: "kim", Addresses: []string{"kim@acme.example"}, Owner: agentID(2)}, PutPresence{Agent: agentID(2), Status: "away"})
+	return h
 }
 
-func (l *harness) wantUnassigned(id store.ConversationID, cause store.Cause, reserved store.AgentID) {
-	l.t.Helper()
-	if at := l.conversation(id).Assignment; at.Assignee != 0 || at.Cause != cause || l.state.Agents.IDOf(at.For) != reserved {
-		l.t.Errorf("%s is %+v, want it to wait as %s for %q", id, at, cause, reserved)
+func (h *harness) wantUnassigned(id store.ConversationID, cause store.Cause, reserved store.AgentID) {
+	h.t.Helper()
+	if at := h.conversation(id).Assignment; at.Assignee != 0 || at.Cause != cause || h.state.Agents.IDOf(at.For) != reserved {
+		h.t.Errorf("%s is %+v, want it to wait as %s for %q", id, at, cause, reserved)
 	}
 }
 
@@ -231,15 +232,15 @@ func TestWhenAccountOwnerAbsent(t *testing.T) {
 	const lou = "lou@acme.example"
 	newAbsentOwnerHarness(t, "reassign").wantRoute(lou, 0, store.DecidedRotation, store.AccountOwnerSkipped)
 
-	l := newAbsentOwnerHarness(t, "keep")
-	l.mustApply(l.limitedAgent(2, 1))
-	l.wantRoute(lou, 2, store.DecidedAccountOwner, store.AssigneeAbsent)
-	l.openFromAddress("max@acme.example")
-	l.wantUnassigned("max@acme.example", store.CauseAccountOwnerAbsent, agentID(2))
+	h := newAbsentOwnerHarness(t, "keep")
+	h.mustApply(h.limitedAgent(2, 1))
+	h.wantRoute(lou, 2, store.DecidedAccountOwner, store.AssigneeAbsent)
+	h.openFromAddress("max@acme.example")
+	h.wantUnassigned("max@acme.example", store.CauseAccountOwnerAbsent, agentID(2))
 
-	l = newAbsentOwnerHarness(t, "wait")
-	l.mustApply(OpenConversation{ID: "c", Inbox: "i", From: &store.Sender{Address: lou}, MintedContact: "lou", Requires: &store.Requirement{Not: []store.AgentID{agentID(2)}}})
-	l.wantDecision("c", 0, store.DecidedRotation, store.AccountOwnerSkipped)
+	h = newAbsentOwnerHarness(t, "wait")
+	h.mustApply(OpenConversation{ID: "c", Inbox: "i", From: &store.Sender{Address: lou}, MintedContact: "lou", Requires: &store.Requirement{Not: []store.AgentID{agentID(2)}}})
+	h.wantDecision("c", 0, store.DecidedRotation, store.AccountOwnerSkipped)
 }
 
 func TestWaitForAccountOwnerEnds(t *testing.T) {
@@ -261,25 +262,25 @@ func TestWaitForAccountOwnerEnds(t *testing.T) {
 		"the setting is off":    {PutInbox{ID: "i", Name: "I", Assignment: InboxAssignment{Mode: "rotation", Team: "t"}}, 0, store.DecidedRotation},
 	} {
 		t.Run(name, func(t *testing.T) {
-			l := newAbsentOwnerHarness(t, "wait")
-			l.openFromAddress(lou)
-			l.wantUnassigned(lou, store.CauseAccountOwnerAbsent, agentID(2))
-			l.mustApply(c.change)
-			l.passSeconds(1)
-			l.wantDecision(lou, c.agent, c.kind)
+			h := newAbsentOwnerHarness(t, "wait")
+			h.openFromAddress(lou)
+			h.wantUnassigned(lou, store.CauseAccountOwnerAbsent, agentID(2))
+			h.mustApply(c.change)
+			h.passSeconds(1)
+			h.wantDecision(lou, c.agent, c.kind)
 		})
 	}
 }
 
 func TestColleagueWaitsForWrapUp(t *testing.T) {
-	l := newAccountHarness(t, store.SameCompany{})
-	l.mustApply(PutTeam{ID: "t", Name: "T", WrapUpSeconds: 60, Members: []TeamMember{{Agent: agentID(0)}, {Agent: agentID(1)}}})
-	l.openFromAddress("kim@acme.example")
-	l.mustApply(CloseConversation{"kim@acme.example"})
-	l.openFromAddress("lou@acme.example")
-	l.wantUnassigned("lou@acme.example", store.CauseOwnerWrapUp, agentID(0))
-	l.passSeconds(61)
-	l.wantDecision("lou@acme.example", 0, store.DecidedAccountOwner)
+	h := newAccountHarness(t, store.SameCompany{})
+	h.mustApply(PutTeam{ID: "t", Name: "T", WrapUpSeconds: 60, Members: []TeamMember{{Agent: agentID(0)}, {Agent: agentID(1)}}})
+	h.openFromAddress("kim@acme.example")
+	h.mustApply(CloseConversation{"kim@acme.example"})
+	h.openFromAddress("lou@acme.example")
+	h.wantUnassigned("lou@acme.example", store.CauseOwnerWrapUp, agentID(0))
+	h.passSeconds(61)
+	h.wantDecision("lou@acme.example", 0, store.DecidedAccountOwner)
 }
 
 func TestLeadWaitsForAnAbsentOwner(t *testing.T) {
@@ -291,18 +292,18 @@ func TestLeadWaitsForAnAbsentOwner(t *testing.T) {
 		"of the account": {"", true, store.CauseAccountOwnerAbsent}, "closing": {"", false, store.CauseAccountOwnerAbsent}, "of the contact": {agentID(2), true, store.CauseOwnerAbsent},
 	} {
 		t.Run(name, func(t *testing.T) {
-			l := newAbsentOwnerHarness(t, "wait")
-			l.mustApply(PutContact{ID: "p", Addresses: []string{"p@example.com"}, Owner: c.owner}, PutAccount{ID: "e", Domains: []string{"example.com"}, Owner: agentID(2)})
-			l.publishRule("r", store.OnFormSubmitted, store.Step{Assign: &store.AssignStep{Team: "t", KeepOpen: c.keepOpen}})
-			l.submitForm()
-			lead := l.submitForm()[0].ID
-			l.wantUnassigned(lead, c.cause, agentID(2))
-			l.mustApply(RedistributeAgent{Agent: agentID(2), ToAgent: agentID(1)})
-			l.passSeconds(1)
-			if got := l.conversation(lead).Assignment.Assignee; got != l.agentHandle(1) {
-				t.Errorf("the lead went to %q", l.state.Agents.IDOf(got))
+			h := newAbsentOwnerHarness(t, "wait")
+			h.mustApply(PutContact{ID: "p", Addresses: []string{"p@example.com"}, Owner: c.owner}, PutAccount{ID: "e", Domains: []string{"example.com"}, Owner: agentID(2)})
+			h.publishRule("r", store.OnFormSubmitted, store.Step{Assign: &store.AssignStep{Team: "t", KeepOpen: c.keepOpen}})
+			h.submitForm()
+			lead := h.submitForm()[0].ID
+			h.wantUnassigned(lead, c.cause, agentID(2))
+			h.mustApply(RedistributeAgent{Agent: agentID(2), ToAgent: agentID(1)})
+			h.passSeconds(1)
+			if got := h.conversation(lead).Assignment.Assignee; got != h.agentHandle(1) {
+				t.Errorf("the lead went to %q", h.state.Agents.IDOf(got))
 			}
-			l.wantOwner("p", agentID(1))
+			h.wantOwner("p", agentID(1))
 		})
 	}
 }

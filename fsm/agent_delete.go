@@ -70,7 +70,7 @@ func (c DeleteAgent) apply(tx *Tx) (store.Result, error) {
 	return store.Result{Subject: store.Subject{Noun: store.NounAgent, Handle: uint64(agent.Handle)}, Warnings: ruleReferenceWarnings(tx.State, store.NounAgent, string(agent.ID))}, nil
 }
 
-// This file lists the references that block removing an agent, group or team, and the cleanup
+// The tables below list the references that block removing an agent, group or team, and the cleanup
 // after removing an agent. A resource that refers to one of them only needs to add a function to
 // these lists.
 
@@ -97,8 +97,8 @@ var usesOfTeam = []func(s *store.State, team store.TeamHandle) store.SentenceLis
 	escalationsUsingTeam,
 }
 
-// agentRemovalSteps remove an agent, whose row is already marked as removed, from everything that lists
-// the agent.
+// agentRemovalSteps remove an agent, whose row is already marked as removed, from everything that
+// lists the agent.
 var agentRemovalSteps = []func(tx *Tx, agent store.Agent){
 	(*Tx).clearPresence,
 	(*Tx).removeAgentFromGroups,
@@ -209,8 +209,8 @@ func (tx *Tx) removeAgentFromGroups(agent store.Agent) {
 	}
 }
 
-// removeAgentFromTeams removes the agent as a member and supervisor of all teams. The agent must already
-// have left all groups.
+// removeAgentFromTeams removes the agent as a member and supervisor of all teams. The agent must
+// already have left all groups.
 func (tx *Tx) removeAgentFromTeams(agent store.Agent) {
 	for _, handle := range slices.Collect(tx.Members.TeamsOf(agent.Handle)) {
 		team, _ := tx.Teams.Get(handle)
@@ -225,8 +225,8 @@ func (tx *Tx) removeAgentFromTeams(agent store.Agent) {
 	}
 }
 
-// removeAgentFromInboxes removes the agent from inbox access and member lists. The last entry of a list is
-// kept, because an empty list would allow everyone.
+// removeAgentFromInboxes removes the agent from inbox access and member lists. The last entry of a
+// list is kept, because an empty list would allow everyone.
 func (tx *Tx) removeAgentFromInboxes(agent store.Agent) {
 	without := func(list store.Roster) store.Roster {
 		if len(list) < 2 {
@@ -244,8 +244,8 @@ func (tx *Tx) removeAgentFromInboxes(agent store.Agent) {
 	}
 }
 
-// rerouteReservedForAgent reroutes the conversations that are held for the agent as owner. The contacts
-// keep the agent as their owner, so that recreating the agent restores ownership.
+// rerouteReservedForAgent reroutes the conversations that are held for the agent as owner. The
+// contacts keep the agent as their owner, so that recreating the agent restores ownership.
 func (tx *Tx) rerouteReservedForAgent(agent store.Agent) {
 	tx.releaseObsoleteReservations(agent.Handle)
 }

@@ -67,7 +67,8 @@ func (c RedistributeAgent) apply(tx *Tx) (store.Result, error) {
 	return store.Result{Subject: store.Subject{Noun: store.NounAgent, Handle: uint64(agent.Handle)}}, nil
 }
 
-// resolveSuccessors looks up the successors of leaver, and rejects the command if none can own contacts.
+// resolveSuccessors looks up the successors of the departing agent, and rejects the command if none
+// can own contacts.
 func (c RedistributeAgent) resolveSuccessors(s *store.State, departing store.AgentHandle) (store.Succession, error) {
 	agent, isAgent := s.Agents.ByID(c.ToAgent)
 	team, isTeam := s.Teams.ByID(c.ToTeam)
@@ -87,14 +88,15 @@ func (c RedistributeAgent) resolveSuccessors(s *store.State, departing store.Age
 	return to, check.Err()
 }
 
-// startRedistribution starts the redistribution of leaver's work, replacing one that is under way.
+// startRedistribution starts the redistribution of the departing agent's work, replacing one that
+// is under way.
 func (tx *Tx) startRedistribution(to store.Succession, departing store.AgentHandle) {
 	tx.emit(store.Record{Event: store.AgentRedistributed, Agent: departing, Team: to.Team}, nil)
 	tx.startJob(store.Chore{Kind: store.ChoreRedistribute, Agent: departing, Because: store.AgentRedistributed, Succession: to})
 }
 
-// stepRedistributeJob runs one step of ChoreRedistribute. Accounts and contacts go first, so that each
-// conversation finds its new owner. If every successor has left in the meantime, the remaining
+// stepRedistributeJob runs one step of ChoreRedistribute. Accounts and contacts go first, so that
+// each conversation finds its new owner. If every successor has left in the meantime, the remaining
 // accounts and contacts stay.
 func (tx *Tx) stepRedistributeJob(job store.Chore) (more bool) {
 	team, _ := tx.Teams.Get(job.Succession.Team)
@@ -143,7 +145,8 @@ func (tx *Tx) recordSuccessor(team store.Team, successor store.AgentHandle) {
 	}
 }
 
-// assignToOwnerOrRequeue gives row to its contact's owner, or requeues it if the owner cannot take it now.
+// assignToOwnerOrRequeue gives row to its contact's owner, or requeues it if the owner cannot take
+// it now.
 func (tx *Tx) assignToOwnerOrRequeue(c store.Chore, row store.Conversation) {
 	tx.beginJobStep(c)
 	tx.subject = row.Handle

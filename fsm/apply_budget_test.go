@@ -23,11 +23,11 @@ func openCommands(prefix string, n int) []Command {
 
 // lastAssignedIDs returns the ids of the conversations that the last entry gave to
 // somebody, in order.
-func (l *harness) lastAssignedIDs() []string {
+func (h *harness) lastAssignedIDs() []string {
 	var ids []string
-	for _, rec := range l.lastRecords() {
+	for _, rec := range h.lastRecords() {
 		if rec.Decision != nil && rec.Decision.Assignee != 0 {
-			c, _ := l.state.Conversations.Get(rec.Conversation)
+			c, _ := h.state.Conversations.Get(rec.Conversation)
 			ids = append(ids, string(c.ID))
 		}
 	}
@@ -38,35 +38,35 @@ func (l *harness) lastAssignedIDs() []string {
 // back. Each entry serves 256 of them, the next one is due at once, and who comes
 // meanwhile goes to the end.
 func TestBacklogIsServedInBatches(t *testing.T) {
-	l := newHarness(t)
-	l.setUpTeam(2, store.RotationSettings{DrainBurst: uint32Ptr(0)})
-	l.mustApplyAll(openCommands("c", 1000))
+	h := newHarness(t)
+	h.setUpTeam(2, store.RotationSettings{DrainBurst: uint32Ptr(0)})
+	h.mustApplyAll(openCommands("c", 1000))
 
-	l.mustApply(setAvailable(0))
-	order := l.lastAssignedIDs()
+	h.mustApply(setAvailable(0))
+	order := h.lastAssignedIDs()
 	if len(order) != StepsPerEntry {
 		t.Fatalf("the first entry served %d, want %d", len(order), StepsPerEntry)
 	}
-	for round := 0; l.state.Queues.Len() > 0 && round < 10; round++ {
-		if due, ok := l.state.NextDue(); !ok || due != 0 {
+	for round := 0; h.state.Queues.Len() > 0 && round < 10; round++ {
+		if due, ok := h.state.NextDue(); !ok || due != 0 {
 			t.Fatalf("after round %d the next entry is due at %d, %v, want at once", round, due, ok)
 		}
 		switch round {
 		case 0: // an arrival finds the queue before it
-			l.mustApply(openCommand("late0"))
-			if c := l.conversation("late0"); c.Assignment.State != store.StateWaiting || c.Assignment.Cause != store.QueueAhead {
+			h.mustApply(openCommand("late0"))
+			if c := h.conversation("late0"); c.Assignment.State != store.StateWaiting || c.Assignment.Cause != store.QueueAhead {
 				t.Fatalf("the late one is %+v", c.Assignment)
 			}
 		case 1: // so does one behind which another agent comes
-			l.mustApply(openCommand("late1"), setAvailable(1))
+			h.mustApply(openCommand("late1"), setAvailable(1))
 		default:
-			l.apply()
+			h.apply()
 		}
-		served := l.lastAssignedIDs()
+		served := h.lastAssignedIDs()
 		if len(served) > StepsPerEntry {
 			t.Fatalf("round %d served %d", round, len(served))
 		}
-		if q, waits := l.queue(); waits && (len(served) != StepsPerEntry || !q.Unserved) {
+		if q, waits := h.queue(); waits && (len(served) != StepsPerEntry || !q.Unserved) {
 			t.Fatalf("round %d served %d and left %+v", round, len(served), q)
 		}
 		order = append(order, served...)
@@ -78,11 +78,11 @@ func TestBacklogIsServedInBatches(t *testing.T) {
 	if want = append(want, "late0", "late1"); !slices.Equal(order, want) {
 		t.Fatalf("%d were served, in another order than they came", len(order))
 	}
-	if due, _ := l.state.NextDue(); due == 0 {
+	if due, _ := h.state.NextDue(); due == 0 {
 		t.Fatal("the next entry is due at once though nothing waits")
 	}
 	turns := map[store.AgentHandle]int{}
-	for c := range l.state.Conversations.All() {
+	for c := range h.state.Conversations.All() {
 		turns[c.Assignment.Assignee]++
 	}
 	if len(turns) != 2 {
@@ -93,37 +93,37 @@ func TestBacklogIsServedInBatches(t *testing.T) {
 // TestCommandsDoNotUseStepBudget: an entry serves all that its own commands bring,
 // however many steps it has.
 func TestCommandsDoNotUseStepBudget(t *testing.T) {
-	l := newHarness(t)
+	h := newHarness(t)
 	const waiting, own = 50, MaxEntryItems - 1
-	l.setUpTeam(3, store.RotationSettings{DrainBurst: uint32Ptr(0)})
-	l.mustApply(openCommands("early", waiting)...)
-	l.mustApply(append([]Command{setAvailable(0)}, openCommands("c", own)...)...)
-	if n := len(l.lastAssignedIDs()); n != waiting+own || l.state.Queues.Len() != 0 {
-		t.Fatalf("%d of %d served, %d queues", n, waiting+own, l.state.Queues.Len())
+	h.setUpTeam(3, store.RotationSettings{DrainBurst: uint32Ptr(0)})
+	h.mustApply(openCommands("early", waiting)...)
+	h.mustApply(append([]Command{setAvailable(0)}, openCommands("c", own)...)...)
+	if n := len(h.lastAssignedIDs()); n != waiting+own || h.state.Queues.Len() != 0 {
+		t.Fatalf("%d of %d served, %d queues", n, waiting+own, h.state.Queues.Len())
 	}
 }
 
 // TestStepsAreSharedByTheWholeEntry: two teams come back in one entry that has
 // steps for one and a half; the rest of the second comes first in the next.
 func TestStepsAreSharedByTheWholeEntry(t *testing.T) {
-	l := newHarness(t)
-	l.setUpTeam(1, store.RotationSettings{DrainBurst: uint32Ptr(0)})
-	l.mustApply(putAgent(9),
+	h := newHarness(t)
+	h.setUpTeam(1, store.RotationSettings{DrainBurst: uint32Ptr(0)})
+	h.mustApply(putAgent(9),
 		PutTeam{ID: "u", Name: "U", Members: []TeamMember{{Agent: agentID(9)}}, Rotation: &store.RotationSettings{DrainBurst: uint32Ptr(0)}},
 		PutInbox{ID: "j", Name: "J", Assignment: InboxAssignment{Mode: "rotation", Team: "u"}})
-	l.mustApply(openCommands("c", 200)...)
+	h.mustApply(openCommands("c", 200)...)
 	for i := range 100 {
-		l.mustApply(OpenConversation{ID: store.ConversationID(fmt.Sprint("d", i)), Inbox: "j", Contact: "p"})
+		h.mustApply(OpenConversation{ID: store.ConversationID(fmt.Sprint("d", i)), Inbox: "j", Contact: "p"})
 	}
-	l.mustApply(setAvailable(0), setAvailable(9))
-	if n := len(l.lastAssignedIDs()); n != StepsPerEntry {
+	h.mustApply(setAvailable(0), setAvailable(9))
+	if n := len(h.lastAssignedIDs()); n != StepsPerEntry {
 		t.Fatalf("%d served in one entry, want %d", n, StepsPerEntry)
 	}
-	l.apply()
-	if n := len(l.lastAssignedIDs()); n != 300-StepsPerEntry || l.state.Queues.Len() != 0 {
-		t.Fatalf("%d served by the next entry, %d queues left", n, l.state.Queues.Len())
+	h.apply()
+	if n := len(h.lastAssignedIDs()); n != 300-StepsPerEntry || h.state.Queues.Len() != 0 {
+		t.Fatalf("%d served by the next entry, %d queues left", n, h.state.Queues.Len())
 	}
-	for _, rec := range l.lastRecords() {
+	for _, rec := range h.lastRecords() {
 		if rec.Actor != "system:timer" || rec.Decision.Trigger != store.QueueResumed {
 			t.Fatalf("%+v, want it told as a resumed queue", rec)
 		}
@@ -135,8 +135,8 @@ func TestStepsAreSharedByTheWholeEntry(t *testing.T) {
 func TestManyTimersAtOnce(t *testing.T) {
 	skipIfShort(t)
 	const teams = 10_000
-	l := newHarness(t)
-	l.mustApply(PutContact{ID: "p", Name: "P"})
+	h := newHarness(t)
+	h.mustApply(PutContact{ID: "p", Name: "P"})
 	var commands []Command
 	for i := range teams {
 		team, inbox := store.TeamID(fmt.Sprint("t", i)), store.InboxID(fmt.Sprint("i", i))
@@ -145,32 +145,32 @@ func TestManyTimersAtOnce(t *testing.T) {
 			PutInbox{ID: inbox, Name: "I", Assignment: InboxAssignment{Mode: "rotation", Team: team}},
 			OpenConversation{ID: store.ConversationID(fmt.Sprint("c", i)), Inbox: inbox, Contact: "p"})
 	}
-	l.mustApplyAll(commands)
-	if n := l.state.Timers.Len(); n != teams {
+	h.mustApplyAll(commands)
+	if n := h.state.Timers.Len(); n != teams {
 		t.Fatalf("%d timers, want %d", n, teams)
 	}
 
-	l.nowMs += 3_600_000 // the cluster was away for an hour
+	h.nowMs += 3_600_000 // the cluster was away for an hour
 	var alerted []store.TeamHandle
 	for len(alerted) < teams {
-		if due, ok := l.state.NextDue(); !ok || due > l.nowMs {
+		if due, ok := h.state.NextDue(); !ok || due > h.nowMs {
 			t.Fatalf("%d have fired and the next entry is due at %d, %v", len(alerted), due, ok)
 		}
-		seq := l.state.Seq
-		l.apply()
+		seq := h.state.Seq
+		h.apply()
 		want := min(StepsPerEntry, teams-len(alerted))
-		if n := len(l.lastRecords()); n != want || l.state.Seq != seq+uint64(want) {
-			t.Fatalf("%d alerts and %d numbers in an entry, want %d", n, l.state.Seq-seq, want)
+		if n := len(h.lastRecords()); n != want || h.state.Seq != seq+uint64(want) {
+			t.Fatalf("%d alerts and %d numbers in an entry, want %d", n, h.state.Seq-seq, want)
 		}
-		for _, rec := range l.lastRecords() {
+		for _, rec := range h.lastRecords() {
 			if rec.Event != store.QueueAlert {
 				t.Fatalf("%+v, want an alert", rec)
 			}
 			alerted = append(alerted, rec.Team)
 		}
 	}
-	if !slices.IsSorted(alerted) || len(slices.Compact(alerted)) != teams || l.state.Timers.Len() != 0 {
-		t.Fatalf("%d alerts, %d timers left: not each team once, the oldest first", len(alerted), l.state.Timers.Len())
+	if !slices.IsSorted(alerted) || len(slices.Compact(alerted)) != teams || h.state.Timers.Len() != 0 {
+		t.Fatalf("%d alerts, %d timers left: not each team once, the oldest first", len(alerted), h.state.Timers.Len())
 	}
 }
 
@@ -178,26 +178,26 @@ func TestManyTimersAtOnce(t *testing.T) {
 // once. Whatever an entry has steps for, the queue leaves in its order.
 func TestManyDrainTimersAtOnce(t *testing.T) {
 	const agents, backlog = 300, 1500
-	l := newHarness(t)
-	l.setUpTeam(agents, store.RotationSettings{DrainBurst: uint32Ptr(1), DrainIntervalSeconds: uint32Ptr(10), AlertAfterSeconds: uint32Ptr(0)})
-	l.mustApplyAll(openCommands("c", backlog))
+	h := newHarness(t)
+	h.setUpTeam(agents, store.RotationSettings{DrainBurst: uint32Ptr(1), DrainIntervalSeconds: uint32Ptr(10), AlertAfterSeconds: uint32Ptr(0)})
+	h.mustApplyAll(openCommands("c", backlog))
 	var order []string
 	for i := range agents {
-		l.mustApply(setAvailable(i))
-		order = append(order, l.lastAssignedIDs()...)
+		h.mustApply(setAvailable(i))
+		order = append(order, h.lastAssignedIDs()...)
 	}
 	if len(order) != agents {
 		t.Fatalf("%d served, want one each", len(order))
 	}
 	entries := 0
-	for l.state.Queues.Len() > 0 {
-		due, ok := l.state.NextDue()
+	for h.state.Queues.Len() > 0 {
+		due, ok := h.state.NextDue()
 		if !ok {
 			t.Fatalf("%d wait and nothing is due", backlog-len(order))
 		}
-		l.nowMs = max(l.nowMs, due)
-		l.apply()
-		served := l.lastAssignedIDs()
+		h.nowMs = max(h.nowMs, due)
+		h.apply()
+		served := h.lastAssignedIDs()
 		if len(served) > StepsPerEntry {
 			t.Fatalf("an entry served %d", len(served))
 		}
@@ -210,7 +210,7 @@ func TestManyDrainTimersAtOnce(t *testing.T) {
 		t.Fatalf("%d of %d served, in order: %v", len(order), backlog, slices.IsSorted(order))
 	}
 	turns := map[store.AgentHandle]int{}
-	for c := range l.state.Conversations.All() {
+	for c := range h.state.Conversations.All() {
 		turns[c.Assignment.Assignee]++
 	}
 	for agent, n := range turns {
@@ -223,37 +223,37 @@ func TestManyDrainTimersAtOnce(t *testing.T) {
 // TestKeysExpireInBatches: 1,000 keys expire at once; each entry forgets
 // 256, and one that is not forgotten yet is dead all the same.
 func TestKeysExpireInBatches(t *testing.T) {
-	l := newHarness(t)
-	l.setUpTeam(1, store.RotationSettings{})
-	l.expireKeys()
-	l.mustApplyAll(openCommands("c", 1000))
-	last := l.item(openCommand("c0999"))
+	h := newHarness(t)
+	h.setUpTeam(1, store.RotationSettings{})
+	h.expireKeys()
+	h.mustApplyAll(openCommands("c", 1000))
+	last := h.item(openCommand("c0999"))
 
-	l.nowMs += store.MintedKeyLifeMs + 1
+	h.nowMs += store.MintedKeyLifeMs + 1
 	for want := 1000 - StepsPerEntry; want > 0; want -= StepsPerEntry {
-		if due, ok := l.state.NextDue(); !ok || due > l.nowMs+store.MintedKeyLifeMs {
-			t.Fatalf("the next entry is due at %d, %v, with %d expired keys", due, ok, l.state.Keys.Len())
+		if due, ok := h.state.NextDue(); !ok || due > h.nowMs+store.MintedKeyLifeMs {
+			t.Fatalf("the next entry is due at %d, %v, with %d expired keys", due, ok, h.state.Keys.Len())
 		}
-		l.apply()
-		if n := l.state.Keys.Len(); n != want {
+		h.apply()
+		if n := h.state.Keys.Len(); n != want {
 			t.Fatalf("%d keys left, want %d", n, want)
 		}
 	}
 	// Of the last ones each is expired; one of them is used again.
 	var dead store.KeyRow
-	for row := range l.state.Keys.All() {
+	for row := range h.state.Keys.All() {
 		dead = row
 	}
 	for i := range 1000 {
-		if key := (store.IdempotencyKey{Source: store.KeyMinted, Scope: "", Text: fmt.Sprint(l.keyCount - 1 - i)}); key.Hash() == dead.Hash {
+		if key := (store.IdempotencyKey{Source: store.KeyMinted, Scope: "", Text: fmt.Sprint(h.keyCount - 1 - i)}); key.Hash() == dead.Hash {
 			last.Key = key.Bytes()
 		}
 	}
-	last.NotAfterMs = l.nowMs
-	if o := l.apply(last)[0]; o.Replayed || o.Rejection != nil {
+	last.NotAfterMs = h.nowMs
+	if o := h.apply(last)[0]; o.Replayed || o.Rejection != nil {
 		t.Fatalf("an expired key answered: %+v", o)
 	}
-	if n := l.state.Keys.Len(); n != 1 {
+	if n := h.state.Keys.Len(); n != 1 {
 		t.Fatalf("%d keys left, want the one that was used again", n)
 	}
 }
@@ -264,41 +264,41 @@ func TestKeysExpireInBatches(t *testing.T) {
 // gave meanwhile is left alone.
 func TestDeletedAgentsConversationsAreRequeued(t *testing.T) {
 	const many = 1000
-	l := newHarness(t)
-	l.setUpTeam(2, store.RotationSettings{DrainBurst: uint32Ptr(0)})
-	l.mustApply(setAvailable(0))
-	l.mustApplyAll(openCommands("c", many))
-	l.mustApply(PutPresence{Agent: agentID(0), Status: "away"}, setAvailable(1))
+	h := newHarness(t)
+	h.setUpTeam(2, store.RotationSettings{DrainBurst: uint32Ptr(0)})
+	h.mustApply(setAvailable(0))
+	h.mustApplyAll(openCommands("c", many))
+	h.mustApply(PutPresence{Agent: agentID(0), Status: "away"}, setAvailable(1))
 
-	l.nowMs += 10
-	l.mustApply(ReleaseAgent{Agent: agentID(0), To: "requeue"})
-	order := l.lastAssignedIDs()
-	for round := 0; l.state.Chores.Len() > 0; round++ {
+	h.nowMs += 10
+	h.mustApply(ReleaseAgent{Agent: agentID(0), To: "requeue"})
+	order := h.lastAssignedIDs()
+	for round := 0; h.state.Chores.Len() > 0; round++ {
 		if len(order) != (round+1)*StepsPerEntry {
 			t.Fatalf("after round %d %d are with the other, want %d an entry", round, len(order), StepsPerEntry)
 		}
-		if due, ok := l.state.NextDue(); !ok || due != 0 {
+		if due, ok := h.state.NextDue(); !ok || due != 0 {
 			t.Fatalf("after round %d the next entry is due at %d, %v, want at once", round, due, ok)
 		}
-		replica := restoreSnapshot(t, snapshotBytes(t, l.state))
-		l.nowMs += 10
+		replica := restoreSnapshot(t, snapshotBytes(t, h.state))
+		h.nowMs += 10
 		var items []Item
 		if round == 1 { // somebody wants her to have this one again
-			items = append(items, l.item(AssignConversation{Conversation: "c0000", Agent: agentID(0)}))
+			items = append(items, h.item(AssignConversation{Conversation: "c0000", Agent: agentID(0)}))
 		}
-		l.apply(items...)
-		if _, err := Apply(replica, l.state.Index, Entry{Format: EntryFormat, MinSemantics: 1, TimeMs: l.nowMs, Items: items}); err != nil {
+		h.apply(items...)
+		if _, err := Apply(replica, h.state.Index, Entry{Format: EntryFormat, MinSemantics: 1, TimeMs: h.nowMs, Items: items}); err != nil {
 			t.Fatal(err)
 		}
-		if !bytes.Equal(snapshotBytes(t, l.state), snapshotBytes(t, replica)) {
+		if !bytes.Equal(snapshotBytes(t, h.state), snapshotBytes(t, replica)) {
 			t.Fatalf("after round %d a replica from a snapshot differs", round)
 		}
-		for _, id := range l.lastAssignedIDs() {
+		for _, id := range h.lastAssignedIDs() {
 			if id != "c0000" {
 				order = append(order, id)
 			}
 		}
-		for _, rec := range l.lastRecords() {
+		for _, rec := range h.lastRecords() {
 			if rec.Actor != "agent:x" || rec.Decision == nil || rec.Decision.Trigger != store.AgentReleased && rec.Event != store.ConversationAssigned {
 				t.Fatalf("%+v, want it told as a release by who asked", rec)
 			}
@@ -310,10 +310,10 @@ func TestDeletedAgentsConversationsAreRequeued(t *testing.T) {
 	if len(order) != many || order[0] != "c0000" || order[many-1] != "c0999" {
 		t.Fatalf("%d came back", len(order))
 	}
-	if c := l.conversation("c0000"); l.state.OpenOf(c.Assignment.Assignee) != 1 {
+	if c := h.conversation("c0000"); h.state.OpenOf(c.Assignment.Assignee) != 1 {
 		t.Errorf("what was given to her meanwhile is %+v", c.Assignment)
 	}
-	if due, _ := l.state.NextDue(); due == 0 {
+	if due, _ := h.state.NextDue(); due == 0 {
 		t.Error("the next entry is due at once though nothing is left to do")
 	}
 }
@@ -322,28 +322,28 @@ func TestDeletedAgentsConversationsAreRequeued(t *testing.T) {
 // elsewhere serves the rest itself.
 func TestTeamRecreatedDuringReroute(t *testing.T) {
 	const many = 600
-	l := newHarness(t)
-	l.setUpTeam(1, store.RotationSettings{DrainBurst: uint32Ptr(0)})
-	l.mustApplyAll(openCommands("c", many))
-	l.mustApply(PutInbox{ID: "i", Name: "I"})
-	l.mustApply(DeleteTeam{"t"})
-	if n := l.state.Chores.Len(); n != 1 {
+	h := newHarness(t)
+	h.setUpTeam(1, store.RotationSettings{DrainBurst: uint32Ptr(0)})
+	h.mustApplyAll(openCommands("c", many))
+	h.mustApply(PutInbox{ID: "i", Name: "I"})
+	h.mustApply(DeleteTeam{"t"})
+	if n := h.state.Chores.Len(); n != 1 {
 		t.Fatalf("%d chores", n)
 	}
-	l.mustApply(PutTeam{ID: "t", Name: "T", Members: []TeamMember{{Agent: agentID(0)}}, Rotation: &store.RotationSettings{DrainBurst: uint32Ptr(0)}})
-	if n, q := l.state.Chores.Len(), l.queuedCount(); n != 0 || q != many-StepsPerEntry {
+	h.mustApply(PutTeam{ID: "t", Name: "T", Members: []TeamMember{{Agent: agentID(0)}}, Rotation: &store.RotationSettings{DrainBurst: uint32Ptr(0)}})
+	if n, q := h.state.Chores.Len(), h.queuedCount(); n != 0 || q != many-StepsPerEntry {
 		t.Fatalf("%d chores and %d waiting, want none and %d", n, q, many-StepsPerEntry)
 	}
-	l.mustApply(setAvailable(0))
+	h.mustApply(setAvailable(0))
 	for range many / StepsPerEntry {
-		l.apply()
+		h.apply()
 	}
-	if l.state.Queues.Len() != 0 {
-		t.Errorf("%d wait for ever", l.queuedCount())
+	if h.state.Queues.Len() != 0 {
+		t.Errorf("%d wait for ever", h.queuedCount())
 	}
 }
 
-func (l *harness) queuedCount() int {
-	q, _ := l.queue()
+func (h *harness) queuedCount() int {
+	q, _ := h.queue()
 	return int(q.Waiting)
 }

@@ -21,23 +21,23 @@ const (
 // TestCostOfAssignment: see assignmentAllocations.
 func TestCostOfAssignment(t *testing.T) {
 	const existing, entries, batch = 20_000, 100, 32
-	l := newHarness(t)
-	l.setUpTeam(20, store.RotationSettings{})
+	h := newHarness(t)
+	h.setUpTeam(20, store.RotationSettings{})
 	for i := range 20 {
-		l.mustApply(setAvailable(i))
+		h.mustApply(setAvailable(i))
 	}
 	next := 0
 	openings := func(n int) []Item {
 		items := make([]Item, n)
 		for i := range items {
-			items[i] = l.item(openCommandNumbered(next, 1))
+			items[i] = h.item(openCommandNumbered(next, 1))
 			next++
 		}
 		return items
 	}
-	l.mustApply(PutContact{ID: "contact-0", Name: "Ann Example"})
+	h.mustApply(PutContact{ID: "contact-0", Name: "Ann Example"})
 	for next < existing {
-		l.apply(openings(200)...)
+		h.apply(openings(200)...)
 	}
 	var made [entries][]Item
 	for i := range made {
@@ -48,8 +48,8 @@ func TestCostOfAssignment(t *testing.T) {
 	runtime.GC()
 	runtime.ReadMemStats(&before)
 	for _, items := range made {
-		l.apply(items...)
-		view = store.ViewOf(l.state, view)
+		h.apply(items...)
+		view = store.ViewOf(h.state, view)
 	}
 	runtime.ReadMemStats(&after)
 	if n := view.Conversations.Len(); n != existing+entries*batch {
@@ -85,15 +85,15 @@ func TestCostOfAttributes(t *testing.T) {
 	}
 }
 
-// newLargeHarness returns a lab with n conversations, a tenth as many contacts, 20 agents in
+// newLargeHarness returns a harness with n conversations, a tenth as many contacts, 20 agents in
 // one team, and the bytes of heap that each conversation took, with its records
 // and its share of the contacts, without keys.
 func newLargeHarness(b *testing.B, n int) (*harness, float64) {
 	b.Helper()
-	l := newHarness(b)
-	l.setUpTeam(20, store.RotationSettings{})
+	h := newHarness(b)
+	h.setUpTeam(20, store.RotationSettings{})
 	for i := range 20 {
-		l.mustApply(setAvailable(i))
+		h.mustApply(setAvailable(i))
 	}
 	before := heapBytes()
 	var batch []Command
@@ -103,17 +103,17 @@ func newLargeHarness(b *testing.B, n int) (*harness, float64) {
 		}
 		batch = append(batch, openCommandNumbered(i, n/10))
 		if len(batch) > MaxEntryItems-2 {
-			l.nowMs += store.MintedKeyLifeMs + 1
-			l.mustApply(batch...)
+			h.nowMs += store.MintedKeyLifeMs + 1
+			h.mustApply(batch...)
 			batch = batch[:0]
 		}
 	}
-	l.mustApply(batch...)
-	l.expireKeys()
-	if l.state.Conversations.Len() != n {
-		b.Fatalf("%d conversations", l.state.Conversations.Len())
+	h.mustApply(batch...)
+	h.expireKeys()
+	if h.state.Conversations.Len() != n {
+		b.Fatalf("%d conversations", h.state.Conversations.Len())
 	}
-	return l, float64(heapBytes()-before) / float64(n)
+	return h, float64(heapBytes()-before) / float64(n)
 }
 
 // openCommandNumbered opens conversation i for one of so many contacts, under an id of the
@@ -135,18 +135,18 @@ func heapBytes() int64 {
 // entries and after every one.
 func BenchmarkOpen(b *testing.B) {
 	const existing = 500_000
-	l, size := newLargeHarness(b, existing)
+	h, size := newLargeHarness(b, existing)
 	next := existing
 	for _, every := range []int{0, 64, 1} {
 		b.Run(fmt.Sprint("clone-every-", every), func(b *testing.B) {
 			b.ReportAllocs()
 			var view *store.State
 			for n := 0; b.Loop(); n++ {
-				l.nowMs++
-				l.apply(l.item(openCommandNumbered(next, existing/10)))
+				h.nowMs++
+				h.apply(h.item(openCommandNumbered(next, existing/10)))
 				next++
 				if every > 0 && n%every == 0 {
-					view = store.ViewOf(l.state, view)
+					view = store.ViewOf(h.state, view)
 				}
 			}
 			b.ReportMetric(size, "B/conversation")
@@ -158,14 +158,14 @@ func BenchmarkOpen(b *testing.B) {
 // BenchmarkSnapshot writes and reads a state of 200,000 conversations.
 func BenchmarkSnapshot(b *testing.B) {
 	const existing = 200_000
-	l, _ := newLargeHarness(b, existing)
-	data := snapshotBytes(b, l.state)
+	h, _ := newLargeHarness(b, existing)
+	data := snapshotBytes(b, h.state)
 	perConversation := float64(len(data)) / existing
 	b.Run("write", func(b *testing.B) {
 		var out bytes.Buffer
 		for b.Loop() {
 			out.Reset()
-			if err := l.state.WriteSnapshot(&out); err != nil {
+			if err := h.state.WriteSnapshot(&out); err != nil {
 				b.Fatal(err)
 			}
 		}
@@ -182,7 +182,7 @@ func BenchmarkSnapshot(b *testing.B) {
 	})
 	b.Run("clone", func(b *testing.B) {
 		for b.Loop() {
-			l.state.Clone()
+			h.state.Clone()
 		}
 	})
 }
@@ -190,11 +190,11 @@ func BenchmarkSnapshot(b *testing.B) {
 // BenchmarkRecordByID finds a record in the middle of a segment, as every answer
 // with a decision does.
 func BenchmarkRecordByID(b *testing.B) {
-	l, _ := newLargeHarness(b, 20_000)
-	l.mustApply(openCommandNumbered(20_000, 2000))
-	newest := l.lastRecords()[0].ID
+	h, _ := newLargeHarness(b, 20_000)
+	h.mustApply(openCommandNumbered(20_000, 2000))
+	newest := h.lastRecords()[0].ID
 	for b.Loop() {
-		if _, ok := l.state.Records.ByID(newest); !ok {
+		if _, ok := h.state.Records.ByID(newest); !ok {
 			b.Fatal("it is not there")
 		}
 	}
@@ -205,25 +205,25 @@ func BenchmarkRecordByID(b *testing.B) {
 func BenchmarkLargeChanges(b *testing.B) {
 	for _, bench := range []struct {
 		name string
-		make func(l *harness) Command
+		make func(h *harness) Command
 	}{
 		{"group of 2000 in 20 teams grows", setUpLargeGroup},
 		{"team of 2000 with credits is removed", setUpManyCredits},
 		{"agent in the lists of 1000 inboxes is removed, each with a line that waits", setUpManyInboxes},
 	} {
 		b.Run(bench.name, func(b *testing.B) {
-			l := newHarness(b)
-			command := bench.make(l)
-			state := l.state
+			h := newHarness(b)
+			command := bench.make(h)
+			state := h.state
 			for b.Loop() {
-				l.state = state.Clone()
-				l.mustApply(command)
+				h.state = state.Clone()
+				h.mustApply(command)
 			}
 		})
 	}
 }
 
-func setUpLargeGroup(l *harness) Command {
+func setUpLargeGroup(h *harness) Command {
 	var commands []Command
 	group := PutGroup{ID: "g", Name: "G"}
 	for i := range store.MaxMembers {
@@ -232,30 +232,30 @@ func setUpLargeGroup(l *harness) Command {
 	}
 	last := group.Members[store.MaxMembers-1].Agent
 	group.Members = group.Members[:store.MaxMembers-1]
-	l.mustApplyAll(append(commands, group))
+	h.mustApplyAll(append(commands, group))
 	for i := range store.MaxTeamsOfGroup / 10 {
-		l.mustApply(PutTeam{ID: store.TeamID(fmt.Sprint("t", i)), Name: "T", Members: []TeamMember{{Group: "g"}}})
+		h.mustApply(PutTeam{ID: store.TeamID(fmt.Sprint("t", i)), Name: "T", Members: []TeamMember{{Group: "g"}}})
 	}
 	return PutGroupMember{"g", last}
 }
 
-func setUpManyCredits(l *harness) Command {
-	l.setUpTeam(store.MaxMembers, store.RotationSettings{OnReturn: "next"})
+func setUpManyCredits(h *harness) Command {
+	h.setUpTeam(store.MaxMembers, store.RotationSettings{OnReturn: "next"})
 	var commands []Command
 	for _, status := range []string{"available", "away", "available"} {
 		for i := range store.MaxMembers {
 			commands = append(commands, PutPresence{Agent: agentID(i), Status: status})
 		}
 	}
-	l.mustApplyAll(append(commands, PutInbox{ID: "i", Name: "I"}))
-	if n := l.state.Credits.Len(); n != store.MaxMembers {
-		l.t.Fatalf("%d credits", n)
+	h.mustApplyAll(append(commands, PutInbox{ID: "i", Name: "I"}))
+	if n := h.state.Credits.Len(); n != store.MaxMembers {
+		h.t.Fatalf("%d credits", n)
 	}
 	return DeleteTeam{"t"}
 }
 
-func setUpManyInboxes(l *harness) Command {
-	l.setUpTeam(3, store.RotationSettings{})
+func setUpManyInboxes(h *harness) Command {
+	h.setUpTeam(3, store.RotationSettings{})
 	var commands []Command
 	for i := range 1000 {
 		commands = append(commands, PutInbox{ID: store.InboxID(fmt.Sprint("i", i)), Name: "I",
@@ -265,7 +265,7 @@ func setUpManyInboxes(l *harness) Command {
 	for i := range 1000 {
 		commands = append(commands, OpenConversation{ID: store.ConversationID(fmt.Sprint("c", i)), Inbox: store.InboxID(fmt.Sprint("i", i)), Contact: "p"})
 	}
-	l.mustApplyAll(append(commands, setAvailable(2)))
+	h.mustApplyAll(append(commands, setAvailable(2)))
 	return DeleteAgent{ID: agentID(0)}
 }
 
@@ -276,8 +276,8 @@ func BenchmarkRotation(b *testing.B) {
 		for _, order := range []string{"name", "least_recently_assigned"} {
 			for _, there := range []int{store.MaxMembers, 1} {
 				b.Run(fmt.Sprintf("%s/%s/%d-of-%d", strategy, order, there, store.MaxMembers), func(b *testing.B) {
-					l := newHarness(b)
-					l.setUpTeam(store.MaxMembers, store.RotationSettings{Strategy: strategy, Order: order})
+					h := newHarness(b)
+					h.setUpTeam(store.MaxMembers, store.RotationSettings{Strategy: strategy, Order: order})
 					var arrive []Command
 					for i := range there {
 						arrive = append(arrive, setAvailable(store.MaxMembers-1-i))
@@ -285,10 +285,10 @@ func BenchmarkRotation(b *testing.B) {
 					for i := range store.MaxMembers { // nobody is without anything, which would be the end of the search
 						arrive = append(arrive, openCommand(fmt.Sprint("first-", i)))
 					}
-					l.mustApplyAll(arrive)
+					h.mustApplyAll(arrive)
 					for n := 0; b.Loop(); n++ {
-						l.nowMs++
-						l.apply(l.item(openCommand(fmt.Sprint("c", n))))
+						h.nowMs++
+						h.apply(h.item(openCommand(fmt.Sprint("c", n))))
 					}
 				})
 			}
@@ -296,13 +296,13 @@ func BenchmarkRotation(b *testing.B) {
 	}
 }
 
-// newRestrictedHarness returns a lab with a team of 20, all away but those who are there, and
+// newRestrictedHarness returns a harness with a team of 20, all away but those who are there, and
 // 10,000 conversations that wait in 65 lines: 64 restrictions, and those without.
 // Nobody meets a restriction.
 func newRestrictedHarness(b *testing.B) *harness {
 	const lines, waiting = store.MaxRestrictions + 1, 10_000
-	l := newHarness(b)
-	l.setUpTeam(20, store.RotationSettings{DrainBurst: uint32Ptr(0)})
+	h := newHarness(b)
+	h.setUpTeam(20, store.RotationSettings{DrainBurst: uint32Ptr(0)})
 	var batch []Command
 	for i := range waiting {
 		c := OpenConversation{ID: store.ConversationID(fmt.Sprint("w", i)), Inbox: "i", Contact: "p"}
@@ -311,47 +311,47 @@ func newRestrictedHarness(b *testing.B) *harness {
 		}
 		batch = append(batch, c)
 	}
-	l.mustApplyAll(batch)
-	if q, _ := l.queue(); q.Waiting != waiting {
+	h.mustApplyAll(batch)
+	if q, _ := h.queue(); q.Waiting != waiting {
 		b.Fatalf("%d wait", q.Waiting)
 	}
-	l.expireKeys()
-	return l
+	h.expireKeys()
+	return h
 }
 
 // BenchmarkLongQueue is what happens while 10,000 wait in 65 lines: one more arrives
 // that nobody may take, one that somebody takes at once, somebody comes for whom
 // nothing waits, and one waiting is served.
 func BenchmarkLongQueue(b *testing.B) {
-	l := newRestrictedHarness(b)
+	h := newRestrictedHarness(b)
 	b.Run("one-more-waits", func(b *testing.B) {
 		for n := 0; b.Loop(); n++ {
-			l.nowMs++
-			l.apply(l.item(OpenConversation{ID: store.ConversationID(fmt.Sprint(b.N, "-", l.keyCount)), Inbox: "i", Contact: "p", Requires: &store.Requirement{Language: "l7"}}))
+			h.nowMs++
+			h.apply(h.item(OpenConversation{ID: store.ConversationID(fmt.Sprint(b.N, "-", h.keyCount)), Inbox: "i", Contact: "p", Requires: &store.Requirement{Language: "l7"}}))
 		}
 	})
 	b.Run("somebody-comes-and-takes-one", func(b *testing.B) {
-		l.mustApply(PutTeam{ID: "t", Name: "T", Members: []TeamMember{{Agent: agentID(0)}}, Rotation: &store.RotationSettings{DrainBurst: uint32Ptr(1)}})
+		h.mustApply(PutTeam{ID: "t", Name: "T", Members: []TeamMember{{Agent: agentID(0)}}, Rotation: &store.RotationSettings{DrainBurst: uint32Ptr(1)}})
 		for b.Loop() {
-			l.nowMs++
-			l.apply(l.item(setAvailable(0)))
-			l.apply(l.item(PutPresence{Agent: agentID(0), Status: "away"}))
+			h.nowMs++
+			h.apply(h.item(setAvailable(0)))
+			h.apply(h.item(PutPresence{Agent: agentID(0), Status: "away"}))
 		}
 	})
 	b.Run("somebody-comes-for-nothing", func(b *testing.B) {
-		l := newRestrictedHarness(b)
-		l.mustApply(setAvailable(0)) // takes those without a restriction
+		h := newRestrictedHarness(b)
+		h.mustApply(setAvailable(0)) // takes those without a restriction
 		for b.Loop() {
-			l.nowMs++
-			l.apply(l.item(setAvailable(1)), l.item(PutPresence{Agent: agentID(1), Status: "away"}))
+			h.nowMs++
+			h.apply(h.item(setAvailable(1)), h.item(PutPresence{Agent: agentID(1), Status: "away"}))
 		}
 	})
 	b.Run("taken-at-once", func(b *testing.B) {
-		l := newRestrictedHarness(b)
-		l.mustApply(setAvailable(0))
+		h := newRestrictedHarness(b)
+		h.mustApply(setAvailable(0))
 		for b.Loop() {
-			l.nowMs++
-			l.apply(l.item(openCommand(fmt.Sprint("t", l.keyCount))))
+			h.nowMs++
+			h.apply(h.item(openCommand(fmt.Sprint("t", h.keyCount))))
 		}
 	})
 }

@@ -36,7 +36,7 @@ type growthCase struct {
 	name    string    // the command's, and after a comma what is special about the case
 	grows   string    // the respects in which its job grows, so that its cost may grow in proportion
 	setUp   []Command // applied first
-	command func(l *harness) Command
+	command func(h *harness) Command
 }
 
 // A cost is counted, not timed, so that it does not depend on the machine.
@@ -52,8 +52,8 @@ func TestEveryCommandHasAGrowthCase(t *testing.T) {
 	}
 }
 
-// TestCommandCostIsIndependentOfClusterSize: at ten times the size, a command costs at most twice as much, or 15
-// times if its job grows.
+// TestCommandCostIsIndependentOfClusterSize: at ten times the size, a command costs at most twice
+// as much, or 15 times if its job grows.
 func TestCommandCostIsIndependentOfClusterSize(t *testing.T) {
 	usual := newGrowthHarness(t, usualSize)
 	for _, respect := range slices.Sorted(maps.Keys(tenfold)) {
@@ -91,10 +91,10 @@ func BenchmarkGrowth(b *testing.B) {
 			base := newGrowthHarness(b, sizes[name])
 			for _, c := range growthCases() {
 				b.Run(c.name, func(b *testing.B) {
-					l, item := c.prepare(b, base)
+					h, item := c.prepare(b, base)
 					for b.Loop() {
 						b.StopTimer()
-						run := l.fork(b)
+						run := h.fork(b)
 						b.StartTimer()
 						run.applyToCompletion(item)
 					}
@@ -121,25 +121,25 @@ func (c growthCase) compare(t *testing.T, respect string, small, large *harness,
 }
 
 func (c growthCase) prepare(t testing.TB, base *harness) (*harness, Item) {
-	l := base.fork(t)
+	h := base.fork(t)
 	for _, command := range c.setUp {
-		l.applyToCompletion(l.item(command))
+		h.applyToCompletion(h.item(command))
 	}
-	item := l.item(c.command(l))
+	item := h.item(c.command(h))
 	if item.Kind.Name() != c.kind() {
 		t.Fatalf("the case sends %s", item.Kind.Name())
 	}
-	return l, item
+	return h, item
 }
 
 func (c growthCase) measure(t *testing.T, base *harness) (spent cost) {
-	l, item := c.prepare(t, base)
-	l = l.fork(t) // so that every page is shared, as it is with the views of a running node
-	defer countLookups[store.NumberKey](l.state.Conversations.Queues, &spent.lookups)()
-	defer countLookups[store.TextKey](l.state.Conversations.Lines, &spent.lookups)()
+	h, item := c.prepare(t, base)
+	h = h.fork(t) // so that every page is shared, as it is with the views of a running node
+	defer countLookups[store.NumberKey](h.state.Conversations.Queues, &spent.lookups)()
+	defer countLookups[store.TextKey](h.state.Conversations.Lines, &spent.lookups)()
 	var before, after runtime.MemStats
 	runtime.ReadMemStats(&before)
-	l.applyToCompletion(item)
+	h.applyToCompletion(item)
 	runtime.ReadMemStats(&after)
 	spent.allocations = after.Mallocs - before.Mallocs
 	return spent
@@ -154,18 +154,19 @@ func countLookups[K any](index any, n *uint64) (stop func()) {
 	return func() { order.Find = find }
 }
 
-func (l *harness) fork(t testing.TB) *harness {
-	return &harness{t: t, state: l.state.Clone(), nowMs: l.nowMs, keyCount: l.keyCount}
+func (h *harness) fork(t testing.TB) *harness {
+	return &harness{t: t, state: h.state.Clone(), nowMs: h.nowMs, keyCount: h.keyCount}
 }
 
-// applyToCompletion applies an item that must be accepted, and all the background work that it causes.
-func (l *harness) applyToCompletion(item Item) {
-	l.t.Helper()
-	if rejection := l.apply(item)[0].Rejection; rejection != nil {
-		l.t.Fatalf("%s was rejected: %s %v", item.Kind.Name(), rejection.Detail, rejection)
+// applyToCompletion applies an item that must be accepted, and all the background work that it
+// causes.
+func (h *harness) applyToCompletion(item Item) {
+	h.t.Helper()
+	if rejection := h.apply(item)[0].Rejection; rejection != nil {
+		h.t.Fatalf("%s was rejected: %s %v", item.Kind.Name(), rejection.Detail, rejection)
 	}
-	for due, some := l.state.NextDue(); some && due <= l.nowMs; due, some = l.state.NextDue() {
-		l.apply()
+	for due, some := h.state.NextDue(); some && due <= h.nowMs; due, some = h.state.NextDue() {
+		h.apply()
 	}
 }
 
@@ -190,11 +191,11 @@ func variedSkills(random *rand.Rand) *store.Requirement {
 	return &store.Requirement{Skills: []store.SkillNeed{need(0), need(1)}}
 }
 
-// newGrowthHarness returns a cluster of a size. In team t, every member has one conversation and no free
-// slot: "expert", who can take anything, has "c-expert", and "novice", who can take nothing that
-// waits, has "c-novice". The queue ends with "queued". The agent "absent" owns the accounts.
+// newGrowthHarness returns a cluster of a size. In team t, every member has one conversation and no
+// free slot: "expert", who can take anything, has "c-expert", and "novice", who can take nothing
+// that waits, has "c-novice". The queue ends with "queued". The agent "absent" owns the accounts.
 func newGrowthHarness(t testing.TB, size growthSize) *harness {
-	l, random := newHarness(t), rand.New(rand.NewPCG(1, 2))
+	h, random := newHarness(t), rand.New(rand.NewPCG(1, 2))
 	full := PutTeam{ID: "t", Name: "T", Capacity: &CapacitySettings{Open: new(uint32(1))}}
 	idle := PutTeam{ID: "idle", Name: "Idle"}
 	commands := []Command{PutAgent{ID: "absent", Name: "Absent"}, PutAgent{ID: "spare", Name: "Spare"}, PutPresence{Agent: "spare", Status: "available"}}
@@ -234,12 +235,12 @@ func newGrowthHarness(t testing.TB, size growthSize) *harness {
 		commands = append(commands, PutTeam{ID: store.TeamID(id), Name: id}, rotationInbox(store.InboxID(id), store.TeamID(id)),
 			PutGroup{ID: store.GroupID(id), Name: id}, PutAgent{ID: store.AgentID(id), Name: id})
 	}
-	l.mustApplyAll(commands)
-	l.applyToCompletion(l.item(BeginCheckpoint{}))
-	if q, _ := l.queue(); int(q.Waiting) != size.waiting+1 || l.state.Conversations.Reserved.Len() != size.waiting {
-		t.Fatalf("%d are queued and %d reserved", q.Waiting, l.state.Conversations.Reserved.Len())
+	h.mustApplyAll(commands)
+	h.applyToCompletion(h.item(BeginCheckpoint{}))
+	if q, _ := h.queue(); int(q.Waiting) != size.waiting+1 || h.state.Conversations.Reserved.Len() != size.waiting {
+		t.Fatalf("%d are queued and %d reserved", q.Waiting, h.state.Conversations.Reserved.Len())
 	}
-	return l
+	return h
 }
 
 func rotationInbox(id store.InboxID, team store.TeamID) PutInbox {
@@ -271,8 +272,8 @@ func (c growthCase) growsWith(respects string) growthCase {
 	return c
 }
 
-func (l *harness) inAnHour() string {
-	return time.UnixMilli(l.nowMs + 3_600_000).UTC().Format(time.RFC3339)
+func (h *harness) inAnHour() string {
+	return time.UnixMilli(h.nowMs + 3_600_000).UTC().Format(time.RFC3339)
 }
 
 // A decision for which no one is eligible counts the skip reasons of all members, and in a turn of the
@@ -281,12 +282,12 @@ func conversationGrowthCases() []growthCase {
 	open := OpenConversation{ID: "c", Inbox: "small", Contact: "p"}
 	needs := &store.Requirement{Skills: []store.SkillNeed{{Skill: "s1", Level: 2}, {Skill: "s2", Level: 3}}}
 	offering := PutTeam{ID: "small", Name: "Small", Members: []TeamMember{{Agent: "spare"}}, Rotation: &store.RotationSettings{OfferSeconds: new(uint32(30))}}
-	offer := func(l *harness) store.OfferHandle {
-		agent, _ := l.state.Agents.ByID("spare")
-		row, _ := l.state.Offers.OfAgent(agent.Handle)
+	offer := func(h *harness) store.OfferHandle {
+		agent, _ := h.state.Agents.ByID("spare")
+		row, _ := h.state.Offers.OfAgent(agent.Handle)
 		return row.Handle
 	}
-	decision := func(l *harness) string { return l.state.LastDecision(l.conversation("c")).String() }
+	decision := func(h *harness) string { return h.state.LastDecision(h.conversation("c")).String() }
 	return []growthCase{
 		growthCaseOf("conversation.open", OpenConversation{ID: "c", Inbox: "idle", Contact: "p"}),
 		growthCaseOf("conversation.open, in the shared ring", OpenConversation{ID: "c", Inbox: "idle", Contact: "p", Requires: needs}).growsWith("members"),
@@ -306,7 +307,7 @@ func conversationGrowthCases() []growthCase {
 		growthCaseOf("conversation.leave_team", RemoveFromTeam{Conversation: "queued"}),
 		growthCaseOf("conversation.priority", PutPriority{Conversation: "queued", Priority: new(uint8(7))}),
 		growthCaseOf("conversation.handoff", OpenConversation{ID: "c", Inbox: "small", Contact: "p", Status: "pending"}, HandOffConversation{"c"}),
-		growthCaseFrom("conversation.snooze", func(l *harness) Command { return SnoozeConversation{Conversation: "queued", Until: l.inAnHour()} }),
+		growthCaseFrom("conversation.snooze", func(h *harness) Command { return SnoozeConversation{Conversation: "queued", Until: h.inAnHour()} }),
 		growthCaseOf("conversation.tag_put", PutTag{"queued", "vip"}),
 		growthCaseOf("conversation.tag_delete", PutTag{"queued", "vip"}, DeleteTag{"queued", "vip"}),
 		growthCaseOf("conversation.read", ReadConversation{"c-expert"}),
@@ -316,10 +317,10 @@ func conversationGrowthCases() []growthCase {
 		growthCaseOf("conversation.unfollow", FollowConversation{"queued", "spare"}, UnfollowConversation{"queued", "spare"}),
 		growthCaseOf("message.receive", ReceiveMessage{Inbox: "idle", ID: "m", From: store.Sender{Address: "+15550111"}, MintedContact: "new", MintedID: "c"}),
 		growthCaseOf("form.submit", SubmitForm{Inbox: "idle", ID: "f", Form: "demo", From: store.Sender{Address: "+15550111"}, MintedContact: "new"}),
-		growthCaseFrom("offer.accept", func(l *harness) Command { return AcceptOffer{Offer: offer(l)} }, offering, open),
-		growthCaseFrom("offer.decline", func(l *harness) Command { return DeclineOffer{Offer: offer(l)} }, offering, open),
-		growthCaseFrom("decision.refund", func(l *harness) Command { return RefundDecision{Decision: decision(l)} }, open),
-		growthCaseFrom("decision.undo", func(l *harness) Command { return UndoDecision{Decision: decision(l)} },
+		growthCaseFrom("offer.accept", func(h *harness) Command { return AcceptOffer{Offer: offer(h)} }, offering, open),
+		growthCaseFrom("offer.decline", func(h *harness) Command { return DeclineOffer{Offer: offer(h)} }, offering, open),
+		growthCaseFrom("decision.refund", func(h *harness) Command { return RefundDecision{Decision: decision(h)} }, open),
+		growthCaseFrom("decision.undo", func(h *harness) Command { return UndoDecision{Decision: decision(h)} },
 			OpenConversation{ID: "c", Inbox: "firms", Contact: "p-r1"}, AssignConversation{Conversation: "c", Agent: "spare"}),
 	}
 }
@@ -345,8 +346,8 @@ func contactGrowthCases() []growthCase {
 		growthCaseOf("account.delete", DeleteAccount{"firm0"}),
 		growthCaseOf("account_settings.put", PutAccountSettings{Field: "firm"}).growsWith("waiting"), // any contact may be in another account
 		growthCaseOf("numbering.put", PutNumbering{Region: "DE"}),
-		growthCaseFrom("addresses.read", func(l *harness) Command {
-			return ReadAddresses{Rules: 1, From: l.state.AddressPass.Next, Next: l.state.AddressPass.Next + 1}
+		growthCaseFrom("addresses.read", func(h *harness) Command {
+			return ReadAddresses{Rules: 1, From: h.state.AddressPass.Next, Next: h.state.AddressPass.Next + 1}
 		}),
 	}
 }
@@ -357,14 +358,14 @@ func teamGrowthCases() []growthCase {
 	listed := PutInbox{ID: "small", Name: "Small", Access: []RosterEntry{{Agent: "spare"}, {Agent: "novice"}}, Members: []RosterEntry{{Agent: "spare"}, {Agent: "novice"}},
 		Assignment: InboxAssignment{Mode: "rotation", Team: "small"}}
 	away, free := PutPresence{Agent: "novice", Status: "away"}, CloseConversation{"c-novice"}
-	plan := func(l *harness) Command { return PutPresence{Agent: "novice", Status: "away", From: l.inAnHour()} }
+	plan := func(h *harness) Command { return PutPresence{Agent: "novice", Status: "away", From: h.inAnHour()} }
 	credit, skip := CreditTurns{Team: "t", Agent: "novice"}, SkipTurn{Team: "t", Agent: "novice"}
 	berlin := store.Zone{Name: "Europe/Berlin", Offsets: berlin}
 	return []growthCase{
 		growthCaseOf("agent.put", free, agentWithAllSkills("novice", 1), PutAgent{ID: "novice", Name: "Novice", Skills: []string{"other"}}),
 		growthCaseOf("agent.presence", free, away, PutPresence{Agent: "novice", Status: "available"}),
 		growthCaseFrom("agent.presence, planned", plan),
-		growthCaseFrom("agent.presence_plan_delete", func(l *harness) Command { l.mustApply(plan(l)); return DeletePlan{"novice"} }),
+		growthCaseFrom("agent.presence_plan_delete", func(h *harness) Command { h.mustApply(plan(h)); return DeletePlan{"novice"} }),
 		growthCaseOf("presence.renew", PutPresence{Agent: "novice", Status: "available", LeaseSeconds: new(uint32(60))}, RenewPresence{[]store.AgentID{"novice"}}),
 		growthCaseOf("agent.release", free, ReleaseAgent{Agent: "novice", To: toRequeue}),
 		growthCaseOf("agent.delete", DeleteAgent{ID: "spare"}).growsWith("others"), // it looks for references
@@ -372,15 +373,15 @@ func teamGrowthCases() []growthCase {
 		growthCaseOf("agent.wrap_up_end", PutTeam{ID: "small", Name: "Small", Members: []TeamMember{{Agent: "spare"}}, WrapUpSeconds: 60},
 			AssignConversation{Conversation: "r0", Agent: "absent"}, CloseConversation{"r0"}, EndWrapUp{"absent"}),
 		growthCaseOf("agent.preferences_put", PutPreferences{Agent: "novice"}),
-		growthCaseFrom("notifications.read", func(l *harness) Command {
-			return ReadNotifications{Agent: "novice", UpTo: l.state.LastDecision(l.conversation("c-novice")).String()}
+		growthCaseFrom("notifications.read", func(h *harness) Command {
+			return ReadNotifications{Agent: "novice", UpTo: h.state.LastDecision(h.conversation("c-novice")).String()}
 		}),
 		growthCaseOf("team.put", PutTeam{ID: "new", Name: "New", Members: []TeamMember{{Agent: "novice"}}}),
-		growthCaseFrom("team.put, with a queue", func(l *harness) Command {
-			row, _ := l.state.Teams.ByID("t")
+		growthCaseFrom("team.put, with a queue", func(h *harness) Command {
+			row, _ := h.state.Teams.ByID("t")
 			team := PutTeam{ID: "t", Name: "Renamed", Capacity: &CapacitySettings{Open: new(uint32(1))}}
-			for _, m := range l.state.MembersOf(row.Handle) {
-				team.Members = append(team.Members, TeamMember{Agent: l.state.Agents.IDOf(m.Agent)})
+			for _, m := range h.state.MembersOf(row.Handle) {
+				team.Members = append(team.Members, TeamMember{Agent: h.state.Agents.IDOf(m.Agent)})
 			}
 			return team
 		}, free).growsWith("members"),
@@ -405,7 +406,7 @@ func teamGrowthCases() []growthCase {
 		growthCaseOf("inbox.delete", DeleteInbox{"small"}),
 		growthCaseOf("view.put", PutView{ID: "v", Name: "V", Filter: "status=open"}),
 		growthCaseOf("view.delete", PutView{ID: "v", Name: "V", Filter: "status=open"}, DeleteView{"v"}),
-		growthCaseFrom("changes.make", func(l *harness) Command { return MakeChanges{[]Change{NewChange(l.item(group))}} }),
+		growthCaseFrom("changes.make", func(h *harness) Command { return MakeChanges{[]Change{NewChange(h.item(group))}} }),
 	}
 }
 
@@ -413,26 +414,26 @@ func ruleGrowthCases() []growthCase {
 	rule := PutRule{ID: "r", Name: "R", RuleBody: store.RuleBody{On: store.Trigger{On: store.OnTagApplied, Tag: "vip"},
 		Steps: []store.Step{{Webhook: &store.WebhookStep{URL: "https://crm.example/hook"}}}}}
 	publish, tag := PublishRule{"r"}, PutTag{"queued", "vip"}
-	run := func(l *harness) store.Run { row, _ := store.First(l.state.Runs.All()); return row }
-	hours := func(l *harness) Command { return officeSchedule(newHorizon(l.nowMs, 1), "early") }
+	run := func(h *harness) store.Run { row, _ := store.First(h.state.Runs.All()); return row }
+	hours := func(h *harness) Command { return officeSchedule(newHorizon(h.nowMs, 1), "early") }
 	return []growthCase{
 		growthCaseOf("rule.put", rule),
 		growthCaseOf("rule.publish", rule, publish),
 		growthCaseOf("rule.pause", rule, publish, PauseRule{"r"}),
 		growthCaseOf("rule.resume", rule, publish, PauseRule{"r"}, ResumeRule{"r"}),
-		growthCaseFrom("rule.rollback", func(l *harness) Command { row, _ := l.state.Rules.ByID("r"); return RollBackRule{"r", row.Revision} }, rule, publish),
+		growthCaseFrom("rule.rollback", func(h *harness) Command { row, _ := h.state.Rules.ByID("r"); return RollBackRule{"r", row.Revision} }, rule, publish),
 		growthCaseOf("rule.delete", rule, publish, DeleteRule{"r"}),
 		growthCaseOf("rules.order", rule, OrderRules{[]store.RuleID{"r"}}),
 		growthCaseOf("criteria.put", PutCriteria{}),
-		growthCaseFrom("run.end", func(l *harness) Command { return EndRun{run(l).Handle} }, rule, publish, tag),
-		growthCaseFrom("run.answer", func(l *harness) Command {
-			return AnswerRun{WebhookTry: store.WebhookTry{Run: run(l).Handle, Call: run(l).Pending.Call, Try: run(l).Pending.Tries}, OK: true, Status: 200}
+		growthCaseFrom("run.end", func(h *harness) Command { return EndRun{run(h).Handle} }, rule, publish, tag),
+		growthCaseFrom("run.answer", func(h *harness) Command {
+			return AnswerRun{WebhookTry: store.WebhookTry{Run: run(h).Handle, Call: run(h).Pending.Call, Try: run(h).Pending.Tries}, OK: true, Status: 200}
 		}, rule, publish, tag),
 		growthCaseFrom("schedule.put", hours),
-		growthCaseFrom("schedule.delete", func(l *harness) Command { l.mustApply(hours(l)); return DeleteSchedule{"office"} }),
-		growthCaseFrom("schedule.extend", func(l *harness) Command {
-			l.mustApply(hours(l))
-			return ExtendSchedule{"office", l.state.Seq, newHorizon(l.nowMs+1000, 1)}
+		growthCaseFrom("schedule.delete", func(h *harness) Command { h.mustApply(hours(h)); return DeleteSchedule{"office"} }),
+		growthCaseFrom("schedule.extend", func(h *harness) Command {
+			h.mustApply(hours(h))
+			return ExtendSchedule{"office", h.state.Seq, newHorizon(h.nowMs+1000, 1)}
 		}),
 	}
 }
@@ -456,13 +457,13 @@ func accessGrowthCases() []growthCase {
 		growthCaseOf("join_token.use", join, UseJoinToken{"n2", [32]byte{2}, store.SecretHash{4}}),
 		growthCaseOf("agent.invite", invite),
 		growthCaseOf("password.set", invite, password),
-		growthCaseFrom("password.change", func(l *harness) Command {
-			return ChangePassword{Session: store.SecretHash{5}, Verified: l.state.Seq, Password: "$argon2id$y", TryMarks: TryMarks{1, 2}}
+		growthCaseFrom("password.change", func(h *harness) Command {
+			return ChangePassword{Session: store.SecretHash{5}, Verified: h.state.Seq, Password: "$argon2id$y", TryMarks: TryMarks{1, 2}}
 		}, invite, password),
 		growthCaseOf("session.try", TrySignIn{TryMarks{1, 2}}),
 		growthCaseOf("session.begin", signIn),
-		growthCaseFrom("session.note", func(l *harness) Command {
-			session, _ := store.First(l.state.Sessions.All())
+		growthCaseFrom("session.note", func(h *harness) Command {
+			session, _ := store.First(h.state.Sessions.All())
 			return NoteSessions{[]store.SessionMark{store.MarkOf(session.Hash)}}
 		}, signIn),
 		growthCaseOf("agent.sign_out", signIn, SignOut{"spare"}),
@@ -480,8 +481,8 @@ func connectorGrowthCases() []growthCase {
 		growthCaseOf("connector.put", desk),
 		growthCaseOf("connector.delete", desk, link, DeleteConnector{"cw"}),
 		growthCaseOf("connector.note", desk, NoteConnectors{[]ConnectorNote{{ID: "cw"}}}),
-		growthCaseFrom("connector.cursor_put", func(l *harness) Command {
-			return PutPollCursor{Connector: "cw", Revision: l.state.Seq, Stream: "inbox", Position: "17"}
+		growthCaseFrom("connector.cursor_put", func(h *harness) Command {
+			return PutPollCursor{Connector: "cw", Revision: h.state.Seq, Stream: "inbox", Position: "17"}
 		}, desk),
 		growthCaseOf("connector.item_note", desk, failed),
 		growthCaseOf("connector.items_retry", desk, failed, RetryFailedItems{Connector: "cw"}),
@@ -495,15 +496,15 @@ func connectorGrowthCases() []growthCase {
 		growthCaseOf("help_desk.note", desk, NoteHelpDesk{Connector: "cw", Listed: true, Agents: []store.DeskAgent{{ID: "7", Name: "Ann"}}}),
 		growthCaseOf("help_desk.import", desk, ImportDesk{Connector: "cw"}),
 		growthCaseOf("help_desk.import_stop", desk, ImportDesk{Connector: "cw"}, StopImport{Connector: "cw"}),
-		growthCaseFrom("help_desk.import_note", func(l *harness) Command { return NoteImport{Connector: "cw", Run: l.state.Seq, Next: "2"} }, desk, ImportDesk{Connector: "cw"}),
+		growthCaseFrom("help_desk.import_note", func(h *harness) Command { return NoteImport{Connector: "cw", Run: h.state.Seq, Next: "2"} }, desk, ImportDesk{Connector: "cw"}),
 		growthCaseOf("ticket.follow", desk, FollowTicket{Ticket: ticket}),
 		growthCaseOf("ticket.message", desk, ReceiveTicketMessage{Ticket: ticket, ID: "m"}),
 		growthCaseOf("presence.follow", desk, FollowAvailability{Connector: "cw", There: "7", Agent: "novice", Status: "away"}),
 		growthCaseOf("reply.claim", ClaimReply{"queued", 5, ReleaseReply}),
 		growthCaseOf("agent.calendar_put", calendar),
 		growthCaseOf("agent.calendar_delete", calendar, DeleteCalendar{"novice"}),
-		growthCaseFrom("agent.calendar_note", func(l *harness) Command {
-			return NoteCalendar{Agent: "novice", SetMs: l.nowMs, FromMs: l.nowMs, UntilMs: l.nowMs + 60_000}
+		growthCaseFrom("agent.calendar_note", func(h *harness) Command {
+			return NoteCalendar{Agent: "novice", SetMs: h.nowMs, FromMs: h.nowMs, UntilMs: h.nowMs + 60_000}
 		}, calendar),
 	}
 }
@@ -517,7 +518,7 @@ func clusterGrowthCases() []growthCase {
 		growthCaseOf("node.announce", node),
 		growthCaseOf("node.forget", node, ForgetNode{"n2"}),
 		growthCaseOf("checkpoint.begin", BeginCheckpoint{}),
-		growthCaseFrom("checkpoint.report", func(l *harness) Command { return ReportCheckpoint{Node: "n1", Index: l.state.Index, Hash: [32]byte{8}} }, BeginCheckpoint{}),
+		growthCaseFrom("checkpoint.report", func(h *harness) Command { return ReportCheckpoint{Node: "n1", Index: h.state.Index, Hash: [32]byte{8}} }, BeginCheckpoint{}),
 		growthCaseOf("semantics.raise", RaiseSemantics{To: store.Semantics}),
 		growthCaseOf("outgoing.pause", PauseOutgoing{}),
 		growthCaseOf("outgoing.resume", PauseOutgoing{}, ResumeOutgoing{}),
@@ -525,8 +526,8 @@ func clusterGrowthCases() []growthCase {
 		growthCaseOf("node_settings.note", NoteNodeSettings{store.NodeSettings{AdminHosts: "on"}}),
 		growthCaseOf("regions.prefer", PreferRegions{[]string{"eu"}}),
 		growthCaseOf("retention.put", PutRetention{ClosedDays: 30, Archive: ArchiveNone}),
-		growthCaseFrom("retention.forget", func(l *harness) Command {
-			c := l.conversation("queued")
+		growthCaseFrom("retention.forget", func(h *harness) Command {
+			c := h.conversation("queued")
 			return ForgetArchived{[]ArchivedConversation{{Conversation: c.Handle, Revision: c.Revision}}}
 		}, CloseConversation{"queued"}),
 		growthCaseOf("history_retention.put", PutHistoryRetention{Days: 400}),
@@ -539,8 +540,8 @@ func clusterGrowthCases() []growthCase {
 		growthCaseOf("webhook.test", hook, TestWebhook{"w"}),
 		growthCaseOf("webhook.resend", hook, ResendDeliveries{Webhook: "w"}),
 		growthCaseOf("webhook.drop", hook, DropDeliveries{Webhook: "w", Waiting: true}),
-		growthCaseFrom("webhook.report", func(l *harness) Command {
-			row, _ := l.state.Webhooks.ByID("w")
+		growthCaseFrom("webhook.report", func(h *harness) Command {
+			row, _ := h.state.Webhooks.ByID("w")
 			return ReportDeliveries{Webhooks: []DeliveryReport{{Webhook: row.Handle, Era: row.Era}}, Term: 1}
 		}, hook),
 	}

@@ -14,8 +14,8 @@ import (
 )
 
 // itemWithKey is item under a key of the test's own.
-func (l *harness) itemWithKey(c Command, key store.IdempotencyKey) Item {
-	it := l.item(c)
+func (h *harness) itemWithKey(c Command, key store.IdempotencyKey) Item {
+	it := h.item(c)
 	it.Key = key.Bytes()
 	return it
 }
@@ -50,20 +50,20 @@ func TestKeysNeverCollide(t *testing.T) {
 // TestKeySourcesAndScopesAreDistinct: one text from another source or for another scope
 // is another request; in its own it is a repetition.
 func TestKeySourcesAndScopesAreDistinct(t *testing.T) {
-	l := newHarness(t)
+	h := newHarness(t)
 	keys := []store.IdempotencyKey{{Source: store.KeyMessage, Scope: "sms", Text: "1"}, {Source: store.KeyMessage, Scope: "web", Text: "1"}, {Source: store.KeyClient, Scope: "sms", Text: "1"}, {Source: store.KeyClient, Scope: "agent:a", Text: "1"},
 		{Source: store.KeyClient, Scope: "agent:b", Text: "1"}, {Source: store.KeyMinted, Scope: "", Text: "1-"}, {Source: store.KeyMinted, Scope: "", Text: "2-"}}
 	for i, key := range keys {
-		if o := l.apply(l.itemWithKey(putAgent(i), key))[0]; o.Replayed || !o.Created {
+		if o := h.apply(h.itemWithKey(putAgent(i), key))[0]; o.Replayed || !o.Created {
 			t.Fatalf("%+v met another key: %+v", key, o)
 		}
 	}
 	for i, key := range keys {
-		if o := l.apply(l.itemWithKey(putAgent(i), key))[0]; !o.Replayed || !o.Created {
+		if o := h.apply(h.itemWithKey(putAgent(i), key))[0]; !o.Replayed || !o.Created {
 			t.Fatalf("%+v was not known again: %+v", key, o)
 		}
-		o := l.apply(l.itemWithKey(putAgent(i+100), key))[0]
-		if o.Rejection == nil || o.Rejection.Reason != store.KeyReused || o.Replayed || agentExists(l.state, i+100) {
+		o := h.apply(h.itemWithKey(putAgent(i+100), key))[0]
+		if o.Rejection == nil || o.Rejection.Reason != store.KeyReused || o.Replayed || agentExists(h.state, i+100) {
 			t.Fatalf("another request under %+v: %+v", key, o)
 		}
 	}
@@ -80,23 +80,23 @@ func TestIdempotencyKeyLifetimes(t *testing.T) {
 		{store.IdempotencyKey{Source: store.KeyMessage, Scope: "sms", Text: "k"}, 24 * 60 * 60 * 1000},
 		{store.IdempotencyKey{Source: store.KeyMinted, Scope: "", Text: "k"}, 60 * 1000},
 	} {
-		l := newHarness(t)
-		first := l.apply(l.itemWithKey(putAgent(1), test.key))[0]
+		h := newHarness(t)
+		first := h.apply(h.itemWithKey(putAgent(1), test.key))[0]
 
-		l.nowMs += test.lifeMs
+		h.nowMs += test.lifeMs
 		want := first
 		want.Replayed = true
 		for range 2 { // the last moment may see many entries
-			if o := l.apply(l.itemWithKey(putAgent(1), test.key))[0]; !reflect.DeepEqual(o, want) {
+			if o := h.apply(h.itemWithKey(putAgent(1), test.key))[0]; !reflect.DeepEqual(o, want) {
 				t.Errorf("%+v at the end of its life: got %+v, want %+v", test.key, o, want)
 			}
 		}
-		l.nowMs++
-		if o := l.apply(l.itemWithKey(putAgent(1), test.key))[0]; o.Replayed || o.Created || o.Rejection != nil || o.Index != l.state.Index {
+		h.nowMs++
+		if o := h.apply(h.itemWithKey(putAgent(1), test.key))[0]; o.Replayed || o.Created || o.Rejection != nil || o.Index != h.state.Index {
 			t.Errorf("%+v after its life: %+v", test.key, o)
 		}
-		l.nowMs += test.lifeMs + 1
-		if l.apply(); l.state.Keys.Len() != 0 {
+		h.nowMs += test.lifeMs + 1
+		if h.apply(); h.state.Keys.Len() != 0 {
 			t.Errorf("%+v is still there after its second life", test.key)
 		}
 	}
@@ -106,23 +106,23 @@ func TestIdempotencyKeyLifetimes(t *testing.T) {
 // after it has expired. It is applied once, then answered, then refused.
 func TestRetriedItemIsAppliedOnce(t *testing.T) {
 	for _, key := range []store.IdempotencyKey{{Source: store.KeyMinted, Scope: "", Text: "x"}, {Source: store.KeyClient, Scope: "agent:a", Text: "x"}} {
-		l := newHarness(t)
-		l.setUpTeam(1, store.RotationSettings{})
-		it := l.itemWithKey(openCommand("c"), key)
-		l.apply(it)
-		closing := l.itemWithKey(CloseConversation{"c"}, store.IdempotencyKey{Source: key.Source, Scope: key.Scope, Text: "close"})
-		l.apply(closing)
-		reopening := l.itemWithKey(ReopenConversation{"c"}, store.IdempotencyKey{Source: key.Source, Scope: key.Scope, Text: "reopen"})
-		l.apply(reopening)
-		revision := l.conversation("c").Revision
+		h := newHarness(t)
+		h.setUpTeam(1, store.RotationSettings{})
+		it := h.itemWithKey(openCommand("c"), key)
+		h.apply(it)
+		closing := h.itemWithKey(CloseConversation{"c"}, store.IdempotencyKey{Source: key.Source, Scope: key.Scope, Text: "close"})
+		h.apply(closing)
+		reopening := h.itemWithKey(ReopenConversation{"c"}, store.IdempotencyKey{Source: key.Source, Scope: key.Scope, Text: "reopen"})
+		h.apply(reopening)
+		revision := h.conversation("c").Revision
 		for _, step := range []int64{0, 1, 59_998, 1, 1, 1, 60_000, 24 * 3_600_000, 1} {
-			l.nowMs += step
-			for _, o := range l.apply(closing, reopening, it) {
+			h.nowMs += step
+			for _, o := range h.apply(closing, reopening, it) {
 				if !o.Replayed && (o.Rejection == nil || o.Rejection.Reason != store.Expired) {
-					t.Fatalf("%+v after %d ms: %+v", key, l.nowMs-it.NotAfterMs, o)
+					t.Fatalf("%+v after %d ms: %+v", key, h.nowMs-it.NotAfterMs, o)
 				}
 			}
-			if c := l.conversation("c"); c.Revision != revision {
+			if c := h.conversation("c"); c.Revision != revision {
 				t.Fatalf("a copy changed the conversation: %+v", c)
 			}
 		}
@@ -133,27 +133,27 @@ func TestRetriedItemIsAppliedOnce(t *testing.T) {
 // the client may send it again; one that was applied in time is answered however
 // late its copy is.
 func TestExpiredItemIsRejected(t *testing.T) {
-	l := newHarness(t)
+	h := newHarness(t)
 	key := store.IdempotencyKey{Source: store.KeyClient, Scope: "agent:a", Text: "k"}
-	late := l.itemWithKey(putAgent(1), key)
-	inTime := l.itemWithKey(putAgent(2), store.IdempotencyKey{Source: store.KeyClient, Scope: "agent:a", Text: "other"})
-	l.apply(inTime)
-	rows := l.state.Keys.Len()
+	late := h.itemWithKey(putAgent(1), key)
+	inTime := h.itemWithKey(putAgent(2), store.IdempotencyKey{Source: store.KeyClient, Scope: "agent:a", Text: "other"})
+	h.apply(inTime)
+	rows := h.state.Keys.Len()
 
-	l.nowMs = late.NotAfterMs + 1
-	before := l.state.Clone()
-	o := l.apply(late)[0]
+	h.nowMs = late.NotAfterMs + 1
+	before := h.state.Clone()
+	o := h.apply(late)[0]
 	if o.Rejection == nil || o.Rejection.Reason != store.Expired || o.Seq != before.Seq+1 {
 		t.Fatalf("a late item: %+v", o)
 	}
-	if l.state.Keys.Len() > rows || agentExists(l.state, 1) || l.state.Chain != before.Chain {
+	if h.state.Keys.Len() > rows || agentExists(h.state, 1) || h.state.Chain != before.Chain {
 		t.Fatal("a late item left something behind")
 	}
-	if o := l.apply(inTime)[0]; !o.Replayed || !o.Created {
+	if o := h.apply(inTime)[0]; !o.Replayed || !o.Created {
 		t.Fatalf("a late copy: %+v", o)
 	}
-	late.NotAfterMs = l.nowMs // the last moment is good
-	if o := l.apply(late)[0]; o.Replayed || !o.Created {
+	late.NotAfterMs = h.nowMs // the last moment is good
+	if o := h.apply(late)[0]; o.Replayed || !o.Created {
 		t.Fatalf("sent again: %+v", o)
 	}
 }
@@ -162,18 +162,18 @@ func TestExpiredItemIsRejected(t *testing.T) {
 // comes again, whatever has changed meanwhile, and a state that was restored
 // knows it too.
 func TestRejectionsAreStoredUnderKey(t *testing.T) {
-	l := newHarness(t)
-	l.setUpTeam(2, store.RotationSettings{})
-	l.mustApply(setAvailable(0), openCommand("c"))
-	it := l.itemWithKey(ClaimConversation{Conversation: "c", Agent: agentID(1)}, store.IdempotencyKey{Source: store.KeyClient, Scope: "agent:a", Text: "k"})
-	first := l.apply(it)[0]
+	h := newHarness(t)
+	h.setUpTeam(2, store.RotationSettings{})
+	h.mustApply(setAvailable(0), openCommand("c"))
+	it := h.itemWithKey(ClaimConversation{Conversation: "c", Agent: agentID(1)}, store.IdempotencyKey{Source: store.KeyClient, Scope: "agent:a", Text: "k"})
+	first := h.apply(it)[0]
 	if first.Rejection == nil || first.Rejection.Reason != store.AlreadyAssigned || first.Rejection.Assignee != agentID(0) {
 		t.Fatalf("the claim: %+v", first)
 	}
-	l.mustApply(UnassignConversation{Conversation: "c"})
+	h.mustApply(UnassignConversation{Conversation: "c"})
 	first.Replayed = true
-	for _, s := range []*store.State{l.state, restoreSnapshot(t, snapshotBytes(t, l.state))} {
-		outcomes, err := Apply(s, s.Index+1, Entry{MinSemantics: 1, TimeMs: l.nowMs, Items: []Item{it}})
+	for _, s := range []*store.State{h.state, restoreSnapshot(t, snapshotBytes(t, h.state))} {
+		outcomes, err := Apply(s, s.Index+1, Entry{MinSemantics: 1, TimeMs: h.nowMs, Items: []Item{it}})
 		if err != nil || !reflect.DeepEqual(outcomes[0], first) {
 			t.Errorf("again: %+v (%v), want %+v", outcomes, err, first)
 		}
@@ -184,48 +184,48 @@ func TestRejectionsAreStoredUnderKey(t *testing.T) {
 // for it: repetitions are still answered, and there is room when keys expire.
 func TestTooManyKeys(t *testing.T) {
 	const limit = 5
-	l := newHarnessAt(t, limitsSince-1)
-	l.state.Settings.MaxKeys = limit
+	h := newHarnessAt(t, limitsSince-1)
+	h.state.Settings.MaxKeys = limit
 	var known Item
-	for i := range limit - l.state.Keys.Len() {
-		known = l.item(putAgent(i))
-		l.apply(known)
+	for i := range limit - h.state.Keys.Len() {
+		known = h.item(putAgent(i))
+		h.apply(known)
 	}
 	var hashes []store.KeyHash
-	for row := range l.state.Keys.All() {
+	for row := range h.state.Keys.All() {
 		hashes = append(hashes, row.Hash)
 	}
 
-	if r := l.mustReject(putAgent(99)); r.Reason != store.TooManyKeys {
+	if r := h.mustReject(putAgent(99)); r.Reason != store.TooManyKeys {
 		t.Fatalf("refused for %s", r.Reason)
 	}
-	if agentExists(l.state, 99) || l.state.Keys.Len() != limit {
-		t.Fatalf("%d keys", l.state.Keys.Len())
+	if agentExists(h.state, 99) || h.state.Keys.Len() != limit {
+		t.Fatalf("%d keys", h.state.Keys.Len())
 	}
 	for _, hash := range hashes {
-		if _, ok := l.state.Keys.Get(hash); !ok {
+		if _, ok := h.state.Keys.Get(hash); !ok {
 			t.Errorf("%x was evicted", hash)
 		}
 	}
-	if o := l.apply(known)[0]; !o.Replayed || !o.Created {
+	if o := h.apply(known)[0]; !o.Replayed || !o.Created {
 		t.Fatalf("a known key at the limit: %+v", o)
 	}
-	restored := restoreSnapshot(t, snapshotBytes(t, l.state))
+	restored := restoreSnapshot(t, snapshotBytes(t, h.state))
 	if restored.Settings.MaxKeys != limit {
 		t.Errorf("the limit is %d after a restore", restored.Settings.MaxKeys)
 	}
 
-	l.nowMs += store.MintedKeyLifeMs + 1
-	l.apply()
-	if o := l.apply(l.item(putAgent(99)))[0]; o.Rejection != nil {
+	h.nowMs += store.MintedKeyLifeMs + 1
+	h.apply()
+	if o := h.apply(h.item(putAgent(99)))[0]; o.Rejection != nil {
 		t.Fatalf("there is room again: %s", o.Rejection.Detail)
 	}
 }
 
 // A keyTableFixture is a state and a plain map that must hold the same idempotency keys.
 type keyTableFixture struct {
-	state           *store.State
-	withoutDefaults map[store.KeyHash]store.KeyRow
+	state     *store.State
+	reference map[store.KeyHash]store.KeyRow
 }
 
 func (p keyTableFixture) put(r *rand.Rand) {
@@ -248,11 +248,11 @@ func (p keyTableFixture) put(r *rand.Rand) {
 		row.Decision, row.Warnings = store.RecordID{Index: row.Index, N: uint32(r.IntN(3))}, 2
 	}
 	p.state.Keys.Put(row)
-	p.withoutDefaults[row.Hash] = row
+	p.reference[row.Hash] = row
 }
 
 func (p keyTableFixture) sorted(byExpiry bool) []store.KeyRow {
-	return slices.SortedFunc(maps.Values(p.withoutDefaults), func(a, b store.KeyRow) int {
+	return slices.SortedFunc(maps.Values(p.reference), func(a, b store.KeyRow) int {
 		if byExpiry && a.ExpiresMs != b.ExpiresMs {
 			return cmp.Compare(a.ExpiresMs, b.ExpiresMs)
 		}
@@ -266,20 +266,20 @@ func (p keyTableFixture) deleteExpired(t *testing.T, steps int) {
 	for _, row := range p.sorted(true) {
 		if steps > 0 && row.ExpiresMs < p.state.NowMs {
 			steps--
-			delete(p.withoutDefaults, row.Hash)
+			delete(p.reference, row.Hash)
 		}
 	}
-	if tx.steps != steps || p.state.Keys.Len() != len(p.withoutDefaults) {
-		t.Fatalf("%d steps and %d keys are left, want %d and %d", tx.steps, p.state.Keys.Len(), steps, len(p.withoutDefaults))
+	if tx.steps != steps || p.state.Keys.Len() != len(p.reference) {
+		t.Fatalf("%d steps and %d keys are left, want %d and %d", tx.steps, p.state.Keys.Len(), steps, len(p.reference))
 	}
 }
 
 func (p keyTableFixture) check(t *testing.T) {
 	t.Helper()
 	if got := slices.Collect(p.state.Keys.All()); !reflect.DeepEqual(got, p.sorted(false)) {
-		t.Fatalf("the table's %d rows differ from the map's %d", len(got), len(p.withoutDefaults))
+		t.Fatalf("the table's %d rows differ from the map's %d", len(got), len(p.reference))
 	}
-	for hash, want := range p.withoutDefaults {
+	for hash, want := range p.reference {
 		if got, _ := p.state.Keys.Get(hash); !reflect.DeepEqual(got, want) {
 			t.Fatalf("got %+v, want %+v", got, want)
 		}
@@ -302,7 +302,7 @@ func TestKeysMatchAMap(t *testing.T) {
 		if round%20 != 19 {
 			continue
 		}
-		left := keyTableFixture{p.state, maps.Clone(p.withoutDefaults)}
+		left := keyTableFixture{p.state, maps.Clone(p.reference)}
 		switch {
 		case round%120 == 119:
 			p.state = restoreSnapshot(t, snapshotBytes(t, p.state))
@@ -328,15 +328,15 @@ func TestKeysMatchAMap(t *testing.T) {
 // TestViewsShareUnchangedTables: a view equals a clone, stays as it is, and reuses the tables of
 // the previous view.
 func TestViewsShareUnchangedTables(t *testing.T) {
-	l := newFullHarness(t)
-	views, want := []*store.State{store.ViewOf(l.state, nil)}, [][]byte{snapshotBytes(t, l.state)}
+	h := newFullHarness(t)
+	views, want := []*store.State{store.ViewOf(h.state, nil)}, [][]byte{snapshotBytes(t, h.state)}
 	for _, c := range []Command{putAgent(90), PutContact{ID: "seen", Name: "Seen"}, PutAgent{ID: agentID(90), Name: "Renamed"}, EraseContact{"seen"}} {
-		l.mustApply(c)
-		view := store.ViewOf(l.state, views[len(views)-1])
-		if dumpDerivedState(view) != dumpDerivedState(l.state) {
-			t.Fatalf("after %T: %s", c, firstDifference(dumpDerivedState(view), dumpDerivedState(l.state)))
+		h.mustApply(c)
+		view := store.ViewOf(h.state, views[len(views)-1])
+		if dumpDerivedState(view) != dumpDerivedState(h.state) {
+			t.Fatalf("after %T: %s", c, firstDifference(dumpDerivedState(view), dumpDerivedState(h.state)))
 		}
-		views, want = append(views, view), append(want, snapshotBytes(t, l.state))
+		views, want = append(views, view), append(want, snapshotBytes(t, h.state))
 	}
 	for i, view := range views {
 		if !bytes.Equal(snapshotBytes(t, view), want[i]) {

@@ -15,11 +15,12 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// localeLogVariable names the file with the log that a process of TestResultsAreIndependentOfLocale applies.
+// localeLogVariable names the file with the log that a process of TestResultsAreIndependentOfLocale
+// applies.
 const localeLogVariable = "RONDO_TEST_PLACE_LOG"
 
-// TestResultsAreIndependentOfLocale: machines anywhere in the world, whatever they take for the time of day,
-// the language or the database of zones, come from one log to one state.
+// TestResultsAreIndependentOfLocale: machines anywhere in the world, whatever they take for the
+// time of day, the language or the database of zones, come from one log to one state.
 func TestResultsAreIndependentOfLocale(t *testing.T) {
 	if path := os.Getenv(localeLogVariable); path != "" {
 		applyLocaleLog(t, path)

@@ -44,9 +44,9 @@ func AssignmentMessage(s *store.State, rec store.Record) (string, bool) {
 	return renderTemplate(template, g), true
 }
 
-// emitAssignmentMessage is called for every record about a conversation. It emits AssignmentMessageDue if the
-// record assigns an agent whom the customer has not been told about and the team has a template.
-// The caller stores the conversation.
+// emitAssignmentMessage is called for every record about a conversation. It emits
+// AssignmentMessageDue if the record assigns an agent whom the customer has not been told about and
+// the team has a template. The caller stores the conversation.
 func (tx *Tx) emitAssignmentMessage(rec *store.Record, about *store.Conversation) {
 	if rec.Decision == nil || about.Holder() == 0 || about.Holder() == about.Greeted ||
 		about.Lead || about.Status == store.StatusPending || about.Status == store.StatusClosed {
@@ -72,13 +72,13 @@ func (tx *Tx) awaitsAssignee(c store.Conversation) bool {
 // needs no entry, because greet sends the team's message with every new assignee.
 func (tx *Tx) deferStepMessage(s *store.MessageStep, exec *ruleExecution, c store.Conversation) {
 	if s.Template != "" {
-		c.Deferred = &store.DeferredMessage{Rule: exec.run.Rule, Edition: exec.run.Edition, Run: exec.run.Handle, Step: uint16(exec.number)}
+		c.Deferred = &store.DeferredMessage{Rule: exec.run.Rule, Edition: exec.run.Edition, Run: exec.run.Handle, Step: uint16(exec.currentStep)}
 		tx.Conversations.Put(c)
 	}
 }
 
-// emitDeferredMessage emits c's deferred message once c is open and assigned, and discards it when c is
-// closed. It sets c.Greeted, so the team's message is not sent as well. The caller stores c.
+// emitDeferredMessage emits c's deferred message once c is open and assigned, and discards it when
+// c is closed. It sets c.Greeted, so the team's message is not sent as well. The caller stores c.
 func (tx *Tx) emitDeferredMessage(c *store.Conversation) {
 	if c.Status == store.StatusClosed {
 		c.Deferred = nil

@@ -53,16 +53,16 @@ func TestDeferredMessage(t *testing.T) {
 		"not to a blocked contact": {7, []Command{PutContact{ID: "p", Name: "P", Blocked: true}, available}, nil},
 	} {
 		t.Run(name, func(t *testing.T) {
-			l := newHarnessAt(t, test.level)
-			l.mustApply(PutAgent{ID: "ann", Name: "Ann"}, PutAgent{ID: "ben", Name: "Ben"}, team, PutInbox{ID: "i", Name: "I"}, PutContact{ID: "p", Name: "P"})
-			l.mustApply(messageRule("Hello from {{agent.name}}"), PublishRule{"r"}, OpenConversation{ID: "c", Inbox: "i", Contact: "p"})
-			if early := messagesDue(l.state); len(early) > 0 || l.state.Runs.Len() > 0 {
-				t.Fatalf("before the assignment: messages %q, %d waiting runs", early, l.state.Runs.Len())
+			h := newHarnessAt(t, test.level)
+			h.mustApply(PutAgent{ID: "ann", Name: "Ann"}, PutAgent{ID: "ben", Name: "Ben"}, team, PutInbox{ID: "i", Name: "I"}, PutContact{ID: "p", Name: "P"})
+			h.mustApply(messageRule("Hello from {{agent.name}}"), PublishRule{"r"}, OpenConversation{ID: "c", Inbox: "i", Contact: "p"})
+			if early := messagesDue(h.state); len(early) > 0 || h.state.Runs.Len() > 0 {
+				t.Fatalf("before the assignment: messages %q, %d waiting runs", early, h.state.Runs.Len())
 			}
 			for _, command := range test.then {
-				l.mustApply(command)
+				h.mustApply(command)
 			}
-			if got := messagesDue(l.state); !slices.Equal(got, test.want) {
+			if got := messagesDue(h.state); !slices.Equal(got, test.want) {
 				t.Errorf("got %q, want %q", got, test.want)
 			}
 		})

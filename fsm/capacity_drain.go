@@ -33,8 +33,8 @@ func hasQueuedFor(s *store.State, team store.Team, agent store.AgentHandle, with
 	return found
 }
 
-// updateDrainingAfterDequeue is called after c leaves the queue. It ends draining for members who have nothing
-// left to take.
+// updateDrainingAfterDequeue is called after c leaves the queue. It ends draining for members who
+// have nothing left to take.
 func (tx *Tx) updateDrainingAfterDequeue(team store.Team, c *store.Conversation) {
 	if _, drains := store.First(tx.Members.DrainingIn(team.Handle)); !drains {
 		return
@@ -152,8 +152,9 @@ func (tx *Tx) assignReservedInOrder(c *store.Conversation, trigger store.Event) 
 	return !served
 }
 
-// yieldToHeldBack is serveHeldBack for a conversation that is being routed. It serves all conversations
-// that c must not displace, as far as the entry has steps, and reports whether it served any.
+// yieldToHeldBack is serveHeldBack for a conversation that is being routed. It serves all
+// conversations that c must not displace, as far as the entry has steps, and reports whether it
+// served any.
 func (tx *Tx) yieldToHeldBack(team store.TeamHandle, c *store.Conversation, agent store.AgentHandle) (served bool) {
 	was := tx.routing
 	tx.routing = c.Handle
@@ -165,13 +166,15 @@ func (tx *Tx) yieldToHeldBack(team store.TeamHandle, c *store.Conversation, agen
 	return served
 }
 
-// yieldToHeldBackSince7 is yieldToHeldBack for the routes that ignored held-back conversations up to feature level 6:
-// escalations, fallback agents, deputies, reopened conversations, and those that follow a new owner.
+// yieldToHeldBackSince7 is yieldToHeldBack for the routes that ignored held-back conversations up
+// to feature level 6: escalations, fallback agents, deputies, reopened conversations, and those
+// that follow a new owner.
 func (tx *Tx) yieldToHeldBackSince7(team store.TeamHandle, c *store.Conversation, agent store.AgentHandle) (served bool) {
 	return tx.Semantics >= 7 && tx.yieldToHeldBack(team, c, agent)
 }
 
-// yieldToHeldBackForDeputy calls yieldToHeldBackSince7 for the agent who would get c in place of the named one.
+// yieldToHeldBackForDeputy calls yieldToHeldBackSince7 for the agent who would get c in place of
+// the named one.
 func (tx *Tx) yieldToHeldBackForDeputy(c *store.Conversation, named store.AgentHandle) (served bool) {
 	for team := c.Assignment.Team; ; served = true {
 		agent, _ := tx.agentOrDeputy(c, named)
@@ -182,7 +185,7 @@ func (tx *Tx) yieldToHeldBackForDeputy(c *store.Conversation, named store.AgentH
 	}
 }
 
-// pickInQueueOrder is like choose, but first calls yieldToHeldBack for the chosen member.
+// pickInQueueOrder is like pickNext, but first calls yieldToHeldBack for the chosen member.
 func (tx *Tx) pickInQueueOrder(team store.Team, c *store.Conversation) turnPick {
 	for {
 		if ch := pickNext(tx.State, team, c); !ch.Found || !tx.yieldToHeldBack(team.Handle, c, store.AgentHandle(ch.Next.Agent)) {
@@ -212,8 +215,8 @@ func (tx *Tx) firstHeldBack(team store.TeamHandle, c *store.Conversation, agent 
 	return 0
 }
 
-// firstHeldBackUnderLimit returns the first of the held-back conversations that are ahead of c and would count
-// towards the share at, or 0 if there are fewer than free of them.
+// firstHeldBackUnderLimit returns the first of the held-back conversations that are ahead of c and
+// would count towards the share at, or 0 if there are fewer than free of them.
 func (tx *Tx) firstHeldBackUnderLimit(at store.LoadKey, c *store.Conversation, free uint32) store.ConversationHandle {
 	var best store.QueueKey
 	var n uint32
@@ -263,8 +266,8 @@ func countAhead(s *store.State, head, c *store.Conversation, limit uint32) (n ui
 	return n
 }
 
-// isBlockedOnlyByDrain reports whether a queued conversation needs a slot, and m could take it but for
-// the drain allowance.
+// isBlockedOnlyByDrain reports whether a queued conversation needs a slot, and m could take it but
+// for the drain allowance.
 func isBlockedOnlyByDrain(s *store.State, m store.Member, c *store.Conversation) bool {
 	team, _ := s.Teams.Get(m.Team)
 	team, m.Draining = store.OverrideOf(c).Over(team), false

@@ -35,52 +35,53 @@ type quotaHarness struct {
 }
 
 func newQuotaHarness(t *testing.T, team PutTeam) *quotaHarness {
-	l := &quotaHarness{harness: newHarness(t)}
-	l.setUpTeam(3, store.RotationSettings{})
+	h := &quotaHarness{harness: newHarness(t)}
+	h.setUpTeam(3, store.RotationSettings{})
 	team.ID, team.Name, team.Members = "t", "T", []TeamMember{{Agent: agentID(0)}, {Agent: agentID(1)}, {Agent: agentID(2)}}
-	l.mustApply(team, setAvailable(0), setAvailable(1), setAvailable(2))
-	return l
+	h.mustApply(team, setAvailable(0), setAvailable(1), setAvailable(2))
+	return h
 }
 
-func (l *quotaHarness) id(n int) store.ConversationID {
+func (h *quotaHarness) id(n int) store.ConversationID {
 	return store.ConversationID(fmt.Sprint("c", n))
 }
 
 // assignees returns the number of the assignee of each conversation from the first on, or - for none.
-func (l *quotaHarness) assignees(first int) string {
+func (h *quotaHarness) assignees(first int) string {
 	var b strings.Builder
-	for n := first; n < l.opened; n++ {
-		id := "-" + l.state.Agents.IDOf(l.conversation(l.id(n)).Assignment.Assignee)
+	for n := first; n < h.opened; n++ {
+		id := "-" + h.state.Agents.IDOf(h.conversation(h.id(n)).Assignment.Assignee)
 		b.WriteByte(id[len(id)-1])
 	}
 	return b.String()
 }
 
-// openAndWantAssignees opens one conversation for each character of want, and compares their assignees with it.
-func (l *quotaHarness) openAndWantAssignees(want string) {
-	l.t.Helper()
+// openAndWantAssignees opens one conversation for each character of want, and compares their
+// assignees with it.
+func (h *quotaHarness) openAndWantAssignees(want string) {
+	h.t.Helper()
 	for range want {
-		l.mustApply(openCommand(string(l.id(l.opened))))
-		l.opened++
+		h.mustApply(openCommand(string(h.id(h.opened))))
+		h.opened++
 	}
-	l.wantAssignees(l.opened-len(want), want)
+	h.wantAssignees(h.opened-len(want), want)
 }
 
-func (l *quotaHarness) wantAssignees(first int, want string) {
-	l.t.Helper()
-	if got := l.assignees(first); got != want {
-		l.t.Fatalf("from conversation %d, the assignees are %s, want %s", first, got, want)
+func (h *quotaHarness) wantAssignees(first int, want string) {
+	h.t.Helper()
+	if got := h.assignees(first); got != want {
+		h.t.Fatalf("from conversation %d, the assignees are %s, want %s", first, got, want)
 	}
 }
 
-func (l *quotaHarness) advanceTo(ms int64) {
-	l.nowMs = ms
-	l.apply()
+func (h *quotaHarness) advanceTo(ms int64) {
+	h.nowMs = ms
+	h.apply()
 }
 
-func (l *quotaHarness) refund(n int) {
-	rec, _ := l.state.Records.At(l.conversation(l.id(n)).Decided)
-	l.mustApply(RefundDecision{Decision: rec.ID.String()})
+func (h *quotaHarness) refund(n int) {
+	rec, _ := h.state.Records.At(h.conversation(h.id(n)).Decided)
+	h.mustApply(RefundDecision{Decision: rec.ID.String()})
 }
 
 func TestPeriodSpans(t *testing.T) {
@@ -110,25 +111,25 @@ func TestPeriodSpans(t *testing.T) {
 }
 
 func TestQuotaRenewsAtLocalMidnight(t *testing.T) {
-	l := newQuotaHarness(t, PutTeam{TimeZone: "Europe/Berlin", Offsets: berlin, Rate: &RateSettings{Limit: 2, Period: "day", Agents: map[store.AgentID]uint32{agentID(1): 1}}})
-	l.advanceTo(utcMs("2027-03-28 12:00")) // a day of 23 hours
-	l.openAndWantAssignees("01202----")
-	l.refund(1)
-	l.wantAssignees(5, "1---")
-	l.advanceTo(utcMs("2027-03-28 22:00") - 1)
-	l.wantAssignees(5, "1---")
-	l.advanceTo(utcMs("2027-03-28 22:00"))
+	h := newQuotaHarness(t, PutTeam{TimeZone: "Europe/Berlin", Offsets: berlin, Rate: &RateSettings{Limit: 2, Period: "day", Agents: map[store.AgentID]uint32{agentID(1): 1}}})
+	h.advanceTo(utcMs("2027-03-28 12:00")) // a day of 23 hours
+	h.openAndWantAssignees("01202----")
+	h.refund(1)
+	h.wantAssignees(5, "1---")
+	h.advanceTo(utcMs("2027-03-28 22:00") - 1)
+	h.wantAssignees(5, "1---")
+	h.advanceTo(utcMs("2027-03-28 22:00"))
 	// The waiting work is shared, and does not go to the member whose timer fires first. Agent 1 kept the refund while nobody else was eligible.
-	l.wantAssignees(5, "1120")
-	l.refund(0) // yesterday's turn frees nothing today
-	l.openAndWantAssignees("02-")
+	h.wantAssignees(5, "1120")
+	h.refund(0) // yesterday's turn frees nothing today
+	h.openAndWantAssignees("02-")
 }
 
 func TestQuotaOfOneAgentOnly(t *testing.T) {
-	l := newQuotaHarness(t, PutTeam{Rate: &RateSettings{Period: "month", Agents: map[store.AgentID]uint32{agentID(0): 1}}})
-	l.openAndWantAssignees("0121212")
-	l.mustApply(DeleteAgent{ID: agentID(0)})
-	if team, _ := l.state.Teams.ByID("t"); team.Rate.Limits() || team.Rate.Period != 0 {
+	h := newQuotaHarness(t, PutTeam{Rate: &RateSettings{Period: "month", Agents: map[store.AgentID]uint32{agentID(0): 1}}})
+	h.openAndWantAssignees("0121212")
+	h.mustApply(DeleteAgent{ID: agentID(0)})
+	if team, _ := h.state.Teams.ByID("t"); team.Rate.Limits() || team.Rate.Period != 0 {
 		t.Errorf("the rate of a deleted agent remains: %+v", team.Rate)
 	}
 }
@@ -138,115 +139,115 @@ func TestFewestGiven(t *testing.T) {
 		r.Strategy = "fewest_given"
 		return newQuotaHarness(t, PutTeam{Rotation: &r})
 	}
-	byHand := func(l *quotaHarness) {
-		l.openAndWantAssignees("012")
-		l.mustApply(AssignConversation{Conversation: "c1", Agent: agentID(0)}, AssignConversation{Conversation: "c2", Agent: agentID(0)})
+	byHand := func(h *quotaHarness) {
+		h.openAndWantAssignees("012")
+		h.mustApply(AssignConversation{Conversation: "c1", Agent: agentID(0)}, AssignConversation{Conversation: "c2", Agent: agentID(0)})
 	}
-	l := evens(store.RotationSettings{})
-	byHand(l)
-	l.openAndWantAssignees("1212012")
+	h := evens(store.RotationSettings{})
+	byHand(h)
+	h.openAndWantAssignees("1212012")
 
-	l = evens(store.RotationSettings{CountManual: new(false)})
-	byHand(l)
-	l.openAndWantAssignees("012")
+	h = evens(store.RotationSettings{CountManual: new(false)})
+	byHand(h)
+	h.openAndWantAssignees("012")
 
-	l = evens(store.RotationSettings{MaxCatchUp: uint32Ptr(2)})
-	l.mustApply(PutPresence{Agent: agentID(0), Status: "away"})
-	l.openAndWantAssignees("121212121212")
-	l.mustApply(setAvailable(0))
-	l.openAndWantAssignees("00120120") // six behind, and two are made up
+	h = evens(store.RotationSettings{MaxCatchUp: uint32Ptr(2)})
+	h.mustApply(PutPresence{Agent: agentID(0), Status: "away"})
+	h.openAndWantAssignees("121212121212")
+	h.mustApply(setAvailable(0))
+	h.openAndWantAssignees("00120120") // six behind, and two are made up
 
-	l = evens(store.RotationSettings{Period: "week"})
-	byHand(l)
-	l.advanceTo(l.nowMs + 7*store.DayMs)
-	l.openAndWantAssignees("012")
+	h = evens(store.RotationSettings{Period: "week"})
+	byHand(h)
+	h.advanceTo(h.nowMs + 7*store.DayMs)
+	h.openAndWantAssignees("012")
 
-	l = evens(store.RotationSettings{})
-	l.mustApply(SkipTurn{Team: "t", Agent: agentID(0), Turns: uint32Ptr(2)}, CreditTurns{Team: "t", Agent: agentID(2), Turns: uint32Ptr(2)})
-	team, _ := l.state.Teams.ByID("t")
+	h = evens(store.RotationSettings{})
+	h.mustApply(SkipTurn{Team: "t", Agent: agentID(0), Turns: uint32Ptr(2)}, CreditTurns{Team: "t", Agent: agentID(2), Turns: uint32Ptr(2)})
+	team, _ := h.state.Teams.ByID("t")
 	var forecast strings.Builder
-	for _, agent := range l.state.NextTurns(team, 0, 12) {
-		forecast.WriteString(string(l.state.Agents.IDOf(agent)[4:]))
+	for _, agent := range h.state.NextTurns(team, 0, 12) {
+		forecast.WriteString(string(h.state.Agents.IDOf(agent)[4:]))
 	}
-	l.openAndWantAssignees("221212012012") // the strategy does not take the corrections back
-	l.wantAssignees(0, forecast.String())
+	h.openAndWantAssignees("221212012012") // the strategy does not take the corrections back
+	h.wantAssignees(0, forecast.String())
 }
 
 func TestSeveralTurnsCreditedAndSkipped(t *testing.T) {
-	l := newQuotaHarness(t, PutTeam{})
-	l.mustApply(SkipTurn{Team: "t", Agent: agentID(0), Turns: uint32Ptr(1)}, SkipTurn{Team: "t", Agent: agentID(0), Turns: uint32Ptr(1)}, SkipTurn{Team: "t", Agent: agentID(0)})
-	l.openAndWantAssignees("1212012")
-	l.mustApply(CreditTurns{Team: "t", Agent: agentID(1), Turns: uint32Ptr(3)})
-	l.openAndWantAssignees("11")
-	l.mustApply(PutPresence{Agent: agentID(1), Status: "away"})
-	l.advanceTo(l.nowMs + GrantLifeMs - 1)
-	l.mustApply(setAvailable(1))
-	l.openAndWantAssignees("1012")
+	h := newQuotaHarness(t, PutTeam{})
+	h.mustApply(SkipTurn{Team: "t", Agent: agentID(0), Turns: uint32Ptr(1)}, SkipTurn{Team: "t", Agent: agentID(0), Turns: uint32Ptr(1)}, SkipTurn{Team: "t", Agent: agentID(0)})
+	h.openAndWantAssignees("1212012")
+	h.mustApply(CreditTurns{Team: "t", Agent: agentID(1), Turns: uint32Ptr(3)})
+	h.openAndWantAssignees("11")
+	h.mustApply(PutPresence{Agent: agentID(1), Status: "away"})
+	h.advanceTo(h.nowMs + GrantLifeMs - 1)
+	h.mustApply(setAvailable(1))
+	h.openAndWantAssignees("1012")
 
-	l.mustApply(CreditTurns{Team: "t", Agent: agentID(2), Turns: uint32Ptr(MaxPendingTurns)}, SkipTurn{Team: "t", Agent: agentID(0), Turns: uint32Ptr(MaxPendingTurns)})
+	h.mustApply(CreditTurns{Team: "t", Agent: agentID(2), Turns: uint32Ptr(MaxPendingTurns)}, SkipTurn{Team: "t", Agent: agentID(0), Turns: uint32Ptr(MaxPendingTurns)})
 	for _, c := range []Command{CreditTurns{Team: "t", Agent: agentID(2)}, SkipTurn{Team: "t", Agent: agentID(0), Turns: uint32Ptr(1)}, CreditTurns{Team: "t", Agent: agentID(1), Turns: uint32Ptr(0)}} {
-		if r := l.mustReject(c); len(r.Fields) != 1 || r.Fields[0].Pointer != "/turns" {
+		if r := h.mustReject(c); len(r.Fields) != 1 || r.Fields[0].Pointer != "/turns" {
 			t.Errorf("%+v: %+v", c, r)
 		}
 	}
-	l.mustApply(CancelCredits{"t", agentID(2)}, UnskipTurn{"t", agentID(0)}, CreditTurns{Team: "t", Agent: agentID(1)})
-	l.advanceTo(l.nowMs + GrantLifeMs)
-	l.openAndWantAssignees("012")
+	h.mustApply(CancelCredits{"t", agentID(2)}, UnskipTurn{"t", agentID(0)}, CreditTurns{Team: "t", Agent: agentID(1)})
+	h.advanceTo(h.nowMs + GrantLifeMs)
+	h.openAndWantAssignees("012")
 }
 
 func TestWrapUp(t *testing.T) {
-	l := newQuotaHarness(t, PutTeam{WrapUpSeconds: 30, Capacity: &CapacitySettings{Open: uint32Ptr(1)}})
-	l.openAndWantAssignees("012--")
-	l.mustApply(CloseConversation{"c0"}, CloseConversation{"c1"}, CloseConversation{"c2"})
-	l.wantAssignees(3, "--")
-	l.mustApply(ReopenConversation{"c2"})
-	l.wantAssignees(2, "2--")
-	l.mustApply(EndWrapUp{agentID(1)}, EndWrapUp{agentID(1)})
-	l.wantAssignees(3, "1-")
-	l.advanceTo(l.nowMs + 29_999)
-	l.wantAssignees(3, "1-")
-	l.advanceTo(l.nowMs + 1)
-	l.wantAssignees(3, "10")
+	h := newQuotaHarness(t, PutTeam{WrapUpSeconds: 30, Capacity: &CapacitySettings{Open: uint32Ptr(1)}})
+	h.openAndWantAssignees("012--")
+	h.mustApply(CloseConversation{"c0"}, CloseConversation{"c1"}, CloseConversation{"c2"})
+	h.wantAssignees(3, "--")
+	h.mustApply(ReopenConversation{"c2"})
+	h.wantAssignees(2, "2--")
+	h.mustApply(EndWrapUp{agentID(1)}, EndWrapUp{agentID(1)})
+	h.wantAssignees(3, "1-")
+	h.advanceTo(h.nowMs + 29_999)
+	h.wantAssignees(3, "1-")
+	h.advanceTo(h.nowMs + 1)
+	h.wantAssignees(3, "10")
 }
 
 func TestWrapUpKeepsTheOwner(t *testing.T) {
-	l := newQuotaHarness(t, PutTeam{WrapUpSeconds: 30})
-	l.openAndWantAssignees("0")
-	l.mustApply(PutContact{ID: "p", Name: "P"}, PutContactOwner{Contact: "p", Agent: agentID(0)}, CloseConversation{"c0"}, OpenConversation{ID: "c1", Inbox: "i", Contact: "p"})
-	l.opened++
-	l.wantAssignees(1, "-")
-	l.advanceTo(l.nowMs + 30_000)
-	l.wantAssignees(1, "0")
+	h := newQuotaHarness(t, PutTeam{WrapUpSeconds: 30})
+	h.openAndWantAssignees("0")
+	h.mustApply(PutContact{ID: "p", Name: "P"}, PutContactOwner{Contact: "p", Agent: agentID(0)}, CloseConversation{"c0"}, OpenConversation{ID: "c1", Inbox: "i", Contact: "p"})
+	h.opened++
+	h.wantAssignees(1, "-")
+	h.advanceTo(h.nowMs + 30_000)
+	h.wantAssignees(1, "0")
 }
 
 func TestSilentCustomerFreesTheSlot(t *testing.T) {
-	l := newQuotaHarness(t, PutTeam{Capacity: &CapacitySettings{Open: uint32Ptr(1)}})
-	l.openAndWantAssignees("012-")
+	h := newQuotaHarness(t, PutTeam{Capacity: &CapacitySettings{Open: uint32Ptr(1)}})
+	h.openAndWantAssignees("012-")
 	write := func(n int, direction string) {
-		l.mustApply(AddMessage{Conversation: l.id(n), ID: fmt.Sprint("m", l.keyCount), Direction: direction, MintedID: "next"})
+		h.mustApply(AddMessage{Conversation: h.id(n), ID: fmt.Sprint("m", h.keyCount), Direction: direction, MintedID: "next"})
 	}
 	write(0, "inbound")
 	write(0, "outbound")
 	write(1, "outbound")
-	l.mustApply(PutRule{ID: "r", Name: "R", RuleBody: store.RuleBody{On: store.Trigger{On: store.OnCustomerSilent, ForSeconds: 60}, Steps: []store.Step{{Snooze: &store.SnoozeStep{Seconds: 3600}}}}}, PublishRule{ID: "r"})
-	l.advanceTo(l.nowMs + 59_999)
+	h.mustApply(PutRule{ID: "r", Name: "R", RuleBody: store.RuleBody{On: store.Trigger{On: store.OnCustomerSilent, ForSeconds: 60}, Steps: []store.Step{{Snooze: &store.SnoozeStep{Seconds: 3600}}}}}, PublishRule{ID: "r"})
+	h.advanceTo(h.nowMs + 59_999)
 	write(1, "inbound")
-	l.wantAssignees(3, "-")
-	l.advanceTo(l.nowMs + 1)
-	l.wantAssignees(0, "0120")
-	l.mustApply(CloseConversation{"c3"})
+	h.wantAssignees(3, "-")
+	h.advanceTo(h.nowMs + 1)
+	h.wantAssignees(0, "0120")
+	h.mustApply(CloseConversation{"c3"})
 	write(0, "inbound")
-	l.openAndWantAssignees("-") // c0 counts again
+	h.openAndWantAssignees("-") // c0 counts again
 	write(0, "outbound")
-	l.advanceTo(l.nowMs + 60_000)
-	l.wantAssignees(4, "0")
-	if status := l.conversation("c1").Status; status != store.StatusOpen {
+	h.advanceTo(h.nowMs + 60_000)
+	h.wantAssignees(4, "0")
+	if status := h.conversation("c1").Status; status != store.StatusOpen {
 		t.Errorf("a customer who waits for a reply is %s", status)
 	}
 }
 
 func TestQuotaSettings(t *testing.T) {
-	l := newQuotaHarness(t, PutTeam{})
+	h := newQuotaHarness(t, PutTeam{})
 	for pointer, team := range map[string]PutTeam{
 		"/rate/period":           {Rate: &RateSettings{Limit: 1, WindowSeconds: 60, Period: "day"}},
 		"/rate/limit":            {Rate: &RateSettings{Period: "day"}},
@@ -258,7 +259,7 @@ func TestQuotaSettings(t *testing.T) {
 		"/time_zone":             {TimeZone: "X", Offsets: []store.Offset{{FromMs: 2}, {FromMs: 1}}},
 	} {
 		team.ID, team.Name = "t", "T"
-		if r := l.mustReject(team); len(r.Fields) != 1 || r.Fields[0].Pointer != pointer {
+		if r := h.mustReject(team); len(r.Fields) != 1 || r.Fields[0].Pointer != pointer {
 			t.Errorf("%s: %+v", pointer, r)
 		}
 	}
@@ -267,60 +268,61 @@ func TestQuotaSettings(t *testing.T) {
 			Rotation: &store.RotationSettings{Period: "month", CountManual: new(true), CountOwned: new(true), MaxCatchUp: uint32Ptr(store.DefaultCatchUp)}},
 		8: {Rate: &RateSettings{Limit: 1, WindowSeconds: shortWindowSeconds + 1}},
 	} {
-		if got := l.item(team).Needs(); got != want {
+		if got := h.item(team).Needs(); got != want {
 			t.Errorf("%+v needs feature level %d, want %d", team.Rate, got, want)
 		}
 	}
 }
 
-// newWrapUpHarness is a newAccountHarness in which agent 0 owns kim@acme.example and is in wrap-up for 30 seconds.
+// newWrapUpHarness is a newAccountHarness in which agent 0 owns kim@acme.example and is in wrap-up
+// for 30 seconds.
 func newWrapUpHarness(t *testing.T) *quotaHarness {
-	l := &quotaHarness{harness: newAccountHarness(t, store.SameCompany{})}
-	l.mustApply(PutTeam{ID: "t", Name: "T", WrapUpSeconds: 30, Members: []TeamMember{{Agent: agentID(0)}, {Agent: agentID(1)}, {Agent: agentID(2)}}})
-	l.wantRoute("kim@acme.example", 0, store.DecidedRotation)
-	l.mustApply(CloseConversation{"kim@acme.example"})
-	return l
+	h := &quotaHarness{harness: newAccountHarness(t, store.SameCompany{})}
+	h.mustApply(PutTeam{ID: "t", Name: "T", WrapUpSeconds: 30, Members: []TeamMember{{Agent: agentID(0)}, {Agent: agentID(1)}, {Agent: agentID(2)}}})
+	h.wantRoute("kim@acme.example", 0, store.DecidedRotation)
+	h.mustApply(CloseConversation{"kim@acme.example"})
+	return h
 }
 
-func (l *quotaHarness) wantHeld(id store.ConversationID, agent int) {
-	l.t.Helper()
-	if at := l.conversation(id).Assignment; at.Cause != store.CauseOwnerWrapUp || at.For != l.agentHandle(agent) || at.Assignee != 0 {
-		l.t.Fatalf("%s is not held for the wrap-up of %s: %+v", id, agentID(agent), at)
+func (h *quotaHarness) wantHeld(id store.ConversationID, agent int) {
+	h.t.Helper()
+	if at := h.conversation(id).Assignment; at.Cause != store.CauseOwnerWrapUp || at.For != h.agentHandle(agent) || at.Assignee != 0 {
+		h.t.Fatalf("%s is not held for the wrap-up of %s: %+v", id, agentID(agent), at)
 	}
 }
 
 func TestOwnerWhoLeavesDuringWrapUpHoldsNothing(t *testing.T) {
-	l := newWrapUpHarness(t)
-	l.mustApply(OpenConversation{ID: "again", Inbox: "i", Contact: "kim@acme.example"})
-	l.openFromAddress("lou@acme.example")
-	l.wantHeld("again", 0)
-	l.mustApply(PutPresence{Agent: agentID(0), Status: "unavailable"})
-	l.advanceTo(l.nowMs + 30_000)
-	l.wantDecision("again", 1, store.DecidedRotation, store.OwnerAbsent)
-	l.wantDecision("lou@acme.example", 2, store.DecidedRotation, store.AccountOwnerSkipped)
+	h := newWrapUpHarness(t)
+	h.mustApply(OpenConversation{ID: "again", Inbox: "i", Contact: "kim@acme.example"})
+	h.openFromAddress("lou@acme.example")
+	h.wantHeld("again", 0)
+	h.mustApply(PutPresence{Agent: agentID(0), Status: "unavailable"})
+	h.advanceTo(h.nowMs + 30_000)
+	h.wantDecision("again", 1, store.DecidedRotation, store.OwnerAbsent)
+	h.wantDecision("lou@acme.example", 2, store.DecidedRotation, store.AccountOwnerSkipped)
 }
 
 func TestRedistributionWaitsForWrapUp(t *testing.T) {
-	l := newWrapUpHarness(t)
-	l.wantRoute("max@other.example", 1, store.DecidedRotation)
-	l.mustApply(RedistributeAgent{Agent: agentID(1), ToAgent: agentID(0)})
-	l.wantHeld("max@other.example", 0)
-	l.mustApply(EndWrapUp{agentID(0)})
-	l.wantDecision("max@other.example", 0, store.DecidedOwner)
+	h := newWrapUpHarness(t)
+	h.wantRoute("max@other.example", 1, store.DecidedRotation)
+	h.mustApply(RedistributeAgent{Agent: agentID(1), ToAgent: agentID(0)})
+	h.wantHeld("max@other.example", 0)
+	h.mustApply(EndWrapUp{agentID(0)})
+	h.wantDecision("max@other.example", 0, store.DecidedOwner)
 }
 
 func TestLeadWaitsOnlyForTheWrapUp(t *testing.T) {
 	for _, owner := range []store.AgentID{"", agentID(0)} {
 		for status, want := range map[string]int{"available": 0, "unavailable": 1} {
-			l := newWrapUpHarness(t)
-			l.mustApply(PutContact{ID: "p", Addresses: []string{"p@example.com", "p@acme.example"}, Owner: owner}, PutAccountSettings{Free: []string{"example.com"}})
-			l.publishRule("r", store.OnFormSubmitted, store.Step{Assign: &store.AssignStep{Team: "t", KeepOpen: true}})
-			l.submitForm()
-			lead := l.submitForm()[0].ID
-			l.wantHeld(lead, 0)
-			l.mustApply(PutPresence{Agent: agentID(0), Status: status})
-			l.advanceTo(l.nowMs + 30_000)
-			l.wantAssignee(lead, agentID(want), store.StatusOpen)
+			h := newWrapUpHarness(t)
+			h.mustApply(PutContact{ID: "p", Addresses: []string{"p@example.com", "p@acme.example"}, Owner: owner}, PutAccountSettings{Free: []string{"example.com"}})
+			h.publishRule("r", store.OnFormSubmitted, store.Step{Assign: &store.AssignStep{Team: "t", KeepOpen: true}})
+			h.submitForm()
+			lead := h.submitForm()[0].ID
+			h.wantHeld(lead, 0)
+			h.mustApply(PutPresence{Agent: agentID(0), Status: status})
+			h.advanceTo(h.nowMs + 30_000)
+			h.wantAssignee(lead, agentID(want), store.StatusOpen)
 		}
 	}
 }

@@ -163,7 +163,7 @@ func (r *RateSettings) check(c *store.Checker) {
 	checkAgentLimits(c, "/rate/agents", r.Agents, MaxRateLimit)
 }
 
-// checkAtLeastOne checks that n is from 1 to most. It reports 0 as a missing field.
+// checkAtLeastOne checks that n is from 1 to limit. It reports 0 as a missing field.
 func checkAtLeastOne(c *store.Checker, pointer string, n, limit uint32) {
 	switch {
 	case n == 0:

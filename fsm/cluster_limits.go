@@ -60,9 +60,9 @@ func (c PutLimits) apply(tx *Tx) (store.Result, error) {
 	return store.Result{Created: created}, nil
 }
 
-// intakeCommand marks the commands that bring in a new message or conversation. Only these are rejected
-// at the idempotency key limit. All others are applied and store their keys above the limit, so
-// that they too are applied exactly once.
+// intakeCommand marks the commands that bring in a new message or conversation. Only these are
+// rejected at the idempotency key limit. All others are applied and store their keys above the
+// limit, so that they too are applied exactly once.
 type intakeCommand interface{ isIntake() }
 
 func (OpenConversation) isIntake()     {}
@@ -127,8 +127,8 @@ func textBytesFrom(r *store.Records, from store.RecordID) int {
 // OldestRecordMs returns the time of the oldest stored record, or 0.
 func OldestRecordMs(r *store.Records) int64 { return r.Kept(0).FirstMs }
 
-// vitalCommand marks the commands that are accepted while disks are nearly full: those that the cluster
-// needs to operate, presence changes, and those that finish existing work. All others are
+// vitalCommand marks the commands that are accepted while disks are nearly full: those that the
+// cluster needs to operate, presence changes, and those that finish existing work. All others are
 // rejected until there is space.
 type vitalCommand interface{ isVital() }
 

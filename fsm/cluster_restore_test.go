@@ -15,29 +15,29 @@ func init() {
 }
 
 // publishWebhookRule puts a rule in force that calls another system for each new conversation.
-func (l *harness) publishWebhookRule() {
-	l.t.Helper()
+func (h *harness) publishWebhookRule() {
+	h.t.Helper()
 	steps := []store.Step{{Webhook: &store.WebhookStep{URL: "https://h.example.com/", Otherwise: []store.Step{{AddTag: &store.TagStep{Tag: "failed"}}}}}, {AddTag: &store.TagStep{Tag: "behind"}}}
-	l.mustApply(PutRule{ID: "call", Name: "Call", RuleBody: store.RuleBody{On: store.Trigger{On: store.OnOpened}, Steps: steps}}, PublishRule{"call"})
+	h.mustApply(PutRule{ID: "call", Name: "Call", RuleBody: store.RuleBody{On: store.Trigger{On: store.OnOpened}, Steps: steps}}, PublishRule{"call"})
 }
 
 // TestRestore: what was erased and revoked after a backup is gone again before the first
 // leader begins, and nothing else has changed.
 func TestRestore(t *testing.T) {
-	l := newHarness(t)
-	l.createMarkedContacts()
+	h := newHarness(t)
+	h.createMarkedContacts()
 	hash := func(b byte) NewSecret { return NewSecret{Minted: store.SecretHash{b}} }
-	l.mustApply(StartAccess{NewSecret: hash(1)})
-	l.nowMs += 1000
-	l.mustApplyVia(ViaOwner, PutToken{ID: "young", Name: "Y", Role: "operator", NewSecret: hash(2)})
-	l.mustApply(PutAgent{ID: "left", Name: "L"})
-	left, _ := l.state.Agents.ByID("left")
-	l.state.Sessions.Put(store.Session{Hash: store.SecretHash{7}, Agent: left.Handle, SinceMs: l.nowMs, UsedMs: l.nowMs})
-	backup := l.state.Clone()
+	h.mustApply(StartAccess{NewSecret: hash(1)})
+	h.nowMs += 1000
+	h.mustApplyVia(ViaOwner, PutToken{ID: "young", Name: "Y", Role: "operator", NewSecret: hash(2)})
+	h.mustApply(PutAgent{ID: "left", Name: "L"})
+	left, _ := h.state.Agents.ByID("left")
+	h.state.Sessions.Put(store.Session{Hash: store.SecretHash{7}, Agent: left.Handle, SinceMs: h.nowMs, UsedMs: h.nowMs})
+	backup := h.state.Clone()
 	restored, err := Restore(backup, "another", Removed{
 		Contacts: []store.ContactID{"x", "y", "m1", "no-such", "x"},
-		Tokens:   []RevokedSecrets{{"admin", l.nowMs, l.nowMs}, {"young", l.nowMs, l.nowMs}, {"no-such", l.nowMs, l.nowMs}, {"admin", l.nowMs, l.nowMs}},
-	}, l.nowMs+5000)
+		Tokens:   []RevokedSecrets{{"admin", h.nowMs, h.nowMs}, {"young", h.nowMs, h.nowMs}, {"no-such", h.nowMs, h.nowMs}, {"admin", h.nowMs, h.nowMs}},
+	}, h.nowMs+5000)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -52,32 +52,32 @@ func TestRestore(t *testing.T) {
 	if admin || !young {
 		t.Errorf("the revoked token is there: %v; the other: %v", admin, young)
 	}
-	if backup.Sessions.Len() != 0 || l.state.Sessions.Len() != 1 {
+	if backup.Sessions.Len() != 0 || h.state.Sessions.Len() != 1 {
 		t.Errorf("%d sessions are left", backup.Sessions.Len())
 	}
-	if backup.ClusterID != "another" || !backup.Settings.Outgoing.Paused() || !backup.Settings.Access || backup.Settings.MaxKeys != l.state.Settings.MaxKeys {
+	if backup.ClusterID != "another" || !backup.Settings.Outgoing.Paused() || !backup.Settings.Access || backup.Settings.MaxKeys != h.state.Settings.MaxKeys {
 		t.Errorf("%q, %+v, %+v", backup.ClusterID, backup.Settings.Outgoing, backup.Settings)
 	}
-	if backup.Conversations.Len() != l.state.Conversations.Len() || backup.NowMs != l.state.NowMs || backup.Chores.Len() != 0 {
-		t.Errorf("%d conversations of %d, %d chores", backup.Conversations.Len(), l.state.Conversations.Len(), backup.Chores.Len())
+	if backup.Conversations.Len() != h.state.Conversations.Len() || backup.NowMs != h.state.NowMs || backup.Chores.Len() != 0 {
+		t.Errorf("%d conversations of %d, %d chores", backup.Conversations.Len(), h.state.Conversations.Len(), backup.Chores.Len())
 	}
 }
 
-// mustApplyVia is accept for somebody who has proven who asks.
-func (l *harness) mustApplyVia(via string, c Command) {
-	l.t.Helper()
-	it := l.item(c)
+// mustApplyVia is mustApply for somebody who has proven who asks.
+func (h *harness) mustApplyVia(via string, c Command) {
+	h.t.Helper()
+	it := h.item(c)
 	it.Principal, it.Via = "system:test", via
-	if o := l.apply(it)[0]; o.Rejection != nil {
-		l.t.Fatalf("%+v was refused: %s", c, o.Rejection.Detail)
+	if o := h.apply(it)[0]; o.Rejection != nil {
+		h.t.Fatalf("%+v was refused: %s", c, o.Rejection.Detail)
 	}
 }
 
 // TestRestoreIsDeterministic everywhere: who restores the same backup twice gets the same state.
 func TestRestoreIsDeterministic(t *testing.T) {
-	l := newHarness(t)
-	l.createMarkedContacts()
-	once, twice := l.state.Clone(), l.state.Clone()
+	h := newHarness(t)
+	h.createMarkedContacts()
+	once, twice := h.state.Clone(), h.state.Clone()
 	for _, s := range []*store.State{once, twice} {
 		if _, err := Restore(s, "another", Removed{Contacts: []store.ContactID{"x"}}, 7); err != nil {
 			t.Fatal(err)
@@ -93,73 +93,74 @@ func TestRestoreIsDeterministic(t *testing.T) {
 func TestRestoredCalls(t *testing.T) {
 	const before, behind = 300, 20
 	for _, drop := range []bool{false, true} {
-		l := newHarness(t)
-		l.setUpTeam(1, store.RotationSettings{})
-		l.publishWebhookRule()
+		h := newHarness(t)
+		h.setUpTeam(1, store.RotationSettings{})
+		h.publishWebhookRule()
 		for i := range before {
-			l.mustApply(openCommand(fmt.Sprint("old", i)))
+			h.mustApply(openCommand(fmt.Sprint("old", i)))
 		}
-		restored, err := Restore(l.state, "another", Removed{}, l.nowMs)
+		restored, err := Restore(h.state, "another", Removed{}, h.nowMs)
 		if err != nil || restored.Calls != before {
 			t.Fatalf("%+v, %v", restored, err)
 		}
-		l.nowMs += 3_600_000
-		l.mustApply(BeginTerm{Node: "n1", Term: 2, ClusterID: "another"})
+		h.nowMs += 3_600_000
+		h.mustApply(BeginTerm{Node: "n1", Term: 2, ClusterID: "another"})
 		for i := range behind {
-			l.mustApply(openCommand(fmt.Sprint("new", i)))
+			h.mustApply(openCommand(fmt.Sprint("new", i)))
 		}
-		l.nowMs += 60_000
+		h.nowMs += 60_000
 		for range 3 {
-			l.apply()
+			h.apply()
 		}
-		if held := CallsHeld(l.state); held != (HeldCalls{All: before + behind, Restored: before, Exact: true}) || len(slices.Collect(DueWebhooks(l.state))) > 0 {
+		if held := CallsHeld(h.state); held != (HeldCalls{All: before + behind, Restored: before, Exact: true}) || len(slices.Collect(DueWebhooks(h.state))) > 0 {
 			t.Fatalf("%+v wait, and some are called", held)
 		}
-		l.mustApply(ResumeOutgoing{drop})
+		h.mustApply(ResumeOutgoing{drop})
 		for range 4 {
-			if due := len(slices.Collect(DueWebhooks(l.state))); l.state.Settings.Outgoing.Paused() && due > 0 {
+			if due := len(slices.Collect(DueWebhooks(h.state))); h.state.Settings.Outgoing.Paused() && due > 0 {
 				t.Fatalf("%d are called before every call was seen to", due)
 			}
-			l.apply()
+			h.apply()
 		}
 		want := before + behind
 		if drop {
 			want = behind
 		}
-		if due := len(slices.Collect(DueWebhooks(l.state))); due != want || l.state.Settings.Outgoing != (store.Outgoing{}) {
-			t.Errorf("drop %v: %d are called, want %d; %+v", drop, due, want, l.state.Settings.Outgoing)
+		if due := len(slices.Collect(DueWebhooks(h.state))); due != want || h.state.Settings.Outgoing != (store.Outgoing{}) {
+			t.Errorf("drop %v: %d are called, want %d; %+v", drop, due, want, h.state.Settings.Outgoing)
 		}
-		if tags := l.conversation("old0").Tags; drop != (len(tags) == 2) {
+		if tags := h.conversation("old0").Tags; drop != (len(tags) == 2) {
 			t.Errorf("drop %v: the old conversation has the tags %q", drop, tags)
 		}
-		if tags := l.conversation("new0").Tags; len(tags) != 0 {
+		if tags := h.conversation("new0").Tags; len(tags) != 0 {
 			t.Errorf("drop %v: the new conversation has the tags %q", drop, tags)
 		}
 	}
 }
 
-// TestPauseOutgoingWhileResuming: who pauses while the calls of a long pause are still looked at, pauses.
+// TestPauseOutgoingWhileResuming: who pauses while the calls of a long pause are still looked at,
+// pauses.
 func TestPauseOutgoingWhileResuming(t *testing.T) {
-	l := newHarness(t)
-	l.setUpTeam(1, store.RotationSettings{})
-	l.publishWebhookRule()
-	l.mustApply(PauseOutgoing{})
+	h := newHarness(t)
+	h.setUpTeam(1, store.RotationSettings{})
+	h.publishWebhookRule()
+	h.mustApply(PauseOutgoing{})
 	for i := range StepsPerEntry + 10 {
-		l.mustApply(openCommand(fmt.Sprint("c", i)))
+		h.mustApply(openCommand(fmt.Sprint("c", i)))
 	}
-	l.nowMs += 60_000
-	l.apply()
-	l.apply()
-	l.mustApply(ResumeOutgoing{})
-	if !l.state.Settings.Outgoing.Paused() {
+	h.nowMs += 60_000
+	h.apply()
+	h.apply()
+	h.mustApply(ResumeOutgoing{})
+	if !h.state.Settings.Outgoing.Paused() {
 		t.Fatal("one entry has seen to all calls: make more")
 	}
-	l.mustApply(PauseOutgoing{})
-	l.nowMs += 60_000
+	h.mustApply(PauseOutgoing{})
+	h.nowMs += 60_000
 	for range 4 {
-		l.apply()
+		h.apply()
 	}
-	if held := CallsHeld(l.state); held.All != StepsPerEntry+10 || !l.state.Settings.Outgoing.Paused() {
+	if held := CallsHeld(h.state); held.All != StepsPerEntry+10 || !h.state.Settings.Outgoing.Paused() {
 		t.Errorf("%+v wait", held)
 	}
 }

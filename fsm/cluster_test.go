@@ -27,16 +27,16 @@ func TestPutLimits(t *testing.T) {
 			t.Errorf("%+v: %v", c, err)
 		}
 	}
-	l := newHarness(t)
-	if l.mustApply(PutLimits{store.DefaultMaxKeys, 0}); l.state.Settings.LimitsRevision != 0 {
+	h := newHarness(t)
+	if h.mustApply(PutLimits{store.DefaultMaxKeys, 0}); h.state.Settings.LimitsRevision != 0 {
 		t.Error("setting the defaults changed the revision")
 	}
-	created := l.mustApply(PutLimits{5000, 64})[0].Created
-	if s := restoreSnapshot(t, snapshotBytes(t, l.state)).Settings; !created || s.MaxKeys != 5000 || s.HistoryLimit() != 64<<20 {
+	created := h.mustApply(PutLimits{5000, 64})[0].Created
+	if s := restoreSnapshot(t, snapshotBytes(t, h.state)).Settings; !created || s.MaxKeys != 5000 || s.HistoryLimit() != 64<<20 {
 		t.Errorf("created %v, %d keys, %d bytes", created, s.MaxKeys, s.HistoryLimit())
 	}
-	created = l.mustApply(PutLimits{})[0].Created
-	if s := l.state.Settings; created || s.MaxKeys != store.DefaultMaxKeys || s.HistoryLimit() != store.DefaultRecordBytes {
+	created = h.mustApply(PutLimits{})[0].Created
+	if s := h.state.Settings; created || s.MaxKeys != store.DefaultMaxKeys || s.HistoryLimit() != store.DefaultRecordBytes {
 		t.Errorf("created %v, %d keys, %d bytes", created, s.MaxKeys, s.HistoryLimit())
 	}
 }
@@ -50,9 +50,9 @@ func messageNumbered(n int) ReceiveMessage {
 // a snapshot on the way. Only messages are rejected, every retry within 24 hours gets its first
 // outcome, and messages are accepted again when keys expire.
 func TestPastTheKeyLimit(t *testing.T) {
-	r, l := rand.New(rand.NewPCG(41, 8)), newHarness(t)
-	l.setUpTeam(2, store.RotationSettings{})
-	l.mustApply(setAvailable(0), setAvailable(1), PutLimits{IdempotencyKeys: MinKeyLimit})
+	r, h := rand.New(rand.NewPCG(41, 8)), newHarness(t)
+	h.setUpTeam(2, store.RotationSettings{})
+	h.mustApply(setAvailable(0), setAvailable(1), PutLimits{IdempotencyKeys: MinKeyLimit})
 	type sent struct {
 		item  Item
 		first store.Outcome
@@ -61,20 +61,20 @@ func TestPastTheKeyLimit(t *testing.T) {
 	var applied []sent
 	var open []store.ConversationID
 	send := func(c Command) store.Outcome {
-		it := l.itemWithKey(c, store.IdempotencyKey{Source: store.KeyClient, Scope: "agent:x", Text: fmt.Sprint(l.keyCount)})
-		out := l.apply(it)[0]
+		it := h.itemWithKey(c, store.IdempotencyKey{Source: store.KeyClient, Scope: "agent:x", Text: fmt.Sprint(h.keyCount)})
+		out := h.apply(it)[0]
 		if out.Rejection == nil {
-			applied = append(applied, sent{it, out, l.nowMs})
+			applied = append(applied, sent{it, out, h.nowMs})
 		}
 		return out
 	}
 	rejected, recovered := 0, 0
-	for n, endMs := 0, l.nowMs+2*store.KeyLifeMs; l.nowMs < endMs; n++ {
-		l.nowMs += r.Int64N(140_000)
-		full := l.state.Keys.Len() >= MinKeyLimit
+	for n, endMs := 0, h.nowMs+2*store.KeyLifeMs; h.nowMs < endMs; n++ {
+		h.nowMs += r.Int64N(140_000)
+		full := h.state.Keys.Len() >= MinKeyLimit
 		switch out := send(messageNumbered(n)); {
 		case full != (out.Rejection != nil) || full && out.Rejection.Reason != store.TooManyKeys:
-			t.Fatalf("message %d with %d keys: %+v", n, l.state.Keys.Len(), out.Rejection)
+			t.Fatalf("message %d with %d keys: %+v", n, h.state.Keys.Len(), out.Rejection)
 		case full:
 			rejected++
 		default:
@@ -83,18 +83,18 @@ func TestPastTheKeyLimit(t *testing.T) {
 		if n%6 == 0 {
 			other := []Command{setAvailable(r.IntN(2)), CloseConversation{open[0]}, putAgent(2)}[r.IntN(3)]
 			if out := send(other); out.Rejection != nil {
-				t.Fatalf("%T with %d keys: %+v", other, l.state.Keys.Len(), out.Rejection)
+				t.Fatalf("%T with %d keys: %+v", other, h.state.Keys.Len(), out.Rejection)
 			}
 			open = open[1:]
 		}
-		if again := applied[r.IntN(len(applied))]; l.nowMs-again.atMs <= store.KeyLifeMs {
+		if again := applied[r.IntN(len(applied))]; h.nowMs-again.atMs <= store.KeyLifeMs {
 			again.first.Replayed = true
-			if out := l.apply(again.item)[0]; !reflect.DeepEqual(out, again.first) {
+			if out := h.apply(again.item)[0]; !reflect.DeepEqual(out, again.first) {
 				t.Fatalf("a retry got %+v, want %+v", out, again.first)
 			}
 		}
 		if n == 1100 {
-			l.state = restoreSnapshot(t, snapshotBytes(t, l.state))
+			h.state = restoreSnapshot(t, snapshotBytes(t, h.state))
 		}
 	}
 	if rejected < 200 || recovered < 500 {
@@ -102,20 +102,20 @@ func TestPastTheKeyLimit(t *testing.T) {
 	}
 }
 
-// TestKeyLimitRejectsRestOfSequence: an item that follows a rejected message must not overtake it, but
-// other items of the entry are applied. Raising the limit takes effect at once.
+// TestKeyLimitRejectsRestOfSequence: an item that follows a rejected message must not overtake it,
+// but other items of the entry are applied. Raising the limit takes effect at once.
 func TestKeyLimitRejectsRestOfSequence(t *testing.T) {
-	l := newHarness(t)
-	l.setUpTeam(1, store.RotationSettings{})
-	known := l.item(setAvailable(0))
-	l.apply(known)
-	l.state.Settings.MaxKeys = 1
-	items := []Item{l.item(putAgent(1)), l.item(messageNumbered(1)), known, l.item(putAgent(2)), l.item(putAgent(3)), l.item(putAgent(4)),
-		l.item(PutLimits{}), l.item(messageNumbered(1))}
+	h := newHarness(t)
+	h.setUpTeam(1, store.RotationSettings{})
+	known := h.item(setAvailable(0))
+	h.apply(known)
+	h.state.Settings.MaxKeys = 1
+	items := []Item{h.item(putAgent(1)), h.item(messageNumbered(1)), known, h.item(putAgent(2)), h.item(putAgent(3)), h.item(putAgent(4)),
+		h.item(PutLimits{}), h.item(messageNumbered(1))}
 	for _, i := range []int{1, 2, 3, 5} {
 		items[i].Follows = true
 	}
-	for i, out := range l.apply(items...) {
+	for i, out := range h.apply(items...) {
 		if want := i == 1 || i == 3; (out.Rejection != nil) != want || out.Retryable() != want {
 			t.Errorf("item %d: %+v", i, out.Rejection)
 		}
@@ -160,11 +160,11 @@ func init() {
 // TestPreferRegions: the list is replaced as a whole, and one that cannot be meant changes
 // nothing.
 func TestPreferRegions(t *testing.T) {
-	l := newHarness(t)
-	l.mustApply(PreferRegions{[]string{"eu", "us"}})
-	put := l.state.Settings.Regions
-	l.mustApply(PreferRegions{[]string{"eu", "us"}})
-	if again := l.state.Settings.Regions; !slices.Equal(again.Names, []string{"eu", "us"}) || again.Revision != put.Revision || put.Revision == 0 {
+	h := newHarness(t)
+	h.mustApply(PreferRegions{[]string{"eu", "us"}})
+	put := h.state.Settings.Regions
+	h.mustApply(PreferRegions{[]string{"eu", "us"}})
+	if again := h.state.Settings.Regions; !slices.Equal(again.Names, []string{"eu", "us"}) || again.Revision != put.Revision || put.Revision == 0 {
 		t.Errorf("put twice: %v, and it was %v", again, put)
 	}
 	for want, regions := range map[string][]string{
@@ -178,8 +178,8 @@ func TestPreferRegions(t *testing.T) {
 			t.Errorf("%q: %v, want %s", regions, err, want)
 		}
 	}
-	l.mustApply(PreferRegions{})
-	if none := l.state.Settings.Regions; len(none.Names) != 0 || none.Revision == put.Revision {
+	h.mustApply(PreferRegions{})
+	if none := h.state.Settings.Regions; len(none.Names) != 0 || none.Revision == put.Revision {
 		t.Errorf("none: %v", none)
 	}
 }
@@ -228,11 +228,11 @@ func TestWebhookOptionsAndIntegrationsNeedLevel10(t *testing.T) {
 // TestFoundedAt: neither an upgrade nor the restore of an old backup makes a cluster new.
 func TestFoundedAt(t *testing.T) {
 	for raise, want := range map[RaiseSemantics]uint32{{store.Semantics, true}: store.Semantics, {store.Semantics, false}: 0, {5, true}: 0} {
-		l := newHarness(t)
-		l.state.Semantics = store.FirstSemantics
-		l.mustApply(raise)
-		if _, err := Restore(l.state, "restored", Removed{}, l.nowMs); err != nil || l.state.FoundedAt != want {
-			t.Errorf("%+v: founded at %d, want %d: %v", raise, l.state.FoundedAt, want, err)
+		h := newHarness(t)
+		h.state.Semantics = store.FirstSemantics
+		h.mustApply(raise)
+		if _, err := Restore(h.state, "restored", Removed{}, h.nowMs); err != nil || h.state.FoundedAt != want {
+			t.Errorf("%+v: founded at %d, want %d: %v", raise, h.state.FoundedAt, want, err)
 		}
 	}
 }

@@ -72,7 +72,8 @@ func newGenerator(pkg, qualifier string) *codecGenerator {
 	return g
 }
 
-// writeLine appends a line of code, in which the names of package store are written with their qualifier.
+// writeLine appends a line of code, in which the names of package store are written with their
+// qualifier.
 func (g *codecGenerator) writeLine(format string, values ...any) {
 	g.out.WriteString(strings.ReplaceAll(fmt.Sprintf(format+"\n", values...), "store.", g.qualifier))
 }
@@ -271,8 +272,8 @@ func valueCodec(t reflect.Type, at string) (write, read string, structure reflec
 	panic("how is " + at + " written?")
 }
 
-// elementCodec returns loops and conditions, and no calls with functions: those would have each reader
-// and writer allocated.
+// elementCodec returns loops and conditions, and no calls with functions: those would have each
+// reader and writer allocated.
 func elementCodec(t reflect.Type, at string) (write, read string, structure reflect.Type) {
 	if t.Kind() == reflect.Pointer {
 		write, read, structure = valueCodec(t.Elem(), "(*"+at+")")

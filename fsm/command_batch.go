@@ -71,8 +71,8 @@ func (c MakeChanges) apply(tx *Tx) (store.Result, error) {
 	return c.applyChanges(tx)
 }
 
-// applyChanges applies the changes. Each gets its own Seq, as if sent alone, because revisions are named
-// by Seq.
+// applyChanges applies the changes. Each gets its own Seq, as if sent alone, because revisions are
+// named by Seq.
 func (c MakeChanges) applyChanges(tx *Tx) (store.Result, error) {
 	var done store.Result
 	spent := tx.seatBudget.spent

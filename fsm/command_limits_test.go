@@ -152,20 +152,20 @@ func TestLimits(t *testing.T) {
 	few.setUpTeam(1, store.RotationSettings{})
 	for _, x := range slices.Concat(idLimits(), textLimits(), numberLimits(), rotationLimits(), capacityLimits(), offerLimits(), escalationLimits()) {
 		t.Run(x.name, func(t *testing.T) {
-			l := few
-			l.t = t
+			h := few
+			h.t = t
 			if strings.HasPrefix(x.name, "members") {
-				l = newHarness(t)
-				l.setUpTeam(store.MaxMembers, store.RotationSettings{})
+				h = newHarness(t)
+				h.setUpTeam(store.MaxMembers, store.RotationSettings{})
 			}
 			if err := x.at.Check(); err != nil {
 				t.Fatalf("at the limit: %v", err)
 			}
-			o := l.apply(l.item(x.at))[0]
+			o := h.apply(h.item(x.at))[0]
 			if _, begins := x.at.(BeginTerm); o.Rejection != nil && !(begins && o.Rejection.Reason == store.OtherCluster) {
 				t.Errorf("at the limit it was refused: %s", o.Rejection.Detail)
 			}
-			r := l.mustReject(x.beyond)
+			r := h.mustReject(x.beyond)
 			if checked, _ := store.AsRejection(x.beyond.Check()); checked == nil || checked.Detail != r.Detail {
 				t.Errorf("the edge says %v and the state says %v", checked, r)
 			}
@@ -179,36 +179,36 @@ func TestLimits(t *testing.T) {
 // TestOneMemberTooMany: the limit of a team holds for members that are put one by
 // one, and that of an agent's teams either way.
 func TestOneMemberTooMany(t *testing.T) {
-	l := newHarness(t)
-	l.setUpTeam(store.MaxMembers, store.RotationSettings{})
-	l.mustApply(putAgent(store.MaxMembers))
-	if r := l.mustReject(PutMember{Team: "t", Agent: agentID(store.MaxMembers)}); r.Reason != store.TeamFull {
+	h := newHarness(t)
+	h.setUpTeam(store.MaxMembers, store.RotationSettings{})
+	h.mustApply(putAgent(store.MaxMembers))
+	if r := h.mustReject(PutMember{Team: "t", Agent: agentID(store.MaxMembers)}); r.Reason != store.TeamFull {
 		t.Errorf("refused for %s", r.Reason)
 	}
-	l.mustApply(DeleteMember{Team: "t", Agent: agentID(7)})
-	l.mustApply(PutMember{Team: "t", Agent: agentID(store.MaxMembers)})
+	h.mustApply(DeleteMember{Team: "t", Agent: agentID(7)})
+	h.mustApply(PutMember{Team: "t", Agent: agentID(store.MaxMembers)})
 
 	var teams []Command
 	for i := range store.MaxTeamsOfAgent - 1 { // she is in "t" already
 		teams = append(teams, PutTeam{ID: store.TeamID(fmt.Sprint("u", i)), Name: "U", Members: []TeamMember{{Agent: agentID(0)}}})
 	}
-	l.mustApplyAll(append(teams, PutTeam{ID: "last", Name: "Last"}))
+	h.mustApplyAll(append(teams, PutTeam{ID: "last", Name: "Last"}))
 	for _, c := range []Command{PutMember{Team: "last", Agent: agentID(0)}, PutTeam{ID: "last", Name: "Last", Members: []TeamMember{{Agent: agentID(1)}, {Agent: agentID(0)}}}} {
-		if r := l.mustReject(c); r.Reason != store.TooManyTeams {
+		if r := h.mustReject(c); r.Reason != store.TooManyTeams {
 			t.Errorf("%T was refused for %s", c, r.Reason)
 		}
 	}
-	l.mustApply(PutTeam{ID: "u0", Name: "renamed", Members: []TeamMember{{Agent: agentID(0)}}}) // no new one
-	l.mustApply(DeleteMember{Team: "u0", Agent: agentID(0)})
-	l.mustApply(PutMember{Team: "last", Agent: agentID(0)})
+	h.mustApply(PutTeam{ID: "u0", Name: "renamed", Members: []TeamMember{{Agent: agentID(0)}}}) // no new one
+	h.mustApply(DeleteMember{Team: "u0", Agent: agentID(0)})
+	h.mustApply(PutMember{Team: "last", Agent: agentID(0)})
 }
 
 // TestValidationErrorsAreListedTogether, and not without end.
 func TestValidationErrorsAreListedTogether(t *testing.T) {
-	l := newHarness(t)
+	h := newHarness(t)
 	c := PutTeam{ID: "no spaces", Name: "bell\a", Rotation: &store.RotationSettings{Order: "backwards", Fallback: &store.FallbackSettings{To: "wait", Agent: "a"}}}
 	var pointers []string
-	for _, f := range l.mustReject(c).Fields {
+	for _, f := range h.mustReject(c).Fields {
 		pointers = append(pointers, f.Pointer)
 	}
 	if want := []string{"/id", "/name", "/rotation/order", "/rotation/fallback/agent"}; !slices.Equal(pointers, want) {
@@ -217,11 +217,11 @@ func TestValidationErrorsAreListedTogether(t *testing.T) {
 	for range 100 {
 		c.Members = append(c.Members, TeamMember{Agent: "!"})
 	}
-	if n := len(l.mustReject(c).Fields); n != 50 {
+	if n := len(h.mustReject(c).Fields); n != 50 {
 		t.Errorf("%d faults listed", n)
 	}
 	open := OpenConversation{ID: "c", Inbox: "i", Contact: "p", Attributes: map[string]string{"a/b~c": "v"}}
-	if f := l.mustReject(open).Fields; len(f) != 1 || f[0].Pointer != "/attributes/a~1b~0c" {
+	if f := h.mustReject(open).Fields; len(f) != 1 || f[0].Pointer != "/attributes/a~1b~0c" {
 		t.Errorf("got %+v, want an escaped pointer", f)
 	}
 }
@@ -229,10 +229,10 @@ func TestValidationErrorsAreListedTogether(t *testing.T) {
 // TestEntriesAreBounded: too many items are refused, and the largest commands
 // there may be fit into an entry.
 func TestEntriesAreBounded(t *testing.T) {
-	l := newHarness(t)
+	h := newHarness(t)
 	var items []Item
 	for i := range MaxEntryItems + 1 {
-		items = append(items, l.item(putAgent(i)))
+		items = append(items, h.item(putAgent(i)))
 	}
 	if _, err := DecodeEntry(EncodeEntry(Entry{Items: items[:MaxEntryItems]})); err != nil {
 		t.Errorf("%d items: %v", MaxEntryItems, err)
@@ -259,16 +259,16 @@ func TestEntriesAreBounded(t *testing.T) {
 		if err := c.Check(); err != nil {
 			t.Errorf("%T: %v", c, err)
 		}
-		if n := len(EncodeEntry(Entry{Items: []Item{l.item(c)}})); n > MaxEntryBytes-1024 {
+		if n := len(EncodeEntry(Entry{Items: []Item{h.item(c)}})); n > MaxEntryBytes-1024 {
 			t.Errorf("the largest %T makes an entry of %d bytes, and %d are allowed", c, n, MaxEntryBytes)
 		}
 	}
 }
 
-func (l *harness) mustRejectWith(want store.Reason, c Command) {
-	l.t.Helper()
-	if r := l.apply(l.item(c))[0].Rejection; r == nil || r.Reason != want {
-		l.t.Fatalf("%T: %+v, want %s", c, r, want)
+func (h *harness) mustRejectWith(want store.Reason, c Command) {
+	h.t.Helper()
+	if r := h.apply(h.item(c))[0].Rejection; r == nil || r.Reason != want {
+		h.t.Fatalf("%T: %+v, want %s", c, r, want)
 	}
 }
 
@@ -284,25 +284,26 @@ func TestSizeLimits(t *testing.T) {
 		{"inboxes", store.MaxInboxes, func(i int) Command { return PutInbox{ID: store.InboxID(teamID(i)), Name: "I"} }, func(i int) Command { return DeleteInbox{Inbox: store.InboxID(teamID(i))} }},
 	} {
 		t.Run(test.name, func(t *testing.T) {
-			l := newHarness(t)
+			h := newHarness(t)
 			var commands []Command
 			for i := range test.limit {
 				commands = append(commands, test.put(i))
 			}
-			l.mustApplyAll(commands)
-			l.mustRejectWith(store.LimitReached, test.put(test.limit))
+			h.mustApplyAll(commands)
+			h.mustRejectWith(store.LimitReached, test.put(test.limit))
 
-			l.state.Semantics = store.SizeLimitsSince - 1
-			l.mustApply(test.put(test.limit))
-			l.state.Semantics = store.SizeLimitsSince
-			l.mustApply(test.put(0), test.remove(0))
-			l.mustRejectWith(store.LimitReached, test.put(0))
-			l.mustApply(test.remove(1), test.put(0))
+			h.state.Semantics = store.SizeLimitsSince - 1
+			h.mustApply(test.put(test.limit))
+			h.state.Semantics = store.SizeLimitsSince
+			h.mustApply(test.put(0), test.remove(0))
+			h.mustRejectWith(store.LimitReached, test.put(0))
+			h.mustApply(test.remove(1), test.put(0))
 		})
 	}
 }
 
-// paddedMemberTable is a table of seats that claims to have more rows, since a million real ones take too long.
+// paddedMemberTable is a table of seats that claims to have more rows, since a million real ones
+// take too long.
 type paddedMemberTable struct {
 	store.Table[store.MemberKey, store.Member]
 	more int
@@ -311,53 +312,53 @@ type paddedMemberTable struct {
 func (c paddedMemberTable) Len() int { return c.Table.Len() + c.more }
 
 func TestSeatLimit(t *testing.T) {
-	l := newGroupHarness(t, 10, 3)
-	l.mustApply(PutTeam{ID: "plain", Name: "P"})
-	seats := l.state.Members.Table
-	leave := func(room int) { l.state.Members.Table = paddedMemberTable{seats, store.MaxSeats - seats.Len() - room} }
+	h := newGroupHarness(t, 10, 3)
+	h.mustApply(PutTeam{ID: "plain", Name: "P"})
+	seats := h.state.Members.Table
+	leave := func(room int) { h.state.Members.Table = paddedMemberTable{seats, store.MaxSeats - seats.Len() - room} }
 
 	leave(2)
-	l.mustRejectWith(store.LimitReached, PutGroupMember{"g", agentID(0)})
-	l.mustRejectWith(store.LimitReached, PutTeam{ID: "new", Name: "N", Members: []TeamMember{{Group: "g"}}})
+	h.mustRejectWith(store.LimitReached, PutGroupMember{"g", agentID(0)})
+	h.mustRejectWith(store.LimitReached, PutTeam{ID: "new", Name: "N", Members: []TeamMember{{Group: "g"}}})
 	leave(3)
-	l.mustApply(PutGroupMember{"g", agentID(0)})
-	l.mustRejectWith(store.LimitReached, PutMember{Team: "plain", Agent: agentID(0)})
+	h.mustApply(PutGroupMember{"g", agentID(0)})
+	h.mustRejectWith(store.LimitReached, PutMember{Team: "plain", Agent: agentID(0)})
 
 	leave(-100)
-	l.mustApply(groupOf(5, 11), DeleteGroupMember{"g", agentID(5)}, PutTeam{ID: teamID(0), Name: "Renamed", Members: []TeamMember{{Group: "g"}}})
-	l.mustRejectWith(store.LimitReached, PutGroupMember{"g", agentID(5)})
+	h.mustApply(groupOf(5, 11), DeleteGroupMember{"g", agentID(5)}, PutTeam{ID: teamID(0), Name: "Renamed", Members: []TeamMember{{Group: "g"}}})
+	h.mustRejectWith(store.LimitReached, PutGroupMember{"g", agentID(5)})
 }
 
-// TestLimitsCountSeatsThatAreDue: requests cannot outrun the chores that add seats.
+// TestLimitsCountSeatsThatAreDue: requests cannot outrun the jobs that add seats.
 func TestLimitsCountSeatsThatAreDue(t *testing.T) {
 	const size = 100
-	l := newGroupHarness(t, size, store.MaxTeamsOfGroup)
+	h := newGroupHarness(t, size, store.MaxTeamsOfGroup)
 	commands := []Command{PutGroup{ID: "h", Name: "H"}}
 	for i := range store.MaxTeamsOfAgent - store.MaxTeamsOfGroup + 1 {
 		commands = append(commands, PutTeam{ID: store.TeamID(fmt.Sprint("h", i)), Name: "H", Members: []TeamMember{{Group: "h"}}})
 	}
-	l.mustApplyAll(commands)
-	seats := l.state.Members.Table
-	l.state.Members.Table = paddedMemberTable{seats, store.MaxSeats - seats.Len() - 2*store.MaxTeamsOfGroup}
-	l.mustApply(groupOf(1, size+2))
-	l.mustRejectWith(store.TooManyTeams, PutGroupMember{"h", agentID(size + 2)})
-	l.mustRejectWith(store.LimitReached, PutMember{Team: "h0", Agent: agentID(0)})
-	if l.state.Chores.Len() == 0 {
+	h.mustApplyAll(commands)
+	seats := h.state.Members.Table
+	h.state.Members.Table = paddedMemberTable{seats, store.MaxSeats - seats.Len() - 2*store.MaxTeamsOfGroup}
+	h.mustApply(groupOf(1, size+2))
+	h.mustRejectWith(store.TooManyTeams, PutGroupMember{"h", agentID(size + 2)})
+	h.mustRejectWith(store.LimitReached, PutMember{Team: "h0", Agent: agentID(0)})
+	if h.state.Chores.Len() == 0 {
 		t.Error("no team was waiting")
 	}
 }
 
 func TestSeatsOfChangesAreBounded(t *testing.T) {
 	const size = 500
-	l := newGroupHarness(t, size, 0)
+	h := newGroupHarness(t, size, 0)
 	var several MakeChanges
 	for i := range store.MaxSeatsOfChanges/size + 1 {
-		several.Changes = append(several.Changes, NewChange(l.item(PutTeam{ID: teamID(i), Name: "T", Members: []TeamMember{{Group: "g"}}})))
+		several.Changes = append(several.Changes, NewChange(h.item(PutTeam{ID: teamID(i), Name: "T", Members: []TeamMember{{Group: "g"}}})))
 	}
-	if r := l.mustReject(several); r.Reason != store.LimitReached {
+	if r := h.mustReject(several); r.Reason != store.LimitReached {
 		t.Errorf("%+v", r)
 	}
-	l.mustApply(MakeChanges{several.Changes[:10]})
+	h.mustApply(MakeChanges{several.Changes[:10]})
 }
 
 func contactID(i int) store.ContactID { return store.ContactID(fmt.Sprintf("p%05d", i)) }
@@ -365,7 +366,7 @@ func contactID(i int) store.ContactID { return store.ContactID(fmt.Sprintf("p%05
 // TestFollowersAreLimited: a hundred follow a contact, and an agent follows ten
 // thousand; who goes makes room.
 func TestFollowersAreLimited(t *testing.T) {
-	l := newHarness(t)
+	h := newHarness(t)
 	var commands []Command
 	for i := range store.MaxFollowers + 1 {
 		commands = append(commands, putAgent(i))
@@ -379,56 +380,56 @@ func TestFollowersAreLimited(t *testing.T) {
 	for i := 1; i < store.MaxFollowing; i++ {
 		commands = append(commands, FollowContact{contactID(i), agentID(0)})
 	}
-	l.mustApplyAll(commands)
-	if r := l.mustReject(FollowContact{contactID(0), agentID(store.MaxFollowers)}); r.Reason != store.TooManyFollowers {
+	h.mustApplyAll(commands)
+	if r := h.mustReject(FollowContact{contactID(0), agentID(store.MaxFollowers)}); r.Reason != store.TooManyFollowers {
 		t.Error(r.Detail)
 	}
-	if r := l.mustReject(FollowContact{contactID(store.MaxFollowing), agentID(0)}); r.Reason != store.TooManyFollowers {
+	if r := h.mustReject(FollowContact{contactID(store.MaxFollowing), agentID(0)}); r.Reason != store.TooManyFollowers {
 		t.Error(r.Detail)
 	}
-	l.mustApply(UnfollowContact{contactID(0), agentID(0)},
+	h.mustApply(UnfollowContact{contactID(0), agentID(0)},
 		FollowContact{contactID(0), agentID(store.MaxFollowers)}, FollowContact{contactID(store.MaxFollowing), agentID(0)})
 }
 
 // TestNotificationsAreLimited: the newest five hundred are kept, for thirty days.
 func TestNotificationsAreLimited(t *testing.T) {
-	l := newHarness(t)
-	l.setUpTeam(1, store.RotationSettings{})
-	l.mustApply(setAvailable(0))
+	h := newHarness(t)
+	h.setUpTeam(1, store.RotationSettings{})
+	h.mustApply(setAvailable(0))
 	var commands []Command
 	for i := range MaxNotifications + 7 {
 		commands = append(commands, openCommand(fmt.Sprint("c", i)))
 	}
-	l.mustApplyAll(commands)
-	agent := l.agentHandle(0)
-	if kept, unread := l.state.Notifications.Counts(agent); kept != MaxNotifications || unread != MaxNotifications {
+	h.mustApplyAll(commands)
+	agent := h.agentHandle(0)
+	if kept, unread := h.state.Notifications.Counts(agent); kept != MaxNotifications || unread != MaxNotifications {
 		t.Errorf("%d are kept, %d of them unread", kept, unread)
 	}
-	oldest, _ := store.First(l.state.Notifications.Of(agent))
-	if c := l.conversation("c7"); oldest.Conversation != c.Handle {
+	oldest, _ := store.First(h.state.Notifications.Of(agent))
+	if c := h.conversation("c7"); oldest.Conversation != c.Handle {
 		t.Errorf("the oldest is of conversation %d, want that of c7", oldest.Conversation)
 	}
-	l.nowMs = oldest.TimeMs + NotificationLifeMs - 1
-	l.mustApply(openCommand("late"))
-	if kept, _ := l.state.Notifications.Counts(agent); kept != MaxNotifications {
+	h.nowMs = oldest.TimeMs + NotificationLifeMs - 1
+	h.mustApply(openCommand("late"))
+	if kept, _ := h.state.Notifications.Counts(agent); kept != MaxNotifications {
 		t.Errorf("%d are kept before their time is over", kept)
 	}
-	for l.nowMs = oldest.TimeMs + NotificationLifeMs + notificationExpiryStepMs; ; {
-		due, ok := l.state.NextDue()
-		if !ok || due > l.nowMs {
+	for h.nowMs = oldest.TimeMs + NotificationLifeMs + notificationExpiryStepMs; ; {
+		due, ok := h.state.NextDue()
+		if !ok || due > h.nowMs {
 			break
 		}
-		l.apply()
+		h.apply()
 	}
-	if kept, unread := l.state.Notifications.Counts(agent); kept != 1 || unread != 1 {
+	if kept, unread := h.state.Notifications.Counts(agent); kept != 1 || unread != 1 {
 		t.Errorf("%d are kept, %d of them unread, when all but one are too old", kept, unread)
 	}
 }
 
 // TestViewsAreLimited: each agent, each team and all together have so many.
 func TestViewsAreLimited(t *testing.T) {
-	l := newHarness(t)
-	l.setUpTeam(1, store.RotationSettings{})
+	h := newHarness(t)
+	h.setUpTeam(1, store.RotationSettings{})
 	var commands []Command
 	whose := map[string]func(i int) PutView{
 		"shared": func(i int) PutView { return PutView{ID: store.ViewID(fmt.Sprint("s", i)), Name: "S"} },
@@ -442,26 +443,26 @@ func TestViewsAreLimited(t *testing.T) {
 			commands = append(commands, view(i))
 		}
 	}
-	l.mustApplyAll(commands)
+	h.mustApplyAll(commands)
 	for name, view := range whose {
-		if r := l.mustReject(view(MaxViews)); r.Reason != store.TooManyViews {
+		if r := h.mustReject(view(MaxViews)); r.Reason != store.TooManyViews {
 			t.Errorf("%s: %s", name, r.Detail)
 		}
-		l.mustApply(view(0), DeleteView{view(0).ID}, view(MaxViews))
+		h.mustApply(view(0), DeleteView{view(0).ID}, view(MaxViews))
 	}
 }
 
 // TestSnoozeIsLimited to a year ahead, and to what is ahead at all.
 func TestSnoozeIsLimited(t *testing.T) {
-	l := newHarness(t)
-	l.setUpTeam(1, store.RotationSettings{})
-	l.mustApply(openCommand("c"))
+	h := newHarness(t)
+	h.setUpTeam(1, store.RotationSettings{})
+	h.mustApply(openCommand("c"))
 	for _, ms := range []int64{-1, 0, MaxSnoozeMs + 1} {
-		if r := l.mustReject(SnoozeConversation{Conversation: "c", Until: formatRFC3339(l.nowMs + ms)}); len(r.Fields) != 1 || r.Fields[0].Pointer != "/until" {
+		if r := h.mustReject(SnoozeConversation{Conversation: "c", Until: formatRFC3339(h.nowMs + ms)}); len(r.Fields) != 1 || r.Fields[0].Pointer != "/until" {
 			t.Errorf("%d ms ahead: %s", ms, r.Detail)
 		}
 	}
-	l.mustApply(SnoozeConversation{Conversation: "c", Until: formatRFC3339(l.nowMs + MaxSnoozeMs)})
+	h.mustApply(SnoozeConversation{Conversation: "c", Until: formatRFC3339(h.nowMs + MaxSnoozeMs)})
 }
 
 // TestPriorityIsLimited: 0 to 9.

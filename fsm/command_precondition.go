@@ -41,7 +41,8 @@ type Targeted interface {
 // TargetOf returns the row that c would act on in s.
 func TargetOf(s *store.State, c Targeted) Target { return c.target(s) }
 
-// rejectIfUnmet checks the precondition. It runs inside Apply, so the check and the change are atomic.
+// rejectIfUnmet checks the precondition. It runs inside Apply, so the check and the change are
+// atomic.
 func (p Precondition) rejectIfUnmet(tx *Tx, c Command) error {
 	if p.Demand == AsksNothing {
 		return nil
@@ -130,8 +131,8 @@ func conversationTarget(s *store.State, id store.ConversationID) Target {
 	return Target{store.NounConversation.String(), string(id), ok, row.Revision, false}
 }
 
-// teamMemberTarget returns the target for a team membership, which has no revision of its own and uses
-// the team's. A membership cannot be created unless both the team and the agent exist.
+// teamMemberTarget returns the target for a team membership, which has no revision of its own and
+// uses the team's. A membership cannot be created unless both the team and the agent exist.
 func teamMemberTarget(s *store.State, team store.TeamID, agent store.AgentID, creates bool) Target {
 	t, ok := s.Teams.ByID(team)
 	a, known := s.Agents.ByID(agent)

@@ -49,18 +49,18 @@ func TestRejectionsAreReplayed(t *testing.T) {
 		RaiseSemantics{To: store.Semantics + 1},
 	}
 	for _, featureLevel := range []uint32{store.FirstSemantics, store.Semantics} {
-		l := newHarness(t)
-		l.state.Semantics = featureLevel
-		l.setUpTeam(1, store.RotationSettings{})
-		l.mustApply(openCommand("c"))
+		h := newHarness(t)
+		h.state.Semantics = featureLevel
+		h.setUpTeam(1, store.RotationSettings{})
+		h.mustApply(openCommand("c"))
 		var items []Item
 		for _, c := range rejected {
-			items = append(items, l.item(c))
+			items = append(items, h.item(c))
 		}
-		first := l.apply(items...)
-		checkReplays(t, l.state, items, first)
-		l.state.Semantics = store.Semantics
-		for i, again := range l.apply(items...) {
+		first := h.apply(items...)
+		checkReplays(t, h.state, items, first)
+		h.state.Semantics = store.Semantics
+		for i, again := range h.apply(items...) {
 			if first[i].Rejection == nil {
 				t.Fatalf("%+v was accepted", rejected[i])
 			}
@@ -97,11 +97,11 @@ func TestUnknownMessageNumbers(t *testing.T) {
 // is put into the words, have one digest.
 func TestDigestIgnoresMessageWording(t *testing.T) {
 	for _, featureLevel := range []uint32{store.FirstSemantics, store.Semantics} {
-		l := newHarness(t)
-		l.state.Semantics = featureLevel
-		rejected := l.item(PutAgent{ID: "no id"})
-		l.apply(rejected)
-		other := l.state.Clone()
+		h := newHarness(t)
+		h.state.Semantics = featureLevel
+		rejected := h.item(PutAgent{ID: "no id"})
+		h.apply(rejected)
+		other := h.state.Clone()
 		row, _ := other.Keys.Get(store.HashOf(rejected.Key))
 		r := *row.Rejection
 		r.Fields = slices.Clone(r.Fields)
@@ -112,14 +112,14 @@ func TestDigestIgnoresMessageWording(t *testing.T) {
 		}
 		row.Rejection = &r
 		other.Keys.Put(row)
-		if bytes.Equal(snapshotBytes(t, other), snapshotBytes(t, l.state)) {
+		if bytes.Equal(snapshotBytes(t, other), snapshotBytes(t, h.state)) {
 			t.Fatal("the states are equal")
 		}
-		if Digest(other) != Digest(l.state) {
+		if Digest(other) != Digest(h.state) {
 			t.Errorf("semantics %d: other words give another digest", featureLevel)
 		}
 		r.Fields[0].Code = "other"
-		if Digest(other) == Digest(l.state) {
+		if Digest(other) == Digest(h.state) {
 			t.Errorf("semantics %d: another refusal gives the same digest", featureLevel)
 		}
 	}
@@ -187,8 +187,8 @@ func forEachString(v reflect.Value, f func(string)) {
 
 // TestFirstLevelKeepsOriginalMessages: the first release hashes the stored text of a rejection.
 func TestFirstLevelKeepsOriginalMessages(t *testing.T) {
-	l := newHarnessAt(t, store.FirstSemantics)
-	if r := l.mustReject(PutAgent{Name: "Ann"}); !strings.Contains(r.Detail, "id: an id is needed") {
+	h := newHarnessAt(t, store.FirstSemantics)
+	if r := h.mustReject(PutAgent{Name: "Ann"}); !strings.Contains(r.Detail, "id: an id is needed") {
 		t.Errorf("the rejection is %q", r.Detail)
 	}
 }

@@ -137,8 +137,8 @@ func (w *modelRun) sendWithPrecondition(t *rapid.T) {
 
 // amendmentItem is the item of a node that has merged what was asked into the agent as
 // she was at a revision.
-func (l *harness) amendmentItem(c PutAgent, asked string, revision uint64, key store.IdempotencyKey) Item {
-	it := l.itemWithKey(c, key)
+func (h *harness) amendmentItem(c PutAgent, asked string, revision uint64, key store.IdempotencyKey) Item {
+	it := h.itemWithKey(c, key)
 	it.Amends = AmendmentOf(string(c.ID), []byte(asked), revision)
 	return it
 }
@@ -146,50 +146,50 @@ func (l *harness) amendmentItem(c PutAgent, asked string, revision uint64, key s
 // TestAmendments: what was made of an old state is refused without a trace and
 // made anew under the same key, which answers then whatever the body is.
 func TestAmendments(t *testing.T) {
-	l := newHarness(t)
-	l.mustApply(putAgent(1), putAgent(2))
-	row, _ := l.state.Agents.ByID(agentID(1))
+	h := newHarness(t)
+	h.mustApply(putAgent(1), putAgent(2))
+	row, _ := h.state.Agents.ByID(agentID(1))
 	key := store.IdempotencyKey{Source: store.KeyClient, Scope: "agent:a", Text: "k"}
-	renamed := PutAgent{ID: agentID(1), Name: "Ann", Collation: l.state.Collation}
+	renamed := PutAgent{ID: agentID(1), Name: "Ann", Collation: h.state.Collation}
 
-	rows, chain := l.state.Keys.Len(), l.state.Chain
+	rows, chain := h.state.Keys.Len(), h.state.Chain
 	for _, revision := range []uint64{0, row.Revision - 1, row.Revision + 1} {
-		o := l.apply(l.amendmentItem(renamed, `{"name":"Ann"}`, revision, key))[0]
+		o := h.apply(h.amendmentItem(renamed, `{"name":"Ann"}`, revision, key))[0]
 		if o.Rejection == nil || o.Rejection.Reason != store.Outdated {
 			t.Fatalf("made of revision %d: %+v", revision, o)
 		}
 	}
-	if l.state.Keys.Len() != rows || l.state.Chain != chain {
+	if h.state.Keys.Len() != rows || h.state.Chain != chain {
 		t.Fatal("an outdated amendment left something behind")
 	}
-	first := l.apply(l.amendmentItem(renamed, `{"name":"Ann"}`, row.Revision, key))[0]
+	first := h.apply(h.amendmentItem(renamed, `{"name":"Ann"}`, row.Revision, key))[0]
 	if first.Rejection != nil || first.Replayed || first.Created {
 		t.Fatalf("made of what is there: %+v", first)
 	}
 
-	l.mustApply(PutAgent{ID: agentID(1), Name: "Bea", Collation: l.state.Collation})
+	h.mustApply(PutAgent{ID: agentID(1), Name: "Bea", Collation: h.state.Collation})
 	other := renamed
 	other.Email = "bea@example.com" // somebody has set that meanwhile, so another body is made
 	first.Replayed = true
-	if o := l.apply(l.amendmentItem(other, `{"name":"Ann"}`, 0, key))[0]; !reflect.DeepEqual(o, first) {
+	if o := h.apply(h.amendmentItem(other, `{"name":"Ann"}`, 0, key))[0]; !reflect.DeepEqual(o, first) {
 		t.Errorf("again: %+v, want %+v", o, first)
 	}
-	if now, _ := l.state.Agents.ByID(agentID(1)); now.Name != "Bea" {
+	if now, _ := h.state.Agents.ByID(agentID(1)); now.Name != "Bea" {
 		t.Errorf("the repetition changed the agent: %+v", now)
 	}
 
 	renamed.ID = agentID(2)
 	for what, it := range map[string]Item{
-		"another wish":  l.amendmentItem(other, `{"name":"Zoe"}`, 0, key),
-		"another agent": l.amendmentItem(renamed, `{"name":"Ann"}`, 0, key),
-		"no amendment":  l.itemWithKey(renamed, key),
+		"another wish":  h.amendmentItem(other, `{"name":"Zoe"}`, 0, key),
+		"another agent": h.amendmentItem(renamed, `{"name":"Ann"}`, 0, key),
+		"no amendment":  h.itemWithKey(renamed, key),
 		"a precondition": func() Item {
-			it := l.amendmentItem(other, `{"name":"Ann"}`, 0, key)
+			it := h.amendmentItem(other, `{"name":"Ann"}`, 0, key)
 			it.If = Precondition{Demand: MustExist}
 			return it
 		}(),
 	} {
-		if o := l.apply(it)[0]; o.Rejection == nil || o.Rejection.Reason != store.KeyReused {
+		if o := h.apply(it)[0]; o.Rejection == nil || o.Rejection.Reason != store.KeyReused {
 			t.Errorf("%s under the key: %+v", what, o)
 		}
 	}
@@ -198,17 +198,17 @@ func TestAmendments(t *testing.T) {
 // TestAmendmentsNeverCreate: who is not there, or not any more, cannot be amended;
 // nor can what is no one thing.
 func TestAmendmentsNeverCreate(t *testing.T) {
-	l := newHarness(t)
-	nobody := PutAgent{ID: "nobody", Name: "Nobody", Collation: l.state.Collation}
-	if o := l.apply(l.amendmentItem(nobody, `{}`, 0, store.IdempotencyKey{Source: store.KeyClient, Scope: "agent:a", Text: "k"}))[0]; o.Rejection == nil || o.Rejection.Reason != store.Outdated {
+	h := newHarness(t)
+	nobody := PutAgent{ID: "nobody", Name: "Nobody", Collation: h.state.Collation}
+	if o := h.apply(h.amendmentItem(nobody, `{}`, 0, store.IdempotencyKey{Source: store.KeyClient, Scope: "agent:a", Text: "k"}))[0]; o.Rejection == nil || o.Rejection.Reason != store.Outdated {
 		t.Errorf("nobody: %+v", o)
 	}
-	if _, there := l.state.Agents.ByID("nobody"); there {
+	if _, there := h.state.Agents.ByID("nobody"); there {
 		t.Error("nobody is somebody now")
 	}
-	it := l.item(RenewPresence{Agents: []store.AgentID{"a"}})
+	it := h.item(RenewPresence{Agents: []store.AgentID{"a"}})
 	it.Amends = &Amendment{}
-	if o := l.apply(it)[0]; o.Rejection == nil || o.Rejection.Reason != store.Outdated {
+	if o := h.apply(it)[0]; o.Rejection == nil || o.Rejection.Reason != store.Outdated {
 		t.Errorf("heartbeats: %+v", o)
 	}
 }
@@ -216,17 +216,17 @@ func TestAmendmentsNeverCreate(t *testing.T) {
 // TestPreconditionOfAnAmendment: what a client says must hold is judged when the
 // body is about what is there, and finally then.
 func TestPreconditionOfAnAmendment(t *testing.T) {
-	l := newHarness(t)
-	l.mustApply(putAgent(1))
-	row, _ := l.state.Agents.ByID(agentID(1))
+	h := newHarness(t)
+	h.mustApply(putAgent(1))
+	row, _ := h.state.Agents.ByID(agentID(1))
 	for _, step := range []struct {
 		madeOf   uint64
 		want     store.Reason
 		replayed bool
 	}{{row.Revision - 1, store.Outdated, false}, {row.Revision, store.RevisionMismatch, false}, {row.Revision - 1, store.RevisionMismatch, true}} {
-		it := l.amendmentItem(PutAgent{ID: agentID(1), Name: "Ann", Collation: l.state.Collation}, `{}`, step.madeOf, store.IdempotencyKey{Source: store.KeyClient, Scope: "agent:a", Text: "k"})
+		it := h.amendmentItem(PutAgent{ID: agentID(1), Name: "Ann", Collation: h.state.Collation}, `{}`, step.madeOf, store.IdempotencyKey{Source: store.KeyClient, Scope: "agent:a", Text: "k"})
 		it.If = Precondition{MustHaveRevision, row.Revision + 1}
-		if o := l.apply(it)[0]; o.Rejection == nil || o.Rejection.Reason != step.want || o.Replayed != step.replayed {
+		if o := h.apply(it)[0]; o.Rejection == nil || o.Rejection.Reason != step.want || o.Replayed != step.replayed {
 			t.Fatalf("%+v: %+v", step, o)
 		}
 	}
@@ -258,7 +258,7 @@ func changeOf(c Command) Change { return NewChange(NewItem(c, "", "", store.Idem
 
 // TestMakeChangesIsAtomic: all are made, each with a revision of its own, or none.
 func TestMakeChangesIsAtomic(t *testing.T) {
-	l := newHarness(t)
+	h := newHarness(t)
 	put := []Change{
 		changeOf(PutAgent{ID: "ana", Name: "Ana"}), changeOf(PutPresence{Agent: "ana", Status: "available"}),
 		changeOf(PutTeam{ID: "sales", Name: "Sales", Members: []TeamMember{{Agent: "ana"}}}),
@@ -267,18 +267,18 @@ func TestMakeChangesIsAtomic(t *testing.T) {
 	for i := range put {
 		t.Run(fmt.Sprint("refused at ", i), func(t *testing.T) {
 			wrong := append(append([]Change{}, put[:i]...), changeOf(PutMember{Team: "nobody", Agent: "nobody"}))
-			r := l.mustReject(MakeChanges{wrong})
+			r := h.mustReject(MakeChanges{wrong})
 			if int(r.Change) != i+1 {
 				t.Errorf("change %d is said to be wrong, and it was %d: %s", r.Change, i+1, r.Detail)
 			}
 		})
 	}
-	done := l.mustApply(MakeChanges{put})[0]
+	done := h.mustApply(MakeChanges{put})[0]
 	if len(done.Each) != len(put) || !done.Each[3].Created || done.Each[3].Subject.Noun != store.NounInbox {
 		t.Errorf("they did %+v", done.Each)
 	}
-	team, _ := l.state.Teams.ByID("sales")
-	inbox, _ := l.state.Inboxes.ByID("sms")
+	team, _ := h.state.Teams.ByID("sales")
+	inbox, _ := h.state.Inboxes.ByID("sms")
 	if team.Revision != done.Seq+3 || inbox.Revision != done.Seq+4 {
 		t.Errorf("the revisions are %d and %d behind %d", team.Revision, inbox.Revision, done.Seq)
 	}
@@ -310,7 +310,8 @@ func TestRemarkLimits(t *testing.T) {
 	}
 }
 
-// TestSanitizedTextPassesValidation: whatever others write, a command takes what comes of it, and has all that fits.
+// TestSanitizedTextPassesValidation: whatever others write, a command takes what comes of it, and
+// has all that fits.
 func TestSanitizedTextPassesValidation(t *testing.T) {
 	for text, want := range map[string]string{
 		"Ann Lee": "Ann Lee", " Ann\r\n\tLee\x00 ": "Ann Lee", "caf\xc3": "caf", strings.Repeat("ü", 30): strings.Repeat("ü", 20), "\u0085": "",

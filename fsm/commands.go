@@ -2,8 +2,8 @@ package fsm
 
 // commands registers every command with its number in the log, its name in transcripts and
 // tools, and the permission it requires. Numbers and names never change. A new command takes the
-// number after the last row; a duplicate number does not compile. Use registerCommandSince for commands
-// added after the first release.
+// number after the last row; a duplicate number does not compile. Use registerCommandSince for
+// commands added after the first release.
 var commands = [...]registration{
 	1:   registerCommand(BeginTerm{}, "term.begin", nodesOnly),
 	2:   registerCommand(PutAgent{}, "agent.put", "agents.write"),

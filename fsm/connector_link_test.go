@@ -16,62 +16,62 @@ func init() {
 }
 
 func newLinkHarness(t *testing.T) *harness {
-	l := newConnectorHarness(t)
-	l.mustApply(PutConnector{ID: "desk", Name: "Desk", Kind: "chatwoot", Inbox: "support"},
+	h := newConnectorHarness(t)
+	h.mustApply(PutConnector{ID: "desk", Name: "Desk", Kind: "chatwoot", Inbox: "support"},
 		ReceiveMessage{Inbox: "support", ID: "m1", From: store.Sender{Address: "+4915550000111"}, MintedContact: "p1", MintedID: "c1"})
-	return l
+	return h
 }
 
 // TestLinksAreFoundFromBothSides, and are gone with what they belong to.
 func TestLinksAreFoundFromBothSides(t *testing.T) {
-	l := newLinkHarness(t)
-	desk, _ := l.state.Connectors.ByID("desk")
+	h := newLinkHarness(t)
+	desk, _ := h.state.Connectors.ByID("desk")
 	for i := range MaxLinksOfConversation + 1 {
-		l.mustApply(LinkConversation{"desk", fmt.Sprint("r", i), "https://desk.example.com/1", "c1"})
+		h.mustApply(LinkConversation{"desk", fmt.Sprint("r", i), "https://desk.example.com/1", "c1"})
 	}
-	c := l.conversation("c1")
-	if link, ok := l.state.Links.At(desk.Handle, "r3"); !ok || link.Conversation != c.Handle {
+	c := h.conversation("c1")
+	if link, ok := h.state.Links.At(desk.Handle, "r3"); !ok || link.Conversation != c.Handle {
 		t.Errorf("r3 leads to %+v", link)
 	}
-	if _, ok := l.state.Links.At(desk.Handle, "r0"); ok {
+	if _, ok := h.state.Links.At(desk.Handle, "r0"); ok {
 		t.Error("the oldest link did not give way")
 	}
-	if n := len(slices.Collect(l.state.Links.Of(c.Handle))); n != MaxLinksOfConversation || store.AttributeNamed(c.Attributes, URLAttribute) != "https://desk.example.com/1" {
+	if n := len(slices.Collect(h.state.Links.Of(c.Handle))); n != MaxLinksOfConversation || store.AttributeNamed(c.Attributes, URLAttribute) != "https://desk.example.com/1" {
 		t.Errorf("%d links, attributes %v", n, c.Attributes)
 	}
-	written := snapshotBytes(t, l.state)
+	written := snapshotBytes(t, h.state)
 	if read, err := store.ReadSnapshot(bytes.NewReader(written)); err != nil || !bytes.Equal(snapshotBytes(t, read), written) {
 		t.Errorf("a snapshot does not bring links back: %v", err)
 	}
-	removed := l.state.Clone()
-	l.mustApply(EraseContact{"p1"})
-	if n := l.state.Links.Len(); n != 0 {
+	removed := h.state.Clone()
+	h.mustApply(EraseContact{"p1"})
+	if n := h.state.Links.Len(); n != 0 {
 		t.Errorf("%d links are left of an erased contact", n)
 	}
-	l.state = removed
-	l.mustApply(DeleteConnector{"desk"})
-	l.apply()
-	if n := l.state.Links.Len(); n != 0 {
+	h.state = removed
+	h.mustApply(DeleteConnector{"desk"})
+	h.apply()
+	if n := h.state.Links.Len(); n != 0 {
 		t.Errorf("%d links are left of a removed connector", n)
 	}
 }
 
 // TestSeveralAddressesAreOneContact, whichever of them the provider shows.
 func TestSeveralAddressesAreOneContact(t *testing.T) {
-	l := newLinkHarness(t)
+	h := newLinkHarness(t)
 	both := ReceiveMessage{Inbox: "support", ID: "m2", From: store.Sender{Address: "+4915550000111", Name: "Ann"}, Also: []store.Sender{{Address: "DE.7"}}, MintedContact: "p2", MintedID: "c2"}
-	l.mustApply(both)
-	l.mustApply(ReceiveMessage{Inbox: "support", ID: "m3", From: store.Sender{Address: "DE.7"}, MintedContact: "p3", MintedID: "c3"})
-	l.mustApply(ReceiveMessage{Inbox: "support", ID: "m4", From: store.Sender{Address: "ann@example.com"}, Also: []store.Sender{{Address: "DE.7"}}, MintedContact: "p4", MintedID: "c4"})
-	l.mustApply(ReceiveMessage{Inbox: "support", ID: "m5", From: store.Sender{Address: "+49155599"}, Also: []store.Sender{{Address: "DE.8"}}, MintedContact: "p5", MintedID: "c5"})
-	p1, _ := l.state.Contacts.ByID("p1")
-	if want := []string{"+4915550000111", "DE.7", "ann@example.com"}; !slices.Equal(p1.Addresses, want) || l.state.Conversations.Len() != 2 {
-		t.Errorf("she has %v and there are %d conversations, want %v and 2", p1.Addresses, l.state.Conversations.Len(), want)
+	h.mustApply(both)
+	h.mustApply(ReceiveMessage{Inbox: "support", ID: "m3", From: store.Sender{Address: "DE.7"}, MintedContact: "p3", MintedID: "c3"})
+	h.mustApply(ReceiveMessage{Inbox: "support", ID: "m4", From: store.Sender{Address: "ann@example.com"}, Also: []store.Sender{{Address: "DE.7"}}, MintedContact: "p4", MintedID: "c4"})
+	h.mustApply(ReceiveMessage{Inbox: "support", ID: "m5", From: store.Sender{Address: "+49155599"}, Also: []store.Sender{{Address: "DE.8"}}, MintedContact: "p5", MintedID: "c5"})
+	p1, _ := h.state.Contacts.ByID("p1")
+	if want := []string{"+4915550000111", "DE.7", "ann@example.com"}; !slices.Equal(p1.Addresses, want) || h.state.Conversations.Len() != 2 {
+		t.Errorf("she has %v and there are %d conversations, want %v and 2", p1.Addresses, h.state.Conversations.Len(), want)
 	}
-	l.mustApply(PutContact{ID: "p1", Addresses: p1.Addresses, Blocked: true})
+	h.mustApply(PutContact{ID: "p1", Addresses: p1.Addresses, Blocked: true})
 	both.ID, both.From.Address = "m6", "+490000"
-	l.mustApply(both)
-	if l.state.Conversations.Len() != 2 || l.state.Contacts.Len() != 2 {
+	h.mustApply(both)
+	if h.state.Conversations.Len() != 2 || h.state.Contacts.Len() != 2 {
 		t.Error("who is blocked is heard by another address")
 	}
 }
@@ -83,46 +83,46 @@ func init() {
 // TestAwaitedConversation: the help desk tells of a message before its channel does. What the
 // customer opens then is linked, once, and nothing is remembered for longer than it may matter.
 func TestAwaitedConversation(t *testing.T) {
-	l := newLinkHarness(t)
-	desk, _ := l.state.Connectors.ByID("desk")
+	h := newLinkHarness(t)
+	desk, _ := h.state.Connectors.ByID("desk")
 	leads := func(remote string) store.ConversationID {
-		link, _ := l.state.Links.At(desk.Handle, remote)
-		row, _ := l.state.Conversations.Get(link.Conversation)
+		link, _ := h.state.Links.At(desk.Handle, remote)
+		row, _ := h.state.Conversations.Get(link.Conversation)
 		return row.ID
 	}
 	const other = "+4915550000222"
 	ann, bob := []store.Sender{{Address: "+4915550000111"}}, []store.Sender{{Address: other}, {Address: "bob@example.com"}}
-	l.mustApply(AwaitConversation{"desk", "1", "https://desk.example.com/1", ann})
-	if leads("1") != "c1" || l.state.Awaited.Len() != 0 {
+	h.mustApply(AwaitConversation{"desk", "1", "https://desk.example.com/1", ann})
+	if leads("1") != "c1" || h.state.Awaited.Len() != 0 {
 		t.Errorf("what the customer has open is %q, want c1", leads("1"))
 	}
-	l.mustApply(AwaitConversation{"desk", "2", "https://desk.example.com/2", bob}, AwaitConversation{"desk", "2", "https://desk.example.com/2", bob})
-	written := snapshotBytes(t, l.state)
+	h.mustApply(AwaitConversation{"desk", "2", "https://desk.example.com/2", bob}, AwaitConversation{"desk", "2", "https://desk.example.com/2", bob})
+	written := snapshotBytes(t, h.state)
 	if read, err := store.ReadSnapshot(bytes.NewReader(written)); err != nil || !bytes.Equal(snapshotBytes(t, read), written) || read.Awaited.Len() != 2 {
 		t.Errorf("a snapshot does not bring back what waits: %v", err)
 	}
 	if bytes.Contains(written, []byte(other)) {
 		t.Error("the state holds the address of somebody who has not written")
 	}
-	l.mustApply(ReceiveMessage{Inbox: "support", ID: "m2", From: store.Sender{Address: other}, MintedContact: "p2", MintedID: "c2"})
-	if c := l.conversation("c2"); leads("2") != "c2" || store.AttributeNamed(c.Attributes, URLAttribute) != "https://desk.example.com/2" {
+	h.mustApply(ReceiveMessage{Inbox: "support", ID: "m2", From: store.Sender{Address: other}, MintedContact: "p2", MintedID: "c2"})
+	if c := h.conversation("c2"); leads("2") != "c2" || store.AttributeNamed(c.Attributes, URLAttribute) != "https://desk.example.com/2" {
 		t.Errorf("2 leads to %q, want c2, whose attributes are %v", leads("2"), c.Attributes)
 	}
 	// The other address is hers, too, as another channel finds out.
-	l.mustApply(PutInbox{ID: "sms", Name: "SMS"}, ReceiveMessage{Inbox: "sms", ID: "m3", From: store.Sender{Address: "bob@example.com"}, MintedContact: "p3", MintedID: "c3"})
+	h.mustApply(PutInbox{ID: "sms", Name: "SMS"}, ReceiveMessage{Inbox: "sms", ID: "m3", From: store.Sender{Address: "bob@example.com"}, MintedContact: "p3", MintedID: "c3"})
 	if leads("2") != "c2" {
 		t.Errorf("2 leads to %q after another message, want c2 still", leads("2"))
 	}
-	l.mustApply(CloseConversation{Conversation: "c2"})
-	l.nowMs += DefaultReopenMs + 1
-	l.mustApply(AwaitConversation{"desk", "2", "", bob[:1]}, AddMessage{Conversation: "c2", ID: "m4", MintedID: "c4"})
+	h.mustApply(CloseConversation{Conversation: "c2"})
+	h.nowMs += DefaultReopenMs + 1
+	h.mustApply(AwaitConversation{"desk", "2", "", bob[:1]}, AddMessage{Conversation: "c2", ID: "m4", MintedID: "c4"})
 	if leads("2") != "c4" {
 		t.Errorf("2 leads to %q after its conversation was closed for long, want c4", leads("2"))
 	}
-	l.mustApply(AwaitConversation{"desk", "5", "", []store.Sender{{Address: "+49155599"}}})
-	l.nowMs += awaitedMs
-	l.apply()
-	if n := l.state.Awaited.Len(); n != 0 {
+	h.mustApply(AwaitConversation{"desk", "5", "", []store.Sender{{Address: "+49155599"}}})
+	h.nowMs += awaitedMs
+	h.apply()
+	if n := h.state.Awaited.Len(); n != 0 {
 		t.Errorf("%d wait after a quarter of an hour", n)
 	}
 }
@@ -135,59 +135,59 @@ func init() {
 
 // newReplyHarness has conversation c1, which came by SMS, was assigned to ann and has a message due.
 func newReplyHarness(t *testing.T) *harness {
-	l := newHarness(t)
-	l.mustApply(PutAgent{ID: "ann", Name: "Ann"}, PutAgent{ID: "bob", Name: "Bob"}, PutPresence{Agent: "ann", Status: "available"},
+	h := newHarness(t)
+	h.mustApply(PutAgent{ID: "ann", Name: "Ann"}, PutAgent{ID: "bob", Name: "Bob"}, PutPresence{Agent: "ann", Status: "available"},
 		PutTeam{ID: "help", Name: "Help", Members: []TeamMember{{Agent: "ann"}}, Greeting: "{{agent.name}} is here"},
 		PutInbox{ID: "support", Name: "Support", Assignment: InboxAssignment{Mode: "rotation", Team: "help"}},
 		PutConnector{ID: "sms", Name: "SMS", Kind: "twilio", Inbox: "support", Settings: map[string]string{store.MessageSetting: store.MessageOn}},
 		PutConnector{ID: "cw", Name: "Desk", Kind: "chatwoot", Inbox: "support", Settings: map[string]string{store.AssignmentsSetting: store.AssignmentsWrite}},
 		ReceiveMessage{Inbox: "support", ID: "m1", From: store.Sender{Address: "+1555"}, MintedContact: "p1", MintedID: "c1", Reply: &store.ReplyAddress{Connector: "sms", From: "+100", To: "+1555"}})
-	return l
+	return h
 }
 
-func replyPathIn(l *harness) store.ReplyPath {
-	row, _ := l.state.ReplyPaths.Get(l.conversation("c1").Handle)
+func replyPathIn(h *harness) store.ReplyPath {
+	row, _ := h.state.ReplyPaths.Get(h.conversation("c1").Handle)
 	return row
 }
 
 func TestReplyIsClaimedOnce(t *testing.T) {
-	l := newReplyHarness(t)
-	path := replyPathIn(l)
-	if text, _, ok := DueReply(l.state, path); !ok || text != "Ann is here" || path.Address.To != "+1555" {
+	h := newReplyHarness(t)
+	path := replyPathIn(h)
+	if text, _, ok := DueReply(h.state, path); !ok || text != "Ann is here" || path.Address.To != "+1555" {
 		t.Fatalf("due is %q, %v on %+v", text, ok, path)
 	}
-	read, err := store.ReadSnapshot(bytes.NewReader(snapshotBytes(t, l.state)))
+	read, err := store.ReadSnapshot(bytes.NewReader(snapshotBytes(t, h.state)))
 	if err != nil || !slices.Equal(slices.Collect(read.ReplyPaths.DueAt(path.Connector)), []store.ReplyPath{path}) {
 		t.Errorf("the snapshot lost the due message: %v", err)
 	}
 	claim := ClaimReply{Conversation: "c1", Message: path.Due}
-	l.mustApply(claim)
-	_ = l.mustReject(claim)
-	l.mustApply(ClaimReply{"c1", path.Due, ReleaseReply}, claim)
+	h.mustApply(claim)
+	_ = h.mustReject(claim)
+	h.mustApply(ClaimReply{"c1", path.Due, ReleaseReply}, claim)
 
-	l.mustApply(AssignConversation{Conversation: "c1", Agent: "bob"}, ClaimReply{"c1", path.Due, ReleaseReply})
-	_ = l.mustReject(claim)
-	if text, _, _ := DueReply(l.state, replyPathIn(l)); text != "Bob is here" {
+	h.mustApply(AssignConversation{Conversation: "c1", Agent: "bob"}, ClaimReply{"c1", path.Due, ReleaseReply})
+	_ = h.mustReject(claim)
+	if text, _, _ := DueReply(h.state, replyPathIn(h)); text != "Bob is here" {
 		t.Errorf("releasing an older message left %q due", text)
 	}
-	l.mustApply(ClaimReply{"c1", replyPathIn(l).Due, DropReply})
-	if due := slices.Collect(l.state.ReplyPaths.DueAt(path.Connector)); len(due) != 0 {
+	h.mustApply(ClaimReply{"c1", replyPathIn(h).Due, DropReply})
+	if due := slices.Collect(h.state.ReplyPaths.DueAt(path.Connector)); len(due) != 0 {
 		t.Errorf("still due: %+v", due)
 	}
 }
 
 func TestOnlyOneOfChannelAndHelpDeskSends(t *testing.T) {
 	link := LinkConversation{Connector: "cw", Remote: "51", Conversation: "c1"}
-	l := newReplyHarness(t)
-	l.mustApply(ClaimReply{Conversation: "c1", Message: replyPathIn(l).Due}, link)
-	if l.mirror().Message != 0 {
+	h := newReplyHarness(t)
+	h.mustApply(ClaimReply{Conversation: "c1", Message: replyPathIn(h).Due}, link)
+	if h.mirror().Message != 0 {
 		t.Error("the help desk repeats the message that the channel claimed")
 	}
 
-	l = newReplyHarness(t)
-	l.mustApply(link)
-	_ = l.mustReject(ClaimReply{Conversation: "c1", Message: replyPathIn(l).Due})
-	if l.mirror().Message == 0 {
+	h = newReplyHarness(t)
+	h.mustApply(link)
+	_ = h.mustReject(ClaimReply{Conversation: "c1", Message: replyPathIn(h).Due})
+	if h.mirror().Message == 0 {
 		t.Error("neither sends the message")
 	}
 }
@@ -198,56 +198,56 @@ func TestObsoleteRepliesAreNotSent(t *testing.T) {
 		"unassigned": UnassignConversation{Conversation: "c1"},
 		"opted out":  AddMessage{Conversation: "c1", ID: "m2", MintedID: "c2", Reply: &store.ReplyAddress{Connector: "sms", To: "+1555", OptedOut: true}},
 	} {
-		l := newReplyHarness(t)
-		l.mustApply(command)
-		if text, _, ok := DueReply(l.state, replyPathIn(l)); ok {
+		h := newReplyHarness(t)
+		h.mustApply(command)
+		if text, _, ok := DueReply(h.state, replyPathIn(h)); ok {
 			t.Errorf("%s: %q is sent", name, text)
 		}
 	}
 }
 
 func TestReplyPathFollowsTheNewestMessageAndIsErased(t *testing.T) {
-	l := newReplyHarness(t)
+	h := newReplyHarness(t)
 	write := func(id, from string, sentMs int64) {
-		l.mustApply(AddMessage{Conversation: "c1", ID: id, MintedID: "c2", SentAt: time.UnixMilli(sentMs).UTC().Format(time.RFC3339), Reply: &store.ReplyAddress{Connector: "sms", From: from, To: "+1555"}})
+		h.mustApply(AddMessage{Conversation: "c1", ID: id, MintedID: "c2", SentAt: time.UnixMilli(sentMs).UTC().Format(time.RFC3339), Reply: &store.ReplyAddress{Connector: "sms", From: from, To: "+1555"}})
 	}
-	l.nowMs += 60_000
-	write("ahead", "+200", l.nowMs+3600_000)
-	write("late", "+300", l.nowMs-3600_000)
-	if path := replyPathIn(l); path.Address.From != "+200" || path.WroteMs != l.state.NowMs {
-		t.Errorf("the path is %+v at %d", path, l.state.NowMs)
+	h.nowMs += 60_000
+	write("ahead", "+200", h.nowMs+3600_000)
+	write("late", "+300", h.nowMs-3600_000)
+	if path := replyPathIn(h); path.Address.From != "+200" || path.WroteMs != h.state.NowMs {
+		t.Errorf("the path is %+v at %d", path, h.state.NowMs)
 	}
-	l.mustApply(EraseContact{Contact: "p1"})
-	l.finishErasing()
-	if l.state.ReplyPaths.Len() != 0 {
+	h.mustApply(EraseContact{Contact: "p1"})
+	h.finishErasing()
+	if h.state.ReplyPaths.Len() != 0 {
 		t.Error("the number outlives its contact")
 	}
 }
 
 func TestNotifiersHaveNoInboxAndAreUnique(t *testing.T) {
-	l := newConnectorHarness(t)
+	h := newConnectorHarness(t)
 	slack := PutConnector{ID: "slack", Name: "Slack", Kind: store.SlackKind}
-	if need := l.item(slack).Needs(); need != 7 {
+	if need := h.item(slack).Needs(); need != 7 {
 		t.Errorf("a notifier needs feature level %d", need)
 	}
-	l.mustApply(slack, slack)
-	if r := l.mustReject(PutConnector{ID: "second", Name: "Slack", Kind: store.SlackKind}); r.Reason != store.TooManyConnectors {
+	h.mustApply(slack, slack)
+	if r := h.mustReject(PutConnector{ID: "second", Name: "Slack", Kind: store.SlackKind}); r.Reason != store.TooManyConnectors {
 		t.Errorf("a second notifier: %+v", r)
 	}
-	if r := l.mustReject(PutConnector{ID: "mail", Name: "Mail", Kind: store.SMTPKind, Inbox: "support"}); len(r.Fields) != 1 || r.Fields[0].Pointer != "/inbox" {
+	if r := h.mustReject(PutConnector{ID: "mail", Name: "Mail", Kind: store.SMTPKind, Inbox: "support"}); len(r.Fields) != 1 || r.Fields[0].Pointer != "/inbox" {
 		t.Errorf("a notifier with an inbox: %+v", r)
 	}
-	if got := store.NotifierChannels(l.state); got != store.ChannelSlack {
+	if got := store.NotifierChannels(h.state); got != store.ChannelSlack {
 		t.Errorf("the channels are %v", got.Names())
 	}
 }
 
 func TestSlackAndEmailAreOptIn(t *testing.T) {
-	l := newHarness(t)
-	l.mustApply(PutAgent{ID: "ann", Name: "Ann"}, PutPreferences{Agent: "ann", Notifications: NoticePreferences{
+	h := newHarness(t)
+	h.mustApply(PutAgent{ID: "ann", Name: "Ann"}, PutPreferences{Agent: "ann", Notifications: NoticePreferences{
 		Offered: &ChannelPreferences{Slack: true, Stream: new(false)}, Work: &ChannelPreferences{Email: true}, Breached: &ChannelPreferences{Slack: true},
 	}})
-	ann, _ := l.state.Agents.ByID("ann")
+	ann, _ := h.state.Agents.ByID("ann")
 	for _, name := range store.NoticeKindNames() {
 		kind, _ := store.ParseNoticeKind(name)
 		want, chosen := map[store.NoticeKind]store.Channels{store.NoticeOffered: store.ChannelList | store.ChannelWebhook | store.ChannelSlack, store.NoticeWork: store.AllChannels | store.ChannelEmail, store.NoticeBreached: store.AllChannels | store.ChannelSlack}[kind]

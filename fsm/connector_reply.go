@@ -6,9 +6,9 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// storeReplyPath is called for every record about a conversation, before greet, so that an
-// assignment message finds the path of the customer's message that caused it. A late delivery
-// does not replace the path of a newer message.
+// storeReplyPath is called for every record about a conversation, before emitAssignmentMessage, so
+// that an assignment message finds the path of the customer's message that caused it. A late
+// delivery does not replace the path of a newer message.
 func (tx *Tx) storeReplyPath(about *store.Conversation) {
 	address := tx.replyTo
 	if address == nil || about.Handle != tx.subject {

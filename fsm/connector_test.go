@@ -19,26 +19,26 @@ func init() {
 }
 
 func newConnectorHarness(t *testing.T) *harness {
-	l := newHarness(t)
-	l.mustApply(PutInbox{ID: "support", Name: "Support"})
-	return l
+	h := newHarness(t)
+	h.mustApply(PutInbox{ID: "support", Name: "Support"})
+	return h
 }
 
 // TestConnectorSecretRotation: for a day the secret before is good, too, and what is not
 // named stays.
 func TestConnectorSecretRotation(t *testing.T) {
-	l := newConnectorHarness(t)
+	h := newConnectorHarness(t)
 	put := func(secrets ...NamedSealed) {
-		l.mustApply(PutConnector{ID: "wa", Name: "WhatsApp", Kind: "whatsapp", Inbox: "support", Sealed: secrets})
+		h.mustApply(PutConnector{ID: "wa", Name: "WhatsApp", Kind: "whatsapp", Inbox: "support", Sealed: secrets})
 	}
 	good := func(name string) string {
-		row, _ := l.state.Connectors.ByID("wa")
-		return fmt.Sprint(row.SecretsAt(name, l.state.NowMs))
+		row, _ := h.state.Connectors.ByID("wa")
+		return fmt.Sprint(row.SecretsAt(name, h.state.NowMs))
 	}
 	put(NamedSealed{"token", store.Sealed{9}}, NamedSealed{"app_secret", store.Sealed{1}})
-	before, _ := l.state.Connectors.ByID("wa")
+	before, _ := h.state.Connectors.ByID("wa")
 	put(NamedSealed{"app_secret", store.Sealed{1}})
-	if after, _ := l.state.Connectors.ByID("wa"); after.Revision != before.Revision {
+	if after, _ := h.state.Connectors.ByID("wa"); after.Revision != before.Revision {
 		t.Error("the same secret again is a change")
 	}
 	put(NamedSealed{"app_secret", store.Sealed{2}})
@@ -49,16 +49,16 @@ func TestConnectorSecretRotation(t *testing.T) {
 	if got := good("app_secret"); got != "[[3] [2]]" {
 		t.Errorf("good are %s, not two at most", got)
 	}
-	l.nowMs += store.ConnectorSecretKeptMs
-	l.apply()
-	if row, _ := l.state.Connectors.ByID("wa"); len(row.Secrets) != 2 {
+	h.nowMs += store.ConnectorSecretKeptMs
+	h.apply()
+	if row, _ := h.state.Connectors.ByID("wa"); len(row.Secrets) != 2 {
 		t.Errorf("after a day it has %d secrets, want 2", len(row.Secrets))
 	}
 	put(NamedSealed{"app_secret", nil})
 	if got := good("app_secret") + good("token"); got != "[][[9]]" {
 		t.Errorf("good are %s after one was taken away", got)
 	}
-	for r := range l.state.Revisions.Of(store.Subject{Noun: store.NounConnector, Handle: uint64(before.Handle)}) {
+	for r := range h.state.Revisions.Of(store.Subject{Noun: store.NounConnector, Handle: uint64(before.Handle)}) {
 		if row, err := store.RowOf[store.Connector](r); err != nil || len(row.Secrets) > 0 {
 			t.Errorf("revision %d holds secrets: %v", r.Revision, err)
 		}
@@ -66,7 +66,7 @@ func TestConnectorSecretRotation(t *testing.T) {
 }
 
 func TestConnectorsAreLimited(t *testing.T) {
-	l := newConnectorHarness(t)
+	h := newConnectorHarness(t)
 	put := PutConnector{ID: "wa", Name: "WhatsApp", Kind: "whatsapp", Inbox: "support"}
 	for want, change := range map[string]func(c *PutConnector){
 		"/kind":              func(c *PutConnector) { c.Kind = "pigeon" },
@@ -86,25 +86,25 @@ func TestConnectorsAreLimited(t *testing.T) {
 			}
 			continue
 		}
-		if r := l.mustReject(c); len(r.Fields) != 1 || r.Fields[0].Pointer != want {
+		if r := h.mustReject(c); len(r.Fields) != 1 || r.Fields[0].Pointer != want {
 			t.Errorf("%s: refused for %+v", want, r.Fields)
 		}
 	}
 	for i := range store.MaxConnectors {
 		put.ID = store.ConnectorID(fmt.Sprint("c", i))
-		l.mustApply(put)
+		h.mustApply(put)
 	}
 	put.ID = "one-more"
-	if r := l.mustReject(put); r.Reason != store.TooManyConnectors {
+	if r := h.mustReject(put); r.Reason != store.TooManyConnectors {
 		t.Errorf("one more than may be: %s", r.Reason)
 	}
 	put.ID = "c0"
 	for i := range store.MaxConnectorSecrets {
 		put.Sealed = []NamedSealed{{fmt.Sprint("s", i), store.Sealed{1}}}
-		l.mustApply(put)
+		h.mustApply(put)
 	}
 	put.Sealed = []NamedSealed{{"another", store.Sealed{1}}}
-	if r := l.mustReject(put); r.Reason != store.ListFull {
+	if r := h.mustReject(put); r.Reason != store.ListFull {
 		t.Errorf("one secret more than may be: %s", r.Reason)
 	}
 }
@@ -112,14 +112,14 @@ func TestConnectorsAreLimited(t *testing.T) {
 // TestConnectorsSurviveSnapshot: a snapshot holds them, and one that was removed is the same when it
 // is put again, without its secrets.
 func TestConnectorsSurviveSnapshot(t *testing.T) {
-	l := newConnectorHarness(t)
+	h := newConnectorHarness(t)
 	put := PutConnector{ID: "wa", Name: "WhatsApp", Kind: "whatsapp", Inbox: "support", Settings: map[string]string{"b": "2", "a": "1"}, Sealed: []NamedSealed{{"app_secret", store.Sealed{1}}}}
-	l.mustApply(put, NoteConnectors{[]ConnectorNote{{ID: "wa", Event: true}, {ID: "wa", Refused: 3, Reason: "late", Detail: "x"}, {ID: "no-such", Refused: 1}}})
-	first, _ := l.state.Connectors.ByID("wa")
-	if first.News != (store.ConnectorNews{EventMs: l.nowMs, Refused: 3, RefusedMs: l.nowMs, Reason: "late", Detail: "x"}) || first.Setting("a") != "1" {
+	h.mustApply(put, NoteConnectors{[]ConnectorNote{{ID: "wa", Event: true}, {ID: "wa", Refused: 3, Reason: "late", Detail: "x"}, {ID: "no-such", Refused: 1}}})
+	first, _ := h.state.Connectors.ByID("wa")
+	if first.News != (store.ConnectorNews{EventMs: h.nowMs, Refused: 3, RefusedMs: h.nowMs, Reason: "late", Detail: "x"}) || first.Setting("a") != "1" {
 		t.Errorf("it is %+v", first)
 	}
-	written := snapshotBytes(t, l.state)
+	written := snapshotBytes(t, h.state)
 	read, err := store.ReadSnapshot(bytes.NewReader(written))
 	if err != nil {
 		t.Fatal(err)
@@ -127,13 +127,13 @@ func TestConnectorsSurviveSnapshot(t *testing.T) {
 	if again, _ := read.Connectors.ByID("wa"); !store.SameRow(again, first) || !bytes.Equal(snapshotBytes(t, read), written) {
 		t.Errorf("the snapshot gives back %+v", again)
 	}
-	l.mustApply(DeleteConnector{"wa"})
-	if _, ok := l.state.Connectors.ByID("wa"); ok {
+	h.mustApply(DeleteConnector{"wa"})
+	if _, ok := h.state.Connectors.ByID("wa"); ok {
 		t.Error("it is there after it was removed")
 	}
 	put.Sealed = nil
-	l.mustApply(put)
-	if again, _ := l.state.Connectors.ByID("wa"); again.Handle != first.Handle || len(again.Secrets) != 0 || again.News != (store.ConnectorNews{}) {
+	h.mustApply(put)
+	if again, _ := h.state.Connectors.ByID("wa"); again.Handle != first.Handle || len(again.Secrets) != 0 || again.News != (store.ConnectorNews{}) {
 		t.Errorf("put again it is %+v", again)
 	}
 }
@@ -146,50 +146,50 @@ func init() {
 	}
 }
 
-func failedItemsIn(l *harness) []store.FailedItem { return slices.Collect(l.state.FailedItems.All()) }
+func failedItemsIn(h *harness) []store.FailedItem { return slices.Collect(h.state.FailedItems.All()) }
 
 func TestRetryAndDismissFailedItems(t *testing.T) {
-	l := newReplyHarness(t)
-	l.mustApply(NoteFailedItem{Connector: "sms", Item: "message:1", Conversation: "c1", Reason: "expired", Final: true}, NoteFailedItem{Connector: "sms", Item: "message:2", Reason: "limited"})
-	_ = l.mustReject(RetryFailedItems{"sms", "message:1"})
-	_ = l.mustReject(DismissFailedItems{"sms", "message:3"})
-	l.mustApply(RetryFailedItems{Connector: "sms"})
-	items := failedItemsIn(l)
-	if len(items) != 2 || items[0].RetrySeq != 0 || items[0].Conversation != l.conversation("c1").Handle || items[1].RetrySeq != l.state.Seq {
+	h := newReplyHarness(t)
+	h.mustApply(NoteFailedItem{Connector: "sms", Item: "message:1", Conversation: "c1", Reason: "expired", Final: true}, NoteFailedItem{Connector: "sms", Item: "message:2", Reason: "limited"})
+	_ = h.mustReject(RetryFailedItems{"sms", "message:1"})
+	_ = h.mustReject(DismissFailedItems{"sms", "message:3"})
+	h.mustApply(RetryFailedItems{Connector: "sms"})
+	items := failedItemsIn(h)
+	if len(items) != 2 || items[0].RetrySeq != 0 || items[0].Conversation != h.conversation("c1").Handle || items[1].RetrySeq != h.state.Seq {
 		t.Errorf("after a retry: %+v", items)
 	}
-	if read, err := store.ReadSnapshot(bytes.NewReader(snapshotBytes(t, l.state))); err != nil || !slices.Equal(slices.Collect(read.FailedItems.All()), items) {
+	if read, err := store.ReadSnapshot(bytes.NewReader(snapshotBytes(t, h.state))); err != nil || !slices.Equal(slices.Collect(read.FailedItems.All()), items) {
 		t.Errorf("the snapshot lost the items: %v", err)
 	}
-	l.mustApply(DismissFailedItems{Connector: "sms"}, NoteFailedItem{Connector: "sms", Item: "message:2", Reason: "refused"})
-	if items = failedItemsIn(l); len(items) != 1 || items[0].IsShown() {
+	h.mustApply(DismissFailedItems{Connector: "sms"}, NoteFailedItem{Connector: "sms", Item: "message:2", Reason: "refused"})
+	if items = failedItemsIn(h); len(items) != 1 || items[0].IsShown() {
 		t.Errorf("after a dismissal and another failure: %+v", items)
 	}
-	if l.mustApply(DeleteConnector{"sms"}); len(failedItemsIn(l)) != 0 {
+	if h.mustApply(DeleteConnector{"sms"}); len(failedItemsIn(h)) != 0 {
 		t.Error("a deleted connector has items")
 	}
 }
 
 func TestFailedItemLimitKeepsPendingWork(t *testing.T) {
-	l := newReplyHarness(t)
+	h := newReplyHarness(t)
 	for i := range store.MaxFailedItems + 2 {
-		l.mustApply(NoteFailedItem{Connector: "sms", Item: store.ItemID(fmt.Sprint("email:", 1000+i)), Reason: "server_error", Final: i == 1})
+		h.mustApply(NoteFailedItem{Connector: "sms", Item: store.ItemID(fmt.Sprint("email:", 1000+i)), Reason: "server_error", Final: i == 1})
 	}
-	items := failedItemsIn(l)
+	items := failedItemsIn(h)
 	if last := items[len(items)-1]; len(items) != store.MaxFailedItems || items[0].ID != "email:1000" || items[1].ID != "email:1002" || last.ID != "email:1500" {
 		t.Errorf("%d items: %s, %s, ..., %s; want only the final one displaced", len(items), items[0].ID, items[1].ID, last.ID)
 	}
 }
 
 func TestClaimedMessageIsMarkedAsSending(t *testing.T) {
-	l := newReplyHarness(t)
-	due := replyPathIn(l).Due
-	l.mustApply(ClaimReply{Conversation: "c1", Message: due})
-	if items := failedItemsIn(l); len(items) != 1 || !items[0].Sending || items[0].IsShown() {
+	h := newReplyHarness(t)
+	due := replyPathIn(h).Due
+	h.mustApply(ClaimReply{Conversation: "c1", Message: due})
+	if items := failedItemsIn(h); len(items) != 1 || !items[0].Sending || items[0].IsShown() {
 		t.Errorf("after the claim: %+v", items)
 	}
-	if l.mustApply(ClaimReply{"c1", due, ReleaseReply}); len(failedItemsIn(l)) != 0 {
-		t.Errorf("after the release: %+v", failedItemsIn(l))
+	if h.mustApply(ClaimReply{"c1", due, ReleaseReply}); len(failedItemsIn(h)) != 0 {
+		t.Errorf("after the release: %+v", failedItemsIn(h))
 	}
 }
 
@@ -198,16 +198,16 @@ func mailboxWithToken(token byte, inbox store.InboxID) PutConnector {
 }
 
 func TestRotatedSecretNeverReplacesAnOperators(t *testing.T) {
-	l := newReplyHarness(t)
-	inbox, _ := l.state.Inboxes.Get(l.conversation("c1").Inbox)
-	l.mustApply(mailboxWithToken(1, inbox.ID))
-	before, _ := l.state.Connectors.ByID("mail")
-	l.mustApply(RotateConnectorSecret{"mail", "refresh_token", store.Sealed{1}, store.Sealed{2}})
-	if c, _ := l.state.Connectors.ByID("mail"); c.Revision != before.Revision || len(c.Secrets) != 1 || c.Secrets[0].Sealed[0] != 2 || before.Secrets[0].Sealed[0] != 1 {
+	h := newReplyHarness(t)
+	inbox, _ := h.state.Inboxes.Get(h.conversation("c1").Inbox)
+	h.mustApply(mailboxWithToken(1, inbox.ID))
+	before, _ := h.state.Connectors.ByID("mail")
+	h.mustApply(RotateConnectorSecret{"mail", "refresh_token", store.Sealed{1}, store.Sealed{2}})
+	if c, _ := h.state.Connectors.ByID("mail"); c.Revision != before.Revision || len(c.Secrets) != 1 || c.Secrets[0].Sealed[0] != 2 || before.Secrets[0].Sealed[0] != 1 {
 		t.Errorf("%+v became %+v", before, c)
 	}
-	l.mustApply(mailboxWithToken(9, inbox.ID))
-	_ = l.mustReject(RotateConnectorSecret{"mail", "refresh_token", store.Sealed{2}, store.Sealed{3}})
+	h.mustApply(mailboxWithToken(9, inbox.ID))
+	_ = h.mustReject(RotateConnectorSecret{"mail", "refresh_token", store.Sealed{2}, store.Sealed{3}})
 }
 
 func init() {
@@ -216,64 +216,64 @@ func init() {
 }
 
 func newPollingHarness(t *testing.T) (*harness, PutConnector, store.Connector) {
-	l := newConnectorHarness(t)
+	h := newConnectorHarness(t)
 	put := PutConnector{ID: "sms", Name: "SMS", Kind: "twilio", Inbox: "support"}
-	l.mustApply(put)
-	row, _ := l.state.Connectors.ByID("sms")
-	return l, put, row
+	h.mustApply(put)
+	row, _ := h.state.Connectors.ByID("sms")
+	return h, put, row
 }
 
 func TestPollCursorRejectsStaleWrites(t *testing.T) {
-	l, put, c := newPollingHarness(t)
-	cursor := func() store.PollCursor { return l.state.PollCursors.At(c.Handle, "inbox") }
+	h, put, c := newPollingHarness(t)
+	cursor := func() store.PollCursor { return h.state.PollCursors.At(c.Handle, "inbox") }
 	first := PutPollCursor{Connector: c.ID, Revision: c.Revision, Stream: "inbox", Position: "1"}
-	l.mustApply(first)
-	if r := l.mustReject(first); r.Reason != store.Superseded {
+	h.mustApply(first)
+	if r := h.mustReject(first); r.Reason != store.Superseded {
 		t.Errorf("a write from an old version: %s", r.Reason)
 	}
 
 	moved := cursor().MovedMs
-	l.nowMs += 1000
-	l.mustApply(PutPollCursor{c.ID, c.Revision, "inbox", cursor().Version, "1", "connection", "no route"})
-	if got := cursor(); got.MovedMs != moved || got.FailedMs != l.nowMs || got.Detail != "no route" {
+	h.nowMs += 1000
+	h.mustApply(PutPollCursor{c.ID, c.Revision, "inbox", cursor().Version, "1", "connection", "no route"})
+	if got := cursor(); got.MovedMs != moved || got.FailedMs != h.nowMs || got.Detail != "no route" {
 		t.Errorf("after a failure the cursor is %+v", got)
 	}
-	read, err := store.ReadSnapshot(bytes.NewReader(snapshotBytes(t, l.state)))
+	read, err := store.ReadSnapshot(bytes.NewReader(snapshotBytes(t, h.state)))
 	if err != nil || read.PollCursors.At(c.Handle, "inbox") != cursor() {
 		t.Errorf("the snapshot lost the cursor: %v", err)
 	}
 
 	put.Name = "Texts"
-	l.mustApply(put)
-	if r := l.mustReject(PutPollCursor{Connector: c.ID, Revision: c.Revision, Stream: "inbox", Version: cursor().Version}); r.Reason != store.Superseded {
+	h.mustApply(put)
+	if r := h.mustReject(PutPollCursor{Connector: c.ID, Revision: c.Revision, Stream: "inbox", Version: cursor().Version}); r.Reason != store.Superseded {
 		t.Errorf("a write with old settings: %s", r.Reason)
 	}
 	if cursor().Position != "1" {
 		t.Errorf("changing the connector moved its cursor to %q", cursor().Position)
 	}
 
-	l.mustApply(DeleteConnector{c.ID})
-	l.mustApply(put)
-	if r := l.mustReject(first); r.Reason != store.Superseded || l.state.PollCursors.Len() != 0 {
-		t.Errorf("a recreated connector has %d cursors, and an old write gets %s", l.state.PollCursors.Len(), r.Reason)
+	h.mustApply(DeleteConnector{c.ID})
+	h.mustApply(put)
+	if r := h.mustReject(first); r.Reason != store.Superseded || h.state.PollCursors.Len() != 0 {
+		t.Errorf("a recreated connector has %d cursors, and an old write gets %s", h.state.PollCursors.Len(), r.Reason)
 	}
 }
 
 func TestPollCursorLimits(t *testing.T) {
-	l, _, c := newPollingHarness(t)
+	h, _, c := newPollingHarness(t)
 	put := PutPollCursor{Connector: c.ID, Revision: c.Revision, Stream: "s", Position: asciiText(MaxPollPositionRunes + 1)}
-	if r := l.mustReject(put); len(r.Fields) != 1 || r.Fields[0].Pointer != "/position" {
+	if r := h.mustReject(put); len(r.Fields) != 1 || r.Fields[0].Pointer != "/position" {
 		t.Errorf("a position that is too long: %+v", r.Fields)
 	}
 	put.Position = asciiText(MaxPollPositionRunes)
 	for i := range MaxPollStreams {
 		put.Stream = fmt.Sprint("s", i)
-		l.mustApply(put)
+		h.mustApply(put)
 	}
-	put.Version = l.state.PollCursors.At(c.Handle, put.Stream).Version
-	l.mustApply(put)
+	put.Version = h.state.PollCursors.At(c.Handle, put.Stream).Version
+	h.mustApply(put)
 	put.Stream, put.Version = "one-more", 0
-	if r := l.mustReject(put); r.Reason != store.ListFull {
+	if r := h.mustReject(put); r.Reason != store.ListFull {
 		t.Errorf("one stream too many: %s", r.Reason)
 	}
 }

@@ -50,8 +50,8 @@ func (read AddressReader) normalize(inbox store.InboxID, from store.Sender) stri
 	return read(inbox, from.Address)
 }
 
-// scheduleNormalization schedules a contact for normalisation if its addresses arrived without normal forms.
-// That happens when the proposing node had not yet seen feature level 3.
+// scheduleNormalization schedules a contact for normalisation if its addresses arrived without
+// normal forms. That happens when the proposing node had not yet seen feature level 3.
 func (tx *Tx) scheduleNormalization(contact store.ContactHandle, normals []string) {
 	pass := &tx.AddressPass
 	if len(normals) > 0 || tx.Semantics < 3 || !pass.Done && pass.Next <= contact {

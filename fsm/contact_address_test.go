@@ -44,11 +44,11 @@ func checkAddresses(t interface {
 
 // newNormalizingHarness begins a state in which all nodes know normal forms.
 func newNormalizingHarness(t *testing.T) *harness {
-	l := newHarness(t)
-	l.state.Semantics = store.Semantics
-	l.setUpTeam(2, store.RotationSettings{})
-	l.mustApply(setAvailable(0), setAvailable(1))
-	return l
+	h := newHarness(t)
+	h.state.Semantics = store.Semantics
+	h.setUpTeam(2, store.RotationSettings{})
+	h.mustApply(setAvailable(0), setAvailable(1))
+	return h
 }
 
 func messageFromAddress(id, written, normal string) ReceiveMessage {
@@ -56,116 +56,116 @@ func messageFromAddress(id, written, normal string) ReceiveMessage {
 }
 
 // contactOfMessage returns the contact to whom a message went.
-func (l *harness) contactOfMessage(m ReceiveMessage) store.ContactID {
-	l.t.Helper()
-	out := l.mustApply(m)
+func (h *harness) contactOfMessage(m ReceiveMessage) store.ContactID {
+	h.t.Helper()
+	out := h.mustApply(m)
 	about := out[0].Subject
 	if about.Noun == store.NounContact {
-		row, _ := l.state.Contacts.Get(store.ContactHandle(about.Handle))
+		row, _ := h.state.Contacts.Get(store.ContactHandle(about.Handle))
 		return row.ID
 	}
-	c, _ := l.state.Conversations.Get(store.ConversationHandle(about.Handle))
-	row, _ := l.state.Contacts.Get(c.Contact)
+	c, _ := h.state.Conversations.Get(store.ConversationHandle(about.Handle))
+	row, _ := h.state.Contacts.Get(c.Contact)
 	return row.ID
 }
 
 // TestAddressSpellingsMatchOneContact: whoever is known by one spelling is known by all, and is
 // shown as she was written.
 func TestAddressSpellingsMatchOneContact(t *testing.T) {
-	l := newNormalizingHarness(t)
-	l.mustApply(PutContact{ID: "ann", Name: "Ann", Addresses: []string{"Ann@Example.com", "+1 (555) 010-0111"}, Normals: []string{"ann@example.com", "+15550100111"}})
+	h := newNormalizingHarness(t)
+	h.mustApply(PutContact{ID: "ann", Name: "Ann", Addresses: []string{"Ann@Example.com", "+1 (555) 010-0111"}, Normals: []string{"ann@example.com", "+15550100111"}})
 	for i, m := range []ReceiveMessage{
 		messageFromAddress("m0", "ann@example.com", "ann@example.com"), messageFromAddress("m1", "ANN@example.com", "ann@example.com"),
 		messageFromAddress("m2", "+15550100111", "+15550100111"), messageFromAddress("m3", "0015550100111", "+15550100111"),
 		messageFromAddress("m4", "Ann@Example.com", ""), // from a node that knows no normal forms yet
 	} {
-		if who := l.contactOfMessage(m); who != "ann" {
+		if who := h.contactOfMessage(m); who != "ann" {
 			t.Errorf("message %d is of %s", i, who)
 		}
 	}
-	ann, _ := l.state.Contacts.ByID("ann")
+	ann, _ := h.state.Contacts.ByID("ann")
 	if !slices.Equal(ann.Addresses, []string{"Ann@Example.com", "+1 (555) 010-0111"}) {
 		t.Errorf("she is shown with %q", ann.Addresses)
 	}
-	if r := l.mustReject(PutContact{ID: "eve", Addresses: []string{"aNN@example.com"}, Normals: []string{"ann@example.com"}}); r.Reason != store.AddressTaken {
+	if r := h.mustReject(PutContact{ID: "eve", Addresses: []string{"aNN@example.com"}, Normals: []string{"ann@example.com"}}); r.Reason != store.AddressTaken {
 		t.Errorf("another contact with the address: %s", r.Reason)
 	}
-	l.mustApply(PutContact{ID: "ann", Name: "Ann", Addresses: []string{"Ann@Example.com"}, Normals: []string{"ann@example.com"}})
-	if who := l.contactOfMessage(messageFromAddress("m9", "+15550100111", "+15550100111")); who != "of-m9" {
+	h.mustApply(PutContact{ID: "ann", Name: "Ann", Addresses: []string{"Ann@Example.com"}, Normals: []string{"ann@example.com"}})
+	if who := h.contactOfMessage(messageFromAddress("m9", "+15550100111", "+15550100111")); who != "of-m9" {
 		t.Errorf("the number that she has no more is still that of %s", who)
 	}
-	checkAddresses(t, l.state)
+	checkAddresses(t, h.state)
 }
 
 // TestNumericChannelIDIsNotPhoneNumber: an id of a channel finds the contact that was put with it,
 // though its digits were read as a number; a number that is written so in another country
 // does not.
 func TestNumericChannelIDIsNotPhoneNumber(t *testing.T) {
-	l := newNormalizingHarness(t)
-	l.mustApply(PutContact{ID: "tom", Name: "Tom", Addresses: []string{"301234567"}, Normals: []string{"+49301234567"}})
-	if who := l.contactOfMessage(messageFromAddress("m1", "301234567", "301234567")); who != "tom" {
+	h := newNormalizingHarness(t)
+	h.mustApply(PutContact{ID: "tom", Name: "Tom", Addresses: []string{"301234567"}, Normals: []string{"+49301234567"}})
+	if who := h.contactOfMessage(messageFromAddress("m1", "301234567", "301234567")); who != "tom" {
 		t.Errorf("the id is that of %s", who)
 	}
-	if who := l.contactOfMessage(messageFromAddress("m2", "301234567", "+33301234567")); who != "of-m2" {
+	if who := h.contactOfMessage(messageFromAddress("m2", "301234567", "+33301234567")); who != "of-m2" {
 		t.Errorf("the number in France is that of %s", who)
 	}
 }
 
-// TestDuplicateContactsFromBeforeNormalization: contacts that were there before there were normal forms stay usable,
-// are found as doubles, and a blocked one counts for all of them.
+// TestDuplicateContactsFromBeforeNormalization: contacts that were there before there were normal
+// forms stay usable, are found as doubles, and a blocked one counts for all of them.
 func TestDuplicateContactsFromBeforeNormalization(t *testing.T) {
-	l := newHarness(t)
-	l.setUpTeam(2, store.RotationSettings{})
-	l.mustApply(PutContact{ID: "ann", Name: "Ann", Addresses: []string{"ann@example.com"}}, PutContact{ID: "ann2", Name: "Ann", Addresses: []string{"Ann@Example.com"}},
+	h := newHarness(t)
+	h.setUpTeam(2, store.RotationSettings{})
+	h.mustApply(PutContact{ID: "ann", Name: "Ann", Addresses: []string{"ann@example.com"}}, PutContact{ID: "ann2", Name: "Ann", Addresses: []string{"Ann@Example.com"}},
 		PutContact{ID: "bob", Name: "Bob", Addresses: []string{"bob@example.com"}})
-	l.state.Semantics = store.Semantics
+	h.state.Semantics = store.Semantics
 	read := func(from, next store.ContactHandle, done bool, list ...ContactReadings) ReadAddresses {
 		return ReadAddresses{Rules: 1, From: from, Next: next, Done: done, Contacts: list}
 	}
-	ann2, _ := l.state.Contacts.ByID("ann2")
-	l.mustApply(read(0, ann2.Handle+1, false, ContactReadings{ann2.Handle, ann2.Revision, []string{"ann@example.com"}}))
-	if r := l.mustReject(read(0, ann2.Handle+1, false)); r.Reason != store.RevisionMismatch {
+	ann2, _ := h.state.Contacts.ByID("ann2")
+	h.mustApply(read(0, ann2.Handle+1, false, ContactReadings{ann2.Handle, ann2.Revision, []string{"ann@example.com"}}))
+	if r := h.mustReject(read(0, ann2.Handle+1, false)); r.Reason != store.RevisionMismatch {
 		t.Errorf("the same again: %s", r.Reason)
 	}
-	l.mustApply(read(ann2.Handle+1, ann2.Handle+9, true))
-	if after, _ := l.state.Contacts.ByID("ann2"); after.Revision != ann2.Revision {
+	h.mustApply(read(ann2.Handle+1, ann2.Handle+9, true))
+	if after, _ := h.state.Contacts.ByID("ann2"); after.Revision != ann2.Revision {
 		t.Error("nobody has changed the contact, and it has a new revision")
 	}
-	doubles := slices.Collect(l.state.Contacts.Doubles(""))
+	doubles := slices.Collect(h.state.Contacts.Doubles(""))
 	if len(doubles) != 1 || doubles[0].Address != "ann@example.com" || len(doubles[0].Contacts) != 2 {
 		t.Fatalf("doubles: %+v", doubles)
 	}
 	for written, want := range map[string]store.ContactID{"Ann@Example.com": "ann2", "ann@example.com": "ann", "ANN@example.com": "ann"} {
-		if who := l.contactOfMessage(messageFromAddress("to-"+written, written, "ann@example.com")); who != want {
+		if who := h.contactOfMessage(messageFromAddress("to-"+written, written, "ann@example.com")); who != want {
 			t.Errorf("%s is written by %s, want %s", written, who, want)
 		}
 	}
 	put := PutContact{ID: "ann2", Name: "Ann II", Addresses: []string{"Ann@Example.com"}, Normals: []string{"ann@example.com"}, Blocked: true}
-	l.mustApply(put)
-	if who := l.contactOfMessage(messageFromAddress("blocked", "ann@example.com", "ann@example.com")); who != "ann2" {
+	h.mustApply(put)
+	if who := h.contactOfMessage(messageFromAddress("blocked", "ann@example.com", "ann@example.com")); who != "ann2" {
 		t.Errorf("%s is heard though she is blocked under another spelling", who)
 	}
 	put.Blocked = false
-	l.mustApply(put, MergeContacts{"ann", "ann2"})
-	checkAddresses(t, l.state)
-	ann, _ := l.state.Contacts.ByID("ann")
-	if left := slices.Collect(l.state.Contacts.Doubles("")); len(left) != 0 || !slices.Equal(ann.Addresses, []string{"ann@example.com"}) {
+	h.mustApply(put, MergeContacts{"ann", "ann2"})
+	checkAddresses(t, h.state)
+	ann, _ := h.state.Contacts.ByID("ann")
+	if left := slices.Collect(h.state.Contacts.Doubles("")); len(left) != 0 || !slices.Equal(ann.Addresses, []string{"ann@example.com"}) {
 		t.Errorf("after the merge: %+v, addresses %q", left, ann.Addresses)
 	}
-	checkRevisions(t, l.state)
+	checkRevisions(t, h.state)
 }
 
 // TestAddressesFromOlderNodesAreNormalized: what comes without a normal form, once there are some, is
 // looked at again.
 func TestAddressesFromOlderNodesAreNormalized(t *testing.T) {
-	l := newNormalizingHarness(t)
-	l.mustApply(ReadAddresses{Rules: 1, Next: 1000, Done: true}, messageFromAddress("m1", "Ann@Example.com", "ann@example.com"))
-	if !l.state.AddressPass.Done {
+	h := newNormalizingHarness(t)
+	h.mustApply(ReadAddresses{Rules: 1, Next: 1000, Done: true}, messageFromAddress("m1", "Ann@Example.com", "ann@example.com"))
+	if !h.state.AddressPass.Done {
 		t.Fatal("a message with a normal form has the pass go on")
 	}
-	l.mustApply(messageFromAddress("m2", "Bob@Example.com", ""))
-	bob, _ := l.state.Contacts.ByAddress("Bob@Example.com")
-	if pass := l.state.AddressPass; pass.Done || pass.Next != bob.Handle {
+	h.mustApply(messageFromAddress("m2", "Bob@Example.com", ""))
+	bob, _ := h.state.Contacts.ByAddress("Bob@Example.com")
+	if pass := h.state.AddressPass; pass.Done || pass.Next != bob.Handle {
 		t.Errorf("the pass is at %+v, want at %d", pass, bob.Handle)
 	}
 }

@@ -5,9 +5,9 @@ import "github.com/rondohq/rondo/fsm/store"
 // A message from a blocked contact gets a response and its idempotency key is stored, but it has
 // no other effect.
 
-// blockedContactResult returns the result for a message from, or a request to open a conversation with, a
-// blocked contact. The subject is the contact's unclosed conversation in the inbox, or else the
-// contact.
+// blockedContactResult returns the result for a message from, or a request to open a conversation
+// with, a blocked contact. The subject is the contact's unclosed conversation in the inbox, or else
+// the contact.
 func (tx *Tx) blockedContactResult(contact store.Contact, inbox store.Inbox) store.Result {
 	result := store.Result{Subject: store.Subject{Noun: store.NounContact, Handle: uint64(contact.Handle)}, Warnings: store.WarnContactBlocked}
 	if row, found := tx.Conversations.LatestOf(contact.Handle, inbox.Handle); found && row.Status != store.StatusClosed {
@@ -22,8 +22,8 @@ func blockedSender(s *store.State, from store.Sender) (store.Contact, bool) {
 	return contact, contact.Blocked
 }
 
-// closeWaitingOfBlocked closes the waiting conversations of a blocked contact, so that they use no turn.
-// Like Chore.run, it belongs at the end of a command.
+// closeWaitingOfBlocked closes the waiting conversations of a blocked contact, so that they use no
+// turn. Like Chore.run, it belongs at the end of a command.
 func (tx *Tx) closeWaitingOfBlocked(contact store.Contact) {
 	if tx.Semantics >= 6 && contact.Blocked {
 		tx.runJobNow(store.Chore{Kind: store.ChoreBlocked, Because: store.ContactChanged, OfContact: store.OfContact{Contact: contact.Handle}})
@@ -40,8 +40,8 @@ func (tx *Tx) closeIfBlocked(c store.Conversation) {
 	}
 }
 
-// closeRequeuedIfBlocked closes c, which is being requeued, if its contact is blocked, so that it uses no
-// turn. It reports whether it closed c.
+// closeRequeuedIfBlocked closes c, which is being requeued, if its contact is blocked, so that it
+// uses no turn. It reports whether it closed c.
 func (tx *Tx) closeRequeuedIfBlocked(c *store.Conversation) bool {
 	if tx.Semantics < 6 || !store.CustomerOf(tx.State, *c).Blocked {
 		return false
@@ -52,8 +52,8 @@ func (tx *Tx) closeRequeuedIfBlocked(c *store.Conversation) bool {
 	return true
 }
 
-// isBlockedFromRotation reports whether c must stay out of the rotation because its contact is blocked. A new
-// conversation needs no lookup, because a blocked contact cannot open one.
+// isBlockedFromRotation reports whether c must stay out of the rotation because its contact is
+// blocked. A new conversation needs no lookup, because a blocked contact cannot open one.
 func isBlockedFromRotation(s *store.State, c *store.Conversation) bool {
 	return s.Semantics >= 7 && c.Opening != 0 && store.CustomerOf(s, *c).Blocked
 }

@@ -142,7 +142,7 @@ func contactBeforeErasure(s *store.State, id store.ContactID) (store.Contact, bo
 const textsErasedPerStep = 16
 
 // startTextErasure deletes the free text about an erased contact. Readers stop seeing the text
-// at once, however many entries the chore takes.
+// at once, however many entries the job takes.
 func (tx *Tx) startTextErasure(contact store.ContactHandle) {
 	if tx.Semantics >= textsSince {
 		tx.startJob(store.Chore{Kind: store.ChoreEraseTexts, Because: store.ContactErased, OfContact: store.OfContact{Contact: contact}})
@@ -150,7 +150,7 @@ func (tx *Tx) startTextErasure(contact store.ContactHandle) {
 }
 
 // stepEraseTextsJob is one step of ChoreEraseTexts. After the contact's own texts it begins the same
-// chore for each contact that was merged into it; Resume is the next of their handles.
+// job for each contact that was merged into it; Resume is the next of their handles.
 func (tx *Tx) stepEraseTextsJob(c store.Chore) (more bool) {
 	if !tx.takeStep() {
 		return false

@@ -26,10 +26,10 @@ func findMarkers(data []byte) (found []string) {
 
 // createMarkedContacts is two contacts with a mark in everything, who have written, were changed,
 // and were refused things.
-func (l *harness) createMarkedContacts() {
-	l.t.Helper()
-	l.setUpTeam(2, store.RotationSettings{})
-	l.mustApply(setAvailable(0),
+func (h *harness) createMarkedContacts() {
+	h.t.Helper()
+	h.setUpTeam(2, store.RotationSettings{})
+	h.mustApply(setAvailable(0),
 		PutContact{ID: "x", Name: "Zyxwvut", Addresses: []string{"+49777123"}, Tags: []string{"tagmark77"},
 			Fields: map[string]string{"fieldname77": "fieldvalue77"}, Language: "zz-lang77", Region: "region77"},
 		PutContact{ID: "y", Name: "secondname77", Addresses: []string{"zyx@vut.example"}},
@@ -47,36 +47,36 @@ func (l *harness) createMarkedContacts() {
 		OpenConversation{ID: "c1", Inbox: "i", From: &store.Sender{Address: "zyx@vut.example", Name: "Zyxwvut"}, MintedContact: "m3", Attributes: map[string]string{"order": "attrvalue77b"}},
 		PutContact{ID: "x", Name: "Zyxwvut", Addresses: []string{"zyx@vut.example"}},
 	} {
-		_ = l.mustReject(c)
+		_ = h.mustReject(c)
 	}
 }
 
 // TestNothingOfAnErasedContactIsLeft: not in any table, record, revision, index or
 // refusal; and the chain of hashes still verifies.
 func TestNothingOfAnErasedContactIsLeft(t *testing.T) {
-	l := newHarness(t)
-	l.createMarkedContacts()
-	before := snapshotBytes(t, l.state)
+	h := newHarness(t)
+	h.createMarkedContacts()
+	before := snapshotBytes(t, h.state)
 	if found := findMarkers(before); len(found) != len(personalDataMarkers) {
 		t.Fatalf("before, only %v are found of %v: the test looks at nothing", found, personalDataMarkers)
 	}
 	var records bytes.Buffer
-	for rec := range l.state.Records.From(store.RecordID{}) {
+	for rec := range h.state.Records.From(store.RecordID{}) {
 		records.Write(store.Encode(rec))
 	}
 	if found := findMarkers(records.Bytes()); found != nil {
 		t.Fatalf("the records hold %v", found)
 	}
 
-	l.mustApply(MergeContacts{"x", "y"})
-	l.mustApply(EraseContact{"x"})
-	after := snapshotBytes(t, l.state)
+	h.mustApply(MergeContacts{"x", "y"})
+	h.mustApply(EraseContact{"x"})
+	after := snapshotBytes(t, h.state)
 	if found := findMarkers(after); found != nil {
 		t.Errorf("the snapshot still holds %v", found)
 	}
-	for _, s := range []*store.State{l.state, restoreSnapshot(t, after)} {
+	for _, s := range []*store.State{h.state, restoreSnapshot(t, after)} {
 		contact, _ := s.Contacts.ByID("x")
-		if contact.ErasedMs != l.nowMs || contact.Name != "" {
+		if contact.ErasedMs != h.nowMs || contact.Name != "" {
 			t.Errorf("the row is %+v", contact)
 		}
 		for key := range s.Contacts.Addresses.From(store.ContactAddress{}) {
@@ -88,13 +88,13 @@ func TestNothingOfAnErasedContactIsLeft(t *testing.T) {
 			}
 		}
 	}
-	if l.conversation("lead").Status != store.StatusClosed {
+	if h.conversation("lead").Status != store.StatusClosed {
 		t.Error("the lead still waits")
 	}
-	if got, want := computeHashChain(l.state), l.state.Chain; got != want {
+	if got, want := computeHashChain(h.state), h.state.Chain; got != want {
 		t.Errorf("the records give the chain %x, want %x", got, want)
 	}
-	checkRevisions(t, l.state)
+	checkRevisions(t, h.state)
 }
 
 // computeHashChain computes the chain of hashes from the records alone.
@@ -117,19 +117,19 @@ func computeHashChain(s *store.State) (chain [32]byte) {
 // asked for it; and all of it is done once.
 func TestContactJobsContinueAcrossEntries(t *testing.T) {
 	const many = 2*StepsPerEntry + 10
-	l := newHarness(t)
-	l.setUpTeam(1, store.RotationSettings{})
-	l.mustApply(setAvailable(0), putAgent(1), putAgent(2), PutContact{ID: "q", Name: "Q"})
+	h := newHarness(t)
+	h.setUpTeam(1, store.RotationSettings{})
+	h.mustApply(setAvailable(0), putAgent(1), putAgent(2), PutContact{ID: "q", Name: "Q"})
 	var opens []Command
 	for i := range many {
 		opens = append(opens, OpenConversation{ID: store.ConversationID(fmt.Sprint("c", i)), Inbox: "i", Contact: "p", Attributes: map[string]string{"a": "b"}})
 	}
-	l.mustApplyAll(opens)
+	h.mustApplyAll(opens)
 	settle := func() {
 		for range 4 {
-			l.apply()
+			h.apply()
 		}
-		if due, ok := l.state.NextDue(); ok && due == 0 {
+		if due, ok := h.state.NextDue(); ok && due == 0 {
 			t.Fatal("it does not come to an end")
 		}
 	}
@@ -137,7 +137,7 @@ func TestContactJobsContinueAcrossEntries(t *testing.T) {
 		t.Helper()
 		n := 0
 		for i := range many {
-			if is(l.conversation(store.ConversationID(fmt.Sprint("c", i)))) {
+			if is(h.conversation(store.ConversationID(fmt.Sprint("c", i)))) {
 				n++
 			}
 		}
@@ -146,39 +146,39 @@ func TestContactJobsContinueAcrossEntries(t *testing.T) {
 		}
 	}
 
-	l.mustApply(PutContactOwner{Contact: "p", Agent: agentID(1)})
-	if n := l.state.OpenOf(agentHandleOf(l, 1)); n == 0 || n > StepsPerEntry {
+	h.mustApply(PutContactOwner{Contact: "p", Agent: agentID(1)})
+	if n := h.state.OpenOf(agentHandleOf(h, 1)); n == 0 || n > StepsPerEntry {
 		t.Fatalf("%d were given in the entry itself", n)
 	}
-	if due, ok := l.state.NextDue(); !ok || due != 0 {
+	if due, ok := h.state.NextDue(); !ok || due != 0 {
 		t.Fatal("nobody goes on")
 	}
-	l.mustApply(PutContactOwner{Contact: "p", Agent: agentID(2)}) // who comes later wins
+	h.mustApply(PutContactOwner{Contact: "p", Agent: agentID(2)}) // who comes later wins
 	settle()
-	count("are the last owner's", func(c store.Conversation) bool { return c.Assignment.Assignee == agentHandleOf(l, 2) })
-	for rec := range l.state.Records.From(store.RecordID{}) {
+	count("are the last owner's", func(c store.Conversation) bool { return c.Assignment.Assignee == agentHandleOf(h, 2) })
+	for rec := range h.state.Records.From(store.RecordID{}) {
 		if rec.Event == store.ConversationAssigned && !strings.HasPrefix(rec.Actor, "agent:x") {
 			t.Fatalf("%+v was not by who asked", rec)
 		}
 	}
 
-	l.mustApply(MergeContacts{"q", "p"})
+	h.mustApply(MergeContacts{"q", "p"})
 	settle()
-	q, _ := l.state.Contacts.ByID("q")
+	q, _ := h.state.Contacts.ByID("q")
 	count("were moved", func(c store.Conversation) bool { return c.Contact == q.Handle })
-	l.mustApply(EraseContact{"q"})
+	h.mustApply(EraseContact{"q"})
 	settle()
 	count("are blank", func(c store.Conversation) bool { return c.Attributes == nil })
 }
 
-func agentHandleOf(l *harness, i int) store.AgentHandle {
-	agent, _ := l.state.Agents.ByID(agentID(i))
+func agentHandleOf(h *harness, i int) store.AgentHandle {
+	agent, _ := h.state.Agents.ByID(agentID(i))
 	return agent.Handle
 }
 
 // TestMergeLimits: what would be too much for one contact is refused.
 func TestMergeLimits(t *testing.T) {
-	l := newHarness(t)
+	h := newHarness(t)
 	full := func(id string) PutContact {
 		c := PutContact{ID: store.ContactID(id), Fields: map[string]string{}}
 		for i := range store.MaxAddresses {
@@ -194,16 +194,16 @@ func TestMergeLimits(t *testing.T) {
 	for i := range store.MaxAttributes {
 		fields.Fields[fmt.Sprint("f", i)] = "v"
 	}
-	l.mustApply(full("a"), PutContact{ID: "b", Addresses: []string{"one"}}, tags, fields, more, other)
+	h.mustApply(full("a"), PutContact{ID: "b", Addresses: []string{"one"}}, tags, fields, more, other)
 	for c, want := range map[Command]store.Reason{
 		MergeContacts{"a", "b"}: store.ListFull, MergeContacts{"tags", "more"}: store.TooManyTags, MergeContacts{"other", "fields"}: store.ListFull,
 		PutContactTag{"tags", "new"}: store.TooManyTags,
 	} {
-		if r := l.mustReject(c); r.Reason != want {
+		if r := h.mustReject(c); r.Reason != want {
 			t.Errorf("%+v: %s, want %s", c, r.Reason, want)
 		}
 	}
-	l.mustApply(PutContactTag{"tags", "t0"}, MergeContacts{"tags", "fields"})
+	h.mustApply(PutContactTag{"tags", "t0"}, MergeContacts{"tags", "fields"})
 }
 
 func TestErasureReplacesAnIDThatIsAnAddress(t *testing.T) {
@@ -211,20 +211,20 @@ func TestErasureReplacesAnIDThatIsAnAddress(t *testing.T) {
 		"kim@example.com": true, "+12025550100": true, "whatsapp:+12025550100": true, "202-555-0111": true, "9876543210": false, "kim": false, "5550111x": false,
 		"555-050-0022": true, "030.1234567": true, "2026-000123": false, "1234-5678-9012-3456": false,
 	} {
-		l := newHarness(t)
-		l.mustApply(PutContact{ID: id, Addresses: []string{"+12025550111"}}, PutContact{ID: "lee@example.com"}, PutContact{ID: "k@example.com"})
-		l.mustApply(MergeContacts{"lee@example.com", "k@example.com"}, MergeContacts{id, "lee@example.com"})
-		backup := l.state.Clone()
-		before, _ := l.state.Contacts.ByID(id)
-		l.mustApply(EraseContact{id})
-		after, _ := l.state.Contacts.Get(before.Handle)
-		if _, found := l.state.Contacts.EverByID(id); found == replaced || (after.ID != id) != replaced {
+		h := newHarness(t)
+		h.mustApply(PutContact{ID: id, Addresses: []string{"+12025550111"}}, PutContact{ID: "lee@example.com"}, PutContact{ID: "k@example.com"})
+		h.mustApply(MergeContacts{"lee@example.com", "k@example.com"}, MergeContacts{id, "lee@example.com"})
+		backup := h.state.Clone()
+		before, _ := h.state.Contacts.ByID(id)
+		h.mustApply(EraseContact{id})
+		after, _ := h.state.Contacts.Get(before.Handle)
+		if _, found := h.state.Contacts.EverByID(id); found == replaced || (after.ID != id) != replaced {
 			t.Errorf("%s became %s", id, after.ID)
 		}
-		if done, err := Restore(backup, "restored", Removed{Contacts: []store.ContactID{after.ID}}, l.nowMs); err != nil || done.Contacts != 1 {
+		if done, err := Restore(backup, "restored", Removed{Contacts: []store.ContactID{after.ID}}, h.nowMs); err != nil || done.Contacts != 1 {
 			t.Errorf("%s: a restore erased %d contacts: %v", id, done.Contacts, err)
 		}
-		for _, s := range []*store.State{l.state, backup} {
+		for _, s := range []*store.State{h.state, backup} {
 			for row := range s.Contacts.All() {
 				if strings.Contains(string(row.ID), "@") {
 					t.Errorf("erasing %s left %s", id, row.ID)
@@ -236,14 +236,14 @@ func TestErasureReplacesAnIDThatIsAnAddress(t *testing.T) {
 
 func TestErasingAgainReplacesAnIDThatWasLeft(t *testing.T) {
 	const id = "kim@example.com"
-	l := newHarnessAt(t, erasedIDsSince-1)
-	l.mustApply(PutContact{ID: id}, EraseContact{id})
-	if r := l.mustReject(EraseContact{id}); r.Reason != store.ErasedContact {
+	h := newHarnessAt(t, erasedIDsSince-1)
+	h.mustApply(PutContact{ID: id}, EraseContact{id})
+	if r := h.mustReject(EraseContact{id}); r.Reason != store.ErasedContact {
 		t.Errorf("rejected with %+v", r)
 	}
-	l.state.Semantics = erasedIDsSince
-	l.mustApply(EraseContact{id})
-	if row, found := l.state.Contacts.EverByID(id); found {
+	h.state.Semantics = erasedIDsSince
+	h.mustApply(EraseContact{id})
+	if row, found := h.state.Contacts.EverByID(id); found {
 		t.Errorf("left %+v", row)
 	}
 }
@@ -252,18 +252,19 @@ func init() {
 	laterRows["texts"] = store.Text{Record: store.RecordID{Index: 1, N: 2}, Contact: 3, Reason: "asked for Ben", Tags: []string{"vip"}, Note: "n1"}
 }
 
-// writeFreeText writes name into every kind of free text about a new conversation of a contact. Agent 0
-// is available and agent 1 is not.
-func (l *harness) writeFreeText(id store.ConversationID, contact store.ContactID, name string) {
-	l.t.Helper()
-	opened := l.mustApply(OpenConversation{ID: id, Inbox: "i", Contact: contact, Tags: []string{name + "-first"}})[0]
-	l.mustApply(RefundDecision{opened.Decision.String(), name + " is no spam"},
+// writeFreeText writes name into every kind of free text about a new conversation of a contact.
+// Agent 0 is available and agent 1 is not.
+func (h *harness) writeFreeText(id store.ConversationID, contact store.ContactID, name string) {
+	h.t.Helper()
+	opened := h.mustApply(OpenConversation{ID: id, Inbox: "i", Contact: contact, Tags: []string{name + "-first"}})[0]
+	h.mustApply(RefundDecision{opened.Decision.String(), name + " is no spam"},
 		AssignConversation{Conversation: id, Agent: agentID(1), Reason: Remark(name + " asked")},
 		PutTag{id, name + "-put"}, PutTag{id, name + "-taken"}, DeleteTag{id, name + "-taken"}, NoteConversation{Conversation: id, Note: name + "-note"})
-	_ = l.mustReject(DeleteTag{id, name + "-missing"})
+	_ = h.mustReject(DeleteTag{id, name + "-missing"})
 }
 
-// visibleFreeText returns the free text that each way of reading records shows, which must be the same.
+// visibleFreeText returns the free text that each way of reading records shows, which must be the
+// same.
 func visibleFreeText(t *testing.T, s *store.State) string {
 	t.Helper()
 	var all strings.Builder
@@ -288,43 +289,43 @@ func visibleFreeText(t *testing.T, s *store.State) string {
 }
 
 func newTextHarness(t *testing.T, level uint32) *harness {
-	l := newHarness(t)
-	l.state.Semantics = level
-	l.setUpTeam(2, store.RotationSettings{})
-	l.mustApply(setAvailable(0), PutContact{ID: "q", Name: "Q"}, PutContact{ID: "r", Name: "R"}, PutContact{ID: "other", Name: "O"})
-	return l
+	h := newHarness(t)
+	h.state.Semantics = level
+	h.setUpTeam(2, store.RotationSettings{})
+	h.mustApply(setAvailable(0), PutContact{ID: "q", Name: "Q"}, PutContact{ID: "r", Name: "R"}, PutContact{ID: "other", Name: "O"})
+	return h
 }
 
-func (l *harness) finishErasing() (entries int) {
-	for ; Erasing(l.state); entries++ {
-		l.apply()
+func (h *harness) finishErasing() (entries int) {
+	for ; Erasing(h.state); entries++ {
+		h.apply()
 	}
 	return entries
 }
 
 func TestErasureDeletesFreeText(t *testing.T) {
-	l := newTextHarness(t, store.Semantics)
-	l.writeFreeText("forgotten", "r", "Zyxwvut")
-	l.mustApply(CloseConversation{"forgotten"})
-	l.setRetentionDays(7)
-	l.nowMs += 8 * store.DayMs
-	l.runRetentionRound()
-	if _, kept := l.state.Conversations.ByID("forgotten"); kept {
+	h := newTextHarness(t, store.Semantics)
+	h.writeFreeText("forgotten", "r", "Zyxwvut")
+	h.mustApply(CloseConversation{"forgotten"})
+	h.setRetentionDays(7)
+	h.nowMs += 8 * store.DayMs
+	h.runRetentionRound()
+	if _, kept := h.state.Conversations.ByID("forgotten"); kept {
 		t.Fatal("the closed conversation is still there")
 	}
-	l.writeFreeText("own", "p", "Zyxwvut")
-	l.writeFreeText("merged", "q", "Zyxwvut")
-	l.writeFreeText("others", "other", "Abcdefg")
-	l.mustApply(MergeContacts{"q", "r"}, MergeContacts{"p", "q"})
-	before := l.state.Clone()
+	h.writeFreeText("own", "p", "Zyxwvut")
+	h.writeFreeText("merged", "q", "Zyxwvut")
+	h.writeFreeText("others", "other", "Abcdefg")
+	h.mustApply(MergeContacts{"q", "r"}, MergeContacts{"p", "q"})
+	before := h.state.Clone()
 
-	l.mustApply(EraseContact{"p"}, AssignConversation{Conversation: "own", Agent: agentID(0), Reason: "Zyxwvut was erased"})
-	l.finishErasing()
-	snapshot := snapshotBytes(t, l.state)
+	h.mustApply(EraseContact{"p"}, AssignConversation{Conversation: "own", Agent: agentID(0), Reason: "Zyxwvut was erased"})
+	h.finishErasing()
+	snapshot := snapshotBytes(t, h.state)
 	if at := bytes.Index(snapshot, []byte("Zyxwvut")); at >= 0 {
 		t.Errorf("the snapshot still holds %q", snapshot[at:at+20])
 	}
-	for _, s := range []*store.State{l.state, restoreSnapshot(t, snapshot)} {
+	for _, s := range []*store.State{h.state, restoreSnapshot(t, snapshot)} {
 		verifyChain(t, s)
 		shown := visibleFreeText(t, s)
 		if strings.Contains(shown, "Zyxwvut") {
@@ -339,47 +340,47 @@ func TestErasureDeletesFreeText(t *testing.T) {
 }
 
 func TestErasingTextsIsBounded(t *testing.T) {
-	l := newTextHarness(t, store.Semantics)
-	l.mustApply(openCommand("c"))
+	h := newTextHarness(t, store.Semantics)
+	h.mustApply(openCommand("c"))
 	var notes []Command
 	for i := range 2 * StepsPerEntry * textsErasedPerStep {
 		notes = append(notes, NoteConversation{Conversation: "c", Note: fmt.Sprint("Zyxwvut", i)})
 	}
-	l.mustApplyAll(notes)
-	l.mustApply(EraseContact{"p"})
-	if left := l.state.Texts.Len(); left < len(notes)/2 || left == len(notes) {
+	h.mustApplyAll(notes)
+	h.mustApply(EraseContact{"p"})
+	if left := h.state.Texts.Len(); left < len(notes)/2 || left == len(notes) {
 		t.Errorf("%d of %d texts are left after one entry", left, len(notes))
 	}
-	if strings.Contains(visibleFreeText(t, l.state), "Zyxwvut") {
+	if strings.Contains(visibleFreeText(t, h.state), "Zyxwvut") {
 		t.Error("text is shown until it is deleted")
 	}
-	if l.finishErasing(); l.state.Texts.Len() != 0 || *l.state.Texts.Bytes != 0 {
-		t.Errorf("%d texts with %d bytes are left", l.state.Texts.Len(), *l.state.Texts.Bytes)
+	if h.finishErasing(); h.state.Texts.Len() != 0 || *h.state.Texts.Bytes != 0 {
+		t.Errorf("%d texts with %d bytes are left", h.state.Texts.Len(), *h.state.Texts.Bytes)
 	}
 }
 
 // Text from before feature level 6 is inside the hash chain, so it is hidden until it expires.
 func TestOlderTextIsHiddenAndExpires(t *testing.T) {
-	l := newTextHarness(t, textsSince-1)
-	l.writeFreeText("early", "p", "Zyxwvut")
-	l.writeFreeText("late", "q", "Zyxwvut")
-	l.mustApply(EraseContact{"p"})
-	if l.state.Texts.Len() != 0 || l.conversation("early").Tags == nil {
+	h := newTextHarness(t, textsSince-1)
+	h.writeFreeText("early", "p", "Zyxwvut")
+	h.writeFreeText("late", "q", "Zyxwvut")
+	h.mustApply(EraseContact{"p"})
+	if h.state.Texts.Len() != 0 || h.conversation("early").Tags == nil {
 		t.Fatal("entries of feature level 5 have changed their meaning")
 	}
-	l.mustApply(RaiseSemantics{To: textsSince}, EraseContact{"q"})
-	l.finishErasing()
-	snapshot := snapshotBytes(t, l.state)
+	h.mustApply(RaiseSemantics{To: textsSince}, EraseContact{"q"})
+	h.finishErasing()
+	snapshot := snapshotBytes(t, h.state)
 	if shown := visibleFreeText(t, restoreSnapshot(t, snapshot)); strings.Contains(shown, "Zyxwvut") {
 		t.Errorf("older text is shown: %s", shown)
 	}
 	if !bytes.Contains(snapshot, []byte("Zyxwvut asked")) {
 		t.Fatal("the older text is not in the records, so this test shows nothing")
 	}
-	l.mustApply(PutHistoryRetention{7})
-	l.nowMs += 8 * store.DayMs
-	l.apply()
-	if bytes.Contains(snapshotBytes(t, l.state), []byte("Zyxwvut")) {
+	h.mustApply(PutHistoryRetention{7})
+	h.nowMs += 8 * store.DayMs
+	h.apply()
+	if bytes.Contains(snapshotBytes(t, h.state), []byte("Zyxwvut")) {
 		t.Error("the older text has outlived the retention period")
 	}
 }

@@ -96,8 +96,8 @@ func (tx *Tx) moveToSurvivingContact(c store.Chore, row store.Conversation) {
 	}
 }
 
-// lessAdvancedLead returns which of two open leads is further from being assigned. A contact needs only
-// one owner, so that lead would waste a turn.
+// lessAdvancedLead returns which of two open leads is further from being assigned. A contact needs
+// only one owner, so that lead would waste a turn.
 func lessAdvancedLead(a, b store.Conversation) store.Conversation {
 	stage := func(c store.Conversation) int {
 		return slices.Index([]store.AssignmentState{store.StateWaiting, store.StateOffered, store.StateAssigned}, c.Assignment.State)
@@ -115,9 +115,9 @@ func (tx *Tx) closeAsSideEffect(c store.Conversation) {
 
 func (c MergeContacts) target(s *store.State) Target { return contactTarget(s, c.Contact) }
 
-// runJobNow starts the chore and runs it for as long as the entry has steps, so that later commands
+// runJobNow starts the job and runs it for as long as the entry has steps, so that later commands
 // see its effects. Only a command may call it, as its last action. While a merge is still moving
-// conversations to the contact, the chore is deferred to the end of the entry so that it does
+// conversations to the contact, the job is deferred to the end of the entry so that it does
 // not miss them.
 func (tx *Tx) runJobNow(c store.Chore) {
 	tx.startJob(c)
@@ -131,7 +131,7 @@ func (tx *Tx) runJobNow(c store.Chore) {
 	tx.actor, tx.via, tx.commandState = actor, via, was
 }
 
-// runContactJob runs a contact chore for as long as the entry has steps.
+// runContactJob runs a contact job for as long as the entry has steps.
 func (tx *Tx) runContactJob(c store.Chore) (more bool) {
 	for tx.stepContactJob(&c) {
 		tx.runRules()
@@ -139,8 +139,8 @@ func (tx *Tx) runContactJob(c store.Chore) (more bool) {
 	return tx.steps > 0
 }
 
-// stepContactJob runs one step of a contact chore and reports whether it made progress. It stores the
-// chore's new position, or deletes the finished chore.
+// stepContactJob runs one step of a contact job and reports whether it made progress. It stores the
+// job's new position, or deletes the finished job.
 func (tx *Tx) stepContactJob(c *store.Chore) (more bool) {
 	row, found := c.NextOfContact(tx.State)
 	if !found {
@@ -181,10 +181,10 @@ func isMerging(s *store.State, contact store.ContactHandle) bool {
 	return false
 }
 
-// applyPendingContactJobs applies the pending chores of c's contact to c, which is about to be served from a
-// queue. Otherwise c would use a turn just before the chore moves it to the contact's new owner or
-// closes it. It reports whether c or another conversation has left a queue, in which case the caller
-// must choose again.
+// applyPendingContactJobs applies the pending jobs of c's contact to c, which is about to be served
+// from a queue. Otherwise c would use a turn just before the job moves it to the contact's new
+// owner or closes it. It reports whether c or another conversation has left a queue, in which case
+// the caller must choose again.
 func (tx *Tx) applyPendingContactJobs(c store.Conversation) (left bool) {
 	if tx.Semantics < 6 || tx.Chores.Len() == 0 {
 		return false

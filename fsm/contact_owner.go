@@ -10,7 +10,7 @@ import (
 // default, the contact's open, pending and snoozed conversations also go to the new owner,
 // without a turn.
 //
-// With "none", only conversations that were waiting for the previous owner move. A chore handles
+// With "none", only conversations that were waiting for the previous owner move. A job handles
 // any that do not fit in the entry.
 type PutContactOwner struct {
 	// The id of the contact.
@@ -155,9 +155,10 @@ func (tx *Tx) closeWaitingLead(contact store.ContactHandle) {
 	}
 }
 
-// addOwnershipNotes adds the notes that say what d means for the ownership of c's contact. Ownership that
-// came with an open lead always follows the lead. Ownership that came with a conversation follows
-// it only through an escalation, and only if the owner has never responded to the contact.
+// addOwnershipNotes adds the notes that say what d means for the ownership of c's contact.
+// Ownership that came with an open lead always follows the lead. Ownership that came with a
+// conversation follows it only through an escalation, and only if the owner has never responded to
+// the contact.
 func (tx *Tx) addOwnershipNotes(d *store.Decision, c *store.Conversation) {
 	if d.Before == d.Assignee || c.Status == store.StatusClosed {
 		return
@@ -175,8 +176,8 @@ func (tx *Tx) addOwnershipNotes(d *store.Decision, c *store.Conversation) {
 	}
 }
 
-// transferLostOwnership carries out the note OwnershipLost. If c has no new assignee yet, the contact has no
-// owner until makeAssigneeOwner gives it one. The caller stores c.
+// transferLostOwnership carries out the note OwnershipLost. If c has no new assignee yet, the
+// contact has no owner until makeAssigneeOwner gives it one. The caller stores c.
 func (tx *Tx) transferLostOwnership(rec *store.Record, c *store.Conversation) {
 	d := rec.Decision
 	if !c.MadeOwner || d == nil || d.Before == d.Assignee {
@@ -251,8 +252,8 @@ func (tx *Tx) cascadeOwnerChange(row, old store.Contact) {
 	}
 }
 
-// closeLeadsOfOwnedContact closes the leads of a contact that now has an owner, and leaves its conversations
-// alone. An open lead would later replace the owner.
+// closeLeadsOfOwnedContact closes the leads of a contact that now has an owner, and leaves its
+// conversations alone. An open lead would later replace the owner.
 func (tx *Tx) closeLeadsOfOwnedContact(row, old store.Contact) {
 	if row.Owner != old.Owner && row.Owner != 0 && old.Handle != 0 {
 		tx.runJobNow(closeLeadsJob(row.Handle))
@@ -263,13 +264,13 @@ func closeLeadsJob(contact store.ContactHandle) store.Chore {
 	return store.Chore{Kind: store.ChoreLeads, Because: store.ContactChanged, OfContact: store.OfContact{Contact: contact}}
 }
 
-// ownerChangeJob returns the chore that moves a contact's conversations. before is the previous owner,
+// ownerChangeJob returns the job that moves a contact's conversations. before is the previous owner,
 // whose conversations are requeued if there is no new owner.
 func ownerChangeJob(contact store.ContactHandle, before store.AgentHandle) store.Chore {
 	return store.Chore{Kind: store.ChoreOwner, Agent: before, Because: store.ContactChanged, OfContact: store.OfContact{Contact: contact}}
 }
 
-// jobWithinLimits returns the chore for an owner who results from a lead or a merge. Unlike setting
+// jobWithinLimits returns the job for an owner who results from a lead or a merge. Unlike setting
 // the owner, that is not a manual assignment.
 func jobWithinLimits(s *store.State, c store.Chore) store.Chore {
 	c.WithinLimits = s.Semantics >= 6
@@ -321,9 +322,9 @@ func (tx *Tx) moveToOwnerForJob(c store.Chore, row store.Conversation) (served b
 }
 
 // servedSinceChange reports whether c took a turn from a queue after the latest change to its
-// contact. applyPendingContactJobs then found that c could not go to the owner. That result stands even if the
-// owner has since freed a slot, because moving c would waste the turn. Events are compared instead
-// of times, which are equal throughout an entry.
+// contact. applyPendingContactJobs then found that c could not go to the owner. That result stands
+// even if the owner has since freed a slot, because moving c would waste the turn. Events are
+// compared instead of times, which are equal throughout an entry.
 func servedSinceChange(s *store.State, c *store.Conversation, contact store.Contact) bool {
 	turn, ok := s.Records.At(c.Decided)
 	d := turn.Decision

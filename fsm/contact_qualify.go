@@ -34,7 +34,8 @@ func (c QualifyContact) apply(tx *Tx) (store.Result, error) {
 
 func (c QualifyContact) target(s *store.State) Target { return contactTarget(s, c.Contact) }
 
-// qualifyIfCriteriaMet marks the stored contact row as qualified if it meets the criteria for the first time.
+// qualifyIfCriteriaMet marks the stored contact row as qualified if it meets the criteria for the
+// first time.
 func (tx *Tx) qualifyIfCriteriaMet(row store.Contact) {
 	criteria := tx.Settings.Criteria.Qualified
 	if criteria == nil || row.QualifiedMs != 0 || row.End != (store.End{}) {
@@ -51,7 +52,7 @@ func (tx *Tx) markQualified(row store.Contact) {
 	tx.Contacts.Put(row)
 	tx.emit(store.Record{Event: store.ContactQualified, Contact: row.Handle}, nil)
 	f := firingForContact(tx.State, row, store.ContactQualified)
-	f.on = store.OnContactQualified
+	f.triggerName = store.OnContactQualified
 	tx.queueFiring(f)
 }
 

@@ -122,7 +122,7 @@ func (tx *Tx) assignManually(row *store.Conversation, agent store.Agent, kind st
 	tx.assignManuallyInTeam(row, agent, kind, row.Assignment.Team)
 }
 
-// assignManuallyInTeam is like take, but also moves the conversation to the team to.
+// assignManuallyInTeam is like assignManually, but also moves the conversation to the team to.
 func (tx *Tx) assignManuallyInTeam(row *store.Conversation, agent store.Agent, kind store.DecisionKind, to store.TeamHandle) {
 	team, _ := tx.Teams.Get(row.Assignment.Team)
 	before := row.Assignment.Assignee
@@ -133,8 +133,8 @@ func (tx *Tx) assignManuallyInTeam(row *store.Conversation, agent store.Agent, k
 		store.Decision{Kind: kind, Trigger: store.ConversationAssigned, Before: before}, store.ConversationAssigned)
 }
 
-// conflictRejection returns the rejection for a request that lost a race. It names the current assignee and
-// the latest decision.
+// conflictRejection returns the rejection for a request that lost a race. It names the current
+// assignee and the latest decision.
 func (tx *Tx) conflictRejection(row store.Conversation, reason store.Reason, format string, args ...any) *store.Rejection {
 	assignee, _ := tx.Agents.Get(row.Assignment.Assignee)
 	r := store.Reject(reason, format, args...)

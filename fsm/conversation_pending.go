@@ -57,7 +57,8 @@ func isBotAvailable(s *store.State, handle store.AgentHandle) bool {
 	return ok && bot.Kind == store.Bot && !bot.Pending && !bot.Suspended && (saysNothing || bot.Presence.Status == rotation.StatusAvailable)
 }
 
-// handOffFromBot opens a pending conversation and routes it to people. The turn is taken at this point.
+// handOffFromBot opens a pending conversation and routes it to people. The turn is taken at this
+// point.
 func (tx *Tx) handOffFromBot(c *store.Conversation, event store.Event) {
 	inbox, _ := tx.Inboxes.Get(c.Inbox)
 	tx.subject = c.Handle
@@ -86,8 +87,8 @@ func (tx *Tx) unsnooze(c *store.Conversation) {
 	c.Status, c.UntilMs, c.SleepsOn = store.StatusOpen, 0, false
 }
 
-// openForAssignee opens c for the agent who is about to get it. A pending conversation stays pending if
-// that agent is a bot. The caller stores c.
+// openForAssignee opens c for the agent who is about to get it. A pending conversation stays
+// pending if that agent is a bot. The caller stores c.
 func (tx *Tx) openForAssignee(c *store.Conversation, agent store.Agent) {
 	tx.unsnooze(c)
 	if c.Status == store.StatusPending && agent.Kind != store.Bot {
@@ -111,8 +112,8 @@ func (tx *Tx) rejectTakingFromBot(c store.Conversation, agent store.Agent) error
 		agentOrNobody(assignee.ID), c.ID, formatTime(c.Assignment.SinceMs))
 }
 
-// unassignFromRemovedAgent unassigns a conversation from a removed agent. An open conversation is requeued, a
-// pending one is handed off, and a snoozed one stays unassigned until it wakes.
+// unassignFromRemovedAgent unassigns a conversation from a removed agent. An open conversation is
+// requeued, a pending one is handed off, and a snoozed one stays unassigned until it wakes.
 func (tx *Tx) unassignFromRemovedAgent(c *store.Conversation) {
 	tx.subject = c.Handle
 	switch c.Status {

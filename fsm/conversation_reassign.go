@@ -31,8 +31,8 @@ func (b *Belief) UnmarshalJSON(data []byte) error {
 
 func (b Belief) expectation() Expectation { return Expectation{Set: b.Set, Agent: b.Agent} }
 
-// rejectReassignment rejects a reassignment if the caller lacks permission, a precondition fails, or it
-// would override a person's decision that the caller has not acknowledged.
+// rejectReassignment rejects a reassignment if the caller lacks permission, a precondition fails,
+// or it would override a person's decision that the caller has not acknowledged.
 func (tx *Tx) rejectReassignment(row store.Conversation, m reassignment) error {
 	if err := tx.authorizeReassignment(row, m.to); err != nil {
 		return err
@@ -74,8 +74,9 @@ func (tx *Tx) authorizeReassignment(row store.Conversation, to store.Agent) erro
 	return nil
 }
 
-// isReassignmentBarred reports whether the inbox's reassign setting forbids the caller to move row to an agent,
-// or to no one if to is 0. It guards requests that move a conversation as a side effect.
+// isReassignmentBarred reports whether the inbox's reassign setting forbids the caller to move row
+// to an agent, or to no one if to is 0. It guards requests that move a conversation as a side
+// effect.
 func (tx *Tx) isReassignmentBarred(row store.Conversation, to store.AgentHandle) bool {
 	inbox, _ := tx.Inboxes.Get(row.Inbox)
 	agent, _ := tx.Agents.Get(to)
@@ -92,9 +93,9 @@ func (tx *Tx) isOfferedToColleague(row store.Conversation) bool {
 	return open && tx.isCalledByPeerOf(team, offer.Agent)
 }
 
-// rejectStaleOverride protects a person's decision from automation that may have acted on stale state.
-// A precondition of "unassigned" does not prove that the caller saw the decision, because it may
-// also have been true before.
+// rejectStaleOverride protects a person's decision from automation that may have acted on stale
+// state. A precondition of "unassigned" does not prove that the caller saw the decision, because it
+// may also have been true before.
 func (tx *Tx) rejectStaleOverride(row store.Conversation, m reassignment) error {
 	if m.idle || tx.matchedRevision || m.ifDecision != "" || m.ifAssignee.Agent != "" || isPerson(tx.State, tx.actor) {
 		return nil
@@ -209,8 +210,8 @@ func (tx *Tx) emitHoldAlert(handle store.ConversationHandle) {
 	}
 }
 
-// restartHoldAlert restarts a held conversation's alert from its wake time, if the alert was postponed
-// by the snooze. c.UntilMs must still be set.
+// restartHoldAlert restarts a held conversation's alert from its wake time, if the alert was
+// postponed by the snooze. c.UntilMs must still be set.
 func (tx *Tx) restartHoldAlert(c store.Conversation) {
 	t, _ := holdAlertTimer(tx.State, c, c.UntilMs)
 	if _, waits := tx.Timers.Get(t); !waits || c.Assignment.State != store.StateHeld {

@@ -12,35 +12,35 @@ import (
 // TestUndoWakesSnoozedConversation: a decision that is taken back while the conversation is
 // put off opens it, or it would wait in a queue and be counted there twice.
 func TestUndoWakesSnoozedConversation(t *testing.T) {
-	l := newHarness(t)
-	l.setUpTeam(2, store.RotationSettings{})
-	l.mustApply(openCommand("c"))
-	claim := l.mustApply(ClaimConversation{Conversation: "c", Agent: agentID(0)})[0].Decision
-	l.mustApply(SnoozeConversation{Conversation: "c", Until: formatRFC3339(l.nowMs + 60_000)})
-	l.mustApply(UndoDecision{Decision: claim.String()})
-	if c := l.conversation("c"); c.Status != store.StatusOpen || c.Assignment.State != store.StateWaiting || c.UntilMs != 0 {
+	h := newHarness(t)
+	h.setUpTeam(2, store.RotationSettings{})
+	h.mustApply(openCommand("c"))
+	claim := h.mustApply(ClaimConversation{Conversation: "c", Agent: agentID(0)})[0].Decision
+	h.mustApply(SnoozeConversation{Conversation: "c", Until: formatRFC3339(h.nowMs + 60_000)})
+	h.mustApply(UndoDecision{Decision: claim.String()})
+	if c := h.conversation("c"); c.Status != store.StatusOpen || c.Assignment.State != store.StateWaiting || c.UntilMs != 0 {
 		t.Fatalf("it is %s, %s until %d", c.Status, c.Assignment.State, c.UntilMs)
 	}
-	l.nowMs += 60_000
-	l.apply()
-	if q, _ := l.queue(); q.Waiting != 1 {
+	h.nowMs += 60_000
+	h.apply()
+	if q, _ := h.queue(); q.Waiting != 1 {
 		t.Errorf("%d wait in the queue, want 1", q.Waiting)
 	}
-	l.mustApply(setAvailable(1))
-	if _, waits := l.queue(); waits || l.state.OpenOf(agentHandleOf(l, 1)) != 1 {
+	h.mustApply(setAvailable(1))
+	if _, waits := h.queue(); waits || h.state.OpenOf(agentHandleOf(h, 1)) != 1 {
 		t.Error("it was not given to who came")
 	}
 }
 
 // TestUndoOfReopenKeepsTransferTeam: what was passed on to a team stays with that.
 func TestUndoOfReopenKeepsTransferTeam(t *testing.T) {
-	l := newHarness(t)
-	l.setUpTeam(1, store.RotationSettings{})
-	l.mustApply(setAvailable(0), PutTeam{ID: "u", Name: "U"}, openCommand("c"), TransferConversation{Conversation: "c", Team: "u"}, CloseConversation{"c"})
-	home := l.conversation("c").Home
-	reopened := l.mustApply(ReopenConversation{"c"})[0].Decision
-	l.mustApply(UndoDecision{Decision: reopened.String()})
-	if c := l.conversation("c"); home == 0 || c.Home != home || c.Assignment.State != store.StateHeld {
+	h := newHarness(t)
+	h.setUpTeam(1, store.RotationSettings{})
+	h.mustApply(setAvailable(0), PutTeam{ID: "u", Name: "U"}, openCommand("c"), TransferConversation{Conversation: "c", Team: "u"}, CloseConversation{"c"})
+	home := h.conversation("c").Home
+	reopened := h.mustApply(ReopenConversation{"c"})[0].Decision
+	h.mustApply(UndoDecision{Decision: reopened.String()})
+	if c := h.conversation("c"); home == 0 || c.Home != home || c.Assignment.State != store.StateHeld {
 		t.Errorf("its home is %d, want %d: %+v", c.Home, home, c.Assignment)
 	}
 }
@@ -49,8 +49,8 @@ func TestUndoOfReopenKeepsTransferTeam(t *testing.T) {
 // as long as its team lets it; until then nothing happens again and again.
 func TestHoldAlertOfSnoozedConversation(t *testing.T) {
 	const minute = 60_000
-	alerts := func(l *harness) (n int) {
-		for rec := range l.state.Records.From(store.RecordID{}) {
+	alerts := func(h *harness) (n int) {
+		for rec := range h.state.Records.From(store.RecordID{}) {
 			if rec.Event == store.HeldAlert {
 				n++
 			}
@@ -58,34 +58,34 @@ func TestHoldAlertOfSnoozedConversation(t *testing.T) {
 		return n
 	}
 	start := func(t *testing.T) *harness {
-		l := newHarness(t)
-		l.mustApply(putAgent(0), PutTeam{ID: "t", Name: "T", HeldAlertSeconds: new(uint32(60))},
+		h := newHarness(t)
+		h.mustApply(putAgent(0), PutTeam{ID: "t", Name: "T", HeldAlertSeconds: new(uint32(60))},
 			PutInbox{ID: "i", Name: "I", Assignment: InboxAssignment{Team: "t"}}, PutContact{ID: "p", Name: "P"}, openCommand("c"))
-		return l
+		return h
 	}
-	l := start(t)
-	l.mustApply(UnassignConversation{Conversation: "c"}, SnoozeConversation{Conversation: "c", Until: formatRFC3339(l.nowMs + 1000*minute)})
+	h := start(t)
+	h.mustApply(UnassignConversation{Conversation: "c"}, SnoozeConversation{Conversation: "c", Until: formatRFC3339(h.nowMs + 1000*minute)})
 	entries := 0
-	for end := l.nowMs + 500*minute; ; entries++ {
-		due, ok := l.state.NextDue()
+	for end := h.nowMs + 500*minute; ; entries++ {
+		due, ok := h.state.NextDue()
 		if !ok || due > end {
 			break
 		}
-		l.nowMs = max(l.nowMs, due)
-		l.apply()
+		h.nowMs = max(h.nowMs, due)
+		h.apply()
 	}
-	if entries > 10 || alerts(l) != 0 {
-		t.Errorf("%d entries did something, and %d alerts were given, while it was put off", entries, alerts(l))
+	if entries > 10 || alerts(h) != 0 {
+		t.Errorf("%d entries did something, and %d alerts were given, while it was put off", entries, alerts(h))
 	}
-	l.mustApply(ReopenConversation{"c"})
-	if l.nowMs += minute - 1; len(l.apply()) > 0 || alerts(l) != 0 {
+	h.mustApply(ReopenConversation{"c"})
+	if h.nowMs += minute - 1; len(h.apply()) > 0 || alerts(h) != 0 {
 		t.Error("an alert comes too early")
 	}
-	if l.nowMs++; len(l.apply()) > 0 || alerts(l) != 1 {
-		t.Errorf("%d alerts a minute after it woke, want 1", alerts(l))
+	if h.nowMs++; len(h.apply()) > 0 || alerts(h) != 1 {
+		t.Errorf("%d alerts a minute after it woke, want 1", alerts(h))
 	}
-	if l.nowMs += 2000 * minute; len(l.apply()) > 0 || alerts(l) != 1 {
-		t.Errorf("%d alerts of one episode", alerts(l))
+	if h.nowMs += 2000 * minute; len(h.apply()) > 0 || alerts(h) != 1 {
+		t.Errorf("%d alerts of one episode", alerts(h))
 	}
 
 	pending := start(t)
@@ -104,51 +104,51 @@ func TestAutomaticMessages(t *testing.T) {
 	write := func(id string, automatic bool) ReceiveMessage {
 		return ReceiveMessage{Inbox: "i", ID: id, From: store.Sender{Address: "+1"}, Automatic: automatic, MintedContact: "x", MintedID: store.ConversationID("of-" + id)}
 	}
-	l := newHarness(t)
-	l.setUpTeam(2, store.RotationSettings{})
-	l.mustApply(setAvailable(0))
-	if o := l.mustApply(write("m0", true))[0]; o.Created || o.Warnings != store.WarnAutomatic || l.state.Conversations.Len() != 0 || l.state.Contacts.Len() != 1 {
-		t.Errorf("from a stranger: %+v, %d conversations, %d contacts", o, l.state.Conversations.Len(), l.state.Contacts.Len())
+	h := newHarness(t)
+	h.setUpTeam(2, store.RotationSettings{})
+	h.mustApply(setAvailable(0))
+	if o := h.mustApply(write("m0", true))[0]; o.Created || o.Warnings != store.WarnAutomatic || h.state.Conversations.Len() != 0 || h.state.Contacts.Len() != 1 {
+		t.Errorf("from a stranger: %+v, %d conversations, %d contacts", o, h.state.Conversations.Len(), h.state.Contacts.Len())
 	}
-	l.mustApply(write("m1", false), replyCommand("of-m1", "a1"))
-	before := l.conversation("of-m1").Talk
-	l.mustApply(write("m2", true))
-	if c := l.conversation("of-m1"); c.Talk.Unread != 0 || c.Talk.SinceMs != 0 || c.Talk.InboundMs != before.InboundMs {
+	h.mustApply(write("m1", false), replyCommand("of-m1", "a1"))
+	before := h.conversation("of-m1").Talk
+	h.mustApply(write("m2", true))
+	if c := h.conversation("of-m1"); c.Talk.Unread != 0 || c.Talk.SinceMs != 0 || c.Talk.InboundMs != before.InboundMs {
 		t.Errorf("it counts as written: %+v", c.Talk)
 	}
-	l.mustApply(SnoozeConversation{Conversation: "of-m1", Until: formatRFC3339(l.nowMs + 60_000)}, write("m3", true))
-	if c := l.conversation("of-m1"); c.Status != store.StatusSnoozed {
+	h.mustApply(SnoozeConversation{Conversation: "of-m1", Until: formatRFC3339(h.nowMs + 60_000)}, write("m3", true))
+	if c := h.conversation("of-m1"); c.Status != store.StatusSnoozed {
 		t.Errorf("it woke it: %s", c.Status)
 	}
-	l.mustApply(CloseConversation{"of-m1"}, write("m4", true))
-	if c := l.conversation("of-m1"); c.Status != store.StatusClosed || l.state.Conversations.Len() != 1 {
-		t.Errorf("it opened something: %s, %d conversations", c.Status, l.state.Conversations.Len())
+	h.mustApply(CloseConversation{"of-m1"}, write("m4", true))
+	if c := h.conversation("of-m1"); c.Status != store.StatusClosed || h.state.Conversations.Len() != 1 {
+		t.Errorf("it opened something: %s, %d conversations", c.Status, h.state.Conversations.Len())
 	}
-	l.mustApply(write("m5", false), UnassignConversation{Conversation: "of-m1"})
-	l.applyAs(agentID(1), AddMessage{Conversation: "of-m1", ID: "a2", Direction: "outbound", Automatic: true, MintedID: "y"})
-	if c := l.conversation("of-m1"); c.Talk.Unread == 0 || l.assigneeOf("of-m1") != "" {
-		t.Errorf("a receipt counts as an answer: %+v, %q has it", c.Talk, l.assigneeOf("of-m1"))
+	h.mustApply(write("m5", false), UnassignConversation{Conversation: "of-m1"})
+	h.applyAs(agentID(1), AddMessage{Conversation: "of-m1", ID: "a2", Direction: "outbound", Automatic: true, MintedID: "y"})
+	if c := h.conversation("of-m1"); c.Talk.Unread == 0 || h.assigneeOf("of-m1") != "" {
+		t.Errorf("a receipt counts as an answer: %+v, %q has it", c.Talk, h.assigneeOf("of-m1"))
 	}
 }
 
-// TestSnoozeSurvivesInboundMessage: what the customer writes does not wake it, is noted, and is looked at
-// when it wakes.
+// TestSnoozeSurvivesInboundMessage: what the customer writes does not wake it, is noted, and is
+// looked at when it wakes.
 func TestSnoozeSurvivesInboundMessage(t *testing.T) {
-	l := newHarness(t)
-	l.setUpTeam(2, store.RotationSettings{})
-	l.mustApply(setAvailable(0), ReceiveMessage{Inbox: "i", ID: "m1", From: store.Sender{Address: "+1"}, MintedContact: "x", MintedID: "c"})
-	l.mustApply(SnoozeConversation{Conversation: "c", Until: formatRFC3339(l.nowMs + 60_000), WakeOnMessage: new(false)},
+	h := newHarness(t)
+	h.setUpTeam(2, store.RotationSettings{})
+	h.mustApply(setAvailable(0), ReceiveMessage{Inbox: "i", ID: "m1", From: store.Sender{Address: "+1"}, MintedContact: "x", MintedID: "c"})
+	h.mustApply(SnoozeConversation{Conversation: "c", Until: formatRFC3339(h.nowMs + 60_000), WakeOnMessage: new(false)},
 		ReceiveMessage{Inbox: "i", ID: "m2", From: store.Sender{Address: "+1"}, MintedContact: "x", MintedID: "d"})
-	if c := l.conversation("c"); c.Status != store.StatusSnoozed || c.Talk.Unread != 2 || l.state.Conversations.Len() != 1 {
-		t.Errorf("it is %s with %d unread, of %d conversations", c.Status, c.Talk.Unread, l.state.Conversations.Len())
+	if c := h.conversation("c"); c.Status != store.StatusSnoozed || c.Talk.Unread != 2 || h.state.Conversations.Len() != 1 {
+		t.Errorf("it is %s with %d unread, of %d conversations", c.Status, c.Talk.Unread, h.state.Conversations.Len())
 	}
-	l.advanceBy(60_000)
-	if c := l.conversation("c"); c.Status != store.StatusOpen || c.SleepsOn || l.assigneeOf("c") != agentID(0) {
-		t.Errorf("at its time it is %s, and %q has it", c.Status, l.assigneeOf("c"))
+	h.advanceBy(60_000)
+	if c := h.conversation("c"); c.Status != store.StatusOpen || c.SleepsOn || h.assigneeOf("c") != agentID(0) {
+		t.Errorf("at its time it is %s, and %q has it", c.Status, h.assigneeOf("c"))
 	}
-	l.mustApply(SnoozeConversation{Conversation: "c", Until: formatRFC3339(l.nowMs + 60_000)},
+	h.mustApply(SnoozeConversation{Conversation: "c", Until: formatRFC3339(h.nowMs + 60_000)},
 		ReceiveMessage{Inbox: "i", ID: "m3", From: store.Sender{Address: "+1"}, MintedContact: "x", MintedID: "d"})
-	if c := l.conversation("c"); c.Status != store.StatusOpen {
+	if c := h.conversation("c"); c.Status != store.StatusOpen {
 		t.Errorf("another snooze is %s after a message", c.Status)
 	}
 }
@@ -156,30 +156,30 @@ func TestSnoozeSurvivesInboundMessage(t *testing.T) {
 // TestReplyToSnoozedOutbound: the reply to an outbound conversation that sleeps on takes its turn
 // when that wakes.
 func TestReplyToSnoozedOutbound(t *testing.T) {
-	l := newHarness(t)
-	l.setUpTeam(1, store.RotationSettings{})
-	l.mustApply(setAvailable(0), ReceiveMessage{Inbox: "i", ID: "m1", Direction: "outbound", To: &store.Sender{Address: "+1"}, MintedContact: "x", MintedID: "c"},
-		SnoozeConversation{Conversation: "c", Until: formatRFC3339(l.nowMs + 60_000), WakeOnMessage: new(false)},
+	h := newHarness(t)
+	h.setUpTeam(1, store.RotationSettings{})
+	h.mustApply(setAvailable(0), ReceiveMessage{Inbox: "i", ID: "m1", Direction: "outbound", To: &store.Sender{Address: "+1"}, MintedContact: "x", MintedID: "c"},
+		SnoozeConversation{Conversation: "c", Until: formatRFC3339(h.nowMs + 60_000), WakeOnMessage: new(false)},
 		ReceiveMessage{Inbox: "i", ID: "m2", From: store.Sender{Address: "+1"}, MintedContact: "x", MintedID: "d"})
-	l.advanceBy(60_000)
-	if got := l.assigneeOf("c"); got != agentID(0) {
-		t.Errorf("%q has it: %+v", got, l.conversation("c").Assignment)
+	h.advanceBy(60_000)
+	if got := h.assigneeOf("c"); got != agentID(0) {
+		t.Errorf("%q has it: %+v", got, h.conversation("c").Assignment)
 	}
 }
 
 // TestManualInboxNotifiesAgents: who may claim what comes to an inbox that picks nobody is told once,
 // unless she does not want to be, or may not see it.
 func TestManualInboxNotifiesAgents(t *testing.T) {
-	l := newHarness(t)
-	l.setUpTeam(4, store.RotationSettings{})
-	l.mustApply(PutInbox{ID: "i", Name: "I", Assignment: InboxAssignment{Team: "t"}, Access: []RosterEntry{{Agent: agentID(0)}, {Agent: agentID(1)}, {Agent: agentID(2)}}},
+	h := newHarness(t)
+	h.setUpTeam(4, store.RotationSettings{})
+	h.mustApply(PutInbox{ID: "i", Name: "I", Assignment: InboxAssignment{Team: "t"}, Access: []RosterEntry{{Agent: agentID(0)}, {Agent: agentID(1)}, {Agent: agentID(2)}}},
 		PutPreferences{Agent: agentID(2), Notifications: NoticePreferences{Work: &ChannelPreferences{List: new(false), Stream: new(false), Webhook: new(false)}}})
 	for _, id := range []string{"m1", "m2"} {
-		l.mustApply(ReceiveMessage{Inbox: "i", ID: id, From: store.Sender{Address: "+1"}, MintedContact: "x", MintedID: store.ConversationID("of-" + id)})
+		h.mustApply(ReceiveMessage{Inbox: "i", ID: id, From: store.Sender{Address: "+1"}, MintedContact: "x", MintedID: store.ConversationID("of-" + id)})
 	}
 	for i, want := range []int{1, 1, 0, 0} {
-		agent, _ := l.state.Agents.ByID(agentID(i))
-		notified := slices.DeleteFunc(slices.Collect(l.state.Notifications.Of(agent.Handle)), func(n store.Notification) bool { return n.Kind != store.NoticeWork })
+		agent, _ := h.state.Agents.ByID(agentID(i))
+		notified := slices.DeleteFunc(slices.Collect(h.state.Notifications.Of(agent.Handle)), func(n store.Notification) bool { return n.Kind != store.NoticeWork })
 		if len(notified) != want {
 			t.Errorf("agent %d was told %d times, want %d", i, len(notified), want)
 		}
@@ -215,15 +215,15 @@ func TestReopenPeriod(t *testing.T) {
 		{uint32Ptr(store.MaxSeconds), 30 * store.DayMs, true, false},
 	} {
 		for name, message := range messages {
-			l := newHarness(t)
-			l.setUpTeam(1, store.RotationSettings{})
-			l.mustApply(inboxReopening(c.seconds), setAvailable(0), PutContact{ID: "p", Name: "P", Addresses: []string{"kim"}}, openCommand("c"), CloseConversation{"c"})
-			l.nowMs += c.afterMs
-			opened := l.mustApply(message)[0].Created
-			noted := slices.ContainsFunc(l.lastRecords(), func(rec store.Record) bool {
+			h := newHarness(t)
+			h.setUpTeam(1, store.RotationSettings{})
+			h.mustApply(inboxReopening(c.seconds), setAvailable(0), PutContact{ID: "p", Name: "P", Addresses: []string{"kim"}}, openCommand("c"), CloseConversation{"c"})
+			h.nowMs += c.afterMs
+			opened := h.mustApply(message)[0].Created
+			noted := slices.ContainsFunc(h.lastRecords(), func(rec store.Record) bool {
 				return rec.Decision != nil && slices.Contains(rec.Decision.Notes, store.NotReopened)
 			})
-			if reopened := l.conversation("c").Status == store.StatusOpen; reopened != c.reopens || opened == c.reopens || noted != c.noted {
+			if reopened := h.conversation("c").Status == store.StatusOpen; reopened != c.reopens || opened == c.reopens || noted != c.noted {
 				t.Errorf("%s, %+v: reopened %t, opened %t, noted %t", name, c, reopened, opened, noted)
 			}
 		}
@@ -231,21 +231,21 @@ func TestReopenPeriod(t *testing.T) {
 }
 
 func TestTicketsAndPeopleIgnoreTheReopenPeriod(t *testing.T) {
-	l := newHarness(t)
-	l.setUpTeam(1, store.RotationSettings{})
+	h := newHarness(t)
+	h.setUpTeam(1, store.RotationSettings{})
 	ticket := Ticket{Connector: "desk", Remote: "7", Inbox: "i", Customer: []store.Sender{{Address: "kim"}}, FirstID: "c", MintedContact: "kim", MintedID: "new"}
-	l.mustApply(inboxReopening(uint32Ptr(0)), PutConnector{ID: "desk", Name: "Desk", Kind: "chatwoot", Inbox: "i"}, ReceiveTicketMessage{Ticket: ticket, ID: "m1"})
+	h.mustApply(inboxReopening(uint32Ptr(0)), PutConnector{ID: "desk", Name: "Desk", Kind: "chatwoot", Inbox: "i"}, ReceiveTicketMessage{Ticket: ticket, ID: "m1"})
 	for _, reopening := range []Command{ReceiveTicketMessage{Ticket: ticket, ID: "m2"}, ReopenConversation{"c"}} {
-		if l.mustApply(CloseConversation{"c"}, reopening); l.conversation("c").Status != store.StatusOpen {
+		if h.mustApply(CloseConversation{"c"}, reopening); h.conversation("c").Status != store.StatusOpen {
 			t.Errorf("%T did not reopen the conversation", reopening)
 		}
 	}
 }
 
 func TestReopenPeriodLimit(t *testing.T) {
-	l := newHarness(t)
-	l.setUpTeam(1, store.RotationSettings{})
-	if r := l.mustReject(inboxReopening(uint32Ptr(store.MaxSeconds + 1))); r.Fields[0].Pointer != "/assignment/reopen_within_seconds" {
+	h := newHarness(t)
+	h.setUpTeam(1, store.RotationSettings{})
+	if r := h.mustReject(inboxReopening(uint32Ptr(store.MaxSeconds + 1))); r.Fields[0].Pointer != "/assignment/reopen_within_seconds" {
 		t.Errorf("got %+v", r)
 	}
 	week := NewItem(inboxReopening(uint32Ptr(DefaultReopenMs/1000)), "system:test", "", store.IdempotencyKey{})
@@ -268,15 +268,15 @@ func TestTransferReassigns(t *testing.T) {
 		"it returns if no one else is online": {team: "u", reassign: true, alone: true, want: 0},
 	} {
 		t.Run(name, func(t *testing.T) {
-			l := newHarness(t)
-			l.setUpTeam(2, store.RotationSettings{})
-			l.mustApply(setAvailable(0), PutTeam{ID: "u", Name: "U", Members: both}, openCommand("c"))
+			h := newHarness(t)
+			h.setUpTeam(2, store.RotationSettings{})
+			h.mustApply(setAvailable(0), PutTeam{ID: "u", Name: "U", Members: both}, openCommand("c"))
 			if !c.alone {
-				l.mustApply(setAvailable(1))
+				h.mustApply(setAvailable(1))
 			}
-			l.mustApply(TransferConversation{Conversation: "c", Team: c.team, Reassign: c.reassign})
-			l.wantAssignedTo("c", c.want)
-			if got := l.conversation("c").Assignment.Team; got != l.teamHandle(c.team) {
+			h.mustApply(TransferConversation{Conversation: "c", Team: c.team, Reassign: c.reassign})
+			h.wantAssignedTo("c", c.want)
+			if got := h.conversation("c").Assignment.Team; got != h.teamHandle(c.team) {
 				t.Errorf("the conversation is in team %d, want %s", got, c.team)
 			}
 		})

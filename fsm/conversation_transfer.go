@@ -127,8 +127,8 @@ func isWithBot(s *store.State, c *store.Conversation) bool {
 	return assignee.Kind == store.Bot && c.Status == store.StatusPending
 }
 
-// transferToTeam moves c to a team. A queued conversation keeps its age. With reassign, an assignee who is a
-// member does not keep c.
+// transferToTeam moves c to a team. A queued conversation keeps its age. With reassign, an assignee
+// who is a member does not keep c.
 func (tx *Tx) transferToTeam(c *store.Conversation, team store.Team, reassign bool) {
 	was := c.Assignment
 	from, _ := tx.Teams.Get(was.Team)

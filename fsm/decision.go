@@ -142,8 +142,8 @@ func (tx *Tx) restoreBeforeDecision(c *store.Conversation, d store.Decision) {
 	}
 }
 
-// wouldQueueAssign reports whether the team's queue would assign c to the agent, either immediately or
-// once c no longer occupies the agent's slot or rate allowance.
+// wouldQueueAssign reports whether the team's queue would assign c to the agent, either immediately
+// or once c no longer occupies the agent's slot or rate allowance.
 func wouldQueueAssign(s *store.State, team store.Team, c store.Conversation, agent store.AgentHandle) bool {
 	had := c
 	c.Assignment.Team = team.Handle

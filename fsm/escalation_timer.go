@@ -87,15 +87,15 @@ func escalationOf(s *store.State, c *store.Conversation, upTo store.Position) st
 	return e
 }
 
-// readsAsAssignee reports whether a read by reader counts as the assignee having seen c: the reader is
-// the assignee, or a program assumed to act for them.
+// readsAsAssignee reports whether a read by reader counts as the assignee having seen c: the reader
+// is the assignee, or a program assumed to act for them.
 func readsAsAssignee(s *store.State, c *store.Conversation, reader string) bool {
 	by, known := actingAgent(s, reader)
 	return !known || by.Handle == c.Assignment.Assignee
 }
 
-// isUnseenByAssignee reports whether reader counts as the assignee and has not yet seen c, even if others
-// have read it.
+// isUnseenByAssignee reports whether reader counts as the assignee and has not yet seen c, even if
+// others have read it.
 func isUnseenByAssignee(s *store.State, c *store.Conversation, reader string) bool {
 	e := c.Escalated
 	return e != nil && !e.Seen && c.Assignment.State == store.StateAssigned && readsAsAssignee(s, c, reader)
@@ -111,8 +111,8 @@ func isSelfAssignment(s *store.State, rec *store.Record) bool {
 	return known && by.Handle == d.Assignee && rec.Event == d.Trigger
 }
 
-// isAssignmentRecord reports whether rec assigns the conversation, including to its previous assignee on
-// reopening.
+// isAssignmentRecord reports whether rec assigns the conversation, including to its previous
+// assignee on reopening.
 func isAssignmentRecord(rec *store.Record) bool {
 	d := rec.Decision
 	return d != nil && d.Assignee != 0 && (d.Assignee != d.Before || wasClosedBefore(d))
@@ -122,8 +122,8 @@ func wasClosedBefore(d *store.Decision) bool {
 	return d != nil && d.Former != nil && d.Former.Status == store.StatusClosed
 }
 
-// countAssignmentsSinceOpen counts the assignments since the conversation was last opened, up to the record
-// at. It reads at most 64 records.
+// countAssignmentsSinceOpen counts the assignments since the conversation was last opened, up to
+// the record at. It reads at most 64 records.
 func countAssignmentsSinceOpen(s *store.State, at store.Position) (n uint8) {
 	const enough = 64
 	for range enough {
@@ -163,8 +163,8 @@ func (tx *Tx) startEscalationJobIfChanged(old, row store.Team) {
 	}
 }
 
-// stepEscalationJob runs one step of ChoreEscalate. It stores the chore's new position, or deletes
-// the finished chore.
+// stepEscalationJob runs one step of ChoreEscalate. It stores the job's new position, or deletes
+// the finished job.
 func (tx *Tx) stepEscalationJob(c store.Chore) {
 	next, found := store.NextOpenOn(tx.Conversations.ByTeam, uint32(c.Team), c.Resume)
 	if !found {

@@ -9,7 +9,7 @@ import (
 // PutGroup creates or replaces a group. Changes to its members apply wherever the group is
 // listed.
 //
-// For when teams are updated, see seat_budget.go.
+// For when teams are updated, see team_roster.go.
 type PutGroup struct {
 	// The id of the group.
 	ID store.GroupID `json:"id" cbor:"1,keyasint"`

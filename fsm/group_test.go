@@ -24,7 +24,7 @@ func groupOf(from, n int) PutGroup {
 // newGroupHarness creates 2n agents, and puts agents 1 to n into teams of every order through
 // group "g". Agent 0 sorts before all of them.
 func newGroupHarness(t testing.TB, n, teams int) *harness {
-	l := newHarness(t)
+	h := newHarness(t)
 	var commands []Command
 	for i := range 2*n + 1 {
 		commands = append(commands, putAgent(i))
@@ -34,32 +34,32 @@ func newGroupHarness(t testing.TB, n, teams int) *harness {
 		commands = append(commands, PutTeam{ID: teamID(i), Name: "T", Members: []TeamMember{{Group: "g"}},
 			Rotation: &store.RotationSettings{Order: []string{"name", "list", "least_recently_assigned"}[i%3]}})
 	}
-	l.mustApplyAll(commands)
-	return l
+	h.mustApplyAll(commands)
+	return h
 }
 
-func (l *harness) finishJobs() (entries int) {
-	for ; l.state.Chores.Len() > 0; entries++ {
-		l.apply()
+func (h *harness) finishJobs() (entries int) {
+	for ; h.state.Chores.Len() > 0; entries++ {
+		h.apply()
 	}
 	return entries
 }
 
 // checkSeats compares seats, positions and list order with the expanded rosters.
-func (l *harness) checkSeats() {
-	l.t.Helper()
-	for team := range l.state.Teams.FromID("") {
-		want, seats := store.ExpandRoster(l.state, team.Roster), l.state.MembersOf(team.Handle)
+func (h *harness) checkSeats() {
+	h.t.Helper()
+	for team := range h.state.Teams.FromID("") {
+		want, seats := store.ExpandRoster(h.state, team.Roster), h.state.MembersOf(team.Handle)
 		if len(seats) != len(want) || int(team.Members) != len(want) {
-			l.t.Fatalf("team %s has %d seats and counts %d, want %d", team.ID, len(seats), team.Members, len(want))
+			h.t.Fatalf("team %s has %d seats and counts %d, want %d", team.ID, len(seats), team.Members, len(want))
 		}
-		position := Positions(l.state, team)
+		position := Positions(h.state, team)
 		for i, m := range seats {
-			if !slices.ContainsFunc(want, func(a store.Agent) bool { return a.Handle == m.Agent }) || m.Weight != weightOf(l.state, team, m.Agent) {
-				l.t.Fatalf("team %s has the wrong seat %+v", team.ID, m)
+			if !slices.ContainsFunc(want, func(a store.Agent) bool { return a.Handle == m.Agent }) || m.Weight != weightOf(h.state, team, m.Agent) {
+				h.t.Fatalf("team %s has the wrong seat %+v", team.ID, m)
 			}
 			if team.Rotation.Order == store.OrderList && (m.Agent != want[i].Handle || position(m) != uint32(i)) {
-				l.t.Fatalf("team %s has agent %d with position %d at %d, want agent %d", team.ID, m.Agent, position(m), i, want[i].Handle)
+				h.t.Fatalf("team %s has agent %d with position %d at %d, want agent %d", team.ID, m.Agent, position(m), i, want[i].Handle)
 			}
 		}
 	}
@@ -77,29 +77,29 @@ func countAllocations(f func()) uint64 {
 // the change is complete within its own entry.
 func TestCostOfOneGroupMember(t *testing.T) {
 	const teams, mostPerTeam = 30, 300
-	l := newGroupHarness(t, 500, teams)
+	h := newGroupHarness(t, 500, teams)
 	for _, c := range []Command{PutGroupMember{"g", agentID(0)}, DeleteGroupMember{"g", agentID(1)}, DeleteAgent{ID: agentID(2)}, groupOf(3, 498)} {
-		if n := countAllocations(func() { l.mustApply(c) }) / teams; n > mostPerTeam && !underRace {
+		if n := countAllocations(func() { h.mustApply(c) }) / teams; n > mostPerTeam && !underRace {
 			t.Errorf("%T: %d allocations per team, the limit is %d", c, n, mostPerTeam)
 		}
-		if n := l.state.Chores.Len(); n > 0 {
+		if n := h.state.Chores.Len(); n > 0 {
 			t.Errorf("%T left %d chores", c, n)
 		}
-		l.checkSeats()
+		h.checkSeats()
 	}
-	l.state.Semantics = store.SeatBudgetSince - 1
-	if n := countAllocations(func() { l.mustApply(PutGroupMember{"g", agentID(0)}) }) / teams; n <= mostPerTeam {
+	h.state.Semantics = store.SeatBudgetSince - 1
+	if n := countAllocations(func() { h.mustApply(PutGroupMember{"g", agentID(0)}) }) / teams; n <= mostPerTeam {
 		t.Errorf("reseating a whole team takes only %d allocations: lower the limit", n)
 	}
 }
 
 func TestReplacedGroupIsSyncedInBatches(t *testing.T) {
 	const size, teams = 500, 30
-	l := newGroupHarness(t, size, teams)
-	l.mustApply(groupOf(size+1, size))
-	for changed := 0; changed < teams; l.apply() {
+	h := newGroupHarness(t, size, teams)
+	h.mustApply(groupOf(size+1, size))
+	for changed := 0; changed < teams; h.apply() {
 		n := 0
-		for _, rec := range l.lastRecords() {
+		for _, rec := range h.lastRecords() {
 			if rec.Event == store.TeamChanged && rec.Actor == "agent:x" {
 				n++
 			}
@@ -108,72 +108,72 @@ func TestReplacedGroupIsSyncedInBatches(t *testing.T) {
 			t.Fatalf("an entry reseated %d teams of %d members", n, size)
 		}
 	}
-	l.checkSeats()
+	h.checkSeats()
 }
 
 // TestRemovedAgentLosesSeatsAtOnce, even in teams that wait to be reseated.
 func TestRemovedAgentLosesSeatsAtOnce(t *testing.T) {
-	l := newGroupHarness(t, 500, 30)
-	agent, _ := l.state.Agents.ByID(agentID(1))
-	l.mustApply(groupOf(501, 500), DeleteAgent{ID: agent.ID})
-	if teams := slices.Collect(l.state.Members.TeamsOf(agent.Handle)); len(teams) > 0 || l.state.Chores.Len() == 0 {
-		t.Errorf("%d seats are left, with %d chores", len(teams), l.state.Chores.Len())
+	h := newGroupHarness(t, 500, 30)
+	agent, _ := h.state.Agents.ByID(agentID(1))
+	h.mustApply(groupOf(501, 500), DeleteAgent{ID: agent.ID})
+	if teams := slices.Collect(h.state.Members.TeamsOf(agent.Handle)); len(teams) > 0 || h.state.Chores.Len() == 0 {
+		t.Errorf("%d seats are left, with %d chores", len(teams), h.state.Chores.Len())
 	}
-	l.finishJobs()
-	l.checkSeats()
+	h.finishJobs()
+	h.checkSeats()
 }
 
 // TestMemberSyncByFeatureLevel: older entries reseat every team at once and number the seats.
 // After the upgrade those teams take single members in the right place.
 func TestMemberSyncByFeatureLevel(t *testing.T) {
-	l := newGroupHarness(t, 500, 12)
-	l.state.Semantics = store.SeatBudgetSince - 1
-	l.mustApply(groupOf(501, 500))
-	if n := l.state.Chores.Len(); n > 0 {
+	h := newGroupHarness(t, 500, 12)
+	h.state.Semantics = store.SeatBudgetSince - 1
+	h.mustApply(groupOf(501, 500))
+	if n := h.state.Chores.Len(); n > 0 {
 		t.Fatalf("%d chores", n)
 	}
-	l.checkSeats()
-	l.state.Semantics = store.SeatBudgetSince
-	l.mustApply(PutGroupMember{"g", agentID(0)})
-	l.finishJobs()
-	l.checkSeats()
+	h.checkSeats()
+	h.state.Semantics = store.SeatBudgetSince
+	h.mustApply(PutGroupMember{"g", agentID(0)})
+	h.finishJobs()
+	h.checkSeats()
 }
 
 // TestSeatsFollowOverlappingGroups changes rosters at random, with and without budget left.
 func TestSeatsFollowOverlappingGroups(t *testing.T) {
 	const agents = 12
-	r, l := rand.New(rand.NewPCG(1, 2)), newGroupHarness(t, store.MaxMembers/4, 0)
+	r, h := rand.New(rand.NewPCG(1, 2)), newGroupHarness(t, store.MaxMembers/4, 0)
 	groups := []store.GroupID{"x", "y", "z"}
 	for _, id := range groups {
-		l.mustApply(PutGroup{ID: id, Name: "G"})
+		h.mustApply(PutGroup{ID: id, Name: "G"})
 	}
 	for i := range 6 {
-		l.mustApply(PutTeam{ID: teamID(i), Name: "T", Rotation: &store.RotationSettings{Order: []string{"list", "name"}[i/3]},
+		h.mustApply(PutTeam{ID: teamID(i), Name: "T", Rotation: &store.RotationSettings{Order: []string{"list", "name"}[i/3]},
 			Members: []TeamMember{{Group: groups[i%3], Weight: uint32Ptr(2)}, {Agent: agentID(i)}, {Group: groups[(i+1)%3]}}})
 	}
 	large := PutTeam{ID: "large", Name: "L", Members: []TeamMember{{Group: "g"}}}
 	for range 300 {
 		var items []Item
 		if r.IntN(10) == 0 {
-			items = append(items, l.item(large), l.item(large), l.item(large), l.item(large), l.item(large), l.item(DeleteTeam{large.ID}))
+			items = append(items, h.item(large), h.item(large), h.item(large), h.item(large), h.item(large), h.item(DeleteTeam{large.ID}))
 		}
 		for range 1 + r.IntN(4) {
 			group, agent, team := groups[r.IntN(3)], agentID(r.IntN(agents)), teamID(r.IntN(6))
-			items = append(items, l.item([]Command{
+			items = append(items, h.item([]Command{
 				PutGroupMember{group, agent}, PutGroupMember{group, agent}, DeleteGroupMember{group, agent},
 				PutMember{Team: team, Agent: agent}, DeleteMember{Team: team, Agent: agent}, DeleteAgent{ID: agent}, putAgent(r.IntN(agents)), putAgent(r.IntN(agents)),
 			}[r.IntN(8)]))
 		}
-		l.apply(items...)
-		l.finishJobs()
-		l.checkSeats()
+		h.apply(items...)
+		h.finishJobs()
+		h.checkSeats()
 	}
 }
 
 // BenchmarkLargeGroup measures one entry on a group of 1,000 that is in 200 teams.
 func BenchmarkLargeGroup(b *testing.B) {
-	l := newGroupHarness(b, 1000, store.MaxTeamsOfGroup)
-	state := l.state
+	h := newGroupHarness(b, 1000, store.MaxTeamsOfGroup)
+	state := h.state
 	for _, bench := range []struct {
 		name    string
 		command Command
@@ -185,8 +185,8 @@ func BenchmarkLargeGroup(b *testing.B) {
 	} {
 		b.Run(bench.name, func(b *testing.B) {
 			for b.Loop() {
-				l.state = state.Clone()
-				l.mustApply(bench.command)
+				h.state = state.Clone()
+				h.mustApply(bench.command)
 			}
 		})
 	}

@@ -28,97 +28,97 @@ func newHarness(t testing.TB) *harness { return newHarnessAt(t, store.Semantics)
 
 // newHarnessAt starts a cluster at the given feature level.
 func newHarnessAt(t testing.TB, level uint32) *harness {
-	l := &harness{t: t, state: store.NewState(), nowMs: 1_800_000_000_000}
-	l.state.Semantics = level
-	l.mustApply(BeginTerm{Node: "n1", Term: 1, ClusterID: "test"})
-	return l
+	h := &harness{t: t, state: store.NewState(), nowMs: 1_800_000_000_000}
+	h.state.Semantics = level
+	h.mustApply(BeginTerm{Node: "n1", Term: 1, ClusterID: "test"})
+	return h
 }
 
 // item packs a command under a key of its own that is good for a minute.
-func (l *harness) item(c Command) Item {
-	l.keyCount++
-	it := NewItem(c, "agent:x", "", store.IdempotencyKey{Source: store.KeyMinted, Scope: "", Text: fmt.Sprint(l.keyCount)})
-	it.NotAfterMs = l.nowMs + 60_000
+func (h *harness) item(c Command) Item {
+	h.keyCount++
+	it := NewItem(c, "agent:x", "", store.IdempotencyKey{Source: store.KeyMinted, Scope: "", Text: fmt.Sprint(h.keyCount)})
+	it.NotAfterMs = h.nowMs + 60_000
 	return it
 }
 
 // apply applies one entry, the next one.
-func (l *harness) apply(items ...Item) []store.Outcome {
-	l.t.Helper()
-	outcomes, err := Apply(l.state, l.state.Index+1, Entry{Format: EntryFormat, MinSemantics: 1, TimeMs: l.nowMs, Items: items})
+func (h *harness) apply(items ...Item) []store.Outcome {
+	h.t.Helper()
+	outcomes, err := Apply(h.state, h.state.Index+1, Entry{Format: EntryFormat, MinSemantics: 1, TimeMs: h.nowMs, Items: items})
 	if err != nil {
-		l.t.Fatal(err)
+		h.t.Fatal(err)
 	}
 	return outcomes
 }
 
 // mustApply applies one entry and fails if anything in it is refused.
-func (l *harness) mustApply(commands ...Command) []store.Outcome {
-	l.t.Helper()
+func (h *harness) mustApply(commands ...Command) []store.Outcome {
+	h.t.Helper()
 	var items []Item
 	for _, c := range commands {
-		items = append(items, l.item(c))
+		items = append(items, h.item(c))
 	}
-	outcomes := l.apply(items...)
+	outcomes := h.apply(items...)
 	for i, o := range outcomes {
 		if o.Rejection != nil {
-			l.t.Fatalf("%+v was refused: %s", commands[i], o.Rejection.Detail)
+			h.t.Fatalf("%+v was refused: %s", commands[i], o.Rejection.Detail)
 		}
 	}
 	return outcomes
 }
 
 // applyByAgent applies one command for an agent, and returns its outcome.
-func (l *harness) applyByAgent(agent store.AgentID, c Command) store.Outcome {
-	l.t.Helper()
-	it := l.item(c)
+func (h *harness) applyByAgent(agent store.AgentID, c Command) store.Outcome {
+	h.t.Helper()
+	it := h.item(c)
 	it.Principal = agentPrincipal + string(agent)
-	return l.apply(it)[0]
+	return h.apply(it)[0]
 }
 
 // mustApplyByAgent is applyByAgent for commands that must be accepted.
-func (l *harness) mustApplyByAgent(agent store.AgentID, commands ...Command) {
-	l.t.Helper()
+func (h *harness) mustApplyByAgent(agent store.AgentID, commands ...Command) {
+	h.t.Helper()
 	for _, c := range commands {
-		if r := l.applyByAgent(agent, c).Rejection; r != nil {
-			l.t.Fatalf("%+v was rejected: %s", c, r.Detail)
+		if r := h.applyByAgent(agent, c).Rejection; r != nil {
+			h.t.Fatalf("%+v was rejected: %s", c, r.Detail)
 		}
 	}
 }
 
-// mustApplyAll is accept in as many entries as it takes.
-func (l *harness) mustApplyAll(commands []Command) {
-	l.t.Helper()
+// mustApplyAll is mustApply in as many entries as it takes.
+func (h *harness) mustApplyAll(commands []Command) {
+	h.t.Helper()
 	for chunk := range slices.Chunk(commands, MaxEntryItems) {
-		l.mustApply(chunk...)
+		h.mustApply(chunk...)
 	}
 }
 
 // expireKeys lets all minted keys expire and be forgotten.
-func (l *harness) expireKeys() {
-	l.t.Helper()
-	l.nowMs += store.MintedKeyLifeMs + 1
-	for range l.state.Keys.Len()/StepsPerEntry + 1 {
-		l.apply()
+func (h *harness) expireKeys() {
+	h.t.Helper()
+	h.nowMs += store.MintedKeyLifeMs + 1
+	for range h.state.Keys.Len()/StepsPerEntry + 1 {
+		h.apply()
 	}
-	if n := l.state.Keys.Len(); n != 0 {
-		l.t.Fatalf("%d keys are left after their lives", n)
+	if n := h.state.Keys.Len(); n != 0 {
+		h.t.Fatalf("%d keys are left after their lives", n)
 	}
 }
 
 // mustReject applies one command that must be refused, and must leave nothing but its
 // number and its key.
-func (l *harness) mustReject(c Command) *store.Rejection {
-	l.t.Helper()
-	before := l.state.Clone()
-	outcome := l.apply(l.item(c))[0]
+func (h *harness) mustReject(c Command) *store.Rejection {
+	h.t.Helper()
+	before := h.state.Clone()
+	outcome := h.apply(h.item(c))[0]
 	if outcome.Rejection == nil {
-		l.t.Fatalf("%+v was accepted", c)
+		h.t.Fatalf("%+v was accepted", c)
 	}
-	after := l.state.Clone()
+	after := h.state.Clone()
 	after.Keys, after.Seq, after.Index, after.NowMs = before.Keys, before.Seq, before.Index, before.NowMs
-	if !bytes.Equal(snapshotBytes(l.t, before), snapshotBytes(l.t, after)) {
-		l.t.Fatalf("%+v left a trace though it was refused", c)
+	if !bytes.Equal(snapshotBytes(h.t, before), snapshotBytes(h.t, after)) {
+		h.t.Fatalf("%+v left a trace though it was refused", c)
 	}
 	return outcome.Rejection
 }
@@ -133,23 +133,23 @@ func snapshotBytes(t testing.TB, s *store.State) []byte {
 }
 
 // lastRecords returns what the last entry told.
-func (l *harness) lastRecords() []store.Record {
-	return slices.Collect(l.state.Records.From(store.RecordID{Index: l.state.Index, N: 0}))
+func (h *harness) lastRecords() []store.Record {
+	return slices.Collect(h.state.Records.From(store.RecordID{Index: h.state.Index, N: 0}))
 }
 
-func (l *harness) conversation(id store.ConversationID) store.Conversation {
-	l.t.Helper()
-	c, ok := l.state.Conversations.ByID(id)
+func (h *harness) conversation(id store.ConversationID) store.Conversation {
+	h.t.Helper()
+	c, ok := h.state.Conversations.ByID(id)
 	if !ok {
-		l.t.Fatalf("there is no conversation %s", id)
+		h.t.Fatalf("there is no conversation %s", id)
 	}
 	return c
 }
 
 // queue returns the queue of team "t".
-func (l *harness) queue() (store.Queue, bool) {
-	team, _ := l.state.Teams.ByID("t")
-	return l.state.Queues.Get(team.Handle)
+func (h *harness) queue() (store.Queue, bool) {
+	team, _ := h.state.Teams.ByID("t")
+	return h.state.Queues.Get(team.Handle)
 }
 
 func agentID(i int) store.AgentID { return store.AgentID(fmt.Sprintf("a%04d", i)) }
@@ -160,15 +160,15 @@ func putAgent(i int) Command {
 
 // setUpTeam puts agents a0000 and so on, a team "t" of all of them, an inbox "i" that
 // it serves and a contact "p".
-func (l *harness) setUpTeam(n int, rotation store.RotationSettings) {
-	l.t.Helper()
+func (h *harness) setUpTeam(n int, rotation store.RotationSettings) {
+	h.t.Helper()
 	var commands []Command
 	team := PutTeam{ID: "t", Name: "T", Rotation: &rotation}
 	for i := range n {
 		commands = append(commands, putAgent(i))
 		team.Members = append(team.Members, TeamMember{Agent: agentID(i)})
 	}
-	l.mustApplyAll(append(commands, team,
+	h.mustApplyAll(append(commands, team,
 		PutInbox{ID: "i", Name: "I", Assignment: InboxAssignment{Mode: "rotation", Team: "t"}},
 		PutContact{ID: "p", Name: "P"}))
 }
@@ -180,8 +180,8 @@ func openCommand(id string) Command {
 func setAvailable(i int) Command { return PutPresence{Agent: agentID(i), Status: "available"} }
 
 // timerCount counts what is due some day, but for what forgets notifications.
-func (l *harness) timerCount() (n int) {
-	for timer := range l.state.Timers.All() {
+func (h *harness) timerCount() (n int) {
+	for timer := range h.state.Timers.All() {
 		if timer.Kind != store.TimerNotices && timer.Kind != store.TimerFormerMember {
 			n++
 		}

@@ -131,8 +131,8 @@ func (c FollowAvailability) apply(tx *Tx) (store.Result, error) {
 	return result, nil
 }
 
-// presenceFromHelpDesk returns the presence that results from a help desk status, or false if the current
-// presence stays.
+// presenceFromHelpDesk returns the presence that results from a help desk status, or false if the
+// current presence stays.
 func (tx *Tx) presenceFromHelpDesk(connector store.Connector, was store.Presence, says string, silent bool) (store.Presence, bool) {
 	status, _ := rotation.ParseStatus(says)
 	by := "connector:" + string(connector.ID)

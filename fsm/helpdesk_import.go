@@ -259,8 +259,8 @@ func (c ImportConversation) FateWithNewAgent(s *store.State) store.ImportFate {
 	return fate
 }
 
-// findExisting returns the cluster's conversation for the help desk conversation: the linked one or, if
-// the customer arrived by another route, their open conversation in the same inbox.
+// findExisting returns the cluster's conversation for the help desk conversation: the linked one
+// or, if the customer arrived by another route, their open conversation in the same inbox.
 func (c ImportConversation) findExisting(s *store.State, connector store.Connector) (store.Conversation, bool) {
 	if link, linked := s.Links.At(connector.Handle, c.Remote); linked {
 		return s.Conversations.Get(link.Conversation)

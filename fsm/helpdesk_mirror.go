@@ -6,8 +6,8 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// startMirroring starts syncing a conversation with the help desk conversation remote. An existing row
-// for the same remote id is kept.
+// startMirroring starts syncing a conversation with the help desk conversation remote. An existing
+// row for the same remote id is kept.
 func (tx *Tx) startMirroring(connector store.Connector, remote string, about store.Conversation) {
 	row, known := tx.Mirrors.Get(store.MirrorKey{Conversation: about.Handle, Connector: connector.Handle})
 	if remote == "" || connector.Assignments() == "" || about.Lead || about.Status == store.StatusClosed || known && row.Remote == remote {
@@ -22,8 +22,8 @@ func (tx *Tx) startMirroring(connector store.Connector, remote string, about sto
 	tx.Mirrors.Put(row)
 }
 
-// recentAssignmentMessage returns a recent assignment.message_due record for the current assignee, which
-// could not be sent because the conversation was not linked yet.
+// recentAssignmentMessage returns a recent assignment.message_due record for the current assignee,
+// which could not be sent because the conversation was not linked yet.
 func (tx *Tx) recentAssignmentMessage(about store.Conversation) (store.Position, bool) {
 	const nearest = 8 // how many records to search back
 	at := about.Latest
@@ -51,7 +51,8 @@ func (tx *Tx) stopMirroring(old store.Link) {
 // requestSync requests a sync. The caller stores the row.
 func (tx *Tx) requestSync(m *store.Mirror) { m.DueMs, m.Asked, m.Tries = max(tx.NowMs, 1), tx.Seq, 0 }
 
-// scheduleAssignmentMessage schedules the assignment message for the record at, if the connector sends them.
+// scheduleAssignmentMessage schedules the assignment message for the record at, if the connector
+// sends them.
 func (tx *Tx) scheduleAssignmentMessage(m *store.Mirror, connector store.Connector, at store.Position) {
 	if !connector.SendsThroughDesk() || claimedByChannel(tx.State, m.Conversation, at) {
 		return
@@ -225,8 +226,8 @@ func (c NotedMessage) applyTo(row *store.Mirror) {
 	row.Sent = cmp.Or(c.SentAs, row.Sent)
 }
 
-// scheduleNextSync schedules the next sync: only after a transient failure, or if something has changed
-// since this sync started.
+// scheduleNextSync schedules the next sync: only after a transient failure, or if something has
+// changed since this sync started.
 func (c NoteMirror) scheduleNextSync(tx *Tx, row *store.Mirror, conversation store.Conversation) {
 	row.Reason, row.Detail = c.Reason, c.Detail
 	switch {

@@ -129,11 +129,11 @@ func MergeAttributes(list []store.Attribute, changes map[string]string) ([]store
 type ticketTx struct {
 	tx *Tx
 	Ticket
-	connector store.Connector
-	link      store.Link
-	row       store.Conversation
-	own       bool // see TicketAt
-	deleted   bool
+	connector        store.Connector
+	link             store.Link
+	row              store.Conversation
+	ownsConversation bool // see TicketAt
+	deleted          bool
 }
 
 func (t Ticket) beginTx(tx *Tx) (*ticketTx, error) {
@@ -148,7 +148,7 @@ func (t Ticket) beginTx(tx *Tx) (*ticketTx, error) {
 	if isSuspended(tx.State, x.Agent) {
 		x.Agent = "" // like an assignee who is no agent here
 	}
-	x.link, x.row, x.own = TicketAt(tx.State, connector.Handle, t.Remote)
+	x.link, x.row, x.ownsConversation = TicketAt(tx.State, connector.Handle, t.Remote)
 	tx.subject = x.row.Handle
 	return x, nil
 }
@@ -156,8 +156,8 @@ func (t Ticket) beginTx(tx *Tx) (*ticketTx, error) {
 // isOutdated reports whether a newer report has been followed. Some providers round to seconds.
 func (x *ticketTx) isOutdated() bool { return x.AtMs != 0 && x.AtMs/1000 < x.link.AtMs/1000 }
 
-// prepareConversation prepares a new conversation for the ticket. The caller routes and stores it, and then
-// calls attach. ok is false if the ticket cannot have one.
+// prepareConversation prepares a new conversation for the ticket. The caller routes and stores it,
+// and then calls linkConversation. ok is false if the ticket cannot have one.
 func (x *ticketTx) prepareConversation() (inbox store.Inbox, ok bool) {
 	tx, contact := x.tx, store.CustomerOf(x.tx.State, x.row)
 	inbox, ok = tx.Inboxes.ByID(x.Inbox)
@@ -181,8 +181,8 @@ func (x *ticketTx) prepareConversation() (inbox store.Inbox, ok bool) {
 	return inbox, true
 }
 
-// routeNewTicket makes the first decision about a new conversation. Only an open, unassigned ticket is
-// routed and uses a turn.
+// routeNewTicket makes the first decision about a new conversation. Only an open, unassigned ticket
+// is routed and uses a turn.
 func (x *ticketTx) routeNewTicket(inbox store.Inbox) {
 	switch {
 	case x.There != "":
@@ -216,8 +216,9 @@ func (x *ticketTx) storeLink() {
 	x.tx.Links.Put(x.link)
 }
 
-// adoptAssignee gives the conversation the ticket's assignee, and opens it. If the ticket is unassigned,
-// or its assignee is no agent here, the conversation is put on hold so that routing leaves it alone.
+// adoptAssignee gives the conversation the ticket's assignee, and opens it. If the ticket is
+// unassigned, or its assignee is no agent here, the conversation is put on hold so that routing
+// leaves it alone.
 func (x *ticketTx) adoptAssignee(event store.Event, greets bool) {
 	tx, c := x.tx, &x.row
 	team, _ := tx.Teams.Get(c.Assignment.Team)

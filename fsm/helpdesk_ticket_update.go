@@ -33,7 +33,7 @@ func (c FollowTicket) apply(tx *Tx) (store.Result, error) {
 		return store.Result{}, err
 	}
 	current := x.Status != "" && (c.Read || !x.isOutdated())
-	if !x.own {
+	if !x.ownsConversation {
 		if current && x.takeOverTicket() {
 			return tx.conversationResult(true), nil
 		}
@@ -226,7 +226,7 @@ func (c ReceiveTicketMessage) apply(tx *Tx) (store.Result, error) {
 	sent := message{c.ID, c.AtMs}
 	inbox, _ := tx.Inboxes.Get(x.row.Inbox)
 	switch contact := store.CustomerOf(tx.State, x.row); {
-	case !x.own || inbox.Removed:
+	case !x.ownsConversation || inbox.Removed:
 		return c.open(x, sent), nil
 	case contact.Blocked && !c.Outbound:
 		return tx.blockedContactResult(contact, inbox), nil
@@ -276,8 +276,8 @@ func (c ReceiveTicketMessage) recordBlocked(tx *Tx, inbox store.Inbox) store.Res
 	return store.Result{}
 }
 
-// addTicketReply records an agent's reply. It claims the conversation only if the ticket is unassigned, so
-// that helping out on a colleague's ticket does not take it from them.
+// addTicketReply records an agent's reply. It claims the conversation only if the ticket is
+// unassigned, so that helping out on a colleague's ticket does not take it from them.
 func (x *ticketTx) addTicketReply(sent message) {
 	tx, c := x.tx, &x.row
 	tx.message = sent
@@ -294,8 +294,8 @@ func (x *ticketTx) addTicketReply(sent message) {
 	}
 }
 
-// addTicketInbound records a customer's message. It reopens the conversation, however long ago that was
-// closed, unless the bot has the ticket or the message predates the ticket's status.
+// addTicketInbound records a customer's message. It reopens the conversation, however long ago that
+// was closed, unless the bot has the ticket or the message predates the ticket's status.
 func (x *ticketTx) addTicketInbound(inbox store.Inbox, sent message) {
 	tx, c := x.tx, &x.row
 	before, kept := x.link.Status, x.link.Kept != 0 && x.link.Kept == c.Decided && c.Status == store.StatusOpen

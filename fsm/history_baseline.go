@@ -128,7 +128,8 @@ func addAgentToBaseline(tx *Tx, b *store.Baseline, from uint64, _ int) (next uin
 	return uint64(row.Handle) + 1, configurationBytes + listedBytes*(len(row.Languages)+len(row.Regions)+len(row.Skills)+len(row.SkillLevels))
 }
 
-// addConversationsToBaseline fills the part with one query, because a baseline can list millions of conversations.
+// addConversationsToBaseline fills the part with one query, because a baseline can list millions of
+// conversations.
 func addConversationsToBaseline(tx *Tx, b *store.Baseline, from uint64, room int) (next uint64, size int) {
 	const leastItemBytes = 20
 	unclosed := store.Where{Status: store.OneOf(store.StatusOpen, store.StatusPending, store.StatusSnoozed)}

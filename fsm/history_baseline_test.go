@@ -9,23 +9,23 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-func (l *harness) baselineParts() []store.Record {
-	return slices.DeleteFunc(slices.Collect(l.state.Records.From(store.RecordID{})), func(rec store.Record) bool { return rec.Baseline == nil })
+func (h *harness) baselineParts() []store.Record {
+	return slices.DeleteFunc(slices.Collect(h.state.Records.From(store.RecordID{})), func(rec store.Record) bool { return rec.Baseline == nil })
 }
 
 func TestBaselineIsWrittenInBoundedParts(t *testing.T) {
 	const conversations = 6000
-	l := newHarnessAt(t, 6)
-	l.setUpTeam(300, store.RotationSettings{})
+	h := newHarnessAt(t, 6)
+	h.setUpTeam(300, store.RotationSettings{})
 	commands := []Command{setAvailable(0)}
 	for i := range conversations {
 		commands = append(commands, OpenConversation{ID: store.ConversationID(fmt.Sprint("c", i)), Inbox: "i", Contact: "p", Tags: []string{"personal"}})
 	}
-	l.mustApplyAll(append(commands, CloseConversation{"c7"}, SnoozeConversation{Conversation: "c8", Until: l.inSeconds(3600)}))
-	l.mustApply(RaiseSemantics{To: 7})
-	l.finishJobs()
+	h.mustApplyAll(append(commands, CloseConversation{"c7"}, SnoozeConversation{Conversation: "c8", Until: h.inSeconds(3600)}))
+	h.mustApply(RaiseSemantics{To: 7})
+	h.finishJobs()
 
-	parts, agents, listed, cuts := l.baselineParts(), 0, 0, 0
+	parts, agents, listed, cuts := h.baselineParts(), 0, 0, 0
 	for i, rec := range parts {
 		b, data := rec.Baseline, store.Encode(rec)
 		agents, listed = agents+len(b.Agents), listed+len(b.Conversations)
@@ -56,36 +56,36 @@ func TestBaselineIsWrittenInBoundedParts(t *testing.T) {
 }
 
 func TestBaselineLeavesOutOversizedTeamState(t *testing.T) {
-	l := newHarnessAt(t, 6)
-	l.setUpTeam(30, store.RotationSettings{})
+	h := newHarnessAt(t, 6)
+	h.setUpTeam(30, store.RotationSettings{})
 	for i := range 30 {
-		m, _ := l.state.Members.Of(l.teamHandle("t"), l.agentHandle(i))
+		m, _ := h.state.Members.Of(h.teamHandle("t"), h.agentHandle(i))
 		for range MaxRateLimit {
-			m.Given = withAssignmentTime(m.Given, l.nowMs)
+			m.Given = withAssignmentTime(m.Given, h.nowMs)
 		}
-		l.state.Members.Put(m)
+		h.state.Members.Put(m)
 	}
-	l.mustApply(RaiseSemantics{To: 7})
-	if team := l.baselineParts()[0].Baseline.Teams[0]; !team.Partial || len(team.Ring) != 30 || team.Ring[0].GivenMs != nil {
+	h.mustApply(RaiseSemantics{To: 7})
+	if team := h.baselineParts()[0].Baseline.Teams[0]; !team.Partial || len(team.Ring) != 30 || team.Ring[0].GivenMs != nil {
 		t.Errorf("partial %t, with %d members", team.Partial, len(team.Ring))
 	}
 }
 
 func TestRetentionLeavesBaselines(t *testing.T) {
-	l := newHarness(t)
-	l.setUpTeam(1, store.RotationSettings{})
-	l.mustApply(setAvailable(0), PutHistoryRetention{Days: MinHistoryDays})
+	h := newHarness(t)
+	h.setUpTeam(1, store.RotationSettings{})
+	h.mustApply(setAvailable(0), PutHistoryRetention{Days: MinHistoryDays})
 	for i := range 4 * 24 {
-		l.nowMs += store.DayMs / 4
-		l.mustApply(openCommand(fmt.Sprint("c", i)))
+		h.nowMs += store.DayMs / 4
+		h.mustApply(openCommand(fmt.Sprint("c", i)))
 	}
-	if n := len(l.baselineParts()); n < baselinesRetained-1 || n > baselinesRetained+1 {
+	if n := len(h.baselineParts()); n < baselinesRetained-1 || n > baselinesRetained+1 {
 		t.Errorf("%d baselines are retained, want about %d", n, baselinesRetained)
 	}
 
-	l.nowMs += 2 * MinHistoryDays * store.DayMs
-	l.mustApply(openCommand("later"))
-	if oldest, _ := store.First(l.state.Records.From(store.RecordID{})); oldest.Baseline == nil {
+	h.nowMs += 2 * MinHistoryDays * store.DayMs
+	h.mustApply(openCommand("later"))
+	if oldest, _ := store.First(h.state.Records.From(store.RecordID{})); oldest.Baseline == nil {
 		t.Errorf("after everything has expired, the history starts with %s", oldest.Event)
 	}
 }

@@ -30,8 +30,9 @@ func (tx *Tx) fillRecordOwner(rec *store.Record) {
 	}
 }
 
-// fillRecordFeatureLevel sets rec.FeatureLevel on the records from which a reader learns a team's settings,
-// and on those of an upgrade and a restore. Any part of the history then shows which rules applied.
+// fillRecordFeatureLevel sets rec.FeatureLevel on the records from which a reader learns a team's
+// settings, and on those of an upgrade and a restore. Any part of the history then shows which
+// rules applied.
 func (tx *Tx) fillRecordFeatureLevel(rec *store.Record) {
 	switch rec.Event {
 	case store.TeamChanged, store.RotationResorted, store.RoutingBaseline, store.ClusterUpgraded, store.OutgoingPaused:
@@ -121,8 +122,8 @@ func (tx *Tx) saveRevision(resource store.Subject, event store.RecordID) {
 	tx.Revisions.Put(row)
 }
 
-// saveInitialRevision saves the initial revision of a resource that was created without a change event,
-// such as a contact created by a message. Call it before changing the resource.
+// saveInitialRevision saves the initial revision of a resource that was created without a change
+// event, such as a contact created by a message. Call it before changing the resource.
 func (tx *Tx) saveInitialRevision(resource store.Subject, revision uint64) {
 	if _, kept := store.First(tx.Revisions.Of(resource)); kept || revision == 0 {
 		return

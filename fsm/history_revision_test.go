@@ -15,9 +15,9 @@ import (
 )
 
 // revisionsOf returns the numbers of the revisions of a thing, the oldest first.
-func (l *harness) revisionsOf(resource store.Subject) []uint64 {
+func (h *harness) revisionsOf(resource store.Subject) []uint64 {
 	var list []uint64
-	for r := range l.state.Revisions.Of(resource) {
+	for r := range h.state.Revisions.Of(resource) {
 		list = append(list, r.Revision)
 	}
 	return list
@@ -75,24 +75,24 @@ func withoutRevision(t *testing.T, r store.Revision) []byte {
 // TestRevisionsAreOfTheConfiguration: a change makes one, with who made it and
 // when; presence, and a change to what is there already, make none.
 func TestRevisionsAreOfTheConfiguration(t *testing.T) {
-	l := newHarness(t)
-	l.setUpTeam(2, store.RotationSettings{})
-	agent, _ := l.state.Agents.ByID(agentID(0))
+	h := newHarness(t)
+	h.setUpTeam(2, store.RotationSettings{})
+	agent, _ := h.state.Agents.ByID(agentID(0))
 	resource := store.Subject{Noun: store.NounAgent, Handle: uint64(agent.Handle)}
-	made := l.revisionsOf(resource)
+	made := h.revisionsOf(resource)
 
-	l.mustApply(setAvailable(0), putAgent(0))
-	if got := l.revisionsOf(resource); !slices.Equal(got, made) || len(got) != 1 {
+	h.mustApply(setAvailable(0), putAgent(0))
+	if got := h.revisionsOf(resource); !slices.Equal(got, made) || len(got) != 1 {
 		t.Fatalf("revisions %v, want the one of its making, %v", got, made)
 	}
-	l.nowMs += 5000
-	l.mustApply(PutAgent{ID: agentID(0), Name: "Ann", SortKey: "ann"})
+	h.nowMs += 5000
+	h.mustApply(PutAgent{ID: agentID(0), Name: "Ann", SortKey: "ann"})
 	var list []store.Revision
-	for r := range l.state.Revisions.Of(resource) {
+	for r := range h.state.Revisions.Of(resource) {
 		list = append(list, r)
 	}
-	if len(list) != 2 || list[1].Revision != l.state.Seq || list[1].TimeMs != l.nowMs || list[1].Actor != "agent:x" {
-		t.Fatalf("%+v, want a second one of item %d by agent:x", list, l.state.Seq)
+	if len(list) != 2 || list[1].Revision != h.state.Seq || list[1].TimeMs != h.nowMs || list[1].Actor != "agent:x" {
+		t.Fatalf("%+v, want a second one of item %d by agent:x", list, h.state.Seq)
 	}
 	for i, want := range []string{string(agentID(0)), "Ann"} {
 		row, err := store.RowOf[store.Agent](list[i])
@@ -100,75 +100,75 @@ func TestRevisionsAreOfTheConfiguration(t *testing.T) {
 			t.Errorf("%+v, %v: want the name %s and no presence", row, err, want)
 		}
 	}
-	if r, ok := l.state.Revisions.InForce(resource, l.state.Seq-1); !ok || r.Revision != list[0].Revision {
+	if r, ok := h.state.Revisions.InForce(resource, h.state.Seq-1); !ok || r.Revision != list[0].Revision {
 		t.Errorf("%+v, %v was in force before the change", r, ok)
 	}
-	if r, ok := l.state.Revisions.InForce(resource, list[0].Revision-1); ok {
+	if r, ok := h.state.Revisions.InForce(resource, list[0].Revision-1); ok {
 		t.Errorf("%+v was in force before there was anything", r)
 	}
-	checkRevisions(t, l.state)
+	checkRevisions(t, h.state)
 }
 
 // TestRevisionsOfTeamsKeepTheSeats: however the list is changed.
 func TestRevisionsOfTeamsKeepTheSeats(t *testing.T) {
-	l := newHarness(t)
-	l.setUpTeam(2, store.RotationSettings{Order: "list"})
-	l.mustApply(putAgent(7))
-	l.mustApply(PutMember{Team: "t", Agent: agentID(7)})
-	l.mustApply(DeleteMember{Team: "t", Agent: agentID(0)})
-	team, _ := l.state.Teams.ByID("t")
+	h := newHarness(t)
+	h.setUpTeam(2, store.RotationSettings{Order: "list"})
+	h.mustApply(putAgent(7))
+	h.mustApply(PutMember{Team: "t", Agent: agentID(7)})
+	h.mustApply(DeleteMember{Team: "t", Agent: agentID(0)})
+	team, _ := h.state.Teams.ByID("t")
 	var counts []int
 	var last store.Revision
-	for r := range l.state.Revisions.Of(store.Subject{Noun: store.NounTeam, Handle: uint64(team.Handle)}) {
+	for r := range h.state.Revisions.Of(store.Subject{Noun: store.NounTeam, Handle: uint64(team.Handle)}) {
 		counts, last = append(counts, len(r.Seats)), r
 	}
-	seven, _ := l.state.Agents.ByID(agentID(7))
+	seven, _ := h.state.Agents.ByID(agentID(7))
 	if !slices.Equal(counts, []int{2, 3, 2}) || last.Seats[1] != seven.Handle {
 		t.Fatalf("seats %v, the last %v, want 2, 3, 2 and %d at the end", counts, last.Seats, seven.Handle)
 	}
-	checkRevisions(t, l.state)
+	checkRevisions(t, h.state)
 }
 
 // TestOldRevisionsAreDropped: the newest fifty of each thing stay, and the
 // neighbours keep theirs.
 func TestOldRevisionsAreDropped(t *testing.T) {
-	l := newHarness(t)
-	l.mustApply(PutInbox{ID: "h", Name: "H"}, PutInbox{ID: "i", Name: "I"}, PutInbox{ID: "j", Name: "J"})
+	h := newHarness(t)
+	h.mustApply(PutInbox{ID: "h", Name: "H"}, PutInbox{ID: "i", Name: "I"}, PutInbox{ID: "j", Name: "J"})
 	for i := range store.MaxRevisions + 5 {
-		l.mustApply(PutInbox{ID: "i", Name: fmt.Sprint("I", i)})
+		h.mustApply(PutInbox{ID: "i", Name: fmt.Sprint("I", i)})
 	}
 	for id, want := range map[store.InboxID]int{"h": 1, "i": store.MaxRevisions, "j": 1} {
-		inbox, _ := l.state.Inboxes.ByID(id)
+		inbox, _ := h.state.Inboxes.ByID(id)
 		resource := store.Subject{Noun: store.NounInbox, Handle: uint64(inbox.Handle)}
-		got := l.revisionsOf(resource)
+		got := h.revisionsOf(resource)
 		if len(got) != want {
 			t.Errorf("%d revisions of %s, want %d", len(got), id, want)
 		}
 		if id != "i" {
 			continue
 		}
-		oldest, _ := store.First(l.state.Revisions.Of(resource))
+		oldest, _ := store.First(h.state.Revisions.Of(resource))
 		if row, err := store.RowOf[store.Inbox](oldest); err != nil || row.Name != "I5" {
 			t.Errorf("the oldest is %q, %v; want I5", row.Name, err)
 		}
 	}
-	checkRevisions(t, l.state)
+	checkRevisions(t, h.state)
 }
 
 // TestRevisionsOfContacts: one that a message made has none until somebody changes
 // it, and then as it was before, too; erased, it leaves none.
 func TestRevisionsOfContacts(t *testing.T) {
-	l := newHarness(t)
-	l.setUpTeam(1, store.RotationSettings{})
-	l.mustApply(ReceiveMessage{Inbox: "i", ID: "m1", From: store.Sender{Address: "+1", Name: "Ann"}, MintedContact: "ann", MintedID: "c1"})
-	contact, _ := l.state.Contacts.ByID("ann")
+	h := newHarness(t)
+	h.setUpTeam(1, store.RotationSettings{})
+	h.mustApply(ReceiveMessage{Inbox: "i", ID: "m1", From: store.Sender{Address: "+1", Name: "Ann"}, MintedContact: "ann", MintedID: "c1"})
+	contact, _ := h.state.Contacts.ByID("ann")
 	resource := store.Subject{Noun: store.NounContact, Handle: uint64(contact.Handle)}
-	if got := l.revisionsOf(resource); got != nil {
+	if got := h.revisionsOf(resource); got != nil {
 		t.Fatalf("a contact that nobody has changed has revisions %v", got)
 	}
-	l.mustApply(PutContact{ID: "ann", Name: "Ann B", Addresses: []string{"+1", "+2"}})
+	h.mustApply(PutContact{ID: "ann", Name: "Ann B", Addresses: []string{"+1", "+2"}})
 	var list []store.Contact
-	for r := range l.state.Revisions.Of(resource) {
+	for r := range h.state.Revisions.Of(resource) {
 		row, err := store.RowOf[store.Contact](r)
 		if err != nil {
 			t.Fatal(err)
@@ -181,20 +181,20 @@ func TestRevisionsOfContacts(t *testing.T) {
 	if len(list) != 2 || list[0].Name != "Ann" || list[0].Known || len(list[1].Addresses) != 2 {
 		t.Fatalf("%+v, want Ann as the message made her, then as she is", list)
 	}
-	checkRevisions(t, l.state)
+	checkRevisions(t, h.state)
 
-	other := l.state.Revisions.Len()
-	l.state.Revisions.DeleteOf(resource)
-	if got := l.revisionsOf(resource); got != nil || l.state.Revisions.Len() != other-2 {
-		t.Fatalf("erased, it has revisions %v, and %d of %d are left", got, l.state.Revisions.Len(), other)
+	other := h.state.Revisions.Len()
+	h.state.Revisions.DeleteOf(resource)
+	if got := h.revisionsOf(resource); got != nil || h.state.Revisions.Len() != other-2 {
+		t.Fatalf("erased, it has revisions %v, and %d of %d are left", got, h.state.Revisions.Len(), other)
 	}
 }
 
 // TestRevisionsOfGroups are packed as those of everything else.
 func TestRevisionsOfGroups(t *testing.T) {
-	l := newHarness(t)
-	l.state.Groups.Put(store.Group{Handle: 9, ID: "g", Name: "G", Members: []store.AgentHandle{3, 4}, Revision: 12})
-	r, ok := store.PresentRevision(l.state, store.Subject{Noun: store.NounGroup, Handle: 9})
+	h := newHarness(t)
+	h.state.Groups.Put(store.Group{Handle: 9, ID: "g", Name: "G", Members: []store.AgentHandle{3, 4}, Revision: 12})
+	r, ok := store.PresentRevision(h.state, store.Subject{Noun: store.NounGroup, Handle: 9})
 	row, err := store.RowOf[store.Group](r)
 	if !ok || err != nil || row.Name != "G" || len(row.Members) != 2 || r.Revision != 12 {
 		t.Fatalf("%+v, %v, %v", row, ok, err)
@@ -204,16 +204,16 @@ func TestRevisionsOfGroups(t *testing.T) {
 // TestOlderSnapshotsHaveNoRevisions: what was kept before there were any is read,
 // and the next change keeps one.
 func TestOlderSnapshotsHaveNoRevisions(t *testing.T) {
-	l := newHarness(t)
-	l.setUpTeam(1, store.RotationSettings{})
-	l.state.Revisions = store.NewRevisions()
-	agent, _ := l.state.Agents.ByID(agentID(0))
+	h := newHarness(t)
+	h.setUpTeam(1, store.RotationSettings{})
+	h.state.Revisions = store.NewRevisions()
+	agent, _ := h.state.Agents.ByID(agentID(0))
 	resource := store.Subject{Noun: store.NounAgent, Handle: uint64(agent.Handle)}
-	if r, ok := store.PresentRevision(l.state, resource); !ok || r.Revision != agent.Revision || r.Actor != "" {
+	if r, ok := store.PresentRevision(h.state, resource); !ok || r.Revision != agent.Revision || r.Actor != "" {
 		t.Fatalf("%+v, %v, want what there is, by nobody known", r, ok)
 	}
-	l.mustApply(PutAgent{ID: agentID(0), Name: "Ann", SortKey: "ann"})
-	if got := l.revisionsOf(resource); len(got) != 1 {
+	h.mustApply(PutAgent{ID: agentID(0), Name: "Ann", SortKey: "ann"})
+	if got := h.revisionsOf(resource); len(got) != 1 {
 		t.Fatalf("revisions %v, want that of the change", got)
 	}
 }
@@ -222,14 +222,14 @@ func TestOlderSnapshotsHaveNoRevisions(t *testing.T) {
 // readable while its event is retained, costs little, and goes when the event does.
 func TestArchivedRevisions(t *testing.T) {
 	const members, changes = 1000, 200
-	l := newHarness(t)
+	h := newHarness(t)
 	var commands []Command
 	group := PutGroup{ID: "g", Name: "G"}
 	for i := range members {
 		commands, group.Members = append(commands, putAgent(i)), append(group.Members, ListedAgent{agentID(i)})
 	}
-	l.mustApplyAll(append(commands, group, PutTeam{ID: "t", Name: "T", Members: []TeamMember{{Agent: agentID(500)}, {Group: "g"}}}))
-	team, _ := l.state.Teams.ByID("t")
+	h.mustApplyAll(append(commands, group, PutTeam{ID: "t", Name: "T", Members: []TeamMember{{Agent: agentID(500)}, {Group: "g"}}}))
+	team, _ := h.state.Teams.ByID("t")
 	resource := store.Subject{Noun: store.NounTeam, Handle: uint64(team.Handle)}
 
 	var want []store.Revision
@@ -237,10 +237,10 @@ func TestArchivedRevisions(t *testing.T) {
 	for range changes / 2 {
 		agent := agentID([]int{0, members - 1, dice.IntN(500)}[dice.IntN(3)])
 		for _, change := range []Command{DeleteGroupMember{Group: "g", Agent: agent}, PutGroupMember{Group: "g", Agent: agent}} {
-			l.mustApply(change)
-			r, _ := l.state.Revisions.InForce(resource, l.state.Seq)
+			h.mustApply(change)
+			r, _ := h.state.Revisions.InForce(resource, h.state.Seq)
 			var ring []store.AgentHandle
-			for seat := range l.state.Members.Ring(team.Handle).After(rotation.Key{}) {
+			for seat := range h.state.Members.Ring(team.Handle).After(rotation.Key{}) {
 				ring = append(ring, store.AgentHandle(seat.Agent))
 			}
 			if !slices.Equal(r.RingOrder(), ring) {
@@ -250,46 +250,46 @@ func TestArchivedRevisions(t *testing.T) {
 		}
 	}
 
-	restored, err := store.ReadSnapshot(bytes.NewReader(snapshotBytes(t, l.state)))
+	restored, err := store.ReadSnapshot(bytes.NewReader(snapshotBytes(t, h.state)))
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, s := range []*store.State{l.state, restored} {
+	for _, s := range []*store.State{h.state, restored} {
 		for _, r := range want {
 			rec, _ := s.Records.ByID(r.Event)
 			if got, ok := s.Revisions.MadeBy(rec); !ok || !bytes.Equal(store.Encode(got), store.Encode(r)) {
 				t.Fatalf("revision %d has changed, or is gone", r.Revision)
 			}
 		}
-		if n := len(slices.Collect(s.Revisions.Of(resource))); n != store.MaxRevisions || *s.Revisions.Bytes != *l.state.Revisions.Bytes {
+		if n := len(slices.Collect(s.Revisions.Of(resource))); n != store.MaxRevisions || *s.Revisions.Bytes != *h.state.Revisions.Bytes {
 			t.Errorf("%d revisions are listed, and the archive has %d bytes", n, *s.Revisions.Bytes)
 		}
 	}
-	if each := *l.state.Revisions.Bytes / (changes - store.MaxRevisions); each > 4000 { // 11,000 in full
+	if each := *h.state.Revisions.Bytes / (changes - store.MaxRevisions); each > 4000 { // 11,000 in full
 		t.Errorf("a change to the group and its team takes %d bytes in the archive", each)
 	}
 
-	l.mustApply(PutHistoryRetention{Days: MinHistoryDays})
-	l.nowMs += (MinHistoryDays + 1) * store.DayMs
+	h.mustApply(PutHistoryRetention{Days: MinHistoryDays})
+	h.nowMs += (MinHistoryDays + 1) * store.DayMs
 	for range 20 {
-		l.apply()
+		h.apply()
 	}
-	if _, kept := l.state.Revisions.InForce(resource, want[0].Revision); kept || *l.state.Revisions.Bytes != 0 {
-		t.Errorf("the events have expired, but the archive has %d bytes", *l.state.Revisions.Bytes)
+	if _, kept := h.state.Revisions.InForce(resource, want[0].Revision); kept || *h.state.Revisions.Bytes != 0 {
+		t.Errorf("the events have expired, but the archive has %d bytes", *h.state.Revisions.Bytes)
 	}
 }
 
 // TestOpeningTagsAreErased: the tags on an opening event are free text about the contact.
 func TestOpeningTagsAreErased(t *testing.T) {
-	l := newHarness(t)
-	l.setUpTeam(1, store.RotationSettings{})
-	l.mustApply(OpenConversation{ID: "c", Inbox: "i", Contact: "p", Priority: 7, Tags: []string{"diabetes"}})
-	opening := l.lastRecords()[0]
+	h := newHarness(t)
+	h.setUpTeam(1, store.RotationSettings{})
+	h.mustApply(OpenConversation{ID: "c", Inbox: "i", Contact: "p", Priority: 7, Tags: []string{"diabetes"}})
+	opening := h.lastRecords()[0]
 	if opening.Routing.Priority != 7 || len(opening.Tags) != 1 {
 		t.Fatalf("the opening event is %+v", opening)
 	}
-	l.mustApply(EraseContact{Contact: "p"})
-	if bytes.Contains(snapshotBytes(t, l.state), []byte("diabetes")) {
+	h.mustApply(EraseContact{Contact: "p"})
+	if bytes.Contains(snapshotBytes(t, h.state), []byte("diabetes")) {
 		t.Error("the tag is still stored")
 	}
 }

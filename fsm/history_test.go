@@ -47,21 +47,21 @@ func TestAlteredHistoryIsRejected(t *testing.T) {
 		"the chain":                   func(s *store.State) { s.Chain[0]++ },
 		"the start of the chain":      func(s *store.State) { s.Forgotten.Chain[0]++ },
 	}
-	l := newHarness(t)
-	l.setUpTeam(40, store.RotationSettings{})
-	l.state.Settings.RecordBytes = 3 * store.SegmentBytes
-	l.fillSegments(5)
+	h := newHarness(t)
+	h.setUpTeam(40, store.RotationSettings{})
+	h.state.Settings.RecordBytes = 3 * store.SegmentBytes
+	h.fillSegments(5)
 	for _, deleted := range []uint64{0, 2} {
-		if l.state.Forgotten.Segments != deleted {
-			t.Fatalf("%d segments are deleted, want %d", l.state.Forgotten.Segments, deleted)
+		if h.state.Forgotten.Segments != deleted {
+			t.Fatalf("%d segments are deleted, want %d", h.state.Forgotten.Segments, deleted)
 		}
-		for reader, err := range chainErrors(t, l.state) {
+		for reader, err := range chainErrors(t, h.state) {
 			if err != nil {
 				t.Errorf("%d deleted segments, intact: %s: %v", deleted, reader, err)
 			}
 		}
 		for _, name := range slices.Sorted(maps.Keys(alterations)) {
-			s := l.state.Clone()
+			s := h.state.Clone()
 			s.Records.Full = slices.Clone(s.Records.Full)
 			alterations[name](s)
 			for reader, err := range chainErrors(t, s) {
@@ -70,27 +70,27 @@ func TestAlteredHistoryIsRejected(t *testing.T) {
 				}
 			}
 		}
-		l.nowMs += store.KeyLifeMs + 1
-		l.apply()
+		h.nowMs += store.KeyLifeMs + 1
+		h.apply()
 	}
 }
 
 // TestChangedSince compares with what a reader of every record would say.
 func TestChangedSince(t *testing.T) {
-	l := newHarness(t)
+	h := newHarness(t)
 	type change struct{ index, revision uint64 }
 	var changes []change
 	for i := range 20 {
 		c := putAgent(i % 5).(PutAgent)
 		c.Name += string(rune('a' + i))
-		l.mustApply(c)
-		l.apply() // an entry without a record
-		a, _ := l.state.Agents.ByID(agentID(i % 5))
-		changes = append(changes, change{l.state.Index - 1, a.Revision})
+		h.mustApply(c)
+		h.apply() // an entry without a record
+		a, _ := h.state.Agents.ByID(agentID(i % 5))
+		changes = append(changes, change{h.state.Index - 1, a.Revision})
 	}
 	for _, c := range changes {
-		for index := range l.state.Index + 2 {
-			if got, want := l.state.Records.ChangedSince(c.revision, index), c.index > index; got != want {
+		for index := range h.state.Index + 2 {
+			if got, want := h.state.Records.ChangedSince(c.revision, index), c.index > index; got != want {
 				t.Errorf("revision %d of entry %d, since %d: %v", c.revision, c.index, index, got)
 			}
 		}
@@ -100,32 +100,32 @@ func TestChangedSince(t *testing.T) {
 // TestHappenedSince finds a rare event behind a record, among many and after some were forgotten,
 // and says what a look at each record says.
 func TestHappenedSince(t *testing.T) {
-	l := newHarness(t)
-	l.createMarkedContacts()
-	before := l.state.Records.Newest()
-	if store.HappenedSince(l.state, before, store.ContactErased) {
+	h := newHarness(t)
+	h.createMarkedContacts()
+	before := h.state.Records.Newest()
+	if store.HappenedSince(h.state, before, store.ContactErased) {
 		t.Error("nobody has been erased yet")
 	}
-	l.mustApply(EraseContact{"x"})
-	erased := l.state.Records.Newest()
-	for rec := range l.state.Records.From(store.RecordID{}) {
+	h.mustApply(EraseContact{"x"})
+	erased := h.state.Records.Newest()
+	for rec := range h.state.Records.From(store.RecordID{}) {
 		want := false
-		for later := range l.state.Records.From(rec.ID) {
+		for later := range h.state.Records.From(rec.ID) {
 			want = want || later.ID != rec.ID && later.Event == store.ContactErased
 		}
-		if got := store.HappenedSince(l.state, rec.ID, store.TokenRevoked, store.ContactErased); got != want {
+		if got := store.HappenedSince(h.state, rec.ID, store.TokenRevoked, store.ContactErased); got != want {
 			t.Errorf("behind %v: %v, want %v", rec.ID, got, want)
 		}
 	}
-	if store.HappenedSince(l.state, before, store.TokenRevoked) {
+	if store.HappenedSince(h.state, before, store.TokenRevoked) {
 		t.Error("no token was revoked")
 	}
-	l.fillSegments(3)
-	if !store.HappenedSince(l.state, before, store.ContactErased) || store.HappenedSince(l.state, erased, store.ContactErased) {
+	h.fillSegments(3)
+	if !store.HappenedSince(h.state, before, store.ContactErased) || store.HappenedSince(h.state, erased, store.ContactErased) {
 		t.Error("segments later it is found no more, or twice")
 	}
-	store.ForgetOldest(&l.state.Records, false)
-	if !store.HappenedSince(l.state, before, store.TokenRevoked) {
+	store.ForgetOldest(&h.state.Records, false)
+	if !store.HappenedSince(h.state, before, store.TokenRevoked) {
 		t.Error("what was forgotten may have told of anything")
 	}
 }
@@ -144,37 +144,37 @@ func uncompressedClone(s *store.State) *store.State {
 // the front of the history expires and after a restore.
 func TestCompressedHistoryReadsBack(t *testing.T) {
 	random := rand.New(rand.NewPCG(4, 1))
-	l := newHarness(t)
-	l.setUpTeam(3, store.RotationSettings{})
-	l.mustApply(setAvailable(0), PutHistoryRetention{Days: 7})
-	written := slices.Collect(l.state.Records.From(store.RecordID{}))
-	for round := 0; l.state.Forgotten.Segments < 2; round++ {
-		l.nowMs += store.DayMs / 16
+	h := newHarness(t)
+	h.setUpTeam(3, store.RotationSettings{})
+	h.mustApply(setAvailable(0), PutHistoryRetention{Days: 7})
+	written := slices.Collect(h.state.Records.From(store.RecordID{}))
+	for round := 0; h.state.Forgotten.Segments < 2; round++ {
+		h.nowMs += store.DayMs / 16
 		items := make([]Item, 1+random.IntN(80))
 		for k := range items {
-			items[k] = l.item(openCommand(fmt.Sprint("c", round, "-", k)))
+			items[k] = h.item(openCommand(fmt.Sprint("c", round, "-", k)))
 			if random.IntN(40) == 0 { // larger than a block
 				items[k].Principal = fmt.Sprintf("agent:%05000d", k)
 			}
 		}
-		l.apply(items...)
-		written = append(written, l.lastRecords()...)
+		h.apply(items...)
+		written = append(written, h.lastRecords()...)
 		if round%40 == 39 {
-			checkReaders(t, l.state, written, random)
+			checkReaders(t, h.state, written, random)
 		}
 	}
-	if r := &l.state.Records; len(r.Full) < 2 || r.Full[1].Blocks == nil {
+	if r := &h.state.Records; len(r.Full) < 2 || r.Full[1].Blocks == nil {
 		t.Fatalf("%d full segments, and the second is not compressed", len(r.Full))
 	}
-	data := snapshotBytes(t, l.state)
-	if !bytes.Equal(data, snapshotBytes(t, uncompressedClone(l.state))) {
+	data := snapshotBytes(t, h.state)
+	if !bytes.Equal(data, snapshotBytes(t, uncompressedClone(h.state))) {
 		t.Error("compression changes the snapshot")
 	}
 	restored, err := store.ReadSnapshot(bytes.NewReader(data))
 	if err != nil {
 		t.Fatal(err)
 	}
-	checkReaders(t, l.state, written, random)
+	checkReaders(t, h.state, written, random)
 	checkReaders(t, restored, written, random)
 }
 
@@ -221,35 +221,35 @@ func startsWith(records iter.Seq[store.Record], want []store.Record) bool {
 }
 
 func TestHistoryIsCompressedToLessThanHalf(t *testing.T) {
-	l := newHarness(t)
-	l.setUpTeam(20, store.RotationSettings{})
-	l.mustApply(setAvailable(0), setAvailable(7))
-	l.fillSegments(3)
-	if full := l.state.Records.Full[1]; full.Data != nil || cap(full.Compressed) > store.SegmentBytes/2 {
+	h := newHarness(t)
+	h.setUpTeam(20, store.RotationSettings{})
+	h.mustApply(setAvailable(0), setAvailable(7))
+	h.fillSegments(3)
+	if full := h.state.Records.Full[1]; full.Data != nil || cap(full.Compressed) > store.SegmentBytes/2 {
 		t.Errorf("a full segment keeps %d uncompressed and %d compressed bytes", len(full.Data), cap(full.Compressed))
 	}
 }
 
-// TestRecordSketchesMatchRecords: a sketch says what the whole record says, of each that reports count, from
-// any record on and over several segments.
+// TestRecordSketchesMatchRecords: a sketch says what the whole record says, of each that reports
+// count, from any record on and over several segments.
 func TestRecordSketchesMatchRecords(t *testing.T) {
-	l := newHarness(t)
-	l.setUpTeam(4, store.RotationSettings{OfferSeconds: uint32Ptr(30)})
-	l.mustApply(setAvailable(0), setAvailable(1))
+	h := newHarness(t)
+	h.setUpTeam(4, store.RotationSettings{OfferSeconds: uint32Ptr(30)})
+	h.mustApply(setAvailable(0), setAvailable(1))
 	for i := range 700 {
 		id := store.ConversationID(fmt.Sprint("c", i))
-		l.mustApply(openCommand(string(id)), PutPresence{Agent: agentID(1), Status: []string{"away", "available"}[i%2], Reason: strings.Repeat("\u20ac", 150)})
-		l.mustApply(AddMessage{Conversation: id, ID: fmt.Sprint("m", i), MintedID: id + "n", Direction: store.Outbound.String(), Automatic: i%3 == 0})
+		h.mustApply(openCommand(string(id)), PutPresence{Agent: agentID(1), Status: []string{"away", "available"}[i%2], Reason: strings.Repeat("\u20ac", 150)})
+		h.mustApply(AddMessage{Conversation: id, ID: fmt.Sprint("m", i), MintedID: id + "n", Direction: store.Outbound.String(), Automatic: i%3 == 0})
 		if i%5 == 0 {
-			l.mustApply(CloseConversation{Conversation: id})
+			h.mustApply(CloseConversation{Conversation: id})
 		}
-		l.nowMs += 20_000
+		h.nowMs += 20_000
 	}
-	if n := len(l.state.Records.Full); n < 1 {
+	if n := len(h.state.Records.Full); n < 1 {
 		t.Fatalf("%d full segments", n)
 	}
 	var want []store.Record
-	for rec := range l.state.Records.From(store.RecordID{}) {
+	for rec := range h.state.Records.From(store.RecordID{}) {
 		if rec.Decision == nil && !store.SketchedEvents[rec.Event] {
 			continue
 		}
@@ -272,7 +272,7 @@ func TestRecordSketchesMatchRecords(t *testing.T) {
 			after = want[from-1].ID
 		}
 		i := from
-		for rec := range store.Sketches(&l.state.Records, after) {
+		for rec := range store.Sketches(&h.state.Records, after) {
 			got := *rec
 			if d := got.Decision; d != nil {
 				one := *d
@@ -303,7 +303,7 @@ func searchPassedOver(s *store.State, q store.PassedOverSearch) (list []string, 
 	}
 }
 
-// searchPassedOverNaively is the dumb search.
+// searchPassedOverNaively is the naive search.
 func searchPassedOverNaively(s *store.State, q store.PassedOverSearch) (list []string) {
 	for rec := range s.Records.From(store.RecordID{}) {
 		if rec.Decision == nil || rec.TimeMs < q.SinceMs || q.UntilMs > 0 && rec.TimeMs >= q.UntilMs {
@@ -321,31 +321,31 @@ func searchPassedOverNaively(s *store.State, q store.PassedOverSearch) (list []s
 // TestPassedOverSearch: it finds what a walk over every record finds, over several
 // segments, from and to any moment, in pages of any size, and after a restore.
 func TestPassedOverSearch(t *testing.T) {
-	l := newHarness(t)
-	l.setUpTeam(4, store.RotationSettings{DrainBurst: uint32Ptr(0)})
-	l.mustApply(setAvailable(0), setAvailable(1))
+	h := newHarness(t)
+	h.setUpTeam(4, store.RotationSettings{DrainBurst: uint32Ptr(0)})
+	h.mustApply(setAvailable(0), setAvailable(1))
 	var moments []int64
 	for i := range 900 {
-		l.nowMs += 1000
-		l.mustApply(openCommand(fmt.Sprint("c", i)), PutPresence{Agent: agentID(1), Status: []string{"away", "available"}[i%2], Reason: strings.Repeat("\u20ac", 150)})
-		moments = append(moments, l.nowMs)
+		h.nowMs += 1000
+		h.mustApply(openCommand(fmt.Sprint("c", i)), PutPresence{Agent: agentID(1), Status: []string{"away", "available"}[i%2], Reason: strings.Repeat("\u20ac", 150)})
+		moments = append(moments, h.nowMs)
 	}
-	l.nowMs++
-	l.mustApply(setAvailable(2))
-	if n := len(l.state.Records.Full); n < 1 {
+	h.nowMs++
+	h.mustApply(setAvailable(2))
+	if n := len(h.state.Records.Full); n < 1 {
 		t.Fatalf("%d full segments", n)
 	}
-	restored := restoreSnapshot(t, snapshotBytes(t, l.state))
+	restored := restoreSnapshot(t, snapshotBytes(t, h.state))
 	for i := range 4 {
-		row, _ := l.state.Agents.ByID(agentID(i))
+		row, _ := h.state.Agents.ByID(agentID(i))
 		for _, q := range []store.PassedOverSearch{
 			{SinceMs: 0}, {SinceMs: moments[100]}, {SinceMs: moments[100] + 1}, {SinceMs: moments[99], UntilMs: moments[400]},
-			{SinceMs: moments[len(moments)-1]}, {SinceMs: l.nowMs + 1}, {UntilMs: moments[0]},
+			{SinceMs: moments[len(moments)-1]}, {SinceMs: h.nowMs + 1}, {UntilMs: moments[0]},
 		} {
 			q.Agent = row.Handle
-			want := searchPassedOverNaively(l.state, q)
+			want := searchPassedOverNaively(h.state, q)
 			for _, q.Most = range []int{50, 100_000} {
-				if got, _ := searchPassedOver(l.state, q); !slices.Equal(got, want) {
+				if got, _ := searchPassedOver(h.state, q); !slices.Equal(got, want) {
 					t.Errorf("%+v finds %d, not %d", q, len(got), len(want))
 				}
 				if got, pages := searchPassedOver(restored, q); !slices.Equal(got, want) || q.Most > 10_000 && pages != 1 {
@@ -354,7 +354,7 @@ func TestPassedOverSearch(t *testing.T) {
 			}
 		}
 	}
-	if want := searchPassedOverNaively(l.state, store.PassedOverSearch{Agent: 0}); len(want) > 0 {
+	if want := searchPassedOverNaively(h.state, store.PassedOverSearch{Agent: 0}); len(want) > 0 {
 		t.Errorf("nobody was passed over: %v", want)
 	}
 }
@@ -418,13 +418,13 @@ func checkAssignmentEvents(t interface{ Fatalf(string, ...any) }, before, after 
 
 func TestErasureKeepsTheAssigneeOfALead(t *testing.T) {
 	for level, want := range map[uint32]store.AgentID{erasedLeadKeptSince - 1: "", erasedLeadKeptSince: agentID(0)} {
-		l := newSalesHarness(t, PutTeam{})
-		l.state.Semantics = level
-		before := l.state.Clone()
-		l.openLead("lead", "p")
-		l.wantAssignee("lead", agentID(0), store.StatusOpen)
-		l.mustApply(EraseContact{"p"})
-		l.wantAssignee("lead", want, store.StatusClosed)
-		checkAssignmentEvents(t, before, l.state)
+		h := newSalesHarness(t, PutTeam{})
+		h.state.Semantics = level
+		before := h.state.Clone()
+		h.openLead("lead", "p")
+		h.wantAssignee("lead", agentID(0), store.StatusOpen)
+		h.mustApply(EraseContact{"p"})
+		h.wantAssignee("lead", want, store.StatusClosed)
+		checkAssignmentEvents(t, before, h.state)
 	}
 }

@@ -162,8 +162,8 @@ func (tx *Tx) findInboxAndAgent(inbox store.InboxID, agent store.AgentID) (store
 	return i, a, nil
 }
 
-// serveQueuesAfterGroupChange serves the queues after a group's members change, because agents may have gained
-// access to an inbox. Call it after storing the group.
+// serveQueuesAfterGroupChange serves the queues after a group's members change, because agents may
+// have gained access to an inbox. Call it after storing the group.
 func (tx *Tx) serveQueuesAfterGroupChange(group store.Group) {
 	tx.markStaleOffers() // the group may determine who is on a shift
 	if _, named := store.First(tx.Inboxes.Naming(store.Participant{Group: group.Handle})); named {

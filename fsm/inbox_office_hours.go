@@ -26,8 +26,8 @@ func (a InboxAssignment) officeHours(s *store.State) store.OfficeHours {
 	return store.OfficeHours{Hours: row.Handle, Outside: store.OutsideHours(outside)}
 }
 
-// outsideHoursAction returns the action for c, which is arriving in inbox now. While conversations held
-// outside office hours remain, new ones wait behind them to preserve the order of arrival.
+// outsideHoursAction returns the action for c, which is arriving in inbox now. While conversations
+// held outside office hours remain, new ones wait behind them to preserve the order of arrival.
 func (tx *Tx) outsideHoursAction(c *store.Conversation, inbox store.Inbox) store.OutsideHours {
 	if inbox.Mode == store.ModeManual {
 		return store.OutsideAssign
@@ -55,9 +55,9 @@ func (tx *Tx) routeHeldForSchedule(schedule store.Schedule) {
 	}
 }
 
-// routeHeldOutsideHours routes the conversations held outside office hours, in order of arrival, if the
-// inbox is open. because is the trigger of the decisions. If the entry runs out of steps, a
-// timer continues.
+// routeHeldOutsideHours routes the conversations held outside office hours, in order of arrival, if
+// the inbox is open. trigger is recorded in the decisions. If the entry runs out of steps, a timer
+// continues.
 func (tx *Tx) routeHeldOutsideHours(inbox store.Inbox, trigger store.Event) {
 	if h := inbox.Rules.Hours; inbox.Removed || h != 0 && !store.ScheduleOpen(tx.State, h) {
 		return

@@ -10,24 +10,24 @@ import (
 )
 
 // putGroup puts a group row as its command would, and tells the inboxes.
-func (l *harness) putGroup(id store.GroupID, members ...int) {
-	l.t.Helper()
-	row, known := l.state.Groups.ByID(id)
+func (h *harness) putGroup(id store.GroupID, members ...int) {
+	h.t.Helper()
+	row, known := h.state.Groups.ByID(id)
 	if !known {
-		row = store.Group{Handle: store.GroupHandle(l.state.MintSmall()), ID: id, Name: string(id)}
+		row = store.Group{Handle: store.GroupHandle(h.state.MintSmall()), ID: id, Name: string(id)}
 	}
 	row.Members = nil
 	for _, i := range members {
-		agent, _ := l.state.Agents.ByID(agentID(i))
+		agent, _ := h.state.Agents.ByID(agentID(i))
 		row.Members = append(row.Members, agent.Handle)
 	}
-	l.state.Groups.Put(row)
-	l.state.Index++
-	tx := &Tx{State: l.state, steps: StepsPerEntry}
+	h.state.Groups.Put(row)
+	h.state.Index++
+	tx := &Tx{State: h.state, steps: StepsPerEntry}
 	tx.beginTimerWork()
 	tx.serveQueuesAfterGroupChange(row)
 	tx.sealHashChain()
-	checkState(l.t, l.state)
+	checkState(h.t, h.state)
 }
 
 func checkState(t testing.TB, s *store.State) {
@@ -36,9 +36,9 @@ func checkState(t testing.TB, s *store.State) {
 	}
 }
 
-func (l *harness) assigneeID(id string) store.AgentID {
-	l.t.Helper()
-	agent, _ := l.state.Agents.Get(l.conversation(store.ConversationID(id)).Assignment.Assignee)
+func (h *harness) assigneeID(id string) store.AgentID {
+	h.t.Helper()
+	agent, _ := h.state.Agents.Get(h.conversation(store.ConversationID(id)).Assignment.Assignee)
 	return agent.ID
 }
 
@@ -46,36 +46,36 @@ func (l *harness) assigneeID(id string) store.AgentID {
 // once; who leaves the group leaves the ring, who comes takes what waits, and access
 // through a group is access.
 func TestGroupsOfAnInbox(t *testing.T) {
-	l := newHarness(t)
-	l.setUpTeam(4, store.RotationSettings{})
+	h := newHarness(t)
+	h.setUpTeam(4, store.RotationSettings{})
 	for i := range 4 {
-		l.mustApply(setAvailable(i))
+		h.mustApply(setAvailable(i))
 	}
-	l.putGroup("g", 0, 1)
-	l.mustApply(PutInbox{ID: "i", Name: "I", Assignment: InboxAssignment{Mode: "rotation", Team: "t"},
+	h.putGroup("g", 0, 1)
+	h.mustApply(PutInbox{ID: "i", Name: "I", Assignment: InboxAssignment{Mode: "rotation", Team: "t"},
 		Access: []RosterEntry{{Group: "g"}, {Agent: agentID(1)}}, Members: []RosterEntry{{Group: "g"}}})
 	for n, want := range []int{0, 1, 0, 1} {
-		l.mustApply(openCommand(fmt.Sprint("c", n)))
-		if got := l.assigneeID(fmt.Sprint("c", n)); got != agentID(want) {
+		h.mustApply(openCommand(fmt.Sprint("c", n)))
+		if got := h.assigneeID(fmt.Sprint("c", n)); got != agentID(want) {
 			t.Fatalf("conversation %d went to %s, want %s", n, got, agentID(want))
 		}
 	}
-	if r := l.mustReject(DeleteInboxAccess{Inbox: "i", Agent: agentID(0)}); r.Reason != store.NotFound {
+	if r := h.mustReject(DeleteInboxAccess{Inbox: "i", Agent: agentID(0)}); r.Reason != store.NotFound {
 		t.Errorf("taking out who is there through a group: %+v", r)
 	}
 
-	l.putGroup("g", 2)
-	l.mustApply(openCommand("waits")) // 2 is a member through the group, with access through it
-	if got := l.assigneeID("waits"); got != agentID(2) {
+	h.putGroup("g", 2)
+	h.mustApply(openCommand("waits")) // 2 is a member through the group, with access through it
+	if got := h.assigneeID("waits"); got != agentID(2) {
 		t.Fatalf("it went to %s, who is not in the group any more", got)
 	}
-	l.putGroup("g")
-	l.mustApply(openCommand("late"))
-	if got := l.assigneeID("late"); got != "" {
+	h.putGroup("g")
+	h.mustApply(openCommand("late"))
+	if got := h.assigneeID("late"); got != "" {
 		t.Fatalf("a group without members let %s in", got)
 	}
-	l.putGroup("g", 3)
-	if got := l.assigneeID("late"); got != agentID(3) {
+	h.putGroup("g", 3)
+	if got := h.assigneeID("late"); got != agentID(3) {
 		t.Fatalf("what waited is with %q after the group let somebody in", got)
 	}
 }
@@ -83,52 +83,52 @@ func TestGroupsOfAnInbox(t *testing.T) {
 // TestOwnerBacklogSpansEntries: more waits for an owner than one entry can give; the next goes
 // on at once, and nothing is given twice.
 func TestOwnerBacklogSpansEntries(t *testing.T) {
-	l := newHarness(t)
-	l.setUpTeam(1, store.RotationSettings{})
-	l.mustApply(PutInbox{ID: "i", Name: "I", Assignment: InboxAssignment{Mode: "rotation", Team: "t", WhenOwnerAbsent: "wait"}},
+	h := newHarness(t)
+	h.setUpTeam(1, store.RotationSettings{})
+	h.mustApply(PutInbox{ID: "i", Name: "I", Assignment: InboxAssignment{Mode: "rotation", Team: "t", WhenOwnerAbsent: "wait"}},
 		PutContact{ID: "p", Name: "P", Owner: agentID(0)})
 	const many = StepsPerEntry + 10
 	var opens []Command
 	for i := range many {
 		opens = append(opens, openCommand(fmt.Sprint("c", i)))
 	}
-	l.mustApplyAll(opens)
-	l.mustApply(setAvailable(0))
-	agent, _ := l.state.Agents.ByID(agentID(0))
-	if !ownsContacts(l.state, agent.Handle) {
+	h.mustApplyAll(opens)
+	h.mustApply(setAvailable(0))
+	agent, _ := h.state.Agents.ByID(agentID(0))
+	if !ownsContacts(h.state, agent.Handle) {
 		t.Error("she owns a contact")
 	}
-	if got := l.state.OpenOf(agent.Handle); got != StepsPerEntry {
+	if got := h.state.OpenOf(agent.Handle); got != StepsPerEntry {
 		t.Fatalf("one entry gave her %d, want its %d steps", got, StepsPerEntry)
 	}
-	if due, ok := l.state.NextDue(); !ok || due > l.nowMs {
-		t.Fatalf("the rest is due at %d, want now, %d", due, l.nowMs)
+	if due, ok := h.state.NextDue(); !ok || due > h.nowMs {
+		t.Fatalf("the rest is due at %d, want now, %d", due, h.nowMs)
 	}
-	l.apply()
-	if got := l.state.OpenOf(agent.Handle); got != many {
+	h.apply()
+	if got := h.state.OpenOf(agent.Handle); got != many {
 		t.Fatalf("she has %d, want %d", got, many)
 	}
-	checkIndexes(t, l.state)
+	checkIndexes(t, h.state)
 }
 
 // TestLimitsOfAnInbox: as many entries as it may have, and not one more.
 func TestLimitsOfAnInbox(t *testing.T) {
-	l := newHarness(t)
+	h := newHarness(t)
 	var agents []Command
 	var full []RosterEntry
 	for i := range store.MaxMembers + 1 {
 		agents = append(agents, putAgent(i))
 		full = append(full, RosterEntry{Agent: agentID(i)})
 	}
-	l.mustApplyAll(agents)
-	l.mustApply(PutInbox{ID: "i", Name: "I", Access: full[:store.MaxMembers], Members: full[:store.MaxMembers]})
+	h.mustApplyAll(agents)
+	h.mustApply(PutInbox{ID: "i", Name: "I", Access: full[:store.MaxMembers], Members: full[:store.MaxMembers]})
 	for _, c := range []Command{PutInboxAccess{"i", agentID(store.MaxMembers)}, PutInboxMember{"i", agentID(store.MaxMembers)}} {
-		if r := l.mustReject(c); r.Reason != store.ListFull {
+		if r := h.mustReject(c); r.Reason != store.ListFull {
 			t.Errorf("%T: %+v", c, r)
 		}
 	}
 	for _, c := range []Command{PutInbox{ID: "i", Name: "I", Access: full}, PutInbox{ID: "i", Name: "I", Members: full}} {
-		if r := l.mustReject(c); r.Reason != store.Invalid || r.Fields[0].Code != "too_many" {
+		if r := h.mustReject(c); r.Reason != store.Invalid || r.Fields[0].Code != "too_many" {
 			t.Errorf("%+v", r)
 		}
 	}
@@ -141,40 +141,40 @@ func ownsContacts(s *store.State, agent store.AgentHandle) bool {
 }
 
 // putInboxWithOfficeHours puts an inbox that waits for the schedule office, which opens after ms.
-func (l *harness) putInboxWithOfficeHours(ms int64) {
-	l.t.Helper()
-	l.mustApply(officeSchedule(newHorizon(l.nowMs, 0, store.Flip{AtMs: l.nowMs + ms, On: 1})))
-	l.mustApply(PutInbox{ID: "i", Name: "I", Assignment: InboxAssignment{Mode: "rotation", Team: "t", Hours: "office", OutsideHours: "wait"}})
+func (h *harness) putInboxWithOfficeHours(ms int64) {
+	h.t.Helper()
+	h.mustApply(officeSchedule(newHorizon(h.nowMs, 0, store.Flip{AtMs: h.nowMs + ms, On: 1})))
+	h.mustApply(PutInbox{ID: "i", Name: "I", Assignment: InboxAssignment{Mode: "rotation", Team: "t", Hours: "office", OutsideHours: "wait"}})
 }
 
 // TestBacklogIsRoutedWhenOfficeOpens: they go on in the order in which they came, however
 // many entries that takes, and what comes meanwhile waits behind them.
 func TestBacklogIsRoutedWhenOfficeOpens(t *testing.T) {
 	const n = StepsPerEntry + 50
-	l := newHarness(t)
-	l.setUpTeam(2, store.RotationSettings{})
-	l.mustApply(setAvailable(0), setAvailable(1))
-	l.putInboxWithOfficeHours(1000)
+	h := newHarness(t)
+	h.setUpTeam(2, store.RotationSettings{})
+	h.mustApply(setAvailable(0), setAvailable(1))
+	h.putInboxWithOfficeHours(1000)
 	for i := range n {
-		l.mustApply(openCommand(fmt.Sprintf("c%04d", i)))
+		h.mustApply(openCommand(fmt.Sprintf("c%04d", i)))
 	}
-	l.nowMs += 1000
+	h.nowMs += 1000
 	var order []string
 	look := func() {
-		for _, rec := range l.lastRecords() {
+		for _, rec := range h.lastRecords() {
 			if rec.Event == store.ConversationRequeued {
-				c, _ := l.state.Conversations.Get(rec.Conversation)
+				c, _ := h.state.Conversations.Get(rec.Conversation)
 				order = append(order, string(c.ID))
 			}
 		}
 	}
-	l.mustApply(openCommand("late"))
+	h.mustApply(openCommand("late"))
 	look()
-	if got := l.conversation("late").Assignment; got.Cause != store.CauseOutsideHours {
+	if got := h.conversation("late").Assignment; got.Cause != store.CauseOutsideHours {
 		t.Errorf("what came while others waited is %s (%s)", got.State, got.Cause)
 	}
-	for due, ok := l.state.NextDue(); ok && due <= l.nowMs; due, ok = l.state.NextDue() {
-		l.apply()
+	for due, ok := h.state.NextDue(); ok && due <= h.nowMs; due, ok = h.state.NextDue() {
+		h.apply()
 		look()
 	}
 	if len(order) != n+1 || order[n] != "late" || order[0] != "c0000" || order[n-1] != fmt.Sprintf("c%04d", n-1) {
@@ -186,31 +186,31 @@ func TestBacklogIsRoutedWhenOfficeOpens(t *testing.T) {
 // the next ones go on until all have followed.
 func TestShiftPresenceChangesInBatches(t *testing.T) {
 	const n = StepsPerEntry + 100
-	l := newHarness(t)
-	l.setUpTeam(n, store.RotationSettings{})
-	put := officeSchedule(newHorizon(l.nowMs, 0, store.Flip{AtMs: l.nowMs + 1000, On: 3}, store.Flip{AtMs: l.nowMs + 2000, On: 0}), "early")
+	h := newHarness(t)
+	h.setUpTeam(n, store.RotationSettings{})
+	put := officeSchedule(newHorizon(h.nowMs, 0, store.Flip{AtMs: h.nowMs + 1000, On: 3}, store.Flip{AtMs: h.nowMs + 2000, On: 0}), "early")
 	put.Presence = true
 	for i := range n {
 		put.Shifts[0].Agents = append(put.Shifts[0].Agents, RosterEntry{Agent: agentID(i)})
 	}
-	l.mustApply(put)
+	h.mustApply(put)
 	there := func() (count int) {
 		for i := range n {
-			if l.status(i) == rotation.StatusAvailable {
+			if h.status(i) == rotation.StatusAvailable {
 				count++
 			}
 		}
 		return count
 	}
-	l.nowMs += 1000
-	l.apply()
+	h.nowMs += 1000
+	h.apply()
 	if got := there(); got == 0 || got > StepsPerEntry {
 		t.Fatalf("%d follow in one entry", got)
 	}
-	l.nowMs += 1000 // it ends before all have begun
-	for due, ok := l.state.NextDue(); ok && due <= l.nowMs; due, ok = l.state.NextDue() {
+	h.nowMs += 1000 // it ends before all have begun
+	for due, ok := h.state.NextDue(); ok && due <= h.nowMs; due, ok = h.state.NextDue() {
 		before := there()
-		l.apply()
+		h.apply()
 		if got := there(); got-before > StepsPerEntry || before-got > StepsPerEntry {
 			t.Fatal("an entry did more than its steps")
 		}
@@ -223,29 +223,29 @@ func TestShiftPresenceChangesInBatches(t *testing.T) {
 // TestScheduleQueriesForRules: what rules ask is answered for now, with groups expanded, and a
 // removed schedule is closed.
 func TestScheduleQueriesForRules(t *testing.T) {
-	l := newHarness(t)
-	l.setUpTeam(3, store.RotationSettings{})
-	l.putGroup("g", 1)
-	put := officeSchedule(newHorizon(l.nowMs, 0, store.Flip{AtMs: l.nowMs + 1000, On: 3}), "early")
+	h := newHarness(t)
+	h.setUpTeam(3, store.RotationSettings{})
+	h.putGroup("g", 1)
+	put := officeSchedule(newHorizon(h.nowMs, 0, store.Flip{AtMs: h.nowMs + 1000, On: 3}), "early")
 	put.Shifts[0].Agents = []RosterEntry{{Agent: agentID(0)}, {Group: "g"}}
-	l.mustApply(put)
-	row, _ := l.state.Schedules.ByID("office")
+	h.mustApply(put)
+	row, _ := h.state.Schedules.ByID("office")
 	ask := func() string {
-		said := []string{fmt.Sprint(store.ScheduleOpen(l.state, row.Handle))}
+		said := []string{fmt.Sprint(store.ScheduleOpen(h.state, row.Handle))}
 		for i := range 3 {
-			said = append(said, fmt.Sprint(store.OnShift(l.state, row.Handle, l.agentHandle(i))))
+			said = append(said, fmt.Sprint(store.OnShift(h.state, row.Handle, h.agentHandle(i))))
 		}
 		return strings.Join(said, " ")
 	}
 	if got := ask(); got != "false false false false" {
 		t.Errorf("before it begins: %s", got)
 	}
-	l.nowMs += 1000
-	l.apply()
+	h.nowMs += 1000
+	h.apply()
 	if got := ask(); got != "true true true false" {
 		t.Errorf("when it is on: %s", got)
 	}
-	l.mustApply(DeleteSchedule{"office"})
+	h.mustApply(DeleteSchedule{"office"})
 	if got := ask(); got != "false false false false" {
 		t.Errorf("when it is removed: %s", got)
 	}

@@ -3,7 +3,7 @@ package fsm
 import "github.com/rondohq/rondo/fsm/store"
 
 // jobHandlers maps each kind to its step function, which reports whether the entry may continue with
-// more chores. A duplicate number does not compile.
+// more jobs. A duplicate number does not compile.
 var jobHandlers = [...]func(*Tx, store.Chore) (more bool){
 	store.ChoreRequeue:     (*Tx).stepRequeueJob,
 	store.ChoreRehome:      (*Tx).stepRerouteJob,
@@ -28,13 +28,13 @@ var jobHandlers = [...]func(*Tx, store.Chore) (more bool){
 	store.ChoreBaseline: (*Tx).stepBaselineJob,
 }
 
-// startJob stores the chore with the current command's actor. It starts after the entry's commands.
+// startJob stores the job with the current command's actor. It starts after the entry's commands.
 func (tx *Tx) startJob(c store.Chore) {
 	c.Actor, c.Via, c.BegunMs = tx.actor, tx.via, tx.NowMs
 	tx.Chores.Put(c)
 }
 
-// runJobs runs chores until the entry has no steps left. NextDue requests another entry while
+// runJobs runs jobs until the entry has no steps left. NextDue requests another entry while
 // any remain.
 func (tx *Tx) runJobs() {
 	for tx.Chores.Len() > 0 { // iterating allocates, even over an empty table
@@ -73,8 +73,8 @@ func (tx *Tx) stepRerouteJob(job store.Chore) (more bool) {
 	return more
 }
 
-// advanceJob spends a step on next and advances the chore past it. If found is false, it deletes the
-// chore.
+// advanceJob spends a step on next and advances the job past it. If found is false, it deletes the
+// job.
 func (tx *Tx) advanceJob(c store.Chore, next store.Conversation, found bool) (more bool) {
 	if !found {
 		tx.Chores.Delete(c)
@@ -88,13 +88,13 @@ func (tx *Tx) advanceJob(c store.Chore, next store.Conversation, found bool) (mo
 	return true
 }
 
-// beginJobStep starts a unit of work on behalf of the chore's actor.
+// beginJobStep starts a unit of work on behalf of the job's actor.
 func (tx *Tx) beginJobStep(c store.Chore) {
 	tx.beginTimerWork()
 	tx.actor, tx.via, tx.triggerOverride = c.Actor, c.Via, c.Because
 }
 
-// unassignForJob takes row from its assignee on behalf of the chore's actor.
+// unassignForJob takes row from its assignee on behalf of the job's actor.
 func (tx *Tx) unassignForJob(c store.Chore, row store.Conversation) {
 	tx.beginJobStep(c)
 	tx.unassignFromRemovedAgent(&row)

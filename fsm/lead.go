@@ -106,8 +106,8 @@ func (tx *Tx) openLeadByStep(a *store.AssignStep, exec *ruleExecution, in store.
 	return err
 }
 
-// tryOwnersForLead routes an unassigned lead that is bound for team to the owner of its contact or, if
-// there is none, of its account. It reports false if the caller must continue routing.
+// tryOwnersForLead routes an unassigned lead that is bound for team to the owner of its contact or,
+// if there is none, of its account. It reports false if the caller must continue routing.
 func (tx *Tx) tryOwnersForLead(lead *store.Conversation, team store.TeamHandle, form store.InboxHandle, event store.Event) bool {
 	if owner := ownerOf(tx.State, store.CustomerOf(tx.State, *lead)); owner != 0 {
 		return tx.tryContactOwner(lead, inboxSettingsForLead(tx.State, team, form), owner, event)
@@ -115,9 +115,9 @@ func (tx *Tx) tryOwnersForLead(lead *store.Conversation, team store.TeamHandle, 
 	return tx.tryAccountOwnerForLead(lead, team, form, event)
 }
 
-// isRepeatedFormLead reports whether c is an assigned, offered or reserved lead that was open before the run began, and the
-// run was started by the lead's opening, another form or the contact's qualification. Assigning c
-// again would use a second turn.
+// isRepeatedFormLead reports whether c is an assigned, offered or reserved lead that was open
+// before the run began, and the run was started by the lead's opening, another form or the
+// contact's qualification. Assigning c again would use a second turn.
 func isRepeatedFormLead(exec *ruleExecution, c *store.Conversation) bool {
 	again := exec.run.OfForm || exec.run.Because == store.ContactQualified || exec.run.Because == store.ConversationOpened
 	at := c.Assignment
@@ -189,8 +189,8 @@ func (tx *Tx) markLeadWorked(lead store.Conversation) {
 	tx.closeAsSideEffect(lead)
 }
 
-// markLeadWorkedByMessage works the open lead of c's contact if the lead's assignee has just written in c. A
-// program is assumed to write for c's assignee.
+// markLeadWorkedByMessage works the open lead of c's contact if the lead's assignee has just
+// written in c. A program is assumed to write for c's assignee.
 func (tx *Tx) markLeadWorkedByMessage(c *store.Conversation) {
 	if tx.Semantics < leadsSince {
 		return

@@ -106,7 +106,7 @@ func (c SubmitForm) apply(tx *Tx) (store.Result, error) {
 // fireTriggers fires form_submitted after the triggers for the form's tags, fields and qualification.
 func (c SubmitForm) fireTriggers(tx *Tx, contact store.Contact, inbox store.Inbox) {
 	f := firingForContact(tx.State, contact, store.FormSubmitted)
-	f.on, f.word, f.form, f.inbox = store.OnFormSubmitted, c.Form, c.Form, inbox.Handle
+	f.triggerName, f.value, f.form, f.inbox = store.OnFormSubmitted, c.Form, c.Form, inbox.Handle
 	if tx.queueFiring(f); tx.Semantics >= leadsSince {
 		for i := range tx.rules.firings {
 			tx.rules.firings[i].restrictToLead(tx.State)
@@ -247,7 +247,7 @@ func (f formSubmission) hasLead(s *store.State, contact store.ContactHandle) boo
 // leadTeam reports whether the form is a lead form. team is the first team to which one of its
 // rules assigns with keep_open, or 0.
 func (f formSubmission) leadTeam(s *store.State) (team store.TeamHandle, wanted bool) {
-	trigger := triggerFiring{on: store.OnFormSubmitted, word: f.form, firingCause: firingCause{inbox: f.inbox}}
+	trigger := triggerFiring{triggerName: store.OnFormSubmitted, value: f.form, firingCause: firingCause{inbox: f.inbox}}
 	for rule := range s.Rules.On(store.OnFormSubmitted) {
 		if !triggerMatches(rule.Live.On, s, trigger, nil) {
 			continue

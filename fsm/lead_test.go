@@ -23,19 +23,19 @@ func init() {
 	})
 }
 
-// newSalesHarness has the available agents 0 and 1 in the team "sales", and agent 2 in the team "t", which
-// serves the inbox "i".
+// newSalesHarness has the available agents 0 and 1 in the team "sales", and agent 2 in the team
+// "t", which serves the inbox "i".
 func newSalesHarness(t *testing.T, sales PutTeam) *harness {
-	l := newHarness(t)
-	l.setUpTeam(3, store.RotationSettings{})
+	h := newHarness(t)
+	h.setUpTeam(3, store.RotationSettings{})
 	sales.ID, sales.Name, sales.Members = "sales", "Sales", []TeamMember{{Agent: agentID(0)}, {Agent: agentID(1)}}
-	l.mustApply(sales, PutTeam{ID: "t", Name: "T", Members: []TeamMember{{Agent: agentID(2)}}}, setAvailable(0), setAvailable(1), setAvailable(2),
+	h.mustApply(sales, PutTeam{ID: "t", Name: "T", Members: []TeamMember{{Agent: agentID(2)}}}, setAvailable(0), setAvailable(1), setAvailable(2),
 		PutContact{ID: "p", Name: "P", Addresses: []string{"p@example.com"}})
-	return l
+	return h
 }
 
-func (l *harness) publishRule(id store.RuleID, on string, steps ...store.Step) {
-	l.mustApply(PutRule{ID: id, Name: "R", RuleBody: store.RuleBody{On: store.Trigger{On: on}, Steps: steps}}, PublishRule{ID: id})
+func (h *harness) publishRule(id store.RuleID, on string, steps ...store.Step) {
+	h.mustApply(PutRule{ID: id, Name: "R", RuleBody: store.RuleBody{On: store.Trigger{On: on}, Steps: steps}}, PublishRule{ID: id})
 }
 
 func assignToSalesStep(keepOpen bool) store.Step {
@@ -43,132 +43,132 @@ func assignToSalesStep(keepOpen bool) store.Step {
 }
 
 // submitForm sends a form for the contact "p" and returns the contact's leads.
-func (l *harness) submitForm(tags ...string) (leads []store.Conversation) {
-	l.mustApply(SubmitForm{Inbox: "i", ID: fmt.Sprint("f", l.state.Seq), Form: "demo", From: store.Sender{Address: "p@example.com"}, Tags: tags, MintedContact: "new"})
-	contact, _ := l.state.Contacts.ByID("p")
-	return slices.DeleteFunc(slices.Collect(l.state.Conversations.OfContact(contact.Handle)), func(c store.Conversation) bool { return !c.Lead })
+func (h *harness) submitForm(tags ...string) (leads []store.Conversation) {
+	h.mustApply(SubmitForm{Inbox: "i", ID: fmt.Sprint("f", h.state.Seq), Form: "demo", From: store.Sender{Address: "p@example.com"}, Tags: tags, MintedContact: "new"})
+	contact, _ := h.state.Contacts.ByID("p")
+	return slices.DeleteFunc(slices.Collect(h.state.Conversations.OfContact(contact.Handle)), func(c store.Conversation) bool { return !c.Lead })
 }
 
-func (l *harness) openLead(id store.ConversationID, contact store.ContactID) {
-	l.mustApply(PutContact{ID: contact, Name: "P"}, AssignContact{contact, "sales", true, id})
+func (h *harness) openLead(id store.ConversationID, contact store.ContactID) {
+	h.mustApply(PutContact{ID: contact, Name: "P"}, AssignContact{contact, "sales", true, id})
 }
 
-func (l *harness) wantOwner(id store.ContactID, want store.AgentID) {
-	l.t.Helper()
-	if contact, _ := l.state.Contacts.ByID(id); l.state.Agents.IDOf(contact.Owner) != want {
-		l.t.Errorf("the owner of %s is %q, want %q", id, l.state.Agents.IDOf(contact.Owner), want)
+func (h *harness) wantOwner(id store.ContactID, want store.AgentID) {
+	h.t.Helper()
+	if contact, _ := h.state.Contacts.ByID(id); h.state.Agents.IDOf(contact.Owner) != want {
+		h.t.Errorf("the owner of %s is %q, want %q", id, h.state.Agents.IDOf(contact.Owner), want)
 	}
 }
 
-func (l *harness) wantAssignee(id store.ConversationID, want store.AgentID, status store.ConversationStatus) {
-	l.t.Helper()
-	if c := l.conversation(id); l.state.Agents.IDOf(c.Holder()) != want || c.Status != status {
-		l.t.Errorf("%s is %s with %q, want %s with %q", id, c.Status, l.state.Agents.IDOf(c.Holder()), status, want)
+func (h *harness) wantAssignee(id store.ConversationID, want store.AgentID, status store.ConversationStatus) {
+	h.t.Helper()
+	if c := h.conversation(id); h.state.Agents.IDOf(c.Holder()) != want || c.Status != status {
+		h.t.Errorf("%s is %s with %q, want %s with %q", id, c.Status, h.state.Agents.IDOf(c.Holder()), status, want)
 	}
 }
 
 func TestFormLeavesConversationsAlone(t *testing.T) {
 	for name, rules := range map[string]func(*harness, store.Step){
-		"directly":   func(l *harness, s store.Step) { l.publishRule("r", store.OnFormSubmitted, s) },
-		"by its tag": func(l *harness, s store.Step) { l.publishRule("r", store.OnTagApplied, s) },
-		"by two rules": func(l *harness, s store.Step) {
-			l.publishRule("r", store.OnFormSubmitted, s)
-			l.publishRule("s", store.OnTagApplied, s)
+		"directly":   func(h *harness, s store.Step) { h.publishRule("r", store.OnFormSubmitted, s) },
+		"by its tag": func(h *harness, s store.Step) { h.publishRule("r", store.OnTagApplied, s) },
+		"by two rules": func(h *harness, s store.Step) {
+			h.publishRule("r", store.OnFormSubmitted, s)
+			h.publishRule("s", store.OnTagApplied, s)
 		},
-		"by a triggered rule": func(l *harness, s store.Step) {
-			l.publishRule("s", store.OnRule, s)
-			l.publishRule("r", store.OnFormSubmitted, store.Step{TriggerRule: &store.RuleStep{Rule: "s"}})
+		"by a triggered rule": func(h *harness, s store.Step) {
+			h.publishRule("s", store.OnRule, s)
+			h.publishRule("r", store.OnFormSubmitted, store.Step{TriggerRule: &store.RuleStep{Rule: "s"}})
 		},
-		"by a rule's field": func(l *harness, s store.Step) {
-			l.publishRule("s", store.OnFieldChanged, s)
-			l.publishRule("r", store.OnFormSubmitted, store.Step{SetField: &store.FieldStep{Field: "plan", Value: "pro"}})
+		"by a rule's field": func(h *harness, s store.Step) {
+			h.publishRule("s", store.OnFieldChanged, s)
+			h.publishRule("r", store.OnFormSubmitted, store.Step{SetField: &store.FieldStep{Field: "plan", Value: "pro"}})
 		},
 	} {
 		for _, keepOpen := range []bool{false, true} {
 			t.Run(fmt.Sprint(name, " ", keepOpen), func(t *testing.T) {
-				l := newSalesHarness(t, PutTeam{})
-				rules(l, assignToSalesStep(keepOpen))
-				l.mustApply(openCommand("ticket"))
-				leads := l.submitForm("hot")
+				h := newSalesHarness(t, PutTeam{})
+				rules(h, assignToSalesStep(keepOpen))
+				h.mustApply(openCommand("ticket"))
+				leads := h.submitForm("hot")
 				if len(leads) != 1 || (leads[0].Status == store.StatusOpen) != keepOpen {
 					t.Fatalf("leads: %+v", leads)
 				}
-				l.wantOwner("p", agentID(0))
-				l.wantAssignee("ticket", agentID(2), store.StatusOpen)
+				h.wantOwner("p", agentID(0))
+				h.wantAssignee("ticket", agentID(2), store.StatusOpen)
 			})
 		}
 	}
 }
 
 func TestFormBeforeLevel8TakesTheConversation(t *testing.T) {
-	l := newSalesHarness(t, PutTeam{})
-	l.state.Semantics = leadsSince - 1
-	l.publishRule("r", store.OnFormSubmitted, assignToSalesStep(false))
-	l.mustApply(openCommand("ticket"))
-	if leads := l.submitForm(); len(leads) != 0 {
+	h := newSalesHarness(t, PutTeam{})
+	h.state.Semantics = leadsSince - 1
+	h.publishRule("r", store.OnFormSubmitted, assignToSalesStep(false))
+	h.mustApply(openCommand("ticket"))
+	if leads := h.submitForm(); len(leads) != 0 {
 		t.Errorf("leads: %+v", leads)
 	}
-	l.wantAssignee("ticket", agentID(0), store.StatusOpen)
+	h.wantAssignee("ticket", agentID(0), store.StatusOpen)
 }
 
 func TestFormOfAnOwnedContact(t *testing.T) {
-	l := newSalesHarness(t, PutTeam{})
-	l.publishRule("r", store.OnFormSubmitted, assignToSalesStep(true))
-	l.mustApply(PutContactOwner{Contact: "p", Agent: agentID(1)})
-	l.submitForm()
-	leads := l.submitForm()
+	h := newSalesHarness(t, PutTeam{})
+	h.publishRule("r", store.OnFormSubmitted, assignToSalesStep(true))
+	h.mustApply(PutContactOwner{Contact: "p", Agent: agentID(1)})
+	h.submitForm()
+	leads := h.submitForm()
 	if len(leads) != 1 {
 		t.Fatalf("a repeated form made %d leads", len(leads))
 	}
-	l.wantAssignee(leads[0].ID, agentID(1), store.StatusOpen)
+	h.wantAssignee(leads[0].ID, agentID(1), store.StatusOpen)
 
-	l.mustApply(WorkLead{leads[0].ID}, PutPresence{Agent: agentID(1), Status: "away"})
-	l.wantAssignee(l.submitForm()[1].ID, agentID(0), store.StatusOpen)
-	l.wantOwner("p", agentID(1))
+	h.mustApply(WorkLead{leads[0].ID}, PutPresence{Agent: agentID(1), Status: "away"})
+	h.wantAssignee(h.submitForm()[1].ID, agentID(0), store.StatusOpen)
+	h.wantOwner("p", agentID(1))
 }
 
 func TestOpenLeadsTakeSlotsUntilWorked(t *testing.T) {
-	l := newSalesHarness(t, PutTeam{Capacity: &CapacitySettings{Open: new(uint32(1))}, ServiceLevel: &ServiceLevelSettings{WithinSeconds: 60}})
+	h := newSalesHarness(t, PutTeam{Capacity: &CapacitySettings{Open: new(uint32(1))}, ServiceLevel: &ServiceLevelSettings{WithinSeconds: 60}})
 	for _, id := range []string{"p", "q", "r", "s"} {
-		l.openLead(store.ConversationID("l"+id), store.ContactID(id))
+		h.openLead(store.ConversationID("l"+id), store.ContactID(id))
 	}
-	l.wantAssignee("lr", "", store.StatusOpen)
-	if r := l.mustReject(WorkLead{"lr"}); r.Reason != store.NotWorkable {
+	h.wantAssignee("lr", "", store.StatusOpen)
+	if r := h.mustReject(WorkLead{"lr"}); r.Reason != store.NotWorkable {
 		t.Errorf("an unassigned lead: %v", r)
 	}
-	if !l.conversation("lp").Response.Running() {
+	if !h.conversation("lp").Response.Running() {
 		t.Error("the assignment ended the wait for a response")
 	}
-	l.mustApply(WorkLead{"lp"})
-	l.wantAssignee("lp", agentID(0), store.StatusClosed)
-	l.wantAssignee("lr", agentID(0), store.StatusOpen)
-	l.mustApply(AddMessage{Conversation: "lq", ID: "m", Direction: "outbound", MintedID: "x"})
-	l.wantAssignee("ls", agentID(1), store.StatusOpen)
+	h.mustApply(WorkLead{"lp"})
+	h.wantAssignee("lp", agentID(0), store.StatusClosed)
+	h.wantAssignee("lr", agentID(0), store.StatusOpen)
+	h.mustApply(AddMessage{Conversation: "lq", ID: "m", Direction: "outbound", MintedID: "x"})
+	h.wantAssignee("ls", agentID(1), store.StatusOpen)
 
-	l.mustApply(OpenConversation{ID: "mail", Inbox: "i", Contact: "r", Direction: "outbound"})
-	l.applyAs(agentID(2), AddMessage{Conversation: "mail", ID: "m1", Direction: "outbound", MintedID: "x"})
-	l.wantAssignee("lr", agentID(0), store.StatusOpen)
-	l.applyAs(agentID(0), AddMessage{Conversation: "mail", ID: "m2", Direction: "outbound", MintedID: "x"})
-	l.wantAssignee("lr", agentID(0), store.StatusClosed)
+	h.mustApply(OpenConversation{ID: "mail", Inbox: "i", Contact: "r", Direction: "outbound"})
+	h.applyAs(agentID(2), AddMessage{Conversation: "mail", ID: "m1", Direction: "outbound", MintedID: "x"})
+	h.wantAssignee("lr", agentID(0), store.StatusOpen)
+	h.applyAs(agentID(0), AddMessage{Conversation: "mail", ID: "m2", Direction: "outbound", MintedID: "x"})
+	h.wantAssignee("lr", agentID(0), store.StatusClosed)
 
-	l.mustApply(CloseConversation{"ls"})
-	if met := slices.DeleteFunc(slices.Collect(l.state.Records.From(store.RecordID{})), func(r store.Record) bool { return r.Event != store.ServiceLevelMet }); len(met) != 3 {
+	h.mustApply(CloseConversation{"ls"})
+	if met := slices.DeleteFunc(slices.Collect(h.state.Records.From(store.RecordID{})), func(r store.Record) bool { return r.Event != store.ServiceLevelMet }); len(met) != 3 {
 		t.Errorf("%d leads met the target, want the 3 that were worked", len(met))
 	}
 }
 
 func TestOwnershipFollowsAnOpenLead(t *testing.T) {
 	for _, when := range []string{"no_acceptance", "no_first_reply", "no_reply"} {
-		l := newSalesHarness(t, PutTeam{Escalations: []EscalationSettings{{When: when, AfterSeconds: 60, Do: "next"}}})
-		l.openLead("lead", "p")
-		l.wantOwner("p", agentID(0))
-		l.passSeconds(61)
-		l.wantAssignee("lead", agentID(1), store.StatusOpen)
-		l.wantOwner("p", agentID(1))
-		l.mustApply(UnassignConversation{Conversation: "lead"})
-		l.wantOwner("p", "")
-		l.applyAs(agentID(0), ClaimConversation{Conversation: "lead", Agent: agentID(0)})
-		l.wantOwner("p", agentID(0))
+		h := newSalesHarness(t, PutTeam{Escalations: []EscalationSettings{{When: when, AfterSeconds: 60, Do: "next"}}})
+		h.openLead("lead", "p")
+		h.wantOwner("p", agentID(0))
+		h.passSeconds(61)
+		h.wantAssignee("lead", agentID(1), store.StatusOpen)
+		h.wantOwner("p", agentID(1))
+		h.mustApply(UnassignConversation{Conversation: "lead"})
+		h.wantOwner("p", "")
+		h.applyAs(agentID(0), ClaimConversation{Conversation: "lead", Agent: agentID(0)})
+		h.wantOwner("p", agentID(0))
 	}
 }
 
@@ -188,78 +188,78 @@ func TestOwnershipFollowsAnEscalation(t *testing.T) {
 		"owner beforehand":    {leadsSince, []Command{PutContactOwner{Contact: "p", Agent: agentID(0)}}, nil, 0},
 	} {
 		t.Run(name, func(t *testing.T) {
-			l := newSalesHarness(t, PutTeam{Escalations: []EscalationSettings{{When: "no_reply", AfterSeconds: 60, Do: "next"}}})
-			l.state.Semantics = c.level
-			l.mustApply(append(c.before, PutInbox{ID: "web", Name: "Web", Assignment: InboxAssignment{Mode: "rotation", Team: "sales", SetOwner: "first_assignee"}},
+			h := newSalesHarness(t, PutTeam{Escalations: []EscalationSettings{{When: "no_reply", AfterSeconds: 60, Do: "next"}}})
+			h.state.Semantics = c.level
+			h.mustApply(append(c.before, PutInbox{ID: "web", Name: "Web", Assignment: InboxAssignment{Mode: "rotation", Team: "sales", SetOwner: "first_assignee"}},
 				OpenConversation{ID: "c", Inbox: "web", Contact: "p"})...)
-			l.mustApply(append(c.after, AddMessage{Conversation: "c", ID: "in", MintedID: "x"})...)
-			l.passSeconds(61)
-			l.wantAssignee("c", agentID(1), store.StatusOpen)
-			l.wantOwner("p", agentID(c.owner))
+			h.mustApply(append(c.after, AddMessage{Conversation: "c", ID: "in", MintedID: "x"})...)
+			h.passSeconds(61)
+			h.wantAssignee("c", agentID(1), store.StatusOpen)
+			h.wantOwner("p", agentID(c.owner))
 		})
 	}
 }
 
 func TestRefundWithin30Days(t *testing.T) {
-	l := newSalesHarness(t, PutTeam{})
-	l.setRetentionDays(7)
-	junk := l.mustApply(AssignContact{Contact: "p", Team: "sales", MintedID: "junk"})[0].Decision.String()
-	late := l.mustApply(PutContact{ID: "q", Name: "Q"}, AssignContact{Contact: "q", Team: "sales", MintedID: "late"})[1].Decision.String()
-	l.openLead("third", "r")
-	l.passSeconds(29 * 24 * 3600)
-	if _, kept := l.state.Conversations.ByID("junk"); kept {
+	h := newSalesHarness(t, PutTeam{})
+	h.setRetentionDays(7)
+	junk := h.mustApply(AssignContact{Contact: "p", Team: "sales", MintedID: "junk"})[0].Decision.String()
+	late := h.mustApply(PutContact{ID: "q", Name: "Q"}, AssignContact{Contact: "q", Team: "sales", MintedID: "late"})[1].Decision.String()
+	h.openLead("third", "r")
+	h.passSeconds(29 * 24 * 3600)
+	if _, kept := h.state.Conversations.ByID("junk"); kept {
 		t.Fatal("retention has not deleted the lead")
 	}
-	l.mustApply(RefundDecision{Decision: junk})
-	if _, back := l.state.Conversations.Get(0); back || l.mustReject(RefundDecision{Decision: junk}).Reason != store.AlreadyRefunded {
+	h.mustApply(RefundDecision{Decision: junk})
+	if _, back := h.state.Conversations.Get(0); back || h.mustReject(RefundDecision{Decision: junk}).Reason != store.AlreadyRefunded {
 		t.Error("the refund of a deleted lead stored a row, or can be repeated")
 	}
-	l.passSeconds(29 * 24 * 3600)
-	l.mustRejectWith(store.RefundTooLate, RefundDecision{Decision: late})
-	l.openLead("fourth", "s")
-	l.wantAssignee("fourth", agentID(0), store.StatusOpen) // it is agent 1's turn
+	h.passSeconds(29 * 24 * 3600)
+	h.mustRejectWith(store.RefundTooLate, RefundDecision{Decision: late})
+	h.openLead("fourth", "s")
+	h.wantAssignee("fourth", agentID(0), store.StatusOpen) // it is agent 1's turn
 }
 
 func TestRefundAtLevel7IsNotRepeated(t *testing.T) {
-	l := newSalesHarness(t, PutTeam{})
-	l.state.Semantics = longRefundsSince - 1
-	refund := RefundDecision{Decision: l.mustApply(openCommand("c"))[0].Decision.String()}
-	l.mustApply(refund)
-	l.passSeconds(2 * 24 * 3600)
-	l.mustRejectWith(store.RefundTooLate, refund)
-	l.state.Semantics = longRefundsSince
-	l.mustRejectWith(store.AlreadyRefunded, refund)
+	h := newSalesHarness(t, PutTeam{})
+	h.state.Semantics = longRefundsSince - 1
+	refund := RefundDecision{Decision: h.mustApply(openCommand("c"))[0].Decision.String()}
+	h.mustApply(refund)
+	h.passSeconds(2 * 24 * 3600)
+	h.mustRejectWith(store.RefundTooLate, refund)
+	h.state.Semantics = longRefundsSince
+	h.mustRejectWith(store.AlreadyRefunded, refund)
 }
 
 // publishRuleForProTag publishes a rule for the form that runs only for contacts with the tag "pro".
-func (l *harness) publishRuleForProTag(form string, steps ...store.Step) {
+func (h *harness) publishRuleForProTag(form string, steps ...store.Step) {
 	body := store.RuleBody{On: store.Trigger{On: store.OnFormSubmitted, Form: form}, When: &store.Condition{Field: "contact.tags", Op: "has", Value: "pro"}, Steps: steps}
-	l.mustApply(PutRule{ID: "r", Name: "R", RuleBody: body}, PublishRule{ID: "r"})
+	h.mustApply(PutRule{ID: "r", Name: "R", RuleBody: body}, PublishRule{ID: "r"})
 }
 
 func TestFormThatNoRuleAssigns(t *testing.T) {
 	for name, next := range map[string]func(*harness, store.ConversationID){
-		"claimed": func(l *harness, id store.ConversationID) {
-			l.mustApply(ClaimConversation{Conversation: id, Agent: agentID(0)})
+		"claimed": func(h *harness, id store.ConversationID) {
+			h.mustApply(ClaimConversation{Conversation: id, Agent: agentID(0)})
 		},
-		"requeued":  func(l *harness, id store.ConversationID) { l.mustApply(RequeueConversation{Conversation: id}) },
-		"qualifies": func(l *harness, _ store.ConversationID) { l.submitForm("pro") },
+		"requeued":  func(h *harness, id store.ConversationID) { h.mustApply(RequeueConversation{Conversation: id}) },
+		"qualifies": func(h *harness, _ store.ConversationID) { h.submitForm("pro") },
 	} {
 		t.Run(name, func(t *testing.T) {
-			l := newSalesHarness(t, PutTeam{})
-			l.publishRuleForProTag("demo", assignToSalesStep(true))
-			l.mustApply(openCommand("ticket"))
-			l.submitForm()
-			leads := l.submitForm()
-			if len(leads) != 1 || l.state.Teams.IDOf(leads[0].Assignment.Team) != "sales" {
+			h := newSalesHarness(t, PutTeam{})
+			h.publishRuleForProTag("demo", assignToSalesStep(true))
+			h.mustApply(openCommand("ticket"))
+			h.submitForm()
+			leads := h.submitForm()
+			if len(leads) != 1 || h.state.Teams.IDOf(leads[0].Assignment.Team) != "sales" {
 				t.Fatalf("leads: %+v", leads)
 			}
-			l.wantUnassigned(leads[0].ID, store.CauseNoRule, "")
-			l.wantOwner("p", "")
-			next(l, leads[0].ID)
-			l.wantAssignee(leads[0].ID, agentID(0), store.StatusOpen)
-			l.wantOwner("p", agentID(0))
-			l.wantAssignee("ticket", agentID(2), store.StatusOpen)
+			h.wantUnassigned(leads[0].ID, store.CauseNoRule, "")
+			h.wantOwner("p", "")
+			next(h, leads[0].ID)
+			h.wantAssignee(leads[0].ID, agentID(0), store.StatusOpen)
+			h.wantOwner("p", agentID(0))
+			h.wantAssignee("ticket", agentID(2), store.StatusOpen)
 		})
 	}
 }
@@ -267,106 +267,106 @@ func TestFormThatNoRuleAssigns(t *testing.T) {
 func TestEveryFormGetsALead(t *testing.T) {
 	for name, rules := range map[string]func(*harness){
 		"no rule":             func(*harness) {},
-		"without keep_open":   func(l *harness) { l.publishRuleForProTag("demo", assignToSalesStep(false)) },
-		"another form's rule": func(l *harness) { l.publishRuleForProTag("another", assignToSalesStep(true)) },
-		"a rule that tags": func(l *harness) {
-			l.publishRule("r", store.OnFormSubmitted, store.Step{SetField: &store.FieldStep{Field: "plan", Value: "pro"}})
+		"without keep_open":   func(h *harness) { h.publishRuleForProTag("demo", assignToSalesStep(false)) },
+		"another form's rule": func(h *harness) { h.publishRuleForProTag("another", assignToSalesStep(true)) },
+		"a rule that tags": func(h *harness) {
+			h.publishRule("r", store.OnFormSubmitted, store.Step{SetField: &store.FieldStep{Field: "plan", Value: "pro"}})
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			l := newSalesHarness(t, PutTeam{})
-			rules(l)
-			l.publishRule("opened", store.OnOpened, store.Step{SetField: &store.FieldStep{Field: "seen", Value: "yes"}})
-			l.publishRule("closed", store.OnClosed, store.Step{SetField: &store.FieldStep{Field: "seen", Value: "yes"}})
-			l.submitForm()
-			leads := l.submitForm()
+			h := newSalesHarness(t, PutTeam{})
+			rules(h)
+			h.publishRule("opened", store.OnOpened, store.Step{SetField: &store.FieldStep{Field: "seen", Value: "yes"}})
+			h.publishRule("closed", store.OnClosed, store.Step{SetField: &store.FieldStep{Field: "seen", Value: "yes"}})
+			h.submitForm()
+			leads := h.submitForm()
 			if len(leads) != 2 || leads[1].Assignment.Cause != store.CauseNoRule {
 				t.Fatalf("leads: %+v", leads)
 			}
-			l.wantAssignee(leads[1].ID, "", store.StatusClosed)
-			if contact, _ := l.state.Contacts.ByID("p"); contact.Owner != 0 || store.AttributeNamed(contact.Fields, "seen") != "" {
+			h.wantAssignee(leads[1].ID, "", store.StatusClosed)
+			if contact, _ := h.state.Contacts.ByID("p"); contact.Owner != 0 || store.AttributeNamed(contact.Fields, "seen") != "" {
 				t.Errorf("the lead set an owner or triggered a rule: %+v", contact)
 			}
-			l.mustApply(AssignContact{"p", "sales", false, "later"})
-			l.wantOwner("p", agentID(0))
+			h.mustApply(AssignContact{"p", "sales", false, "later"})
+			h.wantOwner("p", agentID(0))
 		})
 	}
 }
 
 func TestOnlyLeadFormsGetALeadAtLevel8(t *testing.T) {
-	l := newSalesHarness(t, PutTeam{})
-	l.state.Semantics = 8
-	l.publishRuleForProTag("demo", assignToSalesStep(false))
-	if leads := l.submitForm(); len(leads) != 0 {
+	h := newSalesHarness(t, PutTeam{})
+	h.state.Semantics = 8
+	h.publishRuleForProTag("demo", assignToSalesStep(false))
+	if leads := h.submitForm(); len(leads) != 0 {
 		t.Errorf("leads: %+v", leads)
 	}
 }
 
 func TestFormGetsALeadWhenItsRunIsCancelled(t *testing.T) {
 	for keepOpen, status := range map[bool]store.ConversationStatus{true: store.StatusOpen, false: store.StatusClosed} {
-		l := newSalesHarness(t, PutTeam{})
-		l.publishRule("r", store.OnFormSubmitted, store.Step{Wait: &store.WaitStep{Seconds: 60}}, assignToSalesStep(keepOpen))
-		l.submitForm()
-		run, _ := store.First(l.state.Runs.All())
-		l.mustApply(EndRun{run.Handle})
-		if lead, has := LeadSince(l.state, run.Contact, 0); !has || lead.Status != status || lead.Holder() != 0 {
+		h := newSalesHarness(t, PutTeam{})
+		h.publishRule("r", store.OnFormSubmitted, store.Step{Wait: &store.WaitStep{Seconds: 60}}, assignToSalesStep(keepOpen))
+		h.submitForm()
+		run, _ := store.First(h.state.Runs.All())
+		h.mustApply(EndRun{run.Handle})
+		if lead, has := LeadSince(h.state, run.Contact, 0); !has || lead.Status != status || lead.Holder() != 0 {
 			t.Errorf("with keep_open %t, the lead is %+v", keepOpen, lead)
 		}
 	}
 }
 
 func TestLeadThatItsRuleClosedStaysClosed(t *testing.T) {
-	l := newSalesHarness(t, PutTeam{})
-	l.publishRule("r", store.OnFormSubmitted, assignToSalesStep(true), store.Step{Close: &store.PlainStep{}})
-	if leads := l.submitForm(); len(leads) != 1 {
+	h := newSalesHarness(t, PutTeam{})
+	h.publishRule("r", store.OnFormSubmitted, assignToSalesStep(true), store.Step{Close: &store.PlainStep{}})
+	if leads := h.submitForm(); len(leads) != 1 {
 		t.Errorf("a lead that its rule closed was opened again: %+v", leads)
 	}
 }
 
 func TestLeadWithoutARuleGoesToTheOwner(t *testing.T) {
-	l := newSalesHarness(t, PutTeam{})
-	l.publishRuleForProTag("", assignToSalesStep(true))
-	l.mustApply(PutContactOwner{Contact: "p", Agent: agentID(1)})
-	l.wantAssignee(l.submitForm()[0].ID, agentID(1), store.StatusOpen)
+	h := newSalesHarness(t, PutTeam{})
+	h.publishRuleForProTag("", assignToSalesStep(true))
+	h.mustApply(PutContactOwner{Contact: "p", Agent: agentID(1)})
+	h.wantAssignee(h.submitForm()[0].ID, agentID(1), store.StatusOpen)
 }
 
 func TestLeadAfterARuleHasWaited(t *testing.T) {
 	pro := &store.Condition{Field: "contact.tags", Op: "has", Value: "pro"}
 	for _, tag := range []string{"pro", "free"} {
-		l := newSalesHarness(t, PutTeam{})
-		l.publishRule("r", store.OnFormSubmitted, store.Step{Wait: &store.WaitStep{Seconds: 60}}, store.Step{Branch: &store.BranchStep{If: pro, Then: []store.Step{assignToSalesStep(true)}}})
+		h := newSalesHarness(t, PutTeam{})
+		h.publishRule("r", store.OnFormSubmitted, store.Step{Wait: &store.WaitStep{Seconds: 60}}, store.Step{Branch: &store.BranchStep{If: pro, Then: []store.Step{assignToSalesStep(true)}}})
 		if tag == "pro" { // the form's inbox still applies after the wait
-			l.mustApply(companyInboxWith(""), PutAccount{ID: "e", Domains: []string{"example.com"}, Owner: agentID(1)})
+			h.mustApply(companyInboxWith(""), PutAccount{ID: "e", Domains: []string{"example.com"}, Owner: agentID(1)})
 		}
-		if leads := l.submitForm(tag); len(leads) != 0 {
+		if leads := h.submitForm(tag); len(leads) != 0 {
 			t.Fatalf("a lead while the rule waits: %+v", leads)
 		}
-		l.passSeconds(61)
-		contact, _ := l.state.Contacts.ByID("p")
-		if lead, _ := openLeadOf(l.state, contact.Handle); tag == "pro" {
-			l.wantAssignee(lead.ID, agentID(1), store.StatusOpen)
+		h.passSeconds(61)
+		contact, _ := h.state.Contacts.ByID("p")
+		if lead, _ := openLeadOf(h.state, contact.Handle); tag == "pro" {
+			h.wantAssignee(lead.ID, agentID(1), store.StatusOpen)
 		} else {
-			l.wantUnassigned(lead.ID, store.CauseNoRule, "")
+			h.wantUnassigned(lead.ID, store.CauseNoRule, "")
 		}
 	}
 }
 
 func TestRepeatedFormLeavesAnOfferAlone(t *testing.T) {
-	l := newSalesHarness(t, PutTeam{Rotation: &store.RotationSettings{OfferSeconds: new(uint32(60))}})
-	l.publishRule("r", store.OnFormSubmitted, assignToSalesStep(true))
-	l.submitForm()
-	if at := l.submitForm()[0].Assignment; at.Offered != l.agentHandle(0) {
+	h := newSalesHarness(t, PutTeam{Rotation: &store.RotationSettings{OfferSeconds: new(uint32(60))}})
+	h.publishRule("r", store.OnFormSubmitted, assignToSalesStep(true))
+	h.submitForm()
+	if at := h.submitForm()[0].Assignment; at.Offered != h.agentHandle(0) {
 		t.Errorf("the lead is %+v", at)
 	}
 }
 
 func TestFormThatRoutesAWaitingLeadLeavesConversationsAlone(t *testing.T) {
-	l := newSalesHarness(t, PutTeam{})
-	l.publishRule("r", store.OnFormSubmitted, assignToSalesStep(false))
-	l.mustApply(openCommand("ticket"), PutTeam{ID: "empty", Name: "Empty"}, AssignContact{"p", "empty", false, "waiting"})
-	l.submitForm()
-	l.wantOwner("p", agentID(0))
-	l.wantAssignee("ticket", agentID(2), store.StatusOpen)
+	h := newSalesHarness(t, PutTeam{})
+	h.publishRule("r", store.OnFormSubmitted, assignToSalesStep(false))
+	h.mustApply(openCommand("ticket"), PutTeam{ID: "empty", Name: "Empty"}, AssignContact{"p", "empty", false, "waiting"})
+	h.submitForm()
+	h.wantOwner("p", agentID(0))
+	h.wantAssignee("ticket", agentID(2), store.StatusOpen)
 }
 
 func TestRecordedFormsDoNotHideAResponse(t *testing.T) {

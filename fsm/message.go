@@ -197,8 +197,8 @@ func (tx *Tx) markInbound(t *store.Talk) {
 	t.Heard(tx.NowMs)
 }
 
-// addInbound adds a customer's message to c. If the inbox's reopen period has passed, it leaves c alone
-// and returns false: the message needs a new conversation.
+// addInbound adds a customer's message to c. If the inbox's reopen period has passed, it leaves c
+// alone and returns false: the message needs a new conversation.
 func (tx *Tx) addInbound(c *store.Conversation, inbox store.Inbox, tags []string) bool {
 	if !TakesMessage(inbox, c, tx.NowMs) {
 		tx.addReopenPeriodNote(c)
@@ -239,8 +239,8 @@ func (tx *Tx) deliverInbound(c *store.Conversation, inbox store.Inbox, tags []st
 	}
 }
 
-// addOutbound adds an outgoing message to c in any status. The message has already been sent, so it is
-// never rejected.
+// addOutbound adds an outgoing message to c in any status. The message has already been sent, so it
+// is never rejected.
 func (tx *Tx) addOutbound(c *store.Conversation) store.Warnings {
 	tx.subject = c.Handle
 	if c.Assignment.State == store.StateOutbound && c.Talk.OutboundMs == 0 {
@@ -281,8 +281,8 @@ func (tx *Tx) addAutomaticMessage(c *store.Conversation, inbound bool) {
 	tx.Conversations.Put(*c)
 }
 
-// applyAutomatic records an automatic message in the contact's latest conversation in the inbox. If there
-// is none, the message is dropped with a warning.
+// applyAutomatic records an automatic message in the contact's latest conversation in the inbox. If
+// there is none, the message is dropped with a warning.
 func (c ReceiveMessage) applyAutomatic(tx *Tx, inbox store.Inbox) store.Result {
 	party := c.From
 	if c.To != nil {

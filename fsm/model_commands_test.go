@@ -8,7 +8,7 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// The commands of the dumb model. Each returns what the client would be told:
+// The commands of the reference model. Each returns what the client would be told:
 // "created", "ok", or the reason of a refusal.
 
 const (
@@ -224,8 +224,8 @@ func (d *model) setMembers(t *modelTeam, ids []string, rerank bool, around []*mo
 	t.members = list
 }
 
-// remainingInOldOrder and remainingInNewOrder are those of an old ring who are still there, in its order
-// and in the order of now.
+// remainingInOldOrder and remainingInNewOrder are those of an old ring who are still there, in its
+// order and in the order of now.
 func (t *modelTeam) remainingInOldOrder(old []modelMember) (list []*modelAgent) {
 	for _, m := range old {
 		if t.member(m.agent) != nil {

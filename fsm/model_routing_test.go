@@ -66,7 +66,7 @@ func (d *model) markMissedTurns(t *modelTeam, c *modelConversation, next *modelM
 	}
 }
 
-// What the dumb model knows of who takes a conversation by what she does with it, and of
+// What the reference model knows of who takes a conversation by what she does with it, and of
 // what nobody in a team could ever take.
 
 // addReply is somebody who writes to the customer: what nobody has is hers from then on.
@@ -153,7 +153,7 @@ func (d *model) cascadeOwnerChange(p *modelContact, before *modelAgent) {
 
 func (c *modelConversation) keepIndividual(was bool) { c.individual = was }
 
-// The dumb model, continued: fallbacks, and who goes first.
+// The reference model, continued: fallbacks, and who goes first.
 
 // fallbackSteps are what a team's fallback does: a wait only puts off what comes after it.
 func (t *modelTeam) fallbackSteps() (list []modelFallbackStep) {
@@ -442,7 +442,7 @@ func (d *model) refillColleague(agent *modelAgent) bool {
 	return false
 }
 
-// The dumb model, continued: a weighted rotation. Its lap is written out as a list of
+// The reference model, continued: a weighted rotation. Its lap is written out as a list of
 // all turns of all members, each with where it stands on the way round.
 
 // modelWeight is how many turns somebody has in a lap, in every team.

@@ -14,7 +14,7 @@ import (
 )
 
 // TestStateAgainstModel sends random commands to the state machine and to the
-// dumb model of model_test.go, and compares every decision, in order and word for
+// reference model of model_test.go, and compares every decision, in order and word for
 // word, every row and every number; the invariants of model_check_test.go hold
 // after every entry.
 func TestStateAgainstModel(t *testing.T) {

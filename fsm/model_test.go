@@ -13,7 +13,7 @@ import (
 // It shares no code with the state machine and keeps no index, no handle and no
 // verdict: whatever it needs to know it looks up anew. It says for every entry which
 // decisions there must be, in which order and in which words. It knows no limits,
-// rates, office hours or rules: capacity_property_test.go counts limits by itself.
+// rates, office hours or rules: capacity_test.go counts limits by itself.
 type model struct {
 	instantMs int64 // when the timer being fired was due
 
@@ -50,7 +50,7 @@ type modelMember struct {
 	refillMs  int64
 	was       bool // she could be picked once
 	missed    bool // a turn has passed her since she became absent
-	lastTurn  int  // counts like dumb.moved; 0: none since the team first used a restriction
+	lastTurn  int  // counts like model.moved; 0: none since the team first used a restriction
 }
 
 type modelSettings struct {
@@ -383,7 +383,7 @@ func (d *model) routeToTeam(c *modelConversation, t *modelTeam, event string) {
 	d.routeWithinTeam(c, event)
 }
 
-// routeWithinTeam is enqueue for one that may have its age already.
+// routeWithinTeam is routeToTeam for one that may have its age already.
 func (d *model) routeWithinTeam(c *modelConversation, event string) {
 	t := c.team
 	c.state, c.chain, c.step, c.stepMs = "arriving", t, 0, d.nowMs

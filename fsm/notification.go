@@ -43,8 +43,8 @@ func (tx *Tx) addNotifications(rec *store.Record) {
 	}
 }
 
-// notificationExpiryTimer returns the timer that expires an agent's notifications from toldMs, and then
-// schedules the later ones.
+// notificationExpiryTimer returns the timer that expires an agent's notifications from toldMs, and
+// then schedules the later ones.
 func notificationExpiryTimer(agent store.AgentHandle, toldMs int64) store.Timer {
 	hours := (toldMs + NotificationLifeMs + notificationExpiryStepMs - 1) / notificationExpiryStepMs
 	return store.Timer{DueMs: hours * notificationExpiryStepMs, Kind: store.TimerNotices, Agent: agent}

@@ -36,7 +36,8 @@ func allDeclined(turn rotation.Turn) bool {
 	return declined
 }
 
-// scheduleNextOfferLap schedules the next lap for c, which is queued or about to be. The caller stores c.
+// scheduleNextOfferLap schedules the next lap for c, which is queued or about to be. The caller
+// stores c.
 func (tx *Tx) scheduleNextOfferLap(c *store.Conversation, team store.Team) {
 	if len(c.Asked) > 0 && c.Assignment.AgainMs == 0 {
 		c.Assignment.AgainMs = tx.NowMs + team.Rotation.Pause()
@@ -110,12 +111,13 @@ func (tx *Tx) endOfferLaps(v vacancy) {
 			if !tx.takeStep() {
 				return
 			}
-			tx.endOfferLap(team, conversation, v.because)
+			tx.endOfferLap(team, conversation, v.trigger)
 		}
 	}
 }
 
-// conversationsWithFinishedLap returns the team's queued conversations that have no one left to be offered to.
+// conversationsWithFinishedLap returns the team's queued conversations that have no one left to be
+// offered to.
 func conversationsWithFinishedLap(s *store.State, team store.Team, agent store.AgentHandle) (list []store.ConversationHandle) {
 	looks := maxLapScans
 	for head := range store.HeadsOf(s.Conversations.Declined, team.Handle) {

@@ -14,42 +14,42 @@ import (
 )
 
 // openOffers counts the offers that are open.
-func (l *harness) openOffers() int { return l.state.Offers.OpenByAgent.Len() }
+func (h *harness) openOffers() int { return h.state.Offers.OpenByAgent.Len() }
 
 // TestOffersAreWithdrawnInBatches: when a whole team may not have what was offered
 // any more, no entry does more than its share, nothing can be accepted meanwhile, and
 // all waits in the end, with its age.
 func TestOffersAreWithdrawnInBatches(t *testing.T) {
 	const n = 600
-	l := newHarness(t)
-	l.setUpTeam(n, store.RotationSettings{OfferSeconds: uint32Ptr(60)})
+	h := newHarness(t)
+	h.setUpTeam(n, store.RotationSettings{OfferSeconds: uint32Ptr(60)})
 	var come []Command
 	for i := range n {
 		come = append(come, setAvailable(i))
 	}
-	l.mustApplyAll(come)
-	l.mustApplyAll(openCommands("c", n))
-	if l.openOffers() != n {
-		t.Fatalf("%d offers are open, want %d", l.openOffers(), n)
+	h.mustApplyAll(come)
+	h.mustApplyAll(openCommands("c", n))
+	if h.openOffers() != n {
+		t.Fatalf("%d offers are open, want %d", h.openOffers(), n)
 	}
-	l.mustApply(putAgent(n), PutInboxAccess{"i", agentID(n)})
-	for round := 0; l.openOffers() > 0; round++ {
-		before := l.openOffers()
+	h.mustApply(putAgent(n), PutInboxAccess{"i", agentID(n)})
+	for round := 0; h.openOffers() > 0; round++ {
+		before := h.openOffers()
 		var last store.OfferHandle
-		for handle := range l.state.Offers.Stale.From(0) {
+		for handle := range h.state.Offers.Stale.From(0) {
 			last = handle
 		}
-		if r := l.apply(l.item(AcceptOffer{last}))[0].Rejection; r == nil || r.Reason != store.OfferEnded {
+		if r := h.apply(h.item(AcceptOffer{last}))[0].Rejection; r == nil || r.Reason != store.OfferEnded {
 			t.Fatalf("the answer to a stale offer: %+v", r)
 		}
-		if withdrawn := before - l.openOffers(); withdrawn > StepsPerEntry+2 || withdrawn == 0 || round > 5 {
+		if withdrawn := before - h.openOffers(); withdrawn > StepsPerEntry+2 || withdrawn == 0 || round > 5 {
 			t.Fatalf("round %d withdrew %d", round, withdrawn)
 		}
 	}
-	if l.queuedCount() != n {
-		t.Fatalf("%d wait, want %d", l.queuedCount(), n)
+	if h.queuedCount() != n {
+		t.Fatalf("%d wait, want %d", h.queuedCount(), n)
 	}
-	for c := range l.state.Conversations.All() {
+	for c := range h.state.Conversations.All() {
 		if c.Assignment.SinceMs != c.OpenedMs || len(c.Asked) > 0 {
 			t.Fatalf("%s waits since %d, opened at %d, asked %v", c.ID, c.Assignment.SinceMs, c.OpenedMs, c.Asked)
 		}
@@ -58,22 +58,22 @@ func TestOffersAreWithdrawnInBatches(t *testing.T) {
 
 // TestEndedOffersExpire: what became of an offer is known for a day.
 func TestEndedOffersExpire(t *testing.T) {
-	l := newHarness(t)
-	l.setUpTeam(1, store.RotationSettings{OfferSeconds: uint32Ptr(60)})
-	l.mustApply(setAvailable(0), openCommand("c"))
-	offer, open := l.state.Offers.OfAgent(l.agentHandle(0))
+	h := newHarness(t)
+	h.setUpTeam(1, store.RotationSettings{OfferSeconds: uint32Ptr(60)})
+	h.mustApply(setAvailable(0), openCommand("c"))
+	offer, open := h.state.Offers.OfAgent(h.agentHandle(0))
 	if !open {
 		t.Fatal("nobody was asked")
 	}
-	l.mustApply(AcceptOffer{offer.Handle})
-	l.nowMs += store.OfferKeptMs
-	l.apply()
-	if r := l.mustReject(AcceptOffer{offer.Handle}); r.Reason != store.OfferEnded {
+	h.mustApply(AcceptOffer{offer.Handle})
+	h.nowMs += store.OfferKeptMs
+	h.apply()
+	if r := h.mustReject(AcceptOffer{offer.Handle}); r.Reason != store.OfferEnded {
 		t.Fatalf("a day later: %+v", r)
 	}
-	l.nowMs += time.Second.Milliseconds()
-	l.apply()
-	if r := l.mustReject(AcceptOffer{offer.Handle}); r.Reason != store.NotFound {
+	h.nowMs += time.Second.Milliseconds()
+	h.apply()
+	if r := h.mustReject(AcceptOffer{offer.Handle}); r.Reason != store.NotFound {
 		t.Fatalf("after a day: %+v", r)
 	}
 }
@@ -82,22 +82,22 @@ func TestEndedOffersExpire(t *testing.T) {
 // each member once, and again to somebody when the pause is over.
 func TestOfferLapOffersToEachMemberOnce(t *testing.T) {
 	const n = 5
-	l := newHarness(t)
-	l.setUpTeam(n, store.RotationSettings{OfferSeconds: uint32Ptr(5), OfferPauseSeconds: uint32Ptr(3600)})
+	h := newHarness(t)
+	h.setUpTeam(n, store.RotationSettings{OfferSeconds: uint32Ptr(5), OfferPauseSeconds: uint32Ptr(3600)})
 	for i := range n {
-		l.mustApply(setAvailable(i))
+		h.mustApply(setAvailable(i))
 	}
-	l.mustApplyAll(openCommands("c", n))
+	h.mustApplyAll(openCommands("c", n))
 	for range 3 * n {
-		l.nowMs += 5000
-		l.apply()
+		h.nowMs += 5000
+		h.apply()
 	}
 	type ask struct {
 		conversation store.ConversationHandle
 		agent        store.AgentHandle
 	}
 	asked := map[ask]int{}
-	for rec := range l.state.Records.From(store.RecordID{}) {
+	for rec := range h.state.Records.From(store.RecordID{}) {
 		if rec.Event == store.OfferMade {
 			asked[ask{rec.Conversation, rec.Agent}]++
 		}
@@ -107,46 +107,46 @@ func TestOfferLapOffersToEachMemberOnce(t *testing.T) {
 			t.Errorf("conversation %d was offered to agent %d %d times in a lap", at.conversation, at.agent, times)
 		}
 	}
-	if len(asked) != n*n || l.queuedCount() != n {
-		t.Errorf("%d offers were made, want %d; %d wait, want %d", len(asked), n*n, l.queuedCount(), n)
+	if len(asked) != n*n || h.queuedCount() != n {
+		t.Errorf("%d offers were made, want %d; %d wait, want %d", len(asked), n*n, h.queuedCount(), n)
 	}
-	l.nowMs += 3600 * 1000
-	l.apply()
-	if l.openOffers() != n {
-		t.Errorf("%d offers are open after the pause, want %d", l.openOffers(), n)
+	h.nowMs += 3600 * 1000
+	h.apply()
+	if h.openOffers() != n {
+		t.Errorf("%d offers are open after the pause, want %d", h.openOffers(), n)
 	}
 }
 
-// newOfferHarness returns a lab with n agents who are there, in a team that asks.
+// newOfferHarness returns a harness with n agents who are there, in a team that asks.
 func newOfferHarness(t testing.TB, n int, rotation store.RotationSettings) *harness {
-	l := newHarness(t)
+	h := newHarness(t)
 	rotation.OfferSeconds = uint32Ptr(60)
-	l.setUpTeam(n, rotation)
+	h.setUpTeam(n, rotation)
 	for i := range n {
-		l.mustApply(setAvailable(i))
+		h.mustApply(setAvailable(i))
 	}
-	return l
+	return h
 }
 
 // offerOf returns the open offer of agent i.
-func (l *harness) offerOf(i int) store.Offer {
-	l.t.Helper()
-	offer, ok := l.state.Offers.OfAgent(l.agentHandle(i))
+func (h *harness) offerOf(i int) store.Offer {
+	h.t.Helper()
+	offer, ok := h.state.Offers.OfAgent(h.agentHandle(i))
 	if !ok || offer.Because != store.WithdrawnNot {
-		l.t.Fatalf("%s is not asked: %+v", agentID(i), offer)
+		h.t.Fatalf("%s is not asked: %+v", agentID(i), offer)
 	}
 	return offer
 }
 
 // wantWithdrawal checks that the last entry withdrew an offer to agent 0 for a reason.
-func (l *harness) wantWithdrawal(reason store.Withdrawal) {
-	l.t.Helper()
-	for _, rec := range l.lastRecords() {
-		if rec.Event == store.OfferWithdrawn && rec.Agent == l.agentHandle(0) && rec.Reason == reason.String() {
+func (h *harness) wantWithdrawal(reason store.Withdrawal) {
+	h.t.Helper()
+	for _, rec := range h.lastRecords() {
+		if rec.Event == store.OfferWithdrawn && rec.Agent == h.agentHandle(0) && rec.Reason == reason.String() {
 			return
 		}
 	}
-	l.t.Errorf("nothing was withdrawn for %q: %v", reason, l.scheduleEvents())
+	h.t.Errorf("nothing was withdrawn for %q: %v", reason, h.scheduleEvents())
 }
 
 // TestEveryOfferWithdrawalReason: for each reason there is a command by which an offer is
@@ -162,17 +162,17 @@ func TestEveryOfferWithdrawalReason(t *testing.T) {
 		store.WithdrawnSkills:   {PutAgent{ID: agentID(0), Name: string(agentID(0))}},
 	} {
 		t.Run(reason.String(), func(t *testing.T) {
-			l := newHarness(t)
-			l.setUpTeam(1, store.RotationSettings{OfferSeconds: uint32Ptr(60)})
+			h := newHarness(t)
+			h.setUpTeam(1, store.RotationSettings{OfferSeconds: uint32Ptr(60)})
 			open := OpenConversation{ID: "c", Inbox: "i", Contact: "p"}
 			if reason == store.WithdrawnSkills {
-				l.mustApply(PutAgent{ID: agentID(0), Name: string(agentID(0)), Languages: []string{"es"}})
+				h.mustApply(PutAgent{ID: agentID(0), Name: string(agentID(0)), Languages: []string{"es"}})
 				open.Requires = &store.Requirement{Language: "es"}
 			}
-			l.mustApply(setAvailable(0), open, openCommand("d"))
-			l.offerOf(0)
-			l.mustApply(commands...)
-			l.wantWithdrawal(reason)
+			h.mustApply(setAvailable(0), open, openCommand("d"))
+			h.offerOf(0)
+			h.mustApply(commands...)
+			h.wantWithdrawal(reason)
 		})
 	}
 }
@@ -181,42 +181,42 @@ func TestEveryOfferWithdrawalReason(t *testing.T) {
 // not matter.
 func TestAgentReleaseWithdrawsOffer(t *testing.T) {
 	for _, to := range []string{toKeep, toRequeue} {
-		l := newOfferHarness(t, 2, store.RotationSettings{AssignTo: "anyone"})
-		l.mustApply(openCommand("c"))
-		l.offerOf(0)
-		l.mustApply(ReleaseAgent{Agent: agentID(0), To: to})
-		l.wantWithdrawal(store.WithdrawnPresence)
-		l.offerOf(1)
+		h := newOfferHarness(t, 2, store.RotationSettings{AssignTo: "anyone"})
+		h.mustApply(openCommand("c"))
+		h.offerOf(0)
+		h.mustApply(ReleaseAgent{Agent: agentID(0), To: to})
+		h.wantWithdrawal(store.WithdrawnPresence)
+		h.offerOf(1)
 	}
 }
 
 // TestShiftEndWithdrawsOffer: a rule has asked for who is on shift. When the shift is
 // over, or she is taken out of it, her offer is withdrawn.
 func TestShiftEndWithdrawsOffer(t *testing.T) {
-	hours := func(l *harness, agents ...RosterEntry) PutSchedule {
-		c := officeSchedule(newHorizon(l.nowMs, 3, store.Flip{AtMs: l.nowMs + 10_000, On: 0}), "late")
+	hours := func(h *harness, agents ...RosterEntry) PutSchedule {
+		c := officeSchedule(newHorizon(h.nowMs, 3, store.Flip{AtMs: h.nowMs + 10_000, On: 0}), "late")
 		c.Shifts[0].Agents = agents
 		return c
 	}
 	for name, end := range map[string]func(*harness){
-		"time":     func(l *harness) { l.nowMs += 10_000; l.apply() },
-		"roster":   func(l *harness) { l.mustApply(hours(l, RosterEntry{Agent: agentID(1)})) },
-		"of group": func(l *harness) { l.mustApply(DeleteGroupMember{"g", agentID(0)}) },
+		"time":     func(h *harness) { h.nowMs += 10_000; h.apply() },
+		"roster":   func(h *harness) { h.mustApply(hours(h, RosterEntry{Agent: agentID(1)})) },
+		"of group": func(h *harness) { h.mustApply(DeleteGroupMember{"g", agentID(0)}) },
 	} {
 		t.Run(name, func(t *testing.T) {
-			l := newHarness(t)
-			l.setUpTeam(2, store.RotationSettings{OfferSeconds: uint32Ptr(60)})
-			l.mustApply(PutGroup{ID: "g", Name: "G"}, PutGroupMember{"g", agentID(0)})
-			l.mustApply(hours(l, RosterEntry{Group: "g"}))
-			l.mustApply(openCommand("c"))
-			c := l.conversation("c")
-			row, _ := l.state.Schedules.ByID("office")
+			h := newHarness(t)
+			h.setUpTeam(2, store.RotationSettings{OfferSeconds: uint32Ptr(60)})
+			h.mustApply(PutGroup{ID: "g", Name: "G"}, PutGroupMember{"g", agentID(0)})
+			h.mustApply(hours(h, RosterEntry{Group: "g"}))
+			h.mustApply(openCommand("c"))
+			c := h.conversation("c")
+			row, _ := h.state.Schedules.ByID("office")
 			c.Home, c.Narrowed = c.Assignment.Team, &store.Narrowing{Team: c.Assignment.Team, Override: store.PolicyOverride{Shift: row.Handle}}
-			l.state.Conversations.Put(c)
-			l.mustApply(setAvailable(0))
-			l.offerOf(0)
-			end(l)
-			l.wantWithdrawal(store.WithdrawnShift)
+			h.state.Conversations.Put(c)
+			h.mustApply(setAvailable(0))
+			h.offerOf(0)
+			end(h)
+			h.wantWithdrawal(store.WithdrawnShift)
 		})
 	}
 }
@@ -227,18 +227,18 @@ func TestOfferLapEndsWithLastCandidate(t *testing.T) {
 	for name, last := range map[string]Command{"accepts": AcceptOffer{}, "goes": setAway(1)} {
 		for _, fallback := range []*store.FallbackSettings{nil, {To: "team_inbox", AfterSeconds: uint32Ptr(900)}} {
 			t.Run(fmt.Sprint(name, " ", fallback != nil), func(t *testing.T) {
-				l := newOfferHarness(t, 2, store.RotationSettings{Fallback: fallback})
-				l.mustApply(PutAgent{ID: agentID(1), Name: string(agentID(1)), Limits: &LimitSettings{Open: uint32Ptr(1)}})
-				l.mustApply(openCommand("c"), openCommand("d"))
-				l.mustApply(DeclineOffer{Offer: l.offerOf(0).Handle})
-				if c := l.conversation("c"); c.Assignment.State != store.StateWaiting || c.Assignment.Cause == store.CauseDeclined {
+				h := newOfferHarness(t, 2, store.RotationSettings{Fallback: fallback})
+				h.mustApply(PutAgent{ID: agentID(1), Name: string(agentID(1)), Limits: &LimitSettings{Open: uint32Ptr(1)}})
+				h.mustApply(openCommand("c"), openCommand("d"))
+				h.mustApply(DeclineOffer{Offer: h.offerOf(0).Handle})
+				if c := h.conversation("c"); c.Assignment.State != store.StateWaiting || c.Assignment.Cause == store.CauseDeclined {
 					t.Fatalf("c is %+v", c.Assignment)
 				}
 				if _, ok := last.(AcceptOffer); ok {
-					last = AcceptOffer{l.offerOf(1).Handle}
+					last = AcceptOffer{h.offerOf(1).Handle}
 				}
-				l.mustApply(last)
-				at := l.conversation("c").Assignment
+				h.mustApply(last)
+				at := h.conversation("c").Assignment
 				if fallback == nil && (at.State != store.StateWaiting || at.Cause != store.CauseDeclined) || fallback != nil && at.State != store.StateManual {
 					t.Errorf("c is %+v", at)
 				}
@@ -249,9 +249,9 @@ func TestOfferLapEndsWithLastCandidate(t *testing.T) {
 
 // TestOnlyRecipientRespondsToOffer: who may not answer is told who may.
 func TestOnlyRecipientRespondsToOffer(t *testing.T) {
-	l := newOfferHarness(t, 2, store.RotationSettings{})
-	l.mustApply(PutAgent{ID: "x", Name: "X", Role: "agent"}, openCommand("c"))
-	r := l.mustReject(AcceptOffer{l.offerOf(0).Handle})
+	h := newOfferHarness(t, 2, store.RotationSettings{})
+	h.mustApply(PutAgent{ID: "x", Name: "X", Role: "agent"}, openCommand("c"))
+	r := h.mustReject(AcceptOffer{h.offerOf(0).Handle})
 	if r.Reason != store.NotPermitted || !strings.Contains(r.Detail, string(agentID(0))) || !strings.Contains(r.Detail, `team "t"`) {
 		t.Errorf("refused: %+v", r)
 	}
@@ -259,19 +259,19 @@ func TestOnlyRecipientRespondsToOffer(t *testing.T) {
 
 // TestNoMoreEndedOffersThanTheLimit: the oldest go, in portions.
 func TestNoMoreEndedOffersThanTheLimit(t *testing.T) {
-	l := newHarness(t)
+	h := newHarness(t)
 	const more = StepsPerEntry + 10
 	for i := range store.MaxEndedOffers + more {
-		l.state.Offers.Put(store.Offer{Handle: store.OfferHandle(i + 1), End: store.OfferEndDeclined, EndedMs: l.nowMs + int64(i)/1000})
+		h.state.Offers.Put(store.Offer{Handle: store.OfferHandle(i + 1), End: store.OfferEndDeclined, EndedMs: h.nowMs + int64(i)/1000})
 	}
-	l.apply()
-	if n := l.state.Offers.Len(); n != store.MaxEndedOffers+10 {
+	h.apply()
+	if n := h.state.Offers.Len(); n != store.MaxEndedOffers+10 {
 		t.Fatalf("after one entry there are %d", n)
 	}
-	l.apply()
-	l.apply()
-	if _, kept := l.state.Offers.Get(more); kept || l.state.Offers.Len() != store.MaxEndedOffers {
-		t.Fatalf("%d are kept", l.state.Offers.Len())
+	h.apply()
+	h.apply()
+	if _, kept := h.state.Offers.Get(more); kept || h.state.Offers.Len() != store.MaxEndedOffers {
+		t.Fatalf("%d are kept", h.state.Offers.Len())
 	}
 }
 
@@ -280,25 +280,25 @@ func TestNoMoreEndedOffersThanTheLimit(t *testing.T) {
 func BenchmarkOfferLines(b *testing.B) {
 	for _, n := range []int{1000, 10_000} {
 		b.Run(fmt.Sprint(n), func(b *testing.B) {
-			l := newHarness(b)
-			l.setUpTeam(500, store.RotationSettings{OfferSeconds: uint32Ptr(60), OfferPauseSeconds: uint32Ptr(3600)})
-			l.mustApplyAll(openCommands("c", n))
+			h := newHarness(b)
+			h.setUpTeam(500, store.RotationSettings{OfferSeconds: uint32Ptr(60), OfferPauseSeconds: uint32Ptr(3600)})
+			h.mustApplyAll(openCommands("c", n))
 			draw := rand.New(rand.NewPCG(1, 2))
-			for _, c := range slices.Collect(l.state.Conversations.All()) {
+			for _, c := range slices.Collect(h.state.Conversations.All()) {
 				for range 6 {
-					addOffered(l.state, &c, l.agentHandle(draw.IntN(500)))
+					addOffered(h.state, &c, h.agentHandle(draw.IntN(500)))
 				}
-				c.Assignment.AgainMs = l.nowMs + 3_600_000
-				l.state.Conversations.Put(c)
-				l.state.Timers.Put(offerLapTimer(&c))
+				c.Assignment.AgainMs = h.nowMs + 3_600_000
+				h.state.Conversations.Put(c)
+				h.state.Timers.Put(offerLapTimer(&c))
 			}
 			for i := range 200 {
-				l.mustApply(setAvailable(i))
+				h.mustApply(setAvailable(i))
 			}
 			i := 0
 			for b.Loop() {
-				offer, _ := l.state.Offers.OfAgent(l.agentHandle(i % 200))
-				l.mustApply(DeclineOffer{offer.Handle, ""})
+				offer, _ := h.state.Offers.OfAgent(h.agentHandle(i % 200))
+				h.mustApply(DeclineOffer{offer.Handle, ""})
 				i++
 			}
 		})
@@ -326,28 +326,28 @@ func TestPauseAfterMissedOffers(t *testing.T) {
 		{0, "mmmm", false}, {1, "m", true}, {2, "m", false}, {2, "mm", true},
 		{2, "mam", false}, {2, "mdm", false}, {2, "mbm", false}, {2, "mwm", true}, {2, "mamm", true},
 	} {
-		l := newHarness(t)
-		l.setUpTeam(1, store.RotationSettings{OfferSeconds: uint32Ptr(5), PauseAfterMissed: c.limit})
-		l.mustApply(setAvailable(0))
+		h := newHarness(t)
+		h.setUpTeam(1, store.RotationSettings{OfferSeconds: uint32Ptr(5), PauseAfterMissed: c.limit})
+		h.mustApply(setAvailable(0))
 		for i, letter := range c.script {
 			id := store.ConversationID(fmt.Sprint("c", i))
-			l.mustApply(openCommand(string(id)))
-			offer, _ := l.state.Offers.OpenOf(l.conversation(id).Handle)
+			h.mustApply(openCommand(string(id)))
+			offer, _ := h.state.Offers.OpenOf(h.conversation(id).Handle)
 			switch letter {
 			case 'm':
-				l.nowMs += 5000
+				h.nowMs += 5000
 			case 'a':
-				l.mustApply(AcceptOffer{offer.Handle})
+				h.mustApply(AcceptOffer{offer.Handle})
 			case 'd':
-				l.mustApply(DeclineOffer{Offer: offer.Handle})
+				h.mustApply(DeclineOffer{Offer: offer.Handle})
 			case 'b':
-				l.mustApply(PutPresence{Agent: agentID(0), Status: "in_break"}, setAvailable(0))
+				h.mustApply(PutPresence{Agent: agentID(0), Status: "in_break"}, setAvailable(0))
 			}
-			l.mustApply(CloseConversation{id})
+			h.mustApply(CloseConversation{id})
 		}
-		agent, _ := l.state.Agents.ByID(agentID(0))
+		agent, _ := h.state.Agents.ByID(agentID(0))
 		notices := 0
-		for n := range l.state.Notifications.Of(agent.Handle) {
+		for n := range h.state.Notifications.Of(agent.Handle) {
 			if n.Kind == store.NoticePaused {
 				notices++
 			}
@@ -360,17 +360,17 @@ func TestPauseAfterMissedOffers(t *testing.T) {
 }
 
 func TestHeartbeatDoesNotEndAPause(t *testing.T) {
-	l := newHarness(t)
-	l.setUpTeam(1, store.RotationSettings{OfferSeconds: uint32Ptr(5), PauseAfterMissed: 1})
-	l.mustApply(PutPresence{Agent: agentID(0), Status: "available", LeaseSeconds: uint32Ptr(600)}, openCommand("c"))
-	l.nowMs += 5000
-	l.apply()
-	l.nowMs += 120_000 // past the pause between rounds
-	if l.mustApply(RenewPresence{[]store.AgentID{agentID(0)}}); l.conversation("c").Assignment.State != store.StateWaiting {
-		t.Errorf("after a heartbeat: %+v", l.conversation("c").Assignment)
+	h := newHarness(t)
+	h.setUpTeam(1, store.RotationSettings{OfferSeconds: uint32Ptr(5), PauseAfterMissed: 1})
+	h.mustApply(PutPresence{Agent: agentID(0), Status: "available", LeaseSeconds: uint32Ptr(600)}, openCommand("c"))
+	h.nowMs += 5000
+	h.apply()
+	h.nowMs += 120_000 // past the pause between rounds
+	if h.mustApply(RenewPresence{[]store.AgentID{agentID(0)}}); h.conversation("c").Assignment.State != store.StateWaiting {
+		t.Errorf("after a heartbeat: %+v", h.conversation("c").Assignment)
 	}
-	if l.mustApplyByAgent(agentID(0), setAvailable(0)); l.conversation("c").Assignment.State != store.StateOffered {
-		t.Errorf("after resuming: %+v", l.conversation("c").Assignment)
+	if h.mustApplyByAgent(agentID(0), setAvailable(0)); h.conversation("c").Assignment.State != store.StateOffered {
+		t.Errorf("after resuming: %+v", h.conversation("c").Assignment)
 	}
 }
 

@@ -47,8 +47,8 @@ func (tx *Tx) setPresence(agent store.Agent, next store.Presence, planned string
 	tx.updateTeamsAfterPresence(agent)
 }
 
-// updateTeamsAfterPresence re-evaluates an agent in each of their teams after a presence change, and starts
-// requeueing their conversations where a team's when_away requires it.
+// updateTeamsAfterPresence re-evaluates an agent in each of their teams after a presence change,
+// and starts requeueing their conversations where a team's when_away requires it.
 func (tx *Tx) updateTeamsAfterPresence(agent store.Agent) {
 	for handle := range tx.Members.TeamsOf(agent.Handle) {
 		team, _ := tx.Teams.Get(handle)
@@ -82,7 +82,8 @@ func (tx *Tx) expireLease(agent store.Agent) {
 	tx.setPresence(agent, tx.presenceAwaitingHeartbeat(lease, ReasonLeaseExpired), "")
 }
 
-// presenceAwaitingHeartbeat returns the presence of an agent who is unavailable until their next heartbeat.
+// presenceAwaitingHeartbeat returns the presence of an agent who is unavailable until their next
+// heartbeat.
 func (tx *Tx) presenceAwaitingHeartbeat(lease store.Lease, reason string) store.Presence {
 	return store.Presence{Status: rotation.StatusUnavailable, Reason: reason, By: tx.actor,
 		Lease: store.Lease{PeriodMs: lease.PeriodMs, ExpiresMs: lease.ExpiresMs, Awaiting: true}}

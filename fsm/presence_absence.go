@@ -10,8 +10,8 @@ import (
 // maxFormerStatuses limits how many statuses are stacked beneath a shorter absence.
 const maxFormerStatuses = 4
 
-// statusesToRestore returns the statuses to restore after next, which replaces was. If next has an end,
-// they are the absences that end later, soonest first, followed by the agent's open-ended
+// statusesToRestore returns the statuses to restore after next, which replaces was. If next has an
+// end, they are the absences that end later, soonest first, followed by the agent's open-ended
 // status. Nil means available. Setting the same status again corrects the end of the current
 // absence; a plan or a different status nests a new absence inside it.
 func (tx *Tx) statusesToRestore(was, next store.Presence, planned bool) []store.Former {
@@ -108,8 +108,8 @@ func (tx *Tx) scheduleAwayRequeue(team store.Team, agent store.Agent) {
 	}
 }
 
-// requeueNextOfAwayAgent requeues one conversation and sets the timer for the next, as long as the agent is
-// absent.
+// requeueNextOfAwayAgent requeues one conversation and sets the timer for the next, as long as the
+// agent is absent.
 func (tx *Tx) requeueNextOfAwayAgent(agent store.Agent, t store.Timer) {
 	team, _ := tx.Teams.Get(t.Team)
 	if team.WhenAway != store.AtOnce || !isAwayForTeam(team, agent) {

@@ -135,8 +135,8 @@ func (c NoteCalendar) apply(tx *Tx) (store.Result, error) {
 	return store.Result{Subject: store.Subject{Noun: store.NounAgent, Handle: uint64(agent.Handle)}}, nil
 }
 
-// syncPresenceWithCalendar sets the agent away when a calendar absence starts, and restores the agent if
-// it is deleted or ends early. A status that the agent sets meanwhile holds until the next
+// syncPresenceWithCalendar sets the agent away when a calendar absence starts, and restores the
+// agent if it is deleted or ends early. A status that the agent sets meanwhile holds until the next
 // absence starts.
 func (tx *Tx) syncPresenceWithCalendar(agent store.Agent, was store.Calendar) {
 	now, p := agent.Calendar, agent.Presence

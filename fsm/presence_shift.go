@@ -63,7 +63,8 @@ func (tx *Tx) syncPresenceWithShifts(row store.Schedule, t store.ShiftFlip, last
 	}
 }
 
-// continueShiftSync continues syncPresenceWithShifts. The timer holds the last agent processed and the ShiftFlip.
+// continueShiftSync continues syncPresenceWithShifts. The timer holds the last agent processed and
+// the ShiftFlip.
 func (tx *Tx) continueShiftSync(t store.Timer) {
 	if t.Ref == 0 {
 		tx.syncPresenceWithDuty(t.Agent)
@@ -103,8 +104,8 @@ func (tx *Tx) setShiftPresence(agent store.Agent, begins, on bool) {
 	}
 }
 
-// onDutyPresence returns the presence of an agent whose shift is active. An agent with a lease becomes
-// available only with a heartbeat.
+// onDutyPresence returns the presence of an agent whose shift is active. An agent with a lease
+// becomes available only with a heartbeat.
 func (tx *Tx) onDutyPresence(lease store.Lease) store.Presence {
 	if lease.PeriodMs > 0 {
 		return tx.presenceAwaitingHeartbeat(lease, ReasonShift)
@@ -123,8 +124,8 @@ func shiftStatus(s *store.State, agent store.AgentHandle) (follows, on bool) {
 	return shiftStatusBy(s, agent, func(ahead store.Horizon) int64 { return ahead.FromMs })
 }
 
-// shiftStatusAt is like shiftStatus at time ms, even if a transition at ms has not been applied yet. ms
-// must not be in the past.
+// shiftStatusAt is like shiftStatus at time ms, even if a transition at ms has not been applied
+// yet. ms must not be in the past.
 func shiftStatusAt(s *store.State, agent store.AgentHandle, ms int64) (follows, on bool) {
 	return shiftStatusBy(s, agent, func(store.Horizon) int64 { return ms })
 }
@@ -142,8 +143,8 @@ func shiftStatusBy(s *store.State, agent store.AgentHandle, at func(store.Horizo
 	return follows, false
 }
 
-// syncPresenceAfterShiftEdit updates the presence of the agents whom an edit has put on a running shift or taken
-// off it. A schedule that no longer controls presence leaves it as it is.
+// syncPresenceAfterShiftEdit updates the presence of the agents whom an edit has put on a running
+// shift or taken off it. A schedule that no longer controls presence leaves it as it is.
 func (tx *Tx) syncPresenceAfterShiftEdit(was, row store.Schedule) {
 	if !row.Presence || row.Removed {
 		return
@@ -155,8 +156,8 @@ func (tx *Tx) syncPresenceAfterShiftEdit(was, row store.Schedule) {
 	tx.syncChangedDuties(before, row.ToldRoster().Handles(tx.State, nil))
 }
 
-// syncPresenceAfterGroupEdit is like syncPresenceAfterShiftEdit for the running shifts of a group that the agents in moved
-// have joined or left. old is the group's previous row.
+// syncPresenceAfterGroupEdit is like syncPresenceAfterShiftEdit for the running shifts of a group
+// that the agents in moved have joined or left. old is the group's previous row.
 func (tx *Tx) syncPresenceAfterGroupEdit(old store.Group, moved []store.AgentHandle) {
 	present := func(agent store.AgentHandle) bool { _, ok := tx.Agents.Shown(agent); return ok }
 	if tx.Semantics < shiftEditsSince || !slices.ContainsFunc(moved, present) {
@@ -178,9 +179,9 @@ func (tx *Tx) syncPresenceAfterGroupEdit(old store.Group, moved []store.AgentHan
 	}
 }
 
-// syncChangedDuties updates the agents who are in only one of two sorted lists of agents on duty. Those
-// who leave come first, so that they get nothing from the queues. If the entry runs out of steps,
-// each remaining agent gets a timer.
+// syncChangedDuties updates the agents who are in only one of two sorted lists of agents on duty.
+// Those who leave come first, so that they get nothing from the queues. If the entry runs out of
+// steps, each remaining agent gets a timer.
 func (tx *Tx) syncChangedDuties(before, after []store.AgentHandle) {
 	follow := func(agent store.AgentHandle) {
 		if tx.takeStep() {

@@ -14,57 +14,57 @@ func leasedPresence(i int, seconds uint32) Command {
 	return PutPresence{Agent: agentID(i), Status: "available", LeaseSeconds: &seconds}
 }
 
-func (l *harness) status(i int) rotation.Status {
-	l.t.Helper()
-	row, _ := l.state.Agents.ByID(agentID(i))
+func (h *harness) status(i int) rotation.Status {
+	h.t.Helper()
+	row, _ := h.state.Agents.ByID(agentID(i))
 	return row.Presence.Status
 }
 
 // TestNewTermEndsNoLease: a leader that begins a night later, in the very entry
 // in which every lease is long over, gives each a whole period.
 func TestNewTermEndsNoLease(t *testing.T) {
-	l := newHarness(t)
-	l.setUpTeam(2, store.RotationSettings{})
-	l.mustApply(leasedPresence(0, 10), leasedPresence(1, 3600))
-	l.nowMs += 8 * 3600 * 1000
-	l.mustApply(BeginTerm{Node: "n2", Term: 2, ClusterID: "test"})
-	l.nowMs += 9_999
-	l.apply()
-	if l.status(0) != rotation.StatusAvailable || l.status(1) != rotation.StatusAvailable {
+	h := newHarness(t)
+	h.setUpTeam(2, store.RotationSettings{})
+	h.mustApply(leasedPresence(0, 10), leasedPresence(1, 3600))
+	h.nowMs += 8 * 3600 * 1000
+	h.mustApply(BeginTerm{Node: "n2", Term: 2, ClusterID: "test"})
+	h.nowMs += 9_999
+	h.apply()
+	if h.status(0) != rotation.StatusAvailable || h.status(1) != rotation.StatusAvailable {
 		t.Fatal("somebody was marked as gone by a change of leaders")
 	}
-	l.nowMs++
-	l.apply()
-	if l.status(0) != rotation.StatusUnavailable || l.status(1) != rotation.StatusAvailable {
+	h.nowMs++
+	h.apply()
+	if h.status(0) != rotation.StatusUnavailable || h.status(1) != rotation.StatusAvailable {
 		t.Fatal("a lease of 10 s should be over 10 s after the term began, and one of an hour should not")
 	}
 }
 
 // TestHeartbeatsCostNoTimers: a renewal changes one row, and says nothing.
 func TestHeartbeatsCostNoTimers(t *testing.T) {
-	l := newHarness(t)
-	l.setUpTeam(1, store.RotationSettings{})
-	l.mustApply(leasedPresence(0, 30))
-	before, _ := l.state.Agents.ByID(agentID(0))
-	records := l.state.Records.Newest()
+	h := newHarness(t)
+	h.setUpTeam(1, store.RotationSettings{})
+	h.mustApply(leasedPresence(0, 30))
+	before, _ := h.state.Agents.ByID(agentID(0))
+	records := h.state.Records.Newest()
 	for range 100 {
-		l.nowMs += 10_000
-		l.mustApply(RenewPresence{[]store.AgentID{agentID(0)}})
+		h.nowMs += 10_000
+		h.mustApply(RenewPresence{[]store.AgentID{agentID(0)}})
 	}
-	after, _ := l.state.Agents.ByID(agentID(0))
+	after, _ := h.state.Agents.ByID(agentID(0))
 	switch {
-	case l.status(0) != rotation.StatusAvailable:
+	case h.status(0) != rotation.StatusAvailable:
 		t.Error("she was heard of all the time and is not available")
-	case l.state.Records.Newest() != records:
+	case h.state.Records.Newest() != records:
 		t.Error("a heartbeat left a record")
 	case after.Revision != before.Revision:
 		t.Error("a heartbeat changed the revision")
-	case l.timerCount() != 1:
-		t.Errorf("%d timers for one lease", l.timerCount())
+	case h.timerCount() != 1:
+		t.Errorf("%d timers for one lease", h.timerCount())
 	}
-	l.nowMs += 30_000
-	l.apply()
-	if l.status(0) != rotation.StatusUnavailable {
+	h.nowMs += 30_000
+	h.apply()
+	if h.status(0) != rotation.StatusUnavailable {
 		t.Error("nobody heard of her for a period, and she is still available")
 	}
 }
@@ -73,31 +73,31 @@ func TestHeartbeatsCostNoTimers(t *testing.T) {
 // ones go on until all are back.
 func TestAwayRequeueRunsInBatches(t *testing.T) {
 	const n = StepsPerEntry + 100
-	l := newHarness(t)
-	l.setUpTeam(2, store.RotationSettings{})
-	l.mustApply(PutTeam{ID: "t", Name: "T", WhenAway: "at_once", Members: []TeamMember{{Agent: agentID(0)}, {Agent: agentID(1)}}}, setAvailable(0))
+	h := newHarness(t)
+	h.setUpTeam(2, store.RotationSettings{})
+	h.mustApply(PutTeam{ID: "t", Name: "T", WhenAway: "at_once", Members: []TeamMember{{Agent: agentID(0)}, {Agent: agentID(1)}}}, setAvailable(0))
 	for i := range n {
-		l.mustApply(openCommand(fmt.Sprint("c", i)))
+		h.mustApply(openCommand(fmt.Sprint("c", i)))
 	}
-	l.mustApply(setAvailable(1), PutPresence{Agent: agentID(0), Status: "away"})
+	h.mustApply(setAvailable(1), PutPresence{Agent: agentID(0), Status: "away"})
 	agents := [2]store.Agent{}
 	for i := range agents {
-		agents[i], _ = l.state.Agents.ByID(agentID(i))
+		agents[i], _ = h.state.Agents.ByID(agentID(i))
 	}
 	entries := 0
-	for due, ok := l.state.NextDue(); ok && due <= l.nowMs; due, ok = l.state.NextDue() {
-		before := l.state.OpenOf(agents[1].Handle)
-		l.apply()
-		if entries++; l.state.OpenOf(agents[1].Handle)-before > StepsPerEntry {
+	for due, ok := h.state.NextDue(); ok && due <= h.nowMs; due, ok = h.state.NextDue() {
+		before := h.state.OpenOf(agents[1].Handle)
+		h.apply()
+		if entries++; h.state.OpenOf(agents[1].Handle)-before > StepsPerEntry {
 			t.Fatal("an entry did more than its steps")
 		}
 	}
-	if left := l.state.OpenOf(agents[0].Handle); left != 0 || entries < 2 {
+	if left := h.state.OpenOf(agents[0].Handle); left != 0 || entries < 2 {
 		t.Errorf("%d are left with her after %d entries", left, entries)
 	}
 	losses := 0
-	gone, _ := l.state.Agents.ByID(agentID(0))
-	for range store.LossesOf(l.state, gone) {
+	gone, _ := h.state.Agents.ByID(agentID(0))
+	for range store.LossesOf(h.state, gone) {
 		losses++
 	}
 	if losses != n {
@@ -107,27 +107,27 @@ func TestAwayRequeueRunsInBatches(t *testing.T) {
 
 // TestReturningAgentKeepsRemainingConversations: what has not gone back yet stays hers.
 func TestReturningAgentKeepsRemainingConversations(t *testing.T) {
-	l := newHarness(t)
-	l.setUpTeam(2, store.RotationSettings{})
-	l.mustApply(PutTeam{ID: "t", Name: "T", WhenAway: "at_once", Members: []TeamMember{{Agent: agentID(0)}, {Agent: agentID(1)}}}, setAvailable(0))
-	l.mustApply(openCommand("c1"))
-	l.mustApply(setAvailable(1), PutPresence{Agent: agentID(0), Status: "away"}, setAvailable(0))
-	l.apply()
-	agent, _ := l.state.Agents.ByID(agentID(0))
-	if l.state.OpenOf(agent.Handle) != 1 || l.timerCount() != 0 {
+	h := newHarness(t)
+	h.setUpTeam(2, store.RotationSettings{})
+	h.mustApply(PutTeam{ID: "t", Name: "T", WhenAway: "at_once", Members: []TeamMember{{Agent: agentID(0)}, {Agent: agentID(1)}}}, setAvailable(0))
+	h.mustApply(openCommand("c1"))
+	h.mustApply(setAvailable(1), PutPresence{Agent: agentID(0), Status: "away"}, setAvailable(0))
+	h.apply()
+	agent, _ := h.state.Agents.ByID(agentID(0))
+	if h.state.OpenOf(agent.Handle) != 1 || h.timerCount() != 0 {
 		t.Error("she was back before anything was given away, and lost it")
 	}
 }
 
 // TestForgedPageTokenShowsNothing: a page token that was made up shows nothing.
 func TestForgedPageTokenShowsNothing(t *testing.T) {
-	l := newHarness(t)
-	l.setUpTeam(2, store.RotationSettings{})
-	l.mustApply(setAvailable(0), setAvailable(1))
-	a, _ := l.state.Agents.ByID(agentID(0))
-	b, _ := l.state.Agents.ByID(agentID(1))
+	h := newHarness(t)
+	h.setUpTeam(2, store.RotationSettings{})
+	h.mustApply(setAvailable(0), setAvailable(1))
+	a, _ := h.state.Agents.ByID(agentID(0))
+	b, _ := h.state.Agents.ByID(agentID(1))
 	for _, at := range []store.Position{b.LatestPresence, a.LatestPresence + 1, 1, 1 << 60} {
-		for rec := range store.PresenceHistory(l.state, a, at) {
+		for rec := range store.PresenceHistory(h.state, a, at) {
 			t.Errorf("position %d shows %v", at, rec.ID)
 		}
 	}
@@ -135,8 +135,8 @@ func TestForgedPageTokenShowsNothing(t *testing.T) {
 
 // TestPlanLimits: a year is the most, and in the millisecond of now is too late.
 func TestPlanLimits(t *testing.T) {
-	l := newHarness(t)
-	l.setUpTeam(1, store.RotationSettings{})
+	h := newHarness(t)
+	h.setUpTeam(1, store.RotationSettings{})
 	at := func(ms int64) string { return time.UnixMilli(ms).UTC().Format(time.RFC3339Nano) }
 	for _, field := range []string{"/from", "/until"} {
 		put := func(ms int64) Command {
@@ -145,27 +145,27 @@ func TestPlanLimits(t *testing.T) {
 			}
 			return PutPresence{Agent: agentID(0), Status: "away", Until: at(ms)}
 		}
-		for _, ms := range []int64{l.nowMs, l.nowMs + MaxPlanMs + 1} {
-			if r := l.mustReject(put(ms)); r.Reason != store.Invalid || r.Fields[0].Pointer != field {
+		for _, ms := range []int64{h.nowMs, h.nowMs + MaxPlanMs + 1} {
+			if r := h.mustReject(put(ms)); r.Reason != store.Invalid || r.Fields[0].Pointer != field {
 				t.Errorf("%+v", r)
 			}
 		}
-		l.mustApply(put(l.nowMs+1), put(l.nowMs+MaxPlanMs))
+		h.mustApply(put(h.nowMs+1), put(h.nowMs+MaxPlanMs))
 	}
 }
 
-// TestAbsenceAtOlderFeatureLevel: in a log of before semantics 3 everybody is available when an absence
-// is over, and a shift calls back who is away.
+// TestAbsenceAtOlderFeatureLevel: in a log of before semantics 3 everybody is available when an
+// absence is over, and a shift calls back who is away.
 func TestAbsenceAtOlderFeatureLevel(t *testing.T) {
 	for featureLevel, want := range map[uint32]rotation.Status{2: rotation.StatusAvailable, 3: rotation.StatusUnavailable} {
-		l := newHarness(t)
-		l.state.Semantics = featureLevel
-		l.setUpTeam(1, store.RotationSettings{})
-		until := time.UnixMilli(l.nowMs + 10_000).UTC().Format(time.RFC3339Nano)
-		l.mustApply(PutPresence{Agent: agentID(0), Status: "unavailable"}, PutPresence{Agent: agentID(0), Status: "away", Until: until})
-		l.nowMs += 10_000
-		l.apply()
-		if got := l.status(0); got != want {
+		h := newHarness(t)
+		h.state.Semantics = featureLevel
+		h.setUpTeam(1, store.RotationSettings{})
+		until := time.UnixMilli(h.nowMs + 10_000).UTC().Format(time.RFC3339Nano)
+		h.mustApply(PutPresence{Agent: agentID(0), Status: "unavailable"}, PutPresence{Agent: agentID(0), Status: "away", Until: until})
+		h.nowMs += 10_000
+		h.apply()
+		if got := h.status(0); got != want {
 			t.Errorf("semantics %d: she was off, and after an absence she is %v, not %v", featureLevel, got, want)
 		}
 	}
@@ -181,18 +181,18 @@ func init() {
 
 // TestCalendarEventSetsAgentAway until the event ends; what she says herself meanwhile stands.
 func TestCalendarEventSetsAgentAway(t *testing.T) {
-	l := newConnectorHarness(t)
-	l.mustApply(PutAgent{ID: "ann", Name: "Ann"}, PutPresence{Agent: "ann", Status: "available"},
+	h := newConnectorHarness(t)
+	h.mustApply(PutAgent{ID: "ann", Name: "Ann"}, PutPresence{Agent: "ann", Status: "available"},
 		PutCalendar{Agent: "ann", Zone: "UTC", Host: "calendar.example.com", Address: store.Sealed{1}})
 	const hour = 3600_000
-	began := l.nowMs
+	began := h.nowMs
 	says := func(fromMs, untilMs int64) func() {
 		return func() {
-			agent, _ := l.state.Agents.ByID("ann")
-			l.mustApply(NoteCalendar{Agent: "ann", SetMs: agent.Calendar.SetMs, FromMs: fromMs, UntilMs: untilMs})
+			agent, _ := h.state.Agents.ByID("ann")
+			h.mustApply(NoteCalendar{Agent: "ann", SetMs: agent.Calendar.SetMs, FromMs: fromMs, UntilMs: untilMs})
 		}
 	}
-	later := func(hours int64) func() { return func() { l.nowMs = began + hours*hour; l.apply() } }
+	later := func(hours int64) func() { return func() { h.nowMs = began + hours*hour; h.apply() } }
 	for _, step := range []struct {
 		when  string
 		want  rotation.Status
@@ -201,7 +201,7 @@ func TestCalendarEventSetsAgentAway(t *testing.T) {
 	}{
 		{"an event has begun", rotation.StatusAway, 4, says(began, began+4*hour)},
 		{"it is longer", rotation.StatusAway, 6, says(began, began+6*hour)},
-		{"she says that she is there", rotation.StatusAvailable, 0, func() { l.applyAs("ann", PutPresence{Agent: "ann", Status: "available"}) }},
+		{"she says that she is there", rotation.StatusAvailable, 0, func() { h.applyAs("ann", PutPresence{Agent: "ann", Status: "available"}) }},
 		{"it is still longer", rotation.StatusAvailable, 0, says(began, began+8*hour)},
 		{"it is over", rotation.StatusAvailable, 0, says(0, 0)},
 		{"another one has begun", rotation.StatusAway, 12, says(began+10*hour, began+12*hour)},
@@ -209,10 +209,10 @@ func TestCalendarEventSetsAgentAway(t *testing.T) {
 		{"one has begun that is taken away", rotation.StatusAway, 20, says(began+12*hour, began+20*hour)},
 		{"it is taken away", rotation.StatusAvailable, 0, says(0, 0)},
 		{"the last one", rotation.StatusAway, 30, says(began+12*hour, began+30*hour)},
-		{"she has no calendar any more", rotation.StatusAvailable, 0, func() { l.mustApply(DeleteCalendar{"ann"}) }},
+		{"she has no calendar any more", rotation.StatusAvailable, 0, func() { h.mustApply(DeleteCalendar{"ann"}) }},
 	} {
 		step.do()
-		agent, _ := l.state.Agents.ByID("ann")
+		agent, _ := h.state.Agents.ByID("ann")
 		until := int64(0)
 		if agent.Presence.UntilMs != 0 {
 			until = (agent.Presence.UntilMs - began) / hour
@@ -225,10 +225,10 @@ func TestCalendarEventSetsAgentAway(t *testing.T) {
 
 // TestCalendarIsDeletedWithAgent: whoever comes under the same id has one of her own.
 func TestCalendarIsDeletedWithAgent(t *testing.T) {
-	l := newConnectorHarness(t)
-	l.mustApply(PutAgent{ID: "ann", Name: "Ann"}, PutCalendar{Agent: "ann", Zone: "UTC", Host: "calendar.example.com", Address: store.Sealed{1}},
+	h := newConnectorHarness(t)
+	h.mustApply(PutAgent{ID: "ann", Name: "Ann"}, PutCalendar{Agent: "ann", Zone: "UTC", Host: "calendar.example.com", Address: store.Sealed{1}},
 		DeleteAgent{ID: "ann"}, PutAgent{ID: "ann", Name: "Another Ann"})
-	if agent, _ := l.state.Agents.ByID("ann"); agent.Calendar != nil {
+	if agent, _ := h.state.Agents.ByID("ann"); agent.Calendar != nil {
 		t.Errorf("she has the calendar of who was there before: %+v", agent.Calendar)
 	}
 }
@@ -236,41 +236,41 @@ func TestCalendarIsDeletedWithAgent(t *testing.T) {
 // An edit that affects more agents than an entry has steps is finished by timers.
 func TestEditOfALargeRunningShift(t *testing.T) {
 	for level, want := range map[uint32]int{shiftEditsSince - 1: 0, shiftEditsSince: StepsPerEntry + 10} {
-		l := newHarnessAt(t, level)
-		put := officeSchedule(newHorizon(l.nowMs, 1<<5-1), "a", "b", "c", "d")
+		h := newHarnessAt(t, level)
+		put := officeSchedule(newHorizon(h.nowMs, 1<<5-1), "a", "b", "c", "d")
 		put.Presence = true
-		l.mustApply(put)
+		h.mustApply(put)
 		var agents []Command
 		for i := range StepsPerEntry + 10 {
 			id := store.AgentID(fmt.Sprint("a", i))
 			agents = append(agents, PutAgent{ID: id, Name: "A"})
 			put.Shifts[i%4].Agents = append(put.Shifts[i%4].Agents, RosterEntry{Agent: id})
 		}
-		l.mustApplyAll(agents)
-		l.mustApply(put)
-		l.apply()
+		h.mustApplyAll(agents)
+		h.mustApply(put)
+		h.apply()
 		available := 0
-		for agent := range l.state.Agents.All() {
+		for agent := range h.state.Agents.All() {
 			if agent.Presence.Status == rotation.StatusAvailable && agent.Presence.Reason == ReasonShift {
 				available++
 			}
 		}
-		if available != want || l.state.Timers.Len() != 0 {
-			t.Errorf("level %d: %d agents are available, not %d, with %d timers left", level, available, want, l.state.Timers.Len())
+		if available != want || h.state.Timers.Len() != 0 {
+			t.Errorf("level %d: %d agents are available, not %d, with %d timers left", level, available, want, h.state.Timers.Len())
 		}
 	}
 }
 
 func TestStoredShiftCoverIsUnchanged(t *testing.T) {
-	l := newHarnessAt(t, shiftEditsSince-1)
+	h := newHarnessAt(t, shiftEditsSince-1)
 	put := officeSchedule(store.Horizon{}, "early")
 	put.Exceptions = []ScheduleException{{Date: "2027-02-01", From: "09:00", To: "12:00", Agents: []RosterEntry{{Agent: "ann"}}}}
-	l.mustApply(PutAgent{ID: "ann", Name: "Ann"}, put)
-	l.state.Semantics = shiftEditsSince
+	h.mustApply(PutAgent{ID: "ann", Name: "Ann"}, put)
+	h.state.Semantics = shiftEditsSince
 	put.Exceptions = append(put.Exceptions, put.Exceptions[0])
 	put.Exceptions[1].Date = "2027-02-08"
-	l.mustApply(put)
-	if row, _ := l.state.Schedules.ByID("office"); row.Hours.Exceptions[0].CoverOnly || !row.Hours.Exceptions[1].CoverOnly {
+	h.mustApply(put)
+	if row, _ := h.state.Schedules.ByID("office"); row.Hours.Exceptions[0].CoverOnly || !row.Hours.Exceptions[1].CoverOnly {
 		t.Errorf("%+v", row.Hours.Exceptions)
 	}
 }

@@ -17,8 +17,8 @@ func (tx *Tx) setQueueAlert(q *store.Queue, team store.Team, oldestMs int64) {
 	}
 }
 
-// emitQueueAlert emits queue.alert, at most once until the queue empties. If the conversation that the
-// timer was set for has left, it sets the timer for the current oldest instead.
+// emitQueueAlert emits queue.alert, at most once until the queue empties. If the conversation that
+// the timer was set for has left, it sets the timer for the current oldest instead.
 func (tx *Tx) emitQueueAlert(team store.Team) {
 	q, ok := tx.Queues.Get(team.Handle)
 	oldest, waiting := store.OldestIn(tx.Conversations, team.Handle)

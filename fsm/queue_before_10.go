@@ -11,7 +11,8 @@ import (
 
 // How queues and reservations were served below feature level 10, for replaying those entries.
 
-// serveQueueBeforeLevel10 is serveQueueForAgent. It decides at the start which lines the agent can take.
+// serveQueueBeforeLevel10 is serveQueueForAgent. It decides at the start which lines the agent can
+// take.
 func (tx *Tx) serveQueueBeforeLevel10(team store.Team, agent store.AgentHandle, trigger store.Event) {
 	q, waiting := tx.Queues.Get(team.Handle)
 	if !waiting {
@@ -54,8 +55,8 @@ func (tx *Tx) serveLines(team store.Team, trigger store.Event, stuck map[store.Q
 	}
 }
 
-// nextInServableLine returns the first conversation in serving order that has an eligible member, and that
-// choice.
+// nextInServableLine returns the first conversation in serving order that has an eligible member,
+// and that choice.
 func (tx *Tx) nextInServableLine(team store.Team, stuck map[store.QueueLine]bool) (store.Conversation, turnPick, bool) {
 	if !tx.Members.AnyEligible(team.Handle) && !hasQueuedOverrides(tx.State, team.Handle) {
 		return store.Conversation{}, turnPick{}, false
@@ -77,10 +78,10 @@ func (tx *Tx) nextInServableLine(team store.Team, stuck map[store.QueueLine]bool
 // maxFastPathScans is how many queued conversations serveOfferQueueFast examines.
 const maxFastPathScans = 32
 
-// serveOfferQueueFast is a fast path of serveQueueForAgent for teams that use offers, where each conversation may be
-// in its own line because different agents declined it. The agent gets only one offer, usually
-// from the front of the queue, so there is no need to scan all lines. It reports whether it
-// served the agent and the agent is now ineligible.
+// serveOfferQueueFast is a fast path of serveQueueForAgent for teams that use offers, where each
+// conversation may be in its own line because different agents declined it. The agent gets only one
+// offer, usually from the front of the queue, so there is no need to scan all lines. It reports
+// whether it served the agent and the agent is now ineligible.
 func (tx *Tx) serveOfferQueueFast(team store.Team, agent store.AgentHandle, trigger store.Event) bool {
 	looks := maxFastPathScans
 	for at := range tx.Conversations.Queues.From(store.QueueKey{Team: team.Handle}) {
@@ -102,8 +103,8 @@ func (tx *Tx) serveOfferQueueFast(team store.Team, agent store.AgentHandle, trig
 	return false
 }
 
-// isServedBeforeUpToLevel9 is isServedBefore. A reserved conversation had no position, and was compared by the
-// start of its wait.
+// isServedBeforeUpToLevel9 is isServedBefore. A reserved conversation had no position, and was
+// compared by the start of its wait.
 func isServedBeforeUpToLevel9(a, b *store.Conversation) bool {
 	if a.Assignment.State == store.StateWaiting && b.Assignment.For == 0 {
 		return a.Place().Precedes(queueKeyOf(b))

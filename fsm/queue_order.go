@@ -41,7 +41,8 @@ func (tx *Tx) queueSeqOnJoin(was store.Assignment) uint64 {
 	return tx.Seq
 }
 
-// assignmentAfterTransfer returns the assignment with which a conversation joins the queue of another team.
+// assignmentAfterTransfer returns the assignment with which a conversation joins the queue of
+// another team.
 func (tx *Tx) assignmentAfterTransfer(was store.Assignment, team store.TeamHandle) store.Assignment {
 	at := store.Assignment{SinceMs: tx.NowMs, Team: team, Assignee: was.Assignee, QueueSeq: tx.queueSeqOnJoin(was),
 		Progress: store.Progress{Chain: team, StepMs: tx.NowMs}}
@@ -105,8 +106,8 @@ func (tx *Tx) serveEarliest(team store.Team, c store.Conversation, ch turnPick, 
 	tx.assignTurn(&c, team, ch, decisionContext{trigger: trigger, event: store.ConversationAssigned})
 }
 
-// firstQueuedAhead returns the first queued conversation that precedes c, which is in the team own, and that
-// the agent can take now.
+// firstQueuedAhead returns the first queued conversation that precedes c, which is in the team own,
+// and that the agent can take now.
 func (tx *Tx) firstQueuedAhead(own store.Team, c *store.Conversation, agent store.AgentHandle) (earlier store.Conversation, found bool) {
 	if !ordersAcrossTeams(tx.State) {
 		return earlier, false
@@ -130,8 +131,8 @@ func (tx *Tx) firstQueuedAhead(own store.Team, c *store.Conversation, agent stor
 	return earlier, found
 }
 
-// firstReservedAhead returns the first conversation that is reserved for the agent, that the agent can take
-// now, and that precedes c.
+// firstReservedAhead returns the first conversation that is reserved for the agent, that the agent
+// can take now, and that precedes c.
 func (tx *Tx) firstReservedAhead(team store.Team, c *store.Conversation, agent store.AgentHandle) (store.Conversation, bool) {
 	if !hasSharedLimits(tx.State, team) || tx.Conversations.Reserved.Len() == 0 {
 		return store.Conversation{}, false
@@ -165,9 +166,9 @@ func (tx *Tx) wouldTakeFreedSlot(c *store.Conversation, agent store.AgentHandle)
 // serveQueueLater marks a team's queue, if it has one, to be served at the end of the entry.
 func (tx *Tx) serveQueueLater(team store.TeamHandle) { tx.setUnserved(team, true) }
 
-// serveQueueAfterTimer is serveQueueForAgent after a member's dwell time, rate window or drain interval has ended.
-// It first applies the agent's timers that are also due in other teams, so that the first timer
-// to fire does not decide which team gets the agent's slots.
+// serveQueueAfterTimer is serveQueueForAgent after a member's dwell time, rate window or drain
+// interval has ended. It first applies the agent's timers that are also due in other teams, so that
+// the first timer to fire does not decide which team gets the agent's slots.
 func (tx *Tx) serveQueueAfterTimer(own store.Team, handle store.AgentHandle, trigger store.Event) {
 	agent, _ := tx.Agents.Get(handle)
 	due := func(ms int64) bool { return ms != 0 && ms <= tx.NowMs }

@@ -253,20 +253,20 @@ func (m *queueOrderModel) checkQueues() {
 	}
 }
 
-// setUpEscalatedBeforeReserved leaves the only slot of a0000 in team t to "busy". The queue starts with
-// "escalated", which arrived first but joined last, and "owned", the newest, waits for a0000.
-func setUpEscalatedBeforeReserved(l *harness) {
-	l.mustApply(putAgent(0), putAgent(1), setAvailable(0), setAvailable(1),
+// setUpEscalatedBeforeReserved leaves the only slot of a0000 in team t to "busy". The queue starts
+// with "escalated", which arrived first but joined last, and "owned", the newest, waits for a0000.
+func setUpEscalatedBeforeReserved(h *harness) {
+	h.mustApply(putAgent(0), putAgent(1), setAvailable(0), setAvailable(1),
 		PutTeam{ID: "t", Name: "T", Members: []TeamMember{{Agent: agentID(0)}}, Capacity: &CapacitySettings{Open: new(uint32(1))}},
 		PutTeam{ID: "front", Name: "Front", Members: []TeamMember{{Agent: agentID(1)}},
 			Escalations: []EscalationSettings{{When: "no_first_reply", AfterSeconds: 5, Do: "team", Team: "t"}}},
 		PutInbox{ID: "i", Name: "I", Assignment: InboxAssignment{Mode: "rotation", Team: "t", WhenOwnerAbsent: "wait"}}, rotationInbox("desk", "front"),
 		PutContact{ID: "p", Name: "P"}, PutContact{ID: "customer", Name: "C", Owner: agentID(0)})
-	l.mustApply(openCommand("busy"), OpenConversation{ID: "escalated", Inbox: "desk", Contact: "p"}, openCommand("queued"))
-	l.nowMs += 1000
-	l.mustApply(OpenConversation{ID: "owned", Inbox: "i", Contact: "customer"})
-	l.nowMs += 5000
-	l.mustApply(openCommand("last"))
+	h.mustApply(openCommand("busy"), OpenConversation{ID: "escalated", Inbox: "desk", Contact: "p"}, openCommand("queued"))
+	h.nowMs += 1000
+	h.mustApply(OpenConversation{ID: "owned", Inbox: "i", Contact: "customer"})
+	h.nowMs += 5000
+	h.mustApply(openCommand("last"))
 }
 
 func TestReservationsKeepQueueOrder(t *testing.T) {
@@ -280,12 +280,12 @@ func TestReservationsKeepQueueOrder(t *testing.T) {
 		"replayed": {queueOrderSince - 1, queueOrderSince - 1, []store.ConversationID{"busy", "owned", "escalated", "queued", "last"}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			l := newHarnessAt(t, c.from)
-			setUpEscalatedBeforeReserved(l)
-			l.mustApply(RaiseSemantics{To: c.to})
+			h := newHarnessAt(t, c.from)
+			setUpEscalatedBeforeReserved(h)
+			h.mustApply(RaiseSemantics{To: c.to})
 			for _, id := range c.served {
-				l.wantAssignee(id, agentID(0), store.StatusOpen)
-				l.mustApply(CloseConversation{id})
+				h.wantAssignee(id, agentID(0), store.StatusOpen)
+				h.mustApply(CloseConversation{id})
 			}
 		})
 	}
@@ -293,22 +293,22 @@ func TestReservationsKeepQueueOrder(t *testing.T) {
 
 // A queue has many lines, most of which an agent cannot take. The search must agree with a scan.
 func TestLineSearchAgreesWithScan(t *testing.T) {
-	l, random := newGrowthHarness(t, growthSize{300, 8, 0}), rand.New(rand.NewPCG(3, 4))
-	team, _ := l.state.Teams.ByID("t")
+	h, random := newGrowthHarness(t, growthSize{300, 8, 0}), rand.New(rand.NewPCG(3, 4))
+	team, _ := h.state.Teams.ByID("t")
 	for i := range 200 {
 		id := store.ConversationID(fmt.Sprint("q", random.IntN(300)))
-		l.apply(l.item([]Command{PutPriority{id, new(uint8(random.IntN(3)))}, CloseConversation{id},
-			OpenConversation{ID: id + "+", Inbox: "i", Contact: "p", Requires: new(l.conversation(id).Requires)}}[i%3]))
-		agent, without := l.agentHandle(2+i%6), l.conversation(store.ConversationID(fmt.Sprint("q", random.IntN(300)))).Handle
-		takes := func(c *store.Conversation, agent store.AgentHandle) bool { return criteriaOf(l.state, c).allows(agent) }
+		h.apply(h.item([]Command{PutPriority{id, new(uint8(random.IntN(3)))}, CloseConversation{id},
+			OpenConversation{ID: id + "+", Inbox: "i", Contact: "p", Requires: new(h.conversation(id).Requires)}}[i%3]))
+		agent, without := h.agentHandle(2+i%6), h.conversation(store.ConversationID(fmt.Sprint("q", random.IntN(300)))).Handle
+		takes := func(c *store.Conversation, agent store.AgentHandle) bool { return criteriaOf(h.state, c).allows(agent) }
 		var got, want []store.ConversationID
 		seen := map[store.QueueLine]bool{}
-		for c := range l.state.Conversations.Queue(team.Handle) {
+		for c := range h.state.Conversations.Queue(team.Handle) {
 			if line := store.LineOf(&c); c.Handle != without && !seen[line] && takes(&c, agent) {
 				want, seen[line] = append(want, c.ID), true
 			}
 		}
-		lineSearch{team: team.Handle, agent: agent, without: without, canTake: takes}.forEachHead(l.state, func(c *store.Conversation) bool {
+		lineSearch{team: team.Handle, agent: agent, without: without, canTake: takes}.forEachHead(h.state, func(c *store.Conversation) bool {
 			got = append(got, c.ID)
 			return true
 		})

@@ -68,8 +68,8 @@ func (tx *Tx) canTakeReservationClass(agent store.AgentHandle, b store.Reservati
 	return !isActiveAgent(tx.State, agent) || direct.failedChecks(tx.State) == 0
 }
 
-// isReservationObsoleteFor reports whether the reservation of c is obsolete, because the agent is suspended, or is
-// no longer the owner of the contact or account or the inbox's default assignee.
+// isReservationObsoleteFor reports whether the reservation of c is obsolete, because the agent is
+// suspended, or is no longer the owner of the contact or account or the inbox's default assignee.
 func isReservationObsoleteFor(s *store.State, c *store.Conversation, agent store.AgentHandle) bool {
 	if row, _ := s.Agents.Get(agent); row.Suspended {
 		return true
@@ -109,7 +109,8 @@ func (tx *Tx) serveAllReservations(event store.Event) {
 	}
 }
 
-// nextUnclosedOfAgent returns the agent's first conversation with a handle >= from that is not closed.
+// nextUnclosedOfAgent returns the agent's first conversation with a handle >= from that is not
+// closed.
 func nextUnclosedOfAgent(t store.Conversations, agent store.AgentHandle, from store.ConversationHandle) (store.Conversation, bool) {
 	next := store.ConversationHandle(0)
 	for _, index := range []store.Index[store.AssigneeKey, store.Conversation]{t.OpenByAssignee, t.Aside} {
@@ -121,16 +122,16 @@ func nextUnclosedOfAgent(t store.Conversations, agent store.AgentHandle, from st
 	return t.Get(next)
 }
 
-// A reservation becomes obsolete when its agent is no longer the owner; see isReservationObsoleteFor. A change
-// reviews only the reservations that it can affect, so its cost does not depend on how many others
-// there are.
+// A reservation becomes obsolete when its agent is no longer the owner; see
+// isReservationObsoleteFor. A change reviews only the reservations that it can affect, so its cost
+// does not depend on how many others there are.
 
 // narrowReviewSince is the feature level from which that is so. Before it, every review covered all
 // of an agent's reservations.
 const narrowReviewSince = queueOrderSince
 
-// releaseObsoleteReservations reroutes all of an agent's obsolete reservations, even if the agent cannot take
-// conversations now. Call it after a change that can affect them all.
+// releaseObsoleteReservations reroutes all of an agent's obsolete reservations, even if the agent
+// cannot take conversations now. Call it after a change that can affect them all.
 func (tx *Tx) releaseObsoleteReservations(agent store.AgentHandle) {
 	for at := (store.ReservationKey{Agent: agent}); ; at.Handle++ {
 		next, ok := tx.Conversations.Reserved.Next(at)
@@ -151,7 +152,8 @@ func (tx *Tx) releaseObsoleteReservations(agent store.AgentHandle) {
 	}
 }
 
-// releaseObsoleteAmong is releaseObsoleteReservations for the reservations that affected returns. Other agents' are left alone.
+// releaseObsoleteAmong is releaseObsoleteReservations for the reservations that affected returns.
+// Other agents' are left alone.
 func (tx *Tx) releaseObsoleteAmong(agent store.AgentHandle, affected func() []store.ConversationHandle) {
 	if tx.Semantics < narrowReviewSince {
 		tx.releaseObsoleteReservations(agent)
@@ -168,7 +170,8 @@ func (tx *Tx) releaseObsoleteAmong(agent store.AgentHandle, affected func() []st
 	}
 }
 
-// releaseContactReservations is releaseObsoleteReservations for the owner of a contact, whose row old has been replaced.
+// releaseContactReservations is releaseObsoleteReservations for the owner of a contact, whose row
+// old has been replaced.
 func (tx *Tx) releaseContactReservations(old store.Contact) {
 	tx.releaseObsoleteAmong(old.Owner, func() []store.ConversationHandle { return reservationsDependingOn(tx.State, &old) })
 }
@@ -194,8 +197,8 @@ func isReservationObsolete(s *store.State, c *store.Conversation) bool {
 	return store.IsReserved(c) && isReservationObsoleteFor(s, c, c.Assignment.For)
 }
 
-// reservationsDependingOn returns the conversations whose reservation can depend on who owns a contact:
-// their own, and those of colleagues unless a saved account names the owner.
+// reservationsDependingOn returns the conversations whose reservation can depend on who owns a
+// contact: their own, and those of colleagues unless a saved account names the owner.
 func reservationsDependingOn(s *store.State, contact *store.Contact) []store.ConversationHandle {
 	if s.Conversations.Reserved.Len() == 0 {
 		return nil
@@ -215,8 +218,8 @@ func reservationsDependingOn(s *store.State, contact *store.Contact) []store.Con
 	return slices.Compact(handles)
 }
 
-// scheduleReservationReview sets a timer that reroutes c if its reservation is obsolete, and then assigns the
-// agent what they can take.
+// scheduleReservationReview sets a timer that reroutes c if its reservation is obsolete, and then
+// assigns the agent what they can take.
 func (tx *Tx) scheduleReservationReview(c *store.Conversation) {
 	timer := store.Timer{DueMs: tx.NowMs, Kind: store.TimerOwner, Agent: c.Assignment.For}
 	if tx.Semantics >= narrowReviewSince {
@@ -225,7 +228,8 @@ func (tx *Tx) scheduleReservationReview(c *store.Conversation) {
 	tx.Timers.Put(timer)
 }
 
-// scheduleObsoleteReviews calls scheduleReservationReview for the obsolete reservations among some conversations.
+// scheduleObsoleteReviews calls scheduleReservationReview for the obsolete reservations among some
+// conversations.
 func (tx *Tx) scheduleObsoleteReviews(handles []store.ConversationHandle) {
 	for _, handle := range handles {
 		if c := tx.Conversations.Find(handle); isReservationObsolete(tx.State, c) {
@@ -277,8 +281,8 @@ func (tx *Tx) reviewReservationsOf(contact store.ContactHandle) {
 	}
 }
 
-// reviewFormerOwnerReservations reviews, by timers, what was reserved for the owner of a contact whose row old has
-// been replaced.
+// reviewFormerOwnerReservations reviews, by timers, what was reserved for the owner of a contact
+// whose row old has been replaced.
 func (tx *Tx) reviewFormerOwnerReservations(old store.Contact) {
 	switch held, ok := tx.Conversations.Reserved.Next(store.ReservationKey{Agent: old.Owner}); {
 	case !ok || held.Agent != old.Owner || tx.Semantics < leadsSince:
@@ -289,8 +293,8 @@ func (tx *Tx) reviewFormerOwnerReservations(old store.Contact) {
 	}
 }
 
-// reviewAccountReservations reviews, by timers, the reservations in the accounts that a contact joins or leaves
-// as row replaces old, because the contact's owner may own them.
+// reviewAccountReservations reviews, by timers, the reservations in the accounts that a contact
+// joins or leaves as row replaces old, because the contact's owner may own them.
 func (tx *Tx) reviewAccountReservations(row, old store.Contact) {
 	if tx.Semantics < narrowReviewSince || row.Owner == 0 && old.Owner == 0 || tx.Conversations.Reserved.Len() == 0 {
 		return

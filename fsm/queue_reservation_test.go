@@ -9,18 +9,18 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// newOwnerHarness returns a lab in which a0000 owns contact "p" and inbox "i" keeps for
+// newOwnerHarness returns a harness in which a0000 owns contact "p" and inbox "i" keeps for
 // her what she cannot take.
 func newOwnerHarness(t *testing.T, limit int) *harness {
-	l := newHarness(t)
-	l.setUpTeam(2, store.RotationSettings{})
-	l.mustApply(
+	h := newHarness(t)
+	h.setUpTeam(2, store.RotationSettings{})
+	h.mustApply(
 		PutInbox{ID: "i", Name: "I", Assignment: InboxAssignment{Mode: "rotation", Team: "t", WhenOwnerAbsent: "wait"}},
-		PutContact{ID: "p", Name: "P", Owner: agentID(0)}, l.limitedAgent(0, limit))
-	return l
+		PutContact{ID: "p", Name: "P", Owner: agentID(0)}, h.limitedAgent(0, limit))
+	return h
 }
 
-func (l *harness) limitedAgent(i, limit int) Command {
+func (h *harness) limitedAgent(i, limit int) Command {
 	c := putAgent(i).(PutAgent)
 	c.Limits = &LimitSettings{Open: limitOrNil(limit)}
 	return c
@@ -29,14 +29,14 @@ func (l *harness) limitedAgent(i, limit int) Command {
 // TestReservationsRespectOwnerCapacity: who comes back to a thousand conversations gets as many as
 // she takes, the oldest first, and one more for each that she closes.
 func TestReservationsRespectOwnerCapacity(t *testing.T) {
-	l := newOwnerHarness(t, 3)
-	l.mustApplyAll(openCommands("c", 1000))
-	l.mustApply(setAvailable(0))
-	if got, want := l.lastAssignedIDs(), []string{"c0000", "c0001", "c0002"}; !slices.Equal(got, want) {
+	h := newOwnerHarness(t, 3)
+	h.mustApplyAll(openCommands("c", 1000))
+	h.mustApply(setAvailable(0))
+	if got, want := h.lastAssignedIDs(), []string{"c0000", "c0001", "c0002"}; !slices.Equal(got, want) {
 		t.Fatalf("she got %v, want %v", got, want)
 	}
-	l.mustApply(CloseConversation{"c0001"})
-	if got, want := l.lastAssignedIDs(), []string{"c0003"}; !slices.Equal(got, want) {
+	h.mustApply(CloseConversation{"c0001"})
+	if got, want := h.lastAssignedIDs(), []string{"c0003"}; !slices.Equal(got, want) {
 		t.Fatalf("then she got %v, want %v", got, want)
 	}
 }
@@ -44,23 +44,23 @@ func TestReservationsRespectOwnerCapacity(t *testing.T) {
 // TestReservationsAreServedInBatches: what is given to an owner counts as steps of the entry,
 // beside what else it does, and the next one goes on at once.
 func TestReservationsAreServedInBatches(t *testing.T) {
-	l := newOwnerHarness(t, 1)
-	l.mustApplyAll(openCommands("c", 600))
-	l.mustApply(setAvailable(0))
-	order := l.lastAssignedIDs()
-	l.mustApply(l.limitedAgent(0, 0))
+	h := newOwnerHarness(t, 1)
+	h.mustApplyAll(openCommands("c", 600))
+	h.mustApply(setAvailable(0))
+	order := h.lastAssignedIDs()
+	h.mustApply(h.limitedAgent(0, 0))
 	for round := 0; ; round++ {
-		served := l.lastAssignedIDs()
+		served := h.lastAssignedIDs()
 		order = append(order, served...)
-		due, more := l.state.NextDue()
-		more = more && due <= l.nowMs
+		due, more := h.state.NextDue()
+		more = more && due <= h.nowMs
 		if len(served) > StepsPerEntry || len(served) == 0 && more || round > 5 {
 			t.Fatalf("round %d gave her %d, and the next one is due: %v", round, len(served), more)
 		}
 		if !more {
 			break
 		}
-		l.apply()
+		h.apply()
 	}
 	if !slices.IsSorted(order) || len(order) != 600 {
 		t.Errorf("she got %d, in order: %v", len(order), slices.IsSorted(order))
@@ -70,13 +70,13 @@ func TestReservationsAreServedInBatches(t *testing.T) {
 // TestReservationForAgentAtLimit: what waits for somebody who is at her limit goes on
 // if it is not for her any more.
 func TestReservationForAgentAtLimit(t *testing.T) {
-	l := newOwnerHarness(t, 1)
-	l.mustApply(setAvailable(0), setAvailable(1), openCommand("c1"), openCommand("c2"), openCommand("c3"))
-	if at := l.conversation("c2").Assignment; at.For == 0 || at.State != store.StateManual {
+	h := newOwnerHarness(t, 1)
+	h.mustApply(setAvailable(0), setAvailable(1), openCommand("c1"), openCommand("c2"), openCommand("c3"))
+	if at := h.conversation("c2").Assignment; at.For == 0 || at.State != store.StateManual {
 		t.Fatalf("c2 is %+v", at)
 	}
-	l.mustApply(PutContactOwner{Contact: "p", Agent: agentID(1), Conversations: "none"})
-	if got, want := l.lastAssignedIDs(), []string{"c2", "c3"}; !slices.Equal(got, want) {
+	h.mustApply(PutContactOwner{Contact: "p", Agent: agentID(1), Conversations: "none"})
+	if got, want := h.lastAssignedIDs(), []string{"c2", "c3"}; !slices.Equal(got, want) {
 		t.Fatalf("the new owner got %v, want %v", got, want)
 	}
 }
@@ -85,21 +85,21 @@ func TestReservationForAgentAtLimit(t *testing.T) {
 // same agent as the default assignee of the inbox, comes to an end. So it does as
 // often as the inbox changes.
 func TestReservedAgain(t *testing.T) {
-	l := newOwnerHarness(t, 1)
+	h := newOwnerHarness(t, 1)
 	toAgent := func(i int) Command {
 		return PutInbox{ID: "i", Name: "I", Assignment: InboxAssignment{Mode: "default_assignee", Team: "t", Agent: agentID(i), WhenOwnerAbsent: "wait"}}
 	}
-	l.mustApply(setAvailable(0), setAvailable(1), l.limitedAgent(1, 1), toAgent(0))
-	l.mustApplyAll(openCommands("c", 300))
-	l.mustApply(DeleteContactOwner{Contact: "p", Conversations: "none"})
+	h.mustApply(setAvailable(0), setAvailable(1), h.limitedAgent(1, 1), toAgent(0))
+	h.mustApplyAll(openCommands("c", 300))
+	h.mustApply(DeleteContactOwner{Contact: "p", Conversations: "none"})
 	for i := range 4 {
-		l.finishBackgroundWork()
-		for c := range l.state.Conversations.All() {
-			if c.Assignment.State == store.StateManual && (c.Assignment.For != l.agentHandle(i%2) || c.Assignment.Cause != store.CauseMode) {
+		h.finishBackgroundWork()
+		for c := range h.state.Conversations.All() {
+			if c.Assignment.State == store.StateManual && (c.Assignment.For != h.agentHandle(i%2) || c.Assignment.Cause != store.CauseMode) {
 				t.Fatalf("round %d: %s is %+v", i, c.ID, c.Assignment)
 			}
 		}
-		l.mustApply(toAgent((i + 1) % 2))
+		h.mustApply(toAgent((i + 1) % 2))
 	}
 }
 
@@ -108,7 +108,7 @@ func TestReservedAgain(t *testing.T) {
 func TestReviewMissesNoReservation(t *testing.T) {
 	reviewed := 0
 	for seed := range uint64(30) {
-		l, random := newHarnessAt(t, narrowReviewSince-uint32(seed%2)), rand.New(rand.NewPCG(seed, 0))
+		h, random := newHarnessAt(t, narrowReviewSince-uint32(seed%2)), rand.New(rand.NewPCG(seed, 0))
 		pick := func(values ...string) string { return values[random.IntN(len(values))] }
 		domain := func() string {
 			return pick("acme.example", "eu.acme.example", "bolt.example", "cora.example", "gmail.com")
@@ -116,8 +116,8 @@ func TestReviewMissesNoReservation(t *testing.T) {
 		owner := func() store.AgentID { return store.AgentID(pick("", "a0000", "a0001", "a0002")) }
 		contact := func() store.ContactID { return store.ContactID(fmt.Sprint("p", random.IntN(12))) }
 		account := func() store.AccountID { return store.AccountID(pick("acme", "x", "y")) }
-		l.setUpTeam(3, store.RotationSettings{})
-		l.mustApply(PutInbox{ID: "i", Name: "I", Assignment: InboxAssignment{Mode: "rotation", Team: "t", WhenOwnerAbsent: "wait",
+		h.setUpTeam(3, store.RotationSettings{})
+		h.mustApply(PutInbox{ID: "i", Name: "I", Assignment: InboxAssignment{Mode: "rotation", Team: "t", WhenOwnerAbsent: "wait",
 			SameCompany: &store.SameCompany{By: pick("domain", "field", "both", "both")}}})
 		for step := range 200 {
 			id := contact()
@@ -131,15 +131,15 @@ func TestReviewMissesNoReservation(t *testing.T) {
 			if step == 50 {
 				command = RaiseSemantics{To: narrowReviewSince}
 			}
-			before := l.state.Clone()
-			l.apply(l.item(command))
-			l.applyToCompletion(l.item(BeginCheckpoint{}))
+			before := h.state.Clone()
+			h.apply(h.item(command))
+			h.applyToCompletion(h.item(BeginCheckpoint{}))
 			for key := range before.Conversations.Reserved.From(store.ReservationKey{}) {
-				c := l.state.Conversations.Find(key.Handle)
+				c := h.state.Conversations.Find(key.Handle)
 				if c.Assignment.For != key.Agent {
 					reviewed++
 				}
-				if step > 50 && isReservationObsolete(l.state, c) && !isReservationObsolete(before, before.Conversations.Find(key.Handle)) {
+				if step > 50 && isReservationObsolete(h.state, c) && !isReservationObsolete(before, before.Conversations.Find(key.Handle)) {
 					t.Fatalf("seed %d: after %T%+v, %s still waits for agent %d", seed, command, command, c.ID, c.Assignment.For)
 				}
 			}

@@ -27,8 +27,8 @@ type lineSearch struct {
 // unfilteredHeads is how many heads a search reads before it is worth building a lineFilter.
 const unfilteredHeads = 4
 
-// forEachHead calls do with the heads that the agent can take, in queue order, until do returns false. For
-// any member, it may also pass heads that no member can take.
+// forEachHead calls do with the heads that the agent can take, in queue order, until do returns
+// false. For any member, it may also pass heads that no member can take.
 func (q lineSearch) forEachHead(s *store.State, do func(*store.Conversation) bool) {
 	filter, read := lineFilter{lineSearch: q}, 0
 	s.Conversations.EachHead(q.team, q.without, func(head store.LineHead) bool {

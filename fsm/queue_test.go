@@ -11,18 +11,18 @@ import (
 // over is told from the cursor of the conversation's own inbox, even while one of
 // another inbox is first in line.
 func TestWaitingIsExplainedByItsOwnRing(t *testing.T) {
-	l := newHarness(t)
-	l.setUpTeam(3, store.RotationSettings{Per: "inbox"})
-	l.mustApply(PutInbox{ID: "j", Name: "J", Assignment: InboxAssignment{Mode: "rotation", Team: "t"}},
+	h := newHarness(t)
+	h.setUpTeam(3, store.RotationSettings{Per: "inbox"})
+	h.mustApply(PutInbox{ID: "j", Name: "J", Assignment: InboxAssignment{Mode: "rotation", Team: "t"}},
 		setAvailable(0), setAvailable(1), openCommand("c1")) // the cursor of i stands on the first, that of j at the top
 	for i := range 2 {
-		l.mustApply(PutPresence{Agent: agentID(i), Status: "away"})
+		h.mustApply(PutPresence{Agent: agentID(i), Status: "away"})
 	}
-	l.mustApply(openCommand("c2"))
-	l.mustApply(OpenConversation{ID: "d1", Inbox: "j", Contact: "p"})
+	h.mustApply(openCommand("c2"))
+	h.mustApply(OpenConversation{ID: "d1", Inbox: "j", Contact: "p"})
 
 	for id, want := range map[store.ConversationID][]store.AgentHandle{"c2": {2, 3, 1}, "d1": {1, 2, 3}} {
-		rec, _ := l.state.Records.At(l.conversation(id).Opening)
+		rec, _ := h.state.Records.At(h.conversation(id).Opening)
 		var passed []store.AgentHandle
 		for _, p := range rec.Decision.Passed {
 			passed = append(passed, p.Agent)
@@ -36,22 +36,22 @@ func TestWaitingIsExplainedByItsOwnRing(t *testing.T) {
 // TestSmallHandlesAreNotExhausted: conversations and contacts may use up more numbers than
 // fit into the handle of an agent; she must not become somebody else by that.
 func TestSmallHandlesAreNotExhausted(t *testing.T) {
-	l := newHarness(t)
-	l.setUpTeam(1, store.RotationSettings{})
-	l.state.LastHandle = 1 << 32
-	l.mustApply(putAgent(1), openCommand("c"),
+	h := newHarness(t)
+	h.setUpTeam(1, store.RotationSettings{})
+	h.state.LastHandle = 1 << 32
+	h.mustApply(putAgent(1), openCommand("c"),
 		PutTeam{ID: "u", Name: "U", Members: []TeamMember{{Agent: agentID(1)}}},
 		PutInbox{ID: "j", Name: "J", Assignment: InboxAssignment{Mode: "rotation", Team: "u"}})
 	for _, i := range []int{0, 1} {
-		a, ok := l.state.Agents.ByID(agentID(i))
+		a, ok := h.state.Agents.ByID(agentID(i))
 		if !ok || a.ID != agentID(i) {
 			t.Errorf("agent %s is %+v", agentID(i), a)
 		}
 	}
-	if a, b, c := l.state.Agents.Len(), l.state.Teams.Len(), l.state.Inboxes.Len(); a != 2 || b != 2 || c != 2 {
+	if a, b, c := h.state.Agents.Len(), h.state.Teams.Len(), h.state.Inboxes.Len(); a != 2 || b != 2 || c != 2 {
 		t.Errorf("%d agents, %d teams, %d inboxes, want two of each", a, b, c)
 	}
-	if c := l.conversation("c"); c.Handle <= 1<<32 {
+	if c := h.conversation("c"); c.Handle <= 1<<32 {
 		t.Errorf("the conversation has handle %d", c.Handle)
 	}
 }
@@ -59,12 +59,12 @@ func TestSmallHandlesAreNotExhausted(t *testing.T) {
 // TestQueueAlertFollowsOldestConversation: the alert is about who waits now. When the one it
 // was set for is gone it waits for the next, and it comes once.
 func TestQueueAlertFollowsOldestConversation(t *testing.T) {
-	l := newHarness(t)
-	l.setUpTeam(2, store.RotationSettings{AlertAfterSeconds: uint32Ptr(10)})
-	start := l.nowMs
+	h := newHarness(t)
+	h.setUpTeam(2, store.RotationSettings{AlertAfterSeconds: uint32Ptr(10)})
+	start := h.nowMs
 	at := func(ms int64, commands ...Command) {
-		l.nowMs = start + ms
-		l.mustApply(commands...)
+		h.nowMs = start + ms
+		h.mustApply(commands...)
 	}
 	at(0, openCommand("c1"))
 	at(4000, openCommand("c2"))
@@ -72,23 +72,23 @@ func TestQueueAlertFollowsOldestConversation(t *testing.T) {
 
 	var alerts []int64
 	for range 10 {
-		due, ok := l.state.NextDue()
+		due, ok := h.state.NextDue()
 		if !ok || due > start+30_000 {
 			break
 		}
-		if l.nowMs = due; l.timerCount() != 1 {
-			t.Fatalf("%d timers, want one", l.timerCount())
+		if h.nowMs = due; h.timerCount() != 1 {
+			t.Fatalf("%d timers, want one", h.timerCount())
 		}
-		l.apply()
-		for range l.lastRecords() {
-			alerts = append(alerts, l.nowMs-start)
+		h.apply()
+		for range h.lastRecords() {
+			alerts = append(alerts, h.nowMs-start)
 		}
 	}
 	if !slices.Equal(alerts, []int64{14_000}) {
 		t.Errorf("alerts at %v ms, want one at 14000", alerts)
 	}
 	at(40_000, openCommand("c3"), PutTeam{ID: "t", Name: "renamed", Members: []TeamMember{{Agent: agentID(0)}}, Rotation: &store.RotationSettings{AlertAfterSeconds: uint32Ptr(1)}})
-	if n := l.timerCount(); n != 0 {
+	if n := h.timerCount(); n != 0 {
 		t.Errorf("%d timers after the alert of this episode", n)
 	}
 }
@@ -96,15 +96,15 @@ func TestQueueAlertFollowsOldestConversation(t *testing.T) {
 // TestQueueAlertIsResetBySettingChange when a team's setting changes while something waits: there
 // is never more than one timer for it.
 func TestQueueAlertIsResetBySettingChange(t *testing.T) {
-	l := newHarness(t)
-	l.setUpTeam(1, store.RotationSettings{AlertAfterSeconds: uint32Ptr(10)})
-	opened := l.nowMs
-	l.mustApply(openCommand("c1"))
-	l.nowMs += 2000
+	h := newHarness(t)
+	h.setUpTeam(1, store.RotationSettings{AlertAfterSeconds: uint32Ptr(10)})
+	opened := h.nowMs
+	h.mustApply(openCommand("c1"))
+	h.nowMs += 2000
 	for _, seconds := range []uint32{60, 3, 0, 20} {
-		l.mustApply(PutTeam{ID: "t", Name: "T", Members: []TeamMember{{Agent: agentID(0)}}, Rotation: &store.RotationSettings{AlertAfterSeconds: uint32Ptr(seconds)}})
+		h.mustApply(PutTeam{ID: "t", Name: "T", Members: []TeamMember{{Agent: agentID(0)}}, Rotation: &store.RotationSettings{AlertAfterSeconds: uint32Ptr(seconds)}})
 		var due []int64
-		for timer := range l.state.Timers.All() {
+		for timer := range h.state.Timers.All() {
 			due = append(due, timer.DueMs-opened)
 		}
 		want := []int64{int64(seconds) * 1000}
@@ -121,23 +121,23 @@ func TestQueueAlertIsResetBySettingChange(t *testing.T) {
 // the ring is sorted anew. Whoever was next is still next.
 func TestCursorOfRemovedMemberIsRemapped(t *testing.T) {
 	for took, next := range []int{1, 2, 3, 0} {
-		l := newHarness(t)
-		l.setUpTeam(4, store.RotationSettings{})
+		h := newHarness(t)
+		h.setUpTeam(4, store.RotationSettings{})
 		for i := range 4 {
-			l.mustApply(setAvailable(i))
+			h.mustApply(setAvailable(i))
 		}
 		for n := range took + 1 {
-			l.mustApply(openCommand(string(rune('a' + n))))
+			h.mustApply(openCommand(string(rune('a' + n))))
 		}
-		l.mustApply(DeleteMember{Team: "t", Agent: agentID(took)})
+		h.mustApply(DeleteMember{Team: "t", Agent: agentID(took)})
 		c := PutTeam{ID: "t", Name: "T", Rotation: &store.RotationSettings{Order: "list"}}
 		for i := range 4 {
 			if i != took {
 				c.Members = append(c.Members, TeamMember{Agent: agentID(i)})
 			}
 		}
-		l.mustApply(c, openCommand("z"))
-		got, _ := l.state.Agents.Get(l.conversation("z").Assignment.Assignee)
+		h.mustApply(c, openCommand("z"))
+		got, _ := h.state.Agents.Get(h.conversation("z").Assignment.Assignee)
 		if got.ID != agentID(next) {
 			t.Errorf("%s took the last turn and left: %s is next, want %s", agentID(took), got.ID, agentID(next))
 		}
@@ -147,17 +147,17 @@ func TestCursorOfRemovedMemberIsRemapped(t *testing.T) {
 // TestClonesAreIndependent: two clones and the state they were made from go on
 // with entries of their own, and none sees what the others wrote.
 func TestClonesAreIndependent(t *testing.T) {
-	l := newHarness(t)
-	l.setUpTeam(2, store.RotationSettings{})
-	l.mustApply(setAvailable(0), openCommand("c0"))
-	states := []*store.State{l.state, l.state.Clone(), l.state.Clone()}
+	h := newHarness(t)
+	h.setUpTeam(2, store.RotationSettings{})
+	h.mustApply(setAvailable(0), openCommand("c0"))
+	states := []*store.State{h.state, h.state.Clone(), h.state.Clone()}
 	states = append(states, states[2].Clone())
-	index := l.state.Index + 1
+	index := h.state.Index + 1
 	var want [][]byte
 	var indexes []string
 	for i, s := range states {
-		items := []Item{l.item(openCommand(string(rune('a' + i)))), l.item(PutContact{ID: "q", Name: "Q", Addresses: []string{string(rune('0' + i))}})}
-		if _, err := Apply(s, index, Entry{MinSemantics: 1, TimeMs: l.nowMs + int64(i), Items: items}); err != nil {
+		items := []Item{h.item(openCommand(string(rune('a' + i)))), h.item(PutContact{ID: "q", Name: "Q", Addresses: []string{string(rune('0' + i))}})}
+		if _, err := Apply(s, index, Entry{MinSemantics: 1, TimeMs: h.nowMs + int64(i), Items: items}); err != nil {
 			t.Fatal(err)
 		}
 		want, indexes = append(want, snapshotBytes(t, s)), append(indexes, dumpDerivedState(s))
@@ -186,17 +186,17 @@ func TestTimersAreDeletedWithMember(t *testing.T) {
 		DeleteMember{Team: "t", Agent: agentID(0)},
 		PutTeam{ID: "t", Name: "T", Members: []TeamMember{{Agent: agentID(1)}}, Rotation: &rotation},
 	} {
-		l := newHarness(t)
-		l.setUpTeam(2, rotation)
-		l.mustApply(openCommand("c1"), openCommand("c2"), openCommand("c3"), setAvailable(0))
-		if n := l.timerCount(); n != 1 {
+		h := newHarness(t)
+		h.setUpTeam(2, rotation)
+		h.mustApply(openCommand("c1"), openCommand("c2"), openCommand("c3"), setAvailable(0))
+		if n := h.timerCount(); n != 1 {
 			t.Fatalf("%d timers, want one for her next portion", n)
 		}
-		l.mustApply(leave)
-		if n := l.timerCount(); n != 0 {
+		h.mustApply(leave)
+		if n := h.timerCount(); n != 0 {
 			t.Errorf("%T left %d timers", leave, n)
 		}
-		if q, _ := l.queue(); q.Waiting != 2 {
+		if q, _ := h.queue(); q.Waiting != 2 {
 			t.Errorf("%d wait, want two", q.Waiting)
 		}
 	}
@@ -205,29 +205,29 @@ func TestTimersAreDeletedWithMember(t *testing.T) {
 // TestWaitingSince: what has waited longest is found among all teams, and where somebody
 // has to be at work, an agent who is full is at work and one who is away is not.
 func TestWaitingSince(t *testing.T) {
-	l := newHarness(t)
-	l.setUpTeam(2, store.RotationSettings{})
+	h := newHarness(t)
+	h.setUpTeam(2, store.RotationSettings{})
 	want := func(what string, attended bool, sinceMs int64) {
 		t.Helper()
-		if got, ok := WaitingSince(l.state, attended); got != sinceMs || ok != (sinceMs != 0) {
+		if got, ok := WaitingSince(h.state, attended); got != sinceMs || ok != (sinceMs != 0) {
 			t.Errorf("%s: since %d (%v), want %d", what, got, ok, sinceMs)
 		}
 	}
 	want("nothing waits", false, 0)
-	l.mustApply(PutTeam{ID: "u", Name: "U"}, PutInbox{ID: "j", Name: "J", Assignment: InboxAssignment{Mode: "rotation", Team: "u"}})
-	first := l.nowMs + 1000
-	l.nowMs = first
-	l.mustApply(openCommand("c1"))
-	l.nowMs += 1000
-	l.mustApply(openCommand("c2"), OpenConversation{ID: "c3", Inbox: "j", Contact: "p"})
+	h.mustApply(PutTeam{ID: "u", Name: "U"}, PutInbox{ID: "j", Name: "J", Assignment: InboxAssignment{Mode: "rotation", Team: "u"}})
+	first := h.nowMs + 1000
+	h.nowMs = first
+	h.mustApply(openCommand("c1"))
+	h.nowMs += 1000
+	h.mustApply(openCommand("c2"), OpenConversation{ID: "c3", Inbox: "j", Contact: "p"})
 	want("two teams", false, first)
 	want("nobody is at work", true, 0)
 
-	l.nowMs += 1000
+	h.nowMs += 1000
 	second := first + 1000
-	l.mustApply(PutAgent{ID: agentID(0), Name: "A", Limits: &LimitSettings{Open: uint32Ptr(1)}}, setAvailable(0))
+	h.mustApply(PutAgent{ID: agentID(0), Name: "A", Limits: &LimitSettings{Open: uint32Ptr(1)}}, setAvailable(0))
 	want("she has taken the first and is full", true, second)
-	l.mustApply(PutPresence{Agent: agentID(0), Status: "away"})
+	h.mustApply(PutPresence{Agent: agentID(0), Status: "away"})
 	want("she has gone", true, 0)
 	want("she has gone, and it waits", false, second)
 }

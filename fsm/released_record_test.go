@@ -72,7 +72,7 @@ func TestRecordLogs(t *testing.T) {
 func transcriptLogs(t *testing.T, level uint32, recorded []recordedLog) (logs []recordedLog) {
 	for _, path := range store.Must(filepath.Glob("testdata/*.txt")) {
 		name := filepath.Base(path)
-		if slices.ContainsFunc(recorded, func(l recordedLog) bool { return l.Name == name }) {
+		if slices.ContainsFunc(recorded, func(h recordedLog) bool { return h.Name == name }) {
 			continue
 		}
 		s := newTranscriptRunner(t)

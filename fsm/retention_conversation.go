@@ -22,7 +22,7 @@ const (
 
 // PutRetention sets how long closed conversations are kept. Older ones are deleted.
 //
-// See conversation_retention.go.
+// See deleteExpiredConversations.
 type PutRetention struct {
 	// How many days a closed conversation is kept after its last activity, from 7 to 36500. If
 	// null, closed conversations are kept forever.
@@ -62,12 +62,11 @@ func (c PutRetention) apply(tx *Tx) (store.Result, error) {
 
 // Closed conversations are kept for the period in Settings.Retention and deleted in order of
 // last activity. If they are archived, the leader writes the archive and then proposes the
-// deletion; see retention_forget.go. Otherwise Apply deletes them in rounds. A round covers all
+// deletion (see ForgetArchived). Otherwise Apply deletes them in rounds. A round covers all
 // expired conversations, a few per entry. The next round starts when more have expired, at least
 // an hour later.
 //
-// A deleted conversation leaves a tombstone (tombstone.go) and its last assignee
-// (last_assignee.go).
+// A deleted conversation leaves a tombstone and its last assignee.
 
 const (
 	// retentionBatchSize is how many conversations one entry examines, so that it takes no longer than
@@ -219,7 +218,8 @@ func EverConversationByID(s *store.State, id store.ConversationID) (store.Conver
 }
 
 // NoConversation returns the rejection for a missing conversation, and says so if retention
-// deleted it. Callers who may not see the conversation must be rejected earlier; see hides.
+// deleted it. Callers who may not see the conversation must be rejected earlier; see
+// rejectHiddenConversation.
 func NoConversation(s *store.State, id store.ConversationID) *store.Rejection {
 	if _, left := s.Tombstones.ByID(id); left {
 		return store.Reject(store.NotFound, "conversation %q was closed and has been deleted under the retention policy", id)

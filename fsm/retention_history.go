@@ -45,8 +45,8 @@ func (c PutHistoryRetention) apply(tx *Tx) (store.Result, error) {
 	return store.Result{Created: old.Revision == 0 && tx.Settings.History.Revision != 0}, nil
 }
 
-// expireOldestSegment deletes the expired records of the oldest segment, whose first record has expired.
-// A quiet cluster can take years to fill a segment, so a segment may lose only its front.
+// expireOldestSegment deletes the expired records of the oldest segment, whose first record has
+// expired. A quiet cluster can take years to fill a segment, so a segment may lose only its front.
 func expireOldestSegment(r *store.Records, expired func(recordMs int64) bool) {
 	if len(r.Full) > 0 && expired(r.Kept(1).FirstMs) {
 		store.ForgetOldest(r, false)

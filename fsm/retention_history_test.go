@@ -42,67 +42,67 @@ func verifyChain(t testing.TB, s *store.State) {
 }
 
 // fillSegments opens conversations until so many segments have been begun.
-func (l *harness) fillSegments(segments uint64) {
-	l.t.Helper()
-	for l.state.Forgotten.Segments+uint64(store.SegmentCount(&l.state.Records)) < segments {
-		l.keyCount++
-		l.mustApply(openCommands(fmt.Sprint("fill", l.keyCount, "-"), 60)...)
+func (h *harness) fillSegments(segments uint64) {
+	h.t.Helper()
+	for h.state.Forgotten.Segments+uint64(store.SegmentCount(&h.state.Records)) < segments {
+		h.keyCount++
+		h.mustApply(openCommands(fmt.Sprint("fill", h.keyCount, "-"), 60)...)
 	}
 }
 
 // TestRecordsAreBounded: beyond the limit goes what is older than any key, and
 // nothing younger.
 func TestRecordsAreBounded(t *testing.T) {
-	l := newHarness(t)
-	l.setUpTeam(40, store.RotationSettings{})
-	l.state.Settings.RecordBytes = 3 * store.SegmentBytes
-	first := l.openAndGet("first")
-	l.fillSegments(5)
-	if f := l.state.Forgotten; f.Segments != 0 {
+	h := newHarness(t)
+	h.setUpTeam(40, store.RotationSettings{})
+	h.state.Settings.RecordBytes = 3 * store.SegmentBytes
+	first := h.openAndGet("first")
+	h.fillSegments(5)
+	if f := h.state.Forgotten; f.Segments != 0 {
 		t.Fatalf("%d segments are forgotten on the day they were written", f.Segments)
 	}
-	wrote := l.nowMs
-	if due, ok := store.RecordsDue(l.state); !ok || due != wrote+store.KeyLifeMs+1 {
+	wrote := h.nowMs
+	if due, ok := store.RecordsDue(h.state); !ok || due != wrote+store.KeyLifeMs+1 {
 		t.Errorf("records are due at %d, %v, want %d", due, ok, wrote+store.KeyLifeMs+1)
 	}
-	all := slices.Collect(l.state.Records.From(store.RecordID{}))
-	view := l.state.Clone()
+	all := slices.Collect(h.state.Records.From(store.RecordID{}))
+	view := h.state.Clone()
 
-	l.nowMs = wrote + store.KeyLifeMs
-	l.apply()
-	if f := l.state.Forgotten; f.Segments != 0 {
+	h.nowMs = wrote + store.KeyLifeMs
+	h.apply()
+	if f := h.state.Forgotten; f.Segments != 0 {
 		t.Fatalf("%d segments are forgotten while a key of their day may live", f.Segments)
 	}
-	l.nowMs++
-	l.apply()
-	f := l.state.Forgotten
-	if f.Segments != 2 || f.Early != 0 || l.state.Records.Bytes() > 3*store.SegmentBytes {
-		t.Fatalf("%+v, %d bytes are left", f, l.state.Records.Bytes())
+	h.nowMs++
+	h.apply()
+	f := h.state.Forgotten
+	if f.Segments != 2 || f.Early != 0 || h.state.Records.Bytes() > 3*store.SegmentBytes {
+		t.Fatalf("%+v, %d bytes are left", f, h.state.Records.Bytes())
 	}
-	verifyChain(t, l.state)
-	kept := slices.DeleteFunc(slices.Collect(l.state.Records.From(store.RecordID{})), func(r store.Record) bool { return r.TimeMs > wrote }) // an alert came meanwhile
+	verifyChain(t, h.state)
+	kept := slices.DeleteFunc(slices.Collect(h.state.Records.From(store.RecordID{})), func(r store.Record) bool { return r.TimeMs > wrote }) // an alert came meanwhile
 	if at := slices.IndexFunc(all, func(r store.Record) bool { return r.ID == kept[0].ID }); at < 1 || all[at-1].ID != f.Last || len(all)-at != len(kept) {
 		t.Errorf("%d of %d records are kept, from %s on, number %d; the last forgotten is %s, behind %s", len(kept), len(all), kept[0].ID, at, f.Last, all[max(at, 1)-1].ID)
 	}
-	if kept[0].ID.N != 0 || l.state.Records.Oldest() != kept[0].ID || !f.Misses(store.RecordID{Index: f.Last.Index, N: f.Last.N - 1}) || f.Misses(f.Last) {
+	if kept[0].ID.N != 0 || h.state.Records.Oldest() != kept[0].ID || !f.Misses(store.RecordID{Index: f.Last.Index, N: f.Last.N - 1}) || f.Misses(f.Last) {
 		t.Errorf("what is kept begins with %s, in the middle of an entry", kept[0].ID)
 	}
-	if _, ok := l.state.Records.ByID(f.Last); ok || !store.Truncated(l.state, first) || store.Truncated(view, first) {
+	if _, ok := h.state.Records.ByID(f.Last); ok || !store.Truncated(h.state, first) || store.Truncated(view, first) {
 		t.Error("what is forgotten is still found, or a view has lost it")
 	}
 	if got := slices.Collect(view.Records.From(store.RecordID{})); len(got) != len(all) {
 		t.Errorf("a view made before has %d records, of %d", len(got), len(all))
 	}
-	if _, ok := store.RecordsDue(l.state); ok {
+	if _, ok := store.RecordsDue(h.state); ok {
 		t.Error("something is due though the records are within their limit")
 	}
 }
 
 // openAndGet opens a conversation and returns it.
-func (l *harness) openAndGet(id store.ConversationID) store.Conversation {
-	l.t.Helper()
-	l.mustApply(openCommand(string(id)))
-	return l.conversation(id)
+func (h *harness) openAndGet(id store.ConversationID) store.Conversation {
+	h.t.Helper()
+	h.mustApply(openCommand(string(id)))
+	return h.conversation(id)
 }
 
 // TestRecordsHardBound: at twice the limit the oldest go however young they are,
@@ -110,80 +110,80 @@ func (l *harness) openAndGet(id store.ConversationID) store.Conversation {
 // stay good, and a state restored on the way goes the same way.
 func TestRecordsHardBound(t *testing.T) {
 	skipIfShort(t)
-	l := newHarness(t)
-	l.setUpTeam(40, store.RotationSettings{})
-	l.state.Settings.RecordBytes = store.SegmentBytes
-	twin := restoreSnapshot(t, snapshotBytes(t, l.state))
+	h := newHarness(t)
+	h.setUpTeam(40, store.RotationSettings{})
+	h.state.Settings.RecordBytes = store.SegmentBytes
+	twin := restoreSnapshot(t, snapshotBytes(t, h.state))
 	for round := range 24 {
-		l.keyCount++
+		h.keyCount++
 		var items []Item
 		for _, c := range openCommands(fmt.Sprint("r", round, "-"), 100+round*37%156) {
-			items = append(items, l.item(c))
+			items = append(items, h.item(c))
 		}
-		l.apply(items...)
-		if _, err := Apply(twin, twin.Index+1, Entry{MinSemantics: 1, TimeMs: l.nowMs, Items: items}); err != nil {
+		h.apply(items...)
+		if _, err := Apply(twin, twin.Index+1, Entry{MinSemantics: 1, TimeMs: h.nowMs, Items: items}); err != nil {
 			t.Fatal(err)
 		}
-		data := snapshotBytes(t, l.state)
+		data := snapshotBytes(t, h.state)
 		if !bytes.Equal(data, snapshotBytes(t, twin)) {
 			t.Fatalf("round %d: the restored state went another way", round)
 		}
 		twin = restoreSnapshot(t, data)
-		if twin.Records.Newest() != l.state.Records.Newest() {
-			t.Fatalf("the newest is %s, restored %s", l.state.Records.Newest(), twin.Records.Newest())
+		if twin.Records.Newest() != h.state.Records.Newest() {
+			t.Fatalf("the newest is %s, restored %s", h.state.Records.Newest(), twin.Records.Newest())
 		}
-		verifyChain(t, l.state)
+		verifyChain(t, h.state)
 		for c := range twin.Conversations.All() {
 			if rec, ok := twin.Records.At(c.Opening); ok == store.Truncated(twin, c) || ok && rec.Conversation != c.Handle {
 				t.Fatalf("the opening of %s is %+v, %v", c.ID, rec, ok)
 			}
 		}
 	}
-	f := l.state.Forgotten
-	if f.Early == 0 || f.Early != f.Segments || l.state.Records.Bytes() > 3*store.SegmentBytes {
-		t.Errorf("%+v, %d bytes", f, l.state.Records.Bytes())
+	f := h.state.Forgotten
+	if f.Early == 0 || f.Early != f.Segments || h.state.Records.Bytes() > 3*store.SegmentBytes {
+		t.Errorf("%+v, %d bytes", f, h.state.Records.Bytes())
 	}
 }
 
 // TestRecordDeletionRunsInBatches: an entry forgets a few segments, and asks for another entry
 // at once until it is done.
 func TestRecordDeletionRunsInBatches(t *testing.T) {
-	l := newHarness(t)
-	l.setUpTeam(40, store.RotationSettings{})
-	l.fillSegments(2*store.ForgottenAtOnce + 4)
-	l.state.Settings.RecordBytes = 1
+	h := newHarness(t)
+	h.setUpTeam(40, store.RotationSettings{})
+	h.fillSegments(2*store.ForgottenAtOnce + 4)
+	h.state.Settings.RecordBytes = 1
 	for want := uint64(store.ForgottenAtOnce); want <= 2*store.ForgottenAtOnce; want += store.ForgottenAtOnce {
-		if due, ok := l.state.NextDue(); !ok || due != 0 {
+		if due, ok := h.state.NextDue(); !ok || due != 0 {
 			t.Fatalf("the next entry is due at %d, %v", due, ok)
 		}
-		l.apply()
-		if got := l.state.Forgotten.Segments; got != want {
+		h.apply()
+		if got := h.state.Forgotten.Segments; got != want {
 			t.Fatalf("%d segments are forgotten, want %d", got, want)
 		}
-		verifyChain(t, l.state)
+		verifyChain(t, h.state)
 	}
 }
 
 // TestRetryAfterRecordDeletion: the outcome of a key outlives the record of its
 // decision.
 func TestRetryAfterRecordDeletion(t *testing.T) {
-	l := newHarness(t)
-	l.setUpTeam(2, store.RotationSettings{})
-	l.mustApply(setAvailable(0))
-	l.state.Settings.RecordBytes = 1
-	it := l.item(openCommand("c1"))
-	decided := l.apply(it)[0]
-	l.fillSegments(3)
-	l.apply()
-	again := l.apply(it)[0]
-	if _, ok := l.state.Records.ByID(decided.Decision); ok || !again.Replayed || again.Decision != decided.Decision || again.Rejection != nil {
+	h := newHarness(t)
+	h.setUpTeam(2, store.RotationSettings{})
+	h.mustApply(setAvailable(0))
+	h.state.Settings.RecordBytes = 1
+	it := h.item(openCommand("c1"))
+	decided := h.apply(it)[0]
+	h.fillSegments(3)
+	h.apply()
+	again := h.apply(it)[0]
+	if _, ok := h.state.Records.ByID(decided.Decision); ok || !again.Replayed || again.Decision != decided.Decision || again.Rejection != nil {
 		t.Errorf("%+v, first %+v", again, decided)
 	}
 	// Commands that look back in the records find nothing, and say so alike.
-	if out := l.mustApply(OpenConversation{ID: "c1", Inbox: "i", Contact: "p"})[0]; !out.Decision.IsZero() {
+	if out := h.mustApply(OpenConversation{ID: "c1", Inbox: "i", Contact: "p"})[0]; !out.Decision.IsZero() {
 		t.Errorf("a repeated id is answered with decision %s, which is gone", out.Decision)
 	}
-	if r := l.mustReject(ClaimConversation{Conversation: "c1", Agent: agentID(1)}); r.Assignee != agentID(0) || !r.Decision.IsZero() {
+	if r := h.mustReject(ClaimConversation{Conversation: "c1", Agent: agentID(1)}); r.Assignee != agentID(0) || !r.Decision.IsZero() {
 		t.Errorf("%+v", r)
 	}
 }
@@ -196,11 +196,11 @@ func init() {
 }
 
 // catchUpHistory applies entries while the state asks for one.
-func (l *harness) catchUpHistory() {
-	for due, ok := l.state.NextDue(); ok && due <= l.nowMs; due, ok = l.state.NextDue() {
-		before := l.state.Forgotten.Segments
-		if l.apply(); l.state.Forgotten.Segments > before+store.ForgottenAtOnce {
-			l.t.Fatalf("one entry deleted %d segments", l.state.Forgotten.Segments-before)
+func (h *harness) catchUpHistory() {
+	for due, ok := h.state.NextDue(); ok && due <= h.nowMs; due, ok = h.state.NextDue() {
+		before := h.state.Forgotten.Segments
+		if h.apply(); h.state.Forgotten.Segments > before+store.ForgottenAtOnce {
+			h.t.Fatalf("one entry deleted %d segments", h.state.Forgotten.Segments-before)
 		}
 	}
 }
@@ -211,9 +211,9 @@ func TestPutHistoryRetention(t *testing.T) {
 			t.Errorf("%d days: %v", days, err)
 		}
 	}
-	l := newHarness(t)
-	l.nowMs += 1000 * store.DayMs
-	if l.apply(); l.state.Forgotten.Any() {
+	h := newHarness(t)
+	h.nowMs += 1000 * store.DayMs
+	if h.apply(); h.state.Forgotten.Any() {
 		t.Error("history expires by default")
 	}
 }
@@ -223,35 +223,35 @@ func TestPutHistoryRetention(t *testing.T) {
 func TestHistoryExpires(t *testing.T) {
 	skipIfShort(t)
 	rng := rand.New(rand.NewPCG(1, 2))
-	l := newTextHarness(t, store.Semantics)
-	l.mustApply(PutHistoryRetention{7})
+	h := newTextHarness(t, store.Semantics)
+	h.mustApply(PutHistoryRetention{7})
 	var written []store.Record
 	var emptied, trimmed int
 	for round := range 40 {
-		l.nowMs += rng.Int64N(3 * store.DayMs)
+		h.nowMs += rng.Int64N(3 * store.DayMs)
 		if round%13 == 12 {
-			l.nowMs += 8 * store.DayMs
+			h.nowMs += 8 * store.DayMs
 		}
-		twin := &harness{t: t, state: restoreSnapshot(t, snapshotBytes(t, l.state)), nowMs: l.nowMs, keyCount: l.keyCount}
-		for _, l := range []*harness{l, twin} {
-			l.catchUpHistory()
-			if l.state.Records.Oldest().IsZero() {
+		twin := &harness{t: t, state: restoreSnapshot(t, snapshotBytes(t, h.state)), nowMs: h.nowMs, keyCount: h.keyCount}
+		for _, h := range []*harness{h, twin} {
+			h.catchUpHistory()
+			if h.state.Records.Oldest().IsZero() {
 				emptied++
-				l.state = restoreSnapshot(t, snapshotBytes(t, l.state))
+				h.state = restoreSnapshot(t, snapshotBytes(t, h.state))
 			}
-			if l.state.Records.Newest() != l.state.Forgotten.Last && l.state.Records.Oldest().IsZero() {
-				t.Fatalf("an empty history ends at %s, not at %s", l.state.Records.Newest(), l.state.Forgotten.Last)
+			if h.state.Records.Newest() != h.state.Forgotten.Last && h.state.Records.Oldest().IsZero() {
+				t.Fatalf("an empty history ends at %s, not at %s", h.state.Records.Newest(), h.state.Forgotten.Last)
 			}
-			l.writeFreeText(store.ConversationID(fmt.Sprint("c", round)), "p", "text")
+			h.writeFreeText(store.ConversationID(fmt.Sprint("c", round)), "p", "text")
 			if round%13 == 8 {
-				l.fillSegments(l.state.Forgotten.Segments + uint64(store.SegmentCount(&l.state.Records)) + 1)
+				h.fillSegments(h.state.Forgotten.Segments + uint64(store.SegmentCount(&h.state.Records)) + 1)
 			}
 		}
-		if !bytes.Equal(snapshotBytes(t, l.state), snapshotBytes(t, twin.state)) {
+		if !bytes.Equal(snapshotBytes(t, h.state), snapshotBytes(t, twin.state)) {
 			t.Fatalf("round %d: the restarted node differs", round)
 		}
-		trimmed += int(store.BoolToBit(l.state.Forgotten.Offset > 0))
-		written = checkHistory(t, l.state, written)
+		trimmed += int(store.BoolToBit(h.state.Forgotten.Offset > 0))
+		written = checkHistory(t, h.state, written)
 	}
 	if emptied == 0 || trimmed == 0 {
 		t.Errorf("the history was empty %d times and began inside a segment %d times", emptied, trimmed)
@@ -287,26 +287,26 @@ func checkHistory(t *testing.T, s *store.State, written []store.Record) []store.
 }
 
 func TestExpiredHistoryAtTheBoundary(t *testing.T) {
-	l := newTextHarness(t, store.Semantics)
-	l.putWebhook("crm")
-	decision := l.mustApply(openCommand("c"), PutHistoryRetention{7})[0].Decision
-	expiry := l.state.Settings.History.ExpiresMs(l.nowMs)
-	l.nowMs = expiry - 1
-	if l.catchUpHistory(); l.state.Forgotten.Misses(decision) || l.state.Records.Oldest().IsZero() {
+	h := newTextHarness(t, store.Semantics)
+	h.putWebhook("crm")
+	decision := h.mustApply(openCommand("c"), PutHistoryRetention{7})[0].Decision
+	expiry := h.state.Settings.History.ExpiresMs(h.nowMs)
+	h.nowMs = expiry - 1
+	if h.catchUpHistory(); h.state.Forgotten.Misses(decision) || h.state.Records.Oldest().IsZero() {
 		t.Fatal("the decision expired early")
 	}
-	l.nowMs = expiry
-	l.catchUpHistory()
-	l.mustApply(PutHistoryRetention{7}) // the first command writes a baseline
-	if r := l.mustReject(UndoDecision{Decision: decision.String()}); r.Reason != store.NotFound {
+	h.nowMs = expiry
+	h.catchUpHistory()
+	h.mustApply(PutHistoryRetention{7}) // the first command writes a baseline
+	if r := h.mustReject(UndoDecision{Decision: decision.String()}); r.Reason != store.NotFound {
 		t.Errorf("undo of an expired decision: %+v", r)
 	}
-	if w := l.webhook("crm"); w.Missed == 0 || w.Position != l.state.Forgotten.Last {
+	if w := h.webhook("crm"); w.Missed == 0 || w.Position != h.state.Forgotten.Last {
 		t.Errorf("the webhook: %+v", w.WebhookCourse)
 	}
-	if !store.Truncated(l.state, l.conversation("c")) {
+	if !store.Truncated(h.state, h.conversation("c")) {
 		t.Error("the conversation's history does not say that it is truncated")
 	}
-	l.mustApply(AssignConversation{Conversation: "c", Agent: agentID(1)}, CloseConversation{"c"})
-	verifyChain(t, l.state)
+	h.mustApply(AssignConversation{Conversation: "c", Agent: agentID(1)}, CloseConversation{"c"})
+	verifyChain(t, h.state)
 }

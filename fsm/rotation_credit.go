@@ -42,8 +42,8 @@ func oldestCredit(s *store.State, team store.Team, c *store.Conversation, cursor
 	return store.Credit{}, false
 }
 
-// hasOtherEligibleMember reports whether a member who is not in out is eligible for c. Without one, going first
-// gains nothing, so a refund or a supervisor's credit is kept for later.
+// hasOtherEligibleMember reports whether a member who is not in out is eligible for c. Without one,
+// going first gains nothing, so a refund or a supervisor's credit is kept for later.
 func hasOtherEligibleMember(s *store.State, team store.Team, c *store.Conversation, out []uint32) bool {
 	for key := range ringForConversation(s, team, c, criteriaOf(s, c), s.Members.Ring(team.Handle)).Eligible(rotation.Key{}) {
 		if !slices.Contains(out, key.Agent) {
@@ -79,8 +79,9 @@ func (tx *Tx) markMissedTurns(team store.Team, c *store.Conversation, ch turnPic
 	}
 }
 
-// updateReturnCredit grants a credit to a member who has returned after missing a turn, if the team is set to,
-// and revokes it if the member leaves again. before is the previous row, and row is not stored yet.
+// updateReturnCredit grants a credit to a member who has returned after missing a turn, if the team
+// is set to, and revokes it if the member leaves again. before is the previous row, and row is not
+// stored yet.
 func (tx *Tx) updateReturnCredit(team store.Team, before, row store.Member) store.Member {
 	could, can := isPresentVerdict(before.Verdict), isPresentVerdict(row.Verdict)
 	if could && !can || team.Rotation.OnReturn != store.GoNext {

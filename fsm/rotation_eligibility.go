@@ -8,9 +8,9 @@ import (
 	"github.com/rondohq/rondo/rotation"
 )
 
-// updateEligibility updates a member's stored verdict from the agent's status and the team's policy. It
-// reports whether the member has become eligible, or may have, because a queued conversation has
-// a policy override.
+// updateEligibility updates a member's stored verdict from the agent's status and the team's
+// policy. It reports whether the member has become eligible, or may have, because a queued
+// conversation has a policy override.
 //
 // A member who returns to a non-empty queue drains it gradually: a burst, then one conversation
 // per interval until the queue is empty. The burst is granted once per episode, so leaving and
@@ -42,8 +42,8 @@ func (tx *Tx) updateEligibility(team store.Team, m store.Member, agent store.Age
 	return row.Verdict == rotation.Eligible && m.Verdict != rotation.Eligible || hasQueuedOverrides(tx.State, team.Handle)
 }
 
-// isPresentVerdict reports whether v means that the member is present, and at most busy. Getting a free
-// slot therefore does not count as returning.
+// isPresentVerdict reports whether v means that the member is present, and at most busy. Getting a
+// free slot therefore does not count as returning.
 func isPresentVerdict(v rotation.Verdict) bool {
 	switch v {
 	case rotation.Eligible, rotation.DrainAllowance, rotation.AtCapacity, rotation.RateLimited, rotation.Offered, rotation.WrapUp:
@@ -53,8 +53,8 @@ func isPresentVerdict(v rotation.Verdict) bool {
 	}
 }
 
-// isEligibleFor reports whether the agent is eligible for c. Unless c has a policy override, the caller
-// must have checked the agent's stored verdict.
+// isEligibleFor reports whether the agent is eligible for c. Unless c has a policy override, the
+// caller must have checked the agent's stored verdict.
 func isEligibleFor(s *store.State, team store.Team, c *store.Conversation, agent store.AgentHandle) bool {
 	if store.WasAsked(c, agent) || !criteriaOf(s, c).allowsWithCapacity(agent) {
 		return false
@@ -145,8 +145,9 @@ func (r *conversationRing) Eligible(cursor rotation.Key) iter.Seq[rotation.Key] 
 	}
 }
 
-// A assigneeCriteria is everything that a conversation requires of its assignee. The members who meet a
-// demand take turns separately: text identifies their cursor, if they have one (see OwnRings).
+// A assigneeCriteria is everything that a conversation requires of its assignee. The members who
+// meet a demand take turns separately: text identifies their cursor, if they have one (see
+// OwnRings).
 type assigneeCriteria struct {
 	state *store.State
 	text  string

@@ -29,8 +29,8 @@ func (tx *Tx) addToTotal(handle store.TeamHandle, d *store.Decision) {
 	tx.Members.Put(m)
 }
 
-// resetTotalsIfChanged clears the totals of a team that has just selected fewest_given, or another period or
-// time zone. Otherwise totals from earlier in the period would count again.
+// resetTotalsIfChanged clears the totals of a team that has just selected fewest_given, or another
+// period or time zone. Otherwise totals from earlier in the period would count again.
 func (tx *Tx) resetTotalsIfChanged(old, row store.Team) {
 	zone := func(team store.Team) string { return cmp.Or(team.Zone, &store.Zone{}).Name }
 	if tx.Semantics < FairShareSince || row.Rotation.Strategy != store.FewestGiven ||
@@ -56,8 +56,8 @@ func withTurnCounted(s *store.State, team store.Team, m store.Member) store.Memb
 	return m
 }
 
-// subtractFromTotal removes a refunded turn from the displayed total. The refund's credit makes up for
-// its level.
+// subtractFromTotal removes a refunded turn from the displayed total. The refund's credit makes up
+// for its level.
 func (tx *Tx) subtractFromTotal(rec store.Record) {
 	m, _ := tx.Members.Of(rec.Team, rec.Decision.Assignee)
 	if m.Total.Count > 0 && rec.TimeMs >= m.Total.FromMs && m.Agent != rec.Decision.Before {
@@ -66,8 +66,8 @@ func (tx *Tx) subtractFromTotal(rec store.Record) {
 	}
 }
 
-// markFewestGiven marks a choice as made by fewest_given, in which eligible members are skipped for their
-// level and not for their load.
+// markFewestGiven marks a choice as made by fewest_given, in which eligible members are skipped for
+// their level and not for their load.
 func (ch *turnPick) markFewestGiven() {
 	ch.byLowestTotal = true
 	for i := range ch.Passed {
@@ -87,7 +87,7 @@ func (ch *turnPick) markFewestGiven() {
 // grant. TestGreedyAgent plays such an agent. The rules that keep the invariant are:
 //
 //   - only a supervisor sets a weight (PutMember.allowed);
-//   - leaving a team keeps a member's counts (former_member.go);
+//   - leaving a team keeps a member's counts (saveFormerMemberCounts);
 //   - only a missed turn earns a credit on return (markMissedTurns);
 //   - a peer starts no colleague's wrap-up (startWrapUp) and adds nothing to their total (addQuotaNotes);
 //   - a peer withdraws no colleague's offer where only supervisors reassign (rejectPeerAction);
@@ -115,8 +115,8 @@ func (tx *Tx) isCalledByPeerOf(team store.Team, agent store.AgentHandle) bool {
 	return peer != 0 && peer != agent
 }
 
-// addQuotaNotes adds the notes that say how d counts for its assignee's quota and total, where the kind of
-// decision does not. The caller stores c.
+// addQuotaNotes adds the notes that say how d counts for its assignee's quota and total, where the
+// kind of decision does not. The caller stores c.
 func (tx *Tx) addQuotaNotes(d *store.Decision, c *store.Conversation) {
 	if tx.Semantics < FairShareSince || tx.Teams.Limited.Len() == 0 || d.Assignee == d.Before {
 		return
@@ -173,8 +173,8 @@ func (tx *Tx) saveFormerMemberCounts(m store.Member) {
 	tx.Timers.Put(former.Timer())
 }
 
-// restoreFormerMemberCounts returns the new member m with the counts that they had when they left. The caller
-// stores the row and calls rejudge.
+// restoreFormerMemberCounts returns the new member m with the counts that they had when they left.
+// The caller stores the row and calls updateEligibility.
 func (tx *Tx) restoreFormerMemberCounts(team store.Team, m store.Member) store.Member {
 	former, found := tx.FormerMembers.Of(m.Team, m.Agent)
 	if !found {

@@ -7,7 +7,7 @@ import (
 	"github.com/rondohq/rondo/rotation"
 )
 
-// This file carries ranks and cursors over when a ring is reordered.
+// The functions below carry ranks and cursors over when a ring is reordered.
 
 // rankNumberFunc returns a function that gives the number by which an agent is ranked. Normally that
 // is their list position. When a ring switches to least recently assigned, existing members are

@@ -37,7 +37,7 @@ func pickNext(s *store.State, team store.Team, c *store.Conversation) turnPick {
 	return withPausedMembers(s, team, c, pickNextExcept(s, team, c, 0))
 }
 
-// pickNextExcept is like choose, but never picks the agent excluded.
+// pickNextExcept is like pickNext, but never picks the agent excluded.
 func pickNextExcept(s *store.State, team store.Team, c *store.Conversation, excluded store.AgentHandle) turnPick {
 	ch := pickNextSkipping(s, team, c, excluded, nil)
 	if s.Members.Skipping.Len() == 0 {
@@ -192,9 +192,9 @@ func lacksCursor(s *store.State, cursor store.Cursor) bool {
 	return s.Semantics >= 6 && cursor.Restriction != "" && cursor.UsedSeq == 0
 }
 
-// pickByLongestWait completes ch for a restriction without a cursor. ring is the unrestricted ring with
-// verdicts for the conversation, and from is its cursor, which breaks ties. Every candidate earns a
-// part of the turn, so it must visit each member, but it does so only once.
+// pickByLongestWait completes ch for a restriction without a cursor. ring is the unrestricted ring
+// with verdicts for the conversation, and from is its cursor, which breaks ties. Every candidate
+// earns a part of the turn, so it must visit each member, but it does so only once.
 func (ch *turnPick) pickByLongestWait(s *store.State, team store.Team, inbox store.InboxHandle, ring rotation.Ring, from rotation.Key) {
 	if _, some := store.First(ring.Eligible(from)); !some {
 		ch.Turn = rotation.RoundRobin(ring, rotation.Key{}) // lists the skipped members from the top
@@ -247,8 +247,8 @@ func sharedRingOf(s *store.State, cursor store.Cursor) store.Cursor {
 	return store.CursorAt(s, store.CursorKey{Team: cursor.Team, Inbox: cursor.Inbox, Restriction: store.SharedRingRestriction})
 }
 
-// updateRingBalances updates the balances for a turn that was picked by balance, and drops those of agents
-// who have left the team.
+// updateRingBalances updates the balances for a turn that was picked by balance, and drops those of
+// agents who have left the team.
 func (tx *Tx) updateRingBalances(ch turnPick) {
 	if ch.candidates == nil {
 		return
@@ -281,8 +281,9 @@ func (tx *Tx) updateRingBalances(ch turnPick) {
 	tx.Cursors.Put(shared)
 }
 
-// recordMemberTurn records a member's latest turn. A team that has never used a restriction does not pay
-// for this: its first restricted turn stores the team's shared ring, which switches recording on.
+// recordMemberTurn records a member's latest turn. A team that has never used a restriction does
+// not pay for this: its first restricted turn stores the team's shared ring, which switches
+// recording on.
 func (tx *Tx) recordMemberTurn(ch turnPick) {
 	if tx.Semantics < 6 {
 		return

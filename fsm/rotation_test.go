@@ -23,12 +23,12 @@ func TestNewRingStartsWithLongestWait(t *testing.T) {
 		"c1:a x:a c2:b c3:c y:a x2:b", "c1:a x:b c2:b c3:c y:a x2:c")
 }
 
-// newRegionHarness returns a lab with a team whose first three members cover 5 languages and 20 regions.
-// Each further member covers a random half of the regions.
+// newRegionHarness returns a harness with a team whose first three members cover 5 languages and 20
+// regions. Each further member covers a random half of the regions.
 func newRegionHarness(t *testing.T, random *rand.Rand, level uint32, settings store.RotationSettings, weights ...uint32) *harness {
-	l := newHarness(t)
-	l.state.Semantics = level
-	l.setUpTeam(len(weights), settings)
+	h := newHarness(t)
+	h.state.Semantics = level
+	h.setUpTeam(len(weights), settings)
 	for i := range weights {
 		agent := PutAgent{ID: agentID(i), Name: "A", SortKey: cbor.ByteString(agentID(i)), Languages: []string{"l0", "l1", "l2", "l3", "l4"}}
 		for n := range 20 {
@@ -36,20 +36,20 @@ func newRegionHarness(t *testing.T, random *rand.Rand, level uint32, settings st
 				agent.Regions = append(agent.Regions, fmt.Sprint("r", n))
 			}
 		}
-		l.mustApply(agent, setAvailable(i), PutMember{Team: "t", Agent: agent.ID, Weight: &weights[i]})
+		h.mustApply(agent, setAvailable(i), PutMember{Team: "t", Agent: agent.ID, Weight: &weights[i]})
 	}
-	return l
+	return h
 }
 
 // openInRegions opens and closes n conversations with random requirements. After each, it passes
 // the turns of the first three members to check.
-func (l *harness) openInRegions(random *rand.Rand, n int, check func(turns []int)) []int {
+func (h *harness) openInRegions(random *rand.Rand, n int, check func(turns []int)) []int {
 	turns := make([]int, 3)
 	for range n {
-		id := store.ConversationID(fmt.Sprint("c", l.keyCount))
-		l.mustApply(OpenConversation{ID: id, Inbox: "i", Contact: "p",
+		id := store.ConversationID(fmt.Sprint("c", h.keyCount))
+		h.mustApply(OpenConversation{ID: id, Inbox: "i", Contact: "p",
 			Requires: &store.Requirement{Language: fmt.Sprint("l", random.IntN(5)), Region: fmt.Sprint("r", random.IntN(20))}}, CloseConversation{id})
-		agent, _ := l.state.Agents.Get(l.conversation(id).Assignment.Assignee)
+		agent, _ := h.state.Agents.Get(h.conversation(id).Assignment.Assignee)
 		if i := slices.Index([]store.AgentID{agentID(0), agentID(1), agentID(2)}, agent.ID); i >= 0 {
 			turns[i]++
 		}
@@ -63,8 +63,8 @@ func TestRequirementsDoNotBiasTheRotation(t *testing.T) {
 	all := []store.RotationSettings{{}, {Order: "least_recently_assigned"}, {Per: "inbox"}, {Strategy: "least_open"}, {Strategy: "weighted"}}
 	for seed := range uint64(4 * len(all)) {
 		random, settings := rand.New(rand.NewPCG(seed, 0)), all[int(seed)%len(all)]
-		l := newRegionHarness(t, random, 6, settings, slices.Repeat([]uint32{1}, 3+int(seed)/len(all)*2)...)
-		l.openInRegions(random, 900, func(turns []int) {
+		h := newRegionHarness(t, random, 6, settings, slices.Repeat([]uint32{1}, 3+int(seed)/len(all)*2)...)
+		h.openInRegions(random, 900, func(turns []int) {
 			if slices.Max(turns)-slices.Min(turns) > store.OwnRings+1 {
 				t.Fatalf("seed %d, %+v: the turns are %v", seed, settings, turns)
 			}
@@ -96,17 +96,17 @@ func TestRequirementsBiasLevel5(t *testing.T) {
 
 func TestSkipInSharedRing(t *testing.T) {
 	random := rand.New(rand.NewPCG(0, 0))
-	l := newRegionHarness(t, random, 6, store.RotationSettings{}, 1, 1, 1)
-	l.openInRegions(random, 20, func([]int) {})
+	h := newRegionHarness(t, random, 6, store.RotationSettings{}, 1, 1, 1)
+	h.openInRegions(random, 20, func([]int) {})
 	turns := map[store.AgentHandle]int{}
-	l.mustApply(SkipTurn{Team: "t", Agent: agentID(1)})
+	h.mustApply(SkipTurn{Team: "t", Agent: agentID(1)})
 	for n := range 299 {
 		id := store.ConversationID(fmt.Sprint("s", n))
-		l.mustApply(OpenConversation{ID: id, Inbox: "i", Contact: "p", Requires: &store.Requirement{Language: "l0"}})
-		turns[l.conversation(id).Assignment.Assignee]++
+		h.mustApply(OpenConversation{ID: id, Inbox: "i", Contact: "p", Requires: &store.Requirement{Language: "l0"}})
+		turns[h.conversation(id).Assignment.Assignee]++
 	}
-	skipper, _ := l.state.Agents.ByID(agentID(1))
-	if team, _ := l.state.Teams.ByID("t"); len(slices.Collect(l.state.Cursors.OfTeam(team.Handle))) != store.OwnRings || turns[skipper.Handle] != 99 {
+	skipper, _ := h.state.Agents.ByID(agentID(1))
+	if team, _ := h.state.Teams.ByID("t"); len(slices.Collect(h.state.Cursors.OfTeam(team.Handle))) != store.OwnRings || turns[skipper.Handle] != 99 {
 		t.Errorf("the turns are %v, want 99 for agent %d", turns, skipper.Handle)
 	}
 }
@@ -148,44 +148,44 @@ func rotationLimits() []limitCase {
 // TestTagLimitAppliesToSingleTags: the limit holds for tags that are put one by one, and a message
 // with more than there is room for is taken with as many as fit.
 func TestTagLimitAppliesToSingleTags(t *testing.T) {
-	l := newHarness(t)
-	l.setUpTeam(1, store.RotationSettings{})
+	h := newHarness(t)
+	h.setUpTeam(1, store.RotationSettings{})
 	from := store.Sender{Address: "+1"}
-	l.mustApply(ReceiveMessage{Inbox: "i", ID: "m1", From: from, MintedContact: "q", MintedID: "c"})
+	h.mustApply(ReceiveMessage{Inbox: "i", ID: "m1", From: from, MintedContact: "q", MintedID: "c"})
 	for i := range store.MaxTags - 1 {
-		l.mustApply(PutTag{"c", fmt.Sprint("tag", i)})
+		h.mustApply(PutTag{"c", fmt.Sprint("tag", i)})
 	}
-	l.mustApply(ReceiveMessage{Inbox: "i", ID: "m2", From: from, MintedContact: "q2", MintedID: "c2", Tags: []string{"x", "tag3", "y"}})
-	if tags := l.conversation("c").Tags; len(tags) != store.MaxTags || tags[store.MaxTags-1] != "x" {
+	h.mustApply(ReceiveMessage{Inbox: "i", ID: "m2", From: from, MintedContact: "q2", MintedID: "c2", Tags: []string{"x", "tag3", "y"}})
+	if tags := h.conversation("c").Tags; len(tags) != store.MaxTags || tags[store.MaxTags-1] != "x" {
 		t.Errorf("it has %d tags: %v", len(tags), tags)
 	}
-	if r := l.mustReject(PutTag{"c", "z"}); r.Reason != store.TooManyTags {
+	if r := h.mustReject(PutTag{"c", "z"}); r.Reason != store.TooManyTags {
 		t.Errorf("refused for %s", r.Reason)
 	}
-	l.mustApply(PutTag{"c", "tag3"}) // it has that
-	l.mustApply(DeleteTag{"c", "x"}, PutTag{"c", "z"})
+	h.mustApply(PutTag{"c", "tag3"}) // it has that
+	h.mustApply(DeleteTag{"c", "x"}, PutTag{"c", "z"})
 }
 
 // TestRestrictionsOfARing: of more than there may be, the one that was used least
 // recently loses its cursor; neither another one nor the unrestricted one does, and
 // other rings are not counted.
 func TestRestrictionsOfARing(t *testing.T) {
-	l := newHarness(t)
-	l.state.Semantics = 5 // later levels drop no cursor
-	l.setUpTeam(1, store.RotationSettings{})
+	h := newHarness(t)
+	h.state.Semantics = 5 // later levels drop no cursor
+	h.setUpTeam(1, store.RotationSettings{})
 	var languages, regions []string
 	for n := range 9 {
 		languages, regions = append(languages, fmt.Sprint("l", n)), append(regions, fmt.Sprint("r", n))
 	}
-	l.mustApply(PutAgent{ID: agentID(0), Name: "A", SortKey: cbor.ByteString("a"), Languages: languages, Regions: regions}, setAvailable(0), openCommand("free"))
+	h.mustApply(PutAgent{ID: agentID(0), Name: "A", SortKey: cbor.ByteString("a"), Languages: languages, Regions: regions}, setAvailable(0), openCommand("free"))
 	use := func(n int) {
-		l.mustApply(OpenConversation{ID: store.ConversationID(fmt.Sprint("c", l.keyCount)), Inbox: "i", Contact: "p",
+		h.mustApply(OpenConversation{ID: store.ConversationID(fmt.Sprint("c", h.keyCount)), Inbox: "i", Contact: "p",
 			Requires: &store.Requirement{Language: languages[n/9], Region: regions[n%9]}})
 	}
 	kept := func() map[string]bool {
-		team, _ := l.state.Teams.ByID("t")
+		team, _ := h.state.Teams.ByID("t")
 		known := map[string]bool{}
-		for cursor := range l.state.Cursors.OfTeam(team.Handle) {
+		for cursor := range h.state.Cursors.OfTeam(team.Handle) {
 			known[cursor.Restriction] = true
 		}
 		return known
@@ -212,30 +212,30 @@ func TestPendingRefundLimit(t *testing.T) {
 }
 
 func testRefundLimit(t *testing.T, level uint32, limit int) {
-	l := newHarnessAt(t, level)
-	l.setUpTeam(1, store.RotationSettings{})
-	l.mustApply(setAvailable(0))
+	h := newHarnessAt(t, level)
+	h.setUpTeam(1, store.RotationSettings{})
+	h.mustApply(setAvailable(0))
 	var batch []Command
 	for n := range limit + 1 {
 		batch = append(batch, openCommand(fmt.Sprint("c", n)))
 	}
-	l.mustApplyAll(batch)
+	h.mustApplyAll(batch)
 	batch = batch[:0]
-	for rec := range l.state.Records.From(store.RecordID{}) {
+	for rec := range h.state.Records.From(store.RecordID{}) {
 		if rec.Decision != nil {
 			batch = append(batch, RefundDecision{Decision: rec.ID.String(), Reason: wideText(store.MaxReasonRunes)})
 		}
 	}
 	last := batch[len(batch)-1]
-	l.mustApplyAll(batch[:len(batch)-1])
-	if r := l.mustReject(last); r.Reason != store.TooManyRefunds {
+	h.mustApplyAll(batch[:len(batch)-1])
+	if r := h.mustReject(last); r.Reason != store.TooManyRefunds {
 		t.Errorf("refused for %s", r.Reason)
 	}
-	if r := l.mustReject(RefundDecision{Decision: "1.0", Reason: wideText(store.MaxReasonRunes + 1)}); len(r.Fields) != 1 || r.Fields[0].Pointer != "/reason" {
+	if r := h.mustReject(RefundDecision{Decision: "1.0", Reason: wideText(store.MaxReasonRunes + 1)}); len(r.Fields) != 1 || r.Fields[0].Pointer != "/reason" {
 		t.Errorf("a long reason is refused for %s %+v", r.Reason, r.Fields)
 	}
-	l.mustApply(openCommand("takes-one"))
-	l.mustApply(last)
+	h.mustApply(openCommand("takes-one"))
+	h.mustApply(last)
 }
 
 func init() {
@@ -254,22 +254,22 @@ func TestSkippedTurns(t *testing.T) {
 		"weighted":              {Strategy: "weighted"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			l := newHarness(t)
-			l.setUpTeam(4, settings)
-			l.mustApply(setAvailable(0), setAvailable(1), setAvailable(2), setAvailable(3))
+			h := newHarness(t)
+			h.setUpTeam(4, settings)
+			h.mustApply(setAvailable(0), setAvailable(1), setAvailable(2), setAvailable(3))
 			open := func(i int) store.AgentHandle {
-				l.mustApply(openCommand(fmt.Sprint("c", i)))
-				return l.conversation(store.ConversationID(fmt.Sprint("c", i))).Assignment.Assignee
+				h.mustApply(openCommand(fmt.Sprint("c", i)))
+				return h.conversation(store.ConversationID(fmt.Sprint("c", i))).Assignment.Assignee
 			}
 			open(0)
-			team, _ := l.state.Teams.ByID("t")
-			without := l.state.NextTurns(team, 0, 8)
+			team, _ := h.state.Teams.ByID("t")
+			without := h.state.NextTurns(team, 0, 8)
 			skips := []store.AgentHandle{without[0], without[2]}
 			for _, handle := range skips {
-				agent, _ := l.state.Agents.Get(handle)
-				l.mustApply(SkipTurn{Team: "t", Agent: agent.ID})
+				agent, _ := h.state.Agents.Get(handle)
+				h.mustApply(SkipTurn{Team: "t", Agent: agent.ID})
 			}
-			forecast := l.state.NextTurns(team, 0, 8)
+			forecast := h.state.NextTurns(team, 0, 8)
 			if slices.Equal(forecast, without) || forecast[0] != without[1] {
 				t.Errorf("the forecast is %v, and %v without skips of %v", forecast, without, skips)
 			}
@@ -278,33 +278,33 @@ func TestSkippedTurns(t *testing.T) {
 					t.Fatalf("turn %d went to %d, and the forecast was %v", i, got, forecast)
 				}
 			}
-			if left := l.state.Members.Skipping.Len(); left != 0 {
+			if left := h.state.Members.Skipping.Len(); left != 0 {
 				t.Errorf("%d skips are left after two laps", left)
 			}
 		})
 	}
 }
 
-// newOverrideHarness returns a lab with two agents, of whom nobody is there, and c1, which waits
+// newOverrideHarness returns a harness with two agents, of whom nobody is there, and c1, which waits
 // and asks for something; and what the command then gave.
 func newOverrideHarness(t *testing.T, asks store.PolicyOverride, before ...Command) *harness {
-	l := newHarness(t)
-	l.setUpTeam(2, store.RotationSettings{})
-	l.mustApply(before...)
-	l.mustApply(openCommand("c1"))
-	c := l.conversation("c1")
+	h := newHarness(t)
+	h.setUpTeam(2, store.RotationSettings{})
+	h.mustApply(before...)
+	h.mustApply(openCommand("c1"))
+	c := h.conversation("c1")
 	if c.Assignment.State != store.StateWaiting {
 		t.Fatalf("c1 does not wait: %+v", c.Assignment)
 	}
 	c.Home, c.Narrowed = c.Assignment.Team, &store.Narrowing{Team: c.Assignment.Team, Override: asks}
-	l.state.Conversations.Put(c)
-	return l
+	h.state.Conversations.Put(c)
+	return h
 }
 
-func (l *harness) wantAssignedTo(id store.ConversationID, i int) {
-	l.t.Helper()
-	if at := l.conversation(id).Assignment; at.Assignee != l.agentHandle(i) {
-		l.t.Errorf("%s is %+v", id, at)
+func (h *harness) wantAssignedTo(id store.ConversationID, i int) {
+	h.t.Helper()
+	if at := h.conversation(id).Assignment; at.Assignee != h.agentHandle(i) {
+		h.t.Errorf("%s is %+v", id, at)
 	}
 }
 
@@ -340,10 +340,10 @@ func TestPolicyOverrideServesQueue(t *testing.T) {
 		"there at all": {present, full, CloseConversation{"c0"}, 0},
 	} {
 		t.Run(name, func(t *testing.T) {
-			l := newOverrideHarness(t, test.asks, test.before...)
-			l.mustApply(test.then)
-			l.wantAssignedTo("c1", test.gets)
-			checkIndexes(t, l.state)
+			h := newOverrideHarness(t, test.asks, test.before...)
+			h.mustApply(test.then)
+			h.wantAssignedTo("c1", test.gets)
+			checkIndexes(t, h.state)
 		})
 	}
 }
@@ -351,32 +351,32 @@ func TestPolicyOverrideServesQueue(t *testing.T) {
 // TestPolicyOverrideLimitsOpenCount: of those who are there, only who has fewer open ones is picked,
 // though no limit is set anywhere; and as soon as she has.
 func TestPolicyOverrideLimitsOpenCount(t *testing.T) {
-	l := newOverrideHarness(t, store.PolicyOverride{FewerThan: 2})
-	l.mustApply(AssignConversation{Conversation: "c1", Agent: agentID(0)}, setAvailable(0), openCommand("c2"))
-	c := l.conversation("c1")
+	h := newOverrideHarness(t, store.PolicyOverride{FewerThan: 2})
+	h.mustApply(AssignConversation{Conversation: "c1", Agent: agentID(0)}, setAvailable(0), openCommand("c2"))
+	c := h.conversation("c1")
 	c.Handle, c.ID, c.Assignment, c.Latest, c.Opening, c.Decided = 900, "c3", store.Assignment{}, 0, 0, 0
-	team, _ := l.state.Teams.ByID("t")
-	ch := pickNext(l.state, team, &c)
+	team, _ := h.state.Teams.ByID("t")
+	ch := pickNext(h.state, team, &c)
 	if ch.Found || ch.Passed[1].Verdict != rotation.AtCapacity {
 		t.Fatalf("with two open ones the choice is %+v", ch.Turn)
 	}
-	l.mustApply(CloseConversation{"c2"})
-	if ch = pickNext(l.state, team, &c); !ch.Found {
+	h.mustApply(CloseConversation{"c2"})
+	if ch = pickNext(h.state, team, &c); !ch.Found {
 		t.Errorf("with one the choice is %+v", ch.Turn)
 	}
 }
 
-// TestPolicyOverrideRequiresAvailability: in a team of anyone, what asks for who is available is nobody
-// else's; what stands behind it, and asks nothing, is.
+// TestPolicyOverrideRequiresAvailability: in a team of anyone, what asks for who is available is
+// nobody else's; what stands behind it, and asks nothing, is.
 func TestPolicyOverrideRequiresAvailability(t *testing.T) {
-	l := newOverrideHarness(t, present)
-	l.mustApply(PutTeam{ID: "t", Name: "T", Members: []TeamMember{{Agent: agentID(0)}, {Agent: agentID(1)}}, Rotation: &store.RotationSettings{AssignTo: "anyone"}}, openCommand("c2"))
-	if at := l.conversation("c1").Assignment; at.State != store.StateWaiting {
+	h := newOverrideHarness(t, present)
+	h.mustApply(PutTeam{ID: "t", Name: "T", Members: []TeamMember{{Agent: agentID(0)}, {Agent: agentID(1)}}, Rotation: &store.RotationSettings{AssignTo: "anyone"}}, openCommand("c2"))
+	if at := h.conversation("c1").Assignment; at.State != store.StateWaiting {
 		t.Fatalf("c1 is %+v", at)
 	}
-	l.wantAssignedTo("c2", 0)
-	l.mustApply(setAvailable(1))
-	l.wantAssignedTo("c1", 1)
+	h.wantAssignedTo("c2", 0)
+	h.mustApply(setAvailable(1))
+	h.wantAssignedTo("c1", 1)
 }
 
 // TestPolicyOverrideSetsStrategy: each strategy works for one conversation in a team of another, and
@@ -384,15 +384,15 @@ func TestPolicyOverrideRequiresAvailability(t *testing.T) {
 func TestPolicyOverrideSetsStrategy(t *testing.T) {
 	for strategy, want := range map[store.Strategy]int{store.RoundRobin: 0, store.LeastOpen: 1, store.Weighted: 0} {
 		for _, of := range store.StrategyNames {
-			l := newHarness(t)
-			l.setUpTeam(2, store.RotationSettings{Strategy: of})
-			l.mustApply(setAvailable(1), openCommand("c0"), setAvailable(0))
-			l.mustApply(AssignConversation{Conversation: "c0", Agent: agentID(0)})
-			team, _ := l.state.Teams.ByID("t")
-			c := l.conversation("c0")
+			h := newHarness(t)
+			h.setUpTeam(2, store.RotationSettings{Strategy: of})
+			h.mustApply(setAvailable(1), openCommand("c0"), setAvailable(0))
+			h.mustApply(AssignConversation{Conversation: "c0", Agent: agentID(0)})
+			team, _ := h.state.Teams.ByID("t")
+			c := h.conversation("c0")
 			c.Home, c.Narrowed = team.Handle, &store.Narrowing{Team: team.Handle, Override: store.PolicyOverride{Strategy: 1 + uint8(strategy)}}
-			ch := pickNext(l.state, team, &c)
-			if !ch.Found || store.AgentHandle(ch.Next.Agent) != l.agentHandle(want) || ch.cursor.Agent != l.agentHandle(1) || ch.cursor.Restriction != "" {
+			ch := pickNext(h.state, team, &c)
+			if !ch.Found || store.AgentHandle(ch.Next.Agent) != h.agentHandle(want) || ch.cursor.Agent != h.agentHandle(1) || ch.cursor.Restriction != "" {
 				t.Errorf("%s in a team of %s chose %+v", strategy, of, ch)
 			}
 		}

@@ -78,7 +78,8 @@ func (tx *Tx) routeByInboxMode(c *store.Conversation, inbox store.Inbox, event s
 	}
 }
 
-// routeToDefaultAssignee assigns c to the inbox's default assignee or their deputy, or leaves it in the team inbox.
+// routeToDefaultAssignee assigns c to the inbox's default assignee or their deputy, or leaves it in
+// the team inbox.
 func (tx *Tx) routeToDefaultAssignee(c *store.Conversation, inbox store.Inbox, event store.Event) {
 	agent := inbox.Rules.DefaultAssignee
 	direct := directAssignment{route: routeDefaultAssignee, conversation: c, team: inbox.Team, agent: agent}
@@ -104,8 +105,8 @@ func (tx *Tx) leaveUnassigned(c *store.Conversation, team store.TeamHandle, caus
 		store.Decision{Kind: store.DecidedWaiting, Trigger: event, Before: c.Assignment.Assignee, Cause: cause}, event)
 }
 
-// reserveForDefaultAssignee reserves a conversation for the inbox's default assignee, who is at capacity. It stays
-// in the team inbox until they have a free slot or someone claims it.
+// reserveForDefaultAssignee reserves a conversation for the inbox's default assignee, who is at
+// capacity. It stays in the team inbox until they have a free slot or someone claims it.
 func (tx *Tx) reserveForDefaultAssignee(c *store.Conversation, team store.TeamHandle, agent store.AgentHandle, event store.Event) {
 	tx.setAssignment(c,
 		store.Assignment{State: store.StateManual, Cause: store.CauseMode, SinceMs: tx.NowMs, Team: team, For: agent},
@@ -133,8 +134,8 @@ func explicitTeam(s *store.State, c store.Conversation) (store.Team, bool) {
 	return store.Team{}, false
 }
 
-// hasExplicitDestination reports whether c has an explicit team or inbox that takes precedence over rules.
-// A team chosen by a rule does not count, because a rule may now choose another.
+// hasExplicitDestination reports whether c has an explicit team or inbox that takes precedence over
+// rules. A team chosen by a rule does not count, because a rule may now choose another.
 func hasExplicitDestination(s *store.State, c store.Conversation) bool {
 	if c.Narrowed != nil && c.Narrowed.Team == c.Home {
 		c.Home = 0
@@ -143,8 +144,8 @@ func hasExplicitDestination(s *store.State, c store.Conversation) bool {
 	return team || c.RepliesTo.Inbox != 0 && servingInbox(s, c).Handle == c.RepliesTo.Inbox
 }
 
-// tryExplicitDestination routes c to the team that it was transferred to, or to the team or inbox named for its
-// replies. It returns false if there is none.
+// tryExplicitDestination routes c to the team that it was transferred to, or to the team or inbox
+// named for its replies. It returns false if there is none.
 func (tx *Tx) tryExplicitDestination(c *store.Conversation, event store.Event) bool {
 	if team, named := explicitTeam(tx.State, *c); named {
 		tx.routeToTeam(c, team, event)
@@ -265,8 +266,8 @@ func (tx *Tx) canKeepOnReopen(c store.Conversation) bool {
 	return direct.agent != 0 && direct.failedChecks(tx.State) == 0
 }
 
-// findOrCreateContact returns the contact with the sender's address, creating one with the id minted if
-// there is none.
+// findOrCreateContact returns the contact with the sender's address, creating one with the id
+// generated if there is none.
 func (tx *Tx) findOrCreateContact(from store.Sender, generated store.ContactID) store.Contact {
 	if contact, ok := tx.Contacts.Writer(from); ok {
 		return contact
@@ -313,7 +314,7 @@ func (tx *Tx) deferToRules(c *store.Conversation, inbox store.Inbox, event store
 	about := store.Facts{State: tx.State, Conversation: &left, Contact: store.CustomerOf(tx.State, *c)}
 	var missed []store.Missed
 	for _, on := range tx.triggersOf(c, event) {
-		rule, before, ok := matchRuleWithFacts(tx.State, triggerFiring{on: on, conversation: c.Handle, contact: c.Contact}, about)
+		rule, before, ok := matchRuleWithFacts(tx.State, triggerFiring{triggerName: on, conversation: c.Handle, contact: c.Contact}, about)
 		missed = append(missed, before...)
 		missed = missed[:min(len(missed), MaxMissed)]
 		if ok {

@@ -9,7 +9,7 @@ import (
 
 // A direct assignment gives a conversation to a named agent, without a turn. directRoutes says what
 // each route checks, and failedChecks is the only function that runs those checks. For the
-// members of a rotation, see eligibility.go.
+// members of a rotation, see rotation_eligibility.go.
 
 // An agentChecks is a set of conditions that a named agent can fail.
 type agentChecks uint16
@@ -127,7 +127,8 @@ func (a directAssignment) failedStaticChecks(s *store.State, required agentCheck
 		failIf(agent.Pending, checkOnboarded) | failIf(agent.Suspended, checkNotSuspended)
 }
 
-// failedPresenceChecks checks availability. A member's verdict may name a limit that the route waives.
+// failedPresenceChecks checks availability. A member's verdict may name a limit that the route
+// waives.
 func (a directAssignment) failedPresenceChecks(s *store.State, required agentChecks) agentChecks {
 	if required&checkAvailable == 0 || isAvailableIn(s, a.team, a.agent) {
 		return 0

@@ -11,8 +11,8 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// A directRouteFixture sends conversation "c" of contact "p" to the agent "z". Team "t" serves inbox "i",
-// and its other member is "ann".
+// A directRouteFixture sends conversation "c" of contact "p" to the agent "z". Team "t" serves
+// inbox "i", and its other member is "ann".
 type directRouteFixture struct {
 	*harness
 	strict   bool // the route's optional checks apply

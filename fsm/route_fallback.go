@@ -26,8 +26,8 @@ func NextFallback(s *store.State, c store.Conversation) (step store.FallbackStep
 	return next.FallbackStep, dueMs, ok
 }
 
-// runFallback runs the due fallback steps for c, which is not queued and has no eligible member in its
-// team. turn lists the skipped members.
+// runFallback runs the due fallback steps for c, which is not queued and has no eligible member in
+// its team. turn lists the skipped members.
 func (tx *Tx) runFallback(c *store.Conversation, turn rotation.Turn, o decisionContext) {
 	for {
 		team, _ := tx.Teams.Get(c.Assignment.Team)
@@ -66,8 +66,8 @@ func (tx *Tx) runFallback(c *store.Conversation, turn rotation.Turn, o decisionC
 	}
 }
 
-// runFinalFallbackStep runs a final step, to an agent or the team inbox, without using a turn. If the step's
-// agent may not take c, it stays queued for the first eligible member.
+// runFinalFallbackStep runs a final step, to an agent or the team inbox, without using a turn. If
+// the step's agent may not take c, it stays queued for the first eligible member.
 func (tx *Tx) runFinalFallbackStep(c *store.Conversation, team store.Team, step store.NumberedStep, turn rotation.Turn, o decisionContext) {
 	if step.To == store.FallbackAgent && failedFallbackChecks(tx.State, c, step) == 0 && tx.yieldToHeldBackForDeputy(c, step.Agent) {
 		if ch := pickNext(tx.State, team, c); !ch.Found {
@@ -123,8 +123,8 @@ func failedFallbackChecks(s *store.State, c *store.Conversation, step store.Numb
 	return directAssignment{route: routeFallback, conversation: c, team: c.Assignment.Team, agent: step.Agent}.failedChecks(s)
 }
 
-// moveToFallbackTeam moves c to the step's team, keeping its age. After a chain's last step, the new team's
-// own chain starts.
+// moveToFallbackTeam moves c to the step's team, keeping its age. After a chain's last step, the
+// new team's own chain starts.
 func (tx *Tx) moveToFallbackTeam(c *store.Conversation, step store.NumberedStep) store.Team {
 	home, _ := tx.Teams.Get(c.Assignment.Chain)
 	team, _ := tx.Teams.Get(step.Team)
@@ -205,8 +205,8 @@ func nextDueFallback(s *store.State, chain store.TeamHandle) (handle store.Conve
 	}
 }
 
-// finishUnitOfWork finishes a command, timer or chore step. It withdraws stale offers, fills freed slots
-// and resets the timers of changed fallback chains.
+// finishUnitOfWork finishes a command, timer or job step. It withdraws stale offers, fills freed
+// slots and resets the timers of changed fallback chains.
 func (tx *Tx) finishUnitOfWork() {
 	tx.withdrawMarkedOffers()
 	tx.fillVacancies()

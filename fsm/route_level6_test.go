@@ -9,8 +9,8 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// requireChangedAtLevel6 runs a transcript at feature levels 5 and 6, and compares the final state of all
-// conversations, in the form "c1:ana c2:waiting", with before and after.
+// requireChangedAtLevel6 runs a transcript at feature levels 5 and 6, and compares the final state
+// of all conversations, in the form "c1:ana c2:waiting", with before and after.
 func requireChangedAtLevel6(t *testing.T, name, transcript, before, after string) {
 	t.Helper()
 	for i, want := range []string{before, after} {
@@ -225,10 +225,10 @@ func TestManualReopenStaysUnassigned(t *testing.T) {
 func TestWeightsWithOffersWarn(t *testing.T) {
 	three, seconds := uint32(3), uint32(30)
 	for level, want := range map[uint32]store.Warnings{5: 0, 6: store.WarnWeightsWithOffers} {
-		l := newHarness(t)
-		l.state.Semantics = level
-		l.mustApply(putAgent(0))
-		for _, o := range l.mustApply(PutTeam{ID: "t", Name: "T", Rotation: &store.RotationSettings{Strategy: "weighted", OfferSeconds: &seconds}},
+		h := newHarness(t)
+		h.state.Semantics = level
+		h.mustApply(putAgent(0))
+		for _, o := range h.mustApply(PutTeam{ID: "t", Name: "T", Rotation: &store.RotationSettings{Strategy: "weighted", OfferSeconds: &seconds}},
 			PutMember{Team: "t", Agent: agentID(0), Weight: &three}) {
 			if o.Warnings != want {
 				t.Errorf("level %d: got the warnings %v, want %v", level, o.Warnings.Names(), want.Names())

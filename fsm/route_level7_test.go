@@ -10,8 +10,9 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// requireChangedAtLevel7 runs a scenario at both levels. Level 6 must still give the result that level 7 corrects.
-func requireChangedAtLevel7(t *testing.T, name string, correct func(l *harness) bool) {
+// requireChangedAtLevel7 runs a scenario at both levels. Level 6 must still give the result that
+// level 7 corrects.
+func requireChangedAtLevel7(t *testing.T, name string, correct func(h *harness) bool) {
 	t.Run(name, func(t *testing.T) {
 		for _, level := range []uint32{6, 7} {
 			if got := correct(newHarnessAt(t, level)); got != (level == 7) {
@@ -21,165 +22,165 @@ func requireChangedAtLevel7(t *testing.T, name string, correct func(l *harness) 
 	})
 }
 
-func (l *harness) inSeconds(n int64) string {
-	return time.UnixMilli(l.nowMs + 1000*n).UTC().Format(time.RFC3339)
+func (h *harness) inSeconds(n int64) string {
+	return time.UnixMilli(h.nowMs + 1000*n).UTC().Format(time.RFC3339)
 }
 
-func (l *harness) passSeconds(n int64) {
-	l.nowMs += 1000 * n
-	l.apply()
+func (h *harness) passSeconds(n int64) {
+	h.nowMs += 1000 * n
+	h.apply()
 }
 
-func (l *harness) isAssignedTo(agent int, id store.ConversationID) bool {
-	return l.conversation(id).Assignment.Assignee == l.agentHandle(agent)
+func (h *harness) isAssignedTo(agent int, id store.ConversationID) bool {
+	return h.conversation(id).Assignment.Assignee == h.agentHandle(agent)
 }
 
 func TestSimultaneousReturnSkipsFormerAssignee(t *testing.T) {
 	away := func(i int) Command { return PutPresence{Agent: agentID(i), Status: "away"} }
-	for name, leave := range map[string]func(l *harness){
-		"until": func(l *harness) {
+	for name, leave := range map[string]func(h *harness){
+		"until": func(h *harness) {
 			for i := range 2 {
-				l.mustApply(PutPresence{Agent: agentID(i), Status: "away", Until: l.inSeconds(60)})
+				h.mustApply(PutPresence{Agent: agentID(i), Status: "away", Until: h.inSeconds(60)})
 			}
 		},
-		"plan and until": func(l *harness) {
-			l.mustApply(away(0), PutPresence{Agent: agentID(0), Status: "available", From: l.inSeconds(60)},
-				PutPresence{Agent: agentID(1), Status: "away", Until: l.inSeconds(60)})
+		"plan and until": func(h *harness) {
+			h.mustApply(away(0), PutPresence{Agent: agentID(0), Status: "available", From: h.inSeconds(60)},
+				PutPresence{Agent: agentID(1), Status: "away", Until: h.inSeconds(60)})
 		},
-		"dwell": func(l *harness) {
-			l.mustApply(PutTeam{ID: "t", Name: "T", Members: []TeamMember{{Agent: agentID(0)}, {Agent: agentID(1)}}, DwellSeconds: new(uint32(60))},
+		"dwell": func(h *harness) {
+			h.mustApply(PutTeam{ID: "t", Name: "T", Members: []TeamMember{{Agent: agentID(0)}, {Agent: agentID(1)}}, DwellSeconds: new(uint32(60))},
 				away(0), away(1), setAvailable(0), setAvailable(1))
 		},
-		"shift": func(l *harness) {
-			schedule := officeSchedule(newHorizon(l.nowMs, 0, store.Flip{AtMs: l.nowMs + 60_000, On: 3}), "early")
+		"shift": func(h *harness) {
+			schedule := officeSchedule(newHorizon(h.nowMs, 0, store.Flip{AtMs: h.nowMs + 60_000, On: 3}), "early")
 			schedule.Presence, schedule.Shifts[0].Agents = true, []RosterEntry{{Agent: agentID(0)}, {Agent: agentID(1)}}
-			l.mustApply(away(0), away(1), schedule)
+			h.mustApply(away(0), away(1), schedule)
 		},
 	} {
-		requireChangedAtLevel7(t, name, func(l *harness) bool {
-			l.setUpTeam(2, store.RotationSettings{})
-			l.mustApply(setAvailable(0), setAvailable(1), openCommand("c0"), openCommand("c1"))
-			leave(l)
-			l.mustApply(RequeueConversation{Conversation: "c0"}, RequeueConversation{Conversation: "c1"})
-			l.passSeconds(60)
-			return l.isAssignedTo(1, "c0") && l.isAssignedTo(0, "c1")
+		requireChangedAtLevel7(t, name, func(h *harness) bool {
+			h.setUpTeam(2, store.RotationSettings{})
+			h.mustApply(setAvailable(0), setAvailable(1), openCommand("c0"), openCommand("c1"))
+			leave(h)
+			h.mustApply(RequeueConversation{Conversation: "c0"}, RequeueConversation{Conversation: "c1"})
+			h.passSeconds(60)
+			return h.isAssignedTo(1, "c0") && h.isAssignedTo(0, "c1")
 		})
 	}
 }
 
-// setUpHeldBack leaves agent 0 with one free slot, which "urgent" needs but cannot take before the drain
-// interval of team "u" ends.
-func (l *harness) setUpHeldBack() { l.setUpHeldBackWith(&LimitSettings{Open: new(uint32(2))}, nil) }
+// setUpHeldBack leaves agent 0 with one free slot, which "urgent" needs but cannot take before the
+// drain interval of team "u" ends.
+func (h *harness) setUpHeldBack() { h.setUpHeldBackWith(&LimitSettings{Open: new(uint32(2))}, nil) }
 
 // setUpHeldBackInTeam is setUpHeldBack with the limit on team "u" instead of the agent.
-func (l *harness) setUpHeldBackInTeam() {
-	l.setUpHeldBackWith(nil, &CapacitySettings{Open: new(uint32(2))})
+func (h *harness) setUpHeldBackInTeam() {
+	h.setUpHeldBackWith(nil, &CapacitySettings{Open: new(uint32(2))})
 }
 
-func (l *harness) setUpHeldBackWith(limits *LimitSettings, capacity *CapacitySettings) {
+func (h *harness) setUpHeldBackWith(limits *LimitSettings, capacity *CapacitySettings) {
 	urgent := func(id store.ConversationID) Command {
 		return OpenConversation{ID: id, Inbox: "u", Contact: "q", Priority: 9}
 	}
-	l.mustApply(PutAgent{ID: agentID(0), Name: "A", Limits: limits}, PutContact{ID: "q", Name: "Q"},
+	h.mustApply(PutAgent{ID: agentID(0), Name: "A", Limits: limits}, PutContact{ID: "q", Name: "Q"},
 		PutTeam{ID: "u", Name: "U", Members: []TeamMember{{Agent: agentID(0)}}, Capacity: capacity, Rotation: &store.RotationSettings{DrainBurst: new(uint32(1))}},
 		PutInbox{ID: "u", Name: "U", Assignment: InboxAssignment{Mode: "rotation", Team: "u"}},
 		PutPresence{Agent: agentID(0), Status: "away"}, urgent("first"), urgent("urgent"), setAvailable(0))
-	if !l.isAssignedTo(0, "first") || l.isAssignedTo(0, "urgent") {
-		l.t.Fatal("the drain limit does not hold the second conversation back")
+	if !h.isAssignedTo(0, "first") || h.isAssignedTo(0, "urgent") {
+		h.t.Fatal("the drain limit does not hold the second conversation back")
 	}
 }
 
 func TestHeldBackKeepsItsSlot(t *testing.T) {
-	escalated := func(step EscalationSettings) func(l *harness) {
-		return func(l *harness) {
+	escalated := func(step EscalationSettings) func(h *harness) {
+		return func(h *harness) {
 			step.When, step.AfterSeconds = "no_first_reply", 30
-			l.mustApply(PutTeam{ID: "t", Name: "T", Members: []TeamMember{{Agent: agentID(0)}, {Agent: agentID(1)}}, Escalations: []EscalationSettings{step}},
+			h.mustApply(PutTeam{ID: "t", Name: "T", Members: []TeamMember{{Agent: agentID(0)}, {Agent: agentID(1)}}, Escalations: []EscalationSettings{step}},
 				setAvailable(1), openCommand("c"), AddMessage{Conversation: "c", ID: "m", MintedID: "unused"})
-			l.setUpHeldBack()
-			l.passSeconds(30)
+			h.setUpHeldBack()
+			h.passSeconds(30)
 		}
 	}
-	for name, takeSlot := range map[string]func(l *harness){
+	for name, takeSlot := range map[string]func(h *harness){
 		"escalation to the next agent": escalated(EscalationSettings{Do: "next"}),
 		"escalation to an agent":       escalated(EscalationSettings{Do: "agent", Agent: agentID(0)}),
-		"fallback agent": func(l *harness) {
-			l.setUpHeldBack()
-			l.mustApply(PutTeam{ID: "t", Name: "T", Rotation: &store.RotationSettings{Fallback: &store.FallbackSettings{To: "agent", Agent: agentID(0)}}}, openCommand("c"))
+		"fallback agent": func(h *harness) {
+			h.setUpHeldBack()
+			h.mustApply(PutTeam{ID: "t", Name: "T", Rotation: &store.RotationSettings{Fallback: &store.FallbackSettings{To: "agent", Agent: agentID(0)}}}, openCommand("c"))
 		},
-		"deputy": func(l *harness) {
-			l.setUpHeldBack()
-			l.mustApply(PutPresence{Agent: agentID(1), Status: "away", Deputy: agentID(0)}, PutContact{ID: "p", Name: "P", Owner: agentID(1)}, openCommand("c"))
+		"deputy": func(h *harness) {
+			h.setUpHeldBack()
+			h.mustApply(PutPresence{Agent: agentID(1), Status: "away", Deputy: agentID(0)}, PutContact{ID: "p", Name: "P", Owner: agentID(1)}, openCommand("c"))
 		},
-		"reply to the writer": func(l *harness) {
-			l.setUpHeldBack()
-			l.mustApply(PutInbox{ID: "i", Name: "I", Assignment: InboxAssignment{Mode: "rotation", Team: "t", ReplyGoesTo: "writer"}})
-			l.applyAs(agentID(0), OpenConversation{ID: "c", Inbox: "i", Contact: "p", Direction: "outbound"})
-			l.mustApply(AddMessage{Conversation: "c", ID: "m", MintedID: "unused"})
+		"reply to the writer": func(h *harness) {
+			h.setUpHeldBack()
+			h.mustApply(PutInbox{ID: "i", Name: "I", Assignment: InboxAssignment{Mode: "rotation", Team: "t", ReplyGoesTo: "writer"}})
+			h.applyAs(agentID(0), OpenConversation{ID: "c", Inbox: "i", Contact: "p", Direction: "outbound"})
+			h.mustApply(AddMessage{Conversation: "c", ID: "m", MintedID: "unused"})
 		},
-		"new owner from a lead": func(l *harness) {
-			l.mustApply(setAvailable(1), openCommand("c"), PutPresence{Agent: agentID(1), Status: "away"})
-			l.setUpHeldBack()
-			l.mustApply(AssignContact{Contact: "p", Team: "t", MintedID: "lead"})
+		"new owner from a lead": func(h *harness) {
+			h.mustApply(setAvailable(1), openCommand("c"), PutPresence{Agent: agentID(1), Status: "away"})
+			h.setUpHeldBack()
+			h.mustApply(AssignContact{Contact: "p", Team: "t", MintedID: "lead"})
 		},
-		"new owner from a merge": func(l *harness) {
-			l.mustApply(setAvailable(1), openCommand("c"), PutContact{ID: "r", Name: "R", Owner: agentID(0)})
-			l.setUpHeldBack()
-			l.mustApply(MergeContacts{Contact: "r", From: "p"})
+		"new owner from a merge": func(h *harness) {
+			h.mustApply(setAvailable(1), openCommand("c"), PutContact{ID: "r", Name: "R", Owner: agentID(0)})
+			h.setUpHeldBack()
+			h.mustApply(MergeContacts{Contact: "r", From: "p"})
 		},
-		"transfer that keeps the assignee": func(l *harness) {
-			l.mustApply(setAvailable(0), openCommand("c"))
-			l.setUpHeldBackInTeam()
-			l.mustApply(TransferConversation{Conversation: "c", Team: "u"})
+		"transfer that keeps the assignee": func(h *harness) {
+			h.mustApply(setAvailable(0), openCommand("c"))
+			h.setUpHeldBackInTeam()
+			h.mustApply(TransferConversation{Conversation: "c", Team: "u"})
 		},
-		"move that keeps the assignee": func(l *harness) {
-			l.mustApply(setAvailable(0), openCommand("c"))
-			l.setUpHeldBackInTeam()
-			l.mustApply(PutRule{ID: "r", Name: "R", RuleBody: store.RuleBody{On: store.Trigger{On: store.OnTagApplied, Tag: "x"}, Steps: []store.Step{{Move: &store.MoveStep{Inbox: "u"}}}}},
+		"move that keeps the assignee": func(h *harness) {
+			h.mustApply(setAvailable(0), openCommand("c"))
+			h.setUpHeldBackInTeam()
+			h.mustApply(PutRule{ID: "r", Name: "R", RuleBody: store.RuleBody{On: store.Trigger{On: store.OnTagApplied, Tag: "x"}, Steps: []store.Step{{Move: &store.MoveStep{Inbox: "u"}}}}},
 				PublishRule{ID: "r"}, PutTag{Conversation: "c", Tag: "x"})
 		},
-		"reopen": func(l *harness) {
-			l.mustApply(setAvailable(0), openCommand("c"), CloseConversation{"c"})
-			l.setUpHeldBack()
-			l.mustApply(ReopenConversation{"c"})
+		"reopen": func(h *harness) {
+			h.mustApply(setAvailable(0), openCommand("c"), CloseConversation{"c"})
+			h.setUpHeldBack()
+			h.mustApply(ReopenConversation{"c"})
 		},
 	} {
-		requireChangedAtLevel7(t, name, func(l *harness) bool {
-			l.setUpTeam(2, store.RotationSettings{})
-			takeSlot(l)
-			if l.isAssignedTo(0, "urgent") == l.isAssignedTo(0, "c") {
-				l.t.Fatal("exactly one of the conversations must get the last slot")
+		requireChangedAtLevel7(t, name, func(h *harness) bool {
+			h.setUpTeam(2, store.RotationSettings{})
+			takeSlot(h)
+			if h.isAssignedTo(0, "urgent") == h.isAssignedTo(0, "c") {
+				h.t.Fatal("exactly one of the conversations must get the last slot")
 			}
-			return l.isAssignedTo(0, "urgent")
+			return h.isAssignedTo(0, "urgent")
 		})
 	}
 }
 
 // turnsSince counts the turns that were used after an entry.
-func (l *harness) turnsSince(index uint64) int {
-	records := slices.Collect(l.state.Records.From(store.RecordID{Index: index + 1}))
+func (h *harness) turnsSince(index uint64) int {
+	records := slices.Collect(h.state.Records.From(store.RecordID{Index: index + 1}))
 	return len(slices.DeleteFunc(records, func(rec store.Record) bool { return rec.Decision == nil || !rec.Decision.Turn }))
 }
 
 func TestBlockedContactUsesNoTurn(t *testing.T) {
 	away := PutPresence{Agent: agentID(0), Status: "away"}
-	for name, move := range map[string]func(l *harness){
-		"transfer": func(l *harness) { l.mustApply(TransferConversation{Conversation: "c", Team: "u"}) },
-		"reopen":   func(l *harness) { l.mustApply(CloseConversation{"c"}, away, ReopenConversation{"c"}) },
-		"end of a snooze": func(l *harness) {
-			l.mustApply(SnoozeConversation{Conversation: "c", Until: l.inSeconds(10)}, away)
-			l.passSeconds(10)
+	for name, move := range map[string]func(h *harness){
+		"transfer": func(h *harness) { h.mustApply(TransferConversation{Conversation: "c", Team: "u"}) },
+		"reopen":   func(h *harness) { h.mustApply(CloseConversation{"c"}, away, ReopenConversation{"c"}) },
+		"end of a snooze": func(h *harness) {
+			h.mustApply(SnoozeConversation{Conversation: "c", Until: h.inSeconds(10)}, away)
+			h.passSeconds(10)
 		},
-		"escalation": func(l *harness) { l.passSeconds(30) },
+		"escalation": func(h *harness) { h.passSeconds(30) },
 	} {
-		requireChangedAtLevel7(t, name, func(l *harness) bool {
-			l.setUpTeam(2, store.RotationSettings{})
-			l.mustApply(PutTeam{ID: "t", Name: "T", Members: []TeamMember{{Agent: agentID(0)}, {Agent: agentID(1)}},
+		requireChangedAtLevel7(t, name, func(h *harness) bool {
+			h.setUpTeam(2, store.RotationSettings{})
+			h.mustApply(PutTeam{ID: "t", Name: "T", Members: []TeamMember{{Agent: agentID(0)}, {Agent: agentID(1)}},
 				Escalations: []EscalationSettings{{When: "no_first_reply", AfterSeconds: 30, Do: "next"}}},
 				PutTeam{ID: "u", Name: "U", Members: []TeamMember{{Agent: agentID(1)}}}, setAvailable(0), setAvailable(1),
 				openCommand("c"), AddMessage{Conversation: "c", ID: "m", MintedID: "unused"}, PutContact{ID: "p", Name: "P", Blocked: true})
-			blocked := l.state.Index
-			move(l)
-			return l.turnsSince(blocked) == 0 && (l.isAssignedTo(0, "c") || l.conversation("c").Assignment.Cause == store.CauseBlocked)
+			blocked := h.state.Index
+			move(h)
+			return h.turnsSince(blocked) == 0 && (h.isAssignedTo(0, "c") || h.conversation("c").Assignment.Cause == store.CauseBlocked)
 		})
 	}
 }
@@ -193,14 +194,14 @@ func TestMergedContactsUseOneTurn(t *testing.T) {
 	}
 	for i, waiting := range [][]Command{{lead("p"), lead("q")}, {lead("p"), chat("q")}, {chat("p"), lead("q")}} {
 		t.Run(fmt.Sprint(i), func(t *testing.T) {
-			l := newHarness(t)
-			l.setUpTeam(2, store.RotationSettings{})
-			l.mustApply(PutContact{ID: "q", Name: "Q"},
+			h := newHarness(t)
+			h.setUpTeam(2, store.RotationSettings{})
+			h.mustApply(PutContact{ID: "q", Name: "Q"},
 				PutInbox{ID: "i", Name: "I", Assignment: InboxAssignment{Mode: "rotation", Team: "t", SetOwner: "first_assignee"}})
-			l.mustApply(waiting...)
-			l.mustApply(MergeContacts{Contact: "p", From: "q"})
-			l.mustApply(setAvailable(0), setAvailable(1))
-			if turns := l.turnsSince(0); turns != 1 {
+			h.mustApply(waiting...)
+			h.mustApply(MergeContacts{Contact: "p", From: "q"})
+			h.mustApply(setAvailable(0), setAvailable(1))
+			if turns := h.turnsSince(0); turns != 1 {
 				t.Errorf("%d turns were used, want 1", turns)
 			}
 		})

@@ -11,8 +11,8 @@ import (
 // and the inbox is set to wait, the conversation is held in the team inbox, where anyone may
 // claim it, until the owner returns.
 
-// tryContactOwner assigns c to its contact's owner or the owner's deputy, or holds it for the owner. It
-// reports false if c should be routed as if there were no owner.
+// tryContactOwner assigns c to its contact's owner or the owner's deputy, or holds it for the
+// owner. It reports false if c should be routed as if there were no owner.
 func (tx *Tx) tryContactOwner(c *store.Conversation, inbox store.Inbox, owner store.AgentHandle, event store.Event) bool {
 	direct := directAssignment{route: routeOwner, conversation: c, inbox: &inbox, team: inbox.Team, agent: owner}
 	failed := direct.failedChecks(tx.State)
@@ -61,8 +61,8 @@ func (tx *Tx) assignRoutedToOwner(c *store.Conversation, team store.TeamHandle, 
 		store.Decision{Kind: store.DecidedOwner, Trigger: event, Before: c.Assignment.Assignee}, event)
 }
 
-// isAvailableForTeam reports whether the agent is available for a team, by the member's verdict or, for a
-// non-member, by presence. A drain allowance is ignored, because a direct assignment uses no
+// isAvailableForTeam reports whether the agent is available for a team, by the member's verdict or,
+// for a non-member, by presence. A drain allowance is ignored, because a direct assignment uses no
 // turn.
 func (tx *Tx) isAvailableForTeam(team store.TeamHandle, handle store.AgentHandle) bool {
 	return isAvailableIn(tx.State, team, handle)
@@ -194,8 +194,9 @@ func (tx *Tx) addNote(note store.Note) {
 	}
 }
 
-// inboxSettingsForLead returns the settings with which a lead that is bound for team goes to an owner: those
-// of the form's inbox, if there is one. Its access list and limits do not apply to a lead.
+// inboxSettingsForLead returns the settings with which a lead that is bound for team goes to an
+// owner: those of the form's inbox, if there is one. Its access list and limits do not apply to a
+// lead.
 func inboxSettingsForLead(s *store.State, team store.TeamHandle, form store.InboxHandle) store.Inbox {
 	inbox, _ := s.Inboxes.Get(form)
 	settings := store.Inbox{Handle: inbox.Handle, Team: team, SameCompany: inbox.SameCompany}
@@ -203,8 +204,9 @@ func inboxSettingsForLead(s *store.State, team store.TeamHandle, form store.Inbo
 	return settings
 }
 
-// tryAccountOwnerForLead is tryAccountOwner for a lead that is bound for team. It uses the settings of
-// the form's inbox if that routes by account, and otherwise of the team's oldest inbox that does.
+// tryAccountOwnerForLead is tryAccountOwner for a lead that is bound for team. It uses the settings
+// of the form's inbox if that routes by account, and otherwise of the team's oldest inbox that
+// does.
 func (tx *Tx) tryAccountOwnerForLead(lead *store.Conversation, team store.TeamHandle, form store.InboxHandle, event store.Event) bool {
 	if tx.Inboxes.ByCompany.Len() == 0 {
 		return false
@@ -216,9 +218,9 @@ func (tx *Tx) tryAccountOwnerForLead(lead *store.Conversation, team store.TeamHa
 	return tx.tryAccountOwner(lead, inbox, event)
 }
 
-// tryAccountOwnerForQueued assigns c, which is next to be served from team's queue, to the owner that its
-// account has gained while c waited. Otherwise colleagues who wait together would be split among
-// agents. The owner must be a member who could take c now without overtaking anything.
+// tryAccountOwnerForQueued assigns c, which is next to be served from team's queue, to the owner
+// that its account has gained while c waited. Otherwise colleagues who wait together would be split
+// among agents. The owner must be a member who could take c now without overtaking anything.
 func (tx *Tx) tryAccountOwnerForQueued(team store.Team, c store.Conversation, trigger store.Event) bool {
 	if c.AwaitsAccount == 0 {
 		return false

@@ -48,8 +48,8 @@ func isAssignedByActing(s *store.State, c store.Conversation, by store.Agent) bo
 		(by.Role == store.RoleAgent && !slices.Contains(team.Supervisors, by.Handle) || belongsToTeamOrInbox(s, inbox, team, by.Handle))
 }
 
-// belongsToTeamOrInbox reports whether the agent is a member of team or, if there is no team, is allowed by
-// the inbox's lists.
+// belongsToTeamOrInbox reports whether the agent is a member of team or, if there is no team, is
+// allowed by the inbox's lists.
 func belongsToTeamOrInbox(s *store.State, inbox store.Inbox, team store.Team, agent store.AgentHandle) bool {
 	if team.Handle == 0 {
 		return store.InboxAllowsAgent(s, inbox, agent)

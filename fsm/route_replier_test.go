@@ -8,11 +8,11 @@ import (
 )
 
 // applyAs applies one command that an agent sends, and returns its outcome.
-func (l *harness) applyAs(who store.AgentID, c Command) store.Outcome {
-	l.t.Helper()
-	it := l.item(c)
+func (h *harness) applyAs(who store.AgentID, c Command) store.Outcome {
+	h.t.Helper()
+	it := h.item(c)
 	it.Principal = "agent:" + string(who)
-	return l.apply(it)[0]
+	return h.apply(it)[0]
 }
 
 func replyCommand(c store.ConversationID, id string) Command {
@@ -20,93 +20,93 @@ func replyCommand(c store.ConversationID, id string) Command {
 }
 
 // assigneeOf returns the id of who has a conversation, "" for nobody.
-func (l *harness) assigneeOf(id store.ConversationID) store.AgentID {
-	l.t.Helper()
-	agent, _ := l.state.Agents.Get(l.conversation(id).Holder())
+func (h *harness) assigneeOf(id store.ConversationID) store.AgentID {
+	h.t.Helper()
+	agent, _ := h.state.Agents.Get(h.conversation(id).Holder())
 	return agent.ID
 }
 
 // TestReplyAssignsToReplier: who answers in what nobody has takes it, without a turn, wherever it
 // was: in the queue, in an inbox that is left to people, held, offered to her or to another.
 func TestReplyAssignsToReplier(t *testing.T) {
-	team := func(l *harness, members int, r store.RotationSettings) {
-		l.setUpTeam(3, r)
+	team := func(h *harness, members int, r store.RotationSettings) {
+		h.setUpTeam(3, r)
 		c := PutTeam{ID: "t", Name: "T", Rotation: &r}
 		for i := range members {
 			c.Members = append(c.Members, TeamMember{Agent: agentID(i)})
 		}
-		l.mustApply(c)
+		h.mustApply(c)
 	}
 	for _, c := range []struct {
 		name string
-		set  func(l *harness)
+		set  func(h *harness)
 		who  store.AgentID
 		want store.AgentID
 	}{
-		{"from the queue", func(l *harness) { l.setUpTeam(2, store.RotationSettings{}); l.mustApply(openCommand("c")) }, agentID(1), agentID(1)},
-		{"unassigned inbox", func(l *harness) {
-			l.setUpTeam(2, store.RotationSettings{})
-			l.mustApply(PutInbox{ID: "i", Name: "I"}, openCommand("c"))
+		{"from the queue", func(h *harness) { h.setUpTeam(2, store.RotationSettings{}); h.mustApply(openCommand("c")) }, agentID(1), agentID(1)},
+		{"unassigned inbox", func(h *harness) {
+			h.setUpTeam(2, store.RotationSettings{})
+			h.mustApply(PutInbox{ID: "i", Name: "I"}, openCommand("c"))
 		}, agentID(1), agentID(1)},
-		{"held", func(l *harness) {
-			l.setUpTeam(2, store.RotationSettings{})
-			l.mustApply(openCommand("c"), UnassignConversation{Conversation: "c"})
+		{"held", func(h *harness) {
+			h.setUpTeam(2, store.RotationSettings{})
+			h.mustApply(openCommand("c"), UnassignConversation{Conversation: "c"})
 		}, agentID(0), agentID(0)},
-		{"offered to her", func(l *harness) {
-			l.setUpTeam(2, store.RotationSettings{OfferSeconds: new(uint32(30))})
-			l.mustApply(setAvailable(0), openCommand("c"))
+		{"offered to her", func(h *harness) {
+			h.setUpTeam(2, store.RotationSettings{OfferSeconds: new(uint32(30))})
+			h.mustApply(setAvailable(0), openCommand("c"))
 		}, agentID(0), agentID(0)},
-		{"offered to another", func(l *harness) {
-			l.setUpTeam(2, store.RotationSettings{OfferSeconds: new(uint32(30))})
-			l.mustApply(setAvailable(0), openCommand("c"))
+		{"offered to another", func(h *harness) {
+			h.setUpTeam(2, store.RotationSettings{OfferSeconds: new(uint32(30))})
+			h.mustApply(setAvailable(0), openCommand("c"))
 		}, agentID(1), agentID(1)},
-		{"somebody has it", func(l *harness) {
-			l.setUpTeam(2, store.RotationSettings{})
-			l.mustApply(setAvailable(0), openCommand("c"))
+		{"somebody has it", func(h *harness) {
+			h.setUpTeam(2, store.RotationSettings{})
+			h.mustApply(setAvailable(0), openCommand("c"))
 		}, agentID(1), agentID(0)},
-		{"turned off", func(l *harness) {
-			l.setUpTeam(2, store.RotationSettings{})
-			l.mustApply(PutInbox{ID: "i", Name: "I", Assignment: InboxAssignment{Mode: "rotation", Team: "t", AnsweringTakes: new(false)}}, openCommand("c"))
+		{"turned off", func(h *harness) {
+			h.setUpTeam(2, store.RotationSettings{})
+			h.mustApply(PutInbox{ID: "i", Name: "I", Assignment: InboxAssignment{Mode: "rotation", Team: "t", AnsweringTakes: new(false)}}, openCommand("c"))
 		}, agentID(1), ""},
-		{"a supervisor who is no member", func(l *harness) {
-			team(l, 2, store.RotationSettings{})
-			l.mustApply(PutAgent{ID: agentID(2), Name: "boss", Role: "supervisor", SortKey: "boss"}, openCommand("c"))
+		{"a supervisor who is no member", func(h *harness) {
+			team(h, 2, store.RotationSettings{})
+			h.mustApply(PutAgent{ID: agentID(2), Name: "boss", Role: "supervisor", SortKey: "boss"}, openCommand("c"))
 		}, agentID(2), ""},
-		{"a supervisor who is a member", func(l *harness) {
-			team(l, 3, store.RotationSettings{})
-			l.mustApply(PutAgent{ID: agentID(2), Name: "boss", Role: "supervisor", SortKey: "boss"}, openCommand("c"))
+		{"a supervisor who is a member", func(h *harness) {
+			team(h, 3, store.RotationSettings{})
+			h.mustApply(PutAgent{ID: agentID(2), Name: "boss", Role: "supervisor", SortKey: "boss"}, openCommand("c"))
 		}, agentID(2), agentID(2)},
-		{"no access", func(l *harness) {
-			l.setUpTeam(2, store.RotationSettings{})
-			l.mustApply(PutInboxAccess{Inbox: "i", Agent: agentID(0)}, openCommand("c"))
+		{"no access", func(h *harness) {
+			h.setUpTeam(2, store.RotationSettings{})
+			h.mustApply(PutInboxAccess{Inbox: "i", Agent: agentID(0)}, openCommand("c"))
 		}, agentID(1), ""},
-		{"a bot", func(l *harness) {
-			l.setUpTeam(2, store.RotationSettings{})
-			l.mustApply(PutAgent{ID: agentID(1), Name: "bot", Kind: "bot", SortKey: "bot"}, openCommand("c"))
+		{"a bot", func(h *harness) {
+			h.setUpTeam(2, store.RotationSettings{})
+			h.mustApply(PutAgent{ID: agentID(1), Name: "bot", Kind: "bot", SortKey: "bot"}, openCommand("c"))
 		}, agentID(1), ""},
-		{"a program", func(l *harness) { l.setUpTeam(2, store.RotationSettings{}); l.mustApply(openCommand("c")) }, "nobody-known", ""},
-		{"limits that bind people", func(l *harness) {
-			l.setUpTeam(2, store.RotationSettings{})
-			l.mustApply(PutAgent{ID: agentID(0), Name: "a", SortKey: "a", Limits: &LimitSettings{Open: new(uint32(1)), BindsPeople: true}}, setAvailable(0), openCommand("b"), openCommand("c"))
+		{"a program", func(h *harness) { h.setUpTeam(2, store.RotationSettings{}); h.mustApply(openCommand("c")) }, "nobody-known", ""},
+		{"limits that bind people", func(h *harness) {
+			h.setUpTeam(2, store.RotationSettings{})
+			h.mustApply(PutAgent{ID: agentID(0), Name: "a", SortKey: "a", Limits: &LimitSettings{Open: new(uint32(1)), BindsPeople: true}}, setAvailable(0), openCommand("b"), openCommand("c"))
 		}, agentID(0), ""},
 	} {
-		l := newHarness(t)
-		c.set(l)
-		o := l.applyAs(c.who, replyCommand("c", "m1"))
+		h := newHarness(t)
+		c.set(h)
+		o := h.applyAs(c.who, replyCommand("c", "m1"))
 		if o.Rejection != nil {
 			t.Fatalf("%s: the answer was refused: %s", c.name, o.Rejection.Detail)
 		}
-		if got := l.assigneeOf("c"); got != c.want {
+		if got := h.assigneeOf("c"); got != c.want {
 			t.Errorf("%s: %q has it, want %q", c.name, got, c.want)
 		}
-		if rec, _ := l.state.Records.ByID(o.Decision); rec.Decision != nil && rec.Decision.Turn {
+		if rec, _ := h.state.Records.ByID(o.Decision); rec.Decision != nil && rec.Decision.Turn {
 			t.Errorf("%s: answering took a turn", c.name)
 		}
-		if l.conversation("c").Talk.OutboundMs == 0 {
+		if h.conversation("c").Talk.OutboundMs == 0 {
 			t.Errorf("%s: the answer was not noted", c.name)
 		}
-		l.mustApply(setAvailable(1)) // whoever comes is not given what was answered
-		if got := l.assigneeOf("c"); c.want != "" && got != c.want {
+		h.mustApply(setAvailable(1)) // whoever comes is not given what was answered
+		if got := h.assigneeOf("c"); c.want != "" && got != c.want {
 			t.Errorf("%s: %q has it after another came", c.name, got)
 		}
 	}
@@ -115,29 +115,29 @@ func TestReplyAssignsToReplier(t *testing.T) {
 // TestReplyKeepsSnooze: who answers in what was put off from the queue has it, and
 // it sleeps on.
 func TestReplyKeepsSnooze(t *testing.T) {
-	l := newHarness(t)
-	l.setUpTeam(2, store.RotationSettings{})
-	l.mustApply(openCommand("c"), SnoozeConversation{Conversation: "c", Until: formatRFC3339(l.nowMs + 60_000)})
-	l.applyAs(agentID(0), replyCommand("c", "m1"))
-	if c := l.conversation("c"); c.Status != store.StatusSnoozed || l.assigneeOf("c") != agentID(0) {
-		t.Errorf("it is %s, and %q has it", c.Status, l.assigneeOf("c"))
+	h := newHarness(t)
+	h.setUpTeam(2, store.RotationSettings{})
+	h.mustApply(openCommand("c"), SnoozeConversation{Conversation: "c", Until: formatRFC3339(h.nowMs + 60_000)})
+	h.applyAs(agentID(0), replyCommand("c", "m1"))
+	if c := h.conversation("c"); c.Status != store.StatusSnoozed || h.assigneeOf("c") != agentID(0) {
+		t.Errorf("it is %s, and %q has it", c.Status, h.assigneeOf("c"))
 	}
 }
 
 // TestReplyAtOlderFeatureLevel: with the semantics of the release before, an answer changes nobody's
 // assignment, and who opens again gets nothing by that.
 func TestReplyAtOlderFeatureLevel(t *testing.T) {
-	l := newHarness(t)
-	l.state.Semantics = 2
-	l.setUpTeam(2, store.RotationSettings{})
-	l.mustApply(openCommand("c"))
-	l.applyAs(agentID(0), replyCommand("c", "m1"))
-	if l.assigneeOf("c") != "" {
+	h := newHarness(t)
+	h.state.Semantics = 2
+	h.setUpTeam(2, store.RotationSettings{})
+	h.mustApply(openCommand("c"))
+	h.applyAs(agentID(0), replyCommand("c", "m1"))
+	if h.assigneeOf("c") != "" {
 		t.Error("answering took it")
 	}
-	l.mustApply(CloseConversation{"c"})
-	l.applyAs(agentID(0), ReopenConversation{"c"})
-	if l.assigneeOf("c") != "" {
+	h.mustApply(CloseConversation{"c"})
+	h.applyAs(agentID(0), ReopenConversation{"c"})
+	if h.assigneeOf("c") != "" {
 		t.Error("opening it again took it")
 	}
 }
@@ -157,12 +157,12 @@ func TestReopenAssignsToReopener(t *testing.T) {
 		{"by a supervisor", "unavailable", "boss", agentID(1)},
 		{"by herself", "unavailable", agentID(0), agentID(0)},
 	} {
-		l := newHarness(t)
-		l.setUpTeam(3, store.RotationSettings{})
-		l.mustApply(PutAgent{ID: "boss", Name: "boss", SortKey: "boss", Role: "supervisor"}, setAvailable(0), setAvailable(1), openCommand("c"), CloseConversation{"c"},
+		h := newHarness(t)
+		h.setUpTeam(3, store.RotationSettings{})
+		h.mustApply(PutAgent{ID: "boss", Name: "boss", SortKey: "boss", Role: "supervisor"}, setAvailable(0), setAvailable(1), openCommand("c"), CloseConversation{"c"},
 			PutPresence{Agent: agentID(0), Status: c.had})
-		l.applyAs(c.who, ReopenConversation{"c"})
-		if got := l.assigneeOf("c"); got != c.want {
+		h.applyAs(c.who, ReopenConversation{"c"})
+		if got := h.assigneeOf("c"); got != c.want {
 			t.Errorf("%s: %q has it, want %q", c.name, got, c.want)
 		}
 	}
@@ -179,20 +179,20 @@ func TestReplyGoesToWriter(t *testing.T) {
 		{"as ever", "", "available", agentID(0)},
 		{"she is away", "writer", "away", agentID(0)},
 	} {
-		l := newHarness(t)
-		l.setUpTeam(3, store.RotationSettings{})
-		l.mustApply(PutInbox{ID: "i", Name: "I", Assignment: InboxAssignment{Mode: "rotation", Team: "t", ReplyGoesTo: c.goesTo}},
+		h := newHarness(t)
+		h.setUpTeam(3, store.RotationSettings{})
+		h.mustApply(PutInbox{ID: "i", Name: "I", Assignment: InboxAssignment{Mode: "rotation", Team: "t", ReplyGoesTo: c.goesTo}},
 			PutContact{ID: "p", Name: "P", Addresses: []string{"+1"}}, setAvailable(0), setAvailable(1), PutPresence{Agent: agentID(2), Status: c.presence})
-		l.applyAs(agentID(2), ReceiveMessage{Inbox: "i", ID: "m1", Direction: "outbound", To: &store.Sender{Address: "+1"}, MintedContact: "x", MintedID: "c"})
-		l.applyAs(agentID(1), replyCommand("c", "m2"))
-		if l.assigneeOf("c") != "" {
+		h.applyAs(agentID(2), ReceiveMessage{Inbox: "i", ID: "m1", Direction: "outbound", To: &store.Sender{Address: "+1"}, MintedContact: "x", MintedID: "c"})
+		h.applyAs(agentID(1), replyCommand("c", "m2"))
+		if h.assigneeOf("c") != "" {
 			t.Fatalf("%s: somebody has it before there is a reply", c.name)
 		}
-		l.mustApply(ReceiveMessage{Inbox: "i", ID: "m3", From: store.Sender{Address: "+1"}, MintedContact: "x", MintedID: "d"})
-		if got := l.assigneeOf("c"); got != c.want {
+		h.mustApply(ReceiveMessage{Inbox: "i", ID: "m3", From: store.Sender{Address: "+1"}, MintedContact: "x", MintedID: "d"})
+		if got := h.assigneeOf("c"); got != c.want {
 			t.Errorf("%s: %q got the reply, want %q", c.name, got, c.want)
 		}
-		if l.conversation("c").Writer != 0 {
+		if h.conversation("c").Writer != 0 {
 			t.Errorf("%s: who wrote first is remembered longer than needed", c.name)
 		}
 	}
@@ -201,20 +201,20 @@ func TestReplyGoesToWriter(t *testing.T) {
 // TestLimitsApplyToManualAssignment: a claim beyond them is refused, and so is assigning oneself;
 // somebody else may give her more, with a warning.
 func TestLimitsApplyToManualAssignment(t *testing.T) {
-	l := newHarness(t)
-	l.setUpTeam(2, store.RotationSettings{})
-	l.mustApply(PutAgent{ID: agentID(0), Name: "a", SortKey: "a", Limits: &LimitSettings{Open: new(uint32(1)), BindsPeople: true}},
+	h := newHarness(t)
+	h.setUpTeam(2, store.RotationSettings{})
+	h.mustApply(PutAgent{ID: agentID(0), Name: "a", SortKey: "a", Limits: &LimitSettings{Open: new(uint32(1)), BindsPeople: true}},
 		setAvailable(0), openCommand("b"), openCommand("c"))
 	for _, c := range []Command{ClaimConversation{Conversation: "c", Agent: agentID(0)}, AssignConversation{Conversation: "c", Agent: agentID(0)}} {
-		if o := l.applyAs(agentID(0), c); o.Rejection == nil || o.Rejection.Reason != store.AtCapacity {
+		if o := h.applyAs(agentID(0), c); o.Rejection == nil || o.Rejection.Reason != store.AtCapacity {
 			t.Errorf("%T beyond the limit: %+v", c, o.Rejection)
 		}
 	}
-	if o := l.applyAs(agentID(1), AssignConversation{Conversation: "c", Agent: agentID(0)}); o.Rejection != nil || o.Warnings&store.WarnOverCapacity == 0 {
+	if o := h.applyAs(agentID(1), AssignConversation{Conversation: "c", Agent: agentID(0)}); o.Rejection != nil || o.Warnings&store.WarnOverCapacity == 0 {
 		t.Errorf("somebody else gives it to her: %+v, warnings %v", o.Rejection, o.Warnings.Names())
 	}
-	l.mustApply(CloseConversation{"b"}, CloseConversation{"c"}, openCommand("d"), UnassignConversation{Conversation: "d"})
-	if o := l.applyAs(agentID(0), ClaimConversation{Conversation: "d", Agent: agentID(0)}); o.Rejection != nil {
+	h.mustApply(CloseConversation{"b"}, CloseConversation{"c"}, openCommand("d"), UnassignConversation{Conversation: "d"})
+	if o := h.applyAs(agentID(0), ClaimConversation{Conversation: "d", Agent: agentID(0)}); o.Rejection != nil {
 		t.Errorf("within the limit: %s", o.Rejection.Detail)
 	}
 }

@@ -46,9 +46,9 @@ func setRelaxed(c *store.Conversation, seconds uint32) {
 	}
 }
 
-// updateRelaxTimer sets or stops c's timer. The timer does not run during an offer; a step that became
-// due meanwhile applies as soon as c waits again. consequences calls it for each record, before the
-// caller stores c.
+// updateRelaxTimer sets or stops c's timer. The timer does not run during an offer; a step that
+// became due meanwhile applies as soon as c waits again. consequences calls it for each record,
+// before the caller stores c.
 func (tx *Tx) updateRelaxTimer(c *store.Conversation) {
 	if c.Relaxed == nil && c.Assignment.State != store.StateWaiting {
 		return

@@ -22,16 +22,16 @@ func init() {
 
 // newSkillHarness has one available agent for each level of the skill "tax". Level 0 lacks the skill.
 func newSkillHarness(t *testing.T, levels ...uint8) *harness {
-	l := newHarness(t)
-	l.setUpTeam(len(levels), store.RotationSettings{})
+	h := newHarness(t)
+	h.setUpTeam(len(levels), store.RotationSettings{})
 	for i, level := range levels {
 		agent := PutAgent{ID: agentID(i), Name: string(agentID(i)), SortKey: sortKeyOf(string(agentID(i))), Skills: []string{"law"}, Limits: &LimitSettings{Open: new(uint32(1))}}
 		if level > 0 {
 			agent.Skills, agent.SkillLevels = []string{"law", "tax"}, map[string]uint8{"tax": level}
 		}
-		l.mustApply(agent, setAvailable(i))
+		h.mustApply(agent, setAvailable(i))
 	}
-	return l
+	return h
 }
 
 func openRequiringTaxSkill(id store.ConversationID, priority uint8) OpenConversation {
@@ -39,32 +39,32 @@ func openRequiringTaxSkill(id store.ConversationID, priority uint8) OpenConversa
 		Requires: &store.Requirement{Skills: []store.SkillNeed{{Skill: "law"}, {Skill: "tax", Level: 4, Relax: []store.RelaxStep{{AfterSeconds: 60, Level: 2}, {AfterSeconds: 300, Level: 0}}}}}}
 }
 
-func (l *harness) wantWaiting(ids ...store.ConversationID) {
-	l.t.Helper()
+func (h *harness) wantWaiting(ids ...store.ConversationID) {
+	h.t.Helper()
 	for _, id := range ids {
-		if at := l.conversation(id).Assignment; at.State != store.StateWaiting {
-			l.t.Errorf("%s is %s", id, at.State)
+		if at := h.conversation(id).Assignment; at.State != store.StateWaiting {
+			h.t.Errorf("%s is %s", id, at.State)
 		}
 	}
 }
 
 func TestSkillsRelaxInSteps(t *testing.T) {
-	l := newSkillHarness(t, 0, 2, 5)
-	l.mustApply(openRequiringTaxSkill("a", 0), openRequiringTaxSkill("b", 0), openRequiringTaxSkill("urgent", 5), openRequiringTaxSkill("closed", 0), CloseConversation{"closed"})
-	l.wantDecision("a", 2, store.DecidedRotation)
-	l.passSeconds(59)
-	l.wantWaiting("b", "urgent")
-	l.passSeconds(1)
-	l.wantDecision("urgent", 1, store.DecidedRotation)
-	l.passSeconds(239)
-	l.wantWaiting("b")
-	l.passSeconds(1)
-	l.wantDecision("b", 0, store.DecidedRotation)
+	h := newSkillHarness(t, 0, 2, 5)
+	h.mustApply(openRequiringTaxSkill("a", 0), openRequiringTaxSkill("b", 0), openRequiringTaxSkill("urgent", 5), openRequiringTaxSkill("closed", 0), CloseConversation{"closed"})
+	h.wantDecision("a", 2, store.DecidedRotation)
+	h.passSeconds(59)
+	h.wantWaiting("b", "urgent")
+	h.passSeconds(1)
+	h.wantDecision("urgent", 1, store.DecidedRotation)
+	h.passSeconds(239)
+	h.wantWaiting("b")
+	h.passSeconds(1)
+	h.wantDecision("b", 0, store.DecidedRotation)
 
-	l.mustApply(RequeueConversation{Conversation: "b"})
-	l.wantWaiting("b") // a new wait starts with the full requirement
-	l.mustApply(CloseConversation{"b"})
-	for timer := range l.state.Timers.All() {
+	h.mustApply(RequeueConversation{Conversation: "b"})
+	h.wantWaiting("b") // a new wait starts with the full requirement
+	h.mustApply(CloseConversation{"b"})
+	for timer := range h.state.Timers.All() {
 		if timer.Kind == store.TimerRelax {
 			t.Errorf("a timer is left for conversation %d", timer.Ref)
 		}
@@ -72,24 +72,24 @@ func TestSkillsRelaxInSteps(t *testing.T) {
 }
 
 func TestOverdueStepsPreferTheMoreSkilled(t *testing.T) {
-	l := newSkillHarness(t, 0, 2)
-	l.mustApply(openRequiringTaxSkill("a", 0))
-	if cause := l.conversation("a").Assignment.Cause; cause != store.NoOneAvailable {
+	h := newSkillHarness(t, 0, 2)
+	h.mustApply(openRequiringTaxSkill("a", 0))
+	if cause := h.conversation("a").Assignment.Cause; cause != store.NoOneAvailable {
 		t.Errorf("it waits because of %s, although a later step admits a member", cause)
 	}
-	l.passSeconds(3600)
-	l.wantDecision("a", 1, store.DecidedRotation)
+	h.passSeconds(3600)
+	h.wantDecision("a", 1, store.DecidedRotation)
 }
 
 func TestExcludedAgentsShareTheRestFairly(t *testing.T) {
-	l := newHarness(t)
-	l.setUpTeam(4, store.RotationSettings{})
-	l.mustApply(setAvailable(0), setAvailable(1), setAvailable(2), setAvailable(3))
+	h := newHarness(t)
+	h.setUpTeam(4, store.RotationSettings{})
+	h.mustApply(setAvailable(0), setAvailable(1), setAvailable(2), setAvailable(3))
 	turns := map[store.AgentID]int{}
 	for i := range 30 {
 		id := store.ConversationID(fmt.Sprint("c", i))
-		l.mustApply(OpenConversation{ID: id, Inbox: "i", Contact: "p", Requires: &store.Requirement{Not: []store.AgentID{agentID(1)}}})
-		turns[l.assigneeOf(id)]++
+		h.mustApply(OpenConversation{ID: id, Inbox: "i", Contact: "p", Requires: &store.Requirement{Not: []store.AgentID{agentID(1)}}})
+		turns[h.assigneeOf(id)]++
 	}
 	if want := map[store.AgentID]int{agentID(0): 10, agentID(2): 10, agentID(3): 10}; !maps.Equal(turns, want) {
 		t.Errorf("turns: %v", turns)
@@ -106,15 +106,15 @@ func TestExclusionBindsDirectRoutes(t *testing.T) {
 		"escalation":       {PutTeam{ID: "t", Name: "T", Members: members, Escalations: []EscalationSettings{{When: "waiting", AfterSeconds: 30, Do: "agent", Agent: author}}}},
 		"rule":             {PutRule{ID: "r", Name: "R", RuleBody: store.RuleBody{On: store.Trigger{On: store.OnOpened}, Steps: []store.Step{{Assign: &store.AssignStep{Agent: author}}}}}, PublishRule{"r"}},
 	} {
-		l := newHarness(t)
-		l.setUpTeam(1, store.RotationSettings{})
-		l.mustApply(append(setup, setAvailable(0), OpenConversation{ID: "c", Inbox: "i", Contact: "p", Requires: &store.Requirement{Not: []store.AgentID{author}}})...)
-		l.passSeconds(60)
-		l.mustApply(PutContactOwner{Contact: "p", Agent: author})
-		if at := l.conversation("c").Assignment; at.Assignee != 0 || at.Cause != store.CauseAgentExcluded {
+		h := newHarness(t)
+		h.setUpTeam(1, store.RotationSettings{})
+		h.mustApply(append(setup, setAvailable(0), OpenConversation{ID: "c", Inbox: "i", Contact: "p", Requires: &store.Requirement{Not: []store.AgentID{author}}})...)
+		h.passSeconds(60)
+		h.mustApply(PutContactOwner{Contact: "p", Agent: author})
+		if at := h.conversation("c").Assignment; at.Assignee != 0 || at.Cause != store.CauseAgentExcluded {
 			t.Errorf("%s: %+v", name, at)
 		}
-		l.mustApply(AssignConversation{Conversation: "c", Agent: author}) // a person still can
+		h.mustApply(AssignConversation{Conversation: "c", Agent: author}) // a person still can
 	}
 }
 

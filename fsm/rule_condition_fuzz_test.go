@@ -12,8 +12,8 @@ import (
 // FuzzConditionJSON: whatever JSON says, check and holds come to an end without a
 // panic, and what was checked survives the log.
 func FuzzConditionJSON(f *testing.F) {
-	l := newConditionHarness(f)
-	about := l.factsOf("c2")
+	h := newConditionHarness(f)
+	about := h.factsOf("c2")
 	f.Add([]byte(`{"all":[{"field":"contact.tags","op":"has","value":"vip"},{"not":{"any":[{"field":"form","op":"set"}]}}]}`))
 	f.Add([]byte(`{"field":"contact.field.a","of":"b","op":"in","values":["",""]}`))
 	f.Add([]byte(`{"all":[],"any":[{}],"not":{}}`))
@@ -41,7 +41,7 @@ func FuzzConditionJSON(f *testing.F) {
 
 // FuzzRuleCBOR: no bytes make the decoder of rules panic, nor the checks behind it.
 func FuzzRuleCBOR(f *testing.F) {
-	l := newConditionHarness(f)
+	h := newConditionHarness(f)
 	f.Add(store.Encode(store.RuleBody{On: store.Trigger{On: store.OnOpened}, When: &store.Condition{Field: "form", Op: "set"}, Steps: []store.Step{{Assign: &store.AssignStep{Team: "sales"}}}}))
 	f.Add([]byte(strings.Repeat("\xa1\x03", 10_000)))
 	f.Fuzz(func(t *testing.T, data []byte) {
@@ -51,8 +51,8 @@ func FuzzRuleCBOR(f *testing.F) {
 		}
 		var check store.Checker
 		b.Check(&check, "")
-		_ = b.RefuseUnknown(l.state)
-		TryRule(b, l.state, RuleTrial{})
+		_ = b.RefuseUnknown(h.state)
+		TryRule(b, h.state, RuleTrial{})
 	})
 }
 
@@ -127,8 +127,8 @@ func negateAll(list []store.Condition) (all []store.Condition) {
 
 // TestConditionsMatchNaiveEvaluation draws trees, and what fails must be what is named.
 func TestConditionsMatchNaiveEvaluation(t *testing.T) {
-	l := newConditionHarness(t)
-	about := l.factsOf("c2")
+	h := newConditionHarness(t)
+	about := h.factsOf("c2")
 	fields := map[string]any{"contact.tags": []string{"gold", "vip"}, "conversation.tags": []string{"billing"}, "contact.language": "es", "contact.region": "US-CA",
 		"conversation.inbox": "sms", "contact.field.plan": "pro", "contact.field.none": ""}
 	names := []string{"contact.tags", "conversation.tags", "contact.language", "contact.region", "conversation.inbox", "contact.field.plan", "contact.field.none"}

@@ -26,8 +26,8 @@ func parseCondition(t testing.TB, text string) *store.Condition {
 
 // newConditionHarness is a state in which each field of a condition has something to find.
 func newConditionHarness(t testing.TB) *harness {
-	l := newHarness(t)
-	l.mustApply(
+	h := newHarness(t)
+	h.mustApply(
 		PutAgent{ID: "ana", Name: "Ana"}, PutAgent{ID: "ben", Name: "Ben"}, PutPresence{Agent: "ana", Status: "available"},
 		PutTeam{ID: "sales", Name: "Sales", Members: []TeamMember{{Agent: "ana"}}}, PutTeam{ID: "night", Name: "Night", Members: []TeamMember{{Agent: "ben"}}},
 		PutInbox{ID: "sms", Name: "SMS", Channel: store.Channel{Kind: "sms", Address: "+1"}, Assignment: InboxAssignment{Mode: "rotation", Team: "sales"}},
@@ -37,24 +37,24 @@ func newConditionHarness(t testing.TB) *harness {
 		OpenConversation{ID: "c1", Inbox: "sms", Contact: "p2"},
 		OpenConversation{ID: "c2", Inbox: "sms", Contact: "p1", Tags: []string{"billing"}, Priority: 5, Attributes: map[string]string{"source": "ads", "page": "x"}},
 	)
-	l.nowMs += 60_000
-	l.mustApply(OpenConversation{ID: "w1", Inbox: "late", Contact: "p2"}, OpenConversation{ID: "w2", Inbox: "late", Contact: "p1", Priority: 2})
-	l.nowMs += 30_000
-	l.mustApply(PutTag{"c1", "seen"})
-	return l
+	h.nowMs += 60_000
+	h.mustApply(OpenConversation{ID: "w1", Inbox: "late", Contact: "p2"}, OpenConversation{ID: "w2", Inbox: "late", Contact: "p1", Priority: 2})
+	h.nowMs += 30_000
+	h.mustApply(PutTag{"c1", "seen"})
+	return h
 }
 
 // factsOf returns the facts about a conversation.
-func (l *harness) factsOf(id store.ConversationID) store.Facts {
-	c, _ := l.state.Conversations.ByID(id)
-	return triggerFiring{conversation: c.Handle}.facts(l.state)
+func (h *harness) factsOf(id store.ConversationID) store.Facts {
+	c, _ := h.state.Conversations.ByID(id)
+	return triggerFiring{conversation: c.Handle}.facts(h.state)
 }
 
 // TestConditionEvaluation says of each condition whether it holds about c2, and which
 // node fails.
 func TestConditionEvaluation(t *testing.T) {
-	l := newConditionHarness(t)
-	about := l.factsOf("c2")
+	h := newConditionHarness(t)
+	about := h.factsOf("c2")
 	for _, test := range []struct{ condition, failed string }{
 		{`{"field":"contact.tags","op":"has","value":"vip"}`, "met"},
 		{`{"field":"contact.tags","op":"has_not","value":"vip"}`, ""},
@@ -110,7 +110,7 @@ func TestConditionEvaluation(t *testing.T) {
 	if met, _ := (*store.Condition)(nil).Holds(store.Facts{}); !met {
 		t.Error("no condition always holds")
 	}
-	if met, _ := parseCondition(t, `{"field":"contact.returning","op":"is","value":"true"}`).Holds(l.factsOf("w2")); !met {
+	if met, _ := parseCondition(t, `{"field":"contact.returning","op":"is","value":"true"}`).Holds(h.factsOf("w2")); !met {
 		t.Error("w2 is not the first conversation of p1")
 	}
 }
@@ -251,8 +251,8 @@ func TestConditionOnQualifiedContact(t *testing.T) {
 
 // BenchmarkCondition is a tree of ten nodes that holds, so that all are looked at.
 func BenchmarkCondition(b *testing.B) {
-	l := newConditionHarness(b)
-	about := l.factsOf("c2")
+	h := newConditionHarness(b)
+	about := h.factsOf("c2")
 	c := parseCondition(b, `{"all":[{"field":"contact.vip","op":"is","value":"true"},{"field":"contact.tags","op":"has_any","values":["lead","gold"]},
 		{"not":{"field":"contact.language","op":"in","values":["en","fr"]}},{"any":[{"field":"conversation.inbox","op":"is","value":"chat"},
 		{"field":"conversation.priority","op":"at_least","value":"5"}]},{"field":"team.queue_length","of":"night","op":"more_than","value":"1"},
@@ -268,8 +268,8 @@ func BenchmarkCondition(b *testing.B) {
 // TestConditionsAllocateNothing: rules are asked for each message. Only the search
 // in an index allocates.
 func TestConditionsAllocateNothing(t *testing.T) {
-	l := newConditionHarness(t)
-	about := l.factsOf("c2")
+	h := newConditionHarness(t)
+	about := h.factsOf("c2")
 	for i := range store.ConditionFields {
 		f := store.ConditionFields[i]
 		c := &store.Condition{Field: f.Name, Op: f.Operators()[0], Value: "1"}
@@ -347,8 +347,8 @@ func TestRandomComparisons(t *testing.T) {
 }
 
 func TestConditionsOnAddressesAndAccounts(t *testing.T) {
-	l := newConditionHarness(t)
-	l.mustApply(PutAccount{ID: "acme", Domains: []string{"acme.example"}, Owner: "ana", Tags: []string{"key"}},
+	h := newConditionHarness(t)
+	h.mustApply(PutAccount{ID: "acme", Domains: []string{"acme.example"}, Owner: "ana", Tags: []string{"key"}},
 		PutContact{ID: "p1", Addresses: []string{"+15550100", "kim@gmail.com", "Kim@EU.Acme.example"}, Tags: []string{"VIP"}, Fields: map[string]string{"town": "GIESSEN"}})
 	for text, want := range map[string]bool{
 		`"contact.field.town","op":"is","value":"Gießen"`:                        false,
@@ -366,19 +366,19 @@ func TestConditionsOnAddressesAndAccounts(t *testing.T) {
 		`"contact.account_tags","op":"has","value":"key"`:                        true,
 	} {
 		when := parseCondition(t, `{"field":`+text+`}`)
-		if met, _ := when.Holds(l.factsOf("c2")); met != want || (PutCriteria{when}).Check() != nil {
+		if met, _ := when.Holds(h.factsOf("c2")); met != want || (PutCriteria{when}).Check() != nil {
 			t.Errorf("%s: got %t, %v", text, met, PutCriteria{when}.Check())
 		}
-		if newer := !strings.HasSuffix(text, `"Gießen"`); newer != (l.item(PutCriteria{&store.Condition{Not: when}}).Needs() == 8) {
+		if newer := !strings.HasSuffix(text, `"Gießen"`); newer != (h.item(PutCriteria{&store.Condition{Not: when}}).Needs() == 8) {
 			t.Errorf("%s needs the wrong feature level", text)
 		}
 	}
-	if met, _ := parseCondition(t, `{"field":"contact.account","op":"not_set"}`).Holds(l.factsOf("c1")); !met {
+	if met, _ := parseCondition(t, `{"field":"contact.account","op":"not_set"}`).Holds(h.factsOf("c1")); !met {
 		t.Error("a contact without addresses has an account")
 	}
 	for field, need := range map[string]uint32{"contact.field.n": 8, "conversation.priority": store.FirstSemantics} {
 		rule := PutRule{ID: "r", RuleBody: store.RuleBody{Steps: []store.Step{{Branch: &store.BranchStep{If: &store.Condition{Field: field, Op: store.OpAtLeast, Value: "5"}}}}}}
-		if got := l.item(rule).Needs(); got != need {
+		if got := h.item(rule).Needs(); got != need {
 			t.Errorf("at_least on %s needs level %d, want %d", field, got, need)
 		}
 	}

@@ -78,8 +78,8 @@ func StepPlace(s *store.State, rule store.RuleHandle, edition uint64, n uint16) 
 	return outlineNumber(row.Body.Steps, int(n), "", 1), true
 }
 
-// outlineNumber returns the outline number of step n within steps, which are numbered from first under
-// the prefix above.
+// outlineNumber returns the outline number of step n within steps, which are numbered from first
+// under the prefix above.
 func outlineNumber(steps []store.Step, n int, above string, first int) string {
 	for i := range steps {
 		size, number := steps[i].Size(), above+strconv.Itoa(first+i)

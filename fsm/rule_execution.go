@@ -24,17 +24,17 @@ const (
 
 // An ruleExecution is the in-memory state of a run while it executes steps, until it waits or ends.
 type ruleExecution struct {
-	run     store.Run
-	rule    store.Rule
-	by      string         // principal who triggered the run
-	trigger triggerFiring  // the firing; only partly set after a wait
-	missed  []store.Missed // rules evaluated before this one; empty after a wait
-	program store.Program
+	run       store.Run
+	rule      store.Rule
+	principal string         // principal who triggered the run
+	trigger   triggerFiring  // the firing; only partly set after a wait
+	missed    []store.Missed // rules evaluated before this one; empty after a wait
+	program   store.Program
 
-	at            int            // the next step
-	number        int            // the current step
+	nextStep      int            // the next step
+	currentStep   int            // the current step
 	steps         int            // steps executed so far
-	failure       int            // the first step that failed; -1: none
+	failedStep    int            // the first step that failed; -1: none
 	failureReason string         // the outcome to report for that failure
 	outcome       string         // the run ends with this outcome
 	pending       *store.Pending // the run waits for this
@@ -45,9 +45,9 @@ func (tx *Tx) newExecution(rule store.Rule, f triggerFiring) *ruleExecution {
 	exec := &ruleExecution{
 		run: store.Run{
 			Handle: store.RunHandle(tx.Mint()), Rule: rule.Handle, Edition: rule.Edition, Conversation: f.conversation,
-			BegunSeq: cmp.Or(f.begunSeq, tx.Seq), Because: f.because, Depth: f.depth, Form: f.form, Agent: f.agent, OfForm: f.ofForm,
+			BegunSeq: cmp.Or(f.begunSeq, tx.Seq), Because: f.event, Depth: f.depth, Form: f.form, Agent: f.agent, OfForm: f.ofForm,
 		},
-		rule: rule, program: store.NewProgram(rule.Live.Steps), trigger: f, failure: -1,
+		rule: rule, program: store.NewProgram(rule.Live.Steps), trigger: f, failedStep: -1,
 	}
 	if f.ofForm {
 		exec.run.FormInbox = f.inbox
@@ -108,8 +108,9 @@ func actionOf(s *store.Step) stepAction {
 	return nil
 }
 
-// changesAssignmentOrStatus reports whether a step changes a conversation's assignment or status. Such a step
-// never overrides a manual hold, or a decision that a person made after the run started.
+// changesAssignmentOrStatus reports whether a step changes a conversation's assignment or status.
+// Such a step never overrides a manual hold, or a decision that a person made after the run
+// started.
 func changesAssignmentOrStatus(s *store.Step) bool {
 	return s.Assign != nil || s.Move != nil || s.Close != nil || s.Reopen != nil || s.Snooze != nil || s.Requeue != nil
 }
@@ -121,15 +122,15 @@ func (exec *ruleExecution) runSteps(tx *Tx) {
 		exec.end(tx, OutcomeEnded)
 		return
 	}
-	for exec.at < len(exec.program) {
+	for exec.nextStep < len(exec.program) {
 		if exec.steps >= MaxStepsOfRun || tx.rules.steps >= MaxStepsAtOnce {
 			exec.end(tx, OutcomeTooManySteps)
 			return
 		}
 		exec.steps++
 		tx.rules.steps++
-		in := exec.program[exec.at]
-		exec.number, exec.at = in.Number, in.Next
+		in := exec.program[exec.nextStep]
+		exec.currentStep, exec.nextStep = in.Number, in.Next
 		exec.runStep(tx, in)
 		switch {
 		case exec.outcome != "":
@@ -140,8 +141,8 @@ func (exec *ruleExecution) runSteps(tx *Tx) {
 			return
 		}
 	}
-	if exec.failure >= 0 {
-		exec.number = exec.failure
+	if exec.failedStep >= 0 {
+		exec.currentStep = exec.failedStep
 		exec.end(tx, exec.failureReason)
 		return
 	}
@@ -166,8 +167,8 @@ func (exec *ruleExecution) runStep(tx *Tx, in store.Instruction) {
 		if bug != nil {
 			tx.rules.internalErr = bug
 		}
-		if exec.failure < 0 {
-			exec.failure, exec.failureReason = in.Number, OutcomeFailed
+		if exec.failedStep < 0 {
+			exec.failedStep, exec.failureReason = in.Number, OutcomeFailed
 			if r != nil && r.Reason == store.DecidedByPerson {
 				exec.failureReason = OutcomeDecidedByPerson
 			}
@@ -213,7 +214,7 @@ func (exec *ruleExecution) suspend(tx *Tx) {
 	exec.run.Pending = *exec.pending
 	exec.run.Pending.Left = about && c.LeftToRule()
 	exec.run.Pending.SinceSeq = tx.Seq
-	exec.run.At, exec.run.By = uint16(exec.at), exec.by
+	exec.run.At, exec.run.By = uint16(exec.nextStep), exec.principal
 	tx.Runs.Put(exec.run)
 	if exec.run.Pending.DueMs > 0 {
 		tx.Timers.Put(exec.run.Timer())
@@ -223,7 +224,7 @@ func (exec *ruleExecution) suspend(tx *Tx) {
 
 // end records the outcome of a run. The run must not be in the Runs table.
 func (exec *ruleExecution) end(tx *Tx, outcome string) {
-	exec.emitRunEvent(tx, store.RuleRan, store.Telling{Ruling: store.Ruling{Step: uint16(exec.number), Outcome: outcome}})
+	exec.emitRunEvent(tx, store.RuleRan, store.Telling{Ruling: store.Ruling{Step: uint16(exec.currentStep), Outcome: outcome}})
 	tx.deleteVersionIfUnused(exec.run.Rule, exec.run.Edition)
 }
 
@@ -269,8 +270,8 @@ func (tx *Tx) trackManualDecision(rec *store.Record, c *store.Conversation) {
 	}
 }
 
-// isExternalPrincipal reports whether a principal is an external caller rather than a rule or a timer. A
-// snooze by an integration is deliberate and is protected like a person's. A close is not,
+// isExternalPrincipal reports whether a principal is an external caller rather than a rule or a
+// timer. A snooze by an integration is deliberate and is protected like a person's. A close is not,
 // because it may only mark the end of an exchange, so rules may reopen the conversation.
 func isExternalPrincipal(principal string) bool {
 	return principal != timerPrincipal && !strings.HasPrefix(principal, rulePrincipal)
@@ -291,11 +292,11 @@ func (exec *ruleExecution) isOverruled(tx *Tx) bool {
 	return c.WilledSeq > exec.run.BegunSeq
 }
 
-// updateResultAfterRules updates a command's result after rules have run. It reports the newest decision
-// about the conversation or, for a contact, the newest decision that a rule made.
+// updateResultAfterRules updates a command's result after rules have run. It reports the newest
+// decision about the conversation or, for a contact, the newest decision that a rule made.
 func (tx *Tx) updateResultAfterRules(r *store.Result) {
-	decided := tx.rules.decided
-	tx.rules.decided = store.RecordID{}
+	decided := tx.rules.lastDecision
+	tx.rules.lastDecision = store.RecordID{}
 	switch r.Subject.Noun {
 	case store.NounConversation:
 		row, ok := tx.Conversations.Get(store.ConversationHandle(r.Subject.Handle))

@@ -14,8 +14,8 @@ func (tx *Tx) startPresenceTriggerJob(rec *store.Record) {
 	}
 }
 
-// startShiftEndTriggerJob starts the job that fires shift_ended for an agent's conversations. Call it for
-// each agent who was on the shift and is now on none.
+// startShiftEndTriggerJob starts the job that fires shift_ended for an agent's conversations. Call
+// it for each agent who was on the shift and is now on none.
 func (tx *Tx) startShiftEndTriggerJob(schedule store.ScheduleHandle, shift string, agent store.AgentHandle) {
 	if tx.Rules.Answer(store.OnShiftEnded) {
 		tx.startJob(store.Chore{Kind: store.ChoreRule, Agent: agent, Because: store.ShiftEnded,
@@ -23,9 +23,9 @@ func (tx *Tx) startShiftEndTriggerJob(schedule store.ScheduleHandle, shift strin
 	}
 }
 
-// startScheduleTriggerJobs starts the jobs for a schedule that opens or closes. They resume the runs that
-// wait for it, and fire the trigger for the conversations of the teams and inboxes that rules
-// name.
+// startScheduleTriggerJobs starts the jobs for a schedule that opens or closes. They resume the
+// runs that wait for it, and fire the trigger for the conversations of the teams and inboxes that
+// rules name.
 func (tx *Tx) startScheduleTriggerJobs(schedule store.ScheduleHandle, opens bool) {
 	on, waits, trigger := store.OnScheduleClosed, store.PendingClosed, store.ScheduleClosed
 	if opens {
@@ -45,8 +45,8 @@ func (tx *Tx) startScheduleTriggerJobs(schedule store.ScheduleHandle, opens bool
 	}
 }
 
-// resumeRunsOfDeletedSchedule resumes all runs that wait for a deleted schedule, which would otherwise wait
-// forever.
+// resumeRunsOfDeletedSchedule resumes all runs that wait for a deleted schedule, which would
+// otherwise wait forever.
 func (tx *Tx) resumeRunsOfDeletedSchedule(schedule store.ScheduleHandle) {
 	tx.startResumeRunsJob(schedule, store.PendingOpened, store.ScheduleRemoved)
 	tx.startResumeRunsJob(schedule, store.PendingClosed, store.ScheduleRemoved)
@@ -77,10 +77,10 @@ func (tx *Tx) stepRuleJob(c store.Chore) {
 	if run, _ := tx.Runs.Get(store.RunHandle(next)); c.On == "" && run.Pending.SinceSeq > c.Seq {
 		return // the run began waiting after this transition
 	} else if c.On == "" {
-		tx.rules.firings = append(tx.rules.firings, triggerFiring{run: store.RunHandle(next), coverage: true})
+		tx.rules.firings = append(tx.rules.firings, triggerFiring{run: store.RunHandle(next), conditionMet: true})
 	} else if row, ok := tx.Conversations.Get(store.ConversationHandle(next)); ok && shouldJobFire(tx.State, c, row) {
-		tx.queueFiring(triggerFiring{on: c.On, conversation: row.Handle, contact: row.Contact, agent: c.Agent, schedule: c.Schedule, word: c.Word,
-			firingCause: firingCause{because: c.Because}})
+		tx.queueFiring(triggerFiring{triggerName: c.On, conversation: row.Handle, contact: row.Contact, agent: c.Agent, schedule: c.Schedule, value: c.Word,
+			firingCause: firingCause{event: c.Because}})
 	}
 	tx.runRules()
 }
@@ -100,8 +100,8 @@ func shouldJobFire(s *store.State, c store.Chore, row store.Conversation) bool {
 	return true
 }
 
-// fireScheduleTriggers fires the triggers and resumes the runs for a schedule's transition from was to
-// row.
+// fireScheduleTriggers fires the triggers and resumes the runs for a schedule's transition from was
+// to row.
 func (tx *Tx) fireScheduleTriggers(was, row store.Schedule) {
 	wasOpen, open := was.Ahead.On&1 == 1, row.Ahead.On&1 == 1
 	if wasOpen != open {
@@ -125,7 +125,8 @@ func (tx *Tx) fireScheduleTriggers(was, row store.Schedule) {
 	}
 }
 
-// serveQueuesOnShiftStart serves the queues that may be waiting for an on-shift agent, when a shift starts.
+// serveQueuesOnShiftStart serves the queues that may be waiting for an on-shift agent, when a shift
+// starts.
 func (tx *Tx) serveQueuesOnShiftStart(was, row store.Schedule) {
 	changes := func(s store.ShiftRow) bool { return tx.shiftChangedAgents(was, row, s.Name) }
 	edited := tx.Semantics >= shiftEditsSince && was.Revision != row.Revision // a new shift can have the bit of an old one
@@ -134,7 +135,8 @@ func (tx *Tx) serveQueuesOnShiftStart(was, row store.Schedule) {
 	}
 }
 
-// serveQueuesWithOverrides serves the queues that hold conversations with an override, such as a shift.
+// serveQueuesWithOverrides serves the queues that hold conversations with an override, such as a
+// shift.
 func (tx *Tx) serveQueuesWithOverrides() {
 	if !hasAnyQueuedOverride(tx.State) {
 		return

@@ -8,23 +8,23 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// runJobsCountingEntries applies empty entries for as long as there are chores. A replica that
+// runJobsCountingEntries applies empty entries for as long as there are jobs. A replica that
 // comes from a snapshot before each of them does the same.
-func (l *harness) runJobsCountingEntries(t *testing.T) (rounds int) {
+func (h *harness) runJobsCountingEntries(t *testing.T) (rounds int) {
 	t.Helper()
-	for ; l.state.Chores.Len() > 0; rounds++ {
+	for ; h.state.Chores.Len() > 0; rounds++ {
 		if rounds > 50 {
 			t.Fatal("it does not end")
 		}
-		if due, ok := l.state.NextDue(); !ok || due != 0 {
+		if due, ok := h.state.NextDue(); !ok || due != 0 {
 			t.Fatalf("after round %d the next entry is due at %d, %v, want at once", rounds, due, ok)
 		}
-		replica := restoreSnapshot(t, snapshotBytes(t, l.state))
-		l.apply()
-		if _, err := Apply(replica, l.state.Index, Entry{Format: EntryFormat, MinSemantics: 1, TimeMs: l.nowMs}); err != nil {
+		replica := restoreSnapshot(t, snapshotBytes(t, h.state))
+		h.apply()
+		if _, err := Apply(replica, h.state.Index, Entry{Format: EntryFormat, MinSemantics: 1, TimeMs: h.nowMs}); err != nil {
 			t.Fatal(err)
 		}
-		if !bytes.Equal(snapshotBytes(t, l.state), snapshotBytes(t, replica)) {
+		if !bytes.Equal(snapshotBytes(t, h.state), snapshotBytes(t, replica)) {
 			t.Fatalf("after round %d a replica from a snapshot differs", rounds)
 		}
 	}
@@ -42,55 +42,55 @@ func inboundFrom(i int) Command {
 // middle is theirs, too, and all have been asked in the end.
 func TestNoReplyTimersAreSetInBatches(t *testing.T) {
 	const many = 600
-	l := newHarness(t)
-	l.setUpTeam(2, store.RotationSettings{DrainBurst: uint32Ptr(0)})
+	h := newHarness(t)
+	h.setUpTeam(2, store.RotationSettings{DrainBurst: uint32Ptr(0)})
 	var messages []Command
 	for i := range many {
 		messages = append(messages, inboundFrom(i))
 	}
-	l.mustApplyAll(messages)
+	h.mustApplyAll(messages)
 	late := func(id string, seconds uint32) PutRule {
 		c := ruleWithID(id)
 		c.RuleBody = store.RuleBody{On: store.Trigger{On: store.OnNoReply, ForSeconds: seconds}, Steps: []store.Step{{AddComment: &store.CommentStep{Note: id}}}}
 		return c
 	}
-	before := l.timerCount()
-	l.mustApply(late("hour", 3600), late("minute", 60), PublishRule{"hour"})
-	if n := l.timerCount() - before; n == 0 || n > StepsPerEntry {
+	before := h.timerCount()
+	h.mustApply(late("hour", 3600), late("minute", 60), PublishRule{"hour"})
+	if n := h.timerCount() - before; n == 0 || n > StepsPerEntry {
 		t.Fatalf("the first entry has set %d timers, want some and at most %d", n, StepsPerEntry)
 	}
-	l.mustApply(PublishRule{"minute"})
-	if rounds := l.runJobsCountingEntries(t); rounds < many/StepsPerEntry-1 {
+	h.mustApply(PublishRule{"minute"})
+	if rounds := h.runJobsCountingEntries(t); rounds < many/StepsPerEntry-1 {
 		t.Errorf("it took %d entries more, want a portion each", rounds)
 	}
-	if n := l.timerCount() - before; n != many {
+	if n := h.timerCount() - before; n != many {
 		t.Fatalf("%d timers are set, want one of each of %d who wait", n, many)
 	}
-	for c := range l.state.Conversations.All() {
+	for c := range h.state.Conversations.All() {
 		if c.Talk.DueMs != c.Talk.SinceMs+60_000 {
 			t.Fatalf("%s is due %d ms behind its message, want when the shorter wait is over", c.ID, c.Talk.DueMs-c.Talk.SinceMs)
 		}
 	}
 }
 
-// TestNoReplyTimersOfPausedRule: what is paused before the chore is through is asked about
-// by no timer more, and the chore ends.
+// TestNoReplyTimersOfPausedRule: what is paused before the job is through is asked about
+// by no timer more, and the job ends.
 func TestNoReplyTimersOfPausedRule(t *testing.T) {
-	l := newHarness(t)
-	l.setUpTeam(2, store.RotationSettings{DrainBurst: uint32Ptr(0)})
+	h := newHarness(t)
+	h.setUpTeam(2, store.RotationSettings{DrainBurst: uint32Ptr(0)})
 	var messages []Command
 	for i := range 2 * StepsPerEntry {
 		messages = append(messages, inboundFrom(i))
 	}
-	l.mustApplyAll(messages)
+	h.mustApplyAll(messages)
 	c := ruleWithID("r")
 	c.On = store.Trigger{On: store.OnNoReply, ForSeconds: 60}
-	before := l.timerCount()
-	l.mustApply(c, PublishRule{"r"})
-	set := l.timerCount() - before
-	l.mustApply(PauseRule{"r"})
-	if l.state.Chores.Len() > 0 || l.timerCount()-before != set {
-		t.Errorf("%d chores and %d timers more behind the pause, want none", l.state.Chores.Len(), l.timerCount()-before-set)
+	before := h.timerCount()
+	h.mustApply(c, PublishRule{"r"})
+	set := h.timerCount() - before
+	h.mustApply(PauseRule{"r"})
+	if h.state.Chores.Len() > 0 || h.timerCount()-before != set {
+		t.Errorf("%d chores and %d timers more behind the pause, want none", h.state.Chores.Len(), h.timerCount()-before-set)
 	}
 }
 
@@ -98,41 +98,41 @@ func TestNoReplyTimersOfPausedRule(t *testing.T) {
 // deleted. They end a step each, what was left to them goes the usual way, none of them
 // does anything in between, and the rule may be there again before the last has ended.
 func TestRunsOfARemovedRuleEnd(t *testing.T) {
-	l := newRuleHarness(t)
-	rule := publishRuleDirectly(l.state, "r", store.RuleBody{On: store.Trigger{On: store.OnTagApplied}, Steps: []store.Step{{Wait: &store.WaitStep{Seconds: 60}}, {SetPriority: &store.PriorityStep{}}}})
+	h := newRuleHarness(t)
+	rule := publishRuleDirectly(h.state, "r", store.RuleBody{On: store.Trigger{On: store.OnTagApplied}, Steps: []store.Step{{Wait: &store.WaitStep{Seconds: 60}}, {SetPriority: &store.PriorityStep{}}}})
 	const n = 2*StepsPerEntry + 10
 	last := store.ConversationID("")
 	for i := range n {
 		last = store.ConversationID(fmt.Sprint("x", i))
-		l.mustApply(OpenConversation{ID: last, Inbox: "i", Contact: "p"})
-		c := l.conversation(last)
-		c.Assignment = store.Assignment{State: store.StateManual, Cause: store.CauseRule, SinceMs: l.nowMs}
-		l.state.Conversations.Put(c)
-		run := store.Run{Handle: store.RunHandle(l.state.Mint()), Rule: rule.Handle, Edition: rule.Edition, Conversation: c.Handle,
-			Pending: store.Pending{For: store.PendingTime, Left: true, DueMs: l.nowMs + 60_000}}
-		l.state.Runs.Put(run)
-		l.state.Timers.Put(run.Timer())
+		h.mustApply(OpenConversation{ID: last, Inbox: "i", Contact: "p"})
+		c := h.conversation(last)
+		c.Assignment = store.Assignment{State: store.StateManual, Cause: store.CauseRule, SinceMs: h.nowMs}
+		h.state.Conversations.Put(c)
+		run := store.Run{Handle: store.RunHandle(h.state.Mint()), Rule: rule.Handle, Edition: rule.Edition, Conversation: c.Handle,
+			Pending: store.Pending{For: store.PendingTime, Left: true, DueMs: h.nowMs + 60_000}}
+		h.state.Runs.Put(run)
+		h.state.Timers.Put(run.Timer())
 	}
-	l.mustApply(DeleteRule{"r"})
-	if ended := l.runOutcomes()[OutcomeRemoved]; ended == 0 || ended > StepsPerEntry || l.state.Editions.Len() != 0 {
-		t.Fatalf("%d of %d runs ended in one entry, want at most %d; %d editions are kept", ended, n, StepsPerEntry, l.state.Editions.Len())
+	h.mustApply(DeleteRule{"r"})
+	if ended := h.runOutcomes()[OutcomeRemoved]; ended == 0 || ended > StepsPerEntry || h.state.Editions.Len() != 0 {
+		t.Fatalf("%d of %d runs ended in one entry, want at most %d; %d editions are kept", ended, n, StepsPerEntry, h.state.Editions.Len())
 	}
 	again := ruleWithID("r")
 	again.RuleBody = store.RuleBody{On: store.Trigger{On: store.OnTagApplied}, Steps: []store.Step{{Wait: &store.WaitStep{Seconds: 60}}}}
-	before := l.state.Runs.Len()
-	l.mustApply(again, PublishRule{"r"}, PutTag{last, "x"})
-	ended := l.runOutcomes()[OutcomeRemoved]
-	if ended == 0 || ended > StepsPerEntry || l.state.Runs.Len() != before-ended+1 {
-		t.Fatalf("%v, %d wait of %d; the rule that is there again begins anew", l.runOutcomes(), l.state.Runs.Len(), before)
+	before := h.state.Runs.Len()
+	h.mustApply(again, PublishRule{"r"}, PutTag{last, "x"})
+	ended := h.runOutcomes()[OutcomeRemoved]
+	if ended == 0 || ended > StepsPerEntry || h.state.Runs.Len() != before-ended+1 {
+		t.Fatalf("%v, %d wait of %d; the rule that is there again begins anew", h.runOutcomes(), h.state.Runs.Len(), before)
 	}
 	for range 3 {
-		l.nowMs++
-		l.apply()
+		h.nowMs++
+		h.apply()
 	}
-	if l.state.Runs.Len() != 1 || l.state.Chores.Len() != 0 || l.state.Timers.Len() == 0 {
-		t.Errorf("%d runs wait and %d chores are there, want the run of the new rule alone", l.state.Runs.Len(), l.state.Chores.Len())
+	if h.state.Runs.Len() != 1 || h.state.Chores.Len() != 0 || h.state.Timers.Len() == 0 {
+		t.Errorf("%d runs wait and %d chores are there, want the run of the new rule alone", h.state.Runs.Len(), h.state.Chores.Len())
 	}
-	if c := l.conversation("x0"); c.LeftToRule() || c.Assignment.State != store.StateAssigned {
+	if c := h.conversation("x0"); c.LeftToRule() || c.Assignment.State != store.StateAssigned {
 		t.Errorf("what was left to a run of the rule: %+v", c.Assignment)
 	}
 }

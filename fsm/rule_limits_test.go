@@ -10,23 +10,23 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// newRuleHarness is a lab with an agent, a team, an inbox, a contact and a conversation.
+// newRuleHarness is a harness with an agent, a team, an inbox, a contact and a conversation.
 func newRuleHarness(t *testing.T) *harness {
-	l := newHarness(t)
-	l.mustApply(
+	h := newHarness(t)
+	h.mustApply(
 		PutAgent{ID: "a", Name: "A"}, PutPresence{Agent: "a", Status: "available"},
 		PutTeam{ID: "t", Name: "T", Members: []TeamMember{{Agent: "a"}}},
 		PutInbox{ID: "i", Name: "I", Assignment: InboxAssignment{Mode: "rotation", Team: "t"}},
 		PutContact{ID: "p", Name: "P"},
 		OpenConversation{ID: "c", Inbox: "i", Contact: "p"},
 	)
-	return l
+	return h
 }
 
 // runOutcomes returns how the runs of the last entry have ended.
-func (l *harness) runOutcomes() map[string]int {
+func (h *harness) runOutcomes() map[string]int {
 	ended := map[string]int{}
-	for _, rec := range l.lastRecords() {
+	for _, rec := range h.lastRecords() {
 		if rec.Event == store.RuleRan {
 			ended[rec.Outcome]++
 		}
@@ -38,9 +38,9 @@ func (l *harness) runOutcomes() map[string]int {
 // runs for as many as may, and the rest is told once, and dropped.
 func TestRunsAtOnceAreBounded(t *testing.T) {
 	for _, n := range []int{store.MaxTags, store.MaxTags + 1} {
-		l := newRuleHarness(t)
-		publishRuleDirectly(l.state, "r", store.RuleBody{On: store.Trigger{On: store.OnTagApplied}})
-		publishRuleDirectly(l.state, "f", store.RuleBody{On: store.Trigger{On: store.OnFieldChanged}})
+		h := newRuleHarness(t)
+		publishRuleDirectly(h.state, "r", store.RuleBody{On: store.Trigger{On: store.OnTagApplied}})
+		publishRuleDirectly(h.state, "f", store.RuleBody{On: store.Trigger{On: store.OnFieldChanged}})
 		var tags []string
 		for i := range store.MaxTags {
 			tags = append(tags, fmt.Sprint("t", i))
@@ -49,8 +49,8 @@ func TestRunsAtOnceAreBounded(t *testing.T) {
 		for i := range n - store.MaxTags {
 			fields[fmt.Sprint("f", i)] = "x"
 		}
-		l.mustApply(PutContact{ID: "p", Name: "P", Tags: tags, Fields: fields})
-		got := l.runOutcomes()
+		h.mustApply(PutContact{ID: "p", Name: "P", Tags: tags, Fields: fields})
+		got := h.runOutcomes()
 		if got[OutcomeDone] != min(n, MaxRunsAtOnce) || got[OutcomeTooManySteps] != max(0, min(1, n-MaxRunsAtOnce)) {
 			t.Errorf("%d things happened: %v", n, got)
 		}
@@ -59,18 +59,18 @@ func TestRunsAtOnceAreBounded(t *testing.T) {
 
 // TestStepsAtOnceAreBounded: also when no run by itself does too many.
 func TestStepsAtOnceAreBounded(t *testing.T) {
-	l := newRuleHarness(t)
+	h := newRuleHarness(t)
 	var steps []store.Step
 	for range 50 {
 		steps = append(steps, store.Step{SetPriority: &store.PriorityStep{}})
 	}
-	publishRuleDirectly(l.state, "r", store.RuleBody{On: store.Trigger{On: store.OnTagApplied}, Steps: steps})
+	publishRuleDirectly(h.state, "r", store.RuleBody{On: store.Trigger{On: store.OnTagApplied}, Steps: steps})
 	var tags []string
 	for i := range 12 {
 		tags = append(tags, fmt.Sprint("t", i))
 	}
-	l.mustApply(PutContact{ID: "p", Name: "P", Tags: tags})
-	if got := l.runOutcomes(); got[OutcomeDone] != MaxStepsAtOnce/50 || got[OutcomeTooManySteps] != 1 {
+	h.mustApply(PutContact{ID: "p", Name: "P", Tags: tags})
+	if got := h.runOutcomes(); got[OutcomeDone] != MaxStepsAtOnce/50 || got[OutcomeTooManySteps] != 1 {
 		t.Errorf("%v", got)
 	}
 }
@@ -78,37 +78,37 @@ func TestStepsAtOnceAreBounded(t *testing.T) {
 // TestRunsThatWaitAreBounded: one more than may ends where it would have to wait, and
 // one at most waits of a rule for a conversation.
 func TestRunsThatWaitAreBounded(t *testing.T) {
-	l := newRuleHarness(t)
-	rule := publishRuleDirectly(l.state, "r", store.RuleBody{On: store.Trigger{On: store.OnTagApplied}, Steps: []store.Step{{Wait: &store.WaitStep{Seconds: 3600}}}})
-	l.mustApply(PutTag{"c", "x"})
-	l.mustApply(PutTag{"c", "y"})
-	if got := l.runOutcomes(); got[OutcomeAlreadyRunning] != 1 || l.state.Runs.Len() != 1 {
-		t.Errorf("a second run beside one that waits: %v, %d wait", got, l.state.Runs.Len())
+	h := newRuleHarness(t)
+	rule := publishRuleDirectly(h.state, "r", store.RuleBody{On: store.Trigger{On: store.OnTagApplied}, Steps: []store.Step{{Wait: &store.WaitStep{Seconds: 3600}}}})
+	h.mustApply(PutTag{"c", "x"})
+	h.mustApply(PutTag{"c", "y"})
+	if got := h.runOutcomes(); got[OutcomeAlreadyRunning] != 1 || h.state.Runs.Len() != 1 {
+		t.Errorf("a second run beside one that waits: %v, %d wait", got, h.state.Runs.Len())
 	}
-	for l.state.Runs.Len() < MaxRuns {
-		l.state.Runs.Put(store.Run{Handle: store.RunHandle(l.state.Mint()), Rule: rule.Handle, Edition: rule.Edition, Conversation: 1 << 40})
+	for h.state.Runs.Len() < MaxRuns {
+		h.state.Runs.Put(store.Run{Handle: store.RunHandle(h.state.Mint()), Rule: rule.Handle, Edition: rule.Edition, Conversation: 1 << 40})
 	}
-	l.mustApply(OpenConversation{ID: "d", Inbox: "i", Contact: "p"}, PutTag{"d", "x"})
-	if got := l.runOutcomes(); got[OutcomeTooManyRuns] != 1 || l.state.Runs.Len() != MaxRuns {
-		t.Errorf("beyond %d that wait: %v, %d wait", MaxRuns, got, l.state.Runs.Len())
+	h.mustApply(OpenConversation{ID: "d", Inbox: "i", Contact: "p"}, PutTag{"d", "x"})
+	if got := h.runOutcomes(); got[OutcomeTooManyRuns] != 1 || h.state.Runs.Len() != MaxRuns {
+		t.Errorf("beyond %d that wait: %v, %d wait", MaxRuns, got, h.state.Runs.Len())
 	}
 }
 
 // TestConversationDeferredToRuleIsRouted: what was left to a rule that gives it to nobody goes the
 // usual way, when its run ends and not before.
 func TestConversationDeferredToRuleIsRouted(t *testing.T) {
-	l := newRuleHarness(t)
-	rule := publishRuleDirectly(l.state, "r", store.RuleBody{On: store.Trigger{On: store.OnTagApplied}, Steps: []store.Step{{Wait: &store.WaitStep{Seconds: 60}}}})
-	c := l.conversation("c")
-	c.Assignment = store.Assignment{State: store.StateManual, Cause: store.CauseRule, SinceMs: l.nowMs}
-	l.state.Conversations.Put(c)
-	l.mustApply(PutTag{"c", "x"})
-	if run, _ := store.First(l.state.Runs.OfRule(rule.Handle, 0, 0)); !run.Pending.Left || l.conversation("c").Assignment.Cause != store.CauseRule {
+	h := newRuleHarness(t)
+	rule := publishRuleDirectly(h.state, "r", store.RuleBody{On: store.Trigger{On: store.OnTagApplied}, Steps: []store.Step{{Wait: &store.WaitStep{Seconds: 60}}}})
+	c := h.conversation("c")
+	c.Assignment = store.Assignment{State: store.StateManual, Cause: store.CauseRule, SinceMs: h.nowMs}
+	h.state.Conversations.Put(c)
+	h.mustApply(PutTag{"c", "x"})
+	if run, _ := store.First(h.state.Runs.OfRule(rule.Handle, 0, 0)); !run.Pending.Left || h.conversation("c").Assignment.Cause != store.CauseRule {
 		t.Errorf("it is not left to a run that waits: %+v", run)
 	}
-	l.nowMs += 60_000
-	l.apply()
-	if c := l.conversation("c"); c.Assignment.State != store.StateAssigned || l.state.Runs.Len() != 0 {
+	h.nowMs += 60_000
+	h.apply()
+	if c := h.conversation("c"); c.Assignment.State != store.StateAssigned || h.state.Runs.Len() != 0 {
 		t.Errorf("behind the run it is %s", c.Assignment.State)
 	}
 }
@@ -116,27 +116,27 @@ func TestConversationDeferredToRuleIsRouted(t *testing.T) {
 // TestStepsOfAnEntryAreBounded: runs that are due at once, each of which does as much
 // as a run may, do not all do it in one entry. The next ones go on at once.
 func TestStepsOfAnEntryAreBounded(t *testing.T) {
-	l := newRuleHarness(t)
-	publishRuleDirectly(l.state, "r", store.RuleBody{On: store.Trigger{On: store.OnOpened}, Steps: []store.Step{{Wait: &store.WaitStep{Seconds: 60}},
+	h := newRuleHarness(t)
+	publishRuleDirectly(h.state, "r", store.RuleBody{On: store.Trigger{On: store.OnOpened}, Steps: []store.Step{{Wait: &store.WaitStep{Seconds: 60}},
 		{Label: "again", SetPriority: &store.PriorityStep{}}, {Jump: &store.JumpStep{To: "again"}}}})
 	const runs = 20
 	for i := range runs {
-		l.mustApply(OpenConversation{ID: store.ConversationID(fmt.Sprint("c", i)), Inbox: "i", Contact: "p"})
+		h.mustApply(OpenConversation{ID: store.ConversationID(fmt.Sprint("c", i)), Inbox: "i", Contact: "p"})
 	}
-	l.nowMs += 60_000
+	h.nowMs += 60_000
 	entries := 0
-	for l.state.Runs.Len() > 0 && entries < 2*runs {
-		l.apply()
-		if got := l.runOutcomes()[OutcomeTooManySteps]; got > StepsPerEntry/MaxStepsOfRun+1 {
+	for h.state.Runs.Len() > 0 && entries < 2*runs {
+		h.apply()
+		if got := h.runOutcomes()[OutcomeTooManySteps]; got > StepsPerEntry/MaxStepsOfRun+1 {
 			t.Fatalf("%d runs of %d steps in one entry", got, MaxStepsOfRun)
 		}
 		entries++
-		if due, ok := l.state.NextDue(); l.state.Runs.Len() > 0 && (!ok || due > l.nowMs) {
+		if due, ok := h.state.NextDue(); h.state.Runs.Len() > 0 && (!ok || due > h.nowMs) {
 			t.Fatal("runs are due, and nobody is told")
 		}
 	}
-	if l.state.Runs.Len() > 0 {
-		t.Errorf("%d runs wait after %d entries", l.state.Runs.Len(), entries)
+	if h.state.Runs.Len() > 0 {
+		t.Errorf("%d runs wait after %d entries", h.state.Runs.Len(), entries)
 	}
 }
 
@@ -144,15 +144,15 @@ func TestStepsOfAnEntryAreBounded(t *testing.T) {
 // second one opens a conversation, has one run about that.
 func TestRuleThatTriggersItself(t *testing.T) {
 	for featureLevel, want := range map[uint32]int{3: 2, 4: 1} {
-		l := newRuleHarness(t)
-		l.state.Semantics = featureLevel
-		l.mustApply(PutPresence{Agent: "a", Status: "away"})
-		publishRuleDirectly(l.state, "r", store.RuleBody{On: store.Trigger{On: store.OnTagApplied}, Steps: []store.Step{
+		h := newRuleHarness(t)
+		h.state.Semantics = featureLevel
+		h.mustApply(PutPresence{Agent: "a", Status: "away"})
+		publishRuleDirectly(h.state, "r", store.RuleBody{On: store.Trigger{On: store.OnTagApplied}, Steps: []store.Step{
 			{AddTag: &store.TagStep{Tag: "seen"}}, {Assign: &store.AssignStep{Team: "t"}}, {Wait: &store.WaitStep{Seconds: 3600}},
 		}})
-		l.mustApply(PutContact{ID: "lead", Name: "L", Tags: []string{"x"}})
-		if got := l.state.Runs.Len(); got != want {
-			t.Errorf("by semantics %d: %d runs wait, %v, want %d", featureLevel, got, l.runOutcomes(), want)
+		h.mustApply(PutContact{ID: "lead", Name: "L", Tags: []string{"x"}})
+		if got := h.state.Runs.Len(); got != want {
+			t.Errorf("by semantics %d: %d runs wait, %v, want %d", featureLevel, got, h.runOutcomes(), want)
 		}
 	}
 }
@@ -161,12 +161,12 @@ func TestRuleThatTriggersItself(t *testing.T) {
 // conversation. Before feature level 4 both runs wait, and neither is nested.
 func TestTwoTagsBeginOneRun(t *testing.T) {
 	for featureLevel, want := range map[uint32]int{1: 2, 4: 1} {
-		l := newRuleHarness(t)
-		l.state.Semantics = featureLevel
-		l.mustApply(PutPresence{Agent: "a", Status: "away"})
-		publishRuleDirectly(l.state, "r", store.RuleBody{On: store.Trigger{On: store.OnTagApplied}, Steps: []store.Step{{Assign: &store.AssignStep{Team: "t"}}, {Wait: &store.WaitStep{Seconds: 3600}}}})
-		l.mustApply(PutContact{ID: "lead", Name: "L", Tags: []string{"x", "y"}})
-		runs := slices.Collect(l.state.Runs.All())
+		h := newRuleHarness(t)
+		h.state.Semantics = featureLevel
+		h.mustApply(PutPresence{Agent: "a", Status: "away"})
+		publishRuleDirectly(h.state, "r", store.RuleBody{On: store.Trigger{On: store.OnTagApplied}, Steps: []store.Step{{Assign: &store.AssignStep{Team: "t"}}, {Wait: &store.WaitStep{Seconds: 3600}}}})
+		h.mustApply(PutContact{ID: "lead", Name: "L", Tags: []string{"x", "y"}})
+		runs := slices.Collect(h.state.Runs.All())
 		if len(runs) != want || want == 2 && (runs[0].Conversation != runs[1].Conversation || runs[1].Depth != 0 || !mayRepeatBeforeLevel4(runs[0], runs[1])) {
 			t.Errorf("at level %d: %+v, want %d runs", featureLevel, runs, want)
 		}
@@ -180,16 +180,16 @@ func ruleWithID(id string) PutRule {
 // TestRulesAreLimited: one more rule than there may be is refused, a draft of one that
 // is there is not, and one that is deleted makes room.
 func TestRulesAreLimited(t *testing.T) {
-	l := newHarness(t)
+	h := newHarness(t)
 	for i := range MaxRules {
-		l.mustApply(ruleWithID(fmt.Sprint("r", i)))
+		h.mustApply(ruleWithID(fmt.Sprint("r", i)))
 	}
 	beyond := ruleWithID("beyond")
-	if r := l.mustReject(beyond); r.Reason != store.TooManyRules {
+	if r := h.mustReject(beyond); r.Reason != store.TooManyRules {
 		t.Errorf("rule %d: %+v", MaxRules+1, r)
 	}
-	l.mustApply(ruleWithID("r0"), DeleteRule{"r0"}, beyond)
-	if n := l.state.Rules.Count(); n != MaxRules {
+	h.mustApply(ruleWithID("r0"), DeleteRule{"r0"}, beyond)
+	if n := h.state.Rules.Count(); n != MaxRules {
 		t.Errorf("%d rules, want %d", n, MaxRules)
 	}
 }
@@ -239,37 +239,37 @@ func TestRuleFormLimits(t *testing.T) {
 // TestRuleVersionsInUseAreKept: what a rule said stays for as long as a run that began
 // with it is under way, and no longer; deleting the rule ends its runs.
 func TestRuleVersionsInUseAreKept(t *testing.T) {
-	l := newHarness(t)
-	l.mustApply(ruleWithID("r"), PublishRule{"r"})
-	row, _ := l.state.Rules.ByID("r")
-	l.state.Runs.Put(store.Run{Handle: 1, Rule: row.Handle, Edition: row.Edition})
+	h := newHarness(t)
+	h.mustApply(ruleWithID("r"), PublishRule{"r"})
+	row, _ := h.state.Rules.ByID("r")
+	h.state.Runs.Put(store.Run{Handle: 1, Rule: row.Handle, Edition: row.Edition})
 	next := ruleWithID("r")
 	next.Steps = append(next.Steps, store.Step{Reopen: &store.PlainStep{}})
-	l.mustApply(next, PublishRule{"r"})
-	if n := l.state.Editions.Len(); n != 2 {
+	h.mustApply(next, PublishRule{"r"})
+	if n := h.state.Editions.Len(); n != 2 {
 		t.Fatalf("%d editions while a run of the first is under way, want 2", n)
 	}
-	l.state.Runs.Delete(1)
-	tx := &Tx{State: l.state}
+	h.state.Runs.Delete(1)
+	tx := &Tx{State: h.state}
 	tx.deleteVersionIfUnused(row.Handle, row.Edition)
-	now, _ := l.state.Rules.ByID("r")
+	now, _ := h.state.Rules.ByID("r")
 	tx.deleteVersionIfUnused(row.Handle, now.Edition)
-	if _, kept := l.state.Editions.Get(store.EditionKey{Rule: row.Handle, Edition: now.Edition}); !kept || l.state.Editions.Len() != 1 {
-		t.Fatalf("%d editions are kept, want only the one in force", l.state.Editions.Len())
+	if _, kept := h.state.Editions.Get(store.EditionKey{Rule: row.Handle, Edition: now.Edition}); !kept || h.state.Editions.Len() != 1 {
+		t.Fatalf("%d editions are kept, want only the one in force", h.state.Editions.Len())
 	}
-	l.state.Runs.Put(store.Run{Handle: 2, Rule: row.Handle, Edition: now.Edition})
-	l.mustApply(DeleteRule{"r"})
-	if l.state.Editions.Len() != 0 || l.state.Runs.Len() != 0 {
-		t.Errorf("%d editions and %d runs of a rule that was deleted", l.state.Editions.Len(), l.state.Runs.Len())
+	h.state.Runs.Put(store.Run{Handle: 2, Rule: row.Handle, Edition: now.Edition})
+	h.mustApply(DeleteRule{"r"})
+	if h.state.Editions.Len() != 0 || h.state.Runs.Len() != 0 {
+		t.Errorf("%d editions and %d runs of a rule that was deleted", h.state.Editions.Len(), h.state.Runs.Len())
 	}
 }
 
 // runUntilRunEnds lets time pass until a run has ended, or 2,000 timers have fired, and
 // returns how often an event was told and the outcome of the run.
-func (l *harness) runUntilRunEnds(event store.Event) (notified int, outcome string) {
-	l.t.Helper()
+func (h *harness) runUntilRunEnds(event store.Event) (notified int, outcome string) {
+	h.t.Helper()
 	for range 2000 {
-		for _, rec := range l.lastRecords() {
+		for _, rec := range h.lastRecords() {
 			if rec.Event == event {
 				notified++
 			}
@@ -277,12 +277,12 @@ func (l *harness) runUntilRunEnds(event store.Event) (notified int, outcome stri
 				return notified, rec.Outcome
 			}
 		}
-		due, ok := l.state.NextDue()
+		due, ok := h.state.NextDue()
 		if !ok {
 			break
 		}
-		l.nowMs = max(l.nowMs, due)
-		l.apply()
+		h.nowMs = max(h.nowMs, due)
+		h.apply()
 	}
 	return notified, ""
 }
@@ -290,59 +290,59 @@ func (l *harness) runUntilRunEnds(event store.Event) (notified int, outcome stri
 // TestRuleRoundsAreLimited: a rule that snoozes what has woken goes round MaxRounds times,
 // and says so; whatever is done with the conversation lets it begin anew.
 func TestRuleRoundsAreLimited(t *testing.T) {
-	l := newHarness(t)
-	l.setUpTeam(2, store.RotationSettings{})
+	h := newHarness(t)
+	h.setUpTeam(2, store.RotationSettings{})
 	c := ruleWithID("r")
 	c.RuleBody = store.RuleBody{On: store.Trigger{On: store.OnReopened}, Steps: []store.Step{{Snooze: &store.SnoozeStep{Seconds: 1}}}}
-	l.mustApply(c, PublishRule{"r"})
-	l.mustApply(openCommand("c1"), CloseConversation{"c1"})
-	l.mustApply(ReopenConversation{"c1"})
+	h.mustApply(c, PublishRule{"r"})
+	h.mustApply(openCommand("c1"), CloseConversation{"c1"})
+	h.mustApply(ReopenConversation{"c1"})
 	for range 2 {
-		if notified, outcome := l.runUntilRunEnds(store.ConversationSnoozed); notified != MaxRounds || outcome != OutcomeTooManyRounds {
+		if notified, outcome := h.runUntilRunEnds(store.ConversationSnoozed); notified != MaxRounds || outcome != OutcomeTooManyRounds {
 			t.Fatalf("it was put aside %d times, and ended with %q; want %d times and %s", notified, outcome, MaxRounds, OutcomeTooManyRounds)
 		}
-		if now := l.conversation("c1"); now.Status != store.StatusOpen || now.LeftToRule() {
+		if now := h.conversation("c1"); now.Status != store.StatusOpen || now.LeftToRule() {
 			t.Fatalf("%+v, want it routed the usual way", now.Assignment)
 		}
-		l.mustApply(CloseConversation{"c1"})
-		l.mustApply(ReopenConversation{"c1"})
+		h.mustApply(CloseConversation{"c1"})
+		h.mustApply(ReopenConversation{"c1"})
 	}
 }
 
 // TestWaitsOfARunAreLimited: a run that jumps back to a wait ends in the end.
 func TestWaitsOfARunAreLimited(t *testing.T) {
-	l := newHarness(t)
-	l.setUpTeam(2, store.RotationSettings{})
+	h := newHarness(t)
+	h.setUpTeam(2, store.RotationSettings{})
 	c := ruleWithID("r")
 	c.Steps = []store.Step{{Label: "top", Wait: &store.WaitStep{Seconds: 1}}, {Jump: &store.JumpStep{To: "top"}}}
-	l.mustApply(c, PublishRule{"r"})
-	l.mustApply(openCommand("c1"))
-	if notified, outcome := l.runUntilRunEnds(store.RuleWaits); notified != MaxWaitsOfRun || outcome != OutcomeTooManySteps {
+	h.mustApply(c, PublishRule{"r"})
+	h.mustApply(openCommand("c1"))
+	if notified, outcome := h.runUntilRunEnds(store.RuleWaits); notified != MaxWaitsOfRun || outcome != OutcomeTooManySteps {
 		t.Fatalf("it waited %d times, and ended with %q; want %d times and %s", notified, outcome, MaxWaitsOfRun, OutcomeTooManySteps)
 	}
 }
 
 // TestRunsWaitingAfterScheduleTransition: runs that began to wait after a schedule had opened and
-// closed again wait for its next opening, though the chore of the first is not through.
+// closed again wait for its next opening, though the job of the first is not through.
 func TestRunsWaitingAfterScheduleTransition(t *testing.T) {
-	l := newHarness(t)
-	l.mustApply(ruleWithID("r"), PublishRule{"r"})
-	rule, _ := l.state.Rules.ByID("r")
-	wait := func(h store.RunHandle, since uint64) {
-		l.state.Runs.Put(store.Run{Handle: h, Rule: rule.Handle, Edition: rule.Edition,
+	h := newHarness(t)
+	h.mustApply(ruleWithID("r"), PublishRule{"r"})
+	rule, _ := h.state.Rules.ByID("r")
+	wait := func(handle store.RunHandle, since uint64) {
+		h.state.Runs.Put(store.Run{Handle: handle, Rule: rule.Handle, Edition: rule.Edition,
 			Pending: store.Pending{For: store.PendingOpened, Schedule: 7, SinceSeq: since}})
 	}
-	wait(1, l.state.Seq)
-	tx := &Tx{State: l.state, steps: StepsPerEntry}
+	wait(1, h.state.Seq)
+	tx := &Tx{State: h.state, steps: StepsPerEntry}
 	tx.Seq++
 	tx.startScheduleTriggerJobs(7, true)
 	tx.Seq++ // it closes again, and another run comes to its wait
 	wait(2, tx.Seq)
-	l.apply()
-	if _, waits := l.state.Runs.Get(1); waits {
+	h.apply()
+	if _, waits := h.state.Runs.Get(1); waits {
 		t.Error("who waited when it opened waits still")
 	}
-	if _, waits := l.state.Runs.Get(2); !waits {
+	if _, waits := h.state.Runs.Get(2); !waits {
 		t.Error("who began to wait when it had closed goes on")
 	}
 }

@@ -2,32 +2,32 @@ package fsm
 
 import "github.com/rondohq/rondo/fsm/store"
 
-// A triggerFiring is one occurrence of a trigger. It holds handles, because rows are read only when it
-// is processed, after the command, timer or step that caused it.
+// A triggerFiring is one occurrence of a trigger. It holds handles, because rows are read only when
+// it is processed, after the command, timer or step that caused it.
 type triggerFiring struct {
-	on           string
+	triggerName  string
 	conversation store.ConversationHandle
 	contact      store.ContactHandle
 	agent        store.AgentHandle    // for presence_changed and shift_ended
 	schedule     store.ScheduleHandle // for schedule and shift triggers
-	word         string               // the tag, field, form, shift or status, depending on the trigger
+	value        string               // the tag, field, form, shift or status, depending on the trigger
 	rule         store.RuleHandle     // for OnRule: the rule to run
 
 	store.ReplyDeadline // for WaitTriggers: only rules with exactly this deadline match
 	firingCause
-	run      store.RunHandle // 0: none
-	coverage bool            // the awaited condition was met
+	run          store.RunHandle // 0: none
+	conditionMet bool            // the awaited condition was met
 }
 
 // An firingCause is the cause of a firing.
 type firingCause struct {
-	because  store.Event       // the event that caused it
+	event    store.Event       // the event that caused it
 	depth    uint8             // number of rules in the chain that led to it
 	begunSeq uint64            // Seq at which that chain started, or 0; later decisions by people are not overridden
 	form     string            // the submitted form
 	inbox    store.InboxHandle // for form_submitted: the form's inbox
 	ofForm   bool              // a form caused it, so it is about the contact and its lead, never another conversation
-	left     bool              // the conversation was left to rules, and must be routed in the end
+	deferred bool              // the conversation was left to rules, and must be routed in the end
 	named    bool              // already routed to an explicit team or inbox, so a rule must not use a second turn
 }
 
@@ -42,7 +42,7 @@ func matchRule(s *store.State, f triggerFiring) (rule store.Rule, missed []store
 
 // matchRuleWithFacts is matchRule for a caller that already has the facts.
 func matchRuleWithFacts(s *store.State, f triggerFiring, about store.Facts) (rule store.Rule, missed []store.Missed, ok bool) {
-	for row := range s.Rules.On(f.on) {
+	for row := range s.Rules.On(f.triggerName) {
 		if !triggerMatches(row.Live.On, s, f, about.Conversation) || f.rule != 0 && f.rule != row.Handle || f.Seconds != 0 && (f.Seconds != row.Live.On.ForSeconds || f.Clock != row.Live.On.Clock(s)) {
 			continue
 		}
@@ -76,21 +76,21 @@ func (f triggerFiring) facts(s *store.State) store.Facts {
 // triggerMatches reports whether a firing matches the trigger. c is the firing's conversation, which may
 // be nil or not yet stored.
 func triggerMatches(t store.Trigger, s *store.State, f triggerFiring, c *store.Conversation) bool {
-	return t.On == f.on && firstMissedFilter(t, s, f, c) == ""
+	return t.On == f.triggerName && firstMissedFilter(t, s, f, c) == ""
 }
 
 // firstMissedFilter returns the name of the first filter that the firing does not match, or "".
 func firstMissedFilter(t store.Trigger, s *store.State, f triggerFiring, c *store.Conversation) string {
 	switch {
-	case t.Tag != "" && t.Tag != f.word:
+	case t.Tag != "" && t.Tag != f.value:
 		return "tag"
-	case t.Field != "" && t.Field != f.word:
+	case t.Field != "" && t.Field != f.value:
 		return "field"
-	case t.Form != "" && t.Form != f.word:
+	case t.Form != "" && t.Form != f.value:
 		return "form"
-	case t.Status != "" && t.Status != f.word:
+	case t.Status != "" && t.Status != f.value:
 		return "status"
-	case t.Shift != "" && t.Shift != f.word:
+	case t.Shift != "" && t.Shift != f.value:
 		return "shift"
 	}
 	if t.Schedule != "" {

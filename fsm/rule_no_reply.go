@@ -7,8 +7,8 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// updateNoReplyTimer sets the timer for the next rule with one of WaitTriggers, or stops it. It must be called before
-// storing c whenever the start of the wait or c's status changes.
+// updateNoReplyTimer sets the timer for the next rule with one of WaitTriggers, or stops it. It
+// must be called before storing c whenever the start of the wait or c's status changes.
 func (tx *Tx) updateNoReplyTimer(c *store.Conversation) {
 	p := &c.Talk.ReplyWait
 	due := int64(0)
@@ -68,7 +68,7 @@ func (tx *Tx) fireNoReplyTriggers(handle store.ConversationHandle) {
 			break
 		}
 		c.Talk.Ask(end)
-		tx.queueFiring(triggerFiring{on: on, conversation: c.Handle, contact: c.Contact, ReplyDeadline: end})
+		tx.queueFiring(triggerFiring{triggerName: on, conversation: c.Handle, contact: c.Contact, ReplyDeadline: end})
 	}
 	tx.updateNoReplyTimer(&c)
 	tx.Conversations.Put(c)
@@ -104,7 +104,7 @@ func (tx *Tx) stepReplyTimersJob(c store.Chore) {
 	}
 }
 
-// nextAwaitingReply returns the chore's next open conversation and its inbox.
+// nextAwaitingReply returns the job's next open conversation and its inbox.
 func nextAwaitingReply(s *store.State, inbox store.InboxHandle, from store.ConversationHandle) (store.InboxHandle, store.ConversationHandle, bool) {
 	if !slices.ContainsFunc(store.WaitTriggers, s.Rules.Answer) {
 		return 0, 0, false

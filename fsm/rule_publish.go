@@ -160,8 +160,8 @@ func (tx *Tx) publishRule(row store.Rule, body store.RuleBody) error {
 	return nil
 }
 
-// deleteVersionIfUnused deletes a published version unless it is the rule's current one or a run still
-// uses it. Call it after publishing another version and after ending a run.
+// deleteVersionIfUnused deletes a published version unless it is the rule's current one or a run
+// still uses it. Call it after publishing another version and after ending a run.
 func (tx *Tx) deleteVersionIfUnused(rule store.RuleHandle, edition uint64) {
 	row, _ := tx.Rules.Get(rule)
 	if row.Edition == edition && !row.Removed {
@@ -174,8 +174,8 @@ func (tx *Tx) deleteVersionIfUnused(rule store.RuleHandle, edition uint64) {
 	tx.Editions.Delete(rule, edition)
 }
 
-// deleteRuleVersions deletes all published versions of a rule, which disables its runs immediately, and
-// starts the job that ends them.
+// deleteRuleVersions deletes all published versions of a rule, which disables its runs immediately,
+// and starts the job that ends them.
 func (tx *Tx) deleteRuleVersions(rule store.Rule) {
 	for {
 		edition, ok := store.First(tx.Editions.From(store.EditionKey{Rule: rule.Handle}))
@@ -308,7 +308,8 @@ func publisherSees(s *store.State, rule store.RuleHandle, number uint64, c *stor
 	return by.SeesConversation(s, *c)
 }
 
-// hasPublisherLostAccess reports whether a run's conversation left the publisher's reach while the run waited.
+// hasPublisherLostAccess reports whether a run's conversation left the publisher's reach while the
+// run waited.
 func (tx *Tx) hasPublisherLostAccess(exec *ruleExecution) bool {
 	if exec.run.Waits == 0 {
 		return false

@@ -24,7 +24,7 @@ func hasWaitingRun(s *store.State, rule store.RuleHandle, conversation store.Con
 // the outcome to end with when the step has no otherwise steps.
 func (tx *Tx) resumeRun(f triggerFiring) {
 	run, ok := tx.Runs.Get(f.run)
-	if !ok || f.coverage && wasAssignmentUndone(tx.State, run) {
+	if !ok || f.conditionMet && wasAssignmentUndone(tx.State, run) {
 		return
 	}
 	exec, known := tx.loadWaitingRun(run)
@@ -32,7 +32,7 @@ func (tx *Tx) resumeRun(f triggerFiring) {
 	defer tx.exitRun()
 	c, about := exec.conversation(tx)
 	if run.Pending.Left {
-		tx.rules.deferred = append(tx.rules.deferred, triggerFiring{conversation: run.Conversation, firingCause: firingCause{because: run.Because}})
+		tx.rules.deferred = append(tx.rules.deferred, triggerFiring{conversation: run.Conversation, firingCause: firingCause{event: run.Because}})
 	}
 	tx.requireLeadForForm(run)
 	switch {
@@ -40,16 +40,16 @@ func (tx *Tx) resumeRun(f triggerFiring) {
 		exec.end(tx, OutcomeRemoved)
 	case run.Pending.For == store.PendingAssignment && about && c.Status == store.StatusClosed:
 		exec.end(tx, OutcomeClosed)
-	case f.word != "" && lacksOtherwiseSteps(exec):
-		exec.end(tx, f.word)
+	case f.value != "" && lacksOtherwiseSteps(exec):
+		exec.end(tx, f.value)
 	default:
-		exec.continueAfterWait(run.Pending.For, f.coverage)
+		exec.continueAfterWait(run.Pending.For, f.conditionMet)
 		exec.runSteps(tx)
 	}
 }
 
-// loadWaitingRun removes a run from the Runs table and returns its execution, with false if its rule was
-// deleted.
+// loadWaitingRun removes a run from the Runs table and returns its execution, with false if its
+// rule was deleted.
 func (tx *Tx) loadWaitingRun(run store.Run) (*ruleExecution, bool) {
 	tx.Runs.Delete(run.Handle)
 	if run.Pending.DueMs > 0 {
@@ -57,28 +57,28 @@ func (tx *Tx) loadWaitingRun(run store.Run) (*ruleExecution, bool) {
 	}
 	rule, _ := tx.Rules.Get(run.Rule)
 	edition, kept := tx.Editions.Get(store.EditionKey{Rule: run.Rule, Edition: run.Edition})
-	exec := &ruleExecution{run: run, rule: rule, by: run.By, at: int(run.At), number: int(run.At), failure: -1}
+	exec := &ruleExecution{run: run, rule: rule, principal: run.By, nextStep: int(run.At), currentStep: int(run.At), failedStep: -1}
 	exec.run.Pending = store.Pending{}
 	exec.trigger.form, exec.trigger.agent, exec.trigger.ofForm, exec.trigger.inbox = run.Form, run.Agent, run.OfForm, run.FormInbox
 	exec.program = store.NewProgram(edition.Body.Steps)
 	return exec, kept && !rule.Removed
 }
 
-// continueAfterWait selects the step that follows a wait. A run that waits for an assignment or a webhook is
-// still at that step, and continues with its otherwise steps unless met is true.
+// continueAfterWait selects the step that follows a wait. A run that waits for an assignment or a
+// webhook is still at that step, and continues with its otherwise steps unless met is true.
 func (exec *ruleExecution) continueAfterWait(waited store.PendingFor, met bool) {
-	if waited != store.PendingAssignment && waited != store.PendingWebhook || exec.at >= len(exec.program) {
+	if waited != store.PendingAssignment && waited != store.PendingWebhook || exec.nextStep >= len(exec.program) {
 		return
 	}
-	in := exec.program[exec.at]
-	exec.at = in.Next
+	in := exec.program[exec.nextStep]
+	exec.nextStep = in.Next
 	if !met {
-		exec.at = in.Otherwise
+		exec.nextStep = in.Otherwise
 	}
 }
 
-// wakeRunsAwaitingAssignment resumes the runs that wait for an assignment, once the conversation is assigned or
-// closed.
+// wakeRunsAwaitingAssignment resumes the runs that wait for an assignment, once the conversation is
+// assigned or closed.
 func (tx *Tx) wakeRunsAwaitingAssignment(rec *store.Record, about *store.Conversation) {
 	if tx.Runs.Len() == 0 {
 		return
@@ -93,13 +93,13 @@ func (tx *Tx) wakeRunsAwaitingAssignment(rec *store.Record, about *store.Convers
 	c := about.Handle // capturing about in the loop would make every conversation escape to the heap
 	for run := range tx.Runs.About(c, 0) {
 		if run.Pending.For == store.PendingAssignment {
-			tx.rules.firings = append(tx.rules.firings, triggerFiring{conversation: c, run: run.Handle, coverage: true})
+			tx.rules.firings = append(tx.rules.firings, triggerFiring{conversation: c, run: run.Handle, conditionMet: true})
 		}
 	}
 }
 
-// clearDeferredFlag clears Pending.Left on a conversation's runs after something else has decided about
-// it. If it is left to a rule again, those runs no longer delay its routing.
+// clearDeferredFlag clears Pending.Left on a conversation's runs after something else has decided
+// about it. If it is left to a rule again, those runs no longer delay its routing.
 func (tx *Tx) clearDeferredFlag(c store.ConversationHandle) {
 	var stale []store.Run
 	for run := range tx.Runs.About(c, 0) {
@@ -116,7 +116,7 @@ func (tx *Tx) clearDeferredFlag(c store.ConversationHandle) {
 // handleRunTimer handles a run's timer: it resumes the run, or advances its webhook step.
 func (tx *Tx) handleRunTimer(handle store.RunHandle) {
 	if !tx.handleWebhookTimer(handle) {
-		tx.rules.firings = append(tx.rules.firings, triggerFiring{run: handle, coverage: waitsOnlyForTimer(tx.State, handle)})
+		tx.rules.firings = append(tx.rules.firings, triggerFiring{run: handle, conditionMet: waitsOnlyForTimer(tx.State, handle)})
 	}
 }
 
@@ -138,7 +138,7 @@ func (tx *Tx) endRun(run store.Run, outcome string) {
 		tx.requireLeadForForm(run)
 	}
 	if run.Pending.Left {
-		tx.rules.firings = append(tx.rules.firings, triggerFiring{conversation: run.Conversation, firingCause: firingCause{because: run.Because, left: true}})
+		tx.rules.firings = append(tx.rules.firings, triggerFiring{conversation: run.Conversation, firingCause: firingCause{event: run.Because, deferred: true}})
 	}
 }
 

@@ -11,8 +11,8 @@ import (
 // A step that has an equivalent command applies that command as the rule, so tagging, closing
 // and following each have one implementation. A step that has nothing to change succeeds.
 
-// applyStepCommand applies a command. Rejections with a reason in already mean that there was nothing to
-// change, and are ignored.
+// applyStepCommand applies a command. Rejections with a reason in already mean that there was
+// nothing to change, and are ignored.
 func (tx *Tx) applyStepCommand(c Command, already ...store.Reason) error {
 	_, err := c.apply(tx)
 	var r *store.Rejection
@@ -180,14 +180,14 @@ func runAddCommentStep(tx *Tx, exec *ruleExecution, in store.Instruction) error 
 	return tx.applyStepCommand(NoteConversation{Conversation: c.ID, Note: s.Note})
 }
 
-// This file holds the control flow steps.
+// The control flow steps follow.
 
 func runBranchStep(tx *Tx, exec *ruleExecution, in store.Instruction) error {
 	s := in.Step.Branch
 	met, _ := s.If.Holds(exec.firing().facts(tx.State))
-	exec.at = in.Otherwise
+	exec.nextStep = in.Otherwise
 	if met {
-		exec.at = in.Then
+		exec.nextStep = in.Then
 	}
 	return nil
 }
@@ -198,7 +198,7 @@ func runJumpStep(_ *Tx, exec *ruleExecution, in store.Instruction) error {
 	if !ok {
 		return store.Reject(store.NotFound, "no step has the label %q", s.To)
 	}
-	exec.at = at
+	exec.nextStep = at
 	return nil
 }
 
@@ -242,7 +242,7 @@ func runTriggerRuleStep(tx *Tx, exec *ruleExecution, in store.Instruction) error
 		return store.Reject(store.NotFound, "rule %q is not published, or its trigger is not rule", s.Rule)
 	}
 	f := exec.firing()
-	f.on, f.rule, f.firingCause, f.Seconds = store.OnRule, rule.Handle, firingCause{because: exec.run.Because, form: f.form}, 0
+	f.triggerName, f.rule, f.firingCause, f.Seconds = store.OnRule, rule.Handle, firingCause{event: exec.run.Because, form: f.form}, 0
 	tx.queueFiring(f)
 	return nil
 }

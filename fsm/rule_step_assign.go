@@ -46,7 +46,7 @@ func runOtherwiseOrFail(exec *ruleExecution, in store.Instruction, format string
 	if in.Otherwise == in.Next {
 		return store.Reject(store.NotFound, format, args...)
 	}
-	exec.at = in.Otherwise
+	exec.nextStep = in.Otherwise
 	return nil
 }
 
@@ -175,7 +175,7 @@ func (tx *Tx) assignStepToTeam(a *store.AssignStep, c *store.Conversation, team 
 func (tx *Tx) awaitAssignment(a *store.AssignStep, exec *ruleExecution, in store.Instruction, handle store.ConversationHandle) {
 	c, _ := tx.Conversations.Get(handle)
 	if a.WithinSeconds > 0 && c.Status != store.StatusClosed && c.Holder() == 0 {
-		exec.at = in.Number
+		exec.nextStep = in.Number
 		exec.pending = &store.Pending{For: store.PendingAssignment, DueMs: tx.NowMs + int64(a.WithinSeconds)*1000}
 	}
 }

@@ -13,7 +13,7 @@ import (
 // step until the response arrives as run.answer.
 func runWebhookStep(tx *Tx, exec *ruleExecution, in store.Instruction) error {
 	s := in.Step.Webhook
-	exec.at, exec.run.At = in.Number, uint16(in.Number)
+	exec.nextStep, exec.run.At = in.Number, uint16(in.Number)
 	if tx.Runs.Len() < MaxRuns { // otherwise the run is about to end, and no call must be announced
 		tx.beginWebhookStep(*s, &exec.run)
 	}
@@ -23,7 +23,7 @@ func runWebhookStep(tx *Tx, exec *ruleExecution, in store.Instruction) error {
 
 // lacksOtherwiseSteps reports whether the run's current step has no otherwise steps.
 func lacksOtherwiseSteps(exec *ruleExecution) bool {
-	return exec.at >= len(exec.program) || exec.program[exec.at].Otherwise == exec.program[exec.at].Next
+	return exec.nextStep >= len(exec.program) || exec.program[exec.nextStep].Otherwise == exec.program[exec.nextStep].Next
 }
 
 // WebhookFailures returns the failures that an AnswerRun can report.
@@ -153,8 +153,8 @@ func DueWebhooks(view *store.State) iter.Seq[store.DueWebhook] {
 	}
 }
 
-// handleWebhookTimer handles the timer of a run that waits in a webhook step: it times out the current
-// attempt or starts the next. It returns false if the run waits for something else.
+// handleWebhookTimer handles the timer of a run that waits in a webhook step: it times out the
+// current attempt or starts the next. It returns false if the run waits for something else.
 func (tx *Tx) handleWebhookTimer(handle store.RunHandle) bool {
 	run, _ := tx.Runs.Get(handle)
 	step, ok := run.Webhook(tx.State)
@@ -186,10 +186,10 @@ func (tx *Tx) failWebhookAttempt(run store.Run, step store.WebhookStep, reason s
 	tx.Timers.Put(run.Timer())
 }
 
-// resumeAfterWebhook resumes a run after its webhook step. If met is false, the run continues with the
-// step's Otherwise, or ends with outcome if that is empty.
+// resumeAfterWebhook resumes a run after its webhook step. If met is false, the run continues with
+// the step's Otherwise, or ends with outcome if that is empty.
 func (tx *Tx) resumeAfterWebhook(run store.Run, met bool, outcome string) {
-	tx.rules.firings = append(tx.rules.firings, triggerFiring{conversation: run.Conversation, word: outcome, run: run.Handle, coverage: met})
+	tx.rules.firings = append(tx.rules.firings, triggerFiring{conversation: run.Conversation, value: outcome, run: run.Handle, conditionMet: met})
 }
 
 // MaxWebhookValues limits the values taken from a webhook step's response.

@@ -130,7 +130,7 @@ func TestRuleLimits(t *testing.T) {
 // TestRuleReferencesMustExist: a rule is not put in force with a reference to nothing.
 // With what a condition compares is no such reference.
 func TestRuleReferencesMustExist(t *testing.T) {
-	l := newConditionHarness(t)
+	h := newConditionHarness(t)
 	body := `{"on":{"on":"no_reply","for_seconds":5,"inbox":"%[1]s","team":"%[2]s"},
 		"when":{"any":[{"field":"team.eligible","of":"%[2]s","op":"is","value":"true"},{"field":"conversation.assignee","op":"in","values":["ana","%[3]s"]}]},
 		"steps":[{"assign":{"team":"%[2]s","otherwise":[{"follow":{"agent":"%[3]s"}}]}},{"branch":{"if":{"field":"conversation.inbox","op":"is","value":"%[1]s"},"else":[{"move":{"inbox":"%[1]s"}}]}}%[4]s]}`
@@ -145,12 +145,12 @@ func TestRuleReferencesMustExist(t *testing.T) {
 			t.Fatal(err)
 		}
 		id := store.RuleID("r" + arguments[0])
-		l.mustApply(PutRule{ID: id, Name: "R", RuleBody: b})
+		h.mustApply(PutRule{ID: id, Name: "R", RuleBody: b})
 		check := struct{ fields []store.FieldError }{}
 		if want != "" {
-			check.fields = l.mustReject(PublishRule{id}).Fields
+			check.fields = h.mustReject(PublishRule{id}).Fields
 		} else {
-			l.mustApply(PublishRule{id})
+			h.mustApply(PublishRule{id})
 		}
 		var fieldErrors []string
 		for _, f := range check.fields {
@@ -164,10 +164,10 @@ func TestRuleReferencesMustExist(t *testing.T) {
 
 // TestRuleDryRun: the answer names what failed, with what was found there.
 func TestRuleDryRun(t *testing.T) {
-	l := newConditionHarness(t)
-	c, _ := l.state.Conversations.ByID("c2")
-	p2, _ := l.state.Contacts.ByID("p2")
-	late, _ := l.state.Inboxes.ByID("late")
+	h := newConditionHarness(t)
+	c, _ := h.state.Conversations.ByID("c2")
+	p2, _ := h.state.Contacts.ByID("p2")
+	late, _ := h.state.Inboxes.ByID("late")
 	for _, test := range []struct {
 		body, pointer, says string
 		q                   RuleTrial
@@ -185,7 +185,7 @@ func TestRuleDryRun(t *testing.T) {
 		if err := json.Unmarshal([]byte(test.body), &b); err != nil {
 			t.Fatal(err)
 		}
-		if got := TryRule(b, l.state, test.q); got != (store.RuleTrialResult{Answers: test.pointer == "", Pointer: test.pointer, Says: test.says}) {
+		if got := TryRule(b, h.state, test.q); got != (store.RuleTrialResult{Answers: test.pointer == "", Pointer: test.pointer, Says: test.says}) {
 			t.Errorf("%s: %+v", test.body, got)
 		}
 	}
@@ -204,20 +204,20 @@ func TestRemovalsWarnOfRules(t *testing.T) {
 		"schedule": {On: store.Trigger{On: store.OnOpened}, Steps: []store.Step{{Wait: &store.WaitStep{Schedule: "schedule", Until: "opened"}}}},
 	} {
 		for state, want := range map[string]store.Warnings{"draft": 0, "paused": 0, "published": store.WarnNamedByRules} {
-			l := newHarness(t)
-			l.mustApply(PutAgent{ID: "agent", Name: "A"}, PutTeam{ID: "team", Name: "T"}, PutInbox{ID: "inbox", Name: "I"},
+			h := newHarness(t)
+			h.mustApply(PutAgent{ID: "agent", Name: "A"}, PutTeam{ID: "team", Name: "T"}, PutInbox{ID: "inbox", Name: "I"},
 				PutSchedule{ID: "schedule", Name: "S", Zone: "UTC", Weekly: []WeeklyHours{{[]string{"mon"}, "09:00", "17:00"}}})
-			l.mustApply(PutRule{ID: "r", Name: "R", RuleBody: body})
+			h.mustApply(PutRule{ID: "r", Name: "R", RuleBody: body})
 			if state != "draft" {
-				l.mustApply(PublishRule{"r"})
+				h.mustApply(PublishRule{"r"})
 			}
 			if state == "paused" {
-				l.mustApply(PauseRule{"r"})
+				h.mustApply(PauseRule{"r"})
 			}
 			remove := map[string]Command{"team": DeleteTeam{"team"}, "agent": DeleteAgent{ID: "agent"}, "inbox": DeleteInbox{"inbox"}, "schedule": DeleteSchedule{"schedule"}}
 			resourceKind := map[string]store.Noun{"team": store.NounTeam, "agent": store.NounAgent, "inbox": store.NounInbox, "schedule": store.NounSchedule}[name]
-			named := slices.Equal(RulesNaming(l.state, resourceKind, name), []store.RuleID{"r"})
-			if got := l.mustApply(remove[name])[0].Result.Warnings; got&store.WarnNamedByRules != want || named != (want != 0) {
+			named := slices.Equal(RulesNaming(h.state, resourceKind, name), []store.RuleID{"r"})
+			if got := h.mustApply(remove[name])[0].Result.Warnings; got&store.WarnNamedByRules != want || named != (want != 0) {
 				t.Errorf("%s, %s: %v, named %v", name, state, got.Names(), named)
 			}
 		}
@@ -227,29 +227,29 @@ func TestRemovalsWarnOfRules(t *testing.T) {
 // TestReferenceDeletedBeforePublishing: what is deleted behind the writing of a rule is found
 // when it is put in force, by publishing, resuming or rolling back.
 func TestReferenceDeletedBeforePublishing(t *testing.T) {
-	l := newHarness(t)
+	h := newHarness(t)
 	body := ruleWithID("r")
 	body.Steps = []store.Step{{Assign: &store.AssignStep{Team: "team"}}}
-	l.mustApply(PutTeam{ID: "team", Name: "T"}, body, PublishRule{"r"})
-	row, _ := l.state.Rules.ByID("r")
-	l.mustApply(PauseRule{"r"}, DeleteTeam{"team"})
+	h.mustApply(PutTeam{ID: "team", Name: "T"}, body, PublishRule{"r"})
+	row, _ := h.state.Rules.ByID("r")
+	h.mustApply(PauseRule{"r"}, DeleteTeam{"team"})
 	for _, c := range []Command{PublishRule{"r"}, ResumeRule{"r"}, RollBackRule{"r", row.Revision}} {
-		r := l.mustReject(c)
+		r := h.mustReject(c)
 		if r.Reason != store.UnknownReference || len(r.Fields) != 1 || r.Fields[0].Pointer != "/steps/0/assign/team" || r.Fields[0].Code != "unknown_team" {
 			t.Errorf("%T: %+v", c, r)
 		}
 	}
-	l.mustApply(PutTeam{ID: "team", Name: "T"}, ResumeRule{"r"})
+	h.mustApply(PutTeam{ID: "team", Name: "T"}, ResumeRule{"r"})
 }
 
 // TestUnknownReferencesAreLimited: a refusal names the first of them only.
 func TestUnknownReferencesAreLimited(t *testing.T) {
 	for _, n := range []int{store.MaxUnknownTold, store.MaxUnknownTold + 1} {
-		l := newHarness(t)
+		h := newHarness(t)
 		body := ruleWithID("r")
 		body.Steps = slices.Repeat([]store.Step{{Follow: &store.FollowStep{Agent: "x"}}}, n)
-		l.mustApply(body)
-		if r := l.mustReject(PublishRule{"r"}); len(r.Fields) != store.MaxUnknownTold {
+		h.mustApply(body)
+		if r := h.mustReject(PublishRule{"r"}); len(r.Fields) != store.MaxUnknownTold {
 			t.Errorf("%d of %d are named", len(r.Fields), n)
 		}
 	}
@@ -259,11 +259,11 @@ func TestUnknownReferencesAreLimited(t *testing.T) {
 // inbox by which it comes, as when it is submitted: not about a conversation that the
 // contact would open there.
 func TestFormRuleDryRun(t *testing.T) {
-	l := newRuleHarness(t)
-	l.mustApply(PutInbox{ID: "web", Name: "Web"}, PutContact{ID: "q", Name: "Q"})
-	web, _ := l.state.Inboxes.ByID("web")
-	p, _ := l.state.Contacts.ByID("p")
-	q, _ := l.state.Contacts.ByID("q")
+	h := newRuleHarness(t)
+	h.mustApply(PutInbox{ID: "web", Name: "Web"}, PutContact{ID: "q", Name: "Q"})
+	web, _ := h.state.Inboxes.ByID("web")
+	p, _ := h.state.Contacts.ByID("p")
+	q, _ := h.state.Contacts.ByID("q")
 	in := func(inbox store.InboxID, field, value string) store.RuleBody {
 		return store.RuleBody{On: store.Trigger{On: store.OnFormSubmitted, Inbox: inbox}, When: &store.Condition{Field: field, Op: store.OpIs, Value: value}}
 	}
@@ -277,9 +277,9 @@ func TestFormRuleDryRun(t *testing.T) {
 		"by none":      {in("i", "form", "f"), RuleTrial{Contact: p.Handle, Form: "f"}, "/on/inbox"},
 		"what is open": {in("web", "conversation.inbox", "i"), RuleTrial{Contact: p.Handle, Inbox: web.Handle}, ""},
 		"nothing open": {in("web", "conversation.inbox", "web"), RuleTrial{Contact: q.Handle, Inbox: web.Handle}, "/when"},
-		"of it":        {in("i", "conversation.inbox", "i"), RuleTrial{Conversation: l.conversation("c").Handle}, ""},
+		"of it":        {in("i", "conversation.inbox", "i"), RuleTrial{Conversation: h.conversation("c").Handle}, ""},
 	} {
-		if got := TryRule(test.body, l.state, test.q); got.Pointer != test.pointer || got.Answers != (test.pointer == "") {
+		if got := TryRule(test.body, h.state, test.q); got.Pointer != test.pointer || got.Answers != (test.pointer == "") {
 			t.Errorf("%s: %+v, want %q", name, got, test.pointer)
 		}
 	}

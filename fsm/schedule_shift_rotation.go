@@ -25,8 +25,8 @@ func (tx *Tx) shiftChangedAgents(was, row store.Schedule, name string) bool {
 		!slices.Equal(was.ToldDuty(before).Agents, row.ToldDuty(after).Agents)
 }
 
-// preserveShiftRotations sets the TurnOffset of each of shifts, so that it continues its rotation in was. A
-// shift with a new name continues the one that it replaces in the list.
+// preserveShiftRotations sets the TurnOffset of each of shifts, so that it continues its rotation
+// in was. A shift with a new name continues the one that it replaces in the list.
 func (tx *Tx) preserveShiftRotations(was store.Schedule, shifts []store.ShiftRow) {
 	if tx.Semantics < shiftEditsSince {
 		return
@@ -67,8 +67,8 @@ func turnOffset(was store.Schedule, i int, shift store.ShiftRow, nowMs int64) ui
 	return uint16(((entry-int(turn))%n + n) % n)
 }
 
-// successorInRoster returns the index in list of the entry that takes over the turn of old[at]: the same
-// entry, a new one in its place, or the next one that remains. It returns false if no entry
+// successorInRoster returns the index in list of the entry that takes over the turn of old[at]: the
+// same entry, a new one in its place, or the next one that remains. It returns false if no entry
 // remains, or if their order has changed.
 func successorInRoster(list, old store.Roster, at int) (entry int, ok bool) {
 	places := make([]int, len(old)) // of each old entry in list; -1 if it is gone

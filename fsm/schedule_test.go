@@ -63,53 +63,53 @@ func officeSchedule(ahead store.Horizon, shifts ...string) PutSchedule {
 }
 
 // scheduleEvents returns what the last entry told of schedules.
-func (l *harness) scheduleEvents() (list []string) {
-	for rec := range l.state.Records.From(store.RecordID{Index: l.state.Index, N: 0}) {
+func (h *harness) scheduleEvents() (list []string) {
+	for rec := range h.state.Records.From(store.RecordID{Index: h.state.Index, N: 0}) {
 		list = append(list, strings.TrimSpace(rec.Event.String()+" "+rec.Shift))
 	}
 	return list
 }
 
-func (l *harness) wantScheduleEvents(want ...string) {
-	l.t.Helper()
-	if got := l.scheduleEvents(); fmt.Sprint(got) != fmt.Sprint(want) {
-		l.t.Errorf("told %q, not %q", got, want)
+func (h *harness) wantScheduleEvents(want ...string) {
+	h.t.Helper()
+	if got := h.scheduleEvents(); fmt.Sprint(got) != fmt.Sprint(want) {
+		h.t.Errorf("told %q, not %q", got, want)
 	}
 }
 
 // What a node computed a while before it is applied holds from then on: what has
 // turned meanwhile is not told as a turn of its own.
 func TestHorizonAppliesFromCurrentTime(t *testing.T) {
-	l := newHarness(t)
-	now := l.nowMs
-	l.mustApply(officeSchedule(newHorizon(now-10, 0, store.Flip{AtMs: now - 5, On: 1}, store.Flip{AtMs: now, On: 3}, store.Flip{AtMs: now + 1000, On: 0}), "early"))
-	l.wantScheduleEvents("schedule.changed", "schedule.opened", "shift.began early")
-	row, _ := l.state.Schedules.ByID("office")
+	h := newHarness(t)
+	now := h.nowMs
+	h.mustApply(officeSchedule(newHorizon(now-10, 0, store.Flip{AtMs: now - 5, On: 1}, store.Flip{AtMs: now, On: 3}, store.Flip{AtMs: now + 1000, On: 0}), "early"))
+	h.wantScheduleEvents("schedule.changed", "schedule.opened", "shift.began early")
+	row, _ := h.state.Schedules.ByID("office")
 	if len(row.Ahead.Flips) != 1 || row.Ahead.FromMs != now {
 		t.Errorf("kept %+v", row.Ahead)
 	}
-	if due, ok := l.state.NextDue(); !ok || due != now+1000 {
+	if due, ok := h.state.NextDue(); !ok || due != now+1000 {
 		t.Errorf("the next is due at %d", due-now)
 	}
 }
 
 // Every turn is told with the moment it was due, in order, however late.
 func TestScheduleTransitionsAfterDowntime(t *testing.T) {
-	l := newHarness(t)
-	now := l.nowMs
-	l.mustApply(officeSchedule(newHorizon(now, 1, store.Flip{AtMs: now + 1000, On: 0}, store.Flip{AtMs: now + 2000, On: 1}), "early"))
-	l.nowMs += 10_000
-	l.apply()
-	l.wantScheduleEvents("schedule.closed", "schedule.opened")
+	h := newHarness(t)
+	now := h.nowMs
+	h.mustApply(officeSchedule(newHorizon(now, 1, store.Flip{AtMs: now + 1000, On: 0}, store.Flip{AtMs: now + 2000, On: 1}), "early"))
+	h.nowMs += 10_000
+	h.apply()
+	h.wantScheduleEvents("schedule.closed", "schedule.opened")
 	due := []int64{now + 1000, now + 2000}
-	for rec := range l.state.Records.From(store.RecordID{Index: l.state.Index, N: 0}) {
+	for rec := range h.state.Records.From(store.RecordID{Index: h.state.Index, N: 0}) {
 		if rec.FromMs != due[0] || rec.Actor != "system:timer" {
 			t.Errorf("%s was due at %d by %s", rec.Event, rec.FromMs-now, rec.Actor)
 		}
 		due = due[1:]
 	}
-	if l.state.Timers.Len() != 0 {
-		t.Errorf("%d timers are left", l.state.Timers.Len())
+	if h.state.Timers.Len() != 0 {
+		t.Errorf("%d timers are left", h.state.Timers.Len())
 	}
 }
 
@@ -136,16 +136,16 @@ func TestScheduleIsOpenBeforeTimersFire(t *testing.T) {
 
 // A change of the shifts is judged by their names, not by their places.
 func TestShiftsByName(t *testing.T) {
-	l := newHarness(t)
-	l.mustApply(officeSchedule(newHorizon(l.nowMs, 1|2), "early", "late"))
-	l.mustApply(officeSchedule(newHorizon(l.nowMs, 1|4), "late", "early"))
-	l.wantScheduleEvents("schedule.changed")
-	l.mustApply(officeSchedule(newHorizon(l.nowMs, 1|2), "night"))
-	l.wantScheduleEvents("schedule.changed", "shift.ended early", "shift.began night")
-	l.mustApply(DeleteSchedule{"office"})
-	l.wantScheduleEvents("shift.ended night", "schedule.closed", "schedule.removed")
-	l.mustApply(officeSchedule(newHorizon(l.nowMs, 0)))
-	if row, _ := l.state.Schedules.ByID("office"); row.Handle != 1 {
+	h := newHarness(t)
+	h.mustApply(officeSchedule(newHorizon(h.nowMs, 1|2), "early", "late"))
+	h.mustApply(officeSchedule(newHorizon(h.nowMs, 1|4), "late", "early"))
+	h.wantScheduleEvents("schedule.changed")
+	h.mustApply(officeSchedule(newHorizon(h.nowMs, 1|2), "night"))
+	h.wantScheduleEvents("schedule.changed", "shift.ended early", "shift.began night")
+	h.mustApply(DeleteSchedule{"office"})
+	h.wantScheduleEvents("shift.ended night", "schedule.closed", "schedule.removed")
+	h.mustApply(officeSchedule(newHorizon(h.nowMs, 0)))
+	if row, _ := h.state.Schedules.ByID("office"); row.Handle != 1 {
 		t.Errorf("it came back as %d", row.Handle)
 	}
 }
@@ -153,12 +153,12 @@ func TestShiftsByName(t *testing.T) {
 // A top-up that was computed from another schedule, or is out of order, changes
 // nothing; one by other zones holds from now on.
 func TestExtendSchedule(t *testing.T) {
-	l := newHarness(t)
-	now := l.nowMs
-	l.mustApply(officeSchedule(newHorizon(now, 0, store.Flip{AtMs: now + 1000, On: 1})))
-	row, _ := l.state.Schedules.ByID("office")
+	h := newHarness(t)
+	now := h.nowMs
+	h.mustApply(officeSchedule(newHorizon(now, 0, store.Flip{AtMs: now + 1000, On: 1})))
+	row, _ := h.state.Schedules.ByID("office")
 	other := newHorizon(now, 0, store.Flip{AtMs: now + 5000, On: 1})
-	if r := l.mustReject(ExtendSchedule{"office", row.Revision + 1, other}); r.Reason != store.RevisionMismatch || r.Revision != row.Revision {
+	if r := h.mustReject(ExtendSchedule{"office", row.Revision + 1, other}); r.Reason != store.RevisionMismatch || r.Revision != row.Revision {
 		t.Errorf("refused for %+v", r)
 	}
 	for name, bad := range map[string]store.Horizon{
@@ -167,23 +167,23 @@ func TestExtendSchedule(t *testing.T) {
 		"no such shift": newHorizon(now, 2), "no such shift later": newHorizon(now, 0, store.Flip{AtMs: now + 1, On: 2}),
 		"far": {FromMs: now, UntilMs: now + store.MaxHorizonMs + 1}, "backwards": {FromMs: now, UntilMs: now - 1},
 	} {
-		if r := l.mustReject(ExtendSchedule{"office", row.Revision, bad}); r.Reason != store.Invalid {
+		if r := h.mustReject(ExtendSchedule{"office", row.Revision, bad}); r.Reason != store.Invalid {
 			t.Errorf("%s: %+v", name, r)
 		}
 	}
-	l.mustApply(ExtendSchedule{"office", row.Revision, other})
-	if now, _ := l.state.Schedules.ByID("office"); now.Ahead.Flips[0].AtMs != l.nowMs+1000 || now.Revision != row.Revision {
+	h.mustApply(ExtendSchedule{"office", row.Revision, other})
+	if now, _ := h.state.Schedules.ByID("office"); now.Ahead.Flips[0].AtMs != h.nowMs+1000 || now.Revision != row.Revision {
 		t.Errorf("one that knows no more was taken: %+v", now.Ahead)
 	}
 	other.Zones = "2"
-	l.mustApply(ExtendSchedule{"office", row.Revision, other})
-	if due, _ := l.state.NextDue(); due != now+5000 || l.state.Timers.Len() != 1 {
-		t.Errorf("the next is due at %d, of %d timers", due-now, l.state.Timers.Len())
+	h.mustApply(ExtendSchedule{"office", row.Revision, other})
+	if due, _ := h.state.NextDue(); due != now+5000 || h.state.Timers.Len() != 1 {
+		t.Errorf("the next is due at %d, of %d timers", due-now, h.state.Timers.Len())
 	}
 }
 
 func TestScheduleLimits(t *testing.T) {
-	l := newHarness(t)
+	h := newHarness(t)
 	hours := func(n int) (list []WeeklyHours) {
 		for range n {
 			list = append(list, WeeklyHours{[]string{"mon"}, "09:00", "10:00"})
@@ -204,7 +204,7 @@ func TestScheduleLimits(t *testing.T) {
 		return officeSchedule(store.Horizon{}, names...).Shifts
 	}
 	turns := func(n int) store.Horizon {
-		h := newHorizon(l.nowMs, 0)
+		h := newHorizon(h.nowMs, 0)
 		for i := range n {
 			h.Flips = append(h.Flips, store.Flip{AtMs: h.FromMs + 1 + int64(i), On: 1})
 		}
@@ -227,18 +227,18 @@ func TestScheduleLimits(t *testing.T) {
 		"/zone":    func(n int) PutSchedule { return PutSchedule{Zone: strings.Repeat("z", store.MaxZoneBytes+n)} },
 		"/weekly ": func(n int) PutSchedule { return PutSchedule{Ahead: turns(store.MaxFlips + n)} },
 	} {
-		l.mustApply(of(make(0)))
-		if r := l.mustReject(of(make(1))); r.Reason != store.Invalid || len(r.Fields) != 1 || r.Fields[0].Pointer != strings.TrimSpace(pointer) {
+		h.mustApply(of(make(0)))
+		if r := h.mustReject(of(make(1))); r.Reason != store.Invalid || len(r.Fields) != 1 || r.Fields[0].Pointer != strings.TrimSpace(pointer) {
 			t.Errorf("%s: %+v", pointer, r)
 		}
 	}
 	for i := range store.MaxSchedules - 1 {
-		l.mustApply(PutSchedule{ID: store.ScheduleID(fmt.Sprint(i)), Name: "N", Zone: "UTC"})
+		h.mustApply(PutSchedule{ID: store.ScheduleID(fmt.Sprint(i)), Name: "N", Zone: "UTC"})
 	}
-	if r := l.mustReject(PutSchedule{ID: "more", Name: "N", Zone: "UTC"}); r.Reason != store.TooManySchedules {
+	if r := h.mustReject(PutSchedule{ID: "more", Name: "N", Zone: "UTC"}); r.Reason != store.TooManySchedules {
 		t.Errorf("refused for %+v", r)
 	}
-	l.mustApply(officeSchedule(store.Horizon{}), DeleteSchedule{"7"}, PutSchedule{ID: "more", Name: "N", Zone: "UTC"})
+	h.mustApply(officeSchedule(store.Horizon{}), DeleteSchedule{"7"}, PutSchedule{ID: "more", Name: "N", Zone: "UTC"})
 }
 
 func TestTimesOfDay(t *testing.T) {
@@ -250,7 +250,8 @@ func TestTimesOfDay(t *testing.T) {
 	}
 }
 
-// TestShiftRotationOnDate counts turns in whole days: weeks from a weekday on, or the days of the shift.
+// TestShiftRotationOnDate counts turns in whole days: weeks from a weekday on, or the days of the
+// shift.
 func TestShiftRotationOnDate(t *testing.T) {
 	date := func(text string) int {
 		at, err := time.Parse(time.DateOnly, text)
@@ -287,34 +288,34 @@ const hourMs = 3_600_000
 
 // scheduleWithTransitions returns a schedule that opens and closes by turns at the given times, in
 // milliseconds from now, and is open at first.
-func scheduleWithTransitions(l *harness, id store.ScheduleID, flips ...int64) PutSchedule {
-	h := store.Horizon{Zones: "test", FromMs: l.nowMs, UntilMs: l.nowMs + 35*store.DayMs, On: 1}
+func scheduleWithTransitions(h *harness, id store.ScheduleID, flips ...int64) PutSchedule {
+	ahead := store.Horizon{Zones: "test", FromMs: h.nowMs, UntilMs: h.nowMs + 35*store.DayMs, On: 1}
 	for i, at := range flips {
-		h.Flips = append(h.Flips, store.Flip{AtMs: l.nowMs + at, On: uint32(i % 2)})
+		ahead.Flips = append(ahead.Flips, store.Flip{AtMs: h.nowMs + at, On: uint32(i % 2)})
 	}
-	return PutSchedule{ID: id, Name: string(id), Zone: "UTC", Ahead: h,
-		Weekly: []WeeklyHours{{Days: []string{"mon"}, From: "09:00", To: formatRFC3339(l.nowMs + int64(len(flips))*60_000)[11:16]}}}
+	return PutSchedule{ID: id, Name: string(id), Zone: "UTC", Ahead: ahead,
+		Weekly: []WeeklyHours{{Days: []string{"mon"}, From: "09:00", To: formatRFC3339(h.nowMs + int64(len(flips))*60_000)[11:16]}}}
 }
 
 // advanceBy lets everything happen that is due up to a moment from now on.
-func (l *harness) advanceBy(ms int64) {
-	l.t.Helper()
-	for end := l.nowMs + ms; ; {
-		due, ok := l.state.NextDue()
+func (h *harness) advanceBy(ms int64) {
+	h.t.Helper()
+	for end := h.nowMs + ms; ; {
+		due, ok := h.state.NextDue()
 		if !ok || due > end {
-			l.nowMs = end
-			l.apply()
+			h.nowMs = end
+			h.apply()
 			return
 		}
-		l.nowMs = max(l.nowMs, due)
-		l.apply()
+		h.nowMs = max(h.nowMs, due)
+		h.apply()
 	}
 }
 
-func setUpWaitingCustomer(l *harness, hours string) {
-	l.setUpTeam(2, store.RotationSettings{})
-	l.mustApply(scheduleWithTransitions(l, "office", hourMs, 16*hourMs, 24*hourMs))
-	l.mustApply(PutTeam{ID: "t", Name: "T", Members: []TeamMember{{Agent: agentID(0)}, {Agent: agentID(1)}},
+func setUpWaitingCustomer(h *harness, hours string) {
+	h.setUpTeam(2, store.RotationSettings{})
+	h.mustApply(scheduleWithTransitions(h, "office", hourMs, 16*hourMs, 24*hourMs))
+	h.mustApply(PutTeam{ID: "t", Name: "T", Members: []TeamMember{{Agent: agentID(0)}, {Agent: agentID(1)}},
 		Escalations: []EscalationSettings{{When: "no_reply", AfterSeconds: 4 * 3600, Do: "next", Hours: hours}}},
 		PutInbox{ID: "i", Name: "I", Assignment: InboxAssignment{Mode: "rotation", Team: "t", Hours: "office"}},
 		setAvailable(0), setAvailable(1), ReceiveMessage{Inbox: "i", ID: "m", From: store.Sender{Address: "+1"}, MintedContact: "x", MintedID: "c"})
@@ -327,14 +328,14 @@ func TestEscalationInWorkingHours(t *testing.T) {
 		hours  string
 		passed int64 // when it goes on to the next
 	}{{"", 4 * hourMs}, {"always", 4 * hourMs}, {"inbox", 19 * hourMs}, {"office", 19 * hourMs}} {
-		l := newHarness(t)
-		setUpWaitingCustomer(l, c.hours)
-		l.advanceBy(c.passed - 1)
-		if l.assigneeOf("c") != agentID(0) {
+		h := newHarness(t)
+		setUpWaitingCustomer(h, c.hours)
+		h.advanceBy(c.passed - 1)
+		if h.assigneeOf("c") != agentID(0) {
 			t.Errorf("hours %q: it went on too early", c.hours)
 		}
-		l.advanceBy(1)
-		if l.assigneeOf("c") != agentID(1) {
+		h.advanceBy(1)
+		if h.assigneeOf("c") != agentID(1) {
 			t.Errorf("hours %q: it did not go on when it was due", c.hours)
 		}
 	}
@@ -351,21 +352,21 @@ func TestChangedScheduleMovesTheClock(t *testing.T) {
 		{"it opens again at once", nil, 3 * hourMs},
 		{"tomorrow is a holiday", []int64{0, 38 * hourMs}, 41 * hourMs},
 	} {
-		l := newHarness(t)
-		setUpWaitingCustomer(l, "inbox")
-		l.advanceBy(2 * hourMs)
-		next := scheduleWithTransitions(l, "office", c.flips...)
+		h := newHarness(t)
+		setUpWaitingCustomer(h, "inbox")
+		h.advanceBy(2 * hourMs)
+		next := scheduleWithTransitions(h, "office", c.flips...)
 		if len(c.flips) > 0 {
-			next.Ahead.On, next.Ahead.Flips = 0, []store.Flip{{AtMs: l.nowMs + c.flips[1], On: 1}}
+			next.Ahead.On, next.Ahead.Flips = 0, []store.Flip{{AtMs: h.nowMs + c.flips[1], On: 1}}
 		}
 		next.Name = c.name
-		l.mustApply(next)
-		l.advanceBy(c.passed - 1)
-		if l.assigneeOf("c") != agentID(0) {
+		h.mustApply(next)
+		h.advanceBy(c.passed - 1)
+		if h.assigneeOf("c") != agentID(0) {
 			t.Errorf("%s: it went on too early", c.name)
 		}
-		l.advanceBy(1)
-		if l.assigneeOf("c") != agentID(1) {
+		h.advanceBy(1)
+		if h.assigneeOf("c") != agentID(1) {
 			t.Errorf("%s: it did not go on when it was due", c.name)
 		}
 	}
@@ -374,16 +375,16 @@ func TestChangedScheduleMovesTheClock(t *testing.T) {
 // TestInboxScheduleChangeMovesClock: the clock of the inbox is that of its schedule, also when it
 // gets another one, or none.
 func TestInboxScheduleChangeMovesClock(t *testing.T) {
-	l := newHarness(t)
-	setUpWaitingCustomer(l, "inbox")
-	l.advanceBy(2 * hourMs)
-	l.mustApply(PutInbox{ID: "i", Name: "I", Assignment: InboxAssignment{Mode: "rotation", Team: "t"}})
-	l.advanceBy(2*hourMs - 1)
-	if l.assigneeOf("c") != agentID(0) {
+	h := newHarness(t)
+	setUpWaitingCustomer(h, "inbox")
+	h.advanceBy(2 * hourMs)
+	h.mustApply(PutInbox{ID: "i", Name: "I", Assignment: InboxAssignment{Mode: "rotation", Team: "t"}})
+	h.advanceBy(2*hourMs - 1)
+	if h.assigneeOf("c") != agentID(0) {
 		t.Error("it went on too early")
 	}
-	l.advanceBy(1)
-	if l.assigneeOf("c") != agentID(1) {
+	h.advanceBy(1)
+	if h.assigneeOf("c") != agentID(1) {
 		t.Error("it did not go on when it was due")
 	}
 }
@@ -415,41 +416,42 @@ func TestScheduleOpenDuration(t *testing.T) {
 // TestRulesInWorkingHours: a rule about a customer who waits stands still, too, and one that
 // counts all the time answers before it, though it waits for longer.
 func TestRulesInWorkingHours(t *testing.T) {
-	l := newHarness(t)
-	l.setUpTeam(2, store.RotationSettings{})
-	l.mustApply(scheduleWithTransitions(l, "office", hourMs, 16*hourMs, 24*hourMs),
+	h := newHarness(t)
+	h.setUpTeam(2, store.RotationSettings{})
+	h.mustApply(scheduleWithTransitions(h, "office", hourMs, 16*hourMs, 24*hourMs),
 		PutInbox{ID: "i", Name: "I", Assignment: InboxAssignment{Mode: "rotation", Team: "t", Hours: "office"}}, setAvailable(0))
 	for id, on := range map[store.RuleID]store.Trigger{
 		"open": {On: store.OnNoReply, ForSeconds: 4 * 3600, Hours: "inbox"},
 		"all":  {On: store.OnNoReply, ForSeconds: 5 * 3600},
 	} {
-		l.mustApply(PutRule{ID: id, Name: string(id), RuleBody: store.RuleBody{On: on, Steps: []store.Step{{AddTag: &store.TagStep{Tag: string(id)}}}}}, PublishRule{id})
+		h.mustApply(PutRule{ID: id, Name: string(id), RuleBody: store.RuleBody{On: on, Steps: []store.Step{{AddTag: &store.TagStep{Tag: string(id)}}}}}, PublishRule{id})
 	}
-	l.mustApply(ReceiveMessage{Inbox: "i", ID: "m", From: store.Sender{Address: "+1"}, MintedContact: "x", MintedID: "c"})
+	h.mustApply(ReceiveMessage{Inbox: "i", ID: "m", From: store.Sender{Address: "+1"}, MintedContact: "x", MintedID: "c"})
 	for _, c := range []struct {
 		after int64
 		tags  int
 	}{{5*hourMs - 1, 0}, {1, 1}, {14*hourMs - 1, 1}, {1, 2}} {
-		l.advanceBy(c.after)
-		if got := l.conversation("c").Tags; len(got) != c.tags {
+		h.advanceBy(c.after)
+		if got := h.conversation("c").Tags; len(got) != c.tags {
 			t.Errorf("after %d more: %v, want %d tags", c.after, got, c.tags)
 		}
 	}
-	l.applyAs(agentID(0), replyCommand("c", "a"))
-	if p := l.conversation("c").Talk.ReplyWait; p.AskedBy != nil || p.Asked != 0 {
+	h.applyAs(agentID(0), replyCommand("c", "a"))
+	if p := h.conversation("c").Talk.ReplyWait; p.AskedBy != nil || p.Asked != 0 {
 		t.Errorf("an answer begins anew: %+v", p)
 	}
 }
 
-// TestScheduleUsedByEscalationCannotBeDeleted: a schedule by which an escalation counts is not removed.
+// TestScheduleUsedByEscalationCannotBeDeleted: a schedule by which an escalation counts is not
+// removed.
 func TestScheduleUsedByEscalationCannotBeDeleted(t *testing.T) {
-	l := newHarness(t)
-	setUpWaitingCustomer(l, "office")
-	l.mustApply(PutInbox{ID: "i", Name: "I", Assignment: InboxAssignment{Mode: "rotation", Team: "t"}})
-	if r := l.mustReject(DeleteSchedule{"office"}); r.Reason != store.InUse {
+	h := newHarness(t)
+	setUpWaitingCustomer(h, "office")
+	h.mustApply(PutInbox{ID: "i", Name: "I", Assignment: InboxAssignment{Mode: "rotation", Team: "t"}})
+	if r := h.mustReject(DeleteSchedule{"office"}); r.Reason != store.InUse {
 		t.Errorf("it was refused as %s", r.Reason)
 	}
-	if r := l.mustReject(PutTeam{ID: "t", Name: "T", Escalations: []EscalationSettings{{When: "waiting", AfterSeconds: 60, Do: "supervisors", Hours: "no-such"}}}); r.Reason != store.UnknownReference {
+	if r := h.mustReject(PutTeam{ID: "t", Name: "T", Escalations: []EscalationSettings{{When: "waiting", AfterSeconds: 60, Do: "supervisors", Hours: "no-such"}}}); r.Reason != store.UnknownReference {
 		t.Errorf("a schedule that is not there was refused as %s", r.Reason)
 	}
 }

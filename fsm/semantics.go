@@ -7,7 +7,8 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// The struct tags that give a field's feature level, and the enumeration of its values in gatedEnumValues.
+// The struct tags that give a field's feature level, and the enumeration of its values in
+// gatedEnumValues.
 const (
 	sinceTag = "since"
 	enumTag  = "enum"
@@ -136,8 +137,8 @@ func hasGatedFields(t reflect.Type, seen map[reflect.Type]bool) bool {
 	return false
 }
 
-// gatedEnumValues holds the feature level of every enum value and event type that came after the first
-// release. A key is the name of the enumeration, a space, and the value. It is read-only.
+// gatedEnumValues holds the feature level of every enum value and event type that came after the
+// first release. A key is the name of the enumeration, a space, and the value. It is read-only.
 //
 // A string field names its enumeration with the tag enum:"NAME", and Item.Needs then looks its
 // value up here. Apply writes such a value only behind `if tx.Semantics >= N`.

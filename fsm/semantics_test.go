@@ -26,8 +26,8 @@ var laterRights = map[Right]uint32{"backups.read": 4, "backups.write": 4, "chang
 // laterTables are tables of the state that came as a whole.
 var laterTables = map[string]uint32{"accounts": 8, "formermembers": 10, "tokens": 2, "sessions": 2, "credentials": 2, "tries": 2, "connectors": 5, "links": 5, "awaited": 5, "webhooks": 5, "deliveries": 5, "mirrors": 5, "helpdesks": 5, "pollcursors": 7, "traces": 5, "lastassignees": 5, "texts": 6, "replypaths": 7, "faileditems": 10}
 
-// taggedWord matches a row of gatedEnumValues that a field refers to with its enum tag. A release may lack
-// the tag, so only TestReleasedValues can tell whether such a line is new.
+// taggedWord matches a row of gatedEnumValues that a field refers to with its enum tag. A release
+// may lack the tag, so only TestReleasedValues can tell whether such a line is new.
 var taggedWord = regexp.MustCompile(`/\d+ takes `)
 
 // TestFeatureLevelCatalog: each command, field and word came with the semantics that it

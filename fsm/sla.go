@@ -178,8 +178,8 @@ func (tx *Tx) emitSideRecord(rec store.Record, c *store.Conversation) {
 	tx.message, tx.lastEvent = sent, notified
 }
 
-// handleDeadlineTimer handles TimerDeadline. It recomputes the deadline first, which can be early if it
-// was beyond a schedule's horizon.
+// handleDeadlineTimer handles TimerDeadline. It recomputes the deadline first, which can be early
+// if it was beyond a schedule's horizon.
 func (tx *Tx) handleDeadlineTimer(handle store.ConversationHandle) {
 	if c, ok := tx.Conversations.Get(handle); ok {
 		tx.setDeadline(&c)

@@ -11,98 +11,98 @@ import (
 )
 
 func TestBreachNotifies(t *testing.T) {
-	l := newHarness(t)
-	l.setUpTeam(2, store.RotationSettings{})
+	h := newHarness(t)
+	h.setUpTeam(2, store.RotationSettings{})
 	team := PutTeam{ID: "t", Name: "T", Members: []TeamMember{{Agent: agentID(0)}}, Supervisors: []ListedAgent{{agentID(1)}},
 		ServiceLevel: &ServiceLevelSettings{WithinSeconds: 60}}
 	notified := func(afterMs int64) (list []store.AgentID) {
 		t.Helper()
-		l.nowMs += afterMs
-		l.apply()
-		at := slices.IndexFunc(l.lastRecords(), func(rec store.Record) bool { return rec.Event == store.ServiceLevelBreached })
+		h.nowMs += afterMs
+		h.apply()
+		at := slices.IndexFunc(h.lastRecords(), func(rec store.Record) bool { return rec.Event == store.ServiceLevelBreached })
 		if at < 0 {
-			t.Fatalf("no breach in %+v", l.lastRecords())
+			t.Fatalf("no breach in %+v", h.lastRecords())
 		}
-		for _, n := range l.lastRecords()[at].Notices {
-			if agent, _ := l.state.Agents.Get(n.Agent); n.Kind == store.NoticeBreached {
+		for _, n := range h.lastRecords()[at].Notices {
+			if agent, _ := h.state.Agents.Get(n.Agent); n.Kind == store.NoticeBreached {
 				list = append(list, agent.ID)
 			}
 		}
 		return list
 	}
-	l.mustApply(openCommand("earlier"))
-	l.nowMs += 100_000
-	l.mustApply(team)
+	h.mustApply(openCommand("earlier"))
+	h.nowMs += 100_000
+	h.mustApply(team)
 	if got := notified(1); got != nil {
 		t.Errorf("a new target notified %v of a deadline in the past", got)
 	}
-	l.mustApply(openCommand("queued"))
+	h.mustApply(openCommand("queued"))
 	if got := notified(60_001); !slices.Equal(got, []store.AgentID{agentID(1)}) {
 		t.Errorf("a queued conversation notified %v, want the supervisor", got)
 	}
-	l.mustApply(setAvailable(0), openCommand("assigned"))
+	h.mustApply(setAvailable(0), openCommand("assigned"))
 	if got := notified(60_001); !slices.Equal(got, []store.AgentID{agentID(0)}) {
 		t.Errorf("an assigned conversation notified %v, want the assignee", got)
 	}
 }
 
 func TestNoResponseStateBeforeLevel7(t *testing.T) {
-	l := newHarnessAt(t, serviceLevelsSince-1)
-	l.setUpTeam(1, store.RotationSettings{DrainBurst: uint32Ptr(1)})
-	l.mustApply(openCommand("c1"), openCommand("c2"), setAvailable(0))
-	if q, _ := l.queue(); q.Waiting != 1 || q.Served != nil || l.conversation("c2").Response != (store.Response{}) {
-		t.Errorf("queue %+v, response %+v", q, l.conversation("c2").Response)
+	h := newHarnessAt(t, serviceLevelsSince-1)
+	h.setUpTeam(1, store.RotationSettings{DrainBurst: uint32Ptr(1)})
+	h.mustApply(openCommand("c1"), openCommand("c2"), setAvailable(0))
+	if q, _ := h.queue(); q.Waiting != 1 || q.Served != nil || h.conversation("c2").Response != (store.Response{}) {
+		t.Errorf("queue %+v, response %+v", q, h.conversation("c2").Response)
 	}
 }
 
 func TestQueuePositionsAndBacklog(t *testing.T) {
-	l, random := newHarness(t), rand.New(rand.NewPCG(1, 2))
-	l.setUpTeam(1, store.RotationSettings{})
+	h, random := newHarness(t), rand.New(rand.NewPCG(1, 2))
+	h.setUpTeam(1, store.RotationSettings{})
 	for i := range 200 {
-		l.state.Seq += random.Uint64N(200) // spread the queue over many blocks
-		l.mustApply(OpenConversation{ID: store.ConversationID(fmt.Sprint("c", i)), Inbox: "i", Contact: "p", Priority: uint8(random.IntN(3) * 4)})
+		h.state.Seq += random.Uint64N(200) // spread the queue over many blocks
+		h.mustApply(OpenConversation{ID: store.ConversationID(fmt.Sprint("c", i)), Inbox: "i", Contact: "p", Priority: uint8(random.IntN(3) * 4)})
 		if i%7 == 6 {
-			l.mustApply(CloseConversation{store.ConversationID(fmt.Sprint("c", i-3))})
+			h.mustApply(CloseConversation{store.ConversationID(fmt.Sprint("c", i-3))})
 		}
-		l.nowMs += 10
+		h.nowMs += 10
 	}
-	team, _ := l.state.Teams.ByID("t")
+	team, _ := h.state.Teams.ByID("t")
 	n := 0
-	for c := range l.state.Conversations.Queue(team.Handle) {
-		if n++; store.QueuePosition(l.state, &c) != n {
-			t.Fatalf("%s has position %d, want %d", c.ID, store.QueuePosition(l.state, &c), n)
+	for c := range h.state.Conversations.Queue(team.Handle) {
+		if n++; store.QueuePosition(h.state, &c) != n {
+			t.Fatalf("%s has position %d, want %d", c.ID, store.QueuePosition(h.state, &c), n)
 		}
 	}
-	first := l.conversation("c0")
+	first := h.conversation("c0")
 	want := []store.CustomerBacklog{{Team: team.Handle, Inbox: first.Inbox, Unassigned: 172, SinceMs: first.OpenedMs}}
-	if got := slices.Collect(store.CustomerBacklogs(l.state)); n != 172 || !slices.Equal(got, want) {
+	if got := slices.Collect(store.CustomerBacklogs(h.state)); n != 172 || !slices.Equal(got, want) {
 		t.Errorf("%d are queued; backlog %+v, want %+v", n, got, want)
 	}
 }
 
 func TestEstimatedWait(t *testing.T) {
-	l := newHarness(t)
-	l.setUpTeam(1, store.RotationSettings{DrainBurst: uint32Ptr(1), DrainIntervalSeconds: uint32Ptr(30)})
+	h := newHarness(t)
+	h.setUpTeam(1, store.RotationSettings{DrainBurst: uint32Ptr(1), DrainIntervalSeconds: uint32Ptr(30)})
 	for i := range 40 {
-		l.mustApply(openCommand(fmt.Sprint("c", i)))
+		h.mustApply(openCommand(fmt.Sprint("c", i)))
 	}
-	team, _ := l.state.Teams.ByID("t")
-	l.nowMs += 30_000
-	l.mustApply(setAvailable(0))
+	team, _ := h.state.Teams.ByID("t")
+	h.nowMs += 30_000
+	h.mustApply(setAvailable(0))
 	for served := 1; served <= 30; served++ {
-		if ms, known := store.EstimatedWaitMs(l.state, team.Handle, 4); known != (served >= store.MinServed) || known && ms != 120_000 {
+		if ms, known := store.EstimatedWaitMs(h.state, team.Handle, 4); known != (served >= store.MinServed) || known && ms != 120_000 {
 			t.Fatalf("after %d assignments, one every 30 s, position 4 waits %d ms (%t)", served, ms, known)
 		}
-		l.nowMs += 30_000
-		l.apply()
+		h.nowMs += 30_000
+		h.apply()
 	}
-	l.nowMs += 10_000
-	l.apply()
-	if ms, _ := store.EstimatedWaitMs(l.state, team.Handle, 4); ms != 120_000 {
+	h.nowMs += 10_000
+	h.apply()
+	if ms, _ := store.EstimatedWaitMs(h.state, team.Handle, 4); ms != 120_000 {
 		t.Errorf("the estimate changed to %d ms without an assignment", ms)
 	}
-	l.mustApply(PutPresence{Agent: agentID(0), Status: "away"})
-	if ms, known := store.EstimatedWaitMs(l.state, team.Handle, 4); known {
+	h.mustApply(PutPresence{Agent: agentID(0), Status: "away"})
+	if ms, known := store.EstimatedWaitMs(h.state, team.Handle, 4); known {
 		t.Errorf("the estimate is %d ms while no one is at work", ms)
 	}
 }
@@ -127,33 +127,33 @@ func teamWithTarget(target ServiceLevelSettings) PutTeam {
 }
 
 func TestDeadlinesFollowThePriority(t *testing.T) {
-	l := newHarness(t)
-	l.setUpTeam(1, store.RotationSettings{})
-	l.mustApply(teamWithTarget(tieredTarget()), openCommand("first"), openCommand("later"),
+	h := newHarness(t)
+	h.setUpTeam(1, store.RotationSettings{})
+	h.mustApply(teamWithTarget(tieredTarget()), openCommand("first"), openCommand("later"),
 		AddMessage{Conversation: "later", ID: "m1", Direction: "outbound", MintedID: "x"}, AddMessage{Conversation: "later", ID: "m2", MintedID: "x"})
-	startMs := l.nowMs
+	startMs := h.nowMs
 	wantSeconds := func(first, later int64) {
 		t.Helper()
 		for id, want := range map[store.ConversationID]int64{"first": first, "later": later} {
-			if c := l.conversation(id); c.Response.DueMs != startMs+want*1000 || l.state.Timers.Find(deadlineTimer(&c)) == nil {
+			if c := h.conversation(id); c.Response.DueMs != startMs+want*1000 || h.state.Timers.Find(deadlineTimer(&c)) == nil {
 				t.Errorf("%s at priority %d: %+v, want a timer after %d s", id, c.Priority, c.Response, want)
 			}
 		}
 	}
 	for _, c := range [][3]int64{{4, 1000, 2000}, {5, 100, 200}, {8, 100, 200}, {0, 1000, 2000}, {9, 10, 200}} {
-		l.nowMs += 1000
-		l.mustApply(PutPriority{"first", new(uint8(c[0]))}, PutPriority{"later", new(uint8(c[0]))})
+		h.nowMs += 1000
+		h.mustApply(PutPriority{"first", new(uint8(c[0]))}, PutPriority{"later", new(uint8(c[0]))})
 		wantSeconds(c[1], c[2])
 	}
 	changed := tieredTarget()
 	changed.ByPriority = []PriorityTargetSettings{{Priority: 1, WithinSeconds: 50}}
-	l.mustApply(teamWithTarget(changed))
+	h.mustApply(teamWithTarget(changed))
 	wantSeconds(50, 2000)
 }
 
 func TestInvalidTargets(t *testing.T) {
-	l := newHarness(t)
-	l.setUpTeam(1, store.RotationSettings{})
+	h := newHarness(t)
+	h.setUpTeam(1, store.RotationSettings{})
 	for pointer, spoil := range map[string]func(*ServiceLevelSettings){
 		"next_within_seconds":               func(s *ServiceLevelSettings) { s.NextWithinSeconds = uint32Ptr(0) },
 		"by_priority":                       func(s *ServiceLevelSettings) { s.ByPriority = make([]PriorityTargetSettings, 10) },
@@ -164,7 +164,7 @@ func TestInvalidTargets(t *testing.T) {
 	} {
 		target := tieredTarget()
 		spoil(&target)
-		if r := l.mustReject(teamWithTarget(target)); len(r.Fields) != 1 || r.Fields[0].Pointer != "/service_level/"+pointer {
+		if r := h.mustReject(teamWithTarget(target)); len(r.Fields) != 1 || r.Fields[0].Pointer != "/service_level/"+pointer {
 			t.Errorf("%s: got %+v", pointer, r.Fields)
 		}
 	}

@@ -15,16 +15,16 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// newFullHarness is a lab whose state has a row in every table.
+// newFullHarness is a harness whose state has a row in every table.
 func newFullHarness(t *testing.T) *harness {
-	l := newHarness(t)
-	l.setUpTeam(5, store.RotationSettings{Per: "inbox", DrainBurst: uint32Ptr(1)})
-	l.mustApply(setAvailable(0), openCommand("c1"), openCommand("c2"), PutPresence{Agent: agentID(0), Status: "away"}, openCommand("c3"), openCommand("c4"), openCommand("c5"))
-	l.mustApply(setAvailable(1), AnnounceNode{ID: "n1", HTTP: "127.0.0.1:4600", Cluster: "127.0.0.1:4601"},
+	h := newHarness(t)
+	h.setUpTeam(5, store.RotationSettings{Per: "inbox", DrainBurst: uint32Ptr(1)})
+	h.mustApply(setAvailable(0), openCommand("c1"), openCommand("c2"), PutPresence{Agent: agentID(0), Status: "away"}, openCommand("c3"), openCommand("c4"), openCommand("c5"))
+	h.mustApply(setAvailable(1), AnnounceNode{ID: "n1", HTTP: "127.0.0.1:4600", Cluster: "127.0.0.1:4601"},
 		CloseConversation{"c1"}, ReceiveMessage{Inbox: "i", ID: "m1", From: store.Sender{Address: "+1", Name: "Ann"}, MintedContact: "p-m1", MintedID: "m1"})
-	_ = l.mustReject(ClaimConversation{Conversation: "c2", Agent: agentID(3)})
-	l.mustApply(officeSchedule(newHorizon(l.nowMs, 1, store.Flip{AtMs: l.nowMs + 1000, On: 3}), "early"))
-	s := l.state
+	_ = h.mustReject(ClaimConversation{Conversation: "c2", Agent: agentID(3)})
+	h.mustApply(officeSchedule(newHorizon(h.nowMs, 1, store.Flip{AtMs: h.nowMs + 1000, On: 3}), "early"))
+	s := h.state
 	for name, rows := range map[string]int{
 		"agents": s.Agents.Len(), "teams": s.Teams.Len(), "members": s.Members.Len(), "cursors": s.Cursors.Len(), "inboxes": s.Inboxes.Len(),
 		"contacts": s.Contacts.Len(), "conversations": s.Conversations.Len(), "queues": s.Queues.Len(), "timers": s.Timers.Len(),
@@ -35,7 +35,7 @@ func newFullHarness(t *testing.T) *harness {
 			t.Fatalf("there are no %s", name)
 		}
 	}
-	return l
+	return h
 }
 
 func requireSnapshotRejected(t *testing.T, data []byte, what string) {
@@ -159,33 +159,33 @@ func TestNewerSnapshotsAreRejected(t *testing.T) {
 // wherever their segments end, also after a restore and behind what is written
 // then.
 func TestRecordsOverManySegments(t *testing.T) {
-	l := newHarness(t)
-	l.setUpTeam(40, store.RotationSettings{}) // all absent: each decision names 32 of them
-	for i := 0; store.SegmentCount(&l.state.Records) < 5; i++ {
-		l.mustApply(openCommands(fmt.Sprint("c", i, "-"), 50)...)
+	h := newHarness(t)
+	h.setUpTeam(40, store.RotationSettings{}) // all absent: each decision names 32 of them
+	for i := 0; store.SegmentCount(&h.state.Records) < 5; i++ {
+		h.mustApply(openCommands(fmt.Sprint("c", i, "-"), 50)...)
 	}
-	data := snapshotBytes(t, l.state)
+	data := snapshotBytes(t, h.state)
 	twin := restoreSnapshot(t, data)
 	if !bytes.Equal(snapshotBytes(t, twin), data) {
 		t.Fatal("the snapshot has changed on its way")
 	}
-	view := l.state.Clone()
+	view := h.state.Clone()
 	seen := slices.Collect(view.Records.From(store.RecordID{}))
 
 	// Both go on, and the view stays.
-	it := l.item(openCommand("later"))
-	l.apply(it)
-	if _, err := Apply(twin, twin.Index+1, Entry{MinSemantics: 1, TimeMs: l.nowMs, Items: []Item{it}}); err != nil {
+	it := h.item(openCommand("later"))
+	h.apply(it)
+	if _, err := Apply(twin, twin.Index+1, Entry{MinSemantics: 1, TimeMs: h.nowMs, Items: []Item{it}}); err != nil {
 		t.Fatal(err)
 	}
-	if !bytes.Equal(snapshotBytes(t, twin), snapshotBytes(t, l.state)) {
+	if !bytes.Equal(snapshotBytes(t, twin), snapshotBytes(t, h.state)) {
 		t.Fatal("the restored state went another way")
 	}
 	if !bytes.Equal(snapshotBytes(t, view), data) {
 		t.Fatal("the view has changed")
 	}
 
-	for name, s := range map[string]*store.State{"grown": l.state, "restored": twin} {
+	for name, s := range map[string]*store.State{"grown": h.state, "restored": twin} {
 		checkRecordsOf(t, name, s, len(seen)+1)
 	}
 }
@@ -277,17 +277,17 @@ func checkRecordsOf(t *testing.T, name string, s *store.State, count int) {
 // equal to the byte over 500 random entries, however often one of them is copied.
 func TestRestoredStateMatchesOriginal(t *testing.T) {
 	random := rand.New(rand.NewPCG(3, 4))
-	l := newHarness(t)
-	l.setUpTeam(6, store.RotationSettings{DrainBurst: uint32Ptr(2), DrainIntervalSeconds: uint32Ptr(5), AlertAfterSeconds: uint32Ptr(30)})
-	twin := restoreSnapshot(t, snapshotBytes(t, l.state))
+	h := newHarness(t)
+	h.setUpTeam(6, store.RotationSettings{DrainBurst: uint32Ptr(2), DrainIntervalSeconds: uint32Ptr(5), AlertAfterSeconds: uint32Ptr(30)})
+	twin := restoreSnapshot(t, snapshotBytes(t, h.state))
 	for n := range 500 {
 		var items []Item
 		for range random.IntN(4) {
-			items = append(items, l.item(randomCommand(random, l.keyCount)))
+			items = append(items, h.item(randomCommand(random, h.keyCount)))
 		}
-		l.nowMs += random.Int64N(4000)
-		e := Entry{MinSemantics: 1, TimeMs: l.nowMs, Items: items}
-		a, errA := Apply(l.state, l.state.Index+1, e)
+		h.nowMs += random.Int64N(4000)
+		e := Entry{MinSemantics: 1, TimeMs: h.nowMs, Items: items}
+		a, errA := Apply(h.state, h.state.Index+1, e)
 		b, errB := Apply(twin, twin.Index+1, e)
 		if errA != nil || errB != nil {
 			t.Fatal(errA, errB)
@@ -296,20 +296,20 @@ func TestRestoredStateMatchesOriginal(t *testing.T) {
 			t.Fatalf("entry %d: outcomes differ:\n%+v\n%+v", n, a, b)
 		}
 		if n%3 == 0 {
-			l.state.Clone()
+			h.state.Clone()
 		}
-		if n%20 == 0 && !bytes.Equal(snapshotBytes(t, l.state), snapshotBytes(t, twin)) {
+		if n%20 == 0 && !bytes.Equal(snapshotBytes(t, h.state), snapshotBytes(t, twin)) {
 			t.Fatalf("after entry %d the twins differ", n)
 		}
 		if n%60 == 59 {
 			twin = restoreSnapshot(t, snapshotBytes(t, twin))
 		}
 	}
-	if !bytes.Equal(snapshotBytes(t, l.state), snapshotBytes(t, twin)) || dumpDerivedState(l.state) != dumpDerivedState(twin) {
+	if !bytes.Equal(snapshotBytes(t, h.state), snapshotBytes(t, twin)) || dumpDerivedState(h.state) != dumpDerivedState(twin) {
 		t.Fatal("the twins differ")
 	}
-	if l.state.Conversations.Len() < 100 || l.state.Chain == [32]byte{} {
-		t.Fatalf("only %d conversations", l.state.Conversations.Len())
+	if h.state.Conversations.Len() < 100 || h.state.Chain == [32]byte{} {
+		t.Fatalf("only %d conversations", h.state.Conversations.Len())
 	}
 }
 

@@ -16,9 +16,9 @@ import (
 // reader also finds in its clone exactly what was there when it was made.
 func TestReadersOfClones(t *testing.T) {
 	const entries, readers = 120, 3
-	l := newHarness(t)
-	l.setUpTeam(4, store.RotationSettings{DrainBurst: uint32Ptr(0)})
-	l.mustApply(setAvailable(0), setAvailable(1))
+	h := newHarness(t)
+	h.setUpTeam(4, store.RotationSettings{DrainBurst: uint32Ptr(0)})
+	h.mustApply(setAvailable(0), setAvailable(1))
 
 	views := make(chan *store.State)
 	failures := make(chan string, readers)
@@ -37,8 +37,8 @@ func TestReadersOfClones(t *testing.T) {
 	}
 	for i := range entries {
 		status := []string{"available", "away"}[i/10%2]
-		l.mustApply(openCommand(fmt.Sprint("c", i)), PutPresence{Agent: agentID(0), Status: status}, PutPresence{Agent: agentID(1), Status: status})
-		views <- l.state.Clone()
+		h.mustApply(openCommand(fmt.Sprint("c", i)), PutPresence{Agent: agentID(0), Status: status}, PutPresence{Agent: agentID(1), Status: status})
+		views <- h.state.Clone()
 	}
 	close(views)
 	reading.Wait()
@@ -68,19 +68,19 @@ func readAll(view *store.State) error {
 	return view.WriteSnapshot(io.Discard)
 }
 
-// TestSuccessorStateAppendsRecords: it adds records in place, unless its state had them from another one, and leaves
-// that state as it was.
+// TestSuccessorStateAppendsRecords: it adds records in place, unless its state had them from
+// another one, and leaves that state as it was.
 func TestSuccessorStateAppendsRecords(t *testing.T) {
-	l := newHarness(t)
-	l.setUpTeam(1, store.RotationSettings{})
-	for _, left := range []*store.State{l.state.Clone(), l.state} {
+	h := newHarness(t)
+	h.setUpTeam(1, store.RotationSettings{})
+	for _, left := range []*store.State{h.state.Clone(), h.state} {
 		before := snapshotBytes(t, left)
-		next := *l
+		next := *h
 		next.state = store.Successor(left)
 		next.mustApply(openCommand("c1"))
 		inPlace := cap(next.state.Records.Tail.Data) < store.SegmentBytes // a copy has room for a whole segment
-		if inPlace != (left == l.state) || !bytes.Equal(snapshotBytes(t, left), before) {
-			t.Errorf("of a clone: %t, in place: %t, or its state has changed", left != l.state, inPlace)
+		if inPlace != (left == h.state) || !bytes.Equal(snapshotBytes(t, left), before) {
+			t.Errorf("of a clone: %t, in place: %t, or its state has changed", left != h.state, inPlace)
 		}
 	}
 }
@@ -88,25 +88,25 @@ func TestSuccessorStateAppendsRecords(t *testing.T) {
 // TestOldConversationsArePacked: packing changes no result, skips conversations that wait, and
 // also happens when a snapshot is read.
 func TestOldConversationsArePacked(t *testing.T) {
-	l := newHarness(t)
-	l.setUpTeam(1, store.RotationSettings{})
-	l.mustApply(setAvailable(0), openCommand("a"), openCommand("b"), UnassignConversation{Conversation: "b"})
-	before := l.conversation("a")
-	l.state.LastHandle += store.RecentHandles
-	l.mustApply(openCommand("c"))
-	for _, s := range []*store.State{l.state, restoreSnapshot(t, snapshotBytes(t, l.state))} {
+	h := newHarness(t)
+	h.setUpTeam(1, store.RotationSettings{})
+	h.mustApply(setAvailable(0), openCommand("a"), openCommand("b"), UnassignConversation{Conversation: "b"})
+	before := h.conversation("a")
+	h.state.LastHandle += store.RecentHandles
+	h.mustApply(openCommand("c"))
+	for _, s := range []*store.State{h.state, restoreSnapshot(t, snapshotBytes(t, h.state))} {
 		for id, want := range map[store.ConversationID]bool{"a": true, "b": false, "c": false} {
-			stored, _ := store.StoredRows(s.Conversations.Named).Get(store.NumberKeyOf(l.conversation(id).Handle))
+			stored, _ := store.StoredRows(s.Conversations.Named).Get(store.NumberKeyOf(h.conversation(id).Handle))
 			if _, packed := stored.(*store.PackedRow); packed != want {
 				t.Errorf("%s is packed: %v", id, packed)
 			}
 		}
-		if !store.SameRow(l.conversation("a"), before) || dumpDerivedState(s) != dumpDerivedState(l.state) || !bytes.Equal(snapshotBytes(t, s), snapshotBytes(t, l.state)) {
+		if !store.SameRow(h.conversation("a"), before) || dumpDerivedState(s) != dumpDerivedState(h.state) || !bytes.Equal(snapshotBytes(t, s), snapshotBytes(t, h.state)) {
 			t.Error("packing changed the state")
 		}
 	}
-	l.mustApply(CloseConversation{"a"})
-	if open := l.state.Conversations.Load.Of(before.Assignment.Assignee); open != 1 {
+	h.mustApply(CloseConversation{"a"})
+	if open := h.state.Conversations.Load.Of(before.Assignment.Assignee); open != 1 {
 		t.Errorf("the agent has %d open conversations", open)
 	}
 }
@@ -145,17 +145,17 @@ func TestOldContactsArePacked(t *testing.T) {
 // TestRecordLookupsAgree compares the lookups that skip records with a plain scan, across a
 // segment boundary and for entries older than Records.recent.
 func TestRecordLookupsAgree(t *testing.T) {
-	l := newHarness(t)
-	l.setUpTeam(1, store.RotationSettings{})
+	h := newHarness(t)
+	h.setUpTeam(1, store.RotationSettings{})
 	var outcomes []store.Outcome
-	for i := 0; len(l.state.Records.Full) == 0 || len(l.state.Records.Tail.Data) < store.SegmentBytes/4; i++ {
-		items := []Item{l.item(putAgent(0)), l.item(openCommand(fmt.Sprint("c", i))), l.item(PutContact{ID: "c", Name: fmt.Sprint(i)})}
+	for i := 0; len(h.state.Records.Full) == 0 || len(h.state.Records.Tail.Data) < store.SegmentBytes/4; i++ {
+		items := []Item{h.item(putAgent(0)), h.item(openCommand(fmt.Sprint("c", i))), h.item(PutContact{ID: "c", Name: fmt.Sprint(i)})}
 		for k := range items {
 			items[k].Principal = fmt.Sprintf("agent:%02000d", 0)
 		}
-		outcomes = append(outcomes, l.apply(items...)...)
+		outcomes = append(outcomes, h.apply(items...)...)
 	}
-	r, emitted := &l.state.Records, map[uint64]bool{}
+	r, emitted := &h.state.Records, map[uint64]bool{}
 	for rec := range r.From(store.RecordID{}) {
 		emitted[rec.Seq] = true
 		if found, ok := r.ByID(rec.ID); !ok || !store.SameRow(found, rec) {

@@ -17,11 +17,11 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// TestInvariantsUnderRandomCommands throws commands of every kind at states that were reached by others, by
-// whoever and about whatever: what was closed, merged, erased or removed, too. No
-// entry fails, a refusal leaves no trace, indexes are what they would be if they were
-// made anew, copies stay as they were, replicas are equal, what waits is counted,
-// and nothing of a person stands outside of rows.
+// TestInvariantsUnderRandomCommands throws commands of every kind at states that were reached by
+// others, by whoever and about whatever: what was closed, merged, erased or removed, too. No entry
+// fails, a refusal leaves no trace, indexes are what they would be if they were made anew, copies
+// stay as they were, replicas are equal, what waits is counted, and nothing of a person stands
+// outside of rows.
 func TestInvariantsUnderRandomCommands(t *testing.T) {
 	skipIfShort(t)
 	met := map[string]int{}
@@ -342,8 +342,8 @@ func firstDifference(kept, made string) string {
 
 // TestDerivedStateDumpIsComplete: dumpDerivedState finds what is known to be there.
 func TestDerivedStateDumpIsComplete(t *testing.T) {
-	l := newFullHarness(t)
-	found := dumpDerivedState(l.state)
+	h := newFullHarness(t)
+	found := dumpDerivedState(h.state)
 	for _, part := range []string{".Conversations.waiting.Ages.keys [{", ".Conversations.Named.ids.keys [{", ".Conversations.unqueued.Aside.keys ", ".Notifications.counts.entries [", ".Followers.FollowedCounts.counts ", ".Keys ", ".Conversations.Load.counts [{"} {
 		if !strings.Contains(found, part) {
 			t.Errorf("%s is not compared", part)

@@ -115,7 +115,8 @@ func (tx *Tx) replaceTeamRoster(old, row store.Team, roster store.Roster, agents
 	return row
 }
 
-// rejectRosterOverLimits checks the membership limits for an expanded roster, before any member is added.
+// rejectRosterOverLimits checks the membership limits for an expanded roster, before any member is
+// added.
 func (tx *Tx) rejectRosterOverLimits(team store.Team, roster store.Roster, agents []store.Agent) error {
 	if len(agents) > store.MaxMembers {
 		return store.Reject(store.TeamFull, "team %q would have %d members; the limit is %d", team.ID, len(agents), store.MaxMembers)
@@ -154,8 +155,8 @@ func (tx *Tx) rejectAtTeamsPerGroupLimit(team store.TeamHandle, group store.Grou
 	return nil
 }
 
-// updateEligibilityInAllTeams re-evaluates an agent in all their teams, and serves the queues of the teams
-// in which they became eligible.
+// updateEligibilityInAllTeams re-evaluates an agent in all their teams, and serves the queues of
+// the teams in which they became eligible.
 func (tx *Tx) updateEligibilityInAllTeams(agent store.Agent, trigger store.Event) {
 	var returned []store.Team
 	for handle := range tx.Members.TeamsOf(agent.Handle) {
@@ -289,8 +290,8 @@ func (tx *Tx) isOverSeatBudget() bool {
 	return tx.Semantics >= store.SeatBudgetSince && tx.seatBudget.spent >= store.SeatsPerEntry
 }
 
-// stepSyncMembersJob is ChoreReseat. It reads the groups as they are now, so one chore covers any number
-// of changes.
+// stepSyncMembersJob is ChoreReseat. It reads the groups as they are now, so one job covers any
+// number of changes.
 func (tx *Tx) stepSyncMembersJob(job store.Chore) (more bool) {
 	if tx.isOverSeatBudget() || !tx.takeStep() {
 		return false

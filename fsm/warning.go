@@ -136,13 +136,13 @@ func ownerWarnings(owner store.Agent) store.Warnings {
 	return 0
 }
 
-// This file checks whether any member of a team could ever take a conversation, ignoring
+// The code below checks whether any member of a team could ever take a conversation, ignoring
 // presence and limits. If none could, waiting is pointless, so Rondo warns both when a
 // conversation is sent to the team and when such a route is configured.
 
-// teamIneligibilityCause returns why no member of team could ever take c, or CauseNone. It reports the furthest
-// check in lackings at which a member failed. A team that does not assign automatically requires
-// only inbox access.
+// teamIneligibilityCause returns why no member of team could ever take c, or CauseNone. It reports
+// the furthest check in lackings at which a member failed. A team that does not assign
+// automatically requires only inbox access.
 func teamIneligibilityCause(s *store.State, team store.Team, c store.Conversation) store.Cause {
 	if c.Assignment.Team != team.Handle {
 		c.Assignment.Team, c.Home = team.Handle, team.Handle
@@ -164,8 +164,8 @@ func teamIneligibilityCause(s *store.State, team store.Team, c store.Conversatio
 	return reached
 }
 
-// ineligibilityCauses lists the reasons why no member can take a conversation, in the order in which they
-// are checked.
+// ineligibilityCauses lists the reasons why no member can take a conversation, in the order in
+// which they are checked.
 var ineligibilityCauses = []store.Cause{store.NoMembers, store.CauseNoAccess, store.CauseNoLanguage, store.CauseNoRegion, store.CauseNoSkill, store.CauseAgentExcluded}
 
 func causeRank(cause store.Cause) int {
@@ -177,8 +177,8 @@ func causeRank(cause store.Cause) int {
 	return -1
 }
 
-// memberIneligibilityCause returns the first reason why a member can never take a conversation with this inbox and
-// requirement, or CauseNone.
+// memberIneligibilityCause returns the first reason why a member can never take a conversation with
+// this inbox and requirement, or CauseNone.
 func memberIneligibilityCause(s *store.State, team store.Team, inbox store.Inbox, needs store.Requirement, handle store.AgentHandle) store.Cause {
 	agent, _ := s.Agents.Get(handle)
 	switch {
@@ -238,8 +238,8 @@ func (tx *Tx) noEligibleMemberWarnings(handle store.ConversationHandle) store.Wa
 	}
 }
 
-// onwardAccessWarnings warns if a team's fallback or escalations lead to an agent without access to the
-// inbox, or to a team in which no member can take its conversations.
+// onwardAccessWarnings warns if a team's fallback or escalations lead to an agent without access to
+// the inbox, or to a team in which no member can take its conversations.
 func (tx *Tx) onwardAccessWarnings(team store.Team, inbox store.Inbox) store.Warnings {
 	if tx.Semantics < 3 {
 		return 0

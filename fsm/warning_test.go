@@ -22,49 +22,50 @@ func TestWarningsHaveRows(t *testing.T) {
 }
 
 // putIneligibleTeam puts a team "u" that cannot take what comes to the inbox "i", for a reason.
-func putIneligibleTeam(l *harness, reason string) {
-	l.t.Helper()
-	l.setUpTeam(2, store.RotationSettings{})
-	l.mustApply(PutAgent{ID: "zoe", Name: "zoe", SortKey: "zoe", Languages: []string{"de"}}, setAvailable(0), PutPresence{Agent: "zoe", Status: "available"})
+func putIneligibleTeam(h *harness, reason string) {
+	h.t.Helper()
+	h.setUpTeam(2, store.RotationSettings{})
+	h.mustApply(PutAgent{ID: "zoe", Name: "zoe", SortKey: "zoe", Languages: []string{"de"}}, setAvailable(0), PutPresence{Agent: "zoe", Status: "available"})
 	team := PutTeam{ID: "u", Name: "U", Members: []TeamMember{{Agent: "zoe"}}}
 	if reason == "no_members" {
 		team.Members = nil
 	}
-	l.mustApply(team)
+	h.mustApply(team)
 	if reason == "no_access" {
-		l.mustApply(PutInboxAccess{Inbox: "i", Agent: agentID(0)}, PutInboxAccess{Inbox: "i", Agent: agentID(1)})
+		h.mustApply(PutInboxAccess{Inbox: "i", Agent: agentID(0)}, PutInboxAccess{Inbox: "i", Agent: agentID(1)})
 	}
 	open := OpenConversation{ID: "c", Inbox: "i", Contact: "p"}
 	if reason == "no_language" {
-		l.mustApply(PutAgent{ID: agentID(0), Name: "a", SortKey: "a", Languages: []string{"es"}})
+		h.mustApply(PutAgent{ID: agentID(0), Name: "a", SortKey: "a", Languages: []string{"es"}})
 		open.Requires = &store.Requirement{Language: "es"}
 	}
-	l.mustApply(open)
+	h.mustApply(open)
 }
 
-// TestTransferToTeamWithoutEligibleMember: who passes a conversation on to a team where nobody could ever take
-// it is told why, and the conversation says so, too.
+// TestTransferToTeamWithoutEligibleMember: who passes a conversation on to a team where nobody
+// could ever take it is told why, and the conversation says so, too.
 func TestTransferToTeamWithoutEligibleMember(t *testing.T) {
 	for reason, warning := range map[string]store.Warnings{
 		"no_members": store.WarnTeamNoMembers, "no_access": store.WarnTeamNoAccess, "no_language": store.WarnTeamNoLanguage, "": 0,
 	} {
-		l := newHarness(t)
-		putIneligibleTeam(l, reason)
-		o := l.mustApply(TransferConversation{Conversation: "c", Team: "u"})[0]
-		c := l.conversation("c")
+		h := newHarness(t)
+		putIneligibleTeam(h, reason)
+		o := h.mustApply(TransferConversation{Conversation: "c", Team: "u"})[0]
+		c := h.conversation("c")
 		if o.Warnings != warning || c.Assignment.Cause.String() != reason {
 			t.Errorf("%q: warnings %v, and it waits because of %q", reason, o.Warnings.Names(), c.Assignment.Cause)
 		}
 	}
 }
 
-// TestUnassignedCauseAtOlderFeatureLevel: with the semantics of the release before the reason is as it was.
+// TestUnassignedCauseAtOlderFeatureLevel: with the semantics of the release before the reason is as
+// it was.
 func TestUnassignedCauseAtOlderFeatureLevel(t *testing.T) {
-	l := newHarness(t)
-	l.state.Semantics = 2
-	putIneligibleTeam(l, "no_access")
-	if o := l.mustApply(TransferConversation{Conversation: "c", Team: "u"})[0]; o.Warnings != 0 || l.conversation("c").Assignment.Cause != store.NoOneAvailable {
-		t.Errorf("warnings %v, cause %s", o.Warnings.Names(), l.conversation("c").Assignment.Cause)
+	h := newHarness(t)
+	h.state.Semantics = 2
+	putIneligibleTeam(h, "no_access")
+	if o := h.mustApply(TransferConversation{Conversation: "c", Team: "u"})[0]; o.Warnings != 0 || h.conversation("c").Assignment.Cause != store.NoOneAvailable {
+		t.Errorf("warnings %v, cause %s", o.Warnings.Names(), h.conversation("c").Assignment.Cause)
 	}
 }
 
@@ -72,28 +73,28 @@ func TestUnassignedCauseAtOlderFeatureLevel(t *testing.T) {
 // leaves it where it is, says why, and supervisors know.
 func TestEscalationToIneligibleTarget(t *testing.T) {
 	for _, reason := range []string{"no_members", "no_access", "no_language", ""} {
-		l := newHarness(t)
-		l.mustApply(PutAgent{ID: "boss", Name: "boss", SortKey: "boss", Role: "admin"})
-		putIneligibleTeam(l, reason)
-		o := l.mustApply(PutTeam{ID: "t", Name: "T", Members: []TeamMember{{Agent: agentID(0)}, {Agent: agentID(1)}},
+		h := newHarness(t)
+		h.mustApply(PutAgent{ID: "boss", Name: "boss", SortKey: "boss", Role: "admin"})
+		putIneligibleTeam(h, reason)
+		o := h.mustApply(PutTeam{ID: "t", Name: "T", Members: []TeamMember{{Agent: agentID(0)}, {Agent: agentID(1)}},
 			Escalations: []EscalationSettings{{When: "no_reply", AfterSeconds: 60, Do: "team", Team: "u"}}})[0]
 		if warned := o.Warnings&store.WarnOnwardNobody != 0; warned != (reason == "no_members" || reason == "no_access") {
 			t.Errorf("%q: set up with the warnings %v", reason, o.Warnings.Names())
 		}
-		l.mustApply(ReceiveMessage{Inbox: "i", ID: "m", From: store.Sender{Address: "+1"}, MintedContact: "x", MintedID: "d", Requires: requirementOfRow(l.conversation("c"))})
-		l.advanceBy(60_000)
-		d := l.conversation("d")
+		h.mustApply(ReceiveMessage{Inbox: "i", ID: "m", From: store.Sender{Address: "+1"}, MintedContact: "x", MintedID: "d", Requires: requirementOfRow(h.conversation("c"))})
+		h.advanceBy(60_000)
+		d := h.conversation("d")
 		if reason == "" {
-			if l.assigneeOf("d") != "zoe" {
+			if h.assigneeOf("d") != "zoe" {
 				t.Errorf("it is not with the team that can take it: %+v", d.Assignment)
 			}
 			continue
 		}
-		if l.assigneeOf("d") != agentID(0) || len(d.Escalated.Done) != 1 || d.Escalated.Done[0].Outcome.String() != reason {
+		if h.assigneeOf("d") != agentID(0) || len(d.Escalated.Done) != 1 || d.Escalated.Done[0].Outcome.String() != reason {
 			t.Errorf("%q: %+v, done %+v", reason, d.Assignment, d.Escalated.Done)
 		}
-		boss, _ := l.state.Agents.ByID("boss")
-		if !slices.ContainsFunc(slices.Collect(l.state.Notifications.Of(boss.Handle)), func(n store.Notification) bool { return n.Kind == store.NoticeEscalated }) {
+		boss, _ := h.state.Agents.ByID("boss")
+		if !slices.ContainsFunc(slices.Collect(h.state.Notifications.Of(boss.Handle)), func(n store.Notification) bool { return n.Kind == store.NoticeEscalated }) {
 			t.Errorf("%q: nobody was told", reason)
 		}
 	}
@@ -112,16 +113,16 @@ func TestAgentLosesInboxAccess(t *testing.T) {
 		conversations string
 		want          store.AgentID
 	}{{"", agentID(0)}, {"keep", agentID(0)}, {"requeue", agentID(1)}} {
-		l := newHarness(t)
-		l.setUpTeam(2, store.RotationSettings{})
-		l.mustApply(PutInbox{ID: "j", Name: "J", Assignment: InboxAssignment{Mode: "rotation", Team: "t"}},
+		h := newHarness(t)
+		h.setUpTeam(2, store.RotationSettings{})
+		h.mustApply(PutInbox{ID: "j", Name: "J", Assignment: InboxAssignment{Mode: "rotation", Team: "t"}},
 			PutInboxAccess{Inbox: "i", Agent: agentID(0)}, PutInboxAccess{Inbox: "i", Agent: agentID(1)}, setAvailable(0), openCommand("c"),
 			OpenConversation{ID: "d", Inbox: "j", Contact: "p"}, setAvailable(1))
-		l.mustApply(DeleteInboxAccess{Inbox: "i", Agent: agentID(0), Conversations: c.conversations})
-		if got := l.assigneeOf("c"); got != c.want {
+		h.mustApply(DeleteInboxAccess{Inbox: "i", Agent: agentID(0), Conversations: c.conversations})
+		if got := h.assigneeOf("c"); got != c.want {
 			t.Errorf("%q: %q has it, want %q", c.conversations, got, c.want)
 		}
-		if got := l.assigneeOf("d"); got != agentID(0) {
+		if got := h.assigneeOf("d"); got != agentID(0) {
 			t.Errorf("%q: what came by another inbox is with %q", c.conversations, got)
 		}
 	}

@@ -358,8 +358,8 @@ func isPrintable(text string) bool {
 	return !strings.ContainsFunc(text, func(r rune) bool { return r < ' ' || r > '~' })
 }
 
-// resolveFormat returns the options to store. A stored header value is never sent to a new URL, because
-// that would reveal it to a caller who cannot read it.
+// resolveFormat returns the options to store. A stored header value is never sent to a new URL,
+// because that would reveal it to a caller who cannot read it.
 func (c PutWebhook) resolveFormat(tx *Tx, old store.Webhook) (store.WebhookFormat, error) {
 	f := store.WebhookFormat{PlainJSON: c.ContentType == store.PlainJSON, Details: c.IncludeDetails, HeaderName: c.HeaderName, HeaderValue: c.HeaderSealed}
 	if f.Details {

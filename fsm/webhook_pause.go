@@ -42,7 +42,7 @@ func (ResumeOutgoing) Check() error { return nil }
 
 func (ResumeOutgoing) isAllowed(*Tx, store.Agent) bool { return false }
 
-// apply starts a chore that ends the pause only after it has processed every call, so that no
+// apply starts a job that ends the pause only after it has processed every call, so that no
 // call is made that should be dropped.
 func (c ResumeOutgoing) apply(tx *Tx) (store.Result, error) {
 	if held := tx.Settings.Outgoing; !held.Paused() && held.RestoredMs == 0 {

@@ -35,17 +35,17 @@ func init() {
 }
 
 // putWebhook puts a webhook that wants everything about conversations opened and closed.
-func (l *harness) putWebhook(id store.WebhookID) {
-	l.t.Helper()
-	l.mustApply(PutWebhook{ID: id, Name: "Hook", URL: "https://hooks.example.com/", Types: []string{"conversation.opened", "conversation.closed"},
+func (h *harness) putWebhook(id store.WebhookID) {
+	h.t.Helper()
+	h.mustApply(PutWebhook{ID: id, Name: "Hook", URL: "https://hooks.example.com/", Types: []string{"conversation.opened", "conversation.closed"},
 		NewWebhookSecret: NewWebhookSecret{Minted: store.Sealed("first")}})
 }
 
-func (l *harness) webhook(id store.WebhookID) store.Webhook {
-	l.t.Helper()
-	row, ok := l.state.Webhooks.ByID(id)
+func (h *harness) webhook(id store.WebhookID) store.Webhook {
+	h.t.Helper()
+	row, ok := h.state.Webhooks.ByID(id)
 	if !ok {
-		l.t.Fatalf("there is no webhook %s", id)
+		h.t.Fatalf("there is no webhook %s", id)
 	}
 	return row
 }
@@ -53,30 +53,30 @@ func (l *harness) webhook(id store.WebhookID) store.Webhook {
 // TestWebhookSecrets: a secret that changes signs beside the one before for a day, also where
 // it is given by a PUT, and the same one again changes nothing.
 func TestWebhookSecrets(t *testing.T) {
-	l := newHarness(t)
-	l.putWebhook("crm")
+	h := newHarness(t)
+	h.putWebhook("crm")
 	put := PutWebhook{ID: "crm", Name: "Hook", URL: "https://hooks.example.com/", NewWebhookSecret: NewWebhookSecret{Minted: store.Sealed("nobody's")}}
 	signs := func() (list []string) {
-		for _, s := range l.webhook("crm").Secrets {
+		for _, s := range h.webhook("crm").Secrets {
 			list = append(list, string(s.Sealed))
 		}
 		return list
 	}
-	l.mustApply(put)
+	h.mustApply(put)
 	if got := signs(); !slices.Equal(got, []string{"first"}) {
 		t.Errorf("a PUT without a secret has left %v", got)
 	}
 	put.Given = store.Sealed("second")
-	l.mustApply(put, put)
+	h.mustApply(put, put)
 	if got := signs(); !slices.Equal(got, []string{"first", "second"}) {
 		t.Errorf("a new secret leaves %v", got)
 	}
-	l.mustApply(ExchangeWebhookSecret{ID: "crm", NewWebhookSecret: NewWebhookSecret{Minted: store.Sealed("third")}})
+	h.mustApply(ExchangeWebhookSecret{ID: "crm", NewWebhookSecret: NewWebhookSecret{Minted: store.Sealed("third")}})
 	if got := signs(); !slices.Equal(got, []string{"second", "third"}) {
 		t.Errorf("one more leaves %v", got)
 	}
-	l.nowMs += WebhookKeepMs
-	l.apply()
+	h.nowMs += WebhookKeepMs
+	h.apply()
 	if got := signs(); !slices.Equal(got, []string{"third"}) {
 		t.Errorf("after a day there are %v", got)
 	}
@@ -84,15 +84,15 @@ func TestWebhookSecrets(t *testing.T) {
 
 // TestWebhookLimits: what is too much is refused, and says what to do.
 func TestWebhookLimits(t *testing.T) {
-	l := newHarness(t)
+	h := newHarness(t)
 	for i := range MaxWebhooks {
-		l.putWebhook(store.WebhookID(fmt.Sprint("w", i)))
+		h.putWebhook(store.WebhookID(fmt.Sprint("w", i)))
 	}
 	one := PutWebhook{ID: "more", Name: "More", URL: "https://hooks.example.com/", NewWebhookSecret: NewWebhookSecret{Minted: store.Sealed("x")}}
-	if r := l.mustReject(one); r.Reason != store.TooManyWebhooks {
+	if r := h.mustReject(one); r.Reason != store.TooManyWebhooks {
 		t.Errorf("one more: %+v", r)
 	}
-	l.mustApply(DeleteWebhook{"w1"}, one)
+	h.mustApply(DeleteWebhook{"w1"}, one)
 	for field, bad := range map[string]PutWebhook{
 		"/url":     {ID: "w2", Name: "W", URL: "hooks.example.com"},
 		"/types/0": {ID: "w2", Name: "W", URL: "https://a.example.com", Types: []string{"conversation.exploded"}},
@@ -101,7 +101,7 @@ func TestWebhookLimits(t *testing.T) {
 		"/team":    {ID: "w2", Name: "W", URL: "https://a.example.com", Team: "nobody"},
 		"/name":    {ID: "w2", URL: "https://a.example.com"},
 	} {
-		if r := l.mustReject(bad); len(r.Fields) != 1 || r.Fields[0].Pointer != field || strings.TrimSpace(r.Fields[0].Detail) == "" {
+		if r := h.mustReject(bad); len(r.Fields) != 1 || r.Fields[0].Pointer != field || strings.TrimSpace(r.Fields[0].Detail) == "" {
 			t.Errorf("%s: %+v", field, r)
 		}
 	}
@@ -110,23 +110,23 @@ func TestWebhookLimits(t *testing.T) {
 // TestWebhookMissedEvents: records that go before a webhook was sent them are counted, and told once;
 // it goes on behind them.
 func TestWebhookMissedEvents(t *testing.T) {
-	l := newHarness(t)
-	l.setUpTeam(2, store.RotationSettings{})
-	l.putWebhook("crm")
-	began := l.webhook("crm").Position
-	stuck := l.openAndGet("stuck")
-	opened, _ := l.state.Records.At(stuck.Opening)
-	l.mustApply(ReportDeliveries{[]DeliveryReport{{Webhook: l.webhook("crm").Handle, Era: l.webhook("crm").Era, From: began, Position: l.state.Records.Newest(),
-		Waiting: []store.Delivery{{Event: opened.ID, Seq: opened.Seq, Conversation: stuck.Handle, Trials: store.Trials{Tries: 1, Failure: store.WebhookStatus, Status: 500}}}}}, l.state.Term})
-	l.state.Settings.RecordBytes = store.SegmentBytes
-	all := l.state.Clone()
-	l.fillSegments(2)
-	for l.state.Forgotten.Segments == 0 {
-		all = l.state.Clone()
-		l.fillSegments(l.state.Forgotten.Segments + uint64(store.SegmentCount(&l.state.Records)) + 1)
+	h := newHarness(t)
+	h.setUpTeam(2, store.RotationSettings{})
+	h.putWebhook("crm")
+	began := h.webhook("crm").Position
+	stuck := h.openAndGet("stuck")
+	opened, _ := h.state.Records.At(stuck.Opening)
+	h.mustApply(ReportDeliveries{[]DeliveryReport{{Webhook: h.webhook("crm").Handle, Era: h.webhook("crm").Era, From: began, Position: h.state.Records.Newest(),
+		Waiting: []store.Delivery{{Event: opened.ID, Seq: opened.Seq, Conversation: stuck.Handle, Trials: store.Trials{Tries: 1, Failure: store.WebhookStatus, Status: 500}}}}}, h.state.Term})
+	h.state.Settings.RecordBytes = store.SegmentBytes
+	all := h.state.Clone()
+	h.fillSegments(2)
+	for h.state.Forgotten.Segments == 0 {
+		all = h.state.Clone()
+		h.fillSegments(h.state.Forgotten.Segments + uint64(store.SegmentCount(&h.state.Records)) + 1)
 	}
 	wanted := func(upTo store.RecordID) (n uint64) {
-		w := l.webhook("crm")
+		w := h.webhook("crm")
 		for rec := range all.Records.From(began.Next()) {
 			if rec.ID.Compare(upTo) <= 0 && w.Wants(&rec) {
 				n++
@@ -134,16 +134,16 @@ func TestWebhookMissedEvents(t *testing.T) {
 		}
 		return n
 	}
-	w, f := l.webhook("crm"), l.state.Forgotten
+	w, f := h.webhook("crm"), h.state.Forgotten
 	if want := wanted(f.Last); want < 2 || w.Missed != want || w.MissedMs == 0 || w.Position != f.Last || w.Era <= opened.Seq {
 		t.Errorf("%+v, want %d missed, and that it goes on behind %s", w.WebhookCourse, want, f.Last)
 	}
-	if left := slices.Collect(l.state.Deliveries.Of(w.Handle)); len(left) > 0 {
+	if left := slices.Collect(h.state.Deliveries.Of(w.Handle)); len(left) > 0 {
 		t.Errorf("what is forgotten still waits: %+v", left)
 	}
-	l.apply()
+	h.apply()
 	notified := 0
-	for rec := range l.state.Records.From(store.RecordID{}) {
+	for rec := range h.state.Records.From(store.RecordID{}) {
 		if rec.Event == store.WebhookMissed && rec.Webhook == w.Handle {
 			notified++
 		}
@@ -152,73 +152,74 @@ func TestWebhookMissedEvents(t *testing.T) {
 		t.Errorf("it was told %d times", notified)
 	}
 	waits := uint64(0)
-	for rec := range l.state.Records.From(w.Position.Next()) {
+	for rec := range h.state.Records.From(w.Position.Next()) {
 		if w.Wants(&rec) {
 			waits++
 		}
 	}
-	if b := store.BacklogOf(l.state, w, 1_000_000); b.Waiting != int(waits) || !b.Exact {
+	if b := store.BacklogOf(h.state, w, 1_000_000); b.Waiting != int(waits) || !b.Exact {
 		t.Errorf("%+v, want %d", b, waits)
 	}
 }
 
 // TestDeadLetterLimit: beyond MaxDeadLetters the oldest go, and count as missed.
 func TestDeadLetterLimit(t *testing.T) {
-	l := newHarness(t)
-	l.putWebhook("crm")
-	w := l.webhook("crm")
+	h := newHarness(t)
+	h.putWebhook("crm")
+	w := h.webhook("crm")
 	report := DeliveryReport{Webhook: w.Handle, Era: w.Era, From: w.Position, Position: w.Position}
 	for i := range MaxDeadLetters + 3 {
 		report.Waiting = append(report.Waiting, store.Delivery{Event: store.RecordID{Index: 1, N: uint32(i)}, Dead: true})
 	}
-	l.mustApply(ReportDeliveries{[]DeliveryReport{report}, l.state.Term})
-	oldest, _ := store.First(l.state.Deliveries.Of(w.Handle))
-	if b := store.BacklogOf(l.state, l.webhook("crm"), 10); b.Dead != MaxDeadLetters || l.webhook("crm").Missed != 3 || oldest.Event != (store.RecordID{Index: 1, N: 3}) {
-		t.Errorf("%+v, missed %d, the oldest is %s", b, l.webhook("crm").Missed, oldest.Event)
+	h.mustApply(ReportDeliveries{[]DeliveryReport{report}, h.state.Term})
+	oldest, _ := store.First(h.state.Deliveries.Of(w.Handle))
+	if b := store.BacklogOf(h.state, h.webhook("crm"), 10); b.Dead != MaxDeadLetters || h.webhook("crm").Missed != 3 || oldest.Event != (store.RecordID{Index: 1, N: 3}) {
+		t.Errorf("%+v, missed %d, the oldest is %s", b, h.webhook("crm").Missed, oldest.Event)
 	}
 }
 
-// TestDeliveryReportFromFormerLeader: what a former leader tells after the next one has begun changes nothing.
+// TestDeliveryReportFromFormerLeader: what a former leader tells after the next one has begun
+// changes nothing.
 func TestDeliveryReportFromFormerLeader(t *testing.T) {
-	l := newHarness(t)
-	l.putWebhook("crm")
-	w := l.webhook("crm")
+	h := newHarness(t)
+	h.putWebhook("crm")
+	w := h.webhook("crm")
 	late := ReportDeliveries{[]DeliveryReport{{Webhook: w.Handle, Era: w.Era, From: w.Position, Position: store.RecordID{Index: 99, N: 0}, Waiting: []store.Delivery{{Event: store.RecordID{Index: 98, N: 0}}},
-		DeliveryNews: DeliveryNews{Delivered: 3}}}, l.state.Term}
-	l.mustApply(BeginTerm{Node: "n2", Term: l.state.Term + 1, ClusterID: l.state.ClusterID})
-	l.mustApply(late)
-	if now := l.webhook("crm"); now.WebhookCourse != w.WebhookCourse || l.state.Deliveries.Len() != 0 {
+		DeliveryNews: DeliveryNews{Delivered: 3}}}, h.state.Term}
+	h.mustApply(BeginTerm{Node: "n2", Term: h.state.Term + 1, ClusterID: h.state.ClusterID})
+	h.mustApply(late)
+	if now := h.webhook("crm"); now.WebhookCourse != w.WebhookCourse || h.state.Deliveries.Len() != 0 {
 		t.Errorf("%+v, it was %+v", now.WebhookCourse, w.WebhookCourse)
 	}
 	late.Term++
-	l.mustApply(late)
-	if now := l.webhook("crm"); now.Delivered != 3 || now.Position != (store.RecordID{Index: 99, N: 0}) || l.state.Deliveries.Len() != 1 {
+	h.mustApply(late)
+	if now := h.webhook("crm"); now.Delivered != 3 || now.Position != (store.RecordID{Index: 99, N: 0}) || h.state.Deliveries.Len() != 1 {
 		t.Errorf("a report in time leaves %+v", now.WebhookCourse)
 	}
 }
 
 // TestWebhookBacklogs: counted together, webhooks wait for what each waits for alone.
 func TestWebhookBacklogs(t *testing.T) {
-	l := newHarness(t)
-	l.setUpTeam(2, store.RotationSettings{})
+	h := newHarness(t)
+	h.setUpTeam(2, store.RotationSettings{})
 	var all []store.Webhook
 	for _, id := range []store.WebhookID{"a", "b", "c", "d"} {
-		l.putWebhook(id)
-		l.openAndGet("after-" + store.ConversationID(id))
-		all = append(all, l.webhook(id))
+		h.putWebhook(id)
+		h.openAndGet("after-" + store.ConversationID(id))
+		all = append(all, h.webhook(id))
 	}
 	slices.Reverse(all)
 	for _, limit := range []int{1, 3, 1000} {
-		for i, b := range store.BacklogsOf(l.state, all, limit) {
+		for i, b := range store.BacklogsOf(h.state, all, limit) {
 			want := store.Backlog{Exact: true}
 			looked := 0
-			for rec := range l.state.Records.From(all[i].Position.Next()) {
+			for rec := range h.state.Records.From(all[i].Position.Next()) {
 				if looked++; looked > limit {
 					want.Exact = false
 					break
 				}
 				if all[i].Wants(&rec) {
-					want.Add(l.state, &rec)
+					want.Add(h.state, &rec)
 				}
 			}
 			if b != want {

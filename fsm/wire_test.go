@@ -514,18 +514,18 @@ func TestNewerEntriesAreRejected(t *testing.T) {
 
 // TestOneUnreadableItemStopsTheWholeEntry before anything is written.
 func TestOneUnreadableItemStopsTheWholeEntry(t *testing.T) {
-	l := newHarness(t)
-	before := snapshotBytes(t, l.state)
-	bad := l.item(putAgent(2))
+	h := newHarness(t)
+	before := snapshotBytes(t, h.state)
+	bad := h.item(putAgent(2))
 	bad.Body = bad.Body[:len(bad.Body)-1]
-	e := Entry{MinSemantics: 1, TimeMs: l.nowMs + 1, Items: []Item{l.item(putAgent(1)), bad}}
-	if _, err := Apply(l.state, 2, e); err == nil || !strings.Contains(err.Error(), "item 1") {
+	e := Entry{MinSemantics: 1, TimeMs: h.nowMs + 1, Items: []Item{h.item(putAgent(1)), bad}}
+	if _, err := Apply(h.state, 2, e); err == nil || !strings.Contains(err.Error(), "item 1") {
 		t.Errorf("got %v, want an error that names the item", err)
 	}
-	if _, err := Apply(l.state, 1, Entry{MinSemantics: 1}); err == nil {
+	if _, err := Apply(h.state, 1, Entry{MinSemantics: 1}); err == nil {
 		t.Error("an entry was applied a second time")
 	}
-	if !bytes.Equal(before, snapshotBytes(t, l.state)) {
+	if !bytes.Equal(before, snapshotBytes(t, h.state)) {
 		t.Error("the state has changed")
 	}
 }
