@@ -31,11 +31,8 @@ type options struct {
 	binary   string
 	older    string
 	far      far
-	series
-}
 
-// series holds what is common to a series of runs.
-type series struct {
+	// Common to a series of runs.
 	repeat int
 	deal   int
 	keep   bool

@@ -65,7 +65,7 @@ func (s *story) op(kind string, subject history.Subject, decision, assignee stri
 // of which had to wait.
 func healthy() *story {
 	s := &story{Run: &history.Run{
-		Config: history.Config{ForUs: 10e6, Nemeses: []string{"kill"}, Nodes: 2, Rate: 1, Features: history.Features{Watching: true},
+		Config: history.Config{ForUs: 10e6, Nemeses: []string{"kill"}, Nodes: 2, Rate: 1, Watching: true,
 			Teams: []history.Team{{ID: "large", Members: []string{"a1", "a2"}, Inboxes: []string{"l1"}}}},
 		Faults:  []history.Fault{{Kind: "kill", Nodes: []string{"n1"}, BeginUs: 1, EndUs: 2}},
 		Terms:   []history.Term{{Term: 1, Leader: "n1"}, {Term: 2, Leader: "n2"}},

@@ -12,23 +12,18 @@ type Dump struct {
 
 // A Record holds the fields of a decision or event that the checkers use.
 type Record struct {
-	Number uint64 `json:"number"` // 0 below feature level 6
-	ID     string `json:"id"`
-	AtMs   int64  `json:"at_ms"`
-	Type   string `json:"type"`
-	Actor  string `json:"actor"`
-	About
-	Status   string    `json:"status"`
-	Team     string    `json:"team"`
-	Inbox    string    `json:"inbox"`
-	Decision *Decision `json:"decision"`
-}
-
-// About identifies the subject of a Record.
-type About struct {
-	Conversation string `json:"conversation"`
-	Agent        string `json:"agent"`
-	Offer        string `json:"offer"`
+	Number       uint64    `json:"number"` // 0 below feature level 6
+	ID           string    `json:"id"`
+	AtMs         int64     `json:"at_ms"`
+	Type         string    `json:"type"`
+	Actor        string    `json:"actor"`
+	Conversation string    `json:"conversation"`
+	Agent        string    `json:"agent"`
+	Offer        string    `json:"offer"`
+	Status       string    `json:"status"`
+	Team         string    `json:"team"`
+	Inbox        string    `json:"inbox"`
+	Decision     *Decision `json:"decision"`
 }
 
 // A Decision says which agent a conversation was assigned to, and why.

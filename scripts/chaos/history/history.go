@@ -34,11 +34,8 @@ type Config struct {
 	Teams    []Team   `json:"teams"`
 	Lines    bool     `json:"lines"`   // the nemeses include faults between regions
 	Current  bool     `json:"current"` // every node ran this checkout throughout, so its decisions must be checkable
-	Features
-}
 
-// Features are the optional endpoints of the binary under test.
-type Features struct {
+	// The optional endpoints of the binary under test.
 	Watching bool `json:"watching"` // GET /v1/events
 	Resolves bool `json:"resolves"` // GET /v1/operations/{key}
 	Batches  bool `json:"batches"`  // POST /v1/batch

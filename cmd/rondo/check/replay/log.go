@@ -31,11 +31,7 @@ type Format struct {
 	// event. If nil, the default columns that exist are used.
 	Attributes []string
 
-	Reading
-}
-
-// Reading holds the settings that cannot always be detected from the file.
-type Reading struct {
+	// Settings that cannot always be detected from the file.
 	Encoding string         // an encoding name for textfile.NewReader
 	Sheet    string         // the sheet of a workbook
 	Dates    string         // DayFirst or MonthFirst

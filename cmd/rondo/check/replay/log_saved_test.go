@@ -86,7 +86,7 @@ func TestDaysOfAZone(t *testing.T) {
 		zone *time.Location
 		want time.Duration
 	}{{zone, 4 * 8 * time.Hour}, {nil, 3 * 16 * time.Hour}} {
-		log, err := ReadLog(strings.NewReader(text), Format{Reading: Reading{Zone: c.zone}})
+		log, err := ReadLog(strings.NewReader(text), Format{Zone: c.zone})
 		if err != nil {
 			t.Fatal(err)
 		}

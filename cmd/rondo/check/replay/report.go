@@ -12,22 +12,18 @@ import (
 
 // A Report is the result of a replay. Its JSON field names are stable.
 type Report struct {
-	Prefix        string         `json:"prefix"` // prefix of all created ids
-	Team          string         `json:"team"`
-	Inbox         string         `json:"inbox"`
-	OK            bool           `json:"ok"` // all checks passed
-	Log           LogReport      `json:"log"`
-	Run           RunReport      `json:"run"`
-	Agents        []AgentReport  `json:"agents"` // in turn order
-	Totals        TotalReport    `json:"totals"`
-	Checks        []*Check       `json:"checks"`
-	Verified      *verify.Report `json:"verify"` // as from `rondo verify -o json`
-	TicketsReport                // unassigned tickets
-}
+	Prefix   string         `json:"prefix"` // prefix of all created ids
+	Team     string         `json:"team"`
+	Inbox    string         `json:"inbox"`
+	OK       bool           `json:"ok"` // all checks passed
+	Log      LogReport      `json:"log"`
+	Run      RunReport      `json:"run"`
+	Agents   []AgentReport  `json:"agents"` // in turn order
+	Totals   TotalReport    `json:"totals"`
+	Checks   []*Check       `json:"checks"`
+	Verified *verify.Report `json:"verify"` // as from `rondo verify -o json`
 
-// A TicketsReport lists the tickets that were never assigned. They are not violations: each has
-// a decision that gives the reason.
-type TicketsReport struct {
+	// Tickets that were never assigned. They are not violations: each has a decision that gives the reason.
 	Waiting       []string `json:"waiting"`
 	ClosedWaiting []string `json:"closed_while_waiting"`
 }
@@ -81,7 +77,7 @@ func newReport(log *Log, p *player, took time.Duration, f *Findings) *Report {
 			StepsPerSecond: round(float64(steps)/seconds, 1), TicketsPerSecond: round(float64(tickets)/seconds, 1),
 			Retries: p.counters.retries.Load(), Replayed: p.counters.replayed.Load(),
 		},
-		Checks: f.Checks, Verified: f.Verified, TicketsReport: TicketsReport{f.Waiting, f.ClosedWaiting},
+		Checks: f.Checks, Verified: f.Verified, Waiting: f.Waiting, ClosedWaiting: f.ClosedWaiting,
 		Totals: TotalReport{ReallyTaken: p.plan.Taken},
 	}
 	for _, a := range p.plan.Agents {

@@ -25,7 +25,7 @@ func TestTextReport(t *testing.T) {
 			{Name: "A name that is far too long for any table", Assigned: 3, FairShare: 2.96, EligibleSeconds: 5 * 3600},
 		},
 		Totals: TotalReport{1234, 5, 3*86400 + 5*3600, 5}, Checks: []*Check{fine, failed},
-		TicketsReport: TicketsReport{Waiting: []string{"c9"}, ClosedWaiting: make([]string, 12)}}
+		Waiting: []string{"c9"}, ClosedWaiting: make([]string, 12)}
 	var b bytes.Buffer
 	if err := r.write(&b, FormText); err != nil {
 		t.Fatal(err)

@@ -8,12 +8,6 @@ package verify
 // An owned is a contact or a saved account.
 type owned struct{ noun, id string }
 
-// ownership is what the events reveal about the owners of contacts and accounts.
-type ownership struct {
-	owners    map[owned]string    // "": it has had an owner, and has none that counts now
-	newOwners map[string]newOwner // by contact
-}
-
 // followOwnership follows an event that can change an owner. Events before feature level 9 name no
 // owner, and so leave all of them unknown.
 func followOwnership(v *Verifier, e *Event) {

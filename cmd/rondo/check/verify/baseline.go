@@ -79,12 +79,6 @@ type baselineCredit struct {
 	ExpiresMs                 int64 `json:"expires_ms"`
 }
 
-// adoption is the progress through a baseline that the verifier takes its state from.
-type adoption struct {
-	adopting bool
-	listed   []*agent // in order of creation; nil once their loads are known
-}
-
 // adopt takes from a baseline what the earlier events did not reveal. It keeps what they did, so that
 // a baseline cannot cover up a mistake.
 func adopt(v *Verifier, b *Baseline) {
@@ -93,7 +87,7 @@ func adopt(v *Verifier, b *Baseline) {
 	}
 	v.level7 = true
 	if b.First && !v.complete {
-		v.adoption = adoption{adopting: true}
+		v.adopting, v.listed = true, nil
 	}
 	if v.adopting {
 		adoptResources(v, b)
@@ -139,8 +133,8 @@ func adoptConversation(v *Verifier, from baselineConversation) {
 		occupy(v, old, nil)
 	}
 	c := &conversation{Routing: from.Routing, id: from.ID, inbox: from.Inbox, team: from.Team, requires: from.Requires, whole: true,
-		handling: handling{decided: true, assignee: from.Assignee, offeredTo: from.OfferedTo, tried: from.Tried, avoid: from.TakenFrom,
-			asked: map[string]bool{}, lapEndsMs: from.NextLapMs}}
+		decided: true, assignee: from.Assignee, offeredTo: from.OfferedTo, tried: from.Tried, avoid: from.TakenFrom,
+		asked: map[string]bool{}, lapEndsMs: from.NextLapMs}
 	v.conversations[c.id] = c
 	for _, id := range from.Declined {
 		c.asked[id] = true

@@ -13,23 +13,7 @@ type conversation struct {
 	requires        Requirement
 	whole           bool // everything since it was opened or reopened is known
 
-	handling
-	placement
-}
-
-// placement is where a conversation takes a slot or waits for one.
-type placement struct {
-	counted *agent // for whose load it counts
-	share   share
-	queue   *team // in whose queue it waits
-	line    lineKey
-	place   int // in the heap of its line
-
-	reservedAt uint64 // the seq from which it has waited for one agent; 0: it does not
-}
-
-// handling is who has, was offered or has had a conversation.
-type handling struct {
+	// Who has, was offered or has had the conversation.
 	decided   bool // assignee is known
 	assignee  string
 	offeredTo string // the recipient of its open offer, or of the one that the command endedSeq ended
@@ -40,6 +24,15 @@ type handling struct {
 	lapEndsMs int64           // 0: the pause before the next lap has not begun
 	tried     []string        // agents from whom an escalation took it
 	avoid     string          // the agent from whom it was requeued or transferred
+
+	// Where it takes a slot or waits for one.
+	counted *agent // for whose load it counts
+	share   share
+	queue   *team // in whose queue it waits
+	line    lineKey
+	place   int // in the heap of its line
+
+	reservedAt uint64 // the seq from which it has waited for one agent; 0: it does not
 }
 
 // route follows an event that has routing inputs, and checks its decision.
@@ -86,7 +79,7 @@ func conversationOf(v *Verifier, e *Event) *conversation {
 		}
 		return c
 	}
-	c = &conversation{id: d.Conversation, whole: opens || e.Type == "conversation.reopened", handling: handling{decided: opens}}
+	c = &conversation{id: d.Conversation, whole: opens || e.Type == "conversation.reopened", decided: opens}
 	if v.complete && !c.whole && d.Routing.Status != "closed" {
 		v.violate(CheckOnce, e, "the conversation is closed, or was never opened")
 	}

@@ -23,17 +23,14 @@ type agent struct {
 	untilMs, plannedMs int64 // when a timer ends the presence, and when one starts the planned one
 
 	touched bool // listed in world.touched
-	workload
-	missedOffers
-}
 
-// workload is what occupies an agent.
-type workload struct {
+	// What occupies the agent.
 	load     map[share]int
 	offer    *conversation
 	freed    []share // slots that the current command freed
 	wrapsUp  bool
 	answered bool // the current command ended the agent's offer
+	missedOffers
 }
 
 // A team is what the events reveal about one team.
@@ -49,11 +46,8 @@ type team struct {
 	widenedMs  int64 // when the rate window last grew
 	lines      map[lineKey]*line
 	queueKnown bool // lines hold every queued conversation
-	rings
-}
 
-// rings is the state of a team's rotation.
-type rings struct {
+	// The state of the rotation.
 	whole      bool // every turn since the team's creation is known
 	ring       []*member
 	cursors    map[ringKey]*cursor
@@ -75,15 +69,12 @@ type member struct {
 
 	lastTurn    ID     // of the event of their last turn; see waitOrders
 	refundedSeq uint64 // the last command that returned rate allowance
-	attendance
-	draining
-}
 
-// attendance is what decides whether a member has returned.
-type attendance struct {
+	// What decides whether the member has returned.
 	present, wasPresent bool // the team's policy admits the agent's status now, and did at some time
 	dwelt               bool // an earlier dwell time may have delayed or prevented a return
 	missedTurn          bool // during this absence
+	draining
 }
 
 // draining is the state of a member who has returned to a queue.
@@ -114,7 +105,7 @@ func (c credit) forReturn() bool { return c.ring == nil && c.granted == 0 }
 func (v *Verifier) agent(id string) *agent {
 	a := v.agents[id]
 	if a == nil {
-		a = &agent{id: id, workload: workload{load: map[share]int{}}}
+		a = &agent{id: id, load: map[share]int{}}
 		v.agents[id] = a
 	}
 	return a
@@ -123,7 +114,7 @@ func (v *Verifier) agent(id string) *agent {
 func (v *Verifier) team(id string) *team {
 	t := v.teams[id]
 	if t == nil {
-		t = &team{id: id, former: map[string]formerMember{}, rings: rings{cursors: map[ringKey]*cursor{}, balances: map[string]map[string]int64{}}, lines: map[lineKey]*line{}}
+		t = &team{id: id, former: map[string]formerMember{}, cursors: map[ringKey]*cursor{}, balances: map[string]map[string]int64{}, lines: map[lineKey]*line{}}
 		v.teams[id] = t
 	}
 	return t

@@ -36,19 +36,11 @@ type Verifier struct {
 	lastID   ID
 	number   uint64 // of the newest numbered event; 0: the next number is unknown
 
-	guarantees
-	world
-	clock
-}
-
-// guarantees says which feature levels' guarantees are known to apply. A gap does not discard them.
-type guarantees struct {
+	// The feature levels whose guarantees are known to apply. A gap does not discard them.
 	level7  bool
 	level10 bool // queue order also binds reserved conversations and assignments without a turn
-}
 
-// A clock is the time of the history.
-type clock struct {
+	world
 	nowMs int64
 	// Timers due at or before firedMs have fired. markMs is the next value of firedMs.
 	firedMs, markMs int64
@@ -56,9 +48,13 @@ type clock struct {
 
 // A world is the state of the cluster as far as the events reveal it. A gap discards it.
 type world struct {
-	coverage
-	created uint64 // the highest agent.born
-	adoption
+	complete bool   // the events go back to the creation of the cluster, or to a baseline
+	level9   bool   // they go back to its creation, at feature level 9 or higher
+	created  uint64 // the highest agent.born
+
+	// The progress through a baseline.
+	adopting bool
+	listed   []*agent // in order of creation; nil once their loads are known
 
 	agents        map[string]*agent
 	teams         map[string]*team
@@ -66,18 +62,10 @@ type world struct {
 	groups        map[string]map[string]bool // members; nil if unknown
 	conversations map[string]*conversation   // those that are not closed
 
-	ownership
-	pending
-}
+	owners    map[owned]string    // "": it has had an owner, and has none that counts now
+	newOwners map[string]newOwner // by contact
 
-// coverage is how far back the events go.
-type coverage struct {
-	complete bool // to the creation of the cluster, or to a baseline
-	level9   bool // to its creation, at feature level 9 or higher
-}
-
-// pending holds what later events must settle.
-type pending struct {
+	// What later events must settle.
 	touched    []*agent // whose eligibility the current command may have changed
 	overtakers []overtaking
 	idle       []idleSlot
@@ -94,7 +82,7 @@ func New() *Verifier {
 func newWorld() world {
 	return world{agents: map[string]*agent{}, teams: map[string]*team{}, inboxes: map[string]*inbox{},
 		groups: map[string]map[string]bool{}, conversations: map[string]*conversation{},
-		ownership: ownership{map[owned]string{}, map[string]newOwner{}}}
+		owners: map[owned]string{}, newOwners: map[string]newOwner{}}
 }
 
 // isReset reports whether e is the cluster's notice that retention deleted events.
@@ -140,7 +128,7 @@ func (v *Verifier) Add(e *Event) {
 // forget discards what earlier events revealed, because later ones are missing.
 func (v *Verifier) forget() {
 	endCommand(v, false)
-	v.coverage, v.adoption = coverage{}, adoption{}
+	v.complete, v.level9, v.adopting, v.listed = false, false, false, nil
 	if len(v.agents)+len(v.teams)+len(v.inboxes)+len(v.groups)+len(v.conversations)+len(v.newOwners)+len(v.owners) > 0 {
 		v.world = newWorld()
 	}
