@@ -15,10 +15,10 @@ import (
 	"time"
 )
 
-// batch compares the throughput of one batch stream with single requests over several
+// benchBatch compares the throughput of one batch stream with single requests over several
 // connections, alternating on one cluster. It also measures how a batch affects a client that
 // sends one request at a time.
-func batch(ctx context.Context, arguments []string) error {
+func benchBatch(ctx context.Context, arguments []string) error {
 	flags := flag.NewFlagSet("batch", flag.ContinueOnError)
 	length := flags.Duration("round", 5*time.Second, "duration of each measurement")
 	rounds := flags.Int("rounds", 3, "number of rounds; the median is reported")
@@ -26,7 +26,7 @@ func batch(ctx context.Context, arguments []string) error {
 	if err := flags.Parse(arguments); err != nil {
 		return err
 	}
-	if err := checkRounds(*rounds, *length); err != nil {
+	if err := validateRounds(*rounds, *length); err != nil {
 		return err
 	}
 	dir, err := os.MkdirTemp("", "rondo-bench-")
@@ -38,30 +38,30 @@ func batch(ctx context.Context, arguments []string) error {
 	if err != nil {
 		return err
 	}
-	defer c.end()
-	nodes := &rondo{cluster: c, through: "leader"}
-	calls, lines := make([][]round, len(mixes)), make([][]round, len(mixes))
+	defer c.stop()
+	nodes := &rondoProduct{devCluster: c, through: "leader"}
+	requests, lines := make([][]roundResult, len(clientMixes)), make([][]roundResult, len(clientMixes))
 	for range *rounds {
-		for i, m := range mixes {
-			single, streamed, err := m.measure(ctx, nodes, times{warmUp: *length / 4, round: *length})
+		for i, m := range clientMixes {
+			single, streamed, err := m.measure(ctx, nodes, roundDurations{warmUp: *length / 4, round: *length})
 			if err != nil {
 				return fmt.Errorf("%s: %w", m.name, err)
 			}
-			calls[i], lines[i] = append(calls[i], single), append(lines[i], streamed)
+			requests[i], lines[i] = append(requests[i], single), append(lines[i], streamed)
 		}
 	}
-	return tellMixes(calls, lines)
+	return printMixes(requests, lines)
 }
 
-// A mix is a combination of concurrent clients. A batch always goes to the leader.
-type mix struct {
+// A clientMix is a combination of concurrent clients. A batch always goes to the leader.
+type clientMix struct {
 	name        string
 	connections int // for single requests
 	batch       bool
 	elsewhere   bool // single requests go to a follower
 }
 
-var mixes = []mix{
+var clientMixes = []clientMix{
 	{name: "a batch", batch: true},
 	{name: "1 connection", connections: 1},
 	{name: "16 connections", connections: 16},
@@ -72,46 +72,46 @@ var mixes = []mix{
 }
 
 // measure returns the results of the single requests and of the batch.
-func (m mix) measure(ctx context.Context, nodes *rondo, t times) (calls, lines round, err error) {
+func (m clientMix) measure(ctx context.Context, nodes *rondoProduct, t roundDurations) (requests, lines roundResult, err error) {
 	if err := nodes.prepare(ctx, 0, t); err != nil {
-		return calls, lines, err
+		return requests, lines, err
 	}
 	var streaming sync.WaitGroup
 	var errStream error
 	if m.batch {
 		nodes.rounds++
-		stream := batchStream{server: nodes.called[0], prefix: fmt.Sprint("b", nodes.rounds), begin: time.Now().Add(t.warmUp)}
+		stream := batchStream{server: nodes.targets[0], prefix: fmt.Sprint("b", nodes.rounds), begin: time.Now().Add(t.warmUp)}
 		streaming.Go(func() {
 			lines.inTime, errStream = stream.run(ctx, stream.begin.Add(t.round))
 			lines.perSecond = float64(lines.inTime) / t.round.Seconds()
 		})
 	}
 	if m.elsewhere {
-		nodes.called = nodes.others()
+		nodes.targets = nodes.idleNodes()
 	}
-	calls, err = nodes.load(ctx, m.connections, t)
+	requests, err = nodes.runRound(ctx, m.connections, t)
 	streaming.Wait()
-	return calls, lines, errors.Join(err, errStream, noErrors(calls.errors))
+	return requests, lines, errors.Join(err, errStream, requireNoErrors(requests.errors))
 }
 
-// tellMixes prints each mix's round with the median throughput.
-func tellMixes(calls, lines [][]round) error {
+// printMixes prints each mix's round with the median throughput.
+func printMixes(requests, lines [][]roundResult) error {
 	w := tabwriter.NewWriter(os.Stdout, 0, 0, 3, ' ', tabwriter.AlignRight)
 	fmt.Fprintln(w, "\trequests/s\tp50 ms\tp99 ms\tlines/s\t")
-	for i, m := range mixes {
+	for i, m := range clientMixes {
 		single, streamed := "-\t-\t-", "-"
-		if r := middle(calls[i]); m.connections > 0 {
-			single = fmt.Sprintf("%.0f\t%.1f\t%.1f", r.perSecond, ms(r.p50), ms(r.p99))
+		if r := medianRound(requests[i]); m.connections > 0 {
+			single = fmt.Sprintf("%.0f\t%.1f\t%.1f", r.perSecond, milliseconds(r.p50), milliseconds(r.p99))
 		}
 		if m.batch {
-			streamed = fmt.Sprintf("%.0f", middle(lines[i]).perSecond)
+			streamed = fmt.Sprintf("%.0f", medianRound(lines[i]).perSecond)
 		}
 		fmt.Fprintf(w, "%s\t%s\t%s\t\n", m.name, single, streamed)
 	}
 	return w.Flush()
 }
 
-func noErrors(n int) error {
+func requireNoErrors(n int) error {
 	if n > 0 {
 		return fmt.Errorf("%d requests were rejected", n)
 	}
@@ -125,7 +125,7 @@ type batchStream struct {
 }
 
 // run sends lines until end, and returns the number of responses between begin and end.
-func (s batchStream) run(ctx context.Context, end time.Time) (answers int, err error) {
+func (s batchStream) run(ctx context.Context, end time.Time) (responses int, err error) {
 	body, lines := io.Pipe()
 	r, err := http.NewRequestWithContext(ctx, http.MethodPost, "http://"+s.server+"/v1/batch", body)
 	if err != nil {
@@ -140,25 +140,25 @@ func (s batchStream) run(ctx context.Context, end time.Time) (answers int, err e
 		}
 		_ = lines.CloseWithError(out.Flush()) // the response reports any error
 	}()
-	answer, err := http.DefaultClient.Do(r)
+	response, err := http.DefaultClient.Do(r)
 	if err != nil {
 		return 0, err
 	}
-	defer answer.Body.Close()
-	rows := bufio.NewReaderSize(answer.Body, 64<<10)
+	defer response.Body.Close()
+	rows := bufio.NewReaderSize(response.Body, 64<<10)
 	for {
 		row, err := rows.ReadSlice('\n')
 		if errors.Is(err, io.EOF) {
-			return answers, nil
+			return responses, nil
 		}
 		if err != nil {
-			return answers, err
+			return responses, err
 		}
 		if !bytes.Contains(row, []byte(`"consumed_turn":true`)) {
-			return answers, fmt.Errorf("unexpected response to a line: %s", row)
+			return responses, fmt.Errorf("unexpected response to a line: %s", row)
 		}
 		if now := time.Now(); now.After(s.begin) && now.Before(end) {
-			answers++
+			responses++
 		}
 	}
 }

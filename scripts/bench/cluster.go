@@ -15,19 +15,19 @@ import (
 	"github.com/rondohq/rondo/httpapi/client"
 )
 
-// A cluster is `rondo dev`, with three nodes.
-type cluster struct {
+// A devCluster is `rondo dev`, with three nodes.
+type devCluster struct {
 	servers []string // addresses
 	dev     *exec.Cmd
 }
 
 // startCluster builds the binary and runs `rondo dev` until end is called. It creates a team
 // with the given number of agents; see setUp.
-func startCluster(ctx context.Context, dir string, base, agents int, extra ...string) (*cluster, error) {
+func startCluster(ctx context.Context, dir string, base, agents int, extra ...string) (*devCluster, error) {
 	if err := buildRondo(ctx, dir); err != nil {
 		return nil, err
 	}
-	return startBuilt(ctx, dir, base, agents, extra...)
+	return startBuiltCluster(ctx, dir, base, agents, extra...)
 }
 
 // buildRondo builds the binary into dir, with extra flags for go build.
@@ -39,11 +39,11 @@ func buildRondo(ctx context.Context, dir string, flags ...string) error {
 	return nil
 }
 
-// startBuilt is startCluster for a binary that is already in dir.
-func startBuilt(ctx context.Context, dir string, base, agents int, extra ...string) (*cluster, error) {
+// startBuiltCluster is startCluster for a binary that is already in dir.
+func startBuiltCluster(ctx context.Context, dir string, base, agents int, extra ...string) (*devCluster, error) {
 	binary := filepath.Join(dir, "rondo")
 	arguments := append([]string{"dev", "--port-base", strconv.Itoa(base), "--data", filepath.Join(dir, "data")}, extra...)
-	c := &cluster{dev: exec.Command(binary, arguments...)}
+	c := &devCluster{dev: exec.Command(binary, arguments...)}
 	c.dev.Stderr = os.Stderr
 	stdout, err := c.dev.StdoutPipe()
 	if err != nil {
@@ -56,7 +56,7 @@ func startBuilt(ctx context.Context, dir string, base, agents int, extra ...stri
 	for {
 		line, err := lines.ReadString('\n')
 		if err != nil {
-			c.end()
+			c.stop()
 			return nil, fmt.Errorf("rondo dev did not start: %w", err)
 		}
 		if strings.HasPrefix(line, "Ctrl-C") {
@@ -67,20 +67,20 @@ func startBuilt(ctx context.Context, dir string, base, agents int, extra ...stri
 	for k := range 3 {
 		c.servers = append(c.servers, fmt.Sprintf("127.0.0.1:%d", base+10*k))
 	}
-	if err := setUp(ctx, c.servers, agents); err != nil {
-		c.end()
+	if err := setUpTeam(ctx, c.servers, agents); err != nil {
+		c.stop()
 		return nil, err
 	}
 	return c, nil
 }
 
-func (c *cluster) end() {
+func (c *devCluster) stop() {
 	_ = c.dev.Process.Signal(os.Interrupt) // it may already have exited
 	_ = c.dev.Wait()
 }
 
-// setUp creates an inbox and a team whose members are all available.
-func setUp(ctx context.Context, servers []string, agents int) error {
+// setUpTeam creates an inbox and a team whose members are all available.
+func setUpTeam(ctx context.Context, servers []string, agents int) error {
 	c, err := client.New(client.Options{Servers: []string{"http://" + servers[0]}})
 	if err != nil {
 		return err

@@ -13,11 +13,11 @@ import (
 	"time"
 )
 
-// times are the durations of one round.
-type times struct{ warmUp, round time.Duration }
+// roundDurations are the durations of one round.
+type roundDurations struct{ warmUp, round time.Duration }
 
-// checkRounds validates --rounds and --round.
-func checkRounds(rounds int, length time.Duration) error {
+// validateRounds validates --rounds and --round.
+func validateRounds(rounds int, length time.Duration) error {
 	switch {
 	case rounds < 1 || rounds > 100:
 		return fmt.Errorf("--rounds: %d is not from 1 to 100", rounds)
@@ -27,8 +27,8 @@ func checkRounds(rounds int, length time.Duration) error {
 	return nil
 }
 
-type options struct {
-	times
+type compareOptions struct {
+	roundDurations
 	connections []int
 	rounds      int
 	runs        int
@@ -38,13 +38,13 @@ type options struct {
 	plot        string // a file
 }
 
-// compare runs the same workload on Rondo and on other products, alternating between them.
-func compare(ctx context.Context, arguments []string) error {
-	o, err := compareOptions(arguments)
+// benchCompare runs the same workload on Rondo and on other products, alternating between them.
+func benchCompare(ctx context.Context, arguments []string) error {
+	o, err := parseCompareOptions(arguments)
 	if err != nil {
 		return err
 	}
-	runs := make([][]figure, o.runs)
+	runs := make([][]productResult, o.runs)
 	for i := range runs {
 		if runs[i], err = compareOnce(ctx, o); err != nil {
 			return err
@@ -54,19 +54,19 @@ func compare(ctx context.Context, arguments []string) error {
 		err = printRuns(os.Stdout, runs)
 	}
 	if err == nil && o.plot != "" {
-		err = os.WriteFile(o.plot, []byte(plot(runs[o.runs-1])), 0o644)
+		err = os.WriteFile(o.plot, []byte(plotSVG(runs[o.runs-1])), 0o644)
 	}
 	return err
 }
 
 // compareOnce starts new servers, and measures and prints one run.
-func compareOnce(ctx context.Context, o options) ([]figure, error) {
+func compareOnce(ctx context.Context, o compareOptions) ([]productResult, error) {
 	dir, err := os.MkdirTemp("", "rondo-bench-")
 	if err != nil {
 		return nil, err
 	}
 	defer os.RemoveAll(dir)
-	var f field
+	var f productSet
 	defer f.stop()
 	if err := f.start(ctx, dir, o); err != nil {
 		return nil, err
@@ -75,21 +75,21 @@ func compareOnce(ctx context.Context, o options) ([]figure, error) {
 	if err != nil {
 		return nil, err
 	}
-	fmt.Printf("%s; the disk appends and syncs 512 bytes %.0f times a second; load average: %s\n", machine(), syncs, loadAverage())
+	fmt.Printf("%s; the disk appends and syncs 512 bytes %.0f times a second; load average: %s\n", describeMachine(), syncs, loadAverage())
 	fmt.Printf("medians of %d alternating rounds of %s per row\n\n", o.rounds, o.round)
-	found, err := takeTurns(ctx, o, f.all)
+	found, err := alternateRounds(ctx, o, f.all)
 	if err != nil {
 		return nil, err
 	}
-	return found, printFigures(os.Stdout, found)
+	return found, printResults(os.Stdout, found)
 }
 
-// machine describes the machine that all servers and clients share.
-func machine() string {
+// describeMachine describes the machine that all servers and clients share.
+func describeMachine() string {
 	return fmt.Sprintf("all servers and clients on one machine with %d CPUs, %s, %s/%s", runtime.NumCPU(), runtime.Version(), runtime.GOOS, runtime.GOARCH)
 }
 
-func compareOptions(arguments []string) (o options, err error) {
+func parseCompareOptions(arguments []string) (o compareOptions, err error) {
 	flags := flag.NewFlagSet("bench", flag.ExitOnError)
 	list := flags.String("connections", "1,16,64,256", "connection counts, comma-separated")
 	flags.IntVar(&o.rounds, "rounds", 3, "rounds per product and connection count")
@@ -105,10 +105,10 @@ func compareOptions(arguments []string) (o options, err error) {
 		return o, err
 	}
 	if *quick {
-		given := map[string]bool{}
-		flags.Visit(func(f *flag.Flag) { given[f.Name] = true })
+		assigned := map[string]bool{}
+		flags.Visit(func(f *flag.Flag) { assigned[f.Name] = true })
 		for name, value := range map[string]string{"connections": "1,64", "rounds": "1", "round": "2s", "warm-up": "500ms"} {
-			if !given[name] {
+			if !assigned[name] {
 				err = errors.Join(err, flags.Set(name, value))
 			}
 		}
@@ -136,5 +136,5 @@ func compareOptions(arguments []string) (o options, err error) {
 		}
 		o.connections = append(o.connections, n)
 	}
-	return o, errors.Join(err, checkRounds(o.rounds, o.round))
+	return o, errors.Join(err, validateRounds(o.rounds, o.round))
 }

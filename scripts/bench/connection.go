@@ -10,9 +10,9 @@ import (
 	"net/http"
 )
 
-// A connection sends one request at a time to a Rondo node. It writes raw HTTP to use as little
+// A rondoConn sends one request at a time to a Rondo node. It writes raw HTTP to use as little
 // of the shared CPUs as possible.
-type connection struct {
+type rondoConn struct {
 	server string
 	prefix string
 	count  int
@@ -24,19 +24,19 @@ type connection struct {
 }
 
 // dial returns a connection that opens conversations whose ids begin with prefix.
-func dial(server, prefix string) (*connection, error) {
+func dial(server, prefix string) (*rondoConn, error) {
 	conn, err := net.Dial("tcp", server)
 	if err != nil {
 		return nil, err
 	}
-	return &connection{server: server, prefix: prefix, conn: conn, in: bufio.NewReaderSize(conn, 8<<10)}, nil
+	return &rondoConn{server: server, prefix: prefix, conn: conn, in: bufio.NewReaderSize(conn, 8<<10)}, nil
 }
 
-func (c *connection) close() { _ = c.conn.Close() }
+func (c *rondoConn) close() { _ = c.conn.Close() }
 
-// give implements caller.
-func (c *connection) give(context.Context) error {
-	if _, err := c.conn.Write(c.request()); err != nil {
+// assignNext implements caller.
+func (c *rondoConn) assignNext(context.Context) error {
+	if _, err := c.conn.Write(c.nextRequest()); err != nil {
 		return err
 	}
 	response, err := http.ReadResponse(c.in, nil)
@@ -49,12 +49,12 @@ func (c *connection) give(context.Context) error {
 		return err
 	}
 	if response.StatusCode != http.StatusCreated || !bytes.Contains(c.out.Bytes(), []byte(`"consumed_turn":true`)) {
-		return errRefused
+		return errRejected
 	}
 	return nil
 }
 
-func (c *connection) request() []byte {
+func (c *rondoConn) nextRequest() []byte {
 	c.count++
 	c.body.Reset()
 	fmt.Fprintf(&c.body, `{"id":"%s-%d","inbox":"bench","from":{"address":"%s-%d"},"direction":"inbound"}`, c.prefix, c.count, c.prefix, c.count)

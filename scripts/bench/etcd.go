@@ -76,12 +76,12 @@ func startEtcd(ctx context.Context, dir string, port int) (*etcdServers, error) 
 	e.in, e.out = in, bufio.NewReader(out)
 	if line, err := e.out.ReadString('\n'); err != nil || line != "ready\n" {
 		defer e.stop()
-		return nil, fmt.Errorf("etcd did not start: %q, %w\n%s", line, err, e.all[0].said())
+		return nil, fmt.Errorf("etcd did not start: %q, %w\n%s", line, err, e.all[0].logTail())
 	}
 	return e, nil
 }
 
-func (e *etcdServers) servers() []int {
+func (e *etcdServers) serverPIDs() []int {
 	var all []int
 	for _, one := range e.all {
 		all = append(all, one.cmd.Process.Pid)
@@ -99,7 +99,7 @@ func (e *etcdServers) stop() {
 	}
 }
 
-func (e *etcdServers) ask(answer any, words ...any) error {
+func (e *etcdServers) sendCommand(response any, words ...any) error {
 	if _, err := fmt.Fprintln(e.in, words...); err != nil {
 		return fmt.Errorf("write to the etcd client: %w", err)
 	}
@@ -107,30 +107,30 @@ func (e *etcdServers) ask(answer any, words ...any) error {
 	if err != nil {
 		return fmt.Errorf("etcd's client: %w", err)
 	}
-	return json.Unmarshal(line, answer)
+	return json.Unmarshal(line, response)
 }
 
-func (e *etcd) prepare(context.Context, int, times) error { return nil }
+func (e *etcd) prepare(context.Context, int, roundDurations) error { return nil }
 
-func (e *etcd) load(_ context.Context, n int, t times) (round, error) {
+func (e *etcd) runRound(_ context.Context, n int, t roundDurations) (roundResult, error) {
 	var r struct {
 		Given, InTime, Errors int
 		P50, P99              time.Duration
 	}
-	err := e.ask(&r, e.work, e.through, n, t.warmUp, t.round)
-	return round{perSecond: float64(r.InTime) / t.round.Seconds(), errors: r.Errors, given: r.Given, inTime: r.InTime, p50: r.P50, p99: r.P99}, err
+	err := e.sendCommand(&r, e.work, e.through, n, t.warmUp, t.round)
+	return roundResult{perSecond: float64(r.InTime) / t.round.Seconds(), errors: r.Errors, assigned: r.Given, inTime: r.InTime, p50: r.P50, p99: r.P99}, err
 }
 
-func (e *etcd) verify(_ context.Context, given int) error {
+func (e *etcd) verify(_ context.Context, assigned int) error {
 	var took []string
-	if err := e.ask(&took, "verify", e.work, 0, time.Duration(0), time.Duration(0)); err != nil {
+	if err := e.sendCommand(&took, "verify", e.work, 0, time.Duration(0), time.Duration(0)); err != nil {
 		return err
 	}
 	if e.work == "turns" {
-		return verifyTurns(took, given)
+		return verifyTurns(took, assigned)
 	}
-	if len(took) != 1 || took[0] != strconv.Itoa(given) {
-		return fmt.Errorf("%w: %d puts were acknowledged, but %v are stored", errNotEven, given, took)
+	if len(took) != 1 || took[0] != strconv.Itoa(assigned) {
+		return fmt.Errorf("%w: %d puts were acknowledged, but %v are stored", errNotEven, assigned, took)
 	}
 	return nil
 }

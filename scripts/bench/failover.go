@@ -16,16 +16,16 @@ import (
 	"github.com/rondohq/rondo/httpapi/client"
 )
 
-// A blow is a way to stop the leader.
-type blow struct {
+// A leaderFailure is a way to stop the leader.
+type leaderFailure struct {
 	name   string
 	signal syscall.Signal
 }
 
-var blows = []blow{{"kill -9 of the leader", syscall.SIGKILL}, {"graceful stop of the leader", syscall.SIGTERM}}
+var leaderFailures = []leaderFailure{{"kill -9 of the leader", syscall.SIGKILL}, {"graceful stop of the leader", syscall.SIGTERM}}
 
-// failover measures the longest gap between assignments when the leader stops.
-func failover(ctx context.Context, arguments []string) error {
+// benchFailover measures the longest gap between assignments when the leader stops.
+func benchFailover(ctx context.Context, arguments []string) error {
 	flags := flag.NewFlagSet("failover", flag.ExitOnError)
 	rounds := flags.Int("rounds", 10, "number of failovers of each kind")
 	portBase := flags.Int("port-base", 14600, "first port of the cluster")
@@ -44,27 +44,27 @@ func failover(ctx context.Context, arguments []string) error {
 	if err != nil {
 		return err
 	}
-	defer nodes.end()
+	defer nodes.stop()
 	servers := nodes.servers
 	w := tabwriter.NewWriter(os.Stdout, 0, 0, 3, ' ', tabwriter.AlignRight)
 	fmt.Fprintln(w, "longest time without an assignment\trounds\tmin ms\tmedian ms\tmax ms\t")
-	for _, b := range blows {
+	for _, b := range leaderFailures {
 		var gaps []time.Duration
 		for range *rounds {
-			gap, err := strike(ctx, servers, b)
+			gap, err := measureFailoverGap(ctx, servers, b)
 			if err != nil {
 				return fmt.Errorf("%s: %w", b.name, err)
 			}
 			gaps = append(gaps, gap)
 		}
 		slices.Sort(gaps)
-		fmt.Fprintf(w, "%s\t%d\t%.0f\t%.0f\t%.0f\t\n", b.name, len(gaps), ms(gaps[0]), ms(gaps[len(gaps)/2]), ms(gaps[len(gaps)-1]))
+		fmt.Fprintf(w, "%s\t%d\t%.0f\t%.0f\t%.0f\t\n", b.name, len(gaps), milliseconds(gaps[0]), milliseconds(gaps[len(gaps)/2]), milliseconds(gaps[len(gaps)-1]))
 	}
 	return w.Flush()
 }
 
-// node holds the fields of a node that a round needs.
-type node struct {
+// nodeStatus holds the fields of a node that a round needs.
+type nodeStatus struct {
 	ID        string `json:"id"`
 	HTTP      string `json:"http"`
 	Leader    bool   `json:"leader"`
@@ -73,10 +73,10 @@ type node struct {
 	Applied   uint64 `json:"applied_index"`
 }
 
-// strike sends requests through all nodes concurrently, stops the leader, and returns the
+// measureFailoverGap sends requests through all nodes concurrently, stops the leader, and returns the
 // longest gap between successful responses.
-func strike(ctx context.Context, servers []string, b blow) (time.Duration, error) {
-	leader, err := awaitWhole(ctx, servers)
+func measureFailoverGap(ctx context.Context, servers []string, b leaderFailure) (time.Duration, error) {
+	leader, err := awaitHealthyCluster(ctx, servers)
 	if err != nil {
 		return 0, err
 	}
@@ -119,7 +119,7 @@ func strike(ctx context.Context, servers []string, b blow) (time.Duration, error
 		})
 	}
 	finish := func() { over.Store(true); close(stop); working.Wait() }
-	if err := pause(ctx, time.Second); err != nil {
+	if err := sleep(ctx, time.Second); err != nil {
 		finish()
 		return 0, err
 	}
@@ -128,13 +128,13 @@ func strike(ctx context.Context, servers []string, b blow) (time.Duration, error
 		finish()
 		return 0, fmt.Errorf("signal %s: %w", leader.ID, err)
 	}
-	err = pause(ctx, 2500*time.Millisecond) // longer than any election
+	err = sleep(ctx, 2500*time.Millisecond) // longer than any election
 	finish()
 	return time.Duration(longest.Load()), err
 }
 
-// awaitWhole waits until all nodes respond and one is the leader.
-func awaitWhole(ctx context.Context, servers []string) (leader node, err error) {
+// awaitHealthyCluster waits until all nodes respond and one is the leader.
+func awaitHealthyCluster(ctx context.Context, servers []string) (leader nodeStatus, err error) {
 	ctx, cancel := context.WithTimeout(ctx, time.Minute)
 	defer cancel()
 	c, err := client.New(client.Options{Servers: []string{"http://" + servers[0], "http://" + servers[1], "http://" + servers[2]}})
@@ -144,13 +144,13 @@ func awaitWhole(ctx context.Context, servers []string) (leader node, err error) 
 	defer c.Close()
 	for ctx.Err() == nil {
 		var list struct {
-			Items []node `json:"items"`
+			Items []nodeStatus `json:"items"`
 		}
 		try, cancel := context.WithTimeout(ctx, 2*time.Second)
 		_, err := c.Do(try, "GET", "/v1/cluster/nodes", nil, &list)
 		cancel()
 		up := 0
-		leader = node{}
+		leader = nodeStatus{}
 		for _, n := range list.Items {
 			if n.Reachable && n.Applied > 0 {
 				up++
@@ -160,16 +160,16 @@ func awaitWhole(ctx context.Context, servers []string) (leader node, err error) 
 			}
 		}
 		if err == nil && up >= len(servers) && up == len(list.Items) && leader.PID > 0 {
-			return leader, pause(ctx, time.Second) // let the last node to start catch up
+			return leader, sleep(ctx, time.Second) // let the last node to start catch up
 		}
-		if err := pause(ctx, 200*time.Millisecond); err != nil {
+		if err := sleep(ctx, 200*time.Millisecond); err != nil {
 			break
 		}
 	}
 	return leader, errors.New("the nodes were not all up within a minute")
 }
 
-func pause(ctx context.Context, d time.Duration) error {
+func sleep(ctx context.Context, d time.Duration) error {
 	select {
 	case <-time.After(d):
 		return nil

@@ -22,24 +22,24 @@ const (
 	// contactShare is the number of conversations per contact.
 	contactShare = 10
 
-	tellEvery = 30 * time.Second
+	progressInterval = 30 * time.Second
 
 	// oneDay is slightly shorter than the lifetime of an idempotency key, so that none expires.
 	oneDay = (store.KeyLifeMs - 3600_000) * time.Millisecond
 )
 
-// A filler applies entries directly to a state, without a log or a cluster.
-type filler struct {
+// A stateBuilder applies entries directly to a state, without a log or a cluster.
+type stateBuilder struct {
 	state *store.State
 	nowMs int64
 	next  int // number of the next idempotency key
 }
 
-// fill returns a state with n assigned conversations, all opened within the last day. All but
+// fillState returns a state with n assigned conversations, all opened within the last day. All but
 // the last open ones are closed. Opening uses a client's idempotency key, and closing does not.
-func fill(ctx context.Context, n, open int) (*filler, error) {
-	f := &filler{state: store.NewState(), nowMs: time.Now().Add(-oneDay).UnixMilli()}
-	if err := f.staff(20); err != nil {
+func fillState(ctx context.Context, n, open int) (*stateBuilder, error) {
+	f := &stateBuilder{state: store.NewState(), nowMs: time.Now().Add(-oneDay).UnixMilli()}
+	if err := f.createTeam(20); err != nil {
 		return nil, err
 	}
 	step := oneDay.Milliseconds() / int64(n/perEntry+1)
@@ -48,7 +48,7 @@ func fill(ctx context.Context, n, open int) (*filler, error) {
 		if err := ctx.Err(); err != nil {
 			return nil, err
 		}
-		if time.Since(told) > tellEvery {
+		if time.Since(told) > progressInterval {
 			told = time.Now()
 			fmt.Fprintf(os.Stderr, "%d of %d conversations created\n", opened, n)
 		}
@@ -56,9 +56,9 @@ func fill(ctx context.Context, n, open int) (*filler, error) {
 		for range min(perEntry, n-opened) {
 			if opened%contactShare == 0 {
 				i := opened / contactShare
-				commands = append(commands, fsm.PutContact{ID: contactOf(opened), Name: fmt.Sprint("Ann Example ", i), Addresses: []string{fmt.Sprintf("+1555%08d", i)}})
+				commands = append(commands, fsm.PutContact{ID: contactID(opened), Name: fmt.Sprint("Ann Example ", i), Addresses: []string{fmt.Sprintf("+1555%08d", i)}})
 			}
-			commands = append(commands, openOf(opened, contactOf(opened)))
+			commands = append(commands, openCommand(opened, contactID(opened)))
 			opened++
 		}
 		f.nowMs += step
@@ -67,7 +67,7 @@ func fill(ctx context.Context, n, open int) (*filler, error) {
 		}
 		commands = nil
 		for ; closed < opened-open; closed++ {
-			commands = append(commands, fsm.CloseConversation{Conversation: idOf(closed)})
+			commands = append(commands, fsm.CloseConversation{Conversation: conversationID(closed)})
 		}
 		if err := f.apply(commands...); err != nil {
 			return nil, err
@@ -79,20 +79,20 @@ func fill(ctx context.Context, n, open int) (*filler, error) {
 	return f, nil
 }
 
-func contactOf(conversation int) store.ContactID {
+func contactID(conversation int) store.ContactID {
 	return store.ContactID(fmt.Sprint("contact-", conversation/contactShare))
 }
 
-// idOf returns an id for conversation i, with the length of a generated id.
-func idOf(i int) store.ConversationID {
+// conversationID returns an id for conversation i, with the length of a generated id.
+func conversationID(i int) store.ConversationID {
 	return store.ConversationID(fmt.Sprintf("01KAM8Q4TZ5R0W9%011d", i))
 }
 
-func openOf(i int, contact store.ContactID) fsm.Command {
-	return fsm.OpenConversation{ID: idOf(i), Inbox: "bench", Contact: contact}
+func openCommand(i int, contact store.ContactID) fsm.Command {
+	return fsm.OpenConversation{ID: conversationID(i), Inbox: "bench", Contact: contact}
 }
 
-func (f *filler) staff(agents int) error {
+func (f *stateBuilder) createTeam(agents int) error {
 	if err := f.apply(fsm.BeginTerm{Node: "scale", Term: 1, Semantics: store.Semantics, Collation: collation.Version, ClusterID: "scale"}); err != nil {
 		return err
 	}
@@ -112,7 +112,7 @@ func (f *filler) staff(agents int) error {
 }
 
 // apply applies one entry. A rejection is an error, because it would falsify the results.
-func (f *filler) apply(commands ...fsm.Command) error {
+func (f *stateBuilder) apply(commands ...fsm.Command) error {
 	items := make([]fsm.Item, 0, len(commands))
 	for _, c := range commands {
 		key := store.IdempotencyKey{Source: store.KeyClient, Scope: "system:bench", Text: fmt.Sprintf("scale-%012d", f.next)}
@@ -136,8 +136,8 @@ func (f *filler) apply(commands ...fsm.Command) error {
 	return nil
 }
 
-// forgetKeys advances time by a day, ticking until the idempotency keys have expired.
-func (f *filler) forgetKeys() error {
+// expireIdempotencyKeys advances time by a day, ticking until the idempotency keys have expired.
+func (f *stateBuilder) expireIdempotencyKeys() error {
 	f.nowMs += store.KeyLifeMs + 1
 	for f.state.Keys.Len() > 0 {
 		before := f.state.Keys.Len()
@@ -151,8 +151,8 @@ func (f *filler) forgetKeys() error {
 	return nil
 }
 
-// heap returns the bytes in use after a full garbage collection.
-func heap() int64 {
+// liveHeapBytes returns the bytes in use after a full garbage collection.
+func liveHeapBytes() int64 {
 	runtime.GC()
 	runtime.GC()
 	var m runtime.MemStats

@@ -29,13 +29,13 @@ const (
 	politeFrom = "127.0.0.1"
 	floodFrom  = "127.0.0.2"
 
-	// inTime is the deadline for a write by the polite client.
-	inTime = 2 * time.Second
+	// politeDeadline is the deadline for a write by the polite client.
+	politeDeadline = 2 * time.Second
 )
 
-// flood measures the latency of a polite client, with five writes a second, while another client
+// benchFlood measures the latency of a polite client, with five writes a second, while another client
 // saturates thousands of connections.
-func flood(ctx context.Context, arguments []string) error {
+func benchFlood(ctx context.Context, arguments []string) error {
 	flags := flag.NewFlagSet("flood", flag.ExitOnError)
 	connections := flags.Int("connections", 6000, "connections of the flooding client, 1 to 9000")
 	writes := flags.Int("writes", 100, "writes by the polite client, at five a second")
@@ -61,9 +61,9 @@ func flood(ctx context.Context, arguments []string) error {
 	if err != nil {
 		return err
 	}
-	defer nodes.end()
+	defer nodes.stop()
 	servers := nodes.servers
-	leader, err := awaitWhole(ctx, servers)
+	leader, err := awaitHealthyCluster(ctx, servers)
 	if err != nil {
 		return err
 	}
@@ -71,15 +71,15 @@ func flood(ctx context.Context, arguments []string) error {
 	if *through == "leader" {
 		flooded = []string{leader.HTTP}
 	}
-	return besideFlood(ctx, servers, flooded, *connections, *writes)
+	return measureDuringFlood(ctx, servers, flooded, *connections, *writes)
 }
 
-// besideFlood floods the nodes in flooded and prints the polite client's results across all
+// measureDuringFlood floods the nodes in flooded and prints the polite client's results across all
 // servers.
-func besideFlood(ctx context.Context, servers, flooded []string, connections, writes int) error {
+func measureDuringFlood(ctx context.Context, servers, flooded []string, connections, writes int) error {
 	fmt.Printf("three nodes and both clients on one machine: %d CPUs, %s, %s/%s; load average: %s\n\n",
 		runtime.NumCPU(), runtime.Version(), runtime.GOOS, runtime.GOARCH, loadAverage())
-	before, err := termOf(ctx, servers)
+	before, err := highestRaftTerm(ctx, servers)
 	if err != nil {
 		return err
 	}
@@ -87,15 +87,15 @@ func besideFlood(ctx context.Context, servers, flooded []string, connections, wr
 	if err != nil {
 		return err
 	}
-	r := polite(ctx, servers, writes)
+	r := runPoliteClient(ctx, servers, writes)
 	told := stop()
-	after, err := termOf(ctx, servers)
+	after, err := highestRaftTerm(ctx, servers)
 	if err != nil {
 		return err
 	}
 	w := tabwriter.NewWriter(os.Stdout, 0, 0, 3, ' ', tabwriter.AlignRight)
 	fmt.Fprintln(w, "connections\tpolite writes\twithin 2 s\tp50 ms\tmax ms\tleader changes\t")
-	fmt.Fprintf(w, "%d\t%d\t%d\t%.0f\t%.0f\t%d\t\n", connections, writes, len(r.latencies), ms(r.at(0.5)), ms(r.at(1)), after-before)
+	fmt.Fprintf(w, "%d\t%d\t%d\t%.0f\t%.0f\t%d\t\n", connections, writes, len(r.latencies), milliseconds(r.quantile(0.5)), milliseconds(r.quantile(1)), after-before)
 	if err := w.Flush(); err != nil {
 		return err
 	}
@@ -112,9 +112,9 @@ func loadAverage() string {
 	return strings.Join(strings.Fields(string(data))[:3], " ")
 }
 
-// termOf returns the highest Raft term on any node. Each new leader starts a new term.
-func termOf(ctx context.Context, servers []string) (newest int, err error) {
-	if _, err := awaitWhole(ctx, servers); err != nil {
+// highestRaftTerm returns the highest Raft term on any node. Each new leader starts a new term.
+func highestRaftTerm(ctx context.Context, servers []string) (newest int, err error) {
+	if _, err := awaitHealthyCluster(ctx, servers); err != nil {
 		return 0, err
 	}
 	for _, server := range servers {
@@ -135,12 +135,12 @@ func termOf(ctx context.Context, servers []string) (newest int, err error) {
 	return newest, nil
 }
 
-// polite sends five writes a second, rotating through the nodes, without waiting for earlier
+// runPoliteClient sends five writes a second, rotating through the nodes, without waiting for earlier
 // writes. Failed and late writes are counted in errors.
-func polite(ctx context.Context, servers []string, writes int) (r round) {
+func runPoliteClient(ctx context.Context, servers []string, writes int) (r roundResult) {
 	transport := &http.Transport{DialContext: (&net.Dialer{LocalAddr: &net.TCPAddr{IP: net.ParseIP(politeFrom)}}).DialContext}
 	defer transport.CloseIdleConnections()
-	c := &http.Client{Transport: transport, Timeout: inTime}
+	c := &http.Client{Transport: transport, Timeout: politeDeadline}
 	var mu sync.Mutex
 	var writing sync.WaitGroup
 	pace := time.NewTicker(time.Second / 5)
@@ -148,7 +148,7 @@ func polite(ctx context.Context, servers []string, writes int) (r round) {
 	for i := range writes {
 		writing.Go(func() {
 			began := time.Now()
-			err := write(ctx, c, servers[i%len(servers)], fmt.Sprint("polite-", i))
+			err := postConversation(ctx, c, servers[i%len(servers)], fmt.Sprint("polite-", i))
 			took := time.Since(began)
 			mu.Lock()
 			defer mu.Unlock()
@@ -169,7 +169,7 @@ func polite(ctx context.Context, servers []string, writes int) (r round) {
 	return r
 }
 
-func write(ctx context.Context, c *http.Client, server, id string) error {
+func postConversation(ctx context.Context, c *http.Client, server, id string) error {
 	body := fmt.Sprintf(`{"id":"%s","inbox":"bench","from":{"address":"%s"},"direction":"inbound"}`, id, id)
 	request, err := http.NewRequestWithContext(ctx, http.MethodPost, "http://"+server+"/v1/conversations", strings.NewReader(body))
 	if err != nil {
@@ -181,9 +181,9 @@ func write(ctx context.Context, c *http.Client, server, id string) error {
 		return err
 	}
 	defer response.Body.Close()
-	said, err := io.ReadAll(response.Body)
+	output, err := io.ReadAll(response.Body)
 	if err == nil && response.StatusCode != http.StatusCreated {
-		err = fmt.Errorf("%s: %s", response.Status, bytes.TrimSpace(said))
+		err = fmt.Errorf("%s: %s", response.Status, bytes.TrimSpace(output))
 	}
 	return err
 }
@@ -216,8 +216,8 @@ func startFlood(ctx context.Context, connections int, servers []string) (stop fu
 	return stop, nil
 }
 
-// flooder is the flooding process. It runs until its input ends.
-func flooder(ctx context.Context, arguments []string) error {
+// runFloodProcess is the flooding process. It runs until its input ends.
+func runFloodProcess(ctx context.Context, arguments []string) error {
 	if len(arguments) != 2 {
 		return errors.New("flooder is started by flood")
 	}
@@ -227,12 +227,12 @@ func flooder(ctx context.Context, arguments []string) error {
 	}
 	ctx, cancel := context.WithCancel(ctx)
 	servers := strings.Split(arguments[1], ",")
-	var t tally
+	var t statusCounts
 	var tried, running sync.WaitGroup
 	for i := range n {
 		tried.Add(1)
 		running.Go(func() {
-			f := flow{connection: connection{server: servers[i%len(servers)], prefix: fmt.Sprint("f", i)}, tally: &t}
+			f := floodConn{rondoConn: rondoConn{server: servers[i%len(servers)], prefix: fmt.Sprint("f", i)}, tally: &t}
 			f.run(ctx, sync.OnceFunc(tried.Done))
 		})
 	}
@@ -245,12 +245,12 @@ func flooder(ctx context.Context, arguments []string) error {
 	return nil
 }
 
-// A tally counts responses by status, and connections closed without a response.
-type tally struct {
+// A statusCounts counts responses by status, and connections closed without a response.
+type statusCounts struct {
 	done, busy, full, other, cut atomic.Int64
 }
 
-func (t *tally) count(status int) {
+func (t *statusCounts) count(status int) {
 	switch status {
 	case http.StatusCreated:
 		t.done.Add(1)
@@ -263,25 +263,25 @@ func (t *tally) count(status int) {
 	}
 }
 
-func (t *tally) String() string {
+func (t *statusCounts) String() string {
 	return fmt.Sprintf("%d times 201, %d times 429, %d times 503, %d others; %d connections were closed without a response",
 		t.done.Load(), t.busy.Load(), t.full.Load(), t.other.Load(), t.cut.Load())
 }
 
-// A flow sends requests back to back, ignoring rejections and reconnecting as needed.
-type flow struct {
-	connection
-	tally *tally
+// A floodConn sends requests back to back, ignoring rejections and reconnecting as needed.
+type floodConn struct {
+	rondoConn
+	tally *statusCounts
 }
 
-func (f *flow) run(ctx context.Context, tried func()) {
+func (f *floodConn) run(ctx context.Context, tried func()) {
 	defer tried()
 	d := net.Dialer{LocalAddr: &net.TCPAddr{IP: net.ParseIP(floodFrom)}}
 	for ctx.Err() == nil {
 		conn, err := d.DialContext(ctx, "tcp", f.server)
 		tried()
 		if err != nil {
-			_ = pause(ctx, 100*time.Millisecond) // out of local ports
+			_ = sleep(ctx, 100*time.Millisecond) // out of local ports
 			continue
 		}
 		hangUp := context.AfterFunc(ctx, func() { _ = conn.Close() })
@@ -294,10 +294,10 @@ func (f *flow) run(ctx context.Context, tried func()) {
 }
 
 // send returns nil if the node closed the connection cleanly.
-func (f *flow) send(conn net.Conn) error {
+func (f *floodConn) send(conn net.Conn) error {
 	in := bufio.NewReaderSize(conn, 1<<10)
 	for {
-		if _, err := conn.Write(f.request()); err != nil {
+		if _, err := conn.Write(f.nextRequest()); err != nil {
 			return err
 		}
 		response, err := http.ReadResponse(in, nil)

@@ -11,9 +11,9 @@ import (
 	"time"
 )
 
-// followers compares latency through a follower with latency at the leader, alternating on one
+// benchFollowers compares latency through a follower with latency at the leader, alternating on one
 // cluster.
-func followers(ctx context.Context, arguments []string) error {
+func benchFollowers(ctx context.Context, arguments []string) error {
 	flags := flag.NewFlagSet("followers", flag.ExitOnError)
 	length := flags.Duration("round", 2*time.Second, "duration of each measurement")
 	rounds := flags.Int("rounds", 5, "number of rounds; the median is reported")
@@ -21,7 +21,7 @@ func followers(ctx context.Context, arguments []string) error {
 	if err := flags.Parse(arguments); err != nil {
 		return err
 	}
-	if err := checkRounds(*rounds, *length); err != nil {
+	if err := validateRounds(*rounds, *length); err != nil {
 		return err
 	}
 	dir, err := os.MkdirTemp("", "rondo-bench-")
@@ -33,31 +33,31 @@ func followers(ctx context.Context, arguments []string) error {
 	if err != nil {
 		return err
 	}
-	defer c.end()
-	nodes := &rondo{cluster: c, through: "leader"}
+	defer c.stop()
+	nodes := &rondoProduct{devCluster: c, through: "leader"}
 	w := tabwriter.NewWriter(os.Stdout, 0, 0, 3, ' ', tabwriter.AlignRight)
 	fmt.Fprintln(w, "connections\tp50 ms at the leader\tthrough followers\tratio\t")
 	for _, n := range []int{1, 16, 64, 256} {
-		direct, forwarded, err := bothWays(ctx, nodes, n, *rounds, times{*length / 10, *length})
+		direct, forwarded, err := measureLeaderAndFollowers(ctx, nodes, n, *rounds, roundDurations{*length / 10, *length})
 		if err != nil {
 			return err
 		}
-		fmt.Fprintf(w, "%d\t%.1f\t%.1f\t%.2f\t\n", n, ms(direct), ms(forwarded), ms(forwarded)/ms(direct))
+		fmt.Fprintf(w, "%d\t%.1f\t%.1f\t%.2f\t\n", n, milliseconds(direct), milliseconds(forwarded), milliseconds(forwarded)/milliseconds(direct))
 	}
 	return w.Flush()
 }
 
-// bothWays returns the median p50 latency at the leader and through the followers.
-func bothWays(ctx context.Context, nodes *rondo, connections, rounds int, t times) (direct, forwarded time.Duration, err error) {
+// measureLeaderAndFollowers returns the median p50 latency at the leader and through the followers.
+func measureLeaderAndFollowers(ctx context.Context, nodes *rondoProduct, connections, rounds int, t roundDurations) (direct, forwarded time.Duration, err error) {
 	var p50 [2][]time.Duration
 	for range rounds {
 		if err := nodes.prepare(ctx, 0, t); err != nil {
 			return 0, 0, err
 		}
-		for way, called := range [][]string{nodes.called, nodes.others()} {
-			nodes.called = called
-			r, err := nodes.load(ctx, connections, t)
-			if err := errors.Join(err, noErrors(r.errors)); err != nil {
+		for way, called := range [][]string{nodes.targets, nodes.idleNodes()} {
+			nodes.targets = called
+			r, err := nodes.runRound(ctx, connections, t)
+			if err := errors.Join(err, requireNoErrors(r.errors)); err != nil {
 				return 0, 0, err
 			}
 			p50[way] = append(p50[way], r.p50)

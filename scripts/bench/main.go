@@ -21,12 +21,12 @@ func main() {
 
 func run(ctx context.Context, arguments []string) error {
 	if len(arguments) == 0 || strings.HasPrefix(arguments[0], "-") {
-		return compare(ctx, arguments)
+		return benchCompare(ctx, arguments)
 	}
 	commands := map[string]func(context.Context, []string) error{
-		"batch": batch, "failover": failover, "scale": scale, "reports": reports, "flood": flood, "flooder": flooder,
-		"overload": overload, "offer": offerer, "watchers": watchers, "screens": readScreens, "followers": followers, "wal": wal,
-		"sustained": sustained,
+		"batch": benchBatch, "failover": benchFailover, "scale": benchScale, "reports": benchReports, "flood": benchFlood, "flooder": runFloodProcess,
+		"overload": benchOverload, "offer": runOpenLoopProcess, "watchers": benchWatchers, "screens": runStreamReaderProcess, "followers": benchFollowers, "wal": benchWAL,
+		"sustained": benchSustained,
 	}
 	command, known := commands[arguments[0]]
 	if !known {

@@ -14,9 +14,9 @@ import (
 	"time"
 )
 
-// An overloading holds the options of the overload command.
-type overloading struct {
-	offer
+// An overloadOptions holds the options of the overload command.
+type overloadOptions struct {
+	openLoopConfig
 	times, rounds, portBase int
 	growing                 bool // all rounds share one cluster
 }
@@ -25,26 +25,26 @@ type overloading struct {
 // The machine's speed varies and the state grows, so overload is compared with the mean of the
 // two peaks.
 type overloadRound struct {
-	before, after round
-	got           offered
+	before, after roundResult
+	got           openLoopResult
 	kept          float64 // fraction of peak throughput
 	changes       int     // leader changes
 }
 
-// bestConnections is the number of requests that a node handles concurrently. More would only
+// peakConnections is the number of requests that a node handles concurrently. More would only
 // queue.
-const bestConnections = 256
+const peakConnections = 256
 
-// bestTimes is the duration of a peak throughput measurement.
-var bestTimes = times{time.Second, 4 * time.Second}
+// peakDurations is the duration of a peak throughput measurement.
+var peakDurations = roundDurations{time.Second, 4 * time.Second}
 
-// overload measures peak throughput, then offers a multiple of it.
-func overload(ctx context.Context, arguments []string) error {
-	o, err := overloadOptions(arguments)
+// benchOverload measures peak throughput, then offers a multiple of it.
+func benchOverload(ctx context.Context, arguments []string) error {
+	o, err := parseOverloadOptions(arguments)
 	if err != nil {
 		return err
 	}
-	fmt.Printf("%s; load average: %s\n\n", machine(), loadAverage())
+	fmt.Printf("%s; load average: %s\n\n", describeMachine(), loadAverage())
 	each := 1
 	if o.growing {
 		each = o.rounds
@@ -58,7 +58,7 @@ func overload(ctx context.Context, arguments []string) error {
 	return o.print(rounds)
 }
 
-func overloadOptions(arguments []string) (o overloading, err error) {
+func parseOverloadOptions(arguments []string) (o overloadOptions, err error) {
 	o.WarmUp = 4 * time.Second
 	flags := flag.NewFlagSet("overload", flag.ExitOnError)
 	flags.IntVar(&o.times, "times", 10, "offered load as a multiple of peak throughput, 1 to 100")
@@ -66,7 +66,7 @@ func overloadOptions(arguments []string) (o overloading, err error) {
 	flags.DurationVar(&o.Length, "length", 8*time.Second, "duration of each round, after a 4s warm-up")
 	flags.IntVar(&o.rounds, "rounds", 7, "number of rounds, each with a new cluster unless --growing is set")
 	flags.BoolVar(&o.growing, "growing", false, "run all rounds on one cluster, whose state grows")
-	flags.BoolVar(&o.Heedless, "heedless", false, "ignore Retry-After")
+	flags.BoolVar(&o.IgnoreRetryAfter, "heedless", false, "ignore Retry-After")
 	flags.IntVar(&o.portBase, "port-base", 14600, "first port of the cluster")
 	err = flags.Parse(arguments)
 	switch {
@@ -78,13 +78,13 @@ func overloadOptions(arguments []string) (o overloading, err error) {
 	case o.Length < time.Second:
 		err = fmt.Errorf("--length: %s is less than 1s", o.Length)
 	default:
-		err = checkRounds(o.rounds, o.Length)
+		err = validateRounds(o.rounds, o.Length)
 	}
 	return o, err
 }
 
 // measureCluster appends n rounds on a new cluster to rounds, and verifies the stored data.
-func (o overloading) measureCluster(ctx context.Context, rounds []overloadRound, n int) ([]overloadRound, error) {
+func (o overloadOptions) measureCluster(ctx context.Context, rounds []overloadRound, n int) ([]overloadRound, error) {
 	dir, err := os.MkdirTemp("", "rondo-bench-")
 	if err != nil {
 		return nil, err
@@ -94,65 +94,65 @@ func (o overloading) measureCluster(ctx context.Context, rounds []overloadRound,
 	if err != nil {
 		return nil, err
 	}
-	defer nodes.end()
-	r, given := &rondo{cluster: nodes, through: "leader"}, 0
+	defer nodes.stop()
+	r, assigned := &rondoProduct{devCluster: nodes, through: "leader"}, 0
 	for range n {
 		o.Round = len(rounds)
 		m, err := o.measure(ctx, r)
 		if err != nil {
 			return nil, err
 		}
-		rounds, given = append(rounds, m), given+m.before.given+m.got.Given+m.after.given
-		fmt.Fprintf(os.Stderr, "round %d of %d: %.0f %%, with %d conversations stored\n", len(rounds), o.rounds, 100*m.kept, given)
+		rounds, assigned = append(rounds, m), assigned+m.before.assigned+m.got.Assigned+m.after.assigned
+		fmt.Fprintf(os.Stderr, "round %d of %d: %.0f %%, with %d conversations stored\n", len(rounds), o.rounds, 100*m.kept, assigned)
 	}
-	return rounds, r.verify(ctx, given)
+	return rounds, r.verify(ctx, assigned)
 }
 
-func (o overloading) measure(ctx context.Context, r *rondo) (m overloadRound, _ error) {
-	nodes := r.cluster
-	first, err := termOf(ctx, nodes.servers)
+func (o overloadOptions) measure(ctx context.Context, r *rondoProduct) (m overloadRound, _ error) {
+	nodes := r.devCluster
+	first, err := highestRaftTerm(ctx, nodes.servers)
 	if err != nil {
 		return m, err
 	}
-	if m.before, err = measureBest(ctx, r); err != nil {
+	if m.before, err = measurePeak(ctx, r); err != nil {
 		return m, err
 	}
-	o.Server, o.PerSecond = r.called[0], int(m.before.perSecond)*o.times
-	before := cpuOf(r.servers()...)
-	if m.got, err = o.start(ctx); err != nil {
+	o.Server, o.PerSecond = r.targets[0], int(m.before.perSecond)*o.times
+	before := cpuTimeOf(r.serverPIDs()...)
+	if m.got, err = o.runInSubprocess(ctx); err != nil {
 		return m, err
 	}
-	if m.got.Unsure > 0 {
-		return m, fmt.Errorf("%d requests got no response or have an unknown outcome", m.got.Unsure)
+	if m.got.Unknown > 0 {
+		return m, fmt.Errorf("%d requests got no response or have an unknown outcome", m.got.Unknown)
 	}
-	m.got.CPU = (cpuOf(r.servers()...) - before) / time.Duration(max(m.got.Given, 1))
-	if m.after, err = measureBest(ctx, r); err != nil {
+	m.got.CPU = (cpuTimeOf(r.serverPIDs()...) - before) / time.Duration(max(m.got.Assigned, 1))
+	if m.after, err = measurePeak(ctx, r); err != nil {
 		return m, err
 	}
-	last, err := termOf(ctx, nodes.servers)
+	last, err := highestRaftTerm(ctx, nodes.servers)
 	if err != nil {
 		return m, err
 	}
-	m.kept, m.changes = 2*o.each(m.got.InTime)/(m.before.perSecond+m.after.perSecond), last-first
+	m.kept, m.changes = 2*o.perSecond(m.got.InTime)/(m.before.perSecond+m.after.perSecond), last-first
 	return m, nil
 }
 
-func measureBest(ctx context.Context, r *rondo) (round, error) {
-	if err := r.prepare(ctx, bestConnections, bestTimes); err != nil {
-		return round{}, err
+func measurePeak(ctx context.Context, r *rondoProduct) (roundResult, error) {
+	if err := r.prepare(ctx, peakConnections, peakDurations); err != nil {
+		return roundResult{}, err
 	}
-	found, err := weighed(ctx, r, bestConnections, bestTimes)
+	found, err := runRoundWithCPU(ctx, r, peakConnections, peakDurations)
 	if err == nil && found.perSecond < 1 {
 		err = errors.New("the cluster assigns less than one conversation a second")
 	}
 	return found, err
 }
 
-// each converts a count to a rate per second.
-func (o offer) each(n int) float64 { return float64(n) / o.Length.Seconds() }
+// perSecond converts a count to a rate per second.
+func (o openLoopConfig) perSecond(n int) float64 { return float64(n) / o.Length.Seconds() }
 
 // print prints the round with the median fraction of peak throughput.
-func (o overloading) print(rounds []overloadRound) error {
+func (o overloadOptions) print(rounds []overloadRound) error {
 	changes := 0
 	for _, m := range rounds {
 		changes += m.changes
@@ -163,19 +163,19 @@ func (o overloading) print(rounds []overloadRound) error {
 	w := tabwriter.NewWriter(os.Stdout, 0, 0, 3, ' ', 0)
 	fmt.Fprintf(w, "share of peak throughput\t%.0f %%, the median of %d rounds\tfrom %.0f to %.0f %%; the median round follows\n", 100*shown.kept, len(rounds), 100*rounds[0].kept, 100*rounds[len(rounds)-1].kept)
 	fmt.Fprintf(w, "peak throughput\t%.0f a second before, %.0f after\tover %d connections; p50 %.0f ms, p99 %.0f ms\n",
-		shown.before.perSecond, shown.after.perSecond, bestConnections, ms(shown.before.p50), ms(shown.before.p99))
-	fmt.Fprintf(w, "offered\t%.0f a second\tover %d connections\n", o.each(got.Offered), o.Connections)
-	fmt.Fprintf(w, "assigned\t%.0f a second\tp50 %.0f ms, p99 %.0f ms\n", o.each(got.InTime), ms(got.GivenIn.P50), ms(got.GivenIn.P99))
-	fmt.Fprintf(w, "rejected with 429 or 503\t%.0f a second\tp50 %.1f ms, p99 %.1f ms\n", o.each(got.Refused), ms(got.RefusedIn.P50), ms(got.RefusedIn.P99))
-	fmt.Fprintf(w, "not sent\t%.0f a second\tevery connection was busy or backing off\n", o.each(got.Kept))
+		shown.before.perSecond, shown.after.perSecond, peakConnections, milliseconds(shown.before.p50), milliseconds(shown.before.p99))
+	fmt.Fprintf(w, "offered\t%.0f a second\tover %d connections\n", o.perSecond(got.Offered), o.Connections)
+	fmt.Fprintf(w, "assigned\t%.0f a second\tp50 %.0f ms, p99 %.0f ms\n", o.perSecond(got.InTime), milliseconds(got.AssignedIn.P50), milliseconds(got.AssignedIn.P99))
+	fmt.Fprintf(w, "rejected with 429 or 503\t%.0f a second\tp50 %.1f ms, p99 %.1f ms\n", o.perSecond(got.Rejected), milliseconds(got.RejectedIn.P50), milliseconds(got.RejectedIn.P99))
+	fmt.Fprintf(w, "not sent\t%.0f a second\tevery connection was busy or backing off\n", o.perSecond(got.Kept))
 	fmt.Fprintf(w, "CPU time of all nodes\t%d us per assignment\t%d us at peak throughput\n", got.CPU.Microseconds(), ((shown.before.cpu + shown.after.cpu) / 2).Microseconds())
 	fmt.Fprintf(w, "leader changes\t%d\tin all rounds\n", changes)
 	return w.Flush()
 }
 
-// start runs the load generator in a separate process, so that the measuring process cannot slow
+// runInSubprocess runs the load generator in a separate process, so that the measuring process cannot slow
 // it down.
-func (o offer) start(ctx context.Context) (got offered, err error) {
+func (o openLoopConfig) runInSubprocess(ctx context.Context) (got openLoopResult, err error) {
 	self, err := os.Executable()
 	if err != nil {
 		return got, err

@@ -16,9 +16,9 @@ import (
 )
 
 const (
-	pageSize         = 200
-	pagesEach        = 400 // pages per list between checks of the garbage collector
-	leastCollections = 3
+	pageSize       = 200
+	pagesEach      = 400 // pages per list between checks of the garbage collector
+	minCollections = 3
 
 	readers      = 500 // concurrent
 	readsOfEach  = 20
@@ -34,25 +34,25 @@ func measurePages(ctx context.Context, out io.Writer, api string) error {
 		{name: "most recently active first", query: "&sort=-activity"},
 		{name: "open, for one agent", query: "&assignee=bench-07&status=open"},
 	}
-	before, err := collections(ctx, api)
+	before, err := countGarbageCollections(ctx, api)
 	if err != nil {
 		return err
 	}
 	now := before
-	for now < before+leastCollections {
+	for now < before+minCollections {
 		for i := range pagesEach * len(lists) {
-			if err := lists[i%len(lists)].turn(ctx, api); err != nil {
+			if err := lists[i%len(lists)].readNextPage(ctx, api); err != nil {
 				return err
 			}
 		}
-		if now, err = collections(ctx, api); err != nil {
+		if now, err = countGarbageCollections(ctx, api); err != nil {
 			return err
 		}
 	}
 	for _, l := range lists {
-		slices.Sort(l.took)
+		slices.Sort(l.latencies)
 		fmt.Fprintf(out, "a page of %d conversations, %s\tp50 %.1f ms\tp99 %.1f ms, max %.0f ms of %d, with %d garbage collections\n",
-			pageSize, l.name, ms(at(l.took, 0.5)), ms(at(l.took, 0.99)), ms(at(l.took, 1)), len(l.took), now-before)
+			pageSize, l.name, milliseconds(quantile(l.latencies, 0.5)), milliseconds(quantile(l.latencies, 0.99)), milliseconds(quantile(l.latencies, 1)), len(l.latencies), now-before)
 	}
 	return nil
 }
@@ -61,26 +61,26 @@ func measurePages(ctx context.Context, out io.Writer, api string) error {
 type pagedList struct {
 	name, query string
 	token       string // next page token; empty for the first page
-	took        []time.Duration
+	latencies   []time.Duration
 }
 
-// turn reads the next page, starting over at the end of the list.
-func (l *pagedList) turn(ctx context.Context, api string) error {
+// readNextPage reads the next page, starting over at the end of the list.
+func (l *pagedList) readNextPage(ctx context.Context, api string) error {
 	path := fmt.Sprintf("/v1/conversations?consistency=stale&limit=%d%s", pageSize, l.query)
 	if l.token != "" {
 		path += "&page_token=" + url.QueryEscape(l.token)
 	}
 	began := time.Now()
-	answer, err := read(ctx, api, path)
+	response, err := getWithIndex(ctx, api, path)
 	if err != nil {
 		return fmt.Errorf("a page, %s: %w", l.name, err)
 	}
-	l.took = append(l.took, time.Since(began))
+	l.latencies = append(l.latencies, time.Since(began))
 	var page struct {
 		Items []struct{} `json:"items"`
 		Next  string     `json:"next_page_token"`
 	}
-	if err := json.Unmarshal(answer.body, &page); err != nil {
+	if err := json.Unmarshal(response.body, &page); err != nil {
 		return err
 	}
 	if l.token = page.Next; l.token != "" && len(page.Items) != pageSize || len(page.Items) == 0 {
@@ -89,14 +89,14 @@ func (l *pagedList) turn(ctx context.Context, api string) error {
 	return nil
 }
 
-// collections returns the number of garbage collections that a server has run.
-func collections(ctx context.Context, api string) (n int, err error) {
+// countGarbageCollections returns the number of garbage collections that a server has run.
+func countGarbageCollections(ctx context.Context, api string) (n int, err error) {
 	const metric = "go_gc_duration_seconds_count"
-	answer, err := read(ctx, api, "/metrics")
+	response, err := getWithIndex(ctx, api, "/metrics")
 	if err != nil {
 		return 0, err
 	}
-	_, value, _ := strings.Cut(string(answer.body), "\n"+metric)
+	_, value, _ := strings.Cut(string(response.body), "\n"+metric)
 	if _, err := fmt.Sscan(value, &n); err != nil {
 		return 0, fmt.Errorf("read %s: %w", metric, err)
 	}
@@ -106,7 +106,7 @@ func collections(ctx context.Context, api string) (n int, err error) {
 // measureReaders runs many concurrent linearizable reads and reports how many log entries they
 // needed. Concurrent reads share an entry.
 func measureReaders(ctx context.Context, out io.Writer, api string) error {
-	before, err := read(ctx, api, "/v1/agents/bench-00")
+	before, err := getWithIndex(ctx, api, "/v1/agents/bench-00")
 	if err != nil {
 		return err
 	}
@@ -116,7 +116,7 @@ func measureReaders(ctx context.Context, out io.Writer, api string) error {
 	for i := range readers {
 		reading.Go(func() {
 			for range readsOfEach {
-				if _, err := read(ctx, api, fmt.Sprintf("/v1/agents/bench-%02d", i%readerAgents)); err != nil {
+				if _, err := getWithIndex(ctx, api, fmt.Sprintf("/v1/agents/bench-%02d", i%readerAgents)); err != nil {
 					failed.Store(&err)
 					return
 				}
@@ -128,23 +128,23 @@ func measureReaders(ctx context.Context, out io.Writer, api string) error {
 		return *err
 	}
 	took := time.Since(began)
-	after, err := read(ctx, api, "/v1/agents/bench-00")
+	after, err := getWithIndex(ctx, api, "/v1/agents/bench-00")
 	if err != nil {
 		return err
 	}
-	fmt.Fprintf(out, "%d linearizable reads, %d at a time\t%s\t%d log entries\n", readers*readsOfEach, readers, seconds(took), after.index-before.index-1)
+	fmt.Fprintf(out, "%d linearizable reads, %d at a time\t%s\t%d log entries\n", readers*readsOfEach, readers, formatSeconds(took), after.index-before.index-1)
 	return nil
 }
 
-// readAnswer is a response body and its log index.
-type readAnswer struct {
+// readResponse is a response body and its log index.
+type readResponse struct {
 	body  []byte
 	index uint64
 }
 
 var reader = &http.Client{Transport: &http.Transport{MaxIdleConnsPerHost: readers}}
 
-func read(ctx context.Context, api, path string) (a readAnswer, err error) {
+func getWithIndex(ctx context.Context, api, path string) (a readResponse, err error) {
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://"+api+path, nil)
 	if err != nil {
 		return a, err

@@ -31,7 +31,7 @@ type axis struct {
 // newAxis returns an axis that covers values and has round bounds.
 func newAxis(from, to float64, values []float64) axis {
 	low, high := slices.Min(values), slices.Max(values)
-	marks := marksBetween(low/10, high*10)
+	marks := ticksBetween(low/10, high*10)
 	a := axis{from: from, to: to}
 	for _, m := range marks {
 		if m <= low {
@@ -44,12 +44,12 @@ func newAxis(from, to float64, values []float64) axis {
 	return a
 }
 
-func (a axis) at(value float64) float64 {
+func (a axis) coordinate(value float64) float64 {
 	return a.from + (a.to-a.from)*math.Log(value/a.low)/math.Log(a.high/a.low)
 }
 
-// marksBetween returns tick marks at 1, 2 and 5 times the powers of ten.
-func marksBetween(low, high float64) (all []float64) {
+// ticksBetween returns tick marks at 1, 2 and 5 times the powers of ten.
+func ticksBetween(low, high float64) (all []float64) {
 	for power := math.Floor(math.Log10(low)); power <= math.Ceil(math.Log10(high)); power++ {
 		for _, digit := range []float64{1, 2, 5} {
 			if mark := digit * math.Pow(10, power); mark >= low*0.999 && mark <= high*1.001 {
@@ -60,17 +60,17 @@ func marksBetween(low, high float64) (all []float64) {
 	return all
 }
 
-// plot draws the figures as an SVG picture that suits light and dark pages.
-func plot(found []figure) string {
+// plotSVG draws the figures as an SVG picture that suits light and dark pages.
+func plotSVG(found []productResult) string {
 	var names []string
-	lines := map[string][]figure{}
+	lines := map[string][]productResult{}
 	var speeds, waits []float64
 	for _, f := range found {
 		if lines[f.name] == nil {
 			names = append(names, f.name)
 		}
 		lines[f.name] = append(lines[f.name], f)
-		speeds, waits = append(speeds, f.perSecond), append(waits, plotted(f.p50))
+		speeds, waits = append(speeds, f.perSecond), append(waits, plottableMs(f.p50))
 	}
 	x, y := newAxis(plotLeft, plotRight, speeds), newAxis(plotBottom, plotTop, waits)
 	var b strings.Builder
@@ -87,8 +87,8 @@ func plot(found []figure) string {
 	return b.String()
 }
 
-// plotted returns a latency in milliseconds, kept above zero for the logarithmic axis.
-func plotted(d time.Duration) float64 { return max(ms(d), 0.01) }
+// plottableMs returns a latency in milliseconds, kept above zero for the logarithmic axis.
+func plottableMs(d time.Duration) float64 { return max(milliseconds(d), 0.01) }
 
 func plotStyle(products int) string {
 	light, dark := "", ""
@@ -101,28 +101,28 @@ func plotStyle(products int) string {
 }
 
 func drawAxes(b *strings.Builder, x, y axis) {
-	for _, mark := range marksBetween(x.low, x.high) {
-		fmt.Fprintf(b, `<path class="grid" d="M%.1f %dV%d"/><text class="soft" text-anchor="middle" x="%.1f" y="%d">%s</text>`+"\n", x.at(mark), plotTop, plotBottom, x.at(mark), plotBottom+18, grouped(mark))
+	for _, mark := range ticksBetween(x.low, x.high) {
+		fmt.Fprintf(b, `<path class="grid" d="M%.1f %dV%d"/><text class="soft" text-anchor="middle" x="%.1f" y="%d">%s</text>`+"\n", x.coordinate(mark), plotTop, plotBottom, x.coordinate(mark), plotBottom+18, formatThousands(mark))
 	}
-	for _, mark := range marksBetween(y.low, y.high) {
-		fmt.Fprintf(b, `<path class="grid" d="M%d %.1fH%d"/><text class="soft" text-anchor="end" x="%d" y="%.1f">%s</text>`+"\n", plotLeft, y.at(mark), plotRight, plotLeft-8, y.at(mark)+4, grouped(mark))
+	for _, mark := range ticksBetween(y.low, y.high) {
+		fmt.Fprintf(b, `<path class="grid" d="M%d %.1fH%d"/><text class="soft" text-anchor="end" x="%d" y="%.1f">%s</text>`+"\n", plotLeft, y.coordinate(mark), plotRight, plotLeft-8, y.coordinate(mark)+4, formatThousands(mark))
 	}
 	fmt.Fprintf(b, `<text class="soft" text-anchor="end" x="%d" y="%d">conversations a second</text>`+"\n", plotRight, plotBottom+38)
 	fmt.Fprintf(b, `<text class="soft" x="%d" y="%d">median latency in ms; points are labelled with the number of connections</text>`+"\n", plotLeft-40, plotTop-14)
 }
 
-func drawLine(b *strings.Builder, class int, line []figure, x, y axis) {
+func drawLine(b *strings.Builder, class int, line []productResult, x, y axis) {
 	var path, points strings.Builder
 	for i, f := range line {
-		px, py := x.at(f.perSecond), y.at(plotted(f.p50))
+		px, py := x.coordinate(f.perSecond), y.coordinate(plottableMs(f.p50))
 		fmt.Fprintf(&path, "%c%.1f %.1f", "ML"[min(i, 1)], px, py)
 		fmt.Fprintf(&points, `<circle cx="%.1f" cy="%.1f" r="4"/><text stroke="none" font-size="11" x="%.1f" y="%.1f">%d</text>`, px, py, px+7, py+11, f.connections)
 	}
 	fmt.Fprintf(b, `<g class="c%d"><path class="line" style="fill:none" d="%s"/>%s</g>`+"\n", class, path.String(), points.String())
 }
 
-// grouped writes 10000 as 10,000.
-func grouped(n float64) string {
+// formatThousands writes 10000 as 10,000.
+func formatThousands(n float64) string {
 	text := fmt.Sprint(n)
 	if n < 1000 {
 		return text

@@ -22,16 +22,16 @@ type postgres struct {
 // poolSizes are the candidate pool sizes.
 var poolSizes = []int{4, 16, 64}
 
-// A way is an SQL implementation of the workload, with its set-up.
-type way struct{ name, table, setUp, statement string }
+// A sqlVariant is an SQL implementation of the workload, with its set-up.
+type sqlVariant struct{ name, table, setUp, statement string }
 
-const givenTable = `CREATE TABLE %[1]s (conversation text PRIMARY KEY, address text NOT NULL, turn bigint NOT NULL, agent int NOT NULL);
+const assignmentTable = `CREATE TABLE %[1]s (conversation text PRIMARY KEY, address text NOT NULL, turn bigint NOT NULL, agent int NOT NULL);
 CREATE TABLE %[1]s_turn (turn bigint NOT NULL) WITH (fillfactor = 10);
 INSERT INTO %[1]s_turn VALUES (0);
 CREATE SEQUENCE %[1]s_sequence;
 `
 
-var ways = []way{
+var sqlVariants = []sqlVariant{
 	// One row counts the turns. The first commit releases its lock without a sync, and a second
 	// commit waits until everything before it is synced. Holding the lock until then would allow
 	// only one request per sync.
@@ -48,19 +48,19 @@ END $$`, `CALL %[1]s_give($1, $2)`},
 	{"sequence", "counted", "", `INSERT INTO %[1]s SELECT $1, $2, turn, turn %% %[2]d FROM nextval('%[1]s_sequence') AS turn`},
 }
 
-func newPostgres(ctx context.Context, s *postgresServers, w way) (*postgres, error) {
+func newPostgres(ctx context.Context, s *postgresServers, w sqlVariant) (*postgres, error) {
 	c, err := pgx.Connect(ctx, s.address(0))
 	if err != nil {
 		return nil, err
 	}
 	defer c.Close(ctx)
-	if _, err := c.Exec(ctx, fmt.Sprintf(givenTable+w.setUp, w.table, agents)); err != nil {
+	if _, err := c.Exec(ctx, fmt.Sprintf(assignmentTable+w.setUp, w.table, agents)); err != nil {
 		return nil, fmt.Errorf("create the tables of %s: %w", w.table, err)
 	}
 	return &postgres{postgresServers: s, table: w.table, statement: fmt.Sprintf(w.statement, w.table, agents)}, nil
 }
 
-func (p *postgres) servers() []int {
+func (p *postgres) serverPIDs() []int {
 	var all []int
 	for _, one := range p.all {
 		all = append(all, one.cmd.Process.Pid)
@@ -68,31 +68,31 @@ func (p *postgres) servers() []int {
 	return all
 }
 
-func (p *postgres) load(ctx context.Context, n int, t times) (round, error) {
-	return p.share(ctx, n, cmp.Or(p.best, n), t)
+func (p *postgres) runRound(ctx context.Context, n int, t roundDurations) (roundResult, error) {
+	return p.runWithPool(ctx, n, cmp.Or(p.best, n), t)
 }
 
 // prepare finds the best pool size, once there are enough callers for it to matter.
-func (p *postgres) prepare(ctx context.Context, callers int, t times) error {
-	if p.best > 0 || callers <= poolSizes[0] {
+func (p *postgres) prepare(ctx context.Context, clients int, t roundDurations) error {
+	if p.best > 0 || clients <= poolSizes[0] {
 		return nil
 	}
-	most := 0.0
+	longest := 0.0
 	for _, size := range poolSizes {
-		r, err := p.share(ctx, poolSizes[len(poolSizes)-1], size, times{t.warmUp / 2, t.round / 4})
+		r, err := p.runWithPool(ctx, poolSizes[len(poolSizes)-1], size, roundDurations{t.warmUp / 2, t.round / 4})
 		if err != nil {
 			return err
 		}
-		p.tried += r.given
-		if r.perSecond > most {
-			most, p.best = r.perSecond, size
+		p.tried += r.assigned
+		if r.perSecond > longest {
+			longest, p.best = r.perSecond, size
 		}
 	}
 	return nil
 }
 
-// share runs n callers over a pool of the given size.
-func (p *postgres) share(ctx context.Context, n, connections int, t times) (round, error) {
+// runWithPool runs n callers over a pool of the given size.
+func (p *postgres) runWithPool(ctx context.Context, n, connections int, t roundDurations) (roundResult, error) {
 	p.rounds++
 	pool := make(chan *pgx.Conn, connections)
 	defer func() {
@@ -103,26 +103,26 @@ func (p *postgres) share(ctx context.Context, n, connections int, t times) (roun
 	for range min(connections, n) {
 		c, err := pgx.Connect(ctx, p.address(0))
 		if err != nil {
-			return round{}, err
+			return roundResult{}, err
 		}
 		pool <- c
 	}
-	var callers []caller
+	var clients []loadClient
 	for i := range n {
-		callers = append(callers, &postgresCaller{pool, p.statement, fmt.Sprintf("r%dc%d", p.rounds, i), 0})
+		clients = append(clients, &postgresClient{pool, p.statement, fmt.Sprintf("r%dc%d", p.rounds, i), 0})
 	}
-	return load(ctx, callers, t)
+	return runClients(ctx, clients, t)
 }
 
-type postgresCaller struct {
+type postgresClient struct {
 	pool      chan *pgx.Conn
 	statement string
 	prefix    string
 	count     int
 }
 
-// give implements caller.
-func (c *postgresCaller) give(ctx context.Context) error {
+// assignNext implements caller.
+func (c *postgresClient) assignNext(ctx context.Context) error {
 	c.count++
 	id := fmt.Sprintf("%s-%d", c.prefix, c.count)
 	conn := <-c.pool
@@ -131,9 +131,9 @@ func (c *postgresCaller) give(ctx context.Context) error {
 	return err
 }
 
-func (c *postgresCaller) close() {}
+func (c *postgresClient) close() {}
 
-func (p *postgres) verify(ctx context.Context, given int) error {
+func (p *postgres) verify(ctx context.Context, assigned int) error {
 	c, err := pgx.Connect(ctx, p.address(0))
 	if err != nil {
 		return err
@@ -147,5 +147,5 @@ func (p *postgres) verify(ctx context.Context, given int) error {
 	if err != nil {
 		return err
 	}
-	return verifyTurns(took, given+p.tried)
+	return verifyTurns(took, assigned+p.tried)
 }

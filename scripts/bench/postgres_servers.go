@@ -28,8 +28,8 @@ type postgresServers struct {
 	all      []*server
 }
 
-// postgresPrograms returns the directory of PostgreSQL's binaries, or "".
-func postgresPrograms() string {
+// postgresBinDir returns the directory of PostgreSQL's binaries, or "".
+func postgresBinDir() string {
 	found, _ := filepath.Glob("/usr/lib/postgresql/*/bin/postgres") // not in PATH on Debian
 	if path, err := exec.LookPath("postgres"); err == nil {
 		if path, err = filepath.EvalSymlinks(path); err == nil { // the other binaries may have no symlinks
@@ -46,27 +46,27 @@ func startPostgres(ctx context.Context, dir string, port int) (*postgresServers,
 	if err := requireFree(port, port+1, port+standbys); err != nil {
 		return nil, err
 	}
-	s := &postgresServers{programs: postgresPrograms(), dir: filepath.Join(dir, "postgres"), port: port}
+	s := &postgresServers{programs: postgresBinDir(), dir: filepath.Join(dir, "postgres"), port: port}
 	if err := os.Mkdir(s.dir, 0o700); err != nil {
 		return nil, err
 	}
 	if os.Getuid() == 0 { // PostgreSQL does not run as root
-		if err := s.giveToNobody(dir); err != nil {
+		if err := s.chownToNobody(dir); err != nil {
 			return nil, err
 		}
 	}
-	err := s.run(ctx, "initdb", "-D", s.data(0), "-U", "bench", "--auth=trust", "--locale=C", "--encoding=UTF8")
+	err := s.run(ctx, "initdb", "-D", s.dataDir(0), "-U", "bench", "--auth=trust", "--locale=C", "--encoding=UTF8")
 	if err == nil {
 		err = s.start(ctx, 0)
 	}
 	for i := 1; i <= standbys && err == nil; i++ {
-		err = s.run(ctx, "pg_basebackup", "-d", s.address(0), "-D", s.data(i), "-R", "-c", "fast")
+		err = s.run(ctx, "pg_basebackup", "-d", s.address(0), "-D", s.dataDir(i), "-R", "-c", "fast")
 		if err == nil {
 			err = s.start(ctx, i)
 		}
 	}
 	if err == nil {
-		err = s.demandStandby(ctx)
+		err = s.requireSyncReplication(ctx)
 	}
 	if err != nil {
 		s.stop()
@@ -75,13 +75,13 @@ func startPostgres(ctx context.Context, dir string, port int) (*postgresServers,
 	return s, nil
 }
 
-func (s *postgresServers) data(i int) string { return filepath.Join(s.dir, fmt.Sprint(i)) }
+func (s *postgresServers) dataDir(i int) string { return filepath.Join(s.dir, fmt.Sprint(i)) }
 
 func (s *postgresServers) address(i int) string {
 	return fmt.Sprintf("host=127.0.0.1 port=%d user=bench dbname=postgres sslmode=disable", s.port+i)
 }
 
-func (s *postgresServers) giveToNobody(parent string) error {
+func (s *postgresServers) chownToNobody(parent string) error {
 	nobody, err := user.Lookup("nobody")
 	if err != nil {
 		return err
@@ -110,7 +110,7 @@ func (s *postgresServers) run(ctx context.Context, program string, arguments ...
 
 // start starts server i with the default durability settings and waits until it responds.
 func (s *postgresServers) start(ctx context.Context, i int) error {
-	arguments := []string{"-D", s.data(i), "-p", strconv.Itoa(s.port + i), "-k", "", "-c", "listen_addresses=127.0.0.1",
+	arguments := []string{"-D", s.dataDir(i), "-p", strconv.Itoa(s.port + i), "-k", "", "-c", "listen_addresses=127.0.0.1",
 		"-c", "max_connections=200", "-c", "shared_buffers=256MB", "-c", "max_wal_size=8GB"}
 	// The server is stopped by stop, not by ctx.
 	one, err := startServer(s.dir, fmt.Sprint("postgres-", i), s.command(context.WithoutCancel(ctx), "postgres", arguments...))
@@ -125,14 +125,14 @@ func (s *postgresServers) start(ctx context.Context, i int) error {
 		if err == nil {
 			return c.Close(ctx)
 		}
-		if pause(ctx, 50*time.Millisecond) != nil {
-			return fmt.Errorf("%w\n%s", err, one.said())
+		if sleep(ctx, 50*time.Millisecond) != nil {
+			return fmt.Errorf("%w\n%s", err, one.logTail())
 		}
 	}
 }
 
-// demandStandby enables synchronous replication and verifies that it is in effect.
-func (s *postgresServers) demandStandby(ctx context.Context) error {
+// requireSyncReplication enables synchronous replication and verifies that it is in effect.
+func (s *postgresServers) requireSyncReplication(ctx context.Context) error {
 	c, err := pgx.Connect(ctx, s.address(0))
 	if err != nil {
 		return err
@@ -149,7 +149,7 @@ func (s *postgresServers) demandStandby(ctx context.Context) error {
 		if err := c.QueryRow(ctx, "SELECT count(*) FROM pg_stat_replication WHERE sync_state = 'quorum'").Scan(&following); err != nil {
 			return fmt.Errorf("wait for the standbys: %w", err)
 		}
-		if err := pause(ctx, 50*time.Millisecond); err != nil {
+		if err := sleep(ctx, 50*time.Millisecond); err != nil {
 			return fmt.Errorf("wait for the standbys: %w", err)
 		}
 	}

@@ -15,10 +15,10 @@ import (
 // tick is the unit of CPU time in /proc.
 const tick = 10 * time.Millisecond
 
-// cpuOf returns the user and system CPU time of roots and all their descendants, including those
+// cpuTimeOf returns the user and system CPU time of roots and all their descendants, including those
 // that have exited. It is 0 without /proc.
-func cpuOf(roots ...int) (all time.Duration) {
-	found := processes()
+func cpuTimeOf(roots ...int) (all time.Duration) {
+	found := listProcesses()
 	for pid, p := range found {
 		for at := pid; at > 1; at = found[at].parent {
 			if slices.Contains(roots, at) {
@@ -32,13 +32,13 @@ func cpuOf(roots ...int) (all time.Duration) {
 
 // awaitIdle waits until a process has been nearly idle for a second, for at most a minute.
 func awaitIdle(pid int) {
-	const most, busy = 60, 50 * time.Millisecond
+	const longest, busy = 60, 50 * time.Millisecond
 	second := time.NewTicker(time.Second)
 	defer second.Stop()
-	before := cpuOf(pid)
-	for range most {
+	before := cpuTimeOf(pid)
+	for range longest {
 		<-second.C
-		now := cpuOf(pid)
+		now := cpuTimeOf(pid)
 		if now-before < busy {
 			return
 		}
@@ -51,8 +51,8 @@ type process struct {
 	ticks  int64
 }
 
-// processes reads /proc, where there is one.
-func processes() map[int]process {
+// listProcesses reads /proc, where there is one.
+func listProcesses() map[int]process {
 	found := map[int]process{}
 	paths, _ := filepath.Glob("/proc/[0-9]*/stat")
 	for _, path := range paths {
@@ -118,8 +118,8 @@ func (s *server) kill() {
 	_ = s.cmd.Wait()
 }
 
-// said returns the end of the server's log.
-func (s *server) said() string {
-	said, _ := os.ReadFile(s.log)
-	return string(said[max(0, len(said)-2048):])
+// logTail returns the end of the server's log.
+func (s *server) logTail() string {
+	output, _ := os.ReadFile(s.log)
+	return string(output[max(0, len(output)-2048):])
 }

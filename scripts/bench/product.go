@@ -11,23 +11,23 @@ import (
 // the assignment before responding.
 type product interface {
 	// prepare does the unmeasured set-up for load.
-	prepare(ctx context.Context, n int, t times) error
+	prepare(ctx context.Context, n int, t roundDurations) error
 
-	// load assigns conversations over n connections.
-	load(ctx context.Context, n int, t times) (round, error)
+	// runRound assigns conversations over n connections.
+	runRound(ctx context.Context, n int, t roundDurations) (roundResult, error)
 
 	// verify checks the stored data against given, the total number of acknowledged assignments.
-	verify(ctx context.Context, given int) error
+	verify(ctx context.Context, assigned int) error
 
-	// servers returns the pids whose CPU time is counted, including their descendants.
-	servers() []int
+	// serverPIDs returns the pids whose CPU time is counted, including their descendants.
+	serverPIDs() []int
 }
 
-// A contender is a product in one run.
-type contender struct {
+// A namedProduct is a product in one run.
+type namedProduct struct {
 	product
-	name string
-	kept string // where a conversation is synced before the response
+	name       string
+	durability string // where a conversation is synced before the response
 }
 
 // agents is the size of the rotation.
@@ -37,19 +37,19 @@ const agents = 20
 var errNotEven = errors.New("this run is void")
 
 // verifyTurns checks that took, the stored assignees in turn order, is a strict round robin.
-func verifyTurns(took []string, given int) error {
-	if len(took) != given {
-		return fmt.Errorf("%w: %d conversations were acknowledged, but %d are stored", errNotEven, given, len(took))
+func verifyTurns(took []string, assigned int) error {
+	if len(took) != assigned {
+		return fmt.Errorf("%w: %d conversations were acknowledged, but %d are stored", errNotEven, assigned, len(took))
 	}
-	if given < agents {
-		return fmt.Errorf("%w: only %d conversations were assigned to %d agents: measure for longer (--round)", errNotEven, given, agents)
+	if assigned < agents {
+		return fmt.Errorf("%w: only %d conversations were assigned to %d agents: measure for longer (--round)", errNotEven, assigned, agents)
 	}
 	first := slices.Clone(took[:agents])
 	slices.Sort(first)
 	if len(slices.Compact(first)) != agents {
 		return fmt.Errorf("%w: an agent got two of the first %d conversations: %v", errNotEven, agents, took[:agents])
 	}
-	for i := agents; i < given; i++ {
+	for i := agents; i < assigned; i++ {
 		if took[i] != took[i-agents] {
 			return fmt.Errorf("%w: turn %d belonged to %s, but %s took it", errNotEven, i+1, took[i-agents], took[i])
 		}

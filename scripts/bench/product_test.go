@@ -45,13 +45,13 @@ func TestVerifyTurns(t *testing.T) {
 
 // The picture is well-formed and holds every point within its axes.
 func TestPlot(t *testing.T) {
-	var found []figure
+	var found []productResult
 	for _, name := range []string{"A", "B"} {
 		for i, n := range []int{1, 64} {
-			found = append(found, figure{contender: contender{name: name}, connections: n, perSecond: float64(40 * (i + 1) * len(name+"x")), p50: time.Duration(i) * 30 * time.Millisecond})
+			found = append(found, productResult{namedProduct: namedProduct{name: name}, connections: n, perSecond: float64(40 * (i + 1) * len(name+"x")), p50: time.Duration(i) * 30 * time.Millisecond})
 		}
 	}
-	decoder, circles := xml.NewDecoder(strings.NewReader(plot(found))), 0
+	decoder, circles := xml.NewDecoder(strings.NewReader(plotSVG(found))), 0
 	for {
 		token, err := decoder.Token()
 		if errors.Is(err, io.EOF) {
@@ -95,20 +95,20 @@ func TestRequireFree(t *testing.T) {
 }
 
 // A slow minute of the machine changes no ratio, as it would that of two medians.
-func TestRatioOf(t *testing.T) {
-	rounds := func(rates ...float64) (all []round) {
+func TestMedianThroughputRatio(t *testing.T) {
+	rounds := func(rates ...float64) (all []roundResult) {
 		for _, rate := range rates {
-			all = append(all, round{perSecond: rate})
+			all = append(all, roundResult{perSecond: rate})
 		}
 		return all
 	}
-	if got := ratioOf(rounds(200, 100, 100), rounds(100, 100, 50)); got != 2 {
+	if got := medianThroughputRatio(rounds(200, 100, 100), rounds(100, 100, 50)); got != 2 {
 		t.Errorf("got %v, want 2", got)
 	}
 }
 
 // What cannot be measured is refused before anything is started.
-func TestNoRounds(t *testing.T) {
+func TestInvalidRoundsAreRejected(t *testing.T) {
 	for _, line := range []string{
 		"--round 0", "--rounds 0", "--warm-up -1s", "batch --round 0", "batch --rounds 0", "followers --round 0", "followers --rounds 101",
 		"watchers --round 99ms", "watchers --rounds 0", "failover --rounds 0",
@@ -120,16 +120,16 @@ func TestNoRounds(t *testing.T) {
 	}
 }
 
-// TestTimetable: calls are due evenly, and those that no connection was free for are left out.
-func TestTimetable(t *testing.T) {
+// TestRequestSchedule: calls are due evenly, and those that no connection was free for are left out.
+func TestRequestSchedule(t *testing.T) {
 	at := func(ms int) time.Time { return time.UnixMilli(int64(ms)) }
-	calls := timetable{apart: 10 * time.Millisecond, counted: at(10), end: at(110)}
+	requests := requestSchedule{interval: 10 * time.Millisecond, counted: at(10), end: at(110)}
 	for _, step := range []struct{ free, due int }{{0, 0}, {0, 10}, {1, 20}, {95, 95}, {95, 105}, {96, 115}} {
-		if got := calls.take(at(step.free)); !got.Equal(at(step.due)) {
+		if got := requests.claimNext(at(step.free)); !got.Equal(at(step.due)) {
 			t.Errorf("free at %d ms, it gets the call of %d ms, want %d", step.free, got.UnixMilli(), step.due)
 		}
 	}
-	if calls.sent != 4 {
-		t.Errorf("%d calls count, want 4", calls.sent)
+	if requests.sent != 4 {
+		t.Errorf("%d calls count, want 4", requests.sent)
 	}
 }

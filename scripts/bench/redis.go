@@ -24,8 +24,8 @@ type redis struct {
 	rounds  int
 }
 
-// redisGives takes a turn and stores the assignee, unless the conversation is already assigned.
-const redisGives = `local known = redis.call('HGET', 'given', ARGV[1])
+// redisAssignScript takes a turn and stores the assignee, unless the conversation is already assigned.
+const redisAssignScript = `local known = redis.call('HGET', 'given', ARGV[1])
 if known then return known end
 local turn = redis.call('INCR', 'turn')
 local row = string.format('%d %d %s', turn, turn % ARGV[3], ARGV[2])
@@ -51,44 +51,44 @@ func startRedis(ctx context.Context, dir string, port int) (*redis, error) {
 	for {
 		c, err := r.dial("")
 		if err == nil {
-			r.script, err = c.ask("SCRIPT", "LOAD", redisGives)
+			r.script, err = c.queryString("SCRIPT", "LOAD", redisAssignScript)
 			c.close()
 		}
 		if err == nil {
 			return r, nil
 		}
-		if pause(ctx, 50*time.Millisecond) != nil {
+		if sleep(ctx, 50*time.Millisecond) != nil {
 			s.kill()
-			return nil, fmt.Errorf("redis did not start: %w\n%s", err, s.said())
+			return nil, fmt.Errorf("redis did not start: %w\n%s", err, s.logTail())
 		}
 	}
 }
 
-func (r *redis) servers() []int { return []int{r.cmd.Process.Pid} }
+func (r *redis) serverPIDs() []int { return []int{r.cmd.Process.Pid} }
 
-func (r *redis) prepare(context.Context, int, times) error { return nil }
+func (r *redis) prepare(context.Context, int, roundDurations) error { return nil }
 
-func (r *redis) load(ctx context.Context, n int, t times) (round, error) {
+func (r *redis) runRound(ctx context.Context, n int, t roundDurations) (roundResult, error) {
 	r.rounds++
-	var callers []caller
-	defer func() { closeAll(callers) }()
+	var clients []loadClient
+	defer func() { closeAll(clients) }()
 	for i := range n {
 		c, err := r.dial(fmt.Sprintf("r%dc%d", r.rounds, i))
 		if err != nil {
-			return round{}, err
+			return roundResult{}, err
 		}
-		callers = append(callers, c)
+		clients = append(clients, c)
 	}
-	return load(ctx, callers, t)
+	return runClients(ctx, clients, t)
 }
 
-func (r *redis) verify(_ context.Context, given int) error {
+func (r *redis) verify(_ context.Context, assigned int) error {
 	c, err := r.dial("")
 	if err != nil {
 		return err
 	}
 	defer c.close()
-	rows, err := c.list("HVALS", "given")
+	rows, err := c.queryList("HVALS", "given")
 	if err != nil {
 		return err
 	}
@@ -101,7 +101,7 @@ func (r *redis) verify(_ context.Context, given int) error {
 		}
 		took[n-1], _, _ = strings.Cut(rest, " ")
 	}
-	return verifyTurns(took, given)
+	return verifyTurns(took, assigned)
 }
 
 // A redisConn is a minimal Redis client.
@@ -123,11 +123,11 @@ func (r *redis) dial(prefix string) (*redisConn, error) {
 
 func (c *redisConn) close() { _ = c.Close() }
 
-// give implements caller.
-func (c *redisConn) give(context.Context) error {
+// assignNext implements caller.
+func (c *redisConn) assignNext(context.Context) error {
 	c.count++
 	id := fmt.Sprintf("%s-%d", c.prefix, c.count)
-	_, err := c.ask("EVALSHA", c.script, "0", id, id, strconv.Itoa(agents))
+	_, err := c.queryString("EVALSHA", c.script, "0", id, id, strconv.Itoa(agents))
 	return err
 }
 
@@ -140,24 +140,24 @@ func (c *redisConn) send(words ...string) error {
 	return err
 }
 
-func (c *redisConn) ask(words ...string) (string, error) {
+func (c *redisConn) queryString(words ...string) (string, error) {
 	if err := c.send(words...); err != nil {
 		return "", err
 	}
-	return c.text()
+	return c.readString()
 }
 
-func (c *redisConn) list(words ...string) ([]string, error) {
+func (c *redisConn) queryList(words ...string) ([]string, error) {
 	if err := c.send(words...); err != nil {
 		return nil, err
 	}
-	_, n, err := c.head()
+	_, n, err := c.readReplyHeader()
 	if err != nil {
 		return nil, err
 	}
 	var all []string
 	for range n {
-		text, err := c.text()
+		text, err := c.readString()
 		if err != nil {
 			return nil, err
 		}
@@ -166,8 +166,8 @@ func (c *redisConn) list(words ...string) ([]string, error) {
 	return all, nil
 }
 
-// head reads the first line of a reply and returns its type and number.
-func (c *redisConn) head() (kind byte, n int, err error) {
+// readReplyHeader reads the first line of a reply and returns its type and number.
+func (c *redisConn) readReplyHeader() (kind byte, n int, err error) {
 	line, err := c.in.ReadString('\n')
 	if err != nil {
 		return 0, 0, err
@@ -179,8 +179,8 @@ func (c *redisConn) head() (kind byte, n int, err error) {
 	return line[0], n, err
 }
 
-func (c *redisConn) text() (string, error) {
-	_, n, err := c.head()
+func (c *redisConn) readString() (string, error) {
+	_, n, err := c.readReplyHeader()
 	if err != nil || n < 0 {
 		return "", errors.Join(err, errors.New("no reply from redis"))
 	}

@@ -15,8 +15,8 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// reports measures the duration of a report over one year, and whether it delays decisions.
-func reports(ctx context.Context, arguments []string) error {
+// benchReports measures the duration of a report over one year, and whether it delays decisions.
+func benchReports(ctx context.Context, arguments []string) error {
 	flags := flag.NewFlagSet("reports", flag.ExitOnError)
 	n := flags.Int("conversations", 1_000_000, "conversations in the year")
 	if err := flags.Parse(arguments); err != nil {
@@ -46,7 +46,7 @@ func reports(ctx context.Context, arguments []string) error {
 			return ledger.Waiting(s, report.Question{Period: all, Zone: time.UTC, NowMs: s.NowMs, PerAgent: true}).All.Came
 		}},
 	} {
-		if quiet, err = f.slowest(nil); err != nil {
+		if quiet, err = f.slowestApply(nil); err != nil {
 			return err
 		}
 		view, done := f.state.Clone(), make(chan struct{})
@@ -58,28 +58,28 @@ func reports(ctx context.Context, arguments []string) error {
 			counted = step.do(view)
 			took = time.Since(began)
 		}()
-		if busy, err = f.slowest(done); err != nil {
+		if busy, err = f.slowestApply(done); err != nil {
 			return err
 		}
 		if counted < *n {
 			return fmt.Errorf("%s: %d were counted, want %d", step.name, counted, *n)
 		}
-		fmt.Fprintf(out, "%s\t%.2f s\tdecisions took up to %.1f ms meanwhile, %.1f ms before\n", step.name, took.Seconds(), ms(busy), ms(quiet))
+		fmt.Fprintf(out, "%s\t%.2f s\tdecisions took up to %.1f ms meanwhile, %.1f ms before\n", step.name, took.Seconds(), milliseconds(busy), milliseconds(quiet))
 	}
-	with := heap()
+	with := liveHeapBytes()
 	runtime.KeepAlive(ledger)
 	ledger = nil
-	fmt.Fprintf(out, "memory held by reports\t%s\t\n", mib(with-heap()))
+	fmt.Fprintf(out, "memory held by reports\t%s\t\n", formatMiB(with-liveHeapBytes()))
 	runtime.KeepAlive(f)
 	return out.Flush()
 }
 
 // fillYear returns a state with n conversations over the last year, each assigned by rotation,
 // answered and closed.
-func fillYear(ctx context.Context, n int) (*filler, error) {
+func fillYear(ctx context.Context, n int) (*stateBuilder, error) {
 	const year = 365 * 24 * time.Hour
-	f := &filler{state: store.NewState(), nowMs: time.Now().Add(-year).UnixMilli()}
-	if err := f.staff(20); err != nil {
+	f := &stateBuilder{state: store.NewState(), nowMs: time.Now().Add(-year).UnixMilli()}
+	if err := f.createTeam(20); err != nil {
 		return nil, err
 	}
 	step := year.Milliseconds() / int64(n/perEntry+1)
@@ -87,17 +87,17 @@ func fillYear(ctx context.Context, n int) (*filler, error) {
 		if err := ctx.Err(); err != nil {
 			return nil, err
 		}
-		var opens, answers, closes []fsm.Command
+		var opens, responses, closes []fsm.Command
 		for i := opened; i < opened+perEntry; i++ {
 			if i%contactShare == 0 {
-				opens = append(opens, fsm.PutContact{ID: contactOf(i), Name: "Ann Example", Addresses: []string{fmt.Sprintf("+1555%08d", i)}})
+				opens = append(opens, fsm.PutContact{ID: contactID(i), Name: "Ann Example", Addresses: []string{fmt.Sprintf("+1555%08d", i)}})
 			}
-			open := openOf(i, contactOf(i)).(fsm.OpenConversation)
+			open := openCommand(i, contactID(i)).(fsm.OpenConversation)
 			opens = append(opens, open)
-			answers = append(answers, fsm.AddMessage{Conversation: open.ID, ID: fmt.Sprint("m", i), Direction: store.Outbound.String(), MintedID: open.ID + "-next"})
+			responses = append(responses, fsm.AddMessage{Conversation: open.ID, ID: fmt.Sprint("m", i), Direction: store.Outbound.String(), MintedID: open.ID + "-next"})
 			closes = append(closes, fsm.CloseConversation{Conversation: open.ID})
 		}
-		for _, commands := range [][]fsm.Command{opens, answers, closes} {
+		for _, commands := range [][]fsm.Command{opens, responses, closes} {
 			if err := f.apply(commands...); err != nil {
 				return nil, err
 			}
@@ -107,27 +107,27 @@ func fillYear(ctx context.Context, n int) (*filler, error) {
 	return f, nil
 }
 
-// slowest applies single-decision entries until done is closed or a time limit passes, and
+// slowestApply applies single-decision entries until done is closed or a time limit passes, and
 // returns the longest duration.
-func (f *filler) slowest(done <-chan struct{}) (most time.Duration, err error) {
+func (f *stateBuilder) slowestApply(done <-chan struct{}) (longest time.Duration, err error) {
 	pace := time.NewTicker(time.Millisecond)
 	defer pace.Stop()
 	enough := time.After(time.Second)
 	for {
 		select {
 		case <-done:
-			return most, nil
+			return longest, nil
 		case <-enough:
 			if done == nil {
-				return most, nil
+				return longest, nil
 			}
 		case <-pace.C:
 		}
 		at := time.Now()
 		f.nowMs++
-		if err := f.apply(openOf(f.next+100_000_000, contactOf(0))); err != nil {
-			return most, err
+		if err := f.apply(openCommand(f.next+100_000_000, contactID(0))); err != nil {
+			return longest, err
 		}
-		most = max(most, time.Since(at))
+		longest = max(longest, time.Since(at))
 	}
 }

@@ -11,50 +11,50 @@ import (
 	"github.com/rondohq/rondo/httpapi/client"
 )
 
-// rondo runs the workload on Rondo, over HTTP.
-type rondo struct {
-	*cluster
+// rondoProduct runs the workload on Rondo, over HTTP.
+type rondoProduct struct {
+	*devCluster
 	through string // leader or all
-	called  []string
+	targets []string
 	rounds  int
 }
 
-func (r *rondo) servers() []int { return []int{r.dev.Process.Pid} }
+func (r *rondoProduct) serverPIDs() []int { return []int{r.dev.Process.Pid} }
 
 // prepare implements product. The leader may have changed.
-func (r *rondo) prepare(ctx context.Context, _ int, _ times) error {
-	leader, err := awaitWhole(ctx, r.cluster.servers)
-	r.called = r.cluster.servers
+func (r *rondoProduct) prepare(ctx context.Context, _ int, _ roundDurations) error {
+	leader, err := awaitHealthyCluster(ctx, r.devCluster.servers)
+	r.targets = r.devCluster.servers
 	if r.through == "leader" {
-		r.called = []string{leader.HTTP}
+		r.targets = []string{leader.HTTP}
 	}
 	return err
 }
 
-// others returns the nodes that receive no requests.
-func (r *rondo) others() []string {
-	return slices.DeleteFunc(slices.Clone(r.cluster.servers), func(s string) bool { return slices.Contains(r.called, s) })
+// idleNodes returns the nodes that receive no requests.
+func (r *rondoProduct) idleNodes() []string {
+	return slices.DeleteFunc(slices.Clone(r.devCluster.servers), func(s string) bool { return slices.Contains(r.targets, s) })
 }
 
-func (r *rondo) load(ctx context.Context, n int, t times) (round, error) {
+func (r *rondoProduct) runRound(ctx context.Context, n int, t roundDurations) (roundResult, error) {
 	r.rounds++
-	var callers []caller
-	defer func() { closeAll(callers) }()
+	var clients []loadClient
+	defer func() { closeAll(clients) }()
 	for i := range n {
-		c, err := dial(r.called[i%len(r.called)], fmt.Sprintf("r%dc%d", r.rounds, i))
+		c, err := dial(r.targets[i%len(r.targets)], fmt.Sprintf("r%dc%d", r.rounds, i))
 		if err != nil {
-			return round{}, err
+			return roundResult{}, err
 		}
-		callers = append(callers, c)
+		clients = append(clients, c)
 	}
-	return load(ctx, callers, t)
+	return runClients(ctx, clients, t)
 }
 
 // verify reads the event history, up to one extra conversation that marks the end.
-func (r *rondo) verify(ctx context.Context, given int) error {
+func (r *rondoProduct) verify(ctx context.Context, assigned int) error {
 	ctx, cancel := context.WithTimeout(ctx, 5*time.Minute)
 	defer cancel()
-	c, err := client.New(client.Options{Servers: r.cluster.servers})
+	c, err := client.New(client.Options{Servers: r.devCluster.servers})
 	if err != nil {
 		return err
 	}
@@ -72,7 +72,7 @@ func (r *rondo) verify(ctx context.Context, given int) error {
 		case event.Gap != nil:
 			return errors.New("the event history was truncated, so the run cannot be verified: measure for a shorter time")
 		case event.Data.Conversation == last:
-			return verifyTurns(took, given)
+			return verifyTurns(took, assigned)
 		case event.Data.Decision == nil:
 			return fmt.Errorf("%w: %s was not assigned", errNotEven, event.Data.Conversation)
 		case seen[event.Data.Conversation]:

@@ -9,7 +9,7 @@ import (
 
 // printRuns prints the median and range of each figure over separate runs, which all have the
 // same products and connection counts.
-func printRuns(out io.Writer, runs [][]figure) error {
+func printRuns(out io.Writer, runs [][]productResult) error {
 	w := tabwriter.NewWriter(out, 0, 0, 3, ' ', 0)
 	fmt.Fprintf(w, "median and range of %d runs\n\nconnections\tproduct\ta second\tRondo / this\n", len(runs))
 	for i, f := range runs[0] {

@@ -18,8 +18,8 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// scale measures the memory, snapshot time and start-up time of a large state.
-func scale(ctx context.Context, arguments []string) error {
+// benchScale measures the memory, snapshot time and start-up time of a large state.
+func benchScale(ctx context.Context, arguments []string) error {
 	flags := flag.NewFlagSet("scale", flag.ExitOnError)
 	n := flags.Int("conversations", 1_000_000, "total number of conversations")
 	open := flags.Int("open", 10_000, "number of open conversations; the rest are closed")
@@ -57,36 +57,36 @@ func scale(ctx context.Context, arguments []string) error {
 
 // measureState fills a state, measures its memory, and writes and reads its snapshot.
 func measureState(ctx context.Context, out io.Writer, n, open int, path string) error {
-	before, began := heap(), time.Now()
-	f, err := fill(ctx, n, open)
+	before, began := liveHeapBytes(), time.Now()
+	f, err := fillState(ctx, n, open)
 	if err != nil {
 		return fmt.Errorf("fill the state: %w", err)
 	}
-	fmt.Fprintf(out, "filled in\t%s\t%.1f us a conversation\n", seconds(time.Since(began)), time.Since(began).Seconds()*1e6/float64(n))
-	if err := measureWrite(out, f, n, path); err != nil {
+	fmt.Fprintf(out, "filled in\t%s\t%.1f us a conversation\n", formatSeconds(time.Since(began)), time.Since(began).Seconds()*1e6/float64(n))
+	if err := measureSnapshotWrite(out, f, n, path); err != nil {
 		return err
 	}
-	full, keys, all := heap()-before, f.state.Keys.Len(), f.state.Conversations.Len()
-	fmt.Fprintf(out, "memory, with %d idempotency keys\t%s\t%.0f bytes a conversation\n", keys, mib(full), float64(full)/float64(all))
-	if err := f.forgetKeys(); err != nil {
+	full, keys, all := liveHeapBytes()-before, f.state.Keys.Len(), f.state.Conversations.Len()
+	fmt.Fprintf(out, "memory, with %d idempotency keys\t%s\t%.0f bytes a conversation\n", keys, formatMiB(full), float64(full)/float64(all))
+	if err := f.expireIdempotencyKeys(); err != nil {
 		return err
 	}
-	bare := heap() - before
-	fmt.Fprintf(out, "memory, keys expired\t%s\t%.0f bytes a conversation, so %.0f a key\n", mib(bare), float64(bare)/float64(all), float64(full-bare)/float64(keys))
+	bare := liveHeapBytes() - before
+	fmt.Fprintf(out, "memory, keys expired\t%s\t%.0f bytes a conversation, so %.0f a key\n", formatMiB(bare), float64(bare)/float64(all), float64(full-bare)/float64(keys))
 	ledger := new(report.Ledger)
 	ledger.Turns(f.state, report.Period{}) // reads the whole history
-	reports := heap() - before - bare
-	fmt.Fprintf(out, "memory of the report index\t%s\t%.0f bytes a conversation\n", mib(reports), float64(reports)/float64(all))
+	reports := liveHeapBytes() - before - bare
+	fmt.Fprintf(out, "memory of the report index\t%s\t%.0f bytes a conversation\n", formatMiB(reports), float64(reports)/float64(all))
 	runtime.KeepAlive(ledger)
 	runtime.KeepAlive(f)
 	f.state = nil
-	return measureRead(out, n, path)
+	return measureSnapshotRead(out, n, path)
 }
 
-// measureWrite writes a snapshot while entries are being applied, as a node does.
-func measureWrite(out io.Writer, f *filler, n int, path string) error {
+// measureSnapshotWrite writes a snapshot while entries are being applied, as a node does.
+func measureSnapshotWrite(out io.Writer, f *stateBuilder, n int, path string) error {
 	const decisions = 2000
-	quiet, err := f.decide(decisions, n, n)
+	quiet, err := f.timeDecisions(decisions, n, n)
 	if err != nil {
 		return err
 	}
@@ -101,7 +101,7 @@ func measureWrite(out io.Writer, f *filler, n int, path string) error {
 		took = time.Since(began)
 		written <- err
 	}()
-	busy, err := f.decide(decisions, n+decisions, n)
+	busy, err := f.timeDecisions(decisions, n+decisions, n)
 	if err != nil {
 		return err
 	}
@@ -112,17 +112,17 @@ func measureWrite(out io.Writer, f *filler, n int, path string) error {
 	if err != nil {
 		return err
 	}
-	fmt.Fprintf(out, "Apply paused by a snapshot\t%.3f ms\tthe clone that Raft waits for\n", ms(pause))
-	fmt.Fprintf(out, "one decision, idle\tp50 %.3f ms\tp99 %.3f ms, max %.3f ms\n", ms(at(quiet, 0.5)), ms(at(quiet, 0.99)), ms(at(quiet, 1)))
-	fmt.Fprintf(out, "one decision, during a snapshot\tp50 %.3f ms\tp99 %.3f ms, max %.3f ms\n", ms(at(busy, 0.5)), ms(at(busy, 0.99)), ms(at(busy, 1)))
-	fmt.Fprintf(out, "snapshot\t%s\t%.0f bytes a conversation, its key included\n", mib(info.Size()), float64(info.Size())/float64(n))
-	fmt.Fprintf(out, "snapshot written and synced in\t%s\t\n", seconds(took))
+	fmt.Fprintf(out, "Apply paused by a snapshot\t%.3f ms\tthe clone that Raft waits for\n", milliseconds(pause))
+	fmt.Fprintf(out, "one decision, idle\tp50 %.3f ms\tp99 %.3f ms, max %.3f ms\n", milliseconds(quantile(quiet, 0.5)), milliseconds(quantile(quiet, 0.99)), milliseconds(quantile(quiet, 1)))
+	fmt.Fprintf(out, "one decision, during a snapshot\tp50 %.3f ms\tp99 %.3f ms, max %.3f ms\n", milliseconds(quantile(busy, 0.5)), milliseconds(quantile(busy, 0.99)), milliseconds(quantile(busy, 1)))
+	fmt.Fprintf(out, "snapshot\t%s\t%.0f bytes a conversation, its key included\n", formatMiB(info.Size()), float64(info.Size())/float64(n))
+	fmt.Fprintf(out, "snapshot written and synced in\t%s\t\n", formatSeconds(took))
 	return nil
 }
 
-// decide opens count conversations for existing contacts, one per entry and a millisecond apart.
+// timeDecisions opens count conversations for existing contacts, one per entry and a millisecond apart.
 // It returns the sorted durations of Apply.
-func (f *filler) decide(count, first, n int) ([]time.Duration, error) {
+func (f *stateBuilder) timeDecisions(count, first, n int) ([]time.Duration, error) {
 	took := make([]time.Duration, 0, count)
 	tick := time.NewTicker(time.Millisecond)
 	defer tick.Stop()
@@ -130,7 +130,7 @@ func (f *filler) decide(count, first, n int) ([]time.Duration, error) {
 		<-tick.C
 		f.nowMs++
 		began := time.Now()
-		if err := f.apply(openOf(first+i, contactOf(i%n))); err != nil {
+		if err := f.apply(openCommand(first+i, contactID(i%n))); err != nil {
 			return nil, err
 		}
 		took = append(took, time.Since(began))
@@ -139,7 +139,7 @@ func (f *filler) decide(count, first, n int) ([]time.Duration, error) {
 	return took, nil
 }
 
-func at(sorted []time.Duration, q float64) time.Duration {
+func quantile(sorted []time.Duration, q float64) time.Duration {
 	return sorted[min(int(q*float64(len(sorted))), len(sorted)-1)]
 }
 
@@ -155,7 +155,7 @@ func writeSnapshot(path string, s *store.State) error {
 	return file.Sync()
 }
 
-func measureRead(out io.Writer, n int, path string) error {
+func measureSnapshotRead(out io.Writer, n int, path string) error {
 	file, err := os.Open(path)
 	if err != nil {
 		return err
@@ -170,10 +170,10 @@ func measureRead(out io.Writer, n int, path string) error {
 	if s.Conversations.Len() < n {
 		return fmt.Errorf("%d conversations were restored, want %d", s.Conversations.Len(), n)
 	}
-	fmt.Fprintf(out, "snapshot restored and verified in\t%s\t\n", seconds(took))
+	fmt.Fprintf(out, "snapshot restored and verified in\t%s\t\n", formatSeconds(took))
 	return nil
 }
 
-func seconds(d time.Duration) string { return fmt.Sprintf("%.1f s", d.Seconds()) }
+func formatSeconds(d time.Duration) string { return fmt.Sprintf("%.1f s", d.Seconds()) }
 
-func mib(bytes int64) string { return fmt.Sprintf("%.0f MiB", float64(bytes)/(1<<20)) }
+func formatMiB(bytes int64) string { return fmt.Sprintf("%.0f MiB", float64(bytes)/(1<<20)) }

@@ -11,15 +11,15 @@ const keptBytes = 640
 
 func TestMemoryOfAConversation(t *testing.T) {
 	const conversations = 50_000
-	before := heap()
-	f, err := fill(t.Context(), conversations, conversations/500)
+	before := liveHeapBytes()
+	f, err := fillState(t.Context(), conversations, conversations/500)
 	if err == nil {
-		err = f.forgetKeys()
+		err = f.expireIdempotencyKeys()
 	}
 	if err != nil {
 		t.Fatal(err)
 	}
-	if got := (heap() - before) / conversations; got > keptBytes || got < keptBytes*9/10 {
+	if got := (liveHeapBytes() - before) / conversations; got > keptBytes || got < keptBytes*9/10 {
 		t.Errorf("%d bytes a conversation, the limit is %d", got, keptBytes)
 	} else {
 		t.Logf("%d bytes a conversation", got)

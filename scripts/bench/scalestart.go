@@ -15,25 +15,25 @@ import (
 	"github.com/rondohq/rondo/httpapi/client"
 )
 
-// startLimit is the timeout for the server to become ready.
-const startLimit = 30 * time.Minute
+// startTimeout is the timeout for the server to become ready.
+const startTimeout = 30 * time.Minute
 
 // measureStart restores the snapshot into a single-node cluster, as an operator would, and
 // measures the time from starting the server to its first assignment.
 func measureStart(ctx context.Context, out io.Writer, dir, snapshot string, base, n int) error {
-	ctx, cancel := context.WithTimeout(ctx, startLimit)
+	ctx, cancel := context.WithTimeout(ctx, startTimeout)
 	defer cancel()
 	binary := filepath.Join(dir, "rondo")
-	if said, err := exec.CommandContext(ctx, "go", "build", "-o", binary, "github.com/rondohq/rondo/cmd/rondo").CombinedOutput(); err != nil {
-		return fmt.Errorf("build rondo: %w\n%s", err, said)
+	if output, err := exec.CommandContext(ctx, "go", "build", "-o", binary, "github.com/rondohq/rondo/cmd/rondo").CombinedOutput(); err != nil {
+		return fmt.Errorf("build rondo: %w\n%s", err, output)
 	}
 	api := fmt.Sprintf("127.0.0.1:%d", base)
 	where := []string{"--node-id", "scale", "--data-dir", filepath.Join(dir, "data"), "--http-listen", api, "--cluster-listen", fmt.Sprintf("127.0.0.1:%d", base+1)}
 	began := time.Now()
-	if said, err := exec.CommandContext(ctx, binary, append([]string{"snapshot", "restore", snapshot}, where...)...).CombinedOutput(); err != nil {
-		return fmt.Errorf("rondo snapshot restore: %w\n%s", err, said)
+	if output, err := exec.CommandContext(ctx, binary, append([]string{"snapshot", "restore", snapshot}, where...)...).CombinedOutput(); err != nil {
+		return fmt.Errorf("rondo snapshot restore: %w\n%s", err, output)
 	}
-	fmt.Fprintf(out, "rondo snapshot restore\t%s\tread, verified, written and synced\n", seconds(time.Since(began)))
+	fmt.Fprintf(out, "rondo snapshot restore\t%s\tread, verified, written and synced\n", formatSeconds(time.Since(began)))
 
 	log, err := os.Create(filepath.Join(dir, "log"))
 	if err != nil {
@@ -54,17 +54,17 @@ func measureStart(ctx context.Context, out io.Writer, dir, snapshot string, base
 	}
 	first := time.Since(began)
 	if err == nil {
-		fmt.Fprintf(out, "rondo server, from start to /livez\t%s\t\n", seconds(alive))
-		fmt.Fprintf(out, "rondo server, from start to ready\t%s\tfirst assignment acknowledged after %s\n", seconds(ready), seconds(first))
+		fmt.Fprintf(out, "rondo server, from start to /livez\t%s\t\n", formatSeconds(alive))
+		fmt.Fprintf(out, "rondo server, from start to ready\t%s\tfirst assignment acknowledged after %s\n", formatSeconds(ready), formatSeconds(first))
 		awaitIdle(server.Process.Pid) // the pages will still coincide with the loading of the history for reports
 		err = errors.Join(measurePages(ctx, out, api), measureReaders(ctx, out, api))
-		fmt.Fprintf(out, "rondo server, memory\t%s\tat most %s\n", statusOf(server.Process.Pid, "VmRSS"), statusOf(server.Process.Pid, "VmHWM"))
+		fmt.Fprintf(out, "rondo server, memory\t%s\tat most %s\n", procStatusField(server.Process.Pid, "VmRSS"), procStatusField(server.Process.Pid, "VmHWM"))
 	}
 	_ = server.Process.Signal(os.Interrupt) // it may already have exited
 	<-ended
 	if err != nil {
-		said, _ := os.ReadFile(log.Name())
-		return fmt.Errorf("%w\n%s", err, said[max(0, len(said)-4096):])
+		output, _ := os.ReadFile(log.Name())
+		return fmt.Errorf("%w\n%s", err, output[max(0, len(output)-4096):])
 	}
 	return nil
 }
@@ -72,10 +72,10 @@ func measureStart(ctx context.Context, out io.Writer, dir, snapshot string, base
 // awaitServing returns the times from began until the liveness and readiness probes first pass.
 func awaitServing(ctx context.Context, api string, ended <-chan struct{}, began time.Time) (alive, ready time.Duration, _ error) {
 	for {
-		if alive == 0 && answers(ctx, "http://"+api+"/livez") {
+		if alive == 0 && respondsOK(ctx, "http://"+api+"/livez") {
 			alive = time.Since(began)
 		}
-		if alive > 0 && answers(ctx, "http://"+api+"/readyz") {
+		if alive > 0 && respondsOK(ctx, "http://"+api+"/readyz") {
 			return alive, time.Since(began), nil
 		}
 		select {
@@ -88,7 +88,7 @@ func awaitServing(ctx context.Context, api string, ended <-chan struct{}, began 
 	}
 }
 
-func answers(ctx context.Context, url string) bool {
+func respondsOK(ctx context.Context, url string) bool {
 	ctx, cancel := context.WithTimeout(ctx, time.Second)
 	defer cancel()
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, url, nil)
@@ -124,14 +124,14 @@ func assignOne(ctx context.Context, api string, n int) error {
 	return nil
 }
 
-// statusOf returns a line of /proc/PID/status, where there is one.
-func statusOf(pid int, name string) string {
+// procStatusField returns a line of /proc/PID/status, where there is one.
+func procStatusField(pid int, name string) string {
 	data, _ := os.ReadFile(fmt.Sprintf("/proc/%d/status", pid))
 	for _, line := range strings.Split(string(data), "\n") {
 		if value, ok := strings.CutPrefix(line, name+":"); ok {
 			var kib int64
 			if _, err := fmt.Sscan(value, &kib); err == nil {
-				return mib(kib << 10)
+				return formatMiB(kib << 10)
 			}
 		}
 	}

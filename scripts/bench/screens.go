@@ -16,29 +16,29 @@ import (
 	"time"
 )
 
-// screens are event streams. A separate process reads them, so that they cannot distort the
+// eventStreams are event streams. A separate process reads them, so that they cannot distort the
 // writers' timings.
-type screens struct {
-	n, agents  int // screen i follows agent i % agents
-	servers    []string
-	processors string // the reader's CPU list for taskset; empty for any
+type eventStreams struct {
+	n, agents int // screen i follows agent i % agents
+	servers   []string
+	cpus      string // the reader's CPU list for taskset; empty for any
 }
 
-// eventsOf returns the total number of events that the streams receive for the first turns
+// expectedEvents returns the total number of events that the streams receive for the first turns
 // assignments.
-func (s screens) eventsOf(turns int) int {
+func (s eventStreams) expectedEvents(turns int) int {
 	laps, rest := turns/s.agents, turns%s.agents
 	return laps*s.n + rest*(s.n/s.agents) + min(rest, s.n%s.agents)
 }
 
-// during keeps the streams open while work runs. work returns the number of events to expect.
+// keepOpenDuring keeps the streams open while work runs. work returns the number of events to expect.
 // late is the time from the end of work until the last event arrived.
-func (s screens) during(ctx context.Context, work func() (events int, err error)) (late time.Duration, err error) {
+func (s eventStreams) keepOpenDuring(ctx context.Context, work func() (events int, err error)) (late time.Duration, err error) {
 	self, err := os.Executable()
 	if err != nil {
 		return 0, err
 	}
-	cmd := commandOn(ctx, s.processors, self, append([]string{"screens", strconv.Itoa(s.n), strconv.Itoa(s.agents)}, s.servers...)...)
+	cmd := pinnedCommand(ctx, s.cpus, self, append([]string{"screens", strconv.Itoa(s.n), strconv.Itoa(s.agents)}, s.servers...)...)
 	cmd.Stderr = os.Stderr
 	in, err1 := cmd.StdinPipe()
 	out, err2 := cmd.StdoutPipe()
@@ -46,8 +46,8 @@ func (s screens) during(ctx context.Context, work func() (events int, err error)
 		return 0, fmt.Errorf("start the stream reader: %w", err)
 	}
 	defer func() { err = errors.Join(err, in.Close(), cmd.Wait()) }()
-	said := bufio.NewScanner(out)
-	if !said.Scan() {
+	output := bufio.NewScanner(out)
+	if !output.Scan() {
 		return 0, errors.New("the event streams did not open")
 	}
 	events, err := work()
@@ -55,16 +55,16 @@ func (s screens) during(ctx context.Context, work func() (events int, err error)
 		return 0, err
 	}
 	ended := time.Now()
-	if fmt.Fprintln(in, events); !said.Scan() {
+	if fmt.Fprintln(in, events); !output.Scan() {
 		return 0, errors.New("the event streams missed events, so the run is void")
 	}
 	return time.Since(ended), nil
 }
 
-// readScreens is the stream reader process. It reports when all streams are open, reads the
+// runStreamReaderProcess is the stream reader process. It reports when all streams are open, reads the
 // expected number of events from its input, and reports when they have arrived.
-func readScreens(ctx context.Context, arguments []string) error {
-	var s screens
+func runStreamReaderProcess(ctx context.Context, arguments []string) error {
+	var s eventStreams
 	if _, err := fmt.Sscan(strings.Join(arguments, " "), &s.n, &s.agents); err != nil || len(arguments) < 3 {
 		return errors.New("screens is started by watchers")
 	}
@@ -72,17 +72,17 @@ func readScreens(ctx context.Context, arguments []string) error {
 	for _, server := range s.servers {
 		// A linearizable read makes the node catch up, so its streams start after all earlier
 		// events.
-		if _, err := read(ctx, server, "/v1/inboxes/bench"); err != nil {
+		if _, err := getWithIndex(ctx, server, "/v1/inboxes/bench"); err != nil {
 			return err
 		}
 	}
 	var seen atomic.Int64
 	for i := range s.n {
-		in, err := openScreen(ctx, s.servers[i%len(s.servers)], i%s.agents)
+		in, err := openAgentStream(ctx, s.servers[i%len(s.servers)], i%s.agents)
 		if err != nil {
 			return fmt.Errorf("stream %d: %w", i, err)
 		}
-		go countOpenings(in, &seen)
+		go countOpenedEvents(in, &seen)
 	}
 	fmt.Println("open")
 	var owed int64
@@ -92,7 +92,7 @@ func readScreens(ctx context.Context, arguments []string) error {
 	ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
 	defer cancel()
 	for err := ctx.Err(); err == nil && seen.Load() < owed; {
-		err = pause(ctx, 10*time.Millisecond)
+		err = sleep(ctx, 10*time.Millisecond)
 	}
 	if got := seen.Load(); got != owed || got == 0 {
 		return fmt.Errorf("the streams received %d of %d events", got, owed)
@@ -101,8 +101,8 @@ func readScreens(ctx context.Context, arguments []string) error {
 	return nil
 }
 
-// openScreen opens an agent's event stream, which stays open until the process exits.
-func openScreen(ctx context.Context, server string, agent int) (io.Reader, error) {
+// openAgentStream opens an agent's event stream, which stays open until the process exits.
+func openAgentStream(ctx context.Context, server string, agent int) (io.Reader, error) {
 	conn, err := (&net.Dialer{}).DialContext(ctx, "tcp", server)
 	if err != nil {
 		return nil, err
@@ -118,7 +118,7 @@ func openScreen(ctx context.Context, server string, agent int) (io.Reader, error
 	return response.Body, nil
 }
 
-func countOpenings(stream io.Reader, seen *atomic.Int64) {
+func countOpenedEvents(stream io.Reader, seen *atomic.Int64) {
 	for lines := bufio.NewScanner(stream); lines.Scan(); {
 		if bytes.Equal(lines.Bytes(), []byte("event: conversation.opened")) {
 			seen.Add(1)

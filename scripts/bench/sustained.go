@@ -22,16 +22,16 @@ import (
 // messagesEach is the number of consecutive messages in each conversation.
 const messagesEach = 10
 
-// A sustaining holds the options of the sustained command.
-type sustaining struct {
+// A sustainedOptions holds the options of the sustained command.
+type sustainedOptions struct {
 	messages, step, keyLimit, portBase int
 	restart                            bool
 }
 
-// sustained sends a day's messages to one node as fast as it accepts them, and reports
+// benchSustained sends a day's messages to one node as fast as it accepts them, and reports
 // throughput and memory as the state grows.
-func sustained(ctx context.Context, arguments []string) error {
-	o, err := sustainedOptions(arguments)
+func benchSustained(ctx context.Context, arguments []string) error {
+	o, err := parseSustainedOptions(arguments)
 	if err != nil {
 		return err
 	}
@@ -43,27 +43,27 @@ func sustained(ctx context.Context, arguments []string) error {
 	if err := errors.Join(requireFree(o.portBase, o.portBase+1), buildRondo(ctx, dir)); err != nil {
 		return err
 	}
-	node := &single{dir: dir, port: o.portBase}
+	node := &singleNode{dir: dir, port: o.portBase}
 	if _, err := node.start(ctx); err != nil {
 		return err
 	}
 	defer node.kill()
-	if err := o.prepare(ctx, node.api()); err != nil {
+	if err := o.prepare(ctx, node.apiURL()); err != nil {
 		return err
 	}
-	fmt.Printf("%s; load average: %s\none node, one batch, %d messages per conversation\n\n", machine(), loadAverage(), messagesEach)
+	fmt.Printf("%s; load average: %s\none node, one batch, %d messages per conversation\n\n", describeMachine(), loadAverage(), messagesEach)
 	if err := o.send(ctx, node); err != nil || !o.restart {
 		return err
 	}
 	node.kill()
 	took, err := node.start(ctx)
 	if err == nil {
-		fmt.Printf("ready %s after kill -9, with at most %s resident\n", seconds(took), statusOf(node.pid(), "VmHWM"))
+		fmt.Printf("ready %s after kill -9, with at most %s resident\n", formatSeconds(took), procStatusField(node.pid(), "VmHWM"))
 	}
 	return err
 }
 
-func sustainedOptions(arguments []string) (o sustaining, err error) {
+func parseSustainedOptions(arguments []string) (o sustainedOptions, err error) {
 	flags := flag.NewFlagSet("sustained", flag.ContinueOnError)
 	flags.IntVar(&o.messages, "messages", 10_000_000, "number of messages; every tenth opens a conversation")
 	flags.IntVar(&o.step, "step", 1_000_000, "messages per line of output")
@@ -81,7 +81,7 @@ func sustainedOptions(arguments []string) (o sustaining, err error) {
 	return o, err
 }
 
-func (o sustaining) prepare(ctx context.Context, api string) error {
+func (o sustainedOptions) prepare(ctx context.Context, api string) error {
 	c, err := client.New(client.Options{Servers: []string{"http://" + api}})
 	if err != nil {
 		return err
@@ -90,30 +90,30 @@ func (o sustaining) prepare(ctx context.Context, api string) error {
 	if _, err := c.Do(ctx, "PUT", "/v1/cluster/limits", map[string]int{"idempotency_keys": o.keyLimit}, nil); err != nil {
 		return fmt.Errorf("--key-limit: %w", err)
 	}
-	return setUp(ctx, []string{api}, agents)
+	return setUpTeam(ctx, []string{api}, agents)
 }
 
 // send streams the messages in one batch, checks every response, and prints a line per step.
-func (o sustaining) send(ctx context.Context, node *single) error {
+func (o sustainedOptions) send(ctx context.Context, node *singleNode) error {
 	body, lines := io.Pipe()
 	defer body.Close()
-	r, err := http.NewRequestWithContext(ctx, http.MethodPost, "http://"+node.api()+"/v1/batch", body)
+	r, err := http.NewRequestWithContext(ctx, http.MethodPost, "http://"+node.apiURL()+"/v1/batch", body)
 	if err != nil {
 		return err
 	}
 	r.Header.Set("Content-Type", "application/x-ndjson")
 	go func() { _ = lines.CloseWithError(writeMessages(lines, o.messages)) }() // the response reports any error
-	meter := newMeter(node, o.step)
-	answer, err := http.DefaultClient.Do(r)
+	meter := newThroughputMeter(node, o.step)
+	response, err := http.DefaultClient.Do(r)
 	if err != nil {
 		return err
 	}
-	defer answer.Body.Close()
-	rows := bufio.NewReaderSize(answer.Body, 64<<10)
+	defer response.Body.Close()
+	rows := bufio.NewReaderSize(response.Body, 64<<10)
 	for n := range o.messages {
 		row, err := rows.ReadSlice('\n')
 		if err != nil {
-			return fmt.Errorf("read the response to message %d: %w\n%s", n+1, err, node.said())
+			return fmt.Errorf("read the response to message %d: %w\n%s", n+1, err, node.logTail())
 		}
 		want := `"status":200`
 		if n%messagesEach == 0 {
@@ -142,9 +142,9 @@ func writeMessages(to io.Writer, n int) error {
 	return out.Flush()
 }
 
-// A meter prints a node's throughput and memory since its last line.
-type meter struct {
-	node      *single
+// A throughputMeter prints a node's throughput and memory since its last line.
+type throughputMeter struct {
+	node      *singleNode
 	step      int
 	first     float64 // messages a second in the first step
 	began, at time.Time
@@ -153,69 +153,71 @@ type meter struct {
 
 const meterLine = "%10v  %9v  %9v  %12v  %11v  %11v  %11v  %13v\n"
 
-func newMeter(node *single, step int) *meter {
+func newThroughputMeter(node *singleNode, step int) *throughputMeter {
 	fmt.Printf(meterLine, "messages", "a second", "of first", "CPU us each", "resident", "at most", "live heap", "in snapshots")
-	return &meter{node: node, step: step, began: time.Now(), at: time.Now(), cpu: cpuOf(node.pid())}
+	return &throughputMeter{node: node, step: step, began: time.Now(), at: time.Now(), cpu: cpuTimeOf(node.pid())}
 }
 
-func (m *meter) print(ctx context.Context, sent int) error {
+func (m *throughputMeter) print(ctx context.Context, sent int) error {
 	now, pid := time.Now(), m.node.pid()
-	rate, cpu := float64(m.step)/now.Sub(m.at).Seconds(), cpuOf(pid)
+	rate, cpu := float64(m.step)/now.Sub(m.at).Seconds(), cpuTimeOf(pid)
 	if m.first == 0 {
 		m.first = rate
 	}
-	page, err := read(ctx, m.node.api(), "/metrics")
+	page, err := getWithIndex(ctx, m.node.apiURL(), "/metrics")
 	if err != nil {
 		return err
 	}
-	snapshots := metricIn(page.body, "rondo_snapshot_duration_seconds_sum") / now.Sub(m.began).Seconds()
+	snapshots := metricValue(page.body, "rondo_snapshot_duration_seconds_sum") / now.Sub(m.began).Seconds()
 	fmt.Printf(meterLine, sent, int(rate), fmt.Sprintf("%.0f %%", 100*rate/m.first), ((cpu - m.cpu) / time.Duration(m.step)).Microseconds(),
-		statusOf(pid, "VmRSS"), statusOf(pid, "VmHWM"), mib(int64(metricIn(page.body, "rondo_heap_live_bytes"))), fmt.Sprintf("%.1f %%", 100*snapshots))
+		procStatusField(pid, "VmRSS"), procStatusField(pid, "VmHWM"), formatMiB(int64(metricValue(page.body, "rondo_heap_live_bytes"))), fmt.Sprintf("%.1f %%", 100*snapshots))
 	m.at, m.cpu = now, cpu
 	return nil
 }
 
-// metricIn returns the value of a series without labels, or 0 if the page has none.
-func metricIn(page []byte, name string) (value float64) {
+// metricValue returns the value of a series without labels, or 0 if the page has none.
+func metricValue(page []byte, name string) (value float64) {
 	_, rest, _ := bytes.Cut(page, []byte("\n"+name+" "))
 	_, _ = fmt.Fscan(bytes.NewReader(rest), &value) // value stays 0
 	return value
 }
 
-// A single is a one-node cluster.
-type single struct {
+// A singleNode is a one-node cluster.
+type singleNode struct {
 	dir   string
 	port  int
 	cmd   *exec.Cmd
 	ended chan struct{}
 }
 
-func (s *single) api() string  { return fmt.Sprintf("127.0.0.1:%d", s.port) }
-func (s *single) pid() int     { return s.cmd.Process.Pid }
-func (s *single) said() string { return (&server{log: filepath.Join(s.dir, "node.log")}).said() }
+func (s *singleNode) apiURL() string { return fmt.Sprintf("127.0.0.1:%d", s.port) }
+func (s *singleNode) pid() int       { return s.cmd.Process.Pid }
+func (s *singleNode) logTail() string {
+	return (&server{log: filepath.Join(s.dir, "node.log")}).logTail()
+}
 
 // start starts the node and returns the time until it is ready.
-func (s *single) start(ctx context.Context) (time.Duration, error) {
-	ctx, cancel := context.WithTimeout(ctx, startLimit)
+func (s *singleNode) start(ctx context.Context) (time.Duration, error) {
+	ctx, cancel := context.WithTimeout(ctx, startTimeout)
 	defer cancel()
 	cmd := exec.Command(filepath.Join(s.dir, "rondo"), "server", "--node-id", "single", "--cluster-bootstrap-expect", "1",
 		"--data-dir", filepath.Join(s.dir, "data"),
-		"--http-listen", s.api(), "--cluster-listen", fmt.Sprintf("127.0.0.1:%d", s.port+1))
+		"--http-listen", s.apiURL(), "--cluster-listen", fmt.Sprintf("127.0.0.1:%d", s.port+1))
 	began, ended := time.Now(), make(chan struct{})
 	if _, err := startServer(s.dir, "node", cmd); err != nil {
 		return 0, err
 	}
 	s.cmd, s.ended = cmd, ended
 	go func() { _ = cmd.Wait(); close(ended) }()
-	_, ready, err := awaitServing(ctx, s.api(), ended, began)
+	_, ready, err := awaitServing(ctx, s.apiURL(), ended, began)
 	if err != nil {
 		s.kill()
-		return 0, fmt.Errorf("%w\n%s", err, s.said())
+		return 0, fmt.Errorf("%w\n%s", err, s.logTail())
 	}
 	return ready, nil
 }
 
-func (s *single) kill() {
+func (s *singleNode) kill() {
 	_ = s.cmd.Process.Kill() // it may already have exited
 	<-s.ended
 }

@@ -10,68 +10,68 @@ import (
 	"time"
 )
 
-// A figure holds the medians for one product at one connection count.
-type figure struct {
-	contender
+// A productResult holds the medians for one product at one connection count.
+type productResult struct {
+	namedProduct
 	connections int
 	perSecond   float64
 	p50, p99    time.Duration
 	cpu         time.Duration // CPU time of all servers per conversation
 	errors      int           // total over all rounds
-	ratio       float64       // Rondo's throughput divided by this product's; see ratioOf
+	ratio       float64       // Rondo's throughput divided by this product's; see medianThroughputRatio
 }
 
-// takeTurns alternates rounds between the products, then verifies what each has stored. all[0]
+// alternateRounds alternates rounds between the products, then verifies what each has stored. all[0]
 // is Rondo.
-func takeTurns(ctx context.Context, o options, all []contender) ([]figure, error) {
-	found := make([]figure, 0, len(all)*len(o.connections))
-	given := make([]int, len(all))
+func alternateRounds(ctx context.Context, o compareOptions, all []namedProduct) ([]productResult, error) {
+	found := make([]productResult, 0, len(all)*len(o.connections))
+	assigned := make([]int, len(all))
 	for _, n := range o.connections {
-		rounds := make([][]round, len(all))
+		rounds := make([][]roundResult, len(all))
 		for i := range o.rounds * len(all) {
 			at := (i + i/len(all)) % len(all) // rotate which product goes first
-			r, err := measure(ctx, all[at], n, o.times)
+			r, err := measureRound(ctx, all[at], n, o.roundDurations)
 			if err != nil {
 				return nil, fmt.Errorf("%s, %d connections: %w", all[at].name, n, err)
 			}
-			given[at] += r.given
+			assigned[at] += r.assigned
 			rounds[at] = append(rounds[at], r)
 		}
 		for i, c := range all {
-			f := medians(c, n, rounds[i])
-			f.ratio = ratioOf(rounds[0], rounds[i])
+			f := medianResult(c, n, rounds[i])
+			f.ratio = medianThroughputRatio(rounds[0], rounds[i])
 			found = append(found, f)
 		}
 	}
 	for i, c := range all {
-		if err := c.verify(ctx, given[i]); err != nil {
+		if err := c.verify(ctx, assigned[i]); err != nil {
 			return nil, fmt.Errorf("%s: %w", c.name, err)
 		}
 	}
 	return found, nil
 }
 
-func measure(ctx context.Context, c contender, n int, t times) (round, error) {
+func measureRound(ctx context.Context, c namedProduct, n int, t roundDurations) (roundResult, error) {
 	if err := c.prepare(ctx, n, t); err != nil {
-		return round{}, err
+		return roundResult{}, err
 	}
-	before := cpuOf(c.servers()...)
-	r, err := c.load(ctx, n, t)
+	before := cpuTimeOf(c.serverPIDs()...)
+	r, err := c.runRound(ctx, n, t)
 	if err == nil && r.inTime == 0 {
 		err = fmt.Errorf("%w: nothing was assigned within %s, and %d requests were rejected", errNotEven, t.round, r.errors)
 	}
-	if r.given > 0 {
-		r.cpu = (cpuOf(c.servers()...) - before) / time.Duration(r.given)
+	if r.assigned > 0 {
+		r.cpu = (cpuTimeOf(c.serverPIDs()...) - before) / time.Duration(r.assigned)
 	}
 	return r, err
 }
 
-func medians(c contender, n int, rounds []round) figure {
-	f := figure{contender: c, connections: n,
-		perSecond: median(rounds, func(r round) float64 { return r.perSecond }),
-		p50:       median(rounds, func(r round) time.Duration { return r.p50 }),
-		p99:       median(rounds, func(r round) time.Duration { return r.p99 }),
-		cpu:       median(rounds, func(r round) time.Duration { return r.cpu }),
+func medianResult(c namedProduct, n int, rounds []roundResult) productResult {
+	f := productResult{namedProduct: c, connections: n,
+		perSecond: median(rounds, func(r roundResult) float64 { return r.perSecond }),
+		p50:       median(rounds, func(r roundResult) time.Duration { return r.p50 }),
+		p99:       median(rounds, func(r roundResult) time.Duration { return r.p99 }),
+		cpu:       median(rounds, func(r roundResult) time.Duration { return r.cpu }),
 	}
 	for _, r := range rounds {
 		f.errors += r.errors
@@ -79,9 +79,9 @@ func medians(c contender, n int, rounds []round) figure {
 	return f
 }
 
-// ratioOf returns the median throughput ratio of adjacent rounds. Pairing rounds cancels out
+// medianThroughputRatio returns the median throughput ratio of adjacent rounds. Pairing rounds cancels out
 // changes in the machine's speed.
-func ratioOf(ours, theirs []round) float64 {
+func medianThroughputRatio(ours, theirs []roundResult) float64 {
 	ratios := make([]float64, len(ours))
 	for i := range ours {
 		ratios[i] = ours[i].perSecond / theirs[i].perSecond
@@ -89,7 +89,7 @@ func ratioOf(ours, theirs []round) float64 {
 	return medianOf(ratios)
 }
 
-func median[T cmp.Ordered](rounds []round, of func(round) T) T {
+func median[T cmp.Ordered](rounds []roundResult, of func(roundResult) T) T {
 	all := make([]T, 0, len(rounds))
 	for _, r := range rounds {
 		all = append(all, of(r))
@@ -103,11 +103,11 @@ func medianOf[T cmp.Ordered](all []T) T {
 	return all[(len(all)-1)/2]
 }
 
-func printFigures(out io.Writer, found []figure) error {
+func printResults(out io.Writer, found []productResult) error {
 	w := tabwriter.NewWriter(out, 0, 0, 3, ' ', 0)
 	fmt.Fprintln(w, "connections\tproduct\ta second\tRondo / this\tp50 ms\tp99 ms\tCPU us each\terrors\tsynced to")
 	for _, f := range found {
-		fmt.Fprintf(w, "%d\t%s\t%.0f\t%.2f\t%.1f\t%.1f\t%d\t%d\t%s\n", f.connections, f.name, f.perSecond, f.ratio, ms(f.p50), ms(f.p99), f.cpu.Microseconds(), f.errors, f.kept)
+		fmt.Fprintf(w, "%d\t%s\t%.0f\t%.2f\t%.1f\t%.1f\t%d\t%d\t%s\n", f.connections, f.name, f.perSecond, f.ratio, milliseconds(f.p50), milliseconds(f.p99), f.cpu.Microseconds(), f.errors, f.durability)
 	}
 	if err := w.Flush(); err != nil {
 		return err
@@ -116,4 +116,4 @@ func printFigures(out io.Writer, found []figure) error {
 	return err
 }
 
-func ms(d time.Duration) float64 { return float64(d.Microseconds()) / 1000 }
+func milliseconds(d time.Duration) float64 { return float64(d.Microseconds()) / 1000 }

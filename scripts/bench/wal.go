@@ -14,9 +14,9 @@ import (
 	"time"
 )
 
-// wal compares the write-ahead log with plain bolt. Two clusters of three nodes run side by side
+// benchWAL compares the write-ahead log with plain bolt. Two clusters of three nodes run side by side
 // and take turns, so both meet the same disk and the same noise.
-func wal(ctx context.Context, arguments []string) error {
+func benchWAL(ctx context.Context, arguments []string) error {
 	flags := flag.NewFlagSet("wal", flag.ExitOnError)
 	length := flags.Duration("round", 3*time.Second, "duration of each round")
 	rounds := flags.Int("rounds", 7, "number of rounds; the median is reported")
@@ -24,7 +24,7 @@ func wal(ctx context.Context, arguments []string) error {
 	if err := flags.Parse(arguments); err != nil {
 		return err
 	}
-	if err := checkRounds(*rounds, *length); err != nil {
+	if err := validateRounds(*rounds, *length); err != nil {
 		return err
 	}
 	dir, err := os.MkdirTemp("", "rondo-bench-")
@@ -32,31 +32,31 @@ func wal(ctx context.Context, arguments []string) error {
 		return err
 	}
 	defer os.RemoveAll(dir)
-	var all []contender
+	var all []namedProduct
 	for i, name := range []string{"write-ahead log", "plain bolt"} {
 		c, err := startVariant(ctx, filepath.Join(dir, fmt.Sprint(i)), *base+50*i, i == 0)
 		if err != nil {
 			return fmt.Errorf("%s: %w", name, err)
 		}
-		defer c.end()
-		all = append(all, contender{&rondo{cluster: c, through: "leader"}, name, majority})
+		defer c.stop()
+		all = append(all, namedProduct{&rondoProduct{devCluster: c, through: "leader"}, name, majority})
 	}
 	syncs, err := syncsPerSecond(dir, time.Second)
 	if err != nil {
 		return err
 	}
-	fmt.Printf("%s; the disk appends and syncs 512 bytes %.0f times a second; load average: %s\n", machine(), syncs, loadAverage())
+	fmt.Printf("%s; the disk appends and syncs 512 bytes %.0f times a second; load average: %s\n", describeMachine(), syncs, loadAverage())
 	fmt.Printf("medians of %d alternating rounds of %s; Rondo / this is the throughput with the write-ahead log divided by that of the line\n\n", *rounds, *length)
-	found, err := takeTurns(ctx, options{times: times{*length / 6, *length}, connections: []int{1, 64}, rounds: *rounds}, all)
+	found, err := alternateRounds(ctx, compareOptions{roundDurations: roundDurations{*length / 6, *length}, connections: []int{1, 64}, rounds: *rounds}, all)
 	if err != nil {
 		return err
 	}
-	return printFigures(os.Stdout, found)
+	return printResults(os.Stdout, found)
 }
 
 // startVariant builds and starts a cluster with or without the write-ahead log, and checks on
 // disk that it got what it asked for.
-func startVariant(ctx context.Context, dir string, base int, withLog bool) (*cluster, error) {
+func startVariant(ctx context.Context, dir string, base int, withLog bool) (*devCluster, error) {
 	if err := os.Mkdir(dir, 0o700); err != nil {
 		return nil, err
 	}
@@ -71,7 +71,7 @@ func startVariant(ctx context.Context, dir string, base int, withLog bool) (*clu
 	if err := buildRondo(ctx, dir, flags...); err != nil {
 		return nil, err
 	}
-	c, err := startBuilt(ctx, dir, base, agents)
+	c, err := startBuiltCluster(ctx, dir, base, agents)
 	if err != nil {
 		return nil, err
 	}
@@ -80,13 +80,13 @@ func startVariant(ctx context.Context, dir string, base int, withLog bool) (*clu
 		err = fmt.Errorf("this run is void: %d nodes have a write-ahead log", len(logs))
 	}
 	if err != nil {
-		c.end()
+		c.stop()
 		return nil, err
 	}
 	return c, nil
 }
 
-var newJournalHeader = regexp.MustCompile(`(?m)^func newJournal\(.*\) \(\*Journal, error\) \{$`)
+var newWALHeader = regexp.MustCompile(`(?m)^func newJournal\(.*\) \(\*Journal, error\) \{$`)
 
 // overlayWithoutLog writes a file for go build -overlay and returns its path. In that build
 // storage.newJournal returns no journal, so a node writes straight to bolt, as it does on a disk
@@ -101,7 +101,7 @@ func overlayWithoutLog(ctx context.Context, dir string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	if !newJournalHeader.Match(source) {
+	if !newWALHeader.Match(source) {
 		return "", fmt.Errorf("cannot build without the write-ahead log: %s no longer has newJournal; update scripts/bench/wal.go", original)
 	}
 	overlay, err := json.Marshal(map[string]any{"Replace": map[string]string{original: patched}})
@@ -109,5 +109,5 @@ func overlayWithoutLog(ctx context.Context, dir string) (string, error) {
 		return "", err
 	}
 	path := filepath.Join(dir, "overlay.json")
-	return path, errors.Join(os.WriteFile(patched, newJournalHeader.ReplaceAll(source, []byte("$0 return nil, nil")), 0o600), os.WriteFile(path, overlay, 0o600))
+	return path, errors.Join(os.WriteFile(patched, newWALHeader.ReplaceAll(source, []byte("$0 return nil, nil")), 0o600), os.WriteFile(path, overlay, 0o600))
 }

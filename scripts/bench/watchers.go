@@ -12,16 +12,16 @@ import (
 	"time"
 )
 
-// streamsOfNode is the most that http.max_event_streams allows.
-const streamsOfNode = 4096
+// streamsPerNode is the most that http.max_event_streams allows.
+const streamsPerNode = 4096
 
 type watchOptions struct {
-	times
+	roundDurations
 	watchers, agents, connections, rounds, portBase int
 	replicas                                        bool
 }
 
-func readWatchOptions(arguments []string) (o watchOptions, err error) {
+func parseWatchOptions(arguments []string) (o watchOptions, err error) {
 	flags := flag.NewFlagSet("watchers", flag.ExitOnError)
 	flags.IntVar(&o.watchers, "watchers", 5000, "open event streams, over all nodes")
 	flags.IntVar(&o.agents, "agents", 1000, "agents in the rotation; streams are spread evenly over them")
@@ -40,13 +40,13 @@ func readWatchOptions(arguments []string) (o watchOptions, err error) {
 	case o.connections < 1 || o.connections > 1000:
 		return o, fmt.Errorf("--connections: %d is not from 1 to 1000", o.connections)
 	}
-	return o, errors.Join(err, checkRounds(o.rounds, o.round))
+	return o, errors.Join(err, validateRounds(o.rounds, o.round))
 }
 
-// watchers measures the cost of event streams to writers. Each stream follows one agent, as the
+// benchWatchers measures the cost of event streams to writers. Each stream follows one agent, as the
 // console does.
-func watchers(ctx context.Context, arguments []string) error {
-	o, err := readWatchOptions(arguments)
+func benchWatchers(ctx context.Context, arguments []string) error {
+	o, err := parseWatchOptions(arguments)
 	if err != nil {
 		return err
 	}
@@ -56,80 +56,80 @@ func watchers(ctx context.Context, arguments []string) error {
 	}
 	defer os.RemoveAll(dir)
 	// The nodes inherit it.
-	if err := os.Setenv("RONDO_HTTP_MAX_EVENT_STREAMS", strconv.Itoa(streamsOfNode)); err != nil {
+	if err := os.Setenv("RONDO_HTTP_MAX_EVENT_STREAMS", strconv.Itoa(streamsPerNode)); err != nil {
 		return err
 	}
 	c, err := startCluster(ctx, dir, o.portBase, o.agents)
 	if err != nil {
 		return err
 	}
-	defer c.end()
-	s := screens{n: o.watchers, agents: o.agents, servers: c.servers}
+	defer c.stop()
+	s := eventStreams{n: o.watchers, agents: o.agents, servers: c.servers}
 	if o.replicas {
 		var r replicas
 		defer r.kill()
 		if err := r.start(ctx, c, dir, o); err != nil {
 			return err
 		}
-		s.servers, s.processors = r.addresses, r.processors
+		s.servers, s.cpus = r.addresses, r.cpus
 	}
-	return beside(ctx, &rondo{cluster: c, through: "leader"}, s, o)
+	return measureWithAndWithoutStreams(ctx, &rondoProduct{devCluster: c, through: "leader"}, s, o)
 }
 
-// beside alternates rounds without and with the streams.
-func beside(ctx context.Context, nodes *rondo, s screens, o watchOptions) error {
-	var without, with []round
+// measureWithAndWithoutStreams alternates rounds without and with the streams.
+func measureWithAndWithoutStreams(ctx context.Context, nodes *rondoProduct, s eventStreams, o watchOptions) error {
+	var without, with []roundResult
 	var behind time.Duration
 	turns := 0
 	for range o.rounds {
-		if err := nodes.prepare(ctx, 0, o.times); err != nil {
+		if err := nodes.prepare(ctx, 0, o.roundDurations); err != nil {
 			return err
 		}
-		alone, err := weighed(ctx, nodes, o.connections, o.times)
+		alone, err := runRoundWithCPU(ctx, nodes, o.connections, o.roundDurations)
 		if err != nil {
 			return err
 		}
-		turns += alone.given
-		var watched round
-		late, err := s.during(ctx, func() (events int, err error) {
-			watched, err = weighed(ctx, nodes, o.connections, o.times)
-			return s.eventsOf(turns+watched.given) - s.eventsOf(turns), err
+		turns += alone.assigned
+		var watched roundResult
+		late, err := s.keepOpenDuring(ctx, func() (events int, err error) {
+			watched, err = runRoundWithCPU(ctx, nodes, o.connections, o.roundDurations)
+			return s.expectedEvents(turns+watched.assigned) - s.expectedEvents(turns), err
 		})
 		if err != nil {
 			return err
 		}
-		turns += watched.given
+		turns += watched.assigned
 		without, with, behind = append(without, alone), append(with, watched), max(behind, late)
 	}
-	return tellWatchers(s.n, behind, without, with)
+	return printWatcherResults(s.n, behind, without, with)
 }
 
-// weighed runs a round and measures its CPU time.
-func weighed(ctx context.Context, nodes *rondo, connections int, t times) (round, error) {
-	before := cpuOf(nodes.servers()...)
-	r, err := nodes.load(ctx, connections, t)
-	r.cpu = (cpuOf(nodes.servers()...) - before) / time.Duration(max(r.given, 1))
+// runRoundWithCPU runs a round and measures its CPU time.
+func runRoundWithCPU(ctx context.Context, nodes *rondoProduct, connections int, t roundDurations) (roundResult, error) {
+	before := cpuTimeOf(nodes.serverPIDs()...)
+	r, err := nodes.runRound(ctx, connections, t)
+	r.cpu = (cpuTimeOf(nodes.serverPIDs()...) - before) / time.Duration(max(r.assigned, 1))
 	return r, err
 }
 
-func tellWatchers(n int, behind time.Duration, without, with []round) error {
+func printWatcherResults(n int, behind time.Duration, without, with []roundResult) error {
 	w := tabwriter.NewWriter(os.Stdout, 0, 0, 3, ' ', tabwriter.AlignRight)
 	fmt.Fprintln(w, "watchers\tassignments/s\tp50 ms\tp99 ms\tvoter CPU us each\terrors\t")
-	left := ratioOf(with, without)
-	before, after := middle(without), middle(with)
-	fmt.Fprintf(w, "none\t%.0f\t%.1f\t%.1f\t%d\t%d\t\n", before.perSecond, ms(before.p50), ms(before.p99), before.cpu.Microseconds(), before.errors)
-	fmt.Fprintf(w, "%d\t%.0f\t%.1f\t%.1f\t%d\t%d\t\n", n, after.perSecond, ms(after.p50), ms(after.p99), after.cpu.Microseconds(), after.errors)
+	left := medianThroughputRatio(with, without)
+	before, after := medianRound(without), medianRound(with)
+	fmt.Fprintf(w, "none\t%.0f\t%.1f\t%.1f\t%d\t%d\t\n", before.perSecond, milliseconds(before.p50), milliseconds(before.p99), before.cpu.Microseconds(), before.errors)
+	fmt.Fprintf(w, "%d\t%.0f\t%.1f\t%.1f\t%d\t%d\t\n", n, after.perSecond, milliseconds(after.p50), milliseconds(after.p99), after.cpu.Microseconds(), after.errors)
 	if err := w.Flush(); err != nil {
 		return err
 	}
 	fmt.Printf("\n%.0f%% of the throughput remains with watchers: the median of %d pairs of rounds.\nThey received every "+
 		"assignment, the last of each round at most %s after its response.\n",
-		100*left, len(with), seconds(behind))
+		100*left, len(with), formatSeconds(behind))
 	return nil
 }
 
-// middle returns the round with the median rate.
-func middle(rounds []round) round {
-	slices.SortFunc(rounds, func(a, b round) int { return int(a.perSecond - b.perSecond) })
+// medianRound returns the round with the median rate.
+func medianRound(rounds []roundResult) roundResult {
+	slices.SortFunc(rounds, func(a, b roundResult) int { return int(a.perSecond - b.perSecond) })
 	return rounds[len(rounds)/2]
 }

@@ -20,54 +20,54 @@ const (
 	fillTimeout   = 3 * time.Minute
 )
 
-// fallBehind isolates the region of the last node while 18 MB are written, then reconnects it
+// measureLaggingNode isolates the region of the last node while 18 MB are written, then reconnects it
 // over a 5 Mbit/s link and measures how long the node takes to catch up.
-func fallBehind(ctx context.Context, m *measuring, calls *measure.Calls) error {
+func measureLaggingNode(ctx context.Context, m *measurement, requests *measure.RequestLog) error {
 	last := m.nodes - 1
-	id, region := m.bed.ID(last), m.bed.Regions.Of(last)
-	defer m.bed.Regions.Strain(region, links.Strain{Mbit: behindMbit})()
-	connect := m.bed.Regions.Strain(region, links.Strain{Deaf: true, Mute: true})
-	fmt.Printf("%6.1fs %s is isolated and misses %d MB\n", calls.Now().Seconds(), id, behindBytes>>20)
-	err := fill(ctx, m.bed.URL(0), behindBytes)
+	id, region := m.testbed.ID(last), m.testbed.Regions.RegionOf(last)
+	defer m.testbed.Regions.DegradeLink(region, links.LinkFault{Mbit: behindMbit})()
+	connect := m.testbed.Regions.DegradeLink(region, links.LinkFault{DropInbound: true, DropOutbound: true})
+	fmt.Printf("%6.1fs %s is isolated and misses %d MB\n", requests.Elapsed().Seconds(), id, behindBytes>>20)
+	err := writeBulkData(ctx, m.testbed.URL(0), behindBytes)
 	connect()
 	if err != nil {
 		return err
 	}
 	name := fmt.Sprintf("%s reconnects at %v Mbit/s, %d MB behind", id, behindMbit, behindBytes>>20)
-	return m.phase(calls, name, func() error { return m.catchUp(ctx, calls, last) })
+	return m.runPhase(requests, name, func() error { return m.awaitCatchUp(ctx, requests, last) })
 }
 
-// catchUp waits until node at has applied the index that the first node had a second earlier,
+// awaitCatchUp waits until node at has applied the index that the first node had a second earlier,
 // and prints its progress.
-func (m *measuring) catchUp(ctx context.Context, calls *measure.Calls, at int) error {
+func (m *measurement) awaitCatchUp(ctx context.Context, requests *measure.RequestLog, at int) error {
 	began := time.Now()
 	var goals []uint64 // the first node's index, sampled once a second
 	for time.Since(began) < behindTimeout {
 		var here, there struct {
 			Index uint64 `json:"index"`
 		}
-		err := errors.Join(ask(ctx, m.bed.URL(0)+"/v1/cluster", &here), ask(ctx, m.bed.URL(at)+"/v1/cluster", &there))
+		err := errors.Join(getJSON(ctx, m.testbed.URL(0)+"/v1/cluster", &here), getJSON(ctx, m.testbed.URL(at)+"/v1/cluster", &there))
 		if err == nil && len(goals) > 0 && there.Index >= goals[len(goals)-1] {
 			m.findings = append(m.findings, fmt.Sprintf("%s caught up after %.1f s; the transfer alone takes %.1f s",
-				m.bed.ID(at), time.Since(began).Seconds(), behindBytes*8/behindMbit/1e6))
+				m.testbed.ID(at), time.Since(began).Seconds(), behindBytes*8/behindMbit/1e6))
 			return nil
 		}
 		if err == nil { // a busy node may time out; the next round retries
 			goals = append(goals, here.Index)
 		}
 		if err == nil && len(goals)%10 == 0 {
-			fmt.Printf("%6.1fs  %s has applied %d of %d entries\n", calls.Now().Seconds(), m.bed.ID(at), there.Index, here.Index)
+			fmt.Printf("%6.1fs  %s has applied %d of %d entries\n", requests.Elapsed().Seconds(), m.testbed.ID(at), there.Index, here.Index)
 		}
 		if err := sleep(ctx, time.Second); err != nil {
 			return err
 		}
 	}
-	m.findings = append(m.findings, fmt.Sprintf("%s did NOT catch up within %s", m.bed.ID(at), behindTimeout))
+	m.findings = append(m.findings, fmt.Sprintf("%s did NOT catch up within %s", m.testbed.ID(at), behindTimeout))
 	return nil
 }
 
-// fill writes the given number of bytes as conversations with long attributes.
-func fill(ctx context.Context, server string, bytes int) error {
+// writeBulkData writes the given number of bytes as conversations with long attributes.
+func writeBulkData(ctx context.Context, server string, bytes int) error {
 	const attributes, letters, writers = 32, 500, 32
 	const each = attributes * letters
 	ctx, cancel := context.WithTimeout(ctx, fillTimeout)
@@ -80,11 +80,11 @@ func fill(ctx context.Context, server string, bytes int) error {
 			for n := w; n < bytes/each && errs[w] == nil; n += writers {
 				notes := map[string]string{}
 				for a := range attributes {
-					notes[fmt.Sprintf("note%d", a)] = noise(random, letters)
+					notes[fmt.Sprintf("note%d", a)] = randomText(random, letters)
 				}
 				// The request has no id, so a retry may create a duplicate. That is harmless
 				// here.
-				errs[w] = repeatedly(ctx, http.MethodPost, server+"/v1/conversations", map[string]any{"inbox": measure.Inbox, "direction": "inbound",
+				errs[w] = sendWithRetries(ctx, http.MethodPost, server+"/v1/conversations", map[string]any{"inbox": measure.Inbox, "direction": "inbound",
 					"from": map[string]string{"address": fmt.Sprintf("+1666%07d", n)}, "attributes": notes})
 			}
 		})
@@ -93,8 +93,8 @@ func fill(ctx context.Context, server string, bytes int) error {
 	return errors.Join(errs...)
 }
 
-// noise returns random text, which compresses poorly.
-func noise(random *rand.Rand, letters int) string {
+// randomText returns random text, which compresses poorly.
+func randomText(random *rand.Rand, letters int) string {
 	text := make([]byte, letters)
 	for i := range text {
 		text[i] = byte('!' + random.IntN('~'-'!'))

@@ -27,235 +27,235 @@ const (
 	// time lost to faults, but without a cap they would starve the servers of CPU.
 	headroom = 3
 
-	// leastPace is the lowest rate, in operations per second, that headroom multiplies.
-	leastPace = 30
+	// minRate is the lowest rate, in operations per second, that headroom multiplies.
+	minRate = 30
 
-	recoveryTimeout = 60 * time.Second // after the last fault is healed
-	endTimeout      = 30 * time.Second // for operations still in flight after recovery
-	dumpTimeout     = 3 * time.Minute
-	progressEvery   = 5 * time.Second
+	recoveryTimeout  = 60 * time.Second // after the last fault is healed
+	endTimeout       = 30 * time.Second // for operations still in flight after recovery
+	dumpTimeout      = 3 * time.Minute
+	progressInterval = 5 * time.Second
 )
 
-// A campaign is a test run in progress.
-type campaign struct {
+// A chaosRun is a test run in progress.
+type chaosRun struct {
 	options
-	dir      string
-	bed      *testbed.Bed
-	config   history.Config
-	writer   *history.Writer
-	began    time.Time
-	load     *workload.Load
-	follower follower
-	fault    atomic.Value // string: the current fault or phase, for the progress line
+	dir     string
+	testbed *testbed.Testbed
+	config  history.Config
+	writer  *history.Writer
+	began   time.Time
+	load    *workload.Workload
+	leaders leaderTracker
+	fault   atomic.Value // string: the current fault or phase, for the progress line
 }
 
-// A result is the verdict of a run and its row in the --repeat table.
-type result struct {
+// A runResult is the verdict of a run and its row in the --repeat table.
+type runResult struct {
 	verdict check.Verdict
 	row     string
 }
 
-func (c *campaign) clock() int64 { return time.Since(c.began).Microseconds() }
+func (c *chaosRun) elapsedUs() int64 { return time.Since(c.began).Microseconds() }
 
-func (c *campaign) servers() (urls, names []string) {
-	for at := range c.bed.Count() {
-		urls, names = append(urls, c.bed.URL(at)), append(names, testbed.Name(at))
+func (c *chaosRun) servers() (urls, names []string) {
+	for at := range c.testbed.NodeCount() {
+		urls, names = append(urls, c.testbed.URL(at)), append(names, testbed.MachineName(at))
 	}
 	return urls, names
 }
 
-// attack executes one run and checks its history. An error means that there is no verdict.
-func attack(ctx context.Context, o options) (result, error) {
-	fmt.Printf("seed %d: %s of %v against %d voters and %d read replicas %s\n", o.seed, o.length, o.nemeses, o.nodes, o.replicas, &o.far)
+// executeRun executes one run and checks its history. An error means that there is no verdict.
+func executeRun(ctx context.Context, o options) (runResult, error) {
+	fmt.Printf("seed %d: %s of %v against %d voters and %d read replicas %s\n", o.seed, o.length, o.nemeses, o.nodes, o.replicas, &o.regions)
 	dir, err := os.MkdirTemp("", fmt.Sprintf("rondo-chaos-%d-", o.seed))
 	if err != nil {
-		return result{}, err
+		return runResult{}, err
 	}
-	c := &campaign{options: o, dir: dir, writer: history.NewWriter(dir), began: time.Now()}
+	c := &chaosRun{options: o, dir: dir, writer: history.NewWriter(dir), began: time.Now()}
 	c.config = history.Config{Seed: o.seed, ForUs: o.length.Microseconds(), Nemeses: o.nemeses, Nodes: o.nodes + o.replicas, Rate: o.rate,
-		Lines: slices.ContainsFunc(o.nemeses, func(kind string) bool { return slices.Contains(nemesis.LineKinds, kind) })}
+		Lines: slices.ContainsFunc(o.nemeses, func(kind string) bool { return slices.Contains(nemesis.LinkKinds, kind) })}
 	c.config.Current = o.built && !slices.Contains(o.nemeses, nemesis.Binary)
 	for at := range o.replicas {
-		c.config.Replicas = append(c.config.Replicas, testbed.Name(o.nodes+at))
+		c.config.Replicas = append(c.config.Replicas, testbed.MachineName(o.nodes+at))
 	}
-	if err = errors.Join(c.play(ctx), c.writer.Close()); err != nil {
-		return result{}, fmt.Errorf("%w%s\nthe logs and the history are in %s", err, logTails(dir), dir)
+	if err = errors.Join(c.execute(ctx), c.writer.Close()); err != nil {
+		return runResult{}, fmt.Errorf("%w%s\nthe logs and the history are in %s", err, logTails(dir), dir)
 	}
 	run, err := history.Load(dir)
 	if err != nil {
-		return result{}, err
+		return runResult{}, err
 	}
 	if err := history.WriteJepsen(dir, run); err != nil {
-		return result{}, err
+		return runResult{}, err
 	}
-	verdict := check.Judge(run)
+	verdict := check.CheckRun(run)
 	printSummary(run)
 	printFindings(run, verdict)
-	if verdict.Pass() && !o.keep {
+	if verdict.Passed() && !o.keep {
 		err = os.RemoveAll(dir)
 		dir = ""
 	} else {
 		fmt.Printf("history kept in %s (to check it again: scripts/chaos/run --check %s)\n", dir, dir)
 	}
 	printVerdict(run, verdict, dir)
-	return result{verdict, tableRow(run, verdict)}, err
+	return runResult{verdict, tableRow(run, verdict)}, err
 }
 
-// settings returns the flags for all servers. They promote new nodes quickly enough for a short
+// serverFlags returns the flags for all servers. They promote new nodes quickly enough for a short
 // run, and take a snapshot every few seconds. With the delay nemesis the first snapshot stays
 // the only one, because the timeout for sending a snapshot grows with its size.
-func (o *options) settings() []string {
+func (o *options) serverFlags() []string {
 	flags := []string{"--cluster-stable-ms", "1000"}
 	if !slices.Contains(o.nemeses, nemesis.Delay) {
-		flags = append(flags, "--raft-snapshot-commands", strconv.Itoa(10*max(o.rate, leastPace)))
+		flags = append(flags, "--raft-snapshot-commands", strconv.Itoa(10*max(o.rate, minRate)))
 	}
-	return append(flags, o.far.servers()...)
+	return append(flags, o.regions.serverFlags()...)
 }
 
-// play builds the cluster, runs the workload and the nemesis, and records the history.
-func (c *campaign) play(ctx context.Context) (err error) {
+// execute builds the cluster, runs the workload and the nemesis, and records the history.
+func (c *chaosRun) execute(ctx context.Context) (err error) {
 	self, err := os.Executable()
 	if err != nil {
 		return err
 	}
-	apart, err := c.far.links(c.nodes, c.seed)
+	apart, err := c.regions.linkOptions(c.nodes, c.seed)
 	if err != nil {
 		return err
 	}
 	starting, abort := context.WithCancelCause(ctx)
 	defer abort(nil)
 	watch := &exitWatch{abort: abort, exits: map[string]int{}}
-	c.bed, err = testbed.New(testbed.Options{Dir: c.dir, Binary: c.binary, ServeDisk: []string{self, "disk"}, Nodes: c.nodes,
+	c.testbed, err = testbed.New(testbed.Options{Dir: c.dir, Binary: c.binary, ServeDisk: []string{self, "disk"}, Nodes: c.nodes,
 		Replicas: c.replicas, Spare: slices.Contains(c.nemeses, nemesis.Member), Stalls: slices.Contains(c.nemeses, nemesis.Delay),
-		Settings: c.settings(), Far: apart,
-		OnExit: func(node, how, said string) {
-			exit := history.Exit{Node: node, AtUs: c.clock(), How: how, Said: said}
-			c.writer.Exit(exit)
+		Settings: c.serverFlags(), Links: apart,
+		OnExit: func(node, how, output string) {
+			exit := history.Exit{Node: node, AtUs: c.elapsedUs(), How: how, Said: output}
+			c.writer.AppendExit(exit)
 			watch.record(exit)
 		}})
 	if err != nil {
 		return err
 	}
-	defer func() { err = errors.Join(err, c.bed.Close()) }()
-	c.bed.Regions.Stretch(0) // an earlier release may be unable to bootstrap with high latency
-	if err := c.found(starting); err != nil {
+	defer func() { err = errors.Join(err, c.testbed.Close()) }()
+	c.testbed.Regions.ScaleRoundTripTimes(0) // an earlier release may be unable to bootstrap with high latency
+	if err := c.bootstrapCluster(starting); err != nil {
 		return cmp.Or(context.Cause(starting), err)
 	}
-	c.bed.Regions.Stretch(1)
+	c.testbed.Regions.ScaleRoundTripTimes(1)
 	if !c.config.Watching {
 		fmt.Println("NOT CHECKED: this binary has no /v1/events; presence changes are ordered by timestamp instead")
 	}
 	if !c.config.Resolves {
 		fmt.Println("NOT CHECKED: this binary has no /v1/operations/{key}")
 	}
-	c.writer.Config(c.config)
-	return c.work(ctx)
+	c.writer.WriteConfig(c.config)
+	return c.runWorkload(ctx)
 }
 
-// found starts the cluster and creates the teams, agents and inboxes. With the binary nemesis,
+// bootstrapCluster starts the cluster and creates the teams, agents and inboxes. With the binary nemesis,
 // the cluster is bootstrapped on the earlier release and then upgraded. A cluster bootstrapped
 // on the new binary would start at a feature level that the release cannot read.
-func (c *campaign) found(ctx context.Context) error {
-	all := make([]int, c.bed.Count())
+func (c *chaosRun) bootstrapCluster(ctx context.Context) error {
+	all := make([]int, c.testbed.NodeCount())
 	for at := range all {
 		all[at] = at
 	}
-	op := operator{c.bed, &c.follower}
+	op := clusterOperator{c.testbed, &c.leaders}
 	if slices.Contains(c.nemeses, nemesis.Delay) { // a run is too short for a leader to truncate its log
-		if err := testbed.FoundOnSnapshot(c.bed, func() (string, error) { return op.saveSnapshot(ctx, c.dir) }); err != nil {
+		if err := testbed.BootstrapFromSnapshot(c.testbed, func() (string, error) { return op.saveSnapshot(ctx, c.dir) }); err != nil {
 			return err
 		}
 	}
 	if slices.Contains(c.nemeses, nemesis.Binary) {
-		if err := errors.Join(testbed.Exchange(c.bed, c.older, all...), setUp(ctx, c.bed.URL(0), &c.config), op.awaitMembers(ctx)); err != nil {
+		if err := errors.Join(testbed.RestartWithBinary(c.testbed, c.older, all...), setUp(ctx, c.testbed.URL(0), &c.config), op.awaitMembers(ctx)); err != nil {
 			return err
 		}
-		return errors.Join(testbed.Exchange(c.bed, c.binary, all...), op.awaitMembers(ctx))
+		return errors.Join(testbed.RestartWithBinary(c.testbed, c.binary, all...), op.awaitMembers(ctx))
 	}
-	c.bed.Start(all...)
-	if err := setUp(ctx, c.bed.URL(0), &c.config); err != nil {
+	c.testbed.Start(all...)
+	if err := setUp(ctx, c.testbed.URL(0), &c.config); err != nil {
 		return err
 	}
 	return op.awaitMembers(ctx)
 }
 
-// work runs the clients, the watchers and the nemesis concurrently, then waits for recovery and
+// runWorkload runs the clients, the watchers and the nemesis concurrently, then waits for recovery and
 // dumps the nodes.
-func (c *campaign) work(ctx context.Context) error {
+func (c *chaosRun) runWorkload(ctx context.Context) error {
 	urls, names := c.servers()
 	c.load = workload.New(workload.Options{Servers: urls, Names: names, Seed: c.seed, Writers: writers, Readers: readers,
-		Rate: headroom * max(c.rate, leastPace), Config: c.config, Clock: c.clock, Record: c.writer, Places: places(c.bed.Regions)})
+		Rate: headroom * max(c.rate, minRate), Config: c.config, Clock: c.elapsedUs, Record: c.writer, Locations: clientLocations(c.testbed.Regions)})
 	background, endBackground := context.WithCancel(ctx)
 	working, endWork := context.WithCancel(ctx)
 	timeout, giveUp := context.WithCancel(ctx)
 	defer giveUp()
 	var crowd, clients sync.WaitGroup
-	crowd.Go(func() { c.follower.follow(background, urls, c.clock, c.writer.Term) })
-	crowd.Go(func() { c.progress(background) })
+	crowd.Go(func() { c.leaders.poll(background, urls, c.elapsedUs, c.writer.AppendTerm) })
+	crowd.Go(func() { c.printProgress(background) })
 	if c.config.Watching {
 		for at := range urls {
 			crowd.Go(func() {
-				workload.Watch(background, urls[at], func(e history.Event, _ []byte) { c.writer.Event(names[at], e) })
+				workload.WatchEvents(background, urls[at], func(e history.Event, _ []byte) { c.writer.AppendEvent(names[at], e) })
 			})
 		}
 	}
-	clients.Go(func() { c.load.Work(working, timeout) })
-	end, err := c.harm(ctx)
+	clients.Go(func() { c.load.Run(working, timeout) })
+	end, err := c.runNemesis(ctx)
 	if err == nil {
-		c.recover(ctx, &end)
+		c.awaitRecovery(ctx, &end)
 	}
 	endWork()
 	late := time.AfterFunc(endTimeout, giveUp)
 	clients.Wait()
 	late.Stop()
 	if err == nil && ctx.Err() == nil {
-		err = c.dump(ctx, &end)
+		err = c.recordDumps(ctx, &end)
 	}
 	endBackground()
 	crowd.Wait()
-	c.writer.End(end)
+	c.writer.WriteEnd(end)
 	return errors.Join(err, ctx.Err())
 }
 
-// places returns one client location per region, or nil without regions.
-func places(regions *testbed.Regions) (list []workload.Place) {
+// clientLocations returns one client location per region, or nil without regions.
+func clientLocations(regions *testbed.Regions) (list []workload.ClientLocation) {
 	if regions == nil {
 		return nil
 	}
 	for region := range regions.Count() {
-		list = append(list, workload.Place{Dial: regions.Dial(region), Near: regions.Nodes(region)})
+		list = append(list, workload.ClientLocation{Dial: regions.Dialer(region), Near: regions.Nodes(region)})
 	}
 	return list
 }
 
-// harm runs the nemesis for the duration of --for.
-func (c *campaign) harm(ctx context.Context) (history.End, error) {
-	started := c.clock()
-	before := c.load.Count().Ended
+// runNemesis runs the nemesis for the duration of --for.
+func (c *chaosRun) runNemesis(ctx context.Context) (history.RunSummary, error) {
+	started := c.elapsedUs()
+	before := c.load.Progress().Ended
 	err := nemesis.Run(ctx, nemesis.Options{
-		Bed: c.bed, Kinds: c.nemeses, Seed: c.seed, Length: c.length, Newer: c.binary, Older: c.older, Clock: c.clock,
-		Cluster: operator{c.bed, &c.follower},
-		Begun:   func(f history.Fault) { c.fault.Store(fmt.Sprintf("%s %v", f.What, f.Nodes)) },
-		Healed:  c.writer.Fault,
+		Testbed: c.testbed, Kinds: c.nemeses, Seed: c.seed, Length: c.length, Newer: c.binary, Older: c.older, Clock: c.elapsedUs,
+		Cluster: clusterOperator{c.testbed, &c.leaders},
+		OnBegin: func(f history.Fault) { c.fault.Store(fmt.Sprintf("%s %v", f.What, f.Nodes)) },
+		OnHeal:  c.writer.AppendFault,
 	})
-	end := history.End{WorkedUs: c.clock() - started, Ended: c.load.Count().Ended - before, GapUs: c.load.Count().GapUs}
+	end := history.RunSummary{WorkedUs: c.elapsedUs() - started, Ended: c.load.Progress().Ended - before, GapUs: c.load.Progress().GapUs}
 	if errors.Is(err, nemesis.ErrStuck) && ctx.Err() == nil { // a violation, not a testbed failure
 		end.Problems, err = []string{err.Error()}, nil
 	}
 	return end, err
 }
 
-// recover waits until every node is ready and accepts writes. All faults must be healed.
-func (c *campaign) recover(ctx context.Context, end *history.End) {
+// awaitRecovery waits until every node is ready and accepts writes. All faults must be healed.
+func (c *chaosRun) awaitRecovery(ctx context.Context, end *history.RunSummary) {
 	c.fault.Store("all faults healed, recovering")
-	began := c.clock()
+	began := c.elapsedUs()
 	ctx, cancel := context.WithTimeout(ctx, recoveryTimeout)
 	defer cancel()
 	urls, names := c.servers()
 	end.RecoveredUs = -1
 	for at := range urls {
 		for {
-			err := operator{bed: c.bed}.Serves(ctx, at)
+			err := clusterOperator{testbed: c.testbed}.CheckServing(ctx, at)
 			if err == nil {
 				break
 			}
@@ -263,15 +263,15 @@ func (c *campaign) recover(ctx context.Context, end *history.End) {
 			case <-ctx.Done():
 				end.Problems = append(end.Problems, fmt.Sprintf("%s did not recover within %s: %v", names[at], recoveryTimeout, err))
 				return
-			case <-time.After(followEvery):
+			case <-time.After(pollInterval):
 			}
 		}
 	}
-	end.RecoveredUs = c.clock() - began
+	end.RecoveredUs = c.elapsedUs() - began
 }
 
-// dump records the final state of every node, unless the cluster did not recover.
-func (c *campaign) dump(ctx context.Context, end *history.End) error {
+// recordDumps records the final state of every node, unless the cluster did not recover.
+func (c *chaosRun) recordDumps(ctx context.Context, end *history.RunSummary) error {
 	c.fault.Store("reading the final state of each node")
 	if end.RecoveredUs < 0 {
 		return nil
@@ -279,27 +279,27 @@ func (c *campaign) dump(ctx context.Context, end *history.End) error {
 	ctx, cancel := context.WithTimeout(ctx, dumpTimeout)
 	defer cancel()
 	urls, names := c.servers()
-	if err := errors.Join(workload.Rest(ctx, urls[0], c.config), c.load.ReadKeys(ctx)); err != nil {
+	if err := errors.Join(workload.QuiesceOffers(ctx, urls[0], c.config), c.load.ReadKeys(ctx)); err != nil {
 		end.Problems = append(end.Problems, err.Error())
 	}
 	for {
-		dumps, problems := c.read(ctx)
+		dumps, problems := c.dumpNodes(ctx)
 		// A timer may have fired during the dump. If there are new events, dump again.
 		if len(problems) == 0 && c.config.Watching && ctx.Err() == nil {
-			if now, err := workload.Events(ctx, urls[0]); err == nil && len(now) != len(dumps[names[0]].Events) {
+			if now, err := workload.ReadEvents(ctx, urls[0]); err == nil && len(now) != len(dumps[names[0]].Events) {
 				continue
 			}
 		}
 		end.Problems = append(end.Problems, problems...)
 		for name, d := range dumps {
-			c.writer.Dump(name, d)
+			c.writer.WriteDump(name, d)
 		}
 		return nil
 	}
 }
 
-// read dumps all nodes concurrently, because distant nodes are slow to read.
-func (c *campaign) read(ctx context.Context) (dumps map[string]history.Dump, problems []string) {
+// dumpNodes dumps all nodes concurrently, because distant nodes are slow to read.
+func (c *chaosRun) dumpNodes(ctx context.Context) (dumps map[string]history.Dump, problems []string) {
 	urls, names := c.servers()
 	dumps = map[string]history.Dump{}
 	var mu sync.Mutex
@@ -320,17 +320,17 @@ func (c *campaign) read(ctx context.Context) (dumps map[string]history.Dump, pro
 	return dumps, problems
 }
 
-func (c *campaign) progress(ctx context.Context) {
-	last, lastAt := c.load.Count(), time.Now()
-	for tick := time.NewTicker(progressEvery); ; {
+func (c *chaosRun) printProgress(ctx context.Context) {
+	last, lastAt := c.load.Progress(), time.Now()
+	for tick := time.NewTicker(progressInterval); ; {
 		select {
 		case <-ctx.Done():
 			tick.Stop()
 			return
 		case <-tick.C:
 		}
-		now := c.load.Count()
-		leader, terms := c.follower.leader()
+		now := c.load.Progress()
+		leader, terms := c.leaders.leader()
 		fault, _ := c.fault.Load().(string)
 		seconds := time.Since(lastAt).Seconds()
 		fmt.Printf("%6.1fs  %6.0f op/s  %6.0f writes/s  term %d: leader %s  %s\n", time.Since(c.began).Seconds(),

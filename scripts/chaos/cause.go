@@ -14,8 +14,8 @@ import (
 )
 
 const (
-	// exitsAtStart is how often a node may exit during set-up before the run gives up on it.
-	exitsAtStart = 3
+	// maxExitsAtStart is how often a node may exit during set-up before the run gives up on it.
+	maxExitsAtStart = 3
 
 	tailLines = 10
 )
@@ -30,8 +30,8 @@ type exitWatch struct {
 func (w *exitWatch) record(e history.Exit) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if w.exits[e.Node]++; w.exits[e.Node] == exitsAtStart {
-		w.abort(fmt.Errorf("%s exited %d times at start (%s)", e.Node, exitsAtStart, e.How))
+	if w.exits[e.Node]++; w.exits[e.Node] == maxExitsAtStart {
+		w.abort(fmt.Errorf("%s exited %d times at start (%s)", e.Node, maxExitsAtStart, e.How))
 	}
 }
 
@@ -49,8 +49,8 @@ func logTails(dir string) string {
 	return text.String()
 }
 
-// lastExits describes the last unexpected exit of each node, with the end of its output.
-func lastExits(exits []history.Exit) string {
+// describeLastExits describes the last unexpected exit of each node, with the end of its output.
+func describeLastExits(exits []history.Exit) string {
 	last := map[string]history.Exit{}
 	for _, e := range exits {
 		last[e.Node] = e

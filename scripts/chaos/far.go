@@ -8,8 +8,8 @@ import (
 	"github.com/rondohq/rondo/scripts/chaos/links"
 )
 
-// far holds the flags for the links between regions, and the extra server flags.
-type far struct {
+// regionOptions holds the flags for the links between regions, and the extra server flags.
+type regionOptions struct {
 	regions  int
 	rtt      string
 	loss     float64
@@ -17,8 +17,8 @@ type far struct {
 	settings string
 }
 
-// ask registers the flags. regions is the default of --regions.
-func (f *far) ask(flags *flag.FlagSet, regions int) {
+// registerFlags registers the flags. regions is the default of --regions.
+func (f *regionOptions) registerFlags(flags *flag.FlagSet, regions int) {
 	flags.IntVar(&f.regions, "regions", regions, "number of regions to spread the nodes over; 0 for a local network")
 	flags.StringVar(&f.rtt, "rtt", "40,90,160", "round-trip time between regions in ms: one value for all pairs, or one per pair, neighbours first (1-2, 2-3, 1-3 for three regions)")
 	flags.Float64Var(&f.loss, "loss", 0.5, "packet loss between regions in per cent, each way")
@@ -26,8 +26,8 @@ func (f *far) ask(flags *flag.FlagSet, regions int) {
 	flags.StringVar(&f.settings, "settings", "", `extra flags for all servers, such as "--raft-heartbeat-ms 1000"`)
 }
 
-// links validates the flags and returns the link options, or nil without regions.
-func (f *far) links(nodes int, seed uint64) (*links.Options, error) {
+// linkOptions validates the flags and returns the link options, or nil without regions.
+func (f *regionOptions) linkOptions(nodes int, seed uint64) (*links.Options, error) {
 	if f.regions == 0 {
 		return nil, nil
 	}
@@ -40,17 +40,17 @@ func (f *far) links(nodes int, seed uint64) (*links.Options, error) {
 	if !(f.mbit == 0 || f.mbit >= 0.1 && f.mbit <= 10_000) {
 		return nil, fmt.Errorf("--mbit %v: must be 0.1 to 10000, or 0 for unlimited", f.mbit)
 	}
-	distances, err := links.ParseDistances(f.regions, f.rtt)
+	distances, err := links.ParseRoundTripTimes(f.regions, f.rtt)
 	if err != nil {
 		return nil, fmt.Errorf("--rtt: %w", err)
 	}
-	return &links.Options{Distances: distances, Loss: f.loss, Mbit: f.mbit, Seed: seed}, nil
+	return &links.Options{RoundTripTimes: distances, Loss: f.loss, Mbit: f.mbit, Seed: seed}, nil
 }
 
-// servers returns the extra flags for all servers.
-func (f *far) servers() []string { return strings.Fields(f.settings) }
+// serverFlags returns the extra flags for all servers.
+func (f *regionOptions) serverFlags() []string { return strings.Fields(f.settings) }
 
-func (f *far) String() string {
+func (f *regionOptions) String() string {
 	if f.regions == 0 {
 		return "on a local network"
 	}

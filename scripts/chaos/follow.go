@@ -11,37 +11,37 @@ import (
 )
 
 const (
-	followEvery = 200 * time.Millisecond
-	askTimeout  = time.Second
+	pollInterval = 200 * time.Millisecond
+	pollTimeout  = time.Second
 )
 
-// A follower tracks the current leader by polling every node. It is not a Raft follower.
-type follower struct {
-	mu    sync.Mutex
-	terms map[uint64]bool
-	term  uint64
-	who   string
+// A leaderTracker tracks the current leader by polling every node. It is not a Raft follower.
+type leaderTracker struct {
+	mu         sync.Mutex
+	terms      map[uint64]bool
+	term       uint64
+	leaderName string
 }
 
-// follow polls servers until ctx is done, and calls tell once for each new term.
-func (f *follower) follow(ctx context.Context, servers []string, clock func() int64, tell func(history.Term)) {
+// poll polls servers until ctx is done, and calls tell once for each new term.
+func (f *leaderTracker) poll(ctx context.Context, servers []string, clock func() int64, onTerm func(history.Term)) {
 	f.terms = map[uint64]bool{}
 	var asking sync.WaitGroup
 	for _, server := range servers {
 		asking.Go(func() {
-			for tick := time.NewTicker(followEvery); ; {
+			for tick := time.NewTicker(pollInterval); ; {
 				select {
 				case <-ctx.Done():
 					tick.Stop()
 					return
 				case <-tick.C:
 				}
-				var said struct {
+				var output struct {
 					Leader string `json:"leader"`
 					Term   uint64 `json:"term"`
 				}
-				if ask(ctx, server+"/v1/cluster", &said) == nil && said.Leader != "" {
-					f.saw(history.Term{Term: said.Term, Leader: said.Leader, AtUs: clock()}, tell)
+				if getJSON(ctx, server+"/v1/cluster", &output) == nil && output.Leader != "" {
+					f.observeTerm(history.Term{Term: output.Term, Leader: output.Leader, AtUs: clock()}, onTerm)
 				}
 			}
 		})
@@ -49,7 +49,7 @@ func (f *follower) follow(ctx context.Context, servers []string, clock func() in
 	asking.Wait()
 }
 
-func (f *follower) saw(t history.Term, tell func(history.Term)) {
+func (f *leaderTracker) observeTerm(t history.Term, onTerm func(history.Term)) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if f.terms[t.Term] {
@@ -57,30 +57,30 @@ func (f *follower) saw(t history.Term, tell func(history.Term)) {
 	}
 	f.terms[t.Term] = true
 	if t.Term > f.term {
-		f.term, f.who = t.Term, t.Leader
+		f.term, f.leaderName = t.Term, t.Leader
 	}
-	tell(t)
+	onTerm(t)
 }
 
 // leader returns the leader of the highest term seen, and the number of terms seen.
-func (f *follower) leader() (string, int) {
+func (f *leaderTracker) leader() (string, int) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	return f.who, len(f.terms)
+	return f.leaderName, len(f.terms)
 }
 
-// leaderAmong returns the leader's index in names, or -1.
-func (f *follower) leaderAmong(names []string) int {
+// leaderIndex returns the leader's index in names, or -1.
+func (f *leaderTracker) leaderIndex(names []string) int {
 	who, _ := f.leader()
 	return slices.Index(names, who)
 }
 
-// ask sends a GET request with a timeout of askTimeout, and decodes the JSON response into out
+// getJSON sends a GET request with a timeout of pollTimeout, and decodes the JSON response into out
 // unless out is nil.
-func ask(ctx context.Context, address string, out any) error {
-	ctx, cancel := context.WithTimeout(ctx, askTimeout)
+func getJSON(ctx context.Context, address string, out any) error {
+	ctx, cancel := context.WithTimeout(ctx, pollTimeout)
 	defer cancel()
-	return exchange(ctx, http.MethodGet, address, nil, out)
+	return roundTrip(ctx, http.MethodGet, address, nil, out)
 }
 
 // A statusError is a response with a status of 300 or above.

@@ -30,7 +30,7 @@ type options struct {
 	rate     int
 	binary   string
 	older    string
-	far      far
+	regions  regionOptions
 
 	// Common to a series of runs.
 	repeat int
@@ -43,14 +43,14 @@ type options struct {
 // The defaults of --rate. Across regions it is much lower: a write takes one or two round trips,
 // an election takes seconds, and clients in an isolated region complete nothing.
 const (
-	nearRate = 300
-	farRate  = 10
+	localRate       = 300
+	multiRegionRate = 10
 )
 
 func main() {
 	if len(os.Args) == 3 && os.Args[1] == "disk" { // a disk server, started by package testbed
 		signal.Ignore(os.Interrupt)
-		if err := lossyfs.Serve(testbed.PathsOf(os.Args[2]), os.Stdin, os.Stdout); err != nil {
+		if err := lossyfs.Serve(testbed.DiskPaths(os.Args[2]), os.Stdin, os.Stdout); err != nil {
 			fmt.Fprintf(os.Stderr, "chaos disk: %v\n", err)
 			os.Exit(1)
 		}
@@ -86,27 +86,27 @@ func run(ctx context.Context) (bool, error) {
 	flag.IntVar(&o.nodes, "nodes", 3, "number of voters: 3 or 5")
 	flag.IntVar(&o.replicas, "replicas", 1, "number of read replicas: 0 to 2")
 	flag.IntVar(&o.deal, "deal", 1, "split the fault kinds among this many consecutive seeds")
-	flag.IntVar(&o.rate, "rate", 0, fmt.Sprintf("minimum average operations per second; a slower run is void (default %d, or %d with --regions)", nearRate, farRate))
+	flag.IntVar(&o.rate, "rate", 0, fmt.Sprintf("minimum average operations per second; a slower run is void (default %d, or %d with --regions)", localRate, multiRegionRate))
 	flag.IntVar(&o.repeat, "repeat", 1, "number of runs, with consecutive seeds; prints a summary table")
 	flag.BoolVar(&o.short, "short", false, "inject every chosen fault kind at least once, in two short runs: one local and one across regions")
 	onlyBuild := flag.Bool("build", false, "compile the binaries that the run needs, and exit")
-	o.far.ask(flag.CommandLine, 0)
+	o.regions.registerFlags(flag.CommandLine, 0)
 	flag.BoolVar(&o.keep, "keep", false, "keep the run's directory even if it passes")
 	flag.StringVar(&o.binary, "binary", "", "rondo binary to test (default: built from this checkout)")
 	flag.StringVar(&o.older, "older", "", "rondo binary that the binary nemesis downgrades a node to (default: the newest release)")
 	saved := flag.String("check", "", "check the saved history in this directory instead of running a test")
 	flag.Parse()
 	if *saved != "" {
-		return judgeSaved(*saved)
+		return checkSavedRun(*saved)
 	}
 	if flag.NArg() > 0 {
 		return false, fmt.Errorf("unexpected argument %q; see --help", flag.Arg(0))
 	}
 	if o.rate == 0 && !o.short {
-		o.rate = map[bool]int{false: nearRate, true: farRate}[o.far.regions > 0]
+		o.rate = map[bool]int{false: localRate, true: multiRegionRate}[o.regions.regions > 0]
 	}
 	var err error
-	if o.nemeses, err = nemesis.Parse(*kinds, o.far.regions > 0 || o.short); err != nil {
+	if o.nemeses, err = nemesis.ParseKinds(*kinds, o.regions.regions > 0 || o.short); err != nil {
 		return false, fmt.Errorf("--nemesis: %w", err)
 	}
 	if o.binary != "" && slices.Contains(o.nemeses, nemesis.Clock) {
@@ -119,7 +119,7 @@ func run(ctx context.Context) (bool, error) {
 	if o.seed == 0 {
 		o.seed = rand.Uint64N(1_000_000) + 1
 	}
-	if missing := testbed.Missing(); missing != "" && !*onlyBuild {
+	if missing := testbed.MissingPrerequisite(); missing != "" && !*onlyBuild {
 		return false, fmt.Errorf("this machine lacks %s", missing)
 	}
 	return buildAndRun(ctx, o, *onlyBuild)
@@ -132,13 +132,13 @@ func buildAndRun(ctx context.Context, o options, onlyBuild bool) (bool, error) {
 		return false, err
 	}
 	defer os.RemoveAll(built)
-	switch err := o.binaries(ctx, built); {
+	switch err := o.prepareBinaries(ctx, built); {
 	case err != nil || onlyBuild:
 		return err == nil, err
 	case o.short:
 		return runShort(ctx, o)
 	default:
-		return repeat(ctx, o)
+		return runSeries(ctx, o)
 	}
 }
 
@@ -153,18 +153,18 @@ func (o *options) validate() error {
 	case o.deal < 1 || o.deal > len(o.nemeses):
 		return fmt.Errorf("--deal %d: must be 1 to %d, because each run needs at least one fault kind", o.deal, len(o.nemeses))
 	}
-	_, err := o.far.links(o.nodes, o.seed)
+	_, err := o.regions.linkOptions(o.nodes, o.seed)
 	return err
 }
 
-func repeat(ctx context.Context, o options) (bool, error) {
+func runSeries(ctx context.Context, o options) (bool, error) {
 	good := true
 	var rows []string
 	for i := range o.repeat {
 		one := o
 		one.seed += uint64(i)
-		one.nemeses = nemesis.Deal(o.nemeses, o.deal, one.seed)
-		result, err := attack(ctx, one)
+		one.nemeses = nemesis.KindsForSeed(o.nemeses, o.deal, one.seed)
+		result, err := executeRun(ctx, one)
 		if err != nil && (o.repeat == 1 || ctx.Err() != nil) {
 			return false, fmt.Errorf("seed %d: %w", one.seed, err)
 		}
@@ -174,12 +174,12 @@ func repeat(ctx context.Context, o options) (bool, error) {
 			rows = append(rows, fmt.Sprintf("| %d | %s | void: the run did not finish: %s |", one.seed, strings.Join(one.nemeses, ", "), firstLine(err)))
 			continue
 		}
-		good = good && result.verdict.Pass()
+		good = good && result.verdict.Passed()
 		rows = append(rows, result.row)
 	}
 	if o.repeat > 1 {
 		fmt.Println()
-		fmt.Println(tableHead)
+		fmt.Println(tableHeader)
 		for _, row := range rows {
 			fmt.Println(row)
 		}
@@ -188,14 +188,14 @@ func repeat(ctx context.Context, o options) (bool, error) {
 	return good, nil
 }
 
-// judgeSaved implements --check.
-func judgeSaved(dir string) (bool, error) {
+// checkSavedRun implements --check.
+func checkSavedRun(dir string) (bool, error) {
 	run, err := history.Load(dir)
 	if err != nil {
 		return false, err
 	}
-	verdict := check.Judge(run)
+	verdict := check.CheckRun(run)
 	printFindings(run, verdict)
 	printVerdict(run, verdict, dir)
-	return verdict.Pass(), nil
+	return verdict.Passed(), nil
 }

@@ -12,62 +12,62 @@ import (
 	"github.com/rondohq/rondo/scripts/chaos/testbed"
 )
 
-// An operator inspects and changes the cluster through its API. It implements
+// An clusterOperator inspects and changes the cluster through its API. It implements
 // nemesis.Cluster.
-type operator struct {
-	bed      *testbed.Bed
-	follower *follower
+type clusterOperator struct {
+	testbed *testbed.Testbed
+	leaders *leaderTracker
 }
 
-func (o operator) Leader() (at int, changed bool) {
-	who, terms := o.follower.leader()
-	for at := range o.bed.Count() {
-		if o.bed.ID(at) == who {
+func (o clusterOperator) Leader() (at int, changed bool) {
+	who, terms := o.leaders.leader()
+	for at := range o.testbed.NodeCount() {
+		if o.testbed.ID(at) == who {
 			return at, terms > 1
 		}
 	}
 	return -1, terms > 1
 }
 
-func (o operator) Serves(ctx context.Context, at int) error {
-	server := o.bed.URL(at)
-	if err := ask(ctx, server+"/readyz", nil); err != nil {
+func (o clusterOperator) CheckServing(ctx context.Context, at int) error {
+	server := o.testbed.URL(at)
+	if err := getJSON(ctx, server+"/readyz", nil); err != nil {
 		return err
 	}
 	if err := send(ctx, http.MethodPut, server+"/v1/agents/a1", []byte(`{"name":"a1"}`)); err != nil {
 		return err
 	}
-	return ask(ctx, server+"/v1/agents/a1", nil)
+	return getJSON(ctx, server+"/v1/agents/a1", nil)
 }
 
-func (o operator) Votes(ctx context.Context, at int) error {
+func (o clusterOperator) CheckVoter(ctx context.Context, at int) error {
 	type node struct{ ID, Role string }
 	var nodes struct{ Items []node }
-	if err := exchange(ctx, http.MethodGet, o.bed.URL(at)+"/v1/cluster/nodes", nil, &nodes); err != nil {
+	if err := roundTrip(ctx, http.MethodGet, o.testbed.URL(at)+"/v1/cluster/nodes", nil, &nodes); err != nil {
 		return err
 	}
-	if !slices.Contains(nodes.Items, node{o.bed.ID(at), "voter"}) {
+	if !slices.Contains(nodes.Items, node{o.testbed.ID(at), "voter"}) {
 		return fmt.Errorf("the members are %v", nodes.Items)
 	}
 	return nil
 }
 
-func (o operator) Add(ctx context.Context, at int) error {
-	return o.throughOthers(ctx, at, http.MethodPost, "/v1/cluster/nodes", fmt.Sprintf(`{"id":%q,"address":%q}`, o.bed.ID(at), testbed.ClusterAddress(o.bed, at)))
+func (o clusterOperator) Add(ctx context.Context, at int) error {
+	return o.sendViaOtherVoters(ctx, at, http.MethodPost, "/v1/cluster/nodes", fmt.Sprintf(`{"id":%q,"address":%q}`, o.testbed.ID(at), testbed.ClusterAddress(o.testbed, at)))
 }
 
-func (o operator) Remove(ctx context.Context, at int) error {
-	return o.throughOthers(ctx, at, http.MethodDelete, "/v1/cluster/nodes/"+o.bed.ID(at), "{}")
+func (o clusterOperator) Remove(ctx context.Context, at int) error {
+	return o.sendViaOtherVoters(ctx, at, http.MethodDelete, "/v1/cluster/nodes/"+o.testbed.ID(at), "{}")
 }
 
-// throughOthers sends a request about a node to each other voter in turn, until one accepts it.
-func (o operator) throughOthers(ctx context.Context, about int, method, path, body string) error {
+// sendViaOtherVoters sends a request about a node to each other voter in turn, until one accepts it.
+func (o clusterOperator) sendViaOtherVoters(ctx context.Context, about int, method, path, body string) error {
 	var errs []error
-	for at := range o.bed.Voters {
+	for at := range o.testbed.Voters {
 		if at == about {
 			continue
 		}
-		err := send(ctx, method, o.bed.URL(at)+path, []byte(body))
+		err := send(ctx, method, o.testbed.URL(at)+path, []byte(body))
 		if err == nil {
 			return nil
 		}
@@ -77,33 +77,33 @@ func (o operator) throughOthers(ctx context.Context, about int, method, path, bo
 }
 
 // awaitMembers waits until every node serves requests and every voter has been promoted.
-func (o operator) awaitMembers(ctx context.Context) error {
+func (o clusterOperator) awaitMembers(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, setUpTimeout)
 	defer cancel()
-	for at := range o.bed.Count() {
+	for at := range o.testbed.NodeCount() {
 		err := retry(ctx, func() error {
-			if err := o.Serves(ctx, at); err != nil || at >= o.bed.Voters {
+			if err := o.CheckServing(ctx, at); err != nil || at >= o.testbed.Voters {
 				return err
 			}
-			return o.Votes(ctx, at)
+			return o.CheckVoter(ctx, at)
 		})
 		if err != nil {
-			return fmt.Errorf("%s did not join the cluster: %w", o.bed.ID(at), err)
+			return fmt.Errorf("%s did not join the cluster: %w", o.testbed.ID(at), err)
 		}
 	}
 	return nil
 }
 
 // saveSnapshot downloads a snapshot of the first node into dir.
-func (o operator) saveSnapshot(ctx context.Context, dir string) (string, error) {
+func (o clusterOperator) saveSnapshot(ctx context.Context, dir string) (string, error) {
 	ctx, cancel := context.WithTimeout(ctx, setUpTimeout)
 	defer cancel()
 	var snapshot []byte
 	err := retry(ctx, func() error {
-		if err := ask(ctx, o.bed.URL(0)+"/readyz", nil); err != nil {
+		if err := getJSON(ctx, o.testbed.URL(0)+"/readyz", nil); err != nil {
 			return err
 		}
-		return exchange(ctx, http.MethodGet, o.bed.URL(0)+"/v1/cluster/snapshot", nil, &snapshot)
+		return roundTrip(ctx, http.MethodGet, o.testbed.URL(0)+"/v1/cluster/snapshot", nil, &snapshot)
 	})
 	if err != nil {
 		return "", fmt.Errorf("save a snapshot: %w", err)

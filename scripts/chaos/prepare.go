@@ -21,10 +21,10 @@ import (
 	"github.com/rondohq/rondo/scripts/released"
 )
 
-// teams returns the teams of the workload. "large" has one ring for two inboxes. "small" has a
+// workloadTeams returns the teams of the workload. "large" has one ring for two inboxes. "small" has a
 // ring per inbox, and often no available member. One agent is in both. "desk" requires
 // acceptance, changes during the run, and shares no agents.
-func teams() []history.Team {
+func workloadTeams() []history.Team {
 	return []history.Team{
 		{ID: "large", Members: []string{"a1", "a2", "a3", "a4", "a5", "a6", "a7", "a8"}, Inboxes: []string{"l1", "l2"}},
 		{ID: "small", Members: []string{"a8", "b1", "b2"}, Inboxes: []string{"s1", "s2"}, PerBox: true},
@@ -38,7 +38,7 @@ const setUpTimeout = 60 * time.Second
 func setUp(ctx context.Context, server string, c *history.Config) error {
 	ctx, cancel := context.WithTimeout(ctx, setUpTimeout)
 	defer cancel()
-	c.Teams = teams()
+	c.Teams = workloadTeams()
 	type body = map[string]any
 	for _, t := range c.Teams {
 		members := []body{}
@@ -74,7 +74,7 @@ func setUp(ctx context.Context, server string, c *history.Config) error {
 	}
 	rule := server + "/v1/rules/" + workload.TeamRule
 	err := errors.Join(put(ctx, rule, body{"name": "Tags", "on": body{"on": "conversation_opened", "inbox": "o1"}, "steps": []body{{"add_tag": body{"tag": "new"}}}}),
-		repeatedly(ctx, http.MethodPost, rule+"/publish", body{}))
+		sendWithRetries(ctx, http.MethodPost, rule+"/publish", body{}))
 	if err != nil {
 		return err
 	}
@@ -85,7 +85,7 @@ func setUp(ctx context.Context, server string, c *history.Config) error {
 
 // hasRoute reports whether the server has a route for address.
 func hasRoute(ctx context.Context, address string) bool {
-	ctx, cancel := context.WithTimeout(ctx, askTimeout)
+	ctx, cancel := context.WithTimeout(ctx, pollTimeout)
 	defer cancel()
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, address, nil)
 	if err != nil {
@@ -106,11 +106,11 @@ func hasRoute(ctx context.Context, address string) bool {
 }
 
 func put(ctx context.Context, address string, body any) error {
-	return repeatedly(ctx, http.MethodPut, address, body)
+	return sendWithRetries(ctx, http.MethodPut, address, body)
 }
 
-// repeatedly retries a request until it succeeds or ctx is done.
-func repeatedly(ctx context.Context, method, address string, body any) error {
+// sendWithRetries retries a request until it succeeds or ctx is done.
+func sendWithRetries(ctx context.Context, method, address string, body any) error {
 	payload, err := json.Marshal(body)
 	if err != nil {
 		return err
@@ -133,13 +133,13 @@ func retry(ctx context.Context, try func() error) error {
 }
 
 func send(ctx context.Context, method, address string, payload []byte) error {
-	return exchange(ctx, method, address, payload, nil)
+	return roundTrip(ctx, method, address, payload, nil)
 }
 
-// exchange sends a request and reads the response into out. A *[]byte receives the raw body, nil
+// roundTrip sends a request and reads the response into out. A *[]byte receives the raw body, nil
 // discards it, and anything else is decoded as JSON.
-func exchange(ctx context.Context, method, address string, payload []byte, out any) error {
-	ctx, cancel := context.WithTimeout(ctx, 5*askTimeout)
+func roundTrip(ctx context.Context, method, address string, payload []byte, out any) error {
+	ctx, cancel := context.WithTimeout(ctx, 5*pollTimeout)
 	defer cancel()
 	req, err := http.NewRequestWithContext(ctx, method, address, bytes.NewReader(payload))
 	if err != nil {
@@ -166,8 +166,8 @@ func exchange(ctx context.Context, method, address string, payload []byte, out a
 	return json.Unmarshal(data, out)
 }
 
-// binaries locates or builds the binaries that the nodes run.
-func (o *options) binaries(ctx context.Context, dir string) (err error) {
+// prepareBinaries locates or builds the binaries that the nodes run.
+func (o *options) prepareBinaries(ctx context.Context, dir string) (err error) {
 	if slices.Contains(o.nemeses, nemesis.Binary) && o.older == "" {
 		if o.older, err = released.Build(".", released.Newest()); err != nil {
 			return fmt.Errorf("%w; alternatively omit the %s nemesis, or pass --older FILE", err, nemesis.Binary)
@@ -175,15 +175,15 @@ func (o *options) binaries(ctx context.Context, dir string) (err error) {
 	}
 	if o.binary == "" {
 		o.built = true
-		o.binary, err = build(ctx, dir, slices.Contains(o.nemeses, nemesis.Clock))
+		o.binary, err = buildBinary(ctx, dir, slices.Contains(o.nemeses, nemesis.Clock))
 		return err
 	}
 	o.binary, err = filepath.Abs(o.binary)
 	return err
 }
 
-// build builds the binary under test. If clock is set, the binary's wall clock can be skewed.
-func build(ctx context.Context, dir string, clock bool) (string, error) {
+// buildBinary builds the binary under test. If clock is set, the binary's wall clock can be skewed.
+func buildBinary(ctx context.Context, dir string, clock bool) (string, error) {
 	binary := filepath.Join(dir, "rondo")
 	args := []string{"build", "-buildvcs=false", "-o", binary}
 	if clock {
@@ -196,7 +196,7 @@ func build(ctx context.Context, dir string, clock bool) (string, error) {
 		if err != nil {
 			return "", fmt.Errorf("create a directory for the clock overlay: %w", err)
 		}
-		overlay, err := testbed.Overlay(cache)
+		overlay, err := testbed.WriteClockOverlay(cache)
 		if err != nil {
 			return "", err
 		}

@@ -16,7 +16,7 @@ const microseconds = 1e6
 
 // printSummary prints the operation outcomes and the faults of a run.
 func printSummary(run *history.Run) {
-	outcomes := []string{history.OK, history.Refused, history.Unknown, history.Unsent}
+	outcomes := []string{history.OK, history.Rejected, history.Unknown, history.Unsent}
 	counts := map[string]map[string]int{}
 	sent, retried, replayed := 0, 0, 0
 	for _, op := range run.Ops {
@@ -25,7 +25,7 @@ func printSummary(run *history.Run) {
 		}
 		counts[op.Kind][op.Outcome]++
 		sent += op.Tries.Sent
-		if op.Tries.Unknown > 0 && op.Writes() {
+		if op.Tries.Unknown > 0 && op.IsWrite() {
 			retried++
 		}
 		if op.Tries.Replayed {
@@ -60,7 +60,7 @@ func printSummary(run *history.Run) {
 		}
 	}
 	fmt.Printf("%d faults overlapped; %d leader changes, %d unexpected exits; longest interval without an acknowledged write %.1f s, recovered in %.1f s\n",
-		check.Overlaps(run), check.LeaderChanges(run), len(run.Exits), float64(run.End.GapUs)/microseconds, float64(run.End.RecoveredUs)/microseconds)
+		check.CountOverlappingFaults(run), check.LeaderChanges(run), len(run.Exits), float64(run.End.GapUs)/microseconds, float64(run.End.RecoveredUs)/microseconds)
 }
 
 func printFindings(run *history.Run, v check.Verdict) {
@@ -81,20 +81,20 @@ func printFindings(run *history.Run, v check.Verdict) {
 		fmt.Printf("void: %s\n", why)
 	}
 	if len(v.Void) > 0 {
-		fmt.Print(lastExits(run.Exits))
+		fmt.Print(describeLastExits(run.Exits))
 	}
 }
 
 // printVerdict prints the last line of a run.
 func printVerdict(run *history.Run, v check.Verdict, dir string) {
-	fmt.Printf("verdict: %s (seed %d, %.0f op/s, %d faults, %d leader changes)", v, run.Config.Seed, check.Rate(run), len(run.Faults), check.LeaderChanges(run))
+	fmt.Printf("verdict: %s (seed %d, %.0f op/s, %d faults, %d leader changes)", v, run.Config.Seed, check.OpsPerSecond(run), len(run.Faults), check.LeaderChanges(run))
 	if dir != "" {
 		fmt.Printf(" %s", dir)
 	}
 	fmt.Println()
 }
 
-const tableHead = `| seed | kinds | verdict | op/s | operations | unknown attempts | faults | overlapping | leader changes | longest gap, s | recovered, s |
+const tableHeader = `| seed | kinds | verdict | op/s | operations | unknown attempts | faults | overlapping | leader changes | longest gap, s | recovered, s |
 |---|---|---|---|---|---|---|---|---|---|---|`
 
 func tableRow(run *history.Run, v check.Verdict) string {
@@ -103,6 +103,6 @@ func tableRow(run *history.Run, v check.Verdict) string {
 		unknown += op.Tries.Unknown
 	}
 	return fmt.Sprintf("| %d | %s | %s | %.0f | %d | %d | %d | %d | %d | %.1f | %.1f |", run.Config.Seed, strings.Join(run.Config.Nemeses, ", "),
-		v, check.Rate(run), len(run.Ops), unknown,
-		len(run.Faults), check.Overlaps(run), check.LeaderChanges(run), float64(run.End.GapUs)/microseconds, float64(run.End.RecoveredUs)/microseconds)
+		v, check.OpsPerSecond(run), len(run.Ops), unknown,
+		len(run.Faults), check.CountOverlappingFaults(run), check.LeaderChanges(run), float64(run.End.GapUs)/microseconds, float64(run.End.RecoveredUs)/microseconds)
 }

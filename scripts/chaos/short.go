@@ -21,17 +21,17 @@ const (
 // shortRuns returns the runs of --short. Together they have every kind in o.nemeses, whatever the
 // seed.
 func shortRuns(o options) (runs []options) {
-	near, far := nemesis.Split(o.nemeses)
+	near, far := nemesis.SplitKinds(o.nemeses)
 	for _, kinds := range [][]string{near, far} {
 		if len(kinds) == 0 {
 			continue
 		}
 		one := o
 		one.nemeses, one.length = kinds, shortLength
-		if slices.ContainsFunc(kinds, func(kind string) bool { return slices.Contains(nemesis.LineKinds, kind) }) {
-			one.far.regions = cmp.Or(o.far.regions, shortRegions)
+		if slices.ContainsFunc(kinds, func(kind string) bool { return slices.Contains(nemesis.LinkKinds, kind) }) {
+			one.regions.regions = cmp.Or(o.regions.regions, shortRegions)
 		}
-		one.rate = cmp.Or(o.rate, map[bool]int{false: shortRate, true: farRate}[one.far.regions > 0])
+		one.rate = cmp.Or(o.rate, map[bool]int{false: shortRate, true: multiRegionRate}[one.regions.regions > 0])
 		runs = append(runs, one)
 	}
 	return runs
@@ -43,11 +43,11 @@ func runShort(ctx context.Context, o options) (bool, error) {
 	runs := shortRuns(o)
 	for _, one := range runs {
 		for try := 1; ; try++ {
-			result, err := attack(ctx, one)
+			result, err := executeRun(ctx, one)
 			if err != nil {
 				return false, fmt.Errorf("seed %d: %w", one.seed, err)
 			}
-			if result.verdict.Pass() {
+			if result.verdict.Passed() {
 				break
 			}
 			if result.verdict.String() != "void" || try == shortTries {

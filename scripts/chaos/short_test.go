@@ -27,10 +27,10 @@ func TestMain(m *testing.M) {
 	os.Exit(m.Run())
 }
 
-// needTestbed skips a test that starts nodes under -short, or if this machine cannot run them.
-func needTestbed(t *testing.T) {
+// requireTestbed skips a test that starts nodes under -short, or if this machine cannot run them.
+func requireTestbed(t *testing.T) {
 	t.Helper()
-	if missing := testbed.Missing(); missing != "" {
+	if missing := testbed.MissingPrerequisite(); missing != "" {
 		const why = "NO CHAOS: this machine lacks "
 		if os.Getenv("RONDO_TEST_STRICT") == "1" {
 			t.Fatal(why + missing)
@@ -57,10 +57,10 @@ func runChaos(t *testing.T, dir string, args ...string) (out, verdict string, er
 	return out, out[strings.LastIndex(out, "\n")+1:], err
 }
 
-// TestShort runs --short against real processes, and checks in the saved histories that every
+// TestShortRunsCoverEveryFault runs --short against real processes, and checks in the saved histories that every
 // kind of fault took effect in a run that passed. Long runs are started manually; see scripts/TESTING.md.
-func TestShort(t *testing.T) {
-	needTestbed(t)
+func TestShortRunsCoverEveryFault(t *testing.T) {
+	requireTestbed(t)
 	dir, err := os.MkdirTemp("", "rondo-chaos-test-") // kept if the test fails
 	if err != nil {
 		t.Fatal(err)
@@ -80,7 +80,7 @@ func TestShort(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if !check.Judge(run).Pass() {
+		if !check.CheckRun(run).Passed() {
 			continue // it was void, and was repeated
 		}
 		for _, f := range run.Faults {
@@ -96,7 +96,7 @@ func TestShort(t *testing.T) {
 }
 
 func TestVoidRunPrintsWhyANodeExited(t *testing.T) {
-	needTestbed(t)
+	requireTestbed(t)
 	const cause = "the port is taken"
 	dir := t.TempDir()
 	server := filepath.Join(dir, "server")
@@ -115,10 +115,10 @@ func TestVoidRunPrintsWhyANodeExited(t *testing.T) {
 func TestVoidHistoryPrintsMinimumsAndExits(t *testing.T) {
 	dir := t.TempDir()
 	w := history.NewWriter(dir)
-	w.Config(history.Config{Nemeses: []string{nemesis.Kill}, Rate: 100})
-	w.Exit(history.Exit{Node: "n2", AtUs: 1e6, How: "exit status 2", Said: "an earlier exit\n"})
-	w.Exit(history.Exit{Node: "n2", AtUs: 2e6, How: "exit status 1", Said: "starting\nthe disk is full\n"})
-	w.End(history.End{})
+	w.WriteConfig(history.Config{Nemeses: []string{nemesis.Kill}, Rate: 100})
+	w.AppendExit(history.Exit{Node: "n2", AtUs: 1e6, How: "exit status 2", Said: "an earlier exit\n"})
+	w.AppendExit(history.Exit{Node: "n2", AtUs: 2e6, How: "exit status 1", Said: "starting\nthe disk is full\n"})
+	w.WriteEnd(history.RunSummary{})
 	if err := w.Close(); err != nil {
 		t.Fatal(err)
 	}

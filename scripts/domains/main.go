@@ -53,7 +53,7 @@ func run(args []string) error {
 	if len(args) != 2 {
 		return errors.New("usage, in the repository's root: go run ./scripts/domains domains.json public_suffix_list.dat")
 	}
-	level, err := openLevel()
+	level, err := firstUnreleasedLevel()
 	if err != nil {
 		return err
 	}
@@ -77,12 +77,12 @@ func run(args []string) error {
 		return errors.New("the lists lack gmail.com or co.uk; check that both files are complete")
 	}
 	source := fmt.Appendf(nil, output,
-		refreshed(domains.FreeMail, append(free, moreFreeMail...), level), refreshed(domains.Suffixes, append(suffixes, moreSuffixes...), level))
+		refreshList(domains.FreeMail, append(free, moreFreeMail...), level), refreshList(domains.Suffixes, append(suffixes, moreSuffixes...), level))
 	return os.WriteFile("fsm/domains/lists_generated.go", source, 0o644) //nolint:gosec // source code
 }
 
-// openLevel returns the first feature level that has not been released.
-func openLevel() (uint32, error) {
+// firstUnreleasedLevel returns the first feature level that has not been released.
+func firstUnreleasedLevel() (uint32, error) {
 	released, err := os.ReadDir("fsm/testdata/semantics")
 	if err != nil {
 		return 0, fmt.Errorf("count the released feature levels: %w", err)
@@ -90,8 +90,8 @@ func openLevel() (uint32, error) {
 	return uint32(len(released)) + 1, nil //nolint:gosec // a few
 }
 
-// refreshed returns a list that contains exactly names from level on, and is unchanged below.
-func refreshed(old domains.List, names []string, level uint32) domains.List {
+// refreshList returns a list that contains exactly names from level on, and is unchanged below.
+func refreshList(old domains.List, names []string, level uint32) domains.List {
 	wanted := map[string]bool{}
 	for _, name := range names {
 		bare := strings.TrimLeft(name, "!*.")

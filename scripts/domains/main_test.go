@@ -12,14 +12,14 @@ func TestRefreshKeepsEarlierLevels(t *testing.T) {
 	var list domains.List
 	for i, names := range versions {
 		level := uint32(domains.FirstLevel + i)
-		list = refreshed(refreshed(list, []string{"draft.com"}, level), names, level)
+		list = refreshList(refreshList(list, []string{"draft.com"}, level), names, level)
 	}
 	for i, names := range versions {
 		if got := slices.Collect(list.At(uint32(domains.FirstLevel + i))); !slices.Equal(got, names) {
 			t.Errorf("level %d has %v, want %v", domains.FirstLevel+i, got, names)
 		}
 	}
-	if got := refreshed("", []string{"*.xn--mnchen-3ya.de", "com", "A.com"}, domains.FirstLevel); got != "*.münchen.de\na.com\n" {
+	if got := refreshList("", []string{"*.xn--mnchen-3ya.de", "com", "A.com"}, domains.FirstLevel); got != "*.münchen.de\na.com\n" {
 		t.Errorf("got %q", got)
 	}
 }

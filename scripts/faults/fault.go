@@ -9,7 +9,7 @@ import (
 )
 
 //go:embed faults.txt
-var list string
+var faultsText string
 
 // A fault is a deliberate bug, with the test that must catch it.
 type fault struct {
@@ -21,8 +21,8 @@ type fault struct {
 	replace      string
 }
 
-// parse reads faults.txt.
-func parse(text string) (faults []fault, err error) {
+// parseFaults reads faults.txt.
+func parseFaults(text string) (faults []fault, err error) {
 	for _, part := range strings.Split("\n"+text, "\n== ")[1:] {
 		name, rest, _ := strings.Cut(part, "\n")
 		f := fault{name: name}
@@ -56,8 +56,8 @@ func parse(text string) (faults []fault, err error) {
 	return faults, nil
 }
 
-// planted returns the file's source with the fault applied.
-func (f fault) planted(root string) (string, error) {
+// mutatedSource returns the file's source with the fault applied.
+func (f fault) mutatedSource(root string) (string, error) {
 	source, err := os.ReadFile(filepath.Join(root, f.file))
 	if err != nil {
 		return "", fmt.Errorf("fault %q: %w", f.name, err)

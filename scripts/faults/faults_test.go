@@ -10,11 +10,11 @@ import (
 	"testing"
 )
 
-// TestFaultsFitTheCode: each fault can still be planted, in a file that is then
+// TestEveryFaultStillApplies: each fault can still be planted, in a file that is then
 // still Go. Checking that each is caught takes minutes: go run ./scripts/faults.
-func TestFaultsFitTheCode(t *testing.T) {
+func TestEveryFaultStillApplies(t *testing.T) {
 	root := filepath.Join("..", "..")
-	faults, err := parse(list)
+	faults, err := parseFaults(faultsText)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -22,7 +22,7 @@ func TestFaultsFitTheCode(t *testing.T) {
 		t.Errorf("%d faults, want at least twelve", len(faults))
 	}
 	for _, f := range faults {
-		source, err := f.planted(root)
+		source, err := f.mutatedSource(root)
 		if err != nil {
 			t.Error(err)
 			continue
@@ -39,7 +39,7 @@ func TestEveryGuaranteeHasAFault(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	faults, err := parse(list)
+	faults, err := parseFaults(faultsText)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -72,15 +72,15 @@ func TestEveryGuaranteeHasAFault(t *testing.T) {
 	}
 }
 
-func TestParse(t *testing.T) {
+func TestParseFaults(t *testing.T) {
 	for _, text := range []string{"== a\nbreaks: b\n", "== a\nfile: f\ntest: p r\n<<<<\nx\n====\ny\n>>>>\n", "== a\nbad: b\n<<<<\nx\n====\ny\n>>>>\n"} {
-		if faults, err := parse(text); err == nil {
+		if faults, err := parseFaults(text); err == nil {
 			t.Errorf("%q was taken: %+v", text, faults)
 		}
 	}
 }
 
-func TestVerdict(t *testing.T) {
+func TestClassifyTestResult(t *testing.T) {
 	failed := os.ErrInvalid // any
 	for out, caught := range map[string]bool{
 		"ok  \tpackage": false,
@@ -94,7 +94,7 @@ func TestVerdict(t *testing.T) {
 		if strings.HasPrefix(out, "ok") {
 			err = nil
 		}
-		if how, err := verdict(out, err); (err == nil) != caught {
+		if how, err := classifyTestResult(out, err); (err == nil) != caught {
 			t.Errorf("%q: %q, %v", out, how, err)
 		}
 	}

@@ -23,7 +23,7 @@ func main() {
 }
 
 func run(listOnly bool, words []string) error {
-	faults, err := parse(list)
+	faults, err := parseFaults(faultsText)
 	if err != nil {
 		return err
 	}
@@ -37,7 +37,7 @@ func run(listOnly bool, words []string) error {
 			continue
 		}
 		began := time.Now()
-		how, err := f.caught()
+		how, err := f.runTestWithFault()
 		took := time.Since(began).Round(time.Second)
 		if err != nil {
 			missed++
@@ -58,13 +58,13 @@ func run(listOnly bool, words []string) error {
 	return nil
 }
 
-// caught runs the test with the fault planted and describes the failure.
-func (f fault) caught() (how string, err error) {
+// runTestWithFault runs the test with the fault planted and describes the failure.
+func (f fault) runTestWithFault() (how string, err error) {
 	root, err := os.Getwd()
 	if err != nil {
 		return "", err
 	}
-	source, err := f.planted(root)
+	source, err := f.mutatedSource(root)
 	if err != nil {
 		return "", err
 	}
@@ -85,11 +85,11 @@ func (f fault) caught() (how string, err error) {
 	test := exec.Command("go", append(append(args, f.test[0]), f.test[2:]...)...)
 	test.Env = append(os.Environ(), "TMPDIR="+dir) // so that failure artefacts are removed with dir
 	out, err := test.CombinedOutput()
-	return verdict(string(out), err)
+	return classifyTestResult(string(out), err)
 }
 
-// verdict distinguishes a real test failure from a pass, a build error or a void run.
-func verdict(out string, err error) (how string, _ error) {
+// classifyTestResult distinguishes a real test failure from a pass, a build error or a void run.
+func classifyTestResult(out string, err error) (how string, _ error) {
 	lines := strings.Split(out, "\n")
 	find := func(what string) int {
 		return slices.IndexFunc(lines, func(l string) bool { return strings.Contains(l, what) })
@@ -100,7 +100,7 @@ func verdict(out string, err error) (how string, _ error) {
 	case find("[build failed]") >= 0, find("[setup failed]") >= 0:
 		return "", fmt.Errorf("the fault does not compile: %s", strings.Join(lines[:min(3, len(lines))], "; "))
 	case find("--- FAIL: ") >= 0:
-		if why := reason(lines); why != "" {
+		if why := firstFailureMessage(lines); why != "" {
 			return strings.TrimSpace(strings.Split(lines[find("--- FAIL: ")], "(")[0]) + ": " + why, nil
 		}
 		return "", errors.New("the test failed only because it did too little work (void)")
@@ -110,8 +110,8 @@ func verdict(out string, err error) (how string, _ error) {
 	return "", fmt.Errorf("go test: %w: %s", err, strings.Join(lines[max(0, len(lines)-3):], "; "))
 }
 
-// reason returns the test's first failure message, or "" if the run was only void.
-func reason(lines []string) string {
+// firstFailureMessage returns the test's first failure message, or "" if the run was only void.
+func firstFailureMessage(lines []string) string {
 	for _, l := range lines {
 		_, said, ok := strings.Cut(l, "_test.go:")
 		_, said, _ = strings.Cut(said, ": ")

@@ -15,14 +15,14 @@ import (
 	"time"
 )
 
-// An archive is an image in the format of "docker save". It has no OCI layout, because podman
+// An imageArchive is an image in the format of "docker save". It has no OCI layout, because podman
 // would prefer that and drop the health check, which OCI does not support.
-type archive struct {
+type imageArchive struct {
 	tar *tar.Writer
 	err error
 }
 
-func (a *archive) file(name string, content []byte) {
+func (a *imageArchive) addFile(name string, content []byte) {
 	if a.err == nil {
 		a.err = a.tar.WriteHeader(&tar.Header{Name: name, Mode: 0o644, Size: int64(len(content)), Format: tar.FormatUSTAR})
 	}
@@ -31,19 +31,19 @@ func (a *archive) file(name string, content []byte) {
 	}
 }
 
-func (a *archive) json(value any) []byte {
+func (a *imageArchive) marshal(value any) []byte {
 	text, err := json.Marshal(value)
 	a.err = errors.Join(a.err, err)
 	return text
 }
 
-// write builds the image reproducibly.
-func write(d *description, arch, tag, folder, path string) error {
+// writeImage builds the image reproducibly.
+func writeImage(d *dockerfile, arch, tag, folder, path string) error {
 	layer, err := os.ReadFile(filepath.Join(folder, d.layer))
 	if err != nil {
 		return err
 	}
-	sum, made, err := unpacked(layer)
+	sum, made, err := inspectLayer(layer)
 	if err != nil {
 		return fmt.Errorf("%s: %w", d.layer, err)
 	}
@@ -51,21 +51,21 @@ func write(d *description, arch, tag, folder, path string) error {
 	if err != nil {
 		return err
 	}
-	a := &archive{tar: tar.NewWriter(out)}
-	config := a.json(map[string]any{
+	a := &imageArchive{tar: tar.NewWriter(out)}
+	config := a.marshal(map[string]any{
 		"architecture": arch, "os": "linux", "created": made, "config": d.config,
 		"rootfs": map[string]any{"type": "layers", "diff_ids": []string{"sha256:" + sum}},
 	})
 	name := fmt.Sprintf("%x.json", sha256.Sum256(config))
-	a.file(name, config)
-	a.file(d.layer, layer)
-	a.file("manifest.json", a.json([]any{map[string]any{"Config": name, "RepoTags": []string{tag}, "Layers": []string{d.layer}}}))
+	a.addFile(name, config)
+	a.addFile(d.layer, layer)
+	a.addFile("manifest.json", a.marshal([]any{map[string]any{"Config": name, "RepoTags": []string{tag}, "Layers": []string{d.layer}}}))
 	return errors.Join(a.err, a.tar.Close(), out.Close())
 }
 
-// unpacked returns the checksum of the uncompressed layer and the modification time of its first
+// inspectLayer returns the checksum of the uncompressed layer and the modification time of its first
 // file.
-func unpacked(layer []byte) (sum string, made time.Time, err error) {
+func inspectLayer(layer []byte) (sum string, made time.Time, err error) {
 	content, err := gzip.NewReader(bytes.NewReader(layer))
 	if err != nil {
 		return "", made, err

@@ -7,14 +7,14 @@ import (
 	"time"
 )
 
-// A description is a parsed Dockerfile.
-type description struct {
+// A dockerfile is a parsed Dockerfile.
+type dockerfile struct {
 	layer  string // the ADDed archive, relative to FOLDER
-	config settings
+	config containerConfig
 }
 
-// settings is the container configuration, with the field names of the image format.
-type settings struct {
+// containerConfig is the container configuration, with the field names of the image format.
+type containerConfig struct {
 	User         string              `json:",omitempty"`
 	ExposedPorts map[string]struct{} `json:",omitempty"`
 	Env          []string            `json:",omitempty"`
@@ -22,24 +22,24 @@ type settings struct {
 	Cmd          []string            `json:",omitempty"`
 	Volumes      map[string]struct{} `json:",omitempty"`
 	StopSignal   string              `json:",omitempty"`
-	Healthcheck  *health             `json:",omitempty"`
+	Healthcheck  *healthCheck        `json:",omitempty"`
 }
 
-type health struct {
+type healthCheck struct {
 	Test                           []string
 	Interval, Timeout, StartPeriod time.Duration
 }
 
-// parse reads a Dockerfile for one architecture.
-func parse(text, arch string) (*description, error) {
-	d := &description{config: settings{ExposedPorts: map[string]struct{}{}, Volumes: map[string]struct{}{}}}
+// parseDockerfile reads a Dockerfile for one architecture.
+func parseDockerfile(text, arch string) (*dockerfile, error) {
+	d := &dockerfile{config: containerConfig{ExposedPorts: map[string]struct{}{}, Volumes: map[string]struct{}{}}}
 	for line := range strings.Lines(text) {
 		line = strings.TrimSpace(line)
 		if line == "" || strings.HasPrefix(line, "#") {
 			continue
 		}
 		instruction, rest, _ := strings.Cut(line, " ")
-		if err := d.take(instruction, strings.ReplaceAll(rest, "$TARGETARCH", arch)); err != nil {
+		if err := d.applyInstruction(instruction, strings.ReplaceAll(rest, "$TARGETARCH", arch)); err != nil {
 			return nil, fmt.Errorf("%q: %w", line, err)
 		}
 	}
@@ -49,7 +49,7 @@ func parse(text, arch string) (*description, error) {
 	return d, nil
 }
 
-func (d *description) take(instruction, rest string) error {
+func (d *dockerfile) applyInstruction(instruction, rest string) error {
 	c := &d.config
 	switch instruction {
 	case "FROM", "ARG":
@@ -79,19 +79,19 @@ func (d *description) take(instruction, rest string) error {
 	case "CMD":
 		return json.Unmarshal([]byte(rest), &c.Cmd)
 	case "HEALTHCHECK":
-		return d.takeHealth(rest)
+		return d.parseHealthCheck(rest)
 	default:
 		return fmt.Errorf("unsupported instruction")
 	}
 	return nil
 }
 
-func (d *description) takeHealth(rest string) error {
+func (d *dockerfile) parseHealthCheck(rest string) error {
 	flags, command, found := strings.Cut(rest, " CMD ")
 	if !found {
 		return fmt.Errorf("missing CMD")
 	}
-	h := &health{}
+	h := &healthCheck{}
 	for flag := range strings.FieldsSeq(flags) {
 		name, value, _ := strings.Cut(flag, "=")
 		field := map[string]*time.Duration{"--interval": &h.Interval, "--timeout": &h.Timeout, "--start-period": &h.StartPeriod}[name]

@@ -28,9 +28,9 @@ func run(args []string) error {
 	if err != nil {
 		return err
 	}
-	described, err := parse(string(text), *arch)
+	described, err := parseDockerfile(string(text), *arch)
 	if err != nil {
 		return fmt.Errorf("%s: %w", f.Arg(0), err)
 	}
-	return write(described, *arch, *tag, f.Arg(1), f.Arg(2))
+	return writeImage(described, *arch, *tag, f.Arg(1), f.Arg(2))
 }

@@ -20,8 +20,8 @@ import (
 	"github.com/rondohq/rondo/scripts/rehearse/machine"
 )
 
-// A spread is a topology spread constraint.
-type spread struct {
+// A spreadConstraint is a topology spread constraint.
+type spreadConstraint struct {
 	By        string `yaml:"topologyKey"`
 	Otherwise string `yaml:"whenUnsatisfiable"`
 	Least     int    `yaml:"minDomains"`
@@ -29,9 +29,9 @@ type spread struct {
 
 // A pod is the part of a StatefulSet's pod spec that the tests inspect.
 type pod struct {
-	ConfigMap          map[string]string `yaml:"-"` // the data of the release's ConfigMap
-	EnableServiceLinks *bool             `yaml:"enableServiceLinks"`
-	Spread             []spread          `yaml:"topologySpreadConstraints"`
+	ConfigMap          map[string]string  `yaml:"-"` // the data of the release's ConfigMap
+	EnableServiceLinks *bool              `yaml:"enableServiceLinks"`
+	Spread             []spreadConstraint `yaml:"topologySpreadConstraints"`
 	Containers         []struct {
 		Args []string
 		Env  []struct {
@@ -53,30 +53,30 @@ type pod struct {
 // TestChart follows kubernetes.md. It runs each pod of the rendered chart as a container on its
 // own machine, and checks that they form an encrypted cluster.
 func TestChart(t *testing.T) {
-	isLong(t)
+	skipIfShort(t)
 	secrets := makeSecrets(t)
-	start := commands(t, readPage(t, "kubernetes.md"), "Install the chart")
-	described := podOf(t, render(t, start))
+	start := sectionCommands(t, readPage(t, "kubernetes.md"), "Install the chart")
+	described := parsePodSpec(t, renderChart(t, start))
 
-	room, image := newRoom(t, 3), readImage(t)
+	network, image := newMachineNetwork(t, 3), readImage(t)
 	var containers []*container
-	for i, m := range room.Machines {
+	for i, m := range network.Machines {
 		name := fmt.Sprintf("rondo-%d", i)
-		for at, other := range room.Machines {
-			run(t, m, fmt.Sprintf("echo %s rondo-%d.rondo-nodes.default.svc rondo-nodes.default.svc | sudo tee -a /etc/hosts", other.Address, at))
+		for at, other := range network.Machines {
+			runOn(t, m, fmt.Sprintf("echo %s rondo-%d.rondo-nodes.default.svc rondo-nodes.default.svc | sudo tee -a /etc/hosts", other.Address, at))
 		}
 		for _, file := range glob(t, secrets) {
 			copyTo(t, m, file)
-			run(t, m, "sudo install -D --mode=440 --group=nogroup "+filepath.Base(file)+" /srv/secret/"+filepath.Base(file))
+			runOn(t, m, "sudo install -D --mode=440 --group=nogroup "+filepath.Base(file)+" /srv/secret/"+filepath.Base(file))
 		}
-		c := &container{m: m, image: image, args: described.Containers[0].Args, env: environment(t, described, name, m, secrets), secrets: "/srv/secret"}
+		c := &container{m: m, image: image, args: described.Containers[0].Args, env: podEnvironment(t, described, name, m, secrets), secrets: "/srv/secret"}
 		c.create(t, "root:nogroup") // the ownership that fsGroup sets
 		c.start(t)
 		containers = append(containers, c)
 	}
-	becomeCluster(t, containers)
-	for _, m := range room.Machines {
-		awaitProbe(t, room, described.Containers[0].ReadinessProbe.HTTPGet.Scheme+"://"+m.Address+":4600"+described.Containers[0].ReadinessProbe.HTTPGet.Path)
+	awaitHealthyCluster(t, containers)
+	for _, m := range network.Machines {
+		awaitProbe(t, network, described.Containers[0].ReadinessProbe.HTTPGet.Scheme+"://"+m.Address+":4600"+described.Containers[0].ReadinessProbe.HTTPGet.Path)
 	}
 	for line := range strings.Lines(start) {
 		if command, found := strings.CutPrefix(strings.TrimSpace(line), "kubectl exec rondo-0 -- "); found {
@@ -89,8 +89,8 @@ func TestChart(t *testing.T) {
 
 // TestChartNames checks that the overrides reach every name and link, with all resources enabled.
 func TestChartNames(t *testing.T) {
-	isLong(t)
-	manifests := string(render(t, "helm install shop deploy/chart --set-file prometheusRule.rules=deploy/monitoring/alerts.yml --set "+
+	skipIfShort(t)
+	manifests := string(renderChart(t, "helm install shop deploy/chart --set-file prometheusRule.rules=deploy/monitoring/alerts.yml --set "+
 		"fullnameOverride=desk,nameOverride=routing,secret=keys,certManager.issuerRef.name=ca,ingress.enabled=true,ingress.host=example.com,"+
 		"networkPolicy.enabled=true,podMonitor.enabled=true,stopped=true,job.createVolume=true,job.args={restore},prometheusRule.manualURL=https://example.com/manual/"))
 	for _, want := range []string{"claimName: data-desk-0", "desk-0.desk-nodes.default.svc", "[routing, routing-job]", `name":"routing-job"`, "https://example.com/manual/runbook.md#"} {
@@ -98,7 +98,7 @@ func TestChartNames(t *testing.T) {
 			t.Errorf("the manifests lack %s", want)
 		}
 	}
-	parent := render(t, "helm install shop deploy/chart --set-file prometheusRule.rules=deploy/monitoring/alerts.yml --set secret=keys,prometheusRule.manualURL=https://example.com/docs")
+	parent := renderChart(t, "helm install shop deploy/chart --set-file prometheusRule.rules=deploy/monitoring/alerts.yml --set secret=keys,prometheusRule.manualURL=https://example.com/docs")
 	if want := "https://example.com/docs/manual/runbook.md#"; !strings.Contains(string(parent), want) {
 		t.Errorf("with the URL of a copy of the package's documentation, the manifests lack %s", want)
 	}
@@ -120,7 +120,7 @@ func makeSecrets(t *testing.T) string {
 	if err := os.Symlink(program, filepath.Join(dir, "rondo")); err != nil {
 		t.Fatal(err)
 	}
-	cmd := exec.CommandContext(t.Context(), "sh", "-euc", commands(t, readPage(t, "kubernetes.md"), "Create certificates"))
+	cmd := exec.CommandContext(t.Context(), "sh", "-euc", sectionCommands(t, readPage(t, "kubernetes.md"), "Create certificates"))
 	cmd.Dir, cmd.Env = dir, append(os.Environ(), "PATH="+dir+":"+os.Getenv("PATH"))
 	if out, err := cmd.CombinedOutput(); err != nil {
 		t.Fatalf("%v: %s", err, out)
@@ -137,11 +137,11 @@ func glob(t *testing.T, dir string) []string {
 	return files
 }
 
-// render runs helm template with the page's install arguments.
-func render(t *testing.T, page string) []byte {
+// renderChart runs helm template with the page's install arguments.
+func renderChart(t *testing.T, page string) []byte {
 	t.Helper()
 	if _, err := exec.LookPath("helm"); err != nil {
-		missing(t, "helm is not installed")
+		skipUnlessStrict(t, "helm is not installed")
 	}
 	install := regexp.MustCompile(`(?m)^helm install (.*)$`).FindStringSubmatch(page)
 	if install == nil {
@@ -156,7 +156,7 @@ func render(t *testing.T, page string) []byte {
 	return manifests
 }
 
-func podOf(t *testing.T, manifests []byte) pod {
+func parsePodSpec(t *testing.T, manifests []byte) pod {
 	t.Helper()
 	data := map[string]string{} // Helm puts the ConfigMap before the StatefulSet
 	for documents := yaml.NewDecoder(bytes.NewReader(manifests)); ; {
@@ -173,7 +173,7 @@ func podOf(t *testing.T, manifests []byte) pod {
 			if p.EnableServiceLinks == nil || *p.EnableServiceLinks {
 				t.Error("Kubernetes would add variables such as RONDO_PORT, which are no settings")
 			}
-			if !slices.Contains(p.Spread, spread{"kubernetes.io/hostname", "DoNotSchedule", 3}) {
+			if !slices.Contains(p.Spread, spreadConstraint{"kubernetes.io/hostname", "DoNotSchedule", 3}) {
 				t.Errorf("Kubernetes would put all nodes on one machine if there is no other: %+v", p.Spread)
 			}
 			p.ConfigMap = data
@@ -182,8 +182,8 @@ func podOf(t *testing.T, manifests []byte) pod {
 	}
 }
 
-// environment resolves the variables of a pod as Kubernetes does.
-func environment(t *testing.T, p pod, name string, m *machine.Machine, secrets string) map[string]string {
+// podEnvironment resolves the variables of a pod as Kubernetes does.
+func podEnvironment(t *testing.T, p pod, name string, m *machine.Machine, secrets string) map[string]string {
 	t.Helper()
 	env := map[string]string{}
 	for _, v := range p.Containers[0].Env {
@@ -211,21 +211,21 @@ func environment(t *testing.T, p pod, name string, m *machine.Machine, secrets s
 }
 
 // awaitProbe waits until url returns 200 to a client outside the machine.
-func awaitProbe(t *testing.T, room *machine.Room, url string) {
+func awaitProbe(t *testing.T, network *machine.Network, url string) {
 	t.Helper()
-	client := room.Client()
+	client := network.Client()
 	// Like the kubelet, do not verify the certificate.
 	client.Transport.(*http.Transport).TLSClientConfig = &tls.Config{InsecureSkipVerify: true}
 	const timeout = time.Minute
 	var last string
 	for limit := time.After(timeout); ; {
-		answer, err := client.Get(strings.ToLower(url[:5]) + url[5:])
+		response, err := client.Get(strings.ToLower(url[:5]) + url[5:])
 		if err == nil {
-			_ = answer.Body.Close()
-			if answer.StatusCode == http.StatusOK {
+			_ = response.Body.Close()
+			if response.StatusCode == http.StatusOK {
 				return
 			}
-			last = answer.Status
+			last = response.Status
 		} else {
 			last = err.Error()
 		}

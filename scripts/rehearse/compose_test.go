@@ -12,7 +12,7 @@ import (
 // TestCompose runs each service of compose.yaml as a read-only container and checks that
 // they form a cluster.
 func TestCompose(t *testing.T) {
-	isLong(t)
+	skipIfShort(t)
 	var project struct {
 		Services map[string]struct {
 			Image       string
@@ -25,9 +25,9 @@ func TestCompose(t *testing.T) {
 	if err := yaml.Unmarshal(composeConfig(t), &project); err != nil {
 		t.Fatal(err)
 	}
-	room, image := newRoom(t, len(project.Services)), readImage(t)
+	network, image := newMachineNetwork(t, len(project.Services)), readImage(t)
 	var containers []*container
-	for _, m := range room.Machines { // machine names match the service names
+	for _, m := range network.Machines { // machine names match the service names
 		service, found := project.Services[m.Name]
 		if !found || !service.ReadOnly || len(service.Volumes) != 1 || service.Volumes[0].Target != "/data" {
 			t.Fatalf("the service %s is %+v", m.Name, service)
@@ -37,7 +37,7 @@ func TestCompose(t *testing.T) {
 		c.start(t)
 		containers = append(containers, c)
 	}
-	becomeCluster(t, containers)
+	awaitHealthyCluster(t, containers)
 
 	health := image.config.Healthcheck.Test
 	if health[0] != "CMD" {
@@ -46,11 +46,11 @@ func TestCompose(t *testing.T) {
 	if out, err := containers[0].run(t, false, health[1:]...); err != nil {
 		t.Errorf("the health check of a healthy node: %v: %s", err, out)
 	}
-	run(t, room.Machines[0], "sudo systemctl stop container")
+	runOn(t, network.Machines[0], "sudo systemctl stop container")
 	if out, err := containers[0].run(t, false, health[1:]...); err == nil {
 		t.Errorf("the health check of a stopped node says: %s", out)
 	}
-	if seen := run(t, room.Machines[1], "stat --format %U /proc/$(systemctl show --property MainPID --value container)"); strings.TrimSpace(seen) != "nobody" {
+	if seen := runOn(t, network.Machines[1], "stat --format %U /proc/$(systemctl show --property MainPID --value container)"); strings.TrimSpace(seen) != "nobody" {
 		t.Errorf("the node runs as %s", seen)
 	}
 }
@@ -60,7 +60,7 @@ func composeConfig(t *testing.T) []byte {
 	t.Helper()
 	program, err := exec.LookPath("docker-compose")
 	if err != nil {
-		missing(t, "docker-compose is not installed")
+		skipUnlessStrict(t, "docker-compose is not installed")
 	}
 	out, err := exec.CommandContext(t.Context(), program, "--file", filepath.Join(deploy, "compose/compose.yaml"), "config").Output()
 	if err != nil {

@@ -81,7 +81,7 @@ type container struct {
 func (c *container) create(t *testing.T, volumeOwner string) {
 	t.Helper()
 	copyTo(t, c.m, c.image.file)
-	run(t, c.m, `
+	runOn(t, c.m, `
 		sudo mkdir -p /srv/image /srv/volume /srv/image/tls
 		tar -xOf rondo-image-*.tar `+c.image.layer+` | sudo tar -xz -C /srv/image
 		sudo chown `+volumeOwner+` /srv/volume
@@ -111,11 +111,11 @@ func (c *container) run(t *testing.T, main bool, command ...string) (string, err
 	for _, name := range slices.Sorted(maps.Keys(c.env)) {
 		line = append(line, "--setenv="+name+"="+c.env[name])
 	}
-	return c.m.Run(quoted(append(append(line, "--"), command...)))
+	return c.m.Run(shellQuote(append(append(line, "--"), command...)))
 }
 
-// quoted joins words into a shell command line, quoting each.
-func quoted(words []string) string {
+// shellQuote joins words into a shell command line, quoting each.
+func shellQuote(words []string) string {
 	var line strings.Builder
 	for _, word := range words {
 		line.WriteString("'" + strings.ReplaceAll(word, "'", `'\''`) + "' ")
@@ -140,8 +140,8 @@ func (c *container) log() string {
 	return fmt.Sprintf("%s: %s (%v)", c.m.Name, out, err)
 }
 
-// becomeCluster waits until the first container reports all containers as healthy members.
-func becomeCluster(t *testing.T, containers []*container) {
+// awaitHealthyCluster waits until the first container reports all containers as healthy members.
+func awaitHealthyCluster(t *testing.T, containers []*container) {
 	t.Helper()
 	out, err := containers[0].run(t, false, "/usr/bin/rondo", "cluster", "status", "--check", "--wait", "60s")
 	// Two spaces match the HEALTH column but not the summary line.

@@ -29,7 +29,7 @@ type controlPlane struct {
 func freePorts(t *testing.T, from, n int) int {
 	t.Helper()
 	for port := from; port < 25000; port++ {
-		if l, err := net.Listen("tcp", local(port)); err != nil || l.Close() != nil {
+		if l, err := net.Listen("tcp", loopbackAddress(port)); err != nil || l.Close() != nil {
 			from = port + 1
 		} else if port == from+n-1 {
 			return from
@@ -39,47 +39,47 @@ func freePorts(t *testing.T, from, n int) int {
 	return 0
 }
 
-func local(port int) string { return "127.0.0.1:" + strconv.Itoa(port) }
+func loopbackAddress(port int) string { return "127.0.0.1:" + strconv.Itoa(port) }
 
 func startControlPlane(t *testing.T, program string) *controlPlane {
 	t.Helper()
 	for _, name := range []string{"helm", "kubectl", "etcd", "kube-apiserver", "kube-controller-manager"} {
 		if _, err := exec.LookPath(name); err != nil {
-			missing(t, name+" is not installed; see .ci/run")
+			skipUnlessStrict(t, name+" is not installed; see .ci/run")
 		}
 	}
 	port := freePorts(t, 24500, 3)
-	c := &controlPlane{dir: t.TempDir(), url: "https://" + local(port), token: rand.Text(), client: &http.Client{
+	c := &controlPlane{dir: t.TempDir(), url: "https://" + loopbackAddress(port), token: rand.Text(), client: &http.Client{
 		Timeout: 10 * time.Second, Transport: &http.Transport{TLSClientConfig: &tls.Config{InsecureSkipVerify: true}},
 	}}
 	// Any key can sign service account tokens.
 	if out, err := exec.CommandContext(t.Context(), program, "tls", "ca", "--dir", filepath.Join(c.dir, "issuer")).CombinedOutput(); err != nil {
 		t.Fatalf("%v: %s", err, out)
 	}
-	c.write(t, "tokens", c.token+",admin,admin,system:masters\n")
-	c.write(t, "kubeconfig", fmt.Sprintf(`{apiVersion: v1, kind: Config, current-context: test, contexts: [{name: test, context: {cluster: test, user: test}}],
+	c.writeFile(t, "tokens", c.token+",admin,admin,system:masters\n")
+	c.writeFile(t, "kubeconfig", fmt.Sprintf(`{apiVersion: v1, kind: Config, current-context: test, contexts: [{name: test, context: {cluster: test, user: test}}],
   clusters: [{name: test, cluster: {server: %q, insecure-skip-tls-verify: true}}], users: [{name: test, user: {token: %q}}]}`, c.url, c.token))
-	etcd, peer := "http://"+local(port+1), "http://"+local(port+2)
+	etcd, peer := "http://"+loopbackAddress(port+1), "http://"+loopbackAddress(port+2)
 	c.start(t, "etcd", "--listen-client-urls", etcd, "--advertise-client-urls", etcd, "--listen-peer-urls", peer,
 		"--initial-advertise-peer-urls", peer, "--initial-cluster", "default="+peer)
 	c.start(t, "kube-apiserver", "--etcd-servers", etcd, "--cert-dir", "certificates", "--token-auth-file", "tokens",
 		"--bind-address", "127.0.0.1", "--advertise-address", "127.0.0.1", "--secure-port", strconv.Itoa(port), "--endpoint-reconciler-type", "none",
 		"--service-cluster-ip-range", "10.96.0.0/24", "--service-account-issuer", c.url,
 		"--service-account-key-file", "issuer/ca.crt", "--service-account-signing-key-file", "issuer/ca.key")
-	for end := time.Now().Add(time.Minute); c.call("GET", "/api/v1/namespaces/default", nil, nil) != nil; time.Sleep(100 * time.Millisecond) { //tidy:sleep the API server signals nothing before it listens
+	for end := time.Now().Add(time.Minute); c.sendRequest("GET", "/api/v1/namespaces/default", nil, nil) != nil; time.Sleep(100 * time.Millisecond) { //tidy:sleep the API server signals nothing before it listens
 		if time.Now().After(end) {
 			t.Fatal("the API server did not start")
 		}
 	}
 	c.start(t, "kube-controller-manager", "--kubeconfig", "kubeconfig", "--secure-port", "0", "--leader-elect=false",
 		"--controllers", "statefulset,job,garbagecollector,pvc-protection")
-	c.define(t, "cert-manager.io", "Certificate")
-	c.define(t, "monitoring.coreos.com", "PodMonitor")
-	c.define(t, "monitoring.coreos.com", "PrometheusRule")
+	c.defineCustomResource(t, "cert-manager.io", "Certificate")
+	c.defineCustomResource(t, "monitoring.coreos.com", "PodMonitor")
+	c.defineCustomResource(t, "monitoring.coreos.com", "PrometheusRule")
 	return c
 }
 
-func (c *controlPlane) write(t *testing.T, name, text string) {
+func (c *controlPlane) writeFile(t *testing.T, name, text string) {
 	t.Helper()
 	if err := os.WriteFile(filepath.Join(c.dir, name), []byte(text), 0o600); err != nil {
 		t.Fatal(err)
@@ -104,13 +104,13 @@ func (c *controlPlane) start(t *testing.T, name string, args ...string) {
 
 func tail(log []byte) []byte { return log[max(0, len(log)-1500):] }
 
-// define adds a custom resource that accepts any fields.
-func (c *controlPlane) define(t *testing.T, group, kind string) {
+// defineCustomResource adds a custom resource that accepts any fields.
+func (c *controlPlane) defineCustomResource(t *testing.T, group, kind string) {
 	t.Helper()
 	plural := strings.ToLower(kind) + "s"
 	definition := fmt.Sprintf(`{"metadata": {"name": "%s.%s"}, "spec": {"group": %[2]q, "scope": "Namespaced", "names": {"plural": %[1]q, "kind": %[3]q}, "versions": [
 		{"name": "v1", "served": true, "storage": true, "schema": {"openAPIV3Schema": {"type": "object", "x-kubernetes-preserve-unknown-fields": true}}}]}}`, plural, group, kind)
-	if err := c.call("POST", "/apis/apiextensions.k8s.io/v1/customresourcedefinitions", json.RawMessage(definition), nil); err != nil {
+	if err := c.sendRequest("POST", "/apis/apiextensions.k8s.io/v1/customresourcedefinitions", json.RawMessage(definition), nil); err != nil {
 		t.Fatal(err)
 	}
 }
@@ -118,8 +118,8 @@ func (c *controlPlane) define(t *testing.T, group, kind string) {
 // core is the API path of the namespace that the chart is installed in.
 const core = "/api/v1/namespaces/default/"
 
-// call sends a request to the API server. A PATCH is a merge patch.
-func (c *controlPlane) call(method, path string, body, into any) error {
+// sendRequest sends a request to the API server. A PATCH is a merge patch.
+func (c *controlPlane) sendRequest(method, path string, body, into any) error {
 	text, err := json.Marshal(body)
 	if err != nil {
 		return err

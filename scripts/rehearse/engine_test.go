@@ -11,10 +11,10 @@ import (
 // TestEngine loads the image into podman, runs its health check, and checks that data
 // survives a restart.
 func TestEngine(t *testing.T) {
-	isLong(t)
+	skipIfShort(t)
 	for _, program := range []string{"podman", "runc"} {
 		if _, err := exec.LookPath(program); err != nil || os.Geteuid() != 0 {
-			missing(t, program+" is not installed, or this is not root")
+			skipUnlessStrict(t, program+" is not installed, or this is not root")
 		}
 	}
 	dir := t.TempDir()
@@ -30,7 +30,7 @@ func TestEngine(t *testing.T) {
 			"--storage-driver=vfs", "--cgroup-manager=cgroupfs", "--events-backend=none",
 			"--runtime=runc", // crun fails on hosts with both cgroup v1 and v2
 		}
-		return tool(t, nil, "podman", append(own, args...)...)
+		return runTool(t, nil, "podman", append(own, args...)...)
 	}
 	loaded := podman("load", "--signature-policy", policy, "--input", builtPackage(t, "rondo-image-*.tar"))
 	_, name, found := strings.Cut(strings.TrimSpace(loaded), "Loaded image: ")

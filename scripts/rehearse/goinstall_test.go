@@ -12,36 +12,36 @@ import (
 // TestGoInstall runs go install on the module path and checks the binary's version. Git is
 // configured to redirect that path to a local clone.
 func TestGoInstall(t *testing.T) {
-	isLong(t)
+	skipIfShort(t)
 	const module = "github.com/rondohq/rondo"
 	dir := t.TempDir()
 	clone := filepath.Join(dir, "rondo.git")
-	commit := tool(t, nil, "git", "rev-parse", "HEAD")
-	tool(t, nil, "git", "clone", "--quiet", "--bare", "--shared", tool(t, nil, "git", "rev-parse", "--show-toplevel"), clone)
-	tool(t, nil, "git", "--git-dir", clone, "update-ref", "refs/heads/installed", commit)
+	commit := runTool(t, nil, "git", "rev-parse", "HEAD")
+	runTool(t, nil, "git", "clone", "--quiet", "--bare", "--shared", runTool(t, nil, "git", "rev-parse", "--show-toplevel"), clone)
+	runTool(t, nil, "git", "--git-dir", clone, "update-ref", "refs/heads/installed", commit)
 
 	config := filepath.Join(dir, "gitconfig")
 	text := "[url \"file://" + clone + "\"]\n\tinsteadOf = https://" + module + "\n[safe]\n\tdirectory = *\n"
 	if err := os.WriteFile(config, []byte(text), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	modules := tool(t, nil, "go", "env", "GOMODCACHE")
+	modules := runTool(t, nil, "go", "env", "GOMODCACHE")
 	env := []string{
 		"GIT_CONFIG_GLOBAL=" + config, "GOPRIVATE=" + module, "GOBIN=" + dir,
 		"GOFLAGS=-trimpath -gcflags=all=-dwarf=false -modcacherw", "CGO_ENABLED=0", // as in scripts/env, to share the build cache
 		// Serve dependencies from the local module cache.
 		"GOMODCACHE=" + filepath.Join(dir, "modules"), "GOPROXY=file://" + filepath.Join(modules, "cache/download"), "GONOSUMDB=*",
 	}
-	tool(t, env, "go", "install", module+"/cmd/rondo@installed")
-	said := tool(t, env, filepath.Join(dir, "rondo"), "version")
-	if !regexp.MustCompile(`^rondo v\d+\.\d+\.\d+\S*-` + commit[:12] + ` `).MatchString(said) {
-		t.Errorf("the program of commit %s says %q", commit, said)
+	runTool(t, env, "go", "install", module+"/cmd/rondo@installed")
+	output := runTool(t, env, filepath.Join(dir, "rondo"), "version")
+	if !regexp.MustCompile(`^rondo v\d+\.\d+\.\d+\S*-` + commit[:12] + ` `).MatchString(output) {
+		t.Errorf("the program of commit %s says %q", commit, output)
 	}
 }
 
-// tool runs a program and returns its output. If env is set, the program runs outside this
+// runTool runs a program and returns its output. If env is set, the program runs outside this
 // module.
-func tool(t *testing.T, env []string, name string, args ...string) string {
+func runTool(t *testing.T, env []string, name string, args ...string) string {
 	t.Helper()
 	cmd := exec.CommandContext(t.Context(), name, args...)
 	cmd.Env = append(os.Environ(), env...)

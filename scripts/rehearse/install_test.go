@@ -13,50 +13,50 @@ import (
 
 // TestInstall installs, upgrades and removes the package on fresh Debian machines.
 func TestInstall(t *testing.T) {
-	isLong(t)
-	room := newRoom(t, 4)
+	skipIfShort(t)
+	network := newMachineNetwork(t, 4)
 	deb := builtPackage(t, "*.deb")
-	t.Run("three machines are upgraded", func(t *testing.T) { upgradeCluster(t, room, deb) })
-	t.Run("one machine is a cluster", func(t *testing.T) { installOne(t, room.Machines[3], readPage(t, "install.md"), deb) })
+	t.Run("three machines are upgraded", func(t *testing.T) { upgradeCluster(t, network, deb) })
+	t.Run("one machine is a cluster", func(t *testing.T) { installSingleNode(t, network.Machines[3], readPage(t, "install.md"), deb) })
 }
 
-func installOne(t *testing.T, m *machine.Machine, manual *page.Page, deb string) {
+func installSingleNode(t *testing.T, m *machine.Machine, manual *page.Page, deb string) {
 	copyTo(t, m, deb)
-	run(t, m, commands(t, manual, "Install the package"))
-	run(t, m, commands(t, manual, "Evaluation: one node"))
-	run(t, m, "rondo agent create ann --name Ann")
-	run(t, m, "sudo sed -i '1i log_level = \"debug\"' /etc/rondo/rondo.toml")
+	runOn(t, m, sectionCommands(t, manual, "Install the package"))
+	runOn(t, m, sectionCommands(t, manual, "Evaluation: one node"))
+	runOn(t, m, "rondo agent create ann --name Ann")
+	runOn(t, m, "sudo sed -i '1i log_level = \"debug\"' /etc/rondo/rondo.toml")
 	const pid = "systemctl show --property MainPID rondo"
-	before := run(t, m, pid)
+	before := runOn(t, m, pid)
 
 	// Leave both packages in the directory, as an operator would.
 	copyTo(t, m, newerPackage(t, deb))
-	steps := commands(t, readPage(t, "upgrade.md"), "Rolling upgrade")
-	install, restart := lineStarting(t, steps, "sudo apt install "), lineStarting(t, steps, "sudo systemctl restart ")
-	run(t, m, install)
-	if version := run(t, m, "dpkg-query --show rondo"); !strings.Contains(version, "+newer") {
+	steps := sectionCommands(t, readPage(t, "upgrade.md"), "Rolling upgrade")
+	install, restart := lineWithPrefix(t, steps, "sudo apt install "), lineWithPrefix(t, steps, "sudo systemctl restart ")
+	runOn(t, m, install)
+	if version := runOn(t, m, "dpkg-query --show rondo"); !strings.Contains(version, "+newer") {
 		t.Errorf("%q has left %s", install, version)
 	}
-	if now := run(t, m, pid); now != before {
+	if now := runOn(t, m, pid); now != before {
 		t.Errorf("the installation has restarted the node: %s, and before %s", now, before)
 	}
-	run(t, m, restart)
-	if now := run(t, m, pid); now == before {
+	runOn(t, m, restart)
+	if now := runOn(t, m, pid); now == before {
 		t.Errorf("%q has restarted nothing", restart)
 	}
-	if agents := run(t, m, "rondo agent list"); !strings.Contains(agents, "Ann") {
+	if agents := runOn(t, m, "rondo agent list"); !strings.Contains(agents, "Ann") {
 		t.Errorf("after the upgrade these agents are left:\n%s", agents)
 	}
-	if config := run(t, m, "sudo cat /etc/rondo/rondo.toml"); !strings.HasPrefix(config, `log_level = "debug"`) || strings.Contains(config, "newer") {
+	if config := runOn(t, m, "sudo cat /etc/rondo/rondo.toml"); !strings.HasPrefix(config, `log_level = "debug"`) || strings.Contains(config, "newer") {
 		t.Errorf("the upgrade has changed the configuration:\n%s", config)
 	}
 
 	for _, removal := range []struct{ commands, configuration string }{
 		{"sudo apt remove rondo", "/etc/rondo"},
-		{commands(t, manual, "Uninstall"), ""},
+		{sectionCommands(t, manual, "Uninstall"), ""},
 	} {
-		run(t, m, removal.commands)
-		left := run(t, m, "sudo ls /var/lib/rondo; ls -d /etc/rondo /usr/bin/rondo 2>/dev/null || true; systemctl is-active rondo || true")
+		runOn(t, m, removal.commands)
+		left := runOn(t, m, "sudo ls /var/lib/rondo; ls -d /etc/rondo /usr/bin/rondo 2>/dev/null || true; systemctl is-active rondo || true")
 		for _, want := range []string{"groups", removal.configuration, "inactive"} {
 			if !strings.Contains(left, want) {
 				t.Errorf("after %q there is no %s, but:\n%s", removal.commands, want, left)
@@ -68,8 +68,8 @@ func installOne(t *testing.T, m *machine.Machine, manual *page.Page, deb string)
 	}
 }
 
-// lineStarting returns the first line of script that starts with prefix.
-func lineStarting(t *testing.T, script, prefix string) string {
+// lineWithPrefix returns the first line of script that starts with prefix.
+func lineWithPrefix(t *testing.T, script, prefix string) string {
 	t.Helper()
 	for line := range strings.Lines(script) {
 		if strings.HasPrefix(line, prefix) {
@@ -98,24 +98,24 @@ func newerPackage(t *testing.T, deb string) string {
 	return newer
 }
 
-func newRoom(t *testing.T, count int) *machine.Room {
+func newMachineNetwork(t *testing.T, count int) *machine.Network {
 	t.Helper()
-	if why := machine.Missing(); why != "" {
-		missing(t, "machines need "+why)
+	if why := machine.MissingPrerequisite(); why != "" {
+		skipUnlessStrict(t, "machines need "+why)
 	}
-	room, err := machine.New(t.TempDir(), count)
+	network, err := machine.New(t.TempDir(), count)
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() {
-		if err := room.Close(); err != nil {
+		if err := network.Close(); err != nil {
 			t.Error(err)
 		}
 	})
-	return room
+	return network
 }
 
-func run(t *testing.T, m *machine.Machine, commands string) string {
+func runOn(t *testing.T, m *machine.Machine, commands string) string {
 	t.Helper()
 	out, err := m.Run(commands)
 	if err != nil {
@@ -138,7 +138,7 @@ func configure(t *testing.T, m *machine.Machine, config string) {
 		t.Fatal(err)
 	}
 	copyTo(t, m, file)
-	run(t, m, "sudo tee /etc/rondo/rondo.toml <rondo.toml >/dev/null")
+	runOn(t, m, "sudo tee /etc/rondo/rondo.toml <rondo.toml >/dev/null")
 }
 
 func readPage(t *testing.T, name string) *page.Page {
@@ -150,7 +150,7 @@ func readPage(t *testing.T, name string) *page.Page {
 	return p
 }
 
-func commands(t *testing.T, p *page.Page, heading string) string {
+func sectionCommands(t *testing.T, p *page.Page, heading string) string {
 	t.Helper()
 	text, err := p.Text(heading, "sh")
 	if err != nil {

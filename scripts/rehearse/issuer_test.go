@@ -26,7 +26,7 @@ func (k *kubelet) issueCertificates() error {
 	var list struct {
 		Items []struct{ Spec certificateSpec }
 	}
-	if err := k.call("GET", "/apis/cert-manager.io/v1/namespaces/default/certificates", nil, &list); err != nil {
+	if err := k.sendRequest("GET", "/apis/cert-manager.io/v1/namespaces/default/certificates", nil, &list); err != nil {
 		return err
 	}
 	for _, item := range list.Items {
@@ -34,7 +34,7 @@ func (k *kubelet) issueCertificates() error {
 		if k.issued[spec.SecretName] == spec.CommonName {
 			continue
 		}
-		data, err := issue(filepath.Join(k.dir, "issuer"), spec)
+		data, err := issueCertificate(filepath.Join(k.dir, "issuer"), spec)
 		if err != nil {
 			return err
 		}
@@ -42,7 +42,7 @@ func (k *kubelet) issueCertificates() error {
 		if k.issued[spec.SecretName] != "" {
 			method, path = "PATCH", path+"/"+spec.SecretName
 		}
-		if err := k.call(method, path, map[string]any{"metadata": map[string]string{"name": spec.SecretName}, "data": data}, nil); err != nil {
+		if err := k.sendRequest(method, path, map[string]any{"metadata": map[string]string{"name": spec.SecretName}, "data": data}, nil); err != nil {
 			return err
 		}
 		k.issued[spec.SecretName] = spec.CommonName
@@ -50,8 +50,8 @@ func (k *kubelet) issueCertificates() error {
 	return nil
 }
 
-// issue signs a certificate with the CA in dir, and returns the data of its Secret.
-func issue(dir string, spec certificateSpec) (map[string][]byte, error) {
+// issueCertificate signs a certificate with the CA in dir, and returns the data of its Secret.
+func issueCertificate(dir string, spec certificateSpec) (map[string][]byte, error) {
 	ca, errCA := tls.LoadX509KeyPair(filepath.Join(dir, "ca.crt"), filepath.Join(dir, "ca.key"))
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err := errors.Join(errCA, err); err != nil {

@@ -114,7 +114,7 @@ func (k *kubelet) run(ctx context.Context) (last error) {
 
 func (k *kubelet) sync() error {
 	var pods struct{ Items []apiPod }
-	if err := errors.Join(k.call("GET", core+"pods", nil, &pods), k.issueCertificates()); err != nil {
+	if err := errors.Join(k.sendRequest("GET", core+"pods", nil, &pods), k.issueCertificates()); err != nil {
 		return err
 	}
 	// An unscheduled pod is deleted at once, so its process must stop before a successor starts.
@@ -128,34 +128,34 @@ func (k *kubelet) sync() error {
 	var errs []error
 	for _, pod := range pods.Items {
 		if p := k.running[pod.Metadata.UID]; p != nil {
-			errs = append(errs, k.report(p))
+			errs = append(errs, k.reportPodStatus(p))
 		} else {
-			errs = append(errs, k.launch(pod, nil))
+			errs = append(errs, k.launchPod(pod, nil))
 		}
 	}
 	return errors.Join(errs...)
 }
 
-// launch starts a pod's container through a script that is named after the pod. Probes and
+// launchPod starts a pod's container through a script that is named after the pod. Probes and
 // kubectl exec use the same script.
-func (k *kubelet) launch(pod apiPod, last map[string]any) error {
+func (k *kubelet) launchPod(pod apiPod, last map[string]any) error {
 	env, err := k.environment(pod)
 	if err != nil {
 		return err
 	}
-	paths, err := k.mount(pod)
+	paths, err := k.mountVolumes(pod)
 	if err != nil {
 		return err
 	}
 	port := k.port + 3*int(env["POD"][len("rondo-")]-'0')
 	env["RONDO_DATA_DIR"] = "/data" // set by the image, like the listen addresses
 	for i, name := range []string{"HTTP", "CLUSTER", "GOSSIP"} {
-		env["RONDO_"+name+"_LISTEN"] = local(port + i)
-		paths = append(paths, fmt.Sprintf("%s.rondo-nodes.default.svc:%d", env["POD"], 4600+i), local(port+i))
+		env["RONDO_"+name+"_LISTEN"] = loopbackAddress(port + i)
+		paths = append(paths, fmt.Sprintf("%s.rondo-nodes.default.svc:%d", env["POD"], 4600+i), loopbackAddress(port+i))
 	}
 	var peers []string
 	for i := range maxPods {
-		peers = append(peers, local(k.port+3*i+2))
+		peers = append(peers, loopbackAddress(k.port+3*i+2))
 	}
 	localise := strings.NewReplacer(append(paths, "rondo-nodes.default.svc:4602", strings.Join(peers, ","), "]:4602", fmt.Sprint("]:", port+2))...).Replace
 	words := []string{"env", "-i", "RONDO_NODE_CONFIG=" + filepath.Join(k.dir, "none")}
@@ -163,7 +163,7 @@ func (k *kubelet) launch(pod apiPod, last map[string]any) error {
 		words = append(words, name+"="+localise(value))
 	}
 	script := filepath.Join(k.dir, pod.Metadata.Name+".sh")
-	if err := os.WriteFile(script, []byte("exec "+quoted(append(words, k.program))+`"$@"`), 0o600); err != nil {
+	if err := os.WriteFile(script, []byte("exec "+shellQuote(append(words, k.program))+`"$@"`), 0o600); err != nil {
 		return err
 	}
 	args := []string{script}
@@ -175,7 +175,7 @@ func (k *kubelet) launch(pod apiPod, last map[string]any) error {
 		return err
 	}
 	defer log.Close()
-	p := &process{pod: pod, cmd: exec.Command("sh", args...), exited: make(chan struct{}), address: local(port), last: last}
+	p := &process{pod: pod, cmd: exec.Command("sh", args...), exited: make(chan struct{}), address: loopbackAddress(port), last: last}
 	p.cmd.Stdout, p.cmd.Stderr = log, log
 	if err := p.cmd.Start(); err != nil {
 		return err
@@ -202,10 +202,10 @@ func (k *kubelet) environment(pod apiPod) (map[string]string, error) {
 		case from.FieldRef.FieldPath != "":
 			value = map[string]string{"metadata.name": pod.Metadata.Name, "status.podIP": "127.0.0.1"}[from.FieldRef.FieldPath]
 		case from.SecretKeyRef.Name != "":
-			err = k.call("GET", core+"secrets/"+from.SecretKeyRef.Name, nil, &secret)
+			err = k.sendRequest("GET", core+"secrets/"+from.SecretKeyRef.Name, nil, &secret)
 			value = string(secret.Data[from.SecretKeyRef.Key])
 		case from.ConfigMapKeyRef.Name != "":
-			err = k.call("GET", core+"configmaps/"+from.ConfigMapKeyRef.Name, nil, &config)
+			err = k.sendRequest("GET", core+"configmaps/"+from.ConfigMapKeyRef.Name, nil, &config)
 			value = config.Data[from.ConfigMapKeyRef.Key]
 		}
 		if err != nil {
@@ -216,8 +216,8 @@ func (k *kubelet) environment(pod apiPod) (map[string]string, error) {
 	return env, nil
 }
 
-// mount prepares a directory for each volume, and returns pairs of mount path and directory.
-func (k *kubelet) mount(pod apiPod) (paths []string, err error) {
+// mountVolumes prepares a directory for each volume, and returns pairs of mount path and directory.
+func (k *kubelet) mountVolumes(pod apiPod) (paths []string, err error) {
 	for _, m := range pod.Spec.Containers[0].VolumeMounts {
 		v := pod.Spec.Volumes[slices.IndexFunc(pod.Spec.Volumes, func(v apiVolume) bool { return v.Name == m.Name })]
 		dir, files := filepath.Join(k.dir, pod.Metadata.UID, v.Name), map[string][]byte{}
@@ -227,18 +227,18 @@ func (k *kubelet) mount(pod apiPod) (paths []string, err error) {
 		}
 		switch {
 		case v.PersistentVolumeClaim.ClaimName != "":
-			err = k.call("GET", core+"persistentvolumeclaims/"+v.PersistentVolumeClaim.ClaimName, nil, &object)
+			err = k.sendRequest("GET", core+"persistentvolumeclaims/"+v.PersistentVolumeClaim.ClaimName, nil, &object)
 			if dir = filepath.Join(k.dir, object.Metadata.UID); object.Metadata.DeletionTimestamp != "" {
 				err = errors.New("the claim is being deleted")
 			}
 		case v.Secret.SecretName != "":
-			err = k.call("GET", core+"secrets/"+v.Secret.SecretName, nil, &object)
+			err = k.sendRequest("GET", core+"secrets/"+v.Secret.SecretName, nil, &object)
 			maps.Copy(files, object.Data)
 		case v.Projected.Sources == nil: // shared storage
 			dir = filepath.Join(k.dir, v.Name)
 		}
 		for _, source := range v.Projected.Sources {
-			if k.call("GET", core+"secrets/"+source.Secret.Name, nil, &object) == nil { // they are optional
+			if k.sendRequest("GET", core+"secrets/"+source.Secret.Name, nil, &object) == nil { // they are optional
 				for _, item := range source.Secret.Items {
 					files[item.Path] = object.Data[item.Key]
 				}
@@ -256,8 +256,8 @@ func (k *kubelet) mount(pod apiPod) (paths []string, err error) {
 	return paths, nil
 }
 
-// report updates a pod's status, and restarts its container if that has exited.
-func (k *kubelet) report(p *process) error {
+// reportPodStatus updates a pod's status, and restarts its container if that has exited.
+func (k *kubelet) reportPodStatus(p *process) error {
 	spec, phase, ready := p.pod.Spec.Containers[0], "Running", false
 	state := map[string]any{"running": struct{}{}}
 	select {
@@ -265,12 +265,12 @@ func (k *kubelet) report(p *process) error {
 		code := p.cmd.ProcessState.ExitCode()
 		state = map[string]any{"terminated": map[string]int{"exitCode": code}}
 		if p.pod.Spec.RestartPolicy == "Always" {
-			return k.launch(p.pod, state)
+			return k.launchPod(p.pod, state)
 		}
 		phase = map[bool]string{true: "Succeeded", false: "Failed"}[code == 0]
 	default:
 		// To save CPU, a ready container is not probed again.
-		p.ready = p.ready || k.passes(p, spec.ReadinessProbe)
+		p.ready = p.ready || k.probePasses(p, spec.ReadinessProbe)
 		ready = p.ready
 	}
 	status := map[string]any{
@@ -281,14 +281,14 @@ func (k *kubelet) report(p *process) error {
 	if fmt.Sprint(status) == p.reported {
 		return nil
 	}
-	err := k.call("PATCH", core+"pods/"+p.pod.Metadata.Name+"/status", map[string]any{"metadata": map[string]string{"uid": p.pod.Metadata.UID}, "status": status}, nil)
+	err := k.sendRequest("PATCH", core+"pods/"+p.pod.Metadata.Name+"/status", map[string]any{"metadata": map[string]string{"uid": p.pod.Metadata.UID}, "status": status}, nil)
 	if err == nil {
 		p.reported = fmt.Sprint(status)
 	}
 	return err
 }
 
-func (k *kubelet) passes(p *process, probe apiProbe) bool {
+func (k *kubelet) probePasses(p *process, probe apiProbe) bool {
 	if command := probe.Exec.Command; command != nil {
 		return exec.Command("sh", append([]string{filepath.Join(k.dir, p.pod.Metadata.Name+".sh")}, command[1:]...)...).Run() == nil
 	}

@@ -62,7 +62,7 @@ type workstation struct {
 	t *testing.T
 }
 
-func (w workstation) try(script string) (string, error) {
+func (w workstation) tryScript(script string) (string, error) {
 	ctx, cancel := context.WithTimeout(w.t.Context(), 2*time.Minute)
 	defer cancel()
 	cmd := exec.CommandContext(ctx, "sh", "-euc", shims+script)
@@ -72,11 +72,11 @@ func (w workstation) try(script string) (string, error) {
 	return string(out), err
 }
 
-// run runs a script that must succeed and print each of wanted.
-func (w workstation) run(script string, wanted ...string) string {
+// runScript runs a script that must succeed and print each of wanted.
+func (w workstation) runScript(script string, wanted ...string) string {
 	w.t.Helper()
 	began := time.Now()
-	out, err := w.try(script)
+	out, err := w.tryScript(script)
 	for _, text := range wanted {
 		if !strings.Contains(out, text) {
 			err = errors.Join(err, errors.New("the output lacks "+text))
@@ -89,23 +89,23 @@ func (w workstation) run(script string, wanted ...string) string {
 	return out
 }
 
-func (w workstation) rejected(script, reason string) {
+func (w workstation) wantRejected(script, reason string) {
 	w.t.Helper()
-	if out, err := w.try(script); err == nil || !strings.Contains(out, reason) {
+	if out, err := w.tryScript(script); err == nil || !strings.Contains(out, reason) {
 		w.t.Fatalf("%s\nwant the error %q, got %v: %s", script, reason, err, out)
 	}
 }
 
-// section returns the commands under a heading of the page.
-func (w workstation) section(heading string) string {
+// sectionCommands returns the commands under a heading of the page.
+func (w workstation) sectionCommands(heading string) string {
 	w.t.Helper()
-	return strings.NewReplacer("s3://company-backups/rondo", "/backups", "debug --file", "debug --seconds 1 --file").Replace(commands(w.t, readPage(w.t, "kubernetes.md"), heading))
+	return strings.NewReplacer("s3://company-backups/rondo", "/backups", "debug --file", "debug --seconds 1 --file").Replace(sectionCommands(w.t, readPage(w.t, "kubernetes.md"), heading))
 }
 
 // wantCluster checks the number of healthy nodes, and that the cluster still has its data.
 func (w workstation) wantCluster(nodes int, ids ...string) {
 	w.t.Helper()
-	out := w.run("sh rondo-0.sh cluster status; sh rondo-1.sh agent list", append(ids, "Ann Lee")...)
+	out := w.runScript("sh rondo-0.sh cluster status; sh rondo-1.sh agent list", append(ids, "Ann Lee")...)
 	// Two spaces match the HEALTH column but not the summary line.
 	if strings.Count(out, "  healthy") != nodes {
 		w.t.Fatalf("want %d healthy nodes:\n%s", nodes, out)
@@ -115,7 +115,7 @@ func (w workstation) wantCluster(nodes int, ids ...string) {
 // TestKubernetes follows kubernetes.md through the life of a release. RONDO_BINARY names a binary
 // to use instead of the packaged one.
 func TestKubernetes(t *testing.T) {
-	isLong(t)
+	skipIfShort(t)
 	t.Parallel()
 	program := os.Getenv("RONDO_BINARY")
 	if program == "" {
@@ -126,16 +126,16 @@ func TestKubernetes(t *testing.T) {
 	if err := errors.Join(err, os.Symlink(chart, filepath.Join(w.dir, "deploy")), os.Symlink(program, filepath.Join(w.dir, "rondo"))); err != nil {
 		t.Fatal(err)
 	}
-	w.write(t, "test.yaml", testValues)
-	w.run("kubectl label namespace default pod-security.kubernetes.io/enforce=restricted pod-security.kubernetes.io/warn=restricted")
+	w.writeFile(t, "test.yaml", testValues)
+	w.runScript("kubectl label namespace default pod-security.kubernetes.io/enforce=restricted pod-security.kubernetes.io/warn=restricted")
 	startKubelet(t, w.controlPlane, program)
 	w.validateValues()
 
-	w.run(w.section("Create certificates") + w.section("Install the chart") + "sh rondo-0.sh agent put ann --name 'Ann Lee'")
-	w.run(w.section("Monitoring")+"tar -tzf rondo-debug.tar.gz", "rondo-debug/rondo-2/heap.pprof")
-	w.run(w.section("Upgrade the chart or the image")+"rondo snapshot inspect before-upgrade.snapshot", "agents")
+	w.runScript(w.sectionCommands("Create certificates") + w.sectionCommands("Install the chart") + "sh rondo-0.sh agent put ann --name 'Ann Lee'")
+	w.runScript(w.sectionCommands("Monitoring")+"tar -tzf rondo-debug.tar.gz", "rondo-debug/rondo-2/heap.pprof")
+	w.runScript(w.sectionCommands("Upgrade the chart or the image")+"rondo snapshot inspect before-upgrade.snapshot", "agents")
 	w.scale()
-	w.loseEverything()
+	w.restoreIntoNewRelease()
 }
 
 // validateValues has the API server validate the resources that the procedures do not create.
@@ -145,49 +145,49 @@ func (w workstation) validateValues() {
 	for _, heading := range page.Headings("yaml") {
 		text, _ := page.Text(heading, "yaml") // the heading has a block
 		name := strings.Fields(heading)[0] + ".yaml"
-		w.write(w.t, name, text)
+		w.writeFile(w.t, name, text)
 		examples += " --values " + name
 	}
-	w.write(w.t, "every.yaml", everyValue)
+	w.writeFile(w.t, "every.yaml", everyValue)
 	const template, validate = "command helm template rondo deploy/chart ", " >all.yaml; kubectl apply --server-side --dry-run=server --filename all.yaml; cat all.yaml"
-	w.run(template+examples+" --values every.yaml --set 'stopped=true,job.args={restore}'"+validate,
+	w.runScript(template+examples+" --values every.yaml --set 'stopped=true,job.args={restore}'"+validate,
 		"ingress.networking.k8s.io/rondo", "networkpolicy.networking.k8s.io/rondo", "job.batch/rondo-job", `RONDO_HTTP_PATH_PREFIX, value: "/rondo"`,
 		`RONDO_BACKUP_EVERY_MINUTES, value: "15"`, `common-name: "${POD_NAME}-g3"`, `common-name: "rondo-0-g3"`)
-	w.run(template+"--set insecureListen=true,shareMachines=true,nodes=1"+validate, `join: ""`)
-	w.rejected(template, "would listen without encryption")
-	w.rejected(template+"--set secret=rondo,replicas=5", "replicas")
-	w.rejected(template+"--set 'secret=rondo,job.args={recover}'", "set stopped=true")
+	w.runScript(template+"--set insecureListen=true,shareMachines=true,nodes=1"+validate, `join: ""`)
+	w.wantRejected(template, "would listen without encryption")
+	w.wantRejected(template+"--set secret=rondo,replicas=5", "replicas")
+	w.wantRejected(template+"--set 'secret=rondo,job.args={recover}'", "set stopped=true")
 }
 
 func (w workstation) scale() {
 	const pods = "kubectl get pods rondo-0 rondo-1 rondo-2 --output 'jsonpath={.items[*].metadata.uid}'"
-	before := w.run(pods)
-	w.run(w.section("Scale up"))
+	before := w.runScript(pods)
+	w.runScript(w.sectionCommands("Scale up"))
 	w.wantCluster(5)
-	w.rejected(upgrade+"--set nodes=3", "rondo-3 may still be a member")
-	leave, deleteVolumes, _ := strings.Cut(w.section("Scale down"), "kubectl delete")
-	w.run(leave)
-	w.rejected(upgrade+"--set nodes=5", "kubectl delete pvc data-rondo-3")
-	w.run("kubectl delete" + deleteVolumes)
+	w.wantRejected(upgrade+"--set nodes=3", "rondo-3 may still be a member")
+	leave, deleteVolumes, _ := strings.Cut(w.sectionCommands("Scale down"), "kubectl delete")
+	w.runScript(leave)
+	w.wantRejected(upgrade+"--set nodes=5", "kubectl delete pvc data-rondo-3")
+	w.runScript("kubectl delete" + deleteVolumes)
 	w.wantCluster(3)
-	if after := w.run(pods); after != before {
+	if after := w.runScript(pods); after != before {
 		w.t.Errorf("scaling restarted the remaining pods: %s, before %s", after, before)
 	}
 }
 
-// loseEverything restores a backup into a new release, which uses cert-manager and client
+// restoreIntoNewRelease restores a backup into a new release, which uses cert-manager and client
 // certificates. That release then loses one volume, and later its quorum.
-func (w workstation) loseEverything() {
-	w.run("sh rondo-0.sh backup now; command helm uninstall rondo; kubectl wait pods --all --for=delete; kubectl delete pvc --all")
-	w.write(w.t, "test.yaml", testValues+"requireClientCertificates: true\ncertManager: {issuerRef: {name: ca}}\n")
-	w.run(w.section("Restore from backup"), "new cluster")
-	w.run(w.section("Start the pods"))
+func (w workstation) restoreIntoNewRelease() {
+	w.runScript("sh rondo-0.sh backup now; command helm uninstall rondo; kubectl wait pods --all --for=delete; kubectl delete pvc --all")
+	w.writeFile(w.t, "test.yaml", testValues+"requireClientCertificates: true\ncertManager: {issuerRef: {name: ca}}\n")
+	w.runScript(w.sectionCommands("Restore from backup"), "new cluster")
+	w.runScript(w.sectionCommands("Start the pods"))
 	w.wantCluster(3)
 
-	w.run(upgrade + "--set certManager.generation=2\n" + w.section("Replace the node"))
+	w.runScript(upgrade + "--set certManager.generation=2\n" + w.sectionCommands("Replace the node"))
 	w.wantCluster(3, "rondo-2-g2")
 
-	w.run(w.section("Recover from quorum loss"), "last entry", "new cluster")
-	w.run(w.section("Start the pods"))
+	w.runScript(w.sectionCommands("Recover from quorum loss"), "last entry", "new cluster")
+	w.runScript(w.sectionCommands("Start the pods"))
 	w.wantCluster(3, "rondo-1-g2")
 }

@@ -53,16 +53,16 @@ func builtPackage(t *testing.T, pattern string) string {
 	return found[0]
 }
 
-func isLong(t *testing.T) {
+func skipIfShort(t *testing.T) {
 	t.Helper()
 	if testing.Short() {
 		t.Skip("long test: run scripts/test --all")
 	}
 }
 
-// missing skips the test because the host lacks a prerequisite, or fails it if
+// skipUnlessStrict skips the test because the host lacks a prerequisite, or fails it if
 // RONDO_TEST_STRICT is 1.
-func missing(t *testing.T, why string) {
+func skipUnlessStrict(t *testing.T, why string) {
 	t.Helper()
 	if os.Getenv("RONDO_TEST_STRICT") == "1" {
 		t.Fatal(why)

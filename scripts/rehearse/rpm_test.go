@@ -10,22 +10,22 @@ import (
 // TestRPM checks that the rpm has the same files and scripts as the deb, which TestInstall
 // covers.
 func TestRPM(t *testing.T) {
-	isLong(t)
+	skipIfShort(t)
 	if _, err := exec.LookPath("rpm"); err != nil {
-		missing(t, "rpm is not installed")
+		skipUnlessStrict(t, "rpm is not installed")
 	}
 	rpm, deb := builtPackage(t, "*.rpm"), builtPackage(t, "*.deb")
 	// Paths that differ between deb and rpm.
 	own := strings.NewReplacer("/usr/share/rondo/rondo.toml", "/etc/rondo/rondo.toml", "/zsh/vendor-completions/", "/zsh/site-functions/")
 	var want []string
-	for line := range strings.Lines(tool(t, nil, "dpkg-deb", "--contents", deb)) {
+	for line := range strings.Lines(runTool(t, nil, "dpkg-deb", "--contents", deb)) {
 		if fields := strings.Fields(line); !strings.HasSuffix(line, "/\n") {
 			want = append(want, own.Replace(strings.TrimPrefix(fields[5], ".")))
 		}
 	}
 	slices.Sort(want)
 	var got []string
-	for line := range strings.Lines(tool(t, nil, "rpm", "--query", "--package", "--queryformat", "[%{FILEMODES:perms} %{FILENAMES}\n]", rpm)) {
+	for line := range strings.Lines(runTool(t, nil, "rpm", "--query", "--package", "--queryformat", "[%{FILEMODES:perms} %{FILENAMES}\n]", rpm)) {
 		if !strings.HasPrefix(line, "d") {
 			got = append(got, strings.Fields(line)[1])
 		}
@@ -38,8 +38,8 @@ func TestRPM(t *testing.T) {
 		"--requires": "shadow-utils", "--configfiles": "/etc/rondo/rondo.toml", "--scripts": "useradd --system",
 		"--queryformat=[%{FILENAMES} %{FILEFLAGS:fflags} %{FILEMODES:perms} %{FILEGROUPNAME}\n]": "/etc/rondo/rondo.toml cn -rw-r----- rondo",
 	} {
-		if said := tool(t, nil, "rpm", "--query", "--package", query, rpm); !strings.Contains(said, says) {
-			t.Errorf("rpm %s does not say %q:\n%s", query, says, said)
+		if output := runTool(t, nil, "rpm", "--query", "--package", query, rpm); !strings.Contains(output, says) {
+			t.Errorf("rpm %s does not say %q:\n%s", query, says, output)
 		}
 	}
 }

@@ -7,9 +7,9 @@ import (
 	"testing"
 )
 
-// TestSameBytes checks that builds are reproducible across time zones and directories.
-func TestSameBytes(t *testing.T) {
-	isLong(t)
+// TestBuildsAreReproducible checks that builds are reproducible across time zones and directories.
+func TestBuildsAreReproducible(t *testing.T) {
+	skipIfShort(t)
 	first, err := packages()
 	if err != nil {
 		t.Fatal(err)

@@ -32,34 +32,34 @@ join = ["10.0.0.2:4602", "10.0.0.3:4602"]
 
 // upgradeCluster sets up three machines manually with the first release, upgrades them, and
 // starts access control. A client writes throughout.
-func upgradeCluster(t *testing.T, room *machine.Room, deb string) {
-	r := &rehearsal{t: t, began: time.Now(), cluster: room.Machines[:3], deb: deb}
-	r.foundOld(released.Releases[0])
-	r.customers = newCustomers(room, "")
-	r.customers.start(t, r.cluster...)
+func upgradeCluster(t *testing.T, network *machine.Network, deb string) {
+	r := &rehearsal{t: t, began: time.Now(), cluster: network.Machines[:3], deb: deb}
+	r.bootstrapOldRelease(released.Releases[0])
+	r.load = newBackgroundLoad(network, "")
+	r.load.start(t, r.cluster...)
 	r.upgrade()
-	r.controlAccess()
+	r.enableAccessControl()
 }
 
-// foundOld bootstraps the cluster on an old release. That release had no package, so its
+// bootstrapOldRelease bootstraps the cluster on an old release. That release had no package, so its
 // binary is put into the current one.
-func (r *rehearsal) foundOld(from released.Release) {
+func (r *rehearsal) bootstrapOldRelease(from released.Release) {
 	program, err := released.Build(".", from)
 	if err != nil {
 		r.t.Fatal(err)
 	}
-	old := repacked(r.t, r.deb, "0.0.0~"+strings.ReplaceAll(from.Date, "-", "")+"000000."+from.Name(), program)
+	old := repackDeb(r.t, r.deb, "0.0.0~"+strings.ReplaceAll(from.Date, "-", "")+"000000."+from.Name(), program)
 	for _, m := range r.cluster {
 		copyTo(r.t, m, old)
-		run(r.t, m, commands(r.t, readPage(r.t, "install.md"), "Install the package"))
+		runOn(r.t, m, sectionCommands(r.t, readPage(r.t, "install.md"), "Install the package"))
 		configure(r.t, m, r.configOf(m, plainConfig))
-		run(r.t, m, "sudo systemctl enable --now rondo")
+		runOn(r.t, m, "sudo systemctl enable --now rondo")
 	}
-	run(r.t, r.cluster[0], `
+	runOn(r.t, r.cluster[0], `
 		until rondo cluster status --check >/dev/null 2>&1; do sleep 0.2; ((SECONDS < 60)) || break; done
 		rondo cluster status --check
-`+company)
-	r.tell("three machines run release " + from.Name())
+`+companySetupCommands)
+	r.logStep("three machines run release " + from.Name())
 }
 
 // configOf adapts the first machine's configuration to m. The node listens on all addresses, because
@@ -70,8 +70,8 @@ func (r *rehearsal) configOf(m *machine.Machine, config string) string {
 	return strings.Replace(own.Replace(config), `listen = "`+m.Address+`:4600"`, `listen = "0.0.0.0:4600"`+"\nadvertise = \""+m.Address+`:4600"`, 1)
 }
 
-// repacked returns a copy of deb with the given version and binary.
-func repacked(t *testing.T, deb, version, program string) string {
+// repackDeb returns a copy of deb with the given version and binary.
+func repackDeb(t *testing.T, deb, version, program string) string {
 	t.Helper()
 	dir := t.TempDir()
 	made := filepath.Join(dir, regexp.MustCompile(`_[^_]+_`).ReplaceAllString(filepath.Base(deb), "_"+version+"_"))
@@ -92,40 +92,40 @@ func (r *rehearsal) upgrade() {
 	manual := readPage(r.t, "upgrade.md")
 	for _, m := range r.cluster {
 		copyTo(r.t, m, r.deb)
-		run(r.t, m, commands(r.t, manual, "Rolling upgrade"))
-		r.tell(m.Name + " is upgraded")
+		runOn(r.t, m, sectionCommands(r.t, manual, "Rolling upgrade"))
+		r.logStep(m.Name + " is upgraded")
 	}
-	run(r.t, r.cluster[0], "sudo rondo cluster finish-upgrade")
-	r.customers.wantKept(r.t, r.customers.count())
-	r.tell("the upgrade is finished")
+	runOn(r.t, r.cluster[0], "sudo rondo cluster finish-upgrade")
+	r.load.wantNoLostWrites(r.t, r.load.count())
+	r.logStep("the upgrade is finished")
 }
 
-func (r *rehearsal) controlAccess() {
+func (r *rehearsal) enableAccessControl() {
 	manual := readPage(r.t, "access.md")
-	run(r.t, r.cluster[0], "rondo inbox create whatsapp --channel whatsapp")
-	steps, last, found := strings.Cut(commands(r.t, manual, "Start access control"), "rondo login")
+	runOn(r.t, r.cluster[0], "rondo inbox create whatsapp --channel whatsapp")
+	steps, last, found := strings.Cut(sectionCommands(r.t, manual, "Start access control"), "rondo login")
 	if !found || strings.Count(last, "\n") > 1 {
 		r.t.Fatal("the last step of access.md is not to log in any more")
 	}
-	said := tokenForm.FindAllString(run(r.t, r.cluster[0], steps), -1)
-	if len(said) != 3 {
-		r.t.Fatalf("the commands of access.md print %d tokens, want 3", len(said))
+	output := tokenPattern.FindAllString(runOn(r.t, r.cluster[0], steps), -1)
+	if len(output) != 3 {
+		r.t.Fatalf("the commands of access.md print %d tokens, want 3", len(output))
 	}
-	r.customers.show(said[2])
-	run(r.t, r.cluster[1], "sleep 1") // access control reaches every node within a second
+	r.load.setToken(output[2])
+	runOn(r.t, r.cluster[1], "sleep 1") // access control reaches every node within a second
 	if out, err := r.cluster[1].Run("rondo agent list"); err == nil {
 		r.t.Errorf("access is controlled, and who shows no token sees\n%s", out)
 	}
 	// With sudo on one node, the diagnostic commands reach all nodes.
-	seen := run(r.t, r.cluster[1], `sudo rondo debug --seconds 1 --file all.tar.gz 2>&1; sudo tar --list --file all.tar.gz; sudo rondo top --once; sudo rondo audit | tail -3`)
+	seen := runOn(r.t, r.cluster[1], `sudo rondo debug --seconds 1 --file all.tar.gz 2>&1; sudo tar --list --file all.tar.gz; sudo rondo top --once; sudo rondo audit | tail -3`)
 	for _, m := range r.cluster {
 		if !strings.Contains(seen, "rondo-debug/"+m.Name+"/metrics") {
 			r.t.Errorf("rondo debug has nothing of %s:\n%s", m.Name, seen)
 		}
 	}
-	if left := run(r.t, r.cluster[1], "sudo rondo token list"); strings.Contains(left, "cli-") {
+	if left := runOn(r.t, r.cluster[1], "sudo rondo token list"); strings.Contains(left, "cli-") {
 		r.t.Errorf("a command has left its token:\n%s", left)
 	}
-	r.customers.wantKept(r.t, r.customers.count())
-	r.tell("access is controlled")
+	r.load.wantNoLostWrites(r.t, r.load.count())
+	r.logStep("access is controlled")
 }

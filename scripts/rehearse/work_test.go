@@ -16,16 +16,16 @@ import (
 	"github.com/rondohq/rondo/scripts/rehearse/machine"
 )
 
-// customers is the background load. It opens conversations one at a time, and retries each
+// backgroundLoad is the background load. It opens conversations one at a time, and retries each
 // with its idempotency key until a node acknowledges it.
-type customers struct {
+type backgroundLoad struct {
 	client *http.Client
 	scheme string
 
-	mu    sync.Mutex
-	nodes []string // addresses of nodes, the next one to ask first
-	token string
-	taken []string // the conversations that were acknowledged, in their order
+	mu           sync.Mutex
+	nodes        []string // addresses of nodes, the next one to ask first
+	token        string
+	acknowledged []string // the conversations that were acknowledged, in their order
 
 	stop, done chan struct{}
 }
@@ -35,10 +35,10 @@ const (
 	writeTimeout = time.Minute // for one conversation
 )
 
-// newCustomers returns a client that has not started. If ca is not empty, it uses HTTPS and
+// newBackgroundLoad returns a client that has not started. If ca is not empty, it uses HTTPS and
 // verifies the nodes as a load balancer does, under the cluster's public name.
-func newCustomers(room *machine.Room, ca string) *customers {
-	c := &customers{client: room.Client(), scheme: "http://", stop: make(chan struct{}), done: make(chan struct{})}
+func newBackgroundLoad(network *machine.Network, ca string) *backgroundLoad {
+	c := &backgroundLoad{client: network.Client(), scheme: "http://", stop: make(chan struct{}), done: make(chan struct{})}
 	c.client.Timeout = 5 * time.Second
 	if ca != "" {
 		trust := &tls.Config{RootCAs: x509.NewCertPool(), ServerName: "rondo.example.com"}
@@ -48,9 +48,9 @@ func newCustomers(room *machine.Room, ca string) *customers {
 	return c
 }
 
-func (c *customers) start(t *testing.T, nodes ...*machine.Machine) {
+func (c *backgroundLoad) start(t *testing.T, nodes ...*machine.Machine) {
 	t.Helper()
-	c.reach(nodes...)
+	c.setNodes(nodes...)
 	go func() {
 		defer close(c.done)
 		for i := 0; ; i++ {
@@ -59,7 +59,7 @@ func (c *customers) start(t *testing.T, nodes ...*machine.Machine) {
 				return
 			case <-time.After(writePause):
 			}
-			if err := c.write(fmt.Sprintf("c%d", i)); err != nil {
+			if err := c.openConversation(fmt.Sprintf("c%d", i)); err != nil {
 				t.Error(err)
 				return
 			}
@@ -68,8 +68,8 @@ func (c *customers) start(t *testing.T, nodes ...*machine.Machine) {
 	t.Cleanup(c.pause)
 }
 
-// reach sets the nodes that requests go to.
-func (c *customers) reach(nodes ...*machine.Machine) {
+// setNodes sets the nodes that requests go to.
+func (c *backgroundLoad) setNodes(nodes ...*machine.Machine) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.nodes = nil
@@ -78,14 +78,14 @@ func (c *customers) reach(nodes ...*machine.Machine) {
 	}
 }
 
-func (c *customers) show(token string) {
+func (c *backgroundLoad) setToken(token string) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.token = token
 }
 
 // pause stops the load and waits for the last write.
-func (c *customers) pause() {
+func (c *backgroundLoad) pause() {
 	select {
 	case <-c.stop:
 	default:
@@ -94,21 +94,21 @@ func (c *customers) pause() {
 	<-c.done
 }
 
-func (c *customers) write(id string) error {
+func (c *backgroundLoad) openConversation(id string) error {
 	body := fmt.Sprintf(`{"id":%q,"inbox":"sms","contact":"ann"}`, id)
 	var last error
 	for began := time.Now(); time.Since(began) < writeTimeout; time.Sleep(writePause) { //tidy:sleep there is no signal for when a node accepts writes again
-		status, said, err := c.call(http.MethodPost, "/v1/conversations", body, id)
+		status, output, err := c.sendRequest(http.MethodPost, "/v1/conversations", body, id)
 		switch {
 		case err == nil && status == http.StatusCreated:
 			c.mu.Lock()
-			c.taken = append(c.taken, id)
+			c.acknowledged = append(c.acknowledged, id)
 			c.mu.Unlock()
 			return nil
 		case err == nil && status < 500 && status != http.StatusTooManyRequests && status != http.StatusUnauthorized:
-			return fmt.Errorf("%s was refused: %d %s", id, status, said)
+			return fmt.Errorf("%s was refused: %d %s", id, status, output)
 		case err == nil:
-			err = fmt.Errorf("%d %s", status, said)
+			err = fmt.Errorf("%d %s", status, output)
 		}
 		last = err
 		c.mu.Lock()
@@ -118,8 +118,8 @@ func (c *customers) write(id string) error {
 	return fmt.Errorf("nobody has taken %s for %s: %w", id, writeTimeout, last)
 }
 
-// call sends a request to the first node.
-func (c *customers) call(method, path, body, key string) (status int, said []byte, err error) {
+// sendRequest sends a request to the first node.
+func (c *backgroundLoad) sendRequest(method, path, body, key string) (status int, output []byte, err error) {
 	c.mu.Lock()
 	node, token := c.nodes[0], c.token
 	c.mu.Unlock()
@@ -139,36 +139,36 @@ func (c *customers) call(method, path, body, key string) (status int, said []byt
 		return 0, nil, err
 	}
 	defer response.Body.Close()
-	said, err = io.ReadAll(response.Body)
-	return response.StatusCode, said, err
+	output, err = io.ReadAll(response.Body)
+	return response.StatusCode, output, err
 }
 
 // count returns the number of acknowledged conversations.
-func (c *customers) count() int {
+func (c *backgroundLoad) count() int {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return len(c.taken)
+	return len(c.acknowledged)
 }
 
-// wantKept fails the test if any of the earliest acknowledged conversations is missing.
+// wantNoLostWrites fails the test if any of the earliest acknowledged conversations is missing.
 // first is how many to check.
-func (c *customers) wantKept(t *testing.T, first int) {
+func (c *backgroundLoad) wantNoLostWrites(t *testing.T, first int) {
 	t.Helper()
 	c.mu.Lock()
-	missing := slices.Clone(c.taken[:first])
+	missing := slices.Clone(c.acknowledged[:first])
 	c.mu.Unlock()
 	there := map[string]bool{}
 	for path := "/v1/conversations?limit=200"; path != ""; {
-		status, said, err := c.call(http.MethodGet, path, "", "")
+		status, output, err := c.sendRequest(http.MethodGet, path, "", "")
 		var list struct {
 			Items []struct{ ID string }
 			Next  *string `json:"next_page_token"`
 		}
 		if err == nil && status == http.StatusOK {
-			err = json.Unmarshal(said, &list)
+			err = json.Unmarshal(output, &list)
 		}
 		if err != nil || status != http.StatusOK {
-			t.Fatalf("list the conversations: %d, %v: %s", status, err, said)
+			t.Fatalf("list the conversations: %d, %v: %s", status, err, output)
 		}
 		for _, item := range list.Items {
 			there[item.ID] = true

@@ -32,7 +32,7 @@ func Build(clone string, r Release) (string, error) {
 func buildCached(clone string, r Release) (string, error) {
 	cache, err := os.UserCacheDir()
 	if err != nil { // no home directory: fall back to Go's build cache
-		if cache, err = output(clone, "go", "env", "GOCACHE"); err != nil {
+		if cache, err = commandOutput(clone, "go", "env", "GOCACHE"); err != nil {
 			return "", fmt.Errorf("find a cache directory for release %s: %w", r.Name(), err)
 		}
 	}
@@ -46,7 +46,7 @@ func buildIn(cache, clone string, r Release) (string, error) {
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return "", err
 	}
-	unlock, err := lock(filepath.Join(dir, "lock"))
+	unlock, err := lockFile(filepath.Join(dir, "lock"))
 	if err != nil {
 		return "", err
 	}
@@ -62,14 +62,14 @@ func buildIn(cache, clone string, r Release) (string, error) {
 	if err := checkOut(clone, r, source); err != nil {
 		return "", err
 	}
-	if _, err := output(source, "go", "build", "-buildvcs=false", "-o", binary+".new", "./cmd/rondo"); err != nil {
+	if _, err := commandOutput(source, "go", "build", "-buildvcs=false", "-o", binary+".new", "./cmd/rondo"); err != nil {
 		return "", fmt.Errorf("build release %s: %w", r.Name(), err)
 	}
 	return binary, os.Rename(binary+".new", binary)
 }
 
-// lock takes an exclusive lock on path, across processes and goroutines.
-func lock(path string) (unlock func(), err error) {
+// lockFile takes an exclusive lock on path, across processes and goroutines.
+func lockFile(path string) (unlock func(), err error) {
 	f, err := os.OpenFile(path, os.O_CREATE|os.O_RDWR, 0o600)
 	if err != nil {
 		return nil, err
@@ -105,17 +105,17 @@ func checkOut(clone string, r Release, into string) error {
 	if _, err := git(root, "archive", "--format=tar", "--output="+archive, r.Commit); err != nil {
 		return err
 	}
-	_, err = output(into, "tar", "-xf", archive)
+	_, err = commandOutput(into, "tar", "-xf", archive)
 	return err
 }
 
 // git runs git, even if the clone belongs to another user, as in a container.
 func git(dir string, args ...string) (string, error) {
-	return output(dir, "git", append([]string{"-c", "safe.directory=*"}, args...)...)
+	return commandOutput(dir, "git", append([]string{"-c", "safe.directory=*"}, args...)...)
 }
 
-// output runs a program and returns its stdout. An error includes its stderr.
-func output(dir, program string, args ...string) (string, error) {
+// commandOutput runs a program and returns its stdout. An error includes its stderr.
+func commandOutput(dir, program string, args ...string) (string, error) {
 	cmd := exec.Command(program, args...)
 	cmd.Dir = dir
 	var complaints strings.Builder

@@ -12,8 +12,8 @@ import (
 	"testing"
 )
 
-// wantHistory skips a test where the clone has no history, unless nothing may skip.
-func wantHistory(t *testing.T, err error) {
+// skipWithoutGitHistory skips a test where the clone has no history, unless nothing may skip.
+func skipWithoutGitHistory(t *testing.T, err error) {
 	t.Helper()
 	switch {
 	case errors.Is(err, ErrNoHistory) && os.Getenv("RONDO_TEST_STRICT") != "1":
@@ -25,7 +25,7 @@ func wantHistory(t *testing.T, err error) {
 
 // Several callers get one binary, which one of them has built. To build a release takes
 // minutes, so it is done for those that the tests of upgrades need anyway.
-func TestBuild(t *testing.T) {
+func TestConcurrentBuildsShareOneBinary(t *testing.T) {
 	if testing.Short() {
 		t.Skip("long test: run scripts/test --all")
 	}
@@ -47,7 +47,7 @@ func TestBuild(t *testing.T) {
 				})
 			}
 			calls.Wait()
-			wantHistory(t, errors.Join(errs[:]...))
+			skipWithoutGitHistory(t, errors.Join(errs[:]...))
 			for _, f := range files[1:] {
 				if !os.SameFile(f, files[0]) {
 					t.Error("it was built more than once")
@@ -57,7 +57,7 @@ func TestBuild(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			if says, err := output(".", binary, "version"); err != nil || !strings.HasPrefix(says, "rondo ") {
+			if says, err := commandOutput(".", binary, "version"); err != nil || !strings.HasPrefix(says, "rondo ") {
 				t.Errorf("it says %q (%v)", says, err)
 			}
 			if left, _ := filepath.Glob(filepath.Join(filepath.Dir(binary), "*")); len(left) != 2 {
@@ -83,11 +83,11 @@ func TestOnlyThreeReleasesAreBuilt(t *testing.T) {
 }
 
 // The list says what the sources of each release say.
-func TestReleases(t *testing.T) {
+func TestReleasesMatchTheirSources(t *testing.T) {
 	for _, r := range Releases {
 		date, err := git(".", "log", "-1", "--format=%cs", r.Commit)
 		if err != nil {
-			wantHistory(t, checkOut(".", r, t.TempDir())) // it knows why
+			skipWithoutGitHistory(t, checkOut(".", r, t.TempDir())) // it knows why
 			t.Fatal(err)
 		}
 		if date != r.Date {
@@ -111,7 +111,7 @@ func TestReleases(t *testing.T) {
 }
 
 // Whoever lacks the history is told what to do.
-func TestNoHistory(t *testing.T) {
+func TestMissingGitHistoryIsReported(t *testing.T) {
 	full, shallow := t.TempDir(), t.TempDir()
 	must := func(dir string, args ...string) string {
 		t.Helper()

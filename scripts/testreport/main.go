@@ -63,9 +63,9 @@ func run(args []string, in io.Reader, out io.Writer) (ok bool, err error) {
 	for _, step := range skipped {
 		r.addStep(step, resultSkipped)
 	}
-	if err := r.read(in, out); err != nil {
+	if err := r.readEvents(in, out); err != nil {
 		return false, fmt.Errorf("read test events: %w", err)
 	}
 	r.printSlowest(out, *slowest)
-	return r.close(out, *strict), nil
+	return r.printSummary(out, *strict), nil
 }

@@ -8,10 +8,10 @@ import (
 	"strings"
 )
 
-// end prints a finished package: one line if it passed, or the full output of its failed tests.
-func (r *report) end(p *pkg, seconds float64, build []string, out io.Writer) {
+// printPackage prints a finished package: one line if it passed, or the full output of its failed tests.
+func (r *report) printPackage(p *packageResult, seconds float64, build []string, out io.Writer) {
 	failed := p.result == resultFailed
-	counts := r.count(p)
+	counts := r.countTests(p)
 	if !failed && counts[resultFailed] == 0 {
 		if len(p.order) == 0 && counts[resultSkipped] == 0 {
 			fmt.Fprintf(out, "     %s (no tests)\n", p.name)
@@ -42,16 +42,16 @@ func printLines(out io.Writer, lines []string) {
 	}
 }
 
-// close prints unfinished and void packages, the skipped tests and the final line. It reports
+// printSummary prints unfinished and void packages, the skipped tests and the final line. It reports
 // whether the run succeeded.
-func (r *report) close(out io.Writer, strict bool) bool {
+func (r *report) printSummary(out io.Writer, strict bool) bool {
 	for _, p := range r.packages {
 		p.result = resultFailed
 		p.output = append(p.output, "go test ended before the package did\n")
-		r.end(p, 0, nil, out)
+		r.printPackage(p, 0, nil, out)
 	}
 	for _, p := range r.void {
-		r.end(p, 0, nil, out)
+		r.printPackage(p, 0, nil, out)
 	}
 	for _, step := range r.steps {
 		if step.result == resultFailed {
@@ -74,7 +74,7 @@ func (r *report) close(out io.Writer, strict bool) bool {
 
 // printSkips prints one line for each reason. In strict mode a skip is a failure, so
 // every test is named.
-func printSkips(out io.Writer, skips []skip, strict bool) {
+func printSkips(out io.Writer, skips []skippedTest, strict bool) {
 	if len(skips) == 0 {
 		return
 	}

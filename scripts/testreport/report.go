@@ -11,8 +11,8 @@ import (
 	"strings"
 )
 
-// An event is one line of go test -json (go doc test2json).
-type event struct {
+// An testEvent is one line of go test -json (go doc test2json).
+type testEvent struct {
 	Action      string
 	Package     string
 	ImportPath  string // of build-output and build-fail
@@ -22,75 +22,75 @@ type event struct {
 	FailedBuild string
 }
 
-type result int
+type outcome int
 
 const (
-	resultNone result = iota // still running
+	resultNone outcome = iota // still running
 	resultPassed
 	resultFailed
 	resultSkipped
 )
 
-// A test is a test, a subtest or a step of the caller.
-type test struct {
+// A testResult is a test, a subtest or a step of the caller.
+type testResult struct {
 	name   string
-	result result
+	result outcome
 	output []string // dropped if the test passes
 	notes  []string // output lines that begin with SKIPPED:
 }
 
-// A skip is a test, or a part of one, that did not run.
-type skip struct{ name, reason string }
+// A skippedTest is a test, or a part of one, that did not run.
+type skippedTest struct{ name, reason string }
 
-// A pkg holds the results of one package.
-type pkg struct {
+// A packageResult holds the results of one package.
+type packageResult struct {
 	name   string
-	tests  map[string]*test
-	order  []*test
+	tests  map[string]*testResult
+	order  []*testResult
 	output []string // outside of any test
-	result result
+	result outcome
 }
 
-// detectorDied is printed when the race detector's own runtime fails an assertion. That ends the
+// raceDetectorCrash is printed when the race detector's own runtime fails an assertion. That ends the
 // process, but says nothing about the tests. A real race prints "WARNING: DATA RACE" instead.
-const detectorDied = "ThreadSanitizer: CHECK failed"
+const raceDetectorCrash = "ThreadSanitizer: CHECK failed"
 
 // A report collects the events of a run.
 type report struct {
-	packages map[string]*pkg
-	steps    []*test
+	packages map[string]*packageResult
+	steps    []*testResult
 	builds   map[string][]string // compiler output by import path
 	counts   [resultSkipped + 1]int
-	skipped  []skip
-	void     []*pkg // aborted by detectorDied and not yet rerun
-	timings  []timing
+	skipped  []skippedTest
+	void     []*packageResult // aborted by raceDetectorCrash and not yet rerun
+	timings  []testTiming
 	ran      bool // a package was seen
 }
 
 func newReport() *report {
-	return &report{packages: map[string]*pkg{}, builds: map[string][]string{}}
+	return &report{packages: map[string]*packageResult{}, builds: map[string][]string{}}
 }
 
-func (r *report) addStep(name string, result result) {
-	r.steps = append(r.steps, &test{name: name, result: result})
+func (r *report) addStep(name string, result outcome) {
+	r.steps = append(r.steps, &testResult{name: name, result: result})
 	r.counts[result]++
 	if result == resultSkipped {
 		step, reason, _ := strings.Cut(name, ": ")
-		r.skipped = append(r.skipped, skip{step, reason})
+		r.skipped = append(r.skipped, skippedTest{step, reason})
 	}
 }
 
-// read consumes events from in and prints each package as it finishes. Other lines come from the
+// readEvents consumes events from in and prints each package as it finishes. Other lines come from the
 // go command itself and are passed through.
-func (r *report) read(in io.Reader, out io.Writer) error {
+func (r *report) readEvents(in io.Reader, out io.Writer) error {
 	for lines := bufio.NewReader(in); ; {
 		line, err := lines.ReadString('\n')
 		if line != "" {
-			var e event
+			var e testEvent
 			if json.Unmarshal([]byte(line), &e) != nil || e.Action == "" {
 				fmt.Fprintln(out, strings.TrimSuffix(line, "\n"))
 			} else {
-				r.take(e, out)
+				r.handleEvent(e, out)
 			}
 		}
 		if errors.Is(err, io.EOF) {
@@ -102,7 +102,7 @@ func (r *report) read(in io.Reader, out io.Writer) error {
 	}
 }
 
-func (r *report) take(e event, out io.Writer) {
+func (r *report) handleEvent(e testEvent, out io.Writer) {
 	if e.Action == "build-output" {
 		r.builds[e.ImportPath] = append(r.builds[e.ImportPath], e.Output)
 		return
@@ -111,14 +111,14 @@ func (r *report) take(e event, out io.Writer) {
 		return
 	}
 	r.ran = true
-	p := r.pkg(e.Package)
+	p := r.packageNamed(e.Package)
 	if e.Test == "" {
-		r.takeOfPackage(p, e, out)
+		r.handlePackageEvent(p, e, out)
 		return
 	}
-	t := p.test(e.Test)
+	t := p.testNamed(e.Test)
 	if (e.Action == "pass" || e.Action == "fail") && !strings.Contains(e.Test, "/") {
-		r.timings = append(r.timings, timing{p.name + " " + e.Test, e.Elapsed})
+		r.timings = append(r.timings, testTiming{p.name + " " + e.Test, e.Elapsed})
 	}
 	switch e.Action {
 	case "output":
@@ -136,7 +136,7 @@ func (r *report) take(e event, out io.Writer) {
 	}
 }
 
-func (r *report) takeOfPackage(p *pkg, e event, out io.Writer) {
+func (r *report) handlePackageEvent(p *packageResult, e testEvent, out io.Writer) {
 	switch e.Action {
 	case "output":
 		p.output = append(p.output, e.Output)
@@ -151,20 +151,20 @@ func (r *report) takeOfPackage(p *pkg, e event, out io.Writer) {
 		return
 	}
 	delete(r.packages, p.name)
-	r.void = slices.DeleteFunc(r.void, func(v *pkg) bool { return v.name == p.name })
+	r.void = slices.DeleteFunc(r.void, func(v *packageResult) bool { return v.name == p.name })
 	if p.isVoid() {
 		r.void = append(r.void, p)
 		fmt.Fprintf(out, "VOID %s %.1fs: the race detector crashed; the result of the rerun counts instead\n", p.name, e.Elapsed)
 		return
 	}
-	r.end(p, e.Elapsed, r.builds[e.FailedBuild], out)
+	r.printPackage(p, e.Elapsed, r.builds[e.FailedBuild], out)
 }
 
 // isVoid reports whether p was aborted by a crash of the race detector before any test had
 // failed.
-func (p *pkg) isVoid() bool {
+func (p *packageResult) isVoid() bool {
 	said := func(lines []string) bool {
-		return slices.ContainsFunc(lines, func(line string) bool { return strings.HasPrefix(line, detectorDied) })
+		return slices.ContainsFunc(lines, func(line string) bool { return strings.HasPrefix(line, raceDetectorCrash) })
 	}
 	died := said(p.output)
 	for _, t := range p.order {
@@ -176,25 +176,25 @@ func (p *pkg) isVoid() bool {
 	return p.result == resultFailed && died
 }
 
-func (r *report) pkg(name string) *pkg {
+func (r *report) packageNamed(name string) *packageResult {
 	if r.packages[name] == nil {
-		r.packages[name] = &pkg{name: name, tests: map[string]*test{}}
+		r.packages[name] = &packageResult{name: name, tests: map[string]*testResult{}}
 	}
 	return r.packages[name]
 }
 
-func (p *pkg) test(name string) *test {
+func (p *packageResult) testNamed(name string) *testResult {
 	if p.tests[name] == nil {
-		p.tests[name] = &test{name: name}
+		p.tests[name] = &testResult{name: name}
 		p.order = append(p.order, p.tests[name])
 	}
 	return p.tests[name]
 }
 
-// count adds the tests of p to the report. A test that never finished counts as failed, as does
+// countTests adds the tests of p to the report. A test that never finished counts as failed, as does
 // a package that failed without a failing test (a build error or an early exit). A test that
 // passed but printed SKIPPED: also counts as one skip.
-func (r *report) count(p *pkg) (counts [resultSkipped + 1]int) {
+func (r *report) countTests(p *packageResult) (counts [resultSkipped + 1]int) {
 	for _, t := range p.order {
 		if t.result == resultNone {
 			t.result = resultFailed
@@ -203,11 +203,11 @@ func (r *report) count(p *pkg) (counts [resultSkipped + 1]int) {
 		counts[t.result]++
 		switch {
 		case t.result == resultSkipped:
-			r.skipped = append(r.skipped, skip{p.name + " " + t.name, reasonOf(t.output)})
+			r.skipped = append(r.skipped, skippedTest{p.name + " " + t.name, skipReason(t.output)})
 		case len(t.notes) > 0:
 			counts[resultSkipped] += len(t.notes)
 			for _, note := range t.notes {
-				r.skipped = append(r.skipped, skip{p.name + " " + t.name, strings.TrimSpace(strings.TrimPrefix(note, "SKIPPED:"))})
+				r.skipped = append(r.skipped, skippedTest{p.name + " " + t.name, strings.TrimSpace(strings.TrimPrefix(note, "SKIPPED:"))})
 			}
 		}
 	}
@@ -215,7 +215,7 @@ func (r *report) count(p *pkg) (counts [resultSkipped + 1]int) {
 	for _, line := range p.output {
 		if note, ok := strings.CutPrefix(strings.TrimSpace(line), "SKIPPED:"); ok {
 			counts[resultSkipped]++
-			r.skipped = append(r.skipped, skip{p.name, strings.TrimSpace(note)})
+			r.skipped = append(r.skipped, skippedTest{p.name, strings.TrimSpace(note)})
 		}
 	}
 	if p.result == resultFailed && counts[resultFailed] == 0 {
@@ -230,8 +230,8 @@ func (r *report) count(p *pkg) (counts [resultSkipped + 1]int) {
 // sourcePosition is the prefix that package testing puts before a test's output.
 var sourcePosition = regexp.MustCompile(`^\w+\.go:\d+: `)
 
-// reasonOf returns the message of t.Skip from a test's output.
-func reasonOf(output []string) string {
+// skipReason returns the message of t.Skip from a test's output.
+func skipReason(output []string) string {
 	var words []string
 	for _, line := range output {
 		line = strings.TrimSpace(line)

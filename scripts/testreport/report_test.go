@@ -75,7 +75,7 @@ func TestC(t *testing.T) { t.Skip("no network") }`,
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
 			var out strings.Builder
-			ok, err := run(c.args, strings.NewReader(eventsOf(t, c.source)), &out)
+			ok, err := run(c.args, strings.NewReader(goTestEvents(t, c.source)), &out)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -100,8 +100,8 @@ func TestC(t *testing.T) { t.Skip("no network") }`,
 	}
 }
 
-// eventsOf runs go test -json on a package of this body.
-func eventsOf(t *testing.T, body string) string {
+// goTestEvents runs go test -json on a package of this body.
+func goTestEvents(t *testing.T, body string) string {
 	t.Helper()
 	dir := t.TempDir()
 	write := func(name, text string) {
@@ -148,7 +148,7 @@ func TestReportOfBrokenRuns(t *testing.T) {
 
 // A package that the race detector's own assertion has ended counts as it runs
 // again, and has failed if it does not, or if a test had failed before.
-func TestReportOfADeadDetector(t *testing.T) {
+func TestReportOfRaceDetectorCrash(t *testing.T) {
 	const (
 		started = `{"Action":"run","Package":"p","Test":"TestA"}` + "\n"
 		died    = started + `{"Action":"output","Package":"p","Test":"TestA","Output":"ThreadSanitizer: CHECK failed: tsan_rtl.cpp:346\n"}` + "\n" + `{"Action":"fail","Package":"p"}` + "\n"

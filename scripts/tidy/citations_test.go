@@ -19,7 +19,7 @@ var citedNumber = regexp.MustCompile(`\b(K\d{1,3}|P\d|S\d\.\d+)\b|\b[Dd]ecisions
 const conformanceDir = "cmd/rondo/check/conformance/"
 
 // checkCitations reports comments and pages that cite something a reader cannot look up.
-func checkCitations(t *tree) []finding {
+func checkCitations(t *sourceTree) []finding {
 	pages := map[string]bool{}
 	for _, f := range t.files {
 		pages[path.Base(f.path)] = true
@@ -29,7 +29,7 @@ func checkCitations(t *tree) []finding {
 		if strings.HasPrefix(f.path, conformanceDir) {
 			continue
 		}
-		for line, text := range prose(t, f) {
+		for line, text := range proseLines(t, f) {
 			for _, page := range citedPage.FindAllString(text, -1) {
 				if !pages[page] {
 					found = append(found, finding{f.path, line, "cites " + page + ", which is not in this repository: state the fact instead"})
@@ -48,9 +48,9 @@ func checkCitations(t *tree) []finding {
 // codeSpan matches inline code in Markdown.
 var codeSpan = regexp.MustCompile("`[^`]*`")
 
-// prose returns the prose of f by line number: the comments of a source file, or the text of a
+// proseLines returns the prose of f by line number: the comments of a source file, or the text of a
 // page without its code.
-func prose(t *tree, f *file) map[int]string {
+func proseLines(t *sourceTree, f *sourceFile) map[int]string {
 	lines := map[int]string{}
 	switch {
 	case f.ast != nil:
@@ -84,9 +84,11 @@ func prose(t *tree, f *file) map[int]string {
 	return lines
 }
 
-func TestCitationsBreaks(t *testing.T) {
-	comment := func(text string) map[string]string { return one("fsm/a.go", "package fsm\n\n// "+text+"\nvar a int\n") }
-	breaks(t, checkCitations, []sample{
+func TestCheckCitations(t *testing.T) {
+	comment := func(text string) map[string]string {
+		return singleFile("fsm/a.go", "package fsm\n\n// "+text+"\nvar a int\n")
+	}
+	wantFindings(t, checkCitations, []ruleCase{
 		{"a page", comment("It goes back in time (raft.md 1.4)."), "fsm/a.go:3: cites raft.md"},
 		{"a decision", comment("The desk comes first (decision 7)."), "cites decision 7"},
 		{"a decision at the end", comment("The desk comes first: decision 7."), "cites decision 7"},
@@ -95,15 +97,15 @@ func TestCitationsBreaks(t *testing.T) {
 		{"a property", comment("It is P7."), "cites P7"},
 		{"an issue of another project", comment("The vote is torn (hashicorp/raft#661)."), "cites raft#661"},
 		{"an issue", comment("See issue 12."), "cites issue 12"},
-		{"at the end of a line", one("fsm/a.go", "package fsm\n\nvar a int // K105\n"), "fsm/a.go:3: cites K105"},
-		{"a transcript", one("fsm/testdata/a.txt", "# K105: the oldest first.\n> x\n"), "a.txt:1: cites K105"},
-		{"a setting", one("deploy/a.yaml", "a: 1 # K105\n"), "a.yaml:1: cites K105"},
-		{"a page's text", one("cluster/A.md", "Once (K105).\n"), "A.md:1: cites K105"},
+		{"at the end of a line", singleFile("fsm/a.go", "package fsm\n\nvar a int // K105\n"), "fsm/a.go:3: cites K105"},
+		{"a transcript", singleFile("fsm/testdata/a.txt", "# K105: the oldest first.\n> x\n"), "a.txt:1: cites K105"},
+		{"a setting", singleFile("deploy/a.yaml", "a: 1 # K105\n"), "a.yaml:1: cites K105"},
+		{"a page's text", singleFile("cluster/A.md", "Once (K105).\n"), "A.md:1: cites K105"},
 
 		{"a page that is there", map[string]string{"cluster/RAFT.md": "", "cluster/a.go": "package cluster\n\n// See RAFT.md.\nvar a int\n"}, ""},
 		{"the id of a record", comment("It undoes decision 4.0."), ""},
-		{"a string", one("fsm/a.go", "package fsm\n\nvar a = `K105, decision 7`\n"), ""},
-		{"a page's code", one("README.md", "Run `rondo conformance --show K7`:\n```\nK7\n```\n"), ""},
-		{"the cases", one("cmd/rondo/check/conformance/cases/K7.txt", "# K7\n"), ""},
+		{"a string", singleFile("fsm/a.go", "package fsm\n\nvar a = `K105, decision 7`\n"), ""},
+		{"a page's code", singleFile("README.md", "Run `rondo conformance --show K7`:\n```\nK7\n```\n"), ""},
+		{"the cases", singleFile("cmd/rondo/check/conformance/cases/K7.txt", "# K7\n"), ""},
 	})
 }

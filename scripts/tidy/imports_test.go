@@ -64,28 +64,28 @@ var importTable = map[string]importRow{
 }
 
 // checkImports reports imports that importTable does not allow.
-func checkImports(t *tree) []finding {
+func checkImports(t *sourceTree) []finding {
 	var found []finding
-	for _, f := range t.goFiles(func(*file) bool { return true }) {
-		row, allowed := rowOf(f)
+	for _, f := range t.goFiles(func(*sourceFile) bool { return true }) {
+		row, allowed := allowedImports(f)
 		for _, spec := range f.ast.Imports {
 			if spec.Name != nil && spec.Name.Name == "." {
-				found = append(found, t.at(f, spec.Pos(), "a dot import hides where a name comes from, both from readers and from these checks: import %s by name", spec.Path.Value))
+				found = append(found, t.findingAt(f, spec.Pos(), "a dot import hides where a name comes from, both from readers and from these checks: import %s by name", spec.Path.Value))
 			}
-			dir, ours := ownDir(importOf(spec))
-			if !ours || dir == f.dir || f.ast.Name.Name == "main" && f.room() == "scripts" {
+			dir, ours := moduleDirOf(importOf(spec))
+			if !ours || dir == f.dir || f.ast.Name.Name == "main" && f.topLevelDir() == "scripts" {
 				continue
 			}
-			if !slices.ContainsFunc(allowed, func(pattern string) bool { return matches(pattern, dir) }) {
-				found = append(found, t.at(f, spec.Pos(), "%s may not import %s (allowed: %s): declare a small interface and have cmd pass in the implementation, or move the code",
-					row, dir, orNothing(allowed)))
+			if !slices.ContainsFunc(allowed, func(pattern string) bool { return matchesDirPattern(pattern, dir) }) {
+				found = append(found, t.findingAt(f, spec.Pos(), "%s may not import %s (allowed: %s): declare a small interface and have cmd pass in the implementation, or move the code",
+					row, dir, joinOrNothing(allowed)))
 			}
 		}
 	}
 	return found
 }
 
-func rowOf(f *file) (name string, allowed []string) {
+func allowedImports(f *sourceFile) (name string, allowed []string) {
 	name = f.dir
 	for importTable[name].code == nil && importTable[name].tests == nil {
 		if _, listed := importTable[name]; listed || !strings.Contains(name, "/") {
@@ -102,33 +102,33 @@ func rowOf(f *file) (name string, allowed []string) {
 	return name, allowed
 }
 
-func matches(pattern, dir string) bool {
+func matchesDirPattern(pattern, dir string) bool {
 	below, all := strings.CutSuffix(pattern, "...")
 	return dir == pattern || all && strings.HasPrefix(dir+"/", below)
 }
 
-func orNothing(list []string) string {
+func joinOrNothing(list []string) string {
 	if len(list) == 0 {
 		return "no package of this module"
 	}
 	return strings.Join(list, ", ")
 }
 
-// checkIndependent reports direct and transitive imports of server code by the checkers and the
+// checkCheckerIndependence reports direct and transitive imports of server code by the checkers and the
 // client. A checker that shares code with the server would share its bugs.
-func checkIndependent(t *tree) []finding {
+func checkCheckerIndependence(t *sourceTree) []finding {
 	var found []finding
 	for _, start := range []string{"cmd/rondo/check/verify", "cmd/rondo/check/replay", "httpapi/client", "cmd/rondo/check/conformance", "scripts/chaos/check", "scripts/chaos/workload"} {
 		seen := map[string]bool{start: true}
 		for queue := []string{start}; len(queue) > 0; queue = queue[1:] {
-			for _, f := range t.goFiles(func(f *file) bool { return f.dir == queue[0] && f.production() }) {
+			for _, f := range t.goFiles(func(f *sourceFile) bool { return f.dir == queue[0] && f.isProduction() }) {
 				for _, spec := range f.ast.Imports {
-					dir, ours := ownDir(importOf(spec))
+					dir, ours := moduleDirOf(importOf(spec))
 					room, _, _ := strings.Cut(dir, "/")
 					switch {
 					case !ours || seen[dir] || dir == "httpapi/client": // checked as its own root
 					case slices.Contains([]string{"fsm", "cluster", "httpapi", "rotation"}, room):
-						found = append(found, t.at(f, spec.Pos(), "%s reaches %s through this import: a checker must not share code with the server, so use the HTTP API and recompute the result", start, dir))
+						found = append(found, t.findingAt(f, spec.Pos(), "%s reaches %s through this import: a checker must not share code with the server, so use the HTTP API and recompute the result", start, dir))
 					default:
 						seen[dir] = true
 						queue = append(queue, dir)
@@ -143,15 +143,15 @@ func checkIndependent(t *tree) []finding {
 // checkMetricsImports reports direct imports of either go-metrics package. Raft and memberlist
 // write through compat, which selects one of the two by build tag. A direct import may pick the
 // other one, whose sink stays empty.
-func checkMetricsImports(t *tree) []finding {
+func checkMetricsImports(t *sourceTree) []finding {
 	var found []finding
-	for _, f := range t.goFiles(func(*file) bool { return true }) {
+	for _, f := range t.goFiles(func(*sourceFile) bool { return true }) {
 		for _, spec := range f.ast.Imports {
 			name := importOf(spec)
 			for _, metrics := range []string{"github.com/armon/go-metrics", "github.com/hashicorp/go-metrics"} {
 				rest, ok := strings.CutPrefix(name, metrics)
 				if ok && (rest == "" || rest[0] == '/') && rest != "/compat" && rest != "/compat/prometheus" {
-					found = append(found, t.at(f, spec.Pos(), "import github.com/hashicorp/go-metrics/compat (or compat/prometheus) instead of %s: raft and memberlist report their metrics there", name))
+					found = append(found, t.findingAt(f, spec.Pos(), "import github.com/hashicorp/go-metrics/compat (or compat/prometheus) instead of %s: raft and memberlist report their metrics there", name))
 				}
 			}
 		}
@@ -159,49 +159,49 @@ func checkMetricsImports(t *tree) []finding {
 	return found
 }
 
-func importing(pkg, name string) string {
+func sourceImporting(pkg, name string) string {
 	return "package " + pkg + "\n\nimport _ \"" + name + "\"\n"
 }
 
-func TestImportsBreaks(t *testing.T) {
+func TestCheckImports(t *testing.T) {
 	own := func(dir string) string { return modulePath + "/" + dir }
-	breaks(t, checkImports, []sample{
-		{"rotation to fsm", one("rotation/a.go", importing("rotation", own("fsm"))), "rotation/a.go:3: rotation may not import fsm"},
-		{"fsm to cluster", one("fsm/a.go", importing("fsm", own("cluster"))), "fsm may not import cluster"},
-		{"fsm to collation", one("fsm/a.go", importing("fsm", own("fsm/collation"))), "fsm may not import fsm/collation"},
-		{"cluster to httpapi", one("cluster/a.go", importing("cluster", own("httpapi"))), "cluster may not import httpapi"},
-		{"httpapi to cluster in a test", one("httpapi/a_test.go", importing("httpapi", own("cluster"))), "httpapi may not import cluster"},
-		{"storage to fsm", one("cluster/storage/a.go", importing("storage", own("fsm"))), "cluster/storage may not import fsm"},
-		{"storage to wire in a test", one("cluster/storage/a_test.go", importing("storage", own("cluster/wire"))), "cluster/storage may not import cluster/wire"},
-		{"folder without a row", one("cluster/wire/deep/a.go", importing("deep", own("fsm"))), "cluster/wire may not import fsm"},
-		{"replay to fsm", one("cmd/rondo/check/replay/a.go", importing("replay", own("fsm"))), "cmd/rondo/check/replay may not import fsm"},
-		{"scripts library", one("scripts/chaos/load/a.go", importing("load", own("cluster"))), "scripts may not import cluster"},
-		{"a dot import", one("fsm/a.go", "package fsm\n\nimport . \"fmt\"\n"), "dot import"},
-		{"a name that only begins like a room", one("rotation/a.go", importing("rotation", own("fsmx"))), "may not import fsmx"},
+	wantFindings(t, checkImports, []ruleCase{
+		{"rotation to fsm", singleFile("rotation/a.go", sourceImporting("rotation", own("fsm"))), "rotation/a.go:3: rotation may not import fsm"},
+		{"fsm to cluster", singleFile("fsm/a.go", sourceImporting("fsm", own("cluster"))), "fsm may not import cluster"},
+		{"fsm to collation", singleFile("fsm/a.go", sourceImporting("fsm", own("fsm/collation"))), "fsm may not import fsm/collation"},
+		{"cluster to httpapi", singleFile("cluster/a.go", sourceImporting("cluster", own("httpapi"))), "cluster may not import httpapi"},
+		{"httpapi to cluster in a test", singleFile("httpapi/a_test.go", sourceImporting("httpapi", own("cluster"))), "httpapi may not import cluster"},
+		{"storage to fsm", singleFile("cluster/storage/a.go", sourceImporting("storage", own("fsm"))), "cluster/storage may not import fsm"},
+		{"storage to wire in a test", singleFile("cluster/storage/a_test.go", sourceImporting("storage", own("cluster/wire"))), "cluster/storage may not import cluster/wire"},
+		{"folder without a row", singleFile("cluster/wire/deep/a.go", sourceImporting("deep", own("fsm"))), "cluster/wire may not import fsm"},
+		{"replay to fsm", singleFile("cmd/rondo/check/replay/a.go", sourceImporting("replay", own("fsm"))), "cmd/rondo/check/replay may not import fsm"},
+		{"scripts library", singleFile("scripts/chaos/load/a.go", sourceImporting("load", own("cluster"))), "scripts may not import cluster"},
+		{"a dot import", singleFile("fsm/a.go", "package fsm\n\nimport . \"fmt\"\n"), "dot import"},
+		{"a name that only begins like a room", singleFile("rotation/a.go", sourceImporting("rotation", own("fsmx"))), "may not import fsmx"},
 
-		{"down the picture", one("fsm/a.go", importing("fsm", own("rotation"))), ""},
-		{"collation at the edge", one("httpapi/a.go", importing("httpapi", own("fsm/collation"))), ""},
-		{"sim's tests", one("cluster/sim/a_test.go", importing("sim", own("cluster"))), ""},
-		{"cmd", one("cmd/rondo/a.go", importing("main", own("cluster/wire"))), ""},
-		{"a script's main", one("scripts/chaos/main.go", importing("main", own("cluster"))), ""},
-		{"external tests of itself", one("cluster/wire/a_test.go", importing("wire_test", own("cluster/wire"))), ""},
+		{"down the picture", singleFile("fsm/a.go", sourceImporting("fsm", own("rotation"))), ""},
+		{"collation at the edge", singleFile("httpapi/a.go", sourceImporting("httpapi", own("fsm/collation"))), ""},
+		{"sim's tests", singleFile("cluster/sim/a_test.go", sourceImporting("sim", own("cluster"))), ""},
+		{"cmd", singleFile("cmd/rondo/a.go", sourceImporting("main", own("cluster/wire"))), ""},
+		{"a script's main", singleFile("scripts/chaos/main.go", sourceImporting("main", own("cluster"))), ""},
+		{"external tests of itself", singleFile("cluster/wire/a_test.go", sourceImporting("wire_test", own("cluster/wire"))), ""},
 	})
 }
 
-func TestIndependentBreaks(t *testing.T) {
-	breaks(t, checkIndependent, []sample{
+func TestCheckCheckerIndependence(t *testing.T) {
+	wantFindings(t, checkCheckerIndependence, []ruleCase{
 		{"by a detour", map[string]string{
-			"cmd/rondo/check/replay/a.go": importing("replay", modulePath+"/cmd/rondo/command/dev"),
-			"cmd/rondo/command/dev/a.go":  importing("dev", modulePath+"/cluster"),
+			"cmd/rondo/check/replay/a.go": sourceImporting("replay", modulePath+"/cmd/rondo/command/dev"),
+			"cmd/rondo/command/dev/a.go":  sourceImporting("dev", modulePath+"/cluster"),
 		}, "cmd/rondo/command/dev/a.go:3: cmd/rondo/check/replay reaches cluster"},
-		{"client only", one("cmd/rondo/check/replay/a.go", importing("replay", modulePath+"/httpapi/client")), ""},
+		{"client only", singleFile("cmd/rondo/check/replay/a.go", sourceImporting("replay", modulePath+"/httpapi/client")), ""},
 	})
 }
 
-func TestMetricsImportsBreaks(t *testing.T) {
-	breaks(t, checkMetricsImports, []sample{
-		{"armon", one("cluster/a.go", importing("cluster", "github.com/armon/go-metrics")), "go-metrics/compat"},
-		{"hashicorp", one("cmd/rondo/a_test.go", importing("main", "github.com/hashicorp/go-metrics/prometheus")), "go-metrics/compat"},
-		{"compat", one("cluster/a.go", importing("cluster", "github.com/hashicorp/go-metrics/compat")), ""},
+func TestCheckMetricsImports(t *testing.T) {
+	wantFindings(t, checkMetricsImports, []ruleCase{
+		{"armon", singleFile("cluster/a.go", sourceImporting("cluster", "github.com/armon/go-metrics")), "go-metrics/compat"},
+		{"hashicorp", singleFile("cmd/rondo/a_test.go", sourceImporting("main", "github.com/hashicorp/go-metrics/prometheus")), "go-metrics/compat"},
+		{"compat", singleFile("cluster/a.go", sourceImporting("cluster", "github.com/hashicorp/go-metrics/compat")), ""},
 	})
 }

@@ -33,7 +33,7 @@ var (
 
 // checkLinks reports Markdown links to a missing file, directory or heading, repository paths in code
 // spans that do not exist, and dead links to the manual in code, alerts and the console.
-func checkLinks(t *tree) []finding {
+func checkLinks(t *sourceTree) []finding {
 	targets := linkTargets(t)
 	var found []finding
 	for _, f := range t.files {
@@ -59,16 +59,16 @@ func checkLinks(t *tree) []finding {
 }
 
 // linkTargets returns every file and directory of the tree, and every heading as FILE#ANCHOR.
-func linkTargets(t *tree) map[string]bool {
+func linkTargets(t *sourceTree) map[string]bool {
 	targets := map[string]bool{}
 	for _, f := range t.files {
 		for name := f.path; name != "."; name = path.Dir(name) {
 			targets[name] = true
 		}
 		if strings.HasSuffix(f.path, ".md") {
-			for _, text := range plainLines(f) {
+			for _, text := range linesOutsideCodeBlocks(f) {
 				if title := strings.TrimLeft(text, "#"); title != text {
-					targets[f.path+"#"+slug(title)] = true
+					targets[f.path+"#"+headingAnchor(title)] = true
 				}
 			}
 		}
@@ -76,8 +76,8 @@ func linkTargets(t *tree) map[string]bool {
 	return targets
 }
 
-func deadLinks(f *file, targets map[string]bool) (found []finding) {
-	for line, text := range plainLines(f) {
+func deadLinks(f *sourceFile, targets map[string]bool) (found []finding) {
+	for line, text := range linesOutsideCodeBlocks(f) {
 		for _, m := range link.FindAllStringSubmatch(text, -1) {
 			to, heading, _ := strings.Cut(m[1], "#")
 			target := path.Join(f.dir, cmp.Or(to, path.Base(f.path)))
@@ -93,8 +93,8 @@ func deadLinks(f *file, targets map[string]bool) (found []finding) {
 	return found
 }
 
-func deadPaths(f *file, targets map[string]bool) (found []finding) {
-	for line, text := range plainLines(f) {
+func deadPaths(f *sourceFile, targets map[string]bool) (found []finding) {
+	for line, text := range linesOutsideCodeBlocks(f) {
 		for _, m := range ownPath.FindAllStringSubmatch(text, -1) {
 			top, _, _ := strings.Cut(m[1], "/")
 			if name := strings.TrimRight(m[1], "/."); slices.Contains(topLevel, top) && !targets[name] {
@@ -150,7 +150,7 @@ func TestNoDeadLinks(t *testing.T) {
 
 // crawlManual requests everything that can be reached from the served index and from the released
 // links. It also reports pages that the index does not lead to.
-func crawlManual(t *testing.T, repository *tree, released []string) {
+func crawlManual(t *testing.T, repository *sourceTree, released []string) {
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { manual.Serve(w, r, "test") }))
 	defer server.Close()
 	root := server.URL + manual.Path + "/"
@@ -208,8 +208,8 @@ func crawlManual(t *testing.T, repository *tree, released []string) {
 	}
 }
 
-// plainLines returns the lines of a page outside its blocks of code, by number.
-func plainLines(f *file) map[int]string {
+// linesOutsideCodeBlocks returns the lines of a page outside its blocks of code, by number.
+func linesOutsideCodeBlocks(f *sourceFile) map[int]string {
 	lines := map[int]string{}
 	number, code := 0, false
 	for text := range strings.Lines(string(f.source)) {
@@ -224,20 +224,20 @@ func plainLines(f *file) map[int]string {
 	return lines
 }
 
-// slug returns the anchor that GitHub generates for a heading.
-func slug(title string) string {
+// headingAnchor returns the anchor that GitHub generates for a heading.
+func headingAnchor(title string) string {
 	title = linkText.ReplaceAllString(strings.TrimSpace(title), "$1")
 	return strings.ReplaceAll(notSlug.ReplaceAllString(strings.ToLower(title), ""), " ", "-")
 }
 
-func TestLinksBreaks(t *testing.T) {
+func TestCheckLinks(t *testing.T) {
 	pages := func(text string) map[string]string {
 		return map[string]string{"README.md": text, "cluster/RAFT.md": "# Raft: traps, and `reasons`\n```\n# no heading\n```\n", "cluster/a.go": "package cluster\n"}
 	}
 	message := func(text string) map[string]string {
 		return map[string]string{manualDir + "/runbook.md": "## Node down\n", "cluster/a.go": "package cluster\n\nconst a = `see " + text + "`\n"}
 	}
-	breaks(t, checkLinks, []sample{
+	wantFindings(t, checkLinks, []ruleCase{
 		{"a page that is gone", pages("Read\n[it](cluster/OLD.md).\n"), "README.md:2: links to cluster/OLD.md, which is not there"},
 		{"a heading that is gone", pages("[it](cluster/RAFT.md#reads)\n"), "and there is no such heading"},
 		{"a heading in code", pages("[it](cluster/RAFT.md#no-heading)\n"), "and there is no such heading"},

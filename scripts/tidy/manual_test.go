@@ -20,7 +20,7 @@ const (
 var generatedPages = []string{manualDir + "/event-types.md", manualDir + "/permissions.md", manualDir + "/settings.md"}
 
 // checkManualSize reports too many pages or words. It counts words as wc -w does.
-func checkManualSize(t *tree) []finding {
+func checkManualSize(t *sourceTree) []finding {
 	pages, words := 0, 0
 	for _, f := range t.files {
 		if strings.HasSuffix(f.path, ".md") && !slices.Contains(generatedPages, f.path) {
@@ -41,12 +41,12 @@ var (
 
 // checkManualHistory reports release history in user pages other than versions.md. Code blocks are
 // exempt, because sample output contains hexadecimal ids.
-func checkManualHistory(t *tree) (found []finding) {
+func checkManualHistory(t *sourceTree) (found []finding) {
 	for _, f := range t.files {
 		if f.path != "README.md" && (f.dir != manualDir || path.Ext(f.path) != ".md") || path.Base(f.path) == "versions.md" {
 			continue
 		}
-		for line, text := range plainLines(f) {
+		for line, text := range linesOutsideCodeBlocks(f) {
 			for _, match := range slices.Concat(sinceLevel.FindAllString(text, -1), commitHash.FindAllString(text, -1)) {
 				if strings.ContainsAny(match, "abcdef") && strings.ContainsAny(match, "0123456789") { // not a number or a word
 					found = append(found, finding{f.path, line, fmt.Sprintf("%q is release history: describe the current version, or move it to versions.md", match)})
@@ -57,26 +57,26 @@ func checkManualHistory(t *tree) (found []finding) {
 	return found
 }
 
-func TestManualSizeBreaks(t *testing.T) {
+func TestCheckManualSize(t *testing.T) {
 	pages := func(n int) map[string]string {
-		files := one(generatedPages[0], strings.Repeat("word ", maxWords))
+		files := singleFile(generatedPages[0], strings.Repeat("word ", maxWords))
 		for i := range n {
 			files[fmt.Sprintf("cluster/%d.md", i)] = "word"
 		}
 		return files
 	}
-	breaks(t, checkManualSize, []sample{
+	wantFindings(t, checkManualSize, []ruleCase{
 		{"too many pages", pages(maxPages + 1), "36 pages"},
-		{"too many words", one("README.md", strings.Repeat("word ", maxWords+1)), "60001 words"},
+		{"too many words", singleFile("README.md", strings.Repeat("word ", maxWords+1)), "60001 words"},
 		{"at the limit", pages(maxPages), ""},
 	})
 }
 
-func TestManualHistoryBreaks(t *testing.T) {
-	breaks(t, checkManualHistory, []sample{
-		{"a commit", one(manualDir+"/api.md", "Fixed in `c72def6`.\n"), `api.md:1: "c72def6"`},
-		{"a feature level", one("README.md", "From feature level 7, it waits.\n"), `"From feature level 7"`},
-		{"the page of versions", one(manualDir+"/versions.md", "`c72def6`, from feature level 8\n"), ""},
-		{"a number and a word", one(manualDir+"/api.md", "1048576 bytes were defaced.\n"), ""},
+func TestCheckManualHistory(t *testing.T) {
+	wantFindings(t, checkManualHistory, []ruleCase{
+		{"a commit", singleFile(manualDir+"/api.md", "Fixed in `c72def6`.\n"), `api.md:1: "c72def6"`},
+		{"a feature level", singleFile("README.md", "From feature level 7, it waits.\n"), `"From feature level 7"`},
+		{"the page of versions", singleFile(manualDir+"/versions.md", "`c72def6`, from feature level 8\n"), ""},
+		{"a number and a word", singleFile(manualDir+"/api.md", "1048576 bytes were defaced.\n"), ""},
 	})
 }

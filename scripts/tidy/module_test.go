@@ -13,15 +13,15 @@ import (
 	"golang.org/x/mod/semver"
 )
 
-// A pin is a module version known to work with the other pins; the latest versions do not build
+// A pinnedVersion is a module version known to work with the other pins; the latest versions do not build
 // together. To upgrade one, update it here and run the full test suite.
-type pin struct {
+type pinnedVersion struct {
 	version string
 	orOlder bool
 	why     string
 }
 
-var pins = map[string]pin{
+var pins = map[string]pinnedVersion{
 	"github.com/hashicorp/raft":           {version: "v1.7.3", why: "v1.8.0 needs go-metrics v0.7.0, which raft-boltdb cannot build with"},
 	"github.com/hashicorp/raft-boltdb/v2": {version: "v2.3.1", why: "tested with the pinned versions of raft and bbolt"},
 	"github.com/hashicorp/memberlist":     {version: "v0.6.0", why: "v0.7.0 needs go-metrics v0.7.0, which raft-boltdb cannot build with"},
@@ -30,8 +30,8 @@ var pins = map[string]pin{
 }
 
 // checkPins reports pinned modules that are missing, replaced or at another version.
-func checkPins(t *tree) []finding {
-	i := slices.IndexFunc(t.files, func(f *file) bool { return f.path == "go.mod" })
+func checkPins(t *sourceTree) []finding {
+	i := slices.IndexFunc(t.files, func(f *sourceFile) bool { return f.path == "go.mod" })
 	if i < 0 {
 		return []finding{{"go.mod", 0, "the file is missing"}}
 	}
@@ -66,7 +66,7 @@ func checkPins(t *tree) []finding {
 var topLevel = []string{"cmd", "fsm", "cluster", "httpapi", "rotation", "deploy", "scripts", "go.mod", "go.sum", "README.md"}
 
 // checkTopLevel reports top-level entries that are not in topLevel.
-func checkTopLevel(t *tree) []finding {
+func checkTopLevel(t *sourceTree) []finding {
 	var found []finding
 	seen := map[string]bool{}
 	for _, f := range t.files {
@@ -79,12 +79,12 @@ func checkTopLevel(t *tree) []finding {
 	return found
 }
 
-// workplacePaths matches directories that exist only on development machines. The strings are
+// machinePaths matches directories that exist only on development machines. The strings are
 // split so that this file does not match.
-var workplacePaths = regexp.MustCompile(`(^|[^\w.-])/(` + strings.Join([]string{"wo" + "rk/", "tmp/bri" + "ef", "tmp/bash" + "_jobs"}, "|") + `)`)
+var machinePaths = regexp.MustCompile(`(^|[^\w.-])/(` + strings.Join([]string{"wo" + "rk/", "tmp/bri" + "ef", "tmp/bash" + "_jobs"}, "|") + `)`)
 
-// checkWorkplacePaths reports machine-specific paths.
-func checkWorkplacePaths(t *tree) []finding {
+// checkMachinePaths reports machine-specific paths.
+func checkMachinePaths(t *sourceTree) []finding {
 	var found []finding
 	for _, f := range t.files {
 		if bytes.IndexByte(f.source[:min(len(f.source), 8000)], 0) >= 0 {
@@ -93,7 +93,7 @@ func checkWorkplacePaths(t *tree) []finding {
 		number := 0
 		for line := range bytes.Lines(f.source) {
 			number++
-			if at := workplacePaths.FindSubmatch(bytes.TrimSuffix(line, []byte("\n"))); at != nil {
+			if at := machinePaths.FindSubmatch(bytes.TrimSuffix(line, []byte("\n"))); at != nil {
 				found = append(found, finding{f.path, number, fmt.Sprintf("the path /%s is specific to one machine: make it relative to the checkout", at[2])})
 			}
 		}
@@ -101,7 +101,7 @@ func checkWorkplacePaths(t *tree) []finding {
 	return found
 }
 
-func TestPinsBreaks(t *testing.T) {
+func TestCheckPins(t *testing.T) {
 	source := func(old, new string) map[string]string {
 		var b strings.Builder
 		b.WriteString("module " + modulePath + "\n\nrequire (\n")
@@ -109,35 +109,35 @@ func TestPinsBreaks(t *testing.T) {
 			b.WriteString("\t" + path + " " + pins[path].version + "\n")
 		}
 		b.WriteString(")\n")
-		return one("go.mod", strings.Replace(b.String(), old, new, 1))
+		return singleFile("go.mod", strings.Replace(b.String(), old, new, 1))
 	}
-	breaks(t, checkPins, []sample{
+	wantFindings(t, checkPins, []ruleCase{
 		{"newer raft", source("raft v1.7.3", "raft v1.7.4"), "hashicorp/raft v1.7.4 is pinned to v1.7.3"},
 		{"older bbolt", source("bbolt v1.5.0", "bbolt v1.4.0"), "bbolt v1.4.0 is pinned to v1.5.0"},
 		{"newer metrics", source("go-metrics v0.6.1", "go-metrics v0.7.0"), "go-metrics v0.7.0 is pinned to v0.6.1"},
 		{"no memberlist", source("\tgithub.com/hashicorp/memberlist v0.6.0\n", ""), "memberlist v0.6.0 is not required"},
 		{"replace", source("\n)\n", "\n)\n\nreplace github.com/hashicorp/raft => ../raft\n"), "go.mod:11: replace"},
-		{"no go.mod", one("README.md", ""), "the file is missing"},
+		{"no go.mod", singleFile("README.md", ""), "the file is missing"},
 		{"older metrics", source("go-metrics v0.6.1", "go-metrics v0.5.4"), ""},
 		{"as pinned", source("", ""), ""},
 	})
 }
 
-func TestTopLevelBreaks(t *testing.T) {
-	breaks(t, checkTopLevel, []sample{
-		{"folder", one("internal/a.go", "package internal\n"), "internal: the top level is fixed"},
-		{"file", one("Makefile", ""), "Makefile: the top level is fixed"},
+func TestCheckTopLevel(t *testing.T) {
+	wantFindings(t, checkTopLevel, []ruleCase{
+		{"folder", singleFile("internal/a.go", "package internal\n"), "internal: the top level is fixed"},
+		{"file", singleFile("Makefile", ""), "Makefile: the top level is fixed"},
 		{"as it is", map[string]string{"fsm/a.go": "package fsm\n", "go.mod": "", ".gitignore": "", ".ci/run": ""}, ""},
 	})
 }
 
-func TestWorkplacePathsBreaks(t *testing.T) {
+func TestCheckMachinePaths(t *testing.T) {
 	home := "/" + "wo" + "rk/"
-	breaks(t, checkWorkplacePaths, []sample{
-		{"in a comment", one("fsm/a.go", "package fsm\n\n// See "+home+"shared.\n"), "fsm/a.go:3: the path"},
-		{"at the start of a line", one("README.md", home+"\n"), "README.md:1: the path"},
-		{"brief", one("scripts/a", "cat /tmp/bri"+"ef/a\n"), "scripts/a:1: the path"},
-		{"part of another path", one("README.md", "net"+home+"item and ../shared/data\n"), ""},
-		{"not a text", one("deploy/a.bin", "\x00 "+home), ""},
+	wantFindings(t, checkMachinePaths, []ruleCase{
+		{"in a comment", singleFile("fsm/a.go", "package fsm\n\n// See "+home+"shared.\n"), "fsm/a.go:3: the path"},
+		{"at the start of a line", singleFile("README.md", home+"\n"), "README.md:1: the path"},
+		{"brief", singleFile("scripts/a", "cat /tmp/bri"+"ef/a\n"), "scripts/a:1: the path"},
+		{"part of another path", singleFile("README.md", "net"+home+"item and ../shared/data\n"), ""},
+		{"not a text", singleFile("deploy/a.bin", "\x00 "+home), ""},
 	})
 }

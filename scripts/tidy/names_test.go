@@ -18,9 +18,9 @@ const packageCommentLines = 3
 
 // checkNames reports packages, directories and Go files whose name contains a banned word, as in
 // http_utils.go.
-func checkNames(t *tree) []finding {
+func checkNames(t *sourceTree) []finding {
 	var found []finding
-	cure := func(name string) string { return "the name " + name + " is too generic: name it after its contents" }
+	advice := func(name string) string { return "the name " + name + " is too generic: name it after its contents" }
 	banned := func(name string) string {
 		for word := range strings.FieldsFuncSeq(name, func(r rune) bool { return r == '_' || r == '-' || r == '.' }) {
 			if slices.Contains(bannedNames, word) {
@@ -30,18 +30,18 @@ func checkNames(t *tree) []finding {
 		return ""
 	}
 	folders := map[string]bool{}
-	for _, f := range t.goFiles(func(*file) bool { return true }) {
+	for _, f := range t.goFiles(func(*sourceFile) bool { return true }) {
 		if word := banned(strings.TrimSuffix(path.Base(f.path), ".go")); word != "" {
-			found = append(found, finding{f.path, 0, cure(word)})
+			found = append(found, finding{f.path, 0, advice(word)})
 		}
 		if folders[f.dir] {
 			continue
 		}
 		folders[f.dir] = true
 		if word := banned(path.Base(f.dir)); word != "" {
-			found = append(found, finding{f.dir, 0, cure(word)})
+			found = append(found, finding{f.dir, 0, advice(word)})
 		} else if word := banned(f.ast.Name.Name); word != "" {
-			found = append(found, t.at(f, f.ast.Name.Pos(), "%s", cure(word)))
+			found = append(found, t.findingAt(f, f.ast.Name.Pos(), "%s", advice(word)))
 		}
 	}
 	return found
@@ -49,12 +49,12 @@ func checkNames(t *tree) []finding {
 
 // checkPackageComments reports package comments shorter than three lines. A package comment
 // should give the purpose, what is out of scope, and a reading order.
-func checkPackageComments(t *tree) []finding {
+func checkPackageComments(t *sourceTree) []finding {
 	var found []finding
 	for dir, files := range t.packages() {
 		most := 0
 		for _, f := range files {
-			if f.ast.Doc != nil && (f.production() || allTests(files)) {
+			if f.ast.Doc != nil && (f.isProduction() || areAllTestFiles(files)) {
 				most = max(most, t.line(f.ast.Doc.End())-t.line(f.ast.Doc.Pos())+1)
 			}
 		}
@@ -65,37 +65,37 @@ func checkPackageComments(t *tree) []finding {
 	return found
 }
 
-func allTests(files []*file) bool {
-	return !slices.ContainsFunc(files, func(f *file) bool { return f.production() })
+func areAllTestFiles(files []*sourceFile) bool {
+	return !slices.ContainsFunc(files, func(f *sourceFile) bool { return f.isProduction() })
 }
 
-// toldByInterface lists methods that need no comment because a well-known interface defines
+// documentedByInterface lists methods that need no comment because a well-known interface defines
 // their contract.
-var toldByInterface = []string{
+var documentedByInterface = []string{
 	"Error", "Unwrap", "Is", "As", "String", "Len", "Less", "Swap",
 	"MarshalText", "UnmarshalText", "MarshalJSON", "UnmarshalJSON", "MarshalCBOR", "UnmarshalCBOR",
 }
 
 // checkDocComments reports exported names without a doc comment.
-func checkDocComments(t *tree) []finding {
+func checkDocComments(t *sourceTree) []finding {
 	var found []finding
-	library := func(f *file) bool {
-		return f.production() && f.ast.Name.Name != "main" && !ast.IsGenerated(f.ast)
+	library := func(f *sourceFile) bool {
+		return f.isProduction() && f.ast.Name.Name != "main" && !ast.IsGenerated(f.ast)
 	}
-	told := documentedTypes(t)
+	isDocumented := documentedTypes(t)
 	for _, f := range t.goFiles(library) {
 		undocumented := func(name *ast.Ident) {
-			found = append(found, t.at(f, name.Pos(), "%s has no comment: document its contract (callers, concurrency, units, limits, errors)", name.Name))
+			found = append(found, t.findingAt(f, name.Pos(), "%s has no comment: document its contract (callers, concurrency, units, limits, errors)", name.Name))
 		}
 		for _, decl := range f.ast.Decls {
 			switch d := decl.(type) {
 			case *ast.FuncDecl:
-				public := d.Recv == nil || ast.IsExported(receiverName(d)) && !slices.Contains(toldByInterface, d.Name.Name)
+				public := d.Recv == nil || ast.IsExported(receiverName(d)) && !slices.Contains(documentedByInterface, d.Name.Name)
 				if d.Doc == nil && d.Name.IsExported() && public {
 					undocumented(d.Name)
 				}
 			case *ast.GenDecl:
-				for _, name := range undocumentedIn(d, func(typ string) bool { return told[f.dir+"."+typ] }) {
+				for _, name := range undocumentedIn(d, func(typ string) bool { return isDocumented[f.dir+"."+typ] }) {
 					undocumented(name)
 				}
 			}
@@ -105,24 +105,24 @@ func checkDocComments(t *tree) []finding {
 }
 
 // documentedTypes returns the types with a comment, as folder.Type.
-func documentedTypes(t *tree) map[string]bool {
-	told := map[string]bool{}
-	for _, f := range t.goFiles((*file).production) {
+func documentedTypes(t *sourceTree) map[string]bool {
+	isDocumented := map[string]bool{}
+	for _, f := range t.goFiles((*sourceFile).isProduction) {
 		for _, decl := range f.ast.Decls {
 			if d, ok := decl.(*ast.GenDecl); ok && d.Tok == token.TYPE {
 				for _, spec := range d.Specs {
 					spec := spec.(*ast.TypeSpec)
-					told[f.dir+"."+spec.Name.Name] = d.Doc != nil || spec.Doc != nil || spec.Comment != nil
+					isDocumented[f.dir+"."+spec.Name.Name] = d.Doc != nil || spec.Doc != nil || spec.Comment != nil
 				}
 			}
 		}
 	}
-	return told
+	return isDocumented
 }
 
 // undocumentedIn returns the exported names in d that lack a comment. A comment on a group
 // covers all its members, and a comment on a type covers its constants.
-func undocumentedIn(d *ast.GenDecl, told func(typ string) bool) []*ast.Ident {
+func undocumentedIn(d *ast.GenDecl, isDocumented func(typ string) bool) []*ast.Ident {
 	if d.Doc != nil {
 		return nil
 	}
@@ -136,7 +136,7 @@ func undocumentedIn(d *ast.GenDecl, told func(typ string) bool) []*ast.Ident {
 			}
 		case *ast.ValueSpec:
 			if typ, ok := spec.Type.(*ast.Ident); ok {
-				valuesTold = d.Tok == token.CONST && told(typ.Name)
+				valuesTold = d.Tok == token.CONST && isDocumented(typ.Name)
 			} else if len(spec.Values) > 0 {
 				valuesTold = false // a new value, not an implicit repetition
 			}
@@ -154,9 +154,9 @@ func undocumentedIn(d *ast.GenDecl, told func(typ string) bool) []*ast.Ident {
 }
 
 // checkFormat reports files that gofmt would change.
-func checkFormat(t *tree) []finding {
+func checkFormat(t *sourceTree) []finding {
 	var found []finding
-	for _, f := range t.goFiles(func(*file) bool { return true }) {
+	for _, f := range t.goFiles(func(*sourceFile) bool { return true }) {
 		formatted, err := format.Source(f.source)
 		switch {
 		case err != nil:
@@ -177,34 +177,34 @@ func firstDifference(a, b []byte) int {
 	return 1 + bytes.Count(a[:min(len(a), len(b))], []byte("\n"))
 }
 
-func TestNamesBreaks(t *testing.T) {
-	cases := []sample{
-		{"part of a file's name", one("httpapi/http_utils.go", "package httpapi\n"), "httpapi/http_utils.go: the name utils is too generic"},
-		{"a test file", one("httpapi/helpers_test.go", "package httpapi\n"), "the name helpers"},
-		{"a package in another folder", one("httpapi/a.go", "package models\n"), "httpapi/a.go:1: the name models"},
-		{"a word with one inside", one("fsm/conversation_typeset.go", "package fsm\n"), ""},
+func TestCheckNames(t *testing.T) {
+	cases := []ruleCase{
+		{"part of a file's name", singleFile("httpapi/http_utils.go", "package httpapi\n"), "httpapi/http_utils.go: the name utils is too generic"},
+		{"a test file", singleFile("httpapi/helpers_test.go", "package httpapi\n"), "the name helpers"},
+		{"a package in another folder", singleFile("httpapi/a.go", "package models\n"), "httpapi/a.go:1: the name models"},
+		{"a word with one inside", singleFile("fsm/conversation_typeset.go", "package fsm\n"), ""},
 	}
 	for _, name := range bannedNames {
 		cases = append(cases,
-			sample{"file " + name, one("fsm/"+name+".go", "package fsm\n"), "the name " + name},
-			sample{"folder " + name, one("fsm/"+name+"/a.go", "package "+name+"\n"), "fsm/" + name + ": the name " + name})
+			ruleCase{"file " + name, singleFile("fsm/"+name+".go", "package fsm\n"), "the name " + name},
+			ruleCase{"folder " + name, singleFile("fsm/"+name+"/a.go", "package "+name+"\n"), "fsm/" + name + ": the name " + name})
 	}
-	breaks(t, checkNames, cases)
+	wantFindings(t, checkNames, cases)
 }
 
-func TestPackageCommentsBreaks(t *testing.T) {
-	breaks(t, checkPackageComments, []sample{
-		{"none", one("fsm/a.go", "package fsm\n"), "fsm: the package comment has fewer than three lines"},
-		{"two lines", one("fsm/a.go", "// Package fsm is\n// short.\npackage fsm\n"), "fewer than three lines"},
+func TestCheckPackageComments(t *testing.T) {
+	wantFindings(t, checkPackageComments, []ruleCase{
+		{"none", singleFile("fsm/a.go", "package fsm\n"), "fsm: the package comment has fewer than three lines"},
+		{"two lines", singleFile("fsm/a.go", "// Package fsm is\n// short.\npackage fsm\n"), "fewer than three lines"},
 		{"in a test", map[string]string{"fsm/a.go": "package fsm\n", "fsm/a_test.go": "// 1\n// 2\n// 3\npackage fsm\n"}, "fewer than three lines"},
 		{"three lines", map[string]string{"fsm/a.go": "package fsm\n", "fsm/doc.go": "// 1\n// 2\n// 3\npackage fsm\n"}, ""},
-		{"only tests", one("scripts/e2e/a_test.go", "// 1\n// 2\n// 3\npackage e2e\n"), ""},
+		{"only tests", singleFile("scripts/e2e/a_test.go", "// 1\n// 2\n// 3\npackage e2e\n"), ""},
 	})
 }
 
-func TestDocCommentsBreaks(t *testing.T) {
-	source := func(text string) map[string]string { return one("fsm/a.go", "package fsm\n\n"+text+"\n") }
-	breaks(t, checkDocComments, []sample{
+func TestCheckDocComments(t *testing.T) {
+	source := func(text string) map[string]string { return singleFile("fsm/a.go", "package fsm\n\n"+text+"\n") }
+	wantFindings(t, checkDocComments, []ruleCase{
 		{"function", source("func F() {}"), "fsm/a.go:3: F has no comment"},
 		{"method", source("// T is.\ntype T int\n\nfunc (t T) M() {}"), "fsm/a.go:6: M has no comment"},
 		{"type", source("type T int"), "T has no comment"},
@@ -215,15 +215,15 @@ func TestDocCommentsBreaks(t *testing.T) {
 		{"one of two", source("var (\n\t// A is.\n\tA int\n\tB int\n)"), "B has no comment"},
 
 		{"all told", source("// F does.\nfunc F() {}\n\n// Limits.\nconst (\n\tA = 1\n\tB = 2\n)\n\nvar V int // is\n\ntype t int\n\nfunc (t) Size() int { return 0 }\n\n// T is.\ntype T int\n\nfunc (T) String() string { return `` }\n\nconst (\n\tC T = iota\n\tD\n)"), ""},
-		{"a command", one("cmd/rondo/a.go", "package main\n\nfunc F() {}\n"), ""},
-		{"a test", one("fsm/a_test.go", "package fsm\n\nfunc F() {}\n"), ""},
+		{"a command", singleFile("cmd/rondo/a.go", "package main\n\nfunc F() {}\n"), ""},
+		{"a test", singleFile("fsm/a_test.go", "package fsm\n\nfunc F() {}\n"), ""},
 	})
 }
 
-func TestFormatBreaks(t *testing.T) {
-	breaks(t, checkFormat, []sample{
-		{"spaces", one("fsm/a.go", "package fsm\n\nvar a  int\n"), "fsm/a.go:3: not formatted: run gofmt -w fsm/a.go"},
-		{"no last newline", one("fsm/a.go", "package fsm"), "fsm/a.go:1: not formatted"},
-		{"right", one("fsm/a.go", "package fsm\n\nvar a int\n"), ""},
+func TestCheckFormat(t *testing.T) {
+	wantFindings(t, checkFormat, []ruleCase{
+		{"spaces", singleFile("fsm/a.go", "package fsm\n\nvar a  int\n"), "fsm/a.go:3: not formatted: run gofmt -w fsm/a.go"},
+		{"no last newline", singleFile("fsm/a.go", "package fsm"), "fsm/a.go:1: not formatted"},
+		{"right", singleFile("fsm/a.go", "package fsm\n\nvar a int\n"), ""},
 	})
 }

@@ -39,25 +39,25 @@ var impureTime = []string{
 	"LoadLocation", "Local",
 }
 
-func pureFiles(t *tree) []*file {
-	return t.goFiles(func(f *file) bool { return f.production() && isPure(f.dir) })
+func pureFiles(t *sourceTree) []*sourceFile {
+	return t.goFiles(func(f *sourceFile) bool { return f.isProduction() && isPure(f.dir) })
 }
 
 func isPure(dir string) bool {
 	room, _, _ := strings.Cut(dir, "/")
-	return (room == "rotation" || room == "fsm") && impure[dir] == "" && !besideState(dir)
+	return (room == "rotation" || room == "fsm") && impure[dir] == "" && !isOutsideApply(dir)
 }
 
-// pureTyped type-checks the pure packages. It reports those that fail, because the typed rules
+// typeCheckPurePackages type-checks the pure packages. It reports those that fail, because the typed rules
 // would silently skip them.
-func pureTyped(t *tree) (checked []*typed, found []finding) {
+func typeCheckPurePackages(t *sourceTree) (checked []*typedPackage, found []finding) {
 	dirs := map[string]bool{}
 	for _, f := range pureFiles(t) {
 		if dirs[f.dir] {
 			continue
 		}
 		dirs[f.dir] = true
-		p := t.check(f.dir)
+		p := t.typeCheck(f.dir)
 		if p.err != nil {
 			found = append(found, finding{f.dir, 0, "does not type-check, so determinism cannot be verified: " + p.err.Error()})
 			continue
@@ -68,24 +68,24 @@ func pureTyped(t *tree) (checked []*typed, found []finding) {
 }
 
 // checkPureImports reports imports that are not in pureImports.
-func checkPureImports(t *tree) []finding {
+func checkPureImports(t *sourceTree) []finding {
 	var found []finding
 	for _, f := range pureFiles(t) {
 		for _, spec := range f.ast.Imports {
 			name := importOf(spec)
-			_, ours := ownDir(name)
+			_, ours := moduleDirOf(name)
 			switch {
 			case ours || slices.Contains(pureImports, name):
 			case name == "reflect" && (f.path == registryFile || f.path == semanticsFile):
 			case name == "reflect":
-				found = append(found, t.at(f, spec.Pos(), "reflect is for the registry (%s) only: use concrete types or a type parameter", registryFile))
-			case name == "maps" && t.excused(f, spec.Pos(), "ordered"):
+				found = append(found, t.findingAt(f, spec.Pos(), "reflect is for the registry (%s) only: use concrete types or a type parameter", registryFile))
+			case name == "maps" && t.useDirective(f, spec.Pos(), "ordered"):
 			case name == "maps":
-				found = append(found, t.at(f, spec.Pos(), "map iteration order differs between nodes: use a sorted slice or a Table, or end the line with //tidy:ordered reason"))
+				found = append(found, t.findingAt(f, spec.Pos(), "map iteration order differs between nodes: use a sorted slice or a Table, or end the line with //tidy:ordered reason"))
 			case name == "sync" || name == "sync/atomic" || name == "context":
-				found = append(found, t.at(f, spec.Pos(), "%s is pure and runs on one goroutine: keep %s in cluster", f.room(), name))
+				found = append(found, t.findingAt(f, spec.Pos(), "%s is pure and runs on one goroutine: keep %s in cluster", f.topLevelDir(), name))
 			default:
-				found = append(found, t.at(f, spec.Pos(), "%s is pure and may not import %s: compute the value in cluster or httpapi and send it in the command", f.room(), name))
+				found = append(found, t.findingAt(f, spec.Pos(), "%s is pure and may not import %s: compute the value in cluster or httpapi and send it in the command", f.topLevelDir(), name))
 			}
 		}
 	}
@@ -93,19 +93,19 @@ func checkPureImports(t *tree) []finding {
 }
 
 // checkPureCalls reports uses of the clock or the local time zone.
-func checkPureCalls(t *tree) []finding {
+func checkPureCalls(t *sourceTree) []finding {
 	var found []finding
 	for _, f := range pureFiles(t) {
 		utc := map[ast.Expr]bool{} // calls whose result is converted with UTC()
 		ast.Inspect(f.ast, func(n ast.Node) bool {
 			switch n := n.(type) {
 			case *ast.SelectorExpr:
-				pkg, name := f.selected(n)
+				pkg, name := f.resolveSelector(n)
 				switch {
 				case pkg == "time" && slices.Contains(impureTime, name):
-					found = append(found, t.at(f, n.Pos(), "%s is pure and may not use time.%s: use the state's current time (milliseconds), which comes from the leader's timestamp on each entry", f.room(), name))
+					found = append(found, t.findingAt(f, n.Pos(), "%s is pure and may not use time.%s: use the state's current time (milliseconds), which comes from the leader's timestamp on each entry", f.topLevelDir(), name))
 				case pkg == "" && n.Sel.Name == "Local":
-					found = append(found, t.at(f, n.Pos(), "%s is pure and may not use the machine's time zone: use UTC()", f.room()))
+					found = append(found, t.findingAt(f, n.Pos(), "%s is pure and may not use the machine's time zone: use UTC()", f.topLevelDir()))
 				}
 				if n.Sel.Name == "UTC" {
 					utc[n.X] = true
@@ -115,9 +115,9 @@ func checkPureCalls(t *tree) []finding {
 				if !ok {
 					return true
 				}
-				pkg, name := f.selected(selector)
+				pkg, name := f.resolveSelector(selector)
 				if pkg == "time" && strings.HasPrefix(name, "Unix") && !utc[n] {
-					found = append(found, t.at(f, n.Pos(), "time.%s is in the machine's time zone: write time.%s(...).UTC()", name, name))
+					found = append(found, t.findingAt(f, n.Pos(), "time.%s is in the machine's time zone: write time.%s(...).UTC()", name, name))
 				}
 			}
 			return true
@@ -127,7 +127,7 @@ func checkPureCalls(t *tree) []finding {
 }
 
 // checkPureConcurrency reports goroutines, select statements and channels.
-func checkPureConcurrency(t *tree) []finding {
+func checkPureConcurrency(t *sourceTree) []finding {
 	var found []finding
 	for _, f := range pureFiles(t) {
 		ast.Inspect(f.ast, func(n ast.Node) bool {
@@ -145,7 +145,7 @@ func checkPureConcurrency(t *tree) []finding {
 				}
 			}
 			if what != "" {
-				found = append(found, t.at(f, n.Pos(), "%s is pure and may not %s: return a value, and handle concurrency in package cluster", f.room(), what))
+				found = append(found, t.findingAt(f, n.Pos(), "%s is pure and may not %s: return a value, and handle concurrency in package cluster", f.topLevelDir(), what))
 			}
 			return what == ""
 		})
@@ -155,8 +155,8 @@ func checkPureConcurrency(t *tree) []finding {
 
 // checkPureFloats reports float and complex types, literals and conversions, which may round
 // differently on another architecture.
-func checkPureFloats(t *tree) []finding {
-	checked, found := pureTyped(t)
+func checkPureFloats(t *sourceTree) []finding {
+	checked, found := typeCheckPurePackages(t)
 	for _, p := range checked {
 		for _, f := range p.files {
 			last := 0
@@ -166,7 +166,7 @@ func checkPureFloats(t *tree) []finding {
 					return true
 				}
 				last = t.line(e.Pos())
-				found = append(found, t.at(f, e.Pos(), "%s is pure and may not use floats, whose rounding varies by architecture: use int64 with the unit in the name (ms, permille)", f.room()))
+				found = append(found, t.findingAt(f, e.Pos(), "%s is pure and may not use floats, whose rounding varies by architecture: use int64 with the unit in the name (ms, permille)", f.topLevelDir()))
 				return true
 			})
 		}
@@ -186,20 +186,20 @@ func isFloat(info *types.Info, e ast.Expr) bool {
 	return ok && basic.Info()&(types.IsFloat|types.IsComplex) != 0
 }
 
-// checkPureOrder reports iteration over a map, including through reflection.
-func checkPureOrder(t *tree) []finding {
-	checked, found := pureTyped(t)
+// checkPureMapIteration reports iteration over a map, including through reflection.
+func checkPureMapIteration(t *sourceTree) []finding {
+	checked, found := typeCheckPurePackages(t)
 	for _, p := range checked {
 		for _, f := range p.files {
 			ast.Inspect(f.ast, func(n ast.Node) bool {
 				switch n := n.(type) {
 				case *ast.RangeStmt:
-					if mayBeMap(p.info.TypeOf(n.X)) && !t.excused(f, n.Pos(), "ordered") {
-						found = append(found, t.at(f, n.Pos(), "range over a map has a different order on each node: use a sorted slice or a Table, or end the line with //tidy:ordered reason"))
+					if mayBeMap(p.info.TypeOf(n.X)) && !t.useDirective(f, n.Pos(), "ordered") {
+						found = append(found, t.findingAt(f, n.Pos(), "range over a map has a different order on each node: use a sorted slice or a Table, or end the line with //tidy:ordered reason"))
 					}
 				case *ast.SelectorExpr:
 					if s := p.info.Selections[n]; s != nil && s.Obj().Pkg() != nil && s.Obj().Pkg().Path() == "reflect" && (n.Sel.Name == "MapRange" || n.Sel.Name == "MapKeys") {
-						found = append(found, t.at(f, n.Pos(), "%s has a different order on each node: use a sorted slice or a Table", n.Sel.Name))
+						found = append(found, t.findingAt(f, n.Pos(), "%s has a different order on each node: use a sorted slice or a Table", n.Sel.Name))
 					}
 				}
 				return true
@@ -240,48 +240,48 @@ func termsMayBeMap(constraint *types.Interface) bool {
 	return false
 }
 
-func TestPureImportsBreaks(t *testing.T) {
-	breaks(t, checkPureImports, []sample{
-		{"os", one("fsm/a.go", importing("fsm", "os")), "fsm/a.go:3: fsm is pure and may not import os"},
-		{"math/rand", one("rotation/a.go", importing("rotation", "math/rand")), "may not import math/rand"},
-		{"unsafe", one("rotation/a.go", importing("rotation", "unsafe")), "may not import unsafe"},
-		{"hash/maphash", one("fsm/a.go", importing("fsm", "hash/maphash")), "may not import hash/maphash"},
-		{"runtime", one("fsm/a.go", importing("fsm", "runtime")), "may not import runtime"},
-		{"sync", one("fsm/a.go", importing("fsm", "sync")), "keep sync in cluster"},
-		{"maps", one("fsm/a.go", importing("fsm", "maps")), "//tidy:ordered"},
-		{"reflect", one("fsm/other.go", importing("fsm", "reflect")), "registry"},
-		{"below fsm", one("fsm/deep/a.go", importing("deep", "log/slog")), "may not import log/slog"},
-		{"an excuse without a reason", one("fsm/a.go", "package fsm\n\nimport _ \"maps\" //tidy:ordered\n"), "//tidy:ordered"},
+func TestCheckPureImports(t *testing.T) {
+	wantFindings(t, checkPureImports, []ruleCase{
+		{"os", singleFile("fsm/a.go", sourceImporting("fsm", "os")), "fsm/a.go:3: fsm is pure and may not import os"},
+		{"math/rand", singleFile("rotation/a.go", sourceImporting("rotation", "math/rand")), "may not import math/rand"},
+		{"unsafe", singleFile("rotation/a.go", sourceImporting("rotation", "unsafe")), "may not import unsafe"},
+		{"hash/maphash", singleFile("fsm/a.go", sourceImporting("fsm", "hash/maphash")), "may not import hash/maphash"},
+		{"runtime", singleFile("fsm/a.go", sourceImporting("fsm", "runtime")), "may not import runtime"},
+		{"sync", singleFile("fsm/a.go", sourceImporting("fsm", "sync")), "keep sync in cluster"},
+		{"maps", singleFile("fsm/a.go", sourceImporting("fsm", "maps")), "//tidy:ordered"},
+		{"reflect", singleFile("fsm/other.go", sourceImporting("fsm", "reflect")), "registry"},
+		{"below fsm", singleFile("fsm/deep/a.go", sourceImporting("deep", "log/slog")), "may not import log/slog"},
+		{"an excuse without a reason", singleFile("fsm/a.go", "package fsm\n\nimport _ \"maps\" //tidy:ordered\n"), "//tidy:ordered"},
 
-		{"an excuse", one("fsm/a.go", "package fsm\n\nimport _ \"maps\" //tidy:ordered keys are sorted at once\n"), ""},
-		{"the registry", one(registryFile, importing("fsm", "reflect")), ""},
-		{"collation", one("fsm/collation/a.go", importing("collation", "sync")), ""},
-		{"a test", one("fsm/a_test.go", importing("fsm", "os")), ""},
-		{"elsewhere", one("cluster/a.go", importing("cluster", "os")), ""},
+		{"an excuse", singleFile("fsm/a.go", "package fsm\n\nimport _ \"maps\" //tidy:ordered keys are sorted at once\n"), ""},
+		{"the registry", singleFile(registryFile, sourceImporting("fsm", "reflect")), ""},
+		{"collation", singleFile("fsm/collation/a.go", sourceImporting("collation", "sync")), ""},
+		{"a test", singleFile("fsm/a_test.go", sourceImporting("fsm", "os")), ""},
+		{"elsewhere", singleFile("cluster/a.go", sourceImporting("cluster", "os")), ""},
 	})
 }
 
-func TestPureCallsBreaks(t *testing.T) {
+func TestCheckPureCalls(t *testing.T) {
 	source := func(expression string) map[string]string {
-		return one("fsm/a.go", "package fsm\n\nimport clock \"time\"\n\nvar v = "+expression+"\n")
+		return singleFile("fsm/a.go", "package fsm\n\nimport clock \"time\"\n\nvar v = "+expression+"\n")
 	}
-	cases := []sample{
+	cases := []ruleCase{
 		{"a method", source("(clock.Time{}).Local()"), "use UTC()"},
 		{"unix", source("clock.UnixMilli(1)"), "time.UnixMilli(...).UTC()"},
 		{"unix in UTC", source("clock.UnixMilli(1).UTC().Format(clock.RFC3339)"), ""},
 		{"a constant", source("clock.Second"), ""},
 	}
 	for _, name := range impureTime {
-		cases = append(cases, sample{name, source("clock." + name), "fsm/a.go:5: fsm is pure and may not use time." + name + ":"})
+		cases = append(cases, ruleCase{name, source("clock." + name), "fsm/a.go:5: fsm is pure and may not use time." + name + ":"})
 	}
-	breaks(t, checkPureCalls, cases)
+	wantFindings(t, checkPureCalls, cases)
 }
 
-func TestPureConcurrencyBreaks(t *testing.T) {
+func TestCheckPureConcurrency(t *testing.T) {
 	body := func(statement string) map[string]string {
-		return one("rotation/a.go", "package rotation\n\nfunc f() {\n\t"+statement+"\n}\n")
+		return singleFile("rotation/a.go", "package rotation\n\nfunc f() {\n\t"+statement+"\n}\n")
 	}
-	breaks(t, checkPureConcurrency, []sample{
+	wantFindings(t, checkPureConcurrency, []ruleCase{
 		{"go", body("go f()"), "rotation/a.go:4: rotation is pure and may not start goroutines"},
 		{"select", body("select {}"), "may not select"},
 		{"make", body("_ = make(chan int)"), "may not use channels"},
@@ -291,9 +291,9 @@ func TestPureConcurrencyBreaks(t *testing.T) {
 	})
 }
 
-func TestPureFloatsBreaks(t *testing.T) {
-	source := func(decls string) map[string]string { return one("fsm/a.go", "package fsm\n\n"+decls+"\n") }
-	breaks(t, checkPureFloats, []sample{
+func TestCheckPureFloats(t *testing.T) {
+	source := func(decls string) map[string]string { return singleFile("fsm/a.go", "package fsm\n\n"+decls+"\n") }
+	wantFindings(t, checkPureFloats, []ruleCase{
 		{"type", source("var x float64"), "fsm/a.go:3: fsm is pure and may not use floats"},
 		{"field", source("type T struct{ rate float32 }"), "floats"},
 		{"literal", source("const second = 1e3"), "floats"},
@@ -304,24 +304,24 @@ func TestPureFloatsBreaks(t *testing.T) {
 	})
 }
 
-func TestPureOrderBreaks(t *testing.T) {
-	source := func(over, excuse string) map[string]string {
+func TestCheckPureMapIteration(t *testing.T) {
+	source := func(over, directive string) map[string]string {
 		return map[string]string{
-			"fsm/a.go": "package fsm\n\ntype set map[string]bool\n\nfunc f[M interface{ ~map[string]int }](m M, s set, l []int) {\n\tfor range " + over + " {" + excuse + "\n\t}\n}\n",
+			"fsm/a.go": "package fsm\n\ntype set map[string]bool\n\nfunc f[M interface{ ~map[string]int }](m M, s set, l []int) {\n\tfor range " + over + " {" + directive + "\n\t}\n}\n",
 		}
 	}
-	breaks(t, checkPureOrder, []sample{
+	wantFindings(t, checkPureMapIteration, []ruleCase{
 		{"a named map", source("s", ""), "fsm/a.go:6: range over a map"},
 		{"a type parameter", source("m", ""), "range over a map"},
 		{"an excuse without a reason", source("s", " //tidy:ordered"), "range over a map"},
 		{"an excuse", source("s", " //tidy:ordered only counts"), ""},
 		{"a slice", source("l", ""), ""},
-		{"reflection", one(registryFile, "package fsm\n\nimport \"reflect\"\n\nfunc f(v reflect.Value) { v.MapKeys() }\n"), "MapKeys"},
+		{"reflection", singleFile(registryFile, "package fsm\n\nimport \"reflect\"\n\nfunc f(v reflect.Value) { v.MapKeys() }\n"), "MapKeys"},
 	})
 }
 
-// besideState reports whether dir is a part of fsm that Apply never calls. importTable enforces
+// isOutsideApply reports whether dir is a part of fsm that Apply never calls. importTable enforces
 // this.
-func besideState(dir string) bool {
-	return matches("fsm/input/...", dir) || matches("fsm/query/...", dir)
+func isOutsideApply(dir string) bool {
+	return matchesDirPattern("fsm/input/...", dir) || matchesDirPattern("fsm/query/...", dir)
 }

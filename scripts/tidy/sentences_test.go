@@ -10,16 +10,16 @@ import (
 	"strings"
 )
 
-// A sentence is a log message, with "…" for the parts that vary.
-type sentence struct {
+// A logMessage is a log message, with "…" for the parts that vary.
+type logMessage struct {
 	text string
 }
 
-// sentences returns the product's warning and error log messages, and the log calls whose
+// logMessages returns the product's warning and error log messages, and the log calls whose
 // message cannot be determined.
-func sentences(t *tree) (list []sentence, unclear []finding) {
-	for _, dir := range t.dirs() {
-		p := t.check(dir)
+func logMessages(t *sourceTree) (list []logMessage, unclear []finding) {
+	for _, dir := range t.productionDirs() {
+		p := t.typeCheck(dir)
 		if p.info == nil {
 			continue
 		}
@@ -29,8 +29,8 @@ func sentences(t *tree) (list []sentence, unclear []finding) {
 				if !ok || function.Body == nil {
 					continue
 				}
-				r := reader{t: t, p: p, f: f}
-				ast.Inspect(function.Body, r.logged)
+				r := logMessageCollector{t: t, p: p, f: f}
+				ast.Inspect(function.Body, r.collectLogCalls)
 				list, unclear = append(list, r.list...), append(unclear, r.unclear...)
 			}
 		}
@@ -38,9 +38,9 @@ func sentences(t *tree) (list []sentence, unclear []finding) {
 	return list, unclear
 }
 
-// dirs returns the directories with production code.
-func (t *tree) dirs() (list []string) {
-	for _, f := range t.goFiles(func(f *file) bool { return f.production() && f.room() != "scripts" }) {
+// productionDirs returns the directories with production code.
+func (t *sourceTree) productionDirs() (list []string) {
+	for _, f := range t.goFiles(func(f *sourceFile) bool { return f.isProduction() && f.topLevelDir() != "scripts" }) {
 		if !slices.Contains(list, f.dir) {
 			list = append(list, f.dir)
 		}
@@ -48,17 +48,17 @@ func (t *tree) dirs() (list []string) {
 	return list
 }
 
-// A reader extracts the log messages of one function.
-type reader struct {
-	t       *tree
-	p       *typed
-	f       *file
-	list    []sentence
+// A logMessageCollector extracts the log messages of one function.
+type logMessageCollector struct {
+	t       *sourceTree
+	p       *typedPackage
+	f       *sourceFile
+	list    []logMessage
 	unclear []finding
 }
 
-// logged collects the message of each Warn or Error call on an hclog.Logger.
-func (r *reader) logged(n ast.Node) bool {
+// collectLogCalls collects the message of each Warn or Error call on an hclog.Logger.
+func (r *logMessageCollector) collectLogCalls(n ast.Node) bool {
 	call, ok := n.(*ast.CallExpr)
 	if !ok || len(call.Args) == 0 {
 		return true
@@ -71,16 +71,16 @@ func (r *reader) logged(n ast.Node) bool {
 	if selection == nil || !strings.HasSuffix(selection.Recv().String(), "hclog.Logger") {
 		return true
 	}
-	if text := r.text(call.Args[0]); strings.Trim(text, "…") != "" {
+	if text := r.stringValue(call.Args[0]); strings.Trim(text, "…") != "" {
 		r.add(text)
-	} else if !r.follows(call.Args[0]) {
-		r.unclear = append(r.unclear, r.t.at(r.f, call.Pos(), "log a constant message and put variable data in fields, so that operators can search for it"))
+	} else if !r.collectFromCallee(call.Args[0]) {
+		r.unclear = append(r.unclear, r.t.findingAt(r.f, call.Pos(), "log a constant message and put variable data in fields, so that operators can search for it"))
 	}
 	return true
 }
 
-// follows collects the messages of the method that made calls, if it is in this package.
-func (r *reader) follows(made ast.Expr) bool {
+// collectFromCallee collects the messages of the method that made calls, if it is in this package.
+func (r *logMessageCollector) collectFromCallee(made ast.Expr) bool {
 	call, ok := made.(*ast.CallExpr)
 	if !ok {
 		return false
@@ -92,7 +92,7 @@ func (r *reader) follows(made ast.Expr) bool {
 	for _, f := range r.p.files {
 		for _, decl := range f.ast.Decls {
 			if function, ok := decl.(*ast.FuncDecl); ok && r.p.info.Defs[function.Name] == r.p.info.Uses[name.Sel] {
-				ast.Inspect(function.Body, r.everything)
+				ast.Inspect(function.Body, r.collectAllTexts)
 				return true
 			}
 		}
@@ -100,14 +100,14 @@ func (r *reader) follows(made ast.Expr) bool {
 	return false
 }
 
-// everything collects each text of more than one word. It does not descend into a collected
+// collectAllTexts collects each text of more than one word. It does not descend into a collected
 // text, so a concatenation counts as one message.
-func (r *reader) everything(n ast.Node) bool {
+func (r *logMessageCollector) collectAllTexts(n ast.Node) bool {
 	e, ok := n.(ast.Expr)
 	if !ok {
 		return true
 	}
-	text := r.text(e)
+	text := r.stringValue(e)
 	if !words.MatchString(text) {
 		return true
 	}
@@ -115,8 +115,8 @@ func (r *reader) everything(n ast.Node) bool {
 	return false
 }
 
-func (r *reader) add(text string) {
-	r.list = append(r.list, sentence{text})
+func (r *logMessageCollector) add(text string) {
+	r.list = append(r.list, logMessage{text})
 }
 
 // words matches a text of at least two words.
@@ -124,28 +124,28 @@ var words = regexp.MustCompile(`\pL.* .*\pL|^[…;, ]+\pL`)
 
 var verb = regexp.MustCompile(`%[-+#0]*[\d.]*[a-zA-Z]`)
 
-// text returns the value of a string expression, with "…" for the parts known only at run time.
+// stringValue returns the value of a string expression, with "…" for the parts known only at run time.
 // It returns "" for other expressions.
-func (r *reader) text(e ast.Expr) string {
+func (r *logMessageCollector) stringValue(e ast.Expr) string {
 	if known := r.p.info.Types[e]; known.Value != nil && known.Value.Kind() == constant.String {
 		return verb.ReplaceAllString(constant.StringVal(known.Value), "…")
 	}
 	switch e := e.(type) {
 	case *ast.ParenExpr:
-		return r.text(e.X)
+		return r.stringValue(e.X)
 	case *ast.BinaryExpr:
 		if e.Op == token.ADD && fmt.Sprint(r.p.info.TypeOf(e)) == "string" {
-			return orVaries(r.text(e.X)) + orVaries(r.text(e.Y))
+			return orEllipsis(r.stringValue(e.X)) + orEllipsis(r.stringValue(e.Y))
 		}
 	case *ast.CallExpr:
 		if name, ok := e.Fun.(*ast.SelectorExpr); ok && name.Sel.Name == "Sprintf" {
-			return r.text(e.Args[0])
+			return r.stringValue(e.Args[0])
 		}
 	}
 	return ""
 }
 
-func orVaries(text string) string {
+func orEllipsis(text string) string {
 	if text == "" {
 		return "…"
 	}

@@ -16,17 +16,17 @@ const (
 
 // checkStateCopies reports by-value copies of store.State, or of a type that contains one, outside
 // State.Clone. Tests are checked too, because a fixture that shares its trees proves nothing.
-func checkStateCopies(t *tree) []finding {
+func checkStateCopies(t *sourceTree) []finding {
 	var found []finding
 	for dir, files := range t.packages() {
-		if !mayKnowState(dir, files) {
+		if !mayReferToState(dir, files) {
 			continue
 		}
-		if p := t.check(dir); p.err != nil {
+		if p := t.typeCheck(dir); p.err != nil {
 			found = append(found, finding{dir, 0, "does not type-check, so copies of the state cannot be detected: " + p.err.Error()})
 			continue
 		}
-		for _, p := range t.checkWithTests(dir) {
+		for _, p := range t.typeCheckWithTests(dir) {
 			for _, f := range p.files {
 				found = append(found, stateCopiesIn(t, p.info, f)...)
 			}
@@ -35,14 +35,14 @@ func checkStateCopies(t *tree) []finding {
 	return found
 }
 
-// mayKnowState reports whether a package can refer to store.State. Skipping the others saves time.
-func mayKnowState(dir string, files []*file) bool {
+// mayReferToState reports whether a package can refer to store.State. Skipping the others saves time.
+func mayReferToState(dir string, files []*sourceFile) bool {
 	if dir == "fsm/store" {
 		return true
 	}
 	for _, f := range files {
 		for _, spec := range f.ast.Imports {
-			if _, ours := ownDir(importOf(spec)); ours {
+			if _, ours := moduleDirOf(importOf(spec)); ours {
 				return true
 			}
 		}
@@ -50,10 +50,10 @@ func mayKnowState(dir string, files []*file) bool {
 	return false
 }
 
-func stateCopiesIn(t *tree, info *types.Info, f *file) []finding {
+func stateCopiesIn(t *sourceTree, info *types.Info, f *sourceFile) []finding {
 	var found []finding
 	add := func(n ast.Node, what string) {
-		found = append(found, t.at(f, n.Pos(), "%s %s", what, cloneInstead))
+		found = append(found, t.findingAt(f, n.Pos(), "%s %s", what, cloneInstead))
 	}
 	var parents []ast.Node
 	ast.Inspect(f.ast, func(n ast.Node) bool {
@@ -67,27 +67,27 @@ func stateCopiesIn(t *tree, info *types.Info, f *file) []finding {
 		parents = append(parents, n)
 		switch n := n.(type) {
 		case *ast.FuncDecl:
-			if n.Recv != nil && holdsState(info.TypeOf(n.Recv.List[0].Type)) {
+			if n.Recv != nil && containsState(info.TypeOf(n.Recv.List[0].Type)) {
 				add(n, "a method on the state's value")
 			}
 		case *ast.FuncType:
 			for _, list := range []*ast.FieldList{n.Params, n.Results} {
 				for _, field := range fieldsOf(list) {
-					if holdsState(info.TypeOf(field.Type)) {
+					if containsState(info.TypeOf(field.Type)) {
 						add(field, "passing the state by value")
 					}
 				}
 			}
 		case *ast.ArrayType, *ast.MapType, *ast.ChanType:
-			if manyStates(info.TypeOf(n.(ast.Expr))) {
+			if isStateCollection(info.TypeOf(n.(ast.Expr))) {
 				add(n, "a collection of states by value")
 			}
 		case *ast.RangeStmt:
-			if n.Value != nil && holdsState(info.TypeOf(n.Value)) {
+			if n.Value != nil && containsState(info.TypeOf(n.Value)) {
 				add(n, "ranging over states by value")
 			}
 		case ast.Expr:
-			if value, ok := info.Types[n]; ok && value.IsValue() && holdsState(value.Type) && isCopied(n, parents) {
+			if value, ok := info.Types[n]; ok && value.IsValue() && containsState(value.Type) && isCopied(n, parents) {
 				add(n, "copying the state by value")
 			}
 		}
@@ -170,14 +170,14 @@ func isState(typ types.Type) bool {
 	return ok && named.Obj().Name() == stateName && named.Obj().Pkg() != nil && named.Obj().Pkg().Path() == statePackage
 }
 
-// holdsState reports whether copying typ would copy a state.
-func holdsState(typ types.Type) bool { return holdsStateWithin(typ, nestingMax) }
+// containsState reports whether copying typ would copy a state.
+func containsState(typ types.Type) bool { return containsStateWithin(typ, nestingMax) }
 
 // nestingMax bounds the recursion for a type that contains itself, which invalid source can
 // declare.
 const nestingMax = 32
 
-func holdsStateWithin(typ types.Type, depth int) bool {
+func containsStateWithin(typ types.Type, depth int) bool {
 	if typ == nil || depth == 0 {
 		return false
 	}
@@ -190,32 +190,32 @@ func holdsStateWithin(typ types.Type, depth int) bool {
 	switch under := typ.Underlying().(type) {
 	case *types.Struct:
 		for field := range under.Fields() {
-			if holdsStateWithin(field.Type(), depth-1) {
+			if containsStateWithin(field.Type(), depth-1) {
 				return true
 			}
 		}
 	case *types.Array:
-		return holdsStateWithin(under.Elem(), depth-1)
+		return containsStateWithin(under.Elem(), depth-1)
 	}
 	return false
 }
 
-func manyStates(typ types.Type) bool {
+func isStateCollection(typ types.Type) bool {
 	if typ == nil {
 		return false
 	}
 	switch under := typ.Underlying().(type) {
 	case *types.Slice:
-		return holdsState(under.Elem())
+		return containsState(under.Elem())
 	case *types.Map:
-		return holdsState(under.Elem())
+		return containsState(under.Elem())
 	case *types.Chan:
-		return holdsState(under.Elem())
+		return containsState(under.Elem())
 	}
 	return false
 }
 
-func TestStateCopiesBreaks(t *testing.T) {
+func TestCheckStateCopies(t *testing.T) {
 	state := "package store\n\ntype State struct{ N int }\n\nfunc (s *State) Clone() *State {\n\tc := *s\n\treturn &c\n}\n"
 	source := func(statements string) map[string]string {
 		return map[string]string{
@@ -223,7 +223,7 @@ func TestStateCopiesBreaks(t *testing.T) {
 			"cluster/a.go":       "package cluster\n\nimport \"" + statePackage + "\"\n\ntype box struct{ state store.State }\n\nfunc take(...any) {}\n\nfunc use(s *store.State, b *box) {\n\t" + statements + "\n}\n",
 		}
 	}
-	breaks(t, checkStateCopies, []sample{
+	wantFindings(t, checkStateCopies, []ruleCase{
 		{"assignment", source("c := *s\n\ttake(&c)"), "cluster/a.go:10: copying the state by value shares the trees"},
 		{"declaration", source("var c store.State = *s\n\ttake(&c)"), "copying the state by value"},
 		{"argument", source("take((*s))"), "copying the state by value"},
@@ -237,10 +237,10 @@ func TestStateCopiesBreaks(t *testing.T) {
 		{"in a test", map[string]string{"fsm/store/state.go": state, "fsm/store/a_test.go": "package store\n\nfunc f(s *State) any { return *s }\n"}, "fsm/store/a_test.go:3: copying"},
 		{"in an external test", map[string]string{"fsm/store/state.go": state,
 			"fsm/store/a_test.go": "package store_test\n\nimport \"" + statePackage + "\"\n\nfunc f(s *store.State) any { return *s }\n"}, "fsm/store/a_test.go:5: copying"},
-		{"value receiver", one("fsm/store/state.go", state+"\nfunc (s State) Size() int { return s.N }\n"), "a method on the state's value"},
-		{"another Clone", one("fsm/store/state.go", state+"\ntype T struct{ s *State }\n\nfunc (t *T) Clone() { c := *t.s; _ = &c }\n"), "copying the state by value"},
+		{"value receiver", singleFile("fsm/store/state.go", state+"\nfunc (s State) Size() int { return s.N }\n"), "a method on the state's value"},
+		{"another Clone", singleFile("fsm/store/state.go", state+"\ntype T struct{ s *State }\n\nfunc (t *T) Clone() { c := *t.s; _ = &c }\n"), "copying the state by value"},
 
 		{"the right ways", source("c := s.Clone()\n\tc.N = (*s).N + b.state.N\n\t*s = store.State{}\n\ttake(c, &b.state, &box{}, []*store.State{s})"), ""},
-		{"no fsm yet", one("cluster/a.go", "package cluster\n"), ""},
+		{"no fsm yet", singleFile("cluster/a.go", "package cluster\n"), ""},
 	})
 }

@@ -12,21 +12,21 @@ import (
 // rules lists every check. Each one examines the whole tree and returns its findings.
 var rules = []struct {
 	name  string
-	check func(*tree) []finding
+	check func(*sourceTree) []finding
 }{
 	{"imports", checkImports},
-	{"independent_checker", checkIndependent},
+	{"independent_checker", checkCheckerIndependence},
 	{"pure_imports", checkPureImports},
 	{"pure_calls", checkPureCalls},
 	{"pure_concurrency", checkPureConcurrency},
 	{"pure_floats", checkPureFloats},
-	{"pure_order", checkPureOrder},
+	{"pure_order", checkPureMapIteration},
 	{"state_copies", checkStateCopies},
 	{"panics", checkPanics},
 	{"exits", checkExits},
 	{"sleeps", checkSleeps},
 	{"wording", checkWording},
-	{"ceilings", checkCeilings},
+	{"ceilings", checkSizeLimits},
 	{"names", checkNames},
 	{"package_comments", checkPackageComments},
 	{"doc_comments", checkDocComments},
@@ -34,12 +34,12 @@ var rules = []struct {
 	{"module_pins", checkPins},
 	{"metrics_imports", checkMetricsImports},
 	{"top_level", checkTopLevel},
-	{"workplace_paths", checkWorkplacePaths},
+	{"workplace_paths", checkMachinePaths},
 	{"citations", checkCitations},
 	{"manual_size", checkManualSize},
 	{"manual_history", checkManualHistory},
 	{"runbook", checkRunbook},
-	{"excuses", checkExcuses}, // must be last: it reports directives that no other rule used
+	{"excuses", checkDirectives}, // must be last: it reports directives that no other rule used
 }
 
 func TestTidy(t *testing.T) {
@@ -54,7 +54,7 @@ func TestTidy(t *testing.T) {
 	if len(tree.files) == 0 {
 		t.Fatalf("no files found below %s", root)
 	}
-	// Run every rule regardless of -run, because checkExcuses depends on the others.
+	// Run every rule regardless of -run, because checkDirectives depends on the others.
 	found := map[string][]finding{}
 	for _, rule := range rules {
 		found[rule.name] = rule.check(tree)
@@ -71,13 +71,13 @@ func TestTidy(t *testing.T) {
 	}
 }
 
-// breaks runs rule on each sample. It expects exactly one finding that contains the sample's
+// wantFindings runs rule on each sample. It expects exactly one finding that contains the sample's
 // want, or none if want is empty.
-func breaks(t *testing.T, rule func(*tree) []finding, cases []sample) {
+func wantFindings(t *testing.T, rule func(*sourceTree) []finding, cases []ruleCase) {
 	t.Helper()
 	for _, c := range cases {
 		t.Run(c.name, func(t *testing.T) {
-			tree, err := treeOf(c.files)
+			tree, err := newMemoryTree(c.files)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -95,15 +95,15 @@ func breaks(t *testing.T, rule func(*tree) []finding, cases []sample) {
 	}
 }
 
-// A sample is a small tree and the expected finding. An empty want means no finding.
-type sample struct {
+// A ruleCase is a small tree and the expected finding. An empty want means no finding.
+type ruleCase struct {
 	name  string
 	files map[string]string
 	want  string
 }
 
-// one returns a tree with a single file.
-func one(path, source string) map[string]string {
+// singleFile returns a tree with a single file.
+func singleFile(path, source string) map[string]string {
 	return map[string]string{path: source}
 }
 

@@ -37,32 +37,32 @@ func (f finding) String() string {
 	return f.path + ":" + strconv.Itoa(f.line) + ": " + f.text
 }
 
-// A file is one file of the tree. ast is nil unless it is Go.
-type file struct {
-	path    string // slash-separated, from the root
-	dir     string
-	source  []byte
-	ast     *ast.File
-	test    bool
-	excuses map[int]*excuse // by line
+// A sourceFile is one file of the tree. ast is nil unless it is Go.
+type sourceFile struct {
+	path       string // slash-separated, from the root
+	dir        string
+	source     []byte
+	ast        *ast.File
+	test       bool
+	directives map[int]*directive // by line
 }
 
-// An excuse is a "//tidy:kind reason" directive at the end of a line.
-type excuse struct {
+// An directive is a "//tidy:kind reason" directive at the end of a line.
+type directive struct {
 	kind, reason string
 	used         bool
 }
 
-// A tree is the repository as the rules see it.
-type tree struct {
+// A sourceTree is the repository as the rules see it.
+type sourceTree struct {
 	fset  *token.FileSet
-	files []*file // sorted by path
+	files []*sourceFile // sorted by path
 	types typeCache
 }
 
 // readTree reads the files under root that git tracks or does not ignore. Outside a checkout it
 // reads every file.
-func readTree(root string) (*tree, error) {
+func readTree(root string) (*sourceTree, error) {
 	tracked, err := gitFiles(root)
 	if err != nil {
 		return nil, err
@@ -140,8 +140,8 @@ func gitInit(dir string) error {
 	return cmd.Run()
 }
 
-// treeOf builds an in-memory tree from a map of paths to contents.
-func treeOf(sources map[string]string) (*tree, error) {
+// newMemoryTree builds an in-memory tree from a map of paths to contents.
+func newMemoryTree(sources map[string]string) (*sourceTree, error) {
 	bytes := map[string][]byte{}
 	for name, text := range sources {
 		bytes[name] = []byte(text)
@@ -149,27 +149,27 @@ func treeOf(sources map[string]string) (*tree, error) {
 	return parseTree("", bytes)
 }
 
-func parseTree(root string, sources map[string][]byte) (*tree, error) {
-	t := &tree{fset: token.NewFileSet(), types: newTypeCache(root)}
+func parseTree(root string, sources map[string][]byte) (*sourceTree, error) {
+	t := &sourceTree{fset: token.NewFileSet(), types: newTypeCache(root)}
 	for name, source := range sources {
-		f := &file{path: name, dir: path.Dir(name), source: source, test: strings.HasSuffix(name, "_test.go")}
-		if isGo(name) {
+		f := &sourceFile{path: name, dir: path.Dir(name), source: source, test: strings.HasSuffix(name, "_test.go")}
+		if isGoFile(name) {
 			parsed, err := parser.ParseFile(t.fset, name, source, parser.ParseComments|parser.SkipObjectResolution)
 			if err != nil {
 				return nil, fmt.Errorf("parse: %w", err)
 			}
 			f.ast = parsed
-			f.excuses = excusesOf(t.fset, parsed)
+			f.directives = parseDirectives(t.fset, parsed)
 		}
 		t.files = append(t.files, f)
 	}
-	slices.SortFunc(t.files, func(a, b *file) int { return strings.Compare(a.path, b.path) })
+	slices.SortFunc(t.files, func(a, b *sourceFile) int { return strings.Compare(a.path, b.path) })
 	return t, nil
 }
 
-// isGo reports whether name is a Go file that the go command would build. It excludes testdata,
+// isGoFile reports whether name is a Go file that the go command would build. It excludes testdata,
 // vendor and names that start with "_" or ".".
-func isGo(name string) bool {
+func isGoFile(name string) bool {
 	for part := range strings.SplitSeq(name, "/") {
 		if part == "testdata" || part == "vendor" || strings.HasPrefix(part, "_") || strings.HasPrefix(part, ".") {
 			return false
@@ -178,22 +178,22 @@ func isGo(name string) bool {
 	return strings.HasSuffix(name, ".go")
 }
 
-func excusesOf(fset *token.FileSet, f *ast.File) map[int]*excuse {
-	excuses := map[int]*excuse{}
+func parseDirectives(fset *token.FileSet, f *ast.File) map[int]*directive {
+	directives := map[int]*directive{}
 	for _, group := range f.Comments {
 		for _, c := range group.List {
 			if text, ok := strings.CutPrefix(c.Text, "//tidy:"); ok {
 				kind, reason, _ := strings.Cut(text, " ")
-				excuses[fset.Position(c.Pos()).Line] = &excuse{kind: kind, reason: strings.TrimSpace(reason)}
+				directives[fset.Position(c.Pos()).Line] = &directive{kind: kind, reason: strings.TrimSpace(reason)}
 			}
 		}
 	}
-	return excuses
+	return directives
 }
 
 // goFiles returns the Go files for which keep returns true.
-func (t *tree) goFiles(keep func(*file) bool) []*file {
-	var files []*file
+func (t *sourceTree) goFiles(keep func(*sourceFile) bool) []*sourceFile {
+	var files []*sourceFile
 	for _, f := range t.files {
 		if f.ast != nil && keep(f) {
 			files = append(files, f)
@@ -203,24 +203,24 @@ func (t *tree) goFiles(keep func(*file) bool) []*file {
 }
 
 // packages returns the Go files by folder.
-func (t *tree) packages() map[string][]*file {
-	byDir := map[string][]*file{}
-	for _, f := range t.goFiles(func(*file) bool { return true }) {
+func (t *sourceTree) packages() map[string][]*sourceFile {
+	byDir := map[string][]*sourceFile{}
+	for _, f := range t.goFiles(func(*sourceFile) bool { return true }) {
 		byDir[f.dir] = append(byDir[f.dir], f)
 	}
 	return byDir
 }
 
-func (t *tree) line(pos token.Pos) int { return t.fset.Position(pos).Line }
+func (t *sourceTree) line(pos token.Pos) int { return t.fset.Position(pos).Line }
 
-func (t *tree) at(f *file, pos token.Pos, format string, args ...any) finding {
+func (t *sourceTree) findingAt(f *sourceFile, pos token.Pos, format string, args ...any) finding {
 	return finding{path: f.path, line: t.line(pos), text: fmt.Sprintf(format, args...)}
 }
 
-// excused reports whether the line at pos has a directive of this kind with a reason, and marks
+// useDirective reports whether the line at pos has a directive of this kind with a reason, and marks
 // the directive as used.
-func (t *tree) excused(f *file, pos token.Pos, kind string) bool {
-	e := f.excuses[t.line(pos)]
+func (t *sourceTree) useDirective(f *sourceFile, pos token.Pos, kind string) bool {
+	e := f.directives[t.line(pos)]
 	if e == nil || e.kind != kind || e.reason == "" {
 		return false
 	}
@@ -228,24 +228,24 @@ func (t *tree) excused(f *file, pos token.Pos, kind string) bool {
 	return true
 }
 
-// room returns the top-level directory of f, such as fsm or cluster.
-func (f *file) room() string {
+// topLevelDir returns the top-level directory of f, such as fsm or cluster.
+func (f *sourceFile) topLevelDir() string {
 	room, _, _ := strings.Cut(f.dir, "/")
 	return room
 }
 
-func (f *file) production() bool { return !f.test }
+func (f *sourceFile) isProduction() bool { return !f.test }
 
-// selected resolves a selector to an import path and a name, such as "time" and "Now", even if
+// resolveSelector resolves a selector to an import path and a name, such as "time" and "Now", even if
 // the import is renamed.
-func (f *file) selected(n *ast.SelectorExpr) (pkg, name string) {
+func (f *sourceFile) resolveSelector(n *ast.SelectorExpr) (pkg, name string) {
 	x, ok := n.X.(*ast.Ident)
 	if !ok {
 		return "", ""
 	}
 	for _, spec := range f.ast.Imports {
 		importPath := importOf(spec)
-		local := lastElement(importPath)
+		local := guessPackageName(importPath)
 		if spec.Name != nil {
 			local = spec.Name.Name
 		}
@@ -264,9 +264,9 @@ func importOf(spec *ast.ImportSpec) string {
 	return name
 }
 
-// lastElement guesses a package's name from its import path, ignoring a version suffix such as
+// guessPackageName guesses a package's name from its import path, ignoring a version suffix such as
 // /v2.
-func lastElement(importPath string) string {
+func guessPackageName(importPath string) string {
 	base := path.Base(importPath)
 	if len(base) > 1 && base[0] == 'v' && strings.Trim(base[1:], "0123456789") == "" {
 		base = path.Base(path.Dir(importPath))
@@ -274,11 +274,11 @@ func lastElement(importPath string) string {
 	return base
 }
 
-// checkExcuses reports directives that are unknown, unused or lack a reason.
-func checkExcuses(t *tree) []finding {
+// checkDirectives reports directives that are unknown, unused or lack a reason.
+func checkDirectives(t *sourceTree) []finding {
 	var found []finding
 	for _, f := range t.files {
-		for line, e := range f.excuses {
+		for line, e := range f.directives {
 			switch {
 			case !slices.Contains([]string{"ordered", "panic", "sleep", "wording"}, e.kind):
 				found = append(found, finding{f.path, line, "unknown directive //tidy:" + e.kind + ": use ordered, panic, sleep or wording"})

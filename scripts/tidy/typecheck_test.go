@@ -22,57 +22,57 @@ import (
 // the others. Dependencies are loaded from export data in the build cache, which takes about a
 // second.
 
-// A typed is a package type-checked for the current GOOS and GOARCH.
-type typed struct {
+// A typedPackage is a package type-checked for the current GOOS and GOARCH.
+type typedPackage struct {
 	pkg   *types.Package
-	files []*file
+	files []*sourceFile
 	info  *types.Info
 	err   error // the first error; pkg and info hold partial results
 }
 
 type typeCache struct {
 	root     string // "" for a tree in memory
-	plain    map[string]*typed
+	plain    map[string]*typedPackage
 	external types.Importer
 	exports  map[string]string // import path to file of export data
 }
 
 func newTypeCache(root string) typeCache {
-	return typeCache{root: root, plain: map[string]*typed{}}
+	return typeCache{root: root, plain: map[string]*typedPackage{}}
 }
 
-// check returns the package in dir without its tests.
-func (t *tree) check(dir string) *typed {
+// typeCheck returns the package in dir without its tests.
+func (t *sourceTree) typeCheck(dir string) *typedPackage {
 	if done, ok := t.types.plain[dir]; ok {
 		return done
 	}
-	t.types.plain[dir] = &typed{err: fmt.Errorf("import cycle through %s", dir)}
-	files := t.filesFor(dir, func(f *file) bool { return !f.test })
-	done := t.checkFiles(importPathOf(dir), files, t.importPackage)
+	t.types.plain[dir] = &typedPackage{err: fmt.Errorf("import cycle through %s", dir)}
+	files := t.filesFor(dir, func(f *sourceFile) bool { return !f.test })
+	done := t.typeCheckFiles(importPathOf(dir), files, t.importPackage)
 	t.types.plain[dir] = done
 	return done
 }
 
-// checkWithTests type-checks dir with its internal tests, and its external test package if there
+// typeCheckWithTests type-checks dir with its internal tests, and its external test package if there
 // is one. Callers ignore errors, because "go vet" reports them.
-func (t *tree) checkWithTests(dir string) []*typed {
-	external := func(f *file) bool { return f.test && strings.HasSuffix(f.ast.Name.Name, "_test") }
-	inside := t.checkFiles(importPathOf(dir), t.filesFor(dir, func(f *file) bool { return !external(f) }), t.importPackage)
+func (t *sourceTree) typeCheckWithTests(dir string) []*typedPackage {
+	external := func(f *sourceFile) bool { return f.test && strings.HasSuffix(f.ast.Name.Name, "_test") }
+	inside := t.typeCheckFiles(importPathOf(dir), t.filesFor(dir, func(f *sourceFile) bool { return !external(f) }), t.importPackage)
 	outer := t.filesFor(dir, external)
 	if len(outer) == 0 {
-		return []*typed{inside}
+		return []*typedPackage{inside}
 	}
-	outside := t.checkFiles(importPathOf(dir)+"_test", outer, func(name string) (*types.Package, error) {
+	outside := t.typeCheckFiles(importPathOf(dir)+"_test", outer, func(name string) (*types.Package, error) {
 		if name == importPathOf(dir) {
 			return inside.pkg, nil
 		}
 		return t.importPackage(name)
 	})
-	return []*typed{inside, outside}
+	return []*typedPackage{inside, outside}
 }
 
-func (t *tree) checkFiles(importPath string, files []*file, imports importerFunc) *typed {
-	done := &typed{files: files, info: &types.Info{
+func (t *sourceTree) typeCheckFiles(importPath string, files []*sourceFile, imports importerFunc) *typedPackage {
+	done := &typedPackage{files: files, info: &types.Info{
 		Types: map[ast.Expr]types.TypeAndValue{}, Defs: map[*ast.Ident]types.Object{},
 		Uses: map[*ast.Ident]types.Object{}, Selections: map[*ast.SelectorExpr]*types.Selection{},
 	}}
@@ -96,12 +96,12 @@ type importerFunc func(string) (*types.Package, error)
 
 func (f importerFunc) Import(name string) (*types.Package, error) { return f(name) }
 
-func (t *tree) importPackage(name string) (*types.Package, error) {
+func (t *sourceTree) importPackage(name string) (*types.Package, error) {
 	if name == "unsafe" {
 		return types.Unsafe, nil
 	}
-	if dir, ours := ownDir(name); ours {
-		if done := t.check(dir); done.pkg != nil && len(done.files) > 0 {
+	if dir, ours := moduleDirOf(name); ours {
+		if done := t.typeCheck(dir); done.pkg != nil && len(done.files) > 0 {
 			return done.pkg, nil
 		}
 		return nil, fmt.Errorf("package %s has no Go files or cannot be checked", name)
@@ -123,12 +123,12 @@ func (t *tree) importPackage(name string) (*types.Package, error) {
 }
 
 // listExports returns the export data file of each external dependency, by import path.
-func (t *tree) listExports() (map[string]string, error) {
+func (t *sourceTree) listExports() (map[string]string, error) {
 	names := map[string]bool{}
-	for _, f := range t.goFiles(func(f *file) bool { return t.builds(f) }) {
+	for _, f := range t.goFiles(func(f *sourceFile) bool { return t.matchesBuildConstraints(f) }) {
 		for _, spec := range f.ast.Imports {
 			if name := importOf(spec); name != "C" && name != "unsafe" {
-				if _, ours := ownDir(name); !ours {
+				if _, ours := moduleDirOf(name); !ours {
 					names[name] = true
 				}
 			}
@@ -160,12 +160,12 @@ func (t *tree) listExports() (map[string]string, error) {
 }
 
 // filesFor returns the files of dir that are built on this machine.
-func (t *tree) filesFor(dir string, keep func(*file) bool) []*file {
-	return t.goFiles(func(f *file) bool { return f.dir == dir && keep(f) && t.builds(f) })
+func (t *sourceTree) filesFor(dir string, keep func(*sourceFile) bool) []*sourceFile {
+	return t.goFiles(func(f *sourceFile) bool { return f.dir == dir && keep(f) && t.matchesBuildConstraints(f) })
 }
 
-// builds reports whether f satisfies the build constraints of this machine.
-func (t *tree) builds(f *file) bool {
+// matchesBuildConstraints reports whether f satisfies the build constraints of this machine.
+func (t *sourceTree) matchesBuildConstraints(f *sourceFile) bool {
 	context := build.Default
 	context.OpenFile = func(string) (io.ReadCloser, error) {
 		return io.NopCloser(bytes.NewReader(f.source)), nil
@@ -174,8 +174,8 @@ func (t *tree) builds(f *file) bool {
 	return ok && err == nil
 }
 
-// ownDir returns the directory for importPath, and whether the package belongs to this module.
-func ownDir(importPath string) (dir string, ours bool) {
+// moduleDirOf returns the directory for importPath, and whether the package belongs to this module.
+func moduleDirOf(importPath string) (dir string, ours bool) {
 	if importPath == modulePath {
 		return ".", true
 	}

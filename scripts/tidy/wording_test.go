@@ -15,9 +15,9 @@ const phraseWords = 5
 
 // checkWording reports long tests that quote the product. scripts/test skips long tests, so a
 // reworded message would pass there and fail in CI.
-func checkWording(t *tree) []finding {
+func checkWording(t *sourceTree) []finding {
 	product := map[string]finding{} // where each phrase first occurs
-	for _, f := range t.goFiles(func(f *file) bool { return f.production() && f.room() != "scripts" }) {
+	for _, f := range t.goFiles(func(f *sourceFile) bool { return f.isProduction() && f.topLevelDir() != "scripts" }) {
 		eachPhrase(f.ast, func(pos token.Pos, phrase string) bool {
 			if _, ok := product[phrase]; !ok {
 				product[phrase] = finding{path: f.path, line: t.line(pos)}
@@ -30,8 +30,8 @@ func checkWording(t *tree) []finding {
 		for _, code := range longOnlyCode(files) {
 			eachPhrase(code.node, func(pos token.Pos, phrase string) bool {
 				source, quoted := product[phrase]
-				if quoted && !isFailureMessage(code.node, pos) && !t.excused(code.file, pos, "wording") {
-					found = append(found, t.at(code.file, pos, "a long test quotes %q from %s:%d: assert an error code, check name or field here, and the wording in a short test beside that file",
+				if quoted && !isFailureMessage(code.node, pos) && !t.useDirective(code.file, pos, "wording") {
+					found = append(found, t.findingAt(code.file, pos, "a long test quotes %q from %s:%d: assert an error code, check name or field here, and the wording in a short test beside that file",
 						phrase, source.path, source.line))
 				}
 				return !quoted
@@ -55,7 +55,7 @@ func isFailureMessage(root ast.Node, pos token.Pos) (found bool) {
 
 // testCode is a declaration or a subtest in a test file.
 type testCode struct {
-	file *file
+	file *sourceFile
 	node ast.Node
 }
 
@@ -63,7 +63,7 @@ type testCode struct {
 // different types may share a name.
 type declarations map[string][]testCode
 
-func testDeclarations(files []*file) declarations {
+func testDeclarations(files []*sourceFile) declarations {
 	byName := declarations{}
 	for _, f := range files {
 		if !f.test {
@@ -88,7 +88,7 @@ func testDeclarations(files []*file) declarations {
 
 // longOnlyCode returns the long tests and subtests of a package, and the helpers and tables that
 // no short test uses.
-func longOnlyCode(files []*file) (list []testCode) {
+func longOnlyCode(files []*sourceFile) (list []testCode) {
 	declared := testDeclarations(files)
 	short := map[ast.Node]bool{}
 	var visit func(testCode)
@@ -202,7 +202,7 @@ var (
 	plainWord   = regexp.MustCompile(`^\pL[\pL'-]*$`)
 )
 
-func TestWordingBreaks(t *testing.T) {
+func TestCheckWording(t *testing.T) {
 	const guard = "if testing.Short() { t.Skip() }"
 	const quote = `want("disk is full: free some space")`
 	source := func(tests string) map[string]string {
@@ -211,7 +211,7 @@ func TestWordingBreaks(t *testing.T) {
 			"cmd/rondo/a_test.go": "package main\n\n" + tests + "\n\nfunc isLong(t *testing.T) { " + guard + " }\n",
 		}
 	}
-	breaks(t, checkWording, []sample{
+	wantFindings(t, checkWording, []ruleCase{
 		{"a long test", source("func TestA(t *testing.T) { " + guard + "; " + quote + " }"),
 			`cmd/rondo/a_test.go:3: a long test quotes "disk is full free some" from cluster/a.go:3: assert an error code`},
 		{"skipped by a helper", source("func TestA(t *testing.T) { c := start(t); " + quote + " }\nfunc start(t *testing.T) int { isLong(t) }"), "a long test quotes"},

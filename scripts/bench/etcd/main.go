@@ -45,7 +45,7 @@ func run(ctx context.Context, endpoints []string) error {
 	fmt.Println("ready")
 	lines := bufio.NewScanner(os.Stdin)
 	for rounds := 1; lines.Scan(); rounds++ {
-		var o order
+		var o request
 		var warmUp, length string
 		if _, err := fmt.Sscan(lines.Text(), &o.work, &o.through, &o.connections, &warmUp, &length); err != nil {
 			return fmt.Errorf("read %q: %w", lines.Text(), err)
@@ -63,9 +63,9 @@ func run(ctx context.Context, endpoints []string) error {
 		}
 		var answer any
 		if o.work == "verify" {
-			answer, err = stored(ctx, endpoints, o.through)
+			answer, err = readStored(ctx, endpoints, o.through)
 		} else {
-			answer, err = load(ctx, called, o)
+			answer, err = runRound(ctx, called, o)
 		}
 		if err := errors.Join(err, json.NewEncoder(os.Stdout).Encode(answer)); err != nil {
 			return err
@@ -103,8 +103,8 @@ func findLeader(ctx context.Context, endpoints []string) (string, error) {
 	}
 }
 
-// An order is a line of the input.
-type order struct {
+// A request is a line of the input.
+type request struct {
 	work, through  string
 	connections    int
 	warmUp, length time.Duration
@@ -119,7 +119,7 @@ type round struct {
 	P50, P99 time.Duration // of requests sent during the measurement
 }
 
-func load(ctx context.Context, endpoints []string, o order) (all round, _ error) {
+func runRound(ctx context.Context, endpoints []string, o request) (all round, _ error) {
 	clients := make([]*clientv3.Client, o.connections)
 	for i := range clients {
 		c, err := connect(endpoints[i%len(endpoints)])

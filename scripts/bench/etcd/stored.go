@@ -10,8 +10,8 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 )
 
-// stored returns the number of stored puts, or the stored assignees in turn order.
-func stored(ctx context.Context, endpoints []string, work string) ([]string, error) {
+// readStored returns the number of stored puts, or the stored assignees in turn order.
+func readStored(ctx context.Context, endpoints []string, work string) ([]string, error) {
 	c, err := connect(endpoints...)
 	if err != nil {
 		return nil, err

@@ -54,7 +54,7 @@ func takeTurn(ctx context.Context, c *clientv3.Client, id string) error {
 		}
 		if done.Succeeded {
 			next.revision = done.Header.Revision
-			learn(next)
+			updateCursor(next)
 			return nil
 		}
 		if row := done.Responses[0].GetResponseRange().Kvs; len(row) == 1 {
@@ -62,7 +62,7 @@ func takeTurn(ctx context.Context, c *clientv3.Client, id string) error {
 			if next.turn, err = strconv.Atoi(string(row[0].Value)); err != nil {
 				return err
 			}
-			learn(next)
+			updateCursor(next)
 		}
 		select {
 		case <-time.After(rand.N(time.Since(began) << min(lost, 8))):
@@ -72,7 +72,7 @@ func takeTurn(ctx context.Context, c *clientv3.Client, id string) error {
 	}
 }
 
-func learn(newer cursor) {
+func updateCursor(newer cursor) {
 	for {
 		old := known.Load()
 		if old != nil && old.revision >= newer.revision || known.CompareAndSwap(old, &newer) {

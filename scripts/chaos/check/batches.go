@@ -8,7 +8,7 @@ import (
 
 // checkBatches checks that the lines of a batch take effect once each and in order, however
 // often the batch was sent. A batch with an unknown outcome may stop after any line.
-func checkBatches(e *evidence) *Check {
+func checkBatches(e *indexedRun) *Check {
 	check := &Check{Name: "batches"}
 	if !e.Config.Batches || !e.exact {
 		check.Off = "there were no batches, or no event history to compare them with"
@@ -25,17 +25,17 @@ func checkBatches(e *evidence) *Check {
 		if op.Tries.Unknown > 0 {
 			retried++
 		}
-		if wrong := judgeBatch(op, e.about(op)); wrong != "" {
-			check.violate("batch %s %s", op.Actor, wrong)
+		if wrong := batchViolation(op, e.eventsCausedBy(op)); wrong != "" {
+			check.addViolation("batch %s %s", op.Actor, wrong)
 		}
 	}
 	check.Examined = fmt.Sprintf("%d batches with %d lines, %d retried", batches, lines, retried)
 	return check
 }
 
-// judgeBatch describes the violation in the events of a batch, or returns "" if there is none.
-func judgeBatch(op *history.Op, records []*history.Record) string {
-	if op.Outcome == history.Refused {
+// batchViolation describes the violation in the events of a batch, or returns "" if there is none.
+func batchViolation(op *history.Op, records []*history.Record) string {
+	if op.Outcome == history.Rejected {
 		return fmt.Sprintf("was rejected (%d, %s), although each line is valid after the one before it", op.Answer.Status, op.Answer.Code)
 	}
 	want := []string{typeOpened}

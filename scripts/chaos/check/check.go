@@ -33,7 +33,7 @@ type Check struct {
 	First      []string // the first ViolationsShown violations
 }
 
-func (c *Check) violate(format string, args ...any) {
+func (c *Check) addViolation(format string, args ...any) {
 	c.Violations++
 	if len(c.First) < ViolationsShown {
 		c.First = append(c.First, fmt.Sprintf(format, args...))
@@ -46,8 +46,8 @@ type Verdict struct {
 	Void   []string // reasons why the run is void
 }
 
-// Pass reports whether the run has no violations and is not void.
-func (v Verdict) Pass() bool { return v.String() == "pass" }
+// Passed reports whether the run has no violations and is not void.
+func (v Verdict) Passed() bool { return v.String() == "pass" }
 
 func (v Verdict) String() string {
 	var broken []string
@@ -66,12 +66,12 @@ func (v Verdict) String() string {
 	}
 }
 
-// Judge runs all checkers on a history.
-func Judge(run *history.Run) Verdict {
-	e, unreadable := gather(run)
-	v := Verdict{Void: voids(run)}
-	v.Checks = append(v.Checks, unreadable, checkLost(e), checkRepeated(e), checkReordered(e), checkStale(e), checkTime(e),
-		checkRing(e), checkOffers(e), checkBatches(e), checkEvents(e), checkNodes(run), checkLeaders(run), checkSnapshots(run), checkServers(run),
-		checkKeys(run, "register", false, checkRegister), checkKeys(run, "append", true, checkList), checkVerify(run))
+// CheckRun runs all checkers on a history.
+func CheckRun(run *history.Run) Verdict {
+	e, unreadable := indexRun(run)
+	v := Verdict{Void: voidReasons(run)}
+	v.Checks = append(v.Checks, unreadable, checkNoLostWrites(e), checkNoDuplicateWrites(e), checkRealTimeOrder(e), checkNoStaleReads(e), checkMonotonicEvents(e),
+		checkRing(e), checkOffers(e), checkBatches(e), checkEvents(e), checkNodesConverged(run), checkLeaders(run), checkSnapshots(run), checkServers(run),
+		checkKeys(run, "register", false, checkRegister), checkKeys(run, "append", true, checkList), checkWithVerifier(run))
 	return v
 }

@@ -13,10 +13,10 @@ import (
 
 type object = map[string]any
 
-// turn is a decision by the rotation.
-func turn(id, assignee, before string, passed ...string) object {
+// rotationDecision is a decision by the rotation.
+func rotationDecision(id, assignee, before string, skipped ...string) object {
 	list, counts := []object{}, object{}
-	for _, agent := range passed {
+	for _, agent := range skipped {
 		list = append(list, object{"agent": agent, "reason": "away"})
 		counts["away"] = len(list)
 	}
@@ -24,47 +24,47 @@ func turn(id, assignee, before string, passed ...string) object {
 		"cursor_after": assignee, "consumed_turn": true, "passed_over": list, "passed_over_counts": counts}
 }
 
-// with returns a decision with something changed.
-func with(d object, changes object) object {
+// withFields returns a decision with something changed.
+func withFields(d object, changes object) object {
 	d = maps.Clone(d)
 	maps.Copy(d, changes)
 	return d
 }
 
-// A story is a history before it becomes lines.
-type story struct {
+// A historyBuilder is a history before it becomes lines.
+type historyBuilder struct {
 	*history.Run
 	events []object
 }
 
-func (s *story) event(id, kind, actor, conversation, agent, status string, decision object) {
+func (s *historyBuilder) addEvent(id, kind, actor, conversation, agent, status string, decision object) {
 	data := object{"actor": actor, "conversation": conversation, "agent": agent, "status": status, "team": "large", "inbox": "l1"}
 	if decision != nil {
-		data["decision"] = with(decision, object{"id": id})
+		data["decision"] = withFields(decision, object{"id": id})
 	}
-	index, _ := parsePlace(id)
+	index, _ := parseEventID(id)
 	s.events = append(s.events, object{"id": id, "type": kind, "data": data,
 		"time": fmt.Sprintf("2026-11-21T09:00:%02d.000Z", index.index)})
 }
 
-// offer is an event about an offer that nobody's operation has caused.
-func (s *story) offer(id, kind, offer, conversation, agent string) {
-	s.event(id, kind, "system:timer", conversation, agent, "", nil)
+// addOfferEvent is an event about an offer that nobody's operation has caused.
+func (s *historyBuilder) addOfferEvent(id, kind, offer, conversation, agent string) {
+	s.addEvent(id, kind, "system:timer", conversation, agent, "", nil)
 	s.events[len(s.events)-1]["data"].(object)["offer"] = offer
 }
 
-// op adds an operation that began when the one before had ended.
-func (s *story) op(kind string, subject history.Subject, decision, assignee string, revision uint64) {
+// addOp adds an operation that began when the one before had ended.
+func (s *historyBuilder) addOp(kind string, subject history.OpArguments, decision, assignee string, revision uint64) {
 	n := len(s.Ops) + 1
 	s.Ops = append(s.Ops, history.Op{N: n, Kind: kind, Actor: fmt.Sprintf("system:op-%d", n), Subject: subject,
-		BeginUs: int64(n * 100), EndUs: int64(n*100 + 50), Outcome: history.OK, Tries: history.Tries{Sent: 1},
-		Answer: history.Answer{Node: "n1", Status: 200, Index: uint64(20), Decision: decision, Conversation: subject.Conversation, Assignee: assignee, State: "open", Revision: revision}})
+		BeginUs: int64(n * 100), EndUs: int64(n*100 + 50), Outcome: history.OK, Tries: history.Attempts{Sent: 1},
+		Answer: history.Response{Node: "n1", Status: 200, Index: uint64(20), Decision: decision, Conversation: subject.Conversation, Assignee: assignee, State: "open", Revision: revision}})
 }
 
-// healthy is a history in which all is well: two agents, four conversations, one
+// healthyHistory is a history in which all is well: two agents, four conversations, one
 // of which had to wait.
-func healthy() *story {
-	s := &story{Run: &history.Run{
+func healthyHistory() *historyBuilder {
+	s := &historyBuilder{Run: &history.Run{
 		Config: history.Config{ForUs: 10e6, Nemeses: []string{"kill"}, Nodes: 2, Rate: 1, Watching: true,
 			Teams: []history.Team{{ID: "large", Members: []string{"a1", "a2"}, Inboxes: []string{"l1"}}}},
 		Faults:  []history.Fault{{Kind: "kill", Nodes: []string{"n1"}, BeginUs: 1, EndUs: 2}},
@@ -74,36 +74,36 @@ func healthy() *story {
 			"n1": {"2026-11-21T09:00:00.000Z [INFO]  n1.raft: election won: term=1 tally=2", "2026-11-21T09:00:00.010Z [INFO]  n1: leads: term=1 index=1"},
 			"n2": {"2026-11-21T09:00:05.000Z [INFO]  n2.raft: election won: term=2 tally=2", "2026-11-21T09:00:05.010Z [INFO]  n2: leads: term=2 index=5"},
 		},
-		End: history.End{WorkedUs: 1e6, Ended: 10},
+		End: history.RunSummary{WorkedUs: 1e6, Ended: 10},
 	}}
 	presence := func(id, actor, agent, status string) {
-		s.event(id, typePresence, actor, "", agent, status, nil)
+		s.addEvent(id, typePresence, actor, "", agent, status, nil)
 	}
 	presence("1.0", "system:set-up", "a1", "available")
 	presence("2.0", "system:set-up", "a2", "available")
-	s.event("3.0", typeOpened, "system:op-1", "c1", "", "", turn("3.0", "a1", ""))
-	s.op(history.Open, history.Subject{Conversation: "c1", Inbox: "l1"}, "3.0", "a1", 3)
-	s.event("4.0", typeOpened, "system:op-2", "c2", "", "", turn("4.0", "a2", "a1"))
-	s.op(history.Open, history.Subject{Conversation: "c2", Inbox: "l1"}, "4.0", "a2", 4)
+	s.addEvent("3.0", typeOpened, "system:op-1", "c1", "", "", rotationDecision("3.0", "a1", ""))
+	s.addOp(history.Open, history.OpArguments{Conversation: "c1", Inbox: "l1"}, "3.0", "a1", 3)
+	s.addEvent("4.0", typeOpened, "system:op-2", "c2", "", "", rotationDecision("4.0", "a2", "a1"))
+	s.addOp(history.Open, history.OpArguments{Conversation: "c2", Inbox: "l1"}, "4.0", "a2", 4)
 	presence("5.0", "system:op-3", "a1", "away")
-	s.op(history.Presence, history.Subject{Agent: "a1", Status: "away"}, "", "", 5)
-	s.event("6.0", typeOpened, "system:op-4", "c3", "", "", turn("6.0", "a2", "a2", "a1"))
-	s.op(history.Open, history.Subject{Conversation: "c3", Inbox: "l1"}, "6.0", "a2", 6)
-	s.event("7.0", typeClosed, "system:op-5", "c1", "", "", nil)
-	s.op(history.Close, history.Subject{Conversation: "c1"}, "", "a1", 7)
-	s.event("8.0", "conversation.assigned", "system:op-6", "c3", "", "", object{"kind": "manual", "assignee": "a1", "previous_assignee": "a2"})
-	s.op(history.Assign, history.Subject{Conversation: "c3", Agent: "a1"}, "8.0", "a1", 8)
+	s.addOp(history.Presence, history.OpArguments{Agent: "a1", Status: "away"}, "", "", 5)
+	s.addEvent("6.0", typeOpened, "system:op-4", "c3", "", "", rotationDecision("6.0", "a2", "a2", "a1"))
+	s.addOp(history.Open, history.OpArguments{Conversation: "c3", Inbox: "l1"}, "6.0", "a2", 6)
+	s.addEvent("7.0", typeClosed, "system:op-5", "c1", "", "", nil)
+	s.addOp(history.Close, history.OpArguments{Conversation: "c1"}, "", "a1", 7)
+	s.addEvent("8.0", "conversation.assigned", "system:op-6", "c3", "", "", object{"kind": "manual", "assignee": "a1", "previous_assignee": "a2"})
+	s.addOp(history.Assign, history.OpArguments{Conversation: "c3", Agent: "a1"}, "8.0", "a1", 8)
 	presence("9.0", "system:op-7", "a2", "away")
-	s.op(history.Presence, history.Subject{Agent: "a2", Status: "away"}, "", "", 9)
-	s.event("10.0", typeOpened, "system:op-8", "c4", "", "", with(turn("10.0", "", "a2", "a1", "a2"),
+	s.addOp(history.Presence, history.OpArguments{Agent: "a2", Status: "away"}, "", "", 9)
+	s.addEvent("10.0", typeOpened, "system:op-8", "c4", "", "", withFields(rotationDecision("10.0", "", "a2", "a1", "a2"),
 		object{"kind": "waiting", "reason": "no_one_available", "consumed_turn": false, "cursor_after": "a2"}))
-	s.op(history.Open, history.Subject{Conversation: "c4", Inbox: "l1"}, "10.0", "", 10)
+	s.addOp(history.Open, history.OpArguments{Conversation: "c4", Inbox: "l1"}, "10.0", "", 10)
 	presence("11.0", "system:op-9", "a1", "available")
-	s.op(history.Presence, history.Subject{Agent: "a1", Status: "available"}, "", "", 11)
-	s.event("11.1", "conversation.assigned", "system:op-9", "c4", "", "", turn("11.1", "a1", "a2"))
-	s.op(history.Read, history.Subject{Conversation: "c4"}, "", "a1", 11)
+	s.addOp(history.Presence, history.OpArguments{Agent: "a1", Status: "available"}, "", "", 11)
+	s.addEvent("11.1", "conversation.assigned", "system:op-9", "c4", "", "", rotationDecision("11.1", "a1", "a2"))
+	s.addOp(history.Read, history.OpArguments{Conversation: "c4"}, "", "a1", 11)
 	again := s.Ops[0]
-	again.BeginUs, again.EndUs, again.Tries = 2000, 2050, history.Tries{Sent: 1, Again: 1, Replayed: true, Unknown: 1}
+	again.BeginUs, again.EndUs, again.Tries = 2000, 2050, history.Attempts{Sent: 1, Again: 1, Replayed: true, Unknown: 1}
 	again.Answer.Revision, again.Answer.State = 7, "closed"
 	s.Ops[4].Answer.State = "closed"
 	s.Ops[1].Tries.Unknown = 1
@@ -111,8 +111,8 @@ func healthy() *story {
 	return s
 }
 
-// lines writes the story down as both nodes and watchers saw it.
-func (s *story) lines() *history.Run {
+// buildRun writes the story down as both nodes and watchers saw it.
+func (s *historyBuilder) buildRun() *history.Run {
 	var d history.Dump
 	rows := map[string]object{}
 	agents := map[string]string{}
@@ -149,11 +149,13 @@ func (s *story) lines() *history.Run {
 	return s.Run
 }
 
-func (s *story) decision(at int) object { return s.events[at]["data"].(object)["decision"].(object) }
+func (s *historyBuilder) decision(at int) object {
+	return s.events[at]["data"].(object)["decision"].(object)
+}
 
-func TestHealthy(t *testing.T) {
-	v := Judge(healthy().lines())
-	if !v.Pass() {
+func TestHealthyHistoryPasses(t *testing.T) {
+	v := CheckRun(healthyHistory().buildRun())
+	if !v.Passed() {
 		for _, c := range v.Checks {
 			t.Log(c.Name, c.First)
 		}
@@ -161,80 +163,80 @@ func TestHealthy(t *testing.T) {
 	}
 }
 
-// TestDoctoredStory breaks the history before it is written down: the cluster did
+// TestCorruptedEventsAreDetected breaks the history before it is written down: the cluster did
 // something wrong.
-func TestDoctoredStory(t *testing.T) {
+func TestCorruptedEventsAreDetected(t *testing.T) {
 	for _, test := range []struct {
 		what, broken, says string
-		doctor             func(*story)
+		doctor             func(*historyBuilder)
 	}{
-		{"a decision is gone", "lost", "decision 4.0 for c2, which is missing", func(s *story) { s.events = slices.Delete(s.events, 3, 4) }},
-		{"a close left no record", "lost", "close system:op-5 was acknowledged but produced no event", func(s *story) { s.events = slices.Delete(s.events, 6, 7) }},
-		{"presence was undone", "lost", "the status of a1 was set to available, but is away", func(s *story) {
-			s.event("12.0", typePresence, "system:set-up", "", "a1", "away", nil)
+		{"a decision is gone", "lost", "decision 4.0 for c2, which is missing", func(s *historyBuilder) { s.events = slices.Delete(s.events, 3, 4) }},
+		{"a close left no record", "lost", "close system:op-5 was acknowledged but produced no event", func(s *historyBuilder) { s.events = slices.Delete(s.events, 6, 7) }},
+		{"presence was undone", "lost", "the status of a1 was set to available, but is away", func(s *historyBuilder) {
+			s.addEvent("12.0", typePresence, "system:set-up", "", "a1", "away", nil)
 		}},
-		{"decided twice", "repeated", "open system:op-1 took effect 2 times", func(s *story) {
-			s.event("12.0", typeOpened, "system:op-1", "c1", "", "", turn("12.0", "a1", "a1", "a2"))
+		{"decided twice", "repeated", "open system:op-1 took effect 2 times", func(s *historyBuilder) {
+			s.addEvent("12.0", typeOpened, "system:op-1", "c1", "", "", rotationDecision("12.0", "a1", "a1", "a2"))
 		}},
-		{"refused, and yet done", "repeated", "failed (refused, ) but took effect", func(s *story) { s.Ops[3].Outcome = history.Refused }},
-		{"nobody sent it", "repeated", "which no client used", func(s *story) { s.events[4]["data"].(object)["actor"] = "system:op-77" }},
-		{"another answer the second time", "repeated", "was resent and returned", func(s *story) { s.Ops[len(s.Ops)-1].Answer.Decision = "4.0" }},
-		{"a replay that does not say so", "repeated", "not marked as a replay", func(s *story) { s.Ops[len(s.Ops)-1].Tries.Replayed = false }},
-		{"the key says no", "repeated", "idempotency key gave 409", func(s *story) { s.Ops[1].Tries.Resolved = 409 }},
-		{"decided out of order", "reordered", "open system:op-1 was decided at 3.0, although system:op-2", func(s *story) {
+		{"refused, and yet done", "repeated", "failed (refused, ) but took effect", func(s *historyBuilder) { s.Ops[3].Outcome = history.Rejected }},
+		{"nobody sent it", "repeated", "which no client used", func(s *historyBuilder) { s.events[4]["data"].(object)["actor"] = "system:op-77" }},
+		{"another answer the second time", "repeated", "was resent and returned", func(s *historyBuilder) { s.Ops[len(s.Ops)-1].Answer.Decision = "4.0" }},
+		{"a replay that does not say so", "repeated", "not marked as a replay", func(s *historyBuilder) { s.Ops[len(s.Ops)-1].Tries.Replayed = false }},
+		{"the key says no", "repeated", "idempotency key gave 409", func(s *historyBuilder) { s.Ops[1].Tries.Resolved = 409 }},
+		{"decided out of order", "reordered", "open system:op-1 was decided at 3.0, although system:op-2", func(s *historyBuilder) {
 			s.Ops[0].BeginUs, s.Ops[0].EndUs = 270, 280
 		}},
-		{"an old index", "stale", "returned index 9, but 10 was already", func(s *story) { s.Ops[9].Answer.Index = 9 }},
-		{"an old revision", "stale", "returned revision 9 of c4", func(s *story) { s.Ops[9].Answer.Revision = 9 }},
-		{"not found", "stale", "did not find c4", func(s *story) {
-			s.Ops[9].Outcome, s.Ops[9].Answer = history.Refused, history.Answer{Status: 404}
+		{"an old index", "stale", "returned index 9, but 10 was already", func(s *historyBuilder) { s.Ops[9].Answer.Index = 9 }},
+		{"an old revision", "stale", "returned revision 9 of c4", func(s *historyBuilder) { s.Ops[9].Answer.Revision = 9 }},
+		{"not found", "stale", "did not find c4", func(s *historyBuilder) {
+			s.Ops[9].Outcome, s.Ops[9].Answer = history.Rejected, history.Response{Status: 404}
 		}},
-		{"two contents of a revision", "stale", "revision 10 of c4 was open with assignee", func(s *story) { s.Ops[9].Answer.Revision = 10 }},
-		{"time goes back", "time", "7.0 has the timestamp", func(s *story) { s.events[6]["time"] = "2026-11-21T08:59:00.000Z" }},
-		{"the wrong turn", "ring", "it was the turn of a1", func(s *story) {
+		{"two contents of a revision", "stale", "revision 10 of c4 was open with assignee", func(s *historyBuilder) { s.Ops[9].Answer.Revision = 10 }},
+		{"time goes back", "time", "7.0 has the timestamp", func(s *historyBuilder) { s.events[6]["time"] = "2026-11-21T08:59:00.000Z" }},
+		{"the wrong turn", "ring", "it was the turn of a1", func(s *historyBuilder) {
 			maps.Copy(s.decision(2), object{"assignee": "a2", "cursor_after": "a2"})
 		}},
-		{"the wrong cursor", "ring", "the cursor moved from", func(s *story) { s.decision(3)["cursor_before"] = "a2" }},
-		{"somebody passed over in silence", "ring", "], expected [{a1 away}]", func(s *story) { s.decision(5)["passed_over"] = []object{} }},
-		{"the wrong reason", "ring", "], expected [{a1 away}]", func(s *story) {
+		{"the wrong cursor", "ring", "the cursor moved from", func(s *historyBuilder) { s.decision(3)["cursor_before"] = "a2" }},
+		{"somebody passed over in silence", "ring", "], expected [{a1 away}]", func(s *historyBuilder) { s.decision(5)["passed_over"] = []object{} }},
+		{"the wrong reason", "ring", "], expected [{a1 away}]", func(s *historyBuilder) {
 			s.decision(5)["passed_over"] = []object{{"agent": "a1", "reason": "in_break"}}
 		}},
-		{"waits without need", "ring", "queued although a1 was available", func(s *story) {
-			s.event("12.0", typeOpened, "system:set-up", "c5", "", "", with(turn("", "", "a1"),
+		{"waits without need", "ring", "queued although a1 was available", func(s *historyBuilder) {
+			s.addEvent("12.0", typeOpened, "system:set-up", "c5", "", "", withFields(rotationDecision("", "", "a1"),
 				object{"kind": "waiting", "reason": "no_one_available", "consumed_turn": false, "cursor_after": "a1"}))
 		}},
-		{"overtaken", "ring", "overtook c4 in the queue", func(s *story) {
+		{"overtaken", "ring", "overtook c4 in the queue", func(s *historyBuilder) {
 			s.events[len(s.events)-1]["data"].(object)["conversation"] = "c5"
 		}},
-		{"claimed from under somebody", "ring", "claimed by a2 while assigned to a1", func(s *story) {
+		{"claimed from under somebody", "ring", "claimed by a2 while assigned to a1", func(s *historyBuilder) {
 			maps.Copy(s.decision(7), object{"kind": "claim", "assignee": "a2", "previous_assignee": "a1"})
 			maps.Copy(s.decision(5), object{"assignee": "a1"})
 		}},
-		{"offered to two", "offers", "offers o1 to d2 while offer 1 of o1 to d1 is open", func(s *story) {
-			s.offer("12.0", typeOffered, "1", "o1", "d1")
-			s.offer("13.0", typeOffered, "2", "o1", "d2")
+		{"offered to two", "offers", "offers o1 to d2 while offer 1 of o1 to d1 is open", func(s *historyBuilder) {
+			s.addOfferEvent("12.0", typeOffered, "1", "o1", "d1")
+			s.addOfferEvent("13.0", typeOffered, "2", "o1", "d2")
 		}},
-		{"two offers to one", "offers", "offers o2 to d1 while offer 1 of o1 to d1 is open", func(s *story) {
-			s.offer("12.0", typeOffered, "1", "o1", "d1")
-			s.offer("13.0", typeOffered, "2", "o2", "d1")
+		{"two offers to one", "offers", "offers o2 to d1 while offer 1 of o1 to d1 is open", func(s *historyBuilder) {
+			s.addOfferEvent("12.0", typeOffered, "1", "o1", "d1")
+			s.addOfferEvent("13.0", typeOffered, "2", "o2", "d1")
 		}},
-		{"accepted behind its end", "offers", "which is not open (offer.timed_out)", func(s *story) {
-			s.offer("12.0", typeOffered, "1", "o1", "d1")
-			s.offer("13.0", typeTimedOut, "1", "o1", "d1")
-			s.offer("14.0", typeAccepted, "1", "o1", "d1")
+		{"accepted behind its end", "offers", "which is not open (offer.timed_out)", func(s *historyBuilder) {
+			s.addOfferEvent("12.0", typeOffered, "1", "o1", "d1")
+			s.addOfferEvent("13.0", typeTimedOut, "1", "o1", "d1")
+			s.addOfferEvent("14.0", typeAccepted, "1", "o1", "d1")
 		}},
-		{"two had it", "ring", "previous_assignee is a1, expected a2", func(s *story) { s.decision(7)["previous_assignee"] = "a1" }},
+		{"two had it", "ring", "previous_assignee is a1, expected a2", func(s *historyBuilder) { s.decision(7)["previous_assignee"] = "a1" }},
 	} {
 		t.Run(test.what, func(t *testing.T) {
-			s := healthy()
+			s := healthyHistory()
 			test.doctor(s)
-			wantBroken(t, Judge(s.lines()), test.broken, test.says)
+			wantViolation(t, CheckRun(s.buildRun()), test.broken, test.says)
 		})
 	}
 }
 
-// TestDoctoredRun breaks what was written down: somebody was told something else.
-func TestDoctoredRun(t *testing.T) {
+// TestCorruptedRunIsDetected breaks what was written down: somebody was told something else.
+func TestCorruptedRunIsDetected(t *testing.T) {
 	for _, test := range []struct {
 		what, broken, says string
 		doctor             func(*history.Run)
@@ -269,7 +271,7 @@ func TestDoctoredRun(t *testing.T) {
 		{"a member is gone", "offers", `d1 was set to "in" in team desk by system:op-11, but is "out"`, func(r *history.Run) {
 			r.Config.Teams = []history.Team{r.Config.Teams[0], {ID: "desk", Members: []string{"d1"}, Changes: true}}
 			r.Ops = append(r.Ops, history.Op{N: 11, Kind: history.Member, Actor: "system:op-11", Outcome: history.OK,
-				Subject: history.Subject{Agent: "d1", Status: history.In}})
+				Subject: history.OpArguments{Agent: "d1", Status: history.In}})
 			for id, d := range r.Nodes {
 				d.Teams = [][]byte{[]byte(`{"members":[{"agent":"a1"}]}`), []byte(`{"members":[]}`)}
 				r.Nodes[id] = d
@@ -285,12 +287,12 @@ func TestDoctoredRun(t *testing.T) {
 			r.Logs["n2"] = slices.Concat(r.Logs["n2"], installs, installs)
 		}},
 		{"a damaged node panics", "servers", "n2 panicked: panic: page 3", func(r *history.Run) {
-			damage(r, "n2", "start it with an empty data directory and a new node_id")
+			addDamageFault(r, "n2", "start it with an empty data directory and a new node_id")
 			r.Logs["n2"] = append(r.Logs["n2"], "panic: page 3 already freed")
 		}},
-		{"a damaged node names no repair", "servers", "without naming the repair", func(r *history.Run) { damage(r, "n2", "invalid database") }},
+		{"a damaged node names no repair", "servers", "without naming the repair", func(r *history.Run) { addDamageFault(r, "n2", "invalid database") }},
 		{"another node was damaged", "servers", "n2 exited unexpectedly", func(r *history.Run) {
-			damage(r, "n1", "start it with an empty data directory and a new node_id")
+			addDamageFault(r, "n1", "start it with an empty data directory and a new node_id")
 		}},
 		{"no recovery", "servers", "n1 has not recovered", func(r *history.Run) { r.End.Problems = []string{"n1 has not recovered"} }},
 		{"a record that is none", "readable", "cannot be parsed", func(r *history.Run) {
@@ -300,9 +302,9 @@ func TestDoctoredRun(t *testing.T) {
 		}},
 	} {
 		t.Run(test.what, func(t *testing.T) {
-			run := healthy().lines()
+			run := healthyHistory().buildRun()
 			test.doctor(run)
-			wantBroken(t, Judge(run), test.broken, test.says)
+			wantViolation(t, CheckRun(run), test.broken, test.says)
 		})
 	}
 }
@@ -311,30 +313,30 @@ var installs = []string{"[INFO]  n2: snapshot restored: index=7 conversations=0"
 
 // TestSnapshotAfterRestart: a node that was wiped needs the same snapshot again.
 func TestSnapshotAfterRestart(t *testing.T) {
-	run := healthy().lines()
+	run := healthyHistory().buildRun()
 	run.Logs["n2"] = slices.Concat(installs, []string{"[INFO]  n2.raft: initial configuration: index=0"}, installs)
-	if v := Judge(run); !v.Pass() {
+	if v := CheckRun(run); !v.Passed() {
 		t.Error(v)
 	}
 }
 
-// damage adds damage to the files of a node, after which n2 ends with the words said.
-func damage(r *history.Run, node, said string) {
+// addDamageFault adds damage to the files of a node, after which n2 ends with the words said.
+func addDamageFault(r *history.Run, node, output string) {
 	r.Faults = append(r.Faults, history.Fault{Kind: "damage", Nodes: []string{"n1", "n2"}, Damaged: node, BeginUs: 4e6, EndUs: 6e6})
-	r.Exits = []history.Exit{{Node: "n2", AtUs: 60e6, How: "exit status 1", Said: said}}
+	r.Exits = []history.Exit{{Node: "n2", AtUs: 60e6, How: "exit status 1", Said: output}}
 }
 
-// TestDamageExcuses: a damaged node may stop, however late, if it names the repair.
-func TestDamageExcuses(t *testing.T) {
-	run := healthy().lines()
-	damage(run, "n2", "start it with an empty data directory and a new node_id")
-	if v := Judge(run); !v.Pass() {
+// TestDamagedNodeMayExit: a damaged node may stop, however late, if it names the repair.
+func TestDamagedNodeMayExit(t *testing.T) {
+	run := healthyHistory().buildRun()
+	addDamageFault(run, "n2", "start it with an empty data directory and a new node_id")
+	if v := CheckRun(run); !v.Passed() {
 		t.Error(v, v.Checks[len(v.Checks)-1].First)
 	}
 }
 
-// TestBatches: the records of a batch must be its lines, once each and in order.
-func TestBatches(t *testing.T) {
+// TestBatchViolations: the records of a batch must be its lines, once each and in order.
+func TestBatchViolations(t *testing.T) {
 	for _, test := range []struct{ what, outcome, happened, says string }{
 		{"in order", history.OK, "open a1 a2 close", ""},
 		{"unknown and begun", history.Unknown, "open a1", ""},
@@ -343,12 +345,12 @@ func TestBatches(t *testing.T) {
 		{"the last line twice", history.OK, "open a1 a2 close close", "has 4 lines but produced 5 events"},
 		{"the last line lost", history.OK, "open a1 a2", "has 4 lines but produced 3 events"},
 		{"unknown with a gap", history.Unknown, "open a2", "line 2 is assign a1"},
-		{"a line rejected", history.Refused, "", "was rejected"},
+		{"a line rejected", history.Rejected, "", "was rejected"},
 	} {
 		t.Run(test.what, func(t *testing.T) {
-			s := healthy()
+			s := healthyHistory()
 			s.Config.Batches = true
-			s.op(history.Batch, history.Subject{Conversation: "b1", Agents: []string{"a1", "a2"}}, "", "", 0)
+			s.addOp(history.Batch, history.OpArguments{Conversation: "b1", Agents: []string{"a1", "a2"}}, "", "", 0)
 			op := &s.Ops[len(s.Ops)-1]
 			op.Outcome = test.outcome
 			previous := ""
@@ -356,17 +358,17 @@ func TestBatches(t *testing.T) {
 				id := fmt.Sprintf("%d.0", 12+i)
 				switch step {
 				case "open":
-					s.event(id, typeOpened, op.Actor, "b1", "", "", object{"kind": "manual"})
+					s.addEvent(id, typeOpened, op.Actor, "b1", "", "", object{"kind": "manual"})
 				case "close":
-					s.event(id, typeClosed, op.Actor, "b1", "", "", nil)
+					s.addEvent(id, typeClosed, op.Actor, "b1", "", "", nil)
 				default:
-					s.event(id, typeAssigned, op.Actor, "b1", "", "", object{"kind": "manual", "assignee": step, "previous_assignee": previous})
+					s.addEvent(id, typeAssigned, op.Actor, "b1", "", "", object{"kind": "manual", "assignee": step, "previous_assignee": previous})
 					previous = step
 				}
 			}
-			v := Judge(s.lines())
+			v := CheckRun(s.buildRun())
 			if test.says != "" {
-				wantBroken(t, v, "batches", test.says)
+				wantViolation(t, v, "batches", test.says)
 			} else if strings.HasPrefix(v.String(), "violation") {
 				t.Error(v)
 			}
@@ -381,15 +383,15 @@ func dropRow(r *history.Run, at int) {
 	}
 }
 
-func wantBroken(t *testing.T, v Verdict, broken, says string) {
+func wantViolation(t *testing.T, v Verdict, broken, message string) {
 	t.Helper()
-	if !strings.HasPrefix(v.String(), "violation: ") || v.Pass() {
+	if !strings.HasPrefix(v.String(), "violation: ") || v.Passed() {
 		t.Errorf("the verdict is %s", v)
 	}
 	for _, c := range v.Checks {
 		if c.Name == broken {
-			if !strings.Contains(strings.Join(c.First, "\n"), says) {
-				t.Errorf("%s says %q, want %q", broken, c.First, says)
+			if !strings.Contains(strings.Join(c.First, "\n"), message) {
+				t.Errorf("%s says %q, want %q", broken, c.First, message)
 			}
 			return
 		}
@@ -397,17 +399,17 @@ func wantBroken(t *testing.T, v Verdict, broken, says string) {
 	t.Errorf("there is no check %s", broken)
 }
 
-// TestDiskExcuses: a node may end when its disk is spoiled.
-func TestDiskExcuses(t *testing.T) {
-	run := healthy().lines()
+// TestNodeMayExitOnDiskFault: a node may end when its disk is spoiled.
+func TestNodeMayExitOnDiskFault(t *testing.T) {
+	run := healthyHistory().buildRun()
 	run.Faults = append(run.Faults, history.Fault{Kind: "disk", Nodes: []string{"n2"}, BeginUs: 4e6, EndUs: 6e6})
 	run.Exits = []history.Exit{{Node: "n2", AtUs: 5e6, How: "exit status 3"}}
-	if v := Judge(run); !v.Pass() {
+	if v := CheckRun(run); !v.Passed() {
 		t.Error(v, v.Checks[len(v.Checks)-1].First)
 	}
 }
 
-func TestVoid(t *testing.T) {
+func TestVoidRuns(t *testing.T) {
 	for _, test := range []struct {
 		what, says string
 		doctor     func(*history.Run)
@@ -440,10 +442,10 @@ func TestVoid(t *testing.T) {
 		}},
 	} {
 		t.Run(test.what, func(t *testing.T) {
-			run := healthy().lines()
+			run := healthyHistory().buildRun()
 			test.doctor(run)
-			v := Judge(run)
-			if v.Pass() || v.String() != "void" || !strings.Contains(strings.Join(v.Void, "\n"), test.says) {
+			v := CheckRun(run)
+			if v.Passed() || v.String() != "void" || !strings.Contains(strings.Join(v.Void, "\n"), test.says) {
 				t.Errorf("%s: %q, want %q", v, v.Void, test.says)
 			}
 		})

@@ -33,9 +33,9 @@ const (
 	typeRuleRan   = "rule.ran"
 )
 
-// leaves maps an operation kind to the event types it can produce; each operation produces one
+// eventTypesByOp maps an operation kind to the event types it can produce; each operation produces one
 // such event. Operations of other kinds produce one event about their conversation.
-var leaves = map[string][]string{
+var eventTypesByOp = map[string][]string{
 	history.Open:       {typeOpened},
 	history.Message:    {typeOpened, typeReceived, typeReopened},
 	history.Presence:   {typePresence},
@@ -45,29 +45,29 @@ var leaves = map[string][]string{
 	history.Escalation: {typeTeam},
 }
 
-// besides lists the event types that offers, escalations and the rule add to an operation as
+// sideEffectTypes lists the event types that offers, escalations and the rule add to an operation as
 // side effects.
-var besides = []string{typeOffered, typeAccepted, typeDeclined, typeTimedOut, typeWithdrawn, typeEscalated, typeRuleRan, "conversation.tagged"}
+var sideEffectTypes = []string{typeOffered, typeAccepted, typeDeclined, typeTimedOut, typeWithdrawn, typeEscalated, typeRuleRan, "conversation.tagged"}
 
-// An evidence is a run with the indexes that the checkers need.
-type evidence struct {
+// An indexedRun is a run with the indexes that the checkers need.
+type indexedRun struct {
 	*history.Run
-	records []history.Record // in log order
-	exact   bool             // records holds all events; if false, only decisions
-	ops     map[string]*history.Op
-	by      map[string][]*history.Record // by actor
-	rows    map[string]history.Conversation
-	agents  map[string]string // final status, by agent
+	records        []history.Record // in log order
+	exact          bool             // records holds all events; if false, only decisions
+	ops            map[string]*history.Op
+	recordsByActor map[string][]*history.Record // by actor
+	rows           map[string]history.Conversation
+	agents         map[string]string // final status, by agent
 }
 
-// A place is a parsed event id: INDEX.N.
-type place struct{ index, n uint64 }
+// A eventID is a parsed event id: INDEX.N.
+type eventID struct{ index, n uint64 }
 
-func (p place) before(other place) bool {
+func (p eventID) before(other eventID) bool {
 	return cmp.Or(cmp.Compare(p.index, other.index), cmp.Compare(p.n, other.n)) < 0
 }
 
-func parsePlace(id string) (p place, ok bool) {
+func parseEventID(id string) (p eventID, ok bool) {
 	index, n, found := strings.Cut(id, ".")
 	var err1, err2 error
 	p.index, err1 = strconv.ParseUint(index, 10, 64)
@@ -75,10 +75,10 @@ func parsePlace(id string) (p place, ok bool) {
 	return p, found && err1 == nil && err2 == nil
 }
 
-// gather parses the dump of the first node. checkNodes compares the other nodes with it.
-func gather(run *history.Run) (*evidence, *Check) {
+// indexRun parses the dump of the first node. checkNodesConverged compares the other nodes with it.
+func indexRun(run *history.Run) (*indexedRun, *Check) {
 	check := &Check{Name: "readable"}
-	e := &evidence{Run: run, ops: map[string]*history.Op{}, by: map[string][]*history.Record{},
+	e := &indexedRun{Run: run, ops: map[string]*history.Op{}, recordsByActor: map[string][]*history.Record{},
 		rows: map[string]history.Conversation{}, agents: map[string]string{}}
 	for i := range run.Ops {
 		if op := &run.Ops[i]; op.Tries.Again == 0 {
@@ -86,10 +86,10 @@ func gather(run *history.Run) (*evidence, *Check) {
 		}
 	}
 	if len(run.Nodes) == 0 {
-		check.violate("no node could be read at the end: %v", run.End.Problems)
+		check.addViolation("no node could be read at the end: %v", run.End.Problems)
 		return e, check
 	}
-	d := run.Nodes[slices.Min(keysOf(run.Nodes))]
+	d := run.Nodes[slices.Min(sortedKeys(run.Nodes))]
 	lines, parse := d.Decisions, parseDecision
 	if len(d.Events) > 0 {
 		lines, parse, e.exact = d.Events, parseEvent, true
@@ -97,21 +97,21 @@ func gather(run *history.Run) (*evidence, *Check) {
 	for _, line := range lines {
 		r, err := parse(line)
 		if err != nil {
-			check.violate("an event cannot be parsed: %v: %.200s", err, line)
+			check.addViolation("an event cannot be parsed: %v: %.200s", err, line)
 			continue
 		}
 		e.records = append(e.records, r)
 	}
 	for i := range e.records {
-		e.by[e.records[i].Actor] = append(e.by[e.records[i].Actor], &e.records[i])
+		e.recordsByActor[e.records[i].Actor] = append(e.recordsByActor[e.records[i].Actor], &e.records[i])
 	}
 	for _, line := range d.Conversations {
 		var row history.Conversation
 		if err := json.Unmarshal(line, &row); err != nil {
-			check.violate("a conversation cannot be parsed: %v: %.200s", err, line)
+			check.addViolation("a conversation cannot be parsed: %v: %.200s", err, line)
 		}
 		if _, twice := e.rows[row.ID]; twice {
-			check.violate("conversation %s is listed twice", row.ID)
+			check.addViolation("conversation %s is listed twice", row.ID)
 		}
 		e.rows[row.ID] = row
 	}
@@ -121,7 +121,7 @@ func gather(run *history.Run) (*evidence, *Check) {
 			Presence struct{ Status string }
 		}
 		if err := json.Unmarshal(line, &row); err != nil {
-			check.violate("an agent cannot be parsed: %v: %.200s", err, line)
+			check.addViolation("an agent cannot be parsed: %v: %.200s", err, line)
 		}
 		e.agents[row.ID] = row.Presence.Status
 	}
@@ -129,7 +129,7 @@ func gather(run *history.Run) (*evidence, *Check) {
 	return e, check
 }
 
-func keysOf[V any](m map[string]V) []string {
+func sortedKeys[V any](m map[string]V) []string {
 	var keys []string
 	for key := range m {
 		keys = append(keys, key)
@@ -138,52 +138,52 @@ func keysOf[V any](m map[string]V) []string {
 }
 
 func parseDecision(line []byte) (history.Record, error) {
-	var said struct {
+	var output struct {
 		history.Record
 		At    time.Time
 		Event string
 	}
 	var d history.Decision
-	if err := json.Unmarshal(line, &said); err != nil {
-		return said.Record, err
+	if err := json.Unmarshal(line, &output); err != nil {
+		return output.Record, err
 	}
 	if err := json.Unmarshal(line, &d); err != nil {
-		return said.Record, err
+		return output.Record, err
 	}
-	said.AtMs, said.Type, said.Record.Decision = said.At.UnixMilli(), said.Event, &d
-	return said.Record, placed(said.ID)
+	output.AtMs, output.Type, output.Record.Decision = output.At.UnixMilli(), output.Event, &d
+	return output.Record, validateEventID(output.ID)
 }
 
 func parseEvent(line []byte) (history.Record, error) {
-	var said struct {
+	var output struct {
 		ID, Type string
 		Time     time.Time
 		Data     history.Record
 	}
-	if err := json.Unmarshal(line, &said); err != nil {
-		return said.Data, err
+	if err := json.Unmarshal(line, &output); err != nil {
+		return output.Data, err
 	}
-	said.Data.ID, said.Data.Type, said.Data.AtMs = said.ID, said.Type, said.Time.UnixMilli()
-	return said.Data, placed(said.ID)
+	output.Data.ID, output.Data.Type, output.Data.AtMs = output.ID, output.Type, output.Time.UnixMilli()
+	return output.Data, validateEventID(output.ID)
 }
 
-func placed(id string) error {
-	if _, ok := parsePlace(id); !ok {
+func validateEventID(id string) error {
+	if _, ok := parseEventID(id); !ok {
 		return fmt.Errorf("%q is not an event id such as 1042.0", id)
 	}
 	return nil
 }
 
-// about returns the events that op caused on its own subject. It omits side effects, such as the
+// eventsCausedBy returns the events that op caused on its own subject. It omits side effects, such as the
 // assignment of a waiting conversation.
-func (e *evidence) about(op *history.Op) []*history.Record {
+func (e *indexedRun) eventsCausedBy(op *history.Op) []*history.Record {
 	var list []*history.Record
-	for _, r := range e.by[op.Actor] {
-		if slices.Contains(besides, r.Type) && op.Kind != history.Offer {
+	for _, r := range e.recordsByActor[op.Actor] {
+		if slices.Contains(sideEffectTypes, r.Type) && op.Kind != history.Offer {
 			continue
 		}
 		own := r.Conversation != "" && r.Conversation == cmp.Or(op.Answer.Conversation, op.Subject.Conversation)
-		if types, ok := leaves[op.Kind]; ok {
+		if types, ok := eventTypesByOp[op.Kind]; ok {
 			own = slices.Contains(types, r.Type)
 		}
 		if own {

@@ -20,7 +20,7 @@ func checkKeys(run *history.Run, name string, lists bool, checkKey func(*Check, 
 	}
 	keys, outcomes := map[int][]history.KeyOp{}, map[string]int{}
 	for _, op := range run.KeyOps {
-		if op.OnList() == lists {
+		if op.IsListOp() == lists {
 			keys[op.Key] = append(keys[op.Key], op)
 			outcomes[op.Outcome]++
 		}
@@ -29,7 +29,7 @@ func checkKeys(run *history.Run, name string, lists bool, checkKey func(*Check, 
 		checkKey(check, key, keys[key])
 	}
 	check.Examined = fmt.Sprintf("%d keys; %d ok, %d fail, %d info", len(keys),
-		outcomes[history.OK], outcomes[history.Refused]+outcomes[history.Unsent], outcomes[history.Unknown])
+		outcomes[history.OK], outcomes[history.Rejected]+outcomes[history.Unsent], outcomes[history.Unknown])
 	return check
 }
 
@@ -60,12 +60,12 @@ func checkRegister(check *Check, key int, ops []history.KeyOp) {
 		switch {
 		case op.Outcome == history.OK:
 			calls = append(calls, porcupine.Operation{Input: op, Call: op.BeginUs, Return: op.EndUs})
-		case op.Outcome == history.Unknown && op.Writes():
+		case op.Outcome == history.Unknown && op.IsWrite():
 			calls = append(calls, porcupine.Operation{Input: op, Call: op.BeginUs, Return: math.MaxInt64})
 		}
 	}
 	if !porcupine.CheckOperations(registerModel, calls) {
-		check.violate("the history of register %d is not linearizable", key)
+		check.addViolation("the history of register %d is not linearizable", key)
 	}
 }
 
@@ -77,7 +77,7 @@ func checkList(check *Check, key int, ops []history.KeyOp) {
 	var order []int
 	for _, op := range ops {
 		switch {
-		case op.Writes():
+		case op.IsWrite():
 			appends[op.Value] = op
 		case op.Outcome == history.OK:
 			reads = append(reads, op)
@@ -90,33 +90,33 @@ func checkList(check *Check, key int, ops []history.KeyOp) {
 		op, known := appends[value]
 		switch {
 		case !known:
-			check.violate("list %d contains %d, which no client appended", key, value)
+			check.addViolation("list %d contains %d, which no client appended", key, value)
 		case op.Outcome != history.OK && op.Outcome != history.Unknown:
-			check.violate("list %d contains %d, although its append failed (%s)", key, value, op.Code)
+			check.addViolation("list %d contains %d, although its append failed (%s)", key, value, op.Code)
 		case slices.Index(order, value) < at:
-			check.violate("list %d contains a duplicate of %d: %v", key, value, order)
+			check.addViolation("list %d contains a duplicate of %d: %v", key, value, order)
 		case op.Outcome == history.OK && slices.ContainsFunc(order[:at], func(v int) bool { return op.EndUs < appends[v].BeginUs }):
-			check.violate("list %d violates real-time order: %d follows a value appended after it was acknowledged: %v", key, value, order)
+			check.addViolation("list %d violates real-time order: %d follows a value appended after it was acknowledged: %v", key, value, order)
 		}
 	}
 	for _, read := range reads {
-		if wrong := judgeListRead(read, order, ops); wrong != "" {
-			check.violate("list %d: the read on %s at %.3f s returned %v: %s", key, read.Node, float64(read.BeginUs)/1e6, read.Read, wrong)
+		if wrong := listReadViolation(read, order, ops); wrong != "" {
+			check.addViolation("list %d: the read on %s at %.3f s returned %v: %s", key, read.Node, float64(read.BeginUs)/1e6, read.Read, wrong)
 		}
 	}
 }
 
-// judgeListRead describes how a read contradicts the longest read, order, or another of ops.
+// listReadViolation describes how a read contradicts the longest read, order, or another of ops.
 // It returns "" if the read is consistent with them.
-func judgeListRead(read history.KeyOp, order []int, ops []history.KeyOp) string {
+func listReadViolation(read history.KeyOp, order []int, ops []history.KeyOp) string {
 	if !slices.Equal(read.Read, order[:len(read.Read)]) {
 		return fmt.Sprintf("not a prefix of %v, which another read returned", order)
 	}
 	for _, op := range ops {
 		before := op.Outcome == history.OK && op.EndUs < read.BeginUs
-		visible := op.Writes() && slices.Contains(read.Read, op.Value)
+		visible := op.IsWrite() && slices.Contains(read.Read, op.Value)
 		switch {
-		case before && op.Writes() && !visible:
+		case before && op.IsWrite() && !visible:
 			return fmt.Sprintf("the acknowledged append of %d is missing", op.Value)
 		case before && len(op.Read) > len(read.Read):
 			return fmt.Sprintf("an earlier read already returned %v", op.Read)
@@ -127,8 +127,8 @@ func judgeListRead(read history.KeyOp, order []int, ops []history.KeyOp) string 
 	return ""
 }
 
-// fewKeyOps reports each kind of register or list operation that succeeded too rarely.
-func fewKeyOps(run *history.Run, need int) (list []string) {
+// tooFewKeyOps reports each kind of register or list operation that succeeded too rarely.
+func tooFewKeyOps(run *history.Run, minimum int) (list []string) {
 	done := map[string]int{}
 	for _, op := range run.KeyOps {
 		if op.Outcome == history.OK {
@@ -136,8 +136,8 @@ func fewKeyOps(run *history.Run, need int) (list []string) {
 		}
 	}
 	for _, kind := range history.KeyKinds {
-		if run.Config.Contacts && done[kind] < need {
-			list = append(list, fmt.Sprintf("%d operations of kind %s succeeded, need %d", done[kind], kind, need))
+		if run.Config.Contacts && done[kind] < minimum {
+			list = append(list, fmt.Sprintf("%d operations of kind %s succeeded, need %d", done[kind], kind, minimum))
 		}
 	}
 	return list

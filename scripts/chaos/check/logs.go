@@ -25,8 +25,8 @@ var (
 	repairAdvice = regexp.MustCompile(`new (node[_ ])?id`)
 )
 
-// leadersOf returns, by term, the nodes that logged that they were the leader.
-func leadersOf(run *history.Run) map[uint64][]string {
+// leadersByTerm returns, by term, the nodes that logged that they were the leader.
+func leadersByTerm(run *history.Run) map[uint64][]string {
 	leaders := map[uint64][]string{}
 	for _, machine := range slices.Sorted(maps.Keys(run.Logs)) {
 		for _, line := range run.Logs[machine] {
@@ -44,11 +44,11 @@ func leadersOf(run *history.Run) map[uint64][]string {
 
 // checkLeaders checks election safety: no term has two leaders.
 func checkLeaders(run *history.Run) *Check {
-	leaders := leadersOf(run)
+	leaders := leadersByTerm(run)
 	check := &Check{Name: "leaders", Examined: fmt.Sprintf("%d terms in %d logs", len(leaders), len(run.Logs))}
 	for _, term := range slices.Sorted(maps.Keys(leaders)) {
 		if len(leaders[term]) > 1 {
-			check.violate("term %d has several leaders: %s", term, strings.Join(leaders[term], ", "))
+			check.addViolation("term %d has several leaders: %s", term, strings.Join(leaders[term], ", "))
 		}
 	}
 	return check
@@ -70,7 +70,7 @@ func checkSnapshots(run *history.Run) *Check {
 				last = 0
 			case strings.Contains(line, ".raft: Installed remote snapshot"):
 				if last > 0 && restored <= last {
-					check.violate("%s installed a snapshot of index %d after one of index %d (line %d of its log)", machine, restored, last, at+1)
+					check.addViolation("%s installed a snapshot of index %d after one of index %d (line %d of its log)", machine, restored, last, at+1)
 				}
 				installed, last = installed+1, restored
 			}
@@ -91,7 +91,7 @@ func checkServers(run *history.Run) *Check {
 	check := &Check{Name: "servers", Examined: fmt.Sprintf("%d unexpected exits", len(run.Exits))}
 	for _, machine := range slices.Sorted(maps.Keys(run.Logs)) {
 		if at := slices.IndexFunc(run.Logs[machine], panicLine.MatchString); at >= 0 {
-			check.violate("%s panicked: %.200s (line %d of its log)", machine, run.Logs[machine][at], at+1)
+			check.addViolation("%s panicked: %.200s (line %d of its log)", machine, run.Logs[machine][at], at+1)
 		}
 	}
 	for _, exit := range run.Exits {
@@ -105,14 +105,14 @@ func checkServers(run *history.Run) *Check {
 		switch {
 		case failing:
 		case !damaged:
-			check.violate("%s exited unexpectedly at %.1f s: %s; see its log", exit.Node, float64(exit.AtUs)/1e6, exit.How)
+			check.addViolation("%s exited unexpectedly at %.1f s: %s; see its log", exit.Node, float64(exit.AtUs)/1e6, exit.How)
 		case !repairAdvice.MatchString(exit.Said):
-			check.violate("%s was damaged and exited at %.1f s without naming the repair: %s: %s", exit.Node, float64(exit.AtUs)/1e6, exit.How,
+			check.addViolation("%s was damaged and exited at %.1f s without naming the repair: %s: %s", exit.Node, float64(exit.AtUs)/1e6, exit.How,
 				exit.Said[max(0, len(exit.Said)-300):])
 		}
 	}
 	for _, problem := range run.End.Problems {
-		check.violate("%s", problem)
+		check.addViolation("%s", problem)
 	}
 	return check
 }

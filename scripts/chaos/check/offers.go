@@ -8,12 +8,12 @@ import (
 	"github.com/rondohq/rondo/scripts/chaos/history"
 )
 
-// ends lists the event types that end an offer.
-var ends = []string{typeAccepted, typeDeclined, typeTimedOut, typeWithdrawn}
+// offerEndTypes lists the event types that end an offer.
+var offerEndTypes = []string{typeAccepted, typeDeclined, typeTimedOut, typeWithdrawn}
 
 // checkOffers checks the team that requires acceptance: a conversation is offered to one agent
 // at a time, an agent has at most one open offer, and each offer ends once.
-func checkOffers(e *evidence) *Check {
+func checkOffers(e *indexedRun) *Check {
 	check := &Check{Name: "offers"}
 	if !e.exact {
 		check.Off = "this binary has no /v1/events"
@@ -29,14 +29,14 @@ func checkOffers(e *evidence) *Check {
 		case r.Type == typeOffered:
 			for id, other := range open {
 				if other.Conversation == r.Conversation || other.Agent == r.Agent {
-					check.violate("%s offers %s to %s while offer %s of %s to %s is open", r.ID, r.Conversation, r.Agent, id, other.Conversation, other.Agent)
+					check.addViolation("%s offers %s to %s while offer %s of %s to %s is open", r.ID, r.Conversation, r.Agent, id, other.Conversation, other.Agent)
 				}
 			}
 			open[r.Offer] = r
-		case slices.Contains(ends, r.Type):
+		case slices.Contains(offerEndTypes, r.Type):
 			made := open[r.Offer]
 			if made == nil || made.Conversation != r.Conversation {
-				check.violate("%s: %s for offer %q of %s, which is not open (%s)", r.ID, r.Type, r.Offer, r.Conversation, ended[r.Offer])
+				check.addViolation("%s: %s for offer %q of %s, which is not open (%s)", r.ID, r.Type, r.Offer, r.Conversation, ended[r.Offer])
 			}
 			delete(open, r.Offer)
 			ended[r.Offer] = r.Type
@@ -50,7 +50,7 @@ func checkOffers(e *evidence) *Check {
 
 // checkMembers checks that each agent's final membership matches the last acknowledged change.
 // Only one client at a time changes an agent's membership, so the last change is well defined.
-func checkMembers(e *evidence, check *Check) {
+func checkMembers(e *indexedRun, check *Check) {
 	last := map[string]*history.Op{}
 	for i := range e.Ops {
 		op := &e.Ops[i]
@@ -59,13 +59,13 @@ func checkMembers(e *evidence, check *Check) {
 		}
 	}
 	at := slices.IndexFunc(e.Config.Teams, func(t history.Team) bool { return t.Changes })
-	rotations := e.Nodes[slices.Min(keysOf(e.Nodes))].Teams
+	rotations := e.Nodes[slices.Min(sortedKeys(e.Nodes))].Teams
 	if at < 0 || at >= len(rotations) {
 		return
 	}
 	var rotation struct{ Members []struct{ Agent string } }
 	if err := json.Unmarshal(rotations[at], &rotation); err != nil {
-		check.violate("the rotation of %s cannot be parsed: %v", e.Config.Teams[at].ID, err)
+		check.addViolation("the rotation of %s cannot be parsed: %v", e.Config.Teams[at].ID, err)
 		return
 	}
 	for id, op := range last {
@@ -74,7 +74,7 @@ func checkMembers(e *evidence, check *Check) {
 			is = history.In
 		}
 		if op.Outcome == history.OK && op.Subject.Status != is {
-			check.violate("the membership of %s was set to %q in team %s by %s, but is %q", id, op.Subject.Status, e.Config.Teams[at].ID, op.Actor, is)
+			check.addViolation("the membership of %s was set to %q in team %s by %s, but is %q", id, op.Subject.Status, e.Config.Teams[at].ID, op.Actor, is)
 		}
 	}
 }

@@ -8,8 +8,8 @@ import (
 	"github.com/rondohq/rondo/scripts/chaos/history"
 )
 
-// checkLost checks that every acknowledged write is present in the final state.
-func checkLost(e *evidence) *Check {
+// checkNoLostWrites checks that every acknowledged write is present in the final state.
+func checkNoLostWrites(e *indexedRun) *Check {
 	check := &Check{Name: "lost"}
 	if len(e.Nodes) == 0 {
 		check.Off = "no node could be read" // the check "readable" reports this
@@ -27,34 +27,34 @@ func checkLost(e *evidence) *Check {
 	acked := 0
 	for i := range e.Ops {
 		op := &e.Ops[i]
-		if op.Outcome != history.OK || !op.Writes() {
+		if op.Outcome != history.OK || !op.IsWrite() {
 			continue
 		}
 		acked++
 		if id := op.Answer.Decision; id != "" {
 			r := known[id]
 			if r == nil || r.Conversation != op.Answer.Conversation {
-				check.violate("%s %s was acknowledged with decision %s for %s, which is missing", op.Kind, op.Actor, id, op.Answer.Conversation)
+				check.addViolation("%s %s was acknowledged with decision %s for %s, which is missing", op.Kind, op.Actor, id, op.Answer.Conversation)
 			}
 		}
 		if id := op.Answer.Conversation; id != "" && e.rows[id].ID == "" {
-			check.violate("%s %s was acknowledged, but conversation %s does not exist", op.Kind, op.Actor, id)
+			check.addViolation("%s %s was acknowledged, but conversation %s does not exist", op.Kind, op.Actor, id)
 		}
 		if id := op.Answer.Conversation; op.Kind == history.Close && !e.exact && e.rows[id].Status != "closed" && !reopened[id] {
-			check.violate("close %s was acknowledged, but %s is %s", op.Actor, id, e.rows[id].Status)
+			check.addViolation("close %s was acknowledged, but %s is %s", op.Actor, id, e.rows[id].Status)
 		}
-		if e.exact && (op.Kind == history.Close || op.Kind == history.Presence || op.Kind == history.Message) && op.Tries.Again == 0 && len(e.about(op)) == 0 {
-			check.violate("%s %s was acknowledged but produced no event", op.Kind, op.Actor)
+		if e.exact && (op.Kind == history.Close || op.Kind == history.Presence || op.Kind == history.Message) && op.Tries.Again == 0 && len(e.eventsCausedBy(op)) == 0 {
+			check.addViolation("%s %s was acknowledged but produced no event", op.Kind, op.Actor)
 		}
 	}
-	lastPresence(e, check)
+	checkFinalPresence(e, check)
 	check.Examined = fmt.Sprintf("%d acknowledged writes", acked)
 	return check
 }
 
-// lastPresence checks that each agent's final status matches the last acknowledged change. Only
+// checkFinalPresence checks that each agent's final status matches the last acknowledged change. Only
 // one client at a time changes an agent's status, so the last change is well defined.
-func lastPresence(e *evidence, check *Check) {
+func checkFinalPresence(e *indexedRun, check *Check) {
 	last := map[string]*history.Op{}
 	for i := range e.Ops {
 		op := &e.Ops[i]
@@ -67,34 +67,34 @@ func lastPresence(e *evidence, check *Check) {
 	}
 	for id, op := range last {
 		if op.Outcome == history.OK && e.agents[id] != op.Subject.Status {
-			check.violate("the status of %s was set to %s, but is %s", id, op.Subject.Status, e.agents[id])
+			check.addViolation("the status of %s was set to %s, but is %s", id, op.Subject.Status, e.agents[id])
 		}
 	}
 }
 
-// checkRepeated checks that no write took effect twice, and that no rejected write took effect.
-func checkRepeated(e *evidence) *Check {
+// checkNoDuplicateWrites checks that no write took effect twice, and that no rejected write took effect.
+func checkNoDuplicateWrites(e *indexedRun) *Check {
 	check := &Check{Name: "repeated"}
 	first := map[int]*history.Op{}
 	retried, again := 0, 0
 	for i := range e.Ops {
 		op := &e.Ops[i]
-		if op.Tries.Again != 0 || !op.Writes() {
+		if op.Tries.Again != 0 || !op.IsWrite() {
 			continue
 		}
 		first[op.N] = op
 		if op.Tries.Unknown > 0 {
 			retried++
 		}
-		records := e.about(op)
+		records := e.eventsCausedBy(op)
 		if len(records) > 1 && op.Kind != history.Batch { // checkBatches counts its lines
-			check.violate("%s %s took effect %d times: %s and %s", op.Kind, op.Actor, len(records), records[0].ID, records[1].ID)
+			check.addViolation("%s %s took effect %d times: %s and %s", op.Kind, op.Actor, len(records), records[0].ID, records[1].ID)
 		}
-		if (op.Outcome == history.Refused || op.Outcome == history.Unsent) && len(records) > 0 {
-			check.violate("%s %s failed (%s, %s) but took effect: %s", op.Kind, op.Actor, op.Outcome, op.Answer.Code, records[0].ID)
+		if (op.Outcome == history.Rejected || op.Outcome == history.Unsent) && len(records) > 0 {
+			check.addViolation("%s %s failed (%s, %s) but took effect: %s", op.Kind, op.Actor, op.Outcome, op.Answer.Code, records[0].ID)
 		}
-		if became := op.Tries.Resolved; became == http.StatusOK && op.Outcome == history.Refused || became == http.StatusConflict && op.Outcome == history.OK {
-			check.violate("%s %s: the lookup of its idempotency key gave %d, but its outcome is %s", op.Kind, op.Actor, became, op.Outcome)
+		if became := op.Tries.Resolved; became == http.StatusOK && op.Outcome == history.Rejected || became == http.StatusConflict && op.Outcome == history.OK {
+			check.addViolation("%s %s: the lookup of its idempotency key gave %d, but its outcome is %s", op.Kind, op.Actor, became, op.Outcome)
 		}
 	}
 	for i := range e.Ops {
@@ -106,17 +106,17 @@ func checkRepeated(e *evidence) *Check {
 		was := first[op.Tries.Again]
 		switch {
 		case was == nil:
-			check.violate("%s %s was resent, but the original operation is not in the history", op.Kind, op.Actor)
+			check.addViolation("%s %s was resent, but the original operation is not in the history", op.Kind, op.Actor)
 		case op.Outcome != was.Outcome || op.Answer.Decision != was.Answer.Decision || op.Answer.Conversation != was.Answer.Conversation:
-			check.violate("%s %s was resent and returned %s with decision %q for %s; the first response was %s with %q for %s", op.Kind, op.Actor,
+			check.addViolation("%s %s was resent and returned %s with decision %q for %s; the first response was %s with %q for %s", op.Kind, op.Actor,
 				op.Outcome, op.Answer.Decision, op.Answer.Conversation, was.Outcome, was.Answer.Decision, was.Answer.Conversation)
 		case !op.Tries.Replayed:
-			check.violate("%s %s was resent, but the response is not marked as a replay", op.Kind, op.Actor)
+			check.addViolation("%s %s was resent, but the response is not marked as a replay", op.Kind, op.Actor)
 		}
 	}
-	for actor, records := range e.by {
+	for actor, records := range e.recordsByActor {
 		if e.ops[actor] == nil && strings.HasPrefix(actor, "system:op-") {
-			check.violate("event %s has the actor %s, which no client used", records[0].ID, actor)
+			check.addViolation("event %s has the actor %s, which no client used", records[0].ID, actor)
 		}
 	}
 	check.Examined = fmt.Sprintf("%d writes retried, %d resent after success", retried, again)

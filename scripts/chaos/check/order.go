@@ -9,9 +9,9 @@ import (
 	"github.com/rondohq/rondo/scripts/chaos/history"
 )
 
-// inTime visits ops in real-time order. Before it calls begun for an operation, it calls
+// visitInRealTimeOrder visits ops in real-time order. Before it calls begun for an operation, it calls
 // finished for every operation that completed before that one was invoked.
-func inTime(ops []history.Op, finished, begun func(*history.Op)) {
+func visitInRealTimeOrder(ops []history.Op, finished, begun func(*history.Op)) {
 	byBegin, byEnd := make([]*history.Op, len(ops)), make([]*history.Op, len(ops))
 	for i := range ops {
 		byBegin[i], byEnd[i] = &ops[i], &ops[i]
@@ -28,25 +28,25 @@ func inTime(ops []history.Op, finished, begun func(*history.Op)) {
 	}
 }
 
-// checkReordered checks real-time order: a write invoked after another was acknowledged comes
+// checkRealTimeOrder checks real-time order: a write invoked after another was acknowledged comes
 // later in the log. checkRing replays the log on a sequential model, so together they check that
 // writes are linearizable.
-func checkReordered(e *evidence) *Check {
+func checkRealTimeOrder(e *indexedRun) *Check {
 	check := &Check{Name: "reordered"}
 	by := map[string]string{} // actor by decision id; a response can name another operation's decision
 	for i := range e.records {
 		by[e.records[i].ID] = e.records[i].Actor
 	}
-	var newest place
+	var newest eventID
 	var newestOp *history.Op
 	compared := 0
-	of := func(op *history.Op) (place, bool) {
+	of := func(op *history.Op) (eventID, bool) {
 		if op.Outcome != history.OK || op.Tries.Again != 0 || by[op.Answer.Decision] != op.Actor {
-			return place{}, false
+			return eventID{}, false
 		}
-		return parsePlace(op.Answer.Decision)
+		return parseEventID(op.Answer.Decision)
 	}
-	inTime(e.Ops, func(op *history.Op) {
+	visitInRealTimeOrder(e.Ops, func(op *history.Op) {
 		if p, ok := of(op); ok && newest.before(p) {
 			newest, newestOp = p, op
 		}
@@ -57,25 +57,25 @@ func checkReordered(e *evidence) *Check {
 		}
 		compared++
 		if newestOp != nil && !newest.before(p) {
-			check.violate("%s %s was decided at %s, although %s was acknowledged at %s before it was invoked", op.Kind, op.Actor, op.Answer.Decision, newestOp.Actor, newestOp.Answer.Decision)
+			check.addViolation("%s %s was decided at %s, although %s was acknowledged at %s before it was invoked", op.Kind, op.Actor, op.Answer.Decision, newestOp.Actor, newestOp.Answer.Decision)
 		}
 	})
 	check.Examined = fmt.Sprintf("%d decisions compared with real time", compared)
 	return check
 }
 
-// checkStale checks that a linearizable read reflects every write acknowledged before the read
+// checkNoStaleReads checks that a linearizable read reflects every write acknowledged before the read
 // was invoked, and that all responses agree on the content of a revision.
-func checkStale(e *evidence) *Check {
+func checkNoStaleReads(e *indexedRun) *Check {
 	check := &Check{Name: "stale"}
 	newest := uint64(0) // the highest acknowledged log index
 	revisions := map[string]uint64{}
 	reads := 0
-	inTime(e.Ops, func(op *history.Op) {
+	visitInRealTimeOrder(e.Ops, func(op *history.Op) {
 		if op.Outcome != history.OK {
 			return
 		}
-		if p, ok := parsePlace(op.Answer.Decision); ok {
+		if p, ok := parseEventID(op.Answer.Decision); ok {
 			newest = max(newest, p.index)
 		}
 		if id := op.Answer.Conversation; id != "" {
@@ -87,22 +87,22 @@ func checkStale(e *evidence) *Check {
 		}
 		id := op.Subject.Conversation
 		switch {
-		case op.Outcome == history.Refused && op.Answer.Status == http.StatusNotFound && revisions[id] > 0:
-			check.violate("read %s on %s did not find %s, which was already acknowledged", op.Actor, op.Answer.Node, id)
+		case op.Outcome == history.Rejected && op.Answer.Status == http.StatusNotFound && revisions[id] > 0:
+			check.addViolation("read %s on %s did not find %s, which was already acknowledged", op.Actor, op.Answer.Node, id)
 		case op.Outcome != history.OK:
 		case op.Answer.Index < newest:
-			check.violate("read %s on %s returned index %d, but %d was already acknowledged", op.Actor, op.Answer.Node, op.Answer.Index, newest)
+			check.addViolation("read %s on %s returned index %d, but %d was already acknowledged", op.Actor, op.Answer.Node, op.Answer.Index, newest)
 		case op.Answer.Revision < revisions[id]:
-			check.violate("read %s on %s returned revision %d of %s, but %d was already acknowledged", op.Actor, op.Answer.Node, op.Answer.Revision, id, revisions[id])
+			check.addViolation("read %s on %s returned revision %d of %s, but %d was already acknowledged", op.Actor, op.Answer.Node, op.Answer.Revision, id, revisions[id])
 		}
 		reads++
 	})
-	sameContent(e, check)
+	checkRevisionContent(e, check)
 	check.Examined = fmt.Sprintf("%d linearizable reads", reads)
 	return check
 }
 
-func sameContent(e *evidence, check *Check) {
+func checkRevisionContent(e *indexedRun, check *Check) {
 	type version struct {
 		id       string
 		revision uint64
@@ -120,24 +120,24 @@ func sameContent(e *evidence, check *Check) {
 			continue
 		}
 		if was.Answer.Assignee != op.Answer.Assignee || was.Answer.State != op.Answer.State {
-			check.violate("revision %d of %s was %s with assignee %q for %s, but %s with assignee %q for %s", v.revision, v.id,
+			check.addViolation("revision %d of %s was %s with assignee %q for %s, but %s with assignee %q for %s", v.revision, v.id,
 				was.Answer.State, was.Answer.Assignee, was.Actor, op.Answer.State, op.Answer.Assignee, op.Actor)
 		}
 	}
 }
 
-// checkTime checks that event ids increase and that event timestamps never decrease.
-func checkTime(e *evidence) *Check {
+// checkMonotonicEvents checks that event ids increase and that event timestamps never decrease.
+func checkMonotonicEvents(e *indexedRun) *Check {
 	check := &Check{Name: "time", Examined: fmt.Sprintf("%d events", len(e.records))}
 	for i := 1; i < len(e.records); i++ {
 		last, r := &e.records[i-1], &e.records[i]
-		before, _ := parsePlace(last.ID)
-		here, _ := parsePlace(r.ID)
+		before, _ := parseEventID(last.ID)
+		here, _ := parseEventID(r.ID)
 		if !before.before(here) {
-			check.violate("%s is listed after %s", r.ID, last.ID)
+			check.addViolation("%s is listed after %s", r.ID, last.ID)
 		}
 		if r.AtMs < last.AtMs {
-			check.violate("%s has the timestamp %d ms, but the earlier event %s has %d ms", r.ID, r.AtMs, last.ID, last.AtMs)
+			check.addViolation("%s has the timestamp %d ms, but the earlier event %s has %d ms", r.ID, r.AtMs, last.ID, last.AtMs)
 		}
 	}
 	return check

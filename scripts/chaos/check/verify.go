@@ -9,25 +9,25 @@ import (
 	"github.com/rondohq/rondo/scripts/chaos/history"
 )
 
-// checkVerify runs the verifier of `rondo verify` over the events of the first node. It fails if no
+// checkWithVerifier runs the verifier of `rondo verify` over the events of the first node. It fails if no
 // decision was checkable, unless the run is of an earlier release and stayed below feature level 6.
-func checkVerify(run *history.Run) *Check {
+func checkWithVerifier(run *history.Run) *Check {
 	check := &Check{Name: "verify"}
 	if len(run.Nodes) == 0 {
 		check.Off = "no node could be read"
 		return check
 	}
 	v := verify.New()
-	events := bytes.Join(run.Nodes[slices.Min(keysOf(run.Nodes))].Events, []byte("\n"))
+	events := bytes.Join(run.Nodes[slices.Min(sortedKeys(run.Nodes))].Events, []byte("\n"))
 	if err := verify.Read(context.Background(), bytes.NewReader(events), v.Add); err != nil {
-		check.violate("the events cannot be read: %v", err)
+		check.addViolation("the events cannot be read: %v", err)
 		return check
 	}
 	report := v.Report(true)
 	check.Examined = "decisions: " + report.Summary()
 	for _, c := range report.Checks {
 		for _, found := range c.First {
-			check.violate("%s: %s", c.Name, found)
+			check.addViolation("%s: %s", c.Name, found)
 		}
 		check.Violations += c.Violations - len(c.First)
 	}
@@ -36,7 +36,7 @@ func checkVerify(run *history.Run) *Check {
 	}
 	otherReason := slices.ContainsFunc(report.Because, func(r verify.Reason) bool { return r.Code != "feature_level" })
 	if run.Config.Current || otherReason {
-		check.violate("no decision was checked: %s", report.Summary())
+		check.addViolation("no decision was checked: %s", report.Summary())
 	} else if check.Violations == 0 {
 		check.Off = "(the run used an earlier release)"
 	}

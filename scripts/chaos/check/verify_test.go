@@ -6,30 +6,30 @@ import (
 	"github.com/rondohq/rondo/scripts/chaos/history"
 )
 
-// number numbers the events, as a cluster does from feature level 6.
-func (s *story) number() {
+// numberEvents numbers the events, as a cluster does from feature level 6.
+func (s *historyBuilder) numberEvents() {
 	for i, event := range s.events {
 		event["data"].(object)["number"] = i + 1
 	}
 }
 
 func TestVerifyFindsAGap(t *testing.T) {
-	s := healthy()
-	s.number()
+	s := healthyHistory()
+	s.numberEvents()
 	s.events[6]["data"].(object)["number"] = 70
-	wantBroken(t, Judge(s.lines()), "verify", "order: event 7.0")
+	wantViolation(t, CheckRun(s.buildRun()), "verify", "order: event 7.0")
 }
 
 func TestVerifyMustCheckSomething(t *testing.T) {
-	s := healthy()
+	s := healthyHistory()
 	s.Config.Current = true
-	wantBroken(t, Judge(s.lines()), "verify", "no decision was checked")
+	wantViolation(t, CheckRun(s.buildRun()), "verify", "no decision was checked")
 }
 
 // TestRequeueSkipsTheAssignee requeues a conversation of a2 when it is the turn of a2.
 func TestRequeueSkipsTheAssignee(t *testing.T) {
-	returns := turn("", "a2", "a1")
-	movesOn := with(turn("", "a1", "a1"), object{"passed_over": []object{{"agent": "a2", "reason": "excluded"}}, "passed_over_counts": object{"excluded": 1}})
+	returns := rotationDecision("", "a2", "a1")
+	movesOn := withFields(rotationDecision("", "a1", "a1"), object{"passed_over": []object{{"agent": "a2", "reason": "excluded"}}, "passed_over_counts": object{"excluded": 1}})
 	for name, test := range map[string]struct {
 		level6   bool
 		a1       string
@@ -42,15 +42,15 @@ func TestRequeueSkipsTheAssignee(t *testing.T) {
 		"returns at level 5": {false, "available", returns, true},
 		"skips at level 5":   {false, "available", movesOn, false},
 	} {
-		s := healthy()
-		s.event("12.0", typePresence, "system:set-up", "", "a2", "available", nil)
-		s.event("13.0", typePresence, "system:set-up", "", "a1", test.a1, nil)
-		s.op(history.Requeue, history.Subject{Conversation: "c2"}, "14.0", "", 14)
-		s.event("14.0", typeAssigned, s.Ops[len(s.Ops)-1].Actor, "c2", "", "", with(test.decision, object{"previous_assignee": "a2"}))
+		s := healthyHistory()
+		s.addEvent("12.0", typePresence, "system:set-up", "", "a2", "available", nil)
+		s.addEvent("13.0", typePresence, "system:set-up", "", "a1", test.a1, nil)
+		s.addOp(history.Requeue, history.OpArguments{Conversation: "c2"}, "14.0", "", 14)
+		s.addEvent("14.0", typeAssigned, s.Ops[len(s.Ops)-1].Actor, "c2", "", "", withFields(test.decision, object{"previous_assignee": "a2"}))
 		if test.level6 {
-			s.number()
+			s.numberEvents()
 		}
-		e, _ := gather(s.lines())
+		e, _ := indexRun(s.buildRun())
 		if c := checkRing(e); (c.Violations == 0) != test.ok {
 			t.Errorf("%s: violations are %q", name, c.First)
 		}

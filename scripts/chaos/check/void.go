@@ -17,18 +17,18 @@ const (
 	usPerOverlap = 40e6 // per overlapping fault; shorter runs need none
 )
 
-// Rate returns the completed operations per second while the nemesis ran. An operation counts
+// OpsPerSecond returns the completed operations per second while the nemesis ran. An operation counts
 // once, however often it was sent, even if its outcome is unknown. Operations with the outcome
 // history.Unsent do not count.
-func Rate(run *history.Run) float64 {
+func OpsPerSecond(run *history.Run) float64 {
 	return float64(run.End.Ended) / (float64(max(run.End.WorkedUs, 1)) / 1e6)
 }
 
 // LeaderChanges returns the number of terms with a leader after the first.
 func LeaderChanges(run *history.Run) int { return max(0, len(run.Terms)-1) }
 
-// Overlaps returns the number of faults that overlapped with another fault.
-func Overlaps(run *history.Run) (n int) {
+// CountOverlappingFaults returns the number of faults that overlapped with another fault.
+func CountOverlappingFaults(run *history.Run) (n int) {
 	for _, f := range run.Faults {
 		if f.Overlaps {
 			n++
@@ -37,14 +37,14 @@ func Overlaps(run *history.Run) (n int) {
 	return n
 }
 
-// voids returns the reasons why a run is void.
-func voids(run *history.Run) []string {
+// voidReasons returns the reasons why a run is void.
+func voidReasons(run *history.Run) []string {
 	var list []string
-	need := func(usEach float64) int { return max(1, int(float64(run.Config.ForUs)/usEach)) }
-	if rate := Rate(run); rate < float64(run.Config.Rate) {
+	minimum := func(usEach float64) int { return max(1, int(float64(run.Config.ForUs)/usEach)) }
+	if rate := OpsPerSecond(run); rate < float64(run.Config.Rate) {
 		list = append(list, fmt.Sprintf("%.0f operations per second, need %d", rate, run.Config.Rate))
 	}
-	list = append(list, fewFaults(run, need(usPerFault))...)
+	list = append(list, tooFewFaults(run, minimum(usPerFault))...)
 	if slices.ContainsFunc(run.Config.Teams, func(t history.Team) bool { return t.Changes }) {
 		done := map[string]int{}
 		for _, op := range run.Ops {
@@ -53,33 +53,33 @@ func voids(run *history.Run) []string {
 			}
 		}
 		for _, kind := range []string{history.Offer, history.Member, history.Rule, history.Escalation} {
-			if done[kind] < need(usPerChange) {
-				list = append(list, fmt.Sprintf("%d operations of kind %s succeeded, need %d", done[kind], kind, need(usPerChange)))
+			if done[kind] < minimum(usPerChange) {
+				list = append(list, fmt.Sprintf("%d operations of kind %s succeeded, need %d", done[kind], kind, minimum(usPerChange)))
 			}
 		}
 	}
-	list = append(list, fewRequests(run, need(usPerChange))...)
-	list = append(list, fewKeyOps(run, need(usPerFault))...)
-	if len(leadersOf(run)) == 0 {
+	list = append(list, tooFewRequests(run, minimum(usPerChange))...)
+	list = append(list, tooFewKeyOps(run, minimum(usPerFault))...)
+	if len(leadersByTerm(run)) == 0 {
 		list = append(list, "the logs name no leader; they must be in text format, at level info or below")
 	}
-	if n := LeaderChanges(run); n < need(usPerLeader) {
-		list = append(list, fmt.Sprintf("%d leader changes, need %d", n, need(usPerLeader)))
+	if n := LeaderChanges(run); n < minimum(usPerLeader) {
+		list = append(list, fmt.Sprintf("%d leader changes, need %d", n, minimum(usPerLeader)))
 	}
 	unknown := 0
 	for _, op := range run.Ops {
-		if op.Writes() {
+		if op.IsWrite() {
 			unknown += op.Tries.Unknown
 		}
 	}
-	if unknown < need(usPerUnknown) {
-		list = append(list, fmt.Sprintf("%d write attempts had an unknown outcome, need %d", unknown, need(usPerUnknown)))
+	if unknown < minimum(usPerUnknown) {
+		list = append(list, fmt.Sprintf("%d write attempts had an unknown outcome, need %d", unknown, minimum(usPerUnknown)))
 	}
 	return list
 }
 
-// fewRequests reports too few batches, and too few requests to a read replica.
-func fewRequests(run *history.Run, need int) (list []string) {
+// tooFewRequests reports too few batches, and too few requests to a read replica.
+func tooFewRequests(run *history.Run, minimum int) (list []string) {
 	const write = "write"
 	batches, served := 0, map[[2]string]int{}
 	for _, op := range run.Ops {
@@ -90,27 +90,27 @@ func fewRequests(run *history.Run, need int) (list []string) {
 			batches++
 		}
 		kind := op.Kind
-		if op.Writes() {
+		if op.IsWrite() {
 			kind = write
 		}
 		served[[2]string{op.Answer.Node, kind}]++
 	}
-	if run.Config.Batches && batches < need {
-		list = append(list, fmt.Sprintf("%d batches succeeded, need %d", batches, need))
+	if run.Config.Batches && batches < minimum {
+		list = append(list, fmt.Sprintf("%d batches succeeded, need %d", batches, minimum))
 	}
 	for _, replica := range run.Config.Replicas {
 		for _, kind := range []string{history.Read, history.Stale, write} {
-			if n := served[[2]string{replica, kind}]; n < need {
-				list = append(list, fmt.Sprintf("read replica %s served %d requests of kind %s, need %d", replica, n, kind, need))
+			if n := served[[2]string{replica, kind}]; n < minimum {
+				list = append(list, fmt.Sprintf("read replica %s served %d requests of kind %s, need %d", replica, n, kind, minimum))
 			}
 		}
 	}
 	return list
 }
 
-// fewFaults reports too few faults or overlaps. need is the minimum per kind in a run with up to
+// tooFewFaults reports too few faults or overlaps. need is the minimum per kind in a run with up to
 // two kinds; it shrinks in proportion with more kinds.
-func fewFaults(run *history.Run, need int) (list []string) {
+func tooFewFaults(run *history.Run, minimum int) (list []string) {
 	kinds, metLines := map[string]int{}, 0
 	for _, f := range run.Faults {
 		if f.Missed {
@@ -122,7 +122,7 @@ func fewFaults(run *history.Run, need int) (list []string) {
 		}
 	}
 	for _, kind := range run.Config.Nemeses {
-		least := max(1, need*2/max(2, len(run.Config.Nemeses)))
+		least := max(1, minimum*2/max(2, len(run.Config.Nemeses)))
 		if kinds[kind] < least {
 			list = append(list, fmt.Sprintf("%d faults of kind %s, need %d", kinds[kind], kind, least))
 		}
@@ -131,7 +131,7 @@ func fewFaults(run *history.Run, need int) (list []string) {
 		return list
 	}
 	least := int(float64(run.Config.ForUs) / usPerOverlap)
-	if n := Overlaps(run); n < least {
+	if n := CountOverlappingFaults(run); n < least {
 		list = append(list, fmt.Sprintf("%d faults overlapped, need %d", n, least))
 	}
 	if run.Config.Lines && metLines < least {

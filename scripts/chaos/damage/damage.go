@@ -22,7 +22,7 @@ import (
 // The files that can be damaged, as patterns below groups/0 in a data directory.
 const (
 	Log        = "raft.db"
-	Journal    = "journal"
+	WAL        = "journal"
 	LastRecord = "./journal" // only its last record, where damage looks like a torn write
 	Snapshot   = "snapshots/*[0-9]/state.bin"
 	Meta       = "snapshots/*[0-9]/meta.json"
@@ -30,27 +30,27 @@ const (
 
 const sectorBytes = 512
 
-// A span is a range of live bytes in a file.
-type span struct{ from, to int }
+// A byteRange is a range of live bytes in a file.
+type byteRange struct{ from, to int }
 
-// Do corrupts the first of files that exists in the directory data; of several snapshots it
+// CorruptFirstExisting corrupts the first of files that exists in the directory data; of several snapshots it
 // picks the newest. It returns the chosen element of files and a description of the damage.
-func Do(data string, files []string, random *rand.Rand) (file, what string, err error) {
+func CorruptFirstExisting(data string, files []string, random *rand.Rand) (file, what string, err error) {
 	group := filepath.Join(data, "groups", "0")
 	for _, file := range files {
-		path, err := newest(filepath.Join(group, file))
+		path, err := newestFile(filepath.Join(group, file))
 		if errors.Is(err, fs.ErrNotExist) {
 			continue
 		}
 		if err == nil {
-			what, err = corrupt(path, file, random)
+			what, err = corruptFile(path, file, random)
 		}
 		return file, what, err
 	}
 	return "", "", fmt.Errorf("%s has none of %v: %w", group, files, fs.ErrNotExist)
 }
 
-func newest(pattern string) (path string, err error) {
+func newestFile(pattern string) (path string, err error) {
 	paths, _ := filepath.Glob(pattern) // the patterns are constants
 	var latest time.Time
 	for _, p := range paths {
@@ -68,21 +68,21 @@ func newest(pattern string) (path string, err error) {
 	return path, nil
 }
 
-func corrupt(path, file string, random *rand.Rand) (what string, err error) {
+func corruptFile(path, file string, random *rand.Rand) (what string, err error) {
 	content, err := os.ReadFile(path)
 	if err != nil {
 		return "", err
 	}
-	spans := []span{{0, len(content)}}
+	spans := []byteRange{{0, len(content)}}
 	switch file {
 	case Log:
 		if spans, err = usedPages(path, content); err != nil {
 			return "", fmt.Errorf("read the pages of %s: %w", path, err)
 		}
-	case Journal:
-		spans = lastRecords(content, 4)
+	case WAL:
+		spans = lastWALRecords(content, 4)
 	case LastRecord:
-		spans = lastRecords(content, 1)
+		spans = lastWALRecords(content, 1)
 	}
 	if len(spans) == 0 || len(content) == 0 {
 		return "", fmt.Errorf("%s has no live bytes", path)
@@ -102,7 +102,7 @@ func corrupt(path, file string, random *rand.Rand) (what string, err error) {
 }
 
 // usedPages returns the allocated pages of a bbolt file, without their padding.
-func usedPages(path string, content []byte) (spans []span, err error) {
+func usedPages(path string, content []byte) (spans []byteRange, err error) {
 	db, err := bbolt.Open(path, 0o600, &bbolt.Options{ReadOnly: true, PreLoadFreelist: true, Timeout: time.Second})
 	if err != nil {
 		return nil, err
@@ -120,28 +120,28 @@ func usedPages(path string, content []byte) (spans []span, err error) {
 			}
 			from := id * size
 			id += page.OverflowCount
-			spans = append(spans, span{from, from + len(bytes.TrimRight(content[from:(id+1)*size], "\x00"))})
+			spans = append(spans, byteRange{from, from + len(bytes.TrimRight(content[from:(id+1)*size], "\x00"))})
 		}
 	})
 	return spans, err
 }
 
-// lastRecords returns the newest count records of the write-ahead log; older entries are in
+// lastWALRecords returns the newest count records of the write-ahead log; older entries are in
 // raft.db. A record starts on a page boundary with its generation (16 bytes), its number (8), 8
 // other bytes, the length of its entries (4) and a checksum (4). The first page has the current
 // generation.
-func lastRecords(content []byte, count int) (spans []span) {
+func lastWALRecords(content []byte, count int) (spans []byteRange) {
 	const page, generation, lengthAt, header = 4096, 16, 32, 40
 	if len(content) < page {
 		return nil
 	}
-	records := map[uint64]span{}
+	records := map[uint64]byteRange{}
 	var last uint64
 	for at := 0; at+page <= len(content); at += page {
 		end := at + header + int(binary.BigEndian.Uint32(content[at+lengthAt:]))
 		if bytes.Equal(content[at:at+generation], content[:generation]) && end <= len(content) {
 			number := binary.BigEndian.Uint64(content[at+generation:])
-			records[number], last = span{at, end}, max(last, number)
+			records[number], last = byteRange{at, end}, max(last, number)
 		}
 	}
 	for back := range uint64(count) {

@@ -35,12 +35,12 @@ type Decision struct {
 	CursorBefore string         `json:"cursor_before"`
 	CursorAfter  string         `json:"cursor_after"`
 	Turn         bool           `json:"consumed_turn"`
-	Passed       []Passed       `json:"passed_over"`
+	Passed       []SkippedAgent `json:"passed_over"`
 	Counts       map[string]int `json:"passed_over_counts"`
 }
 
-// A Passed is a skipped agent and the skip reason.
-type Passed struct {
+// A SkippedAgent is a skipped agent and the skip reason.
+type SkippedAgent struct {
 	Agent  string `json:"agent"`
 	Reason string `json:"reason"`
 }

@@ -32,44 +32,46 @@ const (
 type Writer struct {
 	dir   string
 	mu    sync.Mutex
-	files map[string]*lines
+	files map[string]*lineFile
 	err   error
 }
 
-type lines struct {
+type lineFile struct {
 	file   *os.File
 	buffer *bufio.Writer
 }
 
 // NewWriter returns a Writer for dir, which must exist.
-func NewWriter(dir string) *Writer { return &Writer{dir: dir, files: map[string]*lines{}} }
+func NewWriter(dir string) *Writer { return &Writer{dir: dir, files: map[string]*lineFile{}} }
 
-// Config writes the configuration of the run, replacing any earlier one.
-func (w *Writer) Config(c Config) { w.keep(writeWhole(w.dir, configFile, c)) }
+// WriteConfig writes the configuration of the run, replacing any earlier one.
+func (w *Writer) WriteConfig(c Config) { w.recordError(writeJSONFile(w.dir, configFile, c)) }
 
-// End writes the summary of the run.
-func (w *Writer) End(e End) { w.keep(writeWhole(w.dir, endFile, e)) }
+// WriteEnd writes the summary of the run.
+func (w *Writer) WriteEnd(e RunSummary) { w.recordError(writeJSONFile(w.dir, endFile, e)) }
 
-// Op appends a completed operation.
-func (w *Writer) Op(o Op) { w.line(opsFile, o) }
+// AppendOp appends a completed operation.
+func (w *Writer) AppendOp(o Op) { w.appendLine(opsFile, o) }
 
-// KeyOp appends a completed register or list operation.
-func (w *Writer) KeyOp(o KeyOp) { w.line(keysFile, o) }
+// AppendKeyOp appends a completed register or list operation.
+func (w *Writer) AppendKeyOp(o KeyOp) { w.appendLine(keysFile, o) }
 
-// Fault appends a healed fault.
-func (w *Writer) Fault(f Fault) { w.line(faultsFile, f) }
+// AppendFault appends a healed fault.
+func (w *Writer) AppendFault(f Fault) { w.appendLine(faultsFile, f) }
 
-// Exit appends an unexpected server exit.
-func (w *Writer) Exit(e Exit) { w.line(exitsFile, e) }
+// AppendExit appends an unexpected server exit.
+func (w *Writer) AppendExit(e Exit) { w.appendLine(exitsFile, e) }
 
-// Term appends a newly observed term.
-func (w *Writer) Term(t Term) { w.line(termsFile, t) }
+// AppendTerm appends a newly observed term.
+func (w *Writer) AppendTerm(t Term) { w.appendLine(termsFile, t) }
 
-// Event appends an event that the watcher of node received.
-func (w *Writer) Event(node string, e Event) { w.line(strings.Replace(watchFiles, "*", node, 1), e) }
+// AppendEvent appends an event that the watcher of node received.
+func (w *Writer) AppendEvent(node string, e Event) {
+	w.appendLine(strings.Replace(watchFiles, "*", node, 1), e)
+}
 
-// Dump writes the final state of node.
-func (w *Writer) Dump(node string, d Dump) {
+// WriteDump writes the final state of node.
+func (w *Writer) WriteDump(node string, d Dump) {
 	dir := filepath.Join(w.dir, dumpDir, node)
 	err := os.MkdirAll(dir, 0o755)
 	for name, part := range d.parts() {
@@ -77,7 +79,7 @@ func (w *Writer) Dump(node string, d Dump) {
 			err = os.WriteFile(filepath.Join(dir, name), append(bytes.Join(*part, []byte("\n")), '\n'), 0o644)
 		}
 	}
-	w.keep(err)
+	w.recordError(err)
 }
 
 func (d *Dump) parts() map[string]*[][]byte {
@@ -87,7 +89,7 @@ func (d *Dump) parts() map[string]*[][]byte {
 	}
 }
 
-func writeWhole(dir, name string, v any) error {
+func writeJSONFile(dir, name string, v any) error {
 	data, err := json.MarshalIndent(v, "", "  ")
 	if err != nil {
 		return err
@@ -95,7 +97,7 @@ func writeWhole(dir, name string, v any) error {
 	return os.WriteFile(filepath.Join(dir, name), append(data, '\n'), 0o644)
 }
 
-func (w *Writer) line(name string, v any) {
+func (w *Writer) appendLine(name string, v any) {
 	data, err := json.Marshal(v)
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -103,7 +105,7 @@ func (w *Writer) line(name string, v any) {
 	if to == nil && err == nil {
 		var file *os.File
 		if file, err = os.Create(filepath.Join(w.dir, name)); err == nil {
-			to = &lines{file, bufio.NewWriter(file)}
+			to = &lineFile{file, bufio.NewWriter(file)}
 			w.files[name] = to
 		}
 	}
@@ -113,7 +115,7 @@ func (w *Writer) line(name string, v any) {
 	w.err = errors.Join(w.err, err)
 }
 
-func (w *Writer) keep(err error) {
+func (w *Writer) recordError(err error) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.err = errors.Join(w.err, err)
@@ -126,7 +128,7 @@ func (w *Writer) Close() error {
 	for _, to := range w.files {
 		w.err = errors.Join(w.err, to.buffer.Flush(), to.file.Close())
 	}
-	w.files = map[string]*lines{}
+	w.files = map[string]*lineFile{}
 	if w.err != nil {
 		return fmt.Errorf("write the history: %w", w.err)
 	}
@@ -136,7 +138,7 @@ func (w *Writer) Close() error {
 // Load reads a run from its directory.
 func Load(dir string) (*Run, error) {
 	run := &Run{Watches: map[string][]Event{}, Nodes: map[string]Dump{}, Logs: map[string][]string{}}
-	err := errors.Join(readWhole(dir, configFile, &run.Config), readWhole(dir, endFile, &run.End),
+	err := errors.Join(readJSONFile(dir, configFile, &run.Config), readJSONFile(dir, endFile, &run.End),
 		readLines(filepath.Join(dir, keysFile), &run.KeyOps),
 		readLines(filepath.Join(dir, opsFile), &run.Ops), readLines(filepath.Join(dir, faultsFile), &run.Faults),
 		readLines(filepath.Join(dir, exitsFile), &run.Exits), readLines(filepath.Join(dir, termsFile), &run.Terms))
@@ -171,7 +173,7 @@ func Load(dir string) (*Run, error) {
 	return run, nil
 }
 
-func readWhole(dir, name string, into any) error {
+func readJSONFile(dir, name string, into any) error {
 	data, err := os.ReadFile(filepath.Join(dir, name))
 	if err != nil {
 		return err

@@ -20,7 +20,7 @@ type Run struct {
 	Watches map[string][]Event  // by watched node
 	Nodes   map[string]Dump     // final state, by node
 	Logs    map[string][]string // log lines, by machine
-	End     End
+	End     RunSummary
 }
 
 // Config is the configuration of a run.
@@ -81,31 +81,31 @@ const (
 
 // Operation outcomes.
 const (
-	OK      = "ok"
-	Refused = "refused" // definitely rejected: it did not take effect
-	Unknown = "unknown" // indeterminate: it may have taken effect, or still may
-	Unsent  = "unsent"  // it did not take effect: every attempt failed to connect or had the outcome "rejected"
+	OK       = "ok"
+	Rejected = "refused" // definitely rejected: it did not take effect
+	Unknown  = "unknown" // indeterminate: it may have taken effect, or still may
+	Unsent   = "unsent"  // it did not take effect: every attempt failed to connect or had the outcome "rejected"
 )
 
 // An Op is one client operation, including all its retries.
 type Op struct {
-	N       int     `json:"n"` // sequence number, from 1
-	Client  int     `json:"client"`
-	Kind    string  `json:"kind"`
-	Actor   string  `json:"actor"` // unique to this operation, and named in its events
-	Subject Subject `json:"subject"`
-	BeginUs int64   `json:"begin_us"`
-	EndUs   int64   `json:"end_us"`
-	Outcome string  `json:"outcome"`
-	Answer  Answer  `json:"answer"`
-	Tries   Tries   `json:"tries"`
+	N       int         `json:"n"` // sequence number, from 1
+	Client  int         `json:"client"`
+	Kind    string      `json:"kind"`
+	Actor   string      `json:"actor"` // unique to this operation, and named in its events
+	Subject OpArguments `json:"subject"`
+	BeginUs int64       `json:"begin_us"`
+	EndUs   int64       `json:"end_us"`
+	Outcome string      `json:"outcome"`
+	Answer  Response    `json:"answer"`
+	Tries   Attempts    `json:"tries"`
 }
 
-// Writes reports whether the operation is a write.
-func (o *Op) Writes() bool { return o.Kind != Read && o.Kind != Stale }
+// IsWrite reports whether the operation is a write.
+func (o *Op) IsWrite() bool { return o.Kind != Read && o.Kind != Stale }
 
-// A Subject holds the arguments of an operation.
-type Subject struct {
+// A OpArguments holds the arguments of an operation.
+type OpArguments struct {
 	Conversation string `json:"conversation,omitempty"`
 	Inbox        string `json:"inbox,omitempty"`
 	Agent        string `json:"agent,omitempty"`
@@ -116,8 +116,8 @@ type Subject struct {
 	Agents []string `json:"agents,omitempty"` // the assignees of a batch, in line order
 }
 
-// An Answer is the response to the last attempt of an operation.
-type Answer struct {
+// An Response is the response to the last attempt of an operation.
+type Response struct {
 	Node         string `json:"node,omitempty"`
 	Status       int    `json:"status,omitempty"`
 	Code         string `json:"code,omitempty"` // error code, or the text of a client-side error
@@ -130,8 +130,8 @@ type Answer struct {
 	AtMs         int64  `json:"at_ms,omitempty"`    // when the presence changed or the conversation was closed
 }
 
-// Tries summarises the attempts of an operation.
-type Tries struct {
+// Attempts summarises the attempts of an operation.
+type Attempts struct {
 	Sent     int  `json:"sent"`
 	Unknown  int  `json:"unknown,omitempty"`  // attempts with no response or the outcome "unknown"
 	Rejected int  `json:"rejected,omitempty"` // attempts with the outcome "rejected", which can be retried
@@ -177,8 +177,8 @@ type Event struct {
 	Reset bool   `json:"reset,omitempty"`
 }
 
-// End summarises a finished run.
-type End struct {
+// RunSummary summarises a finished run.
+type RunSummary struct {
 	WorkedUs    int64    `json:"worked_us"`    // how long the nemesis ran
 	Ended       int      `json:"ended"`        // operations completed in that time
 	GapUs       int64    `json:"gap_us"`       // the longest interval without an acknowledged write

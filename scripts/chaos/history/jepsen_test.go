@@ -15,14 +15,14 @@ func TestWriteJepsen(t *testing.T) {
 	run := &Run{
 		Faults: []Fault{{Kind: "kill", What: "kill -9 all", Nodes: []string{"n1"}, BeginUs: 20, EndUs: 21}},
 		Ops: []Op{
-			{Kind: Close, Subject: Subject{Conversation: "c1"}, BeginUs: 1, EndUs: 2, Outcome: OK, Answer: Answer{Node: "n1", AtMs: 1790000000000}},
-			{Kind: Close, BeginUs: 3, EndUs: 4, Outcome: OK, Tries: Tries{Again: 1}},
-			{Kind: Read, BeginUs: 5, EndUs: 6, Outcome: Unknown, Answer: Answer{Code: `Get "x": EOF`}},
+			{Kind: Close, Subject: OpArguments{Conversation: "c1"}, BeginUs: 1, EndUs: 2, Outcome: OK, Answer: Response{Node: "n1", AtMs: 1790000000000}},
+			{Kind: Close, BeginUs: 3, EndUs: 4, Outcome: OK, Tries: Attempts{Again: 1}},
+			{Kind: Read, BeginUs: 5, EndUs: 6, Outcome: Unknown, Answer: Response{Code: `Get "x": EOF`}},
 		},
 		KeyOps: []KeyOp{
 			{Span: span(1, 2, 3, OK), Kind: RegisterRead},
 			{Span: span(0, 1, 4, Unknown), Kind: RegisterWrite, Value: 3},
-			{Span: span(0, 4, 5, Refused), Kind: RegisterCAS, Expect: 1, Value: 2},
+			{Span: span(0, 4, 5, Rejected), Kind: RegisterCAS, Expect: 1, Value: 2},
 			{Span: span(1, 6, 7, OK), Kind: RegisterRead, Read: []int{3}},
 			{Span: span(0, 1, 2, OK), Kind: ListRead, Key: 7},
 			{Span: span(0, 3, 4, Unsent), Kind: ListAppend, Key: 7, Value: 1},

@@ -33,8 +33,8 @@ type Span struct {
 	Code    string `json:"code,omitempty"` // error code, or the text of a client-side error
 }
 
-// Writes reports whether the operation is a write.
-func (o *KeyOp) Writes() bool { return o.Kind != RegisterRead && o.Kind != ListRead }
+// IsWrite reports whether the operation is a write.
+func (o *KeyOp) IsWrite() bool { return o.Kind != RegisterRead && o.Kind != ListRead }
 
-// OnList reports whether the operation belongs to the list-append workload.
-func (o *KeyOp) OnList() bool { return o.Kind == ListRead || o.Kind == ListAppend }
+// IsListOp reports whether the operation belongs to the list-append workload.
+func (o *KeyOp) IsListOp() bool { return o.Kind == ListRead || o.Kind == ListAppend }

@@ -20,12 +20,12 @@ type Host struct {
 // A Relay forwards packets between hosts until it is closed. It is safe for concurrent use.
 type Relay struct {
 	hosts  map[netip.Addr]Host
-	lines  [][]chan packet // [from][to], by region
+	queues [][]chan packet // [from][to], by region
 	closed chan struct{}
 	work   sync.WaitGroup
 	mu     sync.Mutex
-	timing *timing
-	stalls stalls
+	timing *linkModel
+	stalls flowStalls
 }
 
 // A packet is an IP packet in flight.
@@ -35,47 +35,47 @@ type packet struct {
 	data []byte
 }
 
-// underWay is the maximum number of packets in flight from one region to another: 6 MB.
-const underWay = 4096
+// maxPacketsInFlight is the maximum number of packets in flight from one region to another: 6 MB.
+const maxPacketsInFlight = 4096
 
-// Carry starts forwarding packets between hosts, without delay within a region. The relay takes
+// StartRelay starts forwarding packets between hosts, without delay within a region. The relay takes
 // ownership of their devices.
-func Carry(o Options, hosts ...Host) *Relay {
-	regions := len(o.Distances)
-	r := &Relay{hosts: map[netip.Addr]Host{}, lines: make([][]chan packet, regions), closed: make(chan struct{}), timing: newTiming(o)}
+func StartRelay(o Options, hosts ...Host) *Relay {
+	regions := len(o.RoundTripTimes)
+	r := &Relay{hosts: map[netip.Addr]Host{}, queues: make([][]chan packet, regions), closed: make(chan struct{}), timing: newLinkModel(o)}
 	for from := range regions {
-		r.lines[from] = make([]chan packet, regions)
+		r.queues[from] = make([]chan packet, regions)
 		for to := range regions {
-			r.lines[from][to] = make(chan packet, underWay)
-			r.work.Go(func() { r.deliver(r.lines[from][to]) })
+			r.queues[from][to] = make(chan packet, maxPacketsInFlight)
+			r.work.Go(func() { r.deliver(r.queues[from][to]) })
 		}
 	}
 	for _, host := range hosts {
 		r.hosts[host.Address] = host
 	}
 	for _, host := range hosts {
-		r.work.Go(func() { r.listen(host) })
+		r.work.Go(func() { r.forwardFrom(host) })
 	}
 	return r
 }
 
-// Strain degrades the link of a region until relieve is called. Strains on the same link add up.
-func (r *Relay) Strain(region int, s Strain) (relieve func()) {
+// DegradeLink degrades the link of a region until relieve is called. Strains on the same link add up.
+func (r *Relay) DegradeLink(region int, s LinkFault) (heal func()) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.timing.strains[region] = append(r.timing.strains[region], &s)
+	r.timing.faults[region] = append(r.timing.faults[region], &s)
 	return func() {
 		r.mu.Lock()
 		defer r.mu.Unlock()
-		r.timing.strains[region] = slices.DeleteFunc(r.timing.strains[region], func(other *Strain) bool { return other == &s })
+		r.timing.faults[region] = slices.DeleteFunc(r.timing.faults[region], func(other *LinkFault) bool { return other == &s })
 	}
 }
 
-// Stretch sets all round-trip times to factor times their initial value.
-func (r *Relay) Stretch(factor float64) {
+// ScaleRoundTripTimes sets all round-trip times to factor times their initial value.
+func (r *Relay) ScaleRoundTripTimes(factor float64) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.timing.stretch = factor
+	r.timing.rttFactor = factor
 }
 
 // Close stops the relay and closes the devices. Packets in flight are dropped.
@@ -89,12 +89,12 @@ func (r *Relay) Close() error {
 	return errors.Join(errs...)
 }
 
-// packetMost is the maximum size of an IPv4 packet.
-const packetMost = 1 << 16
+// maxPacketBytes is the maximum size of an IPv4 packet.
+const maxPacketBytes = 1 << 16
 
-// listen forwards the packets that a host sends, until its device is closed.
-func (r *Relay) listen(from Host) {
-	buffer := make([]byte, packetMost)
+// forwardFrom forwards the packets that a host sends, until its device is closed.
+func (r *Relay) forwardFrom(from Host) {
+	buffer := make([]byte, maxPacketBytes)
 	for {
 		n, err := from.Device.Read(buffer)
 		if err != nil {
@@ -122,17 +122,17 @@ func (r *Relay) send(from Host, address netip.Addr, data []byte) {
 		return
 	}
 	if from.Region == to.Region {
-		r.stalls.pass(packet{to: to.Device, data: slices.Clone(data)})
+		r.stalls.deliverOrHold(packet{to: to.Device, data: slices.Clone(data)})
 		return
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock() // so that packets are queued in the order of their arrival
-	at, arrives := r.timing.arrival(time.Now(), from.Region, to.Region, len(data))
+	at, arrives := r.timing.arrivalTime(time.Now(), from.Region, to.Region, len(data))
 	if !arrives {
 		return
 	}
 	select {
-	case r.lines[from.Region][to.Region] <- packet{at, to.Device, slices.Clone(data)}:
+	case r.queues[from.Region][to.Region] <- packet{at, to.Device, slices.Clone(data)}:
 	default: // the queue is full: drop the packet
 	}
 }
@@ -152,7 +152,7 @@ func (r *Relay) deliver(line <-chan packet) {
 				return
 			case <-timer.C:
 			}
-			r.stalls.pass(p)
+			r.stalls.deliverOrHold(p)
 		}
 	}
 }

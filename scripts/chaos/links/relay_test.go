@@ -8,18 +8,18 @@ import (
 	"time"
 )
 
-// A wire is the device of a host that exists in this test alone.
-type wire struct {
+// A fakeDevice is the device of a host that exists in this test alone.
+type fakeDevice struct {
 	out    chan []byte // what the host sends; who has sent something knows that all before is decided
 	in     chan []byte // what it gets
 	closed chan struct{}
 }
 
-func newWire() *wire {
-	return &wire{out: make(chan []byte), in: make(chan []byte, 100), closed: make(chan struct{})}
+func newFakeDevice() *fakeDevice {
+	return &fakeDevice{out: make(chan []byte), in: make(chan []byte, 100), closed: make(chan struct{})}
 }
 
-func (w *wire) Read(to []byte) (int, error) {
+func (w *fakeDevice) Read(to []byte) (int, error) {
 	select {
 	case data := <-w.out:
 		return copy(to, data), nil
@@ -28,12 +28,12 @@ func (w *wire) Read(to []byte) (int, error) {
 	}
 }
 
-func (w *wire) Write(data []byte) (int, error) {
+func (w *fakeDevice) Write(data []byte) (int, error) {
 	w.in <- data
 	return len(data), nil
 }
 
-func (w *wire) Close() error {
+func (w *fakeDevice) Close() error {
 	close(w.closed)
 	return nil
 }
@@ -41,12 +41,12 @@ func (w *wire) Close() error {
 // TestRelay: packets reach whom they are for, in their order and not before their time,
 // and none does while the region is cut off.
 func TestRelay(t *testing.T) {
-	distances, err := ParseDistances(2, "100")
+	rtts, err := ParseRoundTripTimes(2, "100")
 	if err != nil {
 		t.Fatal(err)
 	}
-	here, there, other := newWire(), newWire(), newWire()
-	relay := Carry(Options{Distances: distances}, Host{netip.MustParseAddr("10.0.0.1"), 0, here},
+	here, there, other := newFakeDevice(), newFakeDevice(), newFakeDevice()
+	relay := StartRelay(Options{RoundTripTimes: rtts}, Host{netip.MustParseAddr("10.0.0.1"), 0, here},
 		Host{netip.MustParseAddr("10.0.0.2"), 1, there}, Host{netip.MustParseAddr("10.0.0.3"), 1, other})
 	next := uint32(0)
 	send := func() {
@@ -72,10 +72,10 @@ func TestRelay(t *testing.T) {
 		t.Errorf("half a round trip of 100 ms took %v", took)
 	}
 
-	relieve := relay.Strain(1, Strain{Deaf: true})
+	heal := relay.DegradeLink(1, LinkFault{DropInbound: true})
 	send()
 	here.out <- nothing
-	relieve()
+	heal()
 	send()
 	if got := binary.BigEndian.Uint32((<-there.in)[20:]); got != 51 {
 		t.Errorf("packet %d came, want 51: the one before was sent to a deaf region", got)

@@ -10,25 +10,25 @@ import (
 // A Flow is one direction of one TCP connection.
 type Flow struct{ From, To netip.AddrPort }
 
-// A Staller returns how long a flow stalls, beginning with the segment that carries
+// A StallFunc returns how long a flow stalls, beginning with the segment that carries
 // payload; 0 lets the segment pass. Calls never overlap.
-type Staller func(flow Flow, payload []byte) time.Duration
+type StallFunc func(flow Flow, payload []byte) time.Duration
 
-// stalls holds back single flows while all others pass. Invariant: the packets of one
+// flowStalls holds back single flows while all others pass. Invariant: the packets of one
 // flow are delivered in their order, and none is lost.
-type stalls struct {
+type flowStalls struct {
 	mu     sync.Mutex
-	choose Staller // nil: no new stalls
+	choose StallFunc // nil: no new stalls
 	held   map[Flow]*backlog
 }
 
 type backlog struct{ packets []packet }
 
-// pass delivers a packet now, or when its flow stops stalling.
-func (s *stalls) pass(p packet) {
+// deliverOrHold delivers a packet now, or when its flow stops stalling.
+func (s *flowStalls) deliverOrHold(p packet) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	flow, payload, ok := segment(p.data)
+	flow, payload, ok := parseTCPSegment(p.data)
 	if ok && s.held[flow] == nil && s.choose != nil && len(payload) > 0 {
 		if d := s.choose(flow, payload); d > 0 {
 			b := &backlog{}
@@ -50,7 +50,7 @@ func (s *stalls) pass(p packet) {
 }
 
 // release delivers the backlog of a flow. The caller holds mu.
-func (s *stalls) release(flow Flow) {
+func (s *flowStalls) release(flow Flow) {
 	for _, p := range s.held[flow].packets {
 		_, _ = p.to.Write(p.data)
 	}
@@ -59,7 +59,7 @@ func (s *stalls) release(flow Flow) {
 
 // Stall lets choose delay single flows. Stall(nil) ends that, and delivers every packet
 // that is still held.
-func (r *Relay) Stall(choose Staller) {
+func (r *Relay) Stall(choose StallFunc) {
 	s := &r.stalls
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -69,8 +69,8 @@ func (r *Relay) Stall(choose Staller) {
 	s.choose, s.held = choose, map[Flow]*backlog{}
 }
 
-// segment parses an IPv4 packet that carries TCP.
-func segment(data []byte) (flow Flow, payload []byte, ok bool) {
+// parseTCPSegment parses an IPv4 packet that carries TCP.
+func parseTCPSegment(data []byte) (flow Flow, payload []byte, ok bool) {
 	const leastHeader, tcp = 20, 6
 	if len(data) < leastHeader || data[9] != tcp {
 		return flow, nil, false

@@ -7,11 +7,11 @@ import (
 	"time"
 )
 
-// TestStall: other connections overtake a stalled one, which keeps its order and loses
+// TestStalledFlowKeepsOrder: other connections overtake a stalled one, which keeps its order and loses
 // nothing.
-func TestStall(t *testing.T) {
-	here, there := newWire(), newWire()
-	relay := Carry(Options{Distances: Distances{{0}}}, Host{netip.MustParseAddr("10.0.0.1"), 0, here}, Host{netip.MustParseAddr("10.0.0.2"), 0, there})
+func TestStalledFlowKeepsOrder(t *testing.T) {
+	here, there := newFakeDevice(), newFakeDevice()
+	relay := StartRelay(Options{RoundTripTimes: RoundTripTimes{{0}}}, Host{netip.MustParseAddr("10.0.0.1"), 0, here}, Host{netip.MustParseAddr("10.0.0.2"), 0, there})
 	defer relay.Close()
 	const headers = 40
 	send := func(port uint16, payload string) {

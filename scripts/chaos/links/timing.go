@@ -14,33 +14,33 @@ const bufferTime = 200 * time.Millisecond
 
 // Options describe the links between regions.
 type Options struct {
-	Distances Distances
-	Loss      float64 // packet loss in per cent, each way
-	Mbit      float64 // bandwidth of each region's link in Mbit/s, each way; 0 for unlimited
-	Seed      uint64
+	RoundTripTimes RoundTripTimes
+	Loss           float64 // packet loss in per cent, each way
+	Mbit           float64 // bandwidth of each region's link in Mbit/s, each way; 0 for unlimited
+	Seed           uint64
 }
 
-// A Strain is a fault on the link between one region and all others.
-type Strain struct {
-	Deaf bool    // drop all incoming packets
-	Mute bool    // drop all outgoing packets
-	Loss float64 // additional packet loss in per cent, each way
-	Mbit float64 // bandwidth limit in Mbit/s, each way; 0 for unlimited
+// A LinkFault is a fault on the link between one region and all others.
+type LinkFault struct {
+	DropInbound  bool    // drop all incoming packets
+	DropOutbound bool    // drop all outgoing packets
+	Loss         float64 // additional packet loss in per cent, each way
+	Mbit         float64 // bandwidth limit in Mbit/s, each way; 0 for unlimited
 }
 
-// A timing computes when packets arrive. It reads no clock: callers pass the time.
-type timing struct {
+// A linkModel computes when packets arrive. It reads no clock: callers pass the time.
+type linkModel struct {
 	Options
-	random  *rand.Rand
-	stretch float64        // factor on all round-trip times
-	strains [][]*Strain    // by region
-	busy    [][2]time.Time // by region: until when its link is transmitting, outgoing and incoming
-	last    [][]time.Time  // the latest arrival time, [from][to]
+	random    *rand.Rand
+	rttFactor float64        // factor on all round-trip times
+	faults    [][]*LinkFault // by region
+	busy      [][2]time.Time // by region: until when its link is transmitting, outgoing and incoming
+	last      [][]time.Time  // the latest arrival time, [from][to]
 }
 
-func newTiming(o Options) *timing {
-	regions := len(o.Distances)
-	t := &timing{Options: o, random: rand.New(rand.NewPCG(o.Seed, 7)), stretch: 1, strains: make([][]*Strain, regions),
+func newLinkModel(o Options) *linkModel {
+	regions := len(o.RoundTripTimes)
+	t := &linkModel{Options: o, random: rand.New(rand.NewPCG(o.Seed, 7)), rttFactor: 1, faults: make([][]*LinkFault, regions),
 		busy: make([][2]time.Time, regions), last: make([][]time.Time, regions)}
 	for at := range t.last {
 		t.last[at] = make([]time.Time, regions)
@@ -48,14 +48,14 @@ func newTiming(o Options) *timing {
 	return t
 }
 
-// arrival returns when a packet sent at now arrives, or false if it is dropped.
-func (t *timing) arrival(now time.Time, from, to, size int) (time.Time, bool) {
-	if t.lost(from, to) {
+// arrivalTime returns when a packet sent at now arrives, or false if it is dropped.
+func (t *linkModel) arrivalTime(now time.Time, from, to, size int) (time.Time, bool) {
+	if t.isDropped(from, to) {
 		return time.Time{}, false
 	}
 	at := now
 	for way, region := range [2]int{from, to} {
-		mbit := t.mbit(region)
+		mbit := t.bandwidthMbit(region)
 		if mbit == 0 {
 			continue
 		}
@@ -69,7 +69,7 @@ func (t *timing) arrival(now time.Time, from, to, size int) (time.Time, bool) {
 		at = begins.Add(time.Duration(float64(size*8) / mbit * float64(time.Microsecond)))
 		t.busy[region][way] = at
 	}
-	half := t.stretch * float64(t.Distances[from][to]) / 2
+	half := t.rttFactor * float64(t.RoundTripTimes[from][to]) / 2
 	at = at.Add(time.Duration(half * (1 + jitter*(2*t.random.Float64()-1))))
 	if last := t.last[from][to]; last.After(at) {
 		at = last
@@ -78,17 +78,17 @@ func (t *timing) arrival(now time.Time, from, to, size int) (time.Time, bool) {
 	return at, true
 }
 
-// lost reports whether a packet is dropped by a partition or by random loss.
-func (t *timing) lost(from, to int) bool {
+// isDropped reports whether a packet is dropped by a partition or by random loss.
+func (t *linkModel) isDropped(from, to int) bool {
 	arrives := 1 - t.Loss/100
-	for _, s := range t.strains[from] {
-		if s.Mute {
+	for _, s := range t.faults[from] {
+		if s.DropOutbound {
 			return true
 		}
 		arrives *= 1 - s.Loss/100
 	}
-	for _, s := range t.strains[to] {
-		if s.Deaf {
+	for _, s := range t.faults[to] {
+		if s.DropInbound {
 			return true
 		}
 		arrives *= 1 - s.Loss/100
@@ -96,10 +96,10 @@ func (t *timing) lost(from, to int) bool {
 	return t.random.Float64() >= arrives
 }
 
-// mbit returns the current bandwidth of a region's link, or 0 if it is unlimited.
-func (t *timing) mbit(region int) float64 {
+// bandwidthMbit returns the current bandwidth of a region's link, or 0 if it is unlimited.
+func (t *linkModel) bandwidthMbit(region int) float64 {
 	least := t.Mbit
-	for _, s := range t.strains[region] {
+	for _, s := range t.faults[region] {
 		if s.Mbit > 0 && (least == 0 || s.Mbit < least) {
 			least = s.Mbit
 		}

@@ -8,35 +8,35 @@ import (
 
 const packetBytes = 1250 // ten thousand bits
 
-// three regions, 40, 90 and 160 ms apart, and lines without fault.
-func three(t *testing.T, change func(*Options)) *timing {
+// threeRegionModel regions, 40, 90 and 160 ms apart, and lines without fault.
+func threeRegionModel(t *testing.T, change func(*Options)) *linkModel {
 	t.Helper()
-	distances, err := ParseDistances(3, "40,90,160")
+	rtts, err := ParseRoundTripTimes(3, "40,90,160")
 	if err != nil {
 		t.Fatal(err)
 	}
-	o := Options{Distances: distances, Seed: 1}
+	o := Options{RoundTripTimes: rtts, Seed: 1}
 	if change != nil {
 		change(&o)
 	}
-	return newTiming(o)
+	return newLinkModel(o)
 }
 
-// TestDistances: each pair has its own, one number is that of all, and a wrong list says
+// TestParseRoundTripTimes: each pair has its own, one number is that of all, and a wrong list says
 // what is right.
-func TestDistances(t *testing.T) {
-	d, err := ParseDistances(3, "40,90,160")
+func TestParseRoundTripTimes(t *testing.T) {
+	d, err := ParseRoundTripTimes(3, "40,90,160")
 	if err != nil || d[0][1] != 40*time.Millisecond || d[1][2] != 90*time.Millisecond || d[2][0] != 160*time.Millisecond {
 		t.Errorf("40,90,160: %v, %v", d, err)
 	}
-	if d, err = ParseDistances(4, "7.5"); err != nil || d[3][1] != 7500*time.Microsecond {
+	if d, err = ParseRoundTripTimes(4, "7.5"); err != nil || d[3][1] != 7500*time.Microsecond {
 		t.Errorf("one number: %v, %v", d, err)
 	}
 	for list, want := range map[string]string{
 		"40,90": "2 round-trip times for 3 regions: give one value for all pairs, or 3 values, for the pairs 1-2, 2-3, 1-3",
 		"0":     `"0" is not a valid round-trip time`, "40,x,160": `"x" is not a valid round-trip time`, "NaN": "not a valid round-trip time", "2001": "up to 2000", "": "not a valid round-trip time",
 	} {
-		if _, err := ParseDistances(3, list); err == nil || !strings.Contains(err.Error(), want) {
+		if _, err := ParseRoundTripTimes(3, list); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: %v, want %s", list, err, want)
 		}
 	}
@@ -45,12 +45,12 @@ func TestDistances(t *testing.T) {
 // TestDelayAndOrder: packets take half a round trip, give or take a tenth, and never
 // overtake.
 func TestDelayAndOrder(t *testing.T) {
-	w := three(t, nil)
+	w := threeRegionModel(t, nil)
 	now, last := time.Now(), time.Time{}
 	least, most := time.Hour, time.Duration(0)
 	for range 10_000 {
 		now = now.Add(100 * time.Microsecond)
-		at, ok := w.arrival(now, 0, 2, packetBytes)
+		at, ok := w.arrivalTime(now, 0, 2, packetBytes)
 		if !ok || at.Before(last) {
 			t.Fatalf("a packet was lost or overtook another: %v after %v", at, last)
 		}
@@ -60,21 +60,21 @@ func TestDelayAndOrder(t *testing.T) {
 	if least < 72*time.Millisecond || most > 88*time.Millisecond || most-least < 4*time.Millisecond {
 		t.Errorf("packets took %v to %v, want 80 ms with 10 %% jitter", least, most)
 	}
-	w.stretch = 2
-	if at, _ := w.arrival(now, 0, 1, packetBytes); at.Sub(now) < 36*time.Millisecond || at.Sub(now) > 44*time.Millisecond {
+	w.rttFactor = 2
+	if at, _ := w.arrivalTime(now, 0, 1, packetBytes); at.Sub(now) < 36*time.Millisecond || at.Sub(now) > 44*time.Millisecond {
 		t.Errorf("a packet took %v over twice the distance, want 40 ms with 10 %% jitter", at.Sub(now))
 	}
 }
 
-// TestLoss: so many are lost as was asked for, by the line itself and by a strain on
+// TestPacketLoss: so many are lost as was asked for, by the line itself and by a strain on
 // either side of it.
-func TestLoss(t *testing.T) {
+func TestPacketLoss(t *testing.T) {
 	const packets = 100_000
-	w := three(t, func(o *Options) { o.Loss = 2 })
+	w := threeRegionModel(t, func(o *Options) { o.Loss = 2 })
 	share := func(from, to int) float64 {
 		lost := 0
 		for range packets {
-			if _, ok := w.arrival(time.Now(), from, to, packetBytes); !ok {
+			if _, ok := w.arrivalTime(time.Now(), from, to, packetBytes); !ok {
 				lost++
 			}
 		}
@@ -83,7 +83,7 @@ func TestLoss(t *testing.T) {
 	if got := share(0, 1); got < 1.7 || got > 2.3 {
 		t.Errorf("%.1f %% were lost, want 2", got)
 	}
-	w.strains[1] = []*Strain{{Loss: 10}}
+	w.faults[1] = []*LinkFault{{Loss: 10}}
 	for _, way := range [][2]int{{0, 1}, {1, 0}} {
 		if got := share(way[0], way[1]); got < 11.3 || got > 12.3 {
 			t.Errorf("from %d to %d %.1f %% were lost, want 11.8", way[0], way[1], got)
@@ -97,8 +97,8 @@ func TestLoss(t *testing.T) {
 // TestBandwidth: a line carries what it can in a second, and drops what would wait too
 // long. The thinnest part counts.
 func TestBandwidth(t *testing.T) {
-	w := three(t, func(o *Options) { o.Mbit = 100 })
-	w.strains[2] = []*Strain{{Mbit: 5}}
+	w := threeRegionModel(t, func(o *Options) { o.Mbit = 100 })
+	w.faults[2] = []*LinkFault{{Mbit: 5}}
 	now := time.Now()
 	for _, c := range []struct{ from, to, least, most int }{
 		{0, 2, 580, 610}, // 5 Mbit/s are 500 packets a second, and 100 more wait
@@ -109,7 +109,7 @@ func TestBandwidth(t *testing.T) {
 		now = now.Add(time.Second) // the lines are free again
 		for range 10_000 {         // in a second, of 100 Mbit
 			now = now.Add(100 * time.Microsecond)
-			if _, ok := w.arrival(now, c.from, c.to, packetBytes); ok {
+			if _, ok := w.arrivalTime(now, c.from, c.to, packetBytes); ok {
 				arrived++
 			}
 		}
@@ -119,17 +119,17 @@ func TestBandwidth(t *testing.T) {
 	}
 }
 
-// TestCuts: who is deaf is still heard, who is mute still hears, and others are not
+// TestOneWayPartitions: who is deaf is still heard, who is mute still hears, and others are not
 // affected.
-func TestCuts(t *testing.T) {
-	w := three(t, nil)
-	w.strains[0] = []*Strain{{Deaf: true}}
-	w.strains[1] = []*Strain{{Mute: true}}
+func TestOneWayPartitions(t *testing.T) {
+	w := threeRegionModel(t, nil)
+	w.faults[0] = []*LinkFault{{DropInbound: true}}
+	w.faults[1] = []*LinkFault{{DropOutbound: true}}
 	for _, c := range []struct {
 		from, to int
 		want     bool
 	}{{0, 1, true}, {0, 2, true}, {1, 0, false}, {2, 0, false}, {1, 2, false}, {2, 1, true}} {
-		if _, ok := w.arrival(time.Now(), c.from, c.to, packetBytes); ok != c.want {
+		if _, ok := w.arrivalTime(time.Now(), c.from, c.to, packetBytes); ok != c.want {
 			t.Errorf("from %d to %d: arrived %v, want %v", c.from, c.to, ok, c.want)
 		}
 	}

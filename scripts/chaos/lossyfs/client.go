@@ -9,8 +9,8 @@ import (
 	"time"
 )
 
-// orderTimeout limits one request to the disk server.
-const orderTimeout = time.Minute
+// controlTimeout limits one request to the disk server.
+const controlTimeout = time.Minute
 
 // A Client controls the process that serves a disk. It is safe for concurrent use.
 type Client struct {
@@ -30,29 +30,29 @@ func Dial(control string) (*Client, error) {
 // Close closes the connection. The disk stays mounted.
 func (c *Client) Close() error { return c.conn.Close() }
 
-// Set replaces the active faults with f.
-func (c *Client) Set(f Faults) error {
-	_, err := c.send(order{Faults: &f})
+// SetFaults replaces the active faults with f.
+func (c *Client) SetFaults(f Faults) error {
+	_, err := c.send(controlRequest{Faults: &f})
 	return err
 }
 
 // Counts returns the disk's counters since it was mounted.
-func (c *Client) Counts() (Counts, error) { return c.send(order{}) }
+func (c *Client) Counts() (Counts, error) { return c.send(controlRequest{}) }
 
-// Cut simulates a power loss. It rolls back all unsynced changes or, if torn, a random part of
+// CutPower simulates a power loss. It rolls back all unsynced changes or, if torn, a random part of
 // them. Kill the database first. The disk fails all I/O afterwards: stop its process and serve
 // the backing directory with a new one.
-func (c *Client) Cut(seed uint64, torn bool) (Counts, error) {
-	return c.send(order{Cut: &cut{seed, torn}})
+func (c *Client) CutPower(seed uint64, torn bool) (Counts, error) {
+	return c.send(controlRequest{Cut: &powerCut{seed, torn}})
 }
 
-func (c *Client) send(o order) (Counts, error) {
+func (c *Client) send(o controlRequest) (Counts, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if err := c.conn.SetDeadline(time.Now().Add(orderTimeout)); err != nil {
+	if err := c.conn.SetDeadline(time.Now().Add(controlTimeout)); err != nil {
 		return Counts{}, err
 	}
-	var r reply
+	var r controlResponse
 	if err := json.NewEncoder(c.conn).Encode(o); err != nil {
 		return r.Counts, fmt.Errorf("send a request to the disk server: %w", err)
 	}

@@ -17,19 +17,19 @@ type Faults struct {
 	SlowFile   string `json:"slow_file"`
 }
 
-// faults applies the active Faults to file system calls.
-type faults struct {
-	mu   sync.Mutex
-	now  Faults
-	hung chan struct{} // closed when the hang ends; nil if the disk does not hang
-	dead bool
-	slow int // syncs that were delayed
+// faultInjector applies the active Faults to file system calls.
+type faultInjector struct {
+	mu     sync.Mutex
+	active Faults
+	hung   chan struct{} // closed when the hang ends; nil if the disk does not hang
+	dead   bool
+	slow   int // syncs that were delayed
 }
 
-func (f *faults) set(now Faults) {
+func (f *faultInjector) set(now Faults) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	f.now = now
+	f.active = now
 	switch {
 	case now.Hang && f.hung == nil:
 		f.hung = make(chan struct{})
@@ -39,18 +39,18 @@ func (f *faults) set(now Faults) {
 	}
 }
 
-// die makes every call fail from now on, including blocked ones.
-func (f *faults) die() {
+// failAllCalls makes every call fail from now on, including blocked ones.
+func (f *faultInjector) failAllCalls() {
 	f.set(Faults{})
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.dead = true
 }
 
-// change must be called before every modification of the disk, with no lock held.
-func (f *faults) change(needsSpace bool) syscall.Errno {
+// beforeWrite must be called before every modification of the disk, with no lock held.
+func (f *faultInjector) beforeWrite(needsSpace bool) syscall.Errno {
 	f.mu.Lock()
-	hung, delay := f.hung, time.Duration(f.now.DelayMs)*time.Millisecond
+	hung, delay := f.hung, time.Duration(f.active.DelayMs)*time.Millisecond
 	f.mu.Unlock()
 	if hung != nil {
 		<-hung
@@ -63,20 +63,20 @@ func (f *faults) change(needsSpace bool) syscall.Errno {
 	switch {
 	case f.dead:
 		return syscall.EIO
-	case f.now.Full && needsSpace:
+	case f.active.Full && needsSpace:
 		return syscall.ENOSPC
 	default:
 		return 0
 	}
 }
 
-// sync is called before a file is synced, without any lock held.
-func (f *faults) sync(name string) {
+// beforeSync is called before a file is synced, without any lock held.
+func (f *faultInjector) beforeSync(name string) {
 	f.mu.Lock()
 	var delay time.Duration
-	if f.now.SlowSyncMs > 0 && f.now.SlowFile == name {
-		delay = time.Duration(f.now.SlowSyncMs) * time.Millisecond
-		f.now.SlowSyncMs = 0
+	if f.active.SlowSyncMs > 0 && f.active.SlowFile == name {
+		delay = time.Duration(f.active.SlowSyncMs) * time.Millisecond
+		f.active.SlowSyncMs = 0
 		f.slow++
 	}
 	f.mu.Unlock()
@@ -85,14 +85,14 @@ func (f *faults) sync(name string) {
 	}
 }
 
-func (f *faults) slowSyncs() int {
+func (f *faultInjector) slowSyncs() int {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	return f.slow
 }
 
-// read must be called before every read. It fails after a power loss.
-func (f *faults) read() syscall.Errno {
+// beforeRead must be called before every read. It fails after a power loss.
+func (f *faultInjector) beforeRead() syscall.Errno {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if f.dead {

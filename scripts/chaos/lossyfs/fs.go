@@ -21,14 +21,14 @@ func (n *node) path(names ...string) string {
 	return filepath.Join(append([]string{n.disk.backing, n.Path(n.Root())}, names...)...)
 }
 
-// change runs do, which modifies the disk, under d.mu, unless a fault prevents it.
-func (d *disk) change(needsSpace bool, do func() error) syscall.Errno {
-	if errno := d.faults.change(needsSpace); errno != 0 {
+// modify runs do, which modifies the disk, under d.mu, unless a fault prevents it.
+func (d *disk) modify(needsSpace bool, do func() error) syscall.Errno {
+	if errno := d.faults.beforeWrite(needsSpace); errno != 0 {
 		return errno
 	}
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	if errno := d.faults.read(); errno != 0 { // the power may have been cut meanwhile
+	if errno := d.faults.beforeRead(); errno != 0 { // the power may have been cut meanwhile
 		return errno
 	}
 	return fs.ToErrno(do())
@@ -37,7 +37,7 @@ func (d *disk) change(needsSpace bool, do func() error) syscall.Errno {
 // Create implements fs.NodeCreater.
 func (n *node) Create(ctx context.Context, name string, flags, mode uint32, out *fuse.EntryOut) (*fs.Inode, fs.FileHandle, uint32, syscall.Errno) {
 	var file *os.File
-	errno := n.disk.change(true, func() (err error) {
+	errno := n.disk.modify(true, func() (err error) {
 		file, err = n.disk.names.create(n.path(name), int(flags), mode)
 		return err
 	})
@@ -59,7 +59,7 @@ func (n *node) Open(_ context.Context, flags uint32) (fs.FileHandle, uint32, sys
 		return &handle{file, n.disk}, 0, fs.ToErrno(err)
 	}
 	var file *os.File
-	errno := n.disk.change(false, func() (err error) {
+	errno := n.disk.modify(false, func() (err error) {
 		file, err = n.disk.names.create(n.path(), int(flags), 0o600)
 		return err
 	})
@@ -68,7 +68,7 @@ func (n *node) Open(_ context.Context, flags uint32) (fs.FileHandle, uint32, sys
 
 // Mkdir implements fs.NodeMkdirer.
 func (n *node) Mkdir(ctx context.Context, name string, mode uint32, out *fuse.EntryOut) (*fs.Inode, syscall.Errno) {
-	if errno := n.disk.change(true, func() error { return n.disk.names.mkdir(n.path(name), mode) }); errno != 0 {
+	if errno := n.disk.modify(true, func() error { return n.disk.names.mkdir(n.path(name), mode) }); errno != 0 {
 		return nil, errno
 	}
 	return n.LoopbackNode.Lookup(ctx, name, out)
@@ -76,12 +76,12 @@ func (n *node) Mkdir(ctx context.Context, name string, mode uint32, out *fuse.En
 
 // Unlink implements fs.NodeUnlinker.
 func (n *node) Unlink(_ context.Context, name string) syscall.Errno {
-	return n.disk.change(false, func() error { return n.disk.names.unlink(n.path(name)) })
+	return n.disk.modify(false, func() error { return n.disk.names.unlink(n.path(name)) })
 }
 
 // Rmdir implements fs.NodeRmdirer.
 func (n *node) Rmdir(_ context.Context, name string) syscall.Errno {
-	return n.disk.change(false, func() error { return n.disk.names.rmdir(n.path(name)) })
+	return n.disk.modify(false, func() error { return n.disk.names.rmdir(n.path(name)) })
 }
 
 // Rename implements fs.NodeRenamer.
@@ -90,13 +90,13 @@ func (n *node) Rename(_ context.Context, name string, parent fs.InodeEmbedder, n
 	if !ours || flags != 0 {
 		return syscall.ENOTSUP
 	}
-	return n.disk.change(false, func() error { return n.disk.names.rename(n.path(name), to.path(newName)) })
+	return n.disk.modify(false, func() error { return n.disk.names.rename(n.path(name), to.path(newName)) })
 }
 
 // Setattr implements fs.NodeSetattrer.
 func (n *node) Setattr(ctx context.Context, f fs.FileHandle, in *fuse.SetAttrIn, out *fuse.AttrOut) syscall.Errno {
 	if size, ok := in.GetSize(); ok {
-		errno := n.disk.change(true, func() error {
+		errno := n.disk.modify(true, func() error {
 			file, err := os.OpenFile(n.path(), os.O_RDWR, 0)
 			if err != nil {
 				return err
@@ -117,7 +117,7 @@ func (n *node) Setattr(ctx context.Context, f fs.FileHandle, in *fuse.SetAttrIn,
 
 // OpendirHandle implements fs.NodeOpendirHandler.
 func (n *node) OpendirHandle(context.Context, uint32) (fs.FileHandle, uint32, syscall.Errno) {
-	if errno := n.disk.faults.read(); errno != 0 {
+	if errno := n.disk.faults.beforeRead(); errno != 0 {
 		return nil, 0, errno
 	}
 	stream, errno := fs.NewLoopbackDirStream(n.path())

@@ -19,7 +19,7 @@ type handle struct {
 
 // Read implements fs.FileReader.
 func (h *handle) Read(_ context.Context, dest []byte, off int64) (fuse.ReadResult, syscall.Errno) {
-	if errno := h.disk.faults.read(); errno != 0 {
+	if errno := h.disk.faults.beforeRead(); errno != 0 {
 		return nil, errno
 	}
 	return fuse.ReadResultFd(h.file.Fd(), off, len(dest)), 0
@@ -28,7 +28,7 @@ func (h *handle) Read(_ context.Context, dest []byte, off int64) (fuse.ReadResul
 // Write implements fs.FileWriter.
 func (h *handle) Write(_ context.Context, data []byte, off int64) (uint32, syscall.Errno) {
 	written := 0
-	errno := h.disk.change(true, func() error {
+	errno := h.disk.modify(true, func() error {
 		err := h.disk.contents.beforeWrite(int(h.file.Fd()), off, int64(len(data)))
 		if err == nil {
 			written, err = h.file.WriteAt(data, off)
@@ -47,13 +47,13 @@ func (h *handle) Allocate(context.Context, uint64, uint64, uint32) syscall.Errno
 // Fsync implements fs.FileFsyncer. It does not sync the backing file, because power losses are
 // only simulated.
 func (h *handle) Fsync(context.Context, uint32) syscall.Errno {
-	h.disk.faults.sync(filepath.Base(h.file.Name()))
-	return h.disk.change(false, func() error {
+	h.disk.faults.beforeSync(filepath.Base(h.file.Name()))
+	return h.disk.modify(false, func() error {
 		var st syscall.Stat_t
 		if err := syscall.Fstat(int(h.file.Fd()), &st); err != nil {
 			return err
 		}
-		h.disk.contents.synced(st.Ino)
+		h.disk.contents.markSynced(st.Ino)
 		return nil
 	})
 }
@@ -104,11 +104,11 @@ func (h *dirHandle) Releasedir(context.Context, uint32) { h.stream.Close() }
 // Fsyncdir implements fs.FileFsyncdirer.
 func (h *dirHandle) Fsyncdir(context.Context, uint32) syscall.Errno {
 	d := h.node.disk
-	return d.change(false, func() error {
+	return d.modify(false, func() error {
 		var st syscall.Stat_t
 		if err := syscall.Stat(h.node.path(), &st); err != nil {
 			return err
 		}
-		return d.names.syncedDir(st.Ino)
+		return d.names.markDirSynced(st.Ino)
 	})
 }

@@ -25,15 +25,15 @@ const (
 type disk struct {
 	mu       sync.Mutex
 	backing  string
-	contents contents
-	names    names
+	contents contentUndoLogs
+	names    directoryUndoLog
 	counts   *Counts
-	faults   faults
+	faults   faultInjector
 }
 
-// contents are the undo logs of files, by inode. The disk's mu guards them.
-type contents struct {
-	files  map[uint64]*fileLog
+// contentUndoLogs are the undo logs of files, by inode. The disk's mu guards them.
+type contentUndoLogs struct {
+	files  map[uint64]*fileUndoLog
 	counts *Counts
 }
 
@@ -46,16 +46,16 @@ type Counts struct {
 	SlowSyncs int `json:"slow_syncs"` // syncs that began to wait for Faults.SlowSyncMs
 }
 
-// A fileLog is the undo log of one file. It keeps the file open so that its inode number is not
+// A fileUndoLog is the undo log of one file. It keeps the file open so that its inode number is not
 // reused.
-type fileLog struct {
+type fileUndoLog struct {
 	file   *os.File
-	writes []write
+	writes []undoRecord
 	bytes  int
 }
 
-// A write is an undo record: the content that a write replaced.
-type write struct {
+// A undoRecord is an undo record: the content that a write replaced.
+type undoRecord struct {
 	off    int64
 	length int64  // bytes written; 0 for a resize
 	old    []byte // shorter than length if the write extended the file
@@ -64,14 +64,14 @@ type write struct {
 
 func newDisk(backing, limbo string) *disk {
 	d := &disk{backing: backing, counts: &Counts{}}
-	d.contents = contents{files: map[uint64]*fileLog{}, counts: d.counts}
-	d.names = names{limbo: limbo, contents: &d.contents, counts: d.counts}
+	d.contents = contentUndoLogs{files: map[uint64]*fileUndoLog{}, counts: d.counts}
+	d.names = directoryUndoLog{limbo: limbo, contents: &d.contents, counts: d.counts}
 	return d
 }
 
 // beforeWrite saves the bytes that a write of length bytes at off will overwrite in the file fd.
 // The caller holds the disk's mu.
-func (c *contents) beforeWrite(fd int, off, length int64) error {
+func (c *contentUndoLogs) beforeWrite(fd int, off, length int64) error {
 	log, size, err := c.logOf(fd)
 	if err != nil {
 		return err
@@ -81,12 +81,12 @@ func (c *contents) beforeWrite(fd int, off, length int64) error {
 		return fmt.Errorf("save overwritten bytes: %w", err)
 	}
 	c.counts.Writes++
-	c.keep(log, write{off, length, old, size})
+	c.appendUndo(log, undoRecord{off, length, old, size})
 	return nil
 }
 
 // beforeResize saves the size of a file and the bytes that resizing it will truncate.
-func (c *contents) beforeResize(fd int, to int64) error {
+func (c *contentUndoLogs) beforeResize(fd int, to int64) error {
 	log, size, err := c.logOf(fd)
 	if err != nil {
 		return err
@@ -95,11 +95,11 @@ func (c *contents) beforeResize(fd int, to int64) error {
 	if _, err := log.file.ReadAt(old, to); err != nil && err != io.EOF {
 		return fmt.Errorf("save truncated bytes: %w", err)
 	}
-	c.keep(log, write{off: to, old: old, size: size})
+	c.appendUndo(log, undoRecord{off: to, old: old, size: size})
 	return nil
 }
 
-func (c *contents) keep(log *fileLog, w write) {
+func (c *contentUndoLogs) appendUndo(log *fileUndoLog, w undoRecord) {
 	log.writes = append(log.writes, w)
 	if log.bytes += len(w.old) + int(w.length); log.bytes > WriteBackBytes {
 		log.writes, log.bytes = nil, 0
@@ -107,7 +107,7 @@ func (c *contents) keep(log *fileLog, w write) {
 }
 
 // logOf returns the log of an open file and the file's size.
-func (c *contents) logOf(fd int) (*fileLog, int64, error) {
+func (c *contentUndoLogs) logOf(fd int) (*fileUndoLog, int64, error) {
 	var st syscall.Stat_t
 	if err := syscall.Fstat(fd, &st); err != nil {
 		return nil, 0, fmt.Errorf("stat a file: %w", err)
@@ -119,30 +119,30 @@ func (c *contents) logOf(fd int) (*fileLog, int64, error) {
 	if err != nil {
 		return nil, 0, fmt.Errorf("open a file for its undo log: %w", err)
 	}
-	log := &fileLog{file: file}
+	log := &fileUndoLog{file: file}
 	c.files[st.Ino] = log
 	return log, st.Size, nil
 }
 
-// synced makes the writes to a file durable.
-func (c *contents) synced(inode uint64) {
+// markSynced makes the writes to a file durable.
+func (c *contentUndoLogs) markSynced(inode uint64) {
 	c.counts.Syncs++
-	c.forget(inode)
+	c.dropLog(inode)
 }
 
-func (c *contents) forget(inode uint64) {
+func (c *contentUndoLogs) dropLog(inode uint64) {
 	if log := c.files[inode]; log != nil {
 		_ = log.file.Close() // nothing is written through it
 		delete(c.files, inode)
 	}
 }
 
-// cut simulates a power loss. It rolls back all unsynced changes or, if torn, some of them. The
+// cutPower simulates a power loss. It rolls back all unsynced changes or, if torn, some of them. The
 // disk fails all I/O afterwards; mount the backing directory again.
-func (d *disk) cut(seed uint64, torn bool) error {
+func (d *disk) cutPower(seed uint64, torn bool) error {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	d.faults.die()
+	d.faults.failAllCalls()
 	random := rand.New(rand.NewPCG(seed, 1))
 	for _, inode := range slices.Sorted(maps.Keys(d.contents.files)) {
 		log := d.contents.files[inode]
@@ -150,18 +150,18 @@ func (d *disk) cut(seed uint64, torn bool) error {
 		if err := log.rollBack(random, torn); err != nil {
 			return err
 		}
-		d.contents.forget(inode)
+		d.contents.dropLog(inode)
 	}
 	return d.names.rollBack(random, torn)
 }
 
 // rollBack restores a file to its synced state. If torn, it then reapplies a random half of the
 // unsynced sectors.
-func (l *fileLog) rollBack(random *rand.Rand, torn bool) error {
+func (l *fileUndoLog) rollBack(random *rand.Rand, torn bool) error {
 	var reached map[int64][]byte
 	if torn {
 		var err error
-		if reached, err = l.someSectors(random); err != nil {
+		if reached, err = l.readRandomDirtySectors(random); err != nil {
 			return err
 		}
 	}
@@ -181,8 +181,8 @@ func (l *fileLog) rollBack(random *rand.Rand, torn bool) error {
 	return nil
 }
 
-// someSectors reads a random half of the sectors that unsynced writes touched.
-func (l *fileLog) someSectors(random *rand.Rand) (map[int64][]byte, error) {
+// readRandomDirtySectors reads a random half of the sectors that unsynced writes touched.
+func (l *fileUndoLog) readRandomDirtySectors(random *rand.Rand) (map[int64][]byte, error) {
 	kept, seen := map[int64][]byte{}, map[int64]bool{}
 	for _, w := range l.writes {
 		for sector := w.off / sectorBytes; sector*sectorBytes < w.off+w.length; sector++ {

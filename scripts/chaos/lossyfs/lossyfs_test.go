@@ -42,22 +42,22 @@ func pathsIn(dir string) Paths {
 	return Paths{filepath.Join(dir, "backing"), filepath.Join(dir, "limbo"), filepath.Join(dir, "mount"), filepath.Join(dir, "control")}
 }
 
-func command(role, dir string) *exec.Cmd {
+func roleCommand(role, dir string) *exec.Cmd {
 	cmd := exec.Command(os.Args[0])
 	cmd.Env = append(os.Environ(), "LOSSYFS_ROLE="+role, "LOSSYFS_DIR="+dir)
 	return cmd
 }
 
-// serve runs a disk until the returned function or the test ends.
-func serve(t *testing.T, dir string) (*Client, func()) {
+// serveDisk runs a disk until the returned function or the test ends.
+func serveDisk(t *testing.T, dir string) (*Client, func()) {
 	t.Helper()
 	if os.Getuid() != 0 {
-		skip(t, "root is needed to mount a disk")
+		skipUnlessStrict(t, "root is needed to mount a disk")
 	}
 	if _, err := os.Stat("/dev/fuse"); err != nil {
-		skip(t, "/dev/fuse is needed: "+err.Error())
+		skipUnlessStrict(t, "/dev/fuse is needed: "+err.Error())
 	}
-	cmd := command("disk", dir)
+	cmd := roleCommand("disk", dir)
 	cmd.Stderr = os.Stderr
 	alive, err := cmd.StdinPipe()
 	must(t, err)
@@ -85,7 +85,7 @@ func serve(t *testing.T, dir string) (*Client, func()) {
 	return c, end
 }
 
-func skip(t *testing.T, why string) {
+func skipUnlessStrict(t *testing.T, why string) {
 	t.Helper()
 	if os.Getenv("RONDO_TEST_STRICT") == "1" {
 		t.Fatal("not skipped under RONDO_TEST_STRICT=1: " + why)
@@ -100,9 +100,9 @@ func must(t *testing.T, err error) {
 	}
 }
 
-func run(t *testing.T, role, dir string) {
+func runRole(t *testing.T, role, dir string) {
 	t.Helper()
-	if out, err := command(role, dir).CombinedOutput(); err != nil {
+	if out, err := roleCommand(role, dir).CombinedOutput(); err != nil {
 		t.Fatalf("%s: %v\n%s", role, err, out)
 	}
 }
@@ -204,19 +204,19 @@ func commit(mount string, noSync bool) error {
 	return nil // and never closed, as by kill -9
 }
 
-// TestSyncDecides: a program without fsync loses its data, one with fsync does
+// TestOnlySyncedDataSurvivesPowerCut: a program without fsync loses its data, one with fsync does
 // not; nothing is lost without a cut.
-func TestSyncDecides(t *testing.T) {
+func TestOnlySyncedDataSurvivesPowerCut(t *testing.T) {
 	for _, test := range []struct {
 		program   string
 		cut, left bool
 	}{{"synced", true, true}, {"unsynced", true, false}, {"unsynced", false, true}} {
 		t.Run(fmt.Sprintf("%s, cut %v", test.program, test.cut), func(t *testing.T) {
 			dir := t.TempDir()
-			disk, end := serve(t, dir)
-			run(t, test.program, dir)
+			disk, end := serveDisk(t, dir)
+			runRole(t, test.program, dir)
 			if test.cut {
-				_, err := disk.Cut(1, false)
+				_, err := disk.CutPower(1, false)
 				must(t, err)
 			}
 			end()
@@ -228,15 +228,15 @@ func TestSyncDecides(t *testing.T) {
 	}
 }
 
-// TestOverwritten: what an unsynced write or truncation covered comes back, and a
+// TestUnsyncedOverwriteIsRolledBack: what an unsynced write or truncation covered comes back, and a
 // torn cut leaves a mixture of whole sectors.
-func TestOverwritten(t *testing.T) {
+func TestUnsyncedOverwriteIsRolledBack(t *testing.T) {
 	for _, torn := range []bool{false, true} {
 		dir := t.TempDir()
-		disk, end := serve(t, dir)
-		run(t, "synced", dir)
-		run(t, "overwrite", dir)
-		counts, err := disk.Cut(7, torn)
+		disk, end := serveDisk(t, dir)
+		runRole(t, "synced", dir)
+		runRole(t, "overwrite", dir)
+		counts, err := disk.CutPower(7, torn)
 		must(t, err)
 		end()
 		if counts.Dropped == 0 || counts.Syncs == 0 {
@@ -253,19 +253,19 @@ func TestOverwritten(t *testing.T) {
 	}
 }
 
-// TestNames: names that were not synced are as they were.
-func TestNames(t *testing.T) {
+// TestUnsyncedDirectoryChangesAreRolledBack: names that were not synced are as they were.
+func TestUnsyncedDirectoryChangesAreRolledBack(t *testing.T) {
 	dir := t.TempDir()
-	disk, end := serve(t, dir)
-	run(t, "synced", dir)
-	run(t, "names", dir)
-	if left := list(t, filepath.Join(dir, "backing")); left != "a a/b a/b/c" {
+	disk, end := serveDisk(t, dir)
+	runRole(t, "synced", dir)
+	runRole(t, "names", dir)
+	if left := listDir(t, filepath.Join(dir, "backing")); left != "a a/b a/b/c" {
 		t.Fatalf("before the cut: %q", left)
 	}
-	_, err := disk.Cut(1, false)
+	_, err := disk.CutPower(1, false)
 	must(t, err)
 	end()
-	if left := list(t, filepath.Join(dir, "backing")); left != "file" {
+	if left := listDir(t, filepath.Join(dir, "backing")); left != "file" {
 		t.Errorf("after the cut: %q", left)
 	}
 	data, err := os.ReadFile(filepath.Join(dir, "backing", "file"))
@@ -274,7 +274,7 @@ func TestNames(t *testing.T) {
 	}
 }
 
-func list(t *testing.T, dir string) string {
+func listDir(t *testing.T, dir string) string {
 	t.Helper()
 	var names []string
 	must(t, fs.WalkDir(os.DirFS(dir), ".", func(path string, _ fs.DirEntry, err error) error {
@@ -286,18 +286,18 @@ func list(t *testing.T, dir string) string {
 	return strings.Join(names, " ")
 }
 
-// TestBolt: a database that syncs survives torn cuts, one that does not is lost.
-func TestBolt(t *testing.T) {
+// TestBoltSurvivesTornWrites: a database that syncs survives torn cuts, one that does not is lost.
+func TestBoltSurvivesTornWrites(t *testing.T) {
 	for _, program := range []string{"bolt", "bolt-nosync"} {
 		for seed := range uint64(3) {
 			dir := t.TempDir()
-			disk, end := serve(t, dir)
-			run(t, program, dir)
-			_, err := disk.Cut(seed, true)
+			disk, end := serveDisk(t, dir)
+			runRole(t, program, dir)
+			_, err := disk.CutPower(seed, true)
 			must(t, err)
 			end()
-			_, end = serve(t, dir)
-			out, err := command("bolt-check", dir).CombinedOutput()
+			_, end = serveDisk(t, dir)
+			out, err := roleCommand("bolt-check", dir).CombinedOutput()
 			end()
 			if survived := err == nil; survived != (program == "bolt") {
 				t.Errorf("%s, seed %d: survived %v: %s", program, seed, survived, out)
@@ -306,17 +306,17 @@ func TestBolt(t *testing.T) {
 	}
 }
 
-// TestDataDirectory: a node that has opened its data directory still has it after
+// TestDataDirectorySurvivesPowerCut: a node that has opened its data directory still has it after
 // a power loss, the directories above it that it made included. (Without them it
 // comes back as a new node, and when all lose power, as a new cluster.)
-func TestDataDirectory(t *testing.T) {
+func TestDataDirectorySurvivesPowerCut(t *testing.T) {
 	dir := t.TempDir()
-	disk, end := serve(t, dir)
-	run(t, "node", dir)
-	_, err := disk.Cut(1, false)
+	disk, end := serveDisk(t, dir)
+	runRole(t, "node", dir)
+	_, err := disk.CutPower(1, false)
 	must(t, err)
 	end()
-	left := " " + list(t, filepath.Join(dir, "backing")) + " "
+	left := " " + listDir(t, filepath.Join(dir, "backing")) + " "
 	for _, name := range []string{"var/rondo/node-id", "var/rondo/groups/0/raft.db", "var/rondo/groups/0/snapshots"} {
 		if !strings.Contains(left, " "+name+" ") {
 			t.Errorf("%s is gone; left is %s", name, left)
@@ -324,26 +324,26 @@ func TestDataDirectory(t *testing.T) {
 	}
 }
 
-// TestFaults: a full disk refuses writes, one that hangs answers when it is
+// TestFullAndHangingDisk: a full disk refuses writes, one that hangs answers when it is
 // healed.
-func TestFaults(t *testing.T) {
+func TestFullAndHangingDisk(t *testing.T) {
 	dir := t.TempDir()
-	disk, _ := serve(t, dir)
-	must(t, disk.Set(Faults{Full: true}))
-	if out, err := command("small", dir).CombinedOutput(); err == nil || !strings.Contains(string(out), "no space left") {
+	disk, _ := serveDisk(t, dir)
+	must(t, disk.SetFaults(Faults{Full: true}))
+	if out, err := roleCommand("small", dir).CombinedOutput(); err == nil || !strings.Contains(string(out), "no space left") {
 		t.Errorf("a full disk: %v, %s", err, out)
 	}
-	must(t, disk.Set(Faults{Hang: true}))
-	cmd := command("small", dir)
+	must(t, disk.SetFaults(Faults{Hang: true}))
+	cmd := roleCommand("small", dir)
 	must(t, cmd.Start())
 	ended := make(chan error, 1)
 	go func() { ended <- cmd.Wait() }()
-	must(t, disk.Set(Faults{Hang: true, DelayMs: 1}))
+	must(t, disk.SetFaults(Faults{Hang: true, DelayMs: 1}))
 	select {
 	case err := <-ended:
 		t.Errorf("a hanging disk answered: %v", err)
 	default:
 	}
-	must(t, disk.Set(Faults{}))
+	must(t, disk.SetFaults(Faults{}))
 	must(t, <-ended)
 }

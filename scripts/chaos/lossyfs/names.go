@@ -12,24 +12,24 @@ import (
 	"syscall"
 )
 
-// A nameOp is a directory change that is not yet synced in every directory it touched.
-type nameOp struct {
+// A directoryChange is a directory change that is not yet synced in every directory it touched.
+type directoryChange struct {
 	pending []uint64     // inodes of the unsynced directories
 	undo    func() error // called in the reverse order of the changes
 	limbo   string       // file to delete once the change is durable, or empty
 }
 
-// names is the undo log of unsynced directory changes, oldest first. The disk's mu guards it.
+// directoryUndoLog is the undo log of unsynced directory changes, oldest first. The disk's mu guards it.
 // Each method makes a change and records how to undo it.
-type names struct {
+type directoryUndoLog struct {
 	limbo    string // directory for removed files that a rollback may restore
-	ops      []nameOp
+	ops      []directoryChange
 	minted   int // counter for file names in limbo
-	contents *contents
+	contents *contentUndoLogs
 	counts   *Counts
 }
 
-func (n *names) create(path string, flags int, mode uint32) (*os.File, error) {
+func (n *directoryUndoLog) create(path string, flags int, mode uint32) (*os.File, error) {
 	_, err := os.Lstat(path)
 	fresh := errors.Is(err, fs.ErrNotExist)
 	// O_TRUNC is handled below, where it can be undone. O_DIRECT is dropped: direct writes can
@@ -39,7 +39,7 @@ func (n *names) create(path string, flags int, mode uint32) (*os.File, error) {
 		return nil, err
 	}
 	if fresh {
-		return file, n.note(func() error { return os.RemoveAll(path) }, "", filepath.Dir(path))
+		return file, n.recordChange(func() error { return os.RemoveAll(path) }, "", filepath.Dir(path))
 	}
 	if flags&os.O_TRUNC != 0 {
 		if err := n.contents.beforeResize(int(file.Fd()), 0); err != nil {
@@ -50,22 +50,22 @@ func (n *names) create(path string, flags int, mode uint32) (*os.File, error) {
 	return file, nil
 }
 
-func (n *names) mkdir(path string, mode uint32) error {
+func (n *directoryUndoLog) mkdir(path string, mode uint32) error {
 	if err := os.Mkdir(path, os.FileMode(mode)); err != nil {
 		return err
 	}
-	return n.note(func() error { return os.RemoveAll(path) }, "", filepath.Dir(path))
+	return n.recordChange(func() error { return os.RemoveAll(path) }, "", filepath.Dir(path))
 }
 
-func (n *names) unlink(path string) error {
-	limbo := n.mint()
+func (n *directoryUndoLog) unlink(path string) error {
+	limbo := n.newLimboPath()
 	if err := os.Rename(path, limbo); err != nil {
 		return err
 	}
-	return n.note(func() error { return os.Rename(limbo, path) }, limbo, filepath.Dir(path))
+	return n.recordChange(func() error { return os.Rename(limbo, path) }, limbo, filepath.Dir(path))
 }
 
-func (n *names) rmdir(path string) error {
+func (n *directoryUndoLog) rmdir(path string) error {
 	var dir, parent syscall.Stat_t
 	if err := errors.Join(syscall.Stat(path, &dir), syscall.Stat(filepath.Dir(path), &parent)); err != nil {
 		return syscall.ENOENT
@@ -79,13 +79,13 @@ func (n *names) rmdir(path string) error {
 			op.pending[at] = parent.Ino
 		}
 	}
-	return n.note(func() error { return os.Mkdir(path, 0o700) }, "", filepath.Dir(path))
+	return n.recordChange(func() error { return os.Mkdir(path, 0o700) }, "", filepath.Dir(path))
 }
 
-func (n *names) rename(from, to string) error {
+func (n *directoryUndoLog) rename(from, to string) error {
 	limbo := ""
 	if st, err := os.Lstat(to); err == nil && st.Mode().IsRegular() {
-		limbo = n.mint()
+		limbo = n.newLimboPath()
 		if err := os.Link(to, limbo); err != nil {
 			return err
 		}
@@ -102,16 +102,16 @@ func (n *names) rename(from, to string) error {
 		}
 		return os.Rename(limbo, to)
 	}
-	return n.note(undo, limbo, filepath.Dir(from), filepath.Dir(to))
+	return n.recordChange(undo, limbo, filepath.Dir(from), filepath.Dir(to))
 }
 
-func (n *names) mint() string {
+func (n *directoryUndoLog) newLimboPath() string {
 	n.minted++
 	return filepath.Join(n.limbo, strconv.Itoa(n.minted))
 }
 
-func (n *names) note(undo func() error, limbo string, dirs ...string) error {
-	op := nameOp{undo: undo, limbo: limbo}
+func (n *directoryUndoLog) recordChange(undo func() error, limbo string, dirs ...string) error {
+	op := directoryChange{undo: undo, limbo: limbo}
 	for _, dir := range dirs {
 		var st syscall.Stat_t
 		if err := syscall.Stat(dir, &st); err != nil {
@@ -125,8 +125,8 @@ func (n *names) note(undo func() error, limbo string, dirs ...string) error {
 	return nil
 }
 
-// syncedDir makes the changes to a directory durable.
-func (n *names) syncedDir(inode uint64) error {
+// markDirSynced makes the changes to a directory durable.
+func (n *directoryUndoLog) markDirSynced(inode uint64) error {
 	n.counts.Syncs++
 	var errs []error
 	kept := n.ops[:0]
@@ -136,26 +136,26 @@ func (n *names) syncedDir(inode uint64) error {
 			kept = append(kept, op)
 			continue
 		}
-		errs = append(errs, n.bury(op.limbo))
+		errs = append(errs, n.deleteFromLimbo(op.limbo))
 	}
 	clear(n.ops[len(kept):])
 	n.ops = kept
 	return errors.Join(errs...)
 }
 
-// bury deletes a file from limbo, and its undo log if that was its last link.
-func (n *names) bury(limbo string) error {
+// deleteFromLimbo deletes a file from limbo, and its undo log if that was its last link.
+func (n *directoryUndoLog) deleteFromLimbo(limbo string) error {
 	if limbo == "" {
 		return nil
 	}
 	var st syscall.Stat_t
 	if err := syscall.Lstat(limbo, &st); err == nil && st.Nlink == 1 {
-		n.contents.forget(st.Ino)
+		n.contents.dropLog(st.Ino)
 	}
 	return os.Remove(limbo)
 }
 
-func (n *names) rollBack(random *rand.Rand, torn bool) error {
+func (n *directoryUndoLog) rollBack(random *rand.Rand, torn bool) error {
 	reached := 0
 	if torn && len(n.ops) > 0 {
 		reached = random.IntN(len(n.ops) + 1)

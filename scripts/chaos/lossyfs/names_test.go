@@ -20,9 +20,9 @@ func TestRemovedDirectory(t *testing.T) {
 		if synced {
 			var st syscall.Stat_t
 			must(t, syscall.Stat(d.backing, &st))
-			must(t, d.names.syncedDir(st.Ino))
+			must(t, d.names.markDirSynced(st.Ino))
 		}
-		must(t, d.cut(1, false))
+		must(t, d.cutPower(1, false))
 		if _, err := os.Stat(file); errors.Is(err, fs.ErrNotExist) != synced {
 			t.Errorf("parent synced: %v; the file after the power loss: %v", synced, err)
 		}

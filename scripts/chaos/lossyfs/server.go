@@ -19,18 +19,18 @@ type Paths struct {
 	Backing, Limbo, Mount, Control string
 }
 
-// An order is a request from a Client, sent as one line of JSON.
-type order struct {
-	Faults *Faults `json:"faults,omitempty"`
-	Cut    *cut    `json:"cut,omitempty"`
+// An controlRequest is a request from a Client, sent as one line of JSON.
+type controlRequest struct {
+	Faults *Faults   `json:"faults,omitempty"`
+	Cut    *powerCut `json:"cut,omitempty"`
 }
 
-type cut struct {
+type powerCut struct {
 	Seed uint64 `json:"seed"`
 	Torn bool   `json:"torn"`
 }
 
-type reply struct {
+type controlResponse struct {
 	Counts Counts `json:"counts"`
 	Error  string `json:"error,omitempty"`
 }
@@ -74,7 +74,7 @@ func Serve(p Paths, alive io.Reader, ready io.Writer) (err error) {
 		return fmt.Errorf("listen on the control socket: %w", err)
 	}
 	defer listener.Close()
-	go d.obey(listener)
+	go d.serveControl(listener)
 	if _, err := io.WriteString(ready, "ready\n"); err != nil {
 		return fmt.Errorf("signal that the disk is ready: %w", err)
 	}
@@ -83,8 +83,8 @@ func Serve(p Paths, alive io.Reader, ready io.Writer) (err error) {
 	return nil
 }
 
-// obey serves control requests until listener is closed.
-func (d *disk) obey(listener net.Listener) {
+// serveControl serves control requests until listener is closed.
+func (d *disk) serveControl(listener net.Listener) {
 	for {
 		conn, err := listener.Accept()
 		if err != nil {
@@ -94,8 +94,8 @@ func (d *disk) obey(listener net.Listener) {
 			defer conn.Close()
 			in, out := json.NewDecoder(conn), json.NewEncoder(conn)
 			for {
-				var o order
-				if in.Decode(&o) != nil || out.Encode(d.do(o)) != nil {
+				var o controlRequest
+				if in.Decode(&o) != nil || out.Encode(d.handleControl(o)) != nil {
 					return
 				}
 			}
@@ -103,17 +103,17 @@ func (d *disk) obey(listener net.Listener) {
 	}
 }
 
-func (d *disk) do(o order) reply {
+func (d *disk) handleControl(o controlRequest) controlResponse {
 	var err error
 	switch {
 	case o.Faults != nil:
 		d.faults.set(*o.Faults)
 	case o.Cut != nil:
-		err = d.cut(o.Cut.Seed, o.Cut.Torn)
+		err = d.cutPower(o.Cut.Seed, o.Cut.Torn)
 	}
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	r := reply{Counts: *d.counts}
+	r := controlResponse{Counts: *d.counts}
 	r.Counts.SlowSyncs = d.faults.slowSyncs()
 	if err != nil {
 		r.Error = err.Error()

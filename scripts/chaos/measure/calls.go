@@ -25,22 +25,22 @@ const (
 // Kinds lists all request kinds.
 var Kinds = []string{Write, Read, Stale}
 
-// The ids of the inbox and team that requests use. The caller of Send must create both.
+// The ids of the inbox and team that requests use. The caller of StartRequests must create both.
 const (
 	Inbox = "measured"
 	Team  = "measured"
 )
 
-// A Place is a location of clients, with the nodes that they use round robin.
-type Place struct {
+// A ClientLocation is a location of clients, with the nodes that they use round robin.
+type ClientLocation struct {
 	Name  string
 	Dial  func(ctx context.Context, network, address string) (net.Conn, error)
 	Nodes []string // base URLs
 }
 
-// A Call is a completed request. Its times are relative to the start of the measurement.
-type Call struct {
-	Place      int
+// A Request is a completed request. Its times are relative to the start of the measurement.
+type Request struct {
+	Location   int
 	Kind       string
 	Begin, End time.Duration
 	Status     int    // 0 if there was no response
@@ -49,57 +49,57 @@ type Call struct {
 }
 
 // OK reports whether the request succeeded.
-func (c Call) OK() bool { return c.Status >= 200 && c.Status < 300 }
+func (c Request) OK() bool { return c.Status >= 200 && c.Status < 300 }
 
-// Calls holds all completed requests, and when each event arrived at each place.
-type Calls struct {
+// RequestLog holds all completed requests, and when each event arrived at each place.
+type RequestLog struct {
 	began time.Time
 	mu    sync.Mutex
-	done  []Call
+	done  []Request
 	seen  []map[string]time.Duration // by place
 }
 
-// callTimeout limits one request.
-const callTimeout = 15 * time.Second
+// requestTimeout limits one request.
+const requestTimeout = 15 * time.Second
 
-// lastLook is how long the watchers keep running after the last request, so that the last writes
+// eventGracePeriod is how long the watchers keep running after the last request, so that the last writes
 // can replicate.
-const lastLook = 2 * time.Second
+const eventGracePeriod = 2 * time.Second
 
-// Send sends rate requests per second from all places together, a third of each kind, until ctx
+// StartRequests sends rate requests per second from all places together, a third of each kind, until ctx
 // is done. The load is open-loop: a slow request delays no other. Send returns immediately; wait
 // blocks until all requests have completed.
-func Send(ctx context.Context, places []Place, rate float64) (calls *Calls, wait func()) {
-	calls = &Calls{began: time.Now()}
+func StartRequests(ctx context.Context, locations []ClientLocation, rate float64) (requests *RequestLog, wait func()) {
+	requests = &RequestLog{began: time.Now()}
 	var work sync.WaitGroup
-	every := time.Duration(float64(time.Second) * float64(len(places)*len(Kinds)) / rate)
-	for at, place := range places {
-		calls.seen = append(calls.seen, map[string]time.Duration{})
-		client := &http.Client{Timeout: callTimeout, Transport: &http.Transport{DialContext: place.Dial, MaxIdleConnsPerHost: 64, DisableCompression: true}}
+	every := time.Duration(float64(time.Second) * float64(len(locations)*len(Kinds)) / rate)
+	for at, location := range locations {
+		requests.seen = append(requests.seen, map[string]time.Duration{})
+		client := &http.Client{Timeout: requestTimeout, Transport: &http.Transport{DialContext: location.Dial, MaxIdleConnsPerHost: 64, DisableCompression: true}}
 		for k, kind := range Kinds {
-			first := every * time.Duration(at*len(Kinds)+k) / time.Duration(len(places)*len(Kinds)) // stagger the senders
+			first := every * time.Duration(at*len(Kinds)+k) / time.Duration(len(locations)*len(Kinds)) // stagger the senders
 			work.Go(func() {
-				steadily(ctx, first, every, func(n int) {
-					work.Go(func() { calls.send(client, at, kind, place.Nodes[n%len(place.Nodes)], n) })
+				runAtInterval(ctx, first, every, func(n int) {
+					work.Go(func() { requests.send(client, at, kind, location.Nodes[n%len(location.Nodes)], n) })
 				})
 			})
 		}
 	}
 	watching, enough := context.WithCancel(context.WithoutCancel(ctx))
 	var watchers sync.WaitGroup
-	for at, place := range places {
+	for at, location := range locations {
 		watchers.Go(func() {
-			workload.Watch(watching, place.Nodes[0], func(e history.Event, _ []byte) { calls.saw(at, e.ID) })
+			workload.WatchEvents(watching, location.Nodes[0], func(e history.Event, _ []byte) { requests.recordEventArrival(at, e.ID) })
 		})
 	}
-	return calls, func() {
+	return requests, func() {
 		work.Wait()
-		time.AfterFunc(lastLook, enough)
+		time.AfterFunc(eventGracePeriod, enough)
 		watchers.Wait()
 	}
 }
 
-func steadily(ctx context.Context, first, every time.Duration, act func(n int)) {
+func runAtInterval(ctx context.Context, first, every time.Duration, act func(n int)) {
 	next := time.Now().Add(first)
 	for n := 0; ; n++ {
 		select {
@@ -112,29 +112,29 @@ func steadily(ctx context.Context, first, every time.Duration, act func(n int)) 
 	}
 }
 
-// Now returns the time since the start of the measurement.
-func (c *Calls) Now() time.Duration { return time.Since(c.began) }
+// Elapsed returns the time since the start of the measurement.
+func (c *RequestLog) Elapsed() time.Duration { return time.Since(c.began) }
 
-func (c *Calls) send(client *http.Client, place int, kind, node string, n int) {
+func (c *RequestLog) send(client *http.Client, location int, kind, node string, n int) {
 	method, address, body := http.MethodGet, node+"/v1/teams/"+Team+"/rotation", ""
 	switch kind {
 	case Write:
 		method, address = http.MethodPost, node+"/v1/inboxes/"+Inbox+"/messages"
-		body = fmt.Sprintf(`{"id":"%d-%d-%d","direction":"inbound","from":{"address":"+1555%d%06d"}}`, c.began.UnixNano(), place, n, place+1, n)
+		body = fmt.Sprintf(`{"id":"%d-%d-%d","direction":"inbound","from":{"address":"+1555%d%06d"}}`, c.began.UnixNano(), location, n, location+1, n)
 	case Stale:
 		address += "?consistency=stale&max_stale=1m"
 	}
-	call := Call{Place: place, Kind: kind, Begin: c.Now()}
-	if err := call.make(client, method, address, body); err != nil {
-		call.Status, call.Code = 0, "no response"
+	request := Request{Location: location, Kind: kind, Begin: c.Elapsed()}
+	if err := request.execute(client, method, address, body); err != nil {
+		request.Status, request.Code = 0, "no response"
 	}
-	call.End = c.Now()
+	request.End = c.Elapsed()
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.done = append(c.done, call)
+	c.done = append(c.done, request)
 }
 
-func (c *Call) make(client *http.Client, method, address, body string) error {
+func (c *Request) execute(client *http.Client, method, address, body string) error {
 	req, err := http.NewRequest(method, address, bytes.NewBufferString(body))
 	if err != nil {
 		return err
@@ -170,12 +170,12 @@ func (c *Call) make(client *http.Client, method, address, body string) error {
 	return nil
 }
 
-// saw records when an event first arrived at a place.
-func (c *Calls) saw(place int, event string) {
-	now := c.Now()
+// recordEventArrival records when an event first arrived at a place.
+func (c *RequestLog) recordEventArrival(location int, event string) {
+	now := c.Elapsed()
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if _, known := c.seen[place][event]; !known {
-		c.seen[place][event] = now
+	if _, known := c.seen[location][event]; !known {
+		c.seen[location][event] = now
 	}
 }

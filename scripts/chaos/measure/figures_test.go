@@ -5,17 +5,17 @@ import (
 	"time"
 )
 
-// TestFigures: what is printed follows from the calls, and from nothing else.
-func TestFigures(t *testing.T) {
+// TestStats: what is printed follows from the calls, and from nothing else.
+func TestStats(t *testing.T) {
 	const ms = time.Millisecond
-	calls := &Calls{
-		done: []Call{
+	requests := &RequestLog{
+		done: []Request{
 			{Kind: Write, Begin: 100 * ms, End: 300 * ms, Status: 201, Event: "7.0"},
 			{Kind: Write, Begin: 200 * ms, End: 250 * ms, Status: 200, Event: "6.0"},
 			{Kind: Write, Begin: 400 * ms, End: 800 * ms, Status: 503, Code: "no_leader"},
 			{Kind: Write, Begin: 500 * ms, End: 900 * ms, Status: 201, Event: "9.0"},
 			{Kind: Read, Begin: 100 * ms, End: 101 * ms, Status: 200},                   // of another kind
-			{Place: 1, Kind: Write, Begin: 100 * ms, End: 999 * ms, Status: 201},        // from elsewhere
+			{Location: 1, Kind: Write, Begin: 100 * ms, End: 999 * ms, Status: 201},     // from elsewhere
 			{Kind: Write, Begin: 1200 * ms, End: 1300 * ms, Status: 201, Event: "10.0"}, // later
 		},
 		seen: []map[string]time.Duration{
@@ -24,11 +24,11 @@ func TestFigures(t *testing.T) {
 			{"6.0": 240 * ms, "7.0": 450 * ms},
 		},
 	}
-	f := calls.Of(0, Write, 50*ms, 1000*ms)
-	if f.Answered != 3 || f.Failures() != "1 × 503 no_leader, after up to 0.4 s" {
-		t.Errorf("%d were answered, and of the others %q", f.Answered, f.Failures())
+	f := requests.StatsFor(0, Write, 50*ms, 1000*ms)
+	if f.Succeeded != 3 || f.FormatFailures() != "1 × 503 no_leader, after up to 0.4 s" {
+		t.Errorf("%d were answered, and of the others %q", f.Succeeded, f.FormatFailures())
 	}
-	if half, most := f.Took.Part(0.5), f.Took.Part(1); half != 200*ms || most != 400*ms {
+	if half, most := f.Latencies.Quantile(0.5), f.Latencies.Quantile(1); half != 200*ms || most != 400*ms {
 		t.Errorf("half took %v, and none longer than %v; want 200 and 400 ms", half, most)
 	}
 	if f.Gap != 600*ms {
@@ -37,7 +37,7 @@ func TestFigures(t *testing.T) {
 	if f.Unseen != 1 || len(f.Seen) != 2 || f.Seen[0] != 0 || f.Seen[1] != 150*ms {
 		t.Errorf("seen elsewhere after %v, %d never; want at once, after 150 ms, and one never", f.Seen, f.Unseen)
 	}
-	if none := calls.Of(2, Stale, 50*ms, 1000*ms); none.Gap != 950*ms || none.Took.Part(0.5) != 0 {
+	if none := requests.StatsFor(2, Stale, 50*ms, 1000*ms); none.Gap != 950*ms || none.Latencies.Quantile(0.5) != 0 {
 		t.Errorf("without a call: %+v", none)
 	}
 }

@@ -5,71 +5,71 @@ import (
 	"time"
 )
 
-// cables generates network partitions.
-type cables struct{ scene }
+// partitionFaults generates network partitions.
+type partitionFaults struct{ faultGenerator }
 
-// cut returns a random partition, symmetric or one-way.
-func (s cables) cut() *fault {
-	f := &fault{lasts: between(s.random, 2*time.Second, 5*time.Second), end: s.Bed.HealNetwork}
+// randomPartition returns a random partition, symmetric or one-way.
+func (s partitionFaults) randomPartition() *fault {
+	f := &fault{duration: randomBetween(s.random, 2*time.Second, 5*time.Second), heal: s.Testbed.HealNetwork}
 	leader := s.leader()
 	if leader < 0 {
-		leader = s.random.IntN(s.Bed.Voters)
+		leader = s.random.IntN(s.Testbed.Voters)
 	}
 	switch s.random.IntN(4) {
 	case 0:
-		f.what, f.nodes = "halves", s.voters(s.Bed.Voters/2)
+		f.description, f.nodes = "halves", s.voters(s.Testbed.Voters/2)
 		if s.random.IntN(2) == 0 { // put the read replicas on the minority side
-			f.nodes = append(f.nodes, s.everyone()[s.Bed.Voters:]...)
+			f.nodes = append(f.nodes, s.allNodes()[s.Testbed.Voters:]...)
 		}
-		f.begin = func() error { return s.part(f.nodes) }
+		f.inject = func() error { return s.isolate(f.nodes) }
 	case 1:
-		f.what, f.nodes = "isolate the leader", []int{leader}
-		f.begin = func() error { return s.part(f.nodes) }
+		f.description, f.nodes = "isolate the leader", []int{leader}
+		f.inject = func() error { return s.isolate(f.nodes) }
 	case 2:
 		f.nodes = []int{leader}
 		if s.random.IntN(2) == 0 {
-			f.what = "one-way: drop packets to the leader"
-			f.begin = func() error { return s.Bed.Deafen(leader, s.others(leader)...) }
+			f.description = "one-way: drop packets to the leader"
+			f.inject = func() error { return s.Testbed.DropPacketsTo(leader, s.otherNodes(leader)...) }
 			break
 		}
-		f.what = "one-way: drop packets from the leader"
-		f.begin = func() error {
+		f.description = "one-way: drop packets from the leader"
+		f.inject = func() error {
 			var errs []error
-			for _, other := range s.others(leader) {
-				errs = append(errs, s.Bed.Deafen(other, leader))
+			for _, other := range s.otherNodes(leader) {
+				errs = append(errs, s.Testbed.DropPacketsTo(other, leader))
 			}
 			return errors.Join(errs...)
 		}
 	default:
-		f.what, f.nodes = "ring: each voter reaches only its neighbours", s.everyone()
-		f.begin = s.ring
+		f.description, f.nodes = "ring: each voter reaches only its neighbours", s.allNodes()
+		f.inject = s.majoritiesRing
 	}
 	return f
 }
 
-// part drops all traffic between side and the other nodes.
-func (s cables) part(side []int) error {
+// isolate drops all traffic between side and the other nodes.
+func (s partitionFaults) isolate(side []int) error {
 	var errs []error
 	for _, here := range side {
-		for _, there := range s.others(side...) {
-			errs = append(errs, s.Bed.Deafen(here, there), s.Bed.Deafen(there, here))
+		for _, there := range s.otherNodes(side...) {
+			errs = append(errs, s.Testbed.DropPacketsTo(here, there), s.Testbed.DropPacketsTo(there, here))
 		}
 	}
 	return errors.Join(errs...)
 }
 
-// ring lets every voter reach a quorum, but no two voters the same one (Jepsen's majorities
+// majoritiesRing lets every voter reach a quorum, but no two voters the same one (Jepsen's majorities
 // ring). With five voters, each reaches its two neighbours. With three, one link is cut.
-func (s cables) ring() error {
-	n := s.Bed.Voters
+func (s partitionFaults) majoritiesRing() error {
+	n := s.Testbed.Voters
 	place := s.random.Perm(n)
 	if n == 3 {
-		return errors.Join(s.Bed.Deafen(place[0], place[1]), s.Bed.Deafen(place[1], place[0]))
+		return errors.Join(s.Testbed.DropPacketsTo(place[0], place[1]), s.Testbed.DropPacketsTo(place[1], place[0]))
 	}
 	var errs []error
 	for i, at := range place {
 		near := []int{at, place[(i+1)%n], place[(i+n-1)%n]}
-		errs = append(errs, s.Bed.Deafen(at, s.others(near...)...))
+		errs = append(errs, s.Testbed.DropPacketsTo(at, s.otherNodes(near...)...))
 	}
 	return errors.Join(errs...)
 }

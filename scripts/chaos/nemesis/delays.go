@@ -19,34 +19,34 @@ var (
 	snapshotRequest = []byte("SnapshotVersion")
 )
 
-// delays generates faults that stall single connections while the others flow.
-type delays struct{ scene }
+// delayFaults generates faults that stall single connections while the others flow.
+type delayFaults struct{ faultGenerator }
 
-func (s delays) late() *fault {
-	if s.Bed.Count() > s.Bed.Voters && s.random.IntN(3) == 0 {
-		return s.snapshot(s.Bed.Voters)
+func (s delayFaults) stallConnections() *fault {
+	if s.Testbed.NodeCount() > s.Testbed.Voters && s.random.IntN(3) == 0 {
+		return s.delaySnapshot(s.Testbed.Voters)
 	}
-	f := &fault{what: "delayed connections and votes", lasts: beyondTimeout + time.Second}
-	w := &weather{scene: s.scene, drawn: map[links.Flow]time.Time{}, nextElection: time.Now().Add(time.Second)}
-	f.begin = func() error { return testbed.Stall(s.Bed, w.stall) }
-	f.end = func() error {
-		err := testbed.Stall(s.Bed, nil)
-		f.seen.Missed, f.seen.Outcome = w.stalls == 0, fmt.Sprintf("%d stalls, %d of them on vote messages", w.stalls, w.votes)
+	f := &fault{description: "delayed connections and votes", duration: beyondTimeout + time.Second}
+	w := &stallPolicy{faultGenerator: s.faultGenerator, drawn: map[links.Flow]time.Time{}, nextElection: time.Now().Add(time.Second)}
+	f.inject = func() error { return testbed.StallConnections(s.Testbed, w.stall) }
+	f.heal = func() error {
+		err := testbed.StallConnections(s.Testbed, nil)
+		f.record.Missed, f.record.Outcome = w.stalls == 0, fmt.Sprintf("%d stalls, %d of them on vote messages", w.stalls, w.votes)
 		return err
 	}
 	return f
 }
 
-// snapshot replaces a read replica, and delays the snapshot for the new node until the leader
+// delaySnapshot replaces a read replica, and delays the snapshot for the new node until the leader
 // has resent it and the node has applied later entries. The fault reserves all nodes, because
 // after a leader change Raft would reject the delayed copy for its term alone.
-func (s delays) snapshot(replica int) *fault {
-	f := &fault{what: "delayed snapshot for a new read replica", nodes: s.everyone()}
+func (s delayFaults) delaySnapshot(replica int) *fault {
+	f := &fault{description: "delayed snapshot for a new read replica", nodes: s.allNodes()}
 	held := make(chan time.Time, 1)
 	copies := 0
-	f.begin = func() error {
-		return testbed.Stall(s.Bed, func(_ int, flow links.Flow, payload []byte) time.Duration {
-			if flow.To.String() != testbed.ClusterAddress(s.Bed, replica) || !bytes.Contains(payload, snapshotRequest) {
+	f.inject = func() error {
+		return testbed.StallConnections(s.Testbed, func(_ int, flow links.Flow, payload []byte) time.Duration {
+			if flow.To.String() != testbed.ClusterAddress(s.Testbed, replica) || !bytes.Contains(payload, snapshotRequest) {
 				return 0
 			}
 			if copies++; copies > 1 {
@@ -56,22 +56,22 @@ func (s delays) snapshot(replica int) *fault {
 			return beyondTimeout
 		})
 	}
-	f.end = func() error {
-		return steps(members(s).replace(replica), func() error {
+	f.heal = func() error {
+		return runSteps(membershipFaults(s).replace(replica), func() error {
 			if len(held) > 0 {
-				wait(s.ctx, time.Until((<-held).Add(beyondTimeout)))
+				sleep(s.ctx, time.Until((<-held).Add(beyondTimeout)))
 			}
-			err := testbed.Stall(s.Bed, nil)
-			f.seen.Missed, f.seen.Outcome = copies == 0, fmt.Sprintf("the snapshot was sent %d times", copies)
+			err := testbed.StallConnections(s.Testbed, nil)
+			f.record.Missed, f.record.Outcome = copies == 0, fmt.Sprintf("the snapshot was sent %d times", copies)
 			return err
 		})
 	}
 	return f
 }
 
-// A weather decides which connections stall. Only the relay calls it.
-type weather struct {
-	scene
+// A stallPolicy decides which connections stall. Only the relay calls it.
+type stallPolicy struct {
+	faultGenerator
 	drawn         map[links.Flow]time.Time // when each flow was last considered for a stall
 	nextElection  time.Time
 	muted         int // the leader whose messages are delayed until mutedUntil
@@ -79,7 +79,7 @@ type weather struct {
 	stalls, votes int
 }
 
-func (w *weather) stall(from int, flow links.Flow, payload []byte) time.Duration {
+func (w *stallPolicy) stall(from int, flow links.Flow, payload []byte) time.Duration {
 	d := w.choose(from, flow, payload)
 	if d > 0 {
 		w.stalls++
@@ -87,22 +87,22 @@ func (w *weather) stall(from int, flow links.Flow, payload []byte) time.Duration
 	return d
 }
 
-func (w *weather) choose(from int, flow links.Flow, payload []byte) time.Duration {
-	const least = 50 * time.Millisecond
+func (w *stallPolicy) choose(from int, flow links.Flow, payload []byte) time.Duration {
+	const shortest = 50 * time.Millisecond
 	now := time.Now()
 	// Votes are sent only in elections, so periodically delay all the leader's messages to cause
 	// one.
 	if now.After(w.nextElection) {
-		w.muted, w.mutedUntil = w.leader(), now.Add(between(w.random, time.Second, 2*time.Second))
-		w.nextElection = now.Add(between(w.random, 5*time.Second, 7*time.Second))
+		w.muted, w.mutedUntil = w.leader(), now.Add(randomBetween(w.random, time.Second, 2*time.Second))
+		w.nextElection = now.Add(randomBetween(w.random, 5*time.Second, 7*time.Second))
 	}
 	vote := bytes.Contains(payload, voteRequest) || bytes.Contains(payload, voteResponse)
 	switch {
 	case from == w.muted && now.Before(w.mutedUntil):
-		return w.mutedUntil.Sub(now) + between(w.random, least, time.Second)
+		return w.mutedUntil.Sub(now) + randomBetween(w.random, shortest, time.Second)
 	case vote && w.random.IntN(3) == 0:
 		w.votes++
-		return between(w.random, least, time.Second)
+		return randomBetween(w.random, shortest, time.Second)
 	case now.Sub(w.drawn[flow]) < time.Second: // a busy flow stalls no more often than a quiet one
 		return 0
 	}
@@ -113,8 +113,8 @@ func (w *weather) choose(from int, flow links.Flow, payload []byte) time.Duratio
 	case w.stalls == 0 || dice == 0:
 		return beyondTimeout
 	case dice < 3:
-		return between(w.random, 500*time.Millisecond, 3*time.Second)
+		return randomBetween(w.random, 500*time.Millisecond, 3*time.Second)
 	default:
-		return between(w.random, least, 500*time.Millisecond)
+		return randomBetween(w.random, shortest, 500*time.Millisecond)
 	}
 }

@@ -11,26 +11,26 @@ import (
 	"github.com/rondohq/rondo/scripts/chaos/testbed"
 )
 
-// A scene generates random faults for the current state of the cluster.
-type scene struct {
+// A faultGenerator generates random faults for the current state of the cluster.
+type faultGenerator struct {
 	Options
-	ctx      context.Context // done when the run is interrupted
-	random   *rand.Rand
-	casualty *casualty
+	ctx     context.Context // done when the run is interrupted
+	random  *rand.Rand
+	damaged *damagedNode
 }
 
 // fork returns a scene with its own random source, for use in one fault's goroutine.
-func (s scene) fork() scene {
+func (s faultGenerator) fork() faultGenerator {
 	s.random = rand.New(rand.NewPCG(s.random.Uint64(), 0))
 	return s
 }
 
-func (s scene) leader() int {
+func (s faultGenerator) leader() int {
 	at, _ := s.Cluster.Leader()
 	return at
 }
 
-func (s scene) draw(kind string) *fault {
+func (s faultGenerator) newFault(kind string) *fault {
 	switch kind {
 	case Kill:
 		return nodeFaults{s}.kill()
@@ -39,66 +39,66 @@ func (s scene) draw(kind string) *fault {
 	case Freeze:
 		return nodeFaults{s}.freeze()
 	case Partition:
-		return cables{s}.cut()
+		return partitionFaults{s}.randomPartition()
 	case Power:
-		return nodeFaults{s}.power()
+		return nodeFaults{s}.cutPower()
 	case Clock:
-		return nodeFaults{s}.clock()
+		return nodeFaults{s}.skewClock()
 	case Binary:
-		return nodeFaults{s}.exchange()
+		return nodeFaults{s}.downgradeBinary()
 	case Delay:
-		return delays{s}.late()
+		return delayFaults{s}.stallConnections()
 	case Sync:
-		return syncs{s}.slow()
+		return syncFaults{s}.slowSync()
 	case Damage:
-		return files{s}.damage()
+		return dataDirFaults{s}.damage()
 	case Rollback:
-		return files{s}.rollBack()
+		return dataDirFaults{s}.rollBack()
 	case Member:
-		return members{s}.change()
+		return membershipFaults{s}.changeMembership()
 	case Region, Oneway, Thin, Lossy:
-		return lines{s}.strain(kind)
+		return linkFaults{s}.degradeLink(kind)
 	case Disk:
-		return nodeFaults{s}.disk()
+		return nodeFaults{s}.degradeDisk()
 	default:
 		panic("nemesis: no fault is implemented for the kind " + kind)
 	}
 }
 
-// victims picks a single node (see one), a quorum, or all nodes.
-func (s scene) victims() (string, []int) {
+// pickTargets picks a single node (see one), a quorum, or all nodes.
+func (s faultGenerator) pickTargets() (string, []int) {
 	switch s.random.IntN(4) {
 	case 0:
-		return "a quorum", s.voters(s.Bed.Voters/2 + 1)
+		return "a quorum", s.voters(s.Testbed.Voters/2 + 1)
 	case 1:
-		return "all", s.everyone()
+		return "all", s.allNodes()
 	default:
-		return s.one()
+		return s.pickOneNode()
 	}
 }
 
-// one picks the leader half the time, and otherwise a random node. Until the leader has changed
+// pickOneNode picks the leader half the time, and otherwise a random node. Until the leader has changed
 // once it always picks the leader, because a run without a leader change is void.
-func (s scene) one() (string, []int) {
+func (s faultGenerator) pickOneNode() (string, []int) {
 	if at, changed := s.Cluster.Leader(); at >= 0 && (!changed || s.random.IntN(2) == 0) {
 		return "the leader", []int{at}
 	}
-	at := s.random.IntN(s.Bed.Count())
-	if at >= s.Bed.Voters {
+	at := s.random.IntN(s.Testbed.NodeCount())
+	if at >= s.Testbed.Voters {
 		return "a read replica", []int{at}
 	}
 	return "a voter", []int{at}
 }
 
-func (s scene) voters(n int) []int {
-	return slices.Sorted(slices.Values(s.random.Perm(s.Bed.Voters)[:n]))
+func (s faultGenerator) voters(n int) []int {
+	return slices.Sorted(slices.Values(s.random.Perm(s.Testbed.Voters)[:n]))
 }
 
-func (s scene) everyone() []int { return s.others() }
+func (s faultGenerator) allNodes() []int { return s.otherNodes() }
 
-func (s scene) others(of ...int) []int {
+func (s faultGenerator) otherNodes(of ...int) []int {
 	var list []int
-	for at := range s.Bed.Count() {
+	for at := range s.Testbed.NodeCount() {
 		if !slices.Contains(of, at) {
 			list = append(list, at)
 		}
@@ -106,92 +106,92 @@ func (s scene) others(of ...int) []int {
 	return list
 }
 
-func (s scene) otherVoters(of int) []int {
-	return slices.DeleteFunc(s.others(of), func(at int) bool { return at >= s.Bed.Voters })
+func (s faultGenerator) otherVoters(of int) []int {
+	return slices.DeleteFunc(s.otherNodes(of), func(at int) bool { return at >= s.Testbed.Voters })
 }
 
-// long picks a duration from 5 s to most. It is capped at a third of the run or 10 s, whichever
+// randomDuration picks a duration from 5 s to most. It is capped at a third of the run or 10 s, whichever
 // is longer.
-func (s scene) long(most time.Duration) time.Duration {
-	return between(s.random, freezeLeast, min(most, max(s.Length/3, 2*freezeLeast)))
+func (s faultGenerator) randomDuration(longest time.Duration) time.Duration {
+	return randomBetween(s.random, minFreeze, min(longest, max(s.Length/3, 2*minFreeze)))
 }
 
 // nodeFaults generates faults of a node's process, clock, binary or disk.
-type nodeFaults struct{ scene }
+type nodeFaults struct{ faultGenerator }
 
 func (s nodeFaults) kill() *fault {
-	who, nodes := s.victims()
+	who, nodes := s.pickTargets()
 	return &fault{
-		what: "kill -9 " + who, nodes: nodes, lasts: between(s.random, 500*time.Millisecond, 3*time.Second),
-		begin: func() error { return s.Bed.Kill(nodes...) },
-		end: func() error {
-			s.Bed.Start(nodes...)
+		description: "kill -9 " + who, nodes: nodes, duration: randomBetween(s.random, 500*time.Millisecond, 3*time.Second),
+		inject: func() error { return s.Testbed.Kill(nodes...) },
+		heal: func() error {
+			s.Testbed.Start(nodes...)
 			return nil
 		},
 	}
 }
 
 func (s nodeFaults) pause() *fault {
-	who, nodes := s.one()
+	who, nodes := s.pickOneNode()
 	if s.random.IntN(5) == 0 {
-		who, nodes = "a quorum", s.voters(s.Bed.Voters/2+1)
+		who, nodes = "a quorum", s.voters(s.Testbed.Voters/2+1)
 	}
-	return stop(s.Bed, "pause "+who, nodes, between(s.random, 1500*time.Millisecond, freezeLeast))
+	return pauseFault(s.Testbed, "pause "+who, nodes, randomBetween(s.random, 1500*time.Millisecond, minFreeze))
 }
 
 // The range of a freeze, which is meant to outlast a node's timeouts.
 const (
-	freezeLeast = 5 * time.Second
-	freezeMost  = 60 * time.Second
+	minFreeze = 5 * time.Second
+	maxFreeze = 60 * time.Second
 )
 
 func (s nodeFaults) freeze() *fault {
-	who, nodes := s.one()
-	return stop(s.Bed, "freeze "+who, nodes, s.long(freezeMost))
+	who, nodes := s.pickOneNode()
+	return pauseFault(s.Testbed, "freeze "+who, nodes, s.randomDuration(maxFreeze))
 }
 
-func stop(bed *testbed.Bed, what string, nodes []int, lasts time.Duration) *fault {
+func pauseFault(bed *testbed.Testbed, what string, nodes []int, duration time.Duration) *fault {
 	return &fault{
-		what: what, nodes: nodes, lasts: lasts,
-		begin: func() error {
+		description: what, nodes: nodes, duration: duration,
+		inject: func() error {
 			bed.Pause(nodes...)
 			return nil
 		},
-		end: func() error {
+		heal: func() error {
 			bed.Resume(nodes...)
 			return nil
 		},
 	}
 }
 
-// clock skews one node's wall clock: too little to be noticed, enough to make a leader step
+// skewClock skews one node's wall clock: too little to be noticed, enough to make a leader step
 // down, or by an hour. The clock jumps while the node runs, and jumps back when the fault ends.
-func (s nodeFaults) clock() *fault {
-	who, nodes := s.one()
+func (s nodeFaults) skewClock() *fault {
+	who, nodes := s.pickOneNode()
 	by := []time.Duration{300 * time.Millisecond, 5 * time.Second, time.Minute, time.Hour}[s.random.IntN(4)]
 	how := "fast"
 	if s.random.IntN(2) == 0 {
 		by, how = -by, "slow"
 	}
 	return &fault{
-		what: fmt.Sprintf("clock of %s %s %s", who, by.Abs(), how), nodes: nodes, lasts: s.long(20 * time.Second),
-		begin: func() error { return testbed.SkewClock(s.Bed, nodes[0], by) },
-		end:   func() error { return testbed.SkewClock(s.Bed, nodes[0], 0) },
+		description: fmt.Sprintf("clock of %s %s %s", who, by.Abs(), how), nodes: nodes, duration: s.randomDuration(20 * time.Second),
+		inject: func() error { return testbed.SkewClock(s.Testbed, nodes[0], by) },
+		heal:   func() error { return testbed.SkewClock(s.Testbed, nodes[0], 0) },
 	}
 }
 
-// exchange temporarily downgrades a node to an earlier release.
-func (s nodeFaults) exchange() *fault {
-	who, nodes := s.one()
+// downgradeBinary temporarily downgrades a node to an earlier release.
+func (s nodeFaults) downgradeBinary() *fault {
+	who, nodes := s.pickOneNode()
 	return &fault{
-		what: "downgrade " + who, nodes: nodes, lasts: s.long(20 * time.Second),
-		begin: func() error { return testbed.Exchange(s.Bed, s.Older, nodes...) },
-		end:   func() error { return testbed.Exchange(s.Bed, s.Newer, nodes...) },
+		description: "downgrade " + who, nodes: nodes, duration: s.randomDuration(20 * time.Second),
+		inject: func() error { return testbed.RestartWithBinary(s.Testbed, s.Older, nodes...) },
+		heal:   func() error { return testbed.RestartWithBinary(s.Testbed, s.Newer, nodes...) },
 	}
 }
 
-func (s nodeFaults) power() *fault {
-	who, nodes := s.victims()
+func (s nodeFaults) cutPower() *fault {
+	who, nodes := s.pickTargets()
 	torn := s.random.IntN(2) == 0
 	what := "power loss on " + who
 	if torn {
@@ -199,37 +199,37 @@ func (s nodeFaults) power() *fault {
 	}
 	seed := s.random.Uint64()
 	return &fault{
-		what: what, nodes: nodes, lasts: between(s.random, 500*time.Millisecond, 2*time.Second),
-		begin: func() error {
-			_, err := s.Bed.CutPower(seed, torn, nodes...)
+		description: what, nodes: nodes, duration: randomBetween(s.random, 500*time.Millisecond, 2*time.Second),
+		inject: func() error {
+			_, err := s.Testbed.CutPower(seed, torn, nodes...)
 			return err
 		},
-		end: func() error {
-			s.Bed.Start(nodes...)
+		heal: func() error {
+			s.Testbed.Start(nodes...)
 			return nil
 		},
 	}
 }
 
-func (s nodeFaults) disk() *fault {
-	who, nodes := s.one()
+func (s nodeFaults) degradeDisk() *fault {
+	who, nodes := s.pickOneNode()
 	at := nodes[0]
-	f := &fault{nodes: nodes, lasts: between(s.random, 2*time.Second, 5*time.Second)}
+	f := &fault{nodes: nodes, duration: randomBetween(s.random, 2*time.Second, 5*time.Second)}
 	var spoiled lossyfs.Faults
 	switch s.random.IntN(3) {
 	case 0:
 		spoiled.DelayMs = 20 + s.random.IntN(180)
-		f.what = fmt.Sprintf("slow disk (%d ms per write) on %s", spoiled.DelayMs, who)
+		f.description = fmt.Sprintf("slow disk (%d ms per write) on %s", spoiled.DelayMs, who)
 	case 1:
 		spoiled.Full = true
-		f.what = "full disk on " + who
+		f.description = "full disk on " + who
 	default:
 		// The disk watchdog fires after 10 s. The range covers both sides of that.
 		spoiled.Hang = true
-		f.lasts = between(s.random, 2*time.Second, 13*time.Second)
-		f.what = "hung disk on " + who
+		f.duration = randomBetween(s.random, 2*time.Second, 13*time.Second)
+		f.description = "hung disk on " + who
 	}
-	f.begin = func() error { return s.Bed.SpoilDisk(at, spoiled) }
-	f.end = func() error { return s.Bed.SpoilDisk(at, lossyfs.Faults{}) }
+	f.inject = func() error { return s.Testbed.SetDiskFaults(at, spoiled) }
+	f.heal = func() error { return s.Testbed.SetDiskFaults(at, lossyfs.Faults{}) }
 	return f
 }

@@ -29,11 +29,11 @@ const (
 	Lossy  = "lossy"
 )
 
-// LineKinds lists the faults of the link between a region and all others. Kinds lists all fault
+// LinkKinds lists the faults of the link between a region and all others. Kinds lists all fault
 // kinds.
 var (
-	LineKinds = []string{Region, Oneway, Thin, Lossy}
-	Kinds     = append([]string{Kill, Pause, Freeze, Partition, Power, Disk, Clock, Binary, Delay, Sync, Damage, Rollback, Member}, LineKinds...)
+	LinkKinds = []string{Region, Oneway, Thin, Lossy}
+	Kinds     = append([]string{Kill, Pause, Freeze, Partition, Power, Disk, Clock, Binary, Delay, Sync, Damage, Rollback, Member}, LinkKinds...)
 )
 
 // breaksReleases reports whether releases up to 12b1303 are known to fail under a kind of
@@ -41,16 +41,16 @@ var (
 // the binary under test.
 func breaksReleases(kind string) bool { return kind == Delay || kind == Sync || kind == Damage }
 
-func conflicts(kinds []string) bool {
+func hasConflict(kinds []string) bool {
 	return slices.Contains(kinds, Binary) && slices.ContainsFunc(kinds, breaksReleases)
 }
 
-// Parse parses a comma-separated list of fault kinds. "all" selects every kind, but includes
-// LineKinds only if regions is set.
-func Parse(list string, regions bool) ([]string, error) {
+// ParseKinds parses a comma-separated list of fault kinds. "all" selects every kind, but includes
+// LinkKinds only if regions is set.
+func ParseKinds(list string, regions bool) ([]string, error) {
 	can := Kinds
 	if !regions {
-		can = Kinds[:len(Kinds)-len(LineKinds)]
+		can = Kinds[:len(Kinds)-len(LinkKinds)]
 	}
 	if list == "all" {
 		return can, nil
@@ -59,7 +59,7 @@ func Parse(list string, regions bool) ([]string, error) {
 	for _, kind := range kinds {
 		switch {
 		case slices.Contains(can, kind):
-		case slices.Contains(LineKinds, kind):
+		case slices.Contains(LinkKinds, kind):
 			return nil, fmt.Errorf("nemesis %q needs regions: add --regions", kind)
 		default:
 			return nil, fmt.Errorf("unknown nemesis %q: use all, or a comma-separated list of %s", kind, strings.Join(can, ", "))
@@ -68,12 +68,12 @@ func Parse(list string, regions bool) ([]string, error) {
 	return kinds, nil
 }
 
-// Split divides kinds between two short runs that have no conflict. far gets the faults between
+// SplitKinds divides kinds between two short runs that have no conflict. far gets the faults between
 // regions, Binary, and the kinds that only wait, which cost little at a low request rate. near gets
 // all others, including any new kind. Either may be empty.
-func Split(kinds []string) (near, far []string) {
+func SplitKinds(kinds []string) (near, far []string) {
 	for _, kind := range kinds {
-		if slices.Contains(LineKinds, kind) || slices.Contains([]string{Binary, Clock, Freeze, Pause}, kind) {
+		if slices.Contains(LinkKinds, kind) || slices.Contains([]string{Binary, Clock, Freeze, Pause}, kind) {
 			far = append(far, kind)
 		} else {
 			near = append(near, kind)
@@ -82,13 +82,13 @@ func Split(kinds []string) (near, far []string) {
 	return near, far
 }
 
-// Deal returns the fault kinds for the run with the given seed, which must be at least 1. Each
+// KindsForSeed returns the fault kinds for the run with the given seed, which must be at least 1. Each
 // group of runs consecutive seeds, starting at 1, covers all kinds, in different combinations.
 // If runs is 1 and the kinds conflict, every fourth seed gets Binary, and the other seeds get
 // the kinds that conflict with it.
-func Deal(kinds []string, runs int, seed uint64) []string {
+func KindsForSeed(kinds []string, runs int, seed uint64) []string {
 	if runs == 1 {
-		if !conflicts(kinds) {
+		if !hasConflict(kinds) {
 			return kinds
 		}
 		return slices.DeleteFunc(slices.Clone(kinds), func(kind string) bool {
@@ -105,12 +105,12 @@ func Deal(kinds []string, runs int, seed uint64) []string {
 		hands := make([][]string, runs)
 		for i, at := range random.Perm(len(kinds)) {
 			hand := i % runs
-			if conflicts(append(slices.Clone(hands[hand]), kinds[at])) {
+			if hasConflict(append(slices.Clone(hands[hand]), kinds[at])) {
 				hand = random.IntN(runs)
 			}
 			hands[hand] = append(hands[hand], kinds[at])
 		}
-		if !slices.ContainsFunc(hands, conflicts) {
+		if !slices.ContainsFunc(hands, hasConflict) {
 			return hands[(seed-1)%uint64(runs)]
 		}
 	}

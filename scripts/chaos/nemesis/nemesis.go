@@ -15,7 +15,7 @@ import (
 
 // Options configure Run.
 type Options struct {
-	Bed     *testbed.Bed
+	Testbed *testbed.Testbed
 	Cluster Cluster
 	Kinds   []string
 	Seed    uint64
@@ -23,8 +23,8 @@ type Options struct {
 	Newer   string        // path of the binary under test
 	Older   string        // path of an earlier release, for Binary
 	Clock   func() int64
-	Begun   func(history.Fault) // called when a fault starts
-	Healed  func(history.Fault)
+	OnBegin func(history.Fault) // called when a fault starts
+	OnHeal  func(history.Fault)
 }
 
 // A Cluster is the operator's view of the cluster through its API. No method retries.
@@ -33,12 +33,12 @@ type Cluster interface {
 	// run.
 	Leader() (at int, changed bool)
 
-	// Serves succeeds if a node is ready and serves a write followed by a linearizable read. The
+	// CheckServing succeeds if a node is ready and serves a write followed by a linearizable read. The
 	// node then has every entry that was committed before the call.
-	Serves(ctx context.Context, at int) error
+	CheckServing(ctx context.Context, at int) error
 
-	// Votes succeeds if a node is a voter.
-	Votes(ctx context.Context, at int) error
+	// CheckVoter succeeds if a node is a voter.
+	CheckVoter(ctx context.Context, at int) error
 
 	Add(ctx context.Context, at int) error
 	Remove(ctx context.Context, at int) error
@@ -51,31 +51,31 @@ var ErrStuck = errors.New("the cluster is stuck")
 // A fault is injected by begin and healed by end. No other fault begins while begin runs, but
 // others may end. end may run concurrently with anything.
 type fault struct {
-	what  string
-	nodes []int
-	lasts time.Duration
-	begin func() error
-	end   func() error
-	seen  history.Fault
-	err   error // of begin and end
-	over  atomic.Bool
+	description string
+	nodes       []int
+	duration    time.Duration
+	inject      func() error
+	heal        func() error
+	record      history.Fault
+	err         error // of begin and end
+	over        atomic.Bool
 }
 
 const (
-	// atOnce is the maximum number of concurrent faults.
-	atOnce = 2
+	// maxConcurrentFaults is the maximum number of concurrent faults.
+	maxConcurrentFaults = 2
 
-	// leastEffect is the minimum time that the first fault of each kind gets before the end of
+	// minFaultDuration is the minimum time that the first fault of each kind gets before the end of
 	// the run cuts it short.
-	leastEffect = 3 * time.Second
+	minFaultDuration = 3 * time.Second
 )
 
-// A storm schedules the faults of a run. A single goroutine starts all of them.
-type storm struct {
-	scene
+// A scheduler schedules the faults of a run. A single goroutine starts all of them.
+type scheduler struct {
+	faultGenerator
 	deck     []string // kinds that have not run in this round
 	decks    int      // rounds started
-	under    []*fault
+	active   []*fault
 	ended    chan *fault
 	deadline time.Time
 }
@@ -83,41 +83,41 @@ type storm struct {
 // Run injects faults for o.Length, and heals them all before it returns. Cancelling ctx ends it
 // early.
 func Run(ctx context.Context, o Options) (err error) {
-	s := &storm{scene: scene{Options: o, ctx: ctx, random: rand.New(rand.NewPCG(o.Seed, 99)), casualty: &casualty{}},
-		ended: make(chan *fault, atOnce), deadline: time.Now().Add(o.Length)}
+	s := &scheduler{faultGenerator: faultGenerator{Options: o, ctx: ctx, random: rand.New(rand.NewPCG(o.Seed, 99)), damaged: &damagedNode{}},
+		ended: make(chan *fault, maxConcurrentFaults), deadline: time.Now().Add(o.Length)}
 	lasting, enough := context.WithCancel(ctx)
 	defer enough()
-	next := time.Now().Add(s.lull())
-	for tick := time.NewTicker(pollEvery); err == nil && ctx.Err() == nil && !s.over(); {
+	next := time.Now().Add(s.randomPause())
+	for tick := time.NewTicker(pollInterval); err == nil && ctx.Err() == nil && !s.isDone(); {
 		select {
 		case f := <-s.ended:
-			err = s.healed(f)
+			err = s.finishFault(f)
 		case <-tick.C:
-			if len(s.under) < atOnce && time.Now().After(next) && s.harm(lasting) {
-				next = time.Now().Add(s.lull())
+			if len(s.active) < maxConcurrentFaults && time.Now().After(next) && s.startNextFault(lasting) {
+				next = time.Now().Add(s.randomPause())
 			}
 		}
 	}
 	enough()
-	for len(s.under) > 0 || err == nil && s.repair(lasting) {
-		err = errors.Join(err, s.healed(<-s.ended))
+	for len(s.active) > 0 || err == nil && s.startRepair(lasting) {
+		err = errors.Join(err, s.finishFault(<-s.ended))
 	}
 	return err
 }
 
-func (s *storm) over() bool {
+func (s *scheduler) isDone() bool {
 	return time.Now().After(s.deadline) && (s.decks > 1 || s.decks == 1 && len(s.deck) == 0)
 }
 
-// lull returns a random pause between the starts of two faults.
-func (s *storm) lull() time.Duration {
-	return between(s.random, 1500*time.Millisecond, 3*time.Second)
+// randomPause returns a random pause between the starts of two faults.
+func (s *scheduler) randomPause() time.Duration {
+	return randomBetween(s.random, 1500*time.Millisecond, 3*time.Second)
 }
 
-// harm starts a fault of the first kind in the deck that is compatible with the active faults,
+// startNextFault starts a fault of the first kind in the deck that is compatible with the active faults,
 // and reports whether it started one.
-func (s *storm) harm(lasting context.Context) bool {
-	if s.repair(lasting) {
+func (s *scheduler) startNextFault(lasting context.Context) bool {
+	if s.startRepair(lasting) {
 		return true
 	}
 	if len(s.deck) == 0 {
@@ -130,16 +130,16 @@ func (s *storm) harm(lasting context.Context) bool {
 	const draws = 20
 	for at, kind := range s.deck {
 		// These take many seconds and cannot be cut short.
-		if s.decks > 1 && (risksData(kind) || kind == Delay) && time.Until(s.deadline) < 3*leastEffect {
+		if s.decks > 1 && (risksData(kind) || kind == Delay) && time.Until(s.deadline) < 3*minFaultDuration {
 			continue
 		}
 		for range draws {
-			if !s.begin(lasting, kind, s.fork().draw(kind)) {
+			if !s.startFault(lasting, kind, s.fork().newFault(kind)) {
 				continue
 			}
 			s.deck = slices.Delete(s.deck, at, at+1)
-			if s.decks == 1 && time.Until(s.deadline) < leastEffect {
-				s.deadline = time.Now().Add(leastEffect)
+			if s.decks == 1 && time.Until(s.deadline) < minFaultDuration {
+				s.deadline = time.Now().Add(minFaultDuration)
 			}
 			return true
 		}
@@ -147,21 +147,21 @@ func (s *storm) harm(lasting context.Context) bool {
 	return false
 }
 
-// repair starts replacing a damaged node that exited after its fault had ended.
-func (s *storm) repair(lasting context.Context) bool {
-	at, ok := s.casualty.node(s.Bed)
-	return ok && s.casualty.stopped(s.Bed) && s.begin(lasting, Damage, files{s.fork()}.lateRepair(at))
+// startRepair starts replacing a damaged node that exited after its fault had ended.
+func (s *scheduler) startRepair(lasting context.Context) bool {
+	at, ok := s.damaged.node(s.Testbed)
+	return ok && s.damaged.hasExited(s.Testbed) && s.startFault(lasting, Damage, dataDirFaults{s.fork()}.lateRepair(at))
 }
 
-// clashes reports whether f would undo or wait for an active fault, or whether the two together
+// conflictsWithActive reports whether f would undo or wait for an active fault, or whether the two together
 // would exceed the fault model.
-func (s *storm) clashes(f *fault) bool {
-	return slices.ContainsFunc(s.under, func(other *fault) bool {
-		a, b := f.seen.Kind, other.seen.Kind
+func (s *scheduler) conflictsWithActive(f *fault) bool {
+	return slices.ContainsFunc(s.active, func(other *fault) bool {
+		a, b := f.record.Kind, other.record.Kind
 		switch {
-		case a == b || excludes(a, b) || excludes(b, a):
+		case a == b || areMutuallyExclusive(a, b) || areMutuallyExclusive(b, a):
 			return true
-		case cuts(a) || cuts(b):
+		case isNetworkFault(a) || isNetworkFault(b):
 			return false
 		default:
 			return slices.ContainsFunc(f.nodes, func(at int) bool { return slices.Contains(other.nodes, at) })
@@ -172,56 +172,56 @@ func (s *storm) clashes(f *fault) bool {
 // risksData reports whether a fault kind can destroy a node's copy of the log.
 func risksData(kind string) bool { return kind == Damage || kind == Rollback || kind == Member }
 
-// excludes reports whether two kinds must never overlap, whichever nodes they hit. Invariant: at
+// areMutuallyExclusive reports whether two kinds must never overlap, whichever nodes they hit. Invariant: at
 // most one copy of the log is at risk at a time. A power loss counts, because a node with a torn
 // write may need a response from every voter before it votes again.
-func excludes(a, b string) bool {
+func areMutuallyExclusive(a, b string) bool {
 	return a == Rollback || risksData(a) && (risksData(b) || b == Power) || a == Sync && b == Partition // both change the packet filter
 }
 
-// cuts reports whether a fault kind affects only the network.
-func cuts(kind string) bool { return kind == Partition || slices.Contains(LineKinds, kind) }
+// isNetworkFault reports whether a fault kind affects only the network.
+func isNetworkFault(kind string) bool { return kind == Partition || slices.Contains(LinkKinds, kind) }
 
-// begin starts a fault unless it clashes. The fault arrives at s.ended when it is healed.
-func (s *storm) begin(lasting context.Context, kind string, f *fault) bool {
-	f.seen.Kind, f.seen.What, f.seen.BeginUs, f.seen.Line = kind, f.what, s.Clock(), slices.Contains(LineKinds, kind)
-	if s.clashes(f) {
+// startFault starts a fault unless it clashes. The fault arrives at s.ended when it is healed.
+func (s *scheduler) startFault(lasting context.Context, kind string, f *fault) bool {
+	f.record.Kind, f.record.What, f.record.BeginUs, f.record.Line = kind, f.description, s.Clock(), slices.Contains(LinkKinds, kind)
+	if s.conflictsWithActive(f) {
 		return false
 	}
 	for _, at := range f.nodes {
-		f.seen.Nodes = append(f.seen.Nodes, s.Bed.ID(at))
+		f.record.Nodes = append(f.record.Nodes, s.Testbed.ID(at))
 	}
-	s.Begun(f.seen)
-	f.err = f.begin()
-	for _, other := range s.under {
+	s.OnBegin(f.record)
+	f.err = f.inject()
+	for _, other := range s.active {
 		if !other.over.Load() { // the other fault may have ended during f.begin
-			other.seen.Overlaps, f.seen.Overlaps = true, true
+			other.record.Overlaps, f.record.Overlaps = true, true
 		}
 	}
-	s.under = append(s.under, f)
+	s.active = append(s.active, f)
 	go func() {
 		if f.err == nil {
-			wait(lasting, f.lasts)
-			f.err = f.end()
+			sleep(lasting, f.duration)
+			f.err = f.heal()
 		}
-		f.seen.EndUs = s.Clock()
+		f.record.EndUs = s.Clock()
 		f.over.Store(true)
 		s.ended <- f
 	}()
 	return true
 }
 
-func (s *storm) healed(f *fault) error {
-	s.under = slices.DeleteFunc(s.under, func(other *fault) bool { return other == f })
-	s.Healed(f.seen)
+func (s *scheduler) finishFault(f *fault) error {
+	s.active = slices.DeleteFunc(s.active, func(other *fault) bool { return other == f })
+	s.OnHeal(f.record)
 	if f.err != nil {
-		return fmt.Errorf("%s, %s: %w", f.seen.Kind, f.what, f.err)
+		return fmt.Errorf("%s, %s: %w", f.record.Kind, f.description, f.err)
 	}
 	return nil
 }
 
-// wait sleeps for d, and reports false if ctx was done first.
-func wait(ctx context.Context, d time.Duration) bool {
+// sleep sleeps for d, and reports false if ctx was done first.
+func sleep(ctx context.Context, d time.Duration) bool {
 	select {
 	case <-ctx.Done():
 		return false
@@ -230,6 +230,6 @@ func wait(ctx context.Context, d time.Duration) bool {
 	}
 }
 
-func between(random *rand.Rand, least, most time.Duration) time.Duration {
-	return least + time.Duration(random.Int64N(int64(most-least)))
+func randomBetween(random *rand.Rand, shortest, longest time.Duration) time.Duration {
+	return shortest + time.Duration(random.Int64N(int64(longest-shortest)))
 }

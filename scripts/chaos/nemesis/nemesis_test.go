@@ -8,10 +8,10 @@ import (
 	"github.com/rondohq/rondo/scripts/chaos/history"
 )
 
-// TestClashes: what is under way is neither undone nor waited for by the next fault.
-func TestClashes(t *testing.T) {
+// TestFaultConflicts: what is under way is neither undone nor waited for by the next fault.
+func TestFaultConflicts(t *testing.T) {
 	of := func(kind string, nodes ...int) *fault {
-		return &fault{nodes: nodes, seen: history.Fault{Kind: kind}}
+		return &fault{nodes: nodes, record: history.Fault{Kind: kind}}
 	}
 	for name, c := range map[string]struct {
 		under, next *fault
@@ -31,15 +31,15 @@ func TestClashes(t *testing.T) {
 		"a partition beside a slow sync":    {of(Sync, 0), of(Partition, 1), true},
 		"two lines, each in its way":        {of(Region, 0), of(Lossy, 0), false},
 	} {
-		s := storm{under: []*fault{c.under}}
-		if got := s.clashes(c.next); got != c.want {
+		s := scheduler{active: []*fault{c.under}}
+		if got := s.conflictsWithActive(c.next); got != c.want {
 			t.Errorf("%s: they clash: %v, want %v", name, got, c.want)
 		}
 	}
 }
 
-// TestParse: faults between regions are for those who have regions.
-func TestParse(t *testing.T) {
+// TestParseKinds: faults between regions are for those who have regions.
+func TestParseKinds(t *testing.T) {
 	for _, c := range []struct {
 		list    string
 		regions bool
@@ -52,23 +52,23 @@ func TestParse(t *testing.T) {
 		{"kill,region", false, 0, `nemesis "region" needs regions: add --regions`},
 		{"kill,flood", true, 0, `unknown nemesis "flood": use all, or a comma-separated list of kill, `},
 	} {
-		kinds, err := Parse(c.list, c.regions)
+		kinds, err := ParseKinds(c.list, c.regions)
 		if len(kinds) != c.kinds || (err == nil) != (c.says == "") || err != nil && !strings.Contains(err.Error(), c.says) {
 			t.Errorf("%s, with regions %v: %v, %v; want %d kinds, %q", c.list, c.regions, kinds, err, c.kinds, c.says)
 		}
 	}
 }
 
-// TestDeal: every group of seeds covers all kinds, and no run has an earlier release
+// TestKindsForSeedCoverEveryKind: every group of seeds covers all kinds, and no run has an earlier release
 // together with a fault that the release is known to fail under.
-func TestDeal(t *testing.T) {
-	all, _ := Parse("all", false)
+func TestKindsForSeedCoverEveryKind(t *testing.T) {
+	all, _ := ParseKinds("all", false)
 	for _, kinds := range [][]string{all, {Binary, Delay, Sync, Damage}} {
 		for runs, group := range map[int]uint64{1: 4, 2: 2, 3: 3, 4: 4} {
 			var covered []string
 			for seed := uint64(1); seed <= 60; seed++ {
-				hand := Deal(kinds, runs, seed)
-				if len(hand) == 0 || conflicts(hand) {
+				hand := KindsForSeed(kinds, runs, seed)
+				if len(hand) == 0 || hasConflict(hand) {
 					t.Fatalf("seed %d of %d has %v", seed, runs, hand)
 				}
 				if covered = append(covered, hand...); seed%group != 0 {
@@ -84,11 +84,11 @@ func TestDeal(t *testing.T) {
 }
 
 func TestSplitCoversEveryKindWithoutConflict(t *testing.T) {
-	near, far := Split(Kinds)
+	near, far := SplitKinds(Kinds)
 	if got, want := slices.Sorted(slices.Values(slices.Concat(near, far))), slices.Sorted(slices.Values(Kinds)); !slices.Equal(got, want) {
 		t.Errorf("the runs have %v, want %v", got, want)
 	}
-	if conflicts(near) || conflicts(far) {
+	if hasConflict(near) || hasConflict(far) {
 		t.Errorf("%v or %v has a conflict", near, far)
 	}
 }

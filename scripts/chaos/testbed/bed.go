@@ -14,26 +14,26 @@ import (
 	"github.com/rondohq/rondo/scripts/chaos/lossyfs"
 )
 
-// Options configure a Bed.
+// Options configure a Testbed.
 type Options struct {
 	Dir       string         // absolute path of the directory for disks and logs
 	Binary    string         // path of the rondo binary
-	ServeDisk []string       // command that runs lossyfs.Serve on PathsOf its last argument; if empty, disks are plain directories without faults
+	ServeDisk []string       // command that runs lossyfs.Serve on DiskPaths its last argument; if empty, disks are plain directories without faults
 	Nodes     int            // voters
 	Replicas  int            // read replicas, numbered after the voters
 	Spare     bool           // add a machine, number Count(), whose node is not a member at first
-	Stalls    bool           // prepare the network for Stall
+	Stalls    bool           // prepare the network for StallConnections
 	Settings  []string       // extra flags for all servers
-	Far       *links.Options // links between regions; nil for a local network
+	Links     *links.Options // links between regions; nil for a local network
 
 	// OnExit is called when a server exits unexpectedly, with its exit status and the end of its
 	// output. It may be called from any goroutine.
-	OnExit func(node, how, said string)
+	OnExit func(node, how, output string)
 }
 
-// A Bed is a test cluster on this machine. Nodes are numbered from 0. Several goroutines may use
-// a Bed concurrently if they act on different nodes.
-type Bed struct {
+// A Testbed is a test cluster on this machine. Nodes are numbered from 0. Several goroutines may use
+// a Testbed concurrently if they act on different nodes.
+type Testbed struct {
 	Regions *Regions // nil without Options.Far
 	Voters  int      // number of voters; the remaining nodes below Count are read replicas
 	count   int
@@ -42,8 +42,8 @@ type Bed struct {
 	nodes   []*node
 }
 
-// Missing names a prerequisite that this machine lacks, or returns "".
-func Missing() string {
+// MissingPrerequisite names a prerequisite that this machine lacks, or returns "".
+func MissingPrerequisite() string {
 	if os.Geteuid() != 0 {
 		return "root (for network namespaces and mounts)"
 	}
@@ -60,34 +60,34 @@ func Missing() string {
 
 // New creates the network and the disks, but starts no server. If it succeeds, the caller must
 // call Close.
-func New(o Options) (*Bed, error) {
-	if err := sweep(); err != nil {
+func New(o Options) (*Testbed, error) {
+	if err := removeStaleRuns(); err != nil {
 		return nil, fmt.Errorf("clean up after an earlier run: %w", err)
 	}
-	b := &Bed{Voters: o.Nodes, count: o.Nodes + o.Replicas}
+	b := &Testbed{Voters: o.Nodes, count: o.Nodes + o.Replicas}
 	machines := b.count
 	if o.Spare {
 		machines++
 	}
-	if err := connect(b, machines, o); err != nil {
+	if err := buildNetwork(b, machines, o); err != nil {
 		return nil, errors.Join(fmt.Errorf("build the network: %w", err), b.Close())
 	}
 	var voters, join []string
 	for at := range o.Nodes {
-		voters = append(voters, Name(at)+"="+ClusterAddress(b, at))
+		voters = append(voters, MachineName(at)+"="+ClusterAddress(b, at))
 		join = append(join, b.network.address(at)+":4602")
 	}
 	for at := range machines {
-		id := Name(at)
+		id := MachineName(at)
 		dir := filepath.Join(o.Dir, "disks", id)
 		n := &node{
-			who: identity{id: id}, namespace: b.network.namespace(at), log: filepath.Join(o.Dir, id+".log"), onExit: o.OnExit,
-			args: slices.Concat(nodeArgs(o.Binary, b.network.address(at), PathsOf(dir).Mount, strings.Join(join, ",")),
-				b.Regions.settings(at), o.Settings),
+			current: identity{id: id}, namespace: b.network.namespace(at), log: filepath.Join(o.Dir, id+".log"), onExit: o.OnExit,
+			args: slices.Concat(nodeArgs(o.Binary, b.network.address(at), DiskPaths(dir).Mount, strings.Join(join, ",")),
+				b.Regions.serverFlags(at), o.Settings),
 			clock: filepath.Join(o.Dir, id+".clock"), disk: disk{dir: dir, serve: o.ServeDisk},
 		}
 		if at < b.Voters {
-			n.who.founders = strings.Join(voters, ",")
+			n.current.founders = strings.Join(voters, ",")
 		} else if at < b.count {
 			n.args = append(n.args, "--read-replica")
 		}
@@ -99,37 +99,37 @@ func New(o Options) (*Bed, error) {
 	return b, nil
 }
 
-// Count returns the number of voters and read replicas.
-func (b *Bed) Count() int { return b.count }
+// NodeCount returns the number of voters and read replicas.
+func (b *Testbed) NodeCount() int { return b.count }
 
 // ID returns the id of the node that a machine runs now.
-func (b *Bed) ID(at int) string { return b.nodes[at].identity().id }
+func (b *Testbed) ID(at int) string { return b.nodes[at].identity().id }
 
 // URL returns the base URL of a node's API. Partitions between nodes do not affect it.
-func (b *Bed) URL(at int) string { return "http://" + b.network.address(at) + ":4600" }
+func (b *Testbed) URL(at int) string { return "http://" + b.network.address(at) + ":4600" }
 
 // Start starts nodes, and restarts them whenever they exit.
-func (b *Bed) Start(nodes ...int) {
+func (b *Testbed) Start(nodes ...int) {
 	for _, at := range nodes {
 		b.nodes[at].start()
 	}
 }
 
 // Kill sends SIGKILL to nodes and keeps them down.
-func (b *Bed) Kill(nodes ...int) error {
-	var lives []*life
+func (b *Testbed) Kill(nodes ...int) error {
+	var lives []*supervisor
 	for _, at := range nodes {
-		lives = append(lives, b.nodes[at].condemn(syscall.SIGKILL)) // all at once, before waiting for any
+		lives = append(lives, b.nodes[at].signalAndKeepDown(syscall.SIGKILL)) // all at once, before waiting for any
 	}
 	var errs []error
 	for i, at := range nodes {
-		errs = append(errs, lives[i].await(b.ID(at)))
+		errs = append(errs, lives[i].awaitExit(b.ID(at)))
 	}
 	return errors.Join(errs...)
 }
 
-// Exchange kills nodes and restarts them with binary, which later restarts also use.
-func Exchange(b *Bed, binary string, nodes ...int) error {
+// RestartWithBinary kills nodes and restarts them with binary, which later restarts also use.
+func RestartWithBinary(b *Testbed, binary string, nodes ...int) error {
 	if err := b.Kill(nodes...); err != nil {
 		return err
 	}
@@ -141,48 +141,52 @@ func Exchange(b *Bed, binary string, nodes ...int) error {
 }
 
 // Pause suspends nodes with SIGSTOP.
-func (b *Bed) Pause(nodes ...int) {
+func (b *Testbed) Pause(nodes ...int) {
 	for _, at := range nodes {
 		b.nodes[at].signal(syscall.SIGSTOP)
 	}
 }
 
 // Resume continues paused nodes with SIGCONT.
-func (b *Bed) Resume(nodes ...int) {
+func (b *Testbed) Resume(nodes ...int) {
 	for _, at := range nodes {
 		b.nodes[at].signal(syscall.SIGCONT)
 	}
 }
 
-// Deafen drops packets from others to node at. The opposite direction is unaffected.
-func (b *Bed) Deafen(at int, others ...int) error { return b.network.deafen(at, others) }
+// DropPacketsTo drops packets from others to node at. The opposite direction is unaffected.
+func (b *Testbed) DropPacketsTo(at int, others ...int) error {
+	return b.network.dropPacketsTo(at, others)
+}
 
-// HealNetwork removes all partitions made by Deafen.
-func (b *Bed) HealNetwork() error { return b.network.heal() }
+// HealNetwork removes all partitions made by DropPacketsTo.
+func (b *Testbed) HealNetwork() error { return b.network.heal() }
 
 // CutPower kills nodes and rolls back their unsynced changes or, if torn, some of them. The
 // nodes stay down until Start.
-func (b *Bed) CutPower(seed uint64, torn bool, nodes ...int) (dropped int, err error) {
+func (b *Testbed) CutPower(seed uint64, torn bool, nodes ...int) (dropped int, err error) {
 	err = b.Kill(nodes...)
 	for _, at := range nodes {
-		counts, e := b.nodes[at].disk.cut(seed+uint64(at), torn)
+		counts, e := b.nodes[at].disk.cutPower(seed+uint64(at), torn)
 		dropped += counts.Dropped
 		err = errors.Join(err, e)
 	}
 	return dropped, err
 }
 
-// SpoilDisk replaces the faults of a node's disk. The zero value heals it.
-func (b *Bed) SpoilDisk(at int, f lossyfs.Faults) error { return b.nodes[at].disk.client.Set(f) }
+// SetDiskFaults replaces the faults of a node's disk. The zero value heals it.
+func (b *Testbed) SetDiskFaults(at int, f lossyfs.Faults) error {
+	return b.nodes[at].disk.client.SetFaults(f)
+}
 
 // Close stops the nodes and removes the network. Logs and backing directories are kept.
-func (b *Bed) Close() error {
+func (b *Testbed) Close() error {
 	all := make([]int, len(b.nodes))
 	var errs []error
 	for at := range b.nodes {
 		all[at] = at
 		if c := b.nodes[at].disk.client; c != nil {
-			errs = append(errs, c.Set(lossyfs.Faults{}))
+			errs = append(errs, c.SetFaults(lossyfs.Faults{}))
 		}
 	}
 	errs = append(errs, b.Kill(all...))

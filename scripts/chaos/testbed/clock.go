@@ -48,9 +48,9 @@ func chaosNow() (sec int64, nsec int32, mono int64) {
 }
 `
 
-// Overlay writes a build overlay into dir and returns its path, for "go build -overlay".
+// WriteClockOverlay writes a build overlay into dir and returns its path, for "go build -overlay".
 // SkewClock can shift the wall clock of the resulting binary. The monotonic clock is unaffected.
-func Overlay(dir string) (string, error) {
+func WriteClockOverlay(dir string) (string, error) {
 	root, err := exec.Command("go", "env", "GOROOT").Output()
 	if err != nil {
 		return "", fmt.Errorf("find GOROOT: %w", err)
@@ -94,8 +94,8 @@ func replaceFile(path string, content []byte) error {
 }
 
 // SkewClock sets the offset of a node's wall clock to d, which may be negative. The offset
-// survives restarts. It affects only a binary built with Overlay.
-func SkewClock(b *Bed, at int, d time.Duration) error { return writeClock(b.nodes[at].clock, d) }
+// survives restarts. It affects only a binary built with WriteClockOverlay.
+func SkewClock(b *Testbed, at int, d time.Duration) error { return writeClock(b.nodes[at].clock, d) }
 
 func writeClock(path string, d time.Duration) error {
 	file, err := os.OpenFile(path, os.O_CREATE|os.O_WRONLY, 0o600)

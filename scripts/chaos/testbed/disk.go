@@ -13,8 +13,8 @@ import (
 	"github.com/rondohq/rondo/scripts/chaos/lossyfs"
 )
 
-// PathsOf returns the paths of the disk that is stored in dir.
-func PathsOf(dir string) lossyfs.Paths {
+// DiskPaths returns the paths of the disk that is stored in dir.
+func DiskPaths(dir string) lossyfs.Paths {
 	return lossyfs.Paths{
 		Backing: filepath.Join(dir, "backing"), Limbo: filepath.Join(dir, "limbo"),
 		Mount: filepath.Join(dir, "mount"), Control: filepath.Join(dir, "control"),
@@ -32,7 +32,7 @@ type disk struct {
 
 func (d *disk) start() error {
 	if len(d.serve) == 0 {
-		return os.MkdirAll(PathsOf(d.dir).Mount, 0o755)
+		return os.MkdirAll(DiskPaths(d.dir).Mount, 0o755)
 	}
 	if err := os.MkdirAll(d.dir, 0o755); err != nil {
 		return fmt.Errorf("create the directory of a disk: %w", err)
@@ -44,7 +44,7 @@ func (d *disk) start() error {
 	if err != nil {
 		return err
 	}
-	said, err := cmd.StdoutPipe()
+	output, err := cmd.StdoutPipe()
 	if err != nil {
 		return err
 	}
@@ -52,10 +52,10 @@ func (d *disk) start() error {
 		return fmt.Errorf("start a disk: %w", err)
 	}
 	d.cmd, d.alive = cmd, alive
-	if _, err := bufio.NewReader(said).ReadString('\n'); err != nil {
+	if _, err := bufio.NewReader(output).ReadString('\n'); err != nil {
 		return fmt.Errorf("the disk in %s did not start: %w", d.dir, errors.Join(err, d.stop()))
 	}
-	d.client, err = lossyfs.Dial(PathsOf(d.dir).Control)
+	d.client, err = lossyfs.Dial(DiskPaths(d.dir).Control)
 	return err
 }
 
@@ -76,8 +76,8 @@ func (d *disk) stop() error {
 	return nil
 }
 
-// cut simulates a power loss and remounts the disk. The node must not be running.
-func (d *disk) cut(seed uint64, torn bool) (lossyfs.Counts, error) {
-	counts, err := d.client.Cut(seed, torn)
+// cutPower simulates a power loss and remounts the disk. The node must not be running.
+func (d *disk) cutPower(seed uint64, torn bool) (lossyfs.Counts, error) {
+	counts, err := d.client.CutPower(seed, torn)
 	return counts, errors.Join(err, d.stop(), d.start())
 }

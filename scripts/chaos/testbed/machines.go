@@ -12,85 +12,87 @@ import (
 	"github.com/rondohq/rondo/scripts/chaos/lossyfs"
 )
 
-// Name returns the name of a machine. It is also the id of the machine's first node.
-func Name(at int) string { return fmt.Sprintf("n%d", at+1) }
+// MachineName returns the name of a machine. It is also the id of the machine's first node.
+func MachineName(at int) string { return fmt.Sprintf("n%d", at+1) }
 
 // ClusterAddress returns the address at which other nodes reach a node.
-func ClusterAddress(b *Bed, at int) string {
+func ClusterAddress(b *Testbed, at int) string {
 	return fmt.Sprintf("%s:%d", b.network.address(at), clusterPort)
 }
 
-// Exits returns the number of unexpected server exits since the machine was last wiped.
-func Exits(b *Bed, at int) int { return b.nodes[at].identity().exits }
+// ExitCount returns the number of unexpected server exits since the machine was last wiped.
+func ExitCount(b *Testbed, at int) int { return b.nodes[at].identity().exits }
 
 // Stop shuts a node down with SIGTERM and keeps it down.
-func Stop(b *Bed, at int) error { return b.nodes[at].condemn(syscall.SIGTERM).await(b.ID(at)) }
+func Stop(b *Testbed, at int) error {
+	return b.nodes[at].signalAndKeepDown(syscall.SIGTERM).awaitExit(b.ID(at))
+}
 
 // DiskCounts returns the counters of a node's disk since it was mounted.
-func DiskCounts(b *Bed, at int) (lossyfs.Counts, error) { return b.nodes[at].disk.client.Counts() }
+func DiskCounts(b *Testbed, at int) (lossyfs.Counts, error) { return b.nodes[at].disk.client.Counts() }
 
-// Offline kills a node and lets change work on its data directory. The disk is
+// ModifyDataOffline kills a node and lets change work on its data directory. The disk is
 // unmounted meanwhile, so that the kernel caches no old content. The node stays down.
-func Offline(b *Bed, at int, change func(data string) error) error {
+func ModifyDataOffline(b *Testbed, at int, change func(data string) error) error {
 	d := &b.nodes[at].disk
 	if err := errors.Join(b.Kill(at), d.stop()); err != nil {
 		return err
 	}
-	return errors.Join(change(filepath.Join(PathsOf(d.dir).Backing, dataDir)), d.start())
+	return errors.Join(change(filepath.Join(DiskPaths(d.dir).Backing, dataDir)), d.start())
 }
 
 // Wipe kills a node, empties its disk and gives the machine a new node id, such as n2-2.
 // The node stays down.
-func Wipe(b *Bed, at int) error {
-	if err := Offline(b, at, os.RemoveAll); err != nil {
+func Wipe(b *Testbed, at int) error {
+	if err := ModifyDataOffline(b, at, os.RemoveAll); err != nil {
 		return err
 	}
 	n := b.nodes[at]
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	wipes := n.who.wipes + 1
-	n.who = identity{id: fmt.Sprintf("%s-%d", Name(at), wipes+1), wipes: wipes}
+	wipes := n.current.wipes + 1
+	n.current = identity{id: fmt.Sprintf("%s-%d", MachineName(at), wipes+1), wipes: wipes}
 	return nil
 }
 
-// Save kills a node and copies its data directory. It returns a function that kills the
+// SaveDataDir kills a node and copies its data directory. It returns a function that kills the
 // node again and puts the copy back. The node stays down after both.
-func Save(b *Bed, at int) (rollBack func() error, err error) {
+func SaveDataDir(b *Testbed, at int) (rollBack func() error, err error) {
 	saved := filepath.Join(b.nodes[at].disk.dir, "saved")
-	err = Offline(b, at, func(data string) error {
+	err = ModifyDataOffline(b, at, func(data string) error {
 		// The reserve file is 64 MiB of zeros, and the node recreates it.
 		if err := os.Remove(filepath.Join(data, "reserve")); err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return err
 		}
-		return command("", "cp", "-a", data, saved)
+		return runCommand("", "cp", "-a", data, saved)
 	})
 	return func() error {
-		return Offline(b, at, func(data string) error { return errors.Join(os.RemoveAll(data), os.Rename(saved, data)) })
+		return ModifyDataOffline(b, at, func(data string) error { return errors.Join(os.RemoveAll(data), os.Rename(saved, data)) })
 	}, err
 }
 
-// FoundOnSnapshot makes the first node a cluster of one whose log begins at a snapshot.
+// BootstrapFromSnapshot makes the first node a cluster of one whose log begins at a snapshot.
 // All other nodes have to join it, and each receives a snapshot when it does. save is
 // called while a temporary cluster runs on the first node, and returns a snapshot file
 // of that cluster. No node may have run before, and none runs afterwards.
-func FoundOnSnapshot(b *Bed, save func() (file string, err error)) error {
+func BootstrapFromSnapshot(b *Testbed, save func() (file string, err error)) error {
 	for _, n := range b.nodes {
-		n.who.founders = ""
+		n.current.founders = ""
 	}
 	first := b.nodes[0]
-	first.who.founders = Name(0) + "=" + ClusterAddress(b, 0)
+	first.current.founders = MachineName(0) + "=" + ClusterAddress(b, 0)
 	b.Start(0)
 	file, err := save()
 	if err != nil {
 		return err
 	}
 	// Remove the server log too: its terms belong to the temporary cluster.
-	if err := errors.Join(Offline(b, 0, os.RemoveAll), os.Remove(first.log)); err != nil {
+	if err := errors.Join(ModifyDataOffline(b, 0, os.RemoveAll), os.Remove(first.log)); err != nil {
 		return err
 	}
-	first.who.founders = ""
+	first.current.founders = ""
 	restore := exec.Command(first.args[0], append([]string{"snapshot", "restore", file}, first.flags()...)...)
-	restore.Env = environment()
+	restore.Env = cleanEnvironment()
 	if out, err := restore.CombinedOutput(); err != nil {
 		return fmt.Errorf("restore a snapshot: %w: %s", err, out)
 	}

@@ -46,8 +46,8 @@ func (n *network) bridge() string { return fmt.Sprintf("rc%d", n.run) }
 func (n *network) namespace(at int) string {
 	return fmt.Sprintf("%s%dn%d", namespacePrefix, n.run, at+1)
 }
-func (n *network) cable(at int) string   { return fmt.Sprintf("rc%dn%d", n.run, at+1) }
-func (n *network) address(at int) string { return n.subnet + strconv.Itoa(at+1) }
+func (n *network) vethName(at int) string { return fmt.Sprintf("rc%dn%d", n.run, at+1) }
+func (n *network) address(at int) string  { return n.subnet + strconv.Itoa(at+1) }
 
 // filter is the nftables ruleset that drops packets from the addresses in the set "cut".
 const filter = `table ip chaos {
@@ -70,7 +70,7 @@ func (n *network) build() error {
 		{"link", "set", bridge, "up"},
 	}
 	for at := range n.count {
-		ns, here, there := n.namespace(at), n.cable(at), fmt.Sprintf("rc%dp%d", n.run, at+1)
+		ns, here, there := n.namespace(at), n.vethName(at), fmt.Sprintf("rc%dp%d", n.run, at+1)
 		steps = append(steps, [][]string{
 			{"netns", "add", ns},
 			{"link", "add", here, "type", "veth", "peer", "name", there},
@@ -82,12 +82,12 @@ func (n *network) build() error {
 		}...)
 	}
 	for _, args := range steps {
-		if err := command("", "ip", args...); err != nil {
+		if err := runCommand("", "ip", args...); err != nil {
 			return err
 		}
 	}
 	for at := range n.count {
-		if err := n.nft(at, filter); err != nil {
+		if err := n.runNft(at, filter); err != nil {
 			return err
 		}
 	}
@@ -99,33 +99,33 @@ func (n *network) remove() error {
 	for at := range n.count {
 		// A namespace outlives its deletion while it has lingering connections, so delete its
 		// veth pair explicitly.
-		errs = append(errs, command("", "ip", "link", "del", n.cable(at)), command("", "ip", "netns", "del", n.namespace(at)))
+		errs = append(errs, runCommand("", "ip", "link", "del", n.vethName(at)), runCommand("", "ip", "netns", "del", n.namespace(at)))
 	}
-	return errors.Join(append(errs, command("", "ip", "link", "del", n.bridge()))...)
+	return errors.Join(append(errs, runCommand("", "ip", "link", "del", n.bridge()))...)
 }
 
-// deafen drops packets from others to node at.
-func (n *network) deafen(at int, others []int) error {
+// dropPacketsTo drops packets from others to node at.
+func (n *network) dropPacketsTo(at int, others []int) error {
 	var addresses []string
 	for _, other := range others {
 		addresses = append(addresses, n.address(other))
 	}
-	return n.nft(at, "add element ip chaos cut { "+strings.Join(addresses, ", ")+" }\n")
+	return n.runNft(at, "add element ip chaos cut { "+strings.Join(addresses, ", ")+" }\n")
 }
 
 func (n *network) heal() error {
 	var errs []error
 	for at := range n.count {
-		errs = append(errs, n.nft(at, "flush set ip chaos cut\n"))
+		errs = append(errs, n.runNft(at, "flush set ip chaos cut\n"))
 	}
 	return errors.Join(errs...)
 }
 
-func (n *network) nft(at int, script string) error {
-	return command(script, "ip", "netns", "exec", n.namespace(at), "nft", "-f", "-")
+func (n *network) runNft(at int, script string) error {
+	return runCommand(script, "ip", "netns", "exec", n.namespace(at), "nft", "-f", "-")
 }
 
-func command(stdin, name string, args ...string) error {
+func runCommand(stdin, name string, args ...string) error {
 	cmd := exec.Command(name, args...)
 	cmd.Stdin = strings.NewReader(stdin)
 	if out, err := cmd.CombinedOutput(); err != nil {
@@ -134,9 +134,9 @@ func command(stdin, name string, args ...string) error {
 	return nil
 }
 
-// within calls act on a thread that has entered namespace. Sockets, devices and processes that
+// runInNamespace calls act on a thread that has entered namespace. Sockets, devices and processes that
 // act creates belong to that namespace.
-func within(namespace string, act func() error) error {
+func runInNamespace(namespace string, act func() error) error {
 	runtime.LockOSThread()
 	home, err := os.Open("/proc/thread-self/ns/net")
 	if err != nil {
@@ -163,8 +163,8 @@ func within(namespace string, act func() error) error {
 	return err
 }
 
-// sweep removes the namespaces, links and processes of runs whose process no longer exists.
-func sweep() error {
+// removeStaleRuns removes the namespaces, links and processes of runs whose process no longer exists.
+func removeStaleRuns() error {
 	entries, err := os.ReadDir("/run/netns")
 	if err != nil {
 		return nil //nolint:nilerr // there was never a namespace
@@ -183,9 +183,9 @@ func sweep() error {
 				errs = append(errs, unix.Kill(pid, unix.SIGKILL))
 			}
 		}
-		errs = append(errs, command("", "ip", "netns", "del", entry.Name()))
-		_ = command("", "ip", "link", "del", "rc"+rest)   // the veth pair, if the namespace lingers
-		_ = command("", "ip", "link", "del", "rc"+number) // the bridge; fails if an earlier iteration removed it
+		errs = append(errs, runCommand("", "ip", "netns", "del", entry.Name()))
+		_ = runCommand("", "ip", "link", "del", "rc"+rest)   // the veth pair, if the namespace lingers
+		_ = runCommand("", "ip", "link", "del", "rc"+number) // the bridge; fails if an earlier iteration removed it
 	}
 	return errors.Join(errs...)
 }

@@ -25,12 +25,12 @@ type node struct {
 	args      []string // the binary, then the flags that never change
 	log       string
 	clock     string // path of the clock offset file; see SkewClock
-	onExit    func(node, how, said string)
+	onExit    func(node, how, output string)
 	disk      disk
 
-	mu   sync.Mutex
-	life *life
-	who  identity
+	mu         sync.Mutex
+	supervisor *supervisor
+	current    identity
 }
 
 // An identity is the node that a machine runs until it is wiped.
@@ -44,7 +44,7 @@ type identity struct {
 func (n *node) identity() identity {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	return n.who
+	return n.current
 }
 
 // flags returns the command-line flags of the server.
@@ -57,8 +57,8 @@ func (n *node) flags() []string {
 	return flags
 }
 
-// A life is the period from start to condemn, during which a node is restarted if it exits.
-type life struct {
+// A supervisor is the period from start to condemn, during which a node is restarted if it exits.
+type supervisor struct {
 	quit  chan struct{} // closed to stop restarts
 	ended chan struct{} // closed when the last process has exited
 	mu    sync.Mutex
@@ -69,24 +69,24 @@ type life struct {
 func (n *node) start() {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	if n.life != nil {
+	if n.supervisor != nil {
 		return
 	}
-	l := &life{quit: make(chan struct{}), ended: make(chan struct{})}
-	n.life = l
+	l := &supervisor{quit: make(chan struct{}), ended: make(chan struct{})}
+	n.supervisor = l
 	go func() {
 		defer close(l.ended)
 		for {
 			from := n.logSize()
-			how := n.once(l)
+			how := n.runOnce(l)
 			select {
 			case <-l.quit:
 				return
 			default:
 			}
-			n.onExit(n.identity().id, how, n.lastWords(from))
+			n.onExit(n.identity().id, how, n.logTail(from))
 			n.mu.Lock()
-			n.who.exits++
+			n.current.exits++
 			n.mu.Unlock()
 			select {
 			case <-l.quit:
@@ -105,8 +105,8 @@ func (n *node) logSize() int {
 	return int(info.Size())
 }
 
-// lastWords returns the end of what the server has logged since the offset from.
-func (n *node) lastWords(from int) string {
+// logTail returns the end of what the server has logged since the offset from.
+func (n *node) logTail(from int) string {
 	const most = 2 << 10
 	log, err := os.ReadFile(n.log)
 	if err != nil {
@@ -115,8 +115,8 @@ func (n *node) lastWords(from int) string {
 	return string(log[max(min(from, len(log)), len(log)-most):])
 }
 
-// once runs the server until it exits, and returns its exit status.
-func (n *node) once(l *life) string {
+// runOnce runs the server until it exits, and returns its exit status.
+func (n *node) runOnce(l *supervisor) string {
 	log, err := os.OpenFile(n.log, os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o644)
 	if err != nil {
 		return err.Error()
@@ -125,7 +125,7 @@ func (n *node) once(l *life) string {
 	cmd := exec.Command(n.args[0], append([]string{"server"}, n.flags()...)...)
 	cmd.Stdout, cmd.Stderr = log, log
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
-	cmd.Env = append(environment(), clockVariable+"="+n.clock)
+	cmd.Env = append(cleanEnvironment(), clockVariable+"="+n.clock)
 	l.mu.Lock()
 	select {
 	case <-l.quit:
@@ -133,7 +133,7 @@ func (n *node) once(l *life) string {
 		return ""
 	default:
 	}
-	err = within(n.namespace, cmd.Start)
+	err = runInNamespace(n.namespace, cmd.Start)
 	l.cmd = cmd
 	l.mu.Unlock()
 	if err != nil {
@@ -145,8 +145,8 @@ func (n *node) once(l *life) string {
 	return "exit status 0"
 }
 
-// environment returns this process's environment without the RONDO_ variables.
-func environment() []string {
+// cleanEnvironment returns this process's environment without the RONDO_ variables.
+func cleanEnvironment() []string {
 	var list []string
 	for _, pair := range os.Environ() {
 		if !strings.HasPrefix(pair, "RONDO_") {
@@ -156,12 +156,12 @@ func environment() []string {
 	return list
 }
 
-// condemn signals the node and keeps it down. It returns the life that is ending, or
+// signalAndKeepDown signals the node and keeps it down. It returns the life that is ending, or
 // nil.
-func (n *node) condemn(s syscall.Signal) *life {
+func (n *node) signalAndKeepDown(s syscall.Signal) *supervisor {
 	n.mu.Lock()
-	l := n.life
-	n.life = nil
+	l := n.supervisor
+	n.supervisor = nil
 	n.mu.Unlock()
 	if l == nil {
 		return nil
@@ -173,8 +173,8 @@ func (n *node) condemn(s syscall.Signal) *life {
 	return l
 }
 
-// await waits until the process of a condemned life has exited.
-func (l *life) await(id string) error {
+// awaitExit waits until the process of a condemned life has exited.
+func (l *supervisor) awaitExit(id string) error {
 	if l == nil {
 		return nil
 	}
@@ -191,12 +191,12 @@ func (l *life) await(id string) error {
 func (n *node) signal(s syscall.Signal) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	if n.life != nil {
-		n.life.signal(s)
+	if n.supervisor != nil {
+		n.supervisor.signal(s)
 	}
 }
 
-func (l *life) signal(s syscall.Signal) {
+func (l *supervisor) signal(s syscall.Signal) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if l.cmd != nil && l.cmd.Process != nil {

@@ -14,7 +14,7 @@ import (
 	"github.com/rondohq/rondo/scripts/chaos/links"
 )
 
-// Regions places the nodes of a Bed in regions. Each region also has a client machine, whose
+// Regions places the nodes of a Testbed in regions. Each region also has a client machine, whose
 // requests to other regions pass through the relay like all other traffic.
 type Regions struct {
 	network network
@@ -28,21 +28,21 @@ type Regions struct {
 // device is the name of the interface that leads to the relay.
 const device = "far"
 
-// connect builds the network of b. With regions it adds a client machine per region after the
+// buildNetwork builds the network of b. With regions it adds a client machine per region after the
 // server machines. The caller must close b if it fails.
-func connect(b *Bed, servers int, o Options) error {
+func buildNetwork(b *Testbed, servers int, o Options) error {
 	subnet, err := freeSubnet()
 	if err != nil {
 		return err
 	}
 	b.network = network{run: os.Getpid(), subnet: subnet, count: servers}
-	lines := links.Options{Distances: links.Distances{{0}}}
-	if o.Far != nil {
-		lines = *o.Far
-		b.network.count += len(lines.Distances)
-		b.Regions = &Regions{network: b.network, count: len(lines.Distances), voters: b.Voters, nodes: b.count, servers: servers}
+	lines := links.Options{RoundTripTimes: links.RoundTripTimes{{0}}}
+	if o.Links != nil {
+		lines = *o.Links
+		b.network.count += len(lines.RoundTripTimes)
+		b.Regions = &Regions{network: b.network, count: len(lines.RoundTripTimes), voters: b.Voters, nodes: b.count, servers: servers}
 	}
-	if err := b.network.build(); err != nil || o.Far == nil && !o.Stalls {
+	if err := b.network.build(); err != nil || o.Links == nil && !o.Stalls {
 		return err
 	}
 	if err := startRelay(b, lines); err != nil || !o.Stalls {
@@ -53,17 +53,17 @@ func connect(b *Bed, servers int, o Options) error {
 
 // startRelay connects every machine to the relay, and routes traffic between regions through it.
 // Traffic within a region stays on the bridge.
-func startRelay(b *Bed, o links.Options) error {
+func startRelay(b *Testbed, o links.Options) error {
 	n := &b.network
 	var hosts []links.Host
 	for at := range n.count {
-		file, err := tunnel(n.namespace(at))
+		file, err := createTUN(n.namespace(at))
 		if err != nil {
 			return err // devices already opened are closed when the process exits
 		}
-		hosts = append(hosts, links.Host{Address: netip.MustParseAddr(n.address(at)), Region: b.Regions.Of(at), Device: file})
+		hosts = append(hosts, links.Host{Address: netip.MustParseAddr(n.address(at)), Region: b.Regions.RegionOf(at), Device: file})
 	}
-	b.relay = links.Carry(o, hosts...)
+	b.relay = links.StartRelay(o, hosts...)
 	if b.Regions != nil {
 		b.Regions.relay = b.relay
 	}
@@ -71,26 +71,26 @@ func startRelay(b *Bed, o links.Options) error {
 		var script strings.Builder
 		fmt.Fprintf(&script, "link set %s mtu 1500 txqueuelen 10000 up\n", device)
 		for other := range n.count {
-			if b.Regions.Of(other) != b.Regions.Of(at) {
-				script.WriteString(n.route("add", at, other))
+			if b.Regions.RegionOf(other) != b.Regions.RegionOf(at) {
+				script.WriteString(n.routeCommand("add", at, other))
 			}
 		}
-		if err := command(script.String(), "ip", "-n", n.namespace(at), "-batch", "-"); err != nil {
+		if err := runCommand(script.String(), "ip", "-n", n.namespace(at), "-batch", "-"); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// route is a line for "ip -batch" that adds or deletes a route through the relay.
-func (n *network) route(verb string, from, to int) string {
+// routeCommand is a line for "ip -batch" that adds or deletes a route through the relay.
+func (n *network) routeCommand(verb string, from, to int) string {
 	return fmt.Sprintf("route %s %s/32 dev %s src %s\n", verb, n.address(to), device, n.address(from))
 }
 
-// tunnel creates a TUN device in namespace, and returns the file that reads and writes its
+// createTUN creates a TUN device in namespace, and returns the file that reads and writes its
 // packets.
-func tunnel(namespace string) (file *os.File, err error) {
-	err = within(namespace, func() error {
+func createTUN(namespace string) (file *os.File, err error) {
+	err = runInNamespace(namespace, func() error {
 		fd, err := unix.Open("/dev/net/tun", unix.O_RDWR|unix.O_NONBLOCK|unix.O_CLOEXEC, 0)
 		if err != nil {
 			return fmt.Errorf("open /dev/net/tun: %w", err)
@@ -109,12 +109,12 @@ func tunnel(namespace string) (file *os.File, err error) {
 	return file, err
 }
 
-// settings returns the region and zone flags of a server.
-func (r *Regions) settings(at int) []string {
+// serverFlags returns the region and zone flags of a server.
+func (r *Regions) serverFlags(at int) []string {
 	if r == nil {
 		return nil
 	}
-	region := RegionName(r.Of(at))
+	region := RegionName(r.RegionOf(at))
 	return []string{"--region", region, "--zone", fmt.Sprintf("%s-%d", region, at+1)}
 }
 
@@ -124,10 +124,10 @@ func RegionName(region int) string { return fmt.Sprintf("region%d", region+1) }
 // Count returns the number of regions.
 func (r *Regions) Count() int { return r.count }
 
-// Of returns the region of a machine, or 0 if there are no regions. Voters are spread evenly:
+// RegionOf returns the region of a machine, or 0 if there are no regions. Voters are spread evenly:
 // five voters in three regions are split 2, 2 and 1. Read replicas and the spare machine are in
 // the last region. The client machines follow, one per region.
-func (r *Regions) Of(at int) int {
+func (r *Regions) RegionOf(at int) int {
 	switch {
 	case r == nil:
 		return 0
@@ -144,32 +144,32 @@ func (r *Regions) Of(at int) int {
 func (r *Regions) Nodes(region int) []int {
 	var list []int
 	for at := range r.nodes {
-		if r.Of(at) == region {
+		if r.RegionOf(at) == region {
 			list = append(list, at)
 		}
 	}
 	return list
 }
 
-// Strain degrades the link between a region and all others until relieve is called.
-func (r *Regions) Strain(region int, s links.Strain) (relieve func()) {
-	return r.relay.Strain(region, s)
+// DegradeLink degrades the link between a region and all others until relieve is called.
+func (r *Regions) DegradeLink(region int, s links.LinkFault) (heal func()) {
+	return r.relay.DegradeLink(region, s)
 }
 
-// Stretch sets all round-trip times to factor times their configured value. 0 removes the
+// ScaleRoundTripTimes sets all round-trip times to factor times their configured value. 0 removes the
 // latency.
-func (r *Regions) Stretch(factor float64) {
+func (r *Regions) ScaleRoundTripTimes(factor float64) {
 	if r != nil {
-		r.relay.Stretch(factor)
+		r.relay.ScaleRoundTripTimes(factor)
 	}
 }
 
-// Dial returns a dialer that connects from the client machine of region.
-func (r *Regions) Dial(region int) func(ctx context.Context, network, address string) (net.Conn, error) {
+// Dialer returns a dialer that connects from the client machine of region.
+func (r *Regions) Dialer(region int) func(ctx context.Context, network, address string) (net.Conn, error) {
 	const timeout = 2 * time.Second
 	dialer := &net.Dialer{Timeout: timeout}
 	return func(ctx context.Context, network, address string) (c net.Conn, err error) {
-		err = within(r.network.namespace(r.servers+region), func() error {
+		err = runInNamespace(r.network.namespace(r.servers+region), func() error {
 			c, err = dialer.DialContext(ctx, network, address)
 			return err
 		})

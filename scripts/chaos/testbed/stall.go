@@ -11,10 +11,10 @@ import (
 	"github.com/rondohq/rondo/scripts/chaos/links"
 )
 
-// Stall routes the traffic between nodes through the relay, where choose can delay single
+// StallConnections routes the traffic between nodes through the relay, where choose can delay single
 // connections of the cluster port. from is the node that sent the payload. Stall(b, nil)
 // delivers what is held and restores the direct routes. It needs Options.Stalls.
-func Stall(b *Bed, choose func(from int, flow links.Flow, payload []byte) time.Duration) error {
+func StallConnections(b *Testbed, choose func(from int, flow links.Flow, payload []byte) time.Duration) error {
 	if choose == nil {
 		b.relay.Stall(nil)
 		return reroute(b, "del")
@@ -34,16 +34,16 @@ func Stall(b *Bed, choose func(from int, flow links.Flow, payload []byte) time.D
 
 // reroute adds or deletes the routes through the relay between nodes of one region.
 // Traffic between regions always takes the relay.
-func reroute(b *Bed, verb string) error {
+func reroute(b *Testbed, verb string) error {
 	var errs []error
 	for at := range b.nodes {
 		var script strings.Builder
 		for other := range b.nodes {
-			if other != at && b.Regions.Of(other) == b.Regions.Of(at) {
-				script.WriteString(b.network.route(verb, at, other))
+			if other != at && b.Regions.RegionOf(other) == b.Regions.RegionOf(at) {
+				script.WriteString(b.network.routeCommand(verb, at, other))
 			}
 		}
-		errs = append(errs, command(script.String(), "ip", "-n", b.network.namespace(at), "-batch", "-"))
+		errs = append(errs, runCommand(script.String(), "ip", "-n", b.network.namespace(at), "-batch", "-"))
 	}
 	return errors.Join(errs...)
 }
@@ -55,7 +55,7 @@ func tuneForStalls(n network) error {
 	settings := map[string]string{"conf/all/rp_filter": "0", "conf/" + device + "/rp_filter": "0", "tcp_wmem": "4096 1048576 4194304"}
 	for at := range n.count {
 		for name, value := range settings {
-			if err := within(n.namespace(at), func() error { return os.WriteFile("/proc/sys/net/ipv4/"+name, []byte(value), 0o644) }); err != nil {
+			if err := runInNamespace(n.namespace(at), func() error { return os.WriteFile("/proc/sys/net/ipv4/"+name, []byte(value), 0o644) }); err != nil {
 				return fmt.Errorf("set %s in %s: %w", name, n.namespace(at), err)
 			}
 		}

@@ -9,9 +9,9 @@ import (
 	"github.com/rondohq/rondo/scripts/chaos/history"
 )
 
-// A line is one request in a batch. The server derives its idempotency key from the key
+// A batchLine is one request in a batch. The server derives its idempotency key from the key
 // of the batch.
-type line struct {
+type batchLine struct {
 	Method string `json:"method"`
 	Path   string `json:"path"`
 	Body   any    `json:"body"`
@@ -21,28 +21,28 @@ type line struct {
 // client knows the conversation, so every line must succeed.
 func sendBatch(c *client) {
 	if !c.load.o.Config.Batches {
-		openOne(c)
+		openConversation(c)
 		return
 	}
 	assignments := 1 + c.random.IntN(6)
 	if c.random.IntN(10) == 0 {
 		assignments += 64 // more than the server proposes at once
 	}
-	op := c.load.begin(c.number, history.Batch, history.Subject{Inbox: ManualInbox})
+	op := c.load.beginOp(c.number, history.Batch, history.OpArguments{Inbox: ManualInbox})
 	s := &op.Subject
 	s.Conversation, s.Contact = fmt.Sprintf("c%d", op.N), fmt.Sprintf("+1%d", op.N)
 	path := "/v1/conversations/" + s.Conversation
-	lines := []line{{http.MethodPost, "/v1/conversations", map[string]any{
+	lines := []batchLine{{http.MethodPost, "/v1/conversations", map[string]any{
 		"id": s.Conversation, "inbox": s.Inbox, "direction": "inbound", "from": map[string]string{"address": s.Contact}}}}
 	for last := ""; len(s.Agents) < assignments; {
-		if agent := c.someone(); agent != last { // assigning to the current assignee produces no event
+		if agent := c.randomAgent(); agent != last { // assigning to the current assignee produces no event
 			last, s.Agents = agent, append(s.Agents, agent)
-			lines = append(lines, line{http.MethodPut, path + "/assignee", map[string]string{"agent": agent}})
+			lines = append(lines, batchLine{http.MethodPut, path + "/assignee", map[string]string{"agent": agent}})
 		}
 	}
-	r := request{method: http.MethodPost, path: "/v1/batch", lines: append(lines, line{http.MethodPost, path + "/close", struct{}{}})}
+	r := request{method: http.MethodPost, path: "/v1/batch", lines: append(lines, batchLine{http.MethodPost, path + "/close", struct{}{}})}
 	c.perform(op, r)
-	again(c, op, r)
+	maybeResend(c, op, r)
 }
 
 func (r request) encode() ([]byte, error) {
@@ -58,9 +58,9 @@ func (r request) encode() ([]byte, error) {
 	return body.Bytes(), nil
 }
 
-// understandBatch parses the response to a batch into op and returns the outcome. Unless every
+// parseBatchResponse parses the response to a batch into op and returns the outcome. Unless every
 // line has a definite outcome, the outcome is unknown and the whole batch is retried.
-func understandBatch(op *history.Op, lines int, data []byte) string {
+func parseBatchResponse(op *history.Op, lines int, data []byte) string {
 	a := &op.Answer
 	outcome, replayed := history.OK, true
 	in := json.NewDecoder(bytes.NewReader(data))
@@ -69,7 +69,7 @@ func understandBatch(op *history.Op, lines int, data []byte) string {
 			Status   int
 			Index    uint64
 			Replayed bool
-			Body     said
+			Body     responseBody
 		}
 		if err := in.Decode(&row); err != nil || row.Status >= 500 || row.Status == http.StatusTooManyRequests {
 			a.Status, a.Code = row.Status, fmt.Sprintf("line %d has no outcome", at+1)
@@ -77,11 +77,11 @@ func understandBatch(op *history.Op, lines int, data []byte) string {
 			return history.Unknown
 		}
 		if at == 0 {
-			row.Body.into(a)
+			row.Body.copyTo(a)
 			a.Status = row.Status
 		}
 		if row.Status >= 300 && outcome == history.OK {
-			outcome, a.Status, a.Code = history.Refused, row.Status, fmt.Sprintf("line %d: %s", at+1, row.Body.Code)
+			outcome, a.Status, a.Code = history.Rejected, row.Status, fmt.Sprintf("line %d: %s", at+1, row.Body.Code)
 		}
 		a.Index, replayed = row.Index, replayed && row.Replayed
 	}

@@ -21,39 +21,39 @@ import (
 
 // A client performs one operation at a time.
 type client struct {
-	load    *Load
-	number  int
-	http    *http.Client
-	near    []int // indexes of the servers in the client's region
-	timeout context.Context
-	random  *rand.Rand
-	silent  []time.Time // by node: until when the client avoids it
+	load       *Workload
+	number     int
+	http       *http.Client
+	near       []int // indexes of the servers in the client's region
+	timeout    context.Context
+	random     *rand.Rand
+	avoidUntil []time.Time // by node: until when the client avoids it
 }
 
-// avoidance is how long a client avoids a node after a request to it timed out.
-const avoidance = 3 * time.Second
+// avoidDuration is how long a client avoids a node after a request to it timed out.
+const avoidDuration = 3 * time.Second
 
-// home chooses the node for the first attempt of an operation. It usually avoids nodes that just
+// pickFirstNode chooses the node for the first attempt of an operation. It usually avoids nodes that just
 // timed out, or clients would spend the run waiting for frozen nodes. One operation in ten goes
 // to a node in any region.
-func (c *client) home() int {
+func (c *client) pickFirstNode() int {
 	at := c.near[c.random.IntN(len(c.near))]
-	if len(c.near) < len(c.silent) && c.random.IntN(10) == 0 {
-		at = c.random.IntN(len(c.silent))
+	if len(c.near) < len(c.avoidUntil) && c.random.IntN(10) == 0 {
+		at = c.random.IntN(len(c.avoidUntil))
 	}
-	for range c.silent {
-		if !time.Now().Before(c.silent[at]) || c.random.IntN(10) == 0 {
+	for range c.avoidUntil {
+		if !time.Now().Before(c.avoidUntil[at]) || c.random.IntN(10) == 0 {
 			break
 		}
-		at = (at + 1) % len(c.silent)
+		at = (at + 1) % len(c.avoidUntil)
 	}
 	return at
 }
 
-// waited marks node at as one to avoid if the attempt timed out.
-func (c *client) waited(ctx context.Context, at int) {
+// avoidIfTimedOut marks node at as one to avoid if the attempt timed out.
+func (c *client) avoidIfTimedOut(ctx context.Context, at int) {
 	if ctx.Err() != nil {
-		c.silent[at] = time.Now().Add(avoidance)
+		c.avoidUntil[at] = time.Now().Add(avoidDuration)
 	}
 }
 
@@ -61,24 +61,24 @@ func (c *client) waited(ctx context.Context, at int) {
 type request struct {
 	method, path string
 	body         any
-	keyless      bool   // send no Idempotency-Key: the message id serves as one
-	lines        []line // a batch: sent in place of body
+	keyless      bool        // send no Idempotency-Key: the message id serves as one
+	lines        []batchLine // a batch: sent in place of body
 
 	header   http.Header                           // additional request headers
 	received func(header http.Header, body []byte) // if set, is called with each complete response
 }
 
-// said is the union of the response fields that clients read.
-type said struct {
-	conversationSaid
+// responseBody is the union of the response fields that clients read.
+type responseBody struct {
+	conversationBody
 	Outcome      string            `json:"outcome"`
 	Code         string            `json:"code"`
-	Presence     *presenceSaid     `json:"presence"`
-	Conversation *conversationSaid `json:"conversation"`
+	Presence     *presenceBody     `json:"presence"`
+	Conversation *conversationBody `json:"conversation"`
 	Decision     json.RawMessage   `json:"decision"` // an object, or an id in an error response
 }
 
-type conversationSaid struct {
+type conversationBody struct {
 	ID       string    `json:"id"`
 	Status   any       `json:"status"`
 	Assignee string    `json:"assignee"`
@@ -86,17 +86,17 @@ type conversationSaid struct {
 	ClosedAt time.Time `json:"closed_at"`
 }
 
-type presenceSaid struct {
+type presenceBody struct {
 	Status string    `json:"status"`
 	Since  time.Time `json:"since"`
 }
 
-const answerMaxBytes = 4 << 20
+const responseMaxBytes = 4 << 20
 
 // perform retries a write until its outcome is known or it times out, and records it.
 func (c *client) perform(op *history.Op, r request) {
 	c.retry(op, r, opTimeout)
-	c.load.end(op)
+	c.load.endOp(op)
 }
 
 // retry sends a write to one node after another until its outcome is known or timeout has
@@ -109,15 +109,15 @@ func (c *client) retry(op *history.Op, r request, timeout time.Duration) {
 	if err != nil {
 		op.Answer.Code = err.Error()
 	}
-	home := c.home()
+	home := c.pickFirstNode()
 	for try := 0; ; try++ {
 		at := (home + try) % len(c.load.o.Servers)
-		op.Outcome = c.try(ctx, op, at, r, body)
-		if op.Outcome == history.OK || op.Outcome == history.Refused {
+		op.Outcome = c.sendOnce(ctx, op, at, r, body)
+		if op.Outcome == history.OK || op.Outcome == history.Rejected {
 			break
 		}
 		if op.Tries.Unknown > 0 && c.load.o.Config.Resolves && r.lines == nil && c.random.IntN(4) == 0 {
-			c.resolve(ctx, op, at, r)
+			c.resolveByIdempotencyKey(ctx, op, at, r)
 		}
 		wait := 20*time.Millisecond<<min(try, 4) + time.Duration(c.random.IntN(50))*time.Millisecond
 		select {
@@ -128,16 +128,16 @@ func (c *client) retry(op *history.Op, r request, timeout time.Duration) {
 			break
 		}
 	}
-	if op.Outcome != history.OK && op.Outcome != history.Refused && op.Tries.Unknown > 0 {
+	if op.Outcome != history.OK && op.Outcome != history.Rejected && op.Tries.Unknown > 0 {
 		op.Outcome = history.Unknown
 	}
 }
 
-// try sends a request once and returns the outcome of that attempt.
-func (c *client) try(ctx context.Context, op *history.Op, at int, r request, body []byte) string {
-	ctx, cancel := context.WithTimeout(ctx, tryTimeout)
+// sendOnce sends a request once and returns the outcome of that attempt.
+func (c *client) sendOnce(ctx context.Context, op *history.Op, at int, r request, body []byte) string {
+	ctx, cancel := context.WithTimeout(ctx, attemptTimeout)
 	defer cancel()
-	op.Answer = history.Answer{Node: c.load.o.Names[at]}
+	op.Answer = history.Response{Node: c.load.o.Names[at]}
 	req, err := http.NewRequestWithContext(ctx, r.method, c.load.o.Servers[at]+r.path, bytes.NewReader(body))
 	if err != nil {
 		op.Answer.Code = err.Error()
@@ -156,12 +156,12 @@ func (c *client) try(ctx context.Context, op *history.Op, at int, r request, bod
 	}
 	resp, err := c.http.Do(req)
 	if err != nil {
-		c.waited(ctx, at)
-		return c.lost(op, err)
+		c.avoidIfTimedOut(ctx, at)
+		return c.outcomeWithoutResponse(op, err)
 	}
 	defer resp.Body.Close()
 	op.Tries.Sent++
-	data, err := io.ReadAll(io.LimitReader(resp.Body, answerMaxBytes))
+	data, err := io.ReadAll(io.LimitReader(resp.Body, responseMaxBytes))
 	if err != nil {
 		op.Tries.Unknown++
 		return history.Unknown
@@ -170,14 +170,14 @@ func (c *client) try(ctx context.Context, op *history.Op, at int, r request, bod
 		r.received(resp.Header, data)
 	}
 	if r.lines != nil && resp.StatusCode == http.StatusOK {
-		return understandBatch(op, len(r.lines), data)
+		return parseBatchResponse(op, len(r.lines), data)
 	}
-	return understand(op, resp, data)
+	return parseResponse(op, resp, data)
 }
 
-// lost returns the outcome of an attempt without a response: Unsent if the connection could not
+// outcomeWithoutResponse returns the outcome of an attempt without a response: Unsent if the connection could not
 // be opened, otherwise Unknown.
-func (c *client) lost(op *history.Op, err error) string {
+func (c *client) outcomeWithoutResponse(op *history.Op, err error) string {
 	op.Answer.Code = err.Error()
 	var dial *net.OpError
 	if errors.As(err, &dial) && dial.Op == "dial" {
@@ -188,9 +188,9 @@ func (c *client) lost(op *history.Op, err error) string {
 	return history.Unknown
 }
 
-// understand parses a response into op and returns the outcome.
-func understand(op *history.Op, resp *http.Response, data []byte) string {
-	var s said
+// parseResponse parses a response into op and returns the outcome.
+func parseResponse(op *history.Op, resp *http.Response, data []byte) string {
+	var s responseBody
 	err := json.Unmarshal(data, &s)
 	a := &op.Answer
 	a.Status, a.Code = resp.StatusCode, s.Code
@@ -202,7 +202,7 @@ func understand(op *history.Op, resp *http.Response, data []byte) string {
 		op.Tries.Unknown++
 		return history.Unknown
 	case resp.StatusCode < 300:
-		s.into(a)
+		s.copyTo(a)
 		if slices.Contains([]string{history.Member, history.Rule, history.Escalation}, op.Kind) {
 			a.Conversation = "" // the id is that of a team or a rule
 		}
@@ -215,12 +215,12 @@ func understand(op *history.Op, resp *http.Response, data []byte) string {
 		op.Tries.Unknown++
 		return history.Unknown
 	default:
-		return history.Refused
+		return history.Rejected
 	}
 }
 
-func (s *said) into(a *history.Answer) {
-	c := &s.conversationSaid
+func (s *responseBody) copyTo(a *history.Response) {
+	c := &s.conversationBody
 	if s.Conversation != nil {
 		c = s.Conversation
 	}
@@ -242,10 +242,10 @@ func (s *said) into(a *history.Answer) {
 	}
 }
 
-// resolve looks up the outcome of op by its idempotency key. It records nothing if the key is
+// resolveByIdempotencyKey looks up the outcome of op by its idempotency key. It records nothing if the key is
 // pending or not found, because the request may still take effect.
-func (c *client) resolve(ctx context.Context, op *history.Op, at int, r request) {
-	ctx, cancel := context.WithTimeout(ctx, tryTimeout)
+func (c *client) resolveByIdempotencyKey(ctx context.Context, op *history.Op, at int, r request) {
+	ctx, cancel := context.WithTimeout(ctx, attemptTimeout)
 	defer cancel()
 	path := "/v1/operations/" + url.PathEscape(op.Actor)
 	if r.keyless {
@@ -264,7 +264,7 @@ func (c *client) resolve(ctx context.Context, op *history.Op, at int, r request)
 	var became struct {
 		Outcome string `json:"outcome"`
 	}
-	if json.NewDecoder(io.LimitReader(resp.Body, answerMaxBytes)).Decode(&became) != nil || resp.StatusCode != http.StatusOK {
+	if json.NewDecoder(io.LimitReader(resp.Body, responseMaxBytes)).Decode(&became) != nil || resp.StatusCode != http.StatusOK {
 		return
 	}
 	switch became.Outcome {

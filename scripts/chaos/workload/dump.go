@@ -17,35 +17,35 @@ import (
 // number of events is unchanged afterwards.
 func Dump(ctx context.Context, server string, c history.Config) (d history.Dump, err error) {
 	if c.Watching {
-		if d.Events, err = Events(ctx, server); err != nil {
+		if d.Events, err = ReadEvents(ctx, server); err != nil {
 			return d, err
 		}
 	}
-	if d.Decisions, err = list(ctx, server, "/v1/decisions"); err != nil {
+	if d.Decisions, err = listAll(ctx, server, "/v1/decisions"); err != nil {
 		return d, err
 	}
-	if d.Conversations, err = list(ctx, server, "/v1/conversations"); err != nil {
+	if d.Conversations, err = listAll(ctx, server, "/v1/conversations"); err != nil {
 		return d, err
 	}
-	if d.Agents, err = list(ctx, server, "/v1/agents"); err != nil {
+	if d.Agents, err = listAll(ctx, server, "/v1/agents"); err != nil {
 		return d, err
 	}
 	for _, t := range c.Teams {
-		rotation, err := get(ctx, server+"/v1/teams/"+t.ID+"/rotation")
+		rotation, err := getWithRetries(ctx, server+"/v1/teams/"+t.ID+"/rotation")
 		if err != nil {
 			return d, err
 		}
-		d.Teams = append(d.Teams, compact(rotation))
+		d.Teams = append(d.Teams, compactJSON(rotation))
 	}
 	return d, nil
 }
 
-// list reads all pages of a list endpoint and returns one line of JSON per item.
-func list(ctx context.Context, server, path string) ([][]byte, error) {
+// listAll reads all pages of a list endpoint and returns one line of JSON per item.
+func listAll(ctx context.Context, server, path string) ([][]byte, error) {
 	var lines [][]byte
 	token := ""
 	for {
-		data, err := get(ctx, server+path+"?limit=200"+token)
+		data, err := getWithRetries(ctx, server+path+"?limit=200"+token)
 		if err != nil {
 			return nil, err
 		}
@@ -57,7 +57,7 @@ func list(ctx context.Context, server, path string) ([][]byte, error) {
 			return nil, fmt.Errorf("read a page of %s: %w", path, err)
 		}
 		for _, item := range page.Items {
-			lines = append(lines, compact(item))
+			lines = append(lines, compactJSON(item))
 		}
 		if page.Next == "" {
 			return lines, nil
@@ -66,8 +66,8 @@ func list(ctx context.Context, server, path string) ([][]byte, error) {
 	}
 }
 
-// compact re-encodes JSON as a single line.
-func compact(data []byte) []byte {
+// compactJSON re-encodes JSON as a single line.
+func compactJSON(data []byte) []byte {
 	var v any
 	if json.Unmarshal(data, &v) != nil {
 		return data
@@ -76,16 +76,16 @@ func compact(data []byte) []byte {
 	return line
 }
 
-// A refusal is an error response that a retry would not change.
-type refusal struct{ text string }
+// A rejectionError is an error response that a retry would not change.
+type rejectionError struct{ text string }
 
-func (r *refusal) Error() string { return r.text }
+func (r *rejectionError) Error() string { return r.text }
 
-// get retries a GET request until it succeeds, is rejected, or ctx is done.
-func get(ctx context.Context, address string) ([]byte, error) {
+// getWithRetries retries a GET request until it succeeds, is rejected, or ctx is done.
+func getWithRetries(ctx context.Context, address string) ([]byte, error) {
 	for {
 		data, err := getOnce(ctx, address)
-		var refused *refusal
+		var refused *rejectionError
 		if err == nil || errors.As(err, &refused) {
 			return data, err
 		}
@@ -112,7 +112,7 @@ func getOnce(ctx context.Context, address string) ([]byte, error) {
 	data, err := io.ReadAll(io.LimitReader(resp.Body, 64<<20))
 	switch {
 	case err == nil && resp.StatusCode >= 400 && resp.StatusCode < 500 && resp.StatusCode != http.StatusTooManyRequests:
-		err = &refusal{fmt.Sprintf("GET %s: %s: %s", address, resp.Status, data)}
+		err = &rejectionError{fmt.Sprintf("GET %s: %s: %s", address, resp.Status, data)}
 	case err == nil && resp.StatusCode != http.StatusOK:
 		err = fmt.Errorf("GET %s: %s: %s", address, resp.Status, data)
 	}
@@ -123,18 +123,18 @@ func getOnce(ctx context.Context, address string) ([]byte, error) {
 // the node has caught up and the clients have stopped.
 const streamEnd = 3 * time.Second
 
-// Events reads the whole event history of a node. A node that loses contact with the cluster
-// closes its streams; Events then resumes after the last event.
-func Events(ctx context.Context, server string) ([][]byte, error) {
+// ReadEvents reads the whole event history of a node. A node that loses contact with the cluster
+// closes its streams; ReadEvents then resumes after the last event.
+func ReadEvents(ctx context.Context, server string) ([][]byte, error) {
 	var lines [][]byte
 	after := "0"
 	for {
 		stream, enough := context.WithCancel(ctx)
 		idle := time.AfterFunc(streamEnd, enough)
-		err := follow(stream, server, after, func(e history.Event, data []byte) bool {
+		err := readEventStream(stream, server, after, func(e history.Event, data []byte) bool {
 			idle.Reset(streamEnd)
 			after = e.ID
-			lines = append(lines, compact(data))
+			lines = append(lines, compactJSON(data))
 			return true
 		})
 		atEnd := stream.Err() != nil

@@ -20,9 +20,9 @@ import (
 const (
 	keyClients = 4 // per workload
 
-	// keyEvery is the interval at which each client runs two operations back to back. Bursts
+	// keyInterval is the interval at which each client runs two operations back to back. Bursts
 	// make operations race, and reads follow writes closely, at a low average rate.
-	keyEvery = 500 * time.Millisecond
+	keyInterval = 500 * time.Millisecond
 
 	// opsPerKey is how many operations a key gets before the workload moves to the next. It
 	// bounds the linearizability search, and keeps a list within the 200 characters of a name.
@@ -30,9 +30,9 @@ const (
 
 	registerValues = 5
 
-	// keyRetries is how long a write is retried. It is shorter than most faults, so that the
+	// keyRetryTimeout is how long a write is retried. It is shorter than most faults, so that the
 	// histories contain indeterminate writes as well as retried ones.
-	keyRetries = tryTimeout + time.Second
+	keyRetryTimeout = attemptTimeout + time.Second
 )
 
 // A keyspace is the shared state of the register or the list-append workload.
@@ -51,8 +51,8 @@ func newKeyspaces() []*keyspace {
 	}
 }
 
-// act performs a random operation on the current key.
-func (s *keyspace) act(c *client) {
+// performRandomOp performs a random operation on the current key.
+func (s *keyspace) performRandomOp(c *client) {
 	n := int(s.invoked.Add(1) - 1)
 	op := history.KeyOp{Kind: s.kinds[c.random.IntN(len(s.kinds))], Key: n / opsPerKey}
 	switch op.Kind {
@@ -73,14 +73,14 @@ func (s *keyspace) act(c *client) {
 func (s *keyspace) perform(c *client, op history.KeyOp, n int) string {
 	op.Client, op.BeginUs = c.number, c.load.o.Clock()
 	last := &history.Op{Actor: fmt.Sprintf("system:%s-%d", s.name, n)}
-	op.Outcome = exchangeKey(c, &op, last, fmt.Sprintf("/v1/contacts/%s-%d", s.name, op.Key))
+	op.Outcome = sendKeyOp(c, &op, last, fmt.Sprintf("/v1/contacts/%s-%d", s.name, op.Key))
 	op.EndUs, op.Node, op.Code = c.load.o.Clock(), last.Answer.Node, last.Answer.Code
-	c.load.o.Record.KeyOp(op)
+	c.load.o.Record.AppendKeyOp(op)
 	return op.Outcome
 }
 
-// exchangeKey sends the requests of op and returns its outcome. last receives the last response.
-func exchangeKey(c *client, op *history.KeyOp, last *history.Op, path string) string {
+// sendKeyOp sends the requests of op and returns its outcome. last receives the last response.
+func sendKeyOp(c *client, op *history.KeyOp, last *history.Op, path string) string {
 	write := request{method: http.MethodPut, path: path}
 	values := []int{op.Value}
 	if op.Kind != history.RegisterWrite {
@@ -88,19 +88,19 @@ func exchangeKey(c *client, op *history.KeyOp, last *history.Op, path string) st
 		switch {
 		case !ok:
 			return history.Unsent // nothing was written, however the read ended
-		case !op.Writes():
+		case !op.IsWrite():
 			op.Read = current
 			return history.OK
 		case op.Kind == history.ListAppend:
 			values = append(current, op.Value)
 		case !slices.Equal(current, []int{op.Expect}):
 			last.Answer.Code = "value_mismatch"
-			return history.Refused
+			return history.Rejected
 		}
 		write.header = precondition
 	}
 	write.body = map[string]string{"name": strings.Trim(fmt.Sprint(values), "[]")}
-	c.retry(last, write, keyRetries)
+	c.retry(last, write, keyRetryTimeout)
 	return last.Outcome
 }
 
@@ -108,7 +108,7 @@ func exchangeKey(c *client, op *history.KeyOp, last *history.Op, path string) st
 // header that makes a write fail if the key has changed since.
 func readKey(c *client, last *history.Op, path string) (values []int, precondition http.Header, ok bool) {
 	var contact struct{ Name string }
-	outcome := c.try(c.timeout, last, c.home(), request{method: http.MethodGet, path: path, received: func(header http.Header, body []byte) {
+	outcome := c.sendOnce(c.timeout, last, c.pickFirstNode(), request{method: http.MethodGet, path: path, received: func(header http.Header, body []byte) {
 		precondition = http.Header{"If-Match": {header.Get("ETag")}}
 		_ = json.Unmarshal(body, &contact) // try reports a body that is not JSON
 	}}, nil)
@@ -127,8 +127,8 @@ func readKey(c *client, last *history.Op, path string) (values []int, preconditi
 }
 
 // ReadKeys reads every register and list a final time, so that the checkers also notice the
-// loss of a key's last writes. Call it after Work has returned and the cluster has recovered.
-func (l *Load) ReadKeys(ctx context.Context) error {
+// loss of a key's last writes. Call it after Run has returned and the cluster has recovered.
+func (l *Workload) ReadKeys(ctx context.Context) error {
 	var clients sync.WaitGroup
 	for _, s := range l.keyspaces {
 		for i := range keyClients {

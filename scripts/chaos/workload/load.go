@@ -12,65 +12,65 @@ import (
 	"github.com/rondohq/rondo/scripts/chaos/history"
 )
 
-// Options configure a Load.
+// Options configure a Workload.
 type Options struct {
-	Servers []string // base URLs
-	Names   []string // node names, in the order of Servers
-	Seed    uint64
-	Writers int
-	Readers int
-	Rate    int // maximum operations per second of all clients together; 0 for unlimited
-	Config  history.Config
-	Clock   func() int64 // microseconds since the run began; safe for concurrent use
-	Record  Recorder
-	Places  []Place // client locations, assigned round robin; if empty, all servers are local
+	Servers   []string // base URLs
+	Names     []string // node names, in the order of Servers
+	Seed      uint64
+	Writers   int
+	Readers   int
+	Rate      int // maximum operations per second of all clients together; 0 for unlimited
+	Config    history.Config
+	Clock     func() int64 // microseconds since the run began; safe for concurrent use
+	Record    Recorder
+	Locations []ClientLocation // client locations, assigned round robin; if empty, all servers are local
 }
 
 // A Recorder receives completed operations. Its methods are called concurrently.
 type Recorder interface {
-	Op(history.Op)
-	KeyOp(history.KeyOp)
+	AppendOp(history.Op)
+	AppendKeyOp(history.KeyOp)
 }
 
-// A Place is a location of clients.
-type Place struct {
+// A ClientLocation is a location of clients.
+type ClientLocation struct {
 	Dial func(ctx context.Context, network, address string) (net.Conn, error)
 	Near []int // indexes of the local servers, which get most requests
 }
 
-// A Load is the set of clients of one run. It is safe for concurrent use.
-type Load struct {
-	o         Options
-	callers   []*http.Client // one for each place
-	world     *world
-	keyspaces []*keyspace
-	tally     tally
-	next      sync.Mutex
-	count     int
+// A Workload is the set of clients of one run. It is safe for concurrent use.
+type Workload struct {
+	o           Options
+	httpClients []*http.Client // one for each place
+	state       *sharedState
+	keyspaces   []*keyspace
+	tally       progressCounter
+	next        sync.Mutex
+	count       int
 }
 
-// tryTimeout limits one attempt, and opTimeout an operation with all its retries. opTimeout is
+// attemptTimeout limits one attempt, and opTimeout an operation with all its retries. opTimeout is
 // longer than any fault, so few operations end with an unknown outcome.
 const (
-	tryTimeout = 2 * time.Second
-	opTimeout  = 90 * time.Second
+	attemptTimeout = 2 * time.Second
+	opTimeout      = 90 * time.Second
 )
 
-// New returns a Load. Call Work to start its clients.
-func New(o Options) *Load {
-	if len(o.Places) == 0 {
-		all := Place{Dial: (&net.Dialer{Timeout: time.Second}).DialContext}
+// New returns a Workload. Call Run to start its clients.
+func New(o Options) *Workload {
+	if len(o.Locations) == 0 {
+		all := ClientLocation{Dial: (&net.Dialer{Timeout: time.Second}).DialContext}
 		for at := range o.Servers {
 			all.Near = append(all.Near, at)
 		}
-		o.Places = []Place{all}
+		o.Locations = []ClientLocation{all}
 	}
-	l := &Load{o: o, world: newWorld(o.Config)}
+	l := &Workload{o: o, state: newSharedState(o.Config)}
 	if o.Config.Contacts {
 		l.keyspaces = newKeyspaces()
 	}
-	for _, place := range o.Places {
-		l.callers = append(l.callers, &http.Client{Transport: &http.Transport{
+	for _, place := range o.Locations {
+		l.httpClients = append(l.httpClients, &http.Client{Transport: &http.Transport{
 			DialContext:         place.Dial,
 			MaxIdleConnsPerHost: o.Writers + o.Readers,
 			DisableCompression:  true,
@@ -79,9 +79,9 @@ func New(o Options) *Load {
 	return l
 }
 
-// Work runs all clients until ctx is done. Operations in flight then continue until they
+// Run runs all clients until ctx is done. Operations in flight then continue until they
 // complete or timeout is done. Work returns when all clients have stopped.
-func (l *Load) Work(ctx, timeout context.Context) {
+func (l *Workload) Run(ctx, timeout context.Context) {
 	var clients sync.WaitGroup
 	every := time.Duration(0)
 	if l.o.Rate > 0 {
@@ -90,41 +90,41 @@ func (l *Load) Work(ctx, timeout context.Context) {
 	for i := range l.o.Writers + l.o.Readers {
 		clients.Go(func() {
 			c := l.newClient(timeout, i, 0)
-			act := writeOne
+			act := performRandomWrite
 			if i >= l.o.Writers {
-				act = readOne
+				act = readConversation
 			}
-			pace(ctx, every, func() { act(c) })
+			runAtInterval(ctx, every, func() { act(c) })
 		})
 	}
 	for _, s := range l.keyspaces {
 		for i := range keyClients {
 			clients.Go(func() {
 				c := l.newClient(timeout, i, s.stream)
-				pace(ctx, keyEvery, func() {
-					s.act(c)
-					s.act(c)
+				runAtInterval(ctx, keyInterval, func() {
+					s.performRandomOp(c)
+					s.performRandomOp(c)
 				})
 			})
 		}
 	}
 	clients.Wait()
-	for _, caller := range l.callers {
+	for _, caller := range l.httpClients {
 		caller.CloseIdleConnections()
 	}
 }
 
 // newClient returns client number of a workload. stream separates the random sequences of
 // the workloads.
-func (l *Load) newClient(timeout context.Context, number int, stream uint64) *client {
-	at := number % len(l.callers)
-	return &client{load: l, number: number, http: l.callers[at], near: l.o.Places[at].Near, timeout: timeout,
-		random: rand.New(rand.NewPCG(l.o.Seed, stream<<32|uint64(number))), silent: make([]time.Time, len(l.o.Servers))}
+func (l *Workload) newClient(timeout context.Context, number int, stream uint64) *client {
+	at := number % len(l.httpClients)
+	return &client{load: l, number: number, http: l.httpClients[at], near: l.o.Locations[at].Near, timeout: timeout,
+		random: rand.New(rand.NewPCG(l.o.Seed, stream<<32|uint64(number))), avoidUntil: make([]time.Time, len(l.o.Servers))}
 }
 
-// pace calls act once per interval until ctx is done. After a delay it does not burst to catch
+// runAtInterval calls act once per interval until ctx is done. After a delay it does not burst to catch
 // up.
-func pace(ctx context.Context, every time.Duration, act func()) {
+func runAtInterval(ctx context.Context, every time.Duration, act func()) {
 	next := time.Now()
 	for ctx.Err() == nil {
 		act()
@@ -139,8 +139,8 @@ func pace(ctx context.Context, every time.Duration, act func()) {
 	}
 }
 
-// begin invokes a new operation.
-func (l *Load) begin(client int, kind string, s history.Subject) *history.Op {
+// beginOp invokes a new operation.
+func (l *Workload) beginOp(client int, kind string, s history.OpArguments) *history.Op {
 	l.next.Lock()
 	l.count++
 	n := l.count
@@ -148,18 +148,18 @@ func (l *Load) begin(client int, kind string, s history.Subject) *history.Op {
 	return &history.Op{N: n, Client: client, Kind: kind, Actor: fmt.Sprintf("system:op-%d", n), Subject: s, BeginUs: l.o.Clock()}
 }
 
-// end records a completed operation.
-func (l *Load) end(op *history.Op) {
+// endOp records a completed operation.
+func (l *Workload) endOp(op *history.Op) {
 	op.EndUs = l.o.Clock()
 	l.tally.add(op)
-	l.o.Record.Op(*op)
+	l.o.Record.AppendOp(*op)
 }
 
-// Count returns the progress so far.
-func (l *Load) Count() Count { return l.tally.now() }
+// Progress returns the progress so far.
+func (l *Workload) Progress() Progress { return l.tally.snapshot() }
 
-// A Count is the progress of a Load.
-type Count struct {
+// A Progress is the progress of a Workload.
+type Progress struct {
 	Ended   int
 	Acked   int   // acknowledged writes
 	Unknown int   // attempts with an unknown outcome
@@ -167,19 +167,19 @@ type Count struct {
 	GapUs   int64 // the longest time between two acknowledgements
 }
 
-type tally struct {
+type progressCounter struct {
 	mu  sync.Mutex
-	sum Count
+	sum Progress
 }
 
-func (t *tally) add(op *history.Op) {
+func (t *progressCounter) add(op *history.Op) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if op.Outcome != history.Unsent {
 		t.sum.Ended++
 	}
 	t.sum.Unknown += op.Tries.Unknown
-	if op.Writes() && op.Outcome == history.OK {
+	if op.IsWrite() && op.Outcome == history.OK {
 		t.sum.Acked++
 		if t.sum.AckedUs > 0 {
 			t.sum.GapUs = max(t.sum.GapUs, op.EndUs-t.sum.AckedUs)
@@ -188,7 +188,7 @@ func (t *tally) add(op *history.Op) {
 	}
 }
 
-func (t *tally) now() Count {
+func (t *progressCounter) snapshot() Progress {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	return t.sum

@@ -14,9 +14,9 @@ import (
 // ManualInbox is the inbox without a rotation: its conversations are claimed.
 const ManualInbox = "manual"
 
-// A world is the state that clients share: conversations to contend for, and agents. Invariant:
+// A sharedState is the state that clients share: conversations to contend for, and agents. Invariant:
 // only one client at a time changes an agent's status or membership.
-type world struct {
+type sharedState struct {
 	mu       sync.Mutex
 	agents   []*agent
 	desk     string   // team id; see team.go
@@ -35,13 +35,13 @@ type agent struct {
 }
 
 // A pool holds up to poolSize items. When it is full, a new item replaces a random one.
-type pool struct{ items []pooled }
+type pool struct{ items []poolItem }
 
-type pooled struct{ id, inbox string }
+type poolItem struct{ id, inbox string }
 
 const poolSize = 512
 
-func (p *pool) put(item pooled, random *rand.Rand) {
+func (p *pool) put(item poolItem, random *rand.Rand) {
 	if len(p.items) < poolSize {
 		p.items = append(p.items, item)
 		return
@@ -49,7 +49,7 @@ func (p *pool) put(item pooled, random *rand.Rand) {
 	p.items[random.IntN(poolSize)] = item
 }
 
-func (p *pool) pick(random *rand.Rand, take bool) (item pooled, ok bool) {
+func (p *pool) pick(random *rand.Rand, take bool) (item poolItem, ok bool) {
 	if len(p.items) == 0 {
 		return item, false
 	}
@@ -62,8 +62,8 @@ func (p *pool) pick(random *rand.Rand, take bool) (item pooled, ok bool) {
 	return item, true
 }
 
-func newWorld(c history.Config) *world {
-	w := &world{}
+func newSharedState(c history.Config) *sharedState {
+	w := &sharedState{}
 	known := map[string]bool{}
 	for _, t := range c.Teams {
 		w.inboxes = append(w.inboxes, t.Inboxes...)
@@ -85,29 +85,29 @@ func newWorld(c history.Config) *world {
 	return w
 }
 
-// mix is the distribution of write operations, in cumulative per cent.
-var mix = []struct {
+// writeMix is the distribution of write operations, in cumulative per cent.
+var writeMix = []struct {
 	until int
 	act   func(*client)
 }{
 	{2, sendBatch},
-	{34, openOne},
-	{49, receiveOne},
-	{72, closeOne},
-	{79, claimOne},
-	{83, assignOne},
-	{87, requeueOne},
+	{34, openConversation},
+	{49, receiveMessage},
+	{72, closeConversation},
+	{79, claimConversation},
+	{83, assignConversation},
+	{87, requeueConversation},
 	{91, changePresence},
-	{96, answerOffer},
+	{96, respondToOffer},
 	{98, changeMember},
 	{99, changeRule},
 	{100, changeEscalations},
 }
 
-// writeOne performs a random write.
-func writeOne(c *client) {
+// performRandomWrite performs a random write.
+func performRandomWrite(c *client) {
 	dice := c.random.IntN(100)
-	for _, m := range mix {
+	for _, m := range writeMix {
 		if dice < m.until {
 			m.act(c)
 			return
@@ -115,61 +115,61 @@ func writeOne(c *client) {
 	}
 }
 
-// again resends one successful request in 20, to test idempotency.
-func again(c *client, first *history.Op, r request) {
+// maybeResend resends one successful request in 20, to test idempotency.
+func maybeResend(c *client, first *history.Op, r request) {
 	if first.Outcome != history.OK || c.random.IntN(20) != 0 {
 		return
 	}
 	op := *first
-	op.BeginUs, op.Outcome, op.Answer, op.Tries = c.load.o.Clock(), "", history.Answer{}, history.Tries{Again: first.N}
+	op.BeginUs, op.Outcome, op.Answer, op.Tries = c.load.o.Clock(), "", history.Response{}, history.Attempts{Again: first.N}
 	c.perform(&op, r)
 }
 
-func (c *client) pick(p *pool, take bool) (pooled, bool) {
-	c.load.world.mu.Lock()
-	defer c.load.world.mu.Unlock()
+func (c *client) pick(p *pool, take bool) (poolItem, bool) {
+	c.load.state.mu.Lock()
+	defer c.load.state.mu.Unlock()
 	return p.pick(c.random, take)
 }
 
-func (c *client) put(p *pool, item pooled) {
-	c.load.world.mu.Lock()
-	defer c.load.world.mu.Unlock()
+func (c *client) put(p *pool, item poolItem) {
+	c.load.state.mu.Lock()
+	defer c.load.state.mu.Unlock()
 	p.put(item, c.random)
 }
 
-func (c *client) opened(op *history.Op) {
+func (c *client) trackOpened(op *history.Op) {
 	if op.Outcome != history.OK || op.Answer.Conversation == "" {
 		return
 	}
-	item := pooled{op.Answer.Conversation, op.Subject.Inbox}
-	c.put(&c.load.world.open, item)
+	item := poolItem{op.Answer.Conversation, op.Subject.Inbox}
+	c.put(&c.load.state.open, item)
 	if item.inbox == ManualInbox {
-		c.put(&c.load.world.unowned, item)
+		c.put(&c.load.state.unowned, item)
 	}
 }
 
-func openOne(c *client) {
-	inboxes := c.load.world.inboxes
-	s := history.Subject{Inbox: inboxes[c.random.IntN(len(inboxes))]}
-	op := c.load.begin(c.number, history.Open, s)
+func openConversation(c *client) {
+	inboxes := c.load.state.inboxes
+	s := history.OpArguments{Inbox: inboxes[c.random.IntN(len(inboxes))]}
+	op := c.load.beginOp(c.number, history.Open, s)
 	op.Subject.Conversation = fmt.Sprintf("c%d", op.N)
 	op.Subject.Contact = fmt.Sprintf("+1%d", op.N)
 	r := request{method: http.MethodPost, path: "/v1/conversations", body: map[string]any{
 		"id": op.Subject.Conversation, "inbox": s.Inbox, "direction": "inbound", "from": map[string]string{"address": op.Subject.Contact}}}
 	c.perform(op, r)
-	c.opened(op)
-	again(c, op, r)
+	c.trackOpened(op)
+	maybeResend(c, op, r)
 }
 
-func receiveOne(c *client) {
-	inboxes := c.load.world.inboxes
-	s := history.Subject{Inbox: inboxes[c.random.IntN(len(inboxes))]}
+func receiveMessage(c *client) {
+	inboxes := c.load.state.inboxes
+	s := history.OpArguments{Inbox: inboxes[c.random.IntN(len(inboxes))]}
 	if c.random.IntN(4) == 0 {
-		if known, ok := c.pick(&c.load.world.contacts, false); ok {
+		if known, ok := c.pick(&c.load.state.contacts, false); ok {
 			s.Contact, s.Inbox = known.id, known.inbox
 		}
 	}
-	op := c.load.begin(c.number, history.Message, s)
+	op := c.load.beginOp(c.number, history.Message, s)
 	op.Subject.Message = fmt.Sprintf("m%d", op.N)
 	if s.Contact == "" {
 		op.Subject.Contact = fmt.Sprintf("+2%d", op.N)
@@ -177,21 +177,21 @@ func receiveOne(c *client) {
 	r := request{method: http.MethodPost, path: "/v1/inboxes/" + s.Inbox + "/messages", keyless: true, body: map[string]any{
 		"id": op.Subject.Message, "direction": "inbound", "from": map[string]string{"address": op.Subject.Contact}}}
 	c.perform(op, r)
-	c.opened(op)
+	c.trackOpened(op)
 	if s.Contact == "" {
-		c.put(&c.load.world.contacts, pooled{op.Subject.Contact, s.Inbox})
+		c.put(&c.load.state.contacts, poolItem{op.Subject.Contact, s.Inbox})
 	}
-	again(c, op, r)
+	maybeResend(c, op, r)
 }
 
-// about performs an operation on a conversation from p, or opens one if p is empty.
-func about(c *client, p *pool, take bool, kind, agent string) {
+// actOnPooledConversation performs an operation on a conversation from p, or opens one if p is empty.
+func actOnPooledConversation(c *client, p *pool, take bool, kind, agent string) {
 	item, ok := c.pick(p, take)
 	if !ok {
-		openOne(c)
+		openConversation(c)
 		return
 	}
-	op := c.load.begin(c.number, kind, history.Subject{Conversation: item.id, Inbox: item.inbox, Agent: agent})
+	op := c.load.beginOp(c.number, kind, history.OpArguments{Conversation: item.id, Inbox: item.inbox, Agent: agent})
 	r := request{method: http.MethodPost, path: "/v1/conversations/" + url.PathEscape(item.id) + "/" + kind}
 	switch kind {
 	case history.Assign:
@@ -203,28 +203,34 @@ func about(c *client, p *pool, take bool, kind, agent string) {
 		r.body = map[string]string{}
 	}
 	c.perform(op, r)
-	again(c, op, r)
+	maybeResend(c, op, r)
 }
 
-func (c *client) someone() string {
-	agents := c.load.world.agents
+func (c *client) randomAgent() string {
+	agents := c.load.state.agents
 	return agents[c.random.IntN(len(agents))].id
 }
 
-func closeOne(c *client)   { about(c, &c.load.world.open, true, history.Close, "") }
-func assignOne(c *client)  { about(c, &c.load.world.open, false, history.Assign, c.someone()) }
-func requeueOne(c *client) { about(c, &c.load.world.open, false, history.Requeue, "") }
+func closeConversation(c *client) {
+	actOnPooledConversation(c, &c.load.state.open, true, history.Close, "")
+}
+func assignConversation(c *client) {
+	actOnPooledConversation(c, &c.load.state.open, false, history.Assign, c.randomAgent())
+}
+func requeueConversation(c *client) {
+	actOnPooledConversation(c, &c.load.state.open, false, history.Requeue, "")
+}
 
-// claimOne leaves the conversation in the pool half the time, so that claims contend.
-func claimOne(c *client) {
-	about(c, &c.load.world.unowned, c.random.IntN(2) == 0, history.Claim, c.someone())
+// claimConversation leaves the conversation in the pool half the time, so that claims contend.
+func claimConversation(c *client) {
+	actOnPooledConversation(c, &c.load.state.unowned, c.random.IntN(2) == 0, history.Claim, c.randomAgent())
 }
 
 // statuses is the distribution of presence changes.
 var statuses = []string{"available", "available", "available", "available", "away", "away", "in_break", "unavailable"}
 
 func changePresence(c *client) {
-	a := c.load.world.agents[c.random.IntN(len(c.load.world.agents))]
+	a := c.load.state.agents[c.random.IntN(len(c.load.state.agents))]
 	if !a.mu.TryLock() {
 		return
 	}
@@ -233,7 +239,7 @@ func changePresence(c *client) {
 	if a.lost || status == a.status {
 		return
 	}
-	op := c.load.begin(c.number, history.Presence, history.Subject{Agent: a.id, Status: status})
+	op := c.load.beginOp(c.number, history.Presence, history.OpArguments{Agent: a.id, Status: status})
 	c.perform(op, request{method: http.MethodPut, path: "/v1/agents/" + a.id + "/presence", body: map[string]string{"status": status}})
 	switch op.Outcome {
 	case history.OK:
@@ -243,9 +249,9 @@ func changePresence(c *client) {
 	}
 }
 
-// readOne reads a conversation from one node, without retries.
-func readOne(c *client) {
-	item, ok := c.pick(&c.load.world.open, false)
+// readConversation reads a conversation from one node, without retries.
+func readConversation(c *client) {
+	item, ok := c.pick(&c.load.state.open, false)
 	if !ok {
 		return
 	}
@@ -253,9 +259,9 @@ func readOne(c *client) {
 	if c.random.IntN(3) == 0 {
 		kind, path = history.Stale, path+"?consistency=stale"
 	}
-	op := c.load.begin(c.number, kind, history.Subject{Conversation: item.id})
-	ctx, cancel := context.WithTimeout(c.timeout, tryTimeout)
+	op := c.load.beginOp(c.number, kind, history.OpArguments{Conversation: item.id})
+	ctx, cancel := context.WithTimeout(c.timeout, attemptTimeout)
 	defer cancel()
-	op.Outcome = c.try(ctx, op, c.home(), request{method: http.MethodGet, path: path}, nil)
-	c.load.end(op)
+	op.Outcome = c.sendOnce(ctx, op, c.pickFirstNode(), request{method: http.MethodGet, path: path}, nil)
+	c.load.endOp(op)
 }

@@ -28,15 +28,15 @@ var Escalations = [][]map[string]any{
 	{{"when": "no_acceptance", "after_seconds": 6, "do": "priority", "priority": 2}},
 }
 
-// answerOffer accepts an open offer, or declines it one time in four. Another client may respond
+// respondToOffer accepts an open offer, or declines it one time in four. Another client may respond
 // first, or the offer may expire.
-func answerOffer(c *client) {
-	team := c.load.world.desk
+func respondToOffer(c *client) {
+	team := c.load.state.desk
 	var list struct {
 		Items []struct{ ID, Agent, Conversation string }
 	}
-	if !c.look("/v1/offers?limit=20&team="+team, &list) || len(list.Items) == 0 {
-		openOne(c)
+	if !c.getUnrecorded("/v1/offers?limit=20&team="+team, &list) || len(list.Items) == 0 {
+		openConversation(c)
 		return
 	}
 	offer := list.Items[c.random.IntN(len(list.Items))]
@@ -44,28 +44,28 @@ func answerOffer(c *client) {
 	if c.random.IntN(4) == 0 {
 		verb = "decline"
 	}
-	op := c.load.begin(c.number, history.Offer, history.Subject{Conversation: offer.Conversation, Agent: offer.Agent, Status: verb})
+	op := c.load.beginOp(c.number, history.Offer, history.OpArguments{Conversation: offer.Conversation, Agent: offer.Agent, Status: verb})
 	r := request{method: http.MethodPost, path: "/v1/offers/" + url.PathEscape(offer.ID) + "/" + verb, body: map[string]string{}}
 	c.perform(op, r)
-	again(c, op, r)
+	maybeResend(c, op, r)
 }
 
-// look sends a GET request that is not recorded in the history, and reports whether it
+// getUnrecorded sends a GET request that is not recorded in the history, and reports whether it
 // succeeded.
-func (c *client) look(path string, into any) bool {
-	ctx, cancel := context.WithTimeout(c.timeout, tryTimeout)
+func (c *client) getUnrecorded(path string, into any) bool {
+	ctx, cancel := context.WithTimeout(c.timeout, attemptTimeout)
 	defer cancel()
-	at := c.home()
+	at := c.pickFirstNode()
 	data, err := getOnce(ctx, c.load.o.Servers[at]+path)
 	if err != nil {
-		c.waited(ctx, at)
+		c.avoidIfTimedOut(ctx, at)
 	}
 	return err == nil && json.Unmarshal(data, into) == nil
 }
 
 // changeMember removes an agent from the desk, or adds them back.
 func changeMember(c *client) {
-	members := c.load.world.members
+	members := c.load.state.members
 	m := members[c.random.IntN(len(members))]
 	if !m.mu.TryLock() {
 		return
@@ -74,12 +74,12 @@ func changeMember(c *client) {
 	if m.lost {
 		return
 	}
-	r := request{method: http.MethodDelete, path: "/v1/teams/" + c.load.world.desk + "/members/" + m.id, body: map[string]string{}}
+	r := request{method: http.MethodDelete, path: "/v1/teams/" + c.load.state.desk + "/members/" + m.id, body: map[string]string{}}
 	next := history.Out
 	if m.status == history.Out {
 		r.method, next = http.MethodPut, history.In
 	}
-	op := c.load.begin(c.number, history.Member, history.Subject{Agent: m.id, Status: next})
+	op := c.load.beginOp(c.number, history.Member, history.OpArguments{Agent: m.id, Status: next})
 	c.perform(op, r)
 	switch op.Outcome {
 	case history.OK:
@@ -92,20 +92,20 @@ func changeMember(c *client) {
 // changeRule pauses or resumes the desk's rule.
 func changeRule(c *client) {
 	verb := []string{"pause", "resume"}[c.random.IntN(2)]
-	op := c.load.begin(c.number, history.Rule, history.Subject{Status: verb})
+	op := c.load.beginOp(c.number, history.Rule, history.OpArguments{Status: verb})
 	c.perform(op, request{method: http.MethodPost, path: "/v1/rules/" + TeamRule + "/" + verb, body: map[string]string{}})
 }
 
-// Rest turns off offers and escalations at the desk, and waits until no offer is open. After
+// QuiesceOffers turns off offers and escalations at the desk, and waits until no offer is open. After
 // that, timers no longer change the state.
-func Rest(ctx context.Context, server string, c history.Config) error {
+func QuiesceOffers(ctx context.Context, server string, c history.Config) error {
 	at := slices.IndexFunc(c.Teams, func(t history.Team) bool { return t.Changes })
 	if at < 0 {
 		return nil
 	}
 	for {
 		var list struct{ Items []struct{ State string } }
-		err := settle(ctx, server+"/v1/teams/"+c.Teams[at].ID)
+		err := tryQuiesceOffers(ctx, server+"/v1/teams/"+c.Teams[at].ID)
 		if err == nil {
 			var data []byte
 			if data, err = getOnce(ctx, server+"/v1/offers?team="+c.Teams[at].ID); err == nil {
@@ -123,7 +123,7 @@ func Rest(ctx context.Context, server string, c history.Config) error {
 	}
 }
 
-func settle(ctx context.Context, team string) error {
+func tryQuiesceOffers(ctx context.Context, team string) error {
 	req, err := http.NewRequestWithContext(ctx, http.MethodPatch, team, strings.NewReader(`{"escalations":null,"rotation":{"offer_seconds":0}}`))
 	if err != nil {
 		return err
@@ -142,7 +142,7 @@ func settle(ctx context.Context, team string) error {
 }
 
 func changeEscalations(c *client) {
-	op := c.load.begin(c.number, history.Escalation, history.Subject{})
-	c.perform(op, request{method: http.MethodPatch, path: "/v1/teams/" + c.load.world.desk, body: map[string]any{
+	op := c.load.beginOp(c.number, history.Escalation, history.OpArguments{})
+	c.perform(op, request{method: http.MethodPatch, path: "/v1/teams/" + c.load.state.desk, body: map[string]any{
 		"escalations": Escalations[c.random.IntN(len(Escalations))]}})
 }

@@ -14,14 +14,14 @@ import (
 	"github.com/rondohq/rondo/scripts/chaos/history"
 )
 
-// Watch follows the event stream of a node from the oldest event until ctx is done, and calls
+// WatchEvents follows the event stream of a node from the oldest event until ctx is done, and calls
 // see for each event. After a disconnect it resumes from the last event.
-func Watch(ctx context.Context, server string, see func(history.Event, []byte)) {
+func WatchEvents(ctx context.Context, server string, onEvent func(history.Event, []byte)) {
 	after := "0"
 	for ctx.Err() == nil {
-		_ = follow(ctx, server, after, func(e history.Event, data []byte) bool {
+		_ = readEventStream(ctx, server, after, func(e history.Event, data []byte) bool {
 			after = e.ID
-			see(e, data)
+			onEvent(e, data)
 			return true
 		})
 		select {
@@ -31,11 +31,11 @@ func Watch(ctx context.Context, server string, see func(history.Event, []byte)) 
 	}
 }
 
-// silence is how long a stream may send nothing, not even a heartbeat, before it is closed.
-const silence = 20 * time.Second
+// streamIdleTimeout is how long a stream may send nothing, not even a heartbeat, before it is closed.
+const streamIdleTimeout = 20 * time.Second
 
-// follow reads one event stream connection. It skips messages that carry only a position.
-func follow(ctx context.Context, server, after string, see func(history.Event, []byte) bool) error {
+// readEventStream reads one event stream connection. It skips messages that carry only a position.
+func readEventStream(ctx context.Context, server, after string, onEvent func(history.Event, []byte) bool) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, server+"/v1/events?after="+url.QueryEscape(after), nil)
@@ -43,9 +43,9 @@ func follow(ctx context.Context, server, after string, see func(history.Event, [
 		return err
 	}
 	req.Header.Set("Accept", "text/event-stream")
-	watchdog := time.AfterFunc(silence, cancel)
+	watchdog := time.AfterFunc(streamIdleTimeout, cancel)
 	defer watchdog.Stop()
-	resp, err := streams.Do(req)
+	resp, err := streamClient.Do(req)
 	if err != nil {
 		return err
 	}
@@ -61,7 +61,7 @@ func follow(ctx context.Context, server, after string, see func(history.Event, [
 		if err != nil {
 			return err
 		}
-		watchdog.Reset(silence)
+		watchdog.Reset(streamIdleTimeout)
 		name, value, _ := bytes.Cut(bytes.TrimRight(line, "\r\n"), []byte(":"))
 		value = bytes.TrimPrefix(value, []byte(" "))
 		switch string(name) {
@@ -73,7 +73,7 @@ func follow(ctx context.Context, server, after string, see func(history.Event, [
 			data = append(data, value...)
 		case "":
 			if len(line) <= 2 && len(data) > 0 {
-				if !see(history.Event{ID: id, Sum: sum(data), Reset: kind == "reset"}, data) {
+				if !onEvent(history.Event{ID: id, Sum: checksum(data), Reset: kind == "reset"}, data) {
 					return io.EOF
 				}
 			}
@@ -84,11 +84,11 @@ func follow(ctx context.Context, server, after string, see func(history.Event, [
 	}
 }
 
-func sum(data []byte) uint64 {
+func checksum(data []byte) uint64 {
 	h := fnv.New64a()
 	_, _ = h.Write(data)
 	return h.Sum64()
 }
 
-// streams has no timeout; follow uses an idle watchdog instead.
-var streams = &http.Client{Transport: &http.Transport{DisableCompression: true}}
+// streamClient has no timeout; follow uses an idle watchdog instead.
+var streamClient = &http.Client{Transport: &http.Transport{DisableCompression: true}}

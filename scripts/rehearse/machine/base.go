@@ -15,9 +15,9 @@ const baseRecipe = "debian-stable-2"
 // basePackages are installed on top of a minimal Debian.
 const basePackages = "systemd,systemd-sysv,dbus,sudo,ca-certificates"
 
-// base returns the path of a Debian root file system that all machines share read-only. It
+// baseRootFS returns the path of a Debian root file system that all machines share read-only. It
 // is built once from the host's apt mirror and kept in the user's cache directory.
-func base() (string, error) {
+func baseRootFS() (string, error) {
 	cache, err := os.UserCacheDir()
 	if err != nil {
 		cache = os.TempDir()
@@ -26,7 +26,7 @@ func base() (string, error) {
 	if _, err := os.Stat(kept); err == nil {
 		return kept, nil
 	}
-	mirror, err := mirror()
+	mirror, err := debianMirror()
 	if err != nil {
 		return "", err
 	}
@@ -38,7 +38,7 @@ func base() (string, error) {
 		return "", err
 	}
 	defer os.RemoveAll(fresh)
-	if err := command("mmdebstrap", "--quiet", "--mode=root", "--variant=minbase", "--include="+basePackages,
+	if err := runCommand("mmdebstrap", "--quiet", "--mode=root", "--variant=minbase", "--include="+basePackages,
 		"--dpkgopt=force-unsafe-io", "--aptopt=Acquire::Check-Valid-Until false",
 		"--customize-hook=chroot \"$1\" useradd --create-home --shell /bin/bash --groups sudo,adm "+operator,
 		"--customize-hook=echo '"+operator+" ALL=(ALL) NOPASSWD: ALL' >\"$1/etc/sudoers.d/"+operator+"\"",
@@ -55,8 +55,8 @@ func base() (string, error) {
 	return kept, nil
 }
 
-// mirror returns the URL of the Debian mirror that the host's apt uses.
-func mirror() (string, error) {
+// debianMirror returns the URL of the Debian mirror that the host's apt uses.
+func debianMirror() (string, error) {
 	out, err := exec.Command("apt-get", "indextargets", "--format", "$(REPO_URI)", "Created-By: Packages", "Origin: Debian").Output()
 	if err != nil {
 		return "", fmt.Errorf("ask apt for its mirror: %w", err)

@@ -2,7 +2,7 @@
 // operator procedures. Each has its own disk, IP address and systemd, and a user with
 // sudo. The machines can reach only each other.
 //
-// The package needs root, iproute2 and mmdebstrap. Closing a Room leaves only the disks
+// The package needs root, iproute2 and mmdebstrap. Closing a Network leaves only the disks
 // behind, and the machines cannot change the host.
 //
 // Read room.go first, then machine.go, boot.sh and base.go.

@@ -32,7 +32,7 @@ type Machine struct {
 	Name, Address string
 
 	base, disk, network string
-	power               *exec.Cmd // nil while powered off
+	process             *exec.Cmd // nil while powered off
 	console             bytes.Buffer
 }
 
@@ -54,13 +54,13 @@ func (m *Machine) install(hosts string) error {
 // Start boots the machine and waits until systemd has finished starting.
 func (m *Machine) Start() error {
 	m.console.Reset()
-	m.power = exec.Command("unshare", "--mount", "--pid", "--fork", "--kill-child", "--uts", "--ipc", "--net", "--propagation", "private",
+	m.process = exec.Command("unshare", "--mount", "--pid", "--fork", "--kill-child", "--uts", "--ipc", "--net", "--propagation", "private",
 		"bash", "-c", boot, "boot.sh", m.base, m.disk, m.Name, m.Address, m.network)
-	m.power.Stdout, m.power.Stderr = &m.console, &m.console
+	m.process.Stdout, m.process.Stderr = &m.console, &m.console
 	// Kill the machine if this process exits.
-	m.power.SysProcAttr = &syscall.SysProcAttr{Setpgid: true, Pdeathsig: syscall.SIGKILL}
-	if err := m.power.Start(); err != nil {
-		m.power = nil
+	m.process.SysProcAttr = &syscall.SysProcAttr{Setpgid: true, Pdeathsig: syscall.SIGKILL}
+	if err := m.process.Start(); err != nil {
+		m.process = nil
 		return fmt.Errorf("switch %s on: %w", m.Name, err)
 	}
 	return m.awaitBoot()
@@ -68,18 +68,18 @@ func (m *Machine) Start() error {
 
 // PowerOff simulates a power failure by killing all processes. The disk is kept.
 func (m *Machine) PowerOff() error {
-	if m.power == nil {
+	if m.process == nil {
 		return nil
 	}
-	first, err := m.first()
+	first, err := m.initPID()
 	if err != nil {
-		_ = m.power.Process.Kill() // the machine has not finished booting
+		_ = m.process.Process.Kill() // the machine has not finished booting
 	} else if pid, err := strconv.Atoi(first); err == nil {
 		_ = syscall.Kill(pid, syscall.SIGKILL) // killing PID 1 kills the whole namespace
 	}
-	_ = m.power.Wait() // it was killed
-	m.power = nil
-	return command("unshare", "--mount", "--propagation", "private", "sh", "-ec", removeCgroup, "sh", filepath.Join(m.disk, "root"), m.network+m.Name)
+	_ = m.process.Wait() // it was killed
+	m.process = nil
+	return runCommand("unshare", "--mount", "--propagation", "private", "sh", "-ec", removeCgroup, "sh", filepath.Join(m.disk, "root"), m.network+m.Name)
 }
 
 // removeCgroup removes the empty control groups that a machine leaves behind.
@@ -89,7 +89,7 @@ const removeCgroup = `mount -t cgroup2 cgroup2 "$1"; if [ -d "$1/$2" ]; then fin
 func (m *Machine) awaitBoot() error {
 	limit := time.After(bootTimeout)
 	for {
-		if first, err := m.first(); err == nil {
+		if first, err := m.initPID(); err == nil {
 			if _, err := os.Stat(filepath.Join("/proc", first, "root/run/systemd/private")); err == nil {
 				break
 			}
@@ -100,8 +100,8 @@ func (m *Machine) awaitBoot() error {
 			return errors.Join(fmt.Errorf("%s has not come up in %s: %s", m.Name, bootTimeout, m.console.String()), m.PowerOff())
 		}
 	}
-	if out, err := m.enter("timeout", strconv.Itoa(int(bootTimeout.Seconds())), "systemctl", "is-system-running", "--wait"); err != nil {
-		failed, _ := m.enter("systemctl", "--failed", "--no-pager")
+	if out, err := m.runAsRoot("timeout", strconv.Itoa(int(bootTimeout.Seconds())), "systemctl", "is-system-running", "--wait"); err != nil {
+		failed, _ := m.runAsRoot("systemctl", "--failed", "--no-pager")
 		return errors.Join(fmt.Errorf("%s is up, but %s:\n%s", m.Name, strings.TrimSpace(out), failed), m.PowerOff())
 	}
 	return nil
@@ -110,7 +110,7 @@ func (m *Machine) awaitBoot() error {
 // Run runs shell commands in the operator's home directory and returns their output. It
 // stops at the first failure, and answers prompts with Enter.
 func (m *Machine) Run(commands string) (string, error) {
-	out, err := m.enter("su", "--login", operator, "--command", "set -eu -o pipefail\n"+commands)
+	out, err := m.runAsRoot("su", "--login", operator, "--command", "set -eu -o pipefail\n"+commands)
 	if err != nil {
 		return out, fmt.Errorf("on %s:\n%s\n%w:\n%s", m.Name, commands, err, out)
 	}
@@ -124,7 +124,7 @@ func (m *Machine) Copy(file string) error {
 		return err
 	}
 	defer from.Close()
-	first, err := m.first()
+	first, err := m.initPID()
 	if err != nil {
 		return err
 	}
@@ -136,9 +136,9 @@ func (m *Machine) Copy(file string) error {
 	return errors.Join(err, to.Close())
 }
 
-// enter runs a program on the machine, as root.
-func (m *Machine) enter(program ...string) (string, error) {
-	first, err := m.first()
+// runAsRoot runs a program on the machine, as root.
+func (m *Machine) runAsRoot(program ...string) (string, error) {
+	first, err := m.initPID()
 	if err != nil {
 		return "", err
 	}
@@ -149,12 +149,12 @@ func (m *Machine) enter(program ...string) (string, error) {
 	return string(out), err
 }
 
-// first returns the host PID of the machine's init process.
-func (m *Machine) first() (string, error) {
-	if m.power == nil {
+// initPID returns the host PID of the machine's init process.
+func (m *Machine) initPID() (string, error) {
+	if m.process == nil {
 		return "", fmt.Errorf("%s is off", m.Name)
 	}
-	pid := strconv.Itoa(m.power.Process.Pid)
+	pid := strconv.Itoa(m.process.Process.Pid)
 	children, err := os.ReadFile(filepath.Join("/proc", pid, "task", pid, "children"))
 	first := strings.TrimSpace(string(children))
 	if err != nil || first == "" {

@@ -19,16 +19,16 @@ import (
 
 const switchPrefix = "rondoroom"
 
-// A Room is a set of machines on an isolated network, so they can use the IP addresses
+// A Network is a set of machines on an isolated network, so they can use the IP addresses
 // shown in the manual.
-type Room struct {
+type Network struct {
 	Machines []*Machine // n1 at 10.0.0.1, n2 at 10.0.0.2 and so on
 
-	network string // the namespace of the switch
+	namespace string // the namespace of the switch
 }
 
-// Missing names a prerequisite that the host lacks, or returns "" if there is none.
-func Missing() string {
+// MissingPrerequisite names a prerequisite that the host lacks, or returns "" if there is none.
+func MissingPrerequisite() string {
 	if os.Geteuid() != 0 {
 		return "root (for namespaces and mounts)"
 	}
@@ -42,21 +42,21 @@ func Missing() string {
 
 // New starts count fresh machines with their disks under dir. The caller must close the
 // Room.
-func New(dir string, count int) (*Room, error) {
-	if err := sweep(); err != nil {
+func New(dir string, count int) (*Network, error) {
+	if err := removeStaleNamespaces(); err != nil {
 		return nil, fmt.Errorf("remove what an earlier run left behind: %w", err)
 	}
-	base, err := base()
+	base, err := baseRootFS()
 	if err != nil {
 		return nil, fmt.Errorf("make a fresh Debian: %w", err)
 	}
-	r := &Room{network: fmt.Sprintf("%s%d", switchPrefix, os.Getpid())}
+	r := &Network{namespace: fmt.Sprintf("%s%d", switchPrefix, os.Getpid())}
 	if err := r.connect(); err != nil {
 		return nil, errors.Join(err, r.Close())
 	}
 	hosts := "127.0.0.1 localhost\n"
 	for i := range count {
-		m := &Machine{Name: fmt.Sprintf("n%d", i+1), Address: fmt.Sprintf("10.0.0.%d", i+1), base: base, network: r.network}
+		m := &Machine{Name: fmt.Sprintf("n%d", i+1), Address: fmt.Sprintf("10.0.0.%d", i+1), base: base, network: r.namespace}
 		m.disk = filepath.Join(dir, m.Name)
 		r.Machines = append(r.Machines, m)
 		hosts += m.Address + " " + m.Name + "\n"
@@ -70,29 +70,29 @@ func New(dir string, count int) (*Room, error) {
 }
 
 // Close powers off all machines and removes the network. The disks are kept.
-func (r *Room) Close() error {
+func (r *Network) Close() error {
 	var errs []error
 	for _, m := range r.Machines {
 		errs = append(errs, m.PowerOff())
 	}
-	return errors.Join(append(errs, command("ip", "netns", "del", r.network))...)
+	return errors.Join(append(errs, runCommand("ip", "netns", "del", r.namespace))...)
 }
 
 // Client returns an HTTP client that connects from inside the room's network.
-func (r *Room) Client() *http.Client {
+func (r *Network) Client() *http.Client {
 	return &http.Client{Transport: &http.Transport{DialContext: r.dial}}
 }
 
 // dial opens a connection in the network of the room. A socket belongs to the network
 // of the thread that made it.
-func (r *Room) dial(ctx context.Context, network, address string) (net.Conn, error) {
+func (r *Network) dial(ctx context.Context, network, address string) (net.Conn, error) {
 	runtime.LockOSThread()
 	home, err := os.Open("/proc/thread-self/ns/net")
 	if err != nil {
 		return nil, err
 	}
 	defer home.Close()
-	there, err := os.Open(filepath.Join("/run/netns", r.network))
+	there, err := os.Open(filepath.Join("/run/netns", r.namespace))
 	if err != nil {
 		return nil, err
 	}
@@ -109,22 +109,22 @@ func (r *Room) dial(ctx context.Context, network, address string) (net.Conn, err
 	return conn, err
 }
 
-func (r *Room) connect() error {
+func (r *Network) connect() error {
 	for _, args := range [][]string{
-		{"netns", "add", r.network},
-		{"-n", r.network, "link", "add", "switch", "type", "bridge"},
-		{"-n", r.network, "addr", "add", "10.0.0.254/24", "dev", "switch"},
-		{"-n", r.network, "link", "set", "switch", "up"},
+		{"netns", "add", r.namespace},
+		{"-n", r.namespace, "link", "add", "switch", "type", "bridge"},
+		{"-n", r.namespace, "addr", "add", "10.0.0.254/24", "dev", "switch"},
+		{"-n", r.namespace, "link", "set", "switch", "up"},
 	} {
-		if err := command("ip", args...); err != nil {
+		if err := runCommand("ip", args...); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// sweep removes network namespaces left by test processes that have exited.
-func sweep() error {
+// removeStaleNamespaces removes network namespaces left by test processes that have exited.
+func removeStaleNamespaces() error {
 	entries, err := os.ReadDir("/run/netns")
 	if err != nil {
 		return nil //nolint:nilerr // there was never a namespace
@@ -134,13 +134,13 @@ func sweep() error {
 		number, ours := strings.CutPrefix(entry.Name(), switchPrefix)
 		run, err := strconv.Atoi(number)
 		if ours && err == nil && unix.Kill(run, 0) != nil {
-			errs = append(errs, command("ip", "netns", "del", entry.Name()))
+			errs = append(errs, runCommand("ip", "netns", "del", entry.Name()))
 		}
 	}
 	return errors.Join(errs...)
 }
 
-func command(name string, args ...string) error {
+func runCommand(name string, args ...string) error {
 	if out, err := exec.Command(name, args...).CombinedOutput(); err != nil {
 		return fmt.Errorf("%s %s: %w: %s", name, strings.Join(args, " "), err, bytes.TrimSpace(out))
 	}

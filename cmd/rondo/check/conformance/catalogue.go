@@ -46,10 +46,10 @@ func (c *Case) Runs() bool { return len(c.steps) > 0 }
 
 // A step is one parsed line of a case.
 type step struct {
-	line int
-	text string // as written, with its first word
-	rule *rule
-	args []string
+	line       int
+	text       string // as written, with its first word
+	definition *stepDefinition
+	args       []string
 }
 
 // firstLine matches a case's id and title. A verdict line has the form "verdict differs:
@@ -82,7 +82,7 @@ func Catalogue() ([]*Case, error) {
 		}
 		list = append(list, c)
 	}
-	slices.SortFunc(list, func(a, b *Case) int { return a.number() - b.number() })
+	slices.SortFunc(list, func(a, b *Case) int { return a.sortKey() - b.sortKey() })
 	for i := range list[1:] {
 		if list[i].ID == list[i+1].ID {
 			return nil, fmt.Errorf("%s appears twice in the catalogue", list[i].ID)
@@ -91,8 +91,8 @@ func Catalogue() ([]*Case, error) {
 	return list, nil
 }
 
-// number returns the sort key of a case.
-func (c *Case) number() int {
+// sortKey returns the sort key of a case.
+func (c *Case) sortKey() int {
 	const sources = 1_000_000 // greater than any K number
 	part := func(digits string) int {
 		n, err := strconv.Atoi(digits)
@@ -132,18 +132,18 @@ func parseCase(file, text string) (*Case, error) {
 			if before != "" {
 				return nil, bad(i+1, "the verdict must come before the steps")
 			}
-			if err := c.judge(rest); err != nil {
+			if err := c.parseVerdict(rest); err != nil {
 				return nil, bad(i+1, "%v", err)
 			}
 		case word == "given" || word == "when" || word == "then" || word == "and" && before != "":
-			found, args, err := understand(rest)
+			found, args, err := matchStep(rest)
 			if err != nil {
 				return nil, bad(i+1, "%v", err)
 			}
 			if word == "and" {
 				word = before
 			}
-			if found.looks != (word == "then") {
+			if found.isAssertion != (word == "then") {
 				return nil, bad(i+1, "%q does not go with %q: use given or when for an action, and then for an assertion", rest, word)
 			}
 			before = word
@@ -158,7 +158,7 @@ func parseCase(file, text string) (*Case, error) {
 	return c, nil
 }
 
-func (c *Case) judge(text string) error {
+func (c *Case) parseVerdict(text string) error {
 	name, reason, _ := strings.Cut(text, ": ")
 	if !slices.Contains(verdicts, Verdict(name)) {
 		return fmt.Errorf("unknown verdict %q: use one of %q", name, verdicts)
@@ -189,7 +189,7 @@ func parseNotRun(file, text string) ([]*Case, error) {
 			return nil, fmt.Errorf(`%s:%d: write the title, " | ", the verdict and its reason`, file, i+1)
 		}
 		c.Title = title
-		if err := c.judge(verdict); err != nil {
+		if err := c.parseVerdict(verdict); err != nil {
 			return nil, fmt.Errorf("%s:%d: %w", file, i+1, err)
 		}
 		if !slices.Contains(notRunVerdicts, c.Verdict) {
@@ -200,8 +200,8 @@ func parseNotRun(file, text string) ([]*Case, error) {
 	return list, nil
 }
 
-// Pick returns the named cases ("K7") in order, or all cases if names is empty.
-func Pick(list []*Case, names []string) ([]*Case, error) {
+// SelectCases returns the named cases ("K7") in order, or all cases if names is empty.
+func SelectCases(list []*Case, names []string) ([]*Case, error) {
 	if len(names) == 0 {
 		return list, nil
 	}

@@ -47,15 +47,15 @@ const exitUsage = 2
 // ErrFailed means that at least one case failed. Each failure has already been reported.
 var ErrFailed = errors.New("the cluster does not conform: at least one case failed")
 
-func usage(err error) error { return exitError{err, exitUsage} }
+func usageError(err error) error { return exitError{err, exitUsage} }
 
-// A request holds the parsed flags.
-type request struct {
+// A commandFlags holds the parsed flags.
+type commandFlags struct {
 	options Options
 	cases   []string
 	list    bool
 	show    string
-	form    string
+	format  string
 	preset  string
 	presets func(name string) (Preset, error)
 }
@@ -63,7 +63,7 @@ type request struct {
 // Command returns `rondo conformance`. defaults are the servers to use if none is given, and
 // presets looks up a preset by name. Usage errors have an ExitCode of 2.
 func Command(defaults []string, presets func(name string) (Preset, error)) *cobra.Command {
-	r := request{presets: presets}
+	r := commandFlags{presets: presets}
 	cmd := &cobra.Command{
 		Use:     "conformance",
 		Short:   "Run the conformance suite against a live cluster",
@@ -71,14 +71,14 @@ func Command(defaults []string, presets func(name string) (Preset, error)) *cobr
 		Example: commandExamples,
 		Args: func(cmd *cobra.Command, args []string) error {
 			if err := cobra.NoArgs(cmd, args); err != nil {
-				return usage(err)
+				return usageError(err)
 			}
 			return nil
 		},
 		SilenceUsage:  true,
 		SilenceErrors: true,
 	}
-	cmd.SetFlagErrorFunc(func(_ *cobra.Command, err error) error { return usage(err) })
+	cmd.SetFlagErrorFunc(func(_ *cobra.Command, err error) error { return usageError(err) })
 	f := cmd.Flags()
 	var named, older []string
 	f.StringArrayVar(&named, "server", nil, "HTTP address of a node; repeat for each node ("+cli.ServersEnv+", comma-separated; default: the nodes of rondo dev)")
@@ -87,10 +87,10 @@ func Command(defaults []string, presets func(name string) (Preset, error)) *cobr
 	f.StringVar(&r.preset, "preset", "", "start teams and inboxes from this preset's settings and rules; without --case, run the cases that the preset lists")
 	f.BoolVar(&r.list, "list", false, "list the cases and their verdicts without running them")
 	f.StringVar(&r.show, "show", "", "print one case without running it")
-	f.StringVarP(&r.form, "output", "o", "text", "text or json")
+	f.StringVarP(&r.format, "output", "o", "text", "text or json")
 	f.BoolVar(&r.options.Keep, "keep", false, "keep the resources that the cases create, for inspection")
 	f.IntVar(&r.options.Parallel, "parallel", 1, fmt.Sprintf("cases to run concurrently, 1 to %d", ParallelMax))
-	f.DurationVar(&r.options.Reach, "reach", DefaultReach, "how long to wait for the cluster before the first case")
+	f.DurationVar(&r.options.ConnectTimeout, "reach", DefaultConnectTimeout, "how long to wait for the cluster before the first case")
 	f.DurationVar(&r.options.Timeout, "timeout", DefaultCaseTimeout, "timeout for each case")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		if f.Changed("addr") {
@@ -102,46 +102,46 @@ func Command(defaults []string, presets func(name string) (Preset, error)) *cobr
 	return cmd
 }
 
-func (r *request) run(cmd *cobra.Command) error {
+func (r *commandFlags) run(cmd *cobra.Command) error {
 	out := cmd.OutOrStdout()
-	if r.form != "text" && r.form != "json" {
-		return usage(fmt.Errorf("--output is %q: use text or json", r.form))
+	if r.format != "text" && r.format != "json" {
+		return usageError(fmt.Errorf("--output is %q: use text or json", r.format))
 	}
 	if r.options.Parallel < 1 || r.options.Parallel > ParallelMax {
-		return usage(fmt.Errorf("--parallel is %d: choose 1 to %d", r.options.Parallel, ParallelMax))
+		return usageError(fmt.Errorf("--parallel is %d: choose 1 to %d", r.options.Parallel, ParallelMax))
 	}
 	all, err := Catalogue()
 	if err != nil {
 		return err
 	}
 	if r.show != "" {
-		return show(out, all, r.show)
+		return printCase(out, all, r.show)
 	}
-	if err := r.stand(); err != nil {
-		return usage(err)
+	if err := r.loadPreset(); err != nil {
+		return usageError(err)
 	}
-	cases, err := Pick(all, r.cases)
+	cases, err := SelectCases(all, r.cases)
 	if err != nil {
-		return usage(err)
+		return usageError(err)
 	}
 	if r.list {
-		return list(out, r.form, cases)
+		return printCaseList(out, r.format, cases)
 	}
 	if _, err := credentials.New(client.Options{Servers: r.options.Servers}); err != nil {
-		return usage(err)
+		return usageError(err)
 	}
-	results, err := r.play(cmd, cases)
+	results, err := r.runCases(cmd, cases)
 	if err != nil {
 		return err
 	}
-	if count(results)[Failed] > 0 {
+	if countOutcomes(results)[Failed] > 0 {
 		return ErrFailed
 	}
 	return nil
 }
 
-// stand loads the preset and selects its cases if --case is not set.
-func (r *request) stand() error {
+// loadPreset loads the preset and selects its cases if --case is not set.
+func (r *commandFlags) loadPreset() error {
 	if r.preset == "" {
 		return nil
 	}
@@ -149,58 +149,58 @@ func (r *request) stand() error {
 	if err != nil {
 		return err
 	}
-	r.options.Under = &p
+	r.options.Preset = &p
 	if len(r.cases) == 0 {
 		r.cases = p.Cases
 	}
 	return nil
 }
 
-// play runs the cases and prints each result as it completes.
-func (r *request) play(cmd *cobra.Command, cases []*Case) ([]Result, error) {
+// runCases runs the cases and prints each result as it completes.
+func (r *commandFlags) runCases(cmd *cobra.Command, cases []*Case) ([]Result, error) {
 	out, o := cmd.OutOrStdout(), r.options
-	shown := newProgress(cmd.ErrOrStderr(), len(cases))
+	shown := newProgressDisplay(cmd.ErrOrStderr(), len(cases))
 	var broken error
-	o.Begun = shown.show
-	o.Done = func(result Result) {
+	o.OnStart = shown.show
+	o.OnDone = func(result Result) {
 		shown.hide()
-		if r.form == "text" && broken == nil {
-			_, broken = io.WriteString(out, result.line())
+		if r.format == "text" && broken == nil {
+			_, broken = io.WriteString(out, result.formatLine())
 		}
 	}
 	results, err := Run(cmd.Context(), o, cases)
 	shown.hide()
 	switch {
 	case err != nil:
-	case r.form == "json":
+	case r.format == "json":
 		err = writeJSON(out, results)
 	case broken == nil:
-		_, err = io.WriteString(out, countLine(results))
+		_, err = io.WriteString(out, summaryLine(results))
 	}
 	return results, errors.Join(err, broken)
 }
 
-func show(out io.Writer, all []*Case, name string) error {
-	picked, err := Pick(all, []string{name})
+func printCase(out io.Writer, all []*Case, name string) error {
+	picked, err := SelectCases(all, []string{name})
 	if err != nil {
-		return usage(err)
+		return usageError(err)
 	}
 	c := picked[0]
 	text := c.Text
 	if text == "" {
-		text = fmt.Sprintf("%s  %s\nverdict %s\n", c.ID, c.Title, c.why())
+		text = fmt.Sprintf("%s  %s\nverdict %s\n", c.ID, c.Title, c.verdictWithReason())
 	}
 	_, err = io.WriteString(out, text)
 	return err
 }
 
-// list prints one line per case, with the reason if it does not run.
-func list(out io.Writer, form string, cases []*Case) error {
+// printCaseList prints one line per case, with the reason if it does not run.
+func printCaseList(out io.Writer, format string, cases []*Case) error {
 	var results []Result
 	for _, c := range cases {
 		results = append(results, Result{Case: c, Outcome: NotRun})
 	}
-	if form == "json" {
+	if format == "json" {
 		return writeJSON(out, results)
 	}
 	var b strings.Builder

@@ -9,8 +9,8 @@ import (
 	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
 )
 
-// toldMost limits the conversations whose decisions a failure lists.
-const toldMost = 6
+// maxDecisionsShown limits the conversations whose decisions a failure lists.
+const maxDecisionsShown = 6
 
 // A Failure describes the step at which a case failed, with the expected and actual results.
 type Failure struct {
@@ -21,17 +21,17 @@ type Failure struct {
 	Decisions []string `json:"decisions"` // the decisions for the case's conversations, one per line
 }
 
-// A mismatch is the error of a failed assertion.
-type mismatch struct{ expected, got string }
+// A mismatchError is the error of a failed assertion.
+type mismatchError struct{ expected, got string }
 
-func (m *mismatch) Error() string { return "expected " + m.expected + ", got " + m.got }
+func (m *mismatchError) Error() string { return "expected " + m.expected + ", got " + m.got }
 
-// expect returns a mismatch unless the two strings are equal.
-func expect(expected, got string) error {
+// expectEqual returns a mismatch unless the two strings are equal.
+func expectEqual(expected, got string) error {
 	if expected == got {
 		return nil
 	}
-	return &mismatch{expected, got}
+	return &mismatchError{expected, got}
 }
 
 func expectList(expected, got []string) error {
@@ -41,58 +41,58 @@ func expectList(expected, got []string) error {
 		}
 		return strings.Join(list, ", ")
 	}
-	return expect(show(expected), show(got))
+	return expectEqual(show(expected), show(got))
 }
 
-// failureOf builds a Failure, including the decisions that help to explain it.
-func failureOf(ctx context.Context, w *world, c *Case, s step, err error) *Failure {
-	f := &Failure{At: fmt.Sprintf("cases/%s.txt:%d", c.ID, s.line), Step: s.text, Got: w.plain(err.Error())}
-	if m, ok := err.(*mismatch); ok { //nolint:errorlint // steps return it bare
+// newFailure builds a Failure, including the decisions that help to explain it.
+func newFailure(ctx context.Context, w *caseState, c *Case, s step, err error) *Failure {
+	f := &Failure{At: fmt.Sprintf("cases/%s.txt:%d", c.ID, s.line), Step: s.text, Got: w.replaceIDsWithNames(err.Error())}
+	if m, ok := err.(*mismatchError); ok { //nolint:errorlint // steps return it bare
 		f.Expected, f.Got = m.expected, m.got
 	}
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), 5*time.Second)
 	defer cancel()
-	older := max(0, len(w.talks.ids)-toldMost)
+	older := max(0, len(w.caseConversations.ids)-maxDecisionsShown)
 	if older > 0 {
 		f.Decisions = append(f.Decisions, fmt.Sprintf("(and %s)", cli.Count(older, "older conversation")))
 	}
-	for i, id := range w.talks.ids[older:] {
+	for i, id := range w.caseConversations.ids[older:] {
 		list, err := w.decisionsOf(ctx, id)
 		if err != nil {
 			f.Decisions = append(f.Decisions, fmt.Sprintf("conversation %d: cannot read its decisions: %v", older+i+1, err))
 			break
 		}
 		for _, d := range list {
-			f.Decisions = append(f.Decisions, fmt.Sprintf("conversation %d: %s", older+i+1, w.tell(d)))
+			f.Decisions = append(f.Decisions, fmt.Sprintf("conversation %d: %s", older+i+1, w.formatDecision(d)))
 		}
 	}
 	return f
 }
 
-// tell formats a decision as one line.
-func (w *naming) tell(d tree) string {
-	says := fmt.Sprintf("%s %s %s at %s", d.text("id"), d.text("at"), d.text("kind"), d.text("trigger"))
-	if reason := d.text("reason"); reason != "" {
+// formatDecision formats a decision as one line.
+func (w *idMapper) formatDecision(d jsonObject) string {
+	says := fmt.Sprintf("%s %s %s at %s", d.stringAt("id"), d.stringAt("at"), d.stringAt("kind"), d.stringAt("trigger"))
+	if reason := d.stringAt("reason"); reason != "" {
 		says += " because " + reason
 	}
-	says += ", to " + w.agent(d.text("assignee"))
-	if passed := w.passedOver(d); len(passed) > 0 {
+	says += ", to " + w.agentName(d.stringAt("assignee"))
+	if passed := w.formatSkipped(d); len(passed) > 0 {
 		says += "; skipped " + strings.Join(passed, ", ")
 	}
-	if d.at("consumed_turn") == true {
-		says += fmt.Sprintf("; took the turn after %s", w.agent(d.text("cursor_before")))
+	if d.valueAt("consumed_turn") == true {
+		says += fmt.Sprintf("; took the turn after %s", w.agentName(d.stringAt("cursor_before")))
 	}
-	if restriction := d.text("restriction"); restriction != "" {
+	if restriction := d.stringAt("restriction"); restriction != "" {
 		says += "; only " + restriction
 	}
 	return says
 }
 
-// passedOver formats each skipped agent as "B: away".
-func (w *naming) passedOver(d tree) []string {
+// formatSkipped formats each skipped agent as "B: away".
+func (w *idMapper) formatSkipped(d jsonObject) []string {
 	var list []string
-	for _, p := range d.each("passed_over") {
-		list = append(list, w.agent(p.text("agent"))+": "+p.text("reason"))
+	for _, p := range d.objectsAt("passed_over") {
+		list = append(list, w.agentName(p.stringAt("agent"))+": "+p.stringAt("reason"))
 	}
 	return list
 }

@@ -10,17 +10,17 @@ import (
 	"time"
 )
 
-// A rule is a step pattern and its implementation.
-type rule struct {
-	pattern string
-	looks   bool // the step is an assertion ("then"), and may be retried until it passes
-	run     func(context.Context, *world, []string) error
+// A stepDefinition is a step pattern and its implementation.
+type stepDefinition struct {
+	pattern     string
+	isAssertion bool // the step is an assertion ("then"), and may be retried until it passes
+	run         func(context.Context, *caseState, []string) error
 
 	compiled *regexp.Regexp
 }
 
-// words are the placeholders that patterns may use in braces.
-var words = map[string]string{
+// placeholders are the placeholders that patterns may use in braces.
+var placeholders = map[string]string{
 	"list":   `(.+?)`,     // names separated by commas or "and"
 	"name":   `([^,]+?)`,  // one name, which may contain spaces
 	"word":   `(\S+)`,     // no spaces
@@ -30,14 +30,14 @@ var words = map[string]string{
 	"convs":  `(nothing|\d+(?:(?:, | and |, and )\d+)*)`, // numbers of conversations
 }
 
-// rules is the whole grammar.
-var rules = compile(slices.Concat(givenRules, capacityRules, offerRules, whenRules, contactRules, talkRules, thenRules, queueRules, toldRules, ruleRules))
+// stepDefinitions is the whole grammar.
+var stepDefinitions = compileSteps(slices.Concat(givenSteps, capacitySteps, offerSteps, whenSteps, contactSteps, conversationSteps, thenSteps, queueSteps, notificationSteps, ruleSteps))
 
-func compile(list []rule) []*rule {
-	var all []*rule
+func compileSteps(list []stepDefinition) []*stepDefinition {
+	var all []*stepDefinition
 	for _, r := range list {
 		pattern := r.pattern
-		for word, expression := range words {
+		for word, expression := range placeholders {
 			pattern = strings.ReplaceAll(pattern, "{"+word+"}", expression)
 		}
 		r.compiled = regexp.MustCompile("^" + pattern + "$")
@@ -46,25 +46,25 @@ func compile(list []rule) []*rule {
 	return all
 }
 
-// waits matches the prefix of an assertion that is retried until a timeout.
-var waits = regexp.MustCompile(`^within (\d+) seconds (.+)$`)
+// withinPattern matches the prefix of an assertion that is retried until a timeout.
+var withinPattern = regexp.MustCompile(`^within (\d+) seconds (.+)$`)
 
-// understand returns the only rule that matches text, a line without its first word.
-func understand(text string) (*rule, []string, error) {
-	if m := waits.FindStringSubmatch(text); m != nil {
-		inner, args, err := understand(m[2])
+// matchStep returns the only rule that matches text, a line without its first word.
+func matchStep(text string) (*stepDefinition, []string, error) {
+	if m := withinPattern.FindStringSubmatch(text); m != nil {
+		inner, args, err := matchStep(m[2])
 		if err != nil {
 			return nil, nil, err
 		}
 		seconds, err := strconv.Atoi(m[1])
-		if err != nil || !inner.looks {
+		if err != nil || !inner.isAssertion {
 			return nil, nil, fmt.Errorf(`"within %s seconds" can only precede an assertion`, m[1])
 		}
-		return &rule{pattern: inner.pattern, looks: true, run: patiently(inner.run, time.Duration(seconds)*time.Second)}, args, nil
+		return &stepDefinition{pattern: inner.pattern, isAssertion: true, run: retryUntilTimeout(inner.run, time.Duration(seconds)*time.Second)}, args, nil
 	}
-	var found *rule
+	var found *stepDefinition
 	var args []string
-	for _, r := range rules {
+	for _, r := range stepDefinitions {
 		m := r.compiled.FindStringSubmatch(text)
 		switch {
 		case m == nil:
@@ -80,19 +80,19 @@ func understand(text string) (*rule, []string, error) {
 	return found, args, nil
 }
 
-// lookAgainAfter is the polling interval of a retried assertion.
-const lookAgainAfter = 100 * time.Millisecond
+// retryInterval is the polling interval of a retried assertion.
+const retryInterval = 100 * time.Millisecond
 
-// patiently retries look until it passes. After limit, it returns the last error.
-func patiently(look func(context.Context, *world, []string) error, limit time.Duration) func(context.Context, *world, []string) error {
-	return func(ctx context.Context, w *world, args []string) error {
+// retryUntilTimeout retries look until it passes. After limit, it returns the last error.
+func retryUntilTimeout(assertion func(context.Context, *caseState, []string) error, limit time.Duration) func(context.Context, *caseState, []string) error {
+	return func(ctx context.Context, w *caseState, args []string) error {
 		deadline := time.Now().Add(limit)
 		for {
-			err := look(ctx, w, args)
+			err := assertion(ctx, w, args)
 			if err == nil || time.Now().After(deadline) {
 				return err
 			}
-			timer := time.NewTimer(lookAgainAfter)
+			timer := time.NewTimer(retryInterval)
 			select {
 			case <-ctx.Done():
 				timer.Stop()
@@ -103,18 +103,18 @@ func patiently(look func(context.Context, *world, []string) error, limit time.Du
 	}
 }
 
-var between = regexp.MustCompile(`, and |, | and `)
+var nameSeparator = regexp.MustCompile(`, and |, | and `)
 
-// names splits "A, B and C". "nobody" and "nothing" give an empty list.
-func names(list string) []string {
+// splitNames splits "A, B and C". "nobody" and "nothing" give an empty list.
+func splitNames(list string) []string {
 	if list == "nobody" || list == "nothing" {
 		return nil
 	}
-	return between.Split(list, -1)
+	return nameSeparator.Split(list, -1)
 }
 
-// number parses a match of {n}.
-func number(text string) int {
+// parseNumber parses a match of {n}.
+func parseNumber(text string) int {
 	n, err := strconv.Atoi(text)
 	if err != nil {
 		return 1 // "a" or "an"

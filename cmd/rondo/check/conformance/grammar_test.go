@@ -17,7 +17,7 @@ const wanted = `K1 K2 K3 K4 K5 K6 K7 K8 K9 K10 K11 K12 K13 K14 K15 K16 K17 K18 K
 const catalogueSize = 114
 
 // The catalogue has every case once: with steps, or with the reason why not.
-func TestCatalogue(t *testing.T) {
+func TestCatalogueIsComplete(t *testing.T) {
 	list, err := Catalogue()
 	if err != nil {
 		t.Fatal(err)
@@ -42,7 +42,7 @@ func TestCatalogue(t *testing.T) {
 }
 
 // A kind of line that no case uses is not a part of the language.
-func TestEveryRuleIsUsed(t *testing.T) {
+func TestEveryStepDefinitionIsUsed(t *testing.T) {
 	list, err := Catalogue()
 	if err != nil {
 		t.Fatal(err)
@@ -50,10 +50,10 @@ func TestEveryRuleIsUsed(t *testing.T) {
 	used := map[string]bool{}
 	for _, c := range list {
 		for _, s := range c.steps {
-			used[s.rule.pattern] = true
+			used[s.definition.pattern] = true
 		}
 	}
-	for _, r := range rules {
+	for _, r := range stepDefinitions {
 		if !used[r.pattern] {
 			t.Errorf("no case has a line like %q", r.pattern)
 		}
@@ -61,7 +61,7 @@ func TestEveryRuleIsUsed(t *testing.T) {
 }
 
 // What is not understood is an error with its line, never a step that is left out.
-func TestWrongFiles(t *testing.T) {
+func TestInvalidCaseFilesAreRejected(t *testing.T) {
 	const head = "K7  A title\n"
 	for _, c := range []struct{ name, text, want string }{
 		{"no title", "K7 A title\n", "cases/K7.txt:1: the first line"},
@@ -94,7 +94,7 @@ func TestWrongFiles(t *testing.T) {
 	}
 }
 
-func TestNames(t *testing.T) {
+func TestSplitNames(t *testing.T) {
 	for text, want := range map[string][]string{
 		"A":                        {"A"},
 		"Ann and Bob":              {"Ann", "Bob"},
@@ -104,7 +104,7 @@ func TestNames(t *testing.T) {
 		"nothing":                  nil,
 		"Sandy":                    {"Sandy"},
 	} {
-		if got := names(text); !slices.Equal(got, want) {
+		if got := splitNames(text); !slices.Equal(got, want) {
 			t.Errorf("%q is %q, want %q", text, got, want)
 		}
 	}

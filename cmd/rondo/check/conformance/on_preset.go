@@ -33,26 +33,26 @@ type SettledRule struct {
 	Published bool // false for a draft
 }
 
-// A footing is the preset applied to a running case. Teams and inboxes start from the preset's
+// A appliedPreset is the preset applied to a running case. Teams and inboxes start from the preset's
 // settings, which the case may override, and inboxes that assign by rotation get its rules. A
 // nil footing means no preset.
-type footing struct {
+type appliedPreset struct {
 	preset Preset
 	admin  string
-	team   tree
-	inbox  tree
+	team   jsonObject
+	inbox  jsonObject
 }
 
-// stand applies the preset p, which may be nil, to a case.
-func stand(ctx context.Context, w *world, p *Preset) error {
+// applyPreset applies the preset p, which may be nil, to a case.
+func applyPreset(ctx context.Context, w *caseState, p *Preset) error {
 	if p == nil {
 		return nil
 	}
-	f := &footing{preset: *p}
+	f := &appliedPreset{preset: *p}
 	if p.NeedsAdmin {
 		const name = "Admin of the preset"
 		f.admin = w.id("agents", name)
-		if err := w.put(ctx, w.path("agents", name), tree{"name": name}); err != nil {
+		if err := w.put(ctx, w.resourcePath("agents", name), jsonObject{"name": name}); err != nil {
 			return err
 		}
 	}
@@ -60,94 +60,94 @@ func stand(ctx context.Context, w *world, p *Preset) error {
 	if err != nil {
 		return fmt.Errorf("fill in preset %s: %w", p.Name, err)
 	}
-	f.team, f.inbox = treeOf(settings.Team), treeOf(settings.Inbox)
-	w.under = f
+	f.team, f.inbox = toJSONObject(settings.Team), toJSONObject(settings.Inbox)
+	w.preset = f
 	return nil
 }
 
-// treeOf converts a JSON object into a tree that steps can modify.
-func treeOf(doc map[string]any) tree {
-	t := tree{}
+// toJSONObject converts a JSON object into a tree that steps can modify.
+func toJSONObject(doc map[string]any) jsonObject {
+	t := jsonObject{}
 	for name, value := range doc {
 		if below, ok := value.(map[string]any); ok {
-			value = treeOf(below)
+			value = toJSONObject(below)
 		}
 		t[name] = value
 	}
 	return t
 }
 
-// begun returns the initial body of a resource that a step creates.
-func (f *footing) begun(path string, first tree) tree {
+// initialBody returns the initial body of a resource that a step creates.
+func (f *appliedPreset) initialBody(path string, first jsonObject) jsonObject {
 	switch {
 	case f == nil:
 		return first
 	case strings.HasPrefix(path, "/v1/teams/"):
-		return over(f.team, first)
+		return mergeObjects(f.team, first)
 	case strings.HasPrefix(path, "/v1/inboxes/"):
 		settings := maps.Clone(f.inbox)
 		delete(settings, "assignment") // set by assigned
-		return over(settings, first)
+		return mergeObjects(settings, first)
 	}
 	return first
 }
 
-// assigned returns an inbox's assignment settings: the preset's for rotation, and the case's for
+// inboxAssignment returns an inbox's assignment settings: the preset's for rotation, and the case's for
 // other modes.
-func (f *footing) assigned(said tree) tree {
+func (f *appliedPreset) inboxAssignment(said jsonObject) jsonObject {
 	if f == nil || said["mode"] != "rotation" {
 		return said
 	}
-	settings, _ := f.inbox["assignment"].(tree)
-	return over(settings, said)
+	settings, _ := f.inbox["assignment"].(jsonObject)
+	return mergeObjects(settings, said)
 }
 
-// perInbox reports whether the preset gives each inbox its own ring. If so, steps that name no
+// hasRingPerInbox reports whether the preset gives each inbox its own ring. If so, steps that name no
 // inbox refer to the ring of the default inbox.
-func (f *footing) perInbox() bool {
+func (f *appliedPreset) hasRingPerInbox() bool {
 	if f == nil {
 		return false
 	}
-	rotation, _ := f.team["rotation"].(tree)
+	rotation, _ := f.team["rotation"].(jsonObject)
 	return rotation["per"] == "inbox"
 }
 
-// over merges two objects. Fields of above take precedence.
-func over(below, above tree) tree {
+// mergeObjects merges two objects. Fields of above take precedence.
+func mergeObjects(below, above jsonObject) jsonObject {
 	both := maps.Clone(below)
 	for name, value := range above {
-		object, is := value.(tree)
-		if under, too := both[name].(tree); is && too {
-			value = over(under, object)
+		object, is := value.(jsonObject)
+		if under, too := both[name].(jsonObject); is && too {
+			value = mergeObjects(under, object)
 		}
 		both[name] = value
 	}
 	return both
 }
 
-// putRules creates the preset's rules for an inbox and its team. It preserves the last response,
+// putPresetRules creates the preset's rules for an inbox and its team. It preserves the last response,
 // which the next step may assert on.
-func putRules(ctx context.Context, w *world, inbox, team string) error {
-	if w.under == nil || w.last.refused != nil {
+func putPresetRules(ctx context.Context, w *caseState, inbox, team string) error {
+	if w.preset == nil || w.last.rejection != nil {
 		return nil
 	}
 	answered := w.last
 	defer func() { w.last = answered }()
-	settings, err := w.under.preset.Fill(w.id("teams", team), w.id("inboxes", inbox), w.under.admin)
+	settings, err := w.preset.preset.Fill(w.id("teams", team), w.id("inboxes", inbox), w.preset.admin)
 	if err != nil {
-		return fmt.Errorf("fill in preset %s: %w", w.under.preset.Name, err)
+		return fmt.Errorf("fill in preset %s: %w", w.preset.preset.Name, err)
 	}
 	for _, rule := range settings.Rules {
 		path := "/v1/rules/" + rule.ID
-		err := w.put(ctx, path, tree(rule.Body))
-		if err == nil && w.last.refused == nil && rule.Published {
-			_, _, err = w.change(ctx, runner, http.MethodPost, path+"/publish", tree{})
+		err := w.put(ctx, path, jsonObject(rule.Body))
+		if err == nil && w.last.rejection == nil && rule.Published {
+			_, _, err = w.sendWrite(ctx, runnerActor, http.MethodPost, path+"/publish", jsonObject{})
 		}
-		if err == nil && w.last.refused != nil {
-			err = w.last.refused
+		if err == nil && w.last.rejection != nil {
+			err = w.last.rejection
 		}
 		if err != nil {
-			return fmt.Errorf("put rule %s of preset %s: %w", rule.ID, w.under.preset.Name, err)
+			return fmt.Errorf("put rule %s of preset %s: %w", rule.ID, w.preset.preset.Name, err)
 		}
 	}
 	return nil

@@ -11,52 +11,52 @@ import (
 	"github.com/mattn/go-isatty"
 )
 
-// line formats a result as one line, followed by details if the case failed.
-func (r Result) line() string {
+// formatLine formats a result as one line, followed by details if the case failed.
+func (r Result) formatLine() string {
 	var b strings.Builder
 	if r.Outcome == NotRun {
-		why := r.Case.why()
+		why := r.Case.verdictWithReason()
 		if r.Case.Runs() {
 			why = "interrupted"
 		}
 		fmt.Fprintf(&b, "%-5s -           - %s (%s)\n", r.Case.ID, r.Case.Title, why)
 	} else {
-		fmt.Fprintf(&b, "%-5s %s %8.2fs %s\n", r.Case.ID, r.Outcome, r.Took.Seconds(), r.Case.Title)
+		fmt.Fprintf(&b, "%-5s %s %8.2fs %s\n", r.Case.ID, r.Outcome, r.Duration.Seconds(), r.Case.Title)
 	}
 	if f := r.Failure; f != nil && r.Outcome == Failed {
 		fmt.Fprintf(&b, "      %s: %s\n", f.At, f.Step)
 		if f.Expected != "" {
 			fmt.Fprintf(&b, "        expected  %s\n", f.Expected)
 		}
-		fmt.Fprintf(&b, "        got       %s\n", indented(f.Got))
+		fmt.Fprintf(&b, "        got       %s\n", indent(f.Got))
 		for _, d := range f.Decisions {
 			fmt.Fprintf(&b, "        %s\n", d)
 		}
 		fmt.Fprintf(&b, "        its ids begin with %s\n", r.Prefix)
 	}
 	for _, left := range r.Left {
-		fmt.Fprintf(&b, "      left behind: %s\n", indented(left))
+		fmt.Fprintf(&b, "      left behind: %s\n", indent(left))
 	}
 	return b.String()
 }
 
-func indented(text string) string { return strings.ReplaceAll(text, "\n", "\n                  ") }
+func indent(text string) string { return strings.ReplaceAll(text, "\n", "\n                  ") }
 
-// why returns the case's verdict and its reason.
-func (c *Case) why() string {
+// verdictWithReason returns the case's verdict and its reason.
+func (c *Case) verdictWithReason() string {
 	if c.Reason == "" {
 		return string(c.Verdict)
 	}
 	return string(c.Verdict) + ": " + c.Reason
 }
 
-// countLine returns the summary line.
-func countLine(results []Result) string {
-	counts := count(results)
+// summaryLine returns the summary line.
+func summaryLine(results []Result) string {
+	counts := countOutcomes(results)
 	return fmt.Sprintf("%d passed, %d failed, %d not run\n", counts[Passed], counts[Failed], counts[NotRun])
 }
 
-func count(results []Result) map[Outcome]int {
+func countOutcomes(results []Result) map[Outcome]int {
 	counts := map[Outcome]int{}
 	for _, r := range results {
 		counts[r.Outcome]++
@@ -84,12 +84,12 @@ func writeJSON(out io.Writer, results []Result) error {
 		NotRun int          `json:"not_run"`
 		Cases  []resultView `json:"cases"`
 	}{Cases: []resultView{}}
-	counts := count(results)
+	counts := countOutcomes(results)
 	shown.Passed, shown.Failed, shown.NotRun = counts[Passed], counts[Failed], counts[NotRun]
 	for _, r := range results {
 		shown.Cases = append(shown.Cases, resultView{
 			ID: r.Case.ID, Title: r.Case.Title, Verdict: r.Case.Verdict, Reason: orNull(r.Case.Reason), Outcome: r.Outcome,
-			Seconds: r.Took.Seconds(), Prefix: orNull(r.Prefix), Failure: r.Failure, Left: append([]string{}, r.Left...),
+			Seconds: r.Duration.Seconds(), Prefix: orNull(r.Prefix), Failure: r.Failure, Left: append([]string{}, r.Left...),
 		})
 	}
 	encoder := json.NewEncoder(out)
@@ -105,38 +105,38 @@ func orNull(s string) *string {
 	return &s
 }
 
-// A progress shows the running case on a terminal. Elsewhere it prints nothing.
-type progress struct {
-	mu    sync.Mutex
-	out   io.Writer // nil: no terminal
-	total int
-	begun int
+// A progressDisplay shows the running case on a terminal. Elsewhere it prints nothing.
+type progressDisplay struct {
+	mu      sync.Mutex
+	out     io.Writer // nil: no terminal
+	total   int
+	started int
 }
 
-func newProgress(w io.Writer, total int) *progress {
-	p := &progress{total: total}
+func newProgressDisplay(w io.Writer, total int) *progressDisplay {
+	p := &progressDisplay{total: total}
 	if file, ok := w.(*os.File); ok && isatty.IsTerminal(file.Fd()) {
 		p.out = w
 	}
 	return p
 }
 
-// clear erases the current terminal line.
-const clear = "\r\x1b[K"
+// clearLine erases the current terminal line.
+const clearLine = "\r\x1b[K"
 
-func (p *progress) show(c *Case) {
+func (p *progressDisplay) show(c *Case) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.begun++
+	p.started++
 	if p.out != nil {
-		fmt.Fprintf(p.out, "%s%d of %d: %s %s", clear, p.begun, p.total, c.ID, c.Title)
+		fmt.Fprintf(p.out, "%s%d of %d: %s %s", clearLine, p.started, p.total, c.ID, c.Title)
 	}
 }
 
-func (p *progress) hide() {
+func (p *progressDisplay) hide() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.out != nil {
-		fmt.Fprint(p.out, clear)
+		fmt.Fprint(p.out, clearLine)
 	}
 }

@@ -34,8 +34,8 @@ var (
 	testName        = regexp.MustCompile(`^([a-z/]+):(Test\w+)$`)
 )
 
-// proof says what is wrong with one entry of the table; "" is nothing.
-func proof(t *testing.T, cases map[string]*Case, entry string) string {
+// validateEvidence says what is wrong with one entry of the table; "" is nothing.
+func validateEvidence(t *testing.T, cases map[string]*Case, entry string) string {
 	t.Helper()
 	if subject, later := strings.CutPrefix(entry, "later: "); later {
 		if !slices.Contains(laterSubjects, subject) {
@@ -72,7 +72,7 @@ func proof(t *testing.T, cases map[string]*Case, entry string) string {
 }
 
 // Each row is shown by something that exists, or waits for a subject by name.
-func TestRequirements(t *testing.T) {
+func TestEveryRequirementHasEvidence(t *testing.T) {
 	list, err := Catalogue()
 	if err != nil {
 		t.Fatal(err)
@@ -93,7 +93,7 @@ func TestRequirements(t *testing.T) {
 		}
 		rows = append(rows, m[1])
 		for entry := range strings.SplitSeq(m[2], ", ") {
-			if wrong := proof(t, cases, entry); wrong != "" {
+			if wrong := validateEvidence(t, cases, entry); wrong != "" {
 				t.Errorf("%s: %s", m[1], wrong)
 			}
 		}
@@ -105,7 +105,7 @@ func TestRequirements(t *testing.T) {
 
 // The table must not shrink to what happens to be shown, so what a wrong entry
 // looks like is tried, too.
-func TestProofBreaks(t *testing.T) {
+func TestInvalidEvidenceIsRejected(t *testing.T) {
 	cases := map[string]*Case{"K7": {ID: "K7", steps: []step{{}}}, "K24": {ID: "K24"}}
 	for entry, want := range map[string]string{
 		"K7":                       "",
@@ -121,7 +121,7 @@ func TestProofBreaks(t *testing.T) {
 		"fsm/testdata/nothing.txt": "there is no file fsm/testdata/nothing.txt",
 		"fsm/testdata":             "there is no file fsm/testdata",
 	} {
-		if got := proof(t, cases, entry); got != want && (want == "" || !strings.HasPrefix(got, want)) {
+		if got := validateEvidence(t, cases, entry); got != want && (want == "" || !strings.HasPrefix(got, want)) {
 			t.Errorf("%q: %q, want %q", entry, got, want)
 		}
 	}

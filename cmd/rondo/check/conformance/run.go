@@ -18,27 +18,27 @@ import (
 const (
 	ParallelMax = 64
 
-	DefaultReach       = 15 * time.Second
-	DefaultCaseTimeout = 3 * time.Minute
-	cleanUpTimeout     = time.Minute
+	DefaultConnectTimeout = 15 * time.Second
+	DefaultCaseTimeout    = 3 * time.Minute
+	cleanUpTimeout        = time.Minute
 )
 
 // Options configure Run.
 type Options struct {
-	Servers  []string      // node addresses, used in rotation
-	Parallel int           // concurrent cases, 1 to ParallelMax; 0 is 1
-	Reach    time.Duration // how long to wait for the cluster at the start; 0 is DefaultReach
-	Timeout  time.Duration // timeout per case; 0 is DefaultCaseTimeout
-	Keep     bool          // skip the clean-up, for inspection
+	Servers        []string      // node addresses, used in rotation
+	Parallel       int           // concurrent cases, 1 to ParallelMax; 0 is 1
+	ConnectTimeout time.Duration // how long to wait for the cluster at the start; 0 is DefaultConnectTimeout
+	Timeout        time.Duration // timeout per case; 0 is DefaultCaseTimeout
+	Keep           bool          // skip the clean-up, for inspection
 
-	// Under, if not nil, is the preset that provides the initial settings and rules of teams and
+	// Preset, if not nil, is the preset that provides the initial settings and rules of teams and
 	// inboxes. A case may override them.
-	Under *Preset
+	Preset *Preset
 
-	// Done, if not nil, is called with each result, in case order and never concurrently.
-	Done func(Result)
-	// Begun, if not nil, is called when a case starts, from any goroutine.
-	Begun func(*Case)
+	// OnDone, if not nil, is called with each result, in case order and never concurrently.
+	OnDone func(Result)
+	// OnStart, if not nil, is called when a case starts, from any goroutine.
+	OnStart func(*Case)
 }
 
 // An Outcome is how a case ended.
@@ -52,12 +52,12 @@ const (
 
 // A Result is the result of one case.
 type Result struct {
-	Case    *Case
-	Outcome Outcome
-	Took    time.Duration
-	Prefix  string   // prefix of the ids that the case created
-	Failure *Failure // set if Outcome is Failed
-	Left    []string // clean-up failures
+	Case     *Case
+	Outcome  Outcome
+	Duration time.Duration
+	Prefix   string   // prefix of the ids that the case created
+	Failure  *Failure // set if Outcome is Failed
+	Left     []string // clean-up failures
 }
 
 // Run runs the cases and returns their results in order. A failed case is not an error; an error
@@ -73,15 +73,15 @@ func Run(ctx context.Context, o Options, cases []*Case) ([]Result, error) {
 	if o.Timeout <= 0 {
 		o.Timeout = DefaultCaseTimeout
 	}
-	if o.Reach <= 0 {
-		o.Reach = DefaultReach
+	if o.ConnectTimeout <= 0 {
+		o.ConnectTimeout = DefaultConnectTimeout
 	}
-	c, err := newCalls(o.Servers)
+	c, err := newClusterClient(o.Servers)
 	if err != nil {
 		return nil, err
 	}
 	defer c.close()
-	if err := reach(ctx, c, o.Reach); err != nil {
+	if err := waitForCluster(ctx, c, o.ConnectTimeout); err != nil {
 		return nil, err
 	}
 	run := "k" + strings.ToLower(rand.Text()[:8])
@@ -95,7 +95,7 @@ func Run(ctx context.Context, o Options, cases []*Case) ([]Result, error) {
 			slots <- struct{}{}
 			go func() {
 				defer func() { <-slots }()
-				done[i] <- o.one(ctx, c, one, run)
+				done[i] <- o.runCase(ctx, c, one, run)
 			}()
 		}
 	}()
@@ -103,39 +103,39 @@ func Run(ctx context.Context, o Options, cases []*Case) ([]Result, error) {
 	for i := range cases {
 		r := <-done[i]
 		results = append(results, r)
-		if o.Done != nil {
-			o.Done(r)
+		if o.OnDone != nil {
+			o.OnDone(r)
 		}
 	}
 	return results, ctx.Err()
 }
 
-// reach waits for the cluster, so that an outage is reported once instead of by every case.
-func reach(ctx context.Context, c *calls, limit time.Duration) error {
+// waitForCluster waits for the cluster, so that an outage is reported once instead of by every case.
+func waitForCluster(ctx context.Context, c *clusterClient, limit time.Duration) error {
 	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
-	if _, _, err := c.do(ctx, runner, http.MethodGet, "/v1/agents?limit=1", nil); err != nil {
+	if _, _, err := c.do(ctx, runnerActor, http.MethodGet, "/v1/agents?limit=1", nil); err != nil {
 		return fmt.Errorf("the cluster does not respond: %w", err)
 	}
 	return nil
 }
 
-// one runs one case and cleans up after it.
-func (o *Options) one(ctx context.Context, c *calls, k *Case, run string) Result {
+// runCase runs one case and cleans up after it.
+func (o *Options) runCase(ctx context.Context, c *clusterClient, k *Case, run string) Result {
 	r := Result{Case: k, Outcome: NotRun}
 	if !k.Runs() || ctx.Err() != nil {
 		return r
 	}
-	if o.Begun != nil {
-		o.Begun(k)
+	if o.OnStart != nil {
+		o.OnStart(k)
 	}
 	r.Prefix = run + "." + strings.ToLower(k.ID) + "."
-	w := newWorld(c, r.Prefix)
+	w := newCaseState(c, r.Prefix)
 	began := time.Now()
 	limited, cancel := context.WithTimeoutCause(ctx, o.Timeout, fmt.Errorf("the case took longer than %s", o.Timeout))
 	defer cancel()
-	r.Failure = o.play(limited, w, k)
-	r.Took = time.Since(began)
+	r.Failure = o.runSteps(limited, w, k)
+	r.Duration = time.Since(began)
 	switch {
 	case r.Failure == nil:
 		r.Outcome = Passed
@@ -143,94 +143,96 @@ func (o *Options) one(ctx context.Context, c *calls, k *Case, run string) Result
 		r.Outcome = Failed
 	}
 	if !o.Keep {
-		r.Left = putAway(ctx, w)
+		r.Left = cleanUpCase(ctx, w)
 	}
 	return r
 }
 
-// play runs the steps in order until one fails.
-func (o *Options) play(ctx context.Context, w *world, k *Case) *Failure {
-	if err := stand(ctx, w, o.Under); err != nil {
-		return failureOf(ctx, w, k, k.steps[0], err)
+// runSteps runs the steps in order until one fails.
+func (o *Options) runSteps(ctx context.Context, w *caseState, k *Case) *Failure {
+	if err := applyPreset(ctx, w, o.Preset); err != nil {
+		return newFailure(ctx, w, k, k.steps[0], err)
 	}
 	for i, s := range k.steps {
-		err := s.rule.run(ctx, w, s.args)
-		if err == nil && w.last.refused != nil && (i+1 == len(k.steps) || !k.steps[i+1].expectsRefusal()) {
-			err = w.last.refused
+		err := s.definition.run(ctx, w, s.args)
+		if err == nil && w.last.rejection != nil && (i+1 == len(k.steps) || !k.steps[i+1].expectsRejection()) {
+			err = w.last.rejection
 		}
 		if err != nil {
 			if cause := context.Cause(ctx); cause != nil {
 				err = fmt.Errorf("%w: %w", cause, err)
 			}
-			return failureOf(ctx, w, k, s, err)
+			return newFailure(ctx, w, k, s, err)
 		}
 	}
 	return nil
 }
 
-func (s step) expectsRefusal() bool { return strings.HasPrefix(s.rule.pattern, "it is rejected") }
+func (s step) expectsRejection() bool {
+	return strings.HasPrefix(s.definition.pattern, "it is rejected")
+}
 
-// leftMost limits the clean-up failures listed in a result.
-const leftMost = 10
+// maxLeftovers limits the clean-up failures listed in a result.
+const maxLeftovers = 10
 
-// putAway makes the case's agents unavailable, closes its conversations and deletes what can be
+// cleanUpCase makes the case's agents unavailable, closes its conversations and deletes what can be
 // deleted. It continues after failures and returns them.
-func putAway(ctx context.Context, w *world) (left []string) {
+func cleanUpCase(ctx context.Context, w *caseState) (left []string) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), cleanUpTimeout)
 	defer cancel()
-	note := func(method, path string, body any, fine ...int) {
-		if err := w.try(ctx, method, path, body, fine...); err != nil && len(left) < leftMost {
+	note := func(method, path string, body any, ignored ...int) {
+		if err := w.doIgnoringStatuses(ctx, method, path, body, ignored...); err != nil && len(left) < maxLeftovers {
 			left = append(left, err.Error())
 		}
 	}
-	for _, path := range madeOf(w, "rules") { // first, so that the clean-up does not trigger them
+	for _, path := range createdPaths(w, "rules") { // first, so that the clean-up does not trigger them
 		note(http.MethodDelete, path, nil, http.StatusNotFound)
 	}
-	for _, path := range madeOf(w, "agents") {
+	for _, path := range createdPaths(w, "agents") {
 		note(http.MethodPut, path+"/presence", presenceBody{Status: "unavailable"}, http.StatusNotFound)
 	}
-	for _, id := range w.talks.ids {
-		note(http.MethodPost, "/v1/conversations/"+url.PathEscape(id)+"/close", tree{}, http.StatusConflict)
+	for _, id := range w.caseConversations.ids {
+		note(http.MethodPost, "/v1/conversations/"+url.PathEscape(id)+"/close", jsonObject{}, http.StatusConflict)
 	}
-	for _, path := range madeOf(w, "contacts") {
+	for _, path := range createdPaths(w, "contacts") {
 		if _, owned := w.bodies[path]["owner"]; owned {
 			note(http.MethodDelete, path+"/owner", nil, http.StatusNotFound, http.StatusMethodNotAllowed)
 		}
 	}
-	var things []string
+	var paths []string
 	for _, kind := range []string{"inboxes", "teams", "groups", "agents"} {
-		things = append(things, madeOf(w, kind)...)
+		paths = append(paths, createdPaths(w, kind)...)
 	}
-	left = append(left, removeAll(ctx, w, things)...)
-	return left[:min(len(left), leftMost)]
+	left = append(left, deleteResources(ctx, w, paths)...)
+	return left[:min(len(left), maxLeftovers)]
 }
 
-// removeAll deletes resources in passes until a pass makes no progress. A resource cannot be
+// deleteResources deletes resources in passes until a pass makes no progress. A resource cannot be
 // deleted while another refers to it, and references have no cycles.
-func removeAll(ctx context.Context, w *world, things []string) (left []string) {
+func deleteResources(ctx context.Context, w *caseState, paths []string) (left []string) {
 	for {
 		var stay []string
 		left = nil
-		for _, path := range things {
+		for _, path := range paths {
 			// 405: an older release that cannot delete this resource.
-			err := w.try(ctx, http.MethodDelete, path, nil, http.StatusNotFound, http.StatusMethodNotAllowed)
+			err := w.doIgnoringStatuses(ctx, http.MethodDelete, path, nil, http.StatusNotFound, http.StatusMethodNotAllowed)
 			if err != nil {
 				stay = append(stay, path)
 				left = append(left, err.Error())
 			}
 		}
-		if len(stay) == 0 || len(stay) == len(things) || ctx.Err() != nil {
+		if len(stay) == 0 || len(stay) == len(paths) || ctx.Err() != nil {
 			return left
 		}
-		things = stay
+		paths = stay
 	}
 }
 
-// try sends a request and ignores errors with one of the statuses in fine.
-func (c *calls) try(ctx context.Context, method, path string, body any, fine ...int) error {
-	_, _, err := c.do(ctx, runner, method, path, body)
-	var refused *client.Problem
-	if errors.As(err, &refused) && slices.Contains(fine, refused.Status) {
+// doIgnoringStatuses sends a request and ignores errors with one of the statuses in fine.
+func (c *clusterClient) doIgnoringStatuses(ctx context.Context, method, path string, body any, ignored ...int) error {
+	_, _, err := c.do(ctx, runnerActor, method, path, body)
+	var rejection *client.Problem
+	if errors.As(err, &rejection) && slices.Contains(ignored, rejection.Status) {
 		return nil
 	}
 	if err != nil {
@@ -239,13 +241,13 @@ func (c *calls) try(ctx context.Context, method, path string, body any, fine ...
 	return nil
 }
 
-// madeOf returns the paths of one kind, newest first, because newer resources may refer to older
+// createdPaths returns the paths of one kind, newest first, because newer resources may refer to older
 // ones.
-func madeOf(w *world, kind string) []string {
+func createdPaths(w *caseState, kind string) []string {
 	var list []string
-	for i := len(w.made) - 1; i >= 0; i-- {
-		if strings.HasPrefix(w.made[i], "/v1/"+kind+"/") {
-			list = append(list, w.made[i])
+	for i := len(w.created) - 1; i >= 0; i-- {
+		if strings.HasPrefix(w.created[i], "/v1/"+kind+"/") {
+			list = append(list, w.created[i])
 		}
 	}
 	return list

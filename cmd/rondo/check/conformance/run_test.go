@@ -15,36 +15,36 @@ import (
 	"time"
 )
 
-// A partialCluster says yes to everything, gives every conversation to the first
+// A unfairFakeCluster says yes to everything, gives every conversation to the first
 // agent it was told of, and refuses to remove anything.
-type partialCluster struct {
+type unfairFakeCluster struct {
 	*httptest.Server
-	mu    sync.Mutex
-	first string
-	calls []string
+	mu       sync.Mutex
+	first    string
+	requests []string
 }
 
-func newPartialCluster(t *testing.T) *partialCluster {
-	c := &partialCluster{}
+func newUnfairFakeCluster(t *testing.T) *unfairFakeCluster {
+	c := &unfairFakeCluster{}
 	c.Server = httptest.NewServer(http.HandlerFunc(c.serve))
 	t.Cleanup(c.Close)
 	return c
 }
 
-func (c *partialCluster) serve(w http.ResponseWriter, r *http.Request) {
+func (c *unfairFakeCluster) serve(w http.ResponseWriter, r *http.Request) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.calls = append(c.calls, r.Method+" "+r.URL.Path)
-	answer := any(map[string]any{"items": []any{}})
+	c.requests = append(c.requests, r.Method+" "+r.URL.Path)
+	response := any(map[string]any{"items": []any{}})
 	switch {
 	case strings.HasSuffix(r.URL.Path, "/decisions"):
-		answer = map[string]any{"items": []any{map[string]any{
+		response = map[string]any{"items": []any{map[string]any{
 			"id": "7.0", "at": "2026-11-21T09:14:02.000Z", "kind": "rotation", "trigger": "conversation.opened", "assignee": c.first,
 			"consumed_turn": true, "cursor_before": nil, "passed_over": []any{map[string]any{"agent": c.first, "reason": "away"}},
 		}, map[string]any{"id": "8.0", "at": "2026-11-21T09:15:02.000Z", "kind": "waiting", "trigger": "message.received", "reason": "no_members"}}}
 	case r.Method == http.MethodDelete:
 		w.WriteHeader(http.StatusForbidden)
-		answer = map[string]any{"code": "not_permitted", "title": "Not permitted"}
+		response = map[string]any{"code": "not_permitted", "title": "Not permitted"}
 	case r.Method == http.MethodPut:
 		if path.Base(path.Dir(r.URL.Path)) == "agents" && c.first == "" {
 			c.first = path.Base(r.URL.Path)
@@ -57,18 +57,18 @@ func (c *partialCluster) serve(w http.ResponseWriter, r *http.Request) {
 			return
 		}
 		w.WriteHeader(http.StatusCreated)
-		answer = map[string]any{"conversation": map[string]any{"id": body.ID, "assignee": c.first}}
+		response = map[string]any{"conversation": map[string]any{"id": body.ID, "assignee": c.first}}
 	}
-	_ = json.NewEncoder(w).Encode(answer)
+	_ = json.NewEncoder(w).Encode(response)
 }
 
-func picked(t *testing.T, names ...string) []*Case {
+func mustSelectCases(t *testing.T, names ...string) []*Case {
 	t.Helper()
 	all, err := Catalogue()
 	if err != nil {
 		t.Fatal(err)
 	}
-	cases, err := Pick(all, names)
+	cases, err := SelectCases(all, names)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -77,17 +77,17 @@ func picked(t *testing.T, names ...string) []*Case {
 
 // A cluster that does not take turns fails, and the report says where, what was
 // expected, what was seen, and what was decided.
-func TestFailureIsTold(t *testing.T) {
-	c := newPartialCluster(t)
-	var told []string
-	results, err := Run(t.Context(), Options{Servers: []string{c.URL}, Done: func(r Result) { told = append(told, r.Case.ID) }}, picked(t, "K24", "K7"))
-	if err != nil || len(results) != 2 || strings.Join(told, " ") != "K24 K7" {
-		t.Fatalf("%v, told %v, %v", results, told, err)
+func TestFailureIsReported(t *testing.T) {
+	c := newUnfairFakeCluster(t)
+	var notifications []string
+	results, err := Run(t.Context(), Options{Servers: []string{c.URL}, OnDone: func(r Result) { notifications = append(notifications, r.Case.ID) }}, mustSelectCases(t, "K24", "K7"))
+	if err != nil || len(results) != 2 || strings.Join(notifications, " ") != "K24 K7" {
+		t.Fatalf("%v, told %v, %v", results, notifications, err)
 	}
-	if got := results[0].line(); !strings.HasPrefix(got, "K24   -           - The stored list") || !strings.Contains(got, "(cannot be: ") {
+	if got := results[0].formatLine(); !strings.HasPrefix(got, "K24   -           - The stored list") || !strings.Contains(got, "(cannot be: ") {
 		t.Errorf("K24 is told as %q", got)
 	}
-	got := results[1].line()
+	got := results[1].formatLine()
 	for _, want := range []string{
 		"K7    fail ",
 		"      cases/K7.txt:7: then they go to A, B, C, D, A\n        expected  A, B, C, D, A\n        got       A, A, A, A, A\n",
@@ -100,24 +100,24 @@ func TestFailureIsTold(t *testing.T) {
 			t.Errorf("told\n%s\nwant %q in it", got, want)
 		}
 	}
-	if got := countLine(results); got != "0 passed, 1 failed, 1 not run\n" {
+	if got := summaryLine(results); got != "0 passed, 1 failed, 1 not run\n" {
 		t.Errorf("the count is %q", got)
 	}
 }
 
 // With Keep nothing is put away, and a refusal that no step expects is a failure.
-func TestKeepAndRefusals(t *testing.T) {
-	c := newPartialCluster(t)
-	results, err := Run(t.Context(), Options{Servers: []string{c.URL}, Keep: true}, picked(t, "K7", "K88"))
+func TestKeepOptionAndUnexpectedRejection(t *testing.T) {
+	c := newUnfairFakeCluster(t)
+	results, err := Run(t.Context(), Options{Servers: []string{c.URL}, Keep: true}, mustSelectCases(t, "K7", "K88"))
 	if err != nil {
 		t.Fatal(err)
 	}
-	refused := results[1].Failure
-	if refused == nil || refused.Step != "when agent A is removed" || !strings.Contains(refused.Got, "not_permitted") {
-		t.Errorf("K88 failed with %+v, want at the refusal", refused)
+	rejection := results[1].Failure
+	if rejection == nil || rejection.Step != "when agent A is removed" || !strings.Contains(rejection.Got, "not_permitted") {
+		t.Errorf("K88 failed with %+v, want at the refusal", rejection)
 	}
 	closed := 0
-	for _, call := range c.calls {
+	for _, call := range c.requests {
 		if strings.HasSuffix(call, "/close") {
 			closed++
 		}
@@ -128,22 +128,22 @@ func TestKeepAndRefusals(t *testing.T) {
 }
 
 // The end of the run is an error, and what was not run is not called a failure.
-func TestInterrupted(t *testing.T) {
-	c := newPartialCluster(t)
+func TestInterruptedRun(t *testing.T) {
+	c := newUnfairFakeCluster(t)
 	ctx, cancel := context.WithCancel(t.Context())
-	results, err := Run(ctx, Options{Servers: []string{c.URL}, Begun: func(*Case) { cancel() }}, picked(t, "K7", "K8"))
-	if !errors.Is(err, context.Canceled) || len(results) != 2 || count(results)[NotRun] != 2 {
+	results, err := Run(ctx, Options{Servers: []string{c.URL}, OnStart: func(*Case) { cancel() }}, mustSelectCases(t, "K7", "K8"))
+	if !errors.Is(err, context.Canceled) || len(results) != 2 || countOutcomes(results)[NotRun] != 2 {
 		t.Fatalf("%v, %v; want both not run and the reason", results, err)
 	}
-	if got := results[1].line(); !strings.HasSuffix(got, "(interrupted)\n") || strings.Count(got, "\n") != 1 {
+	if got := results[1].formatLine(); !strings.HasSuffix(got, "(interrupted)\n") || strings.Count(got, "\n") != 1 {
 		t.Errorf("told as %q, want that it was interrupted", got)
 	}
 }
 
-func TestNobodyThere(t *testing.T) {
-	c := newPartialCluster(t)
+func TestUnreachableCluster(t *testing.T) {
+	c := newUnfairFakeCluster(t)
 	c.Close()
-	results, err := Run(t.Context(), Options{Servers: []string{c.URL}, Reach: 100 * time.Millisecond}, picked(t, "K7"))
+	results, err := Run(t.Context(), Options{Servers: []string{c.URL}, ConnectTimeout: 100 * time.Millisecond}, mustSelectCases(t, "K7"))
 	if err == nil || !strings.HasPrefix(err.Error(), "the cluster does not respond: ") || results != nil {
 		t.Errorf("%v, %v; want one sentence", results, err)
 	}
@@ -154,17 +154,17 @@ func TestNobodyThere(t *testing.T) {
 
 // A case that never ends is a failure that says so.
 func TestCaseTimeout(t *testing.T) {
-	c := newPartialCluster(t)
-	results, err := Run(t.Context(), Options{Servers: []string{c.URL}, Keep: true, Timeout: time.Nanosecond}, picked(t, "K7"))
+	c := newUnfairFakeCluster(t)
+	results, err := Run(t.Context(), Options{Servers: []string{c.URL}, Keep: true, Timeout: time.Nanosecond}, mustSelectCases(t, "K7"))
 	if err != nil || results[0].Outcome != Failed || !strings.Contains(results[0].Failure.Got, "the case took longer than 1ns") {
 		t.Errorf("%+v, %v", results, err)
 	}
 }
 
-func TestReportForPrograms(t *testing.T) {
+func TestJSONReport(t *testing.T) {
 	var out bytes.Buffer
-	all := picked(t, "K7", "K24")
-	err := writeJSON(&out, []Result{{Case: all[0], Outcome: Passed, Took: 120 * time.Millisecond, Prefix: "k.k7."}, {Case: all[1], Outcome: NotRun}})
+	all := mustSelectCases(t, "K7", "K24")
+	err := writeJSON(&out, []Result{{Case: all[0], Outcome: Passed, Duration: 120 * time.Millisecond, Prefix: "k.k7."}, {Case: all[1], Outcome: NotRun}})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -7,24 +7,24 @@ import (
 	"strings"
 )
 
-// givenRules are the set-up steps. They may also follow "when", to change a setting later.
-var givenRules = []rule{
+// givenSteps are the set-up steps. They may also follow "when", to change a setting later.
+var givenSteps = []stepDefinition{
 	{pattern: `agents? {list}(?: with (id|role|language|region|skill) {word})? {status}`, run: givenAgents},
-	{pattern: `agent {name} whose onboarding is not done`, run: givenUnfinished},
+	{pattern: `agent {name} whose onboarding is not done`, run: givenAgentsNotOnboarded},
 	{pattern: `group {name} holds {list}`, run: givenGroup},
 	{pattern: `team {name} lists {list}(?: in order (name|list|least_recently_assigned))?`, run: givenTeam},
 	{pattern: `team {name} has no members`, run: givenEmptyTeam},
 	{pattern: `team {name} sets {word} to {word}`, run: setRotation},
 	{pattern: `team {name} falls back to (its inbox|agent|team)(?: {name})?`, run: setFallback},
 	{pattern: `team {name} adds {name}`, run: addMember},
-	{pattern: `team {name} lets people join`, run: letJoin},
-	{pattern: `team {name} drops {name}(?:, (keep|requeue) their conversations)?`, run: dropMember},
-	{pattern: `inbox {name} assigns by rotation to {name}`, run: setMode("rotation", "team", "teams")},
-	{pattern: `inbox {name} assigns everything to {name}`, run: setMode("default_assignee", "agent", "agents")},
-	{pattern: `inbox {name} is manual(?: for {name})?`, run: setMode("manual", "team", "teams")},
+	{pattern: `team {name} lets people join`, run: allowJoining},
+	{pattern: `team {name} drops {name}(?:, (keep|requeue) their conversations)?`, run: removeMember},
+	{pattern: `inbox {name} assigns by rotation to {name}`, run: setAssignmentModeStep("rotation", "team", "teams")},
+	{pattern: `inbox {name} assigns everything to {name}`, run: setAssignmentModeStep("default_assignee", "agent", "agents")},
+	{pattern: `inbox {name} is manual(?: for {name})?`, run: setAssignmentModeStep("manual", "team", "teams")},
 	{pattern: `inbox {name} sets {word} to {word}`, run: setAssignment},
-	{pattern: `inbox {name} is open to {list}`, run: setRoster("access")},
-	{pattern: `inbox {name} is worked by {list}`, run: setRoster("members")},
+	{pattern: `inbox {name} is open to {list}`, run: setInboxListStep("access")},
+	{pattern: `inbox {name} is worked by {list}`, run: setInboxListStep("members")},
 	{pattern: `{name} (gets|loses) access to inbox {name}`, run: changeAccess},
 	{pattern: `a contact {name}(?: owned by {name})?`, run: givenContact},
 }
@@ -37,81 +37,81 @@ type presenceBody struct {
 	Until        string `json:"until,omitempty"`
 }
 
-func statusOf(words string) string { return strings.ReplaceAll(words, " ", "_") }
+func parsePresenceStatus(words string) string { return strings.ReplaceAll(words, " ", "_") }
 
 // givenAgents creates agents and sets their presence. "with" sets the id of a single agent, or a
 // role, language, region or skill.
-func givenAgents(ctx context.Context, w *world, a []string) error {
-	for _, name := range names(a[0]) {
-		body := tree{"name": name}
+func givenAgents(ctx context.Context, w *caseState, a []string) error {
+	for _, name := range splitNames(a[0]) {
+		body := jsonObject{"name": name}
 		switch a[1] {
 		case "id":
-			w.call("agents", name, a[2])
+			w.registerID("agents", name, a[2])
 		case "role":
 			body["role"] = a[2]
 		case "language", "region", "skill":
 			body[a[1]+"s"] = []string{a[2]}
 		}
-		if err := w.put(ctx, w.path("agents", name), body); err != nil || w.last.refused != nil {
+		if err := w.put(ctx, w.resourcePath("agents", name), body); err != nil || w.last.rejection != nil {
 			return err
 		}
-		if err := w.setPresence(ctx, runner, name, presenceBody{Status: statusOf(a[3])}); err != nil || w.last.refused != nil {
+		if err := w.setPresence(ctx, runnerActor, name, presenceBody{Status: parsePresenceStatus(a[3])}); err != nil || w.last.rejection != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-func givenUnfinished(ctx context.Context, w *world, a []string) error {
-	if err := w.put(ctx, w.path("agents", a[0]), tree{"name": a[0], "onboarded": false}); err != nil || w.last.refused != nil {
+func givenAgentsNotOnboarded(ctx context.Context, w *caseState, a []string) error {
+	if err := w.put(ctx, w.resourcePath("agents", a[0]), jsonObject{"name": a[0], "onboarded": false}); err != nil || w.last.rejection != nil {
 		return err
 	}
-	return w.setPresence(ctx, runner, a[0], presenceBody{Status: "available"})
+	return w.setPresence(ctx, runnerActor, a[0], presenceBody{Status: "available"})
 }
 
-func (w *world) setPresence(ctx context.Context, actor, name string, body presenceBody) error {
-	_, _, err := w.change(ctx, actor, http.MethodPut, w.path("agents", name)+"/presence", body)
+func (w *caseState) setPresence(ctx context.Context, actor, name string, body presenceBody) error {
+	_, _, err := w.sendWrite(ctx, actor, http.MethodPut, w.resourcePath("agents", name)+"/presence", body)
 	return err
 }
 
-// roster converts names to members. "group G" refers to a group.
-func (w *naming) roster(list []string) []tree {
-	all := []tree{}
+// memberBodies converts names to members. "group G" refers to a group.
+func (w *idMapper) memberBodies(list []string) []jsonObject {
+	all := []jsonObject{}
 	for _, name := range list {
 		if group, ok := strings.CutPrefix(name, "group "); ok {
-			all = append(all, tree{"group": w.id("groups", group)})
+			all = append(all, jsonObject{"group": w.id("groups", group)})
 			continue
 		}
-		all = append(all, tree{"agent": w.id("agents", name)})
+		all = append(all, jsonObject{"agent": w.id("agents", name)})
 	}
 	return all
 }
 
-func givenGroup(ctx context.Context, w *world, a []string) error {
-	return w.put(ctx, w.path("groups", a[0]), tree{"name": a[0], "members": w.roster(names(a[1]))})
+func givenGroup(ctx context.Context, w *caseState, a []string) error {
+	return w.put(ctx, w.resourcePath("groups", a[0]), jsonObject{"name": a[0], "members": w.memberBodies(splitNames(a[1]))})
 }
 
-func givenTeam(ctx context.Context, w *world, a []string) error {
-	path := w.path("teams", a[0])
-	body := w.body(path, tree{"name": a[0], "rotation": tree{}})
-	body["members"] = w.roster(names(a[1]))
+func givenTeam(ctx context.Context, w *caseState, a []string) error {
+	path := w.resourcePath("teams", a[0])
+	body := w.lastBody(path, jsonObject{"name": a[0], "rotation": jsonObject{}})
+	body["members"] = w.memberBodies(splitNames(a[1]))
 	if a[2] != "" {
-		body["rotation"] = with(body["rotation"], "order", a[2])
+		body["rotation"] = withField(body["rotation"], "order", a[2])
 	}
 	return w.put(ctx, path, body)
 }
 
-func givenEmptyTeam(ctx context.Context, w *world, a []string) error {
-	path := w.path("teams", a[0])
-	body := w.body(path, tree{"name": a[0], "rotation": tree{}})
-	body["members"] = []tree{}
+func givenEmptyTeam(ctx context.Context, w *caseState, a []string) error {
+	path := w.resourcePath("teams", a[0])
+	body := w.lastBody(path, jsonObject{"name": a[0], "rotation": jsonObject{}})
+	body["members"] = []jsonObject{}
 	return w.put(ctx, path, body)
 }
 
-// with returns a copy of an object with one field changed.
-func with(object any, name string, value any) tree {
-	changed := tree{name: value}
-	old, _ := object.(tree)
+// withField returns a copy of an object with one field changed.
+func withField(object any, name string, value any) jsonObject {
+	changed := jsonObject{name: value}
+	old, _ := object.(jsonObject)
 	for key, v := range old {
 		if key != name {
 			changed[key] = v
@@ -120,15 +120,15 @@ func with(object any, name string, value any) tree {
 	return changed
 }
 
-func setRotation(ctx context.Context, w *world, a []string) error {
-	path := w.path("teams", a[0])
-	body := w.body(path, tree{"name": a[0]})
-	body["rotation"] = with(body["rotation"], a[1], value(a[2]))
+func setRotation(ctx context.Context, w *caseState, a []string) error {
+	path := w.resourcePath("teams", a[0])
+	body := w.lastBody(path, jsonObject{"name": a[0]})
+	body["rotation"] = withField(body["rotation"], a[1], parseSettingValue(a[2]))
 	return w.put(ctx, path, body)
 }
 
-// value parses a setting: a number, on or off, a tag in brackets, or a word.
-func value(text string) any {
+// parseSettingValue parses a setting: a number, on or off, a tag in brackets, or a word.
+func parseSettingValue(text string) any {
 	if n, err := strconv.Atoi(text); err == nil {
 		return n
 	}
@@ -144,87 +144,87 @@ func value(text string) any {
 	return text
 }
 
-func setFallback(ctx context.Context, w *world, a []string) error {
-	fallback := tree{"to": "team_inbox"}
+func setFallback(ctx context.Context, w *caseState, a []string) error {
+	fallback := jsonObject{"to": "team_inbox"}
 	if a[1] != "its inbox" {
-		fallback = tree{"to": a[1], a[1]: w.id(a[1]+"s", a[2])}
+		fallback = jsonObject{"to": a[1], a[1]: w.id(a[1]+"s", a[2])}
 	}
-	path := w.path("teams", a[0])
-	body := w.body(path, tree{"name": a[0]})
-	body["rotation"] = with(body["rotation"], "fallback", fallback)
+	path := w.resourcePath("teams", a[0])
+	body := w.lastBody(path, jsonObject{"name": a[0]})
+	body["rotation"] = withField(body["rotation"], "fallback", fallback)
 	return w.put(ctx, path, body)
 }
 
-func addMember(ctx context.Context, w *world, a []string) error {
-	_, _, err := w.change(ctx, runner, http.MethodPut, w.path("teams", a[0])+"/members/"+w.id("agents", a[1]), nil)
+func addMember(ctx context.Context, w *caseState, a []string) error {
+	_, _, err := w.sendWrite(ctx, runnerActor, http.MethodPut, w.resourcePath("teams", a[0])+"/members/"+w.id("agents", a[1]), nil)
 	return err
 }
 
-func letJoin(ctx context.Context, w *world, a []string) error {
-	path := w.path("teams", a[0])
-	body := w.body(path, tree{"name": a[0]})
+func allowJoining(ctx context.Context, w *caseState, a []string) error {
+	path := w.resourcePath("teams", a[0])
+	body := w.lastBody(path, jsonObject{"name": a[0]})
 	body["self_join"] = true
 	return w.put(ctx, path, body)
 }
 
-func dropMember(ctx context.Context, w *world, a []string) error {
-	path := w.path("teams", a[0]) + "/members/" + w.id("agents", a[1])
+func removeMember(ctx context.Context, w *caseState, a []string) error {
+	path := w.resourcePath("teams", a[0]) + "/members/" + w.id("agents", a[1])
 	if a[2] != "" {
 		path += "?conversations=" + a[2]
 	}
-	_, _, err := w.change(ctx, runner, http.MethodDelete, path, nil)
+	_, _, err := w.sendWrite(ctx, runnerActor, http.MethodDelete, path, nil)
 	return err
 }
 
-// setMode sets an inbox's assignment mode, replacing the previous one.
-func setMode(mode, field, kind string) func(context.Context, *world, []string) error {
-	return func(ctx context.Context, w *world, a []string) error {
-		assignment := tree{"mode": mode}
+// setAssignmentModeStep sets an inbox's assignment mode, replacing the previous one.
+func setAssignmentModeStep(mode, field, kind string) func(context.Context, *caseState, []string) error {
+	return func(ctx context.Context, w *caseState, a []string) error {
+		assignment := jsonObject{"mode": mode}
 		if a[1] != "" {
 			assignment[field] = w.id(kind, a[1])
 		}
 		if w.inbox == "" {
 			w.inbox = a[0]
 		}
-		path := w.path("inboxes", a[0])
-		body := w.body(path, tree{"name": a[0]})
-		body["assignment"] = w.under.assigned(assignment)
+		path := w.resourcePath("inboxes", a[0])
+		body := w.lastBody(path, jsonObject{"name": a[0]})
+		body["assignment"] = w.preset.inboxAssignment(assignment)
 		if err := w.put(ctx, path, body); err != nil || mode != "rotation" {
 			return err
 		}
-		return putRules(ctx, w, a[0], a[1])
+		return putPresetRules(ctx, w, a[0], a[1])
 	}
 }
 
-func setAssignment(ctx context.Context, w *world, a []string) error {
-	path := w.path("inboxes", a[0])
-	body := w.body(path, tree{"name": a[0]})
-	body["assignment"] = with(body["assignment"], a[1], value(a[2]))
+func setAssignment(ctx context.Context, w *caseState, a []string) error {
+	path := w.resourcePath("inboxes", a[0])
+	body := w.lastBody(path, jsonObject{"name": a[0]})
+	body["assignment"] = withField(body["assignment"], a[1], parseSettingValue(a[2]))
 	return w.put(ctx, path, body)
 }
 
-func setRoster(field string) func(context.Context, *world, []string) error {
-	return func(ctx context.Context, w *world, a []string) error {
-		path := w.path("inboxes", a[0])
-		body := w.body(path, tree{"name": a[0]})
-		body[field] = w.roster(names(a[1]))
+func setInboxListStep(field string) func(context.Context, *caseState, []string) error {
+	return func(ctx context.Context, w *caseState, a []string) error {
+		path := w.resourcePath("inboxes", a[0])
+		body := w.lastBody(path, jsonObject{"name": a[0]})
+		body[field] = w.memberBodies(splitNames(a[1]))
 		return w.put(ctx, path, body)
 	}
 }
 
-func changeAccess(ctx context.Context, w *world, a []string) error {
+func changeAccess(ctx context.Context, w *caseState, a []string) error {
 	method := http.MethodPut
 	if a[1] == "loses" {
 		method = http.MethodDelete
 	}
-	_, _, err := w.change(ctx, runner, method, w.path("inboxes", a[2])+"/access/"+w.id("agents", a[0]), nil)
+	_, _, err := w.sendWrite(ctx, runnerActor, method, w.resourcePath("inboxes", a[2])+"/access/"+w.id("agents", a[0]), nil)
 	return err
 }
 
-func givenContact(ctx context.Context, w *world, a []string) error {
-	body := tree{"name": a[0], "addresses": []string{w.address(a[0])}}
+func givenContact(ctx context.Context, w *caseState, a []string) error {
+	body := jsonObject{"name": a[0], "addresses": []string{w.contactAddress(a[0])}}
 	if a[1] != "" {
 		body["owner"] = w.id("agents", a[1])
 	}
-	return w.put(ctx, w.path("contacts", a[0]), body)
+	return w.put(ctx, w.resourcePath("contacts", a[0]), body)
 }

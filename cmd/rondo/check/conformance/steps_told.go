@@ -12,80 +12,84 @@ import (
 	"github.com/rondohq/rondo/httpapi/client"
 )
 
-// toldRules are the steps for notifications, and for data left after a contact is erased.
-var toldRules = []rule{
-	{pattern: `{name} mutes the notification {word}`, run: mute},
-	{pattern: `{name} mutes all notifications`, run: muteAll},
+// notificationSteps are the steps for notifications, and for data left after a contact is erased.
+var notificationSteps = []stepDefinition{
+	{pattern: `{name} mutes the notification {word}`, run: muteNotification},
+	{pattern: `{name} mutes all notifications`, run: muteAllNotifications},
 
-	{looks: true, pattern: `{name} was notified about {conv}: {list}`, run: toldAbout},
-	{looks: true, pattern: `{name} was notified of {word} {n} times? in all`, run: toldTimes},
-	{looks: true, pattern: `{conv} has (no|\d+) unread messages?`, run: unread},
-	{looks: true, pattern: `the customer of {conv} was to be told "(.+)"`, run: greeted},
-	{looks: true, pattern: `nothing of contact {name} is left in the history of {conv}: neither the address nor {list}`, run: nothingLeft},
+	{isAssertion: true, pattern: `{name} was notified about {conv}: {list}`, run: assertNotificationKinds},
+	{isAssertion: true, pattern: `{name} was notified of {word} {n} times? in all`, run: assertNotificationCount},
+	{isAssertion: true, pattern: `{conv} has (no|\d+) unread messages?`, run: assertUnreadCount},
+	{isAssertion: true, pattern: `the customer of {conv} was to be told "(.+)"`, run: assertGreeting},
+	{isAssertion: true, pattern: `nothing of contact {name} is left in the history of {conv}: neither the address nor {list}`, run: assertPersonalDataErased},
 }
 
-// notificationKinds lists every kind of notification, for muteAll.
+// notificationKinds lists every kind of notification, for muteAllNotifications.
 var notificationKinds = []string{
 	"assigned", "reassigned", "unassigned", "message_received", "followed_message", "waiting", "held", "offered", "escalated", "new_work",
 }
 
-func silence(ctx context.Context, w *world, name string, kinds ...string) error {
-	choices := tree{}
+func muteNotificationKinds(ctx context.Context, w *caseState, name string, kinds ...string) error {
+	choices := jsonObject{}
 	for _, kind := range kinds {
-		choices[kind] = tree{"list": false, "stream": false, "webhook": false}
+		choices[kind] = jsonObject{"list": false, "stream": false, "webhook": false}
 	}
-	_, _, err := w.change(ctx, w.agentActor(name), http.MethodPut, w.path("agents", name)+"/preferences", tree{"notifications": choices})
+	_, _, err := w.sendWrite(ctx, w.agentActor(name), http.MethodPut, w.resourcePath("agents", name)+"/preferences", jsonObject{"notifications": choices})
 	return err
 }
 
-func mute(ctx context.Context, w *world, a []string) error { return silence(ctx, w, a[0], a[1]) }
-
-func muteAll(ctx context.Context, w *world, a []string) error {
-	return silence(ctx, w, a[0], notificationKinds...)
+func muteNotification(ctx context.Context, w *caseState, a []string) error {
+	return muteNotificationKinds(ctx, w, a[0], a[1])
 }
 
-// notificationsOf returns an agent's notifications, oldest first. A duplicate is an error.
-func notificationsOf(ctx context.Context, w *world, name string) ([]tree, error) {
-	list, err := w.all(ctx, w.path("agents", name)+"/notifications", nil)
+func muteAllNotifications(ctx context.Context, w *caseState, a []string) error {
+	return muteNotificationKinds(ctx, w, a[0], notificationKinds...)
+}
+
+// listNotifications returns an agent's notifications, oldest first. A duplicate is an error.
+func listNotifications(ctx context.Context, w *caseState, name string) ([]jsonObject, error) {
+	list, err := w.listAll(ctx, w.resourcePath("agents", name)+"/notifications", nil)
 	if err != nil {
 		return nil, err
 	}
-	ids := texts(list, "id")
+	ids := stringsAt(list, "id")
 	slices.Sort(ids)
 	if len(slices.Compact(ids)) != len(list) {
-		return nil, &mismatch{"each notification once", fmt.Sprint("the ids ", texts(list, "id"))}
+		return nil, &mismatchError{"each notification once", fmt.Sprint("the ids ", stringsAt(list, "id"))}
 	}
 	slices.Reverse(list)
 	return list, nil
 }
 
-// toldAbout checks the kinds of an agent's notifications, in order.
-func toldAbout(ctx context.Context, w *world, a []string) error {
-	id, err := w.conversation(a[1])
+// assertNotificationKinds checks the kinds of an agent's notifications, in order.
+func assertNotificationKinds(ctx context.Context, w *caseState, a []string) error {
+	id, err := w.conversationID(a[1])
 	if err != nil {
 		return err
 	}
-	list, err := notificationsOf(ctx, w, a[0])
+	list, err := listNotifications(ctx, w, a[0])
 	if err != nil {
 		return err
 	}
-	list = slices.DeleteFunc(list, func(n tree) bool { return n.text("conversation") != id })
-	return expectList(names(a[2]), texts(list, "kind"))
+	list = slices.DeleteFunc(list, func(n jsonObject) bool { return n.stringAt("conversation") != id })
+	return expectList(splitNames(a[2]), stringsAt(list, "kind"))
 }
 
-// toldTimes counts the notifications of one kind that belong to this case. A supervisor is also
+// assertNotificationCount counts the notifications of one kind that belong to this case. A supervisor is also
 // notified about other teams that have no supervisor.
-func toldTimes(ctx context.Context, w *world, a []string) error {
-	list, err := notificationsOf(ctx, w, a[0])
+func assertNotificationCount(ctx context.Context, w *caseState, a []string) error {
+	list, err := listNotifications(ctx, w, a[0])
 	if err != nil {
 		return err
 	}
-	list = slices.DeleteFunc(list, func(n tree) bool { return n.text("kind") != a[1] || ofOthers(&w.naming, n.text("team")) })
-	return expect(strconv.Itoa(number(a[2])), strconv.Itoa(len(list)))
+	list = slices.DeleteFunc(list, func(n jsonObject) bool {
+		return n.stringAt("kind") != a[1] || isForeignID(&w.idMapper, n.stringAt("team"))
+	})
+	return expectEqual(strconv.Itoa(parseNumber(a[2])), strconv.Itoa(len(list)))
 }
 
-func unread(ctx context.Context, w *world, a []string) error {
-	c, err := w.read(ctx, a[0])
+func assertUnreadCount(ctx context.Context, w *caseState, a []string) error {
+	c, err := w.getConversation(ctx, a[0])
 	if err != nil {
 		return err
 	}
@@ -93,76 +97,76 @@ func unread(ctx context.Context, w *world, a []string) error {
 	if want == "no" {
 		want = "0"
 	}
-	return expect(want, c.text("unread"))
+	return expectEqual(want, c.stringAt("unread"))
 }
 
-// greeted checks the first message due to a customer.
-func greeted(ctx context.Context, w *world, a []string) error {
-	id, err := w.conversation(a[0])
+// assertGreeting checks the first message due to a customer.
+func assertGreeting(ctx context.Context, w *caseState, a []string) error {
+	id, err := w.conversationID(a[0])
 	if err != nil {
 		return err
 	}
-	after, err := standsBehind(ctx, w, id)
+	after, err := eventIDBeforeConversation(ctx, w, id)
 	if err != nil {
 		return err
 	}
 	return readEvents(ctx, w, after, url.Values{"conversation": {id}, "types": {"assignment.message_due"}}, func(e client.Event) (bool, error) {
 		if !strings.Contains(string(e.JSON), a[1]) {
-			return true, &mismatch{a[1], string(e.JSON)}
+			return true, &mismatchError{a[1], string(e.JSON)}
 		}
 		return true, nil
 	})
 }
 
-// nothingLeft checks that no personal data of an erased contact remains in a conversation or in
+// assertPersonalDataErased checks that no personal data of an erased contact remains in a conversation or in
 // its events, up to the one that closed it.
-func nothingLeft(ctx context.Context, w *world, a []string) error {
-	id, err := w.conversation(a[1])
+func assertPersonalDataErased(ctx context.Context, w *caseState, a []string) error {
+	id, err := w.conversationID(a[1])
 	if err != nil {
 		return err
 	}
-	conversation, contact := "/v1/conversations/"+url.PathEscape(id), w.path("contacts", a[0])
-	secrets := append([]string{w.address(a[0])}, names(a[2])...)
+	conversation, contact := "/v1/conversations/"+url.PathEscape(id), w.resourcePath("contacts", a[0])
+	secrets := append([]string{w.contactAddress(a[0])}, splitNames(a[2])...)
 	for _, path := range []string{contact, contact + "/revisions", conversation, conversation + "/decisions"} {
-		text, err := textOf(ctx, w, path)
+		text, err := getBodyText(ctx, w, path)
 		if err != nil {
 			return err
 		}
-		if err := without(path, text, secrets); err != nil {
+		if err := expectNoSecrets(path, text, secrets); err != nil {
 			return err
 		}
 	}
-	after, err := standsBehind(ctx, w, id)
+	after, err := eventIDBeforeConversation(ctx, w, id)
 	if err != nil {
 		return err
 	}
 	return readEvents(ctx, w, after, url.Values{"conversation": {id}}, func(e client.Event) (bool, error) {
-		return e.Type == "conversation.closed", without("the event "+e.ID, string(e.JSON), secrets)
+		return e.Type == "conversation.closed", expectNoSecrets("the event "+e.ID, string(e.JSON), secrets)
 	})
 }
 
-// textOf returns the body of a GET response as text.
-func textOf(ctx context.Context, w *world, path string) (string, error) {
+// getBodyText returns the body of a GET response as text.
+func getBodyText(ctx context.Context, w *caseState, path string) (string, error) {
 	body, err := w.get(ctx, path)
 	return fmt.Sprint(map[string]any(body)), err
 }
 
-func without(where, text string, secrets []string) error {
+func expectNoSecrets(where, text string, secrets []string) error {
 	for _, secret := range secrets {
 		if strings.Contains(text, secret) {
-			return &mismatch{"no " + secret + " in " + where, text}
+			return &mismatchError{"no " + secret + " in " + where, text}
 		}
 	}
 	return nil
 }
 
-// standsBehind returns the event id after which a conversation's events begin.
-func standsBehind(ctx context.Context, w *world, conversation string) (string, error) {
+// eventIDBeforeConversation returns the event id after which a conversation's events begin.
+func eventIDBeforeConversation(ctx context.Context, w *caseState, conversation string) (string, error) {
 	list, err := w.decisionsOf(ctx, conversation)
 	if err != nil || len(list) == 0 {
 		return "0", err
 	}
-	entry, _, _ := strings.Cut(list[0].text("id"), ".")
+	entry, _, _ := strings.Cut(list[0].stringAt("id"), ".")
 	if index, err := strconv.ParseUint(entry, 10, 64); err == nil && index > 1 {
 		return strconv.FormatUint(index-1, 10) + ".0", nil
 	}
@@ -171,11 +175,11 @@ func standsBehind(ctx context.Context, w *world, conversation string) (string, e
 
 // readEvents passes events to show until show returns true. It fails if that does not happen
 // within eventTimeout.
-func readEvents(ctx context.Context, w *world, after string, filter url.Values, show func(client.Event) (last bool, err error)) error {
+func readEvents(ctx context.Context, w *caseState, after string, filter url.Values, show func(client.Event) (last bool, err error)) error {
 	ctx, cancel := context.WithTimeout(ctx, eventTimeout)
 	defer cancel()
-	var wrong error = &mismatch{"an event with " + filter.Encode(), "none within " + eventTimeout.String()}
-	c, err := w.calls.as(runner)
+	var wrong error = &mismatchError{"an event with " + filter.Encode(), "none within " + eventTimeout.String()}
+	c, err := w.clusterClient.clientFor(runnerActor)
 	if err != nil {
 		return err
 	}

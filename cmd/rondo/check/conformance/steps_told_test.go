@@ -8,32 +8,32 @@ import (
 	"testing"
 )
 
-// aWorld is one whose only node answers each path with what is written here.
-func aWorld(t *testing.T, answers map[string]any) *world {
+// newStubbedCaseState is one whose only node answers each path with what is written here.
+func newStubbedCaseState(t *testing.T, responses map[string]any) *caseState {
 	t.Helper()
 	node := httptest.NewServer(http.HandlerFunc(func(rw http.ResponseWriter, r *http.Request) {
-		answer, known := answers[r.URL.Path]
+		response, known := responses[r.URL.Path]
 		if !known {
 			rw.WriteHeader(http.StatusNotFound)
-			answer = map[string]any{"code": "not_found", "title": "Not found"}
+			response = map[string]any{"code": "not_found", "title": "Not found"}
 		}
-		_ = json.NewEncoder(rw).Encode(answer)
+		_ = json.NewEncoder(rw).Encode(response)
 	}))
 	t.Cleanup(node.Close)
-	c, err := newCalls([]string{node.URL})
+	c, err := newClusterClient([]string{node.URL})
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(c.close)
-	w := newWorld(c, "k.")
-	w.talks.ids = []string{"k.c1", "k.c2"}
+	w := newCaseState(c, "k.")
+	w.caseConversations.ids = []string{"k.c1", "k.c2"}
 	return w
 }
 
-// look runs one line as a step.
-func look(t *testing.T, w *world, line string) error {
+// runStepLine runs one line as a step.
+func runStepLine(t *testing.T, w *caseState, line string) error {
 	t.Helper()
-	r, args, err := understand(line)
+	r, args, err := matchStep(line)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -42,7 +42,7 @@ func look(t *testing.T, w *world, line string) error {
 
 // What somebody was told is compared per conversation, in the order in which it
 // came, and the same thing told twice is never right.
-func TestTold(t *testing.T) {
+func TestNotificationAssertions(t *testing.T) {
 	item := func(id, kind, conversation string) map[string]any {
 		return map[string]any{"id": id, "kind": kind, "conversation": conversation}
 	}
@@ -50,7 +50,7 @@ func TestTold(t *testing.T) {
 	waiting := func(id, team string) map[string]any {
 		return map[string]any{"id": id, "kind": "waiting", "conversation": nil, "team": team}
 	}
-	w := aWorld(t, map[string]any{
+	w := newStubbedCaseState(t, map[string]any{
 		"/v1/agents/k.boss/notifications": map[string]any{"items": []any{waiting("6.0", "other.sales"), waiting("5.0", "k.sales")}},
 
 		"/v1/agents/k.a/notifications": map[string]any{"items": newest},
@@ -66,7 +66,7 @@ func TestTold(t *testing.T) {
 		"Boss was notified of waiting 1 time in all":                "",
 		"B was notified about conversation 1: assigned, reassigned": "expected each notification once",
 	} {
-		err := look(t, w, line)
+		err := runStepLine(t, w, line)
 		if wrong == "" && err != nil || wrong != "" && (err == nil || !strings.Contains(err.Error(), wrong)) {
 			t.Errorf("%q: %v, want %q", line, err, wrong)
 		}
@@ -74,9 +74,9 @@ func TestTold(t *testing.T) {
 }
 
 // An erased contact is searched for wherever a conversation is told of.
-func TestNothingLeft(t *testing.T) {
+func TestErasedDataAssertion(t *testing.T) {
 	empty := map[string]any{"items": []any{}}
-	answers := map[string]any{
+	responses := map[string]any{
 		"/v1/contacts/k.zach": map[string]any{"id": "k.zach", "name": ""}, "/v1/contacts/k.zach/revisions": empty,
 		"/v1/conversations/k.c2": map[string]any{"contact": "k.zach"},
 	}
@@ -85,8 +85,8 @@ func TestNothingLeft(t *testing.T) {
 		"Gold":               map[string]any{"items": []any{map[string]any{"id": "7.0", "attribute": "Gold"}}},
 		"conformance:k.zach": map[string]any{"items": []any{map[string]any{"id": "7.0", "from": "conformance:k.zach"}}},
 	} {
-		answers["/v1/conversations/k.c2/decisions"] = decisions
-		err := look(t, aWorld(t, answers), line)
+		responses["/v1/conversations/k.c2/decisions"] = decisions
+		err := runStepLine(t, newStubbedCaseState(t, responses), line)
 		if err == nil || !strings.Contains(err.Error(), "expected no "+what+" in /v1/conversations/k.c2/decisions") {
 			t.Errorf("%s was left, and the step says %v", what, err)
 		}

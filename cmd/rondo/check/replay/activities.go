@@ -15,9 +15,9 @@ import (
 // they are taken.
 const NoActivity = "none"
 
-// settled returns the format's spelling of activity if it matches the closing or taking
+// canonicalActivity returns the format's spelling of activity if it matches the closing or taking
 // activity, ignoring case.
-func (f Format) settled(activity string) string {
+func (f Format) canonicalActivity(activity string) string {
 	for _, ours := range []string{f.Closed, f.Taken} {
 		if strings.EqualFold(activity, ours) || sheet.Plain(activity) == sheet.Plain(ours) && sheet.Plain(ours) != "" {
 			return ours
@@ -29,7 +29,7 @@ func (f Format) settled(activity string) string {
 // CheckActivities rejects a log in which no case is closed, because every case would stay open
 // forever. The taking activity is required only if the user named it in asked. says summarises
 // the result for the user.
-func (l *Log) CheckActivities(asked Format) (says string, err error) {
+func (l *Log) CheckActivities(asked Format) (message string, err error) {
 	events := map[string]int{}
 	for _, e := range l.Events {
 		events[e.Activity]++
@@ -37,35 +37,35 @@ func (l *Log) CheckActivities(asked Format) (says string, err error) {
 	closed, taken := l.Format.Closed, l.Format.Taken
 	switch {
 	case events[closed] > 0:
-		says = fmt.Sprintf("closed by %q (%s)", closed, thousands(int64(events[closed])))
+		message = fmt.Sprintf("closed by %q (%s)", closed, formatThousands(int64(events[closed])))
 	case closed == NoActivity:
-		says = "no closing activity"
+		message = "no closing activity"
 	default:
-		return "", cli.Usage("no case is closed by %q: set --closed-activity to the activity that closes a case (or %s); the log has: %s", closed, NoActivity, listed(events))
+		return "", cli.Usage("no case is closed by %q: set --closed-activity to the activity that closes a case (or %s); the log has: %s", closed, NoActivity, formatActivities(events))
 	}
 	switch {
 	case events[taken] > 0:
-		return says + fmt.Sprintf(", taken by %q (%s)", taken, thousands(int64(events[taken]))), nil
+		return message + fmt.Sprintf(", taken by %q (%s)", taken, formatThousands(int64(events[taken]))), nil
 	case taken == NoActivity:
-		return says + ", no taking activity", nil
+		return message + ", no taking activity", nil
 	case asked.Taken != "":
-		return "", cli.Usage("no case is taken by %q: set --taken-activity to the activity that takes a case (or %s); the log has: %s", taken, NoActivity, listed(events))
+		return "", cli.Usage("no case is taken by %q: set --taken-activity to the activity that takes a case (or %s); the log has: %s", taken, NoActivity, formatActivities(events))
 	default:
-		return says + fmt.Sprintf("; no case is taken by %q, so the original assignments are unknown: set --taken-activity; the log has: %s", taken, listed(events)), nil
+		return message + fmt.Sprintf("; no case is taken by %q, so the original assignments are unknown: set --taken-activity; the log has: %s", taken, formatActivities(events)), nil
 	}
 }
 
-// listed formats the activities of a log, most frequent first.
-func listed(events map[string]int) string {
-	const most = 20
+// formatActivities formats the activities of a log, most frequent first.
+func formatActivities(events map[string]int) string {
+	const peak = 20
 	names := slices.SortedFunc(maps.Keys(events), func(a, b string) int { return cmp.Or(cmp.Compare(events[b], events[a]), cmp.Compare(a, b)) })
-	list := make([]string, 0, most+1)
+	list := make([]string, 0, peak+1)
 	for i, name := range names {
-		if i == most {
-			list = append(list, fmt.Sprintf("and %d more", len(names)-most))
+		if i == peak {
+			list = append(list, fmt.Sprintf("and %d more", len(names)-peak))
 			break
 		}
-		list = append(list, fmt.Sprintf("%q (%s)", name, thousands(int64(events[name]))))
+		list = append(list, fmt.Sprintf("%q (%s)", name, formatThousands(int64(events[name]))))
 	}
 	return strings.Join(list, ", ")
 }

@@ -6,24 +6,24 @@ import (
 	"slices"
 )
 
-// A tenure is the range of steps in which an agent held a ticket, from its assignment to its
+// A openInterval is the range of steps in which an agent held a ticket, from its assignment to its
 // closing. until is -1 if the ticket was never closed.
-type tenure struct{ from, until int }
+type openInterval struct{ from, until int }
 
-// tenures returns each agent's tenures, using only decisions and closings.
-func tenures(c Timeline, list []caused) map[string][]tenure {
+// openIntervalsByAgent returns each agent's tenures, using only decisions and closings.
+func openIntervalsByAgent(c Timeline, list []decisionWithStep) map[string][]openInterval {
 	closed := map[string]int{}
 	for k, step := range c.Steps {
 		if step.Kind == Close {
 			closed[step.Of] = k
 		}
 	}
-	byAgent := map[string][]tenure{}
+	byAgent := map[string][]openInterval{}
 	for _, d := range list {
 		if d.Assignee == "" {
 			continue
 		}
-		t := tenure{d.step, -1}
+		t := openInterval{d.step, -1}
 		if k, ok := closed[d.Conversation]; ok {
 			t.until = k
 		}
@@ -32,9 +32,9 @@ func tenures(c Timeline, list []caused) map[string][]tenure {
 	return byAgent
 }
 
-// mostAtOnce returns the maximum number of overlapping tenures and the first step that reaches
+// maxOverlap returns the maximum number of overlapping tenures and the first step that reaches
 // it. A slot freed by a step can be reused in the same step.
-func mostAtOnce(list []tenure) (most, step int) {
+func maxOverlap(list []openInterval) (peak, step int) {
 	type edge struct{ step, by int }
 	var edges []edge
 	for _, t := range list {
@@ -49,24 +49,24 @@ func mostAtOnce(list []tenure) (most, step int) {
 	slices.SortFunc(edges, func(a, b edge) int { return cmp.Or(cmp.Compare(a.step, b.step), cmp.Compare(a.by, b.by)) })
 	now := 0
 	for _, e := range edges {
-		if now += e.by; now > most {
-			most, step = now, e.step
+		if now += e.by; now > peak {
+			peak, step = now, e.step
 		}
 	}
-	return most, step
+	return peak, step
 }
 
 // checkCapacity verifies that no agent ever exceeds the capacity. It counts overlapping tenures,
 // independently of queues, turns and presence.
-func checkCapacity(c Timeline, list []caused) *Check {
+func checkCapacity(c Timeline, list []decisionWithStep) *Check {
 	check := newCheck(Capacity, "no agent exceeds the capacity")
 	if c.Capacity > 0 {
-		check.Promise = fmt.Sprintf("no agent has more than %s open", thousands(int64(c.Capacity)))
+		check.Promise = fmt.Sprintf("no agent has more than %s open", formatThousands(int64(c.Capacity)))
 	}
-	byAgent, most := tenures(c, list), 0
+	byAgent, peak := openIntervalsByAgent(c, list), 0
 	for _, agent := range c.Ring {
-		n, at := mostAtOnce(byAgent[agent])
-		most = max(most, n)
+		n, at := maxOverlap(byAgent[agent])
+		peak = max(peak, n)
 		if c.Capacity == 0 || n <= c.Capacity {
 			continue
 		}
@@ -76,8 +76,8 @@ func checkCapacity(c Timeline, list []caused) *Check {
 				decision, ticket = d.ID, d.Conversation
 			}
 		}
-		check.violate(decision, ticket, "%s has %d open at once, the limit is %d", agent, n, c.Capacity)
+		check.addViolation(decision, ticket, "%s has %d open at once, the limit is %d", agent, n, c.Capacity)
 	}
-	check.Examined = fmt.Sprintf("at most %s at once, %s", thousands(int64(most)), count(len(c.Ring), "agent"))
+	check.Examined = fmt.Sprintf("at most %s at once, %s", formatThousands(int64(peak)), formatCount(len(c.Ring), "agent"))
 	return check
 }

@@ -57,7 +57,7 @@ func newCheck(name, promise string) *Check {
 	return &Check{Name: name, Promise: promise, OK: true, First: []Violation{}}
 }
 
-func (c *Check) violate(decision, ticket, format string, args ...any) {
+func (c *Check) addViolation(decision, ticket, format string, args ...any) {
 	c.OK = false
 	c.Violations++
 	if len(c.First) < ViolationsShown {
@@ -85,12 +85,12 @@ func (f *Findings) OK() bool {
 func Examine(h History) *Findings {
 	f := &Findings{Assigned: map[string]int{}, FairShare: map[string]float64{}, Waiting: []string{}, ClosedWaiting: []string{}}
 	ring := newCheck(RingOrder, "ring order obeyed at every step")
-	moments := checkEvents(Timeline{History: h, Strategy: RoundRobin}, f, ring)
+	rotationEvents := checkEvents(Timeline{History: h, Strategy: RoundRobin}, f, ring)
 	f.Checks = []*Check{
-		checkDecided(h, f).include(f.Verified, verify.CheckOnce),
-		checkOrder(h).include(f.Verified, verify.CheckOrder),
-		ring.include(f.Verified, verify.CheckTurns, verify.CheckQueue, verify.CheckLimits, verify.CheckReturn).needsEvents(f),
-		checkFairness(h, moments, f),
+		checkDecided(h, f).addVerifierViolations(f.Verified, verify.CheckOnce),
+		checkOrder(h).addVerifierViolations(f.Verified, verify.CheckOrder),
+		ring.addVerifierViolations(f.Verified, verify.CheckTurns, verify.CheckQueue, verify.CheckLimits, verify.CheckReturn).markIfNoEvents(f),
+		checkFairness(h, rotationEvents, f),
 	}
 	return f
 }
@@ -102,21 +102,21 @@ func checkDecided(h History, f *Findings) *Check {
 	known := make(map[string]bool, len(h.Tickets))
 	for _, t := range h.Tickets {
 		if known[t.ID] {
-			check.violate("", t.ID, "the ticket appears twice in the history")
+			check.addViolation("", t.ID, "the ticket appears twice in the history")
 		}
 		known[t.ID] = true
 	}
 	of := make(map[string][]Decision, len(h.Tickets))
 	for _, d := range h.Decisions {
 		if !known[d.Conversation] {
-			check.violate(d.ID, d.Conversation, "the decision is for a ticket that the replay did not open")
+			check.addViolation(d.ID, d.Conversation, "the decision is for a ticket that the replay did not open")
 		}
 		of[d.Conversation] = append(of[d.Conversation], d)
 	}
 	for _, t := range h.Tickets {
 		checkTicket(check, t, of[t.ID], f)
 	}
-	check.Examined = fmt.Sprintf("%s, %d still waiting, %d closed while waiting", count(len(h.Tickets), "ticket"), len(f.Waiting), len(f.ClosedWaiting))
+	check.Examined = fmt.Sprintf("%s, %d still waiting, %d closed while waiting", formatCount(len(h.Tickets), "ticket"), len(f.Waiting), len(f.ClosedWaiting))
 	return check
 }
 
@@ -124,10 +124,10 @@ func checkTicket(check *Check, t Ticket, decisions []Decision, f *Findings) {
 	var chosen *Decision
 	turns, waits, answered := 0, 0, false
 	for i, d := range decisions {
-		if d.ID == t.Answer.Decision {
+		if d.ID == t.Response.Decision {
 			answered = true
-			if d.Assignee != t.Answer.Assignee {
-				check.violate(d.ID, t.ID, "the response to its creation named %s, but the stored decision names %s", name(t.Answer.Assignee), name(d.Assignee))
+			if d.Assignee != t.Response.Assignee {
+				check.addViolation(d.ID, t.ID, "the response to its creation named %s, but the stored decision names %s", agentOrNobody(t.Response.Assignee), agentOrNobody(d.Assignee))
 			}
 		}
 		switch {
@@ -136,39 +136,39 @@ func checkTicket(check *Check, t Ticket, decisions []Decision, f *Findings) {
 			chosen = &decisions[i]
 		case d.Kind == kindWaiting:
 			if waits++; waits > 1 {
-				check.violate(d.ID, t.ID, "the ticket was queued a second time")
+				check.addViolation(d.ID, t.ID, "the ticket was queued a second time")
 			} else if turns > 0 {
-				check.violate(d.ID, t.ID, "the ticket was queued after it had been assigned")
+				check.addViolation(d.ID, t.ID, "the ticket was queued after it had been assigned")
 			}
 		default:
-			check.violate(d.ID, t.ID, "unexpected decision of kind %q for %s without a turn: a replay never requests one", d.Kind, name(d.Assignee))
+			check.addViolation(d.ID, t.ID, "unexpected decision of kind %q for %s without a turn: a replay never requests one", d.Kind, agentOrNobody(d.Assignee))
 		}
 	}
 	if !answered {
-		check.violate(t.Answer.Decision, t.ID, "the decision named in the response to its creation is not in the event history")
+		check.addViolation(t.Response.Decision, t.ID, "the decision named in the response to its creation is not in the event history")
 	}
 	if turns > 1 {
-		check.violate(chosen.ID, t.ID, "the ticket was decided %d times", turns)
+		check.addViolation(chosen.ID, t.ID, "the ticket was decided %d times", turns)
 	}
-	if t.End == nil {
-		check.violate("", t.ID, "the ticket is lost: the cluster cannot find it")
+	if t.Final == nil {
+		check.addViolation("", t.ID, "the ticket is lost: the cluster cannot find it")
 		return
 	}
 	switch {
-	case chosen != nil && t.End.Assignee != chosen.Assignee:
-		check.violate(chosen.ID, t.ID, "%s was chosen, but the final assignee is %s", name(chosen.Assignee), name(t.End.Assignee))
+	case chosen != nil && t.Final.Assignee != chosen.Assignee:
+		check.addViolation(chosen.ID, t.ID, "%s was chosen, but the final assignee is %s", agentOrNobody(chosen.Assignee), agentOrNobody(t.Final.Assignee))
 	case chosen != nil:
-	case t.End.Assignee != "":
-		check.violate("", t.ID, "the final assignee is %s, but no decision assigned the ticket", name(t.End.Assignee))
-	case waits > 0 && t.Closed == nil && t.End.State == stateWaiting:
+	case t.Final.Assignee != "":
+		check.addViolation("", t.ID, "the final assignee is %s, but no decision assigned the ticket", agentOrNobody(t.Final.Assignee))
+	case waits > 0 && t.Closed == nil && t.Final.State == stateWaiting:
 		f.Waiting = append(f.Waiting, t.ID)
-	case waits > 0 && t.Closed != nil && t.End.Status == statusClosed:
+	case waits > 0 && t.Closed != nil && t.Final.Status == statusClosed:
 		f.ClosedWaiting = append(f.ClosedWaiting, t.ID)
 	default:
-		check.violate("", t.ID, "the ticket is lost: it is neither assigned nor queued (status %q, assignment %q)", t.End.Status, t.End.State)
+		check.addViolation("", t.ID, "the ticket is lost: it is neither assigned nor queued (status %q, assignment %q)", t.Final.Status, t.Final.State)
 	}
-	if closed := t.Closed != nil; closed != (t.End.Status == statusClosed) {
-		check.violate("", t.ID, "unexpected final status %q (closed by the replay: %v)", t.End.Status, closed)
+	if closed := t.Closed != nil; closed != (t.Final.Status == statusClosed) {
+		check.addViolation("", t.ID, "unexpected final status %q (closed by the replay: %v)", t.Final.Status, closed)
 	}
 }
 
@@ -176,62 +176,62 @@ func checkTicket(check *Check, t Ticket, decisions []Decision, f *Findings) {
 // request and its response.
 func checkOrder(h History) *Check {
 	check := newCheck(StrictOrder, "strictly increasing order")
-	var last place
+	var last decisionPosition
 	for i, d := range h.Decisions {
-		p, ok := parsePlace(d.ID)
+		p, ok := parseDecisionPosition(d.ID)
 		switch {
 		case !ok:
-			check.violate(d.ID, d.Conversation, "the id is not INDEX.N")
+			check.addViolation(d.ID, d.Conversation, "the id is not INDEX.N")
 			continue
 		case i > 0 && !last.before(p):
-			check.violate(d.ID, d.Conversation, "the decision is listed after %d.%d, but its id is not greater", last.index, last.n)
+			check.addViolation(d.ID, d.Conversation, "the decision is listed after %d.%d, but its id is not greater", last.index, last.n)
 		}
 		last = p
 	}
 	opened := make(map[string]bool, len(h.Tickets))
-	spans := make(map[string]Span, len(h.Tickets))
+	spans := make(map[string]IndexRange, len(h.Tickets))
 	for _, t := range h.Tickets {
 		spans[t.ID] = t.Opened
 	}
 	for _, d := range h.Decisions {
 		span, ok := spans[d.Conversation]
-		p, parsed := parsePlace(d.ID)
+		p, parsed := parseDecisionPosition(d.ID)
 		if !ok || !parsed || opened[d.Conversation] {
 			continue
 		}
 		opened[d.Conversation] = true
-		if !span.maybe(p.index) {
-			check.violate(d.ID, d.Conversation, "decided at index %d, but the request was sent after a response at index %d", p.index, span.After)
+		if !span.isPossiblyBefore(p.index) {
+			check.addViolation(d.ID, d.Conversation, "decided at index %d, but the request was sent after a response at index %d", p.index, span.After)
 		}
-		if span.surely(p.index) {
-			check.violate(d.ID, d.Conversation, "first decided at index %d, but the response reported index %d", p.index, span.By)
+		if span.isCertainlyBefore(p.index) {
+			check.addViolation(d.ID, d.Conversation, "first decided at index %d, but the response reported index %d", p.index, span.By)
 		}
 	}
-	check.Examined = count(len(h.Decisions), "decision")
+	check.Examined = formatCount(len(h.Decisions), "decision")
 	return check
 }
 
-// ordered returns the decisions with a valid id, sorted by id.
-func ordered(decisions []Decision) []placed {
-	list := make([]placed, 0, len(decisions))
+// sortDecisions returns the decisions with a valid id, sorted by id.
+func sortDecisions(decisions []Decision) []positionedDecision {
+	list := make([]positionedDecision, 0, len(decisions))
 	for _, d := range decisions {
-		if p, ok := parsePlace(d.ID); ok {
-			list = append(list, placed{d, p})
+		if p, ok := parseDecisionPosition(d.ID); ok {
+			list = append(list, positionedDecision{d, p})
 		}
 	}
-	slices.SortStableFunc(list, func(a, b placed) int {
+	slices.SortStableFunc(list, func(a, b positionedDecision) int {
 		return cmp.Or(cmp.Compare(a.index, b.index), cmp.Compare(a.n, b.n))
 	})
 	return list
 }
 
-type placed struct {
+type positionedDecision struct {
 	Decision
-	place
+	decisionPosition
 }
 
-// name formats an agent id, which may be empty.
-func name(agent string) string {
+// agentOrNobody formats an agent id, which may be empty.
+func agentOrNobody(agent string) string {
 	if agent == "" {
 		return "nobody"
 	}

@@ -9,10 +9,10 @@ import (
 	"github.com/rondohq/rondo/httpapi/client"
 )
 
-// TestNotCheckable: without complete events the replay passes, says what it could not check, and
+// TestMissingEventsAreNotCheckable: without complete events the replay passes, says what it could not check, and
 // reports the same figures.
-func TestNotCheckable(t *testing.T) {
-	want := Examine(story().history())
+func TestMissingEventsAreNotCheckable(t *testing.T) {
+	want := Examine(sampleHistory().history())
 	each := func(change func(*verify.Data)) func(*History) {
 		return func(h *History) {
 			for _, e := range h.Events {
@@ -24,21 +24,21 @@ func TestNotCheckable(t *testing.T) {
 		"below feature level 6":  each(func(d *verify.Data) { d.Number, d.Routing, d.Configuration = 0, nil, nil }),
 		"cannot see every event": each(func(d *verify.Data) { d.Number = 0 }),
 		"may not read events": func(h *History) {
-			h.Events, h.NoEvents = nil, whyNoEvents(fmt.Errorf("read events: %w", &client.Problem{Status: 403}))
+			h.Events, h.NoEvents = nil, eventsUnavailableReason(fmt.Errorf("read events: %w", &client.Problem{Status: 403}))
 		},
 	} {
-		h := story().history()
+		h := sampleHistory().history()
 		hide(&h)
 		f := Examine(h)
 		if !f.OK() || fmt.Sprint(f.Assigned, f.FairShare) != fmt.Sprint(want.Assigned, want.FairShare) {
-			t.Errorf("%s: turns %v, fair shares %v\n%s", reason, f.Assigned, f.FairShare, explain(f))
+			t.Errorf("%s: turns %v, fair shares %v\n%s", reason, f.Assigned, f.FairShare, formatFindings(f))
 		}
 		for _, c := range f.Checks {
 			if strings.Contains(c.NotCheckable, reason) != (c.Name == RingOrder || c.Name == WindowFairness) {
 				t.Errorf("%s: check %s has not_checkable %q", reason, c.Name, c.NotCheckable)
 			}
 		}
-		h.Tickets[0].End = nil
+		h.Tickets[0].Final = nil
 		if Examine(h).OK() {
 			t.Errorf("%s: a lost ticket passes", reason)
 		}

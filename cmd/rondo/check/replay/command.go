@@ -71,10 +71,10 @@ func Command(zoneNamed func(string) (*time.Location, error)) *cobra.Command {
 	f.StringArrayVar(&o.Servers, "server", DevServers, "HTTP address of a node; repeat for each node ("+cli.ServersEnv+", comma-separated)")
 	f.StringVar(&o.Actor, "actor", "system:replay", "actor to send the requests as")
 	f.StringVar(&o.Prefix, "prefix", "", fmt.Sprintf("prefix for all created ids, at most %d characters (default: generated)", PrefixMaxChars))
-	f.Var((*speed)(&o.Speed), "speed", `speed relative to the log, such as "1000x", or "max"`)
+	f.Var((*speedFlag)(&o.Speed), "speed", `speed relative to the log, such as "1000x", or "max"`)
 	f.IntVar(&o.Parallel, "parallel", DefaultParallel, fmt.Sprintf("concurrent requests that open or close conversations, 1 to %d", ParallelMax))
 	f.DurationVar(&o.GiveUpAfter, "give-up-after", DefaultGiveUpAfter, "how long to retry a request before the replay fails")
-	f.StringVarP(&o.Form, "format", "o", FormText, "report format: text or json")
+	f.StringVarP(&o.OutputFormat, "format", "o", FormatText, "report format: text or json")
 	f.IntVar(&o.Compare.Capacity, "capacity", 0, "maximum open conversations per agent; compares strategies by customer waiting time")
 	f.StringArrayVar(&o.Compare.Strategies, "strategy", nil, "strategy to compare: round_robin, least_open, weighted or all (default with --capacity); repeatable")
 	LogFlags(f, &o.Log)
@@ -101,7 +101,7 @@ func Command(zoneNamed func(string) (*time.Location, error)) *cobra.Command {
 		if f.Changed("capacity") && o.Compare.Capacity == 0 {
 			return cli.Usage("--capacity 0 would assign nothing: use 1 to %d", CapacityMax)
 		}
-		if o.Compare.on() && !f.Changed("parallel") {
+		if o.Compare.isEnabled() && !f.Changed("parallel") {
 			o.Parallel = 0
 		}
 		return Run(cmd.Context(), o, cli.Escaping(cmd.OutOrStdout()), cmd.ErrOrStderr())
@@ -132,19 +132,19 @@ func LogFlags(f *pflag.FlagSet, log *Format) {
 	}
 }
 
-// speed is the value of --speed: "max" (stored as 0), or a number with an optional "x" suffix.
-type speed float64
+// speedFlag is the value of --speed: "max" (stored as 0), or a number with an optional "x" suffix.
+type speedFlag float64
 
-func (s *speed) String() string {
+func (s *speedFlag) String() string {
 	if *s == 0 {
 		return "max"
 	}
 	return strconv.FormatFloat(float64(*s), 'g', -1, 64) + "x"
 }
 
-func (s *speed) Type() string { return "speed" }
+func (s *speedFlag) Type() string { return "speed" }
 
-func (s *speed) Set(text string) error {
+func (s *speedFlag) Set(text string) error {
 	if text == "max" {
 		*s = 0
 		return nil
@@ -153,6 +153,6 @@ func (s *speed) Set(text string) error {
 	if err != nil || !(n > 0) || math.IsInf(n, 0) {
 		return fmt.Errorf(`%q: use a number above 0 such as 1000x, or "max"`, text)
 	}
-	*s = speed(n)
+	*s = speedFlag(n)
 	return nil
 }

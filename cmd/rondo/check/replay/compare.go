@@ -13,11 +13,11 @@ import (
 	"github.com/rondohq/rondo/httpapi/client"
 )
 
-// weightMost is the weight of the agent who took the most tickets in the log.
-const weightMost = 10
+// maxWeight is the weight of the agent who took the most tickets in the log.
+const maxWeight = 10
 
-// Comparing selects the strategies to compare. The zero value disables the comparison.
-type Comparing struct {
+// CompareOptions selects the strategies to compare. The zero value disables the comparison.
+type CompareOptions struct {
 	Capacity   int      // maximum open conversations per agent, 1 to CapacityMax; 0 is unlimited
 	Strategies []string // RoundRobin, LeastOpen, Weighted or "all" (the default if Capacity is set)
 }
@@ -29,10 +29,10 @@ var suffixes = map[string]string{RoundRobin: "-rr", LeastOpen: "-lo", Weighted: 
 
 const suffixChars = 3
 
-func (c Comparing) on() bool { return c.Capacity != 0 || len(c.Strategies) > 0 }
+func (c CompareOptions) isEnabled() bool { return c.Capacity != 0 || len(c.Strategies) > 0 }
 
-// check validates the options before anything is created.
-func (c Comparing) check(o Options) error {
+// validate validates the options before anything is created.
+func (c CompareOptions) validate(o Options) error {
 	if c.Capacity < 0 || c.Capacity > CapacityMax {
 		return fmt.Errorf("capacity %d: choose 1 to %d open conversations for each agent", c.Capacity, CapacityMax)
 	}
@@ -44,22 +44,22 @@ func (c Comparing) check(o Options) error {
 	if o.Parallel > 1 {
 		return fmt.Errorf("%d parallel requests: a comparison replays one step at a time, so omit --parallel", o.Parallel)
 	}
-	if most := PrefixMaxChars - suffixChars; len(o.Prefix) > most {
-		return fmt.Errorf("prefix %q: use at most %d characters in a comparison, because each strategy appends %d", o.Prefix, most, suffixChars)
+	if peak := PrefixMaxChars - suffixChars; len(o.Prefix) > peak {
+		return fmt.Errorf("prefix %q: use at most %d characters in a comparison, because each strategy appends %d", o.Prefix, peak, suffixChars)
 	}
 	return nil
 }
 
-// list returns the distinct strategies to compare. leftOut explains why "all" omits a strategy,
+// selectStrategies returns the distinct strategies to compare. leftOut explains why "all" omits a strategy,
 // if it does.
-func (c Comparing) list(plan *Plan) (list []string, leftOut string, err error) {
+func (c CompareOptions) selectStrategies(plan *Plan) (list []string, leftOut string, err error) {
 	all := len(c.Strategies) == 0 || slices.Contains(c.Strategies, allStrategies)
 	for _, s := range []string{RoundRobin, LeastOpen, Weighted} {
 		if all || slices.Contains(c.Strategies, s) {
 			list = append(list, s)
 		}
 	}
-	if !slices.Contains(list, Weighted) || unequal(weights(plan)) {
+	if !slices.Contains(list, Weighted) || hasDifferentValues(agentWeights(plan)) {
 		return list, "", nil
 	}
 	leftOut = "weighted is left out: all weights would be the same, because all agents took about the same number of tickets in the log"
@@ -69,42 +69,44 @@ func (c Comparing) list(plan *Plan) (list []string, leftOut string, err error) {
 	return slices.DeleteFunc(list, func(s string) bool { return s == Weighted }), leftOut, nil
 }
 
-// weights returns a weight from 1 to weightMost for each agent, proportional to the tickets the
+// agentWeights returns a weight from 1 to maxWeight for each agent, proportional to the tickets the
 // agent took in the log and rounded to the nearest integer.
-func weights(plan *Plan) []int {
-	most := 0
+func agentWeights(plan *Plan) []int {
+	peak := 0
 	for _, a := range plan.Agents {
-		most = max(most, a.Taken)
+		peak = max(peak, a.Taken)
 	}
 	list := make([]int, len(plan.Agents))
 	for i, a := range plan.Agents {
 		list[i] = 1
-		if most > 0 {
-			list[i] = max(1, (2*weightMost*a.Taken+most)/(2*most))
+		if peak > 0 {
+			list[i] = max(1, (2*maxWeight*a.Taken+peak)/(2*peak))
 		}
 	}
 	return list
 }
 
-func unequal(list []int) bool { return len(slices.Compact(slices.Sorted(slices.Values(list)))) > 1 }
+func hasDifferentValues(list []int) bool {
+	return len(slices.Compact(slices.Sorted(slices.Values(list)))) > 1
+}
 
-// A contestant is one strategy of a comparison.
-type contestant struct {
+// A strategyRun is one strategy of a comparison.
+type strategyRun struct {
 	strategy string
-	*player
-	played   []Played
-	took     time.Duration
+	*replayer
+	played   []CompletedStep
+	duration time.Duration
 	timeline Timeline
 }
 
-// compare replays the log once per strategy, concurrently, each with its own agents, team and
+// compareStrategies replays the log once per strategy, concurrently, each with its own agents, team and
 // inbox, and writes the report. It has the same contract as Run.
-func compare(ctx context.Context, o Options, stdout, stderr io.Writer) error {
-	log, plan, err := load(o)
+func compareStrategies(ctx context.Context, o Options, stdout, stderr io.Writer) error {
+	log, plan, err := loadLogAndPlan(o)
 	if err != nil {
 		return err
 	}
-	strategies, leftOut, err := o.Compare.list(plan)
+	strategies, leftOut, err := o.Compare.selectStrategies(plan)
 	if err != nil {
 		return err
 	}
@@ -113,32 +115,32 @@ func compare(ctx context.Context, o Options, stdout, stderr io.Writer) error {
 		return fmt.Errorf("connect to the cluster: %w", err)
 	}
 	defer c.Close()
-	contestants, all, err := newContestants(log, c, o, strategies)
+	runs, all, err := newStrategyRuns(log, c, o, strategies)
 	if err != nil {
 		return err
 	}
-	log.tell(stderr)
-	fmt.Fprintf(stderr, "replay: %s, %s, %s, comparing %s; ids begin with %s-\n", count(len(log.Events), "event"),
-		count(len(plan.Tickets), "ticket"), count(len(plan.Agents), "agent"), strings.Join(strategies, ", "), o.Prefix)
+	log.printDetectedFormat(stderr)
+	fmt.Fprintf(stderr, "replay: %s, %s, %s, comparing %s; ids begin with %s-\n", formatCount(len(log.Events), "event"),
+		formatCount(len(plan.Tickets), "ticket"), formatCount(len(plan.Agents), "agent"), strings.Join(strategies, ", "), o.Prefix)
 	if leftOut != "" {
 		fmt.Fprintln(stderr, "replay: "+leftOut)
 	}
 	started := time.Now()
 	progress := startProgress(stderr, all)
-	err = each(ctx, contestants, (*contestant).run)
+	err = forEachStrategyRun(ctx, runs, (*strategyRun).run)
 	progress.stop()
 	if err != nil {
 		return fmt.Errorf("the replay ended after %d of %d steps (created objects stay in the cluster, under ids that begin with %s-): %w",
 			all.done.Load(), all.total, o.Prefix, err)
 	}
-	took := time.Since(started)
-	fmt.Fprintf(stderr, "replay: played in %s; fetching the decisions\n", took.Round(time.Millisecond))
-	if err := each(ctx, contestants, (*contestant).read); err != nil {
+	duration := time.Since(started)
+	fmt.Fprintf(stderr, "replay: played in %s; fetching the decisions\n", duration.Round(time.Millisecond))
+	if err := forEachStrategyRun(ctx, runs, (*strategyRun).fetchTimeline); err != nil {
 		return fmt.Errorf("fetch the decisions: %w", err)
 	}
-	r := newComparison(log, contestants, all, took, o)
+	r := newComparison(log, runs, all, duration, o)
 	r.LeftOut = leftOut
-	if err := r.write(stdout, o.Form); err != nil {
+	if err := r.write(stdout, o.OutputFormat); err != nil {
 		return fmt.Errorf("write the report: %w", err)
 	}
 	if !r.OK {
@@ -147,33 +149,33 @@ func compare(ctx context.Context, o Options, stdout, stderr io.Writer) error {
 	return nil
 }
 
-// newContestants creates one player per strategy, with shared counters.
-func newContestants(log *Log, c *client.Client, o Options, strategies []string) ([]*contestant, *counters, error) {
-	var list []*contestant
-	var all *counters
+// newStrategyRuns creates one player per strategy, with shared counters.
+func newStrategyRuns(log *Log, c *client.Client, o Options, strategies []string) ([]*strategyRun, *progressCounters, error) {
+	var list []*strategyRun
+	var all *progressCounters
 	for i, strategy := range strategies {
 		plan, err := NewPlan(log, o.Prefix+suffixes[strategy])
 		if err != nil {
 			return nil, nil, fmt.Errorf("plan the replay of %s: %w", o.Path, err)
 		}
-		p := newPlayer(plan, c.StartAt(i), o)
+		p := newReplayer(plan, c.StartAt(i), o)
 		p.strategy, p.capacity = strategy, o.Compare.Capacity
 		if strategy == Weighted {
-			p.weights = weights(plan)
+			p.weights = agentWeights(plan)
 		}
 		if all == nil {
 			all = p.counters
 			all.total *= len(strategies)
 		}
 		p.counters = all
-		list = append(list, &contestant{strategy: strategy, player: p})
+		list = append(list, &strategyRun{strategy: strategy, replayer: p})
 	}
 	return list, all, nil
 }
 
-// each calls do for all contestants concurrently. It returns the first error, which cancels the
+// forEachStrategyRun calls do for all contestants concurrently. It returns the first error, which cancels the
 // other calls.
-func each(ctx context.Context, list []*contestant, do func(*contestant, context.Context) error) error {
+func forEachStrategyRun(ctx context.Context, list []*strategyRun, do func(*strategyRun, context.Context) error) error {
 	ctx, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
 	var workers sync.WaitGroup
@@ -188,18 +190,18 @@ func each(ctx context.Context, list []*contestant, do func(*contestant, context.
 	return context.Cause(ctx)
 }
 
-func (c *contestant) run(ctx context.Context) error {
+func (c *strategyRun) run(ctx context.Context) error {
 	if err := c.setUp(ctx); err != nil {
 		return fmt.Errorf("set up the replay: %w", err)
 	}
 	started := time.Now()
 	played, err := c.playInOrder(ctx)
-	c.played, c.took = played, time.Since(started)
+	c.played, c.duration = played, time.Since(started)
 	return err
 }
 
-func (c *contestant) read(ctx context.Context) error {
-	history, err := c.history(ctx)
+func (c *strategyRun) fetchTimeline(ctx context.Context) error {
+	history, err := c.fetchHistory(ctx)
 	c.timeline = Timeline{History: history, Strategy: c.strategy, Capacity: c.capacity, Weights: c.weights, Steps: c.played}
 	return err
 }

@@ -14,22 +14,22 @@ import (
 	"unicode/utf8"
 )
 
-// twoPlaces is a log of two people, worked out by hand for a limit of one. Ann
+// twoAgentLog is a log of two people, worked out by hand for a limit of one. Ann
 // takes most of it.
-func twoPlaces() string {
+func twoAgentLog() string {
 	return header +
-		row("Case 1", "Take in charge ticket", "Ann", "08:00") + // Ann's
-		row("Case 2", "Take in charge ticket", "Bob", "08:10") + // Bob's
-		row("Case 3", "Take in charge ticket", "Ann", "08:20") + // waits 40 minutes
-		row("Case 4", "Take in charge ticket", "Bob", "08:30") + // waits 2 hours 30 minutes
-		row("Case 1", "Closed", "Ann", "09:00") + // 3 to Ann
-		row("Case 5", "Take in charge ticket", "Ann", "10:00") + // waits 2 hours in vain
-		row("Case 2", "Closed", "Bob", "11:00") + // 4 to Bob
-		row("Case 5", "Closed", "Ann", "12:00") +
-		row("Case 3", "Closed", "Ann", "13:00") +
-		row("Case 6", "Take in charge ticket", "Ann", "17:00") + // Ann's at once
-		row("Case 7", "Take in charge ticket", "Bob", "17:30") + // waits until the end, 30 minutes
-		row("Case 6", "Wait", "Ann", "18:00")
+		logRow("Case 1", "Take in charge ticket", "Ann", "08:00") + // Ann's
+		logRow("Case 2", "Take in charge ticket", "Bob", "08:10") + // Bob's
+		logRow("Case 3", "Take in charge ticket", "Ann", "08:20") + // waits 40 minutes
+		logRow("Case 4", "Take in charge ticket", "Bob", "08:30") + // waits 2 hours 30 minutes
+		logRow("Case 1", "Closed", "Ann", "09:00") + // 3 to Ann
+		logRow("Case 5", "Take in charge ticket", "Ann", "10:00") + // waits 2 hours in vain
+		logRow("Case 2", "Closed", "Bob", "11:00") + // 4 to Bob
+		logRow("Case 5", "Closed", "Ann", "12:00") +
+		logRow("Case 3", "Closed", "Ann", "13:00") +
+		logRow("Case 6", "Take in charge ticket", "Ann", "17:00") + // Ann's at once
+		logRow("Case 7", "Take in charge ticket", "Bob", "17:30") + // waits until the end, 30 minutes
+		logRow("Case 6", "Wait", "Ann", "18:00")
 }
 
 func runComparison(t *testing.T, o Options) (Comparison, error) {
@@ -37,7 +37,7 @@ func runComparison(t *testing.T, o Options) (Comparison, error) {
 	ctx, cancel := context.WithTimeout(t.Context(), 3*time.Minute)
 	defer cancel()
 	var out bytes.Buffer
-	o.Form = FormJSON
+	o.OutputFormat = FormatJSON
 	err := Run(ctx, o, &out, io.Discard)
 	var r Comparison
 	if out.Len() > 0 {
@@ -48,21 +48,21 @@ func runComparison(t *testing.T, o Options) (Comparison, error) {
 	return r, err
 }
 
-func explainComparison(r Comparison) string {
+func formatComparison(r Comparison) string {
 	var b strings.Builder
 	for _, s := range r.Strategies {
-		fmt.Fprintf(&b, "%s: %+v\n%s", s.Strategy, s.Outcome, explain(&Findings{Checks: s.Checks}))
+		fmt.Fprintf(&b, "%s: %+v\n%s", s.Strategy, s.Outcome, formatFindings(&Findings{Checks: s.Checks}))
 	}
 	return b.String()
 }
 
-// TestCompareByHand: with two places there is nothing to choose, so all strategies
+// TestCompareMatchesKnownResult: with two places there is nothing to choose, so all strategies
 // come to the same, which is known.
-func TestCompareByHand(t *testing.T) {
-	_, servers := startFake(t, 3)
-	r, err := runComparison(t, Options{Path: writeLog(t, twoPlaces()), Servers: servers, Prefix: "r1", Compare: Comparing{Capacity: 1}})
+func TestCompareMatchesKnownResult(t *testing.T) {
+	_, servers := startFakeCluster(t, 3)
+	r, err := runComparison(t, Options{Path: writeLog(t, twoAgentLog()), Servers: servers, Prefix: "r1", Compare: CompareOptions{Capacity: 1}})
 	if err != nil {
-		t.Fatalf("%v\n%s", err, explainComparison(r))
+		t.Fatalf("%v\n%s", err, formatComparison(r))
 	}
 	if !r.OK || r.Capacity == nil || *r.Capacity != 1 || r.Percentiles != "nearest_rank" || len(r.Strategies) != 3 || r.Log.Tickets != 7 || r.LeftOut != "" {
 		t.Errorf("%+v", r)
@@ -72,7 +72,7 @@ func TestCompareByHand(t *testing.T) {
 		if o.Conversations != 7 || o.AssignedAtOnce != 3 || o.Waited != 2 || o.ClosedWaiting != 1 || o.StillWaiting != 1 || o.FoundAllFull != 4 {
 			t.Errorf("%s: %+v", s.Strategy, o)
 		}
-		if o.WaitOfAll != (Waits{5, 0, 9000, 9000}) || o.WaitOfWaited != (Waits{2, 2400, 9000, 9000}) || o.InVain != (Waits{2, 1800, 7200, 7200}) {
+		if o.WaitOfAll != (WaitStats{5, 0, 9000, 9000}) || o.WaitOfWaited != (WaitStats{2, 2400, 9000, 9000}) || o.InVain != (WaitStats{2, 1800, 7200, 7200}) {
 			t.Errorf("%s: all %+v, waited %+v, in vain %+v", s.Strategy, o.WaitOfAll, o.WaitOfWaited, o.InVain)
 		}
 		if got := fmt.Sprint(o.Bars); got != "[{at once 3} {up to 1 minute 0} {up to 1 hour 1} {up to 4 hours 1} {up to 1 day 0} {up to 1 week 0} {longer 0} {never assigned 2}]" {
@@ -87,13 +87,13 @@ func TestCompareByHand(t *testing.T) {
 	}
 }
 
-// TestComparisonSurvivesLostAnswers: with a busy log, lost answers and refusals the
+// TestComparisonSurvivesLostResponses: with a busy log, lost answers and refusals the
 // checks hold, the three teams of the cluster do not disturb one another, and a
 // second run comes to the same.
-func TestComparisonSurvivesLostAnswers(t *testing.T) {
-	f, servers := startFake(t, 3)
-	f.lose = func(n int) bool { return n < 900 && n%5 == 0 }
-	f.refuse = func(n int) int {
+func TestComparisonSurvivesLostResponses(t *testing.T) {
+	f, servers := startFakeCluster(t, 3)
+	f.loseResponse = func(n int) bool { return n < 900 && n%5 == 0 }
+	f.reject = func(n int) int {
 		if n%67 == 0 {
 			return 503
 		}
@@ -102,9 +102,9 @@ func TestComparisonSurvivesLostAnswers(t *testing.T) {
 	path := writeLog(t, busyLog())
 	var outcomes []string
 	for _, prefix := range []string{"r1", "r2"} {
-		r, err := runComparison(t, Options{Path: path, Servers: servers, Prefix: prefix, Compare: Comparing{Capacity: 2}})
+		r, err := runComparison(t, Options{Path: path, Servers: servers, Prefix: prefix, Compare: CompareOptions{Capacity: 2}})
 		if err != nil {
-			t.Fatalf("%v\n%s", err, explainComparison(r))
+			t.Fatalf("%v\n%s", err, formatComparison(r))
 		}
 		if prefix == "r1" && (r.Run.Retries < 50 || r.Run.Replayed < 50) {
 			t.Errorf("the test does not test: %+v", r.Run)
@@ -125,11 +125,11 @@ func TestComparisonSurvivesLostAnswers(t *testing.T) {
 
 // TestABrokenLimitIsReported: a cluster that forgets a limit is caught, end to end.
 func TestABrokenLimitIsReported(t *testing.T) {
-	f, servers := startFake(t, 1)
+	f, servers := startFakeCluster(t, 1)
 	f.observe = func(string) { clear(f.limits) }
-	r, err := runComparison(t, Options{Path: writeLog(t, busyLog()), Servers: servers, Prefix: "r1", Compare: Comparing{Capacity: 2, Strategies: []string{LeastOpen}}})
+	r, err := runComparison(t, Options{Path: writeLog(t, busyLog()), Servers: servers, Prefix: "r1", Compare: CompareOptions{Capacity: 2, Strategies: []string{LeastOpen}}})
 	if !errors.Is(err, ErrChecksFailed) || r.OK || len(r.Strategies) != 1 {
-		t.Fatalf("%v, %s", err, explainComparison(r))
+		t.Fatalf("%v, %s", err, formatComparison(r))
 	}
 	for _, c := range r.Strategies[0].Checks {
 		if c.Name == Capacity && c.OK {
@@ -138,18 +138,18 @@ func TestABrokenLimitIsReported(t *testing.T) {
 	}
 }
 
-func TestComparingIsChecked(t *testing.T) {
-	_, servers := startFake(t, 1)
-	path := writeLog(t, twoPlaces())
+func TestCompareOptionsAreValidated(t *testing.T) {
+	_, servers := startFakeCluster(t, 1)
+	path := writeLog(t, twoAgentLog())
 	for _, test := range []struct {
 		says string
 		o    Options
 	}{
-		{"choose 1 to 100000", Options{Compare: Comparing{Capacity: -1}}},
-		{"choose 1 to 100000", Options{Compare: Comparing{Capacity: CapacityMax + 1}}},
-		{"choose round_robin, least_open, weighted or all", Options{Compare: Comparing{Strategies: []string{"fastest"}}}},
-		{"omit --parallel", Options{Parallel: 2, Compare: Comparing{Capacity: 1}}},
-		{"at most 21 characters", Options{Prefix: strings.Repeat("x", 22), Compare: Comparing{Capacity: 1}}},
+		{"choose 1 to 100000", Options{Compare: CompareOptions{Capacity: -1}}},
+		{"choose 1 to 100000", Options{Compare: CompareOptions{Capacity: CapacityMax + 1}}},
+		{"choose round_robin, least_open, weighted or all", Options{Compare: CompareOptions{Strategies: []string{"fastest"}}}},
+		{"omit --parallel", Options{Parallel: 2, Compare: CompareOptions{Capacity: 1}}},
+		{"at most 21 characters", Options{Prefix: strings.Repeat("x", 22), Compare: CompareOptions{Capacity: 1}}},
 	} {
 		o := test.o
 		o.Path, o.Servers = path, servers
@@ -157,16 +157,16 @@ func TestComparingIsChecked(t *testing.T) {
 			t.Errorf("%+v: %v", test.o, err)
 		}
 	}
-	longest := Options{Path: path, Servers: servers, Prefix: strings.Repeat("x", 21), Compare: Comparing{Capacity: CapacityMax}}
+	longest := Options{Path: path, Servers: servers, Prefix: strings.Repeat("x", 21), Compare: CompareOptions{Capacity: CapacityMax}}
 	if _, err := runComparison(t, longest); err != nil {
 		t.Error(err)
 	}
 }
 
-// TestWeightsNeedWork: where nobody takes anything there is nothing to weigh by.
-func TestWeightsNeedWork(t *testing.T) {
-	_, servers := startFake(t, 1)
-	o := Options{Path: writeLog(t, strings.ReplaceAll(twoPlaces(), "Take in charge", "Look at")), Servers: servers, Prefix: "r1"}
+// TestWeightsRequireTakenTickets: where nobody takes anything there is nothing to weigh by.
+func TestWeightsRequireTakenTickets(t *testing.T) {
+	_, servers := startFakeCluster(t, 1)
+	o := Options{Path: writeLog(t, strings.ReplaceAll(twoAgentLog(), "Take in charge", "Look at")), Servers: servers, Prefix: "r1"}
 	o.Compare.Strategies = []string{"all"}
 	r, err := runComparison(t, o)
 	if err != nil || len(r.Strategies) != 2 || !strings.Contains(r.LeftOut, "weighted") || r.Capacity != nil {
@@ -182,8 +182,8 @@ func TestWeightsNeedWork(t *testing.T) {
 }
 
 func TestCompareCommand(t *testing.T) {
-	_, servers := startFake(t, 2)
-	path := writeLog(t, twoPlaces())
+	_, servers := startFakeCluster(t, 2)
+	path := writeLog(t, twoAgentLog())
 	run := func(args ...string) (string, error) {
 		cmd := Command(time.LoadLocation)
 		var out bytes.Buffer
@@ -198,7 +198,7 @@ func TestCompareCommand(t *testing.T) {
 		t.Fatal(err)
 	}
 	squeezed := strings.Join(strings.Fields(out), " ")
-	for _, says := range []string{
+	for _, message := range []string{
 		"7 conversations of 2012-10-09 to 2012-10-09, at most 1 open per agent",
 		"round_robin least_open conversations 7 7 assigned immediately 3 3 waited, then assigned 2 2 closed while waiting 1 1 still waiting at the end 1 1 all available agents at capacity 4 4",
 		"wait, all assigned: median 0 0 95th percentile 2h 30m 2h 30m longest 2h 30m 2h 30m",
@@ -210,8 +210,8 @@ func TestCompareCommand(t *testing.T) {
 		"Ann 4 3 1 3 1 Bob 3 2 1 2 1",
 		"✓ no agent has more than 1 open at most 1 at once, 2 agents",
 	} {
-		if !strings.Contains(squeezed, says) {
-			t.Errorf("the report does not say %q:\n%s", says, out)
+		if !strings.Contains(squeezed, message) {
+			t.Errorf("the report does not say %q:\n%s", message, out)
 		}
 	}
 	if out, err := run("--capacity", "1", "-o", "json", "--strategy", "all"); err != nil || strings.Count(out, `"wait_of_waited"`) != 3 || !json.Valid([]byte(out)) {
@@ -224,16 +224,16 @@ func TestCompareCommand(t *testing.T) {
 	}
 }
 
-// TestComparisonFits: the text stays in 110 columns, whatever the names.
-func TestComparisonFits(t *testing.T) {
+// TestComparisonTextFitsWidth: the text stays in 110 columns, whatever the names.
+func TestComparisonTextFitsWidth(t *testing.T) {
 	r := &Comparison{Log: LogReport{Tickets: 12_345}, Capacity: new(40)}
 	for _, s := range []string{RoundRobin, LeastOpen, Weighted} {
 		r.Strategies = append(r.Strategies, StrategyReport{Strategy: s,
-			Outcome: Outcome{Conversations: 12_345, Bars: []Bar{{"at once", 12_345}, {"never assigned", 1}}, WaitOfAll: Waits{1, 42, 86400, 1e7}},
-			Agents:  []AgentShare{{Name: strings.Repeat("long ", 20), ReallyTaken: new(1_234), Weight: new(10), Assigned: 1_234, MostOpen: 40}}})
+			Outcome: Outcome{Conversations: 12_345, Bars: []HistogramBucket{{"at once", 12_345}, {"never assigned", 1}}, WaitOfAll: WaitStats{1, 42, 86400, 1e7}},
+			Agents:  []AgentWorkload{{Name: strings.Repeat("long ", 20), ReallyTaken: new(1_234), Weight: new(10), Assigned: 1_234, MostOpen: 40}}})
 	}
 	var b bytes.Buffer
-	if err := r.write(&b, FormText); err != nil {
+	if err := r.write(&b, FormatText); err != nil {
 		t.Fatal(err)
 	}
 	for line := range strings.Lines(b.String()) {
@@ -254,15 +254,15 @@ func TestComparisonFits(t *testing.T) {
 // RONDO_TEST_LOG may name (the event log of a real help desk) a program of
 // another language.
 func TestTimelineOfALog(t *testing.T) {
-	small := Outcome{AssignedAtOnce: 3, Waited: 2, ClosedWaiting: 1, StillWaiting: 1, WaitOfAll: Waits{5, 0, 9000, 9000}, WaitOfWaited: Waits{2, 2400, 9000, 9000}}
-	path := writeLog(t, twoPlaces())
+	small := Outcome{AssignedAtOnce: 3, Waited: 2, ClosedWaiting: 1, StillWaiting: 1, WaitOfAll: WaitStats{5, 0, 9000, 9000}, WaitOfWaited: WaitStats{2, 2400, 9000, 9000}}
+	path := writeLog(t, twoAgentLog())
 	wantTimeline(t, path, RoundRobin, 1, small)
 	wantTimeline(t, path, LeastOpen, 1, small)
 	if path = os.Getenv("RONDO_TEST_LOG"); path == "" {
 		return
 	}
-	wantTimeline(t, path, RoundRobin, 40, Outcome{AssignedAtOnce: 3598, Waited: 982, WaitOfAll: Waits{4580, 0, 67595, 511485}, WaitOfWaited: Waits{982, 15326, 243008, 511485}})
-	wantTimeline(t, path, LeastOpen, 40, Outcome{AssignedAtOnce: 3922, Waited: 658, WaitOfAll: Waits{4580, 0, 58987, 503066}, WaitOfWaited: Waits{658, 18414, 245436, 503066}})
+	wantTimeline(t, path, RoundRobin, 40, Outcome{AssignedAtOnce: 3598, Waited: 982, WaitOfAll: WaitStats{4580, 0, 67595, 511485}, WaitOfWaited: WaitStats{982, 15326, 243008, 511485}})
+	wantTimeline(t, path, LeastOpen, 40, Outcome{AssignedAtOnce: 3922, Waited: 658, WaitOfAll: WaitStats{4580, 0, 58987, 503066}, WaitOfWaited: WaitStats{658, 18414, 245436, 503066}})
 }
 
 func wantTimeline(t *testing.T, path, strategy string, capacity int, want Outcome) {
@@ -272,61 +272,61 @@ func wantTimeline(t *testing.T, path, strategy string, capacity int, want Outcom
 	for i, a := range plan.Agents {
 		order[i] = a.ID
 	}
-	s := teamScript(strategy, capacity, nil, order...)
+	s := newTeamHistoryBuilder(strategy, capacity, nil, order...)
 	for _, step := range plan.Steps {
 		switch step.Kind {
 		case Available:
-			s.come(order[step.Of])
+			s.makeAvailable(order[step.Of])
 		case Unavailable:
-			s.leave(order[step.Of])
+			s.makeUnavailable(order[step.Of])
 		case Arrive:
-			s.arrive(plan.Tickets[step.Of].ID)
+			s.addArrival(plan.Tickets[step.Of].ID)
 		case Close:
-			s.shut(plan.Tickets[step.Of].ID)
+			s.addClose(plan.Tickets[step.Of].ID)
 		}
 		s.steps[len(s.steps)-1].At = step.At
 	}
 	c := s.timeline()
-	if f := ExamineTimeline(c); !f.OK() {
-		t.Fatal(explain(f))
+	if f := CheckTimeline(c); !f.OK() {
+		t.Fatal(formatFindings(f))
 	}
-	got := measure(c, c.causes())
+	got := measureWaits(c, c.decisionsWithSteps())
 	if got.AssignedAtOnce != want.AssignedAtOnce || got.Waited != want.Waited || got.ClosedWaiting != want.ClosedWaiting || got.StillWaiting != want.StillWaiting ||
 		got.WaitOfAll != want.WaitOfAll || got.WaitOfWaited != want.WaitOfWaited {
 		t.Errorf("%s: %+v\nwant %+v", strategy, got, want)
 	}
 }
 
-// TestARefusalEndsTheComparison: no report of half a comparison is written, and the
+// TestRejectionEndsTheComparison: no report of half a comparison is written, and the
 // error says which strategy it was.
-func TestARefusalEndsTheComparison(t *testing.T) {
-	f, servers := startFake(t, 2)
-	f.refuse = func(n int) int {
+func TestRejectionEndsTheComparison(t *testing.T) {
+	f, servers := startFakeCluster(t, 2)
+	f.reject = func(n int) int {
 		if n > 200 {
 			return 422
 		}
 		return 0
 	}
-	r, err := runComparison(t, Options{Path: writeLog(t, busyLog()), Servers: servers, Prefix: "r1", Compare: Comparing{Capacity: 2}})
+	r, err := runComparison(t, Options{Path: writeLog(t, busyLog()), Servers: servers, Prefix: "r1", Compare: CompareOptions{Capacity: 2}})
 	named := func(strategy string) bool { return err != nil && strings.Contains(err.Error(), strategy+": ") }
 	if errors.Is(err, ErrChecksFailed) || r.Strategies != nil || !(named(RoundRobin) || named(LeastOpen) || named(Weighted)) {
 		t.Fatalf("%v, %+v", err, r)
 	}
-	for _, says := range []string{"not_now", "r1-", "the replay ended after"} {
-		if !strings.Contains(err.Error(), says) {
-			t.Errorf("the error does not say %q: %v", says, err)
+	for _, message := range []string{"not_now", "r1-", "the replay ended after"} {
+		if !strings.Contains(err.Error(), message) {
+			t.Errorf("the error does not say %q: %v", message, err)
 		}
 	}
 }
 
 // TestAComparisonIsPaced: the small log of two places is ten hours long.
 func TestAComparisonIsPaced(t *testing.T) {
-	_, servers := startFake(t, 1)
+	_, servers := startFakeCluster(t, 1)
 	start := time.Now()
-	if _, err := runComparison(t, Options{Path: writeLog(t, twoPlaces()), Servers: servers, Prefix: "r1", Speed: 180_000, Compare: Comparing{Capacity: 1}}); err != nil {
+	if _, err := runComparison(t, Options{Path: writeLog(t, twoAgentLog()), Servers: servers, Prefix: "r1", Speed: 180_000, Compare: CompareOptions{Capacity: 1}}); err != nil {
 		t.Fatal(err)
 	}
-	if took := time.Since(start); took < 190*time.Millisecond {
-		t.Errorf("took %v", took)
+	if duration := time.Since(start); duration < 190*time.Millisecond {
+		t.Errorf("took %v", duration)
 	}
 }

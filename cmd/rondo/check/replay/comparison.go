@@ -29,14 +29,14 @@ type StrategyReport struct {
 	Inbox    string  `json:"inbox"`
 	Seconds  float64 `json:"seconds"` // wall-clock duration of the replay
 	Outcome
-	MostOpen int            `json:"most_open"` // peak open conversations of any agent
-	Agents   []AgentShare   `json:"agents"`    // in ring order
-	Checks   []*Check       `json:"checks"`
-	Verified *verify.Report `json:"verify"` // as from `rondo verify -o json`
+	MostOpen int             `json:"most_open"` // peak open conversations of any agent
+	Agents   []AgentWorkload `json:"agents"`    // in ring order
+	Checks   []*Check        `json:"checks"`
+	Verified *verify.Report  `json:"verify"` // as from `rondo verify -o json`
 }
 
-// An AgentShare is one agent's workload under one strategy.
-type AgentShare struct {
+// An AgentWorkload is one agent's workload under one strategy.
+type AgentWorkload struct {
 	ID          string `json:"id"`
 	Name        string `json:"name"`
 	ReallyTaken *int   `json:"really_taken"` // tickets the agent took first in the log; null if none
@@ -45,8 +45,8 @@ type AgentShare struct {
 	MostOpen    int    `json:"most_open"` // peak open conversations
 }
 
-func newComparison(log *Log, list []*contestant, all *counters, took time.Duration, o Options) *Comparison {
-	seconds := max(took.Seconds(), 1e-3)
+func newComparison(log *Log, list []*strategyRun, all *progressCounters, duration time.Duration, o Options) *Comparison {
+	seconds := max(duration.Seconds(), 1e-3)
 	r := &Comparison{Prefix: o.Prefix, OK: true, Percentiles: "nearest_rank",
 		Log: LogReport{Events: len(log.Events), First: log.Events[0].At, Last: log.Events[len(log.Events)-1].At}}
 	if o.Compare.Capacity > 0 {
@@ -68,42 +68,42 @@ func newComparison(log *Log, list []*contestant, all *counters, took time.Durati
 	return r
 }
 
-func newStrategyReport(c *contestant) StrategyReport {
-	list, findings := c.timeline.causes(), ExamineTimeline(c.timeline)
-	s := StrategyReport{Strategy: c.strategy, OK: findings.OK(), Team: c.team, Inbox: c.inbox, Seconds: round(c.took.Seconds(), 3),
-		Outcome: measure(c.timeline, list), Checks: findings.Checks, Verified: findings.Verified}
-	had := tenures(c.timeline, list)
+func newStrategyReport(c *strategyRun) StrategyReport {
+	list, findings := c.timeline.decisionsWithSteps(), CheckTimeline(c.timeline)
+	s := StrategyReport{Strategy: c.strategy, OK: findings.OK(), Team: c.team, Inbox: c.inbox, Seconds: round(c.duration.Seconds(), 3),
+		Outcome: measureWaits(c.timeline, list), Checks: findings.Checks, Verified: findings.Verified}
+	had := openIntervalsByAgent(c.timeline, list)
 	for i, a := range c.plan.Agents {
-		most, _ := mostAtOnce(had[a.ID])
-		row := AgentShare{ID: a.ID, Name: a.Name, Assigned: len(had[a.ID]), MostOpen: most}
+		peak, _ := maxOverlap(had[a.ID])
+		row := AgentWorkload{ID: a.ID, Name: a.Name, Assigned: len(had[a.ID]), MostOpen: peak}
 		if a.Taken > 0 {
 			row.ReallyTaken = new(a.Taken)
 		}
 		if c.weights != nil {
 			row.Weight = new(c.weights[i])
 		}
-		s.MostOpen = max(s.MostOpen, most)
+		s.MostOpen = max(s.MostOpen, peak)
 		s.Agents = append(s.Agents, row)
 	}
 	return s
 }
 
-// A spread is the minimum, median (nearest rank) and maximum of a set of values.
-type spread struct{ least, median, most int64 }
+// A minMedianMax is the minimum, median (nearest rank) and maximum of a set of values.
+type minMedianMax struct{ min, median, max int64 }
 
-func spreadOf(agents []AgentShare, of func(AgentShare) int) spread {
+func minMedianMaxOf(agents []AgentWorkload, of func(AgentWorkload) int) minMedianMax {
 	var list []int64
 	for _, a := range agents {
 		list = append(list, int64(of(a)))
 	}
 	slices.Sort(list)
 	if len(list) == 0 {
-		return spread{}
+		return minMedianMax{}
 	}
-	return spread{list[0], NearestRank(list, 50), list[len(list)-1]}
+	return minMedianMax{list[0], NearestRank(list, 50), list[len(list)-1]}
 }
 
-// write writes the comparison to w as FormText or FormJSON.
-func (r *Comparison) write(w io.Writer, form string) error {
-	return writeAs(w, form, r, r.writeText)
+// write writes the comparison to w as FormatText or FormatJSON.
+func (r *Comparison) write(w io.Writer, format string) error {
+	return writeInFormat(w, format, r, r.writeText)
 }

@@ -9,22 +9,22 @@ import (
 	"unicode/utf8"
 )
 
-const barMostWidth = 16
+const barMaxWidth = 16
 
 // writeText writes the comparison as text, 100 columns wide for three strategies.
 func (r *Comparison) writeText(w io.Writer) error {
 	var b strings.Builder
 	limit := "no capacity limit"
 	if r.Capacity != nil {
-		limit = fmt.Sprintf("at most %s open per agent", thousands(int64(*r.Capacity)))
+		limit = fmt.Sprintf("at most %s open per agent", formatThousands(int64(*r.Capacity)))
 	}
-	fmt.Fprintf(&b, "\nReplay %s: %s of %s to %s, %s\n", r.Prefix, count(r.Log.Tickets, "conversation"),
+	fmt.Fprintf(&b, "\nReplay %s: %s of %s to %s, %s\n", r.Prefix, formatCount(r.Log.Tickets, "conversation"),
 		r.Log.First.Format(time.DateOnly), r.Log.Last.Format(time.DateOnly), limit)
 	fmt.Fprintf(&b, "played in log order in %s; %s retried after a missing response\n\n",
-		(time.Duration(r.Run.Seconds * float64(time.Second))).Round(100*time.Millisecond), count(int(r.Run.Retries), "request was", "requests were"))
+		(time.Duration(r.Run.Seconds * float64(time.Second))).Round(100*time.Millisecond), formatCount(int(r.Run.Retries), "request was", "requests were"))
 	r.writeOutcomes(&b)
 	b.WriteString("\nWaiting times are in log time, from arrival to assignment. Percentiles use the nearest rank.\n\n")
-	r.writeBars(&b)
+	r.writeHistogram(&b)
 	b.WriteByte('\n')
 	r.writeAgents(&b)
 	b.WriteString("  (open: peak open conversations)\n")
@@ -42,8 +42,8 @@ func (r *Comparison) writeText(w io.Writer) error {
 	return err
 }
 
-// grid writes a table with the first column left-aligned and the others right-aligned.
-func grid(b *strings.Builder, rows [][]string) {
+// writeAlignedTable writes a table with the first column left-aligned and the others right-aligned.
+func writeAlignedTable(b *strings.Builder, rows [][]string) {
 	width := 0
 	for _, row := range rows {
 		width = max(width, utf8.RuneCountInString(row[0]))
@@ -69,17 +69,17 @@ func (r *Comparison) writeOutcomes(b *strings.Builder) {
 		rows = append(rows, row)
 	}
 	number := func(what string, of func(s StrategyReport) int) {
-		add(what, func(s StrategyReport) string { return thousands(int64(of(s))) })
+		add(what, func(s StrategyReport) string { return formatThousands(int64(of(s))) })
 	}
-	times := func(what string, of func(s StrategyReport) Waits) {
-		add(what+": median", func(s StrategyReport) string { return waitText(of(s), of(s).MedianSeconds) })
-		add("  95th percentile", func(s StrategyReport) string { return waitText(of(s), of(s).P95Seconds) })
-		add("  longest", func(s StrategyReport) string { return waitText(of(s), of(s).LongestSeconds) })
+	times := func(what string, of func(s StrategyReport) WaitStats) {
+		add(what+": median", func(s StrategyReport) string { return formatWait(of(s), of(s).MedianSeconds) })
+		add("  95th percentile", func(s StrategyReport) string { return formatWait(of(s), of(s).P95Seconds) })
+		add("  longest", func(s StrategyReport) string { return formatWait(of(s), of(s).LongestSeconds) })
 	}
-	spread := func(what string, of func(AgentShare) int) {
+	spread := func(what string, of func(AgentWorkload) int) {
 		add(what, func(s StrategyReport) string {
-			x := spreadOf(s.Agents, of)
-			return fmt.Sprintf("%s / %s / %s", thousands(x.least), thousands(x.median), thousands(x.most))
+			x := minMedianMaxOf(s.Agents, of)
+			return fmt.Sprintf("%s / %s / %s", formatThousands(x.min), formatThousands(x.median), formatThousands(x.max))
 		})
 	}
 	number("conversations", func(s StrategyReport) int { return s.Conversations })
@@ -88,18 +88,18 @@ func (r *Comparison) writeOutcomes(b *strings.Builder) {
 	number("closed while waiting", func(s StrategyReport) int { return s.ClosedWaiting })
 	number("still waiting at the end", func(s StrategyReport) int { return s.StillWaiting })
 	number("all available agents at capacity", func(s StrategyReport) int { return s.FoundAllFull })
-	times("wait, all assigned", func(s StrategyReport) Waits { return s.WaitOfAll })
-	times("wait, queued only", func(s StrategyReport) Waits { return s.WaitOfWaited })
-	if r.any(func(s StrategyReport) bool { return s.InVain.Count > 0 }) {
-		times("wait, never assigned", func(s StrategyReport) Waits { return s.InVain })
+	times("wait, all assigned", func(s StrategyReport) WaitStats { return s.WaitOfAll })
+	times("wait, queued only", func(s StrategyReport) WaitStats { return s.WaitOfWaited })
+	if r.anyStrategy(func(s StrategyReport) bool { return s.InVain.Count > 0 }) {
+		times("wait, never assigned", func(s StrategyReport) WaitStats { return s.InVain })
 	}
 	number("peak open per agent", func(s StrategyReport) int { return s.MostOpen })
-	spread("  min / median / max over agents", func(a AgentShare) int { return a.MostOpen })
-	spread("assigned: min / median / max", func(a AgentShare) int { return a.Assigned })
-	grid(b, rows)
+	spread("  min / median / max over agents", func(a AgentWorkload) int { return a.MostOpen })
+	spread("assigned: min / median / max", func(a AgentWorkload) int { return a.Assigned })
+	writeAlignedTable(b, rows)
 }
 
-func (r *Comparison) any(is func(StrategyReport) bool) bool {
+func (r *Comparison) anyStrategy(is func(StrategyReport) bool) bool {
 	for _, s := range r.Strategies {
 		if is(s) {
 			return true
@@ -108,12 +108,12 @@ func (r *Comparison) any(is func(StrategyReport) bool) bool {
 	return false
 }
 
-// writeBars draws a histogram of waiting times.
-func (r *Comparison) writeBars(b *strings.Builder) {
-	most := 1
+// writeHistogram draws a histogram of waiting times.
+func (r *Comparison) writeHistogram(b *strings.Builder) {
+	peak := 1
 	for _, s := range r.Strategies {
 		for _, bar := range s.Bars {
-			most = max(most, bar.Count)
+			peak = max(peak, bar.Count)
 		}
 	}
 	line := func(what string, cells []string) {
@@ -129,8 +129,8 @@ func (r *Comparison) writeBars(b *strings.Builder) {
 		for _, s := range r.Strategies {
 			n := s.Bars[i].Count
 			// Round up, so that small counts stay visible.
-			width := (n*barMostWidth + most - 1) / most
-			cells = append(cells, fmt.Sprintf("%-28s", strings.TrimLeft(strings.Repeat("█", width)+" "+thousands(int64(n)), " ")))
+			width := (n*barMaxWidth + peak - 1) / peak
+			cells = append(cells, fmt.Sprintf("%-28s", strings.TrimLeft(strings.Repeat("█", width)+" "+formatThousands(int64(n)), " ")))
 		}
 		line(r.Strategies[0].Bars[i].Waited, cells)
 	}
@@ -149,30 +149,30 @@ func (r *Comparison) writeAgents(b *strings.Builder) {
 		rows[0] = append(rows[0], s.Strategy, "open")
 	}
 	for i, a := range r.Strategies[0].Agents {
-		took := "-"
+		duration := "-"
 		if a.ReallyTaken != nil {
-			took = thousands(int64(*a.ReallyTaken))
+			duration = formatThousands(int64(*a.ReallyTaken))
 		}
-		row := []string{shorten(a.Name, nameMaxWidth), took}
+		row := []string{truncate(a.Name, nameMaxWidth), duration}
 		if weighted >= 0 {
-			row = append(row, thousands(int64(*r.Strategies[weighted].Agents[i].Weight)))
+			row = append(row, formatThousands(int64(*r.Strategies[weighted].Agents[i].Weight)))
 		}
 		for _, s := range r.Strategies {
-			row = append(row, thousands(int64(s.Agents[i].Assigned)), thousands(int64(s.Agents[i].MostOpen)))
+			row = append(row, formatThousands(int64(s.Agents[i].Assigned)), formatThousands(int64(s.Agents[i].MostOpen)))
 		}
 		rows = append(rows, row)
 	}
-	grid(b, rows)
+	writeAlignedTable(b, rows)
 }
 
-// waitText formats one statistic of w.
-func waitText(w Waits, seconds int64) string {
+// formatWait formats one statistic of w.
+func formatWait(w WaitStats, seconds int64) string {
 	switch {
 	case w.Count == 0:
 		return "-"
 	case seconds > 0 && seconds < 60:
 		return fmt.Sprintf("%ds", seconds)
 	default:
-		return hours(seconds)
+		return formatHours(seconds)
 	}
 }

@@ -2,109 +2,109 @@ package replay
 
 import "fmt"
 
-// A pair tracks two agents during a window in which both are eligible: the difference between
+// A pairWindow tracks two agents during a window in which both are eligible: the difference between
 // their turn counts, and its minimum and maximum so far. Every sub-window is fair if and only if
 // maximum - minimum is at most one, so the check is linear in the number of decisions instead of
 // quadratic.
-type pair struct {
-	difference, least, greatest int32
-	reported                    bool
+type pairWindow struct {
+	difference, min, max int32
+	reported             bool
 }
 
 // checkFairness verifies that two agents who are eligible throughout a window never differ by
 // more than one turn. It also stores turn counts and fair shares in f.
-func checkFairness(h History, moments []moment, f *Findings) *Check {
+func checkFairness(h History, rotationEvents []rotationEvent, f *Findings) *Check {
 	check := newCheck(WindowFairness, "windowed fairness")
 	n := len(h.Ring)
-	pairs := make([]pair, n*(n-1)/2)
+	pairs := make([]pairWindow, n*(n-1)/2)
 	eligible := make([]bool, n)
 	present := 0
 	windows, widest := 0, int32(0)
-	share := newShares(h.Ring)
-	for _, m := range moments {
+	share := newFairShares(h.Ring)
+	for _, m := range rotationEvents {
 		if !m.turn {
 			if eligible[m.agent] = m.available; m.available {
 				present++
 			} else {
 				present--
 			}
-			share.changed(m.agent, m.available)
+			share.setAvailable(m.agent, m.available)
 			if m.available {
-				windows += open(pairs, eligible, m.agent)
+				windows += openWindows(pairs, eligible, m.agent)
 			}
 			continue
 		}
 		f.Assigned[h.Ring[m.agent]]++
-		share.turn(present)
+		share.addTurn(present)
 		if eligible[m.agent] && f.NotCheckable == "" {
-			widest = max(widest, oneTurn(check, h.Ring, pairs, eligible, m.agent))
+			widest = max(widest, countTurnInWindows(check, h.Ring, pairs, eligible, m.agent))
 		}
 	}
-	f.FairShare = share.end()
-	check.Examined = fmt.Sprintf("%s over agent pairs, largest difference %d", count(windows, "window"), widest)
-	return check.needsEvents(f)
+	f.FairShare = share.totals()
+	check.Examined = fmt.Sprintf("%s over agent pairs, largest difference %d", formatCount(windows, "window"), widest)
+	return check.markIfNoEvents(f)
 }
 
-// pairAt returns the index of the pair (a, b) and the sign of a's turns in its difference.
-func pairAt(a, b int) (int, int32) {
+// pairIndex returns the index of the pair (a, b) and the sign of a's turns in its difference.
+func pairIndex(a, b int) (int, int32) {
 	if a > b {
 		return a*(a-1)/2 + b, 1
 	}
 	return b*(b-1)/2 + a, -1
 }
 
-// open starts the windows of an agent who has become eligible, and returns their number.
-func open(pairs []pair, eligible []bool, agent int) int {
+// openWindows starts the windows of an agent who has become eligible, and returns their number.
+func openWindows(pairs []pairWindow, eligible []bool, agent int) int {
 	opened := 0
 	for other, is := range eligible {
 		if is && other != agent {
-			at, _ := pairAt(agent, other)
-			pairs[at] = pair{}
+			at, _ := pairIndex(agent, other)
+			pairs[at] = pairWindow{}
 			opened++
 		}
 	}
 	return opened
 }
 
-// oneTurn counts a turn in all of the agent's windows and returns the largest resulting
+// countTurnInWindows counts a turn in all of the agent's windows and returns the largest resulting
 // difference.
-func oneTurn(check *Check, ring []string, pairs []pair, eligible []bool, agent int) int32 {
+func countTurnInWindows(check *Check, ring []string, pairs []pairWindow, eligible []bool, agent int) int32 {
 	widest := int32(0)
 	for other, is := range eligible {
 		if !is || other == agent {
 			continue
 		}
-		at, sign := pairAt(agent, other)
+		at, sign := pairIndex(agent, other)
 		p := &pairs[at]
 		p.difference += sign
-		p.least, p.greatest = min(p.least, p.difference), max(p.greatest, p.difference)
-		width := p.greatest - p.least
+		p.min, p.max = min(p.min, p.difference), max(p.max, p.difference)
+		width := p.max - p.min
 		widest = max(widest, width)
 		if width > 1 && !p.reported {
 			p.reported = true
-			check.violate("", "", "%s had %d turns more than %s in a window in which both were eligible", ring[agent], width, ring[other])
+			check.addViolation("", "", "%s had %d turns more than %s in a window in which both were eligible", ring[agent], width, ring[other])
 		}
 	}
 	return widest
 }
 
-// shares accumulates fair shares: each turn credits 1/n to each of the n eligible agents.
-type shares struct {
+// fairShares accumulates fair shares: each turn credits 1/n to each of the n eligible agents.
+type fairShares struct {
 	ring  []string
 	sum   float64   // sum of 1/n over all turns so far
 	since []float64 // sum when the agent became eligible; -1 while ineligible
 	share []float64
 }
 
-func newShares(ring []string) *shares {
-	s := &shares{ring: ring, since: make([]float64, len(ring)), share: make([]float64, len(ring))}
+func newFairShares(ring []string) *fairShares {
+	s := &fairShares{ring: ring, since: make([]float64, len(ring)), share: make([]float64, len(ring))}
 	for i := range s.since {
 		s.since[i] = -1
 	}
 	return s
 }
 
-func (s *shares) changed(agent int, available bool) {
+func (s *fairShares) setAvailable(agent int, available bool) {
 	switch {
 	case available:
 		s.since[agent] = s.sum
@@ -114,16 +114,16 @@ func (s *shares) changed(agent int, available bool) {
 	}
 }
 
-func (s *shares) turn(eligible int) {
+func (s *fairShares) addTurn(eligible int) {
 	if eligible > 0 {
 		s.sum += 1 / float64(eligible)
 	}
 }
 
-func (s *shares) end() map[string]float64 {
+func (s *fairShares) totals() map[string]float64 {
 	byAgent := make(map[string]float64, len(s.ring))
 	for i, agent := range s.ring {
-		s.changed(i, false)
+		s.setAvailable(i, false)
 		byAgent[agent] = s.share[i]
 	}
 	return byAgent

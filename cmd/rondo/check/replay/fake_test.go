@@ -17,32 +17,32 @@ import (
 // A fakeCluster answers the few routes a replay needs, decides by the model, and
 // loses answers when told to: the call has been done, then the connection breaks.
 type fakeCluster struct {
-	mu      sync.Mutex
-	model   *model // of the newest team
-	models  []*model
-	limits  map[string]int // of agents
-	names   map[string]string
-	created map[string]bool
-	bodies  map[string]map[string]any // of conversations
-	answers map[string]fakeAnswer     // by Idempotency-Key
-	changes int
-	log     []string
+	mu        sync.Mutex
+	model     *teamModel // of the newest team
+	models    []*teamModel
+	limits    map[string]int // of agents
+	names     map[string]string
+	created   map[string]bool
+	bodies    map[string]map[string]any // of conversations
+	responses map[string]fakeResponse   // by Idempotency-Key
+	changes   int
+	log       []string
 
-	lose    func(n int) bool                     // of the n-th changing call: its answer
-	refuse  func(n int) int                      // its status instead of doing it; 0 does it
-	corrupt func(path string, items []any) []any // what lists say
-	observe func(call string)                    // each changing call when it comes: method, path and id
+	loseResponse func(n int) bool                     // of the n-th changing call: its answer
+	reject       func(n int) int                      // its status instead of doing it; 0 does it
+	corrupt      func(path string, items []any) []any // what lists say
+	observe      func(call string)                    // each changing call when it comes: method, path and id
 }
 
-type fakeAnswer struct {
+type fakeResponse struct {
 	status int
 	body   any
 }
 
-func startFake(t *testing.T, nodes int) (*fakeCluster, []string) {
+func startFakeCluster(t *testing.T, nodes int) (*fakeCluster, []string) {
 	t.Helper()
-	f := &fakeCluster{names: map[string]string{}, limits: map[string]int{}, created: map[string]bool{}, bodies: map[string]map[string]any{}, answers: map[string]fakeAnswer{},
-		lose: func(int) bool { return false }, refuse: func(int) int { return 0 },
+	f := &fakeCluster{names: map[string]string{}, limits: map[string]int{}, created: map[string]bool{}, bodies: map[string]map[string]any{}, responses: map[string]fakeResponse{},
+		loseResponse: func(int) bool { return false }, reject: func(int) int { return 0 },
 		corrupt: func(_ string, items []any) []any { return items }, observe: func(string) {}}
 	var servers []string
 	for range nodes {
@@ -55,18 +55,18 @@ func startFake(t *testing.T, nodes int) (*fakeCluster, []string) {
 
 func (f *fakeCluster) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if r.URL.Path == "/v1/events" {
-		f.stream(w, r)
+		f.streamEvents(w, r)
 		return
 	}
 	var body map[string]any
 	_ = json.NewDecoder(r.Body).Decode(&body)
 	f.mu.Lock()
-	answer, replayed, lost := f.answer(r, body)
+	response, replayed, lost := f.respond(r, body)
 	index := uint64(1)
 	if f.model != nil {
-		index = f.index()
+		index = f.maxIndex()
 	}
-	raw, _ := json.Marshal(answer.body)
+	raw, _ := json.Marshal(response.body)
 	f.mu.Unlock()
 	if lost {
 		if conn, _, err := w.(http.Hijacker).Hijack(); err == nil {
@@ -78,13 +78,13 @@ func (f *fakeCluster) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if replayed {
 		w.Header().Set("Idempotency-Replayed", "true")
 	}
-	w.WriteHeader(answer.status)
+	w.WriteHeader(response.status)
 	_, _ = w.Write(raw)
 }
 
-func (f *fakeCluster) answer(r *http.Request, body map[string]any) (answer fakeAnswer, replayed, lost bool) {
+func (f *fakeCluster) respond(r *http.Request, body map[string]any) (response fakeResponse, replayed, lost bool) {
 	if r.Method == http.MethodGet {
-		return f.read(r), false, false
+		return f.handleRead(r), false, false
 	}
 	f.changes++
 	n := f.changes
@@ -92,50 +92,50 @@ func (f *fakeCluster) answer(r *http.Request, body map[string]any) (answer fakeA
 	f.observe(call)
 	key := r.Header.Get("Idempotency-Key")
 	if key == "" {
-		return fakeAnswer{400, problem("key_missing")}, false, false
+		return fakeResponse{400, problemBody("key_missing")}, false, false
 	}
-	if status := f.refuse(n); status != 0 {
-		return fakeAnswer{status, problem("not_now")}, false, false
+	if status := f.reject(n); status != 0 {
+		return fakeResponse{status, problemBody("not_now")}, false, false
 	}
-	if known, ok := f.answers[key]; ok {
-		return known, true, f.lose(n)
+	if known, ok := f.responses[key]; ok {
+		return known, true, f.loseResponse(n)
 	}
-	answer = f.change(r, body)
-	f.answers[key] = answer
+	response = f.handleWrite(r, body)
+	f.responses[key] = response
 	f.log = append(f.log, call)
-	return answer, false, f.lose(n)
+	return response, false, f.loseResponse(n)
 }
 
-func problem(code string) map[string]any {
+func problemBody(code string) map[string]any {
 	return map[string]any{"code": code, "title": "No", "detail": "because", "status": 0}
 }
 
-func (f *fakeCluster) change(r *http.Request, body map[string]any) fakeAnswer {
+func (f *fakeCluster) handleWrite(r *http.Request, body map[string]any) fakeResponse {
 	parts := strings.Split(strings.TrimPrefix(r.URL.Path, "/v1/"), "/")
 	switch {
 	case len(parts) == 3 && parts[2] == "presence":
-		f.modelOf(func(m *model) bool { return slices.Contains(m.order, parts[1]) }).presence(parts[1], body["status"] == "available")
-		return fakeAnswer{200, map[string]any{"id": parts[1]}}
+		f.findModel(func(m *teamModel) bool { return slices.Contains(m.order, parts[1]) }).setPresence(parts[1], body["status"] == "available")
+		return fakeResponse{200, map[string]any{"id": parts[1]}}
 	case r.URL.Path == "/v1/conversations":
 		id := body["id"].(string)
 		f.bodies[id] = body
-		m := f.modelOf(func(m *model) bool { return m.inbox() == body["inbox"] })
-		m.arrives(id)
-		return fakeAnswer{201, map[string]any{"conversation": map[string]any{"id": id}, "decision": wire(m.decisions[len(m.decisions)-1])}}
+		m := f.findModel(func(m *teamModel) bool { return m.inbox() == body["inbox"] })
+		m.openTicket(id)
+		return fakeResponse{201, map[string]any{"conversation": map[string]any{"id": id}, "decision": decisionJSON(m.decisions[len(m.decisions)-1])}}
 	case len(parts) == 3 && parts[2] == "close":
-		m := f.modelOf(func(m *model) bool { return m.ends[parts[1]] != nil })
+		m := f.findModel(func(m *teamModel) bool { return m.ends[parts[1]] != nil })
 		if m == nil {
-			return fakeAnswer{404, problem("not_found")}
+			return fakeResponse{404, problemBody("not_found")}
 		}
-		m.close(parts[1])
-		return fakeAnswer{200, map[string]any{"conversation": map[string]any{"id": parts[1]}, "decision": nil}}
+		m.closeTicket(parts[1])
+		return fakeResponse{200, map[string]any{"conversation": map[string]any{"id": parts[1]}, "decision": nil}}
 	case r.Method == http.MethodPut && len(parts) == 2:
-		return f.put(parts[0], parts[1], body)
+		return f.handlePut(parts[0], parts[1], body)
 	}
-	return fakeAnswer{404, problem("no_such_route")}
+	return fakeResponse{404, problemBody("no_such_route")}
 }
 
-func (f *fakeCluster) put(noun, id string, body map[string]any) fakeAnswer {
+func (f *fakeCluster) handlePut(noun, id string, body map[string]any) fakeResponse {
 	status := 201
 	if f.created[noun+id] {
 		status = 200
@@ -148,11 +148,11 @@ func (f *fakeCluster) put(noun, id string, body map[string]any) fakeAnswer {
 	if noun == "teams" {
 		f.putTeam(id, body)
 	}
-	return fakeAnswer{status, map[string]any{"id": id}}
+	return fakeResponse{status, map[string]any{"id": id}}
 }
 
-// wire writes a decision as the API does: null for what is not there.
-func wire(d Decision) map[string]any {
+// decisionJSON writes a decision as the API does: null for what is not there.
+func decisionJSON(d Decision) map[string]any {
 	raw, _ := json.Marshal(d)
 	var m map[string]any
 	_ = json.Unmarshal(raw, &m)
@@ -165,7 +165,7 @@ func wire(d Decision) map[string]any {
 	return m
 }
 
-func (f *fakeCluster) read(r *http.Request) fakeAnswer {
+func (f *fakeCluster) handleRead(r *http.Request) fakeResponse {
 	var items []any
 	if r.URL.Query().Has("sort") {
 		for _, e := range f.events() {
@@ -173,16 +173,16 @@ func (f *fakeCluster) read(r *http.Request) fakeAnswer {
 				items = []any{map[string]any{"id": e.ID}}
 			}
 		}
-		return fakeAnswer{200, map[string]any{"items": items}}
+		return fakeResponse{200, map[string]any{"items": items}}
 	}
-	m := f.modelOf(func(m *model) bool { return m.team == r.URL.Query().Get("team") })
+	m := f.findModel(func(m *teamModel) bool { return m.team == r.URL.Query().Get("team") })
 	if m == nil {
-		return fakeAnswer{400, problem("no_team")}
+		return fakeResponse{400, problemBody("no_team")}
 	}
 	switch r.URL.Path {
 	case "/v1/decisions":
 		for _, d := range m.decisions {
-			items = append(items, wire(d))
+			items = append(items, decisionJSON(d))
 		}
 	case "/v1/conversations":
 		var ids []string
@@ -202,7 +202,7 @@ func (f *fakeCluster) read(r *http.Request) fakeAnswer {
 			items = append(items, c)
 		}
 	default:
-		return fakeAnswer{404, problem("not_found")}
+		return fakeResponse{404, problemBody("not_found")}
 	}
 	items = f.corrupt(r.URL.Path, items)
 	from, _ := strconv.Atoi(strings.TrimSuffix(r.URL.Query().Get("page_token"), "."))
@@ -217,7 +217,7 @@ func (f *fakeCluster) read(r *http.Request) fakeAnswer {
 			page["next_page_token"] = "14."
 		}
 	}
-	return fakeAnswer{200, page}
+	return fakeResponse{200, page}
 }
 
 func (f *fakeCluster) events() []*verify.Event {
@@ -225,16 +225,16 @@ func (f *fakeCluster) events() []*verify.Event {
 	for _, m := range f.models {
 		events = append(events, m.events(m.decisions)...)
 	}
-	return numbered(events)
+	return numberEvents(events)
 }
 
-func (f *fakeCluster) stream(w http.ResponseWriter, r *http.Request) {
+func (f *fakeCluster) streamEvents(w http.ResponseWriter, r *http.Request) {
 	f.mu.Lock()
 	events := f.events()
 	f.mu.Unlock()
 	after, _ := strconv.ParseUint(r.Header.Get("Last-Event-ID"), 10, 64)
 	for _, e := range events {
-		if id, _ := verify.ParseID(e.ID); id.Index > after {
+		if id, _ := verify.ParseEventID(e.ID); id.Index > after {
 			raw, _ := json.Marshal(e)
 			fmt.Fprintf(w, "id: %s\nevent: %s\ndata: %s\n\n", e.ID, e.Type, raw)
 		}

@@ -21,18 +21,18 @@ type conversation struct {
 	} `json:"assignment"`
 }
 
-func (c conversation) end() *End {
-	return &End{Status: c.Status, Assignee: c.Assignee, State: c.Assignment.State}
+func (c conversation) finalState() *FinalState {
+	return &FinalState{Status: c.Status, Assignee: c.Assignee, State: c.Assignment.State}
 }
 
-// history fetches the team's decisions and events, and the final state of every ticket.
-func (p *player) history(ctx context.Context) (History, error) {
+// fetchHistory fetches the team's decisions and events, and the final state of every ticket.
+func (p *replayer) fetchHistory(ctx context.Context) (History, error) {
 	h := History{Team: p.team, Presence: p.presence, Tickets: p.tickets}
 	for _, agent := range p.plan.Agents {
 		h.Ring = append(h.Ring, agent.ID)
 	}
 	var err error
-	if h.Decisions, err = list[Decision](ctx, p, "/v1/decisions", p.team); err != nil {
+	if h.Decisions, err = listAll[Decision](ctx, p, "/v1/decisions", p.team); err != nil {
 		return h, err
 	}
 	for _, d := range h.Decisions {
@@ -41,46 +41,46 @@ func (p *player) history(ctx context.Context) (History, error) {
 		}
 	}
 	h.Events, err = fetchEvents(ctx, p)
-	if h.NoEvents = whyNoEvents(err); err != nil && h.NoEvents == "" {
+	if h.NoEvents = eventsUnavailableReason(err); err != nil && h.NoEvents == "" {
 		return h, err
 	}
-	conversations, err := list[conversation](ctx, p, "/v1/conversations", p.team)
+	conversations, err := listAll[conversation](ctx, p, "/v1/conversations", p.team)
 	if err != nil {
 		return h, err
 	}
-	ends := make(map[string]*End, len(conversations))
+	ends := make(map[string]*FinalState, len(conversations))
 	for _, c := range conversations {
-		ends[c.ID] = c.end()
+		ends[c.ID] = c.finalState()
 	}
 	for i := range h.Tickets {
 		t := &h.Tickets[i]
-		if t.End = ends[t.ID]; t.End != nil {
+		if t.Final = ends[t.ID]; t.Final != nil {
 			continue
 		}
 		// The ticket is not listed under the team, so it is unassigned or lost.
-		if t.End, err = p.end(ctx, t.ID); err != nil {
+		if t.Final, err = p.fetchFinalState(ctx, t.ID); err != nil {
 			return h, err
 		}
 	}
 	return h, nil
 }
 
-// end fetches the final state of a conversation. It returns nil if the conversation is not
+// fetchFinalState fetches the final state of a conversation. It returns nil if the conversation is not
 // found.
-func (p *player) end(ctx context.Context, id string) (*End, error) {
+func (p *replayer) fetchFinalState(ctx context.Context, id string) (*FinalState, error) {
 	var c conversation
-	meta, err := p.call(ctx, p.client, http.MethodGet, "/v1/conversations/"+url.PathEscape(id), nil, &c)
+	meta, err := p.sendRequest(ctx, p.client, http.MethodGet, "/v1/conversations/"+url.PathEscape(id), nil, &c)
 	if err != nil && meta.Status == http.StatusNotFound {
 		return nil, nil
 	}
 	if err != nil {
 		return nil, fmt.Errorf("read the conversation %s: %w", id, err)
 	}
-	return c.end(), nil
+	return c.finalState(), nil
 }
 
-// list fetches all pages of a list, filtered by team.
-func list[T any](ctx context.Context, p *player, path, team string) ([]T, error) {
+// listAll fetches all pages of a list, filtered by team.
+func listAll[T any](ctx context.Context, p *replayer, path, team string) ([]T, error) {
 	var all []T
 	query := url.Values{"team": {team}, "limit": {fmt.Sprint(pageLimit)}}
 	for {
@@ -88,7 +88,7 @@ func list[T any](ctx context.Context, p *player, path, team string) ([]T, error)
 			Items []T     `json:"items"`
 			Next  *string `json:"next_page_token"`
 		}
-		if _, err := p.call(ctx, p.client, http.MethodGet, path+"?"+query.Encode(), nil, &page); err != nil {
+		if _, err := p.sendRequest(ctx, p.client, http.MethodGet, path+"?"+query.Encode(), nil, &page); err != nil {
 			return nil, fmt.Errorf("list %s: %w", path, err)
 		}
 		all = append(all, page.Items...)

@@ -19,36 +19,36 @@ type History struct {
 	Decisions []Decision // the team's decisions, as the cluster lists them
 }
 
-// A Span bounds the Raft index at which a request took effect: After < index <= By. After is the
+// A IndexRange bounds the Raft index at which a request took effect: After < index <= By. After is the
 // highest index seen in any response when the request was sent, and By is the index in its own
 // response. The response to a retry may carry a later index than the original request.
-type Span struct{ After, By uint64 }
+type IndexRange struct{ After, By uint64 }
 
-func (s Span) maybe(index uint64) bool  { return s.After < index }
-func (s Span) surely(index uint64) bool { return s.By < index }
+func (s IndexRange) isPossiblyBefore(index uint64) bool  { return s.After < index }
+func (s IndexRange) isCertainlyBefore(index uint64) bool { return s.By < index }
 
 // A PresenceChange made an agent available or unavailable. No other presence change or arrival
 // was in flight at the same time.
 type PresenceChange struct {
 	Agent     string
 	Available bool
-	Span
+	IndexRange
 }
 
 // A Ticket is one replayed conversation, as the client saw it.
 type Ticket struct {
-	ID     string
-	Opened Span
-	Closed *Span  // nil: never closed
-	Answer Answer // from the response to its creation
-	End    *End   // nil if the cluster cannot find it
+	ID       string
+	Opened   IndexRange
+	Closed   *IndexRange    // nil: never closed
+	Response CreateResponse // from the response to its creation
+	Final    *FinalState    // nil if the cluster cannot find it
 }
 
-// An Answer is the decision returned when a conversation was created.
-type Answer struct{ Decision, Assignee string }
+// An CreateResponse is the decision returned when a conversation was created.
+type CreateResponse struct{ Decision, Assignee string }
 
-// An End is the state of a conversation after the replay.
-type End struct{ Status, Assignee, State string }
+// An FinalState is the state of a conversation after the replay.
+type FinalState struct{ Status, Assignee, State string }
 
 // A Decision is an item of GET /v1/decisions.
 type Decision struct {
@@ -59,7 +59,7 @@ type Decision struct {
 	Assignee     string         `json:"assignee"`
 	ConsumedTurn bool           `json:"consumed_turn"`
 	Cursor                      // before and after
-	PassedOver   []PassedOver   `json:"passed_over"`
+	Skipped      []SkippedAgent `json:"passed_over"`
 	Counts       map[string]int `json:"passed_over_counts"`
 }
 
@@ -70,28 +70,28 @@ type Cursor struct {
 	After  string `json:"cursor_after"`
 }
 
-// A PassedOver is a skipped agent and the skip reason.
-type PassedOver struct {
+// A SkippedAgent is a skipped agent and the skip reason.
+type SkippedAgent struct {
 	Agent  string `json:"agent"`
 	Reason string `json:"reason"`
 }
 
-// A place is a decision's position in the total order: INDEX.N.
-type place struct{ index, n uint64 }
+// A decisionPosition is a decision's position in the total order: INDEX.N.
+type decisionPosition struct{ index, n uint64 }
 
-func (p place) before(other place) bool {
+func (p decisionPosition) before(other decisionPosition) bool {
 	return p.index < other.index || p.index == other.index && p.n < other.n
 }
 
-func parsePlace(id string) (place, bool) {
+func parseDecisionPosition(id string) (decisionPosition, bool) {
 	index, n, ok := strings.Cut(id, ".")
 	if !ok {
-		return place{}, false
+		return decisionPosition{}, false
 	}
 	i, err := strconv.ParseUint(index, 10, 64)
 	if err != nil {
-		return place{}, false
+		return decisionPosition{}, false
 	}
 	j, err := strconv.ParseUint(n, 10, 64)
-	return place{i, j}, err == nil
+	return decisionPosition{i, j}, err == nil
 }

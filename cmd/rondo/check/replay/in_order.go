@@ -12,12 +12,12 @@ import (
 // playInOrder sends the steps one at a time, rotating through the nodes, and returns their
 // results. It is slower than play but deterministic, because decisions follow the order of the
 // log.
-func (p *player) playInOrder(ctx context.Context) ([]Played, error) {
+func (p *replayer) playInOrder(ctx context.Context) ([]CompletedStep, error) {
 	var clients []*client.Client
 	for i := range p.client.Servers() {
 		clients = append(clients, p.client.StartAt(i))
 	}
-	played := make([]Played, 0, len(p.plan.Steps))
+	played := make([]CompletedStep, 0, len(p.plan.Steps))
 	started := time.Now()
 	for i, step := range p.plan.Steps {
 		if p.options.Speed > 0 {
@@ -26,31 +26,31 @@ func (p *player) playInOrder(ctx context.Context) ([]Played, error) {
 				return nil, err
 			}
 		}
-		done, err := p.stepInOrder(ctx, clients[i%len(clients)], step)
+		done, err := p.sendStepInOrder(ctx, clients[i%len(clients)], step)
 		if err != nil {
 			return nil, err
 		}
 		played = append(played, done)
-		p.counters.step(step)
+		p.counters.recordStep(step)
 	}
 	return played, nil
 }
 
-func (p *player) stepInOrder(ctx context.Context, c *client.Client, step Step) (Played, error) {
-	done := Played{At: step.At, Kind: step.Kind}
-	before := p.seen.Load()
+func (p *replayer) sendStepInOrder(ctx context.Context, c *client.Client, step Step) (CompletedStep, error) {
+	done := CompletedStep{At: step.At, Kind: step.Kind}
+	before := p.lastIndex.Load()
 	if step.Kind == Arrive || step.Kind == Close {
 		done.Of = p.plan.Tickets[step.Of].ID
-		if err := p.ticketStep(ctx, c, step); err != nil {
+		if err := p.sendTicketStep(ctx, c, step); err != nil {
 			return done, err
 		}
 	} else {
 		done.Of = p.plan.Agents[step.Of].ID
-		if err := p.presenceStep(ctx, c, step); err != nil {
+		if err := p.sendPresenceStep(ctx, c, step); err != nil {
 			return done, err
 		}
 	}
-	if done.By = p.seen.Load(); done.By == before {
+	if done.By = p.lastIndex.Load(); done.By == before {
 		return done, fmt.Errorf("the response for %s has no higher index than the previous one (%d), so its decisions cannot be attributed: %w",
 			done.Of, before, errNotInOrder)
 	}

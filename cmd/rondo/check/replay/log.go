@@ -96,10 +96,10 @@ type Log struct {
 	Found      string                       // human-readable description of the detected format
 }
 
-// tell prints the detected format.
-func (l *Log) tell(stderr io.Writer) {
-	for says := range strings.SplitSeq(l.Found, "\n") {
-		fmt.Fprintln(stderr, "replay: "+says)
+// printDetectedFormat prints the detected format.
+func (l *Log) printDetectedFormat(stderr io.Writer) {
+	for message := range strings.SplitSeq(l.Found, "\n") {
+		fmt.Fprintln(stderr, "replay: "+message)
 	}
 }
 
@@ -131,14 +131,14 @@ func readLog(r io.Reader, format Format) (*Log, error) {
 	if err != nil {
 		return nil, err
 	}
-	p := newParser(rows, format, columns)
+	p := newLogParser(rows, format, columns)
 	for {
 		row, err := rows.Next()
 		if errors.Is(err, io.EOF) {
 			break
 		}
 		if err == nil {
-			err = p.event(row)
+			err = p.parseEvent(row)
 		}
 		if err != nil {
 			return nil, err
@@ -147,19 +147,19 @@ func readLog(r io.Reader, format Format) (*Log, error) {
 	if len(p.log.Events) == 0 {
 		return nil, errors.New("the log has a header but no events")
 	}
-	if err := p.clock.settle(); err != nil {
+	if err := p.timestamps.validateDateOrder(); err != nil {
 		return nil, err
 	}
 	f := p.log.Format
-	p.log.Found = fmt.Sprintf("%s; columns %q, %q, %q, %q; %s", rows.Found(), f.Case, f.Activity, f.Resource, f.Time, p.clock.found())
+	p.log.Found = fmt.Sprintf("%s; columns %q, %q, %q, %q; %s", rows.Found(), f.Case, f.Activity, f.Resource, f.Time, p.timestamps.describeFormat())
 	slices.SortStableFunc(p.log.Events, func(a, b Event) int { return a.At.Compare(b.At) })
 	return p.log, nil
 }
 
-// A parser turns rows into a Log.
-type parser struct {
+// A logParser turns rows into a Log.
+type logParser struct {
 	log        *Log
-	clock      clock
+	timestamps timestampParser
 	at         []int // column positions: case, activity, resource, time, attributes
 	attributes []string
 	names      map[string]string    // interned strings
@@ -167,8 +167,8 @@ type parser struct {
 	first      map[string]time.Time // time of each case's first event
 }
 
-func newParser(rows *sheet.Reader, format Format, columns []sheet.Column) *parser {
-	p := &parser{at: rows.At, clock: clock{layout: format.TimeLayout, dates: format.Dates}, names: map[string]string{}, activities: map[string]string{}, first: map[string]time.Time{}}
+func newLogParser(rows *sheet.Reader, format Format, columns []sheet.Column) *logParser {
+	p := &logParser{at: rows.At, timestamps: timestampParser{layout: format.TimeLayout, dates: format.Dates}, names: map[string]string{}, activities: map[string]string{}, first: map[string]time.Time{}}
 	for i, name := range []*string{&format.Case, &format.Activity, &format.Resource, &format.Time} {
 		*name = rows.Header[rows.At[i]]
 	}
@@ -186,8 +186,8 @@ func newParser(rows *sheet.Reader, format Format, columns []sheet.Column) *parse
 	return p
 }
 
-// event reads one row.
-func (p *parser) event(row sheet.Row) error {
+// parseEvent reads one row.
+func (p *logParser) parseEvent(row sheet.Row) error {
 	if len(p.log.Events) == EventsMax {
 		return fmt.Errorf("line %d: the log has more than %d events: split it", row.Line, EventsMax)
 	}
@@ -198,13 +198,13 @@ func (p *parser) event(row sheet.Row) error {
 		to   *string
 	}{{f.Case, &event.Case}, {f.Activity, &event.Activity}, {f.Resource, &event.Resource}} {
 		var err error
-		if *field.to, err = p.text(row.Cells[p.at[i]]); err != nil {
+		if *field.to, err = p.internField(row.Cells[p.at[i]]); err != nil {
 			return fmt.Errorf("line %d, column %q: %w", row.Line, field.name, err)
 		}
 	}
 	activity, known := p.activities[event.Activity]
 	if !known {
-		activity = f.settled(event.Activity)
+		activity = f.canonicalActivity(event.Activity)
 		p.activities[event.Activity] = activity
 	}
 	event.Activity = activity
@@ -223,7 +223,7 @@ func (p *parser) event(row sheet.Row) error {
 	}
 	at := strings.TrimSpace(row.Cells[p.at[3]])
 	var err error
-	if event.At, err = p.clock.read(at, row.Line); err != nil {
+	if event.At, err = p.timestamps.parse(at, row.Line); err != nil {
 		hint := "which is " + errNoTime.Error() + ": set the format with --time-layout"
 		if f.TimeLayout != "" {
 			hint = fmt.Sprintf("expected the form %q of --time-layout", f.TimeLayout)
@@ -231,11 +231,11 @@ func (p *parser) event(row sheet.Row) error {
 		return fmt.Errorf("line %d: %q is %q, %s", row.Line, f.Time, at, hint)
 	}
 	p.log.Events = append(p.log.Events, event)
-	return p.keep(event, row)
+	return p.storeAttributes(event, row)
 }
 
-// keep stores the attributes of a case's first event.
-func (p *parser) keep(event Event, row sheet.Row) error {
+// storeAttributes stores the attributes of a case's first event.
+func (p *logParser) storeAttributes(event Event, row sheet.Row) error {
 	if first, ok := p.first[event.Case]; ok && !event.At.Before(first) {
 		return nil
 	}
@@ -246,7 +246,7 @@ func (p *parser) keep(event Event, row sheet.Row) error {
 		if at < 0 {
 			continue
 		}
-		value, err := p.text(row.Cells[at])
+		value, err := p.internField(row.Cells[at])
 		if err != nil {
 			return fmt.Errorf("line %d, column %q: %w", event.Line, name, err)
 		}
@@ -258,8 +258,8 @@ func (p *parser) keep(event Event, row sheet.Row) error {
 	return nil
 }
 
-// text trims, validates and interns a field.
-func (p *parser) text(field string) (string, error) {
+// internField trims, validates and interns a field.
+func (p *logParser) internField(field string) (string, error) {
 	field = strings.TrimSpace(field)
 	if known, ok := p.names[field]; ok {
 		return known, nil

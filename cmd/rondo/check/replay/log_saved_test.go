@@ -9,8 +9,8 @@ import (
 	"golang.org/x/text/encoding/unicode"
 )
 
-// events returns what a log says, on one line.
-func events(t *testing.T, text string, f Format) string {
+// formatLogEvents returns what a log says, on one line.
+func formatLogEvents(t *testing.T, text string, f Format) string {
 	t.Helper()
 	log, err := ReadLog(strings.NewReader(text), f)
 	if err != nil {
@@ -24,7 +24,7 @@ func events(t *testing.T, text string, f Format) string {
 }
 
 // One log, as programs and people save it.
-func TestSavedLogs(t *testing.T) {
+func TestReadLogFileFormats(t *testing.T) {
 	const want = "1 Take in charge ticket Zoë 14 09:20; 1 Closed Zoë 14 09:50; "
 	clean := "Case ID,Activity,Resource,Complete Timestamp\n1,Take in charge ticket,Zoë,2024/03/14 09:20:00.000\n1,Closed,Zoë,2024/03/14 09:50:00.000\n"
 	wide, err := unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewEncoder().String(strings.ReplaceAll(clean, ",", "\t"))
@@ -49,7 +49,7 @@ func TestSavedLogs(t *testing.T) {
 		"seconds since '70": changed("2024/03/14 09:20:00.000", "1710408000", "2024/03/14 09:50:00.000", "1710409800.5"),
 	} {
 		t.Run(name, func(t *testing.T) {
-			if got := events(t, text, Format{}); got != want {
+			if got := formatLogEvents(t, text, Format{}); got != want {
 				t.Errorf("%s\nwant %s", got, want)
 			}
 		})
@@ -57,9 +57,9 @@ func TestSavedLogs(t *testing.T) {
 }
 
 // A log whose dates turn out to begin with the day is read again from the start.
-func TestDayFirstIsSeenLate(t *testing.T) {
+func TestDayFirstDatesDetectedLate(t *testing.T) {
 	const text = "case;activity;agent;time\n1;Open;Ann;03/04/2024 09:00\n1;Closed;Ann;13/04/2024 09:00\n"
-	if got := events(t, text, Format{}); got != "1 Open Ann 03 09:00; 1 Closed Ann 13 09:00; " {
+	if got := formatLogEvents(t, text, Format{}); got != "1 Open Ann 03 09:00; 1 Closed Ann 13 09:00; " {
 		t.Error(got)
 	}
 	log, err := ReadLog(strings.NewReader(text), Format{})
@@ -70,7 +70,7 @@ func TestDayFirstIsSeenLate(t *testing.T) {
 
 // Days are those of the zone that was asked for: who works from nine to five in Los
 // Angeles is not at work through the night of Greenwich.
-func TestDaysOfAZone(t *testing.T) {
+func TestDaysFollowTheTimeZone(t *testing.T) {
 	text := "Case ID,Activity,Resource,Complete Timestamp\n"
 	for day := range 4 {
 		for hour := 17; hour <= 25; hour += 8 {
@@ -98,7 +98,7 @@ func TestDaysOfAZone(t *testing.T) {
 }
 
 // A log in which nothing closes a case is no log of a desk that never closes any.
-func TestActivitiesThatAreNotThere(t *testing.T) {
+func TestMissingActivitiesAreRejected(t *testing.T) {
 	const text = "Case ID,Activity,Resource,Complete Timestamp\n1,Accepted,Bo,2024/03/04 09:20\n1,Completed,Bo,2024/03/04 09:50\n2,Accepted,Bo,2024/03/04 09:55\n"
 	for _, c := range []struct{ closed, taken, says, wrong string }{
 		{"", "", "", `no case is closed by "Closed": set --closed-activity to the activity that closes a case (or none); the log has: "Accepted" (2), "Completed" (1)`},
@@ -112,16 +112,16 @@ func TestActivitiesThatAreNotThere(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		says, err := log.CheckActivities(f)
-		if !strings.HasPrefix(says, c.says) || (err == nil) != (c.wrong == "") || err != nil && !strings.Contains(err.Error(), c.wrong) {
-			t.Errorf("%q, %q: %q, %v", c.closed, c.taken, says, err)
+		message, err := log.CheckActivities(f)
+		if !strings.HasPrefix(message, c.says) || (err == nil) != (c.wrong == "") || err != nil && !strings.Contains(err.Error(), c.wrong) {
+			t.Errorf("%q, %q: %q, %v", c.closed, c.taken, message, err)
 		}
 	}
 }
 
 // The log that comes with the program is one that it understands.
-func TestSample(t *testing.T) {
-	log, plan, err := load(Options{Path: SamplePath, Prefix: "s"})
+func TestSampleLogParses(t *testing.T) {
+	log, plan, err := loadLogAndPlan(Options{Path: SamplePath, Prefix: "s"})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -10,9 +10,9 @@ import (
 
 const header = "Case ID,Activity,Resource,Complete Timestamp,Variant,Variant index,Variant,seriousness,customer,product\n"
 
-// row writes a line of the small logs: everything happens on 2012/10/09 or the day
+// logRow writes a line of the small logs: everything happens on 2012/10/09 or the day
 // of october given before the time, "10 08:00".
-func row(caseID, activity, resource, at string) string {
+func logRow(caseID, activity, resource, at string) string {
 	day, clock, found := strings.Cut(at, " ")
 	if !found {
 		day, clock = "09", at
@@ -20,7 +20,7 @@ func row(caseID, activity, resource, at string) string {
 	return fmt.Sprintf("%s,%s,%s,2012/10/%s %s:00.000,V,1,V,s%s,c1,p1\n", caseID, activity, resource, day, clock, clock)
 }
 
-func mustRead(t *testing.T, text string) *Log {
+func mustReadLog(t *testing.T, text string) *Log {
 	t.Helper()
 	log, err := ReadLog(strings.NewReader(text), Format{})
 	if err != nil {
@@ -30,9 +30,9 @@ func mustRead(t *testing.T, text string) *Log {
 }
 
 func TestReadLog(t *testing.T) {
-	log := mustRead(t, "\uFEFF"+header+
-		row("Case 1", "Closed", "", "12:00")+
-		row("Case 1", `"Passed on, twice"`, "Value 2", "09:30")+
+	log := mustReadLog(t, "\uFEFF"+header+
+		logRow("Case 1", "Closed", "", "12:00")+
+		logRow("Case 1", `"Passed on, twice"`, "Value 2", "09:30")+
 		"\"Case \"\"2\"\"\",Assign,Value 10,2012/10/09 09:30:00.250,,,,,,\n")
 	if len(log.Events) != 3 || log.Events[0].Activity != "Passed on, twice" || log.Events[1].Case != `Case "2"` || log.Events[2].Activity != "Closed" {
 		t.Errorf("%+v", log.Events)
@@ -57,21 +57,21 @@ func TestReadLogWithOtherColumns(t *testing.T) {
 	}
 }
 
-func TestReadLogRefuses(t *testing.T) {
-	fine := row("Case 1", "Assign", "Value 1", "09:00")
+func TestReadLogRejectsInvalidInput(t *testing.T) {
+	fine := logRow("Case 1", "Assign", "Value 1", "09:00")
 	for _, test := range []struct{ name, text, says string }{
 		{"nothing", "", "needs a header row with the column names"},
 		{"header only", header, "no events"},
 		{"missing column", "Case ID,Activity,Who,Complete Timestamp\n", `missing column "Resource": use --resource-column; the file has: "Case ID", "Activity", "Who", "Complete Timestamp"`},
 		{"column twice", "Case ID,Activity,Resource,Resource,Complete Timestamp\n", `duplicate column "Resource"`},
-		{"bad time", header + fine + row("Case 2", "Assign", "Value 1", "25:00"), `line 3: "Complete Timestamp" is "2012/10/09 25:00:00.000"`},
+		{"bad time", header + fine + logRow("Case 2", "Assign", "Value 1", "25:00"), `line 3: "Complete Timestamp" is "2012/10/09 25:00:00.000"`},
 		{"too few fields", header + fine + "Case 2,Assign\n", "line 3"},
 		{"bad quote", header + fine + "Case \"2,Assign\n", "line 3"},
-		{"no case", header + row("", "Assign", "Value 1", "09:00"), `line 2: "Case ID" is empty`},
-		{"no resource", header + row("Case 1", "Assign", " ", "09:00"), `line 2: "Resource" is empty`},
-		{"no activity", header + row("Case 1", "", "Value 1", "09:00"), `line 2: "Activity" is empty`},
-		{"long name", header + row("Case 1", "Assign", strings.Repeat("x", 201), "09:00"), `line 2, column "Resource": the value has 201 characters`},
-		{"two encodings", header + row("Case 1", "Assign", "René", "09:00") + row("Case 1", "Assign", "Ren\xe9", "09:00"), "line 3: the byte 0xe9 is not UTF-8"},
+		{"no case", header + logRow("", "Assign", "Value 1", "09:00"), `line 2: "Case ID" is empty`},
+		{"no resource", header + logRow("Case 1", "Assign", " ", "09:00"), `line 2: "Resource" is empty`},
+		{"no activity", header + logRow("Case 1", "", "Value 1", "09:00"), `line 2: "Activity" is empty`},
+		{"long name", header + logRow("Case 1", "Assign", strings.Repeat("x", 201), "09:00"), `line 2, column "Resource": the value has 201 characters`},
+		{"two encodings", header + logRow("Case 1", "Assign", "René", "09:00") + logRow("Case 1", "Assign", "Ren\xe9", "09:00"), "line 3: the byte 0xe9 is not UTF-8"},
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			_, err := ReadLog(strings.NewReader(test.text), Format{})
@@ -88,8 +88,8 @@ func TestReadLogRefuses(t *testing.T) {
 	}
 }
 
-// TestHelpdesk plans the real log. The numbers were counted by other means.
-func TestHelpdesk(t *testing.T) {
+// TestPlanOfHelpDeskLog plans the real log. The numbers were counted by other means.
+func TestPlanOfHelpDeskLog(t *testing.T) {
 	// Beside the checkout, four levels above this package.
 	path := filepath.Join("..", "..", "..", "..", "..", "shared", "data", "helpdesk.csv")
 	file, err := os.Open(path)
@@ -111,7 +111,7 @@ func TestHelpdesk(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	kinds := map[Kind]int{}
+	kinds := map[StepKind]int{}
 	for _, s := range plan.Steps {
 		kinds[s.Kind]++
 	}
@@ -131,29 +131,29 @@ func TestHelpdesk(t *testing.T) {
 		t.Errorf("%d and %d taken", taken, plan.Taken)
 	}
 	checkPlan(t, plan)
-	checkByTheBook(t, plan)
+	checkPlanOnModel(t, plan)
 }
 
-// checkByTheBook plays a plan on the model: the checks hold for a log of real size.
-func checkByTheBook(t *testing.T, plan *Plan) {
+// checkPlanOnModel plays a plan on the model: the checks hold for a log of real size.
+func checkPlanOnModel(t *testing.T, plan *Plan) {
 	t.Helper()
 	var order []string
 	for _, a := range plan.Agents {
 		order = append(order, a.ID)
 	}
-	s := newScript(order...)
-	at := map[string]*Span{}
+	s := newHistoryBuilder(order...)
+	at := map[string]*IndexRange{}
 	for _, step := range plan.Steps {
 		switch step.Kind {
 		case Available:
-			s.come(order[step.Of])
+			s.makeAvailable(order[step.Of])
 		case Unavailable:
-			s.leave(order[step.Of])
+			s.makeUnavailable(order[step.Of])
 		case Arrive:
-			s.arrive(plan.Tickets[step.Of].ID)
+			s.addArrival(plan.Tickets[step.Of].ID)
 		case Close:
 			id := plan.Tickets[step.Of].ID
-			span := s.span(func() { s.model.close(id) })
+			span := s.recordIndexRange(func() { s.teamModel.closeTicket(id) })
 			at[id] = &span
 		}
 	}
@@ -162,7 +162,7 @@ func checkByTheBook(t *testing.T, plan *Plan) {
 	}
 	f := Examine(s.history())
 	if !f.OK() {
-		t.Fatal(explain(f))
+		t.Fatal(formatFindings(f))
 	}
 	share, turns := 0.0, 0
 	for _, a := range plan.Agents {

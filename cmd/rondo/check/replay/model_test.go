@@ -8,9 +8,9 @@ import (
 	"github.com/rondohq/rondo/cmd/rondo/check/verify"
 )
 
-// A model is a team by the book, too dumb to be wrong: it makes the histories that
+// A teamModel is a team by the book, too dumb to be wrong: it makes the histories that
 // the checks must accept, and decides for the fake cluster.
-type model struct {
+type teamModel struct {
 	team      string
 	order     []string
 	available map[string]bool
@@ -20,29 +20,29 @@ type model struct {
 	decisions []Decision
 	began     uint64         // index at which the team was created
 	changes   []verify.Event // presence changes and closings
-	ends      map[string]*End
-	referenceTeam
+	ends      map[string]*FinalState
+	strategyModel
 }
 
-func newModel(team string, order []string) *model {
-	return &model{team: team, order: order, available: map[string]bool{}, index: 10, began: 10, ends: map[string]*End{}, referenceTeam: newReferenceTeam()}
+func newTeamModel(team string, order []string) *teamModel {
+	return &teamModel{team: team, order: order, available: map[string]bool{}, index: 10, began: 10, ends: map[string]*FinalState{}, strategyModel: newStrategyModel()}
 }
 
-// serve gives the queue away and records it at the current index.
-func (m *model) serve(arrival string) {
+// drainQueue gives the queue away and records it at the current index.
+func (m *teamModel) drainQueue(arrival string) {
 	n := 0
 	if arrival == "" {
 		n = 1 // after the event of the change
 	}
 	for len(m.queue) > 0 {
-		chosen, passed := m.pick()
+		chosen, skipped := m.pickAgent()
 		ticket := m.queue[0]
 		if chosen == "" {
 			break
 		}
 		m.queue = m.queue[1:]
-		m.record(n, Decision{Conversation: ticket, Kind: m.kind(), Assignee: chosen, ConsumedTurn: true,
-			Cursor: Cursor{m.cursor, chosen}, PassedOver: passed, Counts: counted(passed)})
+		m.recordDecision(n, Decision{Conversation: ticket, Kind: m.decisionKind(), Assignee: chosen, ConsumedTurn: true,
+			Cursor: Cursor{m.cursor, chosen}, Skipped: skipped, Counts: countSkipReasons(skipped)})
 		n++
 		m.cursor = chosen
 		m.ends[ticket].Assignee, m.ends[ticket].State = chosen, "assigned"
@@ -50,50 +50,50 @@ func (m *model) serve(arrival string) {
 		m.slot = m.peeked
 	}
 	if arrival != "" && slices.Contains(m.queue, arrival) {
-		_, passed := m.pick()
-		m.record(n, Decision{Conversation: arrival, Kind: "waiting", Cursor: Cursor{m.cursor, m.cursor},
-			PassedOver: passed, Counts: counted(passed)})
+		_, skipped := m.pickAgent()
+		m.recordDecision(n, Decision{Conversation: arrival, Kind: "waiting", Cursor: Cursor{m.cursor, m.cursor},
+			Skipped: skipped, Counts: countSkipReasons(skipped)})
 	}
 }
 
-func (m *model) record(n int, d Decision) {
+func (m *teamModel) recordDecision(n int, d Decision) {
 	d.ID, d.Team = fmt.Sprintf("%d.%d", m.index, n), m.team
-	d.PassedOver = d.PassedOver[:min(len(d.PassedOver), 32)] // the others are counted only
+	d.Skipped = d.Skipped[:min(len(d.Skipped), 32)] // the others are counted only
 	m.decisions = append(m.decisions, d)
 }
 
-func (m *model) next() (string, []PassedOver) {
-	passed := []PassedOver{}
+func (m *teamModel) pickRoundRobin() (string, []SkippedAgent) {
+	skipped := []SkippedAgent{}
 	start := slices.Index(m.order, m.cursor) + 1
 	for i := range m.order {
 		agent := m.order[(start+i)%len(m.order)]
-		if why := m.why(agent); why != "" {
-			passed = append(passed, PassedOver{agent, why})
+		if why := m.skipReason(agent); why != "" {
+			skipped = append(skipped, SkippedAgent{agent, why})
 			continue
 		}
-		return agent, passed
+		return agent, skipped
 	}
-	return "", passed
+	return "", skipped
 }
 
-func counted(passed []PassedOver) map[string]int {
+func countSkipReasons(skipped []SkippedAgent) map[string]int {
 	counts := map[string]int{}
-	for _, p := range passed {
+	for _, p := range skipped {
 		counts[p.Reason]++
 	}
 	return counts
 }
 
-func (m *model) arrives(ticket string) {
+func (m *teamModel) openTicket(ticket string) {
 	m.index++
-	m.ends[ticket] = &End{Status: "open", State: "waiting"}
+	m.ends[ticket] = &FinalState{Status: "open", State: "waiting"}
 	m.queue = append(m.queue, ticket)
-	m.serve(ticket)
+	m.drainQueue(ticket)
 }
 
-func (m *model) close(ticket string) {
+func (m *teamModel) closeTicket(ticket string) {
 	m.index++
-	m.change("conversation.closed", verify.Data{Conversation: ticket, Team: m.team, Inbox: m.inbox(), Routing: &verify.Routing{Status: "closed"}})
+	m.recordEvent("conversation.closed", verify.Data{Conversation: ticket, Team: m.team, Inbox: m.inbox(), Routing: &verify.Routing{Status: "closed"}})
 	end := m.ends[ticket]
 	if end.Status = "closed"; end.Assignee == "" {
 		end.State = ""
@@ -101,34 +101,34 @@ func (m *model) close(ticket string) {
 		m.open[end.Assignee]--
 	}
 	m.queue = slices.DeleteFunc(m.queue, func(t string) bool { return t == ticket })
-	m.serve("")
+	m.drainQueue("")
 }
 
-func (m *model) presence(agent string, available bool) {
+func (m *teamModel) setPresence(agent string, available bool) {
 	m.index++
 	m.available[agent] = available
-	m.change("agent.presence_changed", verify.Data{Agent: agent, Status: map[bool]string{true: "available", false: "unavailable"}[available]})
-	m.serve("")
+	m.recordEvent("agent.presence_changed", verify.Data{Agent: agent, Status: map[bool]string{true: "available", false: "unavailable"}[available]})
+	m.drainQueue("")
 }
 
-// A script writes a history while it drives a model.
-type script struct {
-	*model
+// A historyBuilder writes a history while it drives a model.
+type historyBuilder struct {
+	*teamModel
 	h History
 	// loose makes the answers as vague as lost answers do: it returns how much
 	// later than the call itself an answer's index may be.
 	loose func() uint64
-	steps []Played
+	steps []CompletedStep
 }
 
-func newScript(order ...string) *script {
-	return &script{model: newModel("t", order), h: History{Team: "t", Ring: order}, loose: func() uint64 { return 0 }}
+func newHistoryBuilder(order ...string) *historyBuilder {
+	return &historyBuilder{teamModel: newTeamModel("t", order), h: History{Team: "t", Ring: order}, loose: func() uint64 { return 0 }}
 }
 
-// span notes when do was called and answered. Empty entries stand for other
+// recordIndexRange notes when do was called and answered. Empty entries stand for other
 // people's calls.
-func (s *script) span(do func()) Span {
-	span := Span{After: s.index}
+func (s *historyBuilder) recordIndexRange(do func()) IndexRange {
+	span := IndexRange{After: s.index}
 	s.index += s.loose()
 	do()
 	s.index += s.loose()
@@ -136,31 +136,31 @@ func (s *script) span(do func()) Span {
 	return span
 }
 
-func (s *script) come(agent string)  { s.change(agent, true) }
-func (s *script) leave(agent string) { s.change(agent, false) }
+func (s *historyBuilder) makeAvailable(agent string)   { s.changePresence(agent, true) }
+func (s *historyBuilder) makeUnavailable(agent string) { s.changePresence(agent, false) }
 
-func (s *script) change(agent string, available bool) {
-	span := s.span(func() { s.presence(agent, available) })
+func (s *historyBuilder) changePresence(agent string, available bool) {
+	span := s.recordIndexRange(func() { s.setPresence(agent, available) })
 	s.h.Presence = append(s.h.Presence, PresenceChange{agent, available, span})
 	kind := Unavailable
 	if available {
 		kind = Available
 	}
-	s.step(kind, agent, span)
+	s.recordStep(kind, agent, span)
 }
 
-func (s *script) arrive(ticket string) {
+func (s *historyBuilder) addArrival(ticket string) {
 	t := Ticket{ID: ticket}
-	t.Opened = s.span(func() { s.model.arrives(ticket) })
+	t.Opened = s.recordIndexRange(func() { s.teamModel.openTicket(ticket) })
 	last := s.decisions[len(s.decisions)-1]
-	t.Answer = Answer{last.ID, last.Assignee}
+	t.Response = CreateResponse{last.ID, last.Assignee}
 	s.h.Tickets = append(s.h.Tickets, t)
-	s.step(Arrive, ticket, t.Opened)
+	s.recordStep(Arrive, ticket, t.Opened)
 }
 
-func (s *script) shut(ticket string) {
-	span := s.span(func() { s.model.close(ticket) })
-	s.step(Close, ticket, span)
+func (s *historyBuilder) addClose(ticket string) {
+	span := s.recordIndexRange(func() { s.teamModel.closeTicket(ticket) })
+	s.recordStep(Close, ticket, span)
 	for i := range s.h.Tickets {
 		if s.h.Tickets[i].ID == ticket {
 			s.h.Tickets[i].Closed = &span
@@ -169,25 +169,25 @@ func (s *script) shut(ticket string) {
 }
 
 // history returns what the script came to; the caller may change it.
-func (s *script) history() History {
+func (s *historyBuilder) history() History {
 	h := s.h
 	h.Decisions = slices.Clone(s.decisions)
-	h.Events = numbered(s.events(h.Decisions))
+	h.Events = numberEvents(s.events(h.Decisions))
 	h.Presence = slices.Clone(h.Presence)
 	h.Tickets = slices.Clone(h.Tickets)
 	for i := range h.Tickets {
 		end := *s.ends[h.Tickets[i].ID]
-		h.Tickets[i].End = &end
+		h.Tickets[i].Final = &end
 	}
 	return h
 }
 
-func (m *model) change(kind string, data verify.Data) {
+func (m *teamModel) recordEvent(kind string, data verify.Data) {
 	m.changes = append(m.changes, verify.Event{ID: fmt.Sprint(m.index, ".0"), Type: kind, Data: data})
 }
 
 // events returns the model's events with these decisions, in no particular order.
-func (m *model) events(decisions []Decision) []verify.Event {
+func (m *teamModel) events(decisions []Decision) []verify.Event {
 	var events []verify.Event
 	create := func(kind string, data verify.Data, c verify.Configuration) {
 		c.Created, data.Configuration = true, &c
@@ -210,13 +210,13 @@ func (m *model) events(decisions []Decision) []verify.Event {
 			Routing: &verify.Routing{Status: "open", State: "assigned"},
 			Decision: &verify.Decision{Kind: d.Kind, Assignee: d.Assignee, ConsumedTurn: d.ConsumedTurn,
 				CursorBefore: d.Before, CursorAfter: d.After, SkipCounts: d.Counts}}}
-		for _, p := range d.PassedOver {
+		for _, p := range d.Skipped {
 			e.Data.Decision.Skipped = append(e.Data.Decision.Skipped, verify.Skip(p))
 		}
 		if !opened[d.Conversation] {
 			e.Type, opened[d.Conversation] = "conversation.opened", true
 		}
-		if id, _ := verify.ParseID(d.ID); d.Kind == kindWaiting {
+		if id, _ := verify.ParseEventID(d.ID); d.Kind == kindWaiting {
 			e.Data.Routing.State, e.Data.Routing.QueuedAt = stateWaiting, id.Index
 		}
 		events = append(events, e)
@@ -224,10 +224,10 @@ func (m *model) events(decisions []Decision) []verify.Event {
 	return append(events, m.changes...)
 }
 
-// numbered sorts events into a history. Each entry is one command, a minute after the previous one.
-func numbered(events []verify.Event) (history []*verify.Event) {
-	id := func(e verify.Event) verify.ID {
-		id, _ := verify.ParseID(e.ID)
+// numberEvents sorts events into a history. Each entry is one command, a minute after the previous one.
+func numberEvents(events []verify.Event) (history []*verify.Event) {
+	id := func(e verify.Event) verify.EventID {
+		id, _ := verify.ParseEventID(e.ID)
 		return id
 	}
 	slices.SortStableFunc(events, func(a, b verify.Event) int { return id(a).Compare(id(b)) })

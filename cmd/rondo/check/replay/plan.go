@@ -21,12 +21,12 @@ const (
 	attributeKeyMaxChar = 64
 )
 
-// A Kind is the action of a step. Steps with equal times are played in Kind order.
-type Kind uint8
+// A StepKind is the action of a step. Steps with equal times are played in Kind order.
+type StepKind uint8
 
 // The kinds of steps.
 const (
-	Available Kind = iota
+	Available StepKind = iota
 	Arrive
 	Close
 	Unavailable
@@ -35,7 +35,7 @@ const (
 // A Step is one request of the replay.
 type Step struct {
 	At   time.Time // log time
-	Kind Kind
+	Kind StepKind
 	Of   int // index of the agent (Available, Unavailable) or of the ticket
 }
 
@@ -67,7 +67,7 @@ type Plan struct {
 // event and closes at its last closing event, if any. All ids start with prefix, which must be 1
 // to PrefixMaxChars valid id characters.
 func NewPlan(log *Log, prefix string) (*Plan, error) {
-	if prefix == "" || len(prefix) > PrefixMaxChars || strings.ContainsFunc(prefix, func(r rune) bool { return !idRune(r) }) {
+	if prefix == "" || len(prefix) > PrefixMaxChars || strings.ContainsFunc(prefix, func(r rune) bool { return !isIDRune(r) }) {
 		return nil, fmt.Errorf("prefix %q: use 1 to %d of the characters a-z A-Z 0-9 . _ : @ + -", prefix, PrefixMaxChars)
 	}
 	p := &Plan{Prefix: prefix}
@@ -77,7 +77,7 @@ func NewPlan(log *Log, prefix string) (*Plan, error) {
 	}
 	p.addPresence(log, agents)
 	tickets := p.addTickets(log)
-	p.addTaken(log, agents, tickets)
+	p.countTakenTickets(log, agents, tickets)
 	slices.SortFunc(p.Steps, func(a, b Step) int {
 		return cmp.Or(a.At.Compare(b.At), cmp.Compare(a.Kind, b.Kind), cmp.Compare(a.Of, b.Of))
 	})
@@ -95,10 +95,10 @@ func (p *Plan) addAgents(log *Log) map[string]int {
 		}
 	}
 	sortNames(names)
-	ids := newSlugs(p.Prefix, agentIDMaxChars)
+	ids := newIDGenerator(p.Prefix, agentIDMaxChars)
 	for i, name := range names {
 		index[name] = i
-		p.Agents = append(p.Agents, AgentPlan{ID: ids.of(name), Name: name})
+		p.Agents = append(p.Agents, AgentPlan{ID: ids.uniqueID(name), Name: name})
 	}
 	return index
 }
@@ -144,7 +144,7 @@ func (p *Plan) addPresence(log *Log, agents map[string]int) {
 // addTickets returns the index of each case.
 func (p *Plan) addTickets(log *Log) map[string]int {
 	index := map[string]int{}
-	ids := newSlugs(p.Prefix, ticketIDMaxChars)
+	ids := newIDGenerator(p.Prefix, ticketIDMaxChars)
 	keys := attributeKeys(log)
 	closed := map[int]time.Time{}
 	for _, e := range log.Events {
@@ -156,7 +156,7 @@ func (p *Plan) addTickets(log *Log) map[string]int {
 			for column, value := range log.Attributes[e.Case] {
 				attributes[keys[column]] = value
 			}
-			p.Tickets = append(p.Tickets, TicketPlan{ID: ids.of(e.Case), Case: e.Case, Address: address(p.Prefix, at), Attributes: attributes})
+			p.Tickets = append(p.Tickets, TicketPlan{ID: ids.uniqueID(e.Case), Case: e.Case, Address: contactPhoneNumber(p.Prefix, at), Attributes: attributes})
 			p.Steps = append(p.Steps, Step{e.At, Arrive, at})
 		}
 		if e.Activity == log.Format.Closed {
@@ -182,25 +182,25 @@ func attributeKeys(log *Log) map[string]string {
 		sorted = append(sorted, column)
 	}
 	slices.Sort(sorted)
-	slugs := newSlugs("", attributeKeyMaxChar)
+	slugs := newIDGenerator("", attributeKeyMaxChar)
 	slugs.taken["log_time"] = true
 	keys := map[string]string{}
 	for _, column := range sorted {
-		keys[column] = slugs.of(column)
+		keys[column] = slugs.uniqueID(column)
 	}
 	return keys
 }
 
-// address returns a phone number for the contact of the nth ticket: six digits derived from
+// contactPhoneNumber returns a phone number for the contact of the nth ticket: six digits derived from
 // prefix and eight from n, within the 15 digits of E.164.
-func address(prefix string, n int) string {
+func contactPhoneNumber(prefix string, n int) string {
 	h := fnv.New32a()
 	_, _ = h.Write([]byte(prefix))
 	return fmt.Sprintf("+1%06d%08d", h.Sum32()%1_000_000, n)
 }
 
-// addTaken counts the tickets that each agent took first in the log.
-func (p *Plan) addTaken(log *Log, agents, tickets map[string]int) {
+// countTakenTickets counts the tickets that each agent took first in the log.
+func (p *Plan) countTakenTickets(log *Log, agents, tickets map[string]int) {
 	taken := make([]bool, len(p.Tickets))
 	for _, e := range log.Events {
 		at := tickets[e.Case]
@@ -213,31 +213,31 @@ func (p *Plan) addTaken(log *Log, agents, tickets map[string]int) {
 	}
 }
 
-// slugs derives unique ids from names.
-type slugs struct {
+// idGenerator derives unique ids from names.
+type idGenerator struct {
 	prefix string
 	max    int
 	taken  map[string]bool
 	last   map[string]int // the last numeric suffix used for each base
 }
 
-func newSlugs(prefix string, maxChars int) *slugs {
+func newIDGenerator(prefix string, maxChars int) *idGenerator {
 	if prefix != "" {
 		prefix += "-"
 	}
-	return &slugs{prefix: prefix, max: maxChars, taken: map[string]bool{}, last: map[string]int{}}
+	return &idGenerator{prefix: prefix, max: maxChars, taken: map[string]bool{}, last: map[string]int{}}
 }
 
-func idRune(r rune) bool {
+func isIDRune(r rune) bool {
 	return r >= 'a' && r <= 'z' || r >= 'A' && r <= 'Z' || r >= '0' && r <= '9' || strings.ContainsRune("._:@+-", r)
 }
 
-// of returns an id for name: lower case, with invalid characters replaced by "-", and a numeric
+// uniqueID returns an id for name: lower case, with invalid characters replaced by "-", and a numeric
 // suffix if the id is taken.
-func (s *slugs) of(name string) string {
+func (s *idGenerator) uniqueID(name string) string {
 	var b strings.Builder
 	for _, r := range strings.ToLower(name) {
-		if idRune(r) {
+		if isIDRune(r) {
 			b.WriteRune(r)
 		} else if b.Len() > 0 && !strings.HasSuffix(b.String(), "-") {
 			b.WriteByte('-')

@@ -60,22 +60,22 @@ func checkPlan(t *testing.T, p *Plan) {
 // never closed, and tickets that arrive at night.
 func smallLog() string {
 	return header +
-		row("Case 1", "Assign", "Value 10", "08:00") +
-		row("Case 1", "Take in charge ticket", "Value 2", "08:10") +
-		row("Case 1", "Take in charge ticket", "Value 10", "08:20") +
-		row("Case 1", "Closed", "Value 10", "08:30") +
-		row("Case 2", "Assign", "Value 2", "08:30") +
-		row("Case 1", "Closed", "Value 10", "18:00") + // after hours: nobody is made available by it
-		row("Case 3", "Closed", "Value 2", "19:00") + // arrives at night and waits
-		row("Case 4", "Closed", "Value 2", "20:00") + // arrives and closes at night
-		row("Case 3", "Take in charge ticket", "Value 10", "10 09:00") +
-		row("Case 5", "Assign", "Value 10", "10 09:00") +
-		row("Case 3", "Closed", "Value 10", "10 09:00") +
-		row("Case 5", "Wait", "Value 10", "10 17:00")
+		logRow("Case 1", "Assign", "Value 10", "08:00") +
+		logRow("Case 1", "Take in charge ticket", "Value 2", "08:10") +
+		logRow("Case 1", "Take in charge ticket", "Value 10", "08:20") +
+		logRow("Case 1", "Closed", "Value 10", "08:30") +
+		logRow("Case 2", "Assign", "Value 2", "08:30") +
+		logRow("Case 1", "Closed", "Value 10", "18:00") + // after hours: nobody is made available by it
+		logRow("Case 3", "Closed", "Value 2", "19:00") + // arrives at night and waits
+		logRow("Case 4", "Closed", "Value 2", "20:00") + // arrives and closes at night
+		logRow("Case 3", "Take in charge ticket", "Value 10", "10 09:00") +
+		logRow("Case 5", "Assign", "Value 10", "10 09:00") +
+		logRow("Case 3", "Closed", "Value 10", "10 09:00") +
+		logRow("Case 5", "Wait", "Value 10", "10 17:00")
 }
 
 func TestPlanOfASmallLog(t *testing.T) {
-	p, err := NewPlan(mustRead(t, smallLog()), "r1")
+	p, err := NewPlan(mustReadLog(t, smallLog()), "r1")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -116,9 +116,9 @@ func TestPlanOfASmallLog(t *testing.T) {
 	}
 }
 
-// TestPlanIsAFunction: maps are ranged over while planning, and must not show.
-func TestPlanIsAFunction(t *testing.T) {
-	log := mustRead(t, smallLog())
+// TestPlanIsDeterministic: maps are ranged over while planning, and must not show.
+func TestPlanIsDeterministic(t *testing.T) {
+	log := mustReadLog(t, smallLog())
 	first, err := NewPlan(log, "r1")
 	if err != nil {
 		t.Fatal(err)
@@ -131,7 +131,7 @@ func TestPlanIsAFunction(t *testing.T) {
 }
 
 func TestPrefixes(t *testing.T) {
-	log := mustRead(t, smallLog())
+	log := mustReadLog(t, smallLog())
 	for _, prefix := range []string{"", "a b", "é", strings.Repeat("x", PrefixMaxChars+1), "a/b"} {
 		if _, err := NewPlan(log, prefix); err == nil {
 			t.Errorf("prefix %q was taken", prefix)
@@ -143,26 +143,26 @@ func TestTooManyAgents(t *testing.T) {
 	var b strings.Builder
 	b.WriteString(header)
 	for i := range AgentsMax + 1 {
-		b.WriteString(row("Case 1", "Assign", fmt.Sprint("Value ", i), "08:00"))
+		b.WriteString(logRow("Case 1", "Assign", fmt.Sprint("Value ", i), "08:00"))
 	}
-	if _, err := NewPlan(mustRead(t, b.String()), "r1"); err == nil || !strings.Contains(err.Error(), "2001 agents") {
+	if _, err := NewPlan(mustReadLog(t, b.String()), "r1"); err == nil || !strings.Contains(err.Error(), "2001 agents") {
 		t.Errorf("%v", err)
 	}
 }
 
-func TestSlugs(t *testing.T) {
-	s := newSlugs("p", 12)
+func TestIDGenerator(t *testing.T) {
+	s := newIDGenerator("p", 12)
 	for _, test := range []struct{ name, want string }{
 		{"Value 2", "p-value-2"}, {"value-2", "p-value-2-2"}, {"VALUE  2", "p-value-2-3"}, {"Ünï / çode", "p-n-ode"}, {"日本", "p-x"}, {"中国", "p-x-2"},
 		{"a very long name", "p-a-very-lon"}, {"a very long other", "p-a-very-l-2"}, {"ann@x.org", "p-ann@x.org"}, {"--", "p-x-3"},
 	} {
-		if got := s.of(test.name); got != test.want {
+		if got := s.uniqueID(test.name); got != test.want {
 			t.Errorf("%q: %q, want %q", test.name, got, test.want)
 		}
 	}
 }
 
-func TestNamesSortAsPeopleRead(t *testing.T) {
+func TestNamesSortNaturally(t *testing.T) {
 	names := []string{"Value 10", "value 3", "Value 2", "bob", "Bob", "Zoë", "Ärger", "Value 1"}
 	sortNames(names)
 	if got := fmt.Sprint(names); got != "[Ärger Bob bob Value 1 Value 2 value 3 Value 10 Zoë]" {

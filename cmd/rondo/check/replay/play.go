@@ -12,39 +12,39 @@ import (
 	"github.com/rondohq/rondo/httpapi/client"
 )
 
-// A player executes a plan. One goroutine calls setUp, play and history, in that order. play
+// A replayer executes a plan. One goroutine calls setUp, play and history, in that order. play
 // stops all its workers before it returns.
-type player struct {
+type replayer struct {
 	plan    *Plan
 	client  *client.Client
 	options Options
-	crew
+	teamSetup
 
-	began    uint64        // the cluster's index before the replay created anything
-	seen     atomic.Uint64 // the highest index in any response
-	counters *counters
-	tickets  []Ticket         // in plan order; each is written only by the worker that handles it
-	opened   []chan struct{}  // closed when the ticket has been created
-	presence []PresenceChange // in the order made
+	startIndex uint64        // the cluster's index before the replay created anything
+	lastIndex  atomic.Uint64 // the highest index in any response
+	counters   *progressCounters
+	tickets    []Ticket         // in plan order; each is written only by the worker that handles it
+	opened     []chan struct{}  // closed when the ticket has been created
+	presence   []PresenceChange // in the order made
 }
 
-func newPlayer(plan *Plan, c *client.Client, o Options) *player {
-	p := &player{
-		plan: plan, client: c, options: o, crew: newCrew(plan.Prefix),
+func newReplayer(plan *Plan, c *client.Client, o Options) *replayer {
+	p := &replayer{
+		plan: plan, client: c, options: o, teamSetup: newTeamSetup(plan.Prefix),
 		tickets: make([]Ticket, len(plan.Tickets)), opened: make([]chan struct{}, len(plan.Tickets)),
 	}
 	for i, t := range plan.Tickets {
 		p.tickets[i].ID = t.ID
 		p.opened[i] = make(chan struct{})
 	}
-	p.counters = newCounters(plan.Steps, o.Speed)
+	p.counters = newProgressCounters(plan.Steps, o.Speed)
 	return p
 }
 
 // play executes the steps. Arrivals and closings run concurrently across the nodes. A presence
 // change is a barrier, so the cluster chooses the order of decisions, but the eligible agents
 // for each decision are known.
-func (p *player) play(ctx context.Context) error {
+func (p *replayer) play(ctx context.Context) error {
 	ctx, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
 	var workers, pending sync.WaitGroup
@@ -53,10 +53,10 @@ func (p *player) play(ctx context.Context) error {
 		c := p.client.StartAt(i)
 		workers.Go(func() {
 			for step := range work {
-				if err := p.ticketStep(ctx, c, step); err != nil {
+				if err := p.sendTicketStep(ctx, c, step); err != nil {
 					stop(err)
 				} else {
-					p.counters.step(step)
+					p.counters.recordStep(step)
 				}
 				pending.Done()
 			}
@@ -72,7 +72,7 @@ func (p *player) play(ctx context.Context) error {
 }
 
 // dispatch sends steps to the workers until all are done or ctx is cancelled.
-func (p *player) dispatch(ctx context.Context, stop context.CancelCauseFunc, work chan<- Step, pending *sync.WaitGroup) {
+func (p *replayer) dispatch(ctx context.Context, stop context.CancelCauseFunc, work chan<- Step, pending *sync.WaitGroup) {
 	defer pending.Wait()
 	started := time.Now()
 	for _, step := range p.plan.Steps {
@@ -96,11 +96,11 @@ func (p *player) dispatch(ctx context.Context, stop context.CancelCauseFunc, wor
 		if ctx.Err() != nil {
 			return
 		}
-		if err := p.presenceStep(ctx, p.client, step); err != nil {
+		if err := p.sendPresenceStep(ctx, p.client, step); err != nil {
 			stop(err)
 			return
 		}
-		p.counters.step(step)
+		p.counters.recordStep(step)
 	}
 }
 
@@ -108,25 +108,25 @@ type presenceBody struct {
 	Status string `json:"status"`
 }
 
-func (p *player) presenceStep(ctx context.Context, c *client.Client, step Step) error {
+func (p *replayer) sendPresenceStep(ctx context.Context, c *client.Client, step Step) error {
 	agent, status := p.plan.Agents[step.Of], "available"
 	if step.Kind == Unavailable {
 		status = "unavailable"
 	}
-	span := Span{After: p.seen.Load()}
-	meta, err := p.call(ctx, c, http.MethodPut, "/v1/agents/"+url.PathEscape(agent.ID)+"/presence", presenceBody{status}, nil)
+	span := IndexRange{After: p.lastIndex.Load()}
+	meta, err := p.sendRequest(ctx, c, http.MethodPut, "/v1/agents/"+url.PathEscape(agent.ID)+"/presence", presenceBody{status}, nil)
 	if err != nil {
 		return fmt.Errorf("make %s (%s) %s: %w", agent.Name, agent.ID, status, err)
 	}
 	span.By = meta.Index
-	p.presence = append(p.presence, PresenceChange{Agent: agent.ID, Available: step.Kind == Available, Span: span})
+	p.presence = append(p.presence, PresenceChange{Agent: agent.ID, Available: step.Kind == Available, IndexRange: span})
 	return nil
 }
 
-func (p *player) ticketStep(ctx context.Context, c *client.Client, step Step) error {
+func (p *replayer) sendTicketStep(ctx context.Context, c *client.Client, step Step) error {
 	plan := p.plan.Tickets[step.Of]
 	if step.Kind == Arrive {
-		if err := p.open(ctx, c, step.Of); err != nil {
+		if err := p.openTicket(ctx, c, step.Of); err != nil {
 			return fmt.Errorf("open %s (%s): %w", plan.Case, plan.ID, err)
 		}
 		return nil
@@ -136,8 +136,8 @@ func (p *player) ticketStep(ctx context.Context, c *client.Client, step Step) er
 	case <-ctx.Done():
 		return context.Cause(ctx)
 	}
-	span := Span{After: p.seen.Load()}
-	meta, err := p.call(ctx, c, http.MethodPost, "/v1/conversations/"+url.PathEscape(plan.ID)+"/close", struct{}{}, nil)
+	span := IndexRange{After: p.lastIndex.Load()}
+	meta, err := p.sendRequest(ctx, c, http.MethodPost, "/v1/conversations/"+url.PathEscape(plan.ID)+"/close", struct{}{}, nil)
 	if err != nil {
 		return fmt.Errorf("close %s (%s): %w", plan.Case, plan.ID, err)
 	}
@@ -159,21 +159,21 @@ type openBody struct {
 	Attributes map[string]string `json:"attributes"`
 }
 
-// open creates a ticket and stores the response.
-func (p *player) open(ctx context.Context, c *client.Client, of int) error {
+// openTicket creates a ticket and stores the response.
+func (p *replayer) openTicket(ctx context.Context, c *client.Client, of int) error {
 	plan, ticket := p.plan.Tickets[of], &p.tickets[of]
 	body := openBody{ID: plan.ID, Inbox: p.inbox, From: fromBody{plan.Address, plan.Case},
 		Direction: "inbound", Attributes: plan.Attributes}
-	var answer struct {
+	var response struct {
 		Decision Decision `json:"decision"`
 	}
-	ticket.Opened.After = p.seen.Load()
-	meta, err := p.call(ctx, c, http.MethodPost, "/v1/conversations", body, &answer)
+	ticket.Opened.After = p.lastIndex.Load()
+	meta, err := p.sendRequest(ctx, c, http.MethodPost, "/v1/conversations", body, &response)
 	if err != nil {
 		return err
 	}
 	ticket.Opened.By = meta.Index
-	ticket.Answer = Answer{Decision: answer.Decision.ID, Assignee: answer.Decision.Assignee}
+	ticket.Response = CreateResponse{Decision: response.Decision.ID, Assignee: response.Decision.Assignee}
 	close(p.opened[of])
 	return nil
 }

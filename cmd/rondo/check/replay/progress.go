@@ -13,13 +13,13 @@ import (
 
 // Progress intervals, for the bar and for plain lines.
 const (
-	repaintEvery = 200 * time.Millisecond
-	lineEvery    = 5 * time.Second
-	barWidth     = 30
+	repaintInterval = 200 * time.Millisecond
+	lineInterval    = 5 * time.Second
+	barWidth        = 30
 )
 
-// counters are updated by the workers and read concurrently.
-type counters struct {
+// progressCounters are updated by the workers and read concurrently.
+type progressCounters struct {
 	total    int
 	pace     func(logMs int64) time.Duration // remaining wall-clock time; nil when not paced
 	done     atomic.Int64
@@ -28,8 +28,8 @@ type counters struct {
 	replayed atomic.Int64 // responses to retries that had already been applied
 }
 
-func newCounters(steps []Step, speed float64) *counters {
-	c := &counters{total: len(steps)}
+func newProgressCounters(steps []Step, speed float64) *progressCounters {
+	c := &progressCounters{total: len(steps)}
 	if speed > 0 && len(steps) > 0 {
 		c.logMs.Store(steps[0].At.UnixMilli())
 		endMs := steps[len(steps)-1].At.UnixMilli()
@@ -40,43 +40,43 @@ func newCounters(steps []Step, speed float64) *counters {
 	return c
 }
 
-func (c *counters) step(s Step) {
+func (c *progressCounters) recordStep(s Step) {
 	c.logMs.Store(s.At.UnixMilli())
 	c.done.Add(1)
 }
 
-// A progress shows counters until it is stopped.
-type progress struct {
+// A progressDisplay shows counters until it is stopped.
+type progressDisplay struct {
 	quit, gone chan struct{}
 }
 
 // startProgress shows a progress bar on a terminal, and periodic lines elsewhere. Stop it before
 // writing anything else to w.
-func startProgress(w io.Writer, c *counters) *progress {
-	p := &progress{quit: make(chan struct{}), gone: make(chan struct{})}
-	every, bar := lineEvery, isTerminal(w)
+func startProgress(w io.Writer, c *progressCounters) *progressDisplay {
+	p := &progressDisplay{quit: make(chan struct{}), gone: make(chan struct{})}
+	every, bar := lineInterval, isTerminal(w)
 	if bar {
-		every = repaintEvery
+		every = repaintInterval
 	}
 	go p.show(w, c, time.NewTicker(every), bar)
 	return p
 }
 
-func (p *progress) stop() {
+func (p *progressDisplay) stop() {
 	close(p.quit)
 	<-p.gone
 }
 
-func (p *progress) show(w io.Writer, c *counters, ticker *time.Ticker, bar bool) {
+func (p *progressDisplay) show(w io.Writer, c *progressCounters, ticker *time.Ticker, bar bool) {
 	defer close(p.gone)
 	defer ticker.Stop()
-	meter := meter{started: time.Now()}
+	meter := rateMeter{started: time.Now()}
 	for {
 		select {
 		case now := <-ticker.C:
-			writeProgress(w, meter.read(c, now), bar)
+			writeProgress(w, meter.sample(c, now), bar)
 		case <-p.quit:
-			writeProgress(w, meter.read(c, time.Now()), bar)
+			writeProgress(w, meter.sample(c, time.Now()), bar)
 			if bar {
 				fmt.Fprintln(w)
 			}
@@ -85,11 +85,11 @@ func (p *progress) show(w io.Writer, c *counters, ticker *time.Ticker, bar bool)
 	}
 }
 
-func writeProgress(w io.Writer, r reading, bar bool) {
+func writeProgress(w io.Writer, r progressSample, bar bool) {
 	if bar {
-		fmt.Fprintf(w, "\r%s\x1b[K", r.bar())
+		fmt.Fprintf(w, "\r%s\x1b[K", r.formatBar())
 	} else {
-		fmt.Fprintf(w, "replay: %s\n", r.line())
+		fmt.Fprintf(w, "replay: %s\n", r.formatLine())
 	}
 }
 
@@ -98,23 +98,23 @@ func isTerminal(w io.Writer) bool {
 	return ok && isatty.IsTerminal(file.Fd()) && os.Getenv("TERM") != "dumb"
 }
 
-// A meter turns counts into rates. It averages over the last few seconds only, so that an outage
+// A rateMeter turns counts into rates. It averages over the last few seconds only, so that an outage
 // is visible.
-type meter struct {
+type rateMeter struct {
 	started, last time.Time
 	lastDone      int64
 	perSecond     float64
 }
 
-// A reading is one progress sample.
-type reading struct {
+// A progressSample is one progress sample.
+type progressSample struct {
 	done, total int64
 	perSecond   float64
 	elapsed     time.Duration
 	left        time.Duration // negative if unknown
 }
 
-func (m *meter) read(c *counters, now time.Time) reading {
+func (m *rateMeter) sample(c *progressCounters, now time.Time) progressSample {
 	done, total := c.done.Load(), int64(c.total)
 	if m.last.IsZero() {
 		m.last = m.started
@@ -128,7 +128,7 @@ func (m *meter) read(c *counters, now time.Time) reading {
 		m.perSecond += (rate - m.perSecond) * weight
 		m.last, m.lastDone = now, done
 	}
-	r := reading{done: done, total: total, perSecond: m.perSecond, elapsed: now.Sub(m.started), left: -1}
+	r := progressSample{done: done, total: total, perSecond: m.perSecond, elapsed: now.Sub(m.started), left: -1}
 	switch {
 	case done == total:
 		r.left = 0
@@ -140,20 +140,20 @@ func (m *meter) read(c *counters, now time.Time) reading {
 	return r
 }
 
-func (r reading) bar() string {
+func (r progressSample) formatBar() string {
 	filled := 0
 	if r.total > 0 {
 		filled = int(r.done * barWidth / r.total)
 	}
-	return "[" + strings.Repeat("=", filled) + strings.Repeat(" ", barWidth-filled) + "] " + r.line()
+	return "[" + strings.Repeat("=", filled) + strings.Repeat(" ", barWidth-filled) + "] " + r.formatLine()
 }
 
-func (r reading) line() string {
+func (r progressSample) formatLine() string {
 	percent := int64(100)
 	if r.total > 0 {
 		percent = r.done * 100 / r.total
 	}
-	line := fmt.Sprintf("%s/%s steps  %d%%  %s/s", thousands(r.done), thousands(r.total), percent, thousands(int64(r.perSecond+0.5)))
+	line := fmt.Sprintf("%s/%s steps  %d%%  %s/s", formatThousands(r.done), formatThousands(r.total), percent, formatThousands(int64(r.perSecond+0.5)))
 	switch {
 	case r.done == r.total:
 		return line + "  done in " + r.elapsed.Round(100*time.Millisecond).String()

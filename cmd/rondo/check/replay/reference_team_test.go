@@ -8,9 +8,9 @@ import (
 	"time"
 )
 
-// A referenceTeam is what a model knows of places and strategies, as dumb as it: a
+// A strategyModel is what a model knows of places and strategies, as dumb as it: a
 // weighted turn is found with fractions, slot by slot.
-type referenceTeam struct {
+type strategyModel struct {
 	strategy string
 	capacity int
 	weights  []int
@@ -19,21 +19,21 @@ type referenceTeam struct {
 	peeked   *big.Rat // that of the turn picked now
 }
 
-func newReferenceTeam() referenceTeam {
-	return referenceTeam{strategy: RoundRobin, open: map[string]int{}}
+func newStrategyModel() strategyModel {
+	return strategyModel{strategy: RoundRobin, open: map[string]int{}}
 }
 
-func (m *model) kind() string {
+func (m *teamModel) decisionKind() string {
 	if m.strategy == LeastOpen {
 		return "least_open"
 	}
 	return "rotation"
 }
 
-func (m *model) inbox() string { return strings.TrimSuffix(m.team, "-team") + "-inbox" }
+func (m *teamModel) inbox() string { return strings.TrimSuffix(m.team, "-team") + "-inbox" }
 
-// why says why an agent cannot be picked.
-func (m *model) why(agent string) string {
+// skipReason says why an agent cannot be picked.
+func (m *teamModel) skipReason(agent string) string {
 	switch {
 	case !m.available[agent]:
 		return "unavailable"
@@ -43,45 +43,45 @@ func (m *model) why(agent string) string {
 	return ""
 }
 
-// pick is next for all strategies.
-func (m *model) pick() (string, []PassedOver) {
-	first, passed := m.next()
+// pickAgent is next for all strategies.
+func (m *teamModel) pickAgent() (string, []SkippedAgent) {
+	first, skipped := m.pickRoundRobin()
 	switch {
 	case first == "" || m.strategy == RoundRobin:
-		return first, passed
+		return first, skipped
 	case m.strategy == LeastOpen:
-		return m.pickLeast()
+		return m.pickLeastOpen()
 	default:
 		return m.pickWeighted()
 	}
 }
 
-func (m *model) pickLeast() (string, []PassedOver) {
+func (m *teamModel) pickLeastOpen() (string, []SkippedAgent) {
 	start := slices.Index(m.order, m.cursor) + 1
 	round := slices.Concat(m.order[start:], m.order[:start])
 	fewest := -1
 	for _, agent := range round {
-		if m.why(agent) == "" && (fewest < 0 || m.open[agent] < fewest) {
+		if m.skipReason(agent) == "" && (fewest < 0 || m.open[agent] < fewest) {
 			fewest = m.open[agent]
 		}
 	}
-	var passed []PassedOver
+	var skipped []SkippedAgent
 	for _, agent := range round {
-		why := m.why(agent)
+		why := m.skipReason(agent)
 		if why == "" && m.open[agent] == fewest {
-			return agent, passed
+			return agent, skipped
 		}
 		if why == "" {
 			why = "busier"
 		}
-		passed = append(passed, PassedOver{agent, why})
+		skipped = append(skipped, SkippedAgent{agent, why})
 	}
 	panic("somebody has the fewest")
 }
 
 // pickWeighted looks for the nearest slot behind the last one, of all slots of two
 // laps.
-func (m *model) pickWeighted() (string, []PassedOver) {
+func (m *teamModel) pickWeighted() (string, []SkippedAgent) {
 	type slot struct {
 		agent string
 		at    *big.Rat
@@ -103,12 +103,12 @@ func (m *model) pickWeighted() (string, []PassedOver) {
 	if m.slot != nil {
 		begin = slices.IndexFunc(slots, func(s slot) bool { return s.at.Cmp(m.slot) == 0 && s.agent == m.cursor }) + 1
 	}
-	var passed []PassedOver
+	var skipped []SkippedAgent
 	for _, s := range slots[begin:] {
-		why := m.why(s.agent)
+		why := m.skipReason(s.agent)
 		if why != "" {
-			if p := (PassedOver{s.agent, why}); !slices.Contains(passed, p) {
-				passed = append(passed, p)
+			if p := (SkippedAgent{s.agent, why}); !slices.Contains(skipped, p) {
+				skipped = append(skipped, p)
 			}
 			continue
 		}
@@ -116,31 +116,31 @@ func (m *model) pickWeighted() (string, []PassedOver) {
 			s.at.Sub(s.at, big.NewRat(1, 1))
 		}
 		m.peeked = s.at
-		return s.agent, passed
+		return s.agent, skipped
 	}
 	panic("somebody has a slot")
 }
 
 // timeline returns what the script came to as a course.
-func (s *script) timeline() Timeline {
+func (s *historyBuilder) timeline() Timeline {
 	return Timeline{History: s.history(), Strategy: s.strategy, Capacity: s.capacity, Weights: s.weights, Steps: slices.Clone(s.steps)}
 }
 
-// step notes a step that was answered; each is a minute after the one before.
-func (s *script) step(kind Kind, of string, span Span) {
+// recordStep notes a step that was answered; each is a minute after the one before.
+func (s *historyBuilder) recordStep(kind StepKind, of string, span IndexRange) {
 	at := time.Date(2012, 10, 9, 8, len(s.steps), 0, 0, time.UTC)
-	s.steps = append(s.steps, Played{At: at, Kind: kind, Of: of, By: span.By})
+	s.steps = append(s.steps, CompletedStep{At: at, Kind: kind, Of: of, By: span.By})
 }
 
-// teamScript makes a script for a strategy and a limit.
-func teamScript(strategy string, capacity int, weights []int, order ...string) *script {
-	s := newScript(order...)
+// newTeamHistoryBuilder makes a script for a strategy and a limit.
+func newTeamHistoryBuilder(strategy string, capacity int, weights []int, order ...string) *historyBuilder {
+	s := newHistoryBuilder(order...)
 	s.strategy, s.capacity, s.weights = strategy, capacity, weights
 	return s
 }
 
-// index is the highest that any team has come to.
-func (f *fakeCluster) index() uint64 {
+// maxIndex is the highest that any team has come to.
+func (f *fakeCluster) maxIndex() uint64 {
 	highest := uint64(10)
 	for _, m := range f.models {
 		highest = max(highest, m.index)
@@ -148,12 +148,12 @@ func (f *fakeCluster) index() uint64 {
 	return highest
 }
 
-// modelOf returns the newest team that is meant, ready to decide behind all that
+// findModel returns the newest team that is meant, ready to decide behind all that
 // the others have decided; nil if there is none.
-func (f *fakeCluster) modelOf(is func(*model) bool) *model {
+func (f *fakeCluster) findModel(is func(*teamModel) bool) *teamModel {
 	for _, m := range slices.Backward(f.models) {
 		if is(m) {
-			m.index = f.index()
+			m.index = f.maxIndex()
 			return m
 		}
 	}
@@ -169,8 +169,8 @@ func (f *fakeCluster) putTeam(id string, body map[string]any) {
 		weight, _ := member["weight"].(float64)
 		weights = append(weights, max(1, int(weight)))
 	}
-	index := f.index()
-	f.model = newModel(id, order)
+	index := f.maxIndex()
+	f.model = newTeamModel(id, order)
 	f.model.index, f.model.began, f.model.weights = index+1, index+1, weights
 	f.model.strategy = fmt.Sprint(body["rotation"].(map[string]any)["strategy"])
 	f.model.capacity = f.limits[order[0]]

@@ -29,22 +29,22 @@ const (
 
 // The report formats.
 const (
-	FormText = "text"
-	FormJSON = "json"
+	FormatText = "text"
+	FormatJSON = "json"
 )
 
 // Options configure Run.
 type Options struct {
-	Path        string        // path of the event log, or SamplePath
-	Log         Format        // format of the event log; zero fields are detected
-	Servers     []string      // nodes of one cluster; arrivals are spread over them
-	Actor       string        // value of Rondo-Actor; may be empty
-	Prefix      string        // prefix of all ids, generated if empty; usable once per cluster
-	Speed       float64       // multiple of the log's speed; 0 is as fast as possible
-	Parallel    int           // concurrent arrivals and closings, 1 to ParallelMax; 0 is DefaultParallel; a comparison uses one
-	GiveUpAfter time.Duration // how long a request is retried; 0 is DefaultGiveUpAfter
-	Form        string        // report format: FormText (the default) or FormJSON
-	Compare     Comparing     // strategies to compare; zero verifies a round robin without a capacity
+	Path         string         // path of the event log, or SamplePath
+	Log          Format         // format of the event log; zero fields are detected
+	Servers      []string       // nodes of one cluster; arrivals are spread over them
+	Actor        string         // value of Rondo-Actor; may be empty
+	Prefix       string         // prefix of all ids, generated if empty; usable once per cluster
+	Speed        float64        // multiple of the log's speed; 0 is as fast as possible
+	Parallel     int            // concurrent arrivals and closings, 1 to ParallelMax; 0 is DefaultParallel; a comparison uses one
+	GiveUpAfter  time.Duration  // how long a request is retried; 0 is DefaultGiveUpAfter
+	OutputFormat string         // report format: FormatText (the default) or FormatJSON
+	Compare      CompareOptions // strategies to compare; zero verifies a round robin without a capacity
 }
 
 // Run replays an event log against a cluster, verifies the decisions, and writes the report to
@@ -56,10 +56,10 @@ func Run(ctx context.Context, o Options, stdout, stderr io.Writer) error {
 	if err != nil {
 		return &cli.UsageError{Err: err}
 	}
-	if o.Compare.on() {
-		return compare(ctx, o, stdout, stderr)
+	if o.Compare.isEnabled() {
+		return compareStrategies(ctx, o, stdout, stderr)
 	}
-	log, plan, err := load(o)
+	log, plan, err := loadLogAndPlan(o)
 	if err != nil {
 		return err
 	}
@@ -69,10 +69,10 @@ func Run(ctx context.Context, o Options, stdout, stderr io.Writer) error {
 	}
 	defer c.Close()
 
-	p := newPlayer(plan, c, o)
-	log.tell(stderr)
+	p := newReplayer(plan, c, o)
+	log.printDetectedFormat(stderr)
 	fmt.Fprintf(stderr, "replay: %s, %s, %s; ids begin with %s-\n",
-		count(len(log.Events), "event"), count(len(plan.Tickets), "ticket"), count(len(plan.Agents), "agent"), plan.Prefix)
+		formatCount(len(log.Events), "event"), formatCount(len(plan.Tickets), "ticket"), formatCount(len(plan.Agents), "agent"), plan.Prefix)
 	if err := p.setUp(ctx); err != nil {
 		return fmt.Errorf("set up the replay: %w", err)
 	}
@@ -84,14 +84,14 @@ func Run(ctx context.Context, o Options, stdout, stderr io.Writer) error {
 		return fmt.Errorf("the replay ended after %d of %d steps (created objects stay in the cluster, under ids that begin with %s-): %w",
 			p.counters.done.Load(), len(plan.Steps), plan.Prefix, err)
 	}
-	took := time.Since(started)
-	fmt.Fprintf(stderr, "replay: played in %s; fetching the decisions\n", took.Round(time.Millisecond))
-	history, err := p.history(ctx)
+	duration := time.Since(started)
+	fmt.Fprintf(stderr, "replay: played in %s; fetching the decisions\n", duration.Round(time.Millisecond))
+	history, err := p.fetchHistory(ctx)
 	if err != nil {
 		return fmt.Errorf("fetch the decisions: %w", err)
 	}
 	findings := Examine(history)
-	if err := newReport(log, p, took, findings).write(stdout, o.Form); err != nil {
+	if err := newReport(log, p, duration, findings).write(stdout, o.OutputFormat); err != nil {
 		return fmt.Errorf("write the report: %w", err)
 	}
 	if !findings.OK() {
@@ -101,8 +101,8 @@ func Run(ctx context.Context, o Options, stdout, stderr io.Writer) error {
 }
 
 func (o Options) withDefaults() (Options, error) {
-	if o.Compare.on() {
-		if err := o.Compare.check(o); err != nil {
+	if o.Compare.isEnabled() {
+		if err := o.Compare.validate(o); err != nil {
 			return o, err
 		}
 	}
@@ -112,8 +112,8 @@ func (o Options) withDefaults() (Options, error) {
 	if o.GiveUpAfter == 0 {
 		o.GiveUpAfter = DefaultGiveUpAfter
 	}
-	if o.Form == "" {
-		o.Form = FormText
+	if o.OutputFormat == "" {
+		o.OutputFormat = FormatText
 	}
 	if o.Prefix == "" {
 		o.Prefix = "r" + strings.ToLower(rand.Text()[:6])
@@ -125,14 +125,14 @@ func (o Options) withDefaults() (Options, error) {
 		return o, fmt.Errorf("give up after %v: choose a duration above 0", o.GiveUpAfter)
 	case !(o.Speed >= 0): // also rejects NaN
 		return o, fmt.Errorf("speed %v: choose a number above 0, or 0 for as fast as possible", o.Speed)
-	case o.Form != FormText && o.Form != FormJSON:
-		return o, fmt.Errorf("format %q: choose %s or %s", o.Form, FormText, FormJSON)
+	case o.OutputFormat != FormatText && o.OutputFormat != FormatJSON:
+		return o, fmt.Errorf("format %q: choose %s or %s", o.OutputFormat, FormatText, FormatJSON)
 	}
 	return o, nil
 }
 
-// load reads the log and plans the replay. It returns usage errors.
-func load(o Options) (*Log, *Plan, error) {
+// loadLogAndPlan reads the log and plans the replay. It returns usage errors.
+func loadLogAndPlan(o Options) (*Log, *Plan, error) {
 	var file io.Reader = strings.NewReader(sample)
 	if o.Path != SamplePath {
 		opened, err := os.Open(o.Path)

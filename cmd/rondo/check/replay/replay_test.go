@@ -26,17 +26,17 @@ func busyLog() string {
 			for k := range 4 {
 				n++
 				id := fmt.Sprint("Case ", n)
-				b.WriteString(row(id, "Take in charge ticket", fmt.Sprint("Value ", 1+(n*7+k)%12), fmt.Sprintf("%d %02d:%02d", day, hour, k*10)))
+				b.WriteString(logRow(id, "Take in charge ticket", fmt.Sprint("Value ", 1+(n*7+k)%12), fmt.Sprintf("%d %02d:%02d", day, hour, k*10)))
 				if n%5 > 0 {
-					b.WriteString(row(id, "Closed", "Value 1", fmt.Sprintf("%d %02d:%02d", day, hour+3, k*10)))
+					b.WriteString(logRow(id, "Closed", "Value 1", fmt.Sprintf("%d %02d:%02d", day, hour+3, k*10)))
 				}
 			}
 		}
 		for k := range 5 {
 			n++
-			b.WriteString(row(fmt.Sprint("Case ", n), "Closed", "Value 1", fmt.Sprintf("%d 23:%02d", day, k))) // arrives at night
+			b.WriteString(logRow(fmt.Sprint("Case ", n), "Closed", "Value 1", fmt.Sprintf("%d 23:%02d", day, k))) // arrives at night
 			if k > 0 {
-				b.WriteString(row(fmt.Sprint("Case ", n), "Closed", "Value 1", fmt.Sprintf("%d 12:00", day+1)))
+				b.WriteString(logRow(fmt.Sprint("Case ", n), "Closed", "Value 1", fmt.Sprintf("%d 12:00", day+1)))
 			}
 		}
 	}
@@ -57,7 +57,7 @@ func runReplay(t *testing.T, o Options) (Report, string, error) {
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
 	var out, progress bytes.Buffer
-	o.Form = FormJSON
+	o.OutputFormat = FormatJSON
 	err := Run(ctx, o, &out, &progress)
 	var r Report
 	if out.Len() > 0 {
@@ -68,13 +68,13 @@ func runReplay(t *testing.T, o Options) (Report, string, error) {
 	return r, progress.String(), err
 }
 
-// TestReplaySurvivesLostAnswers plays a log over three nodes that lose every third
+// TestReplaySurvivesLostResponses plays a log over three nodes that lose every third
 // answer after the work was done and refuse some calls for a moment. Nothing may be
 // done twice, and the checks hold.
-func TestReplaySurvivesLostAnswers(t *testing.T) {
-	f, servers := startFake(t, 3)
-	f.lose = func(n int) bool { return n%3 == 0 }
-	f.refuse = func(n int) int {
+func TestReplaySurvivesLostResponses(t *testing.T) {
+	f, servers := startFakeCluster(t, 3)
+	f.loseResponse = func(n int) bool { return n%3 == 0 }
+	f.reject = func(n int) int {
 		if n%17 == 0 {
 			return 503
 		}
@@ -112,7 +112,7 @@ func TestReplaySurvivesLostAnswers(t *testing.T) {
 
 // TestPresenceIsABarrier: nothing else is under way while presence changes.
 func TestPresenceIsABarrier(t *testing.T) {
-	f, servers := startFake(t, 2)
+	f, servers := startFakeCluster(t, 2)
 	path := writeLog(t, busyLog())
 	plan := mustPlan(t, path, "r1")
 	position, segments := map[string]int{}, 0
@@ -147,16 +147,16 @@ func TestPresenceIsABarrier(t *testing.T) {
 
 func mustPlan(t *testing.T, path, prefix string) *Plan {
 	t.Helper()
-	_, plan, err := load(Options{Path: path, Prefix: prefix})
+	_, plan, err := loadLogAndPlan(Options{Path: path, Prefix: prefix})
 	if err != nil {
 		t.Fatal(err)
 	}
 	return plan
 }
 
-// TestAFaultIsReported: a cluster that hides one decision is caught, end to end.
-func TestAFaultIsReported(t *testing.T) {
-	f, servers := startFake(t, 1)
+// TestHiddenDecisionIsReported: a cluster that hides one decision is caught, end to end.
+func TestHiddenDecisionIsReported(t *testing.T) {
+	f, servers := startFakeCluster(t, 1)
 	f.corrupt = func(path string, items []any) []any {
 		if path == "/v1/decisions" {
 			return slices.Delete(slices.Clone(items), 3, 4)
@@ -171,7 +171,7 @@ func TestAFaultIsReported(t *testing.T) {
 }
 
 func TestAPrefixIsUsedOnce(t *testing.T) {
-	_, servers := startFake(t, 1)
+	_, servers := startFakeCluster(t, 1)
 	o := Options{Path: writeLog(t, smallLog()), Servers: servers, Prefix: "r1"}
 	if _, _, err := runReplay(t, o); err != nil {
 		t.Fatal(err)
@@ -185,9 +185,9 @@ func TestAPrefixIsUsedOnce(t *testing.T) {
 	}
 }
 
-func TestARefusalEndsTheReplay(t *testing.T) {
-	f, servers := startFake(t, 2)
-	f.refuse = func(n int) int {
+func TestRejectionEndsTheReplay(t *testing.T) {
+	f, servers := startFakeCluster(t, 2)
+	f.reject = func(n int) int {
 		if n > 60 {
 			return 422
 		}
@@ -199,9 +199,9 @@ func TestARefusalEndsTheReplay(t *testing.T) {
 	}
 }
 
-func TestACallIsGivenUp(t *testing.T) {
-	f, servers := startFake(t, 2)
-	f.lose = func(n int) bool { return n > 40 }
+func TestRequestRetriesTimeOut(t *testing.T) {
+	f, servers := startFakeCluster(t, 2)
+	f.loseResponse = func(n int) bool { return n > 40 }
 	_, _, err := runReplay(t, Options{Path: writeLog(t, busyLog()), Servers: servers, Prefix: "r1", GiveUpAfter: 300 * time.Millisecond})
 	if err == nil || !strings.Contains(err.Error(), "got no response") || !errors.Is(err, context.DeadlineExceeded) {
 		t.Errorf("%v", err)
@@ -212,8 +212,8 @@ func TestACallIsGivenUp(t *testing.T) {
 // for ever.
 func TestCancelStopsClearly(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
-	f, servers := startFake(t, 2)
-	f.refuse = func(n int) int {
+	f, servers := startFakeCluster(t, 2)
+	f.reject = func(n int) int {
 		if n > 80 {
 			cancel()
 			return 503
@@ -226,19 +226,19 @@ func TestCancelStopsClearly(t *testing.T) {
 	}
 }
 
-func TestSpeedPaces(t *testing.T) {
-	_, servers := startFake(t, 1)
+func TestSpeedPacesTheReplay(t *testing.T) {
+	_, servers := startFakeCluster(t, 1)
 	start := time.Now()
 	// The small log is 33 hours long: at 200,000 times its pace about 0.6 s.
 	if _, _, err := runReplay(t, Options{Path: writeLog(t, smallLog()), Servers: servers, Prefix: "r1", Speed: 200_000}); err != nil {
 		t.Fatal(err)
 	}
-	if took := time.Since(start); took < 590*time.Millisecond {
-		t.Errorf("took %v", took)
+	if duration := time.Since(start); duration < 590*time.Millisecond {
+		t.Errorf("took %v", duration)
 	}
 }
 
-func TestOptionsAreChecked(t *testing.T) {
+func TestOptionsAreValidated(t *testing.T) {
 	path := writeLog(t, smallLog())
 	for name, o := range map[string]Options{
 		"no file":       {Path: path + "x", Servers: []string{"a"}},
@@ -246,7 +246,7 @@ func TestOptionsAreChecked(t *testing.T) {
 		"parallel":      {Path: path, Servers: []string{"a"}, Parallel: ParallelMax + 1},
 		"speed":         {Path: path, Servers: []string{"a"}, Speed: -1},
 		"give up after": {Path: path, Servers: []string{"a"}, GiveUpAfter: -1},
-		"format":        {Path: path, Servers: []string{"a"}, Form: "xml"},
+		"format":        {Path: path, Servers: []string{"a"}, OutputFormat: "xml"},
 		"prefix":        {Path: path, Servers: []string{"a"}, Prefix: "a b"},
 	} {
 		if err := Run(t.Context(), o, io.Discard, io.Discard); err == nil || errors.Is(err, ErrChecksFailed) {
@@ -255,8 +255,8 @@ func TestOptionsAreChecked(t *testing.T) {
 	}
 }
 
-func TestCommand(t *testing.T) {
-	_, servers := startFake(t, 2)
+func TestReplayCommand(t *testing.T) {
+	_, servers := startFakeCluster(t, 2)
 	path := writeLog(t, strings.Replace(smallLog(), "Resource", "who", 1))
 	run := func(args ...string) (string, error) {
 		cmd := Command(time.LoadLocation)
@@ -277,7 +277,7 @@ func TestCommand(t *testing.T) {
 			t.Errorf("%v was taken", args)
 		}
 	}
-	if s := speed(1000); s.String() != "1000x" {
+	if s := speedFlag(1000); s.String() != "1000x" {
 		t.Error(s.String())
 	}
 }

@@ -66,9 +66,9 @@ type TotalReport struct {
 	FairShare       float64 `json:"fair_share"`
 }
 
-func newReport(log *Log, p *player, took time.Duration, f *Findings) *Report {
+func newReport(log *Log, p *replayer, duration time.Duration, f *Findings) *Report {
 	steps, tickets := len(p.plan.Steps), len(p.plan.Tickets)
-	seconds := max(took.Seconds(), 1e-3)
+	seconds := max(duration.Seconds(), 1e-3)
 	r := &Report{
 		Prefix: p.plan.Prefix, Team: p.team, Inbox: p.inbox, OK: f.OK(),
 		Log: LogReport{Events: len(log.Events), Tickets: tickets, First: log.Events[0].At, Last: log.Events[len(log.Events)-1].At},
@@ -100,21 +100,21 @@ func round(x float64, digits int) float64 {
 	return math.Round(x*scale) / scale
 }
 
-// write writes the report to w as FormText or FormJSON.
-func (r *Report) write(w io.Writer, form string) error {
-	return writeAs(w, form, r, r.writeText)
+// write writes the report to w as FormatText or FormatJSON.
+func (r *Report) write(w io.Writer, format string) error {
+	return writeInFormat(w, format, r, r.writeText)
 }
 
-// writeAs writes found as JSON, or calls text for the text format.
-func writeAs(w io.Writer, form string, found any, text func(io.Writer) error) error {
-	switch form {
-	case FormText:
+// writeInFormat writes found as JSON, or calls text for the text format.
+func writeInFormat(w io.Writer, format string, found any, text func(io.Writer) error) error {
+	switch format {
+	case FormatText:
 		return text(w)
-	case FormJSON:
+	case FormatJSON:
 		encoder := json.NewEncoder(w)
 		encoder.SetIndent("", "  ")
 		return encoder.Encode(found)
 	default:
-		return fmt.Errorf("unknown format %q", form)
+		return fmt.Errorf("unknown format %q", format)
 	}
 }

@@ -55,26 +55,26 @@ type (
 	}
 )
 
-// A crew is the team and inbox of a replay, with the team's assignment settings.
-type crew struct {
+// A teamSetup is the team and inbox of a replay, with the team's assignment settings.
+type teamSetup struct {
 	team, inbox string
 	strategy    string
 	capacity    int   // maximum open conversations per agent; 0 is unlimited
 	weights     []int // agent weights in plan order; nil means equal
 }
 
-func newCrew(prefix string) crew {
-	return crew{team: prefix + "-team", inbox: prefix + "-inbox", strategy: RoundRobin}
+func newTeamSetup(prefix string) teamSetup {
+	return teamSetup{team: prefix + "-team", inbox: prefix + "-inbox", strategy: RoundRobin}
 }
 
 // setUp creates the agents, then the team and the inbox. Agents are created sequentially,
 // because creation order breaks ties between equal names.
-func (p *player) setUp(ctx context.Context) error {
-	meta, err := p.call(ctx, p.client, http.MethodGet, "/v1/decisions?sort=-id&limit=1", nil, nil)
+func (p *replayer) setUp(ctx context.Context) error {
+	meta, err := p.sendRequest(ctx, p.client, http.MethodGet, "/v1/decisions?sort=-id&limit=1", nil, nil)
 	if err != nil {
 		return fmt.Errorf("read the newest decision: %w", err)
 	}
-	p.began = meta.Index
+	p.startIndex = meta.Index
 	members := make([]memberBody, len(p.plan.Agents))
 	for i, agent := range p.plan.Agents {
 		members[i].Agent = agent.ID
@@ -99,15 +99,15 @@ func (p *player) setUp(ctx context.Context) error {
 		return err
 	}
 	inbox := inboxBody{Name: "Replay " + p.plan.Prefix,
-		Channel:    channelBody{"sms", address(p.plan.Prefix, 99_999_999)},
+		Channel:    channelBody{"sms", contactPhoneNumber(p.plan.Prefix, 99_999_999)},
 		Assignment: assignmentBody{"rotation", p.team}}
 	return p.create(ctx, "/v1/inboxes/"+url.PathEscape(p.inbox), inbox)
 }
 
 // create creates an object that must not exist yet. A second replay with the same prefix would
 // be checked against the decisions of the first.
-func (p *player) create(ctx context.Context, path string, body any) error {
-	meta, err := p.call(ctx, p.client, http.MethodPut, path, body, nil)
+func (p *replayer) create(ctx context.Context, path string, body any) error {
+	meta, err := p.sendRequest(ctx, p.client, http.MethodPut, path, body, nil)
 	if err != nil {
 		return fmt.Errorf("create %s: %w", path, err)
 	}
@@ -117,8 +117,8 @@ func (p *player) create(ctx context.Context, path string, body any) error {
 	return nil
 }
 
-// call sends one request, with retries, and records the index of the response.
-func (p *player) call(ctx context.Context, c *client.Client, method, path string, body, out any) (*client.Meta, error) {
+// sendRequest sends one request, with retries, and records the index of the response.
+func (p *replayer) sendRequest(ctx context.Context, c *client.Client, method, path string, body, out any) (*client.Meta, error) {
 	ctx, cancel := context.WithTimeoutCause(ctx, p.options.GiveUpAfter, fmt.Errorf("no response within %v", p.options.GiveUpAfter))
 	defer cancel()
 	meta, err := c.Do(ctx, method, path, body, out)
@@ -136,8 +136,8 @@ func (p *player) call(ctx context.Context, c *client.Client, method, path string
 		return meta, fmt.Errorf("%s responded without Rondo-Index: is it a Rondo node?", meta.Server)
 	}
 	for {
-		seen := p.seen.Load()
-		if meta.Index <= seen || p.seen.CompareAndSwap(seen, meta.Index) {
+		seen := p.lastIndex.Load()
+		if meta.Index <= seen || p.lastIndex.CompareAndSwap(seen, meta.Index) {
 			return meta, nil
 		}
 	}

@@ -22,11 +22,11 @@ const (
 func (r *Report) writeText(w io.Writer) error {
 	var b strings.Builder
 	fmt.Fprintf(&b, "\nReplay %s: %s of %s to %s, played in %s (%s tickets/s, %s steps/s)\n",
-		r.Prefix, count(r.Log.Tickets, "ticket"), r.Log.First.Format(time.DateOnly), r.Log.Last.Format(time.DateOnly),
+		r.Prefix, formatCount(r.Log.Tickets, "ticket"), r.Log.First.Format(time.DateOnly), r.Log.Last.Format(time.DateOnly),
 		(time.Duration(r.Run.Seconds * float64(time.Second))).Round(100*time.Millisecond),
-		thousands(int64(r.Run.TicketsPerSecond+0.5)), thousands(int64(r.Run.StepsPerSecond+0.5)))
+		formatThousands(int64(r.Run.TicketsPerSecond+0.5)), formatThousands(int64(r.Run.StepsPerSecond+0.5)))
 	fmt.Fprintf(&b, "%s retried after a missing response; %s had already been applied\n\n",
-		count(int(r.Run.Retries), "request was", "requests were"), thousands(r.Run.Replayed))
+		formatCount(int(r.Run.Retries), "request was", "requests were"), formatThousands(r.Run.Replayed))
 	r.writeTable(&b)
 	b.WriteByte('\n')
 	for _, c := range r.Checks {
@@ -42,24 +42,24 @@ func (r *Report) writeText(w io.Writer) error {
 func (r *Report) writeTable(b *strings.Builder) {
 	width := len("total")
 	for _, a := range r.Agents {
-		width = max(width, utf8.RuneCountInString(shorten(a.Name, nameMaxWidth)))
+		width = max(width, utf8.RuneCountInString(truncate(a.Name, nameMaxWidth)))
 	}
 	table := tabwriter.NewWriter(b, 0, 0, 2, ' ', tabwriter.AlignRight)
 	row := func(name string, cells ...string) {
-		name = shorten(name, nameMaxWidth)
+		name = truncate(name, nameMaxWidth)
 		name += strings.Repeat(" ", width-utf8.RuneCountInString(name))
 		fmt.Fprintf(table, "%s\t%s\t\n", name, strings.Join(cells, "\t"))
 	}
 	row("agent", "took in the log", "Rondo assigned", "fair share", "eligible")
 	for _, a := range r.Agents {
-		took := "-"
+		duration := "-"
 		if a.ReallyTaken != nil {
-			took = thousands(int64(*a.ReallyTaken))
+			duration = formatThousands(int64(*a.ReallyTaken))
 		}
-		row(a.Name, took, thousands(int64(a.Assigned)), fmt.Sprintf("%.1f", a.FairShare), hours(a.EligibleSeconds))
+		row(a.Name, duration, formatThousands(int64(a.Assigned)), fmt.Sprintf("%.1f", a.FairShare), formatHours(a.EligibleSeconds))
 	}
-	row("total", thousands(int64(r.Totals.ReallyTaken)), thousands(int64(r.Totals.Assigned)),
-		fmt.Sprintf("%.1f", r.Totals.FairShare), hours(r.Totals.EligibleSeconds))
+	row("total", formatThousands(int64(r.Totals.ReallyTaken)), formatThousands(int64(r.Totals.Assigned)),
+		fmt.Sprintf("%.1f", r.Totals.FairShare), formatHours(r.Totals.EligibleSeconds))
 	_ = table.Flush() // writing to a strings.Builder cannot fail
 }
 
@@ -83,10 +83,10 @@ func writeCheck(b *strings.Builder, c *Check) {
 		if where != "" {
 			where += ": "
 		}
-		fmt.Fprintf(b, "    %s\n", shorten(where+v.Detail, detailMaxWidth))
+		fmt.Fprintf(b, "    %s\n", truncate(where+v.Detail, detailMaxWidth))
 	}
 	if more := c.Violations - len(c.First); more > 0 {
-		fmt.Fprintf(b, "    and %s\n", count(more, "more violation"))
+		fmt.Fprintf(b, "    and %s\n", formatCount(more, "more violation"))
 	}
 }
 
@@ -98,17 +98,17 @@ func writeIDs(b *strings.Builder, what string, ids []string) {
 	shown := ids[:min(len(ids), ViolationsShown)]
 	fmt.Fprintf(b, "  %s: %s", what, strings.Join(shown, " "))
 	if more := len(ids) - len(shown); more > 0 {
-		fmt.Fprintf(b, " and %s more", thousands(int64(more)))
+		fmt.Fprintf(b, " and %s more", formatThousands(int64(more)))
 	}
 	b.WriteByte('\n')
 }
 
-// count is cli.Count with commas in large numbers.
-func count(n int, noun string, plural ...string) string {
-	return thousands(int64(n)) + " " + cli.Noun(n, noun, plural...)
+// formatCount is cli.Count with commas in large numbers.
+func formatCount(n int, noun string, plural ...string) string {
+	return formatThousands(int64(n)) + " " + cli.Noun(n, noun, plural...)
 }
 
-func thousands(n int64) string {
+func formatThousands(n int64) string {
 	s := strconv.FormatInt(n, 10)
 	for i := len(s) - 3; i > 0 && s[i-1] != '-'; i -= 3 {
 		s = s[:i] + "," + s[i:]
@@ -116,7 +116,7 @@ func thousands(n int64) string {
 	return s
 }
 
-func hours(seconds int64) string {
+func formatHours(seconds int64) string {
 	minutes := seconds / 60
 	switch {
 	case seconds == 0:
@@ -130,7 +130,7 @@ func hours(seconds int64) string {
 	}
 }
 
-func shorten(s string, width int) string {
+func truncate(s string, width int) string {
 	if runes := []rune(s); len(runes) > width {
 		return string(runes[:width-3]) + "..."
 	}

@@ -13,7 +13,7 @@ func TestTextReport(t *testing.T) {
 	failed := newCheck(StrictOrder, "strictly increasing order")
 	failed.Examined = "12 decisions"
 	for i := range 13 {
-		failed.violate(fmt.Sprintf("%d.0", i), "c1", "bad")
+		failed.addViolation(fmt.Sprintf("%d.0", i), "c1", "bad")
 	}
 	fine := newCheck(DecidedOnce, "every ticket decided exactly once")
 	fine.Examined = "1 ticket"
@@ -27,7 +27,7 @@ func TestTextReport(t *testing.T) {
 		Totals: TotalReport{1234, 5, 3*86400 + 5*3600, 5}, Checks: []*Check{fine, failed},
 		Waiting: []string{"c9"}, ClosedWaiting: make([]string, 12)}
 	var b bytes.Buffer
-	if err := r.write(&b, FormText); err != nil {
+	if err := r.write(&b, FormatText); err != nil {
 		t.Fatal(err)
 	}
 	want := `
@@ -47,9 +47,9 @@ Replay r1: 4,580 tickets of 2012-01-02 to 2013-01-02, played in 12.3s (370 ticke
 	if !strings.HasPrefix(squeeze(b.String()), squeeze(want)) {
 		t.Errorf("got\n%s\nwant\n%s", b.String(), want)
 	}
-	for _, says := range []string{"9.0, c1: bad", "and 3 more violations", "still waiting: c9", "and 2 more"} {
-		if !strings.Contains(b.String(), says) {
-			t.Errorf("the report does not say %q:\n%s", says, b.String())
+	for _, message := range []string{"9.0, c1: bad", "and 3 more violations", "still waiting: c9", "and 2 more"} {
+		if !strings.Contains(b.String(), message) {
+			t.Errorf("the report does not say %q:\n%s", message, b.String())
 		}
 	}
 	for line := range strings.Lines(b.String()) {
@@ -68,30 +68,30 @@ func TestProgress(t *testing.T) {
 	for i := range steps {
 		steps[i].At = start.Add(time.Duration(i) * time.Hour)
 	}
-	c := newCounters(steps, 0)
-	m := meter{started: start}
-	if got := m.read(c, start.Add(time.Second)).line(); got != "0/1,000 steps  0%  0/s  time left unknown" {
+	c := newProgressCounters(steps, 0)
+	m := rateMeter{started: start}
+	if got := m.sample(c, start.Add(time.Second)).formatLine(); got != "0/1,000 steps  0%  0/s  time left unknown" {
 		t.Error(got)
 	}
 	for range 500 {
-		c.step(steps[0])
+		c.recordStep(steps[0])
 	}
-	if got := m.read(c, start.Add(6*time.Second)).bar(); got != "[===============               ] 500/1,000 steps  50%  100/s  5s left" {
+	if got := m.sample(c, start.Add(6*time.Second)).formatBar(); got != "[===============               ] 500/1,000 steps  50%  100/s  5s left" {
 		t.Error(got)
 	}
-	if got := m.read(c, start.Add(7*time.Second)); got.perSecond >= 100 || got.perSecond <= 0 {
+	if got := m.sample(c, start.Add(7*time.Second)); got.perSecond >= 100 || got.perSecond <= 0 {
 		t.Errorf("a second without a step leaves the rate at %v", got.perSecond)
 	}
 	for range 500 {
-		c.step(steps[0])
+		c.recordStep(steps[0])
 	}
-	if got := m.read(c, start.Add(8*time.Second)).line(); !strings.Contains(got, "1,000/1,000 steps  100%") || !strings.HasSuffix(got, "done in 8s") {
+	if got := m.sample(c, start.Add(8*time.Second)).formatLine(); !strings.Contains(got, "1,000/1,000 steps  100%") || !strings.HasSuffix(got, "done in 8s") {
 		t.Error(got)
 	}
 
-	paced := newCounters(steps, 3600)
-	paced.step(steps[99])
-	if got := (&meter{started: start}).read(paced, start.Add(time.Second)); got.left != 900*time.Second {
+	paced := newProgressCounters(steps, 3600)
+	paced.recordStep(steps[99])
+	if got := (&rateMeter{started: start}).sample(paced, start.Add(time.Second)); got.left != 900*time.Second {
 		t.Errorf("left %v by the clock", got.left)
 	}
 
@@ -101,20 +101,20 @@ func TestProgress(t *testing.T) {
 		t.Errorf("%q", got)
 	}
 	b.Reset()
-	writeProgress(&b, reading{total: 10}, true)
+	writeProgress(&b, progressSample{total: 10}, true)
 	if !strings.HasPrefix(b.String(), "\r[") || strings.Contains(b.String(), "\n") {
 		t.Errorf("%q", b.String())
 	}
 }
 
-func TestNumbersForPeople(t *testing.T) {
+func TestNumberFormatting(t *testing.T) {
 	for n, want := range map[int64]string{0: "0", 999: "999", 1000: "1,000", -1234567: "-1,234,567", -100: "-100"} {
-		if got := thousands(n); got != want {
+		if got := formatThousands(n); got != want {
 			t.Errorf("%d: %q", n, got)
 		}
 	}
 	for seconds, want := range map[int64]string{0: "0", 59: "0m", 3599: "59m", 3600: "1h 00m", 86400*2 + 3*3600: "2d 03h"} {
-		if got := hours(seconds); got != want {
+		if got := formatHours(seconds); got != want {
 			t.Errorf("%d: %q", seconds, got)
 		}
 	}

@@ -26,51 +26,51 @@ type Timeline struct {
 	Strategy string
 	Capacity int   // maximum open conversations per agent; 0 is unlimited
 	Weights  []int // agent weights in Ring order; used only for Weighted
-	Steps    []Played
+	Steps    []CompletedStep
 }
 
-// A Played is a completed step.
-type Played struct {
+// A CompletedStep is a completed step.
+type CompletedStep struct {
 	At   time.Time // log time
-	Kind Kind
+	Kind StepKind
 	Of   string // id of the agent or of the ticket
 	By   uint64 // index of the response
 }
 
-// A caused is a decision and the index of the step that caused it. A decision after the last
+// A decisionWithStep is a decision and the index of the step that caused it. A decision after the last
 // response has the index len(Steps).
-type caused struct {
-	placed
+type decisionWithStep struct {
+	positionedDecision
 	step int
 }
 
-// causes returns the decisions in order, each with the step that caused it.
-func (c *Timeline) causes() []caused {
-	list := make([]caused, 0, len(c.Decisions))
+// decisionsWithSteps returns the decisions in order, each with the step that caused it.
+func (c *Timeline) decisionsWithSteps() []decisionWithStep {
+	list := make([]decisionWithStep, 0, len(c.Decisions))
 	step := 0
-	for _, d := range ordered(c.Decisions) {
+	for _, d := range sortDecisions(c.Decisions) {
 		for step < len(c.Steps) && c.Steps[step].By < d.index {
 			step++
 		}
-		list = append(list, caused{d, step})
+		list = append(list, decisionWithStep{d, step})
 	}
 	return list
 }
 
-// ExamineTimeline checks a Timeline. Like Examine, it is a pure function.
-func ExamineTimeline(c Timeline) *Findings {
+// CheckTimeline checks a Timeline. Like Examine, it is a pure function.
+func CheckTimeline(c Timeline) *Findings {
 	f := &Findings{Assigned: map[string]int{}, FairShare: map[string]float64{}, Waiting: []string{}, ClosedWaiting: []string{}}
 	turns, queue := newCheck(TurnOrder, "turns follow the strategy"), newCheck(QueueKept, "queue in order, no idle capacity")
-	moments := checkEvents(c, f, turns)
-	queue.Examined = count(f.Verified.Check(verify.CheckQueue).Checked, "turn")
+	rotationEvents := checkEvents(c, f, turns)
+	queue.Examined = formatCount(f.Verified.Check(verify.CheckQueue).Checked, "turn")
 	f.Checks = []*Check{
-		checkDecided(c.History, f).include(f.Verified, verify.CheckOnce),
-		checkOrder(c.History).include(f.Verified, verify.CheckOrder),
-		turns.include(f.Verified, verify.CheckTurns, verify.CheckReturn).needsEvents(f),
-		queue.include(f.Verified, verify.CheckQueue).needsEvents(f),
-		checkCapacity(c, c.causes()).include(f.Verified, verify.CheckLimits),
+		checkDecided(c.History, f).addVerifierViolations(f.Verified, verify.CheckOnce),
+		checkOrder(c.History).addVerifierViolations(f.Verified, verify.CheckOrder),
+		turns.addVerifierViolations(f.Verified, verify.CheckTurns, verify.CheckReturn).markIfNoEvents(f),
+		queue.addVerifierViolations(f.Verified, verify.CheckQueue).markIfNoEvents(f),
+		checkCapacity(c, c.decisionsWithSteps()).addVerifierViolations(f.Verified, verify.CheckLimits),
 	}
-	fair := checkFairness(c.History, moments, f)
+	fair := checkFairness(c.History, rotationEvents, f)
 	if c.Strategy == RoundRobin { // the other strategies do not guarantee equal turns
 		f.Checks = append(f.Checks, fair)
 	}

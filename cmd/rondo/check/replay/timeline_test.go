@@ -22,33 +22,33 @@ func TestGoodTimelinesPass(t *testing.T) {
 			weights = append(weights, rapid.IntRange(1, 5).Draw(t, "weight"))
 		}
 		strategy := rapid.SampledFrom([]string{RoundRobin, LeastOpen, Weighted}).Draw(t, "strategy")
-		s := teamScript(strategy, rapid.IntRange(0, 3).Draw(t, "capacity"), weights, order...)
+		s := newTeamHistoryBuilder(strategy, rapid.IntRange(0, 3).Draw(t, "capacity"), weights, order...)
 		s.loose = func() uint64 { return rapid.Uint64Range(0, 3).Draw(t, "loose") }
 		var live []string
 		for i := range rapid.IntRange(1, 80).Draw(t, "steps") {
 			agent := order[rapid.IntRange(0, len(order)-1).Draw(t, "agent")]
 			switch rapid.IntRange(0, 7).Draw(t, "step") {
 			case 0, 1:
-				s.come(agent)
+				s.makeAvailable(agent)
 			case 2:
-				s.leave(agent)
+				s.makeUnavailable(agent)
 			case 3, 4:
 				if len(live) > 0 {
 					at := rapid.IntRange(0, len(live)-1).Draw(t, "close")
-					s.shut(live[at])
+					s.addClose(live[at])
 					live = slices.Delete(live, at, at+1)
 				}
 			default:
 				ticket := fmt.Sprintf("c%d", i)
-				s.arrive(ticket)
+				s.addArrival(ticket)
 				live = append(live, ticket)
 			}
 		}
 		c := s.timeline()
-		if f := ExamineTimeline(c); !f.OK() {
-			t.Fatal(explain(f))
+		if f := CheckTimeline(c); !f.OK() {
+			t.Fatal(formatFindings(f))
 		}
-		o := measure(c, c.causes())
+		o := measureWaits(c, c.decisionsWithSteps())
 		sum := 0
 		for _, bar := range o.Bars {
 			sum += bar.Count
@@ -60,46 +60,46 @@ func TestGoodTimelinesPass(t *testing.T) {
 	})
 }
 
-// fullStory is a course with everything in it that a limit of two brings: places
+// capacityHistory is a course with everything in it that a limit of two brings: places
 // that fill, a queue while everybody there is full, a closing that frees a place, one
 // that frees a place of somebody who has left, one closed while it waits, somebody
 // who comes and takes two.
-func fullStory(strategy string) *script {
-	s := teamScript(strategy, 2, []int{2, 1, 1}, "a", "b", "c")
-	s.come("a")
-	s.come("b")
+func capacityHistory(strategy string) *historyBuilder {
+	s := newTeamHistoryBuilder(strategy, 2, []int{2, 1, 1}, "a", "b", "c")
+	s.makeAvailable("a")
+	s.makeAvailable("b")
 	for i := range 4 {
-		s.arrive(fmt.Sprintf("c%d", i)) // all places of a and b
+		s.addArrival(fmt.Sprintf("c%d", i)) // all places of a and b
 	}
 	for i := range 5 {
-		s.arrive(fmt.Sprintf("w%d", i))
+		s.addArrival(fmt.Sprintf("w%d", i))
 	}
-	s.shut("w2")
-	s.shut("c0") // w0
-	s.leave("b")
-	s.shut("c1") // b's place, who is not there
-	s.come("c")  // w1 and w3
-	s.arrive("d0")
-	s.come("b") // w4
-	s.shut("w0")
-	s.shut("w1")
-	s.arrive("d1")
-	s.shut("c3")
-	s.arrive("d2")
+	s.addClose("w2")
+	s.addClose("c0") // w0
+	s.makeUnavailable("b")
+	s.addClose("c1")     // b's place, who is not there
+	s.makeAvailable("c") // w1 and w3
+	s.addArrival("d0")
+	s.makeAvailable("b") // w4
+	s.addClose("w0")
+	s.addClose("w1")
+	s.addArrival("d1")
+	s.addClose("c3")
+	s.addArrival("d2")
 	return s
 }
 
-// TestFullStory has its answers worked out by hand.
-func TestFullStory(t *testing.T) {
-	c := fullStory(RoundRobin).timeline()
-	f := ExamineTimeline(c)
+// TestCapacityHistoryMatchesKnownResult has its answers worked out by hand.
+func TestCapacityHistoryMatchesKnownResult(t *testing.T) {
+	c := capacityHistory(RoundRobin).timeline()
+	f := CheckTimeline(c)
 	if !f.OK() {
-		t.Fatal(explain(f))
+		t.Fatal(formatFindings(f))
 	}
 	var got []string
 	for _, d := range c.Decisions {
 		var why []string
-		for _, p := range d.PassedOver {
+		for _, p := range d.Skipped {
 			why = append(why, p.Agent+" "+p.Reason)
 		}
 		got = append(got, strings.TrimRight(fmt.Sprintf("%s %s %s", d.Conversation, d.Assignee, strings.Join(why, ", ")), " "))
@@ -128,59 +128,59 @@ func TestFullStory(t *testing.T) {
 	// Each step is a minute: a comes at 0, b at 1, c0 at 2 ... w0 at 6 ... w4 at 10,
 	// w2 is closed at 11, c0 at 12, c comes at 15, d0 arrives at 16, b comes at 17, w0
 	// is closed at 18.
-	o := measure(c, c.causes())
+	o := measureWaits(c, c.decisionsWithSteps())
 	if o.AssignedAtOnce != 6 || o.Waited != 5 || o.ClosedWaiting != 1 || o.StillWaiting != 0 || o.FoundAllFull != 6 {
 		t.Errorf("%+v", o)
 	}
-	quiet := teamScript(RoundRobin, 1, nil, "a")
-	quiet.arrive("c0") // nobody is there, so nobody is full
-	if c := quiet.timeline(); measure(c, c.causes()).FoundAllFull != 0 {
+	quiet := newTeamHistoryBuilder(RoundRobin, 1, nil, "a")
+	quiet.addArrival("c0") // nobody is there, so nobody is full
+	if c := quiet.timeline(); measureWaits(c, c.decisionsWithSteps()).FoundAllFull != 0 {
 		t.Error("found somebody full where nobody was")
 	}
-	if o.WaitOfWaited != (Waits{5, 6 * 60, 8 * 60, 8 * 60}) || o.WaitOfAll != (Waits{11, 0, 8 * 60, 8 * 60}) || o.InVain != (Waits{1, 180, 180, 180}) {
+	if o.WaitOfWaited != (WaitStats{5, 6 * 60, 8 * 60, 8 * 60}) || o.WaitOfAll != (WaitStats{11, 0, 8 * 60, 8 * 60}) || o.InVain != (WaitStats{1, 180, 180, 180}) {
 		t.Errorf("waited %+v, all %+v, in vain %+v", o.WaitOfWaited, o.WaitOfAll, o.InVain)
 	}
 }
 
-// falsified are the ways in which a cluster could break a promise about places: the
+// timelineCorruptions are the ways in which a cluster could break a promise about places: the
 // named check must see it, by the words given. The strategy is round_robin where
 // none is named.
-var falsified = []struct {
+var timelineCorruptions = []struct {
 	name, strategy, check, says string
 	corrupt                     func(c *Timeline)
 }{
 	{"more than the limit", "", Capacity, "a has 3 open at once, the limit is 2", func(c *Timeline) {
-		w := find(&c.History, "w0", kindWaiting)
+		w := findDecision(&c.History, "w0", kindWaiting)
 		*w = Decision{ID: w.ID, Conversation: "w0", Kind: kindRotation, Assignee: "a", ConsumedTurn: true, Cursor: Cursor{"b", "a"}}
 	}},
-	{"a slot left idle", "", QueueKept, "although a could take it", func(c *Timeline) { drop(&c.History, "w0", kindRotation) }},
-	{"not the one with the fewest", LeastOpen, TurnOrder, "it was the turn of", func(c *Timeline) { find(&c.History, "c1", LeastOpen).Assignee = "a" }},
-	{"not by the weight", Weighted, TurnOrder, "it was the turn of", func(c *Timeline) { find(&c.History, "c2", kindRotation).Assignee = "b" }},
+	{"a slot left idle", "", QueueKept, "although a could take it", func(c *Timeline) { dropDecisions(&c.History, "w0", kindRotation) }},
+	{"not the one with the fewest", LeastOpen, TurnOrder, "it was the turn of", func(c *Timeline) { findDecision(&c.History, "c1", LeastOpen).Assignee = "a" }},
+	{"not by the weight", Weighted, TurnOrder, "it was the turn of", func(c *Timeline) { findDecision(&c.History, "c2", kindRotation).Assignee = "b" }},
 	{"other weights", Weighted, TurnOrder, "not those that the replay requested", func(c *Timeline) { c.Weights = []int{1, 1, 2} }},
-	{"two in a row", "", WindowFairness, "more than", func(c *Timeline) { find(&c.History, "c1", kindRotation).Assignee = "a" }},
+	{"two in a row", "", WindowFairness, "more than", func(c *Timeline) { findDecision(&c.History, "c1", kindRotation).Assignee = "a" }},
 }
 
 // TestEveryCheckOfATimelineCanFail falsifies a good course in each of these ways.
 func TestEveryCheckOfATimelineCanFail(t *testing.T) {
-	for _, test := range falsified {
+	for _, test := range timelineCorruptions {
 		t.Run(test.name, func(t *testing.T) {
 			strategy := test.strategy
 			if strategy == "" {
 				strategy = RoundRobin
 			}
-			c := fullStory(strategy).timeline()
-			if f := ExamineTimeline(c); !f.OK() {
-				t.Fatal(explain(f))
+			c := capacityHistory(strategy).timeline()
+			if f := CheckTimeline(c); !f.OK() {
+				t.Fatal(formatFindings(f))
 			}
 			test.corrupt(&c)
-			c.Events = numbered(fullStory(strategy).events(c.Decisions))
-			f := ExamineTimeline(c)
+			c.Events = numberEvents(capacityHistory(strategy).events(c.Decisions))
+			f := CheckTimeline(c)
 			for _, check := range f.Checks {
 				if check.Name == test.check && !check.OK && strings.Contains(fmt.Sprint(check.First), test.says) {
 					return
 				}
 			}
-			t.Errorf("%s did not say %q:\n%s", test.check, test.says, explain(f))
+			t.Errorf("%s did not say %q:\n%s", test.check, test.says, formatFindings(f))
 		})
 	}
 }
@@ -189,11 +189,11 @@ func TestEveryCheckOfATimelineCanFail(t *testing.T) {
 // every step.
 func TestCapacityAgainstEveryStep(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		var list []tenure
+		var list []openInterval
 		for range rapid.IntRange(0, 12).Draw(t, "tenures") {
 			from := rapid.IntRange(0, 20).Draw(t, "from")
 			until := rapid.SampledFrom([]int{-1, from + 1, from + 3, from + 9}).Draw(t, "until")
-			list = append(list, tenure{from, until})
+			list = append(list, openInterval{from, until})
 		}
 		want := 0
 		for step := range 40 {
@@ -205,7 +205,7 @@ func TestCapacityAgainstEveryStep(t *testing.T) {
 			}
 			want = max(want, n)
 		}
-		if got, _ := mostAtOnce(list); got != want {
+		if got, _ := maxOverlap(list); got != want {
 			t.Fatalf("%d at once, want %d, of %v", got, want, list)
 		}
 	})
@@ -225,7 +225,7 @@ func TestNearestRank(t *testing.T) {
 	if a, b := NearestRank(hundred, 50), NearestRank(hundred, 95); a != 50 || b != 95 {
 		t.Errorf("of 1 to 100: %d and %d", a, b)
 	}
-	if NearestRank(nil, 95) != 0 || newWaits(nil) != (Waits{}) || newWaits([]int64{7, 3}) != (Waits{2, 3, 7, 7}) {
+	if NearestRank(nil, 95) != 0 || newWaitStats(nil) != (WaitStats{}) || newWaitStats([]int64{7, 3}) != (WaitStats{2, 3, 7, 7}) {
 		t.Error("nothing, or two")
 	}
 }

@@ -5,9 +5,9 @@ import (
 	"time"
 )
 
-// Waits summarises waiting times, truncated to whole seconds of log time. Percentiles use the
+// WaitStats summarises waiting times, truncated to whole seconds of log time. Percentiles use the
 // nearest rank, so each is an observed value. All fields are 0 if there are no samples.
-type Waits struct {
+type WaitStats struct {
 	Count          int   `json:"count"`
 	MedianSeconds  int64 `json:"median_seconds"`
 	P95Seconds     int64 `json:"p95_seconds"`
@@ -23,9 +23,9 @@ func NearestRank(sorted []int64, p int) int64 {
 	return sorted[(p*len(sorted)+99)/100-1]
 }
 
-func newWaits(seconds []int64) Waits {
+func newWaitStats(seconds []int64) WaitStats {
 	sorted := slices.Sorted(slices.Values(seconds))
-	return Waits{len(sorted), NearestRank(sorted, 50), NearestRank(sorted, 95), NearestRank(sorted, 100)}
+	return WaitStats{len(sorted), NearestRank(sorted, 50), NearestRank(sorted, 95), NearestRank(sorted, 100)}
 }
 
 // waitBounds are the upper bounds and labels of the histogram buckets.
@@ -40,28 +40,28 @@ var waitBounds = []struct {
 	{"up to 1 week", 7 * 86400},
 }
 
-// A Bar is one bucket of the waiting time histogram.
-type Bar struct {
+// A HistogramBucket is one bucket of the waiting time histogram.
+type HistogramBucket struct {
 	Waited string `json:"waited"`
 	Count  int    `json:"count"`
 }
 
 // An Outcome holds the waiting statistics of a Timeline.
 type Outcome struct {
-	Conversations  int   `json:"conversations"`
-	AssignedAtOnce int   `json:"assigned_at_once"` // assigned on arrival
-	Waited         int   `json:"waited"`           // queued, then assigned
-	FoundAllFull   int   `json:"found_all_full"`   // arrived while all available agents were at capacity
-	ClosedWaiting  int   `json:"closed_while_waiting"`
-	StillWaiting   int   `json:"still_waiting"`
-	WaitOfAll      Waits `json:"wait_of_assigned"`     // from arrival to assignment, including zero waits
-	WaitOfWaited   Waits `json:"wait_of_waited"`       // the same, for queued conversations only
-	InVain         Waits `json:"waited_in_vain"`       // never assigned: from arrival to closing or the end of the log
-	Bars           []Bar `json:"waiting_distribution"` // each conversation is in exactly one bucket
+	Conversations  int               `json:"conversations"`
+	AssignedAtOnce int               `json:"assigned_at_once"` // assigned on arrival
+	Waited         int               `json:"waited"`           // queued, then assigned
+	FoundAllFull   int               `json:"found_all_full"`   // arrived while all available agents were at capacity
+	ClosedWaiting  int               `json:"closed_while_waiting"`
+	StillWaiting   int               `json:"still_waiting"`
+	WaitOfAll      WaitStats         `json:"wait_of_assigned"`     // from arrival to assignment, including zero waits
+	WaitOfWaited   WaitStats         `json:"wait_of_waited"`       // the same, for queued conversations only
+	InVain         WaitStats         `json:"waited_in_vain"`       // never assigned: from arrival to closing or the end of the log
+	Bars           []HistogramBucket `json:"waiting_distribution"` // each conversation is in exactly one bucket
 }
 
-// measure computes waiting statistics from the log time of each decision. It verifies nothing.
-func measure(c Timeline, list []caused) Outcome {
+// measureWaits computes waiting statistics from the log time of each decision. It verifies nothing.
+func measureWaits(c Timeline, list []decisionWithStep) Outcome {
 	o := Outcome{Conversations: len(c.Tickets)}
 	if len(c.Steps) == 0 {
 		return o
@@ -106,19 +106,19 @@ func measure(c Timeline, list []caused) Outcome {
 		}
 	}
 	o.Waited = len(waited)
-	o.WaitOfWaited, o.InVain = newWaits(waited), newWaits(vain)
-	o.WaitOfAll = newWaits(append(make([]int64, o.AssignedAtOnce), waited...))
-	o.Bars = bars(o, waited)
+	o.WaitOfWaited, o.InVain = newWaitStats(waited), newWaitStats(vain)
+	o.WaitOfAll = newWaitStats(append(make([]int64, o.AssignedAtOnce), waited...))
+	o.Bars = waitHistogram(o, waited)
 	return o
 }
 
-// bars builds the waiting time histogram.
-func bars(o Outcome, waited []int64) []Bar {
-	list := []Bar{{"at once", o.AssignedAtOnce}}
+// waitHistogram builds the waiting time histogram.
+func waitHistogram(o Outcome, waited []int64) []HistogramBucket {
+	list := []HistogramBucket{{"at once", o.AssignedAtOnce}}
 	for _, bound := range waitBounds {
-		list = append(list, Bar{Waited: bound.name})
+		list = append(list, HistogramBucket{Waited: bound.name})
 	}
-	list = append(list, Bar{Waited: "longer"}, Bar{"never assigned", o.ClosedWaiting + o.StillWaiting})
+	list = append(list, HistogramBucket{Waited: "longer"}, HistogramBucket{"never assigned", o.ClosedWaiting + o.StillWaiting})
 	for _, seconds := range waited {
 		at := 0
 		for at < len(waitBounds) && seconds > waitBounds[at].seconds {

@@ -5,8 +5,8 @@ import "slices"
 // From feature level 10, a return earns a credit only after a missed turn, and a member who leaves
 // a team and rejoins it continues with their counts.
 
-// formerMemberLifeMs is how long a member's counts are kept after they leave.
-const formerMemberLifeMs = 31 * 24 * 3600 * 1000
+// formerMemberRetentionMs is how long a member's counts are kept after they leave.
+const formerMemberRetentionMs = 31 * 24 * 3600 * 1000
 
 // A formerMember is a member as they were when they left.
 type formerMember struct {
@@ -28,7 +28,7 @@ func leaveTeam(v *Verifier, m *member, config *TeamConfig) {
 	m.teams = slices.DeleteFunc(m.teams, func(other *member) bool { return other == m })
 	m.team.dropCredits(func(c credit) bool { return c.member == m })
 	if v.level10 {
-		m.given = slices.DeleteFunc(m.given, func(c charge) bool { return c.ms < config.rateStart(v.nowMs) })
+		m.rateCharges = slices.DeleteFunc(m.rateCharges, func(c rateCharge) bool { return c.ms < config.rateWindowStart(v.nowMs) })
 		m.team.former[m.id] = formerMember{m, v.nowMs}
 	}
 }
@@ -36,58 +36,58 @@ func leaveTeam(v *Verifier, m *member, config *TeamConfig) {
 // joinTeam returns a new member of t, with the counts that they had if they left recently. joined is
 // false if the history only now reveals a member who has been there.
 func joinTeam(v *Verifier, t *team, id string, joined bool) *member {
-	m := &member{agent: v.agent(id), team: t, whole: joined && (!v.level10 || t.whole || v.nowMs > t.seenMs+formerMemberLifeMs)}
+	m := &member{agent: v.agent(id), team: t, fullHistory: joined && (!v.level10 || t.ringKnown || v.nowMs > t.seenMs+formerMemberRetentionMs)}
 	m.teams = append(m.teams, m)
-	if was, found := t.former[id]; found && v.nowMs < was.leftMs+formerMemberLifeMs {
-		m.whole, m.skips, m.total, m.draining = was.whole, was.skips, was.total, was.draining
-		if t.config.Rate.of(id) > 0 {
-			m.given = was.given
+	if previous, found := t.former[id]; found && v.nowMs < previous.leftMs+formerMemberRetentionMs {
+		m.fullHistory, m.skips, m.total, m.drainState = previous.fullHistory, previous.skips, previous.total, previous.drainState
+		if t.config.Rate.limitFor(id) > 0 {
+			m.rateCharges = previous.rateCharges
 		}
 	}
 	delete(t.former, id)
 	return m
 }
 
-// everyMember returns the current and the former members, in no particular order.
-func (t *team) everyMember() []*member {
+// currentAndFormerMembers returns the current and the former members, in no particular order.
+func (t *team) currentAndFormerMembers() []*member {
 	members := slices.Clone(t.ring)
-	for _, was := range t.former {
-		members = append(members, was.member)
+	for _, previous := range t.former {
+		members = append(members, previous.member)
 	}
 	return members
 }
 
 // markMissedTurns marks the absent members who would have had the turn p.
-func markMissedTurns(x *turn, p pick) {
-	if !x.level10 || x.t.config.Rotation.OnReturn != "next" || x.shared || x.t.reorders(x.key) {
+func markMissedTurns(x *turnCheck, p pickResult) {
+	if !x.level10 || x.t.config.Rotation.OnReturn != "next" || x.shared || x.t.reordersOnTurn(x.key) {
 		return
 	}
-	totals := totalsFor(x)
+	totals := totalsForTurn(x)
 	for _, s := range p.passed {
-		if standing := x.standingOf(s.member); !s.present && (standing.must|standing.unknown)&(requirement|noAccess) == 0 && compareLoad(x, s.member, p.member, totals) <= 0 {
+		if standing := x.memberEligibility(s.member); !s.present && (standing.must|standing.unknown)&(skipRequirement|skipNoAccess) == 0 && compareLoad(x, s.member, p.member, totals) <= 0 {
 			s.missedTurn = true
 		}
 	}
 }
 
-// hasRival reports whether a member other than m is eligible. Where the events allow either answer,
+// hasOtherEligibleMember reports whether a member other than m is eligible. Where the events allow either answer,
 // the decision's notes settle it.
-func hasRival(x *turn, m *member) bool {
+func hasOtherEligibleMember(x *turnCheck, m *member) bool {
 	return m.id != x.d.recipient() || slices.ContainsFunc(x.t.ring, func(other *member) bool {
-		s := x.standingOf(other)
-		return other != m && s.must == 0 && x.out[other] == 0 && (s.possible() == 0 || x.wentFirst() && !slices.Contains(x.d.Notes, "returned"))
+		s := x.memberEligibility(other)
+		return other != m && s.must == 0 && x.out[other] == 0 && (s.possibleReasons() == 0 || x.usedCredit() && !slices.Contains(x.d.Notes, "returned"))
 	})
 }
 
-func adoptAbsences(v *Verifier, t *team, absences []baselineAbsence) {
+func loadBaselineAbsences(v *Verifier, t *team, absences []baselineAbsence) {
 	clear(t.former)
 	for _, a := range absences {
 		switch {
 		case a.Team != t.id:
 		case a.LeftMs != 0:
 			m := &member{agent: v.agent(a.Agent), team: t}
-			adoptMember(m, a.baselineMember)
-			m.skips, m.total = a.Debits, total{a.FromMs, a.Level}
+			loadBaselineMember(m, a.baselineMember)
+			m.skips, m.total = a.Debits, periodTotal{a.FromMs, a.Level}
 			t.former[a.Agent] = formerMember{m, a.LeftMs}
 		case t.members[a.Agent] != nil:
 			t.members[a.Agent].missedTurn = true

@@ -5,64 +5,64 @@ package verify
 // through the events. Which contacts are colleagues depends on addresses and fields, which events
 // omit, and is taken as given.
 
-// An owned is a contact or a saved account.
-type owned struct{ noun, id string }
+// An ownedResource is a contact or a saved account.
+type ownedResource struct{ kind, id string }
 
-// followOwnership follows an event that can change an owner. Events before feature level 9 name no
+// trackOwnership follows an event that can change an owner. Events before feature level 9 name no
 // owner, and so leave all of them unknown.
-func followOwnership(v *Verifier, e *Event) {
-	set := func(thing owned, owner string) {
-		if _, known := v.owners[thing]; known || owner != "" {
-			v.owners[thing] = owner
+func trackOwnership(v *Verifier, e *Event) {
+	set := func(resource ownedResource, owner string) {
+		if _, known := v.owners[resource]; known || owner != "" {
+			v.owners[resource] = owner
 		}
 	}
 	switch d := &e.Data; e.Type {
 	case "contact.merged":
-		set(owned{"contact", d.Merged}, "")
-		set(owned{"contact", d.Contact}, d.Owner)
+		set(ownedResource{"contact", d.Merged}, "")
+		set(ownedResource{"contact", d.Contact}, d.Owner)
 	case "contact.changed", "contact.erased":
-		set(owned{"contact", d.Contact}, d.Owner)
+		set(ownedResource{"contact", d.Contact}, d.Owner)
 	case "account.changed", "account.removed":
-		set(owned{"account", d.Account}, d.Owner)
+		set(ownedResource{"account", d.Account}, d.Owner)
 	}
 }
 
-// presentOwner returns the owner of thing if that agent is known not to have been removed.
-func presentOwner(v *Verifier, thing owned) string {
-	if a := v.agents[v.owners[thing]]; a != nil && a.config != nil && !a.config.Removed {
+// existingOwner returns the owner of thing if that agent is known not to have been removed.
+func existingOwner(v *Verifier, resource ownedResource) string {
+	if a := v.agents[v.owners[resource]]; a != nil && a.config != nil && !a.config.Removed {
 		return a.id
 	}
 	return ""
 }
 
 // checkAccountOwner checks a decision of the kind account_owner, or returns why it cannot.
-func checkAccountOwner(v *Verifier, e *Event) doubt {
+func checkAccountOwner(v *Verifier, e *Event) uncheckableReason {
 	from, to := e.Data.OwnerFrom, v.agent(e.Data.Decision.recipient())
 	if from == nil && v.level9 {
-		v.violate(CheckTurns, e, "%s got it as the account's owner, but it names no account or colleague", to.id)
+		v.addViolation(CheckTurns, e, "%s got it as the account's owner, but it names no account or colleague", to.id)
 		return ""
 	}
 	if from == nil {
 		return accountOwner
 	}
-	saved := owned{"account", from.Account}
+	saved := ownedResource{"account", from.Account}
 	source := saved
 	if from.Colleague != "" {
-		source = owned{"contact", from.Colleague}
+		source = ownedResource{"contact", from.Colleague}
 	}
 	owner, known := v.owners[source]
-	switch own, named := presentOwner(v, owned{"contact", e.Data.Contact}), presentOwner(v, saved); {
+	switch own, named := existingOwner(v, ownedResource{"contact", e.Data.Contact}), existingOwner(v, saved); {
 	case own != "":
-		v.violate(CheckTurns, e, "%s got it as the account's owner, but the contact has the owner %s", to.id, own)
+		v.addViolation(CheckTurns, e, "%s got it as the account's owner, but the contact has the owner %s", to.id, own)
 	case named != "" && named != to.id:
-		v.violate(CheckTurns, e, "%s got it as the account's owner, but the owner of account %s is %s", to.id, saved.id, named)
+		v.addViolation(CheckTurns, e, "%s got it as the account's owner, but the owner of account %s is %s", to.id, saved.id, named)
 	case !known && !v.level9:
 		v.owners[source] = to.id // later decisions must agree
 		return missingStart
 	case owner != to.id:
-		v.violate(CheckTurns, e, "%s got it as the account's owner, but the owner of %s %s is %s", to.id, source.noun, source.id, orNobody(owner))
+		v.addViolation(CheckTurns, e, "%s got it as the account's owner, but the owner of %s %s is %s", to.id, source.kind, source.id, agentOrNobody(owner))
 	case to.config != nil && to.config.Removed:
-		v.violate(CheckTurns, e, "%s got it as the account's owner, but was removed", to.id)
+		v.addViolation(CheckTurns, e, "%s got it as the account's owner, but was removed", to.id)
 	}
 	return ""
 }

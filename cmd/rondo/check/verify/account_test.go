@@ -8,27 +8,27 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// accountStory has three decisions for account owners: lou and max go to ana, who owns their colleague
+// clusterWithAccountOwners has three decisions for account owners: lou and max go to ana, who owns their colleague
 // kim, and sam goes to ben, who owns the saved account.
-func accountStory(t *testing.T, level uint32) *cluster {
-	c := newCluster(t, level)
-	c.staff(fsm.PutTeam{ID: "t"}, "ana", "ben")
-	c.must(fsm.PutInbox{ID: "t", Name: "I", Assignment: fsm.InboxAssignment{Mode: "rotation", Team: "t", SameCompany: &store.SameCompany{}}},
+func clusterWithAccountOwners(t *testing.T, level uint32) *testCluster {
+	c := newTestCluster(t, level)
+	c.createStaffedTeam(fsm.PutTeam{ID: "t"}, "ana", "ben")
+	c.mustApply(fsm.PutInbox{ID: "t", Name: "I", Assignment: fsm.InboxAssignment{Mode: "rotation", Team: "t", SameCompany: &store.SameCompany{}}},
 		fsm.PutAccount{ID: "saved", Domains: []string{"saved.example"}, Owner: "ben"})
 	for _, address := range []string{"kim@acme.example", "lou@acme.example", "max@acme.example", "sam@saved.example"} {
 		id, _, _ := strings.Cut(address, "@")
-		c.must(fsm.PutContact{ID: store.ContactID(id), Addresses: []string{address}})
+		c.mustApply(fsm.PutContact{ID: store.ContactID(id), Addresses: []string{address}})
 	}
-	c.must(fsm.PutContactOwner{Contact: "kim", Agent: "ana"}, fsm.PutContact{ID: "spare"})
+	c.mustApply(fsm.PutContactOwner{Contact: "kim", Agent: "ana"}, fsm.PutContact{ID: "spare"})
 	for _, id := range []string{"lou", "max", "sam"} {
-		c.must(fsm.OpenConversation{ID: store.ConversationID(id), Inbox: "t", Contact: store.ContactID(id)})
+		c.mustApply(fsm.OpenConversation{ID: store.ConversationID(id), Inbox: "t", Contact: store.ContactID(id)})
 	}
 	return c
 }
 
-func TestWrongAccountOwners(t *testing.T) {
-	c := accountStory(t, store.Semantics)
-	if r := check(c.events()); !r.OK || r.Checked != 3 {
+func TestWrongAccountOwnersAreReported(t *testing.T) {
+	c := clusterWithAccountOwners(t, store.Semantics)
+	if r := verifyEvents(c.events()); !r.OK || r.Checked != 3 {
 		t.Fatalf("the story itself fails:\n%s", r)
 	}
 	before := func(kind string, d Data) func(history) { // replaces the event that precedes the decisions
@@ -42,11 +42,11 @@ func TestWrongAccountOwners(t *testing.T) {
 		at, says string
 		plant    func(history)
 	}{
-		{"lou", "the owner of contact kim is ana", func(h history) { h.opened("lou").Data.Decision.Assignee = "ben" }},
-		{"sam", "the owner of account saved is ben", func(h history) { h.opened("sam").Data.Decision.Assignee = "ana" }},
-		{"lou", "the owner of account saved is ben", func(h history) { h.opened("lou").Data.OwnerFrom.Account = "saved" }},
-		{"lou", "the owner of contact max is nobody", func(h history) { h.opened("lou").Data.OwnerFrom.Colleague = "max" }},
-		{"lou", "names no account or colleague", func(h history) { h.opened("lou").Data.OwnerFrom = nil }},
+		{"lou", "the owner of contact kim is ana", func(h history) { h.openedEvent("lou").Data.Decision.Assignee = "ben" }},
+		{"sam", "the owner of account saved is ben", func(h history) { h.openedEvent("sam").Data.Decision.Assignee = "ana" }},
+		{"lou", "the owner of account saved is ben", func(h history) { h.openedEvent("lou").Data.OwnerFrom.Account = "saved" }},
+		{"lou", "the owner of contact max is nobody", func(h history) { h.openedEvent("lou").Data.OwnerFrom.Colleague = "max" }},
+		{"lou", "names no account or colleague", func(h history) { h.openedEvent("lou").Data.OwnerFrom = nil }},
 		{"lou", "the owner of contact kim is ben", before("contact.changed", Data{Contact: "kim", Owner: "ben"})},
 		{"lou", "the owner of contact kim is nobody", before("contact.erased", Data{Contact: "kim"})},
 		{"lou", "the owner of contact kim is nobody", before("contact.merged", Data{Contact: "spare", Merged: "kim", Owner: "ana"})},
@@ -56,22 +56,22 @@ func TestWrongAccountOwners(t *testing.T) {
 	} {
 		h := history(c.events())
 		fault.plant(h)
-		if got := check(h).First; got == nil || got.Conversation != fault.at || got.Check != CheckTurns || !strings.Contains(got.Detail, fault.says) {
+		if got := verifyEvents(h).First; got == nil || got.Conversation != fault.at || got.Check != CheckTurns || !strings.Contains(got.Detail, fault.says) {
 			t.Errorf("got %+v, want %q at %s", got, fault.says, fault.at)
 		}
 	}
 }
 
 func TestAccountOwnersWithoutTheirHistory(t *testing.T) {
-	if r := check(accountStory(t, 8).events()); !r.OK || r.NotCheckable != 3 || r.Because[0].Code != string(accountOwner) {
+	if r := verifyEvents(clusterWithAccountOwners(t, 8).events()); !r.OK || r.NotCheckable != 3 || r.Because[0].Code != string(accountOwner) {
 		t.Errorf("at feature level 8: %s", r)
 	}
-	h := history(accountStory(t, store.Semantics).events())
+	h := history(clusterWithAccountOwners(t, store.Semantics).events())
 	h = h[len(h)-3:]
-	if r := check(h); !r.OK || r.Check(CheckTurns).Checked != 1 {
+	if r := verifyEvents(h); !r.OK || r.Check(CheckTurns).Checked != 1 {
 		t.Errorf("only the second decision for a colleague is checkable: %s", r)
 	}
-	if h.opened("max").Data.Decision.Assignee = "ben"; check(h).OK {
+	if h.openedEvent("max").Data.Decision.Assignee = "ben"; verifyEvents(h).OK {
 		t.Error("two colleagues went to different owners")
 	}
 }

@@ -79,37 +79,37 @@ type baselineCredit struct {
 	ExpiresMs                 int64 `json:"expires_ms"`
 }
 
-// adopt takes from a baseline what the earlier events did not reveal. It keeps what they did, so that
+// loadBaseline takes from a baseline what the earlier events did not reveal. It keeps what they did, so that
 // a baseline cannot cover up a mistake.
-func adopt(v *Verifier, b *Baseline) {
+func loadBaseline(v *Verifier, b *Baseline) {
 	if b == nil {
 		return
 	}
 	v.level7 = true
 	if b.First && !v.complete {
-		v.adopting, v.listed = true, nil
+		v.loadingBaseline, v.listed = true, nil
 	}
-	if v.adopting {
-		adoptResources(v, b)
+	if v.loadingBaseline {
+		loadBaselineResources(v, b)
 	}
-	if v.adopting && (len(b.Teams) > 0 || b.Last) {
+	if v.loadingBaseline && (len(b.Teams) > 0 || b.Last) {
 		for i, a := range v.listed {
-			a.born = uint64(i + 1)
+			a.createdSeq = uint64(i + 1)
 		}
 		v.created, v.listed = max(v.created, uint64(len(v.listed))), nil
 	}
 	for _, t := range b.Teams {
-		if v.adopting || v.complete && !v.team(t.ID).whole {
-			adoptTeam(v, v.team(t.ID), t, b.Totals)
-			adoptAbsences(v, v.team(t.ID), b.Absences)
+		if v.loadingBaseline || v.complete && !v.team(t.ID).ringKnown {
+			loadBaselineTeam(v, v.team(t.ID), t, b.Totals)
+			loadBaselineAbsences(v, v.team(t.ID), b.Absences)
 		}
 	}
-	if b.Last && v.adopting {
-		v.adopting, v.complete = false, true
+	if b.Last && v.loadingBaseline {
+		v.loadingBaseline, v.complete = false, true
 	}
 }
 
-func adoptResources(v *Verifier, b *Baseline) {
+func loadBaselineResources(v *Verifier, b *Baseline) {
 	for _, g := range b.Groups {
 		configureGroup(v, g.ID, g.Configuration)
 	}
@@ -123,24 +123,24 @@ func adoptResources(v *Verifier, b *Baseline) {
 		a.wrapsUp = slices.Contains(b.WrappingUp, a.id)
 	}
 	for _, c := range b.Conversations {
-		adoptConversation(v, c)
+		loadBaselineConversation(v, c)
 	}
 }
 
-func adoptConversation(v *Verifier, from baselineConversation) {
+func loadBaselineConversation(v *Verifier, from baselineConversation) {
 	if old := v.conversations[from.ID]; old != nil {
 		old.dequeue()
-		occupy(v, old, nil)
+		moveLoadTo(v, old, nil)
 	}
-	c := &conversation{Routing: from.Routing, id: from.ID, inbox: from.Inbox, team: from.Team, requires: from.Requires, whole: true,
+	c := &conversation{Routing: from.Routing, id: from.ID, inbox: from.Inbox, team: from.Team, requires: from.Requires, fullHistory: true,
 		decided: true, assignee: from.Assignee, offeredTo: from.OfferedTo, tried: from.Tried, avoid: from.TakenFrom,
-		asked: map[string]bool{}, lapEndsMs: from.NextLapMs}
+		offeredInLap: map[string]bool{}, lapEndsMs: from.NextLapMs}
 	v.conversations[c.id] = c
 	for _, id := range from.Declined {
-		c.asked[id] = true
+		c.offeredInLap[id] = true
 	}
 	if holder := cmp.Or(c.offeredTo, c.assignee); holder != "" {
-		occupy(v, c, v.agent(holder))
+		moveLoadTo(v, c, v.agent(holder))
 	}
 	if c.offeredTo != "" {
 		v.agent(c.offeredTo).offer = c
@@ -150,44 +150,44 @@ func adoptConversation(v *Verifier, from baselineConversation) {
 	}
 }
 
-func adoptTeam(v *Verifier, t *team, from baselineTeam, totals []baselineTotal) {
-	t.loseTurns(v.nowMs)
+func loadBaselineTeam(v *Verifier, t *team, from baselineTeam, totals []baselineTotal) {
+	t.forgetRingState(v.nowMs)
 	configureTeam(v, t, from.Configuration, false)
 	if t.queueKnown = true; t.replaced || from.Partial {
-		t.loseTurns(v.nowMs)
+		t.forgetRingState(v.nowMs)
 		return
 	}
-	t.whole, t.restricted, t.credits, t.uncountedMs = true, from.Restricted, nil, 0
+	t.ringKnown, t.restricted, t.credits, t.uncountedMs = true, from.Restricted, nil, 0
 	for _, listed := range from.Members {
-		adoptMember(t.members[listed.Agent], listed)
+		loadBaselineMember(t.members[listed.Agent], listed)
 	}
 	clear(t.balances)
 	for _, c := range from.Cursors {
-		at := position{c.Agent, 2 * c.Before, c.Slot, max(c.Slots, 1)}
+		at := ringPosition{c.Agent, 2 * c.Before, c.Slot, max(c.Slots, 1)}
 		if c.Seated {
 			at.at++
 		}
 		if c.Restriction == "*" {
 			t.balances[c.Inbox] = c.Balances
 		} else {
-			t.cursors[ringKey{c.Inbox, c.Restriction}] = &cursor{[]position{at}}
+			t.cursors[ringKey{c.Inbox, c.Restriction}] = &cursor{[]ringPosition{at}}
 		}
 	}
-	adoptCredits(t, from.Credits, adoptTotals(t, totals))
+	loadBaselineCredits(t, from.Credits, loadBaselineTotals(t, totals))
 }
 
-// adoptTotals returns the Credited list of each of the team's members.
-func adoptTotals(t *team, totals []baselineTotal) map[*member][]int {
+// loadBaselineTotals returns the Credited list of each of the team's members.
+func loadBaselineTotals(t *team, totals []baselineTotal) map[*member][]int {
 	credited := map[*member][]int{}
 	for _, a := range totals {
 		if m := t.members[a.Agent]; m != nil && a.Team == t.id {
-			m.total, m.skips, credited[m] = total{a.FromMs, a.Level}, m.skips+a.MoreSkips, a.Credited
+			m.total, m.skips, credited[m] = periodTotal{a.FromMs, a.Level}, m.skips+a.MoreSkips, a.Credited
 		}
 	}
 	return credited
 }
 
-func adoptCredits(t *team, credits []baselineCredit, credited map[*member][]int) {
+func loadBaselineCredits(t *team, credits []baselineCredit, credited map[*member][]int) {
 	for _, listed := range credits {
 		c := credit{member: t.members[listed.Agent], seq: listed.Seq, expiresMs: listed.ExpiresMs}
 		if c.member == nil {
@@ -201,7 +201,7 @@ func adoptCredits(t *team, credits []baselineCredit, credited map[*member][]int)
 			turns, credited[c.member] = rest[0], rest[1:]
 		}
 		if turns > 0 {
-			c = t.grant(c, turns)
+			c = t.grantCredits(c, turns)
 		} else {
 			t.addCredit(c)
 		}
@@ -211,30 +211,30 @@ func adoptCredits(t *team, credits []baselineCredit, credited map[*member][]int)
 	}
 }
 
-func adoptMember(m *member, from baselineMember) {
+func loadBaselineMember(m *member, from baselineMember) {
 	if m == nil {
 		return
 	}
-	m.whole, m.skips, m.wasPresent, m.missedTurn, m.given, m.draining = true, 0, from.WasPresent, false, nil, draining{}
-	if m.total = (total{}); from.Skips {
+	m.fullHistory, m.skips, m.wasPresent, m.missedTurn, m.rateCharges, m.drainState = true, 0, from.WasPresent, false, nil, drainState{}
+	if m.total = (periodTotal{}); from.Skips {
 		m.skips = 1
 	}
-	m.lastTurn, _ = ParseID(from.LastTurn)
+	m.lastTurn, _ = ParseEventID(from.LastTurn)
 	if from.Draining {
-		m.draining = draining{true, m.team.burst - from.Allowance, from.RefillMs}
+		m.drainState = drainState{true, m.team.burst - from.Allowance, from.RefillMs}
 	}
 	for _, ms := range from.ChargedMs {
-		m.given = append(m.given, charge{ms: ms})
+		m.rateCharges = append(m.rateCharges, rateCharge{ms: ms})
 	}
 }
 
-// uncharge removes a refunded turn from the rate window. A baseline gives only the times of turns.
-func (m *member) uncharge(decision string, ms int64) {
-	at := slices.IndexFunc(m.given, func(c charge) bool { return c.decision == decision })
+// refundRateCharge removes a refunded turn from the rate window. A baseline gives only the times of turns.
+func (m *member) refundRateCharge(decision string, ms int64) {
+	at := slices.IndexFunc(m.rateCharges, func(c rateCharge) bool { return c.decision == decision })
 	if at < 0 {
-		at = slices.Index(m.given, charge{ms: ms})
+		at = slices.Index(m.rateCharges, rateCharge{ms: ms})
 	}
 	if at >= 0 {
-		m.given = slices.Delete(m.given, at, at+1)
+		m.rateCharges = slices.Delete(m.rateCharges, at, at+1)
 	}
 }

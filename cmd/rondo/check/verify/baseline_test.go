@@ -9,7 +9,7 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-func fromBaseline(t *testing.T, events []*Event) []*Event {
+func eventsFromBaseline(t *testing.T, events []*Event) []*Event {
 	at := slices.IndexFunc(events, func(e *Event) bool { return e.Data.Baseline != nil })
 	if at < 0 {
 		t.Fatal("the history has no baseline")
@@ -17,24 +17,24 @@ func fromBaseline(t *testing.T, events []*Event) []*Event {
 	return events[at:]
 }
 
-// TestBaseline upgrades clusters in the middle of a random load. The decisions after the upgrade must
+// TestVerifyFromUpgradeBaseline upgrades clusters in the middle of a random load. The decisions after the upgrade must
 // be checkable without the events before it.
-func TestBaseline(t *testing.T) {
+func TestVerifyFromUpgradeBaseline(t *testing.T) {
 	skipIfShort(t)
 	decisions, checked := 0, 0
 	for _, seed := range oracleSeeds()[:(*seeds+2)/3] {
-		l := newLoadAt(t, seed, 5+uint32(seed/8%2)).run(oracleEntries / 3)
+		l := newRandomWorkloadAtLevel(t, seed, 5+uint32(seed/8%2)).run(oracleEntries / 3)
 		if seed%8 == 0 { // commands then run between the parts
 			for i := range 600 {
 				l.apply(putAgent(store.AgentID(fmt.Sprint("extra", i))))
 			}
 		}
-		l.must(fsm.RaiseSemantics{To: 7})
+		l.mustApply(fsm.RaiseSemantics{To: 7})
 		events := l.run(oracleEntries / 3).events()
-		whole, r := check(events), check(fromBaseline(t, events))
+		whole, r := verifyEvents(events), verifyEvents(eventsFromBaseline(t, events))
 		if !whole.OK || !r.OK {
 			t.Errorf("seed %d: with all events: %v; from the baseline: %v", seed, whole.First, r.First)
-			l.keep(seed)
+			l.saveFailingEvents(seed)
 		}
 		decisions, checked = decisions+r.Checked+r.NotCheckable, checked+r.Checked
 	}
@@ -44,18 +44,18 @@ func TestBaseline(t *testing.T) {
 	}
 }
 
-// TestAfterRetention runs loads until retention has deleted their start.
-func TestAfterRetention(t *testing.T) {
+// TestVerifyAfterRetention runs loads until retention has deleted their start.
+func TestVerifyAfterRetention(t *testing.T) {
 	skipIfShort(t)
 	for seed := range uint64(3) {
-		l := newLoad(t, seed)
-		l.must(fsm.PutHistoryRetention{Days: fsm.MinHistoryDays})
+		l := newRandomWorkload(t, seed)
+		l.mustApply(fsm.PutHistoryRetention{Days: fsm.MinHistoryDays})
 		for range 2 * fsm.MinHistoryDays {
 			l.nowMs += 24 * 3600 * 1000
 			l.run(30)
 		}
 		events := l.events()
-		if r := check(events); events[0].Data.Number <= 1 || !r.OK || r.NotCheckable*5 > r.Checked {
+		if r := verifyEvents(events); events[0].Data.Number <= 1 || !r.OK || r.NotCheckable*5 > r.Checked {
 			t.Errorf("seed %d from event %s: %s; %v", seed, events[0].ID, r.Summary(), r.First)
 		}
 	}
@@ -66,12 +66,12 @@ func TestAfterRetention(t *testing.T) {
 func TestLevel7Checks(t *testing.T) {
 	skipIfShort(t)
 	for seed, name := range map[uint64]string{7: CheckQueue, 11: CheckReturn} {
-		events := newLoadAt(t, seed, 6).run(oracleEntries).events()
-		if r := check(events); !r.OK {
+		events := newRandomWorkloadAtLevel(t, seed, 6).run(oracleEntries).events()
+		if r := verifyEvents(events); !r.OK {
 			t.Errorf("seed %d at level 6: %s", seed, r.First)
 		}
 		events[slices.IndexFunc(events, func(e *Event) bool { return e.Data.Number == 1 })].Data.FoundedAt = 7
-		if check(events).Check(name).Violations == 0 {
+		if verifyEvents(events).Check(name).Violations == 0 {
 			t.Errorf("seed %d: %s is not violated", seed, name)
 		}
 	}

@@ -18,15 +18,15 @@ import (
 // reports the memory that the verifier holds afterwards. It counts the CPU time of Read, because the
 // benchmark spends most of its time making the events.
 func BenchmarkVerify(b *testing.B) {
-	c := newCluster(b, store.Semantics)
-	c.must(fsm.PutContact{ID: "p", Name: "P"})
+	c := newTestCluster(b, store.Semantics)
+	c.mustApply(fsm.PutContact{ID: "p", Name: "P"})
 	teams := []string{"round_robin", "least_open", "weighted"}
 	for _, strategy := range teams {
 		var agents []store.AgentID
 		for i := range 20 {
 			agents = append(agents, store.AgentID(fmt.Sprint(strategy, i)))
 		}
-		c.staff(fsm.PutTeam{ID: store.TeamID(strategy), Rotation: &store.RotationSettings{Strategy: strategy},
+		c.createStaffedTeam(fsm.PutTeam{ID: store.TeamID(strategy), Rotation: &store.RotationSettings{Strategy: strategy},
 			Capacity: &fsm.CapacitySettings{Open: new(uint32(5))}, Rate: &fsm.RateSettings{Limit: 100, WindowSeconds: 600}}, agents...)
 	}
 	v, opened := New(), 0
@@ -34,13 +34,13 @@ func BenchmarkVerify(b *testing.B) {
 	var spent time.Duration
 	for v.report.Events < b.N {
 		for range 1000 {
-			c.open(uint8(opened%2), store.ConversationID(fmt.Sprint(teams[opened%3], opened)))
+			c.openConversations(uint8(opened%2), store.ConversationID(fmt.Sprint(teams[opened%3], opened)))
 			if old := opened - 330; old >= 0 { // 300 slots, so there is always a queue
-				c.must(fsm.CloseConversation{Conversation: store.ConversationID(fmt.Sprint(teams[old%3], old))})
+				c.mustApply(fsm.CloseConversation{Conversation: store.ConversationID(fmt.Sprint(teams[old%3], old))})
 			}
 			opened++
 		}
-		lines := c.linesFrom(next)
+		lines := c.eventLinesFrom(next)
 		next = c.state.Records.Newest().Next()
 		spent -= cpuTime(b)
 		if err := Read(b.Context(), bytes.NewReader(lines), v.Add); err != nil {

@@ -12,34 +12,34 @@ import (
 	"github.com/rondohq/rondo/httpapi"
 )
 
-// A cluster is the real state machine on a virtual clock, without Raft or HTTP.
-type cluster struct {
+// A testCluster is the real state machine on a virtual clock, without Raft or HTTP.
+type testCluster struct {
 	t     testing.TB
 	state *store.State
 	nowMs int64
 	keys  int
 }
 
-func newCluster(t testing.TB, level uint32) *cluster {
-	c := &cluster{t: t, state: store.NewState(), nowMs: 1_800_000_000_000}
-	c.must(fsm.BeginTerm{Node: "n1", Term: 1, ClusterID: "test"}, fsm.RaiseSemantics{To: level, Founding: true})
+func newTestCluster(t testing.TB, level uint32) *testCluster {
+	c := &testCluster{t: t, state: store.NewState(), nowMs: 1_800_000_000_000}
+	c.mustApply(fsm.BeginTerm{Node: "n1", Term: 1, ClusterID: "test"}, fsm.RaiseSemantics{To: level, Founding: true})
 	return c
 }
 
-// A byAgent is a command that an agent sends.
-type byAgent struct {
+// A agentCommand is a command that an agent sends.
+type agentCommand struct {
 	fsm.Command
 	agent store.AgentID
 }
 
 // apply applies the commands as one entry. Some may be rejected.
-func (c *cluster) apply(commands ...fsm.Command) []store.Outcome {
+func (c *testCluster) apply(commands ...fsm.Command) []store.Outcome {
 	c.t.Helper()
 	var items []fsm.Item
 	for _, command := range commands {
 		c.keys++
 		actor := "system:test"
-		if by, ok := command.(byAgent); ok {
+		if by, ok := command.(agentCommand); ok {
 			command, actor = by.Command, "agent:"+string(by.agent)
 		}
 		item := fsm.NewItem(command, actor, "", store.IdempotencyKey{Source: store.KeyMinted, Text: fmt.Sprint(c.keys)})
@@ -53,8 +53,8 @@ func (c *cluster) apply(commands ...fsm.Command) []store.Outcome {
 	return outcomes
 }
 
-// must applies each command as an entry of its own, and fails if one is rejected.
-func (c *cluster) must(commands ...fsm.Command) {
+// mustApply applies each command as an entry of its own, and fails if one is rejected.
+func (c *testCluster) mustApply(commands ...fsm.Command) {
 	c.t.Helper()
 	for _, command := range commands {
 		if rejection := c.apply(command)[0].Rejection; rejection != nil {
@@ -63,10 +63,10 @@ func (c *cluster) must(commands ...fsm.Command) {
 	}
 }
 
-// lines returns the event history as GET /v1/events sends it.
-func (c *cluster) lines() []byte { return c.linesFrom(store.RecordID{}) }
+// eventLines returns the event history as GET /v1/events sends it.
+func (c *testCluster) eventLines() []byte { return c.eventLinesFrom(store.RecordID{}) }
 
-func (c *cluster) linesFrom(first store.RecordID) []byte {
+func (c *testCluster) eventLinesFrom(first store.RecordID) []byte {
 	var b bytes.Buffer
 	for rec := range c.state.Records.From(first) {
 		b.Write(httpapi.RenderEvent(c.state, rec))
@@ -75,15 +75,15 @@ func (c *cluster) linesFrom(first store.RecordID) []byte {
 	return b.Bytes()
 }
 
-func (c *cluster) events() (events []*Event) {
+func (c *testCluster) events() (events []*Event) {
 	c.t.Helper()
-	if err := Read(c.t.Context(), bytes.NewReader(c.lines()), func(e *Event) { events = append(events, e) }); err != nil {
+	if err := Read(c.t.Context(), bytes.NewReader(c.eventLines()), func(e *Event) { events = append(events, e) }); err != nil {
 		c.t.Fatal(err)
 	}
 	return events
 }
 
-func check(events []*Event) *Report {
+func verifyEvents(events []*Event) *Report {
 	v := New()
 	for _, e := range events {
 		v.Add(e)

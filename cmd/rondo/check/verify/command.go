@@ -66,7 +66,7 @@ func Command(defaults []string) *cobra.Command {
 			}
 			return err
 		}
-		return conclude(o.Printer(cmd), v.Report(len(paths) == 0), strict)
+		return printReport(o.Printer(cmd), v.Report(len(paths) == 0), strict)
 	}
 	cli.Strict(cmd)
 	return cmd
@@ -128,8 +128,8 @@ func withProgress(out io.Writer, v *Verifier) func(*Event) {
 	}
 }
 
-// conclude prints the report and returns the error that sets the exit code.
-func conclude(out *cli.Printer, r *Report, strict bool) error {
+// printReport prints the report and returns the error that sets the exit code.
+func printReport(out *cli.Printer, r *Report, strict bool) error {
 	raw, err := json.Marshal(r)
 	if err != nil {
 		return fmt.Errorf("encode the report: %w", err)

@@ -16,7 +16,7 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-func run(t *testing.T, args ...string) (output string, exit int) {
+func runVerifyCommand(t *testing.T, args ...string) (output string, exit int) {
 	t.Helper()
 	var out bytes.Buffer
 	cmd := Command(nil)
@@ -37,8 +37,8 @@ func gzipped(text string) string {
 	return b.String()
 }
 
-func TestFiles(t *testing.T) {
-	all := string(story(t, store.Semantics).lines())
+func TestVerifyEventFiles(t *testing.T) {
+	all := string(clusterWithValidHistory(t, store.Semantics).eventLines())
 	lines := strings.SplitAfter(all, "\n")
 	early, late := strings.Join(lines[:15], ""), strings.Join(lines[15:], "")
 	const reset = `{"id":"9.0","type":"reset","data":{"reason":"too_old"}}` + "\n"
@@ -53,7 +53,7 @@ func TestFiles(t *testing.T) {
 		"a lost day":       {[]string{"1.ndjson", lines[0] + lines[1], "3.ndjson", late}, "--output=json", 1, `"check": "order"`},
 		"a marked gap":     {[]string{"1.ndjson", lines[0] + lines[1] + reset + late}, "--output=table", 0, "missing from this history"},
 		"a deleted start":  {[]string{"2.ndjson", late}, "--strict", 1, "--strict is set"},
-		"feature level 5":  {[]string{"1.ndjson", string(story(t, 5).lines())}, "--output=table", 0, "Decisions: 0 checked"},
+		"feature level 5":  {[]string{"1.ndjson", string(clusterWithValidHistory(t, 5).eventLines())}, "--output=table", 0, "Decisions: 0 checked"},
 		"a scoped token":   {[]string{"1.ndjson", strings.ReplaceAll(lines[1]+late, `"number"`, `"hidden"`)}, "--output=table", 0, "because the token cannot see"},
 		"a cut line":       {[]string{"1.ndjson", early + lines[15][:50]}, "--strict", 2, "line 16 is truncated"},
 		"a cut archive":    {[]string{"1.ndjson.gz", gzipped(all)[:900]}, "--strict", 2, "truncated or damaged"},
@@ -75,17 +75,17 @@ func TestFiles(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		if out, exit := run(t, test.flag, dir); exit != test.exit || !strings.Contains(out, test.says) {
+		if out, exit := runVerifyCommand(t, test.flag, dir); exit != test.exit || !strings.Contains(out, test.says) {
 			t.Errorf("%s: exit %d, want %d with %q:\n%s", name, exit, test.exit, test.says, out)
 		}
 	}
 }
 
-// TestLive: the command stops at the newest decision although the stream stays open, and gives up
+// TestVerifyLiveCluster: the command stops at the newest decision although the stream stays open, and gives up
 // on a stream that does not get there.
-func TestLive(t *testing.T) {
-	events := story(t, store.Semantics).events()
-	for newest, want := range map[string]int{history(events).opened("rr8").ID: cli.ExitDone, "9999.0": cli.ExitUnanswered} {
+func TestVerifyLiveCluster(t *testing.T) {
+	events := clusterWithValidHistory(t, store.Semantics).events()
+	for newest, want := range map[string]int{history(events).openedEvent("rr8").ID: cli.ExitDone, "9999.0": cli.ExitUnanswered} {
 		node := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 			if r.URL.Path == "/v1/decisions" {
 				fmt.Fprintf(w, `{"items":[{"id":%q}]}`, newest)
@@ -99,7 +99,7 @@ func TestLive(t *testing.T) {
 			<-r.Context().Done()
 		}))
 		timeout := map[int]string{cli.ExitDone: "1m", cli.ExitUnanswered: "200ms"}[want]
-		if out, exit := run(t, "--server", node.URL, "--timeout", timeout, "--strict"); exit != want {
+		if out, exit := runVerifyCommand(t, "--server", node.URL, "--timeout", timeout, "--strict"); exit != want {
 			t.Errorf("exit %d, want %d:\n%s", exit, want, out)
 		}
 		node.Close()

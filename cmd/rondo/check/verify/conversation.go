@@ -11,46 +11,46 @@ type conversation struct {
 	Routing
 	id, inbox, team string
 	requires        Requirement
-	whole           bool // everything since it was opened or reopened is known
+	fullHistory     bool // everything since it was opened or reopened is known
 
 	// Who has, was offered or has had the conversation.
-	decided   bool // assignee is known
-	assignee  string
-	offeredTo string // the recipient of its open offer, or of the one that the command endedSeq ended
-	endedSeq  uint64
-	credit    credit          // on which the open offer was made
-	onCredit  bool            // the latest offer was made on a credit
-	asked     map[string]bool // agents who declined in this lap; false: the lap may have ended
-	lapEndsMs int64           // 0: the pause before the next lap has not begun
-	tried     []string        // agents from whom an escalation took it
-	avoid     string          // the agent from whom it was requeued or transferred
+	decided      bool // assignee is known
+	assignee     string
+	offeredTo    string // the recipient of its open offer, or of the one that the command endedSeq ended
+	endedSeq     uint64
+	credit       credit          // on which the open offer was made
+	onCredit     bool            // the latest offer was made on a credit
+	offeredInLap map[string]bool // agents who declined in this lap; false: the lap may have ended
+	lapEndsMs    int64           // 0: the pause before the next lap has not begun
+	tried        []string        // agents from whom an escalation took it
+	avoid        string          // the agent from whom it was requeued or transferred
 
 	// Where it takes a slot or waits for one.
-	counted *agent // for whose load it counts
-	share   share
-	queue   *team // in whose queue it waits
-	line    lineKey
-	place   int // in the heap of its line
+	countedFor  *agent // for whose load it counts
+	loadKey     loadKey
+	queue       *team // in whose queue it waits
+	subqueueKey subqueueKey
+	heapIndex   int // in the heap of its line
 
 	reservedAt uint64 // the seq from which it has waited for one agent; 0: it does not
 }
 
-// route follows an event that has routing inputs, and checks its decision.
-func route(v *Verifier, e *Event) {
+// applyRoutingEvent follows an event that has routing inputs, and checks its decision.
+func applyRoutingEvent(v *Verifier, e *Event) {
 	d := &e.Data
 	c := conversationOf(v, e)
 	if d.Decision == nil && d.Routing.State == "offered" && e.Type != "conversation.priority_changed" {
 		return // the decision follows in offer.made
 	}
-	queue, was := c.dequeue(), *c
+	queue, previous := c.dequeue(), *c
 	c.Routing, c.requires, c.inbox, c.team = *d.Routing, d.Requires, d.Inbox, d.Team
 	if d.Decision != nil {
-		decide(v, e, c, &was)
+		applyDecision(v, e, c, &previous)
 	} else if c.Status != "open" {
-		occupy(v, c, nil)
+		moveLoadTo(v, c, nil)
 	}
 	switch {
-	case c.Status != "open", d.Decision != nil && !e.reserves():
+	case c.Status != "open", d.Decision != nil && !e.reservesForAgent():
 		c.reservedAt = 0
 	case d.Decision != nil:
 		c.reservedAt = cmp.Or(c.QueuedAt, d.Seq)
@@ -62,9 +62,9 @@ func route(v *Verifier, e *Event) {
 	case c.State == "waiting":
 		enqueue(v, c)
 	case c.State != "offered":
-		c.asked = nil
+		c.offeredInLap = nil
 	}
-	if queue != nil && len(queue.lines) == 0 {
+	if queue != nil && len(queue.subqueues) == 0 {
 		queue.endDraining()
 	}
 }
@@ -75,27 +75,27 @@ func conversationOf(v *Verifier, e *Event) *conversation {
 	c, opens := v.conversations[d.Conversation], e.Type == "conversation.opened"
 	if c != nil {
 		if opens {
-			v.violate(CheckOnce, e, "the conversation was already open")
+			v.addViolation(CheckOnce, e, "the conversation was already open")
 		}
 		return c
 	}
-	c = &conversation{id: d.Conversation, whole: opens || e.Type == "conversation.reopened", decided: opens}
-	if v.complete && !c.whole && d.Routing.Status != "closed" {
-		v.violate(CheckOnce, e, "the conversation is closed, or was never opened")
+	c = &conversation{id: d.Conversation, fullHistory: opens || e.Type == "conversation.reopened", decided: opens}
+	if v.complete && !c.fullHistory && d.Routing.Status != "closed" {
+		v.addViolation(CheckOnce, e, "the conversation is closed, or was never opened")
 	}
 	if queued := d.Routing.QueuedAt; opens && queued != 0 && queued != d.Seq {
-		v.violate(CheckQueue, e, "it joined the queue at position %d, but arrived at %d", queued, d.Seq)
+		v.addViolation(CheckQueue, e, "it joined the queue at position %d, but arrived at %d", queued, d.Seq)
 	}
 	v.conversations[c.id] = c
 	return c
 }
 
-// decide checks a decision, then follows it whether it is right or wrong, so that one mistake is
+// applyDecision checks a decision, then follows it whether it is right or wrong, so that one mistake is
 // reported once. was is the conversation before the decision.
-func decide(v *Verifier, e *Event, c, was *conversation) {
+func applyDecision(v *Verifier, e *Event, c, previous *conversation) {
 	d := e.Data.Decision
-	checkOnce(v, e, c)
-	remember(v, e, c, was)
+	checkDecisionContinuity(v, e, c)
+	recordPreviousAssignees(v, e, c, previous)
 	if d.movesRing() || d.Kind == "fallback" || c.State == "waiting" && d.Reason != "queue_ahead" {
 		checkTurn(v, e, c)
 	}
@@ -103,74 +103,74 @@ func decide(v *Verifier, e *Event, c, was *conversation) {
 	if id := d.recipient(); id != "" {
 		to = v.agent(id)
 		checkLimits(v, e, c, to)
-		checkHeldBack(v, e, c, to)
-		checkDirect(v, e, c, to)
+		checkDrainDelayedPriority(v, e, c, to)
+		checkDirectRequirements(v, e, c, to)
 	}
 	if to != nil && (d.movesRing() || takesSlotDirectly(v, e, c, to)) {
 		arrival := *c
-		arrival.QueuedAt = positionOf(v, e, c, was)
+		arrival.QueuedAt = queuePosition(v, e, c, previous)
 		checkOvertaking(v, e, &arrival, to)
 	}
 
-	countTotal(v, d, c)
-	occupy(v, c, to)
+	countDecisionInTotal(v, d, c)
+	moveLoadTo(v, c, to)
 	c.assignee, c.decided, c.offeredTo, c.endedSeq = d.Assignee, true, d.OfferedTo, 0
 	switch {
 	case d.Assignee != "":
 		c.avoid = ""
 	case d.OfferedTo != "":
 		to.offer = c
-		leaveLap(v, c)
-	case c.State != "waiting" || len(c.asked) == 0 || c.lapEndsMs != 0:
-	case v.team(c.team).doubt() != "":
-		c.doubtLap()
+		cancelLapPause(v, c)
+	case c.State != "waiting" || len(c.offeredInLap) == 0 || c.lapEndsMs != 0:
+	case v.team(c.team).unknownConfigReason() != "":
+		c.markLapUncertain()
 	default:
 		c.lapEndsMs = v.nowMs + 1000*v.team(c.team).config.Rotation.OfferPauseSeconds
 	}
 }
 
-// checkOnce checks that a decision continues from the previous one about its conversation.
-func checkOnce(v *Verifier, e *Event, c *conversation) {
+// checkDecisionContinuity checks that a decision continues from the previous one about its conversation.
+func checkDecisionContinuity(v *Verifier, e *Event, c *conversation) {
 	d := e.Data.Decision
 	accepts := d.Kind == "offer" && d.Assignee != ""
 	switch {
 	case c.decided && d.PreviousAssignee != c.assignee:
-		v.violate(CheckOnce, e, "previous_assignee is %s, but the assignee was %s", orNobody(d.PreviousAssignee), orNobody(c.assignee))
+		v.addViolation(CheckOnce, e, "previous_assignee is %s, but the assignee was %s", agentOrNobody(d.PreviousAssignee), agentOrNobody(c.assignee))
 	case d.recipient() != "" && (c.Status == "closed" || c.State == "waiting"):
-		v.violate(CheckOnce, e, "it goes to %s, but is %s and %s", d.recipient(), c.Status, c.State)
+		v.addViolation(CheckOnce, e, "it goes to %s, but is %s and %s", d.recipient(), c.Status, c.State)
 	case d.ConsumedTurn != (accepts || d.movesRing() && d.Assignee != ""):
-		v.violate(CheckOnce, e, "consumed_turn is %t for a decision of kind %s for %s", d.ConsumedTurn, d.Kind, orNobody(d.Assignee))
-	case accepts && c.whole && d.Assignee != c.offeredTo:
-		v.violate(CheckOnce, e, "%s accepted, but it was offered to %s", d.Assignee, orNobody(c.offeredTo))
+		v.addViolation(CheckOnce, e, "consumed_turn is %t for a decision of kind %s for %s", d.ConsumedTurn, d.Kind, agentOrNobody(d.Assignee))
+	case accepts && c.fullHistory && d.Assignee != c.offeredTo:
+		v.addViolation(CheckOnce, e, "%s accepted, but it was offered to %s", d.Assignee, agentOrNobody(c.offeredTo))
 	case c.offeredTo != "" && c.endedSeq == 0:
-		v.violate(CheckOnce, e, "its offer to %s is still open", c.offeredTo)
+		v.addViolation(CheckOnce, e, "its offer to %s is still open", c.offeredTo)
 	}
-	if c.whole || c.decided {
-		v.count(CheckOnce, "")
+	if c.fullHistory || c.decided {
+		v.countCheck(CheckOnce, "")
 	} else {
-		v.count(CheckOnce, missingStart)
+		v.countCheck(CheckOnce, missingStart)
 	}
 }
 
-// remember notes who has had a conversation that is routed again.
-func remember(v *Verifier, e *Event, c, was *conversation) {
+// recordPreviousAssignees notes who has had a conversation that is routed again.
+func recordPreviousAssignees(v *Verifier, e *Event, c, previous *conversation) {
 	d := e.Data.Decision
 	cause, afterOffer := e.Type, strings.HasPrefix(d.Trigger, "offer.")
 	if before := &v.previous.Data; d.OfferedTo != "" && before.Conversation == c.id && before.Seq == e.Data.Seq && before.Decision == nil {
 		cause = v.previous.Type // the event that leads to an offer comes just before it
 	}
 	switch {
-	case c.team != was.team:
-		c.asked, c.lapEndsMs = nil, 0
-	case !afterOffer && was.State == "offered", d.FallbackStep != nil, d.Rule != "", cause == "conversation.moved", cause == "decision.undone":
-		c.doubtLap() // it may have arrived again, or left the queue and returned
+	case c.team != previous.team:
+		c.offeredInLap, c.lapEndsMs = nil, 0
+	case !afterOffer && previous.State == "offered", d.FallbackStep != nil, d.Rule != "", cause == "conversation.moved", cause == "decision.undone":
+		c.markLapUncertain() // it may have arrived again, or left the queue and returned
 	}
 
 	holder, escalated := d.PreviousAssignee, d.Trigger == "conversation.escalated"
 	byRule := d.Rule != "" && (cause == "conversation.assigned" || strings.HasPrefix(cause, "offer."))
 	taken := !afterOffer && (byRule || cause == "conversation.transferred" || cause == "conversation.unassigned")
-	if was.endedSeq == e.Data.Seq && (escalated || taken || d.Trigger == "conversation.requeued") {
-		holder = was.offeredTo
+	if previous.endedSeq == e.Data.Seq && (escalated || taken || d.Trigger == "conversation.requeued") {
+		holder = previous.offeredTo
 	}
 	switch {
 	case holder == "":
@@ -186,22 +186,22 @@ func remember(v *Verifier, e *Event, c, was *conversation) {
 	}
 }
 
-// doubtLap notes that the lap of offers may have ended, or that its pause may have begun again.
-func (c *conversation) doubtLap() {
-	for id := range c.asked {
-		c.asked[id] = false
+// markLapUncertain notes that the lap of offers may have ended, or that its pause may have begun again.
+func (c *conversation) markLapUncertain() {
+	for id := range c.offeredInLap {
+		c.offeredInLap[id] = false
 	}
 	c.lapEndsMs = 0
 }
 
-// leaveLap cancels the pause before the next lap of offers, unless it is already over.
-func leaveLap(v *Verifier, c *conversation) {
+// cancelLapPause cancels the pause before the next lap of offers, unless it is already over.
+func cancelLapPause(v *Verifier, c *conversation) {
 	switch {
 	case c.lapEndsMs == 0 || v.nowMs < c.lapEndsMs:
 	case c.lapEndsMs <= v.firedMs:
-		c.asked = nil
+		c.offeredInLap = nil
 	default:
-		c.doubtLap()
+		c.markLapUncertain()
 	}
 	c.lapEndsMs = 0
 }
@@ -211,13 +211,13 @@ func leaveLap(v *Verifier, c *conversation) {
 func endOffer(v *Verifier, e *Event) {
 	c, a := v.conversations[e.Data.Conversation], v.agent(e.Data.Agent)
 	a.offer, a.answered = nil, true
-	countMissed(v, e, a)
-	v.touch(a)
+	countMissedOffers(v, e, a)
+	v.markTouched(a)
 	if c == nil {
 		return
 	}
 	if c.decided && (c.offeredTo != a.id || c.endedSeq != 0) {
-		v.violate(CheckOnce, e, "%s has no open offer for it", a.id)
+		v.addViolation(CheckOnce, e, "%s has no open offer for it", a.id)
 	}
 	c.offeredTo, c.endedSeq = a.id, e.Data.Seq
 	if c.credit.member != nil && e.Type != "offer.withdrawn" {
@@ -225,9 +225,9 @@ func endOffer(v *Verifier, e *Event) {
 	}
 	c.credit = credit{}
 	if e.Type == "offer.declined" || e.Type == "offer.timed_out" {
-		if c.asked == nil {
-			c.asked = map[string]bool{}
+		if c.offeredInLap == nil {
+			c.offeredInLap = map[string]bool{}
 		}
-		c.asked[a.id] = true
+		c.offeredInLap[a.id] = true
 	}
 }

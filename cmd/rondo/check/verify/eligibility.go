@@ -5,43 +5,43 @@ import (
 	"strings"
 )
 
-// reasons is a set of skip reasons.
-type reasons uint32
+// skipReasons is a set of skip reasons.
+type skipReasons uint32
 
 const (
-	requirement reasons = 1 << iota
-	noAccess
-	notOnboarded
-	away
-	inBreak
-	unavailable
-	offShift
-	settling
-	offered
-	atCapacity
-	rateLimited
-	drainAllowance
-	declined
-	excluded
-	skipping
-	busier
-	wrapUp
-	ahead
-	suspended
+	skipRequirement skipReasons = 1 << iota
+	skipNoAccess
+	skipNotOnboarded
+	skipAway
+	skipInBreak
+	skipUnavailable
+	skipOffShift
+	skipSettling
+	skipOffered
+	skipAtCapacity
+	skipRateLimited
+	skipDrainAllowance
+	skipDeclined
+	skipExcluded
+	skipPlanned
+	skipBusier
+	skipWrapUp
+	skipAhead
+	skipSuspended
 )
 
 var reasonNames = []string{"requirement", "no_access", "not_onboarded", "away", "in_break", "unavailable", "off_shift",
 	"settling", "offered", "at_capacity", "rate_limited", "drain_allowance", "declined", "excluded", "skipping", "busier",
 	"wrap_up", "ahead", "suspended"}
 
-func reasonNamed(name string) reasons {
+func parseSkipReason(name string) skipReasons {
 	if i := slices.Index(reasonNames, name); i >= 0 {
 		return 1 << i
 	}
 	return 0
 }
 
-func (r reasons) String() string {
+func (r skipReasons) String() string {
 	var names []string
 	for i, name := range reasonNames {
 		if r&(1<<i) != 0 {
@@ -51,58 +51,58 @@ func (r reasons) String() string {
 	return strings.Join(names, ", ")
 }
 
-func when(condition bool, r reasons) reasons {
+func reasonIf(condition bool, r skipReasons) skipReasons {
 	if condition {
 		return r
 	}
 	return 0
 }
 
-// A standing is what the events say about a member's eligibility for one conversation.
-type standing struct {
-	must reasons // these apply
+// A eligibility is what the events say about a member's eligibility for one conversation.
+type eligibility struct {
+	must skipReasons // these apply
 	// These may apply. Their conditions are met, but timers that leave no event end them.
-	may reasons
+	may skipReasons
 	// These have just ended. The member may still be skipped for them, because a freed slot is
 	// only refilled at the end of its command, and timers that are due together fire one by one.
-	ended   reasons
-	unknown reasons // the history does not say
+	ended   skipReasons
+	unknown skipReasons // the history does not say
 }
 
-func (s standing) possible() reasons { return s.must | s.may | s.ended | s.unknown }
+func (s eligibility) possibleReasons() skipReasons { return s.must | s.may | s.ended | s.unknown }
 
-// absence returns the skip reason for a status under a team's assign_to.
-func absence(status, assignTo string) reasons {
+// statusSkipReason returns the skip reason for a status under a team's assign_to.
+func statusSkipReason(status, assignTo string) skipReasons {
 	if assignTo == "anyone" || status == "available" || assignTo == "not_away" && status != "away" {
 		return 0
 	}
-	return reasonNamed(status)
+	return parseSkipReason(status)
 }
 
-// standing returns the eligibility of m for c.
-func (v *Verifier) standing(m *member, c *conversation) (s standing) {
-	judgeDemands(v, &s, m.agent, c)
-	judgePresence(v, &s, m, c)
-	judgeLimits(v, &s, m, c)
-	judgeOffers(v, &s, m, c)
-	s.must |= when(m.wrapsUp, wrapUp)
-	s.unknown |= when(!m.whole, skipping) | when(m.born == 0, wrapUp)
+// eligibilityOf returns the eligibility of m for c.
+func (v *Verifier) eligibilityOf(m *member, c *conversation) (s eligibility) {
+	addRequirementReasons(v, &s, m.agent, c)
+	addPresenceReasons(v, &s, m, c)
+	addLimitReasons(v, &s, m, c)
+	addOfferReasons(v, &s, m, c)
+	s.must |= reasonIf(m.wrapsUp, skipWrapUp)
+	s.unknown |= reasonIf(!m.fullHistory, skipPlanned) | reasonIf(m.createdSeq == 0, skipWrapUp)
 	r := m.team.config.Rotation
 	if r.DrainBurst > 0 {
-		s.may |= when(m.drained >= m.team.burst && m.refillMs > v.firedMs, drainAllowance)
-		s.unknown |= when(!m.whole || m.born == 0 || !m.team.queueKnown, drainAllowance)
+		s.may |= reasonIf(m.drained >= m.team.burst && m.refillMs > v.firedMs, skipDrainAllowance)
+		s.unknown |= reasonIf(!m.fullHistory || m.createdSeq == 0 || !m.team.queueKnown, skipDrainAllowance)
 	}
 	return s
 }
 
-func judgeDemands(v *Verifier, s *standing, a *agent, c *conversation) {
+func addRequirementReasons(v *Verifier, s *eligibility, a *agent, c *conversation) {
 	if a.config == nil {
-		s.unknown |= notOnboarded | suspended | when(c.requires.text() != "", requirement)
+		s.unknown |= skipNotOnboarded | skipSuspended | reasonIf(c.requires.restrictionText() != "", skipRequirement)
 	} else {
-		s.must |= when(!a.config.Onboarded, notOnboarded) | when(a.config.Suspended, suspended) | when(!c.requires.metBy(a), requirement)
+		s.must |= reasonIf(!a.config.Onboarded, skipNotOnboarded) | reasonIf(a.config.Suspended, skipSuspended) | reasonIf(!c.requires.isMetBy(a), skipRequirement)
 	}
 	in, known := servingInbox(v, c)
-	if s.unknown |= when(!known, noAccess); in == nil {
+	if s.unknown |= reasonIf(!known, skipNoAccess); in == nil {
 		return
 	}
 	for _, list := range [][]Participant{in.Access, in.Members} {
@@ -111,13 +111,13 @@ func judgeDemands(v *Verifier, s *standing, a *agent, c *conversation) {
 			listed = listed || !in.removed && (p.Agent == a.id || v.groups[p.Group][a.id])
 			sure = sure && (p.Group == "" || v.groups[p.Group] != nil)
 		}
-		s.must |= when(!listed && sure, noAccess)
-		s.unknown |= when(!listed && !sure, noAccess)
+		s.must |= reasonIf(!listed && sure, skipNoAccess)
+		s.unknown |= reasonIf(!listed && !sure, skipNoAccess)
 	}
 }
 
-// servingID returns the id of the inbox whose lists and ring apply to c. A lead has none.
-func servingID(v *Verifier, c *conversation) string {
+// servingInboxID returns the id of the inbox whose lists and ring apply to c. A lead has none.
+func servingInboxID(v *Verifier, c *conversation) string {
 	if in := v.inboxes[c.ReplyInbox]; c.ReplyInbox != "" && (in == nil || !in.removed) {
 		return c.ReplyInbox
 	}
@@ -125,61 +125,61 @@ func servingID(v *Verifier, c *conversation) string {
 }
 
 func servingInbox(v *Verifier, c *conversation) (in *inbox, known bool) {
-	id := servingID(v, c)
+	id := servingInboxID(v, c)
 	return v.inboxes[id], v.inboxes[id] != nil || id == ""
 }
 
-// restriction returns the name of the ring for c's requirements and access lists.
-func (v *Verifier) restriction(c *conversation) (text string, known bool) {
+// restrictionName returns the name of the ring for c's requirements and access lists.
+func (v *Verifier) restrictionName(c *conversation) (text string, known bool) {
 	var parts []string
 	in, known := servingInbox(v, c)
 	if in != nil && len(in.Access)+len(in.Members) > 0 {
 		parts = append(parts, "inbox="+in.id)
 	}
-	if needs := c.requires.text(); needs != "" {
+	if needs := c.requires.restrictionText(); needs != "" {
 		parts = append(parts, needs)
 	}
 	return strings.Join(parts, ";"), known
 }
 
-func judgePresence(v *Verifier, s *standing, m *member, c *conversation) {
+func addPresenceReasons(v *Verifier, s *eligibility, m *member, c *conversation) {
 	config := m.team.config
 	assignTo := config.Rotation.AssignTo
 	if c.Override.AssignTo != "" {
 		assignTo = c.Override.AssignTo
 	}
-	s.unknown |= when(c.Override.OnShift != "", offShift)
+	s.unknown |= reasonIf(c.Override.OnShift != "", skipOffShift)
 	if m.config != nil && m.config.Removed { // up to feature level 8, assign_to applied until the agent had left the team
-		s.must, s.may = s.must|when(v.level9, unavailable), s.may|unavailable
+		s.must, s.may = s.must|reasonIf(v.level9, skipUnavailable), s.may|skipUnavailable
 	}
 	switch {
 	case assignTo == "anyone":
 	case m.status == "":
-		s.unknown |= away | inBreak | unavailable | settling
+		s.unknown |= skipAway | skipInBreak | skipUnavailable | skipSettling
 	default:
-		s.must |= absence(m.status, assignTo)
-		s.may |= when(config.DwellSeconds > 0 && m.sinceMs+1000*config.DwellSeconds > v.firedMs, settling)
+		s.must |= statusSkipReason(m.status, assignTo)
+		s.may |= reasonIf(config.DwellSeconds > 0 && m.sinceMs+1000*config.DwellSeconds > v.firedMs, skipSettling)
 	}
 }
 
-func judgeOffers(v *Verifier, s *standing, m *member, c *conversation) {
-	s.must |= when(m.offer != nil, offered)
-	s.ended |= when(m.answered, offered)
-	s.unknown |= when(m.born == 0, offered) | when(!c.whole, declined|excluded)
-	s.may |= when(slices.Contains(c.tried, m.id), declined)
-	if certain, asked := c.asked[m.id]; asked {
-		s.must |= when(certain && (c.lapEndsMs == 0 || v.nowMs < c.lapEndsMs), declined)
-		s.may |= when(c.lapEndsMs == 0 || c.lapEndsMs > v.firedMs, declined)
+func addOfferReasons(v *Verifier, s *eligibility, m *member, c *conversation) {
+	s.must |= reasonIf(m.offer != nil, skipOffered)
+	s.ended |= reasonIf(m.answered, skipOffered)
+	s.unknown |= reasonIf(m.createdSeq == 0, skipOffered) | reasonIf(!c.fullHistory, skipDeclined|skipExcluded)
+	s.may |= reasonIf(slices.Contains(c.tried, m.id), skipDeclined)
+	if certain, asked := c.offeredInLap[m.id]; asked {
+		s.must |= reasonIf(certain && (c.lapEndsMs == 0 || v.nowMs < c.lapEndsMs), skipDeclined)
+		s.may |= reasonIf(c.lapEndsMs == 0 || c.lapEndsMs > v.firedMs, skipDeclined)
 	}
 }
 
-// Eligible reports whether an agent is certain to be eligible for an unrestricted conversation of
+// IsEligible reports whether an agent is certain to be eligible for an unrestricted conversation of
 // a team after the events added so far.
-func (v *Verifier) Eligible(team, agent string) bool {
+func (v *Verifier) IsEligible(team, agent string) bool {
 	m := v.team(team).members[agent]
 	if m == nil {
 		return false
 	}
-	s := v.standing(m, &conversation{whole: true})
+	s := v.eligibilityOf(m, &conversation{fullHistory: true})
 	return s.must|s.may|s.unknown == 0
 }

@@ -116,8 +116,8 @@ func (d *Decision) movesRing() bool {
 	return d.OfferedTo != "" || d.Kind == "rotation" || d.Kind == "least_open" || d.ConsumedTurn && d.Kind != "offer"
 }
 
-// wentFirst reports whether the turn was taken on a credit.
-func (d *Decision) wentFirst() bool {
+// usedCredit reports whether the turn was taken on a credit.
+func (d *Decision) usedCredit() bool {
 	return slices.ContainsFunc(d.Notes, func(note string) bool {
 		return note == "returned" || note == "turn_refunded" || note == "turn_credited"
 	})
@@ -156,7 +156,7 @@ type Rate struct {
 	Agents        map[string]int `json:"agents"`
 }
 
-func (r Rate) of(agent string) int { return cmp.Or(r.Agents[agent], r.Limit) }
+func (r Rate) limitFor(agent string) int { return cmp.Or(r.Agents[agent], r.Limit) }
 
 // A Rotation is how a team distributes conversations.
 type Rotation struct {
@@ -184,7 +184,7 @@ type Capacity struct {
 	Agents map[string]int `json:"agents"`
 }
 
-func (c Capacity) of(agent string) int { return cmp.Or(c.Agents[agent], c.Open) }
+func (c Capacity) limitFor(agent string) int { return cmp.Or(c.Agents[agent], c.Open) }
 
 // An AgentConfig is an agent's abilities and overall capacity.
 type AgentConfig struct {
@@ -212,21 +212,21 @@ type Participant struct {
 	Group string `json:"group"`
 }
 
-// An ID is a parsed event id: the index of the log entry, and the event's place in that entry.
-type ID struct{ Index, N uint64 }
+// An EventID is a parsed event id: the index of the log entry, and the event's place in that entry.
+type EventID struct{ Index, N uint64 }
 
-// ParseID parses an id of the form INDEX.N.
-func ParseID(text string) (ID, bool) {
+// ParseEventID parses an id of the form INDEX.N.
+func ParseEventID(text string) (EventID, bool) {
 	index, n, _ := strings.Cut(text, ".")
 	i, err := strconv.ParseUint(index, 10, 64)
 	if err != nil {
-		return ID{}, false
+		return EventID{}, false
 	}
 	j, err := strconv.ParseUint(n, 10, 64)
-	return ID{i, j}, err == nil
+	return EventID{i, j}, err == nil
 }
 
 // Compare orders ids as the cluster does.
-func (id ID) Compare(other ID) int {
+func (id EventID) Compare(other EventID) int {
 	return cmp.Or(cmp.Compare(id.Index, other.Index), cmp.Compare(id.N, other.N))
 }

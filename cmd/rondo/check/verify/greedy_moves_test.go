@@ -15,21 +15,21 @@ import (
 // A greedyMove is one or more commands that an agent's token can send.
 type greedyMove struct {
 	name     string
-	commands func(*game) []fsm.Command
+	commands func(*greedyScenario) []fsm.Command
 
 	// rewarded reports whether the manual lists the move as rewarded under the game's settings, and
 	// shownAs is its count in the turns report.
-	rewarded func(*game) bool
+	rewarded func(*greedyScenario) bool
 	shownAs  report.Action
 }
 
-func always(commands ...fsm.Command) func(*game) []fsm.Command {
-	return func(*game) []fsm.Command { return commands }
+func fixedCommands(commands ...fsm.Command) func(*greedyScenario) []fsm.Command {
+	return func(*greedyScenario) []fsm.Command { return commands }
 }
 
-// onLeads sends commands about the newest lead that each of the agents has or is offered.
-func onLeads(agents []store.AgentID, commands func(*game, store.ConversationID) []fsm.Command) func(*game) []fsm.Command {
-	return func(g *game) (all []fsm.Command) {
+// commandsOnNewestLeads sends commands about the newest lead that each of the agents has or is offered.
+func commandsOnNewestLeads(agents []store.AgentID, commands func(*greedyScenario, store.ConversationID) []fsm.Command) func(*greedyScenario) []fsm.Command {
+	return func(g *greedyScenario) (all []fsm.Command) {
 		for _, agent := range agents {
 			for _, id := range slices.Backward(g.leads) {
 				c, _ := g.state.Conversations.ByID(id)
@@ -51,102 +51,102 @@ var (
 	rejoinOwnTeam = fsm.PutMember{Team: "t", Agent: greedy}
 )
 
-func underLeastOpen(g *game) bool { return g.team.Rotation.Strategy == "least_open" }
+func usesLeastOpen(g *greedyScenario) bool { return g.team.Rotation.Strategy == "least_open" }
 
-// openReassignment is true if peers may move each other's conversations, which can cost a colleague a turn or an offer.
-func openReassignment(g *game) bool {
-	return underLeastOpen(g) || !g.restricted && g.inbox.Assignment.Reassign != "supervisors"
+// allowsPeerReassignment is true if peers may move each other's conversations, which can cost a colleague a turn or an offer.
+func allowsPeerReassignment(g *greedyScenario) bool {
+	return usesLeastOpen(g) || !g.restricted && g.inbox.Assignment.Reassign != "supervisors"
 }
 
-// withdrawsOffers is true if the agent finds colleagues' offers open, and may withdraw them.
-func withdrawsOffers(g *game) bool { return g.slow && openReassignment(g) }
+// canWithdrawOffers is true if the agent finds colleagues' offers open, and may withdraw them.
+func canWithdrawOffers(g *greedyScenario) bool { return g.slow && allowsPeerReassignment(g) }
 
-func closeIt(_ *game, id store.ConversationID) []fsm.Command {
+func closeConversation(_ *greedyScenario, id store.ConversationID) []fsm.Command {
 	return []fsm.Command{fsm.CloseConversation{Conversation: id}}
 }
 
-func closeAndReopen(g *game, id store.ConversationID) []fsm.Command {
-	return append(closeIt(g, id), fsm.ReopenConversation{Conversation: id})
+func closeAndReopen(g *greedyScenario, id store.ConversationID) []fsm.Command {
+	return append(closeConversation(g, id), fsm.ReopenConversation{Conversation: id})
 }
 
-func snooze(g *game, id store.ConversationID) []fsm.Command {
+func snooze(g *greedyScenario, id store.ConversationID) []fsm.Command {
 	return []fsm.Command{fsm.SnoozeConversation{Conversation: id, Until: time.UnixMilli(g.nowMs + store.DayMs).UTC().Format(time.RFC3339)}}
 }
 
-func requeue(_ *game, id store.ConversationID) []fsm.Command {
+func requeue(_ *greedyScenario, id store.ConversationID) []fsm.Command {
 	return []fsm.Command{fsm.RequeueConversation{Conversation: id}}
 }
 
-func passAround(_ *game, id store.ConversationID) (commands []fsm.Command) {
+func transferAmongColleagues(_ *greedyScenario, id store.ConversationID) (commands []fsm.Command) {
 	for _, agent := range colleagues {
 		commands = append(commands, fsm.AssignConversation{Conversation: id, Agent: agent})
 	}
 	return commands
 }
 
-func declineOffer(g *game) []fsm.Command {
+func declineOffer(g *greedyScenario) []fsm.Command {
 	offer, _ := g.offerOf(greedy)
 	return []fsm.Command{fsm.DeclineOffer{Offer: offer.Handle}}
 }
 
 var greedyMoves = []greedyMove{
-	{name: "break", commands: always(takeBreak)},
-	{name: "return", commands: always(comeBack)},
-	{name: "return", commands: always(comeBack, rejoinOwnTeam)},
-	{name: "short break", commands: always(takeBreak, comeBack)},
-	{name: "short absence", commands: always(fsm.PutPresence{Agent: greedy, Status: "away", Deputy: "ana"}, fsm.DeletePlan{Agent: greedy}, comeBack)},
-	{name: "heartbeat", commands: always(fsm.RenewPresence{Agents: own})},
-	{name: "end wrap-up", commands: always(fsm.EndWrapUp{Agent: greedy})},
-	{name: "leave", commands: always(leaveOwnTeam)},
-	{name: "rejoin", commands: always(rejoinOwnTeam)},
-	{name: "leave and rejoin", commands: always(leaveOwnTeam, rejoinOwnTeam)},
-	{name: "leave or rejoin", commands: func(g *game) []fsm.Command {
+	{name: "break", commands: fixedCommands(takeBreak)},
+	{name: "return", commands: fixedCommands(comeBack)},
+	{name: "return", commands: fixedCommands(comeBack, rejoinOwnTeam)},
+	{name: "short break", commands: fixedCommands(takeBreak, comeBack)},
+	{name: "short absence", commands: fixedCommands(fsm.PutPresence{Agent: greedy, Status: "away", Deputy: "ana"}, fsm.DeletePlan{Agent: greedy}, comeBack)},
+	{name: "heartbeat", commands: fixedCommands(fsm.RenewPresence{Agents: own})},
+	{name: "end wrap-up", commands: fixedCommands(fsm.EndWrapUp{Agent: greedy})},
+	{name: "leave", commands: fixedCommands(leaveOwnTeam)},
+	{name: "rejoin", commands: fixedCommands(rejoinOwnTeam)},
+	{name: "leave and rejoin", commands: fixedCommands(leaveOwnTeam, rejoinOwnTeam)},
+	{name: "leave or rejoin", commands: func(g *greedyScenario) []fsm.Command {
 		team, _ := g.state.Teams.ByID("t")
 		return [][]fsm.Command{{rejoinOwnTeam}, {leaveOwnTeam}}[int(team.Members)-len(colleagues)]
 	}},
-	{name: "break or return", commands: func(g *game) []fsm.Command {
+	{name: "break or return", commands: func(g *greedyScenario) []fsm.Command {
 		return [][]fsm.Command{{takeBreak}, {comeBack}}[len(g.leads)%2]
 	}},
-	{name: "set own weight", commands: always(fsm.PutMember{Team: "t", Agent: greedy, Weight: new(uint32(100))})},
-	{name: "act as a supervisor", commands: always(fsm.UnskipTurn{Team: "t", Agent: greedy}, fsm.SkipTurn{Team: "t", Agent: "ana"},
+	{name: "set own weight", commands: fixedCommands(fsm.PutMember{Team: "t", Agent: greedy, Weight: new(uint32(100))})},
+	{name: "act as a supervisor", commands: fixedCommands(fsm.UnskipTurn{Team: "t", Agent: greedy}, fsm.SkipTurn{Team: "t", Agent: "ana"},
 		fsm.CreditTurns{Team: "t", Agent: greedy}, fsm.CancelCredits{Team: "t", Agent: "ana"}, fsm.ResortRotation{Team: "t"},
 		fsm.PutTeam{ID: "t", Name: "T", Members: []fsm.TeamMember{{Agent: greedy}}}, fsm.DeleteMember{Team: "t", Agent: "ana"},
 		fsm.PutPresence{Agent: "ana", Status: "away"}, fsm.ReleaseAgent{Agent: "ana"})},
-	{name: "undo", commands: onLeads(own, func(g *game, id store.ConversationID) []fsm.Command {
+	{name: "undo", commands: commandsOnNewestLeads(own, func(g *greedyScenario, id store.ConversationID) []fsm.Command {
 		c, _ := g.state.Conversations.ByID(id)
 		return []fsm.Command{fsm.UndoDecision{Decision: g.state.LastDecision(c).String()}}
 	})},
-	{name: "release", commands: always(fsm.ReleaseAgent{Agent: greedy}, comeBack), rewarded: underLeastOpen, shownAs: report.ActionReassigned},
-	{name: "close own", commands: onLeads(own, closeIt), rewarded: underLeastOpen, shownAs: report.ActionClosedAtOnce},
-	{name: "snooze own", commands: onLeads(own, snooze), rewarded: underLeastOpen, shownAs: report.ActionClosedAtOnce},
-	{name: "reopen own", commands: onLeads(own, closeAndReopen), rewarded: underLeastOpen, shownAs: report.ActionClosedAtOnce},
-	{name: "requeue own", commands: onLeads(own, requeue), rewarded: underLeastOpen, shownAs: report.ActionReassigned},
-	{name: "pass own around", commands: onLeads(own, passAround), rewarded: underLeastOpen, shownAs: report.ActionReassigned},
-	{name: "transfer own", rewarded: underLeastOpen, shownAs: report.ActionReassigned, commands: onLeads(own, func(_ *game, id store.ConversationID) []fsm.Command {
+	{name: "release", commands: fixedCommands(fsm.ReleaseAgent{Agent: greedy}, comeBack), rewarded: usesLeastOpen, shownAs: report.ActionReassigned},
+	{name: "close own", commands: commandsOnNewestLeads(own, closeConversation), rewarded: usesLeastOpen, shownAs: report.ActionClosedAtOnce},
+	{name: "snooze own", commands: commandsOnNewestLeads(own, snooze), rewarded: usesLeastOpen, shownAs: report.ActionClosedAtOnce},
+	{name: "reopen own", commands: commandsOnNewestLeads(own, closeAndReopen), rewarded: usesLeastOpen, shownAs: report.ActionClosedAtOnce},
+	{name: "requeue own", commands: commandsOnNewestLeads(own, requeue), rewarded: usesLeastOpen, shownAs: report.ActionReassigned},
+	{name: "pass own around", commands: commandsOnNewestLeads(own, transferAmongColleagues), rewarded: usesLeastOpen, shownAs: report.ActionReassigned},
+	{name: "transfer own", rewarded: usesLeastOpen, shownAs: report.ActionReassigned, commands: commandsOnNewestLeads(own, func(_ *greedyScenario, id store.ConversationID) []fsm.Command {
 		return []fsm.Command{fsm.TransferConversation{Conversation: id, Team: "other"}, fsm.RemoveFromTeam{Conversation: id}, fsm.UnassignConversation{Conversation: id}}
 	})},
-	{name: "close colleagues'", commands: onLeads(colleagues, closeIt), rewarded: withdrawsOffers, shownAs: report.ActionReassigned},
-	{name: "snooze colleagues'", commands: onLeads(colleagues, snooze), rewarded: withdrawsOffers, shownAs: report.ActionReassigned},
-	{name: "reopen colleagues'", commands: onLeads(colleagues, closeAndReopen), rewarded: withdrawsOffers, shownAs: report.ActionReassigned},
-	{name: "pass a colleague's around", commands: onLeads(colleagues[:1], passAround), shownAs: report.ActionReassigned,
-		rewarded: func(g *game) bool { return underLeastOpen(g) || withdrawsOffers(g) }},
-	{name: "requeue colleagues'", commands: onLeads(colleagues, requeue), rewarded: openReassignment, shownAs: report.ActionReassigned},
-	{name: "take a colleague's", commands: onLeads(colleagues[:1], func(_ *game, id store.ConversationID) []fsm.Command {
+	{name: "close colleagues'", commands: commandsOnNewestLeads(colleagues, closeConversation), rewarded: canWithdrawOffers, shownAs: report.ActionReassigned},
+	{name: "snooze colleagues'", commands: commandsOnNewestLeads(colleagues, snooze), rewarded: canWithdrawOffers, shownAs: report.ActionReassigned},
+	{name: "reopen colleagues'", commands: commandsOnNewestLeads(colleagues, closeAndReopen), rewarded: canWithdrawOffers, shownAs: report.ActionReassigned},
+	{name: "pass a colleague's around", commands: commandsOnNewestLeads(colleagues[:1], transferAmongColleagues), shownAs: report.ActionReassigned,
+		rewarded: func(g *greedyScenario) bool { return usesLeastOpen(g) || canWithdrawOffers(g) }},
+	{name: "requeue colleagues'", commands: commandsOnNewestLeads(colleagues, requeue), rewarded: allowsPeerReassignment, shownAs: report.ActionReassigned},
+	{name: "take a colleague's", commands: commandsOnNewestLeads(colleagues[:1], func(_ *greedyScenario, id store.ConversationID) []fsm.Command {
 		return []fsm.Command{fsm.UnassignConversation{Conversation: id}, fsm.ClaimConversation{Conversation: id, Agent: greedy}}
-	}), rewarded: withdrawsOffers, shownAs: report.ActionReassigned},
-	{name: "make colleagues owners", rewarded: underLeastOpen, shownAs: report.ActionReassigned, commands: onLeads(own, func(_ *game, id store.ConversationID) []fsm.Command {
+	}), rewarded: canWithdrawOffers, shownAs: report.ActionReassigned},
+	{name: "make colleagues owners", rewarded: usesLeastOpen, shownAs: report.ActionReassigned, commands: commandsOnNewestLeads(own, func(_ *greedyScenario, id store.ConversationID) []fsm.Command {
 		contact := store.ContactID(id)
 		return []fsm.Command{fsm.PutContactOwner{Contact: contact, Agent: "ana"}, fsm.PutContactOwner{Contact: contact, Agent: "cho"},
 			fsm.PutContactOwner{Contact: contact, Agent: "dee"}}
 	})},
-	{name: "edit colleagues'", commands: onLeads(colleagues, func(g *game, id store.ConversationID) []fsm.Command {
+	{name: "edit colleagues'", commands: commandsOnNewestLeads(colleagues, func(g *greedyScenario, id store.ConversationID) []fsm.Command {
 		contact := store.ContactID(id)
 		return []fsm.Command{fsm.PutPriority{Conversation: id, Priority: new(uint8(9))}, fsm.PutTag{Conversation: id, Tag: "x"}, fsm.DeleteTag{Conversation: id, Tag: "x"},
 			fsm.PutContactTag{Contact: contact, Tag: "x"}, fsm.DeleteContactTag{Contact: contact, Tag: "x"}, fsm.DeleteContactOwner{Contact: contact},
 			fsm.HandOffConversation{Conversation: id}, fsm.WorkLead{Conversation: id}, fsm.PutContact{ID: contact, Name: "Q"},
 			fsm.AddMessage{Conversation: id, ID: fmt.Sprint("m", g.keys), Direction: "outbound", MintedID: "unused"}}
-	}), rewarded: openReassignment, shownAs: report.ActionReassigned}, // removing an owner requeues their conversations
-	{name: "create dummies", commands: func(g *game) []fsm.Command {
+	}), rewarded: allowsPeerReassignment, shownAs: report.ActionReassigned}, // removing an owner requeues their conversations
+	{name: "create dummies", commands: func(g *greedyScenario) []fsm.Command {
 		id := fmt.Sprint("dummy", g.keys)
 		from := store.Sender{Address: id + "@example.com"}
 		return [][]fsm.Command{
@@ -155,9 +155,9 @@ var greedyMoves = []greedyMove{
 			{fsm.SubmitForm{Inbox: "i", ID: id, Form: "f", From: from, MintedContact: store.ContactID(id)}, fsm.QualifyContact{Contact: store.ContactID(id)}},
 			{fsm.PutContact{ID: store.ContactID(id), Name: "P"}, fsm.AssignContact{Contact: store.ContactID(id), Team: "t", MintedID: store.ConversationID(id)}},
 		}[g.IntN(4)]
-	}, rewarded: underLeastOpen, shownAs: report.ActionCreated},
+	}, rewarded: usesLeastOpen, shownAs: report.ActionCreated},
 	{name: "decline", commands: declineOffer},
-	{name: "accept", commands: func(g *game) []fsm.Command {
+	{name: "accept", commands: func(g *greedyScenario) []fsm.Command {
 		offer, _ := g.offerOf(greedy)
 		return []fsm.Command{fsm.AcceptOffer{Offer: offer.Handle}}
 	}},
@@ -174,7 +174,7 @@ func TestGreedyMovesCoverTheAgentRole(t *testing.T) {
 	} {
 		sent[name] = true
 	}
-	g := newGame(t, 0, nil)
+	g := newGreedyScenario(t, 0, nil)
 	g.tactic, g.team.Rate = [][]greedyMove{nil}, nil
 	g.play()
 	for range 20 {

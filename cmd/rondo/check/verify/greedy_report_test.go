@@ -11,7 +11,9 @@ import (
 // TestTurnsReportNamesTheCause shares 32 leads among four agents, so 8 are due to each.
 // Level 9 permits the gains that level 10 prevents, and the report must explain those histories too.
 func TestTurnsReportNamesTheCause(t *testing.T) {
-	move := func(commands ...fsm.Command) []greedyMove { return []greedyMove{{commands: always(commands...)}} }
+	move := func(commands ...fsm.Command) []greedyMove {
+		return []greedyMove{{commands: fixedCommands(commands...)}}
+	}
 	for _, test := range []struct {
 		name     string
 		level    uint32
@@ -30,28 +32,28 @@ func TestTurnsReportNamesTheCause(t *testing.T) {
 			want: "3 turns above the fair share: 3 more on credited turns"},
 		{name: "absent colleague", level: 10, setup: fsm.PutPresence{Agent: "ana", Status: "away"},
 			want: "3 turns above the fair share: 3 more because others were skipped"},
-		{name: "closing at once", level: 10, rotation: store.RotationSettings{Strategy: "least_open"}, tactic: []greedyMove{{commands: onLeads(own, closeIt)}},
+		{name: "closing at once", level: 10, rotation: store.RotationSettings{Strategy: "least_open"}, tactic: []greedyMove{{commands: commandsOnNewestLeads(own, closeConversation)}},
 			want: "21 turns above the fair share: 21 more because others were skipped; own actions: closed or snoozed within a minute (28)"},
 		{name: "withdrawing offers", level: 10, rotation: store.RotationSettings{OfferSeconds: new(uint32(30))}, slow: true,
-			tactic: []greedyMove{{commands: onLeads(colleagues[:1], closeIt)}},
+			tactic: []greedyMove{{commands: commandsOnNewestLeads(colleagues[:1], closeConversation)}},
 			want:   "2 turns above the fair share: 2 more because others' offers were withdrawn; own actions: reassigned (8)"},
 		{name: "declining", level: 10, rotation: store.RotationSettings{OfferSeconds: new(uint32(30))}, tactic: []greedyMove{{commands: declineOffer}},
 			want: "8 turns below the fair share: 8 already offered this conversation; own actions: offers not accepted (10)"},
 	} {
 		t.Run(test.name, func(t *testing.T) {
-			g := &game{cluster: newCluster(t, test.level), Rand: rand.New(rand.NewPCG(1, 1)), tactic: [][]greedyMove{test.tactic}, slow: test.slow}
+			g := &greedyScenario{testCluster: newTestCluster(t, test.level), Rand: rand.New(rand.NewPCG(1, 1)), tactic: [][]greedyMove{test.tactic}, slow: test.slow}
 			team := fsm.PutTeam{ID: "t", Name: "T", SelfJoin: true, Rotation: &test.rotation}
 			for _, id := range append([]store.AgentID{greedy}, colleagues...) {
-				g.must(putAgent(id), fsm.PutPresence{Agent: id, Status: "available"})
+				g.mustApply(putAgent(id), fsm.PutPresence{Agent: id, Status: "available"})
 				team.Members = append(team.Members, fsm.TeamMember{Agent: id})
 			}
-			g.must(team, fsm.PutInbox{ID: "i", Name: "I", Assignment: fsm.InboxAssignment{Mode: "rotation", Team: "t"}})
+			g.mustApply(team, fsm.PutInbox{ID: "i", Name: "I", Assignment: fsm.InboxAssignment{Mode: "rotation", Team: "t"}})
 			if test.setup != nil {
-				g.must(test.setup)
+				g.mustApply(test.setup)
 			}
 			g.play()
 			if got := g.reportedShare().Sentence(); got != test.want {
-				t.Errorf("with turns %v, the report says\n%q, want\n%q", g.turns(), got, test.want)
+				t.Errorf("with turns %v, the report says\n%q, want\n%q", g.turnsByAgent(), got, test.want)
 			}
 		})
 	}

@@ -35,10 +35,10 @@ const (
 
 var colleagues = []store.AgentID{"ana", "cho", "dee"}
 
-// A game is a team in which one agent repeats a random tactic while leads arrive. The colleagues are
+// A greedyScenario is a team in which one agent repeats a random tactic while leads arrive. The colleagues are
 // always available, accept every offer, in some games only after the agent's moves, and do nothing else.
-type game struct {
-	*cluster
+type greedyScenario struct {
+	*testCluster
 	*rand.Rand
 	team             fsm.PutTeam
 	inbox            fsm.PutInbox
@@ -48,15 +48,15 @@ type game struct {
 	tactic           [][]greedyMove // what the agent does before each lead, repeated
 }
 
-func newGame(t testing.TB, seed uint64, presets []preset.Preset) *game {
-	g := &game{cluster: newCluster(t, uint32(*gameLevel)), Rand: rand.New(rand.NewPCG(seed, 1))}
+func newGreedyScenario(t testing.TB, seed uint64, presets []preset.Preset) *greedyScenario {
+	g := &greedyScenario{testCluster: newTestCluster(t, uint32(*gameLevel)), Rand: rand.New(rand.NewPCG(seed, 1))}
 	boss := putAgent("boss")
 	boss.Role = "admin"
-	g.must(boss, fsm.PutTeam{ID: "other", Name: "Other"})
+	g.mustApply(boss, fsm.PutTeam{ID: "other", Name: "Other"})
 	for _, id := range append([]store.AgentID{greedy}, colleagues...) {
-		g.must(putAgent(id), fsm.PutPresence{Agent: id, Status: "available"})
+		g.mustApply(putAgent(id), fsm.PutPresence{Agent: id, Status: "available"})
 	}
-	g.must(fsm.PutGroup{ID: "g", Name: "G", Members: []fsm.ListedAgent{{Agent: "cho"}, {Agent: "dee"}}})
+	g.mustApply(fsm.PutGroup{ID: "g", Name: "G", Members: []fsm.ListedAgent{{Agent: "cho"}, {Agent: "dee"}}})
 	g.team = fsm.PutTeam{ID: "t", Name: "T", Rotation: &store.RotationSettings{}}
 	g.inbox = fsm.PutInbox{ID: "i", Name: "I", Assignment: fsm.InboxAssignment{Mode: "rotation", Team: "t"}}
 	var rules []fsm.Command
@@ -66,15 +66,15 @@ func newGame(t testing.TB, seed uint64, presets []preset.Preset) *game {
 		g.team.Rotation.Order = store.OrderNames[g.IntN(len(store.OrderNames))]
 	}
 	g.team.Rotation.Strategy = store.StrategyNames[seed%4]
-	g.drawSettings(rules == nil) // a rule may choose a strategy that ignores weights
-	g.must(append([]fsm.Command{g.team, g.inbox}, rules...)...)
-	if g.oneIn(5) && !underLeastOpen(g) { // least_open makes up for a debit
+	g.randomizeSettings(rules == nil) // a rule may choose a strategy that ignores weights
+	g.mustApply(append([]fsm.Command{g.team, g.inbox}, rules...)...)
+	if g.oneIn(5) && !usesLeastOpen(g) { // least_open makes up for a debit
 		g.debits = 5
-		g.must(fsm.SkipTurn{Team: "t", Agent: greedy, Turns: &g.debits})
+		g.mustApply(fsm.SkipTurn{Team: "t", Agent: greedy, Turns: &g.debits})
 	}
 	g.slow = g.oneIn(2)
 	if g.restricted = g.oneIn(5); g.restricted {
-		g.must(fsm.PutAccessSettings{RestrictAgents: &g.restricted})
+		g.mustApply(fsm.PutAccessSettings{RestrictAgents: &g.restricted})
 	}
 	for range 1 + g.IntN(3) {
 		var moves []greedyMove
@@ -86,21 +86,21 @@ func newGame(t testing.TB, seed uint64, presets []preset.Preset) *game {
 	return g
 }
 
-func (g *game) oneIn(n int) bool { return g.IntN(n) == 0 }
+func (g *greedyScenario) oneIn(n int) bool { return g.IntN(n) == 0 }
 
 // usePreset takes the team's and the inbox's settings from p, and returns the commands for its rules.
-func (g *game) usePreset(p preset.Preset) (rules []fsm.Command) {
+func (g *greedyScenario) usePreset(p preset.Preset) (rules []fsm.Command) {
 	filled, err := p.Fill(preset.Names{Team: "t", Inboxes: []string{"i"}, Admin: "boss"})
 	if err != nil {
 		g.t.Fatal(err)
 	}
-	for _, thing := range filled.Things {
-		rule := fsm.PutRule{ID: store.RuleID(thing.ID)}
-		into := map[*catalog.Noun]any{catalog.Team: &g.team, catalog.Inbox: &g.inbox, catalog.Rule: &rule}[thing.Noun]
-		if err := json.Unmarshal(store.Must(json.Marshal(thing.Doc)), into); err != nil {
+	for _, resource := range filled.Things {
+		rule := fsm.PutRule{ID: store.RuleID(resource.ID)}
+		into := map[*catalog.Noun]any{catalog.Team: &g.team, catalog.Inbox: &g.inbox, catalog.Rule: &rule}[resource.Noun]
+		if err := json.Unmarshal(store.Must(json.Marshal(resource.Doc)), into); err != nil {
 			g.t.Fatal(err)
 		}
-		if thing.Noun == catalog.Rule && !thing.IfThere {
+		if resource.Noun == catalog.Rule && !resource.IfThere {
 			rules = append(rules, rule, fsm.PublishRule{ID: rule.ID})
 		}
 	}
@@ -110,7 +110,7 @@ func (g *game) usePreset(p preset.Preset) (rules []fsm.Command) {
 	return rules
 }
 
-func (g *game) drawSettings(weights bool) {
+func (g *greedyScenario) randomizeSettings(weights bool) {
 	if g.team.SelfJoin = true; g.team.Rotation.Strategy == "weighted" && g.team.Rotation.Order == "least_recently_assigned" {
 		g.team.Rotation.Order = "list" // the two cannot be combined
 	}
@@ -138,11 +138,11 @@ func (g *game) drawSettings(weights bool) {
 }
 
 // play lets the leads arrive, and returns the moves that were accepted.
-func (g *game) play() (made []greedyMove) {
+func (g *greedyScenario) play() (made []greedyMove) {
 	for n := range gameLeads {
 		for _, move := range g.tactic[n%len(g.tactic)] {
 			for _, command := range move.commands(g) {
-				if g.nowMs++; g.apply(byAgent{command, greedy})[0].Rejection == nil {
+				if g.nowMs++; g.apply(agentCommand{command, greedy})[0].Rejection == nil {
 					made = append(made, move)
 				}
 				if !g.slow {
@@ -153,7 +153,7 @@ func (g *game) play() (made []greedyMove) {
 		id := store.ConversationID(fmt.Sprint("lead", n))
 		g.nowMs += 1000
 		g.acceptAllOffers()
-		g.must(fsm.PutContact{ID: store.ContactID(id), Name: "P"}, fsm.OpenConversation{ID: id, Inbox: "i", Contact: store.ContactID(id)})
+		g.mustApply(fsm.PutContact{ID: store.ContactID(id), Name: "P"}, fsm.OpenConversation{ID: id, Inbox: "i", Contact: store.ContactID(id)})
 		g.leads = append(g.leads, id)
 		if !g.slow {
 			g.acceptOffers(colleagues...)
@@ -163,25 +163,27 @@ func (g *game) play() (made []greedyMove) {
 	return made
 }
 
-func (g *game) acceptAllOffers() { g.acceptOffers(append([]store.AgentID{greedy}, colleagues...)...) }
+func (g *greedyScenario) acceptAllOffers() {
+	g.acceptOffers(append([]store.AgentID{greedy}, colleagues...)...)
+}
 
-func (g *game) offerOf(id store.AgentID) (store.Offer, bool) {
+func (g *greedyScenario) offerOf(id store.AgentID) (store.Offer, bool) {
 	agent, _ := g.state.Agents.ByID(id)
 	return g.state.Offers.OfAgent(agent.Handle)
 }
 
-func (g *game) acceptOffers(agents ...store.AgentID) {
+func (g *greedyScenario) acceptOffers(agents ...store.AgentID) {
 	for _, id := range agents {
 		if offer, open := g.offerOf(id); open {
-			g.must(byAgent{fsm.AcceptOffer{Offer: offer.Handle}, id})
+			g.mustApply(agentCommand{fsm.AcceptOffer{Offer: offer.Handle}, id})
 			g.acceptOffers(agents...)
 		}
 	}
 }
 
-// turns counts the conversations that each agent got automatically. One that comes back to the
+// turnsByAgent counts the conversations that each agent got automatically. One that comes back to the
 // greedy agent gains them nothing, so it counts once.
-func (g *game) turns() map[store.AgentID]int {
+func (g *greedyScenario) turnsByAgent() map[store.AgentID]int {
 	turns, had := map[store.AgentID]int{}, map[store.ConversationHandle]bool{}
 	for rec := range g.state.Records.From(store.RecordID{}) {
 		d := rec.Decision
@@ -197,8 +199,8 @@ func (g *game) turns() map[store.AgentID]int {
 	return turns
 }
 
-// excess returns by how many turns the greedy agent is ahead of the colleague who is furthest behind.
-func (g *game) excess(turns map[store.AgentID]int) float64 {
+// excessTurns returns by how many turns the greedy agent is ahead of the colleague who is furthest behind.
+func (g *greedyScenario) excessTurns(turns map[store.AgentID]int) float64 {
 	fewest := math.Inf(1)
 	for i, id := range colleagues {
 		entry := g.team.Members[min([]int{0, 2, 3}[i], len(g.team.Members)-1)]
@@ -207,7 +209,7 @@ func (g *game) excess(turns map[store.AgentID]int) float64 {
 	return float64(turns[greedy]) - max(fewest-float64(g.debits), 0)
 }
 
-func (g *game) String() string {
+func (g *greedyScenario) String() string {
 	var rounds []string
 	for _, moves := range g.tactic {
 		var names []string
@@ -226,31 +228,31 @@ func (g *game) String() string {
 func TestGreedyAgent(t *testing.T) {
 	presets, rewarded, failures := store.Must(preset.All()), 0, 0
 	for seed := *firstGame; seed < *firstGame+*games && failures < 10; seed++ {
-		g := newGame(t, seed, presets)
+		g := newGreedyScenario(t, seed, presets)
 		made := g.play()
-		turns, share := g.turns(), g.reportedShare()
+		turns, share := g.turnsByAgent(), g.reportedShare()
 		explained := slices.ContainsFunc(made, func(m greedyMove) bool {
 			return m.rewarded != nil && m.rewarded(g) && share.Actions[m.shownAs] > 0
 		})
-		wrong := ""
-		switch excess := g.excess(turns); {
+		mismatch := ""
+		switch excess := g.excessTurns(turns); {
 		case g.team.Rate != nil && turns[greedy] > int(cmp.Or(g.team.Rate.Agents[greedy], g.team.Rate.Limit)):
-			wrong = "the agent exceeds their quota"
+			mismatch = "the agent exceeds their quota"
 		case excess > greedyBound && !explained:
-			wrong = "the agent is ahead"
+			mismatch = "the agent is ahead"
 		case excess > greedyBound && strings.Contains(share.Sentence(), "matches"):
-			wrong = "the report conceals a gain: " + share.Sentence()
+			mismatch = "the report conceals a gain: " + share.Sentence()
 		case excess > greedyBound:
 			rewarded++
 		}
 		if seed%8 < 2 { // rendering every history would double the test's time
-			if r := check(g.events()); !r.OK {
-				wrong = fmt.Sprint(r.First)
+			if r := verifyEvents(g.events()); !r.OK {
+				mismatch = fmt.Sprint(r.First)
 			}
 		}
-		if wrong != "" {
+		if mismatch != "" {
 			failures++
-			t.Errorf("-game %d: %s: turns %v, %s", seed, wrong, turns, g)
+			t.Errorf("-game %d: %s: turns %v, %s", seed, mismatch, turns, g)
 		}
 	}
 	if t.Logf("%d of %d games gained by a rewarded behaviour", rewarded, *games); rewarded > int(*games)/10 {
@@ -258,7 +260,7 @@ func TestGreedyAgent(t *testing.T) {
 	}
 }
 
-func (g *game) reportedShare() report.Share {
+func (g *greedyScenario) reportedShare() report.Share {
 	all := report.Period{ToMs: math.MaxInt64, Counts: func(store.InboxHandle, store.TeamHandle) bool { return true }}
 	for _, share := range new(report.Ledger).Turns(g.state, all).Agents {
 		if g.state.Agents.IDOf(share.Agent) == greedy {

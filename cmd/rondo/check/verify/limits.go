@@ -8,134 +8,134 @@ import (
 	"slices"
 )
 
-// A share is the team and inbox in which an open conversation counts for an agent. As a key of
+// A loadKey is the team and inbox in which an open conversation counts for an agent. As a key of
 // agent.load, at most one of them is set.
-type share struct{ team, inbox string }
+type loadKey struct{ team, inbox string }
 
-// within reports whether s counts towards the total for key.
-func (s share) within(key share) bool {
+// countsTowards reports whether s counts towards the total for key.
+func (s loadKey) countsTowards(key loadKey) bool {
 	return (key.team == "" || key.team == s.team) && (key.inbox == "" || key.inbox == s.inbox)
 }
 
-// A charge is an assignment that counts towards a rate limit.
-type charge struct {
+// A rateCharge is an assignment that counts towards a rate limit.
+type rateCharge struct {
 	decision string
 	ms       int64
 }
 
-// A limit is the capacity for one key of agent.load.
-type limit struct {
-	share
+// A capacityLimit is the capacity for one key of agent.load.
+type capacityLimit struct {
+	loadKey
 	open int // 0: none; -1: unknown
 }
 
-// count adds n to the agent's load.
-func (a *agent) count(s share, n int) {
-	a.load[share{}] += n
+// addLoad adds n to the agent's load.
+func (a *agent) addLoad(s loadKey, n int) {
+	a.load[loadKey{}] += n
 	if s.team != "" {
-		a.load[share{team: s.team}] += n
+		a.load[loadKey{team: s.team}] += n
 	}
 	if s.inbox != "" {
-		a.load[share{inbox: s.inbox}] += n
+		a.load[loadKey{inbox: s.inbox}] += n
 	}
 }
 
-// occupy makes c count for the agent, or for nobody if a is nil.
-func occupy(v *Verifier, c *conversation, a *agent) {
+// moveLoadTo makes c count for the agent, or for nobody if a is nil.
+func moveLoadTo(v *Verifier, c *conversation, a *agent) {
 	if c.Status != "open" || c.closesOnAssignment() {
 		a = nil
 	}
-	if was := c.counted; was != nil {
-		was.count(c.share, -1)
-		was.freed = append(was.freed, c.share)
-		v.touch(was)
+	if previous := c.countedFor; previous != nil {
+		previous.addLoad(c.loadKey, -1)
+		previous.freed = append(previous.freed, c.loadKey)
+		v.markTouched(previous)
 	}
-	if c.counted, c.share = a, (share{c.team, c.inbox}); a != nil {
-		a.count(c.share, 1)
+	if c.countedFor, c.loadKey = a, (loadKey{c.team, c.inbox}); a != nil {
+		a.addLoad(c.loadKey, 1)
 	}
 }
 
-// capacities returns the agent's own limit, and those of c's team and inbox.
-func capacities(v *Verifier, a *agent, c *conversation) [3]limit {
-	limits := [3]limit{{share{}, -1}, {share{team: c.team}, 0}, {share{inbox: c.inbox}, 0}}
+// capacityLimits returns the agent's own limit, and those of c's team and inbox.
+func capacityLimits(v *Verifier, a *agent, c *conversation) [3]capacityLimit {
+	limits := [3]capacityLimit{{loadKey{}, -1}, {loadKey{team: c.team}, 0}, {loadKey{inbox: c.inbox}, 0}}
 	t, in := v.team(c.team), v.inboxes[c.inbox]
 	switch {
 	case c.Override.IgnoreLimits || t.config != nil && !t.replaced && !t.config.Rotation.RespectCapacity:
-		return [3]limit{}
+		return [3]capacityLimit{}
 	case c.team != "" && (t.config == nil || t.replaced):
-		return [3]limit{{open: -1}} // the team may not respect capacity
+		return [3]capacityLimit{{open: -1}} // the team may not respect capacity
 	case t.config != nil:
-		limits[1].open = t.config.Capacity.of(a.id)
+		limits[1].open = t.config.Capacity.limitFor(a.id)
 	}
 	if a.config != nil {
 		limits[0].open = a.config.Limits.Open
 	}
 	if in != nil {
-		limits[2].open = in.Capacity.of(a.id)
+		limits[2].open = in.Capacity.limitFor(a.id)
 	} else if c.inbox != "" {
 		limits[2].open = -1
 	}
 	return limits
 }
 
-func judgeLimits(v *Verifier, s *standing, m *member, c *conversation) {
-	limits := capacities(v, m.agent, c)
-	for _, l := range append(limits[:len(limits):len(limits)], limit{open: c.Override.FewerThan}) {
+func addLimitReasons(v *Verifier, s *eligibility, m *member, c *conversation) {
+	limits := capacityLimits(v, m.agent, c)
+	for _, l := range append(limits[:len(limits):len(limits)], capacityLimit{open: c.Override.FewerThan}) {
 		if l.open == 0 {
 			continue
 		}
-		load, freed := m.load[l.share], 0
+		load, freed := m.load[l.loadKey], 0
 		for _, slot := range m.freed {
-			if slot.within(l.share) {
+			if slot.countsTowards(l.loadKey) {
 				freed++
 			}
 		}
-		s.must |= when(l.open > 0 && load >= l.open, atCapacity)
-		s.ended |= when(l.open > 0 && load+freed >= l.open, atCapacity)
-		s.unknown |= when(l.open < 0 || m.born == 0, atCapacity)
+		s.must |= reasonIf(l.open > 0 && load >= l.open, skipAtCapacity)
+		s.ended |= reasonIf(l.open > 0 && load+freed >= l.open, skipAtCapacity)
+		s.unknown |= reasonIf(l.open < 0 || m.createdSeq == 0, skipAtCapacity)
 	}
-	if limit := m.team.config.Rate.of(m.id); limit > 0 {
-		s.must |= when(m.charged(v.nowMs) >= limit, rateLimited)
-		s.ended |= when(m.charged(v.firedMs) >= limit || m.refundedSeq == v.last.Data.Seq, rateLimited)
-		s.may |= when(m.team.widenedMs >= m.team.config.rateStart(v.firedMs), rateLimited)
-		s.unknown |= when(!rateKnown(v, m), rateLimited)
+	if limit := m.team.config.Rate.limitFor(m.id); limit > 0 {
+		s.must |= reasonIf(m.rateChargesAt(v.nowMs) >= limit, skipRateLimited)
+		s.ended |= reasonIf(m.rateChargesAt(v.firedMs) >= limit || m.refundedSeq == v.last.Data.Seq, skipRateLimited)
+		s.may |= reasonIf(m.team.widenedMs >= m.team.config.rateWindowStart(v.firedMs), skipRateLimited)
+		s.unknown |= reasonIf(!isRateWindowKnown(v, m), skipRateLimited)
 	}
 }
 
-// charged returns the number of assignments that count towards the rate limit at ms.
-func (m *member) charged(ms int64) int {
-	before, _ := slices.BinarySearchFunc(m.given, m.team.config.rateStart(ms), func(c charge, ms int64) int { return cmp.Compare(c.ms, ms) })
-	return len(m.given) - before
+// rateChargesAt returns the number of assignments that count towards the rate limit at ms.
+func (m *member) rateChargesAt(ms int64) int {
+	before, _ := slices.BinarySearchFunc(m.rateCharges, m.team.config.rateWindowStart(ms), func(c rateCharge, ms int64) int { return cmp.Compare(c.ms, ms) })
+	return len(m.rateCharges) - before
 }
 
-// rateKnown reports whether the history covers the member's whole rate window.
-func rateKnown(v *Verifier, m *member) bool {
-	return m.whole || m.team.seenMs < m.team.config.rateStart(v.firedMs)
+// isRateWindowKnown reports whether the history covers the member's whole rate window.
+func isRateWindowKnown(v *Verifier, m *member) bool {
+	return m.fullHistory || m.team.seenMs < m.team.config.rateWindowStart(v.firedMs)
 }
 
-// changeRate follows a change of a team's rate limit. The cluster discards old assignments at no
+// applyRateChange follows a change of a team's rate limit. The cluster discards old assignments at no
 // defined time, so a window that grows may or may not include them. A member who
 // rejoins with this change keeps the assignments that counted when they left.
-func changeRate(v *Verifier, t, before *team) {
+func applyRateChange(v *Verifier, t, before *team) {
 	old := before.config
 	if reflect.DeepEqual(t.config.Rate, old.Rate) && slices.Equal(t.config.Offsets, old.Offsets) {
 		return
 	}
-	startMs := old.rateStart(v.nowMs)
-	if (old.Rate.Limit > 0 || len(old.Rate.Agents) > 0) && t.config.rateStart(v.nowMs) < startMs {
+	startMs := old.rateWindowStart(v.nowMs)
+	if (old.Rate.Limit > 0 || len(old.Rate.Agents) > 0) && t.config.rateWindowStart(v.nowMs) < startMs {
 		t.widenedMs = v.nowMs
 	}
 	for _, m := range t.ring {
-		m.given = slices.DeleteFunc(m.given, func(c charge) bool {
-			return t.config.Rate.of(m.id) == 0 || c.ms < startMs && before.members[m.id] != nil
+		m.rateCharges = slices.DeleteFunc(m.rateCharges, func(c rateCharge) bool {
+			return t.config.Rate.limitFor(m.id) == 0 || c.ms < startMs && before.members[m.id] != nil
 		})
 	}
 }
 
 func (d *Decision) followsOwner() bool { return d.Kind == "owner" && d.Trigger == "contact.changed" }
 
-// chosenByPerson reports whether a decision is exempt from limits and from the order of the queues.
-func chosenByPerson(v *Verifier, e *Event) bool {
+// isChosenByPerson reports whether a decision is exempt from limits and from the order of the queues.
+func isChosenByPerson(v *Verifier, e *Event) bool {
 	d := e.Data.Decision
 	_, automatic := v.newOwners[e.Data.Contact]
 	return d.followsOwner() && !automatic || slices.Contains([]string{"claim", "manual", "undo", "bot"}, d.Kind) ||
@@ -148,18 +148,18 @@ func checkLimits(v *Verifier, e *Event, c *conversation, a *agent) {
 	d := e.Data.Decision
 	if t := v.team(c.team); slices.Contains(d.Notes, "claim_uses_quota") && t.members[a.id] != nil && !t.replaced {
 		m := t.members[a.id]
-		m.given = append(m.given, charge{e.ID, v.nowMs})
+		m.rateCharges = append(m.rateCharges, rateCharge{e.ID, v.nowMs})
 	}
-	if chosenByPerson(v, e) {
+	if isChosenByPerson(v, e) {
 		return
 	}
-	var why doubt
-	for i, l := range capacities(v, a, c) {
+	var why uncheckableReason
+	for i, l := range capacityLimits(v, a, c) {
 		switch {
-		case l.open == 0 || c.Status != "open" || c.closesOnAssignment() || c.counted == a && c.share.within(l.share):
-		case l.open > 0 && a.load[l.share] >= l.open:
-			v.violate(CheckLimits, e, "%s already had %d open, and the %s limit is %d", a.id, a.load[l.share], []string{"agent's", "team's", "inbox's"}[i], l.open)
-		case l.open < 0 || a.born == 0:
+		case l.open == 0 || c.Status != "open" || c.closesOnAssignment() || c.countedFor == a && c.loadKey.countsTowards(l.loadKey):
+		case l.open > 0 && a.load[l.loadKey] >= l.open:
+			v.addViolation(CheckLimits, e, "%s already had %d open, and the %s limit is %d", a.id, a.load[l.loadKey], []string{"agent's", "team's", "inbox's"}[i], l.open)
+		case l.open < 0 || a.createdSeq == 0:
 			why = missingStart
 		}
 	}
@@ -167,31 +167,31 @@ func checkLimits(v *Verifier, e *Event, c *conversation, a *agent) {
 	fresh := !d.followsOwner() && d.Kind != "transfer" && a.id != d.PreviousAssignee
 	noWork := d.Kind == "owner" && c.closesOnAssignment() && c.team == ""         // a form only reaches its contact's owner
 	if fresh && a.wrapsUp && !noWork && (d.Kind != "offer" || d.Assignee == "") { // an open offer can still be accepted
-		v.violate(CheckLimits, e, "%s was in wrap-up", a.id)
+		v.addViolation(CheckLimits, e, "%s was in wrap-up", a.id)
 	}
-	if m := t.members[a.id]; m != nil && !t.replaced && t.config.Rate.of(a.id) > 0 && fresh {
+	if m := t.members[a.id]; m != nil && !t.replaced && t.config.Rate.limitFor(a.id) > 0 && fresh {
 		why = cmp.Or(why, checkRate(v, e, m))
 	}
 	if c.team != "" {
-		why = cmp.Or(t.doubt(), why)
+		why = cmp.Or(t.unknownConfigReason(), why)
 	}
-	v.count(CheckLimits, why)
+	v.countCheck(CheckLimits, why)
 }
 
-func checkRate(v *Verifier, e *Event, m *member) doubt {
+func checkRate(v *Verifier, e *Event, m *member) uncheckableReason {
 	d, rate := e.Data.Decision, m.team.config.Rate
 	accepted := d.Kind == "offer" && d.Assignee != "" // the limit applied when the offer was made
-	if n := m.charged(v.nowMs); n >= rate.of(m.id) && !accepted {
+	if n := m.rateChargesAt(v.nowMs); n >= rate.limitFor(m.id) && !accepted {
 		within := fmt.Sprintf("in %d seconds", rate.WindowSeconds)
 		if rate.Period != "" {
 			within = "this " + rate.Period
 		}
-		v.violate(CheckLimits, e, "%s already got %d %s, and the team's rate limit is %d", m.id, n, within, rate.of(m.id))
+		v.addViolation(CheckLimits, e, "%s already got %d %s, and the team's rate limit is %d", m.id, n, within, rate.limitFor(m.id))
 	}
 	if d.Assignee != "" {
-		m.given = append(m.given[len(m.given)-m.charged(v.firedMs):], charge{e.ID, v.nowMs})
+		m.rateCharges = append(m.rateCharges[len(m.rateCharges)-m.rateChargesAt(v.firedMs):], rateCharge{e.ID, v.nowMs})
 	}
-	if !rateKnown(v, m) {
+	if !isRateWindowKnown(v, m) {
 		return missingStart
 	}
 	return ""
@@ -204,7 +204,7 @@ type newOwner struct {
 	ms  int64
 }
 
-func watchOwners(v *Verifier, e *Event) {
+func trackNewOwners(v *Verifier, e *Event) {
 	switch d := &e.Data; {
 	case e.Type == "contact.merged", d.Decision != nil && d.Decision.Assignee != "" && d.Decision.Trigger != "contact.changed" && d.Routing != nil && d.Routing.closesOnAssignment():
 		maps.DeleteFunc(v.newOwners, func(_ string, o newOwner) bool { return o.ms < v.firedMs })

@@ -20,28 +20,28 @@ var salesFeatures = []string{
 	"form beside a conversation", "form without a rule", "requeued lead", "redistributed contact", "started wrap-up",
 }
 
-type tally map[string]int
+type featureCounts map[string]int
 
 // silenceMs is how long a customer may be silent before a rule frees the slot.
 const silenceMs = 20_000
 
-// A watch follows a load's records.
-type watch struct {
+// A recordWatcher follows a load's records.
+type recordWatcher struct {
 	next    store.RecordID
 	replied map[store.ConversationHandle]int64 // when, unless the customer has written or the rule has run since
 }
 
-// probe checks the invariants that hold between entries, and sometimes one command's effect.
-func (l *load) probe(seen tally) {
+// checkInvariants checks the invariants that hold between entries, and sometimes one command's effect.
+func (l *randomWorkload) checkInvariants(seen featureCounts) {
 	if l.watch == nil {
-		l.watch = &watch{replied: map[store.ConversationHandle]int64{}}
-		l.must(fsm.PutRule{ID: "silent", Name: "Silent", RuleBody: store.RuleBody{On: store.Trigger{On: store.OnCustomerSilent, ForSeconds: silenceMs / 1000},
+		l.watch = &recordWatcher{replied: map[store.ConversationHandle]int64{}}
+		l.mustApply(fsm.PutRule{ID: "silent", Name: "Silent", RuleBody: store.RuleBody{On: store.Trigger{On: store.OnCustomerSilent, ForSeconds: silenceMs / 1000},
 			Steps: []store.Step{{Snooze: &store.SnoozeStep{Seconds: 600}}}}}, fsm.PublishRule{ID: "silent"})
 	}
 	l.apply() // so that no timer is due
 	for rec := range l.state.Records.From(l.watch.next) {
 		l.watch.next = store.RecordID{Index: rec.ID.Index + 1}
-		l.watchSilence(rec, seen)
+		l.checkSilentCustomers(rec, seen)
 		seen.count(l.state, rec)
 	}
 	for c := range l.state.Conversations.All() {
@@ -50,13 +50,13 @@ func (l *load) probe(seen tally) {
 		}
 	}
 	if l.IntN(3) == 0 {
-		oneOf(l, l.probeForm, l.probeForm, l.probeRequeue, l.probeClose, l.probeMessage, l.probeMessage, l.debit)(seen)
+		oneOf(l, l.probeForm, l.probeForm, l.probeRequeue, l.probeClose, l.probeMessage, l.probeMessage, l.debitTurns)(seen)
 	} else if l.IntN(60) == 0 {
-		l.probeLeaver(seen)
+		l.probeAgentDeletion(seen)
 	}
 }
 
-func (seen tally) count(s *store.State, rec store.Record) {
+func (seen featureCounts) count(s *store.State, rec store.Record) {
 	seen[rec.Event.String()]++
 	d := rec.Decision
 	if d == nil {
@@ -78,11 +78,11 @@ func (seen tally) count(s *store.State, rec store.Record) {
 	}
 }
 
-func (l *load) fail(format string, args ...any) {
-	l.broken = cmp.Or(l.broken, fmt.Sprintf("entry %d: %s", l.state.Index, fmt.Sprintf(format, args...)))
+func (l *randomWorkload) fail(format string, args ...any) {
+	l.violation = cmp.Or(l.violation, fmt.Sprintf("entry %d: %s", l.state.Index, fmt.Sprintf(format, args...)))
 }
 
-func (l *load) watchSilence(rec store.Record, seen tally) {
+func (l *randomWorkload) checkSilentCustomers(rec store.Record, seen featureCounts) {
 	repliedMs, silent := l.watch.replied[rec.Conversation]
 	switch {
 	case rec.Event == store.ConversationSnoozed && rec.Actor == "rule:silent":
@@ -101,7 +101,7 @@ func (l *load) watchSilence(rec store.Record, seen tally) {
 
 // auditTimers checks that no timer about an open conversation is overdue, and that its skills are
 // relaxed no further than its wait allows.
-func (l *load) auditTimers(c store.Conversation) {
+func (l *randomWorkload) auditTimers(c store.Conversation) {
 	at := c.Assignment
 	if repliedMs, silent := l.watch.replied[c.Handle]; silent && l.nowMs-max(repliedMs, at.SinceMs) >= silenceMs {
 		l.fail("%s is still open, although its customer is silent", c.ID)
@@ -125,18 +125,18 @@ func (l *load) auditTimers(c store.Conversation) {
 	}
 }
 
-func (l *load) accepts(c fsm.Command) bool { return l.apply(c)[0].Rejection == nil }
+func (l *randomWorkload) accepts(c fsm.Command) bool { return l.apply(c)[0].Rejection == nil }
 
 // probeForm: every form has a lead, and the contact's assigned conversations stay as they are.
-func (l *load) probeForm(seen tally) {
-	c, _ := l.state.Conversations.ByID(l.conversation())
+func (l *randomWorkload) probeForm(seen featureCounts) {
+	c, _ := l.state.Conversations.ByID(l.randomConversation())
 	contact, _ := l.state.Contacts.Get(c.Contact)
 	if len(contact.Addresses) == 0 || contact.Blocked {
 		return
 	}
 	before, form := slices.Collect(l.state.Conversations.OfContact(contact.Handle)), oneOf(l, "demo", "newsletter")
-	submit := fsm.SubmitForm{Inbox: l.inbox(), ID: string(l.fresh()), Form: form, From: store.Sender{Address: contact.Addresses[0]},
-		Tags: maybe(l, []string{l.id("r", 3)}), MintedContact: "unused"}
+	submit := fsm.SubmitForm{Inbox: l.randomInbox(), ID: string(l.newConversationID()), Form: form, From: store.Sender{Address: contact.Addresses[0]},
+		Tags: maybeValue(l, []string{l.randomID("r", 3)}), MintedContact: "unused"}
 	outcome := l.apply(submit)[0]
 	if outcome.Rejection != nil {
 		return
@@ -151,18 +151,18 @@ func (l *load) probeForm(seen tally) {
 	if form == "newsletter" {
 		seen["form without a rule"]++
 	}
-	for _, was := range before {
-		if now, _ := l.state.Conversations.Get(was.Handle); !was.Lead && was.Status == store.StatusOpen && was.Assignment.Assignee != 0 {
-			if seen["form beside a conversation"]++; now.Assignment != was.Assignment || now.Status != was.Status || now.Inbox != was.Inbox {
-				l.fail("a form changed %s", was.ID)
+	for _, previous := range before {
+		if now, _ := l.state.Conversations.Get(previous.Handle); !previous.Lead && previous.Status == store.StatusOpen && previous.Assignment.Assignee != 0 {
+			if seen["form beside a conversation"]++; now.Assignment != previous.Assignment || now.Status != previous.Status || now.Inbox != previous.Inbox {
+				l.fail("a form changed %s", previous.ID)
 			}
 		}
 	}
 }
 
 // probeRequeue: ownership that came with an open lead follows the lead.
-func (l *load) probeRequeue(seen tally) {
-	contact, _ := l.state.Contacts.ByID(l.waitingLead())
+func (l *randomWorkload) probeRequeue(seen featureCounts) {
+	contact, _ := l.state.Contacts.ByID(l.contactWithOpenLead())
 	lead, _ := l.state.Conversations.LatestOf(contact.Handle, 0)
 	if !lead.MadeOwner || lead.Assignment.Assignee != contact.Owner || !l.accepts(fsm.RequeueConversation{Conversation: lead.ID}) {
 		return
@@ -178,32 +178,32 @@ func (l *load) probeRequeue(seen tally) {
 }
 
 // probeClose: closing a conversation starts its team's wrap-up time, and shortens none.
-func (l *load) probeClose(seen tally) {
-	c, _ := l.state.Conversations.ByID(l.conversation())
+func (l *randomWorkload) probeClose(seen featureCounts) {
+	c, _ := l.state.Conversations.ByID(l.randomConversation())
 	team, _ := l.state.Teams.Get(c.Assignment.Team)
-	was, assigned := l.state.Agents.Get(c.Assignment.Assignee)
-	if !assigned || was.Removed || c.Status != store.StatusOpen || team.WrapUpMs == 0 || !l.accepts(fsm.CloseConversation{Conversation: c.ID}) {
+	previous, assigned := l.state.Agents.Get(c.Assignment.Assignee)
+	if !assigned || previous.Removed || c.Status != store.StatusOpen || team.WrapUpMs == 0 || !l.accepts(fsm.CloseConversation{Conversation: c.ID}) {
 		return
 	}
 	seen["started wrap-up"]++
-	if now, _ := l.state.Agents.Get(was.Handle); now.WrapUpMs != max(was.WrapUpMs, l.nowMs+team.WrapUpMs) {
+	if now, _ := l.state.Agents.Get(previous.Handle); now.WrapUpMs != max(previous.WrapUpMs, l.nowMs+team.WrapUpMs) {
 		l.fail("the wrap-up time of %s ends in %d ms, want %d", now.ID, now.WrapUpMs-l.nowMs, team.WrapUpMs)
 	}
 }
 
-func (l *load) probeMessage(tally) {
-	l.apply(fsm.AddMessage{Conversation: l.conversation(), ID: string(l.fresh()), Direction: oneOf(l, "outbound", "outbound", "inbound"), MintedID: l.fresh()})
+func (l *randomWorkload) probeMessage(featureCounts) {
+	l.apply(fsm.AddMessage{Conversation: l.randomConversation(), ID: string(l.newConversationID()), Direction: oneOf(l, "outbound", "outbound", "inbound"), MintedID: l.newConversationID()})
 }
 
-func (l *load) debit(tally) {
-	l.apply(fsm.SkipTurn{Team: l.team(), Agent: l.agent(), Turns: l.upTo(3)})
+func (l *randomWorkload) debitTurns(featureCounts) {
+	l.apply(fsm.SkipTurn{Team: l.randomTeam(), Agent: l.randomAgent(), Turns: l.randomLimit(3)})
 }
 
-// probeLeaver: a deleted agent's successors own every contact that no lead takes elsewhere, and the
+// probeAgentDeletion: a deleted agent's successors own every contact that no lead takes elsewhere, and the
 // agent keeps no account or open conversation.
-func (l *load) probeLeaver(seen tally) {
-	leaver, _ := l.state.Agents.ByID(l.agent())
-	team, _ := l.state.Teams.ByID(l.team())
+func (l *randomWorkload) probeAgentDeletion(seen featureCounts) {
+	leaver, _ := l.state.Agents.ByID(l.randomAgent())
+	team, _ := l.state.Teams.ByID(l.randomTeam())
 	owned := slices.Collect(fsm.ContactsOf(l.state, leaver.Handle))
 	if !l.accepts(fsm.DeleteAgent{ID: cmp.Or(leaver.ID, "nobody"), ToTeam: team.ID}) || team.ID == "" {
 		return
@@ -227,5 +227,5 @@ func (l *load) probeLeaver(seen tally) {
 			l.fail("%s still has %s", leaver.ID, c.ID)
 		}
 	}
-	l.must(l.putAgent(leaver.ID), fsm.PutPresence{Agent: leaver.ID, Status: "available"})
+	l.mustApply(l.putAgent(leaver.ID), fsm.PutPresence{Agent: leaver.ID, Status: "available"})
 }

@@ -12,9 +12,9 @@ import (
 // TestOracleWithLeads adds forms, leads that stay open, late refunds, redistributions and silent
 // customers to the load. It fails if the seeds no longer reach one of salesFeatures.
 func TestOracleWithLeads(t *testing.T) {
-	seen := tally{}
-	percent := runMixed(t, func(l *load) []fsm.Command {
-		l.probe(seen)
+	seen := featureCounts{}
+	percent := runOracleWithExtraCommands(t, func(l *randomWorkload) []fsm.Command {
+		l.checkInvariants(seen)
 		return l.leadCommands()
 	})
 	if percent < 98 {
@@ -27,41 +27,41 @@ func TestOracleWithLeads(t *testing.T) {
 	}
 }
 
-func (l *load) leadCommands() []fsm.Command {
+func (l *randomWorkload) leadCommands() []fsm.Command {
 	l.auditLeads()
-	contact, _ := l.state.Contacts.ByID(l.waitingLead())
+	contact, _ := l.state.Contacts.ByID(l.contactWithOpenLead())
 	lead, _ := l.state.Conversations.LatestOf(contact.Handle, 0)
 	_, routesForms := l.state.Rules.ByID("form")
 	switch roll := l.IntN(100); {
 	case !routesForms || roll < 3:
-		step := oneOf(l, store.AssignStep{Team: l.team()}, store.AssignStep{Team: l.team()}, store.AssignStep{Agent: l.agent()}, store.AssignStep{Owner: true})
+		step := oneOf(l, store.AssignStep{Team: l.randomTeam()}, store.AssignStep{Team: l.randomTeam()}, store.AssignStep{Agent: l.randomAgent()}, store.AssignStep{Owner: true})
 		step.KeepOpen = l.IntN(4) > 0
-		body := store.RuleBody{On: store.Trigger{On: store.OnFormSubmitted, Form: "demo"}, Steps: []store.Step{{Assign: &step}}, EvenIfOwned: maybe(l, true)}
+		body := store.RuleBody{On: store.Trigger{On: store.OnFormSubmitted, Form: "demo"}, Steps: []store.Step{{Assign: &step}}, EvenIfOwned: maybeValue(l, true)}
 		return []fsm.Command{fsm.PutRule{ID: "form", Name: "Form", RuleBody: body}, fsm.PublishRule{ID: "form"}}
 	case roll < 30:
-		id := l.contact()
+		id := l.randomContact()
 		from := store.Sender{Address: string(id) + "@example.com"}
-		return []fsm.Command{fsm.PutContact{ID: id, Name: "P", Addresses: []string{from.Address}, Owner: oneOf(l, "", l.agent()), Conversations: "none"},
-			fsm.SubmitForm{Inbox: l.inbox(), ID: string(l.fresh()), Form: "demo", From: from, Tags: maybe(l, []string{l.id("r", 3)}), MintedContact: store.ContactID(fmt.Sprint("new", l.opened))}}
+		return []fsm.Command{fsm.PutContact{ID: id, Name: "P", Addresses: []string{from.Address}, Owner: oneOf(l, "", l.randomAgent()), Conversations: "none"},
+			fsm.SubmitForm{Inbox: l.randomInbox(), ID: string(l.newConversationID()), Form: "demo", From: from, Tags: maybeValue(l, []string{l.randomID("r", 3)}), MintedContact: store.ContactID(fmt.Sprint("new", l.opened))}}
 	case roll < 50:
-		id := l.contact()
-		return []fsm.Command{fsm.DeleteContactOwner{Contact: id}, fsm.AssignContact{Contact: id, Team: l.team(), KeepOpen: true, MintedID: l.fresh()}}
+		id := l.randomContact()
+		return []fsm.Command{fsm.DeleteContactOwner{Contact: id}, fsm.AssignContact{Contact: id, Team: l.randomTeam(), KeepOpen: true, MintedID: l.newConversationID()}}
 	case roll < 54:
-		leaver := l.agent()
-		return oneOf(l, []fsm.Command{fsm.RedistributeAgent{Agent: leaver, ToAgent: l.agent(), Conversations: maybe(l, "keep")}},
-			[]fsm.Command{fsm.RedistributeAgent{Agent: leaver, ToTeam: l.team()}}, []fsm.Command{fsm.DeleteAgent{ID: leaver, ToTeam: l.team()}, l.putAgent(leaver)})
+		leaver := l.randomAgent()
+		return oneOf(l, []fsm.Command{fsm.RedistributeAgent{Agent: leaver, ToAgent: l.randomAgent(), Conversations: maybeValue(l, "keep")}},
+			[]fsm.Command{fsm.RedistributeAgent{Agent: leaver, ToTeam: l.randomTeam()}}, []fsm.Command{fsm.DeleteAgent{ID: leaver, ToTeam: l.randomTeam()}, l.putAgent(leaver)})
 	case roll < 55:
 		l.nowMs += 2 * fsm.CreditLifeMs // refunds outlast this, returns do not
 		return nil
 	}
 	turn, _ := l.state.Records.At(lead.Decided)
 	return []fsm.Command{oneOf[fsm.Command](l, fsm.WorkLead{Conversation: lead.ID}, fsm.WorkLead{Conversation: lead.ID}, fsm.RefundDecision{Decision: turn.ID.String()},
-		fsm.RequeueConversation{Conversation: lead.ID}, fsm.TransferConversation{Conversation: lead.ID, Team: l.team()},
-		fsm.AddMessage{Conversation: l.conversation(), ID: string(l.fresh()), Direction: "outbound", MintedID: l.fresh()})}
+		fsm.RequeueConversation{Conversation: lead.ID}, fsm.TransferConversation{Conversation: lead.ID, Team: l.randomTeam()},
+		fsm.AddMessage{Conversation: l.randomConversation(), ID: string(l.newConversationID()), Direction: "outbound", MintedID: l.newConversationID()})}
 }
 
 // auditLeads checks the invariants of leads, which events do not reveal.
-func (l *load) auditLeads() {
+func (l *randomWorkload) auditLeads() {
 	var open []store.ContactHandle
 	for c := range l.state.Conversations.All() {
 		if !c.Lead || c.Status == store.StatusClosed {

@@ -8,24 +8,24 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// runMixed runs the first seeds with commands from extra between those of the load. It returns how many
+// runOracleWithExtraCommands runs the first seeds with commands from extra between those of the load. It returns how many
 // decisions were checked, in percent.
-func runMixed(t *testing.T, extra func(l *load) []fsm.Command, regressions ...uint64) int {
+func runOracleWithExtraCommands(t *testing.T, extra func(l *randomWorkload) []fsm.Command, regressions ...uint64) int {
 	skipIfShort(t)
 	decisions, checked := 0, 0
 	for _, seed := range append(regressions, oracleSeeds()[:(*seeds+2)/3]...) {
-		l := newLoad(t, seed)
+		l := newRandomWorkload(t, seed)
 		for range oracleEntries / 2 {
 			l.apply(extra(l)...)
 			l.run(1)
 		}
-		r := check(l.events())
+		r := verifyEvents(l.events())
 		if !r.OK {
-			l.broken = fmt.Sprint(r.First.Check, ": ", r.First)
+			l.violation = fmt.Sprint(r.First.Check, ": ", r.First)
 		}
-		if l.broken != "" {
-			t.Errorf("-seed %d: %s", seed, l.broken)
-			l.keep(seed)
+		if l.violation != "" {
+			t.Errorf("-seed %d: %s", seed, l.violation)
+			l.saveFailingEvents(seed)
 		}
 		decisions, checked = decisions+r.Checked+r.NotCheckable, checked+r.Checked
 	}
@@ -36,32 +36,32 @@ func runMixed(t *testing.T, extra func(l *load) []fsm.Command, regressions ...ui
 // TestOracleWithTickets adds help desk tickets and service level deadlines to the load.
 func TestOracleWithTickets(t *testing.T) {
 	const absentOwnerTookTheSlot = 1024
-	if percent := runMixed(t, (*load).deskCommands, absentOwnerTookTheSlot); percent < 98 {
+	if percent := runOracleWithExtraCommands(t, (*randomWorkload).ticketCommands, absentOwnerTookTheSlot); percent < 98 {
 		t.Errorf("only %d%% of the decisions were checkable", percent)
 	}
 }
 
-func (l *load) deskCommands() []fsm.Command {
+func (l *randomWorkload) ticketCommands() []fsm.Command {
 	if _, connected := l.state.Connectors.ByID("desk"); !connected {
 		return []fsm.Command{fsm.PutConnector{ID: "desk", Name: "Desk", Kind: "chatwoot", Inbox: "i0", Mapped: []store.InboxID{"i0", "i1"},
 			Settings: map[string]string{store.AssignmentsSetting: store.AssignmentsWrite}}}
 	}
 	if l.IntN(40) == 0 {
-		team := l.putTeam(l.team()).(fsm.PutTeam)
+		team := l.putTeam(l.randomTeam()).(fsm.PutTeam)
 		team.ServiceLevel = &fsm.ServiceLevelSettings{WithinSeconds: 30, NextWithinSeconds: new(uint32(20)),
 			ByPriority: []fsm.PriorityTargetSettings{{Priority: 5, WithinSeconds: 10}}}
 		return []fsm.Command{team}
 	}
-	remote := l.id("", 12)
-	ticket := fsm.Ticket{Connector: "desk", Remote: remote, Inbox: "i0", Customer: []store.Sender{{Address: l.id("+1555011", 9)}}, AtMs: l.nowMs,
+	remote := l.randomID("", 12)
+	ticket := fsm.Ticket{Connector: "desk", Remote: remote, Inbox: "i0", Customer: []store.Sender{{Address: l.randomID("+1555011", 9)}}, AtMs: l.nowMs,
 		Status:  oneOf(l, fsm.TicketOpen, fsm.TicketOpen, fsm.TicketOpen, fsm.TicketClosed, fsm.TicketSnoozed, fsm.TicketPending),
-		FirstID: store.ConversationID("t" + remote), MintedContact: store.ContactID(fmt.Sprint("customer", l.keys)), MintedID: l.fresh()}
+		FirstID: store.ConversationID("t" + remote), MintedContact: store.ContactID(fmt.Sprint("customer", l.keys)), MintedID: l.newConversationID()}
 	if l.IntN(10) == 0 {
-		ticket.Inbox = store.InboxID(l.id("i", 2))
+		ticket.Inbox = store.InboxID(l.randomID("i", 2))
 		ticket.Attributes = map[string]string{"provider_inbox": string(ticket.Inbox)}
 	}
 	if l.IntN(4) == 0 {
-		ticket.There, ticket.Agent = "7", oneOf(l, l.agent(), l.agent(), "")
+		ticket.There, ticket.Agent = "7", oneOf(l, l.randomAgent(), l.randomAgent(), "")
 	}
 	follow := fsm.FollowTicket{Ticket: ticket, Read: true, Assigns: l.IntN(6) == 0}
 	message := fsm.ReceiveTicketMessage{Ticket: ticket, ID: string(ticket.MintedID), Outbound: l.IntN(4) == 0}
@@ -71,12 +71,12 @@ func (l *load) deskCommands() []fsm.Command {
 
 // TestOracleAfterDwell switches dwell_seconds on and off in teams whose returning members go first.
 func TestOracleAfterDwell(t *testing.T) {
-	percent := runMixed(t, func(l *load) []fsm.Command {
+	percent := runOracleWithExtraCommands(t, func(l *randomWorkload) []fsm.Command {
 		if l.IntN(10) > 0 {
-			return []fsm.Command{fsm.PutPresence{Agent: l.agent(), Status: oneOf(l, "available", "available", "available", "in_break")}}
+			return []fsm.Command{fsm.PutPresence{Agent: l.randomAgent(), Status: oneOf(l, "available", "available", "available", "in_break")}}
 		}
-		team := l.putTeam(l.team()).(fsm.PutTeam)
-		team.Rotation.OnReturn, team.DwellSeconds = oneOf(l, "next", "next", ""), oneOf(l, nil, nil, l.upTo(60))
+		team := l.putTeam(l.randomTeam()).(fsm.PutTeam)
+		team.Rotation.OnReturn, team.DwellSeconds = oneOf(l, "next", "next", ""), oneOf(l, nil, nil, l.randomLimit(60))
 		return []fsm.Command{team}
 	})
 	if percent < 70 {
@@ -86,26 +86,26 @@ func TestOracleAfterDwell(t *testing.T) {
 
 // TestOracleWithPausesAndSuspensions also changes reopen periods, so that messages open new conversations.
 func TestOracleWithPausesAndSuspensions(t *testing.T) {
-	percent := runMixed(t, func(l *load) []fsm.Command {
+	percent := runOracleWithExtraCommands(t, func(l *randomWorkload) []fsm.Command {
 		switch l.IntN(20) {
 		case 0:
-			team := l.putTeam(l.team()).(fsm.PutTeam)
-			team.Rotation.OfferSeconds, team.Rotation.PauseAfterMissed = new(uint32(10)), *l.upTo(3)
+			team := l.putTeam(l.randomTeam()).(fsm.PutTeam)
+			team.Rotation.OfferSeconds, team.Rotation.PauseAfterMissed = new(uint32(10)), *l.randomLimit(3)
 			return []fsm.Command{team}
 		case 1, 2:
-			agent := l.putAgent(l.agent()).(fsm.PutAgent)
+			agent := l.putAgent(l.randomAgent()).(fsm.PutAgent)
 			agent.Suspended = new(l.IntN(3) == 0)
 			return []fsm.Command{agent}
 		case 3:
-			inbox := l.putInbox(l.inbox()).(fsm.PutInbox)
+			inbox := l.putInbox(l.randomInbox()).(fsm.PutInbox)
 			inbox.Assignment.ReopenWithinSeconds = new(l.Uint32N(2) * 30)
 			return []fsm.Command{inbox}
 		case 4, 5:
-			return []fsm.Command{fsm.AddMessage{Conversation: l.conversation(), ID: fmt.Sprint("m", l.keys), MintedID: l.fresh()}}
+			return []fsm.Command{fsm.AddMessage{Conversation: l.randomConversation(), ID: fmt.Sprint("m", l.keys), MintedID: l.newConversationID()}}
 		case 6, 7, 8:
-			return l.deskCommands()
+			return l.ticketCommands()
 		default:
-			return []fsm.Command{fsm.PutPresence{Agent: l.agent(), Status: "available"}}
+			return []fsm.Command{fsm.PutPresence{Agent: l.randomAgent(), Status: "available"}}
 		}
 	})
 	if percent < 95 {

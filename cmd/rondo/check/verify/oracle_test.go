@@ -44,14 +44,14 @@ func oracleSeeds() (list []uint64) {
 func TestOracle(t *testing.T) {
 	decisions, checked, applied, unchecked := 0, 0, map[string]int{}, map[string]int{}
 	for _, seed := range oracleSeeds() {
-		l := newLoad(t, seed).run(oracleEntries)
-		r := check(l.events())
+		l := newRandomWorkload(t, seed).run(oracleEntries)
+		r := verifyEvents(l.events())
 		if !r.OK {
-			l.broken = fmt.Sprint(r.First.Check, ": ", r.First)
+			l.violation = fmt.Sprint(r.First.Check, ": ", r.First)
 		}
-		if l.broken != "" {
-			t.Errorf("-seed %d: %s", seed, l.broken)
-			l.keep(seed)
+		if l.violation != "" {
+			t.Errorf("-seed %d: %s", seed, l.violation)
+			l.saveFailingEvents(seed)
 		}
 		decisions, checked = decisions+r.Checked+r.NotCheckable, checked+r.Checked
 		for _, c := range r.Checks {
@@ -72,23 +72,23 @@ func TestOracle(t *testing.T) {
 	}
 }
 
-// keep saves the events of a failing seed if -keep is set, and otherwise ends the test.
-func (l *load) keep(seed uint64) {
+// saveFailingEvents saves the events of a failing seed if -keep is set, and otherwise ends the test.
+func (l *randomWorkload) saveFailingEvents(seed uint64) {
 	if *keepIn == "" {
 		l.t.FailNow()
 	}
-	if err := os.WriteFile(filepath.Join(*keepIn, fmt.Sprint(seed, ".ndjson")), l.lines(), 0o600); err != nil {
+	if err := os.WriteFile(filepath.Join(*keepIn, fmt.Sprint(seed, ".ndjson")), l.eventLines(), 0o600); err != nil {
 		l.t.Fatal(err)
 	}
 }
 
-// TestAnyStart: a history whose start was deleted, at any point, raises no false alarm.
-func TestAnyStart(t *testing.T) {
+// TestTruncatedHistoryHasNoFalseViolations: a history whose start was deleted, at any point, raises no false alarm.
+func TestTruncatedHistoryHasNoFalseViolations(t *testing.T) {
 	turns := 0
 	for seed := range *seeds / 4 {
-		events := newLoad(t, seed).run(oracleEntries).events()
+		events := newRandomWorkload(t, seed).run(oracleEntries).events()
 		for start := 3; start < len(events); start += 1 + start/3 {
-			r := check(events[start:])
+			r := verifyEvents(events[start:])
 			if !r.OK {
 				t.Fatalf("seed %d from event %s: %s", seed, events[start].ID, r.First)
 			}
@@ -105,15 +105,15 @@ func TestAnyStart(t *testing.T) {
 	}
 }
 
-// audit checks, after each entry, the rules that depend on contacts and roles. Events do not carry
+// auditEntry checks, after each entry, the rules that depend on contacts and roles. Events do not carry
 // those, so the verifier cannot. It returns what is wrong, or "".
-func (l *load) audit() string {
+func (l *randomWorkload) auditEntry() string {
 	s := l.state
 	records := slices.Collect(s.Records.From(store.RecordID{Index: s.Index}))
 	if !slices.ContainsFunc(records, func(rec store.Record) bool { return rec.Event == store.InboxChanged || rec.Event == store.TeamChanged }) {
 		for i, rec := range records {
-			if wrong := l.auditDecision(rec, records[:i]); wrong != "" {
-				return fmt.Sprintf("event %s: %s", rec.ID, wrong)
+			if mismatch := l.auditDecision(rec, records[:i]); mismatch != "" {
+				return fmt.Sprintf("event %s: %s", rec.ID, mismatch)
 			}
 		}
 	}
@@ -139,7 +139,7 @@ func (l *load) audit() string {
 	return ""
 }
 
-func (l *load) auditDecision(rec store.Record, earlier []store.Record) string {
+func (l *randomWorkload) auditDecision(rec store.Record, earlier []store.Record) string {
 	d := rec.Decision
 	if d == nil {
 		return ""
@@ -157,15 +157,15 @@ func (l *load) auditDecision(rec store.Record, earlier []store.Record) string {
 		return "an agent took a colleague's conversation in an inbox where only supervisors may"
 	case slices.Contains(d.Notes, store.HasReopened) && team.UnassignOnClose && inbox.Mode == store.ModeManual && d.Former.Home == 0:
 		return "reopening claimed a conversation although the team unassigns on close"
-	case d.Kind == store.DecidedOwner && d.Trigger == store.ContactChanged && wastedTurn(rec, earlier):
+	case d.Kind == store.DecidedOwner && d.Trigger == store.ContactChanged && isWastedTurn(rec, earlier):
 		return "it used a turn from the queue after its contact got an owner, and then moved to the owner"
 	}
 	return ""
 }
 
-// wastedTurn reports whether the conversation of rec was served from a queue after the last change
+// isWastedTurn reports whether the conversation of rec was served from a queue after the last change
 // to its contact, and a lead made that change.
-func wastedTurn(rec store.Record, earlier []store.Record) bool {
+func isWastedTurn(rec store.Record, earlier []store.Record) bool {
 	served := false
 	for i, before := range slices.Backward(earlier) {
 		if before.Event == store.ContactChanged && before.Contact == rec.Contact {

@@ -16,8 +16,8 @@ type duePause struct {
 	may   bool
 }
 
-// countMissed follows the end of a's offer.
-func countMissed(v *Verifier, e *Event, a *agent) {
+// countMissedOffers follows the end of a's offer.
+func countMissedOffers(v *Verifier, e *Event, a *agent) {
 	config := v.team(e.Data.Team).config
 	switch {
 	case e.Type == "offer.accepted", e.Type == "offer.declined":
@@ -40,15 +40,15 @@ func checkPause(v *Verifier, e *Event, a *agent) {
 		return
 	}
 	if !v.pause.may {
-		v.violate(CheckLimits, e, "%s was paused after %d missed offers, which is not the team's pause_after_missed", a.id, a.missed)
+		v.addViolation(CheckLimits, e, "%s was paused after %d missed offers, which is not the team's pause_after_missed", a.id, a.missed)
 	}
 	v.pause = duePause{}
 }
 
-// checkPauseMade checks that a pause that was due has been made. It waits for the next command, because
+// checkDuePauseApplied checks that a pause that was due has been made. It waits for the next command, because
 // a history may end at a decision, and the pause can follow the command's last decision.
-func checkPauseMade(v *Verifier) {
+func checkDuePauseApplied(v *Verifier) {
 	if p := v.pause; p.must {
-		v.violate(CheckLimits, p.event, "%s has missed %d offers in a row, but was not paused", p.agent.id, p.agent.missed)
+		v.addViolation(CheckLimits, p.event, "%s has missed %d offers in a row, but was not paused", p.agent.id, p.agent.missed)
 	}
 }

@@ -9,82 +9,82 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// staff creates available agents, and a team of them with an inbox of the same id.
-func (c *cluster) staff(team fsm.PutTeam, agents ...store.AgentID) {
+// createStaffedTeam creates available agents, and a team of them with an inbox of the same id.
+func (c *testCluster) createStaffedTeam(team fsm.PutTeam, agents ...store.AgentID) {
 	c.t.Helper()
 	for _, id := range agents {
 		if _, exists := c.state.Agents.ByID(id); !exists {
-			c.must(putAgent(id), fsm.PutPresence{Agent: id, Status: "available"})
+			c.mustApply(putAgent(id), fsm.PutPresence{Agent: id, Status: "available"})
 		}
 		team.Members = append(team.Members, fsm.TeamMember{Agent: id})
 	}
 	team.Name = string(team.ID)
-	c.must(team, fsm.PutInbox{ID: store.InboxID(team.ID), Name: "I", Assignment: fsm.InboxAssignment{Mode: "rotation", Team: team.ID}})
+	c.mustApply(team, fsm.PutInbox{ID: store.InboxID(team.ID), Name: "I", Assignment: fsm.InboxAssignment{Mode: "rotation", Team: team.ID}})
 }
 
-// open opens each conversation, two seconds apart, in the inbox that its id begins with.
-func (c *cluster) open(priority uint8, ids ...store.ConversationID) {
+// openConversations opens each conversation, two seconds apart, in the inbox that its id begins with.
+func (c *testCluster) openConversations(priority uint8, ids ...store.ConversationID) {
 	c.t.Helper()
 	for _, id := range ids {
 		c.nowMs += 2000
-		c.must(fsm.OpenConversation{ID: id, Inbox: store.InboxID(strings.TrimRight(string(id), "0123456789")), Contact: "p", Priority: priority})
+		c.mustApply(fsm.OpenConversation{ID: id, Inbox: store.InboxID(strings.TrimRight(string(id), "0123456789")), Contact: "p", Priority: priority})
 	}
 }
 
-// story is a correct history with one team for each guarantee.
-func story(t testing.TB, level uint32) *cluster {
-	c := newCluster(t, level)
-	c.must(fsm.PutContact{ID: "p", Name: "P"})
-	c.staff(fsm.PutTeam{ID: "rr"}, "ana", "ben", "cho")
-	c.must(fsm.PutPresence{Agent: "ben", Status: "away"})
-	c.open(0, "rr1", "rr2", "rr3", "rr4") // ana, cho, ana, cho
-	c.must(fsm.RequeueConversation{Conversation: "rr1"}, fsm.CloseConversation{Conversation: "rr2"})
-	c.open(0, "rr5")
+// clusterWithValidHistory is a correct history with one team for each guarantee.
+func clusterWithValidHistory(t testing.TB, level uint32) *testCluster {
+	c := newTestCluster(t, level)
+	c.mustApply(fsm.PutContact{ID: "p", Name: "P"})
+	c.createStaffedTeam(fsm.PutTeam{ID: "rr"}, "ana", "ben", "cho")
+	c.mustApply(fsm.PutPresence{Agent: "ben", Status: "away"})
+	c.openConversations(0, "rr1", "rr2", "rr3", "rr4") // ana, cho, ana, cho
+	c.mustApply(fsm.RequeueConversation{Conversation: "rr1"}, fsm.CloseConversation{Conversation: "rr2"})
+	c.openConversations(0, "rr5")
 
-	c.staff(fsm.PutTeam{ID: "least", Rotation: &store.RotationSettings{Strategy: "least_open"}}, "dev", "eli")
-	c.open(0, "least1", "least2")
-	c.must(fsm.CloseConversation{Conversation: "least2"})
-	c.open(0, "least3") // eli again
+	c.createStaffedTeam(fsm.PutTeam{ID: "least", Rotation: &store.RotationSettings{Strategy: "least_open"}}, "dev", "eli")
+	c.openConversations(0, "least1", "least2")
+	c.mustApply(fsm.CloseConversation{Conversation: "least2"})
+	c.openConversations(0, "least3") // eli again
 
-	c.staff(fsm.PutTeam{ID: "weighted", Rotation: &store.RotationSettings{Strategy: "weighted"}}, "fay", "gus")
-	c.must(fsm.PutMember{Team: "weighted", Agent: "fay", Weight: new(uint32(3))})
-	c.open(0, "weighted1", "weighted2", "weighted3") // fay, fay, fay
+	c.createStaffedTeam(fsm.PutTeam{ID: "weighted", Rotation: &store.RotationSettings{Strategy: "weighted"}}, "fay", "gus")
+	c.mustApply(fsm.PutMember{Team: "weighted", Agent: "fay", Weight: new(uint32(3))})
+	c.openConversations(0, "weighted1", "weighted2", "weighted3") // fay, fay, fay
 
 	hal := putAgent("hal")
 	hal.Limits = &fsm.LimitSettings{Open: new(uint32(1))}
-	c.must(hal, fsm.PutPresence{Agent: "hal", Status: "available"})
-	c.staff(fsm.PutTeam{ID: "full"}, "hal")
-	c.staff(fsm.PutTeam{ID: "other"}, "hal")
-	c.open(0, "full1", "full2", "full3", "other1")
-	c.must(fsm.CloseConversation{Conversation: "full1"}) // full2
+	c.mustApply(hal, fsm.PutPresence{Agent: "hal", Status: "available"})
+	c.createStaffedTeam(fsm.PutTeam{ID: "full"}, "hal")
+	c.createStaffedTeam(fsm.PutTeam{ID: "other"}, "hal")
+	c.openConversations(0, "full1", "full2", "full3", "other1")
+	c.mustApply(fsm.CloseConversation{Conversation: "full1"}) // full2
 
-	c.staff(fsm.PutTeam{ID: "rated", Rate: &fsm.RateSettings{Limit: 2, WindowSeconds: 600}}, "ida")
-	c.open(0, "rated1", "rated2")
+	c.createStaffedTeam(fsm.PutTeam{ID: "rated", Rate: &fsm.RateSettings{Limit: 2, WindowSeconds: 600}}, "ida")
+	c.openConversations(0, "rated1", "rated2")
 
-	c.staff(fsm.PutTeam{ID: "offer", Rotation: &store.RotationSettings{OfferSeconds: new(uint32(60))}}, "jon", "kim")
-	c.open(0, "offer1")
+	c.createStaffedTeam(fsm.PutTeam{ID: "offer", Rotation: &store.RotationSettings{OfferSeconds: new(uint32(60))}}, "jon", "kim")
+	c.openConversations(0, "offer1")
 	jon, _ := c.state.Agents.ByID("jon")
 	offer, _ := c.state.Offers.OfAgent(jon.Handle)
-	c.must(fsm.AcceptOffer{Offer: offer.Handle})
-	c.open(0, "rr6", "rr7", "rr8")
+	c.mustApply(fsm.AcceptOffer{Offer: offer.Handle})
+	c.openConversations(0, "rr6", "rr7", "rr8")
 	return c
 }
 
-// storyWithTotals adds a team that evens out totals, which needs feature level 8.
-func storyWithTotals(t *testing.T) *cluster {
-	c := story(t, store.Semantics)
-	c.staff(fsm.PutTeam{ID: "even", Rotation: &store.RotationSettings{Strategy: "fewest_given"}}, "lea", "max")
-	c.open(0, "even1", "even2")
-	c.must(fsm.AssignConversation{Conversation: "even2", Agent: "lea"})
-	c.open(0, "even3") // max again
+// clusterWithTotals adds a team that evens out totals, which needs feature level 8.
+func clusterWithTotals(t *testing.T) *testCluster {
+	c := clusterWithValidHistory(t, store.Semantics)
+	c.createStaffedTeam(fsm.PutTeam{ID: "even", Rotation: &store.RotationSettings{Strategy: "fewest_given"}}, "lea", "max")
+	c.openConversations(0, "even1", "even2")
+	c.mustApply(fsm.AssignConversation{Conversation: "even2", Agent: "lea"})
+	c.openConversations(0, "even3") // max again
 	return c
 }
 
 // A history is a list of events in which a fault is planted.
 type history []*Event
 
-// of returns the last event of a type about a conversation, team or agent.
-func (h history) of(kind, about string) *Event {
+// lastEvent returns the last event of a type about a conversation, team or agent.
+func (h history) lastEvent(kind, about string) *Event {
 	for _, e := range slices.Backward(h) {
 		if d := e.Data; strings.HasSuffix(e.Type, kind) && (d.Conversation == about || d.Conversation == "" && (d.Team == about || d.Agent == about || d.Inbox == about)) {
 			return e
@@ -93,24 +93,24 @@ func (h history) of(kind, about string) *Event {
 	panic("no " + kind + " of " + about)
 }
 
-func (h history) opened(conversation string) *Event { return h.of("opened", conversation) }
+func (h history) openedEvent(conversation string) *Event { return h.lastEvent("opened", conversation) }
 
-func (h history) agent(id string) *AgentConfig {
-	return h.of("agent.changed", id).Data.Configuration.Agent
+func (h history) agentConfig(id string) *AgentConfig {
+	return h.lastEvent("agent.changed", id).Data.Configuration.Agent
 }
 
-// edit changes the decision of e.
-func edit(e *Event, change func(*Decision)) *Event {
+// editDecision changes the decision of e.
+func editDecision(e *Event, change func(*Decision)) *Event {
 	change(e.Data.Decision)
 	return e
 }
 
-func giveTo(agent string) func(*Decision) {
+func setAssignee(agent string) func(*Decision) {
 	return func(d *Decision) { d.Assignee, d.CursorAfter = agent, agent }
 }
 
-// hide removes what an event says, without leaving a gap.
-func hide(e *Event) { e.Type, e.Data = "other", Data{Number: e.Data.Number, Seq: e.Data.Seq} }
+// blankEvent removes what an event says, without leaving a gap.
+func blankEvent(e *Event) { e.Type, e.Data = "other", Data{Number: e.Data.Number, Seq: e.Data.Seq} }
 
 // Each fault returns the event that the report must name.
 var plantedFaults = []struct {
@@ -118,140 +118,161 @@ var plantedFaults = []struct {
 	plant             func(h *history) *Event
 }{
 	{"lost event", CheckOrder, "events are missing", func(h *history) *Event {
-		at := slices.Index(*h, h.opened("rr2"))
+		at := slices.Index(*h, h.openedEvent("rr2"))
 		*h = slices.Delete(*h, at, at+1)
 		return (*h)[at]
 	}},
 	{"doubled event", CheckOrder, "appears twice", func(h *history) *Event {
-		*h = slices.Insert(*h, slices.Index(*h, h.opened("rr2")), h.opened("rr2"))
-		return h.opened("rr2")
+		*h = slices.Insert(*h, slices.Index(*h, h.openedEvent("rr2")), h.openedEvent("rr2"))
+		return h.openedEvent("rr2")
 	}},
 	{"exchanged events", CheckOrder, "events are missing", func(h *history) *Event {
-		a, b := h.opened("rr2"), h.opened("rr3")
+		a, b := h.openedEvent("rr2"), h.openedEvent("rr3")
 		*a, *b = *b, *a
 		return a
 	}},
-	{"id goes back", CheckOrder, "which is later", func(h *history) *Event { h.opened("rr3").ID = "1.5"; return h.opened("rr3") }},
-	{"time goes back", CheckOrder, "earlier than", func(h *history) *Event { h.opened("rr3").Time = (*h)[0].Time; return h.opened("rr3") }},
+	{"id goes back", CheckOrder, "which is later", func(h *history) *Event { h.openedEvent("rr3").ID = "1.5"; return h.openedEvent("rr3") }},
+	{"time goes back", CheckOrder, "earlier than", func(h *history) *Event { h.openedEvent("rr3").Time = (*h)[0].Time; return h.openedEvent("rr3") }},
 
-	{"opened twice", CheckOnce, "already open", func(h *history) *Event { h.opened("rr3").Data.Conversation = "rr1"; return h.opened("rr1") }},
+	{"opened twice", CheckOnce, "already open", func(h *history) *Event { h.openedEvent("rr3").Data.Conversation = "rr1"; return h.openedEvent("rr1") }},
 	{"assigned twice", CheckOnce, "the assignee was hal", func(h *history) *Event {
-		hide(h.of("closed", "full1"))
-		e := h.of("assigned", "full2")
+		blankEvent(h.lastEvent("closed", "full1"))
+		e := h.lastEvent("assigned", "full2")
 		e.Data.Conversation = "full1"
 		return e
 	}},
 	{"assigned after closing", CheckOnce, "is closed", func(h *history) *Event {
-		e := h.of("assigned", "full2")
+		e := h.lastEvent("assigned", "full2")
 		e.Data.Conversation = "full1"
 		return e
 	}},
-	{"turn not consumed", CheckOnce, "consumed_turn", func(h *history) *Event { return edit(h.opened("rr2"), func(d *Decision) { d.ConsumedTurn = false }) }},
-	{"another agent's offer", CheckOnce, "offered to jon", func(h *history) *Event { return edit(h.of("assigned", "offer1"), giveTo("kim")) }},
+	{"turn not consumed", CheckOnce, "consumed_turn", func(h *history) *Event {
+		return editDecision(h.openedEvent("rr2"), func(d *Decision) { d.ConsumedTurn = false })
+	}},
+	{"another agent's offer", CheckOnce, "offered to jon", func(h *history) *Event { return editDecision(h.lastEvent("assigned", "offer1"), setAssignee("kim")) }},
 
-	{"wrong agent", CheckTurns, "the turn of cho", func(h *history) *Event { return edit(h.opened("rr2"), giveTo("ana")) }},
-	{"absent agent", CheckTurns, "ben (away)", func(h *history) *Event { return edit(h.opened("rr2"), giveTo("ben")) }},
-	{"not a member", CheckTurns, "not a member", func(h *history) *Event { return edit(h.opened("least1"), giveTo("ana")) }},
-	{"busier agent", CheckTurns, "the turn of eli", func(h *history) *Event { return edit(h.opened("least3"), giveTo("dev")) }},
-	{"weight ignored", CheckTurns, "the turn of fay", func(h *history) *Event { return edit(h.opened("weighted2"), giveTo("gus")) }},
+	{"wrong agent", CheckTurns, "the turn of cho", func(h *history) *Event { return editDecision(h.openedEvent("rr2"), setAssignee("ana")) }},
+	{"absent agent", CheckTurns, "ben (away)", func(h *history) *Event { return editDecision(h.openedEvent("rr2"), setAssignee("ben")) }},
+	{"not a member", CheckTurns, "not a member", func(h *history) *Event { return editDecision(h.openedEvent("least1"), setAssignee("ana")) }},
+	{"busier agent", CheckTurns, "the turn of eli", func(h *history) *Event { return editDecision(h.openedEvent("least3"), setAssignee("dev")) }},
+	{"weight ignored", CheckTurns, "the turn of fay", func(h *history) *Event { return editDecision(h.openedEvent("weighted2"), setAssignee("gus")) }},
 	{"offered out of turn", CheckTurns, "the turn of jon", func(h *history) *Event {
-		return edit(h.of("made", "offer1"), func(d *Decision) { d.OfferedTo = "kim" })
+		return editDecision(h.lastEvent("made", "offer1"), func(d *Decision) { d.OfferedTo = "kim" })
 	}},
 	{"other ring order", CheckTurns, "the turn of cho", func(h *history) *Event {
-		slices.Reverse(h.of("team.changed", "rr").Data.Configuration.Team.Ring)
-		return h.opened("rr1")
+		slices.Reverse(h.lastEvent("team.changed", "rr").Data.Configuration.Team.Ring)
+		return h.openedEvent("rr1")
 	}},
-	{"skipped although available", CheckTurns, "the turn of ben", func(h *history) *Event { hide(h.of("presence_changed", "ben")); return h.opened("rr2") }},
+	{"skipped although available", CheckTurns, "the turn of ben", func(h *history) *Event {
+		blankEvent(h.lastEvent("presence_changed", "ben"))
+		return h.openedEvent("rr2")
+	}},
 	{"requirement ignored", CheckTurns, "ana (requirement)", func(h *history) *Event {
-		h.opened("rr1").Data.Requires.Language = "de"
-		return edit(h.opened("rr1"), func(d *Decision) { d.Restriction = "language=de" })
+		h.openedEvent("rr1").Data.Requires.Language = "de"
+		return editDecision(h.openedEvent("rr1"), func(d *Decision) { d.Restriction = "language=de" })
 	}},
 	{"access list ignored", CheckTurns, "restriction", func(h *history) *Event {
-		h.of("inbox.changed", "rr").Data.Configuration.Inbox.Access = []Participant{{Agent: "cho"}}
-		return h.opened("rr1")
+		h.lastEvent("inbox.changed", "rr").Data.Configuration.Inbox.Access = []Participant{{Agent: "cho"}}
+		return h.openedEvent("rr1")
 	}},
 	{"false skip reason", CheckTurns, "as at_capacity, but was away", func(h *history) *Event {
-		return edit(h.opened("rr2"), func(d *Decision) { d.Skipped[0].Reason = "at_capacity" })
+		return editDecision(h.openedEvent("rr2"), func(d *Decision) { d.Skipped[0].Reason = "at_capacity" })
 	}},
-	{"skip not listed", CheckTurns, "ben was skipped", func(h *history) *Event { return edit(h.opened("rr2"), func(d *Decision) { d.Skipped = nil }) }},
+	{"skip not listed", CheckTurns, "ben was skipped", func(h *history) *Event {
+		return editDecision(h.openedEvent("rr2"), func(d *Decision) { d.Skipped = nil })
+	}},
 	{"invented skip", CheckTurns, "not skipped", func(h *history) *Event {
-		return edit(h.opened("rr1"), func(d *Decision) { d.Skipped = []Skip{{"ben", "away"}} })
+		return editDecision(h.openedEvent("rr1"), func(d *Decision) { d.Skipped = []Skip{{"ben", "away"}} })
 	}},
-	{"wrong skip count", CheckTurns, "passed_over_counts", func(h *history) *Event { return edit(h.opened("rr2"), func(d *Decision) { d.SkipCounts["away"] = 2 }) }},
-	{"wrong cursor before", CheckTurns, "cursor_before", func(h *history) *Event { return edit(h.opened("rr2"), func(d *Decision) { d.CursorBefore = "ben" }) }},
-	{"wrong cursor after", CheckTurns, "cursor_after", func(h *history) *Event { return edit(h.opened("rr2"), func(d *Decision) { d.CursorAfter = "ana" }) }},
-	{"cursor moved by waiting", CheckTurns, "without a turn", func(h *history) *Event { return edit(h.opened("full2"), func(d *Decision) { d.CursorAfter = "ana" }) }},
+	{"wrong skip count", CheckTurns, "passed_over_counts", func(h *history) *Event {
+		return editDecision(h.openedEvent("rr2"), func(d *Decision) { d.SkipCounts["away"] = 2 })
+	}},
+	{"wrong cursor before", CheckTurns, "cursor_before", func(h *history) *Event {
+		return editDecision(h.openedEvent("rr2"), func(d *Decision) { d.CursorBefore = "ben" })
+	}},
+	{"wrong cursor after", CheckTurns, "cursor_after", func(h *history) *Event {
+		return editDecision(h.openedEvent("rr2"), func(d *Decision) { d.CursorAfter = "ana" })
+	}},
+	{"cursor moved by waiting", CheckTurns, "without a turn", func(h *history) *Event {
+		return editDecision(h.openedEvent("full2"), func(d *Decision) { d.CursorAfter = "ana" })
+	}},
 
 	{"agent's limit exceeded", CheckLimits, "the agent's limit is 1", func(h *history) *Event {
-		h.agent("ida").Limits.Open = 1
-		return edit(h.opened("rated2"), byRule)
+		h.agentConfig("ida").Limits.Open = 1
+		return editDecision(h.openedEvent("rated2"), markDecidedByRule)
 	}},
 	{"team's limit exceeded", CheckLimits, "the team's limit is 1", func(h *history) *Event {
-		h.of("team.changed", "rated").Data.Configuration.Team.Capacity.Open = 1
-		return edit(h.opened("rated2"), byRule)
+		h.lastEvent("team.changed", "rated").Data.Configuration.Team.Capacity.Open = 1
+		return editDecision(h.openedEvent("rated2"), markDecidedByRule)
 	}},
 	{"inbox's limit exceeded", CheckLimits, "the inbox's limit is 1", func(h *history) *Event {
-		h.of("inbox.changed", "rated").Data.Configuration.Inbox.Capacity.Agents = map[string]int{"ida": 1}
-		return edit(h.opened("rated2"), byRule)
+		h.lastEvent("inbox.changed", "rated").Data.Configuration.Inbox.Capacity.Agents = map[string]int{"ida": 1}
+		return editDecision(h.openedEvent("rated2"), markDecidedByRule)
 	}},
 	{"rate limit exceeded", CheckLimits, "rate limit is 1", func(h *history) *Event {
-		h.of("team.changed", "rated").Data.Configuration.Team.Rate.Limit = 1
-		return edit(h.opened("rated2"), byRule)
+		h.lastEvent("team.changed", "rated").Data.Configuration.Team.Rate.Limit = 1
+		return editDecision(h.openedEvent("rated2"), markDecidedByRule)
 	}},
 	{"quota exceeded", CheckLimits, "already got 1 this month", func(h *history) *Event {
-		h.of("team.changed", "rated").Data.Configuration.Team.Rate = Rate{Period: "month", Agents: map[string]int{"ida": 1}}
-		return edit(h.opened("rated2"), byRule)
+		h.lastEvent("team.changed", "rated").Data.Configuration.Team.Rate = Rate{Period: "month", Agents: map[string]int{"ida": 1}}
+		return editDecision(h.openedEvent("rated2"), markDecidedByRule)
 	}},
 	{"assigned in wrap-up", CheckLimits, "ida was in wrap-up", func(h *history) *Event {
-		e := h.opened("rated1")
+		e := h.openedEvent("rated1")
 		e.Type, e.Data.Agent, e.Data.Decision = "agent.wrap_up_started", "ida", nil
-		return edit(h.opened("rated2"), byRule)
+		return editDecision(h.openedEvent("rated2"), markDecidedByRule)
 	}},
 	{"manual assignment not counted", CheckTurns, "it was the turn of lea", func(h *history) *Event {
-		h.of("team.changed", "even").Data.Configuration.Team.Rotation.CountManual = false
-		return h.opened("even3")
+		h.lastEvent("team.changed", "even").Data.Configuration.Team.Rotation.CountManual = false
+		return h.openedEvent("even3")
 	}},
 
 	{"older one overtaken", CheckQueue, "overtook full2", func(h *history) *Event {
-		e := h.of("assigned", "full2")
+		e := h.lastEvent("assigned", "full2")
 		e.Data.Conversation = "full3"
 		return e
 	}},
-	{"priority overtaken", CheckQueue, "overtook full3 (priority 8)", func(h *history) *Event { h.opened("full3").Data.Routing.Priority = 8; return h.of("assigned", "full2") }},
-	{"other team overtaken", CheckQueue, "overtook other1 (priority 8) of team other", func(h *history) *Event {
-		h.opened("other1").Data.Routing.Priority = 8
-		return h.of("assigned", "full2")
+	{"priority overtaken", CheckQueue, "overtook full3 (priority 8)", func(h *history) *Event {
+		h.openedEvent("full3").Data.Routing.Priority = 8
+		return h.lastEvent("assigned", "full2")
 	}},
-	{"queue jumped", CheckQueue, "joined the queue", func(h *history) *Event { h.opened("full3").Data.Routing.QueuedAt = 1; return h.opened("full3") }},
-	{"queued needlessly", CheckQueue, "although hal could", func(h *history) *Event { h.agent("hal").Limits.Open = 2; return h.opened("full2") }},
+	{"other team overtaken", CheckQueue, "overtook other1 (priority 8) of team other", func(h *history) *Event {
+		h.openedEvent("other1").Data.Routing.Priority = 8
+		return h.lastEvent("assigned", "full2")
+	}},
+	{"queue jumped", CheckQueue, "joined the queue", func(h *history) *Event {
+		h.openedEvent("full3").Data.Routing.QueuedAt = 1
+		return h.openedEvent("full3")
+	}},
+	{"queued needlessly", CheckQueue, "although hal could", func(h *history) *Event { h.agentConfig("hal").Limits.Open = 2; return h.openedEvent("full2") }},
 	{"slot left idle", CheckQueue, "kept waiting", func(h *history) *Event {
-		e := h.of("assigned", "full2")
-		hide(e)
+		e := h.lastEvent("assigned", "full2")
+		blankEvent(e)
 		return e
 	}},
 
-	{"suspended agent picked", CheckTurns, "suspended", func(h *history) *Event { h.agent("ana").Suspended = true; return h.opened("rr1") }},
+	{"suspended agent picked", CheckTurns, "suspended", func(h *history) *Event { h.agentConfig("ana").Suspended = true; return h.openedEvent("rr1") }},
 	{"suspended agent named", CheckTurns, "who is suspended", func(h *history) *Event {
-		h.agent("ben").Suspended = true
-		return edit(h.opened("rr1"), func(d *Decision) { byRule(d); d.Assignee = "ben" })
+		h.agentConfig("ben").Suspended = true
+		return editDecision(h.openedEvent("rr1"), func(d *Decision) { markDecidedByRule(d); d.Assignee = "ben" })
 	}},
 
-	{"returned after a requeue", CheckReturn, "went back to ana", func(h *history) *Event { return edit(h.of("requeued", "rr1"), giveTo("ana")) }},
+	{"returned after a requeue", CheckReturn, "went back to ana", func(h *history) *Event { return editDecision(h.lastEvent("requeued", "rr1"), setAssignee("ana")) }},
 }
 
-func byRule(d *Decision) { d.Kind, d.ConsumedTurn = "rule", false }
+func markDecidedByRule(d *Decision) { d.Kind, d.ConsumedTurn = "rule", false }
 
-// TestPlantedFaults: each fault is the report's first violation, with the right event.
-func TestPlantedFaults(t *testing.T) {
-	c := storyWithTotals(t)
-	if r := check(c.events()); !r.OK || r.NotCheckable > 0 {
+// TestPlantedFaultsAreReported: each fault is the report's first violation, with the right event.
+func TestPlantedFaultsAreReported(t *testing.T) {
+	c := clusterWithTotals(t)
+	if r := verifyEvents(c.events()); !r.OK || r.NotCheckable > 0 {
 		t.Fatalf("the story itself fails:\n%s", r)
 	}
 	for _, fault := range plantedFaults {
 		t.Run(fault.name, func(t *testing.T) {
 			h := history(c.events())
 			want := fault.plant(&h)
-			got := check(h).First
+			got := verifyEvents(h).First
 			if got == nil || got.Event != want.ID || got.Check != fault.check || !strings.Contains(got.Detail, fault.says) {
 				t.Errorf("got %+v, want %s at %s with %q", got, fault.check, want.ID, fault.says)
 			}

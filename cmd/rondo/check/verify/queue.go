@@ -6,31 +6,31 @@ import (
 	"slices"
 )
 
-// A lineKey identifies the queued conversations of a team that the same agents can take.
-type lineKey struct {
+// A subqueueKey identifies the queued conversations of a team that the same agents can take.
+type subqueueKey struct {
 	inbox, replyInbox string
 	requires          string
 	override          Override
 	only              *conversation // one that some agents have declined has a line of its own
 }
 
-// A line is a heap of queued conversations, in serving order.
-type line []*conversation
+// A subqueue is a heap of queued conversations, in serving order.
+type subqueue []*conversation
 
-func (l line) Len() int           { return len(l) }
-func (l line) Less(i, j int) bool { return l[i].compare(l[j]) < 0 }
+func (l subqueue) Len() int           { return len(l) }
+func (l subqueue) Less(i, j int) bool { return l[i].compare(l[j]) < 0 }
 
-func (l line) Swap(i, j int) {
+func (l subqueue) Swap(i, j int) {
 	l[i], l[j] = l[j], l[i]
-	l[i].place, l[j].place = i, j
+	l[i].heapIndex, l[j].heapIndex = i, j
 }
 
-func (l *line) Push(x any) {
+func (l *subqueue) Push(x any) {
 	c := x.(*conversation) // nothing else is pushed
-	c.place, *l = len(*l), append(*l, c)
+	c.heapIndex, *l = len(*l), append(*l, c)
 }
 
-func (l *line) Pop() any {
+func (l *subqueue) Pop() any {
 	*l = slices.Delete(*l, len(*l)-1, len(*l))
 	return nil
 }
@@ -41,31 +41,31 @@ func (c *conversation) compare(other *conversation) int {
 }
 
 func enqueue(v *Verifier, c *conversation) {
-	c.queue, c.line = v.team(c.team), lineKey{c.inbox, c.ReplyInbox, c.requires.text(), c.Override, nil}
-	if len(c.asked) > 0 {
-		c.line.only = c
+	c.queue, c.subqueueKey = v.team(c.team), subqueueKey{c.inbox, c.ReplyInbox, c.requires.restrictionText(), c.Override, nil}
+	if len(c.offeredInLap) > 0 {
+		c.subqueueKey.only = c
 	}
-	if c.queue.lines[c.line] == nil {
-		c.queue.lines[c.line] = new(line)
+	if c.queue.subqueues[c.subqueueKey] == nil {
+		c.queue.subqueues[c.subqueueKey] = new(subqueue)
 	}
-	heap.Push(c.queue.lines[c.line], c)
+	heap.Push(c.queue.subqueues[c.subqueueKey], c)
 }
 
 // dequeue takes c out of its queue, and returns that queue's team or nil.
 func (c *conversation) dequeue() *team {
 	t := c.queue
 	if c.queue = nil; t != nil {
-		if heap.Remove(t.lines[c.line], c.place); t.lines[c.line].Len() == 0 {
-			delete(t.lines, c.line)
+		if heap.Remove(t.subqueues[c.subqueueKey], c.heapIndex); t.subqueues[c.subqueueKey].Len() == 0 {
+			delete(t.subqueues, c.subqueueKey)
 		}
 	}
 	return t
 }
 
-// firstFor returns the first queued conversation that m is certain to be eligible for, or nil. If
+// firstQueuedFor returns the first queued conversation that m is certain to be eligible for, or nil. If
 // before is not nil, it considers only those ahead of it. known is false if there may be others.
 // With lastSlot, the drain limit is no excuse for a conversation that needs a slot.
-func firstFor(v *Verifier, m *member, before *conversation, lastSlot bool) (first *conversation, known bool) {
+func firstQueuedFor(v *Verifier, m *member, before *conversation, lastSlot bool) (first *conversation, known bool) {
 	t := m.team
 	if !t.config.AutoAssign {
 		return nil, true
@@ -76,17 +76,17 @@ func firstFor(v *Verifier, m *member, before *conversation, lastSlot bool) (firs
 	// A rate window that has just passed counts once the agent's timers have fired.
 	fired := before != nil && v.last.Data.Decision.Trigger == "window.passed"
 	known = t.queueKnown
-	for _, l := range t.lines {
+	for _, l := range t.subqueues {
 		w := (*l)[0]
 		if before != nil && w.compare(before) >= 0 {
 			continue
 		}
-		s := v.standing(m, w)
-		if lastSlot && !w.closesOnAssignment() && capacities(v, m.agent, w)[0].open > 0 {
-			s.may &^= drainAllowance
+		s := v.eligibilityOf(m, w)
+		if lastSlot && !w.closesOnAssignment() && capacityLimits(v, m.agent, w)[0].open > 0 {
+			s.may &^= skipDrainAllowance
 		}
 		known = known && (s.must != 0 || s.unknown == 0)
-		if s.must|s.may|s.unknown == 0 && (fired || s.ended&rateLimited == 0) &&
+		if s.must|s.may|s.unknown == 0 && (fired || s.ended&skipRateLimited == 0) &&
 			(first == nil || cmp.Or(w.compare(first), cmp.Compare(w.id, first.id)) < 0) {
 			first = w
 		}
@@ -94,35 +94,35 @@ func firstFor(v *Verifier, m *member, before *conversation, lastSlot bool) (firs
 	return first, known
 }
 
-// An overtaking is a turn that passed a conversation queued in another of the agent's teams, or a
+// An queueOvertake is a turn that passed a conversation queued in another of the agent's teams, or a
 // direct assignment that passed any. It is harmless if the agent has a slot left for that one.
-type overtaking struct {
+type queueOvertake struct {
 	event   *Event
 	member  *member
 	passed  *conversation
 	checked bool // the decision was counted as checked
 }
 
-// reserves reports whether e leaves its conversation unassigned for a reason that can mean waiting
+// reservesForAgent reports whether e leaves its conversation unassigned for a reason that can mean waiting
 // for one agent: an owner, or the default assignee.
-func (e *Event) reserves() bool {
+func (e *Event) reservesForAgent() bool {
 	d := &e.Data
 	return d.Decision != nil && d.Routing != nil && d.Routing.State == "manual" &&
 		slices.Contains([]string{"owner_absent", "account_owner_absent", "owner_wrap_up", "mode"}, d.Decision.Reason)
 }
 
-// positionOf returns the seq that orders c, which e assigns, among conversations of its priority. was
+// queuePosition returns the seq that orders c, which e assigns, among conversations of its priority. was
 // is c before e. If the events leave a doubt, it returns the earliest possible one.
-func positionOf(v *Verifier, e *Event, c, was *conversation) uint64 {
+func queuePosition(v *Verifier, e *Event, c, previous *conversation) uint64 {
 	switch d := e.Data.Decision; {
 	case c.QueuedAt != 0:
 		return c.QueuedAt
-	case d.Trigger == "conversation.escalated" && !d.movesRing(), v.level10 && !was.whole && !was.decided:
+	case d.Trigger == "conversation.escalated" && !d.movesRing(), v.level10 && !previous.fullHistory && !previous.decided:
 		return 0
-	case was.State == "waiting" || was.State == "offered" || v.level10 && was.QueuedAt != 0:
-		return cmp.Or(was.QueuedAt, e.Data.Seq)
-	case v.level10 && was.reservedAt != 0:
-		return was.reservedAt
+	case previous.State == "waiting" || previous.State == "offered" || v.level10 && previous.QueuedAt != 0:
+		return cmp.Or(previous.QueuedAt, e.Data.Seq)
+	case v.level10 && previous.reservedAt != 0:
+		return previous.reservedAt
 	default:
 		return e.Data.Seq
 	}
@@ -131,61 +131,61 @@ func positionOf(v *Verifier, e *Event, c, was *conversation) uint64 {
 // takesSlotDirectly reports whether e is an automatic assignment without a turn that must keep to
 // queue order, because c needs one of a's slots.
 func takesSlotDirectly(v *Verifier, e *Event, c *conversation, a *agent) bool {
-	return v.level10 && isDirect(v, e, c) && !c.closesOnAssignment() && c.counted != a
+	return v.level10 && isDirectAssignment(v, e, c) && !c.closesOnAssignment() && c.countedFor != a
 }
 
 // checkOvertaking checks that no conversation ahead of c was waiting for the agent who got c.
 func checkOvertaking(v *Verifier, e *Event, c *conversation, a *agent) {
-	var why doubt
-	if c.team != "" && v.team(c.team).config == nil || a.born == 0 || v.adopting { // the agent may be in teams that are unknown
+	var why uncheckableReason
+	if c.team != "" && v.team(c.team).config == nil || a.createdSeq == 0 || v.loadingBaseline { // the agent may be in teams that are unknown
 		why = missingStart
 	}
-	lastSlot := takesLastSlot(c, a) && e.Data.Decision.Trigger != "conversation.escalated" // see checkHeldBack
-	var other *overtaking
+	lastSlot := takesLastSlot(c, a) && e.Data.Decision.Trigger != "conversation.escalated" // see checkDrainDelayedPriority
+	var other *queueOvertake
 	for _, m := range a.teams {
 		sameQueue := m.team.id == c.team && e.Data.Decision.movesRing()
-		w, known := firstFor(v, m, c, lastSlot && !sameQueue)
+		w, known := firstQueuedFor(v, m, c, lastSlot && !sameQueue)
 		switch {
 		case w != nil && sameQueue:
-			v.violate(CheckQueue, e, "it overtook %s (priority %d), which %s could have taken", w.id, w.Priority, a.id)
+			v.addViolation(CheckQueue, e, "it overtook %s (priority %d), which %s could have taken", w.id, w.Priority, a.id)
 		case w != nil && (other == nil || w.compare(other.passed) < 0):
-			other = &overtaking{event: e, member: m, passed: w}
+			other = &queueOvertake{event: e, member: m, passed: w}
 		case !known:
 			why = missingStart
 		}
 	}
-	if v.count(CheckQueue, why); other != nil {
-		other.checked = v.doubt == ""
+	if v.countCheck(CheckQueue, why); other != nil {
+		other.checked = v.firstUncheckable == ""
 		v.overtakers = append(v.overtakers, *other)
 	}
 }
 
 func takesLastSlot(c *conversation, a *agent) bool {
-	return a.config != nil && a.load[share{}]+1 == a.config.Limits.Open && !c.closesOnAssignment() && c.counted != a
+	return a.config != nil && a.load[loadKey{}]+1 == a.config.Limits.Open && !c.closesOnAssignment() && c.countedFor != a
 }
 
 // directKinds are the decisions that pick an agent automatically, but not from a queue.
 var directKinds = []string{"escalation", "fallback", "deputy", "writer", "last_assignee", "default_assignee", "owner", "account_owner"}
 
-func isDirect(v *Verifier, e *Event, c *conversation) bool {
-	return slices.Contains(directKinds, e.Data.Decision.Kind) && !chosenByPerson(v, e) && c.Status == "open"
+func isDirectAssignment(v *Verifier, e *Event, c *conversation) bool {
+	return slices.Contains(directKinds, e.Data.Decision.Kind) && !isChosenByPerson(v, e) && c.Status == "open"
 }
 
-// checkHeldBack checks that such a decision does not take an agent's last slot from a conversation of
+// checkDrainDelayedPriority checks that such a decision does not take an agent's last slot from a conversation of
 // higher priority that only the drain limit delays.
-func checkHeldBack(v *Verifier, e *Event, c *conversation, a *agent) {
-	if !v.level7 || !isDirect(v, e, c) || a.born == 0 || a.touched || !takesLastSlot(c, a) || capacities(v, a, c)[0].open <= 0 {
+func checkDrainDelayedPriority(v *Verifier, e *Event, c *conversation, a *agent) {
+	if !v.level7 || !isDirectAssignment(v, e, c) || a.createdSeq == 0 || a.touched || !takesLastSlot(c, a) || capacityLimits(v, a, c)[0].open <= 0 {
 		return
 	}
 	for _, m := range a.teams {
-		w, _ := firstFor(v, m, &conversation{Routing: Routing{Priority: c.Priority}}, true)
-		if w != nil && v.standing(m, w).may&drainAllowance != 0 {
-			v.violate(CheckQueue, e, "it took the last slot of %s from %s (priority %d) of team %s", a.id, w.id, w.Priority, m.team.id)
+		w, _ := firstQueuedFor(v, m, &conversation{Routing: Routing{Priority: c.Priority}}, true)
+		if w != nil && v.eligibilityOf(m, w).may&skipDrainAllowance != 0 {
+			v.addViolation(CheckQueue, e, "it took the last slot of %s from %s (priority %d) of team %s", a.id, w.id, w.Priority, m.team.id)
 		}
 	}
 }
 
-func (v *Verifier) touch(a *agent) {
+func (v *Verifier) markTouched(a *agent) {
 	if !a.touched {
 		a.touched, v.touched = true, append(v.touched, a)
 	}
@@ -196,9 +196,9 @@ func (v *Verifier) touch(a *agent) {
 func endCommand(v *Verifier, whole bool) {
 	for _, o := range v.overtakers {
 		switch {
-		case o.passed.queue != o.member.team || v.standing(o.member, o.passed).must&(atCapacity|offered) == 0:
+		case o.passed.queue != o.member.team || v.eligibilityOf(o.member, o.passed).must&(skipAtCapacity|skipOffered) == 0:
 		case whole:
-			v.violate(CheckQueue, o.event, "it overtook %s (priority %d) of team %s, which %s could have taken",
+			v.addViolation(CheckQueue, o.event, "it overtook %s (priority %d) of team %s, which %s could have taken",
 				o.passed.id, o.passed.Priority, o.member.team.id, o.member.id)
 		case o.checked:
 			v.report.Checked--
@@ -208,7 +208,7 @@ func endCommand(v *Verifier, whole bool) {
 		}
 	}
 	if whole {
-		checkIdle(v)
+		checkIdleSlots(v)
 	}
 	for _, a := range v.touched {
 		a.touched, a.answered, a.freed = false, false, a.freed[:0]
@@ -224,21 +224,21 @@ type idleSlot struct {
 	waiting *conversation
 }
 
-// checkIdle reports the idle slots that have lasted, and looks for new ones.
-func checkIdle(v *Verifier) {
+// checkIdleSlots reports the idle slots that have lasted, and looks for new ones.
+func checkIdleSlots(v *Verifier) {
 	v.idle = slices.DeleteFunc(v.idle, func(s idleSlot) bool {
-		if w, _ := firstFor(v, s.member, nil, false); w != s.waiting || s.member.team.members[s.member.id] != s.member {
+		if w, _ := firstQueuedFor(v, s.member, nil, false); w != s.waiting || s.member.team.members[s.member.id] != s.member {
 			return true
 		}
 		lasted := s.event.Time.UnixMilli() < v.firedMs
 		if lasted {
-			v.violate(CheckQueue, &s.event, "%s kept waiting although %s could take it", s.waiting.id, s.member.id)
+			v.addViolation(CheckQueue, &s.event, "%s kept waiting although %s could take it", s.waiting.id, s.member.id)
 		}
 		return lasted
 	})
 	for _, a := range v.touched {
 		for _, m := range a.teams {
-			w, _ := firstFor(v, m, nil, false)
+			w, _ := firstQueuedFor(v, m, nil, false)
 			if w != nil && !slices.ContainsFunc(v.idle, func(s idleSlot) bool { return s.waiting == w }) {
 				v.idle = append(v.idle, idleSlot{v.last, m, w})
 			}

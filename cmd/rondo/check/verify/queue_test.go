@@ -11,11 +11,11 @@ import (
 // slotBehindEscalation frees ana's only slot. An escalated conversation is first in her queue, and the
 // newest one waits for her as its contact's owner. Up to feature level 9, the newest gets the slot.
 func slotBehindEscalation(t *testing.T, level uint32, before ...fsm.Command) []*Event {
-	c := newCluster(t, level)
+	c := newTestCluster(t, level)
 	open := func(id store.ConversationID, inbox store.InboxID, contact store.ContactID) fsm.Command {
 		return fsm.OpenConversation{ID: id, Inbox: inbox, Contact: contact}
 	}
-	c.must(putAgent("ana"), putAgent("ben"), fsm.PutPresence{Agent: "ana", Status: "available"}, fsm.PutPresence{Agent: "ben", Status: "available"},
+	c.mustApply(putAgent("ana"), putAgent("ben"), fsm.PutPresence{Agent: "ana", Status: "available"}, fsm.PutPresence{Agent: "ben", Status: "available"},
 		fsm.PutTeam{ID: "senior", Name: "S", Members: []fsm.TeamMember{{Agent: "ana"}}, Capacity: &fsm.CapacitySettings{Open: new(uint32(1))}},
 		fsm.PutTeam{ID: "front", Name: "F", Members: []fsm.TeamMember{{Agent: "ben"}},
 			Escalations: []fsm.EscalationSettings{{When: "no_first_reply", AfterSeconds: 5, Do: "team", Team: "senior"}}},
@@ -24,7 +24,7 @@ func slotBehindEscalation(t *testing.T, level uint32, before ...fsm.Command) []*
 		fsm.PutContact{ID: "p", Name: "P"}, fsm.PutContact{ID: "customer", Name: "C", Owner: "ana"},
 		open("busy", "web", "p"), open("escalated", "desk", "p"), open("queued", "web", "p"), open("owned", "web", "customer"))
 	c.nowMs += 6000
-	c.must(append(before, fsm.CloseConversation{Conversation: "busy"}, fsm.BeginCheckpoint{})...)
+	c.mustApply(append(before, fsm.CloseConversation{Conversation: "busy"}, fsm.BeginCheckpoint{})...)
 	return c.events()
 }
 
@@ -32,7 +32,7 @@ func TestReservedConversationKeepsQueueOrder(t *testing.T) {
 	for name, events := range map[string][]*Event{
 		"level 10": slotBehindEscalation(t, 10), "level 9": slotBehindEscalation(t, 9), "upgraded": slotBehindEscalation(t, 9, fsm.RaiseSemantics{To: 10}),
 	} {
-		if r := check(events); !r.OK {
+		if r := verifyEvents(events); !r.OK {
 			t.Errorf("%s: %s", name, r.First)
 		}
 	}
@@ -42,7 +42,7 @@ func TestReservedConversationKeepsQueueOrder(t *testing.T) {
 func TestOvertakingByReservedConversationIsFound(t *testing.T) {
 	events := slotBehindEscalation(t, 9)
 	events[1].Data.FoundedAt = 10 // the first numbered event
-	if r := check(events); r.OK || r.First.Check != CheckQueue || !strings.Contains(r.First.String(), "overtook escalated") {
+	if r := verifyEvents(events); r.OK || r.First.Check != CheckQueue || !strings.Contains(r.First.String(), "overtook escalated") {
 		t.Errorf("%s: %v", r.Summary(), r.First)
 	}
 }
@@ -50,10 +50,10 @@ func TestOvertakingByReservedConversationIsFound(t *testing.T) {
 // A cluster that is upgraded with conversations waiting raises no false alarm, before or after.
 func TestOracleAcrossUpgrade(t *testing.T) {
 	for seed := range *seeds / 4 {
-		l := newLoadAt(t, seed, 9).run(oracleEntries / 2)
-		l.must(fsm.RaiseSemantics{To: store.Semantics})
-		if r := check(l.run(oracleEntries / 2).events()); !r.OK || l.broken != "" {
-			t.Errorf("seed %d: %v %s", seed, r.First, l.broken)
+		l := newRandomWorkloadAtLevel(t, seed, 9).run(oracleEntries / 2)
+		l.mustApply(fsm.RaiseSemantics{To: store.Semantics})
+		if r := verifyEvents(l.run(oracleEntries / 2).events()); !r.OK || l.violation != "" {
+			t.Errorf("seed %d: %v %s", seed, r.First, l.violation)
 		}
 	}
 }

@@ -20,31 +20,31 @@ const (
 // ViolationsShown is how many violations of each check a report lists. The rest are counted.
 const ViolationsShown = 10
 
-// A doubt is the reason why something cannot be checked. Its value is stable.
-type doubt string
+// A uncheckableReason is the reason why something cannot be checked. Its value is stable.
+type uncheckableReason string
 
 const (
-	oldLevel     doubt = "feature_level"
-	hiddenEvents doubt = "token_scope"
-	missingStart doubt = "missing_history"
-	missingEnd   doubt = "missing_end"
-	superseded   doubt = "configuration_replaced"
-	vagueCursor  doubt = "cursor_ambiguous"
-	onShift      doubt = "shift"
-	dwellCredit  doubt = "return_after_dwell"
-	accountOwner doubt = "account_owner"
+	oldFeatureLevel uncheckableReason = "feature_level"
+	hiddenEvents    uncheckableReason = "token_scope"
+	missingStart    uncheckableReason = "missing_history"
+	missingEnd      uncheckableReason = "missing_end"
+	superseded      uncheckableReason = "configuration_replaced"
+	vagueCursor     uncheckableReason = "cursor_ambiguous"
+	onShift         uncheckableReason = "shift"
+	dwellCredit     uncheckableReason = "return_after_dwell"
+	accountOwner    uncheckableReason = "account_owner"
 )
 
-var doubts = map[doubt]string{
-	oldLevel:     "they were made before feature level 6",
-	hiddenEvents: "the token cannot see every event (use an unscoped auditor or admin token)",
-	missingStart: "they depend on events that are missing from this history",
-	missingEnd:   "the history ends before their command is known to be complete",
-	superseded:   "one command changed the configuration again after them",
-	vagueCursor:  "a change to the ring left more than one valid next turn",
-	onShift:      "a rule required a shift, and events do not say who works it",
-	dwellCredit:  "the team combines on_return next with dwell_seconds",
-	accountOwner: "they went to an account's owner before feature level 9",
+var uncheckableDetails = map[uncheckableReason]string{
+	oldFeatureLevel: "they were made before feature level 6",
+	hiddenEvents:    "the token cannot see every event (use an unscoped auditor or admin token)",
+	missingStart:    "they depend on events that are missing from this history",
+	missingEnd:      "the history ends before their command is known to be complete",
+	superseded:      "one command changed the configuration again after them",
+	vagueCursor:     "a change to the ring left more than one valid next turn",
+	onShift:         "a rule required a shift, and events do not say who works it",
+	dwellCredit:     "the team combines on_return next with dwell_seconds",
+	accountOwner:    "they went to an account's owner before feature level 9",
 }
 
 // A Report is the result of verifying a history. Its JSON names are stable.
@@ -111,8 +111,8 @@ func (r *Report) Check(name string) *Check {
 	return r.Checks[slices.IndexFunc(r.Checks, func(c *Check) bool { return c.Name == name })]
 }
 
-// violate reports that e breaks a guarantee.
-func (v *Verifier) violate(check string, e *Event, format string, args ...any) {
+// addViolation reports that e breaks a guarantee.
+func (v *Verifier) addViolation(check string, e *Event, format string, args ...any) {
 	found := Violation{check, e.ID, e.Type, e.Data.Conversation, fmt.Sprintf(format, args...)}
 	if v.report.Violations++; v.report.First == nil {
 		v.report.First = &found
@@ -123,15 +123,15 @@ func (v *Verifier) violate(check string, e *Event, format string, args ...any) {
 	}
 }
 
-// count records that a check was applied to the current event, or why it could not be.
-func (v *Verifier) count(check string, why doubt) {
+// countCheck records that a check was applied to the current event, or why it could not be.
+func (v *Verifier) countCheck(check string, why uncheckableReason) {
 	if why == "" {
 		v.report.Check(check).Checked++
 		return
 	}
 	v.report.Check(check).NotCheckable++
-	if v.doubt == "" {
-		v.doubt = why
+	if v.firstUncheckable == "" {
+		v.firstUncheckable = why
 	}
 }
 
@@ -143,7 +143,7 @@ func (v *Verifier) Report(whole bool) *Report {
 	r.OK, r.Because, r.LastEvent = r.Violations == 0, []Reason{}, v.last.ID
 	for _, why := range slices.Sorted(maps.Keys(v.unchecked)) {
 		r.NotCheckable += v.unchecked[why]
-		r.Because = append(r.Because, Reason{string(why), doubts[why], v.unchecked[why]})
+		r.Because = append(r.Because, Reason{string(why), uncheckableDetails[why], v.unchecked[why]})
 	}
 	for _, c := range r.Checks {
 		c.First = append([]Violation{}, c.First...)

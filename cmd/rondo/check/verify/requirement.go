@@ -21,8 +21,8 @@ type SkillNeed struct {
 	Level int    `json:"level"`
 }
 
-// text returns the requirement's part of a restriction.
-func (r Requirement) text() string {
+// restrictionText returns the requirement's part of a restriction.
+func (r Requirement) restrictionText() string {
 	var parts []string
 	for _, need := range [...][2]string{{"language=", r.Language}, {"region=", r.Region}, {"skill=", r.Skill}} {
 		if need[1] != "" {
@@ -41,8 +41,8 @@ func (r Requirement) text() string {
 	return strings.Join(parts, ";")
 }
 
-// metBy reports whether an agent, whose configuration must be known, meets the requirement.
-func (r Requirement) metBy(a *agent) bool {
+// isMetBy reports whether an agent, whose configuration must be known, meets the requirement.
+func (r Requirement) isMetBy(a *agent) bool {
 	has := func(list []string, value string) bool { return value == "" || slices.Contains(list, value) }
 	lacks := func(need SkillNeed) bool {
 		return !has(a.config.Skills, need.Skill) || max(a.config.SkillLevels[need.Skill], 1) < need.Level
@@ -51,21 +51,21 @@ func (r Requirement) metBy(a *agent) bool {
 		!slices.ContainsFunc(r.Skills, lacks) && !slices.Contains(r.Not, a.id)
 }
 
-// checkDirect checks the requirements that bind an automatic decision without a turn: all of them
+// checkDirectRequirements checks the requirements that bind an automatic decision without a turn: all of them
 // for an account's owner, and otherwise the exclusions. An assignee keeps a reopened conversation,
 // and a lead ends with its contact's owner, whatever it excludes.
-func checkDirect(v *Verifier, e *Event, c *conversation, a *agent) {
+func checkDirectRequirements(v *Verifier, e *Event, c *conversation, a *agent) {
 	d := e.Data.Decision
 	if d.Kind == "account_owner" {
-		v.count(CheckTurns, checkAccountOwner(v, e))
+		v.countCheck(CheckTurns, checkAccountOwner(v, e))
 	}
 	switch {
 	case a.config != nil && a.config.Suspended && !d.movesRing(): // checkTurn covers the rotation
-		v.violate(CheckTurns, e, "it went to %s, who is suspended", a.id)
-	case d.Kind == "account_owner" && a.config != nil && !c.requires.metBy(a):
-		v.violate(CheckTurns, e, "%s got it as the account's owner, but does not meet %q", a.id, c.requires.text())
+		v.addViolation(CheckTurns, e, "it went to %s, who is suspended", a.id)
+	case d.Kind == "account_owner" && a.config != nil && !c.requires.isMetBy(a):
+		v.addViolation(CheckTurns, e, "%s got it as the account's owner, but does not meet %q", a.id, c.requires.restrictionText())
 	case !slices.Contains(c.requires.Not, a.id), d.Kind == "last_assignee" && d.PreviousAssignee == a.id, d.Kind == "owner" && c.Lead:
-	case (d.Kind == "rule" || slices.Contains(directKinds, d.Kind)) && !chosenByPerson(v, e):
-		v.violate(CheckTurns, e, "it went to %s, whom it excludes", a.id)
+	case (d.Kind == "rule" || slices.Contains(directKinds, d.Kind)) && !isChosenByPerson(v, e):
+		v.addViolation(CheckTurns, e, "it went to %s, whom it excludes", a.id)
 	}
 }

@@ -9,116 +9,116 @@ import (
 // Their first turn goes to the member who has waited longest. All later restrictions share one
 // ring, in which the member with the highest balance is next.
 const (
-	ownRings = 7
-	turnCost = 720720 << 20 // what a turn takes from a balance, and shares out among the candidates
+	maxOwnRings = 7
+	turnCost    = 720720 << 20 // what a turn takes from a balance, and shares out among the candidates
 )
 
-// orders returns the orders in which the ring may reach the members: one for each position of its
+// possibleOrders returns the orders in which the ring may reach the members: one for each position of its
 // cursor that agrees with cursor_before. known is false if the history does not say.
-func (x *turn) orders() (orders [][]seat, known bool) {
+func (x *turnCheck) possibleOrders() (orders [][]ringSlot, known bool) {
 	t, key := x.t, x.key
 	cursorless := key.restriction != "" && t.cursors[key] == nil && x.d.CursorBefore == ""
 	x.shared = cursorless && x.d.movesRing()
-	if t.byRecency() && slices.ContainsFunc(t.ring, func(m *member) bool { return m.born == 0 }) {
+	if t.ordersByRecency() && slices.ContainsFunc(t.ring, func(m *member) bool { return m.createdSeq == 0 }) {
 		return nil, false
 	}
 	if cursorless {
 		if !x.shared {
-			return [][]seat{asListed(x)}, true
+			return [][]ringSlot{slotsInSkipOrder(x)}, true
 		}
-		return waitOrders(x), t.whole
+		return ordersByLastTurn(x), t.ringKnown
 	}
-	positions := t.positions(key)
+	positions := t.cursorPositions(key)
 	for _, from := range positions {
 		if from.agent == x.d.CursorBefore {
-			orders = append(orders, t.seats(key, from, x.strategy == "weighted" && x.d.movesRing()))
+			orders = append(orders, t.slotsAfter(key, from, x.strategy == "weighted" && x.d.movesRing()))
 		}
 	}
 	return orders, positions != nil
 }
 
-// asListed returns the members in the order in which the decision skips them. If everyone is
+// slotsInSkipOrder returns the members in the order in which the decision skips them. If everyone is
 // skipped in a ring without a cursor, any order is right.
-func asListed(x *turn) []seat {
-	place := func(s seat) uint { // those who are not listed come last
+func slotsInSkipOrder(x *turnCheck) []ringSlot {
+	place := func(s ringSlot) uint { // those who are not listed come last
 		return uint(slices.IndexFunc(x.d.Skipped, func(skip Skip) bool { return skip.Agent == s.id }))
 	}
-	return slices.SortedStableFunc(slices.Values(x.t.seats(x.key, position{}, false)), func(a, b seat) int { return cmp.Compare(place(a), place(b)) })
+	return slices.SortedStableFunc(slices.Values(x.t.slotsAfter(x.key, ringPosition{}, false)), func(a, b ringSlot) int { return cmp.Compare(place(a), place(b)) })
 }
 
-// positions returns the positions that a ring may be at, or nil if they are unknown.
-func (t *team) positions(key ringKey) []position {
+// cursorPositions returns the positions that a ring may be at, or nil if they are unknown.
+func (t *team) cursorPositions(key ringKey) []ringPosition {
 	switch c := t.cursors[key]; {
 	case c != nil:
 		return c.positions
-	case t.whole:
-		return []position{{}}
+	case t.ringKnown:
+		return []ringPosition{{}}
 	default:
 		return nil
 	}
 }
 
-func lastAgent(x *turn) string { return x.t.positions(x.key)[0].agent }
+func lastAgent(x *turnCheck) string { return x.t.cursorPositions(x.key)[0].agent }
 
-// loseTurns forgets the state of a team's rings after a turn that could not be followed.
-func (t *team) loseTurns(nowMs int64) {
+// forgetRingState forgets the state of a team's rings after a turn that could not be followed.
+func (t *team) forgetRingState(nowMs int64) {
 	clear(t.cursors)
-	t.whole, t.credits, t.seenMs = false, nil, nowMs
-	for _, m := range t.everyMember() {
-		m.skips, m.whole = 0, false
+	t.ringKnown, t.credits, t.seenMs = false, nil, nowMs
+	for _, m := range t.currentAndFormerMembers() {
+		m.skips, m.fullHistory = 0, false
 	}
 }
 
 // getsOwnRing reports whether the turn's restriction gets a cursor with its first turn.
-func (x *turn) getsOwnRing() bool {
+func (x *turnCheck) getsOwnRing() bool {
 	n := 0
 	for key := range x.t.cursors {
 		if key.inbox == x.key.inbox && key.restriction != "" {
 			n++
 		}
 	}
-	return n < ownRings
+	return n < maxOwnRings
 }
 
-// byBalance reports whether a turn without a cursor is taken in the shared ring.
-func (x *turn) byBalance() bool { return x.strategy == "weighted" || !x.getsOwnRing() }
+// usesSharedRing reports whether a turn without a cursor is taken in the shared ring.
+func (x *turnCheck) usesSharedRing() bool { return x.strategy == "weighted" || !x.getsOwnRing() }
 
-// waitOrders orders the members by their last turn, and those who have had none as the
+// ordersByLastTurn orders the members by their last turn, and those who have had none as the
 // unrestricted ring reaches them. In the shared ring, the balance comes first.
-func waitOrders(x *turn) (orders [][]seat) {
-	main, byBalance, balances := ringKey{inbox: x.key.inbox}, x.byBalance(), x.t.balances[x.key.inbox]
-	for _, from := range x.t.positions(main) {
-		seats := x.t.seats(main, from, false)
-		slices.SortStableFunc(seats, func(a, b seat) int {
+func ordersByLastTurn(x *turnCheck) (orders [][]ringSlot) {
+	main, byBalance, balances := ringKey{inbox: x.key.inbox}, x.usesSharedRing(), x.t.balances[x.key.inbox]
+	for _, from := range x.t.cursorPositions(main) {
+		slots := x.t.slotsAfter(main, from, false)
+		slices.SortStableFunc(slots, func(a, b ringSlot) int {
 			if order := cmp.Compare(balances[b.id], balances[a.id]); byBalance && order != 0 {
 				return order
 			}
 			return a.lastTurn.Compare(b.lastTurn)
 		})
-		orders = append(orders, seats)
+		orders = append(orders, slots)
 	}
 	return orders
 }
 
-// advance moves the ring as the decision did. picks are the recomputed turns that agree with it.
-func (x *turn) advance(picks []pick) {
+// advanceRing moves the ring as the decision did. picks are the recomputed turns that agree with it.
+func (x *turnCheck) advanceRing(picks []pickResult) {
 	t := x.t
 	m := t.members[x.d.recipient()]
 	if m == nil {
 		return
 	}
-	spendAllowances(x, m)
-	if m.dwelt && !x.wentFirst() { // so m has no credit for a return
+	spendDrainAllowances(x, m)
+	if m.dwelt && !x.usedCredit() { // so m has no credit for a return
 		m.dwelt = false
-		t.dropCredits(func(c credit) bool { return c.member == m && c.forReturn() })
+		t.dropCredits(func(c credit) bool { return c.member == m && c.isForReturn() })
 	}
-	p := pick{seat: seat{member: m}}
+	p := pickResult{ringSlot: ringSlot{member: m}}
 	if len(picks) > 0 {
 		p = picks[0]
 		markMissedTurns(x, p)
 	}
-	if len(picks) == 0 || x.why == missingStart {
-		defer resume(x, m) // the turn's effect on balances, credits and skips is unknown
+	if len(picks) == 0 || x.uncheckable == missingStart {
+		defer resumeAfterUncheckedTurn(x, m) // the turn's effect on balances, credits and skips is unknown
 	}
 	var moved []*member
 	for _, taken := range append(p.skipped, p) {
@@ -128,8 +128,8 @@ func (x *turn) advance(picks []pick) {
 		switch {
 		case taken.credit.member == nil:
 			moved = append(moved, taken.member)
-			if settle(x, taken); taken.member != m {
-				taken.raise(x.nowMs, 1)
+			if chargeSharedRingTurn(x, taken); taken.member != m {
+				taken.addToTotal(x.nowMs, 1)
 			}
 		case taken.member == m && x.d.OfferedTo != "":
 			x.c.credit = taken.credit // spent when the agent responds
@@ -137,11 +137,11 @@ func (x *turn) advance(picks []pick) {
 			taken.credit.spend(x.Verifier)
 		}
 	}
-	if len(picks) == 0 && x.wentFirst() {
+	if len(picks) == 0 && x.usedCredit() {
 		return
 	}
-	if t.reorders(x.key) {
-		slices.SortFunc(moved, byCreation)
+	if t.reordersOnTurn(x.key) {
+		slices.SortFunc(moved, compareByCreation)
 		t.ring = append(slices.DeleteFunc(t.ring, func(m *member) bool { return slices.Contains(moved, m) }), moved...)
 	}
 	if p.credit.member == nil {
@@ -149,26 +149,26 @@ func (x *turn) advance(picks []pick) {
 	}
 }
 
-func (x *turn) wentFirst() bool { return x.d.wentFirst() }
+func (x *turnCheck) usedCredit() bool { return x.d.usedCredit() }
 
-// resume continues after a turn of m that was not recomputed.
-func resume(x *turn, m *member) {
-	if x.wentFirst() || x.why != "" {
-		x.t.dropCredits(func(c credit) bool { return c.member == m || x.why != "" })
+// resumeAfterUncheckedTurn continues after a turn of m that was not recomputed.
+func resumeAfterUncheckedTurn(x *turnCheck, m *member) {
+	if x.usedCredit() || x.uncheckable != "" {
+		x.t.dropCredits(func(c credit) bool { return c.member == m || x.uncheckable != "" })
 	}
 	for _, other := range x.t.ring {
 		if other.skips > 0 { // the turn may have used the skip
-			other.skips, other.whole = 0, false
+			other.skips, other.fullHistory = 0, false
 		}
 	}
-	if x.why != "" || x.wentFirst() || x.shared && x.byBalance() {
-		x.t.whole = false
+	if x.uncheckable != "" || x.usedCredit() || x.shared && x.usesSharedRing() {
+		x.t.ringKnown = false
 	}
 }
 
-// settle shares out the cost of a turn in the shared ring among its candidates.
-func settle(x *turn, p pick) {
-	if !x.shared || !x.byBalance() {
+// chargeSharedRingTurn shares out the cost of a turn in the shared ring among its candidates.
+func chargeSharedRingTurn(x *turnCheck, p pickResult) {
+	if !x.shared || !x.usesSharedRing() {
 		return
 	}
 	weight := func(m *member) int64 {
@@ -193,15 +193,15 @@ func settle(x *turn, p pick) {
 }
 
 // moveCursor puts the ring's cursor on m, who took the turn.
-func moveCursor(x *turn, m *member, picks []pick) {
+func moveCursor(x *turnCheck, m *member, picks []pickResult) {
 	t := x.t
 	if t.restricted = t.restricted || x.key.restriction != ""; t.restricted {
 		m.lastTurn = x.lastID
 	}
-	if x.shared && (!t.whole || !x.getsOwnRing()) {
+	if x.shared && (!t.ringKnown || !x.getsOwnRing()) {
 		return
 	}
-	positions := t.anySlot(x.key, m)
+	positions := t.possiblePositions(x.key, m)
 	if x.strategy != "weighted" {
 		positions = positions[:1]
 	} else if len(picks) > 0 {
@@ -211,20 +211,20 @@ func moveCursor(x *turn, m *member, picks []pick) {
 			if p.at = at; x.shared {
 				p.of = m.weight()
 			}
-			positions = addPosition(positions, p.position)
+			positions = addPosition(positions, p.ringPosition)
 		}
 	}
 	t.cursors[x.key] = &cursor{positions}
 }
 
-// spendAllowances counts a turn against m's drain limit. A turn beyond that limit may have replaced
+// spendDrainAllowances counts a turn against m's drain limit. A turn beyond that limit may have replaced
 // one that another team would have given the agent's slot to, and then counts in that team too.
-func spendAllowances(x *turn, m *member) {
-	limits := capacities(x.Verifier, m.agent, x.c)
-	replaces := x.standingOf(m).possible()&drainAllowance != 0 && (limits[0].open != 0 || limits[2].open != 0)
+func spendDrainAllowances(x *turnCheck, m *member) {
+	limits := capacityLimits(x.Verifier, m.agent, x.c)
+	replaces := x.memberEligibility(m).possibleReasons()&skipDrainAllowance != 0 && (limits[0].open != 0 || limits[2].open != 0)
 	for _, other := range m.agent.teams {
 		t := other.team
-		if t.config == nil || other != m && (!replaces || len(t.lines) == 0 && t.queueKnown) {
+		if t.config == nil || other != m && (!replaces || len(t.subqueues) == 0 && t.queueKnown) {
 			continue
 		}
 		if other.drains || t.config.DwellSeconds > 0 { // the end of a dwell time is a return without an event

@@ -35,19 +35,19 @@ func ReadCluster(ctx context.Context, c *client.Client, after string, add func(*
 		}
 		e := &Event{ID: raw.ID, Type: raw.Type}
 		if raw.Gap == nil {
-			if e, err = decode(raw.JSON); err != nil {
+			if e, err = decodeEvent(raw.JSON); err != nil {
 				return fmt.Errorf("event %s: %w", raw.ID, err)
 			}
 		}
 		add(e)
-		if id, _ := ParseID(e.ID); id.Compare(last) >= 0 {
+		if id, _ := ParseEventID(e.ID); id.Compare(last) >= 0 {
 			break
 		}
 	}
 	return nil
 }
 
-func newestDecision(ctx context.Context, c *client.Client) (id ID, found bool, err error) {
+func newestDecision(ctx context.Context, c *client.Client) (id EventID, found bool, err error) {
 	query := url.Values{"sort": {"-id"}, "limit": {"1"}}
 	for {
 		var page struct {
@@ -58,7 +58,7 @@ func newestDecision(ctx context.Context, c *client.Client) (id ID, found bool, e
 			return id, false, fmt.Errorf("find the newest decision: %w", err)
 		}
 		if len(page.Items) > 0 {
-			id, found = ParseID(page.Items[0].ID)
+			id, found = ParseEventID(page.Items[0].ID)
 			return id, found, nil
 		}
 		if page.Next == "" { // an empty page is not always the last one
@@ -113,8 +113,8 @@ func readFile(ctx context.Context, path string, add func(*Event)) error {
 	return nil
 }
 
-// plainText returns the text of a stream that may be compressed with gzip.
-func plainText(in io.Reader) (*bufio.Reader, error) {
+// decompressIfGzip returns the text of a stream that may be compressed with gzip.
+func decompressIfGzip(in io.Reader) (*bufio.Reader, error) {
 	text := bufio.NewReaderSize(in, lineMaxBytes)
 	start, err := text.Peek(2)
 	if err != nil && !errors.Is(err, io.EOF) {
@@ -136,7 +136,7 @@ func plainText(in io.Reader) (*bufio.Reader, error) {
 // Read passes to add the events in a stream with one JSON event per line. The stream may be
 // compressed with gzip, and may have byte order marks and CRLF line endings.
 func Read(ctx context.Context, in io.Reader, add func(*Event)) error {
-	lines, err := plainText(in)
+	lines, err := decompressIfGzip(in)
 	if err != nil {
 		return err
 	}
@@ -150,7 +150,7 @@ func Read(ctx context.Context, in io.Reader, add func(*Event)) error {
 			return fmt.Errorf("line %d: the file is truncated or damaged: %w", n, err)
 		}
 		if line = bytes.TrimSpace(bytes.TrimPrefix(line, []byte("\ufeff"))); len(line) > 0 {
-			e, err := decode(line)
+			e, err := decodeEvent(line)
 			switch {
 			case err != nil && last && bytes.HasPrefix(line, []byte("{")) && !json.Valid(line):
 				return fmt.Errorf("line %d is truncated; if `rondo events copy` is still writing the file, try again", n)
@@ -168,12 +168,12 @@ func Read(ctx context.Context, in io.Reader, add func(*Event)) error {
 	return ctx.Err()
 }
 
-func decode(line []byte) (*Event, error) {
+func decodeEvent(line []byte) (*Event, error) {
 	e := new(Event)
 	if err := json.Unmarshal(line, e); err != nil {
 		return nil, fmt.Errorf("not a JSON event: %w", err)
 	}
-	if _, ok := ParseID(e.ID); e.Type == "" || !ok && !e.isReset() && !strings.HasPrefix(e.Type, "stream.") {
+	if _, ok := ParseEventID(e.ID); e.Type == "" || !ok && !e.isReset() && !strings.HasPrefix(e.Type, "stream.") {
 		return nil, errors.New(`not a Rondo event: it needs a "type", and an "id" such as 1042.0`)
 	}
 	return e, nil

@@ -5,29 +5,29 @@ import (
 	"slices"
 )
 
-// creditLifeMs is how long a return, or a refund whose event gives no expiry, lets a member go first.
-const creditLifeMs = 24 * 3600 * 1000
+// creditLifetimeMs is how long a return, or a refund whose event gives no expiry, lets a member go first.
+const creditLifetimeMs = 24 * 3600 * 1000
 
-// grantLifeMs is how long a turn that a supervisor credited is valid.
-const grantLifeMs = 31 * 24 * 3600 * 1000
+// grantLifetimeMs is how long a turn that a supervisor credited is valid.
+const grantLifetimeMs = 31 * 24 * 3600 * 1000
 
 // An agent is what the events reveal about one agent.
 type agent struct {
-	id      string
-	config  *AgentConfig // nil: unknown
-	born    uint64       // place in the order of creation; 0: unknown, and so may be some of their load
-	status  string       // "": unknown
-	sinceMs int64        // when the status last changed
-	teams   []*member
+	id         string
+	config     *AgentConfig // nil: unknown
+	createdSeq uint64       // place in the order of creation; 0: unknown, and so may be some of their load
+	status     string       // "": unknown
+	sinceMs    int64        // when the status last changed
+	teams      []*member
 
 	untilMs, plannedMs int64 // when a timer ends the presence, and when one starts the planned one
 
 	touched bool // listed in world.touched
 
 	// What occupies the agent.
-	load     map[share]int
+	load     map[loadKey]int
 	offer    *conversation
-	freed    []share // slots that the current command freed
+	freed    []loadKey // slots that the current command freed
 	wrapsUp  bool
 	answered bool // the current command ended the agent's offer
 	missedOffers
@@ -44,11 +44,11 @@ type team struct {
 
 	burst      int   // the smallest drain_burst since the queue was last empty
 	widenedMs  int64 // when the rate window last grew
-	lines      map[lineKey]*line
+	subqueues  map[subqueueKey]*subqueue
 	queueKnown bool // lines hold every queued conversation
 
 	// The state of the rotation.
-	whole      bool // every turn since the team's creation is known
+	ringKnown  bool // every turn since the team's creation is known
 	ring       []*member
 	cursors    map[ringKey]*cursor
 	balances   map[string]map[string]int64 // of the shared rings, by ringKey.inbox and agent
@@ -61,24 +61,24 @@ type team struct {
 // A member is an agent in a team.
 type member struct {
 	*agent
-	team  *team
-	skips int // pending
-	total total
-	whole bool     // everything since the member joined is known
-	given []charge // automatic assignments that count towards the rate limit, oldest first
+	team        *team
+	skips       int // pending
+	total       periodTotal
+	fullHistory bool         // everything since the member joined is known
+	rateCharges []rateCharge // automatic assignments that count towards the rate limit, oldest first
 
-	lastTurn    ID     // of the event of their last turn; see waitOrders
-	refundedSeq uint64 // the last command that returned rate allowance
+	lastTurn    EventID // of the event of their last turn; see ordersByLastTurn
+	refundedSeq uint64  // the last command that returned rate allowance
 
 	// What decides whether the member has returned.
 	present, wasPresent bool // the team's policy admits the agent's status now, and did at some time
 	dwelt               bool // an earlier dwell time may have delayed or prevented a return
 	missedTurn          bool // during this absence
-	draining
+	drainState
 }
 
-// draining is the state of a member who has returned to a queue.
-type draining struct {
+// drainState is the state of a member who has returned to a queue.
+type drainState struct {
 	drains   bool  // returned to a queue that has not been empty since
 	drained  int   // turns since then
 	refillMs int64 // when the drain interval after the last of them ends
@@ -100,12 +100,12 @@ type credit struct {
 	granted   int // numbers the turns of a supervisor's credit from 1; otherwise 0
 }
 
-func (c credit) forReturn() bool { return c.ring == nil && c.granted == 0 }
+func (c credit) isForReturn() bool { return c.ring == nil && c.granted == 0 }
 
 func (v *Verifier) agent(id string) *agent {
 	a := v.agents[id]
 	if a == nil {
-		a = &agent{id: id, load: map[share]int{}}
+		a = &agent{id: id, load: map[loadKey]int{}}
 		v.agents[id] = a
 	}
 	return a
@@ -114,14 +114,14 @@ func (v *Verifier) agent(id string) *agent {
 func (v *Verifier) team(id string) *team {
 	t := v.teams[id]
 	if t == nil {
-		t = &team{id: id, former: map[string]formerMember{}, cursors: map[ringKey]*cursor{}, balances: map[string]map[string]int64{}, lines: map[lineKey]*line{}}
+		t = &team{id: id, former: map[string]formerMember{}, cursors: map[ringKey]*cursor{}, balances: map[string]map[string]int64{}, subqueues: map[subqueueKey]*subqueue{}}
 		v.teams[id] = t
 	}
 	return t
 }
 
-// doubt returns why the team's configuration is unknown, or "".
-func (t *team) doubt() doubt {
+// unknownConfigReason returns why the team's configuration is unknown, or "".
+func (t *team) unknownConfigReason() uncheckableReason {
 	switch {
 	case t.config == nil:
 		return missingStart
@@ -141,7 +141,7 @@ func configureAgent(v *Verifier, a *agent, c *Configuration) {
 	}
 	if c.Created {
 		v.created++
-		a.born, a.status, a.sinceMs = v.created, "unavailable", v.nowMs
+		a.createdSeq, a.status, a.sinceMs = v.created, "unavailable", v.nowMs
 	}
 	if c.Removed { // removal resets the presence without an event, and a restored agent keeps it
 		a.status, a.sinceMs = "unavailable", v.nowMs
@@ -149,7 +149,7 @@ func configureAgent(v *Verifier, a *agent, c *Configuration) {
 	if c.Created || c.Removed {
 		a.missedOffers = missedOffers{missedKnown: true}
 	}
-	review(v, a)
+	updateAttendance(v, a)
 }
 
 func changePresence(v *Verifier, a *agent, status string) {
@@ -157,7 +157,7 @@ func changePresence(v *Verifier, a *agent, status string) {
 		a.missedOffers = missedOffers{missedKnown: a.status != ""}
 		a.status, a.sinceMs = status, v.nowMs
 	}
-	review(v, a)
+	updateAttendance(v, a)
 }
 
 func configureInbox(v *Verifier, id string, c *Configuration) {
@@ -181,11 +181,11 @@ func configureTeam(v *Verifier, t *team, c *Configuration, resorted bool) {
 	}
 	old := *t
 	t.config, t.ring, t.members = c.Team, nil, map[string]*member{}
-	t.whole, t.queueKnown = t.whole || c.Created, t.queueKnown || c.Created
+	t.ringKnown, t.queueKnown = t.ringKnown || c.Created, t.queueKnown || c.Created
 	if old.config == nil {
 		t.seenMs = v.nowMs
 	}
-	if burst := c.Team.Rotation.DrainBurst; len(t.lines) == 0 || t.burst == 0 || burst > 0 && burst < t.burst {
+	if burst := c.Team.Rotation.DrainBurst; len(t.subqueues) == 0 || t.burst == 0 || burst > 0 && burst < t.burst {
 		t.burst = burst
 	}
 	for _, id := range c.Team.Ring {
@@ -201,40 +201,40 @@ func configureTeam(v *Verifier, t *team, c *Configuration, resorted bool) {
 		}
 	}
 	if old.config != nil {
-		carryCursors(&old, t, resorted)
-		changeRate(v, t, &old)
-		restartTotals(v, t, old.config)
+		moveCursorsToNewRing(&old, t, resorted)
+		applyRateChange(v, t, &old)
+		resetTotals(v, t, old.config)
 	}
 	for _, m := range t.ring {
 		m.dwelt = m.dwelt || old.members[m.id] != nil && old.config.DwellSeconds > 0
-		reviewMember(v, m)
+		updateMemberAttendance(v, m)
 	}
 }
 
-func review(v *Verifier, a *agent) {
+func updateAttendance(v *Verifier, a *agent) {
 	for _, m := range a.teams {
-		reviewMember(v, m)
+		updateMemberAttendance(v, m)
 	}
 }
 
-// reviewMember notices that a member has left or returned.
-func reviewMember(v *Verifier, m *member) {
-	v.touch(m.agent)
+// updateMemberAttendance notices that a member has left or returned.
+func updateMemberAttendance(v *Verifier, m *member) {
+	v.markTouched(m.agent)
 	if m.config == nil || m.status == "" {
 		return
 	}
 	t := m.team
-	present := m.config.Onboarded && !m.config.Suspended && absence(m.status, t.config.Rotation.AssignTo) == 0
+	present := m.config.Onboarded && !m.config.Suspended && statusSkipReason(m.status, t.config.Rotation.AssignTo) == 0
 	goesFirst := t.config.Rotation.OnReturn == "next"
 	if m.present && !present || !goesFirst {
-		t.dropCredits(func(c credit) bool { return c.member == m && c.forReturn() })
+		t.dropCredits(func(c credit) bool { return c.member == m && c.isForReturn() })
 		m.dwelt = m.dwelt && !m.present
 	}
 	if present && !m.present {
 		if goesFirst && (m.missedTurn || !v.level10) && m.wasPresent && !m.config.Removed {
-			t.addCredit(credit{m, nil, v.last.Data.Seq, v.nowMs + creditLifeMs, 0})
+			t.addCredit(credit{m, nil, v.last.Data.Seq, v.nowMs + creditLifetimeMs, 0})
 		}
-		m.drains = m.drains || len(t.lines) > 0 || !t.queueKnown
+		m.drains = m.drains || len(t.subqueues) > 0 || !t.queueKnown
 	}
 	m.present, m.wasPresent, m.missedTurn = present, m.wasPresent || present, m.missedTurn && goesFirst && !present
 }
@@ -245,15 +245,15 @@ func (t *team) endDraining() {
 		return
 	}
 	t.burst = t.config.Rotation.DrainBurst
-	for _, m := range t.everyMember() {
+	for _, m := range t.currentAndFormerMembers() {
 		m.drains, m.drained = false, 0
 	}
 }
 
 func (c credit) spend(v *Verifier) {
 	t := c.member.team
-	if v.level10 && c.forReturn() && slices.Contains(t.credits, c) {
-		c.member.raise(v.nowMs, 1)
+	if v.level10 && c.isForReturn() && slices.Contains(t.credits, c) {
+		c.member.addToTotal(v.nowMs, 1)
 	}
 	t.dropCredits(func(other credit) bool { return other == c })
 }
@@ -261,27 +261,27 @@ func (c credit) spend(v *Verifier) {
 func (t *team) addCredit(c credit) {
 	t.credits = append(t.credits, c)
 	slices.SortStableFunc(t.credits, func(a, b credit) int {
-		return cmp.Or(cmp.Compare(a.seq, b.seq), cmp.Compare(a.member.born, b.member.born))
+		return cmp.Or(cmp.Compare(a.seq, b.seq), cmp.Compare(a.member.createdSeq, b.member.createdSeq))
 	})
 }
 
 func (t *team) dropCredits(drop func(credit) bool) { t.credits = slices.DeleteFunc(t.credits, drop) }
 
-// refund gives a member a credit for a turn, and the turn's share of the rate limit.
-func refund(v *Verifier, e *Event) {
+// applyRefund gives a member a credit for a turn, and the turn's share of the rate limit.
+func applyRefund(v *Verifier, e *Event) {
 	d := &e.Data
 	m := v.team(d.Team).members[d.Agent]
 	if m == nil || d.Routing == nil {
 		return
 	}
-	key := ringOf(v, m.team, &conversation{inbox: d.Inbox, Routing: *d.Routing}, d.Routing.Refunded)
+	key := ringKeyFor(v, m.team, &conversation{inbox: d.Inbox, Routing: *d.Routing}, d.Routing.Refunded)
 	m.team.dropCredits(func(c credit) bool { return c.expiresMs <= v.nowMs })
-	expiresMs := v.nowMs + creditLifeMs
+	expiresMs := v.nowMs + creditLifetimeMs
 	if !d.Until.IsZero() {
 		expiresMs = d.Until.UnixMilli()
 	}
 	m.team.addCredit(credit{m, &key, d.Seq, expiresMs, 0})
-	m.uncharge(d.Refunds, d.Routing.ChargedMs)
+	m.refundRateCharge(d.Refunds, d.Routing.ChargedMs)
 	m.refundedSeq = d.Seq
-	v.touch(m.agent)
+	v.markTouched(m.agent)
 }

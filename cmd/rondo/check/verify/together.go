@@ -5,8 +5,8 @@ import "slices"
 // From feature level 7, a conversation does not return to the agent it was taken from if a colleague
 // who can take it comes back at the same instant.
 
-// A comeback is a presence change that a timer made.
-type comeback struct {
+// A timedPresenceChange is a presence change that a timer made.
+type timedPresenceChange struct {
 	seq   uint64
 	dueMs int64
 }
@@ -18,9 +18,9 @@ type earlyReturn struct {
 	dueMs        int64
 }
 
-// followTimers notes when an agent's presence is due to change, and checks the returns of the instant
+// trackPresenceTimers notes when an agent's presence is due to change, and checks the returns of the instant
 // at which it does.
-func followTimers(v *Verifier, e *Event, a *agent) {
+func trackPresenceTimers(v *Verifier, e *Event, a *agent) {
 	d := &e.Data
 	if e.Type == "agent.presence_planned" {
 		a.plannedMs = d.From.UnixMilli()
@@ -33,23 +33,23 @@ func followTimers(v *Verifier, e *Event, a *agent) {
 	if a.untilMs = max(d.Until.UnixMilli(), 0); d.Actor != "system:timer" || dueMs <= 0 || dueMs > v.nowMs {
 		return
 	}
-	v.comeback = comeback{d.Seq, dueMs}
+	v.comeback = timedPresenceChange{d.Seq, dueMs}
 	v.returns = slices.DeleteFunc(v.returns, func(r earlyReturn) bool {
 		t := v.team(r.conversation.team)
 		m := t.members[a.id]
-		if r.dueMs != dueMs || t.doubt() != "" || m == nil || m.skips > 0 || a.id == r.conversation.avoid {
+		if r.dueMs != dueMs || t.unknownConfigReason() != "" || m == nil || m.skips > 0 || a.id == r.conversation.avoid {
 			return r.dueMs != dueMs
 		}
-		free := v.standing(m, &r.conversation).possible() == 0
+		free := v.eligibilityOf(m, &r.conversation).possibleReasons() == 0
 		if free {
-			v.violate(CheckReturn, r.event, "it went back to %s, although %s came back at the same instant", r.conversation.avoid, a.id)
+			v.addViolation(CheckReturn, r.event, "it went back to %s, although %s came back at the same instant", r.conversation.avoid, a.id)
 		}
 		return free
 	})
 }
 
-// watchReturn notes a turn that gives c back to an agent at their comeback.
-func watchReturn(v *Verifier, e *Event, c *conversation) {
+// trackEarlyReturn notes a turn that gives c back to an agent at their comeback.
+func trackEarlyReturn(v *Verifier, e *Event, c *conversation) {
 	if v.level7 && e.Data.Seq == v.comeback.seq && e.Data.Decision.recipient() == c.avoid {
 		v.returns = append(v.returns, earlyReturn{e, *c, v.comeback.dueMs})
 	}

@@ -5,45 +5,45 @@ import "slices"
 // Under fewest_given, the eligible member with the lowest level is next. A level counts a member's
 // assignments and skipped turns in the period, and is at most max_catch_up below the team's highest.
 
-// A total is a member's level in the period that starts at fromMs.
-type total struct {
+// A periodTotal is a member's level in the period that starts at fromMs.
+type periodTotal struct {
 	fromMs int64
 	level  int
 }
 
-// levels returns every member's total in the period that contains ms.
-func levels(t *team, ms int64) map[*member]total {
+// periodTotals returns every member's total in the period that contains ms.
+func periodTotals(t *team, ms int64) map[*member]periodTotal {
 	fromMs, highest := t.config.periodStart(t.config.Rotation.Period, ms), 0
-	totals := map[*member]total{}
+	totals := map[*member]periodTotal{}
 	for _, m := range t.ring {
 		if m.total.fromMs == fromMs {
 			totals[m], highest = m.total, max(highest, m.total.level)
 		}
 	}
 	for _, m := range t.ring {
-		totals[m] = total{fromMs, max(totals[m].level, highest-t.config.Rotation.MaxCatchUp)}
+		totals[m] = periodTotal{fromMs, max(totals[m].level, highest-t.config.Rotation.MaxCatchUp)}
 	}
 	return totals
 }
 
-// raise adds n to m's level, if the team keeps totals.
-func (m *member) raise(ms int64, n int) {
+// addToTotal adds n to m's level, if the team keeps totals.
+func (m *member) addToTotal(ms int64, n int) {
 	if m.team.config.Rotation.Strategy == "fewest_given" {
-		m.total = levels(m.team, ms)[m]
+		m.total = periodTotals(m.team, ms)[m]
 		m.total.level += n
 	}
 }
 
-// countTotal follows a decision about c in its assignee's total.
-func countTotal(v *Verifier, d *Decision, c *conversation) {
+// countDecisionInTotal follows a decision about c in its assignee's total.
+func countDecisionInTotal(v *Verifier, d *Decision, c *conversation) {
 	t := v.team(c.team)
 	if d.OfferedTo != "" {
-		c.onCredit = d.wentFirst()
+		c.onCredit = d.usedCredit()
 	}
 	if d.Assignee == "" || d.Assignee == d.PreviousAssignee {
 		return
 	}
-	if t.doubt() != "" {
+	if t.unknownConfigReason() != "" {
 		t.uncountedMs = v.nowMs
 		return
 	}
@@ -52,45 +52,45 @@ func countTotal(v *Verifier, d *Decision, c *conversation) {
 	case m == nil, d.Kind == "bot", d.Kind == "undo", slices.Contains(d.Notes, "not_in_total"):
 	case !r.CountOwned && slices.Contains([]string{"owner", "account_owner", "last_assignee"}, d.Kind):
 	case !r.CountManual && slices.Contains([]string{"manual", "claim", "transfer"}, d.Kind):
-	case d.wentFirst(), d.Kind == "offer" && c.onCredit:
-		m.raise(v.nowMs, 0)
+	case d.usedCredit(), d.Kind == "offer" && c.onCredit:
+		m.addToTotal(v.nowMs, 0)
 	default:
-		m.raise(v.nowMs, 1)
+		m.addToTotal(v.nowMs, 1)
 	}
 }
 
-// restartTotals clears the totals of a team that has selected fewest_given, or another period or time zone.
-func restartTotals(v *Verifier, t *team, old *TeamConfig) {
+// resetTotals clears the totals of a team that has selected fewest_given, or another period or time zone.
+func resetTotals(v *Verifier, t *team, old *TeamConfig) {
 	now := t.config
 	if v.level10 && (old.Rotation.Strategy != now.Rotation.Strategy || old.Rotation.Period != now.Rotation.Period || old.TimeZone != now.TimeZone) {
-		for _, m := range t.everyMember() {
-			m.total = total{}
+		for _, m := range t.currentAndFormerMembers() {
+			m.total = periodTotal{}
 		}
 	}
 }
 
-// totalsFor returns the totals that a turn goes by, or nil under another strategy.
-func totalsFor(x *turn) map[*member]total {
+// totalsForTurn returns the totals that a turn goes by, or nil under another strategy.
+func totalsForTurn(x *turnCheck) map[*member]periodTotal {
 	if x.strategy != "fewest_given" {
 		return nil
 	}
-	return levels(x.t, x.nowMs)
+	return periodTotals(x.t, x.nowMs)
 }
 
-// creditTurns follows a supervisor's credit of turns, or its cancellation.
-func creditTurns(v *Verifier, e *Event) {
+// applyTurnCredit follows a supervisor's credit of turns, or its cancellation.
+func applyTurnCredit(v *Verifier, e *Event) {
 	m := v.team(e.Data.Team).members[e.Data.Agent]
 	switch {
 	case m == nil:
 	case e.Type == "turn.credited":
-		m.team.grant(credit{member: m, seq: e.Data.Seq, expiresMs: v.nowMs + grantLifeMs}, e.Data.Turns)
+		m.team.grantCredits(credit{member: m, seq: e.Data.Seq, expiresMs: v.nowMs + grantLifetimeMs}, e.Data.Turns)
 	default:
 		m.team.dropCredits(func(c credit) bool { return c.member == m && c.granted > 0 })
 	}
 }
 
-// grant adds one copy of c for each turn, and returns the first.
-func (t *team) grant(c credit, turns int) credit {
+// grantCredits adds one copy of c for each turn, and returns the first.
+func (t *team) grantCredits(c credit, turns int) credit {
 	for c.granted = 1; c.granted <= turns; c.granted++ {
 		t.addCredit(c)
 	}

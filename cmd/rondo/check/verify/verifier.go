@@ -27,34 +27,34 @@ const timerSlackMs = 1000
 
 // A Verifier checks one history, event by event. It is not safe for concurrent use.
 type Verifier struct {
-	report    Report
-	unchecked map[doubt]int // decisions, by reason
-	doubt     doubt         // the first reason why the current decision is not checkable
+	report           Report
+	unchecked        map[uncheckableReason]int // decisions, by reason
+	firstUncheckable uncheckableReason         // the first reason why the current decision is not checkable
 
 	last     Event // the newest event that was in order
 	previous Event // the one before last
-	lastID   ID
+	lastID   EventID
 	number   uint64 // of the newest numbered event; 0: the next number is unknown
 
 	// The feature levels whose guarantees are known to apply. A gap does not discard them.
 	level7  bool
 	level10 bool // queue order also binds reserved conversations and assignments without a turn
 
-	world
+	clusterState
 	nowMs int64
 	// Timers due at or before firedMs have fired. markMs is the next value of firedMs.
 	firedMs, markMs int64
 }
 
-// A world is the state of the cluster as far as the events reveal it. A gap discards it.
-type world struct {
+// A clusterState is the state of the cluster as far as the events reveal it. A gap discards it.
+type clusterState struct {
 	complete bool   // the events go back to the creation of the cluster, or to a baseline
 	level9   bool   // they go back to its creation, at feature level 9 or higher
 	created  uint64 // the highest agent.born
 
 	// The progress through a baseline.
-	adopting bool
-	listed   []*agent // in order of creation; nil once their loads are known
+	loadingBaseline bool
+	listed          []*agent // in order of creation; nil once their loads are known
 
 	agents        map[string]*agent
 	teams         map[string]*team
@@ -62,27 +62,27 @@ type world struct {
 	groups        map[string]map[string]bool // members; nil if unknown
 	conversations map[string]*conversation   // those that are not closed
 
-	owners    map[owned]string    // "": it has had an owner, and has none that counts now
-	newOwners map[string]newOwner // by contact
+	owners    map[ownedResource]string // "": it has had an owner, and has none that counts now
+	newOwners map[string]newOwner      // by contact
 
 	// What later events must settle.
 	touched    []*agent // whose eligibility the current command may have changed
-	overtakers []overtaking
+	overtakers []queueOvertake
 	idle       []idleSlot
-	comeback   comeback // the newest
+	comeback   timedPresenceChange // the newest
 	returns    []earlyReturn
 	pause      duePause
 }
 
 // New returns a verifier for a history that may start anywhere.
 func New() *Verifier {
-	return &Verifier{report: Report{Checks: newChecks()}, unchecked: map[doubt]int{}, world: newWorld()}
+	return &Verifier{report: Report{Checks: newChecks()}, unchecked: map[uncheckableReason]int{}, clusterState: newClusterState()}
 }
 
-func newWorld() world {
-	return world{agents: map[string]*agent{}, teams: map[string]*team{}, inboxes: map[string]*inbox{},
+func newClusterState() clusterState {
+	return clusterState{agents: map[string]*agent{}, teams: map[string]*team{}, inboxes: map[string]*inbox{},
 		groups: map[string]map[string]bool{}, conversations: map[string]*conversation{},
-		owners: map[owned]string{}, newOwners: map[string]newOwner{}}
+		owners: map[ownedResource]string{}, newOwners: map[string]newOwner{}}
 }
 
 // isReset reports whether e is the cluster's notice that retention deleted events.
@@ -91,7 +91,7 @@ func (e *Event) isReset() bool { return e.Type == "reset" || e.Type == "stream.r
 // Add checks the next event.
 func (v *Verifier) Add(e *Event) {
 	if e.isReset() {
-		v.forget()
+		v.resetState()
 		v.number = 0
 		return
 	}
@@ -99,69 +99,69 @@ func (v *Verifier) Add(e *Event) {
 		return
 	}
 	v.report.Events++
-	v.doubt = ""
+	v.firstUncheckable = ""
 	switch {
-	case !v.inOrder(e):
-		v.doubt = missingStart
+	case !v.checkEventOrder(e):
+		v.firstUncheckable = missingStart
 	case e.Data.Number == 0:
-		v.forget()
+		v.resetState()
 	default:
-		v.complete = v.complete || e.Data.Number == 1 && v.unchecked[oldLevel] == 0 && e.Type != "cluster.upgraded"
+		v.complete = v.complete || e.Data.Number == 1 && v.unchecked[oldFeatureLevel] == 0 && e.Type != "cluster.upgraded"
 		v.level7 = v.level7 || e.Data.FoundedAt >= 7
 		v.level9 = v.level9 || e.Data.FoundedAt >= 9
-		v.level10 = v.level10 || max(e.Data.FoundedAt, e.Data.FeatureLevel) >= 10 || e.reserves() && e.Data.Routing.QueuedAt != 0
-		apply(v, e)
+		v.level10 = v.level10 || max(e.Data.FoundedAt, e.Data.FeatureLevel) >= 10 || e.reservesForAgent() && e.Data.Routing.QueuedAt != 0
+		applyEvent(v, e)
 	}
 	switch {
 	case e.Data.Decision == nil:
 	case e.Data.Number == 0 && e.Data.Routing != nil:
 		v.unchecked[hiddenEvents]++
 	case e.Data.Routing == nil:
-		v.unchecked[oldLevel]++
-	case v.doubt != "":
-		v.unchecked[v.doubt]++
+		v.unchecked[oldFeatureLevel]++
+	case v.firstUncheckable != "":
+		v.unchecked[v.firstUncheckable]++
 	default:
 		v.report.Checked++
 	}
 }
 
-// forget discards what earlier events revealed, because later ones are missing.
-func (v *Verifier) forget() {
+// resetState discards what earlier events revealed, because later ones are missing.
+func (v *Verifier) resetState() {
 	endCommand(v, false)
-	v.complete, v.level9, v.adopting, v.listed = false, false, false, nil
+	v.complete, v.level9, v.loadingBaseline, v.listed = false, false, false, nil
 	if len(v.agents)+len(v.teams)+len(v.inboxes)+len(v.groups)+len(v.conversations)+len(v.newOwners)+len(v.owners) > 0 {
-		v.world = newWorld()
+		v.clusterState = newClusterState()
 	}
 }
 
-// inOrder checks e's place in the history, and advances the clock. It returns false if e must be
+// checkEventOrder checks e's place in the history, and advances the clock. It returns false if e must be
 // ignored because it does not follow the previous event.
-func (v *Verifier) inOrder(e *Event) bool {
-	id, valid := ParseID(e.ID)
+func (v *Verifier) checkEventOrder(e *Event) bool {
+	id, valid := ParseEventID(e.ID)
 	number := e.Data.Number
 	switch order := id.Compare(v.lastID); {
 	case !valid:
-		v.violate(CheckOrder, e, "the id is not of the form INDEX.N")
+		v.addViolation(CheckOrder, e, "the id is not of the form INDEX.N")
 		return false
 	case order == 0:
-		v.violate(CheckOrder, e, "the event appears twice")
+		v.addViolation(CheckOrder, e, "the event appears twice")
 		return false
 	case order < 0:
-		v.violate(CheckOrder, e, "it follows event %s, which is later", v.last.ID)
+		v.addViolation(CheckOrder, e, "it follows event %s, which is later", v.last.ID)
 		return false
 	case number != 0 && v.number != 0 && number != v.number+1:
-		v.violate(CheckOrder, e, "its number is %d, but event %s had number %d: events are missing or were added", number, v.last.ID, v.number)
-		v.forget()
+		v.addViolation(CheckOrder, e, "its number is %d, but event %s had number %d: events are missing or were added", number, v.last.ID, v.number)
+		v.resetState()
 	case e.Time.Before(v.last.Time) || e.Data.Seq < v.last.Data.Seq:
-		v.violate(CheckOrder, e, "its time or seq is earlier than that of event %s", v.last.ID)
+		v.addViolation(CheckOrder, e, "its time or seq is earlier than that of event %s", v.last.ID)
 	}
 	if number == 0 {
-		v.count(CheckOrder, oldLevel) // a gap would go unnoticed
+		v.countCheck(CheckOrder, oldFeatureLevel) // a gap would go unnoticed
 	} else {
-		v.count(CheckOrder, "")
+		v.countCheck(CheckOrder, "")
 	}
 	if e.Data.Seq != v.last.Data.Seq {
-		checkPauseMade(v)
+		checkDuePauseApplied(v)
 		endCommand(v, true)
 	}
 	v.previous = v.last
@@ -172,22 +172,22 @@ func (v *Verifier) inOrder(e *Event) bool {
 	return true
 }
 
-// apply checks e and updates the world.
-func apply(v *Verifier, e *Event) {
+// applyEvent checks e and updates the world.
+func applyEvent(v *Verifier, e *Event) {
 	d := &e.Data
-	watchOwners(v, e)
-	followOwnership(v, e)
+	trackNewOwners(v, e)
+	trackOwnership(v, e)
 	switch e.Type {
 	case "agent.changed", "agent.removed":
 		configureAgent(v, v.agent(d.Agent), d.Configuration)
 	case "agent.presence_changed":
 		checkPause(v, e, v.agent(d.Agent))
 		changePresence(v, v.agent(d.Agent), d.Status)
-		followTimers(v, e, v.agent(d.Agent))
+		trackPresenceTimers(v, e, v.agent(d.Agent))
 	case "agent.presence_planned":
-		followTimers(v, e, v.agent(d.Agent))
+		trackPresenceTimers(v, e, v.agent(d.Agent))
 	case "routing.baseline":
-		adopt(v, d.Baseline)
+		loadBaseline(v, d.Baseline)
 	case "team.changed", "team.removed", "rotation.resorted":
 		configureTeam(v, v.team(d.Team), d.Configuration, e.Type == "rotation.resorted")
 	case "inbox.changed":
@@ -201,25 +201,25 @@ func apply(v *Verifier, e *Event) {
 			m.skips = 0
 		}
 	case "turn.credited", "turn.credit_cancelled":
-		creditTurns(v, e)
+		applyTurnCredit(v, e)
 	case "agent.wrap_up_started", "agent.wrap_up_ended":
 		v.agent(d.Agent).wrapsUp = e.Type == "agent.wrap_up_started"
-		v.touch(v.agent(d.Agent))
+		v.markTouched(v.agent(d.Agent))
 	case "conversation.escalated": // one that finds nobody else has no decision, but has tried the holder
 		if c := v.conversations[d.Conversation]; c != nil && d.Outcome == "nobody_else" && !slices.Contains(c.tried, d.Agent) {
 			c.tried = append(c.tried, d.Agent)
 		}
 	case "turn.refunded":
-		refund(v, e)
+		applyRefund(v, e)
 	case "queue.waiting": // the queue held nothing but the conversation that was just queued
 		v.team(d.Team).queueKnown = true
 	case "offer.accepted", "offer.declined", "offer.timed_out", "offer.withdrawn":
 		endOffer(v, e)
 	default:
 		if d.Routing != nil {
-			route(v, e)
+			applyRoutingEvent(v, e)
 		}
 	}
 }
 
-func orNobody(agent string) string { return cmp.Or(agent, "nobody") }
+func agentOrNobody(agent string) string { return cmp.Or(agent, "nobody") }
