@@ -162,15 +162,15 @@ func (c *chaosRun) bootstrapCluster(ctx context.Context) error {
 	}
 	op := clusterOperator{c.testbed, &c.leaders}
 	if slices.Contains(c.nemeses, nemesis.Delay) { // a run is too short for a leader to truncate its log
-		if err := testbed.BootstrapFromSnapshot(c.testbed, func() (string, error) { return op.saveSnapshot(ctx, c.dir) }); err != nil {
+		if err := c.testbed.BootstrapFromSnapshot(func() (string, error) { return op.saveSnapshot(ctx, c.dir) }); err != nil {
 			return err
 		}
 	}
 	if slices.Contains(c.nemeses, nemesis.Binary) {
-		if err := errors.Join(testbed.RestartWithBinary(c.testbed, c.older, all...), setUp(ctx, c.testbed.URL(0), &c.config), op.awaitMembers(ctx)); err != nil {
+		if err := errors.Join(c.testbed.RestartWithBinary(c.older, all...), setUp(ctx, c.testbed.URL(0), &c.config), op.awaitMembers(ctx)); err != nil {
 			return err
 		}
-		return errors.Join(testbed.RestartWithBinary(c.testbed, c.binary, all...), op.awaitMembers(ctx))
+		return errors.Join(c.testbed.RestartWithBinary(c.binary, all...), op.awaitMembers(ctx))
 	}
 	c.testbed.Start(all...)
 	if err := setUp(ctx, c.testbed.URL(0), &c.config); err != nil {

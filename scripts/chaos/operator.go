@@ -53,7 +53,7 @@ func (o clusterOperator) CheckVoter(ctx context.Context, at int) error {
 }
 
 func (o clusterOperator) Add(ctx context.Context, at int) error {
-	return o.sendViaOtherVoters(ctx, at, http.MethodPost, "/v1/cluster/nodes", fmt.Sprintf(`{"id":%q,"address":%q}`, o.testbed.ID(at), testbed.ClusterAddress(o.testbed, at)))
+	return o.sendViaOtherVoters(ctx, at, http.MethodPost, "/v1/cluster/nodes", fmt.Sprintf(`{"id":%q,"address":%q}`, o.testbed.ID(at), o.testbed.ClusterAddress(at)))
 }
 
 func (o clusterOperator) Remove(ctx context.Context, at int) error {

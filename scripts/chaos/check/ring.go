@@ -214,14 +214,14 @@ func (t *teamModel) ringKey(inbox string) string {
 // with their reasons. An excluded agent gets the turn only if no other member is available.
 func (m *rotationModel) nextAgent(t *teamModel, r *history.Record) (string, []history.SkippedAgent) {
 	if d := m.conversations[r.Conversation]; d != nil && d.excluded != "" {
-		if id, skipped := nextAgentExcluding(m, t, r.Inbox, d.excluded); id != "" {
+		if id, skipped := m.nextAgentExcluding(t, r.Inbox, d.excluded); id != "" {
 			return id, skipped
 		}
 	}
-	return nextAgentExcluding(m, t, r.Inbox, "")
+	return m.nextAgentExcluding(t, r.Inbox, "")
 }
 
-func nextAgentExcluding(m *rotationModel, t *teamModel, inbox, excluded string) (string, []history.SkippedAgent) {
+func (m *rotationModel) nextAgentExcluding(t *teamModel, inbox, excluded string) (string, []history.SkippedAgent) {
 	start := slices.Index(t.Members, t.last[t.ringKey(inbox)]) + 1
 	var skipped []history.SkippedAgent
 	for i := range t.Members {

@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/rondohq/rondo/scripts/chaos/links"
-	"github.com/rondohq/rondo/scripts/chaos/testbed"
 )
 
 // beyondTimeout is a delay that exceeds the 10 s timeout of a Raft RPC, so the sender retries.
@@ -28,9 +27,9 @@ func (s delayFaults) stallConnections() *fault {
 	}
 	f := &fault{description: "delayed connections and votes", duration: beyondTimeout + time.Second}
 	w := &stallPolicy{faultGenerator: s.faultGenerator, drawn: map[links.Flow]time.Time{}, nextElection: time.Now().Add(time.Second)}
-	f.inject = func() error { return testbed.StallConnections(s.Testbed, w.stall) }
+	f.inject = func() error { return s.Testbed.StallConnections(w.stall) }
 	f.heal = func() error {
-		err := testbed.StallConnections(s.Testbed, nil)
+		err := s.Testbed.StallConnections(nil)
 		f.record.Missed, f.record.Outcome = w.stalls == 0, fmt.Sprintf("%d stalls, %d of them on vote messages", w.stalls, w.votes)
 		return err
 	}
@@ -45,8 +44,8 @@ func (s delayFaults) delaySnapshot(replica int) *fault {
 	held := make(chan time.Time, 1)
 	copies := 0
 	f.inject = func() error {
-		return testbed.StallConnections(s.Testbed, func(_ int, flow links.Flow, payload []byte) time.Duration {
-			if flow.To.String() != testbed.ClusterAddress(s.Testbed, replica) || !bytes.Contains(payload, snapshotRequest) {
+		return s.Testbed.StallConnections(func(_ int, flow links.Flow, payload []byte) time.Duration {
+			if flow.To.String() != s.Testbed.ClusterAddress(replica) || !bytes.Contains(payload, snapshotRequest) {
 				return 0
 			}
 			if copies++; copies > 1 {
@@ -61,7 +60,7 @@ func (s delayFaults) delaySnapshot(replica int) *fault {
 			if len(held) > 0 {
 				sleep(s.ctx, time.Until((<-held).Add(beyondTimeout)))
 			}
-			err := testbed.StallConnections(s.Testbed, nil)
+			err := s.Testbed.StallConnections(nil)
 			f.record.Missed, f.record.Outcome = copies == 0, fmt.Sprintf("the snapshot was sent %d times", copies)
 			return err
 		})

@@ -175,8 +175,8 @@ func (s nodeFaults) skewClock() *fault {
 	}
 	return &fault{
 		description: fmt.Sprintf("clock of %s %s %s", who, by.Abs(), how), nodes: nodes, duration: s.randomDuration(20 * time.Second),
-		inject: func() error { return testbed.SkewClock(s.Testbed, nodes[0], by) },
-		heal:   func() error { return testbed.SkewClock(s.Testbed, nodes[0], 0) },
+		inject: func() error { return s.Testbed.SkewClock(nodes[0], by) },
+		heal:   func() error { return s.Testbed.SkewClock(nodes[0], 0) },
 	}
 }
 
@@ -185,8 +185,8 @@ func (s nodeFaults) downgradeBinary() *fault {
 	who, nodes := s.pickOneNode()
 	return &fault{
 		description: "downgrade " + who, nodes: nodes, duration: s.randomDuration(20 * time.Second),
-		inject: func() error { return testbed.RestartWithBinary(s.Testbed, s.Older, nodes...) },
-		heal:   func() error { return testbed.RestartWithBinary(s.Testbed, s.Newer, nodes...) },
+		inject: func() error { return s.Testbed.RestartWithBinary(s.Older, nodes...) },
+		heal:   func() error { return s.Testbed.RestartWithBinary(s.Newer, nodes...) },
 	}
 }
 

@@ -23,7 +23,7 @@ type damagedNode struct {
 
 func (c *damagedNode) node(b *testbed.Testbed) (at int, ok bool) { return c.at, b.ID(c.at) == c.id }
 
-func (c *damagedNode) hasExited(b *testbed.Testbed) bool { return testbed.ExitCount(b, c.at) > c.exits }
+func (c *damagedNode) hasExited(b *testbed.Testbed) bool { return b.ExitCount(c.at) > c.exits }
 
 // pickNodeToDamage picks the node that may lose its data. Invariant: at most one node is damaged, and no
 // other node loses data while that node is a member.
@@ -46,7 +46,7 @@ func (s dataDirFaults) damage() *fault {
 	f := &fault{description: "kill and damage " + who, nodes: []int{at}, duration: randomBetween(s.random, 200*time.Millisecond, time.Second)}
 	stop := func() error { return s.Testbed.Kill(at) }
 	if s.random.IntN(3) == 0 {
-		f.description, stop = "stop and damage "+who, func() error { return testbed.Stop(s.Testbed, at) }
+		f.description, stop = "stop and damage "+who, func() error { return s.Testbed.Stop(at) }
 	}
 	targets := []string{damage.Log, damage.WAL, damage.LastRecord, damage.Snapshot, damage.Meta}
 	s.random.Shuffle(len(targets), func(i, j int) { targets[i], targets[j] = targets[j], targets[i] })
@@ -87,13 +87,13 @@ func (s dataDirFaults) damageLastCopy(who string, at int) *fault {
 func (s dataDirFaults) corrupt(f *fault, at int, targets []string) func() error {
 	return func() error {
 		if _, ok := s.damaged.node(s.Testbed); !ok {
-			*s.damaged = damagedNode{at: at, id: s.Testbed.ID(at), exits: testbed.ExitCount(s.Testbed, at)}
+			*s.damaged = damagedNode{at: at, id: s.Testbed.ID(at), exits: s.Testbed.ExitCount(at)}
 		}
 		if s.damaged.log {
 			targets = slices.DeleteFunc(targets, func(file string) bool { return file == damage.Log })
 		}
 		f.record.Damaged = s.Testbed.ID(at)
-		return testbed.ModifyDataOffline(s.Testbed, at, func(data string) error {
+		return s.Testbed.ModifyDataOffline(at, func(data string) error {
 			file, what, err := damage.CorruptFirstExisting(data, targets, s.random)
 			if errors.Is(err, fs.ErrNotExist) { // raft.db is its only file, and is damaged already
 				f.record.Missed = true
@@ -109,8 +109,8 @@ func (s dataDirFaults) corrupt(f *fault, at int, targets []string) func() error 
 // restart starts a node, and waits until it has caught up. If the node stops instead, it
 // is replaced.
 func (s dataDirFaults) restart(f *fault, at int) error {
-	before := testbed.ExitCount(s.Testbed, at)
-	stopped := func() bool { return testbed.ExitCount(s.Testbed, at) > before }
+	before := s.Testbed.ExitCount(at)
+	stopped := func() bool { return s.Testbed.ExitCount(at) > before }
 	s.Testbed.Start(at)
 	err := s.retryStep("catch up or stop", func(ctx context.Context, at int) error {
 		if stopped() {
@@ -147,7 +147,7 @@ func (s dataDirFaults) rollBack() *fault {
 	f := &fault{description: "roll back " + who, nodes: []int{at}, duration: randomBetween(s.random, time.Second, 2*time.Second)}
 	var putBack func() error
 	f.inject = func() (err error) {
-		if putBack, err = testbed.SaveDataDir(s.Testbed, at); err != nil {
+		if putBack, err = s.Testbed.SaveDataDir(at); err != nil {
 			return err
 		}
 		f.record.Damaged = s.Testbed.ID(at)

@@ -4,8 +4,6 @@ import (
 	"context"
 	"fmt"
 	"time"
-
-	"github.com/rondohq/rondo/scripts/chaos/testbed"
 )
 
 const (
@@ -94,7 +92,7 @@ func (s membershipFaults) awaitCatchUp(at int) func() error {
 // add starts an empty node on a machine whose node is not a member.
 func (s membershipFaults) add(at int) func() error {
 	return func() error {
-		if err := testbed.Wipe(s.Testbed, at); err != nil {
+		if err := s.Testbed.Wipe(at); err != nil {
 			return err
 		}
 		s.Testbed.Start(at)

@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/rondohq/rondo/scripts/chaos/lossyfs"
-	"github.com/rondohq/rondo/scripts/chaos/testbed"
 )
 
 // syncFaults generates faults that delay a single fsync.
@@ -53,7 +52,7 @@ func (s syncFaults) slowFirstSync(f *fault, slow lossyfs.Faults, nodes []int) er
 	var errs []error
 	begun := func() (n int) {
 		for _, at := range nodes {
-			counts, err := testbed.DiskCounts(s.Testbed, at)
+			counts, err := s.Testbed.DiskCounts(at)
 			n, errs = n+counts.SlowSyncs, append(errs, err)
 		}
 		return n

@@ -69,12 +69,12 @@ func New(o Options) (*Testbed, error) {
 	if o.Spare {
 		machines++
 	}
-	if err := buildNetwork(b, machines, o); err != nil {
+	if err := b.buildNetwork(machines, o); err != nil {
 		return nil, errors.Join(fmt.Errorf("build the network: %w", err), b.Close())
 	}
 	var voters, join []string
 	for at := range o.Nodes {
-		voters = append(voters, MachineName(at)+"="+ClusterAddress(b, at))
+		voters = append(voters, MachineName(at)+"="+b.ClusterAddress(at))
 		join = append(join, b.network.address(at)+":4602")
 	}
 	for at := range machines {
@@ -129,7 +129,7 @@ func (b *Testbed) Kill(nodes ...int) error {
 }
 
 // RestartWithBinary kills nodes and restarts them with binary, which later restarts also use.
-func RestartWithBinary(b *Testbed, binary string, nodes ...int) error {
+func (b *Testbed) RestartWithBinary(binary string, nodes ...int) error {
 	if err := b.Kill(nodes...); err != nil {
 		return err
 	}

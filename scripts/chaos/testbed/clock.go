@@ -95,7 +95,7 @@ func replaceFile(path string, content []byte) error {
 
 // SkewClock sets the offset of a node's wall clock to d, which may be negative. The offset
 // survives restarts. It affects only a binary built with WriteClockOverlay.
-func SkewClock(b *Testbed, at int, d time.Duration) error { return writeClock(b.nodes[at].clock, d) }
+func (b *Testbed) SkewClock(at int, d time.Duration) error { return writeClock(b.nodes[at].clock, d) }
 
 func writeClock(path string, d time.Duration) error {
 	file, err := os.OpenFile(path, os.O_CREATE|os.O_WRONLY, 0o600)

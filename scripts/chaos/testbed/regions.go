@@ -30,7 +30,7 @@ const device = "far"
 
 // buildNetwork builds the network of b. With regions it adds a client machine per region after the
 // server machines. The caller must close b if it fails.
-func buildNetwork(b *Testbed, servers int, o Options) error {
+func (b *Testbed) buildNetwork(servers int, o Options) error {
 	subnet, err := freeSubnet()
 	if err != nil {
 		return err
@@ -45,7 +45,7 @@ func buildNetwork(b *Testbed, servers int, o Options) error {
 	if err := b.network.build(); err != nil || o.Links == nil && !o.Stalls {
 		return err
 	}
-	if err := startRelay(b, lines); err != nil || !o.Stalls {
+	if err := b.startRelay(lines); err != nil || !o.Stalls {
 		return err
 	}
 	return tuneForStalls(b.network)
@@ -53,7 +53,7 @@ func buildNetwork(b *Testbed, servers int, o Options) error {
 
 // startRelay connects every machine to the relay, and routes traffic between regions through it.
 // Traffic within a region stays on the bridge.
-func startRelay(b *Testbed, o links.Options) error {
+func (b *Testbed) startRelay(o links.Options) error {
 	n := &b.network
 	var hosts []links.Host
 	for at := range n.count {

@@ -14,10 +14,10 @@ import (
 // StallConnections routes the traffic between nodes through the relay, where choose can delay single
 // connections of the cluster port. from is the node that sent the payload. Stall(b, nil)
 // delivers what is held and restores the direct routes. It needs Options.Stalls.
-func StallConnections(b *Testbed, choose func(from int, flow links.Flow, payload []byte) time.Duration) error {
+func (b *Testbed) StallConnections(choose func(from int, flow links.Flow, payload []byte) time.Duration) error {
 	if choose == nil {
 		b.relay.Stall(nil)
-		return reroute(b, "del")
+		return b.reroute("del")
 	}
 	machines := map[netip.Addr]int{}
 	for at := range b.nodes {
@@ -29,12 +29,12 @@ func StallConnections(b *Testbed, choose func(from int, flow links.Flow, payload
 		}
 		return choose(machines[flow.From.Addr()], flow, payload)
 	})
-	return reroute(b, "add")
+	return b.reroute("add")
 }
 
 // reroute adds or deletes the routes through the relay between nodes of one region.
 // Traffic between regions always takes the relay.
-func reroute(b *Testbed, verb string) error {
+func (b *Testbed) reroute(verb string) error {
 	var errs []error
 	for at := range b.nodes {
 		var script strings.Builder

@@ -42,7 +42,7 @@ func sendBatch(c *client) {
 	}
 	r := request{method: http.MethodPost, path: "/v1/batch", lines: append(lines, batchLine{http.MethodPost, path + "/close", struct{}{}})}
 	c.perform(op, r)
-	maybeResend(c, op, r)
+	c.maybeResend(op, r)
 }
 
 func (r request) encode() ([]byte, error) {

@@ -73,18 +73,18 @@ func (s *keyspace) performRandomOp(c *client) {
 func (s *keyspace) perform(c *client, op history.KeyOp, n int) string {
 	op.Client, op.BeginUs = c.number, c.load.o.Clock()
 	last := &history.Op{Actor: fmt.Sprintf("system:%s-%d", s.name, n)}
-	op.Outcome = sendKeyOp(c, &op, last, fmt.Sprintf("/v1/contacts/%s-%d", s.name, op.Key))
+	op.Outcome = c.sendKeyOp(&op, last, fmt.Sprintf("/v1/contacts/%s-%d", s.name, op.Key))
 	op.EndUs, op.Node, op.Code = c.load.o.Clock(), last.Answer.Node, last.Answer.Code
 	c.load.o.Record.AppendKeyOp(op)
 	return op.Outcome
 }
 
 // sendKeyOp sends the requests of op and returns its outcome. last receives the last response.
-func sendKeyOp(c *client, op *history.KeyOp, last *history.Op, path string) string {
+func (c *client) sendKeyOp(op *history.KeyOp, last *history.Op, path string) string {
 	write := request{method: http.MethodPut, path: path}
 	values := []int{op.Value}
 	if op.Kind != history.RegisterWrite {
-		current, precondition, ok := readKey(c, last, path)
+		current, precondition, ok := c.readKey(last, path)
 		switch {
 		case !ok:
 			return history.Unsent // nothing was written, however the read ended
@@ -106,7 +106,7 @@ func sendKeyOp(c *client, op *history.KeyOp, last *history.Op, path string) stri
 
 // readKey reads a key linearizably, without retries. It returns the key's values, and the
 // header that makes a write fail if the key has changed since.
-func readKey(c *client, last *history.Op, path string) (values []int, precondition http.Header, ok bool) {
+func (c *client) readKey(last *history.Op, path string) (values []int, precondition http.Header, ok bool) {
 	var contact struct{ Name string }
 	outcome := c.sendOnce(c.timeout, last, c.pickFirstNode(), request{method: http.MethodGet, path: path, received: func(header http.Header, body []byte) {
 		precondition = http.Header{"If-Match": {header.Get("ETag")}}

@@ -116,7 +116,7 @@ func performRandomWrite(c *client) {
 }
 
 // maybeResend resends one successful request in 20, to test idempotency.
-func maybeResend(c *client, first *history.Op, r request) {
+func (c *client) maybeResend(first *history.Op, r request) {
 	if first.Outcome != history.OK || c.random.IntN(20) != 0 {
 		return
 	}
@@ -158,7 +158,7 @@ func openConversation(c *client) {
 		"id": op.Subject.Conversation, "inbox": s.Inbox, "direction": "inbound", "from": map[string]string{"address": op.Subject.Contact}}}
 	c.perform(op, r)
 	c.trackOpened(op)
-	maybeResend(c, op, r)
+	c.maybeResend(op, r)
 }
 
 func receiveMessage(c *client) {
@@ -181,11 +181,11 @@ func receiveMessage(c *client) {
 	if s.Contact == "" {
 		c.put(&c.load.state.contacts, poolItem{op.Subject.Contact, s.Inbox})
 	}
-	maybeResend(c, op, r)
+	c.maybeResend(op, r)
 }
 
 // actOnPooledConversation performs an operation on a conversation from p, or opens one if p is empty.
-func actOnPooledConversation(c *client, p *pool, take bool, kind, agent string) {
+func (c *client) actOnPooledConversation(p *pool, take bool, kind, agent string) {
 	item, ok := c.pick(p, take)
 	if !ok {
 		openConversation(c)
@@ -203,7 +203,7 @@ func actOnPooledConversation(c *client, p *pool, take bool, kind, agent string) 
 		r.body = map[string]string{}
 	}
 	c.perform(op, r)
-	maybeResend(c, op, r)
+	c.maybeResend(op, r)
 }
 
 func (c *client) randomAgent() string {
@@ -212,18 +212,18 @@ func (c *client) randomAgent() string {
 }
 
 func closeConversation(c *client) {
-	actOnPooledConversation(c, &c.load.state.open, true, history.Close, "")
+	c.actOnPooledConversation(&c.load.state.open, true, history.Close, "")
 }
 func assignConversation(c *client) {
-	actOnPooledConversation(c, &c.load.state.open, false, history.Assign, c.randomAgent())
+	c.actOnPooledConversation(&c.load.state.open, false, history.Assign, c.randomAgent())
 }
 func requeueConversation(c *client) {
-	actOnPooledConversation(c, &c.load.state.open, false, history.Requeue, "")
+	c.actOnPooledConversation(&c.load.state.open, false, history.Requeue, "")
 }
 
 // claimConversation leaves the conversation in the pool half the time, so that claims contend.
 func claimConversation(c *client) {
-	actOnPooledConversation(c, &c.load.state.unowned, c.random.IntN(2) == 0, history.Claim, c.randomAgent())
+	c.actOnPooledConversation(&c.load.state.unowned, c.random.IntN(2) == 0, history.Claim, c.randomAgent())
 }
 
 // statuses is the distribution of presence changes.

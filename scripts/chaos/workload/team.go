@@ -47,7 +47,7 @@ func respondToOffer(c *client) {
 	op := c.load.beginOp(c.number, history.Offer, history.OpArguments{Conversation: offer.Conversation, Agent: offer.Agent, Status: verb})
 	r := request{method: http.MethodPost, path: "/v1/offers/" + url.PathEscape(offer.ID) + "/" + verb, body: map[string]string{}}
 	c.perform(op, r)
-	maybeResend(c, op, r)
+	c.maybeResend(op, r)
 }
 
 // getUnrecorded sends a GET request that is not recorded in the history, and reports whether it

@@ -130,7 +130,7 @@ func (w *idMapper) resourcePath(kind, name string) string {
 }
 
 // isForeignID reports whether id belongs to a resource that this case did not create.
-func isForeignID(w *idMapper, id string) bool { return id != "" && !strings.HasPrefix(id, w.prefix) }
+func (w *idMapper) isForeignID(id string) bool { return id != "" && !strings.HasPrefix(id, w.prefix) }
 
 // agentName returns the name for an agent id, or "nobody" for an empty id.
 func (w *idMapper) agentName(id string) string {

@@ -185,23 +185,23 @@ func cleanUpCase(ctx context.Context, w *caseState) (left []string) {
 			left = append(left, err.Error())
 		}
 	}
-	for _, path := range createdPaths(w, "rules") { // first, so that the clean-up does not trigger them
+	for _, path := range w.createdPaths("rules") { // first, so that the clean-up does not trigger them
 		note(http.MethodDelete, path, nil, http.StatusNotFound)
 	}
-	for _, path := range createdPaths(w, "agents") {
+	for _, path := range w.createdPaths("agents") {
 		note(http.MethodPut, path+"/presence", presenceBody{Status: "unavailable"}, http.StatusNotFound)
 	}
 	for _, id := range w.caseConversations.ids {
 		note(http.MethodPost, "/v1/conversations/"+url.PathEscape(id)+"/close", jsonObject{}, http.StatusConflict)
 	}
-	for _, path := range createdPaths(w, "contacts") {
+	for _, path := range w.createdPaths("contacts") {
 		if _, owned := w.bodies[path]["owner"]; owned {
 			note(http.MethodDelete, path+"/owner", nil, http.StatusNotFound, http.StatusMethodNotAllowed)
 		}
 	}
 	var paths []string
 	for _, kind := range []string{"inboxes", "teams", "groups", "agents"} {
-		paths = append(paths, createdPaths(w, kind)...)
+		paths = append(paths, w.createdPaths(kind)...)
 	}
 	left = append(left, deleteResources(ctx, w, paths)...)
 	return left[:min(len(left), maxLeftovers)]
@@ -243,7 +243,7 @@ func (c *clusterClient) doIgnoringStatuses(ctx context.Context, method, path str
 
 // createdPaths returns the paths of one kind, newest first, because newer resources may refer to older
 // ones.
-func createdPaths(w *caseState, kind string) []string {
+func (w *caseState) createdPaths(kind string) []string {
 	var list []string
 	for i := len(w.created) - 1; i >= 0; i-- {
 		if strings.HasPrefix(w.created[i], "/v1/"+kind+"/") {

@@ -39,13 +39,13 @@ func setContactOwner(ctx context.Context, w *caseState, a []string) error {
 		body["conversations"] = "none"
 	}
 	path := w.resourcePath("contacts", a[0])
-	markContactOwned(w, path)
+	w.markContactOwned(path)
 	_, _, err := w.sendWrite(ctx, runnerActor, http.MethodPut, path+"/owner", body)
 	return err
 }
 
 // markContactOwned records that a contact has an owner, who cannot be deleted while owning it.
-func markContactOwned(w *caseState, path string) {
+func (w *caseState) markContactOwned(path string) {
 	body := w.lastBody(path, jsonObject{})
 	if _, named := body["owner"]; !named {
 		body["owner"] = nil
@@ -79,7 +79,7 @@ func lookUpContact(ctx context.Context, w *caseState, a []string) error {
 // requestOwnerByRotation requests an owner by rotation, without a conversation (S2.1, S3.2).
 func requestOwnerByRotation(ctx context.Context, w *caseState, a []string) error {
 	path := w.resourcePath("contacts", a[1])
-	markContactOwned(w, path)
+	w.markContactOwned(path)
 	response, _, err := w.sendWrite(ctx, runnerActor, http.MethodPost, path+"/assign", jsonObject{"team": w.id("teams", a[0])})
 	if err == nil && w.last.rejection == nil {
 		w.rememberConversation(response)
@@ -116,7 +116,7 @@ func assertContactOwner(ctx context.Context, w *caseState, a []string) error {
 }
 
 // followerNames returns the names of the followers in view.
-func followerNames(w *caseState, view jsonObject) []string {
+func (w *caseState) followerNames(view jsonObject) []string {
 	list, _ := view.valueAt("followers").([]any)
 	var got []string
 	for _, id := range list {
@@ -130,7 +130,7 @@ func assertContactFollowers(ctx context.Context, w *caseState, a []string) error
 	if err != nil {
 		return err
 	}
-	return expectList(splitNames(a[1]), followerNames(w, contact))
+	return expectList(splitNames(a[1]), w.followerNames(contact))
 }
 
 func assertConversationFollowers(ctx context.Context, w *caseState, a []string) error {
@@ -138,7 +138,7 @@ func assertConversationFollowers(ctx context.Context, w *caseState, a []string) 
 	if err != nil {
 		return err
 	}
-	return expectList(splitNames(a[1]), followerNames(w, c))
+	return expectList(splitNames(a[1]), w.followerNames(c))
 }
 
 func assertConversationContact(ctx context.Context, w *caseState, a []string) error {

@@ -233,7 +233,7 @@ func assertPresenceChangedBy(ctx context.Context, w *caseState, a []string) erro
 }
 
 // compareEvent compares an event with a description such as "actor Boss, assignee B, kind manual".
-func compareEvent(w *caseState, e client.Event, want string) error {
+func (w *caseState) compareEvent(e client.Event, want string) error {
 	var body jsonObject
 	if err := json.Unmarshal(e.JSON, &body); err != nil {
 		return fmt.Errorf("read the event %s: %w", e.ID, err)

@@ -88,7 +88,7 @@ func addRuleTagStep(ctx context.Context, w *caseState, a []string) error {
 }
 
 // assignStepBody returns the body of an assign step. within may be empty.
-func assignStepBody(w *caseState, kind, name, within string) jsonObject {
+func (w *caseState) assignStepBody(kind, name, within string) jsonObject {
 	to := jsonObject{kind: w.id(kind+"s", name)}
 	if within != "" {
 		to["within_seconds"] = parseNumber(within)
@@ -97,7 +97,7 @@ func assignStepBody(w *caseState, kind, name, within string) jsonObject {
 }
 
 func addRuleAssignStep(ctx context.Context, w *caseState, a []string) error {
-	return addRuleStep(ctx, w, a[0], jsonObject{"assign": assignStepBody(w, a[1], a[2], a[3])})
+	return addRuleStep(ctx, w, a[0], jsonObject{"assign": w.assignStepBody(a[1], a[2], a[3])})
 }
 
 // addRuleFallback adds a fallback to the innermost assignment of the rule's last step.
@@ -109,31 +109,31 @@ func addRuleFallback(ctx context.Context, w *caseState, a []string) error {
 			last, _ = steps[len(steps)-1]["assign"].(jsonObject)
 			steps, _ = last["otherwise"].([]jsonObject)
 		}
-		last["otherwise"] = []jsonObject{{"assign": assignStepBody(w, a[1], a[2], a[3])}}
+		last["otherwise"] = []jsonObject{{"assign": w.assignStepBody(a[1], a[2], a[3])}}
 	})
 }
 
 func addRuleMatchStep(ctx context.Context, w *caseState, a []string) error {
-	to := assignStepBody(w, "team", a[2], "")
+	to := w.assignStepBody("team", a[2], "")
 	to["match"] = []string{a[1]}
 	return addRuleStep(ctx, w, a[0], jsonObject{"assign": to})
 }
 
 func addRuleBranchStep(ctx context.Context, w *caseState, a []string) error {
-	return addRuleStep(ctx, w, a[0], branchStepBody(w, fieldCondition(a[2], a[3], a[4]), a[1], a[5]))
+	return addRuleStep(ctx, w, a[0], w.branchStepBody(fieldCondition(a[2], a[3], a[4]), a[1], a[5]))
 }
 
 func addRuleAvailabilityBranch(ctx context.Context, w *caseState, a []string) error {
 	somebody := fieldCondition("team.eligible", "is", "true")
 	somebody["of"] = w.id("teams", a[2])
-	return addRuleStep(ctx, w, a[0], branchStepBody(w, somebody, a[1], a[3]))
+	return addRuleStep(ctx, w, a[0], w.branchStepBody(somebody, a[1], a[3]))
 }
 
-func branchStepBody(w *caseState, condition jsonObject, team, other string) jsonObject {
+func (w *caseState) branchStepBody(condition jsonObject, team, other string) jsonObject {
 	return jsonObject{"branch": jsonObject{
 		"if":   condition,
-		"then": []jsonObject{{"assign": assignStepBody(w, "team", team, "")}},
-		"else": []jsonObject{{"assign": assignStepBody(w, "team", other, "")}},
+		"then": []jsonObject{{"assign": w.assignStepBody("team", team, "")}},
+		"else": []jsonObject{{"assign": w.assignStepBody("team", other, "")}},
 	}}
 }
 

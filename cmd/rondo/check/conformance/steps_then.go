@@ -259,6 +259,6 @@ func assertEventFields(ctx context.Context, w *caseState, a []string) error {
 		return err
 	}
 	return readEvents(ctx, w, after, url.Values{"conversation": {id}, "types": {a[0]}}, func(e client.Event) (bool, error) {
-		return true, compareEvent(w, e, a[2])
+		return true, w.compareEvent(e, a[2])
 	})
 }

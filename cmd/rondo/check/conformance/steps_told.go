@@ -83,7 +83,7 @@ func assertNotificationCount(ctx context.Context, w *caseState, a []string) erro
 		return err
 	}
 	list = slices.DeleteFunc(list, func(n jsonObject) bool {
-		return n.stringAt("kind") != a[1] || isForeignID(&w.idMapper, n.stringAt("team"))
+		return n.stringAt("kind") != a[1] || w.idMapper.isForeignID(n.stringAt("team"))
 	})
 	return expectEqual(strconv.Itoa(parseNumber(a[2])), strconv.Itoa(len(list)))
 }

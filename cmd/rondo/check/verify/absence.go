@@ -24,7 +24,7 @@ type baselineAbsence struct {
 }
 
 // leaveTeam follows m out of a team whose configuration was config.
-func leaveTeam(v *Verifier, m *member, config *TeamConfig) {
+func (v *Verifier) leaveTeam(m *member, config *TeamConfig) {
 	m.teams = slices.DeleteFunc(m.teams, func(other *member) bool { return other == m })
 	m.team.dropCredits(func(c credit) bool { return c.member == m })
 	if v.level10 {
@@ -35,7 +35,7 @@ func leaveTeam(v *Verifier, m *member, config *TeamConfig) {
 
 // joinTeam returns a new member of t, with the counts that they had if they left recently. joined is
 // false if the history only now reveals a member who has been there.
-func joinTeam(v *Verifier, t *team, id string, joined bool) *member {
+func (v *Verifier) joinTeam(t *team, id string, joined bool) *member {
 	m := &member{agent: v.agent(id), team: t, fullHistory: joined && (!v.level10 || t.ringKnown || v.nowMs > t.seenMs+formerMemberRetentionMs)}
 	m.teams = append(m.teams, m)
 	if previous, found := t.former[id]; found && v.nowMs < previous.leftMs+formerMemberRetentionMs {
@@ -58,13 +58,13 @@ func (t *team) currentAndFormerMembers() []*member {
 }
 
 // markMissedTurns marks the absent members who would have had the turn p.
-func markMissedTurns(x *turnCheck, p pickResult) {
+func (x *turnCheck) markMissedTurns(p pickResult) {
 	if !x.level10 || x.t.config.Rotation.OnReturn != "next" || x.shared || x.t.reordersOnTurn(x.key) {
 		return
 	}
-	totals := totalsForTurn(x)
+	totals := x.totalsForTurn()
 	for _, s := range p.passed {
-		if standing := x.memberEligibility(s.member); !s.present && (standing.must|standing.unknown)&(skipRequirement|skipNoAccess) == 0 && compareLoad(x, s.member, p.member, totals) <= 0 {
+		if standing := x.memberEligibility(s.member); !s.present && (standing.must|standing.unknown)&(skipRequirement|skipNoAccess) == 0 && x.compareLoad(s.member, p.member, totals) <= 0 {
 			s.missedTurn = true
 		}
 	}
@@ -72,14 +72,14 @@ func markMissedTurns(x *turnCheck, p pickResult) {
 
 // hasOtherEligibleMember reports whether a member other than m is eligible. Where the events allow either answer,
 // the decision's notes settle it.
-func hasOtherEligibleMember(x *turnCheck, m *member) bool {
+func (x *turnCheck) hasOtherEligibleMember(m *member) bool {
 	return m.id != x.d.recipient() || slices.ContainsFunc(x.t.ring, func(other *member) bool {
 		s := x.memberEligibility(other)
 		return other != m && s.must == 0 && x.out[other] == 0 && (s.possibleReasons() == 0 || x.usedCredit() && !slices.Contains(x.d.Notes, "returned"))
 	})
 }
 
-func loadBaselineAbsences(v *Verifier, t *team, absences []baselineAbsence) {
+func (v *Verifier) loadBaselineAbsences(t *team, absences []baselineAbsence) {
 	clear(t.former)
 	for _, a := range absences {
 		switch {

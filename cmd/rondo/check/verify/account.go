@@ -10,7 +10,7 @@ type ownedResource struct{ kind, id string }
 
 // trackOwnership follows an event that can change an owner. Events before feature level 9 name no
 // owner, and so leave all of them unknown.
-func trackOwnership(v *Verifier, e *Event) {
+func (v *Verifier) trackOwnership(e *Event) {
 	set := func(resource ownedResource, owner string) {
 		if _, known := v.owners[resource]; known || owner != "" {
 			v.owners[resource] = owner
@@ -28,7 +28,7 @@ func trackOwnership(v *Verifier, e *Event) {
 }
 
 // existingOwner returns the owner of thing if that agent is known not to have been removed.
-func existingOwner(v *Verifier, resource ownedResource) string {
+func (v *Verifier) existingOwner(resource ownedResource) string {
 	if a := v.agents[v.owners[resource]]; a != nil && a.config != nil && !a.config.Removed {
 		return a.id
 	}
@@ -36,7 +36,7 @@ func existingOwner(v *Verifier, resource ownedResource) string {
 }
 
 // checkAccountOwner checks a decision of the kind account_owner, or returns why it cannot.
-func checkAccountOwner(v *Verifier, e *Event) uncheckableReason {
+func (v *Verifier) checkAccountOwner(e *Event) uncheckableReason {
 	from, to := e.Data.OwnerFrom, v.agent(e.Data.Decision.recipient())
 	if from == nil && v.level9 {
 		v.addViolation(CheckTurns, e, "%s got it as the account's owner, but it names no account or colleague", to.id)
@@ -51,7 +51,7 @@ func checkAccountOwner(v *Verifier, e *Event) uncheckableReason {
 		source = ownedResource{"contact", from.Colleague}
 	}
 	owner, known := v.owners[source]
-	switch own, named := existingOwner(v, ownedResource{"contact", e.Data.Contact}), existingOwner(v, saved); {
+	switch own, named := v.existingOwner(ownedResource{"contact", e.Data.Contact}), v.existingOwner(saved); {
 	case own != "":
 		v.addViolation(CheckTurns, e, "%s got it as the account's owner, but the contact has the owner %s", to.id, own)
 	case named != "" && named != to.id:

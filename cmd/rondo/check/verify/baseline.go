@@ -81,7 +81,7 @@ type baselineCredit struct {
 
 // loadBaseline takes from a baseline what the earlier events did not reveal. It keeps what they did, so that
 // a baseline cannot cover up a mistake.
-func loadBaseline(v *Verifier, b *Baseline) {
+func (v *Verifier) loadBaseline(b *Baseline) {
 	if b == nil {
 		return
 	}
@@ -90,7 +90,7 @@ func loadBaseline(v *Verifier, b *Baseline) {
 		v.loadingBaseline, v.listed = true, nil
 	}
 	if v.loadingBaseline {
-		loadBaselineResources(v, b)
+		v.loadBaselineResources(b)
 	}
 	if v.loadingBaseline && (len(b.Teams) > 0 || b.Last) {
 		for i, a := range v.listed {
@@ -100,8 +100,8 @@ func loadBaseline(v *Verifier, b *Baseline) {
 	}
 	for _, t := range b.Teams {
 		if v.loadingBaseline || v.complete && !v.team(t.ID).ringKnown {
-			loadBaselineTeam(v, v.team(t.ID), t, b.Totals)
-			loadBaselineAbsences(v, v.team(t.ID), b.Absences)
+			v.loadBaselineTeam(v.team(t.ID), t, b.Totals)
+			v.loadBaselineAbsences(v.team(t.ID), b.Absences)
 		}
 	}
 	if b.Last && v.loadingBaseline {
@@ -109,28 +109,28 @@ func loadBaseline(v *Verifier, b *Baseline) {
 	}
 }
 
-func loadBaselineResources(v *Verifier, b *Baseline) {
+func (v *Verifier) loadBaselineResources(b *Baseline) {
 	for _, g := range b.Groups {
-		configureGroup(v, g.ID, g.Configuration)
+		v.configureGroup(g.ID, g.Configuration)
 	}
 	for _, in := range b.Inboxes {
-		configureInbox(v, in.ID, in.Configuration)
+		v.configureInbox(in.ID, in.Configuration)
 	}
 	for _, listed := range b.Agents {
 		a := v.agent(listed.ID)
-		configureAgent(v, a, listed.Configuration)
+		v.configureAgent(a, listed.Configuration)
 		a.status, a.sinceMs, v.listed = listed.Status, listed.SinceMs, append(v.listed, a)
 		a.wrapsUp = slices.Contains(b.WrappingUp, a.id)
 	}
 	for _, c := range b.Conversations {
-		loadBaselineConversation(v, c)
+		v.loadBaselineConversation(c)
 	}
 }
 
-func loadBaselineConversation(v *Verifier, from baselineConversation) {
+func (v *Verifier) loadBaselineConversation(from baselineConversation) {
 	if old := v.conversations[from.ID]; old != nil {
 		old.dequeue()
-		moveLoadTo(v, old, nil)
+		v.moveLoadTo(old, nil)
 	}
 	c := &conversation{Routing: from.Routing, id: from.ID, inbox: from.Inbox, team: from.Team, requires: from.Requires, fullHistory: true,
 		decided: true, assignee: from.Assignee, offeredTo: from.OfferedTo, tried: from.Tried, avoid: from.TakenFrom,
@@ -140,19 +140,19 @@ func loadBaselineConversation(v *Verifier, from baselineConversation) {
 		c.offeredInLap[id] = true
 	}
 	if holder := cmp.Or(c.offeredTo, c.assignee); holder != "" {
-		moveLoadTo(v, c, v.agent(holder))
+		v.moveLoadTo(c, v.agent(holder))
 	}
 	if c.offeredTo != "" {
 		v.agent(c.offeredTo).offer = c
 	}
 	if c.State == "waiting" {
-		enqueue(v, c)
+		v.enqueue(c)
 	}
 }
 
-func loadBaselineTeam(v *Verifier, t *team, from baselineTeam, totals []baselineTotal) {
+func (v *Verifier) loadBaselineTeam(t *team, from baselineTeam, totals []baselineTotal) {
 	t.forgetRingState(v.nowMs)
-	configureTeam(v, t, from.Configuration, false)
+	v.configureTeam(t, from.Configuration, false)
 	if t.queueKnown = true; t.replaced || from.Partial {
 		t.forgetRingState(v.nowMs)
 		return

@@ -36,18 +36,18 @@ type conversation struct {
 }
 
 // applyRoutingEvent follows an event that has routing inputs, and checks its decision.
-func applyRoutingEvent(v *Verifier, e *Event) {
+func (v *Verifier) applyRoutingEvent(e *Event) {
 	d := &e.Data
-	c := conversationOf(v, e)
+	c := v.conversationOf(e)
 	if d.Decision == nil && d.Routing.State == "offered" && e.Type != "conversation.priority_changed" {
 		return // the decision follows in offer.made
 	}
 	queue, previous := c.dequeue(), *c
 	c.Routing, c.requires, c.inbox, c.team = *d.Routing, d.Requires, d.Inbox, d.Team
 	if d.Decision != nil {
-		applyDecision(v, e, c, &previous)
+		v.applyDecision(e, c, &previous)
 	} else if c.Status != "open" {
-		moveLoadTo(v, c, nil)
+		v.moveLoadTo(c, nil)
 	}
 	switch {
 	case c.Status != "open", d.Decision != nil && !e.reservesForAgent():
@@ -60,7 +60,7 @@ func applyRoutingEvent(v *Verifier, e *Event) {
 	case c.Status == "closed":
 		delete(v.conversations, c.id)
 	case c.State == "waiting":
-		enqueue(v, c)
+		v.enqueue(c)
 	case c.State != "offered":
 		c.offeredInLap = nil
 	}
@@ -70,7 +70,7 @@ func applyRoutingEvent(v *Verifier, e *Event) {
 }
 
 // conversationOf returns the conversation of e, and checks that it was opened exactly once.
-func conversationOf(v *Verifier, e *Event) *conversation {
+func (v *Verifier) conversationOf(e *Event) *conversation {
 	d := &e.Data
 	c, opens := v.conversations[d.Conversation], e.Type == "conversation.opened"
 	if c != nil {
@@ -92,35 +92,35 @@ func conversationOf(v *Verifier, e *Event) *conversation {
 
 // applyDecision checks a decision, then follows it whether it is right or wrong, so that one mistake is
 // reported once. was is the conversation before the decision.
-func applyDecision(v *Verifier, e *Event, c, previous *conversation) {
+func (v *Verifier) applyDecision(e *Event, c, previous *conversation) {
 	d := e.Data.Decision
-	checkDecisionContinuity(v, e, c)
-	recordPreviousAssignees(v, e, c, previous)
+	v.checkDecisionContinuity(e, c)
+	v.recordPreviousAssignees(e, c, previous)
 	if d.movesRing() || d.Kind == "fallback" || c.State == "waiting" && d.Reason != "queue_ahead" {
-		checkTurn(v, e, c)
+		v.checkTurn(e, c)
 	}
 	var to *agent
 	if id := d.recipient(); id != "" {
 		to = v.agent(id)
-		checkLimits(v, e, c, to)
-		checkDrainDelayedPriority(v, e, c, to)
-		checkDirectRequirements(v, e, c, to)
+		v.checkLimits(e, c, to)
+		v.checkDrainDelayedPriority(e, c, to)
+		v.checkDirectRequirements(e, c, to)
 	}
-	if to != nil && (d.movesRing() || takesSlotDirectly(v, e, c, to)) {
+	if to != nil && (d.movesRing() || v.takesSlotDirectly(e, c, to)) {
 		arrival := *c
-		arrival.QueuedAt = queuePosition(v, e, c, previous)
-		checkOvertaking(v, e, &arrival, to)
+		arrival.QueuedAt = v.queuePosition(e, c, previous)
+		v.checkOvertaking(e, &arrival, to)
 	}
 
-	countDecisionInTotal(v, d, c)
-	moveLoadTo(v, c, to)
+	v.countDecisionInTotal(d, c)
+	v.moveLoadTo(c, to)
 	c.assignee, c.decided, c.offeredTo, c.endedSeq = d.Assignee, true, d.OfferedTo, 0
 	switch {
 	case d.Assignee != "":
 		c.avoid = ""
 	case d.OfferedTo != "":
 		to.offer = c
-		cancelLapPause(v, c)
+		v.cancelLapPause(c)
 	case c.State != "waiting" || len(c.offeredInLap) == 0 || c.lapEndsMs != 0:
 	case v.team(c.team).unknownConfigReason() != "":
 		c.markLapUncertain()
@@ -130,7 +130,7 @@ func applyDecision(v *Verifier, e *Event, c, previous *conversation) {
 }
 
 // checkDecisionContinuity checks that a decision continues from the previous one about its conversation.
-func checkDecisionContinuity(v *Verifier, e *Event, c *conversation) {
+func (v *Verifier) checkDecisionContinuity(e *Event, c *conversation) {
 	d := e.Data.Decision
 	accepts := d.Kind == "offer" && d.Assignee != ""
 	switch {
@@ -153,7 +153,7 @@ func checkDecisionContinuity(v *Verifier, e *Event, c *conversation) {
 }
 
 // recordPreviousAssignees notes who has had a conversation that is routed again.
-func recordPreviousAssignees(v *Verifier, e *Event, c, previous *conversation) {
+func (v *Verifier) recordPreviousAssignees(e *Event, c, previous *conversation) {
 	d := e.Data.Decision
 	cause, afterOffer := e.Type, strings.HasPrefix(d.Trigger, "offer.")
 	if before := &v.previous.Data; d.OfferedTo != "" && before.Conversation == c.id && before.Seq == e.Data.Seq && before.Decision == nil {
@@ -195,7 +195,7 @@ func (c *conversation) markLapUncertain() {
 }
 
 // cancelLapPause cancels the pause before the next lap of offers, unless it is already over.
-func cancelLapPause(v *Verifier, c *conversation) {
+func (v *Verifier) cancelLapPause(c *conversation) {
 	switch {
 	case c.lapEndsMs == 0 || v.nowMs < c.lapEndsMs:
 	case c.lapEndsMs <= v.firedMs:
@@ -208,10 +208,10 @@ func cancelLapPause(v *Verifier, c *conversation) {
 
 // endOffer follows the response to an offer. The conversation keeps its slot until the decision
 // that follows.
-func endOffer(v *Verifier, e *Event) {
+func (v *Verifier) endOffer(e *Event) {
 	c, a := v.conversations[e.Data.Conversation], v.agent(e.Data.Agent)
 	a.offer, a.answered = nil, true
-	countMissedOffers(v, e, a)
+	v.countMissedOffers(e, a)
 	v.markTouched(a)
 	if c == nil {
 		return

@@ -81,10 +81,10 @@ func statusSkipReason(status, assignTo string) skipReasons {
 
 // eligibilityOf returns the eligibility of m for c.
 func (v *Verifier) eligibilityOf(m *member, c *conversation) (s eligibility) {
-	addRequirementReasons(v, &s, m.agent, c)
-	addPresenceReasons(v, &s, m, c)
-	addLimitReasons(v, &s, m, c)
-	addOfferReasons(v, &s, m, c)
+	v.addRequirementReasons(&s, m.agent, c)
+	v.addPresenceReasons(&s, m, c)
+	v.addLimitReasons(&s, m, c)
+	v.addOfferReasons(&s, m, c)
 	s.must |= reasonIf(m.wrapsUp, skipWrapUp)
 	s.unknown |= reasonIf(!m.fullHistory, skipPlanned) | reasonIf(m.createdSeq == 0, skipWrapUp)
 	r := m.team.config.Rotation
@@ -95,13 +95,13 @@ func (v *Verifier) eligibilityOf(m *member, c *conversation) (s eligibility) {
 	return s
 }
 
-func addRequirementReasons(v *Verifier, s *eligibility, a *agent, c *conversation) {
+func (v *Verifier) addRequirementReasons(s *eligibility, a *agent, c *conversation) {
 	if a.config == nil {
 		s.unknown |= skipNotOnboarded | skipSuspended | reasonIf(c.requires.restrictionText() != "", skipRequirement)
 	} else {
 		s.must |= reasonIf(!a.config.Onboarded, skipNotOnboarded) | reasonIf(a.config.Suspended, skipSuspended) | reasonIf(!c.requires.isMetBy(a), skipRequirement)
 	}
-	in, known := servingInbox(v, c)
+	in, known := v.servingInbox(c)
 	if s.unknown |= reasonIf(!known, skipNoAccess); in == nil {
 		return
 	}
@@ -117,22 +117,22 @@ func addRequirementReasons(v *Verifier, s *eligibility, a *agent, c *conversatio
 }
 
 // servingInboxID returns the id of the inbox whose lists and ring apply to c. A lead has none.
-func servingInboxID(v *Verifier, c *conversation) string {
+func (v *Verifier) servingInboxID(c *conversation) string {
 	if in := v.inboxes[c.ReplyInbox]; c.ReplyInbox != "" && (in == nil || !in.removed) {
 		return c.ReplyInbox
 	}
 	return c.inbox
 }
 
-func servingInbox(v *Verifier, c *conversation) (in *inbox, known bool) {
-	id := servingInboxID(v, c)
+func (v *Verifier) servingInbox(c *conversation) (in *inbox, known bool) {
+	id := v.servingInboxID(c)
 	return v.inboxes[id], v.inboxes[id] != nil || id == ""
 }
 
 // restrictionName returns the name of the ring for c's requirements and access lists.
 func (v *Verifier) restrictionName(c *conversation) (text string, known bool) {
 	var parts []string
-	in, known := servingInbox(v, c)
+	in, known := v.servingInbox(c)
 	if in != nil && len(in.Access)+len(in.Members) > 0 {
 		parts = append(parts, "inbox="+in.id)
 	}
@@ -142,7 +142,7 @@ func (v *Verifier) restrictionName(c *conversation) (text string, known bool) {
 	return strings.Join(parts, ";"), known
 }
 
-func addPresenceReasons(v *Verifier, s *eligibility, m *member, c *conversation) {
+func (v *Verifier) addPresenceReasons(s *eligibility, m *member, c *conversation) {
 	config := m.team.config
 	assignTo := config.Rotation.AssignTo
 	if c.Override.AssignTo != "" {
@@ -162,7 +162,7 @@ func addPresenceReasons(v *Verifier, s *eligibility, m *member, c *conversation)
 	}
 }
 
-func addOfferReasons(v *Verifier, s *eligibility, m *member, c *conversation) {
+func (v *Verifier) addOfferReasons(s *eligibility, m *member, c *conversation) {
 	s.must |= reasonIf(m.offer != nil, skipOffered)
 	s.ended |= reasonIf(m.answered, skipOffered)
 	s.unknown |= reasonIf(m.createdSeq == 0, skipOffered) | reasonIf(!c.fullHistory, skipDeclined|skipExcluded)

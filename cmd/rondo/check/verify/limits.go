@@ -41,7 +41,7 @@ func (a *agent) addLoad(s loadKey, n int) {
 }
 
 // moveLoadTo makes c count for the agent, or for nobody if a is nil.
-func moveLoadTo(v *Verifier, c *conversation, a *agent) {
+func (v *Verifier) moveLoadTo(c *conversation, a *agent) {
 	if c.Status != "open" || c.closesOnAssignment() {
 		a = nil
 	}
@@ -56,7 +56,7 @@ func moveLoadTo(v *Verifier, c *conversation, a *agent) {
 }
 
 // capacityLimits returns the agent's own limit, and those of c's team and inbox.
-func capacityLimits(v *Verifier, a *agent, c *conversation) [3]capacityLimit {
+func (v *Verifier) capacityLimits(a *agent, c *conversation) [3]capacityLimit {
 	limits := [3]capacityLimit{{loadKey{}, -1}, {loadKey{team: c.team}, 0}, {loadKey{inbox: c.inbox}, 0}}
 	t, in := v.team(c.team), v.inboxes[c.inbox]
 	switch {
@@ -78,8 +78,8 @@ func capacityLimits(v *Verifier, a *agent, c *conversation) [3]capacityLimit {
 	return limits
 }
 
-func addLimitReasons(v *Verifier, s *eligibility, m *member, c *conversation) {
-	limits := capacityLimits(v, m.agent, c)
+func (v *Verifier) addLimitReasons(s *eligibility, m *member, c *conversation) {
+	limits := v.capacityLimits(m.agent, c)
 	for _, l := range append(limits[:len(limits):len(limits)], capacityLimit{open: c.Override.FewerThan}) {
 		if l.open == 0 {
 			continue
@@ -98,7 +98,7 @@ func addLimitReasons(v *Verifier, s *eligibility, m *member, c *conversation) {
 		s.must |= reasonIf(m.rateChargesAt(v.nowMs) >= limit, skipRateLimited)
 		s.ended |= reasonIf(m.rateChargesAt(v.firedMs) >= limit || m.refundedSeq == v.last.Data.Seq, skipRateLimited)
 		s.may |= reasonIf(m.team.widenedMs >= m.team.config.rateWindowStart(v.firedMs), skipRateLimited)
-		s.unknown |= reasonIf(!isRateWindowKnown(v, m), skipRateLimited)
+		s.unknown |= reasonIf(!v.isRateWindowKnown(m), skipRateLimited)
 	}
 }
 
@@ -109,14 +109,14 @@ func (m *member) rateChargesAt(ms int64) int {
 }
 
 // isRateWindowKnown reports whether the history covers the member's whole rate window.
-func isRateWindowKnown(v *Verifier, m *member) bool {
+func (v *Verifier) isRateWindowKnown(m *member) bool {
 	return m.fullHistory || m.team.seenMs < m.team.config.rateWindowStart(v.firedMs)
 }
 
 // applyRateChange follows a change of a team's rate limit. The cluster discards old assignments at no
 // defined time, so a window that grows may or may not include them. A member who
 // rejoins with this change keeps the assignments that counted when they left.
-func applyRateChange(v *Verifier, t, before *team) {
+func (v *Verifier) applyRateChange(t, before *team) {
 	old := before.config
 	if reflect.DeepEqual(t.config.Rate, old.Rate) && slices.Equal(t.config.Offsets, old.Offsets) {
 		return
@@ -135,7 +135,7 @@ func applyRateChange(v *Verifier, t, before *team) {
 func (d *Decision) followsOwner() bool { return d.Kind == "owner" && d.Trigger == "contact.changed" }
 
 // isChosenByPerson reports whether a decision is exempt from limits and from the order of the queues.
-func isChosenByPerson(v *Verifier, e *Event) bool {
+func (v *Verifier) isChosenByPerson(e *Event) bool {
 	d := e.Data.Decision
 	_, automatic := v.newOwners[e.Data.Contact]
 	return d.followsOwner() && !automatic || slices.Contains([]string{"claim", "manual", "undo", "bot"}, d.Kind) ||
@@ -144,17 +144,17 @@ func isChosenByPerson(v *Verifier, e *Event) bool {
 
 // checkLimits checks that an automatic assignment or an offer keeps its recipient within every
 // limit, and charges the rate limit. c has its new team and inbox, but its old share.
-func checkLimits(v *Verifier, e *Event, c *conversation, a *agent) {
+func (v *Verifier) checkLimits(e *Event, c *conversation, a *agent) {
 	d := e.Data.Decision
 	if t := v.team(c.team); slices.Contains(d.Notes, "claim_uses_quota") && t.members[a.id] != nil && !t.replaced {
 		m := t.members[a.id]
 		m.rateCharges = append(m.rateCharges, rateCharge{e.ID, v.nowMs})
 	}
-	if isChosenByPerson(v, e) {
+	if v.isChosenByPerson(e) {
 		return
 	}
 	var why uncheckableReason
-	for i, l := range capacityLimits(v, a, c) {
+	for i, l := range v.capacityLimits(a, c) {
 		switch {
 		case l.open == 0 || c.Status != "open" || c.closesOnAssignment() || c.countedFor == a && c.loadKey.countsTowards(l.loadKey):
 		case l.open > 0 && a.load[l.loadKey] >= l.open:
@@ -170,7 +170,7 @@ func checkLimits(v *Verifier, e *Event, c *conversation, a *agent) {
 		v.addViolation(CheckLimits, e, "%s was in wrap-up", a.id)
 	}
 	if m := t.members[a.id]; m != nil && !t.replaced && t.config.Rate.limitFor(a.id) > 0 && fresh {
-		why = cmp.Or(why, checkRate(v, e, m))
+		why = cmp.Or(why, v.checkRate(e, m))
 	}
 	if c.team != "" {
 		why = cmp.Or(t.unknownConfigReason(), why)
@@ -178,7 +178,7 @@ func checkLimits(v *Verifier, e *Event, c *conversation, a *agent) {
 	v.countCheck(CheckLimits, why)
 }
 
-func checkRate(v *Verifier, e *Event, m *member) uncheckableReason {
+func (v *Verifier) checkRate(e *Event, m *member) uncheckableReason {
 	d, rate := e.Data.Decision, m.team.config.Rate
 	accepted := d.Kind == "offer" && d.Assignee != "" // the limit applied when the offer was made
 	if n := m.rateChargesAt(v.nowMs); n >= rate.limitFor(m.id) && !accepted {
@@ -191,7 +191,7 @@ func checkRate(v *Verifier, e *Event, m *member) uncheckableReason {
 	if d.Assignee != "" {
 		m.rateCharges = append(m.rateCharges[len(m.rateCharges)-m.rateChargesAt(v.firedMs):], rateCharge{e.ID, v.nowMs})
 	}
-	if !isRateWindowKnown(v, m) {
+	if !v.isRateWindowKnown(m) {
 		return missingStart
 	}
 	return ""
@@ -204,7 +204,7 @@ type newOwner struct {
 	ms  int64
 }
 
-func trackNewOwners(v *Verifier, e *Event) {
+func (v *Verifier) trackNewOwners(e *Event) {
 	switch d := &e.Data; {
 	case e.Type == "contact.merged", d.Decision != nil && d.Decision.Assignee != "" && d.Decision.Trigger != "contact.changed" && d.Routing != nil && d.Routing.closesOnAssignment():
 		maps.DeleteFunc(v.newOwners, func(_ string, o newOwner) bool { return o.ms < v.firedMs })

@@ -17,7 +17,7 @@ type duePause struct {
 }
 
 // countMissedOffers follows the end of a's offer.
-func countMissedOffers(v *Verifier, e *Event, a *agent) {
+func (v *Verifier) countMissedOffers(e *Event, a *agent) {
 	config := v.team(e.Data.Team).config
 	switch {
 	case e.Type == "offer.accepted", e.Type == "offer.declined":
@@ -35,7 +35,7 @@ func countMissedOffers(v *Verifier, e *Event, a *agent) {
 }
 
 // checkPause checks a change of a's status in the command in which their offer expired.
-func checkPause(v *Verifier, e *Event, a *agent) {
+func (v *Verifier) checkPause(e *Event, a *agent) {
 	if v.pause.agent != a || e.Data.Status != "away" {
 		return
 	}
@@ -47,7 +47,7 @@ func checkPause(v *Verifier, e *Event, a *agent) {
 
 // checkDuePauseApplied checks that a pause that was due has been made. It waits for the next command, because
 // a history may end at a decision, and the pause can follow the command's last decision.
-func checkDuePauseApplied(v *Verifier) {
+func (v *Verifier) checkDuePauseApplied() {
 	if p := v.pause; p.must {
 		v.addViolation(CheckLimits, p.event, "%s has missed %d offers in a row, but was not paused", p.agent.id, p.agent.missed)
 	}

@@ -40,7 +40,7 @@ func (c *conversation) compare(other *conversation) int {
 	return cmp.Or(cmp.Compare(other.Priority, c.Priority), cmp.Compare(c.QueuedAt, other.QueuedAt))
 }
 
-func enqueue(v *Verifier, c *conversation) {
+func (v *Verifier) enqueue(c *conversation) {
 	c.queue, c.subqueueKey = v.team(c.team), subqueueKey{c.inbox, c.ReplyInbox, c.requires.restrictionText(), c.Override, nil}
 	if len(c.offeredInLap) > 0 {
 		c.subqueueKey.only = c
@@ -65,7 +65,7 @@ func (c *conversation) dequeue() *team {
 // firstQueuedFor returns the first queued conversation that m is certain to be eligible for, or nil. If
 // before is not nil, it considers only those ahead of it. known is false if there may be others.
 // With lastSlot, the drain limit is no excuse for a conversation that needs a slot.
-func firstQueuedFor(v *Verifier, m *member, before *conversation, lastSlot bool) (first *conversation, known bool) {
+func (v *Verifier) firstQueuedFor(m *member, before *conversation, lastSlot bool) (first *conversation, known bool) {
 	t := m.team
 	if !t.config.AutoAssign {
 		return nil, true
@@ -82,7 +82,7 @@ func firstQueuedFor(v *Verifier, m *member, before *conversation, lastSlot bool)
 			continue
 		}
 		s := v.eligibilityOf(m, w)
-		if lastSlot && !w.closesOnAssignment() && capacityLimits(v, m.agent, w)[0].open > 0 {
+		if lastSlot && !w.closesOnAssignment() && v.capacityLimits(m.agent, w)[0].open > 0 {
 			s.may &^= skipDrainAllowance
 		}
 		known = known && (s.must != 0 || s.unknown == 0)
@@ -113,7 +113,7 @@ func (e *Event) reservesForAgent() bool {
 
 // queuePosition returns the seq that orders c, which e assigns, among conversations of its priority. was
 // is c before e. If the events leave a doubt, it returns the earliest possible one.
-func queuePosition(v *Verifier, e *Event, c, previous *conversation) uint64 {
+func (v *Verifier) queuePosition(e *Event, c, previous *conversation) uint64 {
 	switch d := e.Data.Decision; {
 	case c.QueuedAt != 0:
 		return c.QueuedAt
@@ -130,12 +130,12 @@ func queuePosition(v *Verifier, e *Event, c, previous *conversation) uint64 {
 
 // takesSlotDirectly reports whether e is an automatic assignment without a turn that must keep to
 // queue order, because c needs one of a's slots.
-func takesSlotDirectly(v *Verifier, e *Event, c *conversation, a *agent) bool {
-	return v.level10 && isDirectAssignment(v, e, c) && !c.closesOnAssignment() && c.countedFor != a
+func (v *Verifier) takesSlotDirectly(e *Event, c *conversation, a *agent) bool {
+	return v.level10 && v.isDirectAssignment(e, c) && !c.closesOnAssignment() && c.countedFor != a
 }
 
 // checkOvertaking checks that no conversation ahead of c was waiting for the agent who got c.
-func checkOvertaking(v *Verifier, e *Event, c *conversation, a *agent) {
+func (v *Verifier) checkOvertaking(e *Event, c *conversation, a *agent) {
 	var why uncheckableReason
 	if c.team != "" && v.team(c.team).config == nil || a.createdSeq == 0 || v.loadingBaseline { // the agent may be in teams that are unknown
 		why = missingStart
@@ -144,7 +144,7 @@ func checkOvertaking(v *Verifier, e *Event, c *conversation, a *agent) {
 	var other *queueOvertake
 	for _, m := range a.teams {
 		sameQueue := m.team.id == c.team && e.Data.Decision.movesRing()
-		w, known := firstQueuedFor(v, m, c, lastSlot && !sameQueue)
+		w, known := v.firstQueuedFor(m, c, lastSlot && !sameQueue)
 		switch {
 		case w != nil && sameQueue:
 			v.addViolation(CheckQueue, e, "it overtook %s (priority %d), which %s could have taken", w.id, w.Priority, a.id)
@@ -167,18 +167,18 @@ func takesLastSlot(c *conversation, a *agent) bool {
 // directKinds are the decisions that pick an agent automatically, but not from a queue.
 var directKinds = []string{"escalation", "fallback", "deputy", "writer", "last_assignee", "default_assignee", "owner", "account_owner"}
 
-func isDirectAssignment(v *Verifier, e *Event, c *conversation) bool {
-	return slices.Contains(directKinds, e.Data.Decision.Kind) && !isChosenByPerson(v, e) && c.Status == "open"
+func (v *Verifier) isDirectAssignment(e *Event, c *conversation) bool {
+	return slices.Contains(directKinds, e.Data.Decision.Kind) && !v.isChosenByPerson(e) && c.Status == "open"
 }
 
 // checkDrainDelayedPriority checks that such a decision does not take an agent's last slot from a conversation of
 // higher priority that only the drain limit delays.
-func checkDrainDelayedPriority(v *Verifier, e *Event, c *conversation, a *agent) {
-	if !v.level7 || !isDirectAssignment(v, e, c) || a.createdSeq == 0 || a.touched || !takesLastSlot(c, a) || capacityLimits(v, a, c)[0].open <= 0 {
+func (v *Verifier) checkDrainDelayedPriority(e *Event, c *conversation, a *agent) {
+	if !v.level7 || !v.isDirectAssignment(e, c) || a.createdSeq == 0 || a.touched || !takesLastSlot(c, a) || v.capacityLimits(a, c)[0].open <= 0 {
 		return
 	}
 	for _, m := range a.teams {
-		w, _ := firstQueuedFor(v, m, &conversation{Routing: Routing{Priority: c.Priority}}, true)
+		w, _ := v.firstQueuedFor(m, &conversation{Routing: Routing{Priority: c.Priority}}, true)
 		if w != nil && v.eligibilityOf(m, w).may&skipDrainAllowance != 0 {
 			v.addViolation(CheckQueue, e, "it took the last slot of %s from %s (priority %d) of team %s", a.id, w.id, w.Priority, m.team.id)
 		}
@@ -193,7 +193,7 @@ func (v *Verifier) markTouched(a *agent) {
 
 // endCommand applies the checks that need all events of a command. whole is false if some of
 // those may be missing.
-func endCommand(v *Verifier, whole bool) {
+func (v *Verifier) endCommand(whole bool) {
 	for _, o := range v.overtakers {
 		switch {
 		case o.passed.queue != o.member.team || v.eligibilityOf(o.member, o.passed).must&(skipAtCapacity|skipOffered) == 0:
@@ -208,7 +208,7 @@ func endCommand(v *Verifier, whole bool) {
 		}
 	}
 	if whole {
-		checkIdleSlots(v)
+		v.checkIdleSlots()
 	}
 	for _, a := range v.touched {
 		a.touched, a.answered, a.freed = false, false, a.freed[:0]
@@ -225,9 +225,9 @@ type idleSlot struct {
 }
 
 // checkIdleSlots reports the idle slots that have lasted, and looks for new ones.
-func checkIdleSlots(v *Verifier) {
+func (v *Verifier) checkIdleSlots() {
 	v.idle = slices.DeleteFunc(v.idle, func(s idleSlot) bool {
-		if w, _ := firstQueuedFor(v, s.member, nil, false); w != s.waiting || s.member.team.members[s.member.id] != s.member {
+		if w, _ := v.firstQueuedFor(s.member, nil, false); w != s.waiting || s.member.team.members[s.member.id] != s.member {
 			return true
 		}
 		lasted := s.event.Time.UnixMilli() < v.firedMs
@@ -238,7 +238,7 @@ func checkIdleSlots(v *Verifier) {
 	})
 	for _, a := range v.touched {
 		for _, m := range a.teams {
-			w, _ := firstQueuedFor(v, m, nil, false)
+			w, _ := v.firstQueuedFor(m, nil, false)
 			if w != nil && !slices.ContainsFunc(v.idle, func(s idleSlot) bool { return s.waiting == w }) {
 				v.idle = append(v.idle, idleSlot{v.last, m, w})
 			}

@@ -138,7 +138,7 @@ func (v *Verifier) countCheck(check string, why uncheckableReason) {
 // Report returns the result. Call it once, after the last event. whole says that the last command's
 // decisions are all known to have been added, which is not so for a file that may have been cut.
 func (v *Verifier) Report(whole bool) *Report {
-	endCommand(v, whole)
+	v.endCommand(whole)
 	r := &v.report
 	r.OK, r.Because, r.LastEvent = r.Violations == 0, []Reason{}, v.last.ID
 	for _, why := range slices.Sorted(maps.Keys(v.unchecked)) {

@@ -54,10 +54,10 @@ func (r Requirement) isMetBy(a *agent) bool {
 // checkDirectRequirements checks the requirements that bind an automatic decision without a turn: all of them
 // for an account's owner, and otherwise the exclusions. An assignee keeps a reopened conversation,
 // and a lead ends with its contact's owner, whatever it excludes.
-func checkDirectRequirements(v *Verifier, e *Event, c *conversation, a *agent) {
+func (v *Verifier) checkDirectRequirements(e *Event, c *conversation, a *agent) {
 	d := e.Data.Decision
 	if d.Kind == "account_owner" {
-		v.countCheck(CheckTurns, checkAccountOwner(v, e))
+		v.countCheck(CheckTurns, v.checkAccountOwner(e))
 	}
 	switch {
 	case a.config != nil && a.config.Suspended && !d.movesRing(): // checkTurn covers the rotation
@@ -65,7 +65,7 @@ func checkDirectRequirements(v *Verifier, e *Event, c *conversation, a *agent) {
 	case d.Kind == "account_owner" && a.config != nil && !c.requires.isMetBy(a):
 		v.addViolation(CheckTurns, e, "%s got it as the account's owner, but does not meet %q", a.id, c.requires.restrictionText())
 	case !slices.Contains(c.requires.Not, a.id), d.Kind == "last_assignee" && d.PreviousAssignee == a.id, d.Kind == "owner" && c.Lead:
-	case (d.Kind == "rule" || slices.Contains(directKinds, d.Kind)) && !isChosenByPerson(v, e):
+	case (d.Kind == "rule" || slices.Contains(directKinds, d.Kind)) && !v.isChosenByPerson(e):
 		v.addViolation(CheckTurns, e, "it went to %s, whom it excludes", a.id)
 	}
 }

@@ -26,11 +26,11 @@ type ringSlot struct {
 	ringPosition
 }
 
-func ringKeyFor(v *Verifier, t *team, c *conversation, restriction string) ringKey {
+func (v *Verifier) ringKeyFor(t *team, c *conversation, restriction string) ringKey {
 	if t.config.Rotation.Per != "inbox" {
 		return ringKey{restriction: restriction}
 	}
-	return ringKey{servingInboxID(v, c), restriction}
+	return ringKey{v.servingInboxID(c), restriction}
 }
 
 func (t *team) ordersByRecency() bool { return t.config.Rotation.Order == "least_recently_assigned" }

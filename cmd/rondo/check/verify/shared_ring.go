@@ -24,9 +24,9 @@ func (x *turnCheck) possibleOrders() (orders [][]ringSlot, known bool) {
 	}
 	if cursorless {
 		if !x.shared {
-			return [][]ringSlot{slotsInSkipOrder(x)}, true
+			return [][]ringSlot{x.slotsInSkipOrder()}, true
 		}
-		return ordersByLastTurn(x), t.ringKnown
+		return x.ordersByLastTurn(), t.ringKnown
 	}
 	positions := t.cursorPositions(key)
 	for _, from := range positions {
@@ -39,7 +39,7 @@ func (x *turnCheck) possibleOrders() (orders [][]ringSlot, known bool) {
 
 // slotsInSkipOrder returns the members in the order in which the decision skips them. If everyone is
 // skipped in a ring without a cursor, any order is right.
-func slotsInSkipOrder(x *turnCheck) []ringSlot {
+func (x *turnCheck) slotsInSkipOrder() []ringSlot {
 	place := func(s ringSlot) uint { // those who are not listed come last
 		return uint(slices.IndexFunc(x.d.Skipped, func(skip Skip) bool { return skip.Agent == s.id }))
 	}
@@ -58,7 +58,7 @@ func (t *team) cursorPositions(key ringKey) []ringPosition {
 	}
 }
 
-func lastAgent(x *turnCheck) string { return x.t.cursorPositions(x.key)[0].agent }
+func (x *turnCheck) lastAgent() string { return x.t.cursorPositions(x.key)[0].agent }
 
 // forgetRingState forgets the state of a team's rings after a turn that could not be followed.
 func (t *team) forgetRingState(nowMs int64) {
@@ -85,7 +85,7 @@ func (x *turnCheck) usesSharedRing() bool { return x.strategy == "weighted" || !
 
 // ordersByLastTurn orders the members by their last turn, and those who have had none as the
 // unrestricted ring reaches them. In the shared ring, the balance comes first.
-func ordersByLastTurn(x *turnCheck) (orders [][]ringSlot) {
+func (x *turnCheck) ordersByLastTurn() (orders [][]ringSlot) {
 	main, byBalance, balances := ringKey{inbox: x.key.inbox}, x.usesSharedRing(), x.t.balances[x.key.inbox]
 	for _, from := range x.t.cursorPositions(main) {
 		slots := x.t.slotsAfter(main, from, false)
@@ -107,7 +107,7 @@ func (x *turnCheck) advanceRing(picks []pickResult) {
 	if m == nil {
 		return
 	}
-	spendDrainAllowances(x, m)
+	x.spendDrainAllowances(m)
 	if m.dwelt && !x.usedCredit() { // so m has no credit for a return
 		m.dwelt = false
 		t.dropCredits(func(c credit) bool { return c.member == m && c.isForReturn() })
@@ -115,10 +115,10 @@ func (x *turnCheck) advanceRing(picks []pickResult) {
 	p := pickResult{ringSlot: ringSlot{member: m}}
 	if len(picks) > 0 {
 		p = picks[0]
-		markMissedTurns(x, p)
+		x.markMissedTurns(p)
 	}
 	if len(picks) == 0 || x.uncheckable == missingStart {
-		defer resumeAfterUncheckedTurn(x, m) // the turn's effect on balances, credits and skips is unknown
+		defer x.resumeAfterUncheckedTurn(m) // the turn's effect on balances, credits and skips is unknown
 	}
 	var moved []*member
 	for _, taken := range append(p.skipped, p) {
@@ -128,7 +128,7 @@ func (x *turnCheck) advanceRing(picks []pickResult) {
 		switch {
 		case taken.credit.member == nil:
 			moved = append(moved, taken.member)
-			if chargeSharedRingTurn(x, taken); taken.member != m {
+			if x.chargeSharedRingTurn(taken); taken.member != m {
 				taken.addToTotal(x.nowMs, 1)
 			}
 		case taken.member == m && x.d.OfferedTo != "":
@@ -145,14 +145,14 @@ func (x *turnCheck) advanceRing(picks []pickResult) {
 		t.ring = append(slices.DeleteFunc(t.ring, func(m *member) bool { return slices.Contains(moved, m) }), moved...)
 	}
 	if p.credit.member == nil {
-		moveCursor(x, m, picks)
+		x.moveCursor(m, picks)
 	}
 }
 
 func (x *turnCheck) usedCredit() bool { return x.d.usedCredit() }
 
 // resumeAfterUncheckedTurn continues after a turn of m that was not recomputed.
-func resumeAfterUncheckedTurn(x *turnCheck, m *member) {
+func (x *turnCheck) resumeAfterUncheckedTurn(m *member) {
 	if x.usedCredit() || x.uncheckable != "" {
 		x.t.dropCredits(func(c credit) bool { return c.member == m || x.uncheckable != "" })
 	}
@@ -167,7 +167,7 @@ func resumeAfterUncheckedTurn(x *turnCheck, m *member) {
 }
 
 // chargeSharedRingTurn shares out the cost of a turn in the shared ring among its candidates.
-func chargeSharedRingTurn(x *turnCheck, p pickResult) {
+func (x *turnCheck) chargeSharedRingTurn(p pickResult) {
 	if !x.shared || !x.usesSharedRing() {
 		return
 	}
@@ -193,7 +193,7 @@ func chargeSharedRingTurn(x *turnCheck, p pickResult) {
 }
 
 // moveCursor puts the ring's cursor on m, who took the turn.
-func moveCursor(x *turnCheck, m *member, picks []pickResult) {
+func (x *turnCheck) moveCursor(m *member, picks []pickResult) {
 	t := x.t
 	if t.restricted = t.restricted || x.key.restriction != ""; t.restricted {
 		m.lastTurn = x.lastID
@@ -219,8 +219,8 @@ func moveCursor(x *turnCheck, m *member, picks []pickResult) {
 
 // spendDrainAllowances counts a turn against m's drain limit. A turn beyond that limit may have replaced
 // one that another team would have given the agent's slot to, and then counts in that team too.
-func spendDrainAllowances(x *turnCheck, m *member) {
-	limits := capacityLimits(x.Verifier, m.agent, x.c)
+func (x *turnCheck) spendDrainAllowances(m *member) {
+	limits := x.Verifier.capacityLimits(m.agent, x.c)
 	replaces := x.memberEligibility(m).possibleReasons()&skipDrainAllowance != 0 && (limits[0].open != 0 || limits[2].open != 0)
 	for _, other := range m.agent.teams {
 		t := other.team

@@ -132,7 +132,7 @@ func (t *team) unknownConfigReason() uncheckableReason {
 	}
 }
 
-func configureAgent(v *Verifier, a *agent, c *Configuration) {
+func (v *Verifier) configureAgent(a *agent, c *Configuration) {
 	if a.config = nil; c == nil {
 		return
 	}
@@ -149,24 +149,24 @@ func configureAgent(v *Verifier, a *agent, c *Configuration) {
 	if c.Created || c.Removed {
 		a.missedOffers = missedOffers{missedKnown: true}
 	}
-	updateAttendance(v, a)
+	v.updateAttendance(a)
 }
 
-func changePresence(v *Verifier, a *agent, status string) {
+func (v *Verifier) changePresence(a *agent, status string) {
 	if status != a.status {
 		a.missedOffers = missedOffers{missedKnown: a.status != ""}
 		a.status, a.sinceMs = status, v.nowMs
 	}
-	updateAttendance(v, a)
+	v.updateAttendance(a)
 }
 
-func configureInbox(v *Verifier, id string, c *Configuration) {
+func (v *Verifier) configureInbox(id string, c *Configuration) {
 	if delete(v.inboxes, id); c != nil && c.Inbox != nil {
 		v.inboxes[id] = &inbox{*c.Inbox, id, c.Removed}
 	}
 }
 
-func configureGroup(v *Verifier, id string, c *Configuration) {
+func (v *Verifier) configureGroup(id string, c *Configuration) {
 	if delete(v.groups, id); c != nil && c.Group != nil {
 		v.groups[id] = map[string]bool{}
 		for _, agent := range c.Group.Members {
@@ -175,7 +175,7 @@ func configureGroup(v *Verifier, id string, c *Configuration) {
 	}
 }
 
-func configureTeam(v *Verifier, t *team, c *Configuration, resorted bool) {
+func (v *Verifier) configureTeam(t *team, c *Configuration, resorted bool) {
 	if t.replaced = c == nil || c.Team == nil; t.replaced {
 		return
 	}
@@ -191,34 +191,34 @@ func configureTeam(v *Verifier, t *team, c *Configuration, resorted bool) {
 	for _, id := range c.Team.Ring {
 		m := old.members[id]
 		if m == nil {
-			m = joinTeam(v, t, id, old.config != nil || c.Created)
+			m = v.joinTeam(t, id, old.config != nil || c.Created)
 		}
 		t.ring, t.members[id] = append(t.ring, m), m
 	}
 	for _, m := range old.ring {
 		if t.members[m.id] == nil {
-			leaveTeam(v, m, old.config)
+			v.leaveTeam(m, old.config)
 		}
 	}
 	if old.config != nil {
 		moveCursorsToNewRing(&old, t, resorted)
-		applyRateChange(v, t, &old)
-		resetTotals(v, t, old.config)
+		v.applyRateChange(t, &old)
+		v.resetTotals(t, old.config)
 	}
 	for _, m := range t.ring {
 		m.dwelt = m.dwelt || old.members[m.id] != nil && old.config.DwellSeconds > 0
-		updateMemberAttendance(v, m)
+		v.updateMemberAttendance(m)
 	}
 }
 
-func updateAttendance(v *Verifier, a *agent) {
+func (v *Verifier) updateAttendance(a *agent) {
 	for _, m := range a.teams {
-		updateMemberAttendance(v, m)
+		v.updateMemberAttendance(m)
 	}
 }
 
 // updateMemberAttendance notices that a member has left or returned.
-func updateMemberAttendance(v *Verifier, m *member) {
+func (v *Verifier) updateMemberAttendance(m *member) {
 	v.markTouched(m.agent)
 	if m.config == nil || m.status == "" {
 		return
@@ -268,13 +268,13 @@ func (t *team) addCredit(c credit) {
 func (t *team) dropCredits(drop func(credit) bool) { t.credits = slices.DeleteFunc(t.credits, drop) }
 
 // applyRefund gives a member a credit for a turn, and the turn's share of the rate limit.
-func applyRefund(v *Verifier, e *Event) {
+func (v *Verifier) applyRefund(e *Event) {
 	d := &e.Data
 	m := v.team(d.Team).members[d.Agent]
 	if m == nil || d.Routing == nil {
 		return
 	}
-	key := ringKeyFor(v, m.team, &conversation{inbox: d.Inbox, Routing: *d.Routing}, d.Routing.Refunded)
+	key := v.ringKeyFor(m.team, &conversation{inbox: d.Inbox, Routing: *d.Routing}, d.Routing.Refunded)
 	m.team.dropCredits(func(c credit) bool { return c.expiresMs <= v.nowMs })
 	expiresMs := v.nowMs + creditLifetimeMs
 	if !d.Until.IsZero() {

@@ -20,7 +20,7 @@ type earlyReturn struct {
 
 // trackPresenceTimers notes when an agent's presence is due to change, and checks the returns of the instant
 // at which it does.
-func trackPresenceTimers(v *Verifier, e *Event, a *agent) {
+func (v *Verifier) trackPresenceTimers(e *Event, a *agent) {
 	d := &e.Data
 	if e.Type == "agent.presence_planned" {
 		a.plannedMs = d.From.UnixMilli()
@@ -49,7 +49,7 @@ func trackPresenceTimers(v *Verifier, e *Event, a *agent) {
 }
 
 // trackEarlyReturn notes a turn that gives c back to an agent at their comeback.
-func trackEarlyReturn(v *Verifier, e *Event, c *conversation) {
+func (v *Verifier) trackEarlyReturn(e *Event, c *conversation) {
 	if v.level7 && e.Data.Seq == v.comeback.seq && e.Data.Decision.recipient() == c.avoid {
 		v.returns = append(v.returns, earlyReturn{e, *c, v.comeback.dueMs})
 	}

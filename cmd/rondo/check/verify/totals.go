@@ -35,7 +35,7 @@ func (m *member) addToTotal(ms int64, n int) {
 }
 
 // countDecisionInTotal follows a decision about c in its assignee's total.
-func countDecisionInTotal(v *Verifier, d *Decision, c *conversation) {
+func (v *Verifier) countDecisionInTotal(d *Decision, c *conversation) {
 	t := v.team(c.team)
 	if d.OfferedTo != "" {
 		c.onCredit = d.usedCredit()
@@ -60,7 +60,7 @@ func countDecisionInTotal(v *Verifier, d *Decision, c *conversation) {
 }
 
 // resetTotals clears the totals of a team that has selected fewest_given, or another period or time zone.
-func resetTotals(v *Verifier, t *team, old *TeamConfig) {
+func (v *Verifier) resetTotals(t *team, old *TeamConfig) {
 	now := t.config
 	if v.level10 && (old.Rotation.Strategy != now.Rotation.Strategy || old.Rotation.Period != now.Rotation.Period || old.TimeZone != now.TimeZone) {
 		for _, m := range t.currentAndFormerMembers() {
@@ -70,7 +70,7 @@ func resetTotals(v *Verifier, t *team, old *TeamConfig) {
 }
 
 // totalsForTurn returns the totals that a turn goes by, or nil under another strategy.
-func totalsForTurn(x *turnCheck) map[*member]periodTotal {
+func (x *turnCheck) totalsForTurn() map[*member]periodTotal {
 	if x.strategy != "fewest_given" {
 		return nil
 	}
@@ -78,7 +78,7 @@ func totalsForTurn(x *turnCheck) map[*member]periodTotal {
 }
 
 // applyTurnCredit follows a supervisor's credit of turns, or its cancellation.
-func applyTurnCredit(v *Verifier, e *Event) {
+func (v *Verifier) applyTurnCredit(e *Event) {
 	m := v.team(e.Data.Team).members[e.Data.Agent]
 	switch {
 	case m == nil:

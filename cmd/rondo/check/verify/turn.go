@@ -34,7 +34,7 @@ type pickResult struct {
 }
 
 // checkTurn recomputes whose turn it was, or that nobody was eligible, and moves the ring.
-func checkTurn(v *Verifier, e *Event, c *conversation) {
+func (v *Verifier) checkTurn(e *Event, c *conversation) {
 	d, t := e.Data.Decision, v.team(c.team)
 	if t.unknownConfigReason() != "" {
 		if d.movesRing() {
@@ -49,7 +49,7 @@ func checkTurn(v *Verifier, e *Event, c *conversation) {
 	if want, known := v.restrictionName(c); known && want != d.Restriction {
 		v.addViolation(CheckTurns, e, "restriction is %q, but the conversation requires %q", d.Restriction, want)
 	}
-	x := &turnCheck{Verifier: v, d: d, c: c, t: t, key: ringKeyFor(v, t, c, d.Restriction), eligibilities: map[*member]eligibility{},
+	x := &turnCheck{Verifier: v, d: d, c: c, t: t, key: v.ringKeyFor(t, c, d.Restriction), eligibilities: map[*member]eligibility{},
 		strategy: cmp.Or(c.Override.Strategy, t.config.Rotation.Strategy)}
 	picks, check, mismatch := x.recompute()
 	if mismatch != "" {
@@ -59,7 +59,7 @@ func checkTurn(v *Verifier, e *Event, c *conversation) {
 	if d.movesRing() {
 		if c.avoid != "" {
 			v.countCheck(CheckReturn, x.uncheckable)
-			trackEarlyReturn(v, e, c)
+			v.trackEarlyReturn(e, c)
 		}
 		x.advanceRing(picks)
 	}
@@ -74,11 +74,11 @@ func (x *turnCheck) recompute() (picks []pickResult, check, mismatch string) {
 		return nil, "", ""
 	}
 	if len(orders) == 0 {
-		return nil, CheckTurns, fmt.Sprintf("cursor_before is %s, but the last turn was that of %s", agentOrNobody(x.d.CursorBefore), agentOrNobody(lastAgent(x)))
+		return nil, CheckTurns, fmt.Sprintf("cursor_before is %s, but the last turn was that of %s", agentOrNobody(x.d.CursorBefore), agentOrNobody(x.lastAgent()))
 	}
 	var first *member
 	for i, slots := range orders {
-		p := pickAvoidingPrevious(x, slots)
+		p := x.pickAvoidingPrevious(slots)
 		if i == 0 {
 			first = p.member
 		} else if p.member != first {
@@ -97,20 +97,20 @@ func (x *turnCheck) recompute() (picks []pickResult, check, mismatch string) {
 }
 
 // pickAvoidingPrevious picks the agent from whom the conversation was taken only if nobody else can be.
-func pickAvoidingPrevious(x *turnCheck, slots []ringSlot) pickResult {
+func (x *turnCheck) pickAvoidingPrevious(slots []ringSlot) pickResult {
 	x.out = map[*member]skipReasons{}
 	if m := x.t.members[x.c.avoid]; m != nil {
 		x.out[m] = skipExcluded
-		if p := pickWithPlannedSkips(x, slots); p.member != nil {
+		if p := x.pickWithPlannedSkips(slots); p.member != nil {
 			return p
 		}
 		clear(x.out)
 	}
-	return pickWithPlannedSkips(x, slots)
+	return x.pickWithPlannedSkips(slots)
 }
 
 // pickWithPlannedSkips passes the turn on from members with a planned skip, unless nobody else can take it.
-func pickWithPlannedSkips(x *turnCheck, slots []ringSlot) pickResult {
+func (x *turnCheck) pickWithPlannedSkips(slots []ringSlot) pickResult {
 	var skipped []pickResult
 	for {
 		p := x.pickByStrategy(slots)
@@ -132,16 +132,16 @@ func pickWithPlannedSkips(x *turnCheck, slots []ringSlot) pickResult {
 // pickByStrategy applies the strategy: the oldest credit, or else the first eligible seat, or the first among
 // those with the fewest open conversations (least_open) or the lowest level (fewest_given).
 func (x *turnCheck) pickByStrategy(slots []ringSlot) (p pickResult) {
-	if c, found := firstCredit(x); found {
+	if c, found := x.firstCredit(); found {
 		return pickResult{ringSlot: ringSlot{member: c.member}, credit: c}
 	}
 	p.passed = slots
-	totals := totalsForTurn(x)
+	totals := x.totalsForTurn()
 	for i, s := range slots {
 		if !x.canPick(s.member) {
 			continue
 		}
-		switch order := compareLoad(x, s.member, p.member, totals); {
+		switch order := x.compareLoad(s.member, p.member, totals); {
 		case order < 0:
 			p.ringSlot, p.passed, p.candidates = s, slots[:i], []*member{s.member}
 		case order == 0:
@@ -154,7 +154,7 @@ func (x *turnCheck) pickByStrategy(slots []ringSlot) (p pickResult) {
 	return p
 }
 
-func compareLoad(x *turnCheck, m, best *member, totals map[*member]periodTotal) int {
+func (x *turnCheck) compareLoad(m, best *member, totals map[*member]periodTotal) int {
 	var key loadKey
 	switch x.t.config.Rotation.LeastOpenBy {
 	case "team":
@@ -180,7 +180,7 @@ func compareLoad(x *turnCheck, m, best *member, totals map[*member]periodTotal) 
 	}
 }
 
-func firstCredit(x *turnCheck) (credit, bool) {
+func (x *turnCheck) firstCredit() (credit, bool) {
 	if config := x.t.config; config.Rotation.OnReturn == "next" &&
 		(config.DwellSeconds > 0 || slices.ContainsFunc(x.t.ring, func(m *member) bool { return m.dwelt && x.canPick(m) })) {
 		x.uncheckable = dwellCredit
@@ -191,7 +191,7 @@ func firstCredit(x *turnCheck) (credit, bool) {
 		if x.uncheckable == dwellCredit && c.member.id == x.d.recipient() && c.isForReturn() != slices.Contains(x.d.Notes, "returned") {
 			continue // the order of the member's credits is unknown, so the note says which was used
 		}
-		if c.expiresMs > x.nowMs && (c.ring == nil || *c.ring == x.key) && x.canPick(c.member) && (!x.level10 || c.isForReturn() || hasOtherEligibleMember(x, c.member)) {
+		if c.expiresMs > x.nowMs && (c.ring == nil || *c.ring == x.key) && x.canPick(c.member) && (!x.level10 || c.isForReturn() || x.hasOtherEligibleMember(c.member)) {
 			return c, true
 		}
 	}
@@ -245,11 +245,11 @@ func (x *turnCheck) compareWithDecision(p pickResult) (check, mismatch string) {
 	case !d.movesRing() && d.CursorAfter != d.CursorBefore:
 		return CheckTurns, fmt.Sprintf("the cursor moved to %s without a turn", agentOrNobody(d.CursorAfter))
 	case !d.movesRing():
-		return CheckTurns, compareSkips(x, p.passed)
+		return CheckTurns, x.compareSkips(p.passed)
 	case p.member != nil && p.id != got && got == x.c.avoid:
 		return CheckReturn, fmt.Sprintf("it went back to %s, although %s could take it", got, p.id)
 	case p.member == nil || p.id != got:
-		return CheckTurns, describeWrongAgent(x, p)
+		return CheckTurns, x.describeWrongAgent(p)
 	case x.usedCredit() != (p.credit.member != nil):
 		return CheckTurns, fmt.Sprintf("the notes %v are wrong about whether %s went first on a refund, credit or return", d.Notes, got)
 	case p.credit.member == nil && d.CursorAfter != got, p.credit.member != nil && d.CursorAfter != d.CursorBefore:
@@ -257,10 +257,10 @@ func (x *turnCheck) compareWithDecision(p pickResult) (check, mismatch string) {
 	case d.Kind != "offer" && d.Kind != "escalation" && (d.Kind == "least_open") != (x.strategy == "least_open"):
 		return CheckTurns, fmt.Sprintf("the decision is of kind %s, but the strategy is %s", d.Kind, x.strategy)
 	}
-	return CheckTurns, compareSkips(x, p.passed)
+	return CheckTurns, x.compareSkips(p.passed)
 }
 
-func describeWrongAgent(x *turnCheck, p pickResult) string {
+func (x *turnCheck) describeWrongAgent(p pickResult) string {
 	got := agentOrNobody(x.d.recipient())
 	text := "it went to " + got
 	if m := x.t.members[got]; m == nil {
@@ -276,7 +276,7 @@ func describeWrongAgent(x *turnCheck, p pickResult) string {
 
 // compareSkips checks that the decision lists exactly the members before the pick, each with a
 // reason that is true.
-func compareSkips(x *turnCheck, passed []ringSlot) string {
+func (x *turnCheck) compareSkips(passed []ringSlot) string {
 	listed, total := x.d.Skipped, 0
 	for _, n := range x.d.SkipCounts {
 		total += n

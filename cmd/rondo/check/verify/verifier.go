@@ -110,7 +110,7 @@ func (v *Verifier) Add(e *Event) {
 		v.level7 = v.level7 || e.Data.FoundedAt >= 7
 		v.level9 = v.level9 || e.Data.FoundedAt >= 9
 		v.level10 = v.level10 || max(e.Data.FoundedAt, e.Data.FeatureLevel) >= 10 || e.reservesForAgent() && e.Data.Routing.QueuedAt != 0
-		applyEvent(v, e)
+		v.applyEvent(e)
 	}
 	switch {
 	case e.Data.Decision == nil:
@@ -127,7 +127,7 @@ func (v *Verifier) Add(e *Event) {
 
 // resetState discards what earlier events revealed, because later ones are missing.
 func (v *Verifier) resetState() {
-	endCommand(v, false)
+	v.endCommand(false)
 	v.complete, v.level9, v.loadingBaseline, v.listed = false, false, false, nil
 	if len(v.agents)+len(v.teams)+len(v.inboxes)+len(v.groups)+len(v.conversations)+len(v.newOwners)+len(v.owners) > 0 {
 		v.clusterState = newClusterState()
@@ -161,8 +161,8 @@ func (v *Verifier) checkEventOrder(e *Event) bool {
 		v.countCheck(CheckOrder, "")
 	}
 	if e.Data.Seq != v.last.Data.Seq {
-		checkDuePauseApplied(v)
-		endCommand(v, true)
+		v.checkDuePauseApplied()
+		v.endCommand(true)
 	}
 	v.previous = v.last
 	v.last, v.lastID, v.number, v.nowMs = *e, id, number, e.Time.UnixMilli()
@@ -173,27 +173,27 @@ func (v *Verifier) checkEventOrder(e *Event) bool {
 }
 
 // applyEvent checks e and updates the world.
-func applyEvent(v *Verifier, e *Event) {
+func (v *Verifier) applyEvent(e *Event) {
 	d := &e.Data
-	trackNewOwners(v, e)
-	trackOwnership(v, e)
+	v.trackNewOwners(e)
+	v.trackOwnership(e)
 	switch e.Type {
 	case "agent.changed", "agent.removed":
-		configureAgent(v, v.agent(d.Agent), d.Configuration)
+		v.configureAgent(v.agent(d.Agent), d.Configuration)
 	case "agent.presence_changed":
-		checkPause(v, e, v.agent(d.Agent))
-		changePresence(v, v.agent(d.Agent), d.Status)
-		trackPresenceTimers(v, e, v.agent(d.Agent))
+		v.checkPause(e, v.agent(d.Agent))
+		v.changePresence(v.agent(d.Agent), d.Status)
+		v.trackPresenceTimers(e, v.agent(d.Agent))
 	case "agent.presence_planned":
-		trackPresenceTimers(v, e, v.agent(d.Agent))
+		v.trackPresenceTimers(e, v.agent(d.Agent))
 	case "routing.baseline":
-		loadBaseline(v, d.Baseline)
+		v.loadBaseline(d.Baseline)
 	case "team.changed", "team.removed", "rotation.resorted":
-		configureTeam(v, v.team(d.Team), d.Configuration, e.Type == "rotation.resorted")
+		v.configureTeam(v.team(d.Team), d.Configuration, e.Type == "rotation.resorted")
 	case "inbox.changed":
-		configureInbox(v, d.Inbox, d.Configuration)
+		v.configureInbox(d.Inbox, d.Configuration)
 	case "group.changed", "group.removed":
-		configureGroup(v, d.Group, d.Configuration)
+		v.configureGroup(d.Group, d.Configuration)
 	case "turn.skip_planned", "turn.skip_cancelled":
 		if m := v.team(d.Team).members[d.Agent]; m != nil && e.Type == "turn.skip_planned" {
 			m.skips = max(m.skips+d.Turns, 1)
@@ -201,7 +201,7 @@ func applyEvent(v *Verifier, e *Event) {
 			m.skips = 0
 		}
 	case "turn.credited", "turn.credit_cancelled":
-		applyTurnCredit(v, e)
+		v.applyTurnCredit(e)
 	case "agent.wrap_up_started", "agent.wrap_up_ended":
 		v.agent(d.Agent).wrapsUp = e.Type == "agent.wrap_up_started"
 		v.markTouched(v.agent(d.Agent))
@@ -210,14 +210,14 @@ func applyEvent(v *Verifier, e *Event) {
 			c.tried = append(c.tried, d.Agent)
 		}
 	case "turn.refunded":
-		applyRefund(v, e)
+		v.applyRefund(e)
 	case "queue.waiting": // the queue held nothing but the conversation that was just queued
 		v.team(d.Team).queueKnown = true
 	case "offer.accepted", "offer.declined", "offer.timed_out", "offer.withdrawn":
-		endOffer(v, e)
+		v.endOffer(e)
 	default:
 		if d.Routing != nil {
-			applyRoutingEvent(v, e)
+			v.applyRoutingEvent(e)
 		}
 	}
 }
