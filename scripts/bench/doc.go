@@ -29,6 +29,6 @@
 //     --replicas. A missed event makes the run void.
 //   - reports: the duration of a report over one year, and whether it delays decisions.
 //
-// Read main.go and compare.go, then product.go, load.go (one round) and turns.go. Each product
+// Read main.go and compare.go, then product.go, load.go (one round) and rounds.go. Each product
 // and each subcommand has its own file.
 package main

@@ -14,5 +14,5 @@
 //	//tidy:sleep reason     a sleep that cannot be replaced by waiting for an event
 //	//tidy:wording reason   text in a long test that only resembles a message of this version
 //
-// An unused directive is an error. Exceptions to size limits are listed in ceilings_test.go.
+// An unused directive is an error. Exceptions to size limits are listed in size_limits_test.go.
 package tidy

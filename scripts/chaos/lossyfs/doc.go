@@ -11,6 +11,6 @@
 // attributes. It must run in its own process: a process that memory-maps a file and also serves
 // its page faults deadlocks.
 //
-// Read journal.go first (the undo log), then names.go and fs.go (file system calls), faults.go,
+// Read undo_contents.go first (the undo log), then undo_directories.go and fs.go (file system calls), faults.go,
 // server.go and client.go (fault injection).
 package lossyfs

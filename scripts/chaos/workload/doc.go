@@ -10,7 +10,7 @@
 // Two smaller workloads, a compare-and-set register and list-append (keys.go), run
 // alongside. They retry only briefly, and are meant for generic checkers.
 //
-// Read load.go first (the clients), then mix.go and team.go (the operations), call.go (requests
+// Read workload.go first (the clients), then operations.go and team_operations.go (the operations), client.go (requests
 // and retries), batch.go (batches), watch.go (event streams) and dump.go (the final state of a
 // node).
 package workload

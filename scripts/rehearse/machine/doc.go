@@ -5,5 +5,5 @@
 // The package needs root, iproute2 and mmdebstrap. Closing a Network leaves only the disks
 // behind, and the machines cannot change the host.
 //
-// Read room.go first, then machine.go, boot.sh and base.go.
+// Read network.go first, then machine.go, boot.sh and rootfs.go.
 package machine

@@ -10,7 +10,7 @@
 // and injects no faults.
 //
 // Read cases/K7.txt first, then catalogue.go (files to cases), grammar.go (lines to steps),
-// steps_*.go (step implementations), case_state.go (the state of a running case), calls.go
+// steps_*.go (step implementations), case_state.go (the state of a running case), cluster_client.go
 // (requests), failure.go (failure details), run.go (the runner), report.go and command.go.
 // requirements.txt maps each requirement to the case or test that covers it.
 package conformance

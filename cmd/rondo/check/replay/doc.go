@@ -14,10 +14,10 @@
 // step that opened a conversation and the step that caused its assignment; the cluster's clock
 // is not used.
 //
-// Reading order: log.go (CSV to events, with moment.go, scan_time.go and activities.go), plan.go
-// (events to steps), replay.go (Run), setup.go and play.go (steps to requests), fetch.go
-// (reading decisions), history.go, check.go, check_events.go and fairness.go (verification),
-// report.go, text.go, progress.go and command.go. For comparisons: compare.go, in_order.go,
-// timeline.go (attributing decisions to steps), capacity.go (open conversations over
+// Reading order: log.go (CSV to events, with timestamp.go, timestamp_scanner.go and activities.go), plan.go
+// (events to steps), replay.go (Run), setup.go and replayer.go (steps to requests), fetch.go
+// (reading decisions), history.go, check.go, check_events.go and check_fairness.go (verification),
+// report.go, report_text.go, progress.go and command.go. For comparisons: compare.go,
+// timeline.go (attributing decisions to steps), check_capacity.go (open conversations over
 // time), waits.go, comparison.go and comparison_text.go.
 package replay

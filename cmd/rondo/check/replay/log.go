@@ -1,6 +1,7 @@
 package replay
 
 import (
+	_ "embed" // the sample
 	"errors"
 	"fmt"
 	"io"
@@ -271,3 +272,13 @@ func (p *logParser) internField(field string) (string, error) {
 	p.names[strings.Clone(field)] = plain
 	return plain, nil
 }
+
+// the sample
+
+// SamplePath is the path that selects the built-in sample log.
+const SamplePath = "sample"
+
+// sample is a fictional help desk log: four agents and a week of tickets.
+//
+//go:embed sample.csv
+var sample string

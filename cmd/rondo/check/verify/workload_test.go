@@ -20,8 +20,8 @@ type randomWorkload struct {
 	rarity    int  // a feature is switched on in one of this many configurations
 	sales     bool // leads, owners and deputies dominate; see salesCommands
 	timed     bool // agents often come back at the same instant; see simultaneousReturnCommands
-	accounts  bool // accounts, skill levels and exclusions; see load_accounts_test.go
-	periodic  bool // quotas, totals, corrections and wrap-up are used; see load_periods_test.go
+	accounts  bool // accounts, skill levels and exclusions; see workload_accounts_test.go
+	periodic  bool // quotas, totals, corrections and wrap-up are used; see workload_periods_test.go
 	opened    int
 	lastTeam  fsm.Command                  // repeated, as `rondo apply` does
 	blocked   map[store.ContactHandle]bool // as audit last saw them

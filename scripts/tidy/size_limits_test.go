@@ -74,9 +74,9 @@ func sizeFindings(measures []codeSize, exceptions []sizeException, complete bool
 	for i, e := range exceptions {
 		switch {
 		case e.reason == "" || sizeLimits[e.what] == 0 || e.max <= sizeLimits[e.what]:
-			found = append(found, finding{"scripts/tidy/ceilings_test.go", 0, fmt.Sprintf("the exception for %q %s needs a known ceiling, a maximum above that ceiling and a reason", e.what, e.where)})
+			found = append(found, finding{"scripts/tidy/size_limits_test.go", 0, fmt.Sprintf("the exception for %q %s needs a known ceiling, a maximum above that ceiling and a reason", e.what, e.where)})
 		case complete && !used[i]:
-			found = append(found, finding{"scripts/tidy/ceilings_test.go", 0, fmt.Sprintf("the exception for %q %s is not needed any more: remove it", e.what, e.where)})
+			found = append(found, finding{"scripts/tidy/size_limits_test.go", 0, fmt.Sprintf("the exception for %q %s is not needed any more: remove it", e.what, e.where)})
 		}
 	}
 	return found

@@ -19,7 +19,7 @@ const ManualInbox = "manual"
 type sharedState struct {
 	mu       sync.Mutex
 	agents   []*agent
-	desk     string   // team id; see team.go
+	desk     string   // team id; see team_operations.go
 	members  []*agent // members of the desk; their status is history.In or history.Out
 	inboxes  []string
 	open     pool // acknowledged conversations of any inbox
