@@ -22,7 +22,7 @@ type devCluster struct {
 }
 
 // startCluster builds the binary and runs `rondo dev` until end is called. It creates a team
-// with the given number of agents; see setUp.
+// with the given number of agents; see setUpTeam.
 func startCluster(ctx context.Context, dir string, base, agents int, extra ...string) (*devCluster, error) {
 	if err := buildRondo(ctx, dir); err != nil {
 		return nil, err

@@ -131,7 +131,7 @@ func percentilesOf(all []time.Duration) latencyPercentiles {
 	return latencyPercentiles{r.quantile(0.5), r.quantile(0.99)}
 }
 
-// A openLoopClient sends requests over one connection.
+// An openLoopClient sends requests over one connection.
 type openLoopClient struct {
 	rondoConn
 	assigned, rejected []time.Duration // latencies during the measurement

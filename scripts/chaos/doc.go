@@ -6,8 +6,8 @@
 // recorded, and then checked by package check, which shares no code with the server. This
 // package only connects the others and prints the report.
 //
-// Read main.go (flags), run.go (one run), leader_tracker.go (leader tracking), operator.go
-// (membership), setup.go (set-up) and report.go. "chaos measure" (measure.go) checks
+// Read main.go (flags), run.go (one run), leader_tracker.go, operator.go
+// (membership), setup.go and report.go. "chaos measure" (measure.go) checks
 // nothing: it prints request latency between regions.
 //
 // The packages are lossyfs (disks), links (wide-area links), testbed (nodes and network), damage

@@ -23,7 +23,7 @@ type leaderTracker struct {
 	leaderName string
 }
 
-// poll polls servers until ctx is done, and calls tell once for each new term.
+// poll polls servers until ctx is done, and calls onTerm once for each new term.
 func (f *leaderTracker) poll(ctx context.Context, servers []string, clock func() int64, onTerm func(history.Term)) {
 	f.terms = map[uint64]bool{}
 	var asking sync.WaitGroup

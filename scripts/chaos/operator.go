@@ -12,7 +12,7 @@ import (
 	"github.com/rondohq/rondo/scripts/chaos/testbed"
 )
 
-// An clusterOperator inspects and changes the cluster through its API. It implements
+// A clusterOperator inspects and changes the cluster through its API. It implements
 // nemesis.Cluster.
 type clusterOperator struct {
 	testbed *testbed.Testbed

@@ -11,7 +11,7 @@ import (
 	"strings"
 )
 
-// An testEvent is one line of go test -json (go doc test2json).
+// A testEvent is one line of go test -json (go doc test2json).
 type testEvent struct {
 	Action      string
 	Package     string

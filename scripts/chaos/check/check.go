@@ -7,7 +7,7 @@
 // activity to prove anything is void, which is not a pass. Each checker has a test with a
 // corrupted history that it must reject.
 //
-// Read this file first, then indexed_run.go (the indexed history), exactly_once.go (lost, repeated),
+// Read this file first, then indexed_run.go, exactly_once.go (lost, repeated),
 // order.go (reordered, stale, time), rotation_model.go and rotation_decisions.go (ring), offers.go, convergence.go (events,
 // nodes), batches.go, logs.go (leaders, snapshots, servers) and void.go.
 // keys.go (register, append) and verify.go are independent of the others.

@@ -111,7 +111,7 @@ func healthyHistory() *historyBuilder {
 	return s
 }
 
-// buildRun writes the story down as both nodes and watchers saw it.
+// buildRun writes the history as both nodes and watchers saw it.
 func (s *historyBuilder) buildRun() *history.Run {
 	var d history.Dump
 	rows := map[string]object{}
@@ -320,7 +320,7 @@ func TestSnapshotAfterRestart(t *testing.T) {
 	}
 }
 
-// addDamageFault adds damage to the files of a node, after which n2 ends with the words said.
+// addDamageFault adds damage to the files of a node, after which n2 ends with the given output.
 func addDamageFault(r *history.Run, node, output string) {
 	r.Faults = append(r.Faults, history.Fault{Kind: "damage", Nodes: []string{"n1", "n2"}, Damaged: node, BeginUs: 4e6, EndUs: 6e6})
 	r.Exits = []history.Exit{{Node: "n2", AtUs: 60e6, How: "exit status 1", Said: output}}

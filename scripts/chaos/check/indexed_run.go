@@ -60,7 +60,7 @@ type indexedRun struct {
 	agents         map[string]string // final status, by agent
 }
 
-// A eventID is a parsed event id: INDEX.N.
+// An eventID is a parsed event id: INDEX.N.
 type eventID struct{ index, n uint64 }
 
 func (p eventID) before(other eventID) bool {

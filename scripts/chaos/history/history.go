@@ -104,7 +104,7 @@ type Op struct {
 // IsWrite reports whether the operation is a write.
 func (o *Op) IsWrite() bool { return o.Kind != Read && o.Kind != Stale }
 
-// A OpArguments holds the arguments of an operation.
+// An OpArguments holds the arguments of an operation.
 type OpArguments struct {
 	Conversation string `json:"conversation,omitempty"`
 	Inbox        string `json:"inbox,omitempty"`
@@ -116,7 +116,7 @@ type OpArguments struct {
 	Agents []string `json:"agents,omitempty"` // the assignees of a batch, in line order
 }
 
-// An Response is the response to the last attempt of an operation.
+// A Response is the response to the last attempt of an operation.
 type Response struct {
 	Node         string `json:"node,omitempty"`
 	Status       int    `json:"status,omitempty"`

@@ -16,10 +16,10 @@ import (
 // JepsenDir is the subdirectory of a run that WriteJepsen creates.
 const JepsenDir = "jepsen"
 
-// A ednKeyword is a keyword in EDN and a string in JSON.
+// An ednKeyword is a keyword in EDN and a string in JSON.
 type ednKeyword string
 
-// An jepsenEntry is a Jepsen operation: an invocation, a completion, or a step of the nemesis.
+// A jepsenEntry is a Jepsen operation: an invocation, a completion, or a step of the nemesis.
 type jepsenEntry struct {
 	Index   int        `json:"index"`
 	Time    int64      `json:"time"` // nanoseconds

@@ -5,6 +5,6 @@
 // It needs only TUN devices from the kernel, and knows nothing about the cluster: anything that
 // reads and writes packets can be a Host.
 //
-// Read round_trip_times.go (round-trip times), link_model.go (arrival times, without I/O), relay.go
+// Read round_trip_times.go, link_model.go (arrival times, without I/O), relay.go
 // (forwarding) and stalls.go (single connections).
 package links

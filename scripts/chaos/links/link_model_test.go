@@ -66,7 +66,7 @@ func TestDelayAndOrder(t *testing.T) {
 	}
 }
 
-// TestPacketLoss: so many are lost as was asked for, by the line itself and by a strain on
+// TestPacketLoss: so many are lost as was asked for, by the line itself and by a link fault on
 // either side of it.
 func TestPacketLoss(t *testing.T) {
 	const packets = 100_000

@@ -59,7 +59,7 @@ func StartRelay(o Options, hosts ...Host) *Relay {
 	return r
 }
 
-// DegradeLink degrades the link of a region until relieve is called. Strains on the same link add up.
+// DegradeLink degrades the link of a region until heal is called. Faults on the same link add up.
 func (r *Relay) DegradeLink(region int, s LinkFault) (heal func()) {
 	r.mu.Lock()
 	defer r.mu.Unlock()

@@ -19,7 +19,7 @@ type Paths struct {
 	Backing, Limbo, Mount, Control string
 }
 
-// An controlRequest is a request from a Client, sent as one line of JSON.
+// A controlRequest is a request from a Client, sent as one line of JSON.
 type controlRequest struct {
 	Faults *Faults   `json:"faults,omitempty"`
 	Cut    *powerCut `json:"cut,omitempty"`

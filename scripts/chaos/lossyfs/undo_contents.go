@@ -54,7 +54,7 @@ type fileUndoLog struct {
 	bytes  int
 }
 
-// A undoRecord is an undo record: the content that a write replaced.
+// An undoRecord holds the content that a write replaced.
 type undoRecord struct {
 	off    int64
 	length int64  // bytes written; 0 for a resize

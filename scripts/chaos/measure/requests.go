@@ -66,8 +66,8 @@ const requestTimeout = 15 * time.Second
 // can replicate.
 const eventGracePeriod = 2 * time.Second
 
-// StartRequests sends rate requests per second from all places together, a third of each kind, until ctx
-// is done. The load is open-loop: a slow request delays no other. Send returns immediately; wait
+// StartRequests sends rate requests per second from all locations together, a third of each kind, until ctx
+// is done. The load is open-loop: a slow request delays no other. It returns immediately; wait
 // blocks until all requests have completed.
 func StartRequests(ctx context.Context, locations []ClientLocation, rate float64) (requests *RequestLog, wait func()) {
 	requests = &RequestLog{began: time.Now()}

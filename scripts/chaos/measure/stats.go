@@ -15,7 +15,7 @@ type Stats struct {
 	Latencies SortedDurations // latencies of the successful requests
 	Wait      time.Duration   // the highest latency of a failed request
 	Gap       time.Duration   // the longest interval without a successful response
-	Seen      SortedDurations // replication lag: from the response to a write until all other places saw it
+	Seen      SortedDurations // replication lag: from the response to a write until all other locations saw it
 	Unseen    int             // writes that some other place never saw
 }
 
@@ -56,7 +56,7 @@ func (c *RequestLog) StatsFor(location int, kind string, from, to time.Duration)
 	return f
 }
 
-// visibilityDelay returns how long after its response a write was visible at all other places.
+// visibilityDelay returns how long after its response a write was visible at all other locations.
 func (c *RequestLog) visibilityDelay(write Request) (after time.Duration, everywhere bool) {
 	for location, seen := range c.seen {
 		if location == write.Location {

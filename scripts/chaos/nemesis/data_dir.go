@@ -13,7 +13,7 @@ import (
 )
 
 // A damagedNode is the node whose files were damaged. Damage that seemed harmless may be detected
-// later, so a node counts as damaged until it is replaced. Only the storm's goroutine uses it.
+// later, so a node counts as damaged until it is replaced. Only the scheduler's goroutine uses it.
 type damagedNode struct {
 	at    int
 	id    string

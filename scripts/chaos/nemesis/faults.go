@@ -19,7 +19,7 @@ type faultGenerator struct {
 	damaged *damagedNode
 }
 
-// fork returns a scene with its own random source, for use in one fault's goroutine.
+// fork returns a generator with its own random source, for use in one fault's goroutine.
 func (s faultGenerator) fork() faultGenerator {
 	s.random = rand.New(rand.NewPCG(s.random.Uint64(), 0))
 	return s
@@ -110,7 +110,7 @@ func (s faultGenerator) otherVoters(of int) []int {
 	return slices.DeleteFunc(s.otherNodes(of), func(at int) bool { return at >= s.Testbed.Voters })
 }
 
-// randomDuration picks a duration from 5 s to most. It is capped at a third of the run or 10 s, whichever
+// randomDuration picks a duration from 5 s to longest. It is capped at a third of the run or 10 s, whichever
 // is longer.
 func (s faultGenerator) randomDuration(longest time.Duration) time.Duration {
 	return randomBetween(s.random, minFreeze, min(longest, max(s.Length/3, 2*minFreeze)))

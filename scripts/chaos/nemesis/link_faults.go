@@ -38,7 +38,7 @@ func (s linkFaults) degradeLink(kind string) *fault {
 	return f
 }
 
-// pickLinkFault picks a link fault of the given kind, and returns its description, duration and strain.
+// pickLinkFault picks a link fault of the given kind, and returns its description, duration and parameters.
 func (s linkFaults) pickLinkFault(kind string) (string, time.Duration, links.LinkFault) {
 	const shortest, longest = 2, 10 // Mbit/s, and per cent
 	much := shortest + s.random.IntN(longest-shortest+1)

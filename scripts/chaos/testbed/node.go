@@ -156,7 +156,7 @@ func cleanEnvironment() []string {
 	return list
 }
 
-// signalAndKeepDown signals the node and keeps it down. It returns the life that is ending, or
+// signalAndKeepDown signals the node and keeps it down. It returns the supervisor that is ending, or
 // nil.
 func (n *node) signalAndKeepDown(s syscall.Signal) *supervisor {
 	n.mu.Lock()
@@ -173,7 +173,7 @@ func (n *node) signalAndKeepDown(s syscall.Signal) *supervisor {
 	return l
 }
 
-// awaitExit waits until the process of a condemned life has exited.
+// awaitExit waits until the process of a stopped supervisor has exited.
 func (l *supervisor) awaitExit(id string) error {
 	if l == nil {
 		return nil

@@ -151,7 +151,7 @@ func (r *Regions) Nodes(region int) []int {
 	return list
 }
 
-// DegradeLink degrades the link between a region and all others until relieve is called.
+// DegradeLink degrades the link between a region and all others until heal is called.
 func (r *Regions) DegradeLink(region int, s links.LinkFault) (heal func()) {
 	return r.relay.DegradeLink(region, s)
 }

@@ -12,7 +12,7 @@ import (
 )
 
 // StallConnections routes the traffic between nodes through the relay, where choose can delay single
-// connections of the cluster port. from is the node that sent the payload. Stall(b, nil)
+// connections of the cluster port. from is the node that sent the payload. A nil choose
 // delivers what is held and restores the direct routes. It needs Options.Stalls.
 func (b *Testbed) StallConnections(choose func(from int, flow links.Flow, payload []byte) time.Duration) error {
 	if choose == nil {
@@ -48,7 +48,7 @@ func (b *Testbed) reroute(verb string) error {
 	return errors.Join(errs...)
 }
 
-// tuneForStalls sets up TCP in the namespaces of the bed. Packets may arrive by either
+// tuneForStalls sets up TCP in the namespaces of the testbed. Packets may arrive by either
 // route while routes change. A send buffer holds a whole snapshot, so the kernel still
 // delivers one after its sender has timed out.
 func tuneForStalls(n network) error {

@@ -21,7 +21,7 @@ type Options struct {
 	ServeDisk []string       // command that runs lossyfs.Serve on DiskPaths its last argument; if empty, disks are plain directories without faults
 	Nodes     int            // voters
 	Replicas  int            // read replicas, numbered after the voters
-	Spare     bool           // add a machine, number Count(), whose node is not a member at first
+	Spare     bool           // add a machine, number NodeCount(), whose node is not a member at first
 	Stalls    bool           // prepare the network for StallConnections
 	Settings  []string       // extra flags for all servers
 	Links     *links.Options // links between regions; nil for a local network
@@ -34,11 +34,11 @@ type Options struct {
 // A Testbed is a test cluster on this machine. Nodes are numbered from 0. Several goroutines may use
 // a Testbed concurrently if they act on different nodes.
 type Testbed struct {
-	Regions *Regions // nil without Options.Far
-	Voters  int      // number of voters; the remaining nodes below Count are read replicas
+	Regions *Regions // nil without Options.Links
+	Voters  int      // number of voters; the remaining nodes below NodeCount are read replicas
 	count   int
 	network network
-	relay   *links.Relay // nil without Options.Far and Options.Stalls
+	relay   *links.Relay // nil without Options.Links and Options.Stalls
 	nodes   []*node
 }
 

@@ -15,7 +15,7 @@ import (
 )
 
 // WatchEvents follows the event stream of a node from the oldest event until ctx is done, and calls
-// see for each event. After a disconnect it resumes from the last event.
+// onEvent for each event. After a disconnect it resumes from the last event.
 func WatchEvents(ctx context.Context, server string, onEvent func(history.Event, []byte)) {
 	after := "0"
 	for ctx.Err() == nil {

@@ -80,7 +80,7 @@ func New(o Options) *Workload {
 }
 
 // Run runs all clients until ctx is done. Operations in flight then continue until they
-// complete or timeout is done. Work returns when all clients have stopped.
+// complete or timeout is done. Run returns when all clients have stopped.
 func (l *Workload) Run(ctx, timeout context.Context) {
 	var clients sync.WaitGroup
 	every := time.Duration(0)

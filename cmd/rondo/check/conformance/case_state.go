@@ -34,7 +34,7 @@ func (w *caseState) lastBody(path string, first jsonObject) jsonObject {
 	return w.preset.initialBody(path, first)
 }
 
-// An writeResponse is the response to the last write.
+// A writeResponse is the response to the last write.
 type writeResponse struct {
 	body       jsonObject
 	status     int
@@ -43,7 +43,7 @@ type writeResponse struct {
 	concurrent []concurrentAttempt // results of a step that sends two concurrent requests
 }
 
-// An concurrentAttempt is one of two concurrent requests.
+// A concurrentAttempt is one of two concurrent requests.
 type concurrentAttempt struct {
 	agent     string
 	body      jsonObject
@@ -96,7 +96,7 @@ func (t *caseConversations) conversationID(words string) (string, error) {
 	return t.ids[at-1], nil
 }
 
-// A idMapper maps the names used in a case to cluster ids and back.
+// An idMapper maps the names used in a case to cluster ids and back.
 type idMapper struct {
 	prefix string            // prefix of all ids
 	ids    map[string]string // kind and name to id, as "agents/Ann"

@@ -83,7 +83,7 @@ func matchStep(text string) (*stepDefinition, []string, error) {
 // retryInterval is the polling interval of a retried assertion.
 const retryInterval = 100 * time.Millisecond
 
-// retryUntilTimeout retries look until it passes. After limit, it returns the last error.
+// retryUntilTimeout retries assertion until it passes. After limit, it returns the last error.
 func retryUntilTimeout(assertion func(context.Context, *caseState, []string) error, limit time.Duration) func(context.Context, *caseState, []string) error {
 	return func(ctx context.Context, w *caseState, args []string) error {
 		deadline := time.Now().Add(limit)

@@ -33,9 +33,9 @@ type SettledRule struct {
 	Published bool // false for a draft
 }
 
-// A appliedPreset is the preset applied to a running case. Teams and inboxes start from the preset's
+// An appliedPreset is the preset applied to a running case. Teams and inboxes start from the preset's
 // settings, which the case may override, and inboxes that assign by rotation get its rules. A
-// nil footing means no preset.
+// nil appliedPreset means no preset.
 type appliedPreset struct {
 	preset Preset
 	admin  string

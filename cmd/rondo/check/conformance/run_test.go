@@ -15,7 +15,7 @@ import (
 	"time"
 )
 
-// A unfairFakeCluster says yes to everything, gives every conversation to the first
+// An unfairFakeCluster says yes to everything, gives every conversation to the first
 // agent it was told of, and refuses to remove anything.
 type unfairFakeCluster struct {
 	*httptest.Server

@@ -8,7 +8,7 @@ import (
 	"testing"
 )
 
-// newStubbedCaseState is one whose only node answers each path with what is written here.
+// newStubbedCaseState returns a caseState whose only node responds to each path with what is written here.
 func newStubbedCaseState(t *testing.T, responses map[string]any) *caseState {
 	t.Helper()
 	node := httptest.NewServer(http.HandlerFunc(func(rw http.ResponseWriter, r *http.Request) {

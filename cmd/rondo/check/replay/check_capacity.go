@@ -6,7 +6,7 @@ import (
 	"slices"
 )
 
-// A openInterval is the range of steps in which an agent held a ticket, from its assignment to its
+// An openInterval is the range of steps in which an agent held a ticket, from its assignment to its
 // closing. until is -1 if the ticket was never closed.
 type openInterval struct{ from, until int }
 

@@ -13,7 +13,7 @@ import (
 	"github.com/rondohq/rondo/httpapi/client"
 )
 
-// A rotationEvent is a turn, or a change of an agent's eligibility. Fairness is counted over moments.
+// A rotationEvent is a turn, or a change of an agent's eligibility. Fairness is counted over these events.
 type rotationEvent struct {
 	agent     int  // index in the ring
 	turn      bool // the agent took a turn; otherwise their eligibility changed
@@ -64,7 +64,7 @@ func (c *Check) markIfNoEvents(f *Findings) *Check {
 	return c
 }
 
-// rotationEventsFromRequests derives the moments from the replay's own requests. They are good enough for turn
+// rotationEventsFromRequests derives the rotation events from the replay's own requests. They are good enough for turn
 // counts and fair shares, but not for a check: they ignore capacity, and a presence change is known
 // only to lie within its IndexRange.
 func rotationEventsFromRequests(h History) (rotationEvents []rotationEvent) {
@@ -83,7 +83,7 @@ func rotationEventsFromRequests(h History) (rotationEvents []rotationEvent) {
 	return rotationEvents
 }
 
-// checkEvents runs the verifier of `rondo verify` over the events, and returns their moments. The
+// checkEvents runs the verifier of `rondo verify` over the events, and returns their rotation events. The
 // verifier believes what the events say about the ring and presence, so checkEvents compares that
 // with what the replay requested, and reports differences to turns.
 func checkEvents(c Timeline, f *Findings, turns *Check) (rotationEvents []rotationEvent) {

@@ -17,7 +17,7 @@ func formatFindings(f *Findings) string {
 }
 
 // TestGoodHistoriesPass: whatever happens in a team by the book is found right,
-// also when lost answers make the indexes vague.
+// also when lost responses make the indexes vague.
 func TestGoodHistoriesPass(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		var order []string
@@ -246,7 +246,7 @@ func isFairInAllWindows(rotationEvents []rotationEvent) bool {
 	return true
 }
 
-// turnDifference counts the turns of a less those of b in moments[from:to]; 0 if one of
+// turnDifference counts the turns of a less those of b in rotationEvents[from:to]; 0 if one of
 // them was not eligible throughout.
 func turnDifference(rotationEvents []rotationEvent, from, to, a, b int) int {
 	on := map[int]bool{}

@@ -87,7 +87,7 @@ func TestCompareMatchesKnownResult(t *testing.T) {
 	}
 }
 
-// TestComparisonSurvivesLostResponses: with a busy log, lost answers and refusals the
+// TestComparisonSurvivesLostResponses: with a busy log, lost responses and rejections the
 // checks hold, the three teams of the cluster do not disturb one another, and a
 // second run comes to the same.
 func TestComparisonSurvivesLostResponses(t *testing.T) {

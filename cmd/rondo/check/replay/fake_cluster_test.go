@@ -15,7 +15,7 @@ import (
 )
 
 // A fakeCluster answers the few routes a replay needs, decides by the model, and
-// loses answers when told to: the call has been done, then the connection breaks.
+// loses responses on demand: the request has been applied, then the connection breaks.
 type fakeCluster struct {
 	mu        sync.Mutex
 	model     *teamModel // of the newest team
@@ -28,7 +28,7 @@ type fakeCluster struct {
 	changes   int
 	log       []string
 
-	loseResponse func(n int) bool                     // of the n-th changing call: its answer
+	loseResponse func(n int) bool                     // of the n-th write: its response
 	reject       func(n int) int                      // its status instead of doing it; 0 does it
 	corrupt      func(path string, items []any) []any // what lists say
 	observe      func(call string)                    // each changing call when it comes: method, path and id

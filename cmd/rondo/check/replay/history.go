@@ -19,7 +19,7 @@ type History struct {
 	Decisions []Decision // the team's decisions, as the cluster lists them
 }
 
-// A IndexRange bounds the Raft index at which a request took effect: After < index <= By. After is the
+// An IndexRange bounds the Raft index at which a request took effect: After < index <= By. After is the
 // highest index seen in any response when the request was sent, and By is the index in its own
 // response. The response to a retry may carry a later index than the original request.
 type IndexRange struct{ After, By uint64 }
@@ -44,10 +44,10 @@ type Ticket struct {
 	Final    *FinalState    // nil if the cluster cannot find it
 }
 
-// An CreateResponse is the decision returned when a conversation was created.
+// A CreateResponse is the decision returned when a conversation was created.
 type CreateResponse struct{ Decision, Assignee string }
 
-// An FinalState is the state of a conversation after the replay.
+// A FinalState is the state of a conversation after the replay.
 type FinalState struct{ Status, Assignee, State string }
 
 // A Decision is an item of GET /v1/decisions.

@@ -115,8 +115,8 @@ func (m *teamModel) setPresence(agent string, available bool) {
 type historyBuilder struct {
 	*teamModel
 	h History
-	// loose makes the answers as vague as lost answers do: it returns how much
-	// later than the call itself an answer's index may be.
+	// loose makes the responses as vague as lost responses do: it returns how much
+	// later than the request itself a response's index may be.
 	loose func() uint64
 	steps []CompletedStep
 }

@@ -69,7 +69,7 @@ func runReplay(t *testing.T, o Options) (Report, string, error) {
 }
 
 // TestReplaySurvivesLostResponses plays a log over three nodes that lose every third
-// answer after the work was done and refuse some calls for a moment. Nothing may be
+// response after the work was done and reject some requests briefly. Nothing may be
 // done twice, and the checks hold.
 func TestReplaySurvivesLostResponses(t *testing.T) {
 	f, servers := startFakeCluster(t, 3)

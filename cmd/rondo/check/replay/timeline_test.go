@@ -12,7 +12,7 @@ import (
 const kindRotation = "rotation"
 
 // TestGoodTimelinesPass: whatever happens at a desk by the book is found right, with
-// every strategy and limit, also when lost answers make the indexes vague.
+// every strategy and limit, also when lost responses make the indexes vague.
 func TestGoodTimelinesPass(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		var order []string
@@ -69,7 +69,7 @@ func capacityHistory(strategy string) *historyBuilder {
 	s.makeAvailable("a")
 	s.makeAvailable("b")
 	for i := range 4 {
-		s.addArrival(fmt.Sprintf("c%d", i)) // all places of a and b
+		s.addArrival(fmt.Sprintf("c%d", i)) // all locations of a and b
 	}
 	for i := range 5 {
 		s.addArrival(fmt.Sprintf("w%d", i))

@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-// One moment, as programs and people write it.
+// One timestamp, as programs and people write it.
 func TestTimestampFormats(t *testing.T) {
 	const want = "2024-03-14T09:20:00.000Z"
 	for _, text := range []string{

@@ -26,7 +26,7 @@ func newTestCluster(t testing.TB, level uint32) *testCluster {
 	return c
 }
 
-// A agentCommand is a command that an agent sends.
+// An agentCommand is a command that an agent sends.
 type agentCommand struct {
 	fsm.Command
 	agent store.AgentID

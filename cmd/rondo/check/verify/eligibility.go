@@ -58,7 +58,7 @@ func reasonIf(condition bool, r skipReasons) skipReasons {
 	return 0
 }
 
-// A eligibility is what the events say about a member's eligibility for one conversation.
+// An eligibility is what the events say about a member's eligibility for one conversation.
 type eligibility struct {
 	must skipReasons // these apply
 	// These may apply. Their conditions are met, but timers that leave no event end them.

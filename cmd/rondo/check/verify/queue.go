@@ -94,7 +94,7 @@ func (v *Verifier) firstQueuedFor(m *member, before *conversation, lastSlot bool
 	return first, known
 }
 
-// An queueOvertake is a turn that passed a conversation queued in another of the agent's teams, or a
+// A queueOvertake is a turn that passed a conversation queued in another of the agent's teams, or a
 // direct assignment that passed any. It is harmless if the agent has a slot left for that one.
 type queueOvertake struct {
 	event   *Event

@@ -20,7 +20,7 @@ const (
 // ViolationsShown is how many violations of each check a report lists. The rest are counted.
 const ViolationsShown = 10
 
-// A uncheckableReason is the reason why something cannot be checked. Its value is stable.
+// An uncheckableReason is the reason why something cannot be checked. Its value is stable.
 type uncheckableReason string
 
 const (

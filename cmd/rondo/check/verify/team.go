@@ -22,7 +22,7 @@ type agent struct {
 
 	untilMs, plannedMs int64 // when a timer ends the presence, and when one starts the planned one
 
-	touched bool // listed in world.touched
+	touched bool // listed in clusterState.touched
 
 	// What occupies the agent.
 	load     map[loadKey]int

@@ -129,7 +129,7 @@ func (x *turnCheck) pickWithPlannedSkips(slots []ringSlot) pickResult {
 	}
 }
 
-// pickByStrategy applies the strategy: the oldest credit, or else the first eligible seat, or the first among
+// pickByStrategy applies the strategy: the oldest credit, or else the first eligible slot, or the first among
 // those with the fewest open conversations (least_open) or the lowest level (fewest_given).
 func (x *turnCheck) pickByStrategy(slots []ringSlot) (p pickResult) {
 	if c, found := x.firstCredit(); found {

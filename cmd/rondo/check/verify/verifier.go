@@ -172,7 +172,7 @@ func (v *Verifier) checkEventOrder(e *Event) bool {
 	return true
 }
 
-// applyEvent checks e and updates the world.
+// applyEvent checks e and updates the clusterState.
 func (v *Verifier) applyEvent(e *Event) {
 	d := &e.Data
 	v.trackNewOwners(e)
