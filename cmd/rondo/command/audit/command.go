@@ -95,18 +95,12 @@ type line struct {
 	Time, Node, Outcome string
 	Status              int
 	Code                string
-	asked
-	caller
+	Method, Route       string
+	IDs                 map[string]string
+	Replayed            bool
+	Change              string
+	Actor, Via, Address string
 }
-
-type asked struct {
-	Method, Route string
-	IDs           map[string]string
-	Replayed      bool
-	Change        string
-}
-
-type caller struct{ Actor, Via, Address string }
 
 // printer returns a function that prints an entry in p's output format.
 func printer(p *cli.Printer) func(json.RawMessage) error {

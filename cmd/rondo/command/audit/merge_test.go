@@ -94,7 +94,7 @@ func TestMerge(t *testing.T) {
 
 func TestInWords(t *testing.T) {
 	l := line{Time: "x", Node: "n1", Outcome: "refused", Status: 403, Code: "not_permitted",
-		asked: asked{"PUT", "/v1/teams/{id}/members/{agent}", map[string]string{"id": "sales", "agent": "ana"}, false, ""}, caller: caller{"agent:ben", "token:ben", "10.0.0.7"}}
+		Method: "PUT", Route: "/v1/teams/{id}/members/{agent}", IDs: map[string]string{"id": "sales", "agent": "ana"}, Replayed: false, Change: "", Actor: "agent:ben", Via: "token:ben", Address: "10.0.0.7"}
 	if got, want := l.inWords(), "x n1 refused 403 PUT /v1/teams/sales/members/ana by agent:ben (token:ben) from 10.0.0.7 not_permitted"; got != want {
 		t.Errorf("%s\nwant %s", got, want)
 	}

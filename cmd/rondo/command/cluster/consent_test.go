@@ -11,13 +11,13 @@ import (
 
 func voters(healthy ...bool) (list []nodeStatus) {
 	for i, ok := range healthy {
-		list = append(list, nodeStatus{ID: "n" + string(rune('1'+i)), HTTP: "h:" + string(rune('1'+i)), Role: "voter", condition: condition{Healthy: ok}})
+		list = append(list, nodeStatus{ID: "n" + string(rune('1'+i)), HTTP: "h:" + string(rune('1'+i)), Role: "voter", Healthy: ok})
 	}
 	return list
 }
 
 func TestRemovalText(t *testing.T) {
-	follower := nodeStatus{ID: "f", Role: "nonvoter", condition: condition{Healthy: true}}
+	follower := nodeStatus{ID: "f", Role: "nonvoter", Healthy: true}
 	for name, c := range map[string]struct {
 		nodes       []nodeStatus
 		id, address string

@@ -7,7 +7,7 @@ import (
 
 func TestCheckFailsOnUnequalSettings(t *testing.T) {
 	node := func(id, hosts string) nodeStatus {
-		return nodeStatus{ID: id, Role: "voter", Leader: id == "n1", Reachable: true, condition: condition{Healthy: true, SharedSettings: map[string]string{"webhook_hosts": hosts}}}
+		return nodeStatus{ID: id, Role: "voter", Leader: id == "n1", Reachable: true, Healthy: true, SharedSettings: map[string]string{"webhook_hosts": hosts}}
 	}
 	nodes := []nodeStatus{node("n1", "a"), node("n2", "b"), node("n3", "a")}
 	var h health

@@ -29,19 +29,15 @@ var ErrUnhealthy = errors.New("the cluster is not healthy")
 
 // A nodeStatus is a row of GET /v1/cluster/nodes.
 type nodeStatus struct {
-	ID           string
-	HTTP         string
-	Role         string
-	Leader       bool
-	AppliedIndex uint64 `json:"applied_index"`
-	Version      string
-	Reachable    bool
-	OpenGossip   bool `json:"open_gossip"`
-	AnyHost      bool `json:"any_host"`
-	condition
-}
-
-type condition struct {
+	ID            string
+	HTTP          string
+	Role          string
+	Leader        bool
+	AppliedIndex  uint64 `json:"applied_index"`
+	Version       string
+	Reachable     bool
+	OpenGossip    bool `json:"open_gossip"`
+	AnyHost       bool `json:"any_host"`
 	Healthy       bool
 	Reason        string
 	LagEntries    uint64 `json:"lag_entries"`

@@ -56,28 +56,18 @@ func inboxCommands(o *cli.Options) []*cobra.Command {
 
 // An agentScreen is a snapshot of an agent's work.
 type agentScreen struct {
-	Agent    string   `json:"agent"`
-	Presence string   `json:"presence"`
-	Teams    []string `json:"teams"`
-	Open     string   `json:"open"`   // formatted count of open conversations
-	Unread   string   `json:"unread"` // formatted count of those with unread messages
-	screenOffers
+	Agent         string    `json:"agent"`
+	Presence      string    `json:"presence"`
+	Teams         []string  `json:"teams"`
+	Open          string    `json:"open"`   // formatted count of open conversations
+	Unread        string    `json:"unread"` // formatted count of those with unread messages
+	Offers        []cli.Doc `json:"offers"`
+	read          time.Time // when they were fetched, by the local clock
 	Conversations []cli.Doc `json:"conversations"`
-	screenQueue
-	Told    string    `json:"unread_notifications"`
-	Notices []cli.Doc `json:"notifications"` // newest first
-}
-
-// screenOffers holds the agent's open offers.
-type screenOffers struct {
-	Offers []cli.Doc `json:"offers"`
-	read   time.Time // when they were fetched, by the local clock
-}
-
-// A screenQueue holds the queued conversations of the agent's teams.
-type screenQueue struct {
-	Waiting string    `json:"waiting"` // formatted count
-	Queue   []cli.Doc `json:"queue"`   // oldest first
+	Waiting       string    `json:"waiting"` // formatted count
+	Queue         []cli.Doc `json:"queue"`   // oldest first
+	Told          string    `json:"unread_notifications"`
+	Notices       []cli.Doc `json:"notifications"` // newest first
 }
 
 // A surface displays successive snapshots. It is not safe for concurrent use.
@@ -196,7 +186,7 @@ func (w *watcher) listen(ctx context.Context, teams []string, news chan<- struct
 func (w *watcher) look(ctx context.Context) (agentScreen, error) {
 	ctx, cancel := context.WithTimeout(ctx, refreshWithin)
 	defer cancel()
-	d := agentScreen{Agent: w.agent, Teams: []string{}, screenQueue: screenQueue{"0", []cli.Doc{}}}
+	d := agentScreen{Agent: w.agent, Teams: []string{}, Waiting: "0", Queue: []cli.Doc{}}
 	agent, err := getDoc(ctx, w.client, "/v1/agents/"+url.PathEscape(w.agent))
 	if err != nil {
 		return d, err

@@ -213,7 +213,7 @@ func TestWatchOfNobody(t *testing.T) {
 func TestScreenDoesNotFlicker(t *testing.T) {
 	var out bytes.Buffer
 	s := newScreen(&cli.Printer{Out: &out, Columns: 60})
-	d := agentScreen{Agent: "ann", Presence: "available", Open: "1", Unread: "1", screenQueue: screenQueue{Waiting: "0"}, Told: "0", Teams: []string{"sales"},
+	d := agentScreen{Agent: "ann", Presence: "available", Open: "1", Unread: "1", Waiting: "0", Told: "0", Teams: []string{"sales"},
 		Conversations: []cli.Doc{{"id": "c1", "customer": strings.Repeat("p", 90), "inbox": "sms\x1b[31m", "unread": "2"}}}
 	if err := s.desk(d); err != nil {
 		t.Fatal(err)

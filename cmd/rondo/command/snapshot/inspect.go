@@ -29,11 +29,6 @@ type description struct {
 	Tables    []tableDescription `json:"tables"`
 	Restored  bool               `json:"restored"` // loaded into memory by --verify
 
-	position
-}
-
-// A position is the point in the log at which a snapshot was taken.
-type position struct {
 	Index uint64 `json:"index"`
 	Term  uint64 `json:"term"`
 	Seq   uint64 `json:"seq"`
@@ -87,7 +82,7 @@ func writeJSON(out io.Writer, path string, bytes int64, h archive.Header, sizes 
 	d := description{
 		File: path, Bytes: bytes, Format: h.Format, ClusterID: h.ClusterID, Semantics: h.Semantics,
 		Chain: h.ChainText(), Tables: []tableDescription{}, Restored: restored,
-		position: position{h.Index, h.Term, h.Seq, timeOf(h)},
+		Index: h.Index, Term: h.Term, Seq: h.Seq, Time: timeOf(h),
 	}
 	for _, s := range sizes {
 		d.Tables = append(d.Tables, tableDescription(s))

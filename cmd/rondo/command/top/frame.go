@@ -13,35 +13,26 @@ import (
 
 // A frame holds the cluster's state and its activity over about one second.
 type frame struct {
-	At            time.Time `json:"at"`
-	Leader        string    `json:"leader"`         // "": none
-	LeaderChanges float64   `json:"leader_changes"` // highest count on any node since that node started
-	rates
-	Nodes []nodeFrame `json:"nodes"`
-	Teams []teamFrame `json:"teams"` // teams with a queue, longest wait first
-}
-
-// rates are cluster-wide figures.
-type rates struct {
-	Calls       float64 `json:"calls_per_second"`
-	P50         float64 `json:"p50_ms"`
-	P99         float64 `json:"p99_ms"`
-	Assignments float64 `json:"assignments_per_second"`
+	At            time.Time   `json:"at"`
+	Leader        string      `json:"leader"`         // "": none
+	LeaderChanges float64     `json:"leader_changes"` // highest count on any node since that node started
+	Calls         float64     `json:"calls_per_second"`
+	P50           float64     `json:"p50_ms"`
+	P99           float64     `json:"p99_ms"`
+	Assignments   float64     `json:"assignments_per_second"`
+	Nodes         []nodeFrame `json:"nodes"`
+	Teams         []teamFrame `json:"teams"` // teams with a queue, longest wait first
 }
 
 type nodeFrame struct {
-	ID      string  `json:"id"`
-	Role    string  `json:"role"` // leader, voter, nonvoter
-	Health  string  `json:"health"`
-	Lag     uint64  `json:"lag_entries"`
-	Contact int64   `json:"last_contact_ms"`
-	Clock   int64   `json:"clock_skew_ms"`
-	Calls   float64 `json:"calls_per_second"`
-	P99     float64 `json:"p99_ms"`
-	machine
-}
-
-type machine struct {
+	ID       string  `json:"id"`
+	Role     string  `json:"role"` // leader, voter, nonvoter
+	Health   string  `json:"health"`
+	Lag      uint64  `json:"lag_entries"`
+	Contact  int64   `json:"last_contact_ms"`
+	Clock    int64   `json:"clock_skew_ms"`
+	Calls    float64 `json:"calls_per_second"`
+	P99      float64 `json:"p99_ms"`
 	DiskFree uint64  `json:"disk_free_bytes"`
 	SyncMs   float64 `json:"disk_sync_ms"`
 	Memory   float64 `json:"memory_bytes"`
@@ -62,7 +53,7 @@ func compare(before, now *look) frame {
 	for _, n := range now.nodes {
 		m, was := now.metrics[n.ID], before.metrics[n.ID]
 		row := nodeFrame{ID: n.ID, Role: n.Role, Health: cmp.Or(n.Reason, "healthy"), Lag: n.LagEntries, Contact: n.LastContactMs, Clock: n.ClockSkewMs,
-			machine: machine{n.DiskFree, float64(n.DiskSyncUs) / 1000, m.value("process_resident_memory_bytes")}}
+			DiskFree: n.DiskFree, SyncMs: float64(n.DiskSyncUs) / 1000, Memory: m.value("process_resident_memory_bytes")}
 		if n.Leader {
 			f.Leader, row.Role = n.ID, "leader"
 		}

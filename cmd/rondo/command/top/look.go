@@ -58,12 +58,8 @@ type node struct {
 	LagEntries             uint64 `json:"lag_entries"`
 	LastContactMs          int64  `json:"last_contact_ms"`
 	ClockSkewMs            int64  `json:"clock_skew_ms"`
-	disk
-}
-
-type disk struct {
-	DiskFree   uint64 `json:"disk_free_bytes"`
-	DiskSyncUs int64  `json:"disk_sync_us"`
+	DiskFree               uint64 `json:"disk_free_bytes"`
+	DiskSyncUs             int64  `json:"disk_sync_us"`
 }
 
 // look samples all nodes concurrently.
