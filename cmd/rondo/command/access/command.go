@@ -51,7 +51,7 @@ func Commands(defaults []string) []*cobra.Command {
 		Example: "  rondo access status\n  rondo access start\n  rondo access start --data-dir /var/lib/rondo",
 	}
 	o.Attach(access)
-	access.AddCommand(c.status(), c.start(), c.stop(), c.set())
+	access.AddCommand(c.statusCommand(), c.startCommand(), c.stopCommand(), c.setCommand())
 	list := []*cobra.Command{access, loginCommand(defaults), logoutCommand(defaults)}
 	for _, cmd := range list {
 		cli.Strict(cmd)
@@ -59,13 +59,13 @@ func Commands(defaults []string) []*cobra.Command {
 	return list
 }
 
-// A stranger is a client that has sent requests without a token.
-type stranger struct {
+// An anonymousClient is a client that has sent requests without a token.
+type anonymousClient struct {
 	Address, Actor, Program string
 	LastAt                  string `json:"last_at"`
 }
 
-func (c command) status() *cobra.Command {
+func (c command) statusCommand() *cobra.Command {
 	return &cobra.Command{
 		Use: "status", Short: "Show whether access control is enabled, and which clients use no token", Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -88,26 +88,26 @@ func (c command) status() *cobra.Command {
 				if err := p.Line("access control is disabled: anyone who can reach a node has full access; enable it with rondo access start"); err != nil {
 					return err
 				}
-				strangers, err := callersWithoutToken(ctx, c.options, api, p)
+				anonymous, err := listAnonymousClients(ctx, c.options, api, p)
 				if err != nil {
 					return err
 				}
-				return showStrangers(p, strangers)
+				return showAnonymousClients(p, anonymous)
 			})
 		},
 	}
 }
 
-// callersWithoutToken collects the last day's unauthenticated clients from every node. It warns
+// listAnonymousClients collects the last day's unauthenticated clients from every node. It warns
 // about nodes that do not respond, because the list may then be incomplete.
-func callersWithoutToken(ctx context.Context, o *cli.Options, api *client.Client, p *cli.Printer) ([]stranger, error) {
+func listAnonymousClients(ctx context.Context, o *cli.Options, api *client.Client, p *cli.Printer) ([]anonymousClient, error) {
 	nodes, err := o.Nodes(ctx, api)
 	if err != nil {
 		return nil, err
 	}
-	var all []stranger
+	var all []anonymousClient
 	for _, n := range nodes {
-		said, err := callersOf(ctx, n)
+		clients, err := fetchAnonymousClients(ctx, n)
 		switch {
 		case client.CodeOf(err) == "not_permitted":
 			p.Warning(n.ID+" accepts only local requests until access control is enabled, so its clients cannot be listed", "incomplete")
@@ -115,36 +115,38 @@ func callersWithoutToken(ctx context.Context, o *cli.Options, api *client.Client
 			p.Warning(fmt.Sprintf("cannot list the clients of %s at %s: %v", n.ID, n.URL, err), "incomplete")
 		}
 		n.Call.Close()
-		all = append(all, said...)
+		all = append(all, clients...)
 	}
-	return merged(all), nil
+	return deduplicateClients(all), nil
 }
 
-// callersOf queries one node. If the node rejects another node's owner key, it retries without
+// fetchAnonymousClients queries one node. If the node rejects another node's owner key, it retries without
 // credentials.
-func callersOf(ctx context.Context, n cli.Node) ([]stranger, error) {
+func fetchAnonymousClients(ctx context.Context, n cli.Node) ([]anonymousClient, error) {
 	ctx, cancel := context.WithTimeout(ctx, cli.Lonely)
 	defer cancel()
-	var said struct{ Strangers []stranger }
-	_, err := n.Call.Do(ctx, http.MethodGet, "/v1/access", nil, &said)
+	var clients struct{ Strangers []anonymousClient }
+	_, err := n.Call.Do(ctx, http.MethodGet, "/v1/access", nil, &clients)
 	if client.CodeOf(err) != "not_signed_in" {
-		return said.Strangers, err
+		return clients.Strangers, err
 	}
 	nobody, err := client.New(client.Options{Servers: []string{n.URL}})
 	if err != nil {
 		return nil, err
 	}
 	defer nobody.Close()
-	_, err = nobody.Do(ctx, http.MethodGet, "/v1/access", nil, &said)
-	return said.Strangers, err
+	_, err = nobody.Do(ctx, http.MethodGet, "/v1/access", nil, &clients)
+	return clients.Strangers, err
 }
 
-// merged deduplicates clients and sorts them by their last request, newest first. It omits the
+// deduplicateClients deduplicates clients and sorts them by their last request, newest first. It omits the
 // CLI itself.
-func merged(all []stranger) (list []stranger) {
-	slices.SortFunc(all, func(a, b stranger) int { return strings.Compare(b.LastAt, a.LastAt) })
+func deduplicateClients(all []anonymousClient) (list []anonymousClient) {
+	slices.SortFunc(all, func(a, b anonymousClient) int { return strings.Compare(b.LastAt, a.LastAt) })
 	for _, s := range all {
-		same := func(o stranger) bool { return o.Address == s.Address && o.Actor == s.Actor && o.Program == s.Program }
+		same := func(o anonymousClient) bool {
+			return o.Address == s.Address && o.Actor == s.Actor && o.Program == s.Program
+		}
 		if s.Program != client.UserAgent && !slices.ContainsFunc(list, same) {
 			list = append(list, s)
 		}
@@ -152,7 +154,7 @@ func merged(all []stranger) (list []stranger) {
 	return list
 }
 
-func showStrangers(p *cli.Printer, list []stranger) error {
+func showAnonymousClients(p *cli.Printer, list []anonymousClient) error {
 	if len(list) == 0 {
 		return p.Line("no client other than this CLI has connected without a token in the last day")
 	}
@@ -166,7 +168,7 @@ func showStrangers(p *cli.Printer, list []stranger) error {
 	return p.Table([]string{"ADDRESS", "ACTOR", "USER AGENT", "LAST SEEN"}, rows)
 }
 
-func (c command) start() *cobra.Command {
+func (c command) startCommand() *cobra.Command {
 	var dataDir string
 	var yes bool
 	cmd := &cobra.Command{Use: "start", Short: "Enable access control and print the first admin token", Args: cobra.NoArgs}
@@ -177,43 +179,43 @@ func (c command) start() *cobra.Command {
 			return err
 		}
 		p := c.options.Printer(cmd)
-		made := secret.New()
+		newSecret := secret.New()
 		return c.options.Call(cmd.Context(), func(ctx context.Context, api *client.Client) error {
 			var now struct{ Controlled bool }
 			if _, err := api.Do(ctx, http.MethodGet, "/v1/access", nil, &now); err != nil {
 				return err
 			}
 			if !now.Controlled { // if it is already enabled, the request below fails and no client is newly locked out
-				if err := c.showShutOut(ctx, api, p); err != nil {
+				if err := c.warnAboutAnonymousClients(ctx, api, p); err != nil {
 					return err
 				}
-				if !yes && isatty.IsTerminal(os.Stdin.Fd()) && !confirmed(cmd.InOrStdin(), cmd.ErrOrStderr(), "Enable access control? [y/N] ") {
+				if !yes && isatty.IsTerminal(os.Stdin.Fd()) && !askConfirmation(cmd.InOrStdin(), cmd.ErrOrStderr(), "Enable access control? [y/N] ") {
 					return errors.New("nothing was changed")
 				}
 			}
-			if _, err := api.Do(ctx, http.MethodPost, "/v1/access/start", map[string]string{"secret_sha256": secret.HexHash(made)}, nil); err != nil {
+			if _, err := api.Do(ctx, http.MethodPost, "/v1/access/start", map[string]string{"secret_sha256": secret.HexHash(newSecret)}, nil); err != nil {
 				return err
 			}
-			return p.Text("Access control is enabled. This is the first admin token; it will not be shown again:\n\n  " + made +
+			return p.Text("Access control is enabled. This is the first admin token; it will not be shown again:\n\n  " + newSecret +
 				"\n\nStore it securely. Run \"rondo login\" to save it on this machine, and \"rondo token create\" to create more.\n")
 		})
 	}
 	return cmd
 }
 
-// showShutOut lists unauthenticated clients on standard error, so that standard output contains
+// warnAboutAnonymousClients lists unauthenticated clients on standard error, so that standard output contains
 // only the new token.
-func (c command) showShutOut(ctx context.Context, api *client.Client, p *cli.Printer) error {
-	strangers, err := callersWithoutToken(ctx, c.options, api, p)
+func (c command) warnAboutAnonymousClients(ctx context.Context, api *client.Client, p *cli.Printer) error {
+	anonymous, err := listAnonymousClients(ctx, c.options, api, p)
 	if err != nil {
 		return err
 	}
 	beside := *p
 	beside.Out = p.Err
-	return showStrangers(&beside, strangers)
+	return showAnonymousClients(&beside, anonymous)
 }
 
-func (c command) stop() *cobra.Command {
+func (c command) stopCommand() *cobra.Command {
 	var dataDir string
 	cmd := &cobra.Command{Use: "stop", Short: "Disable access control; anyone who can reach a node gets full access", Args: cobra.NoArgs}
 	cmd.Flags().StringVar(&dataDir, "data-dir", "", "the node's data directory, to authenticate with its owner key")
@@ -246,7 +248,7 @@ func useOwnerKey(dataDir string) error {
 	return nil
 }
 
-func confirmed(in io.Reader, out io.Writer, question string) bool {
+func askConfirmation(in io.Reader, out io.Writer, question string) bool {
 	fmt.Fprint(out, question)
 	line, _ := bufio.NewReader(in).ReadString('\n')
 	return strings.HasPrefix(strings.ToLower(strings.TrimSpace(line)), "y")

@@ -11,7 +11,7 @@ import (
 	"github.com/rondohq/rondo/httpapi/client"
 )
 
-func (c command) set() *cobra.Command {
+func (c command) setCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "set", Short: "Restrict what supervisors and agents can do", Args: cobra.NoArgs,
 		Example: "  rondo access set --restrict-agents\n  rondo access set --restrict-supervisors=false",

@@ -8,7 +8,7 @@ import (
 	"testing"
 )
 
-func TestSet(t *testing.T) {
+func TestSetAccessSettings(t *testing.T) {
 	echo := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.Method != http.MethodPut || r.URL.Path != "/v1/access/settings" {
 			t.Errorf("unexpected %s %s", r.Method, r.URL.Path)

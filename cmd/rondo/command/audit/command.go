@@ -71,18 +71,18 @@ func Command(defaults []string) *cobra.Command {
 			query.Set("since", map[bool]string{false: "1d", true: "30s"}[goOn])
 		}
 		if goOn {
-			query.Set("since", fixed(query.Get("since"), time.Now()))
+			query.Set("since", ageToTimestamp(query.Get("since"), time.Now()))
 		}
-		show := printer(o.Printer(cmd))
+		show := entryPrinter(o.Printer(cmd))
 		if goOn {
-			return follow(cmd.Context(), o, query, show, func(format string, args ...any) { fmt.Fprintf(cmd.ErrOrStderr(), format+"\n", args...) })
+			return followEntries(cmd.Context(), o, query, show, func(format string, args ...any) { fmt.Fprintf(cmd.ErrOrStderr(), format+"\n", args...) })
 		}
 		return o.Call(cmd.Context(), func(ctx context.Context, api *client.Client) error {
 			nodes, err := o.Nodes(ctx, api)
 			if err != nil {
 				return err
 			}
-			return merge(ctx, sourcesOf(nodes, query), show)
+			return mergeByTime(ctx, newNodeIterators(nodes, query), show)
 		})
 	}
 	cli.VisitsNodes(cmd, o, "auditor")
@@ -90,8 +90,8 @@ func Command(defaults []string) *cobra.Command {
 	return cmd
 }
 
-// A line is one audit log entry.
-type line struct {
+// An auditEntry is one audit log entry.
+type auditEntry struct {
 	Time, Node, Outcome string
 	Status              int
 	Code                string
@@ -102,52 +102,52 @@ type line struct {
 	Actor, Via, Address string
 }
 
-// printer returns a function that prints an entry in p's output format.
-func printer(p *cli.Printer) func(json.RawMessage) error {
+// entryPrinter returns a function that prints an entry in p's output format.
+func entryPrinter(p *cli.Printer) func(json.RawMessage) error {
 	return func(raw json.RawMessage) error {
 		if p.Form == cli.FormJSON {
 			return p.Text(string(raw) + "\n")
 		}
-		var l line
+		var l auditEntry
 		if err := json.Unmarshal(raw, &l); err != nil {
 			return fmt.Errorf("decode an audit log entry: %w", err)
 		}
-		return p.Line("%s", l.inWords())
+		return p.Line("%s", l.formatLine())
 	}
 }
 
-// inWords formats an entry as one line of text.
-func (l line) inWords() string {
-	at := l.Time
-	if t, err := time.Parse(time.RFC3339, l.Time); err == nil {
+// formatLine formats an entry as one line of text.
+func (e auditEntry) formatLine() string {
+	at := e.Time
+	if t, err := time.Parse(time.RFC3339, e.Time); err == nil {
 		at = t.Local().Format(time.DateTime)
 	}
-	path := l.Route
-	for name, id := range l.IDs {
+	path := e.Route
+	for name, id := range e.IDs {
 		path = strings.Replace(path, "{"+name+"}", id, 1)
 	}
-	who := l.Actor
-	if l.Via != "" {
-		who += " (" + l.Via + ")"
+	who := e.Actor
+	if e.Via != "" {
+		who += " (" + e.Via + ")"
 	}
-	words := []string{at, l.Node, fmt.Sprintf("%-7s", l.Outcome), strconv.Itoa(l.Status), l.Method, path, "by", who, "from", l.Address}
-	if l.Code != "" {
-		words = append(words, l.Code)
+	words := []string{at, e.Node, fmt.Sprintf("%-7s", e.Outcome), strconv.Itoa(e.Status), e.Method, path, "by", who, "from", e.Address}
+	if e.Code != "" {
+		words = append(words, e.Code)
 	}
-	if l.Change != "" {
-		words = append(words, "("+l.Change+")")
+	if e.Change != "" {
+		words = append(words, "("+e.Change+")")
 	}
-	if l.Replayed {
+	if e.Replayed {
 		words = append(words, "(repeated)")
 	}
 	return strings.Join(words, " ")
 }
 
-var age = regexp.MustCompile(`^([0-9]{1,9})([smhd])$`)
+var agePattern = regexp.MustCompile(`^([0-9]{1,9})([smhd])$`)
 
-// fixed converts an age to a timestamp, so that repeated queries use the same start.
-func fixed(since string, now time.Time) string {
-	found := age.FindStringSubmatch(since)
+// ageToTimestamp converts an age to a timestamp, so that repeated queries use the same start.
+func ageToTimestamp(since string, now time.Time) string {
+	found := agePattern.FindStringSubmatch(since)
 	if found == nil {
 		return since
 	}
@@ -157,37 +157,37 @@ func fixed(since string, now time.Time) string {
 }
 
 const (
-	lookEvery  = time.Second      // polling interval of --follow
-	nodesEvery = 15 * time.Second // interval for refreshing the node list
+	pollInterval        = time.Second      // polling interval of --follow
+	nodeRefreshInterval = 15 * time.Second // interval for refreshing the node list
 )
 
-// follow streams entries until ctx is cancelled. It reports when a node becomes unreachable and
+// followEntries streams entries until ctx is cancelled. It reports when a node becomes unreachable and
 // when it returns, and then prints the missed entries.
-func follow(ctx context.Context, o *cli.Options, query url.Values, show func(json.RawMessage) error, say func(string, ...any)) error {
+func followEntries(ctx context.Context, o *cli.Options, query url.Values, show func(json.RawMessage) error, logf func(string, ...any)) error {
 	api, err := o.Client()
 	if err != nil {
 		return err
 	}
 	defer api.Close()
-	var sources []*source
-	look := time.NewTicker(lookEvery)
+	var sources []*nodeIterator
+	look := time.NewTicker(pollInterval)
 	defer look.Stop()
-	for asked := (time.Time{}); ; {
-		if time.Since(asked) > nodesEvery {
+	for refreshedAt := (time.Time{}); ; {
+		if time.Since(refreshedAt) > nodeRefreshInterval {
 			ctx, cancel := context.WithTimeout(ctx, o.Timeout)
 			nodes, err := o.Nodes(ctx, api)
 			cancel()
 			if err != nil && sources == nil {
 				return err
 			}
-			sources, asked = joined(sources, sourcesOf(nodes, query)), time.Now()
+			sources, refreshedAt = addNewSources(sources, newNodeIterators(nodes, query)), time.Now()
 		}
-		if err := merge(ctx, sources, show); err != nil && errors.As(err, new(*shownError)) {
+		if err := mergeByTime(ctx, sources, show); err != nil && errors.As(err, new(*printError)) {
 			return err
 		}
 		for _, s := range sources {
-			s.tell(say)
-			s.again()
+			s.reportReachability(logf)
+			s.resumeAfterLast()
 		}
 		select {
 		case <-look.C:
@@ -197,11 +197,11 @@ func follow(ctx context.Context, o *cli.Options, query url.Values, show func(jso
 	}
 }
 
-// joined adds new nodes to have. Nodes that are no longer listed are kept, because they may
+// addNewSources adds new nodes to have. Nodes that are no longer listed are kept, because they may
 // return.
-func joined(have, now []*source) []*source {
+func addNewSources(have, now []*nodeIterator) []*nodeIterator {
 	for _, s := range now {
-		if slices.ContainsFunc(have, func(o *source) bool { return o.node.ID == s.node.ID && o.node.URL == s.node.URL }) {
+		if slices.ContainsFunc(have, func(o *nodeIterator) bool { return o.node.ID == s.node.ID && o.node.URL == s.node.URL }) {
 			s.node.Call.Close()
 			continue
 		}

@@ -16,34 +16,34 @@ import (
 )
 
 const (
-	pageLines   = "200"
+	pageSize    = "200"
 	pageTimeout = 10 * time.Second // for one page of one node
 )
 
-// A source iterates over one node's entries, oldest first.
-type source struct {
-	node   cli.Node
-	query  url.Values
-	lines  []json.RawMessage // unprinted entries of the current page
-	next   string            // next page token
-	begun  bool
-	last   string // time of the last printed entry
-	err    error  // the error that ended the iteration
-	silent bool   // the node has been reported as unreachable
+// A nodeIterator iterates over one node's entries, oldest first.
+type nodeIterator struct {
+	node        cli.Node
+	query       url.Values
+	lines       []json.RawMessage // unprinted entries of the current page
+	next        string            // next page token
+	started     bool
+	last        string // time of the last printed entry
+	err         error  // the error that ended the iteration
+	unreachable bool   // the node has been reported as unreachable
 }
 
-func sourcesOf(nodes []cli.Node, query url.Values) (list []*source) {
+func newNodeIterators(nodes []cli.Node, query url.Values) (list []*nodeIterator) {
 	for _, n := range nodes {
-		list = append(list, &source{node: n, query: maps.Clone(query)})
+		list = append(list, &nodeIterator{node: n, query: maps.Clone(query)})
 	}
 	return list
 }
 
-// fill fetches the next page if the current one is used up.
-func (s *source) fill(ctx context.Context) {
-	for len(s.lines) == 0 && s.err == nil && (!s.begun || s.next != "") {
+// fetchPageIfEmpty fetches the next page if the current one is used up.
+func (s *nodeIterator) fetchPageIfEmpty(ctx context.Context) {
+	for len(s.lines) == 0 && s.err == nil && (!s.started || s.next != "") {
 		query := maps.Clone(s.query)
-		query.Set("limit", pageLines)
+		query.Set("limit", pageSize)
 		if s.next != "" {
 			query.Set("page_token", s.next)
 		}
@@ -54,12 +54,12 @@ func (s *source) fill(ctx context.Context) {
 		ctx, cancel := context.WithTimeout(ctx, pageTimeout)
 		_, s.err = s.node.Call.Do(ctx, http.MethodGet, "/v1/audit?"+query.Encode(), nil, &page)
 		cancel()
-		s.lines, s.next, s.begun = page.Items, page.Next, true
+		s.lines, s.next, s.started = page.Items, page.Next, true
 	}
 }
 
-// time returns the timestamp of the next entry.
-func (s *source) time() string {
+// nextTimestamp returns the timestamp of the next entry.
+func (s *nodeIterator) nextTimestamp() string {
 	var l struct{ Time string }
 	if err := json.Unmarshal(s.lines[0], &l); err != nil {
 		return "" // sorts first, so the entry is printed immediately
@@ -67,58 +67,58 @@ func (s *source) time() string {
 	return l.Time
 }
 
-// take returns the next line, and remembers its time.
-func (s *source) take() json.RawMessage {
-	s.last = s.time()
+// popEntry returns the next line, and remembers its time.
+func (s *nodeIterator) popEntry() json.RawMessage {
+	s.last = s.nextTimestamp()
 	first := s.lines[0]
 	s.lines = s.lines[1:]
 	return first
 }
 
-// again resets the source to fetch entries after the last one. Invariant: a node's entries have
+// resumeAfterLast resets the source to fetch entries after the last one. Invariant: a node's entries have
 // strictly increasing timestamps.
-func (s *source) again() {
+func (s *nodeIterator) resumeAfterLast() {
 	if at, err := time.Parse(time.RFC3339, s.last); err == nil {
 		s.query.Set("since", at.Add(time.Microsecond).Format(time.RFC3339Nano))
 	}
-	s.lines, s.next, s.begun, s.err = nil, "", false, nil
+	s.lines, s.next, s.started, s.err = nil, "", false, nil
 }
 
-// tell reports a change in the node's reachability.
-func (s *source) tell(say func(string, ...any)) {
+// reportReachability reports a change in the node's reachability.
+func (s *nodeIterator) reportReachability(logf func(string, ...any)) {
 	switch {
-	case s.err != nil && !s.silent:
-		say("%s at %s is unreachable, so its entries are missing until it returns: %v", s.node.ID, s.node.URL, s.err)
-	case s.err == nil && s.silent:
-		say("%s is reachable again", s.node.ID)
+	case s.err != nil && !s.unreachable:
+		logf("%s at %s is unreachable, so its entries are missing until it returns: %v", s.node.ID, s.node.URL, s.err)
+	case s.err == nil && s.unreachable:
+		logf("%s is reachable again", s.node.ID)
 	}
-	s.silent = s.err != nil
+	s.unreachable = s.err != nil
 }
 
-// A shownError wraps an error from printing an entry.
-type shownError struct{ error }
+// A printError wraps an error from printing an entry.
+type printError struct{ error }
 
-// merge prints the entries of all nodes in time order. Its error names the nodes whose entries
+// mergeByTime prints the entries of all nodes in time order. Its error names the nodes whose entries
 // are missing.
-func merge(ctx context.Context, sources []*source, show func(json.RawMessage) error) error {
+func mergeByTime(ctx context.Context, sources []*nodeIterator, show func(json.RawMessage) error) error {
 	var all sync.WaitGroup
 	for _, s := range sources {
-		all.Go(func() { s.fill(ctx) })
+		all.Go(func() { s.fetchPageIfEmpty(ctx) })
 	}
 	all.Wait()
 	for {
-		var first *source
+		var first *nodeIterator
 		for _, s := range sources {
-			s.fill(ctx)
-			if len(s.lines) > 0 && (first == nil || s.time() < first.time()) {
+			s.fetchPageIfEmpty(ctx)
+			if len(s.lines) > 0 && (first == nil || s.nextTimestamp() < first.nextTimestamp()) {
 				first = s
 			}
 		}
 		if first == nil {
 			break
 		}
-		if err := show(first.take()); err != nil {
-			return &shownError{err}
+		if err := show(first.popEntry()); err != nil {
+			return &printError{err}
 		}
 	}
 	var errs []error

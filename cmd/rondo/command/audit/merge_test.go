@@ -17,7 +17,7 @@ import (
 )
 
 // fakeNode answers with pages of two lines, and counts the seconds at which they happened.
-func fakeNode(t *testing.T, id string, down *atomic.Bool, seconds ...int) *source {
+func fakeNode(t *testing.T, id string, down *atomic.Bool, seconds ...int) *nodeIterator {
 	t.Helper()
 	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if down.Load() {
@@ -45,18 +45,18 @@ func fakeNode(t *testing.T, id string, down *atomic.Bool, seconds ...int) *sourc
 		t.Fatal(err)
 	}
 	t.Cleanup(c.Close)
-	return sourcesOf([]cli.Node{{ID: id, URL: s.URL, Call: c}}, map[string][]string{"since": {"2026-12-22T00:00:01Z"}})[0]
+	return newNodeIterators([]cli.Node{{ID: id, URL: s.URL, Call: c}}, map[string][]string{"since": {"2026-12-22T00:00:01Z"}})[0]
 }
 
-// TestMerge: lines of all nodes come by time, each once also when it goes on, and a node
+// TestMergeByTime: lines of all nodes come by time, each once also when it goes on, and a node
 // that does not answer is named, once, and once when it is back.
-func TestMerge(t *testing.T) {
+func TestMergeByTime(t *testing.T) {
 	var up, down atomic.Bool
 	down.Store(true)
-	sources := []*source{fakeNode(t, "n1", &up, 0, 1, 4, 5, 9, 10), fakeNode(t, "n2", &up, 2, 3, 8), fakeNode(t, "n3", &down, 7), fakeNode(t, "n4", &up)}
-	var got, said []string
+	sources := []*nodeIterator{fakeNode(t, "n1", &up, 0, 1, 4, 5, 9, 10), fakeNode(t, "n2", &up, 2, 3, 8), fakeNode(t, "n3", &down, 7), fakeNode(t, "n4", &up)}
+	var got, logged []string
 	show := func(raw json.RawMessage) error {
-		var l line
+		var l auditEntry
 		if err := json.Unmarshal(raw, &l); err != nil {
 			return err
 		}
@@ -65,11 +65,11 @@ func TestMerge(t *testing.T) {
 	}
 	again := func() {
 		for _, s := range sources {
-			s.tell(func(format string, args ...any) { said = append(said, fmt.Sprintf(format, args...)) })
-			s.again()
+			s.reportReachability(func(format string, args ...any) { logged = append(logged, fmt.Sprintf(format, args...)) })
+			s.resumeAfterLast()
 		}
 	}
-	err := merge(t.Context(), sources, show)
+	err := mergeByTime(t.Context(), sources, show)
 	if want := []string{"n1 01", "n2 02", "n2 03", "n1 04", "n1 05", "n2 08", "n1 09", "n1 10"}; !slices.Equal(got, want) {
 		t.Errorf("%v, want %v", got, want)
 	}
@@ -77,25 +77,26 @@ func TestMerge(t *testing.T) {
 		t.Errorf("it says %v", err)
 	}
 	again()
-	_ = merge(t.Context(), sources, show)
+	_ = mergeByTime(t.Context(), sources, show)
 	again()
 	down.Store(false)
-	if err := merge(t.Context(), sources, show); err != nil {
+	if err := mergeByTime(t.Context(), sources, show); err != nil {
 		t.Error(err)
 	}
 	again()
 	if len(got) != 9 || got[8] != "n3 07" {
 		t.Errorf("what is new: %v", got[8:])
 	}
-	if len(said) != 2 || !strings.HasPrefix(said[0], "n3 at http") || said[1] != "n3 is reachable again" {
-		t.Errorf("it says %q", said)
+	if len(logged) != 2 || !strings.HasPrefix(logged[0], "n3 at http") || logged[1] != "n3 is reachable again" {
+		t.Errorf("it says %q", logged)
 	}
 }
 
-func TestInWords(t *testing.T) {
-	l := line{Time: "x", Node: "n1", Outcome: "refused", Status: 403, Code: "not_permitted",
-		Method: "PUT", Route: "/v1/teams/{id}/members/{agent}", IDs: map[string]string{"id": "sales", "agent": "ana"}, Replayed: false, Change: "", Actor: "agent:ben", Via: "token:ben", Address: "10.0.0.7"}
-	if got, want := l.inWords(), "x n1 refused 403 PUT /v1/teams/sales/members/ana by agent:ben (token:ben) from 10.0.0.7 not_permitted"; got != want {
+func TestFormatEntry(t *testing.T) {
+	l := auditEntry{Time: "x", Node: "n1", Outcome: "refused", Status: 403, Code: "not_permitted",
+		Method: "PUT", Route: "/v1/teams/{id}/members/{agent}", IDs: map[string]string{"id": "sales", "agent": "ana"},
+		Actor: "agent:ben", Via: "token:ben", Address: "10.0.0.7"}
+	if got, want := l.formatLine(), "x n1 refused 403 PUT /v1/teams/sales/members/ana by agent:ben (token:ben) from 10.0.0.7 not_permitted"; got != want {
 		t.Errorf("%s\nwant %s", got, want)
 	}
 }

@@ -36,12 +36,12 @@ func Command(defaults []string) *cobra.Command {
   rondo backup verify rondo-20261223T030000Z-4f2a91c3-123456.snapshot`,
 	}
 	c.options.Attach(cmd)
-	cmd.AddCommand(c.now(), c.list(), c.verify(), c.find())
+	cmd.AddCommand(c.backupNowCommand(), c.listCommand(), c.verifyCommand(), c.findCommand())
 	cli.Strict(cmd)
 	return cmd
 }
 
-func (c *command) now() *cobra.Command {
+func (c *command) backupNowCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "now", Short: "Create a backup and wait until it is verified", Args: cobra.NoArgs,
 		Long: `Make a node write a backup to every location, read it back and verify it. The
@@ -49,12 +49,12 @@ backup's name is printed to standard output, and progress to standard error. The
 backup continues if you interrupt the command.`,
 	}
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
-		return c.run(cmd, "/v1/backups")
+		return c.runJob(cmd, "/v1/backups")
 	}
 	return cmd
 }
 
-func (c *command) verify() *cobra.Command {
+func (c *command) verifyCommand() *cobra.Command {
 	var identity string
 	cmd := &cobra.Command{
 		Use: "verify NAME", Short: "Verify an existing backup", Args: cobra.ExactArgs(1),
@@ -62,20 +62,20 @@ func (c *command) verify() *cobra.Command {
 cannot decrypt encrypted backups, so they verify only the file's checksum. To
 verify the contents too, use --config with --identity.`,
 	}
-	c.attachConfig(cmd)
+	c.addConfigFlag(cmd)
 	cmd.Flags().StringVar(&identity, "identity", "", "age identity file for an encrypted backup; requires --config")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		switch {
 		case c.config != "":
-			return c.verifyMyself(cmd, args[0], identity)
+			return c.verifyWithoutNode(cmd, args[0], identity)
 		case identity != "":
 			return cli.Usage("--identity requires --config: the decryption key is never sent to a node")
 		}
-		return c.run(cmd, pathOf(args[0])+"/verify")
+		return c.runJob(cmd, backupPath(args[0])+"/verify")
 	}
 	return cmd
 }
 
-func (c *command) attachConfig(cmd *cobra.Command) {
+func (c *command) addConfigFlag(cmd *cobra.Command) {
 	cmd.Flags().StringVar(&c.config, "config", "", "a node's TOML file; read its backup locations directly instead of through a node")
 }

@@ -11,7 +11,7 @@ import (
 	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
 )
 
-func (c *command) find() *cobra.Command {
+func (c *command) findCommand() *cobra.Command {
 	var identity string
 	cmd := &cobra.Command{
 		Use: "find-conversation ID", Short: "Find a purged conversation in the archive", Args: cobra.ExactArgs(1),
@@ -24,27 +24,27 @@ No running node is needed. Every archive file is read, which can take minutes.`,
 		Example: `  rondo backup find-conversation c1 --config /etc/rondo/n1.toml
   rondo backup find-conversation c1 --config /etc/rondo/n1.toml --identity backup-key.txt`,
 	}
-	c.attachConfig(cmd)
+	c.addConfigFlag(cmd)
 	cmd.Flags().StringVar(&identity, "identity", "", "age identity file for encrypted archives")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		if c.config == "" {
 			return cli.Usage("--config is required: specify a node's configuration file, which lists the backup locations")
 		}
-		places, err := c.places()
+		locations, err := c.openLocations()
 		if err != nil {
 			return err
 		}
-		found, failed := backup.FindConversation(cmd.Context(), places, args[0], identity)
+		found, failed := backup.FindConversation(cmd.Context(), locations, args[0], identity)
 		if len(found) == 0 && failed == nil {
-			return fmt.Errorf("conversation %q is not archived in %s; to check whether it is still in the cluster, run: rondo conversation explain %s", args[0], named(places), args[0])
+			return fmt.Errorf("conversation %q is not archived in %s; to check whether it is still in the cluster, run: rondo conversation explain %s", args[0], formatLocations(locations), args[0])
 		}
-		return errors.Join(showCopies(c.options.Printer(cmd), found), failed)
+		return errors.Join(showArchivedConversations(c.options.Printer(cmd), found), failed)
 	}
 	return cmd
 }
 
-// showCopies prints archived conversations as JSON, unless YAML or file names were requested.
-func showCopies(p *cli.Printer, found []backup.Copy) error {
+// showArchivedConversations prints archived conversations as JSON, unless YAML or file names were requested.
+func showArchivedConversations(p *cli.Printer, found []backup.Copy) error {
 	if len(found) == 0 {
 		return nil
 	}

@@ -19,8 +19,8 @@ import (
 	"github.com/rondohq/rondo/httpapi/client"
 )
 
-// A row is an item of GET /v1/backups.
-type row struct {
+// A backupRow is an item of GET /v1/backups.
+type backupRow struct {
 	Name      string    `json:"name"`
 	Place     string    `json:"place"`
 	At        time.Time `json:"at"`
@@ -31,20 +31,20 @@ type row struct {
 	Verified  bool      `json:"verified"`
 }
 
-func (c *command) list() *cobra.Command {
+func (c *command) listCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "list", Short: "List backups, oldest first", Args: cobra.NoArgs,
 		Long: `List the backups that the node can see. A backup directory may be local to that
 node. Times are in UTC. VERIFIED means that the backup was read back and checked
 when it was created.`,
 	}
-	c.attachConfig(cmd)
+	c.addConfigFlag(cmd)
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		p := c.options.Printer(cmd)
 		if c.config != "" {
-			raw, err := c.listMyself(cmd.Context())
+			raw, err := c.listWithoutNode(cmd.Context())
 			if raw != nil {
-				err = errors.Join(show(p, raw), err)
+				err = errors.Join(showBackups(p, raw), err)
 			}
 			return err
 		}
@@ -53,17 +53,17 @@ when it was created.`,
 			if _, err := api.Do(ctx, http.MethodGet, "/v1/backups", nil, &raw); err != nil {
 				return err
 			}
-			return show(p, raw)
+			return showBackups(p, raw)
 		})
 	}
 	return cmd
 }
 
-func show(p *cli.Printer, raw []byte) error {
+func showBackups(p *cli.Printer, raw []byte) error {
 	if done, err := p.Raw(raw); done {
 		return err
 	}
-	var list struct{ Items []row }
+	var list struct{ Items []backupRow }
 	if err := json.Unmarshal(raw, &list); err != nil {
 		return fmt.Errorf("read the list of backups: %w", err)
 	}
@@ -80,57 +80,57 @@ func show(p *cli.Printer, raw []byte) error {
 	}
 	rows := make([][]cli.Cell, 0, len(list.Items))
 	for _, b := range list.Items {
-		rows = append(rows, []cli.Cell{{Text: b.Name}, {Text: b.At.UTC().Format(time.DateTime)}, {Text: size(b.Bytes)}, {Text: strconv.FormatUint(b.Index, 10)},
-			yes(b.Verified), {Text: yes(b.Encrypted).Text}, {Text: b.Place}})
+		rows = append(rows, []cli.Cell{{Text: b.Name}, {Text: b.At.UTC().Format(time.DateTime)}, {Text: formatBytes(b.Bytes)}, {Text: strconv.FormatUint(b.Index, 10)},
+			yesNoCell(b.Verified), {Text: yesNoCell(b.Encrypted).Text}, {Text: b.Place}})
 	}
 	return p.Table([]string{"NAME", "TIME (UTC)", "SIZE", "INDEX", "VERIFIED", "ENCRYPTED", "LOCATION"}, rows)
 }
 
-func yes(is bool) cli.Cell {
+func yesNoCell(is bool) cli.Cell {
 	if is {
 		return cli.Cell{Text: "yes", Colour: cli.Green}
 	}
 	return cli.Cell{Text: "no", Colour: cli.Yellow}
 }
 
-// places opens the backup locations in the node's configuration.
-func (c *command) places() ([]*backup.Place, error) {
+// openLocations opens the backup locations in the node's configuration.
+func (c *command) openLocations() ([]*backup.Place, error) {
 	config, err := server.Load(c.config, os.Environ(), pflag.NewFlagSet("", pflag.ContinueOnError))
 	if err != nil {
 		return nil, cli.Usage("configuration:\n%w", err)
 	}
-	places, err := config.Backup.Places()
-	if err == nil && len(places) == 0 {
+	locations, err := config.Backup.Places()
+	if err == nil && len(locations) == 0 {
 		err = fmt.Errorf("%s: %w", c.config, backup.ErrNoPlaces)
 	}
-	return places, err
+	return locations, err
 }
 
-// listMyself reads the backup locations directly and returns the list in the API's format, with
+// listWithoutNode reads the backup locations directly and returns the list in the API's format, with
 // any read errors.
-func (c *command) listMyself(ctx context.Context) ([]byte, error) {
-	places, err := c.places()
+func (c *command) listWithoutNode(ctx context.Context) ([]byte, error) {
+	locations, err := c.openLocations()
 	if err != nil {
 		return nil, err
 	}
-	found, failed := backup.ListAll(ctx, places)
+	found, failed := backup.ListAll(ctx, locations)
 	list := struct {
-		Items []row `json:"items"`
-	}{[]row{}}
+		Items []backupRow `json:"items"`
+	}{[]backupRow{}}
 	for _, f := range found {
-		list.Items = append(list.Items, row{f.Name, f.Place.String(), f.Time, f.Cluster, f.Index, f.Bytes, f.Encrypted, f.Verified})
+		list.Items = append(list.Items, backupRow{f.Name, f.Place.String(), f.Time, f.Cluster, f.Index, f.Bytes, f.Encrypted, f.Verified})
 	}
 	raw, err := json.Marshal(list)
 	return raw, errors.Join(err, failed)
 }
 
-// verifyMyself verifies a backup without a node.
-func (c *command) verifyMyself(cmd *cobra.Command, name, identity string) error {
-	places, err := c.places()
+// verifyWithoutNode verifies a backup without a node.
+func (c *command) verifyWithoutNode(cmd *cobra.Command, name, identity string) error {
+	locations, err := c.openLocations()
 	if err != nil {
 		return err
 	}
-	found, failed := backup.ListAll(cmd.Context(), places)
+	found, failed := backup.ListAll(cmd.Context(), locations)
 	p, seen := c.options.Printer(cmd), false
 	for _, f := range found {
 		if f.Name != name {
@@ -150,15 +150,15 @@ func (c *command) verifyMyself(cmd *cobra.Command, name, identity string) error 
 		return failed
 	}
 	if !seen {
-		return fmt.Errorf("%s: %w in %s: to see the available names, run rondo backup list --config %s", name, backup.ErrNotFound, named(places), c.config)
+		return fmt.Errorf("%s: %w in %s: to see the available names, run rondo backup list --config %s", name, backup.ErrNotFound, formatLocations(locations), c.config)
 	}
 	return p.Line("%s", name)
 }
 
-// named formats backup locations as a comma-separated list.
-func named(places []*backup.Place) string {
+// formatLocations formats backup locations as a comma-separated list.
+func formatLocations(locations []*backup.Place) string {
 	text := ""
-	for i, p := range places {
+	for i, p := range locations {
 		if i > 0 {
 			text += ", "
 		}

@@ -18,27 +18,27 @@ import (
 )
 
 const (
-	askEvery  = 300 * time.Millisecond
-	tellEvery = 2 * time.Second
+	pollInterval     = 300 * time.Millisecond
+	progressInterval = 2 * time.Second
 )
 
-// A run is the status of a backup or verification job on a node.
-type run struct {
+// A jobStatus is the status of a backup or verification job on a node.
+type jobStatus struct {
 	Name, State string
-	Places      []part
+	Places      []locationStatus
 }
 
-type part struct {
+type locationStatus struct {
 	Place, State string
 	Bytes        int64
 	Problem      string
 }
 
-func pathOf(name string) string { return "/v1/backups/" + url.PathEscape(name) }
+func backupPath(name string) string { return "/v1/backups/" + url.PathEscape(name) }
 
-// run starts a job on a node and waits for it to finish, without a time limit.
-func (c *command) run(cmd *cobra.Command, path string) error {
-	var begun run
+// runJob starts a job on a node and waits for it to finish, without a time limit.
+func (c *command) runJob(cmd *cobra.Command, path string) error {
+	var begun jobStatus
 	var server string
 	err := c.options.Call(cmd.Context(), func(ctx context.Context, api *client.Client) error {
 		meta, err := api.Do(ctx, http.MethodPost, path, nil, &begun)
@@ -49,7 +49,7 @@ func (c *command) run(cmd *cobra.Command, path string) error {
 		return err
 	}
 	p := c.options.Printer(cmd)
-	raw, ended, err := c.await(cmd.Context(), server, begun.Name, p)
+	raw, ended, err := c.awaitJob(cmd.Context(), server, begun.Name, p)
 	if err != nil {
 		return fmt.Errorf("%w; %s may still be in progress: check with rondo backup list", err, begun.Name)
 	}
@@ -60,19 +60,19 @@ func (c *command) run(cmd *cobra.Command, path string) error {
 	return errors.Join(err, ended.failure())
 }
 
-// await polls the job until it finishes. Only the node that runs the job knows its status.
-func (c *command) await(ctx context.Context, server, name string, p *cli.Printer) ([]byte, run, error) {
+// awaitJob polls the job until it finishes. Only the node that runs the job knows its status.
+func (c *command) awaitJob(ctx context.Context, server, name string, p *cli.Printer) ([]byte, jobStatus, error) {
 	api, err := c.options.Client()
 	if err != nil {
-		return nil, run{}, err
+		return nil, jobStatus{}, err
 	}
 	defer api.Close()
 	node := max(0, slices.Index(api.Servers(), server))
-	for told := time.Now(); ; {
+	for reportedAt := time.Now(); ; {
 		var raw []byte
-		var now run
+		var now jobStatus
 		asking, cancel := context.WithTimeout(ctx, c.options.Timeout)
-		_, err := api.DoOn(asking, node, http.MethodGet, pathOf(name), nil, &raw)
+		_, err := api.DoOn(asking, node, http.MethodGet, backupPath(name), nil, &raw)
 		cancel()
 		if err == nil {
 			err = json.Unmarshal(raw, &now)
@@ -80,42 +80,42 @@ func (c *command) await(ctx context.Context, server, name string, p *cli.Printer
 		if err != nil || now.State != "under_way" {
 			return raw, now, err
 		}
-		if time.Since(told) > tellEvery {
-			told = time.Now()
-			fmt.Fprintln(p.Err, now.progress())
+		if time.Since(reportedAt) > progressInterval {
+			reportedAt = time.Now()
+			fmt.Fprintln(p.Err, now.progressLine())
 		}
 		select {
 		case <-ctx.Done():
 			return nil, now, ctx.Err()
-		case <-time.After(askEvery):
+		case <-time.After(pollInterval):
 		}
 	}
 }
 
-// progress formats the job's progress on one line.
-func (r run) progress() string {
+// progressLine formats the job's progress on one line.
+func (r jobStatus) progressLine() string {
 	var parts []string
 	for _, p := range r.Places {
-		says := p.Place + ": " + strings.ReplaceAll(p.State, "_", " ")
+		message := p.Place + ": " + strings.ReplaceAll(p.State, "_", " ")
 		if p.Bytes > 0 {
-			says += ", " + size(p.Bytes)
+			message += ", " + formatBytes(p.Bytes)
 		}
-		parts = append(parts, says)
+		parts = append(parts, message)
 	}
 	return strings.Join(parts, "; ")
 }
 
 // show prints the backup's name to standard output, and the details to standard error.
-func (r run) show(p *cli.Printer) error {
+func (r jobStatus) show(p *cli.Printer) error {
 	for _, part := range r.Places {
 		if part.State == "done" {
-			fmt.Fprintf(p.Err, "%s: verified, %s\n", part.Place, size(part.Bytes))
+			fmt.Fprintf(p.Err, "%s: verified, %s\n", part.Place, formatBytes(part.Bytes))
 		}
 	}
 	return p.Line("%s", r.Name)
 }
 
-func (r run) failure() error {
+func (r jobStatus) failure() error {
 	var errs []error
 	for _, part := range r.Places {
 		if part.Problem != "" {
@@ -125,8 +125,8 @@ func (r run) failure() error {
 	return errors.Join(errs...)
 }
 
-// size formats a byte count.
-func size(n int64) string {
+// formatBytes formats a byte count.
+func formatBytes(n int64) string {
 	const kib, mib, gib = 1 << 10, 1 << 20, 1 << 30
 	switch {
 	case n >= gib:

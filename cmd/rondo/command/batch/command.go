@@ -34,8 +34,8 @@ idempotency key. Run the same file with --key KEY to resume without applying any
 line twice.`
 
 const (
-	longestLine   = 1 << 20 // above the node's limit, so that the node reports the error
-	progressEvery = 5 * time.Second
+	maxLineBytes     = 1 << 20 // above the node's limit, so that the node reports the error
+	progressInterval = 5 * time.Second
 )
 
 // Command returns `rondo batch`. defaults are the servers to use if none is specified.
@@ -56,7 +56,7 @@ func Command(defaults []string) *cobra.Command {
 			return err
 		}
 		defer c.Close()
-		f := &file{path: args[0], Reader: cmd.InOrStdin()}
+		f := &batchFile{path: args[0], Reader: cmd.InOrStdin()}
 		if f.path != "-" {
 			opened, err := os.Open(f.path)
 			if err != nil {
@@ -68,28 +68,28 @@ func Command(defaults []string) *cobra.Command {
 		if o.Key == "" {
 			o.Key = rand.Text()
 		}
-		return f.run(cmd.Context(), c, o, o.Printer(cmd))
+		return f.send(cmd.Context(), c, o, o.Printer(cmd))
 	}
 	return cmd
 }
 
-// A file is the input of a batch.
-type file struct {
+// A batchFile is the input of a batch.
+type batchFile struct {
 	io.Reader
-	path string // - is standard input
-	wait atomic.Int64
-	err  error // a read or parse error; valid only after all results have arrived
+	path    string // - is standard input
+	pending atomic.Int64
+	err     error // a read or parse error; valid only after all results have arrived
 }
 
-// writes yields the file's requests, stopping at the first invalid line.
-func (f *file) writes(yield func(client.Write) bool) {
+// yieldWrites yields the file's requests, stopping at the first invalid line.
+func (f *batchFile) yieldWrites(yield func(client.Write) bool) {
 	lines := bufio.NewScanner(f)
-	lines.Buffer(nil, longestLine)
-	lines.Split(anyLineEnding())
+	lines.Buffer(nil, maxLineBytes)
+	lines.Split(splitAnyLineEnding())
 	number := 0
 	for lines.Scan() {
 		number++
-		requests, err := requestsOf(lines.Bytes())
+		requests, err := parseRequests(lines.Bytes())
 		if err != nil {
 			f.err = cli.Usage("%s: line %d: %w; earlier lines were sent", f.path, number, err)
 			return
@@ -99,7 +99,7 @@ func (f *file) writes(yield func(client.Write) bool) {
 			if r.Body != nil {
 				w.Body = r.Body
 			}
-			f.wait.Add(1)
+			f.pending.Add(1)
 			if !yield(w) {
 				return
 			}
@@ -110,16 +110,16 @@ func (f *file) writes(yield func(client.Write) bool) {
 	}
 }
 
-var errRefused = errors.New("rejected: fix and resend only those lines")
+var errRejected = errors.New("rejected: fix and resend only those lines")
 
-// run sends the file and reports the results.
-func (f *file) run(ctx context.Context, c *client.Client, o *cli.Options, out *cli.Printer) error {
+// send sends the file and reports the results.
+func (f *batchFile) send(ctx context.Context, c *client.Client, o *cli.Options, out *cli.Printer) error {
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
-	late := f.timeout(cancel, o.Timeout)
+	late := f.startIdleTimer(cancel, o.Timeout)
 	defer late.Stop()
-	done, refused, next := 0, 0, time.Now().Add(progressEvery)
-	for result, err := range c.Batch(ctx, f.writes, client.Key(o.Key)) {
+	done, rejected, next := 0, 0, time.Now().Add(progressInterval)
+	for result, err := range c.Batch(ctx, f.yieldWrites, client.Key(o.Key)) {
 		var silent *client.UnansweredError
 		if errors.As(err, &silent) {
 			silent.Key = o.Key // the key for resuming the whole file
@@ -127,43 +127,43 @@ func (f *file) run(ctx context.Context, c *client.Client, o *cli.Options, out *c
 		if err != nil {
 			return fmt.Errorf("the batch stopped after %s; resume it with --key %s: %w", cli.Count(done, "line"), o.Key, err)
 		}
-		f.wait.Add(-1)
+		f.pending.Add(-1)
 		late.Reset(o.Timeout)
 		done++
 		result.Line = result.Write.Note.(int)
-		no := result.Err()
-		if no != nil {
-			refused++
+		rejection := result.Err()
+		if rejection != nil {
+			rejected++
 		}
-		if err := show(out, result, no); err != nil {
+		if err := showResult(out, result, rejection); err != nil {
 			return err
 		}
 		if now := time.Now(); now.After(next) {
-			next = now.Add(progressEvery)
-			fmt.Fprintf(out.Err, "batch: %s so far, %d rejected\n", cli.Count(done, "line"), refused)
+			next = now.Add(progressInterval)
+			fmt.Fprintf(out.Err, "batch: %s so far, %d rejected\n", cli.Count(done, "line"), rejected)
 		}
 	}
-	fmt.Fprintf(out.Err, "batch: %s: %d succeeded, %d rejected\n", cli.Count(done, "line"), done-refused, refused)
-	if f.err == nil && refused > 0 {
-		return fmt.Errorf("%d of %s %w", refused, cli.Count(done, "line"), errRefused)
+	fmt.Fprintf(out.Err, "batch: %s: %d succeeded, %d rejected\n", cli.Count(done, "line"), done-rejected, rejected)
+	if f.err == nil && rejected > 0 {
+		return fmt.Errorf("%d of %s %w", rejected, cli.Count(done, "line"), errRejected)
 	}
 	return f.err
 }
 
-// timeout returns a timer that cancels the batch if requests are pending and no response has
-// arrived for the duration most.
-func (f *file) timeout(cancel context.CancelCauseFunc, most time.Duration) (late *time.Timer) {
-	late = time.AfterFunc(most, func() {
-		if f.wait.Load() > 0 {
+// startIdleTimer returns a timer that cancels the batch if requests are pending and no response has
+// arrived for the timeout.
+func (f *batchFile) startIdleTimer(cancel context.CancelCauseFunc, timeout time.Duration) (late *time.Timer) {
+	late = time.AfterFunc(timeout, func() {
+		if f.pending.Load() > 0 {
 			cancel(context.DeadlineExceeded)
 			return
 		}
-		late.Reset(most)
+		late.Reset(timeout)
 	})
 	return late
 }
 
-func show(out *cli.Printer, result client.Result, no error) error {
+func showResult(out *cli.Printer, result client.Result, rejection error) error {
 	if out.Form == cli.FormJSON {
 		text, err := json.Marshal(result)
 		if err != nil {
@@ -171,8 +171,8 @@ func show(out *cli.Printer, result client.Result, no error) error {
 		}
 		return out.Text(string(text) + "\n") //nolint:wrapcheck // it says where it could not write
 	}
-	if no == nil {
+	if rejection == nil {
 		return nil
 	}
-	return out.Text(fmt.Sprintf("line %d: %s: %s\n", result.Line, out.Paint(cli.Red, "rejected"), cli.Printable(no.Error()))) //nolint:wrapcheck // likewise
+	return out.Text(fmt.Sprintf("line %d: %s: %s\n", result.Line, out.Paint(cli.Red, "rejected"), cli.Printable(rejection.Error()))) //nolint:wrapcheck // likewise
 }

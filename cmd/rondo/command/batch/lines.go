@@ -18,9 +18,9 @@ type request struct {
 	IfMatch string          `json:"if_match"`
 }
 
-// anyLineEnding returns a split function for lines that end in LF, CRLF or CR. It returns a line
+// splitAnyLineEnding returns a split function for lines that end in LF, CRLF or CR. It returns a line
 // without waiting for the byte after a CR, so that slow input is not held up.
-func anyLineEnding() bufio.SplitFunc {
+func splitAnyLineEnding() bufio.SplitFunc {
 	afterCR := false
 	return func(data []byte, atEOF bool) (advance int, line []byte, err error) {
 		start := 0
@@ -38,9 +38,9 @@ func anyLineEnding() bufio.SplitFunc {
 	}
 }
 
-// requestsOf parses a whole line. Concatenating files that lack a final newline puts several
+// parseRequests parses a whole line. Concatenating files that lack a final newline puts several
 // requests on one line, possibly with byte order marks between them.
-func requestsOf(line []byte) ([]request, error) {
+func parseRequests(line []byte) ([]request, error) {
 	var list []request
 	for {
 		if line = bytes.TrimSpace(bytes.TrimPrefix(bytes.TrimSpace(line), []byte("\ufeff"))); len(line) == 0 {

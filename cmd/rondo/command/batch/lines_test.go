@@ -20,9 +20,9 @@ func TestNoPartOfALineIsDropped(t *testing.T) {
 		"null":                             `line 1: expected a JSON object, but found "null"`,
 		`{"path":"a","body":{},"Path":""}`: `line 1: duplicate field "path": write each request as its own object`,
 	} {
-		f := &file{Reader: iotest.OneByteReader(strings.NewReader(text))}
+		f := &batchFile{Reader: iotest.OneByteReader(strings.NewReader(text))}
 		got := ""
-		for w := range f.writes {
+		for w := range f.yieldWrites {
 			got += fmt.Sprint(w.Note, w.Path, " ")
 		}
 		if f.err != nil {

@@ -19,23 +19,23 @@ Check the date in "rondo cluster status" first. Cluster time never goes back:
 tokens expire, and data past its retention is deleted. On a terminal the command
 asks for confirmation, unless you pass --yes.`
 
-func acceptTime(o *options) *cobra.Command {
+func acceptTimeCommand(o *options) *cobra.Command {
 	var yes bool
 	cmd := &cobra.Command{Use: "accept-time", Short: "Confirm that the clocks are right after a long shutdown", Long: acceptTimeHelp, Args: cobra.NoArgs}
-	yesFlag(cmd, &yes)
+	addYesFlag(cmd, &yes)
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
-		if !yes && o.asks() && !confirmsTime(cmd, o.look(cmd.Context())) {
+		if !yes && o.canPrompt() && !askToAcceptTime(cmd, o.tryListNodes(cmd.Context())) {
 			return errTimeDeclined
 		}
-		return o.change(cmd, http.MethodPost, "/v1/cluster/accept-time", nil, "cluster time follows the nodes' clocks%s\n")
+		return o.sendAndPrint(cmd, http.MethodPost, "/v1/cluster/accept-time", nil, "cluster time follows the nodes' clocks%s\n")
 	}
 	return cmd
 }
 
 var errTimeDeclined = errors.New("cluster time was not changed")
 
-// confirmsTime shows what the leader reports about the time, and asks whether to go on.
-func confirmsTime(cmd *cobra.Command, nodes []nodeStatus) bool {
+// askToAcceptTime shows what the leader reports about the time, and asks whether to go on.
+func askToAcceptTime(cmd *cobra.Command, nodes []nodeStatus) bool {
 	for _, n := range nodes {
 		for _, c := range n.Failing {
 			if c.Name == "time" {
@@ -45,6 +45,6 @@ func confirmsTime(cmd *cobra.Command, nodes []nodeStatus) bool {
 		}
 	}
 	fmt.Fprint(cmd.ErrOrStderr(), "Are the nodes' clocks right? Advancing cluster time cannot be undone. [y/N] ")
-	answer, _ := bufio.NewReader(cmd.InOrStdin()).ReadString('\n') // EOF counts as no
-	return slices.Contains([]string{"y", "yes"}, strings.ToLower(strings.TrimSpace(answer)))
+	response, _ := bufio.NewReader(cmd.InOrStdin()).ReadString('\n') // EOF counts as no
+	return slices.Contains([]string{"y", "yes"}, strings.ToLower(strings.TrimSpace(response)))
 }

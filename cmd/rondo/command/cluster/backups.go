@@ -6,29 +6,29 @@ import (
 	"time"
 )
 
-// A backupNote is a node's backup status. It is absent if the node neither takes nor needs
+// A backupStatus is a node's backup status. It is absent if the node neither takes nor needs
 // backups, or runs an older release.
-type backupNote struct {
-	EverySeconds int64     `json:"every_seconds"` // 0: backups are disabled
-	LastAt       time.Time `json:"last_at"`
-	Problem      string
-	Unkept       string `json:"retention_problem"`
+type backupStatus struct {
+	EverySeconds     int64     `json:"every_seconds"` // 0: backups are disabled
+	LastAt           time.Time `json:"last_at"`
+	Problem          string
+	RetentionProblem string `json:"retention_problem"`
 }
 
-// lateAfter is the number of backup intervals after which a backup is overdue.
-const lateAfter = 2
+// backupLateFactor is the number of backup intervals after which a backup is overdue.
+const backupLateFactor = 2
 
-// backupsSay reports the age of the last verified backup and any problems with backups or
+// backupsHint reports the age of the last verified backup and any problems with backups or
 // conversation archiving. It returns "" if neither is configured. A backup directory may be
 // local to one node, so the newest backup that any node reports counts.
-func backupsSay(nodes []nodeStatus, now time.Time) string {
+func backupsHint(nodes []nodeStatus, now time.Time) string {
 	var newest time.Time
 	var every time.Duration
 	var without, problems, unkept []string
 	for _, n := range nodes {
 		b := n.Backups
-		if b != nil && b.Unkept != "" {
-			unkept = append(unkept, "\nConversation retention is blocked while "+n.ID+" is the leader: "+b.Unkept)
+		if b != nil && b.RetentionProblem != "" {
+			unkept = append(unkept, "\nConversation retention is blocked while "+n.ID+" is the leader: "+b.RetentionProblem)
 		}
 		switch {
 		case b == nil && n.Reachable, b != nil && b.EverySeconds == 0:
@@ -47,24 +47,24 @@ func backupsSay(nodes []nodeStatus, now time.Time) string {
 	if every == 0 {
 		return strings.TrimPrefix(strings.Join(unkept, ""), "\n")
 	}
-	says := "Not every destination has a verified backup yet."
+	message := "Not every destination has a verified backup yet."
 	if age := now.Sub(newest); !newest.IsZero() {
-		says = "The last verified backup is " + ageText(age) + " old."
-		if age > lateAfter*every {
-			says = "WARNING: the last verified backup is " + ageText(age) + " old, and one is due every " + ageText(every) + "."
+		message = "The last verified backup is " + formatAge(age) + " old."
+		if age > backupLateFactor*every {
+			message = "WARNING: the last verified backup is " + formatAge(age) + " old, and one is due every " + formatAge(every) + "."
 		}
 	}
 	if len(without) > 0 {
-		says += " No backups are taken while " + strings.Join(without, " or ") + " is the leader: set backup.to on every node."
+		message += " No backups are taken while " + strings.Join(without, " or ") + " is the leader: set backup.to on every node."
 	}
 	if len(problems) > 0 {
-		says += "\nBackups are failing on " + strings.Join(problems, "\n")
+		message += "\nBackups are failing on " + strings.Join(problems, "\n")
 	}
-	return says + strings.Join(unkept, "")
+	return message + strings.Join(unkept, "")
 }
 
-// ageText formats a duration in days, hours or minutes.
-func ageText(d time.Duration) string {
+// formatAge formats a duration in days, hours or minutes.
+func formatAge(d time.Duration) string {
 	const day, days = 24 * time.Hour, 3
 	switch {
 	case d >= days*day:

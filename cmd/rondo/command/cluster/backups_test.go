@@ -5,12 +5,12 @@ import (
 	"time"
 )
 
-// TestBackupsSay: how old the last verified backup is, and what is wrong.
-func TestBackupsSay(t *testing.T) {
+// TestBackupsHint: how old the last verified backup is, and what is wrong.
+func TestBackupsHint(t *testing.T) {
 	now := time.Date(2026, 12, 23, 9, 0, 0, 0, time.UTC)
 	node := func(id string, hoursAgo int, problem string) nodeStatus {
 		n := nodeStatus{ID: id, Reachable: true}
-		n.Backups = &backupNote{EverySeconds: 6 * 3600, Problem: problem}
+		n.Backups = &backupStatus{EverySeconds: 6 * 3600, Problem: problem}
 		if hoursAgo >= 0 {
 			n.Backups.LastAt = now.Add(-time.Duration(hoursAgo) * time.Hour)
 		}
@@ -19,7 +19,7 @@ func TestBackupsSay(t *testing.T) {
 	without, dead := nodeStatus{ID: "n3", Reachable: true}, nodeStatus{ID: "n4"}
 	unkept := func(id string, every int64) nodeStatus {
 		n := nodeStatus{ID: id, Reachable: true}
-		n.Backups = &backupNote{EverySeconds: every, LastAt: now, Unkept: "no room"}
+		n.Backups = &backupStatus{EverySeconds: every, LastAt: now, RetentionProblem: "no room"}
 		return n
 	}
 	const stay = "Conversation retention is blocked while "
@@ -36,7 +36,7 @@ func TestBackupsSay(t *testing.T) {
 		{"The last verified backup is a minute old. No backups are taken while n2 is the leader: set backup.to on every node.\n" + stay + "n1 is the leader: no room\n" + stay + "n2 is the leader: no room",
 			[]nodeStatus{unkept("n1", 3600), unkept("n2", 0)}},
 	} {
-		if got := backupsSay(c.nodes, now); got != c.want {
+		if got := backupsHint(c.nodes, now); got != c.want {
 			t.Errorf("said %q, want %q", got, c.want)
 		}
 	}

@@ -36,33 +36,33 @@ and is promoted once it has been healthy for a while, provided that the number o
 stays odd and within max_voters.`
 
 type options struct {
-	servers []string
-	actor   string
-	timeout time.Duration
-	form    string
-	asks    func() bool // reports whether prompts are possible
+	servers   []string
+	actor     string
+	timeout   time.Duration
+	format    string
+	canPrompt func() bool // reports whether prompts are possible
 }
 
 // Command returns `rondo cluster`.
 func Command() *cobra.Command {
 	o := newOptions()
 	cmd := &cobra.Command{Use: "cluster", Short: "Show cluster status, add or remove nodes, transfer leadership", Long: commandHelp}
-	callFlags(o, cmd.PersistentFlags())
-	cmd.AddCommand(o.status(), ready(o), o.add(), o.remove(), o.transfer(), prefer(o), hosts(o), keep(o), keepHistory(o), limits(o), purge(o), o.leave(), o.finishUpgrade(), acceptTime(o))
+	addRequestFlags(o, cmd.PersistentFlags())
+	cmd.AddCommand(o.statusCommand(), readyCommand(o), o.addNodeCommand(), o.removeNodeCommand(), o.transferLeadershipCommand(), preferRegionsCommand(o), hostsCommand(o), retentionCommand(o), historyRetentionCommand(o), limitsCommand(o), purgeCommand(o), o.leaveCommand(), o.finishUpgradeCommand(), acceptTimeCommand(o))
 	return cmd
 }
 
-func newOptions() *options { return &options{asks: cli.OnKeyboard} }
+func newOptions() *options { return &options{canPrompt: cli.OnKeyboard} }
 
-// callFlags adds the flags that all commands share.
-func callFlags(o *options, f *pflag.FlagSet) {
+// addRequestFlags adds the flags that all commands share.
+func addRequestFlags(o *options, f *pflag.FlagSet) {
 	f.StringArrayVar(&o.servers, "server", nil, "HTTP address of a node; repeat for several ("+cli.ServersEnv+", comma-separated; default "+defaultServer+")")
 	f.StringVar(&o.actor, "actor", "", "actor to make the request on behalf of, such as agent:mallory")
 	f.DurationVar(&o.timeout, "timeout", defaultTimeout, "how long to retry a request before giving up")
-	f.StringVarP(&o.form, "output", "o", "text", "output format: text, json or yaml")
+	f.StringVarP(&o.format, "output", "o", "text", "output format: text, json or yaml")
 }
 
-func (o *options) add() *cobra.Command {
+func (o *options) addNodeCommand() *cobra.Command {
 	var id string
 	cmd := &cobra.Command{
 		Use:     "add HOST:PORT",
@@ -72,13 +72,13 @@ func (o *options) add() *cobra.Command {
 	}
 	cmd.Flags().StringVar(&id, "id", "", "expected node_id of the node")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		return o.change(cmd, http.MethodPost, "/v1/cluster/nodes", map[string]string{"id": id, "address": args[0]},
+		return o.sendAndPrint(cmd, http.MethodPost, "/v1/cluster/nodes", map[string]string{"id": id, "address": args[0]},
 			"%s has joined; it becomes a voter once it is stable, unless it is a read replica (see rondo cluster status)\n")
 	}
 	return cmd
 }
 
-func (o *options) remove() *cobra.Command {
+func (o *options) removeNodeCommand() *cobra.Command {
 	var yes bool
 	cmd := &cobra.Command{
 		Use:   "remove ID",
@@ -92,17 +92,17 @@ The command warns if the remaining nodes cannot tolerate another failure. On a t
 it asks for confirmation, unless you pass --yes.`,
 		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if err := o.consent(cmd, args[0], yes); err != nil {
+			if err := o.confirmRemoval(cmd, args[0], yes); err != nil {
 				return err
 			}
-			return o.change(cmd, http.MethodDelete, "/v1/cluster/nodes/"+url.PathEscape(args[0]), nil, "%s was removed; stop its process if it is still running\n")
+			return o.sendAndPrint(cmd, http.MethodDelete, "/v1/cluster/nodes/"+url.PathEscape(args[0]), nil, "%s was removed; stop its process if it is still running\n")
 		},
 	}
-	yesFlag(cmd, &yes)
+	addYesFlag(cmd, &yes)
 	return cmd
 }
 
-func (o *options) leave() *cobra.Command {
+func (o *options) leaveCommand() *cobra.Command {
 	var yes bool
 	cmd := &cobra.Command{
 		Use:   "leave",
@@ -113,30 +113,30 @@ temporarily, send it SIGTERM instead: it transfers leadership and rejoins when r
 Like remove, the command warns if no further failure can be tolerated, and asks first.`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			if len(o.addresses()) != 1 {
+			if len(o.serverAddresses()) != 1 {
 				return cli.Usage("pass exactly one --server: the node that should leave")
 			}
-			if err := o.consent(cmd, "", yes); err != nil {
+			if err := o.confirmRemoval(cmd, "", yes); err != nil {
 				return err
 			}
-			return o.change(cmd, http.MethodPost, "/v1/cluster/leave", nil, "%s has left the cluster and is stopping\n")
+			return o.sendAndPrint(cmd, http.MethodPost, "/v1/cluster/leave", nil, "%s has left the cluster and is stopping\n")
 		},
 	}
-	yesFlag(cmd, &yes)
+	addYesFlag(cmd, &yes)
 	return cmd
 }
 
-func (o *options) transfer() *cobra.Command {
+func (o *options) transferLeadershipCommand() *cobra.Command {
 	var to string
 	cmd := &cobra.Command{Use: "transfer", Short: "Transfer leadership to another node", Args: cobra.NoArgs}
 	cmd.Flags().StringVar(&to, "to", "", "id of the new leader (default: the most up-to-date voter)")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
-		return o.change(cmd, http.MethodPost, "/v1/cluster/transfer", map[string]string{"to": to}, "%s is the leader\n")
+		return o.sendAndPrint(cmd, http.MethodPost, "/v1/cluster/transfer", map[string]string{"to": to}, "%s is the leader\n")
 	}
 	return cmd
 }
 
-func (o *options) finishUpgrade() *cobra.Command {
+func (o *options) finishUpgradeCommand() *cobra.Command {
 	return &cobra.Command{
 		Use:   "finish-upgrade",
 		Short: "Finish a rolling upgrade: enable new features and end the downgrade window",
@@ -147,18 +147,18 @@ cluster.finish_upgrade is by_hand. This command closes it now and raises the fea
 level. "rondo cluster status" shows the progress of the upgrade.`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			return o.change(cmd, http.MethodPost, "/v1/cluster/finish-upgrade", nil, "the upgrade is finished%s: new features are enabled\n")
+			return o.sendAndPrint(cmd, http.MethodPost, "/v1/cluster/finish-upgrade", nil, "the upgrade is finished%s: new features are enabled\n")
 		},
 	}
 }
 
-// change sends a request and prints the result.
-func (o *options) change(cmd *cobra.Command, method, path string, body any, says string) error {
+// sendAndPrint sends a request and prints the result.
+func (o *options) sendAndPrint(cmd *cobra.Command, method, path string, body any, message string) error {
 	var raw struct{ ID, Leader string }
-	var answer []byte
-	err := o.call(cmd.Context(), func(ctx context.Context, c *client.Client) error {
-		if o.form != formText {
-			_, err := c.Do(ctx, method, path, body, &answer)
+	var response []byte
+	err := o.withClient(cmd.Context(), func(ctx context.Context, c *client.Client) error {
+		if o.format != formatText {
+			_, err := c.Do(ctx, method, path, body, &response)
 			return err
 		}
 		_, err := c.Do(ctx, method, path, body, &raw)
@@ -167,40 +167,42 @@ func (o *options) change(cmd *cobra.Command, method, path string, body any, says
 	if err != nil {
 		return err
 	}
-	if o.form != formText {
-		return o.write(cmd.OutOrStdout(), answer)
+	if o.format != formatText {
+		return o.printResponse(cmd.OutOrStdout(), response)
 	}
-	_, err = fmt.Fprintf(cmd.OutOrStdout(), says, raw.ID+raw.Leader)
+	_, err = fmt.Fprintf(cmd.OutOrStdout(), message, raw.ID+raw.Leader)
 	return err
 }
 
-// write prints a response unchanged, or as YAML.
-func (o *options) write(out io.Writer, answer []byte) error {
-	if o.form == cli.FormYAML {
-		_, err := (&cli.Printer{Out: out, Form: cli.FormYAML}).Raw(answer)
+// printResponse prints a response unchanged, or as YAML.
+func (o *options) printResponse(out io.Writer, response []byte) error {
+	if o.format == cli.FormYAML {
+		_, err := (&cli.Printer{Out: out, Form: cli.FormYAML}).Raw(response)
 		return err
 	}
-	_, err := out.Write(answer)
+	_, err := out.Write(response)
 	return err
 }
 
-func (o *options) call(ctx context.Context, f func(context.Context, *client.Client) error) error {
-	if !slices.Contains([]string{formText, formJSON, cli.FormYAML}, o.form) {
-		return cli.Usage("--output is %q: use text, json or yaml", o.form)
+func (o *options) withClient(ctx context.Context, f func(context.Context, *client.Client) error) error {
+	if !slices.Contains([]string{formatText, formatJSON, cli.FormYAML}, o.format) {
+		return cli.Usage("--output is %q: use text, json or yaml", o.format)
 	}
 	lonely := cli.Lonely
 	if o.timeout != defaultTimeout {
 		lonely = o.timeout // honour an explicit --timeout
 	}
-	c, err := credentials.New(client.Options{Servers: o.addresses(), Actor: o.actor, Lonely: lonely})
+	c, err := credentials.New(client.Options{Servers: o.serverAddresses(), Actor: o.actor, Lonely: lonely})
 	if err != nil {
 		return err
 	}
 	defer c.Close()
 	ctx, cancel := context.WithTimeout(ctx, o.timeout)
 	defer cancel()
-	defer cli.Reassure(os.Stderr, "no response yet from", o.addresses(), o.timeout)()
+	defer cli.Reassure(os.Stderr, "no response yet from", o.serverAddresses(), o.timeout)()
 	return f(ctx, c)
 }
 
-func (o *options) addresses() []string { return cli.Addresses(o.servers, []string{defaultServer}) }
+func (o *options) serverAddresses() []string {
+	return cli.Addresses(o.servers, []string{defaultServer})
+}

@@ -18,45 +18,45 @@ import (
 	"github.com/rondohq/rondo/httpapi/clusterhealth"
 )
 
-// lookTimeout bounds the status request before a removal. If it times out, no warning is shown.
-const lookTimeout = 3 * time.Second
+// listNodesTimeout bounds the status request before a removal. If it times out, no warning is shown.
+const listNodesTimeout = 3 * time.Second
 
 var errDeclined = errors.New("nothing was removed")
 
-func yesFlag(cmd *cobra.Command, yes *bool) {
+func addYesFlag(cmd *cobra.Command, yes *bool) {
 	cmd.Flags().BoolVarP(yes, "yes", "y", false, "skip the confirmation prompt")
 }
 
-// consent warns about the effect of a removal on the quorum and, on a terminal, asks for
+// confirmRemoval warns about the effect of a removal on the quorum and, on a terminal, asks for
 // confirmation. An empty id means the node given by --server.
-func (o *options) consent(cmd *cobra.Command, id string, yes bool) error {
-	if says := removalText(o.look(cmd.Context()), id, o.addresses()[0]); says != "" {
-		fmt.Fprintln(cmd.ErrOrStderr(), says)
+func (o *options) confirmRemoval(cmd *cobra.Command, id string, yes bool) error {
+	if message := removalText(o.tryListNodes(cmd.Context()), id, o.serverAddresses()[0]); message != "" {
+		fmt.Fprintln(cmd.ErrOrStderr(), message)
 	}
-	if yes || !o.asks() {
+	if yes || !o.canPrompt() {
 		return nil
 	}
 	who := id
 	if who == "" {
-		who = "the node at " + o.addresses()[0]
+		who = "the node at " + o.serverAddresses()[0]
 	}
 	fmt.Fprintf(cmd.ErrOrStderr(), "Remove %s permanently? Its id cannot be reused. [y/N] ", who)
-	answer, _ := bufio.NewReader(cmd.InOrStdin()).ReadString('\n') // EOF counts as no
-	switch strings.ToLower(strings.TrimSpace(answer)) {
+	response, _ := bufio.NewReader(cmd.InOrStdin()).ReadString('\n') // EOF counts as no
+	switch strings.ToLower(strings.TrimSpace(response)) {
 	case "y", "yes":
 		return nil
 	}
 	return errDeclined
 }
 
-// look returns the nodes, or nil if the request fails or exceeds lookTimeout.
-func (o *options) look(ctx context.Context) []nodeStatus {
-	c, err := credentials.New(client.Options{Servers: o.addresses(), Actor: o.actor})
+// tryListNodes returns the nodes, or nil if the request fails or exceeds listNodesTimeout.
+func (o *options) tryListNodes(ctx context.Context) []nodeStatus {
+	c, err := credentials.New(client.Options{Servers: o.serverAddresses(), Actor: o.actor})
 	if err != nil {
 		return nil // the removal request reports the error
 	}
 	defer c.Close()
-	ctx, cancel := context.WithTimeout(ctx, lookTimeout)
+	ctx, cancel := context.WithTimeout(ctx, listNodesTimeout)
 	defer cancel()
 	var list struct{ Items []nodeStatus }
 	if _, err := c.Do(ctx, http.MethodGet, "/v1/cluster/nodes", nil, &list); err != nil {
@@ -88,12 +88,12 @@ func removalText(nodes []nodeStatus, id, address string) string {
 			next = n.ID
 		}
 	}
-	if cmp.Or(nodes[gone].IfRemoved, clusterhealth.IfRemoved(judgedBy(nodes), nodes[gone].ID)) != clusterhealth.NoSpare {
+	if cmp.Or(nodes[gone].IfRemoved, clusterhealth.IfRemoved(toHealthNodes(nodes), nodes[gone].ID)) != clusterhealth.NoSpare {
 		return "" // a failure is still tolerated, or the cluster rejects the removal
 	}
-	says := fmt.Sprintf("Without %s the cluster cannot tolerate another failure: %d of %d voters remain healthy, and the quorum needs all of them.", nodes[gone].ID, healthy, voters)
+	message := fmt.Sprintf("Without %s the cluster cannot tolerate another failure: %d of %d voters remain healthy, and the quorum needs all of them.", nodes[gone].ID, healthy, voters)
 	if next != "" {
-		return says + fmt.Sprintf(" This changes once %s becomes a voter.", next)
+		return message + fmt.Sprintf(" This changes once %s becomes a voter.", next)
 	}
-	return says + " Add a node soon (/manual/operate#add-a-node)."
+	return message + " Add a node soon (/manual/operate#add-a-node)."
 }

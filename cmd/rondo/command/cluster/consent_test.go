@@ -9,7 +9,7 @@ import (
 	"testing"
 )
 
-func voters(healthy ...bool) (list []nodeStatus) {
+func votersWithHealth(healthy ...bool) (list []nodeStatus) {
 	for i, ok := range healthy {
 		list = append(list, nodeStatus{ID: "n" + string(rune('1'+i)), HTTP: "h:" + string(rune('1'+i)), Role: "voter", Healthy: ok})
 	}
@@ -23,18 +23,18 @@ func TestRemovalText(t *testing.T) {
 		id, address string
 		want        string
 	}{
-		"one of three":             {voters(true, true, true), "n3", "", "Without n3 the cluster cannot tolerate another failure: 2 of 2 voters remain healthy"},
-		"the dead one of three":    {voters(true, true, false), "n3", "", "the cluster cannot tolerate another failure"},
-		"one of five":              {voters(true, true, true, true, true), "n3", "", ""},
-		"one of five, one dead":    {voters(true, true, true, true, false), "n3", "", "3 of 4 voters remain healthy"},
-		"the dead one of five":     {voters(true, true, true, true, false), "n5", "", ""},
-		"with one that follows":    {append(voters(true, true, true), follower), "n3", "", "This changes once f becomes a voter."},
-		"one that follows":         {append(voters(true, true, true), follower), "f", "", ""},
-		"what the cluster forbids": {voters(true, true, false), "n1", "", ""},
-		"the last one":             {voters(true), "n1", "", ""},
-		"nobody":                   {voters(true, true, true), "n9", "", ""},
-		"the one that is asked":    {voters(true, true, true), "", "http://h:2/", "Without n2 the cluster cannot tolerate"},
-		"one of another address":   {voters(true, true, true), "", "http://else:2", ""},
+		"one of three":             {votersWithHealth(true, true, true), "n3", "", "Without n3 the cluster cannot tolerate another failure: 2 of 2 voters remain healthy"},
+		"the dead one of three":    {votersWithHealth(true, true, false), "n3", "", "the cluster cannot tolerate another failure"},
+		"one of five":              {votersWithHealth(true, true, true, true, true), "n3", "", ""},
+		"one of five, one dead":    {votersWithHealth(true, true, true, true, false), "n3", "", "3 of 4 voters remain healthy"},
+		"the dead one of five":     {votersWithHealth(true, true, true, true, false), "n5", "", ""},
+		"with one that follows":    {append(votersWithHealth(true, true, true), follower), "n3", "", "This changes once f becomes a voter."},
+		"one that follows":         {append(votersWithHealth(true, true, true), follower), "f", "", ""},
+		"what the cluster forbids": {votersWithHealth(true, true, false), "n1", "", ""},
+		"the last one":             {votersWithHealth(true), "n1", "", ""},
+		"nobody":                   {votersWithHealth(true, true, true), "n9", "", ""},
+		"the one that is asked":    {votersWithHealth(true, true, true), "", "http://h:2/", "Without n2 the cluster cannot tolerate"},
+		"one of another address":   {votersWithHealth(true, true, true), "", "http://else:2", ""},
 	} {
 		if got := removalText(c.nodes, c.id, c.address); !strings.Contains(got, c.want) || c.want == "" && got != "" {
 			t.Errorf("%s: %q, want %q", name, got, c.want)
@@ -43,7 +43,7 @@ func TestRemovalText(t *testing.T) {
 }
 
 // A person is asked before a removal, a script is not; both are told what it means.
-func TestConsent(t *testing.T) {
+func TestConfirmRemoval(t *testing.T) {
 	for _, c := range []struct {
 		person  bool
 		answers string
@@ -63,12 +63,12 @@ func TestConsent(t *testing.T) {
 			removed = removed || r.Method == http.MethodDelete
 			_, _ = w.Write([]byte(`{"id":"n2","items":[{"id":"n1","role":"voter","healthy":true},{"id":"n2","role":"voter","healthy":true},{"id":"n3","role":"voter","healthy":true}]}`))
 		}))
-		o := &options{servers: []string{s.URL}, timeout: defaultTimeout, form: formText, asks: func() bool { return c.person }}
-		cmd := o.remove()
-		var out, told bytes.Buffer
+		o := &options{servers: []string{s.URL}, timeout: defaultTimeout, format: formatText, canPrompt: func() bool { return c.person }}
+		cmd := o.removeNodeCommand()
+		var out, output bytes.Buffer
 		cmd.SetIn(strings.NewReader(c.answers))
 		cmd.SetOut(&out)
-		cmd.SetErr(&told)
+		cmd.SetErr(&output)
 		cmd.SilenceUsage, cmd.SilenceErrors = true, true
 		cmd.SetArgs(append(c.args, "n2"))
 		err := cmd.ExecuteContext(t.Context())
@@ -76,8 +76,8 @@ func TestConsent(t *testing.T) {
 		if removed != c.removes || errors.Is(err, errDeclined) == c.removes {
 			t.Errorf("%+v: removed %v, %v", c, removed, err)
 		}
-		if asked := strings.Contains(told.String(), "Remove n2 permanently?"); asked != c.asked || !strings.Contains(told.String(), "the cluster cannot tolerate another failure") {
-			t.Errorf("%+v: it says %q", c, told.String())
+		if prompted := strings.Contains(output.String(), "Remove n2 permanently?"); prompted != c.asked || !strings.Contains(output.String(), "the cluster cannot tolerate another failure") {
+			t.Errorf("%+v: it says %q", c, output.String())
 		}
 	}
 }

@@ -14,18 +14,18 @@ import (
 	"github.com/rondohq/rondo/httpapi/clusterhealth"
 )
 
-// A health is the response of GET /v1/cluster/health.
-type health struct {
+// A clusterHealth is the response of GET /v1/cluster/health.
+type clusterHealth struct {
 	State, Says string
 	MayFail     uint            `json:"may_fail"`
 	Nodes       json.RawMessage // the node list that State is based on
-	Outgoing    outgoing
-	Webhooks    troubledWebhooks
+	Outgoing    outgoingStatus
+	Webhooks    unhealthyWebhooks
 	Limits      limitWarnings
 }
 
-// ask fetches the cluster's health. It leaves h empty if the node's release lacks the endpoint.
-func (h *health) ask(ctx context.Context, c *client.Client) error {
+// fetch fetches the cluster's health. It leaves h empty if the node's release lacks the endpoint.
+func (h *clusterHealth) fetch(ctx context.Context, c *client.Client) error {
 	_, err := c.Do(ctx, http.MethodGet, "/v1/cluster/health", nil, h)
 	var problem *client.Problem
 	if errors.As(err, &problem) && problem.Status == http.StatusNotFound {
@@ -34,16 +34,16 @@ func (h *health) ask(ctx context.Context, c *client.Client) error {
 	return err
 }
 
-// complete computes the health locally if the node did not report it.
-func (h *health) complete(nodes []nodeStatus) {
+// computeIfMissing computes the health locally if the node did not report it.
+func (h *clusterHealth) computeIfMissing(nodes []nodeStatus) {
 	if h.State == "" {
-		known := judgedBy(nodes)
+		known := toHealthNodes(nodes)
 		o := clusterhealth.Of(known)
 		h.State, h.Says, h.MayFail = o.State, o.Says(known), uint(o.MayFail)
 	}
 }
 
-func judgedBy(nodes []nodeStatus) []clusterhealth.Node {
+func toHealthNodes(nodes []nodeStatus) []clusterhealth.Node {
 	known := make([]clusterhealth.Node, 0, len(nodes))
 	for _, n := range nodes {
 		known = append(known, clusterhealth.Node{
@@ -57,35 +57,35 @@ func judgedBy(nodes []nodeStatus) []clusterhealth.Node {
 	return known
 }
 
-// fault returns an ErrUnhealthy that lists the problems, or nil if the cluster is healthy and
+// checkHealthy returns an ErrUnhealthy that lists the problems, or nil if the cluster is healthy and
 // tolerates mayFail failures. It also judges the nodes itself, because an older release calls a
 // cluster with full disks healthy.
-func (h *health) fault(nodes []nodeStatus, mayFail uint) error {
-	wrong := unequalSettings(nodes)
+func (h *clusterHealth) checkHealthy(nodes []nodeStatus, mayFail uint) error {
+	problems := unequalSettings(nodes)
 	leads := false
-	for _, n := range judgedBy(nodes) {
+	for _, n := range toHealthNodes(nodes) {
 		leads = leads || n.Leads
 		if !n.Healthy {
-			wrong = append(wrong, n.ID+": "+n.Reason)
+			problems = append(problems, n.ID+": "+n.Reason)
 		}
 		if n.DiskFull {
-			wrong = append(wrong, n.ID+": the disk is nearly full")
+			problems = append(problems, n.ID+": the disk is nearly full")
 		}
 		for _, problem := range n.Problems {
-			if !slices.Contains(wrong, problem) {
-				wrong = append(wrong, problem)
+			if !slices.Contains(problems, problem) {
+				problems = append(problems, problem)
 			}
 		}
 	}
 	switch {
 	case !leads:
-		wrong = append(wrong, "no leader")
+		problems = append(problems, "no leader")
 	case h.MayFail < mayFail:
-		wrong = append(wrong, fmt.Sprintf("it tolerates %s, and --may-fail requires %d", cli.Count(int(h.MayFail), "node failure"), mayFail))
-	case len(wrong) == 0 && h.State == clusterhealth.Well:
+		problems = append(problems, fmt.Sprintf("it tolerates %s, and --may-fail requires %d", cli.Count(int(h.MayFail), "node failure"), mayFail))
+	case len(problems) == 0 && h.State == clusterhealth.Well:
 		return nil
-	case len(wrong) == 0:
-		wrong = append(wrong, h.Says)
+	case len(problems) == 0:
+		problems = append(problems, h.Says)
 	}
-	return fmt.Errorf("%w: %s", ErrUnhealthy, strings.Join(wrong, "; "))
+	return fmt.Errorf("%w: %s", ErrUnhealthy, strings.Join(problems, "; "))
 }

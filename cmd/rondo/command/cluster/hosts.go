@@ -14,7 +14,7 @@ import (
 	"github.com/rondohq/rondo/httpapi/client"
 )
 
-func hosts(o *options) *cobra.Command {
+func hostsCommand(o *options) *cobra.Command {
 	var allow, remove []string
 	cmd := &cobra.Command{
 		Use: "hosts", Short: "Show or change the public hosts that the cluster may call", Args: cobra.NoArgs,
@@ -28,24 +28,24 @@ the nodes' configuration can allow a loopback, private or link-local address.`,
 	cmd.Flags().StringSliceVar(&remove, "remove", nil, "hosts to remove, comma-separated")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		var now cli.Hosts
-		if err := o.call(cmd.Context(), func(ctx context.Context, c *client.Client) (err error) {
+		if err := o.withClient(cmd.Context(), func(ctx context.Context, c *client.Client) (err error) {
 			now, err = cli.ChangeHosts(ctx, c, allow, remove)
 			return err
 		}); err != nil {
 			return err
 		}
-		if o.form != formText {
+		if o.format != formatText {
 			raw, _ := json.Marshal(now) // it has only strings, a boolean and a number
-			return o.write(cmd.OutOrStdout(), append(raw, '\n'))
+			return o.printResponse(cmd.OutOrStdout(), append(raw, '\n'))
 		}
-		says := "No public host is allowed, besides those in the nodes' webhook_hosts."
+		message := "No public host is allowed, besides those in the nodes' webhook_hosts."
 		if len(now.Allowed) > 0 {
-			says = strings.Join(now.Allowed, "\n")
+			message = strings.Join(now.Allowed, "\n")
 		}
 		if !now.Enabled {
-			says += "\nThe nodes ignore this list. To use it, set admin_hosts = \"on\" on every node."
+			message += "\nThe nodes ignore this list. To use it, set admin_hosts = \"on\" on every node."
 		}
-		_, err := fmt.Fprintln(cmd.OutOrStdout(), says)
+		_, err := fmt.Fprintln(cmd.OutOrStdout(), message)
 		return err
 	}
 	return cmd

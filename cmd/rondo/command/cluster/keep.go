@@ -14,26 +14,26 @@ import (
 
 const retentionPath = "/v1/cluster/retention"
 
-// retention is the retention policy for closed conversations.
-type retention struct {
+// retentionPolicy is the retention policy for closed conversations.
+type retentionPolicy struct {
 	ClosedDays *uint32 `json:"closed_days"` // nil: keep indefinitely
 	Archive    *string `json:"archive"`     // nil: archive before deleting
 }
 
-// kept is the current policy and its progress.
-type kept struct {
-	retention
+// retentionStatus is the current policy and its progress.
+type retentionStatus struct {
+	retentionPolicy
 	Forgotten uint64 `json:"forgotten"`
-	Due       int    `json:"due"` // capped at mostDue
+	Due       int    `json:"due"` // capped at maxDueCount
 	Problem   string `json:"problem"`
 }
 
 const (
-	mostDue     = 10_000
+	maxDueCount = 10_000
 	archiveNone = "none"
 )
 
-func keep(o *options) *cobra.Command {
+func retentionCommand(o *options) *cobra.Command {
 	var forever bool
 	var archive string
 	cmd := &cobra.Command{
@@ -60,64 +60,64 @@ Without an argument, the command shows the current policy and its progress.`,
 		case forever && len(args)+len(archive) > 0:
 			return cli.Usage("pass either a number of days or --forever")
 		case forever:
-			return tell[kept](o, cmd, http.MethodPut, retentionPath, retention{})
+			return requestAndPrintSetting[retentionStatus](o, cmd, http.MethodPut, retentionPath, retentionPolicy{})
 		case len(args) == 0 && archive != "":
 			return cli.Usage("--archive requires a number of days")
 		case len(args) == 0:
-			return tell[kept](o, cmd, http.MethodGet, retentionPath, nil)
+			return requestAndPrintSetting[retentionStatus](o, cmd, http.MethodGet, retentionPath, nil)
 		}
 		days, err := strconv.ParseUint(args[0], 10, 32)
 		if err != nil || days == 0 {
 			return cli.Usage("%q is not a number of days; use --forever to keep conversations indefinitely", args[0])
 		}
-		n, asked := uint32(days), retention{}
-		if asked.ClosedDays = &n; archive != "" {
-			asked.Archive = &archive
+		n, policy := uint32(days), retentionPolicy{}
+		if policy.ClosedDays = &n; archive != "" {
+			policy.Archive = &archive
 		}
-		return tell[kept](o, cmd, http.MethodPut, retentionPath, asked)
+		return requestAndPrintSetting[retentionStatus](o, cmd, http.MethodPut, retentionPath, policy)
 	}
 	return cmd
 }
 
-// tell makes a request about a setting, and prints the setting from the response.
-func tell[V interface{ text() string }](o *options, cmd *cobra.Command, method, path string, body any) error {
-	var answer []byte
+// requestAndPrintSetting makes a request about a setting, and prints the setting from the response.
+func requestAndPrintSetting[V interface{ text() string }](o *options, cmd *cobra.Command, method, path string, body any) error {
+	var response []byte
 	var now V
-	if err := o.call(cmd.Context(), func(ctx context.Context, c *client.Client) error {
+	if err := o.withClient(cmd.Context(), func(ctx context.Context, c *client.Client) error {
 		into := any(&now)
-		if o.form != formText {
-			into = &answer
+		if o.format != formatText {
+			into = &response
 		}
 		_, err := c.Do(ctx, method, path, body, into)
 		return err
 	}); err != nil {
 		return err
 	}
-	if o.form != formText {
-		return o.write(cmd.OutOrStdout(), answer)
+	if o.format != formatText {
+		return o.printResponse(cmd.OutOrStdout(), response)
 	}
 	_, err := fmt.Fprintln(cmd.OutOrStdout(), now.text())
 	return err
 }
 
 // text formats the policy for display.
-func (k kept) text() string {
-	if k.ClosedDays == nil {
+func (r retentionStatus) text() string {
+	if r.ClosedDays == nil {
 		return "Closed conversations are kept indefinitely."
 	}
-	says := fmt.Sprintf("Closed conversations are deleted %s after their last activity. ", cli.Count(int(*k.ClosedDays), "day"))
-	if k.Archive != nil && *k.Archive == archiveNone {
-		says += "They are not archived."
+	message := fmt.Sprintf("Closed conversations are deleted %s after their last activity. ", cli.Count(int(*r.ClosedDays), "day"))
+	if r.Archive != nil && *r.Archive == archiveNone {
+		message += "They are not archived."
 	} else {
-		says += "Each is archived to the backup destinations first."
+		message += "Each is archived to the backup destinations first."
 	}
-	due := strconv.Itoa(k.Due)
-	if k.Due >= mostDue {
+	due := strconv.Itoa(r.Due)
+	if r.Due >= maxDueCount {
 		due += " or more"
 	}
-	says += fmt.Sprintf("\nDeleted so far: %d. Due for deletion: %s.", k.Forgotten, due)
-	if k.Problem != "" {
-		says += "\nDeletion is blocked: " + k.Problem
+	message += fmt.Sprintf("\nDeleted so far: %d. Due for deletion: %s.", r.Forgotten, due)
+	if r.Problem != "" {
+		message += "\nDeletion is blocked: " + r.Problem
 	}
-	return says
+	return message
 }

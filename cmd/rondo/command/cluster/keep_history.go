@@ -17,7 +17,7 @@ type historyRetention struct {
 	OldestAt string  `json:"oldest_at,omitempty"`
 }
 
-func keepHistory(o *options) *cobra.Command {
+func historyRetentionCommand(o *options) *cobra.Command {
 	var forever bool
 	cmd := &cobra.Command{
 		Use:   "keep-history [DAYS]",
@@ -38,26 +38,26 @@ command shows the current period.`,
 		case forever && len(args) > 0:
 			return cli.Usage("pass either a number of days or --forever")
 		case forever:
-			return tell[historyRetention](o, cmd, http.MethodPut, historyRetentionPath, historyRetention{})
+			return requestAndPrintSetting[historyRetention](o, cmd, http.MethodPut, historyRetentionPath, historyRetention{})
 		case len(args) == 0:
-			return tell[historyRetention](o, cmd, http.MethodGet, historyRetentionPath, nil)
+			return requestAndPrintSetting[historyRetention](o, cmd, http.MethodGet, historyRetentionPath, nil)
 		}
 		days, err := strconv.ParseUint(args[0], 10, 32)
 		if err != nil || days == 0 {
 			return cli.Usage("%q is not a number of days; use --forever to remove the period", args[0])
 		}
-		return tell[historyRetention](o, cmd, http.MethodPut, historyRetentionPath, historyRetention{Days: new(uint32(days))})
+		return requestAndPrintSetting[historyRetention](o, cmd, http.MethodPut, historyRetentionPath, historyRetention{Days: new(uint32(days))})
 	}
 	return cmd
 }
 
 func (h historyRetention) text() string {
-	says := "The event history has no retention period: only its size limit applies."
+	message := "The event history has no retention period: only its size limit applies."
 	if h.Days != nil {
-		says = fmt.Sprintf("Events, decisions and presence history are deleted after %s.", cli.Count(int(*h.Days), "day"))
+		message = fmt.Sprintf("Events, decisions and presence history are deleted after %s.", cli.Count(int(*h.Days), "day"))
 	}
 	if h.OldestAt != "" {
-		says += fmt.Sprintf("\nThe oldest event is from %s.", h.OldestAt)
+		message += fmt.Sprintf("\nThe oldest event is from %s.", h.OldestAt)
 	}
-	return says
+	return message
 }

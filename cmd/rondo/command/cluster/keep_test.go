@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-func TestKeep(t *testing.T) {
+func TestRetentionCommand(t *testing.T) {
 	const put, kept = "PUT /v1/cluster/retention ", `{"closed_days":null,"archive":null}`
 	for _, c := range []struct{ args, answer, asked, says string }{
 		{"keep 90 --archive none", `{"closed_days":90,"archive":"none"}`, put + `{"closed_days":90,"archive":"none"}`, "deleted 90 days after"},
@@ -20,9 +20,9 @@ func TestKeep(t *testing.T) {
 		{"keep --archive none", "", "", ""},
 		{"keep 90 --forever", "", "", ""},
 	} {
-		out, asked, err := run(t, 200, c.answer, strings.Fields(c.args)...)
-		if (err == nil) != (c.answer != "") || !strings.Contains(out, c.says) || !slices.Equal(asked, slices.DeleteFunc([]string{c.asked}, func(s string) bool { return s == "" })) {
-			t.Errorf("%s: %q %q %v", c.args, out, asked, err)
+		out, requests, err := runCommand(t, 200, c.answer, strings.Fields(c.args)...)
+		if (err == nil) != (c.answer != "") || !strings.Contains(out, c.says) || !slices.Equal(requests, slices.DeleteFunc([]string{c.asked}, func(s string) bool { return s == "" })) {
+			t.Errorf("%s: %q %q %v", c.args, out, requests, err)
 		}
 	}
 }

@@ -25,8 +25,8 @@ type limitsInUse struct {
 	Used limitValues
 }
 
-func limits(o *options) *cobra.Command {
-	var asked limitValues
+func limitsCommand(o *options) *cobra.Command {
+	var requests limitValues
 	cmd := &cobra.Command{
 		Use:   "limits",
 		Short: "Show or set the limits on idempotency keys and event history",
@@ -44,23 +44,23 @@ A limit that you do not name keeps its value.`,
   rondo cluster limits --idempotency-keys 30000000 --history-mib 4096`,
 		Args: cobra.NoArgs,
 	}
-	cmd.Flags().Uint64Var(&asked.Keys, "idempotency-keys", 0, "number of idempotency keys from which new messages are rejected (initially 10000000)")
-	cmd.Flags().Uint64Var(&asked.HistoryMiB, "history-mib", 0, "size of the event history in MiB (initially 1024)")
+	cmd.Flags().Uint64Var(&requests.Keys, "idempotency-keys", 0, "number of idempotency keys from which new messages are rejected (initially 10000000)")
+	cmd.Flags().Uint64Var(&requests.HistoryMiB, "history-mib", 0, "size of the event history in MiB (initially 1024)")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		switch given := cmd.Flags().Changed; {
-		case given("idempotency-keys") && asked.Keys == 0, given("history-mib") && asked.HistoryMiB == 0:
+		case given("idempotency-keys") && requests.Keys == 0, given("history-mib") && requests.HistoryMiB == 0:
 			return cli.Usage("a limit cannot be 0 or switched off; pass a positive number")
-		case asked == limitValues{}:
-			return tell[limitsInUse](o, cmd, http.MethodGet, limitsPath, nil)
+		case requests == limitValues{}:
+			return requestAndPrintSetting[limitsInUse](o, cmd, http.MethodGet, limitsPath, nil)
 		}
 		var now limitValues
-		if err := o.call(cmd.Context(), func(ctx context.Context, c *client.Client) error {
+		if err := o.withClient(cmd.Context(), func(ctx context.Context, c *client.Client) error {
 			_, err := c.Do(ctx, http.MethodGet, limitsPath, nil, &now)
 			return err
 		}); err != nil {
 			return err
 		}
-		return tell[limitsInUse](o, cmd, http.MethodPut, limitsPath, limitValues{cmp.Or(asked.Keys, now.Keys), cmp.Or(asked.HistoryMiB, now.HistoryMiB)})
+		return requestAndPrintSetting[limitsInUse](o, cmd, http.MethodPut, limitsPath, limitValues{cmp.Or(requests.Keys, now.Keys), cmp.Or(requests.HistoryMiB, now.HistoryMiB)})
 	}
 	return cmd
 }
@@ -72,7 +72,7 @@ func (l limitsInUse) text() string {
 // limitWarnings are the limits that GET /v1/cluster/health reports as reached or close.
 type limitWarnings []struct{ Says string }
 
-func (list limitWarnings) says() string {
+func (list limitWarnings) warning() string {
 	var lines []string
 	for _, w := range list {
 		lines = append(lines, "WARNING: "+w.Says)

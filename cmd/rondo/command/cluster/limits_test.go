@@ -24,7 +24,7 @@ func TestWordingOfLimitsHistoryAndPurge(t *testing.T) {
 	} {
 		t.Run(c.args, func(t *testing.T) {
 			t.Parallel()
-			out, _, err := run(t, 200, c.response, strings.Fields(c.args)...)
+			out, _, err := runCommand(t, 200, c.response, strings.Fields(c.args)...)
 			if (err != nil) != c.fails || !strings.Contains(fmt.Sprint(out, err), c.says) {
 				t.Errorf("got %q and %v, want %q", out, err, c.says)
 			}

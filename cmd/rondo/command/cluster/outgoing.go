@@ -16,8 +16,8 @@ import (
 
 var errLeftPaused = errors.New("nothing was changed: outgoing requests are still paused")
 
-// outgoing is the status of outgoing requests in GET /v1/cluster/health.
-type outgoing struct {
+// outgoingStatus is the status of outgoing requests in GET /v1/cluster/health.
+type outgoingStatus struct {
 	Paused   bool
 	Since    string
 	Backup   string `json:"restored_from"`
@@ -27,34 +27,34 @@ type outgoing struct {
 	Restored int `json:"from_backup"`
 }
 
-// says describes the paused requests, or returns "" if nothing is paused.
-func (o outgoing) says() string {
+// pauseWarning describes the paused requests, or returns "" if nothing is paused.
+func (o outgoingStatus) pauseWarning() string {
 	if !o.Paused {
 		return ""
 	}
-	waits := calls(o.Waiting, "is queued", "are queued")
+	queued := formatRequestCount(o.Waiting, "is queued", "are queued")
 	if o.Exact != nil && !*o.Exact {
-		waits = "at least " + waits
+		queued = "at least " + queued
 	}
 	if o.Events > 0 {
-		waits += fmt.Sprintf(", including %s", cli.Count(o.Events, "webhook event"))
+		queued += fmt.Sprintf(", including %s", cli.Count(o.Events, "webhook event"))
 	}
-	says := fmt.Sprintf("Outgoing requests have been paused since %s, and %s.", o.Since, waits)
+	message := fmt.Sprintf("Outgoing requests have been paused since %s, and %s.", o.Since, queued)
 	if o.Restored > 0 {
-		says += fmt.Sprintf(" When the backup was taken (%s), %s already queued: the old cluster may have sent them since.", o.Backup, calls(o.Restored, "was", "were"))
+		message += fmt.Sprintf(" When the backup was taken (%s), %s already queued: the old cluster may have sent them since.", o.Backup, formatRequestCount(o.Restored, "was", "were"))
 	}
-	return says
+	return message
 }
 
-// hint returns the line for `rondo cluster status`.
-func (o outgoing) hint() string {
+// statusHint returns the line for `rondo cluster status`.
+func (o outgoingStatus) statusHint() string {
 	if !o.Paused {
 		return ""
 	}
-	return o.says() + " To send them, run: rondo resume."
+	return o.pauseWarning() + " To send them, run: rondo resume."
 }
 
-func calls(n int, one, many string) string {
+func formatRequestCount(n int, one, many string) string {
 	switch n {
 	case 0:
 		return "none " + one
@@ -69,7 +69,7 @@ func OutgoingCommands() []*cobra.Command {
 	o := newOptions()
 	list := []*cobra.Command{pauseCommand(o), resumeCommand(o)}
 	for _, cmd := range list {
-		callFlags(o, cmd.Flags())
+		addRequestFlags(o, cmd.Flags())
 	}
 	return list
 }
@@ -83,7 +83,7 @@ func pauseCommand(o *options) *cobra.Command {
 would send a request.`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			return o.change(cmd, http.MethodPost, "/v1/cluster/pause", nil, "outgoing requests are paused%s; to send them, run: rondo resume\n")
+			return o.sendAndPrint(cmd, http.MethodPost, "/v1/cluster/pause", nil, "outgoing requests are paused%s; to send them, run: rondo resume\n")
 		},
 	}
 }
@@ -105,48 +105,48 @@ the backup. On a terminal the command asks for confirmation, unless you pass --y
   rondo resume --drop-restored --yes`,
 		Args: cobra.NoArgs,
 	}
-	yesFlag(cmd, &yes)
+	addYesFlag(cmd, &yes)
 	cmd.Flags().BoolVar(&drop, "drop-restored", false, "discard the requests that were already queued when the backup was taken")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
-		var health struct{ Outgoing outgoing }
-		if err := o.call(cmd.Context(), func(ctx context.Context, c *client.Client) error {
+		var health struct{ Outgoing outgoingStatus }
+		if err := o.withClient(cmd.Context(), func(ctx context.Context, c *client.Client) error {
 			_, err := c.Do(ctx, http.MethodGet, "/v1/cluster/health", nil, &health)
 			return err
 		}); err != nil {
 			return err
 		}
-		if waits := health.Outgoing; waits.Paused && o.form == formText {
-			fmt.Fprintln(cmd.ErrOrStderr(), waits.says())
-			if !yes && o.asks() {
-				if err := chooseCalls(cmd, waits, &drop); err != nil {
+		if queued := health.Outgoing; queued.Paused && o.format == formatText {
+			fmt.Fprintln(cmd.ErrOrStderr(), queued.pauseWarning())
+			if !yes && o.canPrompt() {
+				if err := askSendOrDrop(cmd, queued, &drop); err != nil {
 					return err
 				}
 			}
 		}
-		return o.change(cmd, http.MethodPost, "/v1/cluster/resume", map[string]bool{"drop_restored": drop}, "outgoing requests are resumed%s\n")
+		return o.sendAndPrint(cmd, http.MethodPost, "/v1/cluster/resume", map[string]bool{"drop_restored": drop}, "outgoing requests are resumed%s\n")
 	}
 	return cmd
 }
 
-// chooseCalls asks whether to send or drop the queued requests.
-func chooseCalls(cmd *cobra.Command, waits outgoing, drop *bool) error {
+// askSendOrDrop asks whether to send or drop the queued requests.
+func askSendOrDrop(cmd *cobra.Command, queued outgoingStatus, drop *bool) error {
 	question := "Send them now? [y/N] "
 	switch {
 	case *drop:
-		question = fmt.Sprintf("Drop %s from before the backup, and send the others now? [y/N] ", cli.Count(waits.Restored, "request"))
-	case waits.Restored > 0:
+		question = fmt.Sprintf("Drop %s from before the backup, and send the others now? [y/N] ", cli.Count(queued.Restored, "request"))
+	case queued.Restored > 0:
 		question = "Send all, or drop those from before the backup? [all/drop/N] "
-	case waits.Waiting == 0:
+	case queued.Waiting == 0:
 		question = "Resume outgoing requests? [y/N] "
 	}
 	fmt.Fprint(cmd.ErrOrStderr(), question)
-	answer, _ := bufio.NewReader(cmd.InOrStdin()).ReadString('\n') // EOF counts as no
-	answer = strings.ToLower(strings.TrimSpace(answer))
-	chooses := !*drop && waits.Restored > 0
+	response, _ := bufio.NewReader(cmd.InOrStdin()).ReadString('\n') // EOF counts as no
+	response = strings.ToLower(strings.TrimSpace(response))
+	chooses := !*drop && queued.Restored > 0
 	switch {
-	case chooses && answer == "drop":
+	case chooses && response == "drop":
 		*drop = true
-	case chooses && answer == "all", !chooses && (answer == "y" || answer == "yes"):
+	case chooses && response == "all", !chooses && (response == "y" || response == "yes"):
 	default:
 		return errLeftPaused
 	}

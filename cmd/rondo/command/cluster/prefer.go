@@ -14,7 +14,7 @@ import (
 
 const regionsPath = "/v1/cluster/regions"
 
-func prefer(o *options) *cobra.Command {
+func preferRegionsCommand(o *options) *cobra.Command {
 	var none bool
 	cmd := &cobra.Command{
 		Use:   "prefer [REGION...]",
@@ -34,23 +34,23 @@ Without an argument, the command shows the preferred regions.`,
 			return cli.Usage("pass either regions or --none")
 		}
 		if !none && len(regions) == 0 {
-			return tellRegions(o, cmd, http.MethodGet, nil)
+			return requestAndPrintRegions(o, cmd, http.MethodGet, nil)
 		}
-		return tellRegions(o, cmd, http.MethodPut, map[string][]string{"preferred": append([]string{}, regions...)})
+		return requestAndPrintRegions(o, cmd, http.MethodPut, map[string][]string{"preferred": append([]string{}, regions...)})
 	}
 	return cmd
 }
 
-// tellRegions gets or sets the preferred regions and prints the result.
-func tellRegions(o *options, cmd *cobra.Command, method string, body any) error {
-	var answer []byte
+// requestAndPrintRegions gets or sets the preferred regions and prints the result.
+func requestAndPrintRegions(o *options, cmd *cobra.Command, method string, body any) error {
+	var response []byte
 	var now struct {
 		Preferred []string
 		Warnings  []struct{ Detail string }
 	}
-	if err := o.call(cmd.Context(), func(ctx context.Context, c *client.Client) error {
-		if o.form != formText {
-			_, err := c.Do(ctx, method, regionsPath, body, &answer)
+	if err := o.withClient(cmd.Context(), func(ctx context.Context, c *client.Client) error {
+		if o.format != formatText {
+			_, err := c.Do(ctx, method, regionsPath, body, &response)
 			return err
 		}
 		_, err := c.Do(ctx, method, regionsPath, body, &now)
@@ -58,22 +58,22 @@ func tellRegions(o *options, cmd *cobra.Command, method string, body any) error 
 	}); err != nil {
 		return err
 	}
-	if o.form != formText {
-		return o.write(cmd.OutOrStdout(), answer)
+	if o.format != formatText {
+		return o.printResponse(cmd.OutOrStdout(), response)
 	}
 	for _, w := range now.Warnings {
 		fmt.Fprintln(cmd.ErrOrStderr(), "warning:", w.Detail)
 	}
-	says := preferredSay(now.Preferred)
-	if says == "" {
-		says = "No region is preferred: the leader can be in any region."
+	message := preferredRegionsHint(now.Preferred)
+	if message == "" {
+		message = "No region is preferred: the leader can be in any region."
 	}
-	_, err := fmt.Fprintln(cmd.OutOrStdout(), says)
+	_, err := fmt.Fprintln(cmd.OutOrStdout(), message)
 	return err
 }
 
-// preferredSay describes the preferred regions, or returns "" if there are none.
-func preferredSay(regions []string) string {
+// preferredRegionsHint describes the preferred regions, or returns "" if there are none.
+func preferredRegionsHint(regions []string) string {
 	switch len(regions) {
 	case 0:
 		return ""

@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-func TestPrefer(t *testing.T) {
+func TestPreferRegionsCommand(t *testing.T) {
 	const put = "PUT /v1/cluster/regions "
 	for _, c := range []struct{ args, answer, asked, says string }{
 		{"prefer eu mars", `{"preferred":["eu","mars"],"warnings":[{"code":"unknown_region","detail":"no node stands in region \"mars\""}]}`,
@@ -17,9 +17,9 @@ func TestPrefer(t *testing.T) {
 		{"prefer eu --none", "", "", ""},
 		{"prefer eu -o json", `{"preferred":["eu"]}`, put + `{"preferred":["eu"]}`, `{"preferred":["eu"]}`},
 	} {
-		out, asked, err := run(t, 200, c.answer, strings.Fields(c.args)...)
-		if (err == nil) != (c.answer != "") || !strings.Contains(out, c.says) || !slices.Equal(asked, slices.DeleteFunc([]string{c.asked}, func(s string) bool { return s == "" })) {
-			t.Errorf("%s: %q %q %v", c.args, out, asked, err)
+		out, requests, err := runCommand(t, 200, c.answer, strings.Fields(c.args)...)
+		if (err == nil) != (c.answer != "") || !strings.Contains(out, c.says) || !slices.Equal(requests, slices.DeleteFunc([]string{c.asked}, func(s string) bool { return s == "" })) {
+			t.Errorf("%s: %q %q %v", c.args, out, requests, err)
 		}
 	}
 }

@@ -13,7 +13,7 @@ import (
 	"github.com/rondohq/rondo/httpapi/client"
 )
 
-const purgePoll = 500 * time.Millisecond
+const purgePollInterval = 500 * time.Millisecond
 
 // purgePoint is the point in the Raft log that a purge covers.
 type purgePoint struct {
@@ -21,7 +21,7 @@ type purgePoint struct {
 	At    string `json:"at"`
 }
 
-func purge(o *options) *cobra.Command {
+func purgeCommand(o *options) *cobra.Command {
 	var wait time.Duration
 	cmd := &cobra.Command{
 		Use:   "purge",
@@ -40,7 +40,7 @@ returns. Backups, the audit log and copies of events are not purged.`,
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		var point purgePoint
 		var raw []byte
-		if err := o.call(cmd.Context(), func(ctx context.Context, c *client.Client) error {
+		if err := o.withClient(cmd.Context(), func(ctx context.Context, c *client.Client) error {
 			_, err := c.Do(ctx, http.MethodPost, "/v1/cluster/purge", nil, &raw)
 			return err
 		}); err != nil {
@@ -49,17 +49,17 @@ returns. Backups, the audit log and copies of events are not purged.`,
 		if err := json.Unmarshal(raw, &point); err != nil {
 			return fmt.Errorf("read the response: %w", err)
 		}
-		says := "The purge is requested. Each node reports it as purged in: rondo cluster status -o json\n"
+		message := "The purge is requested. Each node reports it as purged in: rondo cluster status -o json\n"
 		if wait > 0 {
 			if err := awaitPurge(cmd.Context(), o, point.Index, time.Now().Add(wait)); err != nil {
 				return err
 			}
-			says = fmt.Sprintf("Every node has purged its disk of what was deleted before %s.\n", point.At)
+			message = fmt.Sprintf("Every node has purged its disk of what was deleted before %s.\n", point.At)
 		}
-		if o.form != formText {
-			return o.write(cmd.OutOrStdout(), raw)
+		if o.format != formatText {
+			return o.printResponse(cmd.OutOrStdout(), raw)
 		}
-		_, err := fmt.Fprint(cmd.OutOrStdout(), says)
+		_, err := fmt.Fprint(cmd.OutOrStdout(), message)
 		return err
 	}
 	return cmd
@@ -70,7 +70,7 @@ returns. Backups, the audit log and copies of events are not purged.`,
 func awaitPurge(ctx context.Context, o *options, index uint64, deadline time.Time) error {
 	const downAfter = 6 // polls; a busy node may miss one
 	for onlyDown := 0; ; {
-		busy, down, err := unpurged(ctx, o, index)
+		busy, down, err := listUnpurgedNodes(ctx, o, index)
 		if err != nil || len(busy)+len(down) == 0 {
 			return err
 		}
@@ -86,12 +86,12 @@ func awaitPurge(ctx context.Context, o *options, index uint64, deadline time.Tim
 		select {
 		case <-ctx.Done():
 			return ctx.Err()
-		case <-time.After(purgePoll):
+		case <-time.After(purgePollInterval):
 		}
 	}
 }
 
-func unpurged(ctx context.Context, o *options, index uint64) (busy, down []string, err error) {
+func listUnpurgedNodes(ctx context.Context, o *options, index uint64) (busy, down []string, err error) {
 	var nodes struct {
 		Items []struct {
 			ID        string
@@ -99,7 +99,7 @@ func unpurged(ctx context.Context, o *options, index uint64) (busy, down []strin
 			Purged    purgePoint
 		}
 	}
-	err = o.call(ctx, func(ctx context.Context, c *client.Client) error {
+	err = o.withClient(ctx, func(ctx context.Context, c *client.Client) error {
 		_, err := c.Do(ctx, http.MethodGet, "/v1/cluster/nodes", nil, &nodes)
 		return err
 	})

@@ -18,12 +18,12 @@ import (
 // probeTimeout is shorter than the default timeout of a container health check.
 const probeTimeout = 5 * time.Second
 
-// answerMaxBytes limits how much of the response is printed.
-const answerMaxBytes = 64 << 10
+// maxResponseBytes limits how much of the response is printed.
+const maxResponseBytes = 64 << 10
 
-// ready checks the readiness of one node, for containers without curl. It ignores other nodes:
+// readyCommand checks the readiness of one node, for containers without curl. It ignores other nodes:
 // restarting a node because another one is down would make the outage worse.
-func ready(o *options) *cobra.Command {
+func readyCommand(o *options) *cobra.Command {
 	var which string
 	cmd := &cobra.Command{
 		Use:   "ready",
@@ -32,16 +32,16 @@ func ready(o *options) *cobra.Command {
 Use it as a container health check. For the whole cluster, use rondo cluster status --check.`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			addresses := o.addresses()
+			addresses := o.serverAddresses()
 			if len(addresses) != 1 {
 				return cli.Usage("pass exactly one --server: the node to check")
 			}
 			if !slices.Contains([]string{"readyz", "servez", "livez"}, which) {
 				return cli.Usage("--probe is %q: use readyz, servez or livez", which)
 			}
-			answer, err := probe(cmd.Context(), addresses[0], which)
-			if answer != "" {
-				_, _ = fmt.Fprintln(cmd.OutOrStdout(), answer)
+			response, err := probeNode(cmd.Context(), addresses[0], which)
+			if response != "" {
+				_, _ = fmt.Fprintln(cmd.OutOrStdout(), response)
 			}
 			return err
 		},
@@ -52,7 +52,7 @@ Use it as a container health check. For the whole cluster, use rondo cluster sta
 
 var errNotReady = errors.New("the node is not ready")
 
-func probe(ctx context.Context, address, which string) (string, error) {
+func probeNode(ctx context.Context, address, which string) (string, error) {
 	ctx, cancel := context.WithTimeout(ctx, probeTimeout)
 	defer cancel()
 	if !strings.Contains(address, "://") {
@@ -62,13 +62,13 @@ func probe(ctx context.Context, address, which string) (string, error) {
 	if err != nil {
 		return "", cli.Usage("--server: %v", err)
 	}
-	answer, err := http.DefaultClient.Do(r)
+	response, err := http.DefaultClient.Do(r)
 	if err != nil {
 		return "", fmt.Errorf("%w: %w", errNotReady, err)
 	}
-	defer answer.Body.Close()
-	text, err := io.ReadAll(io.LimitReader(answer.Body, answerMaxBytes))
-	if err == nil && answer.StatusCode != http.StatusOK {
+	defer response.Body.Close()
+	text, err := io.ReadAll(io.LimitReader(response.Body, maxResponseBytes))
+	if err == nil && response.StatusCode != http.StatusOK {
 		err = errNotReady
 	}
 	return strings.TrimSpace(string(text)), err

@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-func TestReady(t *testing.T) {
+func TestReadyCommand(t *testing.T) {
 	for status, fails := range map[int]bool{http.StatusOK: false, http.StatusServiceUnavailable: true} {
 		node := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 			if r.URL.Path != "/readyz" {

@@ -10,13 +10,13 @@ import (
 	"github.com/rondohq/rondo/httpapi/client"
 )
 
-// keyHolders are the rows of GET /v1/cluster/secrets-key.
-type keyHolders []struct{ Node, State string }
+// secretsKeyStatuses are the rows of GET /v1/cluster/secrets-key.
+type secretsKeyStatuses []struct{ Node, State string }
 
-// ask fetches which nodes have the encryption key for connector secrets. API errors are ignored,
+// fetch fetches which nodes have the encryption key for connector secrets. API errors are ignored,
 // so that an older release without the endpoint still shows the rest of the status.
-func (k *keyHolders) ask(ctx context.Context, c *client.Client) error {
-	var list struct{ Items keyHolders }
+func (k *secretsKeyStatuses) fetch(ctx context.Context, c *client.Client) error {
+	var list struct{ Items secretsKeyStatuses }
 	_, err := c.Do(ctx, http.MethodGet, "/v1/cluster/secrets-key", nil, &list)
 	*k = list.Items
 	if problem := (*client.Problem)(nil); errors.As(err, &problem) {
@@ -25,8 +25,8 @@ func (k *keyHolders) ask(ctx context.Context, c *client.Client) error {
 	return err
 }
 
-// says names the nodes that lack the key, or returns "".
-func (k keyHolders) says() string {
+// missingKeyWarning names the nodes that lack the key, or returns "".
+func (k secretsKeyStatuses) missingKeyWarning() string {
 	var lacking []string
 	held := false
 	for _, n := range k {

@@ -19,8 +19,8 @@ import (
 )
 
 const (
-	formText = "text"
-	formJSON = "json"
+	formatText = "text"
+	formatJSON = "json"
 )
 
 // ErrUnhealthy is returned by `rondo cluster status --check` when the cluster has a problem, or
@@ -43,15 +43,15 @@ type nodeStatus struct {
 	LagEntries    uint64 `json:"lag_entries"`
 	LastContactMs int64  `json:"last_contact_ms"`
 	ClockSkewMs   int64  `json:"clock_skew_ms"`
-	place
+	nodePlacement
 	DiskFull       bool   `json:"disk_full"`
 	IfRemoved      string `json:"if_removed"` // "" if an older release responded
-	Backups        *backupNote
+	Backups        *backupStatus
 	SharedSettings map[string]string `json:"shared_settings"`
 	Failing        []struct{ Name, Detail string }
 }
 
-func (o *options) status() *cobra.Command {
+func (o *options) statusCommand() *cobra.Command {
 	var check bool
 	var mayFail uint
 	var wait time.Duration
@@ -74,13 +74,13 @@ func (o *options) status() *cobra.Command {
 		ctx, cancel := context.WithTimeout(cmd.Context(), wait)
 		defer cancel()
 		for {
-			seen, err := see(cmd.Context(), o, check)
+			report, err := fetchStatusReport(cmd.Context(), o, check)
 			if check && err == nil {
-				err = seen.judged.fault(seen.nodes, mayFail)
+				err = report.health.checkHealthy(report.nodes, mayFail)
 			}
 			if usage := new(cli.UsageError); err == nil || ctx.Err() != nil || errors.As(err, &usage) {
-				if seen != nil {
-					err = errors.Join(seen.tell(cmd.OutOrStdout(), o), err)
+				if report != nil {
+					err = errors.Join(report.print(cmd.OutOrStdout(), o), err)
 				}
 				return err
 			}
@@ -93,96 +93,96 @@ func (o *options) status() *cobra.Command {
 	return cmd
 }
 
-// A sight holds the responses that the status output is built from.
-type sight struct {
+// A statusReport holds the responses that the status output is built from.
+type statusReport struct {
 	raw    []byte // the list of nodes
 	nodes  []nodeStatus
-	known  knowledge
-	judged health
-	keys   keyHolders
+	info   clusterInfo
+	health clusterHealth
+	keys   secretsKeyStatuses
 }
 
-func see(ctx context.Context, o *options, check bool) (*sight, error) {
-	var seen sight
-	if err := o.call(ctx, func(ctx context.Context, c *client.Client) error {
-		err := seen.look(ctx, c, check || o.form == formText)
-		if err == nil && o.form == formText {
-			_, err = c.Do(ctx, http.MethodGet, "/v1/cluster", nil, &seen.known)
+func fetchStatusReport(ctx context.Context, o *options, check bool) (*statusReport, error) {
+	var report statusReport
+	if err := o.withClient(ctx, func(ctx context.Context, c *client.Client) error {
+		err := report.fetchNodes(ctx, c, check || o.format == formatText)
+		if err == nil && o.format == formatText {
+			_, err = c.Do(ctx, http.MethodGet, "/v1/cluster", nil, &report.info)
 		}
-		if err == nil && o.form == formText {
-			err = seen.keys.ask(ctx, c)
+		if err == nil && o.format == formatText {
+			err = report.keys.fetch(ctx, c)
 		}
 		return err
 	}); err != nil {
 		return nil, err
 	}
 	var list struct{ Items []nodeStatus }
-	if err := json.Unmarshal(seen.raw, &list); err != nil {
+	if err := json.Unmarshal(report.raw, &list); err != nil {
 		return nil, fmt.Errorf("read the list of nodes: %w", err)
 	}
-	seen.nodes = list.Items
-	seen.judged.complete(list.Items)
-	return &seen, nil
+	report.nodes = list.Items
+	report.health.computeIfMissing(list.Items)
+	return &report, nil
 }
 
-// look fetches the nodes. It prefers the list embedded in the health response, so that the two
+// fetchNodes fetches the nodes. It prefers the list embedded in the health response, so that the two
 // are consistent. Older releases serve only the plain list.
-func (seen *sight) look(ctx context.Context, c *client.Client, judged bool) error {
-	if judged {
-		if err := seen.judged.ask(ctx, c); err != nil {
+func (report *statusReport) fetchNodes(ctx context.Context, c *client.Client, withHealth bool) error {
+	if withHealth {
+		if err := report.health.fetch(ctx, c); err != nil {
 			return err
 		}
 	}
-	if len(seen.judged.Nodes) > 0 {
-		seen.raw = fmt.Appendf(nil, `{"items":%s,"next_page_token":null}`+"\n", seen.judged.Nodes)
+	if len(report.health.Nodes) > 0 {
+		report.raw = fmt.Appendf(nil, `{"items":%s,"next_page_token":null}`+"\n", report.health.Nodes)
 		return nil
 	}
-	_, err := c.Do(ctx, http.MethodGet, "/v1/cluster/nodes", nil, &seen.raw)
+	_, err := c.Do(ctx, http.MethodGet, "/v1/cluster/nodes", nil, &report.raw)
 	return err
 }
 
-func (seen *sight) tell(out io.Writer, o *options) error {
-	if o.form != formText {
-		return o.write(out, seen.raw)
+func (report *statusReport) print(out io.Writer, o *options) error {
+	if o.format != formatText {
+		return o.printResponse(out, report.raw)
 	}
-	err := show(out, seen.nodes, onTerminal(out))
-	advice := []string{seen.judged.Says, preferredSay(seen.known.Regions), seen.judged.Outgoing.hint(), seen.judged.Webhooks.says(), seen.judged.Limits.says(), seen.keys.says(), seen.known.Upgrade.says(), backupsSay(seen.nodes, time.Now()), seen.known.warning(seen.nodes)}
-	if !slices.ContainsFunc(seen.nodes, func(n nodeStatus) bool { return n.Leader }) {
+	err := printNodeTable(out, report.nodes, isTerminal(out))
+	advice := []string{report.health.Says, preferredRegionsHint(report.info.Regions), report.health.Outgoing.statusHint(), report.health.Webhooks.warning(), report.health.Limits.warning(), report.keys.missingKeyWarning(), report.info.Upgrade.upgradeHint(), backupsHint(report.nodes, time.Now()), report.info.openAccessWarning(report.nodes)}
+	if !slices.ContainsFunc(report.nodes, func(n nodeStatus) bool { return n.Leader }) {
 		advice = advice[:1] // the rest needs a leader, and may come from a state that is not loaded yet
 	}
-	for _, says := range append(advice, settingsWarning(seen.nodes), gossipWarning(seen.nodes), hostWarning(seen.nodes)) {
-		if err == nil && says != "" {
-			_, err = fmt.Fprint(out, "\n", says, "\n")
+	for _, message := range append(advice, settingsWarning(report.nodes), gossipWarning(report.nodes), hostWarning(report.nodes)) {
+		if err == nil && message != "" {
+			_, err = fmt.Fprint(out, "\n", message, "\n")
 		}
 	}
 	return err
 }
 
-// knowledge holds the cluster-wide fields of GET /v1/cluster.
-type knowledge struct {
-	Upgrade    *upgrade
+// clusterInfo holds the cluster-wide fields of GET /v1/cluster.
+type clusterInfo struct {
+	Upgrade    *upgradeStatus
 	Controlled *bool    `json:"access_controlled"` // nil: the release has no access control
 	LocalOnly  bool     `json:"local_only"`
 	Regions    []string `json:"preferred_regions"`
 }
 
-// warning returns a warning if other machines can reach the cluster without access control.
-func (k knowledge) warning(nodes []nodeStatus) string {
+// openAccessWarning returns a warning if other machines can reach the cluster without access control.
+func (c clusterInfo) openAccessWarning(nodes []nodeStatus) string {
 	reached := slices.ContainsFunc(nodes, func(n nodeStatus) bool {
 		address, err := netip.ParseAddrPort(n.HTTP)
 		return n.HTTP != "" && !strings.HasPrefix(n.HTTP, "localhost:") && (err != nil || !address.Addr().IsLoopback())
 	})
-	if !reached || k.Controlled != nil && *k.Controlled {
+	if !reached || c.Controlled != nil && *c.Controlled {
 		return ""
 	}
-	if k.LocalOnly {
+	if c.LocalOnly {
 		return "Access control is off, so this node serves only clients on its own machine. To admit others, run: rondo access start"
 	}
 	return "WARNING: access control is off and the cluster is reachable from other machines: every client has full access. To enable it, run: rondo access start"
 }
 
-// idsWhere returns the ids of the matching nodes, separated by commas.
-func idsWhere(nodes []nodeStatus, matches func(nodeStatus) bool) string {
+// joinMatchingNodeIDs returns the ids of the matching nodes, separated by commas.
+func joinMatchingNodeIDs(nodes []nodeStatus, matches func(nodeStatus) bool) string {
 	var ids []string
 	for _, n := range nodes {
 		if matches(n) {
@@ -194,7 +194,7 @@ func idsWhere(nodes []nodeStatus, matches func(nodeStatus) bool) string {
 
 // gossipWarning names the nodes that accept gossip without a key from other machines.
 func gossipWarning(nodes []nodeStatus) string {
-	open := idsWhere(nodes, func(n nodeStatus) bool { return n.OpenGossip })
+	open := joinMatchingNodeIDs(nodes, func(n nodeStatus) bool { return n.OpenGossip })
 	if open == "" {
 		return ""
 	}
@@ -204,7 +204,7 @@ func gossipWarning(nodes []nodeStatus) string {
 
 // hostWarning names the nodes of an upgraded cluster that do not check the Host header.
 func hostWarning(nodes []nodeStatus) string {
-	open := idsWhere(nodes, func(n nodeStatus) bool { return n.AnyHost })
+	open := joinMatchingNodeIDs(nodes, func(n nodeStatus) bool { return n.AnyHost })
 	if open == "" {
 		return ""
 	}
@@ -212,15 +212,15 @@ func hostWarning(nodes []nodeStatus) string {
 		`. A web page can read and change data through DNS rebinding. Set http.allowed_hosts to the names that your clients use (the nodes log them), or to ["localhost"] if there are none, and restart the nodes.`
 }
 
-// An upgrade is the upgrade status in GET /v1/cluster. The first release omits it.
-type upgrade struct {
+// An upgradeStatus is the upgrade status in GET /v1/cluster. The first release omits it.
+type upgradeStatus struct {
 	Finished bool
 	WaitsFor string `json:"waits_for"`
 	Closes   string `json:"way_back_closes"`
 }
 
-// says describes an unfinished upgrade, or returns "".
-func (u *upgrade) says() string {
+// upgradeHint describes an unfinished upgrade, or returns "".
+func (u *upgradeStatus) upgradeHint() string {
 	switch {
 	case u == nil || u.Finished:
 		return ""

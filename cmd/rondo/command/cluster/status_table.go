@@ -14,11 +14,11 @@ import (
 	"github.com/mattn/go-isatty"
 )
 
-// farAway is the round-trip time from which the table shows it even without regions.
-const farAway = 10 * time.Millisecond
+// distantRoundTrip is the round-trip time from which the table shows it even without regions.
+const distantRoundTrip = 10 * time.Millisecond
 
-// place is a node's location and replication lag. Older releases report only Region and Zone.
-type place struct {
+// nodePlacement is a node's location and replication lag. Older releases report only Region and Zone.
+type nodePlacement struct {
 	Region, Zone string
 	RoundTripUs  int64  `json:"round_trip_us"`
 	LagBytes     uint64 `json:"lag_bytes"`
@@ -27,12 +27,14 @@ type place struct {
 	ReadReplica  bool `json:"read_replica"`
 }
 
-func (p place) roundTrip() time.Duration { return time.Duration(p.RoundTripUs) * time.Microsecond }
+func (p nodePlacement) roundTrip() time.Duration {
+	return time.Duration(p.RoundTripUs) * time.Microsecond
+}
 
-// where returns "region/zone", omitting empty parts.
-func (p place) where() string { return strings.Trim(p.Region+"/"+p.Zone, "/") }
+// regionAndZone returns "region/zone", omitting empty parts.
+func (p nodePlacement) regionAndZone() string { return strings.Trim(p.Region+"/"+p.Zone, "/") }
 
-func onTerminal(out io.Writer) bool {
+func isTerminal(out io.Writer) bool {
 	f, ok := out.(*os.File)
 	return ok && isatty.IsTerminal(f.Fd()) && os.Getenv("NO_COLOR") == ""
 }
@@ -45,24 +47,24 @@ const (
 
 // A column of the table of nodes.
 type column struct {
-	head string
-	cell func(nodeStatus) string
+	header string
+	cell   func(nodeStatus) string
 }
 
-// show writes the table. Health is the last column, so that its colour codes do not affect
+// printNodeTable writes the table. Health is the last column, so that its colour codes do not affect
 // alignment.
-func show(out io.Writer, nodes []nodeStatus, coloured bool) error {
+func printNodeTable(out io.Writer, nodes []nodeStatus, coloured bool) error {
 	w := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
 	columns := columnsFor(nodes)
 	for _, c := range columns {
-		fmt.Fprint(w, c.head, "\t")
+		fmt.Fprint(w, c.header, "\t")
 	}
 	fmt.Fprintln(w, "HEALTH")
-	for _, n := range inRegions(nodes) {
+	for _, n := range sortByRegion(nodes) {
 		for _, c := range columns {
 			fmt.Fprint(w, c.cell(n), "\t")
 		}
-		fmt.Fprintln(w, healthOf(n, coloured))
+		fmt.Fprintln(w, formatHealth(n, coloured))
 	}
 	if err := w.Flush(); err != nil {
 		return fmt.Errorf("write the table: %w", err)
@@ -75,31 +77,31 @@ func show(out io.Writer, nodes []nodeStatus, coloured bool) error {
 func columnsFor(nodes []nodeStatus) []column {
 	list := []column{
 		{"NODE", func(n nodeStatus) string { return n.ID }},
-		{"ROLE", roleOf},
+		{"ROLE", formatRole},
 	}
-	if slices.ContainsFunc(nodes, func(n nodeStatus) bool { return n.where() != nodes[0].where() }) {
-		list = append(list, column{"REGION", func(n nodeStatus) string { return orDash(n.where()) }})
+	if slices.ContainsFunc(nodes, func(n nodeStatus) bool { return n.regionAndZone() != nodes[0].regionAndZone() }) {
+		list = append(list, column{"REGION", func(n nodeStatus) string { return orDash(n.regionAndZone()) }})
 	}
-	if slices.ContainsFunc(nodes, func(n nodeStatus) bool { return n.Region != nodes[0].Region || n.roundTrip() >= farAway }) {
-		list = append(list, column{"AWAY", awayOf}, column{"LAG", lagOf})
+	if slices.ContainsFunc(nodes, func(n nodeStatus) bool { return n.Region != nodes[0].Region || n.roundTrip() >= distantRoundTrip }) {
+		list = append(list, column{"AWAY", formatRoundTrip}, column{"LAG", formatLag})
 	} else {
 		list = append(list,
 			column{"APPLIED", func(n nodeStatus) string { return strconv.FormatUint(n.AppliedIndex, 10) }},
-			column{"LAG", lagOf},
-			column{"CONTACT", func(n nodeStatus) string { return ms(n.LastContactMs) }})
+			column{"LAG", formatLag},
+			column{"CONTACT", func(n nodeStatus) string { return formatMillis(n.LastContactMs) }})
 	}
 	return append(list,
-		column{"CLOCK", func(n nodeStatus) string { return signed(n.ClockSkewMs) }},
+		column{"CLOCK", func(n nodeStatus) string { return formatSignedMillis(n.ClockSkewMs) }},
 		column{"ADDRESS", func(n nodeStatus) string { return orDash(n.HTTP) }},
 		column{"VERSION", func(n nodeStatus) string { return orDash(n.Version) }})
 }
 
-// inRegions sorts the nodes by region, keeping their order otherwise.
-func inRegions(nodes []nodeStatus) []nodeStatus {
+// sortByRegion sorts the nodes by region, keeping their order otherwise.
+func sortByRegion(nodes []nodeStatus) []nodeStatus {
 	return slices.SortedStableFunc(slices.Values(nodes), func(a, b nodeStatus) int { return cmp.Compare(a.Region, b.Region) })
 }
 
-func roleOf(n nodeStatus) string {
+func formatRole(n nodeStatus) string {
 	switch {
 	case n.Leader:
 		return "leader"
@@ -109,22 +111,22 @@ func roleOf(n nodeStatus) string {
 	return n.Role
 }
 
-// awayOf formats the round-trip time from the responding node to n.
-func awayOf(n nodeStatus) string {
+// formatRoundTrip formats the round-trip time from the responding node to n.
+func formatRoundTrip(n nodeStatus) string {
 	switch trip := n.roundTrip(); {
 	case !n.Reachable:
 		return "-"
 	case trip == 0:
 		return "here"
-	case trip < farAway:
+	case trip < distantRoundTrip:
 		return trip.Round(100 * time.Microsecond).String()
 	default:
 		return trip.Round(time.Millisecond).String()
 	}
 }
 
-// lagOf formats the replication lag in entries, plus bytes and time if n is behind.
-func lagOf(n nodeStatus) string {
+// formatLag formats the replication lag in entries, plus bytes and time if n is behind.
+func formatLag(n nodeStatus) string {
 	text := strconv.FormatUint(n.LagEntries, 10)
 	if n.Pace != "" && n.Pace != "keeps_up" {
 		text += fmt.Sprintf(", %.1f MiB, %s", float64(n.LagBytes)/(1<<20), (time.Duration(n.LagMs) * time.Millisecond).Round(time.Second))
@@ -132,7 +134,7 @@ func lagOf(n nodeStatus) string {
 	return text
 }
 
-func healthOf(n nodeStatus, coloured bool) string {
+func formatHealth(n nodeStatus, coloured bool) string {
 	health, colour := "healthy", green
 	if !n.Healthy {
 		health, colour = n.Reason, red
@@ -143,13 +145,13 @@ func healthOf(n nodeStatus, coloured bool) string {
 	return health
 }
 
-func ms(n int64) string { return (time.Duration(n) * time.Millisecond).String() }
+func formatMillis(n int64) string { return (time.Duration(n) * time.Millisecond).String() }
 
-func signed(n int64) string {
+func formatSignedMillis(n int64) string {
 	if n >= 0 {
-		return "+" + ms(n)
+		return "+" + formatMillis(n)
 	}
-	return ms(n)
+	return formatMillis(n)
 }
 
 func orDash(s string) string {

@@ -7,29 +7,29 @@ import (
 	"time"
 )
 
-func tableOf(t *testing.T, nodes ...nodeStatus) string {
+func renderNodeTable(t *testing.T, nodes ...nodeStatus) string {
 	t.Helper()
 	var out bytes.Buffer
-	if err := show(&out, nodes, false); err != nil {
+	if err := printNodeTable(&out, nodes, false); err != nil {
 		t.Fatal(err)
 	}
 	return out.String()
 }
 
-// nodeIn has the role of a voter that keeps up.
-func nodeIn(id, region, zone string, away time.Duration) nodeStatus {
+// voterInRegion has the role of a voter that keeps up.
+func voterInRegion(id, region, zone string, away time.Duration) nodeStatus {
 	n := nodeStatus{ID: id, HTTP: "10.0.0.1:4600", Role: "voter", AppliedIndex: 1234567, Version: "v1.12.3", Reachable: true}
 	n.Healthy, n.Region, n.Zone, n.RoundTripUs, n.Pace = true, region, zone, away.Microseconds(), "keeps_up"
 	return n
 }
 
-// TestTableOfRegions: it shows where the nodes are and how far behind, and its lines are at
+// TestNodeTableShowsRegions: it shows where the nodes are and how far behind, and its lines are at
 // most 100 columns wide before the reason of a node that is not healthy.
-func TestTableOfRegions(t *testing.T) {
-	leader, far, stuck := nodeIn("n1", "eu-west-1", "a", 0), nodeIn("n2", "ap-southeast-2", "b", 161*time.Millisecond), nodeIn("n3", "eu-west-1", "b", 1234*time.Microsecond)
+func TestNodeTableShowsRegions(t *testing.T) {
+	leader, far, stuck := voterInRegion("n1", "eu-west-1", "a", 0), voterInRegion("n2", "ap-southeast-2", "b", 161*time.Millisecond), voterInRegion("n3", "eu-west-1", "b", 1234*time.Microsecond)
 	leader.Leader, far.LagEntries = true, 3
 	stuck.Healthy, stuck.Reason, stuck.Pace, stuck.LagEntries, stuck.LagBytes, stuck.LagMs = false, "it is stuck", "stuck", 70, 18<<20, 95_000
-	got := tableOf(t, leader, far, stuck)
+	got := renderNodeTable(t, leader, far, stuck)
 	want := strings.Join([]string{
 		"NODE  ROLE    REGION            AWAY   LAG                  CLOCK  ADDRESS        VERSION  HEALTH",
 		"n2    voter   ap-southeast-2/b  161ms  3                    +0s    10.0.0.1:4600  v1.12.3  healthy",
@@ -46,19 +46,19 @@ func TestTableOfRegions(t *testing.T) {
 	}
 }
 
-// TestTableOfOnePlace has no column that says the same of all.
-func TestTableOfOnePlace(t *testing.T) {
+// TestNodeTableOmitsUniformColumns has no column that says the same of all.
+func TestNodeTableOmitsUniformColumns(t *testing.T) {
 	for _, test := range []struct {
 		nodes []nodeStatus
 		head  string
 	}{
-		{[]nodeStatus{nodeIn("n1", "", "", 0), nodeIn("n2", "", "", time.Millisecond)}, "NODE  ROLE   APPLIED  LAG  CONTACT  CLOCK"},
-		{[]nodeStatus{nodeIn("n1", "eu", "a", 0), nodeIn("n2", "eu", "a", time.Millisecond)}, "NODE  ROLE   APPLIED  LAG  CONTACT  CLOCK"},
-		{[]nodeStatus{nodeIn("n1", "eu", "a", 0), nodeIn("n2", "eu", "b", time.Millisecond)}, "NODE  ROLE   REGION  APPLIED  LAG  CONTACT  CLOCK"},
-		{[]nodeStatus{nodeIn("n1", "", "", 0), nodeIn("n2", "", "", 80*time.Millisecond)}, "NODE  ROLE   AWAY  LAG  CLOCK"},
+		{[]nodeStatus{voterInRegion("n1", "", "", 0), voterInRegion("n2", "", "", time.Millisecond)}, "NODE  ROLE   APPLIED  LAG  CONTACT  CLOCK"},
+		{[]nodeStatus{voterInRegion("n1", "eu", "a", 0), voterInRegion("n2", "eu", "a", time.Millisecond)}, "NODE  ROLE   APPLIED  LAG  CONTACT  CLOCK"},
+		{[]nodeStatus{voterInRegion("n1", "eu", "a", 0), voterInRegion("n2", "eu", "b", time.Millisecond)}, "NODE  ROLE   REGION  APPLIED  LAG  CONTACT  CLOCK"},
+		{[]nodeStatus{voterInRegion("n1", "", "", 0), voterInRegion("n2", "", "", 80*time.Millisecond)}, "NODE  ROLE   AWAY  LAG  CLOCK"},
 		{nil, "NODE  ROLE  APPLIED"},
 	} {
-		if got := tableOf(t, test.nodes...); !strings.HasPrefix(got, test.head+"  ") {
+		if got := renderNodeTable(t, test.nodes...); !strings.HasPrefix(got, test.head+"  ") {
 			t.Errorf("got\n%swant %s", got, test.head)
 		}
 	}

@@ -18,18 +18,18 @@ const twoNodes = `{"items":[
 {"id":"n2","http":"","cluster":"c2","role":"nonvoter","leader":false,"applied_index":0,"pid":0,"version":"","reachable":false,"healthy":false,"reason":"it does not answer","lag_entries":70,"last_contact_ms":0,"clock_skew_ms":0,"zone":"","region":""}
 ],"next_page_token":null}`
 
-// run runs `rondo cluster` against a server that keeps what it was asked to change.
-func run(t *testing.T, status int, answer string, args ...string) (out string, asked []string, err error) {
+// runCommand runs `rondo cluster` against a server that keeps what it was asked to change.
+func runCommand(t *testing.T, status int, response string, args ...string) (out string, requests []string, err error) {
 	t.Helper()
 	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		var body bytes.Buffer
 		_, _ = body.ReadFrom(r.Body)
 		if r.Method != http.MethodGet {
-			asked = append(asked, r.Method+" "+r.URL.Path+" "+body.String())
+			requests = append(requests, r.Method+" "+r.URL.Path+" "+body.String())
 		}
 		w.Header().Set("Content-Type", "application/json")
 		w.WriteHeader(status)
-		_, _ = w.Write([]byte(answer))
+		_, _ = w.Write([]byte(response))
 	}))
 	defer s.Close()
 	cmd := Command()
@@ -39,30 +39,30 @@ func run(t *testing.T, status int, answer string, args ...string) (out string, a
 	cmd.SilenceUsage, cmd.SilenceErrors = true, true
 	cmd.SetArgs(append(args, "--server", s.URL))
 	err = cmd.ExecuteContext(t.Context())
-	return stdout.String(), asked, err
+	return stdout.String(), requests, err
 }
 
-// TestUpgradeSays what an upgrade waits for; a finished one, and a node that knows of
+// TestUpgradeHint what an upgrade waits for; a finished one, and a node that knows of
 // none, say nothing.
-func TestUpgradeSays(t *testing.T) {
+func TestUpgradeHint(t *testing.T) {
 	for text, want := range map[string]string{
 		`{}`: "", `{"upgrade":{"finished":true,"waits_for":null,"way_back_closes":null}}`: "",
 		`{"upgrade":{"finished":false,"waits_for":"n2 runs v1: upgrade it","way_back_closes":null}}`: "n2 runs v1",
 		`{"upgrade":{"finished":false,"waits_for":null,"way_back_closes":"2026-12-19T10:00:00Z"}}`:   "closes at 2026-12-19T10:00:00Z",
 		`{"upgrade":{"finished":false,"waits_for":null,"way_back_closes":null}}`:                     "until you close the downgrade window",
 	} {
-		var known struct{ Upgrade *upgrade }
+		var known struct{ Upgrade *upgradeStatus }
 		if err := json.Unmarshal([]byte(text), &known); err != nil {
 			t.Fatal(err)
 		}
-		if got := known.Upgrade.says(); want == "" && got != "" || !strings.Contains(got, want) {
+		if got := known.Upgrade.upgradeHint(); want == "" && got != "" || !strings.Contains(got, want) {
 			t.Errorf("%s says %q, want %q", text, got, want)
 		}
 	}
 }
 
 func TestStatus(t *testing.T) {
-	out, _, err := run(t, 200, twoNodes, "status")
+	out, _, err := runCommand(t, 200, twoNodes, "status")
 	want := []string{
 		"NODE  ROLE      APPLIED  LAG  CONTACT  CLOCK  ADDRESS      VERSION  HEALTH",
 		"n1    leader    70       0    0s       -12ms  127.0.0.1:1  v1       healthy",
@@ -72,55 +72,55 @@ func TestStatus(t *testing.T) {
 	if err != nil || out != strings.Join(want, "\n")+"\n" {
 		t.Errorf("%v\n%s", err, out)
 	}
-	if out, _, err := run(t, 200, twoNodes, "status", "-o", "json"); err != nil || out != twoNodes {
+	if out, _, err := runCommand(t, 200, twoNodes, "status", "-o", "json"); err != nil || out != twoNodes {
 		t.Errorf("json: %v\n%s", err, out)
 	}
-	if _, _, err := run(t, 200, twoNodes, "status", "--check"); !errors.Is(err, ErrUnhealthy) || !strings.Contains(err.Error(), "n2: it does not answer") {
+	if _, _, err := runCommand(t, 200, twoNodes, "status", "--check"); !errors.Is(err, ErrUnhealthy) || !strings.Contains(err.Error(), "n2: it does not answer") {
 		t.Errorf("--check: %v", err)
 	}
 	healthy := strings.ReplaceAll(twoNodes, `"healthy":false`, `"healthy":true`)
-	if _, _, err := run(t, 200, healthy, "status", "--check"); err != nil {
+	if _, _, err := runCommand(t, 200, healthy, "status", "--check"); err != nil {
 		t.Errorf("--check: %v", err)
 	}
-	if _, _, err := run(t, 200, strings.Replace(healthy, `"leader":true`, `"leader":false`, 1), "status", "--check"); !errors.Is(err, ErrUnhealthy) {
+	if _, _, err := runCommand(t, 200, strings.Replace(healthy, `"leader":true`, `"leader":false`, 1), "status", "--check"); !errors.Is(err, ErrUnhealthy) {
 		t.Errorf("--check without a leader: %v", err)
 	}
-	if out, _, err := run(t, 200, twoNodes, "status", "-o", "yaml"); err != nil || !strings.HasPrefix(out, "items:\n  - id: n1\n") {
+	if out, _, err := runCommand(t, 200, twoNodes, "status", "-o", "yaml"); err != nil || !strings.HasPrefix(out, "items:\n  - id: n1\n") {
 		t.Errorf("yaml: %v\n%s", err, out)
 	}
 	var usage *cli.UsageError
-	if _, _, err := run(t, 200, twoNodes, "status", "-o", "xml"); !errors.As(err, &usage) {
+	if _, _, err := runCommand(t, 200, twoNodes, "status", "-o", "xml"); !errors.As(err, &usage) {
 		t.Errorf("an unknown form: %v", err)
 	}
 }
 
-// TestStatusOfOneMoment: what is shown, and what --check goes by, are the nodes that were judged.
-func TestStatusOfOneMoment(t *testing.T) {
+// TestStatusShowsTheNodesThatWereChecked: what is shown, and what --check goes by, are the nodes that were judged.
+func TestStatusShowsTheNodesThatWereChecked(t *testing.T) {
 	const node = `[{"id":"n1","role":"voter","healthy":true,"reachable":true,"leader":%t}]`
 	for _, leads := range []bool{true, false} {
 		state := map[bool]string{true: "well", false: "leaderless"}[leads]
-		answer := fmt.Sprintf(`{"items":`+node+`,"state":%q,"says":"%s.","nodes":`+node+`}`, !leads, state, state, leads)
-		out, _, err := run(t, 200, answer, "status", "--check")
+		response := fmt.Sprintf(`{"items":`+node+`,"state":%q,"says":"%s.","nodes":`+node+`}`, !leads, state, state, leads)
+		out, _, err := runCommand(t, 200, response, "status", "--check")
 		if (err == nil) != leads || strings.Contains(out, "leader  ") != leads || !strings.Contains(out, state) {
 			t.Errorf("%s: %v\n%s", state, err, out)
 		}
-		if out, _, _ := run(t, 200, answer, "status", "--check", "-o", "json"); !strings.Contains(out, fmt.Sprintf(`"leader":%t`, leads)) {
+		if out, _, _ := runCommand(t, 200, response, "status", "--check", "-o", "json"); !strings.Contains(out, fmt.Sprintf(`"leader":%t`, leads)) {
 			t.Errorf("%s: %s", state, out)
 		}
 	}
 }
 
-func TestColoursOnlyWhereAsked(t *testing.T) {
+func TestColoursOnlyWhenRequested(t *testing.T) {
 	var out bytes.Buffer
-	if err := show(&out, []nodeStatus{{ID: "n1"}}, true); err != nil || !strings.Contains(out.String(), red) {
+	if err := printNodeTable(&out, []nodeStatus{{ID: "n1"}}, true); err != nil || !strings.Contains(out.String(), red) {
 		t.Errorf("%v %q", err, out.String())
 	}
-	if onTerminal(&out) {
+	if isTerminal(&out) {
 		t.Error("a buffer is a terminal")
 	}
 }
 
-func TestChanges(t *testing.T) {
+func TestMembershipCommands(t *testing.T) {
 	for _, c := range []struct {
 		args              []string
 		answer, asks, out string
@@ -131,22 +131,22 @@ func TestChanges(t *testing.T) {
 		{[]string{"transfer", "--to", "n2"}, `{"leader":"n2"}`, `POST /v1/cluster/transfer {"to":"n2"}`, "n2 is the leader"},
 		{[]string{"transfer", "-o", "json"}, `{"leader":"n2"}`, `POST /v1/cluster/transfer {"to":""}`, `{"leader":"n2"}`},
 	} {
-		out, asked, err := run(t, 200, c.answer, c.args...)
-		if err != nil || len(asked) != 1 || asked[0] != c.asks || !strings.HasPrefix(out, c.out) {
-			t.Errorf("%v: %v %q %q", c.args, err, asked, out)
+		out, requests, err := runCommand(t, 200, c.answer, c.args...)
+		if err != nil || len(requests) != 1 || requests[0] != c.asks || !strings.HasPrefix(out, c.out) {
+			t.Errorf("%v: %v %q %q", c.args, err, requests, out)
 		}
 	}
-	refused := `{"type":"/errors/no_quorum","status":409,"code":"no_quorum","title":"T","detail":"without n2 only 1 of 2"}`
-	if _, asked, err := run(t, 409, refused, "remove", "n2"); err == nil || len(asked) != 1 || !strings.Contains(err.Error(), "without n2 only 1 of 2") {
-		t.Errorf("a refusal: %v %q", err, asked)
+	rejected := `{"type":"/errors/no_quorum","status":409,"code":"no_quorum","title":"T","detail":"without n2 only 1 of 2"}`
+	if _, requests, err := runCommand(t, 409, rejected, "remove", "n2"); err == nil || len(requests) != 1 || !strings.Contains(err.Error(), "without n2 only 1 of 2") {
+		t.Errorf("a refusal: %v %q", err, requests)
 	}
-	if _, asked, err := run(t, 200, `{}`, "leave", "--server", "http://127.0.0.1:1"); err == nil || len(asked) != 0 {
-		t.Errorf("leave of two nodes: %v %q", err, asked)
+	if _, requests, err := runCommand(t, 200, `{}`, "leave", "--server", "http://127.0.0.1:1"); err == nil || len(requests) != 0 {
+		t.Errorf("leave of two nodes: %v %q", err, requests)
 	}
 }
 
-// TestWarningOfOpenAccess: a cluster that others reach and that lets everybody in says so.
-func TestWarningOfOpenAccess(t *testing.T) {
+// TestOpenAccessWarning: a cluster that others reach and that lets everybody in says so.
+func TestOpenAccessWarning(t *testing.T) {
 	yes, no := new(bool), new(bool)
 	*yes = true
 	for _, test := range []struct {
@@ -157,26 +157,26 @@ func TestWarningOfOpenAccess(t *testing.T) {
 		{"127.0.0.1:4600", no, false}, {"[::1]:4600", nil, false}, {"", no, false},
 		{"10.0.0.1:4600", no, true}, {"n1.example:4600", nil, true}, {"10.0.0.1:4600", yes, false},
 	} {
-		got := knowledge{Controlled: test.controlled}.warning([]nodeStatus{{HTTP: "127.0.0.1:4600"}, {HTTP: test.http}})
+		got := clusterInfo{Controlled: test.controlled}.openAccessWarning([]nodeStatus{{HTTP: "127.0.0.1:4600"}, {HTTP: test.http}})
 		if (got != "") != test.warns {
 			t.Errorf("%s, controlled %v: %q", test.http, test.controlled, got)
 		}
 	}
 }
 
-// TestWarningOfOpenGossip names the node, and does not fail --check.
-func TestWarningOfOpenGossip(t *testing.T) {
+// TestOpenGossipWarning names the node, and does not fail --check.
+func TestOpenGossipWarning(t *testing.T) {
 	nodes := strings.Replace(twoNodes, `"healthy":false`, `"healthy":true,"open_gossip":true`, 1)
-	out, _, err := run(t, 200, nodes, "status", "--check")
+	out, _, err := runCommand(t, 200, nodes, "status", "--check")
 	if err != nil || !strings.Contains(out, "WARNING: gossip without a key is accepted from other machines by n2.") {
 		t.Errorf("%v\n%s", err, out)
 	}
 }
 
-// TestWarningOfAnyHost names the node and the setting, and does not fail --check.
-func TestWarningOfAnyHost(t *testing.T) {
+// TestUncheckedHostWarning names the node and the setting, and does not fail --check.
+func TestUncheckedHostWarning(t *testing.T) {
 	nodes := strings.Replace(twoNodes, `"healthy":false`, `"healthy":true,"any_host":true`, 1)
-	out, _, err := run(t, 200, nodes, "status", "--check")
+	out, _, err := runCommand(t, 200, nodes, "status", "--check")
 	if err != nil || !strings.Contains(out, "without access control by n2.") || !strings.Contains(out, "http.allowed_hosts") {
 		t.Errorf("%v\n%s", err, out)
 	}
@@ -184,12 +184,12 @@ func TestWarningOfAnyHost(t *testing.T) {
 
 func TestSecurityWarningsNeedNoLeader(t *testing.T) {
 	nodes := strings.NewReplacer(`"leader":true`, `"leader":false`, `"healthy":false`, `"healthy":true,"open_gossip":true,"any_host":true`).Replace(twoNodes)
-	if out, _, _ := run(t, 200, nodes, "status"); !strings.Contains(out, "gossip without a key") || !strings.Contains(out, "http.allowed_hosts") {
+	if out, _, _ := runCommand(t, 200, nodes, "status"); !strings.Contains(out, "gossip without a key") || !strings.Contains(out, "http.allowed_hosts") {
 		t.Error(out)
 	}
 }
 
-func TestCheckFailsOnProblemsAndDemands(t *testing.T) {
+func TestCheckFailsOnProblemsAndUnmetTolerance(t *testing.T) {
 	healthy := strings.ReplaceAll(twoNodes, `"healthy":false`, `"healthy":true`)
 	with := func(fields string) string {
 		return strings.Replace(healthy, `"leader":true`, `"leader":true,`+fields, 1)
@@ -200,18 +200,18 @@ func TestCheckFailsOnProblemsAndDemands(t *testing.T) {
 		{with(`"failing":[{"name":"keys","detail":"no keys are left"}]`), "0", "no keys are left"},
 		{with(`"failing":[{"name":"voters","detail":"waiting for n2"}]`), "0", "waiting for n2"},
 	} {
-		if _, _, err := run(t, 200, c.answer, "status", "--check", "--may-fail", c.mayFail); !errors.Is(err, ErrUnhealthy) || !strings.Contains(err.Error(), c.want) {
+		if _, _, err := runCommand(t, 200, c.answer, "status", "--check", "--may-fail", c.mayFail); !errors.Is(err, ErrUnhealthy) || !strings.Contains(err.Error(), c.want) {
 			t.Errorf("got %v, want %s", err, c.want)
 		}
 	}
 	var usage *cli.UsageError
-	if _, _, err := run(t, 200, healthy, "status", "--may-fail", "1"); !errors.As(err, &usage) {
+	if _, _, err := runCommand(t, 200, healthy, "status", "--may-fail", "1"); !errors.As(err, &usage) {
 		t.Errorf("--may-fail without --check: %v", err)
 	}
 }
 
 func TestLocalOnlyNodeIsNotCalledExposed(t *testing.T) {
-	if got := (knowledge{Controlled: new(bool), LocalOnly: true}).warning([]nodeStatus{{HTTP: "10.0.0.1:4600"}}); strings.Contains(got, "WARNING") || !strings.Contains(got, "rondo access start") {
+	if got := (clusterInfo{Controlled: new(bool), LocalOnly: true}).openAccessWarning([]nodeStatus{{HTTP: "10.0.0.1:4600"}}); strings.Contains(got, "WARNING") || !strings.Contains(got, "rondo access start") {
 		t.Error(got)
 	}
 }

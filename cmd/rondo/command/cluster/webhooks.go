@@ -5,11 +5,11 @@ import (
 	"strings"
 )
 
-// troubledWebhooks are the webhooks that GET /v1/cluster/health reports as needing attention.
-type troubledWebhooks []struct{ Webhook, Trouble, Since string }
+// unhealthyWebhooks are the webhooks that GET /v1/cluster/health reports as needing attention.
+type unhealthyWebhooks []struct{ Webhook, Trouble, Since string }
 
-// says returns one line per webhook, with the problem and the fix.
-func (list troubledWebhooks) says() string {
+// warning returns one line per webhook, with the problem and the fix.
+func (list unhealthyWebhooks) warning() string {
 	var lines []string
 	for _, w := range list {
 		switch w.Trouble {

@@ -18,13 +18,13 @@ import (
 	"github.com/rondohq/rondo/cmd/rondo/server"
 )
 
-// A site is a directory with a data directory, certificates and a configuration.
-type site struct{ dir string }
+// A configFixture is a directory with a data directory, certificates and a configuration.
+type configFixture struct{ dir string }
 
-func newSite(t *testing.T) site {
+func newConfigFixture(t *testing.T) configFixture {
 	t.Helper()
-	s := site{t.TempDir()}
-	if err := os.Mkdir(s.at("data"), 0o700); err != nil {
+	s := configFixture{t.TempDir()}
+	if err := os.Mkdir(s.path("data"), 0o700); err != nil {
 		t.Fatal(err)
 	}
 	for _, args := range [][]string{{"ca"}, {"node", "n1"}} {
@@ -38,14 +38,14 @@ func newSite(t *testing.T) site {
 	return s
 }
 
-func (s site) at(name string) string { return filepath.Join(s.dir, name) }
+func (s configFixture) path(name string) string { return filepath.Join(s.dir, name) }
 
-// source is the configuration with these lines behind node_id and data_dir, in which DIR
+// writeConfig is the configuration with these lines behind node_id and data_dir, in which DIR
 // stands for the directory.
-func (s site) source(t *testing.T, text string, environ ...string) server.Source {
+func (s configFixture) writeConfig(t *testing.T, text string, environ ...string) server.Source {
 	t.Helper()
-	text = fmt.Sprintf("node_id = 'n1'\ndata_dir = %q\n%s", s.at("data"), strings.ReplaceAll(text, "DIR", s.dir))
-	path := s.at("rondo.toml")
+	text = fmt.Sprintf("node_id = 'n1'\ndata_dir = %q\n%s", s.path("data"), strings.ReplaceAll(text, "DIR", s.dir))
+	path := s.path("rondo.toml")
 	if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
 		t.Fatal(err)
 	}
@@ -58,15 +58,15 @@ const (
 	apiTLS     = "tls_cert = 'DIR/n1.crt'\ntls_key = 'DIR/n1.key'\n"
 	clusterTLS = apiTLS + "tls_ca = 'DIR/ca.crt'\n"
 	gossipKey  = "AAAAAAAAAAAAAAAAAAAAAA=="
-	nearTheEnd = 340 * 24 * time.Hour
+	nearExpiry = 340 * 24 * time.Hour
 )
 
-// ofLinux are those that machine_linux_test.go tries.
-var ofLinux = []string{"data_dir_closed", "data_dir_fleeting", "few_files"}
+// linuxOnlyChecks are those that machine_linux_test.go tries.
+var linuxOnlyChecks = []string{"data_dir_closed", "data_dir_fleeting", "few_files"}
 
 // Each advice is given where it belongs, with its line, and alone.
-func TestAdvices(t *testing.T) {
-	s := newSite(t)
+func TestWarningChecks(t *testing.T) {
+	s := newConfigFixture(t)
 	if kind := server.FleetingVolume(s.dir); kind != "" {
 		t.Fatalf("%s is on %s: set TMPDIR to a directory on a disk, or each case has one finding more", s.dir, kind)
 	}
@@ -83,10 +83,10 @@ func TestAdvices(t *testing.T) {
 		"optional_gossip":       {text: "insecure_listen = true\n[gossip]\nlisten = ':4602'\nencrypt = 'optional'\nsecret_key = '" + gossipKey + "'\n", want: `6: gossip.encrypt is "optional", so ":4602" also accepts unencrypted packets`},
 		"needless_permission":   {text: "insecure_listen = true\n[http]\nlisten = ':4600'\nadvertise = 'localhost:4600'\n" + apiTLS + "[cluster]\ntls = 'required'\n" + clusterTLS, want: "3: insecure_listen is not needed"},
 		"still_optional":        {text: "[cluster]\ntls = 'optional'\n" + clusterTLS, want: `4: cluster.tls is "optional", which is meant for migration`},
-		"readable_secret":       {text: "[gossip]\nsecret_key = '" + gossipKey + "'\n", want: `4: gossip.secret_key is a secret, but ` + s.at("rondo.toml") + " is world-readable; run chmod o-r " + s.at("rondo.toml"), before: s.open("rondo.toml", 0o644)},
-		"readable_key":          {text: "[http]\n" + apiTLS, want: "5: http.tls_key is " + s.at("n1.key") + ", a private key that is world-readable", before: s.open("n1.key", 0o604)},
+		"readable_secret":       {text: "[gossip]\nsecret_key = '" + gossipKey + "'\n", want: `4: gossip.secret_key is a secret, but ` + s.path("rondo.toml") + " is world-readable; run chmod o-r " + s.path("rondo.toml"), before: s.chmodDuringTest("rondo.toml", 0o644)},
+		"readable_key":          {text: "[http]\n" + apiTLS, want: "5: http.tls_key is " + s.path("n1.key") + ", a private key that is world-readable", before: s.chmodDuringTest("n1.key", 0o604)},
 		"unsigned_webhooks":     {text: "webhook_hosts = ['hooks.example.com']\n", want: "3: webhook_hosts is set, but requests from rules are not signed"},
-		"certificate_ends":      {text: "[http]\n" + apiTLS, want: "4: http.tls_cert expires on 20", later: nearTheEnd},
+		"certificate_ends":      {text: "[http]\n" + apiTLS, want: "4: http.tls_cert expires on 20", later: nearExpiry},
 		"certificate_name":      {text: "[http]\nadvertise = 'api.example.com:4600'\n" + apiTLS, want: `5: http.tls_cert is not valid for "api.example.com", the host that clients use for this node; create a certificate that includes it (rondo tls node n1 --host api.example.com)`},
 		"even_voters":           {text: "[cluster]\nbootstrap_expect = 4\n[gossip]\nlisten = '127.0.0.1:4602'\n", want: "4: cluster.bootstrap_expect gives a cluster of 4 nodes, which tolerates no more failures than one of 3"},
 		"quorum_bootstrap":      {text: "[cluster]\nbootstrap_with_quorum = true\n", want: "4: cluster.bootstrap_with_quorum is set"},
@@ -97,45 +97,45 @@ func TestAdvices(t *testing.T) {
 		"impatient":             {text: "[raft]\nheartbeat_ms = 60\nlease_ms = 60\n", want: "4: raft.heartbeat_ms is 60, so a disk"},
 		"short_lease":           {text: "[raft]\nheartbeat_ms = 3000\nelection_ms = 3000\ncommit_ms = 1000\n", want: "raft.lease_ms is 300, but the leader may hear from followers only every 600 ms"},
 		"data_dir_relative":     {environ: []string{"RONDO_DATA_DIR=."}, want: `RONDO_DATA_DIR: data_dir is ".", which depends on the working directory`},
-		"data_dir_missing":      {environ: []string{"RONDO_DATA_DIR=" + s.at("none")}, want: "RONDO_DATA_DIR: data_dir: " + s.at("none") + " does not exist, so the node would start empty"},
+		"data_dir_missing":      {environ: []string{"RONDO_DATA_DIR=" + s.path("none")}, want: "RONDO_DATA_DIR: data_dir: " + s.path("none") + " does not exist, so the node would start empty"},
 		"foreign_address":       {text: "insecure_listen = true\n[http]\nlisten = '192.0.2.1:4600'\nadvertise = 'localhost:4600'\n" + apiTLS, want: `5: http.listen is "192.0.2.1:4600", which is not an address of this machine`},
 		"":                      {text: "[http]\n" + apiTLS + "[cluster]\ntls = 'required'\n" + clusterTLS},
 		"even_voters, named":    {text: "[[cluster.initial_voters]]\nid = 'n1'\naddress = 'a:1'\n[[cluster.initial_voters]]\nid = 'n2'\naddress = 'b:1'\n", want: "3: cluster.initial_voters gives a cluster of 2 nodes"},
 	}
-	for _, a := range slices.Concat(advices, obstacles) {
-		if _, ok := cases[a.name]; !ok && !slices.Contains(ofLinux, a.name) {
+	for _, a := range slices.Concat(warningChecks, errorChecks) {
+		if _, ok := cases[a.name]; !ok && !slices.Contains(linuxOnlyChecks, a.name) {
 			t.Errorf("nothing tries the advice %s", a.name)
 		}
 	}
 	for name, c := range cases {
 		t.Run(name, func(t *testing.T) {
-			source := s.source(t, c.text, c.environ...)
+			source := s.writeConfig(t, c.text, c.environ...)
 			if c.before != nil {
 				c.before(t)
 			}
-			wrong, unwise := inspect(source, time.Now().Add(c.later))
-			said := strings.TrimPrefix(strings.Join(append(wrong, unwise...), "\n"), source.File+":")
-			if !strings.HasPrefix(said, c.want) || (said == "") != (c.want == "") || strings.Contains(said, "\n") || strings.Contains(said, "%!") {
-				t.Errorf("it says %s\nwant %s", said, c.want)
+			failures, warnings := checkConfig(source, time.Now().Add(c.later))
+			output := strings.TrimPrefix(strings.Join(append(failures, warnings...), "\n"), source.File+":")
+			if !strings.HasPrefix(output, c.want) || (output == "") != (c.want == "") || strings.Contains(output, "\n") || strings.Contains(output, "%!") {
+				t.Errorf("it says %s\nwant %s", output, c.want)
 			}
 		})
 	}
 }
 
-// open gives a file another mode until the test ends.
-func (s site) open(name string, mode os.FileMode) func(*testing.T) {
+// chmodDuringTest gives a file another mode until the test ends.
+func (s configFixture) chmodDuringTest(name string, mode os.FileMode) func(*testing.T) {
 	return func(t *testing.T) {
 		t.Helper()
-		if err := os.Chmod(s.at(name), mode); err != nil {
+		if err := os.Chmod(s.path(name), mode); err != nil {
 			t.Fatal(err)
 		}
-		t.Cleanup(func() { _ = os.Chmod(s.at(name), 0o600) })
+		t.Cleanup(func() { _ = os.Chmod(s.path(name), 0o600) })
 	}
 }
 
 // What a start refuses is wrong, with its line, and never only unwise.
-func TestWrong(t *testing.T) {
-	s := newSite(t)
+func TestStartupErrorsAreNotWarnings(t *testing.T) {
+	s := newConfigFixture(t)
 	for _, c := range []struct{ text, want string }{
 		{"[http]\nlisten = '10.0.0.1:4600'\n", `4: http.listen is "10.0.0.1:4600": the address is reachable from other machines`},
 		{"[cluster]\nlisten = '127.0.0.1:4600'\n", `4: cluster.listen is "127.0.0.1:4600", which conflicts with http.listen ("127.0.0.1:4600")`},
@@ -144,19 +144,19 @@ func TestWrong(t *testing.T) {
 		{"[http]\nlissten = ''\n", `4:1: unknown key "http.lissten"; did you mean http.listen?`},
 		{"[http\n", "3:"},
 	} {
-		source := s.source(t, c.text)
-		wrong, _ := inspect(source, time.Now())
-		if want := source.File + ":" + strings.ReplaceAll(c.want, "DIR", s.dir); len(wrong) != 1 || !strings.HasPrefix(wrong[0], want) {
-			t.Errorf("wrong are %q\nwant %s", wrong, want)
+		source := s.writeConfig(t, c.text)
+		failures, _ := checkConfig(source, time.Now())
+		if want := source.File + ":" + strings.ReplaceAll(c.want, "DIR", s.dir); len(failures) != 1 || !strings.HasPrefix(failures[0], want) {
+			t.Errorf("wrong are %q\nwant %s", failures, want)
 		}
 	}
-	if wrong, _ := inspect(server.Source{File: s.at("none"), Flags: pflag.NewFlagSet("", 0)}, time.Now()); len(wrong) != 1 || !strings.Contains(wrong[0], "no such file") {
-		t.Errorf("of a file that is not there it says %q", wrong)
+	if failures, _ := checkConfig(server.Source{File: s.path("none"), Flags: pflag.NewFlagSet("", 0)}, time.Now()); len(failures) != 1 || !strings.Contains(failures[0], "no such file") {
+		t.Errorf("of a file that is not there it says %q", failures)
 	}
 }
 
-// run executes `rondo config`.
-func run(t *testing.T, args ...string) (said string, err error) {
+// runCommand executes `rondo config`.
+func runCommand(t *testing.T, args ...string) (output string, err error) {
 	t.Helper()
 	cmd, out := Command(), new(strings.Builder)
 	cmd.SetArgs(args)
@@ -167,16 +167,16 @@ func run(t *testing.T, args ...string) (said string, err error) {
 }
 
 // Show tells each value and its place, and no secret.
-func TestShow(t *testing.T) {
-	s := newSite(t)
-	file := s.source(t, "webhook_secret = 'whsec_"+strings.Repeat("A", 32)+"'\n[gossip]\nsecret_key = '"+gossipKey+"'\naccept_keys = ['"+gossipKey+"']\n").File
+func TestShowPrintsValuesWithoutSecrets(t *testing.T) {
+	s := newConfigFixture(t)
+	file := s.writeConfig(t, "webhook_secret = 'whsec_"+strings.Repeat("A", 32)+"'\n[gossip]\nsecret_key = '"+gossipKey+"'\naccept_keys = ['"+gossipKey+"']\n").File
 	t.Setenv("RONDO_ZONE", "z1")
-	said, err := run(t, "show", file, "--region", "r1")
+	output, err := runCommand(t, "show", file, "--region", "r1")
 	if err != nil {
 		t.Fatal(err)
 	}
 	lines := map[string]string{}
-	for line := range strings.Lines(said) {
+	for line := range strings.Lines(output) {
 		words := strings.Fields(line)
 		lines[words[0]] = strings.Join(words[1:], " ")
 	}
@@ -188,8 +188,8 @@ func TestShow(t *testing.T) {
 			t.Errorf("%s is shown as %q, want %q", key, lines[key], want)
 		}
 	}
-	if strings.Contains(said, "AAAA") {
-		t.Errorf("a secret is shown:\n%s", said)
+	if strings.Contains(output, "AAAA") {
+		t.Errorf("a secret is shown:\n%s", output)
 	}
 }
 
@@ -197,7 +197,7 @@ func TestCheckPassesOnlyWhatWouldStart(t *testing.T) {
 	const gossip = "[gossip]\nlisten = '127.0.0.1:4602'\n"
 	const alone = "[cluster]\nbootstrap_expect = 1\n" + gossip
 	member := map[string]string{"node-id": "n1", "cluster-id": "c", "groups/0/raft.db": "x"}
-	s := newSite(t)
+	s := newConfigFixture(t)
 	for _, c := range []struct {
 		text  string
 		files map[string]string
@@ -214,23 +214,23 @@ func TestCheckPassesOnlyWhatWouldStart(t *testing.T) {
 		{"", map[string]string{"secrets.key": "garbage"}, "secrets.key"},
 		{"[http]\nlisten = '127.0.0.1:99999'\n", nil, "the port must be a number"},
 	} {
-		if err := errors.Join(os.RemoveAll(s.at("data")), os.MkdirAll(s.at("data/groups/0"), 0o700)); err != nil {
+		if err := errors.Join(os.RemoveAll(s.path("data")), os.MkdirAll(s.path("data/groups/0"), 0o700)); err != nil {
 			t.Fatal(err)
 		}
 		for name, content := range c.files {
-			if err := os.WriteFile(s.at("data/"+name), []byte(content), 0o600); err != nil {
+			if err := os.WriteFile(s.path("data/"+name), []byte(content), 0o600); err != nil {
 				t.Fatal(err)
 			}
 		}
-		wrong, _ := inspect(s.source(t, c.text), time.Now())
-		if got := strings.Join(wrong, "\n"); (got == "") != (c.want == "") || !strings.Contains(got, strings.ReplaceAll(c.want, "DIR", s.dir)) {
+		failures, _ := checkConfig(s.writeConfig(t, c.text), time.Now())
+		if got := strings.Join(failures, "\n"); (got == "") != (c.want == "") || !strings.Contains(got, strings.ReplaceAll(c.want, "DIR", s.dir)) {
 			t.Errorf("%q with %v: got %q, want %q", c.text, c.files, got, c.want)
 		}
 	}
 }
 
 func TestMisspeltVariables(t *testing.T) {
-	source := newSite(t).source(t, "", "RONDO_BACKUP_TOO=/b", "RONDO_GOSSIP_SECRET_KEY_FILE=secret", "rondo_zone=a", "RONDO_PORT=4600", "RONDO_ZONE=a", "HOME=/",
+	source := newConfigFixture(t).writeConfig(t, "", "RONDO_BACKUP_TOO=/b", "RONDO_GOSSIP_SECRET_KEY_FILE=secret", "rondo_zone=a", "RONDO_PORT=4600", "RONDO_ZONE=a", "HOME=/",
 		credentials.TokenEnv+"=t", credentials.TokenFileEnv+"=f", credentials.NodeConfigEnv+"=c", "RONDO_SERVERS=s",
 		"RONDO_PORT=tcp://10.0.0.1:4600", "RONDO_SERVICE_HOST=h", "RONDO_SERVICE_PORT_HTTP=1", "RONDO_PORT_4600_TCP_ADDR=a", "RONDO_NODES_SERVICE_PORT=1")
 	want := []string{
@@ -239,7 +239,7 @@ func TestMisspeltVariables(t *testing.T) {
 		"RONDO_PORT is not a setting and is ignored; rondo server --help lists all settings",
 		"rondo_zone is not a setting and is ignored; did you mean RONDO_ZONE?",
 	}
-	if wrong, unwise := inspect(source, time.Now()); len(wrong) > 0 || !slices.Equal(unwise, want) {
-		t.Errorf("errors %q, warnings %q", wrong, unwise)
+	if failures, warnings := checkConfig(source, time.Now()); len(failures) > 0 || !slices.Equal(warnings, want) {
+		t.Errorf("errors %q, warnings %q", failures, warnings)
 	}
 }

@@ -14,11 +14,11 @@ import (
 	"github.com/rondohq/rondo/cluster/storage"
 )
 
-// portInUse is the only obstacle that depends on what else runs on the machine.
-var portInUse = advice{"port_in_use", busyPorts, "%s is %q, but another program is listening on that port; stop the program, or use another port"}
+// portInUseCheck is the only obstacle that depends on what else runs on the machine.
+var portInUseCheck = configCheck{"port_in_use", checkBusyPorts, "%s is %q, but another program is listening on that port; stop the program, or use another port"}
 
-// busyPorts finds the listen addresses that are held by a process other than the node itself.
-func busyPorts(n node) (hits []hit) {
+// checkBusyPorts finds the listen addresses that are held by a process other than the node itself.
+func checkBusyPorts(n nodeConfig) (findings []finding) {
 	for _, l := range []struct{ key, network, address string }{
 		{"http.listen", "tcp", n.HTTP.Listen},
 		{"cluster.listen", "tcp", n.Cluster.Listen},
@@ -30,17 +30,17 @@ func busyPorts(n node) (hits []hit) {
 			continue // host names are not resolved, to avoid network access
 		}
 		port, _ := net.LookupPort(l.network, service) // validated with the settings
-		reported := len(hits) > 0 && hits[len(hits)-1].key == l.key
-		if !reported && busy(l.network, l.address) && !nodeMayHold(n.DataDir, l.network, port) {
-			hits = append(hits, hit{l.key, []any{l.address}})
+		reported := len(findings) > 0 && findings[len(findings)-1].key == l.key
+		if !reported && isAddressInUse(l.network, l.address) && !nodeMayHoldPort(n.DataDir, l.network, port) {
+			findings = append(findings, finding{l.key, []any{l.address}})
 		}
 	}
-	return hits
+	return findings
 }
 
-// busy reports whether an address is in use. Other errors do not count: the service may be allowed
+// isAddressInUse reports whether an address is in use. Other errors do not count: the service may be allowed
 // to bind a port that this process cannot.
-func busy(network, address string) bool {
+func isAddressInUse(network, address string) bool {
 	var socket io.Closer
 	var err error
 	if network == "udp" {
@@ -54,15 +54,15 @@ func busy(network, address string) bool {
 	return errors.Is(err, syscall.EADDRINUSE)
 }
 
-// nodeMayHold reports whether a node runs in dataDir and may be the one that holds a port. Only
+// nodeMayHoldPort reports whether a node runs in dataDir and may be the one that holds a port. Only
 // Linux's /proc can rule that out, and only for a process of this user and PID namespace.
-func nodeMayHold(dataDir, network string, port int) bool {
+func nodeMayHoldPort(dataDir, network string, port int) bool {
 	lock, pid := storage.Holder(dataDir)
 	if lock == "" {
 		return false
 	}
 	proc := filepath.Join("/proc", strconv.Itoa(pid))
-	open, hasLock := openFiles(proc, lock)
+	open, hasLock := listOpenFiles(proc, lock)
 	sockets, err := os.ReadFile(filepath.Join(proc, "net", network))
 	if !hasLock || err != nil {
 		return true
@@ -77,8 +77,8 @@ func nodeMayHold(dataDir, network string, port int) bool {
 	return false
 }
 
-// openFiles returns the targets of a process's file descriptors, and whether lock is one of them.
-func openFiles(proc, lock string) (targets map[string]bool, hasLock bool) {
+// listOpenFiles returns the targets of a process's file descriptors, and whether lock is one of them.
+func listOpenFiles(proc, lock string) (targets map[string]bool, hasLock bool) {
 	targets = map[string]bool{}
 	want, _ := os.Stat(lock)                                // nil matches no file
 	fds, _ := filepath.Glob(filepath.Join(proc, "fd", "*")) // none if they cannot be listed

@@ -38,9 +38,9 @@ func Command() *cobra.Command {
 	return cmd
 }
 
-// sourceOf adds the server's flags to cmd, hidden to keep the help short, and returns a
+// addServerFlags adds the server's flags to cmd, hidden to keep the help short, and returns a
 // constructor for the configuration source.
-func sourceOf(cmd *cobra.Command) func(file string) server.Source {
+func addServerFlags(cmd *cobra.Command) func(file string) server.Source {
 	flags := pflag.NewFlagSet("server", pflag.ContinueOnError)
 	server.Flags(flags)
 	flags.VisitAll(func(f *pflag.Flag) { f.Hidden = true })
@@ -56,28 +56,28 @@ func checkCommand() *cobra.Command {
 		Use: "check FILE", Short: "Report errors and warnings in a configuration", Long: checkHelp, Args: cobra.ExactArgs(1),
 		Example: "  rondo config check /etc/rondo/n1.toml\n  rondo config check /etc/rondo/n1.toml --strict && systemctl restart rondo",
 	}
-	source := sourceOf(cmd)
+	source := addServerFlags(cmd)
 	cmd.Flags().BoolVar(&strict, "strict", false, "exit with code 1 if there are warnings")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		wrong, unwise := inspect(source(args[0]), time.Now(), portInUse)
+		failures, warnings := checkConfig(source(args[0]), time.Now(), portInUseCheck)
 		var b strings.Builder
-		for _, says := range wrong {
-			fmt.Fprintf(&b, "error: %s\n", says)
+		for _, message := range failures {
+			fmt.Fprintf(&b, "error: %s\n", message)
 		}
-		for _, says := range unwise {
-			fmt.Fprintf(&b, "warning: %s\n", says)
+		for _, message := range warnings {
+			fmt.Fprintf(&b, "warning: %s\n", message)
 		}
-		if len(wrong)+len(unwise) == 0 {
+		if len(failures)+len(warnings) == 0 {
 			fmt.Fprintf(&b, "%s is valid\n", args[0])
 		}
 		if _, err := fmt.Fprint(cmd.OutOrStdout(), cli.Printable(b.String())); err != nil {
 			return fmt.Errorf("write the findings: %w", err)
 		}
 		switch {
-		case len(wrong) > 0:
-			return cli.Usage("a node cannot start with %s (errors: %d, warnings: %d)", args[0], len(wrong), len(unwise))
-		case strict && len(unwise) > 0:
-			return fmt.Errorf("a node can start with %s (errors: 0, warnings: %d)", args[0], len(unwise))
+		case len(failures) > 0:
+			return cli.Usage("a node cannot start with %s (errors: %d, warnings: %d)", args[0], len(failures), len(warnings))
+		case strict && len(warnings) > 0:
+			return fmt.Errorf("a node can start with %s (errors: 0, warnings: %d)", args[0], len(warnings))
 		}
 		return nil
 	}
@@ -90,12 +90,12 @@ func showCommand() *cobra.Command {
 		Long:    "List every setting with its value and source: a line of the file, an environment\nvariable, a flag, or the default. Secrets are shown as ***.",
 		Example: "  rondo config show /etc/rondo/n1.toml",
 	}
-	source := sourceOf(cmd)
+	source := addServerFlags(cmd)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		s := source(args[0])
-		c, wrong := s.Inspect()
+		c, failures := s.Inspect()
 		if c == nil {
-			return cli.Usage("%s", strings.Join(texts(wrong), "\n"))
+			return cli.Usage("%s", strings.Join(errorMessages(failures), "\n"))
 		}
 		var rows [][]cli.Cell
 		for _, v := range s.Values(c) {
@@ -110,7 +110,7 @@ func showCommand() *cobra.Command {
 	return cmd
 }
 
-func texts(errs []error) []string {
+func errorMessages(errs []error) []string {
 	list := make([]string, 0, len(errs))
 	for _, err := range errs {
 		list = append(list, err.Error())

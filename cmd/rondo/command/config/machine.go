@@ -10,50 +10,50 @@ import (
 	"github.com/rondohq/rondo/cmd/rondo/server"
 )
 
-func dataDirRelative(n node) []hit {
+func checkRelativeDataDir(n nodeConfig) []finding {
 	if n.DataDir == "" || filepath.IsAbs(n.DataDir) {
 		return nil
 	}
-	return found("data_dir", n.DataDir)
+	return newFinding("data_dir", n.DataDir)
 }
 
-func dataDirMissing(n node) []hit {
+func checkMissingDataDir(n nodeConfig) []finding {
 	if _, err := os.Stat(n.DataDir); n.DataDir == "" || !errors.Is(err, fs.ErrNotExist) {
 		return nil
 	}
-	return found("data_dir", n.DataDir)
+	return newFinding("data_dir", n.DataDir)
 }
 
-// dataDirClosed checks the data directory or, if the node has to create it, its nearest existing
+// checkUnwritableDataDir checks the data directory or, if the node has to create it, its nearest existing
 // parent.
-func dataDirClosed(n node) []hit {
+func checkUnwritableDataDir(n nodeConfig) []finding {
 	dir := n.DataDir
 	for _, err := os.Stat(dir); errors.Is(err, fs.ErrNotExist) && dir != filepath.Dir(dir); _, err = os.Stat(dir) {
 		dir = filepath.Dir(dir)
 	}
-	if writable(dir) {
+	if isWritable(dir) {
 		return nil
 	}
-	return found("data_dir", dir)
+	return newFinding("data_dir", dir)
 }
 
-func dataDirFleeting(n node) []hit {
+func checkVolatileDataDir(n nodeConfig) []finding {
 	if kind := server.FleetingVolume(n.DataDir); kind != "" {
-		return found("data_dir", n.DataDir, kind)
+		return newFinding("data_dir", n.DataDir, kind)
 	}
 	return nil
 }
 
-func fewFiles(n node) []hit {
-	most, known := server.OpenFiles()
+func checkOpenFileLimit(n nodeConfig) []finding {
+	limit, known := server.OpenFiles()
 	need := server.FilesNeeded(n.Config)
-	if !known || need <= most {
+	if !known || need <= limit {
 		return nil
 	}
-	return found("http.max_connections", n.HTTP.MaxConnections, need, most)
+	return newFinding("http.max_connections", n.HTTP.MaxConnections, need, limit)
 }
 
-func foreignAddress(n node) (hits []hit) {
+func checkNonLocalAddress(n nodeConfig) (findings []finding) {
 	if _, err := net.InterfaceAddrs(); err != nil {
 		return nil
 	}
@@ -64,8 +64,8 @@ func foreignAddress(n node) (hits []hit) {
 			continue // host names are not resolved, to avoid network access
 		}
 		if !server.IsOwnIP(host) {
-			hits = append(hits, hit{port.key, []any{port.listen}})
+			findings = append(findings, finding{port.key, []any{port.listen}})
 		}
 	}
-	return hits
+	return findings
 }

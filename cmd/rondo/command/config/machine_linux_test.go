@@ -14,48 +14,48 @@ import (
 	"github.com/rondohq/rondo/cmd/rondo/server"
 )
 
-// TestFleeting: what lies in memory is gone after a restart.
-func TestFleeting(t *testing.T) {
+// TestVolatileDataDirWarning: what lies in memory is gone after a restart.
+func TestVolatileDataDirWarning(t *testing.T) {
 	dir, err := os.MkdirTemp("/dev/shm", "rondo-test")
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer os.RemoveAll(dir)
-	_, unwise := inspect(newSite(t).source(t, "", "RONDO_DATA_DIR="+dir), time.Now())
-	if want := "RONDO_DATA_DIR: data_dir: " + dir + " is on an in-memory file system (tmpfs)"; len(unwise) != 1 || !strings.HasPrefix(unwise[0], want) {
-		t.Errorf("it says %q\nwant %s", unwise, want)
+	_, warnings := checkConfig(newConfigFixture(t).writeConfig(t, "", "RONDO_DATA_DIR="+dir), time.Now())
+	if want := "RONDO_DATA_DIR: data_dir: " + dir + " is on an in-memory file system (tmpfs)"; len(warnings) != 1 || !strings.HasPrefix(warnings[0], want) {
+		t.Errorf("it says %q\nwant %s", warnings, want)
 	}
 }
 
-// TestFewFiles lowers the limit of this process for good, and leaves enough for other tests.
-func TestFewFiles(t *testing.T) {
+// TestOpenFileLimitWarning lowers the limit of this process for good, and leaves enough for other tests.
+func TestOpenFileLimitWarning(t *testing.T) {
 	const enough = 50_000
-	if most, _ := server.OpenFiles(); most > enough {
+	if limit, _ := server.OpenFiles(); limit > enough {
 		if err := unix.Setrlimit(unix.RLIMIT_NOFILE, &unix.Rlimit{Cur: enough, Max: enough}); err != nil {
 			t.Fatal(err)
 		}
 	}
-	source := newSite(t).source(t, "[http]\nmax_connections = 65536\n")
-	_, unwise := inspect(source, time.Now())
-	if want := source.File + ":4: http.max_connections is 65536, which needs up to 98560 open files, but this user's limit is "; len(unwise) != 1 || !strings.HasPrefix(unwise[0], want) {
-		t.Errorf("it says %q\nwant %s", unwise, want)
+	source := newConfigFixture(t).writeConfig(t, "[http]\nmax_connections = 65536\n")
+	_, warnings := checkConfig(source, time.Now())
+	if want := source.File + ":4: http.max_connections is 65536, which needs up to 98560 open files, but this user's limit is "; len(warnings) != 1 || !strings.HasPrefix(warnings[0], want) {
+		t.Errorf("it says %q\nwant %s", warnings, want)
 	}
 }
 
-// TestClosed judges as another user, on a thread of its own that ends with it: root may write
+// TestUnwritableDataDir judges as another user, on a thread of its own that ends with it: root may write
 // everywhere.
-func TestClosed(t *testing.T) {
-	s := newSite(t)
-	source := s.source(t, "")
-	if err := os.Chmod(s.at("data"), 0o500); err != nil {
+func TestUnwritableDataDir(t *testing.T) {
+	s := newConfigFixture(t)
+	source := s.writeConfig(t, "")
+	if err := os.Chmod(s.path("data"), 0o500); err != nil {
 		t.Fatal(err)
 	}
-	defer func() { _ = os.Chmod(s.at("data"), 0o700) }()
+	defer func() { _ = os.Chmod(s.path("data"), 0o700) }()
 	c, errs := source.Inspect()
 	if len(errs) > 0 {
 		t.Fatal(errs)
 	}
-	hits := make(chan []hit)
+	findings := make(chan []finding)
 	go func() {
 		runtime.LockOSThread()
 		if os.Geteuid() == 0 {
@@ -64,12 +64,12 @@ func TestClosed(t *testing.T) {
 				t.Errorf("become another user: %v", errno)
 			}
 		}
-		hits <- dataDirClosed(node{c, source, time.Now()})
+		findings <- checkUnwritableDataDir(nodeConfig{c, source, time.Now()})
 	}()
-	if got := <-hits; len(got) != 1 || got[0].key != "data_dir" {
+	if got := <-findings; len(got) != 1 || got[0].key != "data_dir" {
 		t.Errorf("found %v", got)
 	}
-	if !writable(s.dir) {
+	if !isWritable(s.dir) {
 		t.Error("the user's own directory is closed")
 	}
 }
@@ -80,8 +80,8 @@ func TestPortInUseSaysWhatToDo(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer listener.Close()
-	wrong, _ := inspect(newSite(t).source(t, fmt.Sprintf("[http]\nlisten = %q\n", listener.Addr())), time.Now(), portInUse)
-	if want := fmt.Sprintf("http.listen is %q, but another program is listening", listener.Addr()); !strings.Contains(strings.Join(wrong, "\n"), want) {
-		t.Errorf("got %q, want %q", wrong, want)
+	failures, _ := checkConfig(newConfigFixture(t).writeConfig(t, fmt.Sprintf("[http]\nlisten = %q\n", listener.Addr())), time.Now(), portInUseCheck)
+	if want := fmt.Sprintf("http.listen is %q, but another program is listening", listener.Addr()); !strings.Contains(strings.Join(failures, "\n"), want) {
+		t.Errorf("got %q, want %q", failures, want)
 	}
 }

@@ -2,5 +2,5 @@
 
 package config
 
-// writable always returns true; the check is implemented only on Linux.
-func writable(string) bool { return true }
+// isWritable always returns true; the check is implemented only on Linux.
+func isWritable(string) bool { return true }

@@ -5,47 +5,47 @@ import "github.com/rondohq/rondo/cmd/rondo/server"
 // The leader contacts each follower after one to two times commit_ms or one to two tenths of
 // heartbeat_ms, whichever comes first.
 const (
-	atMost         = 2
-	beatsInTimeout = 10
+	maxJitterFactor      = 2
+	heartbeatsPerTimeout = 10
 
-	shortestHeartbeatMs = 100
+	minHeartbeatMs = 100
 )
 
-func evenVoters(n node) (hits []hit) {
+func checkEvenVoters(n nodeConfig) (findings []finding) {
 	if count := n.Cluster.BootstrapExpect; count > 0 && count%2 == 0 {
-		hits = append(hits, hit{"cluster.bootstrap_expect", []any{count, count - 1}})
+		findings = append(findings, finding{"cluster.bootstrap_expect", []any{count, count - 1}})
 	}
 	if count := len(n.Cluster.InitialVoters); count > 0 && count%2 == 0 {
-		hits = append(hits, hit{"cluster.initial_voters", []any{count, count - 1}})
+		findings = append(findings, finding{"cluster.initial_voters", []any{count, count - 1}})
 	}
-	return hits
+	return findings
 }
 
-func quorumBootstrap(n node) []hit {
+func checkBootstrapQuorum(n nodeConfig) []finding {
 	if !n.Cluster.BootstrapWithQuorum {
 		return nil
 	}
-	return []hit{{"cluster.bootstrap_with_quorum", nil}}
+	return []finding{{"cluster.bootstrap_with_quorum", nil}}
 }
 
-func startupWarnings(n node) (hits []hit) {
+func checkStartupWarnings(n nodeConfig) (findings []finding) {
 	for _, w := range server.Warnings(n.Config) {
-		hits = append(hits, hit{w.Key, []any{w.Detail}})
+		findings = append(findings, finding{w.Key, []any{w.Detail}})
 	}
-	return hits
+	return findings
 }
 
-func impatient(n node) []hit {
-	if n.Raft.HeartbeatMs >= shortestHeartbeatMs {
+func checkShortHeartbeat(n nodeConfig) []finding {
+	if n.Raft.HeartbeatMs >= minHeartbeatMs {
 		return nil
 	}
-	return found("raft.heartbeat_ms", n.Raft.HeartbeatMs)
+	return newFinding("raft.heartbeat_ms", n.Raft.HeartbeatMs)
 }
 
-func shortLease(n node) []hit {
-	silence := atMost * min(n.Raft.CommitMs, n.Raft.HeartbeatMs/beatsInTimeout)
+func checkShortLease(n nodeConfig) []finding {
+	silence := maxJitterFactor * min(n.Raft.CommitMs, n.Raft.HeartbeatMs/heartbeatsPerTimeout)
 	if n.Raft.LeaseMs > silence {
 		return nil
 	}
-	return found("raft.lease_ms", n.Raft.LeaseMs, silence)
+	return newFinding("raft.lease_ms", n.Raft.LeaseMs, silence)
 }

@@ -32,20 +32,20 @@ send notifications to agents, and have no inbox.
 In scripts, pass the values with --setting and --secret. Secrets that you enter at
 the provider, such as Meta's verify token, are generated and shown once.`
 
-// An adding holds the state of `rondo connector add`.
-type adding struct {
+// An addOperation holds the state of `rondo connector add`.
+type addOperation struct {
 	o   *cli.Options
 	cmd *cobra.Command
 
-	connector
-	given
-	unsigned bool
-	guide    setupguide.Guide
-	made     map[string]string // generated secrets to enter at the provider
+	connectorSpec
+	valueFlags
+	unsigned  bool
+	guide     setupguide.Guide
+	generated map[string]string // generated secrets to enter at the provider
 }
 
-// A connector is the body of PUT /v1/connectors/{id}.
-type connector struct {
+// A connectorSpec is the body of PUT /v1/connectors/{id}.
+type connectorSpec struct {
 	id       string
 	Name     string            `json:"name"`
 	Kind     string            `json:"kind"`
@@ -55,12 +55,12 @@ type connector struct {
 	Secrets  map[string]string `json:"secrets"`
 }
 
-func (c connector) path() string { return "/v1/connectors/" + url.PathEscape(c.id) }
+func (c connectorSpec) path() string { return "/v1/connectors/" + url.PathEscape(c.id) }
 
-func (c connector) notifies() bool { return store.NotifierChannel(c.Kind) != 0 }
+func (c connectorSpec) sendsNotifications() bool { return store.NotifierChannel(c.Kind) != 0 }
 
 func addCommand(o *cli.Options) *cobra.Command {
-	a := &adding{o: o, made: map[string]string{}}
+	a := &addOperation{o: o, generated: map[string]string{}}
 	links, address := false, ""
 	kinds := fsm.ConnectorKinds()
 	cmd := &cobra.Command{
@@ -79,12 +79,12 @@ func addCommand(o *cli.Options) *cobra.Command {
 	f.StringVar(&address, "address", "", "public URL of the cluster, such as https://rondo.example.com")
 	f.BoolVar(&links, "links", false, "only link conversations that another connector has opened")
 	f.BoolVar(&a.unsigned, "unsigned", false, "authenticate with a token in the URL, for providers that do not sign requests (such as older Chatwoot versions)")
-	a.attach(cmd)
+	a.addFlags(cmd)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		a.cmd, a.Kind, a.Opens = cmd, args[0], !links
 		a.id = cmp.Or(a.id, a.Kind)
 		a.Name = cmp.Or(a.Name, a.id)
-		if err := a.read(address); err != nil {
+		if err := a.parseArgs(address); err != nil {
 			return err
 		}
 		return a.run()
@@ -92,8 +92,8 @@ func addCommand(o *cli.Options) *cobra.Command {
 	return cmd
 }
 
-// read parses and validates the command line.
-func (a *adding) read(address string) (err error) {
+// parseArgs parses and validates the command line.
+func (a *addOperation) parseArgs(address string) (err error) {
 	var known bool
 	if a.guide, known = setupguide.To(a.Kind); !known {
 		return cli.Usage("unknown connector kind %q: use %s", a.Kind, strings.Join(fsm.ConnectorKinds(), ", "))
@@ -102,7 +102,7 @@ func (a *adding) read(address string) (err error) {
 		return err
 	}
 	if address != "" {
-		a.Settings[ingest.AddressSetting] = wholeAddress(address, a.id)
+		a.Settings[ingest.AddressSetting] = deliveryURL(address, a.id)
 	}
 	if a.Secrets, err = a.readSecrets(a.cmd); err != nil {
 		return err
@@ -112,66 +112,66 @@ func (a *adding) read(address string) (err error) {
 			return cli.Usage("--unsigned is not supported: %s signs its requests, and the signature is required", a.guide.Provider)
 		}
 	}
-	return refuse(a.guide.Check(a.Settings, a.Secrets))
+	return firstUsageError(a.guide.Check(a.Settings, a.Secrets))
 }
 
-// refuse returns the first validation error as a usage error.
-func refuse(faults []setupguide.FieldError) error {
-	if len(faults) == 0 {
+// firstUsageError returns the first validation error as a usage error.
+func firstUsageError(fieldErrors []setupguide.FieldError) error {
+	if len(fieldErrors) == 0 {
 		return nil
 	}
 	flag := "--setting"
-	if faults[0].Secret {
+	if fieldErrors[0].Secret {
 		flag = "--secret"
 	}
-	return cli.Usage("%s %s: %s", flag, faults[0].Name, faults[0].Says)
+	return cli.Usage("%s %s: %s", flag, fieldErrors[0].Name, fieldErrors[0].Says)
 }
 
-// wholeAddress expands a base URL to the connector's delivery URL. A URL that has a path is
+// deliveryURL expands a base URL to the connector's delivery URL. A URL that has a path is
 // returned unchanged.
-func wholeAddress(address, id string) string {
+func deliveryURL(address, id string) string {
 	u, err := url.Parse(address)
 	if err != nil || strings.Trim(u.Path, "/") != "" {
 		return address
 	}
-	return strings.TrimRight(address, "/") + connector{id: id}.path() + "/deliveries"
+	return strings.TrimRight(address, "/") + connectorSpec{id: id}.path() + "/deliveries"
 }
 
-func (a *adding) run() error {
-	if err := a.look(); err != nil {
+func (a *addOperation) run() error {
+	if err := a.checkIDAndInbox(); err != nil {
 		return err
 	}
-	if err := a.complete(); err != nil {
+	if err := a.fillMissingValues(); err != nil {
 		return err
 	}
-	answer, err := a.put()
+	response, err := a.putConnector()
 	if err != nil {
 		return err
 	}
 	p := a.o.Printer(a.cmd)
 	if p.Form != cli.FormTable {
-		return a.showMade(p, answer)
+		return a.showWithGeneratedSecrets(p, response)
 	}
-	if a.notifies() {
-		return tellNotifier(a, p)
+	if a.sendsNotifications() {
+		return printNotifierSteps(a, p)
 	}
 	if mailbox.Polled(a.Kind) {
-		return tellMailbox(a, p)
+		return printMailboxSteps(a, p)
 	}
-	if err := a.tell(p, answer); err != nil {
+	if err := a.printSetupSteps(p, response); err != nil {
 		return err
 	}
-	if err := a.askShown(p); err != nil {
+	if err := a.promptForRevealedSecrets(p); err != nil {
 		return err
 	}
 	if err := a.chooseSources(p); err != nil {
 		return err
 	}
-	return a.next(p)
+	return a.testAndPrintNextSteps(p)
 }
 
-// look checks that the id is free and resolves the inbox, before the user types any secret.
-func (a *adding) look() error {
+// checkIDAndInbox checks that the id is free and resolves the inbox, before the user types any secret.
+func (a *addOperation) checkIDAndInbox() error {
 	var inboxes struct{ Items []struct{ ID string } }
 	err := a.o.Call(a.cmd.Context(), func(ctx context.Context, c *client.Client) error {
 		var problem *client.Problem
@@ -180,7 +180,7 @@ func (a *adding) look() error {
 		} else if !errors.As(err, &problem) || problem.Status != http.StatusNotFound {
 			return err
 		}
-		if a.notifies() {
+		if a.sendsNotifications() {
 			return nil
 		}
 		if a.Inbox != "" {
@@ -190,7 +190,7 @@ func (a *adding) look() error {
 		_, err := c.Do(ctx, http.MethodGet, "/v1/inboxes?limit=200", nil, &inboxes)
 		return err
 	})
-	if err != nil || a.Inbox != "" || a.notifies() {
+	if err != nil || a.Inbox != "" || a.sendsNotifications() {
 		return err
 	}
 	var names []string
@@ -203,15 +203,15 @@ func (a *adding) look() error {
 	case len(names) == 1:
 		a.Inbox = names[0]
 		return nil
-	case !canAsk():
+	case !canPrompt():
 		return cli.Usage("--inbox is required: use one of %s", strings.Join(names, ", "))
 	}
-	a.Inbox, err = ask(a.cmd, "Inbox for incoming messages ("+strings.Join(names, ", ")+"): ")
+	a.Inbox, err = promptLine(a.cmd, "Inbox for incoming messages ("+strings.Join(names, ", ")+"): ")
 	return err
 }
 
-// complete generates or prompts for the missing values.
-func (a *adding) complete() error {
+// fillMissingValues generates or prompts for the missing values.
+func (a *addOperation) fillMissingValues() error {
 	for i := 0; i < len(a.guide.Values); i++ {
 		if i > 0 {
 			a.guide = a.guide.For(a.Settings) // earlier values can determine which others are required
@@ -225,9 +225,9 @@ func (a *adding) complete() error {
 		case values[v.Name] != "":
 		case v.Use == setupguide.Made:
 			values[v.Name] = rand.Text()
-			a.made[v.Name] = values[v.Name]
+			a.generated[v.Name] = values[v.Name]
 		case v.Use == setupguide.Needed:
-			text, err := a.need(v)
+			text, err := a.promptUntilValid(v)
 			if err != nil {
 				return err
 			}
@@ -237,41 +237,41 @@ func (a *adding) complete() error {
 	return nil
 }
 
-// need prompts for a value until it is valid.
-func (a *adding) need(v setupguide.Value) (string, error) {
-	if !canAsk() {
+// promptUntilValid prompts for a value until it is valid.
+func (a *addOperation) promptUntilValid(v setupguide.Value) (string, error) {
+	if !canPrompt() {
 		if v.Secret {
 			return "", cli.Usage("--secret %s=FILE is required: enter %s", v.Name, v.Where)
 		}
 		return "", cli.Usage("--setting %s=VALUE is required: enter %s", v.Name, v.Where)
 	}
 	for {
-		text, err := question(a.cmd, v)
+		text, err := promptForValue(a.cmd, v)
 		if err != nil {
 			return "", err
 		}
-		says := "a value is required; press Ctrl-C to cancel without creating the connector"
+		message := "a value is required; press Ctrl-C to cancel without creating the connector"
 		if text != "" {
-			if says = v.Wrong(text); says == "" {
+			if message = v.Wrong(text); message == "" {
 				return text, nil
 			}
 		}
-		say(a.cmd, "  "+says+"\n")
+		printToTerminal(a.cmd, "  "+message+"\n")
 	}
 }
 
-func question(cmd *cobra.Command, v setupguide.Value) (string, error) {
-	says := "Enter " + v.Where + ".\n" + v.Name
+func promptForValue(cmd *cobra.Command, v setupguide.Value) (string, error) {
+	message := "Enter " + v.Where + ".\n" + v.Name
 	if v.Secret {
-		return askUnseen(cmd, says+" (input is hidden): ")
+		return promptSecret(cmd, message+" (input is hidden): ")
 	}
-	return ask(cmd, says+": ")
+	return promptLine(cmd, message+": ")
 }
 
-func (a *adding) put() (answer cli.Doc, err error) {
+func (a *addOperation) putConnector() (response cli.Doc, err error) {
 	var raw []byte
 	err = a.o.Call(a.cmd.Context(), func(ctx context.Context, c *client.Client) error {
-		_, err := c.Do(ctx, http.MethodPut, a.path(), a.connector, &raw, client.IfMatch(0))
+		_, err := c.Do(ctx, http.MethodPut, a.path(), a.connectorSpec, &raw, client.IfMatch(0))
 		return err
 	})
 	if err != nil {
@@ -280,16 +280,16 @@ func (a *adding) put() (answer cli.Doc, err error) {
 	return cli.DecodeDoc(raw)
 }
 
-// showMade prints the response in a machine-readable format, adding the generated secrets, which
+// showWithGeneratedSecrets prints the response in a machine-readable format, adding the generated secrets, which
 // cannot be retrieved later.
-func (a *adding) showMade(p *cli.Printer, answer cli.Doc) error {
+func (a *addOperation) showWithGeneratedSecrets(p *cli.Printer, response cli.Doc) error {
 	if p.Form == cli.FormName {
 		return p.Line("%s", a.id)
 	}
-	made := cli.Doc{}
-	for name, value := range maps.All(a.made) {
-		made[name] = value
+	generated := cli.Doc{}
+	for name, value := range maps.All(a.generated) {
+		generated[name] = value
 	}
-	answer["secrets_made"] = made
-	return showDoc(p, answer)
+	response["secrets_made"] = generated
+	return showDoc(p, response)
 }

@@ -12,8 +12,8 @@ import (
 	"golang.org/x/term"
 )
 
-// say writes text to the terminal, even if the output is redirected.
-func say(cmd *cobra.Command, text string) {
+// printToTerminal writes text to the terminal, even if the output is redirected.
+func printToTerminal(cmd *cobra.Command, text string) {
 	if screen, err := os.OpenFile("/dev/tty", os.O_WRONLY, 0); err == nil {
 		defer screen.Close()
 		fmt.Fprint(screen, text)
@@ -22,11 +22,11 @@ func say(cmd *cobra.Command, text string) {
 	fmt.Fprint(cmd.ErrOrStderr(), text)
 }
 
-// ask prompts the user and returns one line.
-func ask(cmd *cobra.Command, question string) (string, error) {
-	say(cmd, question)
+// promptLine prompts the user and returns one line.
+func promptLine(cmd *cobra.Command, question string) (string, error) {
+	printToTerminal(cmd, question)
 	var line strings.Builder
-	for one := make([]byte, 1); ; { // read unbuffered: the next line may be a secret for askUnseen
+	for one := make([]byte, 1); ; { // read unbuffered: the next line may be a secret for promptSecret
 		n, err := os.Stdin.Read(one)
 		if n == 1 && one[0] == '\n' || errors.Is(err, io.EOF) {
 			return strings.TrimSpace(line.String()), nil
@@ -38,16 +38,16 @@ func ask(cmd *cobra.Command, question string) (string, error) {
 	}
 }
 
-// askUnseen is like ask but does not echo the input.
-func askUnseen(cmd *cobra.Command, question string) (string, error) {
-	say(cmd, question)
+// promptSecret is like ask but does not echo the input.
+func promptSecret(cmd *cobra.Command, question string) (string, error) {
+	printToTerminal(cmd, question)
 	text, err := term.ReadPassword(int(os.Stdin.Fd()))
-	say(cmd, "\n")
+	printToTerminal(cmd, "\n")
 	if err != nil {
 		return "", fmt.Errorf("read from the terminal: %w", err)
 	}
 	return strings.TrimSpace(string(text)), nil
 }
 
-// canAsk reports whether standard input is a terminal.
-func canAsk() bool { return isatty.IsTerminal(os.Stdin.Fd()) }
+// canPrompt reports whether standard input is a terminal.
+func canPrompt() bool { return isatty.IsTerminal(os.Stdin.Fd()) }

@@ -12,14 +12,14 @@ import (
 )
 
 const (
-	firstPollTimeout = 15 * time.Second
-	firstPollPause   = 200 * time.Millisecond
+	firstPollTimeout  = 15 * time.Second
+	firstPollInterval = 200 * time.Millisecond
 )
 
-// awaitPoll waits until the leader has polled a mailbox with its current settings, and returns
+// awaitMailboxPoll waits until the leader has polled a mailbox with its current settings, and returns
 // the folders that it read. It returns at once for other connectors.
-func awaitPoll(ctx context.Context, o *cli.Options, path string) (folders []string, err error) {
-	for until := time.Now().Add(firstPollTimeout); time.Now().Before(until) && ctx.Err() == nil; time.Sleep(firstPollPause) {
+func awaitMailboxPoll(ctx context.Context, o *cli.Options, path string) (folders []string, err error) {
+	for until := time.Now().Add(firstPollTimeout); time.Now().Before(until) && ctx.Err() == nil; time.Sleep(firstPollInterval) {
 		var view struct {
 			Polling struct {
 				State   string
@@ -40,17 +40,17 @@ func awaitPoll(ctx context.Context, o *cli.Options, path string) (folders []stri
 	return nil, nil
 }
 
-// tellMailbox prints the result of a new mailbox's first poll, and the next steps.
-func tellMailbox(a *adding, p *cli.Printer) error {
+// printMailboxSteps prints the result of a new mailbox's first poll, and the next steps.
+func printMailboxSteps(a *addOperation, p *cli.Printer) error {
 	if err := p.Line("connector %s delivers new mail to inbox %s", a.id, a.Inbox); err != nil {
 		return err
 	}
-	folders, err := awaitPoll(a.cmd.Context(), a.o, a.path())
+	folders, err := awaitMailboxPoll(a.cmd.Context(), a.o, a.path())
 	if err == nil && len(folders) > 0 {
 		err = p.Text(cli.Printable("Connected. Folders: " + strings.Join(folders, ", ") + "\n"))
 	}
 	if err != nil {
 		return err
 	}
-	return a.next(p)
+	return a.testAndPrintNextSteps(p)
 }

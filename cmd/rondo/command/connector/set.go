@@ -22,7 +22,7 @@ With -f, the file creates or replaces the connector. Secrets that it does not
 mention are kept, and flags override the file.`
 
 func setCommand(o *cli.Options) *cobra.Command {
-	var g given
+	var g valueFlags
 	var name, inbox, address, file string
 	opens := true
 	cmd := &cobra.Command{
@@ -38,7 +38,7 @@ func setCommand(o *cli.Options) *cobra.Command {
 	f.StringVar(&inbox, "inbox", "", "inbox that receives the messages")
 	f.StringVar(&address, "address", "", "public URL of the cluster, such as https://rondo.example.com")
 	f.BoolVar(&opens, "opens", true, "if false, only link conversations that another connector has opened")
-	g.attach(cmd)
+	g.addFlags(cmd)
 	o.AttachChanges(cmd, "every node has applied the change")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		body := cli.Doc{}
@@ -54,7 +54,7 @@ func setCommand(o *cli.Options) *cobra.Command {
 		if f.Changed("address") {
 			settings[ingest.AddressSetting] = nil
 			if address != "" {
-				settings[ingest.AddressSetting] = wholeAddress(address, args[0])
+				settings[ingest.AddressSetting] = deliveryURL(address, args[0])
 			}
 		}
 		secrets, err := g.readSecrets(cmd)
@@ -72,19 +72,19 @@ func setCommand(o *cli.Options) *cobra.Command {
 			body["secrets"] = given
 		}
 		if file != "" {
-			return replace(cmd, o, args[0], file, body)
+			return replaceFromFile(cmd, o, args[0], file, body)
 		}
 		if len(body) == 0 {
 			return cli.Usage("nothing to set: specify at least one field flag; see: %s --help", cmd.CommandPath())
 		}
-		return change(cmd, o, http.MethodPatch, args[0], body)
+		return sendAndPrint(cmd, o, http.MethodPatch, args[0], body)
 	}
 	return cmd
 }
 
 // settingsPatch returns the --setting values as a patch, in which null removes a setting.
-func (g *given) settingsPatch() (cli.Doc, error) {
-	values, err := g.readSettings()
+func (f *valueFlags) settingsPatch() (cli.Doc, error) {
+	values, err := f.readSettings()
 	doc := cli.Doc{}
 	for name, value := range values {
 		doc[name] = value
@@ -95,8 +95,8 @@ func (g *given) settingsPatch() (cli.Doc, error) {
 	return doc, err
 }
 
-// replace sends the file with PUT, after applying the flags.
-func replace(cmd *cobra.Command, o *cli.Options, id, file string, flags cli.Doc) error {
+// replaceFromFile sends the file with PUT, after applying the flags.
+func replaceFromFile(cmd *cobra.Command, o *cli.Options, id, file string, flags cli.Doc) error {
 	text, err := readInput(cmd, file)
 	if err != nil {
 		return cli.Usage("--file: %w", err)
@@ -116,16 +116,16 @@ func replace(cmd *cobra.Command, o *cli.Options, id, file string, flags cli.Doc)
 	if !ok {
 		return cli.Usage("%s does not contain an object", file)
 	}
-	overrule(doc, flags)
-	return change(cmd, o, http.MethodPut, id, doc)
+	applyOverrides(doc, flags)
+	return sendAndPrint(cmd, o, http.MethodPut, id, doc)
 }
 
-// overrule merges flags into doc. A null value removes a setting.
-func overrule(doc, flags cli.Doc) {
-	for name, said := range flags {
-		parts, several := said.(cli.Doc)
+// applyOverrides merges flags into doc. A null value removes a setting.
+func applyOverrides(doc, flags cli.Doc) {
+	for name, override := range flags {
+		parts, several := override.(cli.Doc)
 		if !several {
-			doc[name] = said
+			doc[name] = override
 			continue
 		}
 		below, _ := doc[name].(cli.Doc)
@@ -138,10 +138,10 @@ func overrule(doc, flags cli.Doc) {
 	}
 }
 
-func change(cmd *cobra.Command, o *cli.Options, method, id string, body cli.Doc) error {
+func sendAndPrint(cmd *cobra.Command, o *cli.Options, method, id string, body cli.Doc) error {
 	var raw []byte
 	err := o.Call(cmd.Context(), func(ctx context.Context, c *client.Client) error {
-		meta, err := c.Do(ctx, method, connector{id: id}.path(), body, &raw, o.Keyed()...)
+		meta, err := c.Do(ctx, method, connectorSpec{id: id}.path(), body, &raw, o.Keyed()...)
 		if err != nil || !o.Wait {
 			return err
 		}
@@ -160,7 +160,7 @@ func change(cmd *cobra.Command, o *cli.Options, method, id string, body cli.Doc)
 	if err := p.Line("connector %s updated", id); err != nil || body["secrets"] == nil {
 		return err
 	}
-	if answer, _ := cli.DecodeDoc(raw); answer["polling"] != nil {
+	if response, _ := cli.DecodeDoc(raw); response["polling"] != nil {
 		return p.Line("The mailbox is polled with the new secret now. Check the result with: rondo connector test %s", id)
 	}
 	return p.Line("If you replaced a secret that verifies deliveries, the old value remains valid for a day. Update it at the provider now.")

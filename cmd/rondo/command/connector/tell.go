@@ -22,24 +22,24 @@ func showDoc(p *cli.Printer, doc cli.Doc) error {
 	return err
 }
 
-// tell prints the setup steps for the provider.
-func (a *adding) tell(p *cli.Printer, answer cli.Doc) error {
-	address := cli.Text(answer["address"])
+// printSetupSteps prints the setup steps for the provider.
+func (a *addOperation) printSetupSteps(p *cli.Printer, response cli.Doc) error {
+	address := cli.Text(response["address"])
 	var b strings.Builder
 	fmt.Fprintf(&b, "connector %s delivers messages to inbox %s\n\nAt %s:\n", a.id, a.Inbox, a.guide.Provider)
-	writeSteps(&b, a.guide.StepsWith(address, a.made))
-	if len(a.made) > 0 {
+	writeSteps(&b, a.guide.StepsWith(address, a.generated))
+	if len(a.generated) > 0 {
 		b.WriteString("Generated secrets will not be shown again.\n")
 	}
-	if answer["address_from"] == "node" {
+	if response["address_from"] == "node" {
 		fmt.Fprintf(&b, "\nThis is the node's own address, which %s must be able to reach over HTTPS. If the cluster\nhas a different "+
 			"public URL, set it and use that instead: rondo connector set %s --address https://rondo.example.com\n", a.guide.Provider, a.id)
 	}
 	return p.Text(cli.Printable(b.String()))
 }
 
-// tellNotifier prints the remaining steps for a connector that sends notifications.
-func tellNotifier(a *adding, p *cli.Printer) error {
+// printNotifierSteps prints the remaining steps for a connector that sends notifications.
+func printNotifierSteps(a *addOperation, p *cli.Printer) error {
 	var b strings.Builder
 	fmt.Fprintf(&b, "connector %s sends notifications to agents\n\nAt %s:\n", a.id, a.guide.Provider)
 	writeSteps(&b, a.guide.Steps)
@@ -61,44 +61,44 @@ func writeSteps(b *strings.Builder, steps []setupguide.Step) {
 	}
 }
 
-// askShown prompts for secrets that the provider reveals only after it has the URL.
-func (a *adding) askShown(p *cli.Printer) error {
+// promptForRevealedSecrets prompts for secrets that the provider reveals only after it has the URL.
+func (a *addOperation) promptForRevealedSecrets(p *cli.Printer) error {
 	for _, v := range a.guide.Values {
 		if v.Use != setupguide.Shown || a.Secrets[v.Name] != "" {
 			continue
 		}
 		later := fmt.Sprintf("rondo connector set %s --secret %s", a.id, v.Name)
-		if !canAsk() {
+		if !canPrompt() {
 			if err := p.Line("Then run: %s=FILE, where FILE contains %s", later, v.Where); err != nil {
 				return err
 			}
 			continue
 		}
-		text, err := askUnseen(a.cmd, "\nThen enter "+v.Where+".\n"+v.Name+" (input is hidden; leave it empty to set it later with "+later+"): ")
+		text, err := promptSecret(a.cmd, "\nThen enter "+v.Where+".\n"+v.Name+" (input is hidden; leave it empty to set it later with "+later+"): ")
 		if err != nil {
 			return err
 		}
 		if text == "" {
 			continue
 		}
-		if err := a.patch(cli.Doc{"secrets": map[string]string{v.Name: text}}); err != nil {
+		if err := a.patchConnector(cli.Doc{"secrets": map[string]string{v.Name: text}}); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// next tests the new connector and prints the next steps. Missing values are not an error,
+// testAndPrintNextSteps tests the new connector and prints the next steps. Missing values are not an error,
 // because the connector has been created.
-func (a *adding) next(p *cli.Printer) error {
-	var t trial
+func (a *addOperation) testAndPrintNextSteps(p *cli.Printer) error {
+	var t testResult
 	if err := a.o.Call(a.cmd.Context(), func(ctx context.Context, c *client.Client) error {
 		_, err := c.Do(ctx, http.MethodPost, a.path()+"/test", cli.Doc{}, &t)
 		return err
 	}); err != nil {
 		return err
 	}
-	if err := p.Text("\n" + t.says()); err != nil {
+	if err := p.Text("\n" + t.describeAssignment()); err != nil {
 		return err
 	}
 	for _, one := range t.Missing {

@@ -14,8 +14,8 @@ import (
 	"github.com/rondohq/rondo/httpapi/client"
 )
 
-// A trial holds the displayed fields of the response to POST /v1/connectors/{id}/test.
-type trial struct {
+// A testResult holds the displayed fields of the response to POST /v1/connectors/{id}/test.
+type testResult struct {
 	Missing []struct{ Code, Name, Detail string }
 	Events  []struct {
 		Kind           string
@@ -59,29 +59,29 @@ For a slack or smtp connector, --agent sends a real test message to that agent.`
 			}
 			body["sample"] = text
 		}
-		if _, err := awaitPoll(cmd.Context(), o, connector{id: args[0]}.path()); err != nil {
+		if _, err := awaitMailboxPoll(cmd.Context(), o, connectorSpec{id: args[0]}.path()); err != nil {
 			return err
 		}
 		var raw []byte
 		if err := o.Call(cmd.Context(), func(ctx context.Context, c *client.Client) error {
-			_, err := c.Do(ctx, http.MethodPost, connector{id: args[0]}.path()+"/test", body, &raw)
+			_, err := c.Do(ctx, http.MethodPost, connectorSpec{id: args[0]}.path()+"/test", body, &raw)
 			return err
 		}); err != nil {
 			return err
 		}
-		return showTrial(o.Printer(cmd), raw)
+		return showTestResult(o.Printer(cmd), raw)
 	}
 	return cmd
 }
 
-func showTrial(p *cli.Printer, raw []byte) error {
-	var t trial
+func showTestResult(p *cli.Printer, raw []byte) error {
+	var t testResult
 	if err := json.Unmarshal(raw, &t); err != nil {
 		return fmt.Errorf("decode the response: %w", err)
 	}
 	done, err := p.Raw(raw)
 	if !done {
-		err = p.Text(t.says())
+		err = p.Text(t.describeAssignment())
 	}
 	if err != nil || len(t.Missing) == 0 {
 		return err
@@ -93,8 +93,8 @@ func showTrial(p *cli.Printer, raw []byte) error {
 	return errors.New(strings.Join(missing, "\n"))
 }
 
-// says describes who would get the message, and why.
-func (t trial) says() string {
+// describeAssignment describes who would get the message, and why.
+func (t testResult) describeAssignment() string {
 	who := ""
 	if t.Preview != nil {
 		switch c := t.Preview.Conversation; {

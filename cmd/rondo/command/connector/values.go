@@ -9,18 +9,18 @@ import (
 	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
 )
 
-// given holds the values of --setting and --secret.
-type given struct{ settings, secrets []string }
+// valueFlags holds the values of --setting and --secret.
+type valueFlags struct{ settings, secrets []string }
 
-func (g *given) attach(cmd *cobra.Command) {
-	cmd.Flags().StringArrayVar(&g.settings, "setting", nil, "setting as NAME=VALUE or NAME=@FILE (repeatable)")
-	cmd.Flags().StringArrayVar(&g.secrets, "secret", nil, "secret as NAME=FILE, NAME=env:VARIABLE, NAME=- (standard input), or NAME to be prompted (repeatable)")
+func (f *valueFlags) addFlags(cmd *cobra.Command) {
+	cmd.Flags().StringArrayVar(&f.settings, "setting", nil, "setting as NAME=VALUE or NAME=@FILE (repeatable)")
+	cmd.Flags().StringArrayVar(&f.secrets, "secret", nil, "secret as NAME=FILE, NAME=env:VARIABLE, NAME=- (standard input), or NAME to be prompted (repeatable)")
 }
 
 // readSettings parses --setting.
-func (g *given) readSettings() (map[string]string, error) {
+func (f *valueFlags) readSettings() (map[string]string, error) {
 	values := map[string]string{}
-	for _, pair := range g.settings {
+	for _, pair := range f.settings {
 		name, value, ok := strings.Cut(pair, "=")
 		if !ok || name == "" {
 			return nil, cli.Usage("--setting is %q: use NAME=VALUE", pair)
@@ -39,16 +39,16 @@ func (g *given) readSettings() (map[string]string, error) {
 
 // readSecrets reads the secrets that --secret refers to. Secrets are never accepted as
 // arguments, which are visible in the process list.
-func (g *given) readSecrets(cmd *cobra.Command) (map[string]string, error) {
+func (f *valueFlags) readSecrets(cmd *cobra.Command) (map[string]string, error) {
 	values := map[string]string{}
-	for _, pair := range g.secrets {
+	for _, pair := range f.secrets {
 		name, source, sourced := strings.Cut(pair, "=")
 		value, err := "", error(nil)
 		switch {
-		case !sourced && !canAsk():
+		case !sourced && !canPrompt():
 			err = errors.New("cannot prompt without a terminal: use NAME=FILE")
 		case !sourced:
-			value, err = askUnseen(cmd, name+": ")
+			value, err = promptSecret(cmd, name+": ")
 		case source == "-":
 			value, err = cli.ReadValue(cmd.InOrStdin())
 		case source != "":

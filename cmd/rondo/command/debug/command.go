@@ -65,11 +65,11 @@ func Command(defaults []string) *cobra.Command {
 		}
 		ctx, cancel := context.WithTimeout(cmd.Context(), o.Timeout)
 		defer cancel()
-		found, err := collect(ctx, o, seconds, cmd.ErrOrStderr())
+		found, err := collectBundle(ctx, o, seconds, cmd.ErrOrStderr())
 		if err != nil {
 			return err
 		}
-		if err := deliver(cmd.OutOrStdout(), path, now, found); err != nil {
+		if err := outputBundle(cmd.OutOrStdout(), path, now, found); err != nil {
 			return err
 		}
 		if len(found.failures) > 0 {
@@ -82,20 +82,20 @@ func Command(defaults []string) *cobra.Command {
 	return cmd
 }
 
-// deliver writes the archive to out, or to a file whose path it then prints.
-func deliver(out io.Writer, path string, now time.Time, b *bundle) error {
+// outputBundle writes the archive to out, or to a file whose path it then prints.
+func outputBundle(out io.Writer, path string, now time.Time, b *bundle) error {
 	if path == cli.Stdout {
-		return pack(out, now, b)
+		return writeArchive(out, now, b)
 	}
-	if err := write(path, now, b); err != nil {
+	if err := writeArchiveFile(path, now, b); err != nil {
 		return err
 	}
 	_, err := fmt.Fprintln(out, path)
 	return err
 }
 
-// write creates the archive, readable only by the current user.
-func write(path string, now time.Time, b *bundle) (err error) {
+// writeArchiveFile creates the archive, readable only by the current user.
+func writeArchiveFile(path string, now time.Time, b *bundle) (err error) {
 	f, err := os.OpenFile(path, os.O_CREATE|os.O_EXCL|os.O_WRONLY, 0o600)
 	if err != nil {
 		return fmt.Errorf("write the file: %w; choose another with --file, or use --file - for standard output", err)
@@ -105,13 +105,13 @@ func write(path string, now time.Time, b *bundle) (err error) {
 			err = errors.Join(fmt.Errorf("write %s: %w", path, err), os.Remove(path))
 		}
 	}()
-	return pack(f, now, b)
+	return writeArchive(f, now, b)
 }
 
-func pack(out io.Writer, now time.Time, b *bundle) error {
+func writeArchive(out io.Writer, now time.Time, b *bundle) error {
 	zipped := gzip.NewWriter(out)
 	packed := tar.NewWriter(zipped)
-	for _, one := range append([]file{{"README.txt", []byte(readme(now, b))}}, b.sorted()...) {
+	for _, one := range append([]bundleFile{{"README.txt", []byte(bundleReadme(now, b))}}, b.sortedFiles()...) {
 		if err := packed.WriteHeader(&tar.Header{Name: "rondo-debug/" + one.name, Mode: 0o600, Size: int64(len(one.data)), ModTime: now}); err != nil {
 			return err
 		}

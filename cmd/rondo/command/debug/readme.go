@@ -6,20 +6,20 @@ import (
 	"time"
 )
 
-// readme describes the bundle's files and the identifying data that they may contain.
-func readme(now time.Time, b *bundle) string {
+// bundleReadme describes the bundle's files and the identifying data that they may contain.
+func bundleReadme(now time.Time, b *bundle) string {
 	var s strings.Builder
 	line := func(format string, args ...any) { fmt.Fprintf(&s, format+"\n", args...) }
 	line("Rondo debug bundle, created by rondo debug at %s.", now.Format(time.RFC3339))
 	line("")
 	line("Cluster files:")
-	for _, p := range ofCluster {
-		line("  %-15s %s", p.name, p.about)
+	for _, p := range clusterEndpoints {
+		line("  %-15s %s", p.name, p.description)
 	}
 	line("")
 	line("Node files, in one directory per node:")
-	for _, p := range b.pages {
-		line("  %-15s %s", p.name, p.about)
+	for _, p := range b.endpoints {
+		line("  %-15s %s", p.name, p.description)
 	}
 	line("")
 	if len(b.failures) == 0 {

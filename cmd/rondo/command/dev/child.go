@@ -14,32 +14,32 @@ import (
 	"github.com/rondohq/rondo/cluster/stopwatch"
 )
 
-// A child is one supervised server process, across restarts.
-type child struct {
+// A childProcess is one supervised server process, across restarts.
+type childProcess struct {
 	name   string
 	dir    string
 	binary string
-	exits  chan<- exit
+	exits  chan<- childExit
 
 	mu      sync.Mutex
 	process *os.Process
 	alive   *os.File // the child stops when this pipe closes, which also happens if the supervisor dies
 	done    chan struct{}
-	how     error // the result of Wait; valid after done is closed
+	exitErr error // the result of Wait; valid after done is closed
 }
 
-// An exit reports that a child process has exited.
-type exit struct {
-	child *child
+// A childExit reports that a child process has exited.
+type childExit struct {
+	child *childProcess
 	pid   int
-	how   error
+	err   error
 }
 
-func (e exit) ending() string {
-	if e.how == nil {
+func (e childExit) describe() string {
+	if e.err == nil {
 		return "exited"
 	}
-	return e.how.Error()
+	return e.err.Error()
 }
 
 const (
@@ -47,7 +47,7 @@ const (
 	stopTimeout  = 20 * time.Second
 )
 
-func (c *child) configure(toml string) error {
+func (c *childProcess) writeConfig(toml string) error {
 	if err := os.MkdirAll(c.dir, 0o700); err != nil {
 		return fmt.Errorf("create the directory of %s: %w", c.name, err)
 	}
@@ -57,11 +57,11 @@ func (c *child) configure(toml string) error {
 	return nil
 }
 
-func (c *child) configFile() string { return filepath.Join(c.dir, "rondo.toml") }
-func (c *child) logFile() string    { return filepath.Join(c.dir, "rondo.log") }
+func (c *childProcess) configFile() string { return filepath.Join(c.dir, "rondo.toml") }
+func (c *childProcess) logFile() string    { return filepath.Join(c.dir, "rondo.log") }
 
 // start starts the process and returns once it serves HTTP.
-func (c *child) start() error {
+func (c *childProcess) start() error {
 	log, err := os.OpenFile(c.logFile(), os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o600)
 	if err != nil {
 		return fmt.Errorf("open the log of %s: %w", c.name, err)
@@ -89,40 +89,40 @@ func (c *child) start() error {
 	if err != nil {
 		return errors.Join(fmt.Errorf("start %s: %w", c.name, err), aliveWrite.Close())
 	}
-	c.adopt(cmd, aliveWrite)
+	c.trackProcess(cmd, aliveWrite)
 	return c.awaitReady(readyRead)
 }
 
-func (c *child) adopt(cmd *exec.Cmd, alive *os.File) {
+func (c *childProcess) trackProcess(cmd *exec.Cmd, alive *os.File) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.process, c.alive, c.done = cmd.Process, alive, make(chan struct{})
 	done := c.done
 	go func() {
-		how := cmd.Wait()
+		exitErr := cmd.Wait()
 		_ = alive.Close()
-		c.ended(done, how)
-		c.exits <- exit{c, cmd.Process.Pid, how}
+		c.recordExit(done, exitErr)
+		c.exits <- childExit{c, cmd.Process.Pid, exitErr}
 	}()
 }
 
-func (c *child) ended(done chan struct{}, how error) {
+func (c *childProcess) recordExit(done chan struct{}, exitErr error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.how = how
+	c.exitErr = exitErr
 	close(done)
 }
 
-func (c *child) awaitReady(pipe *os.File) error {
+func (c *childProcess) awaitReady(pipe *os.File) error {
 	defer stopwatch.AfterFunc(readyTimeout, func() { _ = pipe.SetReadDeadline(time.Now()) }).Stop()
 	if _, err := bufio.NewReader(pipe).ReadString('\n'); err != nil {
-		return fmt.Errorf("%s did not start: %w\n%s", c.name, err, c.lastWords())
+		return fmt.Errorf("%s did not start: %w\n%s", c.name, err, c.logTail())
 	}
 	return nil
 }
 
-// lastWords returns the end of the node's log, to explain a failure.
-func (c *child) lastWords() string {
+// logTail returns the end of the node's log, to explain a failure.
+func (c *childProcess) logTail() string {
 	const enough = 2000
 	data, err := os.ReadFile(c.logFile())
 	if err != nil {
@@ -131,7 +131,7 @@ func (c *child) lastWords() string {
 	return string(data[max(0, len(data)-enough):])
 }
 
-func (c *child) pid() int {
+func (c *childProcess) pid() int {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.process == nil {
@@ -141,7 +141,7 @@ func (c *child) pid() int {
 }
 
 // signal sends s to the process if it is running.
-func (c *child) signal(s os.Signal) error {
+func (c *childProcess) signal(s os.Signal) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.process == nil {
@@ -154,7 +154,7 @@ func (c *child) signal(s os.Signal) error {
 }
 
 // stop stops the process by closing its alive pipe, and kills it after stopTimeout.
-func (c *child) stop() error {
+func (c *childProcess) stop() error {
 	c.mu.Lock()
 	process, alive, done := c.process, c.alive, c.done
 	c.mu.Unlock()
@@ -171,7 +171,7 @@ func (c *child) stop() error {
 	defer stopwatch.AfterFunc(stopTimeout, func() { close(late) }).Stop()
 	select {
 	case <-done:
-		return c.failure()
+		return c.exitError()
 	case <-late:
 	}
 	if err := process.Kill(); err != nil && !errors.Is(err, os.ErrProcessDone) {
@@ -181,14 +181,14 @@ func (c *child) stop() error {
 	return fmt.Errorf("%s did not stop within %v and was killed; see its log at %s", c.name, stopTimeout, c.logFile())
 }
 
-// failure returns an error if the process exited with a non-zero status. Being killed by a
+// exitError returns an error if the process exited with a non-zero status. Being killed by a
 // signal is not a failure.
-func (c *child) failure() error {
+func (c *childProcess) exitError() error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	var ended *exec.ExitError
-	if !errors.As(c.how, &ended) || !ended.Exited() {
+	if !errors.As(c.exitErr, &ended) || !ended.Exited() {
 		return nil
 	}
-	return fmt.Errorf("%s did not shut down cleanly: %w\n%s", c.name, c.how, c.lastWords())
+	return fmt.Errorf("%s did not shut down cleanly: %w\n%s", c.name, c.exitErr, c.logTail())
 }

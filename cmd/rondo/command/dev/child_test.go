@@ -13,23 +13,23 @@ const timeout = 30 * time.Second
 
 // fakeChild runs a shell script in place of a server: descriptor 3 takes the word
 // that it is ready, 4 ends when it shall stop.
-func fakeChild(t *testing.T, script string) (*child, chan exit) {
+func fakeChild(t *testing.T, script string) (*childProcess, chan childExit) {
 	t.Helper()
 	dir := t.TempDir()
 	binary := filepath.Join(dir, "server")
 	if err := os.WriteFile(binary, []byte("#!/bin/sh\n"+script+"\n"), 0o700); err != nil {
 		t.Fatal(err)
 	}
-	exits := make(chan exit, 1)
-	c := &child{name: "n1", dir: filepath.Join(dir, "n1"), binary: binary, exits: exits}
-	if err := c.configure("node_id = 'n1'\n"); err != nil {
+	exits := make(chan childExit, 1)
+	c := &childProcess{name: "n1", dir: filepath.Join(dir, "n1"), binary: binary, exits: exits}
+	if err := c.writeConfig("node_id = 'n1'\n"); err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = c.stop() })
 	return c, exits
 }
 
-func awaitExit(t *testing.T, exits <-chan exit) exit {
+func awaitExit(t *testing.T, exits <-chan childExit) childExit {
 	t.Helper()
 	timer := time.NewTimer(timeout)
 	defer timer.Stop()
@@ -38,14 +38,14 @@ func awaitExit(t *testing.T, exits <-chan exit) exit {
 		return e
 	case <-timer.C:
 		t.Fatalf("no exit is reported after %v", timeout)
-		return exit{}
+		return childExit{}
 	}
 }
 
-const waits = "echo ready >&3; cat <&4; "
+const waitScript = "echo ready >&3; cat <&4; "
 
 func TestChildStops(t *testing.T) {
-	c, exits := fakeChild(t, waits+"exit 0")
+	c, exits := fakeChild(t, waitScript+"exit 0")
 	if err := c.start(); err != nil {
 		t.Fatal(err)
 	}
@@ -53,8 +53,8 @@ func TestChildStops(t *testing.T) {
 	if err := c.stop(); err != nil {
 		t.Errorf("stop: %v", err)
 	}
-	if e := awaitExit(t, exits); e.child != c || e.pid != pid || e.ending() != "exited" {
-		t.Errorf("reported is %+v, %s; want an orderly end of %d", e, e.ending(), pid)
+	if e := awaitExit(t, exits); e.child != c || e.pid != pid || e.describe() != "exited" {
+		t.Errorf("reported is %+v, %s; want an orderly end of %d", e, e.describe(), pid)
 	}
 	if err := c.stop(); err != nil {
 		t.Errorf("stop once more: %v", err)
@@ -62,8 +62,8 @@ func TestChildStops(t *testing.T) {
 }
 
 // An end that is not in order is told, with the last words.
-func TestChildStopsBadly(t *testing.T) {
-	c, _ := fakeChild(t, waits+"echo the disk is on fire >&2; exit 7")
+func TestChildFailureIncludesLogTail(t *testing.T) {
+	c, _ := fakeChild(t, waitScript+"echo the disk is on fire >&2; exit 7")
 	if err := c.start(); err != nil {
 		t.Fatal(err)
 	}
@@ -79,15 +79,15 @@ func TestChildDoesNotStart(t *testing.T) {
 	if err == nil || !strings.Contains(err.Error(), "n1 did not start") || !strings.Contains(err.Error(), "the port is taken") {
 		t.Errorf("start: %v", err)
 	}
-	if e := awaitExit(t, exits); e.ending() != "exit status 1" {
-		t.Errorf("reported is %q", e.ending())
+	if e := awaitExit(t, exits); e.describe() != "exit status 1" {
+		t.Errorf("reported is %q", e.describe())
 	}
 }
 
 // One that was killed is reported, may be started again, and is no failure of its
 // own when all stop.
 func TestChildKilled(t *testing.T) {
-	c, exits := fakeChild(t, waits+"exit 0")
+	c, exits := fakeChild(t, waitScript+"exit 0")
 	for range 2 {
 		if err := c.start(); err != nil {
 			t.Fatal(err)
@@ -95,8 +95,8 @@ func TestChildKilled(t *testing.T) {
 		if err := syscall.Kill(c.pid(), syscall.SIGKILL); err != nil {
 			t.Fatal(err)
 		}
-		if e := awaitExit(t, exits); e.pid != c.pid() || e.ending() != "signal: killed" {
-			t.Errorf("reported is %+v, %s", e, e.ending())
+		if e := awaitExit(t, exits); e.pid != c.pid() || e.describe() != "signal: killed" {
+			t.Errorf("reported is %+v, %s", e, e.describe())
 		}
 	}
 	if err := c.stop(); err != nil {

@@ -9,23 +9,23 @@ import (
 	"github.com/rondohq/rondo/httpapi/client"
 )
 
-// A colleague is a member of the demo's support team. status is the initial presence; "" means
+// A demoMember is a member of the demo's support team. status is the initial presence; "" means
 // available.
-type colleague struct {
+type demoMember struct {
 	id, name, status string
 	open             int // capacity in open conversations; 0 means unlimited
 	fresh            bool
 }
 
 // supportTeam has a member for most skip reasons.
-var supportTeam = []colleague{
+var supportTeam = []demoMember{
 	{id: "ana", name: "Ana Ruiz"}, {id: "ben", name: "Ben Carter"}, {id: "chloe", name: "Chloé Martin"}, {id: "dmitri", name: "Dmitri Orlov"},
 	{id: "emeka", name: "Emeka Obi", open: 2}, {id: "farah", name: "Farah Aziz"}, {id: "hiro", name: "Hiro Tanaka", status: "away"}, {id: "kofi", name: "Kofi Mensah", fresh: true},
 }
 
-// demo creates the sales team used in the README and a larger support team. It is idempotent, so
+// createDemo creates the sales team used in the README and a larger support team. It is idempotent, so
 // it can run again on an existing cluster.
-func demo(ctx context.Context, c *client.Client) error {
+func createDemo(ctx context.Context, c *client.Client) error {
 	ctx, cancel := context.WithTimeout(ctx, 30*time.Second)
 	defer cancel()
 	type body = map[string]any
@@ -47,10 +47,10 @@ func demo(ctx context.Context, c *client.Client) error {
 			return err
 		}
 	}
-	return demoSupport(ctx, c)
+	return createDemoSupportTeam(ctx, c)
 }
 
-func demoSupport(ctx context.Context, c *client.Client) error {
+func createDemoSupportTeam(ctx context.Context, c *client.Client) error {
 	var members []fields
 	for _, who := range supportTeam {
 		agent := fields{"name": who.name, "onboarded": !who.fresh}

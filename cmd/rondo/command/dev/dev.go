@@ -35,9 +35,9 @@ type Options struct {
 }
 
 const (
-	maxNodes     = 9
-	startTimeout = 60 * time.Second
-	usualBase    = 4600 // client commands connect to these ports by default
+	maxNodes        = 9
+	startTimeout    = 60 * time.Second
+	defaultPortBase = 4600 // client commands connect to these ports by default
 )
 
 const commandHelp = `Run a local cluster for development and testing. Each node is a separate server
@@ -70,14 +70,14 @@ func Command() *cobra.Command {
 	f.IntVar(&o.Agents, "agents", 0, "with --demo, also create a company of this many agents, with four weeks of history and 100 open conversations each")
 	f.BoolVar(&o.Access, "access", false, "enable access control and print credentials for an agent, a supervisor and an admin")
 	f.DurationVar(&o.RestartAfter, "restart-after", 5*time.Second, "delay before restarting a node that has exited; 0 disables restarts")
-	f.IntVar(&o.PortBase, "port-base", usualBase, "first port to listen on")
+	f.IntVar(&o.PortBase, "port-base", defaultPortBase, "first port to listen on")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		return Run(cmd.Context(), o, cmd.OutOrStdout())
 	}
 	return cmd
 }
 
-func (o Options) check() error {
+func (o Options) validate() error {
 	switch {
 	case o.Nodes < 1 || o.Nodes > maxNodes || o.Nodes%2 == 0:
 		return fmt.Errorf("--nodes is %d: use an odd number up to %d; an even number tolerates no more failures than one node fewer", o.Nodes, maxNodes)
@@ -98,13 +98,13 @@ func (o Options) check() error {
 // Run starts the cluster and supervises it until ctx is cancelled. Before returning, it stops
 // all nodes and removes the temporary directory, if there is one.
 func Run(ctx context.Context, o Options, out io.Writer) (err error) {
-	if err := o.check(); err != nil {
+	if err := o.validate(); err != nil {
 		return &cli.UsageError{Err: err}
 	}
-	if err := o.portsFree(); err != nil {
+	if err := o.checkPortsFree(); err != nil {
 		return err
 	}
-	dir, remove, err := o.directory()
+	dir, remove, err := o.prepareDirectory()
 	if err != nil {
 		return err
 	}
@@ -115,14 +115,14 @@ func Run(ctx context.Context, o Options, out io.Writer) (err error) {
 		return err
 	}
 	defer func() { err = errors.Join(err, c.stop()) }()
-	begun := time.Now()
+	started := time.Now()
 	nodes, err := c.start(ctx)
 	if err == nil {
-		c.greet(nodes, time.Since(begun))
+		c.printWelcome(nodes, time.Since(started))
 		if o.Demo && o.Traffic > 0 {
-			go traffic(ctx, c.client, o.Traffic)
+			go generateTraffic(ctx, c.client, o.Traffic)
 		}
-		c.watch(ctx, leader(nodes))
+		c.supervise(ctx, leaderID(nodes))
 	}
 	if ctx.Err() != nil { // Ctrl-C, possibly during startup
 		fmt.Fprintln(out, "\nstopping all nodes")
@@ -131,8 +131,8 @@ func Run(ctx context.Context, o Options, out io.Writer) (err error) {
 	return err
 }
 
-// portsFree checks that all ports are available before any node is started.
-func (o Options) portsFree() error {
+// checkPortsFree checks that all ports are available before any node is started.
+func (o Options) checkPortsFree() error {
 	for k := range o.Nodes {
 		for i := range 3 {
 			address := o.address(k, i)
@@ -153,7 +153,7 @@ func (o Options) address(k, port int) string {
 	return net.JoinHostPort("127.0.0.1", strconv.Itoa(o.PortBase+10*k+port))
 }
 
-func (o Options) directory() (dir string, remove func() error, err error) {
+func (o Options) prepareDirectory() (dir string, remove func() error, err error) {
 	if o.Data != "" {
 		if dir, err = filepath.Abs(o.Data); err == nil {
 			err = os.MkdirAll(dir, 0o700)
@@ -166,20 +166,20 @@ func (o Options) directory() (dir string, remove func() error, err error) {
 	return dir, func() error { return os.RemoveAll(dir) }, nil
 }
 
-// A fleet is the supervisor's view of the cluster.
-type fleet struct {
+// A devCluster is the supervisor's view of the cluster.
+type devCluster struct {
 	options  Options
 	dir      string
 	out      io.Writer
-	children []*child
+	children []*childProcess
 	client   *client.Client
-	exits    chan exit
+	exits    chan childExit
 	hangup   chan os.Signal
-	people   []signIn // with --access
+	accounts []demoAccount // with --access
 }
 
-func newCluster(o Options, dir string, out io.Writer) (*fleet, error) {
-	c := &fleet{options: o, dir: dir, out: out, exits: make(chan exit, maxNodes), hangup: make(chan os.Signal, 1)}
+func newCluster(o Options, dir string, out io.Writer) (*devCluster, error) {
+	c := &devCluster{options: o, dir: dir, out: out, exits: make(chan childExit, maxNodes), hangup: make(chan os.Signal, 1)}
 	signal.Notify(c.hangup, syscall.SIGHUP)
 	binary, err := os.Executable()
 	if err != nil {
@@ -187,8 +187,8 @@ func newCluster(o Options, dir string, out io.Writer) (*fleet, error) {
 	}
 	var servers []string
 	for k := range o.Nodes {
-		child := &child{name: nodeName(k), dir: filepath.Join(dir, nodeName(k)), binary: binary, exits: c.exits}
-		if err := child.configure(o.config(k, child.dir)); err != nil {
+		child := &childProcess{name: nodeName(k), dir: filepath.Join(dir, nodeName(k)), binary: binary, exits: c.exits}
+		if err := child.writeConfig(o.nodeConfig(k, child.dir)); err != nil {
 			return nil, err
 		}
 		c.children = append(c.children, child)
@@ -200,8 +200,8 @@ func newCluster(o Options, dir string, out io.Writer) (*fleet, error) {
 
 func nodeName(k int) string { return "n" + strconv.Itoa(k+1) }
 
-// config returns the TOML of node k.
-func (o Options) config(k int, dir string) string {
+// nodeConfig returns the TOML of node k.
+func (o Options) nodeConfig(k int, dir string) string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "# Generated by rondo dev. Overwritten at every start.\nnode_id = %q\ndata_dir = %q\n\n", nodeName(k), filepath.Join(dir, "data"))
 	fmt.Fprintf(&b, "[http]\nlisten = %q\n\n", o.address(k, 0))
@@ -220,9 +220,9 @@ func (o Options) config(k int, dir string) string {
 }
 
 // start starts all nodes and returns them once a leader has been elected.
-func (c *fleet) start(ctx context.Context) ([]node, error) {
+func (c *devCluster) start(ctx context.Context) ([]nodeStatus, error) {
 	if c.options.Agents > 0 {
-		if err := foundCompany(ctx, c.options, c.children[0], c.out); err != nil {
+		if err := bootstrapDemoCompany(ctx, c.options, c.children[0], c.out); err != nil {
 			return nil, err
 		}
 	}
@@ -239,7 +239,7 @@ func (c *fleet) start(ctx context.Context) ([]node, error) {
 		return nil, err
 	}
 	if c.options.Demo {
-		if err := demo(ctx, c.client); err != nil {
+		if err := createDemo(ctx, c.client); err != nil {
 			return nil, fmt.Errorf("create the demo: %w", err)
 		}
 	}
@@ -249,7 +249,7 @@ func (c *fleet) start(ctx context.Context) ([]node, error) {
 		}
 	}
 	if c.options.Access {
-		if c.people, err = controlAccess(ctx, c.client); err != nil {
+		if c.accounts, err = enableAccessControl(ctx, c.client); err != nil {
 			return nil, fmt.Errorf("enable access control: %w", err)
 		}
 	}
@@ -257,7 +257,7 @@ func (c *fleet) start(ctx context.Context) ([]node, error) {
 }
 
 // stop stops all children concurrently, killing any that do not stop in time.
-func (c *fleet) stop() error {
+func (c *devCluster) stop() error {
 	c.client.Close()
 	errs := make(chan error, len(c.children))
 	for _, child := range c.children {

@@ -16,7 +16,7 @@ import (
 	"github.com/rondohq/rondo/cmd/rondo/server"
 )
 
-func TestOptionsCheck(t *testing.T) {
+func TestValidateOptions(t *testing.T) {
 	for _, c := range []struct {
 		options Options
 		want    string // "": they are good
@@ -36,7 +36,7 @@ func TestOptionsCheck(t *testing.T) {
 		{Options{Nodes: 3, PortBase: 4600, Demo: true, Agents: 15}, "--agents is 15: use a multiple of 10 up to 500"},
 		{Options{Nodes: 3, PortBase: 4600, Agents: 10}, "--agents fills the demo: add --demo"},
 	} {
-		err := c.options.check()
+		err := c.options.validate()
 		switch {
 		case c.want == "" && err != nil:
 			t.Errorf("%+v: %v, want none", c.options, err)
@@ -48,7 +48,7 @@ func TestOptionsCheck(t *testing.T) {
 
 // The configurations that dev writes are ones that a server takes, and they agree
 // with each other.
-func TestConfig(t *testing.T) {
+func TestNodeConfigsAreValid(t *testing.T) {
 	for _, nodes := range []int{1, 3, 9} {
 		o := Options{Nodes: nodes, PortBase: 4600}
 		taken := map[string]string{}
@@ -56,12 +56,12 @@ func TestConfig(t *testing.T) {
 		for k := range nodes {
 			dir := t.TempDir()
 			path := filepath.Join(dir, "rondo.toml")
-			if err := os.WriteFile(path, []byte(o.config(k, dir)), 0o600); err != nil {
+			if err := os.WriteFile(path, []byte(o.nodeConfig(k, dir)), 0o600); err != nil {
 				t.Fatal(err)
 			}
 			c, err := server.Load(path, nil, pflag.NewFlagSet("none", pflag.ContinueOnError))
 			if err != nil {
-				t.Fatalf("node %d of %d: %v\n%s", k, nodes, err, o.config(k, dir))
+				t.Fatalf("node %d of %d: %v\n%s", k, nodes, err, o.nodeConfig(k, dir))
 			}
 			if c.NodeID != nodeName(k) || c.DataDir != filepath.Join(dir, "data") {
 				t.Errorf("node %d is %q in %s, want %q below %s", k, c.NodeID, c.DataDir, nodeName(k), dir)
@@ -88,7 +88,7 @@ func TestConfig(t *testing.T) {
 }
 
 // A port that is taken is named before anything is started.
-func TestPortTaken(t *testing.T) {
+func TestPortInUseIsReported(t *testing.T) {
 	for attempt := range 20 {
 		l, err := net.Listen("tcp", "127.0.0.1:0")
 		if err != nil {
@@ -117,9 +117,9 @@ func TestPortTaken(t *testing.T) {
 	t.Fatal("no range of ports in which only ours is taken")
 }
 
-func TestDirectory(t *testing.T) {
+func TestPrepareDirectory(t *testing.T) {
 	t.Setenv("TMPDIR", t.TempDir())
-	temporary, remove, err := Options{}.directory()
+	temporary, remove, err := Options{}.prepareDirectory()
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -129,7 +129,7 @@ func TestDirectory(t *testing.T) {
 	if _, err := os.Stat(temporary); !os.IsNotExist(err) {
 		t.Errorf("the temporary directory is still there: %v", err)
 	}
-	kept, remove, err := Options{Data: filepath.Join(t.TempDir(), "a", "b")}.directory()
+	kept, remove, err := Options{Data: filepath.Join(t.TempDir(), "a", "b")}.prepareDirectory()
 	if err != nil {
 		t.Fatal(err)
 	}

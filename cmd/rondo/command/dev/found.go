@@ -15,9 +15,9 @@ import (
 	"github.com/rondohq/rondo/fsm"
 )
 
-// foundCompany makes the first node the only voter of a cluster that contains the generated
+// bootstrapDemoCompany makes the first node the only voter of a cluster that contains the generated
 // company. The other nodes join it. A node that already has data keeps it.
-func foundCompany(ctx context.Context, o Options, first *child, out io.Writer) error {
+func bootstrapDemoCompany(ctx context.Context, o Options, first *childProcess, out io.Writer) error {
 	dir := filepath.Join(first.dir, "data")
 	if id, err := storage.NodeIDOf(dir); err != nil || id != "" {
 		return err

@@ -14,8 +14,8 @@ import (
 	"github.com/rondohq/rondo/httpapi/client"
 )
 
-// node is an item of GET /v1/cluster/nodes.
-type node struct {
+// nodeStatus is an item of GET /v1/cluster/nodes.
+type nodeStatus struct {
 	ID      string `json:"id"`
 	HTTP    string `json:"http"`
 	Cluster string `json:"cluster"`
@@ -24,44 +24,44 @@ type node struct {
 	PID     int    `json:"pid"`
 }
 
-const watchEvery = 500 * time.Millisecond
+const watchInterval = 500 * time.Millisecond
 
-func (c *fleet) nodes(ctx context.Context) ([]node, error) {
+func (c *devCluster) listNodes(ctx context.Context) ([]nodeStatus, error) {
 	ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
 	defer cancel()
-	var list struct{ Items []node }
+	var list struct{ Items []nodeStatus }
 	_, err := c.client.Do(ctx, "GET", "/v1/cluster/nodes", nil, &list, client.Once())
 	return list.Items, err
 }
 
 // awaitLeader returns the nodes once a leader is elected, all nodes have announced their addresses
 // and enough of them vote to survive the loss of one.
-func (c *fleet) awaitLeader(ctx context.Context) ([]node, error) {
+func (c *devCluster) awaitLeader(ctx context.Context) ([]nodeStatus, error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	defer stopwatch.AfterFunc(startTimeout, cancel).Stop()
-	ticker := time.NewTicker(watchEvery / 5)
+	ticker := time.NewTicker(watchInterval / 5)
 	defer ticker.Stop()
 	last := errors.New("no leader yet")
 	for {
-		nodes, err := c.nodes(ctx)
+		nodes, err := c.listNodes(ctx)
 		if err != nil {
 			last = err
 		}
-		if leader(nodes) != "" && announced(nodes) == len(c.children) && voters(nodes) >= min(len(nodes), 3) {
+		if leaderID(nodes) != "" && countAnnounced(nodes) == len(c.children) && countVoters(nodes) >= min(len(nodes), 3) {
 			return nodes, nil
 		}
 		select {
 		case <-ticker.C:
 		case e := <-c.exits:
-			return nil, fmt.Errorf("%s stopped while the cluster was starting: %s\n%s", e.child.name, e.ending(), e.child.lastWords())
+			return nil, fmt.Errorf("%s stopped while the cluster was starting: %s\n%s", e.child.name, e.describe(), e.child.logTail())
 		case <-ctx.Done():
 			return nil, fmt.Errorf("no leader after %v: %w; the logs are in %s", startTimeout, last, c.dir)
 		}
 	}
 }
 
-func leader(nodes []node) string {
+func leaderID(nodes []nodeStatus) string {
 	for _, n := range nodes {
 		if n.Leader {
 			return n.ID
@@ -70,7 +70,7 @@ func leader(nodes []node) string {
 	return ""
 }
 
-func announced(nodes []node) (count int) {
+func countAnnounced(nodes []nodeStatus) (count int) {
 	for _, n := range nodes {
 		if n.HTTP != "" {
 			count++
@@ -79,7 +79,7 @@ func announced(nodes []node) (count int) {
 	return count
 }
 
-func voters(nodes []node) (count int) {
+func countVoters(nodes []nodeStatus) (count int) {
 	for _, n := range nodes {
 		if n.Role == "voter" {
 			count++
@@ -88,7 +88,7 @@ func voters(nodes []node) (count int) {
 	return count
 }
 
-func (c *fleet) greet(nodes []node, took time.Duration) {
+func (c *devCluster) printWelcome(nodes []nodeStatus, took time.Duration) {
 	fmt.Fprintf(c.out, "Open http://%s/ to see the console\n\n", c.options.address(0, 0))
 	kept := "removed at exit"
 	if c.options.Data != "" {
@@ -99,22 +99,22 @@ func (c *fleet) greet(nodes []node, took time.Duration) {
 	fmt.Fprintln(w, "  node\thttp\tcluster\tgossip\tpid\t")
 	for k, child := range c.children {
 		role := ""
-		if child.name == leader(nodes) {
+		if child.name == leaderID(nodes) {
 			role = "leader"
 		}
 		fmt.Fprintf(w, "  %s\thttp://%s\t%s\t%s\t%d\t%s\n", child.name, c.options.address(k, 0), c.options.address(k, 1), c.options.address(k, 2), child.pid(), role)
 	}
 	_ = w.Flush() // the terminal is gone then, and so are we soon
 	fmt.Fprintln(c.out)
-	greetPeople(c.out, c.people, c.options.address(0, 0))
-	if c.options.PortBase != usualBase {
-		fmt.Fprintf(c.out, "To use this cluster from another terminal, run:\n  export %s=%s\n\n", cli.ServersEnv, c.options.servers())
+	printAccounts(c.out, c.accounts, c.options.address(0, 0))
+	if c.options.PortBase != defaultPortBase {
+		fmt.Fprintf(c.out, "To use this cluster from another terminal, run:\n  export %s=%s\n\n", cli.ServersEnv, c.options.serverURLs())
 	}
-	fmt.Fprintf(c.out, "Try:\n%s\nCtrl-C stops all nodes. To test a failover, kill the leader: kill -9 %d\n\n", c.suggestions(), c.pidOf(leader(nodes)))
+	fmt.Fprintf(c.out, "Try:\n%s\nCtrl-C stops all nodes. To test a failover, kill the leader: kill -9 %d\n\n", c.exampleCommands(), c.pidOf(leaderID(nodes)))
 }
 
-// servers returns the URLs of all nodes in the format of RONDO_SERVERS.
-func (o Options) servers() string {
+// serverURLs returns the URLs of all nodes in the format of RONDO_SERVERS.
+func (o Options) serverURLs() string {
 	var all []string
 	for k := range o.Nodes {
 		all = append(all, "http://"+o.address(k, 0))
@@ -122,11 +122,11 @@ func (o Options) servers() string {
 	return strings.Join(all, ",")
 }
 
-// suggestions returns two example commands for new users.
-func (c *fleet) suggestions() string {
+// exampleCommands returns two example commands for new users.
+func (c *devCluster) exampleCommands() string {
 	first, second := c.options.address(0, 0), c.options.address(len(c.children)-1, 0)
-	if len(c.people) > 0 {
-		token := c.people[len(c.people)-1].token
+	if len(c.accounts) > 0 {
+		token := c.accounts[len(c.accounts)-1].token
 		return fmt.Sprintf("  curl -s --oauth2-bearer %s http://%s/v1/self\n  curl -s http://%s/v1/self\n", token, first, second)
 	}
 	if c.options.Demo {
@@ -137,7 +137,7 @@ func (c *fleet) suggestions() string {
 		"  curl -s http://%s/v1/agents/chris\n", first, second)
 }
 
-func (c *fleet) pidOf(name string) int {
+func (c *devCluster) pidOf(name string) int {
 	for _, child := range c.children {
 		if child.name == name {
 			return child.pid()
@@ -146,53 +146,53 @@ func (c *fleet) pidOf(name string) int {
 	return 0
 }
 
-// watch reports node exits and leader changes, and restarts nodes that exit, until ctx is
+// supervise reports node exits and leader changes, and restarts nodes that exit, until ctx is
 // cancelled.
-func (c *fleet) watch(ctx context.Context, leads string) {
-	ticker := time.NewTicker(watchEvery)
+func (c *devCluster) supervise(ctx context.Context, leaderName string) {
+	ticker := time.NewTicker(watchInterval)
 	defer ticker.Stop()
-	restarts := make(chan *child, maxNodes)
+	restarts := make(chan *childProcess, maxNodes)
 	for {
 		select {
 		case <-ctx.Done():
 			return
 		case <-c.hangup:
-			c.reload()
+			c.reloadConfig()
 		case e := <-c.exits:
 			c.reportExit(ctx, e, restarts)
 		case child := <-restarts:
 			if err := child.start(); err != nil {
-				c.say("%v", err)
+				c.logf("%v", err)
 				continue
 			}
-			c.say("%s restarted, pid %d", child.name, child.pid())
+			c.logf("%s restarted, pid %d", child.name, child.pid())
 		case <-ticker.C:
-			nodes, err := c.nodes(ctx)
-			if now := leader(nodes); err == nil && now != "" && now != leads {
-				leads = now
-				c.say("%s is now the leader, pid %d", now, c.pidOf(now))
+			nodes, err := c.listNodes(ctx)
+			if now := leaderID(nodes); err == nil && now != "" && now != leaderName {
+				leaderName = now
+				c.logf("%s is now the leader, pid %d", now, c.pidOf(now))
 			}
 		}
 	}
 }
 
-// reload makes every node reload its configuration.
-func (c *fleet) reload() {
+// reloadConfig makes every node reload its configuration.
+func (c *devCluster) reloadConfig() {
 	for _, child := range c.children {
 		if err := child.signal(syscall.SIGHUP); err != nil {
-			c.say("%v", err)
+			c.logf("%v", err)
 		}
 	}
-	c.say("SIGHUP: all nodes are reloading their configuration; see their logs for the changes")
+	c.logf("SIGHUP: all nodes are reloading their configuration; see their logs for the changes")
 }
 
-func (c *fleet) reportExit(ctx context.Context, e exit, restarts chan<- *child) {
-	how := e.ending()
+func (c *devCluster) reportExit(ctx context.Context, e childExit, restarts chan<- *childProcess) {
+	exitErr := e.describe()
 	if c.options.RestartAfter == 0 {
-		c.say("%s, pid %d: %s; not restarting (--restart-after 0)", e.child.name, e.pid, how)
+		c.logf("%s, pid %d: %s; not restarting (--restart-after 0)", e.child.name, e.pid, exitErr)
 		return
 	}
-	c.say("%s, pid %d: %s; restarting in %v", e.child.name, e.pid, how, c.options.RestartAfter)
+	c.logf("%s, pid %d: %s; restarting in %v", e.child.name, e.pid, exitErr, c.options.RestartAfter)
 	timer := time.NewTimer(c.options.RestartAfter)
 	go func() {
 		defer timer.Stop()
@@ -204,6 +204,6 @@ func (c *fleet) reportExit(ctx context.Context, e exit, restarts chan<- *child) 
 	}()
 }
 
-func (c *fleet) say(format string, args ...any) {
+func (c *devCluster) logf(format string, args ...any) {
 	fmt.Fprintf(c.out, "%s  %s\n", time.Now().Format("15:04:05"), fmt.Sprintf(format, args...))
 }

@@ -30,19 +30,19 @@ const commandExamples = `  rondo events                                  # new e
   rondo events --server http://10.0.0.1:4600 --server http://10.0.0.2:4600 \
       --types assignment.changed --team sales -o json`
 
-// A following holds the flags of `rondo events`.
-type following struct {
+// A streamFlags holds the flags of `rondo events`.
+type streamFlags struct {
 	servers, defaults []string
 	after             string
-	form              string
-	most              int
+	format            string
+	limit             int
 	details           bool
 	filters           map[string]*string
 }
 
 // Command returns `rondo events`. defaults are the servers to use if none is specified.
 func Command(defaults []string) *cobra.Command {
-	w := &following{defaults: defaults, form: "text", filters: map[string]*string{}}
+	w := &streamFlags{defaults: defaults, format: "text", filters: map[string]*string{}}
 	cmd := &cobra.Command{
 		Use:           "events",
 		Short:         "Stream the cluster's events",
@@ -51,24 +51,24 @@ func Command(defaults []string) *cobra.Command {
 		Args:          cobra.NoArgs,
 		SilenceUsage:  true,
 		SilenceErrors: true,
-		RunE:          func(cmd *cobra.Command, _ []string) error { return w.show(cmd) },
+		RunE:          func(cmd *cobra.Command, _ []string) error { return w.printEvents(cmd) },
 	}
 	f := cmd.Flags()
 	f.StringArrayVar(&w.servers, "server", defaults, serverUsage)
 	f.StringVar(&w.after, "after", "", `start after this event ("1042.0"), or at the oldest retained event ("0") (default: now)`)
-	f.StringVarP(&w.form, "output", "o", w.form, "output format: text or json")
-	f.IntVar(&w.most, "count", 0, "exit after this many events; 0 means no limit")
-	w.attachFilters(cmd, "")
+	f.StringVarP(&w.format, "output", "o", w.format, "output format: text or json")
+	f.IntVar(&w.limit, "count", 0, "exit after this many events; 0 means no limit")
+	w.addFilterFlags(cmd, "")
 	cmd.AddCommand(copyCommand(defaults))
 	return cmd
 }
 
-const typesUsage = "filter by event types, comma-separated; " + assignments + " selects every change of assignee"
+const typesUsage = "filter by event types, comma-separated; " + assignmentEventType + " selects every change of assignee"
 
-const assignments = "assignment.changed"
+const assignmentEventType = "assignment.changed"
 
-// attachFilters adds the flags that select events. types is the default of --types.
-func (w *following) attachFilters(cmd *cobra.Command, types string) {
+// addFilterFlags adds the flags that select events. types is the default of --types.
+func (w *streamFlags) addFilterFlags(cmd *cobra.Command, types string) {
 	f := cmd.Flags()
 	w.filters["types"] = f.String("types", types, typesUsage)
 	for name, usage := range map[string]string{
@@ -77,11 +77,11 @@ func (w *following) attachFilters(cmd *cobra.Command, types string) {
 	} {
 		w.filters[name] = f.String(name, "", usage)
 	}
-	f.BoolVar(&w.details, "include-details", false, "add the assignee's and the contact's name and address to "+assignments)
+	f.BoolVar(&w.details, "include-details", false, "add the assignee's and the contact's name and address to "+assignmentEventType)
 }
 
-// filter returns the query for the flags, and warns if it misses assignments.
-func (w *following) filter(cmd *cobra.Command) url.Values {
+// filterQuery returns the query for the flags, and warns if it misses assignments.
+func (w *streamFlags) filterQuery(cmd *cobra.Command) url.Values {
 	filter := url.Values{}
 	for name, value := range w.filters {
 		if *value != "" {
@@ -92,9 +92,9 @@ func (w *following) filter(cmd *cobra.Command) url.Values {
 		filter.Set("include_details", "true")
 	}
 	if filter.Get("types") == "conversation.assigned" {
-		fmt.Fprintln(cmd.ErrOrStderr(), "warning: conversation.assigned misses immediate assignments; use --types "+assignments)
+		fmt.Fprintln(cmd.ErrOrStderr(), "warning: conversation.assigned misses immediate assignments; use --types "+assignmentEventType)
 	}
-	if filter.Has("inbox") && strings.Contains(filter.Get("types"), assignments) {
+	if filter.Has("inbox") && strings.Contains(filter.Get("types"), assignmentEventType) {
 		fmt.Fprintln(cmd.ErrOrStderr(), "warning: a lead from a form has no inbox, so --inbox drops its assignments; to receive them, use --team instead")
 	}
 	return filter
@@ -102,12 +102,12 @@ func (w *following) filter(cmd *cobra.Command) url.Values {
 
 const serverUsage = "HTTP address of a node; repeat for each node (" + cli.ServersEnv + ", comma-separated)"
 
-// show writes a line for each event.
-func (w *following) show(cmd *cobra.Command) error {
-	if w.form != "text" && w.form != "json" {
-		return cli.Usage("--output is %q: use text or json", w.form)
+// printEvents writes a line for each event.
+func (w *streamFlags) printEvents(cmd *cobra.Command) error {
+	if w.format != "text" && w.format != "json" {
+		return cli.Usage("--output is %q: use text or json", w.format)
 	}
-	if w.after != "" && !position.MatchString(w.after) {
+	if w.after != "" && !positionPattern.MatchString(w.after) {
 		return cli.Usage("--after is %q: use the id of the last event you received, such as 1042.0, or 0 for all retained events", w.after)
 	}
 	c, err := connect(cmd, w.servers, w.defaults)
@@ -116,17 +116,17 @@ func (w *following) show(cmd *cobra.Command) error {
 	}
 	defer c.Close()
 	shown := 0
-	for event, err := range c.Events(cmd.Context(), w.after, client.Only(w.filter(cmd)), tellTrouble(cmd)) {
+	for event, err := range c.Events(cmd.Context(), w.after, client.Only(w.filterQuery(cmd)), reportReconnects(cmd)) {
 		if cmd.Context().Err() != nil {
 			return nil
 		}
 		if err != nil {
 			return err
 		}
-		if err := write(cli.Escaping(cmd.OutOrStdout()), w.form, event); err != nil {
+		if err := writeEvent(cli.Escaping(cmd.OutOrStdout()), w.format, event); err != nil {
 			return fmt.Errorf("write an event: %w", err)
 		}
-		if shown++; shown == w.most {
+		if shown++; shown == w.limit {
 			return nil
 		}
 	}
@@ -145,21 +145,21 @@ func connect(cmd *cobra.Command, servers, defaults []string) (*client.Client, er
 	return c, nil
 }
 
-// tellTrouble reports why the client switches to another node. Each distinct message is printed
-// at most once per repeatTrouble.
-func tellTrouble(cmd *cobra.Command) client.EventOption {
-	told := map[string]time.Time{}
+// reportReconnects reports why the client switches to another node. Each distinct message is printed
+// at most once per repeatErrorInterval.
+func reportReconnects(cmd *cobra.Command) client.EventOption {
+	reportedAt := map[string]time.Time{}
 	return client.Trouble(func(err error) {
-		says := err.Error()
-		if time.Since(told[says]) < repeatTrouble {
+		message := err.Error()
+		if time.Since(reportedAt[message]) < repeatErrorInterval {
 			return
 		}
-		told[says] = time.Now()
-		fmt.Fprintf(cmd.ErrOrStderr(), "%s; reconnecting to the next node\n", says)
+		reportedAt[message] = time.Now()
+		fmt.Fprintf(cmd.ErrOrStderr(), "%s; reconnecting to the next node\n", message)
 	})
 }
 
-const repeatTrouble = time.Minute
+const repeatErrorInterval = time.Minute
 
-// position matches an event id.
-var position = regexp.MustCompile(`^[0-9]+(\.[0-9]+)?$`)
+// positionPattern matches an event id.
+var positionPattern = regexp.MustCompile(`^[0-9]+(\.[0-9]+)?$`)

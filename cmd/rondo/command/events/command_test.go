@@ -13,8 +13,8 @@ import (
 	"github.com/rondohq/rondo/httpapi/client"
 )
 
-// TestInWords: what an event is about is read without -o json.
-func TestInWords(t *testing.T) {
+// TestFormatEvent: what an event is about is read without -o json.
+func TestFormatEvent(t *testing.T) {
 	local := func(s string) string {
 		at, err := time.Parse(time.RFC3339, s)
 		if err != nil {
@@ -37,17 +37,17 @@ func TestInWords(t *testing.T) {
 		if err := json.Unmarshal(e.JSON, &e); err != nil {
 			t.Fatal(err)
 		}
-		if got := inWords(e); !strings.HasSuffix(got, "agents/ann "+c.want) {
+		if got := formatEvent(e); !strings.HasSuffix(got, "agents/ann "+c.want) {
 			t.Errorf("%s: %s", c.kind, got)
 		}
 	}
 }
 
-// TestCommand: both forms, and an end after so many.
-func TestCommand(t *testing.T) {
+// TestOutputFormatsAndLimit: both forms, and an end after so many.
+func TestOutputFormatsAndLimit(t *testing.T) {
 	const opened = `{"time":"2026-11-21T09:00:00Z","subject":"conversations/c1","data":{"actor":"agent:x","decision":{"kind":"rotation","assignee":"chris"}}}`
 	stream := "id: 7.0\nevent: reset\ndata: {\"reason\":\"too_old\",\"detail\":\"gone\"}\n\nid: 8.0\nevent: conversation.opened\ndata: " + opened + "\n\n"
-	for form, want := range map[string]string{
+	for format, want := range map[string]string{
 		"json": `{"type":"reset","id":"7.0","data":{"reason":"too_old","detail":"gone"}}` + "\n" + opened + "\n",
 		"text": "conversation.opened      conversations/c1 -> chris (rotation) by agent:x\n",
 	} {
@@ -56,9 +56,9 @@ func TestCommand(t *testing.T) {
 		var out bytes.Buffer
 		cmd.SetOut(&out)
 		cmd.SetErr(&out)
-		cmd.SetArgs([]string{"--server", node.URL, "--count", "2", "-o", form})
+		cmd.SetArgs([]string{"--server", node.URL, "--count", "2", "-o", format})
 		if err := cmd.Execute(); err != nil || !strings.HasSuffix(out.String(), want) {
-			t.Errorf("%s: %v\n%s", form, err, out.String())
+			t.Errorf("%s: %v\n%s", format, err, out.String())
 		}
 		node.Close()
 	}

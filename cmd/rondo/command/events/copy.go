@@ -35,7 +35,7 @@ func copyCommand(defaults []string) *cobra.Command {
 	f.StringVar(&types, "types", "", typesUsage+"; never change it for an existing copy")
 	f.BoolVar(&gzip, "gzip", false, "compress the files of completed days")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
-		target, err := targetOf(to, table, gzip)
+		target, err := parseCopyTarget(to, table, gzip)
 		if err != nil {
 			return cli.Usage("--to: %w", err)
 		}
@@ -44,24 +44,24 @@ func copyCommand(defaults []string) *cobra.Command {
 			return err
 		}
 		defer c.Close()
-		copier := eventcopy.Copier{Client: c, Target: target, Types: types, Log: cmd.ErrOrStderr(), Trouble: tellTrouble(cmd)}
+		copier := eventcopy.Copier{Client: c, Target: target, Types: types, Log: cmd.ErrOrStderr(), Trouble: reportReconnects(cmd)}
 		return copier.Run(cmd.Context())
 	}
 	return cmd
 }
 
-var errNowhere = errors.New("specify a destination: postgres://USER@HOST/DATABASE or a directory")
+var errNoDestination = errors.New("specify a destination: postgres://USER@HOST/DATABASE or a directory")
 
-// targetOf parses the destination.
-func targetOf(to, table string, gzip bool) (eventcopy.Target, error) {
+// parseCopyTarget parses the destination.
+func parseCopyTarget(to, table string, gzip bool) (eventcopy.Target, error) {
 	scheme, _, address := strings.Cut(to, "://")
 	switch {
 	case to == "":
-		return nil, errNowhere
+		return nil, errNoDestination
 	case !address:
 		return eventcopy.NewFiles(to, gzip), nil
 	case scheme == "postgres" || scheme == "postgresql":
 		return eventcopy.NewPostgres(to, table)
 	}
-	return nil, errNowhere
+	return nil, errNoDestination
 }

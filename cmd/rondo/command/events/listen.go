@@ -24,16 +24,16 @@ allowlist. It is meant for development: a failed request is reported, not retrie
 // forwardTimeout is the time that a webhook's receiver has to respond.
 const forwardTimeout = 15 * time.Second
 
-// A listener holds the flags of `rondo listen`.
-type listener struct {
-	following
+// A listenFlags holds the flags of `rondo listen`.
+type listenFlags struct {
+	streamFlags
 	target, secretFrom string
 	headers            []string
 }
 
 // ListenCommand returns `rondo listen`. defaults are the servers to use if none is specified.
 func ListenCommand(defaults []string) *cobra.Command {
-	l := &listener{following: following{defaults: defaults, filters: map[string]*string{}}}
+	l := &listenFlags{streamFlags: streamFlags{defaults: defaults, filters: map[string]*string{}}}
 	cmd := &cobra.Command{
 		Use: "listen", Short: "Forward assignments to a local URL, for development", Long: listenHelp, Args: cobra.NoArgs,
 		Example: `  rondo listen --forward-to http://localhost:3000/rondo --include-details
@@ -45,13 +45,13 @@ func ListenCommand(defaults []string) *cobra.Command {
 	f.StringVar(&l.target, "forward-to", "", "URL to send each event to (default: only show the events)")
 	f.StringVar(&l.secretFrom, "secret-from", "", "source of the signing secret: env:VARIABLE or a file path (default: a new secret)")
 	f.StringArrayVar(&l.headers, "header", nil, `header to send, as "Name: value" (repeatable)`)
-	f.IntVar(&l.most, "count", 0, "exit after this many events; 0 means no limit")
-	l.attachFilters(cmd, assignments)
+	f.IntVar(&l.limit, "count", 0, "exit after this many events; 0 means no limit")
+	l.addFilterFlags(cmd, assignmentEventType)
 	return cmd
 }
 
-// template returns what all requests have in common, and the line that announces it.
-func (l *listener) template() (m webhook.Message, ready string, err error) {
+// messageTemplate returns what all requests have in common, and the line that announces it.
+func (l *listenFlags) messageTemplate() (m webhook.Message, ready string, err error) {
 	if l.target == "" {
 		return m, "Listening for events.", nil
 	}
@@ -79,8 +79,8 @@ func (l *listener) template() (m webhook.Message, ready string, err error) {
 	return m, ready, nil
 }
 
-func (l *listener) run(cmd *cobra.Command) error {
-	message, ready, err := l.template()
+func (l *listenFlags) run(cmd *cobra.Command) error {
+	message, ready, err := l.messageTemplate()
 	if err != nil {
 		return err
 	}
@@ -98,30 +98,30 @@ func (l *listener) run(cmd *cobra.Command) error {
 	}
 	fmt.Fprintln(cmd.ErrOrStderr(), ready)
 	shown := 0
-	for event, err := range c.Events(cmd.Context(), strconv.FormatUint(meta.Index, 10), client.Only(l.filter(cmd)), tellTrouble(cmd)) {
+	for event, err := range c.Events(cmd.Context(), strconv.FormatUint(meta.Index, 10), client.Only(l.filterQuery(cmd)), reportReconnects(cmd)) {
 		if cmd.Context().Err() != nil {
 			return nil
 		}
 		if err != nil {
 			return err
 		}
-		line := inWords(event)
+		line := formatEvent(event)
 		if message.ID, message.Body = event.ID, event.JSON; l.target != "" && event.Gap == nil {
-			line += " [" + forward(cmd.Context(), message) + "]"
+			line += " [" + forwardEvent(cmd.Context(), message) + "]"
 		}
 		if _, err := fmt.Fprintln(cli.Escaping(cmd.OutOrStdout()), line); err != nil {
 			return fmt.Errorf("write an event: %w", err)
 		}
-		if shown++; shown == l.most {
+		if shown++; shown == l.limit {
 			return nil
 		}
 	}
 	return nil
 }
 
-// forward sends one event, and returns the response's status or the error. It uses its own
+// forwardEvent sends one event, and returns the response's status or the error. It uses its own
 // transport, because the default one has the cluster's TLS settings, and follows no redirects.
-func forward(ctx context.Context, m webhook.Message) string {
+func forwardEvent(ctx context.Context, m webhook.Message) string {
 	ctx, cancel := context.WithTimeout(ctx, forwardTimeout)
 	defer cancel()
 	request, err := m.Request(ctx)

@@ -11,11 +11,11 @@ import (
 	"github.com/rondohq/rondo/httpapi/client"
 )
 
-func write(out io.Writer, form string, e client.Event) error {
+func writeEvent(out io.Writer, format string, e client.Event) error {
 	line := string(e.JSON)
 	switch {
-	case form == "text":
-		line = inWords(e)
+	case format == "text":
+		line = formatEvent(e)
 	case e.Gap != nil:
 		line = fmt.Sprintf(`{"type":"reset","id":%q,"data":%s}`, e.ID, e.JSON)
 	}
@@ -23,8 +23,8 @@ func write(out io.Writer, form string, e client.Event) error {
 	return err
 }
 
-// inWords formats an event as one line of text.
-func inWords(e client.Event) string {
+// formatEvent formats an event as one line of text.
+func formatEvent(e client.Event) string {
 	if e.Gap != nil {
 		return "reset: " + e.Gap.Detail
 	}

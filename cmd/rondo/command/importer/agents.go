@@ -11,59 +11,59 @@ import (
 	"github.com/rondohq/rondo/cmd/rondo/internal/sheet"
 )
 
-// An agentImport creates and updates agents, one row at a time.
-type agentImport struct {
+// An agentImporter creates and updates agents, one row at a time.
+type agentImporter struct {
 	byEmail map[string]string // agent ids by addressKey
-	ledger  ledger
+	ledger  importLedger
 }
 
-func newAgentImport(r *roster) *agentImport { return &agentImport{byEmail: r.byEmail} }
+func newAgentImporter(r *nameIndex) *agentImporter { return &agentImporter{byEmail: r.byEmail} }
 
-func (*agentImport) columns() []sheet.Column { return agentColumns }
+func (*agentImporter) columns() []sheet.Column { return agentColumns }
 
-// apart serialises the rows, because creation order breaks ties between equal names in a rotation.
-func (*agentImport) apart(row) (bool, []string) { return true, nil }
+// orderingKeys serialises the rows, because creation order breaks ties between equal names in a rotation.
+func (*agentImporter) orderingKeys(row) (bool, []string) { return true, nil }
 
-func (t *agentImport) take(ctx context.Context, to target, r row) (answer, error) {
-	doc, err := docOf(catalog.Agent, r)
+func (t *agentImporter) importRow(ctx context.Context, to importTarget, r row) (rowResult, error) {
+	doc, err := rowToDoc(catalog.Agent, r)
 	if err != nil {
-		return answer{}, err
+		return rowResult{}, err
 	}
 	wanted := person{Name: r.name(), Email: r.cells["email"]}
 	local, _, _ := strings.Cut(wanted.Email, "@")
-	id := cmp.Or(r.cells["id"], t.byEmail[addressKey(wanted.Email)], slug(local), slug(wanted.Name))
+	id := cmp.Or(r.cells["id"], t.byEmail[addressKey(wanted.Email)], slugify(local), slugify(wanted.Name))
 	if id == "" {
-		return answer{}, cli.Usage("the row has no id, and none can be derived from its email address or name: add an id")
+		return rowResult{}, cli.Usage("the row has no id, and none can be derived from its email address or name: add an id")
 	}
-	had, err := personAt(ctx, to.Client, catalog.Agent.Path(), id)
+	existing, err := fetchPerson(ctx, to.Client, catalog.Agent.Path(), id)
 	if err != nil {
-		return answer{ID: id}, err
+		return rowResult{ID: id}, err
 	}
-	if had.deleted && r.cells["id"] == "" {
-		return answer{ID: id}, cli.Usage("the row would restore the deleted agent %s: put that id in the id column if it is the same person, or else give the row an id of its own", id)
+	if existing.deleted && r.cells["id"] == "" {
+		return rowResult{ID: id}, cli.Usage("the row would restore the deleted agent %s: put that id in the id column if it is the same person, or else give the row an id of its own", id)
 	}
-	if earlier := t.ledger.get(id); had.ID != "" && !sameAgent(had, wanted, r.cells["id"] != "", earlier.line > 0 && earlier.row != r.content()) {
-		return answer{ID: id}, cli.Usage("the row would overwrite agent %s%s, who seems to be another person: give the row an id of its own, or change that agent with rondo agent set",
-			had, earlier.where())
+	if earlier := t.ledger.get(id); existing.ID != "" && !isSameAgent(existing, wanted, r.cells["id"] != "", earlier.line > 0 && earlier.row != r.contentKey()) {
+		return rowResult{ID: id}, cli.Usage("the row would overwrite agent %s%s, who seems to be another person: give the row an id of its own, or change that agent with rondo agent set",
+			existing, earlier.describeRow())
 	}
-	setFields(doc, r, had, "")
-	a, err := put(ctx, to, manifest.Thing{Noun: catalog.Agent, ID: id, Doc: doc}, wanted.Name)
+	setCustomFields(doc, r, existing, "")
+	a, err := putPerson(ctx, to, manifest.Resource{Noun: catalog.Agent, ID: id, Doc: doc}, wanted.Name)
 	if err == nil {
-		t.ledger.note(id, entry{line: r.line, row: r.content()})
+		t.ledger.record(id, ledgerEntry{line: r.line, row: r.contentKey()})
 		if key := addressKey(wanted.Email); key != "" && t.byEmail[key] == "" {
 			t.byEmail[key] = id
 		}
-		if had.deleted {
-			a = a.noting("restores a deleted agent")
+		if existing.deleted {
+			a = a.withNote("restores a deleted agent")
 		}
 	}
 	return a, err
 }
 
-// sameAgent reports whether a row may update an agent. byID means that the row gives the id, and
+// isSameAgent reports whether a row may update an agent. byID means that the row gives the id, and
 // inFile that an earlier row with other values describes the agent too.
-func sameAgent(had, row person, byID, inFile bool) bool {
-	names, emails := had.names(row), had.emails(row)
+func isSameAgent(existing, row person, byID, inFile bool) bool {
+	names, emails := existing.compareNames(row), existing.compareEmails(row)
 	switch {
 	case inFile && (names == different || emails == different):
 		return false
@@ -72,7 +72,7 @@ func sameAgent(had, row person, byID, inFile bool) bool {
 	case byID:
 		return emails != different || names == same || names == unknown
 	case emails == unknown: // only a derived id connects them, so the row must not gain a stranger's role
-		return names == same || len(had.words()) == 0 && had.Role == "agent" || had.Name == row.Name
+		return names == same || len(existing.nameWords()) == 0 && existing.Role == "agent" || existing.Name == row.Name
 	}
-	return emails == same && (names != different || had.renamedTo(row))
+	return emails == same && (names != different || existing.isRenamedTo(row))
 }

@@ -34,20 +34,20 @@ func isPlaceholder(column, cell string) bool {
 	return false
 }
 
-// protected matches the ways in which exports stop a spreadsheet from treating text as a formula
+// escapedCell matches the ways in which exports stop a spreadsheet from treating text as a formula
 // or a number: '+15550111 and ="0151".
-var protected = regexp.MustCompile(`^'([-+=@0-9].*)$|^="([^"]*)"$`)
+var escapedCell = regexp.MustCompile(`^'([-+=@0-9].*)$|^="([^"]*)"$`)
 
-func unquoted(cell string) string {
-	if found := protected.FindStringSubmatch(cell); found != nil {
+func unescapeCell(cell string) string {
+	if found := escapedCell.FindStringSubmatch(cell); found != nil {
 		return found[1] + found[2]
 	}
 	return cell
 }
 
-// list splits a multi-value cell, drops placeholders, and sorts and deduplicates the values as the
+// splitList splits a multi-value cell, drops placeholders, and sorts and deduplicates the values as the
 // cluster does. Google Contacts separates values with three colons.
-func list(cell string) []string {
+func splitList(cell string) []string {
 	var words []string
 	for word := range strings.FieldsFuncSeq(strings.ReplaceAll(cell, ":::", "\n"), func(r rune) bool { return strings.ContainsRune(",;|\n", r) }) {
 		if word = strings.TrimSpace(word); !placeholder.MatchString(word) {
@@ -58,11 +58,11 @@ func list(cell string) []string {
 	return slices.Compact(words)
 }
 
-// tagsOf converts labels to tags. It omits Google's built-in labels, such as "* myContacts", and
+// labelsToTags converts labels to tags. It omits Google's built-in labels, such as "* myContacts", and
 // returns the labels that have no Latin letter or digit as lost.
-func tagsOf(cell string) (tags, lost []string) {
-	for _, label := range list(cell) {
-		switch tag := idForm(label); {
+func labelsToTags(cell string) (tags, lost []string) {
+	for _, label := range splitList(cell) {
+		switch tag := toIDCharacters(label); {
 		case strings.HasPrefix(label, "* "):
 		case tag == "":
 			lost = append(lost, label)
@@ -74,8 +74,8 @@ func tagsOf(cell string) (tags, lost []string) {
 	return slices.Compact(tags), lost
 }
 
-// lostTags returns the note about tags that were not imported, or "".
-func lostTags(lost []string) string {
+// lostTagsNote returns the note about tags that were not imported, or "".
+func lostTagsNote(lost []string) string {
 	if len(lost) == 0 {
 		return ""
 	}
@@ -85,8 +85,8 @@ func lostTags(lost []string) string {
 // notInID matches the characters that an id cannot have.
 var notInID = regexp.MustCompile(`[^A-Za-z0-9._:@+-]+`)
 
-// idForm spells text with the characters of an id: "Key Café" becomes "Key-Cafe".
-func idForm(text string) string {
+// toIDCharacters spells text with the characters of an id: "Key Café" becomes "Key-Cafe".
+func toIDCharacters(text string) string {
 	if !notInID.MatchString(text) {
 		return text
 	}
@@ -101,13 +101,13 @@ func idForm(text string) string {
 	return strings.Trim(notInID.ReplaceAllString(b.String(), "-"), "-")
 }
 
-// rounded matches a number that a spreadsheet has converted to scientific notation.
-var rounded = regexp.MustCompile(`^\+?[0-9]([.,][0-9]+)?[eE]\+?[0-9]+$`)
+// roundedNumber matches a number that a spreadsheet has converted to scientific notation.
+var roundedNumber = regexp.MustCompile(`^\+?[0-9]([.,][0-9]+)?[eE]\+?[0-9]+$`)
 
 // checkAddress rejects a phone number that a spreadsheet has rounded, because several people's
 // numbers round to the same text.
 func checkAddress(column, text string) error {
-	if rounded.MatchString(text) {
+	if roundedNumber.MatchString(text) {
 		return cli.Usage("%s is %q: the spreadsheet has rounded the number; format the column as text, and save it again", column, text)
 	}
 	return nil
@@ -116,8 +116,8 @@ func checkAddress(column, text string) error {
 // decimalZero matches a long integer that a program has exported as a floating-point number.
 var decimalZero = regexp.MustCompile(`^(\+?[0-9]{7,})\.0$`)
 
-// addressesOf returns the addresses of a contact's row.
-func addressesOf(r row) ([]string, error) {
+// parseAddresses returns the addresses of a contact's row.
+func parseAddresses(r row) ([]string, error) {
 	var all []string
 	for _, column := range addressColumns {
 		for line := range strings.Lines(r.cells[column]) {
@@ -125,7 +125,7 @@ func addressesOf(r row) ([]string, error) {
 				return nil, err
 			}
 		}
-		for _, address := range list(r.cells[column]) {
+		for _, address := range splitList(r.cells[column]) {
 			address = decimalZero.ReplaceAllString(address, "$1")
 			switch err := checkAddress(column, address); {
 			case err != nil:
@@ -142,8 +142,8 @@ func addressesOf(r row) ([]string, error) {
 	return all, nil
 }
 
-// slug derives an id from a name.
-func slug(name string) string {
+// slugify derives an id from a name.
+func slugify(name string) string {
 	var b strings.Builder
 	for _, r := range norm.NFKD.String(strings.ToLower(name)) {
 		switch {

@@ -11,60 +11,60 @@ import (
 	"github.com/rondohq/rondo/cmd/rondo/internal/sheet"
 )
 
-func optional(name string, known ...string) sheet.Column {
+func optionalColumn(name string, known ...string) sheet.Column {
 	return sheet.Column{Name: name, Known: known, Optional: true}
 }
 
 // The columns of each kind of import. The alternative names are those used by other products.
 var (
 	nameColumns = []sheet.Column{
-		optional("name", "full name", "display name", "agent name", "contact name", "customer name"),
-		optional("first name", "given name"), optional("middle name", "additional name"), optional("last name", "family name", "surname"),
+		optionalColumn("name", "full name", "display name", "agent name", "contact name", "customer name"),
+		optionalColumn("first name", "given name"), optionalColumn("middle name", "additional name"), optionalColumn("last name", "family name", "surname"),
 	}
-	mailColumn = optional("email", "e-mail", "e-mail address", "email address", "mail", "e-mail 1 - value")
+	mailColumn = optionalColumn("email", "e-mail", "e-mail address", "email address", "mail", "e-mail 1 - value")
 
 	agentColumns = append([]sheet.Column{
-		optional("id", "login", "user name", "user", "agent id", "user id"), mailColumn, optional("role"), optional("kind"),
-		optional("languages", "language"), optional("regions", "region"), optional("skills", "skill"), optional("max open", "capacity", "limit"),
+		optionalColumn("id", "login", "user name", "user", "agent id", "user id"), mailColumn, optionalColumn("role"), optionalColumn("kind"),
+		optionalColumn("languages", "language"), optionalColumn("regions", "region"), optionalColumn("skills", "skill"), optionalColumn("max open", "capacity", "limit"),
 	}, nameColumns...)
 
 	contactColumns = append([]sheet.Column{
-		optional("id", "contact id", "customer id"), optional("record id", "record id - contact"), mailColumn, optional("addresses"),
-		optional("phone", "phone number", "telephone", "phone 1 - value", "work phone", "business phone", "home phone"),
-		optional("mobile", "mobile phone", "mobile phone number", "cell phone", "cell"), optional("whatsapp", "whatsapp number", "whatsapp phone number"),
-		optional("owner", "contact owner", "assigned to", "account manager"), optional("tags", "labels", "group membership", "categories"),
-		optional("language", "locale", "preferred language"), optional("region"), optional("blocked"),
-		optional("company", "company name", "associated company", "organization", "organisation", "organization name", "organization 1 - name"),
+		optionalColumn("id", "contact id", "customer id"), optionalColumn("record id", "record id - contact"), mailColumn, optionalColumn("addresses"),
+		optionalColumn("phone", "phone number", "telephone", "phone 1 - value", "work phone", "business phone", "home phone"),
+		optionalColumn("mobile", "mobile phone", "mobile phone number", "cell phone", "cell"), optionalColumn("whatsapp", "whatsapp number", "whatsapp phone number"),
+		optionalColumn("owner", "contact owner", "assigned to", "account manager"), optionalColumn("tags", "labels", "group membership", "categories"),
+		optionalColumn("language", "locale", "preferred language"), optionalColumn("region"), optionalColumn("blocked"),
+		optionalColumn("company", "company name", "associated company", "organization", "organisation", "organization name", "organization 1 - name"),
 	}, nameColumns...)
 
 	conversationColumns = []sheet.Column{
-		optional("id", "conversation id", "conversation", "ticket id", "ticket", "case id", "record id"), optional("inbox", "channel"),
-		optional("from", "phone", "phone number", "email", "requester email", "customer email", "user email", "contact email", "address", "associated contact",
+		optionalColumn("id", "conversation id", "conversation", "ticket id", "ticket", "case id", "record id"), optionalColumn("inbox", "channel"),
+		optionalColumn("from", "phone", "phone number", "email", "requester email", "customer email", "user email", "contact email", "address", "associated contact",
 			"mobile phone", "work phone"),
-		optional("contact id"),
-		optional("name", "contact name", "customer name", "requester", "requester name", "full name", "user name", "customer", "contact"),
-		optional("assignee", "assigned to", "agent", "assigned agent", "owner", "ticket owner", "teammate currently assigned"),
-		optional("tags", "labels", "conversation tag", "conversation tags"), optional("priority", "ticket priority"),
-		optional("status", "state", "ticket status", "current conversation state", "conversation state", "conversation status"),
+		optionalColumn("contact id"),
+		optionalColumn("name", "contact name", "customer name", "requester", "requester name", "full name", "user name", "customer", "contact"),
+		optionalColumn("assignee", "assigned to", "agent", "assigned agent", "owner", "ticket owner", "teammate currently assigned"),
+		optionalColumn("tags", "labels", "conversation tag", "conversation tags"), optionalColumn("priority", "ticket priority"),
+		optionalColumn("status", "state", "ticket status", "current conversation state", "conversation state", "conversation status"),
 	}
 )
 
-// repeated matches the further headers, in the form of sheet.Plain, of columns that exports have
+// repeatedHeaders matches the further headers, in the form of sheet.Plain, of columns that exports have
 // several of. Faxes, assistants and company switchboards do not identify a person.
-var repeated = map[string]*regexp.Regexp{
+var repeatedHeaders = map[string]*regexp.Regexp{
 	"email": regexp.MustCompile(`^(email\d*(address|value)?\d*|(work|home|personal|other|secondary)email|additionalemailaddresses)$`),
 	"phone": regexp.MustCompile(`^((business|home|work|other|primary|car)?phone\d*(number|value)?|telephone)$`),
 	"from":  regexp.MustCompile(`^((requester|customer)?(email|phone)|phonenumber)$`),
 }
 
-// A layout says which cells of a file's rows belong to each column.
-type layout struct {
-	columns []sheet.Column      // as given to package sheet
-	names   []string            // the name of each of columns in a row
-	mapped  map[string][]string // headers by column name, from --map; none: the column is ignored
-	places  map[string][]int    // cell indexes by column name
-	labels  map[int]int         // the cell that says which kind of phone a cell holds
-	header  []string
+// A columnLayout says which cells of a file's rows belong to each column.
+type columnLayout struct {
+	columns     []sheet.Column      // as given to package sheet
+	names       []string            // the name of each of columns in a row
+	mapped      map[string][]string // headers by column name, from --map; none: the column is ignored
+	cellIndexes map[string][]int    // cell indexes by column name
+	labels      map[int]int         // the cell that says which kind of phone a cell holds
+	header      []string
 
 	ofAgents, ofContacts bool
 	splitName            bool // the file has a name column and only one of first name and last name
@@ -77,25 +77,25 @@ func hasColumn(columns []sheet.Column, name string) bool {
 	return slices.ContainsFunc(columns, func(c sheet.Column) bool { return c.Name == name })
 }
 
-// takesSeveral reports whether a column can be read from several headers.
-func takesSeveral(name string) bool {
+// allowsMultipleHeaders reports whether a column can be read from several headers.
+func allowsMultipleHeaders(name string) bool {
 	return name == "from" || name == "tags" || name == "company" || slices.Contains(addressColumns, name)
 }
 
-// newLayout applies the --map flags to columns.
-func newLayout(columns []sheet.Column, maps []string) (*layout, error) {
-	l := &layout{mapped: map[string][]string{}, places: map[string][]int{}, labels: map[int]int{}}
+// newColumnLayout applies the --map flags to columns.
+func newColumnLayout(columns []sheet.Column, maps []string) (*columnLayout, error) {
+	l := &columnLayout{mapped: map[string][]string{}, cellIndexes: map[string][]int{}, labels: map[int]int{}}
 	l.ofAgents, l.ofContacts = hasColumn(columns, "role"), hasColumn(columns, "addresses")
 	for _, pair := range maps {
-		name, header, err := parseMap(pair, columns, l.ofAgents || l.ofContacts)
+		name, header, err := parseMapFlag(pair, columns, l.ofAgents || l.ofContacts)
 		if err != nil {
 			return nil, err
 		}
 		if !hasColumn(columns, name) {
-			columns = append(slices.Clip(columns), optional(name))
+			columns = append(slices.Clip(columns), optionalColumn(name))
 		}
 		l.mapped[name] = slices.DeleteFunc(append(l.mapped[name], header), func(h string) bool { return h == "" })
-		if len(l.mapped[name]) > 1 && !takesSeveral(name) {
+		if len(l.mapped[name]) > 1 && !allowsMultipleHeaders(name) {
 			return nil, cli.Usage("--map names two headers for %s: only addresses, tags and the company can have several", name)
 		}
 	}
@@ -115,8 +115,8 @@ func newLayout(columns []sheet.Column, maps []string) (*layout, error) {
 	return l, nil
 }
 
-// parseMap parses COLUMN=HEADER. It also accepts the reverse order where that is unambiguous.
-func parseMap(pair string, columns []sheet.Column, fields bool) (name, header string, err error) {
+// parseMapFlag parses COLUMN=HEADER. It also accepts the reverse order where that is unambiguous.
+func parseMapFlag(pair string, columns []sheet.Column, fields bool) (name, header string, err error) {
 	if left, right, ok := strings.Cut(pair, "="); ok {
 		if field, custom := strings.CutPrefix(left, fieldPrefix); custom && fields {
 			if field == "" || notInID.MatchString(field) {
@@ -131,7 +131,7 @@ func parseMap(pair string, columns []sheet.Column, fields bool) (name, header st
 		}
 	}
 	if fields {
-		columns = append(slices.Clip(columns), optional(fieldPrefix+"NAME"))
+		columns = append(slices.Clip(columns), optionalColumn(fieldPrefix+"NAME"))
 	}
 	return "", "", cli.Usage("--map is %q: use COLUMN=HEADER, where COLUMN is one of %s", pair, columnNames(columns))
 }
@@ -145,7 +145,7 @@ func columnNames(columns []sheet.Column) string {
 }
 
 // isMapped reports whether --map has given the header to a column.
-func (l *layout) isMapped(header string) bool {
+func (l *columnLayout) isMapped(header string) bool {
 	for _, headers := range l.mapped {
 		if slices.ContainsFunc(headers, func(h string) bool { return sheet.Plain(h) == sheet.Plain(header) }) {
 			return true
@@ -154,13 +154,13 @@ func (l *layout) isMapped(header string) bool {
 	return false
 }
 
-// locate finds the cells of each column, and describes where each header goes.
-func (l *layout) locate(table *sheet.Reader) (string, error) {
+// locateColumns finds the cells of each column, and describes where each header goes.
+func (l *columnLayout) locateColumns(table *sheet.Reader) (string, error) {
 	var read, ignored []string
 	taken := map[int]bool{}
 	l.header = table.Header
 	take := func(name string, at int) {
-		l.places[name], taken[at] = append(l.places[name], at), true
+		l.cellIndexes[name], taken[at] = append(l.cellIndexes[name], at), true
 		read = append(read, fmt.Sprintf("%q as %s", table.Header[at], name))
 		if stem, ok := strings.CutSuffix(sheet.Plain(table.Header[at]), "value"); ok && at > 0 && strings.HasPrefix(sheet.Plain(table.Header[at-1]), stem) {
 			l.labels[at] = at - 1
@@ -173,7 +173,7 @@ func (l *layout) locate(table *sheet.Reader) (string, error) {
 	}
 	for at, header := range table.Header {
 		for i, name := range l.names {
-			if _, isMapped := l.mapped[name]; !isMapped && !taken[at] && l.repeats(i, header) {
+			if _, isMapped := l.mapped[name]; !isMapped && !taken[at] && l.isRepeatedHeader(i, header) {
 				take(name, at)
 			}
 		}
@@ -181,7 +181,7 @@ func (l *layout) locate(table *sheet.Reader) (string, error) {
 			ignored = append(ignored, fmt.Sprintf("%q", header))
 		}
 	}
-	l.splitName = l.places["name"] != nil && (l.places["first name"] == nil) != (l.places["last name"] == nil)
+	l.splitName = l.cellIndexes["name"] != nil && (l.cellIndexes["first name"] == nil) != (l.cellIndexes["last name"] == nil)
 	if len(read) == 0 {
 		return "", fmt.Errorf("no recognised column in %q; use these column names: %s; or name yours with --map", table.Header, strings.Join(l.names, ", "))
 	}
@@ -191,28 +191,28 @@ func (l *layout) locate(table *sheet.Reader) (string, error) {
 	return strings.Join(read, ", "), nil
 }
 
-// repeats reports whether header is a further instance of column i. An agent has only one email
+// isRepeatedHeader reports whether header is a further instance of column i. An agent has only one email
 // address.
-func (l *layout) repeats(i int, header string) bool {
+func (l *columnLayout) isRepeatedHeader(i int, header string) bool {
 	name, plain := l.names[i], sheet.Plain(header)
-	if l.ofAgents || !takesSeveral(name) {
+	if l.ofAgents || !allowsMultipleHeaders(name) {
 		return false
 	}
 	// An address column beside a sender's email address or phone number is a postal one.
 	known := slices.ContainsFunc(l.columns[i].Known, func(known string) bool { return sheet.Plain(known) == plain && known != "address" })
-	return known || repeated[name] != nil && repeated[name].MatchString(plain)
+	return known || repeatedHeaders[name] != nil && repeatedHeaders[name].MatchString(plain)
 }
 
 // floatID matches a numeric id that a program has exported as a floating-point number.
 var floatID = regexp.MustCompile(`^([0-9]+)\.0$`)
 
-// row extracts the non-empty cells of a row. Several cells of one column become one list, except
+// extractRow extracts the non-empty cells of a row. Several cells of one column become one list, except
 // that a conversation is from its first address and a contact has the first company.
-func (l *layout) row(from sheet.Row) row {
+func (l *columnLayout) extractRow(from sheet.Row) row {
 	r := row{line: from.Line, cells: map[string]string{}}
-	for name, places := range l.places {
+	for name, places := range l.cellIndexes {
 		for _, at := range places {
-			text := unquoted(strings.TrimSpace(from.Cells[at]))
+			text := unescapeCell(strings.TrimSpace(from.Cells[at]))
 			if strings.HasSuffix(name, "id") {
 				text = floatID.ReplaceAllString(text, "$1")
 			}
@@ -233,7 +233,7 @@ func (l *layout) row(from sheet.Row) row {
 		}
 	}
 	if l.splitName {
-		r.joinName()
+		r.joinNameParts()
 	}
 	if l.ofContacts {
 		r.moveAddressIDs()

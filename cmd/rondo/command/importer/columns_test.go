@@ -9,12 +9,12 @@ import (
 	"github.com/rondohq/rondo/cmd/rondo/internal/sheet"
 )
 
-func TestFreshdeskAndIntercom(t *testing.T) {
+func TestImportFreshdeskAndIntercomExports(t *testing.T) {
 	n := startNode(t)
-	n.must("agents: {ana: {name: Ana Ruiz}}\ninboxes: {in: {}}", "apply", "-f", "-")
-	n.must("", "import", "contacts", "testdata/freshdesk_contacts.csv")
-	out := n.must("", "import", "conversations", "testdata/freshdesk_tickets.csv", "--inbox", "in") +
-		n.must("", "import", "conversations", "testdata/intercom_conversations.csv", "--inbox", "in")
+	n.mustRun("agents: {ana: {name: Ana Ruiz}}\ninboxes: {in: {}}", "apply", "-f", "-")
+	n.mustRun("", "import", "contacts", "testdata/freshdesk_contacts.csv")
+	out := n.mustRun("", "import", "conversations", "testdata/freshdesk_tickets.csv", "--inbox", "in") +
+		n.mustRun("", "import", "conversations", "testdata/intercom_conversations.csv", "--inbox", "in")
 	const want = `line 2: 31 created: assigned to ana
 line 3: 32 created: unassigned
 line 4: 33 created: unassigned
@@ -38,10 +38,10 @@ line 3: 42 skipped: status is closed
 
 func TestCustomFieldsAreMerged(t *testing.T) {
 	n := startNode(t)
-	n.must("contacts: {kim: {name: Kim, fields: {plan: gold, size: '5'}}}", "apply", "-f", "-")
+	n.mustRun("contacts: {kim: {name: Kim, fields: {plan: gold, size: '5'}}}", "apply", "-f", "-")
 	const file = "id,Company Name,Associated Company,Employees,Plan\nkim,,Acme,1200,\n"
 	for _, want := range []string{"line 2: kim changed: fields\n", "line 2: kim unchanged\n"} {
-		if out := n.must(file, "import", "contacts", "-", "--map", "field.size=Employees", "--map", "field.plan=Plan"); out != want {
+		if out := n.mustRun(file, "import", "contacts", "-", "--map", "field.size=Employees", "--map", "field.plan=Plan"); out != want {
 			t.Errorf("got %q, want %q", out, want)
 		}
 	}
@@ -57,17 +57,17 @@ func TestCustomFieldsAreMerged(t *testing.T) {
 
 // firstRow returns where a file's columns go, and its first row.
 func firstRow(columns []sheet.Column, file string) (string, row, error) {
-	l, _ := newLayout(columns, nil)
+	l, _ := newColumnLayout(columns, nil)
 	table, err := sheet.Options{}.Open(strings.NewReader(file), l.columns)
 	if err != nil {
 		return "", row{}, err
 	}
-	read, err := l.locate(table)
+	read, err := l.locateColumns(table)
 	if err != nil {
 		return "", row{}, err
 	}
 	first, err := table.Next()
-	return read, l.row(first), err
+	return read, l.extractRow(first), err
 }
 
 func TestEveryPartOfANameIsRead(t *testing.T) {
@@ -80,8 +80,8 @@ func TestEveryPartOfANameIsRead(t *testing.T) {
 
 func TestEveryKnownHeaderOfAListIsRead(t *testing.T) {
 	read, r, err := firstRow(contactColumns, "Mobile,Cell,Tags,Labels,Notes\n+12025550100,+12025550101,a,b,c")
-	addresses, _ := addressesOf(r)
-	if err != nil || len(addresses) != 2 || len(list(r.cells["tags"])) != 2 || read != `"Mobile" as mobile, "Tags" as tags, "Cell" as mobile, "Labels" as tags; ignored: "Notes"` {
+	addresses, _ := parseAddresses(r)
+	if err != nil || len(addresses) != 2 || len(splitList(r.cells["tags"])) != 2 || read != `"Mobile" as mobile, "Tags" as tags, "Cell" as mobile, "Labels" as tags; ignored: "Notes"` {
 		t.Errorf("%s: %v, %v", read, r.cells, err)
 	}
 }
@@ -97,7 +97,7 @@ func TestDataRowIsNotTheHeader(t *testing.T) {
 	}
 }
 
-func TestPhoneNumberIsNoID(t *testing.T) {
+func TestPhoneNumberIsNotUsedAsID(t *testing.T) {
 	for id, kept := range map[string]bool{
 		"555-050-0022": false, "(555) 050-0023": false, "+15550600001": false, "2025550111": false, "5550400002": true, "2026-000123": true, "A-555-050-0022": true,
 	} {

@@ -57,40 +57,40 @@ func Command(defaults []string) *cobra.Command {
 		Example: "  rondo import agents people.csv --dry-run\n  rondo import agents people.csv\n  rondo import contacts customers.xlsx --map phone=Telefon\n  rondo import conversations open.csv --inbox sms",
 	}
 	o.Attach(cmd)
-	var s source
+	var s importSource
 	var inbox string
 	var statusFlags []string
 	cmd.PersistentFlags().BoolVar(&s.dry, "dry-run", false, "show the result for each row without changing anything")
 	cmd.PersistentFlags().StringVar(&s.Encoding, "encoding", "", "file encoding, such as windows-1250 or shift_jis (default: detected)")
 	cmd.PersistentFlags().StringVar(&s.Sheet, "sheet", "", "sheet of a workbook, or file in a ZIP file (default: the one that has the columns)")
 	cmd.PersistentFlags().StringArrayVar(&s.maps, "map", nil, "read a column from another header, as COLUMN=HEADER; COLUMN= ignores it (repeatable)")
-	conversations := importOf(o, &s, "conversations", "Import open conversations with their assignees, without using turns", conversationsHelp,
-		func(r *roster) (taker, error) { return newOpener(r, inbox, statusFlags) })
+	conversations := importSubcommand(o, &s, "conversations", "Import open conversations with their assignees, without using turns", conversationsHelp,
+		func(r *nameIndex) (rowImporter, error) { return newConversationImporter(r, inbox, statusFlags) })
 	conversations.Flags().StringVar(&inbox, "inbox", "", "default inbox for rows that have none")
 	conversations.Flags().StringArrayVar(&statusFlags, "status", nil, "meaning of a status value, as STATUS=open or STATUS=closed (repeatable)")
 	cmd.AddCommand(
-		importOf(o, &s, "agents", "Create or update agents", agentsHelp, func(r *roster) (taker, error) { return newAgentImport(r), nil }),
-		importOf(o, &s, "contacts", "Create or update contacts", contactsHelp, func(r *roster) (taker, error) { return &contactImport{roster: r, dry: s.dry}, nil }),
+		importSubcommand(o, &s, "agents", "Create or update agents", agentsHelp, func(r *nameIndex) (rowImporter, error) { return newAgentImporter(r), nil }),
+		importSubcommand(o, &s, "contacts", "Create or update contacts", contactsHelp, func(r *nameIndex) (rowImporter, error) { return &contactImporter{index: r, dry: s.dry}, nil }),
 		conversations,
 	)
 	cli.Strict(cmd)
 	return cmd
 }
 
-func importOf(o *cli.Options, s *source, what, short, long string, taking func(*roster) (taker, error)) *cobra.Command {
+func importSubcommand(o *cli.Options, s *importSource, kind, short, long string, newImporter func(*nameIndex) (rowImporter, error)) *cobra.Command {
 	return &cobra.Command{
-		Use: what + " FILE", Short: short, Long: long + "\n\n" + cli.ExitHelp, Args: cobra.ExactArgs(1),
+		Use: kind + " FILE", Short: short, Long: long + "\n\n" + cli.ExitHelp, Args: cobra.ExactArgs(1),
 		ValidArgsFunction: func(*cobra.Command, []string, string) ([]cobra.Completion, cobra.ShellCompDirective) {
 			return []cobra.Completion{"csv", "txt", "tsv", "xlsx", "zip"}, cobra.ShellCompDirectiveFilterFileExt
 		},
 		RunE: func(cmd *cobra.Command, args []string) error {
 			file := *s
-			file.path, file.timeout, file.Prefer = args[0], o.Timeout, what
-			var t taker
+			file.path, file.timeout, file.Prefer = args[0], o.Timeout, kind
+			var t rowImporter
 			err := o.Call(cmd.Context(), func(ctx context.Context, c *client.Client) error {
-				who, err := rosterOf(ctx, c)
+				who, err := fetchNameIndex(ctx, c)
 				if err == nil {
-					t, err = taking(who)
+					t, err = newImporter(who)
 				}
 				return err
 			})
@@ -107,8 +107,8 @@ func importOf(o *cli.Options, s *source, what, short, long string, taking func(*
 	}
 }
 
-// A source is an input file and its import options.
-type source struct {
+// An importSource is an input file and its import options.
+type importSource struct {
 	path string // - is standard input
 	sheet.Options
 	maps    []string // the --map flags
@@ -116,4 +116,4 @@ type source struct {
 	timeout time.Duration // for one row
 }
 
-var errRefused = errors.New("rejected: fix them and run the command again; imported rows are not repeated")
+var errRejected = errors.New("rejected: fix them and run the command again; imported rows are not repeated")

@@ -17,23 +17,23 @@ import (
 	"github.com/rondohq/rondo/httpapi/client"
 )
 
-// An opener opens conversations.
-type opener struct {
-	roster   *roster
+// A conversationImporter opens conversations.
+type conversationImporter struct {
+	index    *nameIndex
 	inbox    string
-	statuses statuses
-	ledger   ledger // by the addressKey of the sender
+	statuses statusMap
+	ledger   importLedger // by the addressKey of the sender
 }
 
-func newOpener(r *roster, inbox string, statusFlags []string) (o *opener, err error) {
-	o = &opener{roster: r}
-	if o.statuses, err = statusesWith(statusFlags); err == nil && inbox != "" {
-		o.inbox, err = r.inbox("--inbox", inbox)
+func newConversationImporter(r *nameIndex, inbox string, statusFlags []string) (o *conversationImporter, err error) {
+	o = &conversationImporter{index: r}
+	if o.statuses, err = parseStatusFlags(statusFlags); err == nil && inbox != "" {
+		o.inbox, err = r.resolveInbox("--inbox", inbox)
 	}
 	return o, err
 }
 
-func (o *opener) columns() []sheet.Column {
+func (o *conversationImporter) columns() []sheet.Column {
 	columns := slices.Clone(conversationColumns)
 	if o.inbox == "" {
 		columns[1].Optional, columns[1].Flag = false, "--inbox"
@@ -41,11 +41,11 @@ func (o *opener) columns() []sheet.Column {
 	return columns
 }
 
-// apart serialises rows without an assignee, so that they take turns in file order.
-func (o *opener) apart(r row) (bool, []string) {
-	assignee, _ := o.roster.agent("assignee", r.cells["assignee"]) // take rejects the row
-	sender, _ := senderOf(r)
-	return assignee == "", append(sender.keys(false), conversationID(r))
+// orderingKeys serialises rows without an assignee, so that they take turns in file order.
+func (o *conversationImporter) orderingKeys(r row) (bool, []string) {
+	assignee, _ := o.index.resolveAgent("assignee", r.cells["assignee"]) // take rejects the row
+	sender, _ := parseSender(r)
+	return assignee == "", append(sender.addressKeys(false), conversationID(r))
 }
 
 // conversationID returns a row's id without the # that help desks show before ticket numbers.
@@ -53,7 +53,7 @@ func (o *opener) apart(r row) (bool, []string) {
 // id with an @ is kept, because a Message-ID has that form.
 func conversationID(r row) string {
 	id := strings.TrimPrefix(r.cells["id"], "#")
-	own := slices.Contains(person{Addresses: r.senders}.keys(false), addressKey(id))
+	own := slices.Contains(person{Addresses: r.senders}.addressKeys(false), addressKey(id))
 	if store.IsAddress(id, r.senders) && (own || !strings.Contains(id, "@")) {
 		return ""
 	}
@@ -74,9 +74,9 @@ func firstWithEmail(cell string) string {
 	return ""
 }
 
-// contactOf returns a row's contact id, or "" if there is no such contact and the row has an
+// findContactID returns a row's contact id, or "" if there is no such contact and the row has an
 // address instead. Exports have the ids of their own product, and Freshdesk's are addresses.
-func contactOf(ctx context.Context, c *client.Client, r row) (string, error) {
+func findContactID(ctx context.Context, c *client.Client, r row) (string, error) {
 	id := r.cells["contact id"]
 	if id == "" || r.cells["from"] == "" && !store.IsAddress(id, nil) {
 		return id, nil
@@ -84,15 +84,15 @@ func contactOf(ctx context.Context, c *client.Client, r row) (string, error) {
 	if notInID.MatchString(id) {
 		return "", nil
 	}
-	found, err := personAt(ctx, c, catalog.Contact.Path(), id)
+	found, err := fetchPerson(ctx, c, catalog.Contact.Path(), id)
 	if problem := new(client.Problem); errors.As(err, &problem) && problem.Status == http.StatusForbidden {
 		return id, nil // a caller who may not read contacts can still open conversations
 	}
 	return found.ID, err
 }
 
-// senderOf returns the customer of a row that names no known contact.
-func senderOf(r row) (person, error) {
+// parseSender returns the customer of a row that names no known contact.
+func parseSender(r row) (person, error) {
 	from, name := decimalZero.ReplaceAllString(r.cells["from"], "$1"), r.cells["name"]
 	if id := r.cells["contact id"]; from == "" && store.IsAddress(id, nil) {
 		from = id
@@ -103,11 +103,11 @@ func senderOf(r row) (person, error) {
 	if from == "" {
 		return person{}, cli.Usage("the row has no customer address (from) and no contact id: add one, or name its column with --map")
 	}
-	return person{Name: oneLine(name), Addresses: []string{from}}, checkAddress("from", from)
+	return person{Name: collapseWhitespace(name), Addresses: []string{from}}, checkAddress("from", from)
 }
 
-// An opening is the plan for one conversation. If assignee is "", the inbox routes it.
-type opening struct {
+// A conversationPlan is the plan for one conversation. If assignee is "", the inbox routes it.
+type conversationPlan struct {
 	id       string
 	body     cli.Doc
 	assignee string
@@ -115,59 +115,59 @@ type opening struct {
 	note     string
 }
 
-func (o *opener) take(ctx context.Context, to target, r row) (answer, error) {
+func (o *conversationImporter) importRow(ctx context.Context, to importTarget, r row) (rowResult, error) {
 	if open, err := o.statuses.isOpen(r.cells["status"]); !open {
-		return answer{ID: conversationID(r), Outcome: leftOut, Detail: "status is " + strings.ToLower(r.cells["status"])}, err
+		return rowResult{ID: conversationID(r), Outcome: skipped, Detail: "status is " + strings.ToLower(r.cells["status"])}, err
 	}
-	contact, err := contactOf(ctx, to.Client, r)
+	contact, err := findContactID(ctx, to.Client, r)
 	if err != nil {
-		return answer{ID: conversationID(r)}, err
+		return rowResult{ID: conversationID(r)}, err
 	}
-	plan, err := o.plan(r, contact)
+	plan, err := o.planConversation(r, contact)
 	if err == nil && plan.sender.Name != "" {
 		err = o.checkSender(ctx, to.Client, plan.id, plan.sender)
 	}
 	if err != nil {
-		return answer{ID: plan.id}, err
+		return rowResult{ID: plan.id}, err
 	}
 	if to.readOnly {
-		a, err := plan.estimate(ctx, to.Client)
-		return a.noting(plan.note), err
+		a, err := plan.predictResult(ctx, to.Client)
+		return a.withNote(plan.note), err
 	}
-	a, err := plan.carry(ctx, to.Client, "import-"+r.print(conversationColumns).String())
+	a, err := plan.execute(ctx, to.Client, "import-"+r.computeFingerprint(conversationColumns).String())
 	if err == nil && plan.sender.Name != "" {
-		o.ledger.note(addressKey(plan.sender.Addresses[0]), entry{line: r.line, name: plan.sender.Name})
+		o.ledger.record(addressKey(plan.sender.Addresses[0]), ledgerEntry{line: r.line, name: plan.sender.Name})
 	}
-	return a.noting(plan.note), err
+	return a.withNote(plan.note), err
 }
 
 // checkSender rejects a row that would add its conversation to another person's contact. An email
 // address outweighs a name that the cluster spells differently, but not one in the same file.
-func (o *opener) checkSender(ctx context.Context, c *client.Client, id string, sender person) error {
+func (o *conversationImporter) checkSender(ctx context.Context, c *client.Client, id string, sender person) error {
 	address := sender.Addresses[0]
-	had, err := contactWith(ctx, c, address)
+	existing, err := findContactByAddress(ctx, c, address)
 	if problem := new(client.Problem); errors.As(err, &problem) && problem.Status == http.StatusForbidden {
 		return nil // a caller who may not read contacts can still open conversations
 	}
-	if err != nil || had.names(sender) != different {
+	if err != nil || existing.compareNames(sender) != different {
 		return err
 	}
 	earlier := o.ledger.get(addressKey(address))
-	if strings.Contains(addressKey(address), "@") && sender.names(person{Name: earlier.name}) != different {
+	if strings.Contains(addressKey(address), "@") && sender.compareNames(person{Name: earlier.name}) != different {
 		return nil
 	}
 	if _, err := c.Do(ctx, http.MethodGet, "/v1/conversations/"+url.PathEscape(id), nil, nil); err == nil && earlier.line == 0 {
 		return nil // an earlier run imported the row, and the contact was renamed since
 	}
 	return cli.Usage("%s belongs to the contact %q%s, who seems to be another person: use the customer's own address, or empty the name if it is the same person",
-		address, had.Name, earlier.where())
+		address, existing.Name, earlier.describeRow())
 }
 
-func (o *opener) plan(r row, contact string) (opening, error) {
-	p := opening{id: cmp.Or(conversationID(r), "i"+r.print(conversationColumns).String())}
+func (o *conversationImporter) planConversation(r row, contact string) (conversationPlan, error) {
+	p := conversationPlan{id: cmp.Or(conversationID(r), "i"+r.computeFingerprint(conversationColumns).String())}
 	inbox, err := o.inbox, error(nil)
 	if named := r.cells["inbox"]; named != "" {
-		if inbox, err = o.roster.inbox("inbox", named); err != nil {
+		if inbox, err = o.index.resolveInbox("inbox", named); err != nil {
 			err = cli.Usage("%w, or ignore the column with --map inbox= and use --inbox", err)
 		}
 	} else if inbox == "" {
@@ -180,7 +180,7 @@ func (o *opener) plan(r row, contact string) (opening, error) {
 	if contact != "" {
 		p.body["contact"] = contact
 	} else {
-		if p.sender, err = senderOf(r); err != nil {
+		if p.sender, err = parseSender(r); err != nil {
 			return p, err
 		}
 		from := cli.Doc{"address": p.sender.Addresses[0]}
@@ -190,47 +190,47 @@ func (o *opener) plan(r row, contact string) (opening, error) {
 		p.body["from"] = from
 	}
 	labels := r.cells["tags"]
-	if len(list(labels)) == 1 { // Zendesk separates tags with spaces
+	if len(splitList(labels)) == 1 { // Zendesk separates tags with spaces
 		labels = strings.ReplaceAll(labels, " ", ",")
 	}
-	tags, lost := tagsOf(labels)
-	if p.note = lostTags(lost); len(tags) > 0 {
-		p.body["tags"] = texts(tags)
+	tags, lost := labelsToTags(labels)
+	if p.note = lostTagsNote(lost); len(tags) > 0 {
+		p.body["tags"] = toAnySlice(tags)
 	}
 	if priority := r.cells["priority"]; priority != "" {
-		if p.body["priority"], err = priorityOf(priority); err != nil {
+		if p.body["priority"], err = parsePriority(priority); err != nil {
 			return p, err
 		}
 	}
-	if p.assignee, err = o.roster.agent("assignee", r.cells["assignee"]); p.assignee != "" {
+	if p.assignee, err = o.index.resolveAgent("assignee", r.cells["assignee"]); p.assignee != "" {
 		p.body["status"] = "pending" // prevents routing, so no turn is used before the assignment
 	}
 	return p, err
 }
 
-func whose(agent *string) string {
+func describeAssignee(agent *string) string {
 	if agent == nil {
 		return "unassigned"
 	}
 	return "assigned to " + *agent
 }
 
-// estimate predicts the result of carry with reads alone.
-func (p opening) estimate(ctx context.Context, c *client.Client) (answer, error) {
+// predictResult predicts the result of execute with reads alone.
+func (p conversationPlan) predictResult(ctx context.Context, c *client.Client) (rowResult, error) {
 	var existing struct{ Assignee *string }
 	_, err := c.Do(ctx, http.MethodGet, "/v1/conversations/"+url.PathEscape(p.id), nil, &existing)
 	switch {
 	case !client.IsNotFound(err):
-		return answer{ID: p.id, Outcome: unchanged, Detail: whose(existing.Assignee)}, err
+		return rowResult{ID: p.id, Outcome: unchanged, Detail: describeAssignee(existing.Assignee)}, err
 	case p.assignee == "":
-		return answer{ID: p.id, Outcome: created, Detail: "routed by the inbox"}, nil
+		return rowResult{ID: p.id, Outcome: created, Detail: "routed by the inbox"}, nil
 	}
-	return answer{ID: p.id, Outcome: created, Detail: whose(&p.assignee)}, nil
+	return rowResult{ID: p.id, Outcome: created, Detail: describeAssignee(&p.assignee)}, nil
 }
 
-// carry opens the conversation and assigns it. It does not override the result of an earlier run
+// execute opens the conversation and assigns it. It does not override the result of an earlier run
 // or a later decision.
-func (p opening) carry(ctx context.Context, c *client.Client, key string) (answer, error) {
+func (p conversationPlan) execute(ctx context.Context, c *client.Client, key string) (rowResult, error) {
 	var opened struct {
 		Opened, Blocked bool
 		Conversation    struct {
@@ -238,17 +238,17 @@ func (p opening) carry(ctx context.Context, c *client.Client, key string) (answe
 			Assignee *string
 		}
 	}
-	a := answer{ID: p.id, Outcome: created}
+	a := rowResult{ID: p.id, Outcome: created}
 	meta, err := c.Do(ctx, http.MethodPost, "/v1/conversations", p.body, &opened, client.Key(key))
 	switch {
 	case err != nil:
 		return a, err
 	case opened.Blocked:
-		return answer{ID: p.id, Outcome: leftOut, Detail: "the contact is blocked"}, nil
+		return rowResult{ID: p.id, Outcome: skipped, Detail: "the contact is blocked"}, nil
 	case meta.Replayed || meta.Status != http.StatusCreated:
 		a.Outcome = unchanged
 	}
-	a.Detail = whose(opened.Conversation.Assignee)
+	a.Detail = describeAssignee(opened.Conversation.Assignee)
 	if p.assignee == "" || opened.Conversation.Status != "pending" {
 		return a, nil
 	}
@@ -262,6 +262,6 @@ func (p opening) carry(ctx context.Context, c *client.Client, key string) (answe
 	if err == nil && !meta.Replayed {
 		a.Outcome = created
 	}
-	a.Detail = whose(&p.assignee)
+	a.Detail = describeAssignee(&p.assignee)
 	return a, err
 }

@@ -26,8 +26,8 @@ Ctrl-C and run the command again to resume. Use --dry-run to preview the result.
 Unassigned conversations are imported when the customer next writes. With
 --share-out, they are imported now and routed like new conversations.`
 
-// A deskImport holds the options of `rondo connector import`.
-type deskImport struct {
+// A helpDeskImport holds the options of `rondo connector import`.
+type helpDeskImport struct {
 	*cli.Options
 	connector string
 	dry       bool
@@ -37,7 +37,7 @@ type deskImport struct {
 
 // DeskCommand returns `rondo connector import`. complete completes the name of the connector.
 func DeskCommand(o *cli.Options, complete cobra.CompletionFunc) *cobra.Command {
-	d := deskImport{Options: o}
+	d := helpDeskImport{Options: o}
 	cmd := &cobra.Command{
 		Use: "import CONNECTOR", Short: "Import a help desk's open conversations and their assignees", Long: deskHelp, Args: cobra.ExactArgs(1), ValidArgsFunction: complete,
 		Example: "  rondo connector import chatwoot --dry-run\n  rondo connector import chatwoot --create-agents\n  rondo connector import chatwoot",
@@ -60,14 +60,14 @@ func DeskCommand(o *cli.Options, complete cobra.CompletionFunc) *cobra.Command {
 	return cmd
 }
 
-func (d deskImport) path(what string) string {
-	return "/v1/connectors/" + url.PathEscape(d.connector) + "/" + what
+func (d helpDeskImport) path(kind string) string {
+	return "/v1/connectors/" + url.PathEscape(d.connector) + "/" + kind
 }
 
-func (d deskImport) run(ctx context.Context, c *client.Client, out *cli.Printer) error {
+func (d helpDeskImport) run(ctx context.Context, c *client.Client, out *cli.Printer) error {
 	pending := map[string]string{} // by help desk id, the agents who would be created
 	if d.agents {
-		if _, err := d.follow(ctx, c, out, cli.Doc{"dry_run": true}); err != nil { // a dry run fetches the help desk's users
+		if _, err := d.startAndAwait(ctx, c, out, cli.Doc{"dry_run": true}); err != nil { // a dry run fetches the help desk's users
 			return err
 		}
 		if err := d.createAgents(ctx, c, out, pending); err != nil {
@@ -78,11 +78,11 @@ func (d deskImport) run(ctx context.Context, c *client.Client, out *cli.Printer)
 	if len(pending) > 0 {
 		request["new_agents"] = slices.Sorted(maps.Keys(pending))
 	}
-	raw, err := d.follow(ctx, c, out, request)
+	raw, err := d.startAndAwait(ctx, c, out, request)
 	if err != nil {
 		return err
 	}
-	return showDeskImport(out, raw, pending)
+	return showHelpDeskImport(out, raw, pending)
 }
 
 // errStopped is returned after Ctrl-C, and errEnded if a help desk error ended the import.
@@ -91,16 +91,16 @@ var (
 	errEnded   = errors.New("the import ended early; run the command again to resume")
 )
 
-// follow starts an import, or attaches to one in progress, and returns its final status.
-func (d deskImport) follow(ctx context.Context, c *client.Client, out *cli.Printer, request cli.Doc) (raw []byte, err error) {
+// startAndAwait starts an import, or attaches to one in progress, and returns its final status.
+func (d helpDeskImport) startAndAwait(ctx context.Context, c *client.Client, out *cli.Printer, request cli.Doc) (raw []byte, err error) {
 	at := d.path("import")
 	request["share_out"] = d.shareOut
-	if err := d.ask(ctx, c, http.MethodPost, at, request, &raw); err != nil {
+	if err := d.sendRequest(ctx, c, http.MethodPost, at, request, &raw); err != nil {
 		return nil, err
 	}
-	said := progress{out: out, next: time.Now().Add(progressEvery)}
+	reporter := progressReporter{out: out, next: time.Now().Add(progressInterval)}
 	for {
-		state, err := readDeskImport(raw)
+		state, err := decodeImportStatus(raw)
 		switch {
 		case err != nil:
 			return nil, err
@@ -112,20 +112,20 @@ func (d deskImport) follow(ctx context.Context, c *client.Client, out *cli.Print
 		default:
 			return raw, nil
 		}
-		said.tell(state)
-		if cli.Pause(ctx, lookEvery); ctx.Err() != nil {
+		reporter.report(state)
+		if cli.Pause(ctx, pollInterval); ctx.Err() != nil {
 			return nil, d.stop(context.WithoutCancel(ctx), c)
 		}
-		if err := d.ask(ctx, c, http.MethodGet, at, nil, &raw); err != nil && ctx.Err() == nil {
+		if err := d.sendRequest(ctx, c, http.MethodGet, at, nil, &raw); err != nil && ctx.Err() == nil {
 			return nil, err
 		}
 	}
 }
 
-// lookEvery is the interval for polling the import's status.
-const lookEvery = 300 * time.Millisecond
+// pollInterval is the interval for polling the import's status.
+const pollInterval = 300 * time.Millisecond
 
-func (d deskImport) ask(ctx context.Context, c *client.Client, method, path string, body cli.Doc, raw *[]byte) error {
+func (d helpDeskImport) sendRequest(ctx context.Context, c *client.Client, method, path string, body cli.Doc, raw *[]byte) error {
 	ctx, cancel := context.WithTimeout(ctx, d.Timeout)
 	defer cancel()
 	var sent any
@@ -136,9 +136,9 @@ func (d deskImport) ask(ctx context.Context, c *client.Client, method, path stri
 	return err //nolint:wrapcheck // a client.Problem says all
 }
 
-func (d deskImport) stop(ctx context.Context, c *client.Client) error {
+func (d helpDeskImport) stop(ctx context.Context, c *client.Client) error {
 	var raw []byte
-	if err := d.ask(ctx, c, http.MethodDelete, d.path("import"), nil, &raw); err != nil {
+	if err := d.sendRequest(ctx, c, http.MethodDelete, d.path("import"), nil, &raw); err != nil {
 		return fmt.Errorf("the import could not be stopped and is still running in the cluster: %w", err)
 	}
 	return errStopped
@@ -146,31 +146,31 @@ func (d deskImport) stop(ctx context.Context, c *client.Client) error {
 
 // createAgents creates an agent for each unmatched help desk user who has an email address. A dry
 // run adds them to pending instead.
-func (d deskImport) createAgents(ctx context.Context, c *client.Client, out *cli.Printer, pending map[string]string) error {
-	var told struct {
+func (d helpDeskImport) createAgents(ctx context.Context, c *client.Client, out *cli.Printer, pending map[string]string) error {
+	var response struct {
 		OnlyThere []struct{ ID, Name, Email string } `json:"only_there"`
 	}
 	asking, cancel := context.WithTimeout(ctx, d.Timeout)
 	defer cancel()
-	if _, err := c.Do(asking, http.MethodGet, d.path("agents"), nil, &told); err != nil {
+	if _, err := c.Do(asking, http.MethodGet, d.path("agents"), nil, &response); err != nil {
 		return err //nolint:wrapcheck // a client.Problem says all
 	}
-	who, err := rosterOf(asking, c)
+	who, err := fetchNameIndex(asking, c)
 	if err != nil {
 		return err
 	}
-	to, end, err := connect(ctx, c, out, d.dry, d.Timeout)
+	to, end, err := openTarget(ctx, c, out, d.dry, d.Timeout)
 	if err != nil {
 		return err
 	}
 	defer end()
-	t := newAgentImport(who)
-	for _, user := range told.OnlyThere {
+	t := newAgentImporter(who)
+	for _, user := range response.OnlyThere {
 		if user.Email == "" {
 			continue
 		}
-		taking, cancel := context.WithTimeout(ctx, d.Timeout)
-		a, err := t.take(taking, to, row{cells: map[string]string{"name": user.Name, "email": user.Email}})
+		newImporter, cancel := context.WithTimeout(ctx, d.Timeout)
+		a, err := t.importRow(newImporter, to, row{cells: map[string]string{"name": user.Name, "email": user.Email}})
 		cancel()
 		would := ""
 		if d.dry {

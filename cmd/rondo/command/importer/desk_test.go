@@ -11,7 +11,7 @@ import (
 
 func TestConnectorImportCreatesAgents(t *testing.T) {
 	n := startNode(t)
-	n.must(seedConfig, "apply", "-f", "-")
+	n.mustRun(seedConfig, "apply", "-f", "-")
 	reply := func(body string) http.HandlerFunc {
 		return func(w http.ResponseWriter, _ *http.Request) { _, _ = io.WriteString(w, body) }
 	}
@@ -24,9 +24,9 @@ func TestConnectorImportCreatesAgents(t *testing.T) {
 	if _, err := n.dryRun("", args...); err != nil {
 		t.Fatal(err)
 	}
-	predicted := asDone(n.notes.String())
+	predicted := rewordAsRealRun(n.notes.String())
 	n.notes.Reset()
-	n.must("", args...)
+	n.mustRun("", args...)
 	if notes := n.notes.String(); predicted != notes || strings.Count(notes, "no agent for") != 2 {
 		t.Errorf("dry run:\n%sreal run:\n%s", predicted, notes)
 	}

@@ -9,40 +9,40 @@ import (
 	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
 )
 
-// A deskState is the status of a help desk import.
-type deskState struct {
+// A helpDeskImportStatus is the status of a help desk import.
+type helpDeskImportStatus struct {
 	Running  bool
 	Stopped  bool
 	DryRun   bool `json:"dry_run"`
 	ShareOut bool `json:"share_out"`
 	Found    uint64
 	Counts   struct{ Opened, Given, Kept, Left, Refused uint32 }
-	Agents   []deskShare
+	Agents   []helpDeskUserCount
 	Detail   string
 	Fails    string `json:"desk_fails"`
 }
 
-// A deskShare is the number of conversations assigned to one help desk user.
-type deskShare struct {
+// A helpDeskUserCount is the number of conversations assigned to one help desk user.
+type helpDeskUserCount struct {
 	ID, Agent, Name, Email string
 	Conversations          uint32
 }
 
-func readDeskImport(raw []byte) (state deskState, err error) {
+func decodeImportStatus(raw []byte) (state helpDeskImportStatus, err error) {
 	if err := json.Unmarshal(raw, &state); err != nil {
 		return state, fmt.Errorf("decode the response: %w", err)
 	}
 	return state, nil
 }
 
-// progress reports an import's progress periodically, and errors immediately.
-type progress struct {
+// progressReporter reports an import's progress periodically, and errors immediately.
+type progressReporter struct {
 	out   *cli.Printer
 	next  time.Time
 	fails string
 }
 
-func (p *progress) tell(state deskState) {
+func (p *progressReporter) report(state helpDeskImportStatus) {
 	if state.Fails != p.fails {
 		p.fails = state.Fails
 		if state.Fails != "" {
@@ -50,23 +50,23 @@ func (p *progress) tell(state deskState) {
 		}
 	}
 	if now := time.Now(); now.After(p.next) {
-		p.next = now.Add(progressEvery)
+		p.next = now.Add(progressInterval)
 		fmt.Fprintf(p.out.Err, "import: %s so far\n", cli.Count(int(state.Found), "conversation"))
 	}
 }
 
-// showDeskImport prints the conversations per agent, the unmatched users and a summary. pending
+// showHelpDeskImport prints the conversations per agent, the unmatched users and a summary. pending
 // has the agents whom a dry run would create.
-func showDeskImport(p *cli.Printer, raw []byte, pending map[string]string) error {
+func showHelpDeskImport(p *cli.Printer, raw []byte, pending map[string]string) error {
 	if done, err := p.Raw(raw); done {
 		return err //nolint:wrapcheck // it says where it could not write
 	}
-	state, err := readDeskImport(raw)
+	state, err := decodeImportStatus(raw)
 	if err != nil {
 		return err
 	}
 	var rows [][]cli.Cell
-	strangers := 0
+	unmatched := 0
 	for _, s := range state.Agents {
 		s.Agent = cmp.Or(s.Agent, pending[s.ID])
 		here, there := cli.Cell{Text: s.Agent}, s.Email
@@ -74,7 +74,7 @@ func showDeskImport(p *cli.Printer, raw []byte, pending map[string]string) error
 		case s.ID == "":
 			here, there = cli.Cell{Text: "(unassigned)", Colour: cli.Dim}, ""
 		case s.Agent == "":
-			strangers++
+			unmatched++
 			here = cli.Cell{Text: "(no matching agent)", Colour: cli.Yellow}
 		}
 		if there == "" {
@@ -88,10 +88,10 @@ func showDeskImport(p *cli.Printer, raw []byte, pending map[string]string) error
 	if err := p.Table([]string{"AGENT", "HELP DESK USER", "CONVERSATIONS"}, rows); err != nil {
 		return err //nolint:wrapcheck // it says where it could not write
 	}
-	return p.Text(cli.Printable(summary(state, strangers))) //nolint:wrapcheck // likewise
+	return p.Text(cli.Printable(importSummary(state, unmatched))) //nolint:wrapcheck // likewise
 }
 
-func summary(s deskState, strangers int) string {
+func importSummary(s helpDeskImportStatus, unmatched int) string {
 	would := map[bool]string{true: "would be "}[s.DryRun]
 	text := fmt.Sprintf("%d open in the help desk", s.Found)
 	separator := ": "
@@ -111,9 +111,9 @@ func summary(s deskState, strangers int) string {
 	if s.Detail != "" {
 		text += "last rejection: " + s.Detail + "\n"
 	}
-	if strangers > 0 {
+	if unmatched > 0 {
 		text += fmt.Sprintf("help desk users with conversations but no agent with the same email address: %d; their conversations are not "+
-			"assigned to them; use --create-agents to create them\n", strangers)
+			"assigned to them; use --create-agents to create them\n", unmatched)
 	}
 	if s.Counts.Left > 0 {
 		text += "use --share-out to route unassigned conversations now\n"

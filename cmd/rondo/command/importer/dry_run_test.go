@@ -14,53 +14,53 @@ import (
 // generatedID matches the id of a new contact, which a dry run does not show.
 var generatedID = regexp.MustCompile(`[0-9a-f]{8}-[0-9a-f-]{27} `)
 
-// asDone rewords the output of a dry run as that of a real one.
-func asDone(out string) string {
+// rewordAsRealRun rewords the output of a dry run as that of a real one.
+func rewordAsRealRun(out string) string {
 	return generatedID.ReplaceAllString(strings.NewReplacer("would be ", "", "Would fail", "Failed").Replace(out), "")
 }
 
-// A dice picks from small sets, so that rows often collide.
-type dice struct{ *rand.Rand }
+// A randomInput picks from small sets, so that rows often collide.
+type randomInput struct{ *rand.Rand }
 
-func (d dice) pick(choices ...string) string { return choices[d.IntN(len(choices))] }
+func (r randomInput) pick(choices ...string) string { return choices[r.IntN(len(choices))] }
 
-func (d dice) table(header string, row func() []string) string {
-	for range 1 + d.IntN(12) {
+func (r randomInput) table(header string, row func() []string) string {
+	for range 1 + r.IntN(12) {
 		header += "\n" + strings.Join(row(), ",")
 	}
 	return header + "\n"
 }
 
-func (d dice) name() string { return d.pick("Ana", "Ben", "Cleo", "Dan", "Eva", "Finn") }
+func (r randomInput) name() string { return r.pick("Ana", "Ben", "Cleo", "Dan", "Eva", "Finn") }
 
-func (d dice) phone() string {
-	return d.pick("-", "N/A", "", fmt.Sprintf(d.pick("+1202555010%d", "+1 (202) 555-010%d", "202 555 010%d"), d.IntN(5)))
+func (r randomInput) phone() string {
+	return r.pick("-", "N/A", "", fmt.Sprintf(r.pick("+1202555010%d", "+1 (202) 555-010%d", "202 555 010%d"), r.IntN(5)))
 }
 
-func (d dice) agent() string { return d.pick("", "-", "ana", "Ben", "cleo", "stranger") }
+func (r randomInput) agent() string { return r.pick("", "-", "ana", "Ben", "cleo", "stranger") }
 
 // file returns a file for a kind of import. Every email address starts with its person's name.
-func (d dice) file(kind string) string {
-	email := func(name string) string { return d.pick("-", name+"@a.example", strings.ToLower(name)+"@b.example") }
+func (r randomInput) file(kind string) string {
+	email := func(name string) string { return r.pick("-", name+"@a.example", strings.ToLower(name)+"@b.example") }
 	switch kind {
 	case "agents":
-		return d.table("id,name,email,role,skills", func() []string {
-			name := d.name()
-			return []string{d.pick("", "", "", "ana", "bad id"), name, d.pick(email(name), "ana@c.example"), d.pick("", "admin", "boss"), d.pick("", "go", "a b")}
+		return r.table("id,name,email,role,skills", func() []string {
+			name := r.name()
+			return []string{r.pick("", "", "", "ana", "bad id"), name, r.pick(email(name), "ana@c.example"), r.pick("", "admin", "boss"), r.pick("", "go", "a b")}
 		})
 	case "contacts":
-		return d.table("Record ID,name,email,phone,owner,tags", func() []string {
-			name := d.name()
-			return []string{d.pick("", "", "1", "2", "3"), name, email(name), d.phone(), d.agent(), d.pick("", "vip", "new", strings.Repeat("x", 200))}
+		return r.table("Record ID,name,email,phone,owner,tags", func() []string {
+			name := r.name()
+			return []string{r.pick("", "", "1", "2", "3"), name, email(name), r.phone(), r.agent(), r.pick("", "vip", "new", strings.Repeat("x", 200))}
 		})
 	}
-	return d.table("id,name,phone,email,assignee,status,priority", func() []string {
-		name := d.name()
-		return []string{d.pick("", fmt.Sprint(d.IntN(20))), name, d.phone(), email(name), d.agent(), d.pick("", "Open", "Open", "Spam", "Odd"), d.pick("", "High", "-", "77")}
+	return r.table("id,name,phone,email,assignee,status,priority", func() []string {
+		name := r.name()
+		return []string{r.pick("", fmt.Sprint(r.IntN(20))), name, r.phone(), email(name), r.agent(), r.pick("", "Open", "Open", "Spam", "Odd"), r.pick("", "High", "-", "77")}
 	})
 }
 
-func seeds(t *testing.T) uint64 {
+func seedCount(t *testing.T) uint64 {
 	t.Helper()
 	if testing.Short() {
 		t.Skip("long test: run scripts/test --all")
@@ -70,9 +70,9 @@ func seeds(t *testing.T) uint64 {
 
 func TestImportDryRunPredictsTheRealRun(t *testing.T) {
 	all := ""
-	for seed := range seeds(t) {
-		n, d := startNode(t), dice{rand.New(rand.NewPCG(seed, 1))}
-		n.must("agents: {ana: {name: Ana}}\nteams: {t: {members: [{agent: ana}], rotation: {assign_to: anyone}}}\n"+
+	for seed := range seedCount(t) {
+		n, d := startNode(t), randomInput{rand.New(rand.NewPCG(seed, 1))}
+		n.mustRun("agents: {ana: {name: Ana}}\nteams: {t: {members: [{agent: ana}], rotation: {assign_to: anyone}}}\n"+
 			"inboxes: {in: {assignment: {mode: rotation, team: t}}}\nnumbering: {phone_region: US}", "apply", "-f", "-")
 		for step := range 9 {
 			args := []string{"import", []string{"agents", "contacts", "conversations"}[step%3], "-"}
@@ -82,7 +82,7 @@ func TestImportDryRunPredictsTheRealRun(t *testing.T) {
 			}
 			predicted, errDry := n.dryRun(file, args...)
 			got, err := n.run(file, args...)
-			if asDone(predicted) != asDone(got) || fmt.Sprint(errDry) != fmt.Sprint(err) || err != nil && !errors.Is(err, errRefused) {
+			if rewordAsRealRun(predicted) != rewordAsRealRun(got) || fmt.Sprint(errDry) != fmt.Sprint(err) || err != nil && !errors.Is(err, errRejected) {
 				t.Fatalf("seed %d, step %d:\n%s\ndry run: %v\n%s\nreal run: %v\n%s", seed, step, file, errDry, predicted, err, got)
 			}
 			if generatedID.MatchString(predicted) && step == 1 { // the first contacts, so no generated id exists yet
@@ -90,7 +90,7 @@ func TestImportDryRunPredictsTheRealRun(t *testing.T) {
 			}
 			all += got
 			if args[1] == "contacts" {
-				checkNobodyMerged(t, n)
+				requireNobodyMerged(t, n)
 			}
 		}
 	}
@@ -101,7 +101,7 @@ func TestImportDryRunPredictsTheRealRun(t *testing.T) {
 	}
 }
 
-func checkNobodyMerged(t *testing.T, n *node) {
+func requireNobodyMerged(t *testing.T, n *testNode) {
 	t.Helper()
 	for contact := range n.Copy().Contacts.FromID("") {
 		for _, address := range contact.Addresses {
@@ -112,18 +112,18 @@ func checkNobodyMerged(t *testing.T, n *node) {
 	}
 }
 
-func (d dice) manifest() string {
-	agent := func() string { return d.pick("a", "b", "c") }
+func (r randomInput) manifest() string {
+	agent := func() string { return r.pick("a", "b", "c") }
 	var file []string
 	for _, section := range []string{
-		fmt.Sprintf("agents: {%s: {name: %s}, d: {email: %s}}", agent(), d.name(), d.pick("d@a.example", "d@b.example", "d@c.example", "d")),
+		fmt.Sprintf("agents: {%s: {name: %s}, d: {email: %s}}", agent(), r.name(), r.pick("d@a.example", "d@b.example", "d@c.example", "d")),
 		fmt.Sprintf("groups: {g: {members: [{agent: %s}]}}", agent()),
-		fmt.Sprintf("teams: {%s: {members: [%s]}}", d.pick("t", "u"), d.pick("{group: g}", "{agent: "+agent()+"}", "")),
-		fmt.Sprintf("inboxes: {in: {assignment: {mode: rotation, team: %s}}}", d.pick("t", "u")),
-		fmt.Sprintf("contacts: {%s: {addresses: [%s@a.example]}}", d.pick("x", "y"), d.pick("x", "y")),
-		fmt.Sprintf("rules: {r: {on: {on: conversation_opened}, steps: [{assign: {agent: %s}}], state: %s}}", agent(), d.pick("published", "paused", "draft")),
+		fmt.Sprintf("teams: {%s: {members: [%s]}}", r.pick("t", "u"), r.pick("{group: g}", "{agent: "+agent()+"}", "")),
+		fmt.Sprintf("inboxes: {in: {assignment: {mode: rotation, team: %s}}}", r.pick("t", "u")),
+		fmt.Sprintf("contacts: {%s: {addresses: [%s@a.example]}}", r.pick("x", "y"), r.pick("x", "y")),
+		fmt.Sprintf("rules: {r: {on: {on: conversation_opened}, steps: [{assign: {agent: %s}}], state: %s}}", agent(), r.pick("published", "paused", "draft")),
 	} {
-		if len(file) == 0 || d.IntN(2) == 0 {
+		if len(file) == 0 || r.IntN(2) == 0 {
 			file = append(file, section)
 		}
 	}
@@ -132,8 +132,8 @@ func (d dice) manifest() string {
 
 func TestApplyDryRunPredictsTheRealRun(t *testing.T) {
 	applied, stopped := 0, 0
-	for seed := range seeds(t) {
-		n, d := startNode(t), dice{rand.New(rand.NewPCG(seed, 2))}
+	for seed := range seedCount(t) {
+		n, d := startNode(t), randomInput{rand.New(rand.NewPCG(seed, 2))}
 		for step := range 12 {
 			file, args := d.manifest(), []string{"apply", "-f", "-", d.pick("--prune", "--prune=false", "--prune=false")}
 			predicted, errDry := n.dryRun(file, args...)
@@ -144,7 +144,7 @@ func TestApplyDryRunPredictsTheRealRun(t *testing.T) {
 			} else if errDry != nil && predicted != "" {
 				stopped++
 			}
-			if asDone(predicted) != got || asDone(fmt.Sprint(errDry)) != fmt.Sprint(err) {
+			if rewordAsRealRun(predicted) != got || rewordAsRealRun(fmt.Sprint(errDry)) != fmt.Sprint(err) {
 				t.Fatalf("seed %d, step %d:\n%s\ndry run: %v\n%s\nreal run: %v\n%s", seed, step, file, errDry, predicted, err, got)
 			}
 		}

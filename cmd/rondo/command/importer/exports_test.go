@@ -15,10 +15,10 @@ contacts: {sara: {name: Sara Meier, addresses: ["+12025550100", sara@example.com
 
 func TestExportsOfOtherProducts(t *testing.T) {
 	n := startNode(t)
-	n.must("agents: {ana: {name: Ana Ruiz}}\ninboxes: {in: {}}", "apply", "-f", "-")
+	n.mustRun("agents: {ana: {name: Ana Ruiz}}\ninboxes: {in: {}}", "apply", "-f", "-")
 	for _, file := range []string{"hubspot_contacts", "google_contacts", "google_contacts_old", "outlook_contacts"} {
-		n.must("", "import", "contacts", "testdata/"+file+".csv")
-		if again := n.must("", "import", "contacts", "testdata/"+file+".csv"); strings.Count(again, "unchanged") != strings.Count(again, "\n") {
+		n.mustRun("", "import", "contacts", "testdata/"+file+".csv")
+		if again := n.mustRun("", "import", "contacts", "testdata/"+file+".csv"); strings.Count(again, "unchanged") != strings.Count(again, "\n") {
 			t.Errorf("%s again:\n%s", file, again)
 		}
 	}
@@ -37,7 +37,7 @@ Otto Nord [+12025550142] [] false
 `; strings.Join(got, "") != want {
 		t.Errorf("got:\n%swant:\n%s", strings.Join(got, ""), want)
 	}
-	out := n.must("", "import", "conversations", "testdata/zendesk_tickets.csv", "--inbox", "in")
+	out := n.mustRun("", "import", "conversations", "testdata/zendesk_tickets.csv", "--inbox", "in")
 	ticket, _ := n.Copy().Conversations.ByID("11")
 	if want := "line 2: 11 created: assigned to ana\nline 3: 12 created: unassigned\nline 4: 13 skipped: status is deleted\n"; out != want ||
 		ticket.Priority != 9 || !slices.Equal(ticket.Tags, []string{"billing", "vip"}) {
@@ -47,7 +47,7 @@ Otto Nord [+12025550142] [] false
 
 func TestHubSpotTickets(t *testing.T) {
 	n := startNode(t)
-	n.must("agents: {ana: {name: Ana Ruiz}}\ninboxes: {in: {}}", "apply", "-f", "-")
+	n.mustRun("agents: {ana: {name: Ana Ruiz}}\ninboxes: {in: {}}", "apply", "-f", "-")
 	out, _ := n.run("", "import", "conversations", "testdata/hubspot_tickets.csv", "--inbox", "in")
 	const want = `line 2: 21 created: assigned to ana
 line 3: 22 created: unassigned
@@ -68,12 +68,12 @@ line 6: 25 rejected: the row has no customer address`
 
 func TestOnlyAnExplicitIDRestoresADeletedAgent(t *testing.T) {
 	n := startNode(t)
-	n.must("agents: {alex: {name: Alex Meier}}", "apply", "-f", "-")
-	n.must("agents: {}", "apply", "-f", "-", "--prune")
+	n.mustRun("agents: {alex: {name: Alex Meier}}", "apply", "-f", "-")
+	n.mustRun("agents: {}", "apply", "-f", "-", "--prune")
 	const file = "id,name,email\n,Alex Ford,alex@example.com\nalex,Alex Meier,\n"
 	predicted, _ := n.dryRun(file, "import", "agents", "-")
 	out, _ := n.run(file, "import", "agents", "-")
-	if asDone(predicted) != out || !strings.HasPrefix(out, "line 2: alex rejected: the row would restore") ||
+	if rewordAsRealRun(predicted) != out || !strings.HasPrefix(out, "line 2: alex rejected: the row would restore") ||
 		!strings.HasSuffix(out, "line 3: alex created: Alex Meier; restores a deleted agent\n") {
 		t.Errorf("dry run:\n%sreal run:\n%s", predicted, out)
 	}
@@ -114,7 +114,7 @@ func TestRowsOfOtherPeopleAreRejected(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			n := startNode(t)
-			n.must(seedConfig, "apply", "-f", "-")
+			n.mustRun(seedConfig, "apply", "-f", "-")
 			out, err := n.run(c.file, append([]string{"import"}, append(strings.Fields(c.command), "-")...)...)
 			var got []string
 			for _, found := range outcomeOfRow.FindAllStringSubmatch(out, -1) {

@@ -28,23 +28,27 @@ type person struct {
 	deleted   bool   // the id was a deleted agent's; the other fields are empty
 }
 
-// A likeness is the result of comparing one attribute of two people.
-type likeness int
+// A similarity is the result of comparing one attribute of two people.
+type similarity int
 
 const (
-	unknown   likeness = iota // at least one of them lacks the attribute
-	different                 // they have nothing in common
-	similar                   // one name is part of the other, such as Ann and Ann Lee
+	unknown   similarity = iota // at least one of them lacks the attribute
+	different                   // they have nothing in common
+	similar                     // one name is part of the other, such as Ann and Ann Lee
 	same
 )
 
-// emails compares the email addresses.
-func (p person) emails(other person) likeness { return overlap(p.keys(true), other.keys(true)) }
+// compareEmails compares the email addresses.
+func (p person) compareEmails(other person) similarity {
+	return compareSets(p.addressKeys(true), other.addressKeys(true))
+}
 
-// addresses compares all addresses.
-func (p person) addresses(other person) likeness { return overlap(p.keys(false), other.keys(false)) }
+// compareAddresses compares all addresses.
+func (p person) compareAddresses(other person) similarity {
+	return compareSets(p.addressKeys(false), other.addressKeys(false))
+}
 
-func overlap(a, b []string) likeness {
+func compareSets(a, b []string) similarity {
 	switch {
 	case len(a) == 0 || len(b) == 0:
 		return unknown
@@ -54,7 +58,7 @@ func overlap(a, b []string) likeness {
 	return different
 }
 
-func (p person) keys(onlyEmail bool) (keys []string) {
+func (p person) addressKeys(onlyEmail bool) (keys []string) {
 	for _, written := range append([]string{p.Email}, p.Addresses...) {
 		if key := addressKey(written); key != "" && (!onlyEmail || strings.Contains(key, "@")) {
 			keys = append(keys, key)
@@ -67,29 +71,29 @@ func (p person) keys(onlyEmail bool) (keys []string) {
 // country. Different phone numbers rarely share one, because it is their last digits.
 func addressKey(written string) string {
 	const lastDigits = 6
-	form := address.Reading{}.Form(written)
+	format := address.Reading{}.Form(written)
 	digits := strings.Map(func(r rune) rune {
 		if r < '0' || r > '9' {
 			return -1
 		}
 		return r
-	}, fold.Text(form))
-	if strings.Contains(form, "@") || len(digits) < lastDigits {
-		return form
+	}, fold.Text(format))
+	if strings.Contains(format, "@") || len(digits) < lastDigits {
+		return format
 	}
 	return digits[len(digits)-lastDigits:]
 }
 
 // String describes the person in an error message.
 func (p person) String() string {
-	if len(p.words()) == 0 {
+	if len(p.nameWords()) == 0 {
 		return p.ID
 	}
 	return fmt.Sprintf("%s (%s)", p.ID, p.Name)
 }
 
-// An entry is the last row of this import that was applied to a record.
-type entry struct {
+// A ledgerEntry is the last row of this import that was applied to a record.
+type ledgerEntry struct {
 	line      int
 	record    string // the row's record id
 	name      string
@@ -97,27 +101,27 @@ type entry struct {
 	generated bool   // this import generated the record's id
 }
 
-// where names the row in an error message, or is "" if there is none.
-func (e entry) where() string {
+// describeRow names the row in an error message, or is "" if there is none.
+func (e ledgerEntry) describeRow() string {
 	if e.line == 0 {
 		return ""
 	}
 	return fmt.Sprintf(" from line %d", e.line)
 }
 
-// A ledger remembers which records this import has touched. It is safe for concurrent use.
-type ledger struct{ entries sync.Map }
+// An importLedger remembers which records this import has touched. It is safe for concurrent use.
+type importLedger struct{ entries sync.Map }
 
-func (l *ledger) get(id string) entry {
+func (l *importLedger) get(id string) ledgerEntry {
 	value, _ := l.entries.Load(id)
-	e, _ := value.(entry)
+	e, _ := value.(ledgerEntry)
 	return e
 }
 
-func (l *ledger) note(id string, e entry) { l.entries.Store(id, e) }
+func (l *importLedger) record(id string, e ledgerEntry) { l.entries.Store(id, e) }
 
-// personAt returns the agent or contact with an id, or a person without an id if there is none.
-func personAt(ctx context.Context, c *client.Client, collection, id string) (p person, err error) {
+// fetchPerson returns the agent or contact with an id, or a person without an id if there is none.
+func fetchPerson(ctx context.Context, c *client.Client, collection, id string) (p person, err error) {
 	_, err = c.Do(ctx, http.MethodGet, collection+"/"+url.PathEscape(id), nil, &p)
 	if problem := new(client.Problem); errors.As(err, &problem) && problem.Status == http.StatusNotFound {
 		return person{deleted: slices.ContainsFunc(problem.Errors, func(e client.FieldError) bool { return e.Code == "deleted" })}, nil
@@ -125,8 +129,8 @@ func personAt(ctx context.Context, c *client.Client, collection, id string) (p p
 	return p, err
 }
 
-// contactWith returns the contact that has an address in any spelling, or the zero value.
-func contactWith(ctx context.Context, c *client.Client, address string) (person, error) {
+// findContactByAddress returns the contact that has an address in any spelling, or the zero value.
+func findContactByAddress(ctx context.Context, c *client.Client, address string) (person, error) {
 	var found struct{ Items []person }
 	if _, err := c.Do(ctx, http.MethodGet, "/v1/contacts?"+url.Values{"address": {address}}.Encode(), nil, &found); err != nil || len(found.Items) == 0 {
 		return person{}, err

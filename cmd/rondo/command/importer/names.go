@@ -12,29 +12,29 @@ import (
 	"github.com/rondohq/rondo/fsm/fold"
 )
 
-// words returns the words of the name without case and accents, with Lee, Ann in the order Ann Lee.
+// nameWords returns the words of the name without case and accents, with Lee, Ann in the order Ann Lee.
 // A name that only repeats an id or address is a default, and has none.
-func (p person) words() []string {
+func (p person) nameWords() []string {
 	if p.Name == p.ID || slices.Contains(p.Addresses, p.Name) {
 		return nil
 	}
 	name := p.Name
-	if family, given, inverted := strings.Cut(name, ","); inverted && !isSuffix(wordsOf(given)) {
+	if family, given, inverted := strings.Cut(name, ","); inverted && !isNameSuffix(normalisedWords(given)) {
 		name = given + " " + family
 	}
-	return wordsOf(name)
+	return normalisedWords(name)
 }
 
 // optionalMarks lists the scripts in which people omit combining marks. In others, such as kana,
 // Devanagari and Thai, a mark makes another name.
 var optionalMarks = []*unicode.RangeTable{unicode.Latin, unicode.Greek, unicode.Cyrillic, unicode.Hebrew, unicode.Arabic, unicode.Han, unicode.Common}
 
-func wordsOf(name string) []string {
+func normalisedWords(name string) []string {
 	var plain strings.Builder
 	base := ' '
 	for _, r := range norm.NFKD.String(name) {
 		switch {
-		case isFormatting(r):
+		case isFormattingRune(r):
 		case !unicode.Is(unicode.Mn, r):
 			base = r
 			plain.WriteString(fold.Text(string(r)))
@@ -45,7 +45,7 @@ func wordsOf(name string) []string {
 	return strings.FieldsFunc(plain.String(), func(r rune) bool { return unicode.IsSpace(r) || unicode.IsPunct(r) })
 }
 
-func isFormatting(r rune) bool { return unicode.Is(unicode.Cf, r) }
+func isFormattingRune(r rune) bool { return unicode.Is(unicode.Cf, r) }
 
 // generations are the suffixes that tell a parent from a child of the same name.
 var generations = []string{"jr", "jnr", "junior", "sr", "snr", "senior", "ii", "iii", "iv"}
@@ -53,17 +53,17 @@ var generations = []string{"jr", "jnr", "junior", "sr", "snr", "senior", "ii", "
 // titles are the words beside a name that many people share.
 var titles = strings.Fields("mr mrs ms miss mx dr prof sir dame rev phd md esq herr frau med dipl ing mag mme mlle sra srta dra sig dott")
 
-// isSuffix reports whether words are only generations and titles.
-func isSuffix(words []string) bool {
+// isNameSuffix reports whether words are only generations and titles.
+func isNameSuffix(words []string) bool {
 	return !slices.ContainsFunc(words, func(word string) bool { return !slices.Contains(generations, word) && !slices.Contains(titles, word) })
 }
 
 // hasFullName reports whether the name has more than one word.
-func (p person) hasFullName() bool { return len(p.words()) > 1 }
+func (p person) hasFullName() bool { return len(p.nameWords()) > 1 }
 
-// names compares the names, in any word order.
-func (p person) names(other person) likeness {
-	a, b := p.words(), other.words()
+// compareNames compares the names, in any word order.
+func (p person) compareNames(other person) similarity {
+	a, b := p.nameWords(), other.nameWords()
 	within := func(part, whole []string) bool {
 		return !slices.ContainsFunc(part, func(word string) bool { return !slices.Contains(whole, word) })
 	}
@@ -72,7 +72,7 @@ func (p person) names(other person) likeness {
 		return unknown
 	case within(a, b) && within(b, a):
 		return same
-	case otherGeneration(a, b):
+	case differInGeneration(a, b):
 		return different
 	case within(a, b) || within(b, a):
 		return similar
@@ -84,16 +84,16 @@ func (p person) names(other person) likeness {
 var sharedMailbox = regexp.MustCompile(`^(info|office|contact|kontakt|hello|mail|post|support|help|service|sales|vertrieb|team|admin|accounts?|accounting|` +
 	`billing|invoices?|buchhaltung|orders?|purchasing|einkauf|reception|enquiries|marketing|hr|it|family|familie|no-?reply)([-+._][^@]*)?@`)
 
-// renamedTo reports whether other is p with a new family name: they have the same personal email
+// isRenamedTo reports whether other is p with a new family name: they have the same personal email
 // address and the same given names.
-func (p person) renamedTo(other person) bool {
+func (p person) isRenamedTo(other person) bool {
 	personal := func(key string) bool {
-		return slices.Contains(other.keys(true), key) && !sharedMailbox.MatchString(key)
+		return slices.Contains(other.addressKeys(true), key) && !sharedMailbox.MatchString(key)
 	}
 	isTitle := func(word string) bool { return slices.Contains(titles, word) }
-	a, b := slices.DeleteFunc(p.words(), isTitle), slices.DeleteFunc(other.words(), isTitle)
+	a, b := slices.DeleteFunc(p.nameWords(), isTitle), slices.DeleteFunc(other.nameWords(), isTitle)
 	given := min(len(a), len(b)) - 1
-	if given < 1 || !slices.ContainsFunc(p.keys(true), personal) || otherGeneration(a, b) {
+	if given < 1 || !slices.ContainsFunc(p.addressKeys(true), personal) || differInGeneration(a, b) {
 		return false
 	}
 	first, size := utf8.DecodeRuneInString(a[0])
@@ -103,6 +103,6 @@ func (p person) renamedTo(other person) bool {
 	return slices.Equal(a[:given], b[:given]) && a[len(a)-1] != b[len(b)-1]
 }
 
-func otherGeneration(a, b []string) bool {
+func differInGeneration(a, b []string) bool {
 	return slices.ContainsFunc(generations, func(word string) bool { return slices.Contains(a, word) != slices.Contains(b, word) })
 }

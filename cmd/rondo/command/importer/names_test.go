@@ -25,8 +25,8 @@ func TestOnlyANewFamilyNameIsARename(t *testing.T) {
 		{"김 민준", "김 서연", "kim", false},
 	} {
 		address := []string{c.email + "@example.com"}
-		had, row := person{Name: c.had, Addresses: address}, person{Name: c.row, Addresses: address}
-		if contact, agent := sameByAddress(had, row, false), sameAgent(had, row, false, false); contact != c.want || agent != c.want {
+		existing, row := person{Name: c.had, Addresses: address}, person{Name: c.row, Addresses: address}
+		if contact, agent := isSameContactByAddress(existing, row, false), isSameAgent(existing, row, false, false); contact != c.want || agent != c.want {
 			t.Errorf("%s and %s at %s: same contact %t, same agent %t", c.had, c.row, address, contact, agent)
 		}
 	}

@@ -21,8 +21,8 @@ import (
 	"github.com/rondohq/rondo/httpapi/auth/keyring"
 )
 
-// A node serves the real API and state machine without Raft, on a clock that stands still.
-type node struct {
+// A testNode serves the real API and state machine without Raft, on a clock that stands still.
+type testNode struct {
 	httpapi.Cluster // nil: imports need nothing else
 
 	t     *testing.T
@@ -34,14 +34,14 @@ type node struct {
 	state *store.State
 }
 
-func startNode(t *testing.T) *node {
+func startNode(t *testing.T) *testNode {
 	t.Helper()
 	t.Setenv(cli.ServersEnv, "")
 	keys, err := keyring.Read(filepath.Join(t.TempDir(), "secrets.key"))
 	if err != nil {
 		t.Fatal(err)
 	}
-	n := &node{t: t, keys: keys, state: store.NewState()}
+	n := &testNode{t: t, keys: keys, state: store.NewState()}
 	n.state.NowMs = time.Now().UnixMilli()
 	begin := fsm.BeginTerm{Node: "n1", Term: 1, Semantics: store.Semantics, Collation: collation.Version, ClusterID: "test"}
 	if out, _, err := n.Propose(t.Context(), fsm.NewItem(begin, "system:node", "", store.IdempotencyKey{Source: store.KeyMinted, Text: "begin"})); err != nil || out.Rejection != nil {
@@ -57,7 +57,7 @@ func startNode(t *testing.T) *node {
 	return n
 }
 
-func (n *node) Propose(_ context.Context, it fsm.Item) (store.Outcome, uint64, error) {
+func (n *testNode) Propose(_ context.Context, it fsm.Item) (store.Outcome, uint64, error) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	outcomes, err := fsm.Rehearse(n.state, it)
@@ -67,27 +67,27 @@ func (n *node) Propose(_ context.Context, it fsm.Item) (store.Outcome, uint64, e
 	return outcomes[0], n.state.Index, nil
 }
 
-func (n *node) ProposeInOrder(ctx context.Context, items []fsm.Item, told func(store.Outcome, uint64, error)) {
+func (n *testNode) ProposeInOrder(ctx context.Context, items []fsm.Item, onResult func(store.Outcome, uint64, error)) {
 	for _, it := range items {
-		told(n.Propose(ctx, it))
+		onResult(n.Propose(ctx, it))
 	}
 }
 
-func (n *node) Copy() *store.State {
+func (n *testNode) Copy() *store.State {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	return n.state.Clone()
 }
 
-func (n *node) Read(context.Context, bool, uint64) (*store.State, error) { return n.Copy(), nil }
-func (n *node) View(uint64) *store.State                                 { return n.Copy() }
-func (n *node) Borrow(uint64) (*store.State, func())                     { return n.Copy(), func() {} }
-func (n *node) Applied() uint64                                          { return n.Copy().Index }
-func (*node) Age() time.Duration                                         { return 0 }
+func (n *testNode) Read(context.Context, bool, uint64) (*store.State, error) { return n.Copy(), nil }
+func (n *testNode) View(uint64) *store.State                                 { return n.Copy() }
+func (n *testNode) Borrow(uint64) (*store.State, func())                     { return n.Copy(), func() {} }
+func (n *testNode) Applied() uint64                                          { return n.Copy().Index }
+func (*testNode) Age() time.Duration                                         { return 0 }
 
 // intercept sends later commands to a server that serves the patterns itself, and passes all other
 // requests to the node.
-func (n *node) intercept(handlers map[string]http.HandlerFunc) {
+func (n *testNode) intercept(handlers map[string]http.HandlerFunc) {
 	mux := http.NewServeMux()
 	mux.Handle("/", n.api)
 	for pattern, handler := range handlers {
@@ -99,7 +99,7 @@ func (n *node) intercept(handlers map[string]http.HandlerFunc) {
 }
 
 // run runs a command line with the given standard input, and returns its standard output.
-func (n *node) run(stdin string, args ...string) (string, error) {
+func (n *testNode) run(stdin string, args ...string) (string, error) {
 	root := &cobra.Command{Use: "rondo", SilenceUsage: true, SilenceErrors: true}
 	root.AddCommand(append(manifest.Commands([]string{n.url}), Command([]string{n.url}))...)
 	options := cli.New([]string{n.url})
@@ -116,7 +116,7 @@ func (n *node) run(stdin string, args ...string) (string, error) {
 	return out.String(), err
 }
 
-func (n *node) must(stdin string, args ...string) string {
+func (n *testNode) mustRun(stdin string, args ...string) string {
 	n.t.Helper()
 	out, err := n.run(stdin, args...)
 	if err != nil {
@@ -126,7 +126,7 @@ func (n *node) must(stdin string, args ...string) string {
 }
 
 // dryRun is like run with --dry-run, and checks that nothing changes.
-func (n *node) dryRun(stdin string, args ...string) (string, error) {
+func (n *testNode) dryRun(stdin string, args ...string) (string, error) {
 	n.t.Helper()
 	before := n.Applied()
 	out, err := n.run(stdin, append(args, "--dry-run")...)

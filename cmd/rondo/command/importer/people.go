@@ -9,19 +9,19 @@ import (
 	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
 )
 
-// put creates or updates an agent or a contact. Like `rondo apply`, it sends only the differences.
-func put(ctx context.Context, to target, thing manifest.Thing, name string) (answer, error) {
-	a := answer{ID: thing.ID}
-	if slips := thing.Noun.Check(thing.Doc); len(slips) > 0 {
-		return a, cli.Usage("%s %s", cli.Dotted(slips[0].Pointer), slips[0].Says)
+// putPerson creates or updates an agent or a contact. Like `rondo apply`, it sends only the differences.
+func putPerson(ctx context.Context, to importTarget, thing manifest.Resource, name string) (rowResult, error) {
+	a := rowResult{ID: thing.ID}
+	if fieldErrors := thing.Noun.Check(thing.Doc); len(fieldErrors) > 0 {
+		return a, cli.Usage("%s %s", cli.Dotted(fieldErrors[0].Pointer), fieldErrors[0].Says)
 	}
-	plan, err := manifest.Compare(ctx, to.Client, manifest.Files{Things: []manifest.Thing{thing}}, false)
+	plan, err := manifest.BuildPlan(ctx, to.Client, manifest.Files{Things: []manifest.Resource{thing}}, false)
 	switch {
 	case err != nil:
 		return a, err
 	case len(plan.Steps) == 0:
-		return answer{ID: thing.ID, Outcome: unchanged}, nil
-	case plan.Steps[0].Act == manifest.Change:
+		return rowResult{ID: thing.ID, Outcome: unchanged}, nil
+	case plan.Steps[0].Operation == manifest.Change:
 		var fields []string
 		for _, f := range plan.Steps[0].Fields {
 			fields = append(fields, cli.Dotted(f.Pointer))
@@ -31,13 +31,13 @@ func put(ctx context.Context, to target, thing manifest.Thing, name string) (ans
 		a.Outcome, a.Detail = created, name
 	}
 	if !to.readOnly {
-		_, err = plan.Carry(ctx, to.Client, "", func(manifest.Step, cli.Doc) {})
+		_, err = plan.Apply(ctx, to.Client, "", func(manifest.Step, cli.Doc) {})
 	}
 	return a, err
 }
 
-// docOf converts a row to a PUT body. Empty cells, addresses and tags are left to the caller.
-func docOf(n *catalog.Noun, r row) (cli.Doc, error) {
+// rowToDoc converts a row to a PUT body. Empty cells, addresses and tags are left to the caller.
+func rowToDoc(n *catalog.Noun, r row) (cli.Doc, error) {
 	doc := cli.Doc{}
 	if name := r.name(); name != "" {
 		doc["name"] = name
@@ -50,11 +50,11 @@ func docOf(n *catalog.Noun, r row) (cli.Doc, error) {
 		}
 		switch f.Kind {
 		case catalog.List:
-			cli.Set(doc, f.Pointer, texts(list(cell)))
+			cli.Set(doc, f.Pointer, toAnySlice(splitList(cell)))
 		case catalog.Text:
-			cli.Set(doc, f.Pointer, oneLine(cell))
+			cli.Set(doc, f.Pointer, collapseWhitespace(cell))
 		case catalog.Number:
-			value, err := f.Parse(whole(cell))
+			value, err := f.Parse(normaliseInteger(cell))
 			if err != nil {
 				return nil, cli.Usage("%s is %q: use a non-negative integer without separators", column, cell)
 			}
@@ -70,22 +70,22 @@ func docOf(n *catalog.Noun, r row) (cli.Doc, error) {
 	return doc, nil
 }
 
-// setFields adds a row's custom fields to doc, with those that the person already has.
+// setCustomFields adds a row's custom fields to doc, with those that the person already has.
 // companyField is the field that the company column sets.
-func setFields(doc cli.Doc, r row, had person, companyField string) {
+func setCustomFields(doc cli.Doc, r row, existing person, companyField string) {
 	fields := cli.Doc{}
 	if company := r.cells["company"]; company != "" {
-		fields[companyField] = oneLine(company)
+		fields[companyField] = collapseWhitespace(company)
 	}
 	for column, cell := range r.cells {
 		if name, custom := strings.CutPrefix(column, fieldPrefix); custom && cell != "" {
-			fields[name] = oneLine(cell)
+			fields[name] = collapseWhitespace(cell)
 		}
 	}
 	if len(fields) == 0 {
 		return
 	}
-	for name, value := range had.Fields {
+	for name, value := range existing.Fields {
 		if fields[name] == nil {
 			fields[name] = value
 		}

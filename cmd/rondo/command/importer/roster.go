@@ -16,15 +16,15 @@ import (
 	"github.com/rondohq/rondo/httpapi/client"
 )
 
-// A roster resolves the names of agents and inboxes to ids.
-type roster struct {
+// A nameIndex resolves the names of agents and inboxes to ids.
+type nameIndex struct {
 	agents, inboxes map[string][]string // ids by id, e-mail address and name, in the form of nameKey
 	byEmail         map[string]string   // agent ids by addressKey
 	companyField    string              // the contact field that accounts read
 }
 
-func rosterOf(ctx context.Context, c *client.Client) (*roster, error) {
-	r := &roster{map[string][]string{}, map[string][]string{}, map[string]string{}, ""}
+func fetchNameIndex(ctx context.Context, c *client.Client) (*nameIndex, error) {
+	r := &nameIndex{map[string][]string{}, map[string][]string{}, map[string]string{}, ""}
 	accounts := struct{ Field string }{"company"}
 	if _, err := c.Do(ctx, http.MethodGet, "/v1/account-settings", nil, &accounts); err != nil && !client.IsNotFound(err) { // an older node has no accounts
 		return nil, fmt.Errorf("read the account settings: %w", err)
@@ -58,8 +58,8 @@ func rosterOf(ctx context.Context, c *client.Client) (*roster, error) {
 // nameKey returns the form in which names are compared: without case, invisible characters and
 // differences in whitespace or Unicode composition.
 func nameKey(name string) string {
-	return norm.NFC.String(strings.ToLower(oneLine(strings.Map(func(r rune) rune {
-		if isFormatting(r) {
+	return norm.NFC.String(strings.ToLower(collapseWhitespace(strings.Map(func(r rune) rune {
+		if isFormattingRune(r) {
 			return -1
 		}
 		return r
@@ -70,20 +70,20 @@ func nameKey(name string) string {
 // an owner who has left.
 var nobody = regexp.MustCompile(`^(?i:unassigned|not assigned|no (owner|one|agent)|nobody|nicht zugewiesen|.*\(deactivated user\))$`)
 
-// agent returns the id of the agent with the given id, email address or name, or "" if name
+// resolveAgent returns the id of the agent with the given id, email address or name, or "" if name
 // stands for nobody.
-func (r *roster) agent(column, name string) (string, error) {
+func (r *nameIndex) resolveAgent(column, name string) (string, error) {
 	if len(r.agents[nameKey(name)]) == 0 && (name == "" || nobody.MatchString(name) || noValue.MatchString(name)) {
 		return "", nil
 	}
-	return the(r.agents, column, "agent", name)
+	return resolveUniqueName(r.agents, column, "agent", name)
 }
 
-func (r *roster) inbox(column, name string) (string, error) {
-	return the(r.inboxes, column, "inbox", name)
+func (r *nameIndex) resolveInbox(column, name string) (string, error) {
+	return resolveUniqueName(r.inboxes, column, "inbox", name)
 }
 
-func the(names map[string][]string, column, what, name string) (string, error) {
+func resolveUniqueName(names map[string][]string, column, kind, name string) (string, error) {
 	ids := names[nameKey(name)]
 	for _, id := range ids {
 		if id == name {
@@ -92,7 +92,7 @@ func the(names map[string][]string, column, what, name string) (string, error) {
 	}
 	switch len(ids) {
 	case 0:
-		return "", cli.Usage("%s is %q, but no such %s exists: see rondo %s list", column, name, what, what)
+		return "", cli.Usage("%s is %q, but no such %s exists: see rondo %s list", column, name, kind, kind)
 	case 1:
 		return ids[0], nil
 	default:

@@ -21,10 +21,10 @@ import (
 
 // A row is one table row, indexed by column name.
 type row struct {
-	line  int
-	cells map[string]string // non-empty cells only
-	again uint32            // number of identical earlier rows
-	turn  *turn
+	line       int
+	cells      map[string]string // non-empty cells only
+	duplicates uint32            // number of identical earlier rows
+	ticket     *orderTicket
 
 	senders []string // all addresses of a conversation's customer; the from cell has the first
 }
@@ -32,30 +32,30 @@ type row struct {
 // A fingerprint identifies a row. It is stable across runs, even if other rows were edited.
 type fingerprint [12]byte
 
-func (r row) print(columns []sheet.Column) fingerprint {
+func (r row) computeFingerprint(columns []sheet.Column) fingerprint {
 	h := sha256.New()
 	for _, c := range columns {
 		h.Write([]byte(r.cells[c.Name] + "\x00"))
 	}
-	h.Write(binary.BigEndian.AppendUint32(nil, r.again))
+	h.Write(binary.BigEndian.AppendUint32(nil, r.duplicates))
 	return fingerprint(h.Sum(nil)[:12])
 }
 
 func (f fingerprint) String() string { return hex.EncodeToString(f[:]) }
 
-// content returns a text that only identical rows share.
-func (r row) content() string { return fmt.Sprintf("%q", r.cells) }
+// contentKey returns a text that only identical rows share.
+func (r row) contentKey() string { return fmt.Sprintf("%q", r.cells) }
 
 // name returns the name column, or else the first, middle and last name.
 func (r row) name() string {
 	if name := r.cells["name"]; name != "" {
-		return oneLine(name)
+		return collapseWhitespace(name)
 	}
-	return oneLine(r.cells["first name"] + " " + r.cells["middle name"] + " " + r.cells["last name"])
+	return collapseWhitespace(r.cells["first name"] + " " + r.cells["middle name"] + " " + r.cells["last name"])
 }
 
-// joinName completes a name column that holds only a part of the name, as beside "Surname".
-func (r row) joinName() {
+// joinNameParts completes a name column that holds only a part of the name, as beside "Surname".
+func (r row) joinNameParts() {
 	missing := func(column string) string {
 		if strings.Contains(" "+nameKey(strings.ReplaceAll(r.cells["name"], ",", " "))+" ", " "+nameKey(r.cells[column])+" ") {
 			return ""
@@ -74,32 +74,32 @@ func (r row) joinName() {
 // moveAddressIDs treats a contact's id as an address if it is one, because an id survives erasure.
 func (r row) moveAddressIDs() {
 	for _, column := range []string{"id", "record id"} {
-		addresses, _ := addressesOf(r) // take rejects the row
+		addresses, _ := parseAddresses(r) // take rejects the row
 		if id := r.cells[column]; store.IsAddress(id, addresses) {
-			if delete(r.cells, column); !slices.Contains(person{Addresses: addresses}.keys(false), addressKey(id)) {
+			if delete(r.cells, column); !slices.Contains(person{Addresses: addresses}.addressKeys(false), addressKey(id)) {
 				r.cells["addresses"] = strings.TrimSpace(r.cells["addresses"] + "\n" + id)
 			}
 		}
 	}
 }
 
-// oneLine collapses all whitespace in a cell to single spaces.
-func oneLine(cell string) string { return strings.Join(strings.Fields(cell), " ") }
+// collapseWhitespace collapses all whitespace in a cell to single spaces.
+func collapseWhitespace(cell string) string { return strings.Join(strings.Fields(cell), " ") }
 
 var (
-	// broken matches a spreadsheet's formula errors.
-	broken = regexp.MustCompile(`^#(REF!|N/A|VALUE!|NAME\?|DIV/0!|NUM!|NULL!)$`)
-	// sums matches the label of a totals row.
-	sums = regexp.MustCompile(`^(?i:(grand |sub)?totals?|sum|summe|gesamt|total général|totale?)( ?:)?$`)
+	// formulaError matches a spreadsheet's formula errors.
+	formulaError = regexp.MustCompile(`^#(REF!|N/A|VALUE!|NAME\?|DIV/0!|NUM!|NULL!)$`)
+	// totalsLabel matches the label of a totals row.
+	totalsLabel = regexp.MustCompile(`^(?i:(grand |sub)?totals?|sum|summe|gesamt|total général|totale?)( ?:)?$`)
 	// amount matches the other cells of a totals row.
 	amount = regexp.MustCompile(`^[0-9.,]+$`)
 )
 
-// sum reports whether r is a totals row.
-func (r row) sum() bool {
+// isTotalsRow reports whether r is a totals row.
+func (r row) isTotalsRow() bool {
 	named := false
 	for _, cell := range r.cells {
-		if sums.MatchString(cell) {
+		if totalsLabel.MatchString(cell) {
 			named = true
 		} else if !amount.MatchString(cell) {
 			return false
@@ -108,14 +108,14 @@ func (r row) sum() bool {
 	return named
 }
 
-// check rejects a row that contains a formula error or a rounded id.
-func (r row) check() error {
+// validate rejects a row that contains a formula error or a rounded id.
+func (r row) validate() error {
 	for _, name := range slices.Sorted(maps.Keys(r.cells)) {
 		for cell := range strings.SplitSeq(r.cells[name], "\n") {
-			if broken.MatchString(cell) {
+			if formulaError.MatchString(cell) {
 				return cli.Usage("%s is %q, which is a spreadsheet formula error", name, cell)
 			}
-			if strings.HasSuffix(name, "id") && strings.Contains(cell, "+") && rounded.MatchString(cell) { // 1e5 may be a real id
+			if strings.HasSuffix(name, "id") && strings.Contains(cell, "+") && roundedNumber.MatchString(cell) { // 1e5 may be a real id
 				return checkAddress(name, cell)
 			}
 		}
@@ -126,8 +126,8 @@ func (r row) check() error {
 // thousands matches a number such as 1,000, whose separator may be a decimal mark or not.
 var thousands = regexp.MustCompile(`^[1-9][0-9]{0,2}[.,][0-9]{3}$`)
 
-// whole normalises integers that a spreadsheet has written as 5.0 or 5.00E+00.
-func whole(cell string) string {
+// normaliseInteger normalises integers that a spreadsheet has written as 5.0 or 5.00E+00.
+func normaliseInteger(cell string) string {
 	n, err := strconv.ParseFloat(strings.Replace(norm.NFKC.String(cell), ",", ".", 1), 64)
 	if err != nil || n < 0 || n > 1e9 || n != math.Trunc(n) || thousands.MatchString(cell) {
 		return cell
@@ -135,8 +135,8 @@ func whole(cell string) string {
 	return strconv.FormatFloat(n, 'f', 0, 64)
 }
 
-// texts converts a list of strings for use in a cli.Doc.
-func texts(list []string) []any {
+// toAnySlice converts a list of strings for use in a cli.Doc.
+func toAnySlice(list []string) []any {
 	values := make([]any, 0, len(list))
 	for _, text := range list {
 		values = append(values, text)

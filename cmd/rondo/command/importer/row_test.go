@@ -7,12 +7,12 @@ import (
 	"github.com/rondohq/rondo/cmd/rondo/internal/sheet"
 )
 
-func TestCells(t *testing.T) {
-	if got := fmt.Sprint(list(" vip; new ,vip|\n")); got != "[new vip]" {
+func TestCellParsing(t *testing.T) {
+	if got := fmt.Sprint(splitList(" vip; new ,vip|\n")); got != "[new vip]" {
 		t.Errorf("a list is %s", got)
 	}
 	for name, want := range map[string]string{"Ana Ruiz": "ana-ruiz", " José.M ": "jose.m", "日本": ""} {
-		if got := slug(name); got != want {
+		if got := slugify(name); got != want {
 			t.Errorf("the id of %q is %q, want %q", name, got, want)
 		}
 	}
@@ -24,9 +24,9 @@ func TestCells(t *testing.T) {
 }
 
 // What spreadsheets write besides values is no value.
-func TestSpreadsheetLeftovers(t *testing.T) {
+func TestSpreadsheetArtifactsAreIgnored(t *testing.T) {
 	for cell, want := range map[string]string{"5": "5", "5.0": "5", "5,0": "5", "5.00E+00": "5", "５": "5", "5.5": "5.5", "-1": "-1", "five": "five", "1,000": "1,000", "2.000": "2.000"} {
-		if got := whole(cell); got != want {
+		if got := normaliseInteger(cell); got != want {
 			t.Errorf("%q is %q, want %q", cell, got, want)
 		}
 	}
@@ -40,26 +40,26 @@ func TestSpreadsheetLeftovers(t *testing.T) {
 		{map[string]string{"max open": "10"}, false, false},
 		{map[string]string{"id": "ana", "name": "#REF!"}, false, true},
 	} {
-		if r := (row{cells: c.cells}); r.sum() != c.sum || (r.check() != nil) != c.error {
-			t.Errorf("%v: sum %v, %v", c.cells, r.sum(), r.check())
+		if r := (row{cells: c.cells}); r.isTotalsRow() != c.sum || (r.validate() != nil) != c.error {
+			t.Errorf("%v: sum %v, %v", c.cells, r.isTotalsRow(), r.validate())
 		}
 	}
 }
 
 // A row is known again whatever stands around it, and told from one that says the same.
 func TestFingerprint(t *testing.T) {
-	at := &layout{places: map[string][]int{"id": {0}, "name": {1}}}
+	at := &columnLayout{cellIndexes: map[string][]int{"id": {0}, "name": {1}}}
 	columns := []sheet.Column{{Name: "id"}, {Name: "name"}}
-	one := at.row(sheet.Row{Line: 2, Cells: []string{"", " Ann "}})
-	moved := at.row(sheet.Row{Line: 9, Cells: []string{"", "Ann"}})
-	if one.print(columns) != moved.print(columns) {
+	one := at.extractRow(sheet.Row{Line: 2, Cells: []string{"", " Ann "}})
+	moved := at.extractRow(sheet.Row{Line: 9, Cells: []string{"", "Ann"}})
+	if one.computeFingerprint(columns) != moved.computeFingerprint(columns) {
 		t.Error("a row that has moved is not known again")
 	}
-	moved.again = 1
-	if one.print(columns) == moved.print(columns) {
+	moved.duplicates = 1
+	if one.computeFingerprint(columns) == moved.computeFingerprint(columns) {
 		t.Error("two equal rows are taken for one")
 	}
-	if shifted := at.row(sheet.Row{Cells: []string{"Ann", ""}}); shifted.print(columns) == one.print(columns) {
+	if shifted := at.extractRow(sheet.Row{Cells: []string{"Ann", ""}}); shifted.computeFingerprint(columns) == one.computeFingerprint(columns) {
 		t.Error("columns are not told apart")
 	}
 }

@@ -28,23 +28,23 @@ const (
 	created   = "created"
 	changed   = "changed"
 	unchanged = "unchanged"
-	leftOut   = "left out"
-	refused   = "refused"
+	skipped   = "left out"
+	rejected  = "refused"
 )
 
 // outcomeLabels are the outcomes that table output words differently.
-var outcomeLabels = map[string]string{leftOut: "skipped", refused: "rejected"}
+var outcomeLabels = map[string]string{skipped: "skipped", rejected: "rejected"}
 
-// An answer is the result of one row.
-type answer struct {
+// A rowResult is the result of one row.
+type rowResult struct {
 	Line    int    `json:"line"`
 	ID      string `json:"id"`
 	Outcome string `json:"outcome"`
 	Detail  string `json:"detail"`
 }
 
-// noting appends a note to the detail.
-func (a answer) noting(note string) answer {
+// withNote appends a note to the detail.
+func (a rowResult) withNote(note string) rowResult {
 	if a.Detail != "" && note != "" {
 		a.Detail += "; "
 	}
@@ -52,30 +52,30 @@ func (a answer) noting(note string) answer {
 	return a
 }
 
-// A taker imports rows of one kind.
-type taker interface {
+// A rowImporter imports rows of one kind.
+type rowImporter interface {
 	columns() []sheet.Column
-	// apart reports whether a row must be imported with no other row in flight, and returns the
+	// orderingKeys reports whether a row must be imported with no other row in flight, and returns the
 	// identifiers by which it may conflict with other rows.
-	apart(row) (alone bool, names []string)
-	take(context.Context, target, row) (answer, error)
+	orderingKeys(row) (alone bool, names []string)
+	importRow(context.Context, importTarget, row) (rowResult, error)
 }
 
 // workers is the number of rows in flight. Most are waiting for a response, and their writes
 // share one batch.
 const workers = 128
 
-// A job is a row in flight. done receives its result, or is closed empty if the import ends
+// A rowJob is a row in flight. done receives its result, or is closed empty if the import ends
 // first.
-type job struct {
+type rowJob struct {
 	row     row
-	done    chan answer
+	done    chan rowResult
 	pending *sync.WaitGroup
 }
 
 // run reads the file in one pass, imports the rows, and prints the results in row order.
-func (s source) run(cmd *cobra.Command, c *client.Client, out *cli.Printer, t taker) error {
-	in := &meter{Reader: cmd.InOrStdin()}
+func (s importSource) run(cmd *cobra.Command, c *client.Client, out *cli.Printer, t rowImporter) error {
+	in := &countingReader{Reader: cmd.InOrStdin()}
 	if s.path != "-" {
 		file, err := os.Open(s.path)
 		if err != nil {
@@ -87,7 +87,7 @@ func (s source) run(cmd *cobra.Command, c *client.Client, out *cli.Printer, t ta
 			in.size = about.Size()
 		}
 	}
-	columns, err := newLayout(t.columns(), s.maps)
+	columns, err := newColumnLayout(t.columns(), s.maps)
 	if err != nil {
 		return err
 	}
@@ -95,7 +95,7 @@ func (s source) run(cmd *cobra.Command, c *client.Client, out *cli.Printer, t ta
 	if err != nil {
 		return cli.Usage("%s: %w", s.path, err)
 	}
-	read, err := columns.locate(table)
+	read, err := columns.locateColumns(table)
 	if err != nil {
 		return cli.Usage("%s: %w", s.path, err)
 	}
@@ -103,17 +103,17 @@ func (s source) run(cmd *cobra.Command, c *client.Client, out *cli.Printer, t ta
 
 	ctx, stop := context.WithCancelCause(cmd.Context())
 	defer stop(nil)
-	to, end, err := connect(ctx, c, out, s.dry, s.timeout)
+	to, end, err := openTarget(ctx, c, out, s.dry, s.timeout)
 	if err != nil {
 		return err
 	}
 	defer end()
-	jobs, order := make(chan job), make(chan job, 4*workers)
+	jobs, order := make(chan rowJob), make(chan rowJob, 4*workers)
 	var crew sync.WaitGroup
 	for range workers {
 		crew.Go(func() {
 			for j := range jobs {
-				s.work(ctx, stop, to, t, j)
+				s.processJob(ctx, stop, to, t, j)
 			}
 		})
 	}
@@ -121,29 +121,29 @@ func (s source) run(cmd *cobra.Command, c *client.Client, out *cli.Printer, t ta
 	crew.Go(func() {
 		defer close(order)
 		defer close(jobs)
-		failed = s.deal(ctx, table, columns, t, jobs, order)
+		failed = s.dispatchRows(ctx, table, columns, t, jobs, order)
 	})
-	told := s.tell(out, order, in)
+	printErr := s.printResults(out, order, in)
 	crew.Wait()
-	return firstOf(told, failed, context.Cause(ctx))
+	return rootCause(printErr, failed, context.Cause(ctx))
 }
 
-// firstOf returns the root cause of a failed import.
-func firstOf(told, read, ended error) error {
+// rootCause returns the root cause of a failed import.
+func rootCause(printErr, read, ended error) error {
 	switch {
 	case ended != nil:
 		return fmt.Errorf("the import ended early; run the command again to resume: %w", ended)
 	case read != nil:
 		return read
 	}
-	return told
+	return printErr
 }
 
-// deal dispatches rows to the workers. It returns an error if the file cannot be read.
-func (s source) deal(ctx context.Context, table *sheet.Reader, columns *layout, t taker, jobs, order chan<- job) error {
+// dispatchRows dispatches rows to the workers. It returns an error if the file cannot be read.
+func (s importSource) dispatchRows(ctx context.Context, table *sheet.Reader, columns *columnLayout, t rowImporter, jobs, order chan<- rowJob) error {
 	var pending sync.WaitGroup
-	said, onTheWay := map[fingerprint]uint32{}, map[string]bool{}
-	for position := firstTurn(); ; {
+	occurrences, inFlight := map[fingerprint]uint32{}, map[string]bool{}
+	for position := firstOrderTicket(); ; {
 		from, err := table.Next()
 		if errors.Is(err, io.EOF) {
 			return nil
@@ -154,23 +154,23 @@ func (s source) deal(ctx context.Context, table *sheet.Reader, columns *layout, 
 		if err != nil {
 			return cli.Usage("%s: %w; earlier rows were imported", s.path, err)
 		}
-		r := columns.row(from)
+		r := columns.extractRow(from)
 		position = position.next()
-		r.turn = position
+		r.ticket = position
 		if r.cells["id"] == "" {
-			print := r.print(t.columns())
-			r.again = said[print]
-			said[print]++
+			print := r.computeFingerprint(t.columns())
+			r.duplicates = occurrences[print]
+			occurrences[print]++
 		}
-		alone, names := t.apart(r)
-		if alone || len(onTheWay) > manyNames || slices.ContainsFunc(names, func(name string) bool { return onTheWay[name] }) {
+		alone, names := t.orderingKeys(r)
+		if alone || len(inFlight) > manyNames || slices.ContainsFunc(names, func(name string) bool { return inFlight[name] }) {
 			pending.Wait()
-			clear(onTheWay)
+			clear(inFlight)
 		}
 		for _, name := range names {
-			onTheWay[name] = name != ""
+			inFlight[name] = name != ""
 		}
-		j := job{r, make(chan answer, 1), &pending}
+		j := rowJob{r, make(chan rowResult, 1), &pending}
 		pending.Add(1)
 		select {
 		case jobs <- j:
@@ -187,22 +187,22 @@ func (s source) deal(ctx context.Context, table *sheet.Reader, columns *layout, 
 // manyNames limits the set of identifiers tracked for rows in flight.
 const manyNames = 1000
 
-// work imports one row. An error that is not specific to the row stops the import.
-func (s source) work(ctx context.Context, stop context.CancelCauseFunc, to target, t taker, j job) {
+// processJob imports one row. An error that is not specific to the row stops the import.
+func (s importSource) processJob(ctx context.Context, stop context.CancelCauseFunc, to importTarget, t rowImporter, j rowJob) {
 	defer j.pending.Done()
 	defer close(j.done)
-	defer j.row.turn.finish()
+	defer j.row.ticket.finish()
 	if ctx.Err() != nil {
 		return
 	}
 	within, cancel := context.WithTimeout(ctx, s.timeout)
 	defer cancel()
-	var a answer
-	err := j.row.check()
-	if j.row.sum() {
-		a = answer{Outcome: leftOut, Detail: "totals row"}
+	var a rowResult
+	err := j.row.validate()
+	if j.row.isTotalsRow() {
+		a = rowResult{Outcome: skipped, Detail: "totals row"}
 	} else if err == nil {
-		a, err = t.take(within, to, j.row)
+		a, err = t.importRow(within, to, j.row)
 	}
 	var problem *client.Problem
 	var usage *cli.UsageError
@@ -210,9 +210,9 @@ func (s source) work(ctx context.Context, stop context.CancelCauseFunc, to targe
 	switch {
 	case err == nil:
 	case !unanswered && errors.As(err, &problem) && problem.Outcome != "unknown" && (!s.dry || problem.Status != http.StatusRequestEntityTooLarge):
-		a.Outcome, a.Detail = refused, plainly(problem)
+		a.Outcome, a.Detail = rejected, formatProblem(problem)
 	case errors.As(err, &usage):
-		a.Outcome, a.Detail = refused, err.Error()
+		a.Outcome, a.Detail = rejected, err.Error()
 	default:
 		stop(fmt.Errorf("line %d: %w", j.row.line, err))
 		return
@@ -221,8 +221,8 @@ func (s source) work(ctx context.Context, stop context.CancelCauseFunc, to targe
 	j.done <- a
 }
 
-// plainly formats an API error for a row, using dotted field names.
-func plainly(p *client.Problem) string {
+// formatProblem formats an API error for a row, using dotted field names.
+func formatProblem(p *client.Problem) string {
 	if len(p.Errors) == 0 {
 		return p.Detail
 	}
@@ -233,13 +233,13 @@ func plainly(p *client.Problem) string {
 	return strings.Join(list, "; ")
 }
 
-// tell prints the results in row order, followed by the count of each outcome.
-func (s source) tell(out *cli.Printer, order <-chan job, in *meter) error {
+// printResults prints the results in row order, followed by the count of each outcome.
+func (s importSource) printResults(out *cli.Printer, order <-chan rowJob, in *countingReader) error {
 	counts := map[string]int{}
 	rows := 0
-	answers := []answer{}
+	responses := []rowResult{}
 	var written error
-	next := time.Now().Add(progressEvery)
+	next := time.Now().Add(progressInterval)
 	for j := range order {
 		a, done := <-j.done
 		if !done {
@@ -249,18 +249,18 @@ func (s source) tell(out *cli.Printer, order <-chan job, in *meter) error {
 		counts[a.Outcome]++
 		if out.Form == cli.FormTable || out.Form == cli.FormName {
 			if written == nil {
-				written = s.show(out, a)
+				written = s.printResult(out, a)
 			}
 		} else {
-			answers = append(answers, a)
+			responses = append(responses, a)
 		}
-		if now := time.Now(); now.After(next) && !shownLive(out) {
-			next = now.Add(progressEvery)
-			fmt.Fprintf(out.Err, "import: %s so far%s, %d rejected\n", cli.Count(rows, "row"), in.percent(), counts[refused])
+		if now := time.Now(); now.After(next) && !showsLiveProgress(out) {
+			next = now.Add(progressInterval)
+			fmt.Fprintf(out.Err, "import: %s so far%s, %d rejected\n", cli.Count(rows, "row"), in.percent(), counts[rejected])
 		}
 	}
 	if out.Form != cli.FormTable && out.Form != cli.FormName && written == nil {
-		raw, err := json.Marshal(map[string]any{"dry_run": s.dry, "items": answers})
+		raw, err := json.Marshal(map[string]any{"dry_run": s.dry, "items": responses})
 		if err == nil {
 			_, err = out.Raw(raw)
 		}
@@ -271,60 +271,60 @@ func (s source) tell(out *cli.Printer, order <-chan job, in *meter) error {
 		would = "would be "
 	}
 	fmt.Fprintf(out.Err, "import: %s: %d %screated, %d changed, %d unchanged, %d skipped, %d rejected\n",
-		cli.Count(rows, "row"), counts[created], would, counts[changed], counts[unchanged], counts[leftOut], counts[refused])
-	if written == nil && counts[refused] > 0 {
-		return fmt.Errorf("%d of %s %w", counts[refused], cli.Count(rows, "row"), errRefused)
+		cli.Count(rows, "row"), counts[created], would, counts[changed], counts[unchanged], counts[skipped], counts[rejected])
+	if written == nil && counts[rejected] > 0 {
+		return fmt.Errorf("%d of %s %w", counts[rejected], cli.Count(rows, "row"), errRejected)
 	}
 	return written
 }
 
-// progressEvery is the interval of progress messages when results are not printed to a terminal.
-const progressEvery = 5 * time.Second
+// progressInterval is the interval of progress messages when results are not printed to a terminal.
+const progressInterval = 5 * time.Second
 
-// A meter counts the bytes read from a file.
-type meter struct {
+// A countingReader counts the bytes read from a file.
+type countingReader struct {
 	io.Reader
 	size int64 // 0 if unknown
 	read atomic.Int64
 }
 
 // Read implements io.Reader.
-func (m *meter) Read(p []byte) (int, error) {
-	n, err := m.Reader.Read(p)
-	m.read.Add(int64(n))
+func (r *countingReader) Read(p []byte) (int, error) {
+	n, err := r.Reader.Read(p)
+	r.read.Add(int64(n))
 	return n, err
 }
 
-func (m *meter) percent() string {
-	if m.size == 0 {
+func (r *countingReader) percent() string {
+	if r.size == 0 {
 		return ""
 	}
-	return fmt.Sprintf(", about %d%% of the file", min(100, m.read.Load()*100/m.size))
+	return fmt.Sprintf(", about %d%% of the file", min(100, r.read.Load()*100/r.size))
 }
 
-func shownLive(out *cli.Printer) bool {
+func showsLiveProgress(out *cli.Printer) bool {
 	file, ok := out.Out.(*os.File)
 	return ok && isatty.IsTerminal(file.Fd())
 }
 
-func (s source) show(out *cli.Printer, a answer) error {
+func (s importSource) printResult(out *cli.Printer, a rowResult) error {
 	if out.Form == cli.FormName {
-		if a.Outcome == refused {
+		if a.Outcome == rejected {
 			return nil
 		}
 		return out.Line("%s", a.ID)
 	}
-	colour := map[string]cli.Colour{created: cli.Green, changed: cli.Yellow, refused: cli.Red}[a.Outcome]
-	says := fmt.Sprintf("line %d: ", a.Line)
+	colour := map[string]cli.Colour{created: cli.Green, changed: cli.Yellow, rejected: cli.Red}[a.Outcome]
+	message := fmt.Sprintf("line %d: ", a.Line)
 	if a.ID != "" {
-		says += a.ID + " "
+		message += a.ID + " "
 	}
 	if s.dry && (a.Outcome == created || a.Outcome == changed) {
-		says += "would be "
+		message += "would be "
 	}
-	says = cli.Printable(says) + out.Paint(colour, cmp.Or(outcomeLabels[a.Outcome], a.Outcome))
+	message = cli.Printable(message) + out.Paint(colour, cmp.Or(outcomeLabels[a.Outcome], a.Outcome))
 	if a.Detail != "" {
-		says += ": " + cli.Printable(a.Detail)
+		message += ": " + cli.Printable(a.Detail)
 	}
-	return out.Text(says + "\n")
+	return out.Text(message + "\n")
 }

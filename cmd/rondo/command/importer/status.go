@@ -23,15 +23,15 @@ var (
 	}
 )
 
-// statuses maps each known status, by its statusKey, to whether it is open.
-type statuses map[string]bool
+// statusMap maps each known status, by its statusKey, to whether it is open.
+type statusMap map[string]bool
 
 // statusKey keeps a status that has only symbols, such as a tick.
 func statusKey(status string) string { return cmp.Or(sheet.Plain(status), strings.TrimSpace(status)) }
 
-// statusesWith returns the built-in statuses and those of the --status flags.
-func statusesWith(flags []string) (statuses, error) {
-	known := statuses{}
+// parseStatusFlags returns the built-in statuses and those of the --status flags.
+func parseStatusFlags(flags []string) (statusMap, error) {
+	known := statusMap{}
 	for _, status := range slices.Concat(openStatuses, closedStatuses) {
 		known[status] = slices.Contains(openStatuses, status)
 	}
@@ -47,7 +47,7 @@ func statusesWith(flags []string) (statuses, error) {
 
 // isOpen interprets a status cell. It never guesses, because opening a finished conversation puts
 // it in front of an agent.
-func (s statuses) isOpen(cell string) (bool, error) {
+func (s statusMap) isOpen(cell string) (bool, error) {
 	open, known := s[statusKey(cell)]
 	if cell != "" && !known {
 		return false, cli.Usage("status is %q, which is not known: use --status %q or --status %q", cell, cell+"=open", cell+"=closed")
@@ -62,10 +62,10 @@ var priorities = map[string]string{
 	"niedrig": "0", "mittel": "0", "hoch": "5", "dringend": "9",
 }
 
-func priorityOf(cell string) (any, error) {
+func parsePriority(cell string) (any, error) {
 	number, named := priorities[strings.ToLower(cell)]
 	if !named {
-		number = whole(cell)
+		number = normaliseInteger(cell)
 	}
 	value, err := catalog.Field{Kind: catalog.Number, Flag: "priority"}.Parse(number)
 	if err != nil {

@@ -22,8 +22,8 @@ func TestDryRunFallsBackToReads(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			n := startNode(t)
-			n.must(seedConfig, "apply", "-f", "-")
-			n.must("id,email,assignee\n1,a@example.com,ana", "import", "conversations", "-", "--inbox", "in")
+			n.mustRun(seedConfig, "apply", "-f", "-")
+			n.mustRun("id,email,assignee\n1,a@example.com,ana", "import", "conversations", "-", "--inbox", "in")
 			n.intercept(map[string]http.HandlerFunc{"POST /v1/batch": batch})
 			cases := []struct{ command, file, want string }{
 				{"conversations --inbox in", "id,email,assignee\n1,a@example.com,ana\n2,b@example.com,ana\n3,c@example.com,",
@@ -49,7 +49,7 @@ func TestDryRunFallsBackToReads(t *testing.T) {
 // The batch keeps retrying a row that timed out, so the import must not report it as rejected.
 func TestImportStopsAtARowThatTimesOut(t *testing.T) {
 	n := startNode(t)
-	n.must(seedConfig, "apply", "-f", "-")
+	n.mustRun(seedConfig, "apply", "-f", "-")
 	n.mu.Lock()
 	n.state.Settings.MaxKeys = 1
 	n.mu.Unlock()

@@ -6,29 +6,29 @@ import "slices"
 // The dealer separates rows that share an id or address. Rows that reach one contact through
 // different addresses are known only after their lookups, and are ordered by turns.
 
-// A turn is a row's position in the file. Invariant: rows claim in file order, so holders needs
+// An orderTicket is a row's position in the file. Invariant: rows claim in file order, so holders needs
 // no lock.
-type turn struct {
+type orderTicket struct {
 	previous <-chan struct{}          // closed when the previous row has claimed
 	claimed  chan struct{}            // closed when this row has claimed
 	finished chan struct{}            // closed when this row has been imported
 	holders  map[string]chan struct{} // the finished channel of the last row that claimed each id
 }
 
-// firstTurn returns the turn before the first row.
-func firstTurn() *turn {
-	t := &turn{claimed: make(chan struct{}), holders: map[string]chan struct{}{}}
+// firstOrderTicket returns the turn before the first row.
+func firstOrderTicket() *orderTicket {
+	t := &orderTicket{claimed: make(chan struct{}), holders: map[string]chan struct{}{}}
 	close(t.claimed)
 	return t
 }
 
-func (t *turn) next() *turn {
-	return &turn{t.claimed, make(chan struct{}), make(chan struct{}), t.holders}
+func (t *orderTicket) next() *orderTicket {
+	return &orderTicket{t.claimed, make(chan struct{}), make(chan struct{}), t.holders}
 }
 
 // claim waits until all earlier rows that claimed one of the ids are imported. If there were any,
 // the row's lookups may be stale. A row claims at most once.
-func (t *turn) claim(ids ...string) (stale bool) {
+func (t *orderTicket) claim(ids ...string) (stale bool) {
 	<-t.previous
 	var earlier []chan struct{}
 	for _, id := range slices.Compact(slices.Sorted(slices.Values(ids))) {
@@ -45,7 +45,7 @@ func (t *turn) claim(ids ...string) (stale bool) {
 }
 
 // finish lets later rows proceed. It must be called once for every turn.
-func (t *turn) finish() {
+func (t *orderTicket) finish() {
 	select {
 	case <-t.claimed:
 	default:

@@ -48,7 +48,7 @@ func TestBadInputChangesNothing(t *testing.T) {
 	}
 }
 
-func TestSoleAddress(t *testing.T) {
+func TestSoleReachableAddress(t *testing.T) {
 	for given, want := range map[string]string{
 		"127.0.0.1 fe80::1 10.0.0.1 fd00::1": "10.0.0.1",
 		"::1 fd00::1":                        "fd00::1",
@@ -59,7 +59,7 @@ func TestSoleAddress(t *testing.T) {
 		for text := range strings.FieldsSeq(given) {
 			all = append(all, &net.IPNet{IP: net.ParseIP(text)})
 		}
-		if got, err := soleAddress(all); got != want && (err == nil || !strings.Contains(err.Error(), want)) {
+		if got, err := soleReachableAddress(all); got != want && (err == nil || !strings.Contains(err.Error(), want)) {
 			t.Errorf("%s: got %q, %v; want %q", given, got, err, want)
 		}
 	}
@@ -67,13 +67,13 @@ func TestSoleAddress(t *testing.T) {
 
 // The operator's own settings survive, and those that would weaken or split the cluster do not.
 func TestSettingsAreMerged(t *testing.T) {
-	m := machine{id: "n2", address: "fd00::2", port: 4600}
+	m := localMachine{id: "n2", address: "fd00::2", port: 4600}
 	m.config = filepath.Join(t.TempDir(), "rondo.toml")
 	old := "insecure_listen = true\nzone = 'a'\n[http]\ntls = 'optional'\nadvertise = 'x:1'\n[cluster]\nbootstrap_expect = 1\nmax_voters = 3\n[backup]\nto = ['/b']\n"
 	if err := os.WriteFile(m.config, []byte(old), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	text, err := m.settings(httpapi.JoinCredentials{Hosts: []string{"rondo.example.com"}, Settings: httpapi.SharedSettings{WebhookHosts: []string{"10.0.0.7"}, AdminHosts: "off"}})
+	text, err := m.mergedConfig(httpapi.JoinCredentials{Hosts: []string{"rondo.example.com"}, Settings: httpapi.SharedSettings{WebhookHosts: []string{"10.0.0.7"}, AdminHosts: "off"}})
 	if err == nil {
 		err = os.WriteFile(m.config, text, 0o600)
 	}
@@ -95,7 +95,7 @@ func TestTokenIsNotSentToAnotherCluster(t *testing.T) {
 	other.StartTLS()
 	defer other.Close()
 	o := joinOptions{server: other.Listener.Addr().String(), pin: strings.Repeat("0", 64)}
-	if _, err := o.connect(t.Context()); err == nil || !strings.Contains(err.Error(), o.server) || !strings.HasSuffix(err.Error(), "The token was not sent") {
+	if _, err := o.verifiedTLSConfig(t.Context()); err == nil || !strings.Contains(err.Error(), o.server) || !strings.HasSuffix(err.Error(), "The token was not sent") {
 		t.Errorf("got %v", err)
 	}
 }

@@ -4,4 +4,4 @@ package join
 
 import "syscall"
 
-func detached(*owner) *syscall.SysProcAttr { return nil }
+func detachedProcAttr(*fileOwner) *syscall.SysProcAttr { return nil }

@@ -30,30 +30,32 @@ const (
 	joinKeyFile = "join.key" // the node's key until the join is complete, so that a retry spends no use of the token
 )
 
-const configHead = `# Rondo node configuration. To list all settings: rondo server --help
+const configHeader = `# Rondo node configuration. To list all settings: rondo server --help
 # After a change, run rondo config check on this file, then restart the node.
 
 `
 
-// A layout is where a node's files are, and who owns them.
-type layout struct {
+// A fileLayout is where a node's files are, and who owns them.
+type fileLayout struct {
 	config, dataDir string
-	owner           *owner // nil: the user who runs the command
+	owner           *fileOwner // nil: the user who runs the command
 	progress        io.Writer
 }
 
-func (l *layout) tls(name string) string { return filepath.Join(filepath.Dir(l.config), "tls", name) }
+func (l *fileLayout) tlsPath(name string) string {
+	return filepath.Join(filepath.Dir(l.config), "tls", name)
+}
 
-// draft returns the path of the configuration while it is not yet in effect.
-func (l *layout) draft() string { return l.config + ".new" }
+// draftConfigPath returns the path of the configuration while it is not yet in effect.
+func (l *fileLayout) draftConfigPath() string { return l.config + ".new" }
 
 // makeDirs creates the directories that the node writes to. Certificates are readable by all.
-func (l *layout) makeDirs() error {
+func (l *fileLayout) makeDirs() error {
 	for _, dir := range []struct {
 		path  string
 		mode  fs.FileMode
 		nodes bool
-	}{{filepath.Dir(l.config), 0o755, false}, {l.tls(""), 0o755, true}, {filepath.Dir(l.dataDir), 0o755, false}, {l.dataDir, 0o700, true}} {
+	}{{filepath.Dir(l.config), 0o755, false}, {l.tlsPath(""), 0o755, true}, {filepath.Dir(l.dataDir), 0o755, false}, {l.dataDir, 0o700, true}} {
 		_, missing := os.Stat(dir.path)
 		err := os.MkdirAll(dir.path, dir.mode)
 		if err == nil && (dir.nodes || missing != nil) {
@@ -69,8 +71,8 @@ func (l *layout) makeDirs() error {
 	return nil
 }
 
-// own gives a file to the node's user.
-func (l *layout) own(f *os.File) error {
+// chownToNodeUser gives a file to the node's user.
+func (l *fileLayout) chownToNodeUser(f *os.File) error {
 	if l.owner == nil {
 		return nil
 	}
@@ -78,78 +80,78 @@ func (l *layout) own(f *os.File) error {
 }
 
 // writeConfig writes a file that holds the gossip key. The node can read it, but not change it.
-func (l *layout) writeConfig(path string, text []byte) error {
+func (l *fileLayout) writeConfig(path string, text []byte) error {
 	if l.owner == nil {
 		return pki.WriteFile(path, text, pki.Private)
 	}
 	return pki.WriteFile(path, text, 0o640, func(f *os.File) error { return f.Chown(0, l.owner.gid) })
 }
 
-// setAside moves away the data and keys of a previous node, which must have stopped.
-func (l *layout) setAside() error {
+// moveOldDataAside moves away the data and keys of a previous node, which must have stopped.
+func (l *fileLayout) moveOldDataAside() error {
 	if id, _ := storage.NodeIDOf(l.dataDir); id != "" { // checkUnused has reported any error
 		kept, err := storage.SetAside(l.dataDir)
 		if err != nil {
 			return err
 		}
-		l.tell("The data of the previous node, %s, is now in %s. Keep it until you know that the cluster has all its writes.", id, filepath.Join(l.dataDir, kept))
+		l.logf("The data of the previous node, %s, is now in %s. Keep it until you know that the cluster has all its writes.", id, filepath.Join(l.dataDir, kept))
 	}
-	kept := l.tls("old-" + time.Now().UTC().Format("20060102T150405.000Z"))
+	kept := l.tlsPath("old-" + time.Now().UTC().Format("20060102T150405.000Z"))
 	for _, name := range []string{caFile, caKeyFile, nodeFile, nodeKeyFile} {
-		if _, err := os.Lstat(l.tls(name)); err != nil {
+		if _, err := os.Lstat(l.tlsPath(name)); err != nil {
 			continue
 		}
-		if err := errors.Join(os.MkdirAll(kept, 0o700), os.Rename(l.tls(name), filepath.Join(kept, name))); err != nil {
+		if err := errors.Join(os.MkdirAll(kept, 0o700), os.Rename(l.tlsPath(name), filepath.Join(kept, name))); err != nil {
 			return fmt.Errorf("keep the previous TLS files: %w", err)
 		}
 	}
 	return nil
 }
 
-// writeNode writes the node's TLS files and the draft of its configuration.
-func (m *machine) writeNode(key crypto.Signer, c httpapi.JoinCredentials) error {
+// writeNodeFiles writes the node's TLS files and the draft of its configuration.
+func (m *localMachine) writeNodeFiles(key crypto.Signer, c httpapi.JoinCredentials) error {
 	private, err := pki.EncodeKey(key)
 	if err != nil {
 		return err
 	}
-	text, err := m.settings(c)
+	text, err := m.mergedConfig(c)
 	if err != nil {
 		return err
 	}
-	if err := m.writeConfig(m.draft(), text); err != nil {
+	if err := m.writeConfig(m.draftConfigPath(), text); err != nil {
 		return err
 	}
 	return errors.Join(
-		pki.WriteFile(m.tls(caFile), []byte(c.CA), pki.Public, m.own),
-		pki.WriteFile(m.tls(caKeyFile), []byte(c.CAKey), pki.Private, m.own),
-		pki.WriteFile(m.tls(nodeFile), []byte(c.Certificate), pki.Public, m.own),
-		pki.WriteFile(m.tls(nodeKeyFile), private, pki.Private, m.own),
+		pki.WriteFile(m.tlsPath(caFile), []byte(c.CA), pki.Public, m.chownToNodeUser),
+		pki.WriteFile(m.tlsPath(caKeyFile), []byte(c.CAKey), pki.Private, m.chownToNodeUser),
+		pki.WriteFile(m.tlsPath(nodeFile), []byte(c.Certificate), pki.Public, m.chownToNodeUser),
+		pki.WriteFile(m.tlsPath(nodeKeyFile), private, pki.Private, m.chownToNodeUser),
 	)
 }
 
-// commit puts the draft into effect, and keeps the previous file with its comments.
-func (m *machine) commit() error {
+// commitConfig puts the draft into effect, and keeps the previous file with its comments.
+func (m *localMachine) commitConfig() error {
 	if old, err := os.ReadFile(m.config); err == nil {
 		if err := m.writeConfig(m.config+".old", old); err != nil {
 			return err
 		}
 	}
-	if err := os.Rename(m.draft(), m.config); err != nil {
+	if err := os.Rename(m.draftConfigPath(), m.config); err != nil {
 		return fmt.Errorf("install the configuration: %w", err)
 	}
-	if err := os.Remove(m.tls(joinKeyFile)); err != nil && !errors.Is(err, fs.ErrNotExist) {
+	if err := os.Remove(m.tlsPath(joinKeyFile)); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return fmt.Errorf("install the configuration: %w", err)
 	}
-	m.tell("Node %s is set up in %s.", m.id, m.config)
+	m.logf("Node %s is set up in %s.", m.id, m.config)
 	return nil
 }
 
-type table = map[string]any
+type tomlTable = map[string]any
 
-// settings returns the existing configuration, changed to that of a secure node. It never has a
+// mergedConfig returns the existing configuration, changed to that of a secure node. It never has a
 // bootstrap setting, so a node whose data directory was emptied cannot found a second cluster.
-func (m *machine) settings(c httpapi.JoinCredentials) ([]byte, error) {
-	file := table{}
+func (m *localMachine) mergedConfig(c httpapi.JoinCredentials) ([]byte, error) {
+	file := tomlTable{}
 	if old, err := os.ReadFile(m.config); err == nil {
 		if old, err = textfile.Settings(old); err == nil && toml.Unmarshal(old, &file) != nil {
 			err = toml.Unmarshal(textfile.Unbroken(old), &file)
@@ -158,10 +160,10 @@ func (m *machine) settings(c httpapi.JoinCredentials) ([]byte, error) {
 			return nil, fmt.Errorf("read %s: %w", m.config, err)
 		}
 	}
-	set := func(name string, values table, dropped ...string) {
-		section, _ := file[name].(table)
+	set := func(name string, values tomlTable, dropped ...string) {
+		section, _ := file[name].(tomlTable)
 		if section == nil {
-			section = table{}
+			section = tomlTable{}
 		}
 		maps.Copy(section, values)
 		maps.DeleteFunc(section, func(key string, value any) bool {
@@ -180,15 +182,15 @@ func (m *machine) settings(c httpapi.JoinCredentials) ([]byte, error) {
 			file[key] = value
 		}
 	}
-	hosts := slices.Compact(slices.Sorted(slices.Values(slices.Concat(m.before.HTTP.AllowedHosts, m.hosts, c.Hosts))))
-	set("http", table{"listen": m.at(0), "tls_cert": m.tls(nodeFile), "tls_key": m.tls(nodeKeyFile), "allowed_hosts": hosts}, "tls", "tls_client_ca")
-	set("cluster", table{
-		"listen": m.at(1), "tls": "required", "tls_cert": m.tls(nodeFile), "tls_key": m.tls(nodeKeyFile), "tls_ca": m.tls(caFile), "tls_ca_key": m.tls(caKeyFile),
+	hosts := slices.Compact(slices.Sorted(slices.Values(slices.Concat(m.previousConfig.HTTP.AllowedHosts, m.hosts, c.Hosts))))
+	set("http", tomlTable{"listen": m.addressAt(0), "tls_cert": m.tlsPath(nodeFile), "tls_key": m.tlsPath(nodeKeyFile), "allowed_hosts": hosts}, "tls", "tls_client_ca")
+	set("cluster", tomlTable{
+		"listen": m.addressAt(1), "tls": "required", "tls_cert": m.tlsPath(nodeFile), "tls_key": m.tlsPath(nodeKeyFile), "tls_ca": m.tlsPath(caFile), "tls_ca_key": m.tlsPath(caKeyFile),
 	}, "bootstrap_expect", "initial_voters")
-	set("gossip", table{"listen": m.at(2), "join": c.Gossip.Join, "label": c.Gossip.Label, "secret_key": c.Gossip.SecretKey, "accept_keys": c.Gossip.AcceptKeys}, "encrypt")
+	set("gossip", tomlTable{"listen": m.addressAt(2), "join": c.Gossip.Join, "label": c.Gossip.Label, "secret_key": c.Gossip.SecretKey, "accept_keys": c.Gossip.AcceptKeys}, "encrypt")
 	text, err := toml.Marshal(file)
 	if err != nil {
 		return nil, fmt.Errorf("encode the configuration: %w", err)
 	}
-	return append([]byte(configHead), text...), nil
+	return append([]byte(configHeader), text...), nil
 }

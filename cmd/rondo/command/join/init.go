@@ -35,8 +35,8 @@ which the first admin sets a password.
 ` + machineHelp
 
 type initOptions struct {
-	machine
-	terms
+	localMachine
+	tokenLimits
 	admin, caCert, caKey, output string
 }
 
@@ -62,26 +62,26 @@ func InitCommand() *cobra.Command {
   sudo rondo init --ca-cert ca.crt --ca-key ca.key      # with your own CA
   rondo init --config n1/rondo.toml --address 127.0.0.1 --node-id n1`,
 	}
-	o.machine.flags(cmd, "its only one")
-	o.terms.flags(cmd, 2)
+	o.localMachine.addFlags(cmd, "its only one")
+	o.tokenLimits.addTokenFlags(cmd, 2)
 	f := cmd.Flags()
 	f.StringVar(&o.admin, "admin", "admin", "agent id of the first admin")
 	f.StringVar(&o.caCert, "ca-cert", "", "certificate of your own CA (PEM file), instead of a new one")
 	f.StringVar(&o.caKey, "ca-key", "", "private key of --ca-cert; every node gets a copy")
 	f.StringVarP(&o.output, "output", "o", "text", "output format: text or json")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
-		if err := errors.Join(o.check(), o.open(cmd)); err != nil {
+		if err := errors.Join(o.validate(), o.resolveFlags(cmd)); err != nil {
 			return err
 		}
 		ctx, cancel := context.WithTimeout(cmd.Context(), o.timeout)
 		defer cancel()
 		if o.isSetUp() {
-			o.tell("This machine is already set up as node %s, so its settings stay as they are.\nFor a join command, run: %[2]s join-token create\nFor a sign-in link, run: %[2]s agent invite %s",
-				o.before.NodeID, o.cli(), o.admin)
+			o.logf("This machine is already set up as node %s, so its settings stay as they are.\nFor a join command, run: %[2]s join-token create\nFor a sign-in link, run: %[2]s agent invite %s",
+				o.previousConfig.NodeID, o.cliInvocation(), o.admin)
 			_, err := o.start(ctx)
 			return err
 		}
-		result, err := o.create(ctx)
+		result, err := o.createCluster(ctx)
 		if err != nil {
 			return err
 		}
@@ -91,24 +91,24 @@ func InitCommand() *cobra.Command {
 	return cmd
 }
 
-func (o *initOptions) check() error {
+func (o *initOptions) validate() error {
 	switch {
 	case (o.caCert == "") != (o.caKey == ""):
 		return cli.Usage("--ca-cert and --ca-key must be specified together; to keep the CA's key off the nodes, see /manual/security#manual-setup")
-	case !idForm.MatchString(o.admin):
+	case !idPattern.MatchString(o.admin):
 		return cli.Usage("--admin is %q: use an id such as ana, of at most 64 letters, digits and . _ : @ + -", o.admin)
 	case o.output != "text" && o.output != "json":
 		return cli.Usage("--output is %q: use text or json", o.output)
 	}
-	return o.terms.check()
+	return o.tokenLimits.validate()
 }
 
-// create sets up the node and its cluster, and leaves the node stopped.
-func (o *initOptions) create(ctx context.Context) (initResult, error) {
+// createCluster sets up the node and its cluster, and leaves the node stopped.
+func (o *initOptions) createCluster(ctx context.Context) (initResult, error) {
 	if o.address == "" {
 		all, err := net.InterfaceAddrs()
 		if err == nil {
-			o.address, err = soleAddress(all)
+			o.address, err = soleReachableAddress(all)
 		}
 		if err != nil {
 			return initResult{}, err
@@ -117,25 +117,25 @@ func (o *initOptions) create(ctx context.Context) (initResult, error) {
 	if err := o.checkUnused(ctx); err != nil {
 		return initResult{}, err
 	}
-	own, credentials, err := o.credentials()
+	own, credentials, err := o.createCredentials()
 	if err != nil {
 		return initResult{}, err
 	}
-	if err := o.vacate(ctx); err != nil {
+	if err := o.clearPreviousNode(ctx); err != nil {
 		return initResult{}, err
 	}
-	if err := o.writeNode(own.Key, credentials); err != nil {
+	if err := o.writeNodeFiles(own.Key, credentials); err != nil {
 		return initResult{}, err
 	}
-	result, err := o.found(ctx)
+	result, err := o.bootstrapCluster(ctx)
 	if err != nil {
 		return initResult{}, fmt.Errorf("create the cluster: %w\nCorrect the cause and run rondo init again", err)
 	}
-	return result, o.commit()
+	return result, o.commitConfig()
 }
 
-// credentials creates what the first node would otherwise get from a join.
-func (o *initOptions) credentials() (own pki.Pair, c httpapi.JoinCredentials, err error) {
+// createCredentials creates what the first node would otherwise get from a join.
+func (o *initOptions) createCredentials() (own pki.Pair, c httpapi.JoinCredentials, err error) {
 	now := time.Now()
 	ca, err := pki.NewAuthority(now)
 	if o.caCert != "" {
@@ -157,15 +157,15 @@ func (o *initOptions) credentials() (own pki.Pair, c httpapi.JoinCredentials, er
 	return own, httpapi.JoinCredentials{
 		Certificate: string(pki.EncodeCertificates(own.Certificate, ca.Certificate)), CA: string(pki.EncodeCertificates(ca.Certificate)), CAKey: string(caKey),
 		// Without any address to join, a node would not look for its peers at their last known hosts.
-		Gossip: httpapi.JoinGossip{Join: []string{o.at(2)}, Label: server.Defaults().Gossip.Label, SecretKey: base64.StdEncoding.EncodeToString(gossipKey)},
+		Gossip: httpapi.JoinGossip{Join: []string{o.addressAt(2)}, Label: server.Defaults().Gossip.Label, SecretKey: base64.StdEncoding.EncodeToString(gossipKey)},
 	}, err
 }
 
-// found runs the node once to bootstrap the cluster. Until access control is on, the node accepts
+// bootstrapCluster runs the node once to bootstrap the cluster. Until access control is on, the node accepts
 // only its owner key. It stops when this command closes its pipe or dies.
-func (o *initOptions) found(ctx context.Context) (initResult, error) {
+func (o *initOptions) bootstrapCluster(ctx context.Context) (initResult, error) {
 	var c server.Config
-	if err := c.LoadFile(o.draft()); err != nil {
+	if err := c.LoadFile(o.draftConfigPath()); err != nil {
 		return initResult{}, err
 	}
 	ready, errReady := os.OpenFile(os.DevNull, os.O_WRONLY, 0)
@@ -175,7 +175,7 @@ func (o *initOptions) found(ctx context.Context) (initResult, error) {
 	}
 	var log bytes.Buffer
 	p, err := o.spawn(func(cmd *exec.Cmd) { cmd.Stderr, cmd.ExtraFiles = &log, []*os.File{ready, alive} },
-		"--config", o.draft(), "--supervised", "--cluster-initial-voters", o.id+"="+o.at(1), "--gossip-join=", "--backup-to=")
+		"--config", o.draftConfigPath(), "--supervised", "--cluster-initial-voters", o.id+"="+o.addressAt(1), "--gossip-join=", "--backup-to=")
 	if err := errors.Join(err, ready.Close(), alive.Close()); err != nil {
 		return initResult{}, errors.Join(err, held.Close())
 	}
@@ -183,16 +183,16 @@ func (o *initOptions) found(ctx context.Context) (initResult, error) {
 		_ = held.Close() // nothing was written
 		<-p.ended
 	}()
-	api, err := awaitReady(ctx, c, p.failure(log.Bytes))
+	api, err := awaitReady(ctx, c, p.exitedCheck(log.Bytes))
 	if err != nil {
 		return initResult{}, err
 	}
 	defer api.Close()
-	return o.secure(ctx, api)
+	return o.enableAccessControl(ctx, api)
 }
 
-// secure starts access control, and creates the first admin and the first join token.
-func (o *initOptions) secure(ctx context.Context, api *client.Client) (initResult, error) {
+// enableAccessControl starts access control, and creates the first admin and the first join token.
+func (o *initOptions) enableAccessControl(ctx context.Context, api *client.Client) (initResult, error) {
 	link, admin := secret.New(), "/v1/agents/"+o.admin
 	for _, r := range []struct {
 		method, path string
@@ -207,16 +207,16 @@ func (o *initOptions) secure(ctx context.Context, api *client.Client) (initResul
 			return initResult{}, fmt.Errorf("%s %s: %w", r.method, r.path, err)
 		}
 	}
-	token, err := o.terms.create(ctx, api, "init", o.at(0))
-	site := "https://" + o.at(0)
-	return initResult{o.id, site, o.tls(caFile), token.JoinCommand, token.Token, site + "/set-password#" + link, token.ExpiresAt}, err
+	token, err := o.tokenLimits.createToken(ctx, api, "init", o.addressAt(0))
+	site := "https://" + o.addressAt(0)
+	return initResult{o.id, site, o.tlsPath(caFile), token.JoinCommand, token.Token, site + "/set-password#" + link, token.ExpiresAt}, err
 }
 
 func (o *initOptions) print(cmd *cobra.Command, r initResult) error {
 	if o.output == "json" {
 		return json.NewEncoder(cmd.OutOrStdout()).Encode(r)
 	}
-	if !o.packaged() {
+	if !o.isPackageInstall() {
 		r.JoinCommand = strings.TrimPrefix(r.JoinCommand, "sudo ") + " --config FILE"
 	}
 	_, err := fmt.Fprintf(cmd.OutOrStdout(), `

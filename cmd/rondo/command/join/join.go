@@ -39,18 +39,18 @@ and never leaves this machine.
 ` + machineHelp
 
 const (
-	tokenEnv    = "RONDO_JOIN_TOKEN"
-	dialTimeout = 10 * time.Second
-	askTimeout  = time.Minute
+	tokenEnv       = "RONDO_JOIN_TOKEN"
+	dialTimeout    = 10 * time.Second
+	requestTimeout = time.Minute
 )
 
 type joinOptions struct {
-	machine
+	localMachine
 	token, tokenFile string
 	https            tlsfiles.Files // for an API that uses certificates of another CA
 
 	server, secret, pin string
-	named               bool // --node-id was given
+	hasNodeID           bool // --node-id was given
 }
 
 // JoinCommand returns `rondo join`.
@@ -60,7 +60,7 @@ func JoinCommand() *cobra.Command {
 		Use: "join ADDRESS", Short: "Add this machine to a cluster", Long: joinHelp, Args: cobra.ExactArgs(1),
 		Example: "  sudo rondo join 10.0.0.1:4600 --token TOKEN\n  sudo rondo join 10.0.0.1:4600 --token-file token.txt --node-id n4",
 	}
-	o.flags(cmd, "the one that reaches ADDRESS")
+	o.addFlags(cmd, "the one that reaches ADDRESS")
 	f := cmd.Flags()
 	f.StringVar(&o.token, "token", "", "the join token ("+tokenEnv+")")
 	f.StringVar(&o.tokenFile, "token-file", "", "file that contains the join token, which keeps it out of the process list")
@@ -68,8 +68,8 @@ func JoinCommand() *cobra.Command {
 	f.StringVar(&o.https.Certificate.Path, "tls-cert", "", "client certificate, if the API requires mTLS")
 	f.StringVar(&o.https.Key.Path, "tls-key", "", "private key for --tls-cert")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		o.named = o.id != ""
-		if err := errors.Join(o.readServer(args[0]), o.readToken(), o.open(cmd)); err != nil {
+		o.hasNodeID = o.id != ""
+		if err := errors.Join(o.readServer(args[0]), o.readToken(), o.resolveFlags(cmd)); err != nil {
 			return err
 		}
 		ctx, cancel := context.WithTimeout(cmd.Context(), o.timeout)
@@ -89,7 +89,7 @@ func JoinCommand() *cobra.Command {
 		if err := fetchSecretsKey(ctx, api, o.id); err != nil {
 			return fmt.Errorf("the node has joined, but lacks the encryption key for connector secrets: %w; run rondo connector key", err)
 		}
-		_, err = fmt.Fprintf(cmd.OutOrStdout(), "Node %s %s and is ready at %s.\nTo see the nodes and their votes, run: %s cluster status\n", o.id, outcome, api.Servers()[0], o.cli())
+		_, err = fmt.Fprintf(cmd.OutOrStdout(), "Node %s %s and is ready at %s.\nTo see the nodes and their votes, run: %s cluster status\n", o.id, outcome, api.Servers()[0], o.cliInvocation())
 		return err
 	}
 	return cmd
@@ -100,7 +100,7 @@ func (o *joinOptions) readServer(address string) error {
 	if _, _, err := net.SplitHostPort(o.server); err != nil {
 		o.server = net.JoinHostPort(strings.Trim(o.server, "[]"), "4600")
 	}
-	if host, _, _ := net.SplitHostPort(o.server); strings.Contains(o.server, "/") || net.ParseIP(host) == nil && !hostForm.MatchString(host) || strings.HasPrefix(host, "rondo_") {
+	if host, _, _ := net.SplitHostPort(o.server); strings.Contains(o.server, "/") || net.ParseIP(host) == nil && !hostPattern.MatchString(host) || strings.HasPrefix(host, "rondo_") {
 		return cli.Usage("the first argument must be the HTTPS address of a node, such as 10.0.0.1:4600; pass the join token with --token")
 	}
 	return nil
@@ -113,7 +113,7 @@ func (o *joinOptions) readToken() (err error) {
 		}
 	}
 	text := strings.TrimSpace(cmp.Or(o.token, os.Getenv(tokenEnv)))
-	if !tokenForm.MatchString(text) {
+	if !tokenPattern.MatchString(text) {
 		return cli.Usage("--token is missing or incomplete: copy the whole command that rondo init or rondo join-token create printed")
 	}
 	o.secret, o.pin, _ = strings.Cut(text, ".")
@@ -123,52 +123,52 @@ func (o *joinOptions) readToken() (err error) {
 // setUp obtains the node's credentials and writes its files, unless an earlier run has.
 func (o *joinOptions) setUp(ctx context.Context) error {
 	if o.isSetUp() {
-		bundle, _ := os.ReadFile(o.before.Cluster.CA) // an unreadable CA counts as another one
-		if o.pinned(bundle) == nil {
-			return fmt.Errorf("this machine is node %s of another cluster. To stop that node and move its data aside, add --replace. Nothing was changed", o.before.NodeID)
+		bundle, _ := os.ReadFile(o.previousConfig.Cluster.CA) // an unreadable CA counts as another one
+		if o.findPinnedCA(bundle) == nil {
+			return fmt.Errorf("this machine is node %s of another cluster. To stop that node and move its data aside, add --replace. Nothing was changed", o.previousConfig.NodeID)
 		}
-		if o.inOtherCluster(ctx) {
-			return sameCAError(o.before.NodeID)
+		if o.isInOtherCluster(ctx) {
+			return sameCAError(o.previousConfig.NodeID)
 		}
-		o.id = o.before.NodeID
-		o.tell("This machine is already set up as node %s, so its settings stay as they are.", o.id)
+		o.id = o.previousConfig.NodeID
+		o.logf("This machine is already set up as node %s, so its settings stay as they are.", o.id)
 		return nil
 	}
-	trust, err := o.connect(ctx)
+	trust, err := o.verifiedTLSConfig(ctx)
 	if err != nil {
 		return err
 	}
 	if err := o.checkUnused(ctx); err != nil {
 		return err
 	}
-	key, err := o.key()
+	key, err := o.loadOrCreateKey()
 	if err != nil {
 		return err
 	}
-	credentials, err := o.ask(ctx, trust, key)
+	credentials, err := o.requestCredentials(ctx, trust, key)
 	if err != nil {
 		return err
 	}
-	if err := o.vacate(ctx); err != nil {
+	if err := o.clearPreviousNode(ctx); err != nil {
 		return err
 	}
-	if err := o.writeNode(key, credentials); err != nil {
+	if err := o.writeNodeFiles(key, credentials); err != nil {
 		return err
 	}
-	return o.commit()
+	return o.commitConfig()
 }
 
-// inOtherCluster reports whether the server rejects this machine's data as another cluster's. The
+// isInOtherCluster reports whether the server rejects this machine's data as another cluster's. The
 // CA cannot tell, because a restore or recovery keeps it. A server that cannot be asked proves
 // nothing, so that the command can be repeated while that server is down.
-func (o *joinOptions) inOtherCluster(ctx context.Context) bool {
-	c := o.before.Cluster
-	id, _ := storage.ClusterIDOf(o.before.DataDir) // the node reports an unreadable directory
+func (o *joinOptions) isInOtherCluster(ctx context.Context) bool {
+	c := o.previousConfig.Cluster
+	id, _ := storage.ClusterIDOf(o.previousConfig.DataDir) // the node reports an unreadable directory
 	own, err := tlsfiles.Files{Certificate: tlsfiles.File{Path: c.Cert}, Key: tlsfiles.File{Path: c.Key}, Authorities: tlsfiles.File{Path: c.CA}}.Read(time.Now())
 	if id == "" || err != nil {
 		return false
 	}
-	pool, err := wire.NewPool(wire.Options{NodeID: o.before.NodeID, ClusterID: func() string { return id }, TLS: &wire.TLS{
+	pool, err := wire.NewPool(wire.Options{NodeID: o.previousConfig.NodeID, ClusterID: func() string { return id }, TLS: &wire.TLS{
 		Required: true, Credentials: func() (*tls.Certificate, *x509.CertPool) { return own.Certificate, own.Authorities },
 	}})
 	if err != nil {
@@ -189,8 +189,8 @@ func sameCAError(nodeID string) error {
 		"Starting it could cause split brain. To stop that node and move its data aside, add --replace. Nothing was changed", nodeID)
 }
 
-// pinned returns the CA in bundle that the token names, or nil.
-func (o *joinOptions) pinned(bundle []byte) *x509.Certificate {
+// findPinnedCA returns the CA in bundle that the token names, or nil.
+func (o *joinOptions) findPinnedCA(bundle []byte) *x509.Certificate {
 	list, _ := pki.ParseCertificates(bundle) // nothing is pinned in an invalid bundle
 	if at := slices.IndexFunc(list, func(c *x509.Certificate) bool { return pki.Pin(c) == o.pin }); at >= 0 {
 		return list[at]
@@ -198,16 +198,16 @@ func (o *joinOptions) pinned(bundle []byte) *x509.Certificate {
 	return nil
 }
 
-// connect verifies the server without sending it anything, and returns the TLS settings for it.
+// verifiedTLSConfig verifies the server without sending it anything, and returns the TLS settings for it.
 // The connection also reveals which of this machine's addresses reaches the cluster.
-func (o *joinOptions) connect(ctx context.Context) (*tls.Config, error) {
+func (o *joinOptions) verifiedTLSConfig(ctx context.Context) (*tls.Config, error) {
 	given, err := o.https.Read(time.Now())
 	if err != nil {
 		return nil, cli.Usage("%w", err)
 	}
 	trust := &tls.Config{MinVersion: tls.VersionTLS13, RootCAs: given.Authorities}
 	if given.Authorities == nil {
-		trust.InsecureSkipVerify, trust.VerifyConnection = true, o.verify // the CA is known only by its pin
+		trust.InsecureSkipVerify, trust.VerifyConnection = true, o.verifyServer // the CA is known only by its pin
 	}
 	if given.Certificate != nil {
 		trust.Certificates = []tls.Certificate{*given.Certificate}
@@ -227,9 +227,9 @@ func (o *joinOptions) connect(ctx context.Context) (*tls.Config, error) {
 	return trust, nil
 }
 
-// verify accepts a server whose certificate is signed by the pinned CA and names its address.
-func (o *joinOptions) verify(s tls.ConnectionState) error {
-	ca := o.pinned(pki.EncodeCertificates(s.PeerCertificates...))
+// verifyServer accepts a server whose certificate is signed by the pinned CA and names its address.
+func (o *joinOptions) verifyServer(s tls.ConnectionState) error {
+	ca := o.findPinnedCA(pki.EncodeCertificates(s.PeerCertificates...))
 	if ca == nil {
 		return errors.New("its certificate is not from the CA in the join token, so it is another cluster or a proxy; use the address of a node")
 	}
@@ -242,9 +242,9 @@ func (o *joinOptions) verify(s tls.ConnectionState) error {
 	return nil
 }
 
-// key returns the node's private key: that of an earlier attempt, or else a new one.
-func (o *joinOptions) key() (crypto.Signer, error) {
-	if text, err := os.ReadFile(o.tls(joinKeyFile)); err == nil {
+// loadOrCreateKey returns the node's private key: that of an earlier attempt, or else a new one.
+func (o *joinOptions) loadOrCreateKey() (crypto.Signer, error) {
+	if text, err := os.ReadFile(o.tlsPath(joinKeyFile)); err == nil {
 		if key, err := pki.ParseKey(text); err == nil {
 			return key, nil
 		}
@@ -257,18 +257,18 @@ func (o *joinOptions) key() (crypto.Signer, error) {
 	if err := errors.Join(err, o.makeDirs()); err != nil {
 		return nil, err
 	}
-	return key, pki.WriteFile(o.tls(joinKeyFile), text, pki.Private)
+	return key, pki.WriteFile(o.tlsPath(joinKeyFile), text, pki.Private)
 }
 
-// ask has the cluster sign the node's certificate. The id of a removed node cannot be used again,
+// requestCredentials has the cluster sign the node's certificate. The id of a removed node cannot be used again,
 // so a reinstalled machine gets a suffix on its host name.
-func (o *joinOptions) ask(ctx context.Context, trust *tls.Config, key crypto.Signer) (c httpapi.JoinCredentials, err error) {
+func (o *joinOptions) requestCredentials(ctx context.Context, trust *tls.Config, key crypto.Signer) (c httpapi.JoinCredentials, err error) {
 	api, err := client.New(client.Options{Servers: []string{"https://" + o.server}, TLS: trust})
 	if err != nil {
 		return c, err
 	}
 	defer api.Close()
-	ctx, cancel := context.WithTimeout(ctx, askTimeout)
+	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
 	request := func() error {
 		csr, err := pki.NewRequest(o.id, []string{o.address}, key)
@@ -277,8 +277,8 @@ func (o *joinOptions) ask(ctx context.Context, trust *tls.Config, key crypto.Sig
 		}
 		return err
 	}
-	if err = request(); client.CodeOf(err) == string(store.NodeRemoved) && !o.named {
-		o.id = o.id[:min(len(o.id), store.MaxIDBytes-5)] + "-" + suffix(key)
+	if err = request(); client.CodeOf(err) == string(store.NodeRemoved) && !o.hasNodeID {
+		o.id = o.id[:min(len(o.id), store.MaxIDBytes-5)] + "-" + nodeIDSuffix(key)
 		err = request()
 	}
 	if problem := (*client.Problem)(nil); errors.As(err, &problem) && problem.Status < http.StatusInternalServerError {
@@ -290,14 +290,14 @@ func (o *joinOptions) ask(ctx context.Context, trust *tls.Config, key crypto.Sig
 	if err != nil {
 		return c, fmt.Errorf("join through %s: %w", o.server, err)
 	}
-	if o.pinned([]byte(c.CA)) == nil {
+	if o.findPinnedCA([]byte(c.CA)) == nil {
 		return c, fmt.Errorf("%s responded with a CA other than the one in the join token; create a new token", o.server)
 	}
 	return c, nil
 }
 
-// suffix derives four characters from a key, so that a retry chooses the same node id.
-func suffix(key crypto.Signer) string {
+// nodeIDSuffix derives four characters from a key, so that a retry chooses the same node id.
+func nodeIDSuffix(key crypto.Signer) string {
 	public, _ := x509.MarshalPKIXPublicKey(key.Public()) // NewRequest has encoded it before
 	return fmt.Sprintf("%x", public[len(public)-2:])
 }

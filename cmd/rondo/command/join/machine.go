@@ -36,8 +36,8 @@ import (
 
 // What the package installs.
 const (
-	packagedData = "/var/lib/rondo"
-	service      = "rondo" // the name of the unit and of its user
+	packageDataDir = "/var/lib/rondo"
+	serviceName    = "rondo" // the name of the unit and of its user
 )
 
 const machineHelp = `With the package, run the command with sudo: it writes /etc/rondo/rondo.toml and
@@ -47,56 +47,56 @@ in the file are kept, except those for addresses, bootstrapping and TLS.
 
 If the command fails, correct the cause and run it again.`
 
-// A machine is the local host, as a future node.
-type machine struct {
-	runner
+// A localMachine is the local host, as a future node.
+type localMachine struct {
+	nodeRunner
 	id, address string
 	port        int // of the API; the cluster port and gossip take the next two
 	hosts       []string
 	replace     bool
 	timeout     time.Duration
 
-	before server.Config // the settings in the file when the command began
+	previousConfig server.Config // the settings in the file when the command began
 }
 
-// An owner is the user that the node runs as.
-type owner struct{ uid, gid int }
+// A fileOwner is the user that the node runs as.
+type fileOwner struct{ uid, gid int }
 
-func (m *machine) flags(cmd *cobra.Command, address string) {
+func (m *localMachine) addFlags(cmd *cobra.Command, address string) {
 	f := cmd.Flags()
 	f.StringVar(&m.address, "address", "", "IP address at which other nodes and clients reach this machine (default: "+address+")")
 	f.IntVar(&m.port, "port", 4600, "port of the API; the next two are used between nodes")
 	f.StringVar(&m.id, "node-id", "", "permanent name of this node (default: the host name)")
 	f.StringArrayVar(&m.hosts, "host", nil, "further host name or IP address for the certificate, such as that of a load balancer (repeatable)")
 	f.StringVar(&m.config, "config", "", "configuration file to write ("+credentials.NodeConfigEnv+"; default "+credentials.PackagedConfig+")")
-	f.StringVar(&m.dataDir, "data-dir", "", "data directory (default: as in the file, or "+packagedData+", or data next to another --config)")
+	f.StringVar(&m.dataDir, "data-dir", "", "data directory (default: as in the file, or "+packageDataDir+", or data next to another --config)")
 	f.BoolVar(&m.replace, "replace", false, "replace the node that this machine already has; its data and keys are moved aside, not deleted")
 	f.BoolVar(&m.noStart, "no-start", false, "set the node up, but do not start it")
 	f.DurationVar(&m.timeout, "timeout", 5*time.Minute, "how long to wait until the node is ready")
 }
 
 var (
-	idForm   = regexp.MustCompile(`^[A-Za-z0-9._:@+-]{1,64}$`)
-	hostForm = regexp.MustCompile(`^[\w-]+(\.[\w-]+)*$`)
+	idPattern   = regexp.MustCompile(`^[A-Za-z0-9._:@+-]{1,64}$`)
+	hostPattern = regexp.MustCompile(`^[\w-]+(\.[\w-]+)*$`)
 )
 
-// open validates the flags and fills in their defaults. It changes nothing.
-func (m *machine) open(cmd *cobra.Command) (err error) {
+// resolveFlags validates the flags and fills in their defaults. It changes nothing.
+func (m *localMachine) resolveFlags(cmd *cobra.Command) (err error) {
 	m.progress = cmd.ErrOrStderr()
 	if m.config, err = filepath.Abs(cmp.Or(m.config, os.Getenv(credentials.NodeConfigEnv), credentials.PackagedConfig)); err != nil {
 		return cli.Usage("--config: %w", err)
 	}
-	if m.packaged() && os.Geteuid() != 0 {
+	if m.isPackageInstall() && os.Geteuid() != 0 {
 		return cli.Usage("writing %s requires root: use sudo, or choose another file with --config", m.config)
 	}
-	if err := m.before.LoadFile(m.config); err != nil && !errors.Is(err, fs.ErrNotExist) {
+	if err := m.previousConfig.LoadFile(m.config); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return cli.Usage("configuration:\n%w", err)
 	}
 	usual := filepath.Join(filepath.Dir(m.config), "data")
-	if m.packaged() {
-		usual, m.owner = packagedData, serviceUser()
+	if m.isPackageInstall() {
+		usual, m.owner = packageDataDir, serviceUser()
 	}
-	if m.dataDir, err = filepath.Abs(cmp.Or(m.dataDir, m.before.DataDir, usual)); err != nil {
+	if m.dataDir, err = filepath.Abs(cmp.Or(m.dataDir, m.previousConfig.DataDir, usual)); err != nil {
 		return cli.Usage("--data-dir: %w", err)
 	}
 	if m.id == "" {
@@ -106,11 +106,11 @@ func (m *machine) open(cmd *cobra.Command) (err error) {
 	return m.checkFlags()
 }
 
-func (m *machine) checkFlags() error {
+func (m *localMachine) checkFlags() error {
 	switch ip, err := netip.ParseAddr(m.address); {
 	case m.address != "" && (err != nil || ip.IsUnspecified() || ip.Zone() != ""):
 		return cli.Usage("--address is %q: use an IP address of this machine, such as 10.0.0.1; give host names with --host", m.address)
-	case !idForm.MatchString(m.id) || m.id == "auto":
+	case !idPattern.MatchString(m.id) || m.id == "auto":
 		return cli.Usage("--node-id is %q: use a name such as n1, of at most 64 letters, digits and . _ : @ + -", m.id)
 	case m.port < 1 || m.port > 65533:
 		return cli.Usage("--port is %d: use 1 to 65533", m.port)
@@ -120,18 +120,18 @@ func (m *machine) checkFlags() error {
 	for i, host := range m.hosts {
 		if ip := net.ParseIP(host); ip != nil && strings.Contains(host, ":") {
 			m.hosts[i] = "[" + host + "]" // the form of http.allowed_hosts
-		} else if !hostForm.MatchString(host) {
+		} else if !hostPattern.MatchString(host) {
 			return cli.Usage("--host is %q: use a name such as rondo.example.com or an IP address, without a scheme, port or wildcard", host)
 		}
 	}
 	return nil
 }
 
-func (l *layout) packaged() bool { return l.config == credentials.PackagedConfig }
+func (l *fileLayout) isPackageInstall() bool { return l.config == credentials.PackagedConfig }
 
 // serviceUser returns the package's user, or nil if the package is not installed.
-func serviceUser() *owner {
-	u, err := user.Lookup(service)
+func serviceUser() *fileOwner {
+	u, err := user.Lookup(serviceName)
 	if err != nil {
 		return nil
 	}
@@ -140,41 +140,41 @@ func serviceUser() *owner {
 	if errUser != nil || errGroup != nil {
 		return nil
 	}
-	return &owner{uid, gid}
+	return &fileOwner{uid, gid}
 }
 
-// at returns the address of the API (0), the cluster port (1) or gossip (2).
-func (m *machine) at(offset int) string {
+// addressAt returns the address of the API (0), the cluster port (1) or gossip (2).
+func (m *localMachine) addressAt(offset int) string {
 	return net.JoinHostPort(m.address, strconv.Itoa(m.port+offset))
 }
 
 // isSetUp reports whether an earlier init or join has completed here, and is to be kept.
-func (m *machine) isSetUp() bool {
-	return m.before.Cluster.CAKey != "" && !m.replace && !m.unfinished()
+func (m *localMachine) isSetUp() bool {
+	return m.previousConfig.Cluster.CAKey != "" && !m.replace && !m.hasUnfinishedInit()
 }
 
-// unfinished reports whether the data directory holds nothing but the remains of a failed init.
-func (m *machine) unfinished() bool {
+// hasUnfinishedInit reports whether the data directory holds nothing but the remains of a failed init.
+func (m *localMachine) hasUnfinishedInit() bool {
 	var draft server.Config
 	id, err := storage.NodeIDOf(m.dataDir)
-	return err == nil && draft.LoadFile(m.draft()) == nil && (id == "" || id == draft.NodeID)
+	return err == nil && draft.LoadFile(m.draftConfigPath()) == nil && (id == "" || id == draft.NodeID)
 }
 
 // checkUnused fails if the machine has another node's data, or cannot listen on its addresses.
-func (m *machine) checkUnused(ctx context.Context) error {
+func (m *localMachine) checkUnused(ctx context.Context) error {
 	if m.replace {
-		if id, _ := storage.NodeIDOf(m.before.DataDir); id != "" && !m.hasUnit(ctx) && listens(m.before.HTTP.Listen) {
+		if id, _ := storage.NodeIDOf(m.previousConfig.DataDir); id != "" && !m.hasSystemdUnit(ctx) && isListening(m.previousConfig.HTTP.Listen) {
 			return fmt.Errorf("node %s is still running, and without systemd this command cannot stop it. Stop it (its process id is in %s) and repeat the command. Nothing was changed",
-				id, filepath.Join(m.before.DataDir, "lock"))
+				id, filepath.Join(m.previousConfig.DataDir, "lock"))
 		}
 		return m.checkPorts(false) // the old node may still hold the ports
 	}
 	// With --data-dir, the node that the file describes has its data elsewhere.
-	for _, dir := range []string{m.dataDir, cmp.Or(m.before.DataDir, m.dataDir)} {
+	for _, dir := range []string{m.dataDir, cmp.Or(m.previousConfig.DataDir, m.dataDir)} {
 		switch id, err := storage.NodeIDOf(dir); {
 		case err != nil:
 			return fmt.Errorf("read %s: %w", dir, err)
-		case id != "" && !m.unfinished():
+		case id != "" && !m.hasUnfinishedInit():
 			return fmt.Errorf("%s contains the data of node %s, for example from an evaluation. To stop that node and move its data aside, add --replace. Nothing was changed", dir, id)
 		}
 	}
@@ -182,14 +182,14 @@ func (m *machine) checkUnused(ctx context.Context) error {
 }
 
 // checkPorts fails unless the address is this machine's and, if asked, its three ports are free.
-func (m *machine) checkPorts(free bool) error {
+func (m *localMachine) checkPorts(free bool) error {
 	l, err := net.Listen("tcp", net.JoinHostPort(m.address, "0"))
 	if err != nil {
 		return cli.Usage("--address is %s, which is not an address of this machine: use one that ip address lists, and give a public address with --host", m.address)
 	}
 	err = l.Close()
 	for offset := 0; free && offset < 3 && err == nil; offset++ {
-		if l, err = net.Listen("tcp", m.at(offset)); err != nil {
+		if l, err = net.Listen("tcp", m.addressAt(offset)); err != nil {
 			return fmt.Errorf("%w: stop the program that uses the port, or choose another --port", err)
 		}
 		err = l.Close()
@@ -197,9 +197,9 @@ func (m *machine) checkPorts(free bool) error {
 	return err
 }
 
-// soleAddress returns the machine's only IP address that other machines can reach. IPv6 counts
+// soleReachableAddress returns the machine's only IP address that other machines can reach. IPv6 counts
 // only on a machine without IPv4.
-func soleAddress(all []net.Addr) (string, error) {
+func soleReachableAddress(all []net.Addr) (string, error) {
 	var v4, v6 []string
 	for _, a := range all {
 		switch network, ok := a.(*net.IPNet); {
@@ -222,18 +222,18 @@ func soleAddress(all []net.Addr) (string, error) {
 	return "", cli.Usage("this machine has several addresses (%s): choose the one that the other nodes use with --address", strings.Join(v4, ", "))
 }
 
-func (l *layout) tell(format string, args ...any) { fmt.Fprintf(l.progress, format+"\n", args...) }
+func (l *fileLayout) logf(format string, args ...any) { fmt.Fprintf(l.progress, format+"\n", args...) }
 
-// cli returns how the operator calls the CLI for this node.
-func (l *layout) cli() string {
-	if l.packaged() {
+// cliInvocation returns how the operator calls the CLI for this node.
+func (l *fileLayout) cliInvocation() string {
+	if l.isPackageInstall() {
 		return "sudo rondo"
 	}
-	return credentials.NodeConfigEnv + "=" + quoted(l.config) + " rondo"
+	return credentials.NodeConfigEnv + "=" + shellQuote(l.config) + " rondo"
 }
 
-// quoted returns a path or address as one word for a shell.
-func quoted(path string) string {
+// shellQuote returns a path or address as one word for a shell.
+func shellQuote(path string) string {
 	if strings.Trim(strings.ToLower(path), "abcdefghijklmnopqrstuvwxyz0123456789/:._-") == "" {
 		return path
 	}

@@ -24,9 +24,9 @@ import (
 )
 
 const (
-	readyPoll = 100 * time.Millisecond
-	logLines  = 10 // of a failed node, in the error
-	dropIn    = "/etc/systemd/system/rondo.service.d/data-dir.conf"
+	readyPollInterval = 100 * time.Millisecond
+	logLines          = 10 // of a failed node, in the error
+	systemdDropIn     = "/etc/systemd/system/rondo.service.d/data-dir.conf"
 
 	// notMember starts the line of /readyz on a node that was removed or has lost its data.
 	notMember = "[-]membership"
@@ -34,16 +34,16 @@ const (
 
 var errRejected = errors.New("the cluster rejects this node, so it must join again with --replace")
 
-// A runner starts the node of a layout, with systemd or as a process of its own.
-type runner struct {
-	layout
+// A nodeRunner starts the node of a layout, with systemd or as a process of its own.
+type nodeRunner struct {
+	fileLayout
 	noStart bool
 }
 
-// hasUnit reports whether systemd runs this machine's node.
-func (r *runner) hasUnit(ctx context.Context) bool {
+// hasSystemdUnit reports whether systemd runs this machine's node.
+func (r *nodeRunner) hasSystemdUnit(ctx context.Context) bool {
 	_, err := os.Stat("/run/systemd/system")
-	return r.packaged() && err == nil && systemctl(ctx, "cat", service) == nil
+	return r.isPackageInstall() && err == nil && systemctl(ctx, "cat", serviceName) == nil
 }
 
 func systemctl(ctx context.Context, args ...string) error {
@@ -53,10 +53,10 @@ func systemctl(ctx context.Context, args ...string) error {
 	return nil
 }
 
-// vacate stops a previous node, and leaves the directories and ports ready for the new one.
-func (m *machine) vacate(ctx context.Context) error {
-	if m.hasUnit(ctx) {
-		if err := systemctl(ctx, "stop", service); err != nil {
+// clearPreviousNode stops a previous node, and leaves the directories and ports ready for the new one.
+func (m *localMachine) clearPreviousNode(ctx context.Context) error {
+	if m.hasSystemdUnit(ctx) {
+		if err := systemctl(ctx, "stop", serviceName); err != nil {
 			return err
 		}
 	}
@@ -67,22 +67,22 @@ func (m *machine) vacate(ctx context.Context) error {
 	if err := m.makeDirs(); err != nil {
 		return err
 	}
-	return m.setAside()
+	return m.moveOldDataAside()
 }
 
 // start runs the configured node unless it is running, and waits until it is ready. With
 // --no-start it returns a nil client.
-func (r *runner) start(ctx context.Context) (*client.Client, error) {
-	unit := r.hasUnit(ctx)
-	command := "rondo server --config " + quoted(r.config)
+func (r *nodeRunner) start(ctx context.Context) (*client.Client, error) {
+	unit := r.hasSystemdUnit(ctx)
+	command := "rondo server --config " + shellQuote(r.config)
 	if unit {
-		command = "sudo systemctl enable --now " + service
+		command = "sudo systemctl enable --now " + serviceName
 		if err := r.allowDataDir(ctx); err != nil {
 			return nil, err
 		}
 	}
 	if r.noStart {
-		r.tell("To start the node, run: %s", command)
+		r.logf("To start the node, run: %s", command)
 		return nil, nil
 	}
 	var c server.Config
@@ -93,14 +93,14 @@ func (r *runner) start(ctx context.Context) (*client.Client, error) {
 	var err error
 	switch {
 	case unit:
-		failed, err = unitFailure(ctx), systemctl(ctx, "enable", "--now", service)
-	case !listens(c.HTTP.Listen):
-		failed, err = r.background(command)
+		failed, err = unitStoppedCheck(ctx), systemctl(ctx, "enable", "--now", serviceName)
+	case !isListening(c.HTTP.Listen):
+		failed, err = r.startInBackground(command)
 	}
 	if err != nil {
 		return nil, err
 	}
-	r.tell("Waiting until the node is ready.")
+	r.logf("Waiting until the node is ready.")
 	api, err := awaitReady(ctx, c, failed)
 	if errors.Is(err, errRejected) {
 		return nil, err
@@ -112,43 +112,43 @@ func (r *runner) start(ctx context.Context) (*client.Client, error) {
 }
 
 // allowDataDir lets the sandboxed service write to a data directory other than the package's.
-func (r *runner) allowDataDir(ctx context.Context) error {
-	if r.dataDir == packagedData {
+func (r *nodeRunner) allowDataDir(ctx context.Context) error {
+	if r.dataDir == packageDataDir {
 		return nil
 	}
-	if err := os.MkdirAll(filepath.Dir(dropIn), 0o755); err != nil {
+	if err := os.MkdirAll(filepath.Dir(systemdDropIn), 0o755); err != nil {
 		return fmt.Errorf("let the service write to %s: %w", r.dataDir, err)
 	}
 	text := "[Service]\nReadWritePaths=" + strconv.Quote(strings.ReplaceAll(r.dataDir, "%", "%%")) + "\n"
-	if err := pki.WriteFile(dropIn, []byte(text), pki.Public); err != nil {
+	if err := pki.WriteFile(systemdDropIn, []byte(text), pki.Public); err != nil {
 		return err
 	}
 	return systemctl(ctx, "daemon-reload")
 }
 
-// unitFailure returns a check that fails once the service has stopped.
-func unitFailure(ctx context.Context) func() error {
+// unitStoppedCheck returns a check that fails once the service has stopped.
+func unitStoppedCheck(ctx context.Context) func() error {
 	return func() error {
-		if systemctl(ctx, "is-active", service) == nil || ctx.Err() != nil {
+		if systemctl(ctx, "is-active", serviceName) == nil || ctx.Err() != nil {
 			return nil
 		}
-		log, _ := exec.CommandContext(ctx, "journalctl", "--unit", service, "--lines", strconv.Itoa(logLines), "--output", "cat").Output() // only adds detail
-		return stopped(log)
+		log, _ := exec.CommandContext(ctx, "journalctl", "--unit", serviceName, "--lines", strconv.Itoa(logLines), "--output", "cat").Output() // only adds detail
+		return nodeStoppedError(log)
 	}
 }
 
-func stopped(log []byte) error {
+func nodeStoppedError(log []byte) error {
 	lines := strings.Split(strings.TrimSpace(string(log)), "\n")
 	return fmt.Errorf("the node has stopped. The end of its log:\n%s", strings.Join(lines[max(0, len(lines)-logLines):], "\n"))
 }
 
-func listens(address string) bool {
+func isListening(address string) bool {
 	conn, err := net.DialTimeout("tcp", address, time.Second)
 	return err == nil && conn.Close() == nil
 }
 
-// background starts a node that outlives this command.
-func (r *runner) background(command string) (failed func() error, err error) {
+// startInBackground starts a node that outlives this command.
+func (r *nodeRunner) startInBackground(command string) (failed func() error, err error) {
 	path := filepath.Join(filepath.Dir(r.config), "rondo.log")
 	log, err := os.OpenFile(path, os.O_CREATE|os.O_WRONLY|os.O_APPEND, pki.Private)
 	if err != nil {
@@ -159,8 +159,8 @@ func (r *runner) background(command string) (failed func() error, err error) {
 	if err != nil {
 		return nil, err
 	}
-	r.tell("The node runs in the background as process %d, and logs to %s.\nNothing restarts it after a crash or reboot, so have your supervisor run: %s", p.pid, path, command)
-	return p.failure(func() []byte {
+	r.logf("The node runs in the background as process %d, and logs to %s.\nNothing restarts it after a crash or reboot, so have your supervisor run: %s", p.pid, path, command)
+	return p.exitedCheck(func() []byte {
 		text, _ := os.ReadFile(path) // only adds detail
 		return text
 	}), nil
@@ -174,13 +174,13 @@ type process struct {
 
 // spawn starts `rondo server` as the node's user. RONDO_* variables are left out, so that the node
 // runs as it will under a supervisor.
-func (r *runner) spawn(prepare func(*exec.Cmd), args ...string) (process, error) {
+func (r *nodeRunner) spawn(prepare func(*exec.Cmd), args ...string) (process, error) {
 	self, err := os.Executable()
 	if err != nil {
 		return process{}, fmt.Errorf("start the node: %w", err)
 	}
 	cmd := exec.Command(self, append([]string{"server"}, args...)...)
-	cmd.Dir, cmd.SysProcAttr = r.dataDir, detached(r.owner)
+	cmd.Dir, cmd.SysProcAttr = r.dataDir, detachedProcAttr(r.owner)
 	cmd.Env = slices.DeleteFunc(os.Environ(), func(pair string) bool { return strings.HasPrefix(pair, "RONDO_") })
 	prepare(cmd)
 	if err := cmd.Start(); err != nil {
@@ -194,12 +194,12 @@ func (r *runner) spawn(prepare func(*exec.Cmd), args ...string) (process, error)
 	return p, nil
 }
 
-// failure returns a check that fails once the process has ended.
-func (p process) failure(log func() []byte) func() error {
+// exitedCheck returns a check that fails once the process has ended.
+func (p process) exitedCheck(log func() []byte) func() error {
 	return func() error {
 		select {
 		case <-p.ended:
-			return stopped(log())
+			return nodeStoppedError(log())
 		default:
 			return nil
 		}
@@ -220,8 +220,8 @@ func awaitReady(ctx context.Context, c server.Config, failed func() error) (*cli
 		},
 	}
 	why := "it does not respond"
-	for ; ctx.Err() == nil; cli.Pause(ctx, readyPoll) {
-		ready, checks, err := probe(ctx, options)
+	for ; ctx.Err() == nil; cli.Pause(ctx, readyPollInterval) {
+		ready, checks, err := probeReadiness(ctx, options)
 		switch {
 		case ready:
 			return client.New(options)
@@ -241,8 +241,8 @@ func awaitReady(ctx context.Context, c server.Config, failed func() error) (*cli
 	return nil, fmt.Errorf("the node is not ready: %s\nCheck that the nodes reach each other at %s (TCP) and %s (TCP and UDP)", why, c.Cluster.Listen, c.Gossip.Listen)
 }
 
-// probe requests /readyz, and returns the failed checks in full, which package client would not.
-func probe(ctx context.Context, o client.Options) (ready bool, checks string, err error) {
+// probeReadiness requests /readyz, and returns the failed checks in full, which package client would not.
+func probeReadiness(ctx context.Context, o client.Options) (ready bool, checks string, err error) {
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, o.Servers[0]+"/readyz", nil)
 	if err != nil {
 		return false, "", fmt.Errorf("probe the node: %w", err)

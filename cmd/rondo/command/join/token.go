@@ -22,25 +22,25 @@ import (
 
 const tokensPath = "/v1/cluster/join-tokens"
 
-// tokenForm matches a join token: a secret and the pin of the cluster's CA.
-var tokenForm = regexp.MustCompile(`^` + secret.Prefix + `[a-z2-7]{52}\.[0-9a-f]{64}$`)
+// tokenPattern matches a join token: a secret and the pin of the cluster's CA.
+var tokenPattern = regexp.MustCompile(`^` + secret.Prefix + `[a-z2-7]{52}\.[0-9a-f]{64}$`)
 
 const tokenHelp = `Manage the tokens with which machines join the cluster (rondo join). A join token
 expires and is limited in uses. Anyone who has one can become a node and read all
 data, so only admins can create them.`
 
-// terms are the limits of a join token.
-type terms struct {
+// tokenLimits are the limits of a join token.
+type tokenLimits struct {
 	uses int
 	ttl  time.Duration
 }
 
-func (t *terms) flags(cmd *cobra.Command, uses int) {
+func (t *tokenLimits) addTokenFlags(cmd *cobra.Command, uses int) {
 	cmd.Flags().IntVar(&t.uses, "uses", uses, "number of machines that can join with the token")
 	cmd.Flags().DurationVar(&t.ttl, "ttl", time.Hour, "lifetime of the join token")
 }
 
-func (t terms) check() error {
+func (t tokenLimits) validate() error {
 	switch {
 	case t.uses < 1 || t.uses > fsm.MaxJoinUses:
 		return cli.Usage("--uses is %d: use 1 to %d", t.uses, fsm.MaxJoinUses)
@@ -61,16 +61,16 @@ type joinToken struct {
 	JoinCommand string   `json:"join_command"`
 }
 
-// create creates a join token for the node at address. The secret is generated here, so that it
+// createToken creates a join token for the node at address. The secret is generated here, so that it
 // is not lost with a response.
-func (t terms) create(ctx context.Context, api *client.Client, id, address string) (token joinToken, err error) {
-	made := secret.New()
-	body := map[string]any{"id": id, "uses": t.uses, "ttl_seconds": int(t.ttl.Seconds()), "secret_sha256": secret.HexHash(made)}
+func (t tokenLimits) createToken(ctx context.Context, api *client.Client, id, address string) (token joinToken, err error) {
+	newSecret := secret.New()
+	body := map[string]any{"id": id, "uses": t.uses, "ttl_seconds": int(t.ttl.Seconds()), "secret_sha256": secret.HexHash(newSecret)}
 	if _, err := api.Do(ctx, http.MethodPost, tokensPath, body, &token); err != nil {
 		return token, err
 	}
-	token.Token = made + "." + token.CAPin
-	token.JoinCommand = "sudo rondo join " + quoted(address) + " --token " + token.Token
+	token.Token = newSecret + "." + token.CAPin
+	token.JoinCommand = "sudo rondo join " + shellQuote(address) + " --token " + token.Token
 	return token, nil
 }
 
@@ -82,26 +82,26 @@ func TokenCommand(defaults []string) *cobra.Command {
 		Example: "  sudo rondo join-token create --uses 2 --ttl 30m\n  sudo rondo join-token list\n  sudo rondo join-token revoke init",
 	}
 	o.Attach(cmd)
-	cmd.AddCommand(createToken(o), listTokens(o), revokeToken(o))
+	cmd.AddCommand(createTokenCommand(o), listTokensCommand(o), revokeTokenCommand(o))
 	cli.Strict(cmd)
 	return cmd
 }
 
-func createToken(o *cli.Options) *cobra.Command {
-	var t terms
+func createTokenCommand(o *cli.Options) *cobra.Command {
+	var t tokenLimits
 	cmd := &cobra.Command{Use: "create [ID]", Short: "Create a join token, and print the join command", Args: cobra.MaximumNArgs(1)}
-	t.flags(cmd, 1)
+	t.addTokenFlags(cmd, 1)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		if err := t.check(); err != nil {
+		if err := t.validate(); err != nil {
 			return err
 		}
 		id := append(args, strings.ToLower(rand.Text()[:8]))[0]
 		return o.Call(cmd.Context(), func(ctx context.Context, api *client.Client) error {
-			address, err := nodeAddress(ctx, api)
+			address, err := fetchNodeAddress(ctx, api)
 			if err != nil {
 				return err
 			}
-			token, err := t.create(ctx, api, id, address)
+			token, err := t.createToken(ctx, api, id, address)
 			if err != nil {
 				return err
 			}
@@ -117,9 +117,9 @@ func createToken(o *cli.Options) *cobra.Command {
 	return cmd
 }
 
-// nodeAddress returns the API address of a running node. The CLI's own server may be a load
+// fetchNodeAddress returns the API address of a running node. The CLI's own server may be a load
 // balancer, whose certificate a joining machine would reject.
-func nodeAddress(ctx context.Context, api *client.Client) (address string, err error) {
+func fetchNodeAddress(ctx context.Context, api *client.Client) (address string, err error) {
 	var nodes struct {
 		Items []struct {
 			HTTP      string
@@ -135,7 +135,7 @@ func nodeAddress(ctx context.Context, api *client.Client) (address string, err e
 	return address, err
 }
 
-func listTokens(o *cli.Options) *cobra.Command {
+func listTokensCommand(o *cli.Options) *cobra.Command {
 	return &cobra.Command{
 		Use: "list", Short: "List join tokens, without their secrets", Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -172,7 +172,7 @@ func (t joinToken) state(now time.Time) string {
 	return "valid"
 }
 
-func revokeToken(o *cli.Options) *cobra.Command {
+func revokeTokenCommand(o *cli.Options) *cobra.Command {
 	return &cobra.Command{
 		Use: "revoke ID", Short: "Revoke a join token; nodes that have joined with it stay", Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {

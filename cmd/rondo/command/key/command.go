@@ -17,7 +17,7 @@ import (
 	"github.com/rondohq/rondo/httpapi/client"
 )
 
-const path = "/v1/cluster/secrets-key"
+const secretsKeyPath = "/v1/cluster/secrets-key"
 
 const help = `Distribute the encryption key for secrets to every reachable node. If no node has
 a key, one is generated.
@@ -31,8 +31,8 @@ Snapshots and backups do not contain the key. Keep a copy of one node's
 secrets.key in your password manager. If all machines are lost, use --from to
 install it in the restored cluster.`
 
-// A holder is a node's encryption key status.
-type holder struct {
+// A nodeKeyStatus is a node's encryption key status.
+type nodeKeyStatus struct {
 	Node, State string
 	Keys        []string
 }
@@ -62,20 +62,20 @@ func Command(o *cli.Options) *cobra.Command {
 			}
 			body["keys"] = string(keys)
 		}
-		return run(cmd, o, method, body)
+		return requestKeyStatus(cmd, o, method, body)
 	}
 	return cmd
 }
 
-func run(cmd *cobra.Command, o *cli.Options, method string, body map[string]string) error {
+func requestKeyStatus(cmd *cobra.Command, o *cli.Options, method string, body map[string]string) error {
 	var raw []byte
-	var nodes struct{ Items []holder }
+	var nodes struct{ Items []nodeKeyStatus }
 	err := o.Call(cmd.Context(), func(ctx context.Context, api *client.Client) error {
 		var sent any
 		if body != nil {
 			sent = body
 		}
-		_, err := api.Do(ctx, method, path, sent, &raw)
+		_, err := api.Do(ctx, method, secretsKeyPath, sent, &raw)
 		return err
 	})
 	if err != nil {
@@ -90,11 +90,11 @@ func run(cmd *cobra.Command, o *cli.Options, method string, body map[string]stri
 	}
 	var without []string
 	for _, n := range nodes.Items {
-		says := map[string]string{"holds": "has the key", "lacks": "does not have the key", "unreachable": "is unreachable"}[n.State]
+		message := map[string]string{"holds": "has the key", "lacks": "does not have the key", "unreachable": "is unreachable"}[n.State]
 		if n.State == "holds" && len(n.Keys) == 0 {
-			says = "needs no key yet: there are no secrets"
+			message = "needs no key yet: there are no secrets"
 		}
-		if err := p.Line("%s  %s", n.Node, says); err != nil {
+		if err := p.Line("%s  %s", n.Node, message); err != nil {
 			return err
 		}
 		if n.State != "holds" {

@@ -11,17 +11,17 @@ import (
 	"github.com/rondohq/rondo/httpapi/client"
 )
 
-// Carry executes the steps in order, each conditional on the revision seen during planning. It
-// calls tell with each step's response, and returns the log index of the last change. An error
+// Apply executes the steps in order, each conditional on the revision seen during planning. It
+// calls onStep with each step's response, and returns the log index of the last change. An error
 // lists the steps that were not applied.
-func (p *Plan) Carry(ctx context.Context, c *client.Client, conversations string, tell func(Step, cli.Doc)) (index uint64, err error) {
+func (p *Plan) Apply(ctx context.Context, c *client.Client, conversations string, onStep func(Step, cli.Doc)) (index uint64, err error) {
 	for i, step := range p.Steps {
-		meta, answer, err := step.send(ctx, c, conversations)
+		meta, response, err := step.send(ctx, c, conversations)
 		if err != nil {
-			return index, p.stopped(i, err)
+			return index, p.stepFailedError(i, err)
 		}
 		index = max(index, meta.Index)
-		tell(step, answer)
+		onStep(step, response)
 	}
 	return index, nil
 }
@@ -35,12 +35,12 @@ type Request struct {
 	Where string `json:"-"` // file and line of the resource
 }
 
-// Requests returns the requests that Carry would send for a plan without deletions.
+// Requests returns the requests that Apply would send for a plan without deletions.
 func Requests(p *Plan) (list []Request) {
 	for _, s := range p.Steps {
-		list = append(list, Request{http.MethodPut, s.thing.path(), s.body, s.thing.Where})
-		if s.then != "" {
-			list = append(list, s.followUp())
+		list = append(list, Request{http.MethodPut, s.resource.path(), s.body, s.resource.Where})
+		if s.followUpAction != "" {
+			list = append(list, s.followUpRequest())
 		}
 	}
 	return list
@@ -50,11 +50,11 @@ func (s Step) send(ctx context.Context, c *client.Client, conversations string) 
 	var raw []byte
 	var meta *client.Meta
 	var err error
-	switch path := s.thing.path(); {
-	case s.Act != Delete:
+	switch path := s.resource.path(); {
+	case s.Operation != Delete:
 		meta, err = c.Do(ctx, http.MethodPut, path, s.body, &raw, client.IfMatch(s.revision))
-		if err == nil && s.then != "" {
-			meta, err = s.follow(ctx, c, &raw)
+		if err == nil && s.followUpAction != "" {
+			meta, err = s.sendFollowUp(ctx, c, &raw)
 		}
 	case s.Noun == "agent":
 		meta, err = c.Do(ctx, http.MethodDelete, path+"?conversations="+conversations, nil, &raw, client.IfMatch(s.revision))
@@ -64,26 +64,26 @@ func (s Step) send(ctx context.Context, c *client.Client, conversations string) 
 	if err != nil || len(raw) == 0 {
 		return meta, nil, err
 	}
-	answer, err := cli.DecodeDoc(raw)
+	response, err := cli.DecodeDoc(raw)
 	if err != nil {
 		return meta, nil, nil // the step succeeded; a deletion's response may not be an object
 	}
-	return meta, answer, nil
+	return meta, response, nil
 }
 
-// stopped returns the error for a plan that failed at step i.
-func (p *Plan) stopped(i int, err error) error {
+// stepFailedError returns the error for a plan that failed at step i.
+func (p *Plan) stepFailedError(i int, err error) error {
 	step := p.Steps[i]
 	var left []string
 	for _, s := range p.Steps[i+1:] {
-		left = append(left, fmt.Sprintf("%s %s", s.Act, s.thing.label()))
+		left = append(left, fmt.Sprintf("%s %s", s.Operation, s.resource.label()))
 	}
-	says := fmt.Sprintf("%d of %d applied. Failed: %s %s", i, len(p.Steps), step.Act, step.thing.label())
+	message := fmt.Sprintf("%d of %d applied. Failed: %s %s", i, len(p.Steps), step.Operation, step.resource.label())
 	if p.dry {
-		says = strings.Replace(says, "applied. Failed", "would be applied. Would fail", 1)
+		message = strings.Replace(message, "applied. Failed", "would be applied. Would fail", 1)
 	}
-	if step.thing.Where != "" {
-		says += " (" + step.thing.Where + ")"
+	if step.resource.Where != "" {
+		message += " (" + step.resource.Where + ")"
 	}
 	const few = 10
 	if len(left) > few {
@@ -96,13 +96,13 @@ func (p *Plan) stopped(i int, err error) error {
 		hint = "Not applied: " + strings.Join(left, ", ") + ".\n" + hint
 	}
 	var problem *client.Problem
-	if errors.As(err, &problem) && step.thing.body != nil {
+	if errors.As(err, &problem) && step.resource.body != nil {
 		for k, field := range problem.Errors {
-			problem.Rename(k, step.thing.place(field.Pointer)+" "+cli.Dotted(field.Pointer))
+			problem.Rename(k, step.resource.fieldLocation(field.Pointer)+" "+cli.Dotted(field.Pointer))
 		}
 	}
 	if errors.As(err, &problem) && problem.Status == http.StatusPreconditionFailed {
 		hint = strings.Replace(hint, "Fix the problem and run", "The resource was changed in the meantime. Run", 1)
 	}
-	return &cli.HintedError{Err: fmt.Errorf("%s: %w", says, err), Hint: hint}
+	return &cli.HintedError{Err: fmt.Errorf("%s: %w", message, err), Hint: hint}
 }

@@ -62,8 +62,8 @@ const applyExample = `  rondo export > desk.yaml
 // timeout is the default of --timeout, long enough for thousands of resources.
 const timeout = 5 * time.Minute
 
-// A Mode holds the options for applying a plan.
-type Mode struct {
+// A ApplyOptions holds the options for applying a plan.
+type ApplyOptions struct {
 	DryRun        bool
 	Prune         bool
 	Conversations string // handling of pruned agents' conversations: requeue or keep
@@ -77,7 +77,7 @@ func Commands(defaults []string) []*cobra.Command {
 func applyCommand(defaults []string) *cobra.Command {
 	o := cli.New(defaults)
 	var names []string
-	var mode Mode
+	var mode ApplyOptions
 	cmd := &cobra.Command{
 		Use: "apply -f FILE", Short: "Apply configuration from YAML files",
 		Long: applyHelp + "\n\n" + cli.ExitHelp, Example: applyExample, Args: cobra.NoArgs,
@@ -89,7 +89,7 @@ func applyCommand(defaults []string) *cobra.Command {
 	f.BoolVar(&mode.Prune, "prune", false, "delete resources that are in no file")
 	f.StringVar(&mode.Conversations, "conversations", "requeue", "how to handle the open conversations of pruned agents: requeue or keep")
 	f.BoolVar(&o.Wait, "wait", false, "wait until every node has applied the change")
-	mode.Attach(cmd)
+	mode.AddFlags(cmd)
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		switch {
 		case len(names) == 0:
@@ -107,38 +107,38 @@ func applyCommand(defaults []string) *cobra.Command {
 	return cmd
 }
 
-// Attach adds --dry-run to cmd.
-func (m *Mode) Attach(cmd *cobra.Command) {
+// AddFlags adds --dry-run to cmd.
+func (m *ApplyOptions) AddFlags(cmd *cobra.Command) {
 	cmd.Flags().BoolVar(&m.DryRun, "dry-run", false, "show the changes without applying them; exit code 5 if there are any")
 }
 
 // Run compares files with the cluster, then applies and prints the differences. A dry run that
 // finds changes returns cli.ErrChanges.
-func Run(cmd *cobra.Command, o *cli.Options, files Files, mode Mode) error {
+func Run(cmd *cobra.Command, o *cli.Options, files Files, mode ApplyOptions) error {
 	out := o.Printer(cmd)
 	return o.Call(cmd.Context(), func(ctx context.Context, c *client.Client) error {
-		plan, err := Compare(ctx, c, files, mode.Prune)
+		plan, err := BuildPlan(ctx, c, files, mode.Prune)
 		if err != nil {
 			return err
 		}
 		if mode.DryRun {
 			return plan.dryRun(ctx, c, out, mode.Conversations)
 		}
-		return carryAndTell(ctx, c, o, out, plan, mode)
+		return applyAndPrint(ctx, c, o, out, plan, mode)
 	})
 }
 
-func carryAndTell(ctx context.Context, c *client.Client, o *cli.Options, out *cli.Printer, plan *Plan, mode Mode) error {
+func applyAndPrint(ctx context.Context, c *client.Client, o *cli.Options, out *cli.Printer, plan *Plan, mode ApplyOptions) error {
 	var written error
 	var warned warnings
 	asText := slices.Contains([]string{cli.FormTable, cli.FormName}, out.Form)
-	index, err := plan.Carry(ctx, c, mode.Conversations, func(step Step, answer cli.Doc) {
+	index, err := plan.Apply(ctx, c, mode.Conversations, func(step Step, response cli.Doc) {
 		if asText && written == nil {
-			written = step.show(out, marks[step.Act].past)
+			written = step.show(out, operationMarks[step.Operation].past)
 		}
-		warned.add(step, answer)
+		warned.add(step, response)
 	})
-	warned.tell(out)
+	warned.print(out)
 	if err != nil {
 		return errors.Join(err, written)
 	}
@@ -146,7 +146,7 @@ func carryAndTell(ctx context.Context, c *client.Client, o *cli.Options, out *cl
 		return written
 	}
 	if asText {
-		err = out.Text(plan.sum(""))
+		err = out.Text(plan.summary(""))
 	} else {
 		err = plan.Show(out)
 	}

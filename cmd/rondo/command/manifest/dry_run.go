@@ -24,7 +24,7 @@ func (p *Plan) dryRun(ctx context.Context, c *client.Client, out *cli.Printer, c
 		return fmt.Errorf("start the dry run: %w", err)
 	default:
 		defer end()
-		if err := p.rehearse(ctx, dry, out, conversations); err != nil {
+		if err := p.sendDryRun(ctx, dry, out, conversations); err != nil {
 			return err
 		}
 	}
@@ -34,22 +34,22 @@ func (p *Plan) dryRun(ctx context.Context, c *client.Client, out *cli.Printer, c
 	return cli.ErrChanges
 }
 
-// rehearse sends the steps to a dry-run client. After a rejection it prints the steps before it.
-func (p *Plan) rehearse(ctx context.Context, dry *client.Client, out *cli.Printer, conversations string) error {
+// sendDryRun sends the steps to a dry-run client. After a rejection it prints the steps before it.
+func (p *Plan) sendDryRun(ctx context.Context, dry *client.Client, out *cli.Printer, conversations string) error {
 	var warned warnings
 	applied := 0
 	p.dry = true
-	_, err := p.Carry(ctx, dry, conversations, func(step Step, answer cli.Doc) {
+	_, err := p.Apply(ctx, dry, conversations, func(step Step, response cli.Doc) {
 		applied++
-		warned.add(step, answer)
+		warned.add(step, response)
 	})
-	warned.tell(out)
+	warned.print(out)
 	if err == nil {
 		return nil
 	}
 	if out.Form == cli.FormTable || out.Form == cli.FormName {
 		for _, step := range p.Steps[:applied] {
-			err = errors.Join(err, step.show(out, "would be "+marks[step.Act].past))
+			err = errors.Join(err, step.show(out, "would be "+operationMarks[step.Operation].past))
 		}
 	}
 	return err

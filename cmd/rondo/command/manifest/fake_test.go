@@ -16,29 +16,29 @@ import (
 	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
 )
 
-// A fake keeps things as a cluster would: GET gives back what was PUT, with a
+// A fakeCluster keeps things as a cluster would: GET gives back what was PUT, with a
 // revision, and If-Match is obeyed. It knows no defaults and judges nothing, unless
 // refuse says so.
-type fake struct {
-	things map[string]cli.Doc // by path
-	seq    int
-	writes []string
-	refuse map[string]string // code by path
-	told   map[string]any    // secrets, by path and name
-	url    string
+type fakeCluster struct {
+	resources  map[string]cli.Doc // by path
+	seq        int
+	writes     []string
+	rejections map[string]string // code by path
+	secrets    map[string]any    // secrets, by path and name
+	url        string
 }
 
-func (f *fake) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+func (f *fakeCluster) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	path := r.URL.Path
 	if r.URL.Query().Has("dry_run") {
 		f.dryRun(w, r)
 		return
 	}
 	if r.Method == http.MethodPost {
-		f.act(w, r)
+		f.serveRuleAction(w, r)
 		return
 	}
-	doc, there := f.things[path]
+	doc, there := f.resources[path]
 	say := func(status int, body any) {
 		w.WriteHeader(status)
 		_ = json.NewEncoder(w).Encode(body)
@@ -47,8 +47,8 @@ func (f *fake) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		f.writes = append(f.writes, r.Method+" "+r.URL.RequestURI())
 		match := r.Header.Get("If-Match")
 		switch {
-		case f.refuse[path] != "":
-			say(http.StatusConflict, cli.Doc{"code": f.refuse[path], "title": "Refused", "detail": "so it is"})
+		case f.rejections[path] != "":
+			say(http.StatusConflict, cli.Doc{"code": f.rejections[path], "title": "Refused", "detail": "so it is"})
 			return
 		case there && match != fmt.Sprintf(`"%v"`, doc["revision"]), !there && r.Header.Get("If-None-Match") != "*":
 			say(http.StatusPreconditionFailed, cli.Doc{"code": "revision_mismatch", "title": "It is not what you have seen"})
@@ -60,7 +60,7 @@ func (f *fake) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		items := []cli.Doc{}
 		for _, p := range f.paths() {
 			if strings.HasPrefix(p, path+"/") {
-				items = append(items, f.things[p])
+				items = append(items, f.resources[p])
 			}
 		}
 		say(200, cli.Doc{"items": items, "next_page_token": nil})
@@ -71,23 +71,23 @@ func (f *fake) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	case r.Method == http.MethodGet:
 		say(200, doc)
 	case r.Method == http.MethodDelete:
-		delete(f.things, path)
+		delete(f.resources, path)
 		w.WriteHeader(http.StatusNoContent)
 	default:
 		var body cli.Doc
 		_ = json.NewDecoder(r.Body).Decode(&body)
 		f.seq++
-		withNulls(body["members"])
+		addNullMemberFields(body["members"])
 		body["id"], body["revision"] = path[strings.LastIndex(path, "/")+1:], f.seq
-		ruled(path, doc, body)
-		f.seal(path, doc, body)
-		f.things[path] = body
+		preserveRuleState(path, doc, body)
+		f.storeSecrets(path, doc, body)
+		f.resources[path] = body
 		say(200, body)
 	}
 }
 
 // dryRun accepts every line of a batch. Package importer tests dry runs against the real API.
-func (f *fake) dryRun(w http.ResponseWriter, r *http.Request) {
+func (f *fakeCluster) dryRun(w http.ResponseWriter, r *http.Request) {
 	control := http.NewResponseController(w)
 	_ = control.EnableFullDuplex()
 	for lines := json.NewDecoder(r.Body); control.Flush() == nil && lines.Decode(new(any)) == nil; {
@@ -95,8 +95,8 @@ func (f *fake) dryRun(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-// withNulls shows both fields of each member, as a cluster does.
-func withNulls(members any) {
+// addNullMemberFields shows both fields of each member, as a cluster does.
+func addNullMemberFields(members any) {
 	list, _ := members.([]any)
 	for _, item := range list {
 		for _, name := range []string{"agent", "group"} {
@@ -107,20 +107,20 @@ func withNulls(members any) {
 	}
 }
 
-func (f *fake) paths() []string {
+func (f *fakeCluster) paths() []string {
 	var paths []string
-	for p := range f.things {
+	for p := range f.resources {
 		paths = append(paths, p)
 	}
 	slices.Sort(paths)
 	return paths
 }
 
-// start returns a fake and how to run a command line on it.
-func start(t *testing.T) (*fake, func(stdin string, args ...string) (string, error)) {
+// startFakeCluster returns a fake and how to run a command line on it.
+func startFakeCluster(t *testing.T) (*fakeCluster, func(stdin string, args ...string) (string, error)) {
 	t.Helper()
 	t.Setenv(cli.ServersEnv, "")
-	f := &fake{things: map[string]cli.Doc{}, refuse: map[string]string{}, told: map[string]any{}}
+	f := &fakeCluster{resources: map[string]cli.Doc{}, rejections: map[string]string{}, secrets: map[string]any{}}
 	s := httptest.NewServer(f)
 	t.Cleanup(s.Close)
 	f.url = s.URL

@@ -17,21 +17,21 @@ import (
 // A checked command can validate itself. Connectors, webhooks and retention are applied last, so
 // they are validated locally first to avoid failing after the rest of a file has been applied.
 
-type checked interface{ Check() error }
+type validator interface{ Check() error }
 
-var commands = map[*catalog.Noun]func() checked{
-	catalog.Connector: func() checked { return new(fsm.PutConnector) },
-	catalog.Webhook:   func() checked { return new(fsm.PutWebhook) },
-	catalog.History:   func() checked { return new(fsm.PutHistoryRetention) },
-	catalog.Limits:    func() checked { return new(fsm.PutLimits) },
-	catalog.Reports:   func() checked { return new(fsm.PutReportSettings) },
-	catalog.Retention: func() checked { return new(fsm.PutRetention) },
+var validators = map[*catalog.Noun]func() validator{
+	catalog.Connector: func() validator { return new(fsm.PutConnector) },
+	catalog.Webhook:   func() validator { return new(fsm.PutWebhook) },
+	catalog.History:   func() validator { return new(fsm.PutHistoryRetention) },
+	catalog.Limits:    func() validator { return new(fsm.PutLimits) },
+	catalog.Reports:   func() validator { return new(fsm.PutReportSettings) },
+	catalog.Retention: func() validator { return new(fsm.PutRetention) },
 }
 
-// judge records the validation errors that the cluster would return for a step.
-func (p *Plan) judge(s Step) error {
-	command, judged := commands[s.thing.Noun]
-	if !judged {
+// validateStep records the validation errors that the cluster would return for a step.
+func (p *Plan) validateStep(s Step) error {
+	command, hasValidator := validators[s.resource.Noun]
+	if !hasValidator {
 		return nil
 	}
 	put := command()
@@ -45,7 +45,7 @@ func (p *Plan) judge(s Step) error {
 	var no *store.Rejection
 	if errors.As(put.Check(), &no) {
 		for _, f := range no.Fields {
-			p.slip(s.thing, f.Pointer, f.Detail)
+			p.addFieldError(s.resource, f.Pointer, f.Detail)
 		}
 		return nil
 	}
@@ -57,25 +57,25 @@ func (p *Plan) judge(s Step) error {
 			if f.Secret {
 				at = catalog.ConnectorSecrets + "/"
 			}
-			p.slip(s.thing, at+f.Name, f.Says)
+			p.addFieldError(s.resource, at+f.Name, f.Says)
 		}
 	case *fsm.PutLimits:
 		// The API reads 0 as the default. A user who means "no limit" would lower the limit instead.
 		for _, f := range catalog.Limits.Fields {
-			if value, _ := cli.Get(s.thing.Doc, f.Pointer); cli.Text(value) == "0" {
-				p.slip(s.thing, f.Pointer, "a limit cannot be 0 or switched off: use a positive number, or null for the default")
+			if value, _ := cli.Get(s.resource.Doc, f.Pointer); cli.Text(value) == "0" {
+				p.addFieldError(s.resource, f.Pointer, "a limit cannot be 0 or switched off: use a positive number, or null for the default")
 			}
 		}
 	case *fsm.PutRetention:
-		if archive := s.thing.Doc["archive"]; archive != nil && c.ClosedDays == 0 {
-			p.slip(s.thing, "/archive", "has no effect without closed_days: set closed_days or remove archive")
+		if archive := s.resource.Doc["archive"]; archive != nil && c.ClosedDays == 0 {
+			p.addFieldError(s.resource, "/archive", "has no effect without closed_days: set closed_days or remove archive")
 		}
 	}
 	return nil
 }
 
-// inOneLine compacts a connector's JSON mapping to the single-line form that the cluster stores.
-func inOneLine(connector cli.Doc) {
+// compactMapping compacts a connector's JSON mapping to the single-line form that the cluster stores.
+func compactMapping(connector cli.Doc) {
 	const pointer = "/settings/" + ingest.MappingSetting
 	mapping, _ := cli.Get(connector, pointer)
 	text, _ := mapping.(string)
@@ -85,17 +85,17 @@ func inOneLine(connector cli.Doc) {
 	}
 }
 
-// slip records a validation error for a field of thing.
-func (p *Plan) slip(thing Thing, pointer, says string) {
-	if len(p.slips) < maxSlips {
-		p.slips = append(p.slips, fmt.Sprintf("%s: %s: %s: %s", thing.place(pointer), thing.label(), cli.Dotted(pointer), says))
+// addFieldError records a validation error for a field of resource.
+func (p *Plan) addFieldError(resource Resource, pointer, message string) {
+	if len(p.problems) < maxErrors {
+		p.problems = append(p.problems, fmt.Sprintf("%s: %s: %s: %s", resource.fieldLocation(pointer), resource.label(), cli.Dotted(pointer), message))
 	}
 }
 
-// place returns the file and line of a field, or of its nearest parent.
-func (t Thing) place(pointer string) string {
-	if t.body == nil {
-		return t.Where
+// fieldLocation returns the file and line of a field, or of its nearest parent.
+func (r Resource) fieldLocation(pointer string) string {
+	if r.body == nil {
+		return r.Where
 	}
-	return fmt.Sprintf("%s:%d", t.file, lineOf(t.body, pointer))
+	return fmt.Sprintf("%s:%d", r.file, lineOf(r.body, pointer))
 }

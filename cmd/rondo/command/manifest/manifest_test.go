@@ -9,7 +9,7 @@ import (
 	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
 )
 
-const desk = `# a small desk
+const sampleManifest = `# a small desk
 inboxes:
   sms: {name: SMS, channel: {kind: sms, address: "+1"}, access: [{group: night}], assignment: {mode: rotation, team: sales}}
 teams:
@@ -29,13 +29,13 @@ contacts:
 `
 
 // What others name goes first, and nothing is sent twice.
-func TestApplyInOrderAndOnce(t *testing.T) {
-	f, run := start(t)
-	out, err := run(desk, "apply", "-f", "-", "--dry-run")
+func TestApplyIsOrderedAndIdempotent(t *testing.T) {
+	f, run := startFakeCluster(t)
+	out, err := run(sampleManifest, "apply", "-f", "-", "--dry-run")
 	if !errors.Is(err, cli.ErrChanges) || len(f.writes) != 0 || !strings.Contains(out, "7 would be created, 0 changed, 0 deleted; 0 unchanged.") {
 		t.Fatalf("dry run: %v %v\n%s", err, f.writes, out)
 	}
-	out, err = run(desk, "apply", "-f", "-")
+	out, err = run(sampleManifest, "apply", "-f", "-")
 	want := []string{"PUT /v1/agents/ana", "PUT /v1/agents/ben", "PUT /v1/groups/night", "PUT /v1/teams/backup", "PUT /v1/teams/sales", "PUT /v1/inboxes/sms", "PUT /v1/contacts/p1"}
 	if err != nil || !slices.Equal(f.writes, want) {
 		t.Fatalf("%v\n%v\nwant %v\n%s", err, f.writes, want, out)
@@ -44,7 +44,7 @@ func TestApplyInOrderAndOnce(t *testing.T) {
 		t.Errorf("shows\n%s", out)
 	}
 	for _, args := range [][]string{{"apply", "-f", "-"}, {"apply", "-f", "-", "--dry-run"}} {
-		if out, err := run(desk, args...); err != nil || len(f.writes) != 0 || out != "Nothing to do: 7 unchanged.\n" {
+		if out, err := run(sampleManifest, args...); err != nil || len(f.writes) != 0 || out != "Nothing to do: 7 unchanged.\n" {
 			t.Errorf("%v again: %v %v\n%s", args, err, f.writes, out)
 		}
 	}
@@ -52,8 +52,8 @@ func TestApplyInOrderAndOnce(t *testing.T) {
 
 // Fields that a file does not name stay; null brings the default back.
 func TestApplyChangesOnlyWhatIsNamed(t *testing.T) {
-	f, run := start(t)
-	if _, err := run(desk, "apply", "-f", "-"); err != nil {
+	f, run := startFakeCluster(t)
+	if _, err := run(sampleManifest, "apply", "-f", "-"); err != nil {
 		t.Fatal(err)
 	}
 	out, err := run("teams: {sales: {rotation: {order: null, per: inbox}}}", "apply", "-f", "-")
@@ -61,15 +61,15 @@ func TestApplyChangesOnlyWhatIsNamed(t *testing.T) {
 	if err != nil || out != want {
 		t.Errorf("%v\n%s\nwant\n%s", err, out, want)
 	}
-	sales := f.things["/v1/teams/sales"]
+	sales := f.resources["/v1/teams/sales"]
 	if cli.Text(sales["members"]) != "ana, group:night" || cli.Text(sales["rotation"]) != "fallback=after_seconds=60 team=backup then=agent=ana to=agent to=team per=inbox" {
 		t.Errorf("became %v", sales)
 	}
 }
 
 func TestPrune(t *testing.T) {
-	f, run := start(t)
-	if _, err := run(desk, "apply", "-f", "-"); err != nil {
+	f, run := startFakeCluster(t)
+	if _, err := run(sampleManifest, "apply", "-f", "-"); err != nil {
 		t.Fatal(err)
 	}
 	out, err := run("agents: {ana: {}}\nteams: {}\ncontacts:\n", "apply", "-f", "-", "--prune", "--conversations", "keep")
@@ -77,14 +77,14 @@ func TestPrune(t *testing.T) {
 	if err != nil || !slices.Equal(f.writes, want) || !strings.Contains(out, "contacts are not pruned") {
 		t.Errorf("%v\n%v\nwant %v\n%s", err, f.writes, want, out)
 	}
-	if _, ok := f.things["/v1/inboxes/sms"]; !ok {
+	if _, ok := f.resources["/v1/inboxes/sms"]; !ok {
 		t.Error("a noun without a section was pruned")
 	}
 }
 
-func TestExportComesBack(t *testing.T) {
-	f, run := start(t)
-	if _, err := run(desk, "apply", "-f", "-"); err != nil {
+func TestExportRoundTrip(t *testing.T) {
+	f, run := startFakeCluster(t)
+	if _, err := run(sampleManifest, "apply", "-f", "-"); err != nil {
 		t.Fatal(err)
 	}
 	file, err := run("", "export", "--nouns", "agents,groups,teams,inboxes,contacts")
@@ -94,48 +94,48 @@ func TestExportComesBack(t *testing.T) {
 	if out, err := run(file, "apply", "-f", "-", "--dry-run", "--prune"); err != nil || !strings.HasSuffix(out, "Nothing to do: 7 unchanged.\n") {
 		t.Errorf("%v\n%s", err, out)
 	}
-	f.things["/v1/contacts/stranger"] = cli.Doc{"id": "stranger", "known": false}
+	f.resources["/v1/contacts/stranger"] = cli.Doc{"id": "stranger", "known": false}
 	for match, want := range map[string]string{"p*": "p1", "stranger": "contacts: {}"} {
 		some, err := run("", "export", "--nouns", "contacts", "--match", match)
 		if err != nil || !strings.Contains(some, want) || strings.Contains(some, "stranger") {
 			t.Errorf("like %s: %v\n%s", match, err, some)
 		}
 	}
-	delete(f.things, "/v1/contacts/stranger")
+	delete(f.resources, "/v1/contacts/stranger")
 	before := f.paths()
-	f.things = map[string]cli.Doc{}
+	f.resources = map[string]cli.Doc{}
 	if out, err := run(file, "apply", "-f", "-"); err != nil || !slices.Equal(f.paths(), before) {
 		t.Errorf("into nothing: %v\n%s", err, out)
 	}
 }
 
 // A failure in the middle says how far it came.
-func TestFailureInTheMiddle(t *testing.T) {
-	f, run := start(t)
-	f.refuse["/v1/teams/backup"] = "team_full"
-	out, err := run(desk, "apply", "-f", "-")
+func TestPartialFailureReportsProgress(t *testing.T) {
+	f, run := startFakeCluster(t)
+	f.rejections["/v1/teams/backup"] = "team_full"
+	out, err := run(sampleManifest, "apply", "-f", "-")
 	if err == nil || len(f.writes) != 4 || !strings.Contains(out, "+ group night created") {
 		t.Fatalf("%v %v\n%s", err, f.writes, out)
 	}
-	says := cli.Explain(err)
+	message := cli.Explain(err)
 	for _, want := range []string{"3 of 7 applied. Failed: create team backup (-:10): Refused: so it is", "Not applied: create team sales, create inbox sms, create contact p1.", "Fix the problem and run"} {
-		if !strings.Contains(says, want) {
-			t.Errorf("says %q, without %q", says, want)
+		if !strings.Contains(message, want) {
+			t.Errorf("says %q, without %q", message, want)
 		}
 	}
 	if code, _ := cli.ExitCode(err); code != cli.ExitRefused {
 		t.Errorf("code %d", code)
 	}
-	delete(f.refuse, "/v1/teams/backup")
-	if _, err := run(desk, "apply", "-f", "-"); err != nil || len(f.writes) != 4 {
+	delete(f.rejections, "/v1/teams/backup")
+	if _, err := run(sampleManifest, "apply", "-f", "-"); err != nil || len(f.writes) != 4 {
 		t.Errorf("again: %v %v", err, f.writes)
 	}
 }
 
 // What is wrong with a file is said at its line, all of it, and nothing is sent.
-func TestSlipsAreNamedByLine(t *testing.T) {
-	_, run := start(t)
-	for file, says := range map[string]string{
+func TestErrorsIncludeLineNumbers(t *testing.T) {
+	_, run := startFakeCluster(t)
+	for file, message := range map[string]string{
 		"agent: {}":                                    `-:1: unknown section "agent"`,
 		"- a":                                          "-:1: the file must start with a section",
 		"teams: [a]":                                   "-:1: teams must be a mapping from ids",
@@ -158,8 +158,8 @@ func TestSlipsAreNamedByLine(t *testing.T) {
 	} {
 		out, err := run(file, "apply", "-f", "-")
 		code, _ := cli.ExitCode(err)
-		if err == nil || code != cli.ExitUsage || !strings.Contains(err.Error(), says) {
-			t.Errorf("%q: code %d, %v\n%s\nwant %q", file, code, err, out, says)
+		if err == nil || code != cli.ExitUsage || !strings.Contains(err.Error(), message) {
+			t.Errorf("%q: code %d, %v\n%s\nwant %q", file, code, err, out, message)
 		}
 	}
 	if _, err := run("teams: {a: {b: 1, c: 2}}", "apply", "-f", "-"); err == nil || strings.Count(err.Error(), "\n") != 1 {
@@ -172,7 +172,7 @@ func TestSlipsAreNamedByLine(t *testing.T) {
 
 // A plan for programs.
 func TestPlanAsJSON(t *testing.T) {
-	_, run := start(t)
+	_, run := startFakeCluster(t)
 	out, err := run("agents: {a: {name: A}}", "apply", "-f", "-", "--dry-run", "-o", "json")
 	want := `"act": "create",
       "noun": "agent",

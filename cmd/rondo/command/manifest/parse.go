@@ -15,12 +15,12 @@ import (
 
 // Limits for input files.
 const (
-	fileLimitBytes = 16 << 20
-	maxSlips       = 50 // maximum number of validation errors reported
+	maxFileBytes = 16 << 20
+	maxErrors    = 50 // maximum number of validation errors reported
 )
 
-// A Thing is the desired state of one resource.
-type Thing struct {
+// A Resource is the desired state of one resource.
+type Resource struct {
 	Noun  *catalog.Noun
 	ID    string
 	Doc   cli.Doc // PUT body; omitted fields are left unchanged
@@ -35,38 +35,38 @@ type Thing struct {
 
 // Files is the combined content of several files.
 type Files struct {
-	Things []Thing
-	Nouns  map[*catalog.Noun]bool // nouns that have a section, even an empty one
+	Things []Resource
+	Kinds  map[*catalog.Noun]bool // kinds that have a section, even an empty one
 }
 
 // Read parses files (- is standard input), each with one or more YAML documents. Validation
 // errors are returned in one usage error, with file and line.
 func Read(in io.Reader, names []string) (Files, error) {
-	all := parsing{Files: Files{Nouns: map[*catalog.Noun]bool{}}, seen: map[string]string{}}
+	all := parser{Files: Files{Kinds: map[*catalog.Noun]bool{}}, seen: map[string]string{}}
 	for _, name := range names {
 		if err := all.readFile(in, name); err != nil {
 			return Files{}, err
 		}
 	}
-	if len(all.slips) > 0 {
-		return Files{}, cli.Usage("%s", strings.Join(all.slips, "\n"))
+	if len(all.problems) > 0 {
+		return Files{}, cli.Usage("%s", strings.Join(all.problems, "\n"))
 	}
 	return all.Files, nil
 }
 
-type parsing struct {
+type parser struct {
 	Files
-	seen  map[string]string // location of each resource, by "noun id"
-	slips []string
+	seen     map[string]string // location of each resource, by "kind id"
+	problems []string
 }
 
-func (a *parsing) slip(where, format string, args ...any) {
-	if len(a.slips) < maxSlips {
-		a.slips = append(a.slips, where+": "+fmt.Sprintf(format, args...))
+func (p *parser) addError(where, format string, args ...any) {
+	if len(p.problems) < maxErrors {
+		p.problems = append(p.problems, where+": "+fmt.Sprintf(format, args...))
 	}
 }
 
-func (a *parsing) readFile(in io.Reader, name string) error {
+func (p *parser) readFile(in io.Reader, name string) error {
 	if name != "-" {
 		f, err := os.Open(name)
 		if err != nil {
@@ -75,53 +75,53 @@ func (a *parsing) readFile(in io.Reader, name string) error {
 		defer f.Close()
 		in = f
 	}
-	data, err := io.ReadAll(io.LimitReader(in, fileLimitBytes+1))
+	data, err := io.ReadAll(io.LimitReader(in, maxFileBytes+1))
 	if err != nil {
 		return fmt.Errorf("read %s: %w", name, err)
 	}
-	if len(data) > fileLimitBytes {
-		return cli.Usage("%s is larger than %d bytes", name, fileLimitBytes)
+	if len(data) > maxFileBytes {
+		return cli.Usage("%s is larger than %d bytes", name, maxFileBytes)
 	}
 	documents, err := cli.Documents(name, data)
 	for _, node := range documents {
-		a.document(name, node)
+		p.parseDocument(name, node)
 	}
 	return err
 }
 
-func at(file string, node *yaml.Node) string { return file + ":" + strconv.Itoa(node.Line) }
+func nodeLocation(file string, node *yaml.Node) string { return file + ":" + strconv.Itoa(node.Line) }
 
-// document reads the sections of one document.
-func (a *parsing) document(file string, node *yaml.Node) {
+// parseDocument reads the sections of one document.
+func (p *parser) parseDocument(file string, node *yaml.Node) {
 	if node.Kind == yaml.DocumentNode {
 		node = node.Content[0]
 	}
 	if node.Kind != yaml.MappingNode {
 		if node.ShortTag() != "!!null" {
-			a.slip(at(file, node), "the file must start with a section name and a colon; valid sections: %s", catalog.Sections())
+			p.addError(nodeLocation(file, node), "the file must start with a section name and a colon; valid sections: %s", catalog.Sections())
 		}
 		return
 	}
 	for i := 0; i+1 < len(node.Content); i += 2 {
 		key, section := node.Content[i], node.Content[i+1]
-		n := sectionNamed(key.Value)
+		n := kindOfSection(key.Value)
 		switch {
 		case n == nil:
-			a.slip(at(file, key), "unknown section %q; valid sections: %s", key.Value, catalog.Sections())
+			p.addError(nodeLocation(file, key), "unknown section %q; valid sections: %s", key.Value, catalog.Sections())
 		case n.Single != "":
-			a.thing(file, n, n.Single, key, section)
+			p.parseResource(file, n, n.Single, key, section)
 		case section.Kind == yaml.MappingNode:
-			a.Nouns[n] = true
-			a.section(file, n, section)
+			p.Kinds[n] = true
+			p.parseSection(file, n, section)
 		case section.ShortTag() == "!!null":
-			a.Nouns[n] = true
+			p.Kinds[n] = true
 		default:
-			a.slip(at(file, section), "%s must be a mapping from ids to fields", key.Value)
+			p.addError(nodeLocation(file, section), "%s must be a mapping from ids to fields", key.Value)
 		}
 	}
 }
 
-func sectionNamed(word string) *catalog.Noun {
+func kindOfSection(word string) *catalog.Noun {
 	for _, n := range catalog.Files {
 		if n.Plural == word {
 			return n
@@ -130,38 +130,38 @@ func sectionNamed(word string) *catalog.Noun {
 	return nil
 }
 
-func (a *parsing) section(file string, n *catalog.Noun, section *yaml.Node) {
+func (p *parser) parseSection(file string, n *catalog.Noun, section *yaml.Node) {
 	for i := 0; i+1 < len(section.Content); i += 2 {
-		a.thing(file, n, section.Content[i].Value, section.Content[i], section.Content[i+1])
+		p.parseResource(file, n, section.Content[i].Value, section.Content[i], section.Content[i+1])
 	}
 }
 
-// thing parses one resource. key is the YAML node of its id.
-func (a *parsing) thing(file string, n *catalog.Noun, id string, key, body *yaml.Node) {
-	where := at(file, key)
-	name := Thing{Noun: n, ID: id}.label()
-	if before, twice := a.seen[name]; twice {
-		a.slip(where, "%s is already defined at %s", name, before)
+// parseResource parses one resource. key is the YAML node of its id.
+func (p *parser) parseResource(file string, n *catalog.Noun, id string, key, body *yaml.Node) {
+	where := nodeLocation(file, key)
+	name := Resource{Noun: n, ID: id}.label()
+	if before, twice := p.seen[name]; twice {
+		p.addError(where, "%s is already defined at %s", name, before)
 		return
 	}
-	a.seen[name] = where
+	p.seen[name] = where
 	v, err := cli.ValueOf(body)
 	if err != nil {
-		a.slip(file, "%v", err)
+		p.addError(file, "%v", err)
 		return
 	}
 	doc, ok := v.(cli.Doc)
 	if !ok && v != nil {
-		a.slip(at(file, body), "%s must be a mapping of fields", name)
+		p.addError(nodeLocation(file, body), "%s must be a mapping of fields", name)
 		return
 	}
 	for _, s := range n.Check(doc) {
-		a.slip(file+":"+strconv.Itoa(lineOf(body, s.Pointer)), "%s: %s: %s", name, cli.Dotted(s.Pointer), s.Says)
+		p.addError(file+":"+strconv.Itoa(lineOf(body, s.Pointer)), "%s: %s: %s", name, cli.Dotted(s.Pointer), s.Says)
 	}
 	if n == catalog.Connector {
-		inOneLine(doc)
+		compactMapping(doc)
 	}
-	a.Things = append(a.Things, Thing{Noun: n, ID: id, Doc: doc, Where: where, file: file, body: body})
+	p.Things = append(p.Things, Resource{Noun: n, ID: id, Doc: doc, Where: where, file: file, body: body})
 }
 
 // lineOf returns the line of the node at pointer, or of its nearest parent.

@@ -15,18 +15,18 @@ import (
 	"github.com/rondohq/rondo/httpapi/client"
 )
 
-// An Act is the operation of a step.
-type Act string
+// An Operation is the operation of a step.
+type Operation string
 
 // The operations.
 const (
-	Create Act = "create"
-	Change Act = "change"
-	Delete Act = "delete"
+	Create Operation = "create"
+	Change Operation = "change"
+	Delete Operation = "delete"
 )
 
-// A Field is one changed field, formatted for display.
-type Field struct {
+// A FieldChange is one changed field, formatted for display.
+type FieldChange struct {
 	Pointer string `json:"pointer"`
 	Before  string `json:"before"`
 	After   string `json:"after"`
@@ -34,15 +34,15 @@ type Field struct {
 
 // A Step creates, changes or deletes one resource.
 type Step struct {
-	Act    Act     `json:"act"`
-	Noun   string  `json:"noun"`
-	ID     string  `json:"id"`
-	Fields []Field `json:"fields"`
+	Operation Operation     `json:"act"`
+	Noun      string        `json:"noun"`
+	ID        string        `json:"id"`
+	Fields    []FieldChange `json:"fields"`
 
-	thing    Thing
-	body     cli.Doc
-	revision uint64 // revision seen during planning; 0 if the resource did not exist
-	then     string // follow-up action: publish, pause or thenAvailable
+	resource       Resource
+	body           cli.Doc
+	revision       uint64 // revision seen during planning; 0 if the resource did not exist
+	followUpAction string // follow-up action: publish, pause or followUpAvailable
 }
 
 // A Plan lists the differences between the files and the cluster in dependency order, with
@@ -52,42 +52,42 @@ type Plan struct {
 	Unchanged int      `json:"unchanged"`
 	Notes     []string `json:"notes"` // what was skipped, and why
 
-	slips []string // validation errors, with file and line
-	dry   bool     // the steps go to a copy of the state
+	problems []string // validation errors, with file and line
+	dry      bool     // the steps go to a copy of the state
 }
 
-// Compare reads the resources in files from the cluster and returns a plan. With prune, the plan
-// also deletes resources that are in no file. Compare changes nothing.
-func Compare(ctx context.Context, c *client.Client, files Files, prune bool) (*Plan, error) {
+// BuildPlan reads the resources in files from the cluster and returns a plan. With prune, the plan
+// also deletes resources that are in no file. BuildPlan changes nothing.
+func BuildPlan(ctx context.Context, c *client.Client, files Files, prune bool) (*Plan, error) {
 	plan := &Plan{Steps: []Step{}, Notes: []string{}}
 	for _, n := range catalog.Files {
-		things, err := ordered(n, files.Things)
+		resources, err := inDependencyOrder(n, files.Things)
 		if err != nil {
 			return nil, err
 		}
-		for _, thing := range things {
-			if err := plan.compare(ctx, c, thing); err != nil {
-				return nil, fmt.Errorf("%s (%s): %w", thing.label(), thing.Where, err)
+		for _, resource := range resources {
+			if err := plan.planResource(ctx, c, resource); err != nil {
+				return nil, fmt.Errorf("%s (%s): %w", resource.label(), resource.Where, err)
 			}
 		}
 	}
-	if len(plan.slips) > 0 {
-		return nil, cli.Usage("%s", strings.Join(plan.slips, "\n"))
+	if len(plan.problems) > 0 {
+		return nil, cli.Usage("%s", strings.Join(plan.problems, "\n"))
 	}
 	if !prune {
 		return plan, nil
 	}
 	for _, n := range slices.Backward(catalog.Files) {
-		if err := plan.prune(ctx, c, n, files); err != nil {
+		if err := plan.planDeletions(ctx, c, n, files); err != nil {
 			return nil, fmt.Errorf("find %s to prune: %w", n.Plural, err)
 		}
 	}
 	return plan, nil
 }
 
-// ordered returns the resources of a noun, placing each team after its fallback teams.
-func ordered(n *catalog.Noun, all []Thing) ([]Thing, error) {
-	byID := map[string]Thing{}
+// inDependencyOrder returns the resources of a kind, placing each team after its fallback teams.
+func inDependencyOrder(n *catalog.Noun, all []Resource) ([]Resource, error) {
+	byID := map[string]Resource{}
 	var ids []string
 	for _, t := range all {
 		if t.Noun == n {
@@ -95,26 +95,26 @@ func ordered(n *catalog.Noun, all []Thing) ([]Thing, error) {
 			ids = append(ids, t.ID)
 		}
 	}
-	var list []Thing
+	var list []Resource
 	state := map[string]int{} // 1: visiting, 2: done
 	var visit func(id string, path []string) error
 	visit = func(id string, path []string) error {
-		thing, ok := byID[id]
+		resource, ok := byID[id]
 		switch {
 		case !ok || state[id] == 2:
 			return nil
 		case state[id] == 1:
-			return cli.Usage("%s: team fallbacks form a cycle: %s", thing.Where, strings.Join(append(path, id), " > "))
+			return cli.Usage("%s: team fallbacks form a cycle: %s", resource.Where, strings.Join(append(path, id), " > "))
 		}
 		state[id] = 1
-		fallback, _ := cli.Get(thing.Doc, "/rotation/fallback")
+		fallback, _ := cli.Get(resource.Doc, "/rotation/fallback")
 		for _, other := range fallbackTeams(fallback) {
 			if err := visit(other, append(path, id)); err != nil {
 				return err
 			}
 		}
 		state[id] = 2
-		list = append(list, thing)
+		list = append(list, resource)
 		return nil
 	}
 	for _, id := range ids {
@@ -135,18 +135,18 @@ func fallbackTeams(chain any) []string {
 	return teams
 }
 
-func (p *Plan) compare(ctx context.Context, c *client.Client, thing Thing) error {
-	if thing.New {
-		return p.create(thing)
+func (p *Plan) planResource(ctx context.Context, c *client.Client, resource Resource) error {
+	if resource.New {
+		return p.planCreate(resource)
 	}
 	var raw []byte
-	_, err := c.Do(ctx, http.MethodGet, thing.path(), nil, &raw)
+	_, err := c.Do(ctx, http.MethodGet, resource.path(), nil, &raw)
 	var problem *client.Problem
 	if errors.As(err, &problem) && problem.Status == http.StatusNotFound && problem.Code != "no_route" {
-		if thing.IfThere {
+		if resource.IfThere {
 			return nil
 		}
-		return p.create(thing)
+		return p.planCreate(resource)
 	}
 	if err != nil {
 		return err
@@ -155,81 +155,83 @@ func (p *Plan) compare(ctx context.Context, c *client.Client, thing Thing) error
 	if err != nil {
 		return err
 	}
-	view = inQuestion(thing, view)
-	step := Step{Act: Change, Noun: thing.Noun.Name, ID: thing.ID, thing: thing, body: thing.Noun.Writable(view), revision: catalog.RevisionOf(view)}
-	for _, f := range thing.Noun.Fields {
-		want, named := cli.Get(thing.Doc, f.Pointer)
+	view = stateToCompare(resource, view)
+	step := Step{Operation: Change, Noun: resource.Noun.Name, ID: resource.ID, resource: resource, body: resource.Noun.Writable(view), revision: catalog.RevisionOf(view)}
+	for _, f := range resource.Noun.Fields {
+		want, named := cli.Get(resource.Doc, f.Pointer)
 		have, _ := cli.Get(view, f.Pointer)
 		if f.Apart {
-			step.becomes(f, cli.Text(have), want)
+			step.planRuleState(f, cli.Text(have), want)
 			continue
 		}
 		if named && !f.Same(have, want) {
-			step.Fields = append(step.Fields, differences(f, have, want)...)
+			step.Fields = append(step.Fields, diffField(f, have, want)...)
 			cli.Set(step.body, f.Pointer, want)
 		}
 	}
-	catalog.Displace(step.body, thing.Doc)
-	thing.Noun.Lean(step.body)
-	p.bringSecrets(&step, view)
+	catalog.Displace(step.body, resource.Doc)
+	resource.Noun.Lean(step.body)
+	p.addMissingSecrets(&step, view)
 	if len(step.Fields) == 0 {
-		if !thing.IfThere {
+		if !resource.IfThere {
 			p.Unchanged++
 		}
 		return nil
 	}
 	p.Steps = append(p.Steps, step)
-	return p.judge(step)
+	return p.validateStep(step)
 }
 
-func shown(f catalog.Field, want any) string {
+func formatFieldValue(f catalog.Field, want any) string {
 	if want == nil && f.Default != nil {
 		want = f.Default
 	}
 	return f.Show(want)
 }
 
-// create plans a new resource. Default values are not sent, so a file can include settings that
+// planCreate plans a new resource. Default values are not sent, so a file can include settings that
 // an older cluster does not support.
-func (p *Plan) create(thing Thing) error {
-	wanted := catalog.Merge(cli.Doc{"name": thing.ID}, thing.Doc)
-	step := Step{Act: Create, Noun: thing.Noun.Name, ID: thing.ID, thing: thing, body: cli.Doc{}, Fields: []Field{}}
-	for _, f := range thing.Noun.Fields {
+func (p *Plan) planCreate(resource Resource) error {
+	wanted := catalog.Merge(cli.Doc{"name": resource.ID}, resource.Doc)
+	step := Step{Operation: Create, Noun: resource.Noun.Name, ID: resource.ID, resource: resource, body: cli.Doc{}, Fields: []FieldChange{}}
+	for _, f := range resource.Noun.Fields {
 		if value, ok := cli.Get(wanted, f.Pointer); f.Apart {
-			step.becomes(f, "", value)
+			step.planRuleState(f, "", value)
 		} else if ok && !f.Same(value, nil) {
 			cli.Set(step.body, f.Pointer, value)
-			step.Fields = append(step.Fields, created(f, value)...)
+			step.Fields = append(step.Fields, newFieldChanges(f, value)...)
 		}
 	}
-	p.bringSecrets(&step, nil)
+	p.addMissingSecrets(&step, nil)
 	p.Steps = append(p.Steps, step)
-	return p.judge(step)
+	return p.validateStep(step)
 }
 
 // label names the resource in messages. A singleton's id is left out, because it is only the
 // name of one of its fields.
-func (t Thing) label() string {
-	if t.Noun.Single != "" {
-		return t.Noun.Name
+func (r Resource) label() string {
+	if r.Noun.Single != "" {
+		return r.Noun.Name
 	}
-	return t.Noun.Name + " " + t.ID
+	return r.Noun.Name + " " + r.ID
 }
 
-func (t Thing) path() string {
-	if t.Noun.Single != "" {
-		return t.Noun.Path()
+func (r Resource) path() string {
+	if r.Noun.Single != "" {
+		return r.Noun.Path()
 	}
-	return t.Noun.Path() + "/" + url.PathEscape(t.ID)
+	return r.Noun.Path() + "/" + url.PathEscape(r.ID)
 }
 
-// personal reports whether the resource is a private view, which is neither exported nor pruned.
-func personal(n *catalog.Noun, view cli.Doc) bool { return n == catalog.View && view["owner"] != nil }
+// isPersonalView reports whether the resource is a private view, which is neither exported nor pruned.
+func isPersonalView(n *catalog.Noun, view cli.Doc) bool {
+	return n == catalog.View && view["owner"] != nil
+}
 
-// prune plans the deletion of resources that are in no file, if their noun has a section.
+// planDeletions plans the deletion of resources that are in no file, if their kind has a section.
 // Contacts are never pruned, because most are created by messages.
-func (p *Plan) prune(ctx context.Context, c *client.Client, n *catalog.Noun, files Files) error {
-	if !files.Nouns[n] || n.Single != "" {
+func (p *Plan) planDeletions(ctx context.Context, c *client.Client, n *catalog.Noun, files Files) error {
+	if !files.Kinds[n] || n.Single != "" {
 		return nil
 	}
 	if n == catalog.Contact {
@@ -241,24 +243,24 @@ func (p *Plan) prune(ctx context.Context, c *client.Client, n *catalog.Noun, fil
 		return err
 	}
 	unlisted := slices.DeleteFunc(slices.Clone(views), func(view cli.Doc) bool {
-		return slices.ContainsFunc(files.Things, func(t Thing) bool { return t.Noun == n && t.ID == view["id"] }) || personal(n, view)
+		return slices.ContainsFunc(files.Things, func(t Resource) bool { return t.Noun == n && t.ID == view["id"] }) || isPersonalView(n, view)
 	})
 	if n == catalog.Agent && len(unlisted) > 0 {
-		if unlisted, err = p.keepAccess(ctx, c, unlisted, hasAdmin(files, views)); err != nil {
+		if unlisted, err = p.safelyPrunableAgents(ctx, c, unlisted, hasAdmin(files, views)); err != nil {
 			return err
 		}
 	}
 	for _, view := range unlisted {
 		id := cli.Text(view["id"])
-		p.Steps = append(p.Steps, Step{Act: Delete, Noun: n.Name, ID: id, Fields: []Field{},
-			thing: Thing{Noun: n, ID: id}, revision: catalog.RevisionOf(view)})
+		p.Steps = append(p.Steps, Step{Operation: Delete, Noun: n.Name, ID: id, Fields: []FieldChange{},
+			resource: Resource{Noun: n, ID: id}, revision: catalog.RevisionOf(view)})
 	}
 	return nil
 }
 
-// keepAccess returns the agents that can be pruned without locking anyone out: never the caller, and
+// safelyPrunableAgents returns the agents that can be pruned without locking anyone out: never the caller, and
 // no admin unless another one remains.
-func (p *Plan) keepAccess(ctx context.Context, c *client.Client, agents []cli.Doc, adminRemains bool) ([]cli.Doc, error) {
+func (p *Plan) safelyPrunableAgents(ctx context.Context, c *client.Client, agents []cli.Doc, adminRemains bool) ([]cli.Doc, error) {
 	var self struct{ Actor string }
 	if _, err := c.Do(ctx, http.MethodGet, "/v1/self", nil, &self); err != nil && client.CodeOf(err) != "no_route" {
 		return nil, err
@@ -280,7 +282,7 @@ func (p *Plan) keepAccess(ctx context.Context, c *client.Client, agents []cli.Do
 
 // hasAdmin reports whether one of the agents in files is an admin once they are applied.
 func hasAdmin(files Files, existing []cli.Doc) bool {
-	return slices.ContainsFunc(files.Things, func(t Thing) bool {
+	return slices.ContainsFunc(files.Things, func(t Resource) bool {
 		role, named := t.Doc["role"]
 		if at := slices.IndexFunc(existing, func(view cli.Doc) bool { return view["id"] == t.ID }); !named && at >= 0 {
 			role = existing[at]["role"]
@@ -289,7 +291,7 @@ func hasAdmin(files Files, existing []cli.Doc) bool {
 	})
 }
 
-// ListAll returns all resources of a noun, in id order. Concurrent writes may or may not be
+// ListAll returns all resources of a kind, in id order. Concurrent writes may or may not be
 // included.
 func ListAll(ctx context.Context, c *client.Client, n *catalog.Noun) ([]cli.Doc, error) {
 	var all []cli.Doc

@@ -19,8 +19,8 @@ import (
 
 var ruleBody = []string{"on", "when", "steps", "even_if_owned"}
 
-// ruled keeps of a rule what a PUT leaves alone.
-func ruled(path string, before, body cli.Doc) {
+// preserveRuleState keeps of a rule what a PUT leaves alone.
+func preserveRuleState(path string, before, body cli.Doc) {
 	if !strings.HasPrefix(path, "/v1/rules/") {
 		return
 	}
@@ -30,12 +30,12 @@ func ruled(path string, before, body cli.Doc) {
 	}
 }
 
-// act publishes and pauses rules, as a cluster does.
-func (f *fake) act(w http.ResponseWriter, r *http.Request) {
+// serveRuleAction publishes and pauses rules, as a cluster does.
+func (f *fakeCluster) serveRuleAction(w http.ResponseWriter, r *http.Request) {
 	at := strings.LastIndex(r.URL.Path, "/")
 	path, verb := r.URL.Path[:at], r.URL.Path[at+1:]
 	f.writes = append(f.writes, r.Method+" "+r.URL.RequestURI())
-	doc, there := f.things[path]
+	doc, there := f.resources[path]
 	if !there || r.Header.Get("If-Match") != fmt.Sprintf(`"%v"`, doc["revision"]) {
 		w.WriteHeader(http.StatusPreconditionFailed)
 		_ = json.NewEncoder(w).Encode(cli.Doc{"code": "revision_mismatch", "title": "It is not what you have seen"})
@@ -53,7 +53,7 @@ func (f *fake) act(w http.ResponseWriter, r *http.Request) {
 		}
 		doc["state"], doc["live"] = statePublished, live
 	}
-	f.things[path] = doc
+	f.resources[path] = doc
 	_ = json.NewEncoder(w).Encode(doc)
 }
 
@@ -72,7 +72,7 @@ const ruleFile = `rules:
 // A file says what is in force: it is published where the cluster does something
 // else, and a draft beside it is left alone.
 func TestRulesInFiles(t *testing.T) {
-	f, run := start(t)
+	f, run := startFakeCluster(t)
 	want := []string{"PUT /v1/rules/vip", "POST /v1/rules/vip/publish", "PUT /v1/rules/night", "PUT /v1/rules/old"}
 	if out, err := run(ruleFile, "apply", "-f", "-"); err != nil || !slices.Equal(f.writes, want) {
 		t.Fatalf("%v %v\n%s", err, f.writes, out)
@@ -90,9 +90,9 @@ func TestRulesInFiles(t *testing.T) {
 	}
 	nothing(file, "the export")
 
-	vip := maps.Clone(f.things["/v1/rules/vip"])
+	vip := maps.Clone(f.resources["/v1/rules/vip"])
 	vip["steps"] = []any{cli.Doc{"close": cli.Doc{}}}
-	f.things["/v1/rules/vip"] = vip
+	f.resources["/v1/rules/vip"] = vip
 	nothing(ruleFile, "with a draft beside it")
 	if beside, err := run("", "export", "--nouns", "rules"); err != nil || beside != file {
 		t.Errorf("with a draft beside it: %v\n%s", err, beside)
@@ -105,7 +105,7 @@ func TestRulesInFiles(t *testing.T) {
 	if out, err := run(changed, "apply", "-f", "-"); err != nil || !slices.Equal(f.writes, []string{"PUT /v1/rules/vip", "POST /v1/rules/vip/publish"}) {
 		t.Errorf("changed: %v %v\n%s", err, f.writes, out)
 	}
-	if live, _ := f.things["/v1/rules/vip"]["live"].(cli.Doc); !strings.Contains(fmt.Sprint(live), "bob") || !reflect.DeepEqual(live["steps"], f.things["/v1/rules/vip"]["steps"]) {
+	if live, _ := f.resources["/v1/rules/vip"]["live"].(cli.Doc); !strings.Contains(fmt.Sprint(live), "bob") || !reflect.DeepEqual(live["steps"], f.resources["/v1/rules/vip"]["steps"]) {
 		t.Errorf("in force is %v", live)
 	}
 	paused := strings.Replace(changed, "state: published", "state: paused", 1)
@@ -116,8 +116,8 @@ func TestRulesInFiles(t *testing.T) {
 }
 
 // What may only be changed is left alone where it is not.
-func TestOnlyIfThere(t *testing.T) {
-	f, run := start(t)
+func TestUpdateOnlyDoesNotCreate(t *testing.T) {
+	f, run := startFakeCluster(t)
 	if out, err := run(ruleFile, "apply", "-f", "-"); err != nil {
 		t.Fatal(err, out)
 	}
@@ -125,11 +125,11 @@ func TestOnlyIfThere(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	pause := func(id string) Thing {
-		return Thing{Noun: catalog.Rule, ID: id, Doc: cli.Doc{"state": statePaused}, IfThere: true}
+	pause := func(id string) Resource {
+		return Resource{Noun: catalog.Rule, ID: id, Doc: cli.Doc{"state": statePaused}, IfThere: true}
 	}
-	plan, err := Compare(t.Context(), c, Files{Things: []Thing{pause("none"), pause("night"), pause("vip")}}, false)
-	if err != nil || len(plan.Steps) != 1 || plan.Steps[0].ID != "vip" || plan.Steps[0].then != "pause" || plan.Unchanged != 0 {
+	plan, err := BuildPlan(t.Context(), c, Files{Things: []Resource{pause("none"), pause("night"), pause("vip")}}, false)
+	if err != nil || len(plan.Steps) != 1 || plan.Steps[0].ID != "vip" || plan.Steps[0].followUpAction != "pause" || plan.Unchanged != 0 {
 		t.Errorf("%v, %+v", err, plan)
 	}
 }

@@ -7,15 +7,15 @@ import (
 	"github.com/rondohq/rondo/cmd/rondo/internal/catalog"
 )
 
-// differences formats the change to a field. Lists of hours are compared item by item, so that
+// diffField formats the change to a field. Lists of hours are compared item by item, so that
 // one changed day is easy to find.
-func differences(f catalog.Field, have, want any) []Field {
+func diffField(f catalog.Field, have, want any) []FieldChange {
 	before, after := f.Parts(have), f.Parts(want)
 	if before == nil && after == nil {
-		return []Field{{f.Pointer, shown(f, have), shown(f, want)}}
+		return []FieldChange{{f.Pointer, formatFieldValue(f, have), formatFieldValue(f, want)}}
 	}
-	var list []Field
-	gone, come := without(before, after), without(after, before)
+	var list []FieldChange
+	gone, come := subtractParts(before, after), subtractParts(after, before)
 	for _, part := range gone {
 		becomes := "-"
 		i := slices.IndexFunc(come, func(p catalog.Part) bool { return p.Name == part.Name && p.Name != "" })
@@ -23,16 +23,16 @@ func differences(f catalog.Field, have, want any) []Field {
 			becomes = come[i].Says
 			come = slices.Delete(come, i, i+1)
 		}
-		list = append(list, Field{itemPointer(f, part), part.Says, becomes})
+		list = append(list, FieldChange{itemPointer(f, part), part.Says, becomes})
 	}
 	for _, part := range come {
-		list = append(list, Field{itemPointer(f, part), "-", part.Says})
+		list = append(list, FieldChange{itemPointer(f, part), "-", part.Says})
 	}
 	return list
 }
 
-// without returns the multiset difference of list and other.
-func without(list, other []catalog.Part) (rest []catalog.Part) {
+// subtractParts returns the multiset difference of list and other.
+func subtractParts(list, other []catalog.Part) (rest []catalog.Part) {
 	other = slices.Clone(other)
 	for _, part := range list {
 		if i := slices.Index(other, part); i >= 0 {
@@ -44,15 +44,15 @@ func without(list, other []catalog.Part) (rest []catalog.Part) {
 	return rest
 }
 
-// created formats a field of a new resource.
-func created(f catalog.Field, value any) []Field {
+// newFieldChanges formats a field of a new resource.
+func newFieldChanges(f catalog.Field, value any) []FieldChange {
 	parts := f.Parts(value)
 	if parts == nil {
-		return []Field{{f.Pointer, "", f.Show(value)}}
+		return []FieldChange{{f.Pointer, "", f.Show(value)}}
 	}
-	list := make([]Field, 0, len(parts))
+	list := make([]FieldChange, 0, len(parts))
 	for _, part := range parts {
-		list = append(list, Field{itemPointer(f, part), "", part.Says})
+		list = append(list, FieldChange{itemPointer(f, part), "", part.Says})
 	}
 	return list
 }

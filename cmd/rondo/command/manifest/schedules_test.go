@@ -9,7 +9,7 @@ import (
 	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
 )
 
-const deskFile = `inboxes:
+const scheduleManifest = `inboxes:
   sms: {name: SMS, channel: {kind: sms, address: "+15550100"}, assignment: {hours: office, outside_hours: wait}}
 rules:
   night: {name: Night, on: {on: schedule_closed, schedule: office}, steps: [{close: {}}], state: draft}
@@ -31,9 +31,9 @@ groups:
   day: {name: Day, members: [{agent: ann}]}
 `
 
-// asTold makes of a stored schedule what a cluster tells of it: every field of every
+// addScheduleDefaults makes of a stored schedule what a cluster tells of it: every field of every
 // item, and what holds now.
-func asTold(schedule cli.Doc) {
+func addScheduleDefaults(schedule cli.Doc) {
 	for _, list := range []struct {
 		name   string
 		fields []string
@@ -49,7 +49,7 @@ func asTold(schedule cli.Doc) {
 			if list.name == "exceptions" && doc["closed"] == nil {
 				doc["closed"] = false
 			}
-			withNulls(doc["agents"])
+			addNullMemberFields(doc["agents"])
 		}
 	}
 	schedule["open"], schedule["on_shift"], schedule["zones"] = true, []any{"early"}, "2025c"
@@ -61,8 +61,8 @@ func asTold(schedule cli.Doc) {
 // Schedules come before what names them, and are not changed by what a cluster tells
 // of them in other words.
 func TestSchedulesInFiles(t *testing.T) {
-	f, run := start(t)
-	out, err := run(deskFile, "apply", "-f", "-")
+	f, run := startFakeCluster(t)
+	out, err := run(scheduleManifest, "apply", "-f", "-")
 	want := []string{"PUT /v1/agents/ann", "PUT /v1/groups/day", "PUT /v1/schedules/office", "PUT /v1/inboxes/sms", "PUT /v1/rules/night"}
 	if err != nil || !slices.Equal(f.writes, want) {
 		t.Fatalf("%v %v\n%s", err, f.writes, out)
@@ -72,15 +72,15 @@ func TestSchedulesInFiles(t *testing.T) {
 			t.Errorf("%q is not in\n%s", line, out)
 		}
 	}
-	asTold(f.things["/v1/schedules/office"])
+	addScheduleDefaults(f.resources["/v1/schedules/office"])
 	nothing := func(file, when string) {
 		t.Helper()
 		if out, err := run(file, "apply", "-f", "-", "--prune"); err != nil || len(f.writes) != 0 || !strings.HasSuffix(out, "Nothing to do: 5 unchanged.\n") {
 			t.Errorf("%s: %v %v\n%s", when, err, f.writes, out)
 		}
 	}
-	nothing(deskFile, "again")
-	nothing(strings.Replace(deskFile, "[mon, tue, wed, thu, fri]", "[tue, mon, wed, fri, thu]", 1), "days in another order")
+	nothing(scheduleManifest, "again")
+	nothing(strings.Replace(scheduleManifest, "[mon, tue, wed, thu, fri]", "[tue, mon, wed, fri, thu]", 1), "days in another order")
 	file, err := run("", "export")
 	if err != nil || strings.Index(file, "schedules:") > strings.Index(file, "inboxes:") ||
 		!strings.Contains(file, "- {days: [sat], from: '10:00', to: '14:00'}") || !strings.Contains(file, "- {name: early, days: [mon], from: '06:00'") || strings.Contains(file, "on_shift") || strings.Contains(file, "closed: false") {
@@ -96,11 +96,11 @@ func TestSchedulesInFiles(t *testing.T) {
 
 // What differs is read item by item.
 func TestScheduleDifferences(t *testing.T) {
-	f, run := start(t)
-	if out, err := run(deskFile, "apply", "-f", "-"); err != nil {
+	f, run := startFakeCluster(t)
+	if out, err := run(scheduleManifest, "apply", "-f", "-"); err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}
-	asTold(f.things["/v1/schedules/office"])
+	addScheduleDefaults(f.resources["/v1/schedules/office"])
 	const changed = `schedules:
   office:
     weekly:
@@ -131,13 +131,13 @@ func TestScheduleDifferences(t *testing.T) {
 	}
 
 	out, err = run("schedules:\n  office:\n    weekly: [{day: [mon], from: 9}]\n    shifts:\n      - {name: a, days: [monday], agents: [ann]}\n", "apply", "-f", "-")
-	var slips *cli.UsageError
-	if !errors.As(err, &slips) || len(f.writes) != 0 {
+	var fieldErrors *cli.UsageError
+	if !errors.As(err, &fieldErrors) || len(f.writes) != 0 {
 		t.Fatalf("%v\n%s", err, out)
 	}
-	for _, says := range []string{"-:3: schedule office: weekly.0.day: unknown field", "weekly.0.from: must be a string", "-:5: schedule office: shifts.0.days: must be a list of mon", "shifts.0.agents.0: must be {agent: ID}"} {
-		if !strings.Contains(err.Error(), says) {
-			t.Errorf("%q is not in %v", says, err)
+	for _, message := range []string{"-:3: schedule office: weekly.0.day: unknown field", "weekly.0.from: must be a string", "-:5: schedule office: shifts.0.days: must be a list of mon", "shifts.0.agents.0: must be {agent: ID}"} {
+		if !strings.Contains(err.Error(), message) {
+			t.Errorf("%q is not in %v", message, err)
 		}
 	}
 }

@@ -22,7 +22,7 @@ the cluster does not have yet: env:VARIABLE or a file path.`
 func secretSources(doc cli.Doc) map[string]any {
 	sources := map[string]any{}
 	for _, at := range []string{catalog.WebhookSecret, catalog.WebhookHeaderValue} {
-		if source, said := cli.Get(doc, at); said && source != nil {
+		if source, present := cli.Get(doc, at); present && source != nil {
 			sources[at] = source
 		}
 	}
@@ -34,9 +34,9 @@ func secretSources(doc cli.Doc) map[string]any {
 	return sources
 }
 
-// withSources adds an environment variable source to a connector or webhook for each secret that
+// withSecretSources adds an environment variable source to a connector or webhook for each secret that
 // it has.
-func withSources(n *catalog.Noun, view cli.Doc) cli.Doc {
+func withSecretSources(n *catalog.Noun, view cli.Doc) cli.Doc {
 	id := cli.Text(view["id"])
 	switch n {
 	case catalog.Connector:
@@ -44,20 +44,20 @@ func withSources(n *catalog.Noun, view cli.Doc) cli.Doc {
 		set, _ := view["secrets_set"].([]any)
 		for _, one := range set {
 			name, _ := cli.Get(one, "/name")
-			from[cli.Text(name)] = "env:" + variable("connector", id, cli.Text(name))
+			from[cli.Text(name)] = "env:" + envVarName("connector", id, cli.Text(name))
 		}
 		return catalog.Merge(view, cli.Doc{catalog.ConnectorSecrets: from})
 	case catalog.Webhook:
 		if view["header_name"] != nil {
-			view = catalog.Merge(view, cli.Doc{catalog.WebhookHeaderValue: "env:" + variable("webhook", id, "header")})
+			view = catalog.Merge(view, cli.Doc{catalog.WebhookHeaderValue: "env:" + envVarName("webhook", id, "header")})
 		}
-		return catalog.Merge(view, cli.Doc{catalog.WebhookSecret: "env:" + variable("webhook", id, "secret")})
+		return catalog.Merge(view, cli.Doc{catalog.WebhookSecret: "env:" + envVarName("webhook", id, "secret")})
 	}
 	return view
 }
 
-// variable builds an environment variable name.
-func variable(words ...string) string {
+// envVarName builds an environment variable name.
+func envVarName(words ...string) string {
 	return strings.Map(func(r rune) rune {
 		if r >= 'A' && r <= 'Z' || r >= '0' && r <= '9' {
 			return r
@@ -66,14 +66,14 @@ func variable(words ...string) string {
 	}, strings.ToUpper(strings.Join(words, "_")))
 }
 
-// bringSecrets adds the secrets that the cluster lacks to a step. view is the existing resource,
+// addMissingSecrets adds the secrets that the cluster lacks to a step. view is the existing resource,
 // or nil.
-func (p *Plan) bringSecrets(s *Step, view cli.Doc) {
-	has := secretSources(withSources(s.thing.Noun, view))
-	if slices.ContainsFunc(s.Fields, func(f Field) bool { return f.Pointer == "/url" || f.Pointer == "/header_name" }) {
+func (p *Plan) addMissingSecrets(s *Step, view cli.Doc) {
+	has := secretSources(withSecretSources(s.resource.Noun, view))
+	if slices.ContainsFunc(s.Fields, func(f FieldChange) bool { return f.Pointer == "/url" || f.Pointer == "/header_name" }) {
 		delete(has, catalog.WebhookHeaderValue) // the cluster keeps it only for the same URL and header
 	}
-	sources := secretSources(s.thing.Doc)
+	sources := secretSources(s.resource.Doc)
 	for _, at := range catalog.Names(sources) {
 		if _, stored := has[at]; stored && view != nil {
 			continue
@@ -81,16 +81,16 @@ func (p *Plan) bringSecrets(s *Step, view cli.Doc) {
 		source, _ := sources[at].(string)
 		value, err := cli.SecretFrom(source)
 		if err != nil {
-			p.slip(s.thing, at, err.Error())
+			p.addFieldError(s.resource, at, err.Error())
 			continue
 		}
 		cli.Set(s.body, strings.Replace(at, "_from", "", 1), value)
-		s.Fields = append(s.Fields, Field{at, "-", source})
+		s.Fields = append(s.Fields, FieldChange{at, "-", source})
 	}
 	if view != nil || len(sources) > 0 {
 		return
 	}
-	switch s.thing.Noun {
+	switch s.resource.Noun {
 	case catalog.Connector:
 		p.Notes = append(p.Notes, "connector "+s.ID+" has no secret yet: rondo connector test "+s.ID+" shows what is missing")
 	case catalog.Webhook:
@@ -98,11 +98,11 @@ func (p *Plan) bringSecrets(s *Step, view cli.Doc) {
 	}
 }
 
-// annotate adds secretsNote above the first section that has a secret source.
-func annotate(root *yaml.Node) {
+// addSecretsNote adds secretsNote above the first section that has a secret source.
+func addSecretsNote(root *yaml.Node) {
 	for i := 0; i+1 < len(root.Content); i += 2 {
-		for _, thing := range root.Content[i+1].Content {
-			for _, field := range thing.Content {
+		for _, resource := range root.Content[i+1].Content {
+			for _, field := range resource.Content {
 				if "/"+field.Value == catalog.ConnectorSecrets || "/"+field.Value == catalog.WebhookSecret {
 					root.Content[i].HeadComment = secretsNote
 					return

@@ -12,11 +12,11 @@ import (
 	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
 )
 
-// seal keeps the secrets of a connector or a webhook, and shows only that it has them.
-func (f *fake) seal(path string, before, body cli.Doc) {
+// storeSecrets keeps the secrets of a connector or a webhook, and shows only that it has them.
+func (f *fakeCluster) storeSecrets(path string, before, body cli.Doc) {
 	if strings.HasPrefix(path, "/v1/webhooks/") {
 		if secret := body["secret"]; secret != nil {
-			f.told[path] = secret
+			f.secrets[path] = secret
 		}
 		body["secret"], body["secrets"] = nil, []any{cli.Doc{"since": "2026-12-24T07:00:00Z"}}
 	}
@@ -27,14 +27,14 @@ func (f *fake) seal(path string, before, body cli.Doc) {
 	set = slices.Clone(set)
 	given, _ := body["secrets"].(cli.Doc)
 	for name, secret := range given {
-		f.told[path+"/"+name] = secret
+		f.secrets[path+"/"+name] = secret
 		set = append(set, cli.Doc{"name": name})
 	}
 	delete(body, "secrets")
 	body["secrets_set"] = set
 }
 
-const reachingOut = `retention: {closed_days: 365}
+const integrationsManifest = `retention: {closed_days: 365}
 webhooks:
   crm:
     url: https://crm.example.com/rondo
@@ -49,23 +49,23 @@ connectors:
       verify_token: env:TEST_VERIFY
 `
 
-// TestSecretsAreBroughtOnce: a file says where they stand. They are read where the cluster has none,
+// TestSecretsAreSentOnce: a file says where they stand. They are read where the cluster has none,
 // and the same file changes nothing afterwards, also where they are gone.
-func TestSecretsAreBroughtOnce(t *testing.T) {
-	f, run := start(t)
+func TestSecretsAreSentOnce(t *testing.T) {
+	f, run := startFakeCluster(t)
 	secret := filepath.Join(t.TempDir(), "app-secret")
 	if err := os.WriteFile(secret, []byte("of-the-app\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	file := strings.Replace(reachingOut, "FILE", secret, 1)
+	file := strings.Replace(integrationsManifest, "FILE", secret, 1)
 
 	out, err := run(file, "apply", "-f", "-")
 	if code, _ := cli.ExitCode(err); code != cli.ExitUsage || len(f.writes) > 0 {
 		t.Fatalf("without its variables: %v %v\n%s", err, f.writes, out)
 	}
-	for _, says := range []string{"-:6: webhook crm: secret_from: environment variable TEST_CRM is empty", "-:13: connector wa: secrets_from.verify_token: environment variable TEST_VERIFY is empty"} {
-		if !strings.Contains(err.Error(), says) {
-			t.Errorf("it says %v, without %s", err, says)
+	for _, message := range []string{"-:6: webhook crm: secret_from: environment variable TEST_CRM is empty", "-:13: connector wa: secrets_from.verify_token: environment variable TEST_VERIFY is empty"} {
+		if !strings.Contains(err.Error(), message) {
+			t.Errorf("it says %v, without %s", err, message)
 		}
 	}
 
@@ -76,8 +76,8 @@ func TestSecretsAreBroughtOnce(t *testing.T) {
 		t.Fatalf("%v: %v\n%s", f.writes, err, out)
 	}
 	want := map[string]any{"/v1/connectors/wa/app_secret": "of-the-app", "/v1/connectors/wa/verify_token": "verify-me", "/v1/webhooks/crm": "whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw"}
-	if !maps.Equal(f.told, want) {
-		t.Errorf("the cluster has %v", f.told)
+	if !maps.Equal(f.secrets, want) {
+		t.Errorf("the cluster has %v", f.secrets)
 	}
 	for _, value := range want {
 		if strings.Contains(out, value.(string)) {
@@ -91,14 +91,14 @@ func TestSecretsAreBroughtOnce(t *testing.T) {
 	if out, err := run(file, "apply", "-f", "-"); err != nil || len(f.writes) > 0 {
 		t.Errorf("again: %v %v\n%s", err, f.writes, out)
 	}
-	if out, err := run("connectors: {wa: {name: WhatsApp}}", "apply", "-f", "-"); err != nil || len(f.writes) != 1 || !maps.Equal(f.told, want) {
+	if out, err := run("connectors: {wa: {name: WhatsApp}}", "apply", "-f", "-"); err != nil || len(f.writes) != 1 || !maps.Equal(f.secrets, want) {
 		t.Errorf("another name: %v %v\n%s", err, f.writes, out)
 	}
 
 	exported, err := run("", "export", "--nouns", "connectors,webhooks,retention")
-	for _, says := range []string{"# Secrets are not exported.", "secrets_from: {app_secret: 'env:CONNECTOR_WA_APP_SECRET', verify_token: 'env:CONNECTOR_WA_VERIFY_TOKEN'}", "secret_from: env:WEBHOOK_CRM_SECRET", "closed_days: 365"} {
-		if err != nil || !strings.Contains(exported, says) {
-			t.Errorf("%v: no %s in\n%s", err, says, exported)
+	for _, message := range []string{"# Secrets are not exported.", "secrets_from: {app_secret: 'env:CONNECTOR_WA_APP_SECRET', verify_token: 'env:CONNECTOR_WA_VERIFY_TOKEN'}", "secret_from: env:WEBHOOK_CRM_SECRET", "closed_days: 365"} {
+		if err != nil || !strings.Contains(exported, message) {
+			t.Errorf("%v: no %s in\n%s", err, message, exported)
 		}
 	}
 	if out, err := run(exported, "apply", "-f", "-", "--prune"); err != nil || len(f.writes) > 0 {
@@ -107,7 +107,7 @@ func TestSecretsAreBroughtOnce(t *testing.T) {
 }
 
 func TestExportIncludesBothRetentionPeriods(t *testing.T) {
-	_, run := start(t)
+	_, run := startFakeCluster(t)
 	const file = "retention:\n  closed_days: 365\nhistory:\n  days: 60\n"
 	if out, err := run(file, "apply", "-f", "-"); err != nil {
 		t.Fatal(err, out)
@@ -118,7 +118,7 @@ func TestExportIncludesBothRetentionPeriods(t *testing.T) {
 }
 
 func TestExportIncludesLimitsOnceSet(t *testing.T) {
-	_, run := start(t)
+	_, run := startFakeCluster(t)
 	if out, err := run("", "export"); err != nil || strings.Contains(out, "limits:") {
 		t.Errorf("with the defaults: %v\n%s", err, out)
 	}
@@ -130,25 +130,25 @@ func TestExportIncludesLimitsOnceSet(t *testing.T) {
 	}
 }
 
-// TestNoSecretYet: who makes something without its secret is told what follows.
-func TestNoSecretYet(t *testing.T) {
-	f, run := start(t)
+// TestMissingSecretIsNoted: who makes something without its secret is told what follows.
+func TestMissingSecretIsNoted(t *testing.T) {
+	f, run := startFakeCluster(t)
 	const file = "connectors: {wa: {kind: whatsapp, inbox: sms}}\nwebhooks: {crm: {url: \"https://crm.example.com/\"}}\n"
 	out, err := run(file, "apply", "-f", "-")
-	if err != nil || len(f.told) > 0 || !strings.Contains(out, "rondo connector test wa shows what is missing") || !strings.Contains(out, "rondo webhook rotate crm shows a new one") {
-		t.Errorf("%v %v\n%s", err, f.told, out)
+	if err != nil || len(f.secrets) > 0 || !strings.Contains(out, "rondo connector test wa shows what is missing") || !strings.Contains(out, "rondo webhook rotate crm shows a new one") {
+		t.Errorf("%v %v\n%s", err, f.secrets, out)
 	}
 	if out, err := run(file, "apply", "-f", "-"); err != nil || len(f.writes) > 0 || out != "Nothing to do: 2 unchanged.\n" {
 		t.Errorf("again: %v %v\n%s", err, f.writes, out)
 	}
 }
 
-// TestJudgedBeforeAnythingIsSent: what the cluster would refuse when the rest is done already.
-func TestJudgedBeforeAnythingIsSent(t *testing.T) {
-	f, run := start(t)
-	f.things["/v1/connectors/there"] = cli.Doc{"id": "there", "name": "There", "kind": "chatwoot", "inbox": "sms", "revision": 1}
+// TestValidationPrecedesRequests: what the cluster would refuse when the rest is done already.
+func TestValidationPrecedesRequests(t *testing.T) {
+	f, run := startFakeCluster(t)
+	f.resources["/v1/connectors/there"] = cli.Doc{"id": "there", "name": "There", "kind": "chatwoot", "inbox": "sms", "revision": 1}
 	t.Setenv("TEST_NAMED", "x")
-	for file, says := range map[string]string{
+	for file, message := range map[string]string{
 		"retention:\n  closed_days: 3":                        "-:2: retention: closed_days: 3 is out of range; it must be from 7 to",
 		"retention: {archive: none}":                          "-:1: retention: archive: has no effect without closed_days",
 		"limits: {history_mib: 0}":                            "-:1: limits: history_mib: a limit cannot be 0",
@@ -168,8 +168,8 @@ func TestJudgedBeforeAnythingIsSent(t *testing.T) {
 		code, _ := cli.ExitCode(err)
 		if err == nil || code != cli.ExitUsage || len(f.writes) > 0 || strings.Contains(err.Error(), "hidden") {
 			t.Errorf("%s: %d, %v, %v\n%s", file, code, f.writes, err, out)
-		} else if !strings.Contains(err.Error(), says) {
-			t.Errorf("%s: it says\n%v\nwant %s", file, err, says)
+		} else if !strings.Contains(err.Error(), message) {
+			t.Errorf("%s: it says\n%v\nwant %s", file, err, message)
 		}
 	}
 }

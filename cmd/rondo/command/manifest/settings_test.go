@@ -10,15 +10,15 @@ import (
 )
 
 // What there is one of in a cluster stands in a file without an id.
-func TestSettingsOfTheCluster(t *testing.T) {
-	f, run := start(t)
+func TestSingletonSettings(t *testing.T) {
+	f, run := startFakeCluster(t)
 	for path, field := range map[string]string{"/v1/criteria": "qualified", "/v1/numbering": "phone_region"} {
-		f.things[path] = cli.Doc{field: nil, "revision": json.Number("7")}
+		f.resources[path] = cli.Doc{field: nil, "revision": json.Number("7")}
 	}
 	if file, err := run("", "export", "--nouns", "numbering,criteria"); err != nil || strings.Contains(file, "criteria") {
 		t.Errorf("nothing is set, and the file says: %v\n%s", err, file)
 	}
-	f.things["/v1/cluster/regions"] = cli.Doc{"preferred": []any{}, "revision": json.Number("7")}
+	f.resources["/v1/cluster/regions"] = cli.Doc{"preferred": []any{}, "revision": json.Number("7")}
 	if out, err := run("regions: {preferred: [eu, us]}\n", "apply", "-f", "-"); err != nil || !slices.Equal(f.writes, []string{"PUT /v1/cluster/regions"}) {
 		t.Errorf("%v: %v\n%s", f.writes, err, out)
 	}
@@ -36,16 +36,16 @@ func TestSettingsOfTheCluster(t *testing.T) {
 	if out, err := run(exported, "apply", "-f", "-", "--prune"); err != nil || len(f.writes) != 0 {
 		t.Errorf("%v: %v\n%s", f.writes, err, out)
 	}
-	if out, err := run("criteria: {qualified: null}\n", "apply", "-f", "-"); err != nil || f.things["/v1/criteria"]["qualified"] != nil {
+	if out, err := run("criteria: {qualified: null}\n", "apply", "-f", "-"); err != nil || f.resources["/v1/criteria"]["qualified"] != nil {
 		t.Errorf("taken away: %v\n%s", err, out)
 	}
-	for file, says := range map[string]string{
+	for file, message := range map[string]string{
 		"criteria: [a]":            "-:1: criteria must be a mapping of fields",
 		"numbering: {region: DE}":  "unknown field",
 		"numbering: {}\nnumber: 1": "valid sections: agents, groups, schedules, teams",
 	} {
-		if _, err := run(file, "apply", "-f", "-"); err == nil || !strings.Contains(err.Error(), says) {
-			t.Errorf("%q: %v, want %s", file, err, says)
+		if _, err := run(file, "apply", "-f", "-"); err == nil || !strings.Contains(err.Error(), message) {
+			t.Errorf("%q: %v, want %s", file, err, message)
 		}
 	}
 }

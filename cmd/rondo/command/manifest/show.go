@@ -7,8 +7,8 @@ import (
 	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
 )
 
-// marks holds the diff symbol, colour and verb of each operation.
-var marks = map[Act]struct {
+// operationMarks holds the diff symbol, colour and verb of each operation.
+var operationMarks = map[Operation]struct {
 	sign   string
 	colour cli.Colour
 	past   string
@@ -20,10 +20,10 @@ var marks = map[Act]struct {
 
 // show writes a step and its fields.
 func (s Step) show(p *cli.Printer, verb string) error {
-	mark := marks[s.Act]
-	text := p.Paint(mark.colour, mark.sign+" "+s.thing.label()+" "+verb) + "\n"
+	mark := operationMarks[s.Operation]
+	text := p.Paint(mark.colour, mark.sign+" "+s.resource.label()+" "+verb) + "\n"
 	for _, f := range s.Fields {
-		if s.Act == Create {
+		if s.Operation == Create {
 			text += fmt.Sprintf("    %s: %s\n", cli.Dotted(f.Pointer), cli.Printable(f.After))
 			continue
 		}
@@ -43,25 +43,25 @@ func (p *Plan) Show(out *cli.Printer) error {
 		return err
 	}
 	for _, step := range p.Steps {
-		if err := step.show(out, "would be "+marks[step.Act].past); err != nil {
+		if err := step.show(out, "would be "+operationMarks[step.Operation].past); err != nil {
 			return err
 		}
 	}
-	return out.Text(p.sum("would be "))
+	return out.Text(p.summary("would be "))
 }
 
-// sum returns the notes and the summary line.
-func (p *Plan) sum(verb string) string {
-	n := map[Act]int{}
+// summary returns the notes and the summary line.
+func (p *Plan) summary(verb string) string {
+	n := map[Operation]int{}
 	for _, step := range p.Steps {
-		n[step.Act]++
+		n[step.Operation]++
 	}
-	says := ""
+	message := ""
 	for _, note := range p.Notes {
-		says += note + "\n"
+		message += note + "\n"
 	}
 	if len(p.Steps) == 0 {
-		return says + fmt.Sprintf("Nothing to do: %d unchanged.\n", p.Unchanged)
+		return message + fmt.Sprintf("Nothing to do: %d unchanged.\n", p.Unchanged)
 	}
-	return says + fmt.Sprintf("%d %screated, %d changed, %d deleted; %d unchanged.\n", n[Create], verb, n[Change], n[Delete], p.Unchanged)
+	return message + fmt.Sprintf("%d %screated, %d changed, %d deleted; %d unchanged.\n", n[Create], verb, n[Change], n[Delete], p.Unchanged)
 }

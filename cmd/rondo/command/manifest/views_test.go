@@ -9,7 +9,7 @@ import (
 	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
 )
 
-const watched = `teams:
+const viewsManifest = `teams:
   sales: {unassign_on_close: true, auto_assign: false, held_alert_seconds: 600, assignment_message: "Hello {{contact.name}}"}
 inboxes:
   sms: {assignment: {mode: rotation, team: sales, bot: robo, set_owner: first_assignee, reassign: supervisors}}
@@ -22,12 +22,12 @@ views:
 // Views come last, since they name others, and all that a team, an inbox and a
 // contact may say of conversations stands in files.
 func TestViewsInFiles(t *testing.T) {
-	f, run := start(t)
+	f, run := startFakeCluster(t)
 	want := []string{"PUT /v1/teams/sales", "PUT /v1/inboxes/sms", "PUT /v1/contacts/p1", "PUT /v1/views/vips"}
-	if out, err := run(watched, "apply", "-f", "-"); err != nil || !slices.Equal(f.writes, want) {
+	if out, err := run(viewsManifest, "apply", "-f", "-"); err != nil || !slices.Equal(f.writes, want) {
 		t.Fatalf("%v %v\n%s", err, f.writes, out)
 	}
-	if out, err := run(watched, "apply", "-f", "-"); err != nil || len(f.writes) != 0 || out != "Nothing to do: 4 unchanged.\n" {
+	if out, err := run(viewsManifest, "apply", "-f", "-"); err != nil || len(f.writes) != 0 || out != "Nothing to do: 4 unchanged.\n" {
 		t.Errorf("again: %v %v\n%s", err, f.writes, out)
 	}
 	file, err := run("", "export", "--nouns", "teams,inboxes,contacts,views")
@@ -45,10 +45,10 @@ func TestViewsInFiles(t *testing.T) {
 }
 
 // A view of one agent is hers: it is neither exported nor pruned.
-func TestPersonalViewsStay(t *testing.T) {
-	f, run := start(t)
-	f.things["/v1/views/mine2"] = cli.Doc{"id": "mine2", "owner": "ann", "filter": "assignee=ann", "revision": json.Number("3")}
-	f.things["/v1/views/old"] = cli.Doc{"id": "old", "owner": nil, "filter": "status=open", "revision": json.Number("4")}
+func TestPersonalViewsAreNotExportedOrPruned(t *testing.T) {
+	f, run := startFakeCluster(t)
+	f.resources["/v1/views/mine2"] = cli.Doc{"id": "mine2", "owner": "ann", "filter": "assignee=ann", "revision": json.Number("3")}
+	f.resources["/v1/views/old"] = cli.Doc{"id": "old", "owner": nil, "filter": "status=open", "revision": json.Number("4")}
 	if file, err := run("", "export"); err != nil || strings.Contains(file, "mine2") || !strings.Contains(file, "views:\n  old: {") && !strings.Contains(file, "  old:\n") {
 		t.Errorf("%v\n%s", err, file)
 	}
@@ -58,16 +58,16 @@ func TestPersonalViewsStay(t *testing.T) {
 }
 
 // A filter that no list would take is said at its line.
-func TestFilterSlips(t *testing.T) {
-	_, run := start(t)
-	for file, says := range map[string]string{
+func TestInvalidFilterIsReported(t *testing.T) {
+	_, run := startFakeCluster(t)
+	for file, message := range map[string]string{
 		"views:\n  v: {filter: stauts=open}":        `-:2: view v: filter: invalid filter: stauts: unknown filter; the filters are assignee,`,
 		"views:\n  v: {filter: tag=a status=open}":  `is "tag=a status=open": use "status=open&tag=a"`,
 		"views:\n  v:\n    filter: [a]":             "must be a string such as",
 		"inboxes: {i: {assignment: {reassign: x}}}": "is x: use anyone, supervisors",
 	} {
-		if _, err := run(file, "apply", "-f", "-"); err == nil || !strings.Contains(err.Error(), says) {
-			t.Errorf("%q: %v, want %q", file, err, says)
+		if _, err := run(file, "apply", "-f", "-"); err == nil || !strings.Contains(err.Error(), message) {
+			t.Errorf("%q: %v, want %q", file, err, message)
 		}
 	}
 }

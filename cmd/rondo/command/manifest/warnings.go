@@ -7,31 +7,31 @@ import (
 	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
 )
 
-// A warned is a warning and the resources that it applies to.
-type warned struct {
+// A resourceWarning is a warning and the resources that it applies to.
+type resourceWarning struct {
 	code, detail string
-	things       []string
+	resources    []string
 }
 
 // warnings holds the distinct warnings from a plan's responses.
-type warnings []warned
+type warnings []resourceWarning
 
-func (w *warnings) add(step Step, answer cli.Doc) {
-	list, _ := answer["warnings"].([]any)
+func (w *warnings) add(step Step, response cli.Doc) {
+	list, _ := response["warnings"].([]any)
 	for _, item := range list {
 		doc, _ := item.(cli.Doc)
-		code, detail, thing := cli.Text(doc["code"]), cli.Text(doc["detail"]), step.thing.label()
-		at := slices.IndexFunc(*w, func(other warned) bool { return other.code == code && other.detail == detail })
+		code, detail, resource := cli.Text(doc["code"]), cli.Text(doc["detail"]), step.resource.label()
+		at := slices.IndexFunc(*w, func(other resourceWarning) bool { return other.code == code && other.detail == detail })
 		if at < 0 {
-			*w = append(*w, warned{code, detail, []string{thing}})
-		} else if !slices.Contains((*w)[at].things, thing) {
-			(*w)[at].things = append((*w)[at].things, thing)
+			*w = append(*w, resourceWarning{code, detail, []string{resource}})
+		} else if !slices.Contains((*w)[at].resources, resource) {
+			(*w)[at].resources = append((*w)[at].resources, resource)
 		}
 	}
 }
 
-func (w warnings) tell(out *cli.Printer) {
+func (w warnings) print(out *cli.Printer) {
 	for _, one := range w {
-		out.Warning(strings.Join(one.things, ", ")+": "+one.detail, one.code)
+		out.Warning(strings.Join(one.resources, ", ")+": "+one.detail, one.code)
 	}
 }

@@ -9,18 +9,18 @@ import (
 )
 
 // What is true of several things is said once, and names them.
-func TestWarningsAreToldOnce(t *testing.T) {
-	answer := func(code, detail string) cli.Doc {
+func TestWarningsAreDeduplicated(t *testing.T) {
+	response := func(code, detail string) cli.Doc {
 		return cli.Doc{"warnings": []any{cli.Doc{"code": code, "detail": detail}}}
 	}
 	var w warnings
-	w.add(Step{thing: Thing{Noun: catalog.Team, ID: "sales"}}, answer("team_empty", "it has no members"))
-	w.add(Step{thing: Thing{Noun: catalog.Team, ID: "care"}}, answer("team_empty", "it has no members"))
-	w.add(Step{thing: Thing{Noun: catalog.Team, ID: "care"}}, answer("team_empty", "it has no members"))
-	w.add(Step{thing: Thing{Noun: catalog.Inbox, ID: "sms"}}, answer("owner_absent", "she is away"))
-	w.add(Step{thing: Thing{Noun: catalog.Inbox, ID: "web"}}, cli.Doc{})
+	w.add(Step{resource: Resource{Noun: catalog.Team, ID: "sales"}}, response("team_empty", "it has no members"))
+	w.add(Step{resource: Resource{Noun: catalog.Team, ID: "care"}}, response("team_empty", "it has no members"))
+	w.add(Step{resource: Resource{Noun: catalog.Team, ID: "care"}}, response("team_empty", "it has no members"))
+	w.add(Step{resource: Resource{Noun: catalog.Inbox, ID: "sms"}}, response("owner_absent", "she is away"))
+	w.add(Step{resource: Resource{Noun: catalog.Inbox, ID: "web"}}, cli.Doc{})
 	var told bytes.Buffer
-	w.tell(&cli.Printer{Err: &told})
+	w.print(&cli.Printer{Err: &told})
 	const want = "warning: team sales, team care: it has no members (team_empty)\nwarning: inbox sms: she is away (owner_absent)\n"
 	if told.String() != want {
 		t.Errorf("it says\n%s\nwant\n%s", told.String(), want)

@@ -36,7 +36,7 @@ func Command(defaults []string) *cobra.Command {
 	return cmd
 }
 
-func complete(*cobra.Command, []string, string) ([]cobra.Completion, cobra.ShellCompDirective) {
+func completePresetNames(*cobra.Command, []string, string) ([]cobra.Completion, cobra.ShellCompDirective) {
 	all, err := All()
 	if err != nil {
 		return nil, cobra.ShellCompDirectiveError
@@ -96,7 +96,7 @@ func (p Preset) CaseIDs() []string {
 
 func showCommand(o *cli.Options) *cobra.Command {
 	return &cobra.Command{
-		Use: "show NAME", Short: "Show a preset's description, settings and conformance cases", Args: cobra.ExactArgs(1), ValidArgsFunction: complete,
+		Use: "show NAME", Short: "Show a preset's description, settings and conformance cases", Args: cobra.ExactArgs(1), ValidArgsFunction: completePresetNames,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if err := o.Check(); err != nil {
 				return err
@@ -113,7 +113,7 @@ func showCommand(o *cli.Options) *cobra.Command {
 			if done, err := out.Raw(settings); done {
 				return err
 			}
-			text := out.Paint(cli.Bold, p.Title) + "\n\n" + p.Description + p.choices() + "\nSettings (in the format of rondo apply):\n\n"
+			text := out.Paint(cli.Bold, p.Title) + "\n\n" + p.Description + p.describeParametersAndRules() + "\nSettings (in the format of rondo apply):\n\n"
 			for line := range strings.SplitSeq(strings.TrimSpace(p.Settings()), "\n") {
 				text += "  " + line + "\n"
 			}
@@ -129,7 +129,7 @@ func showCommand(o *cli.Options) *cobra.Command {
 // asJSON returns the whole preset as JSON.
 func (p Preset) asJSON() ([]byte, error) {
 	doc := cli.Doc{"name": p.Name, "title": p.Title, "description": p.Description, "sources": p.Sources, "cases": p.Cases,
-		"parameters": slices.Concat([]Parameter{}, p.Parameters), "rules": slices.Concat([]Ruling{}, p.Rules)}
+		"parameters": slices.Concat([]Parameter{}, p.Parameters), "rules": slices.Concat([]RuleSpec{}, p.Rules)}
 	var err error
 	if doc["teams"], err = cli.ValueOf(&p.Teams); err != nil {
 		return nil, fmt.Errorf("read preset %s: %w", p.Name, err)
@@ -147,9 +147,9 @@ func (p Preset) asJSON() ([]byte, error) {
 func applyCommand(o *cli.Options) *cobra.Command {
 	var names Names
 	var sets []string
-	var mode manifest.Mode
+	var mode manifest.ApplyOptions
 	cmd := &cobra.Command{
-		Use: "apply NAME --team TEAM [--inbox INBOX]...", Short: "Apply a preset to a team and its inboxes", Args: cobra.ExactArgs(1), ValidArgsFunction: complete,
+		Use: "apply NAME --team TEAM [--inbox INBOX]...", Short: "Apply a preset to a team and its inboxes", Args: cobra.ExactArgs(1), ValidArgsFunction: completePresetNames,
 		Long: "Apply a preset to a team and the given inboxes, and show the changes. Missing\nresources are created, except " +
 			"for agents. Without --members, the team keeps its\ncurrent members.\n\nThe preset's rules are published " +
 			"immediately and listed at the end. An invalid\nrule is rejected with the reason and remains a draft. Rules " +
@@ -162,7 +162,7 @@ func applyCommand(o *cli.Options) *cobra.Command {
 	f.StringVar(&names.Admin, "admin", "", "fallback agent, for presets that have one")
 	f.StringArrayVar(&sets, "set", nil, "preset parameter as NAME=VALUE (repeatable)")
 	f.BoolVar(&o.Wait, "wait", false, "wait until every node has applied the change")
-	mode.Attach(cmd)
+	mode.AddFlags(cmd)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		p, err := Named(args[0])
 		switch {
@@ -175,14 +175,14 @@ func applyCommand(o *cli.Options) *cobra.Command {
 		case !p.NeedsAdmin() && names.Admin != "":
 			return cli.Usage("preset %s has no fallback agent: remove --admin", p.Name)
 		}
-		if names.Set, err = parametersOf(sets); err != nil {
+		if names.Set, err = parseSetFlags(sets); err != nil {
 			return err
 		}
 		files, err := p.Fill(names)
 		if err != nil {
 			return err
 		}
-		fitToCluster(cmd.Context(), o, files)
+		dropUnsupportedFields(cmd.Context(), o, files)
 		if err := manifest.Run(cmd, o, files, mode); err != nil || mode.DryRun {
 			return err
 		}
@@ -190,7 +190,7 @@ func applyCommand(o *cli.Options) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		return tell(o.Printer(cmd), rules)
+		return printPublishedRules(o.Printer(cmd), rules)
 	}
 	return cmd
 }

@@ -14,7 +14,7 @@ import (
 )
 
 // NeedsAdmin reports whether the preset needs a fallback agent (Names.Admin).
-func (p Preset) NeedsAdmin() bool { return strings.Contains(p.Settings(), adminWord) }
+func (p Preset) NeedsAdmin() bool { return strings.Contains(p.Settings(), adminPlaceholder) }
 
 // Names holds the values of a preset's placeholders and parameters.
 type Names struct {
@@ -29,8 +29,8 @@ type Names struct {
 // that any preset would create for the same names, but that this one does not need, are paused
 // if they exist. Invalid input yields a usage error that names the parameter.
 func (p Preset) Fill(names Names) (manifest.Files, error) {
-	filled := manifest.Files{Nouns: map[*catalog.Noun]bool{}}
-	names, err := p.settle(names)
+	filled := manifest.Files{Kinds: map[*catalog.Noun]bool{}}
+	names, err := p.applyParameterDefaults(names)
 	if err != nil {
 		return filled, err
 	}
@@ -46,11 +46,11 @@ func (p Preset) Fill(names Names) (manifest.Files, error) {
 		settings, _ := v.(cli.Doc)
 		for word := range settings {
 			for _, id := range section.ids {
-				doc, err := names.document(section.noun, settings[word])
+				doc, err := names.substituteDocument(section.noun, settings[word])
 				if err != nil {
 					return filled, err
 				}
-				filled.Things = append(filled.Things, manifest.Thing{Noun: section.noun, ID: id, Doc: doc, Where: "preset " + p.Name})
+				filled.Things = append(filled.Things, manifest.Resource{Noun: section.noun, ID: id, Doc: doc, Where: "preset " + p.Name})
 			}
 		}
 	}
@@ -58,25 +58,25 @@ func (p Preset) Fill(names Names) (manifest.Files, error) {
 	if err != nil {
 		return filled, err
 	}
-	rest, err := others(names, wanted)
+	rest, err := pauseOtherPresetRules(names, wanted)
 	if err != nil {
 		return filled, err
 	}
 	filled.Things = append(filled.Things, rest...)
 	for _, rule := range wanted {
-		filled.Things = append(filled.Things, manifest.Thing{Noun: catalog.Rule, ID: rule.ID, Doc: rule.doc, Where: "preset " + p.Name})
+		filled.Things = append(filled.Things, manifest.Resource{Noun: catalog.Rule, ID: rule.ID, Doc: rule.doc, Where: "preset " + p.Name})
 	}
 	return filled, nil
 }
 
-// settle validates names.Set and adds the defaults of the parameters that are not set.
-func (p Preset) settle(names Names) (Names, error) {
+// applyParameterDefaults validates names.Set and adds the defaults of the parameters that are not set.
+func (p Preset) applyParameterDefaults(names Names) (Names, error) {
 	settled := map[string]string{}
 	var known []string
 	for _, parameter := range p.Parameters {
 		settled[parameter.Name] = parameter.Default
 		known = append(known, parameter.Name)
-		if parameter.Whole {
+		if parameter.Integer {
 			whole := catalog.Field{Kind: catalog.Number, Flag: "set " + parameter.Name}
 			if _, err := whole.Parse(names.Set[parameter.Name]); err != nil {
 				return names, err
@@ -97,68 +97,68 @@ func (p Preset) settle(names Names) (Names, error) {
 	return names, nil
 }
 
-// document substitutes the placeholders in the settings of one resource.
-func (n Names) document(of *catalog.Noun, pattern any) (cli.Doc, error) {
-	v, err := n.fill(of, "", pattern)
+// substituteDocument substitutes the placeholders in the settings of one resource.
+func (n Names) substituteDocument(kind *catalog.Noun, pattern any) (cli.Doc, error) {
+	v, err := n.substitute(kind, "", pattern)
 	if err != nil {
 		return nil, err
 	}
 	doc, ok := v.(cli.Doc)
 	if !ok {
-		return nil, fmt.Errorf("the settings of a %s must be an object", of.Name)
+		return nil, fmt.Errorf("the settings of a %s must be an object", kind.Name)
 	}
-	for _, slip := range of.Check(doc) {
-		return nil, cli.Usage("%s of the %s: %s", cli.Dotted(slip.Pointer), of.Name, slip.Says)
+	for _, fieldErr := range kind.Check(doc) {
+		return nil, cli.Usage("%s of the %s: %s", cli.Dotted(fieldErr.Pointer), kind.Name, fieldErr.Says)
 	}
 	return doc, nil
 }
 
-// leftOut marks a field that is omitted because its placeholder is empty.
-type leftOut struct{}
+// omittedField marks a field that is omitted because its placeholder is empty.
+type omittedField struct{}
 
-// fill returns a copy of v with its placeholders substituted. A value that contains a parameter
+// substitute returns a copy of v with its placeholders substituted. A value that contains a parameter
 // is parsed like the flag of the field at pointer.
-func (n Names) fill(of *catalog.Noun, pointer string, v any) (any, error) {
+func (n Names) substitute(kind *catalog.Noun, pointer string, v any) (any, error) {
 	switch v := v.(type) {
 	case cli.Doc:
 		doc := cli.Doc{}
 		for name, below := range v {
-			filled, err := n.fill(of, pointer+"/"+name, below)
+			filled, err := n.substitute(kind, pointer+"/"+name, below)
 			if err != nil {
 				return nil, err
 			}
-			if filled != (leftOut{}) {
+			if filled != (omittedField{}) {
 				doc[name] = filled
 			}
 		}
 		return doc, nil
 	case string:
-		if v == membersWord {
-			return n.roster(), nil
+		if v == membersPlaceholder {
+			return n.memberList(), nil
 		}
 		if !strings.Contains(v, "$") {
-			return n.word(v), nil
+			return n.resolvePlaceholder(v), nil
 		}
-		field, known := of.Field(pointer)
+		field, known := kind.Field(pointer)
 		if !known {
 			return nil, fmt.Errorf("%s is used at %s, which is not a field", v, pointer)
 		}
 		if strings.Contains(v, " ") {
-			text, err := n.words(v)
+			text, err := n.substituteWords(v)
 			if err != nil {
 				return nil, err
 			}
 			return field.Parse(text)
 		}
 		field.Flag = "set " + v[1:]
-		return field.Parse(n.word(v))
+		return field.Parse(n.resolvePlaceholder(v))
 	}
 	return v, nil
 }
 
-// words substitutes the parameters in a multi-word setting. An empty parameter that is a whole
+// substituteWords substitutes the parameters in a multi-word setting. An empty parameter that is a whole
 // word makes the setting empty. An empty parameter after a colon removes only that word.
-func (n Names) words(pattern string) (string, error) {
+func (n Names) substituteWords(pattern string) (string, error) {
 	var filled []string
 	for word := range strings.FieldsSeq(pattern) {
 		before, name, is := strings.Cut(word, "$")
@@ -177,12 +177,12 @@ func (n Names) words(pattern string) (string, error) {
 	return strings.Join(filled, " "), nil
 }
 
-// word returns the value of a placeholder or parameter, or word itself if it is neither.
-func (n Names) word(word string) string {
+// resolvePlaceholder returns the value of a placeholder or parameter, or word itself if it is neither.
+func (n Names) resolvePlaceholder(word string) string {
 	switch word {
-	case teamWord:
+	case teamPlaceholder:
 		return n.Team
-	case adminWord:
+	case adminPlaceholder:
 		return n.Admin
 	}
 	if name, is := strings.CutPrefix(word, "$"); is {
@@ -191,9 +191,9 @@ func (n Names) word(word string) string {
 	return word
 }
 
-func (n Names) roster() any {
+func (n Names) memberList() any {
 	if n.Members == "" {
-		return leftOut{}
+		return omittedField{}
 	}
 	members := []any{}
 	for word := range strings.SplitSeq(n.Members, ",") {

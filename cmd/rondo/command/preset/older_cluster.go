@@ -13,11 +13,11 @@ import (
 	"github.com/rondohq/rondo/httpapi/client"
 )
 
-// fitToCluster removes keep_open from a preset's rules if the cluster would reject it. The cluster's
+// dropUnsupportedFields removes keep_open from a preset's rules if the cluster would reject it. The cluster's
 // own template shows whether it would, and needs no permission beyond reading rules. If the request
 // fails, applying the preset reports why.
-func fitToCluster(ctx context.Context, o *cli.Options, files manifest.Files) {
-	if !slices.ContainsFunc(files.Things, func(t manifest.Thing) bool { return t.Noun == catalog.Rule && t.Doc["steps"] != nil }) {
+func dropUnsupportedFields(ctx context.Context, o *cli.Options, files manifest.Files) {
+	if !slices.ContainsFunc(files.Things, func(t manifest.Resource) bool { return t.Noun == catalog.Rule && t.Doc["steps"] != nil }) {
 		return
 	}
 	var template []byte
@@ -28,7 +28,7 @@ func fitToCluster(ctx context.Context, o *cli.Options, files manifest.Files) {
 	if err != nil || bytes.Contains(template, []byte(`"keep_open"`)) {
 		return
 	}
-	for _, thing := range files.Things {
-		ruletemplate.WithoutKeepOpen(thing.Doc)
+	for _, resource := range files.Things {
+		ruletemplate.WithoutKeepOpen(resource.Doc)
 	}
 }

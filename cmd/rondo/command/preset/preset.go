@@ -17,10 +17,10 @@ var files embed.FS
 
 // The placeholders of a preset's file.
 const (
-	teamWord    = "TEAM"
-	inboxWord   = "INBOX"
-	membersWord = "MEMBERS"
-	adminWord   = "ADMIN"
+	teamPlaceholder    = "TEAM"
+	inboxPlaceholder   = "INBOX"
+	membersPlaceholder = "MEMBERS"
+	adminPlaceholder   = "ADMIN"
 )
 
 // A Preset holds the team and inbox settings that reproduce one product's behaviour.
@@ -31,7 +31,7 @@ type Preset struct {
 	Sources     []string          `json:"sources" yaml:"sources"` // ids of the requirements it meets, from conformance/requirements.txt
 	Cases       map[string]string `json:"cases" yaml:"cases"`     // descriptions of the conformance cases it passes, by id
 	Parameters  []Parameter       `json:"parameters" yaml:"parameters"`
-	Rules       []Ruling          `json:"rules" yaml:"rules"`
+	Rules       []RuleSpec        `json:"rules" yaml:"rules"`
 	Teams       yaml.Node         `json:"-" yaml:"teams"`
 	Inboxes     yaml.Node         `json:"-" yaml:"inboxes"`
 
@@ -84,12 +84,12 @@ type Parameter struct {
 	Name    string `json:"name" yaml:"name"`
 	About   string `json:"about" yaml:"about"`
 	Default string `json:"default" yaml:"default"` // "" means no default
-	Whole   bool   `json:"-" yaml:"whole"`         // must be an integer; for settings that cannot validate this themselves
+	Integer bool   `json:"-" yaml:"whole"`         // must be an integer; for settings that cannot validate this themselves
 }
 
-// A Ruling defines a rule of a preset as a template and its arguments. The rule is omitted if a
+// A RuleSpec defines a rule of a preset as a template and its arguments. The rule is omitted if a
 // parameter that the template requires is empty.
-type Ruling struct {
+type RuleSpec struct {
 	ID       string            `json:"id" yaml:"id"`             // starts with TEAM, or with INBOX for one rule per inbox
 	Template string            `json:"template" yaml:"template"` // a name from rondo rule template list
 	Set      map[string]string `json:"set" yaml:"set"`           // the template's parameters

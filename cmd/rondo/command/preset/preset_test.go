@@ -20,7 +20,7 @@ import (
 	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
 )
 
-var wanted = []string{"chatwoot", "crm", "intercom", "respond-io", "saleshiker", "salesmsg"}
+var presetNames = []string{"chatwoot", "crm", "intercom", "respond-io", "saleshiker", "salesmsg"}
 
 var (
 	caseID   = regexp.MustCompile(`^(K[1-9][0-9]{0,2}|S[1-5]\.[1-9][0-9]?)$`)
@@ -29,7 +29,7 @@ var (
 
 // Every preset has settings without slips once its names are filled in, says what it
 // is, and names requirements and cases.
-func TestPresetsAreRight(t *testing.T) {
+func TestPresetsAreValid(t *testing.T) {
 	all, err := All()
 	if err != nil {
 		t.Fatal(err)
@@ -37,17 +37,17 @@ func TestPresetsAreRight(t *testing.T) {
 	var names []string
 	for _, p := range all {
 		names = append(names, p.Name)
-		files, err := p.Fill(Names{Team: "t", Inboxes: []string{"i", "j"}, Members: "a, group:g", Admin: "boss", Set: chosen[p.Name]})
-		things := slices.DeleteFunc(files.Things, func(thing manifest.Thing) bool { return thing.IfThere })
-		if err != nil || len(things) != 3+rulesOf(p, 2) {
-			t.Fatalf("%s: %v, %d things", p.Name, err, len(things))
+		files, err := p.Fill(Names{Team: "t", Inboxes: []string{"i", "j"}, Members: "a, group:g", Admin: "boss", Set: sampleParameters[p.Name]})
+		resources := slices.DeleteFunc(files.Things, func(resource manifest.Resource) bool { return resource.IfThere })
+		if err != nil || len(resources) != 3+countRules(p, 2) {
+			t.Fatalf("%s: %v, %d things", p.Name, err, len(resources))
 		}
-		for _, thing := range things {
-			for _, slip := range thing.Noun.Check(thing.Doc) {
-				t.Errorf("%s: %s %s: %v", p.Name, thing.Noun.Name, thing.ID, slip)
+		for _, resource := range resources {
+			for _, fieldErr := range resource.Noun.Check(resource.Doc) {
+				t.Errorf("%s: %s %s: %v", p.Name, resource.Noun.Name, resource.ID, fieldErr)
 			}
-			raw, _ := json.Marshal(thing.Doc)
-			for _, word := range []string{teamWord, inboxWord, membersWord, adminWord} {
+			raw, _ := json.Marshal(resource.Doc)
+			for _, word := range []string{teamPlaceholder, inboxPlaceholder, membersPlaceholder, adminPlaceholder} {
 				if strings.Contains(string(raw), `"`+word+`"`) || strings.Contains(string(raw), "$") {
 					t.Errorf("%s: %s is left in %s", p.Name, word, raw)
 				}
@@ -66,8 +66,8 @@ func TestPresetsAreRight(t *testing.T) {
 				t.Errorf("%s: %q is no requirement", p.Name, id)
 			}
 		}
-		for id, says := range p.Cases {
-			if !caseID.MatchString(id) || says == "" {
+		for id, message := range p.Cases {
+			if !caseID.MatchString(id) || message == "" {
 				t.Errorf("%s: %q is no case, or is not told", p.Name, id)
 			}
 			if _, err := os.Stat("../../check/conformance/cases/" + id + ".txt"); err != nil {
@@ -75,13 +75,13 @@ func TestPresetsAreRight(t *testing.T) {
 			}
 		}
 	}
-	if !slices.Equal(names, wanted) {
+	if !slices.Equal(names, presetNames) {
 		t.Errorf("there are %v", names)
 	}
 }
 
-// chosen is what stands for the parameters that have no default.
-var chosen = map[string]map[string]string{
+// sampleParameters is what stands for the parameters that have no default.
+var sampleParameters = map[string]map[string]string{
 	"chatwoot":   {"max_open": "5"},
 	"intercom":   {"max_open": "20", "strategy": "least_open"},
 	"respond-io": {"transfer_seconds": "600", "fewer_than": "5", "message": "{{agent.name}} is with you", "schedule": "office"},
@@ -89,10 +89,10 @@ var chosen = map[string]map[string]string{
 		"tag": "hot", "form": "landing"},
 }
 
-// rulesOf counts the rules of a preset with so many inboxes.
-func rulesOf(p Preset, inboxes int) (n int) {
-	for _, ruling := range p.Rules {
-		if n++; strings.HasPrefix(ruling.ID, inboxWord) {
+// countRules counts the rules of a preset with so many inboxes.
+func countRules(p Preset, inboxes int) (n int) {
+	for _, spec := range p.Rules {
+		if n++; strings.HasPrefix(spec.ID, inboxPlaceholder) {
 			n += inboxes - 1
 		}
 	}
@@ -101,7 +101,7 @@ func rulesOf(p Preset, inboxes int) (n int) {
 
 // All presets speak of the same settings, so that nothing of one stays behind when
 // another is applied over it.
-func TestPresetsSpeakOfTheSame(t *testing.T) {
+func TestPresetsSetTheSameFields(t *testing.T) {
 	all, err := All()
 	if err != nil {
 		t.Fatal(err)
@@ -113,15 +113,15 @@ func TestPresetsSpeakOfTheSame(t *testing.T) {
 			t.Fatal(err)
 		}
 		var got []string
-		for _, thing := range files.Things {
-			if thing.Noun == catalog.Rule {
+		for _, resource := range files.Things {
+			if resource.Noun == catalog.Rule {
 				continue // others are paused
 			}
-			for field, value := range thing.Doc {
-				got = append(got, thing.Noun.Name+" "+field)
+			for field, value := range resource.Doc {
+				got = append(got, resource.Noun.Name+" "+field)
 				if settings, ok := value.(cli.Doc); ok {
 					for setting := range settings {
-						got = append(got, thing.Noun.Name+" "+field+"."+setting)
+						got = append(got, resource.Noun.Name+" "+field+"."+setting)
 					}
 				}
 			}
@@ -137,7 +137,7 @@ func TestPresetsSpeakOfTheSame(t *testing.T) {
 }
 
 // Without --members a team keeps those it has: nothing is said of them.
-func TestMembersAreLeftOut(t *testing.T) {
+func TestMembersAreOmittedWithoutFlag(t *testing.T) {
 	p, err := Named("saleshiker")
 	if err != nil {
 		t.Fatal(err)
@@ -154,8 +154,8 @@ func TestMembersAreLeftOut(t *testing.T) {
 	}
 }
 
-// run runs `rondo preset` on a cluster that has nothing and keeps what is put.
-func run(t *testing.T, args ...string) (string, []string, error) {
+// runCommand runs `rondo preset` on a cluster that has nothing and keeps what is put.
+func runCommand(t *testing.T, args ...string) (string, []string, error) {
 	t.Helper()
 	t.Setenv(cli.ServersEnv, "")
 	var puts []string
@@ -181,7 +181,7 @@ func run(t *testing.T, args ...string) (string, []string, error) {
 }
 
 func TestApplySendsTheSettings(t *testing.T) {
-	out, puts, err := run(t, "apply", "saleshiker", "--team", "sales", "--inbox", "wa1", "--inbox", "wa2", "--members", "ana,group:night", "--admin", "boss")
+	out, puts, err := runCommand(t, "apply", "saleshiker", "--team", "sales", "--inbox", "wa1", "--inbox", "wa2", "--members", "ana,group:night", "--admin", "boss")
 	inbox := `{"assignment":{"mode":"rotation","team":"sales","when_owner_absent":"keep"},"name":"wa`
 	want := []string{
 		`PUT /v1/teams/sales {"members":[{"agent":"ana"},{"group":"night"}],"name":"sales","rotation":{"fallback":{"agent":"boss","to":"agent"},"order":"list","per":"inbox"}}`,
@@ -192,8 +192,8 @@ func TestApplySendsTheSettings(t *testing.T) {
 	}
 }
 
-func TestApplyRefusesWhatIsMissing(t *testing.T) {
-	for args, says := range map[string]string{
+func TestApplyRejectsMissingArguments(t *testing.T) {
+	for args, message := range map[string]string{
 		"apply nobody --team t":        `unknown preset "nobody"; available presets: chatwoot, crm`,
 		"apply crm":                    "--team is required",
 		"apply saleshiker --team t":    "specify one with --admin",
@@ -214,20 +214,20 @@ func TestApplyRefusesWhatIsMissing(t *testing.T) {
 		"list -o xml":                         "--output is",
 		"apply crm --team t --dry-run --bare": "unknown flag: --bare",
 	} {
-		_, puts, err := run(t, strings.Fields(args)...)
-		if code, _ := cli.ExitCode(err); err == nil || code != cli.ExitUsage || len(puts) != 0 || !strings.Contains(err.Error(), says) {
-			t.Errorf("%s: code %d, %v, want %q", args, code, err, says)
+		_, puts, err := runCommand(t, strings.Fields(args)...)
+		if code, _ := cli.ExitCode(err); err == nil || code != cli.ExitUsage || len(puts) != 0 || !strings.Contains(err.Error(), message) {
+			t.Errorf("%s: code %d, %v, want %q", args, code, err, message)
 		}
 	}
 }
 
 func TestShowAndList(t *testing.T) {
-	out, _, err := run(t, "show", "saleshiker")
+	out, _, err := runCommand(t, "show", "saleshiker")
 	if err != nil || !strings.Contains(out, "        fallback: {to: agent, agent: ADMIN}\n") || !strings.Contains(out, "  K10   with no agent Available the Admin is assigned") ||
 		!strings.Contains(out, "(rondo conformance --preset saleshiker)") {
 		t.Errorf("%v\n%s", err, out)
 	}
-	out, _, err = run(t, "show", "crm", "-o", "json")
+	out, _, err = runCommand(t, "show", "crm", "-o", "json")
 	var shown struct {
 		Name  string
 		Cases map[string]string
@@ -236,7 +236,7 @@ func TestShowAndList(t *testing.T) {
 	if err != nil || json.Unmarshal([]byte(out), &shown) != nil || shown.Name != "crm" || shown.Cases["K18"] == "" || shown.Teams["TEAM"] == nil {
 		t.Errorf("%v\n%s", err, out)
 	}
-	if out, _, err := run(t, "list", "-o", "name"); err != nil || out != strings.Join(wanted, "\n")+"\n" {
+	if out, _, err := runCommand(t, "list", "-o", "name"); err != nil || out != strings.Join(presetNames, "\n")+"\n" {
 		t.Errorf("%v %q", err, out)
 	}
 }

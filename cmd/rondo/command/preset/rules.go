@@ -30,45 +30,45 @@ type Rule struct {
 // RulesOf returns the rules that the preset creates for names. Parameters that are not set take
 // their defaults. Invalid input yields a usage error that names the parameter.
 func (p Preset) RulesOf(names Names) ([]Rule, error) {
-	names, err := p.settle(names)
+	names, err := p.applyParameterDefaults(names)
 	if err != nil {
 		return nil, err
 	}
 	var rules []Rule
-	for _, ruling := range p.Rules {
-		made, err := ruling.of(names)
+	for _, spec := range p.Rules {
+		built, err := spec.buildRules(names)
 		if err != nil {
 			return nil, err
 		}
-		rules = append(rules, made...)
+		rules = append(rules, built...)
 	}
 	return rules, nil
 }
 
-// of returns one rule per inbox, or a single rule for the team.
-func (r Ruling) of(names Names) (rules []Rule, err error) {
-	template, ok, err := ruletemplate.Named(names.word(r.Template))
+// buildRules returns one rule per inbox, or a single rule for the team.
+func (r RuleSpec) buildRules(names Names) (rules []Rule, err error) {
+	template, ok, err := ruletemplate.Named(names.resolvePlaceholder(r.Template))
 	switch {
 	case err != nil:
 		return nil, fmt.Errorf("read the templates: %w", err)
 	case !ok:
-		return nil, cli.Usage("--set %s is %q: unknown template; see rondo rule template list", strings.TrimPrefix(r.Template, "$"), names.word(r.Template))
+		return nil, cli.Usage("--set %s is %q: unknown template; see rondo rule template list", strings.TrimPrefix(r.Template, "$"), names.resolvePlaceholder(r.Template))
 	}
-	for _, named := range r.ids(names) {
+	for _, named := range r.ruleIDs(names) {
 		values := map[string]string{}
 		for parameter, word := range r.Set {
-			value := names.word(word)
-			if word == inboxWord {
+			value := names.resolvePlaceholder(word)
+			if word == inboxPlaceholder {
 				value = named.inbox
 			}
 			if value != "" {
 				values[parameter] = value
 			}
 		}
-		if r.lacks(template, values) {
+		if r.lacksParameter(template, values) {
 			continue
 		}
-		doc, err := r.fill(template, values)
+		doc, err := r.instantiate(template, values)
 		if err != nil {
 			return nil, err
 		}
@@ -81,24 +81,24 @@ func (r Ruling) of(names Names) (rules []Rule, err error) {
 	return rules, nil
 }
 
-// lacks reports whether a parameter that the rule needs is empty.
-func (r Ruling) lacks(template ruletemplate.Template, values map[string]string) bool {
+// lacksParameter reports whether a parameter that the rule needs is empty.
+func (r RuleSpec) lacksParameter(template ruletemplate.Template, values map[string]string) bool {
 	return slices.ContainsFunc(template.Parameters, func(p ruletemplate.Parameter) bool {
 		_, set := r.Set[p.Name]
 		return values[p.Name] == "" && (p.Required() || set && !p.Optional)
 	})
 }
 
-// fill instantiates the template. A validation error names the preset parameter that supplied
+// instantiate instantiates the template. A validation error names the preset parameter that supplied
 // the value.
-func (r Ruling) fill(template ruletemplate.Template, values map[string]string) (cli.Doc, error) {
-	filled, faults, err := template.Fill(values)
+func (r RuleSpec) instantiate(template ruletemplate.Template, values map[string]string) (cli.Doc, error) {
+	filled, fieldErrors, err := template.Fill(values)
 	if err != nil {
 		return nil, err
 	}
-	for _, fault := range faults {
-		name := strings.TrimPrefix(r.Set[fault.Parameter], "$")
-		return nil, cli.Usage("--set %s, for the template %s: %s", name, template.Name, fault.Detail)
+	for _, fieldErr := range fieldErrors {
+		name := strings.TrimPrefix(r.Set[fieldErr.Parameter], "$")
+		return nil, cli.Usage("--set %s, for the template %s: %s", name, template.Name, fieldErr.Detail)
 	}
 	raw, err := json.Marshal(filled.Document)
 	if err != nil {
@@ -110,32 +110,32 @@ func (r Ruling) fill(template ruletemplate.Template, values map[string]string) (
 // A ruleName is a rule's id and the inbox that the rule belongs to, if any.
 type ruleName struct{ id, inbox string }
 
-// ids returns the rule's id, or one id per inbox.
-func (r Ruling) ids(names Names) (list []ruleName) {
-	if rest, ofInbox := strings.CutPrefix(r.ID, inboxWord); ofInbox {
+// ruleIDs returns the rule's id, or one id per inbox.
+func (r RuleSpec) ruleIDs(names Names) (list []ruleName) {
+	if rest, ofInbox := strings.CutPrefix(r.ID, inboxPlaceholder); ofInbox {
 		for _, inbox := range names.Inboxes {
 			list = append(list, ruleName{inbox + rest, inbox})
 		}
 		return list
 	}
-	return []ruleName{{id: names.Team + strings.TrimPrefix(r.ID, teamWord)}}
+	return []ruleName{{id: names.Team + strings.TrimPrefix(r.ID, teamPlaceholder)}}
 }
 
-// others returns changes that pause every rule that any preset would create for names, except
+// pauseOtherPresetRules returns changes that pause every rule that any preset would create for names, except
 // those in wanted. This keeps an earlier preset's rules from staying active.
-func others(names Names, wanted []Rule) (things []manifest.Thing, err error) {
+func pauseOtherPresetRules(names Names, wanted []Rule) (resources []manifest.Resource, err error) {
 	all, err := All()
 	if err != nil {
 		return nil, err
 	}
 	for _, p := range all {
-		for _, ruling := range p.Rules {
-			for _, named := range ruling.ids(names) {
+		for _, spec := range p.Rules {
+			for _, named := range spec.ruleIDs(names) {
 				if !slices.ContainsFunc(wanted, func(r Rule) bool { return r.ID == named.id }) {
-					things = append(things, manifest.Thing{Noun: catalog.Rule, ID: named.id, Doc: cli.Doc{"state": statePaused}, Where: "preset " + p.Name, IfThere: true})
+					resources = append(resources, manifest.Resource{Noun: catalog.Rule, ID: named.id, Doc: cli.Doc{"state": statePaused}, Where: "preset " + p.Name, IfThere: true})
 				}
 			}
 		}
 	}
-	return things, nil
+	return resources, nil
 }

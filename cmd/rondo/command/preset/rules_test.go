@@ -14,7 +14,7 @@ import (
 
 // Rules are put and published, and what is in force is said in plain words.
 func TestApplyPublishesRules(t *testing.T) {
-	out, puts, err := run(t, "apply", "respond-io", "--team", "sales", "--inbox", "wa1", "--set", "fewer_than=5")
+	out, puts, err := runCommand(t, "apply", "respond-io", "--team", "sales", "--inbox", "wa1", "--set", "fewer_than=5")
 	if err != nil || len(puts) != 4 {
 		t.Fatalf("%v\n%s\n%s", err, strings.Join(puts, "\n"), out)
 	}
@@ -27,8 +27,8 @@ func TestApplyPublishesRules(t *testing.T) {
 			t.Errorf("sent %s\nwant %s", puts[2+i], want)
 		}
 	}
-	if says := "\nPublished rule wa1-assignment: Assigns each new conversation to the next available team member."; !strings.Contains(out, says) {
-		t.Errorf("%q is not said in\n%s", says, out)
+	if message := "\nPublished rule wa1-assignment: Assigns each new conversation to the next available team member."; !strings.Contains(out, message) {
+		t.Errorf("%q is not said in\n%s", message, out)
 	}
 }
 
@@ -70,7 +70,7 @@ func TestPromptTransfer(t *testing.T) {
 
 // What a parameter that is nothing would need is left out, and paused where another
 // preset, or this one with other parameters, has made it.
-func TestRulesThatAreLeftOut(t *testing.T) {
+func TestRulesWithEmptyParametersAreOmitted(t *testing.T) {
 	p, err := Named("crm")
 	if err != nil {
 		t.Fatal(err)
@@ -80,13 +80,13 @@ func TestRulesThatAreLeftOut(t *testing.T) {
 		t.Fatal(err)
 	}
 	var wanted, paused []string
-	for _, thing := range files.Things {
+	for _, resource := range files.Things {
 		switch {
-		case thing.Noun != catalog.Rule:
-		case thing.IfThere && thing.Doc["state"] == "paused":
-			paused = append(paused, thing.ID)
+		case resource.Noun != catalog.Rule:
+		case resource.IfThere && resource.Doc["state"] == "paused":
+			paused = append(paused, resource.ID)
 		default:
-			wanted = append(wanted, thing.ID)
+			wanted = append(wanted, resource.ID)
 		}
 	}
 	if !slices.Equal(wanted, []string{"i-tag"}) {
@@ -97,7 +97,7 @@ func TestRulesThatAreLeftOut(t *testing.T) {
 			t.Errorf("%s is not among %v", id, paused)
 		}
 	}
-	last := slices.IndexFunc(files.Things, func(thing manifest.Thing) bool { return thing.ID == "i-tag" })
+	last := slices.IndexFunc(files.Things, func(resource manifest.Resource) bool { return resource.ID == "i-tag" })
 	if last != len(files.Things)-1 {
 		t.Error("what is wanted is published before the others are paused")
 	}
@@ -105,18 +105,18 @@ func TestRulesThatAreLeftOut(t *testing.T) {
 
 // Each way of choosing has rules that are right, and no two rules of all presets have
 // one id.
-func TestRulesHaveIDsOfTheirOwn(t *testing.T) {
+func TestRuleIDsAreUnique(t *testing.T) {
 	all, err := All()
 	if err != nil {
 		t.Fatal(err)
 	}
 	var ids []string
 	for _, p := range all {
-		for _, ruling := range p.Rules {
-			if slices.Contains(ids, ruling.ID) || !strings.HasPrefix(ruling.ID, teamWord+"-") && !strings.HasPrefix(ruling.ID, inboxWord+"-") {
-				t.Errorf("%s: %s", p.Name, ruling.ID)
+		for _, spec := range p.Rules {
+			if slices.Contains(ids, spec.ID) || !strings.HasPrefix(spec.ID, teamPlaceholder+"-") && !strings.HasPrefix(spec.ID, inboxPlaceholder+"-") {
+				t.Errorf("%s: %s", p.Name, spec.ID)
 			}
-			ids = append(ids, ruling.ID)
+			ids = append(ids, spec.ID)
 		}
 	}
 	p, err := Named("respond-io")

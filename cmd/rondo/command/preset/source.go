@@ -37,7 +37,7 @@ func (Source) Things(name string, of httpapi.PresetNames) ([]httpapi.PresetThing
 	if p.NeedsAdmin() && of.Admin == "" {
 		return nil, cli.Usage("this preset needs a fallback agent: specify admin")
 	}
-	set, err := parametersOf(of.Set)
+	set, err := parseSetFlags(of.Set)
 	if err != nil {
 		return nil, err
 	}
@@ -45,21 +45,21 @@ func (Source) Things(name string, of httpapi.PresetNames) ([]httpapi.PresetThing
 	if err != nil {
 		return nil, err
 	}
-	things := make([]httpapi.PresetThing, 0, len(files.Things))
+	resources := make([]httpapi.PresetThing, 0, len(files.Things))
 	for _, wanted := range files.Things {
-		thing := httpapi.PresetThing{Noun: wanted.Noun.Name, ID: wanted.ID, Doc: wanted.Doc}
-		if rate, _ := thing.Doc["rate"].(cli.Doc); rate != nil && rate["limit"] == nil {
-			thing.Doc["rate"] = nil // a rate limit without a limit is invalid
+		resource := httpapi.PresetThing{Noun: wanted.Noun.Name, ID: wanted.ID, Doc: wanted.Doc}
+		if rate, _ := resource.Doc["rate"].(cli.Doc); rate != nil && rate["limit"] == nil {
+			resource.Doc["rate"] = nil // a rate limit without a limit is invalid
 		}
 		if wanted.Noun == catalog.Rule {
-			delete(thing.Doc, "state")
+			delete(resource.Doc, "state")
 		}
 		if wanted.IfThere {
-			thing.Doc = nil
+			resource.Doc = nil
 		}
-		things = append(things, thing)
+		resources = append(resources, resource)
 	}
 	order := []string{catalog.Team.Name, catalog.Inbox.Name, catalog.Rule.Name}
-	slices.SortStableFunc(things, func(a, b httpapi.PresetThing) int { return slices.Index(order, a.Noun) - slices.Index(order, b.Noun) })
-	return things, nil
+	slices.SortStableFunc(resources, func(a, b httpapi.PresetThing) int { return slices.Index(order, a.Noun) - slices.Index(order, b.Noun) })
+	return resources, nil
 }

@@ -6,8 +6,8 @@ import (
 	"github.com/rondohq/rondo/httpapi"
 )
 
-// TestSource: each preset gives the API a team, its inbox and its rules.
-func TestSource(t *testing.T) {
+// TestSourceProvidesTeamInboxAndRules: each preset gives the API a team, its inbox and its rules.
+func TestSourceProvidesTeamInboxAndRules(t *testing.T) {
 	all, err := Source{}.All()
 	if err != nil || len(all) < 6 {
 		t.Fatal(len(all), err)
@@ -20,16 +20,16 @@ func TestSource(t *testing.T) {
 			}
 			names.Admin = "boss"
 		}
-		things, err := Source{}.Things(p.Name, names)
-		if err != nil || len(things) < 2 || things[0].Noun != "team" || things[1].Noun != "inbox" || things[0].Doc["members"] == nil {
-			t.Errorf("%s: %v %+v", p.Name, err, things)
+		resources, err := Source{}.Things(p.Name, names)
+		if err != nil || len(resources) < 2 || resources[0].Noun != "team" || resources[1].Noun != "inbox" || resources[0].Doc["members"] == nil {
+			t.Errorf("%s: %v %+v", p.Name, err, resources)
 		}
-		if rate, _ := things[0].Doc["rate"].(map[string]any); rate != nil && rate["limit"] == nil {
+		if rate, _ := resources[0].Doc["rate"].(map[string]any); rate != nil && rate["limit"] == nil {
 			t.Errorf("%s has a rate without a limit", p.Name)
 		}
-		for _, thing := range things[2:] {
-			if thing.Noun != "rule" || thing.Doc["state"] != nil {
-				t.Errorf("%s: %+v", p.Name, thing)
+		for _, resource := range resources[2:] {
+			if resource.Noun != "rule" || resource.Doc["state"] != nil {
+				t.Errorf("%s: %+v", p.Name, resource)
 			}
 		}
 	}

@@ -7,8 +7,8 @@ import (
 	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
 )
 
-// parametersOf parses the values of --set.
-func parametersOf(sets []string) (map[string]string, error) {
+// parseSetFlags parses the values of --set.
+func parseSetFlags(sets []string) (map[string]string, error) {
 	values := map[string]string{}
 	for _, text := range sets {
 		name, value, ok := strings.Cut(text, "=")
@@ -23,30 +23,30 @@ func parametersOf(sets []string) (map[string]string, error) {
 	return values, nil
 }
 
-// choices describes the preset's parameters and rules.
-func (p Preset) choices() string {
+// describeParametersAndRules describes the preset's parameters and rules.
+func (p Preset) describeParametersAndRules() string {
 	var b strings.Builder
 	if len(p.Parameters) > 0 {
 		b.WriteString("\nParameters (--set NAME=VALUE):\n\n")
 	}
 	for _, parameter := range p.Parameters {
-		says := ""
+		message := ""
 		if parameter.Default != "" {
-			says = " (default " + parameter.Default + ")"
+			message = " (default " + parameter.Default + ")"
 		}
-		fmt.Fprintf(&b, "  %-18s %s%s\n", parameter.Name, parameter.About, says)
+		fmt.Fprintf(&b, "  %-18s %s%s\n", parameter.Name, parameter.About, message)
 	}
 	if len(p.Rules) > 0 {
 		b.WriteString("\nRules and their templates (rondo rule template show NAME). A rule is omitted if\na parameter that it needs is not set:\n\n")
 	}
-	for _, ruling := range p.Rules {
-		fmt.Fprintf(&b, "  %-24s %s\n", ruling.ID, ruling.Template)
+	for _, spec := range p.Rules {
+		fmt.Fprintf(&b, "  %-24s %s\n", spec.ID, spec.Template)
 	}
 	return b.String()
 }
 
-// tell lists the published rules in table output.
-func tell(out *cli.Printer, rules []Rule) error {
+// printPublishedRules lists the published rules in table output.
+func printPublishedRules(out *cli.Printer, rules []Rule) error {
 	if out.Form != cli.FormTable {
 		return nil
 	}

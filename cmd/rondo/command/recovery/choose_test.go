@@ -19,20 +19,20 @@ func TestChoosingACluster(t *testing.T) {
 	}
 	list := []backup.Entry{{Name: "a1", Cluster: "aaaaaaaa"}, {Name: "a2", Cluster: "aaaaaaaa"}, {Name: "b1", Cluster: "bbbbbbbb"}}
 	for _, c := range []struct {
-		source source
+		source backupSource
 		count  int
 		err    string
 	}{
-		{source{}, 0, "aaaaaaaa  2 backups"},
-		{source{}, 0, "has backups of several clusters"},
-		{source{}, 0, "Choose one with --cluster ID"},
-		{source{cluster: "aaaaaaaa-1111-2222"}, 2, ""},
-		{source{cluster: "cccccccc"}, 0, `no backups of cluster "cccccccc"`},
-		{source{answers: strings.NewReader("bbbbbbbb\n")}, 1, ""},
-		{source{answers: strings.NewReader("")}, 0, "Nothing was changed"},
+		{backupSource{}, 0, "aaaaaaaa  2 backups"},
+		{backupSource{}, 0, "has backups of several clusters"},
+		{backupSource{}, 0, "Choose one with --cluster ID"},
+		{backupSource{cluster: "aaaaaaaa-1111-2222"}, 2, ""},
+		{backupSource{cluster: "cccccccc"}, 0, `no backups of cluster "cccccccc"`},
+		{backupSource{input: strings.NewReader("bbbbbbbb\n")}, 1, ""},
+		{backupSource{input: strings.NewReader("")}, 0, "Nothing was changed"},
 	} {
-		c.source.place = place
-		got, err := c.source.ofOneCluster(slices.Clone(list), io.Discard)
+		c.source.location = place
+		got, err := c.source.selectClusterBackups(slices.Clone(list), io.Discard)
 		if len(got) != c.count || (err == nil) != (c.err == "") || err != nil && !strings.Contains(err.Error(), c.err) {
 			t.Errorf("%+v: %v, %v", c.source, got, err)
 		}
@@ -43,14 +43,14 @@ func TestFutureBackupSaysWhatToDo(t *testing.T) {
 	state := store.NewState()
 	state.NowMs = time.Now().AddDate(1, 0, 0).UnixMilli()
 	const want = "ahead of this machine's clock (use --backup NAME"
-	if err := notFuture(backupState{"b", state}); err == nil || !strings.Contains(err.Error(), want) {
+	if err := checkNotFromFuture(loadedBackup{"b", state}); err == nil || !strings.Contains(err.Error(), want) {
 		t.Errorf("got %v, want %q", err, want)
 	}
 }
 
 func TestReachableNodesAreNamed(t *testing.T) {
 	const want = "these nodes are still reachable: n1 at 10.0.0.1:4601."
-	if err := stillThere([]recovery.Member{{ID: "n1", Address: "10.0.0.1:4601"}}); !strings.HasPrefix(err.Error(), want) {
+	if err := nodesStillReachableError([]recovery.Member{{ID: "n1", Address: "10.0.0.1:4601"}}); !strings.HasPrefix(err.Error(), want) {
 		t.Errorf("got %q, want %q", err, want)
 	}
 }

@@ -10,9 +10,9 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// listMissed prints an old node's events after a log index. If after is the last entry of the
+// printMissedEvents prints an old node's events after a log index. If after is the last entry of the
 // recovered node, these are the events that the new cluster lacks.
-func listMissed(out io.Writer, s *recovery.Survivor, after uint64) error {
+func printMissedEvents(out io.Writer, s *recovery.Survivor, after uint64) error {
 	table := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
 	missed := 0
 	for r := range s.State.Records.From(store.RecordID{Index: after + 1}) {
@@ -27,7 +27,7 @@ func listMissed(out io.Writer, s *recovery.Survivor, after uint64) error {
 			of = r.Decision.Assignee
 		}
 		agent, _ := s.State.Agents.Get(of)
-		fmt.Fprintf(table, "%s\t%s\t%s\t%s\t%s\n", clock(r.TimeMs), r.Event, conversation.ID, contact.ID, agent.ID)
+		fmt.Fprintf(table, "%s\t%s\t%s\t%s\t%s\n", formatTimestamp(r.TimeMs), r.Event, conversation.ID, contact.ID, agent.ID)
 	}
 	if err := table.Flush(); err != nil {
 		return fmt.Errorf("write the list: %w", err)

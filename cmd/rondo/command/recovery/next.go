@@ -16,18 +16,18 @@ import (
 	"github.com/rondohq/rondo/cmd/rondo/server"
 )
 
-// ofNode adds the flags of rondo server to cmd. They are hidden so that the command's own flags
+// addServerFlags adds the flags of rondo server to cmd. They are hidden so that the command's own flags
 // stand out.
-func ofNode(cmd *cobra.Command) *pflag.FlagSet {
+func addServerFlags(cmd *cobra.Command) *pflag.FlagSet {
 	f := cmd.Flags()
 	server.Flags(f)
 	f.VisitAll(func(flag *pflag.Flag) { flag.Hidden = true })
 	return f
 }
 
-// configOf returns given if it is set, and otherwise the local node's configuration file if that
+// resolveConfigPath returns given if it is set, and otherwise the local node's configuration file if that
 // exists.
-func configOf(given string) string {
+func resolveConfigPath(given string) string {
 	usual := cmp.Or(os.Getenv(credentials.NodeConfigEnv), credentials.PackagedConfig)
 	if _, err := os.Stat(usual); given != "" || err != nil {
 		return given
@@ -37,36 +37,36 @@ func configOf(given string) string {
 
 const configUsage = "the node's TOML file (" + credentials.NodeConfigEnv + "; default " + credentials.PackagedConfig + ", if it exists)"
 
-// A report prints the result and the next steps. It keeps the first write error.
-type report struct {
+// A reportWriter prints the result and the next steps. It keeps the first write error.
+type reportWriter struct {
 	out io.Writer
 	err error
 }
 
-func (r *report) printf(format string, args ...any) {
+func (r *reportWriter) printf(format string, args ...any) {
 	if r.err == nil {
 		_, r.err = fmt.Fprintf(r.out, format, args...)
 	}
 }
 
-func (r *report) row(name, format string, args ...any) {
+func (r *reportWriter) printRow(name, format string, args ...any) {
 	r.printf("%-14s %s\n", name, fmt.Sprintf(format, args...))
 }
 
-// founded prints the new cluster's id and location.
-func (r *report) founded(c server.Config, id, old, address, kept string) {
-	r.row("new cluster", "%s (was %s)", id, old)
-	r.row("data", "%s of node %s, its only voter, at %s", c.DataDir, c.NodeID, address)
+// printNewCluster prints the new cluster's id and location.
+func (r *reportWriter) printNewCluster(c server.Config, id, old, address, kept string) {
+	r.printRow("new cluster", "%s (was %s)", id, old)
+	r.printRow("data", "%s of node %s, its only voter, at %s", c.DataDir, c.NodeID, address)
 	if kept != "" {
-		r.row("old state", "saved in %s; keep it until you know that the new cluster lacks nothing that you need", filepath.Join(c.DataDir, kept))
+		r.printRow("old state", "saved in %s; keep it until you know that the new cluster lacks nothing that you need", filepath.Join(c.DataDir, kept))
 	}
 }
 
-// next prints the remaining steps.
-func (r *report) next(c server.Config, configFile string, resume bool) {
+// printNextSteps prints the remaining steps.
+func (r *reportWriter) printNextSteps(c server.Config, configFile string, resume bool) {
 	start, rondo, at := "sudo systemctl start rondo", "sudo rondo", ""
 	if configFile != credentials.PackagedConfig {
-		start, rondo, at = "rondo server --node-id "+c.NodeID+" --data-dir "+c.DataDir+" ...", "rondo", " --server "+urlOf(c)
+		start, rondo, at = "rondo server --node-id "+c.NodeID+" --data-dir "+c.DataDir+" ...", "rondo", " --server "+apiURL(c)
 	}
 	if configFile != credentials.PackagedConfig && configFile != "" {
 		start = "rondo server --config " + configFile
@@ -91,8 +91,8 @@ Next:
 	}
 }
 
-// urlOf returns the node's API URL.
-func urlOf(c server.Config) string {
+// apiURL returns the node's API URL.
+func apiURL(c server.Config) string {
 	scheme := "http"
 	if c.HTTP.Cert != "" {
 		scheme = "https"
@@ -100,16 +100,18 @@ func urlOf(c server.Config) string {
 	return scheme + "://" + cmp.Or(c.HTTP.Advertise, c.HTTP.Listen)
 }
 
-func waiting(calls int) string {
-	if calls == 0 {
+func describeQueuedRequests(requests int) string {
+	if requests == 0 {
 		return "none is pending; new ones are held"
 	}
-	return cli.Count(calls, "request") + " and all new ones are held"
+	return cli.Count(requests, "request") + " and all new ones are held"
 }
 
-func clock(ms int64) string { return time.UnixMilli(ms).UTC().Format("2006-01-02 15:04:05 UTC") }
+func formatTimestamp(ms int64) string {
+	return time.UnixMilli(ms).UTC().Format("2006-01-02 15:04:05 UTC")
+}
 
-func ago(ms int64) string {
+func formatAge(ms int64) string {
 	age := time.Since(time.UnixMilli(ms))
 	switch {
 	case age < time.Minute:

@@ -36,21 +36,21 @@ cluster rejects them because it has a new id.
 If an old node's disk becomes readable again, use --missed to list the events that
 the new cluster lacks. It changes nothing.`
 
-// gone is the word that the operator types to confirm that the old nodes are shut down.
-const gone = "off"
+// confirmationWord is the word that the operator types to confirm that the old nodes are shut down.
+const confirmationWord = "off"
 
 type recoverOptions struct {
-	config string
-	look   bool
-	yes    bool
-	off    bool
-	missed uint64
-	asks   func() bool // reports whether the user can be prompted
+	config       string
+	inspectOnly  bool
+	yes          bool
+	othersAreOff bool
+	missed       uint64
+	canPrompt    func() bool // reports whether the user can be prompted
 }
 
 // RecoverCommand returns `rondo recover`.
 func RecoverCommand() *cobra.Command {
-	o := recoverOptions{asks: cli.OnKeyboard}
+	o := recoverOptions{canPrompt: cli.OnKeyboard}
 	cmd := &cobra.Command{
 		Use:   "recover",
 		Short: "Create a new cluster from a surviving node after losing quorum",
@@ -61,17 +61,17 @@ func RecoverCommand() *cobra.Command {
   rondo recover --missed 48211     # on an old node: list the events after entry 48211`,
 		Args: cobra.NoArgs,
 	}
-	f := ofNode(cmd)
+	f := addServerFlags(cmd)
 	f.StringVar(&o.config, "config", "", configUsage)
-	f.BoolVar(&o.look, "look", false, "show the node's data without changing anything (dry run)")
+	f.BoolVar(&o.inspectOnly, "look", false, "show the node's data without changing anything (dry run)")
 	f.BoolVarP(&o.yes, "yes", "y", false, "do not ask for confirmation; requires --old-nodes-are-off")
-	f.BoolVar(&o.off, "old-nodes-are-off", false, "confirm that all other nodes of the old cluster are permanently shut down")
+	f.BoolVar(&o.othersAreOff, "old-nodes-are-off", false, "confirm that all other nodes of the old cluster are permanently shut down")
 	f.Uint64Var(&o.missed, "missed", 0, "list this node's events after the given entry, the last entry of the recovered node")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
-		if o.yes && !o.off {
+		if o.yes && !o.othersAreOff {
 			return cli.Usage("--yes requires --old-nodes-are-off: only you can confirm that the old nodes are shut down")
 		}
-		o.config = configOf(o.config)
+		o.config = resolveConfigPath(o.config)
 		config, err := server.LoadStopped(o.config, os.Environ(), cmd.Flags())
 		if err != nil {
 			return cli.Usage("configuration:\n%w", err)
@@ -90,17 +90,17 @@ func (o *recoverOptions) recover(ctx context.Context, c server.Config, in io.Rea
 		return err
 	}
 	if o.missed > 0 {
-		return listMissed(out, s, o.missed)
+		return printMissedEvents(out, s, o.missed)
 	}
-	r := report{out: out}
-	r.survivor(s)
-	if r.err != nil || o.look {
+	r := reportWriter{out: out}
+	r.printSurvivor(s)
+	if r.err != nil || o.inspectOnly {
 		return r.err
 	}
 	if alive := recovery.Answering(ctx, s.Others); len(alive) > 0 {
-		return stillThere(alive)
+		return nodesStillReachableError(alive)
 	}
-	if err := o.consent(in, out, s); err != nil {
+	if err := o.confirmOldNodesOff(in, out, s); err != nil {
 		return err
 	}
 	id, err := uuid.NewRandom()
@@ -113,9 +113,9 @@ func (o *recoverOptions) recover(ctx context.Context, c server.Config, in io.Rea
 		return fmt.Errorf("recover in %s: %w; nothing was changed", c.DataDir, err)
 	}
 	r.printf("\n")
-	r.row("recovered", "%s", cli.Count(s.State.Conversations.Len(), "conversation"))
-	r.founded(c, id.String(), old, address, kept)
-	r.next(c, o.config, false)
+	r.printRow("recovered", "%s", cli.Count(s.State.Conversations.Len(), "conversation"))
+	r.printNewCluster(c, id.String(), old, address, kept)
+	r.printNextSteps(c, o.config, false)
 	if len(s.Others) > 0 {
 		r.printf(`  5. If an old node's disk becomes readable, list the events that this node lacks before
      you reuse it:      sudo rondo recover --missed %d
@@ -124,28 +124,28 @@ func (o *recoverOptions) recover(ctx context.Context, c server.Config, in io.Rea
 	return r.err
 }
 
-// survivor prints what the node has and what may be lost.
-func (r *report) survivor(s *recovery.Survivor) {
-	r.row("node", "%s of cluster %s", s.NodeID, s.State.ClusterID)
-	r.row("last entry", "%d of term %d, at %s (%s ago)", s.Last, s.Term, clock(s.State.NowMs), ago(s.State.NowMs))
-	r.row("contains", "%s", cli.Count(s.State.Conversations.Len(), "conversation"))
-	r.row("may be lost", "later entries that only the other nodes had; usually none, or the last few writes")
+// printSurvivor prints what the node has and what may be lost.
+func (r *reportWriter) printSurvivor(s *recovery.Survivor) {
+	r.printRow("node", "%s of cluster %s", s.NodeID, s.State.ClusterID)
+	r.printRow("last entry", "%d of term %d, at %s (%s ago)", s.Last, s.Term, formatTimestamp(s.State.NowMs), formatAge(s.State.NowMs))
+	r.printRow("contains", "%s", cli.Count(s.State.Conversations.Len(), "conversation"))
+	r.printRow("may be lost", "later entries that only the other nodes had; usually none, or the last few writes")
 	if s.Quarantine != nil {
-		r.row("warning", "%v", s.Quarantine)
+		r.printRow("warning", "%v", s.Quarantine)
 	}
 	if s.Doubt != "" {
-		r.row("warning", "this node may have lost its own last entries (%s); recover from another node if one has a later entry", s.Doubt)
+		r.printRow("warning", "this node may have lost its own last entries (%s); recover from another node if one has a later entry", s.Doubt)
 	}
 	for i, m := range s.Others {
 		name := ""
 		if i == 0 {
 			name = "other nodes"
 		}
-		r.row(name, "%s at %s", m.ID, m.Address)
+		r.printRow(name, "%s at %s", m.ID, m.Address)
 	}
 }
 
-func stillThere(alive []recovery.Member) error {
+func nodesStillReachableError(alive []recovery.Member) error {
 	var list []string
 	for _, m := range alive {
 		list = append(list, m.ID+" at "+m.Address)
@@ -154,22 +154,22 @@ func stillThere(alive []recovery.Member) error {
 		"continue. Otherwise, stop them permanently (sudo systemctl disable --now rondo) and try again. Nothing was changed", strings.Join(list, ", "))
 }
 
-// consent requires the operator to confirm that the old nodes are shut down, which cannot be
+// confirmOldNodesOff requires the operator to confirm that the old nodes are shut down, which cannot be
 // verified.
-func (o *recoverOptions) consent(in io.Reader, out io.Writer, s *recovery.Survivor) error {
-	if o.off && (o.yes || !o.asks()) || len(s.Others) == 0 && o.yes {
+func (o *recoverOptions) confirmOldNodesOff(in io.Reader, out io.Writer, s *recovery.Survivor) error {
+	if o.othersAreOff && (o.yes || !o.canPrompt()) || len(s.Others) == 0 && o.yes {
 		return nil
 	}
-	if !o.asks() {
+	if !o.canPrompt() {
 		return errors.New("cannot prompt without a terminal: confirm that the old nodes are shut down with --yes --old-nodes-are-off. Nothing was changed")
 	}
 	fmt.Fprintf(out, `
 No other node responds, but this machine may only be partitioned from them. If they are
 still running, you will have two clusters assigning the same customers (split brain).
 
-Type %q to confirm that every other node is permanently shut down: `, gone)
-	answer, _ := bufio.NewReader(in).ReadString('\n') // EOF means no
-	if strings.ToLower(strings.Trim(strings.TrimSpace(answer), `"`)) != gone {
+Type %q to confirm that every other node is permanently shut down: `, confirmationWord)
+	response, _ := bufio.NewReader(in).ReadString('\n') // EOF means no
+	if strings.ToLower(strings.Trim(strings.TrimSpace(response), `"`)) != confirmationWord {
 		return errors.New("nothing was changed")
 	}
 	return nil

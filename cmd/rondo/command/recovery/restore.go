@@ -36,12 +36,12 @@ too, so that a rehearsal writes nothing to the backup location.
 The new cluster has a new id and rejects nodes of the old cluster.`
 
 type restoreOptions struct {
-	source
+	backupSource
 
-	config  string
-	list    bool
-	without bool
-	replace bool
+	config          string
+	list            bool
+	withoutRemovals bool
+	replace         bool
 }
 
 // RestoreCommand returns `rondo restore`.
@@ -56,16 +56,16 @@ func RestoreCommand() *cobra.Command {
   rondo restore backup.snapshot --config /etc/rondo/rondo.toml`,
 		Args: cobra.MaximumNArgs(1),
 	}
-	f := ofNode(cmd)
+	f := addServerFlags(cmd)
 	f.StringVar(&o.config, "config", "", configUsage)
 	f.StringVar(&o.name, "backup", "", "name of the backup to restore; see --list")
 	f.StringVar(&o.cluster, "cluster", "", "id of the cluster to restore, if the location has backups of several; see --list")
 	f.BoolVar(&o.list, "list", false, "list the available backups and exit")
 	f.StringVar(&o.identity, "identity", "", "age identity file for encrypted backups")
-	f.BoolVar(&o.without, "without-removals", false, "do not reapply erasures and revocations made since the backup; use this if their list is unreadable")
+	f.BoolVar(&o.withoutRemovals, "without-removals", false, "do not reapply erasures and revocations made since the backup; use this if their list is unreadable")
 	f.BoolVar(&o.replace, "replace", false, "replace the existing state in the data directory, keeping a copy of it")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		o.config = configOf(o.config)
+		o.config = resolveConfigPath(o.config)
 		config, err := server.LoadStopped(o.config, os.Environ(), cmd.Flags())
 		if err != nil && !o.list {
 			return cli.Usage("configuration:\n%w", err)
@@ -74,13 +74,13 @@ func RestoreCommand() *cobra.Command {
 			o.from = args[0]
 		}
 		if cli.OnKeyboard() {
-			o.answers = cmd.InOrStdin()
+			o.input = cmd.InOrStdin()
 		}
 		if err := o.open(config); err != nil {
 			return err
 		}
 		if o.list {
-			return o.show(cmd.Context(), cmd.OutOrStdout())
+			return o.printBackups(cmd.Context(), cmd.OutOrStdout())
 		}
 		return o.restore(cmd.Context(), config, cmd.OutOrStdout(), cmd.ErrOrStderr())
 	}
@@ -90,15 +90,15 @@ func RestoreCommand() *cobra.Command {
 // restore creates the cluster. It reads and validates everything before it modifies the data
 // directory.
 func (o *restoreOptions) restore(ctx context.Context, c server.Config, out, progress io.Writer) error {
-	if err := o.mayFound(c.DataDir); err != nil {
+	if err := o.checkDataDirReplaceable(c.DataDir); err != nil {
 		return err
 	}
-	taken, err := o.read(ctx, progress)
+	loaded, err := o.read(ctx, progress)
 	if err != nil {
 		return err
 	}
-	s := taken.state
-	removed, err := o.removed(ctx, taken)
+	s := loaded.state
+	removed, err := o.readRemovals(ctx, loaded)
 	if err != nil {
 		return err
 	}
@@ -123,22 +123,22 @@ func (o *restoreOptions) restore(ctx context.Context, c server.Config, out, prog
 	if err != nil {
 		return fmt.Errorf("restore into %s: %w", c.DataDir, err)
 	}
-	r := report{out: out}
-	r.row("restored", "%s, as of %s (%s ago)", cli.Count(conversations, "conversation"), clock(from), ago(from))
-	r.row("from", "%s", taken.name)
-	r.row("removed", "%s", removed.says(changed))
-	r.row("paused", "outgoing requests: %s until rondo resume", waiting(changed.Calls))
-	r.row("", "backups: none is taken until rondo resume")
-	for _, line := range carrySettings(o.config, c, s.Settings.Egress.Leader) {
-		r.row("settings", "%s", line)
+	r := reportWriter{out: out}
+	r.printRow("restored", "%s, as of %s (%s ago)", cli.Count(conversations, "conversation"), formatTimestamp(from), formatAge(from))
+	r.printRow("from", "%s", loaded.name)
+	r.printRow("removed", "%s", removed.describe(changed))
+	r.printRow("paused", "outgoing requests: %s until rondo resume", describeQueuedRequests(changed.Calls))
+	r.printRow("", "backups: none is taken until rondo resume")
+	for _, line := range copySharedSettings(o.config, c, s.Settings.Egress.Leader) {
+		r.printRow("settings", "%s", line)
 	}
-	r.founded(c, s.ClusterID, old, address, kept)
-	r.next(c, o.config, true)
+	r.printNewCluster(c, s.ClusterID, old, address, kept)
+	r.printNextSteps(c, o.config, true)
 	return r.err
 }
 
-// mayFound fails early if the data directory has existing state and --replace is not set.
-func (o *restoreOptions) mayFound(dir string) error {
+// checkDataDirReplaceable fails early if the data directory has existing state and --replace is not set.
+func (o *restoreOptions) checkDataDirReplaceable(dir string) error {
 	if kept, finished, err := storage.FinishReplace(dir); err != nil || finished {
 		return errors.Join(err, fmt.Errorf("an interrupted restore or recovery of %s has now been completed (the previous state is saved in %s): start "+
 			"the node, or use --replace to restore again", dir, filepath.Join(dir, kept)))

@@ -12,8 +12,8 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// rowsOf returns the rows of each table of a state.
-func rowsOf(s *store.State) map[string][]any {
+// rowsByTable returns the rows of each table of a state.
+func rowsByTable(s *store.State) map[string][]any {
 	tables, state := map[string][]any{}, reflect.ValueOf(s).Elem()
 	for i := range state.NumField() {
 		all := state.Field(i).MethodByName("All")
@@ -59,7 +59,7 @@ func TestRestoreKeepsEveryRow(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		before, after := rowsOf(saved), rowsOf(s.State)
+		before, after := rowsByTable(saved), rowsByTable(s.State)
 		for name, rows := range before {
 			filled[name] += len(rows)
 			if name == "Nodes" || name == "Keys" {

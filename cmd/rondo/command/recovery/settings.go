@@ -15,9 +15,9 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// carrySettings adds the old cluster's shared settings to the configuration file, unless the node has
+// copySharedSettings adds the old cluster's shared settings to the configuration file, unless the node has
 // values of its own. It returns a line for each thing that it did or that the operator must do.
-func carrySettings(path string, c server.Config, old store.NodeSettings) (lines []string) {
+func copySharedSettings(path string, c server.Config, old store.NodeSettings) (lines []string) {
 	missing := map[string]any{}
 	if len(c.WebhookHosts) == 0 && len(old.WebhookHosts) > 0 {
 		missing["webhook_hosts"] = old.WebhookHosts
@@ -27,11 +27,11 @@ func carrySettings(path string, c server.Config, old store.NodeSettings) (lines 
 	}
 	if len(missing) > 0 {
 		text, _ := toml.Marshal(missing) // it has only strings
-		says := strings.Join(slices.Sorted(maps.Keys(missing)), " and ") + " of the old cluster added to " + path
-		if err := prepend(path, text); err != nil {
-			says = fmt.Sprintf("not carried over (%v); set these on every node: %s", err, strings.ReplaceAll(strings.TrimSpace(string(text)), "\n", "; "))
+		message := strings.Join(slices.Sorted(maps.Keys(missing)), " and ") + " of the old cluster added to " + path
+		if err := prependSettings(path, text); err != nil {
+			message = fmt.Sprintf("not carried over (%v); set these on every node: %s", err, strings.ReplaceAll(strings.TrimSpace(string(text)), "\n", "; "))
 		}
-		lines = append(lines, says)
+		lines = append(lines, message)
 	}
 	if old.HasSecret && c.WebhookSecret == "" {
 		lines = append(lines, "webhook_secret is not in backups; set it again, or the requests of rules are not signed")
@@ -39,8 +39,8 @@ func carrySettings(path string, c server.Config, old store.NodeSettings) (lines 
 	return lines
 }
 
-// prepend puts top-level settings at the start of a TOML file, and keeps its owner and mode.
-func prepend(path string, settings []byte) error {
+// prependSettings puts top-level settings at the start of a TOML file, and keeps its owner and mode.
+func prependSettings(path string, settings []byte) error {
 	if path == "" {
 		return errors.New("there is no configuration file")
 	}

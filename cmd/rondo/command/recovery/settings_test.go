@@ -32,9 +32,9 @@ func TestRestoreCarriesSharedSettings(t *testing.T) {
 			}
 			return config
 		}
-		says := strings.Join(carrySettings(path, load(), old), "\n")
-		if got := load().WebhookHosts; !slices.Equal(got, c.want) || !strings.Contains(says, c.says) || !strings.Contains(says, "webhook_secret is not in backups") {
-			t.Errorf("%q: webhook_hosts is %q after: %s", c.file, got, says)
+		message := strings.Join(copySharedSettings(path, load(), old), "\n")
+		if got := load().WebhookHosts; !slices.Equal(got, c.want) || !strings.Contains(message, c.says) || !strings.Contains(message, "webhook_secret is not in backups") {
+			t.Errorf("%q: webhook_hosts is %q after: %s", c.file, got, message)
 		}
 	}
 }

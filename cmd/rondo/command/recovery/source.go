@@ -20,26 +20,26 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// A source is where the backup comes from.
-type source struct {
+// A backupSource is where the backup comes from.
+type backupSource struct {
 	from     string // the FROM argument
 	name     string // backup name; "" for the newest readable one
 	cluster  string // id of the cluster whose backups count; "" if the location has only one
 	identity string
 
-	answers io.Reader // the operator's input; nil without a terminal
+	input io.Reader // the operator's input; nil without a terminal
 
-	place *backup.Place // nil if from is a file outside a backup location
+	location *backup.Place // nil if from is a file outside a backup location
 }
 
-// A backupState is a backup that was read.
-type backupState struct {
+// A loadedBackup is a backup that was read.
+type loadedBackup struct {
 	name  string
 	state *store.State
 }
 
 // open determines whether s.from is a file or a backup location.
-func (s *source) open(c server.Config) error {
+func (s *backupSource) open(c server.Config) error {
 	if s.from == "" {
 		return s.openConfigured(c)
 	}
@@ -53,13 +53,13 @@ func (s *source) open(c server.Config) error {
 		}
 	}
 	var err error
-	s.place, err = backup.Open(from, c.Backup.Options())
+	s.location, err = backup.Open(from, c.Backup.Options())
 	return err
 }
 
 // openFile treats a file inside a backup location as one of its backups, so that the list of
 // removals is found and encrypted files can be read.
-func (s *source) openFile(path string, c server.Config) error {
+func (s *backupSource) openFile(path string, c server.Config) error {
 	place, err := backup.Open(filepath.Dir(path), c.Backup.Options())
 	if err != nil {
 		return err
@@ -69,13 +69,13 @@ func (s *source) openFile(path string, c server.Config) error {
 		return err
 	}
 	if slices.ContainsFunc(list, func(e backup.Entry) bool { return e.Name == filepath.Base(path) }) {
-		s.place, s.name = place, filepath.Base(path)
+		s.location, s.name = place, filepath.Base(path)
 	}
 	return nil
 }
 
 // openConfigured selects the first configured location that has backups.
-func (s *source) openConfigured(c server.Config) error {
+func (s *backupSource) openConfigured(c server.Config) error {
 	places, err := c.Backup.Places()
 	if err != nil {
 		return err
@@ -87,7 +87,7 @@ func (s *source) openConfigured(c server.Config) error {
 	for _, place := range places {
 		list, err := place.List(context.Background())
 		if err == nil && len(list) > 0 {
-			s.place = place
+			s.location = place
 			return nil
 		}
 		failures = append(failures, cmp.Or(err, fmt.Errorf("%s has no backups", place)))
@@ -96,72 +96,72 @@ func (s *source) openConfigured(c server.Config) error {
 }
 
 // read reads the named backup, or the newest readable one.
-func (s *source) read(ctx context.Context, progress io.Writer) (backupState, error) {
-	if s.place == nil {
+func (s *backupSource) read(ctx context.Context, progress io.Writer) (loadedBackup, error) {
+	if s.location == nil {
 		f, err := os.Open(s.from)
 		if err != nil {
-			return backupState{}, fmt.Errorf("open the snapshot: %w", err)
+			return loadedBackup{}, fmt.Errorf("open the snapshot: %w", err)
 		}
 		return readBackup(s.from, f)
 	}
 	if s.name != "" {
 		return s.readNamed(ctx, s.name)
 	}
-	list, err := s.place.List(ctx)
+	list, err := s.location.List(ctx)
 	if err == nil {
-		list, err = s.ofOneCluster(list, progress)
+		list, err = s.selectClusterBackups(list, progress)
 	}
 	if err != nil {
-		return backupState{}, err
+		return loadedBackup{}, err
 	}
 	var failures []error
 	for _, e := range slices.Backward(list) {
-		taken, err := s.readNamed(ctx, e.Name)
+		loaded, err := s.readNamed(ctx, e.Name)
 		if err == nil {
-			err = notFuture(taken)
+			err = checkNotFromFuture(loaded)
 		}
 		if err == nil || ctx.Err() != nil || errors.Is(err, backup.ErrStalled) { // no reason to restore older data
-			return taken, err
+			return loaded, err
 		}
 		fmt.Fprintf(progress, "%v; trying the previous backup\n", err)
 		failures = append(failures, err)
 	}
 	if len(failures) == 0 {
-		return backupState{}, fmt.Errorf("%s has no backups", s.place)
+		return loadedBackup{}, fmt.Errorf("%s has no backups", s.location)
 	}
-	return backupState{}, fmt.Errorf("none of the %d backups in %s can be read; the newest: %w", len(list), s.place, failures[0])
+	return loadedBackup{}, fmt.Errorf("none of the %d backups in %s can be read; the newest: %w", len(list), s.location, failures[0])
 }
 
-func (s *source) readNamed(ctx context.Context, name string) (backupState, error) {
-	body, err := s.place.Read(ctx, name, s.identity)
+func (s *backupSource) readNamed(ctx context.Context, name string) (loadedBackup, error) {
+	body, err := s.location.Read(ctx, name, s.identity)
 	if err != nil {
-		return backupState{}, err
+		return loadedBackup{}, err
 	}
-	return readBackup(s.place.String()+"/"+name, body)
+	return readBackup(s.location.String()+"/"+name, body)
 }
 
-func readBackup(name string, body io.ReadCloser) (backupState, error) {
+func readBackup(name string, body io.ReadCloser) (loadedBackup, error) {
 	state, err := snapshot.Read(name, body)
-	return backupState{name, state}, err
+	return loadedBackup{name, state}, err
 }
 
-// show lists the backups.
-func (s *source) show(ctx context.Context, out io.Writer) error {
-	if s.place == nil {
+// printBackups lists the backups.
+func (s *backupSource) printBackups(ctx context.Context, out io.Writer) error {
+	if s.location == nil {
 		return cli.Usage("--list needs a backup location, but %s is a single file: use rondo snapshot inspect", s.from)
 	}
-	list, err := s.place.List(ctx)
+	list, err := s.location.List(ctx)
 	if err != nil {
 		return err
 	}
 	if len(list) == 0 {
-		_, err := fmt.Fprintf(out, "There are no backups in %s.\n", s.place)
+		_, err := fmt.Fprintf(out, "There are no backups in %s.\n", s.location)
 		return err
 	}
 	w := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
 	fmt.Fprintln(w, "TAKEN\tAGE\tBYTES\tCLUSTER\tBACKUP")
 	for _, e := range list {
-		fmt.Fprintf(w, "%s\t%s\t%d\t%s\t%s\n", clock(e.Time.UnixMilli()), ago(e.Time.UnixMilli()), e.Bytes, e.Cluster, e.Name)
+		fmt.Fprintf(w, "%s\t%s\t%d\t%s\t%s\n", formatTimestamp(e.Time.UnixMilli()), formatAge(e.Time.UnixMilli()), e.Bytes, e.Cluster, e.Name)
 	}
 	return w.Flush()
 }
@@ -173,21 +173,21 @@ type removals struct {
 	upTo  time.Time // the list is complete up to this time
 }
 
-// removed reads the list of removals that is stored with the backups.
-func (o *restoreOptions) removed(ctx context.Context, taken backupState) (removals, error) {
-	if o.place == nil || o.without {
+// readRemovals reads the list of removals that is stored with the backups.
+func (o *restoreOptions) readRemovals(ctx context.Context, loaded loadedBackup) (removals, error) {
+	if o.location == nil || o.withoutRemovals {
 		return removals{}, nil
 	}
-	list, err := backup.ReadRemoved(ctx, o.place)
+	list, err := backup.ReadRemoved(ctx, o.location)
 	if err == nil && list.UpToDate.IsZero() {
-		err = fmt.Errorf("%s has no list of erased contacts and revoked tokens", o.place)
+		err = fmt.Errorf("%s has no list of erased contacts and revoked tokens", o.location)
 	}
 	if err != nil {
 		return removals{}, fmt.Errorf("%w. Nothing was restored, because contacts erased and tokens revoked since the backup would come back. To "+
 			"continue anyway, add --without-removals, then erase and revoke them manually before you allow access", err)
 	}
 	r := removals{known: true, upTo: list.UpToDate}
-	list = list.Since(time.UnixMilli(taken.state.NowMs))
+	list = list.Since(time.UnixMilli(loaded.state.NowMs))
 	for _, c := range list.Contacts {
 		r.list.Contacts = append(r.list.Contacts, store.ContactID(c.ID))
 	}
@@ -197,10 +197,10 @@ func (o *restoreOptions) removed(ctx context.Context, taken backupState) (remova
 	return r, nil
 }
 
-// says describes the removals that were reapplied.
-func (r removals) says(changed fsm.Restoration) string {
+// describe describes the removals that were reapplied.
+func (r removals) describe(changed fsm.Restoration) string {
 	if !r.known {
 		return "nothing: there is no list of later erasures and revocations. Reapply them manually before you allow access"
 	}
-	return fmt.Sprintf("%s erased and %s revoked after the backup, up to %s", cli.Count(changed.Contacts, "contact"), cli.Count(changed.Tokens, "token"), clock(r.upTo.UnixMilli()))
+	return fmt.Sprintf("%s erased and %s revoked after the backup, up to %s", cli.Count(changed.Contacts, "contact"), cli.Count(changed.Tokens, "token"), formatTimestamp(r.upTo.UnixMilli()))
 }

@@ -21,8 +21,8 @@ import (
 	"github.com/rondohq/rondo/httpapi/client"
 )
 
-// formCSV is an output format that only reports support.
-const formCSV = "csv"
+// formatCSV is an output format that only reports support.
+const formatCSV = "csv"
 
 const (
 	reportHelp = `Report on turns per agent, on waiting times and service levels, and on the current
@@ -57,13 +57,13 @@ func Command(defaults []string) *cobra.Command {
 	o.Attach(cmd)
 	cmd.PersistentFlags().Lookup("output").Usage = "output format: table, json, yaml or csv"
 	by := ""
-	waiting := reportOf(o, "waiting", func(p *cli.Printer, raw []byte) error { return showWaiting(p, raw, by) }, periodFlags, waitingFlags)
+	waiting := reportSubcommand(o, "waiting", func(p *cli.Printer, raw []byte) error { return showWaiting(p, raw, by) }, periodFlags, waitingFlags)
 	waiting.Short, waiting.Long, waiting.Example = "Show customer waiting times", waitingHelp, waitingExamples
 	waiting.Flags().StringVar(&by, "by", "", "group by "+strings.Join(groupings, ", ")+" (default: team and inbox)")
 	_ = waiting.RegisterFlagCompletionFunc("by", cobra.FixedCompletions(groupings, cobra.ShellCompDirectiveNoFileComp))
-	turns := reportOf(o, "turns", showTurns, periodFlags)
+	turns := reportSubcommand(o, "turns", showTurns, periodFlags)
 	turns.Short, turns.Long, turns.Example = "Show each agent's turns and fair share", turnsHelp, turnsExamples
-	overview := reportOf(o, "overview", showOverview)
+	overview := reportSubcommand(o, "overview", showOverview)
 	overview.Short, overview.Long, overview.Example = "Show the current state of every team", overviewHelp, overviewExamples
 	cmd.AddCommand(overview, settingsCommand(o), turns, waiting)
 	cli.Strict(cmd)
@@ -90,8 +90,8 @@ var (
 	}
 )
 
-// reportOf returns the command of one report.
-func reportOf(o *cli.Options, name string, show func(*cli.Printer, []byte) error, more ...[]queryFlag) *cobra.Command {
+// reportSubcommand returns the command of one report.
+func reportSubcommand(o *cli.Options, name string, show func(*cli.Printer, []byte) error, more ...[]queryFlag) *cobra.Command {
 	cmd := &cobra.Command{Use: name, Args: cobra.NoArgs}
 	filters := map[string]*string{}
 	for _, f := range slices.Concat(commonFlags, slices.Concat(more...)) {
@@ -104,10 +104,10 @@ func reportOf(o *cli.Options, name string, show func(*cli.Printer, []byte) error
 				query.Set(name, *value)
 			}
 		}
-		table := o.Output == formCSV
+		table := o.Output == formatCSV
 		switch {
 		case table:
-			query.Set("format", formCSV)
+			query.Set("format", formatCSV)
 			o.Output = cli.FormTable
 		case o.Output == cli.FormName:
 			return cli.Usage("--output is %q: use table, json, yaml or csv", o.Output)
@@ -139,22 +139,22 @@ type period struct {
 	Truncated bool
 }
 
-// tell prints the report's heading and notes any data that is no longer retained.
-func (p period) tell(out *cli.Printer, what string) error {
+// printHeading prints the report's heading and notes any data that is no longer retained.
+func (p period) printHeading(out *cli.Printer, title string) error {
 	if p.From != nil {
-		what += " from " + p.in(*p.From)
+		title += " from " + p.formatInZone(*p.From)
 	}
 	if p.To != nil {
-		what += " to " + p.in(*p.To)
+		title += " to " + p.formatInZone(*p.To)
 	}
-	if err := out.Line("%s (%s)", what, p.Zone); err != nil || !p.Truncated || p.KeptSince == nil {
+	if err := out.Line("%s (%s)", title, p.Zone); err != nil || !p.Truncated || p.KeptSince == nil {
 		return err
 	}
-	return out.Line("Data before %s is no longer retained and is not included.", p.in(*p.KeptSince))
+	return out.Line("Data before %s is no longer retained and is not included.", p.formatInZone(*p.KeptSince))
 }
 
-// in shows a time in the zone of the report.
-func (p period) in(t time.Time) string {
+// formatInZone shows a time in the zone of the report.
+func (p period) formatInZone(t time.Time) string {
 	zone, err := hours.Load(p.Zone)
 	if err != nil {
 		zone = time.UTC
@@ -162,7 +162,7 @@ func (p period) in(t time.Time) string {
 	return t.In(zone).Format(time.DateTime)
 }
 
-func read(raw []byte, into any) error {
+func decodeReport(raw []byte, into any) error {
 	if err := json.Unmarshal(raw, into); err != nil {
 		return fmt.Errorf("read the report: %w", err)
 	}

@@ -12,28 +12,28 @@ type overviewReport struct {
 	Teams []struct {
 		Team                                       string
 		Waiting, Overdue, Members, Available, Open int
-		LongestWait                                int   `json:"longest_wait_seconds"`
-		LoadPercent                                *int  `json:"load_percent"`
-		Level                                      level `json:"service_level"`
+		LongestWait                                int          `json:"longest_wait_seconds"`
+		LoadPercent                                *int         `json:"load_percent"`
+		Level                                      serviceLevel `json:"service_level"`
 		Trouble                                    []string
 	}
 }
 
 func showOverview(p *cli.Printer, raw []byte) error {
 	var r overviewReport
-	if err := read(raw, &r); err != nil {
+	if err := decodeReport(raw, &r); err != nil {
 		return err
 	}
 	var rows [][]cli.Cell
 	for _, t := range r.Teams {
 		longest, load := "-", "-"
 		if t.Waiting > 0 {
-			longest = lasting(&t.LongestWait)
+			longest = formatDuration(&t.LongestWait)
 		}
 		if t.LoadPercent != nil {
 			load = fmt.Sprintf("%d%%", *t.LoadPercent)
 		}
-		rows = append(rows, cells(cmp.Or(t.Team, "no team"), t.Waiting, longest, t.Overdue, fmt.Sprintf("%d of %d", t.Available, t.Members),
+		rows = append(rows, toCells(cmp.Or(t.Team, "no team"), t.Waiting, longest, t.Overdue, fmt.Sprintf("%d of %d", t.Available, t.Members),
 			t.Open, load, t.Level, cmp.Or(strings.Join(t.Trouble, ", "), "-")))
 	}
 	return p.Table([]string{"TEAM", "WAITING", "LONGEST", "OVERDUE", "AVAILABLE", "OPEN", "LOAD", "SERVICE LEVEL", "TROUBLE"}, rows)

@@ -37,7 +37,7 @@ func settingsCommand(o *cli.Options) *cobra.Command {
 		if done, err := p.Raw(raw); done {
 			return err
 		}
-		if err := read(raw, &settings); err != nil {
+		if err := decodeReport(raw, &settings); err != nil {
 			return err
 		}
 		if settings.PerAgent {

@@ -27,7 +27,7 @@ type turnsReport struct {
 
 func showTurns(p *cli.Printer, raw []byte) error {
 	var r turnsReport
-	if err := read(raw, &r); err != nil {
+	if err := decodeReport(raw, &r); err != nil {
 		return err
 	}
 	if err := r.showAgents(p); err != nil {
@@ -58,7 +58,7 @@ func (r turnsReport) showAgents(p *cli.Printer) error {
 	if r.PerAgent != nil && !*r.PerAgent {
 		return p.Line("%s. %s", total, agentsOff)
 	}
-	if err := r.tell(p, total); err != nil || len(r.Agents) == 0 {
+	if err := r.printHeading(p, total); err != nil || len(r.Agents) == 0 {
 		return err
 	}
 	var rows [][]cli.Cell

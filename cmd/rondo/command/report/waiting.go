@@ -15,27 +15,27 @@ var groupings = []string{"team", "inbox", "agent", "hour", "day"}
 type waitingReport struct {
 	period
 	PerAgent                            *bool `json:"per_agent"` // nil from a node of an earlier release
-	All                                 figures
-	Teams, Inboxes, Agents, Hours, Days []group
+	All                                 waitingStats
+	Teams, Inboxes, Agents, Hours, Days []waitingGroup
 	Previous                            *waitingReport
 }
 
-// A group holds the figures of one team, inbox, agent, hour or day.
-type group struct {
+// A waitingGroup holds the figures of one team, inbox, agent, hour or day.
+type waitingGroup struct {
 	Team, Inbox, Agent, Day, Date string
 	Hour                          int
-	figures
+	waitingStats
 }
 
-type figures struct {
+type waitingStats struct {
 	Came, Waiting, Unanswered     int
-	Waited, Resolution, Abandoned took
-	FirstReply                    took  `json:"first_reply"`
-	NextReply                     took  `json:"next_reply"`
-	Level                         level `json:"service_level"`
+	Waited, Resolution, Abandoned durationStats
+	FirstReply                    durationStats `json:"first_reply"`
+	NextReply                     durationStats `json:"next_reply"`
+	Level                         serviceLevel  `json:"service_level"`
 }
 
-type took struct {
+type durationStats struct {
 	Count, Ongoing int
 	Within         *int
 	Median         *int `json:"median_seconds"`
@@ -43,13 +43,13 @@ type took struct {
 	Longest        *int `json:"longest_seconds"`
 }
 
-// A level is a service level.
-type level struct {
+// A serviceLevel is a service level.
+type serviceLevel struct {
 	Percent *float64
 	Target  *float64 `json:"target_percent"`
 }
 
-func (l level) String() string {
+func (l serviceLevel) String() string {
 	switch {
 	case l.Percent == nil:
 		return "-"
@@ -65,7 +65,7 @@ func showWaiting(p *cli.Printer, raw []byte, by string) error {
 		return cli.Usage("--by is %q: use %s", by, strings.Join(groupings, ", "))
 	}
 	var r waitingReport
-	if err := read(raw, &r); err != nil {
+	if err := decodeReport(raw, &r); err != nil {
 		return err
 	}
 	if by == "agent" && r.PerAgent != nil && !*r.PerAgent {
@@ -78,14 +78,14 @@ func showWaiting(p *cli.Printer, raw []byte, by string) error {
 }
 
 func (r waitingReport) show(p *cli.Printer, title, by string) error {
-	if err := r.tell(p, fmt.Sprintf("%s: %d", title, r.All.Came)); err != nil || len(r.Teams) == 0 && r.All.Came == 0 {
+	if err := r.printHeading(p, fmt.Sprintf("%s: %d", title, r.All.Came)); err != nil || len(r.Teams) == 0 && r.All.Came == 0 {
 		return err
 	}
-	rows := [][]cli.Cell{r.All.row("all")}
-	for i, groups := range [][]group{r.Teams, r.Inboxes, r.Agents, r.Hours, r.Days} {
+	rows := [][]cli.Cell{r.All.tableRow("all")}
+	for i, groups := range [][]waitingGroup{r.Teams, r.Inboxes, r.Agents, r.Hours, r.Days} {
 		if grouping := groupings[i]; by == grouping || by == "" && (grouping == "team" || grouping == "inbox") {
 			for _, g := range groups {
-				rows = append(rows, g.row(g.label(grouping)))
+				rows = append(rows, g.tableRow(g.label(grouping)))
 			}
 		}
 	}
@@ -97,10 +97,10 @@ func (r waitingReport) show(p *cli.Printer, title, by string) error {
 		return err
 	}
 	left := r.All.Abandoned
-	return p.Line("Abandoned: %d, after a median wait of %s and at most %s.", left.Count, lasting(left.Median), lasting(left.Longest))
+	return p.Line("Abandoned: %d, after a median wait of %s and at most %s.", left.Count, formatDuration(left.Median), formatDuration(left.Longest))
 }
 
-func (g group) label(grouping string) string {
+func (g waitingGroup) label(grouping string) string {
 	switch {
 	case grouping == "hour":
 		return fmt.Sprintf("%s %02d:00", g.Day, g.Hour)
@@ -113,26 +113,26 @@ func (g group) label(grouping string) string {
 	}
 }
 
-func (f figures) row(of string) []cli.Cell {
+func (f waitingStats) tableRow(label string) []cli.Cell {
 	reply := f.FirstReply
-	row := cells(of, f.Came, lasting(f.Waited.Median), lasting(f.Waited.P95), lasting(f.Waited.Longest),
-		lasting(reply.Median), lasting(reply.P95), lasting(reply.Longest), f.Waiting, max(f.Unanswered, reply.Ongoing),
-		lasting(f.NextReply.Median), lasting(f.Resolution.Median), f.Level)
+	row := toCells(label, f.Came, formatDuration(f.Waited.Median), formatDuration(f.Waited.P95), formatDuration(f.Waited.Longest),
+		formatDuration(reply.Median), formatDuration(reply.P95), formatDuration(reply.Longest), f.Waiting, max(f.Unanswered, reply.Ongoing),
+		formatDuration(f.NextReply.Median), formatDuration(f.Resolution.Median), f.Level)
 	if reply.Within != nil {
 		row = append(row, cli.Cell{Text: fmt.Sprintf("%d of %d", *reply.Within, reply.Count+reply.Ongoing)})
 	}
 	return row
 }
 
-func cells(values ...any) (row []cli.Cell) {
+func toCells(values ...any) (row []cli.Cell) {
 	for _, value := range values {
 		row = append(row, cli.Cell{Text: fmt.Sprint(value)})
 	}
 	return row
 }
 
-// lasting formats a duration with at most two units.
-func lasting(seconds *int) string {
+// formatDuration formats a duration with at most two units.
+func formatDuration(seconds *int) string {
 	if seconds == nil {
 		return "-"
 	}

@@ -15,8 +15,8 @@ account to give it a fixed owner, several domains or tags.`
 )
 
 var accountActions = []action{
-	{use: "delete ACCOUNT", short: "Delete an account; its contacts are not affected", args: []string{"accounts"}, call: "DELETE /v1/accounts/{0}", show: showDeleted},
-	{under: "settings", use: "show", short: "Show the company field and your own lists of domains", call: "GET /v1/account-settings", show: showThing},
-	{under: "settings", use: "set", short: "Replace the account settings; omitted flags return to their defaults", call: "PUT /v1/account-settings",
-		fields: catalog.AccountSettings.Fields, show: showThing},
+	{use: "delete ACCOUNT", short: "Delete an account; its contacts are not affected", args: []string{"accounts"}, route: "DELETE /v1/accounts/{0}", show: showDeleted},
+	{parent: "settings", use: "show", short: "Show the company field and your own lists of domains", route: "GET /v1/account-settings", show: showResource},
+	{parent: "settings", use: "set", short: "Replace the account settings; omitted flags return to their defaults", route: "PUT /v1/account-settings",
+		fields: catalog.AccountSettings.Fields, show: showResource},
 }

@@ -18,46 +18,46 @@ import (
 
 // An action describes a command that sends one API request.
 type action struct {
-	under string // parent command, such as "members"; "" for the noun itself
-	use   string // "assign CONVERSATION AGENT"
-	short string
-	args  []string // plural noun of each argument, for completion; "" for free text
-	call  string   // "PUT /v1/agents/{0}/presence", with {0} and {1} for arguments
+	parent string // parent command, such as "members"; "" for the top-level command
+	use    string // "assign CONVERSATION AGENT"
+	short  string
+	args   []string // plural resource name of each argument, for completion; "" for free text
+	route  string   // "PUT /v1/agents/{0}/presence", with {0} and {1} for arguments
 	// Request fields set by flags or arguments. A pointer that starts with ? is a query
 	// parameter, and {1}/pointer takes its value from argument 1.
-	fields []catalog.Field
-	body   cli.Doc             // fixed fields of the request body
-	fill   func(cli.Doc) error // completes the body; may be nil
-	show   func(*cli.Printer, []byte) error
-	waits  bool // --wait waits for the conversation's assignee
+	fields       []catalog.Field
+	body         cli.Doc             // fixed fields of the request body
+	completeBody func(cli.Doc) error // completes the body; may be nil
+	show         func(*cli.Printer, []byte) error
+	waits        bool // --wait waits for the conversation's assignee
 }
 
-// confirmed is the pointer of a confirmation flag, which is required but not sent.
-const confirmed = "!"
+// confirmedMarker is the pointer of a confirmation flag, which is required but not sent.
+const confirmedMarker = "!"
 
-// fromArg returns a field that stores argument n at pointer in the request body.
-func fromArg(n int, pointer string) catalog.Field {
+// argField returns a field that stores argument n at pointer in the request body.
+func argField(n int, pointer string) catalog.Field {
 	return catalog.Field{Pointer: fmt.Sprintf("{%d}%s", n, pointer)}
 }
 
-// add adds a to cmd, creating the parent command a.under if necessary.
-func add(cmd *cobra.Command, o *cli.Options, a action) {
-	if a.under == "" {
+// addAction adds a to cmd, creating the parent command a.under if necessary.
+func addAction(cmd *cobra.Command, o *cli.Options, a action) {
+	if a.parent == "" {
 		cmd.AddCommand(a.command(o))
 		return
 	}
 	for _, sub := range cmd.Commands() {
-		if sub.Name() == a.under {
+		if sub.Name() == a.parent {
 			sub.AddCommand(a.command(o))
 			return
 		}
 	}
-	between := &cobra.Command{Use: a.under, Short: betweenShort[a.under]}
+	between := &cobra.Command{Use: a.parent, Short: parentShortHelp[a.parent]}
 	between.AddCommand(a.command(o))
 	cmd.AddCommand(between)
 }
 
-var betweenShort = map[string]string{
+var parentShortHelp = map[string]string{
 	"calendar": "Manage an agent's out-of-office calendar",
 	"identity": "Manage an agent's linked SSO account (OpenID Connect)",
 	"members":  "Add or remove members", "access": "Grant or revoke access",
@@ -73,8 +73,8 @@ var aliases = map[string][]string{"exchange": {"rotate"}, "passed-over": {"skipp
 func (a action) command(o *cli.Options) *cobra.Command {
 	cmd := &cobra.Command{Use: a.use, Short: a.short, Args: cobra.ExactArgs(len(a.args)), ValidArgsFunction: completeArgs(o, a.args...)}
 	cmd.Aliases = aliases[cmd.Name()]
-	if !a.changes() && len(a.args) > 0 && a.args[0] == "conversations" {
-		cmd.Annotations = looking
+	if !a.isWrite() && len(a.args) > 0 && a.args[0] == "conversations" {
+		cmd.Annotations = readOnlyAnnotation
 	}
 	texts, lists := map[string]*string{}, map[string]*[]string{}
 	for _, f := range a.fields {
@@ -95,7 +95,7 @@ func (a action) command(o *cli.Options) *cobra.Command {
 		}
 		completeField(cmd, o, f)
 	}
-	if a.changes() {
+	if a.isWrite() {
 		what := "every node has applied the change"
 		if a.waits {
 			what = "the conversation has an assignee (exit code 1 if it needs manual assignment, 4 on timeout)"
@@ -103,28 +103,28 @@ func (a action) command(o *cli.Options) *cobra.Command {
 		o.AttachChanges(cmd, what)
 	}
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		body, query, err := a.said(cmd, args, texts, lists)
+		body, query, err := a.buildBodyAndQuery(cmd, args, texts, lists)
 		if err != nil {
 			return err
 		}
-		if a.fill != nil {
-			if err := a.fill(body); err != nil {
+		if a.completeBody != nil {
+			if err := a.completeBody(body); err != nil {
 				return err
 			}
 		}
-		method, path := a.request(args, query)
-		return byFlags(a.run(cmd, o, method, path, body), a.fields, a.use)
+		method, path := a.methodAndPath(args, query)
+		return rewriteErrorWithFlags(a.run(cmd, o, method, path, body), a.fields, a.use)
 	}
 	return cmd
 }
 
-func (a action) changes() bool {
-	return !strings.HasPrefix(a.call, http.MethodGet) && !strings.HasSuffix(a.call, "/preview")
+func (a action) isWrite() bool {
+	return !strings.HasPrefix(a.route, http.MethodGet) && !strings.HasSuffix(a.route, "/preview")
 }
 
-// request returns the HTTP method and path for the given arguments.
-func (a action) request(args []string, query url.Values) (method, path string) {
-	method, path, _ = strings.Cut(a.call, " ")
+// methodAndPath returns the HTTP method and path for the given arguments.
+func (a action) methodAndPath(args []string, query url.Values) (method, path string) {
+	method, path, _ = strings.Cut(a.route, " ")
 	for i, arg := range args {
 		path = strings.ReplaceAll(path, fmt.Sprintf("{%d}", i), url.PathEscape(arg))
 	}
@@ -138,8 +138,8 @@ func (a action) request(args []string, query url.Values) (method, path string) {
 	return method, path
 }
 
-// said builds the request body and query from arguments and flags.
-func (a action) said(cmd *cobra.Command, args []string, texts map[string]*string, lists map[string]*[]string) (cli.Doc, url.Values, error) {
+// buildBodyAndQuery builds the request body and query from arguments and flags.
+func (a action) buildBodyAndQuery(cmd *cobra.Command, args []string, texts map[string]*string, lists map[string]*[]string) (cli.Doc, url.Values, error) {
 	body, query := cli.Doc{}, url.Values{}
 	for name, value := range a.body {
 		body[name] = value
@@ -161,7 +161,7 @@ func (a action) said(cmd *cobra.Command, args []string, texts map[string]*string
 		if text == "" && f.Default != nil {
 			text = fmt.Sprint(f.Default) // flag syntax (true), not display syntax (yes)
 		}
-		if f.Pointer == confirmed {
+		if f.Pointer == confirmedMarker {
 			if text != "true" {
 				return nil, nil, cli.Usage("--%s is required: %s", f.Flag, f.Help)
 			}
@@ -210,9 +210,9 @@ func contains(list []string, word string) bool {
 	return false
 }
 
-// creates reports whether the action must fail if the id already exists. Only token creation
+// isCreateOnly reports whether the action must fail if the id already exists. Only token creation
 // uses this: replacing a token would print a secret that does not work.
-func (a action) creates() bool { return strings.HasPrefix(a.use, "create ") }
+func (a action) isCreateOnly() bool { return strings.HasPrefix(a.use, "create ") }
 
 func (a action) run(cmd *cobra.Command, o *cli.Options, method, path string, body cli.Doc) error {
 	var raw []byte
@@ -222,14 +222,14 @@ func (a action) run(cmd *cobra.Command, o *cli.Options, method, path string, bod
 			sent = body
 		}
 		options := o.Keyed()
-		if a.creates() {
+		if a.isCreateOnly() {
 			options = append(options, client.IfMatch(0))
 		}
 		meta, err := c.Do(ctx, method, path, sent, &raw, options...)
-		if a.creates() {
-			err = thereAlready(err, tokenThere)
+		if a.isCreateOnly() {
+			err = alreadyExistsError(err, tokenExistsHint)
 		}
-		if err != nil || !o.Wait || !a.changes() {
+		if err != nil || !o.Wait || !a.isWrite() {
 			return err
 		}
 		if a.waits {
@@ -272,46 +272,46 @@ func awaitAssignee(ctx context.Context, c *client.Client, meta *client.Meta, raw
 
 // showAction prints the response to an action on a conversation.
 func showAction(p *cli.Printer, raw []byte) error {
-	return showNamed(p, raw, func(doc cli.Doc) error { return p.Text(inWords(p, doc)) })
+	return showDocOrName(p, raw, func(doc cli.Doc) error { return p.Text(describeConversation(p, doc)) })
 }
 
-// inWords describes a conversation's state in one line.
-func inWords(p *cli.Printer, doc cli.Doc) string {
+// describeConversation describes a conversation's state in one line.
+func describeConversation(p *cli.Printer, doc cli.Doc) string {
 	field := func(pointer string) string {
 		v, _ := cli.Get(doc, pointer)
 		return cli.Text(v)
 	}
-	says := field("/conversation/id") + " " + besides(doc)
+	message := field("/conversation/id") + " " + snoozedOrPendingNote(doc)
 	switch assignee := field("/conversation/assignee"); {
-	case ofContact(p, doc) != "":
-		says = ofContact(p, doc)
+	case describeContactResult(p, doc) != "":
+		message = describeContactResult(p, doc)
 	case field("/conversation/status") == "closed":
-		says += "is closed"
+		message += "is closed"
 	case assignee != "-":
-		says += "is assigned to " + p.Paint(cli.Green, assignee)
+		message += "is assigned to " + p.Paint(cli.Green, assignee)
 	case field("/conversation/assignment/state") == "offered":
-		says += "is offered to " + p.Paint(cli.Yellow, field("/conversation/assignment/offer/agent"))
+		message += "is offered to " + p.Paint(cli.Yellow, field("/conversation/assignment/offer/agent"))
 	default:
-		says += "is unassigned: " + p.Paint(cli.Yellow, field("/conversation/assignment/state"))
+		message += "is unassigned: " + p.Paint(cli.Yellow, field("/conversation/assignment/state"))
 		if reason := field("/conversation/assignment/reason"); reason != "-" {
-			says += " (" + reason + ")"
+			message += " (" + reason + ")"
 		}
 	}
 	if team := field("/conversation/team"); team != "-" {
-		says += ", team " + team
+		message += ", team " + team
 	}
 	if doc["decision"] != nil {
-		says += fmt.Sprintf("; decision %s (%s)", field("/decision/id"), field("/decision/kind"))
+		message += fmt.Sprintf("; decision %s (%s)", field("/decision/id"), field("/decision/kind"))
 	}
-	return says + "\n"
+	return message + "\n"
 }
 
-// showNothing prints a response only if it has a body.
-func showNothing(p *cli.Printer, raw []byte) error {
+// showBodyIfAny prints a response only if it has a body.
+func showBodyIfAny(p *cli.Printer, raw []byte) error {
 	if len(bytes.TrimSpace(raw)) == 0 {
 		return nil
 	}
-	return showThing(p, raw)
+	return showResource(p, raw)
 }
 
 // showDeleted confirms a deletion. JSON and YAML output contain the deleted resource.
@@ -329,7 +329,7 @@ func showDeleted(p *cli.Printer, raw []byte) error {
 	if doc["id"] == nil {
 		return p.Line("deleted")
 	}
-	return p.Line("%s deleted", nameOf(doc))
+	return p.Line("%s deleted", resourceID(doc))
 }
 
 // showItems prints a single-page list.
@@ -350,14 +350,14 @@ func showItems(columns []catalog.Column) func(*cli.Printer, []byte) error {
 			}
 		}
 		if p.Form == cli.FormName {
-			return names(p, docs)
+			return printIDs(p, docs)
 		}
-		return table(p, columns, docs)
+		return printTable(p, columns, docs)
 	}
 }
 
-// showExplained prints a plain-text response, or the explanation field of a JSON response.
-func showExplained(p *cli.Printer, raw []byte) error {
+// showExplanation prints a plain-text response, or the explanation field of a JSON response.
+func showExplanation(p *cli.Printer, raw []byte) error {
 	trimmed := bytes.TrimSpace(raw)
 	if len(trimmed) == 0 || trimmed[0] != '{' {
 		return p.Text(cli.Printable(string(trimmed)) + "\n")

@@ -31,21 +31,21 @@ conversation that someone else has reassigned in the meantime is not moved.`
 
 // A bulkAction is a request that is repeated for many conversations.
 type bulkAction struct {
-	use, short string
-	arg        string // plural noun of the argument, for completion
-	call       string // the method, and the path below the conversation; {0} is the argument
-	field      string // the body field that takes the argument, if any
-	moves      bool   // the request accepts if_assignee
+	use, short        string
+	arg               string // plural resource name of the argument, for completion
+	route             string // the method, and the path below the conversation; {0} is the argument
+	field             string // the body field that takes the argument, if any
+	acceptsIfAssignee bool   // the request accepts if_assignee
 }
 
 var bulkActions = []bulkAction{
-	{use: "assign AGENT", short: "Assign the conversations to an agent", arg: "agents", call: "PUT assignee", field: "agent", moves: true},
-	{use: "transfer TEAM", short: "Transfer the conversations to a team", arg: "teams", call: "PUT team", field: "team", moves: true},
-	{use: "requeue", short: "Return the conversations to their teams' queues", call: "POST requeue", moves: true},
-	{use: "tag TAG", short: "Add a tag to the conversations", call: "PUT tags/{0}"},
-	{use: "untag TAG", short: "Remove a tag from the conversations", call: "DELETE tags/{0}"},
-	{use: "priority NUMBER", short: "Set the priority of the conversations, from 0 to 9", call: "PUT priority", field: "priority"},
-	{use: "close", short: "Close the conversations", call: "POST close"},
+	{use: "assign AGENT", short: "Assign the conversations to an agent", arg: "agents", route: "PUT assignee", field: "agent", acceptsIfAssignee: true},
+	{use: "transfer TEAM", short: "Transfer the conversations to a team", arg: "teams", route: "PUT team", field: "team", acceptsIfAssignee: true},
+	{use: "requeue", short: "Return the conversations to their teams' queues", route: "POST requeue", acceptsIfAssignee: true},
+	{use: "tag TAG", short: "Add a tag to the conversations", route: "PUT tags/{0}"},
+	{use: "untag TAG", short: "Remove a tag from the conversations", route: "DELETE tags/{0}"},
+	{use: "priority NUMBER", short: "Set the priority of the conversations, from 0 to 9", route: "PUT priority", field: "priority"},
+	{use: "close", short: "Close the conversations", route: "POST close"},
 }
 
 // A bulkRow holds the fields of a conversation that a bulk action can change.
@@ -77,7 +77,7 @@ func bulkCommand(o *cli.Options) *cobra.Command {
 func (a bulkAction) command(o *cli.Options) *cobra.Command {
 	var filters filterFlags
 	cmd := &cobra.Command{Use: a.use, Short: a.short, Long: bulkHelp, Args: cobra.ExactArgs(strings.Count(a.use, " ")), ValidArgsFunction: completeArgs(o, a.arg)}
-	filters.attach(cmd, o, catalog.Conversation)
+	filters.addFlags(cmd, o, catalog.Conversation)
 	yes := cmd.Flags().Bool("yes", false, "apply the action")
 	cmd.Flags().StringVar(&o.Key, "key", "", "idempotency key of an interrupted run, to resume it")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
@@ -85,7 +85,7 @@ func (a bulkAction) command(o *cli.Options) *cobra.Command {
 		if n, err := strconv.Atoi(arg); a.field == "priority" && (err != nil || n < 0 || n > store.MaxPriority) {
 			return cli.Usage("the priority is %q: use a number from 0 to %d", arg, store.MaxPriority)
 		}
-		if name, empty := emptyFlag(cmd); empty {
+		if name, empty := findEmptyFlag(cmd); empty {
 			return cli.Usage("--%s is empty: give it a value, or leave it out", name)
 		}
 		query, err := filters.query()
@@ -95,7 +95,7 @@ func (a bulkAction) command(o *cli.Options) *cobra.Command {
 		if !query.Has("status") {
 			query.Set("status", "open")
 		}
-		rows, err := matching(cmd.Context(), o, query)
+		rows, err := listMatchingConversations(cmd.Context(), o, query)
 		if err != nil {
 			return err
 		}
@@ -109,16 +109,16 @@ func (a bulkAction) command(o *cli.Options) *cobra.Command {
 		}
 		writes := make([]client.Write, len(rows))
 		for i, row := range rows {
-			writes[i] = a.write(row, arg, o.Key, query.Has("assignee"))
+			writes[i] = a.buildWrite(row, arg, o.Key, query.Has("assignee"))
 		}
 		return applyBulk(cmd.Context(), o, p, writes)
 	}
 	return cmd
 }
 
-// emptyFlag returns a flag that was given without a value. An empty filter matches everything, so
+// findEmptyFlag returns a flag that was given without a value. An empty filter matches everything, so
 // an unset shell variable would otherwise apply the action to all conversations.
-func emptyFlag(cmd *cobra.Command) (name string, found bool) {
+func findEmptyFlag(cmd *cobra.Command) (name string, found bool) {
 	cmd.LocalNonPersistentFlags().VisitAll(func(flag *pflag.Flag) {
 		if flag.Changed && flag.Name != "key" && strings.TrimSpace(flag.Value.String()) == "" {
 			name, found = flag.Name, true
@@ -127,11 +127,11 @@ func emptyFlag(cmd *cobra.Command) (name string, found bool) {
 	return name, found
 }
 
-// matching reads all matches before anything is changed, because a change can move a conversation
+// listMatchingConversations reads all matches before anything is changed, because a change can move a conversation
 // to a later page.
-func matching(ctx context.Context, o *cli.Options, query url.Values) (rows []bulkRow, err error) {
+func listMatchingConversations(ctx context.Context, o *cli.Options, query url.Values) (rows []bulkRow, err error) {
 	err = o.Call(ctx, func(ctx context.Context, c *client.Client) error {
-		got, err := fetch(ctx, c, listing{path: catalog.Conversation.Path(), query: query})
+		got, err := fetchPages(ctx, c, listRequest{path: catalog.Conversation.Path(), query: query})
 		if err != nil {
 			return err
 		}
@@ -146,10 +146,10 @@ func matching(ctx context.Context, o *cli.Options, query url.Values) (rows []bul
 	return rows, err
 }
 
-// write returns the request for one conversation. Its idempotency key depends on the conversation
+// buildWrite returns the request for one conversation. Its idempotency key depends on the conversation
 // and not on its position, because fewer conversations match when a run is resumed.
-func (a bulkAction) write(row bulkRow, arg, key string, guarded bool) client.Write {
-	method, path, _ := strings.Cut(strings.ReplaceAll(a.call, "{0}", url.PathEscape(arg)), " ")
+func (a bulkAction) buildWrite(row bulkRow, arg, key string, guarded bool) client.Write {
+	method, path, _ := strings.Cut(strings.ReplaceAll(a.route, "{0}", url.PathEscape(arg)), " ")
 	body := cli.Doc{}
 	switch a.field {
 	case "":
@@ -158,7 +158,7 @@ func (a bulkAction) write(row bulkRow, arg, key string, guarded bool) client.Wri
 	default:
 		body[a.field] = arg
 	}
-	if a.moves && guarded {
+	if a.acceptsIfAssignee && guarded {
 		if body["if_assignee"] = row.Assignee; row.Assignee == "" {
 			body["if_assignee"] = nil
 		}
@@ -183,15 +183,15 @@ type bulkResult struct {
 	Detail       string `json:"detail,omitempty"`
 }
 
-func bulkResultOf(result client.Result) bulkResult {
+func toBulkResult(result client.Result) bulkResult {
 	before, _ := result.Write.Note.(bulkRow)
-	var answer struct {
+	var response struct {
 		Code         string  `json:"code"`
 		Conversation bulkRow `json:"conversation"`
 	}
-	_ = json.Unmarshal(result.Body, &answer) // the status decides if the body has another form
+	_ = json.Unmarshal(result.Body, &response) // the status decides if the body has another form
 	switch err := result.Err(); {
-	case answer.Code == string(store.AlreadyClosed), answer.Code == string(store.AlreadyWaiting), err == nil && answer.Conversation.equal(before):
+	case response.Code == string(store.AlreadyClosed), response.Code == string(store.AlreadyWaiting), err == nil && response.Conversation.equal(before):
 		return bulkResult{before.ID, bulkUnchanged, ""}
 	case err != nil:
 		return bulkResult{before.ID, bulkRejected, err.Error()}
@@ -231,7 +231,7 @@ func applyBulk(ctx context.Context, o *cli.Options, p *cli.Printer, writes []cli
 			return fmt.Errorf("the bulk action stopped; resume it with --key %s: %w", o.Key, err)
 		}
 		late.Reset(o.Timeout)
-		one := bulkResultOf(result)
+		one := toBulkResult(result)
 		counts[one.Result]++
 		if err := one.print(p); err != nil {
 			return err

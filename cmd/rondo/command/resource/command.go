@@ -7,17 +7,17 @@ import (
 	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
 )
 
-// A group describes the commands of one noun.
-type group struct {
-	noun    *catalog.Noun
-	short   string
-	long    string
-	example string
-	actions []action
-	more    func(o *cli.Options) []*cobra.Command
+// A commandGroup describes the commands of one resource kind.
+type commandGroup struct {
+	kind          *catalog.Noun
+	short         string
+	long          string
+	example       string
+	actions       []action
+	extraCommands func(o *cli.Options) []*cobra.Command
 }
 
-var groups = []group{
+var groups = []commandGroup{
 	{catalog.Agent, "Manage agents and their availability", agentHelp, agentExamples, agentActions, agentCommands},
 	{catalog.Group, "Manage groups of agents for use in teams and inboxes", groupHelp, groupExamples, groupActions, nil},
 	{catalog.Team, "Manage teams, members and rotations", teamHelp, teamExamples, teamActions, teamCommands},
@@ -32,7 +32,7 @@ var groups = []group{
 	{catalog.Decision, "Inspect, undo and refund assignment decisions", decisionHelp, decisionExamples, decisionActions, nil},
 }
 
-// Commands returns a command for each noun. defaults are the servers to use if none is
+// Commands returns a command for each resource kind. defaults are the servers to use if none is
 // specified.
 func Commands(defaults []string) []*cobra.Command {
 	var list []*cobra.Command
@@ -47,29 +47,29 @@ func Commands(defaults []string) []*cobra.Command {
 	return list
 }
 
-func (g group) command(defaults []string) *cobra.Command {
+func (g commandGroup) command(defaults []string) *cobra.Command {
 	o := cli.New(defaults)
-	cmd := &cobra.Command{Use: g.noun.Name, Aliases: []string{g.noun.Plural}, Short: g.short, Long: g.long + "\n\n" + cli.ExitHelp, Example: g.example}
+	cmd := &cobra.Command{Use: g.kind.Name, Aliases: []string{g.kind.Plural}, Short: g.short, Long: g.long + "\n\n" + cli.ExitHelp, Example: g.example}
 	o.Attach(cmd)
-	cmd.AddCommand(listCommand(o, g.noun), showCommand(o, g.noun))
-	if g.noun.Configured() {
-		cmd.AddCommand(writeCommand(o, g.noun, true), writeCommand(o, g.noun, false), editCommand(o, g.noun),
-			revisionsCommand(o, g.noun), diffCommand(o, g.noun))
+	cmd.AddCommand(listCommand(o, g.kind), showCommand(o, g.kind))
+	if g.kind.Configured() {
+		cmd.AddCommand(writeCommand(o, g.kind, true), writeCommand(o, g.kind, false), editCommand(o, g.kind),
+			revisionsCommand(o, g.kind), diffCommand(o, g.kind))
 	}
 	for _, a := range g.actions {
-		add(cmd, o, a)
+		addAction(cmd, o, a)
 	}
-	switch g.noun {
+	switch g.kind {
 	case catalog.Rule:
-		ofRules(o, cmd)
+		customiseRuleCommands(o, cmd)
 	case catalog.Contact:
-		ofContacts(o, cmd)
+		addContactCommands(o, cmd)
 	case catalog.Schedule:
-		ofSchedules(o, cmd)
+		customiseScheduleCommands(o, cmd)
 	}
-	if g.more != nil {
-		cmd.AddCommand(g.more(o)...)
+	if g.extraCommands != nil {
+		cmd.AddCommand(g.extraCommands(o)...)
 	}
-	suggesting(cmd, o)
+	enableIDSuggestions(cmd, o)
 	return cmd
 }

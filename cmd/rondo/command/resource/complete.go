@@ -19,32 +19,32 @@ const completionTimeout = 1500 * time.Millisecond
 
 type completion = func(*cobra.Command, []string, string) ([]cobra.Completion, cobra.ShellCompDirective)
 
-// completeArgs completes each positional argument with the ids of the corresponding noun in
+// completeArgs completes each positional argument with the ids of the corresponding resource kind in
 // plurals. "" disables completion for that argument.
 func completeArgs(o *cli.Options, plurals ...string) completion {
-	return func(cmd *cobra.Command, args []string, begun string) ([]cobra.Completion, cobra.ShellCompDirective) {
+	return func(cmd *cobra.Command, args []string, prefix string) ([]cobra.Completion, cobra.ShellCompDirective) {
 		if len(args) >= len(plurals) || plurals[len(args)] == "" {
 			return nil, cobra.ShellCompDirectiveNoFileComp
 		}
-		return idsOf(cmd.Context(), o, plurals[len(args)], begun), cobra.ShellCompDirectiveNoFileComp
+		return idsWithPrefix(cmd.Context(), o, plurals[len(args)], prefix), cobra.ShellCompDirectiveNoFileComp
 	}
 }
 
-// completeFlag completes a filter flag with its fixed values or with the ids of the noun it
+// completeFlag completes a filter flag with its fixed values or with the ids of the resource kind it
 // refers to.
 func completeFlag(cmd *cobra.Command, o *cli.Options, flag string) {
-	if words := filterWords(flag); words != nil {
+	if words := filterEnumValues(flag); words != nil {
 		_ = cmd.RegisterFlagCompletionFunc(flag, cobra.FixedCompletions(words, cobra.ShellCompDirectiveNoFileComp))
-	} else if n, ok := filterOf(flag); ok {
+	} else if n, ok := filterResourceKind(flag); ok {
 		completeIDs(cmd, o, flag, n.Plural)
 	}
 }
 
 func completeIDs(cmd *cobra.Command, o *cli.Options, flag, plural string) {
 	// It fails only for a flag that has completions already.
-	_ = cmd.RegisterFlagCompletionFunc(flag, func(cmd *cobra.Command, _ []string, begun string) ([]cobra.Completion, cobra.ShellCompDirective) {
-		before := begun[:strings.LastIndex(begun, ",")+1] // earlier items of a comma-separated list
-		ids := idsOf(cmd.Context(), o, plural, begun[len(before):])
+	_ = cmd.RegisterFlagCompletionFunc(flag, func(cmd *cobra.Command, _ []string, prefix string) ([]cobra.Completion, cobra.ShellCompDirective) {
+		before := prefix[:strings.LastIndex(prefix, ",")+1] // earlier items of a comma-separated list
+		ids := idsWithPrefix(cmd.Context(), o, plural, prefix[len(before):])
 		for i := range ids {
 			ids[i] = before + ids[i]
 		}
@@ -62,9 +62,9 @@ func completeField(cmd *cobra.Command, o *cli.Options, f catalog.Field) {
 	}
 }
 
-// idsOf returns the ids that start with begun. It returns none on any error, because shell
+// idsWithPrefix returns the ids that start with prefix. It returns none on any error, because shell
 // completion cannot show errors.
-func idsOf(ctx context.Context, o *cli.Options, plural, begun string) []cobra.Completion {
+func idsWithPrefix(ctx context.Context, o *cli.Options, plural, prefix string) []cobra.Completion {
 	if ctx == nil {
 		ctx = context.Background()
 	}
@@ -90,7 +90,7 @@ func idsOf(ctx context.Context, o *cli.Options, plural, begun string) []cobra.Co
 			return err
 		}
 		for _, item := range list.Items {
-			if strings.HasPrefix(item.ID, begun) {
+			if strings.HasPrefix(item.ID, prefix) {
 				found = append(found, cobra.CompletionWithDesc(item.ID, item.Name))
 			}
 		}

@@ -29,7 +29,7 @@ provider. "list" shows whether messages are arriving and why any were rejected.`
 )
 
 var removeConnector = action{use: "remove CONNECTOR", short: "Remove a connector; conversations are kept and new deliveries are rejected", args: []string{"connectors"},
-	call: "DELETE /v1/connectors/{0}", show: showDeleted}
+	route: "DELETE /v1/connectors/{0}", show: showDeleted}
 
 // connectorCommand is `rondo connector`.
 func connectorCommand(defaults []string) *cobra.Command {
@@ -41,8 +41,8 @@ func connectorCommand(defaults []string) *cobra.Command {
 	cmd.AddCommand(importer.DeskCommand(o, completeArgs(o, "connectors")))
 	cmd.AddCommand(dismissItemsCommand(o))
 	for _, a := range slices.Concat([]action{removeConnector}, failedItemActions, helpDeskActions) {
-		add(cmd, o, a)
+		addAction(cmd, o, a)
 	}
-	suggesting(cmd, o)
+	enableIDSuggestions(cmd, o)
 	return cmd
 }

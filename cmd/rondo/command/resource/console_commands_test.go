@@ -30,8 +30,8 @@ type consoleCommand struct {
 	Rest  string               `json:"rest,omitempty"`  // "--yes"; "edit": any field by its pointer
 }
 
-// byHand are the commands that are no rows of the tables, and the calls without any.
-var byHand = []consoleCommand{
+// handwrittenCommands are the commands that are no rows of the tables, and the calls without any.
+var handwrittenCommands = []consoleCommand{
 	{Call: "DELETE /v1/agents/{}", Words: "agent delete", Args: []string{"0"}, Flags: map[string][2]string{"?conversations": {"conversations", "text"}}, Rest: "--yes"},
 	{Call: "DELETE /v1/agents/{}/wrap-up", Words: "presence end-wrap-up", Args: []string{"0"}},
 	{Call: "DELETE /v1/cluster/nodes/{}", Words: "cluster remove", Args: []string{"0"}, Rest: "--yes"},
@@ -45,7 +45,7 @@ var byHand = []consoleCommand{
 	{Call: "PUT /v1/cluster/history-retention", Words: "cluster keep-history", Args: []string{"/days"}},
 	{Call: "PUT /v1/cluster/history-retention", Words: "cluster keep-history", Says: cli.Doc{"/days": nil}, Rest: "--forever"},
 	{Call: "PUT /v1/cluster/limits", Words: "cluster limits", Flags: map[string][2]string{"/idempotency_keys": {"idempotency-keys", "number"}, "/history_mib": {"history-mib", "number"}}},
-	{Call: "POST /v1/conversations/{}/notes", Words: "conversation note", Args: []string{"0"}, Flags: flagsOf(noteAction.fields)},
+	{Call: "POST /v1/conversations/{}/notes", Words: "conversation note", Args: []string{"0"}, Flags: flagsByPointer(noteAction.fields)},
 	{Call: "PUT /v1/reports/settings", Words: "report settings", Flags: map[string][2]string{"/per_agent": {"per-agent", "bool"}}},
 	{Call: "POST /v1/cluster/accept-time", Words: "cluster accept-time"},
 	{Call: "POST /v1/cluster/finish-upgrade", Words: "cluster finish-upgrade"},
@@ -78,24 +78,24 @@ var kinds = map[catalog.Kind]string{
 	catalog.List: "list", catalog.Agents: "people", catalog.Roster: "people",
 }
 
-func flagsOf(fields []catalog.Field) map[string][2]string {
+func flagsByPointer(fields []catalog.Field) map[string][2]string {
 	flags := map[string][2]string{}
 	for _, f := range fields {
-		if kind := kinds[f.Kind]; kind != "" && f.Flag != "" && f.Pointer != confirmed {
+		if kind := kinds[f.Kind]; kind != "" && f.Flag != "" && f.Pointer != confirmedMarker {
 			flags[f.Pointer] = [2]string{f.Flag, kind}
 		}
 	}
 	return flags
 }
 
-// typed says how a person types an action; false: the console cannot say it.
-func (a action) typed(of string) (consoleCommand, bool) {
+// toConsoleCommand says how a person types an action; false: the console cannot say it.
+func (a action) toConsoleCommand(of string) (consoleCommand, bool) {
 	words := []string{of, strings.Fields(a.use)[0]}
-	if a.under != "" {
-		words = []string{of, a.under, words[1]}
+	if a.parent != "" {
+		words = []string{of, a.parent, words[1]}
 	}
-	c := consoleCommand{Call: placeholder.ReplaceAllString(a.call, "{}"), Words: strings.Join(words, " "), Flags: flagsOf(a.fields), Says: cli.Doc{}}
-	places := placeholder.FindAllStringSubmatch(a.call, -1)
+	c := consoleCommand{Call: placeholder.ReplaceAllString(a.route, "{}"), Words: strings.Join(words, " "), Flags: flagsByPointer(a.fields), Says: cli.Doc{}}
+	places := placeholder.FindAllStringSubmatch(a.route, -1)
 	for i := range a.args {
 		at := slices.IndexFunc(places, func(p []string) bool { return p[1] == strconv.Itoa(i) })
 		arg := strconv.Itoa(at)
@@ -112,36 +112,36 @@ func (a action) typed(of string) (consoleCommand, bool) {
 		c.Says["/"+name] = value
 	}
 	for _, f := range a.fields {
-		if f.Pointer == confirmed {
+		if f.Pointer == confirmedMarker {
 			c.Rest = "--" + f.Flag
 		}
 	}
-	return c, a.changes() && a.fill == nil
+	return c, a.isWrite() && a.completeBody == nil
 }
 
 // commandsForConsole lists, for each call, the command that says the most first.
 func commandsForConsole() []consoleCommand {
-	list := slices.Clone(byHand)
-	list = append(list, consoleCommand{Call: "PUT /v1/tokens/{}", Words: "token create", Args: []string{"0"}, Flags: flagsOf(tokenFields[1:])})
-	hooks := flagsOf(catalog.Webhook.Fields)
+	list := slices.Clone(handwrittenCommands)
+	list = append(list, consoleCommand{Call: "PUT /v1/tokens/{}", Words: "token create", Args: []string{"0"}, Flags: flagsByPointer(tokenFields[1:])})
+	hooks := flagsByPointer(catalog.Webhook.Fields)
 	list = append(list, consoleCommand{Call: "PUT /v1/webhooks/{}", Words: "webhook set", Args: []string{"0"}, Flags: hooks},
 		consoleCommand{Call: "PATCH /v1/webhooks/{}", Words: "webhook set", Args: []string{"0"}, Flags: hooks})
 	for _, a := range webhookActions {
-		if c, ok := a.typed("webhook"); ok {
+		if c, ok := a.toConsoleCommand("webhook"); ok {
 			list = append(list, c)
 		}
 	}
 	for _, g := range groups {
 		for _, a := range g.actions {
-			if c, ok := a.typed(g.noun.Name); ok {
+			if c, ok := a.toConsoleCommand(g.kind.Name); ok {
 				list = append(list, c)
 			}
 		}
-		if g.noun.Configured() {
-			patch := consoleCommand{Call: "PATCH " + g.noun.Path() + "/{}", Words: g.noun.Name + " set", Args: []string{"0"}, Flags: flagsOf(g.noun.Fields)}
-			edit := consoleCommand{Call: patch.Call, Words: g.noun.Name + " edit", Args: []string{"0"}, Rest: "edit"}
+		if g.kind.Configured() {
+			patch := consoleCommand{Call: "PATCH " + g.kind.Path() + "/{}", Words: g.kind.Name + " set", Args: []string{"0"}, Flags: flagsByPointer(g.kind.Fields)}
+			edit := consoleCommand{Call: patch.Call, Words: g.kind.Name + " edit", Args: []string{"0"}, Rest: "edit"}
 			create := patch // the console replaces nothing by PUT
-			create.Call = "PUT " + g.noun.Path() + "/{}"
+			create.Call = "PUT " + g.kind.Path() + "/{}"
 			list = append(list, patch, edit, create)
 		}
 	}

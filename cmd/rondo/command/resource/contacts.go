@@ -28,46 +28,46 @@ var (
 
 	contactConversations = catalog.Field{Kind: catalog.Choice, Flag: "conversations", Choices: ownedConversations,
 		Help: "which conversations follow the change of owner, except manually assigned ones (default all)"}
-	yesField = catalog.Field{Pointer: confirmed, Kind: catalog.Bool, Flag: "yes", Help: "confirm this action, which cannot be undone"}
+	yesField = catalog.Field{Pointer: confirmedMarker, Kind: catalog.Bool, Flag: "yes", Help: "confirm this action, which cannot be undone"}
 )
 
-// standing returns a copy of f with its Pointer set to pointer.
-func standing(f catalog.Field, pointer string) catalog.Field {
+// withPointer returns a copy of f with its Pointer set to pointer.
+func withPointer(f catalog.Field, pointer string) catalog.Field {
 	f.Pointer = pointer
 	return f
 }
 
 var contactActions = []action{
 	submitFormAction,
-	{use: "qualify CONTACT", short: "Mark a contact as qualified, regardless of the criteria", args: []string{"contacts"}, call: "POST /v1/contacts/{0}/qualify", show: showNow(catalog.Contact)},
-	{under: "criteria", use: "show", short: "Show the criteria for qualified contacts", call: "GET /v1/criteria", show: showThing},
-	{under: "numbering", use: "show", short: "Show the default country for phone numbers", call: "GET /v1/numbering", show: showThing},
-	{under: "numbering", use: "set REGION", short: "Set the default country for phone numbers, such as DE", args: []string{""}, call: "PUT /v1/numbering",
-		fields: []catalog.Field{fromArg(0, "/phone_region")}, show: showThing},
-	{under: "numbering", use: "clear", short: "Clear the default country; numbers without a country code are stored as given", call: "PUT /v1/numbering", show: showThing},
-	{under: "owner", use: "set CONTACT AGENT", short: "Set a contact's owner", args: []string{"contacts", "agents"}, call: "PUT /v1/contacts/{0}/owner",
-		fields: []catalog.Field{fromArg(1, "/agent"), standing(contactConversations, "/conversations")}, show: showNow(catalog.Contact)},
-	{under: "owner", use: "clear CONTACT", short: "Remove a contact's owner", args: []string{"contacts"}, call: "DELETE /v1/contacts/{0}/owner",
-		fields: []catalog.Field{standing(contactConversations, "?conversations")}, show: showNow(catalog.Contact)},
-	{use: "assign CONTACT TEAM", short: "Choose an owner from a team's rotation, without a conversation", args: []string{"contacts", "teams"}, call: "POST /v1/contacts/{0}/assign",
-		fields: []catalog.Field{fromArg(1, "/team"), {Pointer: "/keep_open", Kind: catalog.Bool, Flag: "keep-open", Help: "keep the lead open until it is worked, so that capacity and escalations apply"}},
+	{use: "qualify CONTACT", short: "Mark a contact as qualified, regardless of the criteria", args: []string{"contacts"}, route: "POST /v1/contacts/{0}/qualify", show: showStateSummary(catalog.Contact)},
+	{parent: "criteria", use: "show", short: "Show the criteria for qualified contacts", route: "GET /v1/criteria", show: showResource},
+	{parent: "numbering", use: "show", short: "Show the default country for phone numbers", route: "GET /v1/numbering", show: showResource},
+	{parent: "numbering", use: "set REGION", short: "Set the default country for phone numbers, such as DE", args: []string{""}, route: "PUT /v1/numbering",
+		fields: []catalog.Field{argField(0, "/phone_region")}, show: showResource},
+	{parent: "numbering", use: "clear", short: "Clear the default country; numbers without a country code are stored as given", route: "PUT /v1/numbering", show: showResource},
+	{parent: "owner", use: "set CONTACT AGENT", short: "Set a contact's owner", args: []string{"contacts", "agents"}, route: "PUT /v1/contacts/{0}/owner",
+		fields: []catalog.Field{argField(1, "/agent"), withPointer(contactConversations, "/conversations")}, show: showStateSummary(catalog.Contact)},
+	{parent: "owner", use: "clear CONTACT", short: "Remove a contact's owner", args: []string{"contacts"}, route: "DELETE /v1/contacts/{0}/owner",
+		fields: []catalog.Field{withPointer(contactConversations, "?conversations")}, show: showStateSummary(catalog.Contact)},
+	{use: "assign CONTACT TEAM", short: "Choose an owner from a team's rotation, without a conversation", args: []string{"contacts", "teams"}, route: "POST /v1/contacts/{0}/assign",
+		fields: []catalog.Field{argField(1, "/team"), {Pointer: "/keep_open", Kind: catalog.Bool, Flag: "keep-open", Help: "keep the lead open until it is worked, so that capacity and escalations apply"}},
 		show:   showAction, waits: true},
-	{use: "merge CONTACT OTHER", short: "Merge OTHER into CONTACT", args: []string{"contacts", "contacts"}, call: "POST /v1/contacts/{0}/merge",
-		fields: []catalog.Field{fromArg(1, "/from")}, show: showNow(catalog.Contact)},
-	{use: "erase CONTACT", short: "Permanently erase a contact's name, addresses, tags and fields", args: []string{"contacts"}, call: "POST /v1/contacts/{0}/erase",
+	{use: "merge CONTACT OTHER", short: "Merge OTHER into CONTACT", args: []string{"contacts", "contacts"}, route: "POST /v1/contacts/{0}/merge",
+		fields: []catalog.Field{argField(1, "/from")}, show: showStateSummary(catalog.Contact)},
+	{use: "erase CONTACT", short: "Permanently erase a contact's name, addresses, tags and fields", args: []string{"contacts"}, route: "POST /v1/contacts/{0}/erase",
 		fields: []catalog.Field{yesField}, show: showErased},
-	{use: "tag CONTACT TAG", short: "Add a tag to a contact", args: []string{"contacts", ""}, call: "PUT /v1/contacts/{0}/tags/{1}", show: showNow(catalog.Contact)},
-	{use: "untag CONTACT TAG", short: "Remove a tag from a contact", args: []string{"contacts", ""}, call: "DELETE /v1/contacts/{0}/tags/{1}", show: showNow(catalog.Contact)},
-	{use: "follow CONTACT AGENT", short: "Notify an agent of a contact's messages", args: []string{"contacts", "agents"}, call: "PUT /v1/contacts/{0}/followers/{1}", show: showNow(catalog.Contact)},
-	{use: "unfollow CONTACT AGENT", short: "Stop notifying an agent of a contact's messages", args: []string{"contacts", "agents"}, call: "DELETE /v1/contacts/{0}/followers/{1}", show: showNow(catalog.Contact)},
-	{use: "account CONTACT", short: "Show a contact's account and its owner", args: []string{"contacts"}, call: "GET /v1/contacts/{0}/account", show: showThing},
-	{use: "followers CONTACT", short: "List a contact's followers", args: []string{"contacts"}, call: "GET /v1/contacts/{0}/followers", show: showFollowers},
-	{use: "block CONTACT", short: "Block a contact, so that their messages open no conversations", args: []string{"contacts"}, call: "PATCH /v1/contacts/{0}", body: cli.Doc{"blocked": true}, show: showNow(catalog.Contact)},
-	{use: "unblock CONTACT", short: "Unblock a contact", args: []string{"contacts"}, call: "PATCH /v1/contacts/{0}", body: cli.Doc{"blocked": false}, show: showNow(catalog.Contact)},
+	{use: "tag CONTACT TAG", short: "Add a tag to a contact", args: []string{"contacts", ""}, route: "PUT /v1/contacts/{0}/tags/{1}", show: showStateSummary(catalog.Contact)},
+	{use: "untag CONTACT TAG", short: "Remove a tag from a contact", args: []string{"contacts", ""}, route: "DELETE /v1/contacts/{0}/tags/{1}", show: showStateSummary(catalog.Contact)},
+	{use: "follow CONTACT AGENT", short: "Notify an agent of a contact's messages", args: []string{"contacts", "agents"}, route: "PUT /v1/contacts/{0}/followers/{1}", show: showStateSummary(catalog.Contact)},
+	{use: "unfollow CONTACT AGENT", short: "Stop notifying an agent of a contact's messages", args: []string{"contacts", "agents"}, route: "DELETE /v1/contacts/{0}/followers/{1}", show: showStateSummary(catalog.Contact)},
+	{use: "account CONTACT", short: "Show a contact's account and its owner", args: []string{"contacts"}, route: "GET /v1/contacts/{0}/account", show: showResource},
+	{use: "followers CONTACT", short: "List a contact's followers", args: []string{"contacts"}, route: "GET /v1/contacts/{0}/followers", show: showFollowers},
+	{use: "block CONTACT", short: "Block a contact, so that their messages open no conversations", args: []string{"contacts"}, route: "PATCH /v1/contacts/{0}", body: cli.Doc{"blocked": true}, show: showStateSummary(catalog.Contact)},
+	{use: "unblock CONTACT", short: "Unblock a contact", args: []string{"contacts"}, route: "PATCH /v1/contacts/{0}", body: cli.Doc{"blocked": false}, show: showStateSummary(catalog.Contact)},
 }
 
 func showErased(p *cli.Printer, raw []byte) error {
-	return showNamed(p, raw, func(doc cli.Doc) error { return p.Line("%s erased", nameOf(doc)) })
+	return showDocOrName(p, raw, func(doc cli.Doc) error { return p.Line("%s erased", resourceID(doc)) })
 }
 
 // showFollowers prints a list of agents, given as ids or as objects.

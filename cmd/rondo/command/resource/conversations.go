@@ -56,16 +56,16 @@ var (
 )
 
 var inboxActions = []action{
-	{use: "delete INBOX", short: "Delete an inbox that has no open conversations", args: []string{"inboxes"}, call: "DELETE /v1/inboxes/{0}", show: showDeleted},
-	{use: "preview INBOX", short: "Show who would get the next conversation and why (dry run)", args: []string{"inboxes"}, call: "POST /v1/inboxes/{0}/preview", fields: []catalog.Field{contactFlag, fromAddress, fromName, tagsField, requires, requiredSkills, excludedAgents}, show: showPreview},
-	{under: "access", use: "add INBOX AGENT", short: "Grant an agent access to an inbox", args: []string{"inboxes", "agents"}, call: "PUT /v1/inboxes/{0}/access/{1}", show: showNow(catalog.Inbox)},
-	{under: "access", use: "remove INBOX AGENT", short: "Revoke an agent's access to an inbox", args: []string{"inboxes", "agents"}, call: "DELETE /v1/inboxes/{0}/access/{1}", fields: []catalog.Field{openField("?conversations")}, show: showNow(catalog.Inbox)},
-	{under: "members", use: "add INBOX AGENT", short: "Make an agent eligible for assignment in an inbox", args: []string{"inboxes", "agents"}, call: "PUT /v1/inboxes/{0}/members/{1}", show: showNow(catalog.Inbox)},
-	{under: "members", use: "remove INBOX AGENT", short: "Remove an agent from an inbox's eligible agents", args: []string{"inboxes", "agents"}, call: "DELETE /v1/inboxes/{0}/members/{1}", show: showNow(catalog.Inbox)},
+	{use: "delete INBOX", short: "Delete an inbox that has no open conversations", args: []string{"inboxes"}, route: "DELETE /v1/inboxes/{0}", show: showDeleted},
+	{use: "preview INBOX", short: "Show who would get the next conversation and why (dry run)", args: []string{"inboxes"}, route: "POST /v1/inboxes/{0}/preview", fields: []catalog.Field{contactFlag, fromAddress, fromName, tagsField, requires, requiredSkills, excludedAgents}, show: showPreview},
+	{parent: "access", use: "add INBOX AGENT", short: "Grant an agent access to an inbox", args: []string{"inboxes", "agents"}, route: "PUT /v1/inboxes/{0}/access/{1}", show: showStateSummary(catalog.Inbox)},
+	{parent: "access", use: "remove INBOX AGENT", short: "Revoke an agent's access to an inbox", args: []string{"inboxes", "agents"}, route: "DELETE /v1/inboxes/{0}/access/{1}", fields: []catalog.Field{conversationsField("?conversations")}, show: showStateSummary(catalog.Inbox)},
+	{parent: "members", use: "add INBOX AGENT", short: "Make an agent eligible for assignment in an inbox", args: []string{"inboxes", "agents"}, route: "PUT /v1/inboxes/{0}/members/{1}", show: showStateSummary(catalog.Inbox)},
+	{parent: "members", use: "remove INBOX AGENT", short: "Remove an agent from an inbox's eligible agents", args: []string{"inboxes", "agents"}, route: "DELETE /v1/inboxes/{0}/members/{1}", show: showStateSummary(catalog.Inbox)},
 }
 
 var conversationActions = []action{
-	{use: "open", short: "Open a conversation", call: "POST /v1/conversations", fields: []catalog.Field{
+	{use: "open", short: "Open a conversation", route: "POST /v1/conversations", fields: []catalog.Field{
 		{Pointer: "/inbox", Kind: catalog.Text, Flag: "inbox", Help: "inbox to open the conversation in", Of: "inboxes"},
 		{Pointer: "/id", Kind: catalog.Text, Flag: "id", Help: "conversation id (default: generated)"},
 		contactFlag, fromAddress, fromName, direction, tagsField, requires, requiredSkills, excludedAgents,
@@ -75,58 +75,58 @@ var conversationActions = []action{
 		{Pointer: "/replies_to/team", Kind: catalog.Text, Flag: "replies-to-team", Help: "team that gets the reply to an outbound conversation", Of: "teams"},
 		{Pointer: "/replies_to/inbox", Kind: catalog.Text, Flag: "replies-to-inbox", Help: "inbox that gets the reply to an outbound conversation", Of: "inboxes"},
 	}, show: showAction, waits: true},
-	{use: "claim CONVERSATION AGENT", short: "Claim an unassigned conversation for an agent", args: []string{"conversations", "agents"}, call: "POST /v1/conversations/{0}/claim", fields: []catalog.Field{fromArg(1, "/agent")}, show: showAction},
-	{use: "assign CONVERSATION AGENT", short: "Assign a conversation to an agent, replacing any assignee", args: []string{"conversations", "agents"}, call: "PUT /v1/conversations/{0}/assignee", fields: []catalog.Field{fromArg(1, "/agent"),
+	{use: "claim CONVERSATION AGENT", short: "Claim an unassigned conversation for an agent", args: []string{"conversations", "agents"}, route: "POST /v1/conversations/{0}/claim", fields: []catalog.Field{argField(1, "/agent")}, show: showAction},
+	{use: "assign CONVERSATION AGENT", short: "Assign a conversation to an agent, replacing any assignee", args: []string{"conversations", "agents"}, route: "PUT /v1/conversations/{0}/assignee", fields: []catalog.Field{argField(1, "/agent"),
 		{Pointer: "/team", Kind: catalog.Text, Flag: "team", Help: "also transfer the conversation to this team", Of: "teams"}, reasonField, ifAssignee, ifDecision}, show: showAction},
-	{use: "transfer CONVERSATION TEAM", short: "Transfer a conversation to a team; an assignee who is a member keeps it", args: []string{"conversations", "teams"}, call: "PUT /v1/conversations/{0}/team",
-		fields: []catalog.Field{fromArg(1, "/team"), {Pointer: "/if_team", Kind: catalog.Text, Flag: "if-team", Help: "fail unless the conversation is in this team", Of: "teams"},
+	{use: "transfer CONVERSATION TEAM", short: "Transfer a conversation to a team; an assignee who is a member keeps it", args: []string{"conversations", "teams"}, route: "PUT /v1/conversations/{0}/team",
+		fields: []catalog.Field{argField(1, "/team"), {Pointer: "/if_team", Kind: catalog.Text, Flag: "if-team", Help: "fail unless the conversation is in this team", Of: "teams"},
 			{Pointer: "/reassign", Kind: catalog.Bool, Flag: "reassign", Help: "assign it to another member, even if its assignee is in the team"}, reasonField, ifAssignee, ifDecision}, show: showAction, waits: true},
-	{under: "team", use: "clear CONVERSATION", short: "Remove a conversation from its team", args: []string{"conversations"}, call: "DELETE /v1/conversations/{0}/team", show: showAction},
-	{use: "handoff CONVERSATION", short: "Hand off a pending conversation to human agents", args: []string{"conversations"}, call: "POST /v1/conversations/{0}/handoff", show: showAction, waits: true},
-	{use: "snooze CONVERSATION", short: "Snooze a conversation until a given time or the next message", args: []string{"conversations"}, call: "POST /v1/conversations/{0}/snooze", fields: []catalog.Field{
+	{parent: "team", use: "clear CONVERSATION", short: "Remove a conversation from its team", args: []string{"conversations"}, route: "DELETE /v1/conversations/{0}/team", show: showAction},
+	{use: "handoff CONVERSATION", short: "Hand off a pending conversation to human agents", args: []string{"conversations"}, route: "POST /v1/conversations/{0}/handoff", show: showAction, waits: true},
+	{use: "snooze CONVERSATION", short: "Snooze a conversation until a given time or the next message", args: []string{"conversations"}, route: "POST /v1/conversations/{0}/snooze", fields: []catalog.Field{
 		{Pointer: "/until", Kind: catalog.Time, Flag: "until", Help: "end of the snooze: a timestamp, a time such as 17:30, or a duration such as 2h"},
 		{Pointer: "/wake_on_message", Kind: catalog.Bool, Flag: "wake-on-message", Help: "end the snooze when the customer writes (default true)"}}, show: showAction},
-	{use: "priority CONVERSATION NUMBER", short: "Set a conversation's priority, from 0 (default) to 9", args: []string{"conversations", ""}, call: "PUT /v1/conversations/{0}/priority", fields: []catalog.Field{numberArg(1, "/priority")}, show: showAction},
+	{use: "priority CONVERSATION NUMBER", short: "Set a conversation's priority, from 0 (default) to 9", args: []string{"conversations", ""}, route: "PUT /v1/conversations/{0}/priority", fields: []catalog.Field{numberArgField(1, "/priority")}, show: showAction},
 	noteAction,
-	{use: "read CONVERSATION", short: "Mark a conversation as read", args: []string{"conversations"}, call: "POST /v1/conversations/{0}/read", show: showAction},
-	{use: "follow CONVERSATION AGENT", short: "Notify an agent of messages from the conversation's contact", args: []string{"conversations", "agents"}, call: "PUT /v1/conversations/{0}/followers/{1}", show: showFollowed},
-	{use: "unfollow CONVERSATION AGENT", short: "Stop notifying an agent of messages from the conversation's contact", args: []string{"conversations", "agents"}, call: "DELETE /v1/conversations/{0}/followers/{1}", show: showFollowed},
+	{use: "read CONVERSATION", short: "Mark a conversation as read", args: []string{"conversations"}, route: "POST /v1/conversations/{0}/read", show: showAction},
+	{use: "follow CONVERSATION AGENT", short: "Notify an agent of messages from the conversation's contact", args: []string{"conversations", "agents"}, route: "PUT /v1/conversations/{0}/followers/{1}", show: showFollowed},
+	{use: "unfollow CONVERSATION AGENT", short: "Stop notifying an agent of messages from the conversation's contact", args: []string{"conversations", "agents"}, route: "DELETE /v1/conversations/{0}/followers/{1}", show: showFollowed},
 	sendAction,
-	{use: "unassign CONVERSATION", short: "Unassign a conversation and put it on hold", args: []string{"conversations"}, call: "DELETE /v1/conversations/{0}/assignee", show: showAction},
-	{use: "requeue CONVERSATION", short: "Return a conversation to its team's queue", args: []string{"conversations"}, call: "POST /v1/conversations/{0}/requeue", show: showAction, waits: true},
-	{use: "worked LEAD", short: "Mark a lead as worked, which closes it", args: []string{"conversations"}, call: "POST /v1/conversations/{0}/worked", show: showAction},
-	{use: "close CONVERSATION", short: "Close a conversation", args: []string{"conversations"}, call: "POST /v1/conversations/{0}/close", show: showAction},
-	{use: "reopen CONVERSATION", short: "Reopen a conversation", args: []string{"conversations"}, call: "POST /v1/conversations/{0}/reopen", show: showAction, waits: true},
-	{use: "tag CONVERSATION TAG", short: "Add a tag to a conversation (see also: tag remove)", args: []string{"conversations", ""}, call: "PUT /v1/conversations/{0}/tags/{1}", show: showAction},
-	{use: "untag CONVERSATION TAG", short: "Remove a tag from a conversation", args: []string{"conversations", ""}, call: "DELETE /v1/conversations/{0}/tags/{1}", show: showAction},
-	{under: "tag", use: "add CONVERSATION TAG", short: "Add a tag to a conversation", args: []string{"conversations", ""}, call: "PUT /v1/conversations/{0}/tags/{1}", show: showAction},
-	{under: "tag", use: "remove CONVERSATION TAG", short: "Remove a tag from a conversation", args: []string{"conversations", ""}, call: "DELETE /v1/conversations/{0}/tags/{1}", show: showAction},
-	{use: "decisions CONVERSATION", short: "List a conversation's decisions, oldest first", args: []string{"conversations"}, call: "GET /v1/conversations/{0}/decisions?limit=200", show: showItems(catalog.Decision.Columns)},
-	{use: "explain CONVERSATION", short: "Explain a conversation's decisions", args: []string{"conversations"}, call: "GET /v1/conversations/{0}/decisions?explain=text&limit=200", show: showExplained},
+	{use: "unassign CONVERSATION", short: "Unassign a conversation and put it on hold", args: []string{"conversations"}, route: "DELETE /v1/conversations/{0}/assignee", show: showAction},
+	{use: "requeue CONVERSATION", short: "Return a conversation to its team's queue", args: []string{"conversations"}, route: "POST /v1/conversations/{0}/requeue", show: showAction, waits: true},
+	{use: "worked LEAD", short: "Mark a lead as worked, which closes it", args: []string{"conversations"}, route: "POST /v1/conversations/{0}/worked", show: showAction},
+	{use: "close CONVERSATION", short: "Close a conversation", args: []string{"conversations"}, route: "POST /v1/conversations/{0}/close", show: showAction},
+	{use: "reopen CONVERSATION", short: "Reopen a conversation", args: []string{"conversations"}, route: "POST /v1/conversations/{0}/reopen", show: showAction, waits: true},
+	{use: "tag CONVERSATION TAG", short: "Add a tag to a conversation (see also: tag remove)", args: []string{"conversations", ""}, route: "PUT /v1/conversations/{0}/tags/{1}", show: showAction},
+	{use: "untag CONVERSATION TAG", short: "Remove a tag from a conversation", args: []string{"conversations", ""}, route: "DELETE /v1/conversations/{0}/tags/{1}", show: showAction},
+	{parent: "tag", use: "add CONVERSATION TAG", short: "Add a tag to a conversation", args: []string{"conversations", ""}, route: "PUT /v1/conversations/{0}/tags/{1}", show: showAction},
+	{parent: "tag", use: "remove CONVERSATION TAG", short: "Remove a tag from a conversation", args: []string{"conversations", ""}, route: "DELETE /v1/conversations/{0}/tags/{1}", show: showAction},
+	{use: "decisions CONVERSATION", short: "List a conversation's decisions, oldest first", args: []string{"conversations"}, route: "GET /v1/conversations/{0}/decisions?limit=200", show: showItems(catalog.Decision.Columns)},
+	{use: "explain CONVERSATION", short: "Explain a conversation's decisions", args: []string{"conversations"}, route: "GET /v1/conversations/{0}/decisions?explain=text&limit=200", show: showExplanation},
 	messageAction,
 }
 
 // messageAction delivers a message as a channel would. Messages are deduplicated by id; without
 // --id, a new id is generated.
 var messageAction = action{
-	use: "message INBOX", short: "Deliver a message to an inbox", args: []string{"inboxes"}, call: "POST /v1/inboxes/{0}/messages",
+	use: "message INBOX", short: "Deliver a message to an inbox", args: []string{"inboxes"}, route: "POST /v1/inboxes/{0}/messages",
 	fields: []catalog.Field{
 		{Pointer: "/id", Kind: catalog.Text, Flag: "id", Help: "the channel's message id (default: generated)"},
 		fromAddress, fromName, direction,
 		{Pointer: "/to/address", Kind: catalog.Text, Flag: "to", Help: "recipient's address, for an outbound message"},
 		{Pointer: "/to/name", Kind: catalog.Text, Flag: "to-name", Help: "recipient's name, for an outbound message"},
 		sentAt, tagsField, requires, requiredSkills, excludedAgents,
-	}, body: cli.Doc{"direction": "inbound"}, fill: mintMessage, show: showAction, waits: true,
+	}, body: cli.Doc{"direction": "inbound"}, completeBody: generateMessageID, show: showAction, waits: true,
 }
 
 // sendAction records a message in an existing conversation.
 var sendAction = action{
-	use: "send CONVERSATION", short: "Record a message in a conversation (outbound unless --direction is set)", args: []string{"conversations"}, call: "POST /v1/conversations/{0}/messages",
+	use: "send CONVERSATION", short: "Record a message in a conversation (outbound unless --direction is set)", args: []string{"conversations"}, route: "POST /v1/conversations/{0}/messages",
 	fields: []catalog.Field{{Pointer: "/id", Kind: catalog.Text, Flag: "id", Help: "the channel's message id (default: generated)"}, direction, sentAt},
-	body:   cli.Doc{"direction": "outbound"}, fill: mintMessage, show: showAction,
+	body:   cli.Doc{"direction": "outbound"}, completeBody: generateMessageID, show: showAction,
 }
 
-func mintMessage(body cli.Doc) error {
+func generateMessageID(body cli.Doc) error {
 	if body["id"] != nil {
 		return nil
 	}
@@ -139,16 +139,16 @@ func mintMessage(body cli.Doc) error {
 }
 
 var decisionActions = []action{
-	{use: "explain DECISION", short: "Explain a decision", args: []string{"decisions"}, call: "GET /v1/decisions/{0}?explain=text", show: showExplained},
-	{use: "undo DECISION", short: "Undo a decision: restore the previous assignee and refund the turn", args: []string{"decisions"}, call: "POST /v1/decisions/{0}/undo",
+	{use: "explain DECISION", short: "Explain a decision", args: []string{"decisions"}, route: "GET /v1/decisions/{0}?explain=text", show: showExplanation},
+	{use: "undo DECISION", short: "Undo a decision: restore the previous assignee and refund the turn", args: []string{"decisions"}, route: "POST /v1/decisions/{0}/undo",
 		fields: []catalog.Field{reasonField}, show: showAction},
-	{use: "refund DECISION", short: "Refund the turn that a decision used", args: []string{"decisions"}, call: "POST /v1/decisions/{0}/refund",
+	{use: "refund DECISION", short: "Refund the turn that a decision used", args: []string{"decisions"}, route: "POST /v1/decisions/{0}/refund",
 		fields: []catalog.Field{reasonField}, show: showRefunded},
 }
 
 // showRefunded prints whose turn was refunded.
 func showRefunded(p *cli.Printer, raw []byte) error {
-	return showNamed(p, raw, func(doc cli.Doc) error {
+	return showDocOrName(p, raw, func(doc cli.Doc) error {
 		id, _ := cli.Get(doc, "/decision/id")
 		agent, _ := cli.Get(doc, "/decision/assignee")
 		return p.Line("refunded the turn of decision %s to %s", cli.Text(id), p.Paint(cli.Green, cli.Text(agent)))
@@ -164,7 +164,7 @@ func showPreview(p *cli.Printer, raw []byte) error {
 		}
 		text, ok := doc["explanation"].(string)
 		if !ok {
-			text = inWords(p, doc)
+			text = describeConversation(p, doc)
 		}
 		return p.Text(cli.Printable(text) + "\n")
 	})

@@ -12,33 +12,33 @@ import (
 
 // Limits of the contact name cache.
 const (
-	customersAsked = 20          // lookups per refresh; other contacts show their ids until the next one
-	customersKnown = 1000        // the cache is cleared above this size
-	customersFresh = time.Minute // a contact may be renamed, merged or erased
+	maxNameLookups = 20          // lookups per refresh; other contacts show their ids until the next one
+	maxCachedNames = 1000        // the cache is cleared above this size
+	nameCacheTTL   = time.Minute // a contact may be renamed, merged or erased
 )
 
-// customers caches the display names of contacts, because conversations refer to contacts only
+// contactNameCache caches the display names of contacts, because conversations refer to contacts only
 // by id. It is not safe for concurrent use.
-type customers struct {
+type contactNameCache struct {
 	client *client.Client
 	since  time.Time
 	names  map[string]string // by contact id
 }
 
-// name sets the "customer" field of each conversation to its contact's name, address or id,
+// addCustomerNames sets the "customer" field of each conversation to its contact's name, address or id,
 // whichever is available first.
-func (c *customers) name(ctx context.Context, conversations ...[]cli.Doc) {
-	if c.names == nil || len(c.names) > customersKnown || time.Since(c.since) > customersFresh {
+func (c *contactNameCache) addCustomerNames(ctx context.Context, conversations ...[]cli.Doc) {
+	if c.names == nil || len(c.names) > maxCachedNames || time.Since(c.since) > nameCacheTTL {
 		c.names, c.since = map[string]string{}, time.Now()
 	}
-	asked := 0
+	lookups := 0
 	for _, docs := range conversations {
 		for _, d := range docs {
 			id, _ := d["contact"].(string)
 			name, known := c.names[id]
-			if !known && id != "" && asked < customersAsked && ctx.Err() == nil {
-				asked++
-				name = c.ask(ctx, id)
+			if !known && id != "" && lookups < maxNameLookups && ctx.Err() == nil {
+				lookups++
+				name = c.fetchName(ctx, id)
 				c.names[id] = name
 			}
 			d["customer"] = cmp.Or(name, id)
@@ -46,8 +46,8 @@ func (c *customers) name(ctx context.Context, conversations ...[]cli.Doc) {
 	}
 }
 
-// ask fetches a contact's display name. It returns "" if the contact cannot be read.
-func (c *customers) ask(ctx context.Context, id string) string {
+// fetchName fetches a contact's display name. It returns "" if the contact cannot be read.
+func (c *contactNameCache) fetchName(ctx context.Context, id string) string {
 	contact, err := getDoc(ctx, c.client, "/v1/contacts/"+url.PathEscape(id))
 	if err != nil {
 		return ""

@@ -16,7 +16,7 @@ import (
 
 // A person at a terminal is asked what becomes of the conversations, and says whether
 // anything is deleted; a program is not asked, and told.
-func TestDeleteAgentAsks(t *testing.T) {
+func TestDeleteAgentPromptsOnTerminal(t *testing.T) {
 	deleted := ""
 	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.Method == http.MethodDelete {
@@ -39,17 +39,17 @@ func TestDeleteAgentAsks(t *testing.T) {
 		root := &cobra.Command{Use: "rondo", SilenceErrors: true, SilenceUsage: true}
 		o.Attach(root)
 		root.AddCommand(deleteAgentCommand(o, func() bool { return true }))
-		var out, asked bytes.Buffer
+		var out, requests bytes.Buffer
 		root.SetOut(&out)
-		root.SetErr(&asked)
+		root.SetErr(&requests)
 		root.SetIn(strings.NewReader(c.types))
 		root.SetArgs(append([]string{"delete", "ana"}, strings.Fields(c.args)...))
 		err := root.ExecuteContext(t.Context())
-		if (c.deleted == "") != errors.Is(err, errStays) || deleted != c.deleted || out.String() != c.says {
+		if (c.deleted == "") != errors.Is(err, errDeletionDeclined) || deleted != c.deleted || out.String() != c.says {
 			t.Errorf("%q %s: deleted %q, says %q, %v", c.types, c.args, deleted, out.String(), err)
 		}
-		if want := c.args == ""; want != strings.HasPrefix(asked.String(), "ana still has 3 conversations. Choose what to do:") {
-			t.Errorf("%q %s: asked %q", c.types, c.args, asked.String())
+		if want := c.args == ""; want != strings.HasPrefix(requests.String(), "ana still has 3 conversations. Choose what to do:") {
+			t.Errorf("%q %s: asked %q", c.types, c.args, requests.String())
 		}
 	}
 }
@@ -75,14 +75,14 @@ func TestDeleteAgentOffersToRedistribute(t *testing.T) {
 		root := &cobra.Command{Use: "rondo", SilenceErrors: true, SilenceUsage: true}
 		o.Attach(root)
 		root.AddCommand(deleteAgentCommand(o, func() bool { return true }))
-		var asked bytes.Buffer
+		var requests bytes.Buffer
 		root.SetOut(io.Discard)
-		root.SetErr(&asked)
+		root.SetErr(&requests)
 		root.SetIn(strings.NewReader(types))
 		root.SetArgs([]string{"delete", "ana"})
 		err := root.ExecuteContext(t.Context())
-		if deleted != want || (want == "") != errors.Is(err, errStays) || !strings.Contains(asked.String(), "owns 12 contacts") || !strings.Contains(asked.String(), "rule: vip") {
-			t.Errorf("%q: deleted with %q after %q: %v", types, deleted, asked.String(), err)
+		if deleted != want || (want == "") != errors.Is(err, errDeletionDeclined) || !strings.Contains(requests.String(), "owns 12 contacts") || !strings.Contains(requests.String(), "rule: vip") {
+			t.Errorf("%q: deleted with %q after %q: %v", types, deleted, requests.String(), err)
 		}
 	}
 }

@@ -15,15 +15,15 @@ import (
 	"github.com/rondohq/rondo/httpapi/client"
 )
 
-const doublesPath = "/v1/doubles"
+const duplicatesPath = "/v1/doubles"
 
-var doubleColumns = []catalog.Column{
+var duplicateColumns = []catalog.Column{
 	catalog.Plain("ADDRESS", "/address"), catalog.Plain("KEEP", "/keep"),
-	{Head: "MERGE", Cell: func(d cli.Doc) cli.Cell { return cli.Cell{Text: cli.Text(anys(others(d)))} }},
+	{Head: "MERGE", Cell: func(d cli.Doc) cli.Cell { return cli.Cell{Text: cli.Text(toAnySlice(idsToMergeAway(d)))} }},
 }
 
-// doublesCommand returns `rondo contact doubles`, also available as `duplicates`.
-func doublesCommand(o *cli.Options) *cobra.Command {
+// duplicatesCommand returns `rondo contact doubles`, also available as `duplicates`.
+func duplicatesCommand(o *cli.Options) *cobra.Command {
 	var flags listFlags
 	merge := false
 	cmd := &cobra.Command{
@@ -32,67 +32,67 @@ func doublesCommand(o *cli.Options) *cobra.Command {
 			"merged into one contact, preferring a known contact,\nthen one with an owner, then the oldest. Merging cannot " +
 			"be undone, so review the\nlist first.",
 	}
-	flags.attach(cmd, nil)
+	flags.addFlags(cmd, nil)
 	cmd.Flags().BoolVar(&merge, "merge", false, "merge each set of duplicates; cannot be undone")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
-		l, err := flags.listing(doublesPath)
+		l, err := flags.buildRequest(duplicatesPath)
 		if err != nil {
 			return err
 		}
 		if !merge {
-			return showList(cmd, o, l, doubleColumns)
+			return showList(cmd, o, l, duplicateColumns)
 		}
 		p := o.Printer(cmd)
 		return o.Call(cmd.Context(), func(ctx context.Context, c *client.Client) error {
-			m := merger{client: c, p: p, now: map[string]string{}, stays: map[string]bool{}}
-			if err := m.all(ctx); err != nil {
+			m := duplicateMerger{client: c, p: p, mergedInto: map[string]string{}, rejected: map[string]bool{}}
+			if err := m.mergeAll(ctx); err != nil {
 				return err
 			}
-			if err := p.Line("%d merged", m.merged); err != nil || m.refused == nil {
+			if err := p.Line("%d merged", m.merged); err != nil || m.firstRejection == nil {
 				return err
 			}
-			return m.refused
+			return m.firstRejection
 		})
 	}
 	return cmd
 }
 
-// others returns the ids of the contacts that would be merged away.
-func others(double cli.Doc) (ids []string) {
-	list, _ := double["contacts"].([]any)
+// idsToMergeAway returns the ids of the contacts that would be merged away.
+func idsToMergeAway(duplicate cli.Doc) (ids []string) {
+	list, _ := duplicate["contacts"].([]any)
 	for _, item := range list {
-		if contact, ok := item.(cli.Doc); ok && contact["id"] != double["keep"] {
+		if contact, ok := item.(cli.Doc); ok && contact["id"] != duplicate["keep"] {
 			ids = append(ids, cli.Text(contact["id"]))
 		}
 	}
 	return ids
 }
 
-func anys(texts []string) (list []any) {
+func toAnySlice(texts []string) (list []any) {
 	for _, text := range texts {
 		list = append(list, text)
 	}
 	return list
 }
 
-// A merger merges each set of duplicate contacts.
-type merger struct {
-	client  *client.Client
-	p       *cli.Printer
-	now     map[string]string // maps a merged contact to the contact it was merged into
-	stays   map[string]bool   // contacts whose merge was rejected
-	merged  int
-	refused error // the first rejection
+// A duplicateMerger merges each set of duplicate contacts.
+type duplicateMerger struct {
+	client         *client.Client
+	p              *cli.Printer
+	mergedInto     map[string]string // maps a merged contact to the contact it was merged into
+	rejected       map[string]bool   // contacts whose merge was rejected
+	merged         int
+	firstRejection error // the first rejection
 }
 
-// all merges duplicates until none that can be merged remain.
-func (m *merger) all(ctx context.Context) error {
+// mergeAll merges duplicates until none that can be merged remain.
+func (m *duplicateMerger) mergeAll(ctx context.Context) error {
 	for before := -1; before < m.merged; {
 		before = m.merged
 		query := url.Values{"limit": {fmt.Sprint(pageLimit)}}
 		for more := true; more; {
 			var raw []byte
-			if _, err := m.client.Do(ctx, http.MethodGet, doublesPath+"?"+query.Encode(), nil, &raw); err != nil {
+			if _, err := m.client.Do(ctx, http.MethodGet, duplicatesPath+"?"+query.Encode(), nil, &raw); err != nil {
 				return err
 			}
 			list, err := cli.DecodeDoc(raw)
@@ -101,8 +101,8 @@ func (m *merger) all(ctx context.Context) error {
 			}
 			items, _ := list["items"].([]any)
 			for _, item := range items {
-				double, _ := item.(cli.Doc)
-				if err := m.one(ctx, double); err != nil {
+				duplicate, _ := item.(cli.Doc)
+				if err := m.mergeSet(ctx, duplicate); err != nil {
 					return err
 				}
 			}
@@ -114,10 +114,10 @@ func (m *merger) all(ctx context.Context) error {
 	return nil
 }
 
-func (m *merger) one(ctx context.Context, double cli.Doc) error {
-	keep := m.survivor(cli.Text(double["keep"]))
-	for _, id := range others(double) {
-		if m.survivor(id) != id || id == keep || m.stays[id] {
+func (m *duplicateMerger) mergeSet(ctx context.Context, duplicate cli.Doc) error {
+	keep := m.survivingID(cli.Text(duplicate["keep"]))
+	for _, id := range idsToMergeAway(duplicate) {
+		if m.survivingID(id) != id || id == keep || m.rejected[id] {
 			continue // already handled through another address
 		}
 		var raw []byte
@@ -126,26 +126,26 @@ func (m *merger) one(ctx context.Context, double cli.Doc) error {
 		switch {
 		case errors.As(err, &problem) && slices.Contains([]int{http.StatusNotFound, http.StatusConflict, http.StatusUnprocessableEntity}, problem.Status):
 			fmt.Fprintf(m.p.Err, "%s was not merged into %s: %s\n", cli.Printable(id), cli.Printable(keep), cli.Printable(problem.Detail))
-			m.stays[id] = true
-			if m.refused == nil {
-				m.refused = err
+			m.rejected[id] = true
+			if m.firstRejection == nil {
+				m.firstRejection = err
 			}
 			continue
 		case err != nil:
 			return err
 		}
-		m.now[id] = keep
+		m.mergedInto[id] = keep
 		m.merged++
-		if err := m.p.Line("%s merged into %s (%s)", id, keep, cli.Text(double["address"])); err != nil {
+		if err := m.p.Line("%s merged into %s (%s)", id, keep, cli.Text(duplicate["address"])); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-func (m *merger) survivor(id string) string {
-	for m.now[id] != "" {
-		id = m.now[id]
+func (m *duplicateMerger) survivingID(id string) string {
+	for m.mergedInto[id] != "" {
+		id = m.mergedInto[id]
 	}
 	return id
 }

@@ -7,14 +7,14 @@ import (
 	"testing"
 )
 
-// TestDoublesAreMerged: each into the one to keep, also where that has become a part of another
+// TestDuplicatesAreMerged: each into the one to keep, also where that has become a part of another
 // one meanwhile; what is refused stays, and is said.
-func TestDoublesAreMerged(t *testing.T) {
+func TestDuplicatesAreMerged(t *testing.T) {
 	const list = `{"items":[
 		{"address":"ann@x","keep":"ann","contacts":[{"id":"ann"},{"id":"ann2"}]},
 		{"address":"+1555","keep":"ann2","contacts":[{"id":"ann2"},{"id":"ann3"}]},
 		{"address":"bob@x","keep":"bob","contacts":[{"id":"bob"},{"id":"bob2"}]}],"next_page_token":null}`
-	out, asked, err := runOn(t, func(w http.ResponseWriter, r *http.Request) {
+	out, requests, err := runWithHandler(t, func(w http.ResponseWriter, r *http.Request) {
 		switch {
 		case r.Method == http.MethodGet:
 			_, _ = io.WriteString(w, list)
@@ -26,9 +26,9 @@ func TestDoublesAreMerged(t *testing.T) {
 		}
 	}, "contact", "doubles", "--merge")
 	var merges []string
-	for _, call := range asked {
-		if strings.HasPrefix(call.line, "POST") {
-			merges = append(merges, call.line+" "+call.body)
+	for _, send := range requests {
+		if strings.HasPrefix(send.line, "POST") {
+			merges = append(merges, send.line+" "+send.body)
 		}
 	}
 	want := `POST /v1/contacts/ann/merge {"from":"ann2"};POST /v1/contacts/ann/merge {"from":"ann3"};POST /v1/contacts/bob/merge {"from":"bob2"}`
@@ -40,7 +40,7 @@ func TestDoublesAreMerged(t *testing.T) {
 			t.Errorf("it does not say %q:\n%s", line, out)
 		}
 	}
-	out, _, err = run(t, 200, list, "contact", "doubles")
+	out, _, err = runCommand(t, 200, list, "contact", "doubles")
 	if err != nil || !strings.Contains(out, "ADDRESS") || !strings.Contains(out, "ann2") {
 		t.Errorf("%v\n%s", err, out)
 	}

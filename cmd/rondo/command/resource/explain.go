@@ -13,22 +13,22 @@ later decisions.`
 // explainCommand returns `rondo explain`.
 func explainCommand(defaults []string) *cobra.Command {
 	o := cli.New(defaults)
-	story := action{use: "explain CONVERSATION", short: "Show a conversation's timeline and why it was assigned (alias: timeline)",
-		args: []string{"conversations"}, call: "GET /v1/conversations/{0}/story", show: showStory}
-	cmd := story.command(o)
+	timeline := action{use: "explain CONVERSATION", short: "Show a conversation's timeline and why it was assigned (alias: timeline)",
+		args: []string{"conversations"}, route: "GET /v1/conversations/{0}/story", show: showTimeline}
+	cmd := timeline.command(o)
 	cmd.Aliases = []string{"timeline"}
 	cmd.Long, cmd.Example = explainHelp+"\n\n"+cli.ExitHelp, "  rondo explain c1\n  rondo explain c1 -o json"
 	o.Attach(cmd)
-	suggesting(cmd, o)
+	enableIDSuggestions(cmd, o)
 	return cmd
 }
 
-// showStory prints one line per timeline entry.
-func showStory(p *cli.Printer, raw []byte) error {
+// showTimeline prints one line per timeline entry.
+func showTimeline(p *cli.Printer, raw []byte) error {
 	return showDoc(p, raw, func(doc cli.Doc) error {
-		moments, _ := doc["moments"].([]any)
+		timestamps, _ := doc["moments"].([]any)
 		if p.Form == cli.FormName {
-			for _, m := range moments {
+			for _, m := range timestamps {
 				id, _ := cli.Get(m, "/id")
 				if err := p.Line("%s", cli.Text(id)); err != nil {
 					return err
@@ -44,7 +44,7 @@ func showStory(p *cli.Printer, raw []byte) error {
 				return err
 			}
 		}
-		for _, m := range moments {
+		for _, m := range timestamps {
 			at, _ := cli.Get(m, "/at")
 			sentence, _ := cli.Get(m, "/sentence")
 			if err := p.Line("%s  %s", cli.Text(at), cli.Printable(cli.Text(sentence))); err != nil {

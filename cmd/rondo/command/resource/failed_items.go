@@ -16,12 +16,12 @@ import (
 var itemFlag = catalog.Field{Pointer: "/item", Kind: catalog.Text, Flag: "item", Help: "only this item, such as ticket:1042 (default: all)"}
 
 var failedItemActions = []action{
-	{use: "failed CONNECTOR", short: "List the tickets, messages and emails that keep failing", args: []string{"connectors"}, call: "GET /v1/connectors/{0}/failed-items", show: showFailedItems},
-	{use: "retry CONNECTOR", short: "Retry failed items now", args: []string{"connectors"}, call: "POST /v1/connectors/{0}/retry", fields: []catalog.Field{itemFlag}, show: showRetriedItems},
+	{use: "failed CONNECTOR", short: "List the tickets, messages and emails that keep failing", args: []string{"connectors"}, route: "GET /v1/connectors/{0}/failed-items", show: showFailedItems},
+	{use: "retry CONNECTOR", short: "Retry failed items now", args: []string{"connectors"}, route: "POST /v1/connectors/{0}/retry", fields: []catalog.Field{itemFlag}, show: showRetriedItems},
 }
 
 func showFailedItems(p *cli.Printer, raw []byte) error {
-	doc, done, err := readDoc(p, raw)
+	doc, done, err := decodeOrPrintDoc(p, raw)
 	if done {
 		return err
 	}
@@ -35,7 +35,7 @@ func showFailedItems(p *cli.Printer, raw []byte) error {
 		}
 		return cli.Cell{Text: "retrying"}
 	}}
-	return table(p, []catalog.Column{catalog.Plain("ITEM", "/id"), state, catalog.Ago("SINCE", "/since"), catalog.Plain("CONVERSATION", "/conversation"), catalog.Plain("CAUSE", "/detail")}, items)
+	return printTable(p, []catalog.Column{catalog.Plain("ITEM", "/id"), state, catalog.Ago("SINCE", "/since"), catalog.Plain("CONVERSATION", "/conversation"), catalog.Plain("CAUSE", "/detail")}, items)
 }
 
 // showRetriedItems also says which of the listed items a retry leaves alone.
@@ -65,7 +65,7 @@ func dismissItemsCommand(o *cli.Options) *cobra.Command {
 	dismissed := 1
 	cmd := action{
 		use: "dismiss CONNECTOR", short: "Give up failed items and remove them from the list", args: []string{"connectors"},
-		call: "POST /v1/connectors/{0}/dismiss", fields: []catalog.Field{itemFlag},
+		route: "POST /v1/connectors/{0}/dismiss", fields: []catalog.Field{itemFlag},
 		show: func(p *cli.Printer, raw []byte) error {
 			if p.Form == cli.FormTable {
 				if err := p.Text(fmt.Sprintf("Items dismissed: %d\n", dismissed)); err != nil {

@@ -15,7 +15,7 @@ func TestFailedItemCommands(t *testing.T) {
 		{"dismiss wa", "POST /v1/connectors/wa/dismiss", "Items dismissed: 2\nno failed items"},
 		{"dismiss wa --item message:1", `POST /v1/connectors/wa/dismiss{"item":"message:1"}`, "Items dismissed: 1\n"},
 	} {
-		out, asked, err := runOn(t, func(w http.ResponseWriter, r *http.Request) {
+		out, requests, err := runWithHandler(t, func(w http.ResponseWriter, r *http.Request) {
 			body := listed
 			if strings.HasSuffix(r.URL.Path, "/dismiss") {
 				body = `{"connector":"wa","items":[]}`
@@ -25,7 +25,7 @@ func TestFailedItemCommands(t *testing.T) {
 		if err != nil {
 			t.Fatalf("%s: %v", c.args, err)
 		}
-		if last := asked[len(asked)-1]; last.line+strings.TrimSpace(last.body) != c.request || !strings.Contains(out, c.says) {
+		if last := requests[len(requests)-1]; last.line+strings.TrimSpace(last.body) != c.request || !strings.Contains(out, c.says) {
 			t.Errorf("%s requested %+v and printed:\n%s", c.args, last, out)
 		}
 	}

@@ -18,16 +18,16 @@ import (
 
 // filterFlags holds the filters of a list: one flag per filter, and --filter to combine them.
 type filterFlags struct {
-	noun   *catalog.Noun
+	kind   *catalog.Noun
 	text   string
 	values map[string]*string // by filter
 }
 
-// attach adds a flag to cmd for each of n's filters, except those listed in but.
-func (f *filterFlags) attach(cmd *cobra.Command, o *cli.Options, n *catalog.Noun, but ...string) {
-	f.noun, f.values = n, map[string]*string{}
+// addFlags adds a flag to cmd for each of n's filters, except those listed in except.
+func (f *filterFlags) addFlags(cmd *cobra.Command, o *cli.Options, n *catalog.Noun, except ...string) {
+	f.kind, f.values = n, map[string]*string{}
 	for _, name := range n.Filters {
-		if slices.Contains(but, name) {
+		if slices.Contains(except, name) {
 			continue
 		}
 		flag := strings.ReplaceAll(name, "_", "-")
@@ -48,7 +48,7 @@ var flagFilters = []string{"unread", "known", "blocked"}
 
 // query returns the query parameters. Individual flags override --filter.
 func (f *filterFlags) query() (url.Values, error) {
-	query, err := catalog.ParseFilter(f.text, f.noun.Filters)
+	query, err := catalog.ParseFilter(f.text, f.kind.Filters)
 	if err != nil {
 		return nil, cli.Usage("--filter: %w", err)
 	}
@@ -65,16 +65,16 @@ func (f *filterFlags) query() (url.Values, error) {
 	return query, nil
 }
 
-// filterWords returns the values of an enumerated filter, or nil.
-func filterWords(name string) []string {
+// filterEnumValues returns the values of an enumerated filter, or nil.
+func filterEnumValues(name string) []string {
 	if name == "known" || name == "blocked" { // contact filters
 		return []string{"true", "false"}
 	}
 	return filter.Values(name)
 }
 
-// filterOf returns the noun whose ids a filter accepts.
-func filterOf(name string) (*catalog.Noun, bool) {
+// filterResourceKind returns the resource kind whose ids a filter accepts.
+func filterResourceKind(name string) (*catalog.Noun, bool) {
 	switch name {
 	case "assignee", "follower", "owner", "as":
 		return catalog.Agent, true
@@ -84,13 +84,13 @@ func filterOf(name string) (*catalog.Noun, bool) {
 
 // completeFilter completes the last word of a filter: its name, or its value.
 func completeFilter(o *cli.Options, n *catalog.Noun) completion {
-	return func(cmd *cobra.Command, _ []string, begun string) ([]cobra.Completion, cobra.ShellCompDirective) {
+	return func(cmd *cobra.Command, _ []string, prefix string) ([]cobra.Completion, cobra.ShellCompDirective) {
 		const more = cobra.ShellCompDirectiveNoFileComp | cobra.ShellCompDirectiveNoSpace
-		start := strings.LastIndexAny(begun, " &") + 1
-		before, word := begun[:start], begun[start:]
+		start := strings.LastIndexAny(prefix, " &") + 1
+		before, word := prefix[:start], prefix[start:]
 		name, value, named := strings.Cut(word, "=")
 		var found []cobra.Completion
-		switch of, ofNoun := filterOf(name); {
+		switch of, isResource := filterResourceKind(name); {
 		case !named:
 			for _, f := range n.Filters {
 				if strings.HasPrefix(f, word) {
@@ -98,12 +98,12 @@ func completeFilter(o *cli.Options, n *catalog.Noun) completion {
 				}
 			}
 			return found, more
-		case filterWords(name) != nil:
-			found = startingWith(filterWords(name), value)
-		case ofNoun:
+		case filterEnumValues(name) != nil:
+			found = completionsWithPrefix(filterEnumValues(name), value)
+		case isResource:
 			last := strings.LastIndex(value, ",") + 1
 			before += value[:last]
-			for _, id := range idsOf(cmd.Context(), o, of.Plural, value[last:]) {
+			for _, id := range idsWithPrefix(cmd.Context(), o, of.Plural, value[last:]) {
 				found = append(found, before[:start]+name+"="+before[start:]+id)
 			}
 			return found, more
@@ -115,10 +115,10 @@ func completeFilter(o *cli.Options, n *catalog.Noun) completion {
 	}
 }
 
-func startingWith(words []string, begun string) []cobra.Completion {
+func completionsWithPrefix(words []string, prefix string) []cobra.Completion {
 	var found []cobra.Completion
 	for _, word := range words {
-		if strings.HasPrefix(word, begun) {
+		if strings.HasPrefix(word, prefix) {
 			found = append(found, word)
 		}
 	}
@@ -129,7 +129,7 @@ func startingWith(words []string, begun string) []cobra.Completion {
 func countCommand(o *cli.Options, n *catalog.Noun) *cobra.Command {
 	var filters filterFlags
 	cmd := &cobra.Command{Use: "count", Short: "Count the " + n.Plural + " that match the filters", Args: cobra.NoArgs}
-	filters.attach(cmd, o, n)
+	filters.addFlags(cmd, o, n)
 	own := map[string]*string{
 		"group_by": cmd.Flags().String("group-by", "", "show a count for each assignee, inbox or team"),
 		"up_to":    cmd.Flags().String("up-to", "", "stop counting at this number, at most 100000 (default 10000)"),
@@ -144,7 +144,7 @@ func countCommand(o *cli.Options, n *catalog.Noun) *cobra.Command {
 				query.Set(name, *value)
 			}
 		}
-		raw, err := get(cmd, o, strings.TrimSuffix(n.Path()+"/count?"+query.Encode(), "?"))
+		raw, err := getRaw(cmd, o, strings.TrimSuffix(n.Path()+"/count?"+query.Encode(), "?"))
 		if err != nil {
 			return err
 		}
@@ -158,7 +158,7 @@ func showCount(p *cli.Printer, raw []byte) error {
 	return showDoc(p, raw, func(doc cli.Doc) error {
 		groups, grouped := doc["groups"].([]any)
 		if !grouped {
-			return p.Line("%s", counted(doc))
+			return p.Line("%s", formatCount(doc))
 		}
 		var rows []cli.Doc
 		for _, group := range groups {
@@ -167,17 +167,17 @@ func showCount(p *cli.Printer, raw []byte) error {
 				rows = append(rows, row)
 			}
 		}
-		return table(p, []catalog.Column{catalog.Plain("ID", "/id"), countColumn}, rows)
+		return printTable(p, []catalog.Column{catalog.Plain("ID", "/id"), countColumn}, rows)
 	})
 }
 
-// counted formats a count, adding "or more" if it is not exact.
-func counted(doc cli.Doc) string {
-	says := cli.Text(doc["count"])
+// formatCount formats a count, adding "or more" if it is not exact.
+func formatCount(doc cli.Doc) string {
+	message := cli.Text(doc["count"])
 	if doc["exact"] == false {
-		says += " or more"
+		message += " or more"
 	}
-	return says
+	return message
 }
 
 // getDoc reads one object.

@@ -13,25 +13,25 @@ import (
 
 // noteAction adds a note, with a generated id unless --id is set.
 var noteAction = action{
-	use: "note CONVERSATION", short: "Add an internal note to a conversation", args: []string{"conversations"}, call: "POST /v1/conversations/{0}/notes",
+	use: "note CONVERSATION", short: "Add an internal note to a conversation", args: []string{"conversations"}, route: "POST /v1/conversations/{0}/notes",
 	fields: []catalog.Field{
 		{Pointer: "/text", Kind: catalog.Text, Flag: "text", Help: "text of the note, at most 2,000 characters"},
 		{Pointer: "/id", Kind: catalog.Text, Flag: "id", Help: "the note's id in your system (default: generated)"},
 	},
-	fill: mintMessage, show: showAction,
+	completeBody: generateMessageID, show: showAction,
 }
 
 // submitFormAction submits a form as a web page would. Submissions are deduplicated by id.
 var submitFormAction = action{
-	use: "submit-form INBOX FORM", short: "Submit a form to an inbox; the sender becomes a contact", args: []string{"inboxes", ""}, call: "POST /v1/inboxes/{0}/forms",
+	use: "submit-form INBOX FORM", short: "Submit a form to an inbox; the sender becomes a contact", args: []string{"inboxes", ""}, route: "POST /v1/inboxes/{0}/forms",
 	fields: []catalog.Field{
-		fromArg(1, "/form"), fromAddress, fromName,
+		argField(1, "/form"), fromAddress, fromName,
 		{Pointer: "/id", Kind: catalog.Text, Flag: "id", Help: "submission id (default: generated)"},
 		{Pointer: "/fields", Kind: catalog.Mapping, Flag: "field", Help: "form field as NAME=VALUE (repeatable)"},
 		{Pointer: "/language", Kind: catalog.Text, Flag: "language", Help: "contact's language"},
 		{Pointer: "/region", Kind: catalog.Text, Flag: "region", Help: "contact's region"},
 		tagsField,
-	}, fill: mintMessage, show: showSubmitted,
+	}, completeBody: generateMessageID, show: showSubmitted,
 }
 
 // showSubmitted prints the contact, any decision that a rule made immediately, and the lead.
@@ -39,34 +39,34 @@ func showSubmitted(p *cli.Printer, raw []byte) error {
 	return showDoc(p, raw, func(doc cli.Doc) error {
 		contact, _ := doc["contact"].(cli.Doc)
 		if p.Form == cli.FormName {
-			return names(p, []cli.Doc{contact})
+			return printIDs(p, []cli.Doc{contact})
 		}
 		p.Warn(contact)
-		says := "contact " + nameOf(contact)
+		message := "contact " + resourceID(contact)
 		switch {
 		case doc["blocked"] == true:
-			says += " is blocked: the form was ignored"
+			message += " is blocked: the form was ignored"
 		case contact["owner"] != nil:
-			says += " is owned by " + p.Paint(cli.Green, cli.Text(contact["owner"]))
+			message += " is owned by " + p.Paint(cli.Green, cli.Text(contact["owner"]))
 		default:
-			says += " has no owner"
+			message += " has no owner"
 		}
 		if id, _ := cli.Get(doc, "/decision/id"); id != nil {
-			says += "; decision " + cli.Text(id)
+			message += "; decision " + cli.Text(id)
 		}
 		if doc["lead"] != nil {
-			says += "; lead " + cli.Text(doc["lead"])
+			message += "; lead " + cli.Text(doc["lead"])
 		}
 		if doc["lead"] != nil && doc["decision"] == nil && contact["revision"] != nil && contact["owner"] == nil { // only the id, without contacts.read
 			p.Warning("nothing assigns this lead, unless it was already queued; to assign the next forms, run: rondo inbox set INBOX --assign-forms", "no_rule")
 		}
-		return p.Line("%s", says)
+		return p.Line("%s", message)
 	})
 }
 
-// ofContacts adds the contact commands that are not simple actions.
-func ofContacts(o *cli.Options, cmd *cobra.Command) {
-	cmd.AddCommand(doublesCommand(o))
+// addContactCommands adds the contact commands that are not simple actions.
+func addContactCommands(o *cli.Options, cmd *cobra.Command) {
+	cmd.AddCommand(duplicatesCommand(o))
 	for _, sub := range cmd.Commands() {
 		if sub.Name() == "criteria" {
 			sub.AddCommand(setCriteriaCommand(o))
@@ -91,7 +91,7 @@ func setCriteriaCommand(o *cli.Options) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		return change(cmd, o, showThing, func(ctx context.Context, c *client.Client, raw *[]byte) (*client.Meta, error) {
+		return sendWrite(cmd, o, showResource, func(ctx context.Context, c *client.Client, raw *[]byte) (*client.Meta, error) {
 			return c.Do(ctx, http.MethodPut, "/v1/criteria", doc, raw, o.Keyed()...)
 		})
 	}

@@ -11,9 +11,9 @@ import (
 
 // helpDeskActions are the actions for help desk connectors.
 var helpDeskActions = []action{
-	{use: "sources CONNECTOR", short: "List the provider's inboxes, groups, brands, teams or numbers, and where each is mapped", args: []string{"connectors"}, call: "GET /v1/connectors/{0}/sources", show: showSources},
-	{use: "match CONNECTOR", short: "Show how agents are matched to help desk users, and who is unmatched", args: []string{"connectors"}, call: "GET /v1/connectors/{0}/agents", show: showHelpDesk},
-	{use: "compare CONNECTOR", short: "Compare Rondo's assignments with the help desk's, and explain differences", args: []string{"connectors"}, call: "GET /v1/connectors/{0}/comparison", show: showComparison},
+	{use: "sources CONNECTOR", short: "List the provider's inboxes, groups, brands, teams or numbers, and where each is mapped", args: []string{"connectors"}, route: "GET /v1/connectors/{0}/sources", show: showSources},
+	{use: "match CONNECTOR", short: "Show how agents are matched to help desk users, and who is unmatched", args: []string{"connectors"}, route: "GET /v1/connectors/{0}/agents", show: showHelpDesk},
+	{use: "compare CONNECTOR", short: "Compare Rondo's assignments with the help desk's, and explain differences", args: []string{"connectors"}, route: "GET /v1/connectors/{0}/comparison", show: showComparison},
 }
 
 var turnColumns = []catalog.Column{
@@ -25,9 +25,9 @@ var differenceColumns = []catalog.Column{
 	catalog.Plain("HELP DESK", "/there"), catalog.Plain("REASON", "/reason"),
 }
 
-// readDoc decodes a response. done is true if it was printed as JSON or YAML instead, or on
+// decodeOrPrintDoc decodes a response. done is true if it was printed as JSON or YAML instead, or on
 // error.
-func readDoc(p *cli.Printer, raw []byte) (doc cli.Doc, done bool, err error) {
+func decodeOrPrintDoc(p *cli.Printer, raw []byte) (doc cli.Doc, done bool, err error) {
 	if done, err := p.Raw(raw); done {
 		return nil, true, err
 	}
@@ -36,7 +36,7 @@ func readDoc(p *cli.Printer, raw []byte) (doc cli.Doc, done bool, err error) {
 }
 
 func itemsAt(doc cli.Doc, pointer string) (docs []cli.Doc) {
-	for _, item := range listOf(doc, pointer) {
+	for _, item := range listAt(doc, pointer) {
 		if d, ok := item.(cli.Doc); ok {
 			docs = append(docs, d)
 		}
@@ -45,7 +45,7 @@ func itemsAt(doc cli.Doc, pointer string) (docs []cli.Doc) {
 }
 
 func showSources(p *cli.Printer, raw []byte) error {
-	doc, done, err := readDoc(p, raw)
+	doc, done, err := decodeOrPrintDoc(p, raw)
 	if done {
 		return err
 	}
@@ -53,18 +53,18 @@ func showSources(p *cli.Printer, raw []byte) error {
 		return fmt.Errorf("cannot list the provider's inboxes: %s", cli.Printable(cli.Text(doc["detail"])))
 	}
 	columns := []catalog.Column{catalog.Plain("SOURCE", "/source"), catalog.Plain("NAME", "/name"), catalog.Plain("INBOX", "/inbox")}
-	return table(p, columns, itemsAt(doc, "/items"))
+	return printTable(p, columns, itemsAt(doc, "/items"))
 }
 
 func showHelpDesk(p *cli.Printer, raw []byte) error {
-	doc, done, err := readDoc(p, raw)
+	doc, done, err := decodeOrPrintDoc(p, raw)
 	if done {
 		return err
 	}
 	var b strings.Builder
 	switch {
 	case doc["reason"] != nil:
-		fmt.Fprintf(&b, "requests to the help desk have been failing since %s: %s\n", local(doc, "failed_at"), cli.Text(doc["detail"]))
+		fmt.Fprintf(&b, "requests to the help desk have been failing since %s: %s\n", formatLocalTime(doc, "failed_at"), cli.Text(doc["detail"]))
 	case doc["assignments"] == "off":
 		fmt.Fprintf(&b, "sync is off: set assignments to compare or write\n")
 	case doc["listed_at"] == nil:
@@ -75,7 +75,7 @@ func showHelpDesk(p *cli.Printer, raw []byte) error {
 	for _, one := range there {
 		fmt.Fprintf(&b, "  only in the help desk: %s\n", strings.Join(strings.Fields(cli.Text(one["id"])+" "+textOf(one["name"])+" "+textOf(one["email"])), " "))
 	}
-	for _, agent := range listOf(doc, "/only_here") {
+	for _, agent := range listAt(doc, "/only_here") {
 		fmt.Fprintf(&b, "  only in Rondo: %s\n", cli.Text(agent))
 	}
 	return p.Text(cli.Printable(b.String())) //nolint:wrapcheck // it says where it could not write
@@ -88,37 +88,37 @@ func textOf(v any) string {
 	return cli.Text(v)
 }
 
-// shownWhy is the maximum number of differences to explain.
-const shownWhy = 10
+// maxExplanations is the maximum number of differences to explain.
+const maxExplanations = 10
 
 func showComparison(p *cli.Printer, raw []byte) error {
-	doc, done, err := readDoc(p, raw)
+	doc, done, err := decodeOrPrintDoc(p, raw)
 	if done {
 		return err
 	}
 	items := itemsAt(doc, "/items")
 	if p.Form == cli.FormName {
-		return table(p, differenceColumns, items)
+		return printTable(p, differenceColumns, items)
 	}
-	if err := p.Text(cli.Printable(verdict(doc))); err != nil || doc["compared"] == nil || cli.Text(doc["compared"]) == "0" {
+	if err := p.Text(cli.Printable(summariseAgreement(doc))); err != nil || doc["compared"] == nil || cli.Text(doc["compared"]) == "0" {
 		return err //nolint:wrapcheck // it says where it could not write
 	}
-	if err := table(p, turnColumns, itemsAt(doc, "/turns")); err != nil || len(items) == 0 {
+	if err := printTable(p, turnColumns, itemsAt(doc, "/turns")); err != nil || len(items) == 0 {
 		return err
 	}
 	if err := p.Text("\nLatest differences:\n"); err != nil {
 		return err //nolint:wrapcheck // likewise
 	}
-	if err := table(p, differenceColumns, items); err != nil {
+	if err := printTable(p, differenceColumns, items); err != nil {
 		return err
 	}
-	return p.Text(cli.Printable(whys(items))) //nolint:wrapcheck // likewise
+	return p.Text(cli.Printable(explainDifferences(items))) //nolint:wrapcheck // likewise
 }
 
-// verdict summarises how often Rondo and the help desk agree.
-func verdict(doc cli.Doc) string {
+// summariseAgreement summarises how often Rondo and the help desk agree.
+func summariseAgreement(doc cli.Doc) string {
 	var b strings.Builder
-	same, compared := count(doc, "same"), count(doc, "compared")
+	same, compared := intField(doc, "same"), intField(doc, "compared")
 	switch {
 	case doc["assignments"] == "off":
 		b.WriteString("Comparison is off: set the connector's assignments to compare.\n")
@@ -127,21 +127,21 @@ func verdict(doc cli.Doc) string {
 	default:
 		fmt.Fprintf(&b, "%d of %d conversations (%d %%) were assigned to the same agent in both systems.\n", same, compared, 100*same/compared)
 	}
-	if unknown := count(doc, "unknown"); unknown > 0 {
+	if unknown := intField(doc, "unknown"); unknown > 0 {
 		fmt.Fprintf(&b, "%d more are unassigned or have not been checked.\n", unknown)
 	}
 	return b.String()
 }
 
-func count(doc cli.Doc, name string) int {
+func intField(doc cli.Doc, name string) int {
 	n, _ := strconv.Atoi(cli.Text(doc[name])) // the API sends numbers
 	return n
 }
 
-// whys explains the latest differences.
-func whys(items []cli.Doc) string {
+// explainDifferences explains the latest differences.
+func explainDifferences(items []cli.Doc) string {
 	var b strings.Builder
-	for _, item := range items[:min(len(items), shownWhy)] {
+	for _, item := range items[:min(len(items), maxExplanations)] {
 		why := strings.TrimSpace(textOf(item["detail"]) + " " + textOf(item["why"]))
 		if why != "" {
 			fmt.Fprintf(&b, "\n%s: %s\n", cli.Text(item["conversation"]), why)

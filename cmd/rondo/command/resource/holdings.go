@@ -14,11 +14,11 @@ var (
 	toTeamField  = catalog.Field{Pointer: "/to_team", Kind: catalog.Text, Flag: "to-team", Help: "team whose members share the contacts", Of: "teams"}
 
 	holdingsAction = action{use: "holdings AGENT", short: "Show what an agent owns and which settings refer to them, even after deletion",
-		args: []string{"agents"}, call: "GET /v1/agents/{0}/holdings", show: showHoldings}
+		args: []string{"agents"}, route: "GET /v1/agents/{0}/holdings", show: showHoldings}
 	redistributeAction = action{use: "redistribute AGENT", short: "Pass an agent's contacts and conversations to a colleague or a team",
-		args: []string{"agents"}, call: "POST /v1/agents/{0}/redistribute", fields: []catalog.Field{toAgentField, toTeamField, openField("/conversations")},
+		args: []string{"agents"}, route: "POST /v1/agents/{0}/redistribute", fields: []catalog.Field{toAgentField, toTeamField, conversationsField("/conversations")},
 		show: func(p *cli.Printer, raw []byte) error {
-			return showNamed(p, raw, func(doc cli.Doc) error {
+			return showDocOrName(p, raw, func(doc cli.Doc) error {
 				return p.Line("redistribution started; follow it with rondo agent holdings %s", cli.Text(doc["id"]))
 			})
 		}}

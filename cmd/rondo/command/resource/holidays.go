@@ -19,8 +19,8 @@ import (
 	"github.com/rondohq/rondo/httpapi/client"
 )
 
-// calendarLimitBytes is the maximum size of a calendar file.
-const calendarLimitBytes = 2 << 20
+// maxCalendarBytes is the maximum size of a calendar file.
+const maxCalendarBytes = 2 << 20
 
 func holidaysCommand(o *cli.Options) *cobra.Command {
 	cmd := &cobra.Command{Use: "holidays SCHEDULE FILE.ics", Short: "Import holidays from an iCalendar file", Args: cobra.ExactArgs(2),
@@ -34,11 +34,11 @@ that has moved or is now excluded is open again.`,
   rondo schedule holidays office usa.ics --except observance
   rondo schedule holidays office usa.ics --only 'public holiday'`}
 	ids := completeArgs(o, catalog.Schedule.Plural)
-	cmd.ValidArgsFunction = func(cmd *cobra.Command, args []string, begun string) ([]cobra.Completion, cobra.ShellCompDirective) {
+	cmd.ValidArgsFunction = func(cmd *cobra.Command, args []string, prefix string) ([]cobra.Completion, cobra.ShellCompDirective) {
 		if len(args) == 1 {
 			return []cobra.Completion{"ics"}, cobra.ShellCompDirectiveFilterFileExt
 		}
-		return ids(cmd, args, begun)
+		return ids(cmd, args, prefix)
 	}
 	var only, except []string
 	var encoding string
@@ -64,7 +64,7 @@ that has moved or is now excluded is open again.`,
 			body["dry_run"] = true
 		}
 		show := func(p *cli.Printer, raw []byte) error { return showHolidays(p, raw, dryRun) }
-		return change(cmd, o, show, func(ctx context.Context, c *client.Client, raw *[]byte) (*client.Meta, error) {
+		return sendWrite(cmd, o, show, func(ctx context.Context, c *client.Client, raw *[]byte) (*client.Meta, error) {
 			return c.Do(ctx, http.MethodPost, catalog.Schedule.Path()+"/"+url.PathEscape(args[0])+"/holidays", body, raw, o.Keyed()...)
 		})
 	}
@@ -73,7 +73,7 @@ that has moved or is now excluded is open again.`,
 
 // readCalendar reads a calendar file and converts it to UTF-8.
 func readCalendar(in io.Reader, file, encoding string) (string, error) {
-	data, err := readLimited(in, file, calendarLimitBytes)
+	data, err := readLimited(in, file, maxCalendarBytes)
 	if err != nil {
 		return "", err
 	}
@@ -93,27 +93,27 @@ func showHolidays(p *cli.Printer, raw []byte, dryRun bool) error {
 	return showDoc(p, raw, func(doc cli.Doc) error {
 		schedule, _ := doc["schedule"].(cli.Doc)
 		if p.Form == cli.FormName {
-			return names(p, []cli.Doc{schedule})
+			return printIDs(p, []cli.Doc{schedule})
 		}
 		is := " is"
 		if dryRun {
 			is = " would be"
 		}
-		says := nameOf(schedule) + is + " closed on " + cli.Text(doc["imported"]) + " holidays from the file"
+		message := resourceID(schedule) + is + " closed on " + cli.Text(doc["imported"]) + " holidays from the file"
 		if kept := cli.Text(doc["kept"]); kept != "0" {
-			says += "; dates that keep their custom hours: " + kept
+			message += "; dates that keep their custom hours: " + kept
 		}
-		err := p.Line("%s", says)
-		for _, item := range listOf(doc, "/closed") {
-			err = errors.Join(err, p.Line("  %s", dayText(item)))
+		err := p.Line("%s", message)
+		for _, item := range listAt(doc, "/closed") {
+			err = errors.Join(err, p.Line("  %s", formatHoliday(item)))
 		}
-		for _, item := range listOf(doc, "/opened") {
-			err = errors.Join(err, p.Line("%s %s", p.Paint(cli.Green, "reopened"), dayText(item)))
+		for _, item := range listAt(doc, "/opened") {
+			err = errors.Join(err, p.Line("%s %s", p.Paint(cli.Green, "reopened"), formatHoliday(item)))
 		}
-		for _, item := range listOf(doc, "/skipped") {
+		for _, item := range listAt(doc, "/skipped") {
 			line, _ := cli.Get(item, "/line")
 			reason, _ := cli.Get(item, "/reason")
-			what := dayText(item)
+			what := formatHoliday(item)
 			if what != "" {
 				what = ", " + what
 			}
@@ -123,20 +123,20 @@ func showHolidays(p *cli.Printer, raw []byte, dryRun bool) error {
 	})
 }
 
-// dayText formats a holiday as weekday, date and name.
-func dayText(item any) (says string) {
+// formatHoliday formats a holiday as weekday, date and name.
+func formatHoliday(item any) (message string) {
 	day, _ := item.(cli.Doc)
 	if text, ok := day["date"].(string); ok {
-		says = text
+		message = text
 		if date, err := time.Parse(time.DateOnly, text); err == nil {
-			says = date.Format("Mon " + time.DateOnly)
+			message = date.Format("Mon " + time.DateOnly)
 		}
 	}
 	if name, ok := day["name"].(string); ok && name != "" {
-		if says != "" {
-			says += " "
+		if message != "" {
+			message += " "
 		}
-		says += name
+		message += name
 	}
-	return says
+	return message
 }

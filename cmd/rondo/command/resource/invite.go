@@ -29,16 +29,16 @@ func agentCommands(o *cli.Options) []*cobra.Command {
 		if at, err := url.Parse(site); site != "" && (err != nil || at.Host == "" || at.Scheme != "https" && at.Scheme != "http") {
 			return cli.Usage("--site is %q: use a URL such as https://rondo.example", site)
 		}
-		made := secret.New()
+		newSecret := secret.New()
 		return o.Call(cmd.Context(), func(ctx context.Context, api *client.Client) error {
 			var raw []byte
-			if _, err := api.Do(ctx, http.MethodPost, "/v1/agents/"+url.PathEscape(args[0])+"/invite", map[string]string{"secret_sha256": secret.HexHash(made)}, &raw); err != nil {
+			if _, err := api.Do(ctx, http.MethodPost, "/v1/agents/"+url.PathEscape(args[0])+"/invite", map[string]string{"secret_sha256": secret.HexHash(newSecret)}, &raw); err != nil {
 				return err
 			}
 			if site == "" {
 				site = api.Servers()[0]
 			}
-			path := "/set-password#" + made
+			path := "/set-password#" + newSecret
 			raw, err := replaceField(raw, "path", []byte(strconv.Quote(path)))
 			if err != nil {
 				return err

@@ -20,19 +20,19 @@ import (
 // pageLimit is the API's maximum page size.
 const pageLimit = 200
 
-// A page is one page of a list response.
-type page struct {
+// A listPage is one page of a list response.
+type listPage struct {
 	Items         []json.RawMessage `json:"items"`
 	NextPageToken *string           `json:"next_page_token"`
 	Unread        *int              `json:"unread,omitempty"` // notification lists only
 }
 
-// A listing is a list request.
-type listing struct {
-	path  string
-	query url.Values
-	limit int  // 0: all
-	whole bool // the endpoint is not paginated and accepts no limit
+// A listRequest is a list request.
+type listRequest struct {
+	path        string
+	query       url.Values
+	limit       int  // 0: all
+	unpaginated bool // the endpoint is not paginated and accepts no limit
 }
 
 // listFlags are the flags that all lists share.
@@ -42,7 +42,7 @@ type listFlags struct {
 	sort  string
 }
 
-func (f *listFlags) attach(cmd *cobra.Command, sorts []string) {
+func (f *listFlags) addFlags(cmd *cobra.Command, sorts []string) {
 	cmd.Flags().IntVar(&f.limit, "limit", 50, "maximum number of items to show")
 	cmd.Flags().BoolVar(&f.all, "all", false, "show all items")
 	if len(sorts) > 0 {
@@ -51,8 +51,8 @@ func (f *listFlags) attach(cmd *cobra.Command, sorts []string) {
 	}
 }
 
-func (f *listFlags) listing(path string) (listing, error) {
-	l := listing{path: path, query: url.Values{}, limit: f.limit}
+func (f *listFlags) buildRequest(path string) (listRequest, error) {
+	l := listRequest{path: path, query: url.Values{}, limit: f.limit}
 	if f.limit < 1 {
 		return l, cli.Usage("--limit is %d: use 1 or more, or --all", f.limit)
 	}
@@ -69,10 +69,10 @@ func listCommand(o *cli.Options, n *catalog.Noun) *cobra.Command {
 	var flags listFlags
 	var filters filterFlags
 	cmd := &cobra.Command{Use: "list", Aliases: []string{"ls"}, Short: "List " + n.Plural, Args: cobra.NoArgs}
-	flags.attach(cmd, n.Sorts)
-	filters.attach(cmd, o, n)
+	flags.addFlags(cmd, n.Sorts)
+	filters.addFlags(cmd, o, n)
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
-		l, err := flags.listing(n.Path())
+		l, err := flags.buildRequest(n.Path())
 		if err != nil {
 			return err
 		}
@@ -115,18 +115,18 @@ func filterHelp(name string) string {
 	}
 }
 
-// fetch reads pages until it reaches the limit or the end of the list.
-func fetch(ctx context.Context, c *client.Client, l listing) (page, error) {
-	all := page{Items: []json.RawMessage{}}
+// fetchPages reads pages until it reaches the limit or the end of the list.
+func fetchPages(ctx context.Context, c *client.Client, l listRequest) (listPage, error) {
+	all := listPage{Items: []json.RawMessage{}}
 	for {
 		size := pageLimit
 		if l.limit > 0 {
 			size = min(size, l.limit-len(all.Items))
 		}
-		if !l.whole {
+		if !l.unpaginated {
 			l.query.Set("limit", strconv.Itoa(size))
 		}
-		var next page
+		var next listPage
 		if _, err := c.Do(ctx, http.MethodGet, strings.TrimSuffix(l.path+"?"+l.query.Encode(), "?"), nil, &next); err != nil {
 			return all, err
 		}
@@ -139,10 +139,10 @@ func fetch(ctx context.Context, c *client.Client, l listing) (page, error) {
 }
 
 // showList fetches a list and shows it.
-func showList(cmd *cobra.Command, o *cli.Options, l listing, columns []catalog.Column) error {
-	var got page
+func showList(cmd *cobra.Command, o *cli.Options, l listRequest, columns []catalog.Column) error {
+	var got listPage
 	if err := o.Call(cmd.Context(), func(ctx context.Context, c *client.Client) (err error) {
-		got, err = fetch(ctx, c, l)
+		got, err = fetchPages(ctx, c, l)
 		return err
 	}); err != nil {
 		return err
@@ -164,9 +164,9 @@ func showList(cmd *cobra.Command, o *cli.Options, l listing, columns []catalog.C
 		docs = append(docs, doc)
 	}
 	if p.Form == cli.FormName {
-		return names(p, docs)
+		return printIDs(p, docs)
 	}
-	if err := table(p, columns, docs); err != nil {
+	if err := printTable(p, columns, docs); err != nil {
 		return err
 	}
 	if got.Unread != nil {
@@ -180,17 +180,17 @@ func showList(cmd *cobra.Command, o *cli.Options, l listing, columns []catalog.C
 	return nil
 }
 
-func names(p *cli.Printer, docs []cli.Doc) error {
+func printIDs(p *cli.Printer, docs []cli.Doc) error {
 	for _, doc := range docs {
-		if err := p.Line("%s", nameOf(doc)); err != nil {
+		if err := p.Line("%s", resourceID(doc)); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// nameOf returns a resource's id, or the id of its subject if it has none.
-func nameOf(doc cli.Doc) string {
+// resourceID returns a resource's id, or the id of its subject if it has none.
+func resourceID(doc cli.Doc) string {
 	for _, pointer := range []string{"/id", "/conversation/id", "/agent", "/team", "/revision"} {
 		if id, ok := cli.Get(doc, pointer); ok && id != nil {
 			return cli.Text(id)
@@ -199,7 +199,7 @@ func nameOf(doc cli.Doc) string {
 	return "-"
 }
 
-func table(p *cli.Printer, columns []catalog.Column, docs []cli.Doc) error {
+func printTable(p *cli.Printer, columns []catalog.Column, docs []cli.Doc) error {
 	head := make([]string, len(columns))
 	for i, c := range columns {
 		head[i] = c.Head
@@ -220,20 +220,20 @@ func showCommand(o *cli.Options, n *catalog.Noun) *cobra.Command {
 		Use: "show ID", Aliases: []string{"get"}, Short: "Show one " + n.Name, Args: cobra.ExactArgs(1),
 		ValidArgsFunction: completeArgs(o, n.Plural),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			raw, err := get(cmd, o, n.Path()+"/"+url.PathEscape(args[0]))
+			raw, err := getRaw(cmd, o, n.Path()+"/"+url.PathEscape(args[0]))
 			if err != nil {
 				return err
 			}
-			return showThing(o.Printer(cmd), raw)
+			return showResource(o.Printer(cmd), raw)
 		},
 	}
 	if n == catalog.Conversation {
-		cmd.Annotations = looking
+		cmd.Annotations = readOnlyAnnotation
 	}
 	return cmd
 }
 
-func get(cmd *cobra.Command, o *cli.Options, path string) (raw []byte, err error) {
+func getRaw(cmd *cobra.Command, o *cli.Options, path string) (raw []byte, err error) {
 	err = o.Call(cmd.Context(), func(ctx context.Context, c *client.Client) error {
 		_, err := c.Do(ctx, http.MethodGet, path, nil, &raw)
 		return err
@@ -241,16 +241,16 @@ func get(cmd *cobra.Command, o *cli.Options, path string) (raw []byte, err error
 	return raw, err
 }
 
-// showThing shows one object.
-func showThing(p *cli.Printer, raw []byte) error {
-	return showNamed(p, raw, func(cli.Doc) error { return p.Fields(raw) })
+// showResource shows one object.
+func showResource(p *cli.Printer, raw []byte) error {
+	return showDocOrName(p, raw, func(cli.Doc) error { return p.Fields(raw) })
 }
 
-// showNamed is showDoc with support for --output name.
-func showNamed(p *cli.Printer, raw []byte, show func(cli.Doc) error) error {
+// showDocOrName is showDoc with support for --output name.
+func showDocOrName(p *cli.Printer, raw []byte, show func(cli.Doc) error) error {
 	return showDoc(p, raw, func(doc cli.Doc) error {
 		if p.Form == cli.FormName {
-			return names(p, []cli.Doc{doc})
+			return printIDs(p, []cli.Doc{doc})
 		}
 		return show(doc)
 	})
@@ -282,13 +282,13 @@ func revisionsCommand(o *cli.Options, n *catalog.Noun) *cobra.Command {
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		path := n.Path() + "/" + url.PathEscape(args[0]) + "/revisions"
 		if len(args) == 2 {
-			raw, err := get(cmd, o, path+"/"+url.PathEscape(args[1]))
+			raw, err := getRaw(cmd, o, path+"/"+url.PathEscape(args[1]))
 			if err != nil {
 				return err
 			}
-			return showThing(o.Printer(cmd), raw)
+			return showResource(o.Printer(cmd), raw)
 		}
-		return showList(cmd, o, listing{path: path, query: url.Values{}, whole: true}, revisionColumns)
+		return showList(cmd, o, listRequest{path: path, query: url.Values{}, unpaginated: true}, revisionColumns)
 	}
 	return cmd
 }
@@ -314,10 +314,10 @@ func diffCommand(o *cli.Options, n *catalog.Noun) *cobra.Command {
 func runDiff(cmd *cobra.Command, o *cli.Options, path string, query url.Values, explain bool) error {
 	show := showDiff
 	if explain {
-		show = showExplained
+		show = showExplanation
 		query.Set("explain", "text")
 	}
-	raw, err := get(cmd, o, strings.TrimSuffix(path+"?"+query.Encode(), "?"))
+	raw, err := getRaw(cmd, o, strings.TrimSuffix(path+"?"+query.Encode(), "?"))
 	if err != nil {
 		return err
 	}

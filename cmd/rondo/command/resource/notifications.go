@@ -27,15 +27,15 @@ event stream and webhooks.`
 
 // The kinds of notification and the channels that deliver them.
 var (
-	noticeKinds    = []string{"assigned", "reassigned", "unassigned", "message_received", "followed_message", "waiting", "held", "offered", "escalated", "rule", "new_work", "service_level_breached", "paused"}
-	noticeChannels = []string{"list", "stream", "webhook", "slack", "email"}
+	notificationKinds    = []string{"assigned", "reassigned", "unassigned", "message_received", "followed_message", "waiting", "held", "offered", "escalated", "rule", "new_work", "service_level_breached", "paused"}
+	notificationChannels = []string{"list", "stream", "webhook", "slack", "email"}
 )
 
-var noticeColumns = []catalog.Column{
+var notificationColumns = []catalog.Column{
 	catalog.Plain("ID", "/id"), catalog.Moment("AT", "/at"), catalog.Plain("KIND", "/kind"), catalog.Plain("CONVERSATION", "/conversation"), catalog.Plain("READ", "/read"),
 }
 
-func noticesPath(agent string) string {
+func notificationsPath(agent string) string {
 	return "/v1/agents/" + url.PathEscape(agent) + "/notifications"
 }
 
@@ -46,20 +46,20 @@ func notificationCommand(defaults []string) *cobra.Command {
 		Long: notificationHelp + "\n\n" + cli.ExitHelp, Example: notificationExamples,
 	}
 	o.Attach(cmd)
-	cmd.AddCommand(listNoticesCommand(o), readNoticesCommand(o), watchNoticesCommand(o), preferencesCommand(o))
+	cmd.AddCommand(listNotificationsCommand(o), readNotificationsCommand(o), watchNotificationsCommand(o), preferencesCommand(o))
 	return cmd
 }
 
-func listNoticesCommand(o *cli.Options) *cobra.Command {
+func listNotificationsCommand(o *cli.Options) *cobra.Command {
 	var flags listFlags
 	unread, kind := false, ""
 	cmd := &cobra.Command{Use: "list AGENT", Aliases: []string{"ls"}, Short: "List an agent's notifications, newest first", Args: cobra.ExactArgs(1), ValidArgsFunction: completeArgs(o, "agents")}
-	flags.attach(cmd, nil)
+	flags.addFlags(cmd, nil)
 	cmd.Flags().BoolVar(&unread, "unread", false, "show only unread notifications")
-	cmd.Flags().StringVar(&kind, "kind", "", "filter by kind: "+strings.Join(noticeKinds, ", "))
-	_ = cmd.RegisterFlagCompletionFunc("kind", cobra.FixedCompletions(noticeKinds, cobra.ShellCompDirectiveNoFileComp))
+	cmd.Flags().StringVar(&kind, "kind", "", "filter by kind: "+strings.Join(notificationKinds, ", "))
+	_ = cmd.RegisterFlagCompletionFunc("kind", cobra.FixedCompletions(notificationKinds, cobra.ShellCompDirectiveNoFileComp))
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		l, err := flags.listing(noticesPath(args[0]))
+		l, err := flags.buildRequest(notificationsPath(args[0]))
 		if err != nil {
 			return err
 		}
@@ -69,12 +69,12 @@ func listNoticesCommand(o *cli.Options) *cobra.Command {
 		if kind != "" {
 			l.query.Set("kind", kind)
 		}
-		return showList(cmd, o, l, noticeColumns)
+		return showList(cmd, o, l, notificationColumns)
 	}
 	return cmd
 }
 
-func readNoticesCommand(o *cli.Options) *cobra.Command {
+func readNotificationsCommand(o *cli.Options) *cobra.Command {
 	upTo, all := "", false
 	cmd := &cobra.Command{
 		Use: "read AGENT [ID...]", Short: "Mark notifications as read", Args: cobra.MinimumNArgs(1),
@@ -84,37 +84,37 @@ func readNoticesCommand(o *cli.Options) *cobra.Command {
 	cmd.Flags().BoolVar(&all, "all", false, "mark all current notifications")
 	o.AttachChanges(cmd, "every node has applied the change")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		said := 0
+		printed := 0
 		for _, one := range []bool{len(args) > 1, upTo != "", all} {
 			if one {
-				said++
+				printed++
 			}
 		}
-		if said != 1 {
+		if printed != 1 {
 			return cli.Usage("specify exactly one of: ids, --up-to ID, --all")
 		}
-		return change(cmd, o, showRead, func(ctx context.Context, c *client.Client, raw *[]byte) (*client.Meta, error) {
+		return sendWrite(cmd, o, showMarkedRead, func(ctx context.Context, c *client.Client, raw *[]byte) (*client.Meta, error) {
 			body := cli.Doc{"ids": args[1:]}
 			if len(args) == 1 {
-				newest, err := newestNotice(ctx, c, args[0], upTo)
+				newest, err := newestNotificationID(ctx, c, args[0], upTo)
 				if err != nil || newest == "" {
 					return &client.Meta{}, err
 				}
 				body = cli.Doc{"up_to": newest}
 			}
-			return c.Do(ctx, http.MethodPost, noticesPath(args[0])+"/read", body, raw, o.Keyed()...)
+			return c.Do(ctx, http.MethodPost, notificationsPath(args[0])+"/read", body, raw, o.Keyed()...)
 		})
 	}
 	return cmd
 }
 
-// newestNotice returns named if it is set, and otherwise the id of the newest notification, so
+// newestNotificationID returns named if it is set, and otherwise the id of the newest notification, so
 // that later ones stay unread. It returns "" if there are no notifications.
-func newestNotice(ctx context.Context, c *client.Client, agent, named string) (string, error) {
+func newestNotificationID(ctx context.Context, c *client.Client, agent, named string) (string, error) {
 	if named != "" {
 		return named, nil
 	}
-	list, err := getDoc(ctx, c, noticesPath(agent)+"?limit=1")
+	list, err := getDoc(ctx, c, notificationsPath(agent)+"?limit=1")
 	if err != nil {
 		return "", err
 	}
@@ -125,7 +125,7 @@ func newestNotice(ctx context.Context, c *client.Client, agent, named string) (s
 	return "", nil
 }
 
-func showRead(p *cli.Printer, raw []byte) error {
+func showMarkedRead(p *cli.Printer, raw []byte) error {
 	if len(raw) == 0 {
 		return p.Line("No notifications.")
 	}
@@ -137,14 +137,14 @@ func showRead(p *cli.Printer, raw []byte) error {
 	})
 }
 
-// A notice is a notification received from the event stream.
-type notice struct {
+// A notification is a notification received from the event stream.
+type notification struct {
 	ID, Kind, Type, Subject, Actor string
 	At                             string
 }
 
-// noticesIn returns the notifications for agent in an event.
-func noticesIn(e client.Event, agent string) ([]notice, error) {
+// notificationsInEvent returns the notifications for agent in an event.
+func notificationsInEvent(e client.Event, agent string) ([]notification, error) {
 	var shown struct {
 		Time, Subject string
 		Data          struct {
@@ -155,28 +155,28 @@ func noticesIn(e client.Event, agent string) ([]notice, error) {
 	if err := json.Unmarshal(e.JSON, &shown); err != nil {
 		return nil, fmt.Errorf("read the event %s: %w", e.ID, err)
 	}
-	var list []notice
+	var list []notification
 	for _, n := range shown.Data.Notices {
 		if n.Agent == agent {
-			list = append(list, notice{e.ID, n.Kind, e.Type, shown.Subject, shown.Data.Actor, shown.Time})
+			list = append(list, notification{e.ID, n.Kind, e.Type, shown.Subject, shown.Data.Actor, shown.Time})
 		}
 	}
 	return list, nil
 }
 
-func (n notice) line() string {
+func (n notification) formatLine() string {
 	return fmt.Sprintf("%s %-10s %-16s %s (%s by %s)", catalog.Local(n.At), n.ID, n.Kind, n.Subject, n.Type, n.Actor)
 }
 
-func watchNoticesCommand(o *cli.Options) *cobra.Command {
-	after, most := "", 0
+func watchNotificationsCommand(o *cli.Options) *cobra.Command {
+	after, limit := "", 0
 	cmd := &cobra.Command{
 		Use: "watch AGENT", Short: "Stream an agent's notifications", Args: cobra.ExactArgs(1), ValidArgsFunction: completeArgs(o, "agents"),
 		Long: "Print a line for each new notification until you press Ctrl-C. If a node fails,\nthe command reconnects to " +
 			"another. With -o json, each line is the full event.",
 	}
 	cmd.Flags().StringVar(&after, "after", "", `start after this event ("1042.0"), or at the oldest retained event ("0") (default: now)`)
-	cmd.Flags().IntVar(&most, "count", 0, "exit after this many notifications; 0 means no limit")
+	cmd.Flags().IntVar(&limit, "count", 0, "exit after this many notifications; 0 means no limit")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		api, err := o.Client()
 		if err != nil {
@@ -184,12 +184,12 @@ func watchNoticesCommand(o *cli.Options) *cobra.Command {
 		}
 		defer api.Close()
 		p, shown := o.Printer(cmd), 0
-		trouble := client.Trouble(func(err error) { fmt.Fprintf(p.Err, "%v; reconnecting to the next node\n", err) })
-		for e, err := range api.Events(cmd.Context(), after, client.Only(url.Values{"notify": {args[0]}}), trouble) {
+		onError := client.Trouble(func(err error) { fmt.Fprintf(p.Err, "%v; reconnecting to the next node\n", err) })
+		for e, err := range api.Events(cmd.Context(), after, client.Only(url.Values{"notify": {args[0]}}), onError) {
 			if err != nil {
-				return endless(cmd.Context(), err)
+				return ignoreIfCancelled(cmd.Context(), err)
 			}
-			lines, err := noticeLines(p, e, args[0])
+			lines, err := formatNotifications(p, e, args[0])
 			if err != nil {
 				return err
 			}
@@ -198,7 +198,7 @@ func watchNoticesCommand(o *cli.Options) *cobra.Command {
 					return err
 				}
 			}
-			if shown += len(lines); most > 0 && shown >= most {
+			if shown += len(lines); limit > 0 && shown >= limit {
 				return nil
 			}
 		}
@@ -207,15 +207,15 @@ func watchNoticesCommand(o *cli.Options) *cobra.Command {
 	return cmd
 }
 
-// noticeLines formats an event in the requested output format.
-func noticeLines(p *cli.Printer, e client.Event, agent string) ([]string, error) {
+// formatNotifications formats an event in the requested output format.
+func formatNotifications(p *cli.Printer, e client.Event, agent string) ([]string, error) {
 	if p.Form == cli.FormJSON {
 		return []string{string(e.JSON)}, nil
 	}
-	list, err := noticesIn(e, agent)
+	list, err := notificationsInEvent(e, agent)
 	var lines []string
 	for _, n := range list {
-		lines = append(lines, cli.Printable(n.line()))
+		lines = append(lines, cli.Printable(n.formatLine()))
 	}
 	return lines, err
 }

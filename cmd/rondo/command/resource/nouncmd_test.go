@@ -15,24 +15,24 @@ import (
 	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
 )
 
-// A told is what a server was asked.
-type told struct{ line, body, match, none, key string }
+// A recordedRequest is what a server was asked.
+type recordedRequest struct{ line, body, ifMatch, ifNoneMatch, key string }
 
-// run runs a command line against a server that answers everything alike.
-func run(t *testing.T, status int, answer string, args ...string) (out string, asked []told, err error) {
+// runCommand runs a command line against a server that answers everything alike.
+func runCommand(t *testing.T, status int, response string, args ...string) (out string, requests []recordedRequest, err error) {
 	t.Helper()
-	return runOn(t, func(w http.ResponseWriter, _ *http.Request) {
+	return runWithHandler(t, func(w http.ResponseWriter, _ *http.Request) {
 		w.WriteHeader(status)
-		_, _ = io.WriteString(w, answer)
+		_, _ = io.WriteString(w, response)
 	}, args...)
 }
 
-func runOn(t *testing.T, serve http.HandlerFunc, args ...string) (out string, asked []told, err error) {
+func runWithHandler(t *testing.T, serve http.HandlerFunc, args ...string) (out string, requests []recordedRequest, err error) {
 	t.Helper()
 	t.Setenv(cli.ServersEnv, "")
 	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		body, _ := io.ReadAll(r.Body)
-		asked = append(asked, told{r.Method + " " + r.URL.RequestURI(), string(body), r.Header.Get("If-Match"), r.Header.Get("If-None-Match"), r.Header.Get("Idempotency-Key")})
+		requests = append(requests, recordedRequest{r.Method + " " + r.URL.RequestURI(), string(body), r.Header.Get("If-Match"), r.Header.Get("If-None-Match"), r.Header.Get("Idempotency-Key")})
 		w.Header().Set("Content-Type", "application/json")
 		serve(w, r)
 	}))
@@ -44,11 +44,11 @@ func runOn(t *testing.T, serve http.HandlerFunc, args ...string) (out string, as
 	root.SetErr(&stderr)
 	root.SetArgs(args)
 	err = root.ExecuteContext(t.Context())
-	return stdout.String() + stderr.String(), asked, err
+	return stdout.String() + stderr.String(), requests, err
 }
 
 // Every action sends the one call that its row says.
-func TestActionsCall(t *testing.T) {
+func TestActionRequests(t *testing.T) {
 	for _, c := range []struct{ args, line, body string }{
 		{"agent away mallory --reason lunch", "PUT /v1/agents/mallory/presence", `{"reason":"lunch","status":"away"}`},
 		{"agent available mallory", "PUT /v1/agents/mallory/presence", `{"status":"available"}`},
@@ -85,21 +85,21 @@ func TestActionsCall(t *testing.T) {
 		{"decision refund 1042.0 --reason spam", "POST /v1/decisions/1042.0/refund", `{"reason":"spam"}`},
 		{"conversation list --state waiting --sort queue --limit 7", "GET /v1/conversations?limit=7&sort=queue&state=waiting", ""},
 	} {
-		_, asked, err := run(t, 200, `{"items":[],"next_page_token":null}`, strings.Fields(c.args)...)
-		if err != nil || len(asked) != 1 || asked[0].line != c.line || strings.TrimSpace(asked[0].body) != c.body {
-			t.Errorf("rondo %s: %v\nasked %+v\nwant  %s %s", c.args, err, asked, c.line, c.body)
+		_, requests, err := runCommand(t, 200, `{"items":[],"next_page_token":null}`, strings.Fields(c.args)...)
+		if err != nil || len(requests) != 1 || requests[0].line != c.line || strings.TrimSpace(requests[0].body) != c.body {
+			t.Errorf("rondo %s: %v\nasked %+v\nwant  %s %s", c.args, err, requests, c.line, c.body)
 		}
 	}
 }
 
 // A message without --id gets one of its own each time.
-func TestMessageMintsItsID(t *testing.T) {
+func TestMessageGeneratesID(t *testing.T) {
 	ids := map[string]bool{}
 	for range 2 {
-		_, asked, err := run(t, 200, `{}`, "conversation", "message", "sms", "--from", "+1")
+		_, requests, err := runCommand(t, 200, `{}`, "conversation", "message", "sms", "--from", "+1")
 		var body struct{ ID string }
-		if err != nil || json.Unmarshal([]byte(asked[0].body), &body) != nil || body.ID == "" || asked[0].key != "" {
-			t.Fatalf("%v %+v", err, asked)
+		if err != nil || json.Unmarshal([]byte(requests[0].body), &body) != nil || body.ID == "" || requests[0].key != "" {
+			t.Fatalf("%v %+v", err, requests)
 		}
 		ids[body.ID] = true
 	}
@@ -108,11 +108,11 @@ func TestMessageMintsItsID(t *testing.T) {
 	}
 }
 
-const aTeam = `{"id":"sales","name":"Sales","members":[{"agent":"a"},{"group":"g"}],"seats":["a","b"],
+const sampleTeam = `{"id":"sales","name":"Sales","members":[{"agent":"a"},{"group":"g"}],"seats":["a","b"],
 "rotation":{"strategy":"round_robin","fallback":{"to":"agent","agent":"boss","team":null,"then":null}},"revision":17}`
 
 // set changes what its flags name, keeps the rest, and only over what it has seen.
-func TestSetKeepsTheRest(t *testing.T) {
+func TestSetKeepsOtherFields(t *testing.T) {
 	tries := 0
 	serve := func(w http.ResponseWriter, r *http.Request) {
 		if r.Method == http.MethodPut {
@@ -122,19 +122,19 @@ func TestSetKeepsTheRest(t *testing.T) {
 				return
 			}
 		}
-		_, _ = io.WriteString(w, aTeam)
+		_, _ = io.WriteString(w, sampleTeam)
 	}
-	out, asked, err := runOn(t, serve, "team", "set", "sales", "--order", "list", "--self-join")
+	out, requests, err := runWithHandler(t, serve, "team", "set", "sales", "--order", "list", "--self-join")
 	want := `{"members":[{"agent":"a"},{"group":"g"}],"name":"Sales","rotation":{"fallback":{"agent":"boss","to":"agent"},"order":"list","strategy":"round_robin"},"self_join":true}`
-	if err != nil || len(asked) != 4 || asked[3].body != want || asked[3].match != `"17"` {
-		t.Errorf("%v\n%+v\nwant %s", err, asked, want)
+	if err != nil || len(requests) != 4 || requests[3].body != want || requests[3].ifMatch != `"17"` {
+		t.Errorf("%v\n%+v\nwant %s", err, requests, want)
 	}
 	if !strings.Contains(out, "team sales: a, group:g\n    self-join ") {
 		t.Errorf("shows\n%s", out)
 	}
 }
 
-func TestSetCreatesWhatIsNotThere(t *testing.T) {
+func TestSetCreatesMissingResource(t *testing.T) {
 	serve := func(w http.ResponseWriter, r *http.Request) {
 		if r.Method == http.MethodGet {
 			w.WriteHeader(http.StatusNotFound)
@@ -143,16 +143,16 @@ func TestSetCreatesWhatIsNotThere(t *testing.T) {
 		}
 		_, _ = io.WriteString(w, `{"id":"g"}`)
 	}
-	_, asked, err := runOn(t, serve, "group", "set", "g", "--members", "a,agent:group:x")
+	_, requests, err := runWithHandler(t, serve, "group", "set", "g", "--members", "a,agent:group:x")
 	want := `{"members":[{"agent":"a"},{"agent":"group:x"}],"name":"g"}`
-	if err != nil || len(asked) != 2 || asked[1].body != want || asked[1].none != "*" {
-		t.Errorf("%v %+v", err, asked)
+	if err != nil || len(requests) != 2 || requests[1].body != want || requests[1].ifNoneMatch != "*" {
+		t.Errorf("%v %+v", err, requests)
 	}
 }
 
 // What makes no sense is said before anything is sent.
 func TestUsageErrorsSendNothing(t *testing.T) {
-	for args, says := range map[string]string{
+	for args, message := range map[string]string{
 		"agent show":                       "wrong number of arguments (0 given)",
 		"agent lst":                        `unknown command "lst" for "rondo agent": did you mean list, set?`,
 		"agent list --limit 0":             "--limit is 0",
@@ -176,10 +176,10 @@ func TestUsageErrorsSendNothing(t *testing.T) {
 		"agent delete a --conversations x": "use keep, requeue",
 		"team set t -f /nowhere/x.yaml":    "no such file",
 	} {
-		_, asked, err := run(t, 200, `{}`, strings.Fields(args)...)
+		_, requests, err := runCommand(t, 200, `{}`, strings.Fields(args)...)
 		code, _ := cli.ExitCode(err)
-		if err == nil || code != cli.ExitUsage || len(asked) != 0 || !strings.Contains(err.Error(), says) {
-			t.Errorf("rondo %s: code %d, %v, asked %v; want %q", args, code, err, asked, says)
+		if err == nil || code != cli.ExitUsage || len(requests) != 0 || !strings.Contains(err.Error(), message) {
+			t.Errorf("rondo %s: code %d, %v, asked %v; want %q", args, code, err, requests, message)
 		}
 	}
 }
@@ -187,26 +187,26 @@ func TestUsageErrorsSendNothing(t *testing.T) {
 // An argument that a script left empty is no path of its own.
 func TestEmptyArguments(t *testing.T) {
 	for _, args := range [][]string{{"team", "create", ""}, {"agent", "away", ""}, {"conversation", "assign", "c1", ""}} {
-		_, asked, err := run(t, 200, `{}`, args...)
+		_, requests, err := runCommand(t, 200, `{}`, args...)
 		code, _ := cli.ExitCode(err)
-		if want := fmt.Sprintf("argument %d is empty", len(args)-2); code != cli.ExitUsage || len(asked) != 0 || !strings.Contains(err.Error(), want) {
-			t.Errorf("rondo %q: code %d, %v, asked %v; want %q", args, code, err, asked, want)
+		if want := fmt.Sprintf("argument %d is empty", len(args)-2); code != cli.ExitUsage || len(requests) != 0 || !strings.Contains(err.Error(), want) {
+			t.Errorf("rondo %q: code %d, %v, asked %v; want %q", args, code, err, requests, want)
 		}
 	}
 }
 
 // Whoever creates what is there changes nothing, and is told what to do.
-func TestCreateRefusesWhatIsThere(t *testing.T) {
+func TestCreateRejectsExistingResource(t *testing.T) {
 	for args, hint := range map[string]string{
 		"agent create ana":                 "To change it, run: rondo agent set ana",
 		"token create ana --role operator": "To change its permissions, run: rondo token set TOKEN",
 	} {
-		out, asked, err := run(t, http.StatusPreconditionFailed, `{"code":"revision_mismatch","title":"It is not what you have seen","detail":"it exists already"}`, strings.Fields(args)...)
-		if len(asked) != 1 || asked[0].none != "*" || out != "" {
-			t.Errorf("rondo %s: asked %+v, shows %q", args, asked, out)
+		out, requests, err := runCommand(t, http.StatusPreconditionFailed, `{"code":"revision_mismatch","title":"It is not what you have seen","detail":"it exists already"}`, strings.Fields(args)...)
+		if len(requests) != 1 || requests[0].ifNoneMatch != "*" || out != "" {
+			t.Errorf("rondo %s: asked %+v, shows %q", args, requests, out)
 		}
-		if says := cli.Explain(err); !strings.HasPrefix(says, "Not created: it exists already") || !strings.Contains(says, hint) {
-			t.Errorf("rondo %s: %s", args, says)
+		if message := cli.Explain(err); !strings.HasPrefix(message, "Not created: it exists already") || !strings.Contains(message, hint) {
+			t.Errorf("rondo %s: %s", args, message)
 		}
 	}
 }
@@ -220,24 +220,24 @@ func TestListFetchesAllPages(t *testing.T) {
 		}
 		_, _ = io.WriteString(w, `{"items":[{"id":"c"}],"next_page_token":null}`)
 	}
-	out, asked, err := runOn(t, serve, "agent", "list", "--all", "-o", "name")
-	if err != nil || out != "a\nb\nc\n" || len(asked) != 2 || !strings.Contains(asked[1].line, "page_token=T") {
-		t.Errorf("%v %q %+v", err, out, asked)
+	out, requests, err := runWithHandler(t, serve, "agent", "list", "--all", "-o", "name")
+	if err != nil || out != "a\nb\nc\n" || len(requests) != 2 || !strings.Contains(requests[1].line, "page_token=T") {
+		t.Errorf("%v %q %+v", err, out, requests)
 	}
-	out, asked, err = run(t, 200, `{"items":[{"id":"a"}],"next_page_token":"T"}`, "agent", "list", "--limit", "1", "-o", "name")
-	if err != nil || len(asked) != 1 || !strings.Contains(out, "There are more") && out != "a\n" {
-		t.Errorf("%v %q %+v", err, out, asked)
+	out, requests, err = runCommand(t, 200, `{"items":[{"id":"a"}],"next_page_token":"T"}`, "agent", "list", "--limit", "1", "-o", "name")
+	if err != nil || len(requests) != 1 || !strings.Contains(out, "There are more") && out != "a\n" {
+		t.Errorf("%v %q %+v", err, out, requests)
 	}
 }
 
-const aRing = `{"team":"sales","strategy":"round_robin","order":"name","per":"team","order_stale":true,
+const sampleRing = `{"team":"sales","strategy":"round_robin","order":"name","per":"team","order_stale":true,
 "cursors":[{"inbox":null,"restriction":null,"agent":"ana"},{"inbox":null,"restriction":"language=es","agent":"cleo"}],
 "members":[{"agent":"ana","eligible":true,"reason":null,"draining":false},{"agent":"ben","eligible":false,"reason":"away","draining":false},
 {"agent":"cleo","eligible":true,"reason":null,"draining":true,"allowance":2}],
 "next":["cleo","ana","cleo"],"waiting":{"count":3,"oldest_since":null,"alerted":false}}`
 
-func TestRotationPicture(t *testing.T) {
-	out, _, err := run(t, 200, aRing, "team", "rotation", "sales")
+func TestRotationOutput(t *testing.T) {
+	out, _, err := runCommand(t, 200, sampleRing, "team", "rotation", "sales")
 	want := `sales: strategy round_robin, order name, one rotation for all inboxes.
 The order is out of date because a member was renamed: rondo team resort sales
    AGENT  TURN  SKIP REASON  NOTES
@@ -250,44 +250,44 @@ last turn for language=es: cleo
 	if err != nil || out != want {
 		t.Errorf("%v\n%s\nwant\n%s", err, out, want)
 	}
-	perInbox := strings.Replace(aRing, `"per":"team"`, `"per":"inbox"`, 1)
-	if out, _, err := run(t, 200, perInbox, "team", "rotation", "sales"); err != nil || !strings.Contains(out, "order name, one rotation per inbox.\n") {
+	perInbox := strings.Replace(sampleRing, `"per":"team"`, `"per":"inbox"`, 1)
+	if out, _, err := runCommand(t, 200, perInbox, "team", "rotation", "sales"); err != nil || !strings.Contains(out, "order name, one rotation per inbox.\n") {
 		t.Errorf("%v %q", err, out)
 	}
-	if out, _, err := run(t, 200, aRing, "team", "rotation", "sales", "-o", "name"); err != nil || out != "cleo\nana\n" {
+	if out, _, err := runCommand(t, 200, sampleRing, "team", "rotation", "sales", "-o", "name"); err != nil || out != "cleo\nana\n" {
 		t.Errorf("%v %q", err, out)
 	}
 }
 
 // A name is a stranger's: it must not speak to the terminal.
-func TestNamesCannotSpeakToTheTerminal(t *testing.T) {
-	out, _, err := run(t, 200, `{"items":[{"id":"a","name":"\u001b[31mRed\nNext"}]}`, "agent", "list")
+func TestTerminalEscapesInNamesAreSanitised(t *testing.T) {
+	out, _, err := runCommand(t, 200, `{"items":[{"id":"a","name":"\u001b[31mRed\nNext"}]}`, "agent", "list")
 	if err != nil || strings.Contains(out, "\x1b") || strings.Count(out, "\n") != 2 {
 		t.Errorf("%v %q", err, out)
 	}
 }
 
 func TestCompletion(t *testing.T) {
-	answer := `{"items":[{"id":"mallory","name":"Mallory Quinn"},{"id":"ben","name":"Ben"}]}`
+	response := `{"items":[{"id":"mallory","name":"Mallory Quinn"},{"id":"ben","name":"Ben"}]}`
 	for args, want := range map[string]string{
 		"agent show m":                 "mallory\tMallory Quinn\n:4\n",
 		"team create x --members ben,": "ben,mallory\tMallory Quinn\nben,ben\tBen\n:4\n",
 		"agent list --output y":        "table\njson\nyaml\nname\n:4\n",
 		"conversation tag add c1 v":    ":4\n",
 	} {
-		out, asked, err := run(t, 200, answer, append([]string{"__complete"}, strings.Fields(args)...)...)
+		out, requests, err := runCommand(t, 200, response, append([]string{"__complete"}, strings.Fields(args)...)...)
 		out, _, _ = strings.Cut(out, "Completion ended")
-		if err != nil || out != want || len(asked) > 1 {
-			t.Errorf("%s: %v %q want %q, asked %v", args, err, out, want, asked)
+		if err != nil || out != want || len(requests) > 1 {
+			t.Errorf("%s: %v %q want %q, asked %v", args, err, out, want, requests)
 		}
 	}
 	// A server that says no is no reason for noise.
-	if out, _, err := run(t, 500, `oops`, "__complete", "agent", "show", ""); err != nil || !strings.HasPrefix(out, ":4\n") {
+	if out, _, err := runCommand(t, 500, `oops`, "__complete", "agent", "show", ""); err != nil || !strings.HasPrefix(out, ":4\n") {
 		t.Errorf("%v %q", err, out)
 	}
 }
 
-const aSummary = `{"agent":"ana","since":"2026-03-01T08:00:00.000Z","now":"2026-03-01T09:00:00.000Z",
+const sampleSummary = `{"agent":"ana","since":"2026-03-01T08:00:00.000Z","now":"2026-03-01T09:00:00.000Z",
 "yours":{"count":60,"items":["c1","c2"],"cut":true},
 "taken":{"count":1,"items":[{"conversation":"c3","at":"2026-03-01T08:10:00.000Z","by":"agent:ben","event":"conversation.claimed","assignee":"ben"}],"cut":false},
 "wrote":{"count":1,"items":[{"conversation":"c1","contact":"p1","at":"2026-03-01T08:20:00.000Z","messages":2}],"cut":false},
@@ -295,7 +295,7 @@ const aSummary = `{"agent":"ana","since":"2026-03-01T08:00:00.000Z","now":"2026-
 
 func TestSummary(t *testing.T) {
 	t.Setenv("TZ", "UTC")
-	out, _, err := run(t, 200, aSummary, "agent", "summary", "ana")
+	out, _, err := runCommand(t, 200, sampleSummary, "agent", "summary", "ana")
 	for _, want := range []string{
 		"still assigned to you: 60\n    c1, c2, ...\n", "no longer assigned to you: 1\n    c3  assigned to ben  conversation.claimed by agent:ben",
 		"new messages: 1\n    c1  from p1  messages: 2", "sales  turns before yours: 2 (4 eligible)\n", "vip  in sms  not eligible: away\n",
@@ -306,10 +306,10 @@ func TestSummary(t *testing.T) {
 	}
 }
 
-func TestDeletedIsSaid(t *testing.T) {
-	for answer, want := range map[string]string{`{"id":"sms","name":"SMS"}`: "sms deleted\n", "": "deleted\n"} {
-		if out, _, err := run(t, 200, answer, "inbox", "delete", "sms"); err != nil || out != want {
-			t.Errorf("%q: %v %q", answer, err, out)
+func TestDeletionIsConfirmed(t *testing.T) {
+	for response, want := range map[string]string{`{"id":"sms","name":"SMS"}`: "sms deleted\n", "": "deleted\n"} {
+		if out, _, err := runCommand(t, 200, response, "inbox", "delete", "sms"); err != nil || out != want {
+			t.Errorf("%q: %v %q", response, err, out)
 		}
 	}
 }

@@ -9,38 +9,38 @@ import (
 	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
 )
 
-// showNow prints a one-line summary of a resource after a change. The show command and -o json
+// showStateSummary prints a one-line summary of a resource after a change. The show command and -o json
 // print all fields.
-func showNow(n *catalog.Noun) func(*cli.Printer, []byte) error {
+func showStateSummary(n *catalog.Noun) func(*cli.Printer, []byte) error {
 	return func(p *cli.Printer, raw []byte) error {
-		return showNamed(p, raw, func(doc cli.Doc) error { return p.Line("%s %s: %s", n.Name, nameOf(doc), now(n, doc)) })
+		return showDocOrName(p, raw, func(doc cli.Doc) error { return p.Line("%s %s: %s", n.Name, resourceID(doc), summariseState(n, doc)) })
 	}
 }
 
-// now summarises a resource's current state.
-func now(n *catalog.Noun, doc cli.Doc) string {
-	at := at(doc)
+// summariseState summarises a resource's current state.
+func summariseState(n *catalog.Noun, doc cli.Doc) string {
+	at := fieldFormatter(doc)
 	switch n {
 	case catalog.Agent:
 		return strings.ReplaceAll(at("presence/status"), "_", " ") + ", " + orNone(at("teams"), "in no team", "in ")
 	case catalog.Group, catalog.Team:
 		return orNone(at("members"), "no members", "")
 	case catalog.Inbox:
-		return inboxNow(at)
+		return summariseInbox(at)
 	case catalog.Contact:
-		says := orNone(at("owner"), "no owner", "owned by ")
+		message := orNone(at("owner"), "no owner", "owned by ")
 		for _, part := range []struct{ field, before string }{{"tags", "tags "}, {"followers", "followed by "}} {
 			if text := at(part.field); text != "-" {
-				says += "; " + part.before + text
+				message += "; " + part.before + text
 			}
 		}
 		if doc["qualified_at"] != nil {
-			says += "; qualified"
+			message += "; qualified"
 		}
 		if doc["blocked"] == true {
-			says += "; blocked"
+			message += "; blocked"
 		}
-		return says
+		return message
 	case catalog.Schedule:
 		open := "closed now"
 		if doc["open"] == true {
@@ -52,26 +52,26 @@ func now(n *catalog.Noun, doc cli.Doc) string {
 	case catalog.View:
 		return orNone(at("filter"), "all conversations", "")
 	case catalog.Webhook:
-		return webhookNow(at)
+		return summariseWebhook(at)
 	default:
 		return at("state")
 	}
 }
 
-func inboxNow(at func(string) string) string {
-	says := "manual assignment"
+func summariseInbox(at func(string) string) string {
+	message := "manual assignment"
 	switch at("assignment/mode") {
 	case "rotation":
-		says = "rotation in team " + at("assignment/team")
+		message = "rotation in team " + at("assignment/team")
 	case "default_assignee":
-		says = "default assignee " + at("assignment/agent")
+		message = "default assignee " + at("assignment/agent")
 	}
 	for _, part := range []struct{ field, before string }{{"access", "access: "}, {"members", "members: "}} {
 		if text := at(part.field); text != "-" {
-			says += "; " + part.before + text
+			message += "; " + part.before + text
 		}
 	}
-	return says
+	return message
 }
 
 func orNone(text, none, before string) string {
@@ -82,22 +82,22 @@ func orNone(text, none, before string) string {
 }
 
 // showWritten prints the result of create or set: a summary of the resource and the values of
-// the fields in named.
-func showWritten(n *catalog.Noun, created *bool, named map[string]any) func(*cli.Printer, []byte) error {
+// the fields in flagValues.
+func showWritten(n *catalog.Noun, created *bool, flagValues map[string]any) func(*cli.Printer, []byte) error {
 	return func(p *cli.Printer, raw []byte) error {
-		return showNamed(p, raw, func(doc cli.Doc) error {
+		return showDocOrName(p, raw, func(doc cli.Doc) error {
 			verb := ""
 			if *created {
 				verb = " created"
 			}
-			if err := p.Line("%s %s%s: %s", n.Name, nameOf(doc), verb, now(n, doc)); err != nil {
+			if err := p.Line("%s %s%s: %s", n.Name, resourceID(doc), verb, summariseState(n, doc)); err != nil {
 				return err
 			}
 			var fields []string
 			for _, f := range n.Fields {
-				if _, said := named[f.Pointer]; said {
+				if _, isSet := flagValues[f.Pointer]; isSet {
 					value, _ := cli.Get(doc, f.Pointer)
-					if text := f.Show(value); text != now(n, doc) { // skip what the summary already shows
+					if text := f.Show(value); text != summariseState(n, doc) { // skip what the summary already shows
 						fields = append(fields, f.Flag+" "+text)
 					}
 				}
@@ -107,7 +107,7 @@ func showWritten(n *catalog.Noun, created *bool, named map[string]any) func(*cli
 					return err
 				}
 			}
-			return tellSecret(p, doc)
+			return printSigningSecret(p, doc)
 		})
 	}
 }
@@ -115,14 +115,14 @@ func showWritten(n *catalog.Noun, created *bool, named map[string]any) func(*cli
 // showPatched is showWritten for fields given as JSON pointers.
 func showPatched(n *catalog.Noun, pointers []string) func(*cli.Printer, []byte) error {
 	return func(p *cli.Printer, raw []byte) error {
-		return showNamed(p, raw, func(doc cli.Doc) error {
+		return showDocOrName(p, raw, func(doc cli.Doc) error {
 			slices.Sort(pointers)
 			fields := make([]string, 0, len(pointers))
 			for _, pointer := range pointers {
 				value, _ := cli.Get(doc, pointer)
 				fields = append(fields, fmt.Sprintf("%s %s", cli.Dotted(pointer), cli.Text(value)))
 			}
-			if err := p.Line("%s %s: %s", n.Name, nameOf(doc), now(n, doc)); err != nil {
+			if err := p.Line("%s %s: %s", n.Name, resourceID(doc), summariseState(n, doc)); err != nil {
 				return err
 			}
 			return p.Line("    %s", strings.Join(fields, "; "))
@@ -132,8 +132,8 @@ func showPatched(n *catalog.Noun, pointers []string) func(*cli.Printer, []byte) 
 
 // showFollowed prints the followers of a conversation's contact.
 func showFollowed(p *cli.Printer, raw []byte) error {
-	return showNamed(p, raw, func(doc cli.Doc) error {
+	return showDocOrName(p, raw, func(doc cli.Doc) error {
 		followers, _ := cli.Get(doc, "/conversation/followers")
-		return p.Line("%s: %s", nameOf(doc), orNone(cli.Text(followers), "no followers", "followed by "))
+		return p.Line("%s: %s", resourceID(doc), orNone(cli.Text(followers), "no followers", "followed by "))
 	})
 }

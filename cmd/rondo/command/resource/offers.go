@@ -26,21 +26,21 @@ agents have been.
 )
 
 var offerActions = []action{
-	{use: "accept OFFER", short: "Accept an offer", args: []string{"offers"}, call: "POST /v1/offers/{0}/accept", show: showAction},
-	{use: "decline OFFER", short: "Decline an offer, passing the conversation to the next agent", args: []string{"offers"}, call: "POST /v1/offers/{0}/decline", fields: []catalog.Field{reasonField}, show: showAction},
+	{use: "accept OFFER", short: "Accept an offer", args: []string{"offers"}, route: "POST /v1/offers/{0}/accept", show: showAction},
+	{use: "decline OFFER", short: "Decline an offer, passing the conversation to the next agent", args: []string{"offers"}, route: "POST /v1/offers/{0}/decline", fields: []catalog.Field{reasonField}, show: showAction},
 }
 
-// offers fetches the agent's open offers with their contact and inbox. Older nodes do not
+// fetchOffers fetches the agent's open offers with their contact and inbox. Older nodes do not
 // support offers and yield an empty list.
-func (w *watcher) offers(ctx context.Context) ([]cli.Doc, error) {
+func (w *watcher) fetchOffers(ctx context.Context) ([]cli.Doc, error) {
 	list, err := getDoc(ctx, w.client, "/v1/offers?agent="+url.QueryEscape(w.agent))
-	if notThere(err) {
+	if isNotFound(err) {
 		return []cli.Doc{}, nil
 	}
-	docs := docsOf(list)
+	docs := listItems(list)
 	for _, d := range docs {
 		about, err := getDoc(ctx, w.client, "/v1/conversations/"+url.PathEscape(cli.Text(d["conversation"])))
-		if err != nil && !notThere(err) {
+		if err != nil && !isNotFound(err) {
 			return docs, err
 		}
 		d["contact"], d["inbox"] = about["contact"], about["inbox"]
@@ -48,13 +48,13 @@ func (w *watcher) offers(ctx context.Context) ([]cli.Doc, error) {
 	return docs, err
 }
 
-func notThere(err error) bool {
+func isNotFound(err error) bool {
 	var problem *client.Problem
 	return errors.As(err, &problem) && problem.Status == http.StatusNotFound
 }
 
-// offered describes an offer in one line.
-func offered(d cli.Doc) string {
+// describeOffer describes an offer in one line.
+func describeOffer(d cli.Doc) string {
 	return fmt.Sprintf("is offered %s from %s, %s s left: rondo offer accept %s", cli.Text(d["conversation"]), cli.Text(d["customer"]),
-		cli.Text(d["seconds_left"]), nameOf(d))
+		cli.Text(d["seconds_left"]), resourceID(d))
 }

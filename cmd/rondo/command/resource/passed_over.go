@@ -11,14 +11,14 @@ import (
 	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
 )
 
-var passedOverColumns = []catalog.Column{
+var skippedColumns = []catalog.Column{
 	catalog.Moment("AT", "/at"), catalog.Plain("REASON", "/reason"), catalog.Plain("CONVERSATION", "/conversation"),
 	catalog.Plain("TEAM", "/team"), catalog.Plain("ASSIGNEE", "/assignee"), catalog.Plain("DECISION", "/decision"),
 }
 
-// showPassedOver prints how often an agent was skipped, by reason and team, followed by the
+// showSkipped prints how often an agent was skipped, by reason and team, followed by the
 // latest decisions.
-func showPassedOver(p *cli.Printer, raw []byte) error {
+func showSkipped(p *cli.Printer, raw []byte) error {
 	if done, err := p.Raw(raw); done {
 		return err
 	}
@@ -27,7 +27,7 @@ func showPassedOver(p *cli.Printer, raw []byte) error {
 		return err
 	}
 	var decisions []cli.Doc
-	for _, item := range listOf(doc, "/items") {
+	for _, item := range listAt(doc, "/items") {
 		if d, ok := item.(cli.Doc); ok {
 			decisions = append(decisions, d)
 		}
@@ -43,9 +43,9 @@ func showPassedOver(p *cli.Printer, raw []byte) error {
 	var b strings.Builder
 	fmt.Fprintf(&b, "times %s was skipped: %s\n", cli.Text(doc["agent"]), cli.Text(doc["total"]))
 	if len(decisions) > 0 {
-		fmt.Fprintf(&b, "    from %s to %s\n", local(doc, "first"), local(doc, "last"))
-		fmt.Fprintf(&b, "  by reason: %s\n", tally(doc["by_reason"]))
-		fmt.Fprintf(&b, "  by team: %s\n", tally(doc["by_team"]))
+		fmt.Fprintf(&b, "    from %s to %s\n", formatLocalTime(doc, "first"), formatLocalTime(doc, "last"))
+		fmt.Fprintf(&b, "  by reason: %s\n", formatCounts(doc["by_reason"]))
+		fmt.Fprintf(&b, "  by team: %s\n", formatCounts(doc["by_team"]))
 	}
 	if doc["truncated"] == true {
 		b.WriteString("  older decisions are no longer retained\n")
@@ -56,11 +56,11 @@ func showPassedOver(p *cli.Printer, raw []byte) error {
 	if err := p.Text(cli.Printable(b.String())); err != nil || len(decisions) == 0 {
 		return err
 	}
-	return table(p, passedOverColumns, decisions)
+	return printTable(p, skippedColumns, decisions)
 }
 
-// tally formats counts by name, highest first.
-func tally(v any) string {
+// formatCounts formats counts by name, highest first.
+func formatCounts(v any) string {
 	counts, _ := v.(cli.Doc)
 	names := make([]string, 0, len(counts))
 	for name := range counts {

@@ -42,72 +42,72 @@ var (
 	toField     = catalog.Field{Pointer: "/to", Kind: catalog.Choice, Flag: "to", Choices: []string{"requeue", "keep"}, Default: "requeue", Help: "how to handle open conversations"}
 )
 
-// openField returns the --conversations flag, which handles a removed agent's open
+// conversationsField returns the --conversations flag, which handles a removed agent's open
 // conversations.
-func openField(pointer string) catalog.Field {
+func conversationsField(pointer string) catalog.Field {
 	return catalog.Field{Pointer: pointer, Kind: catalog.Choice, Flag: "conversations", Choices: conversationsChoice, Help: "how to handle open conversations"}
 }
 
-func setPresence(use, short, status string) action {
+func presenceAction(use, short, status string) action {
 	fields := []catalog.Field{reasonField, fromField, untilField, leaseField}
 	if status != "available" {
 		fields = append(fields, deputyField)
 	}
 	return action{
-		use: use, short: short, args: []string{"agents"}, call: "PUT /v1/agents/{0}/presence",
+		use: use, short: short, args: []string{"agents"}, route: "PUT /v1/agents/{0}/presence",
 		body: cli.Doc{"status": status}, fields: fields, show: showPresence,
 	}
 }
 
 // showPresence prints an agent's current and planned status in one line.
 func showPresence(p *cli.Printer, raw []byte) error {
-	return showNamed(p, raw, func(doc cli.Doc) error {
+	return showDocOrName(p, raw, func(doc cli.Doc) error {
 		field := func(pointer string) string {
 			v, _ := cli.Get(doc, pointer)
 			return cli.Text(v)
 		}
-		says := field("/id") + " is " + strings.ReplaceAll(field("/presence/status"), "_", " ")
+		message := field("/id") + " is " + strings.ReplaceAll(field("/presence/status"), "_", " ")
 		if until := field("/presence/until"); until != "-" {
-			says += " until " + until
+			message += " until " + until
 		}
 		if reason := field("/presence/reason"); reason != "-" {
-			says += " (" + reason + ")"
+			message += " (" + reason + ")"
 		}
 		if until := field("/presence/wrap_up_until"); until != "-" {
-			says += "; in wrap-up until " + until
+			message += "; in wrap-up until " + until
 		}
 		if status := field("/presence/planned/status"); status != "-" {
-			says += "; " + strings.ReplaceAll(status, "_", " ") + " from " + field("/presence/planned/from")
+			message += "; " + strings.ReplaceAll(status, "_", " ") + " from " + field("/presence/planned/from")
 		}
 		if doc["suspended"] == true {
-			says += "; suspended, so not assigned anything until you run: rondo agent set " + field("/id") + " --suspended=false"
+			message += "; suspended, so not assigned anything until you run: rondo agent set " + field("/id") + " --suspended=false"
 		}
-		return p.Line("%s", says)
+		return p.Line("%s", message)
 	})
 }
 
 var agentActions = []action{
-	{use: "release AGENT", short: "Release an agent's open conversations and set them to unavailable", args: []string{"agents"}, call: "POST /v1/agents/{0}/release", fields: []catalog.Field{toField, reasonField, untilField}, show: showPresence},
+	{use: "release AGENT", short: "Release an agent's open conversations and set them to unavailable", args: []string{"agents"}, route: "POST /v1/agents/{0}/release", fields: []catalog.Field{toField, reasonField, untilField}, show: showPresence},
 	holdingsAction,
 	redistributeAction,
-	setPresence("available AGENT", "Set an agent to available", "available"),
-	setPresence("away AGENT", "Set an agent to away; team settings determine whether their conversations are requeued", "away"),
-	setPresence("break AGENT", "Put an agent on a break", "in_break"),
-	setPresence("unavailable AGENT", "Set an agent to unavailable", "unavailable"),
-	{use: "summary AGENT", short: "Show what an agent missed and their position in each rotation", args: []string{"agents"}, call: "GET /v1/agents/{0}/inbox-summary", fields: []catalog.Field{sinceField}, show: showSummary},
-	{use: "passed-over AGENT", short: "Show how often and why an agent was skipped (alias: skipped)", args: []string{"agents"}, call: "GET /v1/agents/{0}/passed-over", fields: []catalog.Field{sinceField, {Pointer: "?until", Kind: catalog.Time, Flag: "until", Help: "end of the period"},
-		{Pointer: "?page_token", Kind: catalog.Text, Flag: "page-token", Help: "page token from the previous output"}}, show: showPassedOver},
+	presenceAction("available AGENT", "Set an agent to available", "available"),
+	presenceAction("away AGENT", "Set an agent to away; team settings determine whether their conversations are requeued", "away"),
+	presenceAction("break AGENT", "Put an agent on a break", "in_break"),
+	presenceAction("unavailable AGENT", "Set an agent to unavailable", "unavailable"),
+	{use: "summary AGENT", short: "Show what an agent missed and their position in each rotation", args: []string{"agents"}, route: "GET /v1/agents/{0}/inbox-summary", fields: []catalog.Field{sinceField}, show: showSummary},
+	{use: "passed-over AGENT", short: "Show how often and why an agent was skipped (alias: skipped)", args: []string{"agents"}, route: "GET /v1/agents/{0}/passed-over", fields: []catalog.Field{sinceField, {Pointer: "?until", Kind: catalog.Time, Flag: "until", Help: "end of the period"},
+		{Pointer: "?page_token", Kind: catalog.Text, Flag: "page-token", Help: "page token from the previous output"}}, show: showSkipped},
 	historyAction,
-	{under: "calendar", use: "set AGENT", short: "Set an agent to away during out-of-office events; reads the feed URL from standard input", args: []string{"agents"},
-		call: "PUT /v1/agents/{0}/calendar", fields: []catalog.Field{{Pointer: "/zone", Kind: catalog.Text, Flag: "zone", Help: "agent's time zone, such as Europe/Berlin"}}, fill: readCalendarAddress, show: showFields},
-	{under: "calendar", use: "show AGENT", short: "Show the status of an agent's calendar feed", args: []string{"agents"}, call: "GET /v1/agents/{0}/calendar", show: showFields},
-	{under: "calendar", use: "remove AGENT", short: "Remove an agent's calendar feed", args: []string{"agents"}, call: "DELETE /v1/agents/{0}/calendar", show: showFields},
-	{under: "identity", use: "show AGENT", short: "Show an agent's linked SSO account", args: []string{"agents"}, call: "GET /v1/agents/{0}/identity", show: showFields},
-	{under: "identity", use: "unlink AGENT", short: "Unlink the SSO account and sign the agent out; the next sign-in links it again", args: []string{"agents"}, call: "DELETE /v1/agents/{0}/identity", show: showFields},
+	{parent: "calendar", use: "set AGENT", short: "Set an agent to away during out-of-office events; reads the feed URL from standard input", args: []string{"agents"},
+		route: "PUT /v1/agents/{0}/calendar", fields: []catalog.Field{{Pointer: "/zone", Kind: catalog.Text, Flag: "zone", Help: "agent's time zone, such as Europe/Berlin"}}, completeBody: readCalendarAddress, show: showFields},
+	{parent: "calendar", use: "show AGENT", short: "Show the status of an agent's calendar feed", args: []string{"agents"}, route: "GET /v1/agents/{0}/calendar", show: showFields},
+	{parent: "calendar", use: "remove AGENT", short: "Remove an agent's calendar feed", args: []string{"agents"}, route: "DELETE /v1/agents/{0}/calendar", show: showFields},
+	{parent: "identity", use: "show AGENT", short: "Show an agent's linked SSO account", args: []string{"agents"}, route: "GET /v1/agents/{0}/identity", show: showFields},
+	{parent: "identity", use: "unlink AGENT", short: "Unlink the SSO account and sign the agent out; the next sign-in links it again", args: []string{"agents"}, route: "DELETE /v1/agents/{0}/identity", show: showFields},
 }
 
 var historyAction = action{
-	use: "history AGENT", short: "Show an agent's presence history, newest first", args: []string{"agents"}, call: "GET /v1/agents/{0}/presence/history", fields: []catalog.Field{
+	use: "history AGENT", short: "Show an agent's presence history, newest first", args: []string{"agents"}, route: "GET /v1/agents/{0}/presence/history", fields: []catalog.Field{
 		{Pointer: "?limit", Kind: catalog.Number, Flag: "limit", Help: "maximum number of entries, up to 200"},
 	}, show: showItems(historyColumns),
 }
@@ -118,9 +118,9 @@ var historyColumns = []catalog.Column{
 }
 
 var groupActions = []action{
-	{use: "delete GROUP", short: "Delete a group that is not in use", args: []string{"groups"}, call: "DELETE /v1/groups/{0}", show: showDeleted},
-	{under: "members", use: "add GROUP AGENT", short: "Add an agent to a group", args: []string{"groups", "agents"}, call: "PUT /v1/groups/{0}/members/{1}", show: showNow(catalog.Group)},
-	{under: "members", use: "remove GROUP AGENT", short: "Remove an agent from a group", args: []string{"groups", "agents"}, call: "DELETE /v1/groups/{0}/members/{1}", show: showNow(catalog.Group)},
+	{use: "delete GROUP", short: "Delete a group that is not in use", args: []string{"groups"}, route: "DELETE /v1/groups/{0}", show: showDeleted},
+	{parent: "members", use: "add GROUP AGENT", short: "Add an agent to a group", args: []string{"groups", "agents"}, route: "PUT /v1/groups/{0}/members/{1}", show: showStateSummary(catalog.Group)},
+	{parent: "members", use: "remove GROUP AGENT", short: "Remove an agent from a group", args: []string{"groups", "agents"}, route: "DELETE /v1/groups/{0}/members/{1}", show: showStateSummary(catalog.Group)},
 }
 
 // presenceCommand returns `rondo presence`. It sends the same requests as `rondo agent`, and
@@ -136,17 +136,17 @@ func presenceCommand(defaults []string) *cobra.Command {
 	listed.Short = "List agents with their presence"
 	cmd.AddCommand(listed)
 	for _, a := range []action{
-		{use: "set AGENT", short: "Set an agent's status, now or at a later time", args: []string{"agents"}, call: "PUT /v1/agents/{0}/presence",
+		{use: "set AGENT", short: "Set an agent's status, now or at a later time", args: []string{"agents"}, route: "PUT /v1/agents/{0}/presence",
 			fields: []catalog.Field{{Pointer: "/status", Kind: catalog.Choice, Flag: "status", Choices: []string{"available", "away", "unavailable", "in_break"}, Help: "new status"},
 				reasonField, fromField, untilField, leaseField}, show: showPresence},
-		{use: "show AGENT", short: "Show an agent and their presence", args: []string{"agents"}, call: "GET /v1/agents/{0}", show: showThing},
-		{use: "heartbeat AGENT", short: "Renew an agent's presence lease", args: []string{"agents"}, call: "POST /v1/agents/{0}/heartbeat", show: showPresence},
-		{use: "unplan AGENT", short: "Cancel a planned status change", args: []string{"agents"}, call: "DELETE /v1/agents/{0}/presence/plan", show: showNothing},
-		{use: "end-wrap-up AGENT", short: "End an agent's wrap-up time early", args: []string{"agents"}, call: "DELETE /v1/agents/{0}/wrap-up", show: showPresence},
+		{use: "show AGENT", short: "Show an agent and their presence", args: []string{"agents"}, route: "GET /v1/agents/{0}", show: showResource},
+		{use: "heartbeat AGENT", short: "Renew an agent's presence lease", args: []string{"agents"}, route: "POST /v1/agents/{0}/heartbeat", show: showPresence},
+		{use: "unplan AGENT", short: "Cancel a planned status change", args: []string{"agents"}, route: "DELETE /v1/agents/{0}/presence/plan", show: showBodyIfAny},
+		{use: "end-wrap-up AGENT", short: "End an agent's wrap-up time early", args: []string{"agents"}, route: "DELETE /v1/agents/{0}/wrap-up", show: showPresence},
 		historyAction,
 	} {
-		add(cmd, o, a)
+		addAction(cmd, o, a)
 	}
-	suggesting(cmd, o)
+	enableIDSuggestions(cmd, o)
 	return cmd
 }

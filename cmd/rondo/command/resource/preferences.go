@@ -13,8 +13,8 @@ import (
 	"github.com/rondohq/rondo/httpapi/client"
 )
 
-// A choice is one value of --on or --off: a notification kind, on one channel or on all.
-type choice struct {
+// A preferenceChange is one value of --on or --off: a notification kind, on one channel or on all.
+type preferenceChange struct {
 	kind, channel string
 	on            bool
 }
@@ -26,41 +26,41 @@ func preferencesCommand(o *cli.Options) *cobra.Command {
 		ValidArgsFunction: completeArgs(o, "agents"),
 	}
 	cmd.Example = "  rondo notification preferences ana --on offered:slack --on assigned:email"
-	what := "KIND, KIND:CHANNEL or all; kinds: " + strings.Join(noticeKinds, ", ") + "; channels: " + strings.Join(noticeChannels, ", ") +
+	what := "KIND, KIND:CHANNEL or all; kinds: " + strings.Join(notificationKinds, ", ") + "; channels: " + strings.Join(notificationChannels, ", ") +
 		"; slack and email are enabled only by name (repeatable)"
 	cmd.Flags().StringSliceVar(&on, "on", nil, "enable notifications: "+what)
 	cmd.Flags().StringSliceVar(&off, "off", nil, "disable notifications; same values as --on")
 	for _, flag := range []string{"on", "off"} {
-		_ = cmd.RegisterFlagCompletionFunc(flag, cobra.FixedCompletions(append(slices.Clone(noticeKinds), "all"), cobra.ShellCompDirectiveNoFileComp))
+		_ = cmd.RegisterFlagCompletionFunc(flag, cobra.FixedCompletions(append(slices.Clone(notificationKinds), "all"), cobra.ShellCompDirectiveNoFileComp))
 	}
 	o.AttachChanges(cmd, "every node has applied the change")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		choices, err := choicesOf(on, off)
+		choices, err := parsePreferenceFlags(on, off)
 		if err != nil {
 			return err
 		}
 		path := "/v1/agents/" + url.PathEscape(args[0]) + "/preferences"
 		if len(choices) == 0 {
-			raw, err := get(cmd, o, path)
+			raw, err := getRaw(cmd, o, path)
 			if err != nil {
 				return err
 			}
 			return showPreferences(o.Printer(cmd), raw)
 		}
-		return change(cmd, o, showPreferences, func(ctx context.Context, c *client.Client, raw *[]byte) (*client.Meta, error) {
+		return sendWrite(cmd, o, showPreferences, func(ctx context.Context, c *client.Client, raw *[]byte) (*client.Meta, error) {
 			now, err := getDoc(ctx, c, path)
 			if err != nil {
 				return &client.Meta{}, err
 			}
-			return c.Do(ctx, http.MethodPut, path, cli.Doc{"notifications": chosen(now, choices)}, raw, o.Keyed()...)
+			return c.Do(ctx, http.MethodPut, path, cli.Doc{"notifications": applyPreferenceChanges(now, choices)}, raw, o.Keyed()...)
 		})
 	}
 	return cmd
 }
 
-// choicesOf parses the flags. --off takes precedence over --on.
-func choicesOf(on, off []string) ([]choice, error) {
-	var all []choice
+// parsePreferenceFlags parses the flags. --off takes precedence over --on.
+func parsePreferenceFlags(on, off []string) ([]preferenceChange, error) {
+	var all []preferenceChange
 	for _, flag := range []struct {
 		words []string
 		name  string
@@ -68,19 +68,19 @@ func choicesOf(on, off []string) ([]choice, error) {
 		for _, word := range flag.words {
 			kind, channel, one := strings.Cut(word, ":")
 			switch {
-			case kind != "all" && !slices.Contains(noticeKinds, kind):
-				return nil, cli.Usage("--%s is %q: use all, %s", flag.name, word, strings.Join(noticeKinds, ", "))
-			case one && !slices.Contains(noticeChannels, channel):
-				return nil, cli.Usage("--%s is %q: the channel must be one of %s", flag.name, word, strings.Join(noticeChannels, ", "))
+			case kind != "all" && !slices.Contains(notificationKinds, kind):
+				return nil, cli.Usage("--%s is %q: use all, %s", flag.name, word, strings.Join(notificationKinds, ", "))
+			case one && !slices.Contains(notificationChannels, channel):
+				return nil, cli.Usage("--%s is %q: the channel must be one of %s", flag.name, word, strings.Join(notificationChannels, ", "))
 			}
-			all = append(all, choice{kind, channel, flag.name == "on"})
+			all = append(all, preferenceChange{kind, channel, flag.name == "on"})
 		}
 	}
 	return all, nil
 }
 
-// chosen returns the current preferences with choices applied.
-func chosen(now cli.Doc, choices []choice) cli.Doc {
+// applyPreferenceChanges returns the current preferences with choices applied.
+func applyPreferenceChanges(now cli.Doc, choices []preferenceChange) cli.Doc {
 	result, _ := now["notifications"].(cli.Doc)
 	if result == nil {
 		result = cli.Doc{}
@@ -88,14 +88,14 @@ func chosen(now cli.Doc, choices []choice) cli.Doc {
 	for _, c := range choices {
 		kinds := []string{c.kind}
 		if c.kind == "all" {
-			kinds = noticeKinds
+			kinds = notificationKinds
 		}
 		for _, kind := range kinds {
 			channels, _ := result[kind].(cli.Doc)
 			if channels == nil {
 				channels = cli.Doc{"list": true, "stream": true, "webhook": true}
 			}
-			for _, channel := range noticeChannels {
+			for _, channel := range notificationChannels {
 				optIn := channel == "slack" || channel == "email"
 				_, known := channels[channel] // a node of an earlier release rejects a channel that it does not know
 				if c.channel == channel || c.channel == "" && (!optIn || !c.on && known) {
@@ -111,13 +111,13 @@ func chosen(now cli.Doc, choices []choice) cli.Doc {
 func showPreferences(p *cli.Printer, raw []byte) error {
 	return showDoc(p, raw, func(doc cli.Doc) error {
 		var rows [][]cli.Cell
-		for _, kind := range noticeKinds {
+		for _, kind := range notificationKinds {
 			channels, ok := cli.Get(doc, "/notifications/"+kind)
 			if !ok || channels == nil {
 				continue
 			}
 			row := []cli.Cell{{Text: kind}}
-			for _, channel := range noticeChannels {
+			for _, channel := range notificationChannels {
 				cell := cli.Cell{Text: "yes", Colour: cli.Green}
 				if on, _ := cli.Get(channels, "/"+channel); on != true {
 					cell = cli.Cell{Text: "no", Colour: cli.Dim}

@@ -7,14 +7,14 @@ import (
 	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
 )
 
-// proposals adds recommended values for the fields of a new resource that the user did not set.
+// withRecommendedValues adds recommended values for the fields of a new resource that the user did not set.
 // They differ from the API's defaults, which existing clients rely on. For example, escalation
 // timers count only during the inbox's office hours. The command's output lists the added
 // values.
-func proposals(n *catalog.Noun, named map[string]any) map[string]any {
-	all := maps.Clone(named)
+func withRecommendedValues(n *catalog.Noun, flagValues map[string]any) map[string]any {
+	all := maps.Clone(flagValues)
 	for _, f := range n.Fields {
-		if _, said := all[f.Pointer]; !said && f.Propose != nil {
+		if _, isSet := all[f.Pointer]; !isSet && f.Propose != nil {
 			all[f.Pointer] = f.Propose
 		}
 	}
@@ -23,7 +23,7 @@ func proposals(n *catalog.Noun, named map[string]any) map[string]any {
 		for i, step := range steps {
 			doc, _ := step.(cli.Doc)
 			doc = maps.Clone(doc)
-			if _, said := doc["hours"]; !said {
+			if _, isSet := doc["hours"]; !isSet {
 				doc["hours"] = "inbox"
 			}
 			during[i] = doc

@@ -9,7 +9,7 @@ import (
 
 // Create writes what most people want, and what is said comes before that. Set leaves alone
 // what it does not name.
-func TestCreateProposes(t *testing.T) {
+func TestCreateAddsRecommendedValues(t *testing.T) {
 	for _, c := range []struct {
 		args []string
 		body string
@@ -19,14 +19,14 @@ func TestCreateProposes(t *testing.T) {
 		{[]string{"team", "create", "t", "--escalate", "no_reply 600 next"}, `{"escalations":[{"after_seconds":600,"do":"next","hours":"inbox","when":"no_reply"}],"name":"t"}`},
 		{[]string{"team", "create", "t", "--escalate", "no_reply 600 next hours:always"}, `{"escalations":[{"after_seconds":600,"do":"next","hours":"always","when":"no_reply"}],"name":"t"}`},
 	} {
-		_, asked, err := run(t, 200, `{"id":"x","name":"x"}`, c.args...)
-		if err != nil || len(asked) != 1 || strings.TrimSpace(asked[0].body) != c.body {
-			t.Errorf("rondo %s: %v\nasked %+v\nwant  %s", strings.Join(c.args, " "), err, asked, c.body)
+		_, requests, err := runCommand(t, 200, `{"id":"x","name":"x"}`, c.args...)
+		if err != nil || len(requests) != 1 || strings.TrimSpace(requests[0].body) != c.body {
+			t.Errorf("rondo %s: %v\nasked %+v\nwant  %s", strings.Join(c.args, " "), err, requests, c.body)
 		}
 	}
-	_, asked, err := run(t, 409, `{"code":"upgrade_unfinished","status":409,"title":"T","detail":"D"}`, "inbox", "create", "sms")
-	if err == nil || len(asked) != 2 || strings.TrimSpace(asked[1].body) != `{"name":"sms"}` {
-		t.Errorf("while the cluster is upgraded: %v, asked %+v", err, asked)
+	_, requests, err := runCommand(t, 409, `{"code":"upgrade_unfinished","status":409,"title":"T","detail":"D"}`, "inbox", "create", "sms")
+	if err == nil || len(requests) != 2 || strings.TrimSpace(requests[1].body) != `{"name":"sms"}` {
+		t.Errorf("while the cluster is upgraded: %v, asked %+v", err, requests)
 	}
 
 	// A document is taken as it is, or not at all.
@@ -34,8 +34,8 @@ func TestCreateProposes(t *testing.T) {
 	if err := os.WriteFile(file, []byte("name: Texts\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	_, asked, err = run(t, 409, `{"code":"upgrade_unfinished","status":409,"title":"T","detail":"D"}`, "inbox", "create", "sms", "-f", file)
-	if err == nil || len(asked) != 1 || strings.TrimSpace(asked[0].body) != `{"name":"Texts"}` {
-		t.Errorf("a document while the cluster is upgraded: %v, asked %+v", err, asked)
+	_, requests, err = runCommand(t, 409, `{"code":"upgrade_unfinished","status":409,"title":"T","detail":"D"}`, "inbox", "create", "sms", "-f", file)
+	if err == nil || len(requests) != 1 || strings.TrimSpace(requests[0].body) != `{"name":"Texts"}` {
+		t.Errorf("a document while the cluster is upgraded: %v, asked %+v", err, requests)
 	}
 }

@@ -25,17 +25,17 @@ other members are skipped.`
 )
 
 var teamActions = []action{
-	{use: "delete TEAM", short: "Delete a team that is not in use", args: []string{"teams"}, call: "DELETE /v1/teams/{0}", show: showDeleted},
-	{under: "members", use: "add TEAM AGENT", short: "Add an agent to a team", args: []string{"teams", "agents"}, call: "PUT /v1/teams/{0}/members/{1}", show: showNow(catalog.Team)},
-	{under: "members", use: "remove TEAM AGENT", short: "Remove an agent from a team", args: []string{"teams", "agents"}, call: "DELETE /v1/teams/{0}/members/{1}",
-		fields: []catalog.Field{openField("?conversations")}, show: showNow(catalog.Team)},
-	{use: "resort TEAM", short: "Re-sort the rotation by the members' current names", args: []string{"teams"}, call: "POST /v1/teams/{0}/rotation/resort", show: showNow(catalog.Team)},
-	{use: "skip TEAM AGENT", short: "Skip a member's next turns", args: []string{"teams", "agents"}, call: "POST /v1/teams/{0}/rotation/skip",
-		fields: []catalog.Field{fromArg(1, "/agent"), turnsField, reasonField}, show: showRing},
-	{use: "unskip TEAM AGENT", short: "Cancel a member's pending skips", args: []string{"teams", "agents"}, call: "DELETE /v1/teams/{0}/rotation/skip/{1}", show: showRing},
-	{use: "credit TEAM AGENT", short: "Give a member extra turns", args: []string{"teams", "agents"}, call: "POST /v1/teams/{0}/rotation/credit",
-		fields: []catalog.Field{fromArg(1, "/agent"), turnsField, reasonField}, show: showRing},
-	{use: "uncredit TEAM AGENT", short: "Cancel a member's credited turns", args: []string{"teams", "agents"}, call: "DELETE /v1/teams/{0}/rotation/credit/{1}", show: showRing},
+	{use: "delete TEAM", short: "Delete a team that is not in use", args: []string{"teams"}, route: "DELETE /v1/teams/{0}", show: showDeleted},
+	{parent: "members", use: "add TEAM AGENT", short: "Add an agent to a team", args: []string{"teams", "agents"}, route: "PUT /v1/teams/{0}/members/{1}", show: showStateSummary(catalog.Team)},
+	{parent: "members", use: "remove TEAM AGENT", short: "Remove an agent from a team", args: []string{"teams", "agents"}, route: "DELETE /v1/teams/{0}/members/{1}",
+		fields: []catalog.Field{conversationsField("?conversations")}, show: showStateSummary(catalog.Team)},
+	{use: "resort TEAM", short: "Re-sort the rotation by the members' current names", args: []string{"teams"}, route: "POST /v1/teams/{0}/rotation/resort", show: showStateSummary(catalog.Team)},
+	{use: "skip TEAM AGENT", short: "Skip a member's next turns", args: []string{"teams", "agents"}, route: "POST /v1/teams/{0}/rotation/skip",
+		fields: []catalog.Field{argField(1, "/agent"), turnsField, reasonField}, show: showRing},
+	{use: "unskip TEAM AGENT", short: "Cancel a member's pending skips", args: []string{"teams", "agents"}, route: "DELETE /v1/teams/{0}/rotation/skip/{1}", show: showRing},
+	{use: "credit TEAM AGENT", short: "Give a member extra turns", args: []string{"teams", "agents"}, route: "POST /v1/teams/{0}/rotation/credit",
+		fields: []catalog.Field{argField(1, "/agent"), turnsField, reasonField}, show: showRing},
+	{use: "uncredit TEAM AGENT", short: "Cancel a member's credited turns", args: []string{"teams", "agents"}, route: "DELETE /v1/teams/{0}/rotation/credit/{1}", show: showRing},
 }
 
 var turnsField = catalog.Field{Pointer: "/turns", Kind: catalog.Number, Flag: "turns", Help: "number of turns to add, up to 100 (default 1)"}
@@ -79,14 +79,14 @@ func showRotation(p *cli.Printer, raw []byte, inbox string) error {
 	if err != nil {
 		return err
 	}
-	r := ring{doc: doc, turns: map[string]int{}}
-	for i, agent := range listOf(doc, "/next") {
+	r := ringView{doc: doc, turns: map[string]int{}}
+	for i, agent := range listAt(doc, "/next") {
 		if name := cli.Text(agent); r.turns[name] == 0 {
 			r.turns[name] = i + 1
 			r.next = append(r.next, name)
 		}
 	}
-	r.findLast(inbox)
+	r.findLastTurn(inbox)
 	if p.Form == cli.FormName {
 		for _, name := range r.next {
 			if err := p.Line("%s", name); err != nil {
@@ -101,31 +101,31 @@ func showRotation(p *cli.Printer, raw []byte, inbox string) error {
 	if err := p.Table([]string{" ", "AGENT", "TURN", "SKIP REASON", "NOTES"}, r.rows()); err != nil {
 		return err
 	}
-	return p.Text(r.tail())
+	return p.Text(r.footer())
 }
 
-type ring struct {
+type ringView struct {
 	doc   cli.Doc
 	turns map[string]int // position of each agent's next turn, starting at 1
 	next  []string
 	last  string // who took the last turn of the ring that is shown
 }
 
-func listOf(doc cli.Doc, pointer string) []any {
+func listAt(doc cli.Doc, pointer string) []any {
 	v, _ := cli.Get(doc, pointer)
 	list, _ := v.([]any)
 	return list
 }
 
-func (r *ring) field(pointer string) string {
+func (r *ringView) field(pointer string) string {
 	v, _ := cli.Get(r.doc, pointer)
 	return cli.Text(v)
 }
 
-// findLast sets r.last from the unrestricted cursor of the ring being shown, which is the
+// findLastTurn sets r.last from the unrestricted cursor of the ring being shown, which is the
 // inbox's ring if the team has one per inbox.
-func (r *ring) findLast(inbox string) {
-	for _, c := range listOf(r.doc, "/cursors") {
+func (r *ringView) findLastTurn(inbox string) {
+	for _, c := range listAt(r.doc, "/cursors") {
 		restriction, _ := cli.Get(c, "/restriction")
 		of, _ := cli.Get(c, "/inbox")
 		if restriction == nil && (of == nil || of == inbox) {
@@ -135,25 +135,25 @@ func (r *ring) findLast(inbox string) {
 	}
 }
 
-func (r *ring) heading(p *cli.Printer) string {
+func (r *ringView) heading(p *cli.Printer) string {
 	rings := "one rotation for all inboxes"
 	if r.field("/per") == "inbox" {
 		rings = "one rotation per inbox"
 	}
-	says := fmt.Sprintf("%s: strategy %s, order %s, %s.\n", p.Paint(cli.Bold, r.field("/team")), r.field("/strategy"), r.field("/order"), rings)
+	message := fmt.Sprintf("%s: strategy %s, order %s, %s.\n", p.Paint(cli.Bold, r.field("/team")), r.field("/strategy"), r.field("/order"), rings)
 	if r.field("/order_stale") == "yes" {
-		says += p.Paint(cli.Yellow, "The order is out of date because a member was renamed") + ": rondo team resort " + r.field("/team") + "\n"
+		message += p.Paint(cli.Yellow, "The order is out of date because a member was renamed") + ": rondo team resort " + r.field("/team") + "\n"
 	}
-	return says
+	return message
 }
 
-func (r *ring) rows() [][]cli.Cell {
+func (r *ringView) rows() [][]cli.Cell {
 	var rows [][]cli.Cell
-	for _, m := range listOf(r.doc, "/members") {
+	for _, m := range listAt(r.doc, "/members") {
 		agent, _ := cli.Get(m, "/agent")
 		reason, _ := cli.Get(m, "/reason")
 		name := cli.Text(agent)
-		row := []cli.Cell{{Text: " "}, {Text: name}, {Text: "-"}, {Text: ""}, {Text: r.notes(m, name)}}
+		row := []cli.Cell{{Text: " "}, {Text: name}, {Text: "-"}, {Text: ""}, {Text: r.memberNotes(m, name)}}
 		switch turn := r.turns[name]; {
 		case turn == 1:
 			row[0], row[1].Colour, row[2].Text = cli.Cell{Text: ">", Colour: cli.Green}, cli.Green, "next"
@@ -168,7 +168,7 @@ func (r *ring) rows() [][]cli.Cell {
 	return rows
 }
 
-func (r *ring) notes(member any, name string) string {
+func (r *ringView) memberNotes(member any, name string) string {
 	var notes []string
 	if name == r.last {
 		notes = append(notes, "took the last turn")
@@ -195,27 +195,27 @@ func (r *ring) notes(member any, name string) string {
 	return strings.Join(notes, "; ")
 }
 
-func (r *ring) tail() string {
-	says := ""
+func (r *ringView) footer() string {
+	message := ""
 	if n := r.field("/waiting/count"); n != "0" && n != "-" {
 		since, _ := cli.Get(r.doc, "/waiting/oldest_since")
-		says += fmt.Sprintf("%s waiting, oldest since %s\n", n, catalog.Local(since))
+		message += fmt.Sprintf("%s waiting, oldest since %s\n", n, catalog.Local(since))
 	}
-	for _, c := range listOf(r.doc, "/cursors") {
+	for _, c := range listAt(r.doc, "/cursors") {
 		restriction, _ := cli.Get(c, "/restriction")
 		agent, _ := cli.Get(c, "/agent")
 		inbox, _ := cli.Get(c, "/inbox")
 		if restriction != nil {
-			says += fmt.Sprintf("last turn for %s%s: %s\n", cli.Text(restriction), ofInbox(inbox), cli.Text(agent))
+			message += fmt.Sprintf("last turn for %s%s: %s\n", cli.Text(restriction), inboxSuffix(inbox), cli.Text(agent))
 		}
 	}
 	if len(r.next) == 0 && r.field("/per") == "inbox" {
-		says += "Each inbox has its own rotation: use --inbox to show it.\n"
+		message += "Each inbox has its own rotation: use --inbox to show it.\n"
 	}
-	return cli.Printable(says)
+	return cli.Printable(message)
 }
 
-func ofInbox(inbox any) string {
+func inboxSuffix(inbox any) string {
 	if inbox == nil {
 		return ""
 	}

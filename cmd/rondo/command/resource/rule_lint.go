@@ -21,7 +21,7 @@ func lintRuleCommand(o *cli.Options) *cobra.Command {
 		if live {
 			path += "?of=live"
 		}
-		raw, err := get(cmd, o, path)
+		raw, err := getRaw(cmd, o, path)
 		if err != nil {
 			return err
 		}
@@ -35,7 +35,7 @@ func showLint(p *cli.Printer, raw []byte) error {
 	if err != nil {
 		return err
 	}
-	findings, errors := listOf(doc, "/findings"), 0
+	findings, errors := listAt(doc, "/findings"), 0
 	done, err := p.Raw(raw)
 	if err != nil {
 		return err

@@ -30,11 +30,11 @@ func ruleTemplateCommand(o *cli.Options) *cobra.Command {
 		Long: "A template is a rule with parameters, such as the team. It produces an ordinary\nrule, which is a draft until you publish it."}
 	list := &cobra.Command{Use: "list", Aliases: []string{"ls"}, Short: "List rule templates", Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			return showList(cmd, o, listing{path: templatesPath, query: url.Values{}, whole: true}, templateColumns)
+			return showList(cmd, o, listRequest{path: templatesPath, query: url.Values{}, unpaginated: true}, templateColumns)
 		}}
 	show := &cobra.Command{Use: "show NAME", Short: "Show a template's description, prerequisites and parameters", Args: cobra.ExactArgs(1), ValidArgsFunction: completeTemplates(o),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			raw, err := get(cmd, o, templatesPath+"/"+url.PathEscape(args[0]))
+			raw, err := getRaw(cmd, o, templatesPath+"/"+url.PathEscape(args[0]))
 			if err != nil {
 				return err
 			}
@@ -45,10 +45,10 @@ func ruleTemplateCommand(o *cli.Options) *cobra.Command {
 }
 
 func completeTemplates(o *cli.Options) completion {
-	return func(cmd *cobra.Command, args []string, begun string) ([]cobra.Completion, cobra.ShellCompDirective) {
-		var got page
+	return func(cmd *cobra.Command, args []string, prefix string) ([]cobra.Completion, cobra.ShellCompDirective) {
+		var got listPage
 		err := o.Call(cmd.Context(), func(ctx context.Context, c *client.Client) (err error) {
-			got, err = fetch(ctx, c, listing{path: templatesPath, query: url.Values{}, whole: true})
+			got, err = fetchPages(ctx, c, listRequest{path: templatesPath, query: url.Values{}, unpaginated: true})
 			return err
 		})
 		if err != nil || len(args) > 0 {
@@ -60,7 +60,7 @@ func completeTemplates(o *cli.Options) completion {
 				names = append(names, cli.Text(doc["name"]))
 			}
 		}
-		return startingWith(names, begun), cobra.ShellCompDirectiveNoFileComp
+		return completionsWithPrefix(names, prefix), cobra.ShellCompDirectiveNoFileComp
 	}
 }
 
@@ -71,34 +71,34 @@ func showTemplate(p *cli.Printer, raw []byte) error {
 		}
 		var b strings.Builder
 		fmt.Fprintf(&b, "%s\n\n%s\n", p.Paint(cli.Bold, cli.Text(doc["title"])), cli.Text(doc["sentence"]))
-		for _, need := range listOf(doc, "/needs") {
+		for _, need := range listAt(doc, "/needs") {
 			fmt.Fprintf(&b, "Requires: %s\n", cli.Text(need))
 		}
 		b.WriteString("\nParameters (--set NAME=VALUE):\n")
-		for _, item := range listOf(doc, "/parameters") {
+		for _, item := range listAt(doc, "/parameters") {
 			parameter, _ := item.(cli.Doc)
-			says := "optional"
+			message := "optional"
 			switch {
 			case parameter["required"] == true:
-				says = "required"
+				message = "required"
 			case parameter["default"] != nil:
-				says = "default " + cli.Text(parameter["default"])
+				message = "default " + cli.Text(parameter["default"])
 			}
-			fmt.Fprintf(&b, "  %-12s %s (%s; %s)\n", cli.Text(parameter["name"]), cli.Text(parameter["about"]), cli.Text(parameter["kind"]), says)
+			fmt.Fprintf(&b, "  %-12s %s (%s; %s)\n", cli.Text(parameter["name"]), cli.Text(parameter["about"]), cli.Text(parameter["kind"]), message)
 		}
 		return p.Text(cli.Printable(b.String()))
 	})
 }
 
-// A templateUse holds the flags of `rondo rule template use`.
-type templateUse struct {
+// A useTemplateFlags holds the flags of `rondo rule template use`.
+type useTemplateFlags struct {
 	id, name         string
 	set              []string
 	publish, replace bool
 }
 
 func useTemplateCommand(o *cli.Options) *cobra.Command {
-	var use templateUse
+	var use useTemplateFlags
 	cmd := &cobra.Command{Use: "use NAME --id RULE --set NAME=VALUE...", Short: "Create a rule from a template", Args: cobra.ExactArgs(1), ValidArgsFunction: completeTemplates(o),
 		Long: "Create a draft rule from a template. With --publish, a second request publishes\nit. If the rule has errors, it remains a draft."}
 	f := cmd.Flags()
@@ -120,12 +120,12 @@ func useTemplateCommand(o *cli.Options) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		return showThing(o.Printer(cmd), raw)
+		return showResource(o.Printer(cmd), raw)
 	}
 	return cmd
 }
 
-func (u templateUse) query() (url.Values, error) {
+func (u useTemplateFlags) query() (url.Values, error) {
 	query := url.Values{}
 	for _, text := range u.set {
 		name, value, ok := strings.Cut(text, "=")
@@ -141,7 +141,7 @@ func (u templateUse) query() (url.Values, error) {
 }
 
 // run instantiates the template, saves the rule and optionally publishes it.
-func (u templateUse) run(cmd *cobra.Command, o *cli.Options, path string) (raw []byte, err error) {
+func (u useTemplateFlags) run(cmd *cobra.Command, o *cli.Options, path string) (raw []byte, err error) {
 	err = o.Call(cmd.Context(), func(ctx context.Context, c *client.Client) error {
 		var filled cli.Doc
 		if _, err := c.Do(ctx, http.MethodGet, strings.TrimSuffix(path, "?"), nil, &raw); err != nil {
@@ -152,7 +152,7 @@ func (u templateUse) run(cmd *cobra.Command, o *cli.Options, path string) (raw [
 		}
 		rule, ok := filled["rule"].(cli.Doc)
 		if !ok {
-			return cli.Usage("specify the required parameters with --set: %s", strings.Join(requiredOf(filled), ", "))
+			return cli.Usage("specify the required parameters with --set: %s", strings.Join(requiredParameters(filled), ", "))
 		}
 		rule = maps.Clone(rule)
 		if u.name != "" {
@@ -175,8 +175,8 @@ func (u templateUse) run(cmd *cobra.Command, o *cli.Options, path string) (raw [
 	return raw, err
 }
 
-func requiredOf(template cli.Doc) (names []string) {
-	for _, item := range listOf(template, "/parameters") {
+func requiredParameters(template cli.Doc) (names []string) {
+	for _, item := range listAt(template, "/parameters") {
 		if parameter, _ := item.(cli.Doc); parameter["required"] == true {
 			names = append(names, cli.Text(parameter["name"])+"=...")
 		}

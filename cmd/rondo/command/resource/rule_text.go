@@ -8,12 +8,12 @@ import (
 	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
 )
 
-// A ruleTeller formats a rule as text: its trigger, a tree of conditions, and numbered steps.
-type ruleTeller struct{ strings.Builder }
+// A ruleFormatter formats a rule as text: its trigger, a tree of conditions, and numbered steps.
+type ruleFormatter struct{ strings.Builder }
 
-func ruleText(doc cli.Doc) string {
-	var b ruleTeller
-	fmt.Fprintf(&b, "%s: %s (position %s, %s", nameOf(doc), cli.Text(doc["name"]), cli.Text(doc["place"]), cli.Text(doc["state"]))
+func formatRule(doc cli.Doc) string {
+	var b ruleFormatter
+	fmt.Fprintf(&b, "%s: %s (position %s, %s", resourceID(doc), cli.Text(doc["name"]), cli.Text(doc["place"]), cli.Text(doc["state"]))
 	if doc["edition"] != nil {
 		fmt.Fprintf(&b, ", version %s", cli.Text(doc["edition"]))
 	}
@@ -24,70 +24,70 @@ func ruleText(doc cli.Doc) string {
 		b.WriteString("Draft (not active):\n")
 	case doc["changed"] == true:
 		b.WriteString("Published version, " + map[bool]string{true: "active", false: "paused"}[doc["state"] == "published"] + ":\n")
-		b.body(live)
+		b.writeBody(live)
 		b.WriteString("Draft:\n")
 	}
-	b.body(doc)
+	b.writeBody(doc)
 	return b.String()
 }
 
-func (b *ruleTeller) body(doc cli.Doc) {
+func (f *ruleFormatter) writeBody(doc cli.Doc) {
 	on, _ := doc["on"].(cli.Doc)
-	fmt.Fprintf(b, "on %s%s\n", cli.Text(on["on"]), members(on, "on"))
+	fmt.Fprintf(f, "on %s%s\n", cli.Text(on["on"]), formatFields(on, "on"))
 	if when, ok := doc["when"].(cli.Doc); ok {
-		b.WriteString("when\n")
-		b.condition(when, "  ")
+		f.WriteString("when\n")
+		f.writeCondition(when, "  ")
 	}
 	if doc["even_if_owned"] == true {
-		b.WriteString("even if the contact has an owner\n")
+		f.WriteString("even if the contact has an owner\n")
 	}
-	b.WriteString("do\n")
-	b.steps(doc["steps"], "  ", "", 1)
+	f.WriteString("do\n")
+	f.writeSteps(doc["steps"], "  ", "", 1)
 }
 
-func (b *ruleTeller) condition(c cli.Doc, indent string) {
+func (f *ruleFormatter) writeCondition(c cli.Doc, indent string) {
 	for _, word := range []string{"all", "any"} {
 		if list, ok := c[word].([]any); ok {
-			b.WriteString(indent + word + " of\n")
+			f.WriteString(indent + word + " of\n")
 			for _, item := range list {
 				if below, ok := item.(cli.Doc); ok {
-					b.condition(below, indent+"  ")
+					f.writeCondition(below, indent+"  ")
 				}
 			}
 			return
 		}
 	}
 	if below, ok := c["not"].(cli.Doc); ok {
-		b.WriteString(indent + "not\n")
-		b.condition(below, indent+"  ")
+		f.WriteString(indent + "not\n")
+		f.writeCondition(below, indent+"  ")
 		return
 	}
-	says := cli.Text(c["field"])
+	message := cli.Text(c["field"])
 	if c["of"] != nil {
-		says += " of " + cli.Text(c["of"])
+		message += " of " + cli.Text(c["of"])
 	}
-	says += " " + strings.ReplaceAll(cli.Text(c["op"]), "_", " ")
+	message += " " + strings.ReplaceAll(cli.Text(c["op"]), "_", " ")
 	for _, name := range []string{"value", "values"} {
 		if c[name] != nil {
-			says += " " + cli.Text(c[name])
+			message += " " + cli.Text(c[name])
 		}
 	}
-	b.WriteString(indent + says + "\n")
+	f.WriteString(indent + message + "\n")
 }
 
-// steps writes steps numbered from next, with nested steps as 2.1, 2.2 and so on. It returns the
+// writeSteps writes steps numbered from next, with nested steps as 2.1, 2.2 and so on. It returns the
 // next unused number.
-func (b *ruleTeller) steps(v any, indent, number string, next int) int {
+func (f *ruleFormatter) writeSteps(v any, indent, number string, next int) int {
 	list, _ := v.([]any)
 	for _, item := range list {
 		step, _ := item.(cli.Doc)
-		b.step(step, indent, fmt.Sprintf("%s%d", number, next))
+		f.writeStep(step, indent, fmt.Sprintf("%s%d", number, next))
 		next++
 	}
 	return next
 }
 
-func (b *ruleTeller) step(step cli.Doc, indent, number string) {
+func (f *ruleFormatter) writeStep(step cli.Doc, indent, number string) {
 	label := ""
 	if step["label"] != nil {
 		label = " [" + cli.Text(step["label"]) + "]"
@@ -97,27 +97,27 @@ func (b *ruleTeller) step(step cli.Doc, indent, number string) {
 		if name == "label" || what == nil {
 			continue
 		}
-		fmt.Fprintf(b, "%s%s.%s %s%s\n", indent, number, label, strings.ReplaceAll(name, "_", " "), members(what, "if", "then", "else", "otherwise"))
+		fmt.Fprintf(f, "%s%s.%s %s%s\n", indent, number, label, strings.ReplaceAll(name, "_", " "), formatFields(what, "if", "then", "else", "otherwise"))
 		below := indent + "   "
 		if condition, ok := what["if"].(cli.Doc); ok {
-			b.WriteString(below + "if\n")
-			b.condition(condition, below+"  ")
+			f.WriteString(below + "if\n")
+			f.writeCondition(condition, below+"  ")
 		}
 		next := 1
 		for _, part := range []string{"then", "else", "otherwise"} {
 			if what[part] != nil {
-				b.WriteString(below + part + "\n")
-				next = b.steps(what[part], below+"  ", number+".", next)
+				f.WriteString(below + part + "\n")
+				next = f.writeSteps(what[part], below+"  ", number+".", next)
 			}
 		}
 	}
 }
 
-// members formats the fields of doc, except those listed in but.
-func members(doc cli.Doc, but ...string) string {
+// formatFields formats the fields of doc, except those listed in except.
+func formatFields(doc cli.Doc, except ...string) string {
 	var parts []string
 	for _, name := range catalog.Names(doc) {
-		if contains(but, name) || doc[name] == nil {
+		if contains(except, name) || doc[name] == nil {
 			continue
 		}
 		switch word := strings.ReplaceAll(name, "_", " "); v := doc[name].(type) {
@@ -126,7 +126,7 @@ func members(doc cli.Doc, but ...string) string {
 				parts = append(parts, word)
 			}
 		case cli.Doc:
-			parts = append(parts, word+" ("+strings.TrimPrefix(members(v), " ")+")")
+			parts = append(parts, word+" ("+strings.TrimPrefix(formatFields(v), " ")+")")
 		default:
 			parts = append(parts, word+" "+cli.Text(v))
 		}

@@ -25,28 +25,28 @@ first rule whose conditions match runs.`
 )
 
 var ruleActions = []action{
-	{use: "publish RULE", short: "Publish a rule's draft", args: []string{"rules"}, call: "POST /v1/rules/{0}/publish", show: showRuleState},
-	{use: "pause RULE", short: "Pause a rule; runs in progress continue", args: []string{"rules"}, call: "POST /v1/rules/{0}/pause", show: showRuleState},
-	{use: "resume RULE", short: "Resume a paused rule", args: []string{"rules"}, call: "POST /v1/rules/{0}/resume", show: showRuleState},
+	{use: "publish RULE", short: "Publish a rule's draft", args: []string{"rules"}, route: "POST /v1/rules/{0}/publish", show: showRuleState},
+	{use: "pause RULE", short: "Pause a rule; runs in progress continue", args: []string{"rules"}, route: "POST /v1/rules/{0}/pause", show: showRuleState},
+	{use: "resume RULE", short: "Resume a paused rule", args: []string{"rules"}, route: "POST /v1/rules/{0}/resume", show: showRuleState},
 	{use: "rollback RULE REVISION", short: "Restore and publish an earlier revision", args: []string{"rules", ""},
-		fields: []catalog.Field{{Pointer: "{1}/revision", Kind: catalog.Number}}, call: "POST /v1/rules/{0}/rollback", show: showRuleState},
-	{under: "runs", use: "show RUN", short: "Show a run and what it is waiting for", args: []string{""}, call: "GET /v1/runs/{0}", show: showRun},
-	{under: "runs", use: "end RUN", short: "Stop a run; completed steps are not undone", args: []string{""}, call: "DELETE /v1/runs/{0}", show: showRunEnd},
-	{use: "delete RULE", short: "Delete a rule and stop its runs", args: []string{"rules"}, call: "DELETE /v1/rules/{0}", show: showDeleted},
+		fields: []catalog.Field{{Pointer: "{1}/revision", Kind: catalog.Number}}, route: "POST /v1/rules/{0}/rollback", show: showRuleState},
+	{parent: "runs", use: "show RUN", short: "Show a run and what it is waiting for", args: []string{""}, route: "GET /v1/runs/{0}", show: showRun},
+	{parent: "runs", use: "end RUN", short: "Stop a run; completed steps are not undone", args: []string{""}, route: "DELETE /v1/runs/{0}", show: showRunEnd},
+	{use: "delete RULE", short: "Delete a rule and stop its runs", args: []string{"rules"}, route: "DELETE /v1/rules/{0}", show: showDeleted},
 }
 
 func ruleCommands(o *cli.Options) []*cobra.Command {
 	return []*cobra.Command{orderRulesCommand(o), lintRuleCommand(o), ruleTemplateCommand(o)}
 }
 
-// ofRules customises the generic commands for rules.
-func ofRules(o *cli.Options, cmd *cobra.Command) {
+// customiseRuleCommands customises the generic commands for rules.
+func customiseRuleCommands(o *cli.Options, cmd *cobra.Command) {
 	for _, sub := range cmd.Commands() {
 		switch sub.Name() {
 		case "show":
-			showRuleCommand(o, sub)
+			customiseRuleShow(o, sub)
 		case "diff":
-			diffRuleCommand(o, sub)
+			customiseRuleDiff(o, sub)
 		case "runs":
 			sub.AddCommand(listRunsCommand(o))
 		}
@@ -55,23 +55,23 @@ func ofRules(o *cli.Options, cmd *cobra.Command) {
 
 // showRuleState prints a rule's state in one line.
 func showRuleState(p *cli.Printer, raw []byte) error {
-	return showNamed(p, raw, func(doc cli.Doc) error {
-		says := nameOf(doc) + " is " + p.Paint(cli.Bold, cli.Text(doc["state"]))
+	return showDocOrName(p, raw, func(doc cli.Doc) error {
+		message := resourceID(doc) + " is " + p.Paint(cli.Bold, cli.Text(doc["state"]))
 		if doc["edition"] != nil {
-			says += ", version " + cli.Text(doc["edition"])
+			message += ", version " + cli.Text(doc["edition"])
 		}
 		if doc["changed"] == true {
-			says += "; the draft has unpublished changes: rondo rule diff " + nameOf(doc)
+			message += "; the draft has unpublished changes: rondo rule diff " + resourceID(doc)
 		}
-		return p.Line("%s", says)
+		return p.Line("%s", message)
 	})
 }
 
 func orderRulesCommand(o *cli.Options) *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "order RULE...", Short: "Move rules to the top of the evaluation order", Args: cobra.MinimumNArgs(1),
-		ValidArgsFunction: func(cmd *cobra.Command, _ []string, begun string) ([]cobra.Completion, cobra.ShellCompDirective) {
-			return idsOf(cmd.Context(), o, catalog.Rule.Plural, begun), cobra.ShellCompDirectiveNoFileComp
+		ValidArgsFunction: func(cmd *cobra.Command, _ []string, prefix string) ([]cobra.Completion, cobra.ShellCompDirective) {
+			return idsWithPrefix(cmd.Context(), o, catalog.Rule.Plural, prefix), cobra.ShellCompDirectiveNoFileComp
 		},
 	}
 	o.AttachChanges(cmd, "every node has applied the change")
@@ -80,7 +80,7 @@ func orderRulesCommand(o *cli.Options) *cobra.Command {
 		for _, id := range args {
 			list = append(list, id)
 		}
-		a := action{call: "PUT /v1/rules/order", show: showRuleOrder}
+		a := action{route: "PUT /v1/rules/order", show: showRuleOrder}
 		return a.run(cmd, o, http.MethodPut, "/v1/rules/order", cli.Doc{"rules": list})
 	}
 	return cmd
@@ -98,8 +98,8 @@ func showRuleOrder(p *cli.Printer, raw []byte) error {
 	})
 }
 
-// diffRuleCommand extends diff: without a revision, it shows what publishing would change.
-func diffRuleCommand(o *cli.Options, cmd *cobra.Command) {
+// customiseRuleDiff extends diff: without a revision, it shows what publishing would change.
+func customiseRuleDiff(o *cli.Options, cmd *cobra.Command) {
 	revisions := cmd.RunE
 	cmd.Use, cmd.Args = "diff RULE [REVISION [AGAINST]]", cobra.RangeArgs(1, 3)
 	cmd.Short = "Show unpublished changes, or the changes in a revision"
@@ -115,14 +115,14 @@ func diffRuleCommand(o *cli.Options, cmd *cobra.Command) {
 	}
 }
 
-// showRuleCommand makes show print a rule as text.
-func showRuleCommand(o *cli.Options, cmd *cobra.Command) {
+// customiseRuleShow makes show print a rule as text.
+func customiseRuleShow(o *cli.Options, cmd *cobra.Command) {
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		raw, err := get(cmd, o, "/v1/rules/"+url.PathEscape(args[0]))
+		raw, err := getRaw(cmd, o, "/v1/rules/"+url.PathEscape(args[0]))
 		if err != nil {
 			return err
 		}
 		p := o.Printer(cmd)
-		return showNamed(p, raw, func(doc cli.Doc) error { return p.Text(cli.Printable(ruleText(doc))) })
+		return showDocOrName(p, raw, func(doc cli.Doc) error { return p.Text(cli.Printable(formatRule(doc))) })
 	}
 }

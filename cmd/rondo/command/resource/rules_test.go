@@ -6,7 +6,7 @@ import (
 )
 
 // Every action on rules sends the one call that its row says.
-func TestRuleActionsCall(t *testing.T) {
+func TestRuleActionRequests(t *testing.T) {
 	const rule = `{"id":"vip","name":"VIP","place":1,"state":"published","edition":7,"changed":false,"on":{"on":"conversation_opened"},"steps":[],"live":{},"revision":8}`
 	for _, c := range []struct{ args, line, body, answer string }{
 		{"rule list --state draft --sort id", "GET /v1/rules?limit=50&sort=id&state=draft", "", `{"items":[],"next_page_token":null}`},
@@ -30,9 +30,9 @@ func TestRuleActionsCall(t *testing.T) {
 		{"contact criteria show", "GET /v1/criteria", "", `{"qualified":null,"revision":0}`},
 		{"rule show vip", "GET /v1/rules/vip", "", rule},
 	} {
-		out, asked, err := run(t, 200, c.answer, strings.Fields(c.args)...)
-		if err != nil || len(asked) != 1 || asked[0].line != c.line || asked[0].body != c.body {
-			t.Errorf("%s: %v, asked %v\n%s\nwant %q with %q", c.args, err, asked, out, c.line, c.body)
+		out, requests, err := runCommand(t, 200, c.answer, strings.Fields(c.args)...)
+		if err != nil || len(requests) != 1 || requests[0].line != c.line || requests[0].body != c.body {
+			t.Errorf("%s: %v, asked %v\n%s\nwant %q with %q", c.args, err, requests, out, c.line, c.body)
 		}
 	}
 }
@@ -46,11 +46,11 @@ func TestRunsAreShown(t *testing.T) {
 			"waiting for schedule opened: office\ncontinues with step 2.1\nthe conversation is waiting for this run; any agent can claim it in the meantime\n",
 		"rule runs show 42 -o name": "42\n",
 	} {
-		if out, _, err := run(t, 200, one, strings.Fields(args)...); err != nil || out != want {
+		if out, _, err := runCommand(t, 200, one, strings.Fields(args)...); err != nil || out != want {
 			t.Errorf("%s: %v\n%s", args, err, out)
 		}
 	}
-	out, _, err := run(t, 200, `{"items":[`+one+`],"next_page_token":null}`, "rule", "runs", "list", "vip")
+	out, _, err := runCommand(t, 200, `{"items":[`+one+`],"next_page_token":null}`, "rule", "runs", "list", "vip")
 	if err != nil || !strings.Contains(out, "NEXT STEP") || !strings.Contains(out, " 2.1 ") {
 		t.Errorf("%v\n%s", err, out)
 	}
@@ -59,14 +59,14 @@ func TestRunsAreShown(t *testing.T) {
 		{`{"contact":{"id":"p1","owner":null},"decision":null,"lead":"lead-7"}`, "contact p1 has no owner; lead lead-7\n"},
 		{`{"contact":{"id":"p1","owner":null},"decision":null,"blocked":true}`, "contact p1 is blocked: the form was ignored\n"},
 	} {
-		if out, _, err := run(t, 200, c.answer, "contact", "submit-form", "site", "landing", "--from", "ann@x"); err != nil || out != c.want {
+		if out, _, err := runCommand(t, 200, c.answer, "contact", "submit-form", "site", "landing", "--from", "ann@x"); err != nil || out != c.want {
 			t.Errorf("%v %q, want %q", err, out, c.want)
 		}
 	}
 }
 
 // A rule is shown as people read it.
-func TestRuleIsShownInWords(t *testing.T) {
+func TestRuleIsShownAsText(t *testing.T) {
 	const rule = `{"id":"vip","name":"VIP","place":2,"state":"published","edition":7,"changed":true,"revision":9,"even_if_owned":true,
 		"on":{"on":"tag_applied","tag":"vip"},
 		"when":{"all":[{"field":"contact.tags","op":"has","value":"vip"},{"any":[{"field":"team.queue_length","of":"sales","op":"at_least","value":"5"},
@@ -101,7 +101,7 @@ do
      else
        2.2. jump to first
 `
-	out, _, err := run(t, 200, rule, "rule", "show", "vip")
+	out, _, err := runCommand(t, 200, rule, "rule", "show", "vip")
 	if err != nil || out != want {
 		t.Errorf("%v\n%s\nwant\n%s", err, out, want)
 	}

@@ -28,9 +28,9 @@ func listRunsCommand(o *cli.Options) *cobra.Command {
 		Long: "List a rule's waiting runs. NEXT STEP is the step number shown by rondo rule show.\nIn JSON, \"place\" holds " +
 			"that number, and \"step\" is a zero-based index of all steps.",
 		Args: cobra.ExactArgs(1), ValidArgsFunction: completeArgs(o, "rules")}
-	flags.attach(cmd, nil)
+	flags.addFlags(cmd, nil)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		l, err := flags.listing("/v1/rules/" + url.PathEscape(args[0]) + "/runs")
+		l, err := flags.buildRequest("/v1/rules/" + url.PathEscape(args[0]) + "/runs")
 		if err != nil {
 			return err
 		}
@@ -41,9 +41,9 @@ func listRunsCommand(o *cli.Options) *cobra.Command {
 
 // showRun describes a run and what it is waiting for.
 func showRun(p *cli.Printer, raw []byte) error {
-	return showNamed(p, raw, func(doc cli.Doc) error {
+	return showDocOrName(p, raw, func(doc cli.Doc) error {
 		var b strings.Builder
-		fmt.Fprintf(&b, "Run %s of rule %s (version %s)", nameOf(doc), cli.Text(doc["rule"]), cli.Text(doc["rule_revision"]))
+		fmt.Fprintf(&b, "Run %s of rule %s (version %s)", resourceID(doc), cli.Text(doc["rule"]), cli.Text(doc["rule_revision"]))
 		for _, about := range []string{"conversation", "contact"} {
 			if doc[about] != nil {
 				fmt.Fprintf(&b, ", %s %s", about, cli.Text(doc[about]))
@@ -72,7 +72,7 @@ func showRun(p *cli.Printer, raw []byte) error {
 }
 
 func showRunEnd(p *cli.Printer, raw []byte) error {
-	return showNamed(p, raw, func(doc cli.Doc) error {
-		return p.Line("run %s: %s", nameOf(doc), cli.Text(doc["outcome"]))
+	return showDocOrName(p, raw, func(doc cli.Doc) error {
+		return p.Line("run %s: %s", resourceID(doc), cli.Text(doc["outcome"]))
 	})
 }

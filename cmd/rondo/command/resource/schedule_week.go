@@ -18,53 +18,53 @@ import (
 const (
 	weekDays = 7
 
-	// maxLooks limits the state requests for one week. Each response contains only a few
+	// maxStateRequests limits the state requests for one week. Each response contains only a few
 	// transitions; a week with more is drawn partially.
-	maxLooks = 64
+	maxStateRequests = 64
 
 	slotMinutes = 30
 	slots       = hours.DayMinutes / slotMinutes
 	nameColumn  = 10
 )
 
-// A week is a schedule's state for seven days from the start of today, in the schedule's time
+// A scheduleWeek is a schedule's state for seven days from the start of today, in the schedule's time
 // zone.
-type week struct {
+type scheduleWeek struct {
 	zone   *time.Location
 	note   string // caveat to print above the chart
 	from   time.Time
 	until  time.Time // the state after this time is unknown
-	spans  map[string][]span
+	spans  map[string][]timeSpan
 	shifts []string // in the schedule's order
 }
 
-// A span is a time interval and, for a shift, the agents who work it.
-type span struct {
+// A timeSpan is a time interval and, for a shift, the agents who work it.
+type timeSpan struct {
 	from, to time.Time
 	agents   string
 }
 
-// A shiftOn is an active shift with its agents, or openKey.
-type shiftOn struct{ name, agents string }
+// An activeShift is an active shift with its agents, or openKey.
+type activeShift struct{ name, agents string }
 
 // openKey is the key of the office hours in week.spans. It is not a valid shift name.
 const openKey = ""
 
-// weekOf fetches the coming week. The node computes the transitions, because its time zone data
+// fetchWeek fetches the coming week. The node computes the transitions, because its time zone data
 // is authoritative and may differ from the CLI's.
-func weekOf(cmd *cobra.Command, o *cli.Options, path string, schedule cli.Doc) (week, error) {
-	w := week{spans: map[string][]span{}, zone: time.UTC}
+func fetchWeek(cmd *cobra.Command, o *cli.Options, path string, schedule cli.Doc) (scheduleWeek, error) {
+	w := scheduleWeek{spans: map[string][]timeSpan{}, zone: time.UTC}
 	zone, err := hours.Load(cli.Text(schedule["zone"]))
 	if err == nil {
 		w.zone = zone
 	} else {
 		w.note = "times are in UTC because this binary does not know the schedule's time zone"
 	}
-	for _, item := range listOf(schedule, "/shifts") {
+	for _, item := range listAt(schedule, "/shifts") {
 		shift, _ := item.(cli.Doc)
 		w.shifts = append(w.shifts, cli.Text(shift["name"]))
 	}
-	now, err := scheduleState(cmd, o, path, time.Time{})
+	now, err := fetchScheduleState(cmd, o, path, time.Time{})
 	if err != nil {
 		return w, err
 	}
@@ -73,50 +73,50 @@ func weekOf(cmd *cobra.Command, o *cli.Options, path string, schedule cli.Doc) (
 	w.until = time.Date(year, month, day+weekDays, 0, 0, 0, 0, w.zone)
 	end := w.until
 	for at, looks := w.from, 0; at.Before(end); looks++ {
-		if looks == maxLooks {
+		if looks == maxStateRequests {
 			w.until = at
 			w.note = "too many transitions to show the whole week"
 			break
 		}
-		state, err := scheduleState(cmd, o, path, at)
+		state, err := fetchScheduleState(cmd, o, path, at)
 		if err != nil {
 			return w, err
 		}
-		at = w.take(state, end)
+		at = w.addState(state, end)
 	}
 	return w, nil
 }
 
-// take adds a state response to w and returns the time to query next.
-func (w *week) take(s stateTold, end time.Time) time.Time {
-	at, on := s.at, s.on
-	for _, t := range s.turns {
+// addState adds a state response to w and returns the time to query next.
+func (w *scheduleWeek) addState(s scheduleState, end time.Time) time.Time {
+	at, on := s.at, s.active
+	for _, t := range s.transitions {
 		if !t.at.Before(end) {
 			break
 		}
-		w.add(on, at, t.at)
-		at, on = t.at, t.on
+		w.addSpans(on, at, t.at)
+		at, on = t.at, t.active
 	}
-	if len(s.turns) > 0 && s.turns[len(s.turns)-1].at.Before(end) && at.After(s.at) {
+	if len(s.transitions) > 0 && s.transitions[len(s.transitions)-1].at.Before(end) && at.After(s.at) {
 		return at // the next response repeats the state from the last transition
 	}
-	w.add(on, at, end)
+	w.addSpans(on, at, end)
 	return end
 }
 
-func (w *week) add(on []shiftOn, from, to time.Time) {
+func (w *scheduleWeek) addSpans(on []activeShift, from, to time.Time) {
 	for _, shift := range on {
 		list := w.spans[shift.name]
 		if n := len(list); n > 0 && list[n-1].to.Equal(from) && list[n-1].agents == shift.agents {
 			list[n-1].to = to
 			continue
 		}
-		w.spans[shift.name] = append(list, span{from, to, shift.agents})
+		w.spans[shift.name] = append(list, timeSpan{from, to, shift.agents})
 	}
 }
 
 // draw writes one line per day for the office hours and one for each shift and its agents.
-func (w *week) draw(b *strings.Builder) {
+func (w *scheduleWeek) draw(b *strings.Builder) {
 	if w.note != "" {
 		b.WriteString(w.note + "\n")
 	}
@@ -135,24 +135,24 @@ func (w *week) draw(b *strings.Builder) {
 	}
 }
 
-func (w *week) drawDay(b *strings.Builder, midnight, next time.Time) {
-	row := func(name string, list []span, says string) {
-		fmt.Fprintf(b, "%-*s %s  %s\n", nameColumn, name, bar(list, midnight, next), says)
+func (w *scheduleWeek) drawDay(b *strings.Builder, midnight, next time.Time) {
+	row := func(name string, list []timeSpan, message string) {
+		fmt.Fprintf(b, "%-*s %s  %s\n", nameColumn, name, drawDayBar(list, midnight, next), message)
 	}
-	open, says := within(w.spans[openKey], midnight, next), "closed"
+	open, message := clipSpans(w.spans[openKey], midnight, next), "closed"
 	if len(open) > 0 {
-		says = "open " + times(open, next)
+		message = "open " + formatSpans(open, next)
 	}
-	row(midnight.Format("Mon Jan 02"), open, says)
+	row(midnight.Format("Mon Jan 02"), open, message)
 	for _, shift := range w.shifts {
-		for _, on := range within(w.spans[shift], midnight, next) {
-			row("", []span{on}, shift+" "+times([]span{on}, next)+": "+on.agents)
+		for _, on := range clipSpans(w.spans[shift], midnight, next) {
+			row("", []timeSpan{on}, shift+" "+formatSpans([]timeSpan{on}, next)+": "+on.agents)
 		}
 	}
 }
 
-// within clips spans to the interval from from to to.
-func within(list []span, from, to time.Time) (day []span) {
+// clipSpans clips spans to the interval from from to to.
+func clipSpans(list []timeSpan, from, to time.Time) (day []timeSpan) {
 	for _, s := range list {
 		if s.from.Before(from) {
 			s.from = from
@@ -167,13 +167,13 @@ func within(list []span, from, to time.Time) (day []span) {
 	return day
 }
 
-// bar draws a day in local time, marking each half hour that overlaps a span.
-func bar(list []span, midnight, next time.Time) string {
+// drawDayBar draws a day in local time, marking each half hour that overlaps a span.
+func drawDayBar(list []timeSpan, midnight, next time.Time) string {
 	marks := slices.Repeat([]byte{'.'}, slots)
 	for _, s := range list {
-		first, behind := minuteOf(s.from.In(midnight.Location()))/slotMinutes, slots
+		first, behind := minuteOfDay(s.from.In(midnight.Location()))/slotMinutes, slots
 		if s.to.Before(next) {
-			behind = (minuteOf(s.to.In(midnight.Location())) + slotMinutes - 1) / slotMinutes
+			behind = (minuteOfDay(s.to.In(midnight.Location())) + slotMinutes - 1) / slotMinutes
 		}
 		for i := first; i < behind; i++ {
 			marks[i] = '#'
@@ -182,10 +182,10 @@ func bar(list []span, midnight, next time.Time) string {
 	return string(marks)
 }
 
-func minuteOf(t time.Time) int { return t.Hour()*60 + t.Minute() }
+func minuteOfDay(t time.Time) int { return t.Hour()*60 + t.Minute() }
 
-// times formats a day's spans: 09:00-12:00, 13:00-24:00.
-func times(list []span, next time.Time) string {
+// formatSpans formats a day's spans: 09:00-12:00, 13:00-24:00.
+func formatSpans(list []timeSpan, next time.Time) string {
 	texts := make([]string, 0, len(list))
 	for _, s := range list {
 		to := s.to.In(next.Location()).Format("15:04")
@@ -197,64 +197,64 @@ func times(list []span, next time.Time) string {
 	return strings.Join(texts, ", ")
 }
 
-// A stateTold is a schedule's state at one time, with the transitions that follow.
-type stateTold struct {
-	at    time.Time
-	on    []shiftOn // active shifts, plus openKey if the schedule is open
-	turns []turnTold
+// A scheduleState is a schedule's state at one time, with the transitions that follow.
+type scheduleState struct {
+	at          time.Time
+	active      []activeShift // active shifts, plus openKey if the schedule is open
+	transitions []scheduleTransition
 }
 
-type turnTold struct {
-	at time.Time
-	on []shiftOn
+type scheduleTransition struct {
+	at     time.Time
+	active []activeShift
 }
 
-// scheduleState fetches the schedule's state at the given time, or now if at is zero.
-func scheduleState(cmd *cobra.Command, o *cli.Options, path string, at time.Time) (told stateTold, err error) {
+// fetchScheduleState fetches the schedule's state at the given time, or now if at is zero.
+func fetchScheduleState(cmd *cobra.Command, o *cli.Options, path string, at time.Time) (state scheduleState, err error) {
 	path += "/state"
 	if !at.IsZero() {
 		path += "?" + url.Values{"at": {at.UTC().Format(time.RFC3339Nano)}}.Encode()
 	}
-	raw, err := get(cmd, o, path)
+	raw, err := getRaw(cmd, o, path)
 	if err != nil {
-		return told, err
+		return state, err
 	}
 	doc, err := cli.DecodeDoc(raw)
 	if err != nil {
-		return told, err
+		return state, err
 	}
-	if told.at, err = momentOf(doc, "at"); err != nil {
-		return told, err
+	if state.at, err = parseTimestampField(doc, "at"); err != nil {
+		return state, err
 	}
-	told.on = onAt(doc, "/shifts")
-	for _, item := range listOf(doc, "/transitions") {
+	state.active = activeShiftsAt(doc, "/shifts")
+	for _, item := range listAt(doc, "/transitions") {
 		turn, _ := item.(cli.Doc)
-		moment, err := momentOf(turn, "at")
+		timestamp, err := parseTimestampField(turn, "at")
 		if err != nil {
-			return told, err
+			return state, err
 		}
-		told.turns = append(told.turns, turnTold{moment, onAt(turn, "/people")})
+		state.transitions = append(state.transitions, scheduleTransition{timestamp, activeShiftsAt(turn, "/people")})
 	}
-	return told, nil
+	return state, nil
 }
 
-// onAt returns the state in doc, whose active shifts are at pointer.
-func onAt(doc cli.Doc, pointer string) (on []shiftOn) {
+// activeShiftsAt returns the state in doc, whose active shifts are at pointer.
+func activeShiftsAt(doc cli.Doc, pointer string) (on []activeShift) {
 	if doc["open"] == true {
-		on = append(on, shiftOn{name: openKey})
+		on = append(on, activeShift{name: openKey})
 	}
-	for _, item := range listOf(doc, pointer) {
+	for _, item := range listAt(doc, pointer) {
 		shift, _ := item.(cli.Doc)
 		var agents []string
-		for _, agent := range listOf(shift, "/agents") {
+		for _, agent := range listAt(shift, "/agents") {
 			agents = append(agents, cli.Text(agent))
 		}
-		on = append(on, shiftOn{cli.Text(shift["name"]), cmp.Or(strings.Join(agents, ", "), "nobody")})
+		on = append(on, activeShift{cli.Text(shift["name"]), cmp.Or(strings.Join(agents, ", "), "nobody")})
 	}
 	return on
 }
 
-func momentOf(doc cli.Doc, name string) (time.Time, error) {
+func parseTimestampField(doc cli.Doc, name string) (time.Time, error) {
 	at, err := time.Parse(time.RFC3339, cli.Text(doc[name]))
 	if err != nil {
 		return at, fmt.Errorf("read the state of a %s: %w", catalog.Schedule.Name, err)

@@ -25,16 +25,16 @@ coming week.`
 var scheduleActions = []action{
 	{use: "state SCHEDULE", short: "Show whether a schedule is open, who is on shift, and what changes next", args: []string{"schedules"},
 		fields: []catalog.Field{{Pointer: "?at", Kind: catalog.Time, Flag: "at", Help: "time to check: a timestamp, or a duration from now such as 2h"}},
-		call:   "GET /v1/schedules/{0}/state", show: showThing},
-	{use: "delete SCHEDULE", short: "Delete a schedule that is not in use", args: []string{"schedules"}, call: "DELETE /v1/schedules/{0}", show: showDeleted},
+		route:  "GET /v1/schedules/{0}/state", show: showResource},
+	{use: "delete SCHEDULE", short: "Delete a schedule that is not in use", args: []string{"schedules"}, route: "DELETE /v1/schedules/{0}", show: showDeleted},
 }
 
 func scheduleCommands(o *cli.Options) []*cobra.Command {
 	return []*cobra.Command{holidaysCommand(o), swapCommand(o)}
 }
 
-// ofSchedules customises the generic commands for schedules.
-func ofSchedules(o *cli.Options, cmd *cobra.Command) {
+// customiseScheduleCommands customises the generic commands for schedules.
+func customiseScheduleCommands(o *cli.Options, cmd *cobra.Command) {
 	for _, sub := range cmd.Commands() {
 		if sub.Name() == "show" {
 			sub.RunE = func(cmd *cobra.Command, args []string) error { return showSchedule(cmd, o, args[0]) }
@@ -44,25 +44,25 @@ func ofSchedules(o *cli.Options, cmd *cobra.Command) {
 
 func showSchedule(cmd *cobra.Command, o *cli.Options, id string) error {
 	path := catalog.Schedule.Path() + "/" + url.PathEscape(id)
-	raw, err := get(cmd, o, path)
+	raw, err := getRaw(cmd, o, path)
 	if err != nil {
 		return err
 	}
 	p := o.Printer(cmd)
-	return showNamed(p, raw, func(doc cli.Doc) error {
-		week, err := weekOf(cmd, o, path, doc)
+	return showDocOrName(p, raw, func(doc cli.Doc) error {
+		week, err := fetchWeek(cmd, o, path, doc)
 		if err != nil {
 			return err
 		}
-		return p.Text(cli.Printable(scheduleText(doc, week)))
+		return p.Text(cli.Printable(formatSchedule(doc, week)))
 	})
 }
 
-// scheduleText describes a schedule and draws its week.
-func scheduleText(doc cli.Doc, week week) string {
+// formatSchedule describes a schedule and draws its week.
+func formatSchedule(doc cli.Doc, week scheduleWeek) string {
 	var b strings.Builder
 	line := func(parts ...string) { b.WriteString(strings.Join(parts, "") + "\n") }
-	line(nameOf(doc), ": ", cli.Text(doc["name"]), " (", cli.Text(doc["zone"]), ", revision ", cli.Text(doc["revision"]), ")")
+	line(resourceID(doc), ": ", cli.Text(doc["name"]), " (", cli.Text(doc["zone"]), ", revision ", cli.Text(doc["revision"]), ")")
 	now := "closed now"
 	if doc["open"] == true {
 		now = "open now"

@@ -26,15 +26,15 @@ type shortcut struct {
 }
 
 var shortcuts = map[*catalog.Noun]shortcut{
-	catalog.Team:    {flag: "create-agents", help: "also create the members that do not exist, as available agents", run: withAgents},
-	catalog.Inbox:   {flag: "assign-forms", help: "also publish a rule that assigns the inbox's form submissions to its team", alsoSet: true, run: withFormsRule},
-	catalog.Webhook: {flag: "allow-host", help: "also allow the URL's public host for the whole cluster", alsoSet: true, run: withHost},
+	catalog.Team:    {flag: "create-agents", help: "also create the members that do not exist, as available agents", run: writeTeamWithAgents},
+	catalog.Inbox:   {flag: "assign-forms", help: "also publish a rule that assigns the inbox's form submissions to its team", alsoSet: true, run: writeInboxWithFormsRule},
+	catalog.Webhook: {flag: "allow-host", help: "also allow the URL's public host for the whole cluster", alsoSet: true, run: writeWebhookAllowingHost},
 }
 
 type writeFunc = func(context.Context, *client.Client, *[]byte) (*client.Meta, error)
 
-// around returns write, combined with the shortcut.
-func (s shortcut) around(write writeFunc, doc cli.Doc, notes io.Writer) writeFunc {
+// wrap returns write, combined with the shortcut.
+func (s shortcut) wrap(write writeFunc, doc cli.Doc, notes io.Writer) writeFunc {
 	return func(ctx context.Context, c *client.Client, raw *[]byte) (*client.Meta, error) {
 		return s.run(ctx, c, doc, notes, func(c *client.Client) (*client.Meta, error) { return write(ctx, c, raw) })
 	}
@@ -43,8 +43,8 @@ func (s shortcut) around(write writeFunc, doc cli.Doc, notes io.Writer) writeFun
 // A resourceWrite creates or updates the command's own resource.
 type resourceWrite = func(*client.Client) (*client.Meta, error)
 
-// offerCreateAgents returns write, with a hint for members that do not exist.
-func offerCreateAgents(write writeFunc) writeFunc {
+// withCreateAgentsHint returns write, with a hint for members that do not exist.
+func withCreateAgentsHint(write writeFunc) writeFunc {
 	return func(ctx context.Context, c *client.Client, raw *[]byte) (*client.Meta, error) {
 		meta, err := write(ctx, c, raw)
 		var problem *client.Problem
@@ -57,9 +57,9 @@ func offerCreateAgents(write writeFunc) writeFunc {
 	}
 }
 
-// withAgents creates a team and its missing members. A dry run comes first, so that a command that
+// writeTeamWithAgents creates a team and its missing members. A dry run comes first, so that a command that
 // is rejected leaves no agents behind.
-func withAgents(ctx context.Context, c *client.Client, team cli.Doc, notes io.Writer, write resourceWrite) (*client.Meta, error) {
+func writeTeamWithAgents(ctx context.Context, c *client.Client, team cli.Doc, notes io.Writer, write resourceWrite) (*client.Meta, error) {
 	both := func(c *client.Client, notes io.Writer) (*client.Meta, error) {
 		if err := createAgents(ctx, c, team, notes); err != nil {
 			return &client.Meta{}, fmt.Errorf("--create-agents: %w", err)
@@ -103,8 +103,8 @@ func createAgents(ctx context.Context, c *client.Client, team cli.Doc, notes io.
 	return nil
 }
 
-// withFormsRule writes an inbox, and publishes a rule that assigns its forms to its team.
-func withFormsRule(ctx context.Context, c *client.Client, inbox cli.Doc, notes io.Writer, write resourceWrite) (*client.Meta, error) {
+// writeInboxWithFormsRule writes an inbox, and publishes a rule that assigns its forms to its team.
+func writeInboxWithFormsRule(ctx context.Context, c *client.Client, inbox cli.Doc, notes io.Writer, write resourceWrite) (*client.Meta, error) {
 	id := cli.Text(inbox["id"])
 	team, _ := cli.Get(inbox, "/assignment/team")
 	if team == nil {
@@ -149,8 +149,8 @@ func publishFormsRule(ctx context.Context, c *client.Client, inbox, team string)
 	return err
 }
 
-// withHost allows a webhook's host, and writes the webhook.
-func withHost(ctx context.Context, c *client.Client, webhook cli.Doc, notes io.Writer, write resourceWrite) (*client.Meta, error) {
+// writeWebhookAllowingHost allows a webhook's host, and writes the webhook.
+func writeWebhookAllowingHost(ctx context.Context, c *client.Client, webhook cli.Doc, notes io.Writer, write resourceWrite) (*client.Meta, error) {
 	if err := allowHost(ctx, c, webhook, notes); err != nil {
 		return &client.Meta{}, fmt.Errorf("--allow-host: %w", err)
 	}

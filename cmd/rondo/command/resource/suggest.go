@@ -17,9 +17,9 @@ import (
 	"github.com/rondohq/rondo/httpapi/client"
 )
 
-// byFlags rewrites the field pointers in a validation error as the corresponding flags, or as
+// rewriteErrorWithFlags rewrites the field pointers in a validation error as the corresponding flags, or as
 // the argument names in use.
-func byFlags(err error, fields []catalog.Field, use string) error {
+func rewriteErrorWithFlags(err error, fields []catalog.Field, use string) error {
 	var problem *client.Problem
 	if !errors.As(err, &problem) {
 		return err
@@ -33,7 +33,7 @@ func byFlags(err error, fields []catalog.Field, use string) error {
 			if f.Flag == "" && strings.HasPrefix(pointer, "{") {
 				pointer, name = pointer[3:], strings.Fields(use)[1+int(f.Pointer[1]-'0')]
 			}
-			if name != "--" && pointer != confirmed && (e.Pointer == pointer || strings.HasPrefix(e.Pointer, pointer+"/")) {
+			if name != "--" && pointer != confirmedMarker && (e.Pointer == pointer || strings.HasPrefix(e.Pointer, pointer+"/")) {
 				problem.Rename(i, name)
 				break
 			}
@@ -42,32 +42,32 @@ func byFlags(err error, fields []catalog.Field, use string) error {
 	return err
 }
 
-// suggesting makes cmd and its subcommands suggest a similar id when a resource is not found.
-func suggesting(cmd *cobra.Command, o *cli.Options) {
+// enableIDSuggestions makes cmd and its subcommands suggest a similar id when a resource is not found.
+func enableIDSuggestions(cmd *cobra.Command, o *cli.Options) {
 	if run := cmd.RunE; run != nil {
 		cmd.RunE = func(c *cobra.Command, args []string) error {
 			err := run(c, args)
-			if whole, found := begun(c, o, args, err); found {
+			if whole, found := expandIDPrefix(c, o, args, err); found {
 				err = run(c, whole)
 			}
-			return suggest(c.Context(), o, err)
+			return suggestSimilarID(c.Context(), o, err)
 		}
 	}
 	for _, sub := range cmd.Commands() {
-		suggesting(sub, o)
+		enableIDSuggestions(sub, o)
 	}
 }
 
-// absent extracts the noun and id from a not-found message, whose wording depends on the node's
+// notFoundPattern extracts the resource kind and id from a not-found message, whose wording depends on the node's
 // version.
-var absent = regexp.MustCompile(`there is no ([a-z]+) "([^"]+)"|([a-z]+) "([^"]+)" (?:does not exist|(?:was )?not found)`)
+var notFoundPattern = regexp.MustCompile(`there is no ([a-z]+) "([^"]+)"|([a-z]+) "([^"]+)" (?:does not exist|(?:was )?not found)`)
 
-// looking annotates read-only conversation commands, which accept an id prefix.
-var looking = map[string]string{"looks": "at a conversation"}
+// readOnlyAnnotation annotates read-only conversation commands, which accept an id prefix.
+var readOnlyAnnotation = map[string]string{"looks": "at a conversation"}
 
-// begun handles a not-found error from a read-only command. If args[0] is a prefix of exactly
+// expandIDPrefix handles a not-found error from a read-only command. If args[0] is a prefix of exactly
 // one conversation id, it returns args with the full id.
-func begun(cmd *cobra.Command, o *cli.Options, args []string, err error) ([]string, bool) {
+func expandIDPrefix(cmd *cobra.Command, o *cli.Options, args []string, err error) ([]string, bool) {
 	var problem *client.Problem
 	if cmd.Annotations["looks"] == "" || len(args) == 0 || !errors.As(err, &problem) || problem.Status != http.StatusNotFound {
 		return nil, false
@@ -85,14 +85,14 @@ func begun(cmd *cobra.Command, o *cli.Options, args []string, err error) ([]stri
 	return whole, true
 }
 
-func suggest(ctx context.Context, o *cli.Options, err error) error {
+func suggestSimilarID(ctx context.Context, o *cli.Options, err error) error {
 	var problem *client.Problem
 	var hinted *cli.HintedError
 	var late *cli.LateError
 	if !errors.As(err, &problem) || errors.As(err, &hinted) || errors.As(err, &late) {
 		return err
 	}
-	found := absent.FindStringSubmatch(problem.Error())
+	found := notFoundPattern.FindStringSubmatch(problem.Error())
 	if found == nil {
 		return err
 	}
@@ -102,7 +102,7 @@ func suggest(ctx context.Context, o *cli.Options, err error) error {
 		return err
 	}
 	hint := "To see the existing ids, run: rondo " + n.Name + " list"
-	for _, id := range idsOf(ctx, o, n.Plural, "") {
+	for _, id := range idsWithPrefix(ctx, o, n.Plural, "") {
 		id, _, _ = strings.Cut(id, "\t") // the name follows the tab
 		if strings.EqualFold(id, missing) || cli.Near(strings.ToLower(missing), strings.ToLower(id)) {
 			return &cli.HintedError{Err: err, Hint: "Did you mean " + id + "? " + hint}

@@ -11,9 +11,9 @@ import (
 
 // A wrong id is answered with the one that may have been meant, and with the command
 // that lists all.
-func TestSuggestsTheNearID(t *testing.T) {
+func TestSuggestsSimilarID(t *testing.T) {
 	for id, want := range map[string]string{"JOSE": "Did you mean jose? To see the existing ids, run: rondo agent list", "joes": "Did you mean jose?", "mallory": "To see the existing ids, run: rondo agent list"} {
-		_, _, err := runOn(t, func(w http.ResponseWriter, r *http.Request) {
+		_, _, err := runWithHandler(t, func(w http.ResponseWriter, r *http.Request) {
 			if r.URL.Path == "/v1/agents" {
 				_, _ = io.WriteString(w, `{"items":[{"id":"ana","name":"Ana"},{"id":"jose","name":"José"}],"next_page_token":null}`)
 				return
@@ -21,8 +21,8 @@ func TestSuggestsTheNearID(t *testing.T) {
 			w.WriteHeader(http.StatusNotFound)
 			_, _ = io.WriteString(w, `{"status":404,"code":"not_found","title":"Not found","detail":"there is no agent \"`+id+`\""}`)
 		}, "agent", "show", id)
-		if says := cli.Explain(err); !strings.Contains(says, want) || id == "mallory" && strings.Contains(says, "mean") {
-			t.Errorf("%s: %s\nwant %s", id, says, want)
+		if message := cli.Explain(err); !strings.Contains(message, want) || id == "mallory" && strings.Contains(message, "mean") {
+			t.Errorf("%s: %s\nwant %s", id, message, want)
 		}
 		if code, _ := cli.ExitCode(err); code != cli.ExitNotThere {
 			t.Errorf("%s: exit code %d", id, code)
@@ -32,24 +32,24 @@ func TestSuggestsTheNearID(t *testing.T) {
 
 // What the cluster says of a field is said of the flag behind which it was written.
 func TestErrorsNameFlags(t *testing.T) {
-	const refused = `{"status":400,"code":"invalid","title":"The request is not valid","detail":"assignment/team: an id is needed","errors":[{"pointer":"/assignment/team","code":"required","detail":"an id is needed"}]}`
-	_, _, err := run(t, 400, refused, "inbox", "create", "web", "--mode", "rotation")
+	const rejected = `{"status":400,"code":"invalid","title":"The request is not valid","detail":"assignment/team: an id is needed","errors":[{"pointer":"/assignment/team","code":"required","detail":"an id is needed"}]}`
+	_, _, err := runCommand(t, 400, rejected, "inbox", "create", "web", "--mode", "rotation")
 	if err == nil || !strings.Contains(err.Error(), "--team: an id is needed") || strings.Contains(err.Error(), "assignment/team") {
 		t.Errorf("%v", err)
 	}
 	const nobody = `{"status":400,"code":"invalid","title":"The request is not valid","detail":"from/address: an address is needed","errors":[{"pointer":"/from/address","code":"required","detail":"an address is needed"}]}`
-	if _, _, err = run(t, 400, nobody, "conversation", "message", "sms"); err == nil || !strings.Contains(err.Error(), "The request is not valid: --from: an address is needed (") || strings.Contains(err.Error(), "from/address") {
+	if _, _, err = runCommand(t, 400, nobody, "conversation", "message", "sms"); err == nil || !strings.Contains(err.Error(), "The request is not valid: --from: an address is needed (") || strings.Contains(err.Error(), "from/address") {
 		t.Errorf("%v", err)
 	}
 }
 
-func TestPresenceInALine(t *testing.T) {
+func TestPresenceSummaryLine(t *testing.T) {
 	for presence, want := range map[string]string{
 		`{"status":"available","reason":null,"until":null,"planned":null}`:                 "ana is available\n",
 		`{"status":"in_break","reason":"lunch","until":"2026-03-01T13:30:00Z"}`:            "ana is in break until 2026-03-01T13:30:00Z (lunch)\n",
 		`{"status":"available","planned":{"status":"away","from":"2026-03-01T14:00:00Z"}}`: "ana is available; away from 2026-03-01T14:00:00Z\n",
 	} {
-		if out, _, err := run(t, 200, `{"id":"ana","presence":`+presence+`}`, "agent", "available", "ana"); err != nil || out != want {
+		if out, _, err := runCommand(t, 200, `{"id":"ana","presence":`+presence+`}`, "agent", "available", "ana"); err != nil || out != want {
 			t.Errorf("%v: %q, want %q", err, out, want)
 		}
 	}
@@ -57,7 +57,7 @@ func TestPresenceInALine(t *testing.T) {
 
 // A conversation is shown by the beginning of its id, if no other begins so; nothing is
 // done with it by half a name.
-func TestBeginningOfAnID(t *testing.T) {
+func TestIDPrefixLookup(t *testing.T) {
 	serve := func(w http.ResponseWriter, r *http.Request) {
 		switch {
 		case r.URL.Query().Get("q") == "01a":
@@ -75,7 +75,7 @@ func TestBeginningOfAnID(t *testing.T) {
 		"conversation show 01a": 0, "conversation explain 01a": 0, "explain 01a": 0, "conversation decisions 01a": 0,
 		"conversation show 01": cli.ExitNotThere, "conversation close 01a": cli.ExitNotThere,
 	} {
-		_, _, err := runOn(t, serve, strings.Fields(line)...)
+		_, _, err := runWithHandler(t, serve, strings.Fields(line)...)
 		if got, _ := cli.ExitCode(err); err == nil && code != 0 || err != nil && got != code {
 			t.Errorf("rondo %s: %v", line, err)
 		}

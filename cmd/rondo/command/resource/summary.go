@@ -21,20 +21,20 @@ func showSummary(p *cli.Printer, raw []byte) error {
 	var b strings.Builder
 	fmt.Fprintf(&b, "Since %s:\n", catalog.Local(since))
 	if offer, _ := cli.Get(doc, "/offer"); offer != nil {
-		at := at(offer)
+		at := fieldFormatter(offer)
 		fmt.Fprintf(&b, "offered to you: %s  %s s left  rondo offer accept %s\n", at("conversation"), at("seconds_left"), at("id"))
 	}
-	part(&b, doc, "yours", "still assigned to you", cli.Text)
-	part(&b, doc, "taken", "no longer assigned to you", func(v any) string {
-		at := at(v)
-		return fmt.Sprintf("%s  %s  %s by %s  %s", at("conversation"), whose(at("assignee")), at("event"), at("by"), local(v, "at"))
+	writeSummarySection(&b, doc, "yours", "still assigned to you", cli.Text)
+	writeSummarySection(&b, doc, "taken", "no longer assigned to you", func(v any) string {
+		at := fieldFormatter(v)
+		return fmt.Sprintf("%s  %s  %s by %s  %s", at("conversation"), describeAssignee(at("assignee")), at("event"), at("by"), formatLocalTime(v, "at"))
 	})
-	part(&b, doc, "wrote", "new messages", func(v any) string {
-		at := at(v)
-		return fmt.Sprintf("%s  from %s  messages: %s  %s", at("conversation"), at("contact"), at("messages"), local(v, "at"))
+	writeSummarySection(&b, doc, "wrote", "new messages", func(v any) string {
+		at := fieldFormatter(v)
+		return fmt.Sprintf("%s  from %s  messages: %s  %s", at("conversation"), at("contact"), at("messages"), formatLocalTime(v, "at"))
 	})
-	for _, v := range listOf(doc, "/rings/items") {
-		at := at(v)
+	for _, v := range listAt(doc, "/rings/items") {
+		at := fieldFormatter(v)
 		where := at("team")
 		if inbox := at("inbox"); inbox != "-" {
 			where += "  in " + inbox
@@ -48,32 +48,32 @@ func showSummary(p *cli.Printer, raw []byte) error {
 	return p.Text(cli.Printable(b.String()))
 }
 
-// at returns a function that formats the fields of v by name.
-func at(v any) func(string) string {
+// fieldFormatter returns a function that formats the fields of v by name.
+func fieldFormatter(v any) func(string) string {
 	return func(name string) string {
 		value, _ := cli.Get(v, "/"+name)
 		return cli.Text(value)
 	}
 }
 
-func local(v any, name string) string {
+func formatLocalTime(v any, name string) string {
 	value, _ := cli.Get(v, "/"+name)
 	return catalog.Local(value)
 }
 
-func whose(agent string) string {
+func describeAssignee(agent string) string {
 	if agent == "-" {
 		return "unassigned"
 	}
 	return "assigned to " + agent
 }
 
-// part writes one section of the summary: ids on a single line, other items one per line.
-func part(b *strings.Builder, doc cli.Doc, name, title string, line func(any) string) {
+// writeSummarySection writes one section of the summary: ids on a single line, other items one per line.
+func writeSummarySection(b *strings.Builder, doc cli.Doc, name, title string, line func(any) string) {
 	count, _ := cli.Get(doc, "/"+name+"/count")
 	fmt.Fprintf(b, "%s: %s\n", title, cli.Text(count))
 	var lines []string
-	for _, item := range listOf(doc, "/"+name+"/items") {
+	for _, item := range listAt(doc, "/"+name+"/items") {
 		lines = append(lines, line(item))
 	}
 	if cut, _ := cli.Get(doc, "/"+name+"/cut"); cut == true {

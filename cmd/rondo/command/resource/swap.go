@@ -17,8 +17,8 @@ import (
 	"github.com/rondohq/rondo/httpapi/client"
 )
 
-// A duty is one agent's shift on one date.
-type duty struct{ agent, date string }
+// An agentShift is one agent's shift on one date.
+type agentShift struct{ agent, date string }
 
 func swapCommand(o *cli.Options) *cobra.Command {
 	var shift string
@@ -32,25 +32,25 @@ exceptions in the schedule; remove them to undo it.`,
 	cmd.Flags().StringVar(&shift, "shift", "", "`SHIFT` to swap; required if the schedule has several")
 	o.AttachChanges(cmd, "every node has applied the change")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		s := swap{cmd: cmd, o: o, path: catalog.Schedule.Path() + "/" + url.PathEscape(args[0]), shift: shift}
-		exceptions, revision, err := s.exceptions(duty{args[1], args[2]}, duty{args[3], args[4]})
+		s := shiftSwap{cmd: cmd, o: o, path: catalog.Schedule.Path() + "/" + url.PathEscape(args[0]), shift: shift}
+		exceptions, revision, err := s.exceptionsAfterSwap(agentShift{args[1], args[2]}, agentShift{args[3], args[4]})
 		if err != nil {
 			return err
 		}
 		show := func(p *cli.Printer, raw []byte) error {
-			return showNamed(p, raw, func(cli.Doc) error {
+			return showDocOrName(p, raw, func(cli.Doc) error {
 				return p.Line("%s replaces %s on %s, and %s replaces %s on %s", args[3], args[1], args[2], args[1], args[3], args[4])
 			})
 		}
-		return change(cmd, o, show, func(ctx context.Context, c *client.Client, raw *[]byte) (*client.Meta, error) {
+		return sendWrite(cmd, o, show, func(ctx context.Context, c *client.Client, raw *[]byte) (*client.Meta, error) {
 			return c.Do(ctx, http.MethodPatch, s.path, cli.Doc{"exceptions": exceptions}, raw, append(o.Keyed(), client.IfMatch(revision))...)
 		})
 	}
 	return cmd
 }
 
-// A swap holds the schedule and shift of a shift swap.
-type swap struct {
+// A shiftSwap holds the schedule and shift of a shift swap.
+type shiftSwap struct {
 	cmd   *cobra.Command
 	o     *cli.Options
 	path  string
@@ -59,10 +59,10 @@ type swap struct {
 	from  string // start of the shift, such as 09:00
 }
 
-// exceptions returns the schedule's exceptions after the swap, and the revision they are based
+// exceptionsAfterSwap returns the schedule's exceptions after the swap, and the revision they are based
 // on.
-func (s *swap) exceptions(one, other duty) (exceptions []any, revision uint64, err error) {
-	raw, err := get(s.cmd, s.o, s.path)
+func (s *shiftSwap) exceptionsAfterSwap(one, other agentShift) (exceptions []any, revision uint64, err error) {
+	raw, err := getRaw(s.cmd, s.o, s.path)
 	if err != nil {
 		return nil, 0, err
 	}
@@ -70,19 +70,19 @@ func (s *swap) exceptions(one, other duty) (exceptions []any, revision uint64, e
 	if err != nil {
 		return nil, 0, err
 	}
-	if err := s.find(schedule); err != nil {
+	if err := s.resolveShiftAndZone(schedule); err != nil {
 		return nil, 0, err
 	}
 	revision, err = strconv.ParseUint(cli.Text(schedule["revision"]), 10, 64)
 	if err != nil {
 		return nil, 0, err
 	}
-	exceptions = listOf(schedule, "/exceptions")
+	exceptions = listAt(schedule, "/exceptions")
 	for _, part := range []struct {
-		duty
+		agentShift
 		instead string
 	}{{one, other.agent}, {other, one.agent}} {
-		agents, err := s.onDuty(part.duty)
+		agents, err := s.agentsOnShift(part.agentShift)
 		if err != nil {
 			return nil, 0, err
 		}
@@ -90,18 +90,18 @@ func (s *swap) exceptions(one, other duty) (exceptions []any, revision uint64, e
 			return nil, 0, cli.Usage("%s is already on shift %s on %s", part.instead, s.shift, part.date)
 		}
 		agents[slices.Index(agents, part.agent)] = part.instead
-		exceptions = s.cover(exceptions, part.date, agents)
+		exceptions = s.setShiftAgents(exceptions, part.date, agents)
 	}
 	return exceptions, revision, nil
 }
 
-// find resolves the shift and the schedule's time zone.
-func (s *swap) find(schedule cli.Doc) (err error) {
+// resolveShiftAndZone resolves the shift and the schedule's time zone.
+func (s *shiftSwap) resolveShiftAndZone(schedule cli.Doc) (err error) {
 	if s.zone, err = hours.Load(cli.Text(schedule["zone"])); err != nil {
 		return err
 	}
 	var names []string
-	for _, item := range listOf(schedule, "/shifts") {
+	for _, item := range listAt(schedule, "/shifts") {
 		shift, _ := item.(cli.Doc)
 		name := cli.Text(shift["name"])
 		if names = append(names, name); s.shift == name || s.shift == "" {
@@ -120,13 +120,13 @@ func (s *swap) find(schedule cli.Doc) (err error) {
 	return nil
 }
 
-// onDuty returns the agents on the shift on d.date. It fails if d.agent is not among them.
-func (s *swap) onDuty(d duty) (agents []string, err error) {
+// agentsOnShift returns the agents on the shift on d.date. It fails if d.agent is not among them.
+func (s *shiftSwap) agentsOnShift(d agentShift) (agents []string, err error) {
 	begins, err := time.ParseInLocation(time.DateOnly+" 15:04", d.date+" "+s.from, s.zone)
 	if err != nil {
 		return nil, cli.Usage("invalid date %q: use the format 2027-01-09", d.date)
 	}
-	raw, err := get(s.cmd, s.o, s.path+"/state?at="+url.QueryEscape(begins.UTC().Format(time.RFC3339)))
+	raw, err := getRaw(s.cmd, s.o, s.path+"/state?at="+url.QueryEscape(begins.UTC().Format(time.RFC3339)))
 	if err != nil {
 		return nil, err
 	}
@@ -134,9 +134,9 @@ func (s *swap) onDuty(d duty) (agents []string, err error) {
 	if err != nil {
 		return nil, err
 	}
-	for _, item := range listOf(state, "/shifts") {
+	for _, item := range listAt(state, "/shifts") {
 		if on, _ := item.(cli.Doc); cli.Text(on["name"]) == s.shift {
-			for _, agent := range slices.Concat(listOf(on, "/agents"), listOf(on, "/suspended")) { // a suspended agent keeps their shifts
+			for _, agent := range slices.Concat(listAt(on, "/agents"), listAt(on, "/suspended")) { // a suspended agent keeps their shifts
 				agents = append(agents, cli.Text(agent))
 			}
 		}
@@ -150,8 +150,8 @@ func (s *swap) onDuty(d duty) (agents []string, err error) {
 	return agents, nil
 }
 
-// cover sets the agents who start the shift on date. It changes the cover that applies then, or adds one.
-func (s *swap) cover(exceptions []any, date string, agents []string) []any {
+// setShiftAgents sets the agents who start the shift on date. It changes the cover that applies then, or adds one.
+func (s *shiftSwap) setShiftAgents(exceptions []any, date string, agents []string) []any {
 	list := make([]any, 0, len(agents))
 	for _, agent := range agents {
 		list = append(list, cli.Doc{"agent": agent})

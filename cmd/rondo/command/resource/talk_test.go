@@ -13,7 +13,7 @@ import (
 
 // Every action on contacts, conversations and views sends the one call that its row
 // says.
-func TestTalkActionsCall(t *testing.T) {
+func TestConversationActionRequests(t *testing.T) {
 	for _, c := range []struct{ args, line, body string }{
 		{"contact owner set p1 a --conversations none", "PUT /v1/contacts/p1/owner", `{"agent":"a","conversations":"none"}`},
 		{"contact owner clear p1 --conversations none", "DELETE /v1/contacts/p1/owner?conversations=none", ""},
@@ -58,16 +58,16 @@ func TestTalkActionsCall(t *testing.T) {
 		{"notification read ann --up-to 9.1", "POST /v1/agents/ann/notifications/read", `{"up_to":"9.1"}`},
 		{"notification preferences ann", "GET /v1/agents/ann/preferences", ""},
 	} {
-		_, asked, err := run(t, 200, `{"items":[],"next_page_token":null}`, strings.Fields(c.args)...)
-		if err != nil || len(asked) != 1 || asked[0].line != c.line || strings.TrimSpace(asked[0].body) != c.body {
-			t.Errorf("rondo %s: %v\nasked %+v\nwant  %s %s", c.args, err, asked, c.line, c.body)
+		_, requests, err := runCommand(t, 200, `{"items":[],"next_page_token":null}`, strings.Fields(c.args)...)
+		if err != nil || len(requests) != 1 || requests[0].line != c.line || strings.TrimSpace(requests[0].body) != c.body {
+			t.Errorf("rondo %s: %v\nasked %+v\nwant  %s %s", c.args, err, requests, c.line, c.body)
 		}
 	}
 }
 
 // What makes no sense is said before anything is sent.
-func TestTalkUsageErrorsSendNothing(t *testing.T) {
-	for args, says := range map[string]string{
+func TestConversationUsageErrorsSendNothing(t *testing.T) {
+	for args, message := range map[string]string{
 		"contact erase p1":                           "--yes is required: confirm this action, which cannot be undone",
 		"contact erase p1 --yes=false":               "--yes is required",
 		"conversation priority c1 high":              `"high" is not a non-negative integer`,
@@ -80,10 +80,10 @@ func TestTalkUsageErrorsSendNothing(t *testing.T) {
 		"notification preferences ann --off nothing": `--off is "nothing": use all, assigned,`,
 		"notification preferences ann --on held:fax": `the channel must be one of list, stream, webhook`,
 	} {
-		_, asked, err := run(t, 200, `{}`, strings.Fields(args)...)
+		_, requests, err := runCommand(t, 200, `{}`, strings.Fields(args)...)
 		code, _ := cli.ExitCode(err)
-		if err == nil || code != cli.ExitUsage || len(asked) != 0 || !strings.Contains(err.Error(), says) {
-			t.Errorf("rondo %s: code %d, %v, asked %v; want %q", args, code, err, asked, says)
+		if err == nil || code != cli.ExitUsage || len(requests) != 0 || !strings.Contains(err.Error(), message) {
+			t.Errorf("rondo %s: code %d, %v, asked %v; want %q", args, code, err, requests, message)
 		}
 	}
 }
@@ -91,11 +91,11 @@ func TestTalkUsageErrorsSendNothing(t *testing.T) {
 // An age is a time before now, in a flag and in a filter.
 func TestAgesInFilters(t *testing.T) {
 	for _, args := range [][]string{{"--opened-before", "2h"}, {"--filter", "opened_before=2h"}} {
-		_, asked, err := run(t, 200, `{"items":[]}`, append([]string{"conversation", "list"}, args...)...)
-		_, text, _ := strings.Cut(asked[0].line, "opened_before=")
-		at, wrong := time.Parse(time.RFC3339, strings.ReplaceAll(text, "%3A", ":"))
-		if err != nil || wrong != nil || time.Since(at) < 2*time.Hour || time.Since(at) > 3*time.Hour {
-			t.Errorf("%v: %v, %v, asked %v", args, err, wrong, asked)
+		_, requests, err := runCommand(t, 200, `{"items":[]}`, append([]string{"conversation", "list"}, args...)...)
+		_, text, _ := strings.Cut(requests[0].line, "opened_before=")
+		at, parseErr := time.Parse(time.RFC3339, strings.ReplaceAll(text, "%3A", ":"))
+		if err != nil || parseErr != nil || time.Since(at) < 2*time.Hour || time.Since(at) > 3*time.Hour {
+			t.Errorf("%v: %v, %v, asked %v", args, err, parseErr, requests)
 		}
 	}
 }
@@ -113,58 +113,58 @@ func TestUndoOfAConversation(t *testing.T) {
 			_, _ = io.WriteString(w, `{"conversation":{"id":"c1","status":"open","assignee":"ann"},"decision":{"id":"1050.0","kind":"undo"}}`)
 		}
 	}
-	out, asked, err := runOn(t, serve, "conversation", "undo", "c1", "--reason", "slip")
-	if err != nil || len(asked) != 2 || asked[0].line != "GET /v1/conversations/c1/decisions?limit=1&sort=-id" ||
-		asked[1].line != "POST /v1/decisions/1042.0/undo" || asked[1].body != `{"reason":"slip"}` || out != "c1 is assigned to ann; decision 1050.0 (undo)\n" {
-		t.Errorf("%v %+v %q", err, asked, out)
+	out, requests, err := runWithHandler(t, serve, "conversation", "undo", "c1", "--reason", "slip")
+	if err != nil || len(requests) != 2 || requests[0].line != "GET /v1/conversations/c1/decisions?limit=1&sort=-id" ||
+		requests[1].line != "POST /v1/decisions/1042.0/undo" || requests[1].body != `{"reason":"slip"}` || out != "c1 is assigned to ann; decision 1050.0 (undo)\n" {
+		t.Errorf("%v %+v %q", err, requests, out)
 	}
-	if _, asked, err := runOn(t, serve, "conversation", "undo", "c2"); err == nil || len(asked) != 1 {
-		t.Errorf("of nothing: %v %+v", err, asked)
+	if _, requests, err := runWithHandler(t, serve, "conversation", "undo", "c2"); err == nil || len(requests) != 1 {
+		t.Errorf("of nothing: %v %+v", err, requests)
 	}
 }
 
-const aList = `{"items":[{"id":"9.1","kind":"held","conversation":"c2","read":false},{"id":"7.0","kind":"assigned","conversation":"c1","read":true}],"unread":1,"next_page_token":null}`
+const sampleNotifications = `{"items":[{"id":"9.1","kind":"held","conversation":"c2","read":false},{"id":"7.0","kind":"assigned","conversation":"c1","read":true}],"unread":1,"next_page_token":null}`
 
 // --all reads up to the newest that is there, so that what comes then stays unread.
 func TestNotificationLists(t *testing.T) {
-	out, _, err := run(t, 200, aList, "notification", "list", "ann")
+	out, _, err := runCommand(t, 200, sampleNotifications, "notification", "list", "ann")
 	want := "ID   AT  KIND      CONVERSATION  READ\n9.1  -   held      c2            no\n7.0  -   assigned  c1            yes\n1 unread\n"
 	if err != nil || out != want {
 		t.Errorf("%v\n%s\nwant\n%s", err, out, want)
 	}
-	out, _, err = run(t, 200, aList, "notification", "list", "ann", "-o", "json")
+	out, _, err = runCommand(t, 200, sampleNotifications, "notification", "list", "ann", "-o", "json")
 	var doc struct{ Unread int }
 	if err != nil || json.Unmarshal([]byte(out), &doc) != nil || doc.Unread != 1 {
 		t.Errorf("%v\n%s", err, out)
 	}
-	_, asked, err := run(t, 200, aList, "notification", "read", "ann", "--all")
-	if err != nil || len(asked) != 2 || asked[1].body != `{"up_to":"9.1"}` {
-		t.Errorf("%v %+v", err, asked)
+	_, requests, err := runCommand(t, 200, sampleNotifications, "notification", "read", "ann", "--all")
+	if err != nil || len(requests) != 2 || requests[1].body != `{"up_to":"9.1"}` {
+		t.Errorf("%v %+v", err, requests)
 	}
-	if out, asked, err := run(t, 200, `{"items":[]}`, "notification", "read", "ann", "--all"); err != nil || len(asked) != 1 || out != "No notifications.\n" {
-		t.Errorf("of none: %v %+v %q", err, asked, out)
+	if out, requests, err := runCommand(t, 200, `{"items":[]}`, "notification", "read", "ann", "--all"); err != nil || len(requests) != 1 || out != "No notifications.\n" {
+		t.Errorf("of none: %v %+v %q", err, requests, out)
 	}
 }
 
 // A choice changes what it names, and keeps the rest as it is.
 func TestPreferences(t *testing.T) {
 	const now = `{"notifications":{"assigned":{"list":true,"stream":true,"webhook":false},"held":{"list":true,"stream":true,"webhook":true}}}`
-	out, asked, err := run(t, 200, now, "notification", "preferences", "ann", "--off", "held:stream", "--on", "assigned", "--off", "waiting")
+	out, requests, err := runCommand(t, 200, now, "notification", "preferences", "ann", "--off", "held:stream", "--on", "assigned", "--off", "waiting")
 	want := `{"notifications":{"assigned":{"list":true,"stream":true,"webhook":true},"held":{"list":true,"stream":false,"webhook":true},"waiting":{"list":false,"stream":false,"webhook":false}}}`
-	if err != nil || len(asked) != 2 || asked[1].line != "PUT /v1/agents/ann/preferences" || asked[1].body != want {
-		t.Errorf("%v %+v\nwant %s", err, asked, want)
+	if err != nil || len(requests) != 2 || requests[1].line != "PUT /v1/agents/ann/preferences" || requests[1].body != want {
+		t.Errorf("%v %+v\nwant %s", err, requests, want)
 	}
 	if !strings.HasPrefix(out, "KIND      LIST  STREAM  WEBHOOK  SLACK  EMAIL\nassigned  yes   yes     no       no     no\n") {
 		t.Errorf("shows\n%s", out)
 	}
 	const withSlack = `{"notifications":{"held":{"slack":false},"offered":{"slack":true}}}`
-	_, asked, err = run(t, 200, withSlack, "notification", "preferences", "ann", "--on", "held", "--on", "held:email", "--off", "offered")
+	_, requests, err = runCommand(t, 200, withSlack, "notification", "preferences", "ann", "--on", "held", "--on", "held:email", "--off", "offered")
 	want = `{"notifications":{"held":{"email":true,"list":true,"slack":false,"stream":true,"webhook":true},"offered":{"list":false,"slack":false,"stream":false,"webhook":false}}}`
-	if err != nil || asked[1].body != want {
-		t.Errorf("Slack and email are enabled only by name: %v %+v", err, asked)
+	if err != nil || requests[1].body != want {
+		t.Errorf("Slack and email are enabled only by name: %v %+v", err, requests)
 	}
-	if _, asked, err := run(t, 200, `{}`, "notification", "preferences", "ann", "--off", "all"); err != nil || strings.Count(asked[1].body, `"list":false`) != len(noticeKinds) {
-		t.Errorf("%v %+v", err, asked)
+	if _, requests, err := runCommand(t, 200, `{}`, "notification", "preferences", "ann", "--off", "all"); err != nil || strings.Count(requests[1].body, `"list":false`) != len(notificationKinds) {
+		t.Errorf("%v %+v", err, requests)
 	}
 }
 
@@ -179,31 +179,31 @@ func TestWatchNotifications(t *testing.T) {
 			`data: {"time":"2026-03-01T09:00:00Z","subject":"conversations/c1","data":{"actor":"agent:bob","notices":[{"agent":"bob","kind":"reassigned"},{"agent":"ann","kind":"assigned"}]}}`+"\n\n")
 	}
 	t.Setenv("TZ", "UTC")
-	out, _, err := runOn(t, serve, "notification", "watch", "ann", "--count", "1")
+	out, _, err := runWithHandler(t, serve, "notification", "watch", "ann", "--count", "1")
 	if err != nil || !strings.HasSuffix(out, " 9.1        assigned         conversations/c1 (conversation.assigned by agent:bob)\n") || strings.Count(out, "\n") != 1 {
 		t.Errorf("%v\n%s", err, out)
 	}
-	if out, _, err := runOn(t, serve, "notification", "watch", "ann", "--count", "1", "-o", "json"); err != nil || !strings.HasPrefix(out, `{"time":`) {
+	if out, _, err := runWithHandler(t, serve, "notification", "watch", "ann", "--count", "1", "-o", "json"); err != nil || !strings.HasPrefix(out, `{"time":`) {
 		t.Errorf("%v\n%s", err, out)
 	}
-	_, _, err = runOn(t, serve, "notification", "watch", "bob")
+	_, _, err = runWithHandler(t, serve, "notification", "watch", "bob")
 	if code, _ := cli.ExitCode(err); code != cli.ExitRefused {
 		t.Errorf("a refusal ends with code %d, %v", code, err)
 	}
 }
 
 func TestCounts(t *testing.T) {
-	if out, _, err := run(t, 200, `{"count":10000,"exact":false}`, "view", "count", "mine"); err != nil || out != "10000 or more\n" {
+	if out, _, err := runCommand(t, 200, `{"count":10000,"exact":false}`, "view", "count", "mine"); err != nil || out != "10000 or more\n" {
 		t.Errorf("%v %q", err, out)
 	}
-	out, _, err := run(t, 200, `{"items":[{"id":"mine","count":3,"exact":true},{"id":"vips","count":10000,"exact":false}]}`, "view", "count", "vips", "mine")
+	out, _, err := runCommand(t, 200, `{"items":[{"id":"mine","count":3,"exact":true},{"id":"vips","count":10000,"exact":false}]}`, "view", "count", "vips", "mine")
 	if want := "VIEW  COUNT\nvips  10000 or more\nmine  3\n"; err != nil || out != want {
 		t.Errorf("%v\n%s\nwant\n%s", err, out, want)
 	}
 }
 
 func TestFilterCompletion(t *testing.T) {
-	answer := `{"items":[{"id":"mallory","name":"Mallory Quinn"},{"id":"ben","name":"Ben"}]}`
+	response := `{"items":[{"id":"mallory","name":"Mallory Quinn"},{"id":"ben","name":"Ben"}]}`
 	for _, c := range []struct {
 		args []string
 		want string
@@ -218,7 +218,7 @@ func TestFilterCompletion(t *testing.T) {
 		{[]string{"notification", "list", "m"}, "mallory\tMallory Quinn\n:4\n"},
 		{[]string{"inbox", "watch", "m"}, "mallory\tMallory Quinn\n:4\n"},
 	} {
-		out, _, err := run(t, 200, answer, append([]string{"__complete"}, c.args...)...)
+		out, _, err := runCommand(t, 200, response, append([]string{"__complete"}, c.args...)...)
 		out, _, _ = strings.Cut(out, "Completion ended")
 		if err != nil || out != c.want {
 			t.Errorf("%q: %v %q want %q", c.args, err, out, c.want)

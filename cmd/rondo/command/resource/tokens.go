@@ -31,13 +31,13 @@ clients in RONDO_TOKEN or in a file, never as an argument.`
   rondo token revoke gateway`
 )
 
-// tokenThere is the hint for creating a token that already exists.
-const tokenThere = "To change its permissions, run: rondo token set TOKEN. For a new secret, run: rondo token rotate TOKEN."
+// tokenExistsHint is the hint for creating a token that already exists.
+const tokenExistsHint = "To change its permissions, run: rondo token set TOKEN. For a new secret, run: rondo token rotate TOKEN."
 
 var tokenRoles = []string{"agent", "supervisor", "admin", "operator", "auditor", "connector", "integration"}
 
 var tokenFields = []catalog.Field{
-	fromArg(0, "/id"),
+	argField(0, "/id"),
 	{Pointer: "/name", Kind: catalog.Text, Flag: "name", Help: "display name (default: the id)"},
 	{Pointer: "/role", Kind: catalog.Choice, Flag: "role", Choices: tokenRoles, Help: "role"},
 	{Pointer: "/agent", Kind: catalog.Text, Flag: "agent", Help: "agent that the token acts as; the agent's role applies", Of: "agents"},
@@ -54,19 +54,19 @@ func tokenCommand(defaults []string) *cobra.Command {
 	o.Attach(cmd)
 	cmd.AddCommand(listCommand(o, catalog.Token), showCommand(o, catalog.Token))
 	for _, a := range []action{
-		withNewSecret(action{use: "create TOKEN", short: "Create a token and show its secret once", args: []string{""}, call: "PUT /v1/tokens/{0}", fields: tokenFields}),
-		{use: "set TOKEN", short: "Change a token's permissions, keeping its secret", args: []string{"tokens"}, call: "PATCH /v1/tokens/{0}", fields: tokenFields[1:], fill: somethingToSet, show: showNow(catalog.Token)},
-		withNewSecret(action{use: "exchange TOKEN", short: "Rotate a token's secret, with a grace period (alias: rotate)", args: []string{"tokens"}, call: "POST /v1/tokens/{0}/exchange",
+		withNewSecret(action{use: "create TOKEN", short: "Create a token and show its secret once", args: []string{""}, route: "PUT /v1/tokens/{0}", fields: tokenFields}),
+		{use: "set TOKEN", short: "Change a token's permissions, keeping its secret", args: []string{"tokens"}, route: "PATCH /v1/tokens/{0}", fields: tokenFields[1:], completeBody: requireNonEmptyBody, show: showStateSummary(catalog.Token)},
+		withNewSecret(action{use: "exchange TOKEN", short: "Rotate a token's secret, with a grace period (alias: rotate)", args: []string{"tokens"}, route: "POST /v1/tokens/{0}/exchange",
 			fields: []catalog.Field{{Pointer: "/keep_seconds", Kind: catalog.Number, Flag: "keep", Help: "grace period for the old secret in seconds; 0 revokes it immediately (default: one day)"}}}),
-		{use: "revoke TOKEN", short: "Revoke a token; takes effect on every node within a second", args: []string{"tokens"}, call: "DELETE /v1/tokens/{0}", show: showDeleted},
+		{use: "revoke TOKEN", short: "Revoke a token; takes effect on every node within a second", args: []string{"tokens"}, route: "DELETE /v1/tokens/{0}", show: showDeleted},
 	} {
-		add(cmd, o, a)
+		addAction(cmd, o, a)
 	}
-	suggesting(cmd, o)
+	enableIDSuggestions(cmd, o)
 	return cmd
 }
 
-func somethingToSet(body cli.Doc) error {
+func requireNonEmptyBody(body cli.Doc) error {
 	if len(body) == 0 {
 		return cli.Usage("nothing to set: specify at least one field flag; see --help")
 	}
@@ -76,21 +76,21 @@ func somethingToSet(body cli.Doc) error {
 // withNewSecret makes an action generate a secret, send only its hash, and print it. The secret
 // never leaves the machine, and the request can be retried if the response is lost.
 func withNewSecret(a action) action {
-	made := secret.New()
-	a.fill = func(body cli.Doc) error {
-		body["secret_sha256"] = secret.HexHash(made)
+	newSecret := secret.New()
+	a.completeBody = func(body cli.Doc) error {
+		body["secret_sha256"] = secret.HexHash(newSecret)
 		if id, named := body["id"]; named && body["name"] == nil {
 			body["name"] = id
 		}
 		return nil
 	}
 	a.show = func(p *cli.Printer, raw []byte) error {
-		raw, err := replaceField(raw, "secret", []byte(strconv.Quote(made)))
+		raw, err := replaceField(raw, "secret", []byte(strconv.Quote(newSecret)))
 		if err != nil {
 			return err
 		}
-		return showNamed(p, raw, func(doc cli.Doc) error {
-			return p.Text("Secret for token " + nameOf(doc) + ". Save it now; it will not be shown again.\n\n  " + made + "\n\n" +
+		return showDocOrName(p, raw, func(doc cli.Doc) error {
+			return p.Text("Secret for token " + resourceID(doc) + ". Save it now; it will not be shown again.\n\n  " + newSecret + "\n\n" +
 				"Send it in the header Authorization: Bearer ..., or set RONDO_TOKEN for the CLI.\n")
 		})
 	}

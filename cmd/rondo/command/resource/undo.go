@@ -12,9 +12,9 @@ import (
 	"github.com/rondohq/rondo/httpapi/client"
 )
 
-// numberArg is fromArg for a numeric argument.
-func numberArg(n int, pointer string) catalog.Field {
-	f := fromArg(n, pointer)
+// numberArgField is argField for a numeric argument.
+func numberArgField(n int, pointer string) catalog.Field {
+	f := argField(n, pointer)
 	f.Kind = catalog.Number
 	return f
 }
@@ -34,7 +34,7 @@ func undoCommand(o *cli.Options) *cobra.Command {
 	cmd.Flags().StringVar(&reason, reasonField.Flag, "", reasonField.Help)
 	o.AttachChanges(cmd, "every node has applied the change")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		return change(cmd, o, showAction, func(ctx context.Context, c *client.Client, raw *[]byte) (*client.Meta, error) {
+		return sendWrite(cmd, o, showAction, func(ctx context.Context, c *client.Client, raw *[]byte) (*client.Meta, error) {
 			id, err := newestDecision(ctx, c, args[0])
 			if err != nil {
 				return &client.Meta{}, err

@@ -25,24 +25,24 @@ waiting, held and all.`
 )
 
 var viewActions = []action{
-	{use: "delete VIEW", short: "Delete a view; its conversations are not affected", args: []string{"views"}, call: "DELETE /v1/views/{0}", show: showDeleted},
+	{use: "delete VIEW", short: "Delete a view; its conversations are not affected", args: []string{"views"}, route: "DELETE /v1/views/{0}", show: showDeleted},
 }
 
-// builtIn lists the views that exist without being created.
-var builtIn = []string{"mine", "team", "unassigned", "outbound", "following", "waiting", "held", "all"}
+// builtInViews lists the views that exist without being created.
+var builtInViews = []string{"mine", "team", "unassigned", "outbound", "following", "waiting", "held", "all"}
 
 func viewCommands(o *cli.Options) []*cobra.Command {
 	return []*cobra.Command{runViewCommand(o), countViewCommand(o)}
 }
 
 // completeViews completes view ids, including the built-in views.
-func completeViews(o *cli.Options, most int) completion {
-	return func(cmd *cobra.Command, args []string, begun string) ([]cobra.Completion, cobra.ShellCompDirective) {
-		if len(args) >= most {
+func completeViews(o *cli.Options, limit int) completion {
+	return func(cmd *cobra.Command, args []string, prefix string) ([]cobra.Completion, cobra.ShellCompDirective) {
+		if len(args) >= limit {
 			return nil, cobra.ShellCompDirectiveNoFileComp
 		}
-		found := idsOf(cmd.Context(), o, catalog.View.Plural, begun)
-		return append(found, startingWith(builtIn, begun)...), cobra.ShellCompDirectiveNoFileComp
+		found := idsWithPrefix(cmd.Context(), o, catalog.View.Plural, prefix)
+		return append(found, completionsWithPrefix(builtInViews, prefix)...), cobra.ShellCompDirectiveNoFileComp
 	}
 }
 
@@ -53,10 +53,10 @@ func runViewCommand(o *cli.Options) *cobra.Command {
 		Use: "run VIEW", Short: "List the conversations in a view", Args: cobra.ExactArgs(1), ValidArgsFunction: completeViews(o, 1),
 		Long: "List the conversations in a view. Filter flags narrow the result further.",
 	}
-	flags.attach(cmd, catalog.Conversation.Sorts)
-	filters.attach(cmd, o, catalog.Conversation)
+	flags.addFlags(cmd, catalog.Conversation.Sorts)
+	filters.addFlags(cmd, o, catalog.Conversation)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		l, err := flags.listing("/v1/views/" + url.PathEscape(args[0]) + "/conversations")
+		l, err := flags.buildRequest("/v1/views/" + url.PathEscape(args[0]) + "/conversations")
 		if err != nil {
 			return err
 		}
@@ -70,13 +70,13 @@ func runViewCommand(o *cli.Options) *cobra.Command {
 	return cmd
 }
 
-const viewsMost = 50 // maximum views per count request
+const maxViews = 50 // maximum views per count request
 
 func countViewCommand(o *cli.Options) *cobra.Command {
 	as, team := "", ""
 	cmd := &cobra.Command{
-		Use: "count VIEW...", Short: "Count the conversations in one or more views", Args: cobra.RangeArgs(1, viewsMost),
-		ValidArgsFunction: completeViews(o, viewsMost),
+		Use: "count VIEW...", Short: "Count the conversations in one or more views", Args: cobra.RangeArgs(1, maxViews),
+		ValidArgsFunction: completeViews(o, maxViews),
 	}
 	cmd.Flags().StringVar(&as, "as", "", filterHelp("as"))
 	cmd.Flags().StringVar(&team, "team", "", `team for the built-in view "team"`)
@@ -94,7 +94,7 @@ func countViewCommand(o *cli.Options) *cobra.Command {
 			query.Set("ids", strings.Join(args, ","))
 			path = "/v1/views/counts?"
 		}
-		raw, err := get(cmd, o, strings.TrimSuffix(path+query.Encode(), "?"))
+		raw, err := getRaw(cmd, o, strings.TrimSuffix(path+query.Encode(), "?"))
 		if err != nil {
 			return err
 		}
@@ -108,7 +108,7 @@ func countViewCommand(o *cli.Options) *cobra.Command {
 }
 
 var (
-	countColumn  = catalog.Column{Head: "COUNT", Cell: func(d cli.Doc) cli.Cell { return cli.Cell{Text: counted(d)} }}
+	countColumn  = catalog.Column{Head: "COUNT", Cell: func(d cli.Doc) cli.Cell { return cli.Cell{Text: formatCount(d)} }}
 	countColumns = []catalog.Column{catalog.Plain("VIEW", "/id"), countColumn}
 )
 
@@ -125,6 +125,6 @@ func showCounts(p *cli.Printer, raw []byte, order []string) error {
 		slices.SortStableFunc(docs, func(a, b cli.Doc) int {
 			return slices.Index(order, cli.Text(a["id"])) - slices.Index(order, cli.Text(b["id"]))
 		})
-		return table(p, countColumns, docs)
+		return printTable(p, countColumns, docs)
 	})
 }

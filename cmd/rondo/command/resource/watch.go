@@ -26,11 +26,11 @@ reports it and reconnects to another. Press Ctrl-C to exit.`
 
 // Limits and intervals of the live view.
 const (
-	watchedMost   = 50                     // items per list
-	teamsWatched  = 8                      // teams whose events are streamed; others update at the next refresh
-	refreshPause  = 250 * time.Millisecond // minimum time between refreshes
-	refreshEvery  = 10 * time.Second       // refresh interval when no events arrive
-	refreshWithin = 5 * time.Second        // timeout of one refresh
+	maxWatchedItems = 50                     // items per list
+	maxWatchedTeams = 8                      // teams whose events are streamed; others update at the next refresh
+	refreshPause    = 250 * time.Millisecond // minimum time between refreshes
+	refreshInterval = 10 * time.Second       // refresh interval when no events arrive
+	refreshTimeout  = 5 * time.Second        // timeout of one refresh
 )
 
 func inboxCommands(o *cli.Options) []*cobra.Command {
@@ -47,86 +47,86 @@ func inboxCommands(o *cli.Options) []*cobra.Command {
 			return err
 		}
 		defer c.Close()
-		w := &watcher{agent: args[0], client: c, called: customers{client: c}, show: shower(o.Printer(cmd))}
-		defer w.show.end()
+		w := &watcher{agent: args[0], client: c, contactNames: contactNameCache{client: c}, display: newWatchDisplay(o.Printer(cmd))}
+		defer w.display.close()
 		return w.run(cmd.Context())
 	}
 	return []*cobra.Command{cmd}
 }
 
-// An agentScreen is a snapshot of an agent's work.
-type agentScreen struct {
-	Agent         string    `json:"agent"`
-	Presence      string    `json:"presence"`
-	Teams         []string  `json:"teams"`
-	Open          string    `json:"open"`   // formatted count of open conversations
-	Unread        string    `json:"unread"` // formatted count of those with unread messages
-	Offers        []cli.Doc `json:"offers"`
-	read          time.Time // when they were fetched, by the local clock
-	Conversations []cli.Doc `json:"conversations"`
-	Waiting       string    `json:"waiting"` // formatted count
-	Queue         []cli.Doc `json:"queue"`   // oldest first
-	Told          string    `json:"unread_notifications"`
-	Notices       []cli.Doc `json:"notifications"` // newest first
+// An agentSnapshot is a snapshot of an agent's work.
+type agentSnapshot struct {
+	Agent               string    `json:"agent"`
+	Presence            string    `json:"presence"`
+	Teams               []string  `json:"teams"`
+	Open                string    `json:"open"`   // formatted count of open conversations
+	Unread              string    `json:"unread"` // formatted count of those with unread messages
+	Offers              []cli.Doc `json:"offers"`
+	offersFetchedAt     time.Time // by the local clock
+	Conversations       []cli.Doc `json:"conversations"`
+	Waiting             string    `json:"waiting"` // formatted count
+	Queue               []cli.Doc `json:"queue"`   // oldest first
+	UnreadNotifications string    `json:"unread_notifications"`
+	Notifications       []cli.Doc `json:"notifications"` // newest first
 }
 
-// A surface displays successive snapshots. It is not safe for concurrent use.
-type surface interface {
-	desk(d agentScreen) error
-	trouble(says string) // shows an error; "" clears it
-	again() error        // redraws, in case the terminal was resized
-	end()
+// A watchDisplay displays successive snapshots. It is not safe for concurrent use.
+type watchDisplay interface {
+	showSnapshot(d agentSnapshot) error
+	showError(message string) // shows an error; "" clears it
+	redraw() error            // redraws, in case the terminal was resized
+	close()
 }
 
 // A watcher follows one agent. It is used only by the goroutine that calls run.
 type watcher struct {
-	agent  string
-	client *client.Client
-	called customers
-	show   surface
+	agent        string
+	client       *client.Client
+	contactNames contactNameCache
+	display      watchDisplay
 }
 
 // run updates the view until ctx is cancelled, which is not an error, or the agent is deleted.
 func (w *watcher) run(ctx context.Context) error {
-	first, err := w.look(ctx)
+	first, err := w.fetchSnapshot(ctx)
 	if err != nil {
-		return endless(ctx, err)
+		return ignoreIfCancelled(ctx, err)
 	}
-	if err := w.show.desk(first); err != nil {
+	if err := w.display.showSnapshot(first); err != nil {
 		return err
 	}
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	news, trouble := make(chan struct{}, 1), make(chan string, 1)
-	w.listen(ctx, first.Teams, news, trouble)
-	size, late := time.NewTicker(time.Second), time.NewTicker(refreshEvery)
+	changes, streamErrors := make(chan struct{}, 1), make(chan string, 1)
+	w.streamEvents(ctx, first.Teams, changes, streamErrors)
+	size, late := time.NewTicker(time.Second), time.NewTicker(refreshInterval)
 	defer size.Stop()
 	defer late.Stop()
 	for {
 		select {
 		case <-ctx.Done():
 			return nil
-		case says := <-trouble:
-			w.show.trouble(says)
+		case message := <-streamErrors:
+			w.display.showError(message)
 			continue
 		case <-size.C:
-			if err := w.show.again(); err != nil {
+			if err := w.display.redraw(); err != nil {
 				return err
 			}
 			continue
 		case <-late.C:
-		case <-news:
+		case <-changes:
 		}
 		if err := w.refresh(ctx); err != nil {
-			return endless(ctx, err)
+			return ignoreIfCancelled(ctx, err)
 		}
 		cli.Pause(ctx, refreshPause)
-		late.Reset(refreshEvery)
+		late.Reset(refreshInterval)
 	}
 }
 
-// endless returns err, or nil if ctx has been cancelled.
-func endless(ctx context.Context, err error) error {
+// ignoreIfCancelled returns err, or nil if ctx has been cancelled.
+func ignoreIfCancelled(ctx context.Context, err error) error {
 	if ctx.Err() != nil {
 		return nil
 	}
@@ -136,30 +136,30 @@ func endless(ctx context.Context, err error) error {
 // refresh fetches and shows a new snapshot. Only a permanent error, such as a deleted agent, is
 // returned. Other errors are displayed and retried.
 func (w *watcher) refresh(ctx context.Context) error {
-	now, err := w.look(ctx)
+	now, err := w.fetchSnapshot(ctx)
 	var problem *client.Problem
 	switch {
 	case err == nil:
-		w.show.trouble("")
-		return w.show.desk(now)
+		w.display.showError("")
+		return w.display.showSnapshot(now)
 	case errors.As(err, &problem) && problem.Status < http.StatusInternalServerError && problem.Status != http.StatusTooManyRequests:
 		return err
 	case ctx.Err() == nil:
-		w.show.trouble("no response, retrying: " + err.Error())
+		w.display.showError("no response, retrying: " + err.Error())
 	}
 	return nil
 }
 
-// listen streams the events of the agent and their teams, and signals news for each. Only the
+// streamEvents streams the events of the agent and their teams, and signals changes for each. Only the
 // first stream reports node failures, to avoid duplicates.
-func (w *watcher) listen(ctx context.Context, teams []string, news chan<- struct{}, trouble chan<- string) {
+func (w *watcher) streamEvents(ctx context.Context, teams []string, changes chan<- struct{}, streamErrors chan<- string) {
 	filters := []url.Values{{"agent": {w.agent}}, {"notify": {w.agent}}}
-	for _, team := range teams[:min(len(teams), teamsWatched)] {
+	for _, team := range teams[:min(len(teams), maxWatchedTeams)] {
 		filters = append(filters, url.Values{"team": {team}})
 	}
-	say := func(says string) {
+	say := func(message string) {
 		select {
-		case trouble <- says:
+		case streamErrors <- message:
 		default: // an error is already pending
 		}
 	}
@@ -171,10 +171,10 @@ func (w *watcher) listen(ctx context.Context, teams []string, news chan<- struct
 		go func() {
 			for _, err := range w.client.Events(ctx, "", options...) {
 				if err != nil && ctx.Err() == nil {
-					say(fmt.Sprintf("cannot stream events for %s, polling every %s instead: %v", filter.Encode(), refreshEvery, err))
+					say(fmt.Sprintf("cannot stream events for %s, polling every %s instead: %v", filter.Encode(), refreshInterval, err))
 				}
 				select {
-				case news <- struct{}{}:
+				case changes <- struct{}{}:
 				default: // a refresh is already pending
 				}
 			}
@@ -182,11 +182,11 @@ func (w *watcher) listen(ctx context.Context, teams []string, news chan<- struct
 	}
 }
 
-// look fetches a complete snapshot.
-func (w *watcher) look(ctx context.Context) (agentScreen, error) {
-	ctx, cancel := context.WithTimeout(ctx, refreshWithin)
+// fetchSnapshot fetches a complete snapshot.
+func (w *watcher) fetchSnapshot(ctx context.Context) (agentSnapshot, error) {
+	ctx, cancel := context.WithTimeout(ctx, refreshTimeout)
 	defer cancel()
-	d := agentScreen{Agent: w.agent, Teams: []string{}, Waiting: "0", Queue: []cli.Doc{}}
+	d := agentSnapshot{Agent: w.agent, Teams: []string{}, Waiting: "0", Queue: []cli.Doc{}}
 	agent, err := getDoc(ctx, w.client, "/v1/agents/"+url.PathEscape(w.agent))
 	if err != nil {
 		return d, err
@@ -198,55 +198,55 @@ func (w *watcher) look(ctx context.Context) (agentScreen, error) {
 			d.Teams = append(d.Teams, cli.Text(team))
 		}
 	}
-	if d.Offers, err = w.offers(ctx); err != nil {
+	if d.Offers, err = w.fetchOffers(ctx); err != nil {
 		return d, err
 	}
-	d.read = time.Now()
+	d.offersFetchedAt = time.Now()
 	mine := url.Values{"assignee": {w.agent}, "status": {"open"}}
-	if d.Conversations, err = w.conversations(ctx, mine, "-activity"); err != nil {
+	if d.Conversations, err = w.listConversations(ctx, mine, "-activity"); err != nil {
 		return d, err
 	}
-	if d.Open, err = w.count(ctx, mine); err != nil {
+	if d.Open, err = w.countConversations(ctx, mine); err != nil {
 		return d, err
 	}
 	mine.Set("unread", "true")
-	if d.Unread, err = w.count(ctx, mine); err != nil {
+	if d.Unread, err = w.countConversations(ctx, mine); err != nil {
 		return d, err
 	}
-	if err := w.queue(ctx, &d); err != nil {
+	if err := w.fetchQueue(ctx, &d); err != nil {
 		return d, err
 	}
-	w.called.name(ctx, d.Offers, d.Conversations, d.Queue)
-	told, err := getDoc(ctx, w.client, fmt.Sprintf("%s?limit=%d", noticesPath(w.agent), watchedMost))
-	d.Notices, d.Told = docsOf(told), cli.Text(told["unread"])
+	w.contactNames.addCustomerNames(ctx, d.Offers, d.Conversations, d.Queue)
+	notifications, err := getDoc(ctx, w.client, fmt.Sprintf("%s?limit=%d", notificationsPath(w.agent), maxWatchedItems))
+	d.Notifications, d.UnreadNotifications = listItems(notifications), cli.Text(notifications["unread"])
 	return d, err
 }
 
-// queue fetches the queued conversations of the agent's teams.
-func (w *watcher) queue(ctx context.Context, d *agentScreen) (err error) {
+// fetchQueue fetches the queued conversations of the agent's teams.
+func (w *watcher) fetchQueue(ctx context.Context, d *agentSnapshot) (err error) {
 	if len(d.Teams) == 0 {
 		return nil
 	}
 	waits := url.Values{"team": {strings.Join(d.Teams, ",")}, "state": {"waiting,manual"}, "status": {"open"}}
-	if d.Queue, err = w.conversations(ctx, waits, "opened_at"); err != nil {
+	if d.Queue, err = w.listConversations(ctx, waits, "opened_at"); err != nil {
 		return err
 	}
-	d.Waiting, err = w.count(ctx, waits)
+	d.Waiting, err = w.countConversations(ctx, waits)
 	return err
 }
 
-func (w *watcher) conversations(ctx context.Context, filter url.Values, order string) ([]cli.Doc, error) {
-	query := fmt.Sprintf("%s&sort=%s&limit=%d", filter.Encode(), order, watchedMost)
+func (w *watcher) listConversations(ctx context.Context, filter url.Values, order string) ([]cli.Doc, error) {
+	query := fmt.Sprintf("%s&sort=%s&limit=%d", filter.Encode(), order, maxWatchedItems)
 	list, err := getDoc(ctx, w.client, "/v1/conversations?"+query)
-	return docsOf(list), err
+	return listItems(list), err
 }
 
-func (w *watcher) count(ctx context.Context, filter url.Values) (string, error) {
+func (w *watcher) countConversations(ctx context.Context, filter url.Values) (string, error) {
 	doc, err := getDoc(ctx, w.client, "/v1/conversations/count?"+filter.Encode())
-	return counted(doc), err
+	return formatCount(doc), err
 }
 
-func docsOf(list cli.Doc) []cli.Doc {
+func listItems(list cli.Doc) []cli.Doc {
 	items, _ := list["items"].([]any)
 	docs := make([]cli.Doc, 0, len(items))
 	for _, item := range items {
@@ -257,25 +257,25 @@ func docsOf(list cli.Doc) []cli.Doc {
 	return docs
 }
 
-// shower returns the surface for p's output format.
-func shower(p *cli.Printer) surface {
+// newWatchDisplay returns the surface for p's output format.
+func newWatchDisplay(p *cli.Printer) watchDisplay {
 	switch {
 	case p.Form == cli.FormJSON:
-		return &jsonLines{printer: p}
+		return &jsonDisplay{printer: p}
 	case p.Columns > 0:
-		return newScreen(p)
+		return newFullScreenDisplay(p)
 	default:
-		return &plainLines{printer: p, seen: map[string]bool{}}
+		return &lineDisplay{printer: p, seen: map[string]bool{}}
 	}
 }
 
-// jsonLines prints one JSON object per line whenever the snapshot changes.
-type jsonLines struct {
+// jsonDisplay prints one JSON object per line whenever the snapshot changes.
+type jsonDisplay struct {
 	printer *cli.Printer
 	last    string
 }
 
-func (j *jsonLines) desk(d agentScreen) error {
+func (j *jsonDisplay) showSnapshot(d agentSnapshot) error {
 	text, err := json.Marshal(d)
 	if err != nil {
 		return fmt.Errorf("encode the view: %w", err)
@@ -287,13 +287,13 @@ func (j *jsonLines) desk(d agentScreen) error {
 	return j.printer.Text(j.last + "\n")
 }
 
-func (j *jsonLines) trouble(says string) { tell(j.printer, says) }
-func (j *jsonLines) again() error        { return nil }
-func (j *jsonLines) end()                {}
+func (j *jsonDisplay) showError(message string) { printToStderr(j.printer, message) }
+func (j *jsonDisplay) redraw() error            { return nil }
+func (j *jsonDisplay) close()                   {}
 
-// tell prints a message to standard error.
-func tell(p *cli.Printer, says string) {
-	if says != "" {
-		fmt.Fprintf(p.Err, "%s\n", cli.Printable(says))
+// printToStderr prints a message to standard error.
+func printToStderr(p *cli.Printer, message string) {
+	if message != "" {
+		fmt.Fprintf(p.Err, "%s\n", cli.Printable(message))
 	}
 }

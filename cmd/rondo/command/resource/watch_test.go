@@ -17,23 +17,23 @@ import (
 	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
 )
 
-// A talkingNode answers what a watch asks, and sends an event for each text of its
+// A streamingNode answers what a watch asks, and sends an event for each text of its
 // channel.
-type talkingNode struct {
-	mu    sync.Mutex
-	open  int
-	offer string // that is made to ann
-	gone  bool
-	speak chan string // to the stream about the agent
+type streamingNode struct {
+	mu     sync.Mutex
+	open   int
+	offer  string // that is made to ann
+	gone   bool
+	events chan string // to the stream about the agent
 }
 
-func (n *talkingNode) set(change func()) {
+func (n *streamingNode) set(change func()) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	change()
 }
 
-func (n *talkingNode) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+func (n *streamingNode) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	n.mu.Lock()
 	open, gone, offer := n.open, n.gone, n.offer
 	n.mu.Unlock()
@@ -71,7 +71,7 @@ func (n *talkingNode) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-func (n *talkingNode) stream(w http.ResponseWriter, r *http.Request) {
+func (n *streamingNode) stream(w http.ResponseWriter, r *http.Request) {
 	w.WriteHeader(http.StatusOK)
 	_ = http.NewResponseController(w).Flush()
 	if r.URL.Query().Get("agent") == "" {
@@ -82,7 +82,7 @@ func (n *talkingNode) stream(w http.ResponseWriter, r *http.Request) {
 		select {
 		case <-r.Context().Done():
 			return
-		case text := <-n.speak:
+		case text := <-n.events:
 			if text == "" { // as a node that dies
 				return
 			}
@@ -92,49 +92,49 @@ func (n *talkingNode) stream(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-// A heard is what a command has written so far. Any goroutine may use it.
-type heard struct {
+// An outputBuffer is what a command has written so far. Any goroutine may use it.
+type outputBuffer struct {
 	mu   sync.Mutex
 	text bytes.Buffer
 	more chan struct{}
 }
 
-func (h *heard) Write(p []byte) (int, error) {
-	h.mu.Lock()
-	defer h.mu.Unlock()
+func (b *outputBuffer) Write(p []byte) (int, error) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
 	select {
-	case h.more <- struct{}{}:
+	case b.more <- struct{}{}:
 	default:
 	}
-	return h.text.Write(p)
+	return b.text.Write(p)
 }
 
-func (h *heard) await(t *testing.T, what string) {
+func (b *outputBuffer) await(t *testing.T, what string) {
 	t.Helper()
 	late := time.After(time.Minute)
 	for {
-		h.mu.Lock()
-		text := h.text.String()
-		h.mu.Unlock()
+		b.mu.Lock()
+		text := b.text.String()
+		b.mu.Unlock()
 		if strings.Contains(text, what) {
 			return
 		}
 		select {
-		case <-h.more:
+		case <-b.more:
 		case <-late:
 			t.Fatalf("no %q in\n%s", what, text)
 		}
 	}
 }
 
-// watching runs `rondo inbox watch ann` until stop is called; end returns how it
+// startWatch runs `rondo inbox watch ann` until stop is called; end returns how it
 // ended.
-func watching(t *testing.T, n *talkingNode, args ...string) (out *heard, stop func(), end func() error) {
+func startWatch(t *testing.T, n *streamingNode, args ...string) (out *outputBuffer, stop func(), end func() error) {
 	t.Helper()
 	t.Setenv(cli.ServersEnv, "")
 	node := httptest.NewServer(n)
 	t.Cleanup(node.Close)
-	out = &heard{more: make(chan struct{}, 1)}
+	out = &outputBuffer{more: make(chan struct{}, 1)}
 	root := &cobra.Command{Use: "rondo", SilenceUsage: true, SilenceErrors: true}
 	root.AddCommand(Commands([]string{node.URL})...)
 	root.SetOut(out)
@@ -156,18 +156,18 @@ func watching(t *testing.T, n *talkingNode, args ...string) (out *heard, stop fu
 
 // Away from a terminal there is a line for each change, what is heard is shown at
 // once, a node that dies is told of, and Ctrl-C is no failure.
-func TestWatchInLines(t *testing.T) {
-	n := &talkingNode{open: 3, speak: make(chan string)}
-	out, stop, end := watching(t, n)
+func TestWatchPrintsLinePerChange(t *testing.T) {
+	n := &streamingNode{open: 3, events: make(chan string)}
+	out, stop, end := startWatch(t, n)
 	out.await(t, "ann is available: 3 open, 1 of them unread; 10000 or more waiting; unread notifications: 3\n")
 	n.set(func() { n.open = 4 })
-	n.speak <- "conversation.assigned"
+	n.events <- "conversation.assigned"
 	out.await(t, "ann is available: 4 open, ")
 	out.await(t, "ann: assigned c4\n")
-	n.speak <- ""
+	n.events <- ""
 	out.await(t, " ended: EOF; reconnecting to the next node\n")
 	n.set(func() { n.open = 5 })
-	n.speak <- "conversation.assigned" // through the stream that was begun anew
+	n.events <- "conversation.assigned" // through the stream that was begun anew
 	out.await(t, "ann: assigned c5\n")
 	stop()
 	if err := end(); err != nil {
@@ -179,8 +179,8 @@ func TestWatchInLines(t *testing.T) {
 }
 
 func TestWatchAsJSON(t *testing.T) {
-	n := &talkingNode{open: 3, speak: make(chan string)}
-	out, stop, end := watching(t, n, "-o", "json")
+	n := &streamingNode{open: 3, events: make(chan string)}
+	out, stop, end := startWatch(t, n, "-o", "json")
 	out.await(t, `{"agent":"ann","presence":"available","teams":["sales","support"],"open":"3",`)
 	out.await(t, `"customer":"Pia"`)
 	stop()
@@ -190,79 +190,79 @@ func TestWatchAsJSON(t *testing.T) {
 }
 
 // An agent who is removed ends the watch, and one who is not there begins none.
-func TestWatchOfNobody(t *testing.T) {
-	n := &talkingNode{open: 3, speak: make(chan string)}
-	out, _, end := watching(t, n)
+func TestWatchOfMissingAgent(t *testing.T) {
+	n := &streamingNode{open: 3, events: make(chan string)}
+	out, _, end := startWatch(t, n)
 	out.await(t, "3 open")
 	n.set(func() { n.gone = true })
-	n.speak <- "agent.removed"
+	n.events <- "agent.removed"
 	if code, _ := cli.ExitCode(end()); code != cli.ExitNotThere {
 		t.Errorf("ends with code %d", code)
 	}
-	_, _, end = watching(t, n)
+	_, _, end = startWatch(t, n)
 	if code, _ := cli.ExitCode(end()); code != cli.ExitNotThere {
 		t.Errorf("begins with code %d", code)
 	}
-	_, asked, err := runOn(t, n.ServeHTTP, "inbox", "watch", "ann", "-o", "yaml")
-	if code, _ := cli.ExitCode(err); code != cli.ExitUsage || len(asked) != 0 {
-		t.Errorf("as YAML: %v, asked %v", err, asked)
+	_, requests, err := runWithHandler(t, n.ServeHTTP, "inbox", "watch", "ann", "-o", "yaml")
+	if code, _ := cli.ExitCode(err); code != cli.ExitUsage || len(requests) != 0 {
+		t.Errorf("as YAML: %v, asked %v", err, requests)
 	}
 }
 
 // A screen is painted only when there is something new, at once, and left as it was.
 func TestScreenDoesNotFlicker(t *testing.T) {
 	var out bytes.Buffer
-	s := newScreen(&cli.Printer{Out: &out, Columns: 60})
-	d := agentScreen{Agent: "ann", Presence: "available", Open: "1", Unread: "1", Waiting: "0", Told: "0", Teams: []string{"sales"},
+	s := newFullScreenDisplay(&cli.Printer{Out: &out, Columns: 60})
+	d := agentSnapshot{Agent: "ann", Presence: "available", Open: "1", Unread: "1", Waiting: "0", UnreadNotifications: "0", Teams: []string{"sales"},
 		Conversations: []cli.Doc{{"id": "c1", "customer": strings.Repeat("p", 90), "inbox": "sms\x1b[31m", "unread": "2"}}}
-	if err := s.desk(d); err != nil {
+	if err := s.showSnapshot(d); err != nil {
 		t.Fatal(err)
 	}
 	first := out.String()
-	if !strings.HasPrefix(first, enterScreen+toCorner) || !strings.HasSuffix(first, emptyRight+emptyBelow) || strings.Contains(first, "\x1b[31m") {
+	if !strings.HasPrefix(first, enterScreen+cursorHome) || !strings.HasSuffix(first, eraseLine+eraseBelow) || strings.Contains(first, "\x1b[31m") {
 		t.Errorf("the first picture is %q", first)
 	}
 	for _, line := range strings.Split(first, "\r\n") {
-		for _, order := range []string{enterScreen, toCorner, emptyRight, emptyBelow} {
+		for _, order := range []string{enterScreen, cursorHome, eraseLine, eraseBelow} {
 			line = strings.ReplaceAll(line, order, "")
 		}
 		if n := len([]rune(line)); n >= 60 {
 			t.Errorf("a line has %d columns: %q", n, line)
 		}
 	}
-	for _, again := range []func() error{s.again, func() error { return s.desk(d) }} {
+	for _, again := range []func() error{s.redraw, func() error { return s.showSnapshot(d) }} {
 		if err := again(); err != nil || out.String() != first {
 			t.Errorf("the same is painted again: %v %q", err, out.String()[len(first):])
 		}
 	}
 	out.Reset()
-	s.trouble("n1 has gone")
-	if text := out.String(); !strings.HasPrefix(text, toCorner) || !strings.Contains(text, "n1 has gone") {
+	s.showError("n1 has gone")
+	if text := out.String(); !strings.HasPrefix(text, cursorHome) || !strings.Contains(text, "n1 has gone") {
 		t.Errorf("trouble is painted as %q", text)
 	}
 	out.Reset()
-	if s.trouble(""); out.Len() != 0 {
+	if s.showError(""); out.Len() != 0 {
 		t.Error("it is taken away before it can be read")
 	}
-	if s.end(); out.String() != leaveScreen {
+	if s.close(); out.String() != leaveScreen {
 		t.Errorf("it is left with %q", out.String())
 	}
 }
 
 // However much there is, a picture is no higher than its terminal.
-func TestPictureFits(t *testing.T) {
-	d := agentScreen{Agent: "ann", Teams: []string{"sales"}}
-	for i := range watchedMost {
+func TestScreenFitsTerminal(t *testing.T) {
+	d := agentSnapshot{Agent: "ann", Teams: []string{"sales"}}
+	for i := range maxWatchedItems {
 		doc := cli.Doc{"id": fmt.Sprint("c", i)}
-		d.Conversations, d.Queue, d.Notices = append(d.Conversations, doc), append(d.Queue, doc), append(d.Notices, doc)
+		d.Conversations, d.Queue, d.Notifications = append(d.Conversations, doc), append(d.Queue, doc), append(d.Notifications, doc)
 	}
-	for _, rows := range []int{rowsLeast, 24, 50, 200} {
-		picture := paint(d, "", 80, rows, false)
-		if n := strings.Count(picture, "\n"); n > rows {
+	for _, rows := range []int{minRows, 24, 50, 200} {
+		rendered := renderSnapshot(d, "", 80, rows, false)
+		if n := strings.Count(rendered, "\n"); n > rows {
 			t.Errorf("%d lines on a terminal of %d", n, rows)
 		}
-		if !strings.Contains(picture, "c0 ") || rows >= 24 && strings.Count(picture, "... and ") != 3 && rows < 200 {
-			t.Errorf("on %d rows\n%s", rows, picture)
+		if !strings.Contains(rendered, "c0 ") || rows >= 24 && strings.Count(rendered, "... and ") != 3 && rows < 200 {
+			t.Errorf("on %d rows\n%s", rows, rendered)
 		}
 	}
 }

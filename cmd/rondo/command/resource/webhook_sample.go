@@ -7,11 +7,11 @@ import (
 	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
 )
 
-// A cure describes a delivery failure and how to fix it.
-type cure struct{ what, hint string }
+// A deliveryAdvice describes a delivery failure and how to fix it.
+type deliveryAdvice struct{ what, hint string }
 
-// cures maps the reasons for a failed delivery to their descriptions.
-var cures = map[string]cure{
+// deliveryAdvices maps the reasons for a failed delivery to their descriptions.
+var deliveryAdvices = map[string]deliveryAdvice{
 	"status":      {"the endpoint returned status %v", "Check the endpoint's log. Any 2xx status counts as success."},
 	"redirect":    {"the endpoint returned status %v, and redirects are not followed", "Use the final URL: rondo webhook set WEBHOOK --url URL."},
 	"connection":  {"the connection failed", "Check that the endpoint is running and reachable from every node."},
@@ -37,7 +37,7 @@ func showWebhookTest(p *cli.Printer, raw []byte) error {
 		return err
 	}
 	reason, _ := doc["reason"].(string)
-	known := cures[reason]
+	known := deliveryAdvices[reason]
 	what := cmp.Or(known.what, "no response yet")
 	if reason == "status" || reason == "redirect" {
 		what = fmt.Sprintf(what, doc["status"])

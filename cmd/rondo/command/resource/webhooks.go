@@ -28,12 +28,12 @@ secret is shown only once, when the webhook is created.`
 
 // webhookActions are the webhook commands other than create and set.
 var webhookActions = []action{
-	{use: "remove WEBHOOK", short: "Remove a webhook and discard its pending deliveries", args: []string{"webhooks"}, call: "DELETE /v1/webhooks/{0}", show: showDeleted},
-	{use: "exchange WEBHOOK", short: "Rotate the signing secret, with a grace period (alias: rotate)", args: []string{"webhooks"}, call: "POST /v1/webhooks/{0}/exchange",
+	{use: "remove WEBHOOK", short: "Remove a webhook and discard its pending deliveries", args: []string{"webhooks"}, route: "DELETE /v1/webhooks/{0}", show: showDeleted},
+	{use: "exchange WEBHOOK", short: "Rotate the signing secret, with a grace period (alias: rotate)", args: []string{"webhooks"}, route: "POST /v1/webhooks/{0}/exchange",
 		fields: []catalog.Field{{Pointer: "/keep_seconds", Kind: catalog.Number, Flag: "keep", Help: "seconds for which the old secret also signs; 0 revokes it immediately (default: one day)"}}, show: showWebhook},
-	{use: "test WEBHOOK", short: "Send a test event and show the result", args: []string{"webhooks"}, call: "POST /v1/webhooks/{0}/test", show: showWebhookTest},
-	{use: "resend WEBHOOK", short: "Resend failed deliveries and retry pending ones now", args: []string{"webhooks"}, call: "POST /v1/webhooks/{0}/resend", fields: []catalog.Field{eventFlag}, show: showWebhook},
-	{use: "drop WEBHOOK", short: "Discard failed deliveries", args: []string{"webhooks"}, call: "POST /v1/webhooks/{0}/drop",
+	{use: "test WEBHOOK", short: "Send a test event and show the result", args: []string{"webhooks"}, route: "POST /v1/webhooks/{0}/test", show: showWebhookTest},
+	{use: "resend WEBHOOK", short: "Resend failed deliveries and retry pending ones now", args: []string{"webhooks"}, route: "POST /v1/webhooks/{0}/resend", fields: []catalog.Field{eventFlag}, show: showWebhook},
+	{use: "drop WEBHOOK", short: "Discard failed deliveries", args: []string{"webhooks"}, route: "POST /v1/webhooks/{0}/drop",
 		fields: []catalog.Field{eventFlag, {Pointer: "/waiting", Kind: catalog.Bool, Flag: "waiting", Help: "also discard pending deliveries, and continue with new events"}}, show: showWebhook},
 }
 
@@ -46,9 +46,9 @@ func webhookCommand(defaults []string) *cobra.Command {
 	o.Attach(cmd)
 	cmd.AddCommand(listCommand(o, catalog.Webhook), showCommand(o, catalog.Webhook), writeCommand(o, catalog.Webhook, true), writeCommand(o, catalog.Webhook, false), deliveriesCommand(o))
 	for _, a := range webhookActions {
-		add(cmd, o, a)
+		addAction(cmd, o, a)
 	}
-	suggesting(cmd, o)
+	enableIDSuggestions(cmd, o)
 	return cmd
 }
 
@@ -56,10 +56,10 @@ func deliveriesCommand(o *cli.Options) *cobra.Command {
 	var flags listFlags
 	state := ""
 	cmd := &cobra.Command{Use: "deliveries WEBHOOK", Short: "List pending and failed deliveries", Args: cobra.ExactArgs(1), ValidArgsFunction: completeArgs(o, "webhooks")}
-	flags.attach(cmd, nil)
+	flags.addFlags(cmd, nil)
 	cmd.Flags().StringVar(&state, "state", "", "filter by state: sending, retrying or given_up")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		l, err := flags.listing(catalog.Webhook.Path() + "/" + url.PathEscape(args[0]) + "/deliveries")
+		l, err := flags.buildRequest(catalog.Webhook.Path() + "/" + url.PathEscape(args[0]) + "/deliveries")
 		if err != nil {
 			return err
 		}
@@ -73,16 +73,16 @@ func deliveriesCommand(o *cli.Options) *cobra.Command {
 
 // showWebhook prints a webhook's status, and its secret if the response contains one.
 func showWebhook(p *cli.Printer, raw []byte) error {
-	return showNamed(p, raw, func(doc cli.Doc) error {
-		if err := p.Line("webhook %s: %s", nameOf(doc), now(catalog.Webhook, doc)); err != nil {
+	return showDocOrName(p, raw, func(doc cli.Doc) error {
+		if err := p.Line("webhook %s: %s", resourceID(doc), summariseState(catalog.Webhook, doc)); err != nil {
 			return err
 		}
-		return tellSecret(p, doc)
+		return printSigningSecret(p, doc)
 	})
 }
 
-// webhookNow summarises a webhook's status.
-func webhookNow(at func(string) string) string {
+// summariseWebhook summarises a webhook's status.
+func summariseWebhook(at func(string) string) string {
 	text := "on"
 	if because := at("off_because"); because != "-" {
 		text = "off (" + strings.ReplaceAll(because, "_", " ") + ")"
@@ -97,8 +97,8 @@ func webhookNow(at func(string) string) string {
 	return text
 }
 
-// tellSecret prints the signing secret if the response contains one.
-func tellSecret(p *cli.Printer, doc cli.Doc) error {
+// printSigningSecret prints the signing secret if the response contains one.
+func printSigningSecret(p *cli.Printer, doc cli.Doc) error {
 	secret, _ := doc["secret"].(string)
 	if secret == "" {
 		return nil

@@ -7,8 +7,8 @@ import (
 	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
 )
 
-// besides returns a note if the conversation is snoozed, or pending with an assignee.
-func besides(doc cli.Doc) string {
+// snoozedOrPendingNote returns a note if the conversation is snoozed, or pending with an assignee.
+func snoozedOrPendingNote(doc cli.Doc) string {
 	status, _ := cli.Get(doc, "/conversation/status")
 	assignee, _ := cli.Get(doc, "/conversation/assignee")
 	switch {
@@ -21,9 +21,9 @@ func besides(doc cli.Doc) string {
 	return ""
 }
 
-// ofContact describes a result that concerns a contact rather than a conversation: a blocked
+// describeContactResult describes a result that concerns a contact rather than a conversation: a blocked
 // contact, or one that gets an owner by rotation. It returns "" otherwise.
-func ofContact(p *cli.Printer, doc cli.Doc) string {
+func describeContactResult(p *cli.Printer, doc cli.Doc) string {
 	kind, _ := cli.Get(doc, "/conversation/kind")
 	owner, _ := cli.Get(doc, "/contact/owner")
 	id, _ := cli.Get(doc, "/contact/id")

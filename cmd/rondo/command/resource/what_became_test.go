@@ -8,7 +8,7 @@ import (
 )
 
 // What a conversation waits for, and what a call did to a contact, is said.
-func TestActionsSayHowItStands(t *testing.T) {
+func TestActionsPrintResultingState(t *testing.T) {
 	const nine = "2026-03-01T09:00:00.000Z"
 	for _, c := range []struct{ args, answer, says string }{
 		{"conversation snooze c1 --until 2h", `{"conversation":{"id":"c1","assignee":"a","status":"snoozed","snoozed_until":"` + nine + `"}}`,
@@ -21,7 +21,7 @@ func TestActionsSayHowItStands(t *testing.T) {
 		{"contact assign p1 t", `{"contact":{"id":"p1","owner":null},"conversation":{"id":"c1","kind":"lead","status":"open","team":"t"},"decision":{"id":"7.0","kind":"waiting"}}`,
 			"p1 has no owner yet: the lead is queued, team t; decision 7.0 (waiting)\n"},
 	} {
-		out, _, err := run(t, 200, c.answer, strings.Fields(c.args)...)
+		out, _, err := runCommand(t, 200, c.answer, strings.Fields(c.args)...)
 		if err != nil || out != c.says {
 			t.Errorf("rondo %s: %v\nsaid %q\nwant %q", c.args, err, out, c.says)
 		}

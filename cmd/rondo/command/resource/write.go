@@ -20,25 +20,25 @@ import (
 	"github.com/rondohq/rondo/httpapi/client"
 )
 
-// fileLimitBytes is the maximum size of a file passed with -f.
-const fileLimitBytes = 1 << 20
+// maxFileBytes is the maximum size of a file passed with -f.
+const maxFileBytes = 1 << 20
 
-// A writing holds the state of a create or set command.
-type writing struct {
+// A writeOperation holds the state of a create or set command.
+type writeOperation struct {
 	o      *cli.Options
-	noun   *catalog.Noun
+	kind   *catalog.Noun
 	create bool
 	file   string
 	texts  map[string]*string // by flag
 	lists  map[string]*[]string
 
-	shortcut bool // the noun's shortcut flag is set
+	shortcut bool // the resource kind's shortcut flag is set
 }
 
 // writeCommand returns create, which fails if the resource exists, or set, which changes the
 // fields given as flags.
 func writeCommand(o *cli.Options, n *catalog.Noun, create bool) *cobra.Command {
-	w := &writing{o: o, noun: n, create: create, texts: map[string]*string{}, lists: map[string]*[]string{}}
+	w := &writeOperation{o: o, kind: n, create: create, texts: map[string]*string{}, lists: map[string]*[]string{}}
 	one := "a " + n.Name
 	if strings.ContainsAny(n.Name[:1], "aeiou") {
 		one = "an " + n.Name
@@ -54,7 +54,7 @@ func writeCommand(o *cli.Options, n *catalog.Noun, create bool) *cobra.Command {
 	cmd.ValidArgsFunction = completeArgs(o, n.Plural)
 	cmd.Flags().StringVarP(&w.file, "file", "f", "", "JSON or YAML file with the body of a PUT request, or - for standard input")
 	for _, f := range n.Fields {
-		w.attach(cmd, f)
+		w.addFieldFlag(cmd, f)
 	}
 	if s, has := shortcuts[n]; has && (create || s.alsoSet) {
 		cmd.Flags().BoolVar(&w.shortcut, s.flag, false, s.help)
@@ -64,7 +64,7 @@ func writeCommand(o *cli.Options, n *catalog.Noun, create bool) *cobra.Command {
 	return cmd
 }
 
-func (w *writing) attach(cmd *cobra.Command, f catalog.Field) {
+func (w *writeOperation) addFieldFlag(cmd *cobra.Command, f catalog.Field) {
 	if f.Flag == "" {
 		return
 	}
@@ -86,8 +86,8 @@ func (w *writing) attach(cmd *cobra.Command, f catalog.Field) {
 	completeField(cmd, w.o, f)
 }
 
-func (w *writing) run(cmd *cobra.Command, args []string) error {
-	named, err := w.named(cmd.Flags())
+func (w *writeOperation) run(cmd *cobra.Command, args []string) error {
+	flagValues, err := w.flagValues(cmd.Flags())
 	if err != nil {
 		return err
 	}
@@ -96,22 +96,22 @@ func (w *writing) run(cmd *cobra.Command, args []string) error {
 		if whole, err = readDocument(cmd.InOrStdin(), w.file); err != nil {
 			return err
 		}
-		if slips := w.noun.CheckPut(whole); len(slips) > 0 {
-			return slipped(w.file, slips)
+		if fieldErrors := w.kind.CheckPut(whole); len(fieldErrors) > 0 {
+			return fileValidationError(w.file, fieldErrors)
 		}
 	}
-	if len(named) == 0 && whole == nil && !w.create && !w.shortcut {
+	if len(flagValues) == 0 && whole == nil && !w.create && !w.shortcut {
 		return cli.Usage("nothing to set: specify a field flag or a file with -f; see: %s --help", cmd.CommandPath())
 	}
-	path := w.noun.Path() + "/" + url.PathEscape(args[0])
+	path := w.kind.Path() + "/" + url.PathEscape(args[0])
 	created := false
-	plain := named
+	plain := flagValues
 	if w.create && whole == nil {
-		named = proposals(w.noun, named)
+		flagValues = withRecommendedValues(w.kind, flagValues)
 	}
 	write := func(ctx context.Context, c *client.Client, raw *[]byte) (*client.Meta, error) {
 		if w.create {
-			doc := catalog.Merge(cli.Doc{"name": args[0]}, whole, named)
+			doc := catalog.Merge(cli.Doc{"name": args[0]}, whole, flagValues)
 			meta, err := c.Do(ctx, http.MethodPut, path, doc, raw, append(w.o.Keyed(), client.IfMatch(0))...)
 			created = true
 			var problem *client.Problem
@@ -119,30 +119,30 @@ func (w *writing) run(cmd *cobra.Command, args []string) error {
 				doc = catalog.Merge(cli.Doc{"name": args[0]}, plain)
 				meta, err = c.Do(ctx, http.MethodPut, path, doc, raw, append(w.o.Keyed(), client.IfMatch(0))...)
 			}
-			return meta, thereAlready(err, fmt.Sprintf("To change it, run: rondo %s set %s", w.noun.Name, args[0]))
+			return meta, alreadyExistsError(err, fmt.Sprintf("To change it, run: rondo %s set %s", w.kind.Name, args[0]))
 		}
 		if whole != nil {
-			meta, err := c.Do(ctx, http.MethodPut, path, catalog.Merge(whole, named), raw, w.o.Keyed()...)
+			meta, err := c.Do(ctx, http.MethodPut, path, catalog.Merge(whole, flagValues), raw, w.o.Keyed()...)
 			created = meta.Status == http.StatusCreated
 			return meta, err
 		}
-		meta, err := amend(ctx, c, w.noun, args[0], named, raw, w.o.Keyed()...)
+		meta, err := updateFields(ctx, c, w.kind, args[0], flagValues, raw, w.o.Keyed()...)
 		created = meta.Status == http.StatusCreated
 		return meta, err
 	}
 	if w.shortcut {
-		write = shortcuts[w.noun].around(write, catalog.Merge(whole, named, cli.Doc{"id": args[0]}), cmd.ErrOrStderr())
-	} else if w.noun == catalog.Team && w.create {
-		write = offerCreateAgents(write)
+		write = shortcuts[w.kind].wrap(write, catalog.Merge(whole, flagValues, cli.Doc{"id": args[0]}), cmd.ErrOrStderr())
+	} else if w.kind == catalog.Team && w.create {
+		write = withCreateAgentsHint(write)
 	}
-	if err = change(cmd, w.o, showWritten(w.noun, &created, named), write); whole != nil {
+	if err = sendWrite(cmd, w.o, showWritten(w.kind, &created, flagValues), write); whole != nil {
 		return err // errors in a file keep their JSON pointers
 	}
-	return byFlags(err, append([]catalog.Field{fromArg(0, "/id")}, w.noun.Fields...), cmd.Use)
+	return rewriteErrorWithFlags(err, append([]catalog.Field{argField(0, "/id")}, w.kind.Fields...), cmd.Use)
 }
 
-// thereAlready adds a title and a hint to the error for creating a resource that already exists.
-func thereAlready(err error, hint string) error {
+// alreadyExistsError adds a title and a hint to the error for creating a resource that already exists.
+func alreadyExistsError(err error, hint string) error {
 	var problem *client.Problem
 	if !errors.As(err, &problem) || problem.Status != http.StatusPreconditionFailed {
 		return err
@@ -151,10 +151,10 @@ func thereAlready(err error, hint string) error {
 	return &cli.HintedError{Err: err, Hint: hint}
 }
 
-// named returns the values of the given flags, by JSON pointer.
-func (w *writing) named(flags *pflag.FlagSet) (map[string]any, error) {
-	named := map[string]any{}
-	for _, f := range w.noun.Fields {
+// flagValues returns the values of the given flags, by JSON pointer.
+func (w *writeOperation) flagValues(flags *pflag.FlagSet) (map[string]any, error) {
+	flagValues := map[string]any{}
+	for _, f := range w.kind.Fields {
 		if f.Flag == "" || !flags.Changed(f.Flag) {
 			continue
 		}
@@ -169,33 +169,33 @@ func (w *writing) named(flags *pflag.FlagSet) (map[string]any, error) {
 			if err != nil {
 				return nil, cli.Usage("--%s: %w", f.Flag, err)
 			}
-			named[strings.TrimSuffix(f.Pointer, "_from")] = secret
+			flagValues[strings.TrimSuffix(f.Pointer, "_from")] = secret
 			continue
 		}
 		value, err := f.Parse(text)
 		if err != nil {
 			return nil, err
 		}
-		var slips []catalog.Slip
-		if slips = w.noun.Check(catalog.Merge(cli.Doc{f.Pointer: value})); len(slips) > 0 {
-			return nil, cli.Usage("--%s %s", f.Flag, slips[0].Says)
+		var fieldErrors []catalog.Slip
+		if fieldErrors = w.kind.Check(catalog.Merge(cli.Doc{f.Pointer: value})); len(fieldErrors) > 0 {
+			return nil, cli.Usage("--%s %s", f.Flag, fieldErrors[0].Says)
 		}
-		named[f.Pointer] = value
+		flagValues[f.Pointer] = value
 	}
-	return named, nil
+	return flagValues, nil
 }
 
-// amendTries is the maximum number of attempts when concurrent changes conflict.
-const amendTries = 5
+// maxUpdateAttempts is the maximum number of attempts when concurrent changes conflict.
+const maxUpdateAttempts = 5
 
-// amend changes the fields in named (by JSON pointer) and leaves the others unchanged. It does a
+// updateFields changes the fields in flagValues (by JSON pointer) and leaves the others unchanged. It does a
 // read-modify-write with If-Match and retries on conflict. A missing resource is created.
-func amend(ctx context.Context, c *client.Client, n *catalog.Noun, id string, named map[string]any, raw *[]byte, opts ...client.CallOption) (*client.Meta, error) {
+func updateFields(ctx context.Context, c *client.Client, n *catalog.Noun, id string, flagValues map[string]any, raw *[]byte, opts ...client.CallOption) (*client.Meta, error) {
 	path := n.Path() + "/" + url.PathEscape(id)
 	for try := 1; ; try++ {
 		var view cli.Doc
-		var answer []byte
-		_, err := c.Do(ctx, http.MethodGet, path, nil, &answer)
+		var response []byte
+		_, err := c.Do(ctx, http.MethodGet, path, nil, &response)
 		var problem *client.Problem
 		missing := errors.As(err, &problem) && problem.Status == http.StatusNotFound
 		if err != nil && !missing {
@@ -203,25 +203,25 @@ func amend(ctx context.Context, c *client.Client, n *catalog.Noun, id string, na
 		}
 		doc, match := cli.Doc{"name": id}, uint64(0)
 		if !missing {
-			if view, err = cli.DecodeDoc(answer); err != nil {
+			if view, err = cli.DecodeDoc(response); err != nil {
 				return &client.Meta{}, err
 			}
 			doc, match = n.Writable(view), catalog.RevisionOf(view)
 		}
-		doc = catalog.Merge(doc, named)
-		catalog.Displace(doc, catalog.Merge(named))
+		doc = catalog.Merge(doc, flagValues)
+		catalog.Displace(doc, catalog.Merge(flagValues))
 		n.Lean(doc)
 		meta, err := c.Do(ctx, http.MethodPut, path, doc, raw, append(opts, client.IfMatch(match))...)
-		if try < amendTries && errors.As(err, &problem) && problem.Status == http.StatusPreconditionFailed {
+		if try < maxUpdateAttempts && errors.As(err, &problem) && problem.Status == http.StatusPreconditionFailed {
 			continue
 		}
 		return meta, err
 	}
 }
 
-func slipped(file string, slips []catalog.Slip) error {
+func fileValidationError(file string, fieldErrors []catalog.Slip) error {
 	var b strings.Builder
-	for _, s := range slips {
+	for _, s := range fieldErrors {
 		fmt.Fprintf(&b, "\n  %s: %s", s.Pointer, s.Says)
 	}
 	return cli.Usage("%s is invalid:%s", file, b.String())
@@ -253,11 +253,11 @@ func readDocument(in io.Reader, file string) (cli.Doc, error) {
 
 // readText reads a file; - is standard input.
 func readText(in io.Reader, file string) (string, error) {
-	data, err := readLimited(in, file, fileLimitBytes)
+	data, err := readLimited(in, file, maxFileBytes)
 	return string(data), err
 }
 
-func readLimited(in io.Reader, file string, most int64) ([]byte, error) {
+func readLimited(in io.Reader, file string, limit int64) ([]byte, error) {
 	if file != "-" {
 		f, err := os.Open(file)
 		if err != nil {
@@ -266,22 +266,22 @@ func readLimited(in io.Reader, file string, most int64) ([]byte, error) {
 		defer f.Close()
 		in = f
 	}
-	data, err := io.ReadAll(io.LimitReader(in, most+1))
+	data, err := io.ReadAll(io.LimitReader(in, limit+1))
 	if err != nil {
 		return nil, fmt.Errorf("read %s: %w", file, err)
 	}
-	if int64(len(data)) > most {
-		return nil, cli.Usage("%s is larger than %d bytes", file, most)
+	if int64(len(data)) > limit {
+		return nil, cli.Usage("%s is larger than %d bytes", file, limit)
 	}
 	return data, nil
 }
 
-// change sends a write request, honours --wait, and prints the response.
-func change(cmd *cobra.Command, o *cli.Options, show func(*cli.Printer, []byte) error,
-	call func(context.Context, *client.Client, *[]byte) (*client.Meta, error)) error {
+// sendWrite sends a write request, honours --wait, and prints the response.
+func sendWrite(cmd *cobra.Command, o *cli.Options, show func(*cli.Printer, []byte) error,
+	send func(context.Context, *client.Client, *[]byte) (*client.Meta, error)) error {
 	var raw []byte
 	err := o.Call(cmd.Context(), func(ctx context.Context, c *client.Client) error {
-		meta, err := call(ctx, c, &raw)
+		meta, err := send(ctx, c, &raw)
 		if err != nil || !o.Wait {
 			return err
 		}
@@ -308,20 +308,20 @@ func editCommand(o *cli.Options, n *catalog.Noun) *cobra.Command {
 	cmd.Flags().StringArrayVar(&unsets, "unset", nil, "POINTER of a field to reset to its default (repeatable)")
 	o.AttachChanges(cmd, "every node has applied the change")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		patch, err := patchOf(sets, unsets)
+		patch, err := buildPatch(sets, unsets)
 		if err != nil {
 			return err
 		}
 		path := n.Path() + "/" + url.PathEscape(args[0])
-		return change(cmd, o, showPatched(n, pointersOf(sets, unsets)), func(ctx context.Context, c *client.Client, raw *[]byte) (*client.Meta, error) {
+		return sendWrite(cmd, o, showPatched(n, changedPointers(sets, unsets)), func(ctx context.Context, c *client.Client, raw *[]byte) (*client.Meta, error) {
 			return c.Do(ctx, http.MethodPatch, path, patch, raw, o.Keyed()...)
 		})
 	}
 	return cmd
 }
 
-// pointersOf returns the JSON pointers in --set and --unset.
-func pointersOf(sets, unsets []string) []string {
+// changedPointers returns the JSON pointers in --set and --unset.
+func changedPointers(sets, unsets []string) []string {
 	pointers := slices.Clone(unsets)
 	for _, set := range sets {
 		pointer, _, _ := strings.Cut(set, "=")
@@ -330,7 +330,7 @@ func pointersOf(sets, unsets []string) []string {
 	return pointers
 }
 
-func patchOf(sets, unsets []string) (cli.Doc, error) {
+func buildPatch(sets, unsets []string) (cli.Doc, error) {
 	patch := cli.Doc{}
 	for _, set := range sets {
 		pointer, text, ok := strings.Cut(set, "=")

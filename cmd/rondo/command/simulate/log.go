@@ -24,13 +24,13 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// logHistory reads the log. For a call log, it fits the assumptions that no flag sets.
-func (s *source) logHistory(cmd *cobra.Command, withinSeconds int64) (*simulate.History, error) {
+// historyFromLog reads the log. For a call log, it fits the assumptions that no flag sets.
+func (s *historySource) historyFromLog(cmd *cobra.Command, withinSeconds int64) (*simulate.History, error) {
 	log, err := s.readLog()
 	if err != nil {
 		return nil, cli.Usage("%s: %w", s.log, err)
 	}
-	if log, err = between(log, s.since, s.until); err != nil {
+	if log, err = sliceLog(log, s.since, s.until); err != nil {
 		return nil, err
 	}
 	if fixed := cmd.Flags().Changed("wrap-up"); log.Calls && (!fixed || s.gap == 0) {
@@ -41,7 +41,7 @@ func (s *source) logHistory(cmd *cobra.Command, withinSeconds int64) (*simulate.
 		if s.gap != 0 {
 			gaps = []int64{s.gap.Milliseconds()}
 		}
-		meter := newMeter(cmd.ErrOrStderr(), "Fitting")
+		meter := newProgressMeter(cmd.ErrOrStderr(), "Fitting")
 		fit, err := log.Fit(cmd.Context(), wrapUps, gaps, withinSeconds*1000, func(done float64) error { meter.show(done); return nil })
 		if meter.clear(); err != nil {
 			return nil, logError(cmd, err)
@@ -63,8 +63,8 @@ func logError(cmd *cobra.Command, err error) error {
 	return &cli.UsageError{Err: err}
 }
 
-// between returns a part of a log. Ages count back from its last arrival.
-func between(log *simulate.Log, since, until string) (*simulate.Log, error) {
+// sliceLog returns a part of a log. Ages count back from its last arrival.
+func sliceLog(log *simulate.Log, since, until string) (*simulate.Log, error) {
 	bounds := [2]int64{math.MinInt64, math.MaxInt64}
 	for i, text := range []string{since, until} {
 		if text == "" {
@@ -94,7 +94,7 @@ func (o logOptions) readLog() (*simulate.Log, error) {
 		o.format.Zone = zone
 	}
 	if rows, err := (sheet.Options{Encoding: o.format.Encoding, Sheet: o.format.Sheet}).Open(f, callColumns); err == nil {
-		return readCalls(rows, zone)
+		return readCallLog(rows, zone)
 	}
 	if _, err := f.Seek(0, io.SeekStart); err != nil {
 		return nil, fmt.Errorf("read the log again: %w", err)
@@ -106,11 +106,11 @@ func (o logOptions) readLog() (*simulate.Log, error) {
 	if _, err := events.CheckActivities(o.format); err != nil {
 		return nil, err
 	}
-	return ticketsOf(events)
+	return eventsToTickets(events)
 }
 
-// ticketsOf converts an event log with the plan of `rondo replay`, so that both commands agree.
-func ticketsOf(events *replay.Log) (*simulate.Log, error) {
+// eventsToTickets converts an event log with the plan of `rondo replay`, so that both commands agree.
+func eventsToTickets(events *replay.Log) (*simulate.Log, error) {
 	const prefix = "x"
 	plan, err := replay.NewPlan(events, prefix)
 	if err != nil {
@@ -149,8 +149,8 @@ func ticketsOf(events *replay.Log) (*simulate.Log, error) {
 
 var callColumns = []sheet.Column{{Name: "arrived"}, {Name: "wait_seconds"}, {Name: "handle_seconds"}, {Name: "agent"}, {Name: "priority", Optional: true}}
 
-// readCalls reads a log with one row per call. A call without an agent was abandoned after its wait.
-func readCalls(rows *sheet.Reader, zone *time.Location) (*simulate.Log, error) {
+// readCallLog reads a log with one row per call. A call without an agent was abandoned after its wait.
+func readCallLog(rows *sheet.Reader, zone *time.Location) (*simulate.Log, error) {
 	log, ids := &simulate.Log{Calls: true}, map[string]string{}
 	for {
 		row, err := rows.Next()
@@ -166,7 +166,7 @@ func readCalls(rows *sheet.Reader, zone *time.Location) (*simulate.Log, error) {
 			}
 			return strings.TrimSpace(row.Cells[rows.At[column]])
 		}
-		c, err := callOf(cell, zone)
+		c, err := parseCallRow(cell, zone)
 		if err != nil {
 			return nil, fmt.Errorf("line %d: %w", row.Line, err)
 		}
@@ -194,7 +194,7 @@ func agentID(name string, n int) string {
 	return "agent." + strconv.Itoa(n+1)
 }
 
-func callOf(cell func(column int) string, zone *time.Location) (c simulate.Case, err error) {
+func parseCallRow(cell func(column int) string, zone *time.Location) (c simulate.Case, err error) {
 	arrived, err := time.Parse(time.RFC3339, cell(0))
 	if err != nil {
 		arrived, err = time.ParseInLocation(time.DateTime, strings.Replace(cell(0), "T", " ", 1), zone)
@@ -209,12 +209,12 @@ func callOf(cell func(column int) string, zone *time.Location) (c simulate.Case,
 		return c, errors.New("handle_seconds is empty, but the call has an agent: state how long it lasted")
 	}
 	var numbers [5]float64
-	for column, most := range []float64{1: 24 * 3600, 2: 24 * 3600, 4: store.MaxPriority} {
-		if most == 0 {
+	for column, limit := range []float64{1: 24 * 3600, 2: 24 * 3600, 4: store.MaxPriority} {
+		if limit == 0 {
 			continue
 		}
-		if numbers[column], err = strconv.ParseFloat(cmp.Or(cell(column), "0"), 64); err != nil || !(numbers[column] >= 0 && numbers[column] <= most) {
-			return c, fmt.Errorf("%s is %q: use a number from 0 to %.0f", callColumns[column].Name, cell(column), most)
+		if numbers[column], err = strconv.ParseFloat(cmp.Or(cell(column), "0"), 64); err != nil || !(numbers[column] >= 0 && numbers[column] <= limit) {
+			return c, fmt.Errorf("%s is %q: use a number from 0 to %.0f", callColumns[column].Name, cell(column), limit)
 		}
 	}
 	c = simulate.Case{ArrivedMs: arrived.UnixMilli(), Priority: uint8(numbers[4]), Agent: cell(3)}

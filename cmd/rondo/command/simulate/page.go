@@ -29,14 +29,14 @@ type barGroup struct {
 type pageTable struct {
 	First string
 	Head  []string
-	Rows  []row
+	Rows  []comparisonRow
 }
 
 var waitClasses = []string{"At once", "Up to 1m", "Up to 5m", "Up to 15m", "Up to 1h", "Up to 4h", "Longer", "Never"}
 
 // writePage writes one HTML page that loads nothing else and has no scripts.
 func writePage(out io.Writer, c *simulate.Comparison, plan *manifest.Plan) error {
-	head := headings(c.Columns)
+	head := columnHeadings(c.Columns)
 	page := map[string]any{
 		"Result": c, "Steps": plan.Steps, "Fidelity": fidelityText(c.Fidelity), "Verdict": verdictText(c), "Period": periodText(c), "Head": head,
 		"Figures": pageTable{"Figure", head, figureRows(c, c.Columns)}, "AlternativeText": alternativeText, "DifferencesText": differencesText(c),
@@ -49,8 +49,8 @@ func writePage(out io.Writer, c *simulate.Comparison, plan *manifest.Plan) error
 	for _, a := range c.Agents {
 		names = append(names, a.Name)
 	}
-	page["Waits"] = chart(waitClasses, len(head), func(class, column int) int { return columnsOf(c.Columns)[column].Distribution[class] })
-	page["Agents"] = chart(names, len(head), func(i, column int) int {
+	page["Waits"] = buildBarChart(waitClasses, len(head), func(class, column int) int { return figuresByColumn(c.Columns)[column].Distribution[class] })
+	page["Agents"] = buildBarChart(names, len(head), func(i, column int) int {
 		return []int{c.Agents[i].Actual, c.Agents[i].Unchanged, c.Agents[i].Draft}[column]
 	})
 	t, err := template.New("page").Funcs(template.FuncMap{"dotted": cli.Dotted}).Parse(pageSource)
@@ -63,16 +63,16 @@ func writePage(out io.Writer, c *simulate.Comparison, plan *manifest.Plan) error
 	return nil
 }
 
-func chart(labels []string, columns int, value func(group, column int) int) (groups []barGroup) {
+func buildBarChart(labels []string, columns int, value func(group, column int) int) (groups []barGroup) {
 	values := []int{1}
 	for i := range len(labels) * columns {
 		values = append(values, value(i/columns, i%columns))
 	}
-	most := float64(slices.Max(values))
+	limit := float64(slices.Max(values))
 	for i, label := range labels {
 		group := barGroup{Label: label}
 		for column := range columns {
-			group.Bars = append(group.Bars, bar{100 * float64(value(i, column)) / most, number(value(i, column))})
+			group.Bars = append(group.Bars, bar{100 * float64(value(i, column)) / limit, formatCount(value(i, column))})
 		}
 		groups = append(groups, group)
 	}

@@ -10,27 +10,27 @@ import (
 
 // This file words a comparison for both the table and the page.
 
-// A row is one figure in the three columns.
-type row struct {
+// A comparisonRow is one figure in the three columns.
+type comparisonRow struct {
 	Label  string
 	Cells  []string
 	Change int // of the draft: 1 is better, -1 is worse
 }
 
-// A figure is a number that is better if it is higher (sign 1) or lower (-1).
-type figure struct {
+// A metric is a number that is better if it is higher (sign 1) or lower (-1).
+type metric struct {
 	label string
 	sign  int
 	value func(simulate.Figures) (float64, string)
 }
 
-func figures(c *simulate.Comparison) []figure {
-	count := func(n int) (float64, string) { return float64(n), number(n) }
-	wait := func(seconds int64) (float64, string) { return float64(seconds), span(seconds) }
-	return []figure{
+func comparedMetrics(c *simulate.Comparison) []metric {
+	count := func(n int) (float64, string) { return float64(n), formatCount(n) }
+	wait := func(seconds int64) (float64, string) { return float64(seconds), formatDuration(seconds) }
+	return []metric{
 		{"Conversations", 0, func(f simulate.Figures) (float64, string) { return count(f.Conversations) }},
-		{"Assigned within " + span(c.WithinSeconds), 1, func(f simulate.Figures) (float64, string) { return share(&f.WithinPercent) }},
-		{"Service level", 1, func(f simulate.Figures) (float64, string) { return share(f.ServiceLevelPercent) }},
+		{"Assigned within " + formatDuration(c.WithinSeconds), 1, func(f simulate.Figures) (float64, string) { return formatPercent(&f.WithinPercent) }},
+		{"Service level", 1, func(f simulate.Figures) (float64, string) { return formatPercent(f.ServiceLevelPercent) }},
 		{"Had to wait", -1, func(f simulate.Figures) (float64, string) { return count(f.Waited) }},
 		{"Mean wait", -1, func(f simulate.Figures) (float64, string) { return wait(f.Wait.Mean) }},
 		{"Median wait", -1, func(f simulate.Figures) (float64, string) { return wait(f.Wait.Median) }},
@@ -41,22 +41,22 @@ func figures(c *simulate.Comparison) []figure {
 	}
 }
 
-func columnsOf(c simulate.Columns) []simulate.Figures {
+func figuresByColumn(c simulate.Columns) []simulate.Figures {
 	if c.Draft == nil {
 		return []simulate.Figures{c.Actual, c.Unchanged}
 	}
 	return []simulate.Figures{c.Actual, c.Unchanged, *c.Draft}
 }
 
-func headings(c simulate.Columns) []string {
-	return []string{"What happened", "Unchanged", "Draft"}[:len(columnsOf(c))]
+func columnHeadings(c simulate.Columns) []string {
+	return []string{"What happened", "Unchanged", "Draft"}[:len(figuresByColumn(c))]
 }
 
 // figureRows marks the draft's changes only if the simulation can be trusted.
-func figureRows(c *simulate.Comparison, columns simulate.Columns) (rows []row) {
-	for _, f := range figures(c) {
-		r, values := row{Label: f.label}, []float64{}
-		for _, column := range columnsOf(columns) {
+func figureRows(c *simulate.Comparison, columns simulate.Columns) (rows []comparisonRow) {
+	for _, f := range comparedMetrics(c) {
+		r, values := comparisonRow{Label: f.label}, []float64{}
+		for _, column := range figuresByColumn(columns) {
 			value, text := f.value(column)
 			r.Cells, values = append(r.Cells, text), append(values, value)
 		}
@@ -70,25 +70,25 @@ func figureRows(c *simulate.Comparison, columns simulate.Columns) (rows []row) {
 	return rows
 }
 
-func agentRows(c *simulate.Comparison) (rows []row) {
+func agentRows(c *simulate.Comparison) (rows []comparisonRow) {
 	for _, a := range c.Agents {
-		r := row{Label: a.Name}
-		for i, column := range columnsOf(c.Columns) {
+		r := comparisonRow{Label: a.Name}
+		for i, column := range figuresByColumn(c.Columns) {
 			n := []int{a.Actual, a.Unchanged, a.Draft}[i]
-			r.Cells = append(r.Cells, fmt.Sprintf("%s (%.0f%%)", number(n), 100*float64(n)/float64(max(column.Conversations-column.Unassigned, 1))))
+			r.Cells = append(r.Cells, fmt.Sprintf("%s (%.0f%%)", formatCount(n), 100*float64(n)/float64(max(column.Conversations-column.Unassigned, 1))))
 		}
 		rows = append(rows, r)
 	}
 	return rows
 }
 
-func differenceRows(c *simulate.Comparison) (rows []row) {
+func differenceRows(c *simulate.Comparison) (rows []comparisonRow) {
 	fate := func(f simulate.Fate) string {
 		switch {
 		case f.WaitSeconds == nil:
 			return "never assigned"
 		case f.Agent == nil:
-			return "after " + span(*f.WaitSeconds)
+			return "after " + formatDuration(*f.WaitSeconds)
 		}
 		name := string(*f.Agent)
 		for _, a := range c.Agents {
@@ -99,10 +99,10 @@ func differenceRows(c *simulate.Comparison) (rows []row) {
 		if *f.WaitSeconds == 0 {
 			return name + ", at once"
 		}
-		return name + ", after " + span(*f.WaitSeconds)
+		return name + ", after " + formatDuration(*f.WaitSeconds)
 	}
 	for _, d := range c.Differences.Examples {
-		rows = append(rows, row{Label: string(d.Conversation), Cells: []string{instant(d.Arrived), fate(d.Unchanged), fate(d.Draft)}})
+		rows = append(rows, comparisonRow{Label: string(d.Conversation), Cells: []string{formatTimestamp(d.Arrived), fate(d.Unchanged), fate(d.Draft)}})
 	}
 	return rows
 }
@@ -110,7 +110,7 @@ func differenceRows(c *simulate.Comparison) (rows []row) {
 func fidelityText(f simulate.Fidelity) string {
 	// Rounded down, so that it never shows the threshold without reaching it.
 	return fmt.Sprintf("The unchanged simulation reproduces %s of %s real decisions (%.1f%%).",
-		number(f.Reproduced), number(f.Decisions), float64(1000*f.Reproduced/max(f.Decisions, 1))/10)
+		formatCount(f.Reproduced), formatCount(f.Decisions), float64(1000*f.Reproduced/max(f.Decisions, 1))/10)
 }
 
 func verdictText(c *simulate.Comparison) string {
@@ -134,32 +134,32 @@ func verdictText(c *simulate.Comparison) string {
 const alternativeText = "If conversations close when they really did, instead of lasting as long as they did"
 
 func periodText(c *simulate.Comparison) string {
-	return instant(c.From) + " to " + instant(c.To) + " UTC"
+	return formatTimestamp(c.From) + " to " + formatTimestamp(c.To) + " UTC"
 }
 
 func differencesText(c *simulate.Comparison) string {
-	return fmt.Sprintf("Assigned to another agent or at another time: %s of %s conversations.", number(c.Differences.Count), number(c.Columns.Actual.Conversations))
+	return fmt.Sprintf("Assigned to another agent or at another time: %s of %s conversations.", formatCount(c.Differences.Count), formatCount(c.Columns.Actual.Conversations))
 }
 
 const none = "-"
 
-func share(percent *float64) (float64, string) {
+func formatPercent(percent *float64) (float64, string) {
 	if percent == nil {
 		return 0, none
 	}
 	return *percent, fmt.Sprintf("%.1f%%", *percent)
 }
 
-// number formats a count with thousands separators.
-func number(n int) string {
+// formatCount formats a count with thousands separators.
+func formatCount(n int) string {
 	if n < 1000 {
 		return strconv.Itoa(n)
 	}
-	return fmt.Sprintf("%s,%03d", number(n/1000), n%1000)
+	return fmt.Sprintf("%s,%03d", formatCount(n/1000), n%1000)
 }
 
-// span formats a duration in its two largest units.
-func span(seconds int64) string {
+// formatDuration formats a duration in its two largest units.
+func formatDuration(seconds int64) string {
 	for _, u := range []struct {
 		large, small int64
 		names        string
@@ -175,7 +175,7 @@ func span(seconds int64) string {
 	return fmt.Sprintf("%ds", seconds)
 }
 
-func instant(text string) string {
+func formatTimestamp(text string) string {
 	at, err := time.Parse(time.RFC3339, text)
 	if err != nil {
 		return text

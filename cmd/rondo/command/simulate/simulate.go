@@ -46,10 +46,10 @@ const simulateExample = `  rondo simulate --since 7d --with draft.yaml
   rondo simulate --backup today.snapshot --start last-week.snapshot --with draft.yaml
   rondo simulate --log helpdesk.csv --with draft.yaml`
 
-const formHTML = "html"
+const formatHTML = "html"
 
-// A simulation is the body of POST /v1/simulations.
-type simulation struct {
+// A simulationRequest is the body of POST /v1/simulations.
+type simulationRequest struct {
 	Since         string             `json:"since,omitempty"`
 	Until         string             `json:"until,omitempty"`
 	Changes       []manifest.Request `json:"changes,omitempty"`
@@ -58,27 +58,27 @@ type simulation struct {
 	WithinSeconds int64              `json:"within_seconds"`
 	FixedClosing  bool               `json:"fixed_closing"`
 
-	people
+	behaviourAssumptions
 }
 
 // Simulate returns `rondo simulate`.
 func Simulate(defaults []string) *cobra.Command {
 	cmd := &cobra.Command{Use: "simulate", Short: "Try a change on past conversations before you make it", Long: simulateHelp, Example: simulateExample, Args: cobra.NoArgs}
 	src := newSource(cmd, defaults, "output format: table, json, yaml or html")
-	var asked simulation
+	var request simulationRequest
 	var drafts []string
 	var within time.Duration
 	f := cmd.Flags()
 	f.StringArrayVar(&drafts, "with", nil, "YAML file with the draft, or - for standard input (repeatable)")
-	f.StringVar(&asked.Since, "since", "", "start of the period: an age or an RFC 3339 time (default: 7d, or that of --start or --log)")
-	f.StringVar(&asked.Until, "until", "", "end of the period (default: the end of the history)")
-	f.StringVar(&asked.Team, "team", "", "count only the conversations of this team")
-	f.StringToStringVar(&asked.Like, "like", nil, "give a new agent the presence of an existing one, as NEW=EXISTING (repeatable)")
+	f.StringVar(&request.Since, "since", "", "start of the period: an age or an RFC 3339 time (default: 7d, or that of --start or --log)")
+	f.StringVar(&request.Until, "until", "", "end of the period (default: the end of the history)")
+	f.StringVar(&request.Team, "team", "", "count only the conversations of this team")
+	f.StringToStringVar(&request.Like, "like", nil, "give a new agent the presence of an existing one, as NEW=EXISTING (repeatable)")
 	f.DurationVar(&within, "within", 2*time.Minute, "wait that counts as in time")
-	f.BoolVar(&asked.FixedClosing, "fixed-closing", false, "close each conversation when it really closed, instead of letting it last as long")
+	f.BoolVar(&request.FixedClosing, "fixed-closing", false, "close each conversation when it really closed, instead of letting it last as long")
 	f.StringVar(&src.start, "start", "", "older backup to start from, instead of rebuilding the state from --backup")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
-		page := src.Output == formHTML
+		page := src.Output == formatHTML
 		if page {
 			src.Output = cli.FormTable
 		}
@@ -88,37 +88,37 @@ func Simulate(defaults []string) *cobra.Command {
 		if src.zone != "" && src.log == "" {
 			return cli.Usage("--zone is the time zone of a log, and a cluster's history has its own: omit it, or add --log")
 		}
-		if src.start != "" && asked.Since == "" {
-			asked.Since = "36500d"
+		if src.start != "" && request.Since == "" {
+			request.Since = "36500d"
 		}
-		src.since, src.until, asked.WithinSeconds = asked.Since, asked.Until, int64(within/time.Second)
-		return runSimulation(cmd, src, asked, drafts, page)
+		src.since, src.until, request.WithinSeconds = request.Since, request.Until, int64(within/time.Second)
+		return runSimulation(cmd, src, request, drafts, page)
 	}
 	cli.Strict(cmd)
 	return cmd
 }
 
-func runSimulation(cmd *cobra.Command, src *source, asked simulation, drafts []string, page bool) error {
+func runSimulation(cmd *cobra.Command, src *historySource, request simulationRequest, drafts []string, page bool) error {
 	out := src.Printer(cmd)
 	files, err := readDraft(cmd.InOrStdin(), drafts, out)
 	if err != nil {
 		return err
 	}
-	c, err := src.open(cmd, &asked.people, asked.WithinSeconds)
+	c, err := src.openClient(cmd, &request.behaviourAssumptions, request.WithinSeconds)
 	if err != nil {
 		return err
 	}
 	defer c.Close()
-	plan, err := planOf(cmd.Context(), c, files, src.Timeout)
+	plan, err := planDraft(cmd.Context(), c, files, src.Timeout)
 	if err != nil {
 		return err
 	}
-	if asked.Changes = manifest.Requests(plan); len(drafts) > 0 && len(asked.Changes) == 0 {
+	if request.Changes = manifest.Requests(plan); len(drafts) > 0 && len(request.Changes) == 0 {
 		return cli.Usage("the draft changes nothing that affects routing: edit it, or omit --with")
 	}
-	raw, err := src.await(cmd, c, "/v1/simulations", asked)
+	raw, err := src.pollForResult(cmd, c, "/v1/simulations", request)
 	if err != nil {
-		return inDraft(err, asked.Changes)
+		return withDraftLocation(err, request.Changes)
 	}
 	if done, err := out.Raw(raw); done {
 		return err
@@ -133,8 +133,8 @@ func runSimulation(cmd *cobra.Command, src *source, asked simulation, drafts []s
 	return showComparison(out, &result)
 }
 
-// routingNouns are the sections of a file that a draft can change.
-var routingNouns = []*catalog.Noun{catalog.Agent, catalog.Group, catalog.Schedule, catalog.Team, catalog.Inbox, catalog.Rule}
+// routingKinds are the sections of a file that a draft can change.
+var routingKinds = []*catalog.Noun{catalog.Agent, catalog.Group, catalog.Schedule, catalog.Team, catalog.Inbox, catalog.Rule}
 
 func readDraft(in io.Reader, names []string, out *cli.Printer) (manifest.Files, error) {
 	files, err := manifest.Read(in, names)
@@ -142,8 +142,8 @@ func readDraft(in io.Reader, names []string, out *cli.Printer) (manifest.Files, 
 		return files, err
 	}
 	var ignored []string
-	files.Things = slices.DeleteFunc(files.Things, func(t manifest.Thing) bool {
-		routes := slices.Contains(routingNouns, t.Noun)
+	files.Things = slices.DeleteFunc(files.Things, func(t manifest.Resource) bool {
+		routes := slices.Contains(routingKinds, t.Noun)
 		if !routes && !slices.Contains(ignored, t.Noun.Plural) {
 			ignored = append(ignored, t.Noun.Plural)
 		}
@@ -155,14 +155,14 @@ func readDraft(in io.Reader, names []string, out *cli.Printer) (manifest.Files, 
 	return files, nil
 }
 
-func planOf(ctx context.Context, c *client.Client, files manifest.Files, timeout time.Duration) (*manifest.Plan, error) {
+func planDraft(ctx context.Context, c *client.Client, files manifest.Files, timeout time.Duration) (*manifest.Plan, error) {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
-	return manifest.Compare(ctx, c, files, false)
+	return manifest.BuildPlan(ctx, c, files, false)
 }
 
-// inDraft makes an error about a change name its place in the draft's file.
-func inDraft(err error, changes []manifest.Request) error {
+// withDraftLocation makes an error about a change name its place in the draft's file.
+func withDraftLocation(err error, changes []manifest.Request) error {
 	var problem *client.Problem
 	if !errors.As(err, &problem) {
 		return err

@@ -41,7 +41,7 @@ func execute(ctx context.Context, cmd *cobra.Command, draft string, args ...stri
 	return out.String(), err
 }
 
-func compared(t *testing.T, draft string, args ...string) (c simulate.Comparison) {
+func runComparison(t *testing.T, draft string, args ...string) (c simulate.Comparison) {
 	t.Helper()
 	out, err := execute(t.Context(), Simulate(nil), draft, append(args, "-o", "json")...)
 	if err == nil {
@@ -53,7 +53,7 @@ func compared(t *testing.T, draft string, args ...string) (c simulate.Comparison
 	return c
 }
 
-func file(t testing.TB, content string) string {
+func writeTempFile(t testing.TB, content string) string {
 	t.Helper()
 	path := filepath.Join(t.TempDir(), "history")
 	if err := os.WriteFile(path, []byte(content), 0o600); err != nil {
@@ -62,30 +62,30 @@ func file(t testing.TB, content string) string {
 	return path
 }
 
-// callLog has a call of four minutes every five on a Monday morning. Its agents take turns.
-func callLog(t *testing.T) string {
+// writeCallLog has a call of four minutes every five on a Monday morning. Its agents take turns.
+func writeCallLog(t *testing.T) string {
 	log := "arrived,wait_seconds,handle_seconds,agent\n"
 	for i := range 24 {
 		log += fmt.Sprintf("2026-03-02T%02d:%02d:00,0,240,%s\n", 9+i/12, i%12*5, []string{"<b>Ana</b>", "ben"}[i%2])
 	}
-	return file(t, log)
+	return writeTempFile(t, log)
 }
 
 func TestOutput(t *testing.T) {
-	args := []string{"--log", callLog(t), "--wrap-up", "0s", "--absence-gap", "10m"}
+	args := []string{"--log", writeCallLog(t), "--wrap-up", "0s", "--absence-gap", "10m"}
 	const draft = "teams: {support: {members: [{agent: ben}]}}"
-	for form, want := range map[string][]string{
+	for format, want := range map[string][]string{
 		"table": {"The unchanged simulation reproduces 24 of 24 real decisions (100.0%).\n", "WHAT HAPPENED  UNCHANGED  DRAFT", "24 (100%)", "Assumptions:"},
 		"html":  {"<h1>With the draft, customers wait longer.</h1>", "&lt;b&gt;Ana", `style="width: 100.0%"`},
 		"yaml":  {"reproduced: 24"},
 	} {
-		out, err := execute(t.Context(), Simulate(nil), draft, append(args, "-o", form)...)
+		out, err := execute(t.Context(), Simulate(nil), draft, append(args, "-o", format)...)
 		for _, text := range want {
 			if err != nil || !strings.Contains(out, text) {
-				t.Errorf("%s: %v; want %q in:\n%s", form, err, text, out)
+				t.Errorf("%s: %v; want %q in:\n%s", format, err, text, out)
 			}
 		}
-		if form == "html" && (strings.Contains(out, "<b>Ana") || strings.Contains(out, "src=") || strings.Contains(out, "href=")) {
+		if format == "html" && (strings.Contains(out, "<b>Ana") || strings.Contains(out, "src=") || strings.Contains(out, "href=")) {
 			t.Error("the page contains a name as markup, or loads something")
 		}
 	}
@@ -96,7 +96,7 @@ func TestOutput(t *testing.T) {
 }
 
 func TestErrors(t *testing.T) {
-	calls := []string{"--log", callLog(t), "--wrap-up", "0s", "--absence-gap", "10m"}
+	calls := []string{"--log", writeCallLog(t), "--wrap-up", "0s", "--absence-gap", "10m"}
 	for _, c := range []struct {
 		draft string
 		args  []string
@@ -107,14 +107,14 @@ func TestErrors(t *testing.T) {
 		{"teams: {support: {name: Support}}", calls, "the draft changes nothing"},
 		{"agents: {zoe: {name: Zoe}}", calls, "--like zoe=AGENT"},
 		{"", append([]string{"--since", "20m"}, calls...), "too little history"},
-		{"", []string{"--log", file(t, "arrived,wait_seconds,handle_seconds,agent\n2026-03-02T09:00:00,NaN,1,ana\n")}, "line 2: wait_seconds"},
-		{"", []string{"--log", file(t, "arrived,wait_seconds,handle_seconds,agent\n9026-03-02T09:00:00Z,0,1,ana\n")}, "use a year from"},
-		{"", []string{"--log", file(t, "arrived,wait_seconds,handle_seconds,agent\n2026-03-02T09:00:00,0,,ana\n")}, "line 2: handle_seconds is empty"},
+		{"", []string{"--log", writeTempFile(t, "arrived,wait_seconds,handle_seconds,agent\n2026-03-02T09:00:00,NaN,1,ana\n")}, "line 2: wait_seconds"},
+		{"", []string{"--log", writeTempFile(t, "arrived,wait_seconds,handle_seconds,agent\n9026-03-02T09:00:00Z,0,1,ana\n")}, "use a year from"},
+		{"", []string{"--log", writeTempFile(t, "arrived,wait_seconds,handle_seconds,agent\n2026-03-02T09:00:00,0,,ana\n")}, "line 2: handle_seconds is empty"},
 		{"", []string{"--zone", "Europe/Berlin"}, "omit it, or add --log"},
 		{"", append([]string{"--like", "zoe=ben"}, calls...), "there is no draft"},
-		{"", []string{"--log", file(t, "a,b\n1,2\n")}, "A call log needs the columns"},
+		{"", []string{"--log", writeTempFile(t, "a,b\n1,2\n")}, "A call log needs the columns"},
 		{"", []string{"--log", "missing.csv"}, "missing.csv: open the log"},
-		{"", []string{"--backup", file(t, "no backup")}, "is not a readable backup"},
+		{"", []string{"--backup", writeTempFile(t, "no backup")}, "is not a readable backup"},
 		{"", []string{"--start", "old"}, "add --backup"},
 		{"", []string{"--patience", "long"}, "--patience"},
 	} {
@@ -129,7 +129,7 @@ func TestErrors(t *testing.T) {
 	}
 }
 
-func backupOf(t testing.TB, s *store.State) string {
+func writeBackup(t testing.TB, s *store.State) string {
 	t.Helper()
 	var b bytes.Buffer
 	path := filepath.Join(t.TempDir(), "backup")
@@ -147,14 +147,14 @@ func TestDemoCompanyFromABackup(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	c := compared(t, "teams: {billing-europe: {capacity: {open: 60}}}", "--backup", backupOf(t, s))
+	c := runComparison(t, "teams: {billing-europe: {capacity: {open: 60}}}", "--backup", writeBackup(t, s))
 	if c.Fidelity.Decisions < 400 || c.Fidelity.Reproduced != c.Fidelity.Decisions || c.Verdict != simulate.VerdictWorse {
 		t.Errorf("%+v, verdict %s", c.Fidelity, c.Verdict)
 	}
 }
 
 func TestEncryptedBackup(t *testing.T) {
-	log, err := logOptions{log: callLog(t)}.readLog()
+	log, err := logOptions{log: writeCallLog(t)}.readLog()
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -174,15 +174,15 @@ func TestEncryptedBackup(t *testing.T) {
 		t.Fatal(err)
 	}
 	// The backup has no conversations, so a command that can read it reports too little history.
-	for identity, want := range map[string]string{"": "--identity", file(t, theirs.String()): "none of the", file(t, ours.String()): "too little history"} {
+	for identity, want := range map[string]string{"": "--identity", writeTempFile(t, theirs.String()): "none of the", writeTempFile(t, ours.String()): "too little history"} {
 		if _, err := execute(t.Context(), Simulate(nil), "", "--backup", path, "--identity", identity); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("got %v, want %q", err, want)
 		}
 	}
 }
 
-// realData returns the path of a file in the directory of RONDO_TEST_LOG.
-func realData(t *testing.T, name string) string {
+// realDataPath returns the path of a file in the directory of RONDO_TEST_LOG.
+func realDataPath(t *testing.T, name string) string {
 	path := filepath.Join(filepath.Dir(os.Getenv("RONDO_TEST_LOG")), name)
 	if _, err := os.Stat(path); err != nil || testing.Short() {
 		t.Skipf("needs %s beside RONDO_TEST_LOG, and no -short", name)
@@ -194,9 +194,9 @@ func realData(t *testing.T, name string) string {
 // figures are those that rondo replay reports for it.
 func TestHelpDeskLogAgreesWithReplay(t *testing.T) {
 	for capacity, want := range map[int]string{40: "982 0s 18h 46m", 20: "3053 4h 19m"} {
-		c := compared(t, fmt.Sprintf("teams: {support: {capacity: {open: %d}}}", capacity), "--log", realData(t, "helpdesk.csv"), "--fixed-closing")
+		c := runComparison(t, fmt.Sprintf("teams: {support: {capacity: {open: %d}}}", capacity), "--log", realDataPath(t, "helpdesk.csv"), "--fixed-closing")
 		f := c.Columns.Draft
-		got := fmt.Sprint(f.Waited, " ", span(f.Wait.Median), " ", span(f.Wait.P95))
+		got := fmt.Sprint(f.Waited, " ", formatDuration(f.Wait.Median), " ", formatDuration(f.Wait.P95))
 		if !strings.HasPrefix(got, want) || c.Verdict != simulate.VerdictNone {
 			t.Errorf("capacity %d: %s and the verdict %s, want %s and none", capacity, got, c.Verdict, want)
 		}
@@ -206,20 +206,20 @@ func TestHelpDeskLogAgreesWithReplay(t *testing.T) {
 // The calls are from the Technion's "Anonymous Bank" data set, by Ilan Guedj and Avishai Mandelbaum.
 func TestBankCallsPredictTheSecondWeek(t *testing.T) {
 	const secondWeek = "1999-02-08T00:00:00Z"
-	log, err := logOptions{log: realData(t, "bank-calls.csv")}.readLog()
+	log, err := logOptions{log: realDataPath(t, "bank-calls.csv")}.readLog()
 	if err != nil {
 		t.Fatal(err)
 	}
-	first, _ := between(log, "", secondWeek)
+	first, _ := sliceLog(log, "", secondWeek)
 	fit := simulate.Fit{WrapUpMs: 30_000, GapMs: 300_000}
 	if *validate {
 		if fit, err = first.Fit(t.Context(), simulate.WrapUpsMs, simulate.GapsMs, 120_000, nil); err != nil {
 			t.Fatal(err)
 		}
 	}
-	flags := []string{"--log", realData(t, "bank-calls.csv"), "--wrap-up", fmt.Sprint(fit.WrapUpMs, "ms"), "--absence-gap", fmt.Sprint(fit.GapMs, "ms"),
+	flags := []string{"--log", realDataPath(t, "bank-calls.csv"), "--wrap-up", fmt.Sprint(fit.WrapUpMs, "ms"), "--absence-gap", fmt.Sprint(fit.GapMs, "ms"),
 		"--patience", fmt.Sprint(first.PatienceMs(), "ms"), "--since", secondWeek}
-	c := compared(t, "", flags...).Columns
+	c := runComparison(t, "", flags...).Columns
 	t.Logf("%+v, patience %d ms: really %+v, simulated %+v", fit, first.PatienceMs(), c.Actual, c.Unchanged)
 	if math.Abs(c.Actual.WithinPercent-c.Unchanged.WithinPercent) > 3 {
 		t.Error("the shares answered within two minutes are more than 3 points apart")
@@ -232,7 +232,7 @@ func BenchmarkCalls(b *testing.B) {
 	for i := range max(b.N, simulate.MinConversations) {
 		fmt.Fprintf(log, "%s,0,%d,agent-%d\n", began.Add(time.Duration(i)*6*time.Second).Format(time.RFC3339), 540+i*37%60, i%100)
 	}
-	path := file(b, log.String())
+	path := writeTempFile(b, log.String())
 	b.ResetTimer()
 	if out, err := execute(b.Context(), Simulate(nil), "", "--log", path, "--wrap-up", "30s", "--absence-gap", "10m"); err != nil {
 		b.Fatal(err, out)
@@ -270,7 +270,7 @@ func BenchmarkWeek(b *testing.B) {
 	if err := t.RunUntil(b.Context(), t.NowMs+week); err != nil {
 		b.Fatal(err)
 	}
-	path := backupOf(b, s)
+	path := writeBackup(b, s)
 	b.ResetTimer()
 	if out, err := execute(b.Context(), Simulate(nil), "", "--backup", path); err != nil || !strings.Contains(out, "(100.0%)") {
 		b.Fatal(err, out)

@@ -26,8 +26,8 @@ import (
 	"github.com/rondohq/rondo/httpapi/client"
 )
 
-// A source is where the history comes from: a cluster, unless a backup or a log is named.
-type source struct {
+// A historySource is where the history comes from: a cluster, unless a backup or a log is named.
+type historySource struct {
 	*cli.Options
 	logOptions
 
@@ -37,8 +37,8 @@ type source struct {
 	patience                string
 }
 
-// people holds the assumptions that both requests take.
-type people struct {
+// behaviourAssumptions holds the assumptions that both requests take.
+type behaviourAssumptions struct {
 	WrapUpSeconds   int64  `json:"wrap_up_seconds"`
 	PatienceSeconds *int64 `json:"patience_seconds,omitempty"`
 }
@@ -50,10 +50,10 @@ type logOptions struct {
 	gap    time.Duration
 }
 
-func newSource(cmd *cobra.Command, defaults []string, forms string) *source {
-	s := &source{Options: cli.New(defaults)}
+func newSource(cmd *cobra.Command, defaults []string, formats string) *historySource {
+	s := &historySource{Options: cli.New(defaults)}
 	s.Attach(cmd)
-	cmd.PersistentFlags().Lookup("output").Usage = forms
+	cmd.PersistentFlags().Lookup("output").Usage = formats
 	cmd.PersistentFlags().Lookup("timeout").Usage = "time limit for each request, including retries"
 	f := cmd.Flags()
 	f.StringVar(&s.backup, "backup", "", "read the history from a backup or snapshot file instead of a cluster")
@@ -67,16 +67,16 @@ func newSource(cmd *cobra.Command, defaults []string, forms string) *source {
 	return s
 }
 
-// open returns a client for the history, and fills in the assumptions about people.
-func (s *source) open(cmd *cobra.Command, p *people, withinSeconds int64) (*client.Client, error) {
-	if err := s.check(p); err != nil {
+// openClient returns a client for the history, and fills in the assumptions about people.
+func (s *historySource) openClient(cmd *cobra.Command, p *behaviourAssumptions, withinSeconds int64) (*client.Client, error) {
+	if err := s.validate(p); err != nil {
 		return nil, err
 	}
 	var offline httpapi.Offline
 	var err error
 	switch {
 	case s.log != "":
-		offline.Log, err = s.logHistory(cmd, withinSeconds)
+		offline.Log, err = s.historyFromLog(cmd, withinSeconds)
 	case s.backup != "":
 		if offline.State, err = s.readBackup(s.backup); err == nil && s.start != "" {
 			offline.Backup, err = s.readBackup(s.start)
@@ -92,10 +92,10 @@ func (s *source) open(cmd *cobra.Command, p *people, withinSeconds int64) (*clie
 	if err != nil {
 		return nil, err
 	}
-	return client.New(client.Options{Servers: []string{"localhost"}, Transport: inProcess{handler}})
+	return client.New(client.Options{Servers: []string{"localhost"}, Transport: inProcessTransport{handler}})
 }
 
-func (s *source) check(p *people) error {
+func (s *historySource) validate(p *behaviourAssumptions) error {
 	switch {
 	case s.log != "" && s.backup != "":
 		return cli.Usage("--log and --backup are two histories: use one of them")
@@ -115,13 +115,13 @@ func (s *source) check(p *people) error {
 	return s.Check()
 }
 
-func (s *source) readBackup(path string) (*store.State, error) {
+func (s *historySource) readBackup(path string) (*store.State, error) {
 	f, err := os.Open(path)
 	if err != nil {
 		return nil, &cli.UsageError{Err: err}
 	}
 	defer f.Close()
-	body, err := s.decrypted(bufio.NewReader(f))
+	body, err := s.decryptIfNeeded(bufio.NewReader(f))
 	if err != nil {
 		return nil, cli.Usage("%s is encrypted: %w", path, err)
 	}
@@ -132,8 +132,8 @@ func (s *source) readBackup(path string) (*store.State, error) {
 	return state, nil
 }
 
-// decrypted goes by the content and not the name, because a copy of a backup is often renamed.
-func (s *source) decrypted(body *bufio.Reader) (io.Reader, error) {
+// decryptIfNeeded goes by the content and not the name, because a copy of a backup is often renamed.
+func (s *historySource) decryptIfNeeded(body *bufio.Reader) (io.Reader, error) {
 	const header = "age-encryption.org/"
 	if first, _ := body.Peek(len(header)); string(first) != header {
 		return body, nil
@@ -156,11 +156,11 @@ func (s *source) decrypted(body *bufio.Reader) (io.Reader, error) {
 	return plain, nil
 }
 
-// inProcess sends requests to a handler, so that a backup is never exposed on a port.
-type inProcess struct{ http.Handler }
+// inProcessTransport sends requests to a handler, so that a backup is never exposed on a port.
+type inProcessTransport struct{ http.Handler }
 
 // RoundTrip implements http.RoundTripper.
-func (p inProcess) RoundTrip(r *http.Request) (*http.Response, error) {
+func (p inProcessTransport) RoundTrip(r *http.Request) (*http.Response, error) {
 	response, received := httptest.NewRecorder(), r.Clone(r.Context())
 	if received.RemoteAddr = "127.0.0.1:0"; received.Body == nil {
 		received.Body = http.NoBody
@@ -169,10 +169,10 @@ func (p inProcess) RoundTrip(r *http.Request) (*http.Response, error) {
 	return response.Result(), nil
 }
 
-// await repeats a request until it has a result, and shows the progress meanwhile. The node cancels the
+// pollForResult repeats a request until it has a result, and shows the progress meanwhile. The node cancels the
 // work when the requests stop.
-func (s *source) await(cmd *cobra.Command, c *client.Client, path string, body any) (json.RawMessage, error) {
-	meter := newMeter(cmd.ErrOrStderr(), "Simulating")
+func (s *historySource) pollForResult(cmd *cobra.Command, c *client.Client, path string, body any) (json.RawMessage, error) {
+	meter := newProgressMeter(cmd.ErrOrStderr(), "Simulating")
 	defer meter.clear()
 	for {
 		var status struct {
@@ -187,7 +187,7 @@ func (s *source) await(cmd *cobra.Command, c *client.Client, path string, body a
 		case cmd.Context().Err() != nil:
 			return nil, errCancelled
 		case err != nil:
-			return nil, byFlags(err)
+			return nil, rewriteErrorWithFlags(err)
 		case status.Done:
 			return status.Result, nil
 		}
@@ -204,7 +204,7 @@ var flagNames = map[string]string{
 	"/percent": "--goal", "/within_seconds": "time to assignment", "/work_seconds": "--work", "/wrap_up_seconds": "--wrap-up", "/patience_seconds": "--patience",
 }
 
-func byFlags(err error) error {
+func rewriteErrorWithFlags(err error) error {
 	var problem *client.Problem
 	if errors.As(err, &problem) {
 		for k, field := range problem.Errors {
@@ -216,20 +216,20 @@ func byFlags(err error) error {
 	return err
 }
 
-// A meter shows progress: in place on a terminal, and otherwise as a line every ten seconds.
-type meter struct {
+// A progressMeter shows progress: in place on a terminal, and otherwise as a line every ten seconds.
+type progressMeter struct {
 	out      io.Writer
 	label    string
 	terminal bool
 	shown    time.Time
 }
 
-func newMeter(out io.Writer, label string) *meter {
+func newProgressMeter(out io.Writer, label string) *progressMeter {
 	f, isFile := out.(*os.File)
-	return &meter{out, label, isFile && isatty.IsTerminal(f.Fd()), time.Now()}
+	return &progressMeter{out, label, isFile && isatty.IsTerminal(f.Fd()), time.Now()}
 }
 
-func (m *meter) show(done float64) {
+func (m *progressMeter) show(done float64) {
 	switch since := time.Since(m.shown); {
 	case m.terminal && since > time.Second/4:
 		fmt.Fprintf(m.out, "\r%s: %.0f%% (Ctrl-C to cancel)", m.label, 100*done)
@@ -241,7 +241,7 @@ func (m *meter) show(done float64) {
 	m.shown = time.Now()
 }
 
-func (m *meter) clear() {
+func (m *progressMeter) clear() {
 	if m.terminal {
 		fmt.Fprint(m.out, "\r\x1b[K")
 	}

@@ -7,28 +7,28 @@ import (
 	"github.com/rondohq/rondo/fsm/simulate"
 )
 
-// A writer prints until the first error.
-type writer struct {
+// A reportWriter prints until the first error.
+type reportWriter struct {
 	*cli.Printer
 
 	err error
 }
 
-func (w *writer) line(format string, args ...any) {
+func (w *reportWriter) printLine(format string, args ...any) {
 	if w.err == nil {
 		w.err = w.Line(format, args...)
 	}
 }
 
-// table prints a table and an empty line.
-func (w *writer) table(head []string, rows [][]cli.Cell) {
+// printTable prints a table and an empty line.
+func (w *reportWriter) printTable(head []string, rows [][]cli.Cell) {
 	if w.err == nil {
 		w.err = w.Table(head, rows)
 	}
-	w.line("")
+	w.printLine("")
 }
 
-func (w *writer) rows(first string, head []string, rows []row) {
+func (w *reportWriter) printRows(first string, head []string, rows []comparisonRow) {
 	if len(rows) == 0 {
 		return
 	}
@@ -45,30 +45,30 @@ func (w *writer) rows(first string, head []string, rows []row) {
 	for _, title := range head {
 		titles = append(titles, strings.ToUpper(title))
 	}
-	w.table(titles, cells)
+	w.printTable(titles, cells)
 }
 
 func showComparison(out *cli.Printer, c *simulate.Comparison) error {
 	const examples = 5
-	w, head := &writer{Printer: out}, headings(c.Columns)
-	w.line("%s", fidelityText(c.Fidelity))
-	w.line("%s", verdictText(c))
-	w.line("Period: %s.", periodText(c))
-	w.line("")
-	w.rows("", head, figureRows(c, c.Columns))
+	w, head := &reportWriter{Printer: out}, columnHeadings(c.Columns)
+	w.printLine("%s", fidelityText(c.Fidelity))
+	w.printLine("%s", verdictText(c))
+	w.printLine("Period: %s.", periodText(c))
+	w.printLine("")
+	w.printRows("", head, figureRows(c, c.Columns))
 	if c.Alternative != nil {
-		w.line("%s:", alternativeText)
-		w.rows("", head, figureRows(c, *c.Alternative)[1:])
+		w.printLine("%s:", alternativeText)
+		w.printRows("", head, figureRows(c, *c.Alternative)[1:])
 	}
-	w.rows("AGENT", head, agentRows(c))
+	w.printRows("AGENT", head, agentRows(c))
 	if c.Columns.Draft != nil {
-		w.line("%s", differencesText(c))
+		w.printLine("%s", differencesText(c))
 		differences := differenceRows(c)
-		w.rows("CONVERSATION", []string{"Arrived", "Unchanged", "Draft"}, differences[:min(len(differences), examples)])
+		w.printRows("CONVERSATION", []string{"Arrived", "Unchanged", "Draft"}, differences[:min(len(differences), examples)])
 	}
-	w.line("Assumptions:")
+	w.printLine("Assumptions:")
 	for _, a := range c.Assumptions {
-		w.line("- %s", a.Text)
+		w.printLine("- %s", a.Text)
 	}
 	return w.err
 }

@@ -73,7 +73,7 @@ intact.`,
 		},
 	}
 	cmd.Flags().BoolVar(&o.verify, "verify", false, "also load the snapshot into memory, as a node would")
-	cmd.Flags().StringVarP(&o.form, "output", "o", "text", "output format: text or json")
+	cmd.Flags().StringVarP(&o.format, "output", "o", "text", "output format: text or json")
 	return cmd
 }
 

@@ -15,19 +15,19 @@ import (
 
 type inspectOptions struct {
 	verify bool
-	form   string // text or json
+	format string // text or json
 }
 
-// A description is the output of `inspect -o json`. Its field names are a stable interface.
-type description struct {
-	File      string             `json:"file"`
-	Bytes     int64              `json:"bytes"`
-	Format    uint32             `json:"format"` // 0 for legacy snapshots without a header
-	ClusterID string             `json:"cluster_id"`
-	Semantics uint32             `json:"semantics"`
-	Chain     string             `json:"chain"`
-	Tables    []tableDescription `json:"tables"`
-	Restored  bool               `json:"restored"` // loaded into memory by --verify
+// A snapshotInfo is the output of `inspect -o json`. Its field names are a stable interface.
+type snapshotInfo struct {
+	File         string      `json:"file"`
+	Bytes        int64       `json:"bytes"`
+	Format       uint32      `json:"format"` // 0 for legacy snapshots without a header
+	ClusterID    string      `json:"cluster_id"`
+	FeatureLevel uint32      `json:"semantics"`
+	Chain        string      `json:"chain"`
+	Tables       []tableInfo `json:"tables"`
+	Restored     bool        `json:"restored"` // loaded into memory by --verify
 
 	Index uint64 `json:"index"`
 	Term  uint64 `json:"term"`
@@ -35,15 +35,15 @@ type description struct {
 	Time  string `json:"time"`
 }
 
-type tableDescription struct {
+type tableInfo struct {
 	Name  string `json:"name"`
 	Rows  uint64 `json:"rows"`
 	Bytes uint64 `json:"bytes"`
 }
 
 func inspect(path string, o inspectOptions, out io.Writer) error {
-	if o.form != "text" && o.form != "json" {
-		return cli.Usage("--output is %q: use text or json", o.form)
+	if o.format != "text" && o.format != "json" {
+		return cli.Usage("--output is %q: use text or json", o.format)
 	}
 	f, err := os.Open(path)
 	if err != nil {
@@ -66,10 +66,10 @@ func inspect(path string, o inspectOptions, out io.Writer) error {
 			return fmt.Errorf("%s: the checksums are valid, but the snapshot cannot be restored: %w", path, err)
 		}
 	}
-	if o.form == "json" {
+	if o.format == "json" {
 		return writeJSON(out, path, info.Size(), h, sizes, o.verify)
 	}
-	describe(out, h, sizes, info.Size())
+	printSnapshotInfo(out, h, sizes, info.Size())
 	verified := "the hash chain and checksums are valid"
 	if o.verify {
 		verified += ", and the snapshot can be restored"
@@ -79,35 +79,35 @@ func inspect(path string, o inspectOptions, out io.Writer) error {
 }
 
 func writeJSON(out io.Writer, path string, bytes int64, h archive.Header, sizes []store.TableSize, restored bool) error {
-	d := description{
-		File: path, Bytes: bytes, Format: h.Format, ClusterID: h.ClusterID, Semantics: h.Semantics,
-		Chain: h.ChainText(), Tables: []tableDescription{}, Restored: restored,
-		Index: h.Index, Term: h.Term, Seq: h.Seq, Time: timeOf(h),
+	d := snapshotInfo{
+		File: path, Bytes: bytes, Format: h.Format, ClusterID: h.ClusterID, FeatureLevel: h.Semantics,
+		Chain: h.ChainText(), Tables: []tableInfo{}, Restored: restored,
+		Index: h.Index, Term: h.Term, Seq: h.Seq, Time: formatHeaderTime(h),
 	}
 	for _, s := range sizes {
-		d.Tables = append(d.Tables, tableDescription(s))
+		d.Tables = append(d.Tables, tableInfo(s))
 	}
 	encoder := json.NewEncoder(out)
 	encoder.SetIndent("", "  ")
 	return encoder.Encode(d)
 }
 
-func timeOf(h archive.Header) string {
+func formatHeaderTime(h archive.Header) string {
 	return time.UnixMilli(h.TimeMs).UTC().Format("2006-01-02T15:04:05.000Z")
 }
 
-// describe prints a snapshot's header and table sizes.
-func describe(out io.Writer, h archive.Header, sizes []store.TableSize, bytes int64) {
+// printSnapshotInfo prints a snapshot's header and table sizes.
+func printSnapshotInfo(out io.Writer, h archive.Header, sizes []store.TableSize, bytes int64) {
 	format := fmt.Sprint(h.Format)
 	if h.Format == 0 {
 		format = "0 (legacy snapshot without a header)"
 	}
 	fmt.Fprintf(out, "format         %s\ncluster        %s\nindex          %d\nterm           %d\ntime           %s\nsemantics      %d\nchain          %s\nsize           %s (%d bytes)\n",
-		format, h.ClusterID, h.Index, h.Term, timeOf(h), h.Semantics, h.ChainText(), size(bytes), bytes)
+		format, h.ClusterID, h.Index, h.Term, formatHeaderTime(h), h.Semantics, h.ChainText(), formatBytes(bytes), bytes)
 	w := tabwriter.NewWriter(out, 0, 0, 2, ' ', tabwriter.AlignRight)
 	fmt.Fprintln(w, "table\trows\tunpacked\t")
 	for _, s := range sizes {
-		fmt.Fprintf(w, "%s\t%d\t%s\t\n", s.Name, s.Rows, size(int64(s.Bytes)))
+		fmt.Fprintf(w, "%s\t%d\t%s\t\n", s.Name, s.Rows, formatBytes(int64(s.Bytes)))
 	}
 	_ = w.Flush() // best effort
 }

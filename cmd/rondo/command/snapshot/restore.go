@@ -17,9 +17,9 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// holdBackups stops s's backups until rondo resume, and returns the line for the report. Outgoing
+// pauseBackups stops s's backups until rondo resume, and returns the line for the report. Outgoing
 // requests continue, because scripts that restore production rely on them.
-func holdBackups(s *store.State) string {
+func pauseBackups(s *store.State) string {
 	if s.Semantics < fsm.HeldBackupsSince {
 		return "start at once, because the snapshot is from an earlier release"
 	}
@@ -29,7 +29,7 @@ func holdBackups(s *store.State) string {
 
 // restore creates a new cluster from the snapshot at path.
 func restore(path string, c server.Config, configFile string, out io.Writer) error {
-	s, err := load(path)
+	s, err := loadSnapshotFile(path)
 	if err != nil {
 		return err
 	}
@@ -43,7 +43,7 @@ func restore(path string, c server.Config, configFile string, out io.Writer) err
 	for _, row := range barred {
 		s.Nodes.Put(row)
 	}
-	backups := holdBackups(s)
+	backups := pauseBackups(s)
 	address := cmp.Or(c.Cluster.Advertise, c.Cluster.Listen)
 	err = storage.Found(c.DataDir, storage.Foundation{
 		NodeID: c.NodeID, ClusterID: s.ClusterID, Address: address, Index: s.Index, Term: s.Term,
@@ -74,12 +74,12 @@ Next:
   3. Check it:         curl %s://%s/readyz?verbose
   4. Move the other nodes' data directories aside, and add those nodes. Nodes that
      still have data from the old cluster are rejected.
-`, cli.Count(s.Conversations.Len(), "conversation"), s.Index, timeOf(archive.HeaderOf(s)), s.ClusterID, old, c.DataDir, c.NodeID, address,
+`, cli.Count(s.Conversations.Len(), "conversation"), s.Index, formatHeaderTime(archive.HeaderOf(s)), s.ClusterID, old, c.DataDir, c.NodeID, address,
 		backups, start, scheme, cmp.Or(c.HTTP.Advertise, c.HTTP.Listen))
 	return err
 }
 
-func load(path string) (*store.State, error) {
+func loadSnapshotFile(path string) (*store.State, error) {
 	f, err := os.Open(path)
 	if err != nil {
 		return nil, fmt.Errorf("open snapshot: %w", err)

@@ -24,8 +24,8 @@ import (
 )
 
 const (
-	answerTimeout = 30 * time.Second // for the first byte, and between reads
-	progressEvery = 2 * time.Second
+	responseTimeout  = 30 * time.Second // for the first byte, and between reads
+	progressInterval = 2 * time.Second
 )
 
 type saveOptions struct {
@@ -70,7 +70,7 @@ func saveFrom(ctx context.Context, server string, o saveOptions, out, progress i
 	}
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
-	watchdog := time.AfterFunc(answerTimeout, func() { cancel(fmt.Errorf("no data received for %s", answerTimeout)) })
+	watchdog := time.AfterFunc(responseTimeout, func() { cancel(fmt.Errorf("no data received for %s", responseTimeout)) })
 	defer watchdog.Stop()
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, url, nil)
 	if err != nil {
@@ -81,15 +81,15 @@ func saveFrom(ctx context.Context, server string, o saveOptions, out, progress i
 	}
 	response, err := http.DefaultClient.Do(request)
 	if err != nil {
-		return fmt.Errorf("request a snapshot from %s: %w", server, why(ctx, err))
+		return fmt.Errorf("request a snapshot from %s: %w", server, cancelCauseOr(ctx, err))
 	}
 	defer response.Body.Close()
 	if response.StatusCode != http.StatusOK {
-		return fmt.Errorf("%s responded with %s", server, said(response))
+		return fmt.Errorf("%s responded with %s", server, describeErrorResponse(response))
 	}
 	fmt.Fprintf(progress, "saving from %s\n", server)
-	m := &meter{in: response.Body, sum: sha256.New(), moved: func() { watchdog.Reset(answerTimeout) }}
-	stop := m.report(progress)
+	m := &hashingReader{in: response.Body, sum: sha256.New(), onRead: func() { watchdog.Reset(responseTimeout) }}
+	stop := m.startProgressReports(progress)
 	defer stop()
 	var h archive.Header
 	var sizes []store.TableSize
@@ -99,28 +99,28 @@ func saveFrom(ctx context.Context, server string, o saveOptions, out, progress i
 	}
 	if o.path == cli.Stdout {
 		if err := download(out); err != nil {
-			return fmt.Errorf("save from %s: %w; %w", server, why(ctx, err), errPartial)
+			return fmt.Errorf("save from %s: %w; %w", server, cancelCauseOr(ctx, err), errPartial)
 		}
 		out, o.path = progress, "standard output"
-	} else if err := place(o.path, download); err != nil {
-		return fmt.Errorf("save from %s: %w; %s was not written", server, why(ctx, err), o.path)
+	} else if err := writeFileAtomically(o.path, download); err != nil {
+		return fmt.Errorf("save from %s: %w; %s was not written", server, cancelCauseOr(ctx, err), o.path)
 	}
 	stop()
-	describe(out, h, sizes, m.bytes.Load())
+	printSnapshotInfo(out, h, sizes, m.bytes.Load())
 	_, err = fmt.Fprintf(out, "sha256         %s\nsaved to       %s\n", hex.EncodeToString(m.sum.Sum(nil)), o.path)
 	return err
 }
 
-// why returns the cause of ctx's cancellation if there is one, and err otherwise.
-func why(ctx context.Context, err error) error {
+// cancelCauseOr returns the cause of ctx's cancellation if there is one, and err otherwise.
+func cancelCauseOr(ctx context.Context, err error) error {
 	if cause := context.Cause(ctx); cause != nil {
 		return cause
 	}
 	return err
 }
 
-// said describes an error response.
-func said(r *http.Response) string {
+// describeErrorResponse describes an error response.
+func describeErrorResponse(r *http.Response) string {
 	var problem struct{ Code, Detail string }
 	body, err := io.ReadAll(io.LimitReader(r.Body, 64<<10))
 	if err != nil || json.Unmarshal(body, &problem) != nil || problem.Code == "" {
@@ -129,8 +129,8 @@ func said(r *http.Response) string {
 	return fmt.Sprintf("%d %s: %s", r.StatusCode, problem.Code, problem.Detail)
 }
 
-// place writes a file atomically and durably. On failure it removes the temporary file.
-func place(path string, write func(io.Writer) error) (err error) {
+// writeFileAtomically writes a file atomically and durably. On failure it removes the temporary file.
+func writeFileAtomically(path string, write func(io.Writer) error) (err error) {
 	f, err := os.CreateTemp(filepath.Dir(path), "."+filepath.Base(path)+".*.partial")
 	if err != nil {
 		return err
@@ -156,38 +156,38 @@ func place(path string, write func(io.Writer) error) (err error) {
 	return errors.Join(dir.Sync(), dir.Close(), f.Close())
 }
 
-// A meter counts and hashes what is read through it.
-type meter struct {
-	in    io.Reader
-	sum   hash.Hash
-	moved func()
-	bytes atomic.Int64
+// A hashingReader counts and hashes what is read through it.
+type hashingReader struct {
+	in     io.Reader
+	sum    hash.Hash
+	onRead func()
+	bytes  atomic.Int64
 }
 
 // Read implements io.Reader.
-func (m *meter) Read(p []byte) (int, error) {
-	n, err := m.in.Read(p)
-	m.sum.Write(p[:n])
-	m.bytes.Add(int64(n))
-	m.moved()
+func (r *hashingReader) Read(p []byte) (int, error) {
+	n, err := r.in.Read(p)
+	r.sum.Write(p[:n])
+	r.bytes.Add(int64(n))
+	r.onRead()
 	return n, err
 }
 
-// report prints progress until stop is called; stop is idempotent. The total size is unknown
+// startProgressReports prints progress until stop is called; stop is idempotent. The total size is unknown
 // because the snapshot is compressed as it is streamed.
-func (m *meter) report(w io.Writer) (stop func()) {
+func (r *hashingReader) startProgressReports(w io.Writer) (stop func()) {
 	ctx, cancel := context.WithCancel(context.Background())
 	done := make(chan struct{})
 	began := time.Now()
 	go func() {
 		defer close(done)
-		ticker := time.NewTicker(progressEvery)
+		ticker := time.NewTicker(progressInterval)
 		defer ticker.Stop()
 		for {
 			select {
 			case <-ticker.C:
-				n := m.bytes.Load()
-				fmt.Fprintf(w, "%s, %s/s\n", size(n), size(int64(float64(n)/time.Since(began).Seconds())))
+				n := r.bytes.Load()
+				fmt.Fprintf(w, "%s, %s/s\n", formatBytes(n), formatBytes(int64(float64(n)/time.Since(began).Seconds())))
 			case <-ctx.Done():
 				return
 			}
@@ -199,8 +199,8 @@ func (m *meter) report(w io.Writer) (stop func()) {
 	}
 }
 
-// size formats a byte count.
-func size(n int64) string {
+// formatBytes formats a byte count.
+func formatBytes(n int64) string {
 	switch {
 	case n >= 1<<30:
 		return fmt.Sprintf("%.1f GiB", float64(n)/(1<<30))

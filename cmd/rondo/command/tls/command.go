@@ -35,46 +35,46 @@ const commandExamples = `  rondo tls ca
   rondo tls node n1 --host 10.0.0.1 --host n1.example.com
   rondo tls client ana`
 
-// A place is the directory of the certificate files.
-type place struct {
+// A certDir is the directory of the certificate files.
+type certDir struct {
 	dir   string
 	force bool
 }
 
 // Command returns `rondo tls`.
 func Command() *cobra.Command {
-	var at place
+	var at certDir
 	cmd := &cobra.Command{Use: "tls", Short: "Create TLS certificates for nodes and clients", Long: commandHelp, Example: commandExamples}
 	f := cmd.PersistentFlags()
 	f.StringVar(&at.dir, "dir", ".", "directory for ca.crt, ca.key and the generated files")
 	f.BoolVar(&at.force, "force", false, "overwrite existing files")
-	cmd.AddCommand(at.ca(), at.node(), at.client())
+	cmd.AddCommand(at.caCommand(), at.nodeCommand(), at.clientCommand())
 	return cmd
 }
 
-func (p *place) ca() *cobra.Command {
+func (d *certDir) caCommand() *cobra.Command {
 	return &cobra.Command{
 		Use:   "ca",
 		Short: "Create a certificate authority (CA), valid for 10 years",
 		Args:  cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			made, err := pki.NewAuthority(time.Now())
+			pair, err := pki.NewAuthority(time.Now())
 			if err != nil {
 				return err
 			}
-			if err := p.write(authorityName, made); err != nil {
+			if err := d.writePair(caName, pair); err != nil {
 				return err
 			}
-			return say(cmd.OutOrStdout(), `%s is the CA certificate, valid until %s. Keep its private key, %s, away from the nodes.
+			return printf(cmd.OutOrStdout(), `%s is the CA certificate, valid until %s. Keep its private key, %s, away from the nodes.
 Next, create a certificate for each node, with the host names and addresses that clients use:
 
   rondo tls node n1 --host 10.0.0.1%s
-`, p.path(authorityName, certificateEnd), day(made.Certificate.NotAfter), p.path(authorityName, keyEnd), p.flag())
+`, d.path(caName, certificateExt), formatDate(pair.Certificate.NotAfter), d.path(caName, keyExt), d.dirFlag())
 		},
 	}
 }
 
-func (p *place) node() *cobra.Command {
+func (d *certDir) nodeCommand() *cobra.Command {
 	var hosts []string
 	cmd := &cobra.Command{
 		Use:     "node ID",
@@ -89,11 +89,11 @@ func (p *place) node() *cobra.Command {
 		if err != nil {
 			return cli.Usage("%w", err)
 		}
-		made, err := p.issue(id, template)
+		pair, err := d.issueCertificate(id, template)
 		if err != nil {
 			return err
 		}
-		return say(cmd.OutOrStdout(), `%s is the certificate of node %s, valid until %s for %s.
+		return printf(cmd.OutOrStdout(), `%s is the certificate of node %s, valid until %s for %s.
 Copy it, its private key and %s to the node. Add these lines to its rondo.toml, adjusting the paths:
 
 [http]
@@ -105,24 +105,24 @@ tls = "required"          # on a running cluster without TLS, use "optional" fir
 tls_cert = %q
 tls_key = %q
 tls_ca = %q
-`, p.path(id, certificateEnd), id, day(made.Certificate.NotAfter), strings.Join(pki.NamesOf(made.Certificate), ", "), p.path(authorityName, certificateEnd),
-			p.full(id, certificateEnd), p.full(id, keyEnd), p.full(id, certificateEnd), p.full(id, keyEnd), p.full(authorityName, certificateEnd))
+`, d.path(id, certificateExt), id, formatDate(pair.Certificate.NotAfter), strings.Join(pki.NamesOf(pair.Certificate), ", "), d.path(caName, certificateExt),
+			d.absPath(id, certificateExt), d.absPath(id, keyExt), d.absPath(id, certificateExt), d.absPath(id, keyExt), d.absPath(caName, certificateExt))
 	}
 	return cmd
 }
 
-func (p *place) client() *cobra.Command {
+func (d *certDir) clientCommand() *cobra.Command {
 	return &cobra.Command{
 		Use:   "client NAME",
 		Short: "Create a client certificate for mTLS, valid for one year",
 		Args:  cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			name := args[0]
-			made, err := p.issue(name, pki.ForClient(name))
+			pair, err := d.issueCertificate(name, pki.ForClient(name))
 			if err != nil {
 				return err
 			}
-			return say(cmd.OutOrStdout(), `%s is the certificate of client %s, valid until %s. To require client certificates, add this to each rondo.toml:
+			return printf(cmd.OutOrStdout(), `%s is the certificate of client %s, valid until %s. To require client certificates, add this to each rondo.toml:
 
 [http]
 tls_client_ca = %q
@@ -130,36 +130,36 @@ tls_client_ca = %q
 To use the certificate:
 
   rondo cluster status --server https://n1:4600 --tls-ca %s --tls-cert %s --tls-key %s
-`, p.path(name, certificateEnd), name, day(made.Certificate.NotAfter), p.full(authorityName, certificateEnd),
-				p.path(authorityName, certificateEnd), p.path(name, certificateEnd), p.path(name, keyEnd))
+`, d.path(name, certificateExt), name, formatDate(pair.Certificate.NotAfter), d.absPath(caName, certificateExt),
+				d.path(caName, certificateExt), d.path(name, certificateExt), d.path(name, keyExt))
 		},
 	}
 }
 
-// issue signs a certificate with the CA and writes it to disk.
-func (p *place) issue(name string, template *x509.Certificate) (pki.Pair, error) {
+// issueCertificate signs a certificate with the CA and writes it to disk.
+func (d *certDir) issueCertificate(name string, template *x509.Certificate) (pki.Pair, error) {
 	if err := checkName(name); err != nil {
 		return pki.Pair{}, err
 	}
-	authority, err := p.readAuthority()
+	authority, err := d.readCA()
 	if err != nil {
 		return pki.Pair{}, err
 	}
-	var made pki.Pair
-	if made.Key, err = pki.NewKey(); err != nil {
+	var pair pki.Pair
+	if pair.Key, err = pki.NewKey(); err != nil {
 		return pki.Pair{}, err
 	}
 	now := time.Now()
-	made.Certificate, err = authority.Sign(template, made.Key.Public(), now, now.AddDate(1, 0, 0))
+	pair.Certificate, err = authority.Sign(template, pair.Key.Public(), now, now.AddDate(1, 0, 0))
 	if err != nil {
 		return pki.Pair{}, err
 	}
-	return made, p.write(name, made)
+	return pair, d.writePair(name, pair)
 }
 
 // checkName rejects names that are unsafe as file names or would overwrite the CA's files.
 func checkName(name string) error {
-	if name == authorityName {
+	if name == caName {
 		return cli.Usage("%q is reserved for the CA's files: choose another name", name)
 	}
 	if name == "" || name[0] == '.' || strings.ContainsFunc(name, func(r rune) bool { return r <= ' ' || r > '~' || strings.ContainsRune(`/\:*?"<>|`, r) }) {
@@ -168,27 +168,27 @@ func checkName(name string) error {
 	return nil
 }
 
-func (p *place) path(name, end string) string { return filepath.Join(p.dir, name+end) }
+func (d *certDir) path(name, ext string) string { return filepath.Join(d.dir, name+ext) }
 
-// full returns an absolute path, for use in a configuration file.
-func (p *place) full(name, end string) string {
-	if full, err := filepath.Abs(p.path(name, end)); err == nil {
+// absPath returns an absolute path, for use in a configuration file.
+func (d *certDir) absPath(name, ext string) string {
+	if full, err := filepath.Abs(d.path(name, ext)); err == nil {
 		return full
 	}
-	return p.path(name, end)
+	return d.path(name, ext)
 }
 
-// flag returns the --dir flag for suggested commands, or "" for the default.
-func (p *place) flag() string {
-	if p.dir == "." {
+// dirFlag returns the --dir flag for suggested commands, or "" for the default.
+func (d *certDir) dirFlag() string {
+	if d.dir == "." {
 		return ""
 	}
-	return " --dir " + p.dir
+	return " --dir " + d.dir
 }
 
-func day(t time.Time) string { return t.UTC().Format(time.DateOnly) }
+func formatDate(t time.Time) string { return t.UTC().Format(time.DateOnly) }
 
-func say(out io.Writer, says string, args ...any) error {
-	_, err := fmt.Fprintf(out, says, args...)
+func printf(out io.Writer, format string, args ...any) error {
+	_, err := fmt.Fprintf(out, format, args...)
 	return err
 }

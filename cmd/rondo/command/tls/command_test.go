@@ -12,7 +12,7 @@ import (
 	"time"
 )
 
-func run(t *testing.T, args ...string) (said string, err error) {
+func runCommand(t *testing.T, args ...string) (output string, err error) {
 	t.Helper()
 	cmd := Command()
 	var out bytes.Buffer
@@ -25,24 +25,24 @@ func run(t *testing.T, args ...string) (said string, err error) {
 
 func mustRun(t *testing.T, args ...string) string {
 	t.Helper()
-	said, err := run(t, args...)
+	output, err := runCommand(t, args...)
 	if err != nil {
 		t.Fatalf("rondo tls %v: %v", args, err)
 	}
-	return said
+	return output
 }
 
 // TestCertificates: what is made is good for what it is made for, and for nothing else.
 func TestCertificates(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "new")
 	at := func(name string) string { return filepath.Join(dir, name) }
-	if said := mustRun(t, "ca", "--dir", dir); !strings.Contains(said, "rondo tls node n1 --host 10.0.0.1 --dir "+dir) {
-		t.Errorf("it does not say the next step:\n%s", said)
+	if output := mustRun(t, "ca", "--dir", dir); !strings.Contains(output, "rondo tls node n1 --host 10.0.0.1 --dir "+dir) {
+		t.Errorf("it does not say the next step:\n%s", output)
 	}
-	said := mustRun(t, "node", "n1", "--host", "10.0.0.1", "--host", "n1.example.com", "--dir", dir)
+	output := mustRun(t, "node", "n1", "--host", "10.0.0.1", "--host", "n1.example.com", "--dir", dir)
 	for _, line := range []string{"n1, n1.example.com, localhost, 10.0.0.1, 127.0.0.1, ::1", "[http]\ntls_cert = \"" + at("n1.crt"), "tls_ca = \"" + at("ca.crt")} {
-		if !strings.Contains(said, line) {
-			t.Errorf("it does not say %q:\n%s", line, said)
+		if !strings.Contains(output, line) {
+			t.Errorf("it does not say %q:\n%s", line, output)
 		}
 	}
 	mustRun(t, "client", "ana", "--dir", dir)
@@ -88,8 +88,8 @@ func TestCertificates(t *testing.T) {
 	}
 }
 
-// TestNothingIsReplaced: neither by repeating a command, nor by a name that is taken.
-func TestNothingIsReplaced(t *testing.T) {
+// TestExistingFilesAreNotOverwritten: neither by repeating a command, nor by a name that is taken.
+func TestExistingFilesAreNotOverwritten(t *testing.T) {
 	dir := t.TempDir()
 	for _, c := range []struct {
 		args []string
@@ -107,8 +107,8 @@ func TestNothingIsReplaced(t *testing.T) {
 		{[]string{"node", "n2", "--host", "https://n2:4600"}, "without a port"},
 		{[]string{"node", "n2", "--host", "10.0.0.1:4600"}, "without a port"},
 	} {
-		before := contents(t, dir)
-		_, err := run(t, append(c.args, "--dir", dir)...)
+		before := dirContents(t, dir)
+		_, err := runCommand(t, append(c.args, "--dir", dir)...)
 		if c.want == "" {
 			if err != nil {
 				t.Fatalf("%v: %v", c.args, err)
@@ -118,13 +118,13 @@ func TestNothingIsReplaced(t *testing.T) {
 		if err == nil || !strings.Contains(err.Error(), c.want) {
 			t.Errorf("%v: %v\nwant: %s", c.args, err, c.want)
 		}
-		if contents(t, dir) != before {
+		if dirContents(t, dir) != before {
 			t.Errorf("%v has changed something", c.args)
 		}
 	}
 }
 
-func contents(t *testing.T, dir string) string {
+func dirContents(t *testing.T, dir string) string {
 	t.Helper()
 	var all strings.Builder
 	files, err := os.ReadDir(dir)

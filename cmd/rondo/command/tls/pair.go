@@ -12,44 +12,44 @@ import (
 
 // The names of files.
 const (
-	authorityName  = "ca"
-	certificateEnd = ".crt"
-	keyEnd         = ".key"
+	caName         = "ca"
+	certificateExt = ".crt"
+	keyExt         = ".key"
 )
 
-const ownerDir = 0o700
+const privateDirMode = 0o700
 
-// write stores a certificate and its private key, each atomically. Existing files are replaced
+// writePair stores a certificate and its private key, each atomically. Existing files are replaced
 // only with --force.
-func (p *place) write(name string, made pki.Pair) error {
-	for _, end := range []string{certificateEnd, keyEnd} {
-		switch _, err := os.Lstat(p.path(name, end)); {
-		case err == nil && !p.force:
-			return cli.Usage("%s exists: choose another --dir, or replace it with --force", p.path(name, end))
+func (d *certDir) writePair(name string, pair pki.Pair) error {
+	for _, ext := range []string{certificateExt, keyExt} {
+		switch _, err := os.Lstat(d.path(name, ext)); {
+		case err == nil && !d.force:
+			return cli.Usage("%s exists: choose another --dir, or replace it with --force", d.path(name, ext))
 		case err != nil && !errors.Is(err, fs.ErrNotExist):
 			return fmt.Errorf("check for existing files: %w", err)
 		}
 	}
-	if err := os.MkdirAll(p.dir, ownerDir); err != nil {
+	if err := os.MkdirAll(d.dir, privateDirMode); err != nil {
 		return fmt.Errorf("create --dir: %w", err)
 	}
-	key, err := pki.EncodeKey(made.Key)
+	key, err := pki.EncodeKey(pair.Key)
 	if err != nil {
 		return err
 	}
-	if err := pki.WriteFile(p.path(name, keyEnd), key, pki.Private); err != nil {
+	if err := pki.WriteFile(d.path(name, keyExt), key, pki.Private); err != nil {
 		return err
 	}
-	return pki.WriteFile(p.path(name, certificateEnd), pki.EncodeCertificates(made.Certificate), pki.Public)
+	return pki.WriteFile(d.path(name, certificateExt), pki.EncodeCertificates(pair.Certificate), pki.Public)
 }
 
-// readAuthority loads the CA from ca.crt and ca.key, which need not come from rondo tls ca.
-func (p *place) readAuthority() (pki.Pair, error) {
-	certificate, key := p.path(authorityName, certificateEnd), p.path(authorityName, keyEnd)
+// readCA loads the CA from ca.crt and ca.key, which need not come from rondo tls ca.
+func (d *certDir) readCA() (pki.Pair, error) {
+	certificate, key := d.path(caName, certificateExt), d.path(caName, keyExt)
 	ca, err := pki.ReadAuthority(certificate, key)
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
-		return ca, cli.Usage("signing requires %s and %s: create them with rondo tls ca%s, or specify their directory with --dir", certificate, key, p.flag())
+		return ca, cli.Usage("signing requires %s and %s: create them with rondo tls ca%s, or specify their directory with --dir", certificate, key, d.dirFlag())
 	case err != nil:
 		return ca, fmt.Errorf("%w: specify the CA's directory with --dir", err)
 	}

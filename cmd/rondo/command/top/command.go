@@ -25,8 +25,8 @@ With --once, or if the output is not a terminal, the command prints one sample a
 exits. With -o json, it prints one object per line every second. It requires the
 cluster.read and metrics.read permissions.`
 
-// every is the sampling interval.
-const every = time.Second
+// sampleInterval is the sampling interval.
+const sampleInterval = time.Second
 
 // Command returns `rondo top`. defaults are the servers to use if none is specified.
 func Command(defaults []string) *cobra.Command {
@@ -43,34 +43,34 @@ func Command(defaults []string) *cobra.Command {
 		if o.Output != cli.FormTable && o.Output != cli.FormJSON {
 			return cli.Usage("--output is %q: use table or json", o.Output)
 		}
-		looker, err := newLooker(cmd.Context(), o)
+		sampler, err := newSampler(cmd.Context(), o)
 		if err != nil {
 			return err
 		}
-		defer looker.close()
+		defer sampler.close()
 		p := o.Printer(cmd)
 		out, isFile := p.Out.(*os.File)
 		switch {
 		case o.Output == cli.FormJSON:
-			return inLines(cmd.Context(), looker, p, once)
+			return printJSONLines(cmd.Context(), sampler, p, once)
 		case once, !isFile, !isatty.IsTerminal(out.Fd()), !isatty.IsTerminal(os.Stdin.Fd()):
-			f, err := looker.frame(cmd.Context())
+			f, err := sampler.nextFrame(cmd.Context())
 			if err != nil {
 				return err
 			}
-			return p.Text(f.text(p.Columns, p.Coloured))
+			return p.Text(f.render(p.Columns, p.Coloured))
 		}
-		return onTerminal(cmd.Context(), looker, p, out)
+		return runFullScreen(cmd.Context(), sampler, p, out)
 	}
 	cli.VisitsNodes(cmd, o, "operator")
 	cli.Strict(cmd)
 	return cmd
 }
 
-// inLines prints one JSON object per sample.
-func inLines(ctx context.Context, l *looker, p *cli.Printer, once bool) error {
+// printJSONLines prints one JSON object per sample.
+func printJSONLines(ctx context.Context, l *sampler, p *cli.Printer, once bool) error {
 	for {
-		f, err := l.frame(ctx)
+		f, err := l.nextFrame(ctx)
 		if ctx.Err() != nil {
 			return nil // cancelled
 		}

@@ -16,7 +16,7 @@ type frame struct {
 	At            time.Time   `json:"at"`
 	Leader        string      `json:"leader"`         // "": none
 	LeaderChanges float64     `json:"leader_changes"` // highest count on any node since that node started
-	Calls         float64     `json:"calls_per_second"`
+	Requests      float64     `json:"calls_per_second"`
 	P50           float64     `json:"p50_ms"`
 	P99           float64     `json:"p99_ms"`
 	Assignments   float64     `json:"assignments_per_second"`
@@ -31,7 +31,7 @@ type nodeFrame struct {
 	Lag      uint64  `json:"lag_entries"`
 	Contact  int64   `json:"last_contact_ms"`
 	Clock    int64   `json:"clock_skew_ms"`
-	Calls    float64 `json:"calls_per_second"`
+	Requests float64 `json:"calls_per_second"`
 	P99      float64 `json:"p99_ms"`
 	DiskFree uint64  `json:"disk_free_bytes"`
 	SyncMs   float64 `json:"disk_sync_ms"`
@@ -44,8 +44,8 @@ type teamFrame struct {
 	Longest float64 `json:"longest_seconds"`
 }
 
-// compare computes a frame from two samples.
-func compare(before, now *look) frame {
+// computeFrame computes a frame from two samples.
+func computeFrame(before, now *sample) frame {
 	f := frame{At: now.at.UTC(), Nodes: []nodeFrame{}, Teams: []teamFrame{}}
 	seconds := now.at.Sub(before.at).Seconds()
 	all := histogram{}
@@ -58,11 +58,11 @@ func compare(before, now *look) frame {
 			f.Leader, row.Role = n.ID, "leader"
 		}
 		if m != nil && was != nil {
-			took := m.durations().since(was.durations())
-			row.Calls, row.P99 = round(grown(was.calls(), m.calls())/seconds), round(took.quantile(0.99))
-			f.Calls += row.Calls
+			took := m.latencyHistogram().since(was.latencyHistogram())
+			row.Requests, row.P99 = round(counterIncrease(was.requestCount(), m.requestCount())/seconds), round(took.quantile(0.99))
+			f.Requests += row.Requests
 			all.add(took)
-			f.Assignments = max(f.Assignments, round(grown(was.value("rondo_assignments_total"), m.value("rondo_assignments_total"))/seconds))
+			f.Assignments = max(f.Assignments, round(counterIncrease(was.value("rondo_assignments_total"), m.value("rondo_assignments_total"))/seconds))
 		}
 		f.LeaderChanges = max(f.LeaderChanges, m.value("rondo_leader_changes_total"))
 		if m != nil && (best == nil || m.value("rondo_applied_index") > best.value("rondo_applied_index")) {
@@ -73,7 +73,7 @@ func compare(before, now *look) frame {
 	f.P50, f.P99 = round(all.quantile(0.5)), round(all.quantile(0.99))
 	for labels, waiting := range best["rondo_waiting_conversations"] {
 		if waiting > 0 {
-			f.Teams = append(f.Teams, teamFrame{label(labels, "team"), waiting, best["rondo_waiting_oldest_seconds"][labels]})
+			f.Teams = append(f.Teams, teamFrame{labelValue(labels, "team"), waiting, best["rondo_waiting_oldest_seconds"][labels]})
 		}
 	}
 	slices.SortFunc(f.Teams, func(a, b teamFrame) int { return cmp.Or(cmp.Compare(b.Longest, a.Longest), cmp.Compare(a.ID, b.ID)) })
@@ -82,15 +82,15 @@ func compare(before, now *look) frame {
 
 func round(n float64) float64 { return math.Round(n*10) / 10 }
 
-// columnTight is the minimum column width, including the gap.
-const columnTight = 10
+// minColumnWidth is the minimum column width, including the gap.
+const minColumnWidth = 10
 
-// text renders the frame for a terminal that is columns wide; 0 disables truncation.
-func (f frame) text(columns int, coloured bool) string {
+// render renders the frame for a terminal that is columns wide; 0 disables truncation.
+func (f frame) render(columns int, coloured bool) string {
 	var b bytes.Buffer
 	table := func(head []string, rows [][]cli.Cell) {
 		if columns > 0 { // a narrow terminal shows only the first columns
-			head = head[:min(len(head), max(1, (columns+2)/columnTight))]
+			head = head[:min(len(head), max(1, (columns+2)/minColumnWidth))]
 		}
 		for i := range rows {
 			rows[i] = rows[i][:len(head)]
@@ -102,7 +102,7 @@ func (f frame) text(columns int, coloured bool) string {
 		leads = cli.Cell{Text: "no leader", Colour: cli.Red}
 	}
 	table([]string{"NOW (UTC)", "LEADER", "REQ/S", "P50", "P99", "ASSIGNMENTS/S", "LEADER CHANGES"}, [][]cli.Cell{{
-		{Text: f.At.Format(time.TimeOnly)}, leads, number(f.Calls), ms(f.P50), ms(f.P99), number(f.Assignments), number(f.LeaderChanges),
+		{Text: f.At.Format(time.TimeOnly)}, leads, numberCell(f.Requests), millisCell(f.P50), millisCell(f.P99), numberCell(f.Assignments), numberCell(f.LeaderChanges),
 	}})
 	b.WriteByte('\n')
 	rows := make([][]cli.Cell, 0, len(f.Nodes))
@@ -111,8 +111,8 @@ func (f frame) text(columns int, coloured bool) string {
 		if n.Health != "healthy" {
 			health.Colour = cli.Red
 		}
-		rows = append(rows, []cli.Cell{{Text: n.ID}, {Text: n.Role}, health, number(n.Calls), ms(n.P99), number(float64(n.Lag)), ms(float64(n.Contact)), ms(float64(n.Clock)),
-			size(float64(n.DiskFree)), ms(n.SyncMs), size(n.Memory)})
+		rows = append(rows, []cli.Cell{{Text: n.ID}, {Text: n.Role}, health, numberCell(n.Requests), millisCell(n.P99), numberCell(float64(n.Lag)), millisCell(float64(n.Contact)), millisCell(float64(n.Clock)),
+			bytesCell(float64(n.DiskFree)), millisCell(n.SyncMs), bytesCell(n.Memory)})
 	}
 	table([]string{"NODE", "ROLE", "HEALTH", "REQ/S", "P99", "LAG", "CONTACT", "SKEW", "DISK FREE", "SYNC", "MEMORY"}, rows)
 	b.WriteByte('\n')
@@ -122,18 +122,18 @@ func (f frame) text(columns int, coloured bool) string {
 	}
 	rows = nil
 	for _, t := range f.Teams {
-		rows = append(rows, []cli.Cell{{Text: t.ID}, number(t.Waiting), {Text: (time.Duration(t.Longest) * time.Second).String()}})
+		rows = append(rows, []cli.Cell{{Text: t.ID}, numberCell(t.Waiting), {Text: (time.Duration(t.Longest) * time.Second).String()}})
 	}
 	table([]string{"TEAM", "WAITING", "LONGEST WAIT"}, rows)
 	return b.String()
 }
 
-func number(n float64) cli.Cell { return cli.Cell{Text: fmt.Sprint(n)} }
+func numberCell(n float64) cli.Cell { return cli.Cell{Text: fmt.Sprint(n)} }
 
-func ms(n float64) cli.Cell { return cli.Cell{Text: fmt.Sprintf("%v ms", n)} }
+func millisCell(n float64) cli.Cell { return cli.Cell{Text: fmt.Sprintf("%v ms", n)} }
 
-// size formats a byte count.
-func size(n float64) cli.Cell {
+// bytesCell formats a byte count.
+func bytesCell(n float64) cli.Cell {
 	switch {
 	case n <= 0:
 		return cli.Cell{Text: "-"}

@@ -27,23 +27,23 @@ rondo_waiting_conversations{team="sales"} 3
 rondo_waiting_oldest_seconds{team="sales"} 75
 `
 
-// TestCompare: a frame has what came between two looks, without what watches the cluster.
-func TestCompare(t *testing.T) {
+// TestComputeFrame: a frame has what came between two looks, without what watches the cluster.
+func TestComputeFrame(t *testing.T) {
 	began := time.Now()
-	nodes := []node{{ID: "n1", Role: "voter", Leader: true, Healthy: true}, {ID: "n2", Role: "voter", Reason: "it does not answer"}}
-	f := compare(&look{began, nodes, map[string]metrics{"n1": readMetrics([]byte(earlier))}},
-		&look{began.Add(2 * time.Second), nodes, map[string]metrics{"n1": readMetrics([]byte(later))}})
-	if f.Leader != "n1" || f.Calls != 100 || f.Assignments != 10 || f.P50 != 10 || f.P99 <= 90 || f.P99 > 100 {
+	nodes := []nodeStatus{{ID: "n1", Role: "voter", Leader: true, Healthy: true}, {ID: "n2", Role: "voter", Reason: "it does not answer"}}
+	f := computeFrame(&sample{began, nodes, map[string]metrics{"n1": parseMetrics([]byte(earlier))}},
+		&sample{began.Add(2 * time.Second), nodes, map[string]metrics{"n1": parseMetrics([]byte(later))}})
+	if f.Leader != "n1" || f.Requests != 100 || f.Assignments != 10 || f.P50 != 10 || f.P99 <= 90 || f.P99 > 100 {
 		t.Errorf("the frame is %+v", f)
 	}
 	if len(f.Teams) != 1 || f.Teams[0] != (teamFrame{"sales", 3, 75}) {
 		t.Errorf("what waits is %v", f.Teams)
 	}
-	if text := f.text(0, false); !strings.Contains(text, "it does not answer") || !strings.Contains(text, "1m15s") {
+	if text := f.render(0, false); !strings.Contains(text, "it does not answer") || !strings.Contains(text, "1m15s") {
 		t.Errorf("it shows\n%s", text)
 	}
 	for _, columns := range []int{20, 40, 80, 120} {
-		for line := range strings.Lines(f.text(columns, false)) {
+		for line := range strings.Lines(f.render(columns, false)) {
 			if n := utf8.RuneCountInString(strings.TrimSuffix(line, "\n")); n > columns {
 				t.Errorf("in %d columns a line has %d: %s", columns, n, line)
 			}

@@ -16,16 +16,16 @@ import (
 // timeout limits one sample, so that an unreachable node does not block the view.
 const timeout = 2 * time.Second
 
-// A looker samples a cluster repeatedly. It is not safe for concurrent use.
-type looker struct {
+// A sampler samples a cluster repeatedly. It is not safe for concurrent use.
+type sampler struct {
 	options *cli.Options
 	api     *client.Client
 	visitor cli.Visitor
-	last    *look // nil before the first sample
+	last    *sample // nil before the first sample
 }
 
-func newLooker(ctx context.Context, o *cli.Options) (*looker, error) {
-	l := &looker{options: o}
+func newSampler(ctx context.Context, o *cli.Options) (*sampler, error) {
+	l := &sampler{options: o}
 	// Use the full --timeout for the first request, so that a wrong address is reported as an
 	// error.
 	err := o.Call(ctx, func(ctx context.Context, api *client.Client) error {
@@ -42,17 +42,17 @@ func newLooker(ctx context.Context, o *cli.Options) (*looker, error) {
 	return l, err
 }
 
-func (l *looker) close() { l.api.Close() }
+func (s *sampler) close() { s.api.Close() }
 
-// A look is one sample of all nodes.
-type look struct {
+// A sample is one sample of all nodes.
+type sample struct {
 	at      time.Time
-	nodes   []node
+	nodes   []nodeStatus
 	metrics map[string]metrics // by node id; unreachable nodes are absent
 }
 
-// A node is a row of GET /v1/cluster/nodes.
-type node struct {
+// A nodeStatus is a row of GET /v1/cluster/nodes.
+type nodeStatus struct {
 	ID, HTTP, Role, Reason string
 	Leader, Healthy        bool
 	LagEntries             uint64 `json:"lag_entries"`
@@ -62,67 +62,67 @@ type node struct {
 	DiskSyncUs             int64  `json:"disk_sync_us"`
 }
 
-// look samples all nodes concurrently.
-func (l *looker) look(ctx context.Context) (*look, error) {
+// takeSample samples all nodes concurrently.
+func (s *sampler) takeSample(ctx context.Context) (*sample, error) {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
-	var list struct{ Items []node }
-	meta, err := l.api.Do(ctx, http.MethodGet, "/v1/cluster/nodes", nil, &list)
+	var list struct{ Items []nodeStatus }
+	meta, err := s.api.Do(ctx, http.MethodGet, "/v1/cluster/nodes", nil, &list)
 	if err != nil {
 		return nil, err
 	}
 	scheme, _, _ := strings.Cut(meta.Server, "://")
-	now := &look{time.Now(), list.Items, map[string]metrics{}}
+	now := &sample{time.Now(), list.Items, map[string]metrics{}}
 	var mu sync.Mutex
 	var asking sync.WaitGroup
-	refused := 0
+	rejected := 0
 	for _, n := range now.nodes {
 		asking.Go(func() {
-			status, text, err := l.visitor.Get(ctx, scheme+"://"+n.HTTP+"/metrics")
+			status, text, err := s.visitor.Get(ctx, scheme+"://"+n.HTTP+"/metrics")
 			mu.Lock()
 			defer mu.Unlock()
 			if err == nil && status == http.StatusOK {
-				now.metrics[n.ID] = readMetrics(text)
+				now.metrics[n.ID] = parseMetrics(text)
 			} else if status == http.StatusUnauthorized || status == http.StatusForbidden {
-				refused++
+				rejected++
 			}
 		})
 	}
 	asking.Wait()
-	if refused > 0 && len(now.metrics) == 0 {
+	if rejected > 0 && len(now.metrics) == 0 {
 		return nil, errors.New("no node allows this token to read metrics: it needs the metrics.read permission (rondo login)")
 	}
 	return now, nil
 }
 
-// frame waits until a second after the last sample, takes a new one, and returns the difference.
-func (l *looker) frame(ctx context.Context) (frame, error) {
-	if l.last == nil {
-		first, err := l.look(ctx)
+// nextFrame waits until a second after the last sample, takes a new one, and returns the difference.
+func (s *sampler) nextFrame(ctx context.Context) (frame, error) {
+	if s.last == nil {
+		first, err := s.takeSample(ctx)
 		if err != nil {
 			return frame{}, fmt.Errorf("query the cluster: %w", err)
 		}
-		l.last = first
+		s.last = first
 	}
-	timer := time.NewTimer(time.Until(l.last.at.Add(every)))
+	timer := time.NewTimer(time.Until(s.last.at.Add(sampleInterval)))
 	defer timer.Stop()
 	select {
 	case <-ctx.Done():
 		return frame{}, ctx.Err()
 	case <-timer.C:
 	}
-	now, err := l.look(ctx)
+	now, err := s.takeSample(ctx)
 	if err != nil {
 		return frame{}, fmt.Errorf("query the cluster: %w", err)
 	}
-	f := compare(l.last, now)
-	l.last = now
+	f := computeFrame(s.last, now)
+	s.last = now
 	return f, nil
 }
 
-// pause waits before retrying an unreachable cluster.
-func (l *looker) pause(ctx context.Context) {
-	timer := time.NewTimer(every)
+// waitBeforeRetry waits before retrying an unreachable cluster.
+func (s *sampler) waitBeforeRetry(ctx context.Context) {
+	timer := time.NewTimer(sampleInterval)
 	defer timer.Stop()
 	select {
 	case <-ctx.Done():

@@ -11,9 +11,9 @@ import (
 // metrics holds one node's values by metric name and raw label string.
 type metrics map[string]map[string]float64
 
-// readMetrics parses the Prometheus text format, ignoring lines that do not have exactly one
+// parseMetrics parses the Prometheus text format, ignoring lines that do not have exactly one
 // value.
-func readMetrics(text []byte) metrics {
+func parseMetrics(text []byte) metrics {
 	m := metrics{}
 	for line := range strings.Lines(string(text)) {
 		series, value, ok := strings.Cut(strings.TrimSpace(line), "} ")
@@ -36,8 +36,8 @@ func readMetrics(text []byte) metrics {
 // value returns the value of an unlabelled metric, or 0.
 func (m metrics) value(name string) float64 { return m[name][""] }
 
-// label returns the value of a label.
-func label(labels, name string) string {
+// labelValue returns the value of a label.
+func labelValue(labels, name string) string {
 	_, rest, found := strings.Cut(","+labels, ","+name+`="`)
 	if !found {
 		return ""
@@ -46,14 +46,14 @@ func label(labels, name string) string {
 	return value
 }
 
-// ofOperators matches monitoring routes, which are excluded so that the command does not count
+// operatorRoutes matches monitoring routes, which are excluded so that the command does not count
 // its own requests.
-var ofOperators = regexp.MustCompile(`^(/metrics|/livez|/readyz|/servez|/v1/cluster.*|/v1/node/.*)$`)
+var operatorRoutes = regexp.MustCompile(`^(/metrics|/livez|/readyz|/servez|/v1/cluster.*|/v1/node/.*)$`)
 
-// calls returns the total number of client requests.
-func (m metrics) calls() (n float64) {
+// requestCount returns the total number of client requests.
+func (m metrics) requestCount() (n float64) {
 	for labels, value := range m["rondo_http_requests_total"] {
-		if !ofOperators.MatchString(label(labels, "route")) {
+		if !operatorRoutes.MatchString(labelValue(labels, "route")) {
 			n += value
 		}
 	}
@@ -63,12 +63,12 @@ func (m metrics) calls() (n float64) {
 // A histogram maps each upper bound in seconds to a cumulative request count.
 type histogram map[float64]float64
 
-func (m metrics) durations() histogram {
+func (m metrics) latencyHistogram() histogram {
 	h := histogram{}
 	for labels, value := range m["rondo_http_request_duration_seconds_bucket"] {
-		most, err := strconv.ParseFloat(label(labels, "le"), 64) // also +Inf
-		if err == nil && !ofOperators.MatchString(label(labels, "route")) {
-			h[most] += value
+		bound, err := strconv.ParseFloat(labelValue(labels, "le"), 64) // also +Inf
+		if err == nil && !operatorRoutes.MatchString(labelValue(labels, "route")) {
+			h[bound] += value
 		}
 	}
 	return h
@@ -77,8 +77,8 @@ func (m metrics) durations() histogram {
 // since returns the increase over before. If the node has restarted, it returns h.
 func (h histogram) since(before histogram) histogram {
 	later := histogram{}
-	for most, n := range h {
-		if later[most] = n - before[most]; later[most] < 0 {
+	for bound, n := range h {
+		if later[bound] = n - before[bound]; later[bound] < 0 {
 			return h
 		}
 	}
@@ -86,8 +86,8 @@ func (h histogram) since(before histogram) histogram {
 }
 
 func (h histogram) add(other histogram) {
-	for most, n := range other {
-		h[most] += n
+	for bound, n := range other {
+		h[bound] += n
 	}
 }
 
@@ -99,25 +99,25 @@ func (h histogram) quantile(share float64) float64 {
 		return 0
 	}
 	var bounds []float64
-	for most := range h {
-		bounds = append(bounds, most)
+	for bound := range h {
+		bounds = append(bounds, bound)
 	}
 	slices.Sort(bounds)
-	least, below := 0.0, 0.0
-	for _, most := range bounds {
-		if within := h[most]; within >= share*all {
-			if math.IsInf(most, 1) {
-				return least * 1000 // above the largest finite bucket
+	minimum, below := 0.0, 0.0
+	for _, bound := range bounds {
+		if within := h[bound]; within >= share*all {
+			if math.IsInf(bound, 1) {
+				return minimum * 1000 // above the largest finite bucket
 			}
-			return 1000 * (least + (most-least)*(share*all-below)/max(within-below, 1))
+			return 1000 * (minimum + (bound-minimum)*(share*all-below)/max(within-below, 1))
 		}
-		least, below = most, h[most]
+		minimum, below = bound, h[bound]
 	}
-	return least * 1000
+	return minimum * 1000
 }
 
-// grown returns a counter's increase, allowing for a reset to 0.
-func grown(before, now float64) float64 {
+// counterIncrease returns a counter's increase, allowing for a reset to 0.
+func counterIncrease(before, now float64) float64 {
 	if now < before {
 		return now
 	}

@@ -18,13 +18,13 @@ import (
 const (
 	enterScreen = "\x1b[?1049h\x1b[?25l"
 	leaveScreen = "\x1b[?25h\x1b[?1049l"
-	toCorner    = "\x1b[H"
-	emptyRight  = "\x1b[K"
-	emptyBelow  = "\x1b[J"
+	cursorHome  = "\x1b[H"
+	eraseLine   = "\x1b[K"
+	eraseBelow  = "\x1b[J"
 )
 
-// onTerminal runs the full-screen view until the user exits, then restores the terminal.
-func onTerminal(ctx context.Context, l *looker, p *cli.Printer, out *os.File) (err error) {
+// runFullScreen runs the full-screen view until the user exits, then restores the terminal.
+func runFullScreen(ctx context.Context, l *sampler, p *cli.Printer, out *os.File) (err error) {
 	keyboard := int(os.Stdin.Fd())
 	before, err := term.MakeRaw(keyboard)
 	if err != nil {
@@ -39,30 +39,30 @@ func onTerminal(ctx context.Context, l *looker, p *cli.Printer, out *os.File) (e
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	go func() {
-		awaitEnd(os.Stdin)
+		awaitQuitKey(os.Stdin)
 		cancel()
 	}()
-	shown, trouble := frame{}, "connecting to the cluster"
+	shown, errorText := frame{}, "connecting to the cluster"
 	for {
 		columns, rows, _ := term.GetSize(int(out.Fd())) // the terminal may have been resized
-		if err := p.Text(paint(shown, trouble, columns, rows, p.Coloured)); err != nil {
+		if err := p.Text(renderFrame(shown, errorText, columns, rows, p.Coloured)); err != nil {
 			return err
 		}
-		f, err := l.frame(ctx)
+		f, err := l.nextFrame(ctx)
 		switch {
 		case ctx.Err() != nil:
 			return nil
 		case err != nil:
-			trouble = err.Error()
-			l.pause(ctx)
+			errorText = err.Error()
+			l.waitBeforeRetry(ctx)
 		default:
-			shown, trouble = f, ""
+			shown, errorText = f, ""
 		}
 	}
 }
 
-// awaitEnd returns on q, EOF or Ctrl-C, which a raw terminal delivers as a key.
-func awaitEnd(keys io.Reader) {
+// awaitQuitKey returns on q, EOF or Ctrl-C, which a raw terminal delivers as a key.
+func awaitQuitKey(keys io.Reader) {
 	const ctrlC = 3
 	key := make([]byte, 1)
 	for {
@@ -72,22 +72,22 @@ func awaitEnd(keys io.Reader) {
 	}
 }
 
-// paint renders a frame to fit columns and rows.
-func paint(f frame, trouble string, columns, rows int, coloured bool) string {
+// renderFrame renders a frame to fit columns and rows.
+func renderFrame(f frame, errorText string, columns, rows int, coloured bool) string {
 	text := ""
 	if !f.At.IsZero() {
-		text = f.text(max(columns-1, 0), coloured)
+		text = f.render(max(columns-1, 0), coloured)
 	}
 	lines := strings.Split(strings.TrimSuffix(text, "\n"), "\n")
-	if trouble != "" {
-		trouble = strings.Join(strings.Fields(trouble), " ")
-		if most := max(columns-1, 1); columns > 0 && len(trouble) > most {
-			trouble = strings.ToValidUTF8(trouble[:most], "")
+	if errorText != "" {
+		errorText = strings.Join(strings.Fields(errorText), " ")
+		if limit := max(columns-1, 1); columns > 0 && len(errorText) > limit {
+			errorText = strings.ToValidUTF8(errorText[:limit], "")
 		}
-		lines = append([]string{trouble, ""}, lines...)
+		lines = append([]string{errorText, ""}, lines...)
 	}
 	if rows > 0 {
 		lines = lines[:min(len(lines), rows)]
 	}
-	return toCorner + strings.Join(lines, emptyRight+"\r\n") + emptyRight + emptyBelow
+	return cursorHome + strings.Join(lines, eraseLine+"\r\n") + eraseLine + eraseBelow
 }

@@ -30,11 +30,11 @@ const (
 	// OpenPerAgent is the approximate number of open conversations per agent at the end.
 	OpenPerAgent = 100
 
-	history    = 28 * 24 * time.Hour
-	nightStaff = 3 // members of each team who work at night
-	dayStart   = 7 // local hour at which the day shift starts
-	dayEnd     = 19
-	capacity   = 2 * OpenPerAgent
+	historyLength = 28 * 24 * time.Hour
+	nightStaff    = 3 // members of each team who work at night
+	dayStart      = 7 // local hour at which the day shift starts
+	dayEnd        = 19
+	capacity      = 2 * OpenPerAgent
 )
 
 // Invariant: departments × regions has at least MaxAgents / TeamSize combinations, and
@@ -52,7 +52,7 @@ func personName(n int) string {
 	return givenNames[n%len(givenNames)] + " " + familyNames[n%len(familyNames)]
 }
 
-func idOf(name string) string { return strings.ReplaceAll(strings.ToLower(name), " ", "-") }
+func idFromName(name string) string { return strings.ReplaceAll(strings.ToLower(name), " ", "-") }
 
 // A team has one inbox with the same id.
 type team struct {
@@ -75,7 +75,7 @@ type company struct {
 // always give the same state.
 func Build(ctx context.Context, agents int, now time.Time) (*store.State, error) {
 	c := &company{random: rand.New(rand.NewPCG(1, 2)), end: now}
-	c.State, c.NowMs = store.NewState(), now.Add(-history).UnixMilli()
+	c.State, c.NowMs = store.NewState(), now.Add(-historyLength).UnixMilli()
 	c.Must(system, fsm.BeginTerm{Node: "n1", Term: 1, Semantics: store.Semantics, Collation: collation.Version, ClusterID: "demo"})
 	c.Must(system, fsm.RaiseSemantics{To: store.Semantics, Founding: true})
 	for k := range agents / TeamSize {
@@ -93,13 +93,13 @@ func Build(ctx context.Context, agents int, now time.Time) (*store.State, error)
 func (c *company) addTeam(k int) {
 	name := departments[k%len(departments)] + " " + regions[k/len(departments)]
 	t := &team{
-		put:       fsm.PutTeam{ID: store.TeamID(idOf(name)), Name: name, SelfJoin: k%3 == 2, Capacity: &fsm.CapacitySettings{Open: new(uint32(capacity))}},
+		put:       fsm.PutTeam{ID: store.TeamID(idFromName(name)), Name: name, SelfJoin: k%3 == 2, Capacity: &fsm.CapacitySettings{Open: new(uint32(capacity))}},
 		replyTime: time.Duration(60+c.random.IntN(100)) * time.Second,
 	}
 	t.put.ServiceLevel = &fsm.ServiceLevelSettings{WithinSeconds: 300}
 	for i := range TeamSize {
 		person := personName(k*TeamSize + i)
-		id := store.AgentID(idOf(person))
+		id := store.AgentID(idFromName(person))
 		c.Must(system, fsm.PutAgent{
 			ID: id, Name: person, Email: string(id) + "@example.com", SortKey: cbor.ByteString(collation.Key(person)), Collation: collation.Version,
 		})
@@ -124,7 +124,7 @@ func (c *company) changeShift() {
 				status = "available"
 			}
 			if !t.incident {
-				c.Must(agent(member.Agent), fsm.PutPresence{Agent: member.Agent, Status: status})
+				c.Must(agentActor(member.Agent), fsm.PutPresence{Agent: member.Agent, Status: status})
 			}
 		}
 	}
@@ -132,7 +132,7 @@ func (c *company) changeShift() {
 	for isDay(next) == isDay(c.now()) {
 		next = next.Add(time.Hour)
 	}
-	c.after(next.Sub(c.now()), c.changeShift)
+	c.scheduleAfter(next.Sub(c.now()), c.changeShift)
 }
 
 // scheduleIncidents gives a supervisor something to do: in the last hour, every eighth team stops
@@ -140,18 +140,18 @@ func (c *company) changeShift() {
 func (c *company) scheduleIncidents() {
 	for k := 0; k < len(c.teams); k += 8 {
 		t, lasts := c.teams[k], time.Duration(15+k)*time.Minute
-		c.after(history-lasts, func() {
+		c.scheduleAfter(historyLength-lasts, func() {
 			t.incident = true
 			if k%16 == 0 {
 				for _, member := range t.put.Members {
-					c.Must(agent(member.Agent), fsm.PutPresence{Agent: member.Agent, Status: "in_break", Reason: "training"})
+					c.Must(agentActor(member.Agent), fsm.PutPresence{Agent: member.Agent, Status: "in_break", Reason: "training"})
 				}
 			} else {
 				t.put.Capacity.Open = new(uint32(OpenPerAgent / 4))
 				c.Must(system, t.put)
 			}
 			for range 30 + k {
-				c.after(time.Duration(c.random.Int64N(int64(lasts))), func() { c.arrive(t) })
+				c.scheduleAfter(time.Duration(c.random.Int64N(int64(lasts))), func() { c.openConversation(t) })
 			}
 		})
 	}

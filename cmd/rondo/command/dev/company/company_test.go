@@ -37,7 +37,7 @@ func TestBuild(t *testing.T) {
 	if waiting < 30 || waiting > 40 {
 		t.Errorf("%d conversations are waiting, want the 30 of the incident and a few others", waiting)
 	}
-	if age := monday.Sub(time.UnixMilli(oldest)); age < history-24*time.Hour || s.NowMs > monday.UnixMilli() {
+	if age := monday.Sub(time.UnixMilli(oldest)); age < historyLength-24*time.Hour || s.NowMs > monday.UnixMilli() {
 		t.Errorf("the history starts %v before its end and ends at %d", age, s.NowMs)
 	}
 }
@@ -53,7 +53,7 @@ func TestBuildStopsWhenCancelled(t *testing.T) {
 func TestNamesAreUnique(t *testing.T) {
 	seen := map[string]bool{}
 	for n := range MaxAgents {
-		seen[idOf(personName(n))] = true
+		seen[idFromName(personName(n))] = true
 	}
 	if len(seen) != MaxAgents || len(departments)*len(regions) < MaxAgents/TeamSize {
 		t.Errorf("%d names and %d teams are too few for %d agents", len(seen), len(departments)*len(regions), MaxAgents)

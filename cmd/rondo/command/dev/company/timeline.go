@@ -8,10 +8,12 @@ import (
 
 const system = "system:dev"
 
-func agent(id store.AgentID) string { return "agent:" + string(id) }
+func agentActor(id store.AgentID) string { return "agent:" + string(id) }
 
 // now returns the virtual time, in the company's time zone.
 func (c *company) now() time.Time { return time.UnixMilli(c.NowMs).In(c.end.Location()) }
 
-// after schedules do.
-func (c *company) after(delay time.Duration, do func()) { c.At(c.NowMs+delay.Milliseconds(), 0, do) }
+// scheduleAfter schedules do.
+func (c *company) scheduleAfter(delay time.Duration, do func()) {
+	c.At(c.NowMs+delay.Milliseconds(), 0, do)
+}

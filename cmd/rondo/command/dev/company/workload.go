@@ -18,8 +18,8 @@ const (
 	contactShare  = 0.8 // distinct customers per conversation; the rest are returning customers
 )
 
-// demand is the relative arrival rate at t, at most 1.
-func demand(t time.Time) float64 {
+// arrivalRate is the relative arrival rate at t, at most 1.
+func arrivalRate(t time.Time) float64 {
 	rate := 0.3
 	if isDay(t) {
 		rate = 0.6 + 0.4*math.Sin(math.Pi*float64(t.Hour()-dayStart)/(dayEnd-dayStart))
@@ -34,23 +34,23 @@ func demand(t time.Time) float64 {
 // About half do; see reply.
 func (c *company) scheduleArrivals(open int) {
 	for left := open * 21 / 10; left > 0; {
-		delay := time.Duration(c.random.Int64N(int64(history)))
-		if c.random.Float64() < demand(c.now().Add(delay)) {
+		delay := time.Duration(c.random.Int64N(int64(historyLength)))
+		if c.random.Float64() < arrivalRate(c.now().Add(delay)) {
 			t := c.teams[left%len(c.teams)]
-			c.after(delay, func() { c.arrive(t) })
+			c.scheduleAfter(delay, func() { c.openConversation(t) })
 			left--
 		}
 	}
 }
 
-func (c *company) arrive(t *team) {
+func (c *company) openConversation(t *team) {
 	c.opened++
 	customer := c.opened
 	if c.random.Float64() > contactShare {
 		customer = 1 + c.random.IntN(c.opened)
 	}
 	name := personName(customer * 7)
-	address := fmt.Sprintf("%s%d@example.org", idOf(name), customer)
+	address := fmt.Sprintf("%s%d@example.org", idFromName(name), customer)
 	open := fsm.OpenConversation{
 		ID: store.ConversationID("t" + strconv.Itoa(c.opened)), Inbox: store.InboxID(t.put.ID), Tags: []string{topics[c.random.IntN(len(topics))]},
 		From: &store.Sender{Address: address, Normal: address, Name: name}, MintedContact: store.ContactID("c" + strconv.Itoa(customer)),
@@ -59,7 +59,7 @@ func (c *company) arrive(t *team) {
 		open.Priority, open.Tags = 8, append(open.Tags, "vip")
 	}
 	c.Must(system, open)
-	c.message(system, open.ID, "inbound")
+	c.addMessage(system, open.ID, "inbound")
 	c.awaitAssignee(t, open.ID)
 }
 
@@ -67,33 +67,33 @@ func (c *company) arrive(t *team) {
 func (c *company) awaitAssignee(t *team, id store.ConversationID) {
 	conversation, _ := c.State.Conversations.ByID(id)
 	if assignee, ok := c.State.Agents.Get(conversation.Assignment.Assignee); ok {
-		c.after(c.around(t.replyTime), func() { c.reply(t, id, assignee.ID) })
+		c.scheduleAfter(c.randomDuration(t.replyTime), func() { c.sendReply(t, id, assignee.ID) })
 	} else {
-		c.after(time.Minute, func() { c.awaitAssignee(t, id) })
+		c.scheduleAfter(time.Minute, func() { c.awaitAssignee(t, id) })
 	}
 }
 
-// reply sends the agent's reply and schedules what follows. The more recent a conversation is,
+// sendReply sends the agent's reply and schedules what follows. The more recent a conversation is,
 // the more likely it is left open, waiting for the customer.
-func (c *company) reply(t *team, id store.ConversationID, assignee store.AgentID) {
-	c.message(agent(assignee), id, "outbound")
+func (c *company) sendReply(t *team, id store.ConversationID, assignee store.AgentID) {
+	c.addMessage(agentActor(assignee), id, "outbound")
 	switch {
 	case c.random.Float64() < followUpShare:
-		c.after(c.around(20*time.Minute), func() {
-			c.message(system, id, "inbound")
-			c.after(c.around(3*t.replyTime), func() { c.reply(t, id, assignee) })
+		c.scheduleAfter(c.randomDuration(20*time.Minute), func() {
+			c.addMessage(system, id, "inbound")
+			c.scheduleAfter(c.randomDuration(3*t.replyTime), func() { c.sendReply(t, id, assignee) })
 		})
-	case c.random.Float64() < float64(c.end.Sub(c.now()))/float64(history):
-		c.after(c.around(2*time.Hour), func() { c.Must(agent(assignee), fsm.CloseConversation{Conversation: id}) })
+	case c.random.Float64() < float64(c.end.Sub(c.now()))/float64(historyLength):
+		c.scheduleAfter(c.randomDuration(2*time.Hour), func() { c.Must(agentActor(assignee), fsm.CloseConversation{Conversation: id}) })
 	}
 }
 
-func (c *company) message(actor string, id store.ConversationID, direction string) {
+func (c *company) addMessage(actor string, id store.ConversationID, direction string) {
 	message := "m" + strconv.FormatUint(c.State.Index, 10)
 	c.Must(actor, fsm.AddMessage{Conversation: id, ID: message, Direction: direction, MintedID: store.ConversationID(message)})
 }
 
-// around returns a log-normally distributed duration with the given median.
-func (c *company) around(median time.Duration) time.Duration {
+// randomDuration returns a log-normally distributed duration with the given median.
+func (c *company) randomDuration(median time.Duration) time.Duration {
 	return time.Duration(float64(median) * math.Exp(c.random.NormFloat64()))
 }
