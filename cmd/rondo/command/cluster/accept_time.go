@@ -19,7 +19,7 @@ Check the date in "rondo cluster status" first. Cluster time never goes back:
 tokens expire, and data past its retention is deleted. On a terminal the command
 asks for confirmation, unless you pass --yes.`
 
-func acceptTimeCommand(o *options) *cobra.Command {
+func (o *options) acceptTimeCommand() *cobra.Command {
 	var yes bool
 	cmd := &cobra.Command{Use: "accept-time", Short: "Confirm that the clocks are right after a long shutdown", Long: acceptTimeHelp, Args: cobra.NoArgs}
 	addYesFlag(cmd, &yes)

@@ -47,15 +47,15 @@ type options struct {
 func Command() *cobra.Command {
 	o := newOptions()
 	cmd := &cobra.Command{Use: "cluster", Short: "Show cluster status, add or remove nodes, transfer leadership", Long: commandHelp}
-	addRequestFlags(o, cmd.PersistentFlags())
-	cmd.AddCommand(o.statusCommand(), readyCommand(o), o.addNodeCommand(), o.removeNodeCommand(), o.transferLeadershipCommand(), preferRegionsCommand(o), hostsCommand(o), retentionCommand(o), historyRetentionCommand(o), limitsCommand(o), purgeCommand(o), o.leaveCommand(), o.finishUpgradeCommand(), acceptTimeCommand(o))
+	o.addRequestFlags(cmd.PersistentFlags())
+	cmd.AddCommand(o.statusCommand(), o.readyCommand(), o.addNodeCommand(), o.removeNodeCommand(), o.transferLeadershipCommand(), o.preferRegionsCommand(), o.hostsCommand(), o.retentionCommand(), o.historyRetentionCommand(), o.limitsCommand(), o.purgeCommand(), o.leaveCommand(), o.finishUpgradeCommand(), o.acceptTimeCommand())
 	return cmd
 }
 
 func newOptions() *options { return &options{canPrompt: cli.OnKeyboard} }
 
 // addRequestFlags adds the flags that all commands share.
-func addRequestFlags(o *options, f *pflag.FlagSet) {
+func (o *options) addRequestFlags(f *pflag.FlagSet) {
 	f.StringArrayVar(&o.servers, "server", nil, "HTTP address of a node; repeat for several ("+cli.ServersEnv+", comma-separated; default "+defaultServer+")")
 	f.StringVar(&o.actor, "actor", "", "actor to make the request on behalf of, such as agent:mallory")
 	f.DurationVar(&o.timeout, "timeout", defaultTimeout, "how long to retry a request before giving up")

@@ -14,7 +14,7 @@ import (
 	"github.com/rondohq/rondo/httpapi/client"
 )
 
-func hostsCommand(o *options) *cobra.Command {
+func (o *options) hostsCommand() *cobra.Command {
 	var allow, remove []string
 	cmd := &cobra.Command{
 		Use: "hosts", Short: "Show or change the public hosts that the cluster may call", Args: cobra.NoArgs,

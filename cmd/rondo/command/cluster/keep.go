@@ -33,7 +33,7 @@ const (
 	archiveNone = "none"
 )
 
-func retentionCommand(o *options) *cobra.Command {
+func (o *options) retentionCommand() *cobra.Command {
 	var forever bool
 	var archive string
 	cmd := &cobra.Command{

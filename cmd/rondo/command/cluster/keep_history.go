@@ -17,7 +17,7 @@ type historyRetention struct {
 	OldestAt string  `json:"oldest_at,omitempty"`
 }
 
-func historyRetentionCommand(o *options) *cobra.Command {
+func (o *options) historyRetentionCommand() *cobra.Command {
 	var forever bool
 	cmd := &cobra.Command{
 		Use:   "keep-history [DAYS]",

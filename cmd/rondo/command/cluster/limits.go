@@ -25,7 +25,7 @@ type limitsInUse struct {
 	Used limitValues
 }
 
-func limitsCommand(o *options) *cobra.Command {
+func (o *options) limitsCommand() *cobra.Command {
 	var requests limitValues
 	cmd := &cobra.Command{
 		Use:   "limits",

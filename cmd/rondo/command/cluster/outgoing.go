@@ -67,14 +67,14 @@ func formatRequestCount(n int, one, many string) string {
 // OutgoingCommands returns `rondo pause` and `rondo resume`.
 func OutgoingCommands() []*cobra.Command {
 	o := newOptions()
-	list := []*cobra.Command{pauseCommand(o), resumeCommand(o)}
+	list := []*cobra.Command{o.pauseCommand(), o.resumeCommand()}
 	for _, cmd := range list {
-		addRequestFlags(o, cmd.Flags())
+		o.addRequestFlags(cmd.Flags())
 	}
 	return list
 }
 
-func pauseCommand(o *options) *cobra.Command {
+func (o *options) pauseCommand() *cobra.Command {
 	return &cobra.Command{
 		Use:   "pause",
 		Short: "Pause outgoing requests until rondo resume",
@@ -88,7 +88,7 @@ would send a request.`,
 	}
 }
 
-func resumeCommand(o *options) *cobra.Command {
+func (o *options) resumeCommand() *cobra.Command {
 	var yes, drop bool
 	cmd := &cobra.Command{
 		Use:   "resume",

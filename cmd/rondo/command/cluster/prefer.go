@@ -14,7 +14,7 @@ import (
 
 const regionsPath = "/v1/cluster/regions"
 
-func preferRegionsCommand(o *options) *cobra.Command {
+func (o *options) preferRegionsCommand() *cobra.Command {
 	var none bool
 	cmd := &cobra.Command{
 		Use:   "prefer [REGION...]",
@@ -34,15 +34,15 @@ Without an argument, the command shows the preferred regions.`,
 			return cli.Usage("pass either regions or --none")
 		}
 		if !none && len(regions) == 0 {
-			return requestAndPrintRegions(o, cmd, http.MethodGet, nil)
+			return o.requestAndPrintRegions(cmd, http.MethodGet, nil)
 		}
-		return requestAndPrintRegions(o, cmd, http.MethodPut, map[string][]string{"preferred": append([]string{}, regions...)})
+		return o.requestAndPrintRegions(cmd, http.MethodPut, map[string][]string{"preferred": append([]string{}, regions...)})
 	}
 	return cmd
 }
 
 // requestAndPrintRegions gets or sets the preferred regions and prints the result.
-func requestAndPrintRegions(o *options, cmd *cobra.Command, method string, body any) error {
+func (o *options) requestAndPrintRegions(cmd *cobra.Command, method string, body any) error {
 	var response []byte
 	var now struct {
 		Preferred []string

@@ -21,7 +21,7 @@ type purgePoint struct {
 	At    string `json:"at"`
 }
 
-func purgeCommand(o *options) *cobra.Command {
+func (o *options) purgeCommand() *cobra.Command {
 	var wait time.Duration
 	cmd := &cobra.Command{
 		Use:   "purge",

@@ -23,7 +23,7 @@ const maxResponseBytes = 64 << 10
 
 // readyCommand checks the readiness of one node, for containers without curl. It ignores other nodes:
 // restarting a node because another one is down would make the outage worse.
-func readyCommand(o *options) *cobra.Command {
+func (o *options) readyCommand() *cobra.Command {
 	var which string
 	cmd := &cobra.Command{
 		Use:   "ready",

@@ -153,10 +153,10 @@ func (a *addOperation) run() error {
 		return a.showWithGeneratedSecrets(p, response)
 	}
 	if a.sendsNotifications() {
-		return printNotifierSteps(a, p)
+		return a.printNotifierSteps(p)
 	}
 	if mailbox.Polled(a.Kind) {
-		return printMailboxSteps(a, p)
+		return a.printMailboxSteps(p)
 	}
 	if err := a.printSetupSteps(p, response); err != nil {
 		return err

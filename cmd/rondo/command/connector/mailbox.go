@@ -41,7 +41,7 @@ func awaitMailboxPoll(ctx context.Context, o *cli.Options, path string) (folders
 }
 
 // printMailboxSteps prints the result of a new mailbox's first poll, and the next steps.
-func printMailboxSteps(a *addOperation, p *cli.Printer) error {
+func (a *addOperation) printMailboxSteps(p *cli.Printer) error {
 	if err := p.Line("connector %s delivers new mail to inbox %s", a.id, a.Inbox); err != nil {
 		return err
 	}

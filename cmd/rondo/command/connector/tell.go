@@ -39,7 +39,7 @@ func (a *addOperation) printSetupSteps(p *cli.Printer, response cli.Doc) error {
 }
 
 // printNotifierSteps prints the remaining steps for a connector that sends notifications.
-func printNotifierSteps(a *addOperation, p *cli.Printer) error {
+func (a *addOperation) printNotifierSteps(p *cli.Printer) error {
 	var b strings.Builder
 	fmt.Fprintf(&b, "connector %s sends notifications to agents\n\nAt %s:\n", a.id, a.guide.Provider)
 	writeSteps(&b, a.guide.Steps)

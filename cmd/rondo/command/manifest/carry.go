@@ -36,7 +36,7 @@ type Request struct {
 }
 
 // Requests returns the requests that Apply would send for a plan without deletions.
-func Requests(p *Plan) (list []Request) {
+func (p *Plan) Requests() (list []Request) {
 	for _, s := range p.Steps {
 		list = append(list, Request{http.MethodPut, s.resource.path(), s.body, s.resource.Where})
 		if s.followUpAction != "" {

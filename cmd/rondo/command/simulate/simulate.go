@@ -113,7 +113,7 @@ func runSimulation(cmd *cobra.Command, src *historySource, request simulationReq
 	if err != nil {
 		return err
 	}
-	if request.Changes = manifest.Requests(plan); len(drafts) > 0 && len(request.Changes) == 0 {
+	if request.Changes = plan.Requests(); len(drafts) > 0 && len(request.Changes) == 0 {
 		return cli.Usage("the draft changes nothing that affects routing: edit it, or omit --with")
 	}
 	raw, err := src.pollForResult(cmd, c, "/v1/simulations", request)

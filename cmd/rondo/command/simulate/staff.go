@@ -90,11 +90,11 @@ func runStaffing(cmd *cobra.Command, src *historySource, request staffingRequest
 	}
 	w := &reportWriter{Printer: out}
 	if s.Check != nil {
-		showConfirmation(w, &s)
+		w.showConfirmation(&s)
 	} else {
-		showWeek(w, &s)
+		w.showWeek(&s)
 	}
-	showWorkload(w, s.Workload)
+	w.showWorkload(s.Workload)
 	return w.err
 }
 
@@ -102,7 +102,7 @@ func goalText(g simulate.Goal) string {
 	return fmt.Sprintf("%d%% of conversations within %s", g.Percent, formatDuration(g.WithinSeconds))
 }
 
-func showWeek(w *reportWriter, s *simulate.Staffing) {
+func (w *reportWriter) showWeek(s *simulate.Staffing) {
 	w.printLine("Agents that %s needs to assign %s (%s):", s.Team, goalText(s.Goal), s.Zone)
 	w.printLine("")
 	var rows [][]cli.Cell
@@ -134,7 +134,7 @@ func showWeek(w *reportWriter, s *simulate.Staffing) {
 	}
 }
 
-func showConfirmation(w *reportWriter, s *simulate.Staffing) {
+func (w *reportWriter) showConfirmation(s *simulate.Staffing) {
 	c := s.Check
 	day := slices.Index(simulate.Weekdays, c.Day)
 	h, name := s.Hours[24*day+c.Hour], time.Weekday((day+1)%7).String()
@@ -147,7 +147,7 @@ func showConfirmation(w *reportWriter, s *simulate.Staffing) {
 	w.printLine("")
 }
 
-func showWorkload(w *reportWriter, l simulate.Workload) {
+func (w *reportWriter) showWorkload(l simulate.Workload) {
 	w.printLine("Assumptions:")
 	w.printLine("- The future is like the %s conversations from %s to %s.", formatCount(l.Conversations), formatTimestamp(l.From), formatTimestamp(l.To))
 	w.printLine("- A conversation takes a slot for %s on average (wrap-up: %s), and an agent has %s.", formatDuration(l.HandlingSeconds), formatDuration(l.WrapUpSeconds), cli.Count(l.Slots, "slot"))
