@@ -2,9 +2,9 @@
 // configuration.
 //
 // It starts no node, writes no files and makes no network requests. Errors come from package
-// server; warnings come from the table in advice.go.
+// server; warnings come from the table in checks.go.
 //
-// Start with this file, then advice.go and the checks in exposure.go, timing.go and machine.go.
+// Start with this file, then checks.go and the checks_*.go files.
 package config
 
 import (

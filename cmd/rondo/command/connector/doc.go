@@ -1,5 +1,5 @@
 // Package connector implements `rondo connector add`, `set` and `test`.
 //
-// Package setupguide describes what each provider needs. Start with add.go, then values.go (how
-// settings and secrets are passed), ask.go and trial.go.
+// Package setupguide describes what each provider needs. Start with add.go, then value_flags.go (how
+// settings and secrets are passed), prompt.go and test_command.go.
 package connector

@@ -5,7 +5,7 @@
 // changes nothing, so a file can be fixed and re-imported. Most validation is left to the
 // cluster.
 //
-// Start with command.go, then run.go and turn.go (concurrency), columns.go and cells.go (reading a
+// Start with command.go, then run.go and row_order.go (concurrency), columns.go and cells.go (reading a
 // row), agents.go, contacts.go and conversations.go (importing it), identity.go (telling people
-// apart) and roster.go (name lookup).
+// apart) and name_index.go (name lookup).
 package importer

@@ -6,6 +6,6 @@
 // that was read. It leaves most validation to the cluster. Applying is not atomic: after a
 // failure, earlier changes remain and are reported.
 //
-// Start with parse.go (files), then plan.go (the diff), carry.go (applying it), show.go,
+// Start with parse.go (files), then plan.go (the diff), apply.go (applying it), show.go,
 // command.go and export.go.
 package manifest

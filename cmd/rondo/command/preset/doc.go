@@ -7,5 +7,5 @@
 // mention are left unchanged, and the cluster does not record that a preset was used.
 //
 // Start with preset.go (the file format), then fill.go and rules.go (substitution), command.go
-// and tell.go.
+// and parameters.go.
 package preset

@@ -5,5 +5,5 @@
 // (reading backups), cluster/recovery (reading a data directory) and package fsm (converting the
 // state).
 //
-// Start with restore.go, then source.go (selecting the backup), recover.go and next.go.
+// Start with restore.go, then source.go (selecting the backup), recover.go and report.go.
 package recovery

@@ -2,10 +2,10 @@
 // contact, conversation and rule.
 //
 // The list, show, create, set and revisions commands are generated from the descriptions in
-// package noun. Most other commands are rows in a table of actions. The package contains no
+// package catalog. Most other commands are rows in a table of actions. The package contains no
 // assignment logic; the cluster makes every decision.
 //
 // Start with command.go, then list.go and filter.go, write.go, and action.go with its tables
-// (people.go, contacts.go, conversations.go). watch.go and watch_screen.go implement an agent's
+// (agents.go, contacts.go, conversations.go). watch.go and watch_screen.go implement an agent's
 // live view.
 package resource

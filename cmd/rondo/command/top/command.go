@@ -1,7 +1,7 @@
 // Package top implements `rondo top`, a live terminal view of a cluster. Every second it
 // reads the node list and each node's metrics.
 //
-// Start with command.go, then look.go (sampling), metrics.go (parsing), frame.go (display) and
+// Start with command.go, then sample.go (sampling), metrics.go (parsing), frame.go (display) and
 // terminal.go.
 package top
 

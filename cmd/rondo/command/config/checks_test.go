@@ -61,7 +61,7 @@ const (
 	nearExpiry = 340 * 24 * time.Hour
 )
 
-// linuxOnlyChecks are those that machine_linux_test.go tries.
+// linuxOnlyChecks are those that checks_machine_linux_test.go tries.
 var linuxOnlyChecks = []string{"data_dir_closed", "data_dir_fleeting", "few_files"}
 
 // Each advice is given where it belongs, with its line, and alone.
