@@ -32,11 +32,8 @@ type account struct {
 	failures int
 	until    time.Time // end of the backoff
 	number   string    // the id of a Zendesk account, if known; see learnNumber
-	progress
-}
 
-// progress holds the state of an account's periodic tasks.
-type progress struct {
+	// The state of the periodic tasks.
 	listed      time.Time // last listing of agents
 	fetching    time.Time // next fetch of missed messages
 	reconciling time.Time // next reconciliation

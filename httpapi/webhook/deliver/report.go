@@ -76,7 +76,7 @@ func (s *Sender) report(ctx context.Context) {
 }
 
 func (c *sendState) worthTelling(nowMs int64) bool {
-	urgent := !c.standing.told && (c.off != store.WebhookIsOn || c.tested.AnsweredMs != 0)
+	urgent := !c.told && (c.off != store.WebhookIsOn || c.tested.AnsweredMs != 0)
 	news := c.passed > idleMost || c.news.Delivered > 0 || len(c.done)+len(c.dead)+len(c.touched) > 0
 	age := time.Duration(nowMs-c.reportedMs) * time.Millisecond
 	return urgent || news && age >= reportPause || c.head != c.from && age >= idlePause
@@ -96,6 +96,6 @@ func (c *sendState) tell(nowMs int64) fsm.DeliveryReport {
 	}
 	known := c.known
 	c.pending = newPending(c.head, nowMs)
-	c.known, c.reporting, c.standing.told = known, true, true
+	c.known, c.reporting, c.told = known, true, true
 	return r
 }

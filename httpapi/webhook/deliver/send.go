@@ -65,7 +65,7 @@ func (s *Sender) sendEvent(ctx context.Context, view *store.State, to destinatio
 	}
 	switch {
 	case c.off != store.WebhookIsOn:
-		c.standing.told = false
+		c.told = false
 		s.Logger.Warn("disabled a webhook: its receiver is gone or keeps failing", "webhook", to.row.ID, "reason", c.off.String())
 	case s.Now().Sub(c.lookedAt) < freshness:
 		s.fill(ctx, view, to.row, c)
@@ -105,7 +105,7 @@ func (s *Sender) sendSample(ctx context.Context, view *store.State, to destinati
 		if got.err == nil && to.row.Off == store.WebhookIsOn {
 			testDelivered(c, s.nowMs(view))
 		}
-		c.standing.told = false
+		c.told = false
 		c.tested = store.WebhookTest{Seq: seq, AnsweredMs: s.nowMs(view), Failure: got.why, Status: got.status, TookMs: uint32(got.took.Milliseconds())} //nolint:gosec // at most seconds
 	}
 }

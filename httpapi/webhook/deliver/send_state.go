@@ -52,12 +52,9 @@ type sendState struct {
 
 	lookedAt  time.Time // last comparison with a fresh view
 	lastTryMs int64
-	standing
 	pending
-}
 
-// A standing is a webhook's health.
-type standing struct {
+	// The webhook's health.
 	failingMs   int64 // start of the current outage; 0 if healthy
 	deliveredMs int64
 	restMs      int64            // no request before this time (Retry-After)
@@ -84,8 +81,8 @@ type follower struct {
 func newSendState(view *store.State, row store.Webhook, nowMs int64) *sendState {
 	c := &sendState{
 		webhook: row.Handle, era: row.Era, head: row.Position, letters: map[store.RecordID]*letter{}, lanes: map[store.ConversationHandle]*letter{},
-		standing: standing{failingMs: row.FailingMs, deliveredMs: row.DeliveredMs},
-		pending:  newPending(row.Position, nowMs),
+		failingMs: row.FailingMs, deliveredMs: row.DeliveredMs,
+		pending: newPending(row.Position, nowMs),
 	}
 	for d := range view.Deliveries.Of(row.Handle) {
 		if d.Dead {

@@ -30,21 +30,18 @@ type Desk struct {
 	Agents  []Agent
 	Tickets []*Ticket
 	Faults  []Fault
-	Log
+
+	// The use of the API so far.
+	Requests int
+	Writes   int      // requests other than GET
+	Assigned []string // such as "51 to 7"
+	Sent     []string // such as "51: Chris is here"
 
 	OnAssign  func(*Ticket)     // called before each assignment through the API; may be nil
 	OnWebhook func(body []byte) // called with each webhook's payload; may be nil
 
 	mu     sync.Mutex
 	serial int // the id of the newest message or event
-}
-
-// A Log records the use of the API.
-type Log struct {
-	Requests int
-	Writes   int      // requests other than GET
-	Assigned []string // such as "51 to 7"
-	Sent     []string // such as "51: Chris is here"
 }
 
 // An Agent is a user of the help desk.
