@@ -19,8 +19,8 @@ import (
 // Limits on one batch request. A batch sends the writes that are ready without waiting for more,
 // so slow input still gets prompt results.
 const (
-	batchLines = 1024
-	batchBytes = 1 << 20
+	maxBatchLines = 1024
+	maxBatchBytes = 1 << 20
 )
 
 // A Write is one write request in a batch.
@@ -51,7 +51,7 @@ func (r Result) Err() error {
 	if r.Status < http.StatusMultipleChoices {
 		return nil
 	}
-	return problemOf(&Meta{Status: r.Status}, r.Body)
+	return parseProblem(&Meta{Status: r.Status}, r.Body)
 }
 
 // Batch applies writes in order and yields their results in the same order. It is several times
@@ -69,14 +69,14 @@ func (c *Client) Batch(ctx context.Context, writes iter.Seq[Write], options ...C
 		ctx, cancel := context.WithCancel(ctx)
 		defer cancel()
 		b := &batch{
-			client: c, call: call{method: http.MethodPost, path: "/v1/batch", only: -1}, coming: make(chan batchLine, batchLines),
-			rests: make([]time.Time, len(c.servers)), yield: yield,
+			client: c, request: request{method: http.MethodPost, path: "/v1/batch", pinnedNode: -1}, incoming: make(chan batchLine, maxBatchLines),
+			backoffUntil: make([]time.Time, len(c.servers)), yield: yield,
 		}
 		for _, option := range options {
-			option(&b.call)
+			option(&b.request)
 		}
-		go b.read(ctx, writes)
-		if err := b.run(ctx); err != nil && !errors.Is(err, errEnough) {
+		go b.encodeWrites(ctx, writes)
+		if err := b.run(ctx); err != nil && !errors.Is(err, errIterationStopped) {
 			yield(Result{}, err)
 		}
 	}
@@ -92,26 +92,26 @@ type batchLine struct {
 
 // A batch is the state of one iteration over Batch.
 type batch struct {
-	client *Client
-	call   call
-	coming chan batchLine
-	held   []batchLine // writes awaiting results, in order
-	rests  []time.Time // earliest next attempt for each node
-	tries  int         // attempts since the last result
-	single bool        // the nodes run a release without batches
-	yield  func(Result, error) bool
+	client       *Client
+	request      request
+	incoming     chan batchLine
+	pending      []batchLine // writes awaiting results, in order
+	backoffUntil []time.Time // earliest next attempt for each node
+	attempts     int         // attempts since the last result
+	unbatched    bool        // the nodes run a release without batches
+	yield        func(Result, error) bool
 }
 
-// read encodes the writes as lines.
-func (b *batch) read(ctx context.Context, writes iter.Seq[Write]) {
-	defer close(b.coming)
-	base, number := b.call.key, 0
+// encodeWrites encodes the writes as lines.
+func (b *batch) encodeWrites(ctx context.Context, writes iter.Seq[Write]) {
+	defer close(b.incoming)
+	base, number := b.request.key, 0
 	if base == "" {
 		base = rand.Text()
 	}
 	for w := range writes {
 		number++
-		if one := (&call{method: w.Method, path: w.Path}); w.Key == "" && one.takesKey() {
+		if one := (&request{method: w.Method, path: w.Path}); w.Key == "" && one.acceptsIdempotencyKey() {
 			w.Key = base + "." + strconv.Itoa(number)
 		}
 		text, err := json.Marshal(w)
@@ -119,7 +119,7 @@ func (b *batch) read(ctx context.Context, writes iter.Seq[Write]) {
 			err = fmt.Errorf("write %d: encode the body: %w", number, err)
 		}
 		select {
-		case b.coming <- batchLine{w, number, append(text, '\n'), err}:
+		case b.incoming <- batchLine{w, number, append(text, '\n'), err}:
 		case <-ctx.Done():
 			return
 		}
@@ -130,66 +130,66 @@ func (b *batch) read(ctx context.Context, writes iter.Seq[Write]) {
 func (b *batch) run(ctx context.Context) error {
 	distrusted := map[int]bool{} // the nodes whose last TLS handshake failed
 	for {
-		more, err := b.gather(ctx)
+		more, err := b.collectWrites(ctx)
 		if err != nil || !more {
 			return err
 		}
-		if b.single {
-			if err := b.callOne(ctx); err != nil {
+		if b.unbatched {
+			if err := b.sendUnbatched(ctx); err != nil {
 				return err
 			}
 			continue
 		}
-		at := b.client.choose(&b.call, b.rests)
+		at := b.client.chooseNode(&b.request, b.backoffUntil)
 		err = b.send(ctx, at)
 		var refused *Problem
-		mistrust := untrusted(err)
-		if distrusted[at] = true; mistrust == nil {
+		tlsErr := asUntrustedError(err)
+		if distrusted[at] = true; tlsErr == nil {
 			clear(distrusted)
 		}
 		switch {
 		case err == nil:
 			continue
-		case len(distrusted) == len(b.client.servers) && b.tries < len(distrusted): // so no attempt has sent the writes
-			return mistrust
-		case errors.Is(err, errEnough):
+		case len(distrusted) == len(b.client.servers) && b.attempts < len(distrusted): // so no attempt has sent the writes
+			return tlsErr
+		case errors.Is(err, errIterationStopped):
 			return err
 		case errors.As(err, &refused) && refused.Status == http.StatusNotFound && refused.Code == "no_route":
-			b.single = true
+			b.unbatched = true
 			continue
-		case refused != nil && !passing(refused.Status):
+		case refused != nil && !isTransientStatus(refused.Status):
 			return err
 		case refused != nil:
-			rest(b.rests, at, refused)
+			recordRetryAfter(b.backoffUntil, at, refused)
 		}
 		b.client.current.CompareAndSwap(int64(at), int64((at+1)%len(b.client.servers)))
-		b.tries++
-		if b.call.retrying != nil {
-			b.call.retrying(refused)
+		b.attempts++
+		if b.request.onRetry != nil {
+			b.request.onRetry(refused)
 		}
-		if cause := b.client.pause(ctx, &b.call, b.tries, b.rests); cause != nil {
-			return &UnansweredError{Call: b.held[0].write.Method + " " + b.held[0].write.Path, Key: b.held[0].write.Key, Attempts: b.tries, Last: cmp.Or(mistrust, err), Cause: cause}
+		if cause := b.client.waitBeforeRetry(ctx, &b.request, b.attempts, b.backoffUntil); cause != nil {
+			return &UnansweredError{Call: b.pending[0].write.Method + " " + b.pending[0].write.Path, Key: b.pending[0].write.Key, Attempts: b.attempts, Last: cmp.Or(tlsErr, err), Cause: cause}
 		}
 	}
 }
 
-// gather waits for one write, then adds any others that are ready.
-func (b *batch) gather(ctx context.Context) (more bool, err error) {
+// collectWrites waits for one write, then adds any others that are ready.
+func (b *batch) collectWrites(ctx context.Context) (more bool, err error) {
 	size := 0
-	for _, l := range b.held {
+	for _, l := range b.pending {
 		size += len(l.text)
 	}
-	for len(b.held) < batchLines && size < batchBytes {
+	for len(b.pending) < maxBatchLines && size < maxBatchBytes {
 		var l batchLine
-		if len(b.held) == 0 {
+		if len(b.pending) == 0 {
 			select {
-			case l, more = <-b.coming:
+			case l, more = <-b.incoming:
 			case <-ctx.Done():
 				return false, ctx.Err()
 			}
 		} else {
 			select {
-			case l, more = <-b.coming:
+			case l, more = <-b.incoming:
 			default:
 				return true, nil
 			}
@@ -197,13 +197,13 @@ func (b *batch) gather(ctx context.Context) (more bool, err error) {
 		if !more {
 			break
 		}
-		b.held = append(b.held, l)
+		b.pending = append(b.pending, l)
 		size += len(l.text)
 	}
-	if len(b.held) > 0 && b.held[0].err != nil {
-		return false, b.held[0].err
+	if len(b.pending) > 0 && b.pending[0].err != nil {
+		return false, b.pending[0].err
 	}
-	return len(b.held) > 0, nil
+	return len(b.pending) > 0, nil
 }
 
 // send sends the held writes to one node and yields the results as they arrive. A nil error
@@ -214,68 +214,68 @@ func (b *batch) send(ctx context.Context, at int) error {
 	defer cancel(nil)
 	var body bytes.Buffer
 	sent := 0
-	for _, l := range b.held {
+	for _, l := range b.pending {
 		if l.err != nil {
 			break // handled when it is first in line
 		}
 		body.Write(l.text)
 		sent++
 	}
-	r, err := http.NewRequestWithContext(ctx, b.call.method, server+b.call.path, &body)
+	r, err := http.NewRequestWithContext(ctx, b.request.method, server+b.request.path, &body)
 	if err != nil {
 		return fmt.Errorf("build the request: %w", err)
 	}
 	r.GetBody = nil // as in attempt
 	r.Header.Set("Content-Type", "application/x-ndjson")
-	introduce(b.client, r, server)
+	setCallerHeaders(b.client, r, server)
 	timeout := 2 * b.client.timeout
 	watchdog := time.AfterFunc(timeout, func() { cancel(fmt.Errorf("%s sent nothing for %s", server, timeout)) })
 	defer watchdog.Stop()
-	answer, err := b.client.http.Do(r)
+	response, err := b.client.http.Do(r)
 	if err != nil {
 		return errors.Join(context.Cause(ctx), err)
 	}
-	defer answer.Body.Close()
-	if answer.StatusCode != http.StatusOK {
-		text, _ := io.ReadAll(io.LimitReader(answer.Body, answerMaxBytes)) // a truncated error body is still usable
-		return problemOf(&Meta{Status: answer.StatusCode, Server: server, retryAfter: retryAfter(answer.Header.Get("Retry-After"), time.Now())}, text)
+	defer response.Body.Close()
+	if response.StatusCode != http.StatusOK {
+		text, _ := io.ReadAll(io.LimitReader(response.Body, maxResponseBytes)) // a truncated error body is still usable
+		return parseProblem(&Meta{Status: response.StatusCode, Server: server, retryAfter: parseRetryAfter(response.Header.Get("Retry-After"), time.Now())}, text)
 	}
-	rows := json.NewDecoder(bufio.NewReader(answer.Body))
+	rows := json.NewDecoder(bufio.NewReader(response.Body))
 	for range sent {
 		var result Result
 		if err := rows.Decode(&result); err != nil {
 			return fmt.Errorf("the response from %s ended early: %w", server, errors.Join(context.Cause(ctx), err))
 		}
 		watchdog.Reset(timeout)
-		if passing(result.Status) {
-			return problemOf(&Meta{Status: result.Status, Server: server}, result.Body)
+		if isTransientStatus(result.Status) {
+			return parseProblem(&Meta{Status: result.Status, Server: server}, result.Body)
 		}
-		if err := b.tell(result); err != nil {
+		if err := b.yieldResult(result); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// tell yields the result of the first held write.
-func (b *batch) tell(result Result) error {
-	first := b.held[0]
-	b.held, b.tries = b.held[1:], 0
+// yieldResult yields the result of the first held write.
+func (b *batch) yieldResult(result Result) error {
+	first := b.pending[0]
+	b.pending, b.attempts = b.pending[1:], 0
 	result.Write, result.Line = first.write, first.number
 	if !b.yield(result, nil) {
-		return errEnough
+		return errIterationStopped
 	}
 	return nil
 }
 
-// callOne sends the first held write as a single request.
-func (b *batch) callOne(ctx context.Context) error {
-	w := b.held[0].write
+// sendUnbatched sends the first held write as a single request.
+func (b *batch) sendUnbatched(ctx context.Context) error {
+	w := b.pending[0].write
 	options := []CallOption{Key(w.Key)}
 	if w.IfMatch != "" {
 		revision, err := strconv.ParseUint(w.IfMatch, 10, 64)
 		if err != nil {
-			return fmt.Errorf("write %d: if_match %q is not a revision", b.held[0].number, w.IfMatch)
+			return fmt.Errorf("write %d: if_match %q is not a revision", b.pending[0].number, w.IfMatch)
 		}
 		options = append(options, IfMatch(revision))
 	}
@@ -287,5 +287,5 @@ func (b *batch) callOne(ctx context.Context) error {
 	} else if err != nil {
 		return err
 	}
-	return b.tell(Result{Status: meta.Status, Key: w.Key, Index: meta.Index, Outcome: meta.Outcome, Replayed: meta.Replayed, Body: body})
+	return b.yieldResult(Result{Status: meta.Status, Key: w.Key, Index: meta.Index, Outcome: meta.Outcome, Replayed: meta.Replayed, Body: body})
 }

@@ -19,14 +19,14 @@ import (
 	"github.com/rondohq/rondo/httpapi/client"
 )
 
-// puts are n writes of one contact each, and of one conversation each third time.
-func puts(of string, n int) func(func(client.Write) bool) {
+// sampleWrites are n writes of one contact each, and of one conversation each third time.
+func sampleWrites(prefix string, n int) func(func(client.Write) bool) {
 	return func(yield func(client.Write) bool) {
 		for i := range n {
-			w := client.Write{Method: "PUT", Path: fmt.Sprintf("/v1/contacts/%s%d", of, i), Body: map[string]string{"name": of}, Note: i}
+			w := client.Write{Method: "PUT", Path: fmt.Sprintf("/v1/contacts/%s%d", prefix, i), Body: map[string]string{"name": prefix}, Note: i}
 			if i%3 == 0 {
 				w = client.Write{Method: "POST", Path: "/v1/inboxes/sms/messages", Note: i,
-					Body: map[string]any{"id": fmt.Sprint(of, i), "direction": "inbound", "from": map[string]string{"address": fmt.Sprint(of, "-", i)}}}
+					Body: map[string]any{"id": fmt.Sprint(prefix, i), "direction": "inbound", "from": map[string]string{"address": fmt.Sprint(prefix, "-", i)}}}
 			}
 			if !yield(w) {
 				return
@@ -35,22 +35,22 @@ func puts(of string, n int) func(func(client.Write) bool) {
 	}
 }
 
-// between is a proxy to the real node whose answers wrong may spoil.
-func between(t *testing.T, wrong func(http.ResponseWriter, *http.Request, http.Handler)) string {
+// newFaultyProxy is a proxy to the real node whose answers wrong may spoil.
+func newFaultyProxy(t *testing.T, corrupt func(http.ResponseWriter, *http.Request, http.Handler)) string {
 	t.Helper()
 	proxy := httputil.NewSingleHostReverseProxy(&url.URL{Scheme: "http", Host: os.Getenv("RONDO_SERVERS")})
 	proxy.FlushInterval = -1
-	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { wrong(w, r, proxy) }))
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { corrupt(w, r, proxy) }))
 	t.Cleanup(server.Close)
 	return server.URL
 }
 
-func collect(t *testing.T, c *client.Client, of string, n int, options ...client.CallOption) (replayed int) {
+func runBatch(t *testing.T, c *client.Client, prefix string, n int, options ...client.CallOption) (replayed int) {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
 	at := 0
-	for result, err := range c.Batch(ctx, puts(of, n), options...) {
+	for result, err := range c.Batch(ctx, sampleWrites(prefix, n), options...) {
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -68,11 +68,11 @@ func collect(t *testing.T, c *client.Client, of string, n int, options ...client
 	return replayed
 }
 
-// TestBatchThroughTrouble: each write has its result once, in order, though answers are cut off
+// TestBatchSurvivesTruncatedResponsesAndBusyNodes: each write has its result once, in order, though answers are cut off
 // and nodes are busy; and nothing is done twice.
-func TestBatchThroughTrouble(t *testing.T) {
+func TestBatchSurvivesTruncatedResponsesAndBusyNodes(t *testing.T) {
 	var calls atomic.Int64
-	cut := between(t, func(w http.ResponseWriter, r *http.Request, node http.Handler) {
+	cut := newFaultyProxy(t, func(w http.ResponseWriter, r *http.Request, node http.Handler) {
 		switch calls.Add(1) % 3 {
 		case 0:
 			w.Header().Set("Content-Type", "application/problem+json")
@@ -96,7 +96,7 @@ func TestBatchThroughTrouble(t *testing.T) {
 	}
 	defer c.Close()
 	const n = 3000
-	if replayed := collect(t, c, "cut", n); replayed == 0 {
+	if replayed := runBatch(t, c, "cut", n); replayed == 0 {
 		t.Error("nothing was sent again, so this shows nothing")
 	}
 	straight, err := client.New(client.Options{Servers: []string{os.Getenv("RONDO_SERVERS")}})
@@ -104,14 +104,14 @@ func TestBatchThroughTrouble(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer straight.Close()
-	if first, again := collect(t, straight, "key", 100, client.Key("again")), collect(t, straight, "key", 100, client.Key("again")); first != 0 || again != 100 {
+	if first, again := runBatch(t, straight, "key", 100, client.Key("again")), runBatch(t, straight, "key", 100, client.Key("again")); first != 0 || again != 100 {
 		t.Errorf("%d are replayed at first, and %d of 100 when all is sent again", first, again)
 	}
 }
 
-// TestBatchOfOldNodes: where a node knows no batches, the calls are made one by one.
-func TestBatchOfOldNodes(t *testing.T) {
-	old := between(t, func(w http.ResponseWriter, r *http.Request, node http.Handler) {
+// TestBatchFallsBackToSingleRequests: where a node knows no batches, the calls are made one by one.
+func TestBatchFallsBackToSingleRequests(t *testing.T) {
+	old := newFaultyProxy(t, func(w http.ResponseWriter, r *http.Request, node http.Handler) {
 		if r.URL.Path == "/v1/batch" {
 			w.WriteHeader(http.StatusNotFound)
 			fmt.Fprint(w, `{"code":"no_route","detail":"there is no /v1/batch here"}`)
@@ -124,17 +124,17 @@ func TestBatchOfOldNodes(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer c.Close()
-	collect(t, c, "old", 30)
+	runBatch(t, c, "old", 30)
 }
 
-// TestBatchEnds: what is wrong ends it with the reason, and who has enough gets no more.
-func TestBatchEnds(t *testing.T) {
+// TestBatchEndsOnErrorOrBreak: what is wrong ends it with the reason, and who has enough gets no more.
+func TestBatchEndsOnErrorOrBreak(t *testing.T) {
 	c, err := client.New(client.Options{Servers: []string{os.Getenv("RONDO_SERVERS")}})
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer c.Close()
-	for _, err := range c.Batch(t.Context(), puts("enough", 10)) {
+	for _, err := range c.Batch(t.Context(), sampleWrites("enough", 10)) {
 		if err != nil {
 			t.Error(err)
 		}
@@ -158,7 +158,7 @@ func TestBatchEnds(t *testing.T) {
 	}
 	ctx, cancel := context.WithTimeout(t.Context(), 200*time.Millisecond)
 	defer cancel()
-	for _, err := range nobody.Batch(ctx, puts("x", 10), client.Key("k")) {
+	for _, err := range nobody.Batch(ctx, sampleWrites("x", 10), client.Key("k")) {
 		var unanswered *client.UnansweredError
 		if !errors.As(err, &unanswered) || unanswered.Call != "POST /v1/inboxes/sms/messages" {
 			t.Errorf("nobody answers: %v", err)

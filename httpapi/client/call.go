@@ -19,93 +19,93 @@ import (
 
 // Backoff between attempts, and the cap on Retry-After.
 const (
-	pauseMin      = 20 * time.Millisecond
-	pauseMax      = time.Second
-	retryAfterMax = time.Minute
+	minBackoff    = 20 * time.Millisecond
+	maxBackoff    = time.Second
+	maxRetryAfter = time.Minute
 )
 
-var errAnswerTooLong = fmt.Errorf("the response exceeds %d bytes: request fewer items", answerMaxBytes)
+var errResponseTooLong = fmt.Errorf("the response exceeds %d bytes: request fewer items", maxResponseBytes)
 
-// A call is one request, including its retries.
-type call struct {
+// A request is one request, including its retries.
+type request struct {
 	method, path string
 	payload      []byte
 	key          string
-	only         int // the only node to use, or -1 for any
+	pinnedNode   int // the only node to use, or -1 for any
 	once         bool
-	match        *uint64 // the expected revision; 0 if the resource must not exist; nil for no precondition
+	ifMatch      *uint64 // the expected revision; 0 if the resource must not exist; nil for no precondition
 
-	// retrying, if set, is called with the error response before each retry of a batch, or with
+	// onRetry, if set, is called with the error response before each retry of a batch, or with
 	// nil if there was no response.
-	retrying func(*Problem)
+	onRetry func(*Problem)
 
-	shown   string // the Authorization header of the last attempt
-	renewed bool   // see tokenReplaced
+	sentAuthorization string // the Authorization header of the last attempt
+	tokenRenewed      bool   // see wasTokenReplaced
 }
 
-// takesKey reports whether the route accepts an Idempotency-Key. All writes do, except messages
+// acceptsIdempotencyKey reports whether the route accepts an Idempotency-Key. All writes do, except messages
 // and forms, which are deduplicated by their own id and reject the header.
-func (c *call) takesKey() bool {
+func (c *request) acceptsIdempotencyKey() bool {
 	if c.method == http.MethodGet || c.method == http.MethodHead {
 		return false
 	}
 	path, _, _ := strings.Cut(c.path, "?")
-	told := strings.HasPrefix(path, "/v1/inboxes/") || strings.HasPrefix(path, "/v1/conversations/")
-	return !told || !strings.HasSuffix(path, "/messages") && !strings.HasSuffix(path, "/forms")
+	inboxOrConversation := strings.HasPrefix(path, "/v1/inboxes/") || strings.HasPrefix(path, "/v1/conversations/")
+	return !inboxOrConversation || !strings.HasSuffix(path, "/messages") && !strings.HasSuffix(path, "/forms")
 }
 
 // send retries until it gets a final response.
-func (c *Client) send(ctx context.Context, call *call) (*Meta, []byte, error) {
-	meta := &Meta{Key: call.key}
-	rests := make([]time.Time, len(c.servers)) // earliest next attempt for each node
-	began, alone, strange := time.Now(), true, true
+func (c *Client) send(ctx context.Context, req *request) (*Meta, []byte, error) {
+	meta := &Meta{Key: req.key}
+	backoffUntil := make([]time.Time, len(c.servers)) // earliest next attempt for each node
+	began, allUnreachable, allUntrusted := time.Now(), true, true
 	var tried []string
 	var before error // error of the previous attempt
 	for {
-		at := c.choose(call, rests)
-		answer, err := c.attempt(ctx, at, call, meta)
+		at := c.chooseNode(req, backoffUntil)
+		response, err := c.sendOnce(ctx, at, req, meta)
 		if err == nil && meta.Status < 300 {
-			return meta, answer, nil
+			return meta, response, nil
 		}
 		if err == nil {
-			problem := problemOf(meta, answer)
-			if call.once || !passing(meta.Status) && !call.tokenReplaced(c, meta) {
+			problem := parseProblem(meta, response)
+			if req.once || !isTransientStatus(meta.Status) && !req.wasTokenReplaced(c, meta) {
 				return meta, nil, problem
 			}
-			rest(rests, at, problem)
+			recordRetryAfter(backoffUntil, at, problem)
 			err = problem
 		}
-		if errors.Is(err, errAnswerTooLong) {
-			return meta, nil, fmt.Errorf("%s %s: %w", call.method, call.path, err)
+		if errors.Is(err, errResponseTooLong) {
+			return meta, nil, fmt.Errorf("%s %s: %w", req.method, req.path, err)
 		}
-		if call.only < 0 {
+		if req.pinnedNode < 0 {
 			c.current.CompareAndSwap(int64(at), int64((at+1)%len(c.servers)))
 		}
-		if alone && before != nil && !meta.reached && ctx.Err() != nil {
+		if allUnreachable && before != nil && !meta.connected && ctx.Err() != nil {
 			err = before // the deadline passed before connecting, so the previous error says more
 		}
-		before, alone = err, alone && undialled(err)
+		before, allUnreachable = err, allUnreachable && isDialFailure(err)
 		if !slices.Contains(tried, meta.Server) {
 			tried = append(tried, meta.Server)
 		}
-		mistrust := untrusted(err)
-		if strange = strange && mistrust != nil; strange && (call.once || call.only >= 0 || len(tried) == len(c.servers)) {
-			return meta, nil, mistrust
+		tlsErr := asUntrustedError(err)
+		if allUntrusted = allUntrusted && tlsErr != nil; allUntrusted && (req.once || req.pinnedNode >= 0 || len(tried) == len(c.servers)) {
+			return meta, nil, tlsErr
 		}
-		if mistrust != nil {
-			err = mistrust
+		if tlsErr != nil {
+			err = tlsErr
 		}
 		cause := ctx.Err()
 		switch {
-		case call.once:
-		case alone && c.lonely > 0 && time.Since(began) >= c.lonely && (call.only >= 0 || len(tried) == len(c.servers)):
-			cause = errNobody
+		case req.once:
+		case allUnreachable && c.unreachableTimeout > 0 && time.Since(began) >= c.unreachableTimeout && (req.pinnedNode >= 0 || len(tried) == len(c.servers)):
+			cause = errNoNodeReachable
 		default:
-			cause = c.pause(ctx, call, meta.Attempts, rests)
+			cause = c.waitBeforeRetry(ctx, req, meta.Attempts, backoffUntil)
 		}
-		if call.once || cause != nil {
-			silent := &UnansweredError{Call: call.method + " " + call.path, Key: call.key, Attempts: meta.Attempts, Last: err, Cause: cause}
-			if alone {
+		if req.once || cause != nil {
+			silent := &UnansweredError{Call: req.method + " " + req.path, Key: req.key, Attempts: meta.Attempts, Last: err, Cause: cause}
+			if allUnreachable {
 				silent.Nobody = tried
 			}
 			return meta, nil, silent
@@ -113,16 +113,16 @@ func (c *Client) send(ctx context.Context, call *call) (*Meta, []byte, error) {
 	}
 }
 
-var errNobody = errors.New("no node accepts connections")
+var errNoNodeReachable = errors.New("no node accepts connections")
 
-// undialled reports whether an attempt failed before sending anything.
-func undialled(err error) bool {
+// isDialFailure reports whether an attempt failed before sending anything.
+func isDialFailure(err error) bool {
 	var dial *net.OpError
 	return errors.As(err, &dial) && dial.Op == "dial"
 }
 
-// passing reports whether status is transient, so a retry may succeed.
-func passing(status int) bool {
+// isTransientStatus reports whether status is transient, so a retry may succeed.
+func isTransientStatus(status int) bool {
 	switch status {
 	case http.StatusTooManyRequests, http.StatusBadGateway, http.StatusServiceUnavailable, http.StatusGatewayTimeout:
 		return true
@@ -130,55 +130,55 @@ func passing(status int) bool {
 	return false
 }
 
-// tokenReplaced reports, at most once, that a 401 is for a token which TokenFor has replaced while
+// wasTokenReplaced reports, at most once, that a 401 is for a token which TokenFor has replaced while
 // the request was under way. A node that starts replaces its owner key in this way.
-func (call *call) tokenReplaced(c *Client, meta *Meta) bool {
-	if meta.Status != http.StatusUnauthorized || call.renewed {
+func (req *request) wasTokenReplaced(c *Client, meta *Meta) bool {
+	if meta.Status != http.StatusUnauthorized || req.tokenRenewed {
 		return false
 	}
 	token := c.token(meta.Server)
-	call.renewed = token != "" && "Bearer "+token != call.shown
-	return call.renewed
+	req.tokenRenewed = token != "" && "Bearer "+token != req.sentAuthorization
+	return req.tokenRenewed
 }
 
-// rest records a Retry-After. A 429 applies to the whole cluster, and other statuses to one
+// recordRetryAfter records a Retry-After. A 429 applies to the whole cluster, and other statuses to one
 // node.
-func rest(rests []time.Time, at int, problem *Problem) {
+func recordRetryAfter(backoffUntil []time.Time, at int, problem *Problem) {
 	until := time.Now().Add(problem.RetryAfter)
 	if problem.Status != http.StatusTooManyRequests {
-		rests[at] = until
+		backoffUntil[at] = until
 		return
 	}
-	for i := range rests {
-		rests[i] = until
+	for i := range backoffUntil {
+		backoffUntil[i] = until
 	}
 }
 
-// choose returns the current node or the next one that is not in backoff, or else the node whose
+// chooseNode returns the current node or the next one that is not in backoff, or else the node whose
 // backoff ends first.
-func (c *Client) choose(call *call, rests []time.Time) int {
-	if call.only >= 0 {
-		return call.only
+func (c *Client) chooseNode(req *request, backoffUntil []time.Time) int {
+	if req.pinnedNode >= 0 {
+		return req.pinnedNode
 	}
 	now, best := time.Now(), -1
-	for i := range rests {
-		at := (int(c.current.Load()) + i) % len(rests)
-		if !rests[at].After(now) {
+	for i := range backoffUntil {
+		at := (int(c.current.Load()) + i) % len(backoffUntil)
+		if !backoffUntil[at].After(now) {
 			return at
 		}
-		if best < 0 || rests[at].Before(rests[best]) {
+		if best < 0 || backoffUntil[at].Before(backoffUntil[best]) {
 			best = at
 		}
 	}
 	return best
 }
 
-// pause waits before the next attempt. It returns an error if ctx has ended, or will end before
+// waitBeforeRetry waits before the next attempt. It returns an error if ctx has ended, or will end before
 // any node's backoff does.
-func (c *Client) pause(ctx context.Context, call *call, attempts int, rests []time.Time) error {
-	wait := min(pauseMax, pauseMin<<min(attempts-1, 10))
+func (c *Client) waitBeforeRetry(ctx context.Context, req *request, attempts int, backoffUntil []time.Time) error {
+	wait := min(maxBackoff, minBackoff<<min(attempts-1, 10))
 	wait = wait/2 + rand.N(wait/2+1)
-	until := rests[c.choose(call, rests)]
+	until := backoffUntil[c.chooseNode(req, backoffUntil)]
 	wait = max(wait, time.Until(until))
 	if deadline, ok := ctx.Deadline(); ok && time.Until(deadline) < wait {
 		if err := ctx.Err(); err != nil {
@@ -201,61 +201,61 @@ func sleep(ctx context.Context, d time.Duration) error {
 	}
 }
 
-// attempt sends the request once to one node and fills in meta. An error means that no complete
+// sendOnce sends the request once to one node and fills in meta. An error means that no complete
 // response arrived, so the outcome is unknown.
-func (c *Client) attempt(ctx context.Context, at int, call *call, meta *Meta) ([]byte, error) {
+func (c *Client) sendOnce(ctx context.Context, at int, req *request, meta *Meta) ([]byte, error) {
 	ctx, cancel := context.WithTimeout(ctx, c.timeout)
 	defer cancel()
 	server := c.servers[at]
-	*meta = Meta{Key: call.key, Server: server, Attempts: meta.Attempts + 1}
+	*meta = Meta{Key: req.key, Server: server, Attempts: meta.Attempts + 1}
 	var body io.Reader
-	if call.payload != nil {
-		body = bytes.NewReader(call.payload)
+	if req.payload != nil {
+		body = bytes.NewReader(req.payload)
 	}
-	req, err := http.NewRequestWithContext(ctx, call.method, server+call.path, body)
+	httpReq, err := http.NewRequestWithContext(ctx, req.method, server+req.path, body)
 	if err != nil {
 		return nil, fmt.Errorf("build the request: %w", err)
 	}
-	if call.payload != nil {
-		req.GetBody = nil // disables net/http's own retries; this package chooses the node and counts attempts
-		req.Header.Set("Content-Type", "application/json")
+	if req.payload != nil {
+		httpReq.GetBody = nil // disables net/http's own retries; this package chooses the node and counts attempts
+		httpReq.Header.Set("Content-Type", "application/json")
 	}
-	if call.key != "" {
-		req.Header.Set("Idempotency-Key", call.key)
+	if req.key != "" {
+		httpReq.Header.Set("Idempotency-Key", req.key)
 	}
-	introduce(c, req, server)
-	call.shown = req.Header.Get("Authorization")
+	setCallerHeaders(c, httpReq, server)
+	req.sentAuthorization = httpReq.Header.Get("Authorization")
 	switch {
-	case call.match == nil:
-	case *call.match == 0:
-		req.Header.Set("If-None-Match", "*")
+	case req.ifMatch == nil:
+	case *req.ifMatch == 0:
+		httpReq.Header.Set("If-None-Match", "*")
 	default:
-		req.Header.Set("If-Match", `"`+strconv.FormatUint(*call.match, 10)+`"`)
+		httpReq.Header.Set("If-Match", `"`+strconv.FormatUint(*req.ifMatch, 10)+`"`)
 	}
 	ctx, reached := watchConnection(ctx)
-	resp, err := c.http.Do(req.WithContext(ctx))
-	meta.reached = reached.Load()
+	resp, err := c.http.Do(httpReq.WithContext(ctx))
+	meta.connected = reached.Load()
 	if err != nil {
 		return nil, err
 	}
 	defer resp.Body.Close()
-	answer, err := io.ReadAll(io.LimitReader(resp.Body, answerMaxBytes+1))
+	response, err := io.ReadAll(io.LimitReader(resp.Body, maxResponseBytes+1))
 	if err != nil {
 		return nil, fmt.Errorf("read the response from %s: %w", server, err)
 	}
 	meta.Status = resp.StatusCode
-	if len(answer) > answerMaxBytes {
-		return nil, errAnswerTooLong
+	if len(response) > maxResponseBytes {
+		return nil, errResponseTooLong
 	}
 	meta.Index, _ = strconv.ParseUint(resp.Header.Get("Rondo-Index"), 10, 64)
 	meta.Outcome = resp.Header.Get("Rondo-Outcome")
 	meta.Replayed = resp.Header.Get("Idempotency-Replayed") == "true"
-	meta.retryAfter = retryAfter(resp.Header.Get("Retry-After"), time.Now())
-	return answer, nil
+	meta.retryAfter = parseRetryAfter(resp.Header.Get("Retry-After"), time.Now())
+	return response, nil
 }
 
-// introduce sets the headers that identify the caller.
-func introduce(c *Client, r *http.Request, server string) {
+// setCallerHeaders sets the headers that identify the caller.
+func setCallerHeaders(c *Client, r *http.Request, server string) {
 	r.Header.Set("User-Agent", UserAgent)
 	if token := c.token(server); token != "" {
 		r.Header.Set("Authorization", "Bearer "+token)
@@ -278,16 +278,16 @@ func watchConnection(ctx context.Context) (context.Context, *atomic.Bool) {
 	}), &reached
 }
 
-// retryAfter parses Retry-After as seconds or as a date.
-func retryAfter(header string, now time.Time) time.Duration {
+// parseRetryAfter parses Retry-After as seconds or as a date.
+func parseRetryAfter(header string, now time.Time) time.Duration {
 	if header == "" {
 		return 0
 	}
 	if seconds, err := strconv.ParseUint(header, 10, 31); err == nil {
-		return min(time.Duration(seconds)*time.Second, retryAfterMax)
+		return min(time.Duration(seconds)*time.Second, maxRetryAfter)
 	}
 	if date, err := http.ParseTime(header); err == nil {
-		return min(max(0, date.Sub(now)), retryAfterMax)
+		return min(max(0, date.Sub(now)), maxRetryAfter)
 	}
 	return 0
 }

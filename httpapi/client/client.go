@@ -33,9 +33,9 @@ const DefaultTimeout = 10 * time.Second
 
 // Client limits.
 const (
-	ServersMax     = 64
-	KeyMaxChars    = 128
-	answerMaxBytes = 16 << 20
+	ServersMax       = 64
+	KeyMaxChars      = 128
+	maxResponseBytes = 16 << 20
 )
 
 // Options configures New.
@@ -64,15 +64,15 @@ type Options struct {
 
 // A Client sends requests to one cluster. It is safe for concurrent use.
 type Client struct {
-	servers []string
-	actor   string
-	token   func(server string) string
-	timeout time.Duration
-	lonely  time.Duration
-	http    *http.Client
-	current *atomic.Int64 // index of the preferred node
+	servers            []string
+	actor              string
+	token              func(server string) string
+	timeout            time.Duration
+	unreachableTimeout time.Duration
+	http               *http.Client
+	current            *atomic.Int64 // index of the preferred node
 
-	together *together // batches writes; nil sends each separately
+	batcher *writeBatcher // batches writes; nil sends each separately
 }
 
 // A Meta holds the metadata of a response.
@@ -86,7 +86,7 @@ type Meta struct {
 	Key      string // the Idempotency-Key of all attempts; empty for reads
 
 	retryAfter time.Duration
-	reached    bool // the last attempt had a connection
+	connected  bool // the last attempt had a connection
 }
 
 // New returns a client for the nodes of one cluster. It does not connect.
@@ -94,7 +94,7 @@ func New(o Options) (*Client, error) {
 	if len(o.Servers) == 0 || len(o.Servers) > ServersMax {
 		return nil, fmt.Errorf("%d servers given: give 1 to %d, such as http://127.0.0.1:4600", len(o.Servers), ServersMax)
 	}
-	if strings.ContainsFunc(o.Actor, unprintable) {
+	if strings.ContainsFunc(o.Actor, isUnprintable) {
 		return nil, fmt.Errorf("actor %q: use printable ASCII, such as agent:mallory", o.Actor)
 	}
 	var servers []string
@@ -125,14 +125,14 @@ func New(o Options) (*Client, error) {
 	if o.Transport != nil {
 		transport = o.Transport
 	}
-	return &Client{servers: servers, actor: o.Actor, token: o.TokenFor, timeout: o.Timeout, lonely: o.Lonely, current: new(atomic.Int64),
-		http: &http.Client{Transport: transport, CheckRedirect: stay}}, nil
+	return &Client{servers: servers, actor: o.Actor, token: o.TokenFor, timeout: o.Timeout, unreachableTimeout: o.Lonely, current: new(atomic.Int64),
+		http: &http.Client{Transport: transport, CheckRedirect: disableRedirects}}, nil
 }
 
-func unprintable(r rune) bool { return r < ' ' || r > '~' }
+func isUnprintable(r rune) bool { return r < ' ' || r > '~' }
 
-// stay disables redirects. Nodes never redirect, so a redirect comes from something else.
-func stay(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }
+// disableRedirects disables redirects. Nodes never redirect, so a redirect comes from something else.
+func disableRedirects(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }
 
 func baseURL(server string) (string, error) {
 	s := strings.TrimSpace(server)
@@ -169,19 +169,19 @@ func (c *Client) StartAt(server int) *Client {
 func (c *Client) Close() { c.http.CloseIdleConnections() }
 
 // A CallOption configures one request.
-type CallOption func(*call)
+type CallOption func(*request)
 
 // Key sets the Idempotency-Key (1 to KeyMaxChars characters) instead of generating one. Use it
 // for a request that an earlier process may already have sent.
-func Key(key string) CallOption { return func(c *call) { c.key = key } }
+func Key(key string) CallOption { return func(c *request) { c.key = key } }
 
 // Once disables retries and returns the first response, even a 503. Use it for health checks.
-func Once() CallOption { return func(c *call) { c.once = true } }
+func Once() CallOption { return func(c *request) { c.once = true } }
 
 // IfMatch applies a write only if the resource is at revision or, for revision 0, does not
 // exist. Otherwise the request fails with 412.
 func IfMatch(revision uint64) CallOption {
-	return func(c *call) { c.match = &revision }
+	return func(c *request) { c.ifMatch = &revision }
 }
 
 // Do sends a request and decodes the response into out. A nil out discards the body, a *[]byte
@@ -195,7 +195,7 @@ func IfMatch(revision uint64) CallOption {
 // The Meta is never nil. The error is a *Problem for an error response, an *UnansweredError if
 // ctx ends first, or another error for an invalid request or response.
 func (c *Client) Do(ctx context.Context, method, path string, body, out any, opts ...CallOption) (*Meta, error) {
-	return c.start(ctx, call{method: method, path: path, only: -1}, body, out, opts)
+	return c.do(ctx, request{method: method, path: path, pinnedNode: -1}, body, out, opts)
 }
 
 // DoOn is like Do but uses only the node at index server in Servers.
@@ -203,33 +203,33 @@ func (c *Client) DoOn(ctx context.Context, server int, method, path string, body
 	if server < 0 || server >= len(c.servers) {
 		return &Meta{}, fmt.Errorf("server %d of %d does not exist", server, len(c.servers))
 	}
-	return c.start(ctx, call{method: method, path: path, only: server}, body, out, opts)
+	return c.do(ctx, request{method: method, path: path, pinnedNode: server}, body, out, opts)
 }
 
-func (c *Client) start(ctx context.Context, call call, body, out any, opts []CallOption) (*Meta, error) {
+func (c *Client) do(ctx context.Context, req request, body, out any, opts []CallOption) (*Meta, error) {
 	for _, opt := range opts {
-		opt(&call)
+		opt(&req)
 	}
-	if err := call.prepare(body); err != nil {
-		return &Meta{}, fmt.Errorf("%s %s: %w", call.method, call.path, err)
+	if err := req.prepare(body); err != nil {
+		return &Meta{}, fmt.Errorf("%s %s: %w", req.method, req.path, err)
 	}
-	carry := c.send
-	if c.together != nil && (c.together.reads || call.travels()) {
-		carry = c.together.carry
+	send := c.send
+	if c.batcher != nil && (c.batcher.dryRun || req.isBatchable()) {
+		send = c.batcher.send
 	}
-	meta, answer, err := carry(ctx, &call)
+	meta, response, err := send(ctx, &req)
 	if err != nil {
 		return meta, err
 	}
-	if err := decode(answer, out); err != nil {
+	if err := decodeResponse(response, out); err != nil {
 		return meta, fmt.Errorf("%s %s: unexpected response from %s (is it a Rondo node of this version?): %w",
-			call.method, call.path, meta.Server, err)
+			req.method, req.path, meta.Server, err)
 	}
 	return meta, nil
 }
 
 // prepare validates and completes a request before its first attempt.
-func (c *call) prepare(body any) error {
+func (c *request) prepare(body any) error {
 	if !strings.HasPrefix(c.path, "/") {
 		return errors.New("the path must begin with /")
 	}
@@ -243,7 +243,7 @@ func (c *call) prepare(body any) error {
 		}
 		c.payload = payload
 	}
-	if !c.takesKey() {
+	if !c.acceptsIdempotencyKey() {
 		c.key = ""
 		return nil
 	}
@@ -253,19 +253,19 @@ func (c *call) prepare(body any) error {
 	if len(c.key) > KeyMaxChars {
 		return fmt.Errorf("the idempotency key has %d characters, the limit is %d", len(c.key), KeyMaxChars)
 	}
-	if strings.ContainsFunc(c.key, unprintable) {
+	if strings.ContainsFunc(c.key, isUnprintable) {
 		return fmt.Errorf("the idempotency key %q: use printable ASCII", c.key)
 	}
 	return nil
 }
 
-func decode(answer []byte, out any) error {
+func decodeResponse(response []byte, out any) error {
 	if raw, ok := out.(*[]byte); ok {
-		*raw = answer
+		*raw = response
 		return nil
 	}
-	if out == nil || len(answer) == 0 {
+	if out == nil || len(response) == 0 {
 		return nil
 	}
-	return json.Unmarshal(answer, out)
+	return json.Unmarshal(response, out)
 }

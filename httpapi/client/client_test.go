@@ -15,43 +15,43 @@ import (
 	"time"
 )
 
-// A node is a scripted server that remembers what it was asked.
-type node struct {
+// A fakeNode is a scripted server that remembers what it was asked.
+type fakeNode struct {
 	*httptest.Server
 	mu    sync.Mutex
 	keys  []string
 	paths []string
 }
 
-// newNode answers the i-th request (from 0) with answer.
-func newNode(t *testing.T, answer func(i int, w http.ResponseWriter, r *http.Request)) *node {
+// newFakeNode answers the i-th request (from 0) with answer.
+func newFakeNode(t *testing.T, respond func(i int, w http.ResponseWriter, r *http.Request)) *fakeNode {
 	t.Helper()
-	n := &node{}
+	n := &fakeNode{}
 	n.Server = httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		n.mu.Lock()
 		i := len(n.keys)
 		n.keys = append(n.keys, r.Header.Get("Idempotency-Key"))
 		n.paths = append(n.paths, r.Method+" "+r.URL.Path)
 		n.mu.Unlock()
-		answer(i, w, r)
+		respond(i, w, r)
 	}))
 	t.Cleanup(n.Close)
 	return n
 }
 
-func (n *node) asked() []string {
+func (n *fakeNode) receivedKeys() []string {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	return append([]string(nil), n.keys...)
 }
 
-func fine(_ int, w http.ResponseWriter, _ *http.Request) {
+func respondOK(_ int, w http.ResponseWriter, _ *http.Request) {
 	w.Header().Set("Rondo-Index", "42")
 	w.Header().Set("Rondo-Outcome", "committed")
 	fmt.Fprint(w, `{"id":"x"}`)
 }
 
-func says(status int, retryAfter string) func(int, http.ResponseWriter, *http.Request) {
+func respondWithStatus(status int, retryAfter string) func(int, http.ResponseWriter, *http.Request) {
 	return func(_ int, w http.ResponseWriter, _ *http.Request) {
 		if retryAfter != "" {
 			w.Header().Set("Retry-After", retryAfter)
@@ -62,8 +62,8 @@ func says(status int, retryAfter string) func(int, http.ResponseWriter, *http.Re
 	}
 }
 
-// hangUp takes the request and drops the connection: the answer is lost.
-func hangUp(w http.ResponseWriter) {
+// dropConnection takes the request and drops the connection: the answer is lost.
+func dropConnection(w http.ResponseWriter) {
 	conn, _, err := w.(http.Hijacker).Hijack()
 	if err == nil {
 		conn.Close()
@@ -80,14 +80,14 @@ func newClient(t *testing.T, servers ...string) *Client {
 	return c
 }
 
-func deadline(t *testing.T, d time.Duration) context.Context {
+func contextWithTimeout(t *testing.T, d time.Duration) context.Context {
 	ctx, cancel := context.WithTimeout(t.Context(), d)
 	t.Cleanup(cancel)
 	return ctx
 }
 
-func TestAnswerAndHeaders(t *testing.T) {
-	n := newNode(t, func(_ int, w http.ResponseWriter, r *http.Request) {
+func TestResponseAndHeaders(t *testing.T) {
+	n := newFakeNode(t, func(_ int, w http.ResponseWriter, r *http.Request) {
 		if r.Header.Get("Rondo-Actor") != "agent:mallory" || r.Header.Get("Content-Type") != "application/json" {
 			t.Errorf("headers %v", r.Header)
 		}
@@ -101,7 +101,7 @@ func TestAnswerAndHeaders(t *testing.T) {
 		fmt.Fprint(w, `{"id":"sales"}`)
 	})
 	var out struct{ ID string }
-	meta, err := newClient(t, n.URL).Do(deadline(t, 5*time.Second), "PUT", "/v1/teams/sales", map[string]string{"name": "Sales"}, &out)
+	meta, err := newClient(t, n.URL).Do(contextWithTimeout(t, 5*time.Second), "PUT", "/v1/teams/sales", map[string]string{"name": "Sales"}, &out)
 	if err != nil || out.ID != "sales" {
 		t.Fatalf("%+v, %v", out, err)
 	}
@@ -109,34 +109,34 @@ func TestAnswerAndHeaders(t *testing.T) {
 		t.Errorf("meta %+v", meta)
 	}
 	var raw []byte
-	if _, err := newClient(t, newNode(t, fine).URL).Do(deadline(t, 5*time.Second), "GET", "/metrics", nil, &raw); err != nil || string(raw) != `{"id":"x"}` {
+	if _, err := newClient(t, newFakeNode(t, respondOK).URL).Do(contextWithTimeout(t, 5*time.Second), "GET", "/metrics", nil, &raw); err != nil || string(raw) != `{"id":"x"}` {
 		t.Errorf("raw %q, %v", raw, err)
 	}
 }
 
-// TestLostAnswerIsRetriedWithTheSameKey is the heart of it: the first node does
+// TestLostResponseIsRetriedWithTheSameKey is the heart of it: the first node does
 // the work and dies, the second is told the same.
-func TestLostAnswerIsRetriedWithTheSameKey(t *testing.T) {
-	first := newNode(t, func(_ int, w http.ResponseWriter, _ *http.Request) { hangUp(w) })
-	second := newNode(t, func(i int, w http.ResponseWriter, r *http.Request) {
+func TestLostResponseIsRetriedWithTheSameKey(t *testing.T) {
+	first := newFakeNode(t, func(_ int, w http.ResponseWriter, _ *http.Request) { dropConnection(w) })
+	second := newFakeNode(t, func(i int, w http.ResponseWriter, r *http.Request) {
 		if i == 0 {
-			says(503, "")(i, w, r)
+			respondWithStatus(503, "")(i, w, r)
 			return
 		}
-		fine(i, w, r)
+		respondOK(i, w, r)
 	})
 	c := newClient(t, first.URL, second.URL)
-	meta, err := c.Do(deadline(t, 10*time.Second), "POST", "/v1/conversations", struct{}{}, nil)
+	meta, err := c.Do(contextWithTimeout(t, 10*time.Second), "POST", "/v1/conversations", struct{}{}, nil)
 	if err != nil || meta.Server != second.URL || meta.Attempts < 4 {
 		t.Fatalf("%+v, %v", meta, err)
 	}
-	for _, key := range append(first.asked(), second.asked()...) {
+	for _, key := range append(first.receivedKeys(), second.receivedKeys()...) {
 		if key == "" || key != meta.Key {
 			t.Errorf("key %q, want %q", key, meta.Key)
 		}
 	}
 
-	again, err := c.Do(deadline(t, 5*time.Second), "POST", "/v1/conversations", struct{}{}, nil)
+	again, err := c.Do(contextWithTimeout(t, 5*time.Second), "POST", "/v1/conversations", struct{}{}, nil)
 	if err != nil || again.Attempts != 1 || again.Server != second.URL {
 		t.Errorf("the client did not stay with the node that answers: %+v, %v", again, err)
 	}
@@ -145,41 +145,41 @@ func TestLostAnswerIsRetriedWithTheSameKey(t *testing.T) {
 	}
 }
 
-func TestKeysAreForChangesOnly(t *testing.T) {
-	n := newNode(t, fine)
+func TestOnlyWritesHaveIdempotencyKeys(t *testing.T) {
+	n := newFakeNode(t, respondOK)
 	c := newClient(t, n.URL)
-	for _, call := range []struct{ method, path, want string }{
+	for _, req := range []struct{ method, path, want string }{
 		{"GET", "/v1/agents", ""},
 		{"POST", "/v1/inboxes/sms/messages", ""},
 		{"POST", "/v1/conversations/c1/messages", ""},
 		{"POST", "/v1/conversations", "mine"},
 	} {
-		if _, err := c.Do(deadline(t, 5*time.Second), call.method, call.path, nil, nil, Key("mine")); err != nil {
+		if _, err := c.Do(contextWithTimeout(t, 5*time.Second), req.method, req.path, nil, nil, Key("mine")); err != nil {
 			t.Fatal(err)
 		}
-		if keys := n.asked(); keys[len(keys)-1] != call.want {
-			t.Errorf("%s %s carried key %q, want %q", call.method, call.path, keys[len(keys)-1], call.want)
+		if keys := n.receivedKeys(); keys[len(keys)-1] != req.want {
+			t.Errorf("%s %s carried key %q, want %q", req.method, req.path, keys[len(keys)-1], req.want)
 		}
 	}
 }
 
-func TestUnreachableNodeIsLeft(t *testing.T) {
-	dead := newNode(t, fine)
+func TestFailoverFromUnreachableNode(t *testing.T) {
+	dead := newFakeNode(t, respondOK)
 	dead.Close()
-	n := newNode(t, fine)
-	meta, err := newClient(t, dead.URL, n.URL).Do(deadline(t, 5*time.Second), "GET", "/v1/agents", nil, nil)
+	n := newFakeNode(t, respondOK)
+	meta, err := newClient(t, dead.URL, n.URL).Do(contextWithTimeout(t, 5*time.Second), "GET", "/v1/agents", nil, nil)
 	if err != nil || meta.Server != n.URL || meta.Attempts != 2 || meta.Index != 42 {
 		t.Errorf("%+v, %v", meta, err)
 	}
 }
 
-func TestProblemIsFinal(t *testing.T) {
-	n := newNode(t, func(_ int, w http.ResponseWriter, _ *http.Request) {
+func TestProblemIsNotRetried(t *testing.T) {
+	n := newFakeNode(t, func(_ int, w http.ResponseWriter, _ *http.Request) {
 		w.WriteHeader(422)
 		fmt.Fprint(w, `{"type":"/errors/bad","status":422,"code":"no_such_agent","title":"Impossible","detail":"Fix it.",
 			"errors":[{"pointer":"/members/2/agent","code":"missing","detail":"there is no agent bob"}],"differs":["inbox"]}`)
 	})
-	meta, err := newClient(t, n.URL, newNode(t, fine).URL).Do(deadline(t, 5*time.Second), "PUT", "/v1/teams/x", nil, nil)
+	meta, err := newClient(t, n.URL, newFakeNode(t, respondOK).URL).Do(contextWithTimeout(t, 5*time.Second), "PUT", "/v1/teams/x", nil, nil)
 	var problem *Problem
 	if !errors.As(err, &problem) || problem.Code != "no_such_agent" || problem.Status != 422 || meta.Attempts != 1 || meta.Status != 422 {
 		t.Fatalf("%+v, %v", meta, err)
@@ -193,7 +193,7 @@ func TestProblemIsFinal(t *testing.T) {
 	}
 }
 
-func TestProblemSaysNothingTwice(t *testing.T) {
+func TestProblemMessageHasNoRepetition(t *testing.T) {
 	for detail, want := range map[string]string{
 		"no backups are set up: say where they go": "No backups are set up: say where they go (c, status 404)",
 		"no backups are set up; say where they go": "No backups are set up; say where they go (c, status 404)",
@@ -207,47 +207,47 @@ func TestProblemSaysNothingTwice(t *testing.T) {
 	}
 }
 
-func TestAnswerOfSomebodyElse(t *testing.T) {
-	html := newNode(t, func(_ int, w http.ResponseWriter, _ *http.Request) {
+func TestNonProblemErrorResponse(t *testing.T) {
+	html := newFakeNode(t, func(_ int, w http.ResponseWriter, _ *http.Request) {
 		w.WriteHeader(404)
 		fmt.Fprint(w, "<html>\n<h1>404  page</h1>")
 	})
-	_, err := newClient(t, html.URL).Do(deadline(t, 5*time.Second), "GET", "/v1/agents", nil, nil)
+	_, err := newClient(t, html.URL).Do(contextWithTimeout(t, 5*time.Second), "GET", "/v1/agents", nil, nil)
 	if err == nil || err.Error() != "Not Found: <html> <h1>404 page</h1> (http_404, status 404)" {
 		t.Errorf("%v", err)
 	}
-	moved := newNode(t, func(_ int, w http.ResponseWriter, r *http.Request) { http.Redirect(w, r, "/login", http.StatusFound) })
-	if _, err := newClient(t, moved.URL).Do(deadline(t, 5*time.Second), "GET", "/v1/agents", nil, nil); err == nil {
+	moved := newFakeNode(t, func(_ int, w http.ResponseWriter, r *http.Request) { http.Redirect(w, r, "/login", http.StatusFound) })
+	if _, err := newClient(t, moved.URL).Do(contextWithTimeout(t, 5*time.Second), "GET", "/v1/agents", nil, nil); err == nil {
 		t.Error("a redirect passed for an answer")
 	}
-	text := newNode(t, func(_ int, w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, "hello") })
+	text := newFakeNode(t, func(_ int, w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, "hello") })
 	var out struct{}
-	if _, err := newClient(t, text.URL).Do(deadline(t, 5*time.Second), "GET", "/v1/agents", nil, &out); err == nil || !strings.Contains(err.Error(), "is it a Rondo node") {
+	if _, err := newClient(t, text.URL).Do(contextWithTimeout(t, 5*time.Second), "GET", "/v1/agents", nil, &out); err == nil || !strings.Contains(err.Error(), "is it a Rondo node") {
 		t.Errorf("%v", err)
 	}
 }
 
-func TestRetryAfterRestsOneNode(t *testing.T) {
-	busy := newNode(t, says(503, "30"))
-	n := newNode(t, func(i int, w http.ResponseWriter, r *http.Request) {
+func TestRetryAfterBacksOffOneNode(t *testing.T) {
+	busy := newFakeNode(t, respondWithStatus(503, "30"))
+	n := newFakeNode(t, func(i int, w http.ResponseWriter, r *http.Request) {
 		if i < 3 {
-			says(502, "")(i, w, r)
+			respondWithStatus(502, "")(i, w, r)
 			return
 		}
-		fine(i, w, r)
+		respondOK(i, w, r)
 	})
-	if _, err := newClient(t, busy.URL, n.URL).Do(deadline(t, 5*time.Second), "GET", "/v1/agents", nil, nil); err != nil {
+	if _, err := newClient(t, busy.URL, n.URL).Do(contextWithTimeout(t, 5*time.Second), "GET", "/v1/agents", nil, nil); err != nil {
 		t.Fatal(err)
 	}
-	if asked := len(busy.asked()); asked != 1 {
-		t.Errorf("the busy node was asked %d times before its 30 s were over", asked)
+	if requests := len(busy.receivedKeys()); requests != 1 {
+		t.Errorf("the busy node was asked %d times before its 30 s were over", requests)
 	}
 }
 
 func TestRetryAfterBeyondTheDeadlineEndsAtOnce(t *testing.T) {
-	n := newNode(t, says(429, "30"))
+	n := newFakeNode(t, respondWithStatus(429, "30"))
 	start := time.Now()
-	meta, err := newClient(t, n.URL, newNode(t, fine).URL).Do(deadline(t, 20*time.Second), "POST", "/v1/conversations", nil, nil)
+	meta, err := newClient(t, n.URL, newFakeNode(t, respondOK).URL).Do(contextWithTimeout(t, 20*time.Second), "POST", "/v1/conversations", nil, nil)
 	var problem *Problem
 	var unanswered *UnansweredError
 	if !errors.As(err, &problem) || !errors.As(err, &unanswered) || !errors.Is(err, context.DeadlineExceeded) || meta.Attempts != 1 {
@@ -262,15 +262,15 @@ func TestRetryAfterBeyondTheDeadlineEndsAtOnce(t *testing.T) {
 }
 
 func TestRetryAfterIsObeyed(t *testing.T) {
-	n := newNode(t, func(i int, w http.ResponseWriter, r *http.Request) {
+	n := newFakeNode(t, func(i int, w http.ResponseWriter, r *http.Request) {
 		if i == 0 {
-			says(503, "1")(i, w, r)
+			respondWithStatus(503, "1")(i, w, r)
 			return
 		}
-		fine(i, w, r)
+		respondOK(i, w, r)
 	})
 	start := time.Now()
-	if _, err := newClient(t, n.URL).Do(deadline(t, 20*time.Second), "GET", "/v1/agents", nil, nil); err != nil {
+	if _, err := newClient(t, n.URL).Do(contextWithTimeout(t, 20*time.Second), "GET", "/v1/agents", nil, nil); err != nil {
 		t.Fatal(err)
 	}
 	if took := time.Since(start); took < time.Second {
@@ -278,27 +278,27 @@ func TestRetryAfterIsObeyed(t *testing.T) {
 	}
 }
 
-func TestDoOnStaysAndOnceAsksOnce(t *testing.T) {
-	sick, n := newNode(t, says(503, "")), newNode(t, fine)
-	c := newClient(t, n.URL, sick.URL)
-	meta, err := c.DoOn(deadline(t, 5*time.Second), 1, "GET", "/readyz", nil, nil, Once())
+func TestDoOnPinsNodeAndOnceDisablesRetries(t *testing.T) {
+	unhealthy, n := newFakeNode(t, respondWithStatus(503, "")), newFakeNode(t, respondOK)
+	c := newClient(t, n.URL, unhealthy.URL)
+	meta, err := c.DoOn(contextWithTimeout(t, 5*time.Second), 1, "GET", "/readyz", nil, nil, Once())
 	var problem *Problem
-	if !errors.As(err, &problem) || meta.Status != 503 || len(sick.asked()) != 1 {
+	if !errors.As(err, &problem) || meta.Status != 503 || len(unhealthy.receivedKeys()) != 1 {
 		t.Errorf("%+v, %v", meta, err)
 	}
-	if _, err := c.DoOn(deadline(t, 150*time.Millisecond), 1, "GET", "/v1/agents", nil, nil); !errors.Is(err, context.DeadlineExceeded) {
+	if _, err := c.DoOn(contextWithTimeout(t, 150*time.Millisecond), 1, "GET", "/v1/agents", nil, nil); !errors.Is(err, context.DeadlineExceeded) {
 		t.Errorf("%v", err)
 	}
-	if len(sick.asked()) < 3 || len(n.asked()) != 0 {
-		t.Errorf("asked %d and %d times", len(sick.asked()), len(n.asked()))
+	if len(unhealthy.receivedKeys()) < 3 || len(n.receivedKeys()) != 0 {
+		t.Errorf("asked %d and %d times", len(unhealthy.receivedKeys()), len(n.receivedKeys()))
 	}
 	if _, err := c.DoOn(t.Context(), 2, "GET", "/v1/agents", nil, nil); err == nil {
 		t.Error("a third server of two")
 	}
-	if meta, _ := c.StartAt(3).Do(deadline(t, 5*time.Second), "GET", "/v1/agents", nil, nil); meta.Attempts != 2 || meta.Server != n.URL {
+	if meta, _ := c.StartAt(3).Do(contextWithTimeout(t, 5*time.Second), "GET", "/v1/agents", nil, nil); meta.Attempts != 2 || meta.Server != n.URL {
 		t.Errorf("StartAt(3) of 2: %+v", meta)
 	}
-	dead := newNode(t, fine)
+	dead := newFakeNode(t, respondOK)
 	dead.Close()
 	var unanswered *UnansweredError
 	if _, err := newClient(t, dead.URL).Do(t.Context(), "GET", "/livez", nil, nil, Once()); !errors.As(err, &unanswered) {
@@ -308,11 +308,11 @@ func TestDoOnStaysAndOnceAsksOnce(t *testing.T) {
 
 func TestCancelEndsTheWait(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
-	n := newNode(t, func(i int, w http.ResponseWriter, r *http.Request) {
+	n := newFakeNode(t, func(i int, w http.ResponseWriter, r *http.Request) {
 		if i == 2 {
 			cancel()
 		}
-		says(503, "")(i, w, r)
+		respondWithStatus(503, "")(i, w, r)
 	})
 	_, err := newClient(t, n.URL).Do(ctx, "PUT", "/v1/agents/x", nil, nil)
 	if !errors.Is(err, context.Canceled) {
@@ -322,8 +322,8 @@ func TestCancelEndsTheWait(t *testing.T) {
 
 // Where no node takes a connection a call ends soon, and says whom it has tried. One
 // that goes on for as long as its context does so still.
-func TestLonelyCallsEndSoon(t *testing.T) {
-	first, second := newNode(t, fine), newNode(t, fine)
+func TestRequestFailsFastWhenNoNodeIsReachable(t *testing.T) {
+	first, second := newFakeNode(t, respondOK), newFakeNode(t, respondOK)
 	first.Close()
 	second.Close()
 	c, err := New(Options{Servers: []string{first.URL, second.URL}, Lonely: 50 * time.Millisecond})
@@ -335,57 +335,57 @@ func TestLonelyCallsEndSoon(t *testing.T) {
 	if !errors.As(err, &unanswered) || !slices.Equal(unanswered.Nobody, []string{first.URL, second.URL}) || !strings.Contains(err.Error(), "cannot connect to "+first.URL+", "+second.URL) {
 		t.Errorf("%v", err)
 	}
-	if _, err := newClient(t, first.URL).Do(deadline(t, 200*time.Millisecond), "GET", "/v1/agents", nil, nil); !errors.Is(err, context.DeadlineExceeded) {
+	if _, err := newClient(t, first.URL).Do(contextWithTimeout(t, 200*time.Millisecond), "GET", "/v1/agents", nil, nil); !errors.Is(err, context.DeadlineExceeded) {
 		t.Errorf("without the option: %v", err)
 	}
 }
 
 // Time that runs out while a node is dialled hides nothing of why nobody took the call.
-func TestTimeRunsOutWhileDialling(t *testing.T) {
+func TestTimeoutWhileDialling(t *testing.T) {
 	c := newClient(t, "nobody.test")
-	refused, dialled := errors.New("refused"), 0
+	errRefused, dialled := errors.New("refused"), 0
 	c.http.Transport = &http.Transport{DialContext: func(ctx context.Context, _, _ string) (net.Conn, error) {
 		if dialled++; dialled == 1 {
-			return nil, &net.OpError{Op: "dial", Err: refused}
+			return nil, &net.OpError{Op: "dial", Err: errRefused}
 		}
 		<-ctx.Done()
 		return nil, ctx.Err()
 	}}
-	_, err := c.Do(deadline(t, 200*time.Millisecond), "PUT", "/v1/teams/x", nil, nil)
+	_, err := c.Do(contextWithTimeout(t, 200*time.Millisecond), "PUT", "/v1/teams/x", nil, nil)
 	var silent *UnansweredError
-	if !errors.As(err, &silent) || silent.Attempts != 2 || len(silent.Nobody) != 1 || !errors.Is(err, refused) || !errors.Is(err, context.DeadlineExceeded) {
+	if !errors.As(err, &silent) || silent.Attempts != 2 || len(silent.Nobody) != 1 || !errors.Is(err, errRefused) || !errors.Is(err, context.DeadlineExceeded) {
 		t.Errorf("%+v", err)
 	}
 }
 
-func TestRetryAfterForms(t *testing.T) {
+func TestParseRetryAfter(t *testing.T) {
 	now := time.Date(2026, 3, 4, 5, 6, 7, 0, time.UTC)
 	for header, want := range map[string]time.Duration{
-		"": 0, "3": 3 * time.Second, "soon": 0, "-1": 0, "99999": retryAfterMax,
+		"": 0, "3": 3 * time.Second, "soon": 0, "-1": 0, "99999": maxRetryAfter,
 		now.Add(4 * time.Second).Format(http.TimeFormat):  4 * time.Second,
 		now.Add(-4 * time.Second).Format(http.TimeFormat): 0,
 	} {
-		if got := retryAfter(header, now); got != want {
+		if got := parseRetryAfter(header, now); got != want {
 			t.Errorf("%q: %v, want %v", header, got, want)
 		}
 	}
 }
 
-func TestBadCallsAreRefusedBeforeTheyAreSent(t *testing.T) {
-	n := newNode(t, fine)
+func TestInvalidRequestsAreRejectedBeforeSending(t *testing.T) {
+	n := newFakeNode(t, respondOK)
 	c := newClient(t, n.URL)
 	for name, err := range map[string]error{
-		"path":     second(c.Do(t.Context(), "GET", "v1", nil, nil)),
-		"method":   second(c.Do(t.Context(), "GE T", "/v1", nil, nil)),
-		"long key": second(c.Do(t.Context(), "POST", "/v1", nil, nil, Key(strings.Repeat("k", 129)))),
-		"bad key":  second(c.Do(t.Context(), "POST", "/v1", nil, nil, Key("a\nb"))),
-		"body":     second(c.Do(t.Context(), "POST", "/v1", make(chan int), nil)),
+		"path":     errorOnly(c.Do(t.Context(), "GET", "v1", nil, nil)),
+		"method":   errorOnly(c.Do(t.Context(), "GE T", "/v1", nil, nil)),
+		"long key": errorOnly(c.Do(t.Context(), "POST", "/v1", nil, nil, Key(strings.Repeat("k", 129)))),
+		"bad key":  errorOnly(c.Do(t.Context(), "POST", "/v1", nil, nil, Key("a\nb"))),
+		"body":     errorOnly(c.Do(t.Context(), "POST", "/v1", make(chan int), nil)),
 	} {
 		if err == nil {
 			t.Errorf("%s: no error", name)
 		}
 	}
-	if len(n.asked()) != 0 {
+	if len(n.receivedKeys()) != 0 {
 		t.Errorf("sent %v", n.paths)
 	}
 	for _, servers := range [][]string{nil, {"ftp://x"}, {"http://"}, {"http://a/v1"}, {"http://a/rondo/v1/agents"}, make([]string, ServersMax+1)} {
@@ -401,4 +401,4 @@ func TestBadCallsAreRefusedBeforeTheyAreSent(t *testing.T) {
 	}
 }
 
-func second(_ *Meta, err error) error { return err }
+func errorOnly(_ *Meta, err error) error { return err }

@@ -21,27 +21,27 @@ var ErrNoDryRun = errors.New("dry runs need an up-to-date node, and no proxy tha
 // The copy is held by one node, so there is no failover: if that node is lost, requests fail with
 // an *UnansweredError.
 func DryRun(ctx context.Context, c *Client) (dry *Client, end func(), err error) {
-	rests := make([]time.Time, len(c.servers))
-	opening := &call{method: http.MethodPost, path: "/v1/batch?dry_run=true", only: -1}
+	backoffUntil := make([]time.Time, len(c.servers))
+	opening := &request{method: http.MethodPost, path: "/v1/batch?dry_run=true", pinnedNode: -1}
 	for tries := 1; ; tries++ {
-		at := c.choose(opening, rests)
-		dry, end, err = dryRunOn(ctx, c, c.servers[at], opening)
+		at := c.chooseNode(opening, backoffUntil)
+		dry, end, err = openDryRun(ctx, c, c.servers[at], opening)
 		var refused *Problem
 		switch {
-		case errors.As(err, &refused) && !passing(refused.Status):
+		case errors.As(err, &refused) && !isTransientStatus(refused.Status):
 			return nil, nil, err
 		case err == nil, errors.Is(err, ErrNoDryRun) && tries >= len(c.servers):
 			return dry, end, err
 		}
 		c.current.CompareAndSwap(int64(at), int64((at+1)%len(c.servers)))
-		if cause := c.pause(ctx, opening, tries, rests); cause != nil {
+		if cause := c.waitBeforeRetry(ctx, opening, tries, backoffUntil); cause != nil {
 			return nil, nil, &UnansweredError{Call: opening.method + " " + opening.path, Attempts: tries, Last: err, Cause: cause}
 		}
 	}
 }
 
-// dryRunOn opens a dry run on one node.
-func dryRunOn(ctx context.Context, c *Client, server string, opening *call) (*Client, func(), error) {
+// openDryRun opens a dry run on one node.
+func openDryRun(ctx context.Context, c *Client, server string, opening *request) (*Client, func(), error) {
 	ctx, cancel := context.WithCancelCause(ctx)
 	body, lines := io.Pipe()
 	context.AfterFunc(ctx, func() { lines.Close() })
@@ -52,14 +52,14 @@ func dryRunOn(ctx context.Context, c *Client, server string, opening *call) (*Cl
 		return nil, nil, err
 	}
 	results := json.NewDecoder(response)
-	if err := probe(lines, results); err != nil {
+	if err := probeDryRun(lines, results); err != nil {
 		err = errors.Join(context.Cause(ctx), err)
 		cancel(nil)
 		response.Close()
 		return nil, nil, err
 	}
-	t := &together{writes: make(chan Write), over: make(chan struct{}), reads: true}
-	waiting := make(chan chan Result, batchLines)
+	t := &writeBatcher{writes: make(chan Write), done: make(chan struct{}), dryRun: true}
+	waiting := make(chan chan Result, maxBatchLines)
 	go func() {
 		for out := json.NewEncoder(lines); ; {
 			select {
@@ -78,21 +78,21 @@ func dryRunOn(ctx context.Context, c *Client, server string, opening *call) (*Cl
 		}
 	}()
 	go func() {
-		defer close(t.over)
+		defer close(t.done)
 		defer response.Close()
-		t.why = deliver(results, waiting)
+		t.err = dispatchResults(results, waiting)
 	}()
 	dry := new(*c)
-	dry.together = t
+	dry.batcher = t
 	return dry, func() {
 		cancel(nil)
-		<-t.over
+		<-t.done
 	}, nil
 }
 
-// probe exchanges one line, which the node rejects. Some proxies pass the response header on at
+// probeDryRun exchanges one line, which the node rejects. Some proxies pass the response header on at
 // once, but hold back the lines in either direction.
-func probe(lines io.Writer, results *json.Decoder) error {
+func probeDryRun(lines io.Writer, results *json.Decoder) error {
 	_, err := io.WriteString(lines, "{}\n")
 	if err == nil {
 		err = results.Decode(new(Result))
@@ -104,39 +104,39 @@ func probe(lines io.Writer, results *json.Decoder) error {
 }
 
 // openDuplex sends a request whose body is still being written, and returns the response body.
-func openDuplex(ctx context.Context, c *Client, server string, opening *call, body io.Reader) (io.ReadCloser, error) {
+func openDuplex(ctx context.Context, c *Client, server string, opening *request, body io.Reader) (io.ReadCloser, error) {
 	r, err := http.NewRequestWithContext(ctx, opening.method, server+opening.path, body)
 	if err != nil {
 		return nil, fmt.Errorf("build the request: %w", err)
 	}
 	r.Header.Set("Content-Type", "application/x-ndjson")
 	r.Close = true // otherwise a server waits for the end of the body before it sends an error
-	introduce(c, r, server)
-	answer, err := c.http.Do(r)
+	setCallerHeaders(c, r, server)
+	response, err := c.http.Do(r)
 	if err != nil {
 		return nil, errors.Join(context.Cause(ctx), err)
 	}
-	if answer.StatusCode == http.StatusOK {
-		return answer.Body, nil
+	if response.StatusCode == http.StatusOK {
+		return response.Body, nil
 	}
-	defer answer.Body.Close()
-	switch answer.StatusCode {
+	defer response.Body.Close()
+	switch response.StatusCode {
 	case http.StatusBadRequest, http.StatusNotFound, // an older node
 		http.StatusLengthRequired, http.StatusRequestTimeout: // a proxy that needs the whole body
 		return nil, ErrNoDryRun
 	}
-	text, _ := io.ReadAll(io.LimitReader(answer.Body, answerMaxBytes)) // a truncated error body is still usable
-	return nil, problemOf(&Meta{Status: answer.StatusCode, Server: server}, text)
+	text, _ := io.ReadAll(io.LimitReader(response.Body, maxResponseBytes)) // a truncated error body is still usable
+	return nil, parseProblem(&Meta{Status: response.StatusCode, Server: server}, text)
 }
 
-// deliver passes each result to the oldest waiting request, until the stream ends.
-func deliver(results *json.Decoder, waiting <-chan chan Result) error {
+// dispatchResults passes each result to the oldest waiting request, until the stream ends.
+func dispatchResults(results *json.Decoder, waiting <-chan chan Result) error {
 	for {
 		var result Result
 		if err := results.Decode(&result); err != nil {
 			return fmt.Errorf("read the results of the dry run: %w", err)
 		}
-		if passing(result.Status) {
+		if isTransientStatus(result.Status) {
 			return fmt.Errorf("the node ended the dry run: %w", result.Err())
 		}
 		if len(waiting) == 0 {

@@ -9,39 +9,39 @@ import (
 	"time"
 )
 
-// eventMaxBytes limits one line of a stream.
-const eventMaxBytes = 4 << 20
+// maxEventBytes limits one line of a stream.
+const maxEventBytes = 4 << 20
 
-// read parses server-sent events until the stream ends. An event counts only once its
+// readEvents parses server-sent events until the stream ends. An event counts only once its
 // terminating blank line arrives, so a partial one is read again from the next node. The
 // watchdog is paused while the caller handles an event.
-func (s *stream) read(body io.Reader, watchdog *time.Timer) (heard bool, err error) {
+func (s *eventStream) readEvents(body io.Reader, watchdog *time.Timer) (received bool, err error) {
 	lines := bufio.NewScanner(body)
-	lines.Buffer(nil, eventMaxBytes)
+	lines.Buffer(nil, maxEventBytes)
 	var id, kind string
 	var data []byte
 	for lines.Scan() {
-		watchdog.Reset(s.silence)
-		heard = true
+		watchdog.Reset(s.idleTimeout)
+		received = true
 		name, value, _ := strings.Cut(lines.Text(), ":")
 		value = strings.TrimPrefix(value, " ")
 		switch {
 		case lines.Text() == "":
 			if id == "" {
-				id = s.last
+				id = s.lastEventID
 			}
 			if kind != "" {
-				event, err := eventOf(id, kind, data)
+				event, err := parseEvent(id, kind, data)
 				if err != nil {
-					return heard, err
+					return received, err
 				}
 				watchdog.Stop()
 				if !s.yield(event, nil) {
-					return heard, errEnough
+					return received, errIterationStopped
 				}
-				watchdog.Reset(s.silence)
+				watchdog.Reset(s.idleTimeout)
 			}
-			s.last, id, kind, data = id, "", "", nil
+			s.lastEventID, id, kind, data = id, "", "", nil
 		case name == "id":
 			id = value
 		case name == "event":
@@ -53,10 +53,10 @@ func (s *stream) read(body io.Reader, watchdog *time.Timer) (heard bool, err err
 	if err = lines.Err(); err == nil {
 		err = io.EOF
 	}
-	return heard, err
+	return received, err
 }
 
-func eventOf(id, kind string, data []byte) (Event, error) {
+func parseEvent(id, kind string, data []byte) (Event, error) {
 	e := Event{ID: id, Type: kind, JSON: data}
 	var err error
 	if kind == "reset" {

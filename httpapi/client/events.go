@@ -14,12 +14,12 @@ import (
 
 // Timeouts of an event stream.
 const (
-	// silence is the idle timeout. By default a node sends a heartbeat every 15 s.
-	silence = 45 * time.Second
+	// defaultIdleTimeout is the idle timeout. By default a node sends a heartbeat every 15 s.
+	defaultIdleTimeout = 45 * time.Second
 
-	headerTimeout  = 15 * time.Second
-	streamPauseMin = 50 * time.Millisecond
-	streamPauseMax = 2 * time.Second
+	headerTimeout    = 15 * time.Second
+	minStreamBackoff = 50 * time.Millisecond
+	maxStreamBackoff = 2 * time.Second
 )
 
 // An Event is a cluster event, or a notice of a gap in the stream.
@@ -76,17 +76,19 @@ type Gap struct {
 }
 
 // An EventOption configures an event stream.
-type EventOption func(*stream)
+type EventOption func(*eventStream)
 
 // Only filters the stream by team, inbox, conversation, agent or comma-separated types, using
 // the query parameters of GET /v1/events.
-func Only(filter url.Values) EventOption { return func(s *stream) { s.filter = filter } }
+func Only(filter url.Values) EventOption { return func(s *eventStream) { s.filter = filter } }
 
 // Trouble sets a function that is called with the cause of each failover.
-func Trouble(tell func(error)) EventOption { return func(s *stream) { s.trouble = tell } }
+func Trouble(onError func(error)) EventOption { return func(s *eventStream) { s.onError = onError } }
 
 // Silence sets how long a node may be silent before the stream fails over. The default is 45 s.
-func Silence(most time.Duration) EventOption { return func(s *stream) { s.silence = most } }
+func Silence(timeout time.Duration) EventOption {
+	return func(s *eventStream) { s.idleTimeout = timeout }
+}
 
 // Events yields the cluster's events in order until ctx ends. If a node fails, stops or goes
 // silent, it resumes on another without repeating or skipping an event. It starts after the
@@ -95,63 +97,63 @@ func Silence(most time.Duration) EventOption { return func(s *stream) { s.silenc
 // An error ends the sequence: the error of ctx, or a *Problem that retrying cannot fix.
 func (c *Client) Events(ctx context.Context, after string, options ...EventOption) iter.Seq2[Event, error] {
 	return func(yield func(Event, error) bool) {
-		s := stream{client: c, last: after, silence: silence, trouble: func(error) {}, yield: yield}
+		s := eventStream{client: c, lastEventID: after, idleTimeout: defaultIdleTimeout, onError: func(error) {}, yield: yield}
 		for _, option := range options {
 			option(&s)
 		}
-		if err := s.follow(ctx); !errors.Is(err, errEnough) {
+		if err := s.readWithFailover(ctx); !errors.Is(err, errIterationStopped) {
 			yield(Event{}, err)
 		}
 	}
 }
 
-// errEnough ends a stream whose consumer has stopped.
-var errEnough = errors.New("the consumer stopped reading events")
+// errIterationStopped ends a stream whose consumer has stopped.
+var errIterationStopped = errors.New("the consumer stopped reading events")
 
-// A stream is the state of one iteration over Events.
-type stream struct {
-	client  *Client
-	filter  url.Values
-	silence time.Duration
-	trouble func(error)
-	yield   func(Event, error) bool
-	last    string // id to resume after
+// A eventStream is the state of one iteration over Events.
+type eventStream struct {
+	client      *Client
+	filter      url.Values
+	idleTimeout time.Duration
+	onError     func(error)
+	yield       func(Event, error) bool
+	lastEventID string // id to resume after
 }
 
-// follow reads from each node in turn.
-func (s *stream) follow(ctx context.Context) error {
+// readWithFailover reads from each node in turn.
+func (s *eventStream) readWithFailover(ctx context.Context) error {
 	servers := s.client.servers
-	pause, strange := streamPauseMin, 0
+	pause, untrustedNodes := minStreamBackoff, 0
 	for at := int(s.client.current.Load()); ; at++ {
-		heard, err := s.listen(ctx, servers[at%len(servers)])
+		received, err := s.readFromNode(ctx, servers[at%len(servers)])
 		var refused *Problem
-		mistrust := untrusted(err)
-		if strange++; mistrust == nil {
-			strange = 0
+		tlsErr := asUntrustedError(err)
+		if untrustedNodes++; tlsErr == nil {
+			untrustedNodes = 0
 		}
 		switch {
-		case errors.Is(err, errEnough):
+		case errors.Is(err, errIterationStopped):
 			return err
 		case ctx.Err() != nil:
 			return ctx.Err()
-		case errors.As(err, &refused) && refused.Status < http.StatusInternalServerError && !passing(refused.Status):
+		case errors.As(err, &refused) && refused.Status < http.StatusInternalServerError && !isTransientStatus(refused.Status):
 			return err
-		case strange == len(servers):
-			return mistrust
-		case heard:
-			pause = streamPauseMin
+		case untrustedNodes == len(servers):
+			return tlsErr
+		case received:
+			pause = minStreamBackoff
 		}
-		s.trouble(err)
+		s.onError(err)
 		_ = sleep(ctx, pause) // listen also reports the end of ctx
-		if !heard {
-			pause = min(2*pause, streamPauseMax)
+		if !received {
+			pause = min(2*pause, maxStreamBackoff)
 		}
 	}
 }
 
-// listen reads one node's stream until it ends. It reports whether anything was received, and
+// readFromNode reads one node's stream until it ends. It reports whether anything was received, and
 // why the stream ended.
-func (s *stream) listen(ctx context.Context, server string) (heard bool, err error) {
+func (s *eventStream) readFromNode(ctx context.Context, server string) (received bool, err error) {
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
 	address := server + "/v1/events"
@@ -162,26 +164,26 @@ func (s *stream) listen(ctx context.Context, server string) (heard bool, err err
 	if err != nil {
 		return false, fmt.Errorf("build the request: %w", err)
 	}
-	introduce(s.client, r, server)
-	if s.last != "" {
-		r.Header.Set("Last-Event-ID", s.last)
+	setCallerHeaders(s.client, r, server)
+	if s.lastEventID != "" {
+		r.Header.Set("Last-Event-ID", s.lastEventID)
 	}
-	watchdog := time.AfterFunc(min(headerTimeout, s.silence), func() {
-		cancel(fmt.Errorf("%s sent nothing for %s", server, s.silence))
+	watchdog := time.AfterFunc(min(headerTimeout, s.idleTimeout), func() {
+		cancel(fmt.Errorf("%s sent nothing for %s", server, s.idleTimeout))
 	})
 	defer watchdog.Stop()
-	answer, err := s.client.http.Do(r)
+	response, err := s.client.http.Do(r)
 	if err != nil {
 		return false, errors.Join(context.Cause(ctx), err)
 	}
-	defer answer.Body.Close()
-	if answer.StatusCode != http.StatusOK {
-		body, _ := io.ReadAll(io.LimitReader(answer.Body, answerMaxBytes)) // a truncated error body is still usable
-		return false, problemOf(&Meta{Status: answer.StatusCode, Server: server}, body)
+	defer response.Body.Close()
+	if response.StatusCode != http.StatusOK {
+		body, _ := io.ReadAll(io.LimitReader(response.Body, maxResponseBytes)) // a truncated error body is still usable
+		return false, parseProblem(&Meta{Status: response.StatusCode, Server: server}, body)
 	}
-	heard, err = s.read(answer.Body, watchdog)
-	if cause := context.Cause(ctx); cause != nil && !errors.Is(err, errEnough) {
+	received, err = s.readEvents(response.Body, watchdog)
+	if cause := context.Cause(ctx); cause != nil && !errors.Is(err, errIterationStopped) {
 		err = cause
 	}
-	return heard, fmt.Errorf("the stream from %s ended: %w", server, err)
+	return received, fmt.Errorf("the stream from %s ended: %w", server, err)
 }

@@ -14,22 +14,22 @@ import (
 	"github.com/rondohq/rondo/httpapi/pipehttp"
 )
 
-// scripted is a node that answers each call with the next of its texts; a status
+// newScriptedNode is a node that answers each call with the next of its texts; a status
 // first makes it a refusal.
-func scripted(t *testing.T, texts ...string) (server string, asked *[]string) {
+func newScriptedNode(t *testing.T, texts ...string) (server string, requests *[]string) {
 	t.Helper()
-	handler, asked := script(texts...)
+	handler, requests := scriptedHandler(texts...)
 	s := httptest.NewServer(handler)
 	t.Cleanup(s.Close)
-	return s.URL, asked
+	return s.URL, requests
 }
 
-// script returns the handler of a scripted node.
-func script(texts ...string) (handler http.HandlerFunc, asked *[]string) {
-	asked = &[]string{}
+// scriptedHandler returns the handler of a scripted node.
+func scriptedHandler(texts ...string) (handler http.HandlerFunc, requests *[]string) {
+	requests = &[]string{}
 	return func(w http.ResponseWriter, r *http.Request) {
-		n := len(*asked)
-		*asked = append(*asked, r.URL.RawQuery+"|"+r.Header.Get("Last-Event-ID"))
+		n := len(*requests)
+		*requests = append(*requests, r.URL.RawQuery+"|"+r.Header.Get("Last-Event-ID"))
 		text := texts[min(n, len(texts)-1)]
 		var status int
 		if _, err := fmt.Sscanf(text, "%d ", &status); err == nil {
@@ -42,20 +42,20 @@ func script(texts ...string) (handler http.HandlerFunc, asked *[]string) {
 			_ = http.NewResponseController(w).Flush()
 			<-r.Context().Done() // and then nothing more
 		}
-	}, asked
+	}, requests
 }
 
-func event(id string) string { return "id: " + id + "\nevent: x\ndata: {}\n\n" }
+func eventText(id string) string { return "id: " + id + "\nevent: x\ndata: {}\n\n" }
 
-// TestEvents: a stream goes on behind the last whole block, whatever ended the one before: its
+// TestEventsResumeAfterInterruption: a stream goes on behind the last whole block, whatever ended the one before: its
 // end, a refusal for a while, half a block, silence.
-func TestEvents(t *testing.T) {
-	server, asked := scripted(t,
-		"retry: 1000\nid: 1.0\n\n"+event("2.0")+": heartbeat\nid: 4.0\n\n",
+func TestEventsResumeAfterInterruption(t *testing.T) {
+	server, requests := newScriptedNode(t,
+		"retry: 1000\nid: 1.0\n\n"+eventText("2.0")+": heartbeat\nid: 4.0\n\n",
 		`503 {"detail":"no leader"}`,
-		event("5.0")+"id: 6.0\nevent: x\nda",
-		event("6.0")+"id: 9",
-		event("7.0")+event("8.0"))
+		eventText("5.0")+"id: 6.0\nevent: x\nda",
+		eventText("6.0")+"id: 9",
+		eventText("7.0")+eventText("8.0"))
 	var got []string
 	for e, err := range newClient(t, server).Events(t.Context(), "", Only(map[string][]string{"team": {"sales"}}), Silence(200*time.Millisecond)) {
 		if err != nil {
@@ -68,16 +68,16 @@ func TestEvents(t *testing.T) {
 	if strings.Join(got, " ") != "2.0 5.0 6.0 7.0 8.0" {
 		t.Errorf("shown %v", got)
 	}
-	if want := "team=sales| team=sales|4.0 team=sales|4.0 team=sales|5.0 team=sales|6.0"; strings.Join(*asked, " ") != want {
-		t.Errorf("asked %v\nwant  %s", *asked, want)
+	if want := "team=sales| team=sales|4.0 team=sales|4.0 team=sales|5.0 team=sales|6.0"; strings.Join(*requests, " ") != want {
+		t.Errorf("asked %v\nwant  %s", *requests, want)
 	}
 }
 
-// TestEventsOfABusyProgram: one that works longer on an event than a node may be silent goes on
+// TestSlowConsumerKeepsItsStream: one that works longer on an event than a node may be silent goes on
 // with the same stream.
-func TestEventsOfABusyProgram(t *testing.T) {
+func TestSlowConsumerKeepsItsStream(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		handler, asked := script(event("1.0") + event("2.0") + "id: 9")
+		handler, requests := scriptedHandler(eventText("1.0") + eventText("2.0") + "id: 9")
 		server := pipehttp.NewServer(handler)
 		defer server.Close()
 		c, err := New(Options{Servers: []string{server.URL}, Transport: server.Client().Transport})
@@ -94,15 +94,15 @@ func TestEventsOfABusyProgram(t *testing.T) {
 			}
 			time.Sleep(150 * time.Millisecond) //tidy:sleep virtual time, in which the program works
 		}
-		if len(*asked) != 1 {
-			t.Errorf("asked %v", *asked)
+		if len(*requests) != 1 {
+			t.Errorf("asked %v", *requests)
 		}
 	})
 }
 
-// TestEventsEnd: what no node would answer better ends a stream, and so does its context.
-func TestEventsEnd(t *testing.T) {
-	refusing, _ := scripted(t, `422 {"code":"unknown_reference","detail":"there is no team \"x\""}`)
+// TestEventsEndOnFinalErrorOrCancel: what no node would answer better ends a stream, and so does its context.
+func TestEventsEndOnFinalErrorOrCancel(t *testing.T) {
+	refusing, _ := newScriptedNode(t, `422 {"code":"unknown_reference","detail":"there is no team \"x\""}`)
 	for _, err := range newClient(t, refusing).Events(t.Context(), "") {
 		if CodeOf(err) != "unknown_reference" || !strings.Contains(err.Error(), `there is no team "x"`) {
 			t.Error(err)
@@ -110,7 +110,7 @@ func TestEventsEnd(t *testing.T) {
 	}
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
-	quiet, _ := scripted(t, event("1.0")+"id: 9")
+	quiet, _ := newScriptedNode(t, eventText("1.0")+"id: 9")
 	var last error
 	for e, err := range newClient(t, quiet).Events(ctx, "") {
 		if last = err; e.ID == "1.0" {
@@ -124,7 +124,7 @@ func TestEventsEnd(t *testing.T) {
 
 // TestEventsGap: that events are missing is told as an event, and the stream goes on.
 func TestEventsGap(t *testing.T) {
-	server, _ := scripted(t, "id: 7.0\nevent: reset\ndata: {\"reason\":\"too_old\",\"after\":\"3.0\",\"oldest\":\"8.0\"}\n\n"+event("8.0"))
+	server, _ := newScriptedNode(t, "id: 7.0\nevent: reset\ndata: {\"reason\":\"too_old\",\"after\":\"3.0\",\"oldest\":\"8.0\"}\n\n"+eventText("8.0"))
 	var gaps []Gap
 	for e, err := range newClient(t, server).Events(t.Context(), "3.0") {
 		if err != nil {

@@ -96,12 +96,12 @@ func (c *Client) ReceiveMessage(ctx context.Context, inbox string, m Message) (*
 	if m.Direction == "" {
 		m.Direction = "inbound"
 	}
-	return c.change(ctx, http.MethodPost, "/v1/inboxes/"+url.PathEscape(inbox)+"/messages", m, nil)
+	return c.doForOutcome(ctx, http.MethodPost, "/v1/inboxes/"+url.PathEscape(inbox)+"/messages", m, nil)
 }
 
 // OpenConversation opens a conversation and returns its assignment.
 func (c *Client) OpenConversation(ctx context.Context, o Opening, options ...CallOption) (*Outcome, error) {
-	return c.change(ctx, http.MethodPost, "/v1/conversations", o, options)
+	return c.doForOutcome(ctx, http.MethodPost, "/v1/conversations", o, options)
 }
 
 // ClaimConversation assigns an unassigned conversation to agent, or to the client's Actor if
@@ -111,18 +111,18 @@ func (c *Client) ClaimConversation(ctx context.Context, id, agent string, option
 	if agent != "" {
 		body["agent"] = agent
 	}
-	return c.change(ctx, http.MethodPost, conversation(id)+"/claim", body, options)
+	return c.doForOutcome(ctx, http.MethodPost, conversationPath(id)+"/claim", body, options)
 }
 
 // AssignConversation assigns a conversation to agent, replacing any assignee. To override a
 // person's decision, a program passes the revision it has seen with IfMatch.
 func (c *Client) AssignConversation(ctx context.Context, id, agent string, options ...CallOption) (*Outcome, error) {
-	return c.change(ctx, http.MethodPut, conversation(id)+"/assignee", map[string]string{"agent": agent}, options)
+	return c.doForOutcome(ctx, http.MethodPut, conversationPath(id)+"/assignee", map[string]string{"agent": agent}, options)
 }
 
 // CloseConversation closes a conversation.
 func (c *Client) CloseConversation(ctx context.Context, id string, options ...CallOption) (*Outcome, error) {
-	return c.change(ctx, http.MethodPost, conversation(id)+"/close", nil, options)
+	return c.doForOutcome(ctx, http.MethodPost, conversationPath(id)+"/close", nil, options)
 }
 
 // SetPresence sets an agent's status.
@@ -161,9 +161,9 @@ func (c *Client) Conversations(ctx context.Context, filter url.Values) iter.Seq2
 	}
 }
 
-func conversation(id string) string { return "/v1/conversations/" + url.PathEscape(id) }
+func conversationPath(id string) string { return "/v1/conversations/" + url.PathEscape(id) }
 
-func (c *Client) change(ctx context.Context, method, path string, body any, options []CallOption) (*Outcome, error) {
+func (c *Client) doForOutcome(ctx context.Context, method, path string, body any, options []CallOption) (*Outcome, error) {
 	var out Outcome
 	if _, err := c.Do(ctx, method, path, body, &out, options...); err != nil {
 		return nil, err

@@ -23,7 +23,7 @@ func TestKeyLimitIsNamed(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	collect(t, c, "limit", 1000)
+	runBatch(t, c, "limit", 1000)
 	limit(1000)
 	defer limit(0)
 	batched, end := client.Together(t.Context(), c)

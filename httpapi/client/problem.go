@@ -75,11 +75,11 @@ func (e FieldError) Place() string {
 func (p *Problem) Error() string {
 	detail, lines := p.Detail, ""
 	for _, e := range p.Errors {
-		says := e.Detail
-		if says == "" {
-			says = e.Code
+		message := e.Detail
+		if message == "" {
+			message = e.Code
 		}
-		lines += fmt.Sprintf("\n  %s: %s", e.Pointer+e.Parameter, says)
+		lines += fmt.Sprintf("\n  %s: %s", e.Pointer+e.Parameter, message)
 	}
 	if len(p.Errors) > 1 {
 		detail = "" // the lines repeat the detail
@@ -100,13 +100,13 @@ func (p *Problem) Rename(i int, name string) {
 	p.Errors[i].Pointer, p.Errors[i].Parameter = name, ""
 }
 
-// problemOf builds a Problem from any error response, even one that is not a problem document.
-func problemOf(meta *Meta, answer []byte) *Problem {
+// parseProblem builds a Problem from any error response, even one that is not a problem document.
+func parseProblem(meta *Meta, body []byte) *Problem {
 	var p Problem
-	if err := json.Unmarshal(answer, &p); err != nil || p.Code == "" {
-		p = Problem{Code: fmt.Sprintf("http_%d", meta.Status), Detail: excerpt(answer)}
+	if err := json.Unmarshal(body, &p); err != nil || p.Code == "" {
+		p = Problem{Code: fmt.Sprintf("http_%d", meta.Status), Detail: bodyExcerpt(body)}
 	} else {
-		p.Body = answer
+		p.Body = body
 	}
 	if p.Title == "" {
 		p.Title = http.StatusText(meta.Status)
@@ -118,10 +118,10 @@ func problemOf(meta *Meta, answer []byte) *Problem {
 	return &p
 }
 
-// excerpt shortens a body that is not a problem document to one line.
-func excerpt(answer []byte) string {
+// bodyExcerpt shortens a body that is not a problem document to one line.
+func bodyExcerpt(body []byte) string {
 	const limit = 200
-	line := strings.Join(strings.Fields(strings.ToValidUTF8(string(answer[:min(len(answer), 4*limit)]), "")), " ")
+	line := strings.Join(strings.Fields(strings.ToValidUTF8(string(body[:min(len(body), 4*limit)]), "")), " ")
 	if runes := []rune(line); len(runes) > limit {
 		return string(runes[:limit]) + "..."
 	}
@@ -146,21 +146,21 @@ func (e *UnansweredError) Error() string {
 		tries = fmt.Sprintf("%d times", e.Attempts)
 	}
 	if len(e.Nobody) > 0 {
-		return fmt.Sprintf("%s got no response (tried %s): cannot connect to %s (%v); nothing was sent", e.Call, tries, strings.Join(e.Nobody, ", "), reason(e.Last))
+		return fmt.Sprintf("%s got no response (tried %s): cannot connect to %s (%v); nothing was sent", e.Call, tries, strings.Join(e.Nobody, ", "), connectionCause(e.Last))
 	}
 	ending, outcome := "got no response", "may or may not have been applied, and "
 	if CodeOf(e.Last) == "too_many_keys" { // an applied write would have been replayed instead
 		ending, outcome = "was rejected", ""
 	}
-	says := fmt.Sprintf("%s %s (tried %s): %v", e.Call, ending, tries, e.Last)
+	message := fmt.Sprintf("%s %s (tried %s): %v", e.Call, ending, tries, e.Last)
 	if e.Key != "" {
-		says += fmt.Sprintf("; it %sis safe to retry with Idempotency-Key %s", outcome, e.Key)
+		message += fmt.Sprintf("; it %sis safe to retry with Idempotency-Key %s", outcome, e.Key)
 	}
-	return says
+	return message
 }
 
-// reason strips the parts of a connection error that the message already states.
-func reason(err error) error {
+// connectionCause strips the parts of a connection error that the message already states.
+func connectionCause(err error) error {
 	var dial *net.OpError
 	if errors.As(err, &dial) {
 		return dial.Err

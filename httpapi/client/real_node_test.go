@@ -20,7 +20,7 @@ import (
 
 // TestMain runs the tests, and the example, beside a real node that RONDO_SERVERS names.
 func TestMain(m *testing.M) {
-	code, err := besideNode(m)
+	code, err := runWithRealNode(m)
 	if err != nil {
 		fmt.Fprintln(os.Stderr, err)
 		code = 1
@@ -28,7 +28,7 @@ func TestMain(m *testing.M) {
 	os.Exit(code)
 }
 
-func besideNode(m *testing.M) (code int, err error) {
+func runWithRealNode(m *testing.M) (code int, err error) {
 	dir, err := os.MkdirTemp("", "rondo-client-")
 	if err != nil {
 		return 1, err
@@ -53,7 +53,7 @@ func besideNode(m *testing.M) (code int, err error) {
 	if err := os.Setenv("RONDO_SERVERS", config.HTTP.Listen); err != nil {
 		return 1, err
 	}
-	if err := prepare(); err != nil {
+	if err := setUpInbox(); err != nil {
 		return 1, fmt.Errorf("set up the team of the example: %w", err)
 	}
 	return m.Run(), nil
@@ -69,8 +69,8 @@ func freeAddress() (string, error) {
 	return l.Addr().String(), nil
 }
 
-// prepare makes an inbox whose conversations go to Chris.
-func prepare() error {
+// setUpInbox makes an inbox whose conversations go to Chris.
+func setUpInbox() error {
 	c, err := client.New(client.Options{Servers: []string{os.Getenv("RONDO_SERVERS")}})
 	if err != nil {
 		return err
@@ -78,7 +78,7 @@ func prepare() error {
 	defer c.Close()
 	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 	defer cancel()
-	for _, call := range []struct {
+	for _, req := range []struct {
 		path string
 		body map[string]any
 	}{
@@ -88,15 +88,15 @@ func prepare() error {
 		{"/v1/teams/sales", map[string]any{"name": "Sales", "members": []any{map[string]any{"agent": "chris"}}}},
 		{"/v1/inboxes/sms", map[string]any{"name": "SMS", "assignment": map[string]any{"mode": "rotation", "team": "sales"}}},
 	} {
-		if _, err := c.Do(ctx, http.MethodPut, call.path, call.body, nil); err != nil {
+		if _, err := c.Do(ctx, http.MethodPut, req.path, req.body, nil); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// TestGateway makes each call of a gateway on a real node.
-func TestGateway(t *testing.T) {
+// TestGatewayMethodsOnRealNode makes each call of a gateway on a real node.
+func TestGatewayMethodsOnRealNode(t *testing.T) {
 	c, err := client.New(client.Options{Servers: []string{os.Getenv("RONDO_SERVERS")}, Actor: "connector:sms"})
 	if err != nil {
 		t.Fatal(err)
@@ -156,8 +156,8 @@ func TestGateway(t *testing.T) {
 	}
 }
 
-// TestPageShowsTheExample: what the page has people copy is what the tests run.
-func TestPageShowsTheExample(t *testing.T) {
+// TestManualShowsTheExample: what the page has people copy is what the tests run.
+func TestManualShowsTheExample(t *testing.T) {
 	source, err := os.ReadFile("example_test.go")
 	if err != nil {
 		t.Fatal(err)

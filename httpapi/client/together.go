@@ -9,14 +9,14 @@ import (
 	"sync/atomic"
 )
 
-// A together merges writes from many goroutines into one batch.
-type together struct {
+// A writeBatcher merges writes from many goroutines into one batch.
+type writeBatcher struct {
 	writes chan Write
-	reads  bool          // the batch is a dry run, and takes every request
-	over   chan struct{} // closed when the batch has ended
-	why    error         // why the batch ended; valid once over is closed
+	dryRun bool          // the batch is a dry run, and takes every request
+	done   chan struct{} // closed when the batch has ended
+	err    error         // why the batch ended; valid once over is closed
 
-	holdUp atomic.Pointer[Problem] // the error response that the batch is retrying after, or nil
+	retryCause atomic.Pointer[Problem] // the error response that the batch is retrying after, or nil
 }
 
 // Together returns a client like c that sends its writes through one batch until end is called.
@@ -24,9 +24,9 @@ type together struct {
 // sequential calls are applied in order.
 func Together(ctx context.Context, c *Client) (batched *Client, end func()) {
 	ctx, cancel := context.WithCancel(ctx)
-	t := &together{writes: make(chan Write), over: make(chan struct{})}
+	t := &writeBatcher{writes: make(chan Write), done: make(chan struct{})}
 	go func() {
-		defer close(t.over)
+		defer close(t.done)
 		for result, err := range c.Batch(ctx, func(yield func(Write) bool) {
 			for {
 				select {
@@ -38,63 +38,63 @@ func Together(ctx context.Context, c *Client) (batched *Client, end func()) {
 					return
 				}
 			}
-		}, func(c *call) { c.retrying = t.holdUp.Store }) {
+		}, func(c *request) { c.onRetry = t.retryCause.Store }) {
 			if err != nil {
-				t.why = err
+				t.err = err
 				return
 			}
-			t.holdUp.Store(nil)
+			t.retryCause.Store(nil)
 			result.Write.Note.(chan Result) <- result
 		}
 	}()
 	batched = new(*c)
-	batched.together = t
+	batched.batcher = t
 	return batched, func() {
 		cancel()
-		<-t.over
+		<-t.done
 	}
 }
 
-// carry is the batched equivalent of send.
-func (t *together) carry(ctx context.Context, call *call) (*Meta, []byte, error) {
+// send is the batched equivalent of send.
+func (t *writeBatcher) send(ctx context.Context, req *request) (*Meta, []byte, error) {
 	done := make(chan Result, 1)
-	w := Write{Method: call.method, Path: call.path, Key: call.key, Note: done}
-	if call.payload != nil {
-		w.Body = json.RawMessage(call.payload)
+	w := Write{Method: req.method, Path: req.path, Key: req.key, Note: done}
+	if req.payload != nil {
+		w.Body = json.RawMessage(req.payload)
 	}
-	if call.match != nil {
-		w.IfMatch = strconv.FormatUint(*call.match, 10)
+	if req.ifMatch != nil {
+		w.IfMatch = strconv.FormatUint(*req.ifMatch, 10)
 	}
-	meta := &Meta{Key: call.key}
+	meta := &Meta{Key: req.key}
 	unanswered := func(last error) error {
-		if problem := t.holdUp.Load(); problem != nil {
+		if problem := t.retryCause.Load(); problem != nil {
 			last = problem
 		}
-		return &UnansweredError{Call: call.method + " " + call.path, Key: call.key, Attempts: 1, Last: last, Cause: ctx.Err()}
+		return &UnansweredError{Call: req.method + " " + req.path, Key: req.key, Attempts: 1, Last: last, Cause: ctx.Err()}
 	}
 	select {
 	case t.writes <- w:
-	case <-t.over:
-		return meta, nil, unanswered(t.reason())
+	case <-t.done:
+		return meta, nil, unanswered(t.endCause())
 	case <-ctx.Done():
 		return meta, nil, unanswered(ctx.Err())
 	}
 	select {
 	case r := <-done:
-		meta = &Meta{Status: r.Status, Index: r.Index, Outcome: r.Outcome, Replayed: r.Replayed, Attempts: 1, Key: call.key}
+		meta = &Meta{Status: r.Status, Index: r.Index, Outcome: r.Outcome, Replayed: r.Replayed, Attempts: 1, Key: req.key}
 		return meta, r.Body, r.Err()
-	case <-t.over:
-		return meta, nil, unanswered(t.reason())
+	case <-t.done:
+		return meta, nil, unanswered(t.endCause())
 	case <-ctx.Done():
 		return meta, nil, unanswered(ctx.Err())
 	}
 }
 
-var errBatchOver = errors.New("the batch has ended")
+var errBatchEnded = errors.New("the batch has ended")
 
-func (t *together) reason() error { return errors.Join(errBatchOver, t.why) }
+func (t *writeBatcher) endCause() error { return errors.Join(errBatchEnded, t.err) }
 
-// travels reports whether the request can be batched.
-func (c *call) travels() bool {
-	return c.method != http.MethodGet && c.method != http.MethodHead && c.only < 0 && !c.once
+// isBatchable reports whether the request can be batched.
+func (c *request) isBatchable() bool {
+	return c.method != http.MethodGet && c.method != http.MethodHead && c.pinnedNode < 0 && !c.once
 }

@@ -32,8 +32,8 @@ func (e *UntrustedError) Error() string { return fmt.Sprintf("%v; %s", e.Err, e.
 // Unwrap returns the TLS error.
 func (e *UntrustedError) Unwrap() error { return e.Err }
 
-// untrusted wraps a TLS error with its fix. It returns nil for any other error.
-func untrusted(err error) error {
+// asUntrustedError wraps a TLS error with its fix. It returns nil for any other error.
+func asUntrustedError(err error) error {
 	var authority x509.UnknownAuthorityError
 	var name x509.HostnameError
 	var date x509.CertificateInvalidError

@@ -13,17 +13,17 @@ import (
 	"time"
 )
 
-// TestUntrusted: when no node and the client can agree on TLS, the call ends at once, and the
+// TestTLSFailureNamesTheFix: when no node and the client can agree on TLS, the call ends at once, and the
 // error says what helps. One node that can is enough.
-func TestUntrusted(t *testing.T) {
-	answer := http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { _, _ = w.Write([]byte("{}")) })
-	secure, plain := httptest.NewTLSServer(answer), httptest.NewServer(answer)
+func TestTLSFailureNamesTheFix(t *testing.T) {
+	handler := http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { _, _ = w.Write([]byte("{}")) })
+	secure, plain := httptest.NewTLSServer(handler), httptest.NewServer(handler)
 	defer secure.Close()
 	defer plain.Close()
-	picky := httptest.NewUnstartedServer(answer)
-	picky.TLS = &tls.Config{ClientAuth: tls.RequireAnyClientCert}
-	picky.StartTLS()
-	defer picky.Close()
+	strict := httptest.NewUnstartedServer(handler)
+	strict.TLS = &tls.Config{ClientAuth: tls.RequireAnyClientCert}
+	strict.StartTLS()
+	defer strict.Close()
 	believing := &tls.Config{RootCAs: x509.NewCertPool()}
 	believing.RootCAs.AddCert(secure.Certificate())
 	misnamed := believing.Clone()
@@ -38,7 +38,7 @@ func TestUntrusted(t *testing.T) {
 		{"a known one", believing, []string{secure.URL}, ""},
 		{"another name", misnamed, []string{secure.URL}, "use a host name that is in the node's certificate"},
 		{"a node that speaks http", believing, []string{strings.Replace(plain.URL, "http:", "https:", 1)}, "use http://"},
-		{"a node that wants a certificate", believing, []string{picky.URL}, "http.tls_client_ca: provide one"},
+		{"a node that wants a certificate", believing, []string{strict.URL}, "http.tls_client_ca: provide one"},
 		{"one of two", &tls.Config{RootCAs: x509.NewCertPool()}, []string{secure.URL, plain.URL}, ""},
 	} {
 		t.Run(c.name, func(t *testing.T) {

@@ -19,84 +19,84 @@ type Node struct {
 	Healthy  bool
 	Reason   string // why the node is unhealthy
 	DiskFull bool
-	Findings
+	CheckResults
 
 	Region      string // "" if not configured
 	ReadReplica bool   // never a voter
 }
 
-// Findings are the consequences of a node's failing checks.
-type Findings struct {
-	InDoubt bool // the end of its log may be missing, so it votes only after all voters have responded
-	Out     bool // it runs but cannot vote: its data is lost, or it was removed
+// CheckResults are the consequences of a node's failing checks.
+type CheckResults struct {
+	InDoubt    bool // the end of its log may be missing, so it votes only after all voters have responded
+	CannotVote bool // it runs but cannot vote: its data is lost, or it was removed
 
 	// Problems are the cluster's problems that the node reports, each with its fix. Rejects is
 	// set if one of them stops new work.
-	Problems []string
-	Rejects  bool
+	Problems    []string
+	RejectsWork bool
 }
 
 // Fails records a check that the node fails.
-func (n *Findings) Fails(check, detail string) {
+func (n *CheckResults) Fails(check, detail string) {
 	switch check {
 	case "log":
 		n.InDoubt = true
 	case "membership":
-		n.Out = true
+		n.CannotVote = true
 	case "keys", "voters", "gossip", "time", "identity":
 		n.Problems = append(n.Problems, detail)
-		n.Rejects = n.Rejects || check == "keys"
+		n.RejectsWork = n.RejectsWork || check == "keys"
 	}
 }
 
 // The states of a cluster.
 const (
-	Well       = "well"       // there is a leader, all nodes are healthy, and none reports a problem
-	Impaired   = "impaired"   // there is a leader, but a node is unhealthy or reports a problem
-	Leaderless = "leaderless" // there is a quorum but no leader; an election takes less than a second
-	Stopped    = "stopped"    // there is no quorum, so writes fail
+	Well            = "well"       // there is a leader, all nodes are healthy, and none reports a problem
+	StateImpaired   = "impaired"   // there is a leader, but a node is unhealthy or reports a problem
+	StateLeaderless = "leaderless" // there is a quorum but no leader; an election takes less than a second
+	StateStopped    = "stopped"    // there is no quorum, so writes fail
 )
 
 // States lists all cluster states.
-var States = []string{Well, Impaired, Leaderless, Stopped}
+var States = []string{Well, StateImpaired, StateLeaderless, StateStopped}
 
 // The effects of losing a node, by failure or by removal.
 const (
-	Nothing    = "nothing"    // the node does not currently count towards the quorum
-	GoesOn     = "goes_on"    // the other nodes continue
-	NewLeader  = "new_leader" // the other nodes continue after an election
-	Standstill = "standstill" // the quorum is lost until a node returns
+	EffectNone       = "nothing"    // the node does not currently count towards the quorum
+	EffectContinues  = "goes_on"    // the other nodes continue
+	EffectNewLeader  = "new_leader" // the other nodes continue after an election
+	EffectQuorumLost = "standstill" // the quorum is lost until a node returns
 
-	Spare   = "spare"    // the remaining nodes tolerate another failure
-	NoSpare = "no_spare" // the remaining nodes tolerate no failure
-	Refused = "refused"  // the removal is rejected: too few healthy voters would remain
+	EffectSpare    = "spare"    // the remaining nodes tolerate another failure
+	NoSpare        = "no_spare" // the remaining nodes tolerate no failure
+	EffectRejected = "refused"  // the removal is rejected: too few healthy voters would remain
 )
 
 // Losses and Removals list the possible results of IfLost and IfRemoved.
 var (
-	Losses   = []string{Nothing, GoesOn, NewLeader, Standstill}
-	Removals = []string{Nothing, Spare, NoSpare, Refused}
+	Losses   = []string{EffectNone, EffectContinues, EffectNewLeader, EffectQuorumLost}
+	Removals = []string{EffectNone, EffectSpare, NoSpare, EffectRejected}
 )
 
 // The recommended actions.
 const (
-	StartNode = "start_node" // the node is unreachable
-	MendNode  = "mend_node"  // the node is unhealthy; see its Reason
-	MakeRoom  = "make_room"  // the node's data volume is nearly full
-	AddNodes  = "add_nodes"  // the cluster is healthy but tolerates no failure
-	Resolve   = "resolve"    // the cluster has a problem; see the Detail
+	ActionStartNode     = "start_node" // the node is unreachable
+	ActionRepairNode    = "mend_node"  // the node is unhealthy; see its Reason
+	ActionFreeDiskSpace = "make_room"  // the node's data volume is nearly full
+	ActionAddNodes      = "add_nodes"  // the cluster is healthy but tolerates no failure
+	ActionResolve       = "resolve"    // the cluster has a problem; see the Detail
 )
 
 // Deeds lists all recommended actions.
-var Deeds = []string{StartNode, MendNode, MakeRoom, AddNodes, Resolve}
+var Deeds = []string{ActionStartNode, ActionRepairNode, ActionFreeDiskSpace, ActionAddNodes, ActionResolve}
 
-// otherCluster is the Reason that package cluster gives for a member whose address now belongs to
+// otherClusterReason is the Reason that package cluster gives for a member whose address now belongs to
 // another cluster.
-const otherCluster = "a node of another cluster responds at its address"
+const otherClusterReason = "a node of another cluster responds at its address"
 
-// A Deed is a recommended action. Node is "" if the action concerns the whole cluster.
-// Detail is set only for Resolve.
-type Deed struct{ Do, Node, Detail string }
+// A Action is a recommended action. Node is "" if the action concerns the whole cluster.
+// Detail is set only for ActionResolve.
+type Action struct{ Do, Node, Detail string }
 
 // A Health is the overall health of a cluster.
 type Health struct {
@@ -105,16 +105,16 @@ type Health struct {
 	Healthy int  // healthy voters; without a leader, reachable voters
 	MayFail int  // further failures tolerated before the quorum is lost
 	Accepts bool // whether new work is accepted
-	ToDo    []Deed
+	ToDo    []Action
 }
 
 func quorum(voters int) int { return voters/2 + 1 }
 
-func count(nodes []Node) (voters, up int) {
+func countVoters(nodes []Node) (voters, up int) {
 	for _, n := range nodes {
 		if n.Voter {
 			voters++
-			if n.up(nodes) {
+			if n.countsForQuorum(nodes) {
 				up++
 			}
 		}
@@ -122,9 +122,9 @@ func count(nodes []Node) (voters, up int) {
 	return voters, up
 }
 
-// leads reports whether there is a leader that can commit. For a moment after a failure, Raft
+// hasLeader reports whether there is a leader that can commit. For a moment after a failure, Raft
 // still names a leader that is down or has lost its quorum.
-func leads(nodes []Node) bool {
+func hasLeader(nodes []Node) bool {
 	voters, answering := 0, 0
 	for _, n := range nodes {
 		if n.Voter {
@@ -137,54 +137,54 @@ func leads(nodes []Node) bool {
 	return answering >= quorum(voters) && slices.ContainsFunc(nodes, func(n Node) bool { return n.Leads && n.Answers })
 }
 
-// up reports whether n counts towards the quorum. Without a leader no node is healthy, so
+// countsForQuorum reports whether n counts towards the quorum. Without a leader no node is healthy, so
 // reachable nodes count instead.
-func (n Node) up(all []Node) bool {
+func (n Node) countsForQuorum(all []Node) bool {
 	waits := n.InDoubt && slices.ContainsFunc(all, func(other Node) bool { return other.Voter && !other.Answers })
-	return n.Healthy || !leads(all) && n.Answers && !waits && !n.Out
+	return n.Healthy || !hasLeader(all) && n.Answers && !waits && !n.CannotVote
 }
 
 // Of computes the health of a cluster.
 func Of(nodes []Node) Health {
 	o := Health{}
-	o.Voters, o.Healthy = count(nodes)
+	o.Voters, o.Healthy = countVoters(nodes)
 	o.MayFail = max(0, o.Healthy-quorum(o.Voters))
-	led := leads(nodes)
-	o.ToDo = deeds(nodes)
+	led := hasLeader(nodes)
+	o.ToDo = recommendActions(nodes)
 	switch {
 	case o.Healthy < quorum(o.Voters):
-		o.State = Stopped
+		o.State = StateStopped
 	case !led:
-		o.State = Leaderless
+		o.State = StateLeaderless
 	case len(o.ToDo) > 0:
-		o.State = Impaired
+		o.State = StateImpaired
 	default:
 		o.State = Well
 	}
-	o.Accepts = (o.State == Well || o.State == Impaired) && !rejects(nodes)
+	o.Accepts = (o.State == Well || o.State == StateImpaired) && !rejectsWork(nodes)
 	if o.State == Well && o.MayFail == 0 {
-		o.ToDo = append(o.ToDo, Deed{Do: AddNodes})
+		o.ToDo = append(o.ToDo, Action{Do: ActionAddNodes})
 	}
 	return o
 }
 
-// deeds returns the actions that the nodes need, and then those that the cluster needs.
-func deeds(nodes []Node) (list []Deed) {
+// recommendActions returns the actions that the nodes need, and then those that the cluster needs.
+func recommendActions(nodes []Node) (list []Action) {
 	for _, n := range nodes {
 		switch {
 		case !n.Healthy && !n.Answers:
-			list = append(list, Deed{Do: StartNode, Node: n.ID})
-		case !n.Healthy && (leads(nodes) || !n.Voter && n.Out || len(nodes) == 1 && !n.Voter):
-			list = append(list, Deed{Do: MendNode, Node: n.ID})
-		case n.Out: // its Reason advises a removal, which needs a leader
-			list = append(list, Deed{Do: Resolve, Detail: "node " + n.ID + " has lost its data or its membership, and cannot vote"})
+			list = append(list, Action{Do: ActionStartNode, Node: n.ID})
+		case !n.Healthy && (hasLeader(nodes) || !n.Voter && n.CannotVote || len(nodes) == 1 && !n.Voter):
+			list = append(list, Action{Do: ActionRepairNode, Node: n.ID})
+		case n.CannotVote: // its Reason advises a removal, which needs a leader
+			list = append(list, Action{Do: ActionResolve, Detail: "node " + n.ID + " has lost its data or its membership, and cannot vote"})
 		case n.DiskFull:
-			list = append(list, Deed{Do: MakeRoom, Node: n.ID})
+			list = append(list, Action{Do: ActionFreeDiskSpace, Node: n.ID})
 		}
 	}
 	for _, n := range nodes {
 		for _, problem := range n.Problems {
-			if d := (Deed{Do: Resolve, Detail: problem}); !slices.Contains(list, d) {
+			if d := (Action{Do: ActionResolve, Detail: problem}); !slices.Contains(list, d) {
 				list = append(list, d)
 			}
 		}
@@ -192,12 +192,12 @@ func deeds(nodes []Node) (list []Deed) {
 	return list
 }
 
-// rejects reports whether a cluster with a leader rejects new work. Package cluster enforces the
+// rejectsWork reports whether a cluster with a leader rejects new work. Package cluster enforces the
 // rule for disks: the leader and a quorum must have space.
-func rejects(nodes []Node) bool {
-	voters, full, room := 0, 0, 0
+func rejectsWork(nodes []Node) bool {
+	voters, full, capacity := 0, 0, 0
 	for _, n := range nodes {
-		if n.Rejects || n.Leads && n.DiskFull {
+		if n.RejectsWork || n.Leads && n.DiskFull {
 			return true
 		}
 		if !n.Voter {
@@ -206,25 +206,25 @@ func rejects(nodes []Node) bool {
 		if voters++; n.DiskFull {
 			full++
 		} else if n.Answers {
-			room++
+			capacity++
 		}
 	}
-	return full > 0 && room < quorum(voters)
+	return full > 0 && capacity < quorum(voters)
 }
 
 // IfLost returns the effect of node id failing now.
 func IfLost(nodes []Node, id string) string {
 	i := slices.IndexFunc(nodes, func(n Node) bool { return n.ID == id })
-	voters, healthy := count(nodes)
+	voters, healthy := countVoters(nodes)
 	switch {
-	case i < 0 || !nodes[i].Voter || !nodes[i].up(nodes):
-		return Nothing
+	case i < 0 || !nodes[i].Voter || !nodes[i].countsForQuorum(nodes):
+		return EffectNone
 	case healthy-1 < quorum(voters):
-		return Standstill
+		return EffectQuorumLost
 	case nodes[i].Leads:
-		return NewLeader
+		return EffectNewLeader
 	}
-	return GoesOn
+	return EffectContinues
 }
 
 // IfRemoved predicts the effect of removing node id permanently. Package cluster enforces the
@@ -232,68 +232,68 @@ func IfLost(nodes []Node, id string) string {
 func IfRemoved(nodes []Node, id string) string {
 	i := slices.IndexFunc(nodes, func(n Node) bool { return n.ID == id })
 	if i < 0 || !nodes[i].Voter {
-		return Nothing
+		return EffectNone
 	}
-	voters, healthy := count(nodes)
+	voters, healthy := countVoters(nodes)
 	voters--
-	if nodes[i].up(nodes) {
+	if nodes[i].countsForQuorum(nodes) {
 		healthy--
 	}
 	switch {
 	case voters == 0 || healthy < quorum(voters):
-		return Refused
+		return EffectRejected
 	case healthy == quorum(voters):
 		return NoSpare
 	}
-	return Spare
+	return EffectSpare
 }
 
 // Says summarises the health and the recommended actions in a few sentences.
 func (o Health) Says(nodes []Node) string {
-	says := map[string]string{
-		Well:       wellText(len(nodes)) + " " + mayFail(o.MayFail),
-		Impaired:   "The cluster is degraded but accepts writes. " + mayFail(o.MayFail),
-		Leaderless: "There is no leader. An election takes less than a second; check again. If this lasts, see /manual/runbook#no-leader-or-quorum-lost.",
-		Stopped:    fmt.Sprintf("The cluster has no quorum: %d of %d voters are available, and %d are needed. Nothing is decided until it has one.", o.Healthy, o.Voters, quorum(o.Voters)),
+	text := map[string]string{
+		Well:            healthyText(len(nodes)) + " " + toleranceText(o.MayFail),
+		StateImpaired:   "The cluster is degraded but accepts writes. " + toleranceText(o.MayFail),
+		StateLeaderless: "There is no leader. An election takes less than a second; check again. If this lasts, see /manual/runbook#no-leader-or-quorum-lost.",
+		StateStopped:    fmt.Sprintf("The cluster has no quorum: %d of %d voters are available, and %d are needed. Nothing is decided until it has one.", o.Healthy, o.Voters, quorum(o.Voters)),
 	}[o.State]
 	switch {
-	case o.Voters > 0 && isolated(nodes):
+	case o.Voters > 0 && isIsolated(nodes):
 		return "This node takes no part in the cluster, so it cannot tell whether the others are healthy. To find out, run rondo cluster status on another node."
 	case o.Voters == 0:
-		says = "This node is waiting for a cluster (/manual/runbook#waiting-for-a-cluster)."
-	case o.State == Impaired && !o.Accepts:
-		says = "The cluster rejects new work. " + mayFail(o.MayFail)
+		text = "This node is waiting for a cluster (/manual/runbook#waiting-for-a-cluster)."
+	case o.State == StateImpaired && !o.Accepts:
+		text = "The cluster rejects new work. " + toleranceText(o.MayFail)
 	}
 	for _, d := range o.ToDo {
-		says += " " + d.Says(nodes)
+		text += " " + d.Says(nodes)
 	}
-	if o.State == Stopped && !leads(nodes) && o.Voters > 0 {
-		says += " Without a quorum no node can be removed. If machines or their data are permanently lost, use rondo recover (/manual/backup-and-restore#recover-from-quorum-loss)."
+	if o.State == StateStopped && !hasLeader(nodes) && o.Voters > 0 {
+		text += " Without a quorum no node can be removed. If machines or their data are permanently lost, use rondo recover (/manual/backup-and-restore#recover-from-quorum-loss)."
 	}
-	if votes := standing(nodes).says(); votes != "" && (o.State == Well || o.State == Impaired) {
-		says += " " + votes
+	if votes := voterDistribution(nodes).advice(); votes != "" && (o.State == Well || o.State == StateImpaired) {
+		text += " " + votes
 	}
-	return says
+	return text
 }
 
-// isolated reports whether only nodes that take no part respond. The members reject a copy, so to
+// isIsolated reports whether only nodes that take no part respond. The members reject a copy, so to
 // the copy a healthy cluster looks lost, and advice to recover it would cause split brain.
-func isolated(nodes []Node) bool {
-	return slices.ContainsFunc(nodes, func(n Node) bool { return n.Out }) &&
-		!slices.ContainsFunc(nodes, func(n Node) bool { return n.Answers && !n.Out })
+func isIsolated(nodes []Node) bool {
+	return slices.ContainsFunc(nodes, func(n Node) bool { return n.CannotVote }) &&
+		!slices.ContainsFunc(nodes, func(n Node) bool { return n.Answers && !n.CannotVote })
 }
 
-func wellText(nodes int) string {
+func healthyText(nodes int) string {
 	switch nodes {
 	case 1:
 		return "The only node is healthy."
 	case 2:
 		return "Both nodes are healthy."
 	}
-	return "All " + cmp.Or(number(nodes), fmt.Sprint(nodes)) + " nodes are healthy."
+	return "All " + cmp.Or(spellNumber(nodes), fmt.Sprint(nodes)) + " nodes are healthy."
 }
 
-func number(n int) string {
+func spellNumber(n int) string {
 	words := []string{"", "one", "two", "three", "four", "five", "six", "seven", "eight", "nine"}
 	if n < len(words) {
 		return words[n]
@@ -301,34 +301,34 @@ func number(n int) string {
 	return ""
 }
 
-func mayFail(n int) string {
+func toleranceText(n int) string {
 	switch n {
 	case 0:
 		return "No node failure can be tolerated."
 	case 1:
 		return "One node failure can be tolerated."
 	}
-	word := cmp.Or(number(n), fmt.Sprint(n))
+	word := cmp.Or(spellNumber(n), fmt.Sprint(n))
 	return strings.ToUpper(word[:1]) + word[1:] + " node failures can be tolerated."
 }
 
 // Says describes the action in a sentence or two.
-func (d Deed) Says(nodes []Node) string {
+func (d Action) Says(nodes []Node) string {
 	switch d.Do {
-	case StartNode:
-		if !leads(nodes) && slices.ContainsFunc(nodes, func(n Node) bool { return n.ID == d.Node && n.Reason == otherCluster }) {
+	case ActionStartNode:
+		if !hasLeader(nodes) && slices.ContainsFunc(nodes, func(n Node) bool { return n.ID == d.Node && n.Reason == otherClusterReason }) {
 			return "A node of another cluster responds at the address of " + d.Node + ". If the cluster was recovered or restored there, " +
 				"keep that cluster, and rejoin this node to it (/manual/backup-and-restore#rejoin-the-other-nodes)."
 		}
-		if !leads(nodes) {
+		if !hasLeader(nodes) {
 			return "Start " + d.Node + " again."
 		}
 		return "Start " + d.Node + " again; if its machine is lost, remove it and add another node."
-	case MakeRoom:
+	case ActionFreeDiskSpace:
 		return "The disk of " + d.Node + " is nearly full: free up space."
-	case Resolve:
-		return sentence(d.Detail)
-	case AddNodes:
+	case ActionResolve:
+		return asSentence(d.Detail)
+	case ActionAddNodes:
 		if eligible := slices.DeleteFunc(slices.Clone(nodes), func(n Node) bool { return n.ReadReplica }); len(eligible) >= 3 {
 			return "Too few nodes may vote: set cluster.max_voters to 3 or more on every node, and restart them."
 		}
@@ -338,7 +338,7 @@ func (d Deed) Says(nodes []Node) string {
 	return d.Node + ": " + nodes[i].Reason + "."
 }
 
-// sentence capitalises a detail and ends it with a full stop.
-func sentence(detail string) string {
+// asSentence capitalises a detail and ends it with a full stop.
+func asSentence(detail string) string {
 	return strings.ToUpper(detail[:min(1, len(detail))]) + detail[min(1, len(detail)):] + "."
 }

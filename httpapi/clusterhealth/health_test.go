@@ -7,10 +7,10 @@ import (
 	"testing"
 )
 
-// nodes makes voters, the first of which leads: + is healthy, - does not answer, ~ answers
+// parseNodes makes voters, the first of which leads: + is healthy, - does not answer, ~ answers
 // and is not well, and . follows without a vote.
-func nodes(how string) (list []Node) {
-	for i, c := range how {
+func parseNodes(spec string) (list []Node) {
+	for i, c := range spec {
 		n := Node{ID: fmt.Sprint("n", i+1), Voter: c != '.', Answers: c != '-', Healthy: c == '+' || c == '.'}
 		if c == '~' {
 			n.Reason = "its clock is off"
@@ -23,28 +23,28 @@ func nodes(how string) (list []Node) {
 	return list
 }
 
-func TestHealth(t *testing.T) {
+func TestStateAndFailureTolerance(t *testing.T) {
 	for _, test := range []struct {
 		nodes, state string
 		mayFail      int
-		says         string
+		wantText     string
 		lost         string // of the first node
 		removed      string
 	}{
-		{"+++", Well, 1, "All three nodes are healthy. One node failure can be tolerated.", NewLeader, NoSpare},
-		{"+++++", Well, 2, "All five nodes are healthy. Two node failures can be tolerated.", NewLeader, Spare},
-		{"+++.", Well, 1, "All four nodes are healthy. One node failure can be tolerated.", NewLeader, NoSpare},
-		{"+", Well, 0, "The only node is healthy. No node failure can be tolerated. Add nodes: a cluster of three tolerates one failure.", Standstill, Refused},
-		{"++", Well, 0, "Both nodes are healthy. No node failure can be tolerated. Add nodes: a cluster of three tolerates one failure.", Standstill, NoSpare},
-		{"++-", Impaired, 0, "The cluster is degraded but accepts writes. No node failure can be tolerated. Start n3 again; if its machine is lost, remove it and add another node.", Standstill, Refused},
-		{"-++", Impaired, 0, "Start n1 again", Nothing, NoSpare},
-		{"+++~+", Impaired, 1, "n4: its clock is off.", NewLeader, NoSpare},
-		{"+--", Stopped, 0, "The cluster has no quorum: 1 of 3 voters are available, and 2 are needed. Nothing is decided until it has one. Start n2 again. Start n3 again. Without a quorum no node can be removed", Standstill, Refused},
+		{"+++", Well, 1, "All three nodes are healthy. One node failure can be tolerated.", EffectNewLeader, NoSpare},
+		{"+++++", Well, 2, "All five nodes are healthy. Two node failures can be tolerated.", EffectNewLeader, EffectSpare},
+		{"+++.", Well, 1, "All four nodes are healthy. One node failure can be tolerated.", EffectNewLeader, NoSpare},
+		{"+", Well, 0, "The only node is healthy. No node failure can be tolerated. Add nodes: a cluster of three tolerates one failure.", EffectQuorumLost, EffectRejected},
+		{"++", Well, 0, "Both nodes are healthy. No node failure can be tolerated. Add nodes: a cluster of three tolerates one failure.", EffectQuorumLost, NoSpare},
+		{"++-", StateImpaired, 0, "The cluster is degraded but accepts writes. No node failure can be tolerated. Start n3 again; if its machine is lost, remove it and add another node.", EffectQuorumLost, EffectRejected},
+		{"-++", StateImpaired, 0, "Start n1 again", EffectNone, NoSpare},
+		{"+++~+", StateImpaired, 1, "n4: its clock is off.", EffectNewLeader, NoSpare},
+		{"+--", StateStopped, 0, "The cluster has no quorum: 1 of 3 voters are available, and 2 are needed. Nothing is decided until it has one. Start n2 again. Start n3 again. Without a quorum no node can be removed", EffectQuorumLost, EffectRejected},
 	} {
-		list := nodes(test.nodes)
+		list := parseNodes(test.nodes)
 		o := Of(list)
-		if says := o.Says(list); o.State != test.state || o.MayFail != test.mayFail || !strings.Contains(says, test.says) {
-			t.Errorf("%s: %+v says %q", test.nodes, o, says)
+		if text := o.Says(list); o.State != test.state || o.MayFail != test.mayFail || !strings.Contains(text, test.wantText) {
+			t.Errorf("%s: %+v says %q", test.nodes, o, text)
 		}
 		if lost, removed := IfLost(list, "n1"), IfRemoved(list, "n1"); lost != test.lost || removed != test.removed {
 			t.Errorf("%s without n1: %s, and removed %s", test.nodes, lost, removed)
@@ -52,79 +52,79 @@ func TestHealth(t *testing.T) {
 	}
 }
 
-func TestNobodyLeads(t *testing.T) {
-	for how, state := range map[string]string{"~~~": Leaderless, "~~-": Leaderless, "~--": Stopped} {
-		list := nodes(how)
-		if o := Of(list); o.State != state || slices.ContainsFunc(o.ToDo, func(d Deed) bool { return d.Do != StartNode }) {
-			t.Errorf("%s: %+v", how, o)
+func TestLeaderlessCluster(t *testing.T) {
+	for spec, state := range map[string]string{"~~~": StateLeaderless, "~~-": StateLeaderless, "~--": StateStopped} {
+		list := parseNodes(spec)
+		if o := Of(list); o.State != state || slices.ContainsFunc(o.ToDo, func(d Action) bool { return d.Do != ActionStartNode }) {
+			t.Errorf("%s: %+v", spec, o)
 		}
-		if lost := IfLost(list, "n1"); lost == Nothing {
-			t.Errorf("%s: n1 counts for nothing", how)
+		if lost := IfLost(list, "n1"); lost == EffectNone {
+			t.Errorf("%s: n1 counts for nothing", spec)
 		}
 	}
 }
 
 func TestFullDisk(t *testing.T) {
-	list := nodes("+++")
+	list := parseNodes("+++")
 	list[1].DiskFull = true
-	if says := Of(list).Says(list); !strings.HasSuffix(says, "The disk of n2 is nearly full: free up space.") {
-		t.Error(says)
+	if text := Of(list).Says(list); !strings.HasSuffix(text, "The disk of n2 is nearly full: free up space.") {
+		t.Error(text)
 	}
 }
 
 // TestNodeInDoubt: its vote counts only while every voter responds.
 func TestNodeInDoubt(t *testing.T) {
-	for how, state := range map[string]string{"~~~": Leaderless, "~~-": Stopped} {
-		list := nodes(how)
+	for spec, state := range map[string]string{"~~~": StateLeaderless, "~~-": StateStopped} {
+		list := parseNodes(spec)
 		list[0].InDoubt = true
 		o := Of(list)
-		if says := o.Says(list); o.State != state || strings.Contains(says, "remove it") || strings.Contains(says, "rondo recover") != (state == Stopped) {
-			t.Errorf("%s: %s: %s", how, o.State, says)
+		if text := o.Says(list); o.State != state || strings.Contains(text, "remove it") || strings.Contains(text, "rondo recover") != (state == StateStopped) {
+			t.Errorf("%s: %s: %s", spec, o.State, text)
 		}
 	}
 }
 
 func TestProblemsImpairTheCluster(t *testing.T) {
 	for name, test := range map[string]struct {
-		nodes   string
-		change  func([]Node)
-		state   string
-		accepts bool
-		says    string
+		nodes    string
+		change   func([]Node)
+		state    string
+		accepts  bool
+		wantText string
 	}{
-		"one full disk":      {"+++", func(n []Node) { n[1].DiskFull = true }, Impaired, true, "accepts writes"},
-		"two full disks":     {"+++", func(n []Node) { n[1].DiskFull, n[2].DiskFull = true, true }, Impaired, false, "rejects new work"},
-		"one full, one down": {"++-", func(n []Node) { n[1].DiskFull = true }, Impaired, false, "rejects new work"},
-		"the key limit":      {"+++", func(n []Node) { n[0].Fails("keys", "no keys") }, Impaired, false, "rejects new work. One node failure can be tolerated. No keys."},
-		"a due promotion":    {"++.", func(n []Node) { n[0].Fails("voters", "waiting for n3") }, Impaired, true, "Waiting for n3."},
-		"a copy, seen twice": {"+++", func(n []Node) { n[0].Fails("identity", "a copy"); n[1].Fails("identity", "a copy") }, Impaired, true, "tolerated. A copy."},
-		"an emptied voter":   {"~~", func(n []Node) { n[1].Fails("membership", "") }, Stopped, false, "n2 has lost its data or its membership, and cannot vote. Without a quorum"},
+		"one full disk":      {"+++", func(n []Node) { n[1].DiskFull = true }, StateImpaired, true, "accepts writes"},
+		"two full disks":     {"+++", func(n []Node) { n[1].DiskFull, n[2].DiskFull = true, true }, StateImpaired, false, "rejects new work"},
+		"one full, one down": {"++-", func(n []Node) { n[1].DiskFull = true }, StateImpaired, false, "rejects new work"},
+		"the key limit":      {"+++", func(n []Node) { n[0].Fails("keys", "no keys") }, StateImpaired, false, "rejects new work. One node failure can be tolerated. No keys."},
+		"a due promotion":    {"++.", func(n []Node) { n[0].Fails("voters", "waiting for n3") }, StateImpaired, true, "Waiting for n3."},
+		"a copy, seen twice": {"+++", func(n []Node) { n[0].Fails("identity", "a copy"); n[1].Fails("identity", "a copy") }, StateImpaired, true, "tolerated. A copy."},
+		"an emptied voter":   {"~~", func(n []Node) { n[1].Fails("membership", "") }, StateStopped, false, "n2 has lost its data or its membership, and cannot vote. Without a quorum"},
 		"too few may vote":   {"+..", func([]Node) {}, Well, true, "set cluster.max_voters"},
-		"waiting for a peer": {"~", func(n []Node) { n[0].Voter, n[0].Reason = false, "1 of 3 visible" }, Stopped, false, "waiting-for-a-cluster). n1: 1 of 3 visible."},
+		"waiting for a peer": {"~", func(n []Node) { n[0].Voter, n[0].Reason = false, "1 of 3 visible" }, StateStopped, false, "waiting-for-a-cluster). n1: 1 of 3 visible."},
 	} {
-		list := nodes(test.nodes)
+		list := parseNodes(test.nodes)
 		test.change(list)
 		o := Of(list)
-		if says := o.Says(list); o.State != test.state || o.Accepts != test.accepts || !strings.Contains(says, test.says) || strings.Count(says, "A copy") > 1 {
-			t.Errorf("%s: %+v says %q", name, o, says)
+		if text := o.Says(list); o.State != test.state || o.Accepts != test.accepts || !strings.Contains(text, test.wantText) || strings.Count(text, "A copy") > 1 {
+			t.Errorf("%s: %+v says %q", name, o, text)
 		}
 	}
 }
 
 // A copy is rejected by the members, and must not take that for a lost quorum.
 func TestCopyDoesNotAdviseRecovery(t *testing.T) {
-	list := nodes("--~")
+	list := parseNodes("--~")
 	list[2].Fails("membership", "this node is a copy")
-	if says := Of(list).Says(list); strings.Contains(says, "recover") || strings.Contains(says, "Start") || !strings.Contains(says, "on another node") {
-		t.Error(says)
+	if text := Of(list).Says(list); strings.Contains(text, "recover") || strings.Contains(text, "Start") || !strings.Contains(text, "on another node") {
+		t.Error(text)
 	}
 }
 
 func TestAdviceWording(t *testing.T) {
 	for _, test := range []struct {
-		nodes  string
-		change func([]Node)
-		says   string
+		nodes    string
+		change   func([]Node)
+		wantText string
 	}{
 		{"~", func(n []Node) { n[0].Voter = false }, "This node is waiting for a cluster"},
 		{"~~~", func([]Node) {}, "An election takes less than a second; check again. If this lasts, see /manual/runbook#no-leader-or-quorum-lost."},
@@ -132,12 +132,12 @@ func TestAdviceWording(t *testing.T) {
 		{"+", func(n []Node) { n[0].DiskFull = true }, "The cluster rejects new work."},
 		{"+..", func([]Node) {}, "set cluster.max_voters to 3 or more on every node, and restart them."},
 		{"~--", func([]Node) {}, "If machines or their data are permanently lost, use rondo recover"},
-		{"-~-", func(n []Node) { n[0].Reason = otherCluster }, "address of n1. If the cluster was recovered or restored there, keep that cluster, and rejoin this node to it"},
+		{"-~-", func(n []Node) { n[0].Reason = otherClusterReason }, "address of n1. If the cluster was recovered or restored there, keep that cluster, and rejoin this node to it"},
 	} {
-		list := nodes(test.nodes)
+		list := parseNodes(test.nodes)
 		test.change(list)
-		if says := Of(list).Says(list); !strings.Contains(says, test.says) {
-			t.Errorf("%s: got %q, want %q in it", test.nodes, says, test.says)
+		if text := Of(list).Says(list); !strings.Contains(text, test.wantText) {
+			t.Errorf("%s: got %q, want %q in it", test.nodes, text, test.wantText)
 		}
 	}
 }

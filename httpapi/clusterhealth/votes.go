@@ -9,13 +9,13 @@ import (
 // severalRegions is the minimum number of regions needed to survive the loss of one.
 const severalRegions = 3
 
-// standing is the distribution of voters over regions.
-type standing []Node
+// voterDistribution is the distribution of voters over regions.
+type voterDistribution []Node
 
-// says describes a voter distribution that only an additional node can fix, or returns "". The
+// advice describes a voter distribution that only an additional node can fix, or returns "". The
 // cluster fixes other distributions itself.
-func (nodes standing) says() string {
-	votes, room, all, named := map[string]int{}, map[string]int{}, 0, true
+func (nodes voterDistribution) advice() string {
+	votes, capacity, all, named := map[string]int{}, map[string]int{}, 0, true
 	for _, n := range nodes {
 		if n.ReadReplica {
 			if n.Voter {
@@ -24,13 +24,13 @@ func (nodes standing) says() string {
 			continue
 		}
 		named = named && n.Region != ""
-		room[n.Region]++
+		capacity[n.Region]++
 		if n.Voter {
 			votes[n.Region]++
 			all++
 		}
 	}
-	if !named || len(room) < 2 || len(room) >= severalRegions && spreads(room, all) {
+	if !named || len(capacity) < 2 || len(capacity) >= severalRegions && canSurviveRegionLoss(capacity, all) {
 		return ""
 	}
 	for _, region := range slices.Sorted(maps.Keys(votes)) {
@@ -41,11 +41,11 @@ func (nodes standing) says() string {
 	return ""
 }
 
-// spreads reports whether the voters can be placed so that losing any one region keeps the
+// canSurviveRegionLoss reports whether the voters can be placed so that losing any one region keeps the
 // quorum.
-func spreads(room map[string]int, voters int) bool {
+func canSurviveRegionLoss(capacity map[string]int, voters int) bool {
 	sum := 0
-	for _, n := range room {
+	for _, n := range capacity {
 		sum += min(n, voters-quorum(voters))
 	}
 	return sum >= voters

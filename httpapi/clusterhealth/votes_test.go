@@ -5,9 +5,9 @@ import (
 	"testing"
 )
 
-// TestVotesSay reads nodes by their regions: a dot follows without a vote, an r is a read
+// TestVoterDistributionAdvice reads nodes by their regions: a dot follows without a vote, an r is a read
 // replica.
-func TestVotesSay(t *testing.T) {
+func TestVoterDistributionAdvice(t *testing.T) {
 	for regions, want := range map[string]string{
 		"eu eu us":         "Region eu has 2 of 3 voters: losing it would lose the quorum. Add a node in another region.",
 		"eu eu eu us asia": "Region eu has 3 of 5 voters",
@@ -22,16 +22,16 @@ func TestVotesSay(t *testing.T) {
 		"eu eu eu us.r":    "",
 		"eu us asiar":      "n3 is configured as a read replica but remains a voter until another node can replace it.",
 	} {
-		list := nodes(strings.Repeat("+", len(strings.Fields(regions))))
+		list := parseNodes(strings.Repeat("+", len(strings.Fields(regions))))
 		for i, word := range strings.Fields(regions) {
 			where := strings.TrimRight(word, ".r-")
 			list[i].Region = where
 			list[i].Voter, list[i].ReadReplica = !strings.Contains(word, "."), strings.HasSuffix(word, "r")
 		}
-		if got := standing(list).says(); want == "" && got != "" || !strings.HasPrefix(got, want) {
+		if got := voterDistribution(list).advice(); want == "" && got != "" || !strings.HasPrefix(got, want) {
 			t.Errorf("%s: %q, want %q", regions, got, want)
 		}
-		if want != "" && !strings.HasSuffix(Of(list).Says(list), standing(list).says()) {
+		if want != "" && !strings.HasSuffix(Of(list).Says(list), voterDistribution(list).advice()) {
 			t.Errorf("%s: it is not said: %s", regions, Of(list).Says(list))
 		}
 	}

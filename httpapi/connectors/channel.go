@@ -12,9 +12,9 @@ type Channel interface {
 	// Secrets lists the secrets needed to verify deliveries.
 	Secrets() []Setting
 
-	// Greet responds to the provider's verification handshake. greeted is false for any other
+	// Handshake responds to the provider's verification handshake. greeted is false for any other
 	// request. An invalid handshake returns a *Refusal.
-	Greet(Delivery, Secrets) (response Response, greeted bool, err error)
+	Handshake(Delivery, Secrets) (response Response, isHandshake bool, err error)
 
 	// Verify checks the raw request against the secrets and returns a *Refusal if none matches.
 	Verify(Delivery, Secrets) error
@@ -23,8 +23,8 @@ type Channel interface {
 	// are dropped. It returns a *Refusal if the body cannot be parsed.
 	Read(Delivery) ([]Event, error)
 
-	// Thanks returns the response that the provider expects once the events are committed.
-	Thanks() Response
+	// Acknowledgement returns the response that the provider expects once the events are committed.
+	Acknowledgement() Response
 }
 
 // A Delivery is one incoming webhook request, unmodified.
@@ -66,9 +66,9 @@ type Setting struct {
 // valid.
 type Secrets map[string][]string
 
-// of returns the values of a setting. Empty values are dropped, because anyone could sign with
+// valuesOf returns the values of a setting. Empty values are dropped, because anyone could sign with
 // them.
-func (s Secrets) of(setting Setting) (values []string) {
+func (s Secrets) valuesOf(setting Setting) (values []string) {
 	for _, value := range s[setting.Name] {
 		if value != "" {
 			values = append(values, value)
@@ -77,12 +77,14 @@ func (s Secrets) of(setting Setting) (values []string) {
 	return values
 }
 
-// silent is embedded by channels whose provider has no GET handshake and ignores the response
+// noHandshake is embedded by channels whose provider has no GET handshake and ignores the response
 // body.
-type silent struct{}
+type noHandshake struct{}
 
-// Greet implements Channel.
-func (silent) Greet(Delivery, Secrets) (Response, bool, error) { return Response{}, false, nil }
+// Handshake implements Channel.
+func (noHandshake) Handshake(Delivery, Secrets) (Response, bool, error) {
+	return Response{}, false, nil
+}
 
-// Thanks implements Channel.
-func (silent) Thanks() Response { return Response{} }
+// Acknowledgement implements Channel.
+func (noHandshake) Acknowledgement() Response { return Response{} }

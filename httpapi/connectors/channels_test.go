@@ -33,7 +33,7 @@ var channels = map[string]Channel{
 			ID: "/message/id", At: "/at", Account: "/account", CustomerID: "/from/id", Name: "/from/name", Phone: "/from/phone",
 			Conversation: "/thread/id", URL: "/thread/url",
 		},
-		Types: GenericTypes{Pointer: "/kind", Messages: []string{"in"}, Answers: []string{"out"}, Ignored: []string{"seen"}},
+		Types: GenericTypes{Pointer: "/kind", Messages: []string{"in"}, Replies: []string{"out"}, Ignored: []string{"seen"}},
 	},
 }
 
@@ -151,7 +151,7 @@ var samples = map[string][]string{
 	"email-bare.eml":       {"message email +SUM from ann@example.com"},
 }
 
-func TestSamples(t *testing.T) {
+func TestSamplePayloadsParse(t *testing.T) {
 	files, err := os.ReadDir("testdata")
 	if err != nil {
 		t.Fatal(err)
@@ -160,24 +160,24 @@ func TestSamples(t *testing.T) {
 		if file.IsDir() { // what the fuzz test has found
 			continue
 		}
-		if _, told := samples[file.Name()]; !told {
+		if _, listed := samples[file.Name()]; !listed {
 			t.Errorf("testdata/%s is in no table", file.Name())
 		}
 	}
 	for _, name := range slices.Sorted(maps.Keys(samples)) {
 		t.Run(name, func(t *testing.T) {
-			events, err := channelOf(name).Read(Delivery{Method: http.MethodPost, Body: sample(t, name)})
+			events, err := channelOf(name).Read(Delivery{Method: http.MethodPost, Body: readSample(t, name)})
 			if err != nil {
 				t.Fatal(err)
 			}
-			events = settle(events)
-			var told []string
+			events = sanitizeEvents(events)
+			var listed []string
 			for _, e := range events {
-				told = append(told, tell(e))
-				fitsTheCluster(t, e)
+				listed = append(listed, formatEvent(e))
+				wantValidMessage(t, e)
 			}
-			if !slices.Equal(told, samples[name]) {
-				t.Errorf("it says\n\t%s\nnot\n\t%s", strings.Join(told, "\n\t"), strings.Join(samples[name], "\n\t"))
+			if !slices.Equal(listed, samples[name]) {
+				t.Errorf("it says\n\t%s\nnot\n\t%s", strings.Join(listed, "\n\t"), strings.Join(samples[name], "\n\t"))
 			}
 			if all := fmt.Sprintf("%+v", events); strings.Contains(all, "SECRET") {
 				t.Errorf("an event holds the text of a message: %s", all)
@@ -186,8 +186,8 @@ func TestSamples(t *testing.T) {
 	}
 }
 
-// TestShortBodies has what differs from the samples in a word.
-func TestShortBodies(t *testing.T) {
+// TestPayloadVariantsParse has what differs from the samples in a word.
+func TestPayloadVariantsParse(t *testing.T) {
 	whatsApp := func(messages string) string {
 		return `{"object": "whatsapp_business_account", "entry": [{"changes": [{"field": "messages", "value": {"messages": [` + messages + `]}}]}]}`
 	}
@@ -224,29 +224,29 @@ func TestShortBodies(t *testing.T) {
 			[]string{"answer automatic telegram 1 from 2 by 7 in 2"}},
 		{"telegram", `{"message": {"message_id": 1, "text": "SECRET TEXT", "chat": {"id": -2}}}`, []string{"unknown message without a sender"}},
 	} {
-		says(t, channels[c.channel], c.body, c.want...)
+		wantEvents(t, channels[c.channel], c.body, c.want...)
 	}
 }
 
-// says fails unless a body tells exactly some events.
-func says(t *testing.T, channel Channel, body string, want ...string) {
+// wantEvents fails unless a body tells exactly some events.
+func wantEvents(t *testing.T, channel Channel, body string, want ...string) {
 	t.Helper()
 	events, err := channel.Read(Delivery{Body: []byte(body)})
 	if err != nil {
 		t.Errorf("%s: %v", body, err)
 		return
 	}
-	var told []string
-	for _, e := range settle(events) {
-		told = append(told, tell(e))
+	var listed []string
+	for _, e := range sanitizeEvents(events) {
+		listed = append(listed, formatEvent(e))
 	}
-	if !slices.Equal(told, want) {
-		t.Errorf("%s\n\tsays %q, not %q", body, told, want)
+	if !slices.Equal(listed, want) {
+		t.Errorf("%s\n\tsays %q, not %q", body, listed, want)
 	}
 }
 
-// fitsTheCluster fails unless a message can be received as it is.
-func fitsTheCluster(t *testing.T, e Event) {
+// wantValidMessage fails unless a message can be received as it is.
+func wantValidMessage(t *testing.T, e Event) {
 	t.Helper()
 	if e.Kind != Message {
 		return
@@ -260,11 +260,11 @@ func fitsTheCluster(t *testing.T, e Event) {
 			command.SentAt = e.At.Format(time.RFC3339)
 		}
 		if err := command.Check(); err != nil {
-			t.Errorf("%s does not fit the cluster: %v", tell(e), err)
+			t.Errorf("%s does not fit the cluster: %v", formatEvent(e), err)
 		}
 	}
 	if len(e.Addresses("desk")) == 0 {
-		t.Errorf("%s has no sender", tell(e))
+		t.Errorf("%s has no sender", formatEvent(e))
 	}
 }
 
@@ -273,7 +273,7 @@ func channelOf(sample string) Channel {
 	return channels[name]
 }
 
-func sample(t testing.TB, name string) []byte {
+func readSample(t testing.TB, name string) []byte {
 	t.Helper()
 	raw, err := os.ReadFile(filepath.Join("testdata", name))
 	if err != nil {
@@ -282,15 +282,15 @@ func sample(t testing.TB, name string) []byte {
 	return raw
 }
 
-// tell returns an event in one line without what is empty. Sums are replaced by a word.
-func tell(e Event) string {
+// formatEvent returns an event in one line without what is empty. Sums are replaced by a word.
+func formatEvent(e Event) string {
 	parts := []string{string(e.Kind), e.Type, e.Status}
 	if e.Automatic {
 		parts = append(parts, "automatic")
 	}
-	place, id := e.Account, e.ID
+	location, id := e.Account, e.ID
 	if e.Inbox != "" {
-		place += "/" + e.Inbox
+		location += "/" + e.Inbox
 	}
 	if at := strings.LastIndexByte(id, '+'); e.Channel == "email" && at >= 0 && len(id) == at+9 {
 		id = id[:at] + "+SUM"
@@ -299,24 +299,24 @@ func tell(e Event) string {
 		id = "DIGEST"
 	}
 	if e.Kind == Unknown {
-		return strings.Join(without(parts), " ")
+		return strings.Join(withoutEmpty(parts), " ")
 	}
-	parts = append(parts, e.Channel, place, id)
+	parts = append(parts, e.Channel, location, id)
 	if !e.At.IsZero() {
 		parts = append(parts, "at "+e.At.UTC().Format(time.TimeOnly))
 	}
-	parts = append(parts, person("from", e.Customer), person("by", e.Colleague))
+	parts = append(parts, formatPerson("from", e.Customer), formatPerson("by", e.Agent))
 	if e.Kind == AssignmentChanged && e.Assignee == (Person{}) {
 		parts = append(parts, "to nobody")
 	}
-	parts = append(parts, person("to", e.Assignee))
+	parts = append(parts, formatPerson("to", e.Assignee))
 	if e.Conversation.ID != "" {
 		parts = append(parts, "in "+e.Conversation.ID, e.Conversation.URL)
 	}
-	return strings.Join(without(parts), " ")
+	return strings.Join(withoutEmpty(parts), " ")
 }
 
-func person(role string, p Person) string {
+func formatPerson(role string, p Person) string {
 	if p == (Person{}) {
 		return ""
 	}
@@ -324,9 +324,9 @@ func person(role string, p Person) string {
 	if p.Name != "" {
 		name = "'" + p.Name + "'"
 	}
-	return strings.Join(without([]string{role, p.ID, name, p.Email, p.Phone}), " ")
+	return strings.Join(withoutEmpty([]string{role, p.ID, name, p.Email, p.Phone}), " ")
 }
 
-func without(parts []string) []string {
+func withoutEmpty(parts []string) []string {
 	return slices.DeleteFunc(parts, func(part string) bool { return part == "" })
 }

@@ -12,7 +12,7 @@ import (
 // Chatwoot is the channel for account, inbox and agent bot webhooks of Chatwoot. Chatwoot does
 // not retry, so rejected or lost deliveries must be fetched through its API.
 type Chatwoot struct {
-	silent
+	noHandshake
 	Site string // base URL, such as https://chat.example.com; if empty, conversations have no URL
 }
 
@@ -28,36 +28,36 @@ func (Chatwoot) Secrets() []Setting { return []Setting{chatwootSecret, chatwootT
 // carry the token, if a token is set.
 func (Chatwoot) Verify(d Delivery, secrets Secrets) error {
 	const header, timeHeader = "X-Chatwoot-Signature", "X-Chatwoot-Timestamp"
-	signed, hasToken := d.Header.Get(header) != "", len(secrets.of(chatwootToken)) > 0
-	if hasToken && (!signed || len(secrets.of(chatwootSecret)) == 0) {
-		return proveToken(d, secrets, chatwootToken)
+	signed, hasToken := d.Header.Get(header) != "", len(secrets.valuesOf(chatwootToken)) > 0
+	if hasToken && (!signed || len(secrets.valuesOf(chatwootSecret)) == 0) {
+		return verifyToken(d, secrets, chatwootToken)
 	}
-	if !signed && len(secrets.of(chatwootSecret)) > 0 {
-		return refuse(NotSigned, "the %s header is missing: older servers and macros do not sign requests; for those, set %s to %s", header, chatwootToken.Name, chatwootToken.Where)
+	if !signed && len(secrets.valuesOf(chatwootSecret)) > 0 {
+		return reject(NotSigned, "the %s header is missing: older servers and macros do not sign requests; for those, set %s to %s", header, chatwootToken.Name, chatwootToken.Where)
 	}
 	at := d.Header.Get(timeHeader)
-	err := proveHeader(d, secrets, chatwootSecret, header, func(secret string) string {
-		return "sha256=" + inHex(sign(sha256.New, secret, at, ".", string(d.Body)))
+	err := verifyHeader(d, secrets, chatwootSecret, header, func(secret string) string {
+		return "sha256=" + encodeHex(computeHMAC(sha256.New, secret, at, ".", string(d.Body)))
 	})
 	if err != nil {
 		return err
 	}
-	return inTime(d.Header, timeHeader, d.At)
+	return verifyTimestamp(d.Header, timeHeader, d.At)
 }
 
 // A chatwootBody is a message webhook. For a conversation change, only Event is used.
 type chatwootBody struct {
-	Event   text          `json:"event"`
-	ID      text          `json:"id"`
+	Event   looseString   `json:"event"`
+	ID      looseString   `json:"id"`
 	Account chatwootParty `json:"account"`
 	Inbox   chatwootParty `json:"inbox"`
-	Type    text          `json:"message_type"`
+	Type    looseString   `json:"message_type"`
 	Private bool          `json:"private"`
-	Time    text          `json:"created_at"`
+	Time    looseString   `json:"created_at"`
 	chatwootWriters
 	Conversation chatwootConversation `json:"conversation"`
 	Attributes   struct {
-		Rule text `json:"automation_rule_id"`
+		Rule looseString `json:"automation_rule_id"`
 	} `json:"content_attributes"`
 }
 
@@ -68,19 +68,19 @@ type chatwootWriters struct {
 }
 
 type chatwootConversation struct {
-	ID       text `json:"id"` // the display id
-	InboxID  text `json:"inbox_id"`
-	Status   text `json:"status"`
-	Updated  text `json:"updated_at"`
+	ID       looseString `json:"id"` // the display id
+	InboxID  looseString `json:"inbox_id"`
+	Status   looseString `json:"status"`
+	Updated  looseString `json:"updated_at"`
 	Messages []struct {
-		AccountID text `json:"account_id"`
+		AccountID looseString `json:"account_id"`
 	} `json:"messages"`
 	Meta struct {
 		Sender   chatwootParty `json:"sender"`
 		Assignee chatwootParty `json:"assignee"`
 		Team     chatwootParty `json:"team"`
 
-		AssigneeType text `json:"assignee_type"` // User, or the class of a bot
+		AssigneeType looseString `json:"assignee_type"` // User, or the class of a bot
 	} `json:"meta"`
 }
 
@@ -97,16 +97,16 @@ func chatwootTicket(status string, assignee Person) Ticket {
 	if status == "pending" && assignee.ID == "" {
 		return Ticket{Status: fsm.TicketPending}
 	}
-	return ticketOf(status, assignee)
+	return newTicket(status, assignee)
 }
 
 // A chatwootParty is a person, an account or an inbox.
 type chatwootParty struct {
-	ID    text `json:"id"`
-	Name  text `json:"name"`
-	Email text `json:"email"`
-	Phone text `json:"phone_number"`
-	Type  text `json:"type"` // user, agent_bot, captain_assistant or contact
+	ID    looseString `json:"id"`
+	Name  looseString `json:"name"`
+	Email looseString `json:"email"`
+	Phone looseString `json:"phone_number"`
+	Type  looseString `json:"type"` // user, agent_bot, captain_assistant or contact
 }
 
 func (p chatwootParty) isBot() bool { return p.Type == "agent_bot" || p.Type == "captain_assistant" }
@@ -115,8 +115,8 @@ func (p chatwootParty) person() Person {
 	return Person{string(p.ID), string(p.Name), string(p.Email), string(p.Phone)}
 }
 
-// chatwootSilence lists the events to ignore. A new conversation also produces a message event.
-var chatwootSilence = []text{
+// chatwootIgnoredEvents lists the events to ignore. A new conversation also produces a message event.
+var chatwootIgnoredEvents = []looseString{
 	"conversation_created", "message_updated", "conversation_typing_on", "conversation_typing_off", "webwidget_triggered",
 	"contact_created", "contact_updated", "inbox_created", "inbox_updated",
 }
@@ -124,42 +124,42 @@ var chatwootSilence = []text{
 // Read implements Channel.
 func (c Chatwoot) Read(d Delivery) ([]Event, error) {
 	var body chatwootBody
-	odd, err := decode(d.Body, &body)
+	unknownEvents, err := decodeLoose(d.Body, &body)
 	if err != nil {
 		return nil, err
 	}
 	switch body.Event {
 	case "message_created":
-		return append(odd, c.message(body)...), nil
+		return append(unknownEvents, c.parseMessage(body)...), nil
 	case "conversation_updated", "conversation_status_changed":
-		changes, err := c.changes(body.Event, d.Body)
-		return append(odd, changes...), err
+		changes, err := c.parseChanges(body.Event, d.Body)
+		return append(unknownEvents, changes...), err
 	}
-	if slices.Contains(chatwootSilence, body.Event) {
-		return odd, nil
+	if slices.Contains(chatwootIgnoredEvents, body.Event) {
+		return unknownEvents, nil
 	}
-	return append(odd, unknown(string(body.Event))), nil
+	return append(unknownEvents, unknownEvent(string(body.Event))), nil
 }
 
-// message parses a message. Its type is a string or, on some servers, a number.
-func (c Chatwoot) message(body chatwootBody) []Event {
+// parseMessage parses a message. Its type is a string or, on some servers, a number.
+func (c Chatwoot) parseMessage(body chatwootBody) []Event {
 	e := Event{
-		ID: string(body.ID), At: moment(body.Time),
-		Place: c.place(body.Account.ID, body.Inbox.ID, body.Conversation), Ticket: body.Conversation.ticket(),
+		ID: string(body.ID), At: parseTimestamp(body.Time),
+		Location: c.location(body.Account.ID, body.Inbox.ID, body.Conversation), Ticket: body.Conversation.ticket(),
 	}
 	switch body.Type {
 	case "incoming", "0":
 		e.Kind = Message
 		e.Customer = firstPerson(body.Conversation.Meta.Sender, body.Sender, body.Contact)
 	case "outgoing", "1":
-		e.Kind = Answer
+		e.Kind = AgentReply
 		e.Customer = firstPerson(body.Conversation.Meta.Sender, body.Contact)
-		e.Colleague = body.Sender.person()
+		e.Agent = body.Sender.person()
 		e.Automatic = body.Sender.isBot() || body.Attributes.Rule != ""
 	case "activity", "2", "template", "3": // generated by Chatwoot
 		return nil
 	default:
-		return []Event{unknown("message_type " + string(body.Type))}
+		return []Event{unknownEvent("message_type " + string(body.Type))}
 	}
 	if body.Private { // an internal note
 		return nil
@@ -179,14 +179,14 @@ func firstPerson(parties ...chatwootParty) Person {
 // chatwootState lists the fields that decide a ticket's status and inbox in Rondo.
 var chatwootState = []string{"status", "assignee_agent_bot_id", "team_id"}
 
-// changes parses a conversation update, whose fields are at the top level of the body.
-func (c Chatwoot) changes(event text, raw []byte) ([]Event, error) {
+// parseChanges parses a conversation update, whose fields are at the top level of the body.
+func (c Chatwoot) parseChanges(event looseString, raw []byte) ([]Event, error) {
 	var body struct {
 		chatwootConversation
 		Account chatwootParty   `json:"account"`
 		Changed json.RawMessage `json:"changed_attributes"`
 	}
-	odd, err := decode(raw, &body)
+	unknownEvents, err := decodeLoose(raw, &body)
 	if err != nil {
 		return nil, err
 	}
@@ -195,25 +195,25 @@ func (c Chatwoot) changes(event text, raw []byte) ([]Event, error) {
 		account = body.Messages[0].AccountID
 	}
 	e := Event{
-		ID: digest(string(raw)), At: moment(body.Updated), Customer: body.Meta.Sender.person(),
-		Place: c.place(account, body.InboxID, body.chatwootConversation), Ticket: body.ticket(),
+		ID: hashParts(string(raw)), At: parseTimestamp(body.Updated), Customer: body.Meta.Sender.person(),
+		Location: c.location(account, body.InboxID, body.chatwootConversation), Ticket: body.ticket(),
 	}
-	if event == "conversation_updated" && chatwootChanged(body.Changed, "assignee_id") {
+	if event == "conversation_updated" && hasChangedField(body.Changed, "assignee_id") {
 		assigned := e
 		assigned.Kind, assigned.Assignee = AssignmentChanged, e.Ticket.Assignee
-		odd = append(odd, assigned)
+		unknownEvents = append(unknownEvents, assigned)
 	}
-	if event == "conversation_status_changed" || slices.ContainsFunc(chatwootState, func(field string) bool { return chatwootChanged(body.Changed, field) }) {
+	if event == "conversation_status_changed" || slices.ContainsFunc(chatwootState, func(field string) bool { return hasChangedField(body.Changed, field) }) {
 		changed := withStatus(e, string(body.Status))
 		changed.Status = changed.Ticket.Status
-		odd = append(odd, changed)
+		unknownEvents = append(unknownEvents, changed)
 	}
-	return odd, nil
+	return unknownEvents, nil
 }
 
-// chatwootChanged reports whether changed, a list of objects keyed by field name, includes
+// hasChangedField reports whether changed, a list of objects keyed by field name, includes
 // field.
-func chatwootChanged(changed json.RawMessage, field string) bool {
+func hasChangedField(changed json.RawMessage, field string) bool {
 	var list []map[string]json.RawMessage
 	if json.Unmarshal(changed, &list) != nil {
 		return false
@@ -226,13 +226,13 @@ func chatwootChanged(changed json.RawMessage, field string) bool {
 	return false
 }
 
-func (c Chatwoot) place(account, inbox text, in chatwootConversation) Place {
-	return Place{Channel: "chatwoot", Account: string(account), Inbox: string(cmp.Or(inbox, in.InboxID)), Team: string(in.Meta.Team.ID), Conversation: c.conversation(account, in.ID)}
+func (c Chatwoot) location(account, inbox looseString, in chatwootConversation) Location {
+	return Location{Channel: "chatwoot", Account: string(account), Inbox: string(cmp.Or(inbox, in.InboxID)), Team: string(in.Meta.Team.ID), Conversation: c.conversation(account, in.ID)}
 }
 
-func (c Chatwoot) conversation(account, id text) Conversation {
+func (c Chatwoot) conversation(account, id looseString) Conversation {
 	if c.Site == "" || account == "" || id == "" {
 		return Conversation{ID: string(id)}
 	}
-	return Conversation{string(id), below(c.Site, "app", "accounts", string(account), "conversations", string(id))}
+	return Conversation{string(id), joinURL(c.Site, "app", "accounts", string(account), "conversations", string(id))}
 }

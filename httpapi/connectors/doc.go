@@ -12,7 +12,7 @@
 //   - Deliveries may be duplicated, late or out of order. Event.Key is stable across duplicates
 //     and is a valid message id.
 //   - All of Event.Addresses belong to one person. A later delivery may omit the phone number.
-//   - Messages and assignments that Rondo makes through a provider come back as Answer or
+//   - Messages and assignments that Rondo makes through a provider come back as AgentReply or
 //     AssignmentChanged events.
 //   - Respond to a *Refusal with 401 or 400, or with 503 for NotSetUp so that the provider
 //     retries. Respond to everything else with 200, including Unknown events.

@@ -10,7 +10,7 @@ import (
 
 // Email is the channel for raw emails (message/rfc822) posted by a mail server.
 type Email struct {
-	silent
+	noHandshake
 	Own []string // the company's addresses; mail from them is a reply, and their lists are not newsletters
 }
 
@@ -20,37 +20,37 @@ var emailToken = Setting{urlTokenName, "a long random token, which the mail serv
 func (Email) Secrets() []Setting { return []Setting{emailToken} }
 
 // Verify implements Channel. It authenticates the mail server, not the author.
-func (Email) Verify(d Delivery, secrets Secrets) error { return proveToken(d, secrets, emailToken) }
+func (Email) Verify(d Delivery, secrets Secrets) error { return verifyToken(d, secrets, emailToken) }
 
 // Read implements Channel. The email's body is only hashed.
 func (c Email) Read(d Delivery) ([]Event, error) {
-	head, body := readMailHead(d.Body)
+	head, body := parseMailHeader(d.Body)
 	if head.first("From") == "" && head.first("Message-Id") == "" {
-		return nil, refuse(Unreadable, "the body is not an email: post the raw message with its headers, not wrapped in a form or JSON")
+		return nil, reject(Unreadable, "the body is not an email: post the raw message with its headers, not wrapped in a form or JSON")
 	}
-	return []Event{c.event(head, mailID(head, body), c.sentOut(head))}, nil
+	return []Event{c.toEvent(head, mailID(head, body), c.isOutgoing(head))}, nil
 }
 
-// event converts an email's header. sent is true if the company is known to have sent it.
-func (c Email) event(head mailHead, id string, sent bool) Event {
+// toEvent converts an email's header. sent is true if the company is known to have sent it.
+func (c Email) toEvent(head mailHeader, id string, sent bool) Event {
 	// Delivered-To cannot name the customer: it is the address that receives Rondo's copy.
 	from, to := head.people("From"), append(head.people("To"), head.people("Cc")...)
-	e := Event{ID: id, At: mailTime(head.first("Date")), Place: Place{Channel: "email", Conversation: Conversation{ID: head.thread()}}}
+	e := Event{ID: id, At: parseMailTime(head.first("Date")), Location: Location{Channel: "email", Conversation: Conversation{ID: head.threadID()}}}
 	for _, p := range slices.Concat(from, head.people("Reply-To"), to) {
-		if !c.own(p) && fits(p.Email) && len(e.Parties) < maxParties {
+		if !c.isOwnAddress(p) && isValidAddress(p.Email) && len(e.Parties) < maxParties {
 			e.Parties = append(e.Parties, p.Email)
 		}
 	}
-	if writer, found := c.stranger(head); found && !sent {
+	if writer, found := c.externalAuthor(head); found && !sent {
 		e.Kind, e.Customer, e.Inbox = Message, writer, c.recipient(head)
-		e.Automatic = head.isResponse() || (head.isGenerated(c.Own) || head.isNewsletter(c.Own)) && !c.isForm(head)
+		e.Automatic = head.isAutoResponse() || (head.isGenerated(c.Own) || head.isNewsletter(c.Own)) && !c.isContactForm(head)
 		return e
 	}
-	e.Kind, e.Automatic = Answer, head.isResponse() || head.isGenerated(c.Own)
+	e.Kind, e.Automatic = AgentReply, head.isAutoResponse() || head.isGenerated(c.Own)
 	if len(from) > 0 {
-		e.Colleague, e.Inbox = from[0], from[0].Email
+		e.Agent, e.Inbox = from[0], from[0].Email
 	}
-	if at := slices.IndexFunc(to, func(p Person) bool { return !c.own(p) }); at >= 0 {
+	if at := slices.IndexFunc(to, func(p Person) bool { return !c.isOwnAddress(p) }); at >= 0 {
 		e.Customer = to[at]
 	}
 	return e
@@ -59,20 +59,20 @@ func (c Email) event(head mailHead, id string, sent bool) Event {
 // maxParties limits the addresses that are compared with a thread's customer.
 const maxParties = 100
 
-// isForm reports whether one of the company's own programs, such as a contact form, wrote an
+// isContactForm reports whether one of the company's own programs, such as a contact form, wrote an
 // incoming email on a customer's behalf. A mailing list that rewrites From does not count.
-func (c Email) isForm(head mailHead) bool {
-	return slices.ContainsFunc(head.people("From"), c.own) && head.first("List-Id") == "" && head.first("X-Original-Sender") == ""
+func (c Email) isContactForm(head mailHeader) bool {
+	return slices.ContainsFunc(head.people("From"), c.isOwnAddress) && head.first("List-Id") == "" && head.first("X-Original-Sender") == ""
 }
 
-// stranger returns the author, unless it is the company itself. Mailing lists and web forms name
+// externalAuthor returns the author, unless it is the company itself. Mailing lists and web forms name
 // the real author in Reply-To, or in X-Original-Sender for Google Groups.
-func (c Email) stranger(head mailHead) (Person, bool) {
+func (c Email) externalAuthor(head mailHeader) (Person, bool) {
 	var writers []Person
 	for _, name := range []string{"Reply-To", "From", "X-Original-Sender"} {
 		writers = append(writers, head.people(name)...)
 	}
-	at := slices.IndexFunc(writers, func(p Person) bool { return !c.own(p) })
+	at := slices.IndexFunc(writers, func(p Person) bool { return !c.isOwnAddress(p) })
 	if at < 0 {
 		return Person{}, false
 	}
@@ -85,28 +85,28 @@ func (c Email) stranger(head mailHead) (Person, bool) {
 	return writer, true
 }
 
-// sentOut reports whether the company sent the email to external recipients only. It ignores
+// isOutgoing reports whether the company sent the email to external recipients only. It ignores
 // Reply-To, which some help desks set to a per-conversation address.
-func (c Email) sentOut(head mailHead) bool {
+func (c Email) isOutgoing(head mailHeader) bool {
 	to := append(head.people("To"), head.people("Cc")...)
-	return slices.ContainsFunc(head.people("From"), c.own) && len(to) > 0 && !slices.ContainsFunc(to, c.own)
+	return slices.ContainsFunc(head.people("From"), c.isOwnAddress) && len(to) > 0 && !slices.ContainsFunc(to, c.isOwnAddress)
 }
 
-func (c Email) own(p Person) bool {
+func (c Email) isOwnAddress(p Person) bool {
 	return slices.ContainsFunc(c.Own, func(own string) bool { return strings.EqualFold(strings.TrimSpace(own), p.Email) })
 }
 
 // recipient returns the company's address that received the email, or else one of its subaddresses,
 // such as support+billing@. If the header names neither, it returns the first recipient.
-func (c Email) recipient(head mailHead) string {
+func (c Email) recipient(head mailHeader) string {
 	var list []Person
 	for _, name := range []string{"Delivered-To", "X-Original-To", "To", "Cc"} {
 		list = append(list, head.people(name)...)
 	}
-	if slices.ContainsFunc(list, c.own) {
-		return firstEmail(list, c.own)
+	if slices.ContainsFunc(list, c.isOwnAddress) {
+		return firstEmail(list, c.isOwnAddress)
 	}
-	return firstEmail(list, func(p Person) bool { return c.own(Person{Email: subaddress.ReplaceAllString(p.Email, "@")}) })
+	return firstEmail(list, func(p Person) bool { return c.isOwnAddress(Person{Email: subaddress.ReplaceAllString(p.Email, "@")}) })
 }
 
 var subaddress = regexp.MustCompile(`\+[^@]*@`)
@@ -121,15 +121,15 @@ func firstEmail(people []Person, wanted func(Person) bool) string {
 
 // mailID combines the Message-ID with a short hash, because some senders reuse the id or omit
 // it.
-func mailID(head mailHead, body []byte) string {
+func mailID(head mailHeader, body []byte) string {
 	id := firstMailID(head.first("Message-Id"))
-	return id + "+" + digest(id, head.first("From"), head.first("Date"), string(body))[:8]
+	return id + "+" + hashParts(id, head.first("From"), head.first("Date"), string(body))[:8]
 }
 
-func mailTime(written string) time.Time {
+func parseMailTime(written string) time.Time {
 	at, err := mail.ParseDate(written)
 	if err != nil {
 		return time.Time{}
 	}
-	return plausible(at)
+	return zeroIfImplausible(at)
 }

@@ -14,10 +14,10 @@ type Kind string
 
 const (
 	Message             Kind = "message"      // a message from a customer
-	Answer              Kind = "answer"       // a reply from an agent, sent through the provider or another application
+	AgentReply          Kind = "answer"       // a reply from an agent, sent through the provider or another application
 	AssignmentChanged   Kind = "assignment"   // the conversation's Assignee changed
 	StatusChanged       Kind = "status"       // the conversation's Status changed
-	AvailabilityChanged Kind = "availability" // the Status of Colleague changed
+	AvailabilityChanged Kind = "availability" // the Status of Agent changed
 	Unknown             Kind = "unknown"      // not recognised; count it by Type
 )
 
@@ -31,7 +31,7 @@ type Event struct {
 	// OptOut for a Message that is an opt-out keyword.
 	Type string
 
-	Place
+	Location
 
 	// ID is the provider's message id, which is unique only within the conversation. For a
 	// change it is the notification's id.
@@ -41,8 +41,8 @@ type Event struct {
 	// Automatic marks a message that no person wrote, such as an auto-reply or a bot's reply.
 	Automatic bool
 
-	Customer  Person
-	Colleague Person // the agent who replied, assigned or changed a status
+	Customer Person
+	Agent    Person // the agent who replied, assigned or changed a status
 
 	Change
 	Ticket Ticket
@@ -59,12 +59,12 @@ type Change struct {
 
 // A Ticket is the state of a help desk's conversation at the time of an event.
 type Ticket struct {
-	Status   string // such as fsm.TicketOpen; if it is set, the event's Place is complete
+	Status   string // such as fsm.TicketOpen; if it is set, the event's Location is complete
 	Assignee Person // never a bot or a team
 }
 
-// A Place locates an event at the provider.
-type Place struct {
+// A Location locates an event at the provider.
+type Location struct {
 	Channel      string // the channel kind, such as whatsapp or sms
 	Account      string // the company's account, number or page
 	Inbox        string // the receiving number, address or inbox within the account
@@ -73,7 +73,7 @@ type Place struct {
 	Group, Brand, Team string // ids at a help desk
 
 	// Parties lists the external addresses of an email. Branch is set if the thread belongs to
-	// another customer, and then distinguishes this customer's part of it; see Remote.
+	// another customer, and then distinguishes this customer's part of it; see RemoteID.
 	Parties []string
 	Branch  string
 }
@@ -100,19 +100,19 @@ type Conversation struct {
 	URL string // where an agent can open it
 }
 
-// settle sanitises events for the cluster. It strips invisible characters from names and
+// sanitizeEvents sanitises events for the cluster. It strips invisible characters from names and
 // truncates them, drops invalid addresses, and turns events that lack a required field into
 // Unknown events.
-func settle(events []Event) []Event {
+func sanitizeEvents(events []Event) []Event {
 	for i, e := range events {
-		for _, person := range []*Person{&e.Customer, &e.Colleague, &e.Assignee} {
-			person.settle()
+		for _, person := range []*Person{&e.Customer, &e.Agent, &e.Assignee} {
+			person.sanitize()
 		}
 		if !strings.HasPrefix(e.Conversation.URL, "https://") && !strings.HasPrefix(e.Conversation.URL, "http://") {
 			e.Conversation.URL = "" // users click on this link
 		}
-		if missing := e.missing(); missing != "" {
-			e = unknown(string(e.Kind) + " without " + missing)
+		if missing := e.missingField(); missing != "" {
+			e = unknownEvent(string(e.Kind) + " without " + missing)
 		}
 		e.Type = fsm.Fitting(e.Type, maxTypeRunes)
 		events[i] = e
@@ -123,13 +123,13 @@ func settle(events []Event) []Event {
 // maxTypeRunes is the maximum length of Event.Type.
 const maxTypeRunes = 80
 
-func (e Event) missing() string {
+func (e Event) missingField() string {
 	nobody := e.Customer.ID == "" && e.Customer.Email == "" && e.Customer.Phone == ""
 	switch {
 	case e.Kind == Unknown:
 		return ""
 	case e.Kind == AvailabilityChanged:
-		if e.Colleague.ID == "" && e.Colleague.Email == "" {
+		if e.Agent.ID == "" && e.Agent.Email == "" {
 			return "a colleague"
 		}
 	case e.ID == "":
@@ -142,13 +142,13 @@ func (e Event) missing() string {
 	return ""
 }
 
-// settle drops invalid addresses.
-func (p *Person) settle() {
+// sanitize drops invalid addresses.
+func (p *Person) sanitize() {
 	p.Name = fsm.Fitting(p.Name, store.MaxNameRunes)
-	if !fits(p.Email) {
+	if !isValidAddress(p.Email) {
 		p.Email = ""
 	}
-	if !fits(p.Phone) {
+	if !isValidAddress(p.Phone) {
 		p.Phone = ""
 	}
 }

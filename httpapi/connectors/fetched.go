@@ -9,5 +9,5 @@ func Fetched(channel Channel, body []byte, at time.Time) ([]Event, error) {
 	if err != nil {
 		return nil, err //nolint:wrapcheck // a Refusal says all
 	}
-	return settle(events), nil
+	return sanitizeEvents(events), nil
 }

@@ -11,18 +11,18 @@ import (
 // cluster.
 func FuzzReceive(f *testing.F) {
 	for name := range samples {
-		f.Add(sample(f, name), "", "")
+		f.Add(readSample(f, name), "", "")
 	}
-	for _, p := range proofs {
+	for _, p := range signedCases {
 		f.Add([]byte(p.body), p.query, p.headers["X-Hub-Signature-256"])
 	}
 	f.Add([]byte("From:0@\b"), "", "") // an address that nobody can have
 	names := slices.Sorted(maps.Keys(channels))
-	f.Fuzz(func(t *testing.T, body []byte, query, shown string) {
+	f.Fuzz(func(t *testing.T, body []byte, query, presented string) {
 		header := http.Header{}
-		for _, p := range proofs {
+		for _, p := range signedCases {
 			for name := range p.headers {
-				header.Set(name, shown)
+				header.Set(name, presented)
 			}
 		}
 		for _, name := range names {
@@ -39,8 +39,8 @@ func FuzzReceive(f *testing.F) {
 			if err != nil {
 				continue
 			}
-			for _, e := range settle(events) {
-				fitsTheCluster(t, e)
+			for _, e := range sanitizeEvents(events) {
+				wantValidMessage(t, e)
 			}
 		}
 	})

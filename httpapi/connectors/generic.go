@@ -14,7 +14,7 @@ import (
 // Generic is the channel for any provider that posts JSON. Its fields are the connector's
 // mapping.
 type Generic struct {
-	silent
+	noHandshake
 
 	// Signature describes how the provider signs requests. Without a Header, it sends a token
 	// instead.
@@ -59,7 +59,7 @@ type GenericPointers struct {
 type GenericTypes struct {
 	Pointer  string   `json:"pointer"`
 	Messages []string `json:"messages"` // customer messages
-	Answers  []string `json:"answers"`  // agent replies
+	Replies  []string `json:"answers"`  // agent replies
 	Ignored  []string `json:"ignored"`  // events to ignore
 }
 
@@ -77,20 +77,20 @@ func (g Generic) Check() error {
 		{"where.email", w.Email}, {"where.phone", w.Phone}, {"where.conversation", w.Conversation}, {"where.url", w.URL},
 	} {
 		if field.pointer != "" && field.pointer[0] != '/' {
-			return refuse(NotSetUp, "%s: a JSON pointer must start with /, such as /message/id", field.name)
+			return reject(NotSetUp, "%s: a JSON pointer must start with /, such as /message/id", field.name)
 		}
 	}
 	switch {
 	case w.ID == "":
-		return refuse(NotSetUp, "where.id: a pointer to the message id is required, such as /message/id; it is used to detect duplicate deliveries")
+		return reject(NotSetUp, "where.id: a pointer to the message id is required, such as /message/id; it is used to detect duplicate deliveries")
 	case w.CustomerID == "" && w.Email == "" && w.Phone == "":
-		return refuse(NotSetUp, "where.customer_id: a pointer to the sender is required, here or in where.email or where.phone")
+		return reject(NotSetUp, "where.customer_id: a pointer to the sender is required, here or in where.email or where.phone")
 	case !slices.Contains([]string{"", "sha256", "sha1"}, g.Signature.Algorithm):
-		return refuse(NotSetUp, "signature.algorithm: choose sha256 or sha1")
+		return reject(NotSetUp, "signature.algorithm: choose sha256 or sha1")
 	case !slices.Contains([]string{"", "hex", "base64"}, g.Signature.Encoding):
-		return refuse(NotSetUp, "signature.encoding: choose hex or base64")
-	case g.Types.Pointer != "" && len(g.Types.Messages)+len(g.Types.Answers) == 0:
-		return refuse(NotSetUp, "types.messages: list the values at %s that mean a customer message", g.Types.Pointer)
+		return reject(NotSetUp, "signature.encoding: choose hex or base64")
+	case g.Types.Pointer != "" && len(g.Types.Messages)+len(g.Types.Replies) == 0:
+		return reject(NotSetUp, "types.messages: list the values at %s that mean a customer message", g.Types.Pointer)
 	}
 	return nil
 }
@@ -109,17 +109,17 @@ func (g Generic) Verify(d Delivery, secrets Secrets) error {
 		return err
 	}
 	if g.Signature.Header == "" {
-		return proveToken(d, secrets, genericToken)
+		return verifyToken(d, secrets, genericToken)
 	}
 	signed := string(d.Body)
 	if g.Signature.TimeHeader != "" {
 		signed = d.Header.Get(g.Signature.TimeHeader) + g.Signature.Separator + signed
 	}
-	err := proveHeader(d, secrets, genericSecret, g.Signature.Header, func(secret string) string { return g.sign(secret, signed) })
+	err := verifyHeader(d, secrets, genericSecret, g.Signature.Header, func(secret string) string { return g.sign(secret, signed) })
 	if err != nil || g.Signature.TimeHeader == "" {
 		return err
 	}
-	return inTime(d.Header, g.Signature.TimeHeader, d.At)
+	return verifyTimestamp(d.Header, g.Signature.TimeHeader, d.At)
 }
 
 func (g Generic) sign(secret, signed string) string {
@@ -127,11 +127,11 @@ func (g Generic) sign(secret, signed string) string {
 	if g.Signature.Algorithm == "sha1" {
 		algorithm = sha1.New
 	}
-	sum := sign(algorithm, secret, signed)
+	sum := computeHMAC(algorithm, secret, signed)
 	if g.Signature.Encoding == "base64" {
-		return g.Signature.Prefix + inBase64(sum)
+		return g.Signature.Prefix + encodeBase64(sum)
 	}
-	return g.Signature.Prefix + inHex(sum)
+	return g.Signature.Prefix + encodeHex(sum)
 }
 
 // Read implements Channel.
@@ -140,40 +140,40 @@ func (g Generic) Read(d Delivery) ([]Event, error) {
 	decoder := json.NewDecoder(bytes.NewReader(d.Body))
 	decoder.UseNumber() // ids exceed float64 precision
 	if !json.Valid(d.Body) || decoder.Decode(&body) != nil {
-		return nil, refuse(Unreadable, "the body is not JSON: configure the provider to send JSON")
+		return nil, reject(Unreadable, "the body is not JSON: configure the provider to send JSON")
 	}
-	found, _ := at(body, g.List)
+	found, _ := resolvePointer(body, g.List)
 	items, many := found.([]any)
 	if !many {
 		items = []any{found}
 	}
 	var events []Event
 	for _, item := range items {
-		events = append(events, g.read(item, body)...)
+		events = append(events, g.parseItem(item, body)...)
 	}
 	return events, nil
 }
 
-func (g Generic) read(item, body any) []Event {
-	get := func(pointer string) string { return textAt(item, pointer) }
+func (g Generic) parseItem(item, body any) []Event {
+	get := func(pointer string) string { return textAtPointer(item, pointer) }
 	w := g.Where
 	e := Event{
-		Kind: Message, ID: get(w.ID), At: moment(text(get(w.At))), Customer: Person{get(w.CustomerID), get(w.Name), get(w.Email), get(w.Phone)},
-		Place: Place{
-			Channel: "generic", Account: cmp.Or(get(w.Account), textAt(body, w.Account)),
+		Kind: Message, ID: get(w.ID), At: parseTimestamp(looseString(get(w.At))), Customer: Person{get(w.CustomerID), get(w.Name), get(w.Email), get(w.Phone)},
+		Location: Location{
+			Channel: "generic", Account: cmp.Or(get(w.Account), textAtPointer(body, w.Account)),
 			Conversation: Conversation{get(w.Conversation), get(w.URL)},
 		},
 	}
-	switch word := get(g.Types.Pointer); {
-	case g.Types.Pointer == "" || slices.Contains(g.Types.Messages, word):
-	case slices.Contains(g.Types.Answers, word):
-		e.Kind = Answer
-	case slices.Contains(g.Types.Ignored, word):
+	switch providerStatus := get(g.Types.Pointer); {
+	case g.Types.Pointer == "" || slices.Contains(g.Types.Messages, providerStatus):
+	case slices.Contains(g.Types.Replies, providerStatus):
+		e.Kind = AgentReply
+	case slices.Contains(g.Types.Ignored, providerStatus):
 		return nil
-	case strings.Contains(word, " "): // the pointer may lead to message text, which must not be stored
-		return []Event{unknown("a type of several words")}
+	case strings.Contains(providerStatus, " "): // the pointer may lead to message text, which must not be stored
+		return []Event{unknownEvent("a type of several words")}
 	default:
-		return []Event{unknown(word)}
+		return []Event{unknownEvent(providerStatus)}
 	}
 	return []Event{e}
 }

@@ -5,9 +5,9 @@ import (
 	"testing"
 )
 
-func TestGenericCheck(t *testing.T) {
-	right := Generic{Where: GenericPointers{ID: "/id", Email: "/from"}}
-	if err := right.Check(); err != nil {
+func TestGenericMappingValidation(t *testing.T) {
+	valid := Generic{Where: GenericPointers{ID: "/id", Email: "/from"}}
+	if err := valid.Check(); err != nil {
 		t.Error(err)
 	}
 	for named, change := range map[string]func(*Generic){
@@ -19,15 +19,15 @@ func TestGenericCheck(t *testing.T) {
 		"messages":                                    func(g *Generic) { g.Types.Pointer = "/type" },
 		"list: a JSON pointer":                        func(g *Generic) { g.List = "events" },
 	} {
-		wrong := right
-		change(&wrong)
-		refused(t, wrong.Check(), NotSetUp, named)
-		refused(t, wrong.Verify(Delivery{}, Secrets{"token": {"right-secret"}}), NotSetUp, named)
+		invalid := valid
+		change(&invalid)
+		wantRejection(t, invalid.Check(), NotSetUp, named)
+		wantRejection(t, invalid.Verify(Delivery{}, Secrets{"token": {"right-secret"}}), NotSetUp, named)
 	}
 }
 
-// TestGenericReadsOthers maps two providers that have no file of their own.
-func TestGenericReadsOthers(t *testing.T) {
+// TestGenericParsesOtherProviders maps two providers that have no file of their own.
+func TestGenericParsesOtherProviders(t *testing.T) {
 	line := Generic{
 		Signature: GenericSignature{Header: "X-Line-Signature", Encoding: "base64"}, List: "/events",
 		Where: GenericPointers{ID: "/message/id", At: "/timestamp", Account: "/destination", CustomerID: "/source/userId"},
@@ -55,12 +55,12 @@ func TestGenericReadsOthers(t *testing.T) {
 		if err := c.channel.Check(); err != nil {
 			t.Error(err)
 		}
-		says(t, c.channel, c.body, c.want...)
+		wantEvents(t, c.channel, c.body, c.want...)
 	}
 }
 
-// TestPointers has the examples of RFC 6901 that lead to a text or a number.
-func TestPointers(t *testing.T) {
+// TestJSONPointers has the examples of RFC 6901 that lead to a text or a number.
+func TestJSONPointers(t *testing.T) {
 	var value any
 	raw := `{"foo":["bar","baz"],"":0,"a/b":1,"c%d":2,"e^f":3," ":7,"m~n":8,"~1":9}`
 	if err := json.Unmarshal([]byte(raw), &value); err != nil {
@@ -69,12 +69,12 @@ func TestPointers(t *testing.T) {
 	for pointer, want := range map[string]any{
 		"/foo/0": "bar", "/foo/1": "baz", "/": 0.0, "/a~1b": 1.0, "/c%d": 2.0, "/e^f": 3.0, "/ ": 7.0, "/m~0n": 8.0, "/~01": 9.0,
 	} {
-		if got, found := at(value, pointer); !found || got != want {
+		if got, found := resolvePointer(value, pointer); !found || got != want {
 			t.Errorf("%s leads to %v, not %v", pointer, got, want)
 		}
 	}
 	for _, pointer := range []string{"/foo/2", "/foo/-1", "/foo/-", "/foo/0/x", "/bar"} {
-		if got, found := at(value, pointer); found {
+		if got, found := resolvePointer(value, pointer); found {
 			t.Errorf("%s leads to %v", pointer, got)
 		}
 	}

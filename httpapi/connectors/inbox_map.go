@@ -34,8 +34,8 @@ var sourceKinds = map[string][]string{
 // SourceKinds returns the kinds of source that a kind of connector can map, if any.
 func SourceKinds(connectorKind string) []string { return sourceKinds[connectorKind] }
 
-// source returns the id of the place's source of one kind, or "".
-func (p Place) source(kind string) string {
+// sourceID returns the id of the place's source of one kind, or "".
+func (p Location) sourceID(kind string) string {
 	switch kind {
 	case "team":
 		return p.Team
@@ -55,10 +55,10 @@ func (p Place) source(kind string) string {
 
 // Attributes returns the conversation attributes that expose the place to rules, such as
 // provider_group. A source that the place lacks has an empty value.
-func (p Place) Attributes(connectorKind string) map[string]string {
+func (p Location) Attributes(connectorKind string) map[string]string {
 	attributes := map[string]string{}
 	for _, kind := range sourceKinds[connectorKind] {
-		attributes["provider_"+kind] = fsm.Fitting(p.source(kind), store.MaxNameRunes)
+		attributes["provider_"+kind] = fsm.Fitting(p.sourceID(kind), store.MaxNameRunes)
 	}
 	return attributes
 }
@@ -130,7 +130,7 @@ func parseInboxMapEntry(kinds []string, written string) (InboxMapEntry, error) {
 // Inbox returns the inbox for an event. ok is false if the connector must leave the event alone.
 func (m InboxMap) Inbox(e Event) (inbox store.InboxID, ok bool) {
 	for _, entry := range m {
-		id := e.source(entry.Kind)
+		id := e.sourceID(entry.Kind)
 		if entry.ID == AnySource || strings.EqualFold(entry.ID, id) || entry.ID == NoSource && id == "" && e.Ticket.Status != "" {
 			return entry.Inbox, true
 		}

@@ -16,16 +16,16 @@ func TestInboxMap(t *testing.T) {
 		event         Event
 		want          string // the inbox, or - if the event is excluded
 	}{
-		{"chatwoot", "", Event{Place: Place{Inbox: "2"}}, ""},
-		{"chatwoot", "1", Event{Place: Place{Inbox: "2", Team: "1"}}, "-"},
-		{"chatwoot", "team:1=vip, 2=sales", Event{Place: Place{Inbox: "2", Team: "1"}}, "vip"},
-		{"zendesk", "brand:4=shop, *=rest", Event{Place: Place{Group: "4", Brand: "5"}}, "rest"},
+		{"chatwoot", "", Event{Location: Location{Inbox: "2"}}, ""},
+		{"chatwoot", "1", Event{Location: Location{Inbox: "2", Team: "1"}}, "-"},
+		{"chatwoot", "team:1=vip, 2=sales", Event{Location: Location{Inbox: "2", Team: "1"}}, "vip"},
+		{"zendesk", "brand:4=shop, *=rest", Event{Location: Location{Group: "4", Brand: "5"}}, "rest"},
 		{"intercom", "none=triage", Event{Ticket: open}, "triage"},
 		{"zendesk", "none=triage", Event{}, "-"},
-		{"twilio", "whatsapp:+1 (555) 0100=sales", Event{Place: Place{Inbox: "+15550100"}}, "sales"},
-		{"whatsapp", "page:300", Event{Place: Place{Channel: "messenger", Account: "300"}}, ""},
-		{"whatsapp", "page:300", Event{Place: Place{Channel: whatsApp, Account: "300"}}, "-"},
-		{"email", "Sales@example.com=sales", Event{Place: Place{Inbox: "sales@example.com"}}, "sales"},
+		{"twilio", "whatsapp:+1 (555) 0100=sales", Event{Location: Location{Inbox: "+15550100"}}, "sales"},
+		{"whatsapp", "page:300", Event{Location: Location{Channel: "messenger", Account: "300"}}, ""},
+		{"whatsapp", "page:300", Event{Location: Location{Channel: whatsApp, Account: "300"}}, "-"},
+		{"email", "Sales@example.com=sales", Event{Location: Location{Inbox: "sales@example.com"}}, "sales"},
 	} {
 		m, err := ParseInboxMap(c.kind, c.setting)
 		got, ok := m.Inbox(c.event)
@@ -74,7 +74,7 @@ func TestTicketStatuses(t *testing.T) {
 		{"intercom", `{"topic":"conversation.deleted","id":"n","data":{"item":{"type":"conversation","conversation_id":"5"}}}`, fsm.TicketDeleted},
 	} {
 		events, err := channels[c.channel].Read(Delivery{Body: []byte(c.body)})
-		if err != nil || len(events) != 1 || events[0].Kind != StatusChanged || events[0].Status != c.want || events[0].Remote() != "5" {
+		if err != nil || len(events) != 1 || events[0].Kind != StatusChanged || events[0].Status != c.want || events[0].RemoteID() != "5" {
 			t.Errorf("%s: %+v, %v; want %s", c.body, events, err, c.want)
 		}
 	}
@@ -93,14 +93,14 @@ func TestIntercomValidatesWithHead(t *testing.T) {
 // TestZendeskAddresses checks that a customer from a webhook shares an address with the same
 // customer from the API, which does not name the account.
 func TestZendeskAddresses(t *testing.T) {
-	listed, _ := Listed(Zendesk{}, Place{}, Person{ID: "77"}, "open", "")
+	listed, _ := EventFromListing(Zendesk{}, Location{}, Person{ID: "77"}, "open", "")
 	delivered := listed
 	delivered.Account = "12"
 	if got := fmt.Sprint(delivered.Addresses("desk"), listed.Addresses("desk")); got != "[desk:12:77 desk:77] [desk:77]" {
 		t.Errorf("addresses: %s", got)
 	}
 	for address, want := range map[string]string{"desk:12:77": "12", "desk:77": "", "desk:zd:bot": "", "other:12:77": ""} {
-		if got := AccountIn("desk", address); got != want {
+		if got := AccountInAddress("desk", address); got != want {
 			t.Errorf("the account in %q is %q, want %q", address, got, want)
 		}
 	}

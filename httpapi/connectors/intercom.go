@@ -9,7 +9,7 @@ import (
 
 // Intercom is the channel for the webhook of an Intercom app.
 type Intercom struct {
-	silent
+	noHandshake
 	Site string // base URL, such as https://app.intercom.com; if empty, conversations have a URL only if Intercom sends one
 }
 
@@ -18,24 +18,24 @@ var intercomSecret = Setting{"client_secret", "the Client secret, shown in Inter
 // Secrets implements Channel.
 func (Intercom) Secrets() []Setting { return []Setting{intercomSecret} }
 
-// Greet implements Channel. Intercom validates an endpoint with an unsigned HEAD request.
-func (Intercom) Greet(d Delivery, _ Secrets) (Response, bool, error) {
+// Handshake implements Channel. Intercom validates an endpoint with an unsigned HEAD request.
+func (Intercom) Handshake(d Delivery, _ Secrets) (Response, bool, error) {
 	return Response{}, d.Method == http.MethodHead, nil
 }
 
 // Verify implements Channel. The signature has no timestamp, so replays are detected by
 // Event.Key.
 func (Intercom) Verify(d Delivery, secrets Secrets) error {
-	return proveHeader(d, secrets, intercomSecret, "X-Hub-Signature", func(secret string) string {
-		return "sha1=" + inHex(sign(sha1.New, secret, string(d.Body)))
+	return verifyHeader(d, secrets, intercomSecret, "X-Hub-Signature", func(secret string) string {
+		return "sha1=" + encodeHex(computeHMAC(sha1.New, secret, string(d.Body)))
 	})
 }
 
 type intercomBody struct {
-	Topic text `json:"topic"`
-	App   text `json:"app_id"`
-	ID    text `json:"id"` // notification id
-	Time  text `json:"created_at"`
+	Topic looseString `json:"topic"`
+	App   looseString `json:"app_id"`
+	ID    looseString `json:"id"` // notification id
+	Time  looseString `json:"created_at"`
 	Data  struct {
 		Item intercomItem `json:"item"`
 	} `json:"data"`
@@ -46,9 +46,9 @@ type intercomItem struct {
 	intercomParty
 	Away bool `json:"away_mode_enabled"`
 
-	State     text `json:"state"`
-	Team      text `json:"team_assignee_id"`
-	DeletedID text `json:"conversation_id"` // replaces id in conversation.deleted
+	State     looseString `json:"state"`
+	Team      looseString `json:"team_assignee_id"`
+	DeletedID looseString `json:"conversation_id"` // replaces id in conversation.deleted
 
 	First    intercomPart  `json:"source"`
 	FirstOld intercomPart  `json:"conversation_message"` // used before API version 2.0, like user and assignee
@@ -59,27 +59,27 @@ type intercomItem struct {
 	Parts struct {
 		List []intercomPart `json:"conversation_parts"`
 	} `json:"conversation_parts"`
-	AssigneeID text          `json:"admin_assignee_id"`
+	AssigneeID looseString   `json:"admin_assignee_id"`
 	Assignee   intercomParty `json:"assignee"`
 	Links      struct {
-		Web text `json:"conversation_web"`
+		Web looseString `json:"conversation_web"`
 	} `json:"links"`
 }
 
 // An intercomPart is a message or a change in a conversation.
 type intercomPart struct {
-	ID       text          `json:"id"`
-	Time     text          `json:"created_at"`
+	ID       looseString   `json:"id"`
+	Time     looseString   `json:"created_at"`
 	Author   intercomParty `json:"author"`
 	Assignee intercomParty `json:"assigned_to"`
 }
 
 type intercomParty struct {
-	ID    text `json:"id"`
-	Type  text `json:"type"` // user, lead or contact; admin, team or bot
-	Name  text `json:"name"`
-	Email text `json:"email"`
-	Phone text `json:"phone"`
+	ID    looseString `json:"id"`
+	Type  looseString `json:"type"` // user, lead or contact; admin, team or bot
+	Name  looseString `json:"name"`
+	Email looseString `json:"email"`
+	Phone looseString `json:"phone"`
 }
 
 func (p intercomParty) person() Person {
@@ -87,11 +87,11 @@ func (p intercomParty) person() Person {
 }
 
 func (p intercomParty) isCustomer() bool {
-	return slices.Contains([]text{"user", "lead", "contact", "visitor"}, p.Type)
+	return slices.Contains([]looseString{"user", "lead", "contact", "visitor"}, p.Type)
 }
 
-// intercomSilence lists the topics to ignore. ping is the handshake, and notes are internal.
-var intercomSilence = []string{"ping", "conversation.admin.noted", "conversation.read"}
+// intercomIgnoredTopics lists the topics to ignore. ping is the handshake, and notes are internal.
+var intercomIgnoredTopics = []string{"ping", "conversation.admin.noted", "conversation.read"}
 
 // intercomStatuses maps topics to conversation statuses.
 var intercomStatuses = map[string]string{
@@ -102,63 +102,63 @@ var intercomStatuses = map[string]string{
 // Read implements Channel.
 func (c Intercom) Read(d Delivery) ([]Event, error) {
 	var body intercomBody
-	odd, err := decode(d.Body, &body)
-	if err != nil || slices.Contains(intercomSilence, string(body.Topic)) {
-		return odd, err
+	unknownEvents, err := decodeLoose(d.Body, &body)
+	if err != nil || slices.Contains(intercomIgnoredTopics, string(body.Topic)) {
+		return unknownEvents, err
 	}
-	return append(odd, c.read(body)...), nil
+	return append(unknownEvents, c.parseBody(body)...), nil
 }
 
-func (c Intercom) read(body intercomBody) []Event {
+func (c Intercom) parseBody(body intercomBody) []Event {
 	topic, item := string(body.Topic), body.Data.Item
 	e := Event{
-		ID: string(body.ID), At: moment(body.Time), Customer: item.customer(),
-		Place:  Place{Channel: "intercom", Account: string(body.App), Conversation: c.conversation(body)},
-		Ticket: ticketOf(string(item.State), item.assignee()),
+		ID: string(body.ID), At: parseTimestamp(body.Time), Customer: item.customer(),
+		Location: Location{Channel: "intercom", Account: string(body.App), Conversation: c.conversation(body)},
+		Ticket:   newTicket(string(item.State), item.assignee()),
 	}
 	if item.Team != "0" {
 		e.Team = string(item.Team)
 	}
 	switch topic {
 	case "conversation.user.created", "conversation.admin.single.created":
-		return item.messages(e, item.first())
+		return item.messageEvents(e, item.firstPart())
 	case "conversation.user.replied", "conversation.admin.replied", "conversation.operator.replied":
-		return item.messages(e, item.Parts.List...)
+		return item.messageEvents(e, item.Parts.List...)
 	case "conversation.admin.assigned", "conversation.admin.open.assigned":
-		e.Kind, e.Colleague, e.Assignee = AssignmentChanged, item.doer(), item.assignee()
+		e.Kind, e.Agent, e.Assignee = AssignmentChanged, item.actor(), item.assignee()
 		return []Event{e}
 	case "admin.away_mode_updated", "admin.logged_in", "admin.logged_out":
 		return []Event{{
-			Kind: AvailabilityChanged, Change: Change{Status: item.availability(topic)}, Colleague: item.person(), ID: e.ID, At: e.At,
-			Place: Place{Channel: e.Channel, Account: e.Account},
+			Kind: AvailabilityChanged, Change: Change{Status: item.availability(topic)}, Agent: item.person(), ID: e.ID, At: e.At,
+			Location: Location{Channel: e.Channel, Account: e.Account},
 		}}
 	}
 	if status, known := intercomStatuses[topic]; known {
-		e.Colleague = item.doer()
+		e.Agent = item.actor()
 		return []Event{withStatus(e, status)}
 	}
-	return []Event{unknown(topic)}
+	return []Event{unknownEvent(topic)}
 }
 
-// messages converts conversation parts to events, each with its author.
-func (item intercomItem) messages(e Event, parts ...intercomPart) (events []Event) {
+// messageEvents converts conversation parts to events, each with its author.
+func (item intercomItem) messageEvents(e Event, parts ...intercomPart) (events []Event) {
 	for _, part := range parts {
 		e := e
-		e.Kind, e.ID, e.Automatic = Answer, string(part.ID), part.Author.Type == "bot"
-		if at := moment(part.Time); !at.IsZero() {
+		e.Kind, e.ID, e.Automatic = AgentReply, string(part.ID), part.Author.Type == "bot"
+		if at := parseTimestamp(part.Time); !at.IsZero() {
 			e.At = at
 		}
 		if part.Author.isCustomer() {
 			e.Kind, e.Customer = Message, part.Author.person().filledFrom(e.Customer)
 		} else {
-			e.Colleague = part.Author.person()
+			e.Agent = part.Author.person()
 		}
 		events = append(events, e)
 	}
 	return events
 }
 
-func (item intercomItem) first() intercomPart {
+func (item intercomItem) firstPart() intercomPart {
 	if item.First.ID != "" {
 		return item.First
 	}
@@ -167,7 +167,7 @@ func (item intercomItem) first() intercomPart {
 
 // customer returns the conversation's customer.
 func (item intercomItem) customer() Person {
-	candidates := append([]intercomParty{item.User, item.first().Author}, item.Contacts.List...)
+	candidates := append([]intercomParty{item.User, item.firstPart().Author}, item.Contacts.List...)
 	for _, party := range candidates {
 		if party.ID != "" && party.isCustomer() {
 			return party.person()
@@ -176,8 +176,8 @@ func (item intercomItem) customer() Person {
 	return Person{}
 }
 
-// doer returns the author of the latest change.
-func (item intercomItem) doer() Person {
+// actor returns the author of the latest change.
+func (item intercomItem) actor() Person {
 	if len(item.Parts.List) == 0 {
 		return Person{}
 	}
@@ -215,7 +215,7 @@ func (item intercomItem) availability(topic string) string {
 func (c Intercom) conversation(body intercomBody) Conversation {
 	id, address := string(cmp.Or(body.Data.Item.ID, body.Data.Item.DeletedID)), ""
 	if c.Site != "" && id != "" {
-		address = below(c.Site, "a", "apps", string(body.App), "conversations", id)
+		address = joinURL(c.Site, "a", "apps", string(body.App), "conversations", id)
 	}
 	return Conversation{id, cmp.Or(string(body.Data.Item.Links.Web), address)}
 }

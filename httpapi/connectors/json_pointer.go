@@ -6,8 +6,8 @@ import (
 	"strings"
 )
 
-// at resolves a JSON pointer (RFC 6901). The empty pointer is value itself.
-func at(value any, pointer string) (any, bool) {
+// resolvePointer resolves a JSON pointer (RFC 6901). The empty pointer is value itself.
+func resolvePointer(value any, pointer string) (any, bool) {
 	if pointer == "" {
 		return value, true
 	}
@@ -33,13 +33,13 @@ func at(value any, pointer string) (any, bool) {
 	return value, true
 }
 
-// textAt returns the string or number at pointer, without losing digits. It returns "" for other
+// textAtPointer returns the string or number at pointer, without losing digits. It returns "" for other
 // values and for an empty pointer.
-func textAt(value any, pointer string) string {
+func textAtPointer(value any, pointer string) string {
 	if pointer == "" {
 		return ""
 	}
-	found, _ := at(value, pointer)
+	found, _ := resolvePointer(value, pointer)
 	switch found := found.(type) {
 	case string:
 		return found

@@ -13,12 +13,12 @@ import (
 // Key returns the event's deduplication key, which is a valid message id (fsm.ReceiveMessage).
 // It includes the connector's id, because two servers may use the same account number.
 func (e Event) Key(connector string) string {
-	return connector + ":" + digest(string(e.Kind), e.Channel, e.Account, e.Conversation.ID, e.ID)
+	return connector + ":" + hashParts(string(e.Kind), e.Channel, e.Account, e.Conversation.ID, e.ID)
 }
 
-// digest hashes parts to 128 bits of hex. Provider ids are too long for the cluster, and use
+// hashParts hashes parts to 128 bits of hex. Provider ids are too long for the cluster, and use
 // other characters.
-func digest(parts ...string) string {
+func hashParts(parts ...string) string {
 	sum := sha256.New()
 	for _, part := range parts {
 		sum.Write([]byte(hex.EncodeToString([]byte(part)) + " ")) // keeps the boundaries between parts unambiguous
@@ -32,7 +32,7 @@ func digest(parts ...string) string {
 func (e Event) Addresses(connector string) []string {
 	var list []string
 	for _, address := range []string{e.Customer.Phone, e.Customer.Email} {
-		if fits(address) {
+		if isValidAddress(address) {
 			list = append(list, address)
 		}
 	}
@@ -40,18 +40,18 @@ func (e Event) Addresses(connector string) []string {
 		return list
 	}
 	own := e.addressOfID(connector)
-	if !fits(own) {
-		own = connector + ":" + digest(e.Account, e.Customer.ID)
+	if !isValidAddress(own) {
+		own = connector + ":" + hashParts(e.Account, e.Customer.ID)
 	}
 	list = append(list, own)
-	if e.Channel == "zendesk" && e.Account != "" && fits(connector+":"+e.Customer.ID) {
+	if e.Channel == "zendesk" && e.Account != "" && isValidAddress(connector+":"+e.Customer.ID) {
 		list = append(list, connector+":"+e.Customer.ID) // Zendesk's API and triggers do not name the account
 	}
 	return list
 }
 
-// AccountIn returns the account that qualifies one of the connector's own addresses, or "".
-func AccountIn(connector, address string) string {
+// AccountInAddress returns the account that qualifies one of the connector's own addresses, or "".
+func AccountInAddress(connector, address string) string {
 	qualified, own := strings.CutPrefix(address, connector+":")
 	if account, _, found := strings.Cut(qualified, ":"); own && found && numericSource.MatchString(account) {
 		return account
@@ -74,20 +74,20 @@ func (e Event) addressOfID(connector string) string {
 	}
 }
 
-func fits(address string) bool {
+func isValidAddress(address string) bool {
 	return address != "" && len(address) <= store.MaxAddressBytes && utf8.ValidString(address) &&
 		!strings.ContainsFunc(address, unicode.IsControl)
 }
 
-// Remote returns the provider's conversation id as the cluster stores it, unique within a
+// RemoteID returns the provider's conversation id as the cluster stores it, unique within a
 // connector. It returns "" if the provider sends none.
-func (e Event) Remote() string {
+func (e Event) RemoteID() string {
 	id := e.Conversation.ID
 	if e.Branch != "" {
-		return digest(id, e.Branch)
+		return hashParts(id, e.Branch)
 	}
-	if id != "" && !fits(id) {
-		return digest(id)
+	if id != "" && !isValidAddress(id) {
+		return hashParts(id)
 	}
 	return id
 }

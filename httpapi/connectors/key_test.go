@@ -9,7 +9,7 @@ import (
 )
 
 func TestKeysAreDistinct(t *testing.T) {
-	base := Event{Kind: Message, ID: "12", Place: Place{Channel: "telegram", Account: "1", Conversation: Conversation{ID: "41"}}}
+	base := Event{Kind: Message, ID: "12", Location: Location{Channel: "telegram", Account: "1", Conversation: Conversation{ID: "41"}}}
 	others := map[string]Event{"another chat": base, "another account": base, "another message": base, "parts that are cut elsewhere": base}
 	for name, change := range map[string]func(*Event){
 		"another chat":                 func(e *Event) { e.Conversation.ID = "42" },
@@ -28,20 +28,20 @@ func TestKeysAreDistinct(t *testing.T) {
 	}
 }
 
-// TestAddresses also reads each address as the cluster does: it must stay one of its own.
-func TestAddresses(t *testing.T) {
+// TestCustomerAddresses also reads each address as the cluster does: it must stay one of its own.
+func TestCustomerAddresses(t *testing.T) {
 	for _, c := range []struct {
 		event Event
 		want  []string
 	}{
-		{Event{Place: Place{Channel: whatsApp}, Customer: Person{ID: "DE.5", Phone: "+4915123456789"}}, []string{"+4915123456789", "DE.5"}},
-		{Event{Place: Place{Channel: whatsApp}, Customer: Person{ID: "DE.5"}}, []string{"DE.5"}},
-		{Event{Place: Place{Channel: telegram}, Customer: Person{ID: "4915123456789"}}, []string{"telegram:4915123456789"}},
-		{Event{Place: Place{Channel: "messenger", Account: "300"}, Customer: Person{ID: "4915123456789"}}, []string{"desk:300:4915123456789"}},
-		{Event{Place: Place{Channel: "generic"}, Customer: Person{ID: "7"}}, []string{"desk:7"}},
-		{Event{Place: Place{Channel: "chatwoot", Account: "3"}, Customer: Person{ID: "41", Email: "ann@example.com"}}, []string{"ann@example.com", "desk:3:41"}},
-		{Event{Place: Place{Channel: "sms"}, Customer: Person{Phone: "DHL"}}, []string{"DHL"}},
-		{Event{Place: Place{Channel: "sms"}, Customer: Person{Phone: "a\x00b"}}, nil},
+		{Event{Location: Location{Channel: whatsApp}, Customer: Person{ID: "DE.5", Phone: "+4915123456789"}}, []string{"+4915123456789", "DE.5"}},
+		{Event{Location: Location{Channel: whatsApp}, Customer: Person{ID: "DE.5"}}, []string{"DE.5"}},
+		{Event{Location: Location{Channel: telegram}, Customer: Person{ID: "4915123456789"}}, []string{"telegram:4915123456789"}},
+		{Event{Location: Location{Channel: "messenger", Account: "300"}, Customer: Person{ID: "4915123456789"}}, []string{"desk:300:4915123456789"}},
+		{Event{Location: Location{Channel: "generic"}, Customer: Person{ID: "7"}}, []string{"desk:7"}},
+		{Event{Location: Location{Channel: "chatwoot", Account: "3"}, Customer: Person{ID: "41", Email: "ann@example.com"}}, []string{"ann@example.com", "desk:3:41"}},
+		{Event{Location: Location{Channel: "sms"}, Customer: Person{Phone: "DHL"}}, []string{"DHL"}},
+		{Event{Location: Location{Channel: "sms"}, Customer: Person{Phone: "a\x00b"}}, nil},
 	} {
 		got := c.event.Addresses("desk")
 		if !slices.Equal(got, c.want) {
@@ -53,8 +53,8 @@ func TestAddresses(t *testing.T) {
 			}
 		}
 	}
-	long := Event{Place: Place{Channel: "generic"}, Customer: Person{ID: strings.Repeat("x", 500)}}.Addresses("desk")
-	if len(long) != 1 || !fits(long[0]) || len(long[0]) > 40 {
+	long := Event{Location: Location{Channel: "generic"}, Customer: Person{ID: strings.Repeat("x", 500)}}.Addresses("desk")
+	if len(long) != 1 || !isValidAddress(long[0]) || len(long[0]) > 40 {
 		t.Errorf("a long id becomes %q", long)
 	}
 }

@@ -14,16 +14,16 @@ import (
 	"golang.org/x/text/encoding/ianaindex"
 )
 
-// A mailHead holds an email's header fields by canonical name.
-type mailHead map[string][]string
+// A mailHeader holds an email's header fields by canonical name.
+type mailHeader map[string][]string
 
 // maxFieldBytes is the length at which a header field is truncated.
 const maxFieldBytes = 64 << 10
 
-// readMailHead splits an email into header and body. Unlike net/mail, it skips malformed header
+// parseMailHeader splits an email into header and body. Unlike net/mail, it skips malformed header
 // lines, which real emails contain.
-func readMailHead(raw []byte) (head mailHead, body []byte) {
-	head = mailHead{}
+func parseMailHeader(raw []byte) (head mailHeader, body []byte) {
+	head = mailHeader{}
 	name, value := "", []byte(nil)
 	keep := func() {
 		if name != "" {
@@ -51,15 +51,15 @@ func readMailHead(raw []byte) (head mailHead, body []byte) {
 	return head, raw
 }
 
-func (h mailHead) first(name string) string {
+func (h mailHeader) first(name string) string {
 	if len(h[name]) == 0 {
 		return ""
 	}
 	return h[name][0]
 }
 
-// words decodes encoded display names in any named character set.
-var words = &mime.WordDecoder{CharsetReader: func(charset string, input io.Reader) (io.Reader, error) {
+// wordDecoder decodes encoded display names in any named character set.
+var wordDecoder = &mime.WordDecoder{CharsetReader: func(charset string, input io.Reader) (io.Reader, error) {
 	encoding, err := ianaindex.MIME.Encoding(charset)
 	if err != nil || encoding == nil {
 		return input, nil // a garbled name is better than no sender
@@ -71,8 +71,8 @@ var words = &mime.WordDecoder{CharsetReader: func(charset string, input io.Reade
 var looseAddress = regexp.MustCompile(`[^\s<>,;:"()\[\]]+@[^\s<>,;:"()\[\]]+`)
 
 // people returns the people in a header field, with lower-case addresses.
-func (h mailHead) people(name string) (list []Person) {
-	parser := mail.AddressParser{WordDecoder: words}
+func (h mailHeader) people(name string) (list []Person) {
+	parser := mail.AddressParser{WordDecoder: wordDecoder}
 	for _, value := range h[name] {
 		addresses, err := parser.ParseList(value)
 		if err != nil {
@@ -90,14 +90,14 @@ func (h mailHead) people(name string) (list []Person) {
 // displayName decodes the encoded words that net/mail leaves alone. RFC 2047 forbids them inside
 // quotation marks, but many programs put them there.
 func displayName(name string) string {
-	if decoded, err := words.DecodeHeader(name); err == nil {
+	if decoded, err := wordDecoder.DecodeHeader(name); err == nil {
 		return decoded
 	}
 	return name
 }
 
 // keyword returns the first word of a field in lower case, without parameters or comments.
-func (h mailHead) keyword(name string) string {
+func (h mailHeader) keyword(name string) string {
 	value := strings.ToLower(h.first(name))
 	if end := strings.IndexAny(value, " \t;("); end >= 0 {
 		return value[:end]
@@ -109,8 +109,8 @@ func (h mailHead) keyword(name string) string {
 // long name is the same in every Exchange organisation.
 var mailSystem = regexp.MustCompile(`(?i)(^|<)\s*(mailer[-_]?daemon|post_?master|MicrosoftExchange329e71ec88ae4615bbc36ab6ce41109e)\s*(@|>|\(|$)|<\s*>`)
 
-// isResponse reports whether the email is an auto-reply, a bounce or a receipt.
-func (h mailHead) isResponse() bool {
+// isAutoResponse reports whether the email is an auto-reply, a bounce or a receipt.
+func (h mailHeader) isAutoResponse() bool {
 	return h.keyword("Auto-Submitted") == "auto-replied" || h.keyword("Precedence") == "auto_reply" ||
 		h.keyword("X-Autoreply") == "yes" || h.first("X-Autorespond") != "" ||
 		h.first("X-Failed-Recipients") != "" || h.keyword("Content-Type") == "multipart/report" ||
@@ -118,28 +118,28 @@ func (h mailHead) isResponse() bool {
 }
 
 // isGenerated reports whether a program wrote the email or sent it in bulk.
-func (h mailHead) isGenerated(own []string) bool {
+func (h mailHeader) isGenerated(own []string) bool {
 	if submitted := h.keyword("Auto-Submitted"); submitted != "" && submitted != "no" {
 		return true
 	}
-	return slices.Contains([]string{"bulk", "junk", "list"}, h.keyword("Precedence")) && !h.ofList(own)
+	return slices.Contains([]string{"bulk", "junk", "list"}, h.keyword("Precedence")) && !h.isFromMailingList(own)
 }
 
 // isNewsletter recognises mailings that have no Precedence field. Some services add
 // List-Unsubscribe to everything they send, so replies, and forms that name a person at another
 // domain in Reply-To, do not count.
-func (h mailHead) isNewsletter(own []string) bool {
+func (h mailHeader) isNewsletter(own []string) bool {
 	domain := func(name string) string {
 		_, after, _ := strings.Cut(firstEmail(h.people(name), func(Person) bool { return true }), "@")
 		return after
 	}
-	return h.first("List-Unsubscribe") != "" && h.first("In-Reply-To") == "" && !h.ofList(own) &&
+	return h.first("List-Unsubscribe") != "" && h.first("In-Reply-To") == "" && !h.isFromMailingList(own) &&
 		(domain("Reply-To") == "" || strings.HasSuffix("."+domain("From"), "."+domain("Reply-To")))
 }
 
-// ofList reports whether the email came through a mailing list at one of addresses. A company's
+// isFromMailingList reports whether the email came through a mailing list at one of addresses. A company's
 // support address is often such a list.
-func (h mailHead) ofList(addresses []string) bool {
+func (h mailHeader) isFromMailingList(addresses []string) bool {
 	list := strings.ToLower(h.first("List-Id") + " " + h.first("List-Post"))
 	return slices.ContainsFunc(addresses, func(address string) bool {
 		address = strings.ToLower(strings.TrimSpace(address))
@@ -157,9 +157,9 @@ func firstMailID(field string) string {
 	return strings.TrimSpace(field)
 }
 
-// thread returns the id of the thread's first email: the first of References, else In-Reply-To,
+// threadID returns the id of the thread's first email: the first of References, else In-Reply-To,
 // else the email's own id.
-func (h mailHead) thread() string {
+func (h mailHeader) threadID() string {
 	if found := mailIDs.FindStringSubmatch(h.first("References")); found != nil {
 		return found[1]
 	}

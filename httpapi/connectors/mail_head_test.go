@@ -5,10 +5,10 @@ import (
 	"testing"
 )
 
-// TestLongHeads reads 4 MiB of lines that go on and on; it would take hours if each were
+// TestLongMailHeadersParseQuickly reads 4 MiB of lines that go on and on; it would take hours if each were
 // copied anew.
-func TestLongHeads(t *testing.T) {
-	head, body := readMailHead([]byte("X-Long: a\n" + strings.Repeat(" b\n", 4<<20/3) + "From: ann@example.com\n\nrest"))
+func TestLongMailHeadersParseQuickly(t *testing.T) {
+	head, body := parseMailHeader([]byte("X-Long: a\n" + strings.Repeat(" b\n", 4<<20/3) + "From: ann@example.com\n\nrest"))
 	if got := len(head.first("X-Long")); got > maxFieldBytes || got < maxFieldBytes-2 {
 		t.Errorf("%d bytes of a long field are kept", got)
 	}
@@ -17,7 +17,7 @@ func TestLongHeads(t *testing.T) {
 	}
 }
 
-func TestWhoWritesMails(t *testing.T) {
+func TestMailAuthorClassification(t *testing.T) {
 	for name, c := range map[string]struct{ head, want string }{
 		"a help desk, which wants answers at another address": {
 			"From: support@acme.example\nReply-To: t77@desk.example\nTo: ann@example.com",
@@ -61,7 +61,7 @@ func TestWhoWritesMails(t *testing.T) {
 			"message email /support@acme.example +SUM from 'Ann' ann@example.com",
 		},
 	} {
-		t.Run(name, func(t *testing.T) { says(t, channels["email"], c.head+"\n\nSECRET TEXT", c.want) })
+		t.Run(name, func(t *testing.T) { wantEvents(t, channels["email"], c.head+"\n\nSECRET TEXT", c.want) })
 	}
 }
 
@@ -95,7 +95,7 @@ func TestBouncesAreRecognised(t *testing.T) {
 		"From: ann@postmaster.example":                         false,
 		"Return-Path: <bounces+ann=example.com@relay.example>": false,
 	} {
-		if head, _ := readMailHead([]byte(field)); head.isResponse() != want {
+		if head, _ := parseMailHeader([]byte(field)); head.isAutoResponse() != want {
 			t.Errorf("%s: response = %v", field, !want)
 		}
 	}

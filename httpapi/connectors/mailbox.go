@@ -21,7 +21,7 @@ func (Mailbox) Secrets() []Setting { return nil }
 
 // Verify implements Channel.
 func (Mailbox) Verify(Delivery, Secrets) error {
-	return refuse(NotSigned, "this connector polls its mailbox and accepts no deliveries; to post emails, add a connector of the kind email")
+	return reject(NotSigned, "this connector polls its mailbox and accepts no deliveries; to post emails, add a connector of the kind email")
 }
 
 // A Mail is the header of an email in a mailbox.
@@ -43,9 +43,9 @@ var MailFields = strings.Fields(`From Sender Reply-To To Cc Date Subject Message
 // Invariant: the event's id depends on neither the folder nor the server's own id for the email,
 // so it survives a move and a migration.
 func (c Mailbox) Event(m Mail) Event {
-	head, _ := readMailHead(m.Header)
-	if m.Sent && c.toItself(head) {
-		return unknown("sent copy of an incoming email")
+	head, _ := parseMailHeader(m.Header)
+	if m.Sent && c.isSelfAddressed(head) {
+		return unknownEvent("sent copy of an incoming email")
 	}
 	id := head.idAt(m.Received)
 	if c.StableIDs && head.first("Message-Id") == "" {
@@ -54,59 +54,59 @@ func (c Mailbox) Event(m Mail) Event {
 	if m.Sent {
 		c.Own = append(addressesIn(head.people("From")), c.Own...)
 	}
-	e := c.event(head, id, m.Sent || c.sentOut(head))
+	e := c.toEvent(head, id, m.Sent || c.isOutgoing(head))
 	if onBehalf := head.people("Sender"); m.Sent && len(onBehalf) > 0 {
-		e.Colleague = onBehalf[0]
+		e.Agent = onBehalf[0]
 	}
 	e.Conversation.URL = m.URL
-	return settle([]Event{e})[0]
+	return sanitizeEvents([]Event{e})[0]
 }
 
-// FormerID returns a function for the id that an email has without StableIDs, by its time of
+// LegacyIDFunc returns a function for the id that an email has without StableIDs, by its time of
 // arrival. It returns nil if the email has a Message-ID, which makes the id independent of both.
-func FormerID(m Mail) func(received time.Time) string {
-	if head, _ := readMailHead(m.Header); head.first("Message-Id") == "" {
+func LegacyIDFunc(m Mail) func(received time.Time) string {
+	if head, _ := parseMailHeader(m.Header); head.first("Message-Id") == "" {
 		return head.idAt
 	}
 	return nil
 }
 
-// identifying lists the fields that tell apart emails whose senders reuse or omit the Message-ID.
-var identifying = []string{"From", "Reply-To", "To", "Date", "Subject"}
+// identifyingFields lists the fields that tell apart emails whose senders reuse or omit the Message-ID.
+var identifyingFields = []string{"From", "Reply-To", "To", "Date", "Subject"}
 
-func (h mailHead) idAt(received time.Time) string {
+func (h mailHeader) idAt(received time.Time) string {
 	identity := []string{cmp.Or(h.first("Message-Id"), received.UTC().Format(time.RFC3339))}
-	for _, name := range identifying {
+	for _, name := range identifyingFields {
 		identity = append(identity, h.first(name))
 	}
-	return digest(identity...)
+	return hashParts(identity...)
 }
 
 // stableID returns "" if nothing tells the email from the sender's next one with the same subject.
 // Of the Received fields it uses the oldest, because every copy has that one. It ignores
 // whitespace, because servers fold long lines differently.
-func (h mailHead) stableID() string {
+func (h mailHeader) stableID() string {
 	origin := ""
 	if hops := h["Received"]; len(hops) > 0 {
 		origin = hops[len(hops)-1]
 	}
-	if origin == "" && mailTime(h.first("Date")).IsZero() {
+	if origin == "" && parseMailTime(h.first("Date")).IsZero() {
 		return ""
 	}
 	identity := []string{strings.Join(strings.Fields(origin), "")}
-	for _, name := range identifying {
+	for _, name := range identifyingFields {
 		identity = append(identity, strings.Join(strings.Fields(h.first(name)), ""))
 	}
-	return digest(identity...)
+	return hashParts(identity...)
 }
 
-// toItself reports whether a customer's email was sent from the mailbox to the company, as a
+// isSelfAddressed reports whether a customer's email was sent from the mailbox to the company, as a
 // contact form does that uses the mailbox's SMTP account. Its copy in the sent folder has the same
 // id and can appear first, so reading that as a reply would hide the customer's email.
-func (c Mailbox) toItself(head mailHead) bool {
-	writer, found := c.stranger(head)
+func (c Mailbox) isSelfAddressed(head mailHeader) bool {
+	writer, found := c.externalAuthor(head)
 	to := append(head.people("To"), head.people("Cc")...)
-	return found && slices.ContainsFunc(to, c.own) && !slices.ContainsFunc(to, func(p Person) bool { return !c.own(p) && p.Email != writer.Email })
+	return found && slices.ContainsFunc(to, c.isOwnAddress) && !slices.ContainsFunc(to, func(p Person) bool { return !c.isOwnAddress(p) && p.Email != writer.Email })
 }
 
 func addressesIn(people []Person) (list []string) {

@@ -10,25 +10,25 @@ import (
 type messengerItem struct {
 	Sender    messengerParty `json:"sender"`
 	Recipient messengerParty `json:"recipient"`
-	Time      text           `json:"timestamp"`
+	Time      looseString    `json:"timestamp"`
 	Message   *struct {
-		ID      text `json:"mid"`
-		Echo    bool `json:"is_echo"` // sent by the page
-		Deleted bool `json:"is_deleted"`
+		ID      looseString `json:"mid"`
+		Echo    bool        `json:"is_echo"` // sent by the page
+		Deleted bool        `json:"is_deleted"`
 	} `json:"message"`
 	Postback *struct { // the customer pressed a button
-		ID text `json:"mid"`
+		ID looseString `json:"mid"`
 	} `json:"postback"`
 
 	others []string // names of the remaining fields
 }
 
 type messengerParty struct {
-	ID text `json:"id"`
+	ID looseString `json:"id"`
 }
 
-// messengerSilence lists the events to ignore.
-var messengerSilence = []string{"delivery", "read", "reaction", "message_edit"}
+// messengerIgnoredEvents lists the events to ignore.
+var messengerIgnoredEvents = []string{"delivery", "read", "reaction", "message_edit"}
 
 // UnmarshalJSON implements json.Unmarshaler.
 func (item *messengerItem) UnmarshalJSON(raw []byte) error {
@@ -47,9 +47,9 @@ func (item *messengerItem) UnmarshalJSON(raw []byte) error {
 	return nil
 }
 
-func (entry metaEntry) messenger(channel string) (events []Event) {
+func (entry metaEntry) messengerEvents(channel string) (events []Event) {
 	for _, item := range entry.Messaging {
-		e := Event{Kind: Message, Place: Place{Channel: channel, Account: string(entry.ID)}, At: moment(item.Time)}
+		e := Event{Kind: Message, Location: Location{Channel: channel, Account: string(entry.ID)}, At: parseTimestamp(item.Time)}
 		switch {
 		case item.Message != nil && item.Message.Deleted:
 			continue
@@ -60,7 +60,7 @@ func (entry metaEntry) messenger(channel string) (events []Event) {
 		case item.Postback != nil:
 			e.ID = string(item.Postback.ID)
 		default:
-			events = append(events, item.unread()...)
+			events = append(events, item.unknownEvents()...)
 			continue
 		}
 		// The page is either the sender or the recipient; in an echo it can be either.
@@ -69,7 +69,7 @@ func (entry metaEntry) messenger(channel string) (events []Event) {
 			customer = item.Recipient.ID
 		}
 		if item.Sender.ID == entry.ID || item.Message != nil && item.Message.Echo {
-			e.Kind = Answer
+			e.Kind = AgentReply
 		}
 		e.Customer.ID = string(customer)
 		events = append(events, e)
@@ -77,15 +77,15 @@ func (entry metaEntry) messenger(channel string) (events []Event) {
 	return events
 }
 
-// unread returns an Unknown event, or nothing for an ignored event.
-func (item messengerItem) unread() []Event {
+// unknownEvents returns an Unknown event, or nothing for an ignored event.
+func (item messengerItem) unknownEvents() []Event {
 	for _, name := range item.others {
-		if slices.Contains(messengerSilence, name) {
+		if slices.Contains(messengerIgnoredEvents, name) {
 			return nil
 		}
 	}
 	if len(item.others) == 0 {
-		return []Event{unknown("")}
+		return []Event{unknownEvent("")}
 	}
-	return []Event{unknown(item.others[0])}
+	return []Event{unknownEvent(item.others[0])}
 }

@@ -24,16 +24,16 @@ var (
 // Secrets implements Channel.
 func (Meta) Secrets() []Setting { return []Setting{metaSecret, metaToken, instagramSecret} }
 
-// Greet implements Channel. Meta sends the verify token when the callback URL is saved.
-func (Meta) Greet(d Delivery, secrets Secrets) (Response, bool, error) {
+// Handshake implements Channel. Meta sends the verify token when the callback URL is saved.
+func (Meta) Handshake(d Delivery, secrets Secrets) (Response, bool, error) {
 	if d.Method != http.MethodGet {
 		return Response{}, false, nil
 	}
 	query, err := url.ParseQuery(d.Query)
 	if err != nil || query.Get("hub.mode") != "subscribe" {
-		return Response{}, false, refuse(Unreadable, "this URL receives Meta's webhooks: enter it at Meta as the callback URL")
+		return Response{}, false, reject(Unreadable, "this URL receives Meta's webhooks: enter it at Meta as the callback URL")
 	}
-	err = prove(secrets, metaToken, "hub.verify_token", query.Get("hub.verify_token"), itself)
+	err = verifySecret(secrets, metaToken, "hub.verify_token", query.Get("hub.verify_token"), verbatimSecret)
 	if err != nil {
 		return Response{}, false, err
 	}
@@ -43,44 +43,44 @@ func (Meta) Greet(d Delivery, secrets Secrets) (Response, bool, error) {
 // Verify implements Channel. The signature has no timestamp, so replays are detected by
 // Event.Key.
 func (Meta) Verify(d Delivery, secrets Secrets) error {
-	secrets = Secrets{metaSecret.Name: slices.Concat(secrets.of(metaSecret), secrets.of(instagramSecret))}
-	return proveHeader(d, secrets, metaSecret, "X-Hub-Signature-256", func(secret string) string {
-		return "sha256=" + inHex(sign(sha256.New, secret, string(d.Body)))
+	secrets = Secrets{metaSecret.Name: slices.Concat(secrets.valuesOf(metaSecret), secrets.valuesOf(instagramSecret))}
+	return verifyHeader(d, secrets, metaSecret, "X-Hub-Signature-256", func(secret string) string {
+		return "sha256=" + encodeHex(computeHMAC(sha256.New, secret, string(d.Body)))
 	})
 }
 
 // Read implements Channel.
 func (Meta) Read(d Delivery) ([]Event, error) {
 	var body struct {
-		Object text        `json:"object"`
+		Object looseString `json:"object"`
 		Entry  []metaEntry `json:"entry"`
 	}
-	events, err := decode(d.Body, &body)
+	events, err := decodeLoose(d.Body, &body)
 	if err != nil {
 		return nil, err
 	}
 	for _, entry := range body.Entry {
 		switch body.Object {
 		case "whatsapp_business_account":
-			events = append(events, entry.whatsApp()...)
+			events = append(events, entry.whatsAppEvents()...)
 		case "page":
-			events = append(events, entry.messenger("messenger")...)
+			events = append(events, entry.messengerEvents("messenger")...)
 		case "instagram":
-			events = append(events, entry.messenger("instagram")...)
+			events = append(events, entry.messengerEvents("instagram")...)
 		default:
-			events = append(events, unknown(string(body.Object)))
+			events = append(events, unknownEvent(string(body.Object)))
 		}
 	}
 	return events, nil
 }
 
-// Thanks implements Channel.
-func (Meta) Thanks() Response { return Response{} }
+// Acknowledgement implements Channel.
+func (Meta) Acknowledgement() Response { return Response{} }
 
 // A metaEntry holds the events of one account: in changes for WhatsApp, and in messaging
 // otherwise.
 type metaEntry struct {
-	ID        text             `json:"id"`
+	ID        looseString      `json:"id"`
 	Changes   []whatsAppChange `json:"changes"`
 	Messaging []messengerItem  `json:"messaging"`
 	// "standby" is ignored. It replaces messaging while another app controls the chat.

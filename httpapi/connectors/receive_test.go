@@ -10,14 +10,14 @@ import (
 // signedForMeta returns a delivery of Meta with a body that is signed with "right-secret".
 func signedForMeta(body string) Delivery {
 	d := Delivery{Method: http.MethodPost, Header: http.Header{}, Body: []byte(body), At: noon}
-	d.Header.Set("X-Hub-Signature-256", "sha256="+inHex(sign(sha256.New, "right-secret", body)))
+	d.Header.Set("X-Hub-Signature-256", "sha256="+encodeHex(computeHMAC(sha256.New, "right-secret", body)))
 	return d
 }
 
 var metaSecrets = Secrets{"app_secret": {"right-secret"}, "verify_token": {"old-word", "word"}}
 
 func TestHandshake(t *testing.T) {
-	greet := func(query string, secrets Secrets) (Received, error) {
+	greet := func(query string, secrets Secrets) (ReceiveResult, error) {
 		return Receive(Meta{}, Delivery{Method: http.MethodGet, Query: query}, secrets)
 	}
 	received, err := greet("hub.mode=subscribe&hub.verify_token=word&hub.challenge=1158201444", metaSecrets)
@@ -25,37 +25,37 @@ func TestHandshake(t *testing.T) {
 		t.Errorf("the handshake is answered with %+v, %v", received, err)
 	}
 	_, err = greet("hub.mode=subscribe&hub.verify_token=another&hub.challenge=1", metaSecrets)
-	refused(t, err, WrongSignature, "verify_token")
+	wantRejection(t, err, WrongSignature, "verify_token")
 	_, err = greet("hub.mode=subscribe&hub.verify_token=&hub.challenge=1", Secrets{"verify_token": {""}})
-	refused(t, err, NotSetUp, "verify_token")
+	wantRejection(t, err, NotSetUp, "verify_token")
 	_, err = greet("", metaSecrets)
-	refused(t, err, Unreadable, "callback URL")
+	wantRejection(t, err, Unreadable, "callback URL")
 	_, err = greet("%zz", metaSecrets)
-	refused(t, err, Unreadable, "callback URL")
+	wantRejection(t, err, Unreadable, "callback URL")
 }
 
-func TestNothingIsReadUnverified(t *testing.T) {
+func TestUnverifiedDeliveryIsNotParsed(t *testing.T) {
 	d := signedForMeta("no JSON")
 	_, err := Receive(Meta{}, d, metaSecrets)
-	refused(t, err, Unreadable, "JSON")
+	wantRejection(t, err, Unreadable, "JSON")
 	d.Header.Del("X-Hub-Signature-256")
 	_, err = Receive(Meta{}, d, metaSecrets)
-	refused(t, err, NotSigned, "X-Hub-Signature-256")
+	wantRejection(t, err, NotSigned, "X-Hub-Signature-256")
 	d.Method = http.MethodPut
 	_, err = Receive(Meta{}, d, metaSecrets)
-	refused(t, err, WrongMethod, "POST")
+	wantRejection(t, err, WrongMethod, "POST")
 }
 
-func TestTwilioIsAnsweredWithoutAText(t *testing.T) {
-	received, err := Receive(Twilio{}, proven("twilio"), Secrets{"auth_token": {"right-secret"}})
+func TestTwilioAcknowledgementHasNoText(t *testing.T) {
+	received, err := Receive(Twilio{}, signedDelivery("twilio"), Secrets{"auth_token": {"right-secret"}})
 	if err != nil || received.Response.Body != "<Response/>" || !strings.HasPrefix(received.Response.Type, "text/xml") {
 		t.Errorf("the answer is %+v, %v", received.Response, err)
 	}
 }
 
-// TestTwice delivers a batch twice: each message has one key, and no two have the same.
-func TestTwice(t *testing.T) {
-	body := string(sample(t, "whatsapp-batch.json"))
+// TestRedeliveryHasTheSameKeys delivers a batch twice: each message has one key, and no two have the same.
+func TestRedeliveryHasTheSameKeys(t *testing.T) {
+	body := string(readSample(t, "whatsapp-batch.json"))
 	keys := map[string]int{}
 	for range 2 {
 		received, err := Receive(Meta{}, signedForMeta(body), metaSecrets)
@@ -78,16 +78,16 @@ func TestTwice(t *testing.T) {
 	}
 }
 
-func TestBodiesThatAreNothing(t *testing.T) {
+func TestUnparsableBodies(t *testing.T) {
 	for name, channel := range channels {
 		for _, body := range []string{"", "null", "[]", "{}", `"a word"`, "{", `{"entry":{}}`, `[[[]]]`} {
 			events, err := channel.Read(Delivery{Body: []byte(body)})
 			if err != nil {
-				refused(t, err, Unreadable, "")
+				wantRejection(t, err, Unreadable, "")
 			}
-			for _, e := range settle(events) {
+			for _, e := range sanitizeEvents(events) {
 				if e.Kind != Unknown {
-					t.Errorf("%s: %q is %s", name, body, tell(e))
+					t.Errorf("%s: %q is %s", name, body, formatEvent(e))
 				}
 			}
 		}

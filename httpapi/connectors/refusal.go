@@ -10,7 +10,7 @@ const (
 	WrongMethod    Reason = "wrong_method"    // the method is not POST
 	NotSigned      Reason = "not_signed"      // the signature or token is missing
 	WrongSignature Reason = "wrong_signature" // the signature or token does not match
-	Late           Reason = "late"            // the signature is too old, or a clock is wrong
+	StaleTimestamp Reason = "late"            // the signature is too old, or a clock is wrong
 	Unreadable     Reason = "unreadable"      // the request is authentic, but not in the provider's documented format
 )
 
@@ -24,6 +24,6 @@ type Refusal struct {
 
 func (r *Refusal) Error() string { return r.Detail }
 
-func refuse(reason Reason, format string, args ...any) *Refusal {
+func reject(reason Reason, format string, args ...any) *Refusal {
 	return &Refusal{reason, fmt.Sprintf(format, args...)}
 }

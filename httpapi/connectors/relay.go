@@ -13,7 +13,7 @@ const RelaySecret = "relay_url"
 // Authentic reports whether a delivery or handshake comes from the provider, even if Rondo
 // cannot parse it.
 func Authentic(channel Channel, d Delivery, secrets Secrets) bool {
-	if _, greeted, err := channel.Greet(d, secrets); greeted || err != nil {
+	if _, isHandshake, err := channel.Handshake(d, secrets); isHandshake || err != nil {
 		return err == nil
 	}
 	return d.Method == http.MethodPost && channel.Verify(d, secrets) == nil
@@ -33,12 +33,12 @@ func Relayed(channel Channel, d Delivery, secrets Secrets, target string) Delive
 	}
 	fields := ""
 	if query, _ := url.ParseQuery(d.Query); !query.Has("bodySHA256") {
-		fields, _ = twilioFields(d.Body) // an authentic delivery is a form
+		fields, _ = twilioSignedFields(d.Body) // an authentic delivery is a form
 	}
-	key, algorithm := twilioSigning(d.Header)
-	for _, token := range secrets.of(key) { // during a rotation, the one that Twilio used
+	key, algorithm := twilioSigningMethod(d.Header)
+	for _, token := range secrets.valuesOf(key) { // during a rotation, the one that Twilio used
 		if channel.Verify(d, Secrets{key.Name: {token}}) == nil {
-			out.Header.Set("X-Twilio-Signature", inBase64(sign(algorithm, token, out.Address, fields)))
+			out.Header.Set("X-Twilio-Signature", encodeBase64(computeHMAC(algorithm, token, out.Address, fields)))
 		}
 	}
 	return out
@@ -52,7 +52,7 @@ func CutLogin(target string) (address, authorization string) {
 		return target, ""
 	}
 	password, _ := u.User.Password()
-	authorization, u.User = "Basic "+inBase64([]byte(u.User.Username()+":"+password)), nil
+	authorization, u.User = "Basic "+encodeBase64([]byte(u.User.Username()+":"+password)), nil
 	return u.String(), authorization
 }
 

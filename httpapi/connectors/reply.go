@@ -19,7 +19,7 @@ var optOutKeywords = []string{"STOP", "STOPALL", "UNSUBSCRIBE", "CANCEL", "END",
 // IsOptOut reports whether the text of a message is an opt-out keyword.
 func IsOptOut(message string) bool {
 	message = strings.Trim(message, " \t\r\n.!")
-	return slices.ContainsFunc(optOutKeywords, func(word string) bool { return strings.EqualFold(word, message) })
+	return slices.ContainsFunc(optOutKeywords, func(providerStatus string) bool { return strings.EqualFold(providerStatus, message) })
 }
 
 // ReplyAddress returns the address for a reply to a customer's message, in the format of the
@@ -39,7 +39,7 @@ func (e Event) ReplyAddress(c store.Connector) *store.ReplyAddress {
 		a.From, a.To = e.Account, customer
 	}
 	clean := func(address string) bool {
-		return address == "" || fits(address) && fsm.Fitting(address, store.MaxAddressBytes) == address
+		return address == "" || isValidAddress(address) && fsm.Fitting(address, store.MaxAddressBytes) == address
 	}
 	if a.To == "" || !clean(a.To) || !clean(a.From) {
 		return nil

@@ -19,7 +19,7 @@ const (
 // customer. Use Sign to sign it.
 func Sample(channel Channel, address string, at time.Time) Delivery {
 	d := Delivery{Method: http.MethodPost, Address: address, Header: http.Header{}, At: at}
-	one := newSample(at)
+	one := newSampleValues(at)
 	switch c := channel.(type) {
 	case Meta:
 		d.Body = one.fill(`{"object":"whatsapp_business_account","entry":[{"id":"1","changes":[{"field":"messages","value":{
@@ -46,16 +46,16 @@ func Sample(channel Channel, address string, at time.Time) Delivery {
 	return d
 }
 
-// sampleWords holds the values that vary between samples. Each sample has its own id, so that it
+// sampleValues holds the values that vary between samples. Each sample has its own id, so that it
 // is neither dropped as a duplicate nor taken for a real ticket.
-type sampleWords struct{ id, seconds string }
+type sampleValues struct{ id, seconds string }
 
-func newSample(at time.Time) sampleWords {
-	return sampleWords{strconv.FormatInt(at.UnixNano(), 10), strconv.FormatInt(at.Unix(), 10)}
+func newSampleValues(at time.Time) sampleValues {
+	return sampleValues{strconv.FormatInt(at.UnixNano(), 10), strconv.FormatInt(at.Unix(), 10)}
 }
 
 // fill substitutes the sample's values into form.
-func (s sampleWords) fill(form string) []byte {
+func (s sampleValues) fill(form string) []byte {
 	digits := strings.TrimPrefix(samplePhone, "+")
 	return []byte(strings.NewReplacer("DIGITS", digits, "PHONE", samplePhone, "EMAIL", sampleEmail, "SECONDS", s.seconds, `ID`, s.id).Replace(form))
 }
@@ -70,29 +70,29 @@ func (c Email) sample(id string, at time.Time) []byte {
 
 // sample puts a value at every pointer of the mapping. It therefore cannot detect a wrong
 // mapping; only a real payload can.
-func (g Generic) sample(s sampleWords) []byte {
+func (g Generic) sample(s sampleValues) []byte {
 	item, w := map[string]any{}, g.Where
 	for _, part := range []struct{ pointer, value string }{
 		{w.ID, s.id}, {w.At, s.seconds}, {w.Account, "sample"}, {w.CustomerID, "sample"}, {w.Name, "Sample"},
 		{w.Email, sampleEmail}, {w.Phone, samplePhone}, {w.Conversation, s.id}, {w.URL, "https://provider.example/sample"},
 	} {
-		put(item, part.pointer, part.value)
+		setAtPointer(item, part.pointer, part.value)
 	}
 	if len(g.Types.Messages) > 0 {
-		put(item, g.Types.Pointer, g.Types.Messages[0])
+		setAtPointer(item, g.Types.Pointer, g.Types.Messages[0])
 	}
 	body := map[string]any{}
 	if g.List == "" {
 		body = item
 	} else {
-		put(body, g.List, []any{item})
+		setAtPointer(body, g.List, []any{item})
 	}
 	raw, _ := json.Marshal(body) // maps of strings always encode
 	return raw
 }
 
-// put sets the value at a JSON pointer (RFC 6901).
-func put(object map[string]any, pointer string, value any) {
+// setAtPointer sets the value at a JSON pointer (RFC 6901).
+func setAtPointer(object map[string]any, pointer string, value any) {
 	steps := strings.Split(strings.TrimPrefix(pointer, "/"), "/")
 	for i, step := range steps {
 		step = strings.ReplaceAll(strings.ReplaceAll(step, "~1", "/"), "~0", "~")

@@ -10,7 +10,7 @@ import (
 // secret. If none is set, Receive reports that.
 func Sign(channel Channel, d *Delivery, secrets Secrets) {
 	key := func(s Setting) string {
-		if values := secrets.of(s); len(values) > 0 {
+		if values := secrets.valuesOf(s); len(values) > 0 {
 			return values[0]
 		}
 		return ""
@@ -19,32 +19,32 @@ func Sign(channel Channel, d *Delivery, secrets Secrets) {
 	set, body := d.Header.Set, string(d.Body)
 	switch c := channel.(type) {
 	case Meta:
-		set("X-Hub-Signature-256", "sha256="+inHex(sign(sha256.New, key(metaSecret), body)))
+		set("X-Hub-Signature-256", "sha256="+encodeHex(computeHMAC(sha256.New, key(metaSecret), body)))
 	case Twilio:
-		fields, _ := twilioFields(d.Body) // Receive rejects a body that is not a form
-		set("X-Twilio-Signature", inBase64(sign(sha1.New, key(twilioToken), d.url(), fields)))
+		fields, _ := twilioSignedFields(d.Body) // Receive rejects a body that is not a form
+		set("X-Twilio-Signature", encodeBase64(computeHMAC(sha1.New, key(twilioToken), d.url(), fields)))
 	case Chatwoot:
 		if key(chatwootSecret) == "" {
 			set("Authorization", "Bearer "+key(chatwootToken))
 			return
 		}
 		set("X-Chatwoot-Timestamp", at)
-		set("X-Chatwoot-Signature", "sha256="+inHex(sign(sha256.New, key(chatwootSecret), at, ".", body)))
+		set("X-Chatwoot-Signature", "sha256="+encodeHex(computeHMAC(sha256.New, key(chatwootSecret), at, ".", body)))
 	case Intercom:
-		set("X-Hub-Signature", "sha1="+inHex(sign(sha1.New, key(intercomSecret), body)))
+		set("X-Hub-Signature", "sha1="+encodeHex(computeHMAC(sha1.New, key(intercomSecret), body)))
 	case Zendesk:
 		set("X-Zendesk-Webhook-Signature-Timestamp", at)
-		set("X-Zendesk-Webhook-Signature", inBase64(sign(sha256.New, key(zendeskSecret), at, body)))
+		set("X-Zendesk-Webhook-Signature", encodeBase64(computeHMAC(sha256.New, key(zendeskSecret), at, body)))
 	case Telegram:
 		set("X-Telegram-Bot-Api-Secret-Token", key(telegramToken))
 	case Email:
 		set("Authorization", "Bearer "+key(emailToken))
 	case Generic:
-		c.signed(d, at, key(c.Secrets()[0]))
+		c.addSignature(d, at, key(c.Secrets()[0]))
 	}
 }
 
-func (g Generic) signed(d *Delivery, at, secret string) {
+func (g Generic) addSignature(d *Delivery, at, secret string) {
 	if g.Signature.Header == "" {
 		d.Header.Set("Authorization", "Bearer "+secret)
 		return

@@ -15,8 +15,8 @@ var noon = time.Date(2026, 11, 22, 12, 0, 0, 0, time.UTC)
 
 const emptyBatch = `{"entry":[]}`
 
-// A proof is a delivery that was made with the secret "right-secret".
-type proof struct {
+// A signedCase is a delivery that was made with the secret "right-secret".
+type signedCase struct {
 	name    string
 	channel Channel
 	setting string
@@ -26,7 +26,7 @@ type proof struct {
 	body    string
 }
 
-func (p proof) delivery() Delivery {
+func (p signedCase) delivery() Delivery {
 	d := Delivery{Method: http.MethodPost, Address: p.address, Query: p.query, Header: http.Header{}, Body: []byte(p.body), At: noon}
 	for name, value := range p.headers {
 		d.Header.Set(name, value)
@@ -34,9 +34,9 @@ func (p proof) delivery() Delivery {
 	return d
 }
 
-// proven returns the delivery of a proof.
-func proven(name string) Delivery {
-	return proofs[slices.IndexFunc(proofs, func(p proof) bool { return p.name == name })].delivery()
+// signedDelivery returns the delivery of a proof.
+func signedDelivery(name string) Delivery {
+	return signedCases[slices.IndexFunc(signedCases, func(p signedCase) bool { return p.name == name })].delivery()
 }
 
 const (
@@ -44,7 +44,7 @@ const (
 	twilioAddress = "https://rondo.example/in/sms"
 )
 
-var proofs = []proof{
+var signedCases = []signedCase{
 	{name: "meta", channel: Meta{}, setting: "app_secret", body: emptyBatch, headers: map[string]string{
 		"X-Hub-Signature-256": "sha256=37a4f51338c5e11c7f7407d2679d39e83bc6f02e66ce41078748a046612192f2",
 	}},
@@ -94,10 +94,10 @@ var signedGeneric = Generic{
 }
 
 func TestSignatures(t *testing.T) {
-	for _, p := range proofs {
+	for _, p := range signedCases {
 		t.Run(p.name, func(t *testing.T) {
-			right := Secrets{p.setting: {"right-secret"}}
-			if err := p.channel.Verify(p.delivery(), right); err != nil {
+			valid := Secrets{p.setting: {"right-secret"}}
+			if err := p.channel.Verify(p.delivery(), valid); err != nil {
 				t.Errorf("the right secret is refused: %v", err)
 			}
 			for _, two := range [][]string{{"new-secret", "right-secret"}, {"right-secret", "old-secret"}} {
@@ -105,43 +105,43 @@ func TestSignatures(t *testing.T) {
 					t.Errorf("while the secret changes (%q): %v", two, err)
 				}
 			}
-			refused(t, p.channel.Verify(p.delivery(), Secrets{p.setting: {"wrong-secret"}}), WrongSignature, p.setting)
-			refused(t, p.channel.Verify(p.delivery(), Secrets{p.setting: {""}}), NotSetUp, "")
-			refused(t, p.channel.Verify(p.delivery(), nil), NotSetUp, "")
+			wantRejection(t, p.channel.Verify(p.delivery(), Secrets{p.setting: {"wrong-secret"}}), WrongSignature, p.setting)
+			wantRejection(t, p.channel.Verify(p.delivery(), Secrets{p.setting: {""}}), NotSetUp, "")
+			wantRejection(t, p.channel.Verify(p.delivery(), nil), NotSetUp, "")
 
 			bare := p
 			bare.headers, bare.query = nil, strings.ReplaceAll(p.query, "token=", "other=")
-			refused(t, p.channel.Verify(bare.delivery(), right), NotSigned, "")
+			wantRejection(t, p.channel.Verify(bare.delivery(), valid), NotSigned, "")
 		})
 	}
 }
 
-// TestChangedBodies leaves out the channels whose provider shows a word and signs nothing.
-func TestChangedBodies(t *testing.T) {
+// TestTamperedBodiesAreRejected leaves out the channels whose provider shows a word and signs nothing.
+func TestTamperedBodiesAreRejected(t *testing.T) {
 	signing := 0
-	for _, p := range proofs {
+	for _, p := range signedCases {
 		if strings.HasSuffix(p.setting, "token") && p.setting != "auth_token" {
 			continue
 		}
 		signing++
 		d := p.delivery()
 		d.Body = append(d.Body, ' ')
-		refused(t, p.channel.Verify(d, Secrets{p.setting: {"right-secret"}}), WrongSignature, "")
+		wantRejection(t, p.channel.Verify(d, Secrets{p.setting: {"right-secret"}}), WrongSignature, "")
 	}
 	if signing != 10 {
 		t.Errorf("%d signatures were tried", signing)
 	}
 }
 
-func TestLateDeliveries(t *testing.T) {
-	for _, p := range proofs {
+func TestStaleTimestampsAreRejected(t *testing.T) {
+	for _, p := range signedCases {
 		timed := p.name == "chatwoot" || p.name == "generic"
-		for _, off := range []time.Duration{maxAge, -maxAge, maxAge + time.Second, -maxAge - time.Second} {
+		for _, off := range []time.Duration{maxSignatureAge, -maxSignatureAge, maxSignatureAge + time.Second, -maxSignatureAge - time.Second} {
 			d := p.delivery()
 			d.At = noon.Add(off)
 			err := p.channel.Verify(d, Secrets{p.setting: {"right-secret"}})
-			if timed && off.Abs() > maxAge {
-				refused(t, err, Late, "clocks")
+			if timed && off.Abs() > maxSignatureAge {
+				wantRejection(t, err, StaleTimestamp, "clocks")
 			} else if err != nil {
 				t.Errorf("%s, %v after it was signed: %v", p.name, off, err)
 			}
@@ -149,22 +149,22 @@ func TestLateDeliveries(t *testing.T) {
 	}
 }
 
-func TestChatwootSignsOrShowsTheToken(t *testing.T) {
-	signed, shown := proven("chatwoot"), proven("chatwoot without signature")
+func TestChatwootAcceptsSignatureOrToken(t *testing.T) {
+	signed, presented := signedDelivery("chatwoot"), signedDelivery("chatwoot without signature")
 	both := Secrets{"webhook_secret": {"right-secret"}, "token": {"right-secret"}}
-	for name, d := range map[string]Delivery{"signed": signed, "with the token": shown} {
+	for name, d := range map[string]Delivery{"signed": signed, "with the token": presented} {
 		if err := (Chatwoot{}).Verify(d, both); err != nil {
 			t.Errorf("%s: %v", name, err)
 		}
 	}
 	signed.Query, signed.Body = "token=right-secret", []byte("{}")
-	refused(t, (Chatwoot{}).Verify(signed, both), WrongSignature, "webhook_secret")
-	refused(t, (Chatwoot{}).Verify(shown, Secrets{"webhook_secret": {"right-secret"}}), NotSigned, "token")
+	wantRejection(t, (Chatwoot{}).Verify(signed, both), WrongSignature, "webhook_secret")
+	wantRejection(t, (Chatwoot{}).Verify(presented, Secrets{"webhook_secret": {"right-secret"}}), NotSigned, "token")
 }
 
-// refused fails unless an error is a refusal for a reason, names something, and tells neither
+// wantRejection fails unless an error is a refusal for a reason, names something, and tells neither
 // secrets nor texts.
-func refused(t *testing.T, err error, reason Reason, named string) {
+func wantRejection(t *testing.T, err error, reason Reason, named string) {
 	t.Helper()
 	var refusal *Refusal
 	if !errors.As(err, &refusal) {

@@ -16,23 +16,23 @@ var statuses = map[string]string{
 	"deleted": fsm.TicketDeleted, "scrubbed": fsm.TicketDeleted,
 }
 
-// ticketOf returns a ticket's state. Its Status is "" if word is not recognised.
-func ticketOf(word string, assignee Person) Ticket {
-	return Ticket{statuses[strings.ToLower(word)], assignee}
+// newTicket returns a ticket's state. Its Status is "" if word is not recognised.
+func newTicket(providerStatus string, assignee Person) Ticket {
+	return Ticket{statuses[strings.ToLower(providerStatus)], assignee}
 }
 
 // withStatus returns e as a StatusChanged event, or an Unknown event if word is not recognised.
-func withStatus(e Event, word string) Event {
-	status, known := statuses[strings.ToLower(word)]
+func withStatus(e Event, providerStatus string) Event {
+	status, known := statuses[strings.ToLower(providerStatus)]
 	if !known {
-		return unknown("status " + word)
+		return unknownEvent("status " + providerStatus)
 	}
 	e.Kind, e.Status = StatusChanged, status
 	return e
 }
 
-// below joins parts to site as escaped path segments.
-func below(site string, parts ...string) string {
+// joinURL joins parts to site as escaped path segments.
+func joinURL(site string, parts ...string) string {
 	address := strings.TrimRight(site, "/")
 	for _, part := range parts {
 		address += "/" + url.PathEscape(part)

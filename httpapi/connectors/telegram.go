@@ -11,7 +11,7 @@ const telegram = "telegram"
 
 // Telegram is the channel for one bot's webhook. Updates do not identify the bot, so each bot
 // needs its own connector.
-type Telegram struct{ silent }
+type Telegram struct{ noHandshake }
 
 var telegramToken = Setting{"secret_token", "a token of 1 to 256 letters, digits, _ and -, which you also pass to Telegram's setWebhook as secret_token"}
 
@@ -20,15 +20,15 @@ func (Telegram) Secrets() []Setting { return []Setting{telegramToken} }
 
 // Verify implements Channel. Telegram sends the token instead of a signature.
 func (Telegram) Verify(d Delivery, secrets Secrets) error {
-	return proveHeader(d, secrets, telegramToken, "X-Telegram-Bot-Api-Secret-Token", func(secret string) string { return secret })
+	return verifyHeader(d, secrets, telegramToken, "X-Telegram-Bot-Api-Secret-Token", func(secret string) string { return secret })
 }
 
 type telegramMessage struct {
-	ID       text          `json:"message_id"` // unique in its chat
+	ID       looseString   `json:"message_id"` // unique in its chat
 	From     telegramParty `json:"from"`
 	Chat     telegramParty `json:"chat"`
-	Time     text          `json:"date"`
-	Business text          `json:"business_connection_id"`
+	Time     looseString   `json:"date"`
+	Business looseString   `json:"business_connection_id"`
 	ByBot    *struct{}     `json:"sender_business_bot"`
 
 	Implicit bool `json:"is_from_offline"`      // an away message, a greeting or a scheduled message
@@ -37,18 +37,18 @@ type telegramMessage struct {
 
 // A telegramParty is a person or a chat.
 type telegramParty struct {
-	ID    text `json:"id"`
-	Bot   bool `json:"is_bot"`
-	First text `json:"first_name"`
-	Last  text `json:"last_name"`
+	ID    looseString `json:"id"`
+	Bot   bool        `json:"is_bot"`
+	First looseString `json:"first_name"`
+	Last  looseString `json:"last_name"`
 }
 
 func (p telegramParty) person() Person {
 	return Person{ID: string(p.ID), Name: strings.TrimSpace(string(p.First + " " + p.Last))}
 }
 
-// telegramSilence lists the updates to ignore.
-var telegramSilence = []string{
+// telegramIgnoredUpdates lists the updates to ignore.
+var telegramIgnoredUpdates = []string{
 	"edited_message", "edited_business_message", "deleted_business_messages", "callback_query", "message_reaction",
 	"message_reaction_count", "my_chat_member", "chat_member", "business_connection",
 }
@@ -63,7 +63,7 @@ var telegramContent = []string{
 // Read implements Channel. An update has one field besides its id.
 func (Telegram) Read(d Delivery) ([]Event, error) {
 	var update map[string]json.RawMessage
-	events, err := decode(d.Body, &update)
+	events, err := decodeLoose(d.Body, &update)
 	if err != nil {
 		return nil, err
 	}
@@ -71,23 +71,23 @@ func (Telegram) Read(d Delivery) ([]Event, error) {
 	for _, name := range slices.Sorted(maps.Keys(update)) {
 		switch {
 		case name == "message" || name == "business_message":
-			message, err := readTelegram(update[name], name == "business_message")
+			message, err := parseTelegramMessage(update[name], name == "business_message")
 			if err != nil {
 				return nil, err
 			}
 			events = append(events, message...)
-		case !slices.Contains(telegramSilence, name):
-			events = append(events, unknown(name))
+		case !slices.Contains(telegramIgnoredUpdates, name):
+			events = append(events, unknownEvent(name))
 		}
 	}
 	return events, nil
 }
 
-// readTelegram parses a message. For a business account, Telegram reports both directions, and
+// parseTelegramMessage parses a message. For a business account, Telegram reports both directions, and
 // the chat identifies the customer.
-func readTelegram(raw json.RawMessage, business bool) ([]Event, error) {
+func parseTelegramMessage(raw json.RawMessage, business bool) ([]Event, error) {
 	var m telegramMessage
-	events, err := decode(raw, &m)
+	events, err := decodeLoose(raw, &m)
 	if err != nil {
 		return nil, err
 	}
@@ -96,11 +96,11 @@ func readTelegram(raw json.RawMessage, business bool) ([]Event, error) {
 		return events, nil
 	}
 	e := Event{
-		Kind: Message, ID: string(m.ID), At: moment(m.Time), Automatic: m.From.Bot, Customer: m.From.person(),
-		Place: Place{Channel: telegram, Account: string(m.Business), Conversation: Conversation{ID: string(m.Chat.ID)}},
+		Kind: Message, ID: string(m.ID), At: parseTimestamp(m.Time), Automatic: m.From.Bot, Customer: m.From.person(),
+		Location: Location{Channel: telegram, Account: string(m.Business), Conversation: Conversation{ID: string(m.Chat.ID)}},
 	}
 	if business && m.From.ID != m.Chat.ID {
-		e.Kind, e.Customer, e.Colleague = Answer, m.Chat.person(), m.From.person()
+		e.Kind, e.Customer, e.Agent = AgentReply, m.Chat.person(), m.From.person()
 		e.Automatic = m.From.Bot || m.ByBot != nil || m.Implicit
 	}
 	return append(events, e), nil

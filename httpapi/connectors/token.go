@@ -9,13 +9,13 @@ import (
 // urlTokenName names the secret of providers that send a token instead of a signature.
 const urlTokenName = "token"
 
-// proveToken returns a *Refusal unless the delivery carries the token as ?token=, as a Bearer
+// verifyToken returns a *Refusal unless the delivery carries the token as ?token=, as a Bearer
 // token or as the Basic password.
-func proveToken(d Delivery, secrets Secrets, setting Setting) error {
-	return prove(secrets, setting, "the token (in the Authorization header or as ?token= in the URL)", shownToken(d), itself)
+func verifyToken(d Delivery, secrets Secrets, setting Setting) error {
+	return verifySecret(secrets, setting, "the token (in the Authorization header or as ?token= in the URL)", presentedToken(d), verbatimSecret)
 }
 
-func shownToken(d Delivery) string {
+func presentedToken(d Delivery) string {
 	request := http.Request{Header: d.Header}
 	if _, password, basic := request.BasicAuth(); basic {
 		return password

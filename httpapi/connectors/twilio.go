@@ -16,7 +16,7 @@ import (
 
 // Twilio is the channel for Twilio Messaging, including SMS and WhatsApp. Twilio does not retry,
 // so rejected or lost deliveries must be fetched through its API.
-type Twilio struct{ silent }
+type Twilio struct{ noHandshake }
 
 var (
 	twilioToken     = Setting{"auth_token", "the Auth Token, shown in the Twilio Console under Account Info"}
@@ -26,9 +26,9 @@ var (
 // Secrets implements Channel.
 func (Twilio) Secrets() []Setting { return []Setting{twilioToken, twilioSharedKey} }
 
-// twilioSigning returns the secret and the hash that a request is signed with. Twilio names the
+// twilioSigningMethod returns the secret and the hash that a request is signed with. Twilio names the
 // algorithm in a header if it has used a shared key. algorithm is nil if it is unknown.
-func twilioSigning(header http.Header) (secret Setting, algorithm func() hash.Hash) {
+func twilioSigningMethod(header http.Header) (secret Setting, algorithm func() hash.Hash) {
 	settings := header.Get("X-Twilio-Webhooks-Signature-Settings")
 	if settings == "" {
 		return twilioToken, sha1.New
@@ -46,39 +46,39 @@ func twilioSigning(header http.Header) (secret Setting, algorithm func() hash.Ha
 func (Twilio) Verify(d Delivery, secrets Secrets) error {
 	query, err := url.ParseQuery(d.Query)
 	if err != nil {
-		return refuse(Unreadable, "the URL's query string is malformed: enter the URL at Twilio exactly as Rondo shows it")
+		return reject(Unreadable, "the URL's query string is malformed: enter the URL at Twilio exactly as Rondo shows it")
 	}
 	fields := ""
 	if query.Has("bodySHA256") {
-		if sum := sha256.Sum256(d.Body); !hmac.Equal([]byte(query.Get("bodySHA256")), []byte(inHex(sum[:]))) {
-			return refuse(WrongSignature, "the body does not match bodySHA256: a reverse proxy may be modifying it")
+		if sum := sha256.Sum256(d.Body); !hmac.Equal([]byte(query.Get("bodySHA256")), []byte(encodeHex(sum[:]))) {
+			return reject(WrongSignature, "the body does not match bodySHA256: a reverse proxy may be modifying it")
 		}
-	} else if fields, err = twilioFields(d.Body); err != nil {
+	} else if fields, err = twilioSignedFields(d.Body); err != nil {
 		return err
 	}
-	key, algorithm := twilioSigning(d.Header)
+	key, algorithm := twilioSigningMethod(d.Header)
 	if algorithm == nil {
-		return refuse(WrongSignature, "the header X-Twilio-Webhooks-Signature-Settings names no supported algorithm: choose HMAC_SHA256 or HMAC_SHA1 in the Webhook Setting")
+		return reject(WrongSignature, "the header X-Twilio-Webhooks-Signature-Settings names no supported algorithm: choose HMAC_SHA256 or HMAC_SHA1 in the Webhook Setting")
 	}
-	err = prove(secrets, key, "the header X-Twilio-Signature", d.Header.Get("X-Twilio-Signature"), func(secret string) (possible []string) {
-		for _, address := range twilioAddresses(d) {
-			possible = append(possible, inBase64(sign(algorithm, secret, address, fields)))
+	err = verifySecret(secrets, key, "the header X-Twilio-Signature", d.Header.Get("X-Twilio-Signature"), func(secret string) (possible []string) {
+		for _, address := range twilioSignedURLs(d) {
+			possible = append(possible, encodeBase64(computeHMAC(algorithm, secret, address, fields)))
 		}
 		return possible
 	})
 	var refusal *Refusal
 	if errors.As(err, &refusal) && refusal.Reason == WrongSignature {
-		return refuse(WrongSignature, "%s; if it is correct, check the URL, which is also signed: this request arrived as %s, so enter exactly that "+
+		return reject(WrongSignature, "%s; if it is correct, check the URL, which is also signed: this request arrived as %s, so enter exactly that "+
 			"at Twilio or, if a proxy rewrites it, set the connector's address to the URL entered at Twilio", refusal.Detail, d.Address)
 	}
 	return err
 }
 
-// twilioFields returns a form's names and values in the order in which Twilio signs them.
-func twilioFields(body []byte) (string, error) {
+// twilioSignedFields returns a form's names and values in the order in which Twilio signs them.
+func twilioSignedFields(body []byte) (string, error) {
 	form, err := url.ParseQuery(string(body))
 	if err != nil {
-		return "", refuse(Unreadable, "the body is not a form: only Twilio Messaging webhooks are supported")
+		return "", reject(Unreadable, "the body is not a form: only Twilio Messaging webhooks are supported")
 	}
 	var b strings.Builder
 	for _, name := range slices.Sorted(maps.Keys(form)) {
@@ -91,18 +91,18 @@ func twilioFields(body []byte) (string, error) {
 	return b.String(), nil
 }
 
-// twilioAddresses returns the URLs that Twilio may have signed.
-func twilioAddresses(d Delivery) (list []string) {
+// twilioSignedURLs returns the URLs that Twilio may have signed.
+func twilioSignedURLs(d Delivery) (list []string) {
 	for _, address := range append([]string{d.Address}, d.Others...) {
 		d.Address = address
-		list = append(list, twilioForms(d)...)
+		list = append(list, twilioURLVariants(d)...)
 	}
 	return list
 }
 
-// twilioForms returns the variants of a URL. Twilio may add the default port or drop another
+// twilioURLVariants returns the variants of a URL. Twilio may add the default port or drop another
 // port, and does not document whether it signs the fragment, which holds the retry settings.
-func twilioForms(d Delivery) []string {
+func twilioURLVariants(d Delivery) []string {
 	address := d.url()
 	scheme, rest, _ := strings.Cut(address, "://")
 	end := strings.IndexAny(rest, "/?")
@@ -133,18 +133,18 @@ var twilioSchemes = []string{whatsApp, "messenger", "rcs"}
 func (Twilio) Read(d Delivery) ([]Event, error) {
 	form, err := url.ParseQuery(string(d.Body))
 	if err != nil {
-		return nil, refuse(Unreadable, "the body is not a form")
+		return nil, reject(Unreadable, "the body is not a form")
 	}
 	if status := cmp.Or(form.Get("MessageStatus"), form.Get("SmsStatus"), "received"); status != "received" && status != "receiving" {
 		return nil, nil // a delivery receipt
 	}
 	if !form.Has("MessageSid") {
-		return []Event{unknown("a call without MessageSid")}, nil
+		return []Event{unknownEvent("a call without MessageSid")}, nil
 	}
 	channel, from := cutTwilioScheme(form.Get("From"))
 	_, to := cutTwilioScheme(form.Get("To"))
 	e := Event{
-		Kind: Message, ID: form.Get("MessageSid"), Place: Place{Channel: channel, Account: form.Get("AccountSid"), Inbox: to},
+		Kind: Message, ID: form.Get("MessageSid"), Location: Location{Channel: channel, Account: form.Get("AccountSid"), Inbox: to},
 		Customer: Person{Name: form.Get("ProfileName"), Phone: from},
 	}
 	if form.Get("OptOutType") == "STOP" || IsOptOut(form.Get("Body")) {
@@ -156,9 +156,9 @@ func (Twilio) Read(d Delivery) ([]Event, error) {
 	return []Event{e}, nil
 }
 
-// Thanks implements Channel. The response is empty TwiML, because Twilio would send any text to
+// Acknowledgement implements Channel. The response is empty TwiML, because Twilio would send any text to
 // the customer.
-func (Twilio) Thanks() Response { return Response{"text/xml; charset=utf-8", "<Response/>"} }
+func (Twilio) Acknowledgement() Response { return Response{"text/xml; charset=utf-8", "<Response/>"} }
 
 func cutTwilioScheme(written string) (channel, address string) {
 	scheme, rest, found := strings.Cut(written, ":")

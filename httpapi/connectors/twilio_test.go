@@ -26,7 +26,7 @@ func TestTwilioSharedKeyAndRelayLogin(t *testing.T) {
 	} {
 		d := Delivery{Method: http.MethodPost, Address: address, Body: []byte("MessageSid=SM1"), Header: http.Header{}}
 		d.Header.Set("X-Twilio-Webhooks-Signature-Settings", c.settings)
-		d.Header.Set("X-Twilio-Signature", inBase64(sign(c.algorithm, c.secret, address, "MessageSidSM1")))
+		d.Header.Set("X-Twilio-Signature", encodeBase64(computeHMAC(c.algorithm, c.secret, address, "MessageSidSM1")))
 		if err := (Twilio{}).Verify(d, secrets); (err == nil) != c.valid {
 			t.Errorf("%q signed with %s: %v", c.settings, c.secret, err)
 		}
@@ -35,7 +35,7 @@ func TestTwilioSharedKeyAndRelayLogin(t *testing.T) {
 		}
 		out := Relayed(Twilio{}, d, secrets, "https://kim:p%40ss@old.example.com/sms")
 		user, password, _ := (&http.Request{Header: out.Header}).BasicAuth()
-		if want := inBase64(sign(c.algorithm, c.secret, target, "MessageSidSM1")); out.Address != target || out.Header.Get("X-Twilio-Signature") != want || user != "kim" || password != "p@ss" {
+		if want := encodeBase64(computeHMAC(c.algorithm, c.secret, target, "MessageSidSM1")); out.Address != target || out.Header.Get("X-Twilio-Signature") != want || user != "kim" || password != "p@ss" {
 			t.Errorf("%q is relayed to %s with %v", c.settings, out.Address, out.Header)
 		}
 	}

@@ -10,11 +10,11 @@ import (
 const whatsApp = "whatsapp"
 
 type whatsAppChange struct {
-	Field text `json:"field"`
+	Field looseString `json:"field"`
 	Value struct {
 		Metadata struct {
-			Number   text `json:"display_phone_number"`
-			NumberID text `json:"phone_number_id"`
+			Number   looseString `json:"display_phone_number"`
+			NumberID looseString `json:"phone_number_id"`
 		} `json:"metadata"`
 		Contacts []whatsAppContact `json:"contacts"`
 		Messages []whatsAppMessage `json:"messages"`
@@ -26,22 +26,22 @@ type whatsAppChange struct {
 // A whatsAppContact has a phone number, a business-scoped user id, or both.
 type whatsAppContact struct {
 	Profile struct {
-		Name text `json:"name"`
+		Name looseString `json:"name"`
 	} `json:"profile"`
-	Phone  text `json:"wa_id"`
-	UserID text `json:"user_id"`
+	Phone  looseString `json:"wa_id"`
+	UserID looseString `json:"user_id"`
 }
 
 type whatsAppMessage struct {
-	ID         text   `json:"id"`
-	From       text   `json:"from"`
-	FromUserID text   `json:"from_user_id"`
-	To         text   `json:"to"`
-	ToUserID   text   `json:"to_user_id"`
-	GroupID    text   `json:"group_id"`
-	Time       text   `json:"timestamp"` // seconds, and sometimes milliseconds
-	Type       text   `json:"type"`
-	Text       optOut `json:"text"`
+	ID         looseString `json:"id"`
+	From       looseString `json:"from"`
+	FromUserID looseString `json:"from_user_id"`
+	To         looseString `json:"to"`
+	ToUserID   looseString `json:"to_user_id"`
+	GroupID    looseString `json:"group_id"`
+	Time       looseString `json:"timestamp"` // seconds, and sometimes milliseconds
+	Type       looseString `json:"type"`
+	Text       optOut      `json:"text"`
 }
 
 // An optOut is all that is kept of a message's text: whether it is an opt-out keyword.
@@ -49,42 +49,42 @@ type optOut bool
 
 // UnmarshalJSON implements json.Unmarshaler. It never fails.
 func (o *optOut) UnmarshalJSON(raw []byte) error {
-	var content struct{ Body text }
+	var content struct{ Body looseString }
 	*o = optOut(json.Unmarshal(raw, &content) == nil && IsOptOut(string(content.Body)))
 	return nil
 }
 
-// whatsAppSilence lists the message types to ignore: number changes, edits, deletions,
+// whatsAppIgnoredTypes lists the message types to ignore: number changes, edits, deletions,
 // reactions, and opening a chat.
-var whatsAppSilence = []text{"system", "edit", "revoke", "reaction", "request_welcome"}
+var whatsAppIgnoredTypes = []looseString{"system", "edit", "revoke", "reaction", "request_welcome"}
 
-func (entry metaEntry) whatsApp() (events []Event) {
+func (entry metaEntry) whatsAppEvents() (events []Event) {
 	for _, change := range entry.Changes {
 		switch change.Field {
 		case "messages":
-			events = append(events, change.read(Message, change.Value.Messages)...)
+			events = append(events, change.messageEvents(Message, change.Value.Messages)...)
 		case "smb_message_echoes": // an agent replied from the phone app
-			events = append(events, change.read(Answer, change.Value.Echoes)...)
+			events = append(events, change.messageEvents(AgentReply, change.Value.Echoes)...)
 		default:
-			events = append(events, unknown(string(change.Field)))
+			events = append(events, unknownEvent(string(change.Field)))
 		}
 	}
 	return events
 }
 
-func (change whatsAppChange) read(kind Kind, messages []whatsAppMessage) (events []Event) {
+func (change whatsAppChange) messageEvents(kind Kind, messages []whatsAppMessage) (events []Event) {
 	for _, m := range messages {
-		if slices.Contains(whatsAppSilence, m.Type) {
+		if slices.Contains(whatsAppIgnoredTypes, m.Type) {
 			continue
 		}
 		phone, id := m.From, m.FromUserID
-		if kind == Answer {
+		if kind == AgentReply {
 			phone, id = m.To, m.ToUserID
 		}
 		events = append(events, Event{
-			Kind: kind, ID: string(m.ID), At: moment(m.Time), Customer: change.person(phone, id, len(messages) == 1),
-			Place: Place{
-				Channel: whatsApp, Account: string(change.Value.Metadata.NumberID), Inbox: international(change.Value.Metadata.Number),
+			Kind: kind, ID: string(m.ID), At: parseTimestamp(m.Time), Customer: change.person(phone, id, len(messages) == 1),
+			Location: Location{
+				Channel: whatsApp, Account: string(change.Value.Metadata.NumberID), Inbox: withPlusPrefix(change.Value.Metadata.Number),
 				Conversation: Conversation{ID: string(m.GroupID)},
 			},
 		})
@@ -97,7 +97,7 @@ func (change whatsAppChange) read(kind Kind, messages []whatsAppMessage) (events
 
 // person returns the contact with the given phone number or id. alone means that the change has
 // a single message, so a single contact is its sender even if the message names none.
-func (change whatsAppChange) person(phone, id text, alone bool) Person {
+func (change whatsAppChange) person(phone, id looseString, alone bool) Person {
 	contacts := change.Value.Contacts
 	at := slices.IndexFunc(contacts, func(c whatsAppContact) bool {
 		return id != "" && c.UserID == id || phone != "" && c.Phone == phone
@@ -106,7 +106,7 @@ func (change whatsAppChange) person(phone, id text, alone bool) Person {
 		at = 0
 	}
 	if at < 0 {
-		return Person{ID: string(id), Phone: international(phone)}
+		return Person{ID: string(id), Phone: withPlusPrefix(phone)}
 	}
 	c := contacts[at]
 	if id == "" {
@@ -115,11 +115,11 @@ func (change whatsAppChange) person(phone, id text, alone bool) Person {
 	if phone == "" {
 		phone = c.Phone
 	}
-	return Person{ID: string(id), Name: string(c.Profile.Name), Phone: international(phone)}
+	return Person{ID: string(id), Name: string(c.Profile.Name), Phone: withPlusPrefix(phone)}
 }
 
-// international adds the leading plus that WhatsApp omits.
-func international(phone text) string {
+// withPlusPrefix adds the leading plus that WhatsApp omits.
+func withPlusPrefix(phone looseString) string {
 	noDigit := func(r rune) bool { return r < '0' || r > '9' }
 	if phone == "" || strings.ContainsFunc(string(phone), noDigit) {
 		return string(phone)

@@ -18,37 +18,37 @@ const ZendeskTemplate = `{
   "writer_email": "{{current_user.email}}"
 }`
 
-// typed parses the body sent by a trigger. It has no timestamp or message id, so the event uses
+// parseTriggerBody parses the body sent by a trigger. It has no timestamp or message id, so the event uses
 // the invocation id, which is stable across retries.
-func (z Zendesk) typed(d Delivery) ([]Event, error) {
+func (z Zendesk) parseTriggerBody(d Delivery) ([]Event, error) {
 	var body struct {
-		Kind        text `json:"rondo"`
-		Ticket      text `json:"ticket"`
-		Group       text `json:"group"`
-		Brand       text `json:"brand"`
-		Requester   text `json:"requester"`
-		Email       text `json:"email"`
-		Phone       text `json:"phone"`
-		Writer      text `json:"writer"`
-		WriterEmail text `json:"writer_email"`
+		Kind        looseString `json:"rondo"`
+		Ticket      looseString `json:"ticket"`
+		Group       looseString `json:"group"`
+		Brand       looseString `json:"brand"`
+		Requester   looseString `json:"requester"`
+		Email       looseString `json:"email"`
+		Phone       looseString `json:"phone"`
+		Writer      looseString `json:"writer"`
+		WriterEmail looseString `json:"writer_email"`
 	}
-	odd, err := decode(d.Body, &body)
+	unknownEvents, err := decodeLoose(d.Body, &body)
 	if err != nil {
 		return nil, err
 	}
 	call := d.Header.Get("X-Zendesk-Webhook-Invocation-Id")
-	signed := digest(d.Header.Get("X-Zendesk-Webhook-Signature-Timestamp"), string(d.Body))
+	signed := hashParts(d.Header.Get("X-Zendesk-Webhook-Signature-Timestamp"), string(d.Body))
 	e := Event{
-		ID: cmp.Or(call, signed), Place: Place{Channel: "zendesk", Group: string(body.Group), Brand: string(body.Brand), Conversation: z.conversation(body.Ticket)},
+		ID: cmp.Or(call, signed), Location: Location{Channel: "zendesk", Group: string(body.Group), Brand: string(body.Brand), Conversation: z.conversation(body.Ticket)},
 		Customer: Person{ID: string(body.Requester), Email: string(body.Email), Phone: string(body.Phone)},
 	}
 	switch body.Kind {
 	case "message":
 		e.Kind = Message
 	case "answer":
-		e.Kind, e.Colleague = Answer, Person{ID: string(body.Writer), Email: string(body.WriterEmail)}
+		e.Kind, e.Agent = AgentReply, Person{ID: string(body.Writer), Email: string(body.WriterEmail)}
 	default:
-		e = unknown("the body of a trigger that is not the template")
+		e = unknownEvent("the body of a trigger that is not the template")
 	}
-	return append(odd, e), nil
+	return append(unknownEvents, e), nil
 }

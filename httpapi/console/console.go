@@ -17,7 +17,7 @@ import (
 )
 
 //go:embed dist
-var built embed.FS
+var distFS embed.FS
 
 // A File is a static file of the console. Callers must not modify it.
 type File struct {
@@ -27,8 +27,8 @@ type File struct {
 	Gzip []byte // Text, compressed
 }
 
-// types maps file extensions to media types.
-var types = map[string]string{
+// contentTypes maps file extensions to media types.
+var contentTypes = map[string]string{
 	".html": "text/html; charset=utf-8",
 	".js":   "text/javascript; charset=utf-8",
 	".css":  "text/css; charset=utf-8",
@@ -38,26 +38,26 @@ var types = map[string]string{
 // files loads and compresses the files on first use, because many nodes never serve the console.
 var files = sync.OnceValue(func() map[string]File {
 	all := map[string]File{}
-	_ = fs.WalkDir(built, "dist", func(name string, entry fs.DirEntry, err error) error {
+	_ = fs.WalkDir(distFS, "dist", func(name string, entry fs.DirEntry, err error) error {
 		if err != nil || entry.IsDir() {
 			return err
 		}
-		text, err := built.ReadFile(name)
+		text, err := distFS.ReadFile(name)
 		if err == nil {
-			all[name[len("dist/"):]] = fileOf(name, text)
+			all[name[len("dist/"):]] = newFile(name, text)
 		}
 		return err
 	})
 	return all
 })
 
-func fileOf(name string, text []byte) File {
+func newFile(name string, text []byte) File {
 	sum := sha256.Sum256(text)
 	var packed bytes.Buffer
 	w, _ := gzip.NewWriterLevel(&packed, gzip.BestCompression) // the level is valid
 	_, _ = w.Write(text)                                       // writing to a buffer cannot fail
 	_ = w.Close()
-	return File{types[path.Ext(name)], hex.EncodeToString(sum[:8]), text, packed.Bytes()}
+	return File{contentTypes[path.Ext(name)], hex.EncodeToString(sum[:8]), text, packed.Bytes()}
 }
 
 // Get returns the file at the given path in dist, such as index.html.

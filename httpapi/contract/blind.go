@@ -11,18 +11,18 @@ type fieldError struct {
 	Detail    string  `json:"detail"`
 }
 
-func (f fieldError) place() string {
+func (f fieldError) location() string {
 	if f.Pointer != nil {
 		return *f.Pointer
 	}
 	return f.Parameter + f.Header
 }
 
-// A blindness is a validation that the server performs but the OpenAPI document cannot express,
+// A undocumentedValidation is a validation that the server performs but the OpenAPI document cannot express,
 // or not in a form that client generators handle well.
-type blindness struct{ place, code, why string }
+type undocumentedValidation struct{ location, code, reason string }
 
-var blindnesses = []blindness{
+var undocumentedValidations = []undocumentedValidation{
 	{`.*`, `duplicate_field|trailing|encoding`, "a schema describes values, not their encoding"},
 	{`.*`, `differs`, "the path and the body are validated separately"},
 	{`^/contact$`, `required|unexpected`, "either contact or from is required; expressing that would generate union types"},
@@ -63,10 +63,10 @@ var blindnesses = []blindness{
 	{`^/rotation/order$`, `ambiguous`, "the weighted strategy cannot be combined with an order by time"},
 }
 
-// blind reports whether the document cannot express this error.
-func (f fieldError) blind() bool {
-	for _, b := range blindnesses {
-		if regexp.MustCompile(b.place).MatchString(f.place()) && regexp.MustCompile(`^(?:`+b.code+`)$`).MatchString(f.Code) {
+// isUndocumented reports whether the document cannot express this error.
+func (f fieldError) isUndocumented() bool {
+	for _, b := range undocumentedValidations {
+		if regexp.MustCompile(b.location).MatchString(f.location()) && regexp.MustCompile(`^(?:`+b.code+`)$`).MatchString(f.Code) {
 			return true
 		}
 	}

@@ -40,7 +40,7 @@ func New(document string) (*Checker, error) {
 		return nil, fmt.Errorf("validate the OpenAPI document: %w", err)
 	}
 	doc.Servers = nil // tests use other ports
-	closeObjects(doc)
+	forbidUnknownFields(doc)
 	router, err := gorillamux.NewRouter(doc)
 	if err != nil {
 		return nil, fmt.Errorf("build a router from the OpenAPI document: %w", err)
@@ -48,9 +48,9 @@ func New(document string) (*Checker, error) {
 	return &Checker{router}, nil
 }
 
-// closeObjects forbids undocumented fields. Clients must tolerate new fields, but tests must
+// forbidUnknownFields forbids undocumented fields. Clients must tolerate new fields, but tests must
 // catch any that are missing from the document.
-func closeObjects(doc *openapi3.T) {
+func forbidUnknownFields(doc *openapi3.T) {
 	for _, s := range doc.Components.Schemas {
 		if open := s.Value.AdditionalProperties; s.Value.Properties != nil && open.Has == nil && open.Schema == nil {
 			no := false
@@ -59,61 +59,61 @@ func closeObjects(doc *openapi3.T) {
 	}
 }
 
-// A Call is a request and its response, with the bodies as byte slices.
-type Call struct {
-	Request *http.Request
-	Sent    []byte
+// A Exchange is a request and its response, with the bodies as byte slices.
+type Exchange struct {
+	Request     *http.Request
+	RequestBody []byte
 
-	Status int
-	Header http.Header
-	Answer []byte
-	Unread bool // the response is a stream, so Answer is empty
+	Status       int
+	Header       http.Header
+	ResponseBody []byte
+	BodyUnread   bool // the response is a stream, so ResponseBody is empty
 }
 
 // A Violation is a request or response that does not match the document.
 type Violation struct {
-	Call string // method, path and status
-	Err  error
+	Request string // method, path and status
+	Err     error
 }
 
 func (v *Violation) Error() string {
-	return v.Call + " does not match the OpenAPI document (if the API changed, run scripts/generate): " + v.Err.Error()
+	return v.Request + " does not match the OpenAPI document (if the API changed, run scripts/generate): " + v.Err.Error()
 }
 
 // Unwrap returns the mismatch.
 func (v *Violation) Unwrap() error { return v.Err }
 
 // Check returns a *Violation, or nil.
-func (c *Checker) Check(call Call) error {
-	if err := c.check(call); err != nil {
-		return &Violation{fmt.Sprintf("%s %s -> %d", call.Request.Method, call.Request.URL.RequestURI(), call.Status), err}
+func (c *Checker) Check(exchange Exchange) error {
+	if err := c.check(exchange); err != nil {
+		return &Violation{fmt.Sprintf("%s %s -> %d", exchange.Request.Method, exchange.Request.URL.RequestURI(), exchange.Status), err}
 	}
 	return nil
 }
 
-func (c *Checker) check(call Call) error {
-	request := call.Request.Clone(context.Background())
+func (c *Checker) check(exchange Exchange) error {
+	request := exchange.Request.Clone(context.Background())
 	if request.Method == http.MethodHead {
 		request.Method = http.MethodGet
 	}
 	route, variables, err := c.router.FindRoute(request)
 	if err != nil {
-		return unrouted(call, err)
+		return checkUnrouted(exchange, err)
 	}
 	input := &openapi3filter.RequestValidationInput{
 		Request: request, PathParams: variables, Route: route,
 		Options: &openapi3filter.Options{SkipSettingDefaults: true, IncludeResponseStatus: true, MultiError: true, AuthenticationFunc: openapi3filter.NoopAuthenticationFunc},
 	}
-	input.Options.WithCustomSchemaErrorFunc(briefly)
-	if err := c.checkAnswer(input, call); err != nil {
-		return fmt.Errorf("response: %w; the body was %s", err, call.Answer)
+	input.Options.WithCustomSchemaErrorFunc(formatSchemaError)
+	if err := c.checkResponse(input, exchange); err != nil {
+		return fmt.Errorf("response: %w; the body was %s", err, exchange.ResponseBody)
 	}
-	return c.checkRequest(input, call)
+	return c.checkRequest(input, exchange)
 }
 
-// briefly formats a schema error on one line. The default format prints the whole schema and
+// formatSchemaError formats a schema error on one line. The default format prints the whole schema and
 // value, which adds up to thousands of lines when the document is stale.
-func briefly(err *openapi3.SchemaError) string {
+func formatSchemaError(err *openapi3.SchemaError) string {
 	reason := cmp.Or(err.Reason, "violates "+err.SchemaField)
 	if err.Origin != nil {
 		reason = err.Origin.Error()
@@ -121,15 +121,15 @@ func briefly(err *openapi3.SchemaError) string {
 	return fmt.Sprintf("at /%s: %s", strings.Join(err.JSONPointer(), "/"), reason)
 }
 
-// unrouted checks that a request for an undocumented operation was rejected as such.
-func unrouted(call Call, cause error) error {
+// checkUnrouted checks that a request for an undocumented operation was rejected as such.
+func checkUnrouted(exchange Exchange, cause error) error {
 	var p problem
-	if call.Request.Method != http.MethodHead {
-		if err := json.Unmarshal(call.Answer, &p); err != nil {
+	if exchange.Request.Method != http.MethodHead {
+		if err := json.Unmarshal(exchange.ResponseBody, &p); err != nil {
 			return fmt.Errorf("there is no such operation (%w), and the response is not a problem document: %w", cause, err)
 		}
 	}
-	if call.Status != http.StatusNotFound && call.Status != http.StatusMethodNotAllowed {
+	if exchange.Status != http.StatusNotFound && exchange.Status != http.StatusMethodNotAllowed {
 		return fmt.Errorf("there is no such operation: %w", cause)
 	}
 	return nil
@@ -144,21 +144,21 @@ type problem struct {
 // ourHeaders must be documented wherever they are sent.
 var ourHeaders = []string{"Rondo-Index", "Rondo-Outcome", "Idempotency-Replayed", "Retry-After", "Etag"}
 
-func (c *Checker) checkAnswer(input *openapi3filter.RequestValidationInput, call Call) error {
-	documented := input.Route.Operation.Responses.Status(call.Status)
+func (c *Checker) checkResponse(input *openapi3filter.RequestValidationInput, exchange Exchange) error {
+	documented := input.Route.Operation.Responses.Status(exchange.Status)
 	if documented == nil {
-		return fmt.Errorf("the status %d is not documented", call.Status)
+		return fmt.Errorf("the status %d is not documented", exchange.Status)
 	}
-	if input.Options.ExcludeResponseBody = call.Unread; call.Unread {
-		media, _, _ := strings.Cut(call.Header.Get("Content-Type"), ";")
+	if input.Options.ExcludeResponseBody = exchange.BodyUnread; exchange.BodyUnread {
+		media, _, _ := strings.Cut(exchange.Header.Get("Content-Type"), ";")
 		if documented.Value.Content[media] == nil {
 			return fmt.Errorf("a stream of %s is not documented", media)
 		}
 	}
-	if call.Request.Method != http.MethodHead {
+	if exchange.Request.Method != http.MethodHead {
 		err := openapi3filter.ValidateResponse(context.Background(), &openapi3filter.ResponseValidationInput{
-			RequestValidationInput: input, Status: call.Status, Header: call.Header,
-			Body: io.NopCloser(bytes.NewReader(call.Answer)), Options: input.Options,
+			RequestValidationInput: input, Status: exchange.Status, Header: exchange.Header,
+			Body: io.NopCloser(bytes.NewReader(exchange.ResponseBody)), Options: input.Options,
 		})
 		if err != nil {
 			return err
@@ -170,27 +170,27 @@ func (c *Checker) checkAnswer(input *openapi3filter.RequestValidationInput, call
 			header = documented.Value.Headers["ETag"]
 		}
 		// Any response to a write may carry an outcome, and the document cannot list every case.
-		if call.Header.Get(name) != "" && header == nil && (call.Status < 400 || name == "Retry-After") {
+		if exchange.Header.Get(name) != "" && header == nil && (exchange.Status < 400 || name == "Retry-After") {
 			return fmt.Errorf("the header %s is not documented", name)
 		}
 	}
 	if documented.Value.Headers["Rondo-Index"] != nil {
-		if _, err := strconv.ParseUint(call.Header.Get("Rondo-Index"), 10, 64); err != nil {
+		if _, err := strconv.ParseUint(exchange.Header.Get("Rondo-Index"), 10, 64); err != nil {
 			return errors.New("there is no Rondo-Index")
 		}
 	}
-	return checkCode(documented.Value, call)
+	return checkErrorCode(documented.Value, exchange)
 }
 
-// checkCode checks that an error code is documented. A 5xx response may have an undocumented
+// checkErrorCode checks that an error code is documented. A 5xx response may have an undocumented
 // code.
-func checkCode(documented *openapi3.Response, call Call) error {
+func checkErrorCode(documented *openapi3.Response, exchange Exchange) error {
 	codes, listed := documented.Extensions["x-codes"].([]any)
-	if !listed || call.Status >= 500 || call.Request.Method == http.MethodHead {
+	if !listed || exchange.Status >= 500 || exchange.Request.Method == http.MethodHead {
 		return nil
 	}
 	var p problem
-	if err := json.Unmarshal(call.Answer, &p); err != nil {
+	if err := json.Unmarshal(exchange.ResponseBody, &p); err != nil {
 		return fmt.Errorf("decode the problem: %w", err)
 	}
 	if !slices.Contains(codes, any(p.Code)) {
@@ -199,31 +199,31 @@ func checkCode(documented *openapi3.Response, call Call) error {
 	return nil
 }
 
-func (c *Checker) checkRequest(input *openapi3filter.RequestValidationInput, call Call) error {
-	err := allows(input, call)
-	switch status := call.Status; {
+func (c *Checker) checkRequest(input *openapi3filter.RequestValidationInput, exchange Exchange) error {
+	err := validateRequest(input, exchange)
+	switch status := exchange.Status; {
 	case err != nil && (status < 300 || status == 409 || status == 412 || status == 422):
 		return fmt.Errorf("the server accepted a request that the document forbids: %w", err)
-	case err == nil && status == http.StatusBadRequest && call.Request.Method != http.MethodHead:
+	case err == nil && status == http.StatusBadRequest && exchange.Request.Method != http.MethodHead:
 		var p problem
-		if err := json.Unmarshal(call.Answer, &p); err != nil {
+		if err := json.Unmarshal(exchange.ResponseBody, &p); err != nil {
 			return fmt.Errorf("decode the problem: %w", err)
 		}
 		for _, f := range p.Errors {
-			if !f.blind() {
-				return fmt.Errorf("the server rejected a request that the document allows: %s at %q: %s", f.Code, f.place(), f.Detail)
+			if !f.isUndocumented() {
+				return fmt.Errorf("the server rejected a request that the document allows: %s at %q: %s", f.Code, f.location(), f.Detail)
 			}
 		}
 	}
 	return nil
 }
 
-// allows validates a request against the document.
-func allows(input *openapi3filter.RequestValidationInput, call Call) error {
+// validateRequest validates a request against the document.
+func validateRequest(input *openapi3filter.RequestValidationInput, exchange Exchange) error {
 	request, operation := input.Request, input.Route.Operation
 	request.Body, request.ContentLength = http.NoBody, 0
-	if len(call.Sent) > 0 {
-		request.Body, request.ContentLength = io.NopCloser(bytes.NewReader(call.Sent)), int64(len(call.Sent))
+	if len(exchange.RequestBody) > 0 {
+		request.Body, request.ContentLength = io.NopCloser(bytes.NewReader(exchange.RequestBody)), int64(len(exchange.RequestBody))
 		// The server also accepts +json media types and a missing Content-Type.
 		if media, _, _ := strings.Cut(request.Header.Get("Content-Type"), ";"); media == "" || strings.HasSuffix(media, "+json") {
 			request.Header.Set("Content-Type", "application/json")

@@ -7,8 +7,8 @@ import (
 	"testing"
 )
 
-// TestViolations: each kind of lie is found, and a true call is not.
-func TestViolations(t *testing.T) {
+// TestViolationsAreDetected: each kind of lie is found, and a true call is not.
+func TestViolationsAreDetected(t *testing.T) {
 	document, err := os.ReadFile("../openapi.yaml")
 	if err != nil {
 		t.Fatal(err)
@@ -55,7 +55,7 @@ func TestViolations(t *testing.T) {
 			if test.header != "" {
 				header.Set(test.header, "true")
 			}
-			err = checker.Check(Call{Request: request, Sent: []byte(test.sent), Status: test.status, Header: header, Answer: []byte(test.answer)})
+			err = checker.Check(Exchange{Request: request, RequestBody: []byte(test.sent), Status: test.status, Header: header, ResponseBody: []byte(test.answer)})
 			if (err == nil) != (test.says == "") || err != nil && !strings.Contains(err.Error(), test.says) {
 				t.Errorf("got %v, want %q", err, test.says)
 			}

@@ -13,17 +13,17 @@ import (
 // mismatch. It reads response bodies in full, except streams, whose body is not checked. If skip
 // is not nil, it selects requests to leave unchecked.
 func (c *Checker) Transport(next http.RoundTripper, skip func(*http.Request) bool) http.RoundTripper {
-	return transport{c, next, skip}
+	return checkingTransport{c, next, skip}
 }
 
-type transport struct {
+type checkingTransport struct {
 	checker *Checker
 	next    http.RoundTripper
 	skip    func(*http.Request) bool
 }
 
 // RoundTrip implements http.RoundTripper.
-func (t transport) RoundTrip(r *http.Request) (*http.Response, error) {
+func (t checkingTransport) RoundTrip(r *http.Request) (*http.Response, error) {
 	if t.skip != nil && t.skip(r) {
 		return t.next.RoundTrip(r)
 	}
@@ -42,22 +42,22 @@ func (t transport) RoundTrip(r *http.Request) (*http.Response, error) {
 		return nil, err
 	}
 	if isStream(response) {
-		err := t.checker.Check(Call{Request: r, Sent: sent, Status: response.StatusCode, Header: response.Header, Unread: true})
+		err := t.checker.Check(Exchange{Request: r, RequestBody: sent, Status: response.StatusCode, Header: response.Header, BodyUnread: true})
 		if err != nil {
 			_ = response.Body.Close()
 			return nil, err
 		}
 		return response, nil
 	}
-	answer, err := io.ReadAll(response.Body)
+	responseBody, err := io.ReadAll(response.Body)
 	if closeErr := response.Body.Close(); err == nil {
 		err = closeErr
 	}
 	if err != nil {
 		return nil, fmt.Errorf("read the response: %w", err)
 	}
-	response.Body = io.NopCloser(bytes.NewReader(answer))
-	if err := t.checker.Check(Call{Request: r, Sent: sent, Status: response.StatusCode, Header: response.Header, Answer: answer}); err != nil {
+	response.Body = io.NopCloser(bytes.NewReader(responseBody))
+	if err := t.checker.Check(Exchange{Request: r, RequestBody: sent, Status: response.StatusCode, Header: response.Header, ResponseBody: responseBody}); err != nil {
 		return nil, err
 	}
 	return response, nil

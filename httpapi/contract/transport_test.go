@@ -9,13 +9,13 @@ import (
 	"testing"
 )
 
-// A scripted round trip has one answer.
-type scripted struct {
+// A fixedTransport round trip has one answer.
+type fixedTransport struct {
 	contentType, index string
 	body               io.Reader
 }
 
-func (s scripted) RoundTrip(*http.Request) (*http.Response, error) {
+func (s fixedTransport) RoundTrip(*http.Request) (*http.Response, error) {
 	header := http.Header{"Content-Type": {s.contentType}}
 	if s.index != "" {
 		header.Set("Rondo-Index", s.index)
@@ -23,16 +23,16 @@ func (s scripted) RoundTrip(*http.Request) (*http.Response, error) {
 	return &http.Response{StatusCode: http.StatusOK, Header: header, Body: io.NopCloser(s.body)}, nil
 }
 
-// unread fails whoever reads it: a stream may never end.
-type unread struct{ t *testing.T }
+// forbiddenReader fails whoever reads it: a stream may never end.
+type forbiddenReader struct{ t *testing.T }
 
-func (u unread) Read([]byte) (int, error) {
+func (u forbiddenReader) Read([]byte) (int, error) {
 	u.t.Error("the stream was read")
 	return 0, io.EOF
 }
 
-// TestStreams: a stream is handed on unread, and all but its body is checked.
-func TestStreams(t *testing.T) {
+// TestStreamBodyIsNotRead: a stream is handed on unread, and all but its body is checked.
+func TestStreamBodyIsNotRead(t *testing.T) {
 	document, err := os.ReadFile("../openapi.yaml")
 	if err != nil {
 		t.Fatal(err)
@@ -57,9 +57,9 @@ func TestStreams(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			answer, err := checker.Transport(scripted{test.contentType, test.index, unread{t}}, nil).RoundTrip(request)
+			response, err := checker.Transport(fixedTransport{test.contentType, test.index, forbiddenReader{t}}, nil).RoundTrip(request)
 			if err == nil {
-				defer answer.Body.Close()
+				defer response.Body.Close()
 			}
 			if violation := (*Violation)(nil); test.says != "" && !errors.As(err, &violation) || (err == nil) != (test.says == "") || err != nil && !strings.Contains(err.Error(), test.says) {
 				t.Errorf("got %v, want %q", err, test.says)

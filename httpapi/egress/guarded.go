@@ -18,17 +18,17 @@ import (
 // tests.
 func NewClient(hosts func() Hosts, roots *tls.Config) *http.Client {
 	client := newClient(hosts, roots)
-	client.Transport = guarded{hosts, client.Transport}
+	client.Transport = allowlistTransport{hosts, client.Transport}
 	return client
 }
 
-type guarded struct {
+type allowlistTransport struct {
 	hosts func() Hosts
 	next  http.RoundTripper
 }
 
 // RoundTrip implements http.RoundTripper.
-func (g guarded) RoundTrip(request *http.Request) (*http.Response, error) {
+func (g allowlistTransport) RoundTrip(request *http.Request) (*http.Response, error) {
 	if _, err := g.hosts().target(request.URL.String()); err != nil {
 		return nil, fmt.Errorf("%w: %w", errNotAllowed, err)
 	}
@@ -36,7 +36,7 @@ func (g guarded) RoundTrip(request *http.Request) (*http.Response, error) {
 }
 
 // CloseIdleConnections forwards http.Client.CloseIdleConnections to the transport.
-func (g guarded) CloseIdleConnections() {
+func (g allowlistTransport) CloseIdleConnections() {
 	if next, ok := g.next.(interface{ CloseIdleConnections() }); ok {
 		next.CloseIdleConnections()
 	}
@@ -53,7 +53,7 @@ const (
 	idleTimeout    = 30 * time.Second
 	maxHeaderBytes = 16 << 10
 	maxIdle        = 32
-	maxIdleOfHost  = 8
+	maxIdlePerHost = 8
 )
 
 // newClient returns a client that checks hosts when it dials.
@@ -61,13 +61,15 @@ func newClient(hosts func() Hosts, roots *tls.Config) *http.Client {
 	return &http.Client{
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
 		Transport: &http.Transport{
-			Proxy:                  nil, // a proxy would bypass mayDial
-			DialContext:            func(ctx context.Context, network, at string) (net.Conn, error) { return hosts().dial(ctx, network, at) },
+			Proxy: nil, // a proxy would bypass checkResolvedAddress
+			DialContext: func(ctx context.Context, network, hostPort string) (net.Conn, error) {
+				return hosts().dial(ctx, network, hostPort)
+			},
 			TLSClientConfig:        roots,
 			TLSHandshakeTimeout:    dialTimeout,
 			MaxResponseHeaderBytes: maxHeaderBytes,
 			MaxIdleConns:           maxIdle,
-			MaxIdleConnsPerHost:    maxIdleOfHost,
+			MaxIdleConnsPerHost:    maxIdlePerHost,
 			IdleConnTimeout:        idleTimeout,
 			DisableCompression:     true, // size limits apply to the bytes received
 			ForceAttemptHTTP2:      true,
@@ -76,20 +78,20 @@ func newClient(hosts func() Hosts, roots *tls.Config) *http.Client {
 }
 
 // dial connects to at, a URL's host:port, if its resolved address is allowed.
-func (h Hosts) dial(ctx context.Context, network, at string) (net.Conn, error) {
-	host, port, err := net.SplitHostPort(at)
+func (h Hosts) dial(ctx context.Context, network, hostPort string) (net.Conn, error) {
+	host, port, err := net.SplitHostPort(hostPort)
 	if err != nil {
-		return nil, fmt.Errorf("dial %s: %w", at, err)
+		return nil, fmt.Errorf("dial %s: %w", hostPort, err)
 	}
-	listed := net.JoinHostPort(canonical(host), port)
+	listed := net.JoinHostPort(canonicalHost(host), port)
 	dialer := net.Dialer{Timeout: dialTimeout, Resolver: h.resolver, Control: func(_, address string, _ syscall.RawConn) error {
 		found, err := netip.ParseAddrPort(address)
 		if err != nil {
 			return fmt.Errorf("dial %s: %w", address, err)
 		}
-		return h.mayDial(listed, found.Addr())
+		return h.checkResolvedAddress(listed, found.Addr())
 	}}
-	return dialer.DialContext(ctx, network, at) //nolint:wrapcheck // the client says whom it called
+	return dialer.DialContext(ctx, network, hostPort) //nolint:wrapcheck // the client says whom it called
 }
 
 // WithoutURL strips the URL from err before logging, because paths and queries may contain

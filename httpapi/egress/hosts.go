@@ -16,8 +16,8 @@ const MaxHosts = 200
 // Hosts is an allowlist of hosts. The zero value allows none. It is immutable and safe for
 // concurrent use.
 type Hosts struct {
-	exact map[string]bool // host:port
-	below []wildcard
+	exact     map[string]bool // host:port
+	wildcards []wildcard
 
 	public   *publicList   // see WithPublic; nil: none
 	resolver *net.Resolver // nil except in tests
@@ -60,7 +60,7 @@ func (h *Hosts) add(entry string) error {
 	}
 	for _, p := range ports {
 		if all {
-			h.below = append(h.below, wildcard{"." + rest, p})
+			h.wildcards = append(h.wildcards, wildcard{"." + rest, p})
 		} else {
 			h.exact[net.JoinHostPort(host, p)] = true
 		}
@@ -79,12 +79,12 @@ func splitEntry(entry string) (host, port string, err error) {
 			return "", "", errors.New("the entry must be host or host:port, with a port from 1 to 65535")
 		}
 	}
-	return canonical(host), port, nil
+	return canonicalHost(host), port, nil
 }
 
-// canonical normalises a host for comparison: names in lower case without a trailing dot, and IP
+// canonicalHost normalises a host for comparison: names in lower case without a trailing dot, and IP
 // addresses in their shortest form.
-func canonical(host string) string {
+func canonicalHost(host string) string {
 	if addr, err := netip.ParseAddr(host); err == nil {
 		return addr.Unmap().String()
 	}
@@ -125,23 +125,23 @@ func (h Hosts) target(raw string) (string, error) {
 	if port == "" {
 		port = map[string]string{"http": "80", "https": "443"}[u.Scheme]
 	}
-	at := net.JoinHostPort(canonical(u.Hostname()), port)
-	if !h.listed(at) {
-		return "", fmt.Errorf("%s is not listed in this node's webhook_hosts", at)
+	hostPort := net.JoinHostPort(canonicalHost(u.Hostname()), port)
+	if !h.listsExactly(hostPort) {
+		return "", fmt.Errorf("%s is not listed in this node's webhook_hosts", hostPort)
 	}
-	return at, nil
+	return hostPort, nil
 }
 
-func (h Hosts) listed(at string) bool {
-	return h.exact[at] || h.covered(at) || h.public != nil && h.public.hosts().listed(at)
+func (h Hosts) listsExactly(hostPort string) bool {
+	return h.exact[hostPort] || h.matchesWildcard(hostPort) || h.public != nil && h.public.hosts().listsExactly(hostPort)
 }
 
-func (h Hosts) covered(at string) bool {
-	host, port, err := net.SplitHostPort(at)
+func (h Hosts) matchesWildcard(hostPort string) bool {
+	host, port, err := net.SplitHostPort(hostPort)
 	if _, isAddress := netip.ParseAddr(host); err != nil || isAddress == nil {
 		return false
 	}
-	for _, w := range h.below {
+	for _, w := range h.wildcards {
 		if w.port == port && strings.HasSuffix(host, w.suffix) {
 			return true
 		}
@@ -153,35 +153,35 @@ func (h Hosts) covered(at string) bool {
 // controls the name could otherwise reach internal services (DNS rebinding).
 var errPrivate = errors.New("the host resolves to a private network address; add its full name or its address to webhook_hosts")
 
-// mayDial checks the resolved address at dial time, so a second DNS lookup cannot change it. A
+// checkResolvedAddress checks the resolved address at dial time, so a second DNS lookup cannot change it. A
 // host listed by its full name may have a private address. Link-local (including cloud
 // metadata), multicast and unspecified addresses must be listed literally.
 //
 // Invariant: it ignores h.public, so a host from that list is dialled only at a public address.
-func (h Hosts) mayDial(at string, ip netip.Addr) error {
-	host, _, err := net.SplitHostPort(at)
+func (h Hosts) checkResolvedAddress(hostPort string, ip netip.Addr) error {
+	host, _, err := net.SplitHostPort(hostPort)
 	if err != nil {
-		return fmt.Errorf("dial %s: %w", at, err)
+		return fmt.Errorf("dial %s: %w", hostPort, err)
 	}
-	if literal, err := netip.ParseAddr(host); err == nil && literal.Unmap() == ip.Unmap() && h.exact[at] {
+	if literal, err := netip.ParseAddr(host); err == nil && literal.Unmap() == ip.Unmap() && h.exact[hostPort] {
 		return nil
 	}
 	switch ip = ip.Unmap(); {
-	case odd(ip):
+	case isSpecialAddress(ip):
 		return errPrivate
-	case h.exact[at]:
+	case h.exact[hostPort]:
 		return nil
-	case private(ip):
+	case isPrivateAddress(ip):
 		return errPrivate
 	}
 	return nil
 }
 
-func odd(ip netip.Addr) bool {
+func isSpecialAddress(ip netip.Addr) bool {
 	return ip.IsLinkLocalUnicast() || ip.IsMulticast() || ip.IsUnspecified() || !ip.IsValid() || ip.Zone() != ""
 }
 
-func private(ip netip.Addr) bool {
+func isPrivateAddress(ip netip.Addr) bool {
 	if ip.IsPrivate() || ip.IsLoopback() {
 		return true
 	}

@@ -6,8 +6,8 @@ import (
 	"testing"
 )
 
-func TestHosts(t *testing.T) {
-	h := hostsOf(t, "hooks.example.com", "10.0.0.7:8080", "*.Example.org", "*.dev.example.net:8443", "[fd00::7]:80", "localhost:9000", "fd00::8")
+func TestAllowlistMatching(t *testing.T) {
+	h := mustParseAllowlist(t, "hooks.example.com", "10.0.0.7:8080", "*.Example.org", "*.dev.example.net:8443", "[fd00::7]:80", "localhost:9000", "fd00::8")
 	for url, want := range map[string]bool{
 		"https://hooks.example.com/a":       true,
 		"http://hooks.example.com/a":        true,
@@ -45,7 +45,7 @@ func TestHosts(t *testing.T) {
 	}
 }
 
-func TestHostsAreRefused(t *testing.T) {
+func TestInvalidEntriesAreRejected(t *testing.T) {
 	for _, bad := range []string{"", "https://a.example.com", "a.example.com/x", "a:0", "a:70000", "a:b", "*", "*.com", "*.", "a..b", "*.*.example.com", "a b", "-a.com", "10.0.0.0/8"} {
 		if _, err := ParseHosts([]string{bad}); err == nil {
 			t.Errorf("%q is taken for a host", bad)
@@ -65,8 +65,8 @@ func TestHostsAreRefused(t *testing.T) {
 
 // A name that leads into a private network is dialled only if it is listed itself,
 // and to the places that belong to the machine or the cloud only by their address.
-func TestRebinding(t *testing.T) {
-	h := hostsOf(t, "hooks.example.com", "*.example.org", "169.254.1.1", "10.0.0.7")
+func TestDNSRebindingIsBlocked(t *testing.T) {
+	h := mustParseAllowlist(t, "hooks.example.com", "*.example.org", "169.254.1.1", "10.0.0.7")
 	for _, c := range []struct {
 		at, ip string
 		want   bool
@@ -91,13 +91,13 @@ func TestRebinding(t *testing.T) {
 		{"169.254.1.1:80", "169.254.1.1", true},
 		{"10.0.0.7:443", "10.0.0.7", true},
 	} {
-		if err := h.mayDial(c.at, netip.MustParseAddr(c.ip)); (err == nil) != c.want {
+		if err := h.checkResolvedAddress(c.at, netip.MustParseAddr(c.ip)); (err == nil) != c.want {
 			t.Errorf("%s at %s: %v, want %v", c.at, c.ip, err, c.want)
 		}
 	}
 }
 
-func hostsOf(t *testing.T, list ...string) Hosts {
+func mustParseAllowlist(t *testing.T, list ...string) Hosts {
 	t.Helper()
 	h, err := ParseHosts(list)
 	if err != nil {

@@ -31,7 +31,7 @@ func CheckPublic(entry string) error {
 	if err != nil && endsInNumber.MatchString(host) {
 		return errors.New(entry + " is neither a host name nor an IP address in its usual form; write an IPv4 address as four decimal numbers")
 	}
-	if err == nil && (odd(ip.Unmap()) || private(ip.Unmap())) || err != nil && (!strings.Contains(host, ".") || strings.HasSuffix(host, ".localhost")) {
+	if err == nil && (isSpecialAddress(ip.Unmap()) || isPrivateAddress(ip.Unmap())) || err != nil && (!strings.Contains(host, ".") || strings.HasSuffix(host, ".localhost")) {
 		return errors.New(entry + " is not a public host; only webhook_hosts in the nodes' configuration can allow it. During development, use rondo listen")
 	}
 	return nil

@@ -12,7 +12,7 @@ import (
 	"testing"
 )
 
-func TestCheckPublic(t *testing.T) {
+func TestValidatePublicEntry(t *testing.T) {
 	for entry, want := range map[string]bool{
 		"127.1:9390": false, "0x7f.0.0.1:9390": false, "0177.0.0.1": false, "127.0.0.0X1": false, "127.1.": false, "2130706433": false, "*.0.1": false,
 		"1.example.com": true, "0x7f.example.com": true,
@@ -33,9 +33,9 @@ func TestPublicHostsHavePublicAddresses(t *testing.T) {
 		"127.0.0.1": false, "::1": false, "10.0.0.7": false, "::ffff:192.168.1.1": false, "169.254.169.254": false, "fe80::1": false,
 		"fd00:ec2::254": false, "100.100.100.200": false, "168.63.129.16": false, "64:ff9b::a00:7": false, "0.0.0.0": false,
 	} {
-		h := hostsOf(t).WithPublic(func() []string { return []string{"crm.example.com", ip} })
+		h := mustParseAllowlist(t).WithPublic(func() []string { return []string{"crm.example.com", ip} })
 		for _, host := range []string{"crm.example.com", ip} {
-			if err := h.mayDial(net.JoinHostPort(host, "443"), netip.MustParseAddr(ip)); (err == nil) != want {
+			if err := h.checkResolvedAddress(net.JoinHostPort(host, "443"), netip.MustParseAddr(ip)); (err == nil) != want {
 				t.Errorf("%s at %s: %v", host, ip, err)
 			}
 		}
@@ -93,14 +93,14 @@ func TestPublicHostThatResolvesToLoopback(t *testing.T) {
 		return err
 	}
 	list := []string{entry}
-	byAdmin := hostsOf(t).WithPublic(func() []string { return list })
+	byAdmin := mustParseAllowlist(t).WithPublic(func() []string { return list })
 	if err := get(byAdmin); !byAdmin.Allow("http://"+entry) || !NotAllowed(err) || requests.Load() != 0 {
 		t.Errorf("allowed by an admin: %v, %d requests", err, requests.Load())
 	}
 	if list = nil; byAdmin.Allow("http://" + entry) {
 		t.Error("a removed host is still allowed")
 	}
-	if err := get(hostsOf(t, entry)); err != nil || requests.Load() != 1 {
+	if err := get(mustParseAllowlist(t, entry)); err != nil || requests.Load() != 1 {
 		t.Errorf("allowed by the node, whose redirect must not be followed: %v, %d requests", err, requests.Load())
 	}
 }

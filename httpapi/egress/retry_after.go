@@ -6,15 +6,15 @@ import (
 	"time"
 )
 
-// RetryAfter parses a response's Retry-After as seconds or as a date. It returns 0 if the header is
+// ParseRetryAfter parses a response's Retry-After as seconds or as a date. It returns 0 if the header is
 // absent, invalid or in the past.
-func RetryAfter(header http.Header) time.Duration {
+func ParseRetryAfter(header http.Header) time.Duration {
 	text := header.Get("Retry-After")
 	if seconds, err := strconv.ParseUint(text, 10, 32); err == nil {
 		return time.Duration(seconds) * time.Second //nolint:gosec // of 32 bits
 	}
-	if at, err := http.ParseTime(text); err == nil {
-		return max(0, time.Until(at))
+	if hostPort, err := http.ParseTime(text); err == nil {
+		return max(0, time.Until(hostPort))
 	}
 	return 0
 }

@@ -45,8 +45,8 @@ func (c *Cursor) Advance(ctx context.Context, position string) error {
 	return c.Put(ctx, position, "", "")
 }
 
-// Fail records why the stream cannot be read, and keeps the position.
-func (c *Cursor) Fail(ctx context.Context, reason, detail string) error {
+// RecordFailure records why the stream cannot be read, and keeps the position.
+func (c *Cursor) RecordFailure(ctx context.Context, reason, detail string) error {
 	return c.Put(ctx, c.Position, reason, detail)
 }
 

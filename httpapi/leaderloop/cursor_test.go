@@ -11,7 +11,7 @@ import (
 
 func TestCursorWritesOnlyChanges(t *testing.T) {
 	cluster, ctx := onenode.New(), t.Context()
-	if err := cluster.Do("system:test", fsm.PutInbox{ID: "sms", Name: "SMS"}, fsm.PutConnector{ID: "sms", Name: "SMS", Kind: "twilio", Inbox: "sms"}); err != nil {
+	if err := cluster.Apply("system:test", fsm.PutInbox{ID: "sms", Name: "SMS"}, fsm.PutConnector{ID: "sms", Name: "SMS", Kind: "twilio", Inbox: "sms"}); err != nil {
 		t.Fatal(err)
 	}
 	connector, _ := cluster.Latest().Connectors.ByID("sms")
@@ -19,7 +19,7 @@ func TestCursorWritesOnlyChanges(t *testing.T) {
 	cursor, deposed, before := open(), open(), cluster.Latest().Index
 	err := errors.Join(
 		cursor.Advance(ctx, "1"), cursor.Advance(ctx, "1"),
-		cursor.Fail(ctx, "connection", "no\nroute"), cursor.Fail(ctx, "connection", "no\nroute"),
+		cursor.RecordFailure(ctx, "connection", "no\nroute"), cursor.RecordFailure(ctx, "connection", "no\nroute"),
 		cursor.Advance(ctx, "2"), open().Advance(ctx, "2"))
 	if entries := cluster.Latest().Index - before; err != nil || entries != 3 {
 		t.Errorf("3 changes wrote %d entries: %v", entries, err)

@@ -12,10 +12,10 @@ import (
 )
 
 const (
-	// pause is the minimum interval between passes. timeout is the longest wait
+	// minPassInterval is the minimum interval between passes. timeout is the longest wait
 	// without a state change, after which leadership is checked again.
-	pause   = 25 * time.Millisecond
-	timeout = time.Second
+	minPassInterval = 25 * time.Millisecond
+	timeout         = time.Second
 )
 
 // A Node is the part of a node that Do uses.
@@ -34,7 +34,7 @@ type Node interface {
 type Duty struct {
 	// Look performs the work that is due and returns how long to sleep. 0 means until the state
 	// changes.
-	Look func(context.Context) (rest time.Duration)
+	Look func(context.Context) (delay time.Duration)
 
 	// Wake interrupts the sleep. It may be nil.
 	Wake <-chan struct{}
@@ -42,7 +42,7 @@ type Duty struct {
 
 // Do runs duty whenever the node is the leader, until ctx ends. On gaining leadership it runs
 // immediately, ignoring any sleep from an earlier term.
-func Do(ctx context.Context, node Node, duty Duty) {
+func Do(ctx context.Context, node Node, job Duty) {
 	var until time.Time // end of the current sleep
 	for ctx.Err() == nil {
 		changed := node.Changed()
@@ -52,12 +52,12 @@ func Do(ctx context.Context, node Node, duty Duty) {
 		case time.Now().Before(until):
 			changed = nil
 		default:
-			if rest := duty.Look(ctx); rest > 0 {
-				until, changed = time.Now().Add(rest), nil
+			if delay := job.Look(ctx); delay > 0 {
+				until, changed = time.Now().Add(delay), nil
 			}
 		}
-		wait(ctx, pause, nil, nil)
-		wait(ctx, timeout, changed, duty.Wake)
+		wait(ctx, minPassInterval, nil, nil)
+		wait(ctx, timeout, changed, job.Wake)
 	}
 }
 

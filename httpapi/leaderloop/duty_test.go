@@ -9,20 +9,20 @@ import (
 	"time"
 )
 
-// A node leads when the test says so, and applies nothing.
-type node struct{ leads atomic.Bool }
+// A fakeNode leads when the test says so, and applies nothing.
+type fakeNode struct{ leads atomic.Bool }
 
-func (n *node) Leads() bool              { return n.leads.Load() }
-func (n *node) Changed() <-chan struct{} { return make(chan struct{}) }
+func (n *fakeNode) Leads() bool              { return n.leads.Load() }
+func (n *fakeNode) Changed() <-chan struct{} { return make(chan struct{}) }
 
-// TestDuty: whoever leads looks at once, rests as long as it was told, and forgets that
+// TestJobRunsOnlyOnLeader: whoever leads looks at once, rests as long as it was told, and forgets that
 // when it leads no longer.
-func TestDuty(t *testing.T) {
+func TestJobRunsOnlyOnLeader(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		ctx, cancel := context.WithCancel(t.Context())
 		began := time.Now()
 		var looks []int // seconds since then
-		n := &node{}
+		n := &fakeNode{}
 		go Do(ctx, n, Duty{Look: func(context.Context) time.Duration {
 			looks = append(looks, int(time.Since(began).Round(time.Second)/time.Second))
 			return time.Minute
@@ -43,12 +43,12 @@ func TestDuty(t *testing.T) {
 	})
 }
 
-// TestDutyThatNeverRests looks when something has changed, and when it is woken.
-func TestDutyThatNeverRests(t *testing.T) {
+// TestJobRunsOnChangeAndWake looks when something has changed, and when it is woken.
+func TestJobRunsOnChangeAndWake(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		ctx, cancel := context.WithCancel(t.Context())
 		wake := make(chan struct{}, 1)
-		looks, n := 0, &node{}
+		looks, n := 0, &fakeNode{}
 		n.leads.Store(true)
 		go Do(ctx, n, Duty{Wake: wake, Look: func(context.Context) time.Duration {
 			looks++

@@ -11,11 +11,11 @@ import (
 )
 
 const (
-	// answerTimeout is the total time that Tell spends on a proposal, and answerTry the time per
+	// commitTimeout is the total time that Tell spends on a proposal, and attemptTimeout the time per
 	// attempt.
-	answerTimeout = 15 * time.Second
-	answerTry     = 5 * time.Second
-	answerPause   = 250 * time.Millisecond
+	commitTimeout  = 15 * time.Second
+	attemptTimeout = 5 * time.Second
+	retryDelay     = 250 * time.Millisecond
 )
 
 // A Cluster is the part of a node that a Duty uses. It must be safe for concurrent use.
@@ -37,10 +37,10 @@ type Proposer interface {
 // Tell commits an item, retrying under the same idempotency key while the outcome is unknown. It
 // returns context.Canceled if ctx ends.
 func Tell(ctx context.Context, cluster Proposer, it fsm.Item) (*store.Rejection, error) {
-	ctx, cancel := context.WithTimeout(ctx, answerTimeout)
+	ctx, cancel := context.WithTimeout(ctx, commitTimeout)
 	defer cancel()
 	for {
-		tryCtx, done := context.WithTimeout(ctx, answerTry)
+		tryCtx, done := context.WithTimeout(ctx, attemptTimeout)
 		outcome, _, err := cluster.Propose(tryCtx, it)
 		done()
 		switch {
@@ -53,7 +53,7 @@ func Tell(ctx context.Context, cluster Proposer, it fsm.Item) (*store.Rejection,
 		}
 		select {
 		case <-ctx.Done():
-		case <-time.After(answerPause):
+		case <-time.After(retryDelay):
 		}
 	}
 }

@@ -10,8 +10,8 @@ import (
 	"testing/fstest"
 )
 
-// sample returns a small manual with the real layout.
-func sample(t *testing.T) *manual {
+// newSampleManual returns a small manual with the real layout.
+func newSampleManual(t *testing.T) *manual {
 	t.Helper()
 	layout, err := files.ReadFile("layout.html")
 	if err != nil {
@@ -42,7 +42,7 @@ func get(m *manual, target string) *httptest.ResponseRecorder {
 }
 
 func TestPageHasNavigationAndAnchors(t *testing.T) {
-	body := get(sample(t), "nodes").Body.String()
+	body := get(newSampleManual(t), "nodes").Body.String()
 	for _, want := range []string{
 		`<a href="./nodes" aria-current="page">Nodes</a></li><li><a href="./backups">Backups</a>`, `<a href="#keys-flags">Keys, flags</a>`,
 		`id="add-a-node"><span id="a-node-comes">`, `id="add-a-node-1"`, `href="https://example.com/a.md"`, `<td align="right">`,
@@ -57,7 +57,7 @@ func TestPageHasNavigationAndAnchors(t *testing.T) {
 }
 
 func TestStatusAndRedirects(t *testing.T) {
-	m := sample(t)
+	m := newSampleManual(t)
 	for target, want := range map[string]struct {
 		status   int
 		location string
@@ -75,7 +75,7 @@ func TestStatusAndRedirects(t *testing.T) {
 }
 
 func TestSearchRanking(t *testing.T) {
-	m := sample(t)
+	m := newSampleManual(t)
 	for text, want := range map[string]string{
 		"restore":                  "backups#restore",
 		"restoring":                "backups#restore",
@@ -96,7 +96,7 @@ func TestSearchRanking(t *testing.T) {
 }
 
 func TestSearchEscapesQueryAndSnippets(t *testing.T) {
-	body := get(sample(t), "search?q="+url.QueryEscape(`"><i>listen`)).Body.String()
+	body := get(newSampleManual(t), "search?q="+url.QueryEscape(`"><i>listen`)).Body.String()
 	if strings.Contains(body, "<i>") || !strings.Contains(body, "http.<mark>listen</mark> · none") || !strings.Contains(body, "&lt;i&gt;.") {
 		t.Error(body)
 	}
@@ -127,7 +127,7 @@ func TestSearchAnswersQuestions(t *testing.T) {
 		"RondoDiskFull":   "runbook#disk-full-or-slow",
 	} {
 		got := m.search(question)
-		if got = got[:min(3, len(got))]; !slices.ContainsFunc(got, func(r result) bool { return r.URL == want }) {
+		if got = got[:min(3, len(got))]; !slices.ContainsFunc(got, func(r searchResult) bool { return r.URL == want }) {
 			t.Errorf("%s: the first results are %v, want %s among them", question, got, want)
 		}
 	}

@@ -28,7 +28,7 @@ type manual struct {
 	layout   *template.Template
 	pages    map[string]*page  // by file name without .md
 	moved    map[string]string // see moved.txt
-	groups   []group
+	groups   []navigationGroup
 	sections []*section
 
 	// searching limits searches to one CPU, because they need no sign-in and share the node with Raft.
@@ -41,8 +41,8 @@ type page struct {
 	Body        template.HTML
 }
 
-// A group is one heading of index.md and the pages listed under it.
-type group struct {
+// A navigationGroup is one heading of index.md and the pages listed under it.
+type navigationGroup struct {
 	Title string
 	Pages []link
 }
@@ -77,9 +77,9 @@ func load(files fs.FS) (*manual, error) {
 		document := markdown.Parser().Parse(text.NewReader(source))
 		rewriteLinks(document)
 		if p.Name == "index" {
-			m.groups = groupsOf(document, source)
+			m.groups = parseNavigation(document, source)
 		}
-		m.sections = append(m.sections, p.outline(document, source, stems)...)
+		m.sections = append(m.sections, p.buildOutline(document, source, stems)...)
 		var body bytes.Buffer
 		if err := markdown.Renderer().Render(&body, source, document); err != nil {
 			return nil, fmt.Errorf("render %s: %w", name, err)
@@ -114,13 +114,13 @@ func rewriteLinks(document ast.Node) {
 	})
 }
 
-// groupsOf reads the navigation from the index: the link that starts each list item, by heading.
-func groupsOf(index ast.Node, source []byte) (groups []group) {
+// parseNavigation reads the navigation from the index: the link that starts each list item, by heading.
+func parseNavigation(index ast.Node, source []byte) (groups []navigationGroup) {
 	walk(index, func(n ast.Node) {
 		switch n := n.(type) {
 		case *ast.Heading:
 			if n.Level == 2 {
-				groups = append(groups, group{Title: plainText(n, source)})
+				groups = append(groups, navigationGroup{Title: plainText(n, source)})
 			}
 		case *ast.Link:
 			if len(groups) > 0 && n.PreviousSibling() == nil && n.Parent().Parent().Kind() == ast.KindListItem {
@@ -134,9 +134,9 @@ func groupsOf(index ast.Node, source []byte) (groups []group) {
 
 var notInAnchor = regexp.MustCompile(`[^\p{L}\p{N}_ -]`)
 
-// outline gives each heading the anchor that GitHub gives it, sets the title and headings of p, and
+// buildOutline gives each heading the anchor that GitHub gives it, sets the title and headings of p, and
 // returns its sections for the search.
-func (p *page) outline(document ast.Node, source []byte, stems stemmer) (sections []*section) {
+func (p *page) buildOutline(document ast.Node, source []byte, stems stemmer) (sections []*section) {
 	used := map[string]int{}
 	walk(document, func(n ast.Node) {
 		switch n := n.(type) {

@@ -100,8 +100,8 @@ func (s stemmer) passage(text string) passage { return passage{text, s.terms(tex
 // phrases.
 type query map[[2]string]float64
 
-// count adds the occurrences of the query's terms and pairs in terms to counts.
-func (q query) count(counts query, terms []string) query {
+// countMatches adds the occurrences of the query's terms and pairs in terms to counts.
+func (q query) countMatches(counts query, terms []string) query {
 	for i, term := range terms {
 		if _, ok := q[[2]string{term}]; !ok {
 			continue
@@ -116,7 +116,7 @@ func (q query) count(counts query, terms []string) query {
 
 // coverage returns the total weight of the query's terms and pairs that occur in terms.
 func (q query) coverage(terms []string) (sum float64) {
-	for key := range q.count(query{}, terms) {
+	for key := range q.countMatches(query{}, terms) {
 		sum += q[key]
 	}
 	return sum
@@ -141,29 +141,29 @@ func parseQuery(text string) query {
 	return q
 }
 
-type result struct {
+type searchResult struct {
 	Page, Heading, URL string
-	Snippet            []fragment
+	Snippet            []snippetFragment
 }
 
-// A fragment is a part of a snippet. The template escapes it.
-type fragment struct {
+// A snippetFragment is a part of a snippet. The template escapes it.
+type snippetFragment struct {
 	Text  string
 	Match bool
 }
 
 // search returns the sections that best match text. A section need not have all the words, because
 // people type whole questions.
-func (m *manual) search(text string) (results []result) {
+func (m *manual) search(text string) (results []searchResult) {
 	m.searching.Lock()
 	defer m.searching.Unlock()
 	q := parseQuery(text)
 	counts := make([]query, len(m.sections))
 	frequency, length := query{}, 0
 	for i, s := range m.sections {
-		counts[i] = q.count(query{}, s.heading.terms)
+		counts[i] = q.countMatches(query{}, s.heading.terms)
 		for _, p := range s.passages {
-			q.count(counts[i], p.terms)
+			q.countMatches(counts[i], p.terms)
 		}
 		for key := range counts[i] {
 			frequency[key]++
@@ -189,7 +189,7 @@ func (m *manual) search(text string) (results []result) {
 	}
 	slices.SortStableFunc(hits, func(a, b hit) int { return cmp.Compare(b.score, a.score) })
 	for _, h := range hits[:min(len(hits), maxResults)] {
-		results = append(results, result{h.page.Title, h.heading.text, h.page.Name + "#" + h.anchor, snippet(h.best.text, q)})
+		results = append(results, searchResult{h.page.Title, h.heading.text, h.page.Name + "#" + h.anchor, buildSnippet(h.best.text, q)})
 	}
 	return results
 }
@@ -215,8 +215,8 @@ func (s *section) bestPassage(q query) (best passage) {
 	return best
 }
 
-// snippet returns the part of text around the word with the highest weight, with the matches marked.
-func snippet(text string, q query) (fragments []fragment) {
+// buildSnippet returns the part of text around the word with the highest weight, with the matches marked.
+func buildSnippet(text string, q query) (fragments []snippetFragment) {
 	stems := stemmer{}
 	weight := func(w string) float64 { return q[[2]string{stems.stem(w)}] }
 	fields, center, highest := strings.Fields(text), 0, 0.0
@@ -239,9 +239,9 @@ func snippet(text string, q query) (fragments []fragment) {
 	done := 0
 	for _, at := range word.FindAllStringIndex(text, -1) {
 		if weight(text[at[0]:at[1]]) > 0 {
-			fragments = append(fragments, fragment{text[done:at[0]], false}, fragment{text[at[0]:at[1]], true})
+			fragments = append(fragments, snippetFragment{text[done:at[0]], false}, snippetFragment{text[at[0]:at[1]], true})
 			done = at[1]
 		}
 	}
-	return append(fragments, fragment{text[done:], false})
+	return append(fragments, snippetFragment{text[done:], false})
 }

@@ -12,18 +12,18 @@ import (
 // Path is where a node serves the manual.
 const Path = "/manual"
 
-// policy is the Content Security Policy of the pages: the console's, without scripts and with the
+// contentSecurityPolicy is the Content Security Policy of the pages: the console's, without scripts and with the
 // search form.
-const policy = "default-src 'none'; style-src 'self'; img-src 'self' data:; base-uri 'none'; form-action 'self'; frame-ancestors 'none'"
+const contentSecurityPolicy = "default-src 'none'; style-src 'self'; img-src 'self' data:; base-uri 'none'; form-action 'self'; frame-ancestors 'none'"
 
-// A view is the data of layout.html.
-type view struct {
+// A layoutData is the data of layout.html.
+type layoutData struct {
 	*page
 	Root, Version string // Root is the relative URL of the index
-	Groups        []group
+	Groups        []navigationGroup
 	Query, Notice string
 	MaxQuery      int
-	Results       []result
+	Results       []searchResult
 }
 
 // Serve responds to a GET or HEAD request for Path or a path below it. All links and redirects are
@@ -48,20 +48,20 @@ func Serve(w http.ResponseWriter, r *http.Request, version string) {
 }
 
 func (m *manual) serve(w http.ResponseWriter, r *http.Request, name, version string) {
-	v := view{page: m.pages[cmp.Or(name, "index")], Version: version, Groups: m.groups, MaxQuery: maxQueryRunes}
+	v := layoutData{page: m.pages[cmp.Or(name, "index")], Version: version, Groups: m.groups, MaxQuery: maxQueryRunes}
 	v.Root = cmp.Or(strings.Repeat("../", strings.Count(strings.TrimPrefix(r.URL.EscapedPath(), Path+"/"), "/")), "./")
 	status := http.StatusOK
 	switch {
 	case v.page != nil:
 	case name == "search":
 		v.Query = strings.TrimSpace(strings.ToValidUTF8(r.URL.Query().Get("q"), " "))
-		if target := m.resolve(v.Query); target != "" {
+		if target := m.resolveURL(v.Query); target != "" {
 			redirect(w, v.Root+target)
 			return
 		}
 		status = m.fillResults(&v)
-	case m.resolve(name) != "":
-		redirect(w, v.Root+m.resolve(name))
+	case m.resolveURL(name) != "":
+		redirect(w, v.Root+m.resolveURL(name))
 		return
 	case m.isAsset(name):
 		http.ServeFileFS(w, r, m.files, name)
@@ -70,13 +70,13 @@ func (m *manual) serve(w http.ResponseWriter, r *http.Request, name, version str
 		status, v.page, v.Notice = http.StatusNotFound, &page{Title: "Page not found"}, "This version of the manual has no such page. Use the search or the contents."
 	}
 	w.Header().Set("Content-Type", "text/html; charset=utf-8")
-	w.Header().Set("Content-Security-Policy", policy)
+	w.Header().Set("Content-Security-Policy", contentSecurityPolicy)
 	w.WriteHeader(status)
 	_ = m.layout.Execute(w, v) // the client may have disconnected
 }
 
-// resolve returns the URL for a page's file name or for a link in moved.txt, or "".
-func (m *manual) resolve(name string) string {
+// resolveURL returns the URL for a page's file name or for a link in moved.txt, or "".
+func (m *manual) resolveURL(name string) string {
 	if base, ok := strings.CutSuffix(name, ".md"); ok && m.pages[base] != nil {
 		return base
 	}
@@ -89,7 +89,7 @@ func (m *manual) isAsset(name string) bool {
 }
 
 // fillResults makes v the page of results for its query, and returns the HTTP status.
-func (m *manual) fillResults(v *view) int {
+func (m *manual) fillResults(v *layoutData) int {
 	v.page = &page{Title: "Search"}
 	if utf8.RuneCountInString(v.Query) > maxQueryRunes {
 		v.Query, v.Notice = "", fmt.Sprintf("The search is longer than %d characters. Shorten it.", maxQueryRunes)

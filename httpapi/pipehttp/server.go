@@ -16,8 +16,8 @@ var started atomic.Int64
 // NewServer starts a server that only its own Client and a Transport can reach. The caller must
 // close the server before the bubble ends.
 func NewServer(handler http.Handler) *httptest.Server {
-	l := &listener{
-		address: address(fmt.Sprintf("server%d.test:80", started.Add(1))),
+	l := &pipeListener{
+		address: pipeAddress(fmt.Sprintf("server%d.test:80", started.Add(1))),
 		conns:   make(chan net.Conn),
 		closed:  make(chan struct{}),
 	}
@@ -37,28 +37,28 @@ type Transport struct {
 func (t Transport) RoundTrip(request *http.Request) (*http.Response, error) {
 	next := t.Next
 	for _, server := range t.Servers {
-		if l, ok := server.Listener.(*listener); ok && string(l.address) == request.URL.Host {
+		if l, ok := server.Listener.(*pipeListener); ok && string(l.address) == request.URL.Host {
 			next = server.Client().Transport
 		}
 	}
 	return next.RoundTrip(request) //nolint:wrapcheck // a transport's error is passed on unchanged
 }
 
-type address string
+type pipeAddress string
 
-func (address) Network() string  { return "pipe" }
-func (a address) String() string { return string(a) }
+func (pipeAddress) Network() string  { return "pipe" }
+func (a pipeAddress) String() string { return string(a) }
 
-type listener struct {
-	address address
+type pipeListener struct {
+	address pipeAddress
 	conns   chan net.Conn
 	closed  chan struct{}
 	once    sync.Once
 }
 
-func (l *listener) Addr() net.Addr { return l.address }
+func (l *pipeListener) Addr() net.Addr { return l.address }
 
-func (l *listener) Accept() (net.Conn, error) {
+func (l *pipeListener) Accept() (net.Conn, error) {
 	select {
 	case conn := <-l.conns:
 		return conn, nil
@@ -67,12 +67,12 @@ func (l *listener) Accept() (net.Conn, error) {
 	}
 }
 
-func (l *listener) Close() error {
+func (l *pipeListener) Close() error {
 	l.once.Do(func() { close(l.closed) })
 	return nil
 }
 
-func (l *listener) dial(ctx context.Context, _, _ string) (net.Conn, error) {
+func (l *pipeListener) dial(ctx context.Context, _, _ string) (net.Conn, error) {
 	near, far := net.Pipe()
 	select {
 	case l.conns <- far:

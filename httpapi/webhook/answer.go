@@ -13,42 +13,44 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// MaxAnswerBytes limits the size of a response body.
-const MaxAnswerBytes = 64 << 10
+// MaxResponseBytes limits the size of a response body.
+const MaxResponseBytes = 64 << 10
 
 // An attemptError is a failed attempt: a reason for the state, and an error for this node's log.
 type attemptError struct {
-	why store.WebhookFailure
-	err error
+	reason store.WebhookFailure
+	err    error
 }
 
-func (f *attemptError) Error() string { return string(f.why) + ": " + f.err.Error() }
+func (f *attemptError) Error() string { return string(f.reason) + ": " + f.err.Error() }
 func (f *attemptError) Unwrap() error { return f.err }
 
-func failed(why store.WebhookFailure, err error) *attemptError { return &attemptError{why, err} }
+func newAttemptError(reason store.WebhookFailure, err error) *attemptError {
+	return &attemptError{reason, err}
+}
 
-// readAnswer returns the response fields that a step saves. If members is empty, the body is not
+// readResponseFields returns the response fields that a step saves. If members is empty, the body is not
 // parsed.
-func readAnswer(response *http.Response, members []string) (map[string]string, error) {
+func readResponseFields(response *http.Response, members []string) (map[string]string, error) {
 	switch status := response.StatusCode; {
 	case status >= 300 && status < 400:
-		return nil, failed(store.WebhookRedirect, fmt.Errorf("status %d: redirects are not followed; use the final URL in the rule", status))
+		return nil, newAttemptError(store.WebhookRedirect, fmt.Errorf("status %d: redirects are not followed; use the final URL in the rule", status))
 	case status < 200 || status >= 400:
-		return nil, failed(store.WebhookStatus, fmt.Errorf("status %d", status))
+		return nil, newAttemptError(store.WebhookStatus, fmt.Errorf("status %d", status))
 	}
-	body, err := io.ReadAll(io.LimitReader(response.Body, MaxAnswerBytes+1))
+	body, err := io.ReadAll(io.LimitReader(response.Body, MaxResponseBytes+1))
 	switch {
 	case err != nil:
 		return nil, fmt.Errorf("read the response: %w", err)
-	case len(body) > MaxAnswerBytes:
-		return nil, failed(store.WebhookTooLarge, fmt.Errorf("the response exceeds %d bytes", MaxAnswerBytes))
+	case len(body) > MaxResponseBytes:
+		return nil, newAttemptError(store.WebhookTooLarge, fmt.Errorf("the response exceeds %d bytes", MaxResponseBytes))
 	case len(body) == 0 || len(members) == 0:
 		return nil, nil
 	}
 	if !isJSON(response.Header.Get("Content-Type")) {
-		return nil, failed(store.WebhookNotJSON, errors.New("the response's content type is not application/json"))
+		return nil, newAttemptError(store.WebhookNotJSON, errors.New("the response's content type is not application/json"))
 	}
-	return pickMembers(body, members)
+	return extractFields(body, members)
 }
 
 func isJSON(contentType string) bool {
@@ -56,24 +58,24 @@ func isJSON(contentType string) bool {
 	return err == nil && (kind == "application/json" || strings.HasPrefix(kind, "application/") && strings.HasSuffix(kind, "+json"))
 }
 
-// pickMembers extracts strings, numbers and booleans from a JSON object. It skips members that
+// extractFields extracts strings, numbers and booleans from a JSON object. It skips members that
 // are missing, null, nested or invalid as field values. Otherwise the cluster would reject the
 // whole result and the webhook would be called again.
-func pickMembers(body []byte, members []string) (map[string]string, error) {
+func extractFields(body []byte, members []string) (map[string]string, error) {
 	var object map[string]json.RawMessage
 	if err := json.Unmarshal(body, &object); err != nil || object == nil {
-		return nil, failed(store.WebhookNotJSON, errors.New("the response is not a JSON object"))
+		return nil, newAttemptError(store.WebhookNotJSON, errors.New("the response is not a JSON object"))
 	}
 	values := map[string]string{}
 	for _, name := range members {
-		if value, ok := scalar(object[name]); ok && fsm.FitsWebhookValue(value) {
+		if value, ok := scalarText(object[name]); ok && fsm.FitsWebhookValue(value) {
 			values[name] = value
 		}
 	}
 	return values, nil
 }
 
-func scalar(raw json.RawMessage) (string, bool) {
+func scalarText(raw json.RawMessage) (string, bool) {
 	if len(raw) == 0 {
 		return "", false
 	}

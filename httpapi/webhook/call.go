@@ -20,8 +20,8 @@ const (
 	userAgent = "rondo-webhook/1"
 )
 
-// A body is the request payload. It contains ids and no personal data.
-type body struct {
+// A requestPayload is the request payload. It contains ids and no personal data.
+type requestPayload struct {
 	Rule         store.RuleID          `json:"rule"`
 	Run          string                `json:"run"`
 	Conversation *store.ConversationID `json:"conversation"`
@@ -30,39 +30,39 @@ type body struct {
 	At           string                `json:"at"` // start of the attempt, by the cluster's clock
 }
 
-// call makes one attempt and returns the command that records its result. The error never
+// attempt makes one attempt and returns the command that records its result. The error never
 // includes the response body.
-func (c *Caller) call(ctx context.Context, due store.DueWebhook) (fsm.AnswerRun, error) {
-	answer := fsm.AnswerRun{WebhookTry: due.WebhookTry}
+func (c *Caller) attempt(ctx context.Context, due store.DueWebhook) (fsm.AnswerRun, error) {
+	result := fsm.AnswerRun{WebhookTry: due.WebhookTry}
 	status, values, err := c.post(ctx, due)
-	answer.Status = status
+	result.Status = status
 	if err != nil {
-		answer.Failure = why(err)
-		return answer, err
+		result.Failure = classifyError(err)
+		return result, err
 	}
-	answer.OK, answer.Values = true, values
-	return answer, nil
+	result.OK, result.Values = true, values
+	return result, nil
 }
 
 func (c *Caller) post(ctx context.Context, due store.DueWebhook) (status uint16, values map[string]string, err error) {
-	if _, err := c.terms.Load().hosts.Target(due.URL); err != nil {
-		return 0, nil, failed(store.WebhookNotAllowed, err)
+	if _, err := c.settings.Load().hosts.Target(due.URL); err != nil {
+		return 0, nil, newAttemptError(store.WebhookNotAllowed, err)
 	}
-	request, err := c.request(ctx, due)
+	request, err := c.newRequest(ctx, due)
 	if err != nil {
-		return 0, nil, failed(store.WebhookNotAllowed, err)
+		return 0, nil, newAttemptError(store.WebhookNotAllowed, err)
 	}
 	response, err := c.client.Do(request)
 	if err != nil {
 		return 0, nil, fmt.Errorf("call: %w", egress.WithoutURL(err))
 	}
 	defer func() { _ = response.Body.Close() }() // the body has been read as far as needed
-	values, err = readAnswer(response, due.Members)
+	values, err = readResponseFields(response, due.Members)
 	return uint16(response.StatusCode), values, err //nolint:gosec // net/http reads three digits
 }
 
-func (c *Caller) request(ctx context.Context, due store.DueWebhook) (*http.Request, error) {
-	b := body{Rule: due.Rule, Run: strconv.FormatUint(uint64(due.Run), 10), Try: due.Try, At: time.UnixMilli(due.BegunMs).UTC().Format("2006-01-02T15:04:05.000Z")}
+func (c *Caller) newRequest(ctx context.Context, due store.DueWebhook) (*http.Request, error) {
+	b := requestPayload{Rule: due.Rule, Run: strconv.FormatUint(uint64(due.Run), 10), Try: due.Try, At: time.UnixMilli(due.BegunMs).UTC().Format("2006-01-02T15:04:05.000Z")}
 	if due.Conversation != "" {
 		b.Conversation = &due.Conversation
 	}
@@ -73,16 +73,16 @@ func (c *Caller) request(ctx context.Context, due store.DueWebhook) (*http.Reque
 	if err != nil {
 		return nil, fmt.Errorf("encode the body: %w", err)
 	}
-	return Message{URL: due.URL, ID: ID(due.WebhookTry), ContentType: "application/json", Body: data,
-		Secrets: []Secret{c.terms.Load().secret}, Trace: causeIn(ctx).Trace}.Request(ctx)
+	return Message{URL: due.URL, ID: AttemptID(due.WebhookTry), ContentType: "application/json", Body: data,
+		Secrets: []Secret{c.settings.Load().secret}, Trace: causeFromContext(ctx).Trace}.Request(ctx)
 }
 
-// ID returns the webhook-id of an attempt. As Standard Webhooks requires, it is the same for all
+// AttemptID returns the webhook-id of an attempt. As Standard Webhooks requires, it is the same for all
 // attempts of a step, on any node. It changes each time a run reaches a step.
-func ID(try store.WebhookTry) string { return fmt.Sprintf("run-%d-%d", try.Run, try.Call) }
+func AttemptID(try store.WebhookTry) string { return fmt.Sprintf("run-%d-%d", try.Run, try.Call) }
 
-// why classifies an error.
-func why(err error) store.WebhookFailure {
+// classifyError classifies an error.
+func classifyError(err error) store.WebhookFailure {
 	var f *attemptError
 	var verification *tls.CertificateVerificationError
 	var alert tls.AlertError
@@ -90,7 +90,7 @@ func why(err error) store.WebhookFailure {
 	var timeout net.Error
 	switch {
 	case errors.As(err, &f):
-		return f.why
+		return f.reason
 	case egress.NotAllowed(err):
 		return store.WebhookNotAllowed
 	case errors.Is(err, context.DeadlineExceeded), errors.As(err, &timeout) && timeout.Timeout():

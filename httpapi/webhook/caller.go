@@ -21,8 +21,8 @@ import (
 
 // Concurrency limits.
 const (
-	MaxCalls       = 16 // in total
-	MaxCallsOfHost = 8  // so that one slow server cannot block the others
+	MaxRequests        = 16 // in total
+	MaxRequestsPerHost = 8  // so that one slow server cannot block the others
 
 	principal = "system:webhook"
 )
@@ -45,35 +45,37 @@ type Options struct {
 
 // A Caller calls due webhooks while its node is the leader. Call Run only once.
 type Caller struct {
-	cluster leaderloop.Cluster
-	terms   atomic.Pointer[terms]
-	client  *http.Client
-	meter   *meter
-	logger  hclog.Logger
-	causeOf func(seq uint64) Cause
+	cluster  leaderloop.Cluster
+	settings atomic.Pointer[reloadableSettings]
+	client   *http.Client
+	metrics  *attemptMetrics
+	logger   hclog.Logger
+	causeOf  func(seq uint64) Cause
 
-	calls sync.WaitGroup
-	ended chan struct{} // signals that a request has finished
+	requests     sync.WaitGroup
+	requestEnded chan struct{} // signals that a request has finished
 
 	mu       sync.Mutex
-	underWay map[store.WebhookTry]string // host:port
+	inFlight map[store.WebhookTry]string // host:port
 }
 
-// terms holds the reloadable settings.
-type terms struct {
+// reloadableSettings holds the reloadable settings.
+type reloadableSettings struct {
 	hosts  egress.Hosts
 	secret Secret
 }
 
 // SetTerms replaces the allowed hosts and the signing secret for subsequent requests. It is safe
 // for concurrent use.
-func (c *Caller) SetTerms(hosts egress.Hosts, secret Secret) { c.terms.Store(&terms{hosts, secret}) }
+func (c *Caller) SetTerms(hosts egress.Hosts, secret Secret) {
+	c.settings.Store(&reloadableSettings{hosts, secret})
+}
 
 // Hosts returns the allowed hosts. It is safe for concurrent use.
-func (c *Caller) Hosts() egress.Hosts { return c.terms.Load().hosts }
+func (c *Caller) Hosts() egress.Hosts { return c.settings.Load().hosts }
 
 // Allow reports whether url may be called. It is safe for concurrent use.
-func (c *Caller) Allow(url string) bool { return c.terms.Load().hosts.Allow(url) }
+func (c *Caller) Allow(url string) bool { return c.settings.Load().hosts.Allow(url) }
 
 // New returns a Caller. It fails if its metrics are already registered.
 func New(o Options) (*Caller, error) {
@@ -85,15 +87,15 @@ func New(o Options) (*Caller, error) {
 	}
 	c := &Caller{
 		cluster: o.Cluster, logger: o.Logger, causeOf: o.CauseOf,
-		ended: make(chan struct{}, 1), underWay: map[store.WebhookTry]string{},
+		requestEnded: make(chan struct{}, 1), inFlight: map[store.WebhookTry]string{},
 	}
 	c.SetTerms(o.Hosts, o.Secret)
-	c.client = egress.NewClient(func() egress.Hosts { return c.terms.Load().hosts }, o.TLS)
+	c.client = egress.NewClient(func() egress.Hosts { return c.settings.Load().hosts }, o.TLS)
 	var err error
-	c.meter, err = newMeter(o.Registry, func() float64 {
+	c.metrics, err = newAttemptMetrics(o.Registry, func() float64 {
 		c.mu.Lock()
 		defer c.mu.Unlock()
-		return float64(len(c.underWay))
+		return float64(len(c.inFlight))
 	})
 	return c, err
 }
@@ -102,88 +104,88 @@ func New(o Options) (*Caller, error) {
 // are not recorded, so the next leader repeats them.
 func (c *Caller) Run(ctx context.Context) {
 	defer c.client.CloseIdleConnections()
-	defer c.calls.Wait()
-	leaderloop.Do(ctx, c.cluster, leaderloop.Duty{Look: c.look, Wake: c.ended})
+	defer c.requests.Wait()
+	leaderloop.Do(ctx, c.cluster, leaderloop.Duty{Look: c.startDueRequests, Wake: c.requestEnded})
 }
 
-// look starts as many requests as the limits allow.
-func (c *Caller) look(ctx context.Context) (rest time.Duration) {
-	if c.room() <= 0 {
+// startDueRequests starts as many requests as the limits allow.
+func (c *Caller) startDueRequests(ctx context.Context) (delay time.Duration) {
+	if c.freeSlots() <= 0 {
 		return 0
 	}
 	view := c.cluster.Latest()
 	for due := range fsm.DueWebhooks(view) {
 		left := min(due.Timeout, time.Duration(due.EndMs-view.NowMs)*time.Millisecond)
-		if left <= 0 || !c.begin(due) {
+		if left <= 0 || !c.markInFlight(due) {
 			continue // expired attempts are ended by the state's timer; others wait for capacity
 		}
 		run, _ := view.Runs.Get(due.Run)
-		c.calls.Go(func() {
-			c.carry(ctx, due, c.causeOf(run.BegunSeq), left)
-			c.end(due.WebhookTry)
+		c.requests.Go(func() {
+			c.attemptAndCommit(ctx, due, c.causeOf(run.BegunSeq), left)
+			c.clearInFlight(due.WebhookTry)
 		})
-		if c.room() <= 0 {
+		if c.freeSlots() <= 0 {
 			break
 		}
 	}
 	return 0
 }
 
-func (c *Caller) room() int {
+func (c *Caller) freeSlots() int {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return MaxCalls - len(c.underWay)
+	return MaxRequests - len(c.inFlight)
 }
 
-// begin marks an attempt as in flight, unless it already is or its host is at the limit.
-func (c *Caller) begin(due store.DueWebhook) bool {
-	at, err := c.terms.Load().hosts.Target(due.URL)
+// markInFlight marks an attempt as in flight, unless it already is or its host is at the limit.
+func (c *Caller) markInFlight(due store.DueWebhook) bool {
+	at, err := c.settings.Load().hosts.Target(due.URL)
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if _, already := c.underWay[due.WebhookTry]; already {
+	if _, already := c.inFlight[due.WebhookTry]; already {
 		return false
 	}
 	same := 0
-	for _, other := range c.underWay {
+	for _, other := range c.inFlight {
 		if other == at {
 			same++
 		}
 	}
-	if err == nil && same >= MaxCallsOfHost {
+	if err == nil && same >= MaxRequestsPerHost {
 		return false
 	}
-	c.underWay[due.WebhookTry] = at
+	c.inFlight[due.WebhookTry] = at
 	return true
 }
 
-func (c *Caller) end(try store.WebhookTry) {
+func (c *Caller) clearInFlight(try store.WebhookTry) {
 	c.mu.Lock()
-	delete(c.underWay, try)
+	delete(c.inFlight, try)
 	c.mu.Unlock()
 	select {
-	case c.ended <- struct{}{}:
+	case c.requestEnded <- struct{}{}:
 	default: // a wake-up is already pending
 	}
 }
 
-// carry makes an attempt and commits its result.
-func (c *Caller) carry(ctx context.Context, due store.DueWebhook, because Cause, left time.Duration) {
+// attemptAndCommit makes an attempt and commits its result.
+func (c *Caller) attemptAndCommit(ctx context.Context, due store.DueWebhook, cause Cause, left time.Duration) {
 	began := time.Now()
-	callCtx, cancel := context.WithTimeout(ctx, left)
-	answer, err := c.call(withCause(callCtx, because), due)
+	requestCtx, cancel := context.WithTimeout(ctx, left)
+	result, err := c.attempt(withCause(requestCtx, cause), due)
 	cancel()
 	if ctx.Err() != nil {
 		return // this node is stopping; the next leader retries
 	}
-	c.meter.called(answer, time.Since(began))
+	c.metrics.observeAttempt(result, time.Since(began))
 	if err != nil {
-		c.logger.With(because.fields()...).Warn("a webhook failed", "rule", due.Rule, "run", due.Run, "try", due.Try, "reason", string(answer.Failure), "error", err)
+		c.logger.With(cause.logFields()...).Warn("a webhook failed", "rule", due.Rule, "run", due.Run, "try", due.Try, "reason", string(result.Failure), "error", err)
 	}
-	tell(ctx, c, fsm.NewItem(answer, principal, "", store.IdempotencyKey{Source: store.KeyMinted, Text: uuid.NewString()}))
+	commitResult(ctx, c, fsm.NewItem(result, principal, "", store.IdempotencyKey{Source: store.KeyMinted, Text: uuid.NewString()}))
 }
 
-// tell commits a result.
-func tell(ctx context.Context, c *Caller, it fsm.Item) {
+// commitResult commits a result.
+func commitResult(ctx context.Context, c *Caller, it fsm.Item) {
 	rejection, err := leaderloop.Tell(ctx, c.cluster, it)
 	switch {
 	case rejection != nil:

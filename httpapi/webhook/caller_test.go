@@ -26,13 +26,13 @@ const timeout = time.Minute
 // A fixture is a cluster with a state of its own: it holds runs that wait for webhooks,
 // and what is answered.
 type fixture struct {
-	mu      sync.Mutex
-	state   *store.State
-	changed chan struct{}
-	leads   bool
-	refuse  []error // what Propose says first, one after another
-	keys    []string
-	answers chan fsm.AnswerRun
+	mu            sync.Mutex
+	state         *store.State
+	changed       chan struct{}
+	leads         bool
+	proposeErrors []error // what Propose says first, one after another
+	keys          []string
+	results       chan fsm.AnswerRun
 }
 
 func newFixture() *fixture {
@@ -41,23 +41,23 @@ func newFixture() *fixture {
 	s.Contacts.Put(store.Contact{Handle: 7, ID: "p1"})
 	s.Conversations.Put(store.Conversation{Handle: 9, ID: "c1", Contact: 7})
 	s.Rules.Put(store.Rule{Handle: 3, ID: "vip", Edition: 1})
-	return &fixture{state: s, changed: make(chan struct{}), leads: true, answers: make(chan fsm.AnswerRun, 1000)}
+	return &fixture{state: s, changed: make(chan struct{}), leads: true, results: make(chan fsm.AnswerRun, 1000)}
 }
 
-// wants has a step called by run.
-func (d *fixture) wants(run store.RunHandle, step store.WebhookStep) {
+// addDueWebhook has a step called by run.
+func (d *fixture) addDueWebhook(run store.RunHandle, step store.WebhookStep) {
 	timeout := int64(step.TimeoutSeconds)
 	if timeout == 0 {
 		timeout = store.DefaultWebhookSeconds
 	}
-	d.change(func(s *store.State) {
+	d.updateState(func(s *store.State) {
 		s.Editions.Put(store.Edition{Rule: 3, Edition: uint64(run), Body: store.RuleBody{Steps: []store.Step{{Webhook: &step}}}})
 		s.Runs.Put(store.Run{Handle: run, Rule: 3, Edition: uint64(run), Conversation: 9,
 			Pending: store.Pending{For: store.PendingWebhook, DueMs: s.NowMs + timeout*1000 + store.WebhookGraceMs, Tries: 1, Call: 70}})
 	})
 }
 
-func (d *fixture) change(how func(s *store.State)) {
+func (d *fixture) updateState(how func(s *store.State)) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	how(d.state)
@@ -88,28 +88,28 @@ func (d *fixture) Propose(_ context.Context, it fsm.Item) (store.Outcome, uint64
 	if err != nil {
 		return store.Outcome{}, 0, err
 	}
-	answer, ok := command.(fsm.AnswerRun)
+	result, ok := command.(fsm.AnswerRun)
 	if err := command.Check(); err != nil || !ok {
 		return store.Outcome{}, 0, errors.Join(err, errors.New("not a good answer"))
 	}
 	d.mu.Lock()
 	d.keys = append(d.keys, string(it.Key))
-	if len(d.refuse) > 0 {
-		err, d.refuse = d.refuse[0], d.refuse[1:]
+	if len(d.proposeErrors) > 0 {
+		err, d.proposeErrors = d.proposeErrors[0], d.proposeErrors[1:]
 		d.mu.Unlock()
 		return store.Outcome{}, 0, err
 	}
 	d.mu.Unlock()
-	d.change(func(s *store.State) { s.Runs.Delete(answer.Run) })
-	d.answers <- answer
+	d.updateState(func(s *store.State) { s.Runs.Delete(result.Run) })
+	d.results <- result
 	return store.Outcome{}, 1, nil
 }
 
-// answer returns the next one that is told.
-func (d *fixture) answer(t *testing.T) fsm.AnswerRun {
+// nextResult returns the next one that is told.
+func (d *fixture) nextResult(t *testing.T) fsm.AnswerRun {
 	t.Helper()
 	select {
-	case a := <-d.answers:
+	case a := <-d.results:
 		return a
 	case <-time.After(timeout):
 		t.Fatal("no answer was told")
@@ -117,8 +117,8 @@ func (d *fixture) answer(t *testing.T) fsm.AnswerRun {
 	}
 }
 
-// run runs a caller until the test ends, or until the returned function has it stop.
-func run(t *testing.T, o Options) (stop func()) {
+// startDispatcher runs a caller until the test ends, or until the returned function has it stop.
+func startDispatcher(t *testing.T, o Options) (stop func()) {
 	t.Helper()
 	c, err := New(o)
 	if err != nil {
@@ -142,7 +142,7 @@ func run(t *testing.T, o Options) (stop func()) {
 	return stop
 }
 
-func hostsOf(t *testing.T, list ...string) egress.Hosts {
+func mustParseAllowlist(t *testing.T, list ...string) egress.Hosts {
 	t.Helper()
 	h, err := egress.ParseHosts(list)
 	if err != nil {
@@ -151,21 +151,21 @@ func hostsOf(t *testing.T, list ...string) egress.Hosts {
 	return h
 }
 
-// serve returns a server and the list that allows it.
-func serve(t *testing.T, handler http.HandlerFunc) (string, egress.Hosts) {
+// startAllowedServer returns a server and the list that allows it.
+func startAllowedServer(t *testing.T, handler http.HandlerFunc) (string, egress.Hosts) {
 	t.Helper()
 	server := httptest.NewServer(handler)
 	t.Cleanup(server.Close)
-	return server.URL, hostsOf(t, strings.TrimPrefix(server.URL, "http://"))
+	return server.URL, mustParseAllowlist(t, strings.TrimPrefix(server.URL, "http://"))
 }
 
-func TestCallIsAnswered(t *testing.T) {
+func TestResponseIsCommitted(t *testing.T) {
 	type seen struct {
 		header http.Header
 		body   string
 	}
 	requests := make(chan seen, 1)
-	at, hosts := serve(t, func(w http.ResponseWriter, r *http.Request) {
+	at, hosts := startAllowedServer(t, func(w http.ResponseWriter, r *http.Request) {
 		body, _ := io.ReadAll(r.Body)
 		requests <- seen{r.Header, string(body)}
 		w.Header().Set("Content-Type", "application/json; charset=utf-8")
@@ -176,17 +176,17 @@ func TestCallIsAnswered(t *testing.T) {
 		t.Fatal(err)
 	}
 	d, registry := newFixture(), prometheus.NewRegistry()
-	run(t, Options{Cluster: d, Hosts: hosts, Secret: secret, Registry: registry})
-	d.wants(42, store.WebhookStep{URL: at + "/hook?x=1", Save: map[string]string{
+	startDispatcher(t, Options{Cluster: d, Hosts: hosts, Secret: secret, Registry: registry})
+	d.addDueWebhook(42, store.WebhookStep{URL: at + "/hook?x=1", Save: map[string]string{
 		"plan": "plan", "seats": "seats", "vip": "vip", "note": "note", "more": "more", "list": "list", "long": "long", "gone": "gone"}})
 
-	answer := d.answer(t)
+	result := d.nextResult(t)
 	want := map[string]string{"plan": "gold", "seats": "12", "vip": "true"}
-	if got, _ := json.Marshal(answer.Values); !answer.OK || answer.Status != 200 || string(got) != `{"plan":"gold","seats":"12","vip":"true"}` {
-		t.Errorf("got %+v, want %v", answer, want)
+	if got, _ := json.Marshal(result.Values); !result.OK || result.Status != 200 || string(got) != `{"plan":"gold","seats":"12","vip":"true"}` {
+		t.Errorf("got %+v, want %v", result, want)
 	}
-	if (answer.WebhookTry != store.WebhookTry{Run: 42, Call: 70, Try: 1}) {
-		t.Errorf("the answer is for %+v", answer.WebhookTry)
+	if (result.WebhookTry != store.WebhookTry{Run: 42, Call: 70, Try: 1}) {
+		t.Errorf("the answer is for %+v", result.WebhookTry)
 	}
 	r := <-requests
 	if r.body != `{"rule":"vip","run":"42","conversation":"c1","contact":"p1","try":1,"at":"2026-11-22T00:00:00.000Z"}` {
@@ -196,7 +196,7 @@ func TestCallIsAnswered(t *testing.T) {
 	if id != "run-42-70" || r.header.Get("Webhook-Signature") != secret.sign(id, timestamp, []byte(r.body)) {
 		t.Errorf("headers %v", r.header)
 	}
-	checkCounted(t, registry, "rondo_webhook_calls_total", 1)
+	wantMetric(t, registry, "rondo_webhook_calls_total", 1)
 }
 
 // The example that the libraries of the Standard Webhooks test with.
@@ -216,7 +216,7 @@ func TestSignature(t *testing.T) {
 	}
 }
 
-func checkCounted(t *testing.T, registry *prometheus.Registry, name string, want float64) {
+func wantMetric(t *testing.T, registry *prometheus.Registry, name string, want float64) {
 	t.Helper()
 	families, err := registry.Gather()
 	if err != nil {
@@ -238,7 +238,7 @@ func checkCounted(t *testing.T, registry *prometheus.Registry, name string, want
 	t.Errorf("there is no %s", name)
 }
 
-func TestCallFails(t *testing.T) {
+func TestFailedRequestReasons(t *testing.T) {
 	release := make(chan struct{})
 	handlers := map[string]http.HandlerFunc{
 		"/slow": func(_ http.ResponseWriter, r *http.Request) {
@@ -256,7 +256,7 @@ func TestCallFails(t *testing.T) {
 		},
 		"/huge": func(w http.ResponseWriter, _ *http.Request) {
 			w.Header().Set("Content-Type", "application/json")
-			_, _ = io.WriteString(w, `{"plan":"`+strings.Repeat("x", MaxAnswerBytes)+`"}`)
+			_, _ = io.WriteString(w, `{"plan":"`+strings.Repeat("x", MaxResponseBytes)+`"}`)
 		},
 		"/redirect": func(w http.ResponseWriter, r *http.Request) {
 			http.Redirect(w, r, "/good", http.StatusTemporaryRedirect)
@@ -272,13 +272,13 @@ func TestCallFails(t *testing.T) {
 		"/broken": func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusServiceUnavailable) },
 		"/good":   func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusNoContent) },
 	}
-	at, _ := serve(t, func(w http.ResponseWriter, r *http.Request) { handlers[r.URL.Path](w, r) })
+	at, _ := startAllowedServer(t, func(w http.ResponseWriter, r *http.Request) { handlers[r.URL.Path](w, r) })
 	t.Cleanup(func() { close(release) }) // before the server is closed
 	gone := httptest.NewServer(http.NotFoundHandler())
 	gone.Close()
-	hosts := hostsOf(t, strings.TrimPrefix(at, "http://"), strings.TrimPrefix(gone.URL, "http://"))
+	hosts := mustParseAllowlist(t, strings.TrimPrefix(at, "http://"), strings.TrimPrefix(gone.URL, "http://"))
 	d := newFixture()
-	run(t, Options{Cluster: d, Hosts: hosts})
+	startDispatcher(t, Options{Cluster: d, Hosts: hosts})
 
 	for i, c := range []struct {
 		url    string
@@ -300,8 +300,8 @@ func TestCallFails(t *testing.T) {
 		{strings.Replace(at, "http://", "http://a:b@", 1) + "/good", 0, store.WebhookNotAllowed},
 		{at + "/good", 204, ""},
 	} {
-		d.wants(store.RunHandle(100+i), store.WebhookStep{URL: c.url, TimeoutSeconds: 1, Save: map[string]string{"plan": "plan"}})
-		if got := d.answer(t); got.OK != (c.want == "") || got.Failure != c.want || got.Status != c.status || len(got.Values) > 0 {
+		d.addDueWebhook(store.RunHandle(100+i), store.WebhookStep{URL: c.url, TimeoutSeconds: 1, Save: map[string]string{"plan": "plan"}})
+		if got := d.nextResult(t); got.OK != (c.want == "") || got.Failure != c.want || got.Status != c.status || len(got.Values) > 0 {
 			// A busy machine may not get an answer within a second.
 			if got.Failure != store.WebhookTimedOut {
 				t.Errorf("%s: got %+v, want %q", c.url, got, c.want)
@@ -314,18 +314,18 @@ func TestCertificateIsVerified(t *testing.T) {
 	server := httptest.NewTLSServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusOK) }))
 	t.Cleanup(server.Close)
 	server.Config.ErrorLog = nil
-	hosts := hostsOf(t, strings.TrimPrefix(server.URL, "https://"))
+	hosts := mustParseAllowlist(t, strings.TrimPrefix(server.URL, "https://"))
 	d := newFixture()
-	stop := run(t, Options{Cluster: d, Hosts: hosts})
-	d.wants(1, store.WebhookStep{URL: server.URL, TimeoutSeconds: 60})
-	if got := d.answer(t); got.Failure != store.WebhookTLS {
+	stop := startDispatcher(t, Options{Cluster: d, Hosts: hosts})
+	d.addDueWebhook(1, store.WebhookStep{URL: server.URL, TimeoutSeconds: 60})
+	if got := d.nextResult(t); got.Failure != store.WebhookTLS {
 		t.Errorf("of an unknown issuer: %+v", got)
 	}
 	stop()
 	trusting := &tls.Config{RootCAs: server.Client().Transport.(*http.Transport).TLSClientConfig.RootCAs, MinVersion: tls.VersionTLS12} //nolint:forcetypeassert // what httptest makes
-	run(t, Options{Cluster: d, Hosts: hosts, TLS: trusting})
-	d.wants(2, store.WebhookStep{URL: server.URL, TimeoutSeconds: 60})
-	if got := d.answer(t); !got.OK {
+	startDispatcher(t, Options{Cluster: d, Hosts: hosts, TLS: trusting})
+	d.addDueWebhook(2, store.WebhookStep{URL: server.URL, TimeoutSeconds: 60})
+	if got := d.nextResult(t); !got.OK {
 		t.Errorf("of a known issuer: %+v", got)
 	}
 }

@@ -13,8 +13,8 @@ type Cause struct {
 	Trace   string // traceparent; "" if none
 }
 
-// fields returns the cause as log fields.
-func (c Cause) fields() []any {
+// logFields returns the cause as log fields.
+func (c Cause) logFields() []any {
 	if c.Request == "" {
 		return nil
 	}
@@ -27,13 +27,13 @@ func withCause(ctx context.Context, c Cause) context.Context {
 	return context.WithValue(ctx, causeKey{}, c)
 }
 
-func causeIn(ctx context.Context) Cause {
+func causeFromContext(ctx context.Context) Cause {
 	c, _ := ctx.Value(causeKey{}).(Cause)
 	return c
 }
 
-// childOf returns a traceparent with the same trace and a new span, or "" if there is no trace.
-func childOf(traceparent string) string {
+// childTraceparent returns a traceparent with the same trace and a new span, or "" if there is no trace.
+func childTraceparent(traceparent string) string {
 	parts := strings.Split(traceparent, "-") // version, trace, span, flags
 	if len(parts) != 4 {
 		return ""

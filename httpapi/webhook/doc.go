@@ -20,7 +20,7 @@
 // ignored.
 //
 // The package calls only allowed hosts (egress.Hosts), verifies certificates, and uses neither
-// redirects nor proxies. MaxCalls, MaxCallsOfHost and MaxAnswerBytes limit the requests. An
+// redirects nor proxies. MaxRequests, MaxRequestsPerHost and MaxResponseBytes limit the requests. An
 // attempt that gets no slot before its deadline fails.
 //
 // Read caller.go (scheduling), call.go (one attempt), answer.go, secret.go and metrics.go.

@@ -17,19 +17,19 @@ import (
 // The server of a rebinding name is not asked: the name of this machine is one below
 // a listed domain.
 func TestRebindingIsNotDialled(t *testing.T) {
-	at, _ := serve(t, func(http.ResponseWriter, *http.Request) { t.Error("it was called") })
+	at, _ := startAllowedServer(t, func(http.ResponseWriter, *http.Request) { t.Error("it was called") })
 	port := at[strings.LastIndexByte(at, ':')+1:]
-	hosts := hostsOf(t, "*.test.localhost:"+port)
+	hosts := mustParseAllowlist(t, "*.test.localhost:"+port)
 	d := newFixture()
-	run(t, Options{Cluster: d, Hosts: hosts})
-	d.wants(1, store.WebhookStep{URL: "http://a.test.localhost:" + port})
-	if got := d.answer(t); got.OK || got.Failure != store.WebhookNotAllowed && got.Failure != store.WebhookConnection {
+	startDispatcher(t, Options{Cluster: d, Hosts: hosts})
+	d.addDueWebhook(1, store.WebhookStep{URL: "http://a.test.localhost:" + port})
+	if got := d.nextResult(t); got.OK || got.Failure != store.WebhookNotAllowed && got.Failure != store.WebhookConnection {
 		t.Errorf("got %+v", got) // connection: this machine does not know the name at all
 	}
 }
 
 // No more calls are under way than may be, and those that wait come all the same.
-func TestCallsAtOnce(t *testing.T) {
+func TestConcurrentRequestLimit(t *testing.T) {
 	var now, most atomic.Int64
 	arrived, release := make(chan struct{}, 100), make(chan struct{})
 	handler := func(http.ResponseWriter, *http.Request) {
@@ -47,14 +47,14 @@ func TestCallsAtOnce(t *testing.T) {
 	d := newFixture()
 	const servers, each = 3, 20
 	for i := range servers {
-		at, _ := serve(t, handler)
+		at, _ := startAllowedServer(t, handler)
 		listed = append(listed, strings.TrimPrefix(at, "http://"))
 		for j := range each {
-			d.wants(store.RunHandle(1+i*each+j), store.WebhookStep{URL: at, TimeoutSeconds: 60})
+			d.addDueWebhook(store.RunHandle(1+i*each+j), store.WebhookStep{URL: at, TimeoutSeconds: 60})
 		}
 	}
-	run(t, Options{Cluster: d, Hosts: hostsOf(t, listed...)})
-	for range MaxCalls { // eight of one server, eight of another
+	startDispatcher(t, Options{Cluster: d, Hosts: mustParseAllowlist(t, listed...)})
+	for range MaxRequests { // eight of one server, eight of another
 		select {
 		case <-arrived:
 		case <-time.After(timeout):
@@ -64,40 +64,40 @@ func TestCallsAtOnce(t *testing.T) {
 	close(release)
 	answered := map[store.RunHandle]bool{}
 	for range servers * each {
-		answered[d.answer(t).Run] = true
+		answered[d.nextResult(t).Run] = true
 	}
-	if most.Load() != MaxCalls || len(answered) != servers*each {
-		t.Errorf("%d calls at once, want %d; %d runs were answered, want %d", most.Load(), MaxCalls, len(answered), servers*each)
+	if most.Load() != MaxRequests || len(answered) != servers*each {
+		t.Errorf("%d calls at once, want %d; %d runs were answered, want %d", most.Load(), MaxRequests, len(answered), servers*each)
 	}
 }
 
-func TestCallsOfOneHost(t *testing.T) {
-	at, hosts := serve(t, func(http.ResponseWriter, *http.Request) {})
+func TestPerHostRequestLimit(t *testing.T) {
+	at, hosts := startAllowedServer(t, func(http.ResponseWriter, *http.Request) {})
 	c, err := New(Options{Cluster: newFixture(), Hosts: hosts})
 	if err != nil {
 		t.Fatal(err)
 	}
 	begun := 0
-	for i := range MaxCalls {
-		if c.begin(store.DueWebhook{URL: at, WebhookTry: store.WebhookTry{Run: store.RunHandle(i), Call: 1, Try: 1}}) {
+	for i := range MaxRequests {
+		if c.markInFlight(store.DueWebhook{URL: at, WebhookTry: store.WebhookTry{Run: store.RunHandle(i), Call: 1, Try: 1}}) {
 			begun++
 		}
 	}
-	if begun != MaxCallsOfHost {
-		t.Errorf("%d calls to one host at once, want %d", begun, MaxCallsOfHost)
+	if begun != MaxRequestsPerHost {
+		t.Errorf("%d calls to one host at once, want %d", begun, MaxRequestsPerHost)
 	}
-	if c.begin(store.DueWebhook{URL: at, WebhookTry: store.WebhookTry{Run: 0, Call: 1, Try: 1}}) {
+	if c.markInFlight(store.DueWebhook{URL: at, WebhookTry: store.WebhookTry{Run: 0, Call: 1, Try: 1}}) {
 		t.Error("a try is begun twice")
 	}
 }
 
 // A node that stops cuts its calls short and tells nothing; whoever leads next calls
 // again under the same id. A node that does not lead calls nobody.
-func TestNextLeaderCallsAgain(t *testing.T) {
+func TestNextLeaderRepeatsTheRequest(t *testing.T) {
 	ids := make(chan string, 10)
 	first := atomic.Bool{}
 	first.Store(true)
-	at, hosts := serve(t, func(_ http.ResponseWriter, r *http.Request) {
+	at, hosts := startAllowedServer(t, func(_ http.ResponseWriter, r *http.Request) {
 		cutShort := first.Swap(false) // before the test knows of the call, or the next one may be faster
 		ids <- r.Header.Get("Webhook-Id")
 		_, _ = io.Copy(io.Discard, r.Body) // only then the server learns that the caller has gone
@@ -109,17 +109,17 @@ func TestNextLeaderCallsAgain(t *testing.T) {
 		}
 	})
 	d := newFixture()
-	stop := run(t, Options{Cluster: d, Hosts: hosts})
-	d.wants(5, store.WebhookStep{URL: at, TimeoutSeconds: 60})
+	stop := startDispatcher(t, Options{Cluster: d, Hosts: hosts})
+	d.addDueWebhook(5, store.WebhookStep{URL: at, TimeoutSeconds: 60})
 	before := <-ids
 	stop()
-	if len(d.answers) != 0 {
+	if len(d.results) != 0 {
 		t.Fatal("a call that was cut short was answered")
 	}
-	d.change(func(*store.State) { d.leads = false })
-	run(t, Options{Cluster: d, Hosts: hosts})
-	d.change(func(s *store.State) { d.leads = true })
-	if got := d.answer(t); !got.OK || got.Try != 1 {
+	d.updateState(func(*store.State) { d.leads = false })
+	startDispatcher(t, Options{Cluster: d, Hosts: hosts})
+	d.updateState(func(s *store.State) { d.leads = true })
+	if got := d.nextResult(t); !got.OK || got.Try != 1 {
 		t.Errorf("got %+v", got)
 	}
 	if again := <-ids; again != before || len(ids) > 0 {
@@ -128,13 +128,13 @@ func TestNextLeaderCallsAgain(t *testing.T) {
 }
 
 // An answer whose outcome is not known is told again, under the same key.
-func TestAnswerIsToldAgain(t *testing.T) {
-	at, hosts := serve(t, func(http.ResponseWriter, *http.Request) {})
+func TestUncertainCommitIsRetried(t *testing.T) {
+	at, hosts := startAllowedServer(t, func(http.ResponseWriter, *http.Request) {})
 	d := newFixture()
-	d.refuse = []error{errors.New("no leader"), context.DeadlineExceeded}
-	run(t, Options{Cluster: d, Hosts: hosts})
-	d.wants(5, store.WebhookStep{URL: at, TimeoutSeconds: 60})
-	if got := d.answer(t); !got.OK {
+	d.proposeErrors = []error{errors.New("no leader"), context.DeadlineExceeded}
+	startDispatcher(t, Options{Cluster: d, Hosts: hosts})
+	d.addDueWebhook(5, store.WebhookStep{URL: at, TimeoutSeconds: 60})
+	if got := d.nextResult(t); !got.OK {
 		t.Errorf("got %+v", got)
 	}
 	if len(d.keys) != 3 || d.keys[0] != d.keys[2] {
@@ -143,25 +143,25 @@ func TestAnswerIsToldAgain(t *testing.T) {
 }
 
 // The second try of the state is another call of the same id.
-func TestNextTry(t *testing.T) {
+func TestRetryKeepsTheWebhookID(t *testing.T) {
 	status := []int{http.StatusInternalServerError, http.StatusOK}
 	ids := make(chan string, 2)
-	at, hosts := serve(t, func(w http.ResponseWriter, r *http.Request) {
+	at, hosts := startAllowedServer(t, func(w http.ResponseWriter, r *http.Request) {
 		ids <- r.Header.Get("Webhook-Id")
 		w.WriteHeader(status[0])
 		status = status[1:]
 	})
 	d := newFixture()
-	run(t, Options{Cluster: d, Hosts: hosts})
+	startDispatcher(t, Options{Cluster: d, Hosts: hosts})
 	step := store.WebhookStep{URL: at, TimeoutSeconds: 60}
-	d.wants(5, step)
-	if got := d.answer(t); got.OK || got.Failure != store.WebhookStatus || got.Status != 500 {
+	d.addDueWebhook(5, step)
+	if got := d.nextResult(t); got.OK || got.Failure != store.WebhookStatus || got.Status != 500 {
 		t.Errorf("first try: %+v", got)
 	}
-	d.change(func(s *store.State) {
+	d.updateState(func(s *store.State) {
 		s.Runs.Put(store.Run{Handle: 5, Rule: 3, Edition: 5, Conversation: 9, Pending: store.Pending{For: store.PendingWebhook, DueMs: s.NowMs + 65_000, Tries: 2, Call: 70}})
 	})
-	if got := d.answer(t); !got.OK || got.Try != 2 {
+	if got := d.nextResult(t); !got.OK || got.Try != 2 {
 		t.Errorf("second try: %+v", got)
 	}
 	if first, second := <-ids, <-ids; first != second {
@@ -171,8 +171,8 @@ func TestNextTry(t *testing.T) {
 
 // Other terms hold from the next call on: who may be called, and also where a name may
 // lead.
-func TestSetTerms(t *testing.T) {
-	at, hosts := serve(t, func(http.ResponseWriter, *http.Request) {})
+func TestReconfigureAppliesToNextRequest(t *testing.T) {
+	at, hosts := startAllowedServer(t, func(http.ResponseWriter, *http.Request) {})
 	c, err := New(Options{Cluster: newFixture()})
 	if err != nil {
 		t.Fatal(err)
@@ -183,7 +183,7 @@ func TestSetTerms(t *testing.T) {
 		ok    bool
 	}{{egress.Hosts{}, false}, {hosts, true}, {egress.Hosts{}, false}} {
 		c.SetTerms(k.hosts, Secret{})
-		if _, err := c.call(t.Context(), due); (err == nil) != k.ok || c.Allow(at) != k.ok {
+		if _, err := c.attempt(t.Context(), due); (err == nil) != k.ok || c.Allow(at) != k.ok {
 			t.Errorf("with %v: called with error %v, allowed %v; want %v", k.hosts, err, c.Allow(at), k.ok)
 		}
 	}

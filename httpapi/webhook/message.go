@@ -37,7 +37,7 @@ func (m Message) Request(ctx context.Context) (*http.Request, error) {
 	request.Header.Set("User-Agent", userAgent)
 	request.Header.Set("Webhook-Id", m.ID)
 	request.Header.Set("Webhook-Timestamp", timestamp)
-	if trace := childOf(m.Trace); trace != "" {
+	if trace := childTraceparent(m.Trace); trace != "" {
 		request.Header.Set("Traceparent", trace)
 	}
 	var signatures []string
@@ -52,5 +52,5 @@ func (m Message) Request(ctx context.Context) (*http.Request, error) {
 	return request, nil
 }
 
-// Why classifies the error of a failed request.
-func Why(err error) store.WebhookFailure { return why(err) }
+// FailureReason classifies the error of a failed request.
+func FailureReason(err error) store.WebhookFailure { return classifyError(err) }

@@ -9,21 +9,21 @@ import (
 	"github.com/rondohq/rondo/fsm"
 )
 
-// A meter counts attempts. It has no host or rule labels, whose cardinality is unbounded.
-type meter struct {
-	calls    prometheus.Counter
+// A attemptMetrics counts attempts. It has no host or rule labels, whose cardinality is unbounded.
+type attemptMetrics struct {
+	attempts prometheus.Counter
 	failures *prometheus.CounterVec
 	seconds  prometheus.Histogram
 }
 
-// newMeter registers the metrics, unless registry is nil.
-func newMeter(registry *prometheus.Registry, underWay func() float64) (*meter, error) {
-	m := &meter{
-		calls: prometheus.NewCounter(prometheus.CounterOpts{
+// newAttemptMetrics registers the metrics, unless registry is nil.
+func newAttemptMetrics(registry *prometheus.Registry, inFlight func() float64) (*attemptMetrics, error) {
+	m := &attemptMetrics{
+		attempts: prometheus.NewCounter(prometheus.CounterOpts{
 			Name: "rondo_webhook_calls_total", Help: "Requests that this node attempted for webhook steps of rules.",
 		}),
 		failures: prometheus.NewCounterVec(prometheus.CounterOpts{
-			Name: "rondo_webhook_failures_total", Help: "Failed attempts, by reason: " + reasons() + ".",
+			Name: "rondo_webhook_failures_total", Help: "Failed attempts, by reason: " + failureReasonList() + ".",
 		}, []string{"reason"}),
 		seconds: prometheus.NewHistogram(prometheus.HistogramOpts{
 			Name:    "rondo_webhook_call_duration_seconds",
@@ -37,8 +37,8 @@ func newMeter(registry *prometheus.Registry, underWay func() float64) (*meter, e
 	if registry == nil {
 		return m, nil
 	}
-	gauge := prometheus.NewGaugeFunc(prometheus.GaugeOpts{Name: "rondo_webhook_calls_under_way", Help: "Attempts in flight on this node."}, underWay)
-	for _, c := range []prometheus.Collector{m.calls, m.failures, m.seconds, gauge} {
+	gauge := prometheus.NewGaugeFunc(prometheus.GaugeOpts{Name: "rondo_webhook_calls_under_way", Help: "Attempts in flight on this node."}, inFlight)
+	for _, c := range []prometheus.Collector{m.attempts, m.failures, m.seconds, gauge} {
 		if err := registry.Register(c); err != nil {
 			return nil, fmt.Errorf("register the metrics of webhooks: %w", err)
 		}
@@ -46,7 +46,7 @@ func newMeter(registry *prometheus.Registry, underWay func() float64) (*meter, e
 	return m, nil
 }
 
-func reasons() string {
+func failureReasonList() string {
 	text := ""
 	for i, f := range fsm.WebhookFailures() {
 		if i > 0 {
@@ -57,10 +57,10 @@ func reasons() string {
 	return text
 }
 
-func (m *meter) called(answer fsm.AnswerRun, took time.Duration) {
-	m.calls.Inc()
+func (m *attemptMetrics) observeAttempt(result fsm.AnswerRun, took time.Duration) {
+	m.attempts.Inc()
 	m.seconds.Observe(took.Seconds())
-	if !answer.OK {
-		m.failures.WithLabelValues(string(answer.Failure)).Inc()
+	if !result.OK {
+		m.failures.WithLabelValues(string(result.Failure)).Inc()
 	}
 }

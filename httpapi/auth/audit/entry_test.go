@@ -6,7 +6,7 @@ import (
 )
 
 // Ids of things stay readable; what may be a customer's address or a secret does not.
-func TestConceal(t *testing.T) {
+func TestRedactID(t *testing.T) {
 	for _, id := range []string{
 		"", "mallory", "sms", "SM81", "c-1", "lead-12345678", "1234567.0", "sales.uk", "agent:ana", "vip",
 		"01989ab2-1234-7000-8000-123456789012", "minted-01989ab2-1234-7000-8000-123456789012", "import-2026-11-21", "01JD5T2Q8ZK3M4N5P6Q7R8S9T0", "team-7",

@@ -17,21 +17,21 @@ type Rule struct {
 	ArchiveDir string // if set, files are copied here before deletion
 }
 
-// keepEvery is the interval between retention checks.
-const keepEvery = 10 * time.Minute
+// retentionInterval is the interval between retention checks.
+const retentionInterval = 10 * time.Minute
 
-// A retention deletes expired files.
-type retention struct {
+// A retentionJob deletes expired files.
+type retentionJob struct {
 	options  Options
 	stopping <-chan struct{}
 }
 
 // run applies retention until the log is closed.
-func (k retention) run() {
-	look := time.NewTicker(keepEvery)
+func (k retentionJob) run() {
+	look := time.NewTicker(retentionInterval)
 	defer look.Stop()
 	for {
-		if err := k.dropOld(time.Now()); err != nil {
+		if err := k.deleteExpired(time.Now()); err != nil {
 			k.options.Logger.Error("could not delete expired audit log files", "error", err)
 		}
 		select {
@@ -42,13 +42,13 @@ func (k retention) run() {
 	}
 }
 
-// dropOld deletes expired files. A file that cannot be archived is kept.
-func (k retention) dropOld(now time.Time) error {
+// deleteExpired deletes expired files. A file that cannot be archived is kept.
+func (k retentionJob) deleteExpired(now time.Time) error {
 	rule := k.options.Rule()
 	if rule.Days <= 0 {
 		return nil
 	}
-	list, err := segmentsOf(k.options.Dir)
+	list, err := listSegments(k.options.Dir)
 	if err != nil {
 		return err
 	}
@@ -76,8 +76,8 @@ func (k retention) dropOld(now time.Time) error {
 
 // archive copies a file, possibly to another volume, and never overwrites one. The copy gets its
 // final name only once it is complete and synced.
-func (k retention) archive(from, to string) error {
-	switch same, err := sameContent(from, to); {
+func (k retentionJob) archive(from, to string) error {
+	switch same, err := haveSameContent(from, to); {
 	case errors.Is(err, fs.ErrNotExist):
 	case err != nil:
 		return fmt.Errorf("archive %s: %w", from, err)
@@ -96,7 +96,7 @@ func (k retention) archive(from, to string) error {
 	return nil
 }
 
-func (k retention) copyFile(from, to string) error {
+func (k retentionJob) copyFile(from, to string) error {
 	in, err := os.Open(from)
 	if err != nil {
 		return err
@@ -107,18 +107,18 @@ func (k retention) copyFile(from, to string) error {
 	if err != nil {
 		return err
 	}
-	_, err = io.Copy(out, stoppable{in, k.stopping})
+	_, err = io.Copy(out, cancelableReader{in, k.stopping})
 	return errors.Join(err, out.Sync(), out.Close())
 }
 
-// stoppable aborts a copy on shutdown. The copy is repeated after the next start.
-type stoppable struct {
+// cancelableReader aborts a copy on shutdown. The copy is repeated after the next start.
+type cancelableReader struct {
 	io.Reader
 	stopping <-chan struct{}
 }
 
 // Read implements io.Reader.
-func (s stoppable) Read(p []byte) (int, error) {
+func (s cancelableReader) Read(p []byte) (int, error) {
 	select {
 	case <-s.stopping:
 		return 0, errors.New("the node is shutting down")
@@ -127,8 +127,8 @@ func (s stoppable) Read(p []byte) (int, error) {
 	}
 }
 
-// sameContent compares two files. If b does not exist, it returns the error from opening b.
-func sameContent(a, b string) (bool, error) {
+// haveSameContent compares two files. If b does not exist, it returns the error from opening b.
+func haveSameContent(a, b string) (bool, error) {
 	two, err := os.Open(b)
 	if err != nil {
 		return false, err

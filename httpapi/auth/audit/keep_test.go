@@ -11,9 +11,9 @@ import (
 	"github.com/hashicorp/go-hclog"
 )
 
-// TestKeep: what is older than the rule says goes, into the archive first if there is one,
+// TestRetentionArchivesAndDeletesOldFiles: what is older than the rule says goes, into the archive first if there is one,
 // and what cannot be archived stays.
-func TestKeep(t *testing.T) {
+func TestRetentionArchivesAndDeletesOldFiles(t *testing.T) {
 	now := time.Date(2026, 12, 22, 1, 0, 0, 0, time.UTC)
 	names := []string{"2026-12-18.ndjson", "2026-12-19.2.ndjson", "2026-12-20.ndjson", "2026-12-22.ndjson", "notes.txt"}
 	young := names[2:]
@@ -35,7 +35,7 @@ func TestKeep(t *testing.T) {
 	} {
 		dir, archive := t.TempDir(), t.TempDir()
 		for _, name := range names {
-			write(t, filepath.Join(dir, name), name)
+			writeFile(t, filepath.Join(dir, name), name)
 		}
 		rule := Rule{Days: test.days}
 		if test.archive {
@@ -46,29 +46,29 @@ func TestKeep(t *testing.T) {
 				rule.ArchiveDir = filepath.Join(archive, "none")
 				continue
 			}
-			write(t, filepath.Join(archive, name), text)
+			writeFile(t, filepath.Join(archive, name), text)
 		}
-		err := retention{Options{Dir: dir, Node: "n1", Rule: func() Rule { return rule }, Logger: hclog.NewNullLogger()}, nil}.dropOld(now)
+		err := retentionJob{Options{Dir: dir, Node: "n1", Rule: func() Rule { return rule }, Logger: hclog.NewNullLogger()}, nil}.deleteExpired(now)
 		if test.says == "" && err != nil || test.says != "" && (err == nil || !strings.Contains(err.Error(), test.says)) {
 			t.Errorf("%s: %v, want %q", test.name, err, test.says)
 		}
-		if got := namesIn(t, dir); !slices.Equal(got, test.left) {
+		if got := fileNamesIn(t, dir); !slices.Equal(got, test.left) {
 			t.Errorf("%s: left are %v, want %v", test.name, got, test.left)
 		}
-		if got := strings.Join(namesIn(t, archive), " "); got != test.archived {
+		if got := strings.Join(fileNamesIn(t, archive), " "); got != test.archived {
 			t.Errorf("%s: archived are %v, want %v", test.name, got, test.archived)
 		}
 	}
 }
 
-func write(t *testing.T, path, text string) {
+func writeFile(t *testing.T, path, text string) {
 	t.Helper()
 	if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
 		t.Fatal(err)
 	}
 }
 
-func namesIn(t *testing.T, dir string) (names []string) {
+func fileNamesIn(t *testing.T, dir string) (names []string) {
 	t.Helper()
 	list, err := os.ReadDir(dir)
 	if err != nil {

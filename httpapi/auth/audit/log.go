@@ -12,10 +12,10 @@ import (
 )
 
 const (
-	queueMost   = 16 << 10              // capacity of the queue, in entries
-	gatherFor   = 20 * time.Millisecond // batching delay
-	writeAtOnce = 256 << 10             // bytes
-	complainFor = time.Minute           // minimum interval between error logs
+	maxQueued           = 16 << 10              // capacity of the queue, in entries
+	batchDelay          = 20 * time.Millisecond // batching delay
+	flushThresholdBytes = 256 << 10             // bytes
+	warnInterval        = time.Minute           // minimum interval between error logs
 )
 
 // Options configures Open. Dir, Node and Rule are required.
@@ -31,25 +31,25 @@ type Options struct {
 // A Log is a node's audit log. It is safe for concurrent use.
 type Log struct {
 	options Options
-	counts  *counts
+	metrics *logMetrics
 
-	mu     sync.Mutex
-	waits  []queued
-	filled chan struct{} // signals that entries are queued
+	mu    sync.Mutex
+	queue []queuedEntry
+	wake  chan struct{} // signals that entries are queued
 
 	flushes  chan chan struct{}
 	stopping chan struct{}
-	ended    sync.WaitGroup
+	workers  sync.WaitGroup
 	once     sync.Once
 }
 
-type queued struct {
+type queuedEntry struct {
 	at time.Time
 	Entry
 }
 
-// counts holds the log's metrics.
-type counts struct {
+// logMetrics holds the log's metrics.
+type logMetrics struct {
 	written prometheus.Counter
 	lost    *prometheus.CounterVec
 	missing atomic.Uint64 // total lines lost
@@ -70,38 +70,38 @@ func Open(o Options) (*Log, error) {
 	if o.HasRoom == nil {
 		o.HasRoom = func() bool { return true }
 	}
-	l := &Log{options: o, counts: newCounts(), filled: make(chan struct{}, 1), flushes: make(chan chan struct{}), stopping: make(chan struct{})}
+	l := &Log{options: o, metrics: newLogMetrics(), wake: make(chan struct{}, 1), flushes: make(chan chan struct{}), stopping: make(chan struct{})}
 	if o.Registry != nil {
-		if err := errors.Join(o.Registry.Register(l.counts.written), o.Registry.Register(l.counts.lost)); err != nil {
+		if err := errors.Join(o.Registry.Register(l.metrics.written), o.Registry.Register(l.metrics.lost)); err != nil {
 			return nil, fmt.Errorf("register the metrics of the audit log: %w", err)
 		}
 	}
-	l.ended.Go(l.run)
-	l.ended.Go(func() { retention{o, l.stopping}.run() })
+	l.workers.Go(l.run)
+	l.workers.Go(func() { retentionJob{o, l.stopping}.run() })
 	return l, nil
 }
 
 // Write queues an entry and sets its Time and Node. It never waits for the disk.
 func (l *Log) Write(e Entry) {
 	l.mu.Lock()
-	now, waiting := time.Now(), len(l.waits)
-	if waiting < queueMost {
-		l.waits = append(l.waits, queued{now, e})
+	now, waiting := time.Now(), len(l.queue)
+	if waiting < maxQueued {
+		l.queue = append(l.queue, queuedEntry{now, e})
 	}
 	l.mu.Unlock()
 	switch waiting {
 	case 0:
 		select {
-		case l.filled <- struct{}{}:
+		case l.wake <- struct{}{}:
 		default:
 		}
-	case queueMost:
-		l.counts.lose(lostQueue, 1)
+	case maxQueued:
+		l.metrics.countLost(lostQueue, 1)
 	}
 }
 
-func newCounts() *counts {
-	c := &counts{written: prometheus.NewCounter(prometheus.CounterOpts{Name: "rondo_audit_lines_total", Help: "Lines written to the audit log."})}
+func newLogMetrics() *logMetrics {
+	c := &logMetrics{written: prometheus.NewCounter(prometheus.CounterOpts{Name: "rondo_audit_lines_total", Help: "Lines written to the audit log."})}
 	c.lost = prometheus.NewCounterVec(prometheus.CounterOpts{
 		Name: "rondo_audit_lost_lines_total",
 		Help: "Audit log lines lost, by reason: queue_full, disk.",
@@ -112,7 +112,7 @@ func newCounts() *counts {
 	return c
 }
 
-func (c *counts) lose(reason string, lines int) {
+func (c *logMetrics) countLost(reason string, lines int) {
 	c.lost.WithLabelValues(reason).Add(float64(lines))
 	c.missing.Add(uint64(lines))
 }
@@ -130,44 +130,44 @@ func (l *Log) Flush() {
 // Close writes the queued entries and stops the writer. Later entries are lost.
 func (l *Log) Close() {
 	l.once.Do(func() { close(l.stopping) })
-	l.ended.Wait()
+	l.workers.Wait()
 }
 
 func (l *Log) run() {
-	w := &writer{options: l.options, counts: l.counts}
-	var batch []queued
+	w := &segmentWriter{options: l.options, metrics: l.metrics}
+	var batch []queuedEntry
 	gather := time.NewTimer(0)
 	<-gather.C
 	for {
 		select {
-		case <-l.filled:
-			gather.Reset(gatherFor)
+		case <-l.wake:
+			gather.Reset(batchDelay)
 		case <-gather.C:
-			batch = l.writeAll(w, batch)
+			batch = l.writeQueued(w, batch)
 		case done := <-l.flushes:
-			batch = l.writeAll(w, batch)
+			batch = l.writeQueued(w, batch)
 			close(done)
 		case <-l.stopping:
-			l.writeAll(w, batch)
-			w.complain(0)
-			w.shut()
+			l.writeQueued(w, batch)
+			w.logLostLines(0)
+			w.closeSegment()
 			return
 		}
 	}
 }
 
-// writeAll writes the queued entries and returns a buffer for the next batch.
-func (l *Log) writeAll(w *writer, spare []queued) []queued {
+// writeQueued writes the queued entries and returns a buffer for the next batch.
+func (l *Log) writeQueued(w *segmentWriter, spare []queuedEntry) []queuedEntry {
 	l.mu.Lock()
-	batch := l.waits
-	l.waits = spare[:0]
+	batch := l.queue
+	l.queue = spare[:0]
 	l.mu.Unlock()
-	w.barred = false
+	w.openFailed = false
 	for i := range batch {
 		w.add(&batch[i])
 	}
-	w.put()
-	w.complain(complainFor)
+	w.flush()
+	w.logLostLines(warnInterval)
 	clear(batch)
 	return batch
 }

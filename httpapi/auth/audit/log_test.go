@@ -18,7 +18,7 @@ import (
 	dto "github.com/prometheus/client_model/go"
 )
 
-func open(t testing.TB, dir string, change ...func(*Options)) *Log {
+func openTestLog(t testing.TB, dir string, change ...func(*Options)) *Log {
 	t.Helper()
 	o := Options{Dir: dir, Node: "n1", Rule: func() Rule { return Rule{} }}
 	for _, f := range change {
@@ -32,7 +32,7 @@ func open(t testing.TB, dir string, change ...func(*Options)) *Log {
 	return l
 }
 
-func valueOf(t *testing.T, c prometheus.Counter) float64 {
+func counterValue(t *testing.T, c prometheus.Counter) float64 {
 	t.Helper()
 	var m dto.Metric
 	if err := c.Write(&m); err != nil {
@@ -41,8 +41,8 @@ func valueOf(t *testing.T, c prometheus.Counter) float64 {
 	return m.GetCounter().GetValue()
 }
 
-// found returns the keys of the lines that a query finds.
-func found(t *testing.T, l *Log, q Query) (keys []string) {
+// searchKeys returns the keys of the lines that a query finds.
+func searchKeys(t *testing.T, l *Log, q Query) (keys []string) {
 	t.Helper()
 	for f, err := range l.Search(t.Context(), q) {
 		var e Entry
@@ -57,29 +57,29 @@ func found(t *testing.T, l *Log, q Query) (keys []string) {
 	return keys
 }
 
-// keyed is an entry that can be told from others.
-func keyed(format string, args ...any) Entry {
+// entryWithKey is an entry that can be told from others.
+func entryWithKey(format string, args ...any) Entry {
 	return Entry{Outcome: Done, Status: 200, Request: Request{Method: "PUT", Route: "/v1/agents/{id}", Key: fmt.Sprintf(format, args...)}, Caller: Caller{Actor: "agent:ana"}}
 }
 
-// TestWrite: what many hand over at once is all there, in the order of its times, and in a
+// TestConcurrentWritesAreStoredInOrder: what many hand over at once is all there, in the order of its times, and in a
 // file that only its owner may read.
-func TestWrite(t *testing.T) {
+func TestConcurrentWritesAreStoredInOrder(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "audit")
-	l := open(t, dir)
+	l := openTestLog(t, dir)
 	var all sync.WaitGroup
 	for i := range 8 {
 		all.Go(func() {
 			for j := range 500 {
-				l.Write(keyed("%d-%d", i, j))
+				l.Write(entryWithKey("%d-%d", i, j))
 			}
 		})
 	}
 	all.Wait()
-	if got := found(t, l, Query{}); len(got) != 4000 {
+	if got := searchKeys(t, l, Query{}); len(got) != 4000 {
 		t.Fatalf("%d lines, want 4000", len(got))
 	}
-	list, err := segmentsOf(dir)
+	list, err := listSegments(dir)
 	if err != nil || len(list) == 0 {
 		t.Fatal(err, list)
 	}
@@ -91,31 +91,31 @@ func TestWrite(t *testing.T) {
 	text, _ := os.ReadFile(path)
 	last := ""
 	for line := range bytes.Lines(text) {
-		if at := timeOf(line); at <= last {
+		if at := lineTimestamp(line); at <= last {
 			t.Fatalf("%s stands behind %s", at, last)
 		} else {
 			last = at
 		}
 	}
-	if len(list) == 1 && valueOf(t, l.counts.written) != 4000 {
-		t.Errorf("%v lines are counted", valueOf(t, l.counts.written))
+	if len(list) == 1 && counterValue(t, l.metrics.written) != 4000 {
+		t.Errorf("%v lines are counted", counterValue(t, l.metrics.written))
 	}
 }
 
-// TestFiles: each day has a file, a second one if the clock went back by far; a line that
+// TestSegmentRotationAndRepair: each day has a file, a second one if the clock went back by far; a line that
 // was cut off makes room for the next.
-func TestFiles(t *testing.T) {
+func TestSegmentRotationAndRepair(t *testing.T) {
 	dir := t.TempDir()
 	noon := time.Date(2026, 12, 22, 12, 0, 0, 0, time.UTC)
-	w := &writer{options: Options{Dir: dir, Node: "n1", HasRoom: func() bool { return true }, Logger: hclog.NewNullLogger()}, counts: newCounts()}
+	w := &segmentWriter{options: Options{Dir: dir, Node: "n1", HasRoom: func() bool { return true }, Logger: hclog.NewNullLogger()}, metrics: newLogMetrics()}
 	write := func(at time.Time, key string) {
-		w.add(&queued{at, keyed("%s", key)})
-		w.put()
+		w.add(&queuedEntry{at, entryWithKey("%s", key)})
+		w.flush()
 	}
 	write(noon, "a")
 	write(noon.Add(-time.Second), "b")
 	write(noon.Add(12*time.Hour), "c")
-	w.shut()
+	w.closeSegment()
 	path := filepath.Join(dir, "2026-12-23.ndjson")
 	whole, _ := os.ReadFile(path)
 	for _, rest := range []string{`{"time":"2026-12-2`, strings.Repeat("\x00", 3*tailBytes)} {
@@ -123,7 +123,7 @@ func TestFiles(t *testing.T) {
 			t.Fatal(err)
 		}
 		write(noon.Add(13*time.Hour), "d")
-		w.shut()
+		w.closeSegment()
 		if text, _ := os.ReadFile(path); !bytes.HasPrefix(text, whole) || bytes.Count(text, []byte("\n")) != 2 || strings.Contains(string(text), "\x00") {
 			t.Errorf("behind half a line: %.500q", text)
 		}
@@ -136,7 +136,7 @@ func TestFiles(t *testing.T) {
 	write(noon.Add(12*time.Hour+2*time.Minute), "g") // into the newest that there is
 	write(noon.Add(48*time.Hour), "h")
 	var names []string
-	list, _ := segmentsOf(dir)
+	list, _ := listSegments(dir)
 	for _, s := range list {
 		text, _ := os.ReadFile(filepath.Join(dir, s.name()))
 		names = append(names, s.name()+":"+fmt.Sprint(bytes.Count(text, []byte("\n"))))
@@ -146,41 +146,41 @@ func TestFiles(t *testing.T) {
 	}
 }
 
-// TestSearch finds lines by their time, who asked and what became of it, and goes on where
+// TestSearchFiltersAndResumes finds lines by their time, who asked and what became of it, and goes on where
 // another search has ended.
-func TestSearch(t *testing.T) {
+func TestSearchFiltersAndResumes(t *testing.T) {
 	dir := t.TempDir()
 	began := time.Date(2026, 12, 21, 0, 0, 0, 0, time.UTC)
-	l := open(t, dir)
-	w := &writer{options: l.options, counts: newCounts()}
+	l := openTestLog(t, dir)
+	w := &segmentWriter{options: l.options, metrics: newLogMetrics()}
 	const each = 3000
 	for day := range 2 {
 		for i := range each {
-			e := keyed("%d-%d", day, i)
+			e := entryWithKey("%d-%d", day, i)
 			if i%1000 == 7 {
 				e.Actor, e.Outcome = "agent:ben", Refused
 			}
-			w.add(&queued{began.AddDate(0, 0, day).Add(time.Duration(i) * time.Second), e})
+			w.add(&queuedEntry{began.AddDate(0, 0, day).Add(time.Duration(i) * time.Second), e})
 		}
 	}
-	w.put()
-	w.shut()
-	if got := found(t, l, Query{}); len(got) != 2*each || got[0] != "0-0" || got[2*each-1] != fmt.Sprint("1-", each-1) {
+	w.flush()
+	w.closeSegment()
+	if got := searchKeys(t, l, Query{}); len(got) != 2*each || got[0] != "0-0" || got[2*each-1] != fmt.Sprint("1-", each-1) {
 		t.Errorf("%d lines", len(got))
 	}
 	for _, i := range []int{0, 1, 500, 1234, each - 1} {
 		at := began.Add(time.Duration(i) * time.Second)
-		if got := found(t, l, Query{Since: at, Until: at.Add(2 * time.Second)}); len(got) == 0 || got[0] != fmt.Sprint("0-", i) || len(got) > 2 {
+		if got := searchKeys(t, l, Query{Since: at, Until: at.Add(2 * time.Second)}); len(got) == 0 || got[0] != fmt.Sprint("0-", i) || len(got) > 2 {
 			t.Errorf("from %v on for two seconds: %v", at, got)
 		}
 	}
-	if got := found(t, l, Query{Since: began.Add(20 * time.Hour)}); len(got) != each || got[0] != "1-0" {
+	if got := searchKeys(t, l, Query{Since: began.Add(20 * time.Hour)}); len(got) != each || got[0] != "1-0" {
 		t.Errorf("from the evening on: %d", len(got))
 	}
-	if got := found(t, l, Query{Actors: []string{"agent:ana.old", "agent:ben"}, Outcome: Refused, Since: began.Add(time.Hour / 2)}); !slices.Equal(got, []string{"0-2007", "1-7", "1-1007", "1-2007"}) {
+	if got := searchKeys(t, l, Query{Actors: []string{"agent:ana.old", "agent:ben"}, Outcome: Refused, Since: began.Add(time.Hour / 2)}); !slices.Equal(got, []string{"0-2007", "1-7", "1-1007", "1-2007"}) {
 		t.Errorf("of ben: %v", got)
 	}
-	if got := found(t, l, Query{Actors: []string{"agent:be"}}); got != nil {
+	if got := searchKeys(t, l, Query{Actors: []string{"agent:be"}}); got != nil {
 		t.Errorf("of nobody: %v", got)
 	}
 	var last Found
@@ -189,7 +189,7 @@ func TestSearch(t *testing.T) {
 			break
 		}
 	}
-	if got := found(t, l, Query{Behind: last.Behind}); len(got) != 2*each-1501 || got[0] != "0-1501" {
+	if got := searchKeys(t, l, Query{Behind: last.Behind}); len(got) != 2*each-1501 || got[0] != "0-1501" {
 		t.Errorf("behind 0-1500: %d", len(got))
 	}
 	for _, offset := range []int64{last.Behind.Offset - 1, 1 << 40, -5} {
@@ -201,8 +201,8 @@ func TestSearch(t *testing.T) {
 	}
 }
 
-// TestLost: what cannot be written is counted and told, and writing goes on when it can.
-func TestLost(t *testing.T) {
+// TestLostLinesAreCountedAndLogged: what cannot be written is counted and told, and writing goes on when it can.
+func TestLostLinesAreCountedAndLogged(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "audit")
 	if err := os.WriteFile(dir, nil, 0o600); err != nil { // a file where the folder should be
 		t.Fatal(err)
@@ -210,60 +210,60 @@ func TestLost(t *testing.T) {
 	var said lockedBuffer
 	var full atomic.Bool
 	registry := prometheus.NewRegistry()
-	l := open(t, dir, func(o *Options) {
+	l := openTestLog(t, dir, func(o *Options) {
 		o.Logger, o.Registry = hclog.New(&hclog.LoggerOptions{Output: &said}), registry
 		o.HasRoom = func() bool { return !full.Load() }
 	})
 	for range 5 {
-		l.Write(keyed("lost"))
+		l.Write(entryWithKey("lost"))
 	}
 	l.Flush()
-	if lost := valueOf(t, l.counts.lost.WithLabelValues(lostDisk)); lost != 5 || strings.Count(said.String(), "audit log lines were lost") != 1 || !strings.Contains(said.String(), "new=5") {
+	if lost := counterValue(t, l.metrics.lost.WithLabelValues(lostDisk)); lost != 5 || strings.Count(said.String(), "audit log lines were lost") != 1 || !strings.Contains(said.String(), "new=5") {
 		t.Errorf("%v lines are lost, and the log says\n%s", lost, &said)
 	}
 	if err := os.Remove(dir); err != nil {
 		t.Fatal(err)
 	}
-	l.Write(keyed("kept"))
-	if got := found(t, l, Query{}); !slices.Equal(got, []string{"kept"}) {
+	l.Write(entryWithKey("kept"))
+	if got := searchKeys(t, l, Query{}); !slices.Equal(got, []string{"kept"}) {
 		t.Errorf("with a folder: %v", got)
 	}
 	full.Store(true)
-	l.Write(keyed("no room"))
+	l.Write(entryWithKey("no room"))
 	l.Flush()
 	full.Store(false)
-	l.Write(keyed("room"))
-	if got := found(t, l, Query{}); !slices.Equal(got, []string{"kept", "room"}) {
+	l.Write(entryWithKey("room"))
+	if got := searchKeys(t, l, Query{}); !slices.Equal(got, []string{"kept", "room"}) {
 		t.Errorf("with room: %v", got)
 	}
-	if lost := valueOf(t, l.counts.lost.WithLabelValues(lostDisk)); lost != 6 {
+	if lost := counterValue(t, l.metrics.lost.WithLabelValues(lostDisk)); lost != 6 {
 		t.Errorf("%v lines are lost, want 6", lost)
 	}
 }
 
-// TestNobodyWaits: while the disk stands still whoever hands something over goes on, and what
+// TestWriteDoesNotBlockOnStalledDisk: while the disk stands still whoever hands something over goes on, and what
 // the queue cannot hold is counted.
-func TestNobodyWaits(t *testing.T) {
+func TestWriteDoesNotBlockOnStalledDisk(t *testing.T) {
 	stuck, moves := make(chan struct{}), make(chan struct{})
 	var once sync.Once
-	l := open(t, t.TempDir(), func(o *Options) {
+	l := openTestLog(t, t.TempDir(), func(o *Options) {
 		o.HasRoom = func() bool {
 			once.Do(func() { close(stuck) })
 			<-moves
 			return true
 		}
 	})
-	l.Write(keyed("first"))
+	l.Write(entryWithKey("first"))
 	<-stuck
-	for range queueMost + 3 {
-		l.Write(keyed("more"))
+	for range maxQueued + 3 {
+		l.Write(entryWithKey("more"))
 	}
-	if lost := valueOf(t, l.counts.lost.WithLabelValues(lostQueue)); lost != 3 {
+	if lost := counterValue(t, l.metrics.lost.WithLabelValues(lostQueue)); lost != 3 {
 		t.Errorf("%v lines are lost, want 3", lost)
 	}
 	close(moves)
-	if got := found(t, l, Query{}); len(got) != queueMost+1 {
-		t.Errorf("%d lines are there, want %d", len(got), queueMost+1)
+	if got := searchKeys(t, l, Query{}); len(got) != maxQueued+1 {
+		t.Errorf("%d lines are there, want %d", len(got), maxQueued+1)
 	}
 }
 

@@ -36,8 +36,8 @@ type Found struct {
 	Behind Position
 }
 
-// searchedAtOnce is how many bytes are scanned without a match before progress is reported.
-const searchedAtOnce = 64 << 20
+// progressIntervalBytes is how many bytes are scanned without a match before progress is reported.
+const progressIntervalBytes = 64 << 20
 
 // ErrPosition means that Query.Behind is not the start of a line.
 var ErrPosition = errors.New("the position is not the start of a line")
@@ -46,7 +46,7 @@ var ErrPosition = errors.New("the position is not the start of a line")
 func (l *Log) Search(ctx context.Context, q Query) iter.Seq2[Found, error] {
 	return func(yield func(Found, error) bool) {
 		l.Flush()
-		list, err := segmentsOf(l.options.Dir)
+		list, err := listSegments(l.options.Dir)
 		if err != nil {
 			yield(Found{}, err)
 			return
@@ -62,10 +62,10 @@ func (l *Log) Search(ctx context.Context, q Query) iter.Seq2[Found, error] {
 			case behind && s == from:
 				offset = q.Behind.Offset
 			}
-			if goOn, err := searchFile(ctx, l.options.Dir, q, s, offset, yield); err != nil {
+			if proceed, err := searchFile(ctx, l.options.Dir, q, s, offset, yield); err != nil {
 				yield(Found{}, err)
 				return
-			} else if !goOn {
+			} else if !proceed {
 				return
 			}
 		}
@@ -73,7 +73,7 @@ func (l *Log) Search(ctx context.Context, q Query) iter.Seq2[Found, error] {
 }
 
 // searchFile searches one file. goOn reports whether to continue with the next.
-func searchFile(ctx context.Context, dir string, q Query, s segment, offset int64, yield func(Found, error) bool) (goOn bool, err error) {
+func searchFile(ctx context.Context, dir string, q Query, s segment, offset int64, yield func(Found, error) bool) (proceed bool, err error) {
 	file, err := os.Open(filepath.Join(dir, s.name()))
 	if errors.Is(err, fs.ErrNotExist) {
 		return true, nil // just deleted by retention
@@ -86,19 +86,19 @@ func searchFile(ctx context.Context, dir string, q Query, s segment, offset int6
 	if err != nil {
 		return false, fmt.Errorf("read the audit log: %w", err)
 	}
-	if !beginsLine(file, offset) {
+	if !isLineStart(file, offset) {
 		return false, ErrPosition
 	}
 	wants := q.matcher()
 	if !q.Since.IsZero() {
-		offset = max(offset, firstSince(file, info.Size(), FormatTime(q.Since)))
+		offset = max(offset, findOffsetSince(file, info.Size(), FormatTime(q.Since)))
 	}
 	until := ""
 	if !q.Until.IsZero() {
 		until = FormatTime(q.Until)
 	}
 	lines := bufio.NewReaderSize(io.NewSectionReader(file, offset, info.Size()-offset), tailBytes)
-	told := offset
+	reportedOffset := offset
 	for {
 		line, err := lines.ReadSlice('\n')
 		if errors.Is(err, io.EOF) {
@@ -107,20 +107,20 @@ func searchFile(ctx context.Context, dir string, q Query, s segment, offset int6
 		if err != nil {
 			return false, fmt.Errorf("read the audit log at %d of %s: %w", offset, s.name(), err)
 		}
-		if until != "" && timeOf(line) >= until {
+		if until != "" && lineTimestamp(line) >= until {
 			return true, nil
 		}
 		offset += int64(len(line))
 		found := Found{Behind: Position{s.name(), offset}}
 		switch {
-		case timeOf(line) == "": // not written by this package
+		case lineTimestamp(line) == "": // not written by this package
 			continue
 		case wants(line):
 			found.Line = line
-		case offset-told < searchedAtOnce:
+		case offset-reportedOffset < progressIntervalBytes:
 			continue
 		}
-		told = offset
+		reportedOffset = offset
 		if ctx.Err() != nil || !yield(found, nil) {
 			return false, nil
 		}
@@ -141,30 +141,30 @@ func (q Query) matcher() func(line []byte) bool {
 	}
 }
 
-// firstSince returns the offset of the first line at or after since, by binary search.
-func firstSince(file io.ReaderAt, size int64, since string) int64 {
+// findOffsetSince returns the offset of the first line at or after since, by binary search.
+func findOffsetSince(file io.ReaderAt, size int64, since string) int64 {
 	const step = tailBytes
 	// A block counts as old if the first line that starts in it is old.
 	blocks := int((size + step - 1) / step)
 	young := sort.Search(blocks, func(i int) bool {
-		line, _ := lineIn(file, int64(i)*step)
-		return line == nil || timeOf(line) >= since
+		line, _ := readLineAfter(file, int64(i)*step)
+		return line == nil || lineTimestamp(line) >= since
 	})
 	at := int64(max(young-1, 0)) * step
 	for {
-		line, begins := lineIn(file, at)
+		line, begins := readLineAfter(file, at)
 		if line == nil {
 			return size
 		}
-		if timeOf(line) >= since {
+		if lineTimestamp(line) >= since {
 			return begins
 		}
 		at = begins + int64(len(line))
 	}
 }
 
-// lineIn returns the first line that starts at or after offset at, or nil.
-func lineIn(file io.ReaderAt, at int64) (line []byte, begins int64) {
+// readLineAfter returns the first line that starts at or after offset at, or nil.
+func readLineAfter(file io.ReaderAt, at int64) (line []byte, begins int64) {
 	back := min(at, 1) // include the previous byte, which may be a newline
 	lines := bufio.NewReaderSize(io.NewSectionReader(file, at-back, 2*tailBytes), 4<<10)
 	if back > 0 {
@@ -181,7 +181,7 @@ func lineIn(file io.ReaderAt, at int64) (line []byte, begins int64) {
 	return line, at
 }
 
-func beginsLine(file io.ReaderAt, at int64) bool {
+func isLineStart(file io.ReaderAt, at int64) bool {
 	var before [1]byte
 	if at == 0 {
 		return true

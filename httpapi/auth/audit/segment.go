@@ -48,8 +48,8 @@ func (s segment) compare(o segment) int {
 	return s.number - o.number
 }
 
-// segmentsOf lists the segments in dir, oldest first, ignoring other files.
-func segmentsOf(dir string) ([]segment, error) {
+// listSegments lists the segments in dir, oldest first, ignoring other files.
+func listSegments(dir string) ([]segment, error) {
 	entries, err := os.ReadDir(dir)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, fmt.Errorf("list the audit log: %w", err)
@@ -67,28 +67,28 @@ func segmentsOf(dir string) ([]segment, error) {
 const (
 	dayLayout = "2006-01-02"
 
-	// clockStep is how far the clock may go back without starting a new segment. Lines are then
+	// maxClockStepBack is how far the clock may go back without starting a new segment. Lines are then
 	// stamped microseconds after the previous line.
-	clockStep = time.Minute
+	maxClockStepBack = time.Minute
 
 	tailBytes = 64 << 10 // longer than any line
 )
 
-// An openSegment is the segment being written.
-type openSegment struct {
+// An activeSegment is the segment being written.
+type activeSegment struct {
 	segment
 	file *os.File
 	size int64
 	last time.Time // of the newest line
 }
 
-// openFor opens the segment for now, appending to any existing content.
-func openFor(dir string, now time.Time) (*openSegment, error) {
-	list, err := segmentsOf(dir)
+// openSegmentAt opens the segment for now, appending to any existing content.
+func openSegmentAt(dir string, now time.Time) (*activeSegment, error) {
+	list, err := listSegments(dir)
 	if err != nil {
 		return nil, err
 	}
-	s := &openSegment{segment: segment{now.UTC().Format(dayLayout), 1}}
+	s := &activeSegment{segment: segment{now.UTC().Format(dayLayout), 1}}
 	for _, old := range list {
 		if old.day == s.day {
 			s.segment = old
@@ -98,7 +98,7 @@ func openFor(dir string, now time.Time) (*openSegment, error) {
 		if err := s.open(dir); err != nil {
 			return nil, err
 		}
-		if s.last.Sub(now) <= clockStep {
+		if s.last.Sub(now) <= maxClockStepBack {
 			return s, nil
 		}
 		_ = s.file.Close()
@@ -106,19 +106,19 @@ func openFor(dir string, now time.Time) (*openSegment, error) {
 	}
 }
 
-func (s *openSegment) open(dir string) (err error) {
+func (s *activeSegment) open(dir string) (err error) {
 	if s.file, err = os.OpenFile(filepath.Join(dir, s.name()), os.O_RDWR|os.O_CREATE, 0o600); err != nil {
 		return fmt.Errorf("open the audit log: %w", err)
 	}
-	if err = s.mend(); err != nil {
+	if err = s.truncatePartialLine(); err != nil {
 		_ = s.file.Close()
 		return fmt.Errorf("read the end of the audit log: %w", err)
 	}
 	return nil
 }
 
-// mend finds the end of the last complete line and discards a partial line left by a crash.
-func (s *openSegment) mend() error {
+// truncatePartialLine finds the end of the last complete line and discards a partial line left by a crash.
+func (s *activeSegment) truncatePartialLine() error {
 	info, err := s.file.Stat()
 	if err != nil {
 		return err
@@ -133,7 +133,7 @@ func (s *openSegment) mend() error {
 		s.size -= int64(len(tail) - whole)
 		if whole > 0 {
 			line := tail[bytes.LastIndexByte(tail[:whole-1], '\n')+1 : whole]
-			s.last, _ = time.Parse(timeLayout, timeOf(line)) // zero for a foreign line
+			s.last, _ = time.Parse(timeLayout, lineTimestamp(line)) // zero for a foreign line
 			break
 		}
 	}
@@ -143,8 +143,8 @@ func (s *openSegment) mend() error {
 	return s.file.Truncate(s.size)
 }
 
-// timeOf returns a line's time, or "" if this package did not write the line.
-func timeOf(line []byte) string {
+// lineTimestamp returns a line's time, or "" if this package did not write the line.
+func lineTimestamp(line []byte) string {
 	const opening = `{"time":"`
 	if !bytes.HasPrefix(line, []byte(opening)) || len(line) < len(opening)+len(timeLayout) {
 		return ""
@@ -152,8 +152,8 @@ func timeOf(line []byte) string {
 	return string(line[len(opening) : len(opening)+len(timeLayout)])
 }
 
-// stamp returns the time for the next line: now, or just after the previous line.
-func (s *openSegment) stamp(now time.Time) time.Time {
+// nextTimestamp returns the time for the next line: now, or just after the previous line.
+func (s *activeSegment) nextTimestamp(now time.Time) time.Time {
 	now = now.Truncate(time.Microsecond)
 	if !now.After(s.last) {
 		now = s.last.Add(time.Microsecond)
@@ -162,21 +162,21 @@ func (s *openSegment) stamp(now time.Time) time.Time {
 	return now
 }
 
-// fits reports whether a line at now belongs in this segment.
-func (s *openSegment) fits(now time.Time) bool {
-	return s.day == now.UTC().Format(dayLayout) && s.last.Sub(now) <= clockStep
+// coversTime reports whether a line at now belongs in this segment.
+func (s *activeSegment) coversTime(now time.Time) bool {
+	return s.day == now.UTC().Format(dayLayout) && s.last.Sub(now) <= maxClockStepBack
 }
 
-// intact reports whether the file is unchanged. An operator may have deleted or truncated it to
+// isIntact reports whether the file is unchanged. An operator may have deleted or truncated it to
 // free space.
-func (s *openSegment) intact(dir string) bool {
+func (s *activeSegment) isIntact(dir string) bool {
 	ours, err := s.file.Stat()
 	there, errThere := os.Stat(filepath.Join(dir, s.name()))
 	return err == nil && errThere == nil && os.SameFile(ours, there) && there.Size() == s.size
 }
 
 // append writes all of lines or nothing, undoing a partial write.
-func (s *openSegment) append(lines []byte) error {
+func (s *activeSegment) append(lines []byte) error {
 	n, err := s.file.WriteAt(lines, s.size)
 	if err != nil {
 		if n > 0 {

@@ -37,7 +37,7 @@ func (k key) id() ID {
 	return ID(sum[:idBytes])
 }
 
-var letters = base32.NewEncoding("abcdefghijklmnopqrstuvwxyz234567").WithPadding(base32.NoPadding)
+var keyEncoding = base32.NewEncoding("abcdefghijklmnopqrstuvwxyz234567").WithPadding(base32.NoPadding)
 
 // Keys is a node's key file and its contents. It is safe for concurrent use. The zero value has
 // no keys and no file.
@@ -67,14 +67,14 @@ func Read(path string) (*Keys, error) {
 	if _, err := text.ReadFrom(file); err != nil {
 		return nil, fmt.Errorf("read the encryption key file: %w", err)
 	}
-	if k.keys, err = parse(text.String()); err != nil {
+	if k.keys, err = parseKeys(text.String()); err != nil {
 		return nil, fmt.Errorf("%s: %w", path, err)
 	}
 	return k, nil
 }
 
-// parse reads one key per line. Lines that start with # are comments.
-func parse(text string) (keys []key, err error) {
+// parseKeys reads one key per line. Lines that start with # are comments.
+func parseKeys(text string) (keys []key, err error) {
 	number := 0
 	for line := range strings.Lines(text) {
 		number++
@@ -83,17 +83,17 @@ func parse(text string) (keys []key, err error) {
 			continue
 		}
 		written, ok := strings.CutPrefix(line, Prefix)
-		decoded, err := letters.DecodeString(written)
+		decoded, err := keyEncoding.DecodeString(written)
 		if !ok || err != nil || len(decoded) != len(key{}) {
 			return nil, fmt.Errorf("line %d is not a key: it must be %s followed by 52 letters and digits, as in another node's key file", number, Prefix)
 		}
 		keys = append(keys, key(decoded))
 	}
-	return ordered(keys)
+	return sortKeys(keys)
 }
 
-// ordered sorts keys into the order that all nodes share.
-func ordered(keys []key) ([]key, error) {
+// sortKeys sorts keys into the order that all nodes share.
+func sortKeys(keys []key) ([]key, error) {
 	slices.SortFunc(keys, func(a, b key) int { return bytes.Compare(a[:], b[:]) })
 	keys = slices.Compact(keys)
 	if len(keys) > MaxKeys {
@@ -129,7 +129,7 @@ func (k *Keys) IDs() (ids []ID) {
 func (k *Keys) Text() string {
 	var text strings.Builder
 	for _, one := range k.all() {
-		text.WriteString(Prefix + letters.EncodeToString(one[:]) + "\n")
+		text.WriteString(Prefix + keyEncoding.EncodeToString(one[:]) + "\n")
 	}
 	return text.String()
 }
@@ -138,23 +138,23 @@ func (k *Keys) Text() string {
 func New() string {
 	var made key
 	_, _ = rand.Read(made[:]) // it never fails
-	return Prefix + letters.EncodeToString(made[:]) + "\n"
+	return Prefix + keyEncoding.EncodeToString(made[:]) + "\n"
 }
 
 // Add merges the keys in text into the key file and reports whether any was new.
-func (k *Keys) Add(text string) (more bool, err error) {
-	others, err := parse(text)
+func (k *Keys) Add(text string) (added bool, err error) {
+	others, err := parseKeys(text)
 	if err != nil {
 		return false, err
 	}
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	keys, err := ordered(append(slices.Clone(k.keys), others...))
+	keys, err := sortKeys(append(slices.Clone(k.keys), others...))
 	if err != nil || len(keys) == len(k.keys) {
 		return false, err
 	}
 	if k.path != "" {
-		if err := write(k.path, (&Keys{keys: keys}).Text()); err != nil {
+		if err := writeFileAtomically(k.path, (&Keys{keys: keys}).Text()); err != nil {
 			return false, fmt.Errorf("save the encryption key file: %w", err)
 		}
 	}
@@ -162,16 +162,16 @@ func (k *Keys) Add(text string) (more bool, err error) {
 	return true, nil
 }
 
-// remark is the header of the key file.
-const remark = "# Encryption key for the secrets of this cluster's connectors and webhooks.\n# Backups do not include it: keep a copy in your password manager.\n"
+// fileComment is the header of the key file.
+const fileComment = "# Encryption key for the secrets of this cluster's connectors and webhooks.\n# Backups do not include it: keep a copy in your password manager.\n"
 
-// write replaces the file atomically.
-func write(path, text string) error {
+// writeFileAtomically replaces the file atomically.
+func writeFileAtomically(path, text string) error {
 	fresh, err := os.CreateTemp(filepath.Dir(path), filepath.Base(path)+".*") // mode 0600
 	if err != nil {
 		return err
 	}
-	_, err = fresh.WriteString(remark + text)
+	_, err = fresh.WriteString(fileComment + text)
 	err = errors.Join(err, fresh.Sync(), fresh.Close())
 	if err == nil {
 		err = os.Rename(fresh.Name(), path)

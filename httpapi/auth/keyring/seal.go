@@ -15,7 +15,7 @@ import (
 // plaintext. The key id, the nonce and the encrypted text follow.
 const version = 1
 
-const headBytes = 1 + idBytes
+const headerBytes = 1 + idBytes
 
 var (
 	// ErrNoKey means that this node lacks the key that encrypted a secret. Another node may have
@@ -27,51 +27,51 @@ var (
 )
 
 // Seal encrypts a secret and binds it to a place, such as webhook/erp.
-func (k *Keys) Seal(place, text string) (store.Sealed, error) {
+func (k *Keys) Seal(scope, text string) (store.Sealed, error) {
 	keys := k.all()
 	if len(keys) == 0 {
 		return nil, ErrNoKey
 	}
 	key := keys[0]
-	cipher, err := chacha20poly1305.NewX(key.derive("encrypt"))
+	cipher, err := chacha20poly1305.NewX(key.deriveSubkey("encrypt"))
 	if err != nil {
 		return nil, fmt.Errorf("set up the encryption of secrets: %w", err)
 	}
 	id := key.id()
 	head := append([]byte{version}, id[:]...)
-	nonce := key.nonce(place, text)
-	sealed := cipher.Seal(append(head, nonce...), nonce, []byte(text), bound(head, place))
+	nonce := key.nonce(scope, text)
+	sealed := cipher.Seal(append(head, nonce...), nonce, []byte(text), associatedData(head, scope))
 	return sealed, nil
 }
 
 // Open decrypts a secret that was sealed for place.
-func (k *Keys) Open(place string, sealed store.Sealed) (string, error) {
-	if len(sealed) < headBytes+chacha20poly1305.NonceSizeX+chacha20poly1305.Overhead || sealed[0] != version {
+func (k *Keys) Open(scope string, sealed store.Sealed) (string, error) {
+	if len(sealed) < headerBytes+chacha20poly1305.NonceSizeX+chacha20poly1305.Overhead || sealed[0] != version {
 		return "", ErrDamaged
 	}
-	key, known := k.byID(ID(sealed[1:headBytes]))
+	key, known := k.byID(ID(sealed[1:headerBytes]))
 	if !known {
 		return "", ErrNoKey
 	}
-	cipher, err := chacha20poly1305.NewX(key.derive("encrypt"))
+	cipher, err := chacha20poly1305.NewX(key.deriveSubkey("encrypt"))
 	if err != nil {
 		return "", fmt.Errorf("set up the encryption of secrets: %w", err)
 	}
-	nonce, rest := sealed[headBytes:headBytes+chacha20poly1305.NonceSizeX], sealed[headBytes+chacha20poly1305.NonceSizeX:]
-	text, err := cipher.Open(nil, nonce, rest, bound(sealed[:headBytes], place))
+	nonce, rest := sealed[headerBytes:headerBytes+chacha20poly1305.NonceSizeX], sealed[headerBytes+chacha20poly1305.NonceSizeX:]
+	text, err := cipher.Open(nil, nonce, rest, associatedData(sealed[:headerBytes], scope))
 	if err != nil {
 		return "", ErrDamaged
 	}
 	return string(text), nil
 }
 
-// bound returns the associated data that ties a ciphertext to its header and place.
-func bound(head []byte, place string) []byte {
-	return append(append(make([]byte, 0, len(head)+len(place)), head...), place...)
+// associatedData returns the associated data that ties a ciphertext to its header and place.
+func associatedData(head []byte, scope string) []byte {
+	return append(append(make([]byte, 0, len(head)+len(scope)), head...), scope...)
 }
 
-// derive returns the subkey for a purpose.
-func (k key) derive(purpose string) []byte {
+// deriveSubkey returns the subkey for a purpose.
+func (k key) deriveSubkey(purpose string) []byte {
 	mac := hmac.New(sha256.New, k[:])
 	mac.Write([]byte("rondo secrets: " + purpose))
 	return mac.Sum(nil)
@@ -79,11 +79,11 @@ func (k key) derive(purpose string) []byte {
 
 // nonce derives the nonce from place and text. With a random nonce, a retried request would
 // differ from the original.
-func (k key) nonce(place, text string) []byte {
-	mac := hmac.New(sha256.New, k.derive("nonce"))
-	length := len(place)
+func (k key) nonce(scope, text string) []byte {
+	mac := hmac.New(sha256.New, k.deriveSubkey("nonce"))
+	length := len(scope)
 	mac.Write([]byte{byte(length >> 24), byte(length >> 16), byte(length >> 8), byte(length)})
-	mac.Write([]byte(place))
+	mac.Write([]byte(scope))
 	mac.Write([]byte(text))
 	return mac.Sum(nil)[:chacha20poly1305.NonceSizeX]
 }

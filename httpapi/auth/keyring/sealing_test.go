@@ -9,23 +9,23 @@ import (
 	"testing"
 )
 
-func keysWith(t *testing.T, texts ...string) *Keys {
+func newKeyringWith(t *testing.T, texts ...string) *Keys {
 	t.Helper()
 	k, err := Read(filepath.Join(t.TempDir(), "secrets.key"))
 	if err != nil {
 		t.Fatal(err)
 	}
 	for _, text := range texts {
-		if more, err := k.Add(text); err != nil || !more {
-			t.Fatalf("add a key: %v, %v", more, err)
+		if added, err := k.Add(text); err != nil || !added {
+			t.Fatalf("add a key: %v, %v", added, err)
 		}
 	}
 	return k
 }
 
-func TestSecretsComeBack(t *testing.T) {
+func TestSealOpenRoundTrip(t *testing.T) {
 	t.Parallel()
-	k := keysWith(t, New())
+	k := newKeyringWith(t, New())
 	for _, secret := range []string{"", "whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw", strings.Repeat("ä", 1000)} {
 		sealed, err := k.Seal("webhook/erp", secret)
 		if err != nil {
@@ -42,15 +42,15 @@ func TestSecretsComeBack(t *testing.T) {
 			t.Errorf("the same secret is another one when it is sealed again (%v)", err)
 		}
 		elsewhere, err := k.Seal("webhook/crm", secret)
-		if err != nil || bytes.Equal(elsewhere[headBytes:], sealed[headBytes:]) {
+		if err != nil || bytes.Equal(elsewhere[headerBytes:], sealed[headerBytes:]) {
 			t.Errorf("one sees that two places have the same secret (%v)", err)
 		}
 	}
 }
 
-func TestSecretsAreBoundToTheirPlace(t *testing.T) {
+func TestSecretsAreBoundToTheirScope(t *testing.T) {
 	t.Parallel()
-	k := keysWith(t, New())
+	k := newKeyringWith(t, New())
 	sealed, err := k.Seal("connector/wa/app_secret", "s3cret")
 	if err != nil {
 		t.Fatal(err)
@@ -72,9 +72,9 @@ func TestSecretsAreBoundToTheirPlace(t *testing.T) {
 
 // Two nodes may each have made a key. When they have exchanged them, both read everything,
 // and seal alike.
-func TestNodesComeToAgree(t *testing.T) {
+func TestKeyringsConverge(t *testing.T) {
 	t.Parallel()
-	one, two := keysWith(t, New()), keysWith(t, New())
+	one, two := newKeyringWith(t, New()), newKeyringWith(t, New())
 	early, err := one.Seal("a", "x")
 	if err != nil {
 		t.Fatal(err)
@@ -83,8 +83,8 @@ func TestNodesComeToAgree(t *testing.T) {
 		t.Errorf("opened without its key: %v, want ErrNoKey", err)
 	}
 	for _, add := range []struct{ to, from *Keys }{{two, one}, {one, two}} {
-		if more, err := add.to.Add(add.from.Text()); err != nil || !more {
-			t.Fatalf("add: %v, %v", more, err)
+		if added, err := add.to.Add(add.from.Text()); err != nil || !added {
+			t.Fatalf("add: %v, %v", added, err)
 		}
 	}
 	if got, err := two.Open("a", early); err != nil || got != "x" {
@@ -95,17 +95,17 @@ func TestNodesComeToAgree(t *testing.T) {
 	if err != nil || !bytes.Equal(first, second) {
 		t.Errorf("nodes with the same keys seal differently (%v)", err)
 	}
-	if more, err := one.Add(two.Text()); more || err != nil {
-		t.Errorf("known keys were added: %v, %v", more, err)
+	if added, err := one.Add(two.Text()); added || err != nil {
+		t.Errorf("known keys were added: %v, %v", added, err)
 	}
 	if again, err := Read(one.path); err != nil || again.Text() != one.Text() {
 		t.Errorf("the file holds %v (%v), want the keys of the node", again, err)
 	}
 }
 
-func TestFilesOfKeys(t *testing.T) {
+func TestKeyFileParsing(t *testing.T) {
 	t.Parallel()
-	none := keysWith(t)
+	none := newKeyringWith(t)
 	if _, err := none.Seal("a", "x"); !errors.Is(err, ErrNoKey) {
 		t.Errorf("sealed without a key: %v, want ErrNoKey", err)
 	}
@@ -117,7 +117,7 @@ func TestFilesOfKeys(t *testing.T) {
 		"open to others": {New(), 0o644, "chmod 600"},
 		"no key":         {"# a remark\n\nsecret\n", 0o600, "line 3 is not a key"},
 		"cut":            {New()[:30], 0o600, "line 1 is not a key"},
-		"too many":       {manyKeys(MaxKeys + 1), 0o600, "at most 16"},
+		"too many":       {generateKeys(MaxKeys + 1), 0o600, "at most 16"},
 	} {
 		path := filepath.Join(t.TempDir(), "secrets.key")
 		if err := os.WriteFile(path, []byte(file.text), file.mode); err != nil {
@@ -129,16 +129,16 @@ func TestFilesOfKeys(t *testing.T) {
 	}
 }
 
-func manyKeys(n int) (text string) {
+func generateKeys(n int) (text string) {
 	for range n {
 		text += New()
 	}
 	return text
 }
 
-func TestKeysTravel(t *testing.T) {
+func TestKeyExchange(t *testing.T) {
 	t.Parallel()
-	from, to := keysWith(t, New()), keysWith(t)
+	from, to := newKeyringWith(t, New()), newKeyringWith(t)
 	box, err := NewTraveller()
 	if err != nil {
 		t.Fatal(err)
@@ -154,7 +154,7 @@ func TestKeysTravel(t *testing.T) {
 	if _, err := to.Unpack(other, packed); err == nil {
 		t.Error("somebody else could open the box")
 	}
-	if more, err := to.Unpack(box, packed); err != nil || !more || to.Text() != from.Text() {
-		t.Errorf("unpack: %v, %v; got the keys: %v", more, err, to.Text() == from.Text())
+	if added, err := to.Unpack(box, packed); err != nil || !added || to.Text() != from.Text() {
+		t.Errorf("unpack: %v, %v; got the keys: %v", added, err, to.Text() == from.Text())
 	}
 }

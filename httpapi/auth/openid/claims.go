@@ -53,16 +53,16 @@ func (c claims) lookup(path string) any {
 	return nil
 }
 
-// withholds reports whether the source says that a claim exists but is not included. Entra ID
+// isWithheld reports whether the source says that a claim exists but is not included. Entra ID
 // does so for a person with more than 200 groups (groups overage).
-func (c claims) withholds(path string) bool {
+func (c claims) isWithheld(path string) bool {
 	names, _ := c["_claim_names"].(map[string]any)
 	top, _, _ := strings.Cut(path, ".")
 	return names[path] != nil || names[top] != nil || path == "groups" && c["hasgroups"] != nil
 }
 
-// person reads the claims of the ID token, and asks the userinfo endpoint for any that it lacks.
-func (p *Provider) person(ctx context.Context, at *oidc.Provider, token *oauth2.Token, id *oidc.IDToken) (Person, error) {
+// fetchIdentity reads the claims of the ID token, and asks the userinfo endpoint for any that it lacks.
+func (p *Provider) fetchIdentity(ctx context.Context, issuer *oidc.Provider, token *oauth2.Token, id *oidc.IDToken) (Person, error) {
 	var fromToken, fromInfo claims
 	if err := id.Claims(&fromToken); err != nil {
 		return Person{}, fmt.Errorf("read the ID token: %w", err)
@@ -72,8 +72,8 @@ func (p *Provider) person(ctx context.Context, at *oidc.Provider, token *oauth2.
 	}
 	_, _, hasEmail := fromToken.email()
 	lacksRole := p.RoleClaim != "" && fromToken.lookup(p.RoleClaim) == nil
-	if (!hasEmail || lacksRole) && at.UserInfoEndpoint() != "" {
-		info, err := at.UserInfo(ctx, oauth2.StaticTokenSource(token))
+	if (!hasEmail || lacksRole) && issuer.UserInfoEndpoint() != "" {
+		info, err := issuer.UserInfo(ctx, oauth2.StaticTokenSource(token))
 		if err != nil {
 			return Person{}, fmt.Errorf("%w: request userinfo: %w", ErrAway, err)
 		}
@@ -84,11 +84,11 @@ func (p *Provider) person(ctx context.Context, at *oidc.Provider, token *oauth2.
 			return Person{}, fmt.Errorf("read userinfo: %w", err)
 		}
 	}
-	return p.personOf(id.Subject, fromToken, fromInfo)
+	return p.identityFromClaims(id.Subject, fromToken, fromInfo)
 }
 
-// personOf takes each fact from the first source that has it.
-func (p *Provider) personOf(subject string, sources ...claims) (Person, error) {
+// identityFromClaims takes each fact from the first source that has it.
+func (p *Provider) identityFromClaims(subject string, sources ...claims) (Person, error) {
 	person := Person{Subject: subject}
 	var roles any
 	var verified, withheld bool
@@ -102,7 +102,7 @@ func (p *Provider) personOf(subject string, sources ...claims) (Person, error) {
 		if roles == nil {
 			roles = c.lookup(p.RoleClaim)
 		}
-		withheld = withheld || c.withholds(p.RoleClaim)
+		withheld = withheld || c.isWithheld(p.RoleClaim)
 	}
 	switch {
 	case !verified:
@@ -112,15 +112,15 @@ func (p *Provider) personOf(subject string, sources ...claims) (Person, error) {
 	case roles == nil && withheld:
 		return Person{}, fmt.Errorf("%w: subject %q has too many values for the claim %q; have the issuer send only the groups assigned to this application, or use app roles", ErrOverage, subject, p.RoleClaim)
 	}
-	if !isTexts(roles) {
+	if !isStringOrStrings(roles) {
 		return Person{}, fmt.Errorf("the claim %q of subject %q is neither a string nor a list of strings; check oidc.role_claim", p.RoleClaim, subject)
 	}
-	person.Role, person.RoleMissing = p.roleOf(roles), roles == nil
+	person.Role, person.RoleMissing = p.highestRole(roles), roles == nil
 	return person, nil
 }
 
-// isTexts reports whether a claim is absent, a string or a list of strings.
-func isTexts(claim any) bool {
+// isStringOrStrings reports whether a claim is absent, a string or a list of strings.
+func isStringOrStrings(claim any) bool {
 	switch claim := claim.(type) {
 	case nil, string:
 		return true
@@ -130,12 +130,12 @@ func isTexts(claim any) bool {
 	return false
 }
 
-// ranks are the roles of people, from least to most privileged.
-var ranks = []string{"agent", "supervisor", "admin"}
+// roleRanks are the roles of people, from least to most privileged.
+var roleRanks = []string{"agent", "supervisor", "admin"}
 
-// roleOf returns the highest role that the values of the claim map to, or the lowest role if
+// highestRole returns the highest role that the values of the claim map to, or the lowest role if
 // none is mapped.
-func (p *Provider) roleOf(claim any) string {
+func (p *Provider) highestRole(claim any) string {
 	list, several := claim.([]any)
 	if !several {
 		list = []any{claim}
@@ -143,15 +143,15 @@ func (p *Provider) roleOf(claim any) string {
 	rank := 0
 	for _, value := range list {
 		text, _ := value.(string)
-		rank = max(rank, slices.Index(ranks, p.Roles[text]))
+		rank = max(rank, slices.Index(roleRanks, p.Roles[text]))
 	}
-	return ranks[rank]
+	return roleRanks[rank]
 }
 
 // CheckRole returns a validation message for a configured role, or "" if it is valid.
 func CheckRole(role string) string {
-	if slices.Contains(ranks, role) {
+	if slices.Contains(roleRanks, role) {
 		return ""
 	}
-	return fmt.Sprintf("%q is not one of %s", role, strings.Join(ranks, ", "))
+	return fmt.Sprintf("%q is not one of %s", role, strings.Join(roleRanks, ", "))
 }

@@ -59,8 +59,8 @@ type Provider struct {
 	Settings
 	client *http.Client
 
-	mu    sync.Mutex
-	found *oidc.Provider // nil until discovery succeeds
+	mu         sync.Mutex
+	discovered *oidc.Provider // nil until discovery succeeds
 }
 
 // New returns a Provider. Discovery waits for the first sign-in, so a node can start while the
@@ -72,7 +72,7 @@ func New(s Settings) *Provider {
 // discover fetches and caches the issuer's discovery document.
 func (p *Provider) discover(ctx context.Context) (*oidc.Provider, error) {
 	p.mu.Lock()
-	found := p.found
+	found := p.discovered
 	p.mu.Unlock()
 	if found != nil {
 		return found, nil
@@ -83,23 +83,23 @@ func (p *Provider) discover(ctx context.Context) (*oidc.Provider, error) {
 	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.found = found
+	p.discovered = found
 	return found, nil
 }
 
-func (p *Provider) config(at *oidc.Provider) oauth2.Config {
+func (p *Provider) oauthConfig(issuer *oidc.Provider) oauth2.Config {
 	scopes := []string{oidc.ScopeOpenID, "profile", "email"}
 	for _, scope := range p.Scopes {
 		if !slices.Contains(scopes, scope) {
 			scopes = append(scopes, scope)
 		}
 	}
-	return oauth2.Config{ClientID: p.ClientID, ClientSecret: p.ClientSecret, RedirectURL: p.RedirectURL, Endpoint: at.Endpoint(), Scopes: scopes}
+	return oauth2.Config{ClientID: p.ClientID, ClientSecret: p.ClientSecret, RedirectURL: p.RedirectURL, Endpoint: issuer.Endpoint(), Scopes: scopes}
 }
 
-// derived derives the state, nonce or PKCE verifier from the secret in the browser's cookie.
-func derived(secret, what string) string {
-	sum := sha256.Sum256([]byte(what + "\x00" + secret))
+// deriveFromSecret derives the state, nonce or PKCE verifier from the secret in the browser's cookie.
+func deriveFromSecret(secret, purpose string) string {
+	sum := sha256.Sum256([]byte(purpose + "\x00" + secret))
 	return base64.RawURLEncoding.EncodeToString(sum[:])
 }
 
@@ -107,27 +107,27 @@ func derived(secret, what string) string {
 func (p *Provider) Begin(ctx context.Context, secret string) (string, error) {
 	ctx, cancel := context.WithTimeout(oidc.ClientContext(ctx, p.client), timeout)
 	defer cancel()
-	at, err := p.discover(ctx)
+	issuer, err := p.discover(ctx)
 	if err != nil {
 		return "", err
 	}
-	config := p.config(at)
-	return config.AuthCodeURL(derived(secret, "state"), oidc.Nonce(derived(secret, "nonce")), oauth2.S256ChallengeOption(derived(secret, "verifier"))), nil
+	config := p.oauthConfig(issuer)
+	return config.AuthCodeURL(deriveFromSecret(secret, "state"), oidc.Nonce(deriveFromSecret(secret, "nonce")), oauth2.S256ChallengeOption(deriveFromSecret(secret, "verifier"))), nil
 }
 
 // End verifies state, exchanges code and returns the authenticated person.
 func (p *Provider) End(ctx context.Context, secret, state, code string) (Person, error) {
-	if secret == "" || code == "" || subtle.ConstantTimeCompare([]byte(state), []byte(derived(secret, "state"))) != 1 {
+	if secret == "" || code == "" || subtle.ConstantTimeCompare([]byte(state), []byte(deriveFromSecret(secret, "state"))) != 1 {
 		return Person{}, ErrStranger
 	}
 	ctx, cancel := context.WithTimeout(oidc.ClientContext(ctx, p.client), timeout)
 	defer cancel()
-	at, err := p.discover(ctx)
+	issuer, err := p.discover(ctx)
 	if err != nil {
 		return Person{}, err
 	}
-	config := p.config(at)
-	token, err := config.Exchange(ctx, code, oauth2.VerifierOption(derived(secret, "verifier")))
+	config := p.oauthConfig(issuer)
+	token, err := config.Exchange(ctx, code, oauth2.VerifierOption(deriveFromSecret(secret, "verifier")))
 	var refused *oauth2.RetrieveError
 	switch {
 	case errors.As(err, &refused) && refused.Response.StatusCode < http.StatusInternalServerError:
@@ -136,12 +136,12 @@ func (p *Provider) End(ctx context.Context, secret, state, code string) (Person,
 		return Person{}, fmt.Errorf("%w: exchange the code: %w", ErrAway, err)
 	}
 	text, _ := token.Extra("id_token").(string)
-	id, err := at.Verifier(&oidc.Config{ClientID: p.ClientID}).Verify(ctx, text)
+	id, err := issuer.Verifier(&oidc.Config{ClientID: p.ClientID}).Verify(ctx, text)
 	if err != nil {
 		return Person{}, fmt.Errorf("verify the ID token: %w", err)
 	}
-	if subtle.ConstantTimeCompare([]byte(id.Nonce), []byte(derived(secret, "nonce"))) != 1 {
+	if subtle.ConstantTimeCompare([]byte(id.Nonce), []byte(deriveFromSecret(secret, "nonce"))) != 1 {
 		return Person{}, ErrStranger
 	}
-	return p.person(ctx, at, token, id)
+	return p.fetchIdentity(ctx, issuer, token, id)
 }

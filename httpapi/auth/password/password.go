@@ -36,8 +36,8 @@ const (
 )
 
 const (
-	// atOnce limits concurrent hashes, each of which uses memoryKiB.
-	atOnce = 2
+	// maxConcurrentHashes limits concurrent hashes, each of which uses memoryKiB.
+	maxConcurrentHashes = 2
 
 	// Limits on the callers that wait for a hashing slot.
 	maxWaiting = 32
@@ -54,11 +54,11 @@ type Hasher struct {
 
 // NewHasher returns a Hasher.
 func NewHasher() *Hasher {
-	return &Hasher{make(chan struct{}, maxWaiting), make(chan struct{}, atOnce)}
+	return &Hasher{make(chan struct{}, maxWaiting), make(chan struct{}, maxConcurrentHashes)}
 }
 
-// enter waits for a hashing slot. On success the caller must call leave.
-func (k *Hasher) enter(ctx context.Context) (leave func(), err error) {
+// acquireSlot waits for a hashing slot. On success the caller must call leave.
+func (k *Hasher) acquireSlot(ctx context.Context) (release func(), err error) {
 	select {
 	case k.waiting <- struct{}{}:
 		defer func() { <-k.waiting }()
@@ -90,59 +90,59 @@ func Fault(text string) string {
 
 // Hash returns the hash of a password, with a new salt.
 func (k *Hasher) Hash(ctx context.Context, text string) (string, error) {
-	leave, err := k.enter(ctx)
+	release, err := k.acquireSlot(ctx)
 	if err != nil {
 		return "", err
 	}
-	defer leave()
+	defer release()
 	salt := make([]byte, saltBytes)
 	_, _ = rand.Read(salt) // it never fails
-	return phc{memoryKiB, passes, threads, salt, key(text, salt, memoryKiB, passes, threads)}.String(), nil
+	return phcHash{memoryKiB, passes, threads, salt, deriveKey(text, salt, memoryKiB, passes, threads)}.String(), nil
 }
 
-// nobodys is the dummy hash that Matches uses when there is none, so that it takes the same
+// dummyHash is the dummy hash that Matches uses when there is none, so that it takes the same
 // time.
-var nobodys = phc{memoryKiB, passes, threads, make([]byte, saltBytes), make([]byte, keyBytes)}
+var dummyHash = phcHash{memoryKiB, passes, threads, make([]byte, saltBytes), make([]byte, keyBytes)}
 
 // Matches reports whether text is the password for hash. An empty hash matches nothing.
 func (k *Hasher) Matches(ctx context.Context, hash, text string) (bool, error) {
-	leave, err := k.enter(ctx)
+	release, err := k.acquireSlot(ctx)
 	if err != nil {
 		return false, err
 	}
-	defer leave()
-	p, err := parse(hash)
+	defer release()
+	p, err := parsePHC(hash)
 	if hash == "" {
-		p, err = nobodys, nil
+		p, err = dummyHash, nil
 	}
 	if err != nil {
 		return false, err
 	}
-	same := subtle.ConstantTimeCompare(key(text, p.salt, p.memory, p.passes, p.threads), p.key) == 1
+	same := subtle.ConstantTimeCompare(deriveKey(text, p.salt, p.memory, p.passes, p.threads), p.key) == 1
 	return same && hash != "", nil
 }
 
-// key derives the hash, after Unicode normalisation of text.
-func key(text string, salt []byte, memory, passes uint32, threads uint8) []byte {
+// deriveKey derives the hash, after Unicode normalisation of text.
+func deriveKey(text string, salt []byte, memory, passes uint32, threads uint8) []byte {
 	return argon2.IDKey(norm.NFKC.Bytes([]byte(text)), salt, passes, memory, threads, keyBytes)
 }
 
-// A phc is a hash and its parameters, in the format of
+// A phcHash is a hash and its parameters, in the format of
 // https://github.com/P-H-C/phc-string-format.
-type phc struct {
+type phcHash struct {
 	memory, passes uint32
 	threads        uint8
 	salt, key      []byte
 }
 
-const phcForm = "$argon2id$v=19$m=%d,t=%d,p=%d$"
+const phcFormat = "$argon2id$v=19$m=%d,t=%d,p=%d$"
 
-func (p phc) String() string {
+func (p phcHash) String() string {
 	text := base64.RawStdEncoding.EncodeToString
-	return fmt.Sprintf(phcForm, p.memory, p.passes, p.threads) + text(p.salt) + "$" + text(p.key)
+	return fmt.Sprintf(phcFormat, p.memory, p.passes, p.threads) + text(p.salt) + "$" + text(p.key)
 }
 
-var errForm = errors.New("the password hash is corrupt or was written by a newer version")
+var errHashFormat = errors.New("the password hash is corrupt or was written by a newer version")
 
 // maxMemoryKiB and maxPasses limit the cost that a stored hash can demand.
 const (
@@ -150,18 +150,18 @@ const (
 	maxPasses    = 16
 )
 
-func parse(text string) (p phc, err error) {
+func parsePHC(text string) (p phcHash, err error) {
 	parts := strings.Split(text, "$")
 	if len(parts) != 6 {
-		return p, errForm
+		return p, errHashFormat
 	}
-	if _, err := fmt.Sscanf(text, phcForm, &p.memory, &p.passes, &p.threads); err != nil {
-		return p, errForm
+	if _, err := fmt.Sscanf(text, phcFormat, &p.memory, &p.passes, &p.threads); err != nil {
+		return p, errHashFormat
 	}
 	salt, errSalt := base64.RawStdEncoding.DecodeString(parts[4])
 	hash, errHash := base64.RawStdEncoding.DecodeString(parts[5])
 	if errors.Join(errSalt, errHash) != nil || len(hash) != keyBytes || p.memory > maxMemoryKiB || p.passes < 1 || p.passes > maxPasses || p.threads < 1 {
-		return p, errForm
+		return p, errHashFormat
 	}
 	p.salt, p.key = salt, hash
 	return p, nil

@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-func TestPasswords(t *testing.T) {
+func TestHashAndMatch(t *testing.T) {
 	k, ctx := NewHasher(), t.Context()
 	hash, err := k.Hash(ctx, "correct horse e\u0301")
 	if err != nil || !strings.HasPrefix(hash, "$argon2id$v=19$m=19456,t=2,p=1$") {
@@ -25,13 +25,13 @@ func TestPasswords(t *testing.T) {
 		t.Errorf("who has no password is let in: %v, %v", got, err)
 	}
 	for _, damaged := range []string{"x", "$argon2id$v=19$m=1,t=1$$", strings.Replace(hash, "m=19456", "m=99999999", 1), strings.Replace(hash, "t=2", "t=0", 1), hash[:len(hash)-4]} {
-		if _, err := k.Matches(ctx, damaged, "x"); !errors.Is(err, errForm) {
+		if _, err := k.Matches(ctx, damaged, "x"); !errors.Is(err, errHashFormat) {
 			t.Errorf("%q: %v", damaged, err)
 		}
 	}
 }
 
-func TestFault(t *testing.T) {
+func TestValidate(t *testing.T) {
 	for text, fine := range map[string]bool{
 		"": false, strings.Repeat("\u00e9", MinRunes-1): false, strings.Repeat("\u00e9", MinRunes): true,
 		strings.Repeat("a", MaxBytes): true, strings.Repeat("a", MaxBytes+1): false,
@@ -42,10 +42,10 @@ func TestFault(t *testing.T) {
 	}
 }
 
-// TestBusy: who finds no place is told so, and needs no memory.
-func TestBusy(t *testing.T) {
+// TestBusyHasherRejects: who finds no place is told so, and needs no memory.
+func TestBusyHasherRejects(t *testing.T) {
 	k := NewHasher()
-	for range atOnce {
+	for range maxConcurrentHashes {
 		k.working <- struct{}{}
 	}
 	ctx, cancel := context.WithCancel(t.Context())

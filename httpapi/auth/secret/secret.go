@@ -18,19 +18,19 @@ const Prefix = "rondo_"
 // randomBytes gives 256 bits of entropy, so a fast hash is sufficient.
 const randomBytes = 32
 
-var letters = base32.NewEncoding("abcdefghijklmnopqrstuvwxyz234567").WithPadding(base32.NoPadding)
+var encoding = base32.NewEncoding("abcdefghijklmnopqrstuvwxyz234567").WithPadding(base32.NoPadding)
 
 // New generates a secret: Prefix followed by 52 letters and digits.
 func New() string {
 	random := make([]byte, randomBytes)
 	_, _ = rand.Read(random) // it never fails
-	return Prefix + letters.EncodeToString(random)
+	return Prefix + encoding.EncodeToString(random)
 }
 
 // Is reports whether text has the format of a secret.
-func Is(text string) bool { return form.MatchString(text) }
+func Is(text string) bool { return secretPattern.MatchString(text) }
 
-var form = regexp.MustCompile(`^` + Prefix + `[a-z2-7]{52}$`)
+var secretPattern = regexp.MustCompile(`^` + Prefix + `[a-z2-7]{52}$`)
 
 // Hash returns the stored form of a secret.
 func Hash(text string) [sha256.Size]byte { return sha256.Sum256([]byte(text)) }

@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-func TestSecrets(t *testing.T) {
+func TestSecretFormatAndHash(t *testing.T) {
 	one, other := New(), New()
 	if one == other || !Is(one) || !strings.HasPrefix(one, Prefix) || len(one) != len(Prefix)+52 {
 		t.Errorf("made %q and %q", one, other)

@@ -15,25 +15,25 @@ import (
 )
 
 const (
-	fetchTimeout = 20 * time.Second
-	ahead        = 14 * 24 * time.Hour // how far ahead events are kept
-	behind       = 24 * time.Hour
-	maxDetail    = 200
+	fetchTimeout    = 20 * time.Second
+	lookAhead       = 14 * 24 * time.Hour // how far ahead events are kept
+	lookBehind      = 24 * time.Hour
+	maxDetailLength = 200
 )
 
 // A feed is an agent's calendar as last fetched.
 type feed struct {
-	agent    store.Agent
-	setMs    int64
-	next     time.Time // next fetch
-	read     time.Time // last fetch; zero if never
-	absences []hours.Absence
+	agent     store.Agent
+	setMs     int64
+	nextFetch time.Time // next fetch
+	lastFetch time.Time // last fetch; zero if never
+	absences  []hours.Absence
 
 	reason, detail string // why the feed could not be read, in whole or in part
 }
 
-// at returns the absence that covers now, or zeros.
-func (f *feed) at(now time.Time) (fromMs, untilMs int64) {
+// absenceAt returns the absence that covers now, or zeros.
+func (f *feed) absenceAt(now time.Time) (fromMs, untilMs int64) {
 	for _, a := range f.absences {
 		if !a.From.After(now) && a.To.After(now) {
 			return a.From.UnixMilli(), a.To.UnixMilli()
@@ -45,18 +45,18 @@ func (f *feed) at(now time.Time) (fromMs, untilMs int64) {
 // fetch reloads the feed. On failure, the previous events are kept.
 func (f *feed) fetch(ctx context.Context, k *Keeper) {
 	now := time.Now()
-	f.next = now.Add(FetchEvery)
+	f.nextFetch = now.Add(FetchInterval)
 	f.reason, f.detail = "", ""
 	address, err := k.Open(f.agent)
 	if err != nil {
 		f.reason, f.detail = "no_secret_key", "this node cannot decrypt the calendar URL; install the encryption key with rondo connector key"
 		return
 	}
-	body, err := get(ctx, k.Client, address)
-	var refused *refusal
+	body, err := downloadFeed(ctx, k.Client, address)
+	var refused *fetchError
 	switch {
 	case ctx.Err() != nil:
-		f.next = time.Time{}
+		f.nextFetch = time.Time{}
 		return
 	case errors.As(err, &refused):
 		f.reason, f.detail = refused.reason, refused.detail
@@ -67,19 +67,19 @@ func (f *feed) fetch(ctx context.Context, k *Keeper) {
 		f.reason, f.detail = "zone", "this node does not know the time zone"
 		return
 	}
-	list, err := hours.ReadAbsences(string(hours.WholeLetters(body)), ownerOf(k.Cluster.Latest(), f.agent), zone, now.Add(-behind), now.Add(ahead))
+	list, err := hours.ReadAbsences(string(hours.WholeLetters(body)), calendarOwner(k.Cluster.Latest(), f.agent), zone, now.Add(-lookBehind), now.Add(lookAhead))
 	if err != nil {
-		f.reason, f.detail = "unreadable", fsm.Fitting(err.Error(), maxDetail)
+		f.reason, f.detail = "unreadable", fsm.Fitting(err.Error(), maxDetailLength)
 	}
 	var nothing *hours.LineError
 	if !errors.As(err, &nothing) {
-		f.read, f.absences = now, list
+		f.lastFetch, f.absences = now, list
 	}
 }
 
-// ownerOf describes agent and their colleagues. Shared accounts and bots have names such as
+// calendarOwner describes agent and their colleagues. Shared accounts and bots have names such as
 // "Support", and are never absent.
-func ownerOf(view *store.State, agent store.Agent) hours.Owner {
+func calendarOwner(view *store.State, agent store.Agent) hours.Owner {
 	owner := hours.Owner{Name: agent.Name, Email: agent.Email}
 	for other := range view.Agents.FromID("") {
 		if other.Handle != agent.Handle && other.Kind == store.Person {
@@ -89,37 +89,37 @@ func ownerOf(view *store.State, agent store.Agent) hours.Owner {
 	return owner
 }
 
-// A refusal explains why a feed could not be fetched. It never contains the URL.
-type refusal struct{ reason, detail string }
+// A fetchError explains why a feed could not be fetched. It never contains the URL.
+type fetchError struct{ reason, detail string }
 
-func (r *refusal) Error() string { return r.reason + ": " + r.detail }
+func (r *fetchError) Error() string { return r.reason + ": " + r.detail }
 
-func get(ctx context.Context, client *http.Client, address string) ([]byte, error) {
+func downloadFeed(ctx context.Context, client *http.Client, address string) ([]byte, error) {
 	ctx, cancel := context.WithTimeout(ctx, fetchTimeout)
 	defer cancel()
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, address, nil)
 	if err != nil {
-		return nil, &refusal{"address", "the calendar address is not a valid URL; set the calendar again"}
+		return nil, &fetchError{"address", "the calendar address is not a valid URL; set the calendar again"}
 	}
 	request.Header.Set("Accept", "text/calendar")
 	request.Header.Set("User-Agent", "rondo-calendar/1")
 	response, err := client.Do(request)
 	switch {
 	case egress.NotAllowed(err):
-		return nil, &refusal{"not_allowed", "add the host to webhook_hosts on every node"}
+		return nil, &fetchError{"not_allowed", "add the host to webhook_hosts on every node"}
 	case err != nil:
-		return nil, &refusal{"connection", "the server is unreachable or timed out"}
+		return nil, &fetchError{"connection", "the server is unreachable or timed out"}
 	}
 	defer func() { _ = response.Body.Close() }() // the body has been read as far as needed
 	if response.StatusCode != http.StatusOK {
-		return nil, &refusal{"status", fmt.Sprintf("the server responded with status %d; publish the calendar again and set its new URL", response.StatusCode)}
+		return nil, &fetchError{"status", fmt.Sprintf("the server responded with status %d; publish the calendar again and set its new URL", response.StatusCode)}
 	}
 	body, err := io.ReadAll(io.LimitReader(response.Body, MaxFeedBytes+1))
 	switch {
 	case err != nil:
-		return nil, &refusal{"connection", "the response was truncated"}
+		return nil, &fetchError{"connection", "the response was truncated"}
 	case len(body) > MaxFeedBytes:
-		return nil, &refusal{"too_large", fmt.Sprintf("the calendar exceeds %d MiB; publish fewer past events", MaxFeedBytes>>20)}
+		return nil, &fetchError{"too_large", fmt.Sprintf("the calendar exceeds %d MiB; publish fewer past events", MaxFeedBytes>>20)}
 	}
 	return body, nil
 }

@@ -17,14 +17,14 @@ import (
 
 // Limits on fetching feeds.
 const (
-	FetchEvery   = 15 * time.Minute
-	MaxFetches   = 4 // concurrent fetches
-	MaxFeedBytes = 8 << 20
+	FetchInterval = 15 * time.Minute
+	MaxFetches    = 4 // concurrent fetches
+	MaxFeedBytes  = 8 << 20
 
-	lookEvery = 10 * time.Second
+	checkInterval = 10 * time.Second
 )
 
-// Options configures a Keeper. All fields but Logger and LookEvery are required.
+// Options configures a Keeper. All fields but Logger and CheckInterval are required.
 type Options struct {
 	Cluster leaderloop.Cluster
 	Client  *http.Client // enforces the allowed hosts
@@ -33,7 +33,7 @@ type Options struct {
 	// Open decrypts an agent's calendar URL.
 	Open func(agent store.Agent) (string, error)
 
-	LookEvery time.Duration // how often to check whether an absence has started; 0 means 10 s
+	CheckInterval time.Duration // how often to check whether an absence has started; 0 means 10 s
 }
 
 // A Keeper follows calendars while its node is the leader. Call Run only once.
@@ -47,8 +47,8 @@ func New(o Options) *Keeper {
 	if o.Logger == nil {
 		o.Logger = hclog.NewNullLogger()
 	}
-	if o.LookEvery == 0 {
-		o.LookEvery = lookEvery
+	if o.CheckInterval == 0 {
+		o.CheckInterval = checkInterval
 	}
 	return &Keeper{o, map[store.AgentHandle]*feed{}}
 }
@@ -56,13 +56,13 @@ func New(o Options) *Keeper {
 // Run follows calendars until ctx ends.
 func (k *Keeper) Run(ctx context.Context) {
 	defer k.Client.CloseIdleConnections()
-	leaderloop.Do(ctx, k.Cluster, leaderloop.Duty{Look: k.look})
+	leaderloop.Do(ctx, k.Cluster, leaderloop.Duty{Look: k.runPass})
 }
 
-func (k *Keeper) look(ctx context.Context) (rest time.Duration) {
+func (k *Keeper) runPass(ctx context.Context) (rest time.Duration) {
 	view := k.Cluster.Latest()
 	if view.Settings.Outgoing.Paused() {
-		return k.LookEvery
+		return k.CheckInterval
 	}
 	listed := map[store.AgentHandle]*feed{}
 	for agent := range view.Agents.FromID("") {
@@ -80,9 +80,9 @@ func (k *Keeper) look(ctx context.Context) (rest time.Duration) {
 	k.feeds = listed
 	k.fetchDue(ctx)
 	for _, f := range k.feeds {
-		k.tell(ctx, f)
+		k.commitAbsence(ctx, f)
 	}
-	return k.LookEvery
+	return k.CheckInterval
 }
 
 // fetchDue fetches the feeds that are due.
@@ -90,7 +90,7 @@ func (k *Keeper) fetchDue(ctx context.Context) {
 	var all sync.WaitGroup
 	room := make(chan struct{}, MaxFetches)
 	for _, f := range k.feeds {
-		if time.Now().Before(f.next) {
+		if time.Now().Before(f.nextFetch) {
 			continue
 		}
 		room <- struct{}{}
@@ -102,14 +102,14 @@ func (k *Keeper) fetchDue(ctx context.Context) {
 	all.Wait()
 }
 
-// tell commits the calendar's current absence, if the state differs.
-func (k *Keeper) tell(ctx context.Context, f *feed) {
+// commitAbsence commits the calendar's current absence, if the state differs.
+func (k *Keeper) commitAbsence(ctx context.Context, f *feed) {
 	known := f.agent.Calendar
-	note := fsm.NoteCalendar{Agent: f.agent.ID, SetMs: f.setMs, Unread: f.read.IsZero(), Reason: f.reason, Detail: f.detail}
+	note := fsm.NoteCalendar{Agent: f.agent.ID, SetMs: f.setMs, Unread: f.lastFetch.IsZero(), Reason: f.reason, Detail: f.detail}
 	if note.Unread {
 		note.FromMs, note.UntilMs = known.FromMs, known.UntilMs
 	} else {
-		note.FromMs, note.UntilMs = f.at(time.Now())
+		note.FromMs, note.UntilMs = f.absenceAt(time.Now())
 	}
 	if ctx.Err() != nil || note.FromMs == known.FromMs && note.UntilMs == known.UntilMs && note.Reason == known.Reason && note.Detail == known.Detail {
 		return

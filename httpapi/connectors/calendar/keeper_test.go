@@ -19,23 +19,23 @@ import (
 	"github.com/rondohq/rondo/httpapi/pipehttp"
 )
 
-// A cluster has commands that must not be refused.
-type cluster struct {
+// A testCluster has commands that must not be refused.
+type testCluster struct {
 	*onenode.Cluster
 	t *testing.T
 }
 
-func (c *cluster) do(commands ...fsm.Command) {
+func (c *testCluster) mustApply(commands ...fsm.Command) {
 	c.t.Helper()
-	if err := c.Do("agent:ana", commands...); err != nil {
+	if err := c.Apply("agent:ana", commands...); err != nil {
 		c.t.Fatal(err)
 	}
 }
 
-func (c *cluster) until(what string, so func(store.Agent) bool) {
+func (c *testCluster) waitForAgent(what string, condition func(store.Agent) bool) {
 	c.t.Helper()
 	for end := time.Now().Add(30 * time.Second); time.Now().Before(end); time.Sleep(5 * time.Millisecond) { //tidy:sleep virtual time
-		if agent, _ := c.Latest().Agents.ByID("ana"); so(agent) {
+		if agent, _ := c.Latest().Agents.ByID("ana"); condition(agent) {
 			return
 		}
 	}
@@ -43,9 +43,9 @@ func (c *cluster) until(what string, so func(store.Agent) bool) {
 	c.t.Fatalf("not in time: %s; she is %+v, and her calendar %+v", what, agent.Presence, agent.Calendar)
 }
 
-// TestCalendar: an agent is away while her calendar says so, and a feed that fails says why
+// TestAgentIsAwayDuringCalendarAbsence: an agent is away while her calendar says so, and a feed that fails says why
 // without its address.
-func TestCalendar(t *testing.T) {
+func TestAgentIsAwayDuringCalendarAbsence(t *testing.T) {
 	t.Parallel()
 	unlisted := httptest.NewServer(http.NotFoundHandler()) // behind the real client, which must reject it
 	defer unlisted.Close()
@@ -63,29 +63,29 @@ func TestCalendar(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		c := &cluster{onenode.New(), t}
-		c.do(fsm.BeginTerm{Node: "n1", Term: 1, ClusterID: "test"}, fsm.PutAgent{ID: "ana", Name: "Ana"}, fsm.PutPresence{Agent: "ana", Status: "available"})
+		c := &testCluster{onenode.New(), t}
+		c.mustApply(fsm.BeginTerm{Node: "n1", Term: 1, ClusterID: "test"}, fsm.PutAgent{ID: "ana", Name: "Ana"}, fsm.PutPresence{Agent: "ana", Status: "available"})
 		set := func(address string) {
-			c.do(fsm.PutCalendar{Agent: "ana", Zone: "UTC", Host: "calendar.example.com", Address: store.Sealed(address)})
+			c.mustApply(fsm.PutCalendar{Agent: "ana", Zone: "UTC", Host: "calendar.example.com", Address: store.Sealed(address)})
 		}
 		set(server.URL + "/private-123.ics")
 		client := egress.NewClient(func() egress.Hosts { return hosts }, nil)
 		client.Transport = pipehttp.Transport{Servers: []*httptest.Server{server}, Next: client.Transport}
-		keeper := New(Options{Cluster: c, Client: client, LookEvery: 20 * time.Millisecond,
+		keeper := New(Options{Cluster: c, Client: client, CheckInterval: 20 * time.Millisecond,
 			Open: func(agent store.Agent) (string, error) { return string(agent.Calendar.Address), nil }})
 		ctx, cancel := context.WithCancel(t.Context())
 		done := make(chan struct{})
 		go func() { keeper.Run(ctx); close(done) }()
 		defer func() { cancel(); <-done }()
 
-		c.until("she is away", func(a store.Agent) bool {
+		c.waitForAgent("she is away", func(a store.Agent) bool {
 			return a.Presence.By == store.CalendarPrincipal && a.Presence.Status.String() == "away"
 		})
-		c.do(fsm.PutPresence{Agent: "ana", Status: "available"})
+		c.mustApply(fsm.PutPresence{Agent: "ana", Status: "available"})
 		for path, reason := range map[string]string{server.URL + "/moved/private-123.ics": "status", unlisted.URL + "/private-123.ics": "not_allowed"} {
 			status.Store(http.StatusNotFound)
 			set(path)
-			c.until("it says "+reason, func(a store.Agent) bool { return a.Calendar.Reason == reason })
+			c.waitForAgent("it says "+reason, func(a store.Agent) bool { return a.Calendar.Reason == reason })
 			if agent, _ := c.Latest().Agents.ByID("ana"); strings.Contains(agent.Calendar.Detail, "private-123") || agent.Presence.Status.String() != "available" {
 				t.Errorf("she is %s, and the reason is %q", agent.Presence.Status, agent.Calendar.Detail)
 			}
@@ -96,15 +96,15 @@ func TestCalendar(t *testing.T) {
 func TestCalendarReplacedWithinAMillisecond(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		c, opened := &cluster{onenode.New(), t}, ""
-		c.do(fsm.BeginTerm{Node: "n1", Term: 1, ClusterID: "test"}, fsm.PutAgent{ID: "ana", Name: "Ana"})
+		c, opened := &testCluster{onenode.New(), t}, ""
+		c.mustApply(fsm.BeginTerm{Node: "n1", Term: 1, ClusterID: "test"}, fsm.PutAgent{ID: "ana", Name: "Ana"})
 		keeper := New(Options{Cluster: c, Open: func(agent store.Agent) (string, error) {
 			opened = string(agent.Calendar.Address)
 			return "", errors.New("no key")
 		}})
 		for _, address := range []string{"first", "second"} {
-			c.do(fsm.PutCalendar{Agent: "ana", Zone: "UTC", Host: "calendar.example.com", Address: store.Sealed(address)})
-			if keeper.look(t.Context()); opened != address {
+			c.mustApply(fsm.PutCalendar{Agent: "ana", Zone: "UTC", Host: "calendar.example.com", Address: store.Sealed(address)})
+			if keeper.runPass(t.Context()); opened != address {
 				t.Errorf("the keeper read the %s calendar, want the %s", opened, address)
 			}
 		}

@@ -13,17 +13,17 @@ func TestAccountIsReopenedOnlyForItsKey(t *testing.T) {
 	var keyErr error
 	k := New(Options{Open: func(store.Connector, string) (string, error) { return "tok", keyErr }})
 	twilio := store.Connector{Handle: 1, Kind: "twilio", Revision: 1, Settings: []store.Attribute{{Name: "account", Value: "AC1"}, {Name: "numbers", Value: "+15550100"}}}
-	k.account(twilio).fetchAfter(fetchRest)
-	if k.account(twilio).unfetched() {
+	k.accountFor(twilio).scheduleFetch(fetchInterval)
+	if k.accountFor(twilio).isFetchDue() {
 		t.Error("a provider that is not a help desk is polled again at once")
 	}
 
 	twilio.Revision, keyErr = 2, errors.New("no key")
-	if k.account(twilio).unfetched() {
+	if k.accountFor(twilio).isFetchDue() {
 		t.Error("the provider is polled without its secret")
 	}
 	keyErr = nil
-	if !k.account(twilio).unfetched() {
+	if !k.accountFor(twilio).isFetchDue() {
 		t.Error("the provider is not polled after the key has arrived")
 	}
 }

@@ -16,17 +16,17 @@ import (
 // connectivity.
 func (k *Keeper) listAgents(ctx context.Context, a *account) {
 	if a.err != nil {
-		k.deskFailed(ctx, a, "set_up", a.err.Error(), 0)
+		k.recordDeskFailure(ctx, a, "set_up", a.err.Error(), 0)
 		return
 	}
-	told, err := a.desk.Agents(ctx)
+	listed, err := a.desk.Agents(ctx)
 	var f *provider.Failure
-	if errors.As(err, &f) && f.Scope != provider.Method {
-		k.deskFailed(ctx, a, string(f.Reason), f.Error(), f.After)
+	if errors.As(err, &f) && f.Scope != provider.ScopeMethod {
+		k.recordDeskFailure(ctx, a, string(f.Reason), f.Error(), f.RetryAfter)
 		return
 	}
-	list := make([]store.DeskAgent, 0, len(told))
-	for _, t := range told[:min(len(told), fsm.MaxDeskAgents)] {
+	list := make([]store.DeskAgent, 0, len(listed))
+	for _, t := range listed[:min(len(listed), fsm.MaxDeskAgents)] {
 		list = append(list, store.DeskAgent{ID: t.ID, Name: fsm.Fitting(t.Name, store.MaxNameRunes), Email: fsm.Fitting(t.Email, store.MaxAddressBytes/4)})
 	}
 	slices.SortFunc(list, func(a, b store.DeskAgent) int { return strings.Compare(a.ID, b.ID) })
@@ -36,44 +36,44 @@ func (k *Keeper) listAgents(ctx context.Context, a *account) {
 			return // retried on the next pass
 		}
 	}
-	noteRequest(ctx, a, statusesItem, f)
-	followAvailabilities(ctx, k, a, told)
-	a.worked()
-	learnNumber(a, k.Cluster.Latest())
+	recordRequestResult(ctx, a, statusesItem, f)
+	syncAvailabilities(ctx, k, a, listed)
+	a.resetBackoff()
+	learnZendeskAccountID(a, k.Cluster.Latest())
 	a.mu.Lock()
-	adopted, recovered := a.adopted, a.listed.IsZero()
-	a.listed, a.adopted = time.Now(), true
+	adopted, recovered := a.adopted, a.agentsListedAt.IsZero()
+	a.agentsListedAt, a.adopted = time.Now(), true
 	a.mu.Unlock()
 	queueFailed(a, k.Cluster.Latest(), recovered)
 	if !adopted {
-		adopt(ctx, k, a)
+		queueUnsynced(ctx, k, a)
 	}
 }
 
-// adopt queues the open conversations that were linked before the connector had API access, or
+// queueUnsynced queues the open conversations that were linked before the connector had API access, or
 // that compare mode has left with different assignees.
-func adopt(ctx context.Context, k *Keeper, a *account) {
+func queueUnsynced(ctx context.Context, k *Keeper, a *account) {
 	view := k.Cluster.Latest()
 	for link := range view.Links.By(a.connector.Handle) {
 		row, _ := view.Conversations.Get(link.Conversation)
 		m, known := store.MirrorAt(view, link.Connector, link.Remote)
-		if row.Status == store.StatusClosed || known && !leftApart(view, a.connector, m, row) {
+		if row.Status == store.StatusClosed || known && !hasUnexplainedMismatch(view, a.connector, m, row) {
 			continue
 		}
 		look := fsm.LookAtDesk{Connector: a.connector.ID, Remote: link.Remote}
 		if known && m.There == "" {
-			look.Assignee = triedNobody // the command ignores the assignee that it already knows
+			look.Assignee = triedUnassign // the command ignores the assignee that it already knows
 		}
-		refused, done := k.propose(ctx, look, principal)
-		if !done && refused == nil {
+		rejection, done := k.propose(ctx, look, principal)
+		if !done && rejection == nil {
 			return // no leader; the next event for each conversation queues it
 		}
 	}
 }
 
-// leftApart reports whether a connector that writes assignments has a conversation whose assignee
+// hasUnexplainedMismatch reports whether a connector that writes assignments has a conversation whose assignee
 // is not the ticket's, with no sync due and no failure to explain it.
-func leftApart(view *store.State, c store.Connector, m store.Mirror, row store.Conversation) bool {
+func hasUnexplainedMismatch(view *store.State, c store.Connector, m store.Mirror, row store.Conversation) bool {
 	if view.Semantics < fsm.TicketLevel || c.Assignments() != store.AssignmentsWrite || !m.Looked || m.DueMs != 0 || m.Reason != "" {
 		return false
 	}

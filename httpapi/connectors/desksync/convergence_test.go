@@ -23,16 +23,16 @@ var seeds = flag.Int("seeds", 6, "number of seeds for TestConvergence")
 
 // A simulation is a cluster beside a simulatedDesk, whose sources 1 and 2 are mapped to inboxes.
 type simulation struct {
-	*cluster
+	*testCluster
 	desk   *simulatedDesk
 	random *rand.Rand
 	stop   func()
 	trace  []string
-	round  map[int]*choices // by ticket
+	round  map[int]*roundChoices // by ticket
 }
 
-// choices records what people chose for a ticket in one round.
-type choices struct {
+// roundChoices records what people chose for a ticket in one round.
+type roundChoices struct {
 	allowed     []string // the assignees that overrule no one; nil if routing may choose
 	here, there bool     // a person acted on that side
 }
@@ -45,10 +45,10 @@ var (
 // View implements ingest.Cluster.
 func (s *simulation) View(uint64) *store.State { return s.Latest() }
 
-// A mortal is a node that can propose nothing once it has been killed.
-type mortal struct{ *onenode.Cluster }
+// A killableNode is a node that can propose nothing once it has been killed.
+type killableNode struct{ *onenode.Cluster }
 
-func (m mortal) Propose(ctx context.Context, it fsm.Item) (store.Outcome, uint64, error) {
+func (m killableNode) Propose(ctx context.Context, it fsm.Item) (store.Outcome, uint64, error) {
 	if err := ctx.Err(); err != nil {
 		return store.Outcome{}, 0, err
 	}
@@ -61,23 +61,23 @@ func simulatedConnector(kind, mode string) fsm.PutConnector {
 	}}
 }
 
-func simulate(t *testing.T, kind string, seed uint64) *simulation {
-	s := &simulation{cluster: &cluster{onenode.New(), t}, random: rand.New(rand.NewPCG(seed, 1)), round: map[int]*choices{}}
+func newSimulation(t *testing.T, kind string, seed uint64) *simulation {
+	s := &simulation{testCluster: &testCluster{onenode.New(), t}, random: rand.New(rand.NewPCG(seed, 1)), round: map[int]*roundChoices{}}
 	s.desk = newSimulatedDesk(kind, seed)
 	s.desk.OnAssign = func(ticket *deskmock.Ticket) {
-		s.note("Rondo writes to %+v", *ticket)
+		s.tracef("Rondo writes to %+v", *ticket)
 		if inboxes[ticket.Source] == "" || ticket.Status == "solved" || ticket.Status == "resolved" || ticket.Status == "closed" {
 			t.Errorf("Rondo wrote to ticket %+v", *ticket)
 		}
 	}
 	rotation := fsm.InboxAssignment{Mode: "rotation", Team: "sales"}
-	s.do(fsm.BeginTerm{Node: "n1", Term: 1, ClusterID: "test"},
+	s.mustApply(fsm.BeginTerm{Node: "n1", Term: 1, ClusterID: "test"},
 		fsm.PutAgent{ID: "chris", Name: "Chris", Email: "chris@example.com"}, fsm.PutAgent{ID: "dana", Name: "Dana", Email: "dana@example.com"},
 		fsm.PutPresence{Agent: "chris", Status: "available"}, fsm.PutPresence{Agent: "dana", Status: "available"},
 		fsm.PutTeam{ID: "sales", Name: "Sales", Members: []fsm.TeamMember{{Agent: "chris"}, {Agent: "dana"}}},
 		fsm.PutInbox{ID: "site", Name: "Site", Assignment: rotation}, fsm.PutInbox{ID: "sales", Name: "Sales", Assignment: rotation},
 		simulatedConnector(kind, store.AssignmentsWrite))
-	s.elect()
+	s.replaceLeader()
 	t.Cleanup(func() {
 		if s.stop(); t.Failed() {
 			t.Log(strings.Join(s.trace, "\n"))
@@ -87,24 +87,24 @@ func simulate(t *testing.T, kind string, seed uint64) *simulation {
 	return s
 }
 
-// elect kills the leader, if there is one, and starts another.
-func (s *simulation) elect() {
+// replaceLeader kills the leader, if there is one, and starts another.
+func (s *simulation) replaceLeader() {
 	if s.stop != nil {
 		s.stop()
 	}
 	ctx, cancel := context.WithCancel(context.Background())
 	done := make(chan struct{})
-	keeper := New(Options{Cluster: mortal{s.Cluster}, Transport: s.desk, Open: func(store.Connector, string) (string, error) { return "tok", nil }})
-	go func() { keeper.Run(ctx); close(done) }()
+	syncer := New(Options{Cluster: killableNode{s.Cluster}, Transport: s.desk, Open: func(store.Connector, string) (string, error) { return "tok", nil }})
+	go func() { syncer.Run(ctx); close(done) }()
 	s.stop = func() { cancel(); <-done }
 }
 
-// note adds to the trace. The caller holds the desk's lock.
-func (s *simulation) note(format string, args ...any) {
+// tracef adds to the trace. The caller holds the desk's lock.
+func (s *simulation) tracef(format string, args ...any) {
 	s.trace = append(s.trace, time.Now().Format("15:04:05.000 ")+fmt.Sprintf(format, args...))
 }
 
-func pick[T any](s *simulation, of ...T) T { return of[s.random.IntN(len(of))] }
+func pickRandom[T any](s *simulation, of ...T) T { return of[s.random.IntN(len(of))] }
 
 func (s *simulation) conversation(ticket *deskmock.Ticket) (row store.Conversation, account string, own bool) {
 	view := s.Latest()
@@ -116,28 +116,28 @@ func (s *simulation) conversation(ticket *deskmock.Ticket) (row store.Conversati
 	return row, account, own
 }
 
-// deliver hands a random pending webhook to the cluster. It may be dropped or kept for a repeat.
-func (s *simulation) deliver() {
+// deliverRandomWebhook hands a random pending webhook to the cluster. It may be dropped or kept for a repeat.
+func (s *simulation) deliverRandomWebhook() {
 	var body []byte
 	s.desk.Do(func() {
 		if len(s.desk.webhooks) == 0 {
 			return
 		}
-		at, fate := s.random.IntN(len(s.desk.webhooks)), s.random.IntN(8)
-		if fate > 1 {
+		at, outcome := s.random.IntN(len(s.desk.webhooks)), s.random.IntN(8)
+		if outcome > 1 {
 			body = s.desk.webhooks[at]
-			s.note("deliver %s", body)
+			s.tracef("deliver %s", body)
 		}
-		if fate < 7 {
+		if outcome < 7 {
 			s.desk.webhooks = slices.Delete(s.desk.webhooks, at, at+1)
 		}
 	})
 	if body != nil {
-		s.receive(body)
+		s.receiveWebhook(body)
 	}
 }
 
-func (s *simulation) receive(body []byte) {
+func (s *simulation) receiveWebhook(body []byte) {
 	connector, _ := s.Latest().Connectors.ByID("desk")
 	channel, _ := ingest.ChannelOf(connector)
 	events, err := connectors.Fetched(channel, body, time.Now())
@@ -149,25 +149,25 @@ func (s *simulation) receive(body []byte) {
 	}
 }
 
-// act lets a customer or a person on either side do something. The caller holds the desk's lock.
-func (s *simulation) act() {
+// performRandomAction lets a customer or a person on either side do something. The caller holds the desk's lock.
+func (s *simulation) performRandomAction() {
 	d, zendesk := s.desk, s.desk.Kind == "zendesk"
 	if len(d.Tickets) == 0 || s.random.IntN(7) == 0 {
-		ticket := d.create(pick(s, 70, 71), pick(s, 1, 1, 2, 3), pick(s, "", "", "", "8", "9"))
-		s.round[ticket.ID] = &choices{allowed: unlessEmpty(ticket.Assignee)}
-		s.note("create %+v", *ticket)
+		ticket := d.create(pickRandom(s, 70, 71), pickRandom(s, 1, 1, 2, 3), pickRandom(s, "", "", "", "8", "9"))
+		s.round[ticket.ID] = &roundChoices{allowed: listUnlessEmpty(ticket.Assignee)}
+		s.tracef("create %+v", *ticket)
 		return
 	}
-	ticket := pick(s, d.Tickets[max(0, len(d.Tickets)-5):]...)
+	ticket := pickRandom(s, d.Tickets[max(0, len(d.Tickets)-5):]...)
 	c, action := s.round[ticket.ID], s.random.IntN(12)
 	switch {
 	case ticket.Status == "deleted":
 		return
 	case action < 2:
-		s.assignHere(ticket, c)
+		s.assignInRondo(ticket, c)
 		return
 	case action < 5:
-		agent := pick(s, "7", "8", "9", "")
+		agent := pickRandom(s, "7", "8", "9", "")
 		_, _, known := s.conversation(ticket)
 		switch {
 		case agent == "" && (!known || c.here || c.there || c.allowed == nil || !zendesk && ticket.Status == "pending"):
@@ -181,14 +181,14 @@ func (s *simulation) act() {
 	case action < 7:
 		d.Write(ticket)
 	case action < 11 && zendesk:
-		d.SetStatus(ticket, pick(s, "open", "open", "pending", "hold", "solved", "solved", "deleted"))
+		d.SetStatus(ticket, pickRandom(s, "open", "open", "pending", "hold", "solved", "solved", "deleted"))
 	case action < 11 && d.Kind == "intercom":
-		d.SetStatus(ticket, pick(s, "open", "open", "snoozed", "snoozed", "closed", "closed", "deleted"))
+		d.SetStatus(ticket, pickRandom(s, "open", "open", "snoozed", "snoozed", "closed", "closed", "deleted"))
 	case action < 11:
-		d.SetStatus(ticket, pick(s, "open", "open", "pending", "snoozed", "resolved", "resolved", "deleted"))
+		d.SetStatus(ticket, pickRandom(s, "open", "open", "pending", "snoozed", "resolved", "resolved", "deleted"))
 	case d.Kind != "chatwoot":
 		ticket.Assignee, c.allowed = "", nil
-		d.Move(ticket, pick(s, 1, 2, 3))
+		d.Move(ticket, pickRandom(s, 1, 2, 3))
 	default: // to the bot
 		ticket.Assignee, c.allowed = "", nil
 		d.SetStatus(ticket, "pending")
@@ -196,16 +196,16 @@ func (s *simulation) act() {
 	if c.there = true; ticket.Assignee == "" && (action >= 5 || ticket.Status != "open") {
 		c.allowed = nil // an unassigned ticket is routed when it opens again
 	}
-	s.note("there (%d) %+v", action, *ticket)
+	s.tracef("there (%d) %+v", action, *ticket)
 }
 
-func (s *simulation) assignHere(ticket *deskmock.Ticket, c *choices) {
+func (s *simulation) assignInRondo(ticket *deskmock.Ticket, c *roundChoices) {
 	row, _, own := s.conversation(ticket)
 	if !own || row.Status != store.StatusOpen {
 		return
 	}
-	agent := pick[store.AgentID](s, "chris", "dana")
-	if s.Do("agent:boss", fsm.AssignConversation{Conversation: row.ID, Agent: agent}) != nil {
+	agent := pickRandom[store.AgentID](s, "chris", "dana")
+	if s.Apply("agent:boss", fsm.AssignConversation{Conversation: row.ID, Agent: agent}) != nil {
 		return // the leader has just closed it
 	}
 	if c.allowed != nil && !c.here && !c.there {
@@ -214,18 +214,18 @@ func (s *simulation) assignHere(ticket *deskmock.Ticket, c *choices) {
 	if c.here = true; c.allowed != nil {
 		c.allowed = append(c.allowed, accounts[agent])
 	}
-	s.note("here: #%d to %s", ticket.ID, agent)
+	s.tracef("here: #%d to %s", ticket.ID, agent)
 }
 
-func unlessEmpty(assignee string) []string {
+func listUnlessEmpty(assignee string) []string {
 	if assignee == "" {
 		return nil
 	}
 	return []string{assignee}
 }
 
-// check compares both sides, and starts the next round. The caller holds the desk's lock.
-func (s *simulation) check() {
+// wantConverged compares both sides, and starts the next round. The caller holds the desk's lock.
+func (s *simulation) wantConverged() {
 	statuses := map[string]store.ConversationStatus{"open": store.StatusOpen, "pending": store.StatusSnoozed, "hold": store.StatusSnoozed, "snoozed": store.StatusSnoozed}
 	view, unresolved := s.Latest(), 0
 	for _, ticket := range s.desk.Tickets {
@@ -244,11 +244,11 @@ func (s *simulation) check() {
 		case live && c.allowed != nil && !slices.Contains(c.allowed, ticket.Assignee):
 			s.t.Errorf("ticket %+v overrules a person, who chose one of %q", *ticket, c.allowed)
 		}
-		s.round[ticket.ID] = &choices{allowed: unlessEmpty(ticket.Assignee)}
+		s.round[ticket.ID] = &roundChoices{allowed: listUnlessEmpty(ticket.Assignee)}
 		if live {
 			unresolved++
 		} else {
-			s.round[ticket.ID] = &choices{there: true, here: c.here} // a change here may not have been written
+			s.round[ticket.ID] = &roundChoices{there: true, here: c.here} // a change here may not have been written
 		}
 	}
 	for row := range view.Conversations.All() {
@@ -274,7 +274,7 @@ func TestConvergence(t *testing.T) {
 	for _, kind := range []string{"zendesk", "chatwoot", "intercom"} {
 		for seed := range uint64(*seeds) {
 			t.Run(fmt.Sprint(kind, seed), func(t *testing.T) {
-				synctest.Test(t, func(t *testing.T) { simulate(t, kind, seed).run() })
+				synctest.Test(t, func(t *testing.T) { newSimulation(t, kind, seed).run() })
 			})
 		}
 	}
@@ -286,24 +286,24 @@ func (s *simulation) run() {
 		for range 50 {
 			switch step := s.random.IntN(25); {
 			case step == 0:
-				s.elect()
+				s.replaceLeader()
 			case step < 10:
-				s.desk.Do(s.act)
+				s.desk.Do(s.performRandomAction)
 			default:
-				s.deliver()
+				s.deliverRandomWebhook()
 			}
-			time.Sleep(pick[time.Duration](s, 10, 100, 100, 700, 3000) * time.Millisecond) //tidy:sleep virtual time
+			time.Sleep(pickRandom[time.Duration](s, 10, 100, 100, 700, 3000) * time.Millisecond) //tidy:sleep virtual time
 		}
 		s.desk.Do(func() { s.desk.flaky = false })
 		for range 40 {
-			s.deliver()
+			s.deliverRandomWebhook()
 		}
-		time.Sleep(3 * reconcileRest) //tidy:sleep virtual time
-		s.desk.Do(s.check)
+		time.Sleep(3 * reconcileInterval) //tidy:sleep virtual time
+		s.desk.Do(s.wantConverged)
 	}
 	index, requests := s.Latest().Index, 0
 	s.desk.Do(func() { s.desk.Requests = 0 })
-	time.Sleep(2 * reconcileRest) //tidy:sleep virtual time
+	time.Sleep(2 * reconcileInterval) //tidy:sleep virtual time
 	s.desk.Do(func() { requests = s.desk.Requests })
 	if entries := s.Latest().Index - index; entries != 0 || requests > 2*(MaxAudited+4) {
 		s.t.Errorf("while idle: %d log entries and %d requests", entries, requests)

@@ -17,7 +17,7 @@
 //
 // An unreachable help desk is retried with increasing backoff, and the state records the reason
 // (fsm.HelpDesk). A failing conversation backs off on its own, and is retried until it succeeds or
-// an operator dismisses it (failed.go). MaxCalls, MaxCallsOfDesk and package helpdesk limit the
+// an operator dismisses it (failed.go). MaxRequests, MaxRequestsPerDesk and package helpdesk limit the
 // requests.
 //
 // Read keeper.go (scheduling), account.go (backoff), look.go and ticket.go (one conversation),

@@ -15,9 +15,9 @@ import (
 )
 
 const (
-	// quickTries is how often a ticket is retried with the backoff in its store.Mirror, which
+	// maxQuickRetries is how often a ticket is retried with the backoff in its store.Mirror, which
 	// takes five minutes. queueFailed retries it from then on.
-	quickTries = 6
+	maxQuickRetries = 6
 
 	// MaxRetried limits the failed tickets that are retried every five minutes, so that they
 	// leave most of the help desk's rate limit to new ones.
@@ -33,31 +33,31 @@ const (
 
 func ticketItem(remote string) store.ItemID { return store.NewItemID(store.ItemTicket, remote) }
 
-// retried returns f as a failure that is not final. Only account.ticket may conclude that a ticket
+// asRetryable returns f as a failure that is not final. Only account.ticket may conclude that a ticket
 // is gone.
-func retried(f *provider.Failure) *provider.Failure {
+func asRetryable(f *provider.Failure) *provider.Failure {
 	again := *f
-	again.Kind = min(f.Kind, provider.Operator)
+	again.Recovery = min(f.Recovery, provider.NeedsOperator)
 	return &again
 }
 
-// noteRequest records the result of a periodic request. f is nil if it succeeded. Only missedItem
+// recordRequestResult records the result of a periodic request. f is nil if it succeeded. Only missedItem
 // is retried within seconds.
-func noteRequest(ctx context.Context, a *account, id store.ItemID, f *provider.Failure) {
+func recordRequestResult(ctx context.Context, a *account, id store.ItemID, f *provider.Failure) {
 	if f == nil {
-		a.items.Done(ctx, id)
+		a.items.RecordSuccess(ctx, id)
 	} else {
-		a.items.Fail(ctx, retry.Item{ID: id, Periodic: id != missedItem}, retried(f), time.Now())
+		a.items.RecordFailure(ctx, retry.Item{ID: id, Periodic: id != missedItem}, asRetryable(f), time.Now())
 	}
 }
 
 // needsRetry reports whether a conversation is out of sync for a reason that may have ended.
 func needsRetry(view *store.State, m store.Mirror) bool {
-	if slices.Contains([]string{"", NoAgentHere, MessageUnsure, Dismissed}, m.Reason) {
+	if slices.Contains([]string{"", NoMatchingAgent, MessageUnsure, Dismissed}, m.Reason) {
 		return false
 	}
 	row, _ := view.Conversations.Get(m.Conversation)
-	if m.Reason != NoAccountThere || row.Status == store.StatusClosed {
+	if m.Reason != NoDeskAccount || row.Status == store.StatusClosed {
 		return row.Status != store.StatusClosed
 	}
 	desk, _ := view.HelpDesks.Get(m.Connector)
@@ -85,29 +85,29 @@ func queueFailed(a *account, view *store.State, all bool) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	if !all && len(remotes) > MaxRetried {
-		next, _ := slices.BinarySearch(remotes, a.retried+"\x00")
+		next, _ := slices.BinarySearch(remotes, a.lastRetried+"\x00")
 		remotes = slices.Concat(remotes[next:], remotes[:next])[:MaxRetried]
-		a.retried = remotes[MaxRetried-1]
+		a.lastRetried = remotes[MaxRetried-1]
 	}
 	a.retries = remotes
 }
 
 // queueRequested makes the items due that an operator has asked to retry.
 func queueRequested(a *account, view *store.State) {
-	ids := a.items.TakeRequests(view)
+	ids := a.items.TakeRetryRequests(view)
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	for _, id := range ids {
-		a.until = time.Time{}
+		a.backoffUntil = time.Time{}
 		switch kind, remote := id.Split(); {
 		case kind == store.ItemTicket:
 			a.retries = append(a.retries, remote)
 		case id == statusesItem:
-			a.listed = time.Time{}
+			a.agentsListedAt = time.Time{}
 		case strings.HasPrefix(string(id), string(missedItem)):
-			a.fetching = time.Time{}
+			a.nextFetch = time.Time{}
 		case id == changesItem:
-			a.reconciling = time.Time{}
+			a.nextReconcile = time.Time{}
 		}
 	}
 }
@@ -115,11 +115,11 @@ func queueRequested(a *account, view *store.State) {
 // startRetries starts as many queued retries and dismissals as the limits allow.
 func startRetries(ctx context.Context, k *Keeper, a *account, view *store.State) {
 	start := func(remote string) bool {
-		at := place{connector: a.connector.Handle, item: ticketItem(remote)}
+		at := taskKey{connector: a.connector.Handle, item: ticketItem(remote)}
 		if m, linked := store.MirrorAt(view, at.connector, remote); linked {
-			at = place{connector: at.connector, conversation: m.Conversation}
+			at = taskKey{connector: at.connector, conversation: m.Conversation}
 		}
-		return k.begin(at, func() { retryTicket(ctx, k, a, remote) })
+		return k.startTask(at, func() { retryTicket(ctx, k, a, remote) })
 	}
 	for row := range view.FailedItems.Of(a.connector.Handle) {
 		if kind, remote := row.ID.Split(); kind == store.ItemTicket && row.Dismissed {
@@ -147,34 +147,34 @@ func retryTicket(ctx context.Context, k *Keeper, a *account, remote string) {
 	m, linked := store.MirrorAt(view, a.connector.Handle, remote)
 	switch {
 	case linked && !row.Dismissed:
-		k.visit(ctx, a, m, true)
+		k.syncConversation(ctx, a, m, true)
 		return
 	case linked:
 		conversation, _ := view.Conversations.Get(m.Conversation)
 		note := fsm.NoteMirror{Connector: a.connector.ID, Conversation: conversation.ID, Asked: m.Asked, Reason: Dismissed, Detail: row.Detail}
-		if refused, done := k.propose(ctx, note, principal); !done && refused == nil {
+		if rejection, done := k.propose(ctx, note, principal); !done && rejection == nil {
 			return
 		}
-	case !row.Dismissed && !openTicket(ctx, k, a, remote):
+	case !row.Dismissed && !openConversationForTicket(ctx, k, a, remote):
 		return
 	}
-	a.items.Done(ctx, id)
+	a.items.RecordSuccess(ctx, id)
 }
 
-// openTicket opens a conversation for a ticket that reconciliation could not read.
-func openTicket(ctx context.Context, k *Keeper, a *account, remote string) (done bool) {
-	there, err := a.ticket(ctx, remote)
+// openConversationForTicket opens a conversation for a ticket that reconciliation could not read.
+func openConversationForTicket(ctx context.Context, k *Keeper, a *account, remote string) (done bool) {
+	atDesk, err := a.fetchTicket(ctx, remote)
 	if f, failed := errors.AsType[*provider.Failure](err); failed {
-		if !readFailed(ctx, k, a, err) {
-			a.items.Fail(ctx, retry.Item{ID: ticketItem(remote)}, retried(f), time.Now())
+		if !shouldStopAfter(ctx, k, a, err) {
+			a.items.RecordFailure(ctx, retry.Item{ID: ticketItem(remote)}, asRetryable(f), time.Now())
 		}
 		return false
 	}
 	view := k.Cluster.Latest()
-	ticket := ingest.Report(view, k.Read, a.connector, a.event(there))
+	ticket := ingest.TicketFromListing(view, k.Read, a.connector, a.eventFor(atDesk))
 	if a.connector.Links || !lacksConversation(view, ticket, a.connector, true) {
 		return true
 	}
-	refused, done := k.propose(ctx, fsm.FollowTicket{Ticket: ticket, Read: true}, a.actor())
-	return done || refused != nil
+	rejection, done := k.propose(ctx, fsm.FollowTicket{Ticket: ticket, Read: true}, a.actor())
+	return done || rejection != nil
 }

@@ -15,26 +15,26 @@ import (
 	"github.com/rondohq/rondo/httpapi/connectors/retry"
 )
 
-func failedItems(c *cluster) (ids []string) {
+func failedItems(c *testCluster) (ids []string) {
 	for row := range c.Latest().FailedItems.All() {
 		ids = append(ids, fmt.Sprint(row.ID, " ", row.Reason))
 	}
 	return ids
 }
 
-func pass(d time.Duration) {
+func advanceClock(d time.Duration) {
 	time.Sleep(d) //tidy:sleep virtual time
 	synctest.Wait()
 }
 
 // withForbiddenTicket returns a conversation whose assignment the help desk has rejected for over an hour.
-func withForbiddenTicket(t *testing.T) (*cluster, *chatwoot) {
+func withForbiddenTicket(t *testing.T) (*testCluster, *chatwootFixture) {
 	t.Helper()
-	c, desk := connected(t, store.AssignmentsWrite)
-	c.settled()
+	c, desk := newConnectedFixture(t, store.AssignmentsWrite)
+	c.waitUntilSynced()
 	desk.Do(func() { desk.ticket.Forbidden = true })
-	c.do(assign("chris"))
-	pass(retry.MessageLife + 2*listRest)
+	c.mustApply(assignCommand("chris"))
+	advanceClock(retry.MessageTTL + 2*agentListInterval)
 	if got := failedItems(c); len(got) != 2 || !strings.HasSuffix(got[0], " expired") || got[1] != "ticket:51 forbidden" {
 		t.Fatalf("the failed items are %q, want the expired message and the ticket", got)
 	}
@@ -44,18 +44,18 @@ func withForbiddenTicket(t *testing.T) (*cluster, *chatwoot) {
 
 func TestFailedTicketIsWrittenAfterTheFix(t *testing.T) {
 	t.Parallel()
-	for name, then := range map[string]func(*cluster){
-		"in time":    func(*cluster) { pass(listRest) },
-		"on request": func(c *cluster) { c.do(fsm.RetryFailedItems{Connector: "cw", Item: "ticket:51"}) },
-		"after a change": func(c *cluster) {
-			c.do(fsm.PutConnector{ID: "cw", Name: "New token", Kind: "chatwoot", Inbox: "site", Settings: settingsOf(c)})
+	for name, then := range map[string]func(*testCluster){
+		"in time":    func(*testCluster) { advanceClock(agentListInterval) },
+		"on request": func(c *testCluster) { c.mustApply(fsm.RetryFailedItems{Connector: "cw", Item: "ticket:51"}) },
+		"after a change": func(c *testCluster) {
+			c.mustApply(fsm.PutConnector{ID: "cw", Name: "New token", Kind: "chatwoot", Inbox: "site", Settings: settingsOf(c)})
 		},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			c, desk := withForbiddenTicket(t)
 			then(c)
-			pass(2 * time.Second)
-			if expect(t, c, desk, "chris", "7", 1); len(failedItems(c)) != 1 || len(desk.Sent) != 0 {
+			advanceClock(2 * time.Second)
+			if wantAssignees(t, c, desk, "chris", "7", 1); len(failedItems(c)) != 1 || len(desk.Sent) != 0 {
 				t.Errorf("%s: the failed items are %q, and the customer received %q", name, failedItems(c), desk.Sent)
 			}
 		})
@@ -66,26 +66,26 @@ func TestDismissedTicketWaitsForItsNextChange(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		c, desk := withForbiddenTicket(t)
-		c.do(fsm.DismissFailedItems{Connector: "cw"})
-		pass(2 * listRest)
-		if expect(t, c, desk, "chris", "", 0); len(failedItems(c)) != 0 || c.mirror().Reason != Dismissed {
-			t.Errorf("the failed items are %q, and the reason is %q", failedItems(c), c.mirror().Reason)
+		c.mustApply(fsm.DismissFailedItems{Connector: "cw"})
+		advanceClock(2 * agentListInterval)
+		if wantAssignees(t, c, desk, "chris", "", 0); len(failedItems(c)) != 0 || c.waitForSyncResult().Reason != Dismissed {
+			t.Errorf("the failed items are %q, and the reason is %q", failedItems(c), c.waitForSyncResult().Reason)
 		}
-		c.do(assign("dana"))
-		pass(2 * time.Second)
-		expect(t, c, desk, "dana", "8", 1)
+		c.mustApply(assignCommand("dana"))
+		advanceClock(2 * time.Second)
+		wantAssignees(t, c, desk, "dana", "8", 1)
 	})
 }
 
 func TestAgentWhoGetsAnAccountIsWritten(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		c, desk := connected(t, store.AssignmentsWrite)
-		c.do(assign("fay"))
-		c.settled()
-		c.do(fsm.PutAgent{ID: "fay", Name: "Fay", Email: "eve@example.com"})
-		pass(2 * listRest)
-		expect(t, c, desk, "fay", "9", 1)
+		c, desk := newConnectedFixture(t, store.AssignmentsWrite)
+		c.mustApply(assignCommand("fay"))
+		c.waitUntilSynced()
+		c.mustApply(fsm.PutAgent{ID: "fay", Name: "Fay", Email: "eve@example.com"})
+		advanceClock(2 * agentListInterval)
+		wantAssignees(t, c, desk, "fay", "9", 1)
 	})
 }
 
@@ -94,12 +94,12 @@ func TestOneNotFoundDoesNotCloseAConversation(t *testing.T) {
 	gone := deskmock.Fault{Status: http.StatusNotFound}
 	for _, faults := range [][]deskmock.Fault{{gone}, {gone, gone, gone}} {
 		synctest.Test(t, func(t *testing.T) {
-			c, desk := connected(t, store.AssignmentsWrite)
-			pass(time.Minute)
-			desk.fail(faults...)
-			c.do(assign("chris"))
-			pass(time.Minute)
-			expect(t, c, desk, "chris", "7", 1)
+			c, desk := newConnectedFixture(t, store.AssignmentsWrite)
+			advanceClock(time.Minute)
+			desk.injectFaults(faults...)
+			c.mustApply(assignCommand("chris"))
+			advanceClock(time.Minute)
+			wantAssignees(t, c, desk, "chris", "7", 1)
 		})
 	}
 }
@@ -107,18 +107,18 @@ func TestOneNotFoundDoesNotCloseAConversation(t *testing.T) {
 func TestWronglyClosedConversationIsReopened(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		c, desk := connected(t, store.AssignmentsWrite)
-		pass(time.Minute)
+		c, desk := newConnectedFixture(t, store.AssignmentsWrite)
+		advanceClock(time.Minute)
 		desk.Do(func() { desk.ticket.Status, desk.ticket.Updated = deskmock.Deleted, time.Now().Add(-time.Hour) })
-		c.do(assign("chris"))
+		c.mustApply(assignCommand("chris"))
 		for _, want := range []store.ConversationStatus{store.StatusClosed, store.StatusOpen} {
-			pass(reconcileRest + time.Minute)
+			advanceClock(reconcileInterval + time.Minute)
 			if row, _ := c.Latest().Conversations.ByID("c1"); row.Status != want {
 				t.Fatalf("the conversation is %s, want %s", row.Status, want)
 			}
 			desk.Do(func() { desk.ticket.Status = "open" })
 		}
-		expect(t, c, desk, "chris", "7", 1)
+		wantAssignees(t, c, desk, "chris", "7", 1)
 	})
 }
 
@@ -145,19 +145,19 @@ func TestAssignmentsContinueWithoutAgentStatuses(t *testing.T) {
 	t.Parallel()
 	for _, status := range []int{http.StatusForbidden, http.StatusInternalServerError, http.StatusServiceUnavailable, http.StatusTooManyRequests} {
 		synctest.Test(t, func(t *testing.T) {
-			s := simulate(t, "zendesk", 1)
+			s := newSimulation(t, "zendesk", 1)
 			var ticket *deskmock.Ticket
 			s.desk.Do(func() { s.desk.statusesFail, ticket = status, s.desk.create(70, 1, "") })
-			s.elect()
-			s.receive(s.desk.webhooks[0])
-			pass(10 * time.Second)
+			s.replaceLeader()
+			s.receiveWebhook(s.desk.webhooks[0])
+			advanceClock(10 * time.Second)
 			s.desk.Do(func() {
 				if ticket.Assignee == "" {
 					t.Errorf("after status %d, the ticket is not assigned", status)
 				}
 			})
-			if len(failedItems(s.cluster)) != 1 || !strings.HasPrefix(failedItems(s.cluster)[0], string(statusesItem)) {
-				t.Errorf("after status %d, the failed items are %q", status, failedItems(s.cluster))
+			if len(failedItems(s.testCluster)) != 1 || !strings.HasPrefix(failedItems(s.testCluster)[0], string(statusesItem)) {
+				t.Errorf("after status %d, the failed items are %q", status, failedItems(s.testCluster))
 			}
 		})
 	}

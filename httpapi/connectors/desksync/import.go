@@ -14,15 +14,15 @@ import (
 	"github.com/rondohq/rondo/httpapi/connectors/provider"
 )
 
-// importer is the actor of imported conversations.
-const importer = "system:import"
+// importActor is the actor of imported conversations.
+const importActor = "system:import"
 
 // importPage imports one page of a help desk's open conversations, or only counts them in a dry
 // run. An unfinished page is read again by the current leader, and conversations already
 // imported are left unchanged.
 func (k *Keeper) importPage(ctx context.Context, a *account) {
-	if a.unlisted() {
-		if k.listAgents(ctx, a); a.unlisted() { // agents must be matched first
+	if a.isAgentListDue() {
+		if k.listAgents(ctx, a); a.isAgentListDue() { // agents must be matched first
 			return
 		}
 	}
@@ -31,87 +31,87 @@ func (k *Keeper) importPage(ctx context.Context, a *account) {
 	if !team.Importing() {
 		return
 	}
-	list, next, err := a.desk.Open(ctx, team.Import.Page)
+	list, next, err := a.desk.ListOpen(ctx, team.Import.Page)
 	if err != nil {
-		pageFailed(ctx, k, a, team.Import, err)
+		handlePageFailure(ctx, k, a, team.Import, err)
 		return
 	}
-	a.worked()
-	page := importedPage{Keeper: k, connector: a.connector, desk: team, shares: map[string]uint32{},
+	a.resetBackoff()
+	page := pageImport{Keeper: k, connector: a.connector, desk: team, countByAssignee: map[string]uint32{},
 		note: fsm.NoteImport{Connector: a.connector.ID, Run: team.Import.Run, Page: team.Import.Page, Next: next}}
-	for _, there := range list {
-		if !page.take(ctx, there, a.event(there)) {
+	for _, atDesk := range list {
+		if !page.importConversation(ctx, atDesk, a.eventFor(atDesk)) {
 			return
 		}
 	}
-	_, _ = k.propose(ctx, page.told(), importer) // an unrecorded page is read again
+	_, _ = k.propose(ctx, page.progressCommand(), importActor) // an unrecorded page is read again
 }
 
-// pageFailed schedules a retry of the page, unless the help desk no longer recognises it.
-func pageFailed(ctx context.Context, k *Keeper, a *account, under *store.DeskImport, err error) {
+// handlePageFailure schedules a retry of the page, unless the help desk no longer recognises it.
+func handlePageFailure(ctx context.Context, k *Keeper, a *account, deskImport *store.DeskImport, err error) {
 	var f *provider.Failure
 	switch {
 	case ctx.Err() != nil || !errors.As(err, &f):
-	case under.Page != "" && f.Lasting() && (f.Reason == provider.NotFound || f.Reason == provider.Refused):
+	case deskImport.Page != "" && f.IsPersistent() && (f.Reason == provider.NotFound || f.Reason == provider.Rejected):
 		detail := fsm.Fitting("the help desk no longer recognises the next page; restart the import: "+f.Error(), store.MaxAttributeRunes)
-		_, _ = k.propose(ctx, fsm.StopImport{Connector: a.connector.ID, Detail: detail}, importer)
+		_, _ = k.propose(ctx, fsm.StopImport{Connector: a.connector.ID, Detail: detail}, importActor)
 	default:
-		k.deskFailed(ctx, a, string(f.Reason), f.Error(), f.After)
+		k.recordDeskFailure(ctx, a, string(f.Reason), f.Error(), f.RetryAfter)
 	}
 }
 
-// An importedPage tracks the import of one page.
-type importedPage struct {
+// An pageImport tracks the import of one page.
+type pageImport struct {
 	*Keeper
-	connector store.Connector
-	desk      store.HelpDesk
-	note      fsm.NoteImport
-	shares    map[string]uint32 // conversations per help desk assignee
+	connector       store.Connector
+	desk            store.HelpDesk
+	note            fsm.NoteImport
+	countByAssignee map[string]uint32 // conversations per help desk assignee
 }
 
-// take imports one conversation. done is false if the outcome is unknown.
-func (p *importedPage) take(ctx context.Context, there helpdesk.Conversation, e connectors.Event) (done bool) {
+// importConversation imports one conversation. done is false if the outcome is unknown.
+func (p *pageImport) importConversation(ctx context.Context, atDesk helpdesk.Conversation, e connectors.Event) (done bool) {
 	view := p.Cluster.Latest()
 	if ingest.Excluded(view, p.connector, e) {
 		return true
 	}
-	p.shares[there.Assignee]++
-	command, known := ingest.Import(view, p.Read, p.connector, e)
+	p.countByAssignee[atDesk.Assignee]++
+	command, known := ingest.ImportCommand(view, p.Read, p.connector, e)
 	if !known {
-		p.refuse("the help desk does not identify the customer of conversation " + there.ID)
+		p.countRejection("the help desk does not identify the customer of conversation " + atDesk.ID)
 		return true
 	}
-	colleague, _ := p.desk.Named(there.Assignee)
+	colleague, _ := p.desk.Named(atDesk.Assignee)
 	agent, _ := view.Agents.WithEmail(colleague.Email)
 	command.Agent, command.ShareOut = agent.ID, p.desk.Import.ShareOut && e.Ticket.Status != fsm.TicketPending && e.Ticket.Status != fsm.TicketSnoozed
-	fate, _ := command.Fate(view)
-	if slices.Contains(p.desk.Import.NewAgents, there.Assignee) {
-		fate = command.FateWithNewAgent(view)
+	outcome, _ := command.Fate(view)
+	if slices.Contains(p.desk.Import.NewAgents, atDesk.Assignee) {
+		outcome = command.FateWithNewAgent(view)
 	}
-	if !p.desk.Import.Preview && fate != store.ImportLeaves && fate != store.ImportRefuses {
-		refused, done := p.propose(ctx, command, importer)
+	if !p.desk.Import.Preview && outcome != store.ImportLeaves && outcome != store.ImportRefuses {
+		rejection, done := p.propose(ctx, command, importActor)
 		switch {
-		case refused != nil:
-			p.refuse(refused.Detail)
+		case rejection != nil:
+			p.countRejection(rejection.Detail)
 			return true
 		case !done:
 			return false
 		}
 		if e.Ticket.Status == fsm.TicketSnoozed && view.Semantics >= fsm.TicketLevel { // if this is lost, reconciliation snoozes it
-			_, _ = p.propose(ctx, fsm.FollowTicket{Ticket: ingest.Report(view, p.Read, p.connector, e), Read: true}, importer)
+			_, _ = p.propose(ctx, fsm.FollowTicket{Ticket: ingest.TicketFromListing(view, p.Read, p.connector, e), Read: true}, importActor)
 		}
 	}
-	p.note.Counts.Count(fate)
+	p.note.Counts.Count(outcome)
 	return true
 }
 
-func (p *importedPage) refuse(why string) {
+func (p *pageImport) countRejection(reason string) {
 	p.note.Counts.Count(store.ImportRefuses)
-	p.note.Detail = fsm.Fitting(why, store.MaxAttributeRunes)
+	p.note.Detail = fsm.Fitting(reason, store.MaxAttributeRunes)
 }
 
-func (p *importedPage) told() fsm.NoteImport {
-	for agent, n := range p.shares {
+func (p *pageImport) progressCommand() fsm.NoteImport {
+	for agent, n := range p.countByAssignee {
 		p.note.Shares = append(p.note.Shares, store.DeskShare{Agent: agent, Conversations: n})
 	}
 	slices.SortFunc(p.note.Shares, func(a, b store.DeskShare) int { return strings.Compare(a.Agent, b.Agent) })

@@ -17,9 +17,9 @@ import (
 	"github.com/rondohq/rondo/httpapi/pipehttp"
 )
 
-// backlog returns a Chatwoot with 60 open conversations. A third each are unassigned, with Chris,
+// newDeskWithOpenTickets returns a Chatwoot with 60 open conversations. A third each are unassigned, with Chris,
 // and with Eve, who has no agent here.
-func backlog() *deskmock.Desk {
+func newDeskWithOpenTickets() *deskmock.Desk {
 	desk := deskmock.New("chatwoot")
 	for n := 1; n <= 60; n++ {
 		desk.Create(deskmock.Ticket{Customer: 1000 + n, Source: 5, Assignee: []string{"", "7", "9"}[n%3]}).Created = time.Now().Add(-time.Hour)
@@ -27,13 +27,13 @@ func backlog() *deskmock.Desk {
 	return desk
 }
 
-// importing returns a cluster without conversations, and has a function that runs a keeper.
-func importing(t *testing.T, desk *deskmock.Desk) (c *cluster, run func() (stop func())) {
+// newImportFixture returns a cluster without conversations, and has a function that runs a keeper.
+func newImportFixture(t *testing.T, desk *deskmock.Desk) (c *testCluster, run func() (stop func())) {
 	t.Helper()
 	server := pipehttp.NewServer(desk)
 	t.Cleanup(server.Close)
-	c = &cluster{onenode.New(), t}
-	c.do(fsm.BeginTerm{Node: "n1", Term: 1, ClusterID: "test"},
+	c = &testCluster{onenode.New(), t}
+	c.mustApply(fsm.BeginTerm{Node: "n1", Term: 1, ClusterID: "test"},
 		fsm.PutAgent{ID: "chris", Name: "Chris", Email: "Chris@example.com"},
 		fsm.PutTeam{ID: "sales", Name: "Sales", Greeting: "{{agent.name}} is here"},
 		fsm.PutInbox{ID: "site", Name: "Site", Assignment: fsm.InboxAssignment{Mode: "rotation", Team: "sales"}},
@@ -45,14 +45,14 @@ func importing(t *testing.T, desk *deskmock.Desk) (c *cluster, run func() (stop 
 	return c, func() func() {
 		ctx, cancel := context.WithCancel(t.Context())
 		done := make(chan struct{})
-		keeper := New(Options{Cluster: c, Hosts: hosts, Transport: server.Client().Transport, Open: func(store.Connector, string) (string, error) { return "tok", nil }})
-		go func() { keeper.Run(ctx); close(done) }()
+		syncer := New(Options{Cluster: c, Hosts: hosts, Transport: server.Client().Transport, Open: func(store.Connector, string) (string, error) { return "tok", nil }})
+		go func() { syncer.Run(ctx); close(done) }()
 		return func() { cancel(); <-done }
 	}
 }
 
-// until waits for an import to be as far as wanted.
-func (c *cluster) until(what string, reached func(store.DeskImport) bool) store.DeskImport {
+// waitForImport waits for an import to be as far as wanted.
+func (c *testCluster) waitForImport(what string, reached func(store.DeskImport) bool) store.DeskImport {
 	c.t.Helper()
 	for end := time.Now().Add(timeout); time.Now().Before(end); time.Sleep(5 * time.Millisecond) { //tidy:sleep virtual time
 		for desk := range c.Latest().HelpDesks.All() {
@@ -65,27 +65,27 @@ func (c *cluster) until(what string, reached func(store.DeskImport) bool) store.
 	return store.DeskImport{}
 }
 
-func ended(i store.DeskImport) bool { return i.EndedMs != 0 }
+func hasImportEnded(i store.DeskImport) bool { return i.EndedMs != 0 }
 
-// TestImport: first it is tried, then done, through a change of the leader, and then there is
+// TestImportDryRunAndFailover: first it is tried, then done, through a change of the leader, and then there is
 // nothing left to do. The help desk is only read, and fails now and then.
-func TestImport(t *testing.T) {
+func TestImportDryRunAndFailover(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		desk := backlog()
-		c, run := importing(t, desk)
+		desk := newDeskWithOpenTickets()
+		c, run := newImportFixture(t, desk)
 		stop := run()
-		c.do(fsm.ImportDesk{Connector: "cw", DryRun: true})
-		tried := c.until("tried", ended)
+		c.mustApply(fsm.ImportDesk{Connector: "cw", DryRun: true})
+		tried := c.waitForImport("tried", hasImportEnded)
 		if want := (store.ImportCounts{Opened: 40, Left: 20}); tried.Counts != want || c.Latest().Conversations.Len() != 0 {
 			t.Errorf("it would be %+v, want %+v; %d conversations are here", tried.Counts, want, c.Latest().Conversations.Len())
 		}
-		c.do(fsm.ImportDesk{Connector: "cw"})
-		c.until("under way", func(i store.DeskImport) bool { return !i.Preview && (i.Page != "" || ended(i)) })
+		c.mustApply(fsm.ImportDesk{Connector: "cw"})
+		c.waitForImport("under way", func(i store.DeskImport) bool { return !i.Preview && (i.Page != "" || hasImportEnded(i)) })
 		stop()
 		desk.Do(func() { desk.Faults = []deskmock.Fault{{Status: http.StatusServiceUnavailable, RetryAfter: "1"}} })
 		defer run()()
-		done := c.until("done", func(i store.DeskImport) bool { return !i.Preview && ended(i) })
+		done := c.waitForImport("done", func(i store.DeskImport) bool { return !i.Preview && hasImportEnded(i) })
 		chris := 0
 		for row := range c.Latest().Conversations.All() {
 			if agent, _ := c.Latest().Agents.Get(row.Assignment.Assignee); agent.ID == "chris" {
@@ -95,14 +95,14 @@ func TestImport(t *testing.T) {
 		if fmt.Sprint(done.Shares) != "[{ 20} {7 20} {9 20}]" || chris != 20 || c.Latest().Conversations.Len() != 40 {
 			t.Errorf("shares are %v; Chris has %d of %d", done.Shares, chris, c.Latest().Conversations.Len())
 		}
-		c.do(fsm.ImportDesk{Connector: "cw"})
-		if again := c.until("done again", func(i store.DeskImport) bool { return i.Run != done.Run && ended(i) }); again.Counts.Kept != 40 || again.Counts.Opened != 0 {
+		c.mustApply(fsm.ImportDesk{Connector: "cw"})
+		if again := c.waitForImport("done again", func(i store.DeskImport) bool { return i.Run != done.Run && hasImportEnded(i) }); again.Counts.Kept != 40 || again.Counts.Opened != 0 {
 			t.Errorf("done again it is %+v", again.Counts)
 		}
-		c.do(fsm.ImportDesk{Connector: "cw", DryRun: true, NewAgents: []string{"9"}})
-		predicted := c.until("predicted", func(i store.DeskImport) bool { return i.Preview && ended(i) })
-		c.do(fsm.PutAgent{ID: "eve", Name: "Eve", Email: "eve@example.com"}, fsm.ImportDesk{Connector: "cw"})
-		if got := c.until("done with Eve", func(i store.DeskImport) bool { return !i.Preview && ended(i) }); got.Counts != predicted.Counts || got.Counts.Given != 20 {
+		c.mustApply(fsm.ImportDesk{Connector: "cw", DryRun: true, NewAgents: []string{"9"}})
+		predicted := c.waitForImport("predicted", func(i store.DeskImport) bool { return i.Preview && hasImportEnded(i) })
+		c.mustApply(fsm.PutAgent{ID: "eve", Name: "Eve", Email: "eve@example.com"}, fsm.ImportDesk{Connector: "cw"})
+		if got := c.waitForImport("done with Eve", func(i store.DeskImport) bool { return !i.Preview && hasImportEnded(i) }); got.Counts != predicted.Counts || got.Counts.Given != 20 {
 			t.Errorf("with a new agent the dry run counted %+v, and the import %+v", predicted.Counts, got.Counts)
 		}
 		desk.Do(func() {

@@ -18,8 +18,8 @@ import (
 
 // Concurrency limits.
 const (
-	MaxCalls       = 16
-	MaxCallsOfDesk = 4 // so that one slow help desk cannot block the others
+	MaxRequests        = 16
+	MaxRequestsPerDesk = 4 // so that one slow help desk cannot block the others
 )
 
 // Options configures a Keeper. Cluster, Open and Hosts are required.
@@ -52,17 +52,17 @@ type Keeper struct {
 	client *http.Client
 	hosts  atomic.Pointer[egress.Hosts]
 
-	work  sync.WaitGroup
-	ended chan struct{} // signals that a task has finished
+	tasks     sync.WaitGroup
+	taskEnded chan struct{} // signals that a task has finished
 
 	mu       sync.Mutex
 	accounts map[store.ConnectorHandle]*account
-	underWay map[place]bool
+	inFlight map[taskKey]bool
 }
 
-// A place identifies a task: syncing one conversation, listing agents, fetching missed messages,
+// A taskKey identifies a task: syncing one conversation, listing agents, fetching missed messages,
 // importing or reconciling.
-type place struct {
+type taskKey struct {
 	connector    store.ConnectorHandle
 	conversation store.ConversationHandle
 	missed       bool
@@ -80,8 +80,8 @@ func New(o Options) *Keeper {
 		o.Read = func(_ *store.State, command fsm.Command) fsm.Command { return command }
 	}
 	k := &Keeper{
-		Options: o,
-		ended:   make(chan struct{}, 1), accounts: map[store.ConnectorHandle]*account{}, underWay: map[place]bool{},
+		Options:   o,
+		taskEnded: make(chan struct{}, 1), accounts: map[store.ConnectorHandle]*account{}, inFlight: map[taskKey]bool{},
 	}
 	k.SetHosts(o.Hosts)
 	k.client = egress.NewClient(func() egress.Hosts { return *k.hosts.Load() }, o.TLS)
@@ -98,40 +98,40 @@ func (k *Keeper) SetHosts(hosts egress.Hosts) { k.hosts.Store(&hosts) }
 // interrupted work.
 func (k *Keeper) Run(ctx context.Context) {
 	defer k.client.CloseIdleConnections()
-	defer k.work.Wait()
-	leaderloop.Do(ctx, k.Cluster, leaderloop.Duty{Look: k.look, Wake: k.ended})
+	defer k.tasks.Wait()
+	leaderloop.Do(ctx, k.Cluster, leaderloop.Duty{Look: k.startDueTasks, Wake: k.taskEnded})
 }
 
-// look starts as many due tasks as the limits allow.
-func (k *Keeper) look(ctx context.Context) (rest time.Duration) {
+// startDueTasks starts as many due tasks as the limits allow.
+func (k *Keeper) startDueTasks(ctx context.Context) (delay time.Duration) {
 	view := k.Cluster.Latest()
 	if view.Settings.Outgoing.Paused() {
 		return 0
 	}
 	nowMs := max(view.NowMs, time.Now().UnixMilli())
 	for connector := range view.Connectors.Listed() {
-		a := k.account(connector)
-		if queueRequested(a, view); a.resting() {
+		a := k.accountFor(connector)
+		if queueRequested(a, view); a.isBackingOff() {
 			continue
 		}
-		if k.Receive != nil && a.unfetched() {
-			k.begin(place{connector: connector.Handle, missed: true}, func() { k.fetchMissed(ctx, a) })
+		if k.Receive != nil && a.isFetchDue() {
+			k.startTask(taskKey{connector: connector.Handle, missed: true}, func() { k.fetchMissed(ctx, a) })
 		}
 		if desk, _ := view.HelpDesks.Get(connector.Handle); desk.Importing() {
-			k.begin(place{connector: connector.Handle, imported: true}, func() { k.importPage(ctx, a) })
+			k.startTask(taskKey{connector: connector.Handle, imported: true}, func() { k.importPage(ctx, a) })
 		}
 		if connector.Assignments() == "" {
 			continue
 		}
-		if a.unlisted() {
-			k.begin(place{connector: connector.Handle}, func() { k.listAgents(ctx, a) })
+		if a.isAgentListDue() {
+			k.startTask(taskKey{connector: connector.Handle}, func() { k.listAgents(ctx, a) })
 			continue // agents must be matched first
 		}
-		if view.Semantics >= fsm.TicketLevel && a.unreconciled() {
-			k.begin(place{connector: connector.Handle, reconciled: true}, func() { reconcile(ctx, k, a) })
+		if view.Semantics >= fsm.TicketLevel && a.isReconcileDue() {
+			k.startTask(taskKey{connector: connector.Handle, reconciled: true}, func() { reconcile(ctx, k, a) })
 		}
 		for m := range store.DueMirrors(view, connector.Handle, nowMs) {
-			if !k.begin(place{connector: connector.Handle, conversation: m.Conversation}, func() { k.visit(ctx, a, m, false) }) {
+			if !k.startTask(taskKey{connector: connector.Handle, conversation: m.Conversation}, func() { k.syncConversation(ctx, a, m, false) }) {
 				break
 			}
 		}
@@ -140,37 +140,37 @@ func (k *Keeper) look(ctx context.Context) (rest time.Duration) {
 	return 0
 }
 
-// begin starts a task unless it is already running. It reports whether there is capacity for
+// startTask starts a task unless it is already running. It reports whether there is capacity for
 // more.
-func (k *Keeper) begin(at place, do func()) bool {
+func (k *Keeper) startTask(at taskKey, do func()) bool {
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	if k.underWay[at] {
+	if k.inFlight[at] {
 		return true
 	}
 	same := 0
-	for other := range k.underWay {
+	for other := range k.inFlight {
 		if other.connector == at.connector {
 			same++
 		}
 	}
-	if len(k.underWay) >= MaxCalls || same >= MaxCallsOfDesk {
+	if len(k.inFlight) >= MaxRequests || same >= MaxRequestsPerDesk {
 		return false
 	}
-	k.underWay[at] = true
-	k.work.Go(func() {
+	k.inFlight[at] = true
+	k.tasks.Go(func() {
 		do()
-		k.end(at)
+		k.finishTask(at)
 	})
 	return true
 }
 
-func (k *Keeper) end(at place) {
+func (k *Keeper) finishTask(at taskKey) {
 	k.mu.Lock()
-	delete(k.underWay, at)
+	delete(k.inFlight, at)
 	k.mu.Unlock()
 	select {
-	case k.ended <- struct{}{}:
+	case k.taskEnded <- struct{}{}:
 	default: // a wake-up is already pending
 	}
 }

@@ -20,43 +20,43 @@ import (
 // timeout bounds every wait, in virtual time.
 const timeout = 30 * time.Second
 
-// A cluster has commands that must not be refused.
-type cluster struct {
+// A testCluster has commands that must not be refused.
+type testCluster struct {
 	*onenode.Cluster
 	t *testing.T
 }
 
-func (c *cluster) do(commands ...fsm.Command) {
+func (c *testCluster) mustApply(commands ...fsm.Command) {
 	c.t.Helper()
-	if err := c.Do("agent:boss", commands...); err != nil {
+	if err := c.Apply("agent:boss", commands...); err != nil {
 		c.t.Fatal(err)
 	}
 }
 
-// A chatwoot has one conversation, 51. Of its agents, Eve (9) has no agent here.
-type chatwoot struct {
+// A chatwootFixture has one conversation, 51. Of its agents, Eve (9) has no agent here.
+type chatwootFixture struct {
 	*deskmock.Desk
 	ticket    *deskmock.Ticket
 	transport http.RoundTripper // reaches the desk
 }
 
 // assign changes the assignee without a webhook.
-func (s *chatwoot) assign(agent string) { s.Do(func() { s.ticket.Assignee = agent }) }
+func (s *chatwootFixture) assign(agent string) { s.Do(func() { s.ticket.Assignee = agent }) }
 
-func (s *chatwoot) fail(faults ...deskmock.Fault) { s.Do(func() { s.Faults = faults }) }
+func (s *chatwootFixture) injectFaults(faults ...deskmock.Fault) { s.Do(func() { s.Faults = faults }) }
 
 var lostWrite = deskmock.Fault{Method: http.MethodPost, Lost: true}
 
-// connected returns a cluster with a conversation that nobody has, which is 51 at a help desk.
-func connected(t *testing.T, assignments string) (*cluster, *chatwoot) {
+// newConnectedFixture returns a cluster with a conversation that nobody has, which is 51 at a help desk.
+func newConnectedFixture(t *testing.T, assignments string) (*testCluster, *chatwootFixture) {
 	t.Helper()
-	desk := &chatwoot{Desk: deskmock.New("chatwoot")}
+	desk := &chatwootFixture{Desk: deskmock.New("chatwoot")}
 	desk.ticket = desk.Create(deskmock.Ticket{ID: 51, Customer: 70, Source: 5})
 	server := pipehttp.NewServer(desk)
 	t.Cleanup(server.Close)
 	desk.transport = server.Client().Transport
-	c := &cluster{onenode.New(), t}
-	c.do(fsm.BeginTerm{Node: "n1", Term: 1, ClusterID: "test"},
+	c := &testCluster{onenode.New(), t}
+	c.mustApply(fsm.BeginTerm{Node: "n1", Term: 1, ClusterID: "test"},
 		fsm.PutAgent{ID: "chris", Name: "Chris", Email: "chris@example.com"}, fsm.PutAgent{ID: "dana", Name: "Dana", Email: "dana@example.com"},
 		fsm.PutAgent{ID: "fay", Name: "Fay"},
 		fsm.PutTeam{ID: "sales", Name: "Sales", Greeting: "{{agent.name}} is here"},
@@ -71,25 +71,25 @@ func connected(t *testing.T, assignments string) (*cluster, *chatwoot) {
 	}
 	ctx, cancel := context.WithCancel(t.Context())
 	done := make(chan struct{})
-	keeper := New(Options{Cluster: c, Hosts: hosts, Transport: desk.transport, Open: func(store.Connector, string) (string, error) { return "tok", nil }})
-	go func() { keeper.Run(ctx); close(done) }()
+	syncer := New(Options{Cluster: c, Hosts: hosts, Transport: desk.transport, Open: func(store.Connector, string) (string, error) { return "tok", nil }})
+	go func() { syncer.Run(ctx); close(done) }()
 	t.Cleanup(func() { cancel(); <-done })
 	return c, desk
 }
 
-// mirror waits until nothing is due or something has failed, and returns how the two stand.
-func (c *cluster) mirror() store.Mirror {
+// waitForSyncResult waits until nothing is due or something has failed, and returns how the two stand.
+func (c *testCluster) waitForSyncResult() store.Mirror {
 	c.t.Helper()
-	return c.await(func(m store.Mirror) bool { return m.DueMs == 0 || m.Reason != "" })
+	return c.waitForMirror(func(m store.Mirror) bool { return m.DueMs == 0 || m.Reason != "" })
 }
 
-// settled waits until nothing is due.
-func (c *cluster) settled() store.Mirror {
+// waitUntilSynced waits until nothing is due.
+func (c *testCluster) waitUntilSynced() store.Mirror {
 	c.t.Helper()
-	return c.await(func(m store.Mirror) bool { return m.DueMs == 0 })
+	return c.waitForMirror(func(m store.Mirror) bool { return m.DueMs == 0 })
 }
 
-func (c *cluster) await(done func(store.Mirror) bool) store.Mirror {
+func (c *testCluster) waitForMirror(done func(store.Mirror) bool) store.Mirror {
 	c.t.Helper()
 	for end := time.Now().Add(timeout); time.Now().Before(end); time.Sleep(5 * time.Millisecond) { //tidy:sleep virtual time
 		view := c.Latest()
@@ -103,27 +103,27 @@ func (c *cluster) await(done func(store.Mirror) bool) store.Mirror {
 	return store.Mirror{}
 }
 
-func (c *cluster) holder() store.AgentID {
+func (c *testCluster) assignee() store.AgentID {
 	view := c.Latest()
 	row, _ := view.Conversations.ByID("c1")
 	agent, _ := view.Agents.Get(row.Assignment.Assignee)
 	return agent.ID
 }
 
-func assign(agent store.AgentID) fsm.Command {
+func assignCommand(agent store.AgentID) fsm.Command {
 	return fsm.AssignConversation{Conversation: "c1", Agent: agent}
 }
 
 var errWrong = errors.New("wrong")
 
-// expect fails unless both sides say who has the conversation, and the desk was written to that
+// wantAssignees fails unless both sides say who has the conversation, and the desk was written to that
 // often.
-func expect(t *testing.T, c *cluster, desk *chatwoot, here store.AgentID, there string, writes int) {
+func wantAssignees(t *testing.T, c *testCluster, desk *chatwootFixture, inRondo store.AgentID, atDesk string, writes int) {
 	t.Helper()
-	m := c.mirror()
+	m := c.waitForSyncResult()
 	desk.Do(func() {
-		if c.holder() != here || desk.ticket.Assignee != there || len(desk.Assigned) != writes {
-			t.Errorf("%v: %q has it here and %q there after %d changes; want %q, %q and %d; %+v", errWrong, c.holder(), desk.ticket.Assignee, len(desk.Assigned), here, there, writes, m)
+		if c.assignee() != inRondo || desk.ticket.Assignee != atDesk || len(desk.Assigned) != writes {
+			t.Errorf("%v: %q has it here and %q there after %d changes; want %q, %q and %d; %+v", errWrong, c.assignee(), desk.ticket.Assignee, len(desk.Assigned), inRondo, atDesk, writes, m)
 		}
 	})
 }
@@ -132,13 +132,13 @@ func expect(t *testing.T, c *cluster, desk *chatwoot, here store.AgentID, there 
 func TestAssignmentsAreWritten(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		c, desk := connected(t, store.AssignmentsWrite)
-		c.do(assign("chris"))
-		expect(t, c, desk, "chris", "7", 1)
-		c.do(assign("dana"))
-		expect(t, c, desk, "dana", "8", 2)
-		c.do(fsm.UnassignConversation{Conversation: "c1"})
-		expect(t, c, desk, "", "", 3)
+		c, desk := newConnectedFixture(t, store.AssignmentsWrite)
+		c.mustApply(assignCommand("chris"))
+		wantAssignees(t, c, desk, "chris", "7", 1)
+		c.mustApply(assignCommand("dana"))
+		wantAssignees(t, c, desk, "dana", "8", 2)
+		c.mustApply(fsm.UnassignConversation{Conversation: "c1"})
+		wantAssignees(t, c, desk, "", "", 3)
 		desk.Do(func() {
 			if got := strings.Join(desk.Sent, "; "); got != "51: Chris is here; 51: Dana is here" {
 				t.Errorf("the customer was told %q", got)
@@ -147,53 +147,53 @@ func TestAssignmentsAreWritten(t *testing.T) {
 	})
 }
 
-// TestPeopleAreFollowed: whom a person gives it to there has it here, and nothing is written
+// TestDeskReassignmentIsApplied: whom a person gives it to there has it here, and nothing is written
 // back.
-func TestPeopleAreFollowed(t *testing.T) {
+func TestDeskReassignmentIsApplied(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		c, desk := connected(t, store.AssignmentsWrite)
-		c.do(assign("chris"))
-		expect(t, c, desk, "chris", "7", 1)
+		c, desk := newConnectedFixture(t, store.AssignmentsWrite)
+		c.mustApply(assignCommand("chris"))
+		wantAssignees(t, c, desk, "chris", "7", 1)
 		desk.assign("8")
-		c.do(fsm.LookAtDesk{Connector: "cw", Remote: "51", Assignee: "8"})
-		expect(t, c, desk, "dana", "8", 1)
+		c.mustApply(fsm.LookAtDesk{Connector: "cw", Remote: "51", Assignee: "8"})
+		wantAssignees(t, c, desk, "dana", "8", 1)
 		desk.assign("")
-		c.do(fsm.LookAtDesk{Connector: "cw", Remote: "51"})
-		expect(t, c, desk, "", "", 1)
+		c.mustApply(fsm.LookAtDesk{Connector: "cw", Remote: "51"})
+		wantAssignees(t, c, desk, "", "", 1)
 		desk.assign("9")
-		c.do(fsm.LookAtDesk{Connector: "cw", Remote: "51", Assignee: "9"})
-		expect(t, c, desk, "", "9", 1)
-		if m := c.mirror(); m.Reason != NoAgentHere || !strings.Contains(m.Detail, "eve@example.com") {
+		c.mustApply(fsm.LookAtDesk{Connector: "cw", Remote: "51", Assignee: "9"})
+		wantAssignees(t, c, desk, "", "9", 1)
+		if m := c.waitForSyncResult(); m.Reason != NoMatchingAgent || !strings.Contains(m.Detail, "eve@example.com") {
 			t.Errorf("of a stranger it says %q, %q", m.Reason, m.Detail)
 		}
 	})
 }
 
-// TestEchoesAreNoNews: what this cluster has written itself comes back and changes nothing.
-func TestEchoesAreNoNews(t *testing.T) {
+// TestEchoOfOwnWriteIsIgnored: what this cluster has written itself comes back and changes nothing.
+func TestEchoOfOwnWriteIsIgnored(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		c, desk := connected(t, store.AssignmentsWrite)
-		c.do(assign("chris"))
-		expect(t, c, desk, "chris", "7", 1)
-		c.do(assign("dana"))
-		expect(t, c, desk, "dana", "8", 2)
-		c.do(fsm.LookAtDesk{Connector: "cw", Remote: "51", Assignee: "7"}) // it comes late
-		expect(t, c, desk, "dana", "8", 2)
+		c, desk := newConnectedFixture(t, store.AssignmentsWrite)
+		c.mustApply(assignCommand("chris"))
+		wantAssignees(t, c, desk, "chris", "7", 1)
+		c.mustApply(assignCommand("dana"))
+		wantAssignees(t, c, desk, "dana", "8", 2)
+		c.mustApply(fsm.LookAtDesk{Connector: "cw", Remote: "51", Assignee: "7"}) // it comes late
+		wantAssignees(t, c, desk, "dana", "8", 2)
 	})
 }
 
-// TestDeskThatFails: it says why, and goes on when the desk is back, with the newest assignment
+// TestSyncResumesAfterDeskFailure: it says why, and goes on when the desk is back, with the newest assignment
 // only.
-func TestDeskThatFails(t *testing.T) {
+func TestSyncResumesAfterDeskFailure(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		c, desk := connected(t, store.AssignmentsWrite)
-		c.do(assign("chris"))
-		expect(t, c, desk, "chris", "7", 1)
-		desk.fail(deskmock.Fault{Status: http.StatusUnauthorized, Lasting: true})
-		c.do(assign("fay"), assign("dana"))
+		c, desk := newConnectedFixture(t, store.AssignmentsWrite)
+		c.mustApply(assignCommand("chris"))
+		wantAssignees(t, c, desk, "chris", "7", 1)
+		desk.injectFaults(deskmock.Fault{Status: http.StatusUnauthorized, Lasting: true})
+		c.mustApply(assignCommand("fay"), assignCommand("dana"))
 		for end := time.Now().Add(timeout); ; time.Sleep(5 * time.Millisecond) { //tidy:sleep virtual time
 			for d := range c.Latest().HelpDesks.All() {
 				if d.Reason == "unauthorized" {
@@ -207,9 +207,9 @@ func TestDeskThatFails(t *testing.T) {
 				t.Fatal("the invalid token is not reported")
 			}
 		}
-		desk.fail()
-		c.do(fsm.PutConnector{ID: "cw", Name: "Chatwoot, new token", Kind: "chatwoot", Inbox: "site", Settings: settingsOf(c)})
-		expect(t, c, desk, "dana", "8", 2)
+		desk.injectFaults()
+		c.mustApply(fsm.PutConnector{ID: "cw", Name: "Chatwoot, new token", Kind: "chatwoot", Inbox: "site", Settings: settingsOf(c)})
+		wantAssignees(t, c, desk, "dana", "8", 2)
 		for d := range c.Latest().HelpDesks.All() {
 			if d.Reason != "" {
 				t.Errorf("it still says %s: %s", d.Reason, d.Detail)
@@ -218,7 +218,7 @@ func TestDeskThatFails(t *testing.T) {
 	})
 }
 
-func settingsOf(c *cluster) map[string]string {
+func settingsOf(c *testCluster) map[string]string {
 	row, _ := c.Latest().Connectors.ByID("cw")
 	settings := map[string]string{}
 	for _, s := range row.Settings {
@@ -227,16 +227,16 @@ func settingsOf(c *cluster) map[string]string {
 	return settings
 }
 
-// TestLostAnswers: what was done though its answer was lost is taken for no person's doing, and
+// TestLostResponsesDoNotRepeatMessages: what was done though its answer was lost is taken for no person's doing, and
 // a message is not sent again.
-func TestLostAnswers(t *testing.T) {
+func TestLostResponsesDoNotRepeatMessages(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		c, desk := connected(t, store.AssignmentsWrite)
-		c.do(assign("chris"))
-		expect(t, c, desk, "chris", "7", 1)
-		desk.fail(lostWrite, lostWrite) // of the assignment, and of the message
-		c.do(assign("dana"))
+		c, desk := newConnectedFixture(t, store.AssignmentsWrite)
+		c.mustApply(assignCommand("chris"))
+		wantAssignees(t, c, desk, "chris", "7", 1)
+		desk.injectFaults(lostWrite, lostWrite) // of the assignment, and of the message
+		c.mustApply(assignCommand("dana"))
 		for end := time.Now().Add(timeout); ; time.Sleep(5 * time.Millisecond) { //tidy:sleep virtual time
 			tried := false
 			for m := range c.Latest().Mirrors.All() {
@@ -249,14 +249,14 @@ func TestLostAnswers(t *testing.T) {
 				t.Fatal("nobody notes whom the desk may have")
 			}
 		}
-		c.do(assign("chris"), assign("dana"))
-		c.do(fsm.PutConnector{ID: "cw", Name: "Chatwoot, at once", Kind: "chatwoot", Inbox: "site", Settings: settingsOf(c)})
-		for end := time.Now().Add(timeout); c.mirror().Reason != MessageUnsure; time.Sleep(5 * time.Millisecond) { //tidy:sleep virtual time
+		c.mustApply(assignCommand("chris"), assignCommand("dana"))
+		c.mustApply(fsm.PutConnector{ID: "cw", Name: "Chatwoot, at once", Kind: "chatwoot", Inbox: "site", Settings: settingsOf(c)})
+		for end := time.Now().Add(timeout); c.waitForSyncResult().Reason != MessageUnsure; time.Sleep(5 * time.Millisecond) { //tidy:sleep virtual time
 			if time.Now().After(end) {
-				t.Fatalf("nobody says that the customer may not know: %+v", c.mirror())
+				t.Fatalf("nobody says that the customer may not know: %+v", c.waitForSyncResult())
 			}
 		}
-		expect(t, c, desk, "dana", "8", 2)
+		wantAssignees(t, c, desk, "dana", "8", 2)
 		desk.Do(func() {
 			if got := strings.Join(desk.Sent, "; "); got != "51: Chris is here; 51: Dana is here" {
 				t.Errorf("the customer was told %q", got)
@@ -270,60 +270,60 @@ func TestLostAnswers(t *testing.T) {
 func TestUnsureMessageStaysKnown(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		c, desk := connected(t, store.AssignmentsWrite)
-		c.mirror()
+		c, desk := newConnectedFixture(t, store.AssignmentsWrite)
+		c.waitForSyncResult()
 		desk.assign("7")
-		desk.fail(lostWrite) // only the message is written
-		c.do(assign("chris"))
-		if m := c.settled(); m.Reason != MessageUnsure {
+		desk.injectFaults(lostWrite) // only the message is written
+		c.mustApply(assignCommand("chris"))
+		if m := c.waitUntilSynced(); m.Reason != MessageUnsure {
 			t.Fatalf("after a lost answer it says %q", m.Reason)
 		}
-		c.do(fsm.LookAtDesk{Connector: "cw", Remote: "51", Assignee: "9"}) // it comes late
-		if m := c.settled(); m.Reason != MessageUnsure || m.Detail == "" {
+		c.mustApply(fsm.LookAtDesk{Connector: "cw", Remote: "51", Assignee: "9"}) // it comes late
+		if m := c.waitUntilSynced(); m.Reason != MessageUnsure || m.Detail == "" {
 			t.Errorf("after another look it says %q, %q", m.Reason, m.Detail)
 		}
-		c.do(assign("dana"))
-		if m := c.settled(); m.Reason != "" {
+		c.mustApply(assignCommand("dana"))
+		if m := c.waitUntilSynced(); m.Reason != "" {
 			t.Errorf("after the next message it says %q, %q", m.Reason, m.Detail)
 		}
 	})
 }
 
-// TestNobodyToTell: who has no account there is said, and the desk is left as it is.
-func TestNobodyToTell(t *testing.T) {
+// TestAssigneeWithoutDeskAccountIsReported: who has no account there is said, and the desk is left as it is.
+func TestAssigneeWithoutDeskAccountIsReported(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		c, desk := connected(t, store.AssignmentsWrite)
-		c.do(assign("fay"))
-		if m := c.mirror(); m.Reason != NoAccountThere {
+		c, desk := newConnectedFixture(t, store.AssignmentsWrite)
+		c.mustApply(assignCommand("fay"))
+		if m := c.waitForSyncResult(); m.Reason != NoDeskAccount {
 			t.Errorf("it says %q, %q", m.Reason, m.Detail)
 		}
-		expect(t, c, desk, "fay", "", 0)
+		wantAssignees(t, c, desk, "fay", "", 0)
 	})
 }
 
-// TestComparing touches nothing on either side.
-func TestComparing(t *testing.T) {
+// TestCompareModeChangesNothing touches nothing on either side.
+func TestCompareModeChangesNothing(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		c, desk := connected(t, store.AssignmentsCompare)
+		c, desk := newConnectedFixture(t, store.AssignmentsCompare)
 		desk.assign("8")
-		c.do(assign("chris"))
-		expect(t, c, desk, "chris", "8", 0)
-		if m := c.mirror(); m.There != "8" || len(desk.Sent) > 0 {
+		c.mustApply(assignCommand("chris"))
+		wantAssignees(t, c, desk, "chris", "8", 0)
+		if m := c.waitForSyncResult(); m.There != "8" || len(desk.Sent) > 0 {
 			t.Errorf("it found %q there, and sent %v", m.There, desk.Sent)
 		}
 	})
 }
 
-// TestPausedCalls: nothing is called while calls to other systems are paused.
-func TestPausedCalls(t *testing.T) {
+// TestNoRequestsWhilePaused: nothing is called while calls to other systems are paused.
+func TestNoRequestsWhilePaused(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		c, desk := connected(t, store.AssignmentsWrite)
-		c.do(assign("chris"))
-		expect(t, c, desk, "chris", "7", 1)
-		c.do(fsm.PauseOutgoing{}, assign("dana"))
+		c, desk := newConnectedFixture(t, store.AssignmentsWrite)
+		c.mustApply(assignCommand("chris"))
+		wantAssignees(t, c, desk, "chris", "7", 1)
+		c.mustApply(fsm.PauseOutgoing{}, assignCommand("dana"))
 		time.Sleep(time.Minute) //tidy:sleep virtual time
 		synctest.Wait()
 		desk.Do(func() {
@@ -331,18 +331,18 @@ func TestPausedCalls(t *testing.T) {
 				t.Errorf("it was called though calls are paused: %v", desk.Assigned)
 			}
 		})
-		c.do(fsm.ResumeOutgoing{})
-		expect(t, c, desk, "dana", "8", 2)
+		c.mustApply(fsm.ResumeOutgoing{})
+		wantAssignees(t, c, desk, "dana", "8", 2)
 	})
 }
 
-// TestMissedMessages: what nobody could hear is fetched, from where all were there.
-func TestMissedMessages(t *testing.T) {
+// TestMissedMessagesAreFetched: what nobody could hear is fetched, from where all were there.
+func TestMissedMessagesAreFetched(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		c, desk := connected(t, store.AssignmentsWrite)
-		c.mirror()
-		c.do(fsm.NoteConnectors{Notes: []fsm.ConnectorNote{{ID: "cw", Event: true}}})
+		c, desk := newConnectedFixture(t, store.AssignmentsWrite)
+		c.waitForSyncResult()
+		c.mustApply(fsm.NoteConnectors{Notes: []fsm.ConnectorNote{{ID: "cw", Event: true}}})
 		desk.Do(func() {
 			desk.ticket.Messages = []deskmock.Message{{ID: 76, At: time.Now().Add(-time.Hour)}, {ID: 77, At: time.Now()}}
 		})
@@ -355,12 +355,12 @@ func TestMissedMessages(t *testing.T) {
 		k := New(Options{Cluster: c, Hosts: hosts, Transport: desk.transport, Open: func(store.Connector, string) (string, error) { return "tok", nil },
 			Receive: func(_ context.Context, _ store.Connector, body []byte) error { got <- string(body); return nil }})
 		connector, _ := view.Connectors.ByID("cw")
-		k.fetchMissed(t.Context(), k.account(connector))
+		k.fetchMissed(t.Context(), k.accountFor(connector))
 		if body := <-got; !strings.Contains(body, `"id":"77"`) || len(got) != 1 || !strings.Contains(<-got, "conversation_updated") {
 			t.Errorf("it brought %s and %d more, want message 77 and who has the conversation", body, len(got))
 		}
 		row, _ := c.Latest().HelpDesks.Get(connector.Handle)
-		if row.CaughtMs == 0 || k.account(connector).unfetched() {
+		if row.CaughtMs == 0 || k.accountFor(connector).isFetchDue() {
 			t.Errorf("the state says that all is there until %d", row.CaughtMs)
 		}
 	})
@@ -371,12 +371,12 @@ func TestMissedMessages(t *testing.T) {
 func TestMessageOfOverruledAssignment(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		c, desk := connected(t, store.AssignmentsWrite)
-		c.settled()
+		c, desk := newConnectedFixture(t, store.AssignmentsWrite)
+		c.waitUntilSynced()
 		desk.assign("9")
-		c.do(assign("chris"))
-		c.settled()
-		expect(t, c, desk, "", "9", 0)
+		c.mustApply(assignCommand("chris"))
+		c.waitUntilSynced()
+		wantAssignees(t, c, desk, "", "9", 0)
 		desk.Do(func() {
 			if len(desk.Sent) != 0 {
 				t.Errorf("the customer received %q", desk.Sent)

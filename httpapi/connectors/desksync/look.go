@@ -15,15 +15,15 @@ import (
 
 // Reasons why a conversation is out of sync although no request failed.
 const (
-	NoAccountThere = "no_account_there"
-	NoAgentHere    = "no_agent_here"
-	NotTaken       = "not_taken" // Rondo rejected a change made at the help desk
-	MessageUnsure  = string(provider.MessageUnsure)
-	Dismissed      = "dismissed" // an operator has ended the retries
+	NoDeskAccount   = "no_account_there"
+	NoMatchingAgent = "no_agent_here"
+	ChangeRejected  = "not_taken" // Rondo rejected a change made at the help desk
+	MessageUnsure   = string(provider.MessageUnsure)
+	Dismissed       = "dismissed" // an operator has ended the retries
 )
 
-// A visit syncs one conversation.
-type visit struct {
+// A conversationSync syncs one conversation.
+type conversationSync struct {
 	*Keeper
 	*account
 	store.Mirror
@@ -33,13 +33,13 @@ type visit struct {
 	team         store.HelpDesk
 }
 
-// visit syncs a conversation and sends the assignment message if one is due. With again set, it
+// syncConversation syncs a conversation and sends the assignment message if one is due. With again set, it
 // retries a failure although no sync is due.
-func (k *Keeper) visit(ctx context.Context, a *account, m store.Mirror, again bool) {
-	v := visit{Keeper: k, account: a, Mirror: m}
+func (k *Keeper) syncConversation(ctx context.Context, a *account, m store.Mirror, again bool) {
+	v := conversationSync{Keeper: k, account: a, Mirror: m}
 	item := retry.Item{ID: ticketItem(m.Remote)}
 	if !v.load() {
-		a.items.Done(ctx, item.ID)
+		a.items.RecordSuccess(ctx, item.ID)
 		return
 	}
 	if v.DueMs == 0 && !again {
@@ -47,26 +47,26 @@ func (k *Keeper) visit(ctx context.Context, a *account, m store.Mirror, again bo
 	}
 	item.Conversation = v.conversation.ID
 	note := fsm.NoteMirror{Connector: a.connector.ID, Conversation: v.conversation.ID, Asked: v.Asked}
-	err := v.equalise(ctx, &note)
-	if err == nil && note.Looked || isStale(v.Mirror) {
-		err = cmp.Or(err, v.greet(ctx, &note))
+	err := v.syncAssignee(ctx, &note)
+	if err == nil && note.Looked || isMessageExpired(v.Mirror) {
+		err = cmp.Or(err, v.sendAssignmentMessage(ctx, &note))
 	}
 	if ctx.Err() != nil {
 		return // this node is stopping; the next leader retries
 	}
 	f, failed := errors.AsType[*provider.Failure](err)
-	if f.OfConnector() {
-		k.deskFailed(ctx, a, string(f.Reason), f.Error(), f.After)
+	if f.AffectsConnector() {
+		k.recordDeskFailure(ctx, a, string(f.Reason), f.Error(), f.RetryAfter)
 		if !f.Uncertain && note.NotedMessage == (fsm.NotedMessage{}) {
 			return // remains due
 		}
 	}
 	if failed {
-		note.Reason, note.Detail, note.Again = string(f.Reason), f.Error(), v.DueMs != 0 && v.Tries < quickTries
-		a.items.Fail(ctx, item, retried(f), time.Now())
+		note.Reason, note.Detail, note.Again = string(f.Reason), f.Error(), v.DueMs != 0 && v.Tries < maxQuickRetries
+		a.items.RecordFailure(ctx, item, asRetryable(f), time.Now())
 	} else {
-		a.worked()
-		a.items.Done(ctx, item.ID)
+		a.resetBackoff()
+		a.items.RecordSuccess(ctx, item.ID)
 	}
 	note.Detail = fsm.Fitting(note.Detail, store.MaxAttributeRunes)
 	if unchanged := (fsm.NoteMirror{Connector: note.Connector, Conversation: note.Conversation, Asked: v.Asked, Reason: v.Reason, Detail: v.Detail}); v.DueMs != 0 || note != unchanged {
@@ -76,7 +76,7 @@ func (k *Keeper) visit(ctx context.Context, a *account, m store.Mirror, again bo
 
 // load reads the conversation's current state. It returns false if the ticket no longer belongs
 // to that conversation.
-func (v *visit) load() bool {
+func (v *conversationSync) load() bool {
 	view := v.Cluster.Latest()
 	m, linked := store.MirrorAt(view, v.Connector, v.Remote)
 	if !linked || m.Conversation != v.Conversation || m.Remote != v.Remote {
@@ -91,9 +91,9 @@ func (v *visit) load() bool {
 	return true
 }
 
-// counterpart returns the help desk account of the conversation's assignee. An unassigned
+// assigneeDeskAccount returns the help desk account of the conversation's assignee. An unassigned
 // conversation has the zero account.
-func (v visit) counterpart() (wanted store.DeskAgent, hasAccount bool) {
+func (v conversationSync) assigneeDeskAccount() (wanted store.DeskAgent, hasAccount bool) {
 	if v.agent.Handle == 0 {
 		return wanted, true
 	}
@@ -101,92 +101,92 @@ func (v visit) counterpart() (wanted store.DeskAgent, hasAccount bool) {
 }
 
 // agentFor returns the agent who has the help desk account there.
-func (v visit) agentFor(there string) (store.Agent, bool) {
-	colleague, _ := v.team.Named(there)
+func (v conversationSync) agentFor(atDesk string) (store.Agent, bool) {
+	colleague, _ := v.team.Named(atDesk)
 	return v.view.Agents.WithEmail(colleague.Email)
 }
 
-// equalise reads the ticket and updates one side if they differ. It stores the result in note.
-func (v *visit) equalise(ctx context.Context, note *fsm.NoteMirror) error {
+// syncAssignee reads the ticket and updates one side if they differ. It stores the result in note.
+func (v *conversationSync) syncAssignee(ctx context.Context, note *fsm.NoteMirror) error {
 	read, tickets := v.desk.Conversation, v.view.Semantics >= fsm.TicketLevel
 	if tickets {
-		read = v.ticket
+		read = v.fetchTicket
 	}
 	seen, err := read(ctx, v.Remote)
-	if err != nil || tickets && !v.followTicket(ctx, note, seen) {
+	if err != nil || tickets && !v.applyTicketChanges(ctx, note, seen) {
 		return err //nolint:wrapcheck // a Failure says all
 	}
 	seen.ID = v.Remote
-	there := seen.Assignee
-	wanted, hasAccount := v.counterpart()
-	_, known := v.agentFor(there)
-	equal := func() { note.Looked, note.There, note.Agent = true, there, v.agent.ID }
+	atDesk := seen.Assignee
+	wanted, hasAccount := v.assigneeDeskAccount()
+	_, known := v.agentFor(atDesk)
+	equal := func() { note.Looked, note.There, note.Agent = true, atDesk, v.agent.ID }
 	switch {
-	case v.connector.Assignments() == store.AssignmentsCompare, hasAccount && there == wanted.ID:
+	case v.connector.Assignments() == store.AssignmentsCompare, hasAccount && atDesk == wanted.ID:
 		equal()
 		return nil
-	case tickets && v.chosenThere(there, false):
+	case tickets && v.deskAssigneeWins(atDesk, false):
 		note.Again = v.conversation.Status != store.StatusClosed // this node's view lacks the command that followed it
 		return nil
-	case tickets && there != "" && !known && v.agent.Handle == 0 && v.Agent == 0:
+	case tickets && atDesk != "" && !known && v.agent.Handle == 0 && v.Agent == 0:
 		equal()
-		note.Reason, note.Detail = NoAgentHere, v.stranger(there)
+		note.Reason, note.Detail = NoMatchingAgent, v.describeUnknownAssignee(atDesk)
 		return nil
-	case !tickets && v.changedThere(there):
-		return v.follow(ctx, note, there)
+	case !tickets && v.wasChangedAtDesk(atDesk):
+		return v.applyDeskAssignee(ctx, note, atDesk)
 	case !hasAccount:
 		equal()
-		note.Reason, note.Detail = NoAccountThere, fmt.Sprintf("agent %s has no help desk account with the email address %s", v.agent.ID, cmp.Or(v.agent.Email, "(none)"))
+		note.Reason, note.Detail = NoDeskAccount, fmt.Sprintf("agent %s has no help desk account with the email address %s", v.agent.ID, cmp.Or(v.agent.Email, "(none)"))
 		return nil
 	}
 	if err := v.desk.Assign(ctx, seen, wanted.ID); err != nil {
 		var f *provider.Failure
 		if errors.As(err, &f) && f.Uncertain {
-			note.Tried = cmp.Or(wanted.ID, triedNobody)
+			note.Tried = cmp.Or(wanted.ID, triedUnassign)
 		}
 		return err //nolint:wrapcheck // a Failure says all
 	}
-	there = wanted.ID
+	atDesk = wanted.ID
 	equal()
 	return nil
 }
 
-// triedNobody is fsm.Mirror.Tried after an attempt to unassign. No help desk has an agent 0.
-const triedNobody = "0"
+// triedUnassign is fsm.Mirror.Tried after an attempt to unassign. No help desk has an agent 0.
+const triedUnassign = "0"
 
-// changedThere reports whether a person changed the assignee at the help desk. On the first sync
+// wasChangedAtDesk reports whether a person changed the assignee at the help desk. On the first sync
 // this is unknown, and below fsm.TicketLevel Rondo wins if it has an assignee.
-func (v visit) changedThere(there string) bool {
+func (v conversationSync) wasChangedAtDesk(atDesk string) bool {
 	if !v.Looked {
-		return v.agent.Handle == 0 && there != ""
+		return v.agent.Handle == 0 && atDesk != ""
 	}
-	return there != v.There && cmp.Or(there, triedNobody) != v.Tried
+	return atDesk != v.There && cmp.Or(atDesk, triedUnassign) != v.Tried
 }
 
-func (v visit) stranger(there string) string {
-	colleague, _ := v.team.Named(there)
-	return fmt.Sprintf("help desk agent %s matches no Rondo agent with the email address %s", there, cmp.Or(colleague.Email, "(none)"))
+func (v conversationSync) describeUnknownAssignee(atDesk string) string {
+	colleague, _ := v.team.Named(atDesk)
+	return fmt.Sprintf("help desk agent %s matches no Rondo agent with the email address %s", atDesk, cmp.Or(colleague.Email, "(none)"))
 }
 
-// follow applies the help desk's assignee in Rondo, below fsm.TicketLevel.
-func (v visit) follow(ctx context.Context, note *fsm.NoteMirror, there string) error {
-	agent, known := v.agentFor(there)
-	note.There, note.Agent = there, v.agent.ID
-	if there != "" && !known {
+// applyDeskAssignee applies the help desk's assignee in Rondo, below fsm.TicketLevel.
+func (v conversationSync) applyDeskAssignee(ctx context.Context, note *fsm.NoteMirror, atDesk string) error {
+	agent, known := v.agentFor(atDesk)
+	note.There, note.Agent = atDesk, v.agent.ID
+	if atDesk != "" && !known {
 		note.Looked = true
-		note.Reason, note.Detail = NoAgentHere, v.stranger(there)
+		note.Reason, note.Detail = NoMatchingAgent, v.describeUnknownAssignee(atDesk)
 		return nil
 	}
 	holder := fsm.Expectation{Set: true, Agent: v.agent.ID}
 	var command fsm.Command = fsm.AssignConversation{Conversation: v.conversation.ID, Agent: agent.ID, IfAssignee: holder}
-	if there == "" {
+	if atDesk == "" {
 		command = fsm.UnassignConversation{Conversation: v.conversation.ID, IfAssignee: fsm.Belief{Set: true, Agent: v.agent.ID}}
 	}
-	refused, done := v.propose(ctx, command, v.actor())
+	rejection, done := v.propose(ctx, command, v.actor())
 	if !done {
 		note.Again = true
-		if refused != nil {
-			note.Reason, note.Detail = NotTaken, refused.Detail
+		if rejection != nil {
+			note.Reason, note.Detail = ChangeRejected, rejection.Detail
 		}
 		return nil
 	}

@@ -11,21 +11,21 @@ import (
 	"github.com/rondohq/rondo/httpapi/connectors/retry"
 )
 
-// isStale reports whether a conversation's assignment message is too old to be sent.
-func isStale(m store.Mirror) bool {
-	return m.Message != 0 && time.Since(time.UnixMilli(m.MessageMs)) > retry.MessageLife
+// isMessageExpired reports whether a conversation's assignment message is too old to be sent.
+func isMessageExpired(m store.Mirror) bool {
+	return m.Message != 0 && time.Since(time.UnixMilli(m.MessageMs)) > retry.MessageTTL
 }
 
-// greet sends the assignment message that is due. It marks the message in the state first, so
+// sendAssignmentMessage sends the assignment message that is due. It marks the message in the state first, so
 // that it is never sent twice.
-func (v visit) greet(ctx context.Context, note *fsm.NoteMirror) error {
+func (v conversationSync) sendAssignmentMessage(ctx context.Context, note *fsm.NoteMirror) error {
 	switch {
 	case v.Sending != 0:
-		v.unsure(ctx, note, v.Sending, retry.LeaderChanged)
+		v.abandonUnsureMessage(ctx, note, v.Sending, retry.LeaderChanged)
 	case v.Reason == MessageUnsure && note.Reason == "" && note.Agent == v.agent.ID && v.Agent == v.agent.Handle:
 		note.Reason, note.Detail = v.Reason, v.Detail // a further sync does not resolve the uncertainty
 	}
-	stale := isStale(v.Mirror)
+	stale := isMessageExpired(v.Mirror)
 	if v.Message == 0 || !stale && (v.connector.Assignments() != store.AssignmentsWrite || note.Agent != v.agent.ID) {
 		return nil // the new assignee gets a new message
 	}
@@ -38,12 +38,12 @@ func (v visit) greet(ctx context.Context, note *fsm.NoteMirror) error {
 	reassigned := rec.Agent != 0 && rec.Agent != v.agent.Handle
 	if !due || reassigned || stale {
 		if due && !reassigned {
-			v.items.Fail(ctx, retry.Item{ID: store.MessageItemID(v.Message), Conversation: v.conversation.ID}, retry.ExpiredMessage(), time.Now())
+			v.items.RecordFailure(ctx, retry.Item{ID: store.MessageItemID(v.Message), Conversation: v.conversation.ID}, retry.ExpiredMessage(), time.Now())
 		}
 		note.Over = v.Message
 		return nil
 	}
-	id, err := v.desk.Send(ctx, v.Remote, text)
+	id, err := v.desk.SendMessage(ctx, v.Remote, text)
 	var f *provider.Failure
 	switch {
 	case !errors.As(err, &f):
@@ -53,20 +53,20 @@ func (v visit) greet(ctx context.Context, note *fsm.NoteMirror) error {
 		}
 		return nil
 	case f.Uncertain:
-		v.unsure(ctx, note, v.Message, f.Error())
+		v.abandonUnsureMessage(ctx, note, v.Message, f.Error())
 		return nil
 	}
 	note.Unsent = v.Message
 	return f
 }
 
-// unsure abandons a message that may have been sent.
-func (v visit) unsure(ctx context.Context, note *fsm.NoteMirror, message store.Position, why string) {
+// abandonUnsureMessage abandons a message that may have been sent.
+func (v conversationSync) abandonUnsureMessage(ctx context.Context, note *fsm.NoteMirror, message store.Position, reason string) {
 	note.Over = message
-	f := retry.UnsureMessage(why)
+	f := retry.UnsureMessage(reason)
 	note.Reason, note.Detail = MessageUnsure, f.Detail
-	v.items.Fail(ctx, retry.Item{ID: store.MessageItemID(message), Conversation: v.conversation.ID}, f, time.Now())
-	if v.warns() {
-		v.Logger.Warn("an assignment message may not have reached the customer", "connector", v.connector.ID, "conversation", v.conversation.ID, "reason", why)
+	v.items.RecordFailure(ctx, retry.Item{ID: store.MessageItemID(message), Conversation: v.conversation.ID}, f, time.Now())
+	if v.shouldWarn() {
+		v.Logger.Warn("an assignment message may not have reached the customer", "connector", v.connector.ID, "conversation", v.conversation.ID, "reason", reason)
 	}
 }

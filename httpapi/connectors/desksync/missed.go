@@ -18,8 +18,8 @@ import (
 )
 
 const (
-	fetchRest  = 5 * time.Minute
-	fetchPause = 30 * time.Second // after the cluster fails to accept a message
+	fetchInterval = 5 * time.Minute
+	fetchPause    = 30 * time.Second // after the cluster fails to accept a message
 
 	// fetchOverlap is fetched again each time, to allow for clock skew and late messages.
 	// Duplicates are ignored.
@@ -56,18 +56,18 @@ func (k *Keeper) fetchMissed(ctx context.Context, a *account) {
 	waiting, err := fetchSkipped(ctx, a, view, receive)
 	if sinceMs := cmp.Or(caughtMs, connector.News.EventMs); err == nil && sinceMs != 0 { // at 0, the webhook never worked, so nothing was missed
 		since := time.UnixMilli(sinceMs).Add(-fetchOverlap)
-		err = a.archive.Missed(ctx, since, receive)
+		err = a.archive.FetchMissed(ctx, since, receive)
 		if skipped, some := errors.AsType[helpdesk.SkippedError](err); some {
 			err = storeSkipped(ctx, a, skipped, waiting, since)
 		}
 	}
 	f, failed := errors.AsType[*provider.Failure](err)
-	if failed && (a.desk == nil || f.OfConnector()) {
-		k.deskFailed(ctx, a, string(f.Reason), f.Error(), f.After)
+	if failed && (a.desk == nil || f.AffectsConnector()) {
+		k.recordDeskFailure(ctx, a, string(f.Reason), f.Error(), f.RetryAfter)
 		return
 	}
-	if noteRequest(ctx, a, missedItem, f); failed { // assignments continue, and the same period is fetched again
-		a.fetchAfter(retry.Backoff(a.items.Failures(missedItem), f))
+	if recordRequestResult(ctx, a, missedItem, f); failed { // assignments continue, and the same period is fetched again
+		a.scheduleFetch(retry.Backoff(a.items.Failures(missedItem), f))
 		return
 	}
 	note := fsm.NoteHelpDesk{Connector: a.connector.ID}
@@ -78,19 +78,19 @@ func (k *Keeper) fetchMissed(ctx context.Context, a *account) {
 	}
 	if err != nil {
 		k.Logger.Debug("fetching missed messages failed; will retry", "connector", a.connector.ID, "error", err)
-		a.fetchAfter(fetchPause)
+		a.scheduleFetch(fetchPause)
 		return
 	}
 	if desk, _ := view.HelpDesks.Get(connector.Handle); note.CaughtMs != 0 || desk.Reason != "" { // a note also clears the failure
 		if _, done := k.propose(ctx, note, principal); !done {
-			a.fetchAfter(fetchPause)
+			a.scheduleFetch(fetchPause)
 			return
 		}
 	}
 	if a.desk == nil { // a help desk's backoff also covers its other requests
-		a.worked()
+		a.resetBackoff()
 	}
-	a.fetchAfter(fetchRest)
+	a.scheduleFetch(fetchInterval)
 }
 
 // storeSkipped stores the tickets whose missed messages keep failing, except those that are
@@ -99,9 +99,9 @@ func (k *Keeper) fetchMissed(ctx context.Context, a *account) {
 // Invariant: it returns nil, which lets the position move on, only if every ticket is stored.
 func storeSkipped(ctx context.Context, a *account, skipped helpdesk.SkippedError, waiting map[string]bool, since time.Time) (err error) {
 	for remote, f := range skipped {
-		f.Scope, f.Kind = provider.Item, provider.Operator // so that it is stored at once; the attempts were counted for missedItem
+		f.Scope, f.Recovery = provider.ScopeItem, provider.NeedsOperator // so that it is stored at once; the attempts were counted for missedItem
 		item := retry.Item{ID: store.ItemID(fmt.Sprint(missedItem, "/", remote, "/", since.Unix()))}
-		if !waiting[remote] && (a.items.Failures(missedItem)+1 < retry.ShownAfter || !a.items.Fail(ctx, item, f, time.Now())) {
+		if !waiting[remote] && (a.items.Failures(missedItem)+1 < retry.ShowAfterAttempts || !a.items.RecordFailure(ctx, item, f, time.Now())) {
 			err = &provider.Failure{Reason: f.Reason, Status: f.Status, Detail: "ticket " + remote + ": " + f.Detail}
 		}
 	}
@@ -113,18 +113,18 @@ func fetchSkipped(ctx context.Context, a *account, view *store.State, receive fu
 	archive, byTicket := a.archive.(helpdesk.TicketArchive)
 	waiting = map[string]bool{}
 	for row := range view.FailedItems.Of(a.connector.Handle) {
-		rest, skipped := strings.CutPrefix(string(row.ID), string(missedItem)+"/")
+		delay, skipped := strings.CutPrefix(string(row.ID), string(missedItem)+"/")
 		if !skipped || !byTicket {
 			continue
 		}
-		remote, seconds, _ := strings.Cut(rest, "/")
+		remote, seconds, _ := strings.Cut(delay, "/")
 		since, _ := strconv.ParseInt(seconds, 10, 64) // storeSkipped wrote it
 		var err error
 		if !row.Dismissed {
-			err = archive.MissedIn(ctx, remote, time.Unix(since, 0), receive)
+			err = archive.FetchMissedIn(ctx, remote, time.Unix(since, 0), receive)
 		}
-		if isGone(err) && a.desk != nil {
-			if there, _ := a.ticket(ctx, remote); there.Status == fsm.TicketDeleted {
+		if isTicketGone(err) && a.desk != nil {
+			if atDesk, _ := a.fetchTicket(ctx, remote); atDesk.Status == fsm.TicketDeleted {
 				err = nil
 			}
 		}
@@ -133,19 +133,19 @@ func fetchSkipped(ctx context.Context, a *account, view *store.State, receive fu
 			return nil, err
 		}
 		waiting[remote] = waiting[remote] || failed
-		noteRequest(ctx, a, row.ID, f)
+		recordRequestResult(ctx, a, row.ID, f)
 	}
 	return waiting, nil
 }
 
-func (a *account) fetchAfter(rest time.Duration) {
+func (a *account) scheduleFetch(delay time.Duration) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	a.fetching = time.Now().Add(rest)
+	a.nextFetch = time.Now().Add(delay)
 }
 
-func (a *account) unfetched() bool {
+func (a *account) isFetchDue() bool {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	return a.archive != nil && time.Now().After(a.fetching)
+	return a.archive != nil && time.Now().After(a.nextFetch)
 }

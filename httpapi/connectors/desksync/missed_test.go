@@ -24,7 +24,7 @@ func TestTwilioResumesFromItsCursor(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var received atomic.Int32
 		var twilio deskmock.Twilio
-		for range 2 * deskmock.TwilioPage {
+		for range 2 * deskmock.TwilioPageSize {
 			twilio.Add(deskmock.SMS{Customer: "+15550111", At: time.Now().Add(-2 * fetchOverlap)})
 		}
 		server := pipehttp.NewServer(&twilio)
@@ -32,7 +32,7 @@ func TestTwilioResumesFromItsCursor(t *testing.T) {
 		hosts, err := egress.ParseHosts([]string{strings.TrimPrefix(server.URL, "http://")})
 		c := onenode.New()
 		if err == nil {
-			err = c.Do("agent:boss", fsm.BeginTerm{Node: "n1", Term: 1, ClusterID: "test"}, fsm.PutInbox{ID: "sms", Name: "SMS"},
+			err = c.Apply("agent:boss", fsm.BeginTerm{Node: "n1", Term: 1, ClusterID: "test"}, fsm.PutInbox{ID: "sms", Name: "SMS"},
 				fsm.PutConnector{ID: "sms", Name: "SMS", Kind: "twilio", Inbox: "sms", Settings: map[string]string{"api": server.URL, "account": deskmock.TwilioAccount, "numbers": deskmock.TwilioNumber}})
 		}
 		if err != nil {
@@ -46,7 +46,7 @@ func TestTwilioResumesFromItsCursor(t *testing.T) {
 				Receive: func(context.Context, store.Connector, []byte) error { received.Add(1); return nil },
 			})
 			before := c.Latest().Index
-			k.fetchMissed(t.Context(), k.account(connector))
+			k.fetchMissed(t.Context(), k.accountFor(connector))
 			if made, got, entries := twilio.Requests.Swap(0), received.Swap(0), c.Latest().Index-before; made != wantRequests || got != wantReceived || entries != wantEntries {
 				t.Errorf("%d requests, %d messages and %d log entries; want %d, %d and %d", made, got, entries, wantRequests, wantReceived, wantEntries)
 			}
@@ -65,27 +65,27 @@ func TestTwilioResumesFromItsCursor(t *testing.T) {
 func TestSkippedTicketKeepsItsMissedMessages(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		c, desk := connected(t, store.AssignmentsWrite)
-		pass(time.Hour)
+		c, desk := newConnectedFixture(t, store.AssignmentsWrite)
+		advanceClock(time.Hour)
 		connector, _ := c.Latest().Connectors.ByID("cw")
-		c.do(fsm.NoteHelpDesk{Connector: "cw", CaughtMs: time.Now().UnixMilli()})
+		c.mustApply(fsm.NoteHelpDesk{Connector: "cw", CaughtMs: time.Now().UnixMilli()})
 		desk.Do(func() {
 			desk.Write(desk.ticket)
 			desk.ticket.Forbidden = true
 		})
 		messages := 0
 		k := New(Options{
-			Cluster: c, Transport: direct{desk}, Open: func(store.Connector, string) (string, error) { return deskmock.Token, nil },
+			Cluster: c, Transport: handlerTransport{desk}, Open: func(store.Connector, string) (string, error) { return deskmock.Token, nil },
 			Receive: func(_ context.Context, _ store.Connector, body []byte) error {
 				messages += strings.Count(string(body), "message_created")
 				return nil
 			},
 		})
 		fetch := func() {
-			pass(fetchRest)
-			k.fetchMissed(t.Context(), k.account(connector))
+			advanceClock(fetchInterval)
+			k.fetchMissed(t.Context(), k.accountFor(connector))
 		}
-		for range retry.ShownAfter + 1 {
+		for range retry.ShowAfterAttempts + 1 {
 			fetch()
 		}
 		if got := failedItems(c); len(got) != 1 || CaughtUpMs(c.Latest(), connector.Handle) != time.Now().UnixMilli() || messages != 0 {
@@ -98,10 +98,10 @@ func TestSkippedTicketKeepsItsMissedMessages(t *testing.T) {
 	})
 }
 
-// direct serves requests without a network.
-type direct struct{ http.Handler }
+// handlerTransport serves requests without a network.
+type handlerTransport struct{ http.Handler }
 
-func (d direct) RoundTrip(r *http.Request) (*http.Response, error) {
+func (d handlerTransport) RoundTrip(r *http.Request) (*http.Response, error) {
 	response := httptest.NewRecorder()
 	d.ServeHTTP(response, r)
 	return response.Result(), nil

@@ -17,7 +17,7 @@ import (
 )
 
 const (
-	reconcileRest = 5 * time.Minute
+	reconcileInterval = 5 * time.Minute
 
 	// reconcileOverlap is listed again each time, because search indexes lag by minutes.
 	reconcileOverlap = 10 * time.Minute
@@ -45,7 +45,7 @@ func (c ticketCursor) String() string { return fmt.Sprintf("%d %d", c.began, c.n
 //
 // Invariant: if both sides agree and no ticket has changed, it writes no log entry.
 func reconcile(ctx context.Context, k *Keeper, a *account) {
-	defer a.reconcileAfter(reconcileRest)
+	defer a.scheduleReconcile(reconcileInterval)
 	stored := leaderloop.OpenCursor(k.Cluster, a.connector, reconcileStream)
 	var cursor ticketCursor
 	if _, err := fmt.Sscan(stored.Position, &cursor.began, &cursor.newest); err != nil {
@@ -53,24 +53,24 @@ func reconcile(ctx context.Context, k *Keeper, a *account) {
 		_ = stored.Advance(ctx, ticketCursor{now, now}.String()) // otherwise the next reconciliation is the first
 		return
 	}
-	changed, err := a.desk.Changed(ctx, time.Unix(cursor.newest, 0).Add(-reconcileOverlap))
-	if readFailed(ctx, k, a, err) {
+	changed, err := a.desk.ListChanged(ctx, time.Unix(cursor.newest, 0).Add(-reconcileOverlap))
+	if shouldStopAfter(ctx, k, a, err) {
 		return
 	}
 	f, _ := errors.AsType[*provider.Failure](err)
-	noteRequest(ctx, a, changesItem, f)
+	recordRequestResult(ctx, a, changesItem, f)
 	slices.SortStableFunc(changed, func(a, b helpdesk.Conversation) int { return a.At.Compare(b.At) }) // missed tickets take turns in order
 	declined, complete := map[string]time.Time{}, true
-	for _, there := range changed {
-		complete = compare(ctx, k, a, there, cursor.began, declined) && complete
-		if ctx.Err() != nil || a.resting() || !k.Cluster.Leads() {
+	for _, atDesk := range changed {
+		complete = reconcileTicket(ctx, k, a, atDesk, cursor.began, declined) && complete
+		if ctx.Err() != nil || a.isBackingOff() || !k.Cluster.Leads() {
 			return
 		}
-		cursor.newest = max(cursor.newest, min(there.Updated.Unix(), time.Now().Unix()))
+		cursor.newest = max(cursor.newest, min(atDesk.Updated.Unix(), time.Now().Unix()))
 	}
 	a.declined = declined
 	if !complete || stored.Advance(ctx, cursor.String()) == nil {
-		audit(ctx, k, a)
+		auditOpenTickets(ctx, k, a)
 		reopenListed(ctx, k, a)
 	}
 }
@@ -79,14 +79,14 @@ func reconcile(ctx context.Context, k *Keeper, a *account) {
 // unresolved. No change announces those. It continues where the last reconciliation stopped.
 func reopenListed(ctx context.Context, k *Keeper, a *account) {
 	for range maxOpenPages {
-		list, next, err := a.desk.Open(ctx, a.openPage)
-		if a.openPage = next; readFailed(ctx, k, a, err) {
+		list, next, err := a.desk.ListOpen(ctx, a.openPage)
+		if a.openPage = next; shouldStopAfter(ctx, k, a, err) {
 			return
 		}
 		view := k.Cluster.Latest()
-		for _, there := range list {
-			if link, _, own := fsm.TicketAt(view, a.connector.Handle, there.ID); own && link.Status == fsm.TicketClosed {
-				compare(ctx, k, a, there, 0, map[string]time.Time{})
+		for _, atDesk := range list {
+			if link, _, own := fsm.TicketAt(view, a.connector.Handle, atDesk.ID); own && link.Status == fsm.TicketClosed {
+				reconcileTicket(ctx, k, a, atDesk, 0, map[string]time.Time{})
 			}
 		}
 		if next == "" {
@@ -95,25 +95,25 @@ func reopenListed(ctx context.Context, k *Keeper, a *account) {
 	}
 }
 
-// readFailed reports whether err makes further requests to the help desk pointless.
-func readFailed(ctx context.Context, k *Keeper, a *account, err error) bool {
+// shouldStopAfter reports whether err makes further requests to the help desk pointless.
+func shouldStopAfter(ctx context.Context, k *Keeper, a *account, err error) bool {
 	f, failed := errors.AsType[*provider.Failure](err)
 	switch {
 	case !failed || ctx.Err() != nil:
-	case f.OfConnector():
-		k.deskFailed(ctx, a, string(f.Reason), f.Error(), f.After)
+	case f.AffectsConnector():
+		k.recordDeskFailure(ctx, a, string(f.Reason), f.Error(), f.RetryAfter)
 		return true
-	case a.warns():
+	case a.shouldWarn():
 		k.Logger.Warn("help desk request failed", "connector", a.connector.ID, "reason", f.Reason, "detail", "reconciliation: "+f.Error())
 	}
 	return ctx.Err() != nil
 }
 
-// audit reads the next MaxAudited tickets whose conversations are not closed.
-func audit(ctx context.Context, k *Keeper, a *account) {
+// auditOpenTickets reads the next MaxAudited tickets whose conversations are not closed.
+func auditOpenTickets(ctx context.Context, k *Keeper, a *account) {
 	view, read := k.Cluster.Latest(), 0
 	for link := range view.Links.By(a.connector.Handle) {
-		if link.Remote <= a.audited {
+		if link.Remote <= a.lastAudited {
 			continue
 		}
 		_, row, own := fsm.TicketAt(view, link.Connector, link.Remote)
@@ -123,50 +123,50 @@ func audit(ctx context.Context, k *Keeper, a *account) {
 		if read++; read > MaxAudited {
 			return
 		}
-		there, err := a.ticket(ctx, link.Remote)
-		if readFailed(ctx, k, a, err) || err == nil && !compare(ctx, k, a, there, 0, map[string]time.Time{}) {
+		atDesk, err := a.fetchTicket(ctx, link.Remote)
+		if shouldStopAfter(ctx, k, a, err) || err == nil && !reconcileTicket(ctx, k, a, atDesk, 0, map[string]time.Time{}) {
 			return
 		}
-		a.audited = link.Remote
+		a.lastAudited = link.Remote
 	}
-	a.audited = ""
+	a.lastAudited = ""
 }
 
-// compare repairs one ticket if the state disagrees with it. declined collects the tickets that
+// reconcileTicket repairs one ticket if the state disagrees with it. declined collects the tickets that
 // were given no conversation, such as a blocked customer's, so that each version of them is
 // proposed once. done is false if the ticket must be listed again.
-func compare(ctx context.Context, k *Keeper, a *account, there helpdesk.Conversation, began int64, declined map[string]time.Time) (done bool) {
+func reconcileTicket(ctx context.Context, k *Keeper, a *account, atDesk helpdesk.Conversation, began int64, declined map[string]time.Time) (done bool) {
 	view := k.Cluster.Latest()
-	ticket := ingest.Report(view, k.Read, a.connector, a.event(there))
+	ticket := ingest.TicketFromListing(view, k.Read, a.connector, a.eventFor(atDesk))
 	link, row, own := fsm.TicketAt(view, a.connector.Handle, ticket.Remote)
 	if own {
-		if !drifted(view, link, row, ticket, there.Assignee) {
+		if !hasDrifted(view, link, row, ticket, atDesk.Assignee) {
 			return true
 		}
 		ticket.Status, ticket.Attributes, ticket.Customer = "", nil, nil // a list may lag, so this only asks for a sync
-		refused, done := k.propose(ctx, fsm.FollowTicket{Ticket: ticket}, a.actor())
-		return done || refused != nil
+		rejection, done := k.propose(ctx, fsm.FollowTicket{Ticket: ticket}, a.actor())
+		return done || rejection != nil
 	}
-	if a.connector.Links || !lacksConversation(view, ticket, a.connector, there.At.Unix() >= began) {
+	if a.connector.Links || !lacksConversation(view, ticket, a.connector, atDesk.At.Unix() >= began) {
 		return true
 	}
-	if before, known := a.declined[there.ID]; known && before.Equal(there.Updated) {
-		declined[there.ID] = before
+	if before, known := a.declined[atDesk.ID]; known && before.Equal(atDesk.Updated) {
+		declined[atDesk.ID] = before
 		return true
 	}
-	current, err := a.ticket(ctx, there.ID)
+	current, err := a.fetchTicket(ctx, atDesk.ID)
 	if f, failed := errors.AsType[*provider.Failure](err); failed {
-		return !readFailed(ctx, k, a, err) && a.items.Fail(ctx, retry.Item{ID: ticketItem(there.ID)}, retried(f), time.Now())
+		return !shouldStopAfter(ctx, k, a, err) && a.items.RecordFailure(ctx, retry.Item{ID: ticketItem(atDesk.ID)}, asRetryable(f), time.Now())
 	}
-	declined[there.ID] = there.Updated
-	ticket = ingest.Report(view, k.Read, a.connector, a.event(current))
-	refused, done := k.propose(ctx, fsm.FollowTicket{Ticket: ticket, Read: true}, a.actor())
-	return done || refused != nil
+	declined[atDesk.ID] = atDesk.Updated
+	ticket = ingest.TicketFromListing(view, k.Read, a.connector, a.eventFor(current))
+	rejection, done := k.propose(ctx, fsm.FollowTicket{Ticket: ticket, Read: true}, a.actor())
+	return done || rejection != nil
 }
 
-// drifted reports whether a ticket has changed since its conversation followed it, or whether
+// hasDrifted reports whether a ticket has changed since its conversation followed it, or whether
 // its unknown assignee has become an agent since.
-func drifted(view *store.State, link store.Link, row store.Conversation, ticket fsm.Ticket, assignee string) bool {
+func hasDrifted(view *store.State, link store.Link, row store.Conversation, ticket fsm.Ticket, assignee string) bool {
 	m, _ := store.MirrorAt(view, link.Connector, link.Remote)
 	_, moved := fsm.MergeAttributes(row.Attributes, ticket.Attributes)
 	switch {
@@ -195,14 +195,14 @@ func lacksConversation(view *store.State, ticket fsm.Ticket, c store.Connector, 
 	return recent && !closed && len(ticket.Customer) > 0
 }
 
-func (a *account) reconcileAfter(rest time.Duration) {
+func (a *account) scheduleReconcile(delay time.Duration) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	a.reconciling = time.Now().Add(rest)
+	a.nextReconcile = time.Now().Add(delay)
 }
 
-func (a *account) unreconciled() bool {
+func (a *account) isReconcileDue() bool {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	return time.Now().After(a.reconciling)
+	return time.Now().After(a.nextReconcile)
 }

@@ -16,17 +16,17 @@ import (
 // actor is the actor of changes that follow the help desk.
 func (a *account) actor() string { return "connector:" + string(a.connector.ID) }
 
-// event returns the event that a webhook about a ticket would produce.
-func (a *account) event(there helpdesk.Conversation) connectors.Event {
+// eventFor returns the event that a webhook about a ticket would produce.
+func (a *account) eventFor(atDesk helpdesk.Conversation) connectors.Event {
 	a.mu.Lock()
-	there.Account = cmp.Or(there.Account, a.number)
+	atDesk.Account = cmp.Or(atDesk.Account, a.zendeskAccountID)
 	a.mu.Unlock()
-	return ingest.Listed(a.connector, there)
+	return ingest.EventFromListing(a.connector, atDesk)
 }
 
-// learnNumber finds a Zendesk account's id in its customers' addresses, because only webhooks
+// learnZendeskAccountID finds a Zendesk account's id in its customers' addresses, because only webhooks
 // name it. A contact from an earlier release has no address without it, so one search suffices.
-func learnNumber(a *account, view *store.State) {
+func learnZendeskAccountID(a *account, view *store.State) {
 	a.mu.Lock()
 	searched := a.adopted
 	a.mu.Unlock()
@@ -37,9 +37,9 @@ func learnNumber(a *account, view *store.State) {
 		row, _ := view.Conversations.Get(link.Conversation)
 		contact, _ := view.Contacts.Get(row.Contact)
 		for _, address := range contact.Addresses {
-			if number := connectors.AccountIn(string(a.connector.ID), address); number != "" {
+			if number := connectors.AccountInAddress(string(a.connector.ID), address); number != "" {
 				a.mu.Lock()
-				a.number = number
+				a.zendeskAccountID = number
 				a.mu.Unlock()
 				return
 			}
@@ -47,81 +47,81 @@ func learnNumber(a *account, view *store.State) {
 	}
 }
 
-// ticket reads a ticket.
+// fetchTicket reads a ticket.
 //
 // Invariant: a ticket counts as deleted only if the help desk itself says so twice, and responds
 // to another request in between. A wrong account or a restarting server cannot do that.
-func (a *account) ticket(ctx context.Context, remote string) (helpdesk.Conversation, error) {
-	there, err := a.desk.Conversation(ctx, remote)
-	if isGone(err) {
+func (a *account) fetchTicket(ctx context.Context, remote string) (helpdesk.Conversation, error) {
+	atDesk, err := a.desk.Conversation(ctx, remote)
+	if isTicketGone(err) {
 		if err := a.desk.Ping(ctx); err != nil {
-			return there, err //nolint:wrapcheck // a Failure says all
+			return atDesk, err //nolint:wrapcheck // a Failure says all
 		}
-		if there, err = a.desk.Conversation(ctx, remote); isGone(err) {
+		if atDesk, err = a.desk.Conversation(ctx, remote); isTicketGone(err) {
 			return helpdesk.Conversation{ID: remote, Status: fsm.TicketDeleted}, nil
 		}
 	}
-	if err == nil && there.ID == "" { // it would read as unassigned
-		return there, &provider.Failure{Reason: provider.Unreadable, Detail: "the response contains no ticket; check the API's URL"}
+	if err == nil && atDesk.ID == "" { // it would read as unassigned
+		return atDesk, &provider.Failure{Reason: provider.Unreadable, Detail: "the response contains no ticket; check the API's URL"}
 	}
-	there.ID = remote
-	return there, err //nolint:wrapcheck // a Failure says all
+	atDesk.ID = remote
+	return atDesk, err //nolint:wrapcheck // a Failure says all
 }
 
-func isGone(err error) bool {
+func isTicketGone(err error) bool {
 	f, failed := errors.AsType[*provider.Failure](err)
-	return failed && f.Reason == provider.NotFound && f.Kind == provider.Final
+	return failed && f.Reason == provider.NotFound && f.Recovery == provider.Final
 }
 
-// followTicket applies what has changed at the help desk, in one command. It reports whether the
+// applyTicketChanges applies what has changed at the help desk, in one command. It reports whether the
 // visit may go on to write to the ticket. If not, note is complete.
-func (v *visit) followTicket(ctx context.Context, note *fsm.NoteMirror, there helpdesk.Conversation) (proceed bool) {
+func (v *conversationSync) applyTicketChanges(ctx context.Context, note *fsm.NoteMirror, atDesk helpdesk.Conversation) (proceed bool) {
 	link, _, _ := fsm.TicketAt(v.view, v.Connector, v.Remote)
-	ticket := ingest.Report(v.view, v.Read, v.connector, v.event(there))
+	ticket := ingest.TicketFromListing(v.view, v.Read, v.connector, v.eventFor(atDesk))
 	if ticket.Status == "" {
 		ticket.Status = link.Status
 	}
-	if there.Status == fsm.TicketDeleted {
+	if atDesk.Status == fsm.TicketDeleted {
 		ticket.Attributes = nil
 	}
 	closed := ticket.Status == fsm.TicketClosed
 	_, moved := fsm.MergeAttributes(v.conversation.Attributes, ticket.Attributes)
-	assigns := ticket.There == there.Assignee && there.Status != fsm.TicketDeleted && v.chosenThere(there.Assignee, closed)
+	assigns := ticket.There == atDesk.Assignee && atDesk.Status != fsm.TicketDeleted && v.deskAssigneeWins(atDesk.Assignee, closed)
 	if assigns || moved && !closed || ticket.Status != link.Status {
-		refused, done := v.propose(ctx, fsm.FollowTicket{Ticket: ticket, Read: true, Assigns: assigns}, v.actor())
+		rejection, done := v.propose(ctx, fsm.FollowTicket{Ticket: ticket, Read: true, Assigns: assigns}, v.actor())
 		if !done || !v.load() {
-			if note.Again = true; refused != nil {
-				note.Reason, note.Detail = NotTaken, refused.Detail
+			if note.Again = true; rejection != nil {
+				note.Reason, note.Detail = ChangeRejected, rejection.Detail
 			}
 			return false
 		}
 	}
 	if v.connector.Assignments() == store.AssignmentsCompare {
-		return there.Status != fsm.TicketDeleted
+		return atDesk.Status != fsm.TicketDeleted
 	}
 	return !closed && (v.conversation.Status != store.StatusClosed || v.agent.Handle != 0)
 }
 
-// chosenThere reports whether the ticket's assignee must replace the conversation's. Rondo
+// deskAssigneeWins reports whether the ticket's assignee must replace the conversation's. Rondo
 // writes over an assignee only if it has seen them and has made a decision since.
-func (v visit) chosenThere(there string, closed bool) bool {
-	wanted, hasAccount := v.counterpart()
+func (v conversationSync) deskAssigneeWins(atDesk string, closed bool) bool {
+	wanted, hasAccount := v.assigneeDeskAccount()
 	switch {
-	case v.connector.Assignments() != store.AssignmentsWrite, hasAccount && there == wanted.ID:
+	case v.connector.Assignments() != store.AssignmentsWrite, hasAccount && atDesk == wanted.ID:
 		return false
 	case closed && v.conversation.Status == store.StatusClosed:
 		return false // a reassignment is followed when the ticket is reopened
 	case !v.Looked:
-		return there != ""
-	case v.changedThere(there):
+		return atDesk != ""
+	case v.wasChangedAtDesk(atDesk):
 		return true
-	case there == "" || there != v.There || !hasAccount:
+	case atDesk == "" || atDesk != v.There || !hasAccount:
 		return false
 	}
-	if last, _ := v.view.Agents.Get(v.Agent); last.Removed && v.Reason != NoAccountThere {
+	if last, _ := v.view.Agents.Get(v.Agent); last.Removed && v.Reason != NoDeskAccount {
 		return false // the ticket is with a deleted agent, whose account no longer matches anyone
 	}
-	_, known := v.agentFor(there) // they differed before, in compare mode or for lack of an agent
+	_, known := v.agentFor(atDesk) // they differed before, in compare mode or for lack of an agent
 	if !known && v.agent.Handle != 0 && !v.conversation.Assignment.Individual {
 		return v.conversation.Status != store.StatusClosed // routing never takes a ticket from someone it does not know
 	}

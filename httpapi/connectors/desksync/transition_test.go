@@ -15,15 +15,15 @@ import (
 // address names the account, which the API does not.
 func TestContactFromEarlierRelease(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		s := simulate(t, "zendesk", 0)
+		s := newSimulation(t, "zendesk", 0)
 		s.desk.Do(func() { s.desk.create(70, 1, "") })
-		s.do(fsm.FollowTicket{Read: true, Ticket: fsm.Ticket{
+		s.mustApply(fsm.FollowTicket{Read: true, Ticket: fsm.Ticket{
 			Connector: "desk", Remote: "1", Inbox: "site", Status: fsm.TicketOpen, Customer: []store.Sender{{Address: "desk:1:70"}},
 			FirstID: "first", MintedID: "minted", MintedContact: "kim",
 		}})
-		s.elect()
+		s.replaceLeader()
 		s.desk.Do(func() { s.desk.create(70, 1, "") })
-		time.Sleep(2 * reconcileRest) //tidy:sleep virtual time
+		time.Sleep(2 * reconcileInterval) //tidy:sleep virtual time
 		if view := s.Latest(); view.Conversations.Len() != 2 || view.Contacts.Len() != 1 {
 			t.Errorf("%d conversations of %d contacts, want 2 of 1", view.Conversations.Len(), view.Contacts.Len())
 		}
@@ -35,14 +35,14 @@ func TestContactFromEarlierRelease(t *testing.T) {
 func TestSharedConversationIsSplit(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const tickets = "https://desk.example/agent/tickets/"
-		s := simulate(t, "zendesk", 0)
+		s := newSimulation(t, "zendesk", 0)
 		s.stop()
 		s.desk.create(70, 1, "7")
 		s.desk.create(70, 1, "7")
-		s.do(fsm.ImportConversation{Connector: "desk", Remote: "1", URL: tickets + "1", From: store.Sender{Address: "desk:1:70"}, There: "7", Agent: "chris", MintedContact: "kim", MintedID: "shared"},
+		s.mustApply(fsm.ImportConversation{Connector: "desk", Remote: "1", URL: tickets + "1", From: store.Sender{Address: "desk:1:70"}, There: "7", Agent: "chris", MintedContact: "kim", MintedID: "shared"},
 			fsm.LinkConversation{Connector: "desk", Remote: "2", URL: tickets + "2", Conversation: "shared"})
-		s.elect()
-		time.Sleep(3 * reconcileRest) //tidy:sleep virtual time
+		s.replaceLeader()
+		time.Sleep(3 * reconcileInterval) //tidy:sleep virtual time
 		for _, ticket := range s.desk.Tickets {
 			row, _, own := s.conversation(ticket)
 			if !own || !slices.Contains(row.Attributes, store.Attribute{Name: fsm.URLAttribute, Value: fmt.Sprint(tickets, ticket.ID)}) {
@@ -57,21 +57,21 @@ func TestSharedConversationIsSplit(t *testing.T) {
 func TestSwitchFromCompareToWrite(t *testing.T) {
 	for _, kind := range []string{"zendesk", "chatwoot", "intercom"} {
 		synctest.Test(t, func(t *testing.T) {
-			s := simulate(t, kind, 0)
-			s.do(simulatedConnector(kind, store.AssignmentsCompare))
+			s := newSimulation(t, kind, 0)
+			s.mustApply(simulatedConnector(kind, store.AssignmentsCompare))
 			assignees := []string{"8", "7", "", "9"} // the rotation starts with 7
 			s.desk.Do(func() {
 				for _, assignee := range assignees {
-					s.round[s.desk.create(70, 1, assignee).ID] = &choices{allowed: unlessEmpty(assignee)}
+					s.round[s.desk.create(70, 1, assignee).ID] = &roundChoices{allowed: listUnlessEmpty(assignee)}
 				}
 			})
-			time.Sleep(2 * reconcileRest) //tidy:sleep virtual time
-			s.do(simulatedConnector(kind, store.AssignmentsWrite))
+			time.Sleep(2 * reconcileInterval) //tidy:sleep virtual time
+			s.mustApply(simulatedConnector(kind, store.AssignmentsWrite))
 			time.Sleep(time.Minute) //tidy:sleep virtual time
-			s.desk.Do(s.check)
-			time.Sleep(reconcileRest) //tidy:sleep virtual time
+			s.desk.Do(s.wantConverged)
+			time.Sleep(reconcileInterval) //tidy:sleep virtual time
 			index := s.Latest().Index
-			s.elect()
+			s.replaceLeader()
 			time.Sleep(time.Minute) //tidy:sleep virtual time
 			if entries := s.Latest().Index - index; entries != 0 {
 				t.Errorf("%s: a new leader writes %d log entries", kind, entries)
@@ -80,12 +80,12 @@ func TestSwitchFromCompareToWrite(t *testing.T) {
 	}
 }
 
-// deliverAll delivers the pending webhooks in order, and waits for the sync.
-func deliverAll(s *simulation) {
+// deliverAllWebhooks delivers the pending webhooks in order, and waits for the sync.
+func deliverAllWebhooks(s *simulation) {
 	var bodies [][]byte
 	s.desk.Do(func() { bodies, s.desk.webhooks = s.desk.webhooks, nil })
 	for _, body := range bodies {
-		s.receive(body)
+		s.receiveWebhook(body)
 	}
 	time.Sleep(time.Minute) //tidy:sleep virtual time
 }
@@ -94,12 +94,12 @@ func deliverAll(s *simulation) {
 // assignee no longer matches an agent.
 func TestTicketOfDeletedAgent(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		s := simulate(t, "zendesk", 0)
+		s := newSimulation(t, "zendesk", 0)
 		s.desk.Do(func() { s.desk.create(70, 1, "") })
-		deliverAll(s)
-		s.do(fsm.DeleteAgent{ID: "chris"})
-		s.do(fsm.PutPresence{Agent: "dana", Status: "available"}) // any entry continues the requeue
-		deliverAll(s)
+		deliverAllWebhooks(s)
+		s.mustApply(fsm.DeleteAgent{ID: "chris"})
+		s.mustApply(fsm.PutPresence{Agent: "dana", Status: "available"}) // any entry continues the requeue
+		deliverAllWebhooks(s)
 		s.desk.Do(func() {
 			if _, account, _ := s.conversation(s.desk.Ticket(1)); account != "8" || !slices.Equal(s.desk.Assigned, []string{"1 to 7", "1 to 8"}) {
 				t.Errorf("%q has the conversation after the assignments %q", account, s.desk.Assigned)
@@ -112,13 +112,13 @@ func TestTicketOfDeletedAgent(t *testing.T) {
 func TestConnectorAddedAgain(t *testing.T) {
 	for _, kind := range []string{"zendesk", "chatwoot", "intercom"} {
 		synctest.Test(t, func(t *testing.T) {
-			s := simulate(t, kind, 0)
+			s := newSimulation(t, kind, 0)
 			s.desk.Do(func() { s.desk.create(70, 1, "") })
-			deliverAll(s)
-			s.do(fsm.DeleteConnector{ID: "desk"})
-			s.do(simulatedConnector(kind, store.AssignmentsWrite))
+			deliverAllWebhooks(s)
+			s.mustApply(fsm.DeleteConnector{ID: "desk"})
+			s.mustApply(simulatedConnector(kind, store.AssignmentsWrite))
 			s.desk.Do(func() { s.desk.Write(s.desk.Ticket(1)) })
-			deliverAll(s)
+			deliverAllWebhooks(s)
 			s.desk.Do(func() {
 				if _, account, own := s.conversation(s.desk.Ticket(1)); !own || account != "7" || s.Latest().Conversations.Len() != 1 {
 					t.Errorf("%s: %d conversations; the ticket's is linked: %v, with %q", kind, s.Latest().Conversations.Len(), own, account)

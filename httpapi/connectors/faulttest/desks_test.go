@@ -13,14 +13,14 @@ import (
 	"github.com/rondohq/rondo/httpapi/connectors/ingest"
 )
 
-// A desk expects each ticket to be assigned and its customer greeted.
-type desk struct {
+// A deskProvider expects each ticket to be assigned and its customer greeted.
+type deskProvider struct {
 	*deskmock.Desk
-	w *world
+	w *testCluster
 }
 
-func newDesk(w *world) service {
-	d := desk{deskmock.New(w.kind), w}
+func newDeskProvider(w *testCluster) mockProvider {
+	d := deskProvider{deskmock.New(w.kind), w}
 	w.serve = func(r *http.Request) (int, string) {
 		response := httptest.NewRecorder()
 		if r.URL.Path == "/oauth/tokens" {
@@ -36,14 +36,14 @@ func newDesk(w *world) service {
 	return d
 }
 
-func (d desk) settings() map[string]string {
+func (d deskProvider) settings() map[string]string {
 	return map[string]string{"site": "https://desk.example", "api": "https://desk.example", "account": "3", "client_id": "rondo", "assignments": "write"}
 }
 
-// add loses the webhook of every fourth ticket.
-func (d desk) add(n int, bad bool) {
+// addItem loses the webhook of every fourth ticket.
+func (d deskProvider) addItem(n int, bad bool) {
 	var webhook []byte
-	d.w.locked(func() {
+	d.w.withLock(func() {
 		d.OnWebhook = func(body []byte) { webhook = body }
 		d.Create(deskmock.Ticket{ID: n, Customer: 1000 + n, Source: 1, Forbidden: bad})
 		d.OnWebhook = nil
@@ -55,26 +55,26 @@ func (d desk) add(n int, bad bool) {
 	}
 }
 
-func (w *world) receive(ctx context.Context, c store.Connector, body []byte) error {
+func (w *testCluster) receive(ctx context.Context, c store.Connector, body []byte) error {
 	channel, _ := ingest.ChannelOf(c)
 	events, err := connectors.Fetched(channel, body, time.Now())
 	if err != nil {
 		return err
 	}
-	return w.taker().Take(ctx, c, events)
+	return w.ingester().Take(ctx, c, events)
 }
 
-func (d desk) repair() {
-	d.w.locked(func() {
+func (d deskProvider) repairBadItem() {
+	d.w.withLock(func() {
 		for _, ticket := range d.Tickets {
 			ticket.Forbidden = false
 		}
 	})
 }
 
-// done counts the greetings, or returns -1 unless both sides agree on the assignee.
-func (d desk) done(n int) (greetings int) {
-	d.w.locked(func() {
+// timesDone counts the greetings, or returns -1 unless both sides agree on the assignee.
+func (d deskProvider) timesDone(n int) (greetings int) {
+	d.w.withLock(func() {
 		for _, sent := range d.Sent {
 			if sent == fmt.Sprint(n, ": Chris is here") {
 				greetings++

@@ -31,48 +31,48 @@ import (
 
 var seeds = flag.Int("seeds", 2, "number of seeds per connector")
 
-// recovery is how long a connector may take to catch up: a backoff, and then a periodic task.
-const recovery = 2*retry.MaxBackoff + time.Minute
+// recoveryTime is how long a connector may take to catch up: a backoff, and then a periodic task.
+const recoveryTime = 2*retry.MaxBackoff + time.Minute
 
-// A service is a mock provider, with what it expects of its connector.
-type service interface {
+// A mockProvider is a mock provider, with what it expects of its connector.
+type mockProvider interface {
 	// settings returns the connector's settings.
 	settings() map[string]string
 
-	// add creates work. A bad item fails until repair is called.
-	add(n int, bad bool)
-	repair()
+	// addItem creates work. A bad item fails until repair is called.
+	addItem(n int, bad bool)
+	repairBadItem()
 
-	// done returns how often the work has had its effect.
-	done(n int) int
+	// timesDone returns how often the work has had its effect.
+	timesDone(n int) int
 }
 
-// A world is a cluster with one connector, "it", whose leader can be replaced.
-type world struct {
+// A testCluster is a cluster with one connector, "it", whose leader can be replaced.
+type testCluster struct {
 	*onenode.Cluster
-	*network
+	*faultyNetwork
 	t    *testing.T
 	kind string
 	stop func()
 	term uint64
 }
 
-// A mortal is a leader that can propose nothing once it has been killed.
-type mortal struct{ *onenode.Cluster }
+// A killableLeader is a leader that can propose nothing once it has been killed.
+type killableLeader struct{ *onenode.Cluster }
 
-func (m mortal) View(uint64) *store.State { return m.Latest() }
+func (m killableLeader) View(uint64) *store.State { return m.Latest() }
 
-func (m mortal) Propose(ctx context.Context, it fsm.Item) (store.Outcome, uint64, error) {
+func (m killableLeader) Propose(ctx context.Context, it fsm.Item) (store.Outcome, uint64, error) {
 	if err := ctx.Err(); err != nil {
 		return store.Outcome{}, 0, err
 	}
 	return m.Cluster.Propose(ctx, it)
 }
 
-var services = map[string]func(*world) service{
-	"chatwoot": newDesk, "intercom": newDesk, "zendesk": newDesk,
-	"whatsapp": newChannel, "twilio": newChannel, "telegram": newChannel,
-	store.SlackKind: newNotifier, store.SMTPKind: newNotifier,
+var providers = map[string]func(*testCluster) mockProvider{
+	"chatwoot": newDeskProvider, "intercom": newDeskProvider, "zendesk": newDeskProvider,
+	"whatsapp": newChannelProvider, "twilio": newChannelProvider, "telegram": newChannelProvider,
+	store.SlackKind: newNotifierProvider, store.SMTPKind: newNotifierProvider,
 	fsm.IMAPKind: newMailbox, fsm.Microsoft365Kind: newMailbox,
 }
 
@@ -81,48 +81,48 @@ var services = map[string]func(*world) service{
 // is fixed, it is done too, without an operator's help.
 func TestFaults(t *testing.T) {
 	for _, kind := range fsm.ConnectorKinds() {
-		if services[kind] == nil && kind != "email" && kind != "generic" { // these two only receive
+		if providers[kind] == nil && kind != "email" && kind != "generic" { // these two only receive
 			t.Errorf("add a mock of %s to services", kind)
 		}
 	}
-	for kind := range services {
+	for kind := range providers {
 		for seed := range uint64(*seeds) {
 			t.Run(fmt.Sprint(kind, "/", seed), func(t *testing.T) {
 				t.Parallel()
-				synctest.Test(t, func(t *testing.T) { run(t, kind, seed) })
+				synctest.Test(t, func(t *testing.T) { runFaultScenario(t, kind, seed) })
 			})
 		}
 	}
 }
 
-func run(t *testing.T, kind string, seed uint64) {
+func runFaultScenario(t *testing.T, kind string, seed uint64) {
 	random := rand.New(rand.NewPCG(seed, 54))
-	w, s := newWorld(t, kind)
+	w, s := newTestCluster(t, kind)
 	sleep(time.Minute)
 	bad, items := 1+random.IntN(len(faults)), 0
 	for _, i := range random.Perm(len(faults)) {
 		w.inject(faults[i], random.IntN(3), 2+random.IntN(5))
 		for range 3 {
 			items++
-			s.add(items, items == bad)
+			s.addItem(items, items == bad)
 			if sleep(time.Duration(random.IntN(15_000)) * time.Millisecond); random.IntN(6) == 0 {
-				w.elect()
+				w.replaceLeader()
 			}
 		}
 		w.inject(fault{}, 0, 0)
 		sleep(time.Duration(random.IntN(40)) * time.Second)
 	}
-	sleep(recovery)
-	w.check(s, items, bad)
-	if !w.isShown(bad) {
+	sleep(recoveryTime)
+	w.wantEachDoneOnce(s, items, bad)
+	if !w.isListedAsFailed(bad) {
 		t.Error("the bad item is not shown")
 	}
-	if c, _ := w.Latest().Connectors.ByID("it"); kind == "chatwoot" && time.Since(time.UnixMilli(desksync.CaughtUpMs(w.Latest(), c.Handle))) > recovery {
+	if c, _ := w.Latest().Connectors.ByID("it"); kind == "chatwoot" && time.Since(time.UnixMilli(desksync.CaughtUpMs(w.Latest(), c.Handle))) > recoveryTime {
 		t.Error("the bad item holds back the position of missed messages")
 	}
-	s.repair()
-	sleep(recovery)
-	w.check(s, items, 0)
+	s.repairBadItem()
+	sleep(recoveryTime)
+	w.wantEachDoneOnce(s, items, 0)
 	if n := w.countItems(func(i store.FailedItem) bool { return !i.Final }); n != 0 || w.hits == 0 {
 		t.Errorf("after %d faults, %d items are still failing", w.hits, n)
 	}
@@ -133,14 +133,14 @@ func sleep(d time.Duration) {
 	synctest.Wait()
 }
 
-// check expects that all work but the bad item was done once. The exceptions are those of the
+// wantEachDoneOnce expects that all work but the bad item was done once. The exceptions are those of the
 // manual: an assignment message that may have been accepted is reported instead of repeated, and a
 // notification that may have been accepted is repeated.
-func (w *world) check(s service, items, bad int) {
+func (w *testCluster) wantEachDoneOnce(s mockProvider, items, bad int) {
 	w.t.Helper()
 	view, exceptions := w.Latest(), 0
 	for n := 1; n <= items; n++ {
-		switch done := s.done(n); {
+		switch done := s.timesDone(n); {
 		case n == bad || done == 1:
 		case done == 0 && w.isUnsure(n), done > 1 && store.NotifierChannel(w.kind) != 0:
 			exceptions++
@@ -159,15 +159,15 @@ func (w *world) check(s service, items, bad int) {
 }
 
 // isUnsure reports whether an item's assignment message is listed as one that may have been sent.
-func (w *world) isUnsure(n int) bool {
+func (w *testCluster) isUnsure(n int) bool {
 	conversation := conversationOf(w.Latest(), n)
 	return w.countItems(func(i store.FailedItem) bool {
 		return i.Conversation == conversation.Handle && i.Reason == string(provider.MessageUnsure)
 	}) > 0
 }
 
-// isShown reports whether the bad item is listed, and is the only one that is still being retried.
-func (w *world) isShown(bad int) bool {
+// isListedAsFailed reports whether the bad item is listed, and is the only one that is still being retried.
+func (w *testCluster) isListedAsFailed(bad int) bool {
 	retried := w.countItems(func(i store.FailedItem) bool { return !i.Final && i.IsShown() })
 	if w.kind == fsm.Microsoft365Kind { // it is assigned without its header; after a 403, at once and without a report
 		denied := fmt.Sprint(" 403: GET /v1.0/users/support@acme.example/messages/m", bad)
@@ -179,11 +179,11 @@ func (w *world) isShown(bad int) bool {
 	return retried == 1 || retried == 0 && w.isUnsure(bad)
 }
 
-func (w *world) countItems(matches func(store.FailedItem) bool) int {
+func (w *testCluster) countItems(matches func(store.FailedItem) bool) int {
 	return len(slices.DeleteFunc(slices.Collect(w.Latest().FailedItems.All()), func(i store.FailedItem) bool { return !matches(i) }))
 }
 
-func customer(n int) string { return fmt.Sprintf("c%d@customer.example", n) }
+func customerAddress(n int) string { return fmt.Sprintf("c%d@customer.example", n) }
 
 // conversationOf returns the conversation of an item, or the zero value.
 func conversationOf(view *store.State, n int) store.Conversation {
@@ -195,13 +195,13 @@ func conversationOf(view *store.State, n int) store.Conversation {
 	return row
 }
 
-func newWorld(t *testing.T, kind string) (*world, service) {
-	w := &world{Cluster: onenode.New(), network: newNetwork(t), t: t, kind: kind, stop: func() {}}
-	w.do(fsm.BeginTerm{Node: "n1", Term: 1, ClusterID: "test"},
+func newTestCluster(t *testing.T, kind string) (*testCluster, mockProvider) {
+	w := &testCluster{Cluster: onenode.New(), faultyNetwork: newFaultyNetwork(t), t: t, kind: kind, stop: func() {}}
+	w.mustApply(fsm.BeginTerm{Node: "n1", Term: 1, ClusterID: "test"},
 		fsm.PutAgent{ID: "chris", Name: "Chris", Email: "chris@example.com"}, fsm.PutPresence{Agent: "chris", Status: "available"},
 		fsm.PutTeam{ID: "help", Name: "Help", Members: []fsm.TeamMember{{Agent: "chris"}}, Greeting: "{{agent.name}} is here"},
 		fsm.PutInbox{ID: "support", Name: "Support", Assignment: fsm.InboxAssignment{Mode: "rotation", Team: "help"}})
-	s := services[kind](w)
+	s := providers[kind](w)
 	put := fsm.PutConnector{ID: "it", Name: "It", Kind: kind, Settings: s.settings()}
 	for _, name := range []string{"access_token", "auth_token", "bot_token"} {
 		put.Sealed = append(put.Sealed, fsm.NamedSealed{Name: name, Sealed: store.Sealed{1}})
@@ -209,9 +209,9 @@ func newWorld(t *testing.T, kind string) (*world, service) {
 	if store.NotifierChannel(kind) == 0 {
 		put.Inbox = "support"
 	}
-	w.do(put)
+	w.mustApply(put)
 	w.term = 1
-	w.elect()
+	w.replaceLeader()
 	t.Cleanup(func() {
 		if w.stop(); t.Failed() {
 			t.Logf("failed items: %+v\n%s", slices.Collect(w.Latest().FailedItems.All()), strings.Join(w.trace, "\n"))
@@ -220,32 +220,32 @@ func newWorld(t *testing.T, kind string) (*world, service) {
 	return w, s
 }
 
-func (w *world) do(commands ...fsm.Command) {
+func (w *testCluster) mustApply(commands ...fsm.Command) {
 	w.t.Helper()
-	if err := w.Do("system:test", commands...); err != nil {
+	if err := w.Apply("system:test", commands...); err != nil {
 		w.t.Fatal(err)
 	}
 }
 
-func (w *world) taker() ingest.Taker {
-	return ingest.Taker{Cluster: mortal{w.Cluster}, Read: func(_ *store.State, c fsm.Command) fsm.Command { return c }}
+func (w *testCluster) ingester() ingest.Taker {
+	return ingest.Taker{Cluster: killableLeader{w.Cluster}, Read: func(_ *store.State, c fsm.Command) fsm.Command { return c }}
 }
 
-// elect kills the leader and starts one that knows only the replicated state.
-func (w *world) elect() {
+// replaceLeader kills the leader and starts one that knows only the replicated state.
+func (w *testCluster) replaceLeader() {
 	w.stop()
 	w.term++
-	w.do(fsm.BeginTerm{Node: "n1", Term: w.term, ClusterID: "test"})
-	cluster, hosts := mortal{w.Cluster}, func() egress.Hosts { return w.hosts }
+	w.mustApply(fsm.BeginTerm{Node: "n1", Term: w.term, ClusterID: "test"})
+	cluster, hosts := killableLeader{w.Cluster}, func() egress.Hosts { return w.hosts }
 	open := func(store.Connector, string) (string, error) { return deskmock.Token, nil }
-	run := outbound.New(outbound.Options{Cluster: cluster, Network: outbound.Network{Client: &http.Client{Transport: w.network}, Hosts: hosts, Open: open, Dial: w.dial}}).Run
+	run := outbound.New(outbound.Options{Cluster: cluster, Network: outbound.Network{Client: &http.Client{Transport: w.faultyNetwork}, Hosts: hosts, Open: open, Dial: w.dial}}).Run
 	switch {
 	case mailbox.Polled(w.kind):
 		run = mailbox.New(mailbox.Options{
-			Cluster: cluster, Taker: w.taker(), Hosts: hosts, Logger: hclog.NewNullLogger(), Open: open, TLS: w.tls, Transport: w.network, Dial: w.dial,
+			Cluster: cluster, Taker: w.ingester(), Hosts: hosts, Logger: hclog.NewNullLogger(), Open: open, TLS: w.tls, Transport: w.faultyNetwork, Dial: w.dial,
 		}).Run
-	case w.kind != "twilio" && helpdesk.Needs(w.kind) != nil:
-		run = desksync.New(desksync.Options{Cluster: cluster, Transport: w.network, Open: open, Receive: w.receive}).Run
+	case w.kind != "twilio" && helpdesk.Requirements(w.kind) != nil:
+		run = desksync.New(desksync.Options{Cluster: cluster, Transport: w.faultyNetwork, Open: open, Receive: w.receive}).Run
 	}
 	ctx, cancel := context.WithCancel(context.Background())
 	done := make(chan struct{})

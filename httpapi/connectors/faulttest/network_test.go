@@ -32,15 +32,15 @@ type fault struct {
 const (
 	timeout   = "timeout after acting"
 	truncated = "truncated response"
-	page      = "<html><body>Maintenance</body></html>"
+	htmlPage  = "<html><body>Maintenance</body></html>"
 )
 
 var faults = []fault{
 	{"proxy's 404", 404, "404 page not found\n", "421 4.3.2 Restarting", "NO [UNAVAILABLE] Restarting"},
 	{"proxy's 404 in JSON", 404, `{"message":"no Route matched with those values"}`, "451 4.4.1 No route", "NO [NONEXISTENT] No route"},
-	{"proxy's 403", 403, page, "554 5.7.1 Blocked", "BAD Blocked"},
-	{"proxy's 200", 200, page, page, page},
-	{"proxy's 502", 502, page, "454 4.7.0 Try again", "NO [SERVERBUG] Try again"},
+	{"proxy's 403", 403, htmlPage, "554 5.7.1 Blocked", "BAD Blocked"},
+	{"proxy's 200", 200, htmlPage, htmlPage, htmlPage},
+	{"proxy's 502", 502, htmlPage, "454 4.7.0 Try again", "NO [SERVERBUG] Try again"},
 	{"401", 401, "", "530 5.7.0 Authentication required", "NO [AUTHENTICATIONFAILED] Invalid credentials"},
 	{"403", 403, "", "550 5.7.1 Denied", "NO [NOPERM] Denied"},
 	{"429", 429, "", "450 4.7.1 Slow down", "NO [THROTTLED] Slow down"},
@@ -49,8 +49,8 @@ var faults = []fault{
 	{name: truncated},
 }
 
-// A network connects the leader to one mock provider, and injects faults.
-type network struct {
+// A faultyNetwork connects the leader to one mock provider, and injects faults.
+type faultyNetwork struct {
 	hosts egress.Hosts
 	tls   *tls.Config // of both ends
 
@@ -66,7 +66,7 @@ type network struct {
 	trace       []string
 }
 
-func newNetwork(t *testing.T) *network {
+func newFaultyNetwork(t *testing.T) *faultyNetwork {
 	t.Helper()
 	hosts, err := egress.ParseHosts([]string{"mail.example:993"})
 	public, private, _ := ed25519.GenerateKey(nil)
@@ -81,21 +81,21 @@ func newNetwork(t *testing.T) *network {
 		SessionTicketsDisabled: true, MinVersion: tls.VersionTLS13, CurvePreferences: []tls.CurveID{tls.X25519},
 	}
 	config.RootCAs.AddCert(certificate)
-	return &network{hosts: hosts, tls: config}
+	return &faultyNetwork{hosts: hosts, tls: config}
 }
 
-func (n *network) locked(f func()) {
+func (n *faultyNetwork) withLock(f func()) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	f()
 }
 
-func (n *network) inject(f fault, spare, count int) {
-	n.locked(func() { n.fault, n.spare, n.left = f, spare, count })
+func (n *faultyNetwork) inject(f fault, spare, count int) {
+	n.withLock(func() { n.fault, n.spare, n.left = f, spare, count })
 }
 
-// next returns the fault for a request, or the zero value. The caller holds mu.
-func (n *network) next(request string) (f fault) {
+// nextFault returns the fault for a request, or the zero value. The caller holds mu.
+func (n *faultyNetwork) nextFault(request string) (f fault) {
 	if n.spare--; n.spare < 0 && n.left > 0 {
 		f = n.fault
 		n.left--
@@ -109,10 +109,10 @@ func (n *network) next(request string) (f fault) {
 }
 
 // RoundTrip implements http.RoundTripper.
-func (n *network) RoundTrip(r *http.Request) (*http.Response, error) {
+func (n *faultyNetwork) RoundTrip(r *http.Request) (*http.Response, error) {
 	var f fault
-	n.locked(func() {
-		switch f = n.next(r.Method + " " + r.URL.Path); {
+	n.withLock(func() {
+		switch f = n.nextFault(r.Method + " " + r.URL.Path); {
 		case f.status == 0:
 			f.status, f.body = n.serve(r)
 		case f.body == "":
@@ -136,7 +136,7 @@ func (n *network) RoundTrip(r *http.Request) (*http.Response, error) {
 	return w.Result(), err
 }
 
-func (n *network) dial(context.Context, string) (net.Conn, error) {
+func (n *faultyNetwork) dial(context.Context, string) (net.Conn, error) {
 	near, far := net.Pipe()
 	go func() {
 		defer func() { _ = far.Close() }()
@@ -145,14 +145,14 @@ func (n *network) dial(context.Context, string) (net.Conn, error) {
 	return near, nil
 }
 
-// converse serves a line protocol. respond is called with mu held, and returns "" to hang up.
-func (n *network) converse(conn net.Conn, greeting string, respond func(line string) (reply string, f fault)) {
+// serveLineProtocol serves a line protocol. respond is called with mu held, and returns "" to hang up.
+func (n *faultyNetwork) serveLineProtocol(conn net.Conn, greeting string, respond func(line string) (reply string, f fault)) {
 	lines := bufio.NewScanner(conn)
 	_, _ = io.WriteString(conn, greeting+"\r\n")
 	for lines.Scan() {
 		var reply string
 		var f fault
-		n.locked(func() { reply, f = respond(lines.Text()) })
+		n.withLock(func() { reply, f = respond(lines.Text()) })
 		switch {
 		case f.name == timeout:
 			_, _ = io.Copy(io.Discard, conn)

@@ -14,9 +14,9 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// A recipients counts the messages to each item's customer or agent.
-type recipients struct {
-	w    *world
+// A sentCounter counts the messages to each item's customer or agent.
+type sentCounter struct {
+	w    *testCluster
 	bad  int
 	sent map[int]int
 }
@@ -31,19 +31,19 @@ func recipientIn(request string) (n int) {
 	return n
 }
 
-func (r *recipients) repair() { r.w.locked(func() { r.bad = 0 }) }
+func (r *sentCounter) repairBadItem() { r.w.withLock(func() { r.bad = 0 }) }
 
-func (r *recipients) done(n int) (sent int) {
-	r.w.locked(func() { sent = r.sent[n] })
+func (r *sentCounter) timesDone(n int) (sent int) {
+	r.w.withLock(func() { sent = r.sent[n] })
 	return sent
 }
 
-func (r *recipients) write(n int, bad bool, reply *store.ReplyAddress) {
+func (r *sentCounter) receiveMessage(n int, bad bool, reply *store.ReplyAddress) {
 	if bad {
-		r.w.locked(func() { r.bad = n })
+		r.w.withLock(func() { r.bad = n })
 	}
 	id := fmt.Sprint("c", n)
-	r.w.do(fsm.ReceiveMessage{Inbox: "support", ID: id, From: store.Sender{Address: customer(n)}, Reply: reply, MintedContact: store.ContactID(id), MintedID: store.ConversationID(id)})
+	r.w.mustApply(fsm.ReceiveMessage{Inbox: "support", ID: id, From: store.Sender{Address: customerAddress(n)}, Reply: reply, MintedContact: store.ContactID(id), MintedID: store.ConversationID(id)})
 }
 
 // channelErrors holds each provider's error bodies by status. That of 400 concerns one recipient.
@@ -59,11 +59,11 @@ var channelErrors = map[string]map[int]string{
 	},
 }
 
-// A channel expects an assignment message for each customer.
-type channel struct{ *recipients }
+// A channelProvider expects an assignment message for each customer.
+type channelProvider struct{ *sentCounter }
 
-func newChannel(w *world) service {
-	c := channel{&recipients{w: w, sent: map[int]int{}}}
+func newChannelProvider(w *testCluster) mockProvider {
+	c := channelProvider{&sentCounter{w: w, sent: map[int]int{}}}
 	w.ownError = func(status int) (int, string) { return status, channelErrors[w.kind][status] }
 	w.serve = func(r *http.Request) (int, string) {
 		body, _ := io.ReadAll(r.Body)
@@ -77,19 +77,19 @@ func newChannel(w *world) service {
 	return c
 }
 
-func (channel) settings() map[string]string {
+func (channelProvider) settings() map[string]string {
 	return map[string]string{"account": "AC1", store.MessageSetting: store.MessageOn}
 }
 
-func (c channel) add(n int, bad bool) {
-	c.write(n, bad, &store.ReplyAddress{Connector: "it", From: "1055", To: fmt.Sprint("+155500", n)})
+func (c channelProvider) addItem(n int, bad bool) {
+	c.receiveMessage(n, bad, &store.ReplyAddress{Connector: "it", From: "1055", To: fmt.Sprint("+155500", n)})
 }
 
-// A notifier expects a notification for each item's own agent.
-type notifier struct{ *recipients }
+// A notifierProvider expects a notification for each item's own agent.
+type notifierProvider struct{ *sentCounter }
 
-func newNotifier(w *world) service {
-	s := notifier{&recipients{w: w, sent: map[int]int{}}}
+func newNotifierProvider(w *testCluster) mockProvider {
+	s := notifierProvider{&sentCounter{w: w, sent: map[int]int{}}}
 	w.ownError = func(status int) (int, string) {
 		if code := map[int]string{401: "invalid_auth", 403: "missing_scope", 500: "team_added_to_org"}[status]; code != "" {
 			return http.StatusOK, `{"ok":false,"error":"` + code + `"}`
@@ -107,13 +107,13 @@ func newNotifier(w *world) service {
 			return http.StatusOK, `{"ok":true}`
 		}
 	}
-	w.session = s.smtp
+	w.session = s.serveSMTP
 	return s
 }
 
-func (s notifier) smtp(conn net.Conn) {
+func (s notifierProvider) serveSMTP(conn net.Conn) {
 	to, inData := 0, false
-	s.w.converse(conn, "220 ready", func(line string) (string, fault) {
+	s.w.serveLineProtocol(conn, "220 ready", func(line string) (string, fault) {
 		switch {
 		case inData && line != ".":
 			return noReply, fault{}
@@ -129,7 +129,7 @@ func (s notifier) smtp(conn net.Conn) {
 		case !inData:
 			return "250 OK", fault{}
 		}
-		f := s.w.next(line)
+		f := s.w.nextFault(line)
 		if inData && f.status == 0 {
 			s.sent[to]++
 		}
@@ -138,17 +138,17 @@ func (s notifier) smtp(conn net.Conn) {
 	})
 }
 
-func (s notifier) settings() map[string]string {
+func (s notifierProvider) settings() map[string]string {
 	if s.w.kind == store.SlackKind {
 		return nil
 	}
 	return map[string]string{"server": "mail.example:25", "security": "none", "from": "rondo@example.com"}
 }
 
-func (s notifier) add(n int, bad bool) {
+func (s notifierProvider) addItem(n int, bad bool) {
 	agent := store.AgentID(fmt.Sprint("a", n))
-	s.w.do(fsm.PutAgent{ID: agent, Name: "A", Email: fmt.Sprintf("a155500%d@example.com", n)},
+	s.w.mustApply(fsm.PutAgent{ID: agent, Name: "A", Email: fmt.Sprintf("a155500%d@example.com", n)},
 		fsm.PutPreferences{Agent: agent, Notifications: fsm.NoticePreferences{Assigned: &fsm.ChannelPreferences{Slack: true, Email: true}}})
-	s.write(n, bad, nil)
-	s.w.do(fsm.AssignConversation{Conversation: store.ConversationID(fmt.Sprint("c", n)), Agent: agent})
+	s.receiveMessage(n, bad, nil)
+	s.w.mustApply(fsm.AssignConversation{Conversation: store.ConversationID(fmt.Sprint("c", n)), Agent: agent})
 }

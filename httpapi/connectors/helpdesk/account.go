@@ -19,14 +19,14 @@ type Account struct {
 	Secret  func(name string) string
 }
 
-// A Need is a setting or secret required to call an API.
-type Need struct {
+// A Requirement is a setting or secret required to call an API.
+type Requirement struct {
 	Name   string
 	Secret bool
 	Where  string // what the value is and where to find it; completes "enter ..."
 }
 
-var needs = map[string][]Need{
+var requirements = map[string][]Requirement{
 	"chatwoot": {
 		{"site", false, "the URL at which agents open Chatwoot, such as https://chat.example.com"},
 		{"account", false, "the account id, which follows /accounts/ in Chatwoot's URLs"},
@@ -47,12 +47,12 @@ var needs = map[string][]Need{
 	},
 }
 
-// Needs returns the values required by the API of a connector kind, or nil if it uses no API.
-func Needs(kind string) []Need { return needs[kind] }
+// Requirements returns the values required by the API of a connector kind, or nil if it uses no API.
+func Requirements(kind string) []Requirement { return requirements[kind] }
 
-// Missing returns the required values that the account lacks.
-func (a Account) Missing() (list []Need) {
-	for _, need := range needs[a.Kind] {
+// MissingRequirements returns the required values that the account lacks.
+func (a Account) MissingRequirements() (list []Requirement) {
+	for _, need := range requirements[a.Kind] {
 		value := a.Setting
 		if need.Secret {
 			value = a.Secret
@@ -73,14 +73,14 @@ const (
 // Desk returns the account's help desk client. It fails if a value is missing or the provider is
 // not a help desk.
 func (a Account) Desk(client *http.Client) (Desk, error) {
-	if missing := a.Missing(); len(missing) > 0 {
+	if missing := a.MissingRequirements(); len(missing) > 0 {
 		return nil, fmt.Errorf("set %s to %s", missing[0].Name, missing[0].Where)
 	}
 	switch a.Kind {
 	case "chatwoot":
 		return a.chatwoot(client), nil
 	case "intercom":
-		return Intercom{API: NewAPI(client, cmp.Or(a.Setting("api"), intercomAPI), provider.Intercom), Token: a.Secret("api_token"), KeepTeam: a.mapped()}, nil
+		return Intercom{API: NewAPI(client, cmp.Or(a.Setting("api"), intercomAPI), provider.Intercom), Token: a.Secret("api_token"), KeepTeam: a.hasInboxMap()}, nil
 	case "zendesk":
 		return a.zendesk(client), nil
 	default:
@@ -90,8 +90,8 @@ func (a Account) Desk(client *http.Client) (Desk, error) {
 
 // Archive returns the client for fetching missed messages, or nil if the provider retries its
 // webhooks.
-func (a Account) Archive(client *http.Client) Archive {
-	if len(a.Missing()) > 0 {
+func (a Account) Archive(client *http.Client) MessageArchive {
+	if len(a.MissingRequirements()) > 0 {
 		return nil
 	}
 	switch a.Kind {
@@ -104,13 +104,13 @@ func (a Account) Archive(client *http.Client) Archive {
 	}
 }
 
-func (a Account) mapped() bool { return a.Setting(connectors.InboxMapSetting) != "" }
+func (a Account) hasInboxMap() bool { return a.Setting(connectors.InboxMapSetting) != "" }
 
 // zendesk prefers the OAuth client to a pasted token, which may have expired.
 func (a Account) zendesk(client *http.Client) Zendesk {
-	z := Zendesk{API: NewAPI(client, a.Setting("site"), provider.Zendesk), Email: a.Setting("api_email"), Token: a.Secret("api_token"), KeepGroup: a.mapped()}
+	z := Zendesk{API: NewAPI(client, a.Setting("site"), provider.Zendesk), Email: a.Setting("api_email"), Token: a.Secret("api_token"), KeepGroup: a.hasInboxMap()}
 	if id, secret := a.Setting("client_id"), a.Secret("client_secret"); id != "" && secret != "" {
-		z.API.tokens = oauth.ClientCredentials(client, oauth.Client{
+		z.API.tokens = oauth.NewClientCredentialsSource(client, oauth.Client{
 			TokenURL: z.API.base + "/oauth/tokens", ID: id, Secret: secret, Scopes: []string{"read", "write"}, JSON: true,
 			Params: url.Values{"expires_in": {"1800"}}, // without it, the response may not state the expiry
 		})

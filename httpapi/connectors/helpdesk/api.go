@@ -20,14 +20,14 @@ import (
 )
 
 const (
-	// MaxAnswerBytes limits a response body. A page of 100 tickets is less than a tenth of it.
-	MaxAnswerBytes = 8 << 20
+	// MaxResponseBytes limits a response body. A page of 100 tickets is less than a tenth of it.
+	MaxResponseBytes = 8 << 20
 
-	callTimeout     = 20 * time.Second // per request
-	maxRest         = 15 * time.Minute // upper bound on the provider's backoff
-	maxErrorBytes   = 4 << 10          // how much of an error body is read
-	userAgent       = "rondo-connector/1"
-	contentTypeJSON = "application/json"
+	requestTimeout   = 20 * time.Second // per request
+	maxRateLimitWait = 15 * time.Minute // upper bound on the provider's backoff
+	maxErrorBytes    = 4 << 10          // how much of an error body is read
+	userAgent        = "rondo-connector/1"
+	contentTypeJSON  = "application/json"
 )
 
 // An API is an HTTP client for one provider account. It tracks the provider's rate limit, so all
@@ -35,18 +35,18 @@ const (
 type API struct {
 	client *http.Client
 	base   string
-	errors provider.Table
-	tokens *oauth.Source // nil if requests carry their own credentials
+	errors provider.ErrorTable
+	tokens *oauth.TokenSource // nil if requests carry their own credentials
 
-	mu    sync.Mutex
-	until time.Time // end of the backoff
+	mu           sync.Mutex
+	backoffUntil time.Time // end of the backoff
 
-	known sync.Map // cache of immutable results, by caller
+	cache sync.Map // cache of immutable results, by caller
 }
 
 // NewAPI returns an API for a base URL such as https://chat.example.com. client enforces the
 // allowed hosts.
-func NewAPI(client *http.Client, address string, table provider.Table) *API {
+func NewAPI(client *http.Client, address string, table provider.ErrorTable) *API {
 	return &API{client: client, errors: table, base: strings.TrimRight(address, "/")}
 }
 
@@ -65,43 +65,43 @@ type request struct {
 // read makes a read-only request. It first waits for any backoff, unless ctx ends.
 func (a *API) read(ctx context.Context, r request) error {
 	for {
-		err := a.call(ctx, r)
+		err := a.sendAuthorized(ctx, r)
 		var failure *provider.Failure
-		if !errors.As(err, &failure) || failure.Reason != provider.Limited {
+		if !errors.As(err, &failure) || failure.Reason != provider.RateLimited {
 			return err
 		}
-		if end, limited := ctx.Deadline(); limited && time.Until(end) < failure.After {
+		if end, limited := ctx.Deadline(); limited && time.Until(end) < failure.RetryAfter {
 			return err
 		}
 		select {
 		case <-ctx.Done():
 			return err
-		case <-time.After(failure.After):
+		case <-time.After(failure.RetryAfter):
 		}
 	}
 }
 
-// attempt sends a request once. Any error is a *Failure.
-func (a *API) attempt(ctx context.Context, r request) error {
-	if rest := a.rest(); rest > 0 {
-		return &provider.Failure{Reason: provider.Limited, Scope: provider.Connector, After: rest}
+// sendOnce sends a request once. Any error is a *Failure.
+func (a *API) sendOnce(ctx context.Context, r request) error {
+	if rest := a.remainingBackoff(); rest > 0 {
+		return &provider.Failure{Reason: provider.RateLimited, Scope: provider.ScopeConnector, RetryAfter: rest}
 	}
-	ctx, cancel := context.WithTimeout(ctx, callTimeout)
+	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
-	made, err := a.request(ctx, r)
+	req, err := a.newHTTPRequest(ctx, r)
 	if err != nil {
 		return err
 	}
-	response, err := a.client.Do(made)
+	response, err := a.client.Do(req)
 	if err != nil {
 		return provider.Unreachable(err)
 	}
 	defer func() { _ = response.Body.Close() }() // the body has been read as far as needed
-	a.heed(response)
+	a.applyRateLimit(response)
 	if response.StatusCode < 200 || response.StatusCode > 299 {
 		body, _ := io.ReadAll(io.LimitReader(response.Body, maxErrorBytes)) // a truncated body is not the provider's
 		f := a.errors.Classify(response.StatusCode, body)
-		f.After = max(a.rest(), 0)
+		f.RetryAfter = max(a.remainingBackoff(), 0)
 		return f
 	}
 	return readJSON(response, r)
@@ -110,10 +110,10 @@ func (a *API) attempt(ctx context.Context, r request) error {
 // send makes a request whose response body is optional.
 func (a *API) send(ctx context.Context, r request) error {
 	r.lenient = true
-	return a.call(ctx, r)
+	return a.sendAuthorized(ctx, r)
 }
 
-func (a *API) request(ctx context.Context, r request) (*http.Request, error) {
+func (a *API) newHTTPRequest(ctx context.Context, r request) (*http.Request, error) {
 	address := r.path
 	if strings.HasPrefix(address, "/") {
 		address = a.base + address
@@ -129,39 +129,39 @@ func (a *API) request(ctx context.Context, r request) (*http.Request, error) {
 	default:
 		data, err := json.Marshal(b)
 		if err != nil {
-			return nil, &provider.Failure{Reason: provider.NotFound, Kind: provider.Operator, Detail: "an id is not valid for this provider"}
+			return nil, &provider.Failure{Reason: provider.NotFound, Recovery: provider.NeedsOperator, Detail: "an id is not valid for this provider"}
 		}
 		body = bytes.NewReader(data)
 	}
-	made, err := http.NewRequestWithContext(ctx, r.method, address, body)
+	req, err := http.NewRequestWithContext(ctx, r.method, address, body)
 	if err != nil {
-		return nil, &provider.Failure{Reason: provider.NotAllowed, Scope: provider.Connector, Kind: provider.Operator, Detail: "the API address is not a valid URL"}
+		return nil, &provider.Failure{Reason: provider.NotAllowed, Scope: provider.ScopeConnector, Recovery: provider.NeedsOperator, Detail: "the API address is not a valid URL"}
 	}
-	made.Header = r.header.Clone()
-	made.Header.Set("Accept", contentTypeJSON)
-	made.Header.Set("User-Agent", userAgent)
+	req.Header = r.header.Clone()
+	req.Header.Set("Accept", contentTypeJSON)
+	req.Header.Set("User-Agent", userAgent)
 	if body != nil {
-		made.Header.Set("Content-Type", kind)
+		req.Header.Set("Content-Type", kind)
 	}
-	return made, nil
+	return req, nil
 }
 
-// rest returns the remaining backoff.
-func (a *API) rest() time.Duration {
+// remainingBackoff returns the remaining backoff.
+func (a *API) remainingBackoff() time.Duration {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	return time.Until(a.until)
+	return time.Until(a.backoffUntil)
 }
 
-// heed starts a backoff if the response is rate limited or reports that no requests remain.
-func (a *API) heed(response *http.Response) {
+// applyRateLimit starts a backoff if the response is rate limited or reports that no requests remain.
+func (a *API) applyRateLimit(response *http.Response) {
 	rest, limited := time.Duration(0), response.StatusCode == http.StatusTooManyRequests
-	told := egress.RetryAfter(response.Header)
+	retryAfter := egress.ParseRetryAfter(response.Header)
 	switch {
-	case limited && told == 0:
+	case limited && retryAfter == 0:
 		rest = provider.DefaultBackoff
 	case limited || response.StatusCode == http.StatusServiceUnavailable:
-		rest = told
+		rest = retryAfter
 	case response.Header.Get("X-RateLimit-Remaining") == "0":
 		at, err := strconv.ParseInt(response.Header.Get("X-RateLimit-Reset"), 10, 64)
 		if err == nil {
@@ -172,19 +172,19 @@ func (a *API) heed(response *http.Response) {
 		return
 	}
 	a.mu.Lock()
-	a.until = time.Now().Add(min(rest, maxRest))
+	a.backoffUntil = time.Now().Add(min(rest, maxRateLimitWait))
 	a.mu.Unlock()
 }
 
 // readJSON rejects a body that is not JSON even if the caller needs no result, because a proxy's
 // page can have status 200.
 func readJSON(response *http.Response, r request) error {
-	body, err := io.ReadAll(io.LimitReader(response.Body, MaxAnswerBytes+1))
+	body, err := io.ReadAll(io.LimitReader(response.Body, MaxResponseBytes+1))
 	switch {
 	case err != nil:
 		return &provider.Failure{Reason: provider.Connection, Status: response.StatusCode, Detail: "the response was truncated", Uncertain: true}
-	case len(body) > MaxAnswerBytes:
-		return &provider.Failure{Reason: provider.Unreadable, Status: response.StatusCode, Detail: fmt.Sprintf("the response exceeds %d bytes", MaxAnswerBytes), Uncertain: true}
+	case len(body) > MaxResponseBytes:
+		return &provider.Failure{Reason: provider.Unreadable, Status: response.StatusCode, Detail: fmt.Sprintf("the response exceeds %d bytes", MaxResponseBytes), Uncertain: true}
 	}
 	if (r.lenient || r.into == nil) && (len(body) == 0 || json.Valid(body)) {
 		_ = json.Unmarshal(body, r.into) // the result is optional
@@ -196,32 +196,32 @@ func readJSON(response *http.Response, r request) error {
 	return nil
 }
 
-// An id is a JSON string or number, kept verbatim. null decodes to "".
-type id string
+// An looseID is a JSON string or number, kept verbatim. null decodes to "".
+type looseID string
 
 // UnmarshalJSON implements json.Unmarshaler.
-func (i *id) UnmarshalJSON(raw []byte) error {
+func (i *looseID) UnmarshalJSON(raw []byte) error {
 	*i = ""
 	switch {
 	case string(raw) == "null":
 		return nil
 	case raw[0] != '"':
-		*i = id(raw)
+		*i = looseID(raw)
 		return nil
 	}
 	var s string
 	if err := json.Unmarshal(raw, &s); err != nil {
 		return fmt.Errorf("read an id: %w", err)
 	}
-	*i = id(s)
+	*i = looseID(s)
 	return nil
 }
 
-// segment escapes an id as a path segment.
-func segment(id string) string { return url.PathEscape(id) }
+// escapeSegment escapes an id as a path segment.
+func escapeSegment(id string) string { return url.PathEscape(id) }
 
-// secondsOf converts Unix seconds to a time. 0 gives the zero time.
-func secondsOf(seconds int64) time.Time {
+// fromUnixSeconds converts Unix seconds to a time. 0 gives the zero time.
+func fromUnixSeconds(seconds int64) time.Time {
 	if seconds <= 0 {
 		return time.Time{}
 	}

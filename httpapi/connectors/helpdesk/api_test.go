@@ -17,8 +17,8 @@ import (
 	"github.com/rondohq/rondo/httpapi/egress"
 )
 
-// at returns the way to a server of the test's own, and to nobody else.
-func at(t *testing.T, table provider.Table, handler http.Handler) *API {
+// newTestAPI returns the way to a server of the test's own, and to nobody else.
+func newTestAPI(t *testing.T, table provider.ErrorTable, handler http.Handler) *API {
 	t.Helper()
 	server := httptest.NewServer(handler)
 	t.Cleanup(server.Close)
@@ -29,15 +29,15 @@ func at(t *testing.T, table provider.Table, handler http.Handler) *API {
 	return NewAPI(egress.NewClient(func() egress.Hosts { return hosts }, nil), server.URL, table)
 }
 
-// say answers with JSON.
-func say(w http.ResponseWriter, status int, what any) {
+// writeJSON answers with JSON.
+func writeJSON(w http.ResponseWriter, status int, what any) {
 	w.Header().Set("Content-Type", "application/json")
 	w.WriteHeader(status)
 	_ = json.NewEncoder(w).Encode(what) // whoever asked looks at it
 }
 
-// hear reads a body with its numbers as they were written.
-func hear(t *testing.T, r *http.Request) map[string]any {
+// decodeBody reads a body with its numbers as they were written.
+func decodeBody(t *testing.T, r *http.Request) map[string]any {
 	t.Helper()
 	decoder := json.NewDecoder(r.Body)
 	decoder.UseNumber()
@@ -57,16 +57,16 @@ func failureOf(t *testing.T, err error) provider.Failure {
 	return *f
 }
 
-// elsewhere is a server of the test's own that no API may call.
-func elsewhere(t *testing.T) string {
+// newForbiddenServer is a server of the test's own that no API may call.
+func newForbiddenServer(t *testing.T) string {
 	t.Helper()
 	server := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) { t.Error("a host was called that is not listed") }))
 	t.Cleanup(server.Close)
 	return server.URL
 }
 
-func TestFailures(t *testing.T) {
-	other := elsewhere(t)
+func TestErrorClassification(t *testing.T) {
+	other := newForbiddenServer(t)
 	for _, c := range []struct {
 		status             int
 		body               string
@@ -80,36 +80,36 @@ func TestFailures(t *testing.T) {
 		{404, `<html>`, provider.NotFound, false, false, "not from Chatwoot"},
 		{401, `{"error":"You are not authorized to do this action"}`, provider.Forbidden, true, false, "add its owner to the inbox"},
 		{409, `{"error":"UpdateConflict","description":"Safe Update\u001b[31m prevented"}`, provider.Conflict, false, false, "Safe Update [31m prevented"},
-		{422, `{"error":{"title":"Closed","message":"it is closed"}}`, provider.Refused, true, false, "it is closed"},
-		{429, ``, provider.Limited, false, false, ""},
+		{422, `{"error":{"title":"Closed","message":"it is closed"}}`, provider.Rejected, true, false, "it is closed"},
+		{429, ``, provider.RateLimited, false, false, ""},
 		{500, ``, provider.ServerError, false, true, ""},
-		{302, ``, provider.Refused, false, false, ""},
+		{302, ``, provider.Rejected, false, false, ""},
 		{200, `<html>`, provider.Unreadable, false, true, "check the API's URL"},
-		{200, `"` + strings.Repeat("x", MaxAnswerBytes) + `"`, provider.Unreadable, false, true, "exceeds"},
+		{200, `"` + strings.Repeat("x", MaxResponseBytes) + `"`, provider.Unreadable, false, true, "exceeds"},
 	} {
-		api := at(t, provider.Chatwoot, http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		api := newTestAPI(t, provider.Chatwoot, http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 			w.Header().Set("Location", other)
 			w.WriteHeader(c.status)
 			_, _ = io.WriteString(w, c.body) // whoever asked looks at it
 		}))
 		f := failureOf(t, Chatwoot{API: api, Account: "3"}.Assign(t.Context(), Conversation{ID: "1"}, "7"))
-		if f.Reason != c.reason || f.Lasting() != c.lasting || f.Uncertain != c.uncertain || !strings.Contains(f.Error(), c.says) {
-			t.Errorf("%d %.60s: %v, lasting %v, uncertain %v", c.status, c.body, &f, f.Lasting(), f.Uncertain)
+		if f.Reason != c.reason || f.IsPersistent() != c.lasting || f.Uncertain != c.uncertain || !strings.Contains(f.Error(), c.says) {
+			t.Errorf("%d %.60s: %v, lasting %v, uncertain %v", c.status, c.body, &f, f.IsPersistent(), f.Uncertain)
 		}
 	}
 }
 
-// TestHostsThatAreNotListed: a call goes to listed hosts alone, and so does the next page.
-func TestHostsThatAreNotListed(t *testing.T) {
-	other := elsewhere(t)
-	api := at(t, provider.Chatwoot, http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
-		say(w, 200, map[string]any{"messages": nil, "next_page_uri": other + "/next"})
+// TestUnlistedHostsAreNotContacted: a call goes to listed hosts alone, and so does the next page.
+func TestUnlistedHostsAreNotContacted(t *testing.T) {
+	other := newForbiddenServer(t)
+	api := newTestAPI(t, provider.Chatwoot, http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		writeJSON(w, 200, map[string]any{"messages": nil, "next_page_uri": other + "/next"})
 	}))
 	unlisted := &API{client: api.client, base: other}
 	if f := failureOf(t, Zendesk{API: unlisted}.Assign(t.Context(), Conversation{ID: "1"}, "2")); f.Reason != provider.NotAllowed || f.Uncertain {
 		t.Errorf("a host that is not listed: %v", &f)
 	}
-	if f := failureOf(t, Twilio{API: api, Numbers: []string{"+1"}}.Missed(t.Context(), time.Now(), nil)); f.Reason != provider.Unreadable {
+	if f := failureOf(t, Twilio{API: api, Numbers: []string{"+1"}}.FetchMissed(t.Context(), time.Now(), nil)); f.Reason != provider.Unreadable {
 		t.Errorf("a next page elsewhere: %v", &f)
 	}
 	gone := httptest.NewServer(nil)
@@ -124,14 +124,14 @@ func TestHostsThatAreNotListed(t *testing.T) {
 	}
 }
 
-// A transport answers without a network, so that time can be virtual.
-type transport func(*http.Request) *http.Response
+// A roundTripFunc answers without a network, so that time can be virtual.
+type roundTripFunc func(*http.Request) *http.Response
 
-func (f transport) RoundTrip(r *http.Request) (*http.Response, error) { return f(r), nil }
+func (f roundTripFunc) RoundTrip(r *http.Request) (*http.Response, error) { return f(r), nil }
 
 // TestRateLimits: reading waits as long as the provider wants, and writing fails at once.
 func TestRateLimits(t *testing.T) {
-	answer := func(status int, header http.Header) *http.Response {
+	respond := func(status int, header http.Header) *http.Response {
 		return &http.Response{StatusCode: status, Header: header, Body: io.NopCloser(strings.NewReader("[]"))}
 	}
 	for _, c := range []struct {
@@ -145,25 +145,25 @@ func TestRateLimits(t *testing.T) {
 			return http.Header{"Retry-After": {time.Now().Add(time.Minute).UTC().Format(http.TimeFormat)}}
 		}, time.Minute},
 		{"nothing", 429, func() http.Header { return http.Header{} }, provider.DefaultBackoff},
-		{"too long", 429, func() http.Header { return http.Header{"Retry-After": {"999999"}} }, maxRest},
+		{"too long", 429, func() http.Header { return http.Header{"Retry-After": {"999999"}} }, maxRateLimitWait},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			began, calls := time.Now(), 0
-			api := NewAPI(&http.Client{Transport: transport(func(*http.Request) *http.Response {
+			api := NewAPI(&http.Client{Transport: roundTripFunc(func(*http.Request) *http.Response {
 				if calls++; calls == 1 {
-					return answer(c.status, c.header())
+					return respond(c.status, c.header())
 				}
-				return answer(200, http.Header{})
+				return respond(200, http.Header{})
 			})}, "http://desk.example", provider.Chatwoot)
 			desk := Chatwoot{API: api, Account: "3"}
 			short, cancel := context.WithTimeout(t.Context(), time.Second)
 			defer cancel()
-			if _, err := desk.Agents(short); failureOf(t, err).Reason != provider.Limited || time.Since(began) > 0 {
+			if _, err := desk.Agents(short); failureOf(t, err).Reason != provider.RateLimited || time.Since(began) > 0 {
 				t.Errorf("%s: %v after %v, want at once that it is limited", c.name, err, time.Since(began))
 			}
-			_, limited := desk.Send(t.Context(), "1", "Hello")
-			if f := failureOf(t, limited); f.Reason != provider.Limited || f.After != c.rest || calls != 1 {
-				t.Errorf("%s: a change gives %v after %d calls, want %v and one call", c.name, f.After, calls, c.rest)
+			_, limited := desk.SendMessage(t.Context(), "1", "Hello")
+			if f := failureOf(t, limited); f.Reason != provider.RateLimited || f.RetryAfter != c.rest || calls != 1 {
+				t.Errorf("%s: a change gives %v after %d calls, want %v and one call", c.name, f.RetryAfter, calls, c.rest)
 			}
 			if _, err := desk.Agents(t.Context()); err != nil || time.Since(began) < c.rest || time.Since(began) > c.rest+time.Second {
 				t.Errorf("%s: %v after %v, want after %v", c.name, err, time.Since(began), c.rest)
@@ -172,16 +172,16 @@ func TestRateLimits(t *testing.T) {
 	}
 	synctest.Test(t, func(t *testing.T) {
 		reset := ""
-		api := NewAPI(&http.Client{Transport: transport(func(*http.Request) *http.Response {
-			return answer(200, http.Header{"X-Ratelimit-Remaining": {"0"}, "X-Ratelimit-Reset": {reset}})
+		api := NewAPI(&http.Client{Transport: roundTripFunc(func(*http.Request) *http.Response {
+			return respond(200, http.Header{"X-Ratelimit-Remaining": {"0"}, "X-Ratelimit-Reset": {reset}})
 		})}, "http://desk.example", provider.Chatwoot)
 		for _, c := range []struct {
 			reset string
 			rest  time.Duration
 		}{{"soon", 0}, {strconv.FormatInt(time.Now().Unix()+9, 10), 9 * time.Second}} {
 			reset = c.reset
-			if _, err := (Chatwoot{API: api}).Send(t.Context(), "1", "Hello"); err != nil || max(api.rest(), 0) != c.rest {
-				t.Errorf("the last call until %q: %v, rest %v; want %v", reset, err, api.rest(), c.rest)
+			if _, err := (Chatwoot{API: api}).SendMessage(t.Context(), "1", "Hello"); err != nil || max(api.remainingBackoff(), 0) != c.rest {
+				t.Errorf("the last call until %q: %v, rest %v; want %v", reset, err, api.remainingBackoff(), c.rest)
 			}
 		}
 	})

@@ -24,39 +24,39 @@ type Chatwoot struct {
 }
 
 var (
-	_ Desk    = Chatwoot{}
-	_ Archive = Chatwoot{}
+	_ Desk           = Chatwoot{}
+	_ MessageArchive = Chatwoot{}
 )
 
-// request spells the token's header with hyphens. Chatwoot reads both spellings, and proxies such
+// getRequest spells the token's header with hyphens. Chatwoot reads both spellings, and proxies such
 // as nginx drop headers with underscores.
-func (c Chatwoot) request(path string, into any) request {
-	return request{path: "/api/v1/accounts/" + segment(c.Account) + path, into: into, header: http.Header{"Api-Access-Token": {c.Token}}}
+func (c Chatwoot) getRequest(path string, into any) request {
+	return request{path: "/api/v1/accounts/" + escapeSegment(c.Account) + path, into: into, header: http.Header{"Api-Access-Token": {c.Token}}}
 }
 
-func (c Chatwoot) change(path string, body, into any) request {
-	r := c.request(path, into)
+func (c Chatwoot) postRequest(path string, body, into any) request {
+	r := c.getRequest(path, into)
 	r.method, r.body = http.MethodPost, body
 	return r
 }
 
 type chatwootAgent struct {
-	ID           id     `json:"id"`
-	Name         string `json:"name"`
-	Email        string `json:"email"`
-	Availability string `json:"availability_status"`
+	ID           looseID `json:"id"`
+	Name         string  `json:"name"`
+	Email        string  `json:"email"`
+	Availability string  `json:"availability_status"`
 }
 
 var chatwootAvailability = map[string]string{"online": Available, "busy": Away, "offline": Unavailable}
 
 // Agents implements Desk.
 func (c Chatwoot) Agents(ctx context.Context) ([]Agent, error) {
-	var told []chatwootAgent
-	if err := c.API.read(ctx, c.request("/agents", &told)); err != nil {
+	var listed []chatwootAgent
+	if err := c.API.read(ctx, c.getRequest("/agents", &listed)); err != nil {
 		return nil, err
 	}
-	list := make([]Agent, 0, len(told))
-	for _, a := range told {
+	list := make([]Agent, 0, len(listed))
+	for _, a := range listed {
 		list = append(list, Agent{string(a.ID), a.Name, a.Email, chatwootAvailability[a.Availability]})
 	}
 	return list, nil
@@ -64,19 +64,19 @@ func (c Chatwoot) Agents(ctx context.Context) ([]Agent, error) {
 
 // Ping implements Desk.
 func (c Chatwoot) Ping(ctx context.Context) error {
-	return c.API.call(ctx, c.request("/agents", new([]chatwootAgent)))
+	return c.API.sendAuthorized(ctx, c.getRequest("/agents", new([]chatwootAgent)))
 }
 
 type chatwootConversation struct {
-	ID      id     `json:"id"`
-	Status  string `json:"status"`
-	Inbox   id     `json:"inbox_id"`
-	Created int64  `json:"created_at"`
-	Active  int64  `json:"last_activity_at"`
+	ID      looseID `json:"id"`
+	Status  string  `json:"status"`
+	Inbox   looseID `json:"inbox_id"`
+	Created int64   `json:"created_at"`
+	Active  int64   `json:"last_activity_at"`
 	Meta    struct {
 		Sender   chatwootPerson `json:"sender"`
 		Assignee chatwootPerson `json:"assignee"`
-		Team     named          `json:"team"`
+		Team     namedItem      `json:"team"`
 
 		AssigneeType string `json:"assignee_type"` // User, or the class of a bot
 	} `json:"meta"`
@@ -91,42 +91,42 @@ func (c chatwootConversation) assignee() chatwootPerson {
 	return c.Meta.Assignee
 }
 
-func (c chatwootConversation) in(account string) Conversation {
+func (c chatwootConversation) toConversation(account string) Conversation {
 	sender := c.Meta.Sender
 	return Conversation{
 		ID: string(c.ID), Account: account, Inbox: string(c.Inbox), Placement: Placement{Team: string(c.Meta.Team.ID)}, Status: c.Status, Assignee: string(c.assignee().ID),
-		Customer: Person{string(sender.ID), sender.Name, sender.Email, sender.Phone}, At: secondsOf(c.Created), Updated: secondsOf(c.Active),
+		Customer: Person{string(sender.ID), sender.Name, sender.Email, sender.Phone}, At: fromUnixSeconds(c.Created), Updated: fromUnixSeconds(c.Active),
 	}
 }
 
 type chatwootPerson struct {
-	ID    id     `json:"id"`
-	Name  string `json:"name"`
-	Email string `json:"email"`
-	Phone string `json:"phone_number"`
+	ID    looseID `json:"id"`
+	Name  string  `json:"name"`
+	Email string  `json:"email"`
+	Phone string  `json:"phone_number"`
 }
 
 // chatwootStatuses lists the statuses of unresolved conversations. Chatwoot lists one status at
 // a time.
 var chatwootStatuses = []string{"open", "pending", "snoozed"}
 
-// Open implements Desk. A page token is a status and a page number.
-func (c Chatwoot) Open(ctx context.Context, page string) (list []Conversation, next string, err error) {
+// ListOpen implements Desk. A page token is a status and a page number.
+func (c Chatwoot) ListOpen(ctx context.Context, page string) (list []Conversation, next string, err error) {
 	at, number := 0, 1
 	if page != "" {
 		if _, err := fmt.Sscanf(page, "%d.%d", &at, &number); err != nil || at < 0 || at >= len(chatwootStatuses) {
-			return nil, "", &provider.Failure{Reason: provider.NotFound, Kind: provider.Final, Detail: "there is no such page"}
+			return nil, "", &provider.Failure{Reason: provider.NotFound, Recovery: provider.Final, Detail: "there is no such page"}
 		}
 	}
-	told, err := c.list(ctx, chatwootStatuses[at], number)
+	listed, err := c.listPage(ctx, chatwootStatuses[at], number)
 	if err != nil {
 		return nil, "", err
 	}
-	for _, one := range told {
-		list = append(list, one.in(c.Account))
+	for _, one := range listed {
+		list = append(list, one.toConversation(c.Account))
 	}
 	switch {
-	case len(told) > 0:
+	case len(listed) > 0:
 		next = fmt.Sprintf("%d.%d", at, number+1)
 	case at+1 < len(chatwootStatuses):
 		next = fmt.Sprintf("%d.1", at+1)
@@ -134,37 +134,37 @@ func (c Chatwoot) Open(ctx context.Context, page string) (list []Conversation, n
 	return list, next, nil
 }
 
-// list returns a page of conversations, most recently active first.
-func (c Chatwoot) list(ctx context.Context, status string, page int) ([]chatwootConversation, error) {
+// listPage returns a page of conversations, most recently active first.
+func (c Chatwoot) listPage(ctx context.Context, status string, page int) ([]chatwootConversation, error) {
 	query := url.Values{"status": {status}, "assignee_type": {"all"}, "page": {strconv.Itoa(page)}}
-	var told struct {
+	var listed struct {
 		Data struct {
 			List []chatwootConversation `json:"payload"`
 		} `json:"data"`
 	}
-	err := c.API.read(ctx, c.request("/conversations?"+query.Encode(), &told))
-	return told.Data.List, err
+	err := c.API.read(ctx, c.getRequest("/conversations?"+query.Encode(), &listed))
+	return listed.Data.List, err
 }
 
-// Changed implements Desk. Chatwoot logs a change of status or assignee as an activity.
-func (c Chatwoot) Changed(ctx context.Context, since time.Time) (list []Conversation, err error) {
-	active, err := c.active(ctx, since)
+// ListChanged implements Desk. Chatwoot logs a change of status or assignee as an activity.
+func (c Chatwoot) ListChanged(ctx context.Context, since time.Time) (list []Conversation, err error) {
+	active, err := c.listActiveSince(ctx, since)
 	for _, one := range active {
-		list = append(list, one.in(c.Account))
+		list = append(list, one.toConversation(c.Account))
 	}
 	return list, err
 }
 
-// active returns every conversation that has had activity after since, or none if a request
+// listActiveSince returns every conversation that has had activity after since, or none if a request
 // fails: a partial list lacks the older changes, which the caller would then skip.
 //
 // New activity, including Rondo's own assignments, moves a conversation to a page that has been
 // read already. A listing of several pages is therefore followed by one of the newer activity,
 // until that finds no further conversation.
-func (c Chatwoot) active(ctx context.Context, since time.Time) (all []chatwootConversation, err error) {
-	index := map[id]int{}
+func (c Chatwoot) listActiveSince(ctx context.Context, since time.Time) (all []chatwootConversation, err error) {
+	index := map[looseID]int{}
 	for from := since.Unix(); ; {
-		list, pages, err := activeFrom(ctx, c, from)
+		list, pages, err := listActiveFrom(ctx, c, from)
 		if err != nil {
 			return nil, err
 		}
@@ -183,11 +183,11 @@ func (c Chatwoot) active(ctx context.Context, since time.Time) (all []chatwootCo
 	}
 }
 
-// activeFrom lists conversations, newest first, back to a time in Unix seconds. pages counts the
+// listActiveFrom lists conversations, newest first, back to a time in Unix seconds. pages counts the
 // non-empty pages that it has read.
-func activeFrom(ctx context.Context, c Chatwoot, from int64) (all []chatwootConversation, pages int, err error) {
+func listActiveFrom(ctx context.Context, c Chatwoot, from int64) (all []chatwootConversation, pages int, err error) {
 	for {
-		list, err := c.list(ctx, "all", pages+1)
+		list, err := c.listPage(ctx, "all", pages+1)
 		if err != nil || len(list) == 0 {
 			return all, pages, err
 		}
@@ -201,42 +201,42 @@ func activeFrom(ctx context.Context, c Chatwoot, from int64) (all []chatwootConv
 
 // Conversation implements Desk.
 func (c Chatwoot) Conversation(ctx context.Context, id string) (Conversation, error) {
-	var told chatwootConversation
-	err := c.API.call(ctx, c.request("/conversations/"+segment(id), &told))
-	return told.in(c.Account), err
+	var listed chatwootConversation
+	err := c.API.sendAuthorized(ctx, c.getRequest("/conversations/"+escapeSegment(id), &listed))
+	return listed.toConversation(c.Account), err
 }
 
 // Assign implements Desk. For an unknown agent, Chatwoot unassigns the conversation and shows
 // that only in the response body.
 func (c Chatwoot) Assign(ctx context.Context, seen Conversation, agent string) error {
-	var told struct {
-		ID id `json:"id"`
+	var listed struct {
+		ID looseID `json:"id"`
 	}
 	body := map[string]any{"assignee_id": json.Number(cmp.Or(agent, "0"))}
-	err := c.API.call(ctx, c.change("/conversations/"+segment(seen.ID)+"/assignments", body, &told))
-	if err == nil && string(told.ID) != agent {
-		return &provider.Failure{Reason: provider.NotFound, Kind: provider.Operator, Detail: fmt.Sprintf("agent %s is no longer in this account; the conversation is now unassigned in Chatwoot", agent)}
+	err := c.API.sendAuthorized(ctx, c.postRequest("/conversations/"+escapeSegment(seen.ID)+"/assignments", body, &listed))
+	if err == nil && string(listed.ID) != agent {
+		return &provider.Failure{Reason: provider.NotFound, Recovery: provider.NeedsOperator, Detail: fmt.Sprintf("agent %s is no longer in this account; the conversation is now unassigned in Chatwoot", agent)}
 	}
 	return err
 }
 
-// Send implements Desk. The message is marked as automated, so it does not count as an agent's
+// SendMessage implements Desk. The message is marked as automated, so it does not count as an agent's
 // first reply.
-func (c Chatwoot) Send(ctx context.Context, conversation, text string) (string, error) {
-	var told struct {
-		ID id `json:"id"`
+func (c Chatwoot) SendMessage(ctx context.Context, conversation, text string) (string, error) {
+	var listed struct {
+		ID looseID `json:"id"`
 	}
 	body := map[string]any{
 		"content": text, "message_type": "outgoing", "private": false,
 		"content_attributes": map[string]any{"automation_rule_id": "rondo"},
 	}
-	err := c.API.send(ctx, c.change("/conversations/"+segment(conversation)+"/messages", body, &told))
-	return string(told.ID), err
+	err := c.API.send(ctx, c.postRequest("/conversations/"+escapeSegment(conversation)+"/messages", body, &listed))
+	return string(listed.ID), err
 }
 
 // A chatwootMessage is forwarded unchanged, except that its text is dropped.
 type chatwootMessage struct {
-	ID         id              `json:"id"`
+	ID         looseID         `json:"id"`
 	Type       json.RawMessage `json:"message_type"`
 	Private    bool            `json:"private"`
 	Created    int64           `json:"created_at"`
@@ -244,72 +244,72 @@ type chatwootMessage struct {
 	Attributes json.RawMessage `json:"content_attributes,omitempty"`
 }
 
-// Missed implements Archive.
-func (c Chatwoot) Missed(ctx context.Context, since time.Time, got func(body []byte) error) error {
-	active, err := c.active(ctx, since)
+// FetchMissed implements Archive.
+func (c Chatwoot) FetchMissed(ctx context.Context, since time.Time, receive func(body []byte) error) error {
+	active, err := c.listActiveSince(ctx, since)
 	skipped := SkippedError{}
 	for _, conversation := range active {
-		missed := missedIn(ctx, c, conversation, since, got)
+		missed := fetchMissedMessages(ctx, c, conversation, since, receive)
 		if f, failed := errors.AsType[*provider.Failure](missed); failed && f.MayConcernItem() {
 			skipped[string(conversation.ID)], err = f, skipped
 			continue
 		} else if missed != nil {
 			return missed
 		}
-		if err := got(chatwootChangeHook(c, conversation)); err != nil {
+		if err := receive(changeWebhook(c, conversation)); err != nil {
 			return err
 		}
 	}
 	return err
 }
 
-// MissedIn implements TicketArchive.
-func (c Chatwoot) MissedIn(ctx context.Context, ticket string, since time.Time, got func(body []byte) error) error {
-	var told chatwootConversation
-	if err := c.API.read(ctx, c.request("/conversations/"+segment(ticket), &told)); err != nil {
+// FetchMissedIn implements TicketArchive.
+func (c Chatwoot) FetchMissedIn(ctx context.Context, ticket string, since time.Time, receive func(body []byte) error) error {
+	var listed chatwootConversation
+	if err := c.API.read(ctx, c.getRequest("/conversations/"+escapeSegment(ticket), &listed)); err != nil {
 		return err
 	}
-	if err := missedIn(ctx, c, told, since, got); err != nil {
+	if err := fetchMissedMessages(ctx, c, listed, since, receive); err != nil {
 		return err
 	}
-	return got(chatwootChangeHook(c, told))
+	return receive(changeWebhook(c, listed))
 }
 
-// missedIn pages backwards from the newest message to the first one after since.
-func missedIn(ctx context.Context, c Chatwoot, conversation chatwootConversation, since time.Time, got func(body []byte) error) error {
+// fetchMissedMessages pages backwards from the newest message to the first one after since.
+func fetchMissedMessages(ctx context.Context, c Chatwoot, conversation chatwootConversation, since time.Time, receive func(body []byte) error) error {
 	var missed []chatwootMessage
 	for before := ""; ; {
-		var told struct {
+		var listed struct {
 			List []chatwootMessage `json:"payload"`
 		}
 		query := ""
 		if before != "" {
 			query = "?before=" + url.QueryEscape(before)
 		}
-		if err := c.API.read(ctx, c.request("/conversations/"+segment(string(conversation.ID))+"/messages"+query, &told)); err != nil {
+		if err := c.API.read(ctx, c.getRequest("/conversations/"+escapeSegment(string(conversation.ID))+"/messages"+query, &listed)); err != nil {
 			return err
 		}
-		recent := slices.DeleteFunc(slices.Clone(told.List), func(m chatwootMessage) bool { return m.Created < since.Unix() })
+		recent := slices.DeleteFunc(slices.Clone(listed.List), func(m chatwootMessage) bool { return m.Created < since.Unix() })
 		missed = append(recent, missed...)
-		if len(told.List) == 0 || len(recent) < len(told.List) || string(told.List[0].ID) == before {
+		if len(listed.List) == 0 || len(recent) < len(listed.List) || string(listed.List[0].ID) == before {
 			break
 		}
-		before = string(told.List[0].ID)
+		before = string(listed.List[0].ID)
 	}
 	for _, message := range missed {
-		body, err := json.Marshal(chatwootMessageHook(c, conversation, message))
+		body, err := json.Marshal(messageWebhook(c, conversation, message))
 		if err != nil {
 			return &provider.Failure{Reason: provider.Unreadable, Detail: "a message has an unexpected format"}
 		}
-		if err := got(body); err != nil {
+		if err := receive(body); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// chatwootMessageHook returns the webhook payload for a message.
-func chatwootMessageHook(c Chatwoot, conversation chatwootConversation, m chatwootMessage) map[string]any {
+// messageWebhook returns the webhook payload for a message.
+func messageWebhook(c Chatwoot, conversation chatwootConversation, m chatwootMessage) map[string]any {
 	return map[string]any{
 		"event": "message_created", "id": m.ID, "message_type": m.Type, "private": m.Private, "created_at": m.Created,
 		"account": map[string]any{"id": c.Account}, "inbox": map[string]any{"id": conversation.Inbox},
@@ -321,8 +321,8 @@ func chatwootMessageHook(c Chatwoot, conversation chatwootConversation, m chatwo
 	}
 }
 
-// chatwootChangeHook returns the webhook payload for a conversation's current assignee and status.
-func chatwootChangeHook(c Chatwoot, conversation chatwootConversation) []byte {
+// changeWebhook returns the webhook payload for a conversation's current assignee and status.
+func changeWebhook(c Chatwoot, conversation chatwootConversation) []byte {
 	body, _ := json.Marshal(map[string]any{ // strings always encode
 		"event": "conversation_updated", "id": conversation.ID, "inbox_id": conversation.Inbox, "status": conversation.Status,
 		"account": map[string]any{"id": c.Account}, "updated_at": conversation.Active,

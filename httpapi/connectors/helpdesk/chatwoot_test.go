@@ -29,16 +29,16 @@ func busyChatwoot() *deskmock.Desk {
 	return mock
 }
 
-func TestChatwoot(t *testing.T) {
+func TestChatwootClient(t *testing.T) {
 	mock := busyChatwoot()
 	mock.Agents = mock.Agents[:1]
 	mock.Agents[0].Away = true
-	desk := Chatwoot{API: at(t, provider.Chatwoot, mock), Account: "3", Token: deskmock.Token}
+	desk := Chatwoot{API: newTestAPI(t, provider.Chatwoot, mock), Account: "3", Token: deskmock.Token}
 	agents, err := desk.Agents(t.Context())
 	if want := []Agent{{"7", "Chris", "chris@example.com", Away}}; err != nil || !slices.Equal(agents, want) {
 		t.Errorf("agents are %v, %v; want %v", agents, err, want)
 	}
-	seen := allOpen(t, desk)
+	seen := listAllOpen(t, desk)
 	if len(seen) != 61 || seen[0].Assignee != "7" || seen[0].Customer != (Person{"1060", "Customer 1060", "", "+15550101060"}) || seen[0].Inbox != "5" {
 		t.Errorf("%d conversations are open, the first %+v; want 61", len(seen), seen[0])
 	}
@@ -56,10 +56,10 @@ func TestChatwoot(t *testing.T) {
 	wantSent(t, desk, mock, 12)
 }
 
-// wantSent sends a message to a ticket, and checks its text and the id that Send returns.
+// wantSent sends a message to a ticket, and checks its text and the id that SendMessage returns.
 func wantSent(t *testing.T, desk Desk, mock *deskmock.Desk, ticket int) {
 	t.Helper()
-	id, err := desk.Send(t.Context(), strconv.Itoa(ticket), "Chris is here")
+	id, err := desk.SendMessage(t.Context(), strconv.Itoa(ticket), "Chris is here")
 	mock.Do(func() {
 		messages := mock.Ticket(ticket).Messages
 		if last := messages[len(messages)-1]; err != nil || id != strconv.Itoa(last.ID) || last.Text != "Chris is here" || len(mock.Sent) != 1 {
@@ -77,11 +77,11 @@ func assigneeOf(t *testing.T, desk Desk, conversation string) string {
 	return there.Assignee
 }
 
-// allOpen reads page after page.
-func allOpen(t *testing.T, desk Desk) (all []Conversation) {
+// listAllOpen reads page after page.
+func listAllOpen(t *testing.T, desk Desk) (all []Conversation) {
 	t.Helper()
 	for page, more := "", true; more; more = page != "" {
-		list, next, err := desk.Open(t.Context(), page)
+		list, next, err := desk.ListOpen(t.Context(), page)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -94,18 +94,18 @@ func allOpen(t *testing.T, desk Desk) (all []Conversation) {
 func TestChatwootChangedIsCompleteOrEmpty(t *testing.T) {
 	mock := busyChatwoot()
 	mock.Faults = []deskmock.Fault{{}, {Status: http.StatusInternalServerError, Lasting: true}}
-	desk := Chatwoot{API: at(t, provider.Chatwoot, mock), Account: "3", Token: deskmock.Token}
-	if list, err := desk.Changed(t.Context(), time.Unix(chatwootNow-50, 0)); err == nil || len(list) != 0 {
+	desk := Chatwoot{API: newTestAPI(t, provider.Chatwoot, mock), Account: "3", Token: deskmock.Token}
+	if list, err := desk.ListChanged(t.Context(), time.Unix(chatwootNow-50, 0)); err == nil || len(list) != 0 {
 		t.Errorf("got %d conversations and %v after the second page failed", len(list), err)
 	}
 }
 
 // TestChatwootMissed checks that exactly the messages of the last 30 seconds are fetched.
 func TestChatwootMissed(t *testing.T) {
-	desk := Chatwoot{API: at(t, provider.Chatwoot, busyChatwoot()), Account: "3", Token: deskmock.Token}
+	desk := Chatwoot{API: newTestAPI(t, provider.Chatwoot, busyChatwoot()), Account: "3", Token: deskmock.Token}
 	var ids []int
 	changes := 0
-	err := desk.Missed(t.Context(), time.Unix(chatwootNow-30, 0), func(body []byte) error {
+	err := desk.FetchMissed(t.Context(), time.Unix(chatwootNow-30, 0), func(body []byte) error {
 		var told struct {
 			Event   string `json:"event"`
 			ID      string `json:"id"`
@@ -139,13 +139,13 @@ func TestChatwootMissed(t *testing.T) {
 // the second page to the first between the two requests.
 func TestChatwootActivityWhilePaging(t *testing.T) {
 	mock := busyChatwoot()
-	desk := Chatwoot{Account: "3", Token: deskmock.Token, API: at(t, provider.Chatwoot, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	desk := Chatwoot{Account: "3", Token: deskmock.Token, API: newTestAPI(t, provider.Chatwoot, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.FormValue("page") == "2" {
 			mock.Do(func() { mock.Ticket(20).Updated = time.Unix(chatwootNow+1, 0) })
 		}
 		mock.ServeHTTP(w, r)
 	}))}
-	list, err := desk.Changed(t.Context(), time.Unix(chatwootNow-59, 0))
+	list, err := desk.ListChanged(t.Context(), time.Unix(chatwootNow-59, 0))
 	if err != nil || len(list) != 60 || !slices.ContainsFunc(list, func(c Conversation) bool { return c.ID == "20" }) {
 		t.Errorf("%d conversations, %v; want 60, including 20", len(list), err)
 	}

@@ -11,19 +11,19 @@ import (
 // A Desk is the API of one help desk account. It is safe for concurrent use.
 type Desk interface {
 	// Agents returns everyone who can be assigned conversations. If only their availability
-	// cannot be read, it returns them together with a failure of the scope provider.Method.
+	// cannot be read, it returns them together with a failure of the scope provider.ScopeMethod.
 	Agents(ctx context.Context) ([]Agent, error)
 
 	// Ping makes a small request that fails if the account cannot be reached.
 	Ping(ctx context.Context) error
 
-	// Open returns a page of unresolved conversations. Each appears at least once across the
+	// ListOpen returns a page of unresolved conversations. Each appears at least once across the
 	// pages. Pass "" for the first page; next is "" after the last.
-	Open(ctx context.Context, page string) (list []Conversation, next string, err error)
+	ListOpen(ctx context.Context, page string) (list []Conversation, next string, err error)
 
-	// Changed returns the conversations that changed after since, in any status. The list may
+	// ListChanged returns the conversations that changed after since, in any status. The list may
 	// lag behind the conversations themselves.
-	Changed(ctx context.Context, since time.Time) ([]Conversation, error)
+	ListChanged(ctx context.Context, since time.Time) ([]Conversation, error)
 
 	// Conversation returns a conversation's current state.
 	Conversation(ctx context.Context, id string) (Conversation, error)
@@ -35,23 +35,23 @@ type Desk interface {
 	// Sources returns the account's inboxes, groups, brands or teams.
 	Sources(ctx context.Context) ([]Source, error)
 
-	// Send sends a message to the customer. It returns the help desk's message id, or "" if none
+	// SendMessage sends a message to the customer. It returns the help desk's message id, or "" if none
 	// is reported.
-	Send(ctx context.Context, conversation, text string) (id string, err error)
+	SendMessage(ctx context.Context, conversation, text string) (id string, err error)
 }
 
-// An Archive fetches messages whose webhook was lost.
-type Archive interface {
-	// Missed calls got with a webhook body for each message after since, in order within each
+// An MessageArchive fetches messages whose webhook was lost.
+type MessageArchive interface {
+	// FetchMissed calls got with a webhook body for each message after since, in order within each
 	// conversation. Some may have been delivered already. A TicketArchive continues past the
 	// tickets that it cannot read, and then returns SkippedError.
-	Missed(ctx context.Context, since time.Time, got func(body []byte) error) error
+	FetchMissed(ctx context.Context, since time.Time, receive func(body []byte) error) error
 }
 
 // A TicketArchive is an Archive that reads each ticket's messages separately.
 type TicketArchive interface {
-	// MissedIn is Missed for one ticket.
-	MissedIn(ctx context.Context, ticket string, since time.Time, got func(body []byte) error) error
+	// FetchMissedIn is FetchMissed for one ticket.
+	FetchMissedIn(ctx context.Context, ticket string, since time.Time, receive func(body []byte) error) error
 }
 
 // SkippedError holds why the messages of some tickets could not be read, by ticket id.

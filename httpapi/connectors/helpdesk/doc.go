@@ -12,7 +12,7 @@
 //   - Every error is a *provider.Failure. During the backoff that a provider asks for,
 //     reads wait and writes fail immediately.
 //   - If a Failure is Uncertain, the request may have taken effect.
-//   - Lists use the provider's page size, and a response may be up to MaxAnswerBytes.
+//   - Lists use the provider's page size, and a response may be up to MaxResponseBytes.
 //
 // Read desk.go first, then api.go. Each provider has its own file.
 package helpdesk

@@ -11,9 +11,9 @@ import (
 )
 
 const (
-	intercomVersion = "2.11" // the API version that this client parses
-	intercomPage    = 100    // conversations per page
-	intercomTries   = 3      // to restore a conversation's team
+	intercomVersion     = "2.11" // the API version that this client parses
+	intercomPageSize    = 100    // conversations per page
+	intercomMaxAttempts = 3      // to restore a conversation's team
 )
 
 // Intercom is a client for an Intercom workspace. The API's URL depends on the region:
@@ -36,26 +36,26 @@ func (c Intercom) request(method, path string, body, into any) request {
 }
 
 type intercomAdmin struct {
-	ID    id     `json:"id"`
-	Type  string `json:"type"`
-	Name  string `json:"name"`
-	Email string `json:"email"`
-	Away  bool   `json:"away_mode_enabled"`
+	ID    looseID `json:"id"`
+	Type  string  `json:"type"`
+	Name  string  `json:"name"`
+	Email string  `json:"email"`
+	Away  bool    `json:"away_mode_enabled"`
 	App   struct {
-		ID id `json:"id_code"`
+		ID looseID `json:"id_code"`
 	} `json:"app"`
 }
 
-// owner returns the token's owner. The result is cached.
-func (c Intercom) owner(ctx context.Context) (intercomAdmin, error) {
-	if known, ok := c.API.known.Load(c.Token); ok {
+// tokenOwner returns the token's owner. The result is cached.
+func (c Intercom) tokenOwner(ctx context.Context) (intercomAdmin, error) {
+	if known, ok := c.API.cache.Load(c.Token); ok {
 		return known.(intercomAdmin), nil
 	}
 	var told intercomAdmin
 	if err := c.API.read(ctx, c.request(http.MethodGet, "/me", nil, &told)); err != nil {
 		return told, err
 	}
-	c.API.known.Store(c.Token, told)
+	c.API.cache.Store(c.Token, told)
 	return told, nil
 }
 
@@ -84,16 +84,16 @@ func (c Intercom) Agents(ctx context.Context) ([]Agent, error) {
 
 // Ping implements Desk.
 func (c Intercom) Ping(ctx context.Context) error {
-	return c.API.call(ctx, c.request(http.MethodGet, "/me", nil, new(intercomAdmin)))
+	return c.API.sendAuthorized(ctx, c.request(http.MethodGet, "/me", nil, new(intercomAdmin)))
 }
 
 type intercomConversation struct {
-	ID       id     `json:"id"`
-	Created  int64  `json:"created_at"`
-	Updated  int64  `json:"updated_at"`
-	State    string `json:"state"`
-	Assignee id     `json:"admin_assignee_id"`
-	Team     id     `json:"team_assignee_id"`
+	ID       looseID `json:"id"`
+	Created  int64   `json:"created_at"`
+	Updated  int64   `json:"updated_at"`
+	State    string  `json:"state"`
+	Assignee looseID `json:"admin_assignee_id"`
+	Team     looseID `json:"team_assignee_id"`
 	Source   struct {
 		Author intercomAuthor `json:"author"`
 	} `json:"source"`
@@ -103,10 +103,10 @@ type intercomConversation struct {
 }
 
 type intercomAuthor struct {
-	Type  string `json:"type"`
-	ID    id     `json:"id"`
-	Name  string `json:"name"`
-	Email string `json:"email"`
+	Type  string  `json:"type"`
+	ID    looseID `json:"id"`
+	Name  string  `json:"name"`
+	Email string  `json:"email"`
 }
 
 // customer returns the conversation's customer. If a teammate started the conversation, its
@@ -119,20 +119,20 @@ func (c intercomConversation) customer() Person {
 	return Person{ID: string(author.ID), Name: author.Name, Email: author.Email}
 }
 
-func (c intercomConversation) in(workspace id) Conversation {
+func (c intercomConversation) toConversation(workspace looseID) Conversation {
 	return Conversation{
-		ID: string(c.ID), Account: string(workspace), Status: c.State, Assignee: nobodyIfZero(c.Assignee), Placement: Placement{Team: nobodyIfZero(c.Team)},
-		Customer: c.customer(), At: secondsOf(c.Created), Updated: secondsOf(c.Updated),
+		ID: string(c.ID), Account: string(workspace), Status: c.State, Assignee: emptyIfZero(c.Assignee), Placement: Placement{Team: emptyIfZero(c.Team)},
+		Customer: c.customer(), At: fromUnixSeconds(c.Created), Updated: fromUnixSeconds(c.Updated),
 	}
 }
 
-// Open implements Desk.
-func (c Intercom) Open(ctx context.Context, page string) (list []Conversation, next string, err error) {
+// ListOpen implements Desk.
+func (c Intercom) ListOpen(ctx context.Context, page string) (list []Conversation, next string, err error) {
 	return c.search(ctx, map[string]any{"field": "state", "operator": "!=", "value": "closed"}, page)
 }
 
-// Changed implements Desk.
-func (c Intercom) Changed(ctx context.Context, since time.Time) (list []Conversation, err error) {
+// ListChanged implements Desk.
+func (c Intercom) ListChanged(ctx context.Context, since time.Time) (list []Conversation, err error) {
 	for page, more := "", true; more; more = page != "" {
 		var found []Conversation
 		if found, page, err = c.search(ctx, map[string]any{"field": "updated_at", "operator": ">", "value": since.Unix()}, page); err != nil {
@@ -144,11 +144,11 @@ func (c Intercom) Changed(ctx context.Context, since time.Time) (list []Conversa
 }
 
 func (c Intercom) search(ctx context.Context, filter map[string]any, page string) (list []Conversation, next string, err error) {
-	owner, err := c.owner(ctx)
+	owner, err := c.tokenOwner(ctx)
 	if err != nil {
 		return nil, "", err
 	}
-	paging := map[string]any{"per_page": intercomPage}
+	paging := map[string]any{"per_page": intercomPageSize}
 	if page != "" {
 		paging["starting_after"] = page
 	}
@@ -165,12 +165,12 @@ func (c Intercom) search(ctx context.Context, filter map[string]any, page string
 		return nil, "", err
 	}
 	for _, one := range told.List {
-		list = append(list, one.in(owner.App.ID))
+		list = append(list, one.toConversation(owner.App.ID))
 	}
 	return list, told.Pages.Next.After, nil
 }
 
-func nobodyIfZero(agent id) string {
+func emptyIfZero(agent looseID) string {
 	if agent == "0" {
 		return ""
 	}
@@ -179,24 +179,24 @@ func nobodyIfZero(agent id) string {
 
 // Conversation implements Desk.
 func (c Intercom) Conversation(ctx context.Context, id string) (Conversation, error) {
-	owner, err := c.owner(ctx)
+	owner, err := c.tokenOwner(ctx)
 	if err != nil {
 		return Conversation{}, err
 	}
 	var told intercomConversation
-	err = c.API.call(ctx, c.request(http.MethodGet, "/conversations/"+segment(id), nil, &told))
-	return told.in(owner.App.ID), err
+	err = c.API.sendAuthorized(ctx, c.request(http.MethodGet, "/conversations/"+escapeSegment(id), nil, &told))
+	return told.toConversation(owner.App.ID), err
 }
 
 // Assign implements Desk.
 func (c Intercom) Assign(ctx context.Context, seen Conversation, agent string) error {
-	owner, err := c.owner(ctx)
+	owner, err := c.tokenOwner(ctx)
 	if err != nil {
 		return err
 	}
 	assign := func(kind, assignee string) error {
 		body := map[string]any{"message_type": "assignment", "type": kind, "assignee_id": assignee, "admin_id": string(owner.ID)}
-		return c.API.call(ctx, c.request(http.MethodPost, "/conversations/"+segment(seen.ID)+"/parts", body, nil))
+		return c.API.sendAuthorized(ctx, c.request(http.MethodPost, "/conversations/"+escapeSegment(seen.ID)+"/parts", body, nil))
 	}
 	err = assign("admin", cmp.Or(agent, "0"))
 	if f, failed := errors.AsType[*provider.Failure](err); failed && !f.Uncertain || agent != "" || !c.KeepTeam || seen.Team == "" {
@@ -206,32 +206,32 @@ func (c Intercom) Assign(ctx context.Context, seen Conversation, agent string) e
 	for try := 1; ; try++ {
 		restored := assign("team", seen.Team)
 		f, failed := errors.AsType[*provider.Failure](restored)
-		if !failed || f.Lasting() || try == intercomTries {
+		if !failed || f.IsPersistent() || try == intercomMaxAttempts {
 			return cmp.Or(err, restored)
 		}
 		select {
 		case <-ctx.Done():
 			return cmp.Or(err, restored)
-		case <-time.After(min(f.After, callTimeout)):
+		case <-time.After(min(f.RetryAfter, requestTimeout)):
 		}
 	}
 }
 
-// Send implements Desk. The response is the whole conversation, with the new part last.
-func (c Intercom) Send(ctx context.Context, conversation, text string) (string, error) {
-	owner, err := c.owner(ctx)
+// SendMessage implements Desk. The response is the whole conversation, with the new part last.
+func (c Intercom) SendMessage(ctx context.Context, conversation, text string) (string, error) {
+	owner, err := c.tokenOwner(ctx)
 	if err != nil {
 		return "", err
 	}
 	var told struct {
 		Parts struct {
 			List []struct {
-				ID id `json:"id"`
+				ID looseID `json:"id"`
 			} `json:"conversation_parts"`
 		} `json:"conversation_parts"`
 	}
 	body := map[string]any{"message_type": "comment", "type": "admin", "body": text, "admin_id": string(owner.ID)}
-	err = c.API.send(ctx, c.request(http.MethodPost, "/conversations/"+segment(conversation)+"/reply", body, &told))
+	err = c.API.send(ctx, c.request(http.MethodPost, "/conversations/"+escapeSegment(conversation)+"/reply", body, &told))
 	if list := told.Parts.List; len(list) > 0 {
 		return string(list[len(list)-1].ID), err
 	}

@@ -10,24 +10,24 @@ import (
 	"github.com/rondohq/rondo/httpapi/connectors/provider"
 )
 
-func TestIntercom(t *testing.T) {
+func TestIntercomClient(t *testing.T) {
 	mock := deskmock.New("intercom")
 	mock.Agents = mock.Agents[:2]
 	mock.Agents[0].Away = true
-	for range intercomPage {
+	for range intercomPageSize {
 		mock.Create(deskmock.Ticket{Customer: 70, Assignee: "7"})
 	}
 	mock.Create(deskmock.Ticket{Customer: 71, Status: "closed"})
 	outbound := mock.Create(deskmock.Ticket{Customer: 72})
 	outbound.Messages[0].Agent, outbound.Updated = "7", time.Unix(1, 0)
-	desk := Intercom{API: at(t, provider.Intercom, mock), Token: deskmock.Token}
+	desk := Intercom{API: newTestAPI(t, provider.Intercom, mock), Token: deskmock.Token}
 
 	agents, err := desk.Agents(t.Context())
 	if want := []Agent{{"7", "Chris", "chris@example.com", Away}, {"8", "Dana", "DANA@example.com", Available}}; err != nil || !slices.Equal(agents, want) {
 		t.Errorf("agents are %v, %v; want %v", agents, err, want)
 	}
-	open := allOpen(t, desk)
-	if first, last := open[0], open[len(open)-1]; len(open) != intercomPage+1 || first.Account != "app1" || first.Assignee != "7" ||
+	open := listAllOpen(t, desk)
+	if first, last := open[0], open[len(open)-1]; len(open) != intercomPageSize+1 || first.Account != "app1" || first.Assignee != "7" ||
 		first.Customer != (Person{ID: "70", Name: "Customer 70", Email: "c70@customer.example"}) || last.Assignee != "" || last.Customer != (Person{ID: "72"}) {
 		t.Errorf("%d conversations are open, from %+v to %+v", len(open), first, last)
 	}
@@ -46,8 +46,8 @@ func TestIntercom(t *testing.T) {
 
 // The client tolerates a team among the admins, although Intercom's OpenAPI description has none.
 func TestIntercomTeamIsNoAgent(t *testing.T) {
-	desk := Intercom{API: at(t, provider.Intercom, http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
-		say(w, http.StatusOK, map[string]any{"admins": []any{map[string]any{"type": "team", "id": "3", "name": "Sales"}}})
+	desk := Intercom{API: newTestAPI(t, provider.Intercom, http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		writeJSON(w, http.StatusOK, map[string]any{"admins": []any{map[string]any{"type": "team", "id": "3", "name": "Sales"}}})
 	}))}
 	if agents, err := desk.Agents(t.Context()); err != nil || len(agents) != 0 {
 		t.Errorf("agents are %v, %v", agents, err)
@@ -64,7 +64,7 @@ func TestIntercomKeepsTheTeam(t *testing.T) {
 		mock := deskmock.New("intercom")
 		ticket := mock.Create(deskmock.Ticket{Customer: 70, Source: 34, Assignee: "7"})
 		mock.Faults = faults
-		desk := Intercom{API: at(t, provider.Intercom, mock), Token: deskmock.Token, KeepTeam: true}
+		desk := Intercom{API: newTestAPI(t, provider.Intercom, mock), Token: deskmock.Token, KeepTeam: true}
 		err := desk.Assign(t.Context(), Conversation{ID: "1", Placement: Placement{Team: "34"}}, "")
 		mock.Do(func() {
 			if ticket.Source != 34 || ticket.Assignee != "" || (err != nil) != (name == "lost response") {

@@ -33,7 +33,7 @@ func (a Account) Sources(ctx context.Context, client *http.Client) ([]Source, er
 	switch a.Kind {
 	case "twilio":
 		if a.Setting("account") == "" || a.Secret("auth_token") == "" {
-			return nil, fmt.Errorf("set account to %s, and the secret auth_token", needs[a.Kind][0].Where)
+			return nil, fmt.Errorf("set account to %s, and the secret auth_token", requirements[a.Kind][0].Where)
 		}
 		return a.twilio(client).sources(ctx)
 	case "whatsapp":
@@ -52,13 +52,13 @@ func (a Account) Sources(ctx context.Context, client *http.Client) ([]Source, er
 	}
 }
 
-// A named is an item in a provider's list of sources.
-type named struct {
-	ID   id     `json:"id"`
-	Name string `json:"name"`
+// A namedItem is an item in a provider's list of sources.
+type namedItem struct {
+	ID   looseID `json:"id"`
+	Name string  `json:"name"`
 }
 
-func appendSources(list []Source, kind string, items []named) []Source {
+func appendSources(list []Source, kind string, items []namedItem) []Source {
 	for _, item := range items {
 		list = append(list, Source{kind, string(item.ID), item.Name})
 	}
@@ -68,13 +68,13 @@ func appendSources(list []Source, kind string, items []named) []Source {
 // Sources implements Desk.
 func (c Chatwoot) Sources(ctx context.Context) ([]Source, error) {
 	var inboxes struct {
-		List []named `json:"payload"`
+		List []namedItem `json:"payload"`
 	}
-	var teams []named
-	if err := c.API.read(ctx, c.request("/inboxes", &inboxes)); err != nil {
+	var teams []namedItem
+	if err := c.API.read(ctx, c.getRequest("/inboxes", &inboxes)); err != nil {
 		return nil, err
 	}
-	if err := c.API.read(ctx, c.request("/teams", &teams)); err != nil && !isAbsent(err) {
+	if err := c.API.read(ctx, c.getRequest("/teams", &teams)); err != nil && !isFeatureUnavailable(err) {
 		return nil, err
 	}
 	return appendSources(appendSources(nil, "inbox", inboxes.List), "team", teams), nil
@@ -83,7 +83,7 @@ func (c Chatwoot) Sources(ctx context.Context) ([]Source, error) {
 // Sources implements Desk.
 func (c Intercom) Sources(ctx context.Context) ([]Source, error) {
 	var told struct {
-		List []named `json:"teams"`
+		List []namedItem `json:"teams"`
 	}
 	err := c.API.read(ctx, c.request(http.MethodGet, "/teams", nil, &told))
 	return appendSources(nil, "team", told.List), err
@@ -95,25 +95,25 @@ func (z Zendesk) Sources(ctx context.Context) (list []Source, err error) {
 		for page, n := "", 0; n == 0 || page != "" && n < maxSourcePages; n++ {
 			var told struct {
 				zendeskPage
-				Groups []named `json:"groups"`
-				Brands []named `json:"brands"`
+				Groups []namedItem `json:"groups"`
+				Brands []namedItem `json:"brands"`
 			}
 			query := url.Values{}
 			if kind == "group" {
 				query.Set("exclude_deleted", "true")
 			}
 			err := z.API.read(ctx, z.request(http.MethodGet, "/api/v2/"+kind+"s.json"+zendeskQuery(page, query), nil, &told))
-			if err != nil && (kind == "group" || !isAbsent(err)) {
+			if err != nil && (kind == "group" || !isFeatureUnavailable(err)) {
 				return nil, err
 			}
-			list, page = appendSources(list, kind, append(told.Groups, told.Brands...)), told.next()
+			list, page = appendSources(list, kind, append(told.Groups, told.Brands...)), told.nextCursor()
 		}
 	}
 	return list, nil
 }
 
 func (t Twilio) sources(ctx context.Context) (list []Source, err error) {
-	path := "/2010-04-01/Accounts/" + segment(t.Account) + "/IncomingPhoneNumbers.json?PageSize=100"
+	path := "/2010-04-01/Accounts/" + escapeSegment(t.Account) + "/IncomingPhoneNumbers.json?PageSize=100"
 	for n := 0; path != "" && n < maxSourcePages; n++ {
 		var told struct {
 			List []struct {
@@ -148,7 +148,7 @@ func (a Account) whatsAppNumbers(ctx context.Context, api *API) (list []Source, 
 				} `json:"cursors"`
 			} `json:"paging"`
 		}
-		path := "/" + segment(a.Setting("business_account")) + "/phone_numbers?" + query.Encode()
+		path := "/" + escapeSegment(a.Setting("business_account")) + "/phone_numbers?" + query.Encode()
 		if err := api.read(ctx, request{path: path, into: &told, header: http.Header{"Authorization": {"Bearer " + a.Secret("access_token")}}}); err != nil {
 			return nil, err
 		}
@@ -164,8 +164,8 @@ func (a Account) whatsAppNumbers(ctx context.Context, api *API) (list []Source, 
 	return list, nil
 }
 
-// isAbsent reports whether a request failed because the account's plan lacks the feature.
-func isAbsent(err error) bool {
+// isFeatureUnavailable reports whether a request failed because the account's plan lacks the feature.
+func isFeatureUnavailable(err error) bool {
 	f, ok := errors.AsType[*provider.Failure](err)
-	return ok && (f.Reason == provider.Forbidden || f.Reason == provider.NotFound || f.Reason == provider.Refused)
+	return ok && (f.Reason == provider.Forbidden || f.Reason == provider.NotFound || f.Reason == provider.Rejected)
 }

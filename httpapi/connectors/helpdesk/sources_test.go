@@ -10,7 +10,7 @@ import (
 	"github.com/rondohq/rondo/httpapi/connectors/provider"
 )
 
-func TestSources(t *testing.T) {
+func TestListSources(t *testing.T) {
 	meta := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if limit, _ := strconv.Atoi(r.FormValue("limit")); limit > 100 {
 			t.Errorf("%s exceeds Meta's page size", r.URL)
@@ -31,7 +31,7 @@ func TestSources(t *testing.T) {
 		{"twilio", deskmock.TwilioAccount, &deskmock.Twilio{}, "[{number +15550100 Main}]"},
 		{"whatsapp", "3", meta, "[{number +15550100 Acme} {number +15550101 Shop}]"},
 	} {
-		api := at(t, provider.Chatwoot, c.provider)
+		api := newTestAPI(t, provider.Chatwoot, c.provider)
 		value := func(name string) string {
 			return map[string]string{
 				"site": api.base, "api": api.base, "account": c.account, "business_account": c.account,

@@ -22,14 +22,16 @@ type Twilio struct {
 	Numbers []string
 }
 
-var _ Archive = Twilio{}
+var _ MessageArchive = Twilio{}
 
 func (t Twilio) request(path string, into any) request {
 	login := base64.StdEncoding.EncodeToString([]byte(t.Account + ":" + t.Token))
 	return request{path: path, into: into, header: http.Header{"Authorization": {"Basic " + login}}}
 }
 
-func (t Twilio) path() string { return "/2010-04-01/Accounts/" + segment(t.Account) + "/Messages.json" }
+func (t Twilio) accountPath() string {
+	return "/2010-04-01/Accounts/" + escapeSegment(t.Account) + "/Messages.json"
+}
 
 type twilioMessage struct {
 	SID       string `json:"sid"`
@@ -42,21 +44,21 @@ type twilioMessage struct {
 	Body      string `json:"body"`
 }
 
-// Missed implements Archive. Twilio lists messages newest first, and filters by date but not by
+// FetchMissed implements Archive. Twilio lists messages newest first, and filters by date but not by
 // time, so paging stops at the first older message.
-func (t Twilio) Missed(ctx context.Context, since time.Time, got func(body []byte) error) error {
+func (t Twilio) FetchMissed(ctx context.Context, since time.Time, receive func(body []byte) error) error {
 	for _, number := range t.Numbers {
-		if err := t.missedBy(ctx, number, since, got); err != nil {
+		if err := t.fetchMissedForNumber(ctx, number, since, receive); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-func (t Twilio) missedBy(ctx context.Context, number string, since time.Time, got func(body []byte) error) error {
+func (t Twilio) fetchMissedForNumber(ctx context.Context, number string, since time.Time, receive func(body []byte) error) error {
 	query := url.Values{"To": {number}, "DateSent>": {since.UTC().Format(time.DateOnly)}, "PageSize": {"200"}}
 	var missed []twilioMessage
-	for path := t.path() + "?" + query.Encode(); path != ""; {
+	for path := t.accountPath() + "?" + query.Encode(); path != ""; {
 		var told struct {
 			List []twilioMessage `json:"messages"`
 			Next string          `json:"next_page_uri"`
@@ -77,7 +79,7 @@ func (t Twilio) missedBy(ctx context.Context, number string, since time.Time, go
 		}
 	}
 	for _, m := range slices.Backward(missed) {
-		if err := got([]byte(m.asWebhook().Encode())); err != nil {
+		if err := receive([]byte(m.asWebhook().Encode())); err != nil {
 			return err
 		}
 	}

@@ -13,8 +13,8 @@ import (
 	"github.com/rondohq/rondo/httpapi/connectors/provider"
 )
 
-// zendeskTries limits the retries after a concurrent change to a ticket.
-const zendeskTries = 4
+// zendeskMaxAttempts limits the retries after a concurrent change to a ticket.
+const zendeskMaxAttempts = 4
 
 // Zendesk is a client for a Zendesk account. Email and Token are used if the API has no OAuth
 // client. Email belongs to the API token's owner; if it is empty, Token is an OAuth token.
@@ -39,11 +39,11 @@ func (z Zendesk) request(method, path string, body, into any) request {
 }
 
 type zendeskUser struct {
-	ID        id     `json:"id"`
-	Name      string `json:"name"`
-	Email     string `json:"email"`
-	Phone     string `json:"phone"`
-	Suspended bool   `json:"suspended"`
+	ID        looseID `json:"id"`
+	Name      string  `json:"name"`
+	Email     string  `json:"email"`
+	Phone     string  `json:"phone"`
+	Suspended bool    `json:"suspended"`
 }
 
 // A zendeskPage holds a list's pagination cursor.
@@ -54,7 +54,7 @@ type zendeskPage struct {
 	} `json:"meta"`
 }
 
-func (p zendeskPage) next() string {
+func (p zendeskPage) nextCursor() string {
 	if !p.Meta.More {
 		return ""
 	}
@@ -71,7 +71,7 @@ func zendeskQuery(page string, of url.Values) string {
 
 // Agents implements Desk.
 func (z Zendesk) Agents(ctx context.Context) (list []Agent, err error) {
-	states, unavailable := zendeskAvailabilities(ctx, z)
+	states, unavailable := fetchAvailabilities(ctx, z)
 	for page, more := "", true; more; more = page != "" {
 		var told struct {
 			zendeskPage
@@ -86,7 +86,7 @@ func (z Zendesk) Agents(ctx context.Context) (list []Agent, err error) {
 				list = append(list, Agent{string(u.ID), u.Name, u.Email, states[u.ID]})
 			}
 		}
-		page = told.next()
+		page = told.nextCursor()
 	}
 	return list, unavailable
 }
@@ -94,25 +94,25 @@ func (z Zendesk) Agents(ctx context.Context) (list []Agent, err error) {
 // Ping implements Desk.
 func (z Zendesk) Ping(ctx context.Context) error {
 	query := url.Values{"role[]": {"agent", "admin"}, "page[size]": {"1"}}
-	return z.API.call(ctx, z.request(http.MethodGet, "/api/v2/users.json?"+query.Encode(), nil, new(zendeskPage)))
+	return z.API.sendAuthorized(ctx, z.request(http.MethodGet, "/api/v2/users.json?"+query.Encode(), nil, new(zendeskPage)))
 }
 
 type zendeskTicket struct {
-	ID        id     `json:"id"`
-	Status    string `json:"status"`
-	Assignee  id     `json:"assignee_id"`
-	Requester id     `json:"requester_id"`
-	Group     id     `json:"group_id"`
-	Brand     id     `json:"brand_id"`
-	Created   string `json:"created_at"`
-	Updated   string `json:"updated_at"`
+	ID        looseID `json:"id"`
+	Status    string  `json:"status"`
+	Assignee  looseID `json:"assignee_id"`
+	Requester looseID `json:"requester_id"`
+	Group     looseID `json:"group_id"`
+	Brand     looseID `json:"brand_id"`
+	Created   string  `json:"created_at"`
+	Updated   string  `json:"updated_at"`
 }
 
 func (t zendeskTicket) conversation() Conversation {
 	created, _ := time.Parse(time.RFC3339, t.Created) // either may be missing
 	updated, _ := time.Parse(time.RFC3339, t.Updated)
 	return Conversation{
-		ID: string(t.ID), Status: t.Status, Assignee: nobodyIfZero(t.Assignee), Placement: Placement{Group: nobodyIfZero(t.Group), Brand: nobodyIfZero(t.Brand)},
+		ID: string(t.ID), Status: t.Status, Assignee: emptyIfZero(t.Assignee), Placement: Placement{Group: emptyIfZero(t.Group), Brand: emptyIfZero(t.Brand)},
 		Customer: Person{ID: string(t.Requester)}, At: created, Updated: updated, stamp: t.Updated,
 	}
 }
@@ -125,16 +125,16 @@ func (z Zendesk) search(ctx context.Context, query, page string) (list []zendesk
 	}
 	path := "/api/v2/search/export.json" + zendeskQuery(page, url.Values{"query": {query}, "filter[type]": {"ticket"}})
 	err = z.API.read(ctx, z.request(http.MethodGet, path, nil, &told))
-	return told.Tickets, told.next(), err
+	return told.Tickets, told.nextCursor(), err
 }
 
-// Open implements Desk.
-func (z Zendesk) Open(ctx context.Context, page string) (list []Conversation, next string, err error) {
+// ListOpen implements Desk.
+func (z Zendesk) ListOpen(ctx context.Context, page string) (list []Conversation, next string, err error) {
 	tickets, next, err := z.search(ctx, "status<solved", page)
 	if err != nil {
 		return nil, "", err
 	}
-	customers, err := z.users(ctx, tickets)
+	customers, err := z.fetchRequesters(ctx, tickets)
 	if err != nil {
 		return nil, "", err
 	}
@@ -146,8 +146,8 @@ func (z Zendesk) Open(ctx context.Context, page string) (list []Conversation, ne
 	return list, next, nil
 }
 
-// Changed implements Desk.
-func (z Zendesk) Changed(ctx context.Context, since time.Time) (list []Conversation, err error) {
+// ListChanged implements Desk.
+func (z Zendesk) ListChanged(ctx context.Context, since time.Time) (list []Conversation, err error) {
 	for page, more := "", true; more; more = page != "" {
 		var tickets []zendeskTicket
 		if tickets, page, err = z.search(ctx, "updated>"+since.UTC().Format(time.RFC3339), page); err != nil {
@@ -160,9 +160,9 @@ func (z Zendesk) Changed(ctx context.Context, since time.Time) (list []Conversat
 	return list, nil
 }
 
-// users returns the requesters of tickets.
-func (z Zendesk) users(ctx context.Context, tickets []zendeskTicket) (map[id]zendeskUser, error) {
-	known, wanted := map[id]zendeskUser{}, []string(nil)
+// fetchRequesters returns the requesters of tickets.
+func (z Zendesk) fetchRequesters(ctx context.Context, tickets []zendeskTicket) (map[looseID]zendeskUser, error) {
+	known, wanted := map[looseID]zendeskUser{}, []string(nil)
 	for _, t := range tickets {
 		if _, already := known[t.Requester]; !already && t.Requester != "" {
 			known[t.Requester] = zendeskUser{}
@@ -190,7 +190,7 @@ func (z Zendesk) Conversation(ctx context.Context, id string) (Conversation, err
 	var told struct {
 		Ticket zendeskTicket `json:"ticket"`
 	}
-	err := z.API.call(ctx, z.request(http.MethodGet, zendeskPath(id), nil, &told))
+	err := z.API.sendAuthorized(ctx, z.request(http.MethodGet, zendeskTicketPath(id), nil, &told))
 	return told.Ticket.conversation(), err
 }
 
@@ -205,8 +205,8 @@ func (z Zendesk) Assign(ctx context.Context, seen Conversation, agent string) er
 		if z.KeepGroup && seen.Group != "" {
 			change["group_id"] = json.Number(seen.Group)
 		}
-		conflict := z.API.call(ctx, z.changing(seen.ID, change, nil))
-		if f, failed := errors.AsType[*provider.Failure](conflict); !failed || f.Reason != provider.Conflict || try == zendeskTries {
+		conflict := z.API.sendAuthorized(ctx, z.updateRequest(seen.ID, change, nil))
+		if f, failed := errors.AsType[*provider.Failure](conflict); !failed || f.Reason != provider.Conflict || try == zendeskMaxAttempts {
 			return conflict
 		}
 		now, err := z.Conversation(ctx, seen.ID)
@@ -217,18 +217,18 @@ func (z Zendesk) Assign(ctx context.Context, seen Conversation, agent string) er
 	}
 }
 
-// Send implements Desk. The response lists the update's events, one of which is the comment.
-func (z Zendesk) Send(ctx context.Context, conversation, text string) (string, error) {
+// SendMessage implements Desk. The response lists the update's events, one of which is the comment.
+func (z Zendesk) SendMessage(ctx context.Context, conversation, text string) (string, error) {
 	var told struct {
 		Audit struct {
 			Events []struct {
-				ID   id     `json:"id"`
-				Type string `json:"type"`
+				ID   looseID `json:"id"`
+				Type string  `json:"type"`
 			} `json:"events"`
 		} `json:"audit"`
 	}
 	comment := map[string]any{"comment": map[string]any{"body": text, "public": true}}
-	err := z.API.send(ctx, z.changing(conversation, comment, &told))
+	err := z.API.send(ctx, z.updateRequest(conversation, comment, &told))
 	for _, event := range told.Audit.Events {
 		if event.Type == "Comment" {
 			return string(event.ID), err
@@ -237,8 +237,10 @@ func (z Zendesk) Send(ctx context.Context, conversation, text string) (string, e
 	return "", err
 }
 
-func (z Zendesk) changing(conversation string, ticket map[string]any, into any) request {
-	return z.request(http.MethodPut, zendeskPath(conversation), map[string]any{"ticket": ticket}, into)
+func (z Zendesk) updateRequest(conversation string, ticket map[string]any, into any) request {
+	return z.request(http.MethodPut, zendeskTicketPath(conversation), map[string]any{"ticket": ticket}, into)
 }
 
-func zendeskPath(ticket string) string { return "/api/v2/tickets/" + segment(ticket) + ".json" }
+func zendeskTicketPath(ticket string) string {
+	return "/api/v2/tickets/" + escapeSegment(ticket) + ".json"
+}

@@ -20,15 +20,15 @@ type zendeskAvailabilityPage struct {
 	Links struct{ Next string }
 	Data  []struct {
 		Attributes struct {
-			Agent  id                    `json:"agent_id"`
+			Agent  looseID               `json:"agent_id"`
 			Status struct{ Name string } `json:"agent_status"`
 		}
 		Relationships struct {
-			Channels struct{ Data []struct{ ID id } }
+			Channels struct{ Data []struct{ ID looseID } }
 		}
 	}
 	Included []struct {
-		ID         id
+		ID         looseID
 		Type       string
 		Attributes struct{ Name, Status string }
 	}
@@ -36,8 +36,8 @@ type zendeskAvailabilityPage struct {
 
 // addTo adds the page's agents to states. A custom status counts as the status that it gives the
 // channel for tickets.
-func (p zendeskAvailabilityPage) addTo(states map[id]string) {
-	support := map[id]string{}
+func (p zendeskAvailabilityPage) addTo(states map[looseID]string) {
+	support := map[looseID]string{}
 	for _, one := range p.Included {
 		if one.Type == "channels" && one.Attributes.Name == "support" {
 			support[one.ID] = zendeskStates[one.Attributes.Status]
@@ -52,8 +52,8 @@ func (p zendeskAvailabilityPage) addTo(states map[id]string) {
 	}
 }
 
-// cursor returns the cursor of the next page, which this API may send only in its link.
-func (p zendeskAvailabilityPage) cursor() string {
+// linkCursor returns the cursor of the next page, which this API may send only in its link.
+func (p zendeskAvailabilityPage) linkCursor() string {
 	link, err := url.Parse(p.Links.Next)
 	if err != nil || !p.Meta.More {
 		return ""
@@ -61,25 +61,25 @@ func (p zendeskAvailabilityPage) cursor() string {
 	return cmp.Or(p.Meta.After, link.Query().Get("page[after]"))
 }
 
-// zendeskAvailabilities returns the agents' statuses, if the account supports them. The requests
+// fetchAvailabilities returns the agents' statuses, if the account supports them. The requests
 // have their own backoff, so that this API's rate limit does not delay tickets.
-func zendeskAvailabilities(ctx context.Context, z Zendesk) (map[id]string, error) {
-	states, api := map[id]string{}, &API{client: z.API.client, base: z.API.base, errors: z.API.errors, tokens: z.API.tokens}
+func fetchAvailabilities(ctx context.Context, z Zendesk) (map[looseID]string, error) {
+	states, api := map[looseID]string{}, &API{client: z.API.client, base: z.API.base, errors: z.API.errors, tokens: z.API.tokens}
 	for page, more := "", true; more; more = page != "" {
 		var told zendeskAvailabilityPage
-		err := api.call(ctx, z.request(http.MethodGet, "/api/v2/agent_availabilities"+zendeskQuery(page, url.Values{}), nil, &told))
+		err := api.sendAuthorized(ctx, z.request(http.MethodGet, "/api/v2/agent_availabilities"+zendeskQuery(page, url.Values{}), nil, &told))
 		if f, failed := errors.AsType[*provider.Failure](err); failed {
-			if f.Reason == provider.NotFound && f.Lasting() {
+			if f.Reason == provider.NotFound && f.IsPersistent() {
 				break // Zendesk itself says that the account does not have this API
 			}
-			if f.Reason == provider.Forbidden && f.Lasting() {
+			if f.Reason == provider.Forbidden && f.IsPersistent() {
 				f.Detail += ", or dismiss this item if the account has no omnichannel routing"
 			}
-			f.Scope = provider.Method
+			f.Scope = provider.ScopeMethod
 			return states, f
 		}
 		told.addTo(states)
-		page = told.cursor()
+		page = told.linkCursor()
 	}
 	return states, nil
 }

@@ -14,15 +14,15 @@ func TestZendeskCustomStatusesOnEveryPage(t *testing.T) {
 		"data":[{"attributes":{"agent_id":%d,"agent_status":{"name":%q}},"relationships":{"channels":{"data":[{"id":"talk"},{"id":"tickets"}]}}}],
 		"included":[{"type":"channels","id":"talk","attributes":{"name":"talk","status":"away"}},
 			{"type":"channels","id":"tickets","attributes":{"name":"support","status":%q}}]}`
-	api := at(t, provider.Zendesk, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	api := newTestAPI(t, provider.Zendesk, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.FormValue("page[after]") == "c2" {
 			fmt.Fprintf(w, page, false, 8, "Email only", "online")
 		} else {
 			fmt.Fprintf(w, page, true, 7, "Lunch", "offline")
 		}
 	}))
-	if got, err := zendeskAvailabilities(t.Context(), Zendesk{API: api}); err != nil || !maps.Equal(got, map[id]string{"7": Unavailable, "8": Available}) {
-		t.Errorf("the statuses are %v, %v", got, err)
+	if receive, err := fetchAvailabilities(t.Context(), Zendesk{API: api}); err != nil || !maps.Equal(receive, map[looseID]string{"7": Unavailable, "8": Available}) {
+		t.Errorf("the statuses are %v, %v", receive, err)
 	}
 }
 
@@ -32,11 +32,11 @@ func TestOnlyZendesksOwn404MeansNoStatuses(t *testing.T) {
 		body   string
 		fails  bool
 	}{{404, `{"error":"InvalidEndpoint"}`, false}, {404, `<html>`, true}, {403, `{"error":"Forbidden"}`, true}} {
-		api := at(t, provider.Zendesk, http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		api := newTestAPI(t, provider.Zendesk, http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 			w.WriteHeader(c.status)
 			fmt.Fprint(w, c.body)
 		}))
-		if _, err := zendeskAvailabilities(t.Context(), Zendesk{API: api}); (err != nil) != c.fails {
+		if _, err := fetchAvailabilities(t.Context(), Zendesk{API: api}); (err != nil) != c.fails {
 			t.Errorf("%+v: %v", c, err)
 		}
 	}

@@ -12,26 +12,26 @@ import (
 	"github.com/rondohq/rondo/httpapi/connectors/provider"
 )
 
-func TestZendesk(t *testing.T) {
+func TestZendeskClient(t *testing.T) {
 	mock := deskmock.New("zendesk")
 	mock.Agents[0].ID, mock.Agents[1].Suspended, mock.Agents[2].Away = "9007199254740993", true, true // a float64 cannot hold that id
 	mock.Create(deskmock.Ticket{Customer: 70}).Updated = time.Unix(1, 0)
 	mock.Create(deskmock.Ticket{Customer: 70, Assignee: "9"})
 	mock.Create(deskmock.Ticket{Customer: 71, Status: "solved"})
-	desk := Zendesk{API: at(t, provider.Zendesk, mock), Email: "it@example.com", Token: deskmock.Token}
+	desk := Zendesk{API: newTestAPI(t, provider.Zendesk, mock), Email: "it@example.com", Token: deskmock.Token}
 	agents, err := desk.Agents(t.Context())
 	want := []Agent{{"9007199254740993", "Chris", "chris@example.com", Available}, {"9", "Eve", "eve@example.com", Away}}
 	if err != nil || !slices.Equal(agents, want) {
 		t.Errorf("agents are %v, %v; want %v", agents, err, want)
 	}
-	open := allOpen(t, desk)
+	open := listAllOpen(t, desk)
 	if len(open) != 2 || open[0].Assignee != "9" || open[0].Customer.Email != "c70@customer.example" || open[1].Assignee != "" || open[1].Customer.Name != "Customer 70" {
 		t.Errorf("open are %+v", open)
 	}
 	wantSent(t, desk, mock, 1)
 
 	mock.Do(func() { mock.Faults = []deskmock.Fault{{Status: http.StatusForbidden}} })
-	if agents, err := desk.Agents(t.Context()); failureOf(t, err).Scope != provider.Method || len(agents) != 2 || agents[1] != (Agent{"9", "Eve", "eve@example.com", ""}) {
+	if agents, err := desk.Agents(t.Context()); failureOf(t, err).Scope != provider.ScopeMethod || len(agents) != 2 || agents[1] != (Agent{"9", "Eve", "eve@example.com", ""}) {
 		t.Errorf("without access to statuses, agents are %v, %v", agents, err)
 	}
 }
@@ -41,7 +41,7 @@ func TestZendesk(t *testing.T) {
 func TestZendeskStaleUpdates(t *testing.T) {
 	mock := deskmock.New("zendesk")
 	ticket, others := mock.Create(deskmock.Ticket{Customer: 70}), 0
-	desk := Zendesk{Email: "it@example.com", Token: deskmock.Token, API: at(t, provider.Zendesk, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	desk := Zendesk{Email: "it@example.com", Token: deskmock.Token, API: newTestAPI(t, provider.Zendesk, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		mock.Do(func() {
 			if r.Method == http.MethodPut && others > 0 {
 				others--
@@ -63,7 +63,7 @@ func TestZendeskStaleUpdates(t *testing.T) {
 	if writes, err := assign("9007199254740993", func() { others = 2 }); err != nil || writes != 3 || assigneeOf(t, desk, "1") != "9007199254740993" {
 		t.Errorf("after two unrelated changes: %v after %d attempts", err, writes)
 	}
-	if writes, err := assign("", func() { others = zendeskTries }); failureOf(t, err).Reason != provider.Conflict || writes != zendeskTries {
+	if writes, err := assign("", func() { others = zendeskMaxAttempts }); failureOf(t, err).Reason != provider.Conflict || writes != zendeskMaxAttempts {
 		t.Errorf("with a change before every attempt: %v after %d attempts", err, writes)
 	}
 	if _, err := assign("", func() { mock.Assign(ticket, "8") }); failureOf(t, err).Reason != provider.Conflict || assigneeOf(t, desk, "1") != "8" {
@@ -78,17 +78,17 @@ func TestZendeskStaleUpdates(t *testing.T) {
 // pasted one.
 func TestZendeskOAuth(t *testing.T) {
 	issued, valid := 0, ""
-	api := at(t, provider.Zendesk, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	api := newTestAPI(t, provider.Zendesk, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		const grant = "map[client_id:rondo client_secret:right expires_in:1800 grant_type:client_credentials scope:read write]"
 		switch {
-		case r.URL.Path == "/oauth/tokens" && r.Header.Get("Content-Type") == "application/json" && fmt.Sprint(hear(t, r)) == grant:
+		case r.URL.Path == "/oauth/tokens" && r.Header.Get("Content-Type") == "application/json" && fmt.Sprint(decodeBody(t, r)) == grant:
 			issued++
 			valid = fmt.Sprint("token", issued)
-			say(w, 201, map[string]any{"access_token": valid, "token_type": "bearer", "expires_in": 1800})
+			writeJSON(w, 201, map[string]any{"access_token": valid, "token_type": "bearer", "expires_in": 1800})
 		case r.Header.Get("Authorization") == "Bearer "+valid:
-			say(w, 200, map[string]any{"ticket": map[string]any{"id": 51, "assignee_id": 8}})
+			writeJSON(w, 200, map[string]any{"ticket": map[string]any{"id": 51, "assignee_id": 8}})
 		default:
-			say(w, 401, map[string]any{"error": "invalid_client"})
+			writeJSON(w, 401, map[string]any{"error": "invalid_client"})
 		}
 	}))
 	values := map[string]string{"site": api.base, "client_id": "rondo", "client_secret": "right", "api_token": "expired"}

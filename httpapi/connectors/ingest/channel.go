@@ -46,7 +46,7 @@ func Channel(kind string, setting func(name string) string) (connectors.Channel,
 	case "telegram":
 		return connectors.Telegram{}, nil
 	case "generic":
-		return generic(setting(MappingSetting))
+		return parseGenericMapping(setting(MappingSetting))
 	default:
 		return nil, fmt.Errorf("this version of Rondo does not support the connector kind %q", kind)
 	}
@@ -62,7 +62,7 @@ func addressList(setting string) []string {
 	return strings.FieldsFunc(setting, func(r rune) bool { return r == ',' || r == ' ' })
 }
 
-func generic(mapping string) (connectors.Channel, error) {
+func parseGenericMapping(mapping string) (connectors.Channel, error) {
 	if mapping == "" {
 		return nil, fmt.Errorf("a mapping is required, such as %s", `{"where":{"id":"/id","phone":"/from"}}`)
 	}

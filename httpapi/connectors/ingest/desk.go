@@ -10,26 +10,26 @@ import (
 	"github.com/rondohq/rondo/httpapi/connectors"
 )
 
-// assignment handles a reassignment below fsm.TicketLevel. Events may be late, out of order or echoes
+// applyAssignment handles a reassignment below fsm.TicketLevel. Events may be late, out of order or echoes
 // of Rondo's own writes, so if the connector has API access, the leader reads the assignee from
 // the help desk instead. Otherwise the event is applied as is.
-func (t Taker) assignment(ctx context.Context, c store.Connector, e connectors.Event) error {
+func (t Taker) applyAssignment(ctx context.Context, c store.Connector, e connectors.Event) error {
 	if c.Assignments() == "" {
-		return believe(ctx, t, c, e)
+		return applyReportedAssignee(ctx, t, c, e)
 	}
-	known, looked := store.MirrorAt(t.View(0), c.Handle, e.Remote())
-	if e.Remote() == "" || looked && known.Looked && known.There == e.Assignee.ID {
+	known, looked := store.MirrorAt(t.View(0), c.Handle, e.RemoteID())
+	if e.RemoteID() == "" || looked && known.Looked && known.There == e.Assignee.ID {
 		return nil
 	}
-	_, _, err := t.propose(ctx, c, e, principal(c), fsm.LookAtDesk{Connector: c.ID, Remote: e.Remote(), Assignee: e.Assignee.ID})
+	_, _, err := t.propose(ctx, c, e, connectorActor(c), fsm.LookAtDesk{Connector: c.ID, Remote: e.RemoteID(), Assignee: e.Assignee.ID})
 	return err
 }
 
-// believe assigns the conversation to the agent that an assignment event names, if the connector
+// applyReportedAssignee assigns the conversation to the agent that an assignment event names, if the connector
 // cannot ask the help desk.
-func believe(ctx context.Context, t Taker, c store.Connector, e connectors.Event) error {
+func applyReportedAssignee(ctx context.Context, t Taker, c store.Connector, e connectors.Event) error {
 	v := t.View(0)
-	_, row, own := fsm.TicketAt(v, c.Handle, e.Remote())
+	_, row, own := fsm.TicketAt(v, c.Handle, e.RemoteID())
 	follows := own || row.Handle != 0 && v.Semantics < fsm.TicketLevel
 	if e.Kind != connectors.AssignmentChanged || c.Assignments() != "" || !follows || row.Status == store.StatusClosed || e.Ticket.Status == fsm.TicketPending {
 		return nil
@@ -43,26 +43,26 @@ func believe(ctx context.Context, t Taker, c store.Connector, e connectors.Event
 	if nobody {
 		command = fsm.UnassignConversation{Conversation: row.ID}
 	}
-	_, _, err := t.propose(ctx, c, e, doer(v, c, e.Colleague), command)
+	_, _, err := t.propose(ctx, c, e, actorFor(v, c, e.Agent), command)
 	return err
 }
 
-// ownTimeout is how long a reply event waits to learn whether Rondo sent that message. The help
+// ownMessageTimeout is how long a reply event waits to learn whether Rondo sent that message. The help
 // desk may call the webhook before it responds to the send request.
-const ownTimeout = 2 * time.Second
+const ownMessageTimeout = 2 * time.Second
 
-// isOwn reports whether e is Rondo's own assignment message, which does not count as an agent's
+// isOwnMessage reports whether e is Rondo's own assignment message, which does not count as an agent's
 // reply.
-func isOwn(ctx context.Context, t Taker, c store.Connector, e connectors.Event) bool {
-	if e.Remote() == "" || c.Assignments() == "" {
+func isOwnMessage(ctx context.Context, t Taker, c store.Connector, e connectors.Event) bool {
+	if e.RemoteID() == "" || c.Assignments() == "" {
 		return false
 	}
 	const pause = 50 * time.Millisecond
-	again, late := time.NewTicker(pause), time.NewTimer(ownTimeout)
+	again, late := time.NewTicker(pause), time.NewTimer(ownMessageTimeout)
 	defer again.Stop()
 	defer late.Stop()
 	for {
-		known, _ := store.MirrorAt(t.View(0), c.Handle, e.Remote())
+		known, _ := store.MirrorAt(t.View(0), c.Handle, e.RemoteID())
 		if known.Sending == 0 || known.Sent == e.ID {
 			return known.Sent != "" && known.Sent == e.ID
 		}
@@ -76,28 +76,28 @@ func isOwn(ctx context.Context, t Taker, c store.Connector, e connectors.Event) 
 	}
 }
 
-// status closes a conversation that was closed at the help desk, below fsm.TicketLevel.
-func (t Taker) status(ctx context.Context, c store.Connector, e connectors.Event) error {
+// applyStatus closes a conversation that was closed at the help desk, below fsm.TicketLevel.
+func (t Taker) applyStatus(ctx context.Context, c store.Connector, e connectors.Event) error {
 	v := t.View(0)
-	row, found := linkedTo(v, c, e)
+	row, found := linkedConversation(v, c, e)
 	if !found || e.Status != fsm.TicketClosed && e.Status != fsm.TicketDeleted || row.Status == store.StatusClosed {
 		return nil
 	}
-	_, _, err := t.propose(ctx, c, e, doer(v, c, e.Colleague), fsm.CloseConversation{Conversation: row.ID})
+	_, _, err := t.propose(ctx, c, e, actorFor(v, c, e.Agent), fsm.CloseConversation{Conversation: row.ID})
 	return err
 }
 
-// availability applies an agent's status change at the help desk. A status set in Rondo takes
+// applyAvailability applies an agent's status change at the help desk. A status set in Rondo takes
 // precedence (fsm.FollowAvailability). Zendesk's availability for phone calls is ignored.
-func (t Taker) availability(ctx context.Context, c store.Connector, e connectors.Event) error {
+func (t Taker) applyAvailability(ctx context.Context, c store.Connector, e connectors.Event) error {
 	const calls = "talk"
 	v := t.View(0)
-	agent, known := agentOf(v, c, e.Colleague)
+	agent, known := agentOf(v, c, e.Agent)
 	if !known || e.Inbox == calls {
 		return nil
 	}
-	_, _, err := t.proposeAs(ctx, principal(c), mintedKey(), fsm.FollowAvailability{
-		Connector: c.ID, There: cmp.Or(e.Colleague.ID, e.Colleague.Email), Agent: agent.ID, Status: e.Status,
+	_, _, err := t.proposeAs(ctx, connectorActor(c), newIdempotencyKey(), fsm.FollowAvailability{
+		Connector: c.ID, There: cmp.Or(e.Agent.ID, e.Agent.Email), Agent: agent.ID, Status: e.Status,
 	})
 	return err
 }

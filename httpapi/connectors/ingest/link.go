@@ -8,26 +8,26 @@ import (
 	"github.com/rondohq/rondo/httpapi/connectors"
 )
 
-// linkedTo returns the conversation linked to the event's conversation id.
-func linkedTo(v *store.State, c store.Connector, e connectors.Event) (store.Conversation, bool) {
+// linkedConversation returns the conversation linked to the event's conversation id.
+func linkedConversation(v *store.State, c store.Connector, e connectors.Event) (store.Conversation, bool) {
 	if e.Conversation.ID == "" {
 		return store.Conversation{}, false
 	}
-	link, ok := v.Links.At(c.Handle, e.Remote())
+	link, ok := v.Links.At(c.Handle, e.RemoteID())
 	if !ok {
 		return store.Conversation{}, false
 	}
 	return v.Conversations.Get(link.Conversation)
 }
 
-// find returns the event's conversation: the linked one or, if that is closed or missing, an
+// findConversation returns the event's conversation: the linked one or, if that is closed or missing, an
 // open conversation of the customer, preferably in the connector's inbox.
-func (t Taker) find(v *store.State, c store.Connector, e connectors.Event) (store.Conversation, bool) {
-	row, linked := linkedTo(v, c, e)
+func (t Taker) findConversation(v *store.State, c store.Connector, e connectors.Event) (store.Conversation, bool) {
+	row, linked := linkedConversation(v, c, e)
 	if linked && row.Status != store.StatusClosed {
 		return row, true
 	}
-	contact, known := customer(t, v, c, e)
+	contact, known := findContact(t, v, c, e)
 	if linked && !known {
 		contact.Handle, known = row.Contact, true
 	}
@@ -40,9 +40,9 @@ func (t Taker) find(v *store.State, c store.Connector, e connectors.Event) (stor
 	return row, linked
 }
 
-// customer returns the contact that has one of the event's addresses.
-func customer(t Taker, v *store.State, c store.Connector, e connectors.Event) (store.Contact, bool) {
-	for _, sender := range addressesOf(t, v, c, e) {
+// findContact returns the contact that has one of the event's addresses.
+func findContact(t Taker, v *store.State, c store.Connector, e connectors.Event) (store.Contact, bool) {
+	for _, sender := range normalizedAddresses(t, v, c, e) {
 		if contact, found := v.Contacts.Writer(sender); found {
 			return contact, true
 		}
@@ -50,9 +50,9 @@ func customer(t Taker, v *store.State, c store.Connector, e connectors.Event) (s
 	return store.Contact{}, false
 }
 
-// addressesOf returns the customer's addresses with their normal forms.
-func addressesOf(t Taker, v *store.State, c store.Connector, e connectors.Event) []store.Sender {
-	list := senders(c, e)
+// normalizedAddresses returns the customer's addresses with their normal forms.
+func normalizedAddresses(t Taker, v *store.State, c store.Connector, e connectors.Event) []store.Sender {
+	list := senderAddresses(c, e)
 	if len(list) == 0 {
 		return nil
 	}
@@ -61,29 +61,29 @@ func addressesOf(t Taker, v *store.State, c store.Connector, e connectors.Event)
 	return append([]store.Sender{m.From}, m.Also...)
 }
 
-// link records the provider's id for a conversation, unless it is already linked.
-func (t Taker) link(ctx context.Context, v *store.State, c store.Connector, e connectors.Event, row store.Conversation) error {
+// linkConversation records the provider's id for a conversation, unless it is already linked.
+func (t Taker) linkConversation(ctx context.Context, v *store.State, c store.Connector, e connectors.Event, row store.Conversation) error {
 	if e.Conversation.ID == "" && e.Conversation.URL == "" || row.Handle == 0 {
 		return nil
 	}
-	known, _ := v.Links.At(c.Handle, e.Remote())
+	known, _ := v.Links.At(c.Handle, e.RemoteID())
 	if contact, _ := v.Contacts.Get(row.Contact); known.Conversation == row.Handle || contact.ErasedMs != 0 {
 		return nil // for an erased contact this is a repeated delivery
 	}
-	_, _, err := t.proposeAs(ctx, principal(c), mintedKey(), fsm.LinkConversation{Connector: c.ID, Remote: e.Remote(), URL: e.Conversation.URL, Conversation: row.ID})
+	_, _, err := t.proposeAs(ctx, connectorActor(c), newIdempotencyKey(), fsm.LinkConversation{Connector: c.ID, Remote: e.RemoteID(), URL: e.Conversation.URL, Conversation: row.ID})
 	return err
 }
 
-// linkNext links a help desk conversation to the customer's open conversation or, if the
+// linkOpenOrNext links a help desk conversation to the customer's open conversation or, if the
 // channel's message has not arrived yet, to the one it will open.
-func (t Taker) linkNext(ctx context.Context, c store.Connector, e connectors.Event) error {
+func (t Taker) linkOpenOrNext(ctx context.Context, c store.Connector, e connectors.Event) error {
 	if e.Conversation == (connectors.Conversation{}) {
 		return nil
 	}
 	v := t.View(0)
-	if row, found := t.find(v, c, e); found && row.Status != store.StatusClosed {
-		return t.link(ctx, v, c, e, row)
+	if row, found := t.findConversation(v, c, e); found && row.Status != store.StatusClosed {
+		return t.linkConversation(ctx, v, c, e, row)
 	}
-	_, _, err := t.proposeAs(ctx, principal(c), mintedKey(), fsm.AwaitConversation{Connector: c.ID, Remote: e.Remote(), URL: e.Conversation.URL, Customer: addressesOf(t, v, c, e)})
+	_, _, err := t.proposeAs(ctx, connectorActor(c), newIdempotencyKey(), fsm.AwaitConversation{Connector: c.ID, Remote: e.RemoteID(), URL: e.Conversation.URL, Customer: normalizedAddresses(t, v, c, e)})
 	return err
 }

@@ -10,16 +10,16 @@ import (
 	"github.com/rondohq/rondo/httpapi/connectors"
 )
 
-// atOnce is how many customers of one delivery are processed concurrently. After an outage a
+// maxConcurrentCustomers is how many customers of one delivery are processed concurrently. After an outage a
 // provider may send a thousand messages in one request and time out within seconds.
-const atOnce = 32
+const maxConcurrentCustomers = 32
 
 // TakeMany is t.Take for large batches. It processes customers concurrently and keeps each
 // customer's messages in order. The cluster of t must be safe for concurrent use.
 func TakeMany(ctx context.Context, t Taker, c store.Connector, events []connectors.Event) error {
-	customers := perCustomer(events)
+	customers := groupByCustomer(events)
 	failures := make([]error, len(customers))
-	places := make(chan struct{}, atOnce)
+	places := make(chan struct{}, maxConcurrentCustomers)
 	var work sync.WaitGroup
 	for i, own := range customers {
 		places <- struct{}{}
@@ -32,13 +32,13 @@ func TakeMany(ctx context.Context, t Taker, c store.Connector, events []connecto
 	return errors.Join(failures...)
 }
 
-// perCustomer splits a batch by customer. A batch with events other than messages is not split,
+// groupByCustomer splits a batch by customer. A batch with events other than messages is not split,
 // because they may concern a conversation that an earlier message opens.
-func perCustomer(events []connectors.Event) (list [][]connectors.Event) {
+func groupByCustomer(events []connectors.Event) (list [][]connectors.Event) {
 	places := map[string]int{}
 	for _, e := range events {
 		who := cmp.Or(e.Customer.ID, e.Customer.Phone, e.Customer.Email)
-		if e.Kind != connectors.Message && e.Kind != connectors.Answer && e.Kind != connectors.Unknown || who == "" && e.Kind != connectors.Unknown {
+		if e.Kind != connectors.Message && e.Kind != connectors.AgentReply && e.Kind != connectors.Unknown || who == "" && e.Kind != connectors.Unknown {
 			return [][]connectors.Event{events}
 		}
 		at, known := places[who]

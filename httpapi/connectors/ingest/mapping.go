@@ -8,32 +8,32 @@ import (
 	"github.com/rondohq/rondo/httpapi/connectors"
 )
 
-// mapped returns c with the inbox that its mapping selects for e. inside is false if the mapping
+// withMappedInbox returns c with the inbox that its mapping selects for e. inside is false if the mapping
 // excludes e. An event that does not say where it is from, such as a reply in a known thread,
 // belongs to its linked conversation.
-func mapped(v *store.State, c store.Connector, e connectors.Event) (aimed store.Connector, inside bool) {
+func withMappedInbox(v *store.State, c store.Connector, e connectors.Event) (mapped store.Connector, included bool) {
 	m, err := connectors.ParseInboxMap(c.Kind, c.Setting(connectors.InboxMapSetting))
 	if err != nil {
 		return c, false // the API rejects such a setting
 	}
 	if len(m) > 0 && e.Ticket.Status == "" && len(attributesOf(c, e)) == 0 {
-		if row, linked := linkedTo(v, c, e); linked {
+		if row, linked := linkedConversation(v, c, e); linked {
 			c.Inbox = row.Inbox
 			return c, true
 		}
 	}
-	id, inside := m.Inbox(e)
+	id, included := m.Inbox(e)
 	if id != "" {
 		inbox, _ := v.Inboxes.ByID(id)
 		c.Inbox = inbox.Handle // 0 if the inbox was removed
 	}
-	return c, inside
+	return c, included
 }
 
 // Excluded reports whether the connector's mapping makes it ignore e.
 func Excluded(v *store.State, c store.Connector, e connectors.Event) bool {
-	_, inside := mapped(v, c, e)
-	return !inside
+	_, included := withMappedInbox(v, c, e)
+	return !included
 }
 
 // attributesOf returns the attributes for a conversation that e opens.
@@ -43,8 +43,8 @@ func attributesOf(c store.Connector, e connectors.Event) map[string]string {
 	return attributes
 }
 
-// sourceOf is attributesOf for a command, which can carry attributes only from fsm.TicketLevel.
-func sourceOf(v *store.State, c store.Connector, e connectors.Event) map[string]string {
+// commandAttributes is attributesOf for a command, which can carry attributes only from fsm.TicketLevel.
+func commandAttributes(v *store.State, c store.Connector, e connectors.Event) map[string]string {
 	if attributes := attributesOf(c, e); len(attributes) > 0 && v.Semantics >= fsm.TicketLevel {
 		return attributes
 	}

@@ -11,22 +11,22 @@ import (
 	"github.com/rondohq/rondo/httpapi/connectors"
 )
 
-// message adds a customer's message to their conversation, or opens one.
-func (t Taker) message(ctx context.Context, c store.Connector, e connectors.Event) error {
+// recordCustomerMessage adds a customer's message to their conversation, or opens one.
+func (t Taker) recordCustomerMessage(ctx context.Context, c store.Connector, e connectors.Event) error {
 	v := t.View(0)
 	inbox, _ := v.Inboxes.Get(c.Inbox)
 	if inbox.Removed || inbox.Handle == 0 { // a rejection would be replayed for a day
 		return fmt.Errorf("%w: inbox %q was removed; recreate it, or give the connector another inbox", ErrLater, inbox.ID)
 	}
-	from := senders(c, e)
+	from := senderAddresses(c, e)
 	var command fsm.Command = fsm.ReceiveMessage{
-		Inbox: inbox.ID, ID: e.Key(string(c.ID)), From: from[0], Also: from[1:], SentAt: sentAt(e), Automatic: e.Automatic, Attributes: sourceOf(v, c, e),
+		Inbox: inbox.ID, ID: e.Key(string(c.ID)), From: from[0], Also: from[1:], SentAt: sentAt(e), Automatic: e.Automatic, Attributes: commandAttributes(v, c, e),
 		MintedContact: store.ContactID(uuid.NewString()), MintedID: store.ConversationID(uuid.NewString()),
 	}
-	if row, known := linkedTo(v, c, e); known && row.Inbox == c.Inbox {
+	if row, known := linkedConversation(v, c, e); known && row.Inbox == c.Inbox {
 		command = fsm.AddMessage{Conversation: row.ID, ID: e.Key(string(c.ID)), SentAt: sentAt(e), Automatic: e.Automatic, MintedID: store.ConversationID(uuid.NewString())}
 	}
-	out, after, err := t.propose(ctx, c, e, principal(c), command)
+	out, after, err := t.propose(ctx, c, e, connectorActor(c), command)
 	if err != nil {
 		return err
 	}
@@ -40,5 +40,5 @@ func (t Taker) message(ctx context.Context, c store.Connector, e connectors.Even
 		return nil // the sender is blocked
 	}
 	row, _ := after.Conversations.Get(store.ConversationHandle(out.Subject.Handle))
-	return t.link(ctx, after, c, e, row)
+	return t.linkConversation(ctx, after, c, e, row)
 }

@@ -9,17 +9,17 @@ import (
 	"github.com/rondohq/rondo/httpapi/connectors"
 )
 
-// Recorded reports whether the event history since the given time contains the event's message.
+// IsRecorded reports whether the event history since the given time contains the event's message.
 // Unlike an idempotency key, this still works after a day, so a poller can safely read a message
 // again after a long outage.
-func Recorded(t Taker, c store.Connector, e connectors.Event, since time.Time) bool {
+func IsRecorded(t Taker, c store.Connector, e connectors.Event, since time.Time) bool {
 	v, key := t.View(0), e.Key(string(c.ID))
 	var rows []store.Conversation
-	if row, linked := linkedTo(v, c, e); linked {
+	if row, linked := linkedConversation(v, c, e); linked {
 		rows = append(rows, row)
 	}
 	for _, address := range append(slices.Clip(e.Parties), e.Customer.Email) {
-		if contact, known := customer(t, v, c, connectors.Event{Customer: connectors.Person{Email: address}}); known {
+		if contact, known := findContact(t, v, c, connectors.Event{Customer: connectors.Person{Email: address}}); known {
 			rows = slices.AppendSeq(rows, v.Conversations.OfContact(contact.Handle))
 		}
 	}
@@ -38,7 +38,7 @@ func Recorded(t Taker, c store.Connector, e connectors.Event, since time.Time) b
 	return false
 }
 
-// RecordedKeys returns the keys of the connector's messages since the given time. Unlike Recorded,
+// RecordedKeys returns the keys of the connector's messages since the given time. Unlike IsRecorded,
 // it finds those of erased contacts and deleted conversations, at the cost of reading all events.
 func RecordedKeys(v *store.State, c store.Connector, since time.Time) map[string]bool {
 	keys, prefix := map[string]bool{}, string(c.ID)+":"

@@ -35,38 +35,38 @@ var ErrLater = errors.New("the cluster cannot accept the event now")
 // such as a reply in an unknown conversation, is not an error.
 func (t Taker) Take(ctx context.Context, c store.Connector, events []connectors.Event) error {
 	for _, e := range events {
-		if err := t.take(ctx, c, branched(t, c, e)); err != nil {
+		if err := t.ingestEvent(ctx, c, withThreadBranch(t, c, e)); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-func (t Taker) take(ctx context.Context, c store.Connector, e connectors.Event) error {
+func (t Taker) ingestEvent(ctx context.Context, c store.Connector, e connectors.Event) error {
 	if v := t.View(0); e.Kind != connectors.Unknown && e.Kind != connectors.AvailabilityChanged {
 		if isTicket(v, c, e) {
-			return takeTicket(ctx, t, c, e)
+			return ingestTicketEvent(ctx, t, c, e)
 		}
-		var inside bool
-		if c, inside = mapped(v, c, e); !inside {
+		var included bool
+		if c, included = withMappedInbox(v, c, e); !included {
 			return nil
 		}
 	}
 	switch e.Kind {
 	case connectors.Message:
 		if c.Links {
-			return t.linkNext(ctx, c, e)
+			return t.linkOpenOrNext(ctx, c, e)
 		}
-		return t.message(ctx, c, e)
-	case connectors.Answer:
-		e.Automatic = e.Automatic || isOwn(ctx, t, c, e)
-		return t.answer(ctx, c, e)
+		return t.recordCustomerMessage(ctx, c, e)
+	case connectors.AgentReply:
+		e.Automatic = e.Automatic || isOwnMessage(ctx, t, c, e)
+		return t.recordAgentReply(ctx, c, e)
 	case connectors.AssignmentChanged:
-		return t.assignment(ctx, c, e)
+		return t.applyAssignment(ctx, c, e)
 	case connectors.StatusChanged:
-		return t.status(ctx, c, e)
+		return t.applyStatus(ctx, c, e)
 	case connectors.AvailabilityChanged:
-		return t.availability(ctx, c, e)
+		return t.applyAvailability(ctx, c, e)
 	default: // Unknown events are counted by the receiver
 		return nil
 	}
@@ -74,13 +74,13 @@ func (t Taker) take(ctx context.Context, c store.Connector, e connectors.Event) 
 
 // propose submits command on behalf of by, under the event's idempotency key. A duplicate
 // succeeds whatever its first outcome was. The returned state includes the outcome.
-func (t Taker) propose(ctx context.Context, c store.Connector, e connectors.Event, by string, command fsm.Command) (store.Outcome, *store.State, error) {
+func (t Taker) propose(ctx context.Context, c store.Connector, e connectors.Event, actor string, command fsm.Command) (store.Outcome, *store.State, error) {
 	key := store.IdempotencyKey{Source: store.KeyMessage, Scope: "connector/" + string(c.ID), Text: e.Key(string(c.ID))}
-	return t.proposeAs(ctx, by, key, withReplyAddress(t.View(0), c, e, command))
+	return t.proposeAs(ctx, actor, key, withReplyAddress(t.View(0), c, e, command))
 }
 
-func (t Taker) proposeAs(ctx context.Context, by string, key store.IdempotencyKey, command fsm.Command) (store.Outcome, *store.State, error) {
-	out, index, err := t.Propose(ctx, fsm.NewItem(t.Read(t.View(0), command), by, "", key))
+func (t Taker) proposeAs(ctx context.Context, actor string, key store.IdempotencyKey, command fsm.Command) (store.Outcome, *store.State, error) {
+	out, index, err := t.Propose(ctx, fsm.NewItem(t.Read(t.View(0), command), actor, "", key))
 	if err != nil {
 		return out, nil, fmt.Errorf("propose the provider's event: %w", err)
 	}
@@ -96,19 +96,19 @@ func (t Taker) proposeAs(ctx context.Context, by string, key store.IdempotencyKe
 	}
 }
 
-// principal returns the actor for a connector's commands.
-func principal(c store.Connector) string { return "connector:" + string(c.ID) }
+// connectorActor returns the actor for a connector's commands.
+func connectorActor(c store.Connector) string { return "connector:" + string(c.ID) }
 
-// doer returns the actor for an action that p took at the provider.
-func doer(v *store.State, c store.Connector, p connectors.Person) string {
+// actorFor returns the actor for an action that p took at the provider.
+func actorFor(v *store.State, c store.Connector, p connectors.Person) string {
 	if agent, known := agentOf(v, c, p); known {
 		return "agent:" + string(agent.ID)
 	}
-	return principal(c)
+	return connectorActor(c)
 }
 
-// senders returns the customer's addresses. The first carries the name.
-func senders(c store.Connector, e connectors.Event) []store.Sender {
+// senderAddresses returns the customer's addresses. The first carries the name.
+func senderAddresses(c store.Connector, e connectors.Event) []store.Sender {
 	var list []store.Sender
 	for _, address := range e.Addresses(string(c.ID)) {
 		list = append(list, store.Sender{Address: address})
@@ -126,6 +126,6 @@ func sentAt(e connectors.Event) string {
 	return e.At.UTC().Format(time.RFC3339)
 }
 
-func mintedKey() store.IdempotencyKey {
+func newIdempotencyKey() store.IdempotencyKey {
 	return store.IdempotencyKey{Source: store.KeyMinted, Text: uuid.NewString()}
 }

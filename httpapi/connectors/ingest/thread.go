@@ -7,23 +7,23 @@ import (
 	"github.com/rondohq/rondo/httpapi/connectors"
 )
 
-// branched gives an email its own branch of the thread, unless the thread's customer is one of
+// withThreadBranch gives an email its own branch of the thread, unless the thread's customer is one of
 // its senders or recipients. Otherwise all replies to one mailing would join the conversation of
 // the first customer who replied.
-func branched(t Taker, c store.Connector, e connectors.Event) connectors.Event {
+func withThreadBranch(t Taker, c store.Connector, e connectors.Event) connectors.Event {
 	if len(e.Parties) == 0 {
 		return e
 	}
 	v := t.View(0)
-	row, linked := linkedTo(v, c, e)
+	row, linked := linkedConversation(v, c, e)
 	if !linked {
 		return e
 	}
-	if _, known := customer(t, v, c, e); e.Automatic && !known {
+	if _, known := findContact(t, v, c, e); e.Automatic && !known {
 		return e // a bounce names no customer
 	}
 	isCustomer := func(address string) bool {
-		contact, known := customer(t, v, c, connectors.Event{Customer: connectors.Person{Email: address}})
+		contact, known := findContact(t, v, c, connectors.Event{Customer: connectors.Person{Email: address}})
 		return known && contact.Handle == row.Contact
 	}
 	if !isCustomer(e.Customer.Email) && !slices.ContainsFunc(e.Parties, isCustomer) {

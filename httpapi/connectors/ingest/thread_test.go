@@ -17,7 +17,7 @@ func (c mailCluster) View(uint64) *store.State { return c.Latest() }
 
 func TestThreadJoinsOnlyItsParties(t *testing.T) {
 	cluster := mailCluster{onenode.New()}
-	if err := cluster.Do("system:test", fsm.PutInbox{ID: "mail", Name: "Mail"}, fsm.PutConnector{ID: "mail", Name: "Mail", Kind: "email", Inbox: "mail"}); err != nil {
+	if err := cluster.Apply("system:test", fsm.PutInbox{ID: "mail", Name: "Mail"}, fsm.PutConnector{ID: "mail", Name: "Mail", Kind: "email", Inbox: "mail"}); err != nil {
 		t.Fatal(err)
 	}
 	connector, _ := cluster.Latest().Connectors.ByID("mail")

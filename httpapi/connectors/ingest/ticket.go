@@ -17,25 +17,25 @@ import (
 // isTicket reports whether e is about a help desk ticket that the state machine follows. The
 // messages of a link-only connector belong to the channel's conversation instead.
 func isTicket(v *store.State, c store.Connector, e connectors.Event) bool {
-	if v.Semantics < fsm.TicketLevel || e.Remote() == "" || c.Kind != "chatwoot" && c.Kind != "intercom" && c.Kind != "zendesk" {
+	if v.Semantics < fsm.TicketLevel || e.RemoteID() == "" || c.Kind != "chatwoot" && c.Kind != "intercom" && c.Kind != "zendesk" {
 		return false
 	}
 	return !c.Links || e.Kind == connectors.StatusChanged || e.Kind == connectors.AssignmentChanged
 }
 
-// firstID returns the id of a ticket's first conversation. It does not contain the ticket's id,
+// firstConversationID returns the id of a ticket's first conversation. It does not contain the ticket's id,
 // because it is kept when the contact is erased.
-func firstID(c store.Connector, remote string) store.ConversationID {
+func firstConversationID(c store.Connector, remote string) store.ConversationID {
 	return store.ConversationID(uuid.NewSHA1(uuid.NameSpaceURL, []byte("rondo:connectors/"+string(c.ID)+"/"+remote)).String())
 }
 
 // ticketOf returns what e says about its ticket. A ticket outside the connector's mapping counts
 // as closed, so that its conversation, if it has one, frees its agent.
-func ticketOf(t Taker, v *store.State, c store.Connector, e connectors.Event) (ticket fsm.Ticket, inside bool) {
-	c, inside = mapped(v, c, e)
+func ticketOf(t Taker, v *store.State, c store.Connector, e connectors.Event) (ticket fsm.Ticket, included bool) {
+	c, included = withMappedInbox(v, c, e)
 	ticket = fsm.Ticket{
-		Connector: c.ID, Remote: e.Remote(), URL: e.Conversation.URL, Status: e.Ticket.Status,
-		FirstID: firstID(c, e.Remote()), MintedContact: store.ContactID(uuid.NewString()), MintedID: store.ConversationID(uuid.NewString()),
+		Connector: c.ID, Remote: e.RemoteID(), URL: e.Conversation.URL, Status: e.Ticket.Status,
+		FirstID: firstConversationID(c, e.RemoteID()), MintedContact: store.ContactID(uuid.NewString()), MintedID: store.ConversationID(uuid.NewString()),
 	}
 	if !e.At.IsZero() {
 		ticket.AtMs = e.At.UnixMilli()
@@ -49,12 +49,12 @@ func ticketOf(t Taker, v *store.State, c store.Connector, e connectors.Event) (t
 			ticket.Attributes[fsm.URLAttribute] = ticket.URL
 		}
 	}
-	if !inside && !c.Links {
+	if !included && !c.Links {
 		ticket.Status = fsm.TicketClosed
 		return ticket, false
 	}
 	if inbox, _ := v.Inboxes.Get(c.Inbox); !inbox.Removed && !c.Links {
-		ticket.Inbox, ticket.Customer = inbox.ID, addressesOf(t, v, c, e)
+		ticket.Inbox, ticket.Customer = inbox.ID, normalizedAddresses(t, v, c, e)
 	}
 	// Without write access, routing cannot overrule anyone, so an unknown assignee is ignored.
 	agent, known := agentOf(v, c, e.Ticket.Assignee)
@@ -74,57 +74,57 @@ func linksToSibling(v *store.State, c store.Connector, ticket fsm.Ticket) bool {
 	})
 }
 
-// relink restores the link to a ticket's unresolved conversation after its connector was removed
+// restoreLink restores the link to a ticket's unresolved conversation after its connector was removed
 // and added again. The customer must match, because the new connector may be for another account.
-func relink(ctx context.Context, t Taker, c store.Connector, e connectors.Event) error {
+func restoreLink(ctx context.Context, t Taker, c store.Connector, e connectors.Event) error {
 	v := t.View(0)
-	if _, linked := v.Links.At(c.Handle, e.Remote()); linked {
+	if _, linked := v.Links.At(c.Handle, e.RemoteID()); linked {
 		return nil
 	}
-	row, found := v.Conversations.ByID(firstID(c, e.Remote()))
+	row, found := v.Conversations.ByID(firstConversationID(c, e.RemoteID()))
 	if !found || row.Status == store.StatusClosed {
 		return nil
 	}
-	if contact, known := customer(t, v, c, e); !known || contact.Handle != row.Contact {
+	if contact, known := findContact(t, v, c, e); !known || contact.Handle != row.Contact {
 		return nil
 	}
-	return t.link(ctx, v, c, e, row)
+	return t.linkConversation(ctx, v, c, e, row)
 }
 
-// takeTicket applies an event to its ticket's conversation.
-func takeTicket(ctx context.Context, t Taker, c store.Connector, e connectors.Event) error {
-	if err := relink(ctx, t, c, e); err != nil {
+// ingestTicketEvent applies an event to its ticket's conversation.
+func ingestTicketEvent(ctx context.Context, t Taker, c store.Connector, e connectors.Event) error {
+	if err := restoreLink(ctx, t, c, e); err != nil {
 		return err
 	}
 	v := t.View(0)
-	ticket, inside := ticketOf(t, v, c, e)
+	ticket, included := ticketOf(t, v, c, e)
 	link, _, own := fsm.TicketAt(v, c.Handle, ticket.Remote)
 	switch {
-	case !inside && (!own || link.Status == fsm.TicketClosed):
+	case !included && (!own || link.Status == fsm.TicketClosed):
 		return nil
-	case !inside && c.Assignments() != "":
+	case !included && c.Assignments() != "":
 		ticket.Status = "" // only the API can say that the ticket has left for good
-	case inside && (e.Kind == connectors.Message || e.Kind == connectors.Answer):
-		return takeTicketMessage(ctx, t, c, e, ticket)
-	case inside && !isNews(v, c, e, ticket):
-		return believe(ctx, t, c, e)
+	case included && (e.Kind == connectors.Message || e.Kind == connectors.AgentReply):
+		return ingestTicketMessage(ctx, t, c, e, ticket)
+	case included && !changesState(v, c, e, ticket):
+		return applyReportedAssignee(ctx, t, c, e)
 	}
 	if own && c.Assignments() != "" {
 		ticket.Attributes = nil // likewise for a move to another inbox
 	}
 	keyed := e
 	keyed.Kind += " of a ticket" // believe uses the event's own key
-	out, _, err := t.propose(ctx, c, keyed, doer(v, c, e.Colleague), fsm.FollowTicket{Ticket: ticket})
-	if err != nil || out.Created || !inside {
+	out, _, err := t.propose(ctx, c, keyed, actorFor(v, c, e.Agent), fsm.FollowTicket{Ticket: ticket})
+	if err != nil || out.Created || !included {
 		return err
 	}
-	return believe(ctx, t, c, e)
+	return applyReportedAssignee(ctx, t, c, e)
 }
 
-// isNews reports whether a change at the help desk is worth a log entry. Echoes of Rondo's own
+// changesState reports whether a change at the help desk is worth a log entry. Echoes of Rondo's own
 // writes are not, and neither are changes to tickets that predate the connector, unless they
 // reopen the ticket or may have moved it into the connector's mapping.
-func isNews(v *store.State, c store.Connector, e connectors.Event, ticket fsm.Ticket) bool {
+func changesState(v *store.State, c store.Connector, e connectors.Event, ticket fsm.Ticket) bool {
 	link, row, own := fsm.TicketAt(v, c.Handle, ticket.Remote)
 	changesStatus := e.Kind == connectors.StatusChanged
 	switch {
@@ -142,19 +142,19 @@ func isNews(v *store.State, c store.Connector, e connectors.Event, ticket fsm.Ti
 	return moved || reassigned || ticket.Status != "" && ticket.Status != link.Status
 }
 
-func takeTicketMessage(ctx context.Context, t Taker, c store.Connector, e connectors.Event, ticket fsm.Ticket) error {
-	v, by, outbound := t.View(0), principal(c), e.Kind == connectors.Answer
+func ingestTicketMessage(ctx context.Context, t Taker, c store.Connector, e connectors.Event, ticket fsm.Ticket) error {
+	v, actor, outbound := t.View(0), connectorActor(c), e.Kind == connectors.AgentReply
 	link, _ := v.Links.At(c.Handle, ticket.Remote)
 	switch {
 	case ticket.Inbox == "" && !outbound: // a rejection would be replayed for a day
 		return fmt.Errorf("%w: the connector's inbox was removed; recreate it, or give the connector another inbox", ErrLater)
 	case outbound:
-		by, e.Automatic = doer(v, c, e.Colleague), e.Automatic || isOwn(ctx, t, c, e)
+		actor, e.Automatic = actorFor(v, c, e.Agent), e.Automatic || isOwnMessage(ctx, t, c, e)
 	}
 	if link.Conversation == 0 && (e.Automatic || len(ticket.Customer) == 0) {
 		return nil
 	}
-	out, _, err := t.propose(ctx, c, e, by, fsm.ReceiveTicketMessage{Ticket: ticket, ID: e.Key(string(c.ID)), Outbound: outbound, Automatic: e.Automatic})
+	out, _, err := t.propose(ctx, c, e, actor, fsm.ReceiveTicketMessage{Ticket: ticket, ID: e.Key(string(c.ID)), Outbound: outbound, Automatic: e.Automatic})
 	if r := out.Rejection; err == nil && r != nil && r.Reason != store.KeyReused {
 		return fmt.Errorf("%w: %s", ErrLater, r.Detail)
 	}

@@ -40,21 +40,21 @@ func Required(kind string, setting func(name string) string) (settings, secrets 
 	if user := setting("username"); user != "" && !strings.Contains(user, "@") {
 		settings = append(settings, "own")
 	}
-	more, secrets := oauth.Required(setting("auth"))
+	more, secrets := oauth.RequiredValues(setting("auth"))
 	return append(settings, more...), secrets
 }
 
-// A source is a mail server. Its errors are *failure, and it is not safe for concurrent use.
-type source interface {
-	// list returns the mail that a folder has received since from. If from is empty or no longer
+// A mailSource is a mail server. Its errors are *failure, and it is not safe for concurrent use.
+type mailSource interface {
+	// listNewMail returns the mail that a folder has received since from. If from is empty or no longer
 	// valid, it scans the folder for mail received since the given time, and may return older mail.
-	list(ctx context.Context, f folder, from bookmark, since time.Time) (listing, error)
+	listNewMail(ctx context.Context, f folder, from folderBookmark, since time.Time) (folderListing, error)
 
 	// fetchInto adds emails to the listing that list has just returned, by their IMAP UIDs.
-	fetchInto(ctx context.Context, found *listing, uids []uint32) error
+	fetchInto(ctx context.Context, found *folderListing, uids []uint32) error
 
-	// complete adds the header fields that list left out.
-	complete(ctx context.Context, it *item) error
+	// completeHeader adds the header fields that list left out.
+	completeHeader(ctx context.Context, it *mailItem) error
 
 	close()
 }
@@ -73,16 +73,16 @@ func (f folder) key() string {
 	return "in:" + shortHash(cmp.Or(strings.ToLower(f.name), "inbox"))
 }
 
-// A listing is the new mail of one folder.
-type listing struct {
-	items   []item
-	unread  []unread
-	next    bookmark // empty if the mailbox has no sent folder yet
-	scanned bool
+// A folderListing is the new mail of one folder.
+type folderListing struct {
+	items      []mailItem
+	unreadable []unreadableEmail
+	next       folderBookmark // empty if the mailbox has no sent folder yet
+	scanned    bool
 }
 
-// An item is an email in a listing.
-type item struct {
+// An mailItem is an email in a listing.
+type mailItem struct {
 	connectors.Mail
 	id string // the server's id, if complete needs it
 
@@ -112,17 +112,17 @@ func foldersOf(c store.Connector) (list []folder) {
 	return list
 }
 
-func intervalOf(c store.Connector) time.Duration {
+func pollInterval(c store.Connector) time.Duration {
 	seconds, _ := strconv.Atoi(c.Setting("poll_seconds")) // validated when it was set
 	return time.Duration(max(cmp.Or(seconds, DefaultPollSeconds), MinPollSeconds)) * time.Second
 }
 
-// open returns the source for a connector, without connecting to it.
-func (k *Keeper) open(c store.Connector) (source, error) {
+// newSource returns the source for a connector, without connecting to it.
+func (k *Keeper) newSource(c store.Connector) (mailSource, error) {
 	settings, names := Required(c.Kind, c.Setting)
 	for _, name := range settings {
 		if c.Setting(name) == "" {
-			return nil, fail(notSetUp, "the setting %s is missing; enter it", name)
+			return nil, newPollError(reasonNotConfigured, "the setting %s is missing; enter it", name)
 		}
 	}
 	secrets := map[string]string{}
@@ -130,14 +130,14 @@ func (k *Keeper) open(c store.Connector) (source, error) {
 		text, err := k.Open(c, name)
 		switch {
 		case err != nil:
-			return nil, fail(noSecretKey, "the leader cannot decrypt the secret %s; run rondo connector key", name)
+			return nil, newPollError(reasonNoSecretKey, "the leader cannot decrypt the secret %s; run rondo connector key", name)
 		case text == "":
-			return nil, fail(notSetUp, "the secret %s is missing; enter it", name)
+			return nil, newPollError(reasonNotConfigured, "the secret %s is missing; enter it", name)
 		}
 		secrets[name] = text
 	}
 	if c.Kind == fsm.Microsoft365Kind {
-		return newGraph(k.client, c, secrets), nil
+		return newGraphSource(k.client, c, secrets), nil
 	}
-	return newIMAP(k, c, secrets)
+	return newIMAPSource(k, c, secrets)
 }

@@ -16,109 +16,109 @@ import (
 
 // The reasons why a poll fails. The last four are usually transient.
 const (
-	notSetUp     = "not_set_up"
-	noSecretKey  = "no_secret_key"
-	notAllowed   = "not_allowed"
-	unauthorized = "unauthorized"
-	forbidden    = "forbidden"
-	notFound     = "not_found"
-	connection   = "connection"
-	limited      = "limited"
-	serverError  = "server_error"
-	notCommitted = "not_committed"
+	reasonNotConfigured = "not_set_up"
+	reasonNoSecretKey   = "no_secret_key"
+	reasonNotAllowed    = "not_allowed"
+	reasonUnauthorized  = "unauthorized"
+	reasonForbidden     = "forbidden"
+	reasonNotFound      = "not_found"
+	reasonConnection    = "connection"
+	reasonRateLimited   = "limited"
+	reasonServerError   = "server_error"
+	reasonNotCommitted  = "not_committed"
 )
 
 const (
-	firstRetry     = 5 * time.Second
-	firstAuthRetry = time.Minute // servers lock accounts after several failed sign-ins
-	maxRetry       = 5 * time.Minute
-	maxRetryAfter  = 24 * time.Hour
-	maxCauseRunes  = 200
+	initialBackoff     = 5 * time.Second
+	initialAuthBackoff = time.Minute // servers lock accounts after several failed sign-ins
+	maxBackoff         = 5 * time.Minute
+	maxRetryAfter      = 24 * time.Hour
+	maxCauseRunes      = 200
 )
 
-// A failure is why a poll failed.
-type failure struct {
-	reason  string
-	message string        // what failed and what to do; the same on every attempt
-	cause   string        // the server's own words, which may include times and request ids
-	after   time.Duration // the delay that the server asked for
-	ofItem  bool          // it may concern only the email that was requested
-	ofEmail bool          // the email is skipped after a few more attempts
+// A pollError is why a poll failed.
+type pollError struct {
+	reason         string
+	message        string        // what failed and what to do; the same on every attempt
+	cause          string        // the server's own words, which may include times and request ids
+	retryAfter     time.Duration // the delay that the server asked for
+	mayConcernItem bool          // it may concern only the email that was requested
+	skippable      bool          // the email is skipped after a few more attempts
 }
 
-func fail(reason, format string, args ...any) *failure {
-	return &failure{reason: reason, message: fsm.Fitting(fmt.Sprintf(format, args...), store.MaxAttributeRunes)}
+func newPollError(reason, format string, args ...any) *pollError {
+	return &pollError{reason: reason, message: fsm.Fitting(fmt.Sprintf(format, args...), store.MaxAttributeRunes)}
 }
 
-func (f *failure) because(cause string) *failure {
+func (f *pollError) withCause(cause string) *pollError {
 	f.cause = fsm.Fitting(cause, maxCauseRunes)
 	return f
 }
 
-func (f *failure) Error() string {
+func (f *pollError) Error() string {
 	if f.cause == "" {
 		return f.message
 	}
 	return f.message + " (" + f.cause + ")"
 }
 
-func (f *failure) transient() bool {
-	return f.reason == connection || f.reason == limited || f.reason == serverError || f.reason == notCommitted
+func (f *pollError) isTransient() bool {
+	return f.reason == reasonConnection || f.reason == reasonRateLimited || f.reason == reasonServerError || f.reason == reasonNotCommitted
 }
 
 // backoff returns the delay after the given number of consecutive failures.
-func (f *failure) backoff(failures int) time.Duration {
-	first := firstRetry
+func (f *pollError) backoff(failures int) time.Duration {
+	first := initialBackoff
 	switch f.reason {
-	case notSetUp, noSecretKey, notAllowed:
-		return firstRetry // checking again sends no request
-	case unauthorized, limited:
-		first = firstAuthRetry
+	case reasonNotConfigured, reasonNoSecretKey, reasonNotAllowed:
+		return initialBackoff // checking again sends no request
+	case reasonUnauthorized, reasonRateLimited:
+		first = initialAuthBackoff
 	}
-	if f.after > 0 {
-		first = firstRetry
+	if f.retryAfter > 0 {
+		first = initialBackoff
 	}
-	return max(min(f.after, maxRetryAfter), min(first<<min(failures-1, 10), maxRetry))
+	return max(min(f.retryAfter, maxRetryAfter), min(first<<min(failures-1, 10), maxBackoff))
 }
 
-// unreachable describes a failed connection to host.
-func unreachable(host string, err error) *failure {
+// unreachableError describes a failed connection to host.
+func unreachableError(host string, err error) *pollError {
 	if egress.NotAllowed(err) {
-		return fail(notAllowed, "%s is not an allowed host; add it to webhook_hosts on every node", host)
+		return newPollError(reasonNotAllowed, "%s is not an allowed host; add it to webhook_hosts on every node", host)
 	}
 	cause := egress.WithoutURL(err).Error()
 	if _, ok := errors.AsType[*tls.CertificateVerificationError](err); ok {
-		return fail(connection, "the TLS certificate of %s is not valid; use the host name in the certificate, or add its CA to the nodes' trust store", host).because(cause)
+		return newPollError(reasonConnection, "the TLS certificate of %s is not valid; use the host name in the certificate, or add its CA to the nodes' trust store", host).withCause(cause)
 	}
 	if _, ok := errors.AsType[tls.RecordHeaderError](err); ok {
-		return fail(connection, "%s does not use TLS; check the port and, for IMAP on port 143, set tls to starttls", host)
+		return newPollError(reasonConnection, "%s does not use TLS; check the port and, for IMAP on port 143, set tls to starttls", host)
 	}
-	f := fail(connection, "the connection to %s failed; check the host, the port and the firewall", host).because(cause)
-	f.ofItem = provider.Unreachable(err).Uncertain // some servers hang up on an email that they cannot read
+	f := newPollError(reasonConnection, "the connection to %s failed; check the host, the port and the firewall", host).withCause(cause)
+	f.mayConcernItem = provider.Unreachable(err).Uncertain // some servers hang up on an email that they cannot read
 	return f
 }
 
-// noToken describes a failed request for an access token. check names the values to correct.
-func noToken(host, check string, err error) *failure {
+// tokenError describes a failed request for an access token. check names the values to correct.
+func tokenError(host, check string, err error) *pollError {
 	response, ok := errors.AsType[*oauth.Error](err)
 	switch {
 	case !ok:
-		f := unreachable(host, err)
-		f.ofItem = false
+		f := unreachableError(host, err)
+		f.mayConcernItem = false
 		return f
-	case response.Rejected():
-		return fail(unauthorized, "%s issued no access token; check %s", host, check).because(response.Error())
+	case response.IsPermanent():
+		return newPollError(reasonUnauthorized, "%s issued no access token; check %s", host, check).withCause(response.Error())
 	case response.Status == http.StatusTooManyRequests:
-		return throttled(host)
+		return throttledError(host)
 	default:
-		return unavailable(host).because(response.Error())
+		return unavailableError(host).withCause(response.Error())
 	}
 }
 
-func throttled(host string) *failure {
-	return fail(limited, "%s is throttling requests; if this continues, raise poll_seconds", host)
+func throttledError(host string) *pollError {
+	return newPollError(reasonRateLimited, "%s is throttling requests; if this continues, raise poll_seconds", host)
 }
 
-func unavailable(host string) *failure {
-	return fail(serverError, "%s responded with an error; if this continues, check the provider's status", host)
+func unavailableError(host string) *pollError {
+	return newPollError(reasonServerError, "%s responded with an error; if this continues, check the provider's status", host)
 }

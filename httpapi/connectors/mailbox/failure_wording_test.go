@@ -18,7 +18,7 @@ func TestUnlistedHostSaysWhatToDo(t *testing.T) {
 		t.Fatal("an unlisted host was called")
 	}
 	const want = "mail.example.com is not an allowed host; add it to webhook_hosts on every node"
-	if got := unreachable("mail.example.com", err); got.reason != notAllowed || !strings.Contains(got.Error(), want) {
+	if got := unreachableError("mail.example.com", err); got.reason != reasonNotAllowed || !strings.Contains(got.Error(), want) {
 		t.Errorf("got %s, %q; want %q", got.reason, got, want)
 	}
 }

@@ -23,12 +23,12 @@ const support = "support@acme.example"
 
 // A fixture is a one-node cluster with the mailbox connector "mail".
 type fixture struct {
-	t       *testing.T
-	keeper  *Keeper
-	poller  *poller
-	put     fsm.PutConnector
-	secrets map[string]string
-	hosts   egress.Hosts
+	t          *testing.T
+	supervisor *Keeper
+	poller     *poller
+	put        fsm.PutConnector
+	secrets    map[string]string
+	hosts      egress.Hosts
 
 	mu      sync.Mutex
 	state   *store.State
@@ -40,12 +40,12 @@ type fixture struct {
 func newFixture(t *testing.T, kind string, settings, secrets map[string]string, roots *tls.Config) *fixture {
 	f := &fixture{t: t, state: store.NewState(), entries: -1, secrets: secrets, put: fsm.PutConnector{ID: "mail", Name: "Mail", Kind: kind, Inbox: "mail", Settings: settings}}
 	f.state.Semantics = store.Semantics
-	f.keeper = New(Options{
+	f.supervisor = New(Options{
 		Cluster: f, Logger: hclog.NewNullLogger(), TLS: roots, Hosts: func() egress.Hosts { return f.hosts },
 		Taker: ingest.Taker{Cluster: f, Read: func(_ *store.State, c fsm.Command) fsm.Command { return c }},
 		Open:  func(_ store.Connector, name string) (string, error) { return f.secrets[name], nil },
 	})
-	f.do(fsm.PutInbox{ID: "mail", Name: "Mail"}, fsm.PutAgent{ID: "ana", Name: "Ana", Email: "ana@acme.example"}, f.put)
+	f.mustApply(fsm.PutInbox{ID: "mail", Name: "Mail"}, fsm.PutAgent{ID: "ana", Name: "Ana", Email: "ana@acme.example"}, f.put)
 	f.failOver()
 	t.Cleanup(func() { f.poller.close() })
 	return f
@@ -78,7 +78,7 @@ func (f *fixture) Propose(_ context.Context, it fsm.Item) (store.Outcome, uint64
 	return outcomes[0], f.state.Index, nil
 }
 
-func (f *fixture) do(commands ...fsm.Command) {
+func (f *fixture) mustApply(commands ...fsm.Command) {
 	f.t.Helper()
 	for _, c := range commands {
 		out, _, err := f.Propose(f.t.Context(), fsm.NewItem(c, "system:test", "", store.IdempotencyKey{Source: store.KeyMinted, Text: fmt.Sprint(f.Latest().Index)}))
@@ -98,17 +98,17 @@ func (f *fixture) failOver() {
 	if f.poller != nil {
 		f.poller.close()
 	}
-	f.poller = f.keeper.newPoller(f.Latest(), f.connector())
+	f.poller = f.supervisor.newPoller(f.Latest(), f.connector())
 }
 
-// set changes settings, given as names and values.
-func (f *fixture) set(pairs ...string) {
+// changeSettings changes settings, given as names and values.
+func (f *fixture) changeSettings(pairs ...string) {
 	f.t.Helper()
 	for pair := range slices.Chunk(pairs, 2) {
 		f.put.Settings[pair[0]] = pair[1]
 	}
 	f.put.Name = fmt.Sprint("Mail ", f.Latest().Index)
-	f.do(f.put)
+	f.mustApply(f.put)
 	f.failOver()
 }
 
@@ -163,7 +163,7 @@ func (f *fixture) messages() (list []string) {
 	return list
 }
 
-func (f *fixture) want(messages ...string) {
+func (f *fixture) wantMessages(messages ...string) {
 	f.t.Helper()
 	if got := f.messages(); !slices.Equal(got, messages) {
 		f.t.Fatalf("messages = %q, want %q", got, messages)

@@ -46,41 +46,41 @@ type graphRecipient struct {
 	Address mail.Address `json:"emailAddress"`
 }
 
-// list implements source.
-func (g *graph) list(ctx context.Context, f folder, from bookmark, since time.Time) (listing, error) {
+// listNewMail implements source.
+func (g *graphSource) listNewMail(ctx context.Context, f folder, from folderBookmark, since time.Time) (folderListing, error) {
 	name := cmp.Or(f.name, map[bool]string{false: "inbox", true: "sentitems"}[f.sent])
-	if from.Name == name && g.owns(from.Link) {
-		messages, link, err := pages[graphMessage](ctx, g, from.Link)
-		if err != nil && !isExpired(err) {
-			return listing{}, g.describe(err)
+	if from.Name == name && g.isOwnURL(from.Link) {
+		messages, link, err := fetchAllPages[graphMessage](ctx, g, from.Link)
+		if err != nil && !isDeltaExpired(err) {
+			return folderListing{}, g.classifyError(err)
 		}
 		if count := from.Count + len(messages); err == nil && link != "" && count < maxDeltaResults {
-			return listing{items: itemsOf(messages), next: bookmark{Name: name, Link: link, Count: count}}, nil
+			return folderListing{items: itemsOf(messages), next: folderBookmark{Name: name, Link: link, Count: count}}, nil
 		}
 	}
-	found, err := g.scan(ctx, name, since)
+	found, err := g.startDeltaQuery(ctx, name, since)
 	if err != nil {
-		return listing{}, g.describe(err)
+		return folderListing{}, g.classifyError(err)
 	}
 	return found, nil
 }
 
-// scan starts a new delta query. The query also reports older mail that is moved into the folder
+// startDeltaQuery starts a new delta query. The query also reports older mail that is moved into the folder
 // later, so it reaches as far back as leaves it half of maxDeltaResults for new mail. Only $orderby
 // guarantees that the results within that limit are the newest.
-func (g *graph) scan(ctx context.Context, name string, since time.Time) (listing, error) {
+func (g *graphSource) startDeltaQuery(ctx context.Context, name string, since time.Time) (folderListing, error) {
 	id, err := g.folderID(ctx, name)
 	if err != nil {
-		return listing{}, err
+		return folderListing{}, err
 	}
 	path := g.mailbox + "/mailFolders/" + url.PathEscape(id) + "/messages"
 	query := func(since time.Time) string {
 		return "?$select=" + graphFields + "&$filter=receivedDateTime+ge+" + since.UTC().Format(time.RFC3339)
 	}
 	delta := func(since time.Time) ([]graphMessage, string, error) {
-		messages, link, err := pages[graphMessage](ctx, g, path+"/delta"+query(since)+"&changeType=created&$orderby=receivedDateTime+desc")
+		messages, link, err := fetchAllPages[graphMessage](ctx, g, path+"/delta"+query(since)+"&changeType=created&$orderby=receivedDateTime+desc")
 		if err == nil && link == "" {
-			err = unavailable(g.host).because("the response has no delta link")
+			err = unavailableError(g.host).withCause("the response has no delta link")
 		}
 		return messages, link, err
 	}
@@ -90,15 +90,15 @@ func (g *graph) scan(ctx context.Context, name string, since time.Time) (listing
 		slices.SortFunc(messages, func(a, b graphMessage) int { return b.Received.Compare(a.Received) })
 		messages, link, err = delta(messages[maxDeltaResults/2].Received)
 		if count = len(messages); err == nil { // listed after the delta query, so that nothing falls between them
-			messages, _, err = pages[graphMessage](ctx, g, path+query(since)+"&$orderby=receivedDateTime&$top="+graphPageSize)
+			messages, _, err = fetchAllPages[graphMessage](ctx, g, path+query(since)+"&$orderby=receivedDateTime&$top="+graphPageSize)
 		}
 	}
-	return listing{items: itemsOf(messages), next: bookmark{Name: name, Link: link, Count: count}, scanned: true}, err
+	return folderListing{items: itemsOf(messages), next: folderBookmark{Name: name, Link: link, Count: count}, scanned: true}, err
 }
 
 // folderID resolves a path of display names, such as Inbox/Billing. Inbox and the other
 // well-known names work in every language.
-func (g *graph) folderID(ctx context.Context, path string) (string, error) {
+func (g *graphSource) folderID(ctx context.Context, path string) (string, error) {
 	type child struct{ ID, DisplayName string }
 	id := "msgfolderroot"
 	for i, name := range strings.Split(path, "/") {
@@ -106,20 +106,20 @@ func (g *graph) folderID(ctx context.Context, path string) (string, error) {
 			id = known
 			continue
 		}
-		children, _, err := pages[child](ctx, g, g.mailbox+"/mailFolders/"+url.PathEscape(id)+"/childFolders?$select=displayName&$top="+graphPageSize)
+		children, _, err := fetchAllPages[child](ctx, g, g.mailbox+"/mailFolders/"+url.PathEscape(id)+"/childFolders?$select=displayName&$top="+graphPageSize)
 		if err != nil {
 			return "", err
 		}
 		at := slices.IndexFunc(children, func(c child) bool { return strings.EqualFold(c.DisplayName, name) })
 		if at < 0 {
-			return "", fail(notFound, "the mailbox has no folder %q; check the settings folders and sent_folder", path)
+			return "", newPollError(reasonNotFound, "the mailbox has no folder %q; check the settings folders and sent_folder", path)
 		}
 		id = children[at].ID
 	}
 	return id, nil
 }
 
-func itemsOf(messages []graphMessage) (items []item) {
+func itemsOf(messages []graphMessage) (items []mailItem) {
 	for _, m := range messages {
 		if m.Received.IsZero() || m.Draft {
 			continue
@@ -133,7 +133,7 @@ func itemsOf(messages []graphMessage) (items []item) {
 		writeField(&header, "Date", cmp.Or(m.Sent, m.Received).UTC().Format(time.RFC1123Z))
 		writeField(&header, "Message-ID", cmp.Or(m.InternetID, m.ID))
 		writeField(&header, "References", "<"+m.Thread+">")
-		items = append(items, item{id: m.ID, Mail: connectors.Mail{Header: header.Bytes(), Received: m.Received, URL: m.WebLink}})
+		items = append(items, mailItem{id: m.ID, Mail: connectors.Mail{Header: header.Bytes(), Received: m.Received, URL: m.WebLink}})
 	}
 	return items
 }
@@ -156,9 +156,9 @@ func writeField(header *bytes.Buffer, name, value string) {
 // markers lists the fields that have no property in Graph. They identify automatic mail.
 var markers = strings.Fields("return-path auto-submitted precedence content-type x-autoreply x-autorespond x-failed-recipients list-id list-post list-unsubscribe in-reply-to")
 
-// complete implements source. An email whose header is unavailable, for example because it has
+// completeHeader implements source. An email whose header is unavailable, for example because it has
 // been deleted, counts as written by a person.
-func (g *graph) complete(ctx context.Context, it *item) error {
+func (g *graphSource) completeHeader(ctx context.Context, it *mailItem) error {
 	if it.Sent {
 		return nil
 	}
@@ -166,11 +166,11 @@ func (g *graph) complete(ctx context.Context, it *item) error {
 		Headers []struct{ Name, Value string } `json:"internetMessageHeaders"`
 	}
 	err := g.get(ctx, g.mailbox+"/messages/"+url.PathEscape(it.id)+"?$select=internetMessageHeaders", &message)
-	if no, ok := errors.AsType[*graphError](err); ok && no.Lasting() && no.Reason != provider.Unauthorized {
+	if no, ok := errors.AsType[*graphError](err); ok && no.IsPersistent() && no.Reason != provider.Unauthorized {
 		return nil
 	}
 	if err != nil {
-		return g.describe(err)
+		return g.classifyError(err)
 	}
 	header := bytes.NewBuffer(slices.Clip(it.Header))
 	for _, field := range message.Headers {
@@ -183,7 +183,7 @@ func (g *graph) complete(ctx context.Context, it *item) error {
 }
 
 // fetchInto implements source. No email is skipped, because a listing suffices to assign it.
-func (*graph) fetchInto(context.Context, *listing, []uint32) error { return nil }
+func (*graphSource) fetchInto(context.Context, *folderListing, []uint32) error { return nil }
 
 // close implements source.
-func (*graph) close() {}
+func (*graphSource) close() {}

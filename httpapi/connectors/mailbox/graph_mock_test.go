@@ -53,7 +53,7 @@ type graphState struct {
 func newGraphFixture(t *testing.T) (*fixture, *graphMock) {
 	g := &graphMock{t: t, states: map[string]graphState{}}
 	f := newFixture(t, fsm.Microsoft365Kind, map[string]string{"mailbox": support, "tenant": "acme", "client_id": "app"}, map[string]string{"client_secret": "hush"}, nil)
-	f.keeper.client = &http.Client{Transport: g}
+	f.supervisor.client = &http.Client{Transport: g}
 	return f, g
 }
 
@@ -61,8 +61,8 @@ func recipient(name, address string) object {
 	return object{"emailAddress": object{"name": name, "address": address}}
 }
 
-// add stores a mail from a customer or, in sentitems, to the customer.
-func (g *graphMock) add(folder, customer string, received time.Time, headers ...object) {
+// addMail stores a mail from a customer or, in sentitems, to the customer.
+func (g *graphMock) addMail(folder, customer string, received time.Time, headers ...object) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	id, at := fmt.Sprint("AAkA/", len(g.mails), "="), received.UTC().Format(time.RFC3339)
@@ -93,7 +93,7 @@ func (g *graphMock) RoundTrip(r *http.Request) (*http.Response, error) {
 	return w.Result(), err
 }
 
-func (g *graphMock) failure(status int, code string) (int, object) {
+func (g *graphMock) errorResponse(status int, code string) (int, object) {
 	return status, object{"error": object{"code": code, "message": fmt.Sprint("Request ", g.requests, " failed.")}}
 }
 
@@ -112,15 +112,15 @@ func (g *graphMock) respond(r *http.Request) (int, object) {
 	query := r.URL.Query()
 	switch token := query.Get("$skiptoken") + query.Get("$deltatoken"); {
 	case r.Header.Get("Authorization") != "Bearer "+g.token:
-		return g.failure(http.StatusUnauthorized, "InvalidAuthenticationToken")
+		return g.errorResponse(http.StatusUnauthorized, "InvalidAuthenticationToken")
 	case g.status != 0:
-		return g.failure(g.status, "Error")
+		return g.errorResponse(g.status, "Error")
 	case !ours:
-		return g.failure(http.StatusNotFound, "ErrorInvalidUser")
+		return g.errorResponse(http.StatusNotFound, "ErrorInvalidUser")
 	case token != "":
 		state, known := g.states[token]
 		if !known {
-			return g.failure(http.StatusGone, "SyncStateNotFound")
+			return g.errorResponse(http.StatusGone, "SyncStateNotFound")
 		}
 		return g.page(state)
 	case strings.HasPrefix(path, "messages/") && query.Get("$select") == "internetMessageHeaders":
@@ -133,7 +133,7 @@ func (g *graphMock) respond(r *http.Request) (int, object) {
 	since, err := time.Parse(time.RFC3339, strings.TrimPrefix(query.Get("$filter"), "receivedDateTime ge "))
 	newestFirst := query.Get("$orderby") == "receivedDateTime desc"
 	if err != nil || rest != "messages" && (rest != "messages/delta" || query.Get("changeType") != "created" || query.Has("$orderby") && !newestFirst) {
-		return g.failure(http.StatusBadRequest, "ErrorInvalidUrlQuery")
+		return g.errorResponse(http.StatusBadRequest, "ErrorInvalidUrlQuery")
 	}
 	return g.page(graphState{folder: folder, since: since, fields: strings.Split(query.Get("$select"), ","), delta: rest != "messages", newestFirst: newestFirst})
 }

@@ -14,8 +14,8 @@ import (
 	"github.com/rondohq/rondo/fsm"
 )
 
-// pass advances the virtual clock.
-func pass(d time.Duration) time.Time {
+// advanceClock advances the virtual clock.
+func advanceClock(d time.Duration) time.Time {
 	time.Sleep(d) //tidy:sleep virtual time
 	synctest.Wait()
 	return time.Now()
@@ -24,18 +24,18 @@ func pass(d time.Duration) time.Time {
 func TestGraphReadsNewMailAndReplies(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		f, g := newGraphFixture(t)
-		g.add("inbox", "old", time.Now().Add(-time.Minute))
-		g.add("inbox", "kim", pass(time.Second))
+		g.addMail("inbox", "old", time.Now().Add(-time.Minute))
+		g.addMail("inbox", "kim", advanceClock(time.Second))
 		f.poll()
-		f.want("kim")
+		f.wantMessages("kim")
 
-		g.add("sentitems", "kim", pass(time.Minute))
-		g.add("inbox", "kim", pass(time.Minute), object{"name": "Auto-Submitted", "value": "auto-replied"})
-		g.add("inbox", "news", pass(time.Minute), object{"name": "precedence", "value": "bulk"})
-		g.add("inbox", "lou", pass(time.Minute))
+		g.addMail("sentitems", "kim", advanceClock(time.Minute))
+		g.addMail("inbox", "kim", advanceClock(time.Minute), object{"name": "Auto-Submitted", "value": "auto-replied"})
+		g.addMail("inbox", "news", advanceClock(time.Minute), object{"name": "precedence", "value": "bulk"})
+		g.addMail("inbox", "lou", advanceClock(time.Minute))
 		g.token = "revoked"
 		f.poll()
-		f.want("kim", "to kim", "(kim)", "lou")
+		f.wantMessages("kim", "to kim", "(kim)", "lou")
 		f.wantIdle()
 
 		v := f.Latest()
@@ -44,12 +44,12 @@ func TestGraphReadsNewMailAndReplies(t *testing.T) {
 			t.Errorf("the conversation should belong to the agent who replied and link to Outlook: %+v", kim)
 		}
 
-		g.add("AQMkBilling", "backlog", pass(time.Minute))
-		pass(time.Minute)
-		f.set("folders", "Inbox, inbox/billing")
-		g.add("AQMkBilling", "max", pass(time.Second))
+		g.addMail("AQMkBilling", "backlog", advanceClock(time.Minute))
+		advanceClock(time.Minute)
+		f.changeSettings("folders", "Inbox, inbox/billing")
+		g.addMail("AQMkBilling", "max", advanceClock(time.Second))
 		f.poll()
-		f.want("kim", "to kim", "(kim)", "lou", "max")
+		f.wantMessages("kim", "to kim", "(kim)", "lou", "max")
 	})
 }
 
@@ -69,11 +69,11 @@ func TestGraphRecordsEachMailOnce(t *testing.T) {
 			for range 120 {
 				switch name := fmt.Sprint("c", random.IntN(6)); random.IntN(8) {
 				case 0, 1, 2:
-					g.add("inbox", name, pass(time.Second))
+					g.addMail("inbox", name, advanceClock(time.Second))
 					want = append(want, name)
 				case 3:
 					if slices.Contains(want, name) {
-						g.add("sentitems", name, pass(time.Second))
+						g.addMail("sentitems", name, advanceClock(time.Second))
 						want = append(want, "to "+name)
 					}
 				case 4:
@@ -81,13 +81,13 @@ func TestGraphRecordsEachMailOnce(t *testing.T) {
 				case 5:
 					clear(g.states)
 				case 6:
-					pass([]time.Duration{time.Minute, 2 * time.Hour, 50 * time.Hour}[random.IntN(3)])
+					advanceClock([]time.Duration{time.Minute, 2 * time.Hour, 50 * time.Hour}[random.IntN(3)])
 				case 7:
 					f.poll()
 				}
 			}
 			f.poll()
-			f.want(want...)
+			f.wantMessages(want...)
 			f.wantIdle()
 		})
 	}
@@ -96,16 +96,16 @@ func TestGraphRecordsEachMailOnce(t *testing.T) {
 func TestScanDoesNotRestoreAnErasedContact(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		f, g := newGraphFixture(t)
-		g.add("inbox", "kim", pass(time.Second))
+		g.addMail("inbox", "kim", advanceClock(time.Second))
 		f.poll()
 		v := f.Latest()
 		row := slices.Collect(v.Conversations.All())[0]
 		kim, _ := v.Contacts.Get(row.Contact)
-		f.do(fsm.CloseConversation{Conversation: row.ID}, fsm.EraseContact{Contact: kim.ID})
-		pass(72 * time.Hour)
+		f.mustApply(fsm.CloseConversation{Conversation: row.ID}, fsm.EraseContact{Contact: kim.ID})
+		advanceClock(72 * time.Hour)
 		clear(g.states)
 		f.poll()
-		if v = f.Latest(); v.Conversations.Len() != 1 || strings.Contains(v.PollCursors.At(f.connector().Handle, stream).Position, "kim") {
+		if v = f.Latest(); v.Conversations.Len() != 1 || strings.Contains(v.PollCursors.At(f.connector().Handle, cursorStream).Position, "kim") {
 			t.Errorf("%d conversations, or the cursor names the contact", v.Conversations.Len())
 		}
 	})
@@ -121,12 +121,12 @@ func TestGraphBacklogBeyondTheDeltaLimit(t *testing.T) {
 		var want []string
 		for i := range maxDeltaResults + 10 {
 			want = append(want, fmt.Sprint("c", i))
-			g.add("inbox", want[i], pass(time.Second))
+			g.addMail("inbox", want[i], advanceClock(time.Second))
 		}
 		f.poll()
-		f.want(want...)
+		f.wantMessages(want...)
 		f.wantIdle()
-		f.want(want...)
+		f.wantMessages(want...)
 	})
 }
 
@@ -134,54 +134,54 @@ func TestGraphFailuresSayWhatToDo(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		f, g := newGraphFixture(t)
 		f.secrets["client_secret"] = ""
-		f.wantFailure(notSetUp, "client_secret is missing")
+		f.wantFailure(reasonNotConfigured, "client_secret is missing")
 		f.secrets["client_secret"] = "wrong"
-		f.wantFailure(unauthorized, "enter a new client_secret")
+		f.wantFailure(reasonUnauthorized, "enter a new client_secret")
 		before := f.Latest().Index
-		pass(time.Minute)
-		f.wantFailure(unauthorized, "AADSTS7000215")
+		advanceClock(time.Minute)
+		f.wantFailure(reasonUnauthorized, "AADSTS7000215")
 		if f.Latest().Index != before {
 			t.Error("a repeated failure wrote an entry")
 		}
 
-		g.add("inbox", "backlog", pass(time.Minute))
-		g.add("inbox", "kim", pass(24*time.Hour))
+		g.addMail("inbox", "backlog", advanceClock(time.Minute))
+		g.addMail("inbox", "kim", advanceClock(24*time.Hour))
 		f.secrets["client_secret"], g.status = "hush", http.StatusForbidden
-		f.set()
-		f.wantFailure(forbidden, "Mail.ReadBasic.All")
+		f.changeSettings()
+		f.wantFailure(reasonForbidden, "Mail.ReadBasic.All")
 		g.status = 0
 		f.poll()
-		f.want("kim")
+		f.wantMessages("kim")
 
-		f.do(fsm.CloseConversation{Conversation: slices.Collect(f.Latest().Conversations.All())[0].ID}, fsm.DeleteInbox{Inbox: "mail"})
-		g.add("inbox", "lou", pass(time.Minute))
+		f.mustApply(fsm.CloseConversation{Conversation: slices.Collect(f.Latest().Conversations.All())[0].ID}, fsm.DeleteInbox{Inbox: "mail"})
+		g.addMail("inbox", "lou", advanceClock(time.Minute))
 		f.poller.poll(t.Context())
-		f.wantFailure(notCommitted, "recreate it")
-		f.do(fsm.PutInbox{ID: "mail", Name: "Mail"})
+		f.wantFailure(reasonNotCommitted, "recreate it")
+		f.mustApply(fsm.PutInbox{ID: "mail", Name: "Mail"})
 		f.poll()
-		f.want("kim", "lou")
+		f.wantMessages("kim", "lou")
 
-		f.set("folders", "Inbox/Nowhere")
-		f.wantFailure(notFound, `no folder "Inbox/Nowhere"`)
-		f.set("folders", "", "mailbox", "nobody@acme.example")
-		f.wantFailure(notFound, "user principal name")
+		f.changeSettings("folders", "Inbox/Nowhere")
+		f.wantFailure(reasonNotFound, `no folder "Inbox/Nowhere"`)
+		f.changeSettings("folders", "", "mailbox", "nobody@acme.example")
+		f.wantFailure(reasonNotFound, "user principal name")
 	})
 }
 
-func TestKeeperBoundsItsRequests(t *testing.T) {
+func TestSupervisorLimitsItsRequests(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		f, g := newGraphFixture(t)
 		ctx, cancel := context.WithCancel(t.Context())
 		defer cancel()
-		go f.keeper.Run(ctx)
-		pass(5 * time.Second)
+		go f.supervisor.Run(ctx)
+		advanceClock(5 * time.Second)
 		during := func(what string, d time.Duration, least, most int, entries uint64) {
 			t.Helper()
 			g.mu.Lock()
 			g.requests = 0
 			g.mu.Unlock()
 			before := f.Latest().Index
-			pass(d)
+			advanceClock(d)
 			g.mu.Lock()
 			defer g.mu.Unlock()
 			if wrote := f.Latest().Index - before; g.requests < least || g.requests > most || wrote != entries {
@@ -200,13 +200,13 @@ func TestKeeperBoundsItsRequests(t *testing.T) {
 		during("unavailable", 20*time.Minute, 5, 10, 1)
 		respond(0)
 		during("recovered", 6*time.Minute, 2, 24, 1)
-		f.do(fsm.PauseOutgoing{})
-		pass(2 * time.Second)
+		f.mustApply(fsm.PauseOutgoing{})
+		advanceClock(2 * time.Second)
 		during("paused", 2*time.Minute, 0, 0, 0)
-		f.do(fsm.ResumeOutgoing{})
+		f.mustApply(fsm.ResumeOutgoing{})
 		during("resumed", 10*time.Second, 3, 3, 0)
-		f.do(fsm.DeleteConnector{ID: "mail"})
-		pass(2 * time.Second)
+		f.mustApply(fsm.DeleteConnector{ID: "mail"})
+		advanceClock(2 * time.Second)
 		during("deleted", 2*time.Minute, 0, 0, 0)
 	})
 }

@@ -20,26 +20,26 @@ const StartTLS = "starttls"
 
 // An imapSource reads a mailbox over IMAP. It never sends credentials without TLS.
 type imapSource struct {
-	keeper   *Keeper
-	server   string // host:port
-	startTLS bool
-	username string
-	password string
-	tokens   oauth.MailTokens
+	supervisor *Keeper
+	server     string // host:port
+	startTLS   bool
+	username   string
+	password   string
+	tokens     oauth.MailTokens
 
 	conn   net.Conn
 	client *imapclient.Client // nil: not connected
 	sent   string             // the sent folder, once found on this connection
 }
 
-func newIMAP(k *Keeper, c store.Connector, secrets map[string]string) (source, error) {
-	s := &imapSource{keeper: k, server: c.Setting("server"), startTLS: c.Setting("tls") == StartTLS, username: c.Setting("username"), password: secrets["password"]}
+func newIMAPSource(k *Keeper, c store.Connector, secrets map[string]string) (mailSource, error) {
+	s := &imapSource{supervisor: k, server: c.Setting("server"), startTLS: c.Setting("tls") == StartTLS, username: c.Setting("username"), password: secrets["password"]}
 	if _, _, err := net.SplitHostPort(s.server); err != nil {
 		s.server = net.JoinHostPort(s.server, map[bool]string{false: "993", true: "143"}[s.startTLS])
 	}
 	var err error
-	if s.tokens, err = (oauth.MailAccount{Connector: c, Open: k.Open, Vault: k.Vault}).Tokens(k.client, secrets); err != nil {
-		return nil, fail(notSetUp, "%v", err)
+	if s.tokens, err = (oauth.MailAccount{Connector: c, DecryptSecret: k.Open, Vault: k.Vault}).Tokens(k.client, secrets); err != nil {
+		return nil, newPollError(reasonNotConfigured, "%v", err)
 	}
 	return s, nil
 }
@@ -54,8 +54,8 @@ func hostOf(address string) string {
 
 // connect signs in unless the connection is open. A rejected access token is renewed once.
 func (s *imapSource) connect(ctx context.Context) error {
-	if !s.keeper.Hosts().Allow("https://" + s.server) { // also ends a connection that is open
-		return fail(notAllowed, "%s is not an allowed host; add it, with the port, to webhook_hosts on every node", s.server)
+	if !s.supervisor.Hosts().Allow("https://" + s.server) { // also ends a connection that is open
+		return newPollError(reasonNotAllowed, "%s is not an allowed host; add it, with the port, to webhook_hosts on every node", s.server)
 	}
 	for attempt := 1; s.client == nil; attempt++ {
 		f := s.signIn(ctx)
@@ -63,29 +63,29 @@ func (s *imapSource) connect(ctx context.Context) error {
 			break
 		}
 		s.close()
-		if f.reason != unauthorized || s.tokens.Source == nil || attempt > 1 {
+		if f.reason != reasonUnauthorized || s.tokens.TokenSource == nil || attempt > 1 {
 			return f
 		}
 	}
 	return nil
 }
 
-func (s *imapSource) signIn(ctx context.Context) *failure {
+func (s *imapSource) signIn(ctx context.Context) *pollError {
 	var token string
 	var err error
-	if s.tokens.Source != nil {
+	if s.tokens.TokenSource != nil {
 		if token, err = s.tokens.Token(ctx); err != nil {
-			return noToken(s.tokens.Host(), s.tokens.Check, err)
+			return tokenError(s.tokens.Host(), s.tokens.Advice, err)
 		}
 	}
-	if s.conn, err = s.keeper.Dial(ctx, s.server); err != nil {
-		return unreachable(s.server, err)
+	if s.conn, err = s.supervisor.Dial(ctx, s.server); err != nil {
+		return unreachableError(s.server, err)
 	}
-	if s.client, err = within(ctx, s, func() (*imapclient.Client, error) { return s.secure(ctx) }); err != nil {
-		return s.describe(err)
+	if s.client, err = runCommand(ctx, s, func() (*imapclient.Client, error) { return s.startTLSSession(ctx) }); err != nil {
+		return s.classifyError(err)
 	}
-	_, err = within(ctx, s, func() (struct{}, error) {
-		if s.tokens.Source == nil {
+	_, err = runCommand(ctx, s, func() (struct{}, error) {
+		if s.tokens.TokenSource == nil {
 			return struct{}{}, s.client.Login(s.username, s.password).Wait()
 		}
 		return struct{}{}, s.client.Authenticate(xoauth2{s.username, token})
@@ -94,23 +94,23 @@ func (s *imapSource) signIn(ctx context.Context) *failure {
 	switch {
 	case err == nil:
 		return nil
-	case !ok || s.describe(err).reason == limited || no.Code == imap.ResponseCodeUnavailable:
-		return s.describe(err)
-	case s.tokens.Source == nil:
-		return fail(unauthorized, "%s rejected the sign-in; check username and password, or use an app password", s.server).because(no.Text)
+	case !ok || s.classifyError(err).reason == reasonRateLimited || no.Code == imap.ResponseCodeUnavailable:
+		return s.classifyError(err)
+	case s.tokens.TokenSource == nil:
+		return newPollError(reasonUnauthorized, "%s rejected the sign-in; check username and password, or use an app password", s.server).withCause(no.Text)
 	}
 	s.tokens.Discard(token)
-	return fail(unauthorized, "%s rejected the access token; check username, the token's scope and that IMAP is enabled", s.server).because(no.Text)
+	return newPollError(reasonUnauthorized, "%s rejected the access token; check username, the token's scope and that IMAP is enabled", s.server).withCause(no.Text)
 }
 
-// secure starts TLS on s.conn and waits for the server's greeting.
-func (s *imapSource) secure(ctx context.Context) (*imapclient.Client, error) {
-	config := cmp.Or(s.keeper.TLS.Clone(), &tls.Config{MinVersion: tls.VersionTLS12})
+// startTLSSession starts TLS on s.conn and waits for the server's greeting.
+func (s *imapSource) startTLSSession(ctx context.Context) (*imapclient.Client, error) {
+	config := cmp.Or(s.supervisor.TLS.Clone(), &tls.Config{MinVersion: tls.VersionTLS12})
 	config.ServerName, _, _ = net.SplitHostPort(s.server)
 	if s.startTLS {
 		client, err := imapclient.NewStartTLS(s.conn, &imapclient.Options{TLSConfig: config})
 		if no, ok := errors.AsType[*imap.Error](err); ok {
-			return nil, fail(connection, "%s rejected STARTTLS; enable TLS on the server, or use port 993 and remove the setting tls", s.server).because(no.Text)
+			return nil, newPollError(reasonConnection, "%s rejected STARTTLS; enable TLS on the server, or use port 993 and remove the setting tls", s.server).withCause(no.Text)
 		}
 		return client, err //nolint:wrapcheck // describe words it
 	}
@@ -122,9 +122,9 @@ func (s *imapSource) secure(ctx context.Context) (*imapclient.Client, error) {
 	return client, client.WaitGreeting() //nolint:wrapcheck // describe words it
 }
 
-// within runs an IMAP command. The library takes no context, so the connection is closed to
+// runCommand runs an IMAP command. The library takes no context, so the connection is closed to
 // interrupt a command that outlives ctx or requestTimeout.
-func within[T any](ctx context.Context, s *imapSource, command func() (T, error)) (T, error) {
+func runCommand[T any](ctx context.Context, s *imapSource, command func() (T, error)) (T, error) {
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
 	conn := s.conn

@@ -22,7 +22,7 @@ import (
 func TestDovecot(t *testing.T) {
 	d := startDovecot(t)
 	for name, test := range map[string]func(*testing.T, *dovecot){
-		"new mail and replies": testIMAPReads, "each mail once": testIMAPOnce, "failures": testIMAPFailures, "OAuth": testIMAPOAuth,
+		"new mail and replies": testIMAPReadsNewMail, "each mail once": testIMAPRecordsEachMailOnce, "failures": testIMAPFailures, "OAuth": testIMAPOAuth,
 		"scan after a migration": testIMAPScanAfterMigration, "gradual migration": testIMAPGradualMigration,
 		"migration of recent mail": testIMAPMigrationOfRecentMail, "renamed folder": testIMAPRenamedFolder, "new alias": testIMAPScanAfterNewAlias,
 		"no Message-ID": testIMAPWithoutMessageID, "former ids": testIMAPFormerIDs, "new user name": testIMAPNewUsername,
@@ -43,7 +43,7 @@ func mailFrom(name string, written time.Time) string {
 	return fmt.Sprintf("From: %s <%[1]s@example.com>\r\nTo: %s\r\nDate: %s\r\nMessage-ID: <%[1]s@example.com>\r\n\r\nHello\r\n", name, support, written.Format(time.RFC1123Z))
 }
 
-func deliver(t *testing.T, client *imapclient.Client, folder, mail string, received time.Time) {
+func appendMail(t *testing.T, client *imapclient.Client, folder, mail string, received time.Time) {
 	t.Helper()
 	command := client.Append(folder, int64(len(mail)), &imap.AppendOptions{Time: received})
 	_, err := command.Write([]byte(mail))
@@ -53,28 +53,28 @@ func deliver(t *testing.T, client *imapclient.Client, folder, mail string, recei
 	must(t, err)
 }
 
-func testIMAPReads(t *testing.T, d *dovecot) {
+func testIMAPReadsNewMail(t *testing.T, d *dovecot) {
 	client, f := d.signIn(t, "reads"), newIMAPFixture(t, d, "reads")
 	now := time.Now()
-	deliver(t, client, "INBOX", mailFrom("old", now), now.Add(-time.Minute))
-	deliver(t, client, "INBOX", mailFrom("kim", now.AddDate(-1, 0, 0)), now)
+	appendMail(t, client, "INBOX", mailFrom("old", now), now.Add(-time.Minute))
+	appendMail(t, client, "INBOX", mailFrom("kim", now.AddDate(-1, 0, 0)), now)
 	f.poll()
-	f.want("kim")
+	f.wantMessages("kim")
 	f.wantIdle()
 
 	must(t, client.Create("Sent Items", nil).Wait())
-	deliver(t, client, "INBOX", mailFrom("lou", time.Unix(0, 0)), now.Add(2*time.Second))
-	deliver(t, client, "Sent Items", "From: ana@acme.example\r\nTo: kim@example.com\r\nIn-Reply-To: <kim@example.com>\r\n\r\nHello\r\n", now.Add(time.Second))
-	deliver(t, client, "INBOX", mailFrom("archived", now), now.AddDate(0, 0, -2))
-	deliver(t, client, "INBOX", "\xff not an email", now)
+	appendMail(t, client, "INBOX", mailFrom("lou", time.Unix(0, 0)), now.Add(2*time.Second))
+	appendMail(t, client, "Sent Items", "From: ana@acme.example\r\nTo: kim@example.com\r\nIn-Reply-To: <kim@example.com>\r\n\r\nHello\r\n", now.Add(time.Second))
+	appendMail(t, client, "INBOX", mailFrom("archived", now), now.AddDate(0, 0, -2))
+	appendMail(t, client, "INBOX", "\xff not an email", now)
 	must(t, f.poller.source.(*imapSource).conn.Close())
 	f.poll()
-	f.want("kim", "to kim", "lou")
+	f.wantMessages("kim", "to kim", "lou")
 	f.wantIdle()
 
-	f.set("server", d.plain, "tls", StartTLS)
+	f.changeSettings("server", d.plain, "tls", StartTLS)
 	f.poll()
-	f.want("kim", "to kim", "lou")
+	f.wantMessages("kim", "to kim", "lou")
 	if s := StatusOf(f.Latest(), f.connector()); !slices.Equal(s.Folders, []string{"INBOX", "Sent Items"}) {
 		t.Errorf("folders = %q", s.Folders)
 	}
@@ -83,22 +83,22 @@ func testIMAPReads(t *testing.T, d *dovecot) {
 	}
 }
 
-// testIMAPOnce lets the idempotency keys expire before each step.
-func testIMAPOnce(t *testing.T, d *dovecot) {
+// testIMAPRecordsEachMailOnce lets the idempotency keys expire before each step.
+func testIMAPRecordsEachMailOnce(t *testing.T, d *dovecot) {
 	client, f := d.signIn(t, "once"), newIMAPFixture(t, d, "once")
 	must(t, client.Create("Büro", nil).Wait())
-	f.set("folders", "Büro")
+	f.changeSettings("folders", "Büro")
 	f.poll()
 	now := time.Now()
 	var want []string
 	for i := range fetchBatch + 5 {
 		want = append(want, fmt.Sprint("c", i))
-		deliver(t, client, "Büro", mailFrom(want[i], now), now)
+		appendMail(t, client, "Büro", mailFrom(want[i], now), now)
 	}
 	f.pollAndCrash(7)
 	f.ahead += 48 * time.Hour
 	f.poll()
-	f.want(want...)
+	f.wantMessages(want...)
 
 	// A migration changes UIDVALIDITY and the UIDs, and resets the arrival times.
 	f.ahead += 48 * time.Hour
@@ -106,55 +106,55 @@ func testIMAPOnce(t *testing.T, d *dovecot) {
 	must(t, client.Delete("Büro").Wait())
 	must(t, client.Create("Büro", nil).Wait())
 	later := now.Add(time.Minute)
-	deliver(t, client, "Büro", mailFrom("new", now), later)
-	deliver(t, client, "Büro", mailFrom("ancient", now.AddDate(-1, 0, 0)), later)
-	deliver(t, client, "Büro", mailFrom("c3", now), later)
+	appendMail(t, client, "Büro", mailFrom("new", now), later)
+	appendMail(t, client, "Büro", mailFrom("ancient", now.AddDate(-1, 0, 0)), later)
+	appendMail(t, client, "Büro", mailFrom("c3", now), later)
 	f.poll()
 	want = append(want, "new")
-	f.want(want...)
+	f.wantMessages(want...)
 
 	// An agent moves an email out and back, which gives it a new UID.
 	f.ahead += 48 * time.Hour
-	deliver(t, client, "Büro", mailFrom("c4", now), now)
+	appendMail(t, client, "Büro", mailFrom("c4", now), now)
 	f.poll()
-	f.want(want...)
+	f.wantMessages(want...)
 	f.wantIdle()
 }
 
 func testIMAPFailures(t *testing.T, d *dovecot) {
 	f := newIMAPFixture(t, d, "failures")
 	f.secrets["password"] = "wrong"
-	f.wantFailure(unauthorized, "check username and password")
+	f.wantFailure(reasonUnauthorized, "check username and password")
 	f.secrets["password"] = "hush"
-	f.set("folders", "Nowhere")
-	f.wantFailure(notFound, `cannot open the folder "Nowhere"`)
-	f.set("folders", "", "server", d.plain)
-	f.wantFailure(connection, "set tls to starttls")
-	f.keeper.TLS = nil
-	f.set("server", d.secure)
-	f.wantFailure(connection, "TLS certificate")
-	f.set("server", d.plain, "tls", StartTLS)
-	f.wantFailure(connection, "TLS certificate")
-	f.keeper.TLS = d.roots
+	f.changeSettings("folders", "Nowhere")
+	f.wantFailure(reasonNotFound, `cannot open the folder "Nowhere"`)
+	f.changeSettings("folders", "", "server", d.plain)
+	f.wantFailure(reasonConnection, "set tls to starttls")
+	f.supervisor.TLS = nil
+	f.changeSettings("server", d.secure)
+	f.wantFailure(reasonConnection, "TLS certificate")
+	f.changeSettings("server", d.plain, "tls", StartTLS)
+	f.wantFailure(reasonConnection, "TLS certificate")
+	f.supervisor.TLS = d.roots
 	f.poll()
 	f.hosts = egress.Hosts{}
-	f.wantFailure(notAllowed, d.plain)
+	f.wantFailure(reasonNotAllowed, d.plain)
 }
 
 func testIMAPOAuth(t *testing.T, d *dovecot) {
 	client, f := d.signIn(t, support), newIMAPFixture(t, d, support)
 	f.secrets = map[string]string{"client_secret": "hush", "refresh_token": "revoked"}
-	f.set("auth", oauth.AuthRefreshToken, "client_id", "app", "token_url", d.provider.URL)
-	f.wantFailure(unauthorized, "enter a new refresh_token")
+	f.changeSettings("auth", oauth.AuthRefreshToken, "client_id", "app", "token_url", d.provider.URL)
+	f.wantFailure(reasonUnauthorized, "enter a new refresh_token")
 	f.secrets["refresh_token"] = "granted"
-	f.set()
+	f.changeSettings()
 	f.poll()
 
 	d.issued.Add(1) // revokes the cached access token
 	f.poller.close()
-	deliver(t, client, "INBOX", mailFrom("kim", time.Now()), time.Now())
+	appendMail(t, client, "INBOX", mailFrom("kim", time.Now()), time.Now())
 	f.poll()
-	f.want("kim")
+	f.wantMessages("kim")
 
 	private, err := rsa.GenerateKey(rand.Reader, 2048)
 	must(t, err)
@@ -164,10 +164,10 @@ func testIMAPOAuth(t *testing.T, d *dovecot) {
 	})
 	must(t, err)
 	f.secrets["service_account"] = string(key)
-	f.set("auth", oauth.AuthServiceAccount)
-	deliver(t, client, "INBOX", mailFrom("lou", time.Now()), time.Now())
+	f.changeSettings("auth", oauth.AuthServiceAccount)
+	appendMail(t, client, "INBOX", mailFrom("lou", time.Now()), time.Now())
 	f.poll()
-	f.want("kim", "lou")
-	f.set("username", "other@acme.example")
-	f.wantFailure(unauthorized, "rejected the access token")
+	f.wantMessages("kim", "lou")
+	f.changeSettings("username", "other@acme.example")
+	f.wantFailure(reasonUnauthorized, "rejected the access token")
 }

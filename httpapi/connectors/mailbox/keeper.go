@@ -43,21 +43,21 @@ type Options struct {
 type Keeper struct {
 	Options
 	client  *http.Client
-	work    sync.WaitGroup
-	running map[store.ConnectorHandle]task
+	tasks   sync.WaitGroup
+	running map[store.ConnectorHandle]pollTask
 }
 
-// A task is the goroutine that polls one revision of a connector.
-type task struct {
+// A pollTask is the goroutine that polls one revision of a connector.
+type pollTask struct {
 	revision uint64
-	retrySeq uint64 // see newestRetry
+	retrySeq uint64 // see latestRetrySeq
 	done     <-chan struct{}
 	stop     context.CancelFunc
 }
 
 // New returns a Keeper.
 func New(o Options) *Keeper {
-	k := &Keeper{Options: o, client: egress.NewClient(o.Hosts, o.TLS), running: map[store.ConnectorHandle]task{}}
+	k := &Keeper{Options: o, client: egress.NewClient(o.Hosts, o.TLS), running: map[store.ConnectorHandle]pollTask{}}
 	if o.Transport != nil {
 		k.client.Transport = o.Transport
 	}
@@ -70,17 +70,17 @@ func New(o Options) *Keeper {
 // Run polls until ctx ends, then waits for the polls in flight.
 func (k *Keeper) Run(ctx context.Context) {
 	defer k.client.CloseIdleConnections()
-	defer k.work.Wait()
-	leaderloop.Do(ctx, k.Cluster, leaderloop.Duty{Look: k.look})
+	defer k.tasks.Wait()
+	leaderloop.Do(ctx, k.Cluster, leaderloop.Duty{Look: k.syncTasks})
 }
 
-// look keeps one task running for each mailbox. It is polled immediately after a change or
+// syncTasks keeps one task running for each mailbox. It is polled immediately after a change or
 // a request to retry.
-func (k *Keeper) look(ctx context.Context) time.Duration {
+func (k *Keeper) syncTasks(ctx context.Context) time.Duration {
 	v := k.Cluster.Latest()
 	paused := v.Settings.Outgoing.Paused()
 	for handle, t := range k.running {
-		if c, _ := v.Connectors.Get(handle); paused || c.Revision != t.revision || newestRetry(v, handle) > t.retrySeq {
+		if c, _ := v.Connectors.Get(handle); paused || c.Revision != t.revision || latestRetrySeq(v, handle) > t.retrySeq {
 			t.stop()
 		}
 		select {
@@ -94,8 +94,8 @@ func (k *Keeper) look(ctx context.Context) time.Duration {
 			continue
 		}
 		taskCtx, stop := context.WithCancel(ctx)
-		k.running[c.Handle] = task{c.Revision, newestRetry(v, c.Handle), taskCtx.Done(), stop}
-		k.work.Go(func() {
+		k.running[c.Handle] = pollTask{c.Revision, latestRetrySeq(v, c.Handle), taskCtx.Done(), stop}
+		k.tasks.Go(func() {
 			defer stop()
 			k.newPoller(v, c).run(taskCtx)
 		})

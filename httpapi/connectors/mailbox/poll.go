@@ -27,13 +27,13 @@ type poller struct {
 	connector  store.Connector
 	configured time.Time // when the revision was made
 	channel    connectors.Mailbox
-	source     source // nil until the credentials are complete
-	failures   int    // consecutive
+	source     mailSource // nil until the credentials are complete
+	failures   int        // consecutive
 	items      *retry.Tracker
 
 	// Graph issues a new delta link on every request and expires the oldest. The bookmarks of an
 	// empty poll are kept here instead of in the log, and apply while the cursor has this version.
-	fresh   map[string]bookmark
+	fresh   map[string]folderBookmark
 	version uint64
 }
 
@@ -63,34 +63,34 @@ func (p *poller) close() {
 
 // poll reads the mailbox once, records the result, and returns the delay before the next poll.
 func (p *poller) poll(ctx context.Context) time.Duration {
-	cursor := leaderloop.OpenCursor(p.Cluster, p.connector, stream)
-	err := p.read(ctx, cursor)
+	cursor := leaderloop.OpenCursor(p.Cluster, p.connector, cursorStream)
+	err := p.ingestNewMail(ctx, cursor)
 	switch {
 	case err == nil:
 		p.failures = 0
-		return intervalOf(p.connector)
+		return pollInterval(p.connector)
 	case ctx.Err() != nil || errors.Is(err, leaderloop.ErrCursorMoved):
-		return firstRetry
+		return initialBackoff
 	}
-	f, ok := errors.AsType[*failure](err)
+	f, ok := errors.AsType[*pollError](err)
 	if !ok {
-		f = fail(notCommitted, "the cluster did not accept the mail, which stays in the mailbox until it does").because(err.Error())
+		f = newPollError(reasonNotCommitted, "the cluster did not accept the mail, which stays in the mailbox until it does").withCause(err.Error())
 	}
 	p.failures++
 	p.close()
-	p.report(ctx, cursor, f)
-	if f.ofEmail {
-		return firstRetry // later emails wait for its attempts
+	p.recordFailure(ctx, cursor, f)
+	if f.skippable {
+		return initialBackoff // later emails wait for its attempts
 	}
 	return f.backoff(p.failures)
 }
 
-// report records a failure unless it is recorded already. One transient failure of a working
+// recordFailure records a failure unless it is recorded already. One transient failure of a working
 // mailbox is not worth a log entry.
-func (p *poller) report(ctx context.Context, cursor *leaderloop.Cursor, f *failure) {
+func (p *poller) recordFailure(ctx context.Context, cursor *leaderloop.Cursor, f *pollError) {
 	at := parsePosition(cursor.Position)
 	repeated := cursor.Reason == f.reason && strings.HasPrefix(cursor.Detail, f.message)
-	if at.Revision == p.connector.Revision && (repeated || f.transient() && p.failures == 1) {
+	if at.Revision == p.connector.Revision && (repeated || f.isTransient() && p.failures == 1) {
 		return
 	}
 	p.Logger.Warn("cannot read a mailbox", "connector", p.connector.ID, "reason", f.reason, "detail", f.Error())
@@ -99,10 +99,10 @@ func (p *poller) report(ctx context.Context, cursor *leaderloop.Cursor, f *failu
 	}
 }
 
-// read commits the new mail and then advances the cursor.
-func (p *poller) read(ctx context.Context, cursor *leaderloop.Cursor) (err error) {
+// ingestNewMail commits the new mail and then advances the cursor.
+func (p *poller) ingestNewMail(ctx context.Context, cursor *leaderloop.Cursor) (err error) {
 	if p.source == nil {
-		if p.source, err = p.open(p.connector); err != nil {
+		if p.source, err = p.newSource(p.connector); err != nil {
 			return err
 		}
 	}
@@ -114,37 +114,37 @@ func (p *poller) read(ctx context.Context, cursor *leaderloop.Cursor) (err error
 	if p.fresh != nil && p.version == cursor.Version {
 		at.Folders = p.fresh
 	}
-	if at.Mailbox != mailboxOf(p.connector) {
+	if at.Mailbox != mailboxIdentity(p.connector) {
 		if at, err = switchMailbox(ctx, p, at, cursor); err != nil {
 			return err
 		}
 	}
-	found, err := p.list(ctx, at, p.added(at, cursor.Reason))
+	found, err := p.listNewMail(ctx, at, p.folderAddedAt(at, cursor.Reason))
 	if err != nil {
 		return err
 	}
-	read, dropped, err := p.commit(ctx, at, found.items)
+	read, dropped, err := p.commitItems(ctx, at, found.items)
 	if err != nil {
 		return err
 	}
 	if found.scanned || len(found.items)+found.skipped > 0 || stored.Revision != at.Revision || cursor.Reason != "" {
-		if err := cursor.Advance(ctx, at.after(found.folders, read, began).withDropped(dropped).String()); err != nil {
+		if err := cursor.Advance(ctx, at.afterPoll(found.folders, read, began).withDropped(dropped).String()); err != nil {
 			return err //nolint:wrapcheck // poll words it
 		}
 	}
 	p.fresh, p.version = found.folders, cursor.Version
-	forgetRead(ctx, p, found.unread)
+	clearResolvedSkips(ctx, p, found.unreadable)
 	return nil
 }
 
-// added returns when a folder without a bookmark was added. If it replaces a folder that was not
+// folderAddedAt returns when a folder without a bookmark was added. If it replaces a folder that was not
 // found, it is that folder under a new name, and its mail since the last poll is not a backlog.
-func (p *poller) added(at position, reason string) time.Time {
+func (p *poller) folderAddedAt(at mailboxPosition, reason string) time.Time {
 	removed := maps.Clone(at.Folders)
 	for _, f := range foldersOf(p.connector) {
 		delete(removed, f.key())
 	}
-	if reason == notFound && len(removed) > 0 {
+	if reason == reasonNotFound && len(removed) > 0 {
 		return time.Unix(at.Floor, 0)
 	}
 	return p.configured
@@ -152,61 +152,61 @@ func (p *poller) added(at position, reason string) time.Time {
 
 // newMail is the result of listing all folders.
 type newMail struct {
-	items   []item // in order of arrival, so that a reply follows the email that it answers
-	folders map[string]bookmark
-	scanned bool
-	unread  []store.ItemID // the skipped emails that still cannot be read
-	skipped int            // how many emails the bookmarks have just moved past
+	items      []mailItem // in order of arrival, so that a reply follows the email that it answers
+	folders    map[string]folderBookmark
+	scanned    bool
+	unreadable []store.ItemID // the skipped emails that still cannot be read
+	skipped    int            // how many emails the bookmarks have just moved past
 }
 
-// list returns the new mail of all folders.
-func (p *poller) list(ctx context.Context, at position, added time.Time) (all newMail, err error) {
-	all.folders = map[string]bookmark{}
+// listNewMail returns the new mail of all folders.
+func (p *poller) listNewMail(ctx context.Context, at mailboxPosition, added time.Time) (all newMail, err error) {
+	all.folders = map[string]folderBookmark{}
 	for _, f := range foldersOf(p.connector) {
-		start, from := at.start(f, added), at.Folders[f.key()]
-		since := at.since(f, start)
-		found, err := p.source.list(ctx, f, from, since)
+		start, from := at.folderStart(f, added), at.Folders[f.key()]
+		since := at.scanStart(f, start)
+		found, err := p.source.listNewMail(ctx, f, from, since)
 		if err != nil {
 			return all, err
 		}
-		if all.skipped += len(found.unread); !found.scanned {
-			since = at.oldest()
+		if all.skipped += len(found.unreadable); !found.scanned {
+			since = at.oldestAccepted()
 		}
-		waiting, err := addSkipped(ctx, p, f, &found)
+		waiting, err := retrySkipped(ctx, p, f, &found)
 		if err != nil {
 			return all, err
 		}
-		failed, err := skipUnread(ctx, p, f, found, since)
+		failed, err := skipUnreadable(ctx, p, f, found, since)
 		if err != nil {
 			return all, err
 		}
-		all.unread = slices.Concat(all.unread, waiting, failed)
-		for _, it := range redate(p.channel, at, from, &found) {
+		all.unreadable = slices.Concat(all.unreadable, waiting, failed)
+		for _, it := range correctArrivalTimes(p.channel, at, from, &found) {
 			if it.Sent = f.sent; !it.arrived.Before(since) && (!found.scanned || !isUntraceable(p.channel, at, it)) {
 				all.items = append(all.items, it)
 			}
 		}
-		if found.next != (bookmark{}) {
+		if found.next != (folderBookmark{}) {
 			found.next.Start = start
 			all.folders[f.key()], all.scanned = found.next, all.scanned || found.scanned
 		}
 	}
-	slices.SortStableFunc(all.items, func(a, b item) int { return a.arrived.Compare(b.arrived) })
+	slices.SortStableFunc(all.items, func(a, b mailItem) int { return a.arrived.Compare(b.arrived) })
 	return all, nil
 }
 
 // isUntraceable reports whether a scan must skip an old email, because nothing would show that it
 // was read. It may have been in Dropped. Or it is a reply, which was recorded as a customer's email,
 // under another key, if the setting own did not list its sender yet.
-func isUntraceable(channel connectors.Mailbox, at position, it item) bool {
-	return it.arrived.Unix() < at.Floor && (it.arrived.Unix() <= at.Forgotten || channel.Event(it.Mail).Kind == connectors.Answer)
+func isUntraceable(channel connectors.Mailbox, at mailboxPosition, it mailItem) bool {
+	return it.arrived.Unix() < at.Floor && (it.arrived.Unix() <= at.Forgotten || channel.Event(it.Mail).Kind == connectors.AgentReply)
 }
 
-// commit applies the items that are new, one at a time. It returns the entries for position.Seen and
+// commitItems applies the items that are new, one at a time. It returns the entries for position.Seen and
 // position.Dropped.
-func (p *poller) commit(ctx context.Context, at position, items []item) (read, dropped map[string]int64, err error) {
+func (p *poller) commitItems(ctx context.Context, at mailboxPosition, items []mailItem) (read, dropped map[string]int64, err error) {
 	read, dropped = map[string]int64{}, map[string]int64{}
-	known, taken := readBefore(p, at), false
+	known, taken := seenPredicate(p, at), false
 	for _, it := range items {
 		e := p.channel.Event(it.Mail)
 		id := shortHash(e.ID)
@@ -221,54 +221,54 @@ func (p *poller) commit(ctx context.Context, at position, items []item) (read, d
 		if it.arrived.Unix() < at.Floor && (e.Automatic || e.Kind == connectors.Unknown) {
 			continue // it left no record if it was read before
 		}
-		if err := p.take(ctx, e); err != nil {
+		if err := p.ingestEvent(ctx, e); err != nil {
 			return nil, nil, err
 		}
-		if taken = true; e.Kind == connectors.Message && !e.Automatic && !p.recorded(e, it) {
+		if taken = true; e.Kind == connectors.Message && !e.Automatic && !p.isInHistory(e, it) {
 			dropped[id] = it.arrived.Unix()
 		}
 	}
 	if taken {
-		p.noteActivity(ctx)
+		p.recordActivity(ctx)
 	}
 	return read, dropped, nil
 }
 
-// readBefore returns a test for mail that is known under its id or its former id. The test must
+// seenPredicate returns a test for mail that is known under its id or its former id. The test must
 // be called with the oldest mail first.
-func readBefore(p *poller, at position) func(connectors.Event, item) bool {
-	returned := p.returned(at)
-	return func(e connectors.Event, it item) bool {
-		_, seen := at.seen(p.channel, e, it.Mail)
-		if _, dropped := at.Dropped[shortHash(e.ID)]; seen || dropped || returned(e, it) || p.recorded(e, it) {
+func seenPredicate(p *poller, at mailboxPosition) func(connectors.Event, mailItem) bool {
+	returned := p.movedBackPredicate(at)
+	return func(e connectors.Event, it mailItem) bool {
+		_, seen := at.seenAt(p.channel, e, it.Mail)
+		if _, dropped := at.Dropped[shortHash(e.ID)]; seen || dropped || returned(e, it) || p.isInHistory(e, it) {
 			return true
 		}
-		former := connectors.FormerID(it.Mail)
+		former := connectors.LegacyIDFunc(it.Mail)
 		if former == nil || !p.channel.StableIDs {
 			return false
 		}
 		e.ID = former(it.Received)
 		_, dropped := at.Dropped[shortHash(e.ID)]
-		return dropped || returned(e, it) || p.recorded(e, it)
+		return dropped || returned(e, it) || p.isInHistory(e, it)
 	}
 }
 
-// recorded searches the history back to a day before the email was written or received. An email
+// isInHistory searches the history back to a day before the email was written or received. An email
 // without a Date may be a copy of any age.
-func (p *poller) recorded(e connectors.Event, it item) bool {
+func (p *poller) isInHistory(e connectors.Event, it mailItem) bool {
 	since := it.arrived
 	if e.At.Before(since) {
 		since = e.At
 	}
-	return e.Kind != connectors.Unknown && ingest.Recorded(p.Taker, p.connector, e, since.Add(-24*time.Hour))
+	return e.Kind != connectors.Unknown && ingest.IsRecorded(p.Taker, p.connector, e, since.Add(-24*time.Hour))
 }
 
-// returned returns a test for old mail that may have been read before, and was moved back into a
+// movedBackPredicate returns a test for old mail that may have been read before, and was moved back into a
 // folder. Seen no longer lists it, and recorded misses it after an erasure or once retention has
 // deleted its events. The test must be called with the oldest mail first.
-func (p *poller) returned(at position) func(connectors.Event, item) bool {
+func (p *poller) movedBackPredicate(at mailboxPosition) func(connectors.Event, mailItem) bool {
 	var keys map[string]bool // read on first use
-	return func(e connectors.Event, it item) bool {
+	return func(e connectors.Event, it mailItem) bool {
 		if e.Kind == connectors.Unknown || it.arrived.Unix() >= at.Floor {
 			return false
 		}
@@ -284,7 +284,7 @@ func (p *poller) returned(at position) func(connectors.Event, item) bool {
 	}
 }
 
-func (p *poller) take(ctx context.Context, e connectors.Event) error {
+func (p *poller) ingestEvent(ctx context.Context, e connectors.Event) error {
 	if err := ctx.Err(); err != nil {
 		return err //nolint:wrapcheck // poll does not report it
 	}
@@ -293,8 +293,8 @@ func (p *poller) take(ctx context.Context, e connectors.Event) error {
 	return p.Taker.Take(ctx, p.connector, []connectors.Event{e}) //nolint:wrapcheck // poll words it
 }
 
-// noteActivity updates the time of the connector's latest message, at most once a minute.
-func (p *poller) noteActivity(ctx context.Context) {
+// recordActivity updates the time of the connector's latest message, at most once a minute.
+func (p *poller) recordActivity(ctx context.Context) {
 	if c, _ := p.Cluster.Latest().Connectors.Get(p.connector.Handle); time.Since(time.UnixMilli(c.News.EventMs)) < time.Minute {
 		return
 	}

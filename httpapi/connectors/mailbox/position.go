@@ -15,12 +15,12 @@ import (
 )
 
 const (
-	stream = "mailbox"
+	cursorStream = "mailbox"
 
-	// overlap is how far before the newest known email Floor lies. Servers do not store mail
+	// scanOverlap is how far before the newest known email Floor lies. Servers do not store mail
 	// strictly in order of arrival.
-	overlap = time.Hour
-	maxSeen = 500
+	scanOverlap = time.Hour
+	maxSeen     = 500
 
 	maxDropped = 100
 
@@ -33,28 +33,28 @@ const (
 	maxTransit    = 5 * 24 * time.Hour  // mail servers give up after this
 )
 
-// A position is the replicated progress of one mailbox. Times are Unix seconds.
+// A mailboxPosition is the replicated progress of one mailbox. Times are Unix seconds.
 //
 // Invariant: all mail that a folder held at its bookmark is committed or ignored. The part of it
 // that was received from Floor onwards is in Seen.
-type position struct {
-	Revision uint64              `json:"revision"` // of the connector at the last poll
-	Mailbox  string              `json:"mailbox"`  // a hash; see switchMailbox
-	Start    int64               `json:"start"`    // earlier mail is never read
-	Floor    int64               `json:"floor"`    // older mail is not in Seen
-	Seen     map[string]int64    `json:"seen,omitempty"`
-	Folders  map[string]bookmark `json:"folders,omitempty"`
+type mailboxPosition struct {
+	Revision uint64                    `json:"revision"` // of the connector at the last poll
+	Mailbox  string                    `json:"mailbox"`  // a hash; see switchMailbox
+	Start    int64                     `json:"start"`    // earlier mail is never read
+	Floor    int64                     `json:"floor"`    // older mail is not in Seen
+	Seen     map[string]int64          `json:"seen,omitempty"`
+	Folders  map[string]folderBookmark `json:"folders,omitempty"`
 
 	// Dropped is like Seen for the customers' mail that left no record in the history, for example
 	// because its sender was blocked. It lists such mail if it arrived after Forgotten.
 	Dropped   map[string]int64 `json:"dropped,omitempty"`
 	Forgotten int64            `json:"forgotten,omitempty"`
 
-	Stable int64 `json:"stable,omitempty"` // mail that was read earlier may have its connectors.FormerID
+	Stable int64 `json:"stable,omitempty"` // mail that was read earlier may have its connectors.LegacyIDFunc
 }
 
-// A bookmark is the position in one folder.
-type bookmark struct {
+// A folderBookmark is the position in one folder.
+type folderBookmark struct {
 	Name  string `json:"name"`
 	Start int64  `json:"start,omitempty"` // see position.start
 
@@ -74,14 +74,14 @@ func shortHash(text string) string {
 	return base64.RawURLEncoding.EncodeToString(sum[:9])
 }
 
-func parsePosition(text string) (p position) {
+func parsePosition(text string) (p mailboxPosition) {
 	if json.Unmarshal([]byte(text), &p) != nil {
-		return position{}
+		return mailboxPosition{}
 	}
 	return p
 }
 
-func (p position) String() string {
+func (p mailboxPosition) String() string {
 	var text strings.Builder
 	encoder := json.NewEncoder(&text)
 	encoder.SetEscapeHTML(false)
@@ -89,15 +89,15 @@ func (p position) String() string {
 	return strings.TrimSpace(text.String())
 }
 
-func mailboxOf(c store.Connector) string {
+func mailboxIdentity(c store.Connector) string {
 	return shortHash(c.Kind + " " + strings.ToLower(c.Setting("mailbox")+c.Setting("username")))
 }
 
 // resume returns the position for a poll of c, which was last changed at configured.
-func (p position) resume(c store.Connector, configured, now time.Time) position {
+func (p mailboxPosition) resume(c store.Connector, configured, now time.Time) mailboxPosition {
 	if len(p.Folders) == 0 {
-		if p.Mailbox != mailboxOf(c) {
-			p = position{Mailbox: mailboxOf(c), Start: configured.Unix()}
+		if p.Mailbox != mailboxIdentity(c) {
+			p = mailboxPosition{Mailbox: mailboxIdentity(c), Start: configured.Unix()}
 		}
 		p.Start = max(p.Start, now.Add(-maxSetupDelay).Unix())
 		p.Floor = p.Start
@@ -107,7 +107,7 @@ func (p position) resume(c store.Connector, configured, now time.Time) position 
 }
 
 // rescanFrom returns the position with bookmarks that make the next poll scan from start.
-func (p position) rescanFrom(start int64) position {
+func (p mailboxPosition) rescanFrom(start int64) mailboxPosition {
 	p.Folders = maps.Clone(p.Folders)
 	for key, mark := range p.Folders {
 		mark.Name, mark.Start = "", max(mark.Start, start) // no folder has an empty name
@@ -116,9 +116,9 @@ func (p position) rescanFrom(start int64) position {
 	return p
 }
 
-// start returns the time before which a scan of f ignores mail. A folder that was added later has
+// folderStart returns the time before which a scan of f ignores mail. A folder that was added later has
 // no backlog.
-func (p position) start(f folder, added time.Time) int64 {
+func (p mailboxPosition) folderStart(f folder, added time.Time) int64 {
 	mark, known := p.Folders[f.key()]
 	switch {
 	case len(p.Folders) == 0:
@@ -131,27 +131,27 @@ func (p position) start(f folder, added time.Time) int64 {
 	return mark.Start
 }
 
-// since returns where a scan of f begins. Old mail may have been moved into an incoming folder
+// scanStart returns where a scan of f begins. Old mail may have been moved into an incoming folder
 // while its bookmark was invalid.
-func (p position) since(f folder, start int64) time.Time {
+func (p mailboxPosition) scanStart(f folder, start int64) time.Time {
 	if f.sent {
 		return time.Unix(max(start, p.Floor), 0)
 	}
-	return time.Unix(max(start, p.oldest().Unix()), 0)
+	return time.Unix(max(start, p.oldestAccepted().Unix()), 0)
 }
 
-// oldest returns the time before which mail is ignored even if it is new in its folder.
-func (p position) oldest() time.Time {
+// oldestAccepted returns the time before which mail is ignored even if it is new in its folder.
+func (p mailboxPosition) oldestAccepted() time.Time {
 	return time.Unix(max(p.Start-int64(maxClockSkew.Seconds()), p.Floor-int64(maxMovedAge.Seconds())), 0)
 }
 
-// seen returns the time of arrival that Seen has for an email. An entry under the email's former
+// seenAt returns the time of arrival that Seen has for an email. An entry under the email's former
 // id is found by its own time, because a migration may have reset the email's.
-func (p position) seen(channel connectors.Mailbox, e connectors.Event, m connectors.Mail) (received int64, ok bool) {
+func (p mailboxPosition) seenAt(channel connectors.Mailbox, e connectors.Event, m connectors.Mail) (received int64, ok bool) {
 	if received, ok = p.Seen[shortHash(e.ID)]; ok || !channel.StableIDs {
 		return received, ok
 	}
-	if former := connectors.FormerID(m); former != nil {
+	if former := connectors.LegacyIDFunc(m); former != nil {
 		for id, received := range p.Seen {
 			// Without a Date, the sender's other emails would match too.
 			if (!e.At.IsZero() || received == m.Received.Unix()) && shortHash(former(time.Unix(received, 0))) == id {
@@ -162,18 +162,18 @@ func (p position) seen(channel connectors.Mailbox, e connectors.Event, m connect
 	return 0, false
 }
 
-// newestFirst returns the ids of a map like Seen.
-func newestFirst(times map[string]int64) []string {
+// idsNewestFirst returns the ids of a map like Seen.
+func idsNewestFirst(times map[string]int64) []string {
 	return slices.SortedFunc(maps.Keys(times), func(a, b string) int { return cmp.Or(cmp.Compare(times[b], times[a]), cmp.Compare(a, b)) })
 }
 
 // withDropped returns the position with further entries in Dropped.
-func (p position) withDropped(dropped map[string]int64) position {
+func (p mailboxPosition) withDropped(dropped map[string]int64) mailboxPosition {
 	maps.Copy(dropped, p.Dropped)
 	p.Dropped = map[string]int64{}
-	for i, id := range newestFirst(dropped) {
+	for i, id := range idsNewestFirst(dropped) {
 		switch arrived := dropped[id]; {
-		case arrived < p.oldest().Unix():
+		case arrived < p.oldestAccepted().Unix():
 		case i < maxDropped:
 			p.Dropped[id] = arrived
 		default:
@@ -183,16 +183,16 @@ func (p position) withDropped(dropped map[string]int64) position {
 	return p
 }
 
-// after returns the position once a poll that started at began has committed read.
-func (p position) after(folders map[string]bookmark, read map[string]int64, began time.Time) position {
+// afterPoll returns the position once a poll that started at began has committed read.
+func (p mailboxPosition) afterPoll(folders map[string]folderBookmark, read map[string]int64, began time.Time) mailboxPosition {
 	p.Folders = folders
 	seen := map[string]int64{}
 	maps.Copy(seen, p.Seen)
 	for id, received := range read {
 		seen[id] = received
-		p.Floor = max(p.Floor, min(received, began.Unix())-int64(overlap.Seconds()))
+		p.Floor = max(p.Floor, min(received, began.Unix())-int64(scanOverlap.Seconds()))
 	}
-	ids := newestFirst(seen)
+	ids := idsNewestFirst(seen)
 	if len(ids) > maxSeen {
 		p.Floor, ids = max(p.Floor, min(seen[ids[maxSeen]]+1, began.Unix())), ids[:maxSeen]
 	}
@@ -223,7 +223,7 @@ type Status struct {
 
 // StatusOf returns the status of a connector that reads a mailbox.
 func StatusOf(v *store.State, c store.Connector) Status {
-	cursor := v.PollCursors.At(c.Handle, stream)
+	cursor := v.PollCursors.At(c.Handle, cursorStream)
 	p := parsePosition(cursor.Position)
 	s := Status{State: Healthy, Folders: []string{}}
 	for _, f := range foldersOf(c) {

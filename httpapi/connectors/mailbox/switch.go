@@ -14,13 +14,13 @@ import (
 // switchMailbox returns the position for a changed user name. A mailbox that contains known mail
 // is the old one, renamed or migrated, and is read from Floor. Any other may be a stranger with a
 // backlog, so it is read only from when the polls of the old one ended.
-func switchMailbox(ctx context.Context, p *poller, at position, cursor *leaderloop.Cursor) (position, error) {
+func switchMailbox(ctx context.Context, p *poller, at mailboxPosition, cursor *leaderloop.Cursor) (mailboxPosition, error) {
 	at = at.rescanFrom(at.Floor)
-	at.Mailbox = mailboxOf(p.connector)
-	found, err := p.list(ctx, at, p.added(at, cursor.Reason))
-	known := func(it item) bool {
+	at.Mailbox = mailboxIdentity(p.connector)
+	found, err := p.listNewMail(ctx, at, p.folderAddedAt(at, cursor.Reason))
+	known := func(it mailItem) bool {
 		e := p.channel.Event(it.Mail)
-		_, seen := at.seen(p.channel, e, it.Mail)
+		_, seen := at.seenAt(p.channel, e, it.Mail)
 		return seen && e.Kind != connectors.Unknown
 	}
 	if err != nil || slices.ContainsFunc(found.items, known) {
@@ -30,8 +30,8 @@ func switchMailbox(ctx context.Context, p *poller, at position, cursor *leaderlo
 	if cursor.Reason != "" && cursor.FailedMs < ended.UnixMilli() {
 		ended = time.UnixMilli(cursor.FailedMs)
 	}
-	at.Floor = max(at.Floor, ended.Add(-intervalOf(p.connector)-requestTimeout).Unix())
-	wasGraph := slices.ContainsFunc(slices.Collect(maps.Values(at.Folders)), func(b bookmark) bool { return b.Link != "" })
+	at.Floor = max(at.Floor, ended.Add(-pollInterval(p.connector)-requestTimeout).Unix())
+	wasGraph := slices.ContainsFunc(slices.Collect(maps.Values(at.Folders)), func(b folderBookmark) bool { return b.Link != "" })
 	if wasGraph != (p.connector.Kind == fsm.Microsoft365Kind) { // the kinds give one email different ids, so they must not overlap
 		for _, received := range at.Seen {
 			at.Floor = max(at.Floor, min(received, p.configured.Unix())+1)

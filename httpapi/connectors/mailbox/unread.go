@@ -12,23 +12,23 @@ import (
 	"github.com/rondohq/rondo/httpapi/connectors/retry"
 )
 
-// An unread is an email that the server lists but fails to send.
+// An unreadableEmail is an email that the server lists but fails to send.
 //
 // Invariant: a bookmark moves past such an email only once it is stored as a failed item, which is
 // fetched again until that succeeds or an operator dismisses it.
-type unread struct {
+type unreadableEmail struct {
 	uid      uint32
 	received time.Time // zero if unknown
-	cause    *failure
+	cause    *pollError
 }
 
 // emailItem returns the id of an email in an IMAP folder.
-func emailItem(f folder, mark bookmark, uid uint32) store.ItemID {
+func emailItem(f folder, mark folderBookmark, uid uint32) store.ItemID {
 	return store.NewItemID(store.ItemEmail, fmt.Sprintf("%s/%d/%d", f.key(), mark.Validity, uid))
 }
 
-// storedEmails returns the emails that earlier polls have skipped.
-func storedEmails(p *poller) (rows []store.FailedItem) {
+// skippedEmails returns the emails that earlier polls have skipped.
+func skippedEmails(p *poller) (rows []store.FailedItem) {
 	for row := range p.Cluster.Latest().FailedItems.Of(p.connector.Handle) {
 		if kind, _ := row.ID.Split(); kind == store.ItemEmail && !row.Final {
 			rows = append(rows, row)
@@ -37,11 +37,11 @@ func storedEmails(p *poller) (rows []store.FailedItem) {
 	return rows
 }
 
-// addSkipped fetches the skipped emails of a folder whose backoff has ended, and adds them to
+// retrySkipped fetches the skipped emails of a folder whose backoff has ended, and adds them to
 // found. It returns the ids of those that must keep waiting.
-func addSkipped(ctx context.Context, p *poller, f folder, found *listing) (waiting []store.ItemID, err error) {
+func retrySkipped(ctx context.Context, p *poller, f folder, found *folderListing) (waiting []store.ItemID, err error) {
 	var due []uint32
-	for _, row := range storedEmails(p) {
+	for _, row := range skippedEmails(p) {
 		var uid uint32
 		_, subject := row.ID.Split()
 		_, err := fmt.Sscanf(subject, f.key()+"/%d/%d", new(uint32), &uid)
@@ -56,10 +56,10 @@ func addSkipped(ctx context.Context, p *poller, f folder, found *listing) (waiti
 	return waiting, p.source.fetchInto(ctx, found, due)
 }
 
-// skipUnread counts a failed attempt for each email of a listing that was received since the given
+// skipUnreadable counts a failed attempt for each email of a listing that was received since the given
 // time and could not be read. It returns their ids, and an error unless all may be skipped.
-func skipUnread(ctx context.Context, p *poller, f folder, found listing, since time.Time) (ids []store.ItemID, err error) {
-	for _, u := range found.unread {
+func skipUnreadable(ctx context.Context, p *poller, f folder, found folderListing, since time.Time) (ids []store.ItemID, err error) {
+	for _, u := range found.unreadable {
 		name := fmt.Sprintf("the email with UID %d in %s", u.uid, found.next.Name)
 		if !u.received.IsZero() {
 			if u.received.Before(since) {
@@ -67,47 +67,47 @@ func skipUnread(ctx context.Context, p *poller, f folder, found listing, since t
 			}
 			name += ", received at " + u.received.UTC().Format(time.RFC3339) + ","
 		}
-		id, why := emailItem(f, found.next, u.uid), fail(u.cause.reason, "%s cannot be read; open it in a mail client, and answer it there", name).because(u.cause.cause)
-		if ids = append(ids, id); !p.items.Fail(ctx, retry.Item{ID: id}, &provider.Failure{Reason: provider.Reason(why.reason), Detail: why.Error()}, time.Now()) {
-			why.ofEmail, err = p.items.Failures(id) < retry.ShownAfter, why
+		id, cause := emailItem(f, found.next, u.uid), newPollError(u.cause.reason, "%s cannot be read; open it in a mail client, and answer it there", name).withCause(u.cause.cause)
+		if ids = append(ids, id); !p.items.RecordFailure(ctx, retry.Item{ID: id}, &provider.Failure{Reason: provider.Reason(cause.reason), Detail: cause.Error()}, time.Now()) {
+			cause.skippable, err = p.items.Failures(id) < retry.ShowAfterAttempts, cause
 		}
 	}
 	return ids, err
 }
 
-// forgetRead deletes the skipped emails that a poll has read, or has found to be gone or
+// clearResolvedSkips deletes the skipped emails that a poll has read, or has found to be gone or
 // dismissed.
-func forgetRead(ctx context.Context, p *poller, stillUnread []store.ItemID) {
-	for _, row := range storedEmails(p) {
-		if !slices.Contains(stillUnread, row.ID) {
-			p.items.Done(ctx, row.ID)
+func clearResolvedSkips(ctx context.Context, p *poller, stillUnreadable []store.ItemID) {
+	for _, row := range skippedEmails(p) {
+		if !slices.Contains(stillUnreadable, row.ID) {
+			p.items.RecordSuccess(ctx, row.ID)
 		}
 	}
 }
 
 // completeOrSkip adds an email's remaining header fields. If that keeps failing for this email, it
 // is assigned from its listing alone, and reported.
-func completeOrSkip(ctx context.Context, p *poller, it *item) error {
+func completeOrSkip(ctx context.Context, p *poller, it *mailItem) error {
 	id := store.NewItemID(store.ItemEmail, shortHash(it.id))
-	err := p.source.complete(ctx, it)
-	f, failed := errors.AsType[*failure](err)
-	if !failed || !f.ofItem || ctx.Err() != nil {
+	err := p.source.completeHeader(ctx, it)
+	f, failed := errors.AsType[*pollError](err)
+	if !failed || !f.mayConcernItem || ctx.Err() != nil {
 		if err == nil && p.items.Failures(id) > 0 {
-			p.items.Done(ctx, id)
+			p.items.RecordSuccess(ctx, id)
 		}
 		return err
 	}
 	report := &provider.Failure{Reason: provider.Reason(f.reason), Detail: fmt.Sprintf(
 		"the header of the email received at %s cannot be read, so it was assigned even if it is an automatic reply (%s)", it.Received.UTC().Format(time.RFC3339), f.cause)}
-	if f.ofEmail = true; p.items.Failures(id)+1 >= retry.ShownAfter {
-		report.Kind, err = provider.Final, nil
+	if f.skippable = true; p.items.Failures(id)+1 >= retry.ShowAfterAttempts {
+		report.Recovery, err = provider.Final, nil
 	}
-	p.items.Fail(ctx, retry.Item{ID: id}, report, time.Now())
+	p.items.RecordFailure(ctx, retry.Item{ID: id}, report, time.Now())
 	return err
 }
 
-// newestRetry returns the Seq of the latest request to retry a connector's failed items.
-func newestRetry(v *store.State, connector store.ConnectorHandle) (seq uint64) {
+// latestRetrySeq returns the Seq of the latest request to retry a connector's failed items.
+func latestRetrySeq(v *store.State, connector store.ConnectorHandle) (seq uint64) {
 	for row := range v.FailedItems.Of(connector) {
 		seq = max(seq, row.RetrySeq)
 	}

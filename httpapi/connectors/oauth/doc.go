@@ -1,7 +1,7 @@
 // Package oauth obtains and renews the OAuth 2 access tokens of connectors. It supports the client
 // credentials grant, the refresh token grant and Google's service accounts (JWT bearer grant).
 //
-//	source := oauth.ClientCredentials(client, oauth.Client{TokenURL: url, ID: id, Secret: secret})
+//	source := oauth.NewClientCredentialsSource(client, oauth.Client{TokenURL: url, ID: id, Secret: secret})
 //	token, err := source.Token(ctx)
 //	// If the provider rejects token, call source.Discard(token) and retry once.
 //

@@ -29,20 +29,20 @@ type Client struct {
 	JSON     bool       // that grant's request is JSON, as Zendesk specifies, instead of a form
 }
 
-// ClientCredentials returns a Source that acts as the application itself.
-func ClientCredentials(client *http.Client, c Client) *Source {
+// NewClientCredentialsSource returns a TokenSource that acts as the application itself.
+func NewClientCredentialsSource(client *http.Client, c Client) *TokenSource {
 	config := clientcredentials.Config{
 		ClientID: c.ID, ClientSecret: c.Secret, TokenURL: c.TokenURL, Scopes: c.Scopes, EndpointParams: c.Params, AuthStyle: oauth2.AuthStyleInParams,
 	}
 	if c.JSON {
 		wrapped := *client
-		wrapped.Transport = formAsJSON{cmp.Or(client.Transport, http.DefaultTransport)}
+		wrapped.Transport = formToJSONTransport{cmp.Or(client.Transport, http.DefaultTransport)}
 		client = &wrapped
 	}
 	return newSource(client, config.Token)
 }
 
-// A TokenStore holds a refresh token. A Source makes one call at a time.
+// A TokenStore holds a refresh token. A TokenSource makes one call at a time.
 type TokenStore interface {
 	Load() (string, error)
 
@@ -50,10 +50,10 @@ type TokenStore interface {
 	Save(ctx context.Context, token string) error
 }
 
-// RefreshToken returns a Source that acts as the user who granted a refresh token. If the provider
-// issues a new one, as Microsoft does on every use, the Source saves it. If that fails, the Source
+// NewRefreshTokenSource returns a TokenSource that acts as the user who granted a refresh token. If the provider
+// issues a new one, as Microsoft does on every use, the TokenSource saves it. If that fails, the TokenSource
 // uses it from memory and saves its successor.
-func RefreshToken(client *http.Client, c Client, tokens TokenStore) *Source {
+func NewRefreshTokenSource(client *http.Client, c Client, tokens TokenStore) *TokenSource {
 	config := oauth2.Config{ClientID: c.ID, ClientSecret: c.Secret, Endpoint: oauth2.Endpoint{TokenURL: c.TokenURL, AuthStyle: oauth2.AuthStyleInParams}}
 	var saved, newest string
 	return newSource(client, func(ctx context.Context) (*oauth2.Token, error) {
@@ -62,7 +62,7 @@ func RefreshToken(client *http.Client, c Client, tokens TokenStore) *Source {
 		}
 		token, err := config.TokenSource(ctx, &oauth2.Token{RefreshToken: newest}).Token()
 		if err != nil {
-			return nil, err //nolint:wrapcheck // Source.request words the error
+			return nil, err //nolint:wrapcheck // TokenSource.request words the error
 		}
 		// The provider may have revoked the old token, so saving outlasts a cancelled request.
 		if newest = cmp.Or(token.RefreshToken, newest); newest != saved && tokens.Save(context.WithoutCancel(ctx), newest) == nil {
@@ -72,9 +72,9 @@ func RefreshToken(client *http.Client, c Client, tokens TokenStore) *Source {
 	})
 }
 
-// ServiceAccount returns a Source for a Google service account. key is the account's JSON key
+// NewServiceAccountSource returns a TokenSource for a Google service account. key is the account's JSON key
 // file, and subject is the user to act as through domain-wide delegation.
-func ServiceAccount(client *http.Client, key, subject string, scopes ...string) (*Source, error) {
+func NewServiceAccountSource(client *http.Client, key, subject string, scopes ...string) (*TokenSource, error) {
 	var file struct {
 		Email    string `json:"client_email"`
 		Key      string `json:"private_key"`
@@ -100,8 +100,8 @@ func isPrivateKey(text string) bool {
 	return pkcs8 == nil || pkcs1 == nil
 }
 
-// errorOf reads the body itself, because package jwt does not parse it.
-func errorOf(response *oauth2.RetrieveError) *Error {
+// parseTokenError reads the body itself, because package jwt does not parse it.
+func parseTokenError(response *oauth2.RetrieveError) *Error {
 	var body struct {
 		Code        string `json:"error"`
 		Description string `json:"error_description"`

@@ -8,11 +8,11 @@ import (
 	"net/http"
 )
 
-// formAsJSON sends a token request as a JSON object. Package oauth2 can only send forms.
-type formAsJSON struct{ next http.RoundTripper }
+// formToJSONTransport sends a token request as a JSON object. Package oauth2 can only send forms.
+type formToJSONTransport struct{ next http.RoundTripper }
 
 // RoundTrip implements http.RoundTripper.
-func (t formAsJSON) RoundTrip(r *http.Request) (*http.Response, error) {
+func (t formToJSONTransport) RoundTrip(r *http.Request) (*http.Response, error) {
 	defer r.Body.Close()
 	r = r.Clone(r.Context())
 	if err := r.ParseForm(); err != nil {

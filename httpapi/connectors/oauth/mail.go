@@ -35,8 +35,8 @@ func MicrosoftTokenURL(tenant string) string {
 	return "https://login.microsoftonline.com/" + url.PathEscape(tenant) + "/oauth2/v2.0/token"
 }
 
-// Required returns the settings and secrets that a value of auth needs, besides the user name.
-func Required(auth string) (settings, secrets []string) {
+// RequiredValues returns the settings and secrets that a value of auth needs, besides the user name.
+func RequiredValues(auth string) (settings, secrets []string) {
 	switch auth {
 	case AuthServiceAccount:
 		return nil, []string{"service_account"}
@@ -56,9 +56,9 @@ func XOAUTH2(username, token string) []byte {
 
 // A MailAccount is an IMAP or SMTP connector that may sign in with OAuth.
 type MailAccount struct {
-	Connector store.Connector
-	Open      func(connector store.Connector, name string) (string, error) // decrypts a secret
-	Vault     *Vault                                                       // nil: rotated refresh tokens stay in memory
+	Connector     store.Connector
+	DecryptSecret func(connector store.Connector, name string) (string, error) // decrypts a secret
+	Vault         *Vault                                                       // nil: rotated refresh tokens stay in memory
 }
 
 // A Vault stores rotated refresh tokens in the cluster.
@@ -69,9 +69,9 @@ type Vault struct {
 
 // MailTokens issues a mail account's access tokens.
 type MailTokens struct {
-	*Source        // nil: the account signs in with a password
-	URL     string // of the token endpoint
-	Check   string // the values to correct if no token is issued
+	*TokenSource        // nil: the account signs in with a password
+	URL          string // of the token endpoint
+	Advice       string // the values to correct if no token is issued
 }
 
 // Host returns the host of the token endpoint.
@@ -83,7 +83,7 @@ func (t MailTokens) Host() string {
 	return u.Host
 }
 
-// Tokens returns the tokens for the account's setting auth. secrets holds those that Required names.
+// Tokens returns the tokens for the account's setting auth. secrets holds those that RequiredValues names.
 func (a MailAccount) Tokens(client *http.Client, secrets map[string]string) (MailTokens, error) {
 	setting := a.Connector.Setting
 	app := Client{TokenURL: setting("token_url"), ID: setting("client_id"), Secret: secrets["client_secret"]}
@@ -92,15 +92,15 @@ func (a MailAccount) Tokens(client *http.Client, secrets map[string]string) (Mai
 		var key struct {
 			TokenURL string `json:"token_uri"`
 		}
-		source, err := ServiceAccount(client, secrets["service_account"], setting("username"), gmailScope)
-		_ = json.Unmarshal([]byte(secrets["service_account"]), &key) // ServiceAccount has parsed it
+		source, err := NewServiceAccountSource(client, secrets["service_account"], setting("username"), gmailScope)
+		_ = json.Unmarshal([]byte(secrets["service_account"]), &key) // NewServiceAccountSource has parsed it
 		return MailTokens{source, cmp.Or(key.TokenURL, GoogleTokenURL), "username, and that the service account has domain-wide delegation for " + gmailScope}, err
 	case AuthRefreshToken:
 		app.TokenURL = cmp.Or(app.TokenURL, GoogleTokenURL)
-		return MailTokens{RefreshToken(client, app, &storedToken{MailAccount: a}), app.TokenURL, "client_id and client_secret, or enter a new refresh_token"}, nil
+		return MailTokens{NewRefreshTokenSource(client, app, &storedToken{MailAccount: a}), app.TokenURL, "client_id and client_secret, or enter a new refresh_token"}, nil
 	case AuthClientCredentials:
 		app.TokenURL, app.Scopes = cmp.Or(app.TokenURL, MicrosoftTokenURL(setting("tenant"))), []string{exchangeScope}
-		return MailTokens{ClientCredentials(client, app), app.TokenURL, "tenant and client_id, or enter a new client_secret"}, nil
+		return MailTokens{NewClientCredentialsSource(client, app), app.TokenURL, "tenant and client_id, or enter a new client_secret"}, nil
 	default:
 		return MailTokens{}, nil
 	}
@@ -127,7 +127,7 @@ func (s *storedToken) Load() (string, error) {
 			s.loaded = secret.Sealed
 		}
 	}
-	return s.Open(s.Connector, refreshSecret)
+	return s.DecryptSecret(s.Connector, refreshSecret)
 }
 
 // Save implements TokenStore.

@@ -17,15 +17,15 @@ import (
 
 const (
 	requestTimeout  = 20 * time.Second
-	renewEarly      = time.Minute      // at most half of a token's lifetime
+	renewalMargin   = time.Minute      // at most half of a token's lifetime
 	defaultLifetime = 30 * time.Minute // if the provider states none
 	rejectionPause  = 10 * time.Second // between requests with rejected credentials
 	maxDetailRunes  = 200
 )
 
-// A Source caches one access token and renews it before it expires. It is safe for concurrent
+// A TokenSource caches one access token and renews it before it expires. It is safe for concurrent
 // use, and concurrent callers share one token request.
-type Source struct {
+type TokenSource struct {
 	client *http.Client
 	fetch  func(context.Context) (*oauth2.Token, error)
 	busy   chan struct{} // a lock around fetch that a caller can stop waiting for
@@ -36,29 +36,29 @@ type Source struct {
 	until    time.Time // when token or rejected stops being reused
 }
 
-func newSource(client *http.Client, fetch func(context.Context) (*oauth2.Token, error)) *Source {
-	return &Source{client: client, fetch: fetch, busy: make(chan struct{}, 1)}
+func newSource(client *http.Client, fetch func(context.Context) (*oauth2.Token, error)) *TokenSource {
+	return &TokenSource{client: client, fetch: fetch, busy: make(chan struct{}, 1)}
 }
 
 // Token returns a valid access token. If the token endpoint responds with an error status, the
 // error is an *Error. Other errors wrap the HTTP client's, so egress.NotAllowed applies to them.
-func (s *Source) Token(ctx context.Context) (string, error) {
+func (s *TokenSource) Token(ctx context.Context) (string, error) {
 	select {
 	case s.busy <- struct{}{}:
 		defer func() { <-s.busy }()
 	case <-ctx.Done():
 		return "", fmt.Errorf("wait for an access token: %w", ctx.Err())
 	}
-	if token, err := s.cached(); token != "" || err != nil {
+	if token, err := s.cachedToken(); token != "" || err != nil {
 		return token, err
 	}
 	asked := time.Now()
-	token, err := s.request(ctx)
+	token, err := s.requestToken(ctx)
 
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if err != nil {
-		if failure, ok := errors.AsType[*Error](err); ok && failure.Rejected() {
+		if failure, ok := errors.AsType[*Error](err); ok && failure.IsPermanent() {
 			s.token, s.rejected, s.until = "", err, time.Now().Add(rejectionPause)
 		}
 		return "", err
@@ -67,13 +67,13 @@ func (s *Source) Token(ctx context.Context) (string, error) {
 	if !token.Expiry.IsZero() {
 		lifetime = time.Until(token.Expiry)
 	}
-	s.token, s.rejected, s.until = token.AccessToken, nil, asked.Add(lifetime-min(renewEarly, lifetime/2))
+	s.token, s.rejected, s.until = token.AccessToken, nil, asked.Add(lifetime-min(renewalMargin, lifetime/2))
 	return s.token, nil
 }
 
 // Discard drops a token that the provider has rejected. It does nothing if the token has been
 // replaced already, so requests that fail together cause one renewal.
-func (s *Source) Discard(token string) {
+func (s *TokenSource) Discard(token string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.token == token {
@@ -81,7 +81,7 @@ func (s *Source) Discard(token string) {
 	}
 }
 
-func (s *Source) cached() (string, error) {
+func (s *TokenSource) cachedToken() (string, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if time.Now().Before(s.until) {
@@ -90,15 +90,15 @@ func (s *Source) cached() (string, error) {
 	return "", nil
 }
 
-func (s *Source) request(ctx context.Context) (*oauth2.Token, error) {
+func (s *TokenSource) requestToken(ctx context.Context) (*oauth2.Token, error) {
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
-	bound := &boundTransport{ctx: ctx, next: cmp.Or(s.client.Transport, http.DefaultTransport)}
+	bound := &contextTransport{ctx: ctx, next: cmp.Or(s.client.Transport, http.DefaultTransport)}
 	client := *s.client
 	client.Transport = bound
 	token, err := s.fetch(context.WithValue(ctx, oauth2.HTTPClient, &client))
 	if response, ok := errors.AsType[*oauth2.RetrieveError](err); ok {
-		return nil, errorOf(response)
+		return nil, parseTokenError(response)
 	}
 	switch {
 	case bound.err != nil:
@@ -109,16 +109,16 @@ func (s *Source) request(ctx context.Context) (*oauth2.Token, error) {
 	return token, nil
 }
 
-// A boundTransport applies a context to one token request and records its transport error.
+// A contextTransport applies a context to one token request and records its transport error.
 // Package jwt ignores the context, and flattens errors into text.
-type boundTransport struct {
+type contextTransport struct {
 	ctx  context.Context //nolint:containedctx // lives for one request
 	next http.RoundTripper
 	err  error
 }
 
 // RoundTrip implements http.RoundTripper.
-func (b *boundTransport) RoundTrip(request *http.Request) (response *http.Response, err error) {
+func (b *contextTransport) RoundTrip(request *http.Request) (response *http.Response, err error) {
 	response, b.err = b.next.RoundTrip(request.WithContext(b.ctx))
 	return response, b.err
 }
@@ -131,8 +131,8 @@ type Error struct {
 	Description string
 }
 
-// Rejected reports whether the request will keep failing until an operator corrects the credentials.
-func (e *Error) Rejected() bool {
+// IsPermanent reports whether the request will keep failing until an operator corrects the credentials.
+func (e *Error) IsPermanent() bool {
 	return e.Status < http.StatusInternalServerError && e.Status != http.StatusTooManyRequests && e.Status != http.StatusRequestTimeout
 }
 

@@ -22,13 +22,13 @@ import (
 	"github.com/rondohq/rondo/httpapi/egress"
 )
 
-// An endpoint is an in-memory token endpoint that numbers its tokens.
-type endpoint struct {
+// An fakeTokenEndpoint is an in-memory token endpoint that numbers its tokens.
+type fakeTokenEndpoint struct {
 	forms  []url.Values
 	status int
 }
 
-func (e *endpoint) RoundTrip(r *http.Request) (*http.Response, error) {
+func (e *fakeTokenEndpoint) RoundTrip(r *http.Request) (*http.Response, error) {
 	if err := r.ParseForm(); err != nil {
 		return nil, err
 	}
@@ -44,11 +44,11 @@ func (e *endpoint) RoundTrip(r *http.Request) (*http.Response, error) {
 	return w.Result(), nil
 }
 
-func (e *endpoint) client() *http.Client { return &http.Client{Transport: e} }
+func (e *fakeTokenEndpoint) client() *http.Client { return &http.Client{Transport: e} }
 
 var application = Client{TokenURL: "https://id.example/token", ID: "app", Secret: "hush", Scopes: []string{"read", "write"}, Params: url.Values{"expires_in": {"1800"}}}
 
-func wantToken(t *testing.T, s *Source, want string) {
+func wantToken(t *testing.T, s *TokenSource, want string) {
 	t.Helper()
 	if got, err := s.Token(t.Context()); got != want || err != nil {
 		t.Errorf("Token() = %q, %v; want %q", got, err, want)
@@ -57,8 +57,8 @@ func wantToken(t *testing.T, s *Source, want string) {
 
 func TestTokenIsSharedRenewedAndDiscarded(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		e := &endpoint{}
-		s := ClientCredentials(e.client(), application)
+		e := &fakeTokenEndpoint{}
+		s := NewClientCredentialsSource(e.client(), application)
 		var callers sync.WaitGroup
 		for range 8 {
 			callers.Go(func() { wantToken(t, s, "a1") })
@@ -81,8 +81,8 @@ func TestTokenIsSharedRenewedAndDiscarded(t *testing.T) {
 func TestRejectedCredentialsPauseRequests(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		for status, requests := range map[int]int{401: 1, 429: 3, 503: 3} {
-			e := &endpoint{status: status}
-			s := ClientCredentials(e.client(), application)
+			e := &fakeTokenEndpoint{status: status}
+			s := NewClientCredentialsSource(e.client(), application)
 			for range 3 {
 				_, err := s.Token(t.Context())
 				failure, ok := errors.AsType[*Error](err)
@@ -100,15 +100,15 @@ func TestRejectedCredentialsPauseRequests(t *testing.T) {
 	})
 }
 
-// A fullStore holds a token and cannot save another.
-type fullStore string
+// A readOnlyStore holds a token and cannot save another.
+type readOnlyStore string
 
-func (s fullStore) Load() (string, error)            { return string(s), nil }
-func (fullStore) Save(context.Context, string) error { return errNotStored }
+func (s readOnlyStore) Load() (string, error)            { return string(s), nil }
+func (readOnlyStore) Save(context.Context, string) error { return errNotStored }
 
 func TestRefreshTokenFollowsRotation(t *testing.T) {
-	e := &endpoint{}
-	s := RefreshToken(e.client(), application, fullStore("r0"))
+	e := &fakeTokenEndpoint{}
+	s := NewRefreshTokenSource(e.client(), application, readOnlyStore("r0"))
 	wantToken(t, s, "a1")
 	s.Discard("a1")
 	wantToken(t, s, "a2")
@@ -127,8 +127,8 @@ func TestServiceAccount(t *testing.T) {
 	defer server.Close()
 	key, _ := json.Marshal(map[string]string{"client_email": "robot@example.com", "private_key": string(block), "token_uri": server.URL})
 
-	e := &endpoint{}
-	s, err := ServiceAccount(e.client(), string(key), "support@example.com", "mail")
+	e := &fakeTokenEndpoint{}
+	s, err := NewServiceAccountSource(e.client(), string(key), "support@example.com", "mail")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -140,11 +140,11 @@ func TestServiceAccount(t *testing.T) {
 		}
 	}
 
-	s, _ = ServiceAccount(egress.NewClient(func() egress.Hosts { return egress.Hosts{} }, nil), string(key), "")
+	s, _ = NewServiceAccountSource(egress.NewClient(func() egress.Hosts { return egress.Hosts{} }, nil), string(key), "")
 	if _, err := s.Token(t.Context()); !egress.NotAllowed(err) {
 		t.Errorf("unlisted token host: %v", err)
 	}
-	if _, err := ServiceAccount(e.client(), `{"client_email":"a@example.com","private_key":"x"}`, ""); err == nil {
+	if _, err := NewServiceAccountSource(e.client(), `{"client_email":"a@example.com","private_key":"x"}`, ""); err == nil {
 		t.Error("an invalid private key was accepted")
 	}
 }

@@ -11,52 +11,52 @@ import (
 )
 
 const (
-	// noticeStream is the polling cursor that holds a notifier's position.
-	noticeStream = "notifications"
+	// notificationStream is the polling cursor that holds a notifier's position.
+	notificationStream = "notifications"
 
 	// checkpointRecords is how many records without a notice are read before the position is
 	// stored anyway, which bounds the reading of a new leader.
 	checkpointRecords = 10_000
 
-	// maxBehind is how many agents a stored position lists.
-	maxBehind = 500
+	// maxLaggingAgents is how many agents a stored position lists.
+	maxLaggingAgents = 500
 )
 
-// A backlog holds the notices that a notifier has read from the event history and not yet sent.
-type backlog struct {
+// A notificationBacklog holds the notices that a notifier has read from the event history and not yet sent.
+type notificationBacklog struct {
 	channel    store.Channels
 	read       store.RecordID // the last record that was read
 	unsaved    int            // records read since the position was stored
 	changed    bool           // notices were added or removed since then
-	recipients map[store.AgentHandle]*recipient
+	recipients map[store.AgentHandle]*recipientQueue
 }
 
-// A recipient is an agent's part of a backlog.
-type recipient struct {
-	waiting []notice // oldest first
-	sentAt  time.Time
-	gap     time.Duration // least time from sentAt to the next message
+// A recipientQueue is an agent's part of a backlog.
+type recipientQueue struct {
+	waiting     []notification // oldest first
+	sentAt      time.Time
+	minInterval time.Duration // least time from sentAt to the next message
 }
 
-// A notice is one notification of one agent.
-type notice struct {
+// A notification is one notification of one agent.
+type notification struct {
 	store.Notice
 	rec *store.Record
 }
 
-// A position is the stored form of a backlog. Every notice up to Read is done, except that each
+// A backlogPosition is the stored form of a backlog. Every notice up to Read is done, except that each
 // agent in Behind still waits for the notices from the given record on. One agent's full mailbox
 // therefore neither delays the others nor makes a new leader repeat their messages.
-type position struct {
+type backlogPosition struct {
 	Read   store.RecordID                       `json:"read"`
 	Behind map[store.AgentHandle]store.RecordID `json:"behind,omitempty"`
 }
 
 // loadBacklog resumes from a stored position. Without one, it starts at the connector's last
 // change.
-func loadBacklog(view *store.State, c store.Connector, stored string, now time.Time) *backlog {
-	b := &backlog{channel: store.NotifierChannel(c.Kind), recipients: map[store.AgentHandle]*recipient{}}
-	var p position
+func loadBacklog(view *store.State, c store.Connector, stored string, now time.Time) *notificationBacklog {
+	b := &notificationBacklog{channel: store.NotifierChannel(c.Kind), recipients: map[store.AgentHandle]*recipientQueue{}}
+	var p backlogPosition
 	if json.Unmarshal([]byte(stored), &p) != nil {
 		for rec := range view.Records.Back(store.RecordID{}) {
 			if rec.Seq <= c.Revision || isExpired(&rec, now) {
@@ -79,7 +79,7 @@ func loadBacklog(view *store.State, c store.Connector, stored string, now time.T
 	return b
 }
 
-func (p position) oldest() store.RecordID {
+func (p backlogPosition) oldest() store.RecordID {
 	oldest := p.Read
 	for _, id := range p.Behind {
 		if id.Compare(oldest) < 0 {
@@ -89,28 +89,28 @@ func (p position) oldest() store.RecordID {
 	return oldest
 }
 
-// position returns the text to store. If too many agents are behind, it falls back to before the
+// encodePosition returns the text to store. If too many agents are behind, it falls back to before the
 // oldest waiting notice, so that a new leader repeats notices instead of losing them.
-func (b *backlog) position() string {
-	p := position{b.read, map[store.AgentHandle]store.RecordID{}}
+func (b *notificationBacklog) encodePosition() string {
+	p := backlogPosition{b.read, map[store.AgentHandle]store.RecordID{}}
 	for agent, r := range b.recipients {
 		if len(r.waiting) > 0 {
 			p.Behind[agent] = r.waiting[0].rec.ID
 		}
 	}
-	if len(p.Behind) > maxBehind {
-		p = position{Read: store.RecordID{Index: p.oldest().Index - 1, N: ^uint32(0)}}
+	if len(p.Behind) > maxLaggingAgents {
+		p = backlogPosition{Read: store.RecordID{Index: p.oldest().Index - 1, N: ^uint32(0)}}
 	}
 	text, _ := json.Marshal(p) // numbers always encode
 	return string(text)
 }
 
 func isExpired(rec *store.Record, now time.Time) bool {
-	return now.Sub(time.UnixMilli(rec.TimeMs)) > retry.MessageLife
+	return now.Sub(time.UnixMilli(rec.TimeMs)) > retry.MessageTTL
 }
 
 // catchUp reads the new records.
-func (b *backlog) catchUp(view *store.State) {
+func (b *notificationBacklog) catchUp(view *store.State) {
 	for rec := range view.Records.From(b.read) {
 		if rec.ID != b.read {
 			b.unsaved++
@@ -120,36 +120,36 @@ func (b *backlog) catchUp(view *store.State) {
 	b.read = view.Records.Newest()
 }
 
-func (b *backlog) add(rec store.Record, wanted func(store.AgentHandle) bool) {
+func (b *notificationBacklog) add(rec store.Record, wanted func(store.AgentHandle) bool) {
 	for _, n := range rec.Notices {
 		if n.Channels&b.channel == 0 || !wanted(n.Agent) {
 			continue
 		}
 		r := b.recipients[n.Agent]
 		if r == nil {
-			r = &recipient{}
+			r = &recipientQueue{}
 			b.recipients[n.Agent] = r
 		}
 		// The newest notice of a kind says all that the earlier ones about the conversation did.
-		r.waiting = slices.DeleteFunc(r.waiting, func(old notice) bool {
+		r.waiting = slices.DeleteFunc(r.waiting, func(old notification) bool {
 			return old.Kind == n.Kind && old.rec.Conversation == rec.Conversation && old.rec.Team == rec.Team
 		})
-		r.waiting = append(r.waiting[max(0, len(r.waiting)+1-fsm.MaxNotifications):], notice{n, &rec})
+		r.waiting = append(r.waiting[max(0, len(r.waiting)+1-fsm.MaxNotifications):], notification{n, &rec})
 		b.changed = true
 	}
 }
 
-// hasNotices reports whether a round has anything to read or to send.
-func (o *outlet) hasNotices(view *store.State, now time.Time) bool {
+// hasNotifications reports whether a round has anything to read or to send.
+func (o *connectorState) hasNotifications(view *store.State, now time.Time) bool {
 	return o.backlog == nil || o.backlog.read != view.Records.Newest() || len(o.dueAgents(view, now)) > 0
 }
 
 // dueAgents returns the agents whose next message may be sent, longest waiting first.
-func (o *outlet) dueAgents(view *store.State, now time.Time) (due []store.AgentHandle) {
+func (o *connectorState) dueAgents(view *store.State, now time.Time) (due []store.AgentHandle) {
 	b := o.backlog
 	for agent, r := range b.recipients {
-		gap := r.gap
-		if slices.ContainsFunc(r.waiting, func(n notice) bool { return n.Kind == store.NoticeOffered }) {
+		gap := r.minInterval
+		if slices.ContainsFunc(r.waiting, func(n notification) bool { return n.Kind == store.NoticeOffered }) {
 			gap = time.Second // an offer can expire within seconds
 		}
 		if len(r.waiting) > 0 && now.Sub(r.sentAt) >= gap && o.isReady(view, notificationItem(view, agent), now) {

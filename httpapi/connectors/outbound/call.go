@@ -14,25 +14,25 @@ import (
 )
 
 const (
-	callTimeout      = 20 * time.Second
+	requestTimeout   = 20 * time.Second
 	maxResponseBytes = 256 << 10
 
 	formType = "application/x-www-form-urlencoded"
 	jsonType = "application/json"
 )
 
-// A call is one HTTP request to a provider.
-type call struct {
+// A providerRequest is one HTTP request to a provider.
+type providerRequest struct {
 	method, url   string
 	authorization string
 	contentType   string
 	body          string
 }
 
-// do makes the request and returns the response's body. A success must be JSON, because a proxy's
+// sendRequest makes the request and returns the response's body. A success must be JSON, because a proxy's
 // page can have status 200.
-func (n Network) do(ctx context.Context, c call, table provider.Table) ([]byte, *provider.Failure) {
-	ctx, cancel := context.WithTimeout(ctx, callTimeout)
+func (n Network) sendRequest(ctx context.Context, c providerRequest, table provider.ErrorTable) ([]byte, *provider.Failure) {
+	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
 	request, err := http.NewRequestWithContext(ctx, c.method, c.url, strings.NewReader(c.body))
 	if err != nil {
@@ -53,12 +53,12 @@ func (n Network) do(ctx context.Context, c call, table provider.Table) ([]byte, 
 		return body, nil
 	}
 	f := table.Classify(response.StatusCode, body)
-	f.After = egress.RetryAfter(response.Header)
+	f.RetryAfter = egress.ParseRetryAfter(response.Header)
 	return body, f
 }
 
-// secret returns a secret that must be set.
-func (n Network) secret(c store.Connector, name string) (string, *provider.Failure) {
+// requiredSecret returns a secret that must be set.
+func (n Network) requiredSecret(c store.Connector, name string) (string, *provider.Failure) {
 	switch text, err := n.Open(c, name); {
 	case err != nil:
 		return "", provider.Misconfigured("cannot decrypt " + name + "; run rondo connector key")

@@ -21,8 +21,8 @@ import (
 // APISetting overrides the base URL of a provider's API.
 const APISetting = "api"
 
-// A channel is a messaging provider that can send a text to a customer.
-type channel struct {
+// A replyChannel is a messaging provider that can send a text to a customer.
+type replyChannel struct {
 	api      string   // default base URL
 	secret   string   // the name of the credential
 	settings []string // other required settings
@@ -41,14 +41,14 @@ type reply struct {
 	secret       string
 }
 
-var channels = map[string]channel{
+var channels = map[string]replyChannel{
 	"whatsapp": {"https://graph.facebook.com/v23.0", "access_token", nil, 4096, func(store.ReplyAddress) bool { return true }, sendWhatsApp},
 	"twilio":   {"https://api.twilio.com", "auth_token", []string{"account"}, 1600, isTwilioChat, sendTwilio},
 	"telegram": {"https://api.telegram.org", "bot_token", nil, 4096, func(a store.ReplyAddress) bool { return a.From != "" }, sendTelegram},
 }
 
-func apiOf(c store.Connector, usual string) string {
-	return strings.TrimRight(cmp.Or(c.Setting(APISetting), usual), "/")
+func apiBaseURL(c store.Connector, defaultURL string) string {
+	return strings.TrimRight(cmp.Or(c.Setting(APISetting), defaultURL), "/")
 }
 
 // CannotSend returns why a connector cannot send assignment messages and how to fix that, or ""
@@ -61,7 +61,7 @@ func CannotSend(c store.Connector, nowMs int64, allowed func(url string) bool) s
 		return ""
 	case c.Setting(store.MessageSetting) == store.MessageOff:
 		return "has assignment_message=off"
-	case !isChannel && helpdesk.Needs(c.Kind) != nil:
+	case !isChannel && helpdesk.Requirements(c.Kind) != nil:
 		return "sends it only with the setting assignments=write"
 	case !isChannel:
 		return "cannot send messages"
@@ -75,14 +75,14 @@ func CannotSend(c store.Connector, nowMs int64, allowed func(url string) bool) s
 			return "needs the setting " + name
 		}
 	}
-	if api, err := url.Parse(apiOf(c, ch.api)); err == nil && (allowed == nil || !allowed(api.String())) {
+	if api, err := url.Parse(apiBaseURL(c, ch.api)); err == nil && (allowed == nil || !allowed(api.String())) {
 		return "needs " + api.Host + " in webhook_hosts on every node"
 	}
 	return ""
 }
 
-// shortened cuts text to at most limit UTF-16 code units, including a final ellipsis.
-func shortened(text string, limit int) string {
+// truncateUTF16 cuts text to at most limit UTF-16 code units, including a final ellipsis.
+func truncateUTF16(text string, limit int) string {
 	if len(utf16.Encode([]rune(text))) <= limit {
 		return text
 	}
@@ -95,7 +95,7 @@ func shortened(text string, limit int) string {
 	return text
 }
 
-func jsonOf(v map[string]any) string {
+func encodeJSON(v map[string]any) string {
 	raw, _ := json.Marshal(v) // strings, booleans, slices and maps always encode
 	return string(raw)
 }
@@ -107,7 +107,7 @@ func sendWhatsApp(ctx context.Context, n Network, r reply) *provider.Failure {
 	} else {
 		body["recipient"] = r.To // a business-scoped user id
 	}
-	_, f := n.do(ctx, call{http.MethodPost, r.api + "/" + url.PathEscape(r.From) + "/messages", "Bearer " + r.secret, jsonType, jsonOf(body)}, provider.Meta)
+	_, f := n.sendRequest(ctx, providerRequest{http.MethodPost, r.api + "/" + url.PathEscape(r.From) + "/messages", "Bearer " + r.secret, jsonType, encodeJSON(body)}, provider.Meta)
 	return f
 }
 
@@ -117,8 +117,8 @@ func isTwilioChat(a store.ReplyAddress) bool {
 
 func sendTwilio(ctx context.Context, n Network, r reply) *provider.Failure {
 	login := "Basic " + base64.StdEncoding.EncodeToString([]byte(r.account+":"+r.secret))
-	form := url.Values{"From": {r.From}, "To": {r.To}, "Body": {r.text}, "ValidityPeriod": {fmt.Sprint(int(retry.MessageLife.Seconds()))}}
-	_, f := n.do(ctx, call{http.MethodPost, r.api + "/2010-04-01/Accounts/" + url.PathEscape(r.account) + "/Messages.json", login, formType, form.Encode()}, provider.Twilio)
+	form := url.Values{"From": {r.From}, "To": {r.To}, "Body": {r.text}, "ValidityPeriod": {fmt.Sprint(int(retry.MessageTTL.Seconds()))}}
+	_, f := n.sendRequest(ctx, providerRequest{http.MethodPost, r.api + "/2010-04-01/Accounts/" + url.PathEscape(r.account) + "/Messages.json", login, formType, form.Encode()}, provider.Twilio)
 	return f
 }
 
@@ -128,14 +128,14 @@ func sendTelegram(ctx context.Context, n Network, r reply) *provider.Failure {
 	if r.From != "" {
 		body["business_connection_id"] = r.From
 	}
-	raw, f := n.do(ctx, call{http.MethodPost, r.api + "/bot" + url.PathEscape(r.secret) + "/sendMessage", "", jsonType, jsonOf(body)}, provider.Telegram)
+	raw, f := n.sendRequest(ctx, providerRequest{http.MethodPost, r.api + "/bot" + url.PathEscape(r.secret) + "/sendMessage", "", jsonType, encodeJSON(body)}, provider.Telegram)
 	var response struct {
 		Parameters struct {
 			RetryAfter uint16 `json:"retry_after"`
 		}
 	}
 	if f != nil && json.Unmarshal(raw, &response) == nil {
-		f.After = max(f.After, time.Duration(response.Parameters.RetryAfter)*time.Second)
+		f.RetryAfter = max(f.RetryAfter, time.Duration(response.Parameters.RetryAfter)*time.Second)
 	}
 	return f
 }

@@ -23,22 +23,22 @@ const maxLines = 10
 // A digest is one message to an agent. Its texts are plain, single lines.
 type digest struct {
 	subject string
-	lines   []line
+	lines   []digestLine
 	open    string // label of the links
 }
 
-// A line is a sentence with a link to the console. link is "" if the console's URL is not set.
-type line struct{ text, link string }
+// A digestLine is a sentence with a link to the console. link is "" if the console's URL is not set.
+type digestLine struct{ text, link string }
 
-// A wording holds the texts of one language.
-type wording struct {
+// A translation holds the texts of one language.
+type translation struct {
 	kinds               map[string]string // by the name of the notice kind
 	other               string
 	several, more       string // with a count
 	test, open, unnamed string
 }
 
-var wordings = map[string]wording{
+var translations = map[string]translation{
 	"en": {
 		kinds: map[string]string{
 			"assigned": "Assigned to you", "reassigned": "Reassigned to someone else", "unassigned": "No longer assigned to you",
@@ -63,11 +63,11 @@ var wordings = map[string]wording{
 	},
 }
 
-func wordingOf(c store.Connector) wording {
-	if w, ok := wordings[c.Setting(LanguageSetting)]; ok {
+func translationFor(c store.Connector) translation {
+	if w, ok := translations[c.Setting(LanguageSetting)]; ok {
 		return w
 	}
-	return wordings["en"]
+	return translations["en"]
 }
 
 // consoleLink returns the URL of a screen of the console.
@@ -85,55 +85,55 @@ func consoleLink(c store.Connector, route ...string) string {
 }
 
 func testDigest(c store.Connector) digest {
-	w := wordingOf(c)
-	return digest{w.test, []line{{w.test, consoleLink(c, "inbox")}}, w.open}
+	w := translationFor(c)
+	return digest{w.test, []digestLine{{w.test, consoleLink(c, "inbox")}}, w.open}
 }
 
-// digestOf lists offers first, because they expire, and then the newest notices.
-func digestOf(view *store.State, c store.Connector, notices []notice) digest {
-	w := wordingOf(c)
-	notices = slices.Clone(notices)
-	slices.Reverse(notices)
-	rank := func(n notice) int {
+// buildDigest lists offers first, because they expire, and then the newest notices.
+func buildDigest(view *store.State, c store.Connector, notifications []notification) digest {
+	w := translationFor(c)
+	notifications = slices.Clone(notifications)
+	slices.Reverse(notifications)
+	rank := func(n notification) int {
 		if n.Kind == store.NoticeOffered {
 			return 0
 		}
 		return 1
 	}
-	slices.SortStableFunc(notices, func(a, b notice) int { return rank(a) - rank(b) })
+	slices.SortStableFunc(notifications, func(a, b notification) int { return rank(a) - rank(b) })
 	d := digest{open: w.open}
-	for _, n := range notices[:min(len(notices), maxLines)] {
-		d.lines = append(d.lines, w.lineOf(view, c, n))
+	for _, n := range notifications[:min(len(notifications), maxLines)] {
+		d.lines = append(d.lines, w.formatLine(view, c, n))
 	}
-	if d.subject = d.lines[0].text; len(notices) > 1 {
-		d.subject = fmt.Sprintf(w.several, len(notices)) + " – " + d.subject
+	if d.subject = d.lines[0].text; len(notifications) > 1 {
+		d.subject = fmt.Sprintf(w.several, len(notifications)) + " – " + d.subject
 	}
-	if len(notices) > maxLines {
-		d.lines = append(d.lines, line{fmt.Sprintf(w.more, len(notices)-maxLines), consoleLink(c, "inbox")})
+	if len(notifications) > maxLines {
+		d.lines = append(d.lines, digestLine{fmt.Sprintf(w.more, len(notifications)-maxLines), consoleLink(c, "inbox")})
 	}
 	return d
 }
 
-func (w wording) lineOf(view *store.State, c store.Connector, n notice) line {
-	l := line{cmp.Or(w.kinds[n.Kind.String()], w.other), consoleLink(c, "inbox")}
+func (w translation) formatLine(view *store.State, c store.Connector, n notification) digestLine {
+	l := digestLine{cmp.Or(w.kinds[n.Kind.String()], w.other), consoleLink(c, "inbox")}
 	conversation, about := view.Conversations.Get(n.rec.Conversation)
 	team, ofTeam := view.Teams.Get(n.rec.Team)
 	switch {
 	case about:
 		inbox, _ := view.Inboxes.Get(conversation.Inbox)
 		name := cmp.Or(store.CustomerName(view, conversation), w.unnamed+" "+string(conversation.ID))
-		l.text += ": " + plain(name) + " (" + plain(cmp.Or(inbox.Name, string(inbox.ID))) + ")"
+		l.text += ": " + sanitizeName(name) + " (" + sanitizeName(cmp.Or(inbox.Name, string(inbox.ID))) + ")"
 		if n.Kind != store.NoticeOffered { // offers are accepted in the inbox
 			l.link = consoleLink(c, "story", string(conversation.ID))
 		}
 	case ofTeam:
-		l.text, l.link = l.text+": "+plain(cmp.Or(team.Name, string(team.ID))), consoleLink(c, "now", string(team.ID))
+		l.text, l.link = l.text+": "+sanitizeName(cmp.Or(team.Name, string(team.ID))), consoleLink(c, "now", string(team.ID))
 	}
 	return l
 }
 
-// plain keeps a name on one line, and keeps it from reordering the text around it.
-func plain(name string) string {
+// sanitizeName keeps a name on one line, and keeps it from reordering the text around it.
+func sanitizeName(name string) string {
 	return strings.Map(func(r rune) rune {
 		if unicode.IsControl(r) || unicode.In(r, unicode.Bidi_Control, unicode.Zl, unicode.Zp) {
 			return ' '

@@ -16,8 +16,8 @@ import (
 	"github.com/rondohq/rondo/httpapi/leaderloop/onenode"
 )
 
-// A request is what a mock provider received.
-type request struct{ method, path, authorization, body string }
+// A recordedRequest is what a mock provider received.
+type recordedRequest struct{ method, path, authorization, body string }
 
 // A fixture is a cluster in which ana takes every turn in inbox support, a mock provider, and a
 // Sender whose clock can be moved ahead of the cluster's.
@@ -30,8 +30,8 @@ type fixture struct {
 	ahead   time.Duration
 
 	mu       sync.Mutex
-	requests []request
-	respond  func(w http.ResponseWriter, r request)
+	requests []recordedRequest
+	respond  func(w http.ResponseWriter, r recordedRequest)
 }
 
 func newFixture(t *testing.T, otherHosts ...string) *fixture {
@@ -39,7 +39,7 @@ func newFixture(t *testing.T, otherHosts ...string) *fixture {
 	f := &fixture{Cluster: onenode.New(), t: t}
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		body, _ := io.ReadAll(r.Body)
-		got := request{r.Method, r.URL.RequestURI(), r.Header.Get("Authorization"), string(body)}
+		got := recordedRequest{r.Method, r.URL.RequestURI(), r.Header.Get("Authorization"), string(body)}
 		f.mu.Lock()
 		defer f.mu.Unlock()
 		f.requests = append(f.requests, got)
@@ -53,8 +53,8 @@ func newFixture(t *testing.T, otherHosts ...string) *fixture {
 	allowed := func() egress.Hosts { return hosts }
 	f.api, f.network = server.URL, Network{Client: egress.NewClient(allowed, nil), Hosts: allowed, Open: func(store.Connector, string) (string, error) { return "secret", nil }}
 	f.respondWith(http.StatusOK, `{}`)
-	f.newLeader()
-	f.do(fsm.BeginTerm{Node: "n1", Term: 1, ClusterID: "test"},
+	f.replaceLeader()
+	f.mustApply(fsm.BeginTerm{Node: "n1", Term: 1, ClusterID: "test"},
 		fsm.PutAgent{ID: "ana", Name: "Ana", Email: "ana@example.com"}, fsm.PutAgent{ID: "ben", Name: "Ben", Email: "ben@example.com"},
 		fsm.PutPresence{Agent: "ana", Status: "available"},
 		fsm.PutTeam{ID: "help", Name: "Help", Members: []fsm.TeamMember{{Agent: "ana"}}, Greeting: "{{agent.name}} is here"},
@@ -62,35 +62,35 @@ func newFixture(t *testing.T, otherHosts ...string) *fixture {
 	return f
 }
 
-// newLeader replaces the Sender with one that knows only the replicated state.
-func (f *fixture) newLeader() {
+// replaceLeader replaces the Sender with one that knows only the replicated state.
+func (f *fixture) replaceLeader() {
 	f.sender = New(Options{Cluster: f.Cluster, Network: f.network, Now: func() time.Time { return time.Now().Add(f.ahead) }})
 }
 
-func (f *fixture) do(commands ...fsm.Command) {
+func (f *fixture) mustApply(commands ...fsm.Command) {
 	f.t.Helper()
-	if err := f.Do("system:test", commands...); err != nil {
+	if err := f.Apply("system:test", commands...); err != nil {
 		f.t.Fatal(err)
 	}
 }
 
-func (f *fixture) handle(respond func(http.ResponseWriter, request)) {
+func (f *fixture) setHandler(respond func(http.ResponseWriter, recordedRequest)) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.respond = respond
 }
 
 func (f *fixture) respondWith(status int, body string) {
-	f.handle(func(w http.ResponseWriter, _ request) {
+	f.setHandler(func(w http.ResponseWriter, _ recordedRequest) {
 		w.WriteHeader(status)
 		_, _ = io.WriteString(w, body)
 	})
 }
 
-// after moves the clock, runs the rounds that are due, and returns their requests.
-func (f *fixture) after(wait time.Duration) []request {
+// runAfter moves the clock, runs the rounds that are due, and returns their requests.
+func (f *fixture) runAfter(wait time.Duration) []recordedRequest {
 	f.ahead += wait
-	f.sender.look(f.t.Context())
+	f.sender.startDueRounds(f.t.Context())
 	f.sender.rounds.Wait()
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -99,17 +99,17 @@ func (f *fixture) after(wait time.Duration) []request {
 	return got
 }
 
-// write is a customer's first message, which opens the conversation id.
-func (f *fixture) write(id, name string, reply *store.ReplyAddress) {
+// receiveMessage is a customer's first message, which opens the conversation id.
+func (f *fixture) receiveMessage(id, name string, reply *store.ReplyAddress) {
 	f.t.Helper()
-	f.do(fsm.ReceiveMessage{
+	f.mustApply(fsm.ReceiveMessage{
 		Inbox: "support", ID: id, From: store.Sender{Address: id + "@customer.example", Name: name}, Reply: reply,
 		MintedContact: store.ContactID(id), MintedID: store.ConversationID(id),
 	})
 }
 
-// failure returns the stored status of the connector out.
-func (f *fixture) failure() store.PollCursor {
+// storedStatus returns the stored status of the connector out.
+func (f *fixture) storedStatus() store.PollCursor {
 	view := f.Latest()
 	c, _ := view.Connectors.ByID("out")
 	return view.PollCursors.At(c.Handle, StatusStream)

@@ -15,39 +15,39 @@ import (
 type notifier interface {
 	send(ctx context.Context, to store.Agent, d digest) *provider.Failure
 
-	// gap is the least time between two messages to one agent. Notices that arrive meanwhile
+	// minInterval is the least time between two messages to one agent. Notices that arrive meanwhile
 	// share the next message.
-	gap() time.Duration
+	minInterval() time.Duration
 }
 
-func (n Network) notifierOf(c store.Connector, now func() time.Time) notifier {
+func (n Network) newNotifier(c store.Connector, now func() time.Time) notifier {
 	if c.Kind == store.SlackKind {
-		return &slack{Network: n, connector: c, now: now, limits: retry.NewTracker(nil, c)}
+		return &slackNotifier{Network: n, connector: c, now: now, limits: retry.NewTracker(nil, c)}
 	}
-	return &mailer{Network: n, connector: c}
+	return &smtpNotifier{Network: n, connector: c}
 }
 
-// deliver sends a digest, unless the agent has no address.
-func deliver(ctx context.Context, via notifier, to store.Agent, d digest) *provider.Failure {
+// sendDigest sends a digest, unless the agent has no address.
+func sendDigest(ctx context.Context, via notifier, to store.Agent, d digest) *provider.Failure {
 	if to.Email == "" {
-		return &provider.Failure{Reason: provider.NotFound, Scope: provider.Recipient, Kind: provider.Operator, Detail: "agent " + string(to.ID) + " has no e-mail address; set one"}
+		return &provider.Failure{Reason: provider.NotFound, Scope: provider.ScopeRecipient, Recovery: provider.NeedsOperator, Detail: "agent " + string(to.ID) + " has no e-mail address; set one"}
 	}
-	return naming(to, via.send(ctx, to, d))
+	return withAgentName(to, via.send(ctx, to, d))
 }
 
 // SendTest sends a test message from a notifier to an agent, whatever the agent's preferences.
 func (n Network) SendTest(ctx context.Context, c store.Connector, to store.Agent) *provider.Failure {
-	return deliver(ctx, n.notifierOf(c, time.Now), to, testDigest(c))
+	return sendDigest(ctx, n.newNotifier(c, time.Now), to, testDigest(c))
 }
 
-// notify is one round of notifications.
-func (s *Sender) notify(ctx context.Context, o *outlet) {
-	view, cursor := s.Cluster.Latest(), leaderloop.OpenCursor(s.Cluster, o.connector, noticeStream)
+// sendNotifications is one round of notifications.
+func (s *Sender) sendNotifications(ctx context.Context, o *connectorState) {
+	view, cursor := s.Cluster.Latest(), leaderloop.OpenCursor(s.Cluster, o.connector, notificationStream)
 	if o.backlog == nil {
 		o.backlog = loadBacklog(view, o.connector, cursor.Position, s.Now())
 	}
 	if o.notifier == nil {
-		o.notifier = s.notifierOf(o.connector, s.Now)
+		o.notifier = s.newNotifier(o.connector, s.Now)
 	}
 	b := o.backlog
 	b.catchUp(view)
@@ -55,20 +55,20 @@ func (s *Sender) notify(ctx context.Context, o *outlet) {
 		_, id := row.ID.Split()
 		agent, _ := view.Agents.EverByID(store.AgentID(id))
 		if r := b.recipients[agent.Handle]; !row.Final && (r == nil || len(r.waiting) == 0) {
-			o.items.Done(ctx, row.ID) // its notices have left the event history
+			o.items.RecordSuccess(ctx, row.ID) // its notices have left the event history
 		}
 	}
 	due := o.dueAgents(view, s.Now())
 	due = due[:min(len(due), maxPerRound)]
 	s.sendAll(ctx, o, len(due), func(i int) (bool, *provider.Failure) { return s.notifyAgent(ctx, o, due[i]) })
 	b.changed = b.changed || len(due) > 0
-	if (b.changed || b.unsaved >= checkpointRecords) && cursor.Advance(ctx, b.position()) == nil {
+	if (b.changed || b.unsaved >= checkpointRecords) && cursor.Advance(ctx, b.encodePosition()) == nil {
 		b.changed, b.unsaved = false, 0
 	}
 }
 
 // notifyAgent sends an agent's waiting notices as one message.
-func (s *Sender) notifyAgent(ctx context.Context, o *outlet, handle store.AgentHandle) (tried bool, f *provider.Failure) {
+func (s *Sender) notifyAgent(ctx context.Context, o *connectorState, handle store.AgentHandle) (tried bool, f *provider.Failure) {
 	view, now, r := s.Cluster.Latest(), s.Now(), o.backlog.recipients[handle]
 	if !s.Cluster.Leads() || view.Term != o.term || view.Settings.Outgoing.Paused() {
 		return false, nil
@@ -76,23 +76,23 @@ func (s *Sender) notifyAgent(ctx context.Context, o *outlet, handle store.AgentH
 	agent, _ := view.Agents.Get(handle)
 	item := retry.Item{ID: notificationItem(view, handle)}
 	dismissed, expired := o.isDismissed(view, item.ID), false
-	r.waiting = slices.DeleteFunc(r.waiting, func(n notice) bool {
+	r.waiting = slices.DeleteFunc(r.waiting, func(n notification) bool {
 		wanted := !dismissed && store.StillCurrent(view, *n.rec, n.Notice, o.backlog.channel, now.UnixMilli())
 		expired = expired || wanted && isExpired(n.rec, now)
 		return !wanted || isExpired(n.rec, now)
 	})
 	if expired {
 		detail := "notifications for agent " + string(agent.ID) + " were dropped because they could not be sent within an hour"
-		o.items.Fail(ctx, retry.Item{ID: item.ID + ":expired"}, &provider.Failure{Reason: provider.Expired, Kind: provider.Final, Detail: detail}, now)
+		o.items.RecordFailure(ctx, retry.Item{ID: item.ID + ":expired"}, &provider.Failure{Reason: provider.Expired, Recovery: provider.Final, Detail: detail}, now)
 	}
 	if tried = len(r.waiting) > 0; tried {
-		if f = deliver(ctx, o.notifier, agent, digestOf(view, o.connector, r.waiting)); f != nil {
-			o.items.Fail(ctx, item, f, now)
+		if f = sendDigest(ctx, o.notifier, agent, buildDigest(view, o.connector, r.waiting)); f != nil {
+			o.items.RecordFailure(ctx, item, f, now)
 			return true, f
 		}
-		*r = recipient{sentAt: now, gap: o.notifier.gap()}
+		*r = recipientQueue{sentAt: now, minInterval: o.notifier.minInterval()}
 	}
-	o.items.Done(ctx, item.ID)
+	o.items.RecordSuccess(ctx, item.ID)
 	return tried, nil
 }
 
@@ -101,9 +101,9 @@ func notificationItem(view *store.State, handle store.AgentHandle) store.ItemID 
 	return store.NewItemID(store.ItemNotification, string(agent.ID))
 }
 
-// naming adds the agent to a failure that concerns only them.
-func naming(agent store.Agent, f *provider.Failure) *provider.Failure {
-	if f != nil && f.Scope <= provider.Recipient {
+// withAgentName adds the agent to a failure that concerns only them.
+func withAgentName(agent store.Agent, f *provider.Failure) *provider.Failure {
+	if f != nil && f.Scope <= provider.ScopeRecipient {
 		f.Detail = "cannot notify agent " + string(agent.ID) + ": " + f.Detail
 	}
 	return f

@@ -18,7 +18,7 @@ import (
 const replyWindow = 24*time.Hour - time.Minute
 
 // dueReplies returns the messages that are not backing off, or have been dismissed.
-func (o *outlet) dueReplies(view *store.State, now time.Time, limit int) (due []store.ReplyPath) {
+func (o *connectorState) dueReplies(view *store.State, now time.Time, limit int) (due []store.ReplyPath) {
 	for path := range view.ReplyPaths.DueAt(o.connector.Handle) {
 		if !o.isReady(view, store.MessageItemID(path.Due), now) || o.items.IsHeld(path.Address.To, now) {
 			continue
@@ -30,11 +30,11 @@ func (o *outlet) dueReplies(view *store.State, now time.Time, limit int) (due []
 	return due
 }
 
-// leftovers returns the stored messages that are no longer due: a newer one has replaced them, or
+// obsoleteItems returns the stored messages that are no longer due: a newer one has replaced them, or
 // an earlier leader has not stored their result. It must not be called during a round.
-func (o *outlet) leftovers(view *store.State, now time.Time) (rows []store.FailedItem) {
+func (o *connectorState) obsoleteItems(view *store.State, now time.Time) (rows []store.FailedItem) {
 	for row := range view.FailedItems.Of(o.connector.Handle) {
-		if kind, _ := row.ID.Split(); kind != store.ItemMessage || row.Final || row.Sending && now.Sub(o.elected) <= callTimeout {
+		if kind, _ := row.ID.Split(); kind != store.ItemMessage || row.Final || row.Sending && now.Sub(o.elected) <= requestTimeout {
 			continue
 		}
 		if path, _ := view.ReplyPaths.Get(row.Conversation); path.Connector != row.Connector || store.MessageItemID(path.Due) != row.ID {
@@ -44,22 +44,22 @@ func (o *outlet) leftovers(view *store.State, now time.Time) (rows []store.Faile
 	return rows
 }
 
-// reply is one round of assignment messages.
-func (s *Sender) reply(ctx context.Context, o *outlet) {
+// sendDueReplies is one round of assignment messages.
+func (s *Sender) sendDueReplies(ctx context.Context, o *connectorState) {
 	view := s.Cluster.Latest()
-	for _, row := range o.leftovers(view, s.Now()) {
+	for _, row := range o.obsoleteItems(view, s.Now()) {
 		if row.Sending {
-			o.items.Fail(ctx, retry.Item{ID: row.ID}, retry.UnsureMessage(retry.LeaderChanged), s.Now())
+			o.items.RecordFailure(ctx, retry.Item{ID: row.ID}, retry.UnsureMessage(retry.LeaderChanged), s.Now())
 		} else {
-			o.items.Done(ctx, row.ID)
+			o.items.RecordSuccess(ctx, row.ID)
 		}
 	}
 	due := o.dueReplies(view, s.Now(), maxPerRound)
-	s.sendAll(ctx, o, len(due), func(i int) (bool, *provider.Failure) { return s.replyIn(ctx, o, due[i].Conversation) })
+	s.sendAll(ctx, o, len(due), func(i int) (bool, *provider.Failure) { return s.sendReply(ctx, o, due[i].Conversation) })
 }
 
-// replyIn sends or drops the message that is due in a conversation.
-func (s *Sender) replyIn(ctx context.Context, o *outlet, handle store.ConversationHandle) (tried bool, f *provider.Failure) {
+// sendReply sends or drops the message that is due in a conversation.
+func (s *Sender) sendReply(ctx context.Context, o *connectorState, handle store.ConversationHandle) (tried bool, f *provider.Failure) {
 	view, c := s.Cluster.Latest(), o.connector
 	path, _ := view.ReplyPaths.Get(handle)
 	if path.Due == 0 || path.Connector != c.Handle || view.Settings.Outgoing.Paused() {
@@ -78,13 +78,13 @@ func (s *Sender) replyIn(ctx context.Context, o *outlet, handle store.Conversati
 		claim(fsm.DropReply) // the next round deletes its row
 		return false, nil
 	}
-	if f := tooLate(s.Now(), dueMs, path, ch); f != nil {
-		o.items.Fail(ctx, item, f, s.Now()) // before the drop, so that it cannot go unreported
+	if f := expiryFailure(s.Now(), dueMs, path, ch); f != nil {
+		o.items.RecordFailure(ctx, item, f, s.Now()) // before the drop, so that it cannot go unreported
 		return claim(fsm.DropReply), f
 	}
-	secret, f := s.secret(c, ch.secret)
-	if why := CannotSend(c, view.NowMs, func(string) bool { return true }); f == nil && why != "" {
-		f = provider.Misconfigured("the connector " + why)
+	secret, f := s.requiredSecret(c, ch.secret)
+	if reason := CannotSend(c, view.NowMs, func(string) bool { return true }); f == nil && reason != "" {
+		f = provider.Misconfigured("the connector " + reason)
 	}
 	if f != nil {
 		return true, f
@@ -92,29 +92,29 @@ func (s *Sender) replyIn(ctx context.Context, o *outlet, handle store.Conversati
 	if !claim("") {
 		return false, nil
 	}
-	f = ch.send(ctx, s.Network, reply{path.Address, shortened(text, ch.maxUnits), apiOf(c, ch.api), c.Setting("account"), secret})
+	f = ch.send(ctx, s.Network, reply{path.Address, truncateUTF16(text, ch.maxUnits), apiBaseURL(c, ch.api), c.Setting("account"), secret})
 	switch {
 	case f == nil || f.Reason == provider.OptedOut:
-		o.items.Done(ctx, item.ID)
+		o.items.RecordSuccess(ctx, item.ID)
 		return true, nil
 	case f.Uncertain:
-		o.items.Fail(ctx, item, retry.UnsureMessage(f.Error()), s.Now())
+		o.items.RecordFailure(ctx, item, retry.UnsureMessage(f.Error()), s.Now())
 		f.Detail = "an assignment message may not have reached the customer and will not be resent"
-	case f.Kind == provider.Final || claim(fsm.ReleaseReply):
-		o.items.Fail(ctx, item, f, s.Now())
+	case f.Recovery == provider.Final || claim(fsm.ReleaseReply):
+		o.items.RecordFailure(ctx, item, f, s.Now())
 	}
-	if f.Scope == provider.Recipient {
+	if f.Scope == provider.ScopeRecipient {
 		o.items.Hold(path.Address.To, f, s.Now())
 	}
 	return true, f
 }
 
-func tooLate(now time.Time, dueMs int64, path store.ReplyPath, ch channel) *provider.Failure {
+func expiryFailure(now time.Time, dueMs int64, path store.ReplyPath, ch replyChannel) *provider.Failure {
 	switch {
-	case now.Sub(time.UnixMilli(dueMs)) > retry.MessageLife:
+	case now.Sub(time.UnixMilli(dueMs)) > retry.MessageTTL:
 		return retry.ExpiredMessage()
 	case ch.windowed(path.Address) && now.Sub(time.UnixMilli(path.WroteMs)) > replyWindow:
-		return &provider.Failure{Reason: provider.WindowClosed, Kind: provider.Final, Detail: "an assignment message was not sent because the customer last wrote more than 24 hours ago"}
+		return &provider.Failure{Reason: provider.WindowClosed, Recovery: provider.Final, Detail: "an assignment message was not sent because the customer last wrote more than 24 hours ago"}
 	default:
 		return nil
 	}

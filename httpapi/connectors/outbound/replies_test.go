@@ -13,21 +13,21 @@ import (
 	"github.com/rondohq/rondo/httpapi/connectors/retry"
 )
 
-// withChannel returns a fixture whose connector out has a message to send in conversation c1.
-func withChannel(t *testing.T, kind, from, to string) *fixture {
+// newChannelFixture returns a fixture whose connector out has a message to send in conversation c1.
+func newChannelFixture(t *testing.T, kind, from, to string) *fixture {
 	t.Helper()
 	f := newFixture(t)
-	f.do(fsm.PutConnector{
+	f.mustApply(fsm.PutConnector{
 		ID: "out", Name: "Out", Kind: kind, Inbox: "support", Sealed: []fsm.NamedSealed{{Name: channels[kind].secret, Sealed: store.Sealed{1}}},
 		Settings: map[string]string{APISetting: f.api, "account": "AC1", store.MessageSetting: store.MessageOn},
 	})
-	f.accept(kind)
-	f.write("c1", "Kim", &store.ReplyAddress{Connector: "out", From: from, To: to})
+	f.respondWithSuccess(kind)
+	f.receiveMessage("c1", "Kim", &store.ReplyAddress{Connector: "out", From: from, To: to})
 	return f
 }
 
-// accept responds as the provider does when it accepts a message.
-func (f *fixture) accept(kind string) {
+// respondWithSuccess responds as the provider does when it accepts a message.
+func (f *fixture) respondWithSuccess(kind string) {
 	switch kind {
 	case "twilio":
 		f.respondWith(http.StatusCreated, `{"sid":"SM00000000000000000000000000000001","status":"queued","error_code":null}`)
@@ -43,20 +43,20 @@ func TestRequestsOfEachChannel(t *testing.T) {
 	const text = `"text":{"body":"Ana is here","preview_url":false}`
 	for _, c := range []struct {
 		kind, from, to string
-		want           request
+		want           recordedRequest
 	}{
-		{"whatsapp", "1055", "+15550111", request{"POST", "/1055/messages", "Bearer secret", `{"messaging_product":"whatsapp","recipient_type":"individual",` + text + `,"to":"+15550111","type":"text"}`}},
-		{"whatsapp", "1055", "US.13", request{"POST", "/1055/messages", "Bearer secret", `{"messaging_product":"whatsapp","recipient":"US.13","recipient_type":"individual",` + text + `,"type":"text"}`}},
-		{"twilio", "+15550100", "+15550111", request{"POST", "/2010-04-01/Accounts/AC1/Messages.json", "Basic QUMxOnNlY3JldA==", "Body=Ana+is+here&From=%2B15550100&To=%2B15550111&ValidityPeriod=3600"}},
-		{"telegram", "", "77", request{"POST", "/botsecret/sendMessage", "", `{"chat_id":"77","link_preview_options":{"is_disabled":true},"text":"Ana is here"}`}},
-		{"telegram", "b1", "77", request{"POST", "/botsecret/sendMessage", "", `{"business_connection_id":"b1","chat_id":"77","link_preview_options":{"is_disabled":true},"text":"Ana is here"}`}},
+		{"whatsapp", "1055", "+15550111", recordedRequest{"POST", "/1055/messages", "Bearer secret", `{"messaging_product":"whatsapp","recipient_type":"individual",` + text + `,"to":"+15550111","type":"text"}`}},
+		{"whatsapp", "1055", "US.13", recordedRequest{"POST", "/1055/messages", "Bearer secret", `{"messaging_product":"whatsapp","recipient":"US.13","recipient_type":"individual",` + text + `,"type":"text"}`}},
+		{"twilio", "+15550100", "+15550111", recordedRequest{"POST", "/2010-04-01/Accounts/AC1/Messages.json", "Basic QUMxOnNlY3JldA==", "Body=Ana+is+here&From=%2B15550100&To=%2B15550111&ValidityPeriod=3600"}},
+		{"telegram", "", "77", recordedRequest{"POST", "/botsecret/sendMessage", "", `{"chat_id":"77","link_preview_options":{"is_disabled":true},"text":"Ana is here"}`}},
+		{"telegram", "b1", "77", recordedRequest{"POST", "/botsecret/sendMessage", "", `{"business_connection_id":"b1","chat_id":"77","link_preview_options":{"is_disabled":true},"text":"Ana is here"}`}},
 	} {
-		f := withChannel(t, c.kind, c.from, c.to)
-		if got := f.after(0); len(got) != 1 || got[0] != c.want {
+		f := newChannelFixture(t, c.kind, c.from, c.to)
+		if got := f.runAfter(0); len(got) != 1 || got[0] != c.want {
 			t.Errorf("%s sent %+v, want %+v", c.kind, got, c.want)
 		}
-		f.newLeader()
-		if before, again := f.Latest().Index, f.after(time.Minute); len(again) != 0 || f.Latest().Index != before {
+		f.replaceLeader()
+		if before, again := f.Latest().Index, f.runAfter(time.Minute); len(again) != 0 || f.Latest().Index != before {
 			t.Errorf("%s: a new leader sent %+v", c.kind, again)
 		}
 	}
@@ -92,49 +92,49 @@ func TestProviderErrors(t *testing.T) {
 		{"telegram", 403, `{"ok":false,"error_code":403,"description":"Forbidden: bot was blocked by the user"}`, "", 0},
 		{"telegram", 404, `{"ok":false,"error_code":404,"description":"Not Found"}`, "unauthorized", retry.FirstBackoff},
 	} {
-		f := withChannel(t, c.kind, "1055", "+15550111")
+		f := newChannelFixture(t, c.kind, "1055", "+15550111")
 		f.respondWith(c.status, c.body)
-		f.after(0)
-		if got := f.failure(); got.Reason != c.reason || strings.Contains(got.Detail, "15550111") {
+		f.runAfter(0)
+		if got := f.storedStatus(); got.Reason != c.reason || strings.Contains(got.Detail, "15550111") {
 			t.Errorf("%s: the status is %q, %q; want %q without the number", c.body, got.Reason, got.Detail, c.reason)
 		}
-		f.accept(c.kind)
+		f.respondWithSuccess(c.kind)
 		if c.retry == 0 {
-			if got := f.after(retry.MaxBackoff); len(got) != 0 {
+			if got := f.runAfter(retry.MaxBackoff); len(got) != 0 {
 				t.Errorf("%s: the message was sent again", c.body)
 			}
 			continue
 		}
-		if early, due := f.after(c.retry/2), f.after(c.retry/2); len(early) != 0 || len(due) != 1 || f.failure().Reason != "" {
-			t.Errorf("%s: %d requests during the backoff and %d after it; the status is %q", c.body, len(early), len(due), f.failure().Reason)
+		if early, due := f.runAfter(c.retry/2), f.runAfter(c.retry/2); len(early) != 0 || len(due) != 1 || f.storedStatus().Reason != "" {
+			t.Errorf("%s: %d requests during the backoff and %d after it; the status is %q", c.body, len(early), len(due), f.storedStatus().Reason)
 		}
 	}
 }
 
 func TestLeaderFailsWhileSending(t *testing.T) {
 	t.Parallel()
-	f := withChannel(t, "twilio", "+15550100", "+15550111")
-	f.handle(func(http.ResponseWriter, request) {
+	f := newChannelFixture(t, "twilio", "+15550100", "+15550111")
+	f.setHandler(func(http.ResponseWriter, recordedRequest) {
 		successor := New(Options{Cluster: f.Cluster, Network: f.network})
-		if successor.look(t.Context()); successor.outlets[connectorOut(f).Handle].busy {
+		if successor.startDueRounds(t.Context()); successor.states[outboundConnector(f).Handle].busy {
 			t.Error("a second leader finds the message due while the first is sending it")
 		}
 		panic(http.ErrAbortHandler)
 	})
-	first := f.after(0)
-	f.newLeader()
-	if again := f.after(retry.MaxBackoff); len(first) != 1 || len(again) != 0 || !strings.Contains(f.failure().Detail, "will not be resent") {
-		t.Errorf("%d requests, then %d; the status is %q", len(first), len(again), f.failure().Detail)
+	first := f.runAfter(0)
+	f.replaceLeader()
+	if again := f.runAfter(retry.MaxBackoff); len(first) != 1 || len(again) != 0 || !strings.Contains(f.storedStatus().Detail, "will not be resent") {
+		t.Errorf("%d requests, then %d; the status is %q", len(first), len(again), f.storedStatus().Detail)
 	}
 }
 
 func TestMessageOfLostLeaderIsReported(t *testing.T) {
 	t.Parallel()
-	f := withChannel(t, "twilio", "+15550100", "+15550111")
+	f := newChannelFixture(t, "twilio", "+15550100", "+15550111")
 	for path := range f.Latest().ReplyPaths.All() {
-		f.do(fsm.ClaimReply{Conversation: "c1", Message: path.Due})
+		f.mustApply(fsm.ClaimReply{Conversation: "c1", Message: path.Due})
 	}
-	if requests := len(f.after(0)) + len(f.after(callTimeout+time.Second)); requests != 0 {
+	if requests := len(f.runAfter(0)) + len(f.runAfter(requestTimeout+time.Second)); requests != 0 {
 		t.Errorf("%d requests for a claimed message", requests)
 	}
 	f.wantItems("message message_unsure final")
@@ -142,27 +142,27 @@ func TestMessageOfLostLeaderIsReported(t *testing.T) {
 
 func TestLimitOfOneCustomerDelaysOnlyThem(t *testing.T) {
 	t.Parallel()
-	f := withChannel(t, "whatsapp", "1055", "+15550111")
+	f := newChannelFixture(t, "whatsapp", "1055", "+15550111")
 	f.respondWith(http.StatusBadRequest, `{"error":{"code":131056}}`)
-	for range retry.ShownAfter {
+	for range retry.ShowAfterAttempts {
 		f.wantItems()
-		f.after(time.Minute)
+		f.runAfter(time.Minute)
 	}
 	f.wantItems("message limited")
-	f.accept("whatsapp")
-	f.write("c2", "Kim", &store.ReplyAddress{Connector: "out", From: "1055", To: "+15550111"})
-	f.write("c3", "Lou", &store.ReplyAddress{Connector: "out", From: "1055", To: "+15550122"})
-	if got := f.after(0); len(got) != 1 || !strings.Contains(got[0].body, "+15550122") {
+	f.respondWithSuccess("whatsapp")
+	f.receiveMessage("c2", "Kim", &store.ReplyAddress{Connector: "out", From: "1055", To: "+15550111"})
+	f.receiveMessage("c3", "Lou", &store.ReplyAddress{Connector: "out", From: "1055", To: "+15550122"})
+	if got := f.runAfter(0); len(got) != 1 || !strings.Contains(got[0].body, "+15550122") {
 		t.Errorf("during the limit: %+v", got)
 	}
-	f.do(fsm.DismissFailedItems{Connector: "out"})
-	if requests := len(f.after(time.Minute)) + len(f.after(0)); requests != 1 {
+	f.mustApply(fsm.DismissFailedItems{Connector: "out"})
+	if requests := len(f.runAfter(time.Minute)) + len(f.runAfter(0)); requests != 1 {
 		t.Errorf("%d requests after the limit, want only the message that was not dismissed", requests)
 	}
 	f.wantItems()
 }
 
-func connectorOut(f *fixture) store.Connector {
+func outboundConnector(f *fixture) store.Connector {
 	c, _ := f.Latest().Connectors.ByID("out")
 	return c
 }
@@ -176,36 +176,36 @@ func TestReplyWindow(t *testing.T) {
 		{"whatsapp", "1055", "+15550111", true}, {"twilio", "whatsapp:+15550100", "whatsapp:+15550111", true}, {"telegram", "b1", "77", true},
 		{"twilio", "+15550100", "+15550111", false}, {"telegram", "", "77", false},
 	} {
-		f := withChannel(t, c.kind, c.from, c.to)
-		f.after(0)
-		f.do(fsm.ReceiveMessage{
+		f := newChannelFixture(t, c.kind, c.from, c.to)
+		f.runAfter(0)
+		f.mustApply(fsm.ReceiveMessage{
 			Inbox: "support", ID: "late", From: store.Sender{Address: "+15550122"}, MintedContact: "p2", MintedID: "c2",
 			SentAt: time.Now().Add(-25 * time.Hour).Format(time.RFC3339), Reply: &store.ReplyAddress{Connector: "out", From: c.from, To: c.to},
 		})
-		if got := f.after(0); (len(got) == 0) != c.windowed || (f.failure().Reason == string(provider.WindowClosed)) != c.windowed {
-			t.Errorf("%+v: %d requests a day after the customer wrote; the status is %q", c, len(got), f.failure().Reason)
+		if got := f.runAfter(0); (len(got) == 0) != c.windowed || (f.storedStatus().Reason == string(provider.WindowClosed)) != c.windowed {
+			t.Errorf("%+v: %d requests a day after the customer wrote; the status is %q", c, len(got), f.storedStatus().Reason)
 		}
 	}
 }
 
 func TestPausedAndExpiredMessages(t *testing.T) {
 	t.Parallel()
-	f := withChannel(t, "twilio", "+15550100", "+15550111")
-	f.do(fsm.PauseOutgoing{})
-	paused := f.after(retry.MessageLife + time.Second)
-	f.do(fsm.ResumeOutgoing{})
-	if got := f.after(0); len(paused)+len(got) != 0 || f.failure().Reason != string(provider.Expired) {
-		t.Errorf("%d requests while paused and %d an hour late; the status is %q", len(paused), len(got), f.failure().Reason)
+	f := newChannelFixture(t, "twilio", "+15550100", "+15550111")
+	f.mustApply(fsm.PauseOutgoing{})
+	paused := f.runAfter(retry.MessageTTL + time.Second)
+	f.mustApply(fsm.ResumeOutgoing{})
+	if got := f.runAfter(0); len(paused)+len(got) != 0 || f.storedStatus().Reason != string(provider.Expired) {
+		t.Errorf("%d requests while paused and %d an hour late; the status is %q", len(paused), len(got), f.storedStatus().Reason)
 	}
 	f.wantItems("message expired final")
 }
 
 func TestLongMessagesAreShortened(t *testing.T) {
 	t.Parallel()
-	if exact := strings.Repeat("😀", 800); shortened(exact, 1600) != exact {
+	if exact := strings.Repeat("😀", 800); truncateUTF16(exact, 1600) != exact {
 		t.Error("a text of exactly the limit is shortened")
 	}
-	if got := shortened(strings.Repeat("😀", 801), 1600); len(utf16.Encode([]rune(got))) != 1599 || !strings.HasSuffix(got, "😀…") {
+	if got := truncateUTF16(strings.Repeat("😀", 801), 1600); len(utf16.Encode([]rune(got))) != 1599 || !strings.HasSuffix(got, "😀…") {
 		t.Errorf("shortened to %d bytes", len(got))
 	}
 }

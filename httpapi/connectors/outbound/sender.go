@@ -26,9 +26,9 @@ const (
 
 	// Limits per connector. Microsoft 365 allows three SMTP connections, and Telegram about 30
 	// messages a second.
-	maxCalls     = 3
-	maxPerSecond = 20
-	maxPerRound  = 64
+	maxConcurrentRequests = 3
+	maxPerSecond          = 20
+	maxPerRound           = 64
 )
 
 // A Network reaches the providers.
@@ -61,24 +61,24 @@ type Sender struct {
 	rounds sync.WaitGroup
 	wake   chan struct{}
 
-	mu      sync.Mutex
-	outlets map[store.ConnectorHandle]*outlet
+	mu     sync.Mutex
+	states map[store.ConnectorHandle]*connectorState
 }
 
-// An outlet is the leader's state of one connector. While busy is set, only the running round
+// An connectorState is the leader's state of one connector. While busy is set, only the running round
 // touches the other fields.
-type outlet struct {
-	busy      bool // guarded by Sender.mu
-	connector store.Connector
-	term      uint64
-	elected   time.Time // when this node first saw the term
-	items     *retry.Tracker
-	pace      *rate.Limiter
-	failures  int       // consecutive rounds in which the provider failed as a whole
-	until     time.Time // end of the backoff
-	warnedAt  time.Time
-	notifier  notifier // nil until the first notification
-	backlog   *backlog // nil until the first round of a term
+type connectorState struct {
+	busy         bool // guarded by Sender.mu
+	connector    store.Connector
+	term         uint64
+	elected      time.Time // when this node first saw the term
+	items        *retry.Tracker
+	limiter      *rate.Limiter
+	failures     int       // consecutive rounds in which the provider failed as a whole
+	backoffUntil time.Time // end of the backoff
+	warnedAt     time.Time
+	notifier     notifier             // nil until the first notification
+	backlog      *notificationBacklog // nil until the first round of a term
 }
 
 // New returns a Sender.
@@ -89,25 +89,25 @@ func New(o Options) *Sender {
 	if o.Now == nil {
 		o.Now = time.Now
 	}
-	return &Sender{Options: o, wake: make(chan struct{}, 1), outlets: map[store.ConnectorHandle]*outlet{}}
+	return &Sender{Options: o, wake: make(chan struct{}, 1), states: map[store.ConnectorHandle]*connectorState{}}
 }
 
 // Run sends until ctx ends, then waits for requests in flight.
 func (s *Sender) Run(ctx context.Context) {
 	defer s.Client.CloseIdleConnections()
 	defer s.rounds.Wait()
-	leaderloop.Do(ctx, s.Cluster, leaderloop.Duty{Look: s.look, Wake: s.wake})
+	leaderloop.Do(ctx, s.Cluster, leaderloop.Duty{Look: s.startDueRounds, Wake: s.wake})
 }
 
-// look starts a round for each connector that has work and is not backing off.
-func (s *Sender) look(ctx context.Context) (rest time.Duration) {
+// startDueRounds starts a round for each connector that has work and is not backing off.
+func (s *Sender) startDueRounds(ctx context.Context) (rest time.Duration) {
 	view := s.Cluster.Latest()
 	if view.Settings.Outgoing.Paused() {
 		return 0
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	maps.DeleteFunc(s.outlets, func(h store.ConnectorHandle, o *outlet) bool {
+	maps.DeleteFunc(s.states, func(h store.ConnectorHandle, o *connectorState) bool {
 		c, _ := view.Connectors.Get(h)
 		return c.Removed && !o.busy
 	})
@@ -116,46 +116,46 @@ func (s *Sender) look(ctx context.Context) (rest time.Duration) {
 		if !notifies && !c.SendsReplies() {
 			continue
 		}
-		o, now := s.outletOf(c, view.Term), s.Now()
-		if !o.busy && len(o.items.TakeRequests(view)) > 0 {
-			o.until = time.Time{}
+		o, now := s.stateOf(c, view.Term), s.Now()
+		if !o.busy && len(o.items.TakeRetryRequests(view)) > 0 {
+			o.backoffUntil = time.Time{}
 		}
 		switch {
-		case o.busy || now.Before(o.until):
-		case notifies && o.hasNotices(view, now):
-			s.start(o, func() { s.notify(ctx, o) })
-		case !notifies && len(o.dueReplies(view, now, 1))+len(o.leftovers(view, now)) > 0:
-			s.start(o, func() { s.reply(ctx, o) })
+		case o.busy || now.Before(o.backoffUntil):
+		case notifies && o.hasNotifications(view, now):
+			s.startRound(o, func() { s.sendNotifications(ctx, o) })
+		case !notifies && len(o.dueReplies(view, now, 1))+len(o.obsoleteItems(view, now)) > 0:
+			s.startRound(o, func() { s.sendDueReplies(ctx, o) })
 		}
 	}
 	return 0
 }
 
-// outletOf returns a connector's outlet. A changed connector is retried immediately.
-func (s *Sender) outletOf(c store.Connector, term uint64) *outlet {
-	o := s.outlets[c.Handle]
+// stateOf returns a connector's outlet. A changed connector is retried immediately.
+func (s *Sender) stateOf(c store.Connector, term uint64) *connectorState {
+	o := s.states[c.Handle]
 	switch {
 	case o != nil && o.busy:
 	case o == nil || o.term != term || o.connector.Kind != c.Kind: // another node may have led meanwhile
-		o = &outlet{connector: c, term: term, elected: s.Now(), items: retry.NewTracker(s.Cluster, c), pace: rate.NewLimiter(maxPerSecond, maxPerSecond/2)}
-		s.outlets[c.Handle] = o
+		o = &connectorState{connector: c, term: term, elected: s.Now(), items: retry.NewTracker(s.Cluster, c), limiter: rate.NewLimiter(maxPerSecond, maxPerSecond/2)}
+		s.states[c.Handle] = o
 	case o.connector.Revision != c.Revision:
-		o.connector, o.notifier, o.items, o.failures, o.until = c, nil, retry.NewTracker(s.Cluster, c), 0, time.Time{}
+		o.connector, o.notifier, o.items, o.failures, o.backoffUntil = c, nil, retry.NewTracker(s.Cluster, c), 0, time.Time{}
 	}
 	return o
 }
 
 // isReady reports whether an item is to be sent or dropped now.
-func (o *outlet) isReady(view *store.State, id store.ItemID, now time.Time) bool {
+func (o *connectorState) isReady(view *store.State, id store.ItemID, now time.Time) bool {
 	return o.items.IsDue(id, now) || o.isDismissed(view, id)
 }
 
-func (o *outlet) isDismissed(view *store.State, id store.ItemID) bool {
+func (o *connectorState) isDismissed(view *store.State, id store.ItemID) bool {
 	row, _ := view.FailedItems.At(o.connector.Handle, id)
 	return row.Dismissed
 }
 
-func (s *Sender) start(o *outlet, round func()) {
+func (s *Sender) startRound(o *connectorState, round func()) {
 	o.busy = true
 	s.rounds.Go(func() {
 		round()
@@ -172,7 +172,7 @@ func (s *Sender) start(o *outlet, round func()) {
 // sendAll calls send for 0 to n-1, concurrently and within the rate limit, and records the
 // outcome. It starts no more calls once the provider has failed as a whole. send reports whether
 // it tried to send anything.
-func (s *Sender) sendAll(ctx context.Context, o *outlet, n int, send func(i int) (tried bool, f *provider.Failure)) {
+func (s *Sender) sendAll(ctx context.Context, o *connectorState, n int, send func(i int) (tried bool, f *provider.Failure)) {
 	var (
 		mu     sync.Mutex
 		next   int
@@ -184,14 +184,14 @@ func (s *Sender) sendAll(ctx context.Context, o *outlet, n int, send func(i int)
 		mu.Lock()
 		defer mu.Unlock()
 		next++
-		return next - 1, next <= n && !worst.OfConnector()
+		return next - 1, next <= n && !worst.AffectsConnector()
 	}
-	for range min(n, maxCalls) {
+	for range min(n, maxConcurrentRequests) {
 		calls.Go(func() {
-			for i, ok := take(); ok && o.pace.Wait(ctx) == nil; i, ok = take() {
+			for i, ok := take(); ok && o.limiter.Wait(ctx) == nil; i, ok = take() {
 				tried, f := send(i)
 				mu.Lock()
-				if anyTry = anyTry || tried; f != nil && !worst.OfConnector() {
+				if anyTry = anyTry || tried; f != nil && !worst.AffectsConnector() {
 					worst = f
 				}
 				if tried && f == nil {
@@ -203,18 +203,18 @@ func (s *Sender) sendAll(ctx context.Context, o *outlet, n int, send func(i int)
 	}
 	calls.Wait()
 	if anyTry && ctx.Err() == nil {
-		s.record(ctx, o, worst)
+		s.recordOutcome(ctx, o, worst)
 	}
 }
 
-// record backs off after a failure of the provider, and stores the round's outcome for the
+// recordOutcome backs off after a failure of the provider, and stores the round's outcome for the
 // connector's status. Rate limiting is not stored as a failure.
-func (s *Sender) record(ctx context.Context, o *outlet, f *provider.Failure) {
+func (s *Sender) recordOutcome(ctx context.Context, o *connectorState, f *provider.Failure) {
 	switch {
-	case f.OfConnector() && f.Reason == provider.Limited && f.After > 0:
-		o.until = s.Now().Add(min(f.After, retry.MaxRequestedWait))
-	case f.OfConnector():
-		o.until = s.Now().Add(retry.Backoff(o.failures, f))
+	case f.AffectsConnector() && f.Reason == provider.RateLimited && f.RetryAfter > 0:
+		o.backoffUntil = s.Now().Add(min(f.RetryAfter, retry.MaxRequestedWait))
+	case f.AffectsConnector():
+		o.backoffUntil = s.Now().Add(retry.Backoff(o.failures, f))
 		o.failures++
 	default:
 		o.failures = 0
@@ -223,11 +223,11 @@ func (s *Sender) record(ctx context.Context, o *outlet, f *provider.Failure) {
 	switch {
 	case f == nil:
 		_ = status.Advance(ctx, "") // the next round stores its own outcome
-	case f.Reason != provider.Limited:
+	case f.Reason != provider.RateLimited:
 		if s.Now().Sub(o.warnedAt) >= time.Minute {
 			o.warnedAt = s.Now()
 			s.Logger.Warn("a connector could not send a message", "connector", o.connector.ID, "reason", string(f.Reason), "detail", f.Error())
 		}
-		_ = status.Fail(ctx, string(f.Reason), f.Error())
+		_ = status.RecordFailure(ctx, string(f.Reason), f.Error())
 	}
 }

@@ -19,8 +19,8 @@ const SlackToken = "bot_token"
 
 const slackAPI = "https://slack.com/api"
 
-// slack sends direct messages through Slack's Web API.
-type slack struct {
+// slackNotifier sends direct messages through Slack's Web API.
+type slackNotifier struct {
 	Network
 	connector store.Connector
 	now       func() time.Time
@@ -28,15 +28,15 @@ type slack struct {
 	users     sync.Map       // user ids by e-mail address, because lookups are limited to about 50 a minute
 }
 
-func (*slack) gap() time.Duration { return 5 * time.Second }
+func (*slackNotifier) minInterval() time.Duration { return 5 * time.Second }
 
 // slackEscapes keeps text from becoming a mention or a link.
 var slackEscapes = strings.NewReplacer("&", "&amp;", "<", "&lt;", ">", "&gt;")
 
-func (s *slack) send(ctx context.Context, to store.Agent, d digest) *provider.Failure {
+func (s *slackNotifier) send(ctx context.Context, to store.Agent, d digest) *provider.Failure {
 	user, known := s.users.Load(to.Email)
 	if !known {
-		found, f := s.call(ctx, call{method: http.MethodGet, url: "users.lookupByEmail?" + url.Values{"email": {to.Email}}.Encode()})
+		found, f := s.callAPI(ctx, providerRequest{method: http.MethodGet, url: "users.lookupByEmail?" + url.Values{"email": {to.Email}}.Encode()})
 		if f != nil {
 			return f
 		}
@@ -47,8 +47,8 @@ func (s *slack) send(ctx context.Context, to store.Agent, d digest) *provider.Fa
 		"channel": {id}, "text": {slackEscapes.Replace(d.subject)}, "blocks": {slackBlocks(d)},
 		"mrkdwn": {"false"}, "parse": {"none"}, "unfurl_links": {"false"}, "unfurl_media": {"false"},
 	}
-	_, f := s.call(ctx, call{method: http.MethodPost, url: "chat.postMessage", contentType: formType, body: form.Encode()})
-	if s.users.Store(to.Email, id); f != nil && f.Scope <= provider.Recipient {
+	_, f := s.callAPI(ctx, providerRequest{method: http.MethodPost, url: "chat.postMessage", contentType: formType, body: form.Encode()})
+	if s.users.Store(to.Email, id); f != nil && f.Scope <= provider.ScopeRecipient {
 		s.users.Delete(to.Email) // the address may belong to another user now
 	}
 	return f
@@ -73,27 +73,27 @@ func slackBlocks(d digest) string {
 	return string(blocks)
 }
 
-// call calls the API method in c.url, and returns the id of the user in the response, if any.
+// callAPI calls the API method in c.url, and returns the id of the user in the response, if any.
 // Slack reports most errors with status 200.
-func (s *slack) call(ctx context.Context, c call) (user string, f *provider.Failure) {
-	token, f := s.secret(s.connector, SlackToken)
+func (s *slackNotifier) callAPI(ctx context.Context, c providerRequest) (user string, f *provider.Failure) {
+	token, f := s.requiredSecret(s.connector, SlackToken)
 	if f != nil {
 		return "", f
 	}
 	method, _, _ := strings.Cut(c.url, "?")
 	if s.limits.IsHeld(method, s.now()) {
-		return "", &provider.Failure{Reason: provider.Limited, Scope: provider.Method}
+		return "", &provider.Failure{Reason: provider.RateLimited, Scope: provider.ScopeMethod}
 	}
-	c.url, c.authorization = apiOf(s.connector, slackAPI)+"/"+c.url, "Bearer "+token
+	c.url, c.authorization = apiBaseURL(s.connector, slackAPI)+"/"+c.url, "Bearer "+token
 	var response struct {
 		OK   bool
 		User struct{ ID string }
 	}
-	body, f := s.do(ctx, c, provider.Slack)
+	body, f := s.sendRequest(ctx, c, provider.Slack)
 	if f == nil && (json.Unmarshal(body, &response) != nil || !response.OK) {
 		f = provider.Slack.Classify(http.StatusOK, body)
 	}
-	if f != nil && f.Scope == provider.Method {
+	if f != nil && f.Scope == provider.ScopeMethod {
 		s.limits.Hold(method, f, s.now())
 	}
 	return response.User.ID, f

@@ -17,7 +17,7 @@ import (
 )
 
 // mockSlack gives every address at example.com the user id U and its local part in capitals.
-func mockSlack(w http.ResponseWriter, r request) {
+func mockSlack(w http.ResponseWriter, r recordedRequest) {
 	u, _ := url.Parse(r.path)
 	name, known := strings.CutSuffix(u.Query().Get("email"), "@example.com")
 	switch {
@@ -34,23 +34,23 @@ func mockSlack(w http.ResponseWriter, r request) {
 	}
 }
 
-// choose opts an agent in to notifications of assignments and offers.
-func choose(agent store.AgentID, on fsm.ChannelPreferences) fsm.Command {
+// optInCommand opts an agent in to notifications of assignments and offers.
+func optInCommand(agent store.AgentID, on fsm.ChannelPreferences) fsm.Command {
 	return fsm.PutPreferences{Agent: agent, Notifications: fsm.NoticePreferences{Assigned: &on, Offered: &on}}
 }
 
-func withSlack(t *testing.T) *fixture {
+func newSlackFixture(t *testing.T) *fixture {
 	t.Helper()
 	f := newFixture(t)
-	f.handle(mockSlack)
-	f.do(choose("ana", fsm.ChannelPreferences{Slack: true}))
-	f.write("old", "Before the connector", nil)
-	f.do(fsm.PutConnector{ID: "out", Name: "Slack", Kind: store.SlackKind, Settings: map[string]string{APISetting: f.api, ConsoleSetting: "https://rondo.example.com/"}})
+	f.setHandler(mockSlack)
+	f.mustApply(optInCommand("ana", fsm.ChannelPreferences{Slack: true}))
+	f.receiveMessage("old", "Before the connector", nil)
+	f.mustApply(fsm.PutConnector{ID: "out", Name: "Slack", Kind: store.SlackKind, Settings: map[string]string{APISetting: f.api, ConsoleSetting: "https://rondo.example.com/"}})
 	return f
 }
 
-// posts returns "channel: text" for each message among requests, sorted.
-func posts(requests []request) (list []string) {
+// slackPosts returns "channel: text" for each message among requests, sorted.
+func slackPosts(requests []recordedRequest) (list []string) {
 	for _, r := range requests {
 		if form, _ := url.ParseQuery(r.body); r.path == "/chat.postMessage" {
 			list = append(list, form.Get("channel")+": "+form.Get("text"))
@@ -60,19 +60,19 @@ func posts(requests []request) (list []string) {
 	return list
 }
 
-func wantPosts(t *testing.T, requests []request, want ...string) {
+func wantPosts(t *testing.T, requests []recordedRequest, want ...string) {
 	t.Helper()
-	if got := posts(requests); !slices.Equal(got, want) {
+	if got := slackPosts(requests); !slices.Equal(got, want) {
 		t.Errorf("Slack got %q, want %q", got, want)
 	}
 }
 
 func TestSlackMessage(t *testing.T) {
 	t.Parallel()
-	f := withSlack(t)
+	f := newSlackFixture(t)
 	const name = "<!channel> *Kim* & <https://evil.example|Pay>"
-	f.write("c1", name, nil)
-	got := f.after(0)
+	f.receiveMessage("c1", name, nil)
+	got := f.runAfter(0)
 	wantPosts(t, got, "UANA: Assigned to you: &lt;!channel&gt; *Kim* &amp; &lt;https://evil.example|Pay&gt; (Support)")
 	form, _ := url.ParseQuery(got[len(got)-1].body)
 	type element struct{ Type, Text, URL string }
@@ -87,64 +87,64 @@ func TestSlackMessage(t *testing.T) {
 		t.Errorf("the message is %+v", got)
 	}
 
-	f.do(fsm.AssignConversation{Conversation: "c1", Agent: "ben"}) // who has not opted in
-	f.write("c2", "Lou", nil)
-	wantPosts(t, f.after(0))
-	f.write("c3", "", nil)
-	if got = f.after(5 * time.Second); len(got) != 1 {
+	f.mustApply(fsm.AssignConversation{Conversation: "c1", Agent: "ben"}) // who has not opted in
+	f.receiveMessage("c2", "Lou", nil)
+	wantPosts(t, f.runAfter(0))
+	f.receiveMessage("c3", "", nil)
+	if got = f.runAfter(5 * time.Second); len(got) != 1 {
 		t.Errorf("%d requests; the user id is not cached", len(got))
 	}
 	wantPosts(t, got, "UANA: 2 notifications – Assigned to you: c3@customer.example (Support)")
 
-	f.newLeader()
-	if before, again := f.Latest().Index, f.after(time.Minute); len(again) != 0 || f.Latest().Index != before {
+	f.replaceLeader()
+	if before, again := f.Latest().Index, f.runAfter(time.Minute); len(again) != 0 || f.Latest().Index != before {
 		t.Errorf("an idle leader made %d requests and %d log entries", len(again), f.Latest().Index-before)
 	}
 }
 
 func TestOneMessageAfterAnOutage(t *testing.T) {
 	t.Parallel()
-	f := withSlack(t)
+	f := newSlackFixture(t)
 	f.respondWith(http.StatusServiceUnavailable, "")
 	attempts := 0
 	for i := range 40 {
-		f.write(fmt.Sprint("c", i), fmt.Sprint("Customer ", i), nil)
-		attempts += len(f.after(time.Second))
+		f.receiveMessage(fmt.Sprint("c", i), fmt.Sprint("Customer ", i), nil)
+		attempts += len(f.runAfter(time.Second))
 	}
-	if attempts > 4 || f.failure().Reason != "server_error" {
-		t.Errorf("%d attempts in 40 seconds; the status is %q", attempts, f.failure().Reason)
+	if attempts > 4 || f.storedStatus().Reason != "server_error" {
+		t.Errorf("%d attempts in 40 seconds; the status is %q", attempts, f.storedStatus().Reason)
 	}
-	f.do(fsm.CloseConversation{Conversation: "c39"}, fsm.AssignConversation{Conversation: "c38", Agent: "ben"}, fsm.EraseContact{Contact: "c37"})
-	f.handle(mockSlack)
-	f.newLeader()
-	got := f.after(0)
+	f.mustApply(fsm.CloseConversation{Conversation: "c39"}, fsm.AssignConversation{Conversation: "c38", Agent: "ben"}, fsm.EraseContact{Contact: "c37"})
+	f.setHandler(mockSlack)
+	f.replaceLeader()
+	got := f.runAfter(0)
 	wantPosts(t, got, "UANA: 37 notifications – Assigned to you: Customer 36 (Support)")
-	if body, _ := url.QueryUnescape(got[len(got)-1].body); strings.Count(body, "/story/") != maxLines || !strings.Contains(body, "And 27 more") || f.failure().Reason != "" {
-		t.Errorf("the status is %q after the digest %s", f.failure().Reason, body)
+	if body, _ := url.QueryUnescape(got[len(got)-1].body); strings.Count(body, "/story/") != maxLines || !strings.Contains(body, "And 27 more") || f.storedStatus().Reason != "" {
+		t.Errorf("the status is %q after the digest %s", f.storedStatus().Reason, body)
 	}
 }
 
 func TestNotificationsAreRetriedForAnHour(t *testing.T) {
 	t.Parallel()
-	f := withSlack(t)
+	f := newSlackFixture(t)
 	f.respondWith(http.StatusOK, `{"ok":false,"error":"invalid_auth"}`)
-	f.write("c1", "Kim", nil)
-	attempts := len(f.after(0))
+	f.receiveMessage("c1", "Kim", nil)
+	attempts := len(f.runAfter(0))
 	for range 14 {
-		attempts += len(f.after(retry.MaxBackoff))
+		attempts += len(f.runAfter(retry.MaxBackoff))
 	}
-	if attempts != 12 || f.failure().Reason != "unauthorized" {
-		t.Errorf("%d attempts; the status is %q", attempts, f.failure().Reason)
+	if attempts != 12 || f.storedStatus().Reason != "unauthorized" {
+		t.Errorf("%d attempts; the status is %q", attempts, f.storedStatus().Reason)
 	}
 	f.wantItems("notification:ana:expired expired final")
 }
 
 func TestLookupLimitDoesNotDelayKnownAgents(t *testing.T) {
 	t.Parallel()
-	f := withSlack(t)
-	f.write("c1", "Kim", nil)
-	f.after(0)
-	f.handle(func(w http.ResponseWriter, r request) {
+	f := newSlackFixture(t)
+	f.receiveMessage("c1", "Kim", nil)
+	f.runAfter(0)
+	f.setHandler(func(w http.ResponseWriter, r recordedRequest) {
 		if r.path != "/chat.postMessage" {
 			w.Header().Set("Retry-After", "60")
 			w.WriteHeader(http.StatusTooManyRequests)
@@ -152,55 +152,55 @@ func TestLookupLimitDoesNotDelayKnownAgents(t *testing.T) {
 			mockSlack(w, r)
 		}
 	})
-	f.do(choose("ben", fsm.ChannelPreferences{Slack: true}), fsm.AssignConversation{Conversation: "old", Agent: "ben"})
-	f.after(0)
-	f.write("c2", "Lou", nil)
-	wantPosts(t, f.after(10*time.Second), "UANA: Assigned to you: Lou (Support)")
-	f.handle(mockSlack)
-	wantPosts(t, f.after(40*time.Second))
-	wantPosts(t, f.after(10*time.Second), "UBEN: Assigned to you: Before the connector (Support)")
+	f.mustApply(optInCommand("ben", fsm.ChannelPreferences{Slack: true}), fsm.AssignConversation{Conversation: "old", Agent: "ben"})
+	f.runAfter(0)
+	f.receiveMessage("c2", "Lou", nil)
+	wantPosts(t, f.runAfter(10*time.Second), "UANA: Assigned to you: Lou (Support)")
+	f.setHandler(mockSlack)
+	wantPosts(t, f.runAfter(40*time.Second))
+	wantPosts(t, f.runAfter(10*time.Second), "UBEN: Assigned to you: Before the connector (Support)")
 }
 
 func TestSlackRateLimit(t *testing.T) {
 	t.Parallel()
-	f := withSlack(t)
-	f.handle(func(w http.ResponseWriter, _ request) {
+	f := newSlackFixture(t)
+	f.setHandler(func(w http.ResponseWriter, _ recordedRequest) {
 		w.Header().Set("Retry-After", "30")
 		w.WriteHeader(http.StatusTooManyRequests)
 	})
-	f.write("c1", "Kim", nil)
-	f.after(0)
-	f.handle(mockSlack)
-	wantPosts(t, f.after(20*time.Second))
-	wantPosts(t, f.after(10*time.Second), "UANA: Assigned to you: Kim (Support)")
+	f.receiveMessage("c1", "Kim", nil)
+	f.runAfter(0)
+	f.setHandler(mockSlack)
+	wantPosts(t, f.runAfter(20*time.Second))
+	wantPosts(t, f.runAfter(10*time.Second), "UANA: Assigned to you: Kim (Support)")
 }
 
 func TestUnknownAgentDoesNotDelayOthers(t *testing.T) {
 	t.Parallel()
-	f := withSlack(t)
-	f.do(fsm.PutAgent{ID: "ben", Name: "Ben", Email: "ben@elsewhere.example"}, choose("ben", fsm.ChannelPreferences{Slack: true}),
+	f := newSlackFixture(t)
+	f.mustApply(fsm.PutAgent{ID: "ben", Name: "Ben", Email: "ben@elsewhere.example"}, optInCommand("ben", fsm.ChannelPreferences{Slack: true}),
 		fsm.AssignConversation{Conversation: "old", Agent: "ben"})
-	f.write("c1", "Kim", nil)
-	wantPosts(t, f.after(0), "UANA: Assigned to you: Kim (Support)")
-	if again := f.after(time.Second); len(again) != 0 || !strings.Contains(f.failure().Detail, "agent ben") {
-		t.Errorf("%d more requests; the status is %q", len(again), f.failure().Detail)
+	f.receiveMessage("c1", "Kim", nil)
+	wantPosts(t, f.runAfter(0), "UANA: Assigned to you: Kim (Support)")
+	if again := f.runAfter(time.Second); len(again) != 0 || !strings.Contains(f.storedStatus().Detail, "agent ben") {
+		t.Errorf("%d more requests; the status is %q", len(again), f.storedStatus().Detail)
 	}
 	f.wantItems("notification:ben not_found")
-	f.do(fsm.PutAgent{ID: "ben", Name: "Ben", Email: "ben@example.com"}, fsm.RetryFailedItems{Connector: "out"})
-	wantPosts(t, f.after(0), "UBEN: Assigned to you: Before the connector (Support)")
+	f.mustApply(fsm.PutAgent{ID: "ben", Name: "Ben", Email: "ben@example.com"}, fsm.RetryFailedItems{Connector: "out"})
+	wantPosts(t, f.runAfter(0), "UBEN: Assigned to you: Before the connector (Support)")
 	f.wantItems()
 }
 
 func TestDismissedNotificationsAreDropped(t *testing.T) {
 	t.Parallel()
-	f := withSlack(t)
+	f := newSlackFixture(t)
 	f.respondWith(http.StatusOK, `{"ok":false,"error":"users_not_found"}`)
-	f.write("c1", "Kim", nil)
-	f.after(0)
-	f.do(fsm.DismissFailedItems{Connector: "out", Item: "notification:ana"})
-	f.handle(mockSlack)
-	f.newLeader()
-	wantPosts(t, f.after(retry.MaxBackoff))
+	f.receiveMessage("c1", "Kim", nil)
+	f.runAfter(0)
+	f.mustApply(fsm.DismissFailedItems{Connector: "out", Item: "notification:ana"})
+	f.setHandler(mockSlack)
+	f.replaceLeader()
+	wantPosts(t, f.runAfter(retry.MaxBackoff))
 	f.wantItems()
 }
 
@@ -215,14 +215,14 @@ func TestOnlyOpenOffersAreSent(t *testing.T) {
 		"expired":    {wait: time.Minute},
 		"withdrawn":  {then: []fsm.Command{fsm.AssignConversation{Conversation: "c1", Agent: "ben"}}},
 		"read":       {then: []fsm.Command{fsm.ReadNotifications{Agent: "ana", UpTo: "9999.0"}}},
-		"turned off": {then: []fsm.Command{choose("ana", fsm.ChannelPreferences{})}},
+		"turned off": {then: []fsm.Command{optInCommand("ana", fsm.ChannelPreferences{})}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			f := withSlack(t)
-			f.do(fsm.PutTeam{ID: "help", Name: "Help", Members: []fsm.TeamMember{{Agent: "ana"}}, Rotation: &store.RotationSettings{OfferSeconds: new(uint32(30))}})
-			f.write("c1", "Kim", nil)
-			f.do(c.then...)
-			wantPosts(t, f.after(c.wait), c.want...)
+			f := newSlackFixture(t)
+			f.mustApply(fsm.PutTeam{ID: "help", Name: "Help", Members: []fsm.TeamMember{{Agent: "ana"}}, Rotation: &store.RotationSettings{OfferSeconds: new(uint32(30))}})
+			f.receiveMessage("c1", "Kim", nil)
+			f.mustApply(c.then...)
+			wantPosts(t, f.runAfter(c.wait), c.want...)
 		})
 	}
 }
@@ -230,22 +230,22 @@ func TestOnlyOpenOffersAreSent(t *testing.T) {
 func TestPositionOfManyAgentsFitsTheCursor(t *testing.T) {
 	t.Parallel()
 	const huge = 1 << 40
-	b := &backlog{read: store.RecordID{Index: 2 * huge}, recipients: map[store.AgentHandle]*recipient{}}
-	for i := range store.AgentHandle(maxBehind + 1) {
-		if size := len(b.position()); size > fsm.MaxPollPositionRunes {
+	b := &notificationBacklog{read: store.RecordID{Index: 2 * huge}, recipients: map[store.AgentHandle]*recipientQueue{}}
+	for i := range store.AgentHandle(maxLaggingAgents + 1) {
+		if size := len(b.encodePosition()); size > fsm.MaxPollPositionRunes {
 			t.Fatalf("the position of %d agents has %d characters", i, size)
 		}
-		b.recipients[1<<30+i] = &recipient{waiting: []notice{{rec: &store.Record{ID: store.RecordID{Index: huge, N: 9999}}}}}
+		b.recipients[1<<30+i] = &recipientQueue{waiting: []notification{{rec: &store.Record{ID: store.RecordID{Index: huge, N: 9999}}}}}
 	}
-	var p position
-	if err := json.Unmarshal([]byte(b.position()), &p); err != nil || p.Read.Index != huge-1 || p.Behind != nil {
+	var p backlogPosition
+	if err := json.Unmarshal([]byte(b.encodePosition()), &p); err != nil || p.Read.Index != huge-1 || p.Behind != nil {
 		t.Errorf("the position is %+v, %v; want one before the oldest notice", p, err)
 	}
 }
 
-func TestEveryKindOfNoticeHasAText(t *testing.T) {
+func TestEveryNotificationKindHasAText(t *testing.T) {
 	t.Parallel()
-	for language, w := range wordings {
+	for language, w := range translations {
 		for _, kind := range store.NoticeKindNames() {
 			if w.kinds[kind] == "" {
 				t.Errorf("add %q to the wording %q in digest.go", kind, language)

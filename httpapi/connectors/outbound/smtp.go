@@ -32,7 +32,7 @@ const (
 	SecuritySetting = "security" // StartTLS (the default), ImplicitTLS or NoTLS
 	FromSetting     = "from"
 	UserSetting     = "username" // "": no authentication
-	AuthSetting     = "auth"     // see oauth.Required
+	AuthSetting     = "auth"     // see oauth.RequiredValues
 	PasswordSecret  = "password"
 )
 
@@ -43,10 +43,10 @@ const (
 	NoTLS       = "none"
 )
 
-// A mailer submits e-mail to an SMTP server.
+// A smtpNotifier submits e-mail to an SMTP server.
 //
 // Invariant: a password or token is sent only over TLS with a verified certificate.
-type mailer struct {
+type smtpNotifier struct {
 	Network
 	connector store.Connector
 
@@ -54,18 +54,18 @@ type mailer struct {
 	tokens oauth.MailTokens // set by the first sign-in with OAuth
 }
 
-func (*mailer) gap() time.Duration { return time.Minute }
+func (*smtpNotifier) minInterval() time.Duration { return time.Minute }
 
-func (m *mailer) send(ctx context.Context, to store.Agent, d digest) *provider.Failure {
+func (m *smtpNotifier) send(ctx context.Context, to store.Agent, d digest) *provider.Failure {
 	from, err := mail.ParseAddress(m.connector.Setting(FromSetting))
 	if err != nil || m.connector.Setting(ServerSetting) == "" {
 		return provider.Misconfigured("set the settings server and from")
 	}
 	recipient, err := mail.ParseAddress(to.Email)
 	if err != nil {
-		return &provider.Failure{Reason: provider.Refused, Scope: provider.Recipient, Kind: provider.Operator, Detail: "the e-mail address is invalid; correct it"}
+		return &provider.Failure{Reason: provider.Rejected, Scope: provider.ScopeRecipient, Recovery: provider.NeedsOperator, Detail: "the e-mail address is invalid; correct it"}
 	}
-	ctx, cancel := context.WithTimeout(ctx, callTimeout)
+	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel() // also closes the connection
 	_, domain, _ := strings.Cut(from.Address, "@")
 	client, f := m.connect(ctx, domain)
@@ -75,14 +75,14 @@ func (m *mailer) send(ctx context.Context, to store.Agent, d digest) *provider.F
 	if err := client.Mail(from.Address); err != nil {
 		return smtpFailure(err, provider.SMTPSender)
 	}
-	if err := submit(client, recipient.Address, composeMail(from, recipient, domain, d)); err != nil {
+	if err := submitMail(client, recipient.Address, composeMail(from, recipient, domain, d)); err != nil {
 		return smtpFailure(err, provider.SMTPMessage)
 	}
 	_ = client.Quit() // the server has accepted the message
 	return nil
 }
 
-func submit(client *smtp.Client, to string, message []byte) error {
+func submitMail(client *smtp.Client, to string, message []byte) error {
 	if err := client.Rcpt(to); err != nil {
 		return fmt.Errorf("name the recipient: %w", err)
 	}
@@ -95,7 +95,7 @@ func submit(client *smtp.Client, to string, message []byte) error {
 }
 
 // connect returns an authenticated session, which is closed when ctx ends.
-func (m *mailer) connect(ctx context.Context, localName string) (*smtp.Client, *provider.Failure) {
+func (m *smtpNotifier) connect(ctx context.Context, localName string) (*smtp.Client, *provider.Failure) {
 	server, security := m.connector.Setting(ServerSetting), cmp.Or(m.connector.Setting(SecuritySetting), StartTLS)
 	dial := m.Dial
 	if dial == nil {
@@ -134,7 +134,7 @@ func smtpFailure(err error, step string) *provider.Failure {
 	if !replied {
 		return provider.Unreachable(err)
 	}
-	return provider.SMTP.ClassifyCode(reply.Code, step, fsm.Fitting(plain(reply.Msg), store.MaxNameRunes))
+	return provider.SMTP.ClassifyCode(reply.Code, step, fsm.Fitting(sanitizeName(reply.Msg), store.MaxNameRunes))
 }
 
 // composeMail renders a digest as plain text. Auto-Submitted keeps out-of-office replies away,

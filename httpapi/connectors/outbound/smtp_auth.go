@@ -11,7 +11,7 @@ import (
 	"github.com/rondohq/rondo/httpapi/connectors/provider"
 )
 
-func (m *mailer) authenticate(ctx context.Context, client *smtp.Client) *provider.Failure {
+func (m *smtpNotifier) authenticate(ctx context.Context, client *smtp.Client) *provider.Failure {
 	user, method := m.connector.Setting(UserSetting), cmp.Or(m.connector.Setting(AuthSetting), oauth.AuthPassword)
 	if user == "" && method == oauth.AuthPassword {
 		return nil
@@ -20,7 +20,7 @@ func (m *mailer) authenticate(ctx context.Context, client *smtp.Client) *provide
 		return provider.Misconfigured("a password or token is never sent without TLS; remove username, or set security to starttls or tls")
 	}
 	if method == oauth.AuthPassword {
-		password, f := m.secret(m.connector, PasswordSecret)
+		password, f := m.requiredSecret(m.connector, PasswordSecret)
 		if f != nil {
 			return f
 		}
@@ -32,7 +32,7 @@ func (m *mailer) authenticate(ctx context.Context, client *smtp.Client) *provide
 	}
 	token, err := tokens.Token(ctx)
 	if err != nil {
-		f = provider.NoToken(err, tokens.Check)
+		f = provider.TokenFailure(err, tokens.Advice)
 		f.Detail = "no access token from " + tokens.Host() + ": " + f.Detail
 		return f
 	}
@@ -55,13 +55,13 @@ func signIn(client *smtp.Client, auth smtp.Auth, advice string) *provider.Failur
 }
 
 // openTokens returns the source of access tokens, which all sessions share.
-func (m *mailer) openTokens() (tokens oauth.MailTokens, f *provider.Failure) {
+func (m *smtpNotifier) openTokens() (tokens oauth.MailTokens, f *provider.Failure) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	if m.tokens.Source != nil {
+	if m.tokens.TokenSource != nil {
 		return m.tokens, nil
 	}
-	settings, names := oauth.Required(m.connector.Setting(AuthSetting))
+	settings, names := oauth.RequiredValues(m.connector.Setting(AuthSetting))
 	for _, name := range append(settings, UserSetting) {
 		if m.connector.Setting(name) == "" {
 			return tokens, provider.Misconfigured("set the setting " + name)
@@ -69,15 +69,15 @@ func (m *mailer) openTokens() (tokens oauth.MailTokens, f *provider.Failure) {
 	}
 	secrets := map[string]string{}
 	for _, name := range names {
-		if secrets[name], f = m.secret(m.connector, name); f != nil {
+		if secrets[name], f = m.requiredSecret(m.connector, name); f != nil {
 			return tokens, f
 		}
 	}
-	tokens, err := oauth.MailAccount{Connector: m.connector, Open: m.Open, Vault: m.Vault}.Tokens(m.Client, secrets)
+	tokens, err := oauth.MailAccount{Connector: m.connector, DecryptSecret: m.Open, Vault: m.Vault}.Tokens(m.Client, secrets)
 	switch {
 	case err != nil:
 		return tokens, provider.Misconfigured(err.Error())
-	case tokens.Source == nil:
+	case tokens.TokenSource == nil:
 		return tokens, provider.Misconfigured("this version does not know the value of auth; correct it")
 	}
 	m.tokens = tokens

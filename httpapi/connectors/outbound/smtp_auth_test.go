@@ -33,26 +33,26 @@ func (s *tokenServer) Next(response []byte) (challenge []byte, done bool, err er
 	}
 }
 
-// withOAuth returns an SMTP connector whose token endpoint is the fixture's mock. Its secrets are
+// newOAuthFixture returns an SMTP connector whose token endpoint is the fixture's mock. Its secrets are
 // stored unencrypted.
-func withOAuth(t *testing.T, auth string) (*fixture, *mailServer) {
+func newOAuthFixture(t *testing.T, auth string) (*fixture, *mailServer) {
 	t.Helper()
-	f, server := withMail(t, StartTLS, "XOAUTH2", nil)
+	f, server := newMailFixture(t, StartTLS, "XOAUTH2", nil)
 	settings := map[string]string{AuthSetting: auth, "tenant": "acme", "client_id": "app", "token_url": f.api}
-	for _, s := range connectorOut(f).Settings {
+	for _, s := range outboundConnector(f).Settings {
 		settings[s.Name] = s.Value
 	}
-	f.do(fsm.PutConnector{ID: "out", Name: "Mail", Kind: store.SMTPKind, Settings: settings, Sealed: []fsm.NamedSealed{
+	f.mustApply(fsm.PutConnector{ID: "out", Name: "Mail", Kind: store.SMTPKind, Settings: settings, Sealed: []fsm.NamedSealed{
 		{Name: "client_secret", Sealed: store.Sealed("hush")}, {Name: "refresh_token", Sealed: store.Sealed("r0")},
 	}})
 	f.network.Open = func(c store.Connector, name string) (string, error) { return string(c.SecretsAt(name, 0)[0]), nil }
 	f.network.Vault = &oauth.Vault{Cluster: f.Cluster, Seal: func(_ store.ConnectorID, _, text string) (store.Sealed, error) { return store.Sealed(text), nil }}
-	f.newLeader()
+	f.replaceLeader()
 	return f, server
 }
 
 func respondWithJSON(f *fixture, body string) {
-	f.handle(func(w http.ResponseWriter, _ request) {
+	f.setHandler(func(w http.ResponseWriter, _ recordedRequest) {
 		w.Header().Set("Content-Type", jsonType)
 		fmt.Fprint(w, body)
 	})
@@ -60,28 +60,28 @@ func respondWithJSON(f *fixture, body string) {
 
 func TestSMTPWithClientCredentials(t *testing.T) {
 	t.Parallel()
-	f, server := withOAuth(t, oauth.AuthClientCredentials)
+	f, server := newOAuthFixture(t, oauth.AuthClientCredentials)
 	respondWithJSON(f, `{"access_token":"without permission"}`)
-	f.write("c1", "Kim", nil)
+	f.receiveMessage("c1", "Kim", nil)
 	const want = "client_id=app&client_secret=hush&grant_type=client_credentials&scope=https%3A%2F%2Foutlook.office365.com%2F.default"
-	if got := f.after(0); len(got) != 1 || got[0].body != want || f.failure().Reason != "unauthorized" {
-		t.Errorf("the token requests are %+v, and the status is %q", got, f.failure().Detail)
+	if got := f.runAfter(0); len(got) != 1 || got[0].body != want || f.storedStatus().Reason != "unauthorized" {
+		t.Errorf("the token requests are %+v, and the status is %q", got, f.storedStatus().Detail)
 	}
 	respondWithJSON(f, `{"access_token":"valid"}`)
-	if f.after(time.Minute); len(server.take()) != 1 || f.failure().Reason != "" {
-		t.Errorf("no mail after the permission was granted: %s", f.failure().Detail)
+	if f.runAfter(time.Minute); len(server.takeMessages()) != 1 || f.storedStatus().Reason != "" {
+		t.Errorf("no mail after the permission was granted: %s", f.storedStatus().Detail)
 	}
 }
 
 func TestRotatedRefreshTokenSurvivesALeaderChange(t *testing.T) {
 	t.Parallel()
-	f, server := withOAuth(t, oauth.AuthRefreshToken)
+	f, server := newOAuthFixture(t, oauth.AuthRefreshToken)
 	for i := range 3 {
 		respondWithJSON(f, fmt.Sprintf(`{"access_token":"valid","refresh_token":"r%d"}`, i+1))
-		f.write(fmt.Sprint("c", i), "Kim", nil)
-		if got := f.after(time.Minute); len(got) != 1 || !strings.HasSuffix(got[0].body, fmt.Sprint("refresh_token=r", i)) || len(server.take()) != 1 {
-			t.Fatalf("leader %d made the token requests %+v; the status is %q", i, got, f.failure().Detail)
+		f.receiveMessage(fmt.Sprint("c", i), "Kim", nil)
+		if got := f.runAfter(time.Minute); len(got) != 1 || !strings.HasSuffix(got[0].body, fmt.Sprint("refresh_token=r", i)) || len(server.takeMessages()) != 1 {
+			t.Fatalf("leader %d made the token requests %+v; the status is %q", i, got, f.storedStatus().Detail)
 		}
-		f.newLeader()
+		f.replaceLeader()
 	}
 }

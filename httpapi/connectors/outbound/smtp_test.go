@@ -43,7 +43,7 @@ func (s *mailServer) NewSession(c *smtp.Conn) (smtp.Session, error) {
 	return &mailSession{mailServer: s, secure: secure}, nil
 }
 
-func (s *mailServer) take() []*mail.Message {
+func (s *mailServer) takeMessages() []*mail.Message {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	got := s.messages
@@ -76,15 +76,15 @@ func (s *mailSession) Auth(mechanism string) (sasl.Server, error) {
 
 // A loginServer is the LOGIN mechanism, for which go-sasl has no server.
 type loginServer struct {
-	check   func(identity, user, password string) error
-	answers []string
+	check     func(identity, user, password string) error
+	responses []string
 }
 
 func (l *loginServer) Next(response []byte) (challenge []byte, done bool, err error) {
-	if l.answers = append(l.answers, string(response)); len(l.answers) < 3 {
-		return []byte([]string{"Username:", "Password:"}[len(l.answers)-1]), false, nil
+	if l.responses = append(l.responses, string(response)); len(l.responses) < 3 {
+		return []byte([]string{"Username:", "Password:"}[len(l.responses)-1]), false, nil
 	}
-	return nil, true, l.check("", l.answers[1], l.answers[2])
+	return nil, true, l.check("", l.responses[1], l.responses[2])
 }
 
 func (s *mailSession) Mail(string, *smtp.MailOptions) error {
@@ -112,9 +112,9 @@ func (s *mailSession) Data(r io.Reader) error {
 	return err
 }
 
-// withMail returns a fixture whose connector out submits to a server with the given security.
+// newMailFixture returns a fixture whose connector out submits to a server with the given security.
 // settings override the connector's.
-func withMail(t *testing.T, security, mechanism string, settings map[string]string) (*fixture, *mailServer) {
+func newMailFixture(t *testing.T, security, mechanism string, settings map[string]string) (*fixture, *mailServer) {
 	t.Helper()
 	donor := httptest.NewTLSServer(nil) // of a certificate for 127.0.0.1
 	donor.Close()
@@ -137,12 +137,12 @@ func withMail(t *testing.T, security, mechanism string, settings map[string]stri
 	f := newFixture(t, listener.Addr().String())
 	f.network.TLS = &tls.Config{RootCAs: x509.NewCertPool(), MinVersion: tls.VersionTLS12}
 	f.network.TLS.RootCAs.AddCert(donor.Certificate())
-	f.newLeader()
+	f.replaceLeader()
 	all := map[string]string{
 		ServerSetting: listener.Addr().String(), SecuritySetting: security, FromSetting: "Rondo <rondo@example.com>", UserSetting: "rondo", ConsoleSetting: "https://rondo.example.com",
 	}
 	maps.Copy(all, settings)
-	f.do(fsm.PutConnector{ID: "out", Name: "Mail", Kind: store.SMTPKind, Settings: all}, choose("ana", fsm.ChannelPreferences{Email: true}), choose("ben", fsm.ChannelPreferences{Email: true}))
+	f.mustApply(fsm.PutConnector{ID: "out", Name: "Mail", Kind: store.SMTPKind, Settings: all}, optInCommand("ana", fsm.ChannelPreferences{Email: true}), optInCommand("ben", fsm.ChannelPreferences{Email: true}))
 	return f, backend
 }
 
@@ -153,12 +153,12 @@ func TestMailKeepsNamesAsText(t *testing.T) {
 		{ImplicitTLS, sasl.Login, "rondo", strings.Repeat("Ä😀", 100)},
 		{NoTLS, sasl.Plain, "", `<b>Kim</b> "K."`},
 	} {
-		f, server := withMail(t, c.security, c.mechanism, map[string]string{UserSetting: c.user, LanguageSetting: "de"})
-		f.write("c1", c.name, nil)
-		f.after(0)
-		got := server.take()
+		f, server := newMailFixture(t, c.security, c.mechanism, map[string]string{UserSetting: c.user, LanguageSetting: "de"})
+		f.receiveMessage("c1", c.name, nil)
+		f.runAfter(0)
+		got := server.takeMessages()
 		if len(got) != 1 {
-			t.Fatalf("%s: %d messages; the status is %q", c.security, len(got), f.failure().Detail)
+			t.Fatalf("%s: %d messages; the status is %q", c.security, len(got), f.storedStatus().Detail)
 		}
 		want, header := "Ihnen zugewiesen: "+c.name+" (Support)", got[0].Header
 		subject, _ := new(mime.WordDecoder).DecodeHeader(header.Get("Subject"))
@@ -185,33 +185,33 @@ func TestPasswordIsSentOnlyOverVerifiedTLS(t *testing.T) {
 		{ImplicitTLS, ImplicitTLS, func(n *Network) { n.TLS.RootCAs = x509.NewCertPool() }, "not trusted"},
 		{StartTLS, StartTLS, func(n *Network) { n.Hosts = newFixture(t).network.Hosts }, "webhook_hosts"},
 	} {
-		f, server := withMail(t, c.server, sasl.Plain, map[string]string{SecuritySetting: c.client})
+		f, server := newMailFixture(t, c.server, sasl.Plain, map[string]string{SecuritySetting: c.client})
 		c.change(&f.network)
-		failure := f.network.SendTest(t.Context(), connectorOut(f), store.Agent{ID: "ana", Email: "ana@example.com"})
-		if sent := server.take(); failure == nil || !strings.Contains(failure.Error(), c.want) || server.logins != 0 || len(sent) != 0 {
+		failure := f.network.SendTest(t.Context(), outboundConnector(f), store.Agent{ID: "ana", Email: "ana@example.com"})
+		if sent := server.takeMessages(); failure == nil || !strings.Contains(failure.Error(), c.want) || server.logins != 0 || len(sent) != 0 {
 			t.Errorf("want %q, got %v after %d logins", c.want, failure, server.logins)
 		}
 	}
-	f, _ := withMail(t, StartTLS, sasl.Plain, map[string]string{UserSetting: "stranger"})
-	if failure := f.network.SendTest(t.Context(), connectorOut(f), store.Agent{Email: "ana@example.com"}); failure == nil || failure.Reason != "unauthorized" {
+	f, _ := newMailFixture(t, StartTLS, sasl.Plain, map[string]string{UserSetting: "stranger"})
+	if failure := f.network.SendTest(t.Context(), outboundConnector(f), store.Agent{Email: "ana@example.com"}); failure == nil || failure.Reason != "unauthorized" {
 		t.Errorf("a wrong user name: %v", failure)
 	}
 }
 
 func TestDeferredMailSurvivesFailoverAlone(t *testing.T) {
 	t.Parallel()
-	f, server := withMail(t, StartTLS, sasl.Plain, nil)
+	f, server := newMailFixture(t, StartTLS, sasl.Plain, nil)
 	server.mu.Lock()
 	server.full = "ben@example.com"
 	server.mu.Unlock()
-	f.write("c1", "Kim", nil)
-	f.do(fsm.AssignConversation{Conversation: "c1", Agent: "ben"})
-	f.write("c2", "Lou", nil)
+	f.receiveMessage("c1", "Kim", nil)
+	f.mustApply(fsm.AssignConversation{Conversation: "c1", Agent: "ben"})
+	f.receiveMessage("c2", "Lou", nil)
 	for _, want := range []string{"<ana@example.com>", "<ben@example.com>"} {
-		f.after(time.Minute)
-		if got := server.take(); len(got) != 1 || got[0].Header.Get("To") != want {
+		f.runAfter(time.Minute)
+		if got := server.takeMessages(); len(got) != 1 || got[0].Header.Get("To") != want {
 			t.Fatalf("%d messages, want one to %s", len(got), want)
 		}
-		f.newLeader()
+		f.replaceLeader()
 	}
 }

@@ -1,5 +1,5 @@
-// Package provider is the error model of all connectors. Each provider has one Table that
-// classifies its error responses by Scope (what has to wait) and by Kind (what ends the wait).
+// Package provider is the error model of all connectors. Each provider has one ErrorTable that
+// classifies its error responses by Scope (what has to wait) and by Recovery (what ends the wait).
 //
 //	f := provider.Meta.Classify(response.StatusCode, body)
 //

@@ -17,18 +17,18 @@ type Reason string
 
 // The reasons.
 const (
-	NotSetUp     Reason = "not_set_up"   // a setting is missing or a secret cannot be decrypted
-	NotAllowed   Reason = "not_allowed"  // the host is not in this node's webhook_hosts
-	Unauthorized Reason = "unauthorized" // the token is wrong or expired
-	Forbidden    Reason = "forbidden"    // the token lacks a permission
-	NotFound     Reason = "not_found"    // no such account, conversation or agent
-	Refused      Reason = "refused"      // the provider rejected the request
-	Conflict     Reason = "conflict"     // every attempt conflicted with a concurrent change
-	Limited      Reason = "limited"      // rate limited
-	Deferred     Reason = "deferred"     // a mail server cannot accept mail for one recipient at the moment
-	ServerError  Reason = "server_error"
-	Connection   Reason = "connection" // connection refused or reset, a timeout, or an invalid certificate
-	Unreadable   Reason = "unreadable" // the response is malformed or too large
+	NotConfigured Reason = "not_set_up"   // a setting is missing or a secret cannot be decrypted
+	NotAllowed    Reason = "not_allowed"  // the host is not in this node's webhook_hosts
+	Unauthorized  Reason = "unauthorized" // the token is wrong or expired
+	Forbidden     Reason = "forbidden"    // the token lacks a permission
+	NotFound      Reason = "not_found"    // no such account, conversation or agent
+	Rejected      Reason = "refused"      // the provider rejected the request
+	Conflict      Reason = "conflict"     // every attempt conflicted with a concurrent change
+	RateLimited   Reason = "limited"      // rate limited
+	Deferred      Reason = "deferred"     // a mail server cannot accept mail for one recipient at the moment
+	ServerError   Reason = "server_error"
+	Connection    Reason = "connection" // connection refused or reset, a timeout, or an invalid certificate
+	Unreadable    Reason = "unreadable" // the response is malformed or too large
 
 	OptedOut      Reason = "opted_out"      // the customer has blocked the sender
 	WindowClosed  Reason = "window_closed"  // the channel no longer allows free text to the customer
@@ -41,43 +41,43 @@ type Scope uint8
 
 // The scopes, narrowest first.
 const (
-	Item      Scope = iota // one ticket, message or email
-	Recipient              // everything for one customer or agent
-	Method                 // every request to one API method
-	Connector
+	ScopeItem      Scope = iota // one ticket, message or email
+	ScopeRecipient              // everything for one customer or agent
+	ScopeMethod                 // every request to one API method
+	ScopeConnector
 )
 
-// A Kind says what ends a failure.
-type Kind uint8
+// A Recovery says what ends a failure.
+type Recovery uint8
 
 // The kinds. Operator failures are retried too, because the fix may be made at the provider.
 const (
-	Retry    Kind = iota // time
-	Operator             // a corrected token, permission or setting
-	Final                // nothing; the item is reported and not tried again
+	Retryable     Recovery = iota // time
+	NeedsOperator                 // a corrected token, permission or setting
+	Final                         // nothing; the item is reported and not tried again
 )
 
 // A Failure describes a failed request. Its text includes nothing from the request.
 type Failure struct {
-	Reason Reason
-	Scope  Scope
-	Kind   Kind
-	Status int           // HTTP status or SMTP reply code; 0 if there was no response
-	After  time.Duration // the backoff that the provider asked for; 0 if none
-	Detail string
+	Reason     Reason
+	Scope      Scope
+	Recovery   Recovery
+	Status     int           // HTTP status or SMTP reply code; 0 if there was no response
+	RetryAfter time.Duration // the backoff that the provider asked for; 0 if none
+	Detail     string
 
 	// Uncertain means that the request may have taken effect.
 	Uncertain bool
 }
 
-// Lasting reports whether the provider has said that waiting alone will not help.
-func (f *Failure) Lasting() bool { return f.Kind != Retry }
+// IsPersistent reports whether the provider has said that waiting alone will not help.
+func (f *Failure) IsPersistent() bool { return f.Recovery != Retryable }
 
-// OfConnector reports whether f is a failure that holds back all of a connector's work.
-func (f *Failure) OfConnector() bool { return f != nil && f.Scope == Connector }
+// AffectsConnector reports whether f is a failure that holds back all of a connector's work.
+func (f *Failure) AffectsConnector() bool { return f != nil && f.Scope == ScopeConnector }
 
 // MayConcernItem reports whether other items may succeed. One item alone can cause a timeout.
-func (f *Failure) MayConcernItem() bool { return f.Scope != Connector || f.Uncertain }
+func (f *Failure) MayConcernItem() bool { return f.Scope != ScopeConnector || f.Uncertain }
 
 func (f *Failure) Error() string {
 	text := string(f.Reason)
@@ -92,19 +92,19 @@ func (f *Failure) Error() string {
 
 // Misconfigured describes a setting or secret with which no request can be made.
 func Misconfigured(detail string) *Failure {
-	return &Failure{Reason: NotSetUp, Scope: Connector, Kind: Operator, Detail: detail}
+	return &Failure{Reason: NotConfigured, Scope: ScopeConnector, Recovery: NeedsOperator, Detail: detail}
 }
 
 // Unreachable describes a transport error without its text, which can contain a URL with a
 // token. If no connection was established, the request certainly had no effect.
 func Unreachable(err error) *Failure {
-	f := &Failure{Reason: Connection, Scope: Connector}
+	f := &Failure{Reason: Connection, Scope: ScopeConnector}
 	var certificate *tls.CertificateVerificationError
 	var dialling *net.OpError
 	var timeout net.Error
 	switch {
 	case egress.NotAllowed(err):
-		f.Reason, f.Kind, f.Detail = NotAllowed, Operator, "add the host to webhook_hosts on every node"
+		f.Reason, f.Recovery, f.Detail = NotAllowed, NeedsOperator, "add the host to webhook_hosts on every node"
 	case errors.As(err, &certificate):
 		f.Detail = "the server's TLS certificate is not trusted or is for another host"
 	case errors.As(err, &dialling) && dialling.Op == "dial":
@@ -117,21 +117,21 @@ func Unreachable(err error) *Failure {
 	return f
 }
 
-// NoToken describes a failed request for an access token (RFC 6749, section 5.2). The request
+// TokenFailure describes a failed request for an access token (RFC 6749, section 5.2). The request
 // that needed the token was not sent. check names the values to correct.
-func NoToken(err error, check string) *Failure {
+func TokenFailure(err error, check string) *Failure {
 	response, answered := errors.AsType[*oauth.Error](err)
 	switch {
 	case !answered:
 		f := Unreachable(err)
 		f.Uncertain = false
 		return f
-	case response.Rejected():
-		return &Failure{Reason: Unauthorized, Scope: Connector, Kind: Operator, Detail: response.Error() + "; check " + check}
+	case response.IsPermanent():
+		return &Failure{Reason: Unauthorized, Scope: ScopeConnector, Recovery: NeedsOperator, Detail: response.Error() + "; check " + check}
 	case response.Status == http.StatusTooManyRequests:
-		return &Failure{Reason: Limited, Scope: Connector, After: DefaultBackoff}
+		return &Failure{Reason: RateLimited, Scope: ScopeConnector, RetryAfter: DefaultBackoff}
 	default:
-		return &Failure{Reason: Connection, Scope: Connector, Detail: response.Error()}
+		return &Failure{Reason: Connection, Scope: ScopeConnector, Detail: response.Error()}
 	}
 }
 

@@ -25,45 +25,45 @@ const (
 )
 
 // SMTP classifies a mail server's replies: 5xx is permanent, and 4xx is transient.
-var SMTP = Table{name: "the mail server", rules: []rule{
-	{code(SMTPGreeting), Connection, Connector, Retry, "the server rejected the connection", rfc5321},
-	{permanentAt(SMTPAuth), Unauthorized, Connector, Operator, "the server rejected the sign-in", "RFC 4954, section 6"},
-	{permanentAt(SMTPSender), NotSetUp, Connector, Operator, "the server rejected the sender; check from and username", rfc5321},
-	{code(SMTPAuth, SMTPSender), ServerError, Connector, Retry, "", rfc5321},
-	{status(smtpClosing), ServerError, Connector, Retry, "", rfc5321},
-	{permanentAt(SMTPMessage), Refused, Recipient, Operator, "check the agent's e-mail address", rfc5321},
-	{code(SMTPMessage), Deferred, Recipient, Retry, "", rfc5321},
+var SMTP = ErrorTable{name: "the mail server", rules: []errorRule{
+	{matchCode(SMTPGreeting), Connection, ScopeConnector, Retryable, "the server rejected the connection", rfc5321},
+	{matchPermanentAt(SMTPAuth), Unauthorized, ScopeConnector, NeedsOperator, "the server rejected the sign-in", "RFC 4954, section 6"},
+	{matchPermanentAt(SMTPSender), NotConfigured, ScopeConnector, NeedsOperator, "the server rejected the sender; check from and username", rfc5321},
+	{matchCode(SMTPAuth, SMTPSender), ServerError, ScopeConnector, Retryable, "", rfc5321},
+	{matchStatus(smtpClosing), ServerError, ScopeConnector, Retryable, "", rfc5321},
+	{matchPermanentAt(SMTPMessage), Rejected, ScopeRecipient, NeedsOperator, "check the agent's e-mail address", rfc5321},
+	{matchCode(SMTPMessage), Deferred, ScopeRecipient, Retryable, "", rfc5321},
 }}
 
-func permanentAt(step string) func(response) bool {
-	return func(r response) bool { return r.code == step && r.status/100 == 5 }
+func matchPermanentAt(step string) func(errorResponse) bool {
+	return func(r errorResponse) bool { return r.code == step && r.status/100 == 5 }
 }
 
 // IMAP classifies the response codes of failed commands. Any other failure of FETCH may concern
 // one email.
-var IMAP = Table{name: "the mail server", rules: []rule{
-	{code("LIMIT", "OVERQUOTA", "THROTTLED"), Limited, Connector, Retry, "", rfc5530 + "; THROTTLED is Gmail's"},
-	{code("NOPERM"), Forbidden, Connector, Operator, "", rfc5530},
+var IMAP = ErrorTable{name: "the mail server", rules: []errorRule{
+	{matchCode("LIMIT", "OVERQUOTA", "THROTTLED"), RateLimited, ScopeConnector, Retryable, "", rfc5530 + "; THROTTLED is Gmail's"},
+	{matchCode("NOPERM"), Forbidden, ScopeConnector, NeedsOperator, "", rfc5530},
 }}
 
 // Graph classifies the errors of Microsoft Graph.
-var Graph = Table{name: "Microsoft Graph", parse: parseGraphError, rules: []rule{
-	{isDeltaExpired, Expired, Method, Final, "", graphDelta},
-	{status(http.StatusUnauthorized), Unauthorized, Connector, Operator, "", graphErrors},
-	{own(http.StatusForbidden), Forbidden, Connector, Operator, "", graphErrors},
-	{own(http.StatusBadRequest), Refused, Item, Operator, "", graphErrors},
-	{own(http.StatusNotFound), NotFound, Item, Operator, "", graphErrors},
+var Graph = ErrorTable{name: "Microsoft Graph", parse: parseGraphError, rules: []errorRule{
+	{isDeltaExpired, Expired, ScopeMethod, Final, "", graphDelta},
+	{matchStatus(http.StatusUnauthorized), Unauthorized, ScopeConnector, NeedsOperator, "", graphErrors},
+	{matchProviderStatus(http.StatusForbidden), Forbidden, ScopeConnector, NeedsOperator, "", graphErrors},
+	{matchProviderStatus(http.StatusBadRequest), Rejected, ScopeItem, NeedsOperator, "", graphErrors},
+	{matchProviderStatus(http.StatusNotFound), NotFound, ScopeItem, NeedsOperator, "", graphErrors},
 }}
 
 // isDeltaExpired matches 410, and "a 40X-series error with error codes such as syncStateNotFound".
-func isDeltaExpired(r response) bool {
-	return r.own && (r.status == http.StatusGone || strings.HasPrefix(strings.ToLower(r.code), "syncstate"))
+func isDeltaExpired(r errorResponse) bool {
+	return r.fromProvider && (r.status == http.StatusGone || strings.HasPrefix(strings.ToLower(r.code), "syncstate"))
 }
 
-func parseGraphError(body []byte) response {
+func parseGraphError(body []byte) errorResponse {
 	var r struct {
 		Error struct{ Code, Message string }
 	}
 	_ = json.Unmarshal(body, &r) // gateways send no JSON
-	return response{own: r.Error.Code != "", code: r.Error.Code, message: strings.Trim(r.Error.Code+": "+r.Error.Message, ": ")}
+	return errorResponse{fromProvider: r.Error.Code != "", code: r.Error.Code, message: strings.Trim(r.Error.Code+": "+r.Error.Message, ": ")}
 }

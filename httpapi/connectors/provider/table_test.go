@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-var httpTables = []Table{Chatwoot, Intercom, Zendesk, Meta, Twilio, Telegram, Slack, Graph}
+var httpTables = []ErrorTable{Chatwoot, Intercom, Zendesk, Meta, Twilio, Telegram, Slack, Graph}
 
 func TestEveryRuleHasASource(t *testing.T) {
 	for _, table := range append(httpTables, SMTP, IMAP) {
@@ -21,7 +21,7 @@ func TestOnlyAKnownErrorIsFinal(t *testing.T) {
 	for _, table := range httpTables {
 		for status := 200; status < 600; status++ {
 			for _, body := range []string{"", "404 page not found", "<html>", "{}", "null", `{"message":"no Route matched"}`, `{"error":"Not Found"}`, `{"code":99999}`, `{"error":{"code":99999}}`} {
-				if f := table.Classify(status, []byte(body)); f.Kind == Final {
+				if f := table.Classify(status, []byte(body)); f.Recovery == Final {
 					t.Errorf("%s: %d %s is final: %v", table.name, status, body, f)
 				}
 			}
@@ -31,30 +31,30 @@ func TestOnlyAKnownErrorIsFinal(t *testing.T) {
 
 func TestScopesAndKinds(t *testing.T) {
 	for _, c := range []struct {
-		table     Table
+		table     ErrorTable
 		status    int
 		body      string
 		scope     Scope
-		kind      Kind
+		kind      Recovery
 		uncertain bool
 	}{
-		{Zendesk, 404, `{"error":"RecordNotFound","description":"Not found"}`, Item, Final, false},
-		{Zendesk, 404, `{"error":"InvalidEndpoint","description":"Not found"}`, Item, Operator, false},
-		{Intercom, 404, `{"type":"error.list","errors":[{"code":"not_found","message":"Resource Not Found"}]}`, Item, Final, false},
-		{Chatwoot, 401, `{"error":"Invalid Access Token"}`, Connector, Operator, false},
-		{Chatwoot, 502, ``, Item, Retry, true},
-		{Chatwoot, 503, ``, Item, Retry, false},
-		{Meta, 500, `{"error":{"code":131000}}`, Item, Retry, false},
-		{Meta, 403, `{"error":{"code":10}}`, Connector, Operator, false},
-		{Meta, 400, `{"error":{"code":131056}}`, Recipient, Retry, false},
-		{Meta, 500, `{"error":{"code":131057}}`, Connector, Retry, false},
-		{Meta, 400, `{"error":{"code":99999}}`, Item, Retry, false},
-		{Meta, 404, `<html>`, Connector, Retry, false},
-		{Slack, 429, ``, Method, Retry, false},
-		{Slack, 200, `{"ok":false,"error":"team_added_to_org"}`, Connector, Retry, false},
-		{Graph, 500, `{"error":{"code":"ErrorCorruptData"}}`, Item, Retry, true},
+		{Zendesk, 404, `{"error":"RecordNotFound","description":"Not found"}`, ScopeItem, Final, false},
+		{Zendesk, 404, `{"error":"InvalidEndpoint","description":"Not found"}`, ScopeItem, NeedsOperator, false},
+		{Intercom, 404, `{"type":"error.list","errors":[{"code":"not_found","message":"Resource Not Found"}]}`, ScopeItem, Final, false},
+		{Chatwoot, 401, `{"error":"Invalid Access Token"}`, ScopeConnector, NeedsOperator, false},
+		{Chatwoot, 502, ``, ScopeItem, Retryable, true},
+		{Chatwoot, 503, ``, ScopeItem, Retryable, false},
+		{Meta, 500, `{"error":{"code":131000}}`, ScopeItem, Retryable, false},
+		{Meta, 403, `{"error":{"code":10}}`, ScopeConnector, NeedsOperator, false},
+		{Meta, 400, `{"error":{"code":131056}}`, ScopeRecipient, Retryable, false},
+		{Meta, 500, `{"error":{"code":131057}}`, ScopeConnector, Retryable, false},
+		{Meta, 400, `{"error":{"code":99999}}`, ScopeItem, Retryable, false},
+		{Meta, 404, `<html>`, ScopeConnector, Retryable, false},
+		{Slack, 429, ``, ScopeMethod, Retryable, false},
+		{Slack, 200, `{"ok":false,"error":"team_added_to_org"}`, ScopeConnector, Retryable, false},
+		{Graph, 500, `{"error":{"code":"ErrorCorruptData"}}`, ScopeItem, Retryable, true},
 	} {
-		if f := c.table.Classify(c.status, []byte(c.body)); f.Scope != c.scope || f.Kind != c.kind || f.Uncertain != c.uncertain {
+		if f := c.table.Classify(c.status, []byte(c.body)); f.Scope != c.scope || f.Recovery != c.kind || f.Uncertain != c.uncertain {
 			t.Errorf("%s %d %s: %+v", c.table.name, c.status, c.body, *f)
 		}
 	}

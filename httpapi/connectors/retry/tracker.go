@@ -20,8 +20,8 @@ import (
 )
 
 const (
-	// ShownAfter is the number of failed attempts after which an item is shown.
-	ShownAfter = 3
+	// ShowAfterAttempts is the number of failed attempts after which an item is shown.
+	ShowAfterAttempts = 3
 
 	// FirstBackoff is the wait after a first failure. Each further failure doubles it.
 	FirstBackoff = 5 * time.Second
@@ -30,24 +30,24 @@ const (
 	// MaxRequestedWait limits the wait that a provider can ask for.
 	MaxRequestedWait = 15 * time.Minute
 
-	// MessageLife is how long a message or a notification remains worth sending.
-	MessageLife = time.Hour
+	// MessageTTL is how long a message or a notification remains worth sending.
+	MessageTTL = time.Hour
 )
 
 // Backoff returns the wait after a failure that follows earlier consecutive failures.
-func Backoff(earlier int, f *provider.Failure) time.Duration {
-	return max(min(FirstBackoff<<min(earlier, 10), MaxBackoff), min(f.After, MaxRequestedWait))
+func Backoff(previousFailures int, f *provider.Failure) time.Duration {
+	return max(min(FirstBackoff<<min(previousFailures, 10), MaxBackoff), min(f.RetryAfter, MaxRequestedWait))
 }
 
-// ExpiredMessage is the failure of an assignment message that is older than MessageLife.
+// ExpiredMessage is the failure of an assignment message that is older than MessageTTL.
 func ExpiredMessage() *provider.Failure {
-	return &provider.Failure{Reason: provider.Expired, Kind: provider.Final, Detail: "an assignment message was dropped because it could not be sent within an hour"}
+	return &provider.Failure{Reason: provider.Expired, Recovery: provider.Final, Detail: "an assignment message was dropped because it could not be sent within an hour"}
 }
 
 // UnsureMessage is the failure of an assignment message that may have been sent. A duplicate is
 // worse than a missing message.
-func UnsureMessage(why string) *provider.Failure {
-	return &provider.Failure{Reason: provider.MessageUnsure, Kind: provider.Final, Detail: "the assignment message may not have reached the customer and will not be resent: " + why}
+func UnsureMessage(reason string) *provider.Failure {
+	return &provider.Failure{Reason: provider.MessageUnsure, Recovery: provider.Final, Detail: "the assignment message may not have reached the customer and will not be resent: " + reason}
 }
 
 // LeaderChanged is why a new leader does not know whether a claimed message was sent.
@@ -68,19 +68,19 @@ type Tracker struct {
 	connector store.Connector
 
 	mu       sync.Mutex
-	items    map[store.ItemID]attempts
+	items    map[store.ItemID]attemptState
 	holds    map[string]time.Time // by recipient or method
-	retrySeq uint64               // the newest request that TakeRequests has returned
+	retrySeq uint64               // the newest request that TakeRetryRequests has returned
 }
 
-type attempts struct {
+type attemptState struct {
 	failed  int
 	retryAt time.Time
 }
 
 // NewTracker returns a Tracker for which every item is due.
 func NewTracker(cluster leaderloop.Cluster, connector store.Connector) *Tracker {
-	return &Tracker{cluster: cluster, connector: connector, items: map[store.ItemID]attempts{}, holds: map[string]time.Time{}}
+	return &Tracker{cluster: cluster, connector: connector, items: map[store.ItemID]attemptState{}, holds: map[string]time.Time{}}
 }
 
 // IsDue reports whether an item's backoff has ended.
@@ -112,57 +112,57 @@ func (t *Tracker) Failures(id store.ItemID) int {
 	return t.items[id].failed
 }
 
-// TakeRequests ends the backoff of the items that an operator has asked to retry since the last
+// TakeRetryRequests ends the backoff of the items that an operator has asked to retry since the last
 // call, and returns them.
-func (t *Tracker) TakeRequests(view *store.State) (ids []store.ItemID) {
+func (t *Tracker) TakeRetryRequests(view *store.State) (ids []store.ItemID) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	taken := t.retrySeq
 	for row := range view.FailedItems.Of(t.connector.Handle) {
 		if row.RetrySeq > taken && !row.Final {
 			t.retrySeq, ids = max(t.retrySeq, row.RetrySeq), append(ids, row.ID)
-			t.items[row.ID] = attempts{failed: t.items[row.ID].failed}
+			t.items[row.ID] = attemptState{failed: t.items[row.ID].failed}
 		}
 	}
 	return ids
 }
 
-// Fail records a failed attempt. The item is stored after ShownAfter failures, or at once if
+// RecordFailure records a failed attempt. The item is stored after ShowAfterAttempts failures, or at once if
 // it is periodic or waiting will not help it. stored is false before that, below
 // store.FailedItemLevel, and if the connector has store.MaxFailedItems.
-func (t *Tracker) Fail(ctx context.Context, item Item, f *provider.Failure, now time.Time) (stored bool) {
-	final := f.Kind == provider.Final
+func (t *Tracker) RecordFailure(ctx context.Context, item Item, f *provider.Failure, now time.Time) (stored bool) {
+	final := f.Recovery == provider.Final
 	t.mu.Lock()
-	earlier := t.items[item.ID].failed
-	if t.items[item.ID] = (attempts{earlier + 1, now.Add(Backoff(earlier, f))}); final {
+	previousFailures := t.items[item.ID].failed
+	if t.items[item.ID] = (attemptState{previousFailures + 1, now.Add(Backoff(previousFailures, f))}); final {
 		delete(t.items, item.ID)
 	}
 	t.mu.Unlock()
 
 	note := fsm.NoteFailedItem{Item: item.ID, Conversation: item.Conversation, Reason: string(f.Reason), Detail: fsm.Fitting(f.Error(), store.MaxAttributeRunes), Final: final}
 	row, _ := t.cluster.Latest().FailedItems.At(t.connector.Handle, item.ID)
-	if row.Reason == "" && earlier+1 < ShownAfter && (!f.Lasting() && !item.Periodic || f.OfConnector()) {
+	if row.Reason == "" && previousFailures+1 < ShowAfterAttempts && (!f.IsPersistent() && !item.Periodic || f.AffectsConnector()) {
 		return false
 	}
 	if row.Reason != note.Reason || row.Detail != note.Detail || row.Final != final || row.Sending {
-		t.note(ctx, note)
+		t.commitItem(ctx, note)
 		row, _ = t.cluster.Latest().FailedItems.At(t.connector.Handle, item.ID)
 	}
 	return row.Reason != ""
 }
 
-// Done records that an item has succeeded or is no longer needed.
-func (t *Tracker) Done(ctx context.Context, id store.ItemID) {
+// RecordSuccess records that an item has succeeded or is no longer needed.
+func (t *Tracker) RecordSuccess(ctx context.Context, id store.ItemID) {
 	t.mu.Lock()
 	delete(t.items, id)
 	t.mu.Unlock()
 	if _, stored := t.cluster.Latest().FailedItems.At(t.connector.Handle, id); stored {
-		t.note(ctx, fsm.NoteFailedItem{Item: id})
+		t.commitItem(ctx, fsm.NoteFailedItem{Item: id})
 	}
 }
 
-// note ignores errors, because the item's next attempt stores its own result.
-func (t *Tracker) note(ctx context.Context, note fsm.NoteFailedItem) {
+// commitItem ignores errors, because the item's next attempt stores its own result.
+func (t *Tracker) commitItem(ctx context.Context, note fsm.NoteFailedItem) {
 	if note.Connector = t.connector.ID; t.cluster.Latest().Semantics >= store.FailedItemLevel {
 		_, _ = leaderloop.Tell(ctx, t.cluster, fsm.NewItem(note, "system:connector", "", store.IdempotencyKey{Source: store.KeyMinted, Text: uuid.NewString()}))
 	}

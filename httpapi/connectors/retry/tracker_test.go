@@ -17,7 +17,7 @@ func TestBackoffLimits(t *testing.T) {
 		earlier     int
 		asked, want time.Duration
 	}{{0, 0, FirstBackoff}, {1, 0, 2 * FirstBackoff}, {1000, 0, MaxBackoff}, {0, time.Minute, time.Minute}, {0, time.Hour, MaxRequestedWait}} {
-		if got := Backoff(test.earlier, &provider.Failure{After: test.asked}); got != test.want {
+		if got := Backoff(test.earlier, &provider.Failure{RetryAfter: test.asked}); got != test.want {
 			t.Errorf("%+v: %v", test, got)
 		}
 	}
@@ -25,7 +25,7 @@ func TestBackoffLimits(t *testing.T) {
 
 func TestMetricCountsAnItemFromItsThirdFailureUntilItIsDone(t *testing.T) {
 	cluster := onenode.New()
-	if err := cluster.Do("system:test", fsm.BeginTerm{Node: "n1", Term: 1, ClusterID: "test"}, fsm.PutConnector{ID: "it", Name: "It", Kind: store.SlackKind}); err != nil {
+	if err := cluster.Apply("system:test", fsm.BeginTerm{Node: "n1", Term: 1, ClusterID: "test"}, fsm.PutConnector{ID: "it", Name: "It", Kind: store.SlackKind}); err != nil {
 		t.Fatal(err)
 	}
 	registry := prometheus.NewRegistry()
@@ -38,14 +38,14 @@ func TestMetricCountsAnItemFromItsThirdFailureUntilItIsDone(t *testing.T) {
 	}
 	connector, _ := cluster.Latest().Connectors.ByID("it")
 	tracker, item, now := NewTracker(cluster, connector), Item{ID: "notification:ana"}, time.Now()
-	for range ShownAfter {
+	for range ShowAfterAttempts {
 		wantCount(0)
-		tracker.Fail(t.Context(), item, &provider.Failure{Reason: provider.ServerError}, now)
+		tracker.RecordFailure(t.Context(), item, &provider.Failure{Reason: provider.ServerError}, now)
 	}
 	wantCount(1)
 	if tracker.IsDue(item.ID, now) || !tracker.IsDue("notification:ben", now) {
 		t.Error("the backoff must delay the failed item and no other")
 	}
-	tracker.Done(t.Context(), item.ID)
+	tracker.RecordSuccess(t.Context(), item.ID)
 	wantCount(0)
 }

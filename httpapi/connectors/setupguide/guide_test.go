@@ -53,15 +53,15 @@ func TestEveryKindHasGuide(t *testing.T) {
 // made, which goes into the address.
 func TestGenericGuideFollowsMapping(t *testing.T) {
 	guide, _ := To("generic")
-	uses := func(mapping string) (secret, token Use) {
+	uses := func(mapping string) (secret, token Requirement) {
 		g := guide.For(map[string]string{"mapping": mapping})
 		s, _ := g.Value("signing_secret", true)
 		k, _ := g.Value("token", true)
 		return s.Use, k.Use
 	}
 	mapping, _ := guide.Value(ingest.MappingSetting, false)
-	if _, example, _ := strings.Cut(mapping.Where, "such as "); mapping.wrong(example) != "" {
-		t.Errorf("the example %s is refused: %s", example, mapping.wrong(example))
+	if _, example, _ := strings.Cut(mapping.Where, "such as "); mapping.validate(example) != "" {
+		t.Errorf("the example %s is refused: %s", example, mapping.validate(example))
 	}
 	if secret, token := uses(`{"signature":{"header":"X"},"where":{"id":"/id","phone":"/from"}}`); secret != Needed || token != Optional {
 		t.Errorf("signed: %v, %v", secret, token)

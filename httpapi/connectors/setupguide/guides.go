@@ -14,10 +14,10 @@ var guides = []Guide{
 	{
 		Kind: "whatsapp", Provider: "Meta",
 		Values: []Value{
-			signs(connectors.Meta{}, "app_secret", Needed),
-			signs(connectors.Meta{}, "verify_token", Made),
-			signs(connectors.Meta{}, "instagram_secret", Optional),
-			relay, replies, whatsAppToken, api,
+			signingSecret(connectors.Meta{}, "app_secret", Needed),
+			signingSecret(connectors.Meta{}, "verify_token", Made),
+			signingSecret(connectors.Meta{}, "instagram_secret", Optional),
+			relay, replies, whatsAppToken, apiValues,
 		},
 		Steps: []Step{
 			{"If another system receives this app's messages, first set the secret relay_url to its URL, or use a second app; otherwise it stops receiving them", ""},
@@ -31,8 +31,8 @@ var guides = []Guide{
 	{
 		Kind: "twilio", Provider: "Twilio",
 		Values: []Value{
-			signs(connectors.Twilio{}, "auth_token", Needed), signs(connectors.Twilio{}, "shared_key", Optional),
-			calls("twilio", "account"), calls("twilio", "numbers"), api, relay, replies,
+			signingSecret(connectors.Twilio{}, "auth_token", Needed), signingSecret(connectors.Twilio{}, "shared_key", Optional),
+			apiValue("twilio", "account"), apiValue("twilio", "numbers"), apiValues, relay, replies,
 		},
 		Steps: []Step{
 			{oneWebhook, ""},
@@ -43,10 +43,10 @@ var guides = []Guide{
 	{
 		Kind: "chatwoot", Provider: "Chatwoot",
 		Values: slices.Concat([]Value{
-			signs(connectors.Chatwoot{}, "webhook_secret", Shown),
-			signs(connectors.Chatwoot{}, tokenName, Optional),
-			calls("chatwoot", "site"), calls("chatwoot", "account"), calls("chatwoot", "api_token"),
-		}, desk),
+			signingSecret(connectors.Chatwoot{}, "webhook_secret", Shown),
+			signingSecret(connectors.Chatwoot{}, tokenName, Optional),
+			apiValue("chatwoot", "site"), apiValue("chatwoot", "account"), apiValue("chatwoot", "api_token"),
+		}, deskValues),
 		Steps: []Step{
 			{"Go to Settings > Integrations > Webhooks and add a webhook with the URL", "{address}"},
 			{"Select the events Message created, Conversation updated and Conversation status changed", ""},
@@ -55,10 +55,10 @@ var guides = []Guide{
 	{
 		Kind: "intercom", Provider: "Intercom",
 		Values: slices.Concat([]Value{
-			signs(connectors.Intercom{}, "client_secret", Needed),
-			calls("intercom", "api_token"), api,
-			{Name: ingest.SiteSetting, Where: "the URL at which agents open Intercom, such as https://app.intercom.com", wrong: noSite},
-		}, desk),
+			signingSecret(connectors.Intercom{}, "client_secret", Needed),
+			apiValue("intercom", "api_token"), apiValues,
+			{Name: ingest.SiteSetting, Where: "the URL at which agents open Intercom, such as https://app.intercom.com", validate: validateSite},
+		}, deskValues),
 		Steps: []Step{
 			{"Open your app in the Developer Hub, go to Webhooks, and set the endpoint URL to", "{address}"},
 			{"Select the topics", "conversation.user.created conversation.user.replied conversation.admin.replied conversation.admin.single.created " +
@@ -69,12 +69,12 @@ var guides = []Guide{
 	{
 		Kind: "zendesk", Provider: "Zendesk",
 		Values: slices.Concat([]Value{
-			signs(connectors.Zendesk{}, "signing_secret", Shown),
-			calls("zendesk", "site"),
-			calls("zendesk", "client_id"), calls("zendesk", "client_secret"),
+			signingSecret(connectors.Zendesk{}, "signing_secret", Shown),
+			apiValue("zendesk", "site"),
+			apiValue("zendesk", "client_id"), apiValue("zendesk", "client_secret"),
 			{Name: "api_email", Where: "the email address of the API token's owner; leave it empty for an OAuth token"},
 			{Name: "api_token", Secret: true, Where: "an existing API token, if you do not use an OAuth client"},
-		}, desk),
+		}, deskValues),
 		Steps: []Step{
 			{"In the Admin Center, go to Apps and integrations > Webhooks and create a webhook with the endpoint URL", "{address}"},
 			{"Subscribe the webhook to these ticket events: created, comment added, agent assignment changed, group assignment changed, brand changed, status changed, merged, marked as spam, soft deleted, undeleted", ""},
@@ -83,8 +83,8 @@ var guides = []Guide{
 	{
 		Kind: "email", Provider: "your mail server",
 		Values: []Value{
-			signs(connectors.Email{}, tokenName, Made),
-			{Name: ingest.OwnSetting, Where: "your company's email addresses, separated by commas; mail from them counts as a reply", Use: Needed, wrong: noEmails},
+			signingSecret(connectors.Email{}, tokenName, Made),
+			{Name: ingest.OwnSetting, Where: "your company's email addresses, separated by commas; mail from them counts as a reply", Use: Needed, validate: validateEmails},
 		},
 		Steps: []Step{
 			{"Configure your mail server to POST each raw email to", "{address}"},
@@ -94,7 +94,7 @@ var guides = []Guide{
 	imapGuide, microsoft365Guide,
 	{
 		Kind: "telegram", Provider: "Telegram",
-		Values: []Value{signs(connectors.Telegram{}, "secret_token", Made), relay, replies, telegramToken, api},
+		Values: []Value{signingSecret(connectors.Telegram{}, "secret_token", Made), relay, replies, telegramToken, apiValues},
 		Steps: []Step{
 			{oneWebhook, ""},
 			{"Register the webhook with Telegram, with TOKEN set to the bot token from BotFather", `curl "https://api.telegram.org/bot$TOKEN/setWebhook" -d url={address} -d secret_token={secret_token}`},
@@ -103,9 +103,9 @@ var guides = []Guide{
 	{
 		Kind: genericKind, Provider: "the provider",
 		Values: []Value{
-			{Name: ingest.MappingSetting, Where: `a JSON mapping from message fields to JSON pointers into the provider's payload, such as {"where":{"id":"/id","email":"/customer/email"}}`, Use: Needed, wrong: noMapping},
-			signs(connectors.Generic{Signature: connectors.GenericSignature{Header: "X"}}, "signing_secret", Optional),
-			signs(connectors.Generic{}, tokenName, Optional),
+			{Name: ingest.MappingSetting, Where: `a JSON mapping from message fields to JSON pointers into the provider's payload, such as {"where":{"id":"/id","email":"/customer/email"}}`, Use: Needed, validate: validateMapping},
+			signingSecret(connectors.Generic{Signature: connectors.GenericSignature{Header: "X"}}, "signing_secret", Optional),
+			signingSecret(connectors.Generic{}, tokenName, Optional),
 			relay,
 		},
 		Steps: []Step{{"Configure the provider to POST its JSON to", "{address}"}},
@@ -116,9 +116,9 @@ var guides = []Guide{
 // oneWebhook warns of providers that have a single webhook URL.
 const oneWebhook = "If another system receives these messages, first set the secret relay_url to its webhook URL; otherwise it stops receiving them"
 
-// everywhere lists the values common to all kinds of connector.
-var everywhere = []Value{
-	{Name: ingest.AddressSetting, Where: "the full webhook URL entered at the provider, if it differs from the node's own URL", wrong: noAddress},
+// commonValues lists the values common to all kinds of connector.
+var commonValues = []Value{
+	{Name: ingest.AddressSetting, Where: "the full webhook URL entered at the provider, if it differs from the node's own URL", validate: validateWebhookURL},
 }
 
 // inboxMap returns the mapping setting, if the provider divides its accounts.
@@ -128,7 +128,7 @@ func inboxMap(kind string) []Value {
 	}
 	values := []Value{{
 		Name: connectors.InboxMapSetting, Where: "the parts of the provider's account to take, each with an optional inbox, such as 5=sales, 6; leave it empty to take the whole account",
-		wrong: func(text string) string {
+		validate: func(text string) string {
 			if _, err := connectors.ParseInboxMap(kind, text); err != nil {
 				return err.Error()
 			}
@@ -141,30 +141,30 @@ func inboxMap(kind string) []Value {
 	return values
 }
 
-// api overrides the API base URL of a provider with several regions.
-var api = Value{Name: "api", Where: "the base URL of the provider's API, if it is not the default", wrong: noSite}
+// apiValues overrides the API base URL of a provider with several regions.
+var apiValues = Value{Name: "api", Where: "the base URL of the provider's API, if it is not the default", validate: validateSite}
 
-// desk lists the settings common to help desks.
-var desk = []Value{
-	{Name: store.AssignmentsSetting, Where: "compare to only compare assignments with the help desk, or write to sync them in both directions", wrong: noneOf(store.AssignmentsCompare, store.AssignmentsWrite)},
-	{Name: store.MessageSetting, Where: "off if another system sends the assignment message to customers", wrong: noneOf(store.MessageOff)},
+// deskValues lists the settings common to help desks.
+var deskValues = []Value{
+	{Name: store.AssignmentsSetting, Where: "compare to only compare assignments with the help desk, or write to sync them in both directions", validate: validateOneOf(store.AssignmentsCompare, store.AssignmentsWrite)},
+	{Name: store.MessageSetting, Where: "off if another system sends the assignment message to customers", validate: validateOneOf(store.MessageOff)},
 }
 
-// signs returns a secret that verifies incoming deliveries.
-func signs(channel connectors.Channel, name string, use Use) Value {
+// signingSecret returns a secret that verifies incoming deliveries.
+func signingSecret(channel connectors.Channel, name string, requirement Requirement) Value {
 	for _, s := range channel.Secrets() {
 		if s.Name == name {
-			return Value{Name: name, Where: s.Where, Secret: true, Use: use, wrong: wrongSecret[name]}
+			return Value{Name: name, Where: s.Where, Secret: true, Use: requirement, validate: secretValidators[name]}
 		}
 	}
-	return Value{Name: name, Secret: true, Use: use}
+	return Value{Name: name, Secret: true, Use: requirement}
 }
 
-// calls returns a value needed to call the provider's API.
-func calls(kind, name string) Value {
-	for _, need := range helpdesk.Needs(kind) {
+// apiValue returns a value needed to call the provider's API.
+func apiValue(kind, name string) Value {
+	for _, need := range helpdesk.Requirements(kind) {
 		if need.Name == name {
-			return Value{Name: name, Where: need.Where, Secret: need.Secret, wrong: wrongSetting[name]}
+			return Value{Name: name, Where: need.Where, Secret: need.Secret, validate: settingValidators[name]}
 		}
 	}
 	return Value{Name: name}

@@ -13,26 +13,26 @@ import (
 
 // Each validator returns an error message, or "" if the value is valid.
 
-var wrongSetting = map[string]func(string) string{ingest.SiteSetting: noSite}
+var settingValidators = map[string]func(string) string{ingest.SiteSetting: validateSite}
 
-var wrongSecret = map[string]func(string) string{"secret_token": noTelegramWord}
+var secretValidators = map[string]func(string) string{"secret_token": validateTelegramToken}
 
-func noSite(text string) string {
-	if u := webAddress(text); u == nil || u.RawQuery != "" {
+func validateSite(text string) string {
+	if u := parseWebURL(text); u == nil || u.RawQuery != "" {
 		return "enter a URL such as https://desk.example.com"
 	}
 	return ""
 }
 
-// noAddress requires the full URL, because some providers sign it.
-func noAddress(text string) string {
-	if u := webAddress(text); u == nil || strings.Trim(u.Path, "/") == "" {
+// validateWebhookURL requires the full URL, because some providers sign it.
+func validateWebhookURL(text string) string {
+	if u := parseWebURL(text); u == nil || strings.Trim(u.Path, "/") == "" {
 		return "enter the full webhook URL as configured at the provider, such as https://rondo.example.com/v1/connectors/whatsapp/deliveries"
 	}
 	return ""
 }
 
-func webAddress(text string) *url.URL {
+func parseWebURL(text string) *url.URL {
 	u, err := url.Parse(text)
 	if err != nil || u.Scheme != "https" && u.Scheme != "http" || u.Hostname() == "" || u.User != nil {
 		return nil
@@ -40,7 +40,7 @@ func webAddress(text string) *url.URL {
 	return u
 }
 
-func noEmails(text string) string {
+func validateEmails(text string) string {
 	for address := range strings.FieldsFuncSeq(text, func(r rune) bool { return r == ',' || r == ' ' }) {
 		if parsed, err := mail.ParseAddress(address); err != nil || parsed.Address != address {
 			return "enter email addresses separated by commas, such as support@example.com, sales@example.com"
@@ -49,7 +49,7 @@ func noEmails(text string) string {
 	return ""
 }
 
-func noMapping(text string) string {
+func validateMapping(text string) string {
 	_, err := ingest.Channel(genericKind, func(string) string { return text })
 	if err != nil {
 		return err.Error()
@@ -57,7 +57,7 @@ func noMapping(text string) string {
 	return ""
 }
 
-func noneOf(words ...string) func(string) string {
+func validateOneOf(words ...string) func(string) string {
 	return func(text string) string {
 		if slices.Contains(words, text) {
 			return ""
@@ -66,10 +66,10 @@ func noneOf(words ...string) func(string) string {
 	}
 }
 
-var telegramWord = regexp.MustCompile(`^[A-Za-z0-9_-]{1,256}$`)
+var telegramTokenPattern = regexp.MustCompile(`^[A-Za-z0-9_-]{1,256}$`)
 
-func noTelegramWord(text string) string {
-	if telegramWord.MatchString(text) {
+func validateTelegramToken(text string) string {
+	if telegramTokenPattern.MatchString(text) {
 		return ""
 	}
 	return "Telegram allows 1 to 256 letters, digits, _ and -"

@@ -19,10 +19,10 @@ import (
 
 // A Cluster is a single-node cluster. It is safe for concurrent use.
 type Cluster struct {
-	mu      sync.Mutex
-	state   *store.State
-	changed chan struct{}
-	minted  int
+	mu            sync.Mutex
+	state         *store.State
+	changed       chan struct{}
+	keysGenerated int
 }
 
 // New returns an empty cluster.
@@ -64,14 +64,14 @@ func (c *Cluster) Propose(_ context.Context, it fsm.Item) (store.Outcome, uint64
 	return outcomes[0], c.state.Index, nil
 }
 
-// Do applies commands as the actor by, and returns the first rejection.
-func (c *Cluster) Do(by string, commands ...fsm.Command) error {
+// Apply applies commands as the actor by, and returns the first rejection.
+func (c *Cluster) Apply(actor string, commands ...fsm.Command) error {
 	for _, command := range commands {
 		c.mu.Lock()
-		c.minted++
-		key := store.IdempotencyKey{Source: store.KeyMinted, Text: fmt.Sprint("do", c.minted)}
+		c.keysGenerated++
+		key := store.IdempotencyKey{Source: store.KeyMinted, Text: fmt.Sprint("do", c.keysGenerated)}
 		c.mu.Unlock()
-		out, _, err := c.Propose(context.Background(), fsm.NewItem(command, by, "", key))
+		out, _, err := c.Propose(context.Background(), fsm.NewItem(command, actor, "", key))
 		if err != nil {
 			return fmt.Errorf("%+v: %w", command, err)
 		}

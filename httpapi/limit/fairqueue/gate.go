@@ -10,9 +10,9 @@ import (
 )
 
 const (
-	// oneShare limits a client to 1/oneShare of the slots unless it is alone. Admitted requests
+	// shareDivisor limits a client to 1/shareDivisor of the slots unless it is alone. Admitted requests
 	// can still delay other clients further downstream.
-	oneShare = 4
+	shareDivisor = 4
 
 	// aloneAfter is how long a client must be the only one before it counts as alone.
 	aloneAfter = 10 * time.Second
@@ -22,39 +22,39 @@ const (
 // the queues are served round robin. When the waiting room is full, the client with the most
 // requests loses one to make room for a client with fewer. A Gate is safe for concurrent use.
 type Gate struct {
-	places  int
-	most    int
-	timeout time.Duration
+	slots       int
+	maxRequests int
+	timeout     time.Duration
 
-	mu      sync.Mutex
-	free    int       // free slots
-	shared  time.Time // when two clients were last present
-	within  int       // admitted plus waiting
-	clients map[string]*client
-	turns   []*client // clients with waiting requests, next first
+	mu             sync.Mutex
+	free           int       // free slots
+	lastShared     time.Time // when two clients were last present
+	total          int       // admitted plus waiting
+	clients        map[string]*client
+	waitingClients []*client // clients with waiting requests, next first
 }
 
 type client struct {
-	inside  int
-	within  int // admitted plus waiting
-	waiting []*waiter
+	admitted int
+	total    int // admitted plus waiting
+	waiting  []*waiter
 }
 
 type waiter struct {
-	let   chan bool // receives one value; false means rejected
-	stays bool      // cannot be rejected
+	verdict      chan bool // receives one value; false means rejected
+	unrejectable bool      // cannot be rejected
 }
 
 // New returns a Gate that admits places requests at once and holds at most most requests,
 // admitted plus waiting. timeout limits the wait; 0 means no limit.
-func New(places, most int, timeout time.Duration) *Gate {
-	return &Gate{places: places, most: most, timeout: timeout, free: places, clients: map[string]*client{}}
+func New(slots, limit int, timeout time.Duration) *Gate {
+	return &Gate{slots: slots, maxRequests: limit, timeout: timeout, free: slots, clients: map[string]*client{}}
 }
 
 // Enter acquires a slot for a client. It returns false if there is no room, the wait times out
 // or gone is closed. After true, the caller must call Leave.
-func (g *Gate) Enter(name string, gone <-chan struct{}) bool {
-	w, ok := g.join(name, false)
+func (g *Gate) Enter(name string, canceled <-chan struct{}) bool {
+	w, ok := g.enqueue(name, false)
 	if w == nil {
 		return ok
 	}
@@ -65,20 +65,20 @@ func (g *Gate) Enter(name string, gone <-chan struct{}) bool {
 		late = timer.C
 	}
 	select {
-	case ok = <-w.let:
+	case ok = <-w.verdict:
 		return ok
-	case <-gone:
+	case <-canceled:
 	case <-late:
 	}
-	g.withdraw(name, w)
+	g.cancelWaiter(name, w)
 	return false
 }
 
 // Return reacquires a slot for a request that released one temporarily. It waits its turn but is
 // never rejected.
 func (g *Gate) Return(name string) {
-	if w, _ := g.join(name, true); w != nil {
-		<-w.let
+	if w, _ := g.enqueue(name, true); w != nil {
+		<-w.verdict
 	}
 }
 
@@ -86,147 +86,147 @@ func (g *Gate) Return(name string) {
 func (g *Gate) Leave(name string) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	g.leave(name)
+	g.release(name)
 }
 
 // Full reports whether Enter would reject this client now.
 func (g *Gate) Full(name string) bool {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	return g.within >= g.most && largest(g.turns, g.clients[name]) == nil
+	return g.total >= g.maxRequests && findClientToEvict(g.waitingClients, g.clients[name]) == nil
 }
 
 // Within returns the number of admitted and waiting requests.
 func (g *Gate) Within() int {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	return g.within
+	return g.total
 }
 
 // Most returns the limit on admitted and waiting requests.
-func (g *Gate) Most() int { return g.most }
+func (g *Gate) Most() int { return g.maxRequests }
 
-// join returns a waiter if the request must wait. Otherwise in reports whether it was admitted.
-func (g *Gate) join(name string, stays bool) (w *waiter, in bool) {
+// enqueue returns a waiter if the request must wait. Otherwise in reports whether it was admitted.
+func (g *Gate) enqueue(name string, unrejectable bool) (w *waiter, in bool) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	c := g.clients[name]
-	if g.within >= g.most && !stays {
-		other := largest(g.turns, c)
+	if g.total >= g.maxRequests && !unrejectable {
+		other := findClientToEvict(g.waitingClients, c)
 		if other == nil {
 			return nil, false
 		}
-		turnAway(g, other)
+		rejectLastWaiter(g, other)
 	}
 	if c == nil {
 		c = &client{}
 		g.clients[name] = c
 	}
-	c.within++
-	g.within++
+	c.total++
+	g.total++
 	if len(g.clients) > 1 {
-		g.shared = time.Now()
+		g.lastShared = time.Now()
 	}
-	if g.free > 0 && len(c.waiting) == 0 && c.inside < g.share() {
-		c.inside++
+	if g.free > 0 && len(c.waiting) == 0 && c.admitted < g.slotsPerClient() {
+		c.admitted++
 		g.free--
 		return nil, true
 	}
-	w = &waiter{make(chan bool, 1), stays}
+	w = &waiter{make(chan bool, 1), unrejectable}
 	if c.waiting = append(c.waiting, w); len(c.waiting) == 1 {
-		g.turns = append(g.turns, c)
+		g.waitingClients = append(g.waitingClients, c)
 	}
 	return w, false
 }
 
-// largest returns the client that must give up a waiter for one more of c, or nil if no waiting
+// findClientToEvict returns the client that must give up a waiter for one more of c, or nil if no waiting
 // client has more requests than c would have.
-func largest(waiting []*client, c *client) (found *client) {
-	most := 1
+func findClientToEvict(waiting []*client, c *client) (found *client) {
+	limit := 1
 	if c != nil {
-		most += c.within
+		limit += c.total
 	}
 	for _, other := range waiting {
-		if other.within > most && !other.waiting[len(other.waiting)-1].stays {
-			found, most = other, other.within
+		if other.total > limit && !other.waiting[len(other.waiting)-1].unrejectable {
+			found, limit = other, other.total
 		}
 	}
 	return found
 }
 
-// turnAway rejects the last waiter of c.
-func turnAway(g *Gate, c *client) {
+// rejectLastWaiter rejects the last waiter of c.
+func rejectLastWaiter(g *Gate, c *client) {
 	last := len(c.waiting) - 1
-	c.waiting[last].let <- false
-	drop(g, c, last)
-	c.within-- // never reaches 0, because c had the most requests
-	g.within--
+	c.waiting[last].verdict <- false
+	removeWaiter(g, c, last)
+	c.total-- // never reaches 0, because c had the most requests
+	g.total--
 }
 
-// drop removes a waiter from its queue.
-func drop(g *Gate, c *client, i int) {
+// removeWaiter removes a waiter from its queue.
+func removeWaiter(g *Gate, c *client, i int) {
 	if c.waiting = slices.Delete(c.waiting, i, i+1); len(c.waiting) == 0 {
-		at := slices.Index(g.turns, c)
-		g.turns = slices.Delete(g.turns, at, at+1)
+		at := slices.Index(g.waitingClients, c)
+		g.waitingClients = slices.Delete(g.waitingClients, at, at+1)
 	}
 }
 
-// withdraw removes a waiter that gave up. If it was admitted at the same moment, its slot is
+// cancelWaiter removes a waiter that gave up. If it was admitted at the same moment, its slot is
 // released.
-func (g *Gate) withdraw(name string, w *waiter) {
+func (g *Gate) cancelWaiter(name string, w *waiter) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	if c := g.clients[name]; c != nil {
 		if i := slices.Index(c.waiting, w); i >= 0 {
-			drop(g, c, i)
-			g.forget(name)
+			removeWaiter(g, c, i)
+			g.decrementTotal(name)
 			return
 		}
 	}
-	if <-w.let {
-		g.leave(name)
+	if <-w.verdict {
+		g.release(name)
 	}
 }
 
-// leave releases a slot and admits waiters.
-func (g *Gate) leave(name string) {
-	g.clients[name].inside--
-	g.forget(name)
+// release releases a slot and admits waiters.
+func (g *Gate) release(name string) {
+	g.clients[name].admitted--
+	g.decrementTotal(name)
 	g.free++
-	share := g.share()
-	for g.free > 0 && g.serve(share) {
+	share := g.slotsPerClient()
+	for g.free > 0 && g.admitNext(share) {
 		g.free--
 	}
 }
 
-// share returns how many slots one client may hold now.
-func (g *Gate) share() int {
-	if time.Since(g.shared) < aloneAfter {
-		return max(g.places/oneShare, 1)
+// slotsPerClient returns how many slots one client may hold now.
+func (g *Gate) slotsPerClient() int {
+	if time.Since(g.lastShared) < aloneAfter {
+		return max(g.slots/shareDivisor, 1)
 	}
-	return g.places
+	return g.slots
 }
 
-func (g *Gate) forget(name string) {
+func (g *Gate) decrementTotal(name string) {
 	c := g.clients[name]
-	if c.within--; c.within == 0 {
+	if c.total--; c.total == 0 {
 		delete(g.clients, name)
 	}
-	g.within--
+	g.total--
 }
 
-// serve admits the first waiter of the next eligible client, and moves that client to the back.
-func (g *Gate) serve(share int) bool {
-	i := slices.IndexFunc(g.turns, func(c *client) bool { return c.inside < share })
+// admitNext admits the first waiter of the next eligible client, and moves that client to the back.
+func (g *Gate) admitNext(share int) bool {
+	i := slices.IndexFunc(g.waitingClients, func(c *client) bool { return c.admitted < share })
 	if i < 0 {
 		return false
 	}
-	c := g.turns[i]
-	g.turns = slices.Delete(g.turns, i, i+1)
-	c.waiting[0].let <- true
+	c := g.waitingClients[i]
+	g.waitingClients = slices.Delete(g.waitingClients, i, i+1)
+	c.waiting[0].verdict <- true
 	if c.waiting = c.waiting[1:]; len(c.waiting) > 0 {
-		g.turns = append(g.turns, c)
+		g.waitingClients = append(g.waitingClients, c)
 	}
-	c.inside++
+	c.admitted++
 	return true
 }

@@ -9,78 +9,78 @@ import (
 	"time"
 )
 
-// A crowd waits at a gate, and notes who is let in and who is turned away.
-type crowd struct {
-	gate    *Gate
-	gone    chan struct{}
-	waiting sync.WaitGroup
+// A queueHarness waits at a gate, and notes who is let in and who is turned away.
+type queueHarness struct {
+	queue    *Gate
+	canceled chan struct{}
+	waiting  sync.WaitGroup
 
-	mu       sync.Mutex
-	in, away []string
+	mu                 sync.Mutex
+	admitted, rejected []string
 }
 
-func newCrowd(places, most int, timeout time.Duration) *crowd {
-	return &crowd{gate: New(places, most, timeout), gone: make(chan struct{})}
+func newQueueHarness(slots, limit int, timeout time.Duration) *queueHarness {
+	return &queueHarness{queue: New(slots, limit, timeout), canceled: make(chan struct{})}
 }
 
-// come returns when the caller is inside, waits or was turned away. It runs in a
+// acquire returns when the caller is inside, waits or was turned away. It runs in a
 // bubble.
-func (c *crowd) come(names ...string) {
+func (c *queueHarness) acquire(names ...string) {
 	for _, name := range names {
 		c.waiting.Go(func() {
-			entered := c.gate.Enter(name, c.gone)
+			entered := c.queue.Enter(name, c.canceled)
 			c.mu.Lock()
 			defer c.mu.Unlock()
 			if entered {
-				c.in = append(c.in, name)
+				c.admitted = append(c.admitted, name)
 			} else {
-				c.away = append(c.away, name)
+				c.rejected = append(c.rejected, name)
 			}
 		})
 		synctest.Wait()
 	}
 }
 
-// leave gives up the places of all who are or come inside, one after another.
-func (c *crowd) leave() {
+// releaseAll gives up the places of all who are or come inside, one after another.
+func (c *queueHarness) releaseAll() {
 	for left := 0; ; left++ {
 		synctest.Wait()
 		c.mu.Lock()
-		if left == len(c.in) {
+		if left == len(c.admitted) {
 			c.mu.Unlock()
 			return
 		}
-		name := c.in[left]
+		name := c.admitted[left]
 		c.mu.Unlock()
-		c.gate.Leave(name)
+		c.queue.Leave(name)
 	}
 }
 
-func (c *crowd) wantEmpty(t *testing.T) {
+func (c *queueHarness) wantEmpty(t *testing.T) {
 	t.Helper()
 	c.waiting.Wait()
-	if g := c.gate; g.within != 0 || len(g.clients) != 0 || len(g.turns) != 0 {
-		t.Errorf("%d are within, %d clients, %d turns", g.within, len(g.clients), len(g.turns))
+	if g := c.queue; g.total != 0 || len(g.clients) != 0 || len(g.waitingClients) != 0 {
+		t.Errorf("%d are within, %d clients, %d turns", g.total, len(g.clients), len(g.waitingClients))
 	}
 }
 
-// TestManyClients: of a hundred clients the one who came first with a thousand
+// TestClientsAreServedRoundRobin: of a hundred clients the one who came first with a thousand
 // callers gets one place of each round, and all others are through after the first.
-func TestManyClients(t *testing.T) {
+func TestClientsAreServedRoundRobin(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		c := newCrowd(1, 5000, 0)
-		c.come(slices.Repeat([]string{"flood"}, 1001)...) // one is inside
+		c := newQueueHarness(1, 5000, 0)
+		c.acquire(slices.Repeat([]string{"flood"}, 1001)...) // one is inside
 		const others = 99
 		for i := range others {
-			c.come(fmt.Sprint("a", i), fmt.Sprint("a", i))
+			c.acquire(fmt.Sprint("a", i), fmt.Sprint("a", i))
 		}
-		c.leave()
+		c.releaseAll()
 		c.wantEmpty(t)
-		if len(c.in) != 1001+2*others || len(c.away) != 0 {
-			t.Fatalf("%d came in and %d were turned away", len(c.in), len(c.away))
+		if len(c.admitted) != 1001+2*others || len(c.rejected) != 0 {
+			t.Fatalf("%d came in and %d were turned away", len(c.admitted), len(c.rejected))
 		}
 		for round := range 2 {
-			served := slices.Clone(c.in[1+round*(others+1):][:others+1])
+			served := slices.Clone(c.admitted[1+round*(others+1):][:others+1])
 			slices.Sort(served)
 			if served = slices.Compact(served); len(served) != others+1 {
 				t.Errorf("round %d serves %d clients, want %d", round, len(served), others+1)
@@ -89,55 +89,55 @@ func TestManyClients(t *testing.T) {
 	})
 }
 
-// TestAlone: a client may have all places while nobody else comes, and no more than
+// TestSoleClientMayUseAllSlots: a client may have all places while nobody else comes, and no more than
 // his share when somebody has.
-func TestAlone(t *testing.T) {
+func TestSoleClientMayUseAllSlots(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		c := newCrowd(8, 100, 0)
+		c := newQueueHarness(8, 100, 0)
 		time.Sleep(aloneAfter) //tidy:sleep virtual time
-		c.come(slices.Repeat([]string{"flood"}, 20)...)
-		c.come("b")
-		if len(c.in) != 8 {
-			t.Fatalf("%d came in, want 8", len(c.in))
+		c.acquire(slices.Repeat([]string{"flood"}, 20)...)
+		c.acquire("b")
+		if len(c.admitted) != 8 {
+			t.Fatalf("%d came in, want 8", len(c.admitted))
 		}
 		for range 7 {
-			c.gate.Leave("flood")
+			c.queue.Leave("flood")
 			synctest.Wait()
 		}
 		// One of the flood is left, one more of it comes in, and b.
-		if want := append(slices.Repeat([]string{"flood"}, 8), "b", "flood"); !slices.Equal(c.in, want) {
-			t.Errorf("came in: %q, want %q", c.in, want)
+		if want := append(slices.Repeat([]string{"flood"}, 8), "b", "flood"); !slices.Equal(c.admitted, want) {
+			t.Errorf("came in: %q, want %q", c.admitted, want)
 		}
-		c.gate.Leave("b")
+		c.queue.Leave("b")
 		time.Sleep(aloneAfter) //tidy:sleep virtual time
-		c.gate.Leave("flood")
+		c.queue.Leave("flood")
 		synctest.Wait()
-		if len(c.in) != 10+7 {
-			t.Errorf("alone again, and %d came in, want 17", len(c.in))
+		if len(c.admitted) != 10+7 {
+			t.Errorf("alone again, and %d came in, want 17", len(c.admitted))
 		}
-		for len(c.gate.clients) > 0 {
-			c.gate.Leave("flood")
+		for len(c.queue.clients) > 0 {
+			c.queue.Leave("flood")
 			synctest.Wait()
 		}
 		c.wantEmpty(t)
 	})
 }
 
-// TestNoRoom: whoever takes most of it makes room for others, and is turned away
+// TestFullQueueEvictsLargestClient: whoever takes most of it makes room for others, and is turned away
 // himself; alone he may have all of it.
-func TestNoRoom(t *testing.T) {
+func TestFullQueueEvictsLargestClient(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		c := newCrowd(2, 10, 0)
-		c.come(slices.Repeat([]string{"flood"}, 10)...)
-		if len(c.away) != 0 || !c.gate.Full("flood") || c.gate.Full("b") {
-			t.Fatalf("turned away %q; full for the flood: %v, for others: %v", c.away, c.gate.Full("flood"), c.gate.Full("b"))
+		c := newQueueHarness(2, 10, 0)
+		c.acquire(slices.Repeat([]string{"flood"}, 10)...)
+		if len(c.rejected) != 0 || !c.queue.Full("flood") || c.queue.Full("b") {
+			t.Fatalf("turned away %q; full for the flood: %v, for others: %v", c.rejected, c.queue.Full("flood"), c.queue.Full("b"))
 		}
-		c.come("flood", "b", "b", "c", "b", "b", "b")
+		c.acquire("flood", "b", "b", "c", "b", "b", "b")
 		// Five of the flood are left, and of b four: another b would be no fairer.
-		if want := []string{"flood", "flood", "flood", "flood", "flood", "flood", "b"}; !slices.Equal(c.away, want) {
-			t.Errorf("turned away: %q, want %q", c.away, want)
+		if want := []string{"flood", "flood", "flood", "flood", "flood", "flood", "b"}; !slices.Equal(c.rejected, want) {
+			t.Errorf("turned away: %q, want %q", c.rejected, want)
 		}
-		c.leave()
+		c.releaseAll()
 		c.wantEmpty(t)
 	})
 }
@@ -145,47 +145,47 @@ func TestNoRoom(t *testing.T) {
 // TestCancelledWait: who has waited too long, or has gone, gets no place and takes none.
 func TestCancelledWait(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		c := newCrowd(1, 10, time.Second)
-		c.come("a", "a", "b")
+		c := newQueueHarness(1, 10, time.Second)
+		c.acquire("a", "a", "b")
 		time.Sleep(time.Second) //tidy:sleep virtual time
 		synctest.Wait()
-		if want := []string{"a", "b"}; len(c.away) != 2 || !slices.Contains(c.away, "a") || !slices.Contains(c.away, "b") {
-			t.Errorf("turned away: %q, want %q", c.away, want)
+		if want := []string{"a", "b"}; len(c.rejected) != 2 || !slices.Contains(c.rejected, "a") || !slices.Contains(c.rejected, "b") {
+			t.Errorf("turned away: %q, want %q", c.rejected, want)
 		}
-		c.come("b")
-		close(c.gone)
+		c.acquire("b")
+		close(c.canceled)
 		synctest.Wait()
-		if len(c.away) != 3 || c.gate.Within() != 1 {
-			t.Errorf("turned away: %q, and %d are within", c.away, c.gate.Within())
+		if len(c.rejected) != 3 || c.queue.Within() != 1 {
+			t.Errorf("turned away: %q, and %d are within", c.rejected, c.queue.Within())
 		}
-		c.leave()
+		c.releaseAll()
 		c.wantEmpty(t)
 	})
 }
 
-// TestReturn: who left for a moment comes back though there is no room, and nobody
+// TestReacquireIsNeverRejected: who left for a moment comes back though there is no room, and nobody
 // takes his turn from him.
-func TestReturn(t *testing.T) {
+func TestReacquireIsNeverRejected(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		c := newCrowd(1, 2, 0)
-		c.come("a")
-		c.gate.Leave("a")
-		c.come("b", "b")
+		c := newQueueHarness(1, 2, 0)
+		c.acquire("a")
+		c.queue.Leave("a")
+		c.acquire("b", "b")
 		c.waiting.Go(func() {
-			c.gate.Return("a")
-			c.gate.Leave("a")
+			c.queue.Return("a")
+			c.queue.Leave("a")
 		})
 		synctest.Wait()
-		c.come("c")
-		if want := []string{"b"}; !slices.Equal(c.away, want) {
-			t.Errorf("turned away: %q, want %q", c.away, want)
+		c.acquire("c")
+		if want := []string{"b"}; !slices.Equal(c.rejected, want) {
+			t.Errorf("turned away: %q, want %q", c.rejected, want)
 		}
-		c.gate.Leave("b")
+		c.queue.Leave("b")
 		synctest.Wait()
-		if want := []string{"a", "b", "c"}; !slices.Equal(c.in, want) {
-			t.Errorf("came in: %q, want %q", c.in, want)
+		if want := []string{"a", "b", "c"}; !slices.Equal(c.admitted, want) {
+			t.Errorf("came in: %q, want %q", c.admitted, want)
 		}
-		c.gate.Leave("c")
+		c.queue.Leave("c")
 		c.wantEmpty(t)
 	})
 }

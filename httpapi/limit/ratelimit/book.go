@@ -27,15 +27,15 @@ func (t Terms) burst() int {
 
 // A Book tracks the request rates of callers. It is safe for concurrent use.
 type Book struct {
-	most int
+	maxCallers int
 
 	mu      sync.Mutex
-	terms   Terms
+	rate    Terms
 	callers map[string]*list.Element
 	order   *list.List // of *caller, most recent first
 }
 
-type caller struct {
+type callerState struct {
 	name    string
 	limiter *rate.Limiter
 	last    time.Time
@@ -43,8 +43,8 @@ type caller struct {
 
 // NewBook returns a Book that tracks up to most callers. Beyond that, the least recently seen
 // caller is evicted and its limit resets.
-func NewBook(most int) *Book {
-	return &Book{most: most, callers: map[string]*list.Element{}, order: list.New()}
+func NewBook(maxCallers int) *Book {
+	return &Book{maxCallers: maxCallers, callers: map[string]*list.Element{}, order: list.New()}
 }
 
 // Come counts a request and returns 0 if it is allowed. Otherwise it returns how long to wait,
@@ -52,8 +52,8 @@ func NewBook(most int) *Book {
 func (b *Book) Come(name string, t Terms) (wait time.Duration) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	if t != b.terms {
-		b.terms = t
+	if t != b.rate {
+		b.rate = t
 		clear(b.callers)
 		b.order.Init()
 	}
@@ -61,8 +61,8 @@ func (b *Book) Come(name string, t Terms) (wait time.Duration) {
 		return 0
 	}
 	now := time.Now()
-	b.forgetIdle(now)
-	limiter := b.find(name, now).limiter
+	b.evictIdle(now)
+	limiter := b.findOrAdd(name, now).limiter
 	if limiter.AllowN(now, 1) {
 		return 0
 	}
@@ -77,30 +77,30 @@ func (b *Book) Len() int {
 	return len(b.callers)
 }
 
-func (b *Book) find(name string, now time.Time) *caller {
+func (b *Book) findOrAdd(name string, now time.Time) *callerState {
 	if e, known := b.callers[name]; known {
 		b.order.MoveToFront(e)
-		c := e.Value.(*caller)
+		c := e.Value.(*callerState)
 		c.last = now
 		return c
 	}
-	if len(b.callers) >= b.most {
-		b.forget(b.order.Back())
+	if len(b.callers) >= b.maxCallers {
+		b.evict(b.order.Back())
 	}
-	c := &caller{name, rate.NewLimiter(rate.Limit(b.terms.PerSecond), b.terms.burst()), now}
+	c := &callerState{name, rate.NewLimiter(rate.Limit(b.rate.PerSecond), b.rate.burst()), now}
 	b.callers[name] = b.order.PushFront(c)
 	return c
 }
 
-// forgetIdle evicts callers whose burst has fully refilled.
-func (b *Book) forgetIdle(now time.Time) {
-	idle := time.Duration(b.terms.burst()) * time.Second / time.Duration(b.terms.PerSecond)
-	for e := b.order.Back(); e != nil && now.Sub(e.Value.(*caller).last) > idle; e = b.order.Back() {
-		b.forget(e)
+// evictIdle evicts callers whose burst has fully refilled.
+func (b *Book) evictIdle(now time.Time) {
+	idle := time.Duration(b.rate.burst()) * time.Second / time.Duration(b.rate.PerSecond)
+	for e := b.order.Back(); e != nil && now.Sub(e.Value.(*callerState).last) > idle; e = b.order.Back() {
+		b.evict(e)
 	}
 }
 
-func (b *Book) forget(e *list.Element) {
-	delete(b.callers, e.Value.(*caller).name)
+func (b *Book) evict(e *list.Element) {
+	delete(b.callers, e.Value.(*callerState).name)
 	b.order.Remove(e)
 }

@@ -7,21 +7,21 @@ import (
 	"time"
 )
 
-// come returns how many of n times a caller may come now.
-func come(b *Book, name string, t Terms, n int) (let int) {
+// countAllowed returns how many of n times a caller may come now.
+func countAllowed(b *Book, name string, t Terms, n int) (allowed int) {
 	for range n {
 		if b.Come(name, t) == 0 {
-			let++
+			allowed++
 		}
 	}
-	return let
+	return allowed
 }
 
-// TestBurst: who comes too often waits, and nobody else does.
-func TestBurst(t *testing.T) {
+// TestBurstIsLimitedPerCaller: who comes too often waits, and nobody else does.
+func TestBurstIsLimitedPerCaller(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		b, terms := NewBook(10), Terms{PerSecond: 5, Burst: 20}
-		if got := come(b, "flood", terms, 1000); got != 20 {
+		if got := countAllowed(b, "flood", terms, 1000); got != 20 {
 			t.Errorf("of a burst %d are let in, want 20", got)
 		}
 		wait := b.Come("flood", terms)
@@ -29,31 +29,31 @@ func TestBurst(t *testing.T) {
 			t.Errorf("at five a second the next one waits %v", wait)
 		}
 		for range 10 {
-			if got := come(b, "polite", terms, 4); got != 4 {
+			if got := countAllowed(b, "polite", terms, 4); got != 4 {
 				t.Errorf("the polite one is let in %d times of 4", got)
 			}
 			time.Sleep(time.Second) //tidy:sleep virtual time
 		}
-		if got := come(b, "flood", terms, 1000); got != 20 {
+		if got := countAllowed(b, "flood", terms, 1000); got != 20 {
 			t.Errorf("after a rest %d are let in, want 20", got)
 		}
 		time.Sleep(wait) //tidy:sleep virtual time
-		if got := come(b, "flood", terms, 2); got != 1 {
+		if got := countAllowed(b, "flood", terms, 2); got != 1 {
 			t.Errorf("who waits as long as he is told is let in %d times of 2, want 1", got)
 		}
 	})
 }
 
-// TestTerms: 0 is no limit, a burst that nobody sets is what fits into a second, and new
+// TestRateDefaultsAndChanges: 0 is no limit, a burst that nobody sets is what fits into a second, and new
 // terms count at once.
-func TestTerms(t *testing.T) {
+func TestRateDefaultsAndChanges(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		b := NewBook(10)
 		for _, k := range []struct {
 			terms Terms
 			want  int
 		}{{Terms{}, 100}, {Terms{PerSecond: 7}, 7}, {Terms{PerSecond: 7, Burst: 3}, 3}, {Terms{PerSecond: 8, Burst: 3}, 3}, {Terms{Burst: 3}, 100}} {
-			if got := come(b, "a", k.terms, 100); got != k.want {
+			if got := countAllowed(b, "a", k.terms, 100); got != k.want {
 				t.Errorf("%+v lets in %d, want %d", k.terms, got, k.want)
 			}
 		}
@@ -63,11 +63,11 @@ func TestTerms(t *testing.T) {
 	})
 }
 
-// TestMemory: no more callers are remembered than was said, and idle ones are forgotten.
-func TestMemory(t *testing.T) {
+// TestCallersAreEvicted: no more callers are remembered than was said, and idle ones are forgotten.
+func TestCallersAreEvicted(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		b, terms := NewBook(100), Terms{PerSecond: 1, Burst: 10}
-		come(b, "busy", terms, 10)
+		countAllowed(b, "busy", terms, 10)
 		for i := range 1000 {
 			b.Come(fmt.Sprint(i), terms)
 			if b.Come("busy", terms) == 0 {

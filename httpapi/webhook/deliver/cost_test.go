@@ -8,32 +8,32 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// BenchmarkRecord is what a record costs the leader that webhooks do not want: reading it is
+// BenchmarkUnsubscribedRecord is what a record costs the leader that webhooks do not want: reading it is
 // shared by all of them.
-func BenchmarkRecord(b *testing.B) {
+func BenchmarkUnsubscribedRecord(b *testing.B) {
 	const conversations = 2000
 	for _, webhooks := range []int{1, 20} {
 		b.Run(fmt.Sprint(webhooks, " webhooks"), func(b *testing.B) {
 			d := newFixture(b)
 			for i := range webhooks {
-				d.accept(fsm.PutWebhook{ID: store.WebhookID(fmt.Sprint("w", i)), Name: "W", URL: "https://hooks.example.com/", Types: []string{"rule.ran"},
+				d.mustApply(fsm.PutWebhook{ID: store.WebhookID(fmt.Sprint("w", i)), Name: "W", URL: "https://hooks.example.com/", Types: []string{"rule.ran"},
 					NewWebhookSecret: fsm.NewWebhookSecret{Given: store.Sealed(firstSecret)}})
 			}
 			s, err := New(d.options())
 			if err != nil {
 				b.Fatal(err)
 			}
-			s.look(b.Context())
+			s.runPass(b.Context())
 			records := 0
 			for b.Loop() {
 				b.StopTimer()
 				before := d.Latest().Seq
 				for i := range conversations {
-					d.open(fmt.Sprint("c", before, "-", i))
+					d.openConversations(fmt.Sprint("c", before, "-", i))
 				}
 				records += conversations
 				b.StartTimer()
-				for s.look(b.Context()); !s.upToDate(); s.look(b.Context()) {
+				for s.runPass(b.Context()); !s.isCaughtUp(); s.runPass(b.Context()) {
 				}
 			}
 			b.ReportMetric(float64(b.Elapsed().Nanoseconds())/float64(records), "ns/record")
@@ -41,10 +41,10 @@ func BenchmarkRecord(b *testing.B) {
 	}
 }
 
-// upToDate says whether all records were looked at for all webhooks.
-func (s *Sender) upToDate() bool {
+// isCaughtUp says whether all records were looked at for all webhooks.
+func (s *Sender) isCaughtUp() bool {
 	newest := s.Cluster.Latest().Records.Newest()
-	for _, c := range s.sendStates {
+	for _, c := range s.states {
 		if c.head != newest {
 			return false
 		}
@@ -57,18 +57,18 @@ func BenchmarkDelivery(b *testing.B) {
 	const events = 2000
 	r := newSocketReceiver(b)
 	d := newFixture(b)
-	d.hook("crm", r.URL)
-	d.sender(r)
+	d.putWebhook("crm", r.URL)
+	d.startSender(r)
 	for b.Loop() {
 		b.StopTimer()
-		before, had := d.Latest().Seq, r.tried()
-		d.accept(fsm.PutWebhook{ID: "crm", Name: "crm", URL: r.URL, Types: []string{"conversation.opened"}, Off: true})
+		before, had := d.Latest().Seq, r.attemptCount()
+		d.mustApply(fsm.PutWebhook{ID: "crm", Name: "crm", URL: r.URL, Types: []string{"conversation.opened"}, Off: true})
 		for i := range events {
-			d.open(fmt.Sprint("c", before, "-", i))
+			d.openConversations(fmt.Sprint("c", before, "-", i))
 		}
 		b.StartTimer()
-		d.accept(fsm.PutWebhook{ID: "crm", Name: "crm", URL: r.URL, Types: []string{"conversation.opened"}})
-		d.until("all are sent", func() bool { return r.tried() >= had+events })
+		d.mustApply(fsm.PutWebhook{ID: "crm", Name: "crm", URL: r.URL, Types: []string{"conversation.opened"}})
+		d.waitUntil("all are sent", func() bool { return r.attemptCount() >= had+events })
 	}
 	b.ReportMetric(float64(b.Elapsed().Nanoseconds())/float64(b.N*events), "ns/event")
 }

@@ -20,8 +20,8 @@ import (
 	"github.com/rondohq/rondo/httpapi/pipehttp"
 )
 
-// limit bounds every wait. It is virtual time in the tests, and real time in the benchmarks.
-const limit = time.Minute
+// waitTimeout bounds every wait. It is virtual time in the tests, and real time in the benchmarks.
+const waitTimeout = time.Minute
 
 const (
 	firstSecret  = "whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw" //nolint:gosec // the example of the Standard Webhooks
@@ -42,13 +42,13 @@ type fixture struct {
 
 func newFixture(t testing.TB) *fixture {
 	d := &fixture{t: t, state: store.NewState(), nowMs: 1_800_000_000_000, changed: make(chan struct{})}
-	d.accept(fsm.BeginTerm{Node: "n1", Term: 1, Semantics: store.Semantics, ClusterID: "test"})
-	d.accept(fsm.PutInbox{ID: "sms", Name: "SMS"}, fsm.PutContact{ID: "p", Name: "P"})
+	d.mustApply(fsm.BeginTerm{Node: "n1", Term: 1, Semantics: store.Semantics, ClusterID: "test"})
+	d.mustApply(fsm.PutInbox{ID: "sms", Name: "SMS"}, fsm.PutContact{ID: "p", Name: "P"})
 	return d
 }
 
-// accept has commands carried out in one entry.
-func (d *fixture) accept(commands ...fsm.Command) {
+// mustApply has commands carried out in one entry.
+func (d *fixture) mustApply(commands ...fsm.Command) {
 	d.t.Helper()
 	var items []fsm.Item
 	for _, c := range commands {
@@ -110,18 +110,18 @@ func (d *fixture) now() time.Time {
 	return time.UnixMilli(d.nowMs)
 }
 
-// pass turns the clock, and has somebody look at it.
-func (d *fixture) pass(by time.Duration) {
+// advanceClock turns the clock, and has somebody look at it.
+func (d *fixture) advanceClock(by time.Duration) {
 	d.mu.Lock()
 	d.nowMs += by.Milliseconds()
 	d.mu.Unlock()
 	d.apply()
 }
 
-// hook puts a webhook.
-func (d *fixture) hook(id, url string) {
+// putWebhook puts a webhook.
+func (d *fixture) putWebhook(id, url string) {
 	d.t.Helper()
-	d.accept(fsm.PutWebhook{ID: store.WebhookID(id), Name: id, URL: url, Types: []string{"conversation.opened", "conversation.closed", "conversation.tagged"},
+	d.mustApply(fsm.PutWebhook{ID: store.WebhookID(id), Name: id, URL: url, Types: []string{"conversation.opened", "conversation.closed", "conversation.tagged"},
 		NewWebhookSecret: fsm.NewWebhookSecret{Given: store.Sealed(firstSecret)}})
 }
 
@@ -130,56 +130,56 @@ func (d *fixture) webhook(id string) store.Webhook {
 	return row
 }
 
-// open opens conversations, each with an entry of its own.
-func (d *fixture) open(ids ...string) {
+// openConversations opens conversations, each with an entry of its own.
+func (d *fixture) openConversations(ids ...string) {
 	d.t.Helper()
 	for _, id := range ids {
-		d.accept(fsm.OpenConversation{ID: store.ConversationID(id), Inbox: "sms", Contact: "p"})
+		d.mustApply(fsm.OpenConversation{ID: store.ConversationID(id), Inbox: "sms", Contact: "p"})
 	}
 }
 
-func (d *fixture) tag(id string, tags ...string) {
+func (d *fixture) tagConversation(id string, tags ...string) {
 	d.t.Helper()
 	for _, tag := range tags {
-		d.accept(fsm.PutTag{Conversation: store.ConversationID(id), Tag: tag})
+		d.mustApply(fsm.PutTag{Conversation: store.ConversationID(id), Tag: tag})
 	}
 }
 
-// until waits for something to be so.
-func (d *fixture) until(what string, so func() bool) {
+// waitUntil waits for something to be so.
+func (d *fixture) waitUntil(what string, condition func() bool) {
 	d.t.Helper()
-	for end := time.Now().Add(limit); !so(); time.Sleep(2 * time.Millisecond) { //tidy:sleep polls what a server and the state have, with a deadline
+	for end := time.Now().Add(waitTimeout); !condition(); time.Sleep(2 * time.Millisecond) { //tidy:sleep polls what a server and the state have, with a deadline
 		if time.Now().After(end) {
 			d.t.Fatalf("it never came to this: %s", what)
 		}
 	}
 }
 
-// settle returns when the sender has done all that it will do by the fixture's clock. The sender
+// waitForIdle returns when the sender has done all that it will do by the fixture's clock. The sender
 // looks for work at least once a second.
-func settle() {
+func waitForIdle() {
 	time.Sleep(2 * time.Second) //tidy:sleep virtual time
 	synctest.Wait()
 }
 
-// untilReported waits for something that the state learns by a report. A receiver has seen a call
+// waitUntilReported waits for something that the state learns by a report. A receiver has seen a call
 // before the sender has its answer, so the clock is turned only when the sender waits for that alone.
-func (d *fixture) untilReported(what string, so func() bool) {
+func (d *fixture) waitUntilReported(what string, condition func() bool) {
 	d.t.Helper()
-	d.until(what, func() bool {
-		if waitsToReport(d.running) {
-			d.pass(reportPause)
+	d.waitUntil(what, func() bool {
+		if hasUnreportedProgress(d.running) {
+			d.advanceClock(reportInterval)
 		}
-		return so()
+		return condition()
 	})
 }
 
-func waitsToReport(s *Sender) bool {
+func hasUnreportedProgress(s *Sender) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	nowMs := s.Now().UnixMilli()
-	for _, c := range s.sendStates {
-		if len(s.flying) == 0 && !c.worthTelling(nowMs) && c.worthTelling(nowMs+reportPause.Milliseconds()) {
+	for _, c := range s.states {
+		if len(s.inFlight) == 0 && !c.isReportDue(nowMs) && c.isReportDue(nowMs+reportInterval.Milliseconds()) {
 			return true
 		}
 	}
@@ -188,7 +188,7 @@ func waitsToReport(s *Sender) bool {
 
 // options are those of a sender that may call the given receivers.
 func (d *fixture) options(allowed ...*receiver) Options {
-	hosts := allow(d.t, allowed...)
+	hosts := allowlistFor(d.t, allowed...)
 	list := func() egress.Hosts { return hosts }
 	client := egress.NewClient(list, nil)
 	transport := pipehttp.Transport{Next: client.Transport}
@@ -206,8 +206,8 @@ func (d *fixture) options(allowed ...*receiver) Options {
 	}
 }
 
-// sender runs one until the test ends, or until it is stopped.
-func (d *fixture) sender(allowed ...*receiver) (stop func()) {
+// startSender runs one until the test ends, or until it is stopped.
+func (d *fixture) startSender(allowed ...*receiver) (stop func()) {
 	d.t.Helper()
 	s, err := New(d.options(allowed...))
 	if err != nil {
@@ -224,7 +224,7 @@ func (d *fixture) sender(allowed ...*receiver) (stop func()) {
 		cancel()
 		select {
 		case <-done:
-		case <-time.After(limit):
+		case <-time.After(waitTimeout):
 			d.t.Error("the sender does not stop")
 		}
 	}
@@ -232,26 +232,26 @@ func (d *fixture) sender(allowed ...*receiver) (stop func()) {
 	return stop
 }
 
-type shown struct{ ID, Type, Conversation, Tag string }
+type eventSummary struct{ ID, Type, Conversation, Tag string }
 
 func render(view *store.State, rec store.Record) []byte {
 	c, _ := view.Conversations.Get(rec.Conversation)
-	data, _ := json.Marshal(shown{rec.ID.String(), rec.Event.String(), string(c.ID), strings.Join(rec.Tags, ",")})
+	data, _ := json.Marshal(eventSummary{rec.ID.String(), rec.Event.String(), string(c.ID), strings.Join(rec.Tags, ",")})
 	return data
 }
 
 // A receiver is a server that notes what it takes. Its answers are those of the test.
 type receiver struct {
 	*httptest.Server
-	mu     sync.Mutex
-	taken  []shown // with 2xx
-	tries  []string
-	header []http.Header
-	answer func(shown) int // nil: 204
+	mu       sync.Mutex
+	accepted []eventSummary // with 2xx
+	attempts []string
+	header   []http.Header
+	respond  func(eventSummary) int // nil: 204
 }
 
-func newReceiver(t testing.TB, answer func(shown) int) *receiver {
-	r := &receiver{answer: answer}
+func newReceiver(t testing.TB, respond func(eventSummary) int) *receiver {
+	r := &receiver{respond: respond}
 	r.Server = pipehttp.NewServer(r)
 	t.Cleanup(r.Close)
 	return r
@@ -267,11 +267,11 @@ func newSocketReceiver(t testing.TB) *receiver {
 
 func (r *receiver) ServeHTTP(w http.ResponseWriter, request *http.Request) {
 	body, _ := io.ReadAll(request.Body)
-	var event shown
+	var event eventSummary
 	_ = json.Unmarshal(body, &event) // a sample is none
 	status := http.StatusNoContent
-	if r.answer != nil {
-		status = r.answer(event)
+	if r.respond != nil {
+		status = r.respond(event)
 	}
 	if status >= 300 && status < 400 {
 		w.Header().Set("Location", "/elsewhere")
@@ -280,20 +280,20 @@ func (r *receiver) ServeHTTP(w http.ResponseWriter, request *http.Request) {
 		w.Header().Set("Retry-After", "120")
 	}
 	r.mu.Lock()
-	r.tries = append(r.tries, request.Header.Get("Webhook-Id"))
+	r.attempts = append(r.attempts, request.Header.Get("Webhook-Id"))
 	r.header = append(r.header, request.Header)
 	if status < 300 {
-		r.taken = append(r.taken, event)
+		r.accepted = append(r.accepted, event)
 	}
 	r.mu.Unlock()
 	w.WriteHeader(status)
 }
 
-// of lists what was taken of a conversation, in its order.
-func (r *receiver) of(conversation string) (list []string) {
+// acceptedIn lists what was taken of a conversation, in its order.
+func (r *receiver) acceptedIn(conversation string) (list []string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	for _, event := range r.taken {
+	for _, event := range r.accepted {
 		if event.Conversation == conversation {
 			list = append(list, strings.TrimPrefix(event.Type, "conversation.")+event.Tag)
 		}
@@ -301,17 +301,17 @@ func (r *receiver) of(conversation string) (list []string) {
 	return list
 }
 
-func (r *receiver) tried() int {
+func (r *receiver) attemptCount() int {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return len(r.tries)
+	return len(r.attempts)
 }
 
-func (r *receiver) took(conversation string, want ...string) func() bool {
-	return func() bool { return slices.Equal(r.of(conversation), want) }
+func (r *receiver) hasAccepted(conversation string, want ...string) func() bool {
+	return func() bool { return slices.Equal(r.acceptedIn(conversation), want) }
 }
 
-func allow(t testing.TB, list ...*receiver) egress.Hosts {
+func allowlistFor(t testing.TB, list ...*receiver) egress.Hosts {
 	t.Helper()
 	var names []string
 	for _, r := range list {

@@ -10,21 +10,21 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// measuredMost limits the records scanned to measure a webhook's backlog.
-const measuredMost = 1000
+// maxMeasuredBacklog limits the records scanned to measure a webhook's backlog.
+const maxMeasuredBacklog = 1000
 
-// A meter counts deliveries. It has no webhook label, because users choose the ids; the API
+// A deliveryMetrics counts deliveries. It has no webhook label, because users choose the ids; the API
 // reports each webhook's status.
-type meter struct {
+type deliveryMetrics struct {
 	delivered prometheus.Counter
 	failures  *prometheus.CounterVec
 }
 
 var reasons = append(fsm.WebhookFailures(), store.WebhookNoKey)
 
-// newMeter registers the metrics, unless registry is nil.
-func newMeter(registry *prometheus.Registry, backlog func() (waiting int, oldestMs int64)) (*meter, error) {
-	m := &meter{
+// newDeliveryMetrics registers the metrics, unless registry is nil.
+func newDeliveryMetrics(registry *prometheus.Registry, backlog func() (waiting int, oldestMs int64)) (*deliveryMetrics, error) {
+	m := &deliveryMetrics{
 		delivered: prometheus.NewCounter(prometheus.CounterOpts{
 			Name: "rondo_webhook_events_delivered_total", Help: "Events that this node delivered to webhooks.",
 		}),
@@ -38,7 +38,7 @@ func newMeter(registry *prometheus.Registry, backlog func() (waiting int, oldest
 	if registry == nil {
 		return m, nil
 	}
-	for _, c := range []prometheus.Collector{m.delivered, m.failures, waitingNow{backlog}} {
+	for _, c := range []prometheus.Collector{m.delivered, m.failures, backlogCollector{backlog}} {
 		if err := registry.Register(c); err != nil {
 			return nil, fmt.Errorf("register the metrics of webhooks: %w", err)
 		}
@@ -51,28 +51,28 @@ var (
 	oldestEvent   = prometheus.NewDesc("rondo_webhook_oldest_event_seconds", "Age of the oldest event not yet delivered to a webhook. Reported by the leader.", nil, nil)
 )
 
-// waitingNow computes both backlog metrics in one scan.
-type waitingNow struct {
+// backlogCollector computes both backlog metrics in one scan.
+type backlogCollector struct {
 	backlog func() (waiting int, oldestMs int64)
 }
 
 // Describe implements prometheus.Collector.
-func (waitingNow) Describe(to chan<- *prometheus.Desc) {
+func (backlogCollector) Describe(to chan<- *prometheus.Desc) {
 	to <- eventsWaiting
 	to <- oldestEvent
 }
 
 // Collect implements prometheus.Collector.
-func (w waitingNow) Collect(to chan<- prometheus.Metric) {
+func (w backlogCollector) Collect(to chan<- prometheus.Metric) {
 	waiting, oldestMs := w.backlog()
 	to <- prometheus.MustNewConstMetric(eventsWaiting, prometheus.GaugeValue, float64(waiting))
 	to <- prometheus.MustNewConstMetric(oldestEvent, prometheus.GaugeValue, (time.Duration(oldestMs) * time.Millisecond).Seconds())
 }
 
-func (m *meter) sent(got answer) {
+func (m *deliveryMetrics) observeAttempt(got attemptResult) {
 	if got.err == nil {
 		m.delivered.Inc()
 		return
 	}
-	m.failures.WithLabelValues(string(got.why)).Inc()
+	m.failures.WithLabelValues(string(got.reason)).Inc()
 }

@@ -6,47 +6,47 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// delivered completes a letter and releases the next event of its conversation. If the receiver
+// recordSuccess completes a letter and releases the next event of its conversation. If the receiver
 // had been down, all other letters are retried immediately.
-func (c *sendState) delivered(l *letter, nowMs int64) {
+func (c *webhookState) recordSuccess(l *activeDelivery, nowMs int64) {
 	c.news.Delivered++
 	c.deliveredMs = nowMs
-	if c.failingMs != 0 && nowMs-c.failingMs >= probeMs {
+	if c.failingMs != 0 && nowMs-c.failingMs >= probeIntervalMs {
 		probeAll(c, nowMs)
 	}
 	c.failingMs = 0
-	c.finish(l)
+	c.completeDelivery(l)
 }
 
-// testDelivered retries all letters immediately, because the receiver has accepted a test event.
+// recordTestSuccess retries all letters immediately, because the receiver has accepted a test event.
 // While letters remain, only delivering one of them ends the outage.
-func testDelivered(c *sendState, nowMs int64) {
-	if probeAll(c, nowMs); len(c.letters) == 0 {
+func recordTestSuccess(c *webhookState, nowMs int64) {
+	if probeAll(c, nowMs); len(c.deliveries) == 0 {
 		c.failingMs = 0
 	}
 }
 
-func probeAll(c *sendState, nowMs int64) {
-	for _, l := range c.letters {
-		l.probeAt(nowMs)
+func probeAll(c *webhookState, nowMs int64) {
+	for _, l := range c.deliveries {
+		l.scheduleProbe(nowMs)
 	}
 }
 
-// finish replaces a letter with the next event of its conversation.
-func (c *sendState) finish(l *letter) {
-	c.forget(l)
+// completeDelivery replaces a letter with the next event of its conversation.
+func (c *webhookState) completeDelivery(l *activeDelivery) {
+	c.removeDelivery(l)
 	if len(l.following) > 0 {
-		next := c.add(l.following[0], l.Conversation)
+		next := c.addDelivery(l.following[0], l.Conversation)
 		next.following = l.following[1:]
 	}
 }
 
-// forget removes a letter permanently.
-func (c *sendState) forget(l *letter) {
-	delete(c.letters, l.Event)
-	delete(c.touched, l.Event)
-	if c.lanes[l.Conversation] == l {
-		delete(c.lanes, l.Conversation)
+// removeDelivery removes a letter permanently.
+func (c *webhookState) removeDelivery(l *activeDelivery) {
+	delete(c.deliveries, l.Event)
+	delete(c.dirty, l.Event)
+	if c.byConversation[l.Conversation] == l {
+		delete(c.byConversation, l.Conversation)
 	}
 	if c.known[l.Event] {
 		delete(c.known, l.Event)
@@ -54,45 +54,45 @@ func (c *sendState) forget(l *letter) {
 	}
 }
 
-// failed records a failed attempt and schedules the next. After the last attempt the letter is
+// recordFailure records a failed attempt and schedules the next. After the last attempt the letter is
 // given up or, if nothing else was delivered either, the webhook is disabled.
-func (c *sendState) failed(l *letter, got answer, nowMs int64) {
+func (c *webhookState) recordFailure(l *activeDelivery, got attemptResult, nowMs int64) {
 	if c.failingMs == 0 {
 		c.failingMs = nowMs
 	}
-	c.touched[l.Event] = true
-	l.Failure, l.Status, l.LastMs = got.why, got.status, nowMs
+	c.dirty[l.Event] = true
+	l.Failure, l.Status, l.LastMs = got.reason, got.status, nowMs
 	if l.FirstMs == 0 {
 		l.FirstMs = nowMs
 	}
 	switch {
 	case got.status == http.StatusGone:
 		c.off = store.OffSinceGone
-	case got.why == store.WebhookNoKey:
-		l.DueMs = nowMs + noKeyMs
-	case got.after > 0 && nowMs-l.FirstMs < allWaits.Milliseconds():
+	case got.reason == store.WebhookNoKey:
+		l.DueMs = nowMs + missingKeyRetryMs
+	case got.retryAfter > 0 && nowMs-l.FirstMs < totalRetryTime.Milliseconds():
 		// Retry-After applies to all events of the webhook.
 		l.probing = false
-		l.DueMs = nowMs + min(got.after, maxAfter).Milliseconds()
-		c.restMs = max(c.restMs, l.DueMs)
+		l.DueMs = nowMs + min(got.retryAfter, maxRetryAfter).Milliseconds()
+		c.retryAfterMs = max(c.retryAfterMs, l.DueMs)
 	case l.probing:
-		l.probing, l.DueMs = false, max(l.dueAgain, nowMs+waits[0].Milliseconds())
-	case int(l.Tries) < len(waits):
-		l.DueMs = nowMs + waits[l.Tries].Milliseconds()
+		l.probing, l.DueMs = false, max(l.dueAgain, nowMs+retrySchedule[0].Milliseconds())
+	case int(l.Tries) < len(retrySchedule):
+		l.DueMs = nowMs + retrySchedule[l.Tries].Milliseconds()
 		l.Tries++
 	case c.deliveredMs < l.FirstMs:
 		c.off = store.OffSinceFailed
 	default:
 		l.Tries++
-		c.giveUp(l)
+		c.moveToDeadLetters(l)
 	}
 }
 
-// giveUp turns a letter into a dead letter and releases the later events of its conversation.
-func (c *sendState) giveUp(l *letter) {
+// moveToDeadLetters turns a letter into a dead letter and releases the later events of its conversation.
+func (c *webhookState) moveToDeadLetters(l *activeDelivery) {
 	dead := l.Delivery
 	dead.Dead, dead.DueMs = true, 0
 	c.dead = append(c.dead, dead)
 	delete(c.known, l.Event) // its row remains in the state
-	c.finish(l)
+	c.completeDelivery(l)
 }

@@ -14,44 +14,44 @@ import (
 )
 
 const (
-	// reportPause is the interval between progress reports after a delivery. idlePause applies
-	// if the position only advanced, unless it did so by more than idleMost records, which a new
+	// reportInterval is the interval between progress reports after a delivery. idleReportInterval applies
+	// if the position only advanced, unless it did so by more than maxUnreportedRecords records, which a new
 	// leader and the backlog metrics would have to rescan.
-	reportPause = time.Second
-	idlePause   = time.Minute
-	idleMost    = 1000
+	reportInterval       = time.Second
+	idleReportInterval   = time.Minute
+	maxUnreportedRecords = 1000
 
 	principal = "system:webhook"
 )
 
-// pending is a webhook's progress since the last report.
-type pending struct {
+// unreportedProgress is a webhook's progress since the last report.
+type unreportedProgress struct {
 	from       store.RecordID          // the position stored in the state
 	known      map[store.RecordID]bool // letters that have a row in the state
-	touched    map[store.RecordID]bool // letters whose row is out of date
+	dirty      map[store.RecordID]bool // letters whose row is out of date
 	done       []store.RecordID        // rows to delete
 	dead       []store.Delivery
 	news       fsm.DeliveryNews
 	reportedMs int64
-	passed     int // records scanned
+	scanned    int // records scanned
 	reporting  bool
 }
 
-func newPending(from store.RecordID, nowMs int64) pending {
-	return pending{from: from, known: map[store.RecordID]bool{}, touched: map[store.RecordID]bool{}, reportedMs: nowMs}
+func newUnreportedProgress(from store.RecordID, nowMs int64) unreportedProgress {
+	return unreportedProgress{from: from, known: map[store.RecordID]bool{}, dirty: map[store.RecordID]bool{}, reportedMs: nowMs}
 }
 
-// report commits the progress of the webhooks that are due. It does not wait; later progress
+// commitProgress commits the progress of the webhooks that are due. It does not wait; later progress
 // goes into the next report.
-func (s *Sender) report(ctx context.Context) {
+func (s *Sender) commitProgress(ctx context.Context) {
 	nowMs := s.Now().UnixMilli()
-	var of []*sendState
+	var of []*webhookState
 	command := fsm.ReportDeliveries{Term: s.term}
-	for _, c := range s.sendStates {
-		if !c.reporting && c.worthTelling(nowMs) {
+	for _, c := range s.states {
+		if !c.reporting && c.isReportDue(nowMs) {
 			c.reporting = true
 			of = append(of, c)
-			command.Webhooks = append(command.Webhooks, c.tell(nowMs))
+			command.Webhooks = append(command.Webhooks, c.takeReport(nowMs))
 		}
 	}
 	if len(of) == 0 {
@@ -59,14 +59,14 @@ func (s *Sender) report(ctx context.Context) {
 	}
 	slices.SortFunc(command.Webhooks, func(a, b fsm.DeliveryReport) int { return int(a.Webhook) - int(b.Webhook) })
 	it := fsm.NewItem(command, principal, "", store.IdempotencyKey{Source: store.KeyMinted, Text: uuid.NewString()})
-	s.calls.Go(func() {
+	s.requests.Go(func() {
 		rejection, err := leaderloop.Tell(ctx, s.Cluster, it)
 		s.mu.Lock()
 		defer s.mu.Unlock()
 		for _, c := range of {
 			c.reporting = false
-			if (err != nil || rejection != nil) && s.sendStates[c.webhook] == c {
-				delete(s.sendStates, c.webhook) // resume from the state
+			if (err != nil || rejection != nil) && s.states[c.webhook] == c {
+				delete(s.states, c.webhook) // resume from the state
 			}
 		}
 		if err != nil && !errors.Is(err, context.Canceled) {
@@ -75,27 +75,27 @@ func (s *Sender) report(ctx context.Context) {
 	})
 }
 
-func (c *sendState) worthTelling(nowMs int64) bool {
-	urgent := !c.told && (c.off != store.WebhookIsOn || c.tested.AnsweredMs != 0)
-	news := c.passed > idleMost || c.news.Delivered > 0 || len(c.done)+len(c.dead)+len(c.touched) > 0
+func (c *webhookState) isReportDue(nowMs int64) bool {
+	urgent := !c.statusReported && (c.off != store.WebhookIsOn || c.tested.AnsweredMs != 0)
+	news := c.scanned > maxUnreportedRecords || c.news.Delivered > 0 || len(c.done)+len(c.dead)+len(c.dirty) > 0
 	age := time.Duration(nowMs-c.reportedMs) * time.Millisecond
-	return urgent || news && age >= reportPause || c.head != c.from && age >= idlePause
+	return urgent || news && age >= reportInterval || c.head != c.from && age >= idleReportInterval
 }
 
-// tell returns the webhook's pending progress and resets it.
-func (c *sendState) tell(nowMs int64) fsm.DeliveryReport {
+// takeReport returns the webhook's pending progress and resets it.
+func (c *webhookState) takeReport(nowMs int64) fsm.DeliveryReport {
 	r := fsm.DeliveryReport{
 		Webhook: c.webhook, Era: c.era, From: c.from, Position: c.head, Done: c.done, Waiting: c.dead,
 		DeliveryNews: fsm.DeliveryNews{Delivered: c.news.Delivered, DeliveredMs: c.deliveredMs, FailingMs: c.failingMs}, Off: c.off, Test: c.tested,
 	}
-	for _, l := range c.inOrder() {
-		if c.touched[l.Event] {
+	for _, l := range c.deliveriesInOrder() {
+		if c.dirty[l.Event] {
 			r.Waiting = append(r.Waiting, l.Delivery)
 			c.known[l.Event] = true
 		}
 	}
 	known := c.known
-	c.pending = newPending(c.head, nowMs)
-	c.known, c.reporting, c.told = known, true, true
+	c.unreportedProgress = newUnreportedProgress(c.head, nowMs)
+	c.known, c.reporting, c.statusReported = known, true, true
 	return r
 }

@@ -10,105 +10,105 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// waits is the retry schedule of Standard Webhooks, about three days in total.
-var waits = []time.Duration{
+// retrySchedule is the retry schedule of Standard Webhooks, about three days in total.
+var retrySchedule = []time.Duration{
 	5 * time.Second, 5 * time.Minute, 30 * time.Minute, 2 * time.Hour, 5 * time.Hour, 10 * time.Hour, 14 * time.Hour, 20 * time.Hour, 24 * time.Hour,
 }
 
-// allWaits is the time from the first attempt to the last.
-var allWaits = func() (sum time.Duration) {
-	for _, wait := range waits {
+// totalRetryTime is the time from the first attempt to the last.
+var totalRetryTime = func() (sum time.Duration) {
+	for _, wait := range retrySchedule {
 		sum += wait
 	}
 	return sum
 }()
 
 const (
-	// maxAfter caps a receiver's Retry-After.
-	maxAfter = 24 * time.Hour
+	// maxRetryAfter caps a receiver's Retry-After.
+	maxRetryAfter = 24 * time.Hour
 
-	// probeMs is the interval for probing a receiver that fails every event, regardless of the
+	// probeIntervalMs is the interval for probing a receiver that fails every event, regardless of the
 	// retry schedule, so that its recovery is noticed quickly.
-	probeMs = int64(5 * time.Minute / time.Millisecond)
+	probeIntervalMs = int64(5 * time.Minute / time.Millisecond)
 
-	// recordsAtOnce limits the records scanned for one webhook before the others are served.
-	recordsAtOnce = 2048
+	// maxRecordsPerPass limits the records scanned for one webhook before the others are served.
+	maxRecordsPerPass = 2048
 
 	// MaxFollowing is how many later events of a conversation may wait behind a failing event.
 	// Beyond that, the failing event is given up.
 	MaxFollowing = 1000
 )
 
-// A sendState is the leader's in-memory state for one webhook: requests in flight, pending
+// A webhookState is the leader's in-memory state for one webhook: requests in flight, pending
 // retries and unreported progress.
-type sendState struct {
+type webhookState struct {
 	webhook store.WebhookHandle
 	era     uint64
 
-	head    store.RecordID // Invariant: every event up to head is delivered, is a letter, or follows one.
-	letters map[store.RecordID]*letter
-	lanes   map[store.ConversationHandle]*letter // the letter that blocks each conversation
-	sending int
+	head           store.RecordID // Invariant: every event up to head is delivered, is a letter, or follows one.
+	deliveries     map[store.RecordID]*activeDelivery
+	byConversation map[store.ConversationHandle]*activeDelivery // the letter that blocks each conversation
+	sending        int
 
 	lookedAt  time.Time // last comparison with a fresh view
 	lastTryMs int64
-	pending
+	unreportedProgress
 
 	// The webhook's health.
-	failingMs   int64 // start of the current outage; 0 if healthy
-	deliveredMs int64
-	restMs      int64            // no request before this time (Retry-After)
-	off         store.WebhookOff // why the webhook is disabled
-	tested      store.WebhookTest
-	told        bool // off and tested are committed, or about to be
+	failingMs      int64 // start of the current outage; 0 if healthy
+	deliveredMs    int64
+	retryAfterMs   int64            // no request before this time (Retry-After)
+	off            store.WebhookOff // why the webhook is disabled
+	tested         store.WebhookTest
+	statusReported bool // off and tested are committed, or about to be
 }
 
-// A letter is an event being delivered.
-type letter struct {
+// A activeDelivery is an event being delivered.
+type activeDelivery struct {
 	store.Delivery
 	sending   bool
 	probing   bool // this attempt is a probe and does not count
 	dueAgain  int64
-	following []follower // later events of its conversation
+	following []queuedEvent // later events of its conversation
 }
 
-type follower struct {
+type queuedEvent struct {
 	event store.RecordID
 	seq   uint64
 }
 
-// newSendState resumes from the position stored in the state.
-func newSendState(view *store.State, row store.Webhook, nowMs int64) *sendState {
-	c := &sendState{
-		webhook: row.Handle, era: row.Era, head: row.Position, letters: map[store.RecordID]*letter{}, lanes: map[store.ConversationHandle]*letter{},
+// newWebhookState resumes from the position stored in the state.
+func newWebhookState(view *store.State, row store.Webhook, nowMs int64) *webhookState {
+	c := &webhookState{
+		webhook: row.Handle, era: row.Era, head: row.Position, deliveries: map[store.RecordID]*activeDelivery{}, byConversation: map[store.ConversationHandle]*activeDelivery{},
 		failingMs: row.FailingMs, deliveredMs: row.DeliveredMs,
-		pending: newPending(row.Position, nowMs),
+		unreportedProgress: newUnreportedProgress(row.Position, nowMs),
 	}
 	for d := range view.Deliveries.Of(row.Handle) {
 		if d.Dead {
 			continue
 		}
-		l := &letter{Delivery: d}
-		c.letters[d.Event] = l
+		l := &activeDelivery{Delivery: d}
+		c.deliveries[d.Event] = l
 		c.known[d.Event] = true
 		if d.Conversation != 0 {
-			c.lanes[d.Conversation] = l
+			c.byConversation[d.Conversation] = l
 			for _, rec := range row.LaterOf(view, d.Conversation, d.Event, row.Position) {
-				l.following = append(l.following, follower{rec.ID, rec.Seq})
+				l.following = append(l.following, queuedEvent{rec.ID, rec.Seq})
 			}
 		}
 	}
 	return c
 }
 
-// inOrder lists the letters, the oldest event first.
-func (c *sendState) inOrder() []*letter {
-	return slices.SortedFunc(maps.Values(c.letters), func(a, b *letter) int { return a.Event.Compare(b.Event) })
+// deliveriesInOrder lists the letters, the oldest event first.
+func (c *webhookState) deliveriesInOrder() []*activeDelivery {
+	return slices.SortedFunc(maps.Values(c.deliveries), func(a, b *activeDelivery) int { return a.Event.Compare(b.Event) })
 }
 
-// due returns the oldest letter that is due.
-func (c *sendState) due(nowMs int64) *letter {
-	for _, l := range c.inOrder() {
+// nextDue returns the oldest letter that is due.
+func (c *webhookState) nextDue(nowMs int64) *activeDelivery {
+	for _, l := range c.deliveriesInOrder() {
 		if !l.sending && l.DueMs <= nowMs {
 			return l
 		}
@@ -116,69 +116,69 @@ func (c *sendState) due(nowMs int64) *letter {
 	return nil
 }
 
-// advance finds the next subscribed event that is not blocked. more reports that records remain
+// scanForNextEvent finds the next subscribed event that is not blocked. more reports that records remain
 // to be scanned.
-func (c *sendState) advance(read *window, view *store.State, row store.Webhook) (found, more bool) {
-	if len(c.letters) >= fsm.MaxDeliveries && !makeRoom(c) {
+func (c *webhookState) scanForNextEvent(read *eventCache, view *store.State, row store.Webhook) (found, more bool) {
+	if len(c.deliveries) >= fsm.MaxDeliveries && !makeRoom(c) {
 		return false, false
 	}
 	looked := 0
-	for rec := range read.behind(view, c.head) {
-		if looked++; looked > recordsAtOnce {
+	for rec := range read.eventsAfter(view, c.head) {
+		if looked++; looked > maxRecordsPerPass {
 			return false, true
 		}
 		c.head = rec.ID
-		c.passed++
+		c.scanned++
 		if !row.Wants(&rec.Record) {
 			continue
 		}
-		if ahead := c.lanes[rec.Conversation]; ahead != nil && rec.Conversation != 0 {
-			if ahead.following = append(ahead.following, follower{rec.ID, rec.Seq}); len(ahead.following) > MaxFollowing && !ahead.sending {
-				c.giveUp(ahead)
+		if ahead := c.byConversation[rec.Conversation]; ahead != nil && rec.Conversation != 0 {
+			if ahead.following = append(ahead.following, queuedEvent{rec.ID, rec.Seq}); len(ahead.following) > MaxFollowing && !ahead.sending {
+				c.moveToDeadLetters(ahead)
 			}
 			continue
 		}
-		c.add(follower{rec.ID, rec.Seq}, rec.Conversation)
+		c.addDelivery(queuedEvent{rec.ID, rec.Seq}, rec.Conversation)
 		return true, false
 	}
 	return false, false
 }
 
-// add schedules an event for immediate delivery.
-func (c *sendState) add(f follower, conversation store.ConversationHandle) *letter {
-	l := &letter{Delivery: store.Delivery{Webhook: c.webhook, Event: f.event, Seq: f.seq, Conversation: conversation}}
-	c.letters[f.event] = l
+// addDelivery schedules an event for immediate delivery.
+func (c *webhookState) addDelivery(f queuedEvent, conversation store.ConversationHandle) *activeDelivery {
+	l := &activeDelivery{Delivery: store.Delivery{Webhook: c.webhook, Event: f.event, Seq: f.seq, Conversation: conversation}}
+	c.deliveries[f.event] = l
 	if conversation != 0 {
-		c.lanes[conversation] = l
+		c.byConversation[conversation] = l
 	}
-	c.touched[f.event] = true
+	c.dirty[f.event] = true
 	return l
 }
 
 // makeRoom gives up the oldest letter if other events are being delivered, so that it cannot
 // block them. If the receiver fails every event, nothing is given up.
-func makeRoom(c *sendState) bool {
-	failing := slices.DeleteFunc(c.inOrder(), func(l *letter) bool { return l.sending || l.Failure == "" || l.FirstMs > c.deliveredMs })
+func makeRoom(c *webhookState) bool {
+	failing := slices.DeleteFunc(c.deliveriesInOrder(), func(l *activeDelivery) bool { return l.sending || l.Failure == "" || l.FirstMs > c.deliveredMs })
 	if len(failing) == 0 {
 		return false
 	}
-	c.giveUp(slices.MinFunc(failing, func(a, b *letter) int { return cmp.Compare(a.FirstMs, b.FirstMs) }))
+	c.moveToDeadLetters(slices.MinFunc(failing, func(a, b *activeDelivery) int { return cmp.Compare(a.FirstMs, b.FirstMs) }))
 	return true
 }
 
-// probe retries the oldest letter early, if the receiver is failing and has not been tried
+// probeOldest retries the oldest letter early, if the receiver is failing and has not been tried
 // recently.
-func (c *sendState) probe(nowMs int64) {
-	if c.failingMs == 0 || c.sending > 0 || nowMs-c.lastTryMs < probeMs {
+func (c *webhookState) probeOldest(nowMs int64) {
+	if c.failingMs == 0 || c.sending > 0 || nowMs-c.lastTryMs < probeIntervalMs {
 		return
 	}
-	if letters := c.inOrder(); len(letters) > 0 && letters[0].DueMs > nowMs {
-		letters[0].probeAt(nowMs)
+	if letters := c.deliveriesInOrder(); len(letters) > 0 && letters[0].DueMs > nowMs {
+		letters[0].scheduleProbe(nowMs)
 	}
 }
 
-// probeAt schedules an attempt that does not count against the retry limit.
-func (l *letter) probeAt(nowMs int64) {
+// scheduleProbe schedules an attempt that does not count against the retry limit.
+func (l *activeDelivery) scheduleProbe(nowMs int64) {
 	if !l.sending && !l.probing && l.DueMs > nowMs {
 		l.probing, l.dueAgain, l.DueMs = true, l.DueMs, nowMs
 	}

@@ -18,8 +18,8 @@ import (
 
 // Concurrency limits.
 const (
-	MaxCalls       = 8  // for one webhook
-	MaxCallsOfHost = 16 // for all webhooks of one host
+	MaxRequests        = 8  // for one webhook
+	MaxRequestsPerHost = 16 // for all webhooks of one host
 )
 
 // timeout is how long a receiver has to respond.
@@ -32,7 +32,7 @@ type Options struct {
 	Hosts   func() egress.Hosts
 
 	// Open decrypts a secret that was sealed for place.
-	Open func(place string, sealed store.Sealed) (string, error)
+	Open func(scope string, sealed store.Sealed) (string, error)
 
 	// Render encodes an event for clients. view includes the record.
 	Render func(view *store.State, rec store.Record) []byte
@@ -53,20 +53,20 @@ type Options struct {
 type Sender struct {
 	Options
 
-	calls sync.WaitGroup
-	wake  chan struct{}
-	meter *meter
+	requests sync.WaitGroup
+	wake     chan struct{}
+	metrics  *deliveryMetrics
 
-	mu         sync.Mutex
-	term       uint64 // the Raft term in which the send states were created
-	sendStates map[store.WebhookHandle]*sendState
-	read       window
-	flying     map[flight]string // host:port of each request in flight
+	mu       sync.Mutex
+	term     uint64 // the Raft term in which the send states were created
+	states   map[store.WebhookHandle]*webhookState
+	cache    eventCache
+	inFlight map[requestKey]string // host:port of each request in flight
 }
 
-// A flight identifies a request in flight, by its event or by the Seq of the command that
+// A requestKey identifies a request in flight, by its event or by the Seq of the command that
 // requested a test.
-type flight struct {
+type requestKey struct {
 	webhook store.WebhookHandle
 	event   store.RecordID
 	test    uint64
@@ -80,9 +80,9 @@ func New(o Options) (*Sender, error) {
 	if o.Now == nil {
 		o.Now = time.Now
 	}
-	s := &Sender{Options: o, wake: make(chan struct{}, 1), sendStates: map[store.WebhookHandle]*sendState{}, flying: map[flight]string{}}
+	s := &Sender{Options: o, wake: make(chan struct{}, 1), states: map[store.WebhookHandle]*webhookState{}, inFlight: map[requestKey]string{}}
 	var err error
-	s.meter, err = newMeter(o.Registry, func() (int, int64) { return backlogOf(s) })
+	s.metrics, err = newDeliveryMetrics(o.Registry, func() (int, int64) { return measureBacklog(s) })
 	return s, err
 }
 
@@ -90,17 +90,17 @@ func New(o Options) (*Sender, error) {
 // interrupted ones.
 func (s *Sender) Run(ctx context.Context) {
 	defer s.Client.CloseIdleConnections()
-	defer s.calls.Wait()
-	leaderloop.Do(ctx, s.Cluster, leaderloop.Duty{Look: s.look, Wake: s.wake})
+	defer s.requests.Wait()
+	leaderloop.Do(ctx, s.Cluster, leaderloop.Duty{Look: s.runPass, Wake: s.wake})
 }
 
-// look starts as many requests as the limits allow and reports progress.
-func (s *Sender) look(ctx context.Context) (rest time.Duration) {
+// runPass starts as many requests as the limits allow and reports progress.
+func (s *Sender) runPass(ctx context.Context) (delay time.Duration) {
 	view := s.Cluster.Latest()
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if view.Term != s.term {
-		s.term, s.sendStates, s.read = view.Term, map[store.WebhookHandle]*sendState{}, window{} // another node may have led meanwhile
+		s.term, s.states, s.cache = view.Term, map[store.WebhookHandle]*webhookState{}, eventCache{} // another node may have led meanwhile
 	}
 	if view.Settings.Outgoing.Paused() {
 		return 0
@@ -108,57 +108,57 @@ func (s *Sender) look(ctx context.Context) (rest time.Duration) {
 	there := map[store.WebhookHandle]bool{}
 	for row := range view.Webhooks.FromID("") {
 		there[row.Handle] = true
-		s.attend(ctx, view, row)
+		s.processWebhook(ctx, view, row)
 	}
-	maps.DeleteFunc(s.sendStates, func(h store.WebhookHandle, _ *sendState) bool { return !there[h] })
-	s.report(ctx)
+	maps.DeleteFunc(s.states, func(h store.WebhookHandle, _ *webhookState) bool { return !there[h] })
+	s.commitProgress(ctx)
 	return 0
 }
 
-// attend services one webhook.
-func (s *Sender) attend(ctx context.Context, view *store.State, row store.Webhook) {
-	c := s.sendStates[row.Handle]
+// processWebhook services one webhook.
+func (s *Sender) processWebhook(ctx context.Context, view *store.State, row store.Webhook) {
+	c := s.states[row.Handle]
 	if c == nil || c.era != row.Era {
-		c = newSendState(view, row, s.nowMs(view))
-		s.sendStates[row.Handle] = c
+		c = newWebhookState(view, row, s.nowMs(view))
+		s.states[row.Handle] = c
 	}
 	c.lookedAt = s.Now()
 	if test := row.Test; test.Seq != 0 && test.AnsweredMs == 0 && c.tested.Seq != test.Seq {
-		s.fly(flight{webhook: row.Handle, test: test.Seq}, row, func(to destination) { s.sendSample(ctx, view, to, test.Seq) })
+		s.startRequest(requestKey{webhook: row.Handle, test: test.Seq}, row, func(to destination) { s.sendTestEvent(ctx, view, to, test.Seq) })
 	}
 	if row.Off == store.WebhookIsOn && c.off == store.WebhookIsOn {
-		s.fill(ctx, view, row, c)
+		s.startDueRequests(ctx, view, row, c)
 	}
 }
 
-// fill starts a webhook's due requests, up to the limits.
-func (s *Sender) fill(ctx context.Context, view *store.State, row store.Webhook, c *sendState) {
+// startDueRequests starts a webhook's due requests, up to the limits.
+func (s *Sender) startDueRequests(ctx context.Context, view *store.State, row store.Webhook, c *webhookState) {
 	nowMs := s.nowMs(view)
-	if nowMs < c.restMs {
+	if nowMs < c.retryAfterMs {
 		return
 	}
-	c.probe(nowMs)
-	for c.sending < MaxCalls {
-		next := c.due(nowMs)
+	c.probeOldest(nowMs)
+	for c.sending < MaxRequests {
+		next := c.nextDue(nowMs)
 		if next == nil {
-			found, more := c.advance(&s.read, view, row)
+			found, more := c.scanForNextEvent(&s.cache, view, row)
 			if more {
-				s.nudge()
+				s.wakeUp()
 			}
 			if !found {
 				return
 			}
 			continue
 		}
-		what, ok := s.read.byID(view, next.Event)
+		what, ok := s.cache.byID(view, next.Event)
 		if !ok && next.Event.Compare(view.Records.Newest()) > 0 {
 			return // a later view will include the event
 		}
 		if !ok { // the state has already counted it as missed
-			c.finish(next)
+			c.completeDelivery(next)
 			continue
 		}
-		if !s.fly(flight{webhook: row.Handle, event: next.Event}, row, func(to destination) { s.sendEvent(ctx, view, to, what) }) {
+		if !s.startRequest(requestKey{webhook: row.Handle, event: next.Event}, row, func(to destination) { s.sendEvent(ctx, view, to, what) }) {
 			return
 		}
 		next.sending = true
@@ -166,38 +166,38 @@ func (s *Sender) fill(ctx context.Context, view *store.State, row store.Webhook,
 	}
 }
 
-// fly starts a request unless its host is at the limit. An identical request that is still in
+// startRequest starts a request unless its host is at the limit. An identical request that is still in
 // flight from before the webhook's position was reset is used instead.
-func (s *Sender) fly(f flight, row store.Webhook, send func(destination)) bool {
+func (s *Sender) startRequest(f requestKey, row store.Webhook, send func(destination)) bool {
 	at, err := s.Hosts().Target(row.URL)
 	if err != nil {
 		at = "" // the request will fail with its own error
 	}
-	if _, already := s.flying[f]; already {
+	if _, already := s.inFlight[f]; already {
 		return true
 	}
 	same := 0
-	for _, other := range s.flying {
+	for _, other := range s.inFlight {
 		if other == at && at != "" {
 			same++
 		}
 	}
-	if same >= MaxCallsOfHost {
+	if same >= MaxRequestsPerHost {
 		return false
 	}
-	s.flying[f] = at
-	s.calls.Go(func() { send(destination{f, row}) })
+	s.inFlight[f] = at
+	s.requests.Go(func() { send(destination{f, row}) })
 	return true
 }
 
-// landed marks a request as finished.
-func (s *Sender) landed(f flight) {
-	delete(s.flying, f)
-	s.nudge()
+// finishRequest marks a request as finished.
+func (s *Sender) finishRequest(f requestKey) {
+	delete(s.inFlight, f)
+	s.wakeUp()
 }
 
-// nudge wakes the sender.
-func (s *Sender) nudge() {
+// wakeUp wakes the sender.
+func (s *Sender) wakeUp() {
 	select {
 	case s.wake <- struct{}{}:
 	default: // a wake-up is already pending
@@ -208,15 +208,15 @@ func (s *Sender) nudge() {
 // while the cluster is idle.
 func (s *Sender) nowMs(view *store.State) int64 { return max(view.NowMs, s.Now().UnixMilli()) }
 
-// backlogOf returns the backlog of all webhooks not disabled manually, if this node is the
+// measureBacklog returns the backlog of all webhooks not disabled manually, if this node is the
 // leader.
-func backlogOf(s *Sender) (waiting int, oldestMs int64) {
+func measureBacklog(s *Sender) (waiting int, oldestMs int64) {
 	if !s.Cluster.Leads() {
 		return 0, 0
 	}
 	view := s.Cluster.Latest()
 	wanted := slices.DeleteFunc(slices.Collect(view.Webhooks.FromID("")), func(row store.Webhook) bool { return row.Off == store.OffByPerson })
-	for _, b := range store.BacklogsOf(view, wanted, measuredMost) {
+	for _, b := range store.BacklogsOf(view, wanted, maxMeasuredBacklog) {
 		waiting += b.Waiting
 		if b.OldestMs != 0 && (oldestMs == 0 || b.OldestMs < oldestMs) {
 			oldestMs = b.OldestMs

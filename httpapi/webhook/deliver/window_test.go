@@ -10,13 +10,13 @@ import (
 func TestRetryOmitsErasedText(t *testing.T) {
 	s := store.NewState()
 	s.Contacts.Put(store.Contact{Handle: 1, ID: "kim"})
-	e := &event{Record: store.Record{Conversation: 2, Contact: 1, Telling: store.Telling{Reason: "Kim asked"}}}
+	e := &cachedEvent{Record: store.Record{Conversation: 2, Contact: 1, Telling: store.Telling{Reason: "Kim asked"}}}
 	render := func(_ *store.State, rec store.Record) []byte { return []byte(rec.Reason) }
-	if got := string(e.text(s, render)); got != "Kim asked" {
+	if got := string(e.renderedBody(s, render)); got != "Kim asked" {
 		t.Fatalf("before the erasure: %q", got)
 	}
 	s.Contacts.Put(store.Contact{Handle: 1, ID: "kim", End: store.End{ErasedMs: 1}})
-	if got := string(e.text(s, render)); got != "" {
+	if got := string(e.renderedBody(s, render)); got != "" {
 		t.Errorf("after the erasure: %q", got)
 	}
 }

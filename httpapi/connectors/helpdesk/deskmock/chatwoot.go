@@ -17,13 +17,13 @@ const (
 
 type chatwoot struct{ *Desk }
 
-func withBot(t *Ticket) bool { return t.Status == "pending" && t.Assignee == "" }
+func isWithBot(t *Ticket) bool { return t.Status == "pending" && t.Assignee == "" }
 
-func (c chatwoot) authorized(r *http.Request) bool {
+func (c chatwoot) isAuthorized(r *http.Request) bool {
 	return r.Header.Get("Api-Access-Token") == c.Token
 }
 
-func (chatwoot) failure(status int) any {
+func (chatwoot) errorBody(status int) any {
 	if status == http.StatusNotFound {
 		return object{"error": "Resource could not be found"}
 	}
@@ -31,7 +31,7 @@ func (chatwoot) failure(status int) any {
 }
 
 func (c chatwoot) respond(r *http.Request) (int, any) {
-	pattern, t, status := route(c.Desk, r, fmt.Sprint("/api/v1/accounts/", chatwootAccount))
+	pattern, t, status := matchRoute(c.Desk, r, fmt.Sprint("/api/v1/accounts/", chatwootAccount))
 	var body struct {
 		Assignee   json.Number `json:"assignee_id"`
 		Content    string      `json:"content"`
@@ -45,25 +45,25 @@ func (c chatwoot) respond(r *http.Request) (int, any) {
 	}
 	switch pattern {
 	case "GET /agents":
-		return http.StatusOK, each(c.Agents, chatwootAgent)
+		return http.StatusOK, toJSONArray(c.Agents, chatwootAgent)
 	case "GET /inboxes":
 		return http.StatusOK, object{"payload": []object{{"id": 5, "name": "Website"}}}
 	case "GET /teams":
 		return http.StatusOK, []object{{"id": 2, "name": "VIP"}}
 	case "GET /conversations":
-		found := search(c.Desk, func(t *Ticket) bool { return r.FormValue("status") == "all" || r.FormValue("status") == t.Status })
-		list, _ := page(found, max(0, integer(r.FormValue("page"))-1)*chatwootConversationPage, chatwootConversationPage)
-		return http.StatusOK, object{"data": object{"payload": each(list, c.conversation)}}
+		found := searchTickets(c.Desk, func(t *Ticket) bool { return r.FormValue("status") == "all" || r.FormValue("status") == t.Status })
+		list, _ := paginate(found, max(0, atoiOrZero(r.FormValue("page"))-1)*chatwootConversationPage, chatwootConversationPage)
+		return http.StatusOK, object{"data": object{"payload": toJSONArray(list, c.conversation)}}
 	case "GET /conversations/{id}":
 		return http.StatusOK, c.conversation(t)
 	case "GET /conversations/{id}/messages":
-		before := integer(r.FormValue("before"))
+		before := atoiOrZero(r.FormValue("before"))
 		list := slices.DeleteFunc(slices.Clone(t.Messages), func(m Message) bool { return before != 0 && m.ID >= before })
-		return http.StatusOK, object{"payload": each(list[max(0, len(list)-chatwootMessagePage):], func(m Message) object { return c.message(t, m) })}
+		return http.StatusOK, object{"payload": toJSONArray(list[max(0, len(list)-chatwootMessagePage):], func(m Message) object { return c.message(t, m) })}
 	case "POST /conversations/{id}/messages":
 		return http.StatusOK, c.message(t, sendByAPI(c.Desk, t, body.Content, body.Attributes["automation_rule_id"] != nil))
 	case "POST /conversations/{id}/assignments": // an unknown agent unassigns the conversation
-		agent := agentOf(c.Desk, string(body.Assignee))
+		agent := agentByID(c.Desk, string(body.Assignee))
 		if assignByAPI(c.Desk, t, agent.ID); agent.ID == "" {
 			return http.StatusOK, nil
 		}
@@ -88,13 +88,13 @@ func chatwootContact(id int) object {
 func (c chatwoot) conversation(t *Ticket) object {
 	meta := object{"sender": chatwootContact(t.Customer)}
 	switch {
-	case withBot(t):
+	case isWithBot(t):
 		meta["assignee"], meta["assignee_type"] = object{"id": 7, "name": "Bot"}, "AgentBot" // bots are numbered separately
 	case t.Assignee != "":
-		meta["assignee"], meta["assignee_type"] = object{"id": numberOrNull(t.Assignee), "name": agentOf(c.Desk, t.Assignee).Name}, "User"
+		meta["assignee"], meta["assignee_type"] = object{"id": numberOrNull(t.Assignee), "name": agentByID(c.Desk, t.Assignee).Name}, "User"
 	}
 	return object{
-		"id": t.ID, "inbox_id": t.Source, "status": t.Status, "meta": meta, "messages": []object{c.message(t, newest(t))},
+		"id": t.ID, "inbox_id": t.Source, "status": t.Status, "meta": meta, "messages": []object{c.message(t, newestMessage(t))},
 		"created_at": t.Created.Unix(), "last_activity_at": t.Updated.Unix(), "updated_at": float64(t.Updated.UnixMicro()) / 1e6,
 	}
 }
@@ -102,7 +102,7 @@ func (c chatwoot) conversation(t *Ticket) object {
 func (c chatwoot) message(t *Ticket, m Message) object {
 	kind, sender, attributes := 0, chatwootContact(t.Customer), object{}
 	if m.Agent != "" {
-		kind, sender = 1, chatwootAgent(agentOf(c.Desk, m.Agent))
+		kind, sender = 1, chatwootAgent(agentByID(c.Desk, m.Agent))
 		sender["type"] = "user"
 	}
 	if m.Automated {
@@ -114,7 +114,7 @@ func (c chatwoot) message(t *Ticket, m Message) object {
 	}
 }
 
-func (c chatwoot) webhook(t *Ticket, what change) object {
+func (c chatwoot) webhookPayload(t *Ticket, change changeKind) object {
 	if t.Status == Deleted {
 		return nil
 	}
@@ -122,15 +122,15 @@ func (c chatwoot) webhook(t *Ticket, what change) object {
 	if meta, _ := conversation["meta"].(object); meta["assignee"] == nil {
 		meta["assignee"], meta["assignee_type"] = nil, nil // unlike the API
 	}
-	if what != created && what != replied {
+	if change != created && change != replied {
 		changed := object{"status": object{"current_value": t.Status}}
-		if what == assigned {
+		if change == assigned {
 			changed = object{"assignee_id": object{"current_value": numberOrNull(t.Assignee)}}
 		}
 		conversation["event"], conversation["changed_attributes"] = "conversation_updated", []object{changed}
 		return conversation
 	}
-	m := newest(t)
+	m := newestMessage(t)
 	body := c.message(t, m)
 	if body["message_type"] = "incoming"; m.Agent != "" {
 		body["message_type"] = "outgoing"

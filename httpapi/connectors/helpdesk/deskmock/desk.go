@@ -77,11 +77,11 @@ type Message struct {
 	At        time.Time
 }
 
-// A change is the subject of a webhook.
-type change uint8
+// A changeKind is the subject of a webhook.
+type changeKind uint8
 
 const (
-	created change = iota
+	created changeKind = iota
 	replied
 	assigned
 	statusChanged
@@ -108,7 +108,7 @@ func (d *Desk) Do(f func()) {
 func (d *Desk) Create(t Ticket) *Ticket {
 	t.ID, t.Status, t.Created = cmp.Or(t.ID, len(d.Tickets)+1), cmp.Or(t.Status, "open"), time.Now()
 	d.Tickets = append(d.Tickets, &t)
-	d.post(&t, Message{Text: "Hello"}, created)
+	d.addMessage(&t, Message{Text: "Hello"}, created)
 	return &t
 }
 
@@ -126,62 +126,62 @@ func (d *Desk) Write(t *Ticket) {
 	if t.Status != "open" && (d.Kind != "chatwoot" || t.Status != "pending") {
 		d.SetStatus(t, "open")
 	}
-	d.post(t, Message{Text: "Hello again"}, replied)
+	d.addMessage(t, Message{Text: "Hello again"}, replied)
 }
 
 // Assign changes a ticket's assignee. In Chatwoot, that takes the ticket from its bot.
 func (d *Desk) Assign(t *Ticket, agent string) {
-	if d.Kind == "chatwoot" && withBot(t) && agent != "" {
+	if d.Kind == "chatwoot" && isWithBot(t) && agent != "" {
 		t.Status = "open"
 	}
 	t.Assignee = agent
-	d.changed(t, assigned)
+	d.recordChange(t, assigned)
 }
 
 // SetStatus changes a ticket's status.
 func (d *Desk) SetStatus(t *Ticket, status string) {
 	t.Status = status
-	d.changed(t, statusChanged)
+	d.recordChange(t, statusChanged)
 }
 
 // Move changes a ticket's Intercom team or Zendesk group.
 func (d *Desk) Move(t *Ticket, source int) {
 	t.Source = source
-	d.changed(t, moved)
+	d.recordChange(t, moved)
 }
 
-func (d *Desk) post(t *Ticket, m Message, what change) Message {
+func (d *Desk) addMessage(t *Ticket, m Message, change changeKind) Message {
 	m.ID, m.At = d.serial+1, time.Now()
 	t.Messages = append(t.Messages, m)
-	d.changed(t, what)
+	d.recordChange(t, change)
 	return m
 }
 
-func (d *Desk) changed(t *Ticket, what change) {
+func (d *Desk) recordChange(t *Ticket, change changeKind) {
 	d.serial++
 	t.version, t.Updated = t.version+1, time.Now()
-	if payload := providerOf(d).webhook(t, what); payload != nil && d.OnWebhook != nil {
+	if payload := format(d).webhookPayload(t, change); payload != nil && d.OnWebhook != nil {
 		body, _ := json.Marshal(payload) // strings and numbers always encode
 		d.OnWebhook(body)
 	}
 }
 
-// agentOf returns the agent with an id, or the zero Agent.
-func agentOf(d *Desk, id string) Agent {
+// agentByID returns the agent with an id, or the zero Agent.
+func agentByID(d *Desk, id string) Agent {
 	if at := slices.IndexFunc(d.Agents, func(a Agent) bool { return a.ID == id }); at >= 0 {
 		return d.Agents[at]
 	}
 	return Agent{}
 }
 
-// search returns the matching tickets, most recently changed first.
-func search(d *Desk, matches func(*Ticket) bool) []*Ticket {
+// searchTickets returns the matching tickets, most recently changed first.
+func searchTickets(d *Desk, matches func(*Ticket) bool) []*Ticket {
 	list := slices.DeleteFunc(slices.Clone(d.Tickets), func(t *Ticket) bool { return t.Status == Deleted || !matches(t) })
 	slices.SortStableFunc(list, func(a, b *Ticket) int { return b.Updated.Compare(a.Updated) })
 	return list
 }
 
-func newest(t *Ticket) Message { return t.Messages[len(t.Messages)-1] }
+func newestMessage(t *Ticket) Message { return t.Messages[len(t.Messages)-1] }
 
 func customerName(id int) string  { return fmt.Sprint("Customer ", id) }
 func customerEmail(id int) string { return fmt.Sprintf("c%d@customer.example", id) }

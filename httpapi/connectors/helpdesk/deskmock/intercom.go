@@ -30,17 +30,17 @@ type intercomRequest struct {
 	} `json:"pagination"`
 }
 
-func (c intercom) authorized(r *http.Request) bool {
+func (c intercom) isAuthorized(r *http.Request) bool {
 	return r.Header.Get("Authorization") == "Bearer "+c.Token
 }
 
-func (intercom) failure(status int) any {
+func (intercom) errorBody(status int) any {
 	text := http.StatusText(status)
 	return object{"type": "error.list", "errors": []object{{"code": strings.ReplaceAll(strings.ToLower(text), " ", "_"), "message": text}}}
 }
 
 func (c intercom) respond(r *http.Request) (int, any) {
-	pattern, t, status := route(c.Desk, r, "")
+	pattern, t, status := matchRoute(c.Desk, r, "")
 	var body intercomRequest
 	switch {
 	case status != 0:
@@ -50,11 +50,11 @@ func (c intercom) respond(r *http.Request) (int, any) {
 	}
 	switch strings.TrimSpace(pattern + " " + body.MessageType + " " + body.Type) {
 	case "GET /me":
-		admin := intercomAdmin(agentOf(c.Desk, owner))
+		admin := intercomAdmin(agentByID(c.Desk, owner))
 		admin["app"] = object{"type": "app", "id_code": intercomWorkspace, "name": "Acme", "region": "US", "timezone": "UTC", "created_at": 1, "identity_verification": false}
 		return http.StatusOK, admin
 	case "GET /admins":
-		return http.StatusOK, object{"type": "admin.list", "admins": each(c.Agents, intercomAdmin)}
+		return http.StatusOK, object{"type": "admin.list", "admins": toJSONArray(c.Agents, intercomAdmin)}
 	case "GET /teams":
 		return http.StatusOK, object{"type": "team.list", "teams": []object{{"type": "team", "id": "34", "name": "Sales", "admin_ids": []int{}}}}
 	case "POST /conversations/search":
@@ -63,9 +63,9 @@ func (c intercom) respond(r *http.Request) (int, any) {
 	case "POST /conversations/{id}/reply comment admin":
 		return http.StatusOK, c.conversation(t, c.part(t, sendByAPI(c.Desk, t, body.Body, false)))
 	case "POST /conversations/{id}/parts assignment team":
-		c.Move(t, integer(body.Assignee))
+		c.Move(t, atoiOrZero(body.Assignee))
 	case "POST /conversations/{id}/parts assignment admin":
-		assignByAPI(c.Desk, t, agentOf(c.Desk, body.Assignee).ID)
+		assignByAPI(c.Desk, t, agentByID(c.Desk, body.Assignee).ID)
 	default:
 		return http.StatusNotFound, nil
 	}
@@ -76,22 +76,22 @@ func (c intercom) search(body intercomRequest) (int, any) {
 	var found []*Ticket
 	switch q := body.Query; q.Field + " " + q.Operator {
 	case "state !=":
-		found = search(c.Desk, func(t *Ticket) bool { return t.Status != q.Value })
+		found = searchTickets(c.Desk, func(t *Ticket) bool { return t.Status != q.Value })
 	case "updated_at >":
 		since, _ := q.Value.(float64)
-		found = search(c.Desk, func(t *Ticket) bool { return t.Updated.Unix() > int64(since) })
+		found = searchTickets(c.Desk, func(t *Ticket) bool { return t.Updated.Unix() > int64(since) })
 	default:
 		return http.StatusBadRequest, nil
 	}
 	size := cmp.Or(body.Pagination.Size, 20)
-	list, next := page(found, integer(body.Pagination.After), size)
+	list, next := paginate(found, atoiOrZero(body.Pagination.After), size)
 	pages := object{"type": "pages", "per_page": size}
 	if next != "" {
 		pages["next"] = object{"per_page": size, "starting_after": next}
 	}
 	return http.StatusOK, object{
 		"type": "conversation.list", "total_count": len(found), "pages": pages,
-		"conversations": each(list, func(t *Ticket) object { return c.conversation(t) }),
+		"conversations": toJSONArray(list, func(t *Ticket) object { return c.conversation(t) }),
 	}
 }
 
@@ -103,7 +103,7 @@ func intercomAdmin(a Agent) object {
 }
 
 func (c intercom) author(t *Ticket, m Message) object {
-	if a := agentOf(c.Desk, m.Agent); a.ID != "" {
+	if a := agentByID(c.Desk, m.Agent); a.ID != "" {
 		return object{"type": "admin", "id": a.ID, "name": a.Name, "email": a.Email}
 	}
 	return object{"type": "user", "id": fmt.Sprint(t.Customer), "name": customerName(t.Customer), "email": customerEmail(t.Customer)}
@@ -136,18 +136,18 @@ func (c intercom) conversation(t *Ticket, parts ...object) object {
 	return view
 }
 
-func (c intercom) webhook(t *Ticket, what change) object {
+func (c intercom) webhookPayload(t *Ticket, change changeKind) object {
 	topic, item := "conversation.user.created", c.conversation(t)
-	switch m := newest(t); {
+	switch m := newestMessage(t); {
 	case t.Status == Deleted:
 		topic, item = "conversation.deleted", object{"type": "conversation", "conversation_id": fmt.Sprint(t.ID)}
-	case what == replied && m.Agent == "":
+	case change == replied && m.Agent == "":
 		topic, item = "conversation.user.replied", c.conversation(t, c.part(t, m))
-	case what == replied:
+	case change == replied:
 		topic, item = "conversation.admin.replied", c.conversation(t, c.part(t, m))
-	case what == statusChanged:
+	case change == statusChanged:
 		topic = "conversation.admin." + strings.Replace(t.Status, "open", "opened", 1)
-	case what != created:
+	case change != created:
 		part := c.part(t, Message{ID: c.serial, Agent: owner, At: t.Updated})
 		if part["part_type"] = "assignment"; t.Assignee != "" {
 			part["assigned_to"] = object{"type": "admin", "id": t.Assignee}

@@ -12,16 +12,16 @@ import (
 
 type object = map[string]any
 
-// A provider is a Desk in one provider's format.
-type provider interface {
-	authorized(r *http.Request) bool
+// A providerFormat is a Desk in one provider's format.
+type providerFormat interface {
+	isAuthorized(r *http.Request) bool
 	respond(r *http.Request) (status int, body any)
-	failure(status int) any
-	webhook(t *Ticket, what change) object // nil: the provider sends none
+	errorBody(status int) any
+	webhookPayload(t *Ticket, change changeKind) object // nil: the provider sends none
 }
 
-func providerOf(d *Desk) provider {
-	return map[string]provider{"chatwoot": chatwoot{d}, "intercom": intercom{d}, "zendesk": zendesk{d}}[d.Kind]
+func format(d *Desk) providerFormat {
+	return map[string]providerFormat{"chatwoot": chatwoot{d}, "intercom": intercom{d}, "zendesk": zendesk{d}}[d.Kind]
 }
 
 // A Fault applies to the next request with its method. One with only a method lets that request
@@ -48,7 +48,7 @@ func (d *Desk) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 				d.Faults = slices.Delete(d.Faults, at, at+1)
 			}
 		}
-		status, body = serve(d, r, f.Status)
+		status, body = handleRequest(d, r, f.Status)
 	})
 	switch {
 	case f.Held != nil:
@@ -63,21 +63,21 @@ func (d *Desk) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	writeJSON(w, status, body)
 }
 
-// serve carries out a request, unless status is that of a fault.
-func serve(d *Desk, r *http.Request, status int) (int, any) {
+// handleRequest carries out a request, unless status is that of a fault.
+func handleRequest(d *Desk, r *http.Request, status int) (int, any) {
 	if d.Requests++; r.Method != http.MethodGet {
 		d.Writes++
 	}
-	p, body := providerOf(d), any(nil)
+	p, body := format(d), any(nil)
 	switch {
 	case status != 0:
-	case !p.authorized(r):
+	case !p.isAuthorized(r):
 		status = http.StatusUnauthorized
 	default:
 		status, body = p.respond(r)
 	}
 	if status >= http.StatusBadRequest {
-		body = p.failure(status)
+		body = p.errorBody(status)
 	}
 	return status, body
 }
@@ -90,12 +90,12 @@ func writeJSON(w http.ResponseWriter, status int, body any) {
 
 var ticketID = regexp.MustCompile(`/\d+`)
 
-// route returns a request's method and path below prefix, such as "GET /tickets/{id}", and the
+// matchRoute returns a request's method and path below prefix, such as "GET /tickets/{id}", and the
 // ticket that it names. status is not 0 if that ticket cannot be read.
-func route(d *Desk, r *http.Request, prefix string) (pattern string, t *Ticket, status int) {
+func matchRoute(d *Desk, r *http.Request, prefix string) (pattern string, t *Ticket, status int) {
 	path, found := strings.CutPrefix(strings.TrimSuffix(r.URL.Path, ".json"), prefix)
 	id := ticketID.FindString(path)
-	t = d.Ticket(integer(strings.TrimPrefix(id, "/")))
+	t = d.Ticket(atoiOrZero(strings.TrimPrefix(id, "/")))
 	switch {
 	case !found, id != "" && (t == nil || t.Status == Deleted):
 		status = http.StatusNotFound
@@ -120,19 +120,19 @@ func assignByAPI(d *Desk, t *Ticket, agent string) {
 // sendByAPI posts a message on behalf of an API client.
 func sendByAPI(d *Desk, t *Ticket, text string, automated bool) Message {
 	d.Sent = append(d.Sent, fmt.Sprint(t.ID, ": ", text))
-	return d.post(t, Message{Agent: owner, Text: text, Automated: automated}, replied)
+	return d.addMessage(t, Message{Agent: owner, Text: text, Automated: automated}, replied)
 }
 
-// page returns up to size items from offset, and the offset of the next page, or "".
-func page[T any](all []T, offset, size int) (items []T, next string) {
+// paginate returns up to size items from offset, and the offset of the next page, or "".
+func paginate[T any](all []T, offset, size int) (items []T, next string) {
 	if offset+size < len(all) {
 		return all[offset : offset+size], strconv.Itoa(offset + size)
 	}
 	return all[min(offset, len(all)):], ""
 }
 
-// each converts items to a JSON array, which is never null.
-func each[T any](items []T, view func(T) object) []object {
+// toJSONArray converts items to a JSON array, which is never null.
+func toJSONArray[T any](items []T, view func(T) object) []object {
 	list := make([]object, len(items))
 	for i, item := range items {
 		list[i] = view(item)
@@ -140,8 +140,8 @@ func each[T any](items []T, view func(T) object) []object {
 	return list
 }
 
-// integer returns the number in text, or 0.
-func integer(text string) int {
+// atoiOrZero returns the number in text, or 0.
+func atoiOrZero(text string) int {
 	n, _ := strconv.Atoi(text)
 	return n
 }

@@ -16,8 +16,8 @@ const (
 	TwilioNumber  = "+15550100"
 )
 
-// TwilioPage is the largest page that a Twilio mock returns.
-const TwilioPage = 20
+// TwilioPageSize is the largest page that a Twilio mock returns.
+const TwilioPageSize = 20
 
 // A Twilio is an account with one number. The zero value has no messages. It is safe for
 // concurrent use.
@@ -60,23 +60,23 @@ func (t *Twilio) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	case resource == "/IncomingPhoneNumbers.json":
 		writeJSON(w, http.StatusOK, object{"incoming_phone_numbers": []object{{"phone_number": TwilioNumber, "friendly_name": "Main"}}, "next_page_uri": nil})
 	case resource == "/Messages.json":
-		writeJSON(w, http.StatusOK, t.list(r))
+		writeJSON(w, http.StatusOK, t.listMessages(r))
 	default:
 		writeJSON(w, http.StatusNotFound, object{"code": 20404, "message": "Not found", "status": http.StatusNotFound})
 	}
 }
 
-// list returns a page of messages. Twilio filters by date, but not by time. Outbound messages
+// listMessages returns a page of messages. Twilio filters by date, but not by time. Outbound messages
 // are included, as they are if the account writes to its own number.
-func (t *Twilio) list(r *http.Request) object {
+func (t *Twilio) listMessages(r *http.Request) object {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	query := r.URL.Query()
 	found := slices.DeleteFunc(slices.Clone(t.messages), func(m twilioMessage) bool {
 		return query.Get("To") != TwilioNumber || m.At.UTC().Format(time.DateOnly) < query.Get("DateSent>")
 	})
-	list, next := page(found, integer(query.Get("PageToken")), TwilioPage)
-	body := object{"next_page_uri": nil, "messages": each(list, func(m twilioMessage) object {
+	list, next := paginate(found, atoiOrZero(query.Get("PageToken")), TwilioPageSize)
+	body := object{"next_page_uri": nil, "messages": toJSONArray(list, func(m twilioMessage) object {
 		direction := "inbound"
 		if m.Outbound {
 			direction = "outbound-api"

@@ -13,32 +13,32 @@ const zendeskAccount = 1
 
 type zendesk struct{ *Desk }
 
-func (z zendesk) authorized(r *http.Request) bool {
+func (z zendesk) isAuthorized(r *http.Request) bool {
 	user, password, _ := r.BasicAuth()
 	return strings.HasSuffix(user, "/token") && password == z.Token || r.Header.Get("Authorization") == "Bearer "+z.Token
 }
 
-func (zendesk) failure(status int) any {
+func (zendesk) errorBody(status int) any {
 	code := map[int]string{http.StatusNotFound: "RecordNotFound", http.StatusConflict: "UpdateConflict"}[status]
 	return object{"error": cmp.Or(code, http.StatusText(status))}
 }
 
 func (z zendesk) respond(r *http.Request) (int, any) {
-	pattern, t, status := route(z.Desk, r, "/api/v2")
+	pattern, t, status := matchRoute(z.Desk, r, "/api/v2")
 	if status != 0 {
 		return status, nil
 	}
 	switch pattern {
 	case "GET /users":
-		return zendeskList(r, "users", each(z.Agents, func(a Agent) object {
+		return zendeskList(r, "users", toJSONArray(z.Agents, func(a Agent) object {
 			return object{"id": numberOrNull(a.ID), "name": a.Name, "email": a.Email, "role": "agent", "suspended": a.Suspended}
 		}))
 	case "GET /users/show_many":
-		return http.StatusOK, object{"users": each(strings.Split(r.FormValue("ids"), ","), func(id string) object {
-			return object{"id": integer(id), "name": customerName(integer(id)), "email": customerEmail(integer(id)), "role": "end-user"}
+		return http.StatusOK, object{"users": toJSONArray(strings.Split(r.FormValue("ids"), ","), func(id string) object {
+			return object{"id": atoiOrZero(id), "name": customerName(atoiOrZero(id)), "email": customerEmail(atoiOrZero(id)), "role": "end-user"}
 		})}
 	case "GET /agent_availabilities":
-		return zendeskList(r, "data", each(z.Agents, zendeskAvailability))
+		return zendeskList(r, "data", toJSONArray(z.Agents, zendeskAvailability))
 	case "GET /groups":
 		return zendeskList(r, "groups", []object{{"id": 12, "name": "Support"}, {"id": 13, "name": "Billing"}, {"id": 14, "name": "Sales"}})
 	case "GET /brands":
@@ -49,14 +49,14 @@ func (z zendesk) respond(r *http.Request) (int, any) {
 		if err != nil && query != "status<solved" || r.FormValue("filter[type]") != "ticket" {
 			return http.StatusBadRequest, nil
 		}
-		found := search(z.Desk, func(t *Ticket) bool {
+		found := searchTickets(z.Desk, func(t *Ticket) bool {
 			return t.Updated.After(since) && (err == nil || t.Status != "solved" && t.Status != "closed")
 		})
-		return zendeskList(r, "results", each(found, zendeskTicket))
+		return zendeskList(r, "results", toJSONArray(found, zendeskTicket))
 	case "GET /tickets/{id}":
 		return http.StatusOK, object{"ticket": zendeskTicket(t)}
 	case "PUT /tickets/{id}":
-		return z.update(t, r)
+		return z.updateTicket(t, r)
 	}
 	return http.StatusNotFound, nil
 }
@@ -66,9 +66,9 @@ func (z zendesk) respond(r *http.Request) (int, any) {
 func zendeskList(r *http.Request, name string, all []object) (int, any) {
 	size := 2
 	if name == "results" {
-		size = integer(r.FormValue("page[size]"))
+		size = atoiOrZero(r.FormValue("page[size]"))
 	}
-	list, next := page(all, integer(r.FormValue("page[after]")), size)
+	list, next := paginate(all, atoiOrZero(r.FormValue("page[after]")), size)
 	return http.StatusOK, object{name: list, "meta": object{"has_more": next != "", "after_cursor": cmp.Or(next, "end")}}
 }
 
@@ -80,7 +80,7 @@ func zendeskAvailability(a Agent) object {
 	return object{"type": "agent_availabilities", "id": a.ID, "attributes": object{"agent_id": numberOrNull(a.ID), "agent_status": object{"name": status}}}
 }
 
-func (z zendesk) update(t *Ticket, r *http.Request) (int, any) {
+func (z zendesk) updateTicket(t *Ticket, r *http.Request) (int, any) {
 	var body struct {
 		Ticket struct {
 			Assignee json.Number `json:"assignee_id"`
@@ -96,7 +96,7 @@ func (z zendesk) update(t *Ticket, r *http.Request) (int, any) {
 	switch update := body.Ticket; {
 	case err != nil:
 		return http.StatusBadRequest, nil
-	case update.Safe && update.Stamp != zendeskStamp(t):
+	case update.Safe && update.Stamp != zendeskUpdatedAt(t):
 		return http.StatusConflict, nil
 	case update.Comment != nil:
 		events = append(events, object{"id": sendByAPI(z.Desk, t, update.Comment.Body, false).ID, "type": "Comment"})
@@ -106,34 +106,34 @@ func (z zendesk) update(t *Ticket, r *http.Request) (int, any) {
 	return http.StatusOK, object{"ticket": zendeskTicket(t), "audit": object{"events": events}}
 }
 
-// zendeskStamp returns the time of the latest change. The version keeps apart two changes at the
+// zendeskUpdatedAt returns the time of the latest change. The version keeps apart two changes at the
 // same virtual time.
-func zendeskStamp(t *Ticket) string {
+func zendeskUpdatedAt(t *Ticket) string {
 	return t.Updated.Add(time.Duration(t.version)).UTC().Format(time.RFC3339Nano)
 }
 
 func zendeskTicket(t *Ticket) object {
 	return object{
 		"id": t.ID, "status": t.Status, "assignee_id": numberOrNull(t.Assignee), "group_id": numberOrNull(t.Source),
-		"requester_id": t.Customer, "submitter_id": t.Customer, "created_at": t.Created.UTC().Format(time.RFC3339), "updated_at": zendeskStamp(t),
+		"requester_id": t.Customer, "submitter_id": t.Customer, "created_at": t.Created.UTC().Format(time.RFC3339), "updated_at": zendeskUpdatedAt(t),
 	}
 }
 
-// webhook returns a ticket event. Unlike the API, events have ids as strings and statuses in
+// webhookPayload returns a ticket event. Unlike the API, events have ids as strings and statuses in
 // capitals.
-func (z zendesk) webhook(t *Ticket, what change) object {
+func (z zendesk) webhookPayload(t *Ticket, change changeKind) object {
 	kind, event, status := "created", object{}, strings.ToUpper(t.Status)
-	switch m := newest(t); {
+	switch m := newestMessage(t); {
 	case t.Status == Deleted:
 		kind = "marked_as_spam"
-	case what == replied:
+	case change == replied:
 		author := object{"id": cmp.Or(m.Agent, fmt.Sprint(t.Customer)), "is_staff": m.Agent != ""}
 		kind, event["comment"] = "comment_added", object{"id": fmt.Sprint(m.ID), "body": m.Text, "is_public": true, "author": author}
-	case what == assigned:
+	case change == assigned:
 		kind, event["current"] = "agent_assignment_changed", stringOrNull(t.Assignee)
-	case what == statusChanged:
+	case change == statusChanged:
 		kind, event["current"] = "status_changed", status
-	case what == moved:
+	case change == moved:
 		kind, event["current"] = "group_assignment_changed", stringOrNull(t.Source)
 	}
 	return object{
