@@ -227,7 +227,7 @@ func (b *batch) send(ctx context.Context, at int) error {
 	}
 	r.GetBody = nil // as in attempt
 	r.Header.Set("Content-Type", "application/x-ndjson")
-	setCallerHeaders(b.client, r, server)
+	b.client.setCallerHeaders(r, server)
 	timeout := 2 * b.client.timeout
 	watchdog := time.AfterFunc(timeout, func() { cancel(fmt.Errorf("%s sent nothing for %s", server, timeout)) })
 	defer watchdog.Stop()

@@ -223,7 +223,7 @@ func (c *Client) sendOnce(ctx context.Context, at int, req *request, meta *Meta)
 	if req.key != "" {
 		httpReq.Header.Set("Idempotency-Key", req.key)
 	}
-	setCallerHeaders(c, httpReq, server)
+	c.setCallerHeaders(httpReq, server)
 	req.sentAuthorization = httpReq.Header.Get("Authorization")
 	switch {
 	case req.ifMatch == nil:
@@ -255,7 +255,7 @@ func (c *Client) sendOnce(ctx context.Context, at int, req *request, meta *Meta)
 }
 
 // setCallerHeaders sets the headers that identify the caller.
-func setCallerHeaders(c *Client, r *http.Request, server string) {
+func (c *Client) setCallerHeaders(r *http.Request, server string) {
 	r.Header.Set("User-Agent", UserAgent)
 	if token := c.token(server); token != "" {
 		r.Header.Set("Authorization", "Bearer "+token)

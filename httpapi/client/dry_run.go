@@ -25,7 +25,7 @@ func DryRun(ctx context.Context, c *Client) (dry *Client, end func(), err error)
 	opening := &request{method: http.MethodPost, path: "/v1/batch?dry_run=true", pinnedNode: -1}
 	for tries := 1; ; tries++ {
 		at := c.chooseNode(opening, backoffUntil)
-		dry, end, err = openDryRun(ctx, c, c.servers[at], opening)
+		dry, end, err = c.openDryRun(ctx, c.servers[at], opening)
 		var refused *Problem
 		switch {
 		case errors.As(err, &refused) && !isTransientStatus(refused.Status):
@@ -41,12 +41,12 @@ func DryRun(ctx context.Context, c *Client) (dry *Client, end func(), err error)
 }
 
 // openDryRun opens a dry run on one node.
-func openDryRun(ctx context.Context, c *Client, server string, opening *request) (*Client, func(), error) {
+func (c *Client) openDryRun(ctx context.Context, server string, opening *request) (*Client, func(), error) {
 	ctx, cancel := context.WithCancelCause(ctx)
 	body, lines := io.Pipe()
 	context.AfterFunc(ctx, func() { lines.Close() })
 	defer time.AfterFunc(c.timeout, func() { cancel(ErrNoDryRun) }).Stop()
-	response, err := openDuplex(ctx, c, server, opening, body)
+	response, err := c.openDuplex(ctx, server, opening, body)
 	if err != nil {
 		cancel(nil)
 		return nil, nil, err
@@ -104,14 +104,14 @@ func probeDryRun(lines io.Writer, results *json.Decoder) error {
 }
 
 // openDuplex sends a request whose body is still being written, and returns the response body.
-func openDuplex(ctx context.Context, c *Client, server string, opening *request, body io.Reader) (io.ReadCloser, error) {
+func (c *Client) openDuplex(ctx context.Context, server string, opening *request, body io.Reader) (io.ReadCloser, error) {
 	r, err := http.NewRequestWithContext(ctx, opening.method, server+opening.path, body)
 	if err != nil {
 		return nil, fmt.Errorf("build the request: %w", err)
 	}
 	r.Header.Set("Content-Type", "application/x-ndjson")
 	r.Close = true // otherwise a server waits for the end of the body before it sends an error
-	setCallerHeaders(c, r, server)
+	c.setCallerHeaders(r, server)
 	response, err := c.http.Do(r)
 	if err != nil {
 		return nil, errors.Join(context.Cause(ctx), err)

@@ -164,7 +164,7 @@ func (s *eventStream) readFromNode(ctx context.Context, server string) (received
 	if err != nil {
 		return false, fmt.Errorf("build the request: %w", err)
 	}
-	setCallerHeaders(s.client, r, server)
+	s.client.setCallerHeaders(r, server)
 	if s.lastEventID != "" {
 		r.Header.Set("Last-Event-ID", s.lastEventID)
 	}

@@ -181,11 +181,11 @@ func (c *Caller) attemptAndCommit(ctx context.Context, due store.DueWebhook, cau
 	if err != nil {
 		c.logger.With(cause.logFields()...).Warn("a webhook failed", "rule", due.Rule, "run", due.Run, "try", due.Try, "reason", string(result.Failure), "error", err)
 	}
-	commitResult(ctx, c, fsm.NewItem(result, principal, "", store.IdempotencyKey{Source: store.KeyMinted, Text: uuid.NewString()}))
+	c.commitResult(ctx, fsm.NewItem(result, principal, "", store.IdempotencyKey{Source: store.KeyMinted, Text: uuid.NewString()}))
 }
 
 // commitResult commits a result.
-func commitResult(ctx context.Context, c *Caller, it fsm.Item) {
+func (c *Caller) commitResult(ctx context.Context, it fsm.Item) {
 	rejection, err := leaderloop.Tell(ctx, c.cluster, it)
 	switch {
 	case rejection != nil:

@@ -36,23 +36,23 @@ func (k *Keeper) listAgents(ctx context.Context, a *account) {
 			return // retried on the next pass
 		}
 	}
-	recordRequestResult(ctx, a, statusesItem, f)
-	syncAvailabilities(ctx, k, a, listed)
+	a.recordRequestResult(ctx, statusesItem, f)
+	k.syncAvailabilities(ctx, a, listed)
 	a.resetBackoff()
-	learnZendeskAccountID(a, k.Cluster.Latest())
+	a.learnZendeskAccountID(k.Cluster.Latest())
 	a.mu.Lock()
 	adopted, recovered := a.adopted, a.agentsListedAt.IsZero()
 	a.agentsListedAt, a.adopted = time.Now(), true
 	a.mu.Unlock()
-	queueFailed(a, k.Cluster.Latest(), recovered)
+	a.queueFailed(k.Cluster.Latest(), recovered)
 	if !adopted {
-		queueUnsynced(ctx, k, a)
+		k.queueUnsynced(ctx, a)
 	}
 }
 
 // queueUnsynced queues the open conversations that were linked before the connector had API access, or
 // that compare mode has left with different assignees.
-func queueUnsynced(ctx context.Context, k *Keeper, a *account) {
+func (k *Keeper) queueUnsynced(ctx context.Context, a *account) {
 	view := k.Cluster.Latest()
 	for link := range view.Links.By(a.connector.Handle) {
 		row, _ := view.Conversations.Get(link.Conversation)

@@ -10,7 +10,7 @@ import (
 // syncAvailabilities applies agents' status changes at a help desk, in case the webhook was
 // lost. Chatwoot is excluded, because it marks an agent offline as soon as they close the
 // window.
-func syncAvailabilities(ctx context.Context, k *Keeper, a *account, listed []helpdesk.Agent) {
+func (k *Keeper) syncAvailabilities(ctx context.Context, a *account, listed []helpdesk.Agent) {
 	if a.connector.Kind == "chatwoot" {
 		return
 	}

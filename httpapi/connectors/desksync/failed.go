@@ -43,7 +43,7 @@ func asRetryable(f *provider.Failure) *provider.Failure {
 
 // recordRequestResult records the result of a periodic request. f is nil if it succeeded. Only missedItem
 // is retried within seconds.
-func recordRequestResult(ctx context.Context, a *account, id store.ItemID, f *provider.Failure) {
+func (a *account) recordRequestResult(ctx context.Context, id store.ItemID, f *provider.Failure) {
 	if f == nil {
 		a.items.RecordSuccess(ctx, id)
 	} else {
@@ -68,7 +68,7 @@ func needsRetry(view *store.State, m store.Mirror) bool {
 
 // queueFailed queues the next MaxRetried failed tickets, or all of them if the leader or the
 // connector has changed or the help desk has recovered.
-func queueFailed(a *account, view *store.State, all bool) {
+func (a *account) queueFailed(view *store.State, all bool) {
 	var remotes []string
 	for m := range view.Mirrors.NewestOf(a.connector.Handle) {
 		if needsRetry(view, m) {
@@ -93,7 +93,7 @@ func queueFailed(a *account, view *store.State, all bool) {
 }
 
 // queueRequested makes the items due that an operator has asked to retry.
-func queueRequested(a *account, view *store.State) {
+func (a *account) queueRequested(view *store.State) {
 	ids := a.items.TakeRetryRequests(view)
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -113,13 +113,13 @@ func queueRequested(a *account, view *store.State) {
 }
 
 // startRetries starts as many queued retries and dismissals as the limits allow.
-func startRetries(ctx context.Context, k *Keeper, a *account, view *store.State) {
+func (k *Keeper) startRetries(ctx context.Context, a *account, view *store.State) {
 	start := func(remote string) bool {
 		at := taskKey{connector: a.connector.Handle, item: ticketItem(remote)}
 		if m, linked := store.MirrorAt(view, at.connector, remote); linked {
 			at = taskKey{connector: at.connector, conversation: m.Conversation}
 		}
-		return k.startTask(at, func() { retryTicket(ctx, k, a, remote) })
+		return k.startTask(at, func() { k.retryTicket(ctx, a, remote) })
 	}
 	for row := range view.FailedItems.Of(a.connector.Handle) {
 		if kind, remote := row.ID.Split(); kind == store.ItemTicket && row.Dismissed {
@@ -141,7 +141,7 @@ func startRetries(ctx context.Context, k *Keeper, a *account, view *store.State)
 }
 
 // retryTicket tries a failed ticket again, unless it has been dismissed.
-func retryTicket(ctx context.Context, k *Keeper, a *account, remote string) {
+func (k *Keeper) retryTicket(ctx context.Context, a *account, remote string) {
 	view, id := k.Cluster.Latest(), ticketItem(remote)
 	row, _ := view.FailedItems.At(a.connector.Handle, id)
 	m, linked := store.MirrorAt(view, a.connector.Handle, remote)
@@ -155,17 +155,17 @@ func retryTicket(ctx context.Context, k *Keeper, a *account, remote string) {
 		if rejection, done := k.propose(ctx, note, principal); !done && rejection == nil {
 			return
 		}
-	case !row.Dismissed && !openConversationForTicket(ctx, k, a, remote):
+	case !row.Dismissed && !k.openConversationForTicket(ctx, a, remote):
 		return
 	}
 	a.items.RecordSuccess(ctx, id)
 }
 
 // openConversationForTicket opens a conversation for a ticket that reconciliation could not read.
-func openConversationForTicket(ctx context.Context, k *Keeper, a *account, remote string) (done bool) {
+func (k *Keeper) openConversationForTicket(ctx context.Context, a *account, remote string) (done bool) {
 	atDesk, err := a.fetchTicket(ctx, remote)
 	if f, failed := errors.AsType[*provider.Failure](err); failed {
-		if !shouldStopAfter(ctx, k, a, err) {
+		if !k.shouldStopAfter(ctx, a, err) {
 			a.items.RecordFailure(ctx, retry.Item{ID: ticketItem(remote)}, asRetryable(f), time.Now())
 		}
 		return false

@@ -15,7 +15,7 @@ import (
 	"github.com/rondohq/rondo/httpapi/connectors/retry"
 )
 
-func failedItems(c *testCluster) (ids []string) {
+func (c *testCluster) failedItems() (ids []string) {
 	for row := range c.Latest().FailedItems.All() {
 		ids = append(ids, fmt.Sprint(row.ID, " ", row.Reason))
 	}
@@ -35,7 +35,7 @@ func withForbiddenTicket(t *testing.T) (*testCluster, *chatwootFixture) {
 	desk.Do(func() { desk.ticket.Forbidden = true })
 	c.mustApply(assignCommand("chris"))
 	advanceClock(retry.MessageTTL + 2*agentListInterval)
-	if got := failedItems(c); len(got) != 2 || !strings.HasSuffix(got[0], " expired") || got[1] != "ticket:51 forbidden" {
+	if got := c.failedItems(); len(got) != 2 || !strings.HasSuffix(got[0], " expired") || got[1] != "ticket:51 forbidden" {
 		t.Fatalf("the failed items are %q, want the expired message and the ticket", got)
 	}
 	desk.Do(func() { desk.ticket.Forbidden = false })
@@ -48,15 +48,15 @@ func TestFailedTicketIsWrittenAfterTheFix(t *testing.T) {
 		"in time":    func(*testCluster) { advanceClock(agentListInterval) },
 		"on request": func(c *testCluster) { c.mustApply(fsm.RetryFailedItems{Connector: "cw", Item: "ticket:51"}) },
 		"after a change": func(c *testCluster) {
-			c.mustApply(fsm.PutConnector{ID: "cw", Name: "New token", Kind: "chatwoot", Inbox: "site", Settings: settingsOf(c)})
+			c.mustApply(fsm.PutConnector{ID: "cw", Name: "New token", Kind: "chatwoot", Inbox: "site", Settings: c.settings()})
 		},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			c, desk := withForbiddenTicket(t)
 			then(c)
 			advanceClock(2 * time.Second)
-			if wantAssignees(t, c, desk, "chris", "7", 1); len(failedItems(c)) != 1 || len(desk.Sent) != 0 {
-				t.Errorf("%s: the failed items are %q, and the customer received %q", name, failedItems(c), desk.Sent)
+			if wantAssignees(t, c, desk, "chris", "7", 1); len(c.failedItems()) != 1 || len(desk.Sent) != 0 {
+				t.Errorf("%s: the failed items are %q, and the customer received %q", name, c.failedItems(), desk.Sent)
 			}
 		})
 	}
@@ -68,8 +68,8 @@ func TestDismissedTicketWaitsForItsNextChange(t *testing.T) {
 		c, desk := withForbiddenTicket(t)
 		c.mustApply(fsm.DismissFailedItems{Connector: "cw"})
 		advanceClock(2 * agentListInterval)
-		if wantAssignees(t, c, desk, "chris", "", 0); len(failedItems(c)) != 0 || c.waitForSyncResult().Reason != Dismissed {
-			t.Errorf("the failed items are %q, and the reason is %q", failedItems(c), c.waitForSyncResult().Reason)
+		if wantAssignees(t, c, desk, "chris", "", 0); len(c.failedItems()) != 0 || c.waitForSyncResult().Reason != Dismissed {
+			t.Errorf("the failed items are %q, and the reason is %q", c.failedItems(), c.waitForSyncResult().Reason)
 		}
 		c.mustApply(assignCommand("dana"))
 		advanceClock(2 * time.Second)
@@ -129,7 +129,7 @@ func TestRetriesTakeTurns(t *testing.T) {
 		view.FailedItems.Put(store.FailedItem{ID: ticketItem(strconv.Itoa(i))})
 	}
 	for range 2 {
-		if queueFailed(a, view, false); len(a.retries) != MaxRetried {
+		if a.queueFailed(view, false); len(a.retries) != MaxRetried {
 			t.Errorf("%d tickets are retried at once", len(a.retries))
 		}
 		for _, remote := range a.retries {
@@ -156,8 +156,8 @@ func TestAssignmentsContinueWithoutAgentStatuses(t *testing.T) {
 					t.Errorf("after status %d, the ticket is not assigned", status)
 				}
 			})
-			if len(failedItems(s.testCluster)) != 1 || !strings.HasPrefix(failedItems(s.testCluster)[0], string(statusesItem)) {
-				t.Errorf("after status %d, the failed items are %q", status, failedItems(s.testCluster))
+			if len(s.testCluster.failedItems()) != 1 || !strings.HasPrefix(s.testCluster.failedItems()[0], string(statusesItem)) {
+				t.Errorf("after status %d, the failed items are %q", status, s.testCluster.failedItems())
 			}
 		})
 	}

@@ -33,7 +33,7 @@ func (k *Keeper) importPage(ctx context.Context, a *account) {
 	}
 	list, next, err := a.desk.ListOpen(ctx, team.Import.Page)
 	if err != nil {
-		handlePageFailure(ctx, k, a, team.Import, err)
+		k.handlePageFailure(ctx, a, team.Import, err)
 		return
 	}
 	a.resetBackoff()
@@ -48,7 +48,7 @@ func (k *Keeper) importPage(ctx context.Context, a *account) {
 }
 
 // handlePageFailure schedules a retry of the page, unless the help desk no longer recognises it.
-func handlePageFailure(ctx context.Context, k *Keeper, a *account, deskImport *store.DeskImport, err error) {
+func (k *Keeper) handlePageFailure(ctx context.Context, a *account, deskImport *store.DeskImport, err error) {
 	var f *provider.Failure
 	switch {
 	case ctx.Err() != nil || !errors.As(err, &f):

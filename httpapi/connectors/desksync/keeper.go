@@ -111,7 +111,7 @@ func (k *Keeper) startDueTasks(ctx context.Context) (delay time.Duration) {
 	nowMs := max(view.NowMs, time.Now().UnixMilli())
 	for connector := range view.Connectors.Listed() {
 		a := k.accountFor(connector)
-		if queueRequested(a, view); a.isBackingOff() {
+		if a.queueRequested(view); a.isBackingOff() {
 			continue
 		}
 		if k.Receive != nil && a.isFetchDue() {
@@ -128,14 +128,14 @@ func (k *Keeper) startDueTasks(ctx context.Context) (delay time.Duration) {
 			continue // agents must be matched first
 		}
 		if view.Semantics >= fsm.TicketLevel && a.isReconcileDue() {
-			k.startTask(taskKey{connector: connector.Handle, reconciled: true}, func() { reconcile(ctx, k, a) })
+			k.startTask(taskKey{connector: connector.Handle, reconciled: true}, func() { k.reconcile(ctx, a) })
 		}
 		for m := range store.DueMirrors(view, connector.Handle, nowMs) {
 			if !k.startTask(taskKey{connector: connector.Handle, conversation: m.Conversation}, func() { k.syncConversation(ctx, a, m, false) }) {
 				break
 			}
 		}
-		startRetries(ctx, k, a, view)
+		k.startRetries(ctx, a, view)
 	}
 	return 0
 }

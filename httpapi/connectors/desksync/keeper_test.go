@@ -208,7 +208,7 @@ func TestSyncResumesAfterDeskFailure(t *testing.T) {
 			}
 		}
 		desk.injectFaults()
-		c.mustApply(fsm.PutConnector{ID: "cw", Name: "Chatwoot, new token", Kind: "chatwoot", Inbox: "site", Settings: settingsOf(c)})
+		c.mustApply(fsm.PutConnector{ID: "cw", Name: "Chatwoot, new token", Kind: "chatwoot", Inbox: "site", Settings: c.settings()})
 		wantAssignees(t, c, desk, "dana", "8", 2)
 		for d := range c.Latest().HelpDesks.All() {
 			if d.Reason != "" {
@@ -218,7 +218,7 @@ func TestSyncResumesAfterDeskFailure(t *testing.T) {
 	})
 }
 
-func settingsOf(c *testCluster) map[string]string {
+func (c *testCluster) settings() map[string]string {
 	row, _ := c.Latest().Connectors.ByID("cw")
 	settings := map[string]string{}
 	for _, s := range row.Settings {
@@ -250,7 +250,7 @@ func TestLostResponsesDoNotRepeatMessages(t *testing.T) {
 			}
 		}
 		c.mustApply(assignCommand("chris"), assignCommand("dana"))
-		c.mustApply(fsm.PutConnector{ID: "cw", Name: "Chatwoot, at once", Kind: "chatwoot", Inbox: "site", Settings: settingsOf(c)})
+		c.mustApply(fsm.PutConnector{ID: "cw", Name: "Chatwoot, at once", Kind: "chatwoot", Inbox: "site", Settings: c.settings()})
 		for end := time.Now().Add(timeout); c.waitForSyncResult().Reason != MessageUnsure; time.Sleep(5 * time.Millisecond) { //tidy:sleep virtual time
 			if time.Now().After(end) {
 				t.Fatalf("nobody says that the customer may not know: %+v", c.waitForSyncResult())
@@ -348,7 +348,7 @@ func TestMissedMessagesAreFetched(t *testing.T) {
 		})
 		got := make(chan string, 9)
 		view := c.Latest()
-		hosts, err := egress.ParseHosts([]string{strings.TrimPrefix(settingsOf(c)["site"], "http://")})
+		hosts, err := egress.ParseHosts([]string{strings.TrimPrefix(c.settings()["site"], "http://")})
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -53,12 +53,12 @@ func (k *Keeper) fetchMissed(ctx context.Context, a *account) {
 		found = true
 		return k.Receive(ctx, a.connector, body)
 	}
-	waiting, err := fetchSkipped(ctx, a, view, receive)
+	waiting, err := a.fetchSkipped(ctx, view, receive)
 	if sinceMs := cmp.Or(caughtMs, connector.News.EventMs); err == nil && sinceMs != 0 { // at 0, the webhook never worked, so nothing was missed
 		since := time.UnixMilli(sinceMs).Add(-fetchOverlap)
 		err = a.archive.FetchMissed(ctx, since, receive)
 		if skipped, some := errors.AsType[helpdesk.SkippedError](err); some {
-			err = storeSkipped(ctx, a, skipped, waiting, since)
+			err = a.storeSkipped(ctx, skipped, waiting, since)
 		}
 	}
 	f, failed := errors.AsType[*provider.Failure](err)
@@ -66,7 +66,7 @@ func (k *Keeper) fetchMissed(ctx context.Context, a *account) {
 		k.recordDeskFailure(ctx, a, string(f.Reason), f.Error(), f.RetryAfter)
 		return
 	}
-	if recordRequestResult(ctx, a, missedItem, f); failed { // assignments continue, and the same period is fetched again
+	if a.recordRequestResult(ctx, missedItem, f); failed { // assignments continue, and the same period is fetched again
 		a.scheduleFetch(retry.Backoff(a.items.Failures(missedItem), f))
 		return
 	}
@@ -97,7 +97,7 @@ func (k *Keeper) fetchMissed(ctx context.Context, a *account) {
 // waiting already. Each item's id holds the ticket and the time to resume from, in Unix seconds.
 //
 // Invariant: it returns nil, which lets the position move on, only if every ticket is stored.
-func storeSkipped(ctx context.Context, a *account, skipped helpdesk.SkippedError, waiting map[string]bool, since time.Time) (err error) {
+func (a *account) storeSkipped(ctx context.Context, skipped helpdesk.SkippedError, waiting map[string]bool, since time.Time) (err error) {
 	for remote, f := range skipped {
 		f.Scope, f.Recovery = provider.ScopeItem, provider.NeedsOperator // so that it is stored at once; the attempts were counted for missedItem
 		item := retry.Item{ID: store.ItemID(fmt.Sprint(missedItem, "/", remote, "/", since.Unix()))}
@@ -109,7 +109,7 @@ func storeSkipped(ctx context.Context, a *account, skipped helpdesk.SkippedError
 }
 
 // fetchSkipped retries the tickets that storeSkipped has stored, and returns those that still fail.
-func fetchSkipped(ctx context.Context, a *account, view *store.State, receive func([]byte) error) (waiting map[string]bool, err error) {
+func (a *account) fetchSkipped(ctx context.Context, view *store.State, receive func([]byte) error) (waiting map[string]bool, err error) {
 	archive, byTicket := a.archive.(helpdesk.TicketArchive)
 	waiting = map[string]bool{}
 	for row := range view.FailedItems.Of(a.connector.Handle) {
@@ -133,7 +133,7 @@ func fetchSkipped(ctx context.Context, a *account, view *store.State, receive fu
 			return nil, err
 		}
 		waiting[remote] = waiting[remote] || failed
-		recordRequestResult(ctx, a, row.ID, f)
+		a.recordRequestResult(ctx, row.ID, f)
 	}
 	return waiting, nil
 }

@@ -88,12 +88,12 @@ func TestSkippedTicketKeepsItsMissedMessages(t *testing.T) {
 		for range retry.ShowAfterAttempts + 1 {
 			fetch()
 		}
-		if got := failedItems(c); len(got) != 1 || CaughtUpMs(c.Latest(), connector.Handle) != time.Now().UnixMilli() || messages != 0 {
+		if got := c.failedItems(); len(got) != 1 || CaughtUpMs(c.Latest(), connector.Handle) != time.Now().UnixMilli() || messages != 0 {
 			t.Fatalf("the position must move on past one stored ticket; the failed items are %q after %d messages", got, messages)
 		}
 		desk.Do(func() { desk.ticket.Forbidden = false })
-		if fetch(); len(failedItems(c)) != 0 || messages != 1 {
-			t.Errorf("after the fix, %d messages were fetched, and the failed items are %q", messages, failedItems(c))
+		if fetch(); len(c.failedItems()) != 0 || messages != 1 {
+			t.Errorf("after the fix, %d messages were fetched, and the failed items are %q", messages, c.failedItems())
 		}
 	})
 }

@@ -44,7 +44,7 @@ func (c ticketCursor) String() string { return fmt.Sprintf("%d %d", c.began, c.n
 // deleted ticket as changed.
 //
 // Invariant: if both sides agree and no ticket has changed, it writes no log entry.
-func reconcile(ctx context.Context, k *Keeper, a *account) {
+func (k *Keeper) reconcile(ctx context.Context, a *account) {
 	defer a.scheduleReconcile(reconcileInterval)
 	stored := leaderloop.OpenCursor(k.Cluster, a.connector, reconcileStream)
 	var cursor ticketCursor
@@ -54,15 +54,15 @@ func reconcile(ctx context.Context, k *Keeper, a *account) {
 		return
 	}
 	changed, err := a.desk.ListChanged(ctx, time.Unix(cursor.newest, 0).Add(-reconcileOverlap))
-	if shouldStopAfter(ctx, k, a, err) {
+	if k.shouldStopAfter(ctx, a, err) {
 		return
 	}
 	f, _ := errors.AsType[*provider.Failure](err)
-	recordRequestResult(ctx, a, changesItem, f)
+	a.recordRequestResult(ctx, changesItem, f)
 	slices.SortStableFunc(changed, func(a, b helpdesk.Conversation) int { return a.At.Compare(b.At) }) // missed tickets take turns in order
 	declined, complete := map[string]time.Time{}, true
 	for _, atDesk := range changed {
-		complete = reconcileTicket(ctx, k, a, atDesk, cursor.began, declined) && complete
+		complete = k.reconcileTicket(ctx, a, atDesk, cursor.began, declined) && complete
 		if ctx.Err() != nil || a.isBackingOff() || !k.Cluster.Leads() {
 			return
 		}
@@ -70,23 +70,23 @@ func reconcile(ctx context.Context, k *Keeper, a *account) {
 	}
 	a.declined = declined
 	if !complete || stored.Advance(ctx, cursor.String()) == nil {
-		auditOpenTickets(ctx, k, a)
-		reopenListed(ctx, k, a)
+		k.auditOpenTickets(ctx, a)
+		k.reopenListed(ctx, a)
 	}
 }
 
 // reopenListed syncs the tickets that Rondo takes for closed although the help desk lists them as
 // unresolved. No change announces those. It continues where the last reconciliation stopped.
-func reopenListed(ctx context.Context, k *Keeper, a *account) {
+func (k *Keeper) reopenListed(ctx context.Context, a *account) {
 	for range maxOpenPages {
 		list, next, err := a.desk.ListOpen(ctx, a.openPage)
-		if a.openPage = next; shouldStopAfter(ctx, k, a, err) {
+		if a.openPage = next; k.shouldStopAfter(ctx, a, err) {
 			return
 		}
 		view := k.Cluster.Latest()
 		for _, atDesk := range list {
 			if link, _, own := fsm.TicketAt(view, a.connector.Handle, atDesk.ID); own && link.Status == fsm.TicketClosed {
-				reconcileTicket(ctx, k, a, atDesk, 0, map[string]time.Time{})
+				k.reconcileTicket(ctx, a, atDesk, 0, map[string]time.Time{})
 			}
 		}
 		if next == "" {
@@ -96,7 +96,7 @@ func reopenListed(ctx context.Context, k *Keeper, a *account) {
 }
 
 // shouldStopAfter reports whether err makes further requests to the help desk pointless.
-func shouldStopAfter(ctx context.Context, k *Keeper, a *account, err error) bool {
+func (k *Keeper) shouldStopAfter(ctx context.Context, a *account, err error) bool {
 	f, failed := errors.AsType[*provider.Failure](err)
 	switch {
 	case !failed || ctx.Err() != nil:
@@ -110,7 +110,7 @@ func shouldStopAfter(ctx context.Context, k *Keeper, a *account, err error) bool
 }
 
 // auditOpenTickets reads the next MaxAudited tickets whose conversations are not closed.
-func auditOpenTickets(ctx context.Context, k *Keeper, a *account) {
+func (k *Keeper) auditOpenTickets(ctx context.Context, a *account) {
 	view, read := k.Cluster.Latest(), 0
 	for link := range view.Links.By(a.connector.Handle) {
 		if link.Remote <= a.lastAudited {
@@ -124,7 +124,7 @@ func auditOpenTickets(ctx context.Context, k *Keeper, a *account) {
 			return
 		}
 		atDesk, err := a.fetchTicket(ctx, link.Remote)
-		if shouldStopAfter(ctx, k, a, err) || err == nil && !reconcileTicket(ctx, k, a, atDesk, 0, map[string]time.Time{}) {
+		if k.shouldStopAfter(ctx, a, err) || err == nil && !k.reconcileTicket(ctx, a, atDesk, 0, map[string]time.Time{}) {
 			return
 		}
 		a.lastAudited = link.Remote
@@ -135,7 +135,7 @@ func auditOpenTickets(ctx context.Context, k *Keeper, a *account) {
 // reconcileTicket repairs one ticket if the state disagrees with it. declined collects the tickets that
 // were given no conversation, such as a blocked customer's, so that each version of them is
 // proposed once. done is false if the ticket must be listed again.
-func reconcileTicket(ctx context.Context, k *Keeper, a *account, atDesk helpdesk.Conversation, began int64, declined map[string]time.Time) (done bool) {
+func (k *Keeper) reconcileTicket(ctx context.Context, a *account, atDesk helpdesk.Conversation, began int64, declined map[string]time.Time) (done bool) {
 	view := k.Cluster.Latest()
 	ticket := ingest.TicketFromListing(view, k.Read, a.connector, a.eventFor(atDesk))
 	link, row, own := fsm.TicketAt(view, a.connector.Handle, ticket.Remote)
@@ -156,7 +156,7 @@ func reconcileTicket(ctx context.Context, k *Keeper, a *account, atDesk helpdesk
 	}
 	current, err := a.fetchTicket(ctx, atDesk.ID)
 	if f, failed := errors.AsType[*provider.Failure](err); failed {
-		return !shouldStopAfter(ctx, k, a, err) && a.items.RecordFailure(ctx, retry.Item{ID: ticketItem(atDesk.ID)}, asRetryable(f), time.Now())
+		return !k.shouldStopAfter(ctx, a, err) && a.items.RecordFailure(ctx, retry.Item{ID: ticketItem(atDesk.ID)}, asRetryable(f), time.Now())
 	}
 	declined[atDesk.ID] = atDesk.Updated
 	ticket = ingest.TicketFromListing(view, k.Read, a.connector, a.eventFor(current))

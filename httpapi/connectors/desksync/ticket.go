@@ -26,7 +26,7 @@ func (a *account) eventFor(atDesk helpdesk.Conversation) connectors.Event {
 
 // learnZendeskAccountID finds a Zendesk account's id in its customers' addresses, because only webhooks
 // name it. A contact from an earlier release has no address without it, so one search suffices.
-func learnZendeskAccountID(a *account, view *store.State) {
+func (a *account) learnZendeskAccountID(view *store.State) {
 	a.mu.Lock()
 	searched := a.adopted
 	a.mu.Unlock()

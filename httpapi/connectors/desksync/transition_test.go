@@ -81,7 +81,7 @@ func TestSwitchFromCompareToWrite(t *testing.T) {
 }
 
 // deliverAllWebhooks delivers the pending webhooks in order, and waits for the sync.
-func deliverAllWebhooks(s *simulation) {
+func (s *simulation) deliverAllWebhooks() {
 	var bodies [][]byte
 	s.desk.Do(func() { bodies, s.desk.webhooks = s.desk.webhooks, nil })
 	for _, body := range bodies {
@@ -96,10 +96,10 @@ func TestTicketOfDeletedAgent(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newSimulation(t, "zendesk", 0)
 		s.desk.Do(func() { s.desk.create(70, 1, "") })
-		deliverAllWebhooks(s)
+		s.deliverAllWebhooks()
 		s.mustApply(fsm.DeleteAgent{ID: "chris"})
 		s.mustApply(fsm.PutPresence{Agent: "dana", Status: "available"}) // any entry continues the requeue
-		deliverAllWebhooks(s)
+		s.deliverAllWebhooks()
 		s.desk.Do(func() {
 			if _, account, _ := s.conversation(s.desk.Ticket(1)); account != "8" || !slices.Equal(s.desk.Assigned, []string{"1 to 7", "1 to 8"}) {
 				t.Errorf("%q has the conversation after the assignments %q", account, s.desk.Assigned)
@@ -114,11 +114,11 @@ func TestConnectorAddedAgain(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			s := newSimulation(t, kind, 0)
 			s.desk.Do(func() { s.desk.create(70, 1, "") })
-			deliverAllWebhooks(s)
+			s.deliverAllWebhooks()
 			s.mustApply(fsm.DeleteConnector{ID: "desk"})
 			s.mustApply(simulatedConnector(kind, store.AssignmentsWrite))
 			s.desk.Do(func() { s.desk.Write(s.desk.Ticket(1)) })
-			deliverAllWebhooks(s)
+			s.deliverAllWebhooks()
 			s.desk.Do(func() {
 				if _, account, own := s.conversation(s.desk.Ticket(1)); !own || account != "7" || s.Latest().Conversations.Len() != 1 {
 					t.Errorf("%s: %d conversations; the ticket's is linked: %v, with %q", kind, s.Latest().Conversations.Len(), own, account)

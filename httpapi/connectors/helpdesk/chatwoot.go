@@ -164,7 +164,7 @@ func (c Chatwoot) ListChanged(ctx context.Context, since time.Time) (list []Conv
 func (c Chatwoot) listActiveSince(ctx context.Context, since time.Time) (all []chatwootConversation, err error) {
 	index := map[looseID]int{}
 	for from := since.Unix(); ; {
-		list, pages, err := listActiveFrom(ctx, c, from)
+		list, pages, err := c.listActiveFrom(ctx, from)
 		if err != nil {
 			return nil, err
 		}
@@ -185,7 +185,7 @@ func (c Chatwoot) listActiveSince(ctx context.Context, since time.Time) (all []c
 
 // listActiveFrom lists conversations, newest first, back to a time in Unix seconds. pages counts the
 // non-empty pages that it has read.
-func listActiveFrom(ctx context.Context, c Chatwoot, from int64) (all []chatwootConversation, pages int, err error) {
+func (c Chatwoot) listActiveFrom(ctx context.Context, from int64) (all []chatwootConversation, pages int, err error) {
 	for {
 		list, err := c.listPage(ctx, "all", pages+1)
 		if err != nil || len(list) == 0 {
@@ -249,14 +249,14 @@ func (c Chatwoot) FetchMissed(ctx context.Context, since time.Time, receive func
 	active, err := c.listActiveSince(ctx, since)
 	skipped := SkippedError{}
 	for _, conversation := range active {
-		missed := fetchMissedMessages(ctx, c, conversation, since, receive)
+		missed := c.fetchMissedMessages(ctx, conversation, since, receive)
 		if f, failed := errors.AsType[*provider.Failure](missed); failed && f.MayConcernItem() {
 			skipped[string(conversation.ID)], err = f, skipped
 			continue
 		} else if missed != nil {
 			return missed
 		}
-		if err := receive(changeWebhook(c, conversation)); err != nil {
+		if err := receive(c.changeWebhook(conversation)); err != nil {
 			return err
 		}
 	}
@@ -269,14 +269,14 @@ func (c Chatwoot) FetchMissedIn(ctx context.Context, ticket string, since time.T
 	if err := c.API.read(ctx, c.getRequest("/conversations/"+escapeSegment(ticket), &listed)); err != nil {
 		return err
 	}
-	if err := fetchMissedMessages(ctx, c, listed, since, receive); err != nil {
+	if err := c.fetchMissedMessages(ctx, listed, since, receive); err != nil {
 		return err
 	}
-	return receive(changeWebhook(c, listed))
+	return receive(c.changeWebhook(listed))
 }
 
 // fetchMissedMessages pages backwards from the newest message to the first one after since.
-func fetchMissedMessages(ctx context.Context, c Chatwoot, conversation chatwootConversation, since time.Time, receive func(body []byte) error) error {
+func (c Chatwoot) fetchMissedMessages(ctx context.Context, conversation chatwootConversation, since time.Time, receive func(body []byte) error) error {
 	var missed []chatwootMessage
 	for before := ""; ; {
 		var listed struct {
@@ -297,7 +297,7 @@ func fetchMissedMessages(ctx context.Context, c Chatwoot, conversation chatwootC
 		before = string(listed.List[0].ID)
 	}
 	for _, message := range missed {
-		body, err := json.Marshal(messageWebhook(c, conversation, message))
+		body, err := json.Marshal(c.messageWebhook(conversation, message))
 		if err != nil {
 			return &provider.Failure{Reason: provider.Unreadable, Detail: "a message has an unexpected format"}
 		}
@@ -309,7 +309,7 @@ func fetchMissedMessages(ctx context.Context, c Chatwoot, conversation chatwootC
 }
 
 // messageWebhook returns the webhook payload for a message.
-func messageWebhook(c Chatwoot, conversation chatwootConversation, m chatwootMessage) map[string]any {
+func (c Chatwoot) messageWebhook(conversation chatwootConversation, m chatwootMessage) map[string]any {
 	return map[string]any{
 		"event": "message_created", "id": m.ID, "message_type": m.Type, "private": m.Private, "created_at": m.Created,
 		"account": map[string]any{"id": c.Account}, "inbox": map[string]any{"id": conversation.Inbox},
@@ -322,7 +322,7 @@ func messageWebhook(c Chatwoot, conversation chatwootConversation, m chatwootMes
 }
 
 // changeWebhook returns the webhook payload for a conversation's current assignee and status.
-func changeWebhook(c Chatwoot, conversation chatwootConversation) []byte {
+func (c Chatwoot) changeWebhook(conversation chatwootConversation) []byte {
 	body, _ := json.Marshal(map[string]any{ // strings always encode
 		"event": "conversation_updated", "id": conversation.ID, "inbox_id": conversation.Inbox, "status": conversation.Status,
 		"account": map[string]any{"id": c.Account}, "updated_at": conversation.Active,

@@ -71,7 +71,7 @@ func zendeskQuery(page string, of url.Values) string {
 
 // Agents implements Desk.
 func (z Zendesk) Agents(ctx context.Context) (list []Agent, err error) {
-	states, unavailable := fetchAvailabilities(ctx, z)
+	states, unavailable := z.fetchAvailabilities(ctx)
 	for page, more := "", true; more; more = page != "" {
 		var told struct {
 			zendeskPage

@@ -63,7 +63,7 @@ func (p zendeskAvailabilityPage) linkCursor() string {
 
 // fetchAvailabilities returns the agents' statuses, if the account supports them. The requests
 // have their own backoff, so that this API's rate limit does not delay tickets.
-func fetchAvailabilities(ctx context.Context, z Zendesk) (map[looseID]string, error) {
+func (z Zendesk) fetchAvailabilities(ctx context.Context) (map[looseID]string, error) {
 	states, api := map[looseID]string{}, &API{client: z.API.client, base: z.API.base, errors: z.API.errors, tokens: z.API.tokens}
 	for page, more := "", true; more; more = page != "" {
 		var told zendeskAvailabilityPage

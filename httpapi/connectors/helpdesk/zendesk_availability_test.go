@@ -21,7 +21,7 @@ func TestZendeskCustomStatusesOnEveryPage(t *testing.T) {
 			fmt.Fprintf(w, page, true, 7, "Lunch", "offline")
 		}
 	}))
-	if receive, err := fetchAvailabilities(t.Context(), Zendesk{API: api}); err != nil || !maps.Equal(receive, map[looseID]string{"7": Unavailable, "8": Available}) {
+	if receive, err := (Zendesk{API: api}).fetchAvailabilities(t.Context()); err != nil || !maps.Equal(receive, map[looseID]string{"7": Unavailable, "8": Available}) {
 		t.Errorf("the statuses are %v, %v", receive, err)
 	}
 }
@@ -36,7 +36,7 @@ func TestOnlyZendesksOwn404MeansNoStatuses(t *testing.T) {
 			w.WriteHeader(c.status)
 			fmt.Fprint(w, c.body)
 		}))
-		if _, err := fetchAvailabilities(t.Context(), Zendesk{API: api}); (err != nil) != c.fails {
+		if _, err := (Zendesk{API: api}).fetchAvailabilities(t.Context()); (err != nil) != c.fails {
 			t.Errorf("%+v: %v", c, err)
 		}
 	}

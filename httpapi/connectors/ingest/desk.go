@@ -15,7 +15,7 @@ import (
 // the help desk instead. Otherwise the event is applied as is.
 func (t Taker) applyAssignment(ctx context.Context, c store.Connector, e connectors.Event) error {
 	if c.Assignments() == "" {
-		return applyReportedAssignee(ctx, t, c, e)
+		return t.applyReportedAssignee(ctx, c, e)
 	}
 	known, looked := store.MirrorAt(t.View(0), c.Handle, e.RemoteID())
 	if e.RemoteID() == "" || looked && known.Looked && known.There == e.Assignee.ID {
@@ -27,7 +27,7 @@ func (t Taker) applyAssignment(ctx context.Context, c store.Connector, e connect
 
 // applyReportedAssignee assigns the conversation to the agent that an assignment event names, if the connector
 // cannot ask the help desk.
-func applyReportedAssignee(ctx context.Context, t Taker, c store.Connector, e connectors.Event) error {
+func (t Taker) applyReportedAssignee(ctx context.Context, c store.Connector, e connectors.Event) error {
 	v := t.View(0)
 	_, row, own := fsm.TicketAt(v, c.Handle, e.RemoteID())
 	follows := own || row.Handle != 0 && v.Semantics < fsm.TicketLevel
@@ -53,7 +53,7 @@ const ownMessageTimeout = 2 * time.Second
 
 // isOwnMessage reports whether e is Rondo's own assignment message, which does not count as an agent's
 // reply.
-func isOwnMessage(ctx context.Context, t Taker, c store.Connector, e connectors.Event) bool {
+func (t Taker) isOwnMessage(ctx context.Context, c store.Connector, e connectors.Event) bool {
 	if e.RemoteID() == "" || c.Assignments() == "" {
 		return false
 	}

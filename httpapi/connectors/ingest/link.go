@@ -27,7 +27,7 @@ func (t Taker) findConversation(v *store.State, c store.Connector, e connectors.
 	if linked && row.Status != store.StatusClosed {
 		return row, true
 	}
-	contact, known := findContact(t, v, c, e)
+	contact, known := t.findContact(v, c, e)
 	if linked && !known {
 		contact.Handle, known = row.Contact, true
 	}
@@ -41,8 +41,8 @@ func (t Taker) findConversation(v *store.State, c store.Connector, e connectors.
 }
 
 // findContact returns the contact that has one of the event's addresses.
-func findContact(t Taker, v *store.State, c store.Connector, e connectors.Event) (store.Contact, bool) {
-	for _, sender := range normalizedAddresses(t, v, c, e) {
+func (t Taker) findContact(v *store.State, c store.Connector, e connectors.Event) (store.Contact, bool) {
+	for _, sender := range t.normalizedAddresses(v, c, e) {
 		if contact, found := v.Contacts.Writer(sender); found {
 			return contact, true
 		}
@@ -51,7 +51,7 @@ func findContact(t Taker, v *store.State, c store.Connector, e connectors.Event)
 }
 
 // normalizedAddresses returns the customer's addresses with their normal forms.
-func normalizedAddresses(t Taker, v *store.State, c store.Connector, e connectors.Event) []store.Sender {
+func (t Taker) normalizedAddresses(v *store.State, c store.Connector, e connectors.Event) []store.Sender {
 	list := senderAddresses(c, e)
 	if len(list) == 0 {
 		return nil
@@ -84,6 +84,6 @@ func (t Taker) linkOpenOrNext(ctx context.Context, c store.Connector, e connecto
 	if row, found := t.findConversation(v, c, e); found && row.Status != store.StatusClosed {
 		return t.linkConversation(ctx, v, c, e, row)
 	}
-	_, _, err := t.proposeAs(ctx, connectorActor(c), newIdempotencyKey(), fsm.AwaitConversation{Connector: c.ID, Remote: e.RemoteID(), URL: e.Conversation.URL, Customer: normalizedAddresses(t, v, c, e)})
+	_, _, err := t.proposeAs(ctx, connectorActor(c), newIdempotencyKey(), fsm.AwaitConversation{Connector: c.ID, Remote: e.RemoteID(), URL: e.Conversation.URL, Customer: t.normalizedAddresses(v, c, e)})
 	return err
 }

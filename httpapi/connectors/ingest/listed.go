@@ -22,7 +22,7 @@ func EventFromListing(c store.Connector, listed helpdesk.Conversation) connector
 // TicketFromListing returns what a listed conversation says about its ticket. read has the same role as
 // Taker.Read.
 func TicketFromListing(v *store.State, normalize func(*store.State, fsm.Command) fsm.Command, c store.Connector, e connectors.Event) fsm.Ticket {
-	ticket, _ := ticketOf(Taker{Read: normalize}, v, c, e)
+	ticket, _ := Taker{Read: normalize}.ticketOf(v, c, e)
 	if ticket.Status == fsm.TicketDeleted {
 		ticket.Status = fsm.TicketClosed
 	}
@@ -33,7 +33,7 @@ func TicketFromListing(v *store.State, normalize func(*store.State, fsm.Command)
 // does not identify the customer.
 func ImportCommand(v *store.State, normalize func(*store.State, fsm.Command) fsm.Command, c store.Connector, e connectors.Event) (command fsm.ImportConversation, ok bool) {
 	c, _ = withMappedInbox(v, c, e)
-	from := normalizedAddresses(Taker{Read: normalize}, v, c, e)
+	from := Taker{Read: normalize}.normalizedAddresses(v, c, e)
 	if len(from) == 0 {
 		return command, false
 	}

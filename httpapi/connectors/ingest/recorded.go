@@ -19,7 +19,7 @@ func IsRecorded(t Taker, c store.Connector, e connectors.Event, since time.Time)
 		rows = append(rows, row)
 	}
 	for _, address := range append(slices.Clip(e.Parties), e.Customer.Email) {
-		if contact, known := findContact(t, v, c, connectors.Event{Customer: connectors.Person{Email: address}}); known {
+		if contact, known := t.findContact(v, c, connectors.Event{Customer: connectors.Person{Email: address}}); known {
 			rows = slices.AppendSeq(rows, v.Conversations.OfContact(contact.Handle))
 		}
 	}

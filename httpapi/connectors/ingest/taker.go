@@ -35,7 +35,7 @@ var ErrLater = errors.New("the cluster cannot accept the event now")
 // such as a reply in an unknown conversation, is not an error.
 func (t Taker) Take(ctx context.Context, c store.Connector, events []connectors.Event) error {
 	for _, e := range events {
-		if err := t.ingestEvent(ctx, c, withThreadBranch(t, c, e)); err != nil {
+		if err := t.ingestEvent(ctx, c, t.withThreadBranch(c, e)); err != nil {
 			return err
 		}
 	}
@@ -45,7 +45,7 @@ func (t Taker) Take(ctx context.Context, c store.Connector, events []connectors.
 func (t Taker) ingestEvent(ctx context.Context, c store.Connector, e connectors.Event) error {
 	if v := t.View(0); e.Kind != connectors.Unknown && e.Kind != connectors.AvailabilityChanged {
 		if isTicket(v, c, e) {
-			return ingestTicketEvent(ctx, t, c, e)
+			return t.ingestTicketEvent(ctx, c, e)
 		}
 		var included bool
 		if c, included = withMappedInbox(v, c, e); !included {
@@ -59,7 +59,7 @@ func (t Taker) ingestEvent(ctx context.Context, c store.Connector, e connectors.
 		}
 		return t.recordCustomerMessage(ctx, c, e)
 	case connectors.AgentReply:
-		e.Automatic = e.Automatic || isOwnMessage(ctx, t, c, e)
+		e.Automatic = e.Automatic || t.isOwnMessage(ctx, c, e)
 		return t.recordAgentReply(ctx, c, e)
 	case connectors.AssignmentChanged:
 		return t.applyAssignment(ctx, c, e)

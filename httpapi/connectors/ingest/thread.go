@@ -10,7 +10,7 @@ import (
 // withThreadBranch gives an email its own branch of the thread, unless the thread's customer is one of
 // its senders or recipients. Otherwise all replies to one mailing would join the conversation of
 // the first customer who replied.
-func withThreadBranch(t Taker, c store.Connector, e connectors.Event) connectors.Event {
+func (t Taker) withThreadBranch(c store.Connector, e connectors.Event) connectors.Event {
 	if len(e.Parties) == 0 {
 		return e
 	}
@@ -19,11 +19,11 @@ func withThreadBranch(t Taker, c store.Connector, e connectors.Event) connectors
 	if !linked {
 		return e
 	}
-	if _, known := findContact(t, v, c, e); e.Automatic && !known {
+	if _, known := t.findContact(v, c, e); e.Automatic && !known {
 		return e // a bounce names no customer
 	}
 	isCustomer := func(address string) bool {
-		contact, known := findContact(t, v, c, connectors.Event{Customer: connectors.Person{Email: address}})
+		contact, known := t.findContact(v, c, connectors.Event{Customer: connectors.Person{Email: address}})
 		return known && contact.Handle == row.Contact
 	}
 	if !isCustomer(e.Customer.Email) && !slices.ContainsFunc(e.Parties, isCustomer) {

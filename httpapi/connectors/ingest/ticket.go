@@ -31,7 +31,7 @@ func firstConversationID(c store.Connector, remote string) store.ConversationID 
 
 // ticketOf returns what e says about its ticket. A ticket outside the connector's mapping counts
 // as closed, so that its conversation, if it has one, frees its agent.
-func ticketOf(t Taker, v *store.State, c store.Connector, e connectors.Event) (ticket fsm.Ticket, included bool) {
+func (t Taker) ticketOf(v *store.State, c store.Connector, e connectors.Event) (ticket fsm.Ticket, included bool) {
 	c, included = withMappedInbox(v, c, e)
 	ticket = fsm.Ticket{
 		Connector: c.ID, Remote: e.RemoteID(), URL: e.Conversation.URL, Status: e.Ticket.Status,
@@ -54,7 +54,7 @@ func ticketOf(t Taker, v *store.State, c store.Connector, e connectors.Event) (t
 		return ticket, false
 	}
 	if inbox, _ := v.Inboxes.Get(c.Inbox); !inbox.Removed && !c.Links {
-		ticket.Inbox, ticket.Customer = inbox.ID, normalizedAddresses(t, v, c, e)
+		ticket.Inbox, ticket.Customer = inbox.ID, t.normalizedAddresses(v, c, e)
 	}
 	// Without write access, routing cannot overrule anyone, so an unknown assignee is ignored.
 	agent, known := agentOf(v, c, e.Ticket.Assignee)
@@ -76,7 +76,7 @@ func linksToSibling(v *store.State, c store.Connector, ticket fsm.Ticket) bool {
 
 // restoreLink restores the link to a ticket's unresolved conversation after its connector was removed
 // and added again. The customer must match, because the new connector may be for another account.
-func restoreLink(ctx context.Context, t Taker, c store.Connector, e connectors.Event) error {
+func (t Taker) restoreLink(ctx context.Context, c store.Connector, e connectors.Event) error {
 	v := t.View(0)
 	if _, linked := v.Links.At(c.Handle, e.RemoteID()); linked {
 		return nil
@@ -85,19 +85,19 @@ func restoreLink(ctx context.Context, t Taker, c store.Connector, e connectors.E
 	if !found || row.Status == store.StatusClosed {
 		return nil
 	}
-	if contact, known := findContact(t, v, c, e); !known || contact.Handle != row.Contact {
+	if contact, known := t.findContact(v, c, e); !known || contact.Handle != row.Contact {
 		return nil
 	}
 	return t.linkConversation(ctx, v, c, e, row)
 }
 
 // ingestTicketEvent applies an event to its ticket's conversation.
-func ingestTicketEvent(ctx context.Context, t Taker, c store.Connector, e connectors.Event) error {
-	if err := restoreLink(ctx, t, c, e); err != nil {
+func (t Taker) ingestTicketEvent(ctx context.Context, c store.Connector, e connectors.Event) error {
+	if err := t.restoreLink(ctx, c, e); err != nil {
 		return err
 	}
 	v := t.View(0)
-	ticket, included := ticketOf(t, v, c, e)
+	ticket, included := t.ticketOf(v, c, e)
 	link, _, own := fsm.TicketAt(v, c.Handle, ticket.Remote)
 	switch {
 	case !included && (!own || link.Status == fsm.TicketClosed):
@@ -105,9 +105,9 @@ func ingestTicketEvent(ctx context.Context, t Taker, c store.Connector, e connec
 	case !included && c.Assignments() != "":
 		ticket.Status = "" // only the API can say that the ticket has left for good
 	case included && (e.Kind == connectors.Message || e.Kind == connectors.AgentReply):
-		return ingestTicketMessage(ctx, t, c, e, ticket)
+		return t.ingestTicketMessage(ctx, c, e, ticket)
 	case included && !changesState(v, c, e, ticket):
-		return applyReportedAssignee(ctx, t, c, e)
+		return t.applyReportedAssignee(ctx, c, e)
 	}
 	if own && c.Assignments() != "" {
 		ticket.Attributes = nil // likewise for a move to another inbox
@@ -118,7 +118,7 @@ func ingestTicketEvent(ctx context.Context, t Taker, c store.Connector, e connec
 	if err != nil || out.Created || !included {
 		return err
 	}
-	return applyReportedAssignee(ctx, t, c, e)
+	return t.applyReportedAssignee(ctx, c, e)
 }
 
 // changesState reports whether a change at the help desk is worth a log entry. Echoes of Rondo's own
@@ -142,14 +142,14 @@ func changesState(v *store.State, c store.Connector, e connectors.Event, ticket 
 	return moved || reassigned || ticket.Status != "" && ticket.Status != link.Status
 }
 
-func ingestTicketMessage(ctx context.Context, t Taker, c store.Connector, e connectors.Event, ticket fsm.Ticket) error {
+func (t Taker) ingestTicketMessage(ctx context.Context, c store.Connector, e connectors.Event, ticket fsm.Ticket) error {
 	v, actor, outbound := t.View(0), connectorActor(c), e.Kind == connectors.AgentReply
 	link, _ := v.Links.At(c.Handle, ticket.Remote)
 	switch {
 	case ticket.Inbox == "" && !outbound: // a rejection would be replayed for a day
 		return fmt.Errorf("%w: the connector's inbox was removed; recreate it, or give the connector another inbox", ErrLater)
 	case outbound:
-		actor, e.Automatic = actorFor(v, c, e.Agent), e.Automatic || isOwnMessage(ctx, t, c, e)
+		actor, e.Automatic = actorFor(v, c, e.Agent), e.Automatic || t.isOwnMessage(ctx, c, e)
 	}
 	if link.Conversation == 0 && (e.Automatic || len(ticket.Customer) == 0) {
 		return nil

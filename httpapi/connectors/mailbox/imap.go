@@ -67,7 +67,7 @@ func (s *imapSource) findSentFolder(ctx context.Context) (string, error) {
 }
 
 func (s *imapSource) listFolder(ctx context.Context, name string, from folderBookmark, since time.Time) (folderListing, error) {
-	box, err := examineFolder(ctx, s, name)
+	box, err := s.examineFolder(ctx, name)
 	if no, ok := errors.AsType[*imap.Error](err); ok && (no.Code == "" || no.Code == imap.ResponseCodeNonExistent) {
 		return folderListing{}, newPollError(reasonNotFound, "cannot open the folder %q; check the settings folders and sent_folder", name).withCause(no.Text)
 	}
@@ -124,12 +124,12 @@ func (s *imapSource) fetchEach(ctx context.Context, found *folderListing, uids [
 	if !cause.mayConcernItem || ctx.Err() != nil {
 		return err
 	}
-	if err := reopenFolder(ctx, s, found.next); err != nil {
+	if err := s.reopenFolder(ctx, found.next); err != nil {
 		return err
 	}
 	if len(uids) == 1 {
-		found.unreadable = append(found.unreadable, unreadableEmail{uint32(uids[0]), receivedAt(ctx, s, uids[0]), cause})
-		return reopenFolder(ctx, s, found.next)
+		found.unreadable = append(found.unreadable, unreadableEmail{uint32(uids[0]), s.receivedAt(ctx, uids[0]), cause})
+		return s.reopenFolder(ctx, found.next)
 	}
 	for one := range slices.Chunk(uids, 1) {
 		if err := s.fetchEach(ctx, found, one); err != nil {
@@ -140,12 +140,12 @@ func (s *imapSource) fetchEach(ctx context.Context, found *folderListing, uids [
 }
 
 // reopenFolder opens a folder again after a failed command, on a new connection if the server has hung up.
-func reopenFolder(ctx context.Context, s *imapSource, mark folderBookmark) error {
-	box, err := examineFolder(ctx, s, mark.Name)
+func (s *imapSource) reopenFolder(ctx context.Context, mark folderBookmark) error {
+	box, err := s.examineFolder(ctx, mark.Name)
 	if err != nil {
 		s.close()
 		if err = s.connect(ctx); err == nil {
-			box, err = examineFolder(ctx, s, mark.Name)
+			box, err = s.examineFolder(ctx, mark.Name)
 		}
 	}
 	if err == nil && box.UIDValidity != mark.Validity {
@@ -155,14 +155,14 @@ func reopenFolder(ctx context.Context, s *imapSource, mark folderBookmark) error
 }
 
 // examineFolder opens a folder with EXAMINE, which cannot change any flag.
-func examineFolder(ctx context.Context, s *imapSource, name string) (*imap.SelectData, error) {
+func (s *imapSource) examineFolder(ctx context.Context, name string) (*imap.SelectData, error) {
 	return runCommand(ctx, s, func() (*imap.SelectData, error) {
 		return s.client.Select(name, &imap.SelectOptions{ReadOnly: true}).Wait()
 	})
 }
 
 // receivedAt returns when an email arrived, or the zero time if the server cannot tell.
-func receivedAt(ctx context.Context, s *imapSource, uid imap.UID) time.Time {
+func (s *imapSource) receivedAt(ctx context.Context, uid imap.UID) time.Time {
 	messages, _ := runCommand(ctx, s, func() ([]*imapclient.FetchMessageBuffer, error) {
 		return s.client.Fetch(imap.UIDSetNum(uid), &imap.FetchOptions{UID: true, InternalDate: true}).Collect()
 	})

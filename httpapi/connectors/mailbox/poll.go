@@ -115,7 +115,7 @@ func (p *poller) ingestNewMail(ctx context.Context, cursor *leaderloop.Cursor) (
 		at.Folders = p.fresh
 	}
 	if at.Mailbox != mailboxIdentity(p.connector) {
-		if at, err = switchMailbox(ctx, p, at, cursor); err != nil {
+		if at, err = p.switchMailbox(ctx, at, cursor); err != nil {
 			return err
 		}
 	}
@@ -133,7 +133,7 @@ func (p *poller) ingestNewMail(ctx context.Context, cursor *leaderloop.Cursor) (
 		}
 	}
 	p.fresh, p.version = found.folders, cursor.Version
-	clearResolvedSkips(ctx, p, found.unreadable)
+	p.clearResolvedSkips(ctx, found.unreadable)
 	return nil
 }
 
@@ -172,11 +172,11 @@ func (p *poller) listNewMail(ctx context.Context, at mailboxPosition, added time
 		if all.skipped += len(found.unreadable); !found.scanned {
 			since = at.oldestAccepted()
 		}
-		waiting, err := retrySkipped(ctx, p, f, &found)
+		waiting, err := p.retrySkipped(ctx, f, &found)
 		if err != nil {
 			return all, err
 		}
-		failed, err := skipUnreadable(ctx, p, f, found, since)
+		failed, err := p.skipUnreadable(ctx, f, found, since)
 		if err != nil {
 			return all, err
 		}
@@ -206,7 +206,7 @@ func isUntraceable(channel connectors.Mailbox, at mailboxPosition, it mailItem) 
 // position.Dropped.
 func (p *poller) commitItems(ctx context.Context, at mailboxPosition, items []mailItem) (read, dropped map[string]int64, err error) {
 	read, dropped = map[string]int64{}, map[string]int64{}
-	known, taken := seenPredicate(p, at), false
+	known, taken := p.seenPredicate(at), false
 	for _, it := range items {
 		e := p.channel.Event(it.Mail)
 		id := shortHash(e.ID)
@@ -214,7 +214,7 @@ func (p *poller) commitItems(ctx context.Context, at mailboxPosition, items []ma
 		if known(e, it) {
 			continue
 		}
-		if err := completeOrSkip(ctx, p, &it); err != nil {
+		if err := p.completeOrSkip(ctx, &it); err != nil {
 			return nil, nil, err
 		}
 		e = p.channel.Event(it.Mail)
@@ -236,7 +236,7 @@ func (p *poller) commitItems(ctx context.Context, at mailboxPosition, items []ma
 
 // seenPredicate returns a test for mail that is known under its id or its former id. The test must
 // be called with the oldest mail first.
-func seenPredicate(p *poller, at mailboxPosition) func(connectors.Event, mailItem) bool {
+func (p *poller) seenPredicate(at mailboxPosition) func(connectors.Event, mailItem) bool {
 	returned := p.movedBackPredicate(at)
 	return func(e connectors.Event, it mailItem) bool {
 		_, seen := at.seenAt(p.channel, e, it.Mail)

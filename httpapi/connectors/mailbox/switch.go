@@ -14,7 +14,7 @@ import (
 // switchMailbox returns the position for a changed user name. A mailbox that contains known mail
 // is the old one, renamed or migrated, and is read from Floor. Any other may be a stranger with a
 // backlog, so it is read only from when the polls of the old one ended.
-func switchMailbox(ctx context.Context, p *poller, at mailboxPosition, cursor *leaderloop.Cursor) (mailboxPosition, error) {
+func (p *poller) switchMailbox(ctx context.Context, at mailboxPosition, cursor *leaderloop.Cursor) (mailboxPosition, error) {
 	at = at.rescanFrom(at.Floor)
 	at.Mailbox = mailboxIdentity(p.connector)
 	found, err := p.listNewMail(ctx, at, p.folderAddedAt(at, cursor.Reason))

@@ -28,7 +28,7 @@ func emailItem(f folder, mark folderBookmark, uid uint32) store.ItemID {
 }
 
 // skippedEmails returns the emails that earlier polls have skipped.
-func skippedEmails(p *poller) (rows []store.FailedItem) {
+func (p *poller) skippedEmails() (rows []store.FailedItem) {
 	for row := range p.Cluster.Latest().FailedItems.Of(p.connector.Handle) {
 		if kind, _ := row.ID.Split(); kind == store.ItemEmail && !row.Final {
 			rows = append(rows, row)
@@ -39,9 +39,9 @@ func skippedEmails(p *poller) (rows []store.FailedItem) {
 
 // retrySkipped fetches the skipped emails of a folder whose backoff has ended, and adds them to
 // found. It returns the ids of those that must keep waiting.
-func retrySkipped(ctx context.Context, p *poller, f folder, found *folderListing) (waiting []store.ItemID, err error) {
+func (p *poller) retrySkipped(ctx context.Context, f folder, found *folderListing) (waiting []store.ItemID, err error) {
 	var due []uint32
-	for _, row := range skippedEmails(p) {
+	for _, row := range p.skippedEmails() {
 		var uid uint32
 		_, subject := row.ID.Split()
 		_, err := fmt.Sscanf(subject, f.key()+"/%d/%d", new(uint32), &uid)
@@ -58,7 +58,7 @@ func retrySkipped(ctx context.Context, p *poller, f folder, found *folderListing
 
 // skipUnreadable counts a failed attempt for each email of a listing that was received since the given
 // time and could not be read. It returns their ids, and an error unless all may be skipped.
-func skipUnreadable(ctx context.Context, p *poller, f folder, found folderListing, since time.Time) (ids []store.ItemID, err error) {
+func (p *poller) skipUnreadable(ctx context.Context, f folder, found folderListing, since time.Time) (ids []store.ItemID, err error) {
 	for _, u := range found.unreadable {
 		name := fmt.Sprintf("the email with UID %d in %s", u.uid, found.next.Name)
 		if !u.received.IsZero() {
@@ -77,8 +77,8 @@ func skipUnreadable(ctx context.Context, p *poller, f folder, found folderListin
 
 // clearResolvedSkips deletes the skipped emails that a poll has read, or has found to be gone or
 // dismissed.
-func clearResolvedSkips(ctx context.Context, p *poller, stillUnreadable []store.ItemID) {
-	for _, row := range skippedEmails(p) {
+func (p *poller) clearResolvedSkips(ctx context.Context, stillUnreadable []store.ItemID) {
+	for _, row := range p.skippedEmails() {
 		if !slices.Contains(stillUnreadable, row.ID) {
 			p.items.RecordSuccess(ctx, row.ID)
 		}
@@ -87,7 +87,7 @@ func clearResolvedSkips(ctx context.Context, p *poller, stillUnreadable []store.
 
 // completeOrSkip adds an email's remaining header fields. If that keeps failing for this email, it
 // is assigned from its listing alone, and reported.
-func completeOrSkip(ctx context.Context, p *poller, it *mailItem) error {
+func (p *poller) completeOrSkip(ctx context.Context, it *mailItem) error {
 	id := store.NewItemID(store.ItemEmail, shortHash(it.id))
 	err := p.source.completeHeader(ctx, it)
 	f, failed := errors.AsType[*pollError](err)

@@ -116,7 +116,7 @@ func TestLeaderFailsWhileSending(t *testing.T) {
 	f := newChannelFixture(t, "twilio", "+15550100", "+15550111")
 	f.setHandler(func(http.ResponseWriter, recordedRequest) {
 		successor := New(Options{Cluster: f.Cluster, Network: f.network})
-		if successor.startDueRounds(t.Context()); successor.states[outboundConnector(f).Handle].busy {
+		if successor.startDueRounds(t.Context()); successor.states[f.outboundConnector().Handle].busy {
 			t.Error("a second leader finds the message due while the first is sending it")
 		}
 		panic(http.ErrAbortHandler)
@@ -162,7 +162,7 @@ func TestLimitOfOneCustomerDelaysOnlyThem(t *testing.T) {
 	f.wantItems()
 }
 
-func outboundConnector(f *fixture) store.Connector {
+func (f *fixture) outboundConnector() store.Connector {
 	c, _ := f.Latest().Connectors.ByID("out")
 	return c
 }

@@ -39,7 +39,7 @@ func newOAuthFixture(t *testing.T, auth string) (*fixture, *mailServer) {
 	t.Helper()
 	f, server := newMailFixture(t, StartTLS, "XOAUTH2", nil)
 	settings := map[string]string{AuthSetting: auth, "tenant": "acme", "client_id": "app", "token_url": f.api}
-	for _, s := range outboundConnector(f).Settings {
+	for _, s := range f.outboundConnector().Settings {
 		settings[s.Name] = s.Value
 	}
 	f.mustApply(fsm.PutConnector{ID: "out", Name: "Mail", Kind: store.SMTPKind, Settings: settings, Sealed: []fsm.NamedSealed{
@@ -51,7 +51,7 @@ func newOAuthFixture(t *testing.T, auth string) (*fixture, *mailServer) {
 	return f, server
 }
 
-func respondWithJSON(f *fixture, body string) {
+func (f *fixture) respondWithJSON(body string) {
 	f.setHandler(func(w http.ResponseWriter, _ recordedRequest) {
 		w.Header().Set("Content-Type", jsonType)
 		fmt.Fprint(w, body)
@@ -61,13 +61,13 @@ func respondWithJSON(f *fixture, body string) {
 func TestSMTPWithClientCredentials(t *testing.T) {
 	t.Parallel()
 	f, server := newOAuthFixture(t, oauth.AuthClientCredentials)
-	respondWithJSON(f, `{"access_token":"without permission"}`)
+	f.respondWithJSON(`{"access_token":"without permission"}`)
 	f.receiveMessage("c1", "Kim", nil)
 	const want = "client_id=app&client_secret=hush&grant_type=client_credentials&scope=https%3A%2F%2Foutlook.office365.com%2F.default"
 	if got := f.runAfter(0); len(got) != 1 || got[0].body != want || f.storedStatus().Reason != "unauthorized" {
 		t.Errorf("the token requests are %+v, and the status is %q", got, f.storedStatus().Detail)
 	}
-	respondWithJSON(f, `{"access_token":"valid"}`)
+	f.respondWithJSON(`{"access_token":"valid"}`)
 	if f.runAfter(time.Minute); len(server.takeMessages()) != 1 || f.storedStatus().Reason != "" {
 		t.Errorf("no mail after the permission was granted: %s", f.storedStatus().Detail)
 	}
@@ -77,7 +77,7 @@ func TestRotatedRefreshTokenSurvivesALeaderChange(t *testing.T) {
 	t.Parallel()
 	f, server := newOAuthFixture(t, oauth.AuthRefreshToken)
 	for i := range 3 {
-		respondWithJSON(f, fmt.Sprintf(`{"access_token":"valid","refresh_token":"r%d"}`, i+1))
+		f.respondWithJSON(fmt.Sprintf(`{"access_token":"valid","refresh_token":"r%d"}`, i+1))
 		f.receiveMessage(fmt.Sprint("c", i), "Kim", nil)
 		if got := f.runAfter(time.Minute); len(got) != 1 || !strings.HasSuffix(got[0].body, fmt.Sprint("refresh_token=r", i)) || len(server.takeMessages()) != 1 {
 			t.Fatalf("leader %d made the token requests %+v; the status is %q", i, got, f.storedStatus().Detail)

@@ -187,13 +187,13 @@ func TestPasswordIsSentOnlyOverVerifiedTLS(t *testing.T) {
 	} {
 		f, server := newMailFixture(t, c.server, sasl.Plain, map[string]string{SecuritySetting: c.client})
 		c.change(&f.network)
-		failure := f.network.SendTest(t.Context(), outboundConnector(f), store.Agent{ID: "ana", Email: "ana@example.com"})
+		failure := f.network.SendTest(t.Context(), f.outboundConnector(), store.Agent{ID: "ana", Email: "ana@example.com"})
 		if sent := server.takeMessages(); failure == nil || !strings.Contains(failure.Error(), c.want) || server.logins != 0 || len(sent) != 0 {
 			t.Errorf("want %q, got %v after %d logins", c.want, failure, server.logins)
 		}
 	}
 	f, _ := newMailFixture(t, StartTLS, sasl.Plain, map[string]string{UserSetting: "stranger"})
-	if failure := f.network.SendTest(t.Context(), outboundConnector(f), store.Agent{Email: "ana@example.com"}); failure == nil || failure.Reason != "unauthorized" {
+	if failure := f.network.SendTest(t.Context(), f.outboundConnector(), store.Agent{Email: "ana@example.com"}); failure == nil || failure.Reason != "unauthorized" {
 		t.Errorf("a wrong user name: %v", failure)
 	}
 }

@@ -116,7 +116,7 @@ func (g *Gate) enqueue(name string, unrejectable bool) (w *waiter, in bool) {
 		if other == nil {
 			return nil, false
 		}
-		rejectLastWaiter(g, other)
+		g.rejectLastWaiter(other)
 	}
 	if c == nil {
 		c = &client{}
@@ -155,16 +155,16 @@ func findClientToEvict(waiting []*client, c *client) (found *client) {
 }
 
 // rejectLastWaiter rejects the last waiter of c.
-func rejectLastWaiter(g *Gate, c *client) {
+func (g *Gate) rejectLastWaiter(c *client) {
 	last := len(c.waiting) - 1
 	c.waiting[last].verdict <- false
-	removeWaiter(g, c, last)
+	g.removeWaiter(c, last)
 	c.total-- // never reaches 0, because c had the most requests
 	g.total--
 }
 
 // removeWaiter removes a waiter from its queue.
-func removeWaiter(g *Gate, c *client, i int) {
+func (g *Gate) removeWaiter(c *client, i int) {
 	if c.waiting = slices.Delete(c.waiting, i, i+1); len(c.waiting) == 0 {
 		at := slices.Index(g.waitingClients, c)
 		g.waitingClients = slices.Delete(g.waitingClients, at, at+1)
@@ -178,7 +178,7 @@ func (g *Gate) cancelWaiter(name string, w *waiter) {
 	defer g.mu.Unlock()
 	if c := g.clients[name]; c != nil {
 		if i := slices.Index(c.waiting, w); i >= 0 {
-			removeWaiter(g, c, i)
+			g.removeWaiter(c, i)
 			g.decrementTotal(name)
 			return
 		}

@@ -167,14 +167,14 @@ func waitForIdle() {
 func (d *fixture) waitUntilReported(what string, condition func() bool) {
 	d.t.Helper()
 	d.waitUntil(what, func() bool {
-		if hasUnreportedProgress(d.running) {
+		if d.running.hasUnreportedProgress() {
 			d.advanceClock(reportInterval)
 		}
 		return condition()
 	})
 }
 
-func hasUnreportedProgress(s *Sender) bool {
+func (s *Sender) hasUnreportedProgress() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	nowMs := s.Now().UnixMilli()

@@ -12,7 +12,7 @@ func (c *webhookState) recordSuccess(l *activeDelivery, nowMs int64) {
 	c.news.Delivered++
 	c.deliveredMs = nowMs
 	if c.failingMs != 0 && nowMs-c.failingMs >= probeIntervalMs {
-		probeAll(c, nowMs)
+		c.probeAll(nowMs)
 	}
 	c.failingMs = 0
 	c.completeDelivery(l)
@@ -20,13 +20,13 @@ func (c *webhookState) recordSuccess(l *activeDelivery, nowMs int64) {
 
 // recordTestSuccess retries all letters immediately, because the receiver has accepted a test event.
 // While letters remain, only delivering one of them ends the outage.
-func recordTestSuccess(c *webhookState, nowMs int64) {
-	if probeAll(c, nowMs); len(c.deliveries) == 0 {
+func (c *webhookState) recordTestSuccess(nowMs int64) {
+	if c.probeAll(nowMs); len(c.deliveries) == 0 {
 		c.failingMs = 0
 	}
 }
 
-func probeAll(c *webhookState, nowMs int64) {
+func (c *webhookState) probeAll(nowMs int64) {
 	for _, l := range c.deliveries {
 		l.scheduleProbe(nowMs)
 	}

@@ -46,7 +46,7 @@ type attemptResult struct {
 
 // sendEvent makes one attempt and records the result.
 func (s *Sender) sendEvent(ctx context.Context, view *store.State, to destination, what *cachedEvent) {
-	got := s.post(ctx, view, to, what.ID.String(), renderBody(s, view, to.row, what), timeout)
+	got := s.post(ctx, view, to, what.ID.String(), s.renderBody(view, to.row, what), timeout)
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.finishRequest(to.requestKey)
@@ -74,7 +74,7 @@ func (s *Sender) sendEvent(ctx context.Context, view *store.State, to destinatio
 
 // renderBody renders an event for a webhook. An assignment is rendered again for each attempt, so a
 // retry never contains the details of a contact who was erased meanwhile.
-func renderBody(s *Sender, view *store.State, row store.Webhook, e *cachedEvent) []byte {
+func (s *Sender) renderBody(view *store.State, row store.Webhook, e *cachedEvent) []byte {
 	if row.Assignments && e.ChangesAssignee() {
 		if row.Format.Details {
 			view = s.Cluster.Latest() // the sender's view can predate an erasure
@@ -103,7 +103,7 @@ func (s *Sender) sendTestEvent(ctx context.Context, view *store.State, to destin
 	s.finishRequest(to.requestKey)
 	if c := s.states[to.webhook]; c != nil && ctx.Err() == nil {
 		if got.err == nil && to.row.Off == store.WebhookIsOn {
-			recordTestSuccess(c, s.nowMs(view))
+			c.recordTestSuccess(s.nowMs(view))
 		}
 		c.statusReported = false
 		c.tested = store.WebhookTest{Seq: seq, AnsweredMs: s.nowMs(view), Failure: got.reason, Status: got.status, TookMs: uint32(got.took.Milliseconds())} //nolint:gosec // at most seconds
@@ -115,7 +115,7 @@ func (s *Sender) post(ctx context.Context, view *store.State, to destination, id
 	began := time.Now()
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
-	status, err := sendRequest(ctx, s, view, to.row, id, body)
+	status, err := s.sendRequest(ctx, view, to.row, id, body)
 	got = attemptResult{status: status, err: err, took: time.Since(began)}
 	if err != nil {
 		got.reason, got.retryAfter = classifyError(err)
@@ -145,7 +145,7 @@ func classifyError(err error) (reason store.WebhookFailure, after time.Duration)
 	return webhook.FailureReason(err), 0
 }
 
-func sendRequest(ctx context.Context, s *Sender, view *store.State, row store.Webhook, id string, body []byte) (status uint16, err error) {
+func (s *Sender) sendRequest(ctx context.Context, view *store.State, row store.Webhook, id string, body []byte) (status uint16, err error) {
 	message := webhook.Message{URL: row.URL, ID: id, ContentType: row.Format.ContentType(), Body: body}
 	if name := row.Format.HeaderName; name != "" {
 		value, err := s.Open(webhook.HeaderPlace(row.ID), row.Format.HeaderValue)

@@ -119,7 +119,7 @@ func (c *webhookState) nextDue(nowMs int64) *activeDelivery {
 // scanForNextEvent finds the next subscribed event that is not blocked. more reports that records remain
 // to be scanned.
 func (c *webhookState) scanForNextEvent(read *eventCache, view *store.State, row store.Webhook) (found, more bool) {
-	if len(c.deliveries) >= fsm.MaxDeliveries && !makeRoom(c) {
+	if len(c.deliveries) >= fsm.MaxDeliveries && !c.makeRoom() {
 		return false, false
 	}
 	looked := 0
@@ -157,7 +157,7 @@ func (c *webhookState) addDelivery(f queuedEvent, conversation store.Conversatio
 
 // makeRoom gives up the oldest letter if other events are being delivered, so that it cannot
 // block them. If the receiver fails every event, nothing is given up.
-func makeRoom(c *webhookState) bool {
+func (c *webhookState) makeRoom() bool {
 	failing := slices.DeleteFunc(c.deliveriesInOrder(), func(l *activeDelivery) bool { return l.sending || l.Failure == "" || l.FirstMs > c.deliveredMs })
 	if len(failing) == 0 {
 		return false

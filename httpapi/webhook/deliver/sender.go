@@ -82,7 +82,7 @@ func New(o Options) (*Sender, error) {
 	}
 	s := &Sender{Options: o, wake: make(chan struct{}, 1), states: map[store.WebhookHandle]*webhookState{}, inFlight: map[requestKey]string{}}
 	var err error
-	s.metrics, err = newDeliveryMetrics(o.Registry, func() (int, int64) { return measureBacklog(s) })
+	s.metrics, err = newDeliveryMetrics(o.Registry, func() (int, int64) { return s.measureBacklog() })
 	return s, err
 }
 
@@ -210,7 +210,7 @@ func (s *Sender) nowMs(view *store.State) int64 { return max(view.NowMs, s.Now()
 
 // measureBacklog returns the backlog of all webhooks not disabled manually, if this node is the
 // leader.
-func measureBacklog(s *Sender) (waiting int, oldestMs int64) {
+func (s *Sender) measureBacklog() (waiting int, oldestMs int64) {
 	if !s.Cluster.Leads() {
 		return 0, 0
 	}

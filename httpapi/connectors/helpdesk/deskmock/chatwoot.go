@@ -17,7 +17,7 @@ const (
 
 type chatwoot struct{ *Desk }
 
-func isWithBot(t *Ticket) bool { return t.Status == "pending" && t.Assignee == "" }
+func (t *Ticket) isWithBot() bool { return t.Status == "pending" && t.Assignee == "" }
 
 func (c chatwoot) isAuthorized(r *http.Request) bool {
 	return r.Header.Get("Api-Access-Token") == c.Token
@@ -31,7 +31,7 @@ func (chatwoot) errorBody(status int) any {
 }
 
 func (c chatwoot) respond(r *http.Request) (int, any) {
-	pattern, t, status := matchRoute(c.Desk, r, fmt.Sprint("/api/v1/accounts/", chatwootAccount))
+	pattern, t, status := c.Desk.matchRoute(r, fmt.Sprint("/api/v1/accounts/", chatwootAccount))
 	var body struct {
 		Assignee   json.Number `json:"assignee_id"`
 		Content    string      `json:"content"`
@@ -51,7 +51,7 @@ func (c chatwoot) respond(r *http.Request) (int, any) {
 	case "GET /teams":
 		return http.StatusOK, []object{{"id": 2, "name": "VIP"}}
 	case "GET /conversations":
-		found := searchTickets(c.Desk, func(t *Ticket) bool { return r.FormValue("status") == "all" || r.FormValue("status") == t.Status })
+		found := c.Desk.searchTickets(func(t *Ticket) bool { return r.FormValue("status") == "all" || r.FormValue("status") == t.Status })
 		list, _ := paginate(found, max(0, atoiOrZero(r.FormValue("page"))-1)*chatwootConversationPage, chatwootConversationPage)
 		return http.StatusOK, object{"data": object{"payload": toJSONArray(list, c.conversation)}}
 	case "GET /conversations/{id}":
@@ -61,10 +61,10 @@ func (c chatwoot) respond(r *http.Request) (int, any) {
 		list := slices.DeleteFunc(slices.Clone(t.Messages), func(m Message) bool { return before != 0 && m.ID >= before })
 		return http.StatusOK, object{"payload": toJSONArray(list[max(0, len(list)-chatwootMessagePage):], func(m Message) object { return c.message(t, m) })}
 	case "POST /conversations/{id}/messages":
-		return http.StatusOK, c.message(t, sendByAPI(c.Desk, t, body.Content, body.Attributes["automation_rule_id"] != nil))
+		return http.StatusOK, c.message(t, c.Desk.sendByAPI(t, body.Content, body.Attributes["automation_rule_id"] != nil))
 	case "POST /conversations/{id}/assignments": // an unknown agent unassigns the conversation
-		agent := agentByID(c.Desk, string(body.Assignee))
-		if assignByAPI(c.Desk, t, agent.ID); agent.ID == "" {
+		agent := c.Desk.agentByID(string(body.Assignee))
+		if c.Desk.assignByAPI(t, agent.ID); agent.ID == "" {
 			return http.StatusOK, nil
 		}
 		return http.StatusOK, chatwootAgent(agent)
@@ -88,13 +88,13 @@ func chatwootContact(id int) object {
 func (c chatwoot) conversation(t *Ticket) object {
 	meta := object{"sender": chatwootContact(t.Customer)}
 	switch {
-	case isWithBot(t):
+	case t.isWithBot():
 		meta["assignee"], meta["assignee_type"] = object{"id": 7, "name": "Bot"}, "AgentBot" // bots are numbered separately
 	case t.Assignee != "":
-		meta["assignee"], meta["assignee_type"] = object{"id": numberOrNull(t.Assignee), "name": agentByID(c.Desk, t.Assignee).Name}, "User"
+		meta["assignee"], meta["assignee_type"] = object{"id": numberOrNull(t.Assignee), "name": c.Desk.agentByID(t.Assignee).Name}, "User"
 	}
 	return object{
-		"id": t.ID, "inbox_id": t.Source, "status": t.Status, "meta": meta, "messages": []object{c.message(t, newestMessage(t))},
+		"id": t.ID, "inbox_id": t.Source, "status": t.Status, "meta": meta, "messages": []object{c.message(t, t.newestMessage())},
 		"created_at": t.Created.Unix(), "last_activity_at": t.Updated.Unix(), "updated_at": float64(t.Updated.UnixMicro()) / 1e6,
 	}
 }
@@ -102,7 +102,7 @@ func (c chatwoot) conversation(t *Ticket) object {
 func (c chatwoot) message(t *Ticket, m Message) object {
 	kind, sender, attributes := 0, chatwootContact(t.Customer), object{}
 	if m.Agent != "" {
-		kind, sender = 1, chatwootAgent(agentByID(c.Desk, m.Agent))
+		kind, sender = 1, chatwootAgent(c.Desk.agentByID(m.Agent))
 		sender["type"] = "user"
 	}
 	if m.Automated {
@@ -130,7 +130,7 @@ func (c chatwoot) webhookPayload(t *Ticket, change changeKind) object {
 		conversation["event"], conversation["changed_attributes"] = "conversation_updated", []object{changed}
 		return conversation
 	}
-	m := newestMessage(t)
+	m := t.newestMessage()
 	body := c.message(t, m)
 	if body["message_type"] = "incoming"; m.Agent != "" {
 		body["message_type"] = "outgoing"

@@ -131,7 +131,7 @@ func (d *Desk) Write(t *Ticket) {
 
 // Assign changes a ticket's assignee. In Chatwoot, that takes the ticket from its bot.
 func (d *Desk) Assign(t *Ticket, agent string) {
-	if d.Kind == "chatwoot" && isWithBot(t) && agent != "" {
+	if d.Kind == "chatwoot" && t.isWithBot() && agent != "" {
 		t.Status = "open"
 	}
 	t.Assignee = agent
@@ -160,14 +160,14 @@ func (d *Desk) addMessage(t *Ticket, m Message, change changeKind) Message {
 func (d *Desk) recordChange(t *Ticket, change changeKind) {
 	d.serial++
 	t.version, t.Updated = t.version+1, time.Now()
-	if payload := format(d).webhookPayload(t, change); payload != nil && d.OnWebhook != nil {
+	if payload := d.format().webhookPayload(t, change); payload != nil && d.OnWebhook != nil {
 		body, _ := json.Marshal(payload) // strings and numbers always encode
 		d.OnWebhook(body)
 	}
 }
 
 // agentByID returns the agent with an id, or the zero Agent.
-func agentByID(d *Desk, id string) Agent {
+func (d *Desk) agentByID(id string) Agent {
 	if at := slices.IndexFunc(d.Agents, func(a Agent) bool { return a.ID == id }); at >= 0 {
 		return d.Agents[at]
 	}
@@ -175,13 +175,13 @@ func agentByID(d *Desk, id string) Agent {
 }
 
 // searchTickets returns the matching tickets, most recently changed first.
-func searchTickets(d *Desk, matches func(*Ticket) bool) []*Ticket {
+func (d *Desk) searchTickets(matches func(*Ticket) bool) []*Ticket {
 	list := slices.DeleteFunc(slices.Clone(d.Tickets), func(t *Ticket) bool { return t.Status == Deleted || !matches(t) })
 	slices.SortStableFunc(list, func(a, b *Ticket) int { return b.Updated.Compare(a.Updated) })
 	return list
 }
 
-func newestMessage(t *Ticket) Message { return t.Messages[len(t.Messages)-1] }
+func (t *Ticket) newestMessage() Message { return t.Messages[len(t.Messages)-1] }
 
 func customerName(id int) string  { return fmt.Sprint("Customer ", id) }
 func customerEmail(id int) string { return fmt.Sprintf("c%d@customer.example", id) }

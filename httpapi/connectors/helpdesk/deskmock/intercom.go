@@ -40,7 +40,7 @@ func (intercom) errorBody(status int) any {
 }
 
 func (c intercom) respond(r *http.Request) (int, any) {
-	pattern, t, status := matchRoute(c.Desk, r, "")
+	pattern, t, status := c.Desk.matchRoute(r, "")
 	var body intercomRequest
 	switch {
 	case status != 0:
@@ -50,7 +50,7 @@ func (c intercom) respond(r *http.Request) (int, any) {
 	}
 	switch strings.TrimSpace(pattern + " " + body.MessageType + " " + body.Type) {
 	case "GET /me":
-		admin := intercomAdmin(agentByID(c.Desk, owner))
+		admin := intercomAdmin(c.Desk.agentByID(owner))
 		admin["app"] = object{"type": "app", "id_code": intercomWorkspace, "name": "Acme", "region": "US", "timezone": "UTC", "created_at": 1, "identity_verification": false}
 		return http.StatusOK, admin
 	case "GET /admins":
@@ -61,11 +61,11 @@ func (c intercom) respond(r *http.Request) (int, any) {
 		return c.search(body)
 	case "GET /conversations/{id}":
 	case "POST /conversations/{id}/reply comment admin":
-		return http.StatusOK, c.conversation(t, c.part(t, sendByAPI(c.Desk, t, body.Body, false)))
+		return http.StatusOK, c.conversation(t, c.part(t, c.Desk.sendByAPI(t, body.Body, false)))
 	case "POST /conversations/{id}/parts assignment team":
 		c.Move(t, atoiOrZero(body.Assignee))
 	case "POST /conversations/{id}/parts assignment admin":
-		assignByAPI(c.Desk, t, agentByID(c.Desk, body.Assignee).ID)
+		c.Desk.assignByAPI(t, c.Desk.agentByID(body.Assignee).ID)
 	default:
 		return http.StatusNotFound, nil
 	}
@@ -76,10 +76,10 @@ func (c intercom) search(body intercomRequest) (int, any) {
 	var found []*Ticket
 	switch q := body.Query; q.Field + " " + q.Operator {
 	case "state !=":
-		found = searchTickets(c.Desk, func(t *Ticket) bool { return t.Status != q.Value })
+		found = c.Desk.searchTickets(func(t *Ticket) bool { return t.Status != q.Value })
 	case "updated_at >":
 		since, _ := q.Value.(float64)
-		found = searchTickets(c.Desk, func(t *Ticket) bool { return t.Updated.Unix() > int64(since) })
+		found = c.Desk.searchTickets(func(t *Ticket) bool { return t.Updated.Unix() > int64(since) })
 	default:
 		return http.StatusBadRequest, nil
 	}
@@ -103,7 +103,7 @@ func intercomAdmin(a Agent) object {
 }
 
 func (c intercom) author(t *Ticket, m Message) object {
-	if a := agentByID(c.Desk, m.Agent); a.ID != "" {
+	if a := c.Desk.agentByID(m.Agent); a.ID != "" {
 		return object{"type": "admin", "id": a.ID, "name": a.Name, "email": a.Email}
 	}
 	return object{"type": "user", "id": fmt.Sprint(t.Customer), "name": customerName(t.Customer), "email": customerEmail(t.Customer)}
@@ -138,7 +138,7 @@ func (c intercom) conversation(t *Ticket, parts ...object) object {
 
 func (c intercom) webhookPayload(t *Ticket, change changeKind) object {
 	topic, item := "conversation.user.created", c.conversation(t)
-	switch m := newestMessage(t); {
+	switch m := t.newestMessage(); {
 	case t.Status == Deleted:
 		topic, item = "conversation.deleted", object{"type": "conversation", "conversation_id": fmt.Sprint(t.ID)}
 	case change == replied && m.Agent == "":

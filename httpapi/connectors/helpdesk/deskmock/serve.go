@@ -20,7 +20,7 @@ type providerFormat interface {
 	webhookPayload(t *Ticket, change changeKind) object // nil: the provider sends none
 }
 
-func format(d *Desk) providerFormat {
+func (d *Desk) format() providerFormat {
 	return map[string]providerFormat{"chatwoot": chatwoot{d}, "intercom": intercom{d}, "zendesk": zendesk{d}}[d.Kind]
 }
 
@@ -48,7 +48,7 @@ func (d *Desk) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 				d.Faults = slices.Delete(d.Faults, at, at+1)
 			}
 		}
-		status, body = handleRequest(d, r, f.Status)
+		status, body = d.handleRequest(r, f.Status)
 	})
 	switch {
 	case f.Held != nil:
@@ -64,11 +64,11 @@ func (d *Desk) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 }
 
 // handleRequest carries out a request, unless status is that of a fault.
-func handleRequest(d *Desk, r *http.Request, status int) (int, any) {
+func (d *Desk) handleRequest(r *http.Request, status int) (int, any) {
 	if d.Requests++; r.Method != http.MethodGet {
 		d.Writes++
 	}
-	p, body := format(d), any(nil)
+	p, body := d.format(), any(nil)
 	switch {
 	case status != 0:
 	case !p.isAuthorized(r):
@@ -92,7 +92,7 @@ var ticketID = regexp.MustCompile(`/\d+`)
 
 // matchRoute returns a request's method and path below prefix, such as "GET /tickets/{id}", and the
 // ticket that it names. status is not 0 if that ticket cannot be read.
-func matchRoute(d *Desk, r *http.Request, prefix string) (pattern string, t *Ticket, status int) {
+func (d *Desk) matchRoute(r *http.Request, prefix string) (pattern string, t *Ticket, status int) {
 	path, found := strings.CutPrefix(strings.TrimSuffix(r.URL.Path, ".json"), prefix)
 	id := ticketID.FindString(path)
 	t = d.Ticket(atoiOrZero(strings.TrimPrefix(id, "/")))
@@ -106,7 +106,7 @@ func matchRoute(d *Desk, r *http.Request, prefix string) (pattern string, t *Tic
 }
 
 // assignByAPI is Desk.Assign on behalf of an API client.
-func assignByAPI(d *Desk, t *Ticket, agent string) {
+func (d *Desk) assignByAPI(t *Ticket, agent string) {
 	if d.OnAssign != nil {
 		d.OnAssign(t)
 	}
@@ -118,7 +118,7 @@ func assignByAPI(d *Desk, t *Ticket, agent string) {
 }
 
 // sendByAPI posts a message on behalf of an API client.
-func sendByAPI(d *Desk, t *Ticket, text string, automated bool) Message {
+func (d *Desk) sendByAPI(t *Ticket, text string, automated bool) Message {
 	d.Sent = append(d.Sent, fmt.Sprint(t.ID, ": ", text))
 	return d.addMessage(t, Message{Agent: owner, Text: text, Automated: automated}, replied)
 }

@@ -24,7 +24,7 @@ func (zendesk) errorBody(status int) any {
 }
 
 func (z zendesk) respond(r *http.Request) (int, any) {
-	pattern, t, status := matchRoute(z.Desk, r, "/api/v2")
+	pattern, t, status := z.Desk.matchRoute(r, "/api/v2")
 	if status != 0 {
 		return status, nil
 	}
@@ -49,7 +49,7 @@ func (z zendesk) respond(r *http.Request) (int, any) {
 		if err != nil && query != "status<solved" || r.FormValue("filter[type]") != "ticket" {
 			return http.StatusBadRequest, nil
 		}
-		found := searchTickets(z.Desk, func(t *Ticket) bool {
+		found := z.Desk.searchTickets(func(t *Ticket) bool {
 			return t.Updated.After(since) && (err == nil || t.Status != "solved" && t.Status != "closed")
 		})
 		return zendeskList(r, "results", toJSONArray(found, zendeskTicket))
@@ -99,9 +99,9 @@ func (z zendesk) updateTicket(t *Ticket, r *http.Request) (int, any) {
 	case update.Safe && update.Stamp != zendeskUpdatedAt(t):
 		return http.StatusConflict, nil
 	case update.Comment != nil:
-		events = append(events, object{"id": sendByAPI(z.Desk, t, update.Comment.Body, false).ID, "type": "Comment"})
+		events = append(events, object{"id": z.Desk.sendByAPI(t, update.Comment.Body, false).ID, "type": "Comment"})
 	default:
-		assignByAPI(z.Desk, t, string(update.Assignee))
+		z.Desk.assignByAPI(t, string(update.Assignee))
 	}
 	return http.StatusOK, object{"ticket": zendeskTicket(t), "audit": object{"events": events}}
 }
@@ -123,7 +123,7 @@ func zendeskTicket(t *Ticket) object {
 // capitals.
 func (z zendesk) webhookPayload(t *Ticket, change changeKind) object {
 	kind, event, status := "created", object{}, strings.ToUpper(t.Status)
-	switch m := newestMessage(t); {
+	switch m := t.newestMessage(); {
 	case t.Status == Deleted:
 		kind = "marked_as_spam"
 	case change == replied:
