@@ -110,7 +110,7 @@ func (c *Client) Events(ctx context.Context, after string, options ...EventOptio
 // errIterationStopped ends a stream whose consumer has stopped.
 var errIterationStopped = errors.New("the consumer stopped reading events")
 
-// A eventStream is the state of one iteration over Events.
+// An eventStream is the state of one iteration over Events.
 type eventStream struct {
 	client      *Client
 	filter      url.Values

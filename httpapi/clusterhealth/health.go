@@ -30,7 +30,7 @@ type CheckResults struct {
 	InDoubt    bool // the end of its log may be missing, so it votes only after all voters have responded
 	CannotVote bool // it runs but cannot vote: its data is lost, or it was removed
 
-	// Problems are the cluster's problems that the node reports, each with its fix. Rejects is
+	// Problems are the cluster's problems that the node reports, each with its fix. RejectsWork is
 	// set if one of them stops new work.
 	Problems    []string
 	RejectsWork bool
@@ -94,7 +94,7 @@ var Deeds = []string{ActionStartNode, ActionRepairNode, ActionFreeDiskSpace, Act
 // another cluster.
 const otherClusterReason = "a node of another cluster responds at its address"
 
-// A Action is a recommended action. Node is "" if the action concerns the whole cluster.
+// An Action is a recommended action. Node is "" if the action concerns the whole cluster.
 // Detail is set only for ActionResolve.
 type Action struct{ Do, Node, Detail string }
 

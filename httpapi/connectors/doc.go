@@ -5,7 +5,7 @@
 //	received, err := connectors.Receive(connectors.Meta{}, delivery, secrets)
 //
 // The package does no I/O and never keeps message text. The caller reads the request, supplies
-// the secrets, turns the events into commands, and responds with 200 and Received.Response once
+// the secrets, turns the events into commands, and responds with 200 and ReceiveResult.Response once
 // they are committed.
 //
 // Callers must allow for the following:

@@ -164,16 +164,16 @@ func (g Generic) parseItem(item, body any) []Event {
 			Conversation: Conversation{get(w.Conversation), get(w.URL)},
 		},
 	}
-	switch providerStatus := get(g.Types.Pointer); {
-	case g.Types.Pointer == "" || slices.Contains(g.Types.Messages, providerStatus):
-	case slices.Contains(g.Types.Replies, providerStatus):
+	switch eventType := get(g.Types.Pointer); {
+	case g.Types.Pointer == "" || slices.Contains(g.Types.Messages, eventType):
+	case slices.Contains(g.Types.Replies, eventType):
 		e.Kind = AgentReply
-	case slices.Contains(g.Types.Ignored, providerStatus):
+	case slices.Contains(g.Types.Ignored, eventType):
 		return nil
-	case strings.Contains(providerStatus, " "): // the pointer may lead to message text, which must not be stored
+	case strings.Contains(eventType, " "): // the pointer may lead to message text, which must not be stored
 		return []Event{unknownEvent("a type of several words")}
 	default:
-		return []Event{unknownEvent(providerStatus)}
+		return []Event{unknownEvent(eventType)}
 	}
 	return []Event{e}
 }

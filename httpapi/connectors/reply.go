@@ -19,7 +19,7 @@ var optOutKeywords = []string{"STOP", "STOPALL", "UNSUBSCRIBE", "CANCEL", "END",
 // IsOptOut reports whether the text of a message is an opt-out keyword.
 func IsOptOut(message string) bool {
 	message = strings.Trim(message, " \t\r\n.!")
-	return slices.ContainsFunc(optOutKeywords, func(providerStatus string) bool { return strings.EqualFold(providerStatus, message) })
+	return slices.ContainsFunc(optOutKeywords, func(keyword string) bool { return strings.EqualFold(keyword, message) })
 }
 
 // ReplyAddress returns the address for a reply to a customer's message, in the format of the

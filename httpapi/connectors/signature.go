@@ -12,7 +12,7 @@ import (
 // maxSignatureAge is the tolerance for signed timestamps, in either direction.
 const maxSignatureAge = 5 * time.Minute
 
-// verifySecret returns a *Refusal unless shown, found at place, matches the value expected for one of
+// verifySecret returns a *Refusal unless presented, found at location, matches the value expected for one of
 // the secrets. It tries every secret and compares in constant time, to prevent timing attacks.
 func verifySecret(secrets Secrets, setting Setting, location, presented string, expect func(secret string) []string) error {
 	values := secrets.valuesOf(setting)
@@ -34,7 +34,7 @@ func verifySecret(secrets Secrets, setting Setting, location, presented string, 
 	return nil
 }
 
-// verifyHeader is prove for a header with one expected value per secret.
+// verifyHeader is verifySecret for a header with one expected value per secret.
 func verifyHeader(d Delivery, secrets Secrets, setting Setting, header string, expect func(secret string) string) error {
 	return verifySecret(secrets, setting, "the header "+header, d.Header.Get(header), func(secret string) []string {
 		return []string{expect(secret)}

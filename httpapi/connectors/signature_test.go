@@ -34,7 +34,7 @@ func (p signedCase) delivery() Delivery {
 	return d
 }
 
-// signedDelivery returns the delivery of a proof.
+// signedDelivery returns the delivery of a signedCase.
 func signedDelivery(name string) Delivery {
 	return signedCases[slices.IndexFunc(signedCases, func(p signedCase) bool { return p.name == name })].delivery()
 }

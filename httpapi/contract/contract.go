@@ -59,7 +59,7 @@ func forbidUnknownFields(doc *openapi3.T) {
 	}
 }
 
-// A Exchange is a request and its response, with the bodies as byte slices.
+// An Exchange is a request and its response, with the bodies as byte slices.
 type Exchange struct {
 	Request     *http.Request
 	RequestBody []byte

@@ -13,8 +13,8 @@ func ParseRetryAfter(header http.Header) time.Duration {
 	if seconds, err := strconv.ParseUint(text, 10, 32); err == nil {
 		return time.Duration(seconds) * time.Second //nolint:gosec // of 32 bits
 	}
-	if hostPort, err := http.ParseTime(text); err == nil {
-		return max(0, time.Until(hostPort))
+	if date, err := http.ParseTime(text); err == nil {
+		return max(0, time.Until(date))
 	}
 	return 0
 }

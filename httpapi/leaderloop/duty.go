@@ -40,7 +40,7 @@ type Duty struct {
 	Wake <-chan struct{}
 }
 
-// Do runs duty whenever the node is the leader, until ctx ends. On gaining leadership it runs
+// Do runs job whenever the node is the leader, until ctx ends. On gaining leadership it runs
 // immediately, ignoring any sleep from an earlier term.
 func Do(ctx context.Context, node Node, job Duty) {
 	var until time.Time // end of the current sleep

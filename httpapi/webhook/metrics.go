@@ -9,7 +9,7 @@ import (
 	"github.com/rondohq/rondo/fsm"
 )
 
-// A attemptMetrics counts attempts. It has no host or rule labels, whose cardinality is unbounded.
+// An attemptMetrics counts attempts. It has no host or rule labels, whose cardinality is unbounded.
 type attemptMetrics struct {
 	attempts prometheus.Counter
 	failures *prometheus.CounterVec

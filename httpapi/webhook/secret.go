@@ -43,10 +43,10 @@ func NewSecret() string {
 	return secretPrefix + base64.StdEncoding.EncodeToString(random)
 }
 
-// Place returns the keyring place to which a webhook's secrets are bound.
+// Place returns the keyring scope to which a webhook's secrets are bound.
 func Place(id store.WebhookID) string { return "webhook/" + string(id) }
 
-// HeaderPlace returns the keyring place to which the value of a webhook's secret header is bound.
+// HeaderPlace returns the keyring scope to which the value of a webhook's secret header is bound.
 func HeaderPlace(id store.WebhookID) string { return Place(id) + "/header" }
 
 // sign returns the webhook-signature value, or "" for the zero Secret.

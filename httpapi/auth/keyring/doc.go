@@ -6,8 +6,8 @@
 //	sealed, err := keys.Seal("webhook/erp", "whsec_...") // stored in the state
 //	secret, err := keys.Open("webhook/erp", sealed)
 //
-// A ciphertext is bound to its place and cannot be decrypted if moved to another row. Encryption
-// is deterministic for a given secret and place, so a retried request is identical and an
+// A ciphertext is bound to its scope and cannot be decrypted if moved to another row. Encryption
+// is deterministic for a given secret and scope, so a retried request is identical and an
 // unchanged secret is not rewritten. This reveals only that the secret has not changed.
 //
 // A node may hold several keys. It encrypts with the first, in an order that is the same on

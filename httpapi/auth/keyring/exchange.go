@@ -8,7 +8,7 @@ import (
 	"filippo.io/age"
 )
 
-// A ExchangeKey is a one-time key pair for receiving keys from another node. It protects them even
+// An ExchangeKey is a one-time key pair for receiving keys from another node. It protects them even
 // if the cluster network is not encrypted.
 type ExchangeKey struct{ identity *age.X25519Identity }
 
@@ -24,7 +24,7 @@ func NewTraveller() (ExchangeKey, error) {
 // Address returns the public key, which the other node passes to Pack.
 func (t ExchangeKey) Address() string { return t.identity.Recipient().String() }
 
-// Pack encrypts this node's keys for the ExchangeKey with the given address.
+// Pack encrypts this node's keys for the ExchangeKey with the given public key.
 func (k *Keys) Pack(publicKey string) ([]byte, error) {
 	to, err := age.ParseX25519Recipient(publicKey)
 	if err != nil {

@@ -22,11 +22,11 @@ var (
 	// it.
 	ErrNoKey = errors.New("this node does not have the encryption key for the cluster's secrets")
 
-	// ErrDamaged means that a ciphertext was modified or belongs to another place.
+	// ErrDamaged means that a ciphertext was modified or belongs to another scope.
 	ErrDamaged = errors.New("the secret is corrupt or belongs to another resource: enter it again")
 )
 
-// Seal encrypts a secret and binds it to a place, such as webhook/erp.
+// Seal encrypts a secret and binds it to a scope, such as webhook/erp.
 func (k *Keys) Seal(scope, text string) (store.Sealed, error) {
 	keys := k.all()
 	if len(keys) == 0 {
@@ -44,7 +44,7 @@ func (k *Keys) Seal(scope, text string) (store.Sealed, error) {
 	return sealed, nil
 }
 
-// Open decrypts a secret that was sealed for place.
+// Open decrypts a secret that was sealed for scope.
 func (k *Keys) Open(scope string, sealed store.Sealed) (string, error) {
 	if len(sealed) < headerBytes+chacha20poly1305.NonceSizeX+chacha20poly1305.Overhead || sealed[0] != version {
 		return "", ErrDamaged
@@ -65,7 +65,7 @@ func (k *Keys) Open(scope string, sealed store.Sealed) (string, error) {
 	return string(text), nil
 }
 
-// associatedData returns the associated data that ties a ciphertext to its header and place.
+// associatedData returns the associated data that ties a ciphertext to its header and scope.
 func associatedData(head []byte, scope string) []byte {
 	return append(append(make([]byte, 0, len(head)+len(scope)), head...), scope...)
 }
@@ -77,7 +77,7 @@ func (k key) deriveSubkey(purpose string) []byte {
 	return mac.Sum(nil)
 }
 
-// nonce derives the nonce from place and text. With a random nonce, a retried request would
+// nonce derives the nonce from scope and text. With a random nonce, a retried request would
 // differ from the original.
 func (k key) nonce(scope, text string) []byte {
 	mac := hmac.New(sha256.New, k.deriveSubkey("nonce"))

@@ -45,7 +45,7 @@ type account struct {
 	// Only reconciliation uses these, and one runs at a time.
 	lastAudited string               // the last ticket of the previous audit
 	openPage    string               // see reopenListed
-	declined    map[string]time.Time // see compare
+	declined    map[string]time.Time // see reconcileTicket
 }
 
 // accountFor returns a connector's account. A changed connector is retried immediately. One whose

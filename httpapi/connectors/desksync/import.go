@@ -60,7 +60,7 @@ func (k *Keeper) handlePageFailure(ctx context.Context, a *account, deskImport *
 	}
 }
 
-// An pageImport tracks the import of one page.
+// A pageImport tracks the import of one page.
 type pageImport struct {
 	*Keeper
 	connector       store.Connector

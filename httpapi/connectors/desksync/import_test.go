@@ -27,7 +27,7 @@ func newDeskWithOpenTickets() *deskmock.Desk {
 	return desk
 }
 
-// newImportFixture returns a cluster without conversations, and has a function that runs a keeper.
+// newImportFixture returns a cluster without conversations, and has a function that runs a syncer.
 func newImportFixture(t *testing.T, desk *deskmock.Desk) (c *testCluster, run func() (stop func())) {
 	t.Helper()
 	server := pipehttp.NewServer(desk)

@@ -43,7 +43,7 @@ func (k *Keeper) syncConversation(ctx context.Context, a *account, m store.Mirro
 		return
 	}
 	if v.DueMs == 0 && !again {
-		return // the previous visit already synced it
+		return // the previous run already synced it
 	}
 	item.Conversation = v.conversation.ID
 	note := fsm.NoteMirror{Connector: a.connector.ID, Conversation: v.conversation.ID, Asked: v.Asked}

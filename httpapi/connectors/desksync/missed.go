@@ -113,11 +113,11 @@ func (a *account) fetchSkipped(ctx context.Context, view *store.State, receive f
 	archive, byTicket := a.archive.(helpdesk.TicketArchive)
 	waiting = map[string]bool{}
 	for row := range view.FailedItems.Of(a.connector.Handle) {
-		delay, skipped := strings.CutPrefix(string(row.ID), string(missedItem)+"/")
+		suffix, skipped := strings.CutPrefix(string(row.ID), string(missedItem)+"/")
 		if !skipped || !byTicket {
 			continue
 		}
-		remote, seconds, _ := strings.Cut(delay, "/")
+		remote, seconds, _ := strings.Cut(suffix, "/")
 		since, _ := strconv.ParseInt(seconds, 10, 64) // storeSkipped wrote it
 		var err error
 		if !row.Dismissed {

@@ -74,7 +74,7 @@ func isTicketGone(err error) bool {
 }
 
 // applyTicketChanges applies what has changed at the help desk, in one command. It reports whether the
-// visit may go on to write to the ticket. If not, note is complete.
+// sync may go on to write to the ticket. If not, note is complete.
 func (v *conversationSync) applyTicketChanges(ctx context.Context, note *fsm.NoteMirror, atDesk helpdesk.Conversation) (proceed bool) {
 	link, _, _ := fsm.TicketAt(v.view, v.Connector, v.Remote)
 	ticket := ingest.TicketFromListing(v.view, v.Read, v.connector, v.eventFor(atDesk))

@@ -196,7 +196,7 @@ func readJSON(response *http.Response, r request) error {
 	return nil
 }
 
-// An looseID is a JSON string or number, kept verbatim. null decodes to "".
+// A looseID is a JSON string or number, kept verbatim. null decodes to "".
 type looseID string
 
 // UnmarshalJSON implements json.Unmarshaler.

@@ -244,7 +244,7 @@ type chatwootMessage struct {
 	Attributes json.RawMessage `json:"content_attributes,omitempty"`
 }
 
-// FetchMissed implements Archive.
+// FetchMissed implements MessageArchive.
 func (c Chatwoot) FetchMissed(ctx context.Context, since time.Time, receive func(body []byte) error) error {
 	active, err := c.listActiveSince(ctx, since)
 	skipped := SkippedError{}

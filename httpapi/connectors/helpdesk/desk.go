@@ -40,7 +40,7 @@ type Desk interface {
 	SendMessage(ctx context.Context, conversation, text string) (id string, err error)
 }
 
-// An MessageArchive fetches messages whose webhook was lost.
+// A MessageArchive fetches messages whose webhook was lost.
 type MessageArchive interface {
 	// FetchMissed calls got with a webhook body for each message after since, in order within each
 	// conversation. Some may have been delivered already. A TicketArchive continues past the
@@ -48,7 +48,7 @@ type MessageArchive interface {
 	FetchMissed(ctx context.Context, since time.Time, receive func(body []byte) error) error
 }
 
-// A TicketArchive is an Archive that reads each ticket's messages separately.
+// A TicketArchive is a MessageArchive that reads each ticket's messages separately.
 type TicketArchive interface {
 	// FetchMissedIn is FetchMissed for one ticket.
 	FetchMissedIn(ctx context.Context, ticket string, since time.Time, receive func(body []byte) error) error

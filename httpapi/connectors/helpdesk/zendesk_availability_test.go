@@ -21,8 +21,8 @@ func TestZendeskCustomStatusesOnEveryPage(t *testing.T) {
 			fmt.Fprintf(w, page, true, 7, "Lunch", "offline")
 		}
 	}))
-	if receive, err := (Zendesk{API: api}).fetchAvailabilities(t.Context()); err != nil || !maps.Equal(receive, map[looseID]string{"7": Unavailable, "8": Available}) {
-		t.Errorf("the statuses are %v, %v", receive, err)
+	if got, err := (Zendesk{API: api}).fetchAvailabilities(t.Context()); err != nil || !maps.Equal(got, map[looseID]string{"7": Unavailable, "8": Available}) {
+		t.Errorf("the statuses are %v, %v", got, err)
 	}
 }
 

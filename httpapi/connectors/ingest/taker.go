@@ -72,7 +72,7 @@ func (t Taker) ingestEvent(ctx context.Context, c store.Connector, e connectors.
 	}
 }
 
-// propose submits command on behalf of by, under the event's idempotency key. A duplicate
+// propose submits command on behalf of actor, under the event's idempotency key. A duplicate
 // succeeds whatever its first outcome was. The returned state includes the outcome.
 func (t Taker) propose(ctx context.Context, c store.Connector, e connectors.Event, actor string, command fsm.Command) (store.Outcome, *store.State, error) {
 	key := store.IdempotencyKey{Source: store.KeyMessage, Scope: "connector/" + string(c.ID), Text: e.Key(string(c.ID))}

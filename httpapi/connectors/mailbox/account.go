@@ -50,7 +50,7 @@ type mailSource interface {
 	// valid, it scans the folder for mail received since the given time, and may return older mail.
 	listNewMail(ctx context.Context, f folder, from folderBookmark, since time.Time) (folderListing, error)
 
-	// fetchInto adds emails to the listing that list has just returned, by their IMAP UIDs.
+	// fetchInto adds emails to the listing that listNewMail has just returned, by their IMAP UIDs.
 	fetchInto(ctx context.Context, found *folderListing, uids []uint32) error
 
 	// completeHeader adds the header fields that list left out.
@@ -81,10 +81,10 @@ type folderListing struct {
 	scanned    bool
 }
 
-// An mailItem is an email in a listing.
+// A mailItem is an email in a listing.
 type mailItem struct {
 	connectors.Mail
-	id string // the server's id, if complete needs it
+	id string // the server's id, if completeHeader needs it
 
 	arrived time.Time // Received, or the Date field if a migration has reset Received
 }

@@ -46,7 +46,7 @@ type graphRecipient struct {
 	Address mail.Address `json:"emailAddress"`
 }
 
-// listNewMail implements source.
+// listNewMail implements mailSource.
 func (g *graphSource) listNewMail(ctx context.Context, f folder, from folderBookmark, since time.Time) (folderListing, error) {
 	name := cmp.Or(f.name, map[bool]string{false: "inbox", true: "sentitems"}[f.sent])
 	if from.Name == name && g.isOwnURL(from.Link) {
@@ -156,7 +156,7 @@ func writeField(header *bytes.Buffer, name, value string) {
 // markers lists the fields that have no property in Graph. They identify automatic mail.
 var markers = strings.Fields("return-path auto-submitted precedence content-type x-autoreply x-autorespond x-failed-recipients list-id list-post list-unsubscribe in-reply-to")
 
-// completeHeader implements source. An email whose header is unavailable, for example because it has
+// completeHeader implements mailSource. An email whose header is unavailable, for example because it has
 // been deleted, counts as written by a person.
 func (g *graphSource) completeHeader(ctx context.Context, it *mailItem) error {
 	if it.Sent {
@@ -182,8 +182,8 @@ func (g *graphSource) completeHeader(ctx context.Context, it *mailItem) error {
 	return nil
 }
 
-// fetchInto implements source. No email is skipped, because a listing suffices to assign it.
+// fetchInto implements mailSource. No email is skipped, because a listing suffices to assign it.
 func (*graphSource) fetchInto(context.Context, *folderListing, []uint32) error { return nil }
 
-// close implements source.
+// close implements mailSource.
 func (*graphSource) close() {}

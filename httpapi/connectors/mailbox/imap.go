@@ -23,7 +23,7 @@ const (
 // sentNames lists the usual names of the sent folder, for servers without SPECIAL-USE.
 var sentNames = []string{"sent", "sent items", "sent messages", "sent mail", "gesendet", "gesendete elemente", "gesendete objekte"}
 
-// listNewMail implements source. The connection stays open between polls, and is reopened once if the
+// listNewMail implements mailSource. The connection stays open between polls, and is reopened once if the
 // server has closed it.
 func (s *imapSource) listNewMail(ctx context.Context, f folder, from folderBookmark, since time.Time) (folderListing, error) {
 	for retry := s.client != nil; ; retry = false {
@@ -102,7 +102,7 @@ func (s *imapSource) listFolder(ctx context.Context, name string, from folderBoo
 	return found, nil
 }
 
-// fetchInto implements source.
+// fetchInto implements mailSource.
 func (s *imapSource) fetchInto(ctx context.Context, found *folderListing, uids []uint32) error {
 	for _, uid := range uids {
 		if err := s.fetchEach(ctx, found, []imap.UID{imap.UID(uid)}); err != nil {
@@ -188,7 +188,7 @@ func (s *imapSource) fetch(ctx context.Context, uids []imap.UID) (items []mailIt
 	})
 }
 
-// completeHeader implements source.
+// completeHeader implements mailSource.
 func (*imapSource) completeHeader(context.Context, *mailItem) error { return nil }
 
 // classifyError converts the error of an IMAP command.

@@ -136,7 +136,7 @@ func runCommand[T any](ctx context.Context, s *imapSource, command func() (T, er
 	return result, err
 }
 
-// close implements source.
+// close implements mailSource.
 func (s *imapSource) close() {
 	if s.conn != nil {
 		_ = s.conn.Close()

@@ -202,7 +202,7 @@ func isUntraceable(channel connectors.Mailbox, at mailboxPosition, it mailItem) 
 	return it.arrived.Unix() < at.Floor && (it.arrived.Unix() <= at.Forgotten || channel.Event(it.Mail).Kind == connectors.AgentReply)
 }
 
-// commitItems applies the items that are new, one at a time. It returns the entries for position.Seen and
+// commitItems applies the items that are new, one at a time. It returns the entries for mailboxPosition.Seen and
 // position.Dropped.
 func (p *poller) commitItems(ctx context.Context, at mailboxPosition, items []mailItem) (read, dropped map[string]int64, err error) {
 	read, dropped = map[string]int64{}, map[string]int64{}

@@ -56,7 +56,7 @@ type mailboxPosition struct {
 // A folderBookmark is the position in one folder.
 type folderBookmark struct {
 	Name  string `json:"name"`
-	Start int64  `json:"start,omitempty"` // see position.start
+	Start int64  `json:"start,omitempty"` // see mailboxPosition.folderStart
 
 	Reset   int64 `json:"reset,omitempty"`   // when a poll last found a new UIDVALIDITY
 	Redated int64 `json:"redated,omitempty"` // the latest arrival time that a migration has set

@@ -22,7 +22,7 @@ import (
 	"github.com/rondohq/rondo/httpapi/egress"
 )
 
-// An fakeTokenEndpoint is an in-memory token endpoint that numbers its tokens.
+// A fakeTokenEndpoint is an in-memory token endpoint that numbers its tokens.
 type fakeTokenEndpoint struct {
 	forms  []url.Values
 	status int

@@ -14,7 +14,7 @@ const (
 	// notificationStream is the polling cursor that holds a notifier's position.
 	notificationStream = "notifications"
 
-	// checkpointRecords is how many records without a notice are read before the position is
+	// checkpointRecords is how many records without a notification are read before the position is
 	// stored anyway, which bounds the reading of a new leader.
 	checkpointRecords = 10_000
 
@@ -22,12 +22,12 @@ const (
 	maxLaggingAgents = 500
 )
 
-// A notificationBacklog holds the notices that a notifier has read from the event history and not yet sent.
+// A notificationBacklog holds the notifications that a notifier has read from the event history and not yet sent.
 type notificationBacklog struct {
 	channel    store.Channels
 	read       store.RecordID // the last record that was read
 	unsaved    int            // records read since the position was stored
-	changed    bool           // notices were added or removed since then
+	changed    bool           // notifications were added or removed since then
 	recipients map[store.AgentHandle]*recipientQueue
 }
 
@@ -44,8 +44,8 @@ type notification struct {
 	rec *store.Record
 }
 
-// A backlogPosition is the stored form of a backlog. Every notice up to Read is done, except that each
-// agent in Behind still waits for the notices from the given record on. One agent's full mailbox
+// A backlogPosition is the stored form of a backlog. Every notification up to Read is done, except that each
+// agent in Behind still waits for the notifications from the given record on. One agent's full mailbox
 // therefore neither delays the others nor makes a new leader repeat their messages.
 type backlogPosition struct {
 	Read   store.RecordID                       `json:"read"`
@@ -90,7 +90,7 @@ func (p backlogPosition) oldest() store.RecordID {
 }
 
 // encodePosition returns the text to store. If too many agents are behind, it falls back to before the
-// oldest waiting notice, so that a new leader repeats notices instead of losing them.
+// oldest waiting notification, so that a new leader repeats notifications instead of losing them.
 func (b *notificationBacklog) encodePosition() string {
 	p := backlogPosition{b.read, map[store.AgentHandle]store.RecordID{}}
 	for agent, r := range b.recipients {
@@ -130,7 +130,7 @@ func (b *notificationBacklog) add(rec store.Record, wanted func(store.AgentHandl
 			r = &recipientQueue{}
 			b.recipients[n.Agent] = r
 		}
-		// The newest notice of a kind says all that the earlier ones about the conversation did.
+		// The newest notification of a kind says all that the earlier ones about the conversation did.
 		r.waiting = slices.DeleteFunc(r.waiting, func(old notification) bool {
 			return old.Kind == n.Kind && old.rec.Conversation == rec.Conversation && old.rec.Team == rec.Team
 		})

@@ -14,10 +14,10 @@ import (
 // Settings of every notifier.
 const (
 	ConsoleSetting  = "console"  // the URL at which agents open the console
-	LanguageSetting = "language" // a key of wordings; default: en
+	LanguageSetting = "language" // a key of translations; default: en
 )
 
-// maxLines limits the notices that one message lists.
+// maxLines limits the notifications that one message lists.
 const maxLines = 10
 
 // A digest is one message to an agent. Its texts are plain, single lines.
@@ -32,7 +32,7 @@ type digestLine struct{ text, link string }
 
 // A translation holds the texts of one language.
 type translation struct {
-	kinds               map[string]string // by the name of the notice kind
+	kinds               map[string]string // by the name of the notification kind
 	other               string
 	several, more       string // with a count
 	test, open, unnamed string
@@ -89,7 +89,7 @@ func testDigest(c store.Connector) digest {
 	return digest{w.test, []digestLine{{w.test, consoleLink(c, "inbox")}}, w.open}
 }
 
-// buildDigest lists offers first, because they expire, and then the newest notices.
+// buildDigest lists offers first, because they expire, and then the newest notifications.
 func buildDigest(view *store.State, c store.Connector, notifications []notification) digest {
 	w := translationFor(c)
 	notifications = slices.Clone(notifications)

@@ -7,7 +7,7 @@
 //
 // Notifications are read from the event history, and the position is stored after each round. A
 // new leader can therefore repeat one round, but skips nothing. Everything that is waiting for
-// an agent goes into one message, and obsolete notices are dropped just before sending.
+// an agent goes into one message, and obsolete notifications are dropped just before sending.
 //
 // A message or an agent that fails backs off alone (package retry), until it is sent, dismissed
 // or an hour old.

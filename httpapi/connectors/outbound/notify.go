@@ -55,7 +55,7 @@ func (s *Sender) sendNotifications(ctx context.Context, o *connectorState) {
 		_, id := row.ID.Split()
 		agent, _ := view.Agents.EverByID(store.AgentID(id))
 		if r := b.recipients[agent.Handle]; !row.Final && (r == nil || len(r.waiting) == 0) {
-			o.items.RecordSuccess(ctx, row.ID) // its notices have left the event history
+			o.items.RecordSuccess(ctx, row.ID) // its notifications have left the event history
 		}
 	}
 	due := o.dueAgents(view, s.Now())
@@ -67,7 +67,7 @@ func (s *Sender) sendNotifications(ctx context.Context, o *connectorState) {
 	}
 }
 
-// notifyAgent sends an agent's waiting notices as one message.
+// notifyAgent sends an agent's waiting notifications as one message.
 func (s *Sender) notifyAgent(ctx context.Context, o *connectorState, handle store.AgentHandle) (tried bool, f *provider.Failure) {
 	view, now, r := s.Cluster.Latest(), s.Now(), o.backlog.recipients[handle]
 	if !s.Cluster.Leads() || view.Term != o.term || view.Settings.Outgoing.Paused() {

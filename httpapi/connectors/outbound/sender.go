@@ -65,7 +65,7 @@ type Sender struct {
 	states map[store.ConnectorHandle]*connectorState
 }
 
-// An connectorState is the leader's state of one connector. While busy is set, only the running round
+// A connectorState is the leader's state of one connector. While busy is set, only the running round
 // touches the other fields.
 type connectorState struct {
 	busy         bool // guarded by Sender.mu
@@ -131,7 +131,7 @@ func (s *Sender) startDueRounds(ctx context.Context) (rest time.Duration) {
 	return 0
 }
 
-// stateOf returns a connector's outlet. A changed connector is retried immediately.
+// stateOf returns a connector's state. A changed connector is retried immediately.
 func (s *Sender) stateOf(c store.Connector, term uint64) *connectorState {
 	o := s.states[c.Handle]
 	switch {

@@ -7,7 +7,7 @@ import (
 	"strings"
 )
 
-// A errorResponse is an error response, reduced to what rules test.
+// An errorResponse is an error response, reduced to what rules test.
 type errorResponse struct {
 	status       int
 	fromProvider bool   // the body is in the provider's error format
@@ -15,7 +15,7 @@ type errorResponse struct {
 	message      string // what to show of the body; never a customer's address
 }
 
-// A errorRule classifies the responses that it matches. The provider rejected such a request before
+// An errorRule classifies the responses that it matches. The provider rejected such a request before
 // acting on it.
 type errorRule struct {
 	matches  func(errorResponse) bool
@@ -26,14 +26,14 @@ type errorRule struct {
 	source   string // the document or source file that describes the response
 }
 
-// A ErrorTable classifies one provider's errors.
+// An ErrorTable classifies one provider's errors.
 type ErrorTable struct {
 	name  string
 	parse func(body []byte) errorResponse
 	rules []errorRule // the first match applies, and httpRules after them
 
 	// outage is the scope of a server error, and of a response that is not the provider's. It is
-	// Item where a periodic request detects outages, and ScopeConnector where each attempt risks a message.
+	// ScopeItem where a periodic request detects outages, and ScopeConnector where each attempt risks a message.
 	outage Scope
 }
 

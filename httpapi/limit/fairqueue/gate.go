@@ -45,7 +45,7 @@ type waiter struct {
 	unrejectable bool      // cannot be rejected
 }
 
-// New returns a Gate that admits places requests at once and holds at most most requests,
+// New returns a Gate that admits slots requests at once and holds at most limit requests,
 // admitted plus waiting. timeout limits the wait; 0 means no limit.
 func New(slots, limit int, timeout time.Duration) *Gate {
 	return &Gate{slots: slots, maxRequests: limit, timeout: timeout, free: slots, clients: map[string]*client{}}

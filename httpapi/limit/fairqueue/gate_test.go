@@ -9,7 +9,7 @@ import (
 	"time"
 )
 
-// A queueHarness waits at a gate, and notes who is let in and who is turned away.
+// A queueHarness sends requests to a queue, and records which are admitted and which are rejected.
 type queueHarness struct {
 	queue    *Gate
 	canceled chan struct{}

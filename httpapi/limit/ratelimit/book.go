@@ -41,7 +41,7 @@ type callerState struct {
 	last    time.Time
 }
 
-// NewBook returns a Book that tracks up to most callers. Beyond that, the least recently seen
+// NewBook returns a Book that tracks up to maxCallers callers. Beyond that, the least recently seen
 // caller is evicted and its limit resets.
 func NewBook(maxCallers int) *Book {
 	return &Book{maxCallers: maxCallers, callers: map[string]*list.Element{}, order: list.New()}

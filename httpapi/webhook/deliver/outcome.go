@@ -6,8 +6,8 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// recordSuccess completes a letter and releases the next event of its conversation. If the receiver
-// had been down, all other letters are retried immediately.
+// recordSuccess completes a delivery and releases the next event of its conversation. If the receiver
+// had been down, all other deliveries are retried immediately.
 func (c *webhookState) recordSuccess(l *activeDelivery, nowMs int64) {
 	c.news.Delivered++
 	c.deliveredMs = nowMs
@@ -18,8 +18,8 @@ func (c *webhookState) recordSuccess(l *activeDelivery, nowMs int64) {
 	c.completeDelivery(l)
 }
 
-// recordTestSuccess retries all letters immediately, because the receiver has accepted a test event.
-// While letters remain, only delivering one of them ends the outage.
+// recordTestSuccess retries all deliveries immediately, because the receiver has accepted a test event.
+// While deliveries remain, only delivering one of them ends the outage.
 func (c *webhookState) recordTestSuccess(nowMs int64) {
 	if c.probeAll(nowMs); len(c.deliveries) == 0 {
 		c.failingMs = 0
@@ -32,7 +32,7 @@ func (c *webhookState) probeAll(nowMs int64) {
 	}
 }
 
-// completeDelivery replaces a letter with the next event of its conversation.
+// completeDelivery replaces a delivery with the next event of its conversation.
 func (c *webhookState) completeDelivery(l *activeDelivery) {
 	c.removeDelivery(l)
 	if len(l.following) > 0 {
@@ -41,7 +41,7 @@ func (c *webhookState) completeDelivery(l *activeDelivery) {
 	}
 }
 
-// removeDelivery removes a letter permanently.
+// removeDelivery removes a delivery permanently.
 func (c *webhookState) removeDelivery(l *activeDelivery) {
 	delete(c.deliveries, l.Event)
 	delete(c.dirty, l.Event)
@@ -54,7 +54,7 @@ func (c *webhookState) removeDelivery(l *activeDelivery) {
 	}
 }
 
-// recordFailure records a failed attempt and schedules the next. After the last attempt the letter is
+// recordFailure records a failed attempt and schedules the next. After the last attempt the delivery is
 // given up or, if nothing else was delivered either, the webhook is disabled.
 func (c *webhookState) recordFailure(l *activeDelivery, got attemptResult, nowMs int64) {
 	if c.failingMs == 0 {
@@ -88,7 +88,7 @@ func (c *webhookState) recordFailure(l *activeDelivery, got attemptResult, nowMs
 	}
 }
 
-// moveToDeadLetters turns a letter into a dead letter and releases the later events of its conversation.
+// moveToDeadLetters turns a delivery into a dead letter and releases the later events of its conversation.
 func (c *webhookState) moveToDeadLetters(l *activeDelivery) {
 	dead := l.Delivery
 	dead.Dead, dead.DueMs = true, 0

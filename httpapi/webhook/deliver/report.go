@@ -27,8 +27,8 @@ const (
 // unreportedProgress is a webhook's progress since the last report.
 type unreportedProgress struct {
 	from       store.RecordID          // the position stored in the state
-	known      map[store.RecordID]bool // letters that have a row in the state
-	dirty      map[store.RecordID]bool // letters whose row is out of date
+	known      map[store.RecordID]bool // deliveries that have a row in the state
+	dirty      map[store.RecordID]bool // deliveries whose row is out of date
 	done       []store.RecordID        // rows to delete
 	dead       []store.Delivery
 	news       fsm.DeliveryNews

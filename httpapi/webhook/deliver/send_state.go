@@ -45,9 +45,9 @@ type webhookState struct {
 	webhook store.WebhookHandle
 	era     uint64
 
-	head           store.RecordID // Invariant: every event up to head is delivered, is a letter, or follows one.
+	head           store.RecordID // Invariant: every event up to head is delivered, is an activeDelivery, or follows one.
 	deliveries     map[store.RecordID]*activeDelivery
-	byConversation map[store.ConversationHandle]*activeDelivery // the letter that blocks each conversation
+	byConversation map[store.ConversationHandle]*activeDelivery // the delivery that blocks each conversation
 	sending        int
 
 	lookedAt  time.Time // last comparison with a fresh view
@@ -63,7 +63,7 @@ type webhookState struct {
 	statusReported bool // off and tested are committed, or about to be
 }
 
-// A activeDelivery is an event being delivered.
+// An activeDelivery is an event being delivered.
 type activeDelivery struct {
 	store.Delivery
 	sending   bool
@@ -101,12 +101,12 @@ func newWebhookState(view *store.State, row store.Webhook, nowMs int64) *webhook
 	return c
 }
 
-// deliveriesInOrder lists the letters, the oldest event first.
+// deliveriesInOrder lists the deliveries, the oldest event first.
 func (c *webhookState) deliveriesInOrder() []*activeDelivery {
 	return slices.SortedFunc(maps.Values(c.deliveries), func(a, b *activeDelivery) int { return a.Event.Compare(b.Event) })
 }
 
-// nextDue returns the oldest letter that is due.
+// nextDue returns the oldest delivery that is due.
 func (c *webhookState) nextDue(nowMs int64) *activeDelivery {
 	for _, l := range c.deliveriesInOrder() {
 		if !l.sending && l.DueMs <= nowMs {
@@ -155,7 +155,7 @@ func (c *webhookState) addDelivery(f queuedEvent, conversation store.Conversatio
 	return l
 }
 
-// makeRoom gives up the oldest letter if other events are being delivered, so that it cannot
+// makeRoom gives up the oldest delivery if other events are being delivered, so that it cannot
 // block them. If the receiver fails every event, nothing is given up.
 func (c *webhookState) makeRoom() bool {
 	failing := slices.DeleteFunc(c.deliveriesInOrder(), func(l *activeDelivery) bool { return l.sending || l.Failure == "" || l.FirstMs > c.deliveredMs })
@@ -166,7 +166,7 @@ func (c *webhookState) makeRoom() bool {
 	return true
 }
 
-// probeOldest retries the oldest letter early, if the receiver is failing and has not been tried
+// probeOldest retries the oldest delivery early, if the receiver is failing and has not been tried
 // recently.
 func (c *webhookState) probeOldest(nowMs int64) {
 	if c.failingMs == 0 || c.sending > 0 || nowMs-c.lastTryMs < probeIntervalMs {

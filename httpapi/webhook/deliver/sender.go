@@ -31,7 +31,7 @@ type Options struct {
 	Client  *http.Client // from egress.NewClient
 	Hosts   func() egress.Hosts
 
-	// Open decrypts a secret that was sealed for place.
+	// Open decrypts a secret that was sealed for scope.
 	Open func(scope string, sealed store.Sealed) (string, error)
 
 	// Render encodes an event for clients. view includes the record.

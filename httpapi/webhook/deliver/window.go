@@ -12,14 +12,14 @@ import (
 // maxCachedEvents limits the number of cached records.
 const maxCachedEvents = 4096
 
-// A eventCache caches the newest records, so each is read and rendered once for all webhooks. A
+// An eventCache caches the newest records, so each is read and rendered once for all webhooks. A
 // webhook that lags further reads from the state.
 type eventCache struct {
 	after  store.RecordID // Invariant: events holds every record after this id, up to the newest read.
 	events []*cachedEvent
 }
 
-// An cachedEvent is a record with its rendered body.
+// A cachedEvent is a record with its rendered body.
 type cachedEvent struct {
 	store.Record
 	once sync.Once
@@ -35,7 +35,7 @@ func (e *cachedEvent) renderedBody(view *store.State, render func(*store.State, 
 	return e.body
 }
 
-// eventsAfter yields the records of view after id, in order. The window follows the webhook that is
+// eventsAfter yields the records of view after id, in order. The cache follows the webhook that is
 // furthest ahead, and restarts if id is past its end.
 func (w *eventCache) eventsAfter(view *store.State, id store.RecordID) iter.Seq[*cachedEvent] {
 	if w.lastID().Compare(id) < 0 {
@@ -53,7 +53,7 @@ func (w *eventCache) eventsAfter(view *store.State, id store.RecordID) iter.Seq[
 	return func(yield func(*cachedEvent) bool) {
 		for _, e := range w.events[w.indexOf(id.Next()):] {
 			if e.ID.Compare(view.Records.Newest()) > 0 || !yield(e) {
-				return // view is older than the window
+				return // view is older than the cache
 			}
 		}
 		for rec := range view.Records.From(w.lastID().Next()) {
