@@ -5,7 +5,7 @@
 // operations have methods, and Do sends any other request. The package imports only the standard
 // library. It does not balance load (see StartAt), cache, log or follow redirects.
 //
-// Read client.go first, then call.go (retries), gateway.go (typed methods), batch.go, events.go
+// Read client.go first, then request.go (retries), gateway.go (typed methods), batch.go, events.go
 // and problem.go (errors).
 package client
 

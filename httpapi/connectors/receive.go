@@ -1,6 +1,9 @@
 package connectors
 
-import "net/http"
+import (
+	"net/http"
+	"time"
+)
 
 // ReceiveResult is the result of a delivery. A handshake has no events, and other deliveries may have
 // none.
@@ -26,4 +29,38 @@ func Receive(channel Channel, d Delivery, secrets Secrets) (ReceiveResult, error
 		return ReceiveResult{}, err
 	}
 	return ReceiveResult{channel.Acknowledgement(), sanitizeEvents(events)}, nil
+}
+
+// Fetched parses a missed delivery that was retrieved through the provider's API and so needs no
+// verification. Any error is a *Refusal.
+func Fetched(channel Channel, body []byte, at time.Time) ([]Event, error) {
+	events, err := channel.Read(Delivery{Body: body, At: at})
+	if err != nil {
+		return nil, err //nolint:wrapcheck // a Refusal says all
+	}
+	return sanitizeEvents(events), nil
+}
+
+// EventFromListing converts a conversation from a help desk's API to the event that its webhook would
+// produce, so that both have the same ids and addresses. status and assignee are in the help
+// desk's terms. ok is false if from is not a help desk.
+func EventFromListing(from Channel, at Location, customer Person, status, assignee string) (e Event, ok bool) {
+	id := looseString(at.Conversation.ID)
+	e.Location, e.Ticket = at, newTicket(status, Person{ID: assignee})
+	switch desk := from.(type) {
+	case Chatwoot:
+		e.Channel, e.Conversation = "chatwoot", desk.conversation(looseString(at.Account), id)
+		e.Ticket = chatwootTicket(status, Person{ID: assignee})
+	case Intercom:
+		var body intercomBody
+		body.App, body.Data.Item.ID = looseString(at.Account), id
+		e.Channel, e.Conversation = "intercom", desk.conversation(body)
+	case Zendesk:
+		e.Channel, e.Conversation = "zendesk", desk.conversation(id)
+	default:
+		return e, false
+	}
+	customer.sanitize()
+	e.Customer = customer
+	return e, true
 }

@@ -6,6 +6,8 @@ import (
 	"encoding/hex"
 	"hash"
 	"net/http"
+	"net/url"
+	"strings"
 	"time"
 )
 
@@ -67,4 +69,29 @@ func verifyTimestamp(header http.Header, name string, now time.Time) error {
 		return reject(StaleTimestamp, "the signature's timestamp is more than %v from the time of receipt: check the clocks of this node and the sender", maxSignatureAge)
 	}
 	return nil
+}
+
+// urlTokenName names the secret of providers that send a token instead of a signature.
+const urlTokenName = "token"
+
+// verifyToken returns a *Refusal unless the delivery carries the token as ?token=, as a Bearer
+// token or as the Basic password.
+func verifyToken(d Delivery, secrets Secrets, setting Setting) error {
+	return verifySecret(secrets, setting, "the token (in the Authorization header or as ?token= in the URL)", presentedToken(d), verbatimSecret)
+}
+
+func presentedToken(d Delivery) string {
+	request := http.Request{Header: d.Header}
+	if _, password, basic := request.BasicAuth(); basic {
+		return password
+	}
+	scheme, token, _ := strings.Cut(d.Header.Get("Authorization"), " ")
+	if strings.EqualFold(scheme, "Bearer") {
+		return token
+	}
+	query, err := url.ParseQuery(d.Query)
+	if err != nil {
+		return ""
+	}
+	return query.Get("token")
 }

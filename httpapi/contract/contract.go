@@ -3,7 +3,7 @@
 //
 // Every response must match the document. A request that the server accepted, or rejected for a
 // reason other than validation, must be valid by the document. A request that the server
-// rejected as malformed must be invalid by the document, except for the cases in blind.go.
+// rejected as malformed must be invalid by the document, except for the cases in undocumented.go.
 //
 // Read New and Check, then transport.go.
 package contract

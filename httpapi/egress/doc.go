@@ -2,5 +2,5 @@
 // (SSRF). It provides the allowlist of hosts, and a client that enforces it and uses neither
 // redirects nor proxies.
 //
-// Read hosts.go, then public.go and guarded.go.
+// Read allowlist.go, then public.go and client.go.
 package egress

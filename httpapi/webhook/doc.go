@@ -23,5 +23,5 @@
 // redirects nor proxies. MaxRequests, MaxRequestsPerHost and MaxResponseBytes limit the requests. An
 // attempt that gets no slot before its deadline fails.
 //
-// Read caller.go (scheduling), call.go (one attempt), answer.go, secret.go and metrics.go.
+// Read dispatcher.go (scheduling), attempt.go (one attempt), response.go, secret.go and metrics.go.
 package webhook

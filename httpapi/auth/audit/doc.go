@@ -4,6 +4,6 @@
 // fit in its queue or on the disk are dropped and counted. The caller decides which requests to
 // log.
 //
-// Read entry.go first, then log.go (the queue), writer.go and segment.go (files), keep.go
+// Read entry.go first, then log.go (the queue), writer.go and segment.go (files), retention.go
 // (retention) and search.go.
 package audit

@@ -14,5 +14,5 @@
 // every node, and decrypts with any. Keys are never removed: nodes that each generated a key
 // converge through Add.
 //
-// Package httpapi authorises and transports key exchanges. Read keys.go, then seal.go.
+// Package httpapi authorises and transports key exchanges. Read keyring.go, then seal.go.
 package keyring

@@ -17,9 +17,9 @@
 //
 // An unreachable help desk is retried with increasing backoff, and the state records the reason
 // (fsm.HelpDesk). A failing conversation backs off on its own, and is retried until it succeeds or
-// an operator dismisses it (failed.go). MaxRequests, MaxRequestsPerDesk and package helpdesk limit the
+// an operator dismisses it (retry.go). MaxRequests, MaxRequestsPerDesk and package helpdesk limit the
 // requests.
 //
-// Read keeper.go (scheduling), account.go (backoff), look.go and ticket.go (one conversation),
-// message.go, agents.go, missed.go, reconcile.go and propose.go.
+// Read syncer.go (scheduling), account.go (backoff), conversation.go and ticket.go (one conversation),
+// assignment_message.go, agents.go, missed_messages.go and reconcile.go.
 package desksync

@@ -10,7 +10,7 @@
 // last hour's emails and those that left no record, the event history remembers the others
 // (ingest.IsRecorded), and idempotency keys cover two leaders that overlap.
 //
-// An email that the server keeps failing to send delays the others for three attempts (unread.go).
+// An email that the server keeps failing to send delays the others for three attempts (unreadable.go).
 //
-// Read keeper.go (scheduling), poll.go, position.go, and then imap.go or graph.go.
+// Read supervisor.go (scheduling), poll.go, position.go, and then imap.go or graph.go.
 package mailbox

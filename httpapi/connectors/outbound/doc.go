@@ -15,5 +15,5 @@
 // Errors that are stored or logged never contain a customer's address or a message's text.
 //
 // Read sender.go (the loop), then replies.go and channels.go for customers, and backlog.go,
-// notify.go, digest.go, slack.go and smtp.go for agents. call.go makes the HTTP requests.
+// notify.go, digest.go, slack.go and smtp.go for agents. request.go makes the HTTP requests.
 package outbound

@@ -12,6 +12,6 @@
 // The state holds the subscriptions, package httpapi renders the events, and package egress
 // restricts the hosts and refuses redirects.
 //
-// Read sender.go (the loop), send_state.go (per-webhook state), outcome.go, send.go (one
+// Read sender.go (the loop), webhook_state.go (per-webhook state), outcome.go, send.go (one
 // request), report.go and metrics.go.
 package deliver

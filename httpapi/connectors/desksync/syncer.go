@@ -8,6 +8,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/google/uuid"
 	"github.com/hashicorp/go-hclog"
 
 	"github.com/rondohq/rondo/fsm"
@@ -173,4 +174,16 @@ func (k *Keeper) finishTask(at taskKey) {
 	case k.taskEnded <- struct{}{}:
 	default: // a wake-up is already pending
 	}
+}
+
+const principal = "system:mirror" // the actor of sync results
+
+// propose submits a command, retrying under the same idempotency key while the outcome is
+// unknown. done is false if the command was rejected or the outcome stays unknown.
+func (k *Keeper) propose(ctx context.Context, command fsm.Command, by string) (rejection *store.Rejection, done bool) {
+	rejection, err := leaderloop.Tell(ctx, k.Cluster, fsm.NewItem(command, by, "", store.IdempotencyKey{Source: store.KeyMinted, Text: uuid.NewString()}))
+	if err != nil {
+		k.Logger.Debug("could not commit a help desk sync result; will retry", "error", err)
+	}
+	return rejection, err == nil && rejection == nil
 }
