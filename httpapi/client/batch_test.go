@@ -68,8 +68,8 @@ func runBatch(t *testing.T, c *client.Client, prefix string, n int, options ...c
 	return replayed
 }
 
-// TestBatchSurvivesTruncatedResponsesAndBusyNodes: each write has its result once, in order, though answers are cut off
-// and nodes are busy; and nothing is done twice.
+// TestBatchSurvivesTruncatedResponsesAndBusyNodes: each write has its result once, in order, though
+// answers are cut off and nodes are busy; and nothing is done twice.
 func TestBatchSurvivesTruncatedResponsesAndBusyNodes(t *testing.T) {
 	var calls atomic.Int64
 	cut := newFaultyProxy(t, func(w http.ResponseWriter, r *http.Request, node http.Handler) {

@@ -47,8 +47,8 @@ func scriptedHandler(texts ...string) (handler http.HandlerFunc, requests *[]str
 
 func eventText(id string) string { return "id: " + id + "\nevent: x\ndata: {}\n\n" }
 
-// TestEventsResumeAfterInterruption: a stream goes on behind the last whole block, whatever ended the one before: its
-// end, a refusal for a while, half a block, silence.
+// TestEventsResumeAfterInterruption: a stream goes on behind the last whole block, whatever ended
+// the one before: its end, a refusal for a while, half a block, silence.
 func TestEventsResumeAfterInterruption(t *testing.T) {
 	server, requests := newScriptedNode(t,
 		"retry: 1000\nid: 1.0\n\n"+eventText("2.0")+": heartbeat\nid: 4.0\n\n",
@@ -100,7 +100,8 @@ func TestSlowConsumerKeepsItsStream(t *testing.T) {
 	})
 }
 
-// TestEventsEndOnFinalErrorOrCancel: what no node would answer better ends a stream, and so does its context.
+// TestEventsEndOnFinalErrorOrCancel: what no node would answer better ends a stream, and so does
+// its context.
 func TestEventsEndOnFinalErrorOrCancel(t *testing.T) {
 	refusing, _ := newScriptedNode(t, `422 {"code":"unknown_reference","detail":"there is no team \"x\""}`)
 	for _, err := range newClient(t, refusing).Events(t.Context(), "") {

@@ -43,8 +43,8 @@ type request struct {
 	tokenRenewed      bool   // see wasTokenReplaced
 }
 
-// acceptsIdempotencyKey reports whether the route accepts an Idempotency-Key. All writes do, except messages
-// and forms, which are deduplicated by their own id and reject the header.
+// acceptsIdempotencyKey reports whether the route accepts an Idempotency-Key. All writes do, except
+// messages and forms, which are deduplicated by their own id and reject the header.
 func (c *request) acceptsIdempotencyKey() bool {
 	if c.method == http.MethodGet || c.method == http.MethodHead {
 		return false
@@ -173,8 +173,8 @@ func (c *Client) chooseNode(req *request, backoffUntil []time.Time) int {
 	return best
 }
 
-// waitBeforeRetry waits before the next attempt. It returns an error if ctx has ended, or will end before
-// any node's backoff does.
+// waitBeforeRetry waits before the next attempt. It returns an error if ctx has ended, or will end
+// before any node's backoff does.
 func (c *Client) waitBeforeRetry(ctx context.Context, req *request, attempts int, backoffUntil []time.Time) error {
 	wait := min(maxBackoff, minBackoff<<min(attempts-1, 10))
 	wait = wait/2 + rand.N(wait/2+1)

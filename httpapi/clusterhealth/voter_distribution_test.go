@@ -5,8 +5,8 @@ import (
 	"testing"
 )
 
-// TestVoterDistributionAdvice reads nodes by their regions: a dot follows without a vote, an r is a read
-// replica.
+// TestVoterDistributionAdvice reads nodes by their regions: a dot follows without a vote, an r is a
+// read replica.
 func TestVoterDistributionAdvice(t *testing.T) {
 	for regions, want := range map[string]string{
 		"eu eu us":         "Region eu has 2 of 3 voters: losing it would lose the quorum. Add a node in another region.",

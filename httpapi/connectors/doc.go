@@ -19,9 +19,9 @@
 //   - Event.Type comes from the provider, so bound its cardinality when counting.
 //   - The caller limits the body size.
 //
-// Read channel.go first, then event.go, receive.go, event_identity.go, rejection.go and signature.go. Each
-// channel has its own file; meta.go uses whatsapp.go and messenger.go, and email.go uses
-// mail_header.go. loose_json.go is the tolerant JSON decoder.
+// Read channel.go first, then event.go, receive.go, event_identity.go, rejection.go and
+// signature.go. Each channel has its own file; meta.go uses whatsapp.go and messenger.go, and
+// email.go uses mail_header.go. loose_json.go is the tolerant JSON decoder.
 //
 // To add a channel, implement Channel in a new file, add it to channels in channels_test.go
 // (which the fuzz test also uses), and add samples with invented values to testdata. Leave

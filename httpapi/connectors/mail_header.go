@@ -137,8 +137,8 @@ func (h mailHeader) isNewsletter(own []string) bool {
 		(domain("Reply-To") == "" || strings.HasSuffix("."+domain("From"), "."+domain("Reply-To")))
 }
 
-// isFromMailingList reports whether the email came through a mailing list at one of addresses. A company's
-// support address is often such a list.
+// isFromMailingList reports whether the email came through a mailing list at one of addresses. A
+// company's support address is often such a list.
 func (h mailHeader) isFromMailingList(addresses []string) bool {
 	list := strings.ToLower(h.first("List-Id") + " " + h.first("List-Post"))
 	return slices.ContainsFunc(addresses, func(address string) bool {

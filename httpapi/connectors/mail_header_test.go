@@ -5,8 +5,8 @@ import (
 	"testing"
 )
 
-// TestLongMailHeadersParseQuickly reads 4 MiB of lines that go on and on; it would take hours if each were
-// copied anew.
+// TestLongMailHeadersParseQuickly reads 4 MiB of lines that go on and on; it would take hours if
+// each were copied anew.
 func TestLongMailHeadersParseQuickly(t *testing.T) {
 	head, body := parseMailHeader([]byte("X-Long: a\n" + strings.Repeat(" b\n", 4<<20/3) + "From: ann@example.com\n\nrest"))
 	if got := len(head.first("X-Long")); got > maxFieldBytes || got < maxFieldBytes-2 {

@@ -53,7 +53,8 @@ func TestTwilioAcknowledgementHasNoText(t *testing.T) {
 	}
 }
 
-// TestRedeliveryHasTheSameKeys delivers a batch twice: each message has one key, and no two have the same.
+// TestRedeliveryHasTheSameKeys delivers a batch twice: each message has one key, and no two have
+// the same.
 func TestRedeliveryHasTheSameKeys(t *testing.T) {
 	body := string(readSample(t, "whatsapp-batch.json"))
 	keys := map[string]int{}

@@ -14,8 +14,9 @@ import (
 // maxSignatureAge is the tolerance for signed timestamps, in either direction.
 const maxSignatureAge = 5 * time.Minute
 
-// verifySecret returns a *Refusal unless presented, found at location, matches the value expected for one of
-// the secrets. It tries every secret and compares in constant time, to prevent timing attacks.
+// verifySecret returns a *Refusal unless presented, found at location, matches the value expected
+// for one of the secrets. It tries every secret and compares in constant time, to prevent timing
+// attacks.
 func verifySecret(secrets Secrets, setting Setting, location, presented string, expect func(secret string) []string) error {
 	values := secrets.valuesOf(setting)
 	if len(values) == 0 {
@@ -58,8 +59,8 @@ func computeHMAC(algorithm func() hash.Hash, secret string, parts ...string) []b
 func encodeHex(sum []byte) string    { return hex.EncodeToString(sum) }
 func encodeBase64(sum []byte) string { return base64.StdEncoding.EncodeToString(sum) }
 
-// verifyTimestamp returns a *Refusal if the timestamp in the named header is outside maxSignatureAge. The header
-// must be covered by the signature.
+// verifyTimestamp returns a *Refusal if the timestamp in the named header is outside
+// maxSignatureAge. The header must be covered by the signature.
 func verifyTimestamp(header http.Header, name string, now time.Time) error {
 	signed := parseTimestamp(looseString(header.Get(name)))
 	if signed.IsZero() {

@@ -156,8 +156,8 @@ func (Twilio) Read(d Delivery) ([]Event, error) {
 	return []Event{e}, nil
 }
 
-// Acknowledgement implements Channel. The response is empty TwiML, because Twilio would send any text to
-// the customer.
+// Acknowledgement implements Channel. The response is empty TwiML, because Twilio would send any
+// text to the customer.
 func (Twilio) Acknowledgement() Response { return Response{"text/xml; charset=utf-8", "<Response/>"} }
 
 func cutTwilioScheme(written string) (channel, address string) {

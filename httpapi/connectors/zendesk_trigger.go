@@ -18,8 +18,8 @@ const ZendeskTemplate = `{
   "writer_email": "{{current_user.email}}"
 }`
 
-// parseTriggerBody parses the body sent by a trigger. It has no timestamp or message id, so the event uses
-// the invocation id, which is stable across retries.
+// parseTriggerBody parses the body sent by a trigger. It has no timestamp or message id, so the
+// event uses the invocation id, which is stable across retries.
 func (z Zendesk) parseTriggerBody(d Delivery) ([]Event, error) {
 	var body struct {
 		Kind        looseString `json:"rondo"`

@@ -18,8 +18,8 @@ func (f fieldError) location() string {
 	return f.Parameter + f.Header
 }
 
-// A undocumentedValidation is a validation that the server performs but the OpenAPI document cannot express,
-// or not in a form that client generators handle well.
+// A undocumentedValidation is a validation that the server performs but the OpenAPI document cannot
+// express, or not in a form that client generators handle well.
 type undocumentedValidation struct{ location, code, reason string }
 
 var undocumentedValidations = []undocumentedValidation{

@@ -153,8 +153,8 @@ func (h Hosts) matchesWildcard(hostPort string) bool {
 // controls the name could otherwise reach internal services (DNS rebinding).
 var errPrivate = errors.New("the host resolves to a private network address; add its full name or its address to webhook_hosts")
 
-// checkResolvedAddress checks the resolved address at dial time, so a second DNS lookup cannot change it. A
-// host listed by its full name may have a private address. Link-local (including cloud
+// checkResolvedAddress checks the resolved address at dial time, so a second DNS lookup cannot
+// change it. A host listed by its full name may have a private address. Link-local (including cloud
 // metadata), multicast and unspecified addresses must be listed literally.
 //
 // Invariant: it ignores h.public, so a host from that list is dialled only at a public address.

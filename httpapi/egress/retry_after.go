@@ -6,8 +6,8 @@ import (
 	"time"
 )
 
-// ParseRetryAfter parses a response's Retry-After as seconds or as a date. It returns 0 if the header is
-// absent, invalid or in the past.
+// ParseRetryAfter parses a response's Retry-After as seconds or as a date. It returns 0 if the
+// header is absent, invalid or in the past.
 func ParseRetryAfter(header http.Header) time.Duration {
 	text := header.Get("Retry-After")
 	if seconds, err := strconv.ParseUint(text, 10, 32); err == nil {

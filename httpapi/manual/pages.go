@@ -134,8 +134,8 @@ func parseNavigation(index ast.Node, source []byte) (groups []navigationGroup) {
 
 var notInAnchor = regexp.MustCompile(`[^\p{L}\p{N}_ -]`)
 
-// buildOutline gives each heading the anchor that GitHub gives it, sets the title and headings of p, and
-// returns its sections for the search.
+// buildOutline gives each heading the anchor that GitHub gives it, sets the title and headings of
+// p, and returns its sections for the search.
 func (p *page) buildOutline(document ast.Node, source []byte, stems stemmer) (sections []*section) {
 	used := map[string]int{}
 	walk(document, func(n ast.Node) {

@@ -215,7 +215,8 @@ func (s *section) bestPassage(q query) (best passage) {
 	return best
 }
 
-// buildSnippet returns the part of text around the word with the highest weight, with the matches marked.
+// buildSnippet returns the part of text around the word with the highest weight, with the matches
+// marked.
 func buildSnippet(text string, q query) (fragments []snippetFragment) {
 	stems := stemmer{}
 	weight := func(w string) float64 { return q[[2]string{stems.stem(w)}] }

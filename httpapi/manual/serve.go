@@ -12,8 +12,8 @@ import (
 // Path is where a node serves the manual.
 const Path = "/manual"
 
-// contentSecurityPolicy is the Content Security Policy of the pages: the console's, without scripts and with the
-// search form.
+// contentSecurityPolicy is the Content Security Policy of the pages: the console's, without scripts
+// and with the search form.
 const contentSecurityPolicy = "default-src 'none'; style-src 'self'; img-src 'self' data:; base-uri 'none'; form-action 'self'; frame-ancestors 'none'"
 
 // A layoutData is the data of layout.html.

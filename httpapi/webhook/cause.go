@@ -32,7 +32,8 @@ func causeFromContext(ctx context.Context) Cause {
 	return c
 }
 
-// childTraceparent returns a traceparent with the same trace and a new span, or "" if there is no trace.
+// childTraceparent returns a traceparent with the same trace and a new span, or "" if there is no
+// trace.
 func childTraceparent(traceparent string) string {
 	parts := strings.Split(traceparent, "-") // version, trace, span, flags
 	if len(parts) != 4 {

@@ -29,8 +29,8 @@ func newAttemptError(reason store.WebhookFailure, err error) *attemptError {
 	return &attemptError{reason, err}
 }
 
-// readResponseFields returns the response fields that a step saves. If members is empty, the body is not
-// parsed.
+// readResponseFields returns the response fields that a step saves. If members is empty, the body
+// is not parsed.
 func readResponseFields(response *http.Response, members []string) (map[string]string, error) {
 	switch status := response.StatusCode; {
 	case status >= 300 && status < 400:

@@ -62,8 +62,8 @@ func entryWithKey(format string, args ...any) Entry {
 	return Entry{Outcome: Done, Status: 200, Request: Request{Method: "PUT", Route: "/v1/agents/{id}", Key: fmt.Sprintf(format, args...)}, Caller: Caller{Actor: "agent:ana"}}
 }
 
-// TestConcurrentWritesAreStoredInOrder: what many hand over at once is all there, in the order of its times, and in a
-// file that only its owner may read.
+// TestConcurrentWritesAreStoredInOrder: what many hand over at once is all there, in the order of
+// its times, and in a file that only its owner may read.
 func TestConcurrentWritesAreStoredInOrder(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "audit")
 	l := openTestLog(t, dir)
@@ -102,8 +102,8 @@ func TestConcurrentWritesAreStoredInOrder(t *testing.T) {
 	}
 }
 
-// TestSegmentRotationAndRepair: each day has a file, a second one if the clock went back by far; a line that
-// was cut off makes room for the next.
+// TestSegmentRotationAndRepair: each day has a file, a second one if the clock went back by far; a
+// line that was cut off makes room for the next.
 func TestSegmentRotationAndRepair(t *testing.T) {
 	dir := t.TempDir()
 	noon := time.Date(2026, 12, 22, 12, 0, 0, 0, time.UTC)
@@ -146,8 +146,8 @@ func TestSegmentRotationAndRepair(t *testing.T) {
 	}
 }
 
-// TestSearchFiltersAndResumes finds lines by their time, who asked and what became of it, and goes on where
-// another search has ended.
+// TestSearchFiltersAndResumes finds lines by their time, who asked and what became of it, and goes
+// on where another search has ended.
 func TestSearchFiltersAndResumes(t *testing.T) {
 	dir := t.TempDir()
 	began := time.Date(2026, 12, 21, 0, 0, 0, 0, time.UTC)
@@ -201,7 +201,8 @@ func TestSearchFiltersAndResumes(t *testing.T) {
 	}
 }
 
-// TestLostLinesAreCountedAndLogged: what cannot be written is counted and told, and writing goes on when it can.
+// TestLostLinesAreCountedAndLogged: what cannot be written is counted and told, and writing goes on
+// when it can.
 func TestLostLinesAreCountedAndLogged(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "audit")
 	if err := os.WriteFile(dir, nil, 0o600); err != nil { // a file where the folder should be
@@ -241,8 +242,8 @@ func TestLostLinesAreCountedAndLogged(t *testing.T) {
 	}
 }
 
-// TestWriteDoesNotBlockOnStalledDisk: while the disk stands still whoever hands something over goes on, and what
-// the queue cannot hold is counted.
+// TestWriteDoesNotBlockOnStalledDisk: while the disk stands still whoever hands something over goes
+// on, and what the queue cannot hold is counted.
 func TestWriteDoesNotBlockOnStalledDisk(t *testing.T) {
 	stuck, moves := make(chan struct{}), make(chan struct{})
 	var once sync.Once

@@ -117,7 +117,8 @@ func (s *activeSegment) open(dir string) (err error) {
 	return nil
 }
 
-// truncatePartialLine finds the end of the last complete line and discards a partial line left by a crash.
+// truncatePartialLine finds the end of the last complete line and discards a partial line left by a
+// crash.
 func (s *activeSegment) truncatePartialLine() error {
 	info, err := s.file.Stat()
 	if err != nil {

@@ -43,8 +43,8 @@ func (c *testCluster) waitForAgent(what string, condition func(store.Agent) bool
 	c.t.Fatalf("not in time: %s; she is %+v, and her calendar %+v", what, agent.Presence, agent.Calendar)
 }
 
-// TestAgentIsAwayDuringCalendarAbsence: an agent is away while her calendar says so, and a feed that fails says why
-// without its address.
+// TestAgentIsAwayDuringCalendarAbsence: an agent is away while her calendar says so, and a feed
+// that fails says why without its address.
 func TestAgentIsAwayDuringCalendarAbsence(t *testing.T) {
 	t.Parallel()
 	unlisted := httptest.NewServer(http.NotFoundHandler()) // behind the real client, which must reject it

@@ -72,8 +72,8 @@ func (k *Keeper) queueUnsynced(ctx context.Context, a *account) {
 	}
 }
 
-// hasUnexplainedMismatch reports whether a connector that writes assignments has a conversation whose assignee
-// is not the ticket's, with no sync due and no failure to explain it.
+// hasUnexplainedMismatch reports whether a connector that writes assignments has a conversation
+// whose assignee is not the ticket's, with no sync due and no failure to explain it.
 func hasUnexplainedMismatch(view *store.State, c store.Connector, m store.Mirror, row store.Conversation) bool {
 	if view.Semantics < fsm.TicketLevel || c.Assignments() != store.AssignmentsWrite || !m.Looked || m.DueMs != 0 || m.Reason != "" {
 		return false

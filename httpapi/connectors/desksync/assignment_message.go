@@ -16,8 +16,8 @@ func isMessageExpired(m store.Mirror) bool {
 	return m.Message != 0 && time.Since(time.UnixMilli(m.MessageMs)) > retry.MessageTTL
 }
 
-// sendAssignmentMessage sends the assignment message that is due. It marks the message in the state first, so
-// that it is never sent twice.
+// sendAssignmentMessage sends the assignment message that is due. It marks the message in the state
+// first, so that it is never sent twice.
 func (v conversationSync) sendAssignmentMessage(ctx context.Context, note *fsm.NoteMirror) error {
 	switch {
 	case v.Sending != 0:

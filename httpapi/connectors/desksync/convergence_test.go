@@ -116,7 +116,8 @@ func (s *simulation) conversation(ticket *deskmock.Ticket) (row store.Conversati
 	return row, account, own
 }
 
-// deliverRandomWebhook hands a random pending webhook to the cluster. It may be dropped or kept for a repeat.
+// deliverRandomWebhook hands a random pending webhook to the cluster. It may be dropped or kept for
+// a repeat.
 func (s *simulation) deliverRandomWebhook() {
 	var body []byte
 	s.desk.Do(func() {
@@ -149,7 +150,8 @@ func (s *simulation) receiveWebhook(body []byte) {
 	}
 }
 
-// performRandomAction lets a customer or a person on either side do something. The caller holds the desk's lock.
+// performRandomAction lets a customer or a person on either side do something. The caller holds the
+// desk's lock.
 func (s *simulation) performRandomAction() {
 	d, zendesk := s.desk, s.desk.Kind == "zendesk"
 	if len(d.Tickets) == 0 || s.random.IntN(7) == 0 {

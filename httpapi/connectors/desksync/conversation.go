@@ -33,8 +33,8 @@ type conversationSync struct {
 	team         store.HelpDesk
 }
 
-// syncConversation syncs a conversation and sends the assignment message if one is due. With again set, it
-// retries a failure although no sync is due.
+// syncConversation syncs a conversation and sends the assignment message if one is due. With again
+// set, it retries a failure although no sync is due.
 func (k *Keeper) syncConversation(ctx context.Context, a *account, m store.Mirror, again bool) {
 	v := conversationSync{Keeper: k, account: a, Mirror: m}
 	item := retry.Item{ID: ticketItem(m.Remote)}

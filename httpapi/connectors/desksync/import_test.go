@@ -17,8 +17,8 @@ import (
 	"github.com/rondohq/rondo/httpapi/pipehttp"
 )
 
-// newDeskWithOpenTickets returns a Chatwoot with 60 open conversations. A third each are unassigned, with Chris,
-// and with Eve, who has no agent here.
+// newDeskWithOpenTickets returns a Chatwoot with 60 open conversations. A third each are
+// unassigned, with Chris, and with Eve, who has no agent here.
 func newDeskWithOpenTickets() *deskmock.Desk {
 	desk := deskmock.New("chatwoot")
 	for n := 1; n <= 60; n++ {
@@ -67,8 +67,8 @@ func (c *testCluster) waitForImport(what string, reached func(store.DeskImport) 
 
 func hasImportEnded(i store.DeskImport) bool { return i.EndedMs != 0 }
 
-// TestImportDryRunAndFailover: first it is tried, then done, through a change of the leader, and then there is
-// nothing left to do. The help desk is only read, and fails now and then.
+// TestImportDryRunAndFailover: first it is tried, then done, through a change of the leader, and
+// then there is nothing left to do. The help desk is only read, and fails now and then.
 func TestImportDryRunAndFailover(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {

@@ -41,8 +41,8 @@ func asRetryable(f *provider.Failure) *provider.Failure {
 	return &again
 }
 
-// recordRequestResult records the result of a periodic request. f is nil if it succeeded. Only missedItem
-// is retried within seconds.
+// recordRequestResult records the result of a periodic request. f is nil if it succeeded. Only
+// missedItem is retried within seconds.
 func (a *account) recordRequestResult(ctx context.Context, id store.ItemID, f *provider.Failure) {
 	if f == nil {
 		a.items.RecordSuccess(ctx, id)

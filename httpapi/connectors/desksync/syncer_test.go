@@ -47,7 +47,8 @@ func (s *chatwootFixture) injectFaults(faults ...deskmock.Fault) { s.Do(func() {
 
 var lostWrite = deskmock.Fault{Method: http.MethodPost, Lost: true}
 
-// newConnectedFixture returns a cluster with a conversation that nobody has, which is 51 at a help desk.
+// newConnectedFixture returns a cluster with a conversation that nobody has, which is 51 at a help
+// desk.
 func newConnectedFixture(t *testing.T, assignments string) (*testCluster, *chatwootFixture) {
 	t.Helper()
 	desk := &chatwootFixture{Desk: deskmock.New("chatwoot")}
@@ -184,8 +185,8 @@ func TestEchoOfOwnWriteIsIgnored(t *testing.T) {
 	})
 }
 
-// TestSyncResumesAfterDeskFailure: it says why, and goes on when the desk is back, with the newest assignment
-// only.
+// TestSyncResumesAfterDeskFailure: it says why, and goes on when the desk is back, with the newest
+// assignment only.
 func TestSyncResumesAfterDeskFailure(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
@@ -227,8 +228,8 @@ func (c *testCluster) settings() map[string]string {
 	return settings
 }
 
-// TestLostResponsesDoNotRepeatMessages: what was done though its answer was lost is taken for no person's doing, and
-// a message is not sent again.
+// TestLostResponsesDoNotRepeatMessages: what was done though its answer was lost is taken for no
+// person's doing, and a message is not sent again.
 func TestLostResponsesDoNotRepeatMessages(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
@@ -289,7 +290,8 @@ func TestUnsureMessageStaysKnown(t *testing.T) {
 	})
 }
 
-// TestAssigneeWithoutDeskAccountIsReported: who has no account there is said, and the desk is left as it is.
+// TestAssigneeWithoutDeskAccountIsReported: who has no account there is said, and the desk is left
+// as it is.
 func TestAssigneeWithoutDeskAccountIsReported(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {

@@ -133,9 +133,9 @@ func sleep(d time.Duration) {
 	synctest.Wait()
 }
 
-// wantEachDoneOnce expects that all work but the bad item was done once. The exceptions are those of the
-// manual: an assignment message that may have been accepted is reported instead of repeated, and a
-// notification that may have been accepted is repeated.
+// wantEachDoneOnce expects that all work but the bad item was done once. The exceptions are those
+// of the manual: an assignment message that may have been accepted is reported instead of repeated,
+// and a notification that may have been accepted is repeated.
 func (w *testCluster) wantEachDoneOnce(s mockProvider, items, bad int) {
 	w.t.Helper()
 	view, exceptions := w.Latest(), 0
@@ -166,7 +166,8 @@ func (w *testCluster) isUnsure(n int) bool {
 	}) > 0
 }
 
-// isListedAsFailed reports whether the bad item is listed, and is the only one that is still being retried.
+// isListedAsFailed reports whether the bad item is listed, and is the only one that is still being
+// retried.
 func (w *testCluster) isListedAsFailed(bad int) bool {
 	retried := w.countItems(func(i store.FailedItem) bool { return !i.Final && i.IsShown() })
 	if w.kind == fsm.Microsoft365Kind { // it is assigned without its header; after a 403, at once and without a report

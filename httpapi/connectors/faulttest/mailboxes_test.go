@@ -91,7 +91,8 @@ func (m *mailServer) serveIMAP(conn net.Conn) {
 
 var bodySection = regexp.MustCompile(`BODY\.PEEK(\[.*\])`)
 
-// fetchResponse leaves out the bad email, as Gmail does, or hangs up, as Dovecot does, if its UID is even.
+// fetchResponse leaves out the bad email, as Gmail does, or hangs up, as Dovecot does, if its UID
+// is even.
 func (m *mailServer) fetchResponse(tag, set string, section []string) string {
 	var reply strings.Builder
 	end := " OK done"

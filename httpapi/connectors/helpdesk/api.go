@@ -228,8 +228,8 @@ func fromUnixSeconds(seconds int64) time.Time {
 	return time.Unix(seconds, 0).UTC()
 }
 
-// sendAuthorized makes one attempt. If the API uses OAuth and rejects its token, the request had no effect
-// and is repeated once with a new token. Any error is a *Failure.
+// sendAuthorized makes one attempt. If the API uses OAuth and rejects its token, the request had no
+// effect and is repeated once with a new token. Any error is a *Failure.
 func (a *API) sendAuthorized(ctx context.Context, r request) error {
 	if a.tokens == nil {
 		return a.sendOnce(ctx, r)

@@ -44,8 +44,8 @@ type twilioMessage struct {
 	Body      string `json:"body"`
 }
 
-// FetchMissed implements MessageArchive. Twilio lists messages newest first, and filters by date but not by
-// time, so paging stops at the first older message.
+// FetchMissed implements MessageArchive. Twilio lists messages newest first, and filters by date
+// but not by time, so paging stops at the first older message.
 func (t Twilio) FetchMissed(ctx context.Context, since time.Time, receive func(body []byte) error) error {
 	for _, number := range t.Numbers {
 		if err := t.fetchMissedForNumber(ctx, number, since, receive); err != nil {

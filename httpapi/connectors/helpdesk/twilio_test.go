@@ -10,7 +10,8 @@ import (
 	"github.com/rondohq/rondo/httpapi/connectors/provider"
 )
 
-// TestTwilioFetchMissed checks that paging stops at the first older message, and that no text is forwarded.
+// TestTwilioFetchMissed checks that paging stops at the first older message, and that no text is
+// forwarded.
 func TestTwilioFetchMissed(t *testing.T) {
 	var mock deskmock.Twilio
 	since := time.Date(2026, 11, 21, 12, 0, 0, 0, time.UTC)

@@ -10,8 +10,8 @@ import (
 	"github.com/rondohq/rondo/httpapi/connectors"
 )
 
-// maxConcurrentCustomers is how many customers of one delivery are processed concurrently. After an outage a
-// provider may send a thousand messages in one request and time out within seconds.
+// maxConcurrentCustomers is how many customers of one delivery are processed concurrently. After an
+// outage a provider may send a thousand messages in one request and time out within seconds.
 const maxConcurrentCustomers = 32
 
 // TakeMany is t.Take for large batches. It processes customers concurrently and keeps each

@@ -10,9 +10,9 @@ import (
 	"github.com/rondohq/rondo/httpapi/connectors"
 )
 
-// applyAssignment handles a reassignment below fsm.TicketLevel. Events may be late, out of order or echoes
-// of Rondo's own writes, so if the connector has API access, the leader reads the assignee from
-// the help desk instead. Otherwise the event is applied as is.
+// applyAssignment handles a reassignment below fsm.TicketLevel. Events may be late, out of order or
+// echoes of Rondo's own writes, so if the connector has API access, the leader reads the assignee
+// from the help desk instead. Otherwise the event is applied as is.
 func (t Taker) applyAssignment(ctx context.Context, c store.Connector, e connectors.Event) error {
 	if c.Assignments() == "" {
 		return t.applyReportedAssignee(ctx, c, e)
@@ -25,8 +25,8 @@ func (t Taker) applyAssignment(ctx context.Context, c store.Connector, e connect
 	return err
 }
 
-// applyReportedAssignee assigns the conversation to the agent that an assignment event names, if the connector
-// cannot ask the help desk.
+// applyReportedAssignee assigns the conversation to the agent that an assignment event names, if
+// the connector cannot ask the help desk.
 func (t Taker) applyReportedAssignee(ctx context.Context, c store.Connector, e connectors.Event) error {
 	v := t.View(0)
 	_, row, own := fsm.TicketAt(v, c.Handle, e.RemoteID())

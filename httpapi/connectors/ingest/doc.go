@@ -14,6 +14,6 @@
 // A help desk's events concern a ticket, which has a conversation of its own (ticket.go). A
 // connector's mapping selects the inbox, or excludes the event (mapping.go).
 //
-// Package connectors verifies deliveries. Read ingester.go, then message.go, agent_reply.go, link.go and
-// desk_changes.go.
+// Package connectors verifies deliveries. Read ingester.go, then message.go, agent_reply.go,
+// link.go and desk_changes.go.
 package ingest

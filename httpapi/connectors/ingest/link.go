@@ -20,8 +20,8 @@ func linkedConversation(v *store.State, c store.Connector, e connectors.Event) (
 	return v.Conversations.Get(link.Conversation)
 }
 
-// findConversation returns the event's conversation: the linked one or, if that is closed or missing, an
-// open conversation of the customer, preferably in the connector's inbox.
+// findConversation returns the event's conversation: the linked one or, if that is closed or
+// missing, an open conversation of the customer, preferably in the connector's inbox.
 func (t Taker) findConversation(v *store.State, c store.Connector, e connectors.Event) (store.Conversation, bool) {
 	row, linked := linkedConversation(v, c, e)
 	if linked && row.Status != store.StatusClosed {

@@ -9,7 +9,8 @@ import (
 	"github.com/rondohq/rondo/httpapi/connectors/helpdesk"
 )
 
-// EventFromListing returns the event that a webhook would produce for a conversation from a help desk's API.
+// EventFromListing returns the event that a webhook would produce for a conversation from a help
+// desk's API.
 func EventFromListing(c store.Connector, listed helpdesk.Conversation) connectors.Event {
 	channel, _ := ChannelOf(c) // never fails for a help desk
 	e, _ := connectors.EventFromListing(channel, connectors.Location{

@@ -8,9 +8,9 @@ import (
 	"github.com/rondohq/rondo/httpapi/connectors"
 )
 
-// withMappedInbox returns c with the inbox that its mapping selects for e. inside is false if the mapping
-// excludes e. An event that does not say where it is from, such as a reply in a known thread,
-// belongs to its linked conversation.
+// withMappedInbox returns c with the inbox that its mapping selects for e. inside is false if the
+// mapping excludes e. An event that does not say where it is from, such as a reply in a known
+// thread, belongs to its linked conversation.
 func withMappedInbox(v *store.State, c store.Connector, e connectors.Event) (mapped store.Connector, included bool) {
 	m, err := connectors.ParseInboxMap(c.Kind, c.Setting(connectors.InboxMapSetting))
 	if err != nil {
@@ -43,7 +43,8 @@ func attributesOf(c store.Connector, e connectors.Event) map[string]string {
 	return attributes
 }
 
-// commandAttributes is attributesOf for a command, which can carry attributes only from fsm.TicketLevel.
+// commandAttributes is attributesOf for a command, which can carry attributes only from
+// fsm.TicketLevel.
 func commandAttributes(v *store.State, c store.Connector, e connectors.Event) map[string]string {
 	if attributes := attributesOf(c, e); len(attributes) > 0 && v.Semantics >= fsm.TicketLevel {
 		return attributes

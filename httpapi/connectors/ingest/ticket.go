@@ -23,8 +23,8 @@ func isTicket(v *store.State, c store.Connector, e connectors.Event) bool {
 	return !c.Links || e.Kind == connectors.StatusChanged || e.Kind == connectors.AssignmentChanged
 }
 
-// firstConversationID returns the id of a ticket's first conversation. It does not contain the ticket's id,
-// because it is kept when the contact is erased.
+// firstConversationID returns the id of a ticket's first conversation. It does not contain the
+// ticket's id, because it is kept when the contact is erased.
 func firstConversationID(c store.Connector, remote string) store.ConversationID {
 	return store.ConversationID(uuid.NewSHA1(uuid.NameSpaceURL, []byte("rondo:connectors/"+string(c.ID)+"/"+remote)).String())
 }

@@ -65,9 +65,9 @@ func (g *graphSource) listNewMail(ctx context.Context, f folder, from folderBook
 	return found, nil
 }
 
-// startDeltaQuery starts a new delta query. The query also reports older mail that is moved into the folder
-// later, so it reaches as far back as leaves it half of maxDeltaResults for new mail. Only $orderby
-// guarantees that the results within that limit are the newest.
+// startDeltaQuery starts a new delta query. The query also reports older mail that is moved into
+// the folder later, so it reaches as far back as leaves it half of maxDeltaResults for new mail.
+// Only $orderby guarantees that the results within that limit are the newest.
 func (g *graphSource) startDeltaQuery(ctx context.Context, name string, since time.Time) (folderListing, error) {
 	id, err := g.folderID(ctx, name)
 	if err != nil {
@@ -156,8 +156,8 @@ func writeField(header *bytes.Buffer, name, value string) {
 // markers lists the fields that have no property in Graph. They identify automatic mail.
 var markers = strings.Fields("return-path auto-submitted precedence content-type x-autoreply x-autorespond x-failed-recipients list-id list-post list-unsubscribe in-reply-to")
 
-// completeHeader implements mailSource. An email whose header is unavailable, for example because it has
-// been deleted, counts as written by a person.
+// completeHeader implements mailSource. An email whose header is unavailable, for example because
+// it has been deleted, counts as written by a person.
 func (g *graphSource) completeHeader(ctx context.Context, it *mailItem) error {
 	if it.Sent {
 		return nil

@@ -23,8 +23,8 @@ const (
 // sentNames lists the usual names of the sent folder, for servers without SPECIAL-USE.
 var sentNames = []string{"sent", "sent items", "sent messages", "sent mail", "gesendet", "gesendete elemente", "gesendete objekte"}
 
-// listNewMail implements mailSource. The connection stays open between polls, and is reopened once if the
-// server has closed it.
+// listNewMail implements mailSource. The connection stays open between polls, and is reopened once
+// if the server has closed it.
 func (s *imapSource) listNewMail(ctx context.Context, f folder, from folderBookmark, since time.Time) (folderListing, error) {
 	for retry := s.client != nil; ; retry = false {
 		if err := s.connect(ctx); err != nil {
@@ -139,7 +139,8 @@ func (s *imapSource) fetchEach(ctx context.Context, found *folderListing, uids [
 	return nil
 }
 
-// reopenFolder opens a folder again after a failed command, on a new connection if the server has hung up.
+// reopenFolder opens a folder again after a failed command, on a new connection if the server has
+// hung up.
 func (s *imapSource) reopenFolder(ctx context.Context, mark folderBookmark) error {
 	box, err := s.examineFolder(ctx, mark.Name)
 	if err != nil {

@@ -14,9 +14,10 @@ const (
 	maxCopyPause   = 10 * time.Minute // between two emails that a migration copies
 )
 
-// correctArrivalTimes returns the items of found with their times of arrival, and updates its bookmark. Where a
-// migration has reset the server's time, the Date field replaces it, so that copied mail is treated
-// as old mail. The bookmark remembers the migration, because later scans list the same copies.
+// correctArrivalTimes returns the items of found with their times of arrival, and updates its
+// bookmark. Where a migration has reset the server's time, the Date field replaces it, so that
+// copied mail is treated as old mail. The bookmark remembers the migration, because later scans
+// list the same copies.
 func correctArrivalTimes(channel connectors.Mailbox, at mailboxPosition, from folderBookmark, found *folderListing) (items []mailItem) {
 	mark, now := &found.next, time.Now()
 	mark.Reset, mark.Redated = from.Reset, from.Redated

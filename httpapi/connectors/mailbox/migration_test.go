@@ -51,7 +51,8 @@ func (m migrationFixture) addMail(name string, written, received int) {
 	appendMail(m.t, m.client, "Support", mailFrom(name, m.hoursAgo(written)), m.hoursAgo(received))
 }
 
-// recreateFolder empties the folder and changes its UIDVALIDITY, after the idempotency keys have expired.
+// recreateFolder empties the folder and changes its UIDVALIDITY, after the idempotency keys have
+// expired.
 func (m migrationFixture) recreateFolder() {
 	m.ahead += 48 * time.Hour
 	m.failOver()

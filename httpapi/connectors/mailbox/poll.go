@@ -137,8 +137,9 @@ func (p *poller) ingestNewMail(ctx context.Context, cursor *leaderloop.Cursor) (
 	return nil
 }
 
-// folderAddedAt returns when a folder without a bookmark was added. If it replaces a folder that was not
-// found, it is that folder under a new name, and its mail since the last poll is not a backlog.
+// folderAddedAt returns when a folder without a bookmark was added. If it replaces a folder that
+// was not found, it is that folder under a new name, and its mail since the last poll is not a
+// backlog.
 func (p *poller) folderAddedAt(at mailboxPosition, reason string) time.Time {
 	removed := maps.Clone(at.Folders)
 	for _, f := range foldersOf(p.connector) {
@@ -202,8 +203,8 @@ func isUntraceable(channel connectors.Mailbox, at mailboxPosition, it mailItem) 
 	return it.arrived.Unix() < at.Floor && (it.arrived.Unix() <= at.Forgotten || channel.Event(it.Mail).Kind == connectors.AgentReply)
 }
 
-// commitItems applies the items that are new, one at a time. It returns the entries for mailboxPosition.Seen and
-// position.Dropped.
+// commitItems applies the items that are new, one at a time. It returns the entries for
+// mailboxPosition.Seen and position.Dropped.
 func (p *poller) commitItems(ctx context.Context, at mailboxPosition, items []mailItem) (read, dropped map[string]int64, err error) {
 	read, dropped = map[string]int64{}, map[string]int64{}
 	known, taken := p.seenPredicate(at), false
@@ -263,9 +264,9 @@ func (p *poller) isInHistory(e connectors.Event, it mailItem) bool {
 	return e.Kind != connectors.Unknown && ingest.IsRecorded(p.Taker, p.connector, e, since.Add(-24*time.Hour))
 }
 
-// movedBackPredicate returns a test for old mail that may have been read before, and was moved back into a
-// folder. Seen no longer lists it, and recorded misses it after an erasure or once retention has
-// deleted its events. The test must be called with the oldest mail first.
+// movedBackPredicate returns a test for old mail that may have been read before, and was moved back
+// into a folder. Seen no longer lists it, and recorded misses it after an erasure or once retention
+// has deleted its events. The test must be called with the oldest mail first.
 func (p *poller) movedBackPredicate(at mailboxPosition) func(connectors.Event, mailItem) bool {
 	var keys map[string]bool // read on first use
 	return func(e connectors.Event, it mailItem) bool {

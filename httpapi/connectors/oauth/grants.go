@@ -50,9 +50,9 @@ type TokenStore interface {
 	Save(ctx context.Context, token string) error
 }
 
-// NewRefreshTokenSource returns a TokenSource that acts as the user who granted a refresh token. If the provider
-// issues a new one, as Microsoft does on every use, the TokenSource saves it. If that fails, the TokenSource
-// uses it from memory and saves its successor.
+// NewRefreshTokenSource returns a TokenSource that acts as the user who granted a refresh token. If
+// the provider issues a new one, as Microsoft does on every use, the TokenSource saves it. If that
+// fails, the TokenSource uses it from memory and saves its successor.
 func NewRefreshTokenSource(client *http.Client, c Client, tokens TokenStore) *TokenSource {
 	config := oauth2.Config{ClientID: c.ID, ClientSecret: c.Secret, Endpoint: oauth2.Endpoint{TokenURL: c.TokenURL, AuthStyle: oauth2.AuthStyleInParams}}
 	var saved, newest string
@@ -72,8 +72,8 @@ func NewRefreshTokenSource(client *http.Client, c Client, tokens TokenStore) *To
 	})
 }
 
-// NewServiceAccountSource returns a TokenSource for a Google service account. key is the account's JSON key
-// file, and subject is the user to act as through domain-wide delegation.
+// NewServiceAccountSource returns a TokenSource for a Google service account. key is the account's
+// JSON key file, and subject is the user to act as through domain-wide delegation.
 func NewServiceAccountSource(client *http.Client, key, subject string, scopes ...string) (*TokenSource, error) {
 	var file struct {
 		Email    string `json:"client_email"`

@@ -83,7 +83,8 @@ func (t MailTokens) Host() string {
 	return u.Host
 }
 
-// Tokens returns the tokens for the account's setting auth. secrets holds those that RequiredValues names.
+// Tokens returns the tokens for the account's setting auth. secrets holds those that RequiredValues
+// names.
 func (a MailAccount) Tokens(client *http.Client, secrets map[string]string) (MailTokens, error) {
 	setting := a.Connector.Setting
 	app := Client{TokenURL: setting("token_url"), ID: setting("client_id"), Secret: secrets["client_secret"]}

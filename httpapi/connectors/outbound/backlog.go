@@ -22,7 +22,8 @@ const (
 	maxLaggingAgents = 500
 )
 
-// A notificationBacklog holds the notifications that a notifier has read from the event history and not yet sent.
+// A notificationBacklog holds the notifications that a notifier has read from the event history and
+// not yet sent.
 type notificationBacklog struct {
 	channel    store.Channels
 	read       store.RecordID // the last record that was read
@@ -44,9 +45,9 @@ type notification struct {
 	rec *store.Record
 }
 
-// A backlogPosition is the stored form of a backlog. Every notification up to Read is done, except that each
-// agent in Behind still waits for the notifications from the given record on. One agent's full mailbox
-// therefore neither delays the others nor makes a new leader repeat their messages.
+// A backlogPosition is the stored form of a backlog. Every notification up to Read is done, except
+// that each agent in Behind still waits for the notifications from the given record on. One agent's
+// full mailbox therefore neither delays the others nor makes a new leader repeat their messages.
 type backlogPosition struct {
 	Read   store.RecordID                       `json:"read"`
 	Behind map[store.AgentHandle]store.RecordID `json:"behind,omitempty"`

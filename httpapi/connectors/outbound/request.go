@@ -29,8 +29,8 @@ type providerRequest struct {
 	body          string
 }
 
-// sendRequest makes the request and returns the response's body. A success must be JSON, because a proxy's
-// page can have status 200.
+// sendRequest makes the request and returns the response's body. A success must be JSON, because a
+// proxy's page can have status 200.
 func (n Network) sendRequest(ctx context.Context, c providerRequest, table provider.ErrorTable) ([]byte, *provider.Failure) {
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()

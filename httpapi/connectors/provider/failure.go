@@ -50,7 +50,8 @@ const (
 // A Recovery says what ends a failure.
 type Recovery uint8
 
-// The values of Recovery. NeedsOperator failures are retried too, because the fix may be made at the provider.
+// The values of Recovery. NeedsOperator failures are retried too, because the fix may be made at
+// the provider.
 const (
 	Retryable     Recovery = iota // time
 	NeedsOperator                 // a corrected token, permission or setting

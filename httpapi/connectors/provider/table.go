@@ -33,7 +33,8 @@ type ErrorTable struct {
 	rules []errorRule // the first match applies, and httpRules after them
 
 	// outage is the scope of a server error, and of a response that is not the provider's. It is
-	// ScopeItem where a periodic request detects outages, and ScopeConnector where each attempt risks a message.
+	// ScopeItem where a periodic request detects outages, and ScopeConnector where each attempt risks
+	// a message.
 	outage Scope
 }
 

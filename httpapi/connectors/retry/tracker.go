@@ -127,8 +127,8 @@ func (t *Tracker) TakeRetryRequests(view *store.State) (ids []store.ItemID) {
 	return ids
 }
 
-// RecordFailure records a failed attempt. The item is stored after ShowAfterAttempts failures, or at once if
-// it is periodic or waiting will not help it. stored is false before that, below
+// RecordFailure records a failed attempt. The item is stored after ShowAfterAttempts failures, or
+// at once if it is periodic or waiting will not help it. stored is false before that, below
 // store.FailedItemLevel, and if the connector has store.MaxFailedItems.
 func (t *Tracker) RecordFailure(ctx context.Context, item Item, f *provider.Failure, now time.Time) (stored bool) {
 	final := f.Recovery == provider.Final

@@ -139,8 +139,8 @@ func (g *Gate) enqueue(name string, unrejectable bool) (w *waiter, in bool) {
 	return w, false
 }
 
-// findClientToEvict returns the client that must give up a waiter for one more of c, or nil if no waiting
-// client has more requests than c would have.
+// findClientToEvict returns the client that must give up a waiter for one more of c, or nil if no
+// waiting client has more requests than c would have.
 func findClientToEvict(waiting []*client, c *client) (found *client) {
 	limit := 1
 	if c != nil {

@@ -44,8 +44,8 @@ func TestBurstIsLimitedPerCaller(t *testing.T) {
 	})
 }
 
-// TestRateDefaultsAndChanges: 0 is no limit, a burst that nobody sets is what fits into a second, and new
-// terms count at once.
+// TestRateDefaultsAndChanges: 0 is no limit, a burst that nobody sets is what fits into a second,
+// and new terms count at once.
 func TestRateDefaultsAndChanges(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		b := NewBook(10)

@@ -8,8 +8,8 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// BenchmarkUnsubscribedRecord is what a record costs the leader that webhooks do not want: reading it is
-// shared by all of them.
+// BenchmarkUnsubscribedRecord is what a record costs the leader that webhooks do not want: reading
+// it is shared by all of them.
 func BenchmarkUnsubscribedRecord(b *testing.B) {
 	const conversations = 2000
 	for _, webhooks := range []int{1, 20} {

@@ -17,8 +17,8 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// TestEventsOfAConversationStayInOrder: an event that is not taken holds up what comes later in its conversation, and
-// nothing else; when it is taken, the rest follows in order, each once.
+// TestEventsOfAConversationStayInOrder: an event that is not taken holds up what comes later in its
+// conversation, and nothing else; when it is taken, the rest follows in order, each once.
 func TestEventsOfAConversationStayInOrder(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
@@ -111,8 +111,8 @@ func TestRetrySchedule(t *testing.T) {
 	})
 }
 
-// TestWebhookIsDisabledAfterLongOutage: after three days the webhook is switched off, and nothing is lost:
-// switched on again it goes on, all in order.
+// TestWebhookIsDisabledAfterLongOutage: after three days the webhook is switched off, and nothing
+// is lost: switched on again it goes on, all in order.
 func TestWebhookIsDisabledAfterLongOutage(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
@@ -165,8 +165,8 @@ func TestWebhookIsDisabledAfterLongOutage(t *testing.T) {
 	})
 }
 
-// TestRecoveryRetriesFailedEventsAtOnce: what had failed while it was away is sent as soon as it takes anything,
-// not when its own next try would be.
+// TestRecoveryRetriesFailedEventsAtOnce: what had failed while it was away is sent as soon as it
+// takes anything, not when its own next try would be.
 func TestRecoveryRetriesFailedEventsAtOnce(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
@@ -233,8 +233,8 @@ func TestSuccessfulTestEndsOutage(t *testing.T) {
 	})
 }
 
-// TestGoneRedirectAndUnlistedHost: 410 switches a webhook off at once; a redirect is no success and is not
-// followed; a host that is not listed is not called.
+// TestGoneRedirectAndUnlistedHost: 410 switches a webhook off at once; a redirect is no success and
+// is not followed; a host that is not listed is not called.
 func TestGoneRedirectAndUnlistedHost(t *testing.T) {
 	t.Parallel()
 	stranger := newSocketReceiver(t) // only the real client can show that it stays away
@@ -304,8 +304,8 @@ func (d *fixture) newestRecord(event string) (found store.Record) {
 	return found
 }
 
-// TestSlowReceiverDoesNotBlockOthers: a server that never answers holds up no other one, and is not called
-// more often at once than it may be.
+// TestSlowReceiverDoesNotBlockOthers: a server that never answers holds up no other one, and is not
+// called more often at once than it may be.
 func TestSlowReceiverDoesNotBlockOthers(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
@@ -346,8 +346,8 @@ func TestSlowReceiverDoesNotBlockOthers(t *testing.T) {
 	})
 }
 
-// TestNewLeaderResumesDelivery: whoever leads next goes on where the state says. Some events come twice,
-// under one id, and none is missing.
+// TestNewLeaderResumesDelivery: whoever leads next goes on where the state says. Some events come
+// twice, under one id, and none is missing.
 func TestNewLeaderResumesDelivery(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
@@ -384,8 +384,8 @@ func TestNewLeaderResumesDelivery(t *testing.T) {
 	})
 }
 
-// TestNothingIsSentWhilePaused: while calls are paused nothing is sent, and a restored cluster may leave out
-// what waited when the backup was taken.
+// TestNothingIsSentWhilePaused: while calls are paused nothing is sent, and a restored cluster may
+// leave out what waited when the backup was taken.
 func TestNothingIsSentWhilePaused(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
@@ -417,8 +417,8 @@ func TestNothingIsSentWhilePaused(t *testing.T) {
 	})
 }
 
-// TestTestEventIsSentWhileDisabled: a sample is sent also while the webhook is off, and the state says what came of
-// it.
+// TestTestEventIsSentWhileDisabled: a sample is sent also while the webhook is off, and the state
+// says what came of it.
 func TestTestEventIsSentWhileDisabled(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
@@ -476,8 +476,8 @@ func TestRetryAfter(t *testing.T) {
 	})
 }
 
-// TestEventBlockingTooManyIsDeadLettered: an event that holds up more than MaxFollowing later ones is given up, and they
-// are sent.
+// TestEventBlockingTooManyIsDeadLettered: an event that holds up more than MaxFollowing later ones
+// is given up, and they are sent.
 func TestEventBlockingTooManyIsDeadLettered(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {

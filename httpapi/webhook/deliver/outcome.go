@@ -88,7 +88,8 @@ func (c *webhookState) recordFailure(l *activeDelivery, got attemptResult, nowMs
 	}
 }
 
-// moveToDeadLetters turns a delivery into a dead letter and releases the later events of its conversation.
+// moveToDeadLetters turns a delivery into a dead letter and releases the later events of its
+// conversation.
 func (c *webhookState) moveToDeadLetters(l *activeDelivery) {
 	dead := l.Delivery
 	dead.Dead, dead.DueMs = true, 0

@@ -15,8 +15,8 @@ import (
 
 const (
 	// reportInterval is the interval between progress reports after a delivery. idleReportInterval applies
-	// if the position only advanced, unless it did so by more than maxUnreportedRecords records, which a new
-	// leader and the backlog metrics would have to rescan.
+	// if the position only advanced, unless it did so by more than maxUnreportedRecords records, which
+	// a new leader and the backlog metrics would have to rescan.
 	reportInterval       = time.Second
 	idleReportInterval   = time.Minute
 	maxUnreportedRecords = 1000

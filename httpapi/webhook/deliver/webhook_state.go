@@ -116,8 +116,8 @@ func (c *webhookState) nextDue(nowMs int64) *activeDelivery {
 	return nil
 }
 
-// scanForNextEvent finds the next subscribed event that is not blocked. more reports that records remain
-// to be scanned.
+// scanForNextEvent finds the next subscribed event that is not blocked. more reports that records
+// remain to be scanned.
 func (c *webhookState) scanForNextEvent(read *eventCache, view *store.State, row store.Webhook) (found, more bool) {
 	if len(c.deliveries) >= fsm.MaxDeliveries && !c.makeRoom() {
 		return false, false
