@@ -1,4 +1,4 @@
-import type { Texts } from ".";
+import type { Texts } from "./en";
 
 export const accounts: Texts["accounts"] = {
   title: "Firmen",

@@ -1,4 +1,4 @@
-import type { Texts } from ".";
+import type { Texts } from "./en";
 import { mailboxFields } from "./mailboxes.de";
 
 const count = (n: number, one: string, more: string) => (n === 1 ? one : more.replace("{n}", String(n)));

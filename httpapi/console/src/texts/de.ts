@@ -1,9 +1,9 @@
 import type { Event } from "../../client/rondo";
-import type { Texts } from ".";
 import { accounts } from "./accounts.de";
 import { cluster } from "./cluster.de";
 import { clusterLimits } from "./clusterLimits.de";
 import { connections } from "./connections.de";
+import type { Texts } from "./en";
 import { frame } from "./frame.de";
 import type { SomeLabels } from "./labels";
 import { leads } from "./leads.de";

@@ -889,3 +889,5 @@ export const en = {
   sources,
   mailboxes,
 };
+
+export type Texts = typeof en;

@@ -1,6 +1,4 @@
-import { en } from "./en";
-
-export type Texts = typeof en;
+import { en, type Texts } from "./en";
 
 /** The texts in the user's language. */
 export let t: Texts = en;

@@ -1,4 +1,4 @@
-import type { Texts } from ".";
+import type { Texts } from "./en";
 
 const number = (n: number, exact = true) => n.toLocaleString("de") + (exact ? "" : "+");
 const conversations = (n: number, exact = true) => (n === 1 && exact ? "1 Konversation" : `${number(n, exact)} Konversationen`);

@@ -1,4 +1,4 @@
-import type { Texts } from ".";
+import type { Texts } from "./en";
 import type { mailboxFields as english } from "./mailboxes.en";
 
 export const mailboxes: Texts["mailboxes"] = {

@@ -1,4 +1,4 @@
-import type { Texts } from ".";
+import type { Texts } from "./en";
 
 const number: (n: number) => string = new Intl.NumberFormat("de", { maximumFractionDigits: 1 }).format;
 

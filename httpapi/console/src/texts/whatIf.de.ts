@@ -1,4 +1,4 @@
-import type { Texts } from ".";
+import type { Texts } from "./en";
 
 const count = (n: number, one: string, more: string) => (n === 1 ? one : more.replace("{n}", n.toLocaleString("de")));
 

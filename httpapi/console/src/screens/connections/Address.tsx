@@ -2,10 +2,10 @@ import { useState } from "preact/hooks";
 import { wordsOf } from "../../data/draft";
 import { CopyText } from "../../parts/CopyText";
 import { t } from "../../texts";
+import type { SetUpProps } from "./form";
 import { addressOf, entriesOf, wordOf } from "./providers";
 import { SetSince } from "./Secret";
 import { SettingFields } from "./SettingFields";
-import type { SetUpProps } from "./SetUp";
 import { shownSecret } from "./shownOnce";
 import { makeWord } from "./word";
 

@@ -3,9 +3,9 @@ import { Say } from "../../parts/Say";
 import { Named, Select } from "../../parts/settings";
 import { Since } from "../../parts/time";
 import { fill, t } from "../../texts";
+import type { SetUpProps } from "./form";
 import { Secret } from "./Secret";
 import { SettingFields } from "./SettingFields";
-import type { SetUpProps } from "./SetUp";
 
 /** The values that each way of signing in to an IMAP server needs, and the host that issues its tokens. */
 export const signIns = {

@@ -7,10 +7,10 @@ import { byName } from "../../parts/People";
 import { Named, Select, Setting } from "../../parts/settings";
 import { fill, languages, t } from "../../texts";
 import { sentence } from "./Fares";
+import type { SetUpProps } from "./form";
 import { hostOf, signIns } from "./Mailbox";
 import { Secret } from "./Secret";
 import { SettingFields } from "./SettingFields";
-import type { SetUpProps } from "./SetUp";
 
 /** The settings of a connector that sends notifications to agents. */
 export function Notifier({ connector, draft, again }: SetUpProps) {

@@ -5,8 +5,8 @@ import { Setting, Switch } from "../../parts/settings";
 import { Since } from "../../parts/time";
 import { t } from "../../texts";
 import { sentence } from "./Fares";
+import type { SetUpProps } from "./form";
 import { Secret } from "./Secret";
-import type { SetUpProps } from "./SetUp";
 
 /** The providers that have a single webhook URL and can send to customers, with the secret that sending needs. */
 const channels: Partial<Record<Connector["kind"], { secret?: string }>> = {

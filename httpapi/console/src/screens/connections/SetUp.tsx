@@ -1,19 +1,11 @@
 import { useState } from "preact/hooks";
-import type { Connector } from "../../../client/rondo";
-import type { Draft } from "../../data/draft";
 import { t } from "../../texts";
 import { Address } from "./Address";
-import type { ConnectorForm } from "./form";
+import type { SetUpProps } from "./form";
 import { MailboxSteps } from "./Mailbox";
 import { isAddress, type Step, stepsOf } from "./providers";
 import { Secret } from "./Secret";
 import { SettingFields } from "./SettingFields";
-
-export interface SetUpProps {
-  connector: Connector;
-  draft: Draft<ConnectorForm>;
-  again: () => void;
-}
 
 /** The setup steps of a connector. */
 export function SetUp(props: SetUpProps) {

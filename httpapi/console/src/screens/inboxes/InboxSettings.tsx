@@ -15,9 +15,9 @@ import { faultIn, WordsField } from "../../parts/WordsField";
 import { at } from "../../shell/route";
 import { screenAt } from "../../shell/screens";
 import { fill, t } from "../../texts";
+import { kindName } from "./channelName";
 import { formOf, type InboxForm, merges, patchOf } from "./form";
 import { IfSomebodyWrote } from "./IfSomebodyWrote";
-import { kindName } from "./Inboxes";
 import { TeamOfInbox } from "./TeamOfInbox";
 
 /** The settings of an inbox. */

@@ -10,6 +10,7 @@ import { Missing } from "../../parts/Missing";
 import { byName } from "../../parts/People";
 import { at } from "../../shell/route";
 import { fill, t } from "../../texts";
+import { kindName } from "./channelName";
 import { InboxSettings } from "./InboxSettings";
 import { RulesFirst, useAssigningRules } from "./RulesFirst";
 import "./inboxes.css";
@@ -51,8 +52,6 @@ function List() {
     </>
   );
 }
-
-export const kindName = (kind: string | null) => (kind ? (t.inboxes.kinds[kind] ?? kind) : "");
 
 export function Channel({ inbox }: { inbox: Inbox }) {
   const { kind, address } = inbox.channel;

@@ -1,14 +1,11 @@
-import type { Agent } from "../../../client/rondo";
 import { api } from "../../data/api";
 import { agents, nameOf } from "../../data/directory";
 import { groups } from "../../data/groups";
 import { make } from "../../data/make";
 import { administers } from "../../data/roles";
 import { Create } from "../../parts/Create";
-import { Status } from "../../parts/Face";
 import { Missing } from "../../parts/Missing";
 import { byName } from "../../parts/People";
-import { aboutStatus } from "../../parts/presence";
 import { at, atWith } from "../../shell/route";
 import { t } from "../../texts";
 import { GroupSettings } from "./GroupSettings";
@@ -58,28 +55,6 @@ export function People({ rest: [id, group] }: { rest: string[] }) {
 async function createAgent(name: string): Promise<void> {
   const answer = await make(name, (id) => api.call("PUT /v1/agents/{id}", { path: { id }, body: { name } }, { create: true }));
   location.hash = at("people", answer.data.id);
-}
-
-export function Presence({ agent }: { agent: Agent }) {
-  const { status } = agent.presence;
-  if (agent.suspended) return <span class="late">{t.people.fields.suspended}</span>;
-  return (
-    <span class="row">
-      <Status of={status} />
-      <span>
-        {t.status[status]} <span class="small dim">{status !== "available" && aboutStatus(agent.presence)}</span>
-      </span>
-    </span>
-  );
-}
-
-/** Returns a language's name, or the code if the browser does not know it. */
-export function languageName(code: string): string {
-  try {
-    return new Intl.DisplayNames(t.language, { type: "language" }).of(code) ?? code;
-  } catch {
-    return code; // users can enter any string
-  }
 }
 
 function Groups() {

@@ -18,10 +18,10 @@ import { faultIn, WordsField } from "../../parts/WordsField";
 import { at } from "../../shell/route";
 import { screenAt } from "../../shell/screens";
 import { fill, t } from "../../texts";
+import { languageName, Presence } from "./agentLabels";
 import { HandOver } from "./HandOver";
 import { DeleteAgent, Ownership, useHoldings } from "./Holdings";
 import { NotificationPreferences } from "./NotificationPreferences";
-import { languageName, Presence } from "./People";
 
 function formOf({ name, email, role, onboarded, suspended, languages, skills, skill_levels, regions, limits }: Agent) {
   return { name, email, role, onboarded, suspended, languages, skills, skill_levels, regions, open: limits.open };

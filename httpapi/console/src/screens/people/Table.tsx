@@ -11,7 +11,7 @@ import { SortHeader } from "../../parts/LongTable";
 import { useWindow } from "../../parts/useWindow";
 import { at, atWith, type Params, params } from "../../shell/route";
 import { t } from "../../texts";
-import { languageName, Presence } from "./People";
+import { languageName, Presence } from "./agentLabels";
 
 /** Above this number of agents, the table is virtualised. */
 const many = 60;

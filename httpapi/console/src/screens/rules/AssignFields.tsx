@@ -3,17 +3,18 @@ import { Icon } from "../../parts/Icon";
 import { Say } from "../../parts/Say";
 import { Select, Setting, Switch } from "../../parts/settings";
 import { t } from "../../texts";
-import { AssignMore } from "./AssignMore";
+import { AssignMore, withWord } from "./AssignMore";
 import { Duration } from "./Duration";
 import { Word } from "./fields";
+import type { StepListComponent } from "./nestedSteps";
 import { choicesOf } from "./pick";
-import { StepList } from "./StepList";
 import { split, wordsFor } from "./stepTargets";
 
 interface Props {
   assign: AssignStep;
   set: (assign: AssignStep) => void;
   at: string;
+  StepList: StepListComponent;
 }
 
 function wordOf({ agent, team, owner, field, nobody }: AssignStep): string {
@@ -23,7 +24,7 @@ function wordOf({ agent, team, owner, field, nobody }: AssignStep): string {
 }
 
 /** The fields of an assign step, including its fallback. */
-export function AssignFields({ assign, set, at }: Props) {
+export function AssignFields({ assign, set, at, StepList }: Props) {
   const value = wordOf(assign);
   const options: Record<string, string> = {
     ...(!value && { "": t.rules.choose }),
@@ -61,12 +62,12 @@ export function AssignFields({ assign, set, at }: Props) {
       </div>
       {isTeam && <AssignMore assign={assign} set={set} />}
       {value && value !== "nobody" && <KeepOpen assign={assign} set={set} />}
-      {value && value !== "nobody" && <Otherwise assign={assign} set={set} at={at} />}
+      {value && value !== "nobody" && <Otherwise assign={assign} set={set} at={at} StepList={StepList} />}
     </div>
   );
 }
 
-function KeepOpen({ assign: { keep_open, ...rest }, set }: Omit<Props, "at">) {
+function KeepOpen({ assign: { keep_open, ...rest }, set }: Omit<Props, "at" | "StepList">) {
   return (
     <Setting name={t.leads.keepOpen}>
       <Switch on={keep_open ?? false} turn={(on) => set(on ? { ...rest, keep_open: true } : rest)} />
@@ -91,13 +92,8 @@ function givenTo(word: string, { otherwise, only_available, fewer_than, keep_ope
   return { ...kept, ...(kind === "agent" ? { agent: id } : kind === "owner" ? { owner: true } : { field: "" }) };
 }
 
-export function withWord(assign: AssignStep, member: "strategy" | "assign_to" | "on_shift", value: string): AssignStep {
-  const { [member]: _, ...rest } = assign;
-  return value ? { ...rest, [member]: value } : rest;
-}
-
 /** The fallback, which runs immediately or after a timeout. Without steps, the conversation waits. */
-function Otherwise({ assign, set, at }: Props) {
+function Otherwise({ assign, set, at, StepList }: Props) {
   const steps = assign.otherwise ?? [];
   const put = (otherwise: AssignStep["otherwise"]) => {
     const { otherwise: _, only_available: _a, ...rest } = assign;

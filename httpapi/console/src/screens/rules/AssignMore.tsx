@@ -4,7 +4,6 @@ import { Chips } from "../../parts/Chips";
 import "../../parts/details.css";
 import { NumberField, Setting, SettingButton, Switch } from "../../parts/settings";
 import { t } from "../../texts";
-import { withWord } from "./AssignFields";
 import { Pick, Word } from "./fields";
 import { SkillFields } from "./SkillFields";
 
@@ -73,4 +72,9 @@ export function AssignMore({ assign, set }: Props) {
       </Setting>
     </details>
   );
+}
+
+export function withWord(assign: AssignStep, member: "strategy" | "assign_to" | "on_shift", value: string): AssignStep {
+  const { [member]: _, ...rest } = assign;
+  return value ? { ...rest, [member]: value } : rest;
 }

@@ -2,16 +2,17 @@ import type { BranchStep } from "../../../client/rondo";
 import { t } from "../../texts";
 import { newComparison } from "./Comparison";
 import { ConditionFields } from "./ConditionFields";
-import { StepList } from "./StepList";
+import type { StepListComponent } from "./nestedSteps";
 
 interface Props {
   branch: BranchStep;
   set: (branch: BranchStep) => void;
   at: string;
+  StepList: StepListComponent;
 }
 
 /** The fields of a branch step. */
-export function BranchFields({ branch, set, at }: Props) {
+export function BranchFields({ branch, set, at, StepList }: Props) {
   return (
     <div class="rule-branch">
       <span class="rule-word-of">{t.rules.if}</span>

@@ -7,7 +7,7 @@ import { Title } from "../../parts/Title";
 import { at } from "../../shell/route";
 import { t } from "../../texts";
 import { mayWrite, pause, remove, resume } from "./acts";
-import { bodyOf } from "./body";
+import { bodyOf, formOf, type RuleForm } from "./body";
 import { useJudgement } from "./findings";
 import { History } from "./History";
 import { PublishBar } from "./PublishBar";
@@ -15,9 +15,6 @@ import { CriteriaOfPage, useCriteria } from "./Qualified";
 import { RuleFields } from "./RuleFields";
 import { State } from "./RuleRow";
 import { Trial } from "./Trial";
-
-const formOf = (rule: Rule) => ({ name: rule.name, ...bodyOf(rule) });
-export type RuleForm = ReturnType<typeof formOf>;
 
 /** Saves and publishes a rule atomically. */
 async function putInForce(id: string, form: RuleForm, wishes?: Wishes): Promise<Rule> {

@@ -6,9 +6,9 @@ import { SaveBar } from "../../parts/SaveBar";
 import { publishing, TryButton } from "../../parts/whatif/TryButton";
 import { say } from "../../shell/toast";
 import { fill, t } from "../../texts";
+import type { RuleForm } from "./body";
 import { Changes } from "./Changes";
 import type { Judgement } from "./findings";
-import type { RuleForm } from "./OneRule";
 import { CriteriaBar, CriteriaOfPage, saveCriteria } from "./Qualified";
 import { sayCondition, saySteps, sayTrigger } from "./sentence";
 

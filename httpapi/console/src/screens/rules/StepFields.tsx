@@ -9,6 +9,7 @@ import { Duration } from "./Duration";
 import { rules } from "./data";
 import { Pick, Word } from "./fields";
 import { JsonField } from "./JsonField";
+import type { StepListComponent } from "./nestedSteps";
 import { kindOf, type StepKind } from "./sentence";
 import { MoveFields, NotifyFields, WaitFields } from "./stepTargets";
 import { WebhookFields } from "./WebhookFields";
@@ -17,15 +18,16 @@ interface Props {
   step: Step;
   set: (step: Step) => void;
   at: string;
+  StepList: StepListComponent;
 }
 
 /** The fields of a step. A step of an unknown kind is shown as JSON. */
-export function StepFields({ step, set, at }: Props) {
+export function StepFields({ step, set, at, StepList }: Props) {
   const kind = kindOf(step);
   if (!kind) return <JsonField name={t.rules.asJson} value={step} set={set} />;
   return (
     <>
-      {fieldsOf(kind, step, (value) => set({ ...step, [kind]: value }), at)}
+      {fieldsOf(kind, step, (value) => set({ ...step, [kind]: value }), at, StepList)}
       {step.label && <Word name={t.rules.label} value={step.label} set={(label) => set(label ? { ...step, label } : withoutLabel(step))} />}
     </>
   );
@@ -35,11 +37,11 @@ const withoutLabel = ({ label: _, ...step }: Step): Step => step;
 
 type Put<K extends StepKind> = (value: NonNullable<Step[K]>) => void;
 
-type Fields = { [K in StepKind]: (value: NonNullable<Step[K]>, set: Put<K>, at: string) => ComponentChildren };
+type Fields = { [K in StepKind]: (value: NonNullable<Step[K]>, set: Put<K>, at: string, StepList: StepListComponent) => ComponentChildren };
 
-function fieldsOf<K extends StepKind>(kind: K, step: Step, set: Put<K>, at: string): ComponentChildren {
+function fieldsOf<K extends StepKind>(kind: K, step: Step, set: Put<K>, at: string, StepList: StepListComponent): ComponentChildren {
   const value = step[kind];
-  return value && fields[kind](value, set, `${at}/${kind}`);
+  return value && fields[kind](value, set, `${at}/${kind}`, StepList);
 }
 
 const said = (kind: StepKind, parts: Record<string, ComponentChildren> = {}) => <Say text={t.rules.step[kind]} parts={parts} />;
@@ -55,9 +57,9 @@ const tagFields =
 const plain = (kind: "close" | "reopen" | "requeue") => () => said(kind);
 
 const fields: Fields = {
-  assign: (value, set, at) => <AssignFields assign={value} set={set} at={at} />,
-  branch: (value, set, at) => <BranchFields branch={value} set={set} at={at} />,
-  webhook: (value, set, at) => <WebhookFields webhook={value} set={set} at={at} />,
+  assign: (value, set, at, StepList) => <AssignFields assign={value} set={set} at={at} StepList={StepList} />,
+  branch: (value, set, at, StepList) => <BranchFields branch={value} set={set} at={at} StepList={StepList} />,
+  webhook: (value, set, at, StepList) => <WebhookFields webhook={value} set={set} at={at} StepList={StepList} />,
   wait: (value, set) => <WaitFields wait={value} set={set} />,
   move: (value, set) => <MoveFields move={value} set={set} />,
   notify: (value, set) => <NotifyFields notify={value} set={set} />,

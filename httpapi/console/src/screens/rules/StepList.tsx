@@ -1,23 +1,16 @@
 import { useLayoutEffect, useRef } from "preact/hooks";
-import type { Step } from "../../../client/rondo";
 import { Icon } from "../../parts/Icon";
 import { Menu } from "../../parts/Menu";
 import { moved, useOrder } from "../../parts/useOrder";
 import { fill, t } from "../../texts";
 import { Wrong } from "./findings";
+import type { StepListProps } from "./nestedSteps";
 import { newStep } from "./newStep";
 import { StepFields } from "./StepFields";
 import { type StepKind, sayStep, stepKinds } from "./sentence";
 
-interface Props {
-  steps: Step[];
-  set: (steps: Step[]) => void;
-  /** The JSON pointer of the steps within the rule. */
-  at: string;
-}
-
 /** A list of steps, which may be nested. */
-export function StepList({ steps, set, at }: Props) {
+export function StepList({ steps, set, at }: StepListProps) {
   const added = useRef(false);
   const { list, step: move } = useOrder((from, to) => to >= 0 && to < steps.length && set(moved(steps, from, to)));
   useLayoutEffect(() => {
@@ -35,7 +28,12 @@ export function StepList({ steps, set, at }: Props) {
           {steps.map((step, k) => (
             <li key={k}>
               <div class="rule-node">
-                <StepFields step={step} set={(next) => set(steps.map((old, n) => (n === k ? next : old)))} at={`${at}/${k}`} />
+                <StepFields
+                  StepList={StepList}
+                  step={step}
+                  set={(next) => set(steps.map((old, n) => (n === k ? next : old)))}
+                  at={`${at}/${k}`}
+                />
                 <Wrong at={`${at}/${k}`} />
               </div>
               <span class="row rule-tools">

@@ -4,16 +4,17 @@ import { Named, NumberField } from "../../parts/settings";
 import { t } from "../../texts";
 import { Word } from "./fields";
 import { JsonField } from "./JsonField";
-import { StepList } from "./StepList";
+import type { StepListComponent } from "./nestedSteps";
 
 interface Props {
   webhook: WebhookStep;
   set: (webhook: WebhookStep) => void;
   at: string;
+  StepList: StepListComponent;
 }
 
 /** The fields of a webhook step. */
-export function WebhookFields({ webhook, set, at }: Props) {
+export function WebhookFields({ webhook, set, at, StepList }: Props) {
   const { url, timeout_seconds, retries, save, otherwise } = webhook;
   return (
     <div class="grow">

@@ -1,4 +1,4 @@
-import type { PutRule, RuleBody, Template } from "../../../client/rondo";
+import type { PutRule, Rule, RuleBody, Template } from "../../../client/rondo";
 
 /** The editable content of a rule, without its name and position. */
 export type Body = RuleBody;
@@ -11,3 +11,6 @@ export function bodyOfTemplate({ rule }: Template): Body | undefined {
   const { on, when, steps, even_if_owned } = rule as unknown as PutRule; // the schema types this as a plain object
   return { on: on ?? { on: "conversation_opened" }, when: when ?? null, steps: steps ?? [], even_if_owned: even_if_owned ?? false };
 }
+
+export const formOf = (rule: Rule) => ({ name: rule.name, ...bodyOf(rule) });
+export type RuleForm = ReturnType<typeof formOf>;
