@@ -1,16 +1,16 @@
 // Measures the cold load time of each daily screen: npm run bench. scripts/bench/README.md describes the method.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { call, open, servesOtherConsole, startBrowser, startNodes } from "./test/cluster.mjs";
+import { callApi, openPage, servesOtherConsole, startBrowser, startNodes } from "./test/cluster.mjs";
 
 const agents = process.env.RONDO_BENCH_AGENTS ?? "500";
-const loads = 5;
+const loadCount = 5;
 
 /** Returns each screen's name, route, selectors that match once its data is shown, and the agent to act as. */
-async function screensOf(node) {
-  const { teams } = await call(node, "GET", "/reports/overview");
-  const { team } = teams.reduce((most, one) => (one.waiting > most.waiting ? one : most));
-  const [{ id, contact, assignee }] = (await call(node, "GET", `/conversations?team=${team}&status=open&state=assigned&limit=1`)).items;
+async function listScreens(node) {
+  const { teams } = await callApi(node, "GET", "/reports/overview");
+  const { team } = teams.reduce((max, team) => (team.waiting > max.waiting ? team : max));
+  const [{ id, contact, assignee }] = (await callApi(node, "GET", `/conversations?team=${team}&status=open&state=assigned&limit=1`)).items;
   const list = [".conversations tbody tr", ".bulk-bar p:not(:empty)"];
   return [
     ["Overview", "now", [".team-table tbody tr", ".stream li"]],
@@ -30,7 +30,7 @@ async function screensOf(node) {
 }
 
 /** Runs in the page before its scripts, and records the time of the first frame that is complete. */
-function watch(selectors) {
+function recordCompletionTime(selectors) {
   const complete = () =>
     selectors.every((selector) => document.querySelector(selector)) &&
     !document.querySelector("[aria-busy=true]") &&
@@ -44,35 +44,35 @@ function watch(selectors) {
 }
 
 /** Loads a URL with an empty cache, and returns the milliseconds until it is complete. */
-async function load(browser, url, selectors, as) {
-  const page = await open(browser, "about:blank", { as, viewport: { width: 1360, height: 850 } });
-  await page.addInitScript(watch, selectors);
-  page.faults.length = 0; // about:blank has no storage for the agent's id
+async function measureLoadTime(browser, url, selectors, as) {
+  const page = await openPage(browser, "about:blank", { as, viewport: { width: 1360, height: 850 } });
+  await page.addInitScript(recordCompletionTime, selectors);
+  page.pageErrors.length = 0; // about:blank has no storage for the agent's id
   await page.goto(url, { waitUntil: "commit" });
   const ms = await page.evaluate(() => window.loadTime);
   assert.ok(ms, `${url} did not show ${selectors.join(" and ")} within 30 seconds`);
-  assert.deepEqual(page.faults, []);
+  assert.deepEqual(page.pageErrors, []);
   await page.context().close();
   return Math.round(ms);
 }
 
-const median = (times) => times.toSorted((one, other) => one - other)[Math.floor(times.length / 2)];
+const median = (times) => times.toSorted((a, b) => a - b)[Math.floor(times.length / 2)];
 
-const print = (name, ...figures) => console.log(name.padEnd(28) + figures.map((one) => String(one).padStart(13)).join(""));
+const printRow = (name, ...figures) => console.log(name.padEnd(28) + figures.map((figure) => String(figure).padStart(13)).join(""));
 
 test(`load times with ${agents} agents`, async () => {
   const [node] = (await startNodes("--demo", "--agents", agents, "--nodes", "1")).nodes;
   if (servesOtherConsole) console.warn("The binary embeds another build. Files are served from dist instead, which adds to every figure.");
   const browser = await startBrowser();
-  const { count } = await call(node, "GET", "/conversations/count?status=open&up_to=100000");
-  console.log(`${agents} agents, ${count} open conversations. Milliseconds for ${loads} cold loads:`);
-  print("Screen", "median", "maximum", "static file");
-  for (const [name, route, selectors, as] of await screensOf(node)) {
+  const { count } = await callApi(node, "GET", "/conversations/count?status=open&up_to=100000");
+  console.log(`${agents} agents, ${count} open conversations. Milliseconds for ${loadCount} cold loads:`);
+  printRow("Screen", "median", "maximum", "static file");
+  for (const [name, route, selectors, as] of await listScreens(node)) {
     const [times, baseline] = [[], []];
-    while (times.length < loads) {
-      baseline.push(await load(browser, `${node.url}/console/icon.svg`, ["svg"]));
-      times.push(await load(browser, `${node.url}/#/${route}`, selectors, as));
+    while (times.length < loadCount) {
+      baseline.push(await measureLoadTime(browser, `${node.url}/console/icon.svg`, ["svg"]));
+      times.push(await measureLoadTime(browser, `${node.url}/#/${route}`, selectors, as));
     }
-    print(name, median(times), Math.max(...times), median(baseline));
+    printRow(name, median(times), Math.max(...times), median(baseline));
   }
 });

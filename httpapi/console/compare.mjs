@@ -6,19 +6,20 @@ import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { build } from "vite";
 
-const mostBytes = 150 * 1024; // compressed size of the initial load
+const maxBytes = 150 * 1024; // compressed size of the initial load
 
 const outDir = mkdtempSync(join(tmpdir(), "rondo-console-"));
-const read = (folder) => new Map(readdirSync(folder).map((name) => [name, readFileSync(join(folder, name))]));
+const readFolder = (folder) => new Map(readdirSync(folder).map((name) => [name, readFileSync(join(folder, name))]));
 try {
   await build({ logLevel: "error", build: { outDir, emptyOutDir: true } });
-  const [kept, built] = [read("dist"), read(outDir)];
-  const names = [...new Set([...kept.keys(), ...built.keys()])];
-  const stale = names.filter((name) => !kept.get(name)?.equals(built.get(name) ?? Buffer.alloc(0)));
-  const first = ["index.html", "console.js", "console.css"].reduce((sum, name) => sum + gzipSync(built.get(name) ?? "").length, 0);
+  const [committed, built] = [readFolder("dist"), readFolder(outDir)];
+  const names = [...new Set([...committed.keys(), ...built.keys()])];
+  const stale = names.filter((name) => !committed.get(name)?.equals(built.get(name) ?? Buffer.alloc(0)));
+  const initialBytes = ["index.html", "console.js", "console.css"].reduce((sum, name) => sum + gzipSync(built.get(name) ?? "").length, 0);
   if (stale.length) console.error(`dist is out of date; run npm run build in httpapi/console and commit ${stale.join(", ")}`);
-  if (first > mostBytes) console.error(`the initial load is ${first} bytes, over the limit of ${mostBytes}; load more screens on demand`);
-  process.exitCode = stale.length || first > mostBytes ? 1 : 0;
+  if (initialBytes > maxBytes)
+    console.error(`the initial load is ${initialBytes} bytes, over the limit of ${maxBytes}; load more screens on demand`);
+  process.exitCode = stale.length || initialBytes > maxBytes ? 1 : 0;
 } finally {
   rmSync(outDir, { recursive: true });
 }

@@ -1,30 +1,30 @@
 // Regenerates the screenshots of the main README and of the manual: npm run screenshots.
 import { writeFileSync } from "node:fs";
 import { test } from "node:test";
-import { call, open, settled, startBrowser, startNodes } from "./test/cluster.mjs";
+import { callApi, openPage, startBrowser, startNodes, waitUntilSettled } from "./test/cluster.mjs";
 import { followTutorial } from "./test/tutorial.mjs";
 
 const maxBytes = 150 * 1024; // per image
-const size = { width: 1280, height: 800 };
+const viewportSize = { width: 1280, height: 800 };
 
 // A time zone where it is now 10:00, so that the screenshots show working hours.
 const hour = new Date().getUTCHours();
-const ahead = ((10 - hour + 36) % 24) - 12;
-const timezoneId = `Etc/GMT${ahead > 0 ? "-" : "+"}${Math.abs(ahead)}`;
+const hoursAhead = ((10 - hour + 36) % 24) - 12;
+const timezoneId = `Etc/GMT${hoursAhead > 0 ? "-" : "+"}${Math.abs(hoursAhead)}`;
 
 test("daily screens", async () => {
   const [node] = (await startNodes("--demo", "--agents", "100", "--nodes", "1")).nodes;
   const browser = await startBrowser();
-  const settings = { timezoneId, viewport: size, reducedMotion: "reduce", countsRequests: true };
-  const taken = [];
+  const settings = { timezoneId, viewport: viewportSize, reducedMotion: "reduce", countsRequests: true };
+  const screenshots = [];
   const screenshot = async (name, page) => {
     await page.mouse.move(0, 0);
     await page.emulateMedia({ colorScheme: "light" });
-    await settled(page);
-    taken.push([name, await capture(page)]);
+    await waitUntilSettled(page);
+    screenshots.push([name, await captureScreenshot(page)]);
   };
 
-  const page = await open(browser, `${node.url}/#/now`, settings);
+  const page = await openPage(browser, `${node.url}/#/now`, settings);
   await page.locator(".team-table tbody tr").first().waitFor();
   await screenshot("overview", page);
 
@@ -33,19 +33,19 @@ test("daily screens", async () => {
   await screenshot("conversations", page);
 
   const agent = await offerToBusyAgent(node);
-  const [newest] = (await call(node, "GET", `/conversations?assignee=${agent}&status=open&state=assigned&sort=-opened_at`)).items;
-  const inbox = await open(browser, `${node.url}/#/inbox/mine/${newest.id}`, { ...settings, as: agent });
+  const [newest] = (await callApi(node, "GET", `/conversations?assignee=${agent}&status=open&state=assigned&sort=-opened_at`)).items;
+  const inbox = await openPage(browser, `${node.url}/#/inbox/mine/${newest.id}`, { ...settings, as: agent });
   await inbox.getByRole("button", { name: /^Accept/ }).waitFor();
   await inbox.getByText("Show rotation").first().click();
   await screenshot("inbox", inbox);
-  await save(page, taken);
+  await saveScreenshots(page, screenshots);
 });
 
 test("what-if", async () => {
   const [node] = (await startNodes("--demo", "--agents", "20", "--nodes", "1")).nodes;
-  const page = await open(await startBrowser(), `${node.url}/#/teams/orders-europe`, {
+  const page = await openPage(await startBrowser(), `${node.url}/#/teams/orders-europe`, {
     timezoneId,
-    viewport: size,
+    viewport: viewportSize,
     reducedMotion: "reduce",
   });
   await page.getByLabel(/^Capacity/).fill("100");
@@ -54,40 +54,40 @@ test("what-if", async () => {
   await page.evaluate(() => document.activeElement.blur());
   await page.mouse.move(0, 0);
   await page.emulateMedia({ colorScheme: "light" });
-  await save(page, [["what-if", await capture(page)]]);
+  await saveScreenshots(page, [["what-if", await captureScreenshot(page)]]);
 });
 
 /** Makes a generated team require acceptance, has a customer write to it, and returns the agent who receives the offer. */
 async function offerToBusyAgent(node) {
-  await call(node, "PATCH", "/teams/orders-europe", { rotation: { offer_seconds: 45 } });
-  const inbox = (await call(node, "GET", "/inboxes?limit=200")).items.find((one) => one.assignment.team === "orders-europe");
+  await callApi(node, "PATCH", "/teams/orders-europe", { rotation: { offer_seconds: 45 } });
+  const inbox = (await callApi(node, "GET", "/inboxes?limit=200")).items.find((item) => item.assignment.team === "orders-europe");
   const message = { id: "M1", direction: "inbound", from: { address: "wanda.kral@example.org", name: "Wanda Kral" } };
-  return (await call(node, "POST", `/inboxes/${inbox.id}/messages`, message)).conversation.assignment.offer.agent;
+  return (await callApi(node, "POST", `/inboxes/${inbox.id}/messages`, message)).conversation.assignment.offer.agent;
 }
 
 test("tutorial", async () => {
   const [node] = (await startNodes()).nodes;
   const browser = await startBrowser();
   const viewport = { width: 1280, height: 680 };
-  const taken = [];
+  const screenshots = [];
   const screenshot = async (name, page) => {
     await page.setViewportSize(viewport); // a tab opened by a link has the browser's default size
     await page.mouse.move(0, 0);
-    taken.push([name, await capture(page)]);
+    screenshots.push([name, await captureScreenshot(page)]);
   };
   await followTutorial(browser, node, { screenshot, timezoneId, viewport, colorScheme: "light", reducedMotion: "reduce" });
-  await save(await open(browser, "about:blank"), taken);
+  await saveScreenshots(await openPage(browser, "about:blank"), screenshots);
 });
 
 /** Takes a PNG screenshot once all names on the page have loaded. */
-async function capture(page) {
+async function captureScreenshot(page) {
   await page.getByText("…", { exact: true }).first().waitFor({ state: "detached" });
   return page.screenshot();
 }
 
 /** Writes pairs of name and PNG to the manual's images as WebP. */
-async function save(page, taken) {
-  for (const [name, png] of taken) {
+async function saveScreenshots(page, screenshots) {
+  for (const [name, png] of screenshots) {
     const file = `../manual/images/${name}.webp`;
     const webp = await toWebP(page, png);
     if (webp.length > maxBytes) throw new Error(`${file} is ${webp.length} bytes; the limit is ${maxBytes}`);

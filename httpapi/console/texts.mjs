@@ -2,16 +2,16 @@
 import { readdirSync } from "node:fs";
 import { runnerImport } from "vite";
 
-const read = async (name) => (await runnerImport(`./src/texts/${name}.ts`, { logLevel: "error" })).module[name];
+const loadTexts = async (name) => (await runnerImport(`./src/texts/${name}.ts`, { logLevel: "error" })).module[name];
 
-const missing = (all, own, path) =>
+const findMissingKeys = (all, translation, path) =>
   Object.entries(all).flatMap(([key, text]) => {
-    if (own[key] === undefined) return [`${path}.${key}`];
-    return text && typeof text === "object" ? missing(text, own[key], `${path}.${key}`) : [];
+    if (translation[key] === undefined) return [`${path}.${key}`];
+    return text && typeof text === "object" ? findMissingKeys(text, translation[key], `${path}.${key}`) : [];
   });
 
-const english = await read("en");
-const others = readdirSync("src/texts").flatMap((file) => /^([a-z]{2})\.ts$/.exec(file)?.[1] ?? []);
-const lacks = (await Promise.all(others.map(async (name) => missing(english, await read(name), name)))).flat();
-for (const path of lacks) console.error(`src/texts: ${path} is missing`);
-process.exitCode = lacks.length ? 1 : 0;
+const english = await loadTexts("en");
+const languages = readdirSync("src/texts").flatMap((file) => /^([a-z]{2})\.ts$/.exec(file)?.[1] ?? []);
+const missingKeys = (await Promise.all(languages.map(async (name) => findMissingKeys(english, await loadTexts(name), name)))).flat();
+for (const path of missingKeys) console.error(`src/texts: ${path} is missing`);
+process.exitCode = missingKeys.length ? 1 : 0;

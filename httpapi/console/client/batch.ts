@@ -1,9 +1,9 @@
 // Batch writes: many requests over one connection, one per line, with failover between nodes.
 
-import { Refusal, refusalOf } from "./errors.js";
-import type { Source } from "./events.js";
+import { parseErrorResponse, Refusal } from "./errors.js";
+import type { StreamSource } from "./events.js";
 import type { BatchResult, HttpapiBatchCall } from "./schema.js";
-import { pauseBefore, wait } from "./wait.js";
+import { retryDelayMs, sleep } from "./wait.js";
 
 /** One write request in a batch. */
 export type Write = HttpapiBatchCall;
@@ -21,37 +21,37 @@ export interface Written extends BatchResult {
   refusal?: Refusal;
 }
 
-const linesAtOnce = 500;
-const charactersAtOnce = 1 << 20;
-const silence = 20_000;
+const maxLinesPerRequest = 500;
+const maxCharactersPerRequest = 1 << 20;
+const idleTimeoutMs = 20_000;
 
 /** Reports whether a request is deduplicated by the id in its body instead of an idempotency key. */
 const hasOwnId = (path: string) => /^\/v1\/(inboxes|conversations)\/[^/]+\/(messages|forms)$/.test(path);
-const again = new Set([408, 429, 502, 503, 504]);
+const retryableStatuses = new Set([408, 429, 502, 503, 504]);
 
-interface Line {
+interface BatchLine {
   number: number;
   text: string;
 }
 
 /** Yields the result of each write in order, failing over between nodes as needed. */
-export async function* writtenOf(
-  source: Source,
+export async function* sendBatch(
+  source: StreamSource,
   writes: Iterable<Write> | AsyncIterable<Write>,
   base: string,
   signal?: AbortSignal,
 ): AsyncGenerator<Written> {
-  const coming = gather(writes, base);
+  const coming = chunkWrites(writes, base);
   try {
     for await (let lines of coming) {
       const handshakes = source.handshakes();
-      for (let tries = 0; lines.length; tries++) {
-        await wait(pauseBefore(tries), signal);
+      for (let attempts = 0; lines.length; attempts++) {
+        await sleep(retryDelayMs(attempts), signal);
         signal?.throwIfAborted();
         const node = source.node;
-        for await (const written of answersOf(source, node, lines, (wrong) => handshakes.note(wrong, tries), signal)) {
+        for await (const written of sendChunk(source, node, lines, (error) => handshakes.note(error, attempts), signal)) {
           lines = lines.slice(1);
-          tries = 0;
+          attempts = 0;
           yield written;
         }
         if (lines.length) source.leave(node);
@@ -63,17 +63,17 @@ export async function* writtenOf(
 }
 
 /** Groups writes into chunks that are sent in one request. */
-async function* gather(writes: Iterable<Write> | AsyncIterable<Write>, base: string): AsyncGenerator<Line[]> {
+async function* chunkWrites(writes: Iterable<Write> | AsyncIterable<Write>, base: string): AsyncGenerator<BatchLine[]> {
   let number = 0;
   let size = 0;
-  let lines: Line[] = [];
+  let lines: BatchLine[] = [];
   for await (const write of writes) {
     number++;
     const key = write.key || (hasOwnId(write.path.split("?")[0] ?? "") ? undefined : `${base}.${number}`);
     const text = `${JSON.stringify({ ...write, key })}\n`;
     lines.push({ number, text });
     size += text.length;
-    if (lines.length === linesAtOnce || size >= charactersAtOnce) {
+    if (lines.length === maxLinesPerRequest || size >= maxCharactersPerRequest) {
       yield lines;
       lines = [];
       size = 0;
@@ -83,42 +83,42 @@ async function* gather(writes: Iterable<Write> | AsyncIterable<Write>, base: str
 }
 
 /** Sends lines to one node and yields its results, up to the first line that has none. */
-async function* answersOf(
-  source: Source,
+async function* sendChunk(
+  source: StreamSource,
   node: string,
-  lines: Line[],
-  failed: (wrong: unknown) => void,
+  lines: BatchLine[],
+  failed: (error: unknown) => void,
   signal?: AbortSignal,
 ): AsyncGenerator<Written> {
   const silent = new AbortController();
-  let timer = setTimeout(() => silent.abort(), silence);
+  let timer = setTimeout(() => silent.abort(), idleTimeoutMs);
   try {
-    const answer = await fetch(`${node}/v1/batch`, {
+    const response = await fetch(`${node}/v1/batch`, {
       method: "POST",
       headers: source.headers({ "Content-Type": "application/x-ndjson" }, "POST /v1/batch"),
       body: lines.map(({ text }) => text).join(""),
       credentials: "include",
       signal: signal ? AbortSignal.any([signal, silent.signal]) : silent.signal,
     });
-    if (again.has(answer.status) || !answer.body) return;
-    if (!answer.ok) throw refusalOf(answer.status, await answer.text());
+    if (retryableStatuses.has(response.status) || !response.body) return;
+    if (!response.ok) throw parseErrorResponse(response.status, await response.text());
     let at = 0;
-    for await (const text of textsOf(answer.body)) {
+    for await (const text of readLines(response.body)) {
       const written: BatchResult = JSON.parse(text);
       const number = lines[at++]?.number;
-      if (number === undefined || again.has(written.status)) return;
+      if (number === undefined || retryableStatuses.has(written.status)) return;
       clearTimeout(timer); // the consumer's processing time does not count towards the timeout
       yield {
         ...written,
         line: number,
-        ...(written.status >= 400 && { refusal: refusalOf(written.status, JSON.stringify(written.body)) }),
+        ...(written.status >= 400 && { refusal: parseErrorResponse(written.status, JSON.stringify(written.body)) }),
       };
-      timer = setTimeout(() => silent.abort(), silence);
+      timer = setTimeout(() => silent.abort(), idleTimeoutMs);
     }
-  } catch (wrong) {
-    if (wrong instanceof Refusal) throw wrong;
+  } catch (error) {
+    if (error instanceof Refusal) throw error;
     signal?.throwIfAborted();
-    failed(wrong);
+    failed(error);
     // The node failed or timed out. The next node resumes at the first line without a result.
   } finally {
     clearTimeout(timer);
@@ -126,7 +126,7 @@ async function* answersOf(
   }
 }
 
-async function* textsOf(body: ReadableStream<Uint8Array>): AsyncGenerator<string> {
+async function* readLines(body: ReadableStream<Uint8Array>): AsyncGenerator<string> {
   const reader = body.getReader();
   const decoder = new TextDecoder();
   let rest = "";

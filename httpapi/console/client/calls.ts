@@ -39,7 +39,7 @@ export type Listed<N extends ListName> = {
 export function addressOf(path: string, parts: object, query: object): string {
   const values = parts as Record<string, string>;
   const filled = path.replace(/\{(\w+)\}/g, (_, name) => encodeURIComponent(values[name] ?? ""));
-  const asked = new URLSearchParams();
-  for (const [name, value] of Object.entries(query)) if (value !== undefined) asked.set(name, String(value));
-  return asked.size ? `${filled}?${asked}` : filled;
+  const searchParams = new URLSearchParams();
+  for (const [name, value] of Object.entries(query)) if (value !== undefined) searchParams.set(name, String(value));
+  return searchParams.size ? `${filled}?${searchParams}` : filled;
 }

@@ -47,21 +47,21 @@ export class Untrusted extends Error {
 }
 
 /** Counts the rejected certificates of one operation. Browsers hide this cause, so they retry instead. */
-export class Handshakes {
+export class TlsFailureCounter {
   #rejected = 0;
 
   constructor(readonly nodes: number) {}
 
   /** Notes a failed attempt, and throws once the first attempt on each node has failed at its certificate. */
-  note(wrong: unknown, attempts: number): void {
-    const cause = wrong instanceof Error ? wrong.cause : undefined;
+  note(error: unknown, attempts: number): void {
+    const cause = error instanceof Error ? error.cause : undefined;
     if (!(cause instanceof Error && "code" in cause && /CERT|UNABLE_TO_VERIFY/.test(String(cause.code)))) return;
     if (++this.#rejected >= this.nodes && this.#rejected > attempts) throw new Untrusted(cause);
   }
 }
 
 /** Converts an error response to a Refusal. The body may come from a proxy and need not be a problem document. */
-export function refusalOf(status: number, text: string): Refusal {
+export function parseErrorResponse(status: number, text: string): Refusal {
   try {
     const problem: unknown = JSON.parse(text);
     if (isProblem(problem)) return new Refusal(problem);
@@ -77,4 +77,4 @@ export function refusalOf(status: number, text: string): Refusal {
   });
 }
 
-const isProblem = (thing: unknown): thing is Problem => typeof thing === "object" && thing !== null && "code" in thing && "detail" in thing;
+const isProblem = (value: unknown): value is Problem => typeof value === "object" && value !== null && "code" in value && "detail" in value;

@@ -1,10 +1,10 @@
 // The event stream, with failover between nodes.
 
 import { addressOf } from "./calls.js";
-import { type Handshakes, Refusal, refusalOf } from "./errors.js";
-import { type Frame, framesOf } from "./frames.js";
+import { parseErrorResponse, Refusal, type TlsFailureCounter } from "./errors.js";
+import { readSseFrames, type SseFrame } from "./frames.js";
 import type { Calls, Event, Reset } from "./schema.js";
-import { pauseBefore, wait } from "./wait.js";
+import { retryDelayMs, sleep } from "./wait.js";
 
 export interface Following {
   /**
@@ -28,53 +28,53 @@ export interface Missing extends Reset {
 }
 
 /** An item of the stream: an event or a change in the stream's state. */
-export type Step =
+export type StreamItem =
   | { kind: "open" | "lost"; node: string }
   | { kind: "position"; id: string }
   | { kind: "event"; event: Event }
   | { kind: "missing"; missing: Missing };
 
 /** The connection that the stream is read from. */
-export interface Source {
+export interface StreamSource {
   readonly node: string;
   leave(node: string): void;
-  handshakes(): Handshakes;
+  handshakes(): TlsFailureCounter;
   headers(more: Record<string, string | undefined>, operation?: keyof Calls): Headers;
 }
 
 /** The idle timeout. By default, nodes send a keep-alive every 15 seconds. */
-const silence = 25_000;
-const untilFirst = 5_000;
+const idleTimeoutMs = 25_000;
+const connectTimeoutMs = 5_000;
 
-const goesOn = (status: number) => status === 408 || status === 429 || status >= 500;
+const isRetryableStatus = (status: number) => status === 408 || status === 429 || status >= 500;
 
 /** Yields each event exactly once and in order, across node failures. Throws a Refusal if the caller may not read events. */
-export async function* stepsOf(source: Source, { after, only, signal }: Following): AsyncGenerator<Step> {
+export async function* readEventStream(source: StreamSource, { after, only, signal }: Following): AsyncGenerator<StreamItem> {
   const address = addressOf("/v1/events", {}, only ?? {});
   let position = after;
   const handshakes = source.handshakes();
-  for (let tries = 0; !signal?.aborted; tries++) {
+  for (let attempts = 0; !signal?.aborted; attempts++) {
     const node = source.node;
-    const timeout = new Timeout(signal);
+    const timeout = new IdleTimeout(signal);
     try {
-      timeout.begin(untilFirst);
+      timeout.begin(connectTimeoutMs);
       const headers = source.headers({ Accept: "text/event-stream", "Last-Event-ID": position });
-      const answer = await fetch(node + address, { headers, credentials: "include", signal: timeout.signal });
-      if (!answer.ok && !goesOn(answer.status)) throw refusalOf(answer.status, await answer.text());
-      if (!answer.ok || !answer.body) throw new Error(`status ${answer.status}`);
+      const response = await fetch(node + address, { headers, credentials: "include", signal: timeout.signal });
+      if (!response.ok && !isRetryableStatus(response.status)) throw parseErrorResponse(response.status, await response.text());
+      if (!response.ok || !response.body) throw new Error(`status ${response.status}`);
       yield { kind: "open", node };
-      for await (const frame of framesOf(answer.body)) {
-        tries = 0;
+      for await (const frame of readSseFrames(response.body)) {
+        attempts = 0;
         timeout.end(); // the consumer's processing time does not count towards the timeout
         if (!frame.id || frame.event === "reset" || !position || isBehind(frame.id, position)) {
           position = frame.id ?? position;
-          yield* told(frame, position);
+          yield* parseStreamItem(frame, position);
         }
-        timeout.begin(silence);
+        timeout.begin(idleTimeoutMs);
       }
-    } catch (wrong) {
-      if (wrong instanceof Refusal) throw wrong;
-      handshakes.note(wrong, tries);
+    } catch (error) {
+      if (error instanceof Refusal) throw error;
+      handshakes.note(error, attempts);
       // The node failed or timed out. The next node resumes after the same event.
     } finally {
       timeout.stop();
@@ -82,11 +82,11 @@ export async function* stepsOf(source: Source, { after, only, signal }: Followin
     if (signal?.aborted) return;
     source.leave(node);
     yield { kind: "lost", node };
-    await wait(pauseBefore(tries), signal);
+    await sleep(retryDelayMs(attempts), signal);
   }
 }
 
-function* told(frame: Frame, position: string | undefined): Generator<Step> {
+function* parseStreamItem(frame: SseFrame, position: string | undefined): Generator<StreamItem> {
   if (frame.data) {
     const data = JSON.parse(frame.data);
     if (frame.event === "reset") yield { kind: "missing", missing: { ...data, type: "stream.reset", id: position } };
@@ -96,18 +96,18 @@ function* told(frame: Frame, position: string | undefined): Generator<Step> {
 }
 
 /** Aborts a request that has been idle for too long. */
-class Timeout {
-  readonly #over = new AbortController();
+class IdleTimeout {
+  readonly #controller = new AbortController();
   readonly signal: AbortSignal;
   #timer: ReturnType<typeof setTimeout> | undefined;
 
   constructor(signal?: AbortSignal) {
-    this.signal = signal ? AbortSignal.any([signal, this.#over.signal]) : this.#over.signal;
+    this.signal = signal ? AbortSignal.any([signal, this.#controller.signal]) : this.#controller.signal;
   }
 
   begin(ms: number): void {
     this.end();
-    this.#timer = setTimeout(() => this.#over.abort(), ms);
+    this.#timer = setTimeout(() => this.#controller.abort(), ms);
   }
 
   end(): void {
@@ -117,7 +117,7 @@ class Timeout {
   /** Also aborts the request. */
   stop(): void {
     this.end();
-    this.#over.abort();
+    this.#controller.abort();
   }
 }
 

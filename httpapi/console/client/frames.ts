@@ -1,12 +1,12 @@
 /** One message of a server-sent event stream. */
-export interface Frame {
+export interface SseFrame {
   id?: string;
   event?: string;
   data?: string;
 }
 
 /** Parses a server-sent event stream. A message without data only reports the stream's position. */
-export async function* framesOf(body: ReadableStream<Uint8Array>): AsyncGenerator<Frame> {
+export async function* readSseFrames(body: ReadableStream<Uint8Array>): AsyncGenerator<SseFrame> {
   const reader = body.getReader();
   const decoder = new TextDecoder();
   let rest = "";
@@ -15,12 +15,12 @@ export async function* framesOf(body: ReadableStream<Uint8Array>): AsyncGenerato
     if (done) return;
     const parts = (rest + decoder.decode(value, { stream: true })).split("\n\n");
     rest = parts.pop() ?? "";
-    for (const part of parts) yield frameOf(part);
+    for (const part of parts) yield parseSseFrame(part);
   }
 }
 
-function frameOf(text: string): Frame {
-  const frame: Frame = {};
+function parseSseFrame(text: string): SseFrame {
+  const frame: SseFrame = {};
   for (const line of text.split("\n")) {
     const colon = line.indexOf(":");
     const name = line.slice(0, colon);

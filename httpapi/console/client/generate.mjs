@@ -3,96 +3,99 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { parse } from "yaml";
 
-const here = new URL(".", import.meta.url);
-const document = parse(readFileSync(new URL("../../openapi.yaml", here), "utf8"));
+const clientDir = new URL(".", import.meta.url);
+const document = parse(readFileSync(new URL("../../openapi.yaml", clientDir), "utf8"));
 
 const typeName = (name) => name.replace(/(?:^|[^A-Za-z0-9]+)([A-Za-z0-9])/g, (_, first) => first.toUpperCase());
-const key = (name) => (/^[A-Za-z_$][\w$]*$/.test(name) ? name : JSON.stringify(name));
-const resolve = (thing) =>
-  thing?.$ref
-    ? thing.$ref
+const propertyKey = (name) => (/^[A-Za-z_$][\w$]*$/.test(name) ? name : JSON.stringify(name));
+const resolveRef = (node) =>
+  node?.$ref
+    ? node.$ref
         .slice(2)
         .split("/")
         .reduce((at, part) => at[part], document)
-    : thing;
+    : node;
 
-function comment(text, indent) {
-  const said = (text ?? "").trim().replaceAll("*/", "* /");
-  const lines = said.split("\n").map((line) => ` ${line}`.trimEnd());
-  return said ? `${indent}/**${lines.join(`\n${indent} *`)} */\n` : "";
+function renderComment(text, indent) {
+  const escaped = (text ?? "").trim().replaceAll("*/", "* /");
+  const lines = escaped.split("\n").map((line) => ` ${line}`.trimEnd());
+  return escaped ? `${indent}/**${lines.join(`\n${indent} *`)} */\n` : "";
 }
 
-function typeOf(schema, indent = "") {
+function renderType(schema, indent = "") {
   if (!schema || Object.keys(schema).length === 0) return "unknown";
   if (schema.nullable) {
-    const words = schema.enum?.filter((word) => word !== null);
-    return `${typeOf({ ...schema, nullable: false, ...(words && { enum: words }) }, indent)} | null`;
+    const words = schema.enum?.filter((value) => value !== null);
+    return `${renderType({ ...schema, nullable: false, ...(words && { enum: words }) }, indent)} | null`;
   }
   if (schema.$ref) return typeName(schema.$ref.split("/").at(-1));
-  if (schema.enum) return schema.enum.map((word) => JSON.stringify(word)).join(" | ");
-  if (schema.allOf) return schema.allOf.map((part) => typeOf(part, indent)).join(" & ");
+  if (schema.enum) return schema.enum.map((value) => JSON.stringify(value)).join(" | ");
+  if (schema.allOf) return schema.allOf.map((part) => renderType(part, indent)).join(" & ");
   const either = schema.oneOf ?? schema.anyOf;
-  if (either) return either.map((part) => typeOf(part, indent)).join(" | ");
-  if (schema.type === "array") return `Array<${typeOf(schema.items, indent)}>`;
+  if (either) return either.map((part) => renderType(part, indent)).join(" | ");
+  if (schema.type === "array") return `Array<${renderType(schema.items, indent)}>`;
   if (schema.type === "integer" || schema.type === "number") return "number";
   if (schema.type === "boolean" || schema.type === "string") return schema.type;
-  if (schema.properties) return objectOf(schema, indent);
-  if (typeof schema.additionalProperties === "object") return `Record<string, ${typeOf(schema.additionalProperties, indent)}>`;
+  if (schema.properties) return renderObjectType(schema, indent);
+  if (typeof schema.additionalProperties === "object") return `Record<string, ${renderType(schema.additionalProperties, indent)}>`;
   return "Record<string, unknown>";
 }
 
-function objectOf(schema, indent) {
+function renderObjectType(schema, indent) {
   const inner = `${indent}  `;
   const fields = Object.entries(schema.properties).map(([name, field]) => {
     const optional = schema.required?.includes(name) ? "" : "?";
-    return `${comment(field.description, inner)}${inner}${key(name)}${optional}: ${typeOf(field, inner)};\n`;
+    return `${renderComment(field.description, inner)}${inner}${propertyKey(name)}${optional}: ${renderType(field, inner)};\n`;
   });
   return `{\n${fields.join("")}${indent}}`;
 }
 
-function parametersOf(operation, place) {
+function renderParameters(operation, location) {
   const fields = (operation.parameters ?? [])
-    .map(resolve)
-    .filter((parameter) => parameter.in === place)
+    .map(resolveRef)
+    .filter((parameter) => parameter.in === location)
     .map(
       ({ name, required, description, schema }) =>
-        `${comment(description, "      ")}      ${key(name)}${required ? "" : "?"}: ${typeOf(schema)};\n`,
+        `${renderComment(description, "      ")}      ${propertyKey(name)}${required ? "" : "?"}: ${renderType(schema)};\n`,
     );
   return fields.length ? `{\n${fields.join("")}    }` : "Nothing";
 }
 
-const jsonOf = (thing) => resolve(thing)?.content?.["application/json"]?.schema;
+const jsonContent = (node) => resolveRef(node)?.content?.["application/json"]?.schema;
 
-function callOf(method, path, operation) {
+function renderOperation(method, path, operation) {
   const yes = Object.entries(operation.responses)
     .filter(([status]) => status.startsWith("2"))
-    .map(([, response]) => typeOf(jsonOf(response)));
-  const body = jsonOf(operation.requestBody);
+    .map(([, response]) => renderType(jsonContent(response)));
+  const body = jsonContent(operation.requestBody);
   return (
-    comment([operation.summary, operation.description].filter(Boolean).join("\n\n"), "  ") +
+    renderComment([operation.summary, operation.description].filter(Boolean).join("\n\n"), "  ") +
     `  ${JSON.stringify(`${method.toUpperCase()} ${path}`)}: {\n` +
-    `    path: ${parametersOf(operation, "path")};\n` +
-    `    query: ${parametersOf(operation, "query")};\n` +
-    `    body: ${body ? typeOf(body, "    ") : "undefined"};\n` +
+    `    path: ${renderParameters(operation, "path")};\n` +
+    `    query: ${renderParameters(operation, "query")};\n` +
+    `    body: ${body ? renderType(body, "    ") : "undefined"};\n` +
     `    answer: ${[...new Set(yes)].join(" | ") || "undefined"};\n  };\n`
   );
 }
 
 const schemas = Object.entries(document.components.schemas).map(([name, schema]) => {
-  const type = typeOf(schema);
-  const head = comment(schema.description, "");
+  const type = renderType(schema);
+  const head = renderComment(schema.description, "");
   return type.startsWith("{") && !schema.nullable
     ? `${head}export interface ${typeName(name)} ${type}\n`
     : `${head}export type ${typeName(name)} = ${type};\n`;
 });
 const methods = ["get", "put", "post", "patch", "delete"];
 const calls = Object.entries(document.paths).flatMap(([path, item]) =>
-  methods.filter((method) => item[method]).map((method) => callOf(method, path, item[method])),
+  methods.filter((method) => item[method]).map((method) => renderOperation(method, path, item[method])),
 );
 
-const keyed = (operation) => (operation.parameters ?? []).some((parameter) => resolve(parameter).name === "Idempotency-Key");
+const takesIdempotencyKey = (operation) =>
+  (operation.parameters ?? []).some((parameter) => resolveRef(parameter).name === "Idempotency-Key");
 const keyless = Object.entries(document.paths).flatMap(([path, item]) =>
-  methods.filter((method) => method !== "get" && item[method] && !keyed(item[method])).map((method) => `${method.toUpperCase()} ${path}`),
+  methods
+    .filter((method) => method !== "get" && item[method] && !takesIdempotencyKey(item[method]))
+    .map((method) => `${method.toUpperCase()} ${path}`),
 );
 
 const text = `// Generated by generate.mjs from openapi.yaml. Do not edit.
@@ -109,4 +112,4 @@ ${calls.join("\n")}}
 export const keyless: ReadonlySet<string> = new Set(${JSON.stringify(keyless, null, 2)});
 `;
 
-writeFileSync(new URL("schema.ts", here), text);
+writeFileSync(new URL("schema.ts", clientDir), text);

@@ -1,12 +1,12 @@
 // A Rondo API client for browsers and other runtimes that have fetch. It fails over between nodes and sends an
 // idempotency key with every write, so a retry never applies a write twice.
 
-import { type Batching, type Write, type Written, writtenOf } from "./batch.js";
+import { type Batching, sendBatch, type Write, type Written } from "./batch.js";
 import { type Answer, addressOf, type CallName, type Given, type Listed, type ListName, type Page } from "./calls.js";
-import { Handshakes, NoAnswer, Refusal, refusalOf } from "./errors.js";
-import { type Following, type Missing, stepsOf } from "./events.js";
+import { NoAnswer, parseErrorResponse, Refusal, TlsFailureCounter } from "./errors.js";
+import { type Following, type Missing, readEventStream } from "./events.js";
 import { type Event, keyless, type Problem, type Reset } from "./schema.js";
-import { pauseBefore, wait } from "./wait.js";
+import { retryDelayMs, sleep } from "./wait.js";
 
 export type { Batching, Write, Written } from "./batch.js";
 export * from "./calls.js";
@@ -27,7 +27,7 @@ export interface Settings {
   /** Called when requests start failing, and again when they recover. */
   onTrouble?: (trouble: Trouble | undefined) => void;
   /** Called after every successful write. */
-  onChange?: <N extends CallName>(name: N, given: Given<N>) => void;
+  onChange?: <N extends CallName>(name: N, args: Given<N>) => void;
 }
 
 /** Describes why requests are currently failing. */
@@ -52,14 +52,14 @@ export interface Wishes {
   signal?: AbortSignal;
 }
 
-const perTry = 5_000;
-const again = new Set([408, 429, 500, 502, 503, 504]);
+const attemptTimeoutMs = 5_000;
+const retryableStatuses = new Set([408, 429, 500, 502, 503, 504]);
 
 /** Reports whether a write takes an idempotency key. Messages and forms are deduplicated by their ids instead. */
 export const takesKey = (name: string) => !keyless.has(name);
 
 /** Where to look up the outcome of a message or form by its id. */
-const placeOfId: Record<string, string> = {
+const outcomeLookups: Record<string, string> = {
   "POST /v1/inboxes/{id}/messages": "inbox",
   "POST /v1/inboxes/{id}/forms": "form_inbox",
   "POST /v1/conversations/{id}/messages": "conversation",
@@ -72,7 +72,7 @@ export function newKey(): string {
 }
 
 /** A response whose body has been read completely. */
-interface Got {
+interface BufferedResponse {
   status: number;
   headers: Headers;
   text: string;
@@ -80,7 +80,7 @@ interface Got {
 
 export class Rondo {
   readonly #nodes: string[];
-  #at = 0;
+  #nodeIndex = 0;
   #trouble: Trouble | undefined;
 
   constructor(readonly settings: Settings) {
@@ -90,17 +90,17 @@ export class Rondo {
 
   /** The node that requests are currently sent to first. */
   get node(): string {
-    return this.#nodes[this.#at % this.#nodes.length] ?? "";
+    return this.#nodes[this.#nodeIndex % this.#nodes.length] ?? "";
   }
 
   /** Switches to the next node, unless another request has already done so. */
   leave(node: string): void {
-    if (node === this.node) this.#at++;
+    if (node === this.node) this.#nodeIndex++;
   }
 
   /** Returns a counter of rejected certificates, for one operation. */
-  handshakes(): Handshakes {
-    return new Handshakes(this.#nodes.length);
+  handshakes(): TlsFailureCounter {
+    return new TlsFailureCounter(this.#nodes.length);
   }
 
   headers(more: Record<string, string | undefined> = {}, operation?: CallName): Headers {
@@ -112,77 +112,81 @@ export class Rondo {
   }
 
   /** Sends a request, retrying on other nodes as needed. Throws a Refusal, a NoAnswer or an Untrusted. */
-  async call<N extends CallName>(name: N, given: Given<N>, wishes: Wishes = {}): Promise<Answer<N>> {
+  async call<N extends CallName>(name: N, args: Given<N>, options: Wishes = {}): Promise<Answer<N>> {
     const [method = "GET", path = ""] = name.split(" ");
     const changes = method !== "GET";
-    const key = changes && takesKey(name) ? (wishes.key ?? newKey()) : undefined;
-    const until = Date.now() + (wishes.timeout ?? wishes.patience ?? (changes ? 30_000 : 10_000));
+    const key = changes && takesKey(name) ? (options.key ?? newKey()) : undefined;
+    const until = Date.now() + (options.timeout ?? options.patience ?? (changes ? 30_000 : 10_000));
     const request = {
       method,
       headers: this.headers(
         {
-          "Content-Type": given.body === undefined ? undefined : "application/json",
+          "Content-Type": args.body === undefined ? undefined : "application/json",
           "Idempotency-Key": key,
-          "If-Match": wishes.match,
-          "If-None-Match": wishes.create ? "*" : undefined,
+          "If-Match": options.match,
+          "If-None-Match": options.create ? "*" : undefined,
         },
         name,
       ),
-      ...(given.body !== undefined && { body: JSON.stringify(given.body) }),
+      ...(args.body !== undefined && { body: JSON.stringify(args.body) }),
     };
-    const address = addressOf(path, given.path ?? {}, given.query ?? {});
+    const address = addressOf(path, args.path ?? {}, args.query ?? {});
     let unsure = false; // whether an earlier attempt may have been applied
     const handshakes = this.handshakes();
-    for (let tries = 0; ; tries++) {
+    for (let attempts = 0; ; attempts++) {
       const node = this.node;
       // Without a response, the abort signal is checked next.
-      const got = await this.#ask(node + address, request, wishes.signal).catch((wrong) => void handshakes.note(wrong, tries));
-      wishes.signal?.throwIfAborted();
-      if (got && !again.has(got.status)) {
-        this.#answered(node);
-        const answer = answerOf<N>(got);
-        if (changes) this.settings.onChange?.(name, given);
-        return answer;
+      const buffered = await this.#send(node + address, request, options.signal).catch((error) => void handshakes.note(error, attempts));
+      options.signal?.throwIfAborted();
+      if (buffered && !retryableStatuses.has(buffered.status)) {
+        this.#recordSuccess(node);
+        const result = parseResponse<N>(buffered);
+        if (changes) this.settings.onChange?.(name, args);
+        return result;
       }
-      const refusal = got && refusalOf(got.status, got.text);
-      unsure ||= changes && got?.status !== 429 && refusal?.problem.outcome !== "rejected";
-      this.#failed(node, refusal?.code ?? "no_answer");
-      const pause = Number(got?.headers.get("Retry-After") ?? 0) * 1_000;
-      const next = got?.status === 429 ? pause : pauseBefore(tries);
-      if (Date.now() + next > until) throw unsure ? await this.#outcome(name, given, key) : (refusal ?? new NoAnswer("rejected"));
-      await wait(next, wishes.signal);
-      wishes.signal?.throwIfAborted();
+      const rejection = buffered && parseErrorResponse(buffered.status, buffered.text);
+      unsure ||= changes && buffered?.status !== 429 && rejection?.problem.outcome !== "rejected";
+      this.#recordFailure(node, rejection?.code ?? "no_answer");
+      const pause = Number(buffered?.headers.get("Retry-After") ?? 0) * 1_000;
+      const next = buffered?.status === 429 ? pause : retryDelayMs(attempts);
+      if (Date.now() + next > until) throw unsure ? await this.#lookUpOutcome(name, args, key) : (rejection ?? new NoAnswer("rejected"));
+      await sleep(next, options.signal);
+      options.signal?.throwIfAborted();
     }
   }
 
-  async #ask(url: string, request: RequestInit, signal?: AbortSignal): Promise<Got> {
-    const late = AbortSignal.timeout(perTry);
-    const either = signal ? AbortSignal.any([signal, late]) : late;
-    const answer = await fetch(url, { ...request, credentials: "include", signal: either });
-    return { status: answer.status, headers: answer.headers, text: await answer.text() };
+  async #send(url: string, request: RequestInit, signal?: AbortSignal): Promise<BufferedResponse> {
+    const attemptTimeout = AbortSignal.timeout(attemptTimeoutMs);
+    const either = signal ? AbortSignal.any([signal, attemptTimeout]) : attemptTimeout;
+    const result = await fetch(url, { ...request, credentials: "include", signal: either });
+    return { status: result.status, headers: result.headers, text: await result.text() };
   }
 
-  #answered(node: string): void {
+  #recordSuccess(node: string): void {
     if (this.#trouble && node === this.node) {
       this.#trouble = undefined;
       this.settings.onTrouble?.(undefined);
     }
   }
 
-  #failed(node: string, code: string): void {
+  #recordFailure(node: string, code: string): void {
     this.leave(node);
     this.#trouble = { since: this.#trouble?.since ?? Date.now(), node, code };
     this.settings.onTrouble?.(this.#trouble);
   }
 
   /** Looks up the outcome of a write that received no response. */
-  async #outcome<N extends CallName>(name: N, given: Given<N>, key: string | undefined): Promise<Error> {
-    const place = placeOfId[name];
-    const asked = place ? { key: idOf(given.body), query: { [place]: idOf(given.path) } } : { key, query: {} };
-    if (!asked.key) return new NoAnswer("unknown");
+  async #lookUpOutcome<N extends CallName>(name: N, args: Given<N>, key: string | undefined): Promise<Error> {
+    const lookup = outcomeLookups[name];
+    const requested = lookup ? { key: extractId(args.body), query: { [lookup]: extractId(args.path) } } : { key, query: {} };
+    if (!requested.key) return new NoAnswer("unknown");
     try {
-      const answer = await this.call("GET /v1/operations/{key}", { path: { key: asked.key }, query: asked.query }, { timeout: 5_000 });
-      const { outcome, problem } = answer.data;
+      const result = await this.call(
+        "GET /v1/operations/{key}",
+        { path: { key: requested.key }, query: requested.query },
+        { timeout: 5_000 },
+      );
+      const { outcome, problem } = result.data;
       if (outcome === "rejected" && problem) return new Refusal(problem);
       return new NoAnswer(outcome === "pending" ? "unknown" : outcome, key);
     } catch {
@@ -191,13 +195,13 @@ export class Rondo {
   }
 
   /** Fetches all pages of a list. */
-  async all<N extends ListName>(name: N, given: Given<N>, wishes?: Wishes): Promise<Listed<N>> {
+  async all<N extends ListName>(name: N, args: Given<N>, options?: Wishes): Promise<Listed<N>> {
     const items: unknown[] = [];
     let index = 0;
     let token: string | null | undefined;
     do {
-      const query = { limit: 200, ...given.query, ...(token && { page_token: token }) };
-      const page = await this.call(name, { ...given, query } as Given<N>, wishes);
+      const query = { limit: 200, ...args.query, ...(token && { page_token: token }) };
+      const page = await this.call(name, { ...args, query } as Given<N>, options);
       const data = page.data as Page;
       items.push(...data.items);
       index = index || page.index;
@@ -212,7 +216,7 @@ export class Rondo {
    * events; otherwise it runs until the signal aborts.
    */
   async *events(following: Following = {}): AsyncGenerator<Event | Missing, void> {
-    for await (const step of stepsOf(this, following)) {
+    for await (const step of readEventStream(this, following)) {
       if (step.kind === "event") yield step.event;
       else if (step.kind === "missing") yield step.missing;
     }
@@ -225,22 +229,22 @@ export class Rondo {
    * of 500, or when the input ends.
    */
   batch(writes: Iterable<Write> | AsyncIterable<Write>, { key = newKey(), signal }: Batching = {}): AsyncGenerator<Written> {
-    return writtenOf(this, writes, key, signal);
+    return sendBatch(this, writes, key, signal);
   }
 
   /** Like `events`, but reports to callbacks, including the state of the connection. */
   async follow(listener: Listener, signal: AbortSignal, after?: string): Promise<void> {
     try {
-      for await (const step of stepsOf(this, { after, signal })) {
+      for await (const step of readEventStream(this, { after, signal })) {
         if (step.kind === "event") listener.onEvent(step.event);
         else if (step.kind === "missing") listener.onReset(step.missing, step.missing.id);
         else if (step.kind === "position") listener.onPosition?.(step.id);
         else if (step.kind === "open") listener.onOpen?.(step.node);
         else listener.onLost?.(step.node);
       }
-    } catch (wrong) {
-      if (!(wrong instanceof Refusal)) throw wrong;
-      listener.onRefused?.(wrong.problem);
+    } catch (error) {
+      if (!(error instanceof Refusal)) throw error;
+      listener.onRefused?.(error.problem);
     }
   }
 }
@@ -259,10 +263,10 @@ export interface Listener {
   onRefused?: (problem: Problem) => unknown;
 }
 
-const idOf = (thing: unknown) => (typeof thing === "object" && thing && "id" in thing ? String(thing.id) : undefined);
+const extractId = (value: unknown) => (typeof value === "object" && value && "id" in value ? String(value.id) : undefined);
 
-function answerOf<N extends CallName>({ status, headers, text }: Got): Answer<N> {
-  if (status >= 400) throw refusalOf(status, text);
+function parseResponse<N extends CallName>({ status, headers, text }: BufferedResponse): Answer<N> {
+  if (status >= 400) throw parseErrorResponse(status, text);
   const data = text.startsWith("{") ? JSON.parse(text) : text;
   return { data, index: Number(headers.get("Rondo-Index")), tag: headers.get("ETag"), eventless: headers.get("Rondo-Events") === "none" };
 }

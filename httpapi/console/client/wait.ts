@@ -1,10 +1,10 @@
 /** The backoff before each retry, in milliseconds. */
-const pauses = [0, 50, 150, 400, 1_000];
+const backoffMs = [0, 50, 150, 400, 1_000];
 
-export const pauseBefore = (tries: number) => pauses[tries] ?? 1_000;
+export const retryDelayMs = (attempts: number) => backoffMs[attempts] ?? 1_000;
 
 /** Sleeps for the given time, or until the signal aborts. */
-export function wait(ms: number, signal?: AbortSignal): Promise<void> {
+export function sleep(ms: number, signal?: AbortSignal): Promise<void> {
   return new Promise((done) => {
     if (signal?.aborted) return done();
     const end = () => {

@@ -2,17 +2,17 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
-import { call, open, settled, startBrowser, startNode, write } from "./cluster.mjs";
+import { callApi, openPage, sendCustomerMessage, startBrowser, startNode, waitUntilSettled } from "./cluster.mjs";
 
 const cluster = await startNode();
 const browser = await startBrowser();
 const [node] = cluster.nodes;
 const axe = readFileSync(new URL("../node_modules/axe-core/axe.min.js", import.meta.url), "utf8");
 
-const { id: one, contact } = (await write(node, "Ann Lee")).conversation; // of chris
-await write(node, "Bob Ray");
+const { id: item, contact } = (await sendCustomerMessage(node, "Ann Lee")).conversation; // of chris
+await sendCustomerMessage(node, "Bob Ray");
 
-await call(node, "PUT", "/rules/vip", {
+await callApi(node, "PUT", "/rules/vip", {
   name: "VIPs first",
   on: { on: "conversation_opened", inbox: "sms" },
   when: {
@@ -32,9 +32,9 @@ await call(node, "PUT", "/rules/vip", {
   ],
 });
 
-await call(node, "PUT", "/connectors/whatsapp", { name: "WhatsApp", kind: "whatsapp", inbox: "sms" });
-await call(node, "PUT", "/connectors/chatwoot", { name: "Chatwoot", kind: "chatwoot", inbox: "chat" });
-await call(node, "PUT", "/webhooks/crm", { name: "The CRM", url: "https://crm.example.com/rondo", off: true });
+await callApi(node, "PUT", "/connectors/whatsapp", { name: "WhatsApp", kind: "whatsapp", inbox: "sms" });
+await callApi(node, "PUT", "/connectors/chatwoot", { name: "Chatwoot", kind: "chatwoot", inbox: "chat" });
+await callApi(node, "PUT", "/webhooks/crm", { name: "The CRM", url: "https://crm.example.com/rondo", off: true });
 
 const screens = [
   "now",
@@ -42,9 +42,9 @@ const screens = [
   "now/support",
   "now/sales",
   "inbox/mine",
-  `inbox/mine/${one}`,
+  `inbox/mine/${item}`,
   "inbox/told",
-  `story/${one}`,
+  `story/${item}`,
   "conversations",
   "conversations?team=sales&select=all",
   "contacts",
@@ -76,23 +76,23 @@ const screens = [
 ];
 
 test("an offer is accepted by a letter, and who is too slow is told who won", async () => {
-  const page = await open(browser, `${node.url}/#/inbox`, { as: "ana" });
-  await write(node, "Carla Nunes", "chat"); // the first turn of support is hers
+  const page = await openPage(browser, `${node.url}/#/inbox`, { as: "ana" });
+  await sendCustomerMessage(node, "Carla Nunes", "chat"); // the first turn of support is hers
   await page.getByText("New offer: Carla Nunes").waitFor();
   await page.keyboard.press("a");
   await page.getByText("Carla Nunes assigned to you.").waitFor();
   await page.locator("article h1", { hasText: "Carla Nunes" }).waitFor();
 
-  const { conversation } = await write(node, "Dan Fox");
-  await call(node, "DELETE", `/conversations/${conversation.id}/assignee`);
+  const { conversation } = await sendCustomerMessage(node, "Dan Fox");
+  await callApi(node, "DELETE", `/conversations/${conversation.id}/assignee`);
   await page.route("**/claim", async (route) => {
-    await call(node, "POST", `/conversations/${conversation.id}/claim`, { agent: "mallory" });
+    await callApi(node, "POST", `/conversations/${conversation.id}/claim`, { agent: "mallory" });
     await route.continue();
   });
   await page.goto(`${node.url}/#/story/${conversation.id}`);
   await page.getByRole("button", { name: "Claim" }).click();
   await page.getByText("This conversation is already assigned to Mallory Quinn.").waitFor();
-  assert.deepEqual(page.faults, []);
+  assert.deepEqual(page.pageErrors, []);
 });
 
 /** The rules whose result depends on colours. The theme changes nothing else. */
@@ -102,43 +102,43 @@ const colourRules = ["color-contrast", "link-in-text-block"];
 async function assertAccessible(page, screen) {
   for (const [colorScheme, options] of Object.entries({ light: {}, dark: { runOnly: colourRules } })) {
     await page.emulateMedia({ colorScheme });
-    const found = await page.evaluate(async (given) => {
-      const { violations } = await window.axe.run({ ...given, resultTypes: ["violations"] });
+    const found = await page.evaluate(async (args) => {
+      const { violations } = await window.axe.run({ ...args, resultTypes: ["violations"] });
       return violations.map(({ id, nodes }) => `${id}: ${nodes.map((node) => node.html).join(" ")}`);
     }, options);
     assert.deepEqual(found, [], `${screen}, ${colorScheme}`);
   }
 }
 
-async function show(page, screen) {
+async function showScreen(page, screen) {
   await page.goto(`${node.url}/#/${screen}`);
-  await settled(page);
+  await waitUntilSettled(page);
 }
 
 test("axe finds nothing in either theme", async () => {
-  const page = await open(browser, node.url, { as: "chris", countsRequests: true, reducedMotion: "reduce", bypassCSP: true });
+  const page = await openPage(browser, node.url, { as: "chris", countsRequests: true, reducedMotion: "reduce", bypassCSP: true });
   await page.evaluate(axe);
   for (const screen of screens) {
-    await show(page, screen);
+    await showScreen(page, screen);
     await assertAccessible(page, screen);
   }
   await page.keyboard.press("Control+k");
   await page.keyboard.type("ann");
   await page.getByRole("option", { name: "Ann Lee" }).waitFor();
-  await settled(page);
+  await waitUntilSettled(page);
   await assertAccessible(page, "find");
 });
 
 test("an offer and the Settings menu are accessible, and fit on a phone", async () => {
-  const { offered_to: agent } = (await write(node, "Eli Gold", "chat")).decision;
-  await call(node, "PATCH", `/agents/${agent}`, { role: "supervisor" });
-  const page = await open(browser, node.url, { as: agent, countsRequests: true, reducedMotion: "reduce", bypassCSP: true });
+  const { offered_to: agent } = (await sendCustomerMessage(node, "Eli Gold", "chat")).decision;
+  await callApi(node, "PATCH", `/agents/${agent}`, { role: "supervisor" });
+  const page = await openPage(browser, node.url, { as: agent, countsRequests: true, reducedMotion: "reduce", bypassCSP: true });
   await page.getByText("New offer: Eli Gold").waitFor();
-  await settled(page);
+  await waitUntilSettled(page);
   await page.evaluate(axe);
   await assertAccessible(page, "offer");
   await page.setViewportSize({ width: 360, height: 740 });
-  await settled(page);
+  await waitUntilSettled(page);
   assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), 360);
 });
 
@@ -147,9 +147,9 @@ for (const [width, directions] of [
   [1280, ["rtl"]],
 ])
   test(`nothing is wider than ${width} pixels, ${directions.join(" and ")}`, async () => {
-    const page = await open(browser, node.url, { as: "chris", countsRequests: true, viewport: { width, height: 740 } });
+    const page = await openPage(browser, node.url, { as: "chris", countsRequests: true, viewport: { width, height: 740 } });
     for (const screen of screens) {
-      await show(page, screen);
+      await showScreen(page, screen);
       for (const direction of directions) {
         const found = await page.evaluate((dir) => {
           document.documentElement.dir = dir;
@@ -162,7 +162,7 @@ for (const [width, directions] of [
 
 for (const width of [360, 390, 412])
   test(`what is done with a member of a team is in one line, ${width} pixels`, async () => {
-    const page = await open(browser, `${node.url}/#/teams/sales`, { viewport: { width, height: 740 } });
+    const page = await openPage(browser, `${node.url}/#/teams/sales`, { viewport: { width, height: 740 } });
     const row = page.locator(".members > li").first();
     const middle = async (part) => {
       const { y, height } = await part.boundingBox();
@@ -174,7 +174,7 @@ for (const width of [360, 390, 412])
   });
 
 test("what one may do with a new rule is in one line, on a phone, too", async () => {
-  const page = await open(browser, `${node.url}/#/rules/new/least-open`, { viewport: { width: 390, height: 740 } });
+  const page = await openPage(browser, `${node.url}/#/rules/new/least-open`, { viewport: { width: 390, height: 740 } });
   const top = async (name) => (await page.getByRole("button", { name, exact: true }).boundingBox()).y;
   const inOneLine = async () => assert.equal(await top("Save"), await top("Save and Publish"));
   await inOneLine();

@@ -1,20 +1,20 @@
 // Accounts, skill levels and the newer comparisons, set up by clicking.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { call, open, startBrowser, startNode } from "./cluster.mjs";
-import { assertAccessible, untilEqual } from "./lists.mjs";
+import { callApi, openPage, startBrowser, startNode } from "./cluster.mjs";
+import { assertAccessible, waitUntilEqual } from "./lists.mjs";
 
 const node = (await startNode()).leader;
 const browser = await startBrowser();
-const api = (...request) => call(node, ...request);
+const api = (...request) => callApi(node, ...request);
 
 await api("PUT", "/agents/ada", { name: "Ada Admin", role: "admin", skills: ["tax"] });
 await api("PUT", "/agents/ada/presence", { status: "available" });
 await api("PUT", "/teams/firms", { name: "Firms", members: [{ agent: "ada" }] });
 await api("PUT", "/inboxes/firms", { name: "Firms", assignment: { mode: "rotation", team: "firms" } });
 
-const page = await open(browser, `${node.url}/#/contacts?show=accounts`, { as: "ada", bypassCSP: true, reducedMotion: "reduce" });
-const go = (route) => page.goto(`${node.url}/#/${route}`);
+const page = await openPage(browser, `${node.url}/#/contacts?show=accounts`, { as: "ada", bypassCSP: true, reducedMotion: "reduce" });
+const goTo = (route) => page.goto(`${node.url}/#/${route}`);
 const button = (name) => page.getByRole("button", { name, exact: true });
 const read = (path, pick) => async () => pick(await api("GET", path));
 
@@ -22,7 +22,7 @@ test("a saved account gets its colleagues' conversations", async () => {
   await page.getByText("Account settings").click();
   await page.getByLabel("More free-mail domains").fill("mail.example");
   await button("Save").click();
-  await untilEqual(
+  await waitUntilEqual(
     read("/account-settings", (row) => row.free_domains),
     ["mail.example"],
   );
@@ -37,23 +37,23 @@ test("a saved account gets its colleagues' conversations", async () => {
   await page.locator(".setting").getByText("is a free-mail domain").waitFor();
   await page.getByLabel("Email domains").fill("acme.example");
   await button("Save").click();
-  await untilEqual(
+  await waitUntilEqual(
     read("/accounts/acme", (row) => row.owner),
     "ada",
   );
 
-  await go("inboxes/firms");
+  await goTo("inboxes/firms");
   await page.getByLabel("Assign colleagues to the account owner").selectOption("domain");
   await button("Save").click();
-  await untilEqual(
+  await waitUntilEqual(
     read("/inboxes/firms", (row) => row.assignment.same_company?.by),
     "domain",
   );
   const { conversation, decision } = await api("POST", "/conversations", { inbox: "firms", from: { address: "kim@eu.acme.example" } });
   assert.equal(decision.kind, "account_owner");
-  await go(`contacts/${conversation.contact}`);
+  await goTo(`contacts/${conversation.contact}`);
   await page.getByRole("link", { name: "Acme", exact: true }).waitFor();
-  await go("reports");
+  await goTo("reports");
   await page.getByText("Plus 1 as account owner").waitFor();
 });
 
@@ -68,22 +68,22 @@ test("a lead that no rule assigns says so", async () => {
   await api("POST", "/rules/pros/publish", {});
   await api("POST", "/inboxes/firms/forms", { id: "f1", form: "demo", from: { address: "max@other.example" } });
   const { items } = await api("GET", "/conversations?kind=lead");
-  await go(`story/${items[0].id}`);
+  await goTo(`story/${items[0].id}`);
   await page.getByText("no rule assigned").first().waitFor();
 });
 
 test("skill levels are set on the agent and required in a rule", async () => {
-  await go("people/ada");
+  await goTo("people/ada");
   await page.getByLabel("Level in tax").fill("3");
   await button("Save").click();
-  await untilEqual(
+  await waitUntilEqual(
     read("/agents/ada", (row) => row.skill_levels),
     { tax: 3 },
   );
 
   const when = { field: "contact.field.town", op: "is", value: "Bonn" };
   await api("PUT", "/rules/tax", { name: "Tax", on: { on: "conversation_opened" }, when, steps: [{ assign: { team: "firms" } }] });
-  await go("rules/tax");
+  await goTo("rules/tax");
   await page.getByLabel("Ignore case").check();
   await page.locator(".rule-more-of summary").click();
   await button("Add skill").click();
@@ -92,7 +92,7 @@ test("skill levels are set on the agent and required in a rule", async () => {
   await button("Lower after waiting").click();
   await assertAccessible(page);
   await button("Save").click();
-  await untilEqual(
+  await waitUntilEqual(
     read("/rules/tax", (rule) => [rule.when.any_case, rule.steps[0].assign.requires?.skills]),
     [true, [{ skill: "tax", level: 4, relax: [{ after_seconds: 60, level: 3 }] }]],
   );

@@ -9,49 +9,49 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { fileURLToPath, pathToFileURL } from "node:url";
-import { call, startCluster, write } from "./cluster.mjs";
+import { callApi, sendCustomerMessage, startCluster } from "./cluster.mjs";
 
 const cluster = await startCluster();
 const node = cluster.leader;
 const origins = [node, ...cluster.others].map(({ url }) => url);
-const console_ = fileURLToPath(new URL("..", import.meta.url));
+const consoleDir = fileURLToPath(new URL("..", import.meta.url));
 const folder = mkdtempSync(join(tmpdir(), "rondo-client-"));
 after(() => rmSync(folder, { recursive: true }));
 const settings = { cwd: folder, encoding: "utf8", stdio: ["ignore", "pipe", "inherit"], timeout: 60_000 };
-const run = (program, ...words) => execFileSync(program, words, settings);
+const runProgram = (program, ...words) => execFileSync(program, words, settings);
 
 let Rondo;
 let Refusal;
 
 before(async () => {
-  const [packed] = JSON.parse(run("npm", "pack", "--silent", "--json", join(console_, "client")).replace(/^[^[]*/, ""));
+  const [packed] = JSON.parse(runProgram("npm", "pack", "--silent", "--json", join(consoleDir, "client")).replace(/^[^[]*/, ""));
   writeFileSync(join(folder, "package.json"), '{ "private": true, "type": "module" }');
-  run("npm", "install", "--silent", "--offline", "--no-audit", "--no-fund", `./${packed.filename}`);
+  runProgram("npm", "install", "--silent", "--offline", "--no-audit", "--no-fund", `./${packed.filename}`);
   ({ Rondo, Refusal } = await import(pathToFileURL(join(folder, "node_modules/@rondohq/client/dist/rondo.js"))));
 });
 
 test("the example of the page runs, and its types are right", () => {
-  const page = readFileSync(join(console_, "../manual/api.md"), "utf8");
-  const says = [/^\w+ was assigned in Sales\n$/, /^1 201\n2 invalid\n3 201\n$/];
+  const page = readFileSync(join(consoleDir, "../manual/api.md"), "utf8");
+  const expectedLines = [/^\w+ was assigned in Sales\n$/, /^1 201\n2 invalid\n3 201\n$/];
   const examples = [...page.matchAll(/```js\n(.*?)```/gs)].map(([, example]) => example);
-  assert.equal(examples.length, says.length);
+  assert.equal(examples.length, expectedLines.length);
   for (const [i, example] of examples.entries()) {
-    const own = origins.reduce((text, origin, k) => text.replace(`http://127.0.0.1:46${k}0`, origin), example);
+    const own = origins.reduce((text, origin, index) => text.replace(`http://127.0.0.1:46${index}0`, origin), example);
     writeFileSync(join(folder, "example.js"), own);
     const strict = ["--allowJs", "--checkJs", "--strict", "--noEmit", "--target", "es2022", "--module", "nodenext", "--types", ""];
-    run(join(console_, "node_modules/.bin/tsc"), ...strict, "example.js");
-    assert.match(run("node", "example.js"), says[i]);
+    runProgram(join(consoleDir, "node_modules/.bin/tsc"), ...strict, "example.js");
+    assert.match(runProgram("node", "example.js"), expectedLines[i]);
   }
 });
 
 test("a no has its code, and its fields", async () => {
   const rondo = new Rondo({ nodes: origins });
-  const asked = rondo.call("PUT /v1/agents/{id}", { path: { id: "zoe" }, body: { name: "Zoë", limits: { open: -1 } } });
-  await assert.rejects(asked, (wrong) => {
-    assert.ok(wrong instanceof Refusal);
-    assert.equal(wrong.problem.status, 400);
-    assert.equal(wrong.fields[0].pointer, "/limits/open");
-    return wrong.code !== "" && wrong.detail !== "";
+  const pending = rondo.call("PUT /v1/agents/{id}", { path: { id: "zoe" }, body: { name: "Zoë", limits: { open: -1 } } });
+  await assert.rejects(pending, (error) => {
+    assert.ok(error instanceof Refusal);
+    assert.equal(error.problem.status, 400);
+    assert.equal(error.fields[0].pointer, "/limits/open");
+    return error.code !== "" && error.detail !== "";
   });
   await assert.rejects(rondo.call("GET /v1/agents/{id}", { path: { id: "zoe" } }), { name: "Refusal", code: "not_found" });
   assert.throws(() => new Rondo({ nodes: [] }), /at least one URL/);
@@ -61,7 +61,7 @@ test("an untrusted certificate ends a request, a stream and a batch, and names t
   const make = "req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -subj /CN=localhost -keyout tls.key -out tls.crt";
   execFileSync("openssl", make.split(" "), { cwd: folder, stdio: "ignore" });
   const [key, cert] = ["tls.key", "tls.crt"].map((name) => readFileSync(join(folder, name)));
-  const server = createTLSServer({ key, cert }, (_, answer) => answer.end()).listen(0, "127.0.0.1");
+  const server = createTLSServer({ key, cert }, (_, response) => response.end()).listen(0, "127.0.0.1");
   t.after(() => server.close());
   await once(server, "listening");
   const untrusted = `https://127.0.0.1:${server.address().port}`;
@@ -75,20 +75,20 @@ test("an untrusted certificate ends a request, a stream and a batch, and names t
 });
 
 /** Stands before a node, and hangs up instead of handing on the first answer to each change. */
-async function forgetful(origin) {
+async function startResponseDroppingProxy(origin) {
   const lost = new Set();
-  const server = createServer((asked, answer) => {
-    const key = asked.headers["idempotency-key"];
-    const on = request(origin + asked.url, { method: asked.method, headers: asked.headers }, (got) => {
+  const server = createServer((pending, response) => {
+    const key = pending.headers["idempotency-key"];
+    const on = request(origin + pending.url, { method: pending.method, headers: pending.headers }, (received) => {
       if (key && !lost.has(key)) {
         lost.add(key);
-        got.resume().on("end", () => answer.destroy());
+        received.resume().on("end", () => response.destroy());
       } else {
-        answer.writeHead(got.statusCode, got.headers);
-        got.pipe(answer);
+        response.writeHead(received.statusCode, received.headers);
+        received.pipe(response);
       }
     });
-    asked.pipe(on);
+    pending.pipe(on);
   });
   await once(server.listen(0, "127.0.0.1"), "listening");
   after(() => server.close());
@@ -96,8 +96,8 @@ async function forgetful(origin) {
 }
 
 test("a change whose answer was lost is not made again", async () => {
-  const { conversation } = await write(node, "Ann Lee");
-  const { url, lost } = await forgetful(node.url);
+  const { conversation } = await sendCustomerMessage(node, "Ann Lee");
+  const { url, lost } = await startResponseDroppingProxy(node.url);
   const rondo = new Rondo({ nodes: [url] });
   const { index } = await rondo.call("GET /v1/conversations/{id}", { path: { id: conversation.id } });
   for (const id of ["one", "two"]) {
@@ -105,25 +105,27 @@ test("a change whose answer was lost is not made again", async () => {
   }
   assert.equal(lost.size, 2);
   await rondo.call("POST /v1/conversations/{id}/close", { path: { id: conversation.id }, body: {} });
-  const told = [];
+  const received = [];
   for await (const event of rondo.events({ after: `${index}`, only: { conversation: conversation.id } })) {
-    told.push(event.type);
+    received.push(event.type);
     if (event.type === "conversation.closed") break;
   }
-  assert.deepEqual(told, ["conversation.noted", "conversation.noted", "conversation.closed"]);
+  assert.deepEqual(received, ["conversation.noted", "conversation.noted", "conversation.closed"]);
 });
 
 test("each change of a batch has its answer in order, though answers are cut off, and is made once", { timeout: 60_000 }, async () => {
   let calls = 0;
-  const server = createServer((asked, answer) => {
-    const on = request(node.url + asked.url, { method: asked.method, headers: asked.headers }, (got) => {
-      answer.writeHead(got.statusCode, got.headers);
+  const server = createServer((pending, response) => {
+    const on = request(node.url + pending.url, { method: pending.method, headers: pending.headers }, (received) => {
+      response.writeHead(received.statusCode, received.headers);
       if (++calls % 2) {
         let whole = "";
-        got.on("data", (part) => (whole += part)).on("end", () => answer.write(whole.slice(0, whole.length / 3), () => answer.destroy()));
-      } else got.pipe(answer);
+        received
+          .on("data", (part) => (whole += part))
+          .on("end", () => response.write(whole.slice(0, whole.length / 3), () => response.destroy()));
+      } else received.pipe(response);
     });
-    asked.pipe(on);
+    pending.pipe(on);
   });
   await once(server.listen(0, "127.0.0.1"), "listening");
   after(() => server.close());
@@ -150,7 +152,7 @@ test("a stream says that events are missing, and goes on", { timeout: 30_000 }, 
   const { value: missing } = await stream.next();
   assert.equal(missing.type, "stream.reset");
   assert.equal(missing.reason, "unknown");
-  const { conversation } = await write(node, "Ben Orr");
+  const { conversation } = await sendCustomerMessage(node, "Ben Orr");
   assert.equal((await stream.next()).value.data.conversation, conversation.id);
   await stream.return();
 });
@@ -160,15 +162,15 @@ test("while the leader dies, each change is made once and each event told once",
   const { index } = await rondo.call("GET /v1/teams/{id}", { path: { id: "sales" } });
   const ended = new AbortController();
   t.after(() => ended.abort());
-  const told = [];
+  const received = [];
   const listening = (async () => {
     const only = { types: ["conversation.opened", "conversation.noted"] };
     for await (const event of rondo.events({ after: `${index}`, only, signal: ended.signal })) {
-      told.push(event);
-      if (told.length === 80) setTimeout(() => ended.abort(), 300); // long enough for one too many
+      received.push(event);
+      if (received.length === 80) setTimeout(() => ended.abort(), 300); // long enough for one too many
     }
   })();
-  const made = await Promise.all(
+  const created = await Promise.all(
     Array.from({ length: 40 }, async (_, i) => {
       const from = { address: `+1556${String(i).padStart(7, "0")}` };
       const message = { path: { id: "sms" }, body: { id: `F${i}`, direction: "inbound", from } };
@@ -180,14 +182,14 @@ test("while the leader dies, each change is made once and each event told once",
   );
   await listening;
   for (const type of ["conversation.opened", "conversation.noted"]) {
-    const about = told.filter((event) => event.type === type).map((event) => event.data.conversation);
-    assert.deepEqual(about.sort(), made.toSorted(), type);
+    const about = received.filter((event) => event.type === type).map((event) => event.data.conversation);
+    assert.deepEqual(about.sort(), created.toSorted(), type);
   }
-  const positions = told.map(({ id }) => id.split(".").map(Number));
+  const positions = received.map(({ id }) => id.split(".").map(Number));
   assert.deepEqual(
     positions,
     positions.toSorted(([a, b], [c, d]) => a - c || b - d),
     "in order",
   );
-  assert.equal((await call(cluster.others[0], "GET", "/teams/sales")).id, "sales");
+  assert.equal((await callApi(cluster.others[0], "GET", "/teams/sales")).id, "sales");
 });

@@ -14,7 +14,7 @@ import { chromium } from "playwright-core";
 const repository = new URL("../../..", import.meta.url);
 
 /** The binary that RONDO_BINARY names, or one that is built now. */
-function binary() {
+function findOrBuildBinary() {
   if (process.env.RONDO_BINARY) return process.env.RONDO_BINARY;
   const file = join(mkdtempSync(join(tmpdir(), "rondo-")), "rondo");
   execFileSync("go", ["build", "-o", file, "./cmd/rondo"], { cwd: repository, stdio: "inherit" });
@@ -22,7 +22,7 @@ function binary() {
 }
 
 /** The program that the tests run. */
-export const rondo = binary();
+export const rondoBinary = findOrBuildBinary();
 
 /** A free port below those that the kernel gives to connections: nobody takes the ones behind it meanwhile. */
 async function freePort() {
@@ -48,7 +48,7 @@ export const startNode = (...flags) => startCluster("--nodes", "1", ...flags);
 export async function startNodes(...flags) {
   const base = await freePort();
   const arguments_ = ["dev", "--restart-after", "0", "--port-base", String(base), ...flags];
-  const dev = spawn(rondo, arguments_, { stdio: ["ignore", "pipe", "inherit"] });
+  const dev = spawn(rondoBinary, arguments_, { stdio: ["ignore", "pipe", "inherit"] });
   let out = "";
   await new Promise((done, failed) => {
     dev.on("exit", (code) => failed(new Error(`rondo dev ended with ${code}: ${out}`)));
@@ -73,14 +73,14 @@ export async function startNodes(...flags) {
 }
 
 /** Makes a call, and fails unless it is answered with a yes. */
-export async function call(node, method, path, body, headers = {}) {
-  const answer = await fetch(`${node.url}/v1${path}`, {
+export async function callApi(node, method, path, body, headers = {}) {
+  const response = await fetch(`${node.url}/v1${path}`, {
     method,
     headers: { ...headers, ...(body && { "Content-Type": "application/json" }) },
     ...(body && { body: JSON.stringify(body) }),
   });
-  const data = await answer.json();
-  if (!answer.ok) throw new Error(`${method} ${path}: ${answer.status} ${JSON.stringify(data)}`);
+  const data = await response.json();
+  if (!response.ok) throw new Error(`${method} ${path}: ${response.status} ${JSON.stringify(data)}`);
   return data;
 }
 
@@ -95,19 +95,19 @@ export async function allowHost({ out, nodes }, host) {
   }
 }
 
-let written = 0;
+let messageCount = 0;
 
 /** A customer writes to the inbox sms, whose team is sales. */
-export function write(node, name, inbox = "sms", headers = {}) {
-  written++;
-  const from = { address: `+1555${String(written).padStart(7, "0")}`, name };
-  return call(node, "POST", `/inboxes/${inbox}/messages`, { id: `T${written}`, direction: "inbound", from }, headers);
+export function sendCustomerMessage(node, name, inbox = "sms", headers = {}) {
+  messageCount++;
+  const from = { address: `+1555${String(messageCount).padStart(7, "0")}`, name };
+  return callApi(node, "POST", `/inboxes/${inbox}/messages`, { id: `T${messageCount}`, direction: "inbound", from }, headers);
 }
 
-/** Polls until `read` returns `wanted`, for a change that a page has the cluster make. */
-export async function eventually(read, wanted) {
-  for (const end = Date.now() + 20_000; Date.now() < end && !isDeepStrictEqual(await read(), wanted); ) await setTimeout(25);
-  assert.deepEqual(await read(), wanted);
+/** Polls until `read` returns `expected`, for a change that a page has the cluster make. */
+export async function eventually(read, expected) {
+  for (const end = Date.now() + 20_000; Date.now() < end && !isDeepStrictEqual(await read(), expected); ) await setTimeout(25);
+  assert.deepEqual(await read(), expected);
 }
 
 /**
@@ -124,8 +124,8 @@ export async function startBrowser(...flags) {
   beforeEach(() => void earlier.push(browser.contexts()));
   afterEach(async () => {
     const kept = earlier.pop();
-    for (const context of browser.contexts().filter((one) => !kept.includes(one))) {
-      await Promise.all([context, ...context.pages()].map((one) => one.unrouteAll({ behavior: "ignoreErrors" })));
+    for (const context of browser.contexts().filter((browserContext) => !kept.includes(browserContext))) {
+      await Promise.all([context, ...context.pages()].map((item) => item.unrouteAll({ behavior: "ignoreErrors" })));
       await context.close();
     }
   });
@@ -154,7 +154,7 @@ function countRequests() {
  * Waits until a page that was opened with `countsRequests` has drawn all its data: for several frames in a row, no
  * request is pending and no loading skeleton is shown.
  */
-export const settled = (page) =>
+export const waitUntilSettled = (page) =>
   page.evaluate(async () => {
     for (let quiet = 0; quiet < 4; ) {
       await new Promise(requestAnimationFrame);
@@ -177,7 +177,7 @@ async function embedsDist({ url }) {
 }
 
 /** Serves a console file from dist. */
-async function fromDist(route) {
+async function serveFromDist(route) {
   const path = `dist/${new URL(route.request().url()).pathname.split("/").pop()}`;
   if (!existsSync(path)) return route.continue();
   const response = await route.fetch().catch(() => undefined);
@@ -185,17 +185,17 @@ async function fromDist(route) {
   await route.fulfill({ path, ...(response.ok() && { response }) }); // it may not know the file yet
 }
 
-/** Opens a page, and remembers in `faults` what goes wrong on it. */
-export async function open(browser, address, { as, countsRequests, ...settings } = {}) {
+/** Opens a page, and remembers in `pageErrors` what goes wrong on it. */
+export async function openPage(browser, address, { as, countsRequests, ...settings } = {}) {
   const context = await browser.newContext({ locale: "en-GB", ...settings });
   if (as) await context.addInitScript((agent) => localStorage.setItem("rondo.as", agent), as);
   if (countsRequests) await context.addInitScript(countRequests);
-  if (servesOtherConsole) await context.route("**/console/*", fromDist);
+  if (servesOtherConsole) await context.route("**/console/*", serveFromDist);
   const page = await context.newPage();
-  page.faults = [];
-  page.on("pageerror", (error) => page.faults.push(String(error)));
+  page.pageErrors = [];
+  page.on("pageerror", (error) => page.pageErrors.push(String(error)));
   page.on("console", (message) => {
-    if (/Content Security Policy|TrustedHTML/.test(message.text())) page.faults.push(message.text());
+    if (/Content Security Policy|TrustedHTML/.test(message.text())) page.pageErrors.push(message.text());
   });
   await page.goto(address);
   return page;

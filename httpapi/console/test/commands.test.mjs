@@ -4,14 +4,14 @@ import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
 import { runnerImport } from "vite";
-import { call, open, rondo, startBrowser, startCluster, write } from "./cluster.mjs";
+import { callApi, openPage, rondoBinary, sendCustomerMessage, startBrowser, startCluster } from "./cluster.mjs";
 
 const cluster = await startCluster();
 const browser = await startBrowser();
 const node = cluster.leader;
 
 /** Opens the commands of the toast or of the save bar, and copies one. */
-async function copied(page, place, name) {
+async function copyCommand(page, place, name) {
   await page.locator(place).getByRole("button", { name: "Show as command" }).click();
   await page.getByRole("button", { name }).click();
   await page.getByText("Copied").waitFor();
@@ -21,37 +21,37 @@ async function copied(page, place, name) {
 }
 
 const permissions = ["clipboard-read", "clipboard-write"];
-const env = { ...process.env, RONDO_BINARY: rondo, RONDO_SERVERS: node.url };
+const env = { ...process.env, RONDO_BINARY: rondoBinary, RONDO_SERVERS: node.url };
 const prelude = 'rondo() { "$RONDO_BINARY" "$@"; }\n'; // the binary may have any file name
-const run = (command) => execFileSync("sh", ["-c", prelude + command], { env, encoding: "utf8", stdio: ["ignore", "pipe", "pipe"] });
+const runShell = (command) => execFileSync("sh", ["-c", prelude + command], { env, encoding: "utf8", stdio: ["ignore", "pipe", "pipe"] });
 
 test("what was done is copied as curl, and as a command", async () => {
-  const { conversation } = await write(node, "Ann Lee");
-  const page = await open(browser, `${node.url}/#/story/${conversation.id}`, { as: "chris", permissions });
+  const { conversation } = await sendCustomerMessage(node, "Ann Lee");
+  const page = await openPage(browser, `${node.url}/#/story/${conversation.id}`, { as: "chris", permissions });
   await page.getByRole("button", { name: "Close" }).click();
   await page.getByText("Conversation with Ann Lee closed.").waitFor();
   for (const name of ["Copy as curl", "Copy as CLI command"]) {
-    const command = await copied(page, "#toast", name);
-    await call(node, "POST", `/conversations/${conversation.id}/reopen`);
-    run(command);
-    assert.equal((await call(node, "GET", `/conversations/${conversation.id}`)).status, "closed", command);
+    const command = await copyCommand(page, "#toast", name);
+    await callApi(node, "POST", `/conversations/${conversation.id}/reopen`);
+    runShell(command);
+    assert.equal((await callApi(node, "GET", `/conversations/${conversation.id}`)).status, "closed", command);
   }
-  assert.deepEqual(page.faults, []);
+  assert.deepEqual(page.pageErrors, []);
 });
 
 test("a change is copied before it is saved, and a shell takes all that people write", async () => {
-  const page = await open(browser, `${node.url}/#/teams/sales`, { permissions });
+  const page = await openPage(browser, `${node.url}/#/teams/sales`, { permissions });
   const name = `Ann's "best" $HOME \`id\` \\ team`;
-  for (const [wanted, way] of [
+  for (const [expected, way] of [
     [name, "Copy as curl"],
     [`${name}!`, "Copy as CLI command"],
   ]) {
-    await page.getByLabel("Name", { exact: true }).fill(wanted);
-    run(await copied(page, ".save", way));
-    assert.equal((await call(node, "GET", "/teams/sales")).name, wanted);
+    await page.getByLabel("Name", { exact: true }).fill(expected);
+    runShell(await copyCommand(page, ".save", way));
+    assert.equal((await callApi(node, "GET", "/teams/sales")).name, expected);
     await page.locator(".save").waitFor({ state: "hidden" }); // there is nothing left to save
   }
-  assert.deepEqual(page.faults, []);
+  assert.deepEqual(page.pageErrors, []);
 });
 
 // What the console says of a call, what is typed for it, and where one sees that it was done.
@@ -121,37 +121,37 @@ const calls = [
 test("a command does what its call does", async () => {
   const { module } = await runnerImport("./src/data/command.ts", { logLevel: "error" });
   const entries = JSON.parse(readFileSync(new URL("../src/data/commands.json", import.meta.url), "utf8"));
-  await call(node, "PUT", "/connectors/whatsapp", { name: "WhatsApp", kind: "whatsapp", inbox: "sms" });
-  for (const [name, parts, body, wanted, place] of calls) {
-    const command = module.commandOf({ name, parts, query: {}, body }, entries);
-    assert.equal(command, `rondo ${wanted}`);
-    run(command);
-    const after = await call(node, "GET", place);
+  await callApi(node, "PUT", "/connectors/whatsapp", { name: "WhatsApp", kind: "whatsapp", inbox: "sms" });
+  for (const [name, parts, body, expected, place] of calls) {
+    const command = module.toCliCommand({ name, parts, query: {}, body }, entries);
+    assert.equal(command, `rondo ${expected}`);
+    runShell(command);
+    const after = await callApi(node, "GET", place);
     const [method, path] = name.split(" ");
     const address = parts.reduce((filled, part) => filled.replace(/\{\w+\}/, part), path.replace("/v1", ""));
     // What is gone cannot go again; everything else may be repeated.
-    await call(node, method, address, body).catch((refused) => assert.match(`${refused}`, /^Error: DELETE .* 404/));
-    const again = await call(node, "GET", place);
-    for (const times of [after, again]) for (const key of ["revision", "index", "seq", "now", "term"]) delete times[key];
-    for (const { presence } of [after, again]) if (presence) delete presence.since;
-    assert.deepEqual(again, after, command);
+    await callApi(node, method, address, body).catch((refused) => assert.match(`${refused}`, /^Error: DELETE .* 404/));
+    const repeated = await callApi(node, "GET", place);
+    for (const times of [after, repeated]) for (const key of ["revision", "index", "seq", "now", "term"]) delete times[key];
+    for (const { presence } of [after, repeated]) if (presence) delete presence.since;
+    assert.deepEqual(repeated, after, command);
   }
   const to = cluster.others[0].id;
-  const command = module.commandOf({ name: "POST /v1/cluster/transfer", parts: [], query: {}, body: { to } }, entries);
-  assert.equal(run(command), `${to} is the leader\n`);
+  const command = module.toCliCommand({ name: "POST /v1/cluster/transfer", parts: [], query: {}, body: { to } }, entries);
+  assert.equal(runShell(command), `${to} is the leader\n`);
 });
 
 test("what no command can do has none", async () => {
   const { module } = await runnerImport("./src/data/command.ts", { logLevel: "error" });
   const entries = JSON.parse(readFileSync(new URL("../src/data/commands.json", import.meta.url), "utf8"));
-  const none = (name, parts, body) => assert.equal(module.commandOf({ name, parts, query: {}, body }, entries), undefined);
+  const none = (name, parts, body) => assert.equal(module.toCliCommand({ name, parts, query: {}, body }, entries), undefined);
   none("PATCH /v1/tokens/{id}", ["a"], { name: "b" });
   none("POST /v1/conversations/{id}/close", ["c"], { unknown: 1 });
   none("POST /v1/conversations/{id}/close", ["-c"], {});
 });
 
 test("all that was done in a tab is a script", async () => {
-  const page = await open(browser, `${node.url}/#/people`, { permissions });
+  const page = await openPage(browser, `${node.url}/#/people`, { permissions });
   await page.getByLabel("Agent name").fill("Zoë O'Neil");
   await page.getByRole("button", { name: "Create agent" }).click();
   await page.locator("h1 input").waitFor();
@@ -162,8 +162,8 @@ test("all that was done in a tab is a script", async () => {
     .click();
   await page.getByRole("button", { name: "Changes as a script" }).click();
   const script = await page.locator("main pre").textContent();
-  await call(node, "DELETE", "/agents/zoe-o-neil");
-  run(script);
-  assert.equal((await call(node, "GET", "/agents/zoe-o-neil")).name, "Zoë O'Neil");
-  assert.deepEqual(page.faults, []);
+  await callApi(node, "DELETE", "/agents/zoe-o-neil");
+  runShell(script);
+  assert.equal((await callApi(node, "GET", "/agents/zoe-o-neil")).name, "Zoë O'Neil");
+  assert.deepEqual(page.pageErrors, []);
 });

@@ -4,7 +4,7 @@ import { createHmac } from "node:crypto";
 import { once } from "node:events";
 import { createServer } from "node:http";
 import { after, test } from "node:test";
-import { allowHost, call, open, startBrowser, startCluster, write } from "./cluster.mjs";
+import { allowHost, callApi, openPage, sendCustomerMessage, startBrowser, startCluster } from "./cluster.mjs";
 
 const cluster = await startCluster();
 const browser = await startBrowser();
@@ -12,7 +12,7 @@ const node = cluster.leader;
 const permissions = ["clipboard-read", "clipboard-write"];
 
 /** Copies by a button, and returns what a person would paste. */
-async function copiedBy(page, name) {
+async function copyWithButton(page, name) {
   const button = page.locator(".copy-text", { has: page.getByRole("button", { name }) });
   await button.getByRole("button").click();
   await button.getByText("Copied").waitFor();
@@ -20,7 +20,7 @@ async function copiedBy(page, name) {
 }
 
 /** What Meta sends when somebody has written. */
-const written = (id, from, name) => {
+const metaMessagePayload = (id, from, name) => {
   const value = {
     messaging_product: "whatsapp",
     metadata: { display_phone_number: "15550100", phone_number_id: "1055" },
@@ -30,7 +30,7 @@ const written = (id, from, name) => {
   return JSON.stringify({ object: "whatsapp_business_account", entry: [{ id: "1", changes: [{ field: "messages", value }] }] });
 };
 
-const deliver = (address, body, secret) =>
+const deliverWebhook = (address, body, secret) =>
   fetch(address, {
     method: "POST",
     headers: {
@@ -41,7 +41,7 @@ const deliver = (address, body, secret) =>
   });
 
 test("WhatsApp is connected, and the first message finds somebody", async () => {
-  const page = await open(browser, `${node.url}/#/connections`, { permissions });
+  const page = await openPage(browser, `${node.url}/#/connections`, { permissions });
   const comes = page.locator("section", { hasText: "Connectors" });
   await comes.getByText("No connectors yet").waitFor();
   await comes.getByLabel("Provider").selectOption({ label: "WhatsApp, Messenger, Instagram" });
@@ -61,18 +61,18 @@ test("WhatsApp is connected, and the first message finds somebody", async () => 
   await ask();
   await page.getByText("App Secret: enter it below.").waitFor({ state: "hidden" });
   const promised = await page.locator(".trial .big").textContent();
-  const address = await copiedBy(page, "Copy callback URL");
-  const word = await copiedBy(page, "Copy verify token");
+  const address = await copyWithButton(page, "Copy callback URL");
+  const value = await copyWithButton(page, "Copy verify token");
 
-  const greeting = await fetch(`${address}?hub.mode=subscribe&hub.challenge=1158201444&hub.verify_token=${word}`);
+  const greeting = await fetch(`${address}?hub.mode=subscribe&hub.challenge=1158201444&hub.verify_token=${value}`);
   assert.equal(await greeting.text(), "1158201444");
-  const body = written("wamid.1", "4915550001", "Ann Lee");
+  const body = metaMessagePayload("wamid.1", "4915550001", "Ann Lee");
   const elsewhere = address.replace(node.url, cluster.others[0].url); // each node tells the first thing that it sees at once
-  assert.equal((await deliver(elsewhere, body, "wrong")).status, 401);
-  assert.equal((await deliver(address, body, "a-secret-of-meta")).status, 200);
-  const { items } = await call(node, "GET", "/conversations?inbox=sms");
+  assert.equal((await deliverWebhook(elsewhere, body, "wrong")).status, 401);
+  assert.equal((await deliverWebhook(address, body, "a-secret-of-meta")).status, 200);
+  const { items } = await callApi(node, "GET", "/conversations?inbox=sms");
   assert.equal(items.length, 1);
-  assert.equal((await call(node, "GET", `/agents/${items[0].assignee}`)).name, promised, "who was to get it has it");
+  assert.equal((await callApi(node, "GET", `/agents/${items[0].assignee}`)).name, promised, "who was to get it has it");
 
   await page.getByLabel("Public URL").fill("ftp://rondo.example.com");
   await page.locator(".save").getByRole("button", { name: "Save" }).click();
@@ -81,7 +81,8 @@ test("WhatsApp is connected, and the first message finds somebody", async () => 
 
   await enter("another-secret");
   await page.getByText("The previous secret is valid until").waitFor();
-  for (const secret of ["a-secret-of-meta", "another-secret"]) assert.equal((await deliver(address, body, secret)).status, 200, secret);
+  for (const secret of ["a-secret-of-meta", "another-secret"])
+    assert.equal((await deliverWebhook(address, body, secret)).status, 200, secret);
   await page.getByText(/Last delivery received .* ago/).waitFor();
   await page.getByText(/1 delivery was rejected .* ago. The signature was invalid./).waitFor();
 
@@ -89,12 +90,12 @@ test("WhatsApp is connected, and the first message finds somebody", async () => 
   await page.goto(`${node.url}/#/did`);
   await page.getByText("connector").first().waitFor();
   assert.ok(!(await page.content()).includes("a-secret-of-meta"), "and stands in no script");
-  assert.ok(!(await page.content()).includes(word), "nor does the word");
-  assert.deepEqual(page.faults, []);
+  assert.ok(!(await page.content()).includes(value), "nor does the word");
+  assert.deepEqual(page.pageErrors, []);
 });
 
 test("a mailbox shows the values that its sign-in needs, and why it cannot be read", async () => {
-  const page = await open(browser, `${node.url}/#/connections`);
+  const page = await openPage(browser, `${node.url}/#/connections`);
   const connectors = page.locator("section", { hasText: "Connectors" });
   await connectors.getByLabel("Provider").selectOption({ label: "Email: IMAP, Gmail" });
   await connectors.getByRole("button", { name: "Create connector" }).click();
@@ -112,18 +113,18 @@ test("a mailbox shows the values that its sign-in needs, and why it cannot be re
   await page.locator("input[type=password]").fill("hush");
   await page.locator(".steps form").getByRole("button", { name: "Save" }).click();
   await page.getByText(`${unlisted} is not an allowed host`).waitFor();
-  await call(node, "DELETE", "/connectors/mailbox");
+  await callApi(node, "DELETE", "/connectors/mailbox");
   await page.close();
 });
 
 test("a notification that cannot be sent is listed until it is dismissed", async () => {
-  await call(node, "PUT", "/agents/mute", { name: "Mute" });
-  await call(node, "PUT", "/agents/mute/preferences", { notifications: { assigned: { email: true } } });
-  await call(node, "PUT", "/connectors/smtp", { name: "Mail", kind: "smtp", settings: { auth: "client_credentials" } });
-  await call(node, "POST", "/conversations", { id: "unheard", inbox: "sms", from: { address: "+15550177" } });
-  await call(node, "PUT", "/conversations/unheard/assignee", { agent: "mute" });
+  await callApi(node, "PUT", "/agents/mute", { name: "Mute" });
+  await callApi(node, "PUT", "/agents/mute/preferences", { notifications: { assigned: { email: true } } });
+  await callApi(node, "PUT", "/connectors/smtp", { name: "Mail", kind: "smtp", settings: { auth: "client_credentials" } });
+  await callApi(node, "POST", "/conversations", { id: "unheard", inbox: "sms", from: { address: "+15550177" } });
+  await callApi(node, "PUT", "/conversations/unheard/assignee", { agent: "mute" });
 
-  const page = await open(browser, `${node.url}/#/connections`);
+  const page = await openPage(browser, `${node.url}/#/connections`);
   await page.getByText("1 failed item").waitFor();
   await page.locator("a[href$='/smtp']").click();
   await page.getByLabel("Directory (tenant) ID").waitFor();
@@ -132,80 +133,80 @@ test("a notification that cannot be sent is listed until it is dismissed", async
   await page.getByText("Retry requested.").waitFor();
   await page.getByRole("button", { name: "Dismiss", exact: true }).first().click();
   await page.getByRole("heading", { name: "Failed items" }).waitFor({ state: "detached" });
-  await call(node, "DELETE", "/connectors/smtp");
+  await callApi(node, "DELETE", "/connectors/smtp");
   await page.close();
 });
 
 /** A system that wants to know what happens; `says` is what it answers. */
-async function receiver() {
-  const got = [];
-  const server = createServer((asked, answer) => {
+async function startReceiver() {
+  const received = [];
+  const server = createServer((requested, response) => {
     let body = "";
-    asked.on("data", (text) => {
+    requested.on("data", (text) => {
       body += text;
     });
-    asked.on("end", () => {
-      got.push({ headers: asked.headers, body });
-      answer.writeHead(here.says).end();
+    requested.on("end", () => {
+      received.push({ headers: requested.headers, body });
+      response.writeHead(here.says).end();
     });
   });
   await once(server.listen(0, "127.0.0.1"), "listening");
   after(() => server.close());
-  const here = { got, says: 200, host: `127.0.0.1:${server.address().port}` };
+  const here = { got: received, says: 200, host: `127.0.0.1:${server.address().port}` };
   return here;
 }
 
 /** Whether a call was signed with a secret, as the Standard Webhooks have it. */
-function signed({ headers, body }, secret) {
+function isSignedWith({ headers, body }, secret) {
   const key = Buffer.from(secret.slice("whsec_".length), "base64");
   const text = `${headers["webhook-id"]}.${headers["webhook-timestamp"]}.${body}`;
   return headers["webhook-signature"].split(" ").includes(`v1,${createHmac("sha256", key).update(text).digest("base64")}`);
 }
 
 test("a webhook is told what happens, and what has failed is sent again", async () => {
-  const there = await receiver();
-  const page = await open(browser, `${node.url}/#/connections`, { permissions });
+  const endpoint = await startReceiver();
+  const page = await openPage(browser, `${node.url}/#/connections`, { permissions });
   const goes = page.locator("section", { hasText: "Webhooks" });
   await goes.getByLabel("Name").fill("The CRM");
-  await goes.getByLabel("Endpoint URL").fill(there.host);
+  await goes.getByLabel("Endpoint URL").fill(endpoint.host);
   await goes.getByRole("button", { name: "Create webhook" }).click();
   const address = goes.locator("label", { hasText: "Endpoint URL" });
   await address.getByText("the URL must start with https:// or http://").waitFor();
-  await goes.getByLabel("Endpoint URL").fill(`http://${there.host}/rondo`);
+  await goes.getByLabel("Endpoint URL").fill(`http://${endpoint.host}/rondo`);
   await goes.getByRole("button", { name: "Create webhook" }).click();
   await address.getByText("the host is not listed in webhook_hosts").waitFor();
-  await allowHost(cluster, there.host);
+  await allowHost(cluster, endpoint.host);
   await goes.getByRole("button", { name: "Create webhook" }).click();
-  const secret = await copiedBy(page, "Copy secret");
+  const secret = await copyWithButton(page, "Copy secret");
 
   await page.getByRole("button", { name: "Send test event" }).click();
   await page.getByText(/Delivered in \d+ ms/).waitFor();
-  assert.ok(signed(there.got[0], secret), "the secret that is shown signs");
+  assert.ok(isSignedWith(endpoint.got[0], secret), "the secret that is shown signs");
 
-  there.got.length = 0;
-  there.says = 500;
-  const { conversation } = await write(node, "Bob Ray");
+  endpoint.got.length = 0;
+  endpoint.says = 500;
+  const { conversation } = await sendCustomerMessage(node, "Bob Ray");
   await page.getByText("the endpoint returned HTTP 500").waitFor({ timeout: 30_000 });
-  there.says = 200;
+  endpoint.says = 200;
   await page.getByRole("button", { name: "Resend" }).click();
   await page.getByText("All deliveries succeeded.").waitFor({ timeout: 30_000 });
-  const told = there.got.map(({ body }) => JSON.parse(body));
-  assert.ok(told.length >= 2);
-  assert.ok(told.every((event) => event.type === "assignment.changed" && event.data.assignment.conversation === conversation.id));
-  assert.equal(new Set(there.got.map(({ headers }) => headers["webhook-id"])).size, 1, "it is the same event");
+  const events = endpoint.got.map(({ body }) => JSON.parse(body));
+  assert.ok(events.length >= 2);
+  assert.ok(events.every((event) => event.type === "assignment.changed" && event.data.assignment.conversation === conversation.id));
+  assert.equal(new Set(endpoint.got.map(({ headers }) => headers["webhook-id"])).size, 1, "it is the same event");
 
-  there.says = 410;
-  await write(node, "Carla Nunes");
+  endpoint.says = 410;
+  await sendCustomerMessage(node, "Carla Nunes");
   await page.getByText("Disabled because the endpoint returned 410 Gone.").waitFor({ timeout: 30_000 });
-  there.says = 200;
+  endpoint.says = 200;
   await page.getByRole("button", { name: "Enable webhook" }).click();
   await page.getByText(/Last delivery .* ago/).waitFor({ timeout: 30_000 });
   await page.getByText("All deliveries succeeded.").waitFor({ timeout: 30_000 });
-  assert.deepEqual(page.faults, []);
+  assert.deepEqual(page.pageErrors, []);
 });
 
 test("an admin allows and removes a public host, but no private one", async () => {
-  const page = await open(browser, `${node.url}/#/connections`, { permissions });
+  const page = await openPage(browser, `${node.url}/#/connections`, { permissions });
   const hosts = page.locator("section", { hasText: "Allowed hosts" });
   await hosts.getByLabel("Public host").fill("127.0.0.1");
   await hosts.getByRole("button", { name: "Allow host" }).click();

@@ -1,38 +1,38 @@
 // The Contacts screens, and the conversation page with its details panel.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { call, open, startBrowser, startCluster, write } from "./cluster.mjs";
-import { assertAccessible, choose, expectRows, untilEqual } from "./lists.mjs";
+import { callApi, openPage, sendCustomerMessage, startBrowser, startCluster } from "./cluster.mjs";
+import { assertAccessible, expectRows, toggleFilterOption, waitUntilEqual } from "./lists.mjs";
 
 const cluster = await startCluster();
 const browser = await startBrowser();
 const node = cluster.leader;
-const api = (...request) => call(node, ...request);
+const api = (...request) => callApi(node, ...request);
 
 await api("PUT", "/agents/sam", { name: "Sam Lead", role: "supervisor" });
-const ann = (await write(node, "Ann Lee")).conversation; // chris
-const bob = (await write(node, "Bob Ray")).conversation; // mallory
+const ann = (await sendCustomerMessage(node, "Ann Lee")).conversation; // chris
+const bob = (await sendCustomerMessage(node, "Bob Ray")).conversation; // mallory
 
-const page = await open(browser, `${node.url}/#/contacts`, { as: "sam", bypassCSP: true, reducedMotion: "reduce" });
-const go = (route) => page.goto(`${node.url}/#/${route}`);
+const page = await openPage(browser, `${node.url}/#/contacts`, { as: "sam", bypassCSP: true, reducedMotion: "reduce" });
+const goTo = (route) => page.goto(`${node.url}/#/${route}`);
 const button = (name) => page.getByRole("button", { name, exact: true });
 const dialog = page.locator("dialog[open]");
 const toast = (text) => page.locator("#toast").getByText(text).waitFor();
-const field = (path, name) => async () => (await api("GET", path))[name];
-const assignee = ({ id }) => field(`/conversations/${id}`, "assignee");
+const fieldReader = (path, name) => async () => (await api("GET", path))[name];
+const assignee = ({ id }) => fieldReader(`/conversations/${id}`, "assignee");
 
-async function enter(label, text) {
+async function fillField(label, text) {
   await page.getByLabel(label, { exact: true }).fill(text);
   await page.keyboard.press("Enter");
 }
 
-async function pick(menu, agent) {
+async function pickAgent(menu, agent) {
   await page.getByRole("button", { name: menu }).click();
-  await enter("Search by name", agent);
+  await fillField("Search by name", agent);
 }
 
 /** Publishes a rule that assigns new SMS conversations, and returns the assignee of a new conversation with the contact. */
-async function routed(contact, when, assign) {
+async function assigneeAfterRule(contact, when, assign) {
   await api("PUT", "/rules/test", { name: "Test", on: { on: "conversation_opened", inbox: "sms" }, when, steps: [{ assign }] });
   await api("POST", "/rules/test/publish");
   const { conversation } = await api("POST", "/conversations", { inbox: "sms", contact });
@@ -46,16 +46,16 @@ test("S4.14 the owner is set on the contact's page, and the list searches and fi
   await page.getByLabel("Search by name or address").fill("lee");
   await expectRows(page, ["Ann Lee"]);
   await page.getByRole("link", { name: "Ann Lee" }).click();
-  await pick(/^Owner/, "ben");
+  await pickAgent(/^Owner/, "ben");
   await toast("Ben Carter is now the owner of Ann Lee.");
   await page.getByRole("listitem").filter({ hasText: "SMS" }).getByText("Ben Carter").waitFor();
-  await go("contacts");
-  await choose(page, "Owner", "Ben Carter");
+  await goTo("contacts");
+  await toggleFilterOption(page, "Owner", "Ben Carter");
   await expectRows(page, ["Ann Lee"]);
-  await choose(page, "Owner", "No owner");
+  await toggleFilterOption(page, "Owner", "No owner");
   await expectRows(page, ["Bob Ray"]);
 
-  await go(`contacts/${ann.contact}`);
+  await goTo(`contacts/${ann.contact}`);
   await page.getByRole("button", { name: /^Owner/ }).click();
   await page.getByLabel("Also reassign open conversations").uncheck();
   await button("Remove owner").click();
@@ -65,60 +65,63 @@ test("S4.14 the owner is set on the contact's page, and the list searches and fi
 
 test("S4.18 S4.20 S4.21 a tag, a region and a field that are set by hand route the contact", async () => {
   const path = `/contacts/${bob.contact}`;
-  await go(`contacts/${bob.contact}`);
+  await goTo(`contacts/${bob.contact}`);
   await page.getByRole("heading", { name: "Bob Ray" }).waitFor();
-  await enter("Add contact tag", "vip");
+  await fillField("Add contact tag", "vip");
   await button("Remove vip").waitFor();
-  assert.equal(await routed(bob.contact, { field: "contact.tags", op: "has_any", values: ["vip"] }, { agent: "farah" }), "farah");
-  await enter("Region", "emea");
-  await untilEqual(field(path, "region"), "emea");
-  assert.equal(await routed(bob.contact, { field: "contact.region", op: "is", value: "emea" }, { agent: "dmitri" }), "dmitri");
+  assert.equal(
+    await assigneeAfterRule(bob.contact, { field: "contact.tags", op: "has_any", values: ["vip"] }, { agent: "farah" }),
+    "farah",
+  );
+  await fillField("Region", "emea");
+  await waitUntilEqual(fieldReader(path, "region"), "emea");
+  assert.equal(await assigneeAfterRule(bob.contact, { field: "contact.region", op: "is", value: "emea" }, { agent: "dmitri" }), "dmitri");
   await button("Add field").click();
   await page.getByLabel("Field name").fill("manager");
-  await enter("Value", "chloe");
+  await fillField("Value", "chloe");
   await button("Remove manager").waitFor();
-  assert.equal(await routed(bob.contact, undefined, { field: "manager" }), "chloe");
+  assert.equal(await assigneeAfterRule(bob.contact, undefined, { field: "manager" }), "chloe");
   await button("Remove manager").click();
-  await untilEqual(field(path, "fields"), {});
+  await waitUntilEqual(fieldReader(path, "fields"), {});
   await assertAccessible(page);
 });
 
 test("an address that belongs to another contact is rejected and stays in the field", async () => {
   const [taken] = (await api("GET", `/contacts/${ann.contact}`)).addresses;
-  await enter("Add address", taken);
+  await fillField("Add address", taken);
   await toast(ann.contact);
   assert.equal(await page.getByLabel("Add address").inputValue(), taken);
-  await enter("Add address", "bob@example.com");
+  await fillField("Add address", "bob@example.com");
   await button("Remove bob@example.com").click();
-  await untilEqual(async () => (await field(`/contacts/${bob.contact}`, "addresses")()).length, 1);
+  await waitUntilEqual(async () => (await fieldReader(`/contacts/${bob.contact}`, "addresses")()).length, 1);
 });
 
 test("S4.24 S4.25 S4.26 S4.27 followers are shown and edited beside the conversation, and are notified", async () => {
-  await go(`story/${bob.id}`);
+  await goTo(`story/${bob.id}`);
   await page.getByRole("button", { name: /^Follow/ }).click();
   await button("Remove Sam Lead").waitFor();
-  await pick("Add agent", "ana");
+  await pickAgent("Add agent", "ana");
   await button("Remove Ana Ruiz").click();
-  await untilEqual(field(`/conversations/${bob.id}`, "followers"), ["sam"]);
+  await waitUntilEqual(fieldReader(`/conversations/${bob.id}`, "followers"), ["sam"]);
   assert.equal(await assignee(bob)(), "mallory");
-  await go("contacts");
-  await choose(page, "Follower", "Sam Lead");
+  await goTo("contacts");
+  await toggleFilterOption(page, "Follower", "Sam Lead");
   await expectRows(page, ["Bob Ray"]);
   await api("POST", `/conversations/${bob.id}/messages`, { id: "again", direction: "inbound" });
-  await go("inbox/told");
+  await goTo("inbox/told");
   await page.getByText("sent a message (following)").waitFor();
 });
 
 test("the details panel edits priority, tags, notes and the contact's name", async () => {
-  await go(`story/${bob.id}`);
+  await goTo(`story/${bob.id}`);
   await page.getByLabel("Priority").selectOption("7");
-  await enter("Add tag", "refund");
+  await fillField("Add tag", "refund");
   await page.getByLabel("Internal note").fill("Call <b>after</b> 14:00\nAsk for Rob");
   await button("Add note").click();
   await page.locator(".notes li", { hasText: "Sam Lead" }).getByText("Call <b>after</b> 14:00").waitFor();
-  await untilEqual(field(`/conversations/${bob.id}`, "tags"), ["refund"]);
-  await untilEqual(field(`/conversations/${bob.id}`, "priority"), 7);
-  await enter("Name", "Rob Ray");
+  await waitUntilEqual(fieldReader(`/conversations/${bob.id}`, "tags"), ["refund"]);
+  await waitUntilEqual(fieldReader(`/conversations/${bob.id}`, "priority"), 7);
+  await fillField("Name", "Rob Ray");
   await page.getByRole("heading", { name: "Rob Ray" }).waitFor();
   await assertAccessible(page);
 });
@@ -127,13 +130,13 @@ test("the page links to where the agent replies, or says that there is no link",
   await page.getByText("No reply link. Reply in the application you use for SMS.").waitFor();
   const url = "https://desk.example.com/tickets/7";
   await api("POST", "/conversations", { id: "linked", inbox: "sms", contact: ann.contact, attributes: { url } });
-  await go("story/linked");
+  await goTo("story/linked");
   assert.equal(await page.getByRole("link", { name: "Open in channel" }).getAttribute("href"), url);
 });
 
 test("S4.8 S4.9 S4.10 S4.12 a conversation is reassigned by name, taken over and unassigned", async () => {
-  await go(`story/${bob.id}`);
-  await pick("Assigned To Mallory Quinn", "chris");
+  await goTo(`story/${bob.id}`);
+  await pickAgent("Assigned To Mallory Quinn", "chris");
   await button("Unassign Chris Alder").waitFor();
   assert.equal(await page.getByRole("button", { name: "Claim" }).count(), 0);
   await button("Take over").click();
@@ -147,14 +150,14 @@ test("a transfer to the conversation's own team goes to the next agent, or says 
     await page.getByRole("button", { name: /^Transfer/ }).click();
     await dialog.getByRole("button", { name: team, exact: true }).click();
   };
-  const { conversation } = await write(node, "Cem Dal");
-  await go(`story/${conversation.id}`);
+  const { conversation } = await sendCustomerMessage(node, "Cem Dal");
+  await goTo(`story/${conversation.id}`);
   await page.getByRole("heading", { name: "Cem Dal" }).waitFor();
   await transfer("Sales");
   await toast("Assigned to");
   assert.notEqual(await assignee(conversation)(), conversation.assignee);
   await button("Undo").click();
-  await untilEqual(assignee(conversation), conversation.assignee);
+  await waitUntilEqual(assignee(conversation), conversation.assignee);
 
   await api("PUT", "/teams/solo", { name: "Solo", members: [{ agent: "farah" }] });
   await transfer("Solo");
@@ -165,23 +168,23 @@ test("a transfer to the conversation's own team goes to the next agent, or says 
 });
 
 test("actions that would be rejected are not offered", async () => {
-  const offered = () => page.locator("article > header button").evaluateAll((all) => all.map((one) => one.textContent.split(/\s/)[0]));
+  const offered = () => page.locator("article > header button").evaluateAll((all) => all.map((item) => item.textContent.split(/\s/)[0]));
   await api("POST", "/conversations", { id: "pending", inbox: "sms", contact: ann.contact, status: "pending" });
-  await go("story/pending");
-  await untilEqual(offered, ["Claim", "Follow", "Transfer", "Close"]);
+  await goTo("story/pending");
+  await waitUntilEqual(offered, ["Claim", "Follow", "Transfer", "Close"]);
   await api("PUT", "/contacts/lead", { name: "New Lead" });
   const { conversation } = await api("POST", "/contacts/lead/assign", { team: "sales" });
-  await go(`story/${conversation.id}`);
-  await untilEqual(offered, ["Junk", "Follow"]);
+  await goTo(`story/${conversation.id}`);
+  await waitUntilEqual(offered, ["Junk", "Follow"]);
 });
 
 test("a name with a directional override does not reverse the text around it", async () => {
   await api("PATCH", "/agents/dmitri", { name: "\u202eDmitri" });
-  const { conversation } = await write(node, "\u2069\u202eEve");
-  await go(`story/${conversation.id}`);
+  const { conversation } = await sendCustomerMessage(node, "\u2069\u202eEve");
+  await goTo(`story/${conversation.id}`);
   await page.getByRole("heading", { name: "Eve" }).waitFor();
-  await pick("Assigned To", "dmitri");
-  for (const [place, word] of [
+  await pickAgent("Assigned To", "dmitri");
+  for (const [place, value] of [
     [page.locator("#toast p", { hasText: "Dmitri" }), "assigned"],
     [page.locator(".story p", { hasText: "Dmitri" }), "Lead"],
   ]) {
@@ -194,16 +197,16 @@ test("a name with a directional override does not reverse the text around it", a
         return range.getBoundingClientRect().left;
       };
       return left(0) < left(2);
-    }, word);
-    assert.ok(readsForwards, word);
+    }, value);
+    assert.ok(readsForwards, value);
   }
 });
 
 test("S3.21 S3.29 a duplicate is merged, and the contact is blocked and erased", async () => {
-  await go("contacts");
+  await goTo("contacts");
   await button("Create contact").click();
   await dialog.getByLabel("Name").fill("ROB RAY");
-  await enter("Phone number or email address", "rob@example.com");
+  await fillField("Phone number or email address", "rob@example.com");
   await page.getByRole("heading", { name: "ROB RAY" }).waitFor();
   const duplicate = page.url();
   await page.getByRole("link", { name: "Rob Ray", exact: true }).click();
@@ -218,10 +221,10 @@ test("S3.21 S3.29 a duplicate is merged, and the contact is blocked and erased",
   await button("Unblock").waitFor();
   assert.equal((await api("POST", "/inboxes/chat/messages", { id: "m", from: { address: "rob@example.com" } })).blocked, true);
 
-  await go(`story/${bob.id}`);
+  await goTo(`story/${bob.id}`);
   await button("Erase").click();
   await button("Erase permanently").click();
   await page.getByText("Erased contact").first().waitFor();
-  await untilEqual(async () => /Rob|rob@|14:00|refund/.test(await page.locator("main").innerText()), false);
-  assert.deepEqual(page.faults, []);
+  await waitUntilEqual(async () => /Rob|rob@|14:00|refund/.test(await page.locator("main").innerText()), false);
+  assert.deepEqual(page.pageErrors, []);
 });

@@ -2,40 +2,40 @@
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { test } from "node:test";
-import { call, open, rondo, startBrowser, startCluster } from "./cluster.mjs";
-import { assertAccessible, choose, expectRows, untilEqual } from "./lists.mjs";
+import { callApi, openPage, rondoBinary, startBrowser, startCluster } from "./cluster.mjs";
+import { assertAccessible, expectRows, toggleFilterOption, waitUntilEqual } from "./lists.mjs";
 
 const cluster = await startCluster();
 const browser = await startBrowser();
 const [node] = cluster.others;
-const api = (...request) => call(node, ...request);
+const api = (...request) => callApi(node, ...request);
 
 let serial = 0;
-const conversation = async (name, inbox, more = {}) =>
+const createConversation = async (name, inbox, more = {}) =>
   (await api("POST", "/conversations", { id: `c${++serial}`, inbox, from: { address: `c${serial}@example.com`, name }, ...more }))
     .conversation;
-const read = (id) => api("GET", `/conversations/${id}`);
-const count = async (query) => (await api("GET", `/conversations/count?${query}`)).count;
+const getConversation = (id) => api("GET", `/conversations/${id}`);
+const countConversations = async (query) => (await api("GET", `/conversations/count?${query}`)).count;
 
 await api("PUT", "/agents/sam", { name: "Sam Lead", role: "supervisor" });
 await api("PUT", "/teams/night", { name: "Night", members: [{ agent: "hiro" }], supervisors: [{ agent: "sam" }] }); // hiro is away
 await api("PUT", "/inboxes/web", { name: "Web form", assignment: { mode: "rotation", team: "night" } });
-const ann = await conversation("Ann", "sms", { tags: ["vip"] }); // chris
-const bob = await conversation("Bob", "sms", { priority: 5 }); // mallory
-const cem = await conversation("Cem", "web");
-const dia = await conversation("Dia", "sms", { direction: "outbound" });
-const eva = await conversation("Eva", "sms");
+const ann = await createConversation("Ann", "sms", { tags: ["vip"] }); // chris
+const bob = await createConversation("Bob", "sms", { priority: 5 }); // mallory
+const cem = await createConversation("Cem", "web");
+const dia = await createConversation("Dia", "sms", { direction: "outbound" });
+const eva = await createConversation("Eva", "sms");
 await api("POST", `/conversations/${eva.id}/snooze`, { until: new Date(Date.now() + 3_600_000).toISOString() });
 await api("PUT", `/conversations/${bob.id}/followers/sam`);
 
-const page = await open(browser, `${node.url}/#/conversations`, { as: "sam", bypassCSP: true, reducedMotion: "reduce" });
-const go = (route) => page.goto(`${node.url}/#/${route}`);
+const page = await openPage(browser, `${node.url}/#/conversations`, { as: "sam", bypassCSP: true, reducedMotion: "reduce" });
+const goTo = (route) => page.goto(`${node.url}/#/${route}`);
 const button = (name, within = page) => within.getByRole("button", { name, exact: true });
 const dialog = page.locator("dialog[open]");
 const tab = (name) => page.getByRole("navigation", { name: "Views" }).getByRole("link", { name, exact: true }).click();
 
 /** Waits for a bulk action to end with a summary, and closes its dialog. */
-async function finished(summary) {
+async function waitForBulkSummary(summary) {
   await dialog.getByText(summary, { exact: true }).waitFor();
   const results = await dialog.locator("tbody tr").allInnerTexts();
   await button("Done").click();
@@ -44,12 +44,12 @@ async function finished(summary) {
 
 test("S4.4 S4.23 the assignee filter is kept in the URL and survives a reload", async () => {
   await expectRows(page, ["Ann", "Bob", "Cem", "Dia"]);
-  await choose(page, "Assignee", "Chris Alder");
+  await toggleFilterOption(page, "Assignee", "Chris Alder");
   await expectRows(page, ["Ann"]);
   assert.match(page.url(), /assignee=chris/);
   await page.reload();
   await expectRows(page, ["Ann"]);
-  await choose(page, "Assignee", "None");
+  await toggleFilterOption(page, "Assignee", "None");
   await expectRows(page, ["Ann", "Cem", "Dia"]);
   await page.goBack();
   await expectRows(page, ["Ann"]);
@@ -64,18 +64,18 @@ test("every filter works by click and as a link, and columns sort", async () => 
     ["Older than", "1 h", "older_than=1h", []],
     ["Status", "Snoozed", "status=open,snoozed", ["Ann", "Bob", "Cem", "Dia", "Eva"]],
   ]) {
-    await go("conversations");
-    await choose(page, facet, option);
+    await goTo("conversations");
+    await toggleFilterOption(page, facet, option);
     await expectRows(page, rows);
     assert.ok(page.url().includes(query), page.url());
   }
-  await go("conversations?older_than=0s&inbox=sms&sort=-opened_at");
+  await goTo("conversations?older_than=0s&inbox=sms&sort=-opened_at");
   await expectRows(page, ["Dia", "Bob", "Ann"]);
   await page.getByRole("columnheader").getByRole("button", { name: "Priority" }).click();
   await expectRows(page, ["Bob", "Ann", "Dia"]);
   await tab("Snoozed");
   await expectRows(page, ["Eva"]);
-  await go("conversations?team=missing");
+  await goTo("conversations?team=missing");
   await page
     .getByRole("alert")
     .getByText(/missing/)
@@ -92,25 +92,25 @@ test("S1.15 S1.17 outbound conversations have their own list, and are unassigned
 });
 
 test("S4.26 the list can be filtered by follower", async () => {
-  await go("conversations");
-  await choose(page, "Follower", "Sam Lead");
+  await goTo("conversations");
+  await toggleFilterOption(page, "Follower", "Sam Lead");
   await expectRows(page, ["Bob"]);
 });
 
 test("S4.2 S4.3 a supervisor who takes no turns sees and claims the team's unassigned conversations", async () => {
-  await go("inbox/team");
+  await goTo("inbox/team");
   await page.locator(".long-list li", { hasText: "Cem" }).waitFor();
-  await go("conversations");
+  await goTo("conversations");
   await tab("Unassigned");
   await page.getByRole("link", { name: "Cem" }).click();
   await page.getByRole("button", { name: "Claim" }).click();
   await page.getByText("Cem assigned to you.").waitFor();
-  await go("conversations?assignee=me");
+  await goTo("conversations?assignee=me");
   await expectRows(page, ["Cem"]);
 });
 
 test("S4.7 a filter is saved as a personal view, shared with a team, and deleted", async () => {
-  await go("conversations?assignee=mallory&older_than=0s&sort=-priority");
+  await goTo("conversations?assignee=mallory&older_than=0s&sort=-priority");
   await button("Save view").click();
   await page.getByLabel("View name").fill("Mine"); // the id of a built-in view
   await button("Save").click();
@@ -122,25 +122,25 @@ test("S4.7 a filter is saved as a personal view, shared with a team, and deleted
   await button("Saved views").click();
   await dialog.getByRole("button", { name: /^Mine/ }).click();
   await expectRows(page, ["Bob"]);
-  await choose(page, "Team", "Sales");
+  await toggleFilterOption(page, "Team", "Sales");
   await button("Update view").click();
   await page.getByLabel("Visible to").selectOption("Team Sales");
   await button("Save").click();
   await button("Edit view").waitFor();
   assert.deepEqual(await saved(), [[null, "sales", "assignee=mallory&team=sales&status=open&opened_before=0s", "-priority"]]);
 
-  const member = await open(browser, `${node.url}/#/conversations?view=view-mine`, { as: "chris" });
+  const member = await openPage(browser, `${node.url}/#/conversations?view=view-mine`, { as: "chris" });
   await expectRows(member, ["Bob"]);
   assert.equal(await button("Delete view", member).count(), 0);
   await member.close();
 
   await button("Delete view").click();
   await button("Delete").click();
-  await untilEqual(saved, []);
+  await waitUntilEqual(saved, []);
 });
 
 test("bulk actions report a result for each row", async () => {
-  await go("conversations?inbox=sms");
+  await goTo("conversations?inbox=sms");
   await expectRows(page, ["Ann", "Bob", "Dia"]);
   for (const key of "jxjx") await page.keyboard.press(key);
   await page.getByText("2 selected").waitFor();
@@ -150,7 +150,7 @@ test("bulk actions report a result for each row", async () => {
   await button("Add tag").click();
   await button("Done").waitFor();
   await assertAccessible(page);
-  assert.deepEqual(await finished("Changed: 1 · Unchanged: 1"), [
+  assert.deepEqual(await waitForBulkSummary("Changed: 1 · Unchanged: 1"), [
     "Ann Unchanged Assigned to Chris Alder.",
     "Bob Changed Assigned to Mallory Quinn.",
   ]);
@@ -159,27 +159,27 @@ test("bulk actions report a result for each row", async () => {
   await page.getByLabel("Select Dia").click({ modifiers: ["Shift"] });
   await button("Assign").click();
   await dialog.getByRole("button", { name: "Emeka Obi" }).click(); // has a capacity of 2
-  assert.equal((await finished("Changed: 3"))[2], "Dia Changed Assigned to Emeka Obi. Over capacity.");
+  assert.equal((await waitForBulkSummary("Changed: 3"))[2], "Dia Changed Assigned to Emeka Obi. Over capacity.");
 
   await page.getByLabel("Select Dia").click();
   await button("Set priority").click();
   await button("9 (highest)").click();
-  await finished("Changed: 1");
-  assert.equal((await read(dia.id)).priority, 9);
+  await waitForBulkSummary("Changed: 1");
+  assert.equal((await getConversation(dia.id)).priority, 9);
 
   await page.getByLabel("Select all rows").click();
   await button("Transfer").click();
   await dialog.getByRole("button", { name: "Night" }).click();
-  await finished("Changed: 3");
-  assert.equal(await count("team=night&state=waiting"), 3);
+  await waitForBulkSummary("Changed: 3");
+  assert.equal(await countConversations("team=night&state=waiting"), 3);
 
   await page.getByLabel("Select all rows").click();
   await button("Requeue").click();
-  await finished("Unchanged: 3");
+  await waitForBulkSummary("Unchanged: 3");
 });
 
 test("a bulk action does not take a conversation that was claimed in the meantime", async () => {
-  await go("conversations?assignee=none");
+  await goTo("conversations?assignee=none");
   await expectRows(page, ["Ann", "Bob", "Dia"]);
   await page.getByLabel("Select all rows").click();
   const claimFirst = async (route) => {
@@ -189,52 +189,53 @@ test("a bulk action does not take a conversation that was claimed in the meantim
   await page.route("**/v1/batch", claimFirst, { times: 1 });
   await button("Assign").click();
   await dialog.getByRole("button", { name: "Mallory Quinn" }).click();
-  assert.equal((await finished("Changed: 2 · Failed: 1"))[0], "Ann Failed The assignee has changed in the meantime.");
-  assert.equal((await read(ann.id)).assignee, "chris");
+  assert.equal((await waitForBulkSummary("Changed: 2 · Failed: 1"))[0], "Ann Failed The assignee has changed in the meantime.");
+  assert.equal((await getConversation(ann.id)).assignee, "chris");
 });
 
 test("counts link to their lists, and the agents list filters and sorts", async () => {
-  await go("inboxes");
+  await goTo("inboxes");
   await page.locator("li", { hasText: "Web form" }).getByRole("link", { name: "1 open" }).click();
   await expectRows(page, ["Cem"]);
-  await go("teams");
+  await goTo("teams");
   await page.locator("main li", { hasText: "Night" }).getByRole("link", { name: "4 open" }).click();
   await expectRows(page, ["Ann", "Bob", "Cem", "Dia"]);
-  await go("teams");
+  await goTo("teams");
   await page.locator("main li", { hasText: "Sales" }).getByRole("link", { name: "3 agents" }).click();
   const agents = () => page.locator("tbody td:first-child b").allInnerTexts();
-  await untilEqual(agents, ["Chris Alder", "Mallory Quinn", "UK Team"]);
+  await waitUntilEqual(agents, ["Chris Alder", "Mallory Quinn", "UK Team"]);
   await page.getByRole("columnheader").getByRole("button", { name: "Open" }).click();
-  await untilEqual(agents, ["Mallory Quinn", "Chris Alder", "UK Team"]);
+  await waitUntilEqual(agents, ["Mallory Quinn", "Chris Alder", "UK Team"]);
   await page
     .getByRole("row", { name: /Mallory/ })
     .locator(".load")
     .click();
   await expectRows(page, ["Bob", "Dia"]);
-  await go("people");
-  await choose(page, "Status", "Away");
-  await untilEqual(agents, ["Hiro Tanaka"]);
+  await goTo("people");
+  await toggleFilterOption(page, "Status", "Away");
+  await waitUntilEqual(agents, ["Hiro Tanaka"]);
 });
 
 test("a supervisor reassigns or releases all conversations of an absent agent", async () => {
-  await go("people/mallory");
+  await goTo("people/mallory");
   await page.getByRole("link", { name: "2 open conversations" }).waitFor();
   await page.getByRole("link", { name: "Reassign conversations" }).click();
   await button("Assign").click();
   await dialog.getByRole("button", { name: "Ben Carter" }).click();
   await button("Apply").click();
-  await finished("Changed: 2");
-  await go("people/ben");
+  await waitForBulkSummary("Changed: 2");
+  await goTo("people/ben");
   await button("Requeue all conversations").click();
   await button("Set unavailable and requeue").click();
   await page.getByRole("link", { name: "0 open conversations" }).waitFor();
-  assert.equal((await read(cem.id)).assignee, "sam");
+  assert.equal((await getConversation(cem.id)).assignee, "sam");
 });
 
 test("the CLI applies an action to everything that matches", async () => {
-  const cli = (...words) => execFileSync(rondo, ["conversation", ...words, "--server", node.url], { encoding: "utf8", stdio: "pipe" });
+  const cli = (...words) =>
+    execFileSync(rondoBinary, ["conversation", ...words, "--server", node.url], { encoding: "utf8", stdio: "pipe" });
   cli("bulk", "tag", "vip", "--inbox", "sms");
-  assert.equal(await count("tag=vip"), 2, "without --yes nothing changes");
+  assert.equal(await countConversations("tag=vip"), 2, "without --yes nothing changes");
   assert.equal(cli("bulk", "tag", "vip", "--inbox", "sms", "--yes"), `${ann.id}  unchanged\n${bob.id}  unchanged\n${dia.id}  changed\n`);
   cli("bulk", "assign", "emeka", "--assignee", "chris", "--yes");
   assert.equal(cli("bulk", "close", "--assignee", "emeka", "--yes"), `${ann.id}  changed\n`);
@@ -247,9 +248,9 @@ test("the list filters and sorts by service level, and a queued conversation sho
   for (const [inbox, seconds] of Object.entries({ slow: 3600, fast: 1 })) {
     const assignment = { mode: "rotation", team: "night" };
     await api("PUT", `/inboxes/${inbox}`, { name: inbox, assignment, service_level: { within_seconds: seconds } });
-    await conversation(`Customer of ${inbox}`, inbox, { priority: 9 });
+    await createConversation(`Customer of ${inbox}`, inbox, { priority: 9 });
   }
-  await go("conversations?sla=breached");
+  await goTo("conversations?sla=breached");
   await expectRows(page, ["Customer of fast"]);
   await page.getByRole("cell", { name: /overdue$/ }).waitFor();
   await tab("Reply due");
@@ -264,17 +265,17 @@ test("the list filters and sorts by service level, and a queued conversation sho
 
 test("a long list needs few requests under live events, and a bulk action over all matches survives a failover", async () => {
   const many = 450;
-  await go("conversations?tag=storm");
+  await goTo("conversations?tag=storm");
   await expectRows(page, []);
   const requests = [];
   page.on("request", (request) => requests.push(new URL(request.url()).pathname));
   const began = Date.now();
-  for (let k = 0; k < many; k += 10)
-    await Promise.all(Array.from({ length: 10 }, (_, n) => conversation(`Customer ${k + n}`, "web", { tags: ["storm"] })));
+  for (let index = 0; index < many; index += 10)
+    await Promise.all(Array.from({ length: 10 }, (_, n) => createConversation(`Customer ${index + n}`, "web", { tags: ["storm"] })));
   await page.getByText(`${many} conversations`).waitFor();
   const seconds = Math.ceil((Date.now() - began) / 1000);
   for (const path of ["/v1/conversations", "/v1/conversations/count", "/v1/customers"]) {
-    const sent = requests.filter((one) => one === path).length;
+    const sent = requests.filter((request) => request === path).length;
     assert.ok(sent <= seconds + 3, `${sent} requests for ${path} in ${seconds} s`);
   }
   assert.ok((await page.locator("tbody tr").count()) < 50);
@@ -296,7 +297,7 @@ test("a long list needs few requests under live events, and a bulk action over a
   await page.route("**/v1/batch", loseResponse, { times: 1 });
   await button("Apply").click();
   await dialog.getByRole("progressbar").waitFor();
-  await finished(`Changed: ${many - 1}`);
-  assert.equal(await count("tag=storm&status=open"), 1);
-  assert.deepEqual(page.faults, []);
+  await waitForBulkSummary(`Changed: ${many - 1}`);
+  assert.equal(await countConversations("tag=storm&status=open"), 1);
+  assert.deepEqual(page.pageErrors, []);
 });

@@ -1,22 +1,22 @@
 // Details of daily work: counts and their lists, the timeline, slow or older nodes, and the wallboard's layout.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { call, eventually, open, startBrowser, startNode, write } from "./cluster.mjs";
+import { callApi, eventually, openPage, sendCustomerMessage, startBrowser, startNode } from "./cluster.mjs";
 import { createDesk } from "./desk.mjs";
 
 const [node] = (await startNode()).nodes;
 const browser = await startBrowser();
 
 const desk = await createDesk(node, "Daily", ["Abe", "Bea", "Zoe"]);
-const assigned = (await write(node, "Ann Served", desk)).conversation;
-await call(node, "PUT", "/agents/abe/presence", { status: "away" });
-const closed = (await write(node, "Cal Closed", desk)).conversation;
-await call(node, "POST", `/conversations/${closed.id}/close`, {});
+const assigned = (await sendCustomerMessage(node, "Ann Served", desk)).conversation;
+await callApi(node, "PUT", "/agents/abe/presence", { status: "away" });
+const closed = (await sendCustomerMessage(node, "Cal Closed", desk)).conversation;
+await callApi(node, "POST", `/conversations/${closed.id}/close`, {});
 const empty = await createDesk(node, "Empty", []);
-const queued = (await write(node, "Quin Queued", empty)).conversation;
+const queued = (await sendCustomerMessage(node, "Quin Queued", empty)).conversation;
 
 test("counts on the wallboard, a team's page and a report lead to as many rows", async () => {
-  const page = await open(browser, "about:blank");
+  const page = await openPage(browser, "about:blank");
   const follow = async (route, link, rows, prepare) => {
     await page.goto(`${node.url}/#/${route}`);
     await prepare?.();
@@ -32,11 +32,11 @@ test("counts on the wallboard, a team's page and a report lead to as many rows",
   await follow("reports/week/empty", figure("Still waiting"), 1);
   await follow("reports/week/daily", figure("Completed"), 1, () => page.getByRole("button", { name: /^Resolution time \d/ }).click());
   await follow("reports/week/daily", page.locator(".days a.count"), 2, () => page.locator(".days summary").click());
-  assert.deepEqual(page.faults, []);
+  assert.deepEqual(page.pageErrors, []);
 });
 
 test("a timeline states an assignment once, and offers undo only where it can succeed", async () => {
-  const page = await open(browser, `${node.url}/#/story/${assigned.id}`);
+  const page = await openPage(browser, `${node.url}/#/story/${assigned.id}`);
   const undo = page.getByRole("button", { name: "Undo this decision" });
   await undo.waitFor();
   await page.getByText("Show rotation").click();
@@ -50,7 +50,7 @@ test("a timeline states an assignment once, and offers undo only where it can su
 });
 
 test("the list does not wait for the agents, and suggests the team's available members first", async () => {
-  const page = await open(browser, "about:blank");
+  const page = await openPage(browser, "about:blank");
   let release;
   const held = new Promise((done) => {
     release = done;
@@ -64,17 +64,17 @@ test("the list does not wait for the agents, and suggests the team's available m
   await row.getByRole("checkbox").check();
   await page.getByRole("button", { name: "Assign", exact: true }).click();
   await eventually(async () => (await page.locator(".choices bdi").allTextContents()).slice(0, 3), ["Bea", "Zoe", "Abe"]);
-  assert.deepEqual(page.faults, []);
+  assert.deepEqual(page.pageErrors, []);
 });
 
 test("an older node's preferences are shown, and a screen that throws is replaced by one error", async () => {
-  const page = await open(browser, "about:blank");
-  const { connected: _, ...older } = await call(node, "GET", "/agents/abe/preferences");
+  const page = await openPage(browser, "about:blank");
+  const { connected: _, ...older } = await callApi(node, "GET", "/agents/abe/preferences");
   await page.route("**/v1/agents/abe/preferences*", (route) => route.fulfill({ json: older }));
   await page.route("**/v1/agents/bea/preferences*", (route) => route.fulfill({ json: {} }));
   await page.goto(`${node.url}/#/people/abe`);
   await page.locator(".preferences tbody tr").first().waitFor();
-  assert.deepEqual(page.faults, []);
+  assert.deepEqual(page.pageErrors, []);
 
   await page.goto(`${node.url}/#/people/bea`);
   await page.getByRole("button", { name: "Try again" }).waitFor();
@@ -84,9 +84,9 @@ test("an older node's preferences are shown, and a screen that throws is replace
 });
 
 test("twelve teams fit on the wallboard without scrolling", async () => {
-  const { items } = await call(node, "GET", "/teams");
-  for (let k = items.length; k < 12; k++) await call(node, "PUT", `/teams/extra-${k}`, { name: `Extra ${k}` });
-  const page = await open(browser, `${node.url}/#/wallboard`, { locale: "de-DE" });
+  const { items } = await callApi(node, "GET", "/teams");
+  for (let index = items.length; index < 12; index++) await callApi(node, "PUT", `/teams/extra-${index}`, { name: `Extra ${index}` });
+  const page = await openPage(browser, `${node.url}/#/wallboard`, { locale: "de-DE" });
   await page.locator(".tiles li").nth(11).waitFor();
   for (const [width, height] of [
     [1280, 720],

@@ -1,5 +1,5 @@
 // Fixtures and page helpers for tests that share a node but need agents, a team and an inbox of their own.
-import { call, write } from "./cluster.mjs";
+import { callApi, sendCustomerMessage } from "./cluster.mjs";
 
 /**
  * Creates available agents, a team and an inbox that assigns to the team by round robin. The team and the inbox have
@@ -16,22 +16,23 @@ export async function createDesk(node, name, people, { team = {}, inbox = {} } =
     { method: "PUT", path: `/v1/teams/${id}`, body: { name, members, ...team } },
     { method: "PUT", path: `/v1/inboxes/${id}`, body: { name: `${name} line`, assignment: { mode: "rotation", team: id }, ...inbox } },
   ];
-  await call(node, "POST", "/changes", { changes });
+  await callApi(node, "POST", "/changes", { changes });
   return id;
 }
 
 /** Has `count` new customers write to an inbox, and returns the assignees in order. */
-export async function assignees(node, inbox, count) {
+export async function assignNewCustomers(node, inbox, count) {
   const found = [];
-  while (found.length < count) found.push((await write(node, `Customer ${found.length + 1}`, inbox)).conversation.assignee);
+  while (found.length < count) found.push((await sendCustomerMessage(node, `Customer ${found.length + 1}`, inbox)).conversation.assignee);
   return found;
 }
 
 /** Clicks Save in the save bar, and waits until the change is stored. */
-export async function save(page) {
+export async function saveChanges(page) {
   await page.getByRole("button", { name: "Save", exact: true }).click();
   await page.locator(".save").waitFor({ state: "hidden" });
 }
 
 /** Opens a screen from the menu. */
-export const menu = (page, name) => page.getByRole("navigation", { name: "Console" }).getByRole("link", { name, exact: true }).click();
+export const openFromMenu = (page, name) =>
+  page.getByRole("navigation", { name: "Console" }).getByRole("link", { name, exact: true }).click();

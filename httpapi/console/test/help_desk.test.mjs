@@ -4,14 +4,14 @@ import { createHmac } from "node:crypto";
 import { once } from "node:events";
 import { createServer } from "node:http";
 import { after, test } from "node:test";
-import { allowHost, call, open, startBrowser, startNode } from "./cluster.mjs";
+import { allowHost, callApi, openPage, startBrowser, startNode } from "./cluster.mjs";
 
 const cluster = await startNode();
 const browser = await startBrowser();
 const node = cluster.leader;
 
 /** Chatwoot with three colleagues: one of them has each conversation. */
-async function chatwoot() {
+async function startChatwootMock() {
   const agents = [
     { id: 1, name: "Chris", email: "chris@example.com" },
     { id: 2, name: "Mallory", email: "mallory@example.com" },
@@ -35,9 +35,9 @@ async function chatwoot() {
     if (id) return conversation(Number(id), agents[id === "9" ? 1 : 0]);
     return url.includes("/messages") ? { payload: [] } : { data: { payload: [] } };
   };
-  const server = createServer((asked, answer) => {
-    if (asked.method !== "GET") changes.push(asked.url);
-    answer.writeHead(200, { "Content-Type": "application/json" }).end(JSON.stringify(answerTo(asked)));
+  const server = createServer((requested, response) => {
+    if (requested.method !== "GET") changes.push(requested.url);
+    response.writeHead(200, { "Content-Type": "application/json" }).end(JSON.stringify(answerTo(requested)));
   });
   await once(server.listen(0, "127.0.0.1"), "listening");
   after(() => {
@@ -48,7 +48,7 @@ async function chatwoot() {
 }
 
 /** What Chatwoot sends when a customer has written. */
-function deliver(address, conversation, secret) {
+function deliverWebhook(address, conversation, secret) {
   const sender = { id: conversation, name: `Customer ${conversation}`, email: `c${conversation}@customer.example`, type: "contact" };
   const body = JSON.stringify({
     event: "message_created",
@@ -67,12 +67,12 @@ function deliver(address, conversation, secret) {
 }
 
 test("a help desk is compared before anything is changed there", async () => {
-  const desk = await chatwoot();
+  const desk = await startChatwootMock();
   await allowHost(cluster, desk.host);
-  for (const id of ["chris", "mallory"]) await call(node, "PATCH", `/agents/${id}`, { email: `${id}@example.com` });
-  await call(node, "PUT", "/connectors/chatwoot", { name: "Chatwoot", kind: "chatwoot", inbox: "sms" });
+  for (const id of ["chris", "mallory"]) await callApi(node, "PATCH", `/agents/${id}`, { email: `${id}@example.com` });
+  await callApi(node, "PUT", "/connectors/chatwoot", { name: "Chatwoot", kind: "chatwoot", inbox: "sms" });
 
-  const page = await open(browser, `${node.url}/#/connections/in/chatwoot`);
+  const page = await openPage(browser, `${node.url}/#/connections/in/chatwoot`);
   await page.getByLabel("Help desk URL").fill(`http://${desk.host}`);
   await page.getByLabel("Account ID").fill("3");
   await page.getByLabel("Sync mode").selectOption({ label: "Compare only" });
@@ -93,11 +93,11 @@ test("a help desk is compared before anything is changed there", async () => {
   await page.getByLabel("Website chat").selectOption("sms");
   await page.locator(".save").getByRole("button", { name: "Save" }).click();
   await page.locator(".save").waitFor({ state: "hidden" });
-  assert.equal((await call(node, "GET", "/connectors/chatwoot")).settings.only_inboxes, "inbox:1=sms");
+  assert.equal((await callApi(node, "GET", "/connectors/chatwoot")).settings.only_inboxes, "inbox:1=sms");
 
   for (const conversation of [1, 2, 3]) {
-    const answer = await deliver(`${node.url}/v1/connectors/chatwoot/deliveries`, conversation, "signs");
-    assert.equal(answer.status, 200, await answer.text());
+    const response = await deliverWebhook(`${node.url}/v1/connectors/chatwoot/deliveries`, conversation, "signs");
+    assert.equal(response.status, 200, await response.text());
   }
   await page.getByText(/of 3 conversations/).waitFor();
   await page.getByText("conversations differ").click();
@@ -105,11 +105,11 @@ test("a help desk is compared before anything is changed there", async () => {
 
   await page.getByRole("button", { name: "Start import" }).click();
   await page.getByText("Import complete: 1 open conversation found. 1 created.").waitFor();
-  const { items } = await call(node, "GET", "/conversations?assignee=mallory");
+  const { items } = await callApi(node, "GET", "/conversations?assignee=mallory");
   assert.ok(
-    items.some((one) => one.attributes.url?.endsWith("/conversations/9")),
+    items.some((item) => item.attributes.url?.endsWith("/conversations/9")),
     "who has it there has it here",
   );
   assert.deepEqual(desk.changes, [], "nothing was changed there");
-  assert.deepEqual(page.faults, []);
+  assert.deepEqual(page.pageErrors, []);
 });

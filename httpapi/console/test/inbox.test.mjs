@@ -1,48 +1,48 @@
 import assert from "node:assert/strict";
 import { readdirSync } from "node:fs";
 import { test } from "node:test";
-import { call, eventually, open, startBrowser, startCluster, write } from "./cluster.mjs";
+import { callApi, eventually, openPage, sendCustomerMessage, startBrowser, startCluster } from "./cluster.mjs";
 
 const cluster = await startCluster();
 const browser = await startBrowser();
 const [node, last] = cluster.others; // the last one is left alone when the others die
 
 /** A conversation that nobody has. */
-async function nobodys(name) {
-  const { id } = (await write(node, name)).conversation;
-  await call(node, "DELETE", `/conversations/${id}/assignee`);
+async function createUnassignedConversation(name) {
+  const { id } = (await sendCustomerMessage(node, name)).conversation;
+  await callApi(node, "DELETE", `/conversations/${id}/assignee`);
   return id;
 }
 
-const look = (as, screen, at = node) => open(browser, `${at.url}/#/${screen}`, { as });
-const claim = (page) => page.getByRole("button", { name: "Claim" });
-const claims = async (at, id) =>
-  (await call(at, "GET", `/decisions?conversation=${id}`)).items.filter((decision) => decision.kind === "claim").length;
+const openScreenAs = (as, screen, at = node) => openPage(browser, `${at.url}/#/${screen}`, { as });
+const claimButton = (page) => page.getByRole("button", { name: "Claim" });
+const fetchClaims = async (at, id) =>
+  (await callApi(at, "GET", `/decisions?conversation=${id}`)).items.filter((decision) => decision.kind === "claim").length;
 
 test("the inbox shows each agent's position in the rotation", async () => {
-  const { next } = await call(node, "GET", "/teams/sales/rotation");
-  for (const [k, position] of ["you are next", "you are number 2 in line"].entries()) {
-    const page = await look(next[k], "inbox");
+  const { next } = await callApi(node, "GET", "/teams/sales/rotation");
+  for (const [index, position] of ["you are next", "you are number 2 in line"].entries()) {
+    const page = await openScreenAs(next[index], "inbox");
     await page.getByText(`Sales: ${position}`).waitFor();
     await page.close();
   }
 });
 
 test("S4.3 of two agents who claim at once, one gets the conversation and the other learns who", async () => {
-  const id = await nobodys("Ann Lee");
-  const pages = await Promise.all(["chris", "mallory"].map((as) => look(as, `inbox/team/${id}`)));
-  await Promise.all(pages.map((page) => claim(page).waitFor()));
-  await Promise.all(pages.map((page) => claim(page).click()));
-  const { assignee } = await call(node, "GET", `/conversations/${id}`);
+  const id = await createUnassignedConversation("Ann Lee");
+  const pages = await Promise.all(["chris", "mallory"].map((as) => openScreenAs(as, `inbox/team/${id}`)));
+  await Promise.all(pages.map((page) => claimButton(page).waitFor()));
+  await Promise.all(pages.map((page) => claimButton(page).click()));
+  const { assignee } = await callApi(node, "GET", `/conversations/${id}`);
   const [winner, loser] = assignee === "chris" ? pages : pages.toReversed();
   await winner.getByText("Ann Lee assigned to you.").waitFor();
   await loser.getByText(/^This conversation is already assigned to (Chris Alder|Mallory Quinn)\.$/).waitFor();
-  assert.deepEqual([...winner.faults, ...loser.faults], []);
+  assert.deepEqual([...winner.pageErrors, ...loser.pageErrors], []);
 });
 
 test("letters lead through the inbox: next, claim, close, and open again", async () => {
-  await nobodys("Bob Ray");
-  const page = await look("mallory", "inbox/team");
+  await createUnassignedConversation("Bob Ray");
+  const page = await openScreenAs("mallory", "inbox/team");
   const { keyboard } = page;
   await page.locator(".long-list li", { hasText: "Bob Ray" }).waitFor();
   await keyboard.press("j");
@@ -55,11 +55,11 @@ test("letters lead through the inbox: next, claim, close, and open again", async
   await page.getByRole("button", { name: "Reopen" }).waitFor();
   await keyboard.press("e");
   await page.getByText("Conversation reopened.").waitFor();
-  assert.deepEqual(page.faults, []);
+  assert.deepEqual(page.pageErrors, []);
 });
 
 test("a sound and a notification come only to who wants them", async () => {
-  const page = await look("chris", "inbox/told");
+  const page = await openScreenAs("chris", "inbox/told");
   await page.context().grantPermissions(["notifications"], { origin: node.url });
   await page.addInitScript(() => {
     window.tones = 0;
@@ -78,26 +78,26 @@ test("a sound and a notification come only to who wants them", async () => {
     Object.defineProperty(document, "hidden", { get: () => true }); // she looks at another window
   });
   await page.reload();
-  const told = async (name) => {
-    const { id } = (await write(node, name)).conversation;
-    await call(node, "PUT", `/conversations/${id}/assignee`, { agent: "chris" });
+  const assignAndNotify = async (name) => {
+    const { id } = (await sendCustomerMessage(node, name)).conversation;
+    await callApi(node, "PUT", `/conversations/${id}/assignee`, { agent: "chris" });
     await page.locator(".told li", { hasText: name }).first().waitFor();
   };
-  const heard = () => page.evaluate(() => [window.tones, window.shown.length]);
-  await told("Cem Dal");
-  assert.deepEqual(await heard(), [0, 0]);
+  const countAlerts = () => page.evaluate(() => [window.tones, window.shown.length]);
+  await assignAndNotify("Cem Dal");
+  assert.deepEqual(await countAlerts(), [0, 0]);
 
   await page.getByLabel("Sound").check();
   await page.getByLabel("Browser notifications").check();
   await page.waitForFunction(() => window.tones === 2); // so she hears what it is like
-  await told("Dia Esh");
+  await assignAndNotify("Dia Esh");
   await page.waitForFunction(() => window.tones > 2 && window.shown.length > 0);
   assert.match((await page.evaluate(() => window.shown))[0], /^Dia Esh: /);
-  assert.deepEqual(page.faults, []);
+  assert.deepEqual(page.pageErrors, []);
 });
 
 test("when events are missing for good, everything is read anew", async () => {
-  const page = await open(browser, "about:blank");
+  const page = await openPage(browser, "about:blank");
   let lost = false;
   await page.route("**/v1/events", async (route) => {
     const reset = `event: reset\ndata: ${JSON.stringify({ reason: "unknown", after: "9.0", oldest: null, detail: "" })}\n\n`;
@@ -106,38 +106,38 @@ test("when events are missing for good, everything is read anew", async () => {
   await page.goto(`${node.url}/#/people`);
   const hiro = page.getByRole("row", { name: /Hiro Tanaka/ });
   await hiro.getByText("Away", { exact: true }).waitFor();
-  await call(node, "PUT", "/agents/hiro/presence", { status: "in_break" });
+  await callApi(node, "PUT", "/agents/hiro/presence", { status: "in_break" });
   for (let polls = 0; polls < 2; polls++) await page.waitForRequest("**/v1/events"); // the stream reconnects without news
   assert.equal(await hiro.getByText("On a break", { exact: true }).count(), 0, "no event has told it");
   lost = true;
   await hiro.getByText("On a break", { exact: true }).waitFor();
-  assert.deepEqual(page.faults, []);
+  assert.deepEqual(page.pageErrors, []);
 });
 
 test("who has waited 30 seconds is told what became of a click", async () => {
-  const id = await nobodys("Eva Fox");
-  const page = await look("mallory", `inbox/team/${id}`);
-  let tries = 0;
+  const id = await createUnassignedConversation("Eva Fox");
+  const page = await openScreenAs("mallory", `inbox/team/${id}`);
+  let attempts = 0;
   await page.route("**/claim", async (route) => {
-    tries++;
+    attempts++;
     await route.fetch(); // it is done, but nobody hears of it
     await route.abort();
   });
-  await claim(page).waitFor();
+  await claimButton(page).waitFor();
   await page.clock.install();
-  await claim(page).click();
+  await claimButton(page).click();
   await page.clock.fastForward(25_000);
-  const before = tries;
-  while (tries < before + 2) await page.waitForTimeout(50); // it is sent again all the while
+  const before = attempts;
+  while (attempts < before + 2) await page.waitForTimeout(50); // it is sent again all the while
   assert.equal(await page.getByText("Eva Fox assigned to you.").count(), 0);
   await page.clock.fastForward(6_000);
   await page.getByText("Eva Fox assigned to you.").waitFor();
-  assert.equal(await claims(node, id), 1);
-  assert.deepEqual(page.faults, []);
+  assert.equal(await fetchClaims(node, id), 1);
+  assert.deepEqual(page.pageErrors, []);
 });
 
 test("every screen loads after the node that served the page is gone, and its code does not delay the first screen", async () => {
-  const page = await look("", "teams");
+  const page = await openScreenAs("", "teams");
   const lazy = readdirSync("dist").filter((file) => file.endsWith(".js") && !["console.js", "Frame.js", "de.js"].includes(file));
   const loads = () =>
     page.evaluate(() => performance.getEntriesByType("resource").map(({ name, startTime }) => [name.split(/[/?]/)[4], startTime]));
@@ -154,17 +154,17 @@ test("every screen loads after the node that served the page is gone, and its co
     await page.locator("main [aria-busy=true]").waitFor({ state: "detached" });
     assert.equal(await page.getByText("could not be loaded").count(), 0);
   }
-  assert.deepEqual(page.faults, []);
+  assert.deepEqual(page.pageErrors, []);
 });
 
 test("a click outlives the leader, and is done once", async () => {
-  const id = await nobodys("Fay Gup");
-  const page = await look("mallory", `inbox/team/${id}`, last);
-  await claim(page).waitFor();
+  const id = await createUnassignedConversation("Fay Gup");
+  const page = await openScreenAs("mallory", `inbox/team/${id}`, last);
+  await claimButton(page).waitFor();
   process.kill(cluster.leader.pid, "SIGKILL");
-  await claim(page).click();
+  await claimButton(page).click();
   await page.getByText("Fay Gup assigned to you.").waitFor();
-  assert.equal(await claims(last, id), 1);
+  assert.equal(await fetchClaims(last, id), 1);
 
   process.kill(node.pid, "SIGKILL"); // one of three cannot decide anything
   await page.clock.install();
@@ -176,5 +176,5 @@ test("a click outlives the leader, and is done once", async () => {
   ]);
   await page.clock.fastForward(31_000);
   await page.getByText("your change may or may not have been applied").waitFor({ timeout: 60_000 });
-  assert.deepEqual(page.faults, []);
+  assert.deepEqual(page.pageErrors, []);
 });

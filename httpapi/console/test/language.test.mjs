@@ -1,14 +1,14 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { call, open, startBrowser, startNode, write } from "./cluster.mjs";
+import { callApi, openPage, sendCustomerMessage, startBrowser, startNode } from "./cluster.mjs";
 
 const cluster = await startNode();
 const browser = await startBrowser();
 
 test("the console speaks the language of who looks", async () => {
   const [node] = cluster.nodes;
-  await write(node, "Ann Lee");
-  const page = await open(browser, node.url, { locale: "de-AT" });
+  await sendCustomerMessage(node, "Ann Lee");
+  const page = await openPage(browser, node.url, { locale: "de-AT" });
   await page.locator("h1", { hasText: "Übersicht" }).waitFor();
   await page.getByText("reguläre Rotation").first().waitFor();
   assert.equal(await page.locator("html").getAttribute("lang"), "de");
@@ -16,14 +16,14 @@ test("the console speaks the language of who looks", async () => {
   await page.getByText("Rotation anzeigen").click();
   await page.getByText("Erste Zuweisung in dieser Rotation").waitFor();
   await page.getByText("Im Postfach SMS eröffnet. Zugewiesen an Chris Alder. Grund: reguläre Rotation.").waitFor();
-  assert.deepEqual(page.faults, []);
+  assert.deepEqual(page.pageErrors, []);
 });
 
 test("a timeline shows local times only", async () => {
   const [node] = cluster.nodes;
-  const { id } = (await write(node, "Bob Ray")).conversation;
+  const { id } = (await sendCustomerMessage(node, "Bob Ray")).conversation;
   const day = new Date(Date.now() + 2 * 86_400_000).toISOString().slice(0, 10);
-  await call(node, "POST", `/conversations/${id}/snooze`, { until: `${day}T03:00:00Z` });
-  const page = await open(browser, `${node.url}/#/story/${id}`, { timezoneId: "Asia/Tokyo" });
+  await callApi(node, "POST", `/conversations/${id}/snooze`, { until: `${day}T03:00:00Z` });
+  const page = await openPage(browser, `${node.url}/#/story/${id}`, { timezoneId: "Asia/Tokyo" });
   await page.getByText(/^Snoozed until .*12:00\.$/).waitFor();
 });

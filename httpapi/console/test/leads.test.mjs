@@ -1,13 +1,13 @@
 // Working leads, and passing on the work of an agent who leaves.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { call, open, startBrowser, startNode } from "./cluster.mjs";
+import { callApi, openPage, startBrowser, startNode } from "./cluster.mjs";
 import { createDesk } from "./desk.mjs";
-import { untilEqual } from "./lists.mjs";
+import { waitUntilEqual } from "./lists.mjs";
 
 const node = (await startNode()).leader;
 const browser = await startBrowser();
-const api = (...request) => call(node, ...request);
+const api = (...request) => callApi(node, ...request);
 const field = (path, name) => async () => (await api("GET", path))[name];
 const button = (within, name) => within.getByRole("button", { name, exact: true });
 await api("PUT", "/agents/root", { name: "Root", role: "admin" });
@@ -20,30 +20,30 @@ async function openLead(contact, team) {
 test("an agent works a lead, and a supervisor refunds junk", async () => {
   const team = await createDesk(node, "Inbound", ["Ida", "Jon"]);
   const [good, junk] = [await openLead("good", team), await openLead("junk", team)];
-  const page = await open(browser, `${node.url}/#/story/${good.id}`, { as: "ida" });
+  const page = await openPage(browser, `${node.url}/#/story/${good.id}`, { as: "ida" });
   await button(page, "Mark as worked").waitFor();
   assert.equal(await button(page, "Junk").count(), 0);
   await button(page, "Mark as worked").click();
-  await untilEqual(field(`/conversations/${good.id}`, "status"), "closed");
+  await waitUntilEqual(field(`/conversations/${good.id}`, "status"), "closed");
 
-  const admin = await open(browser, `${node.url}/#/story/${junk.id}`, { as: "root" });
+  const admin = await openPage(browser, `${node.url}/#/story/${junk.id}`, { as: "root" });
   await button(admin, "Junk").click();
   await button(admin, "Close and refund").click();
-  await untilEqual(field(`/conversations/${junk.id}`, "status"), "closed");
+  await waitUntilEqual(field(`/conversations/${junk.id}`, "status"), "closed");
   assert.equal((await openLead("next", team)).assignee, "jon");
 });
 
 test("deleting an agent lists what they own, which can be redistributed then or later", async () => {
   const team = await createDesk(node, "Field", ["Kai", "Lou", "Max"]);
   const [first, second] = [await openLead("first", team), await openLead("second", team)];
-  const page = await open(browser, `${node.url}/#/people/kai`, { as: "root" });
+  const page = await openPage(browser, `${node.url}/#/people/kai`, { as: "root" });
   const dialog = page.locator("dialog[open]");
   await page.getByRole("link", { name: "Contacts: 1" }).waitFor();
   await button(page, "Delete agent").click();
   await dialog.getByRole("link", { name: "Leads: 1" }).waitFor();
   await dialog.getByLabel("Give contacts to").selectOption("agent:max");
   await button(dialog, "Delete agent").click();
-  await untilEqual(field(`/conversations/${first.id}`, "assignee"), "max");
+  await waitUntilEqual(field(`/conversations/${first.id}`, "assignee"), "max");
 
   await api("POST", `/conversations/${second.id}/worked`);
   await api("DELETE", "/agents/lou");
@@ -51,5 +51,5 @@ test("deleting an agent lists what they own, which can be redistributed then or 
   await page.getByText("This agent was deleted.").waitFor();
   await page.getByLabel("Give contacts to").selectOption(`team:${team}`);
   await button(page, "Redistribute").click();
-  await untilEqual(field("/contacts/second", "owner"), "max");
+  await waitUntilEqual(field("/contacts/second", "owner"), "max");
 });

@@ -5,7 +5,7 @@ import { setTimeout } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
 
 /** Polls until a function returns the expected value. */
-export async function untilEqual(read, expected) {
+export async function waitUntilEqual(read, expected) {
   const deadline = Date.now() + 20_000;
   while (!isDeepStrictEqual(await read(), expected) && Date.now() < deadline) await setTimeout(50);
   assert.deepEqual(await read(), expected);
@@ -14,11 +14,11 @@ export async function untilEqual(read, expected) {
 /** Waits until the table shows exactly these names, in this order. */
 export async function expectRows(page, names) {
   if (!names.length) await page.getByText(/^No \w+ match these filters\.$/).waitFor();
-  await untilEqual(() => page.locator("main .long-table tbody a").allInnerTexts(), names);
+  await waitUntilEqual(() => page.locator("main .long-table tbody a").allInnerTexts(), names);
 }
 
 /** Toggles an option of a filter. */
-export async function choose(page, filter, option) {
+export async function toggleFilterOption(page, filter, option) {
   const menu = page.locator("dialog[open]");
   await page.getByRole("group", { name: "Filters" }).getByRole("button", { name: filter }).click();
   await menu.waitFor();

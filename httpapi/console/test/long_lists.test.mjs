@@ -7,7 +7,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
 import { promisify } from "node:util";
-import { open, rondo, startBrowser, startNode } from "./cluster.mjs";
+import { openPage, rondoBinary, startBrowser, startNode } from "./cluster.mjs";
 
 const cluster = await startNode();
 const { url } = cluster.leader;
@@ -15,54 +15,57 @@ const [conversations, people] = [10_000, 500];
 
 const folder = mkdtempSync(join(tmpdir(), "rondo-"));
 after(() => rmSync(folder, { recursive: true }));
-const bring = async (kind, header, rows) => {
+const importCsv = async (kind, header, rows) => {
   const file = join(folder, `${kind}.csv`);
   writeFileSync(file, [header, ...rows].join("\n"));
-  await promisify(execFile)(rondo, ["import", kind, file, "--server", url], { maxBuffer: 1e8 });
+  await promisify(execFile)(rondoBinary, ["import", kind, file, "--server", url], { maxBuffer: 1e8 });
 };
-const writers = Array.from({ length: conversations }, (_, k) => `c${k},sms,+1555${String(k).padStart(7, "0")},Customer ${k},chris`);
+const writers = Array.from(
+  { length: conversations },
+  (_, index) => `c${index},sms,+1555${String(index).padStart(7, "0")},Customer ${index},chris`,
+);
 await Promise.all([
-  bring("conversations", "id,inbox,phone,name,assignee", writers),
-  bring(
+  importCsv("conversations", "id,inbox,phone,name,assignee", writers),
+  importCsv(
     "agents",
     "id,name",
-    Array.from({ length: people }, (_, k) => `p${k},Person ${k}`),
+    Array.from({ length: people }, (_, index) => `p${index},Person ${index}`),
   ),
 ]);
 const browser = await startBrowser();
 
 /** Scrolls a box to its end, as far as it grows, and says which rows were there and how many at once. */
-function reach(box) {
+function scrollToEnd(box) {
   return box.evaluate(async (list) => {
     const seen = new Set();
-    let most = 0;
+    let max = 0;
     const frame = () => new Promise(requestAnimationFrame);
     for (let still = 0; still < 60; ) {
       const rows = Array.from(list.querySelectorAll("li, tbody tr"), (row) => row.ariaPosInSet ?? row.ariaRowIndex);
-      most = Math.max(most, rows.length);
+      max = Math.max(max, rows.length);
       for (const row of rows) seen.add(row);
       const before = list.scrollTop;
       list.scrollTop += list.clientHeight;
       await frame();
       still = list.scrollTop === before ? still + 1 : 0; // the next page may be on its way
     }
-    return { seen: seen.size, most };
+    return { seen: seen.size, most: max };
   });
 }
 
 /** How long frames take, in milliseconds, while a box scrolls as fast as by a wheel. */
-function frames(box) {
+function measureFrameTimes(box) {
   return box.evaluate(async (list) => {
     const took = [];
     let last = await new Promise(requestAnimationFrame);
     list.scrollTop = 0;
-    for (let k = 0; k < 300; k++) {
+    for (let index = 0; index < 300; index++) {
       list.scrollTop += 120;
       const now = await new Promise(requestAnimationFrame);
       took.push(now - last);
       last = now;
     }
-    took.sort((one, other) => one - other);
+    took.sort((a, b) => a - b);
     return { median: took[150].toFixed(1), "95th": took[285].toFixed(1), longest: took[299].toFixed(1) };
   });
 }
@@ -72,12 +75,12 @@ for (const [name, screen, box, count] of [
   ["people", "people", ".many", people + 11],
 ])
   test(`${count} ${name} scroll, and all are reached`, async (t) => {
-    const page = await open(browser, `${url}/#/${screen}`, { as: "chris" });
+    const page = await openPage(browser, `${url}/#/${screen}`, { as: "chris" });
     const list = page.locator(box);
     await list.waitFor();
-    const { seen, most } = await reach(list);
+    const { seen, most } = await scrollToEnd(list);
     assert.equal(seen, count);
     assert.ok(most < 60, `${most} rows were there at once`);
-    t.diagnostic(`frames of ${name}, in ms: ${JSON.stringify(await frames(list))}`);
-    assert.deepEqual(page.faults, []);
+    t.diagnostic(`frames of ${name}, in ms: ${JSON.stringify(await measureFrameTimes(list))}`);
+    assert.deepEqual(page.pageErrors, []);
   });

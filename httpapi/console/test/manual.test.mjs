@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
-import { open, startBrowser, startCluster, startNode } from "./cluster.mjs";
+import { openPage, startBrowser, startCluster, startNode } from "./cluster.mjs";
 
 const axe = readFileSync(new URL("../node_modules/axe-core/axe.min.js", import.meta.url), "utf8");
 const { nodes } = await startCluster("--access");
@@ -14,7 +14,7 @@ const phone = { width: 360, height: 740 };
 for (const { pid } of nodes.slice(1)) process.kill(pid, "SIGKILL");
 
 test("the navigation and the search work without JavaScript", async () => {
-  const page = await open(browser, manual, { javaScriptEnabled: false });
+  const page = await openPage(browser, manual, { javaScriptEnabled: false });
   await page.getByRole("navigation", { name: "Contents" }).getByRole("link", { name: "Runbook" }).click();
   await page.getByRole("navigation", { name: "On this page" }).getByRole("link", { name: "Clock skew" }).click();
   await page.waitForURL(`${manual}/runbook#clock-skew`);
@@ -26,17 +26,17 @@ test("the navigation and the search work without JavaScript", async () => {
   assert.equal(await page.getByRole("searchbox").inputValue(), question);
   await page.locator("main").getByRole("link").first().click();
   await page.waitForURL(`${manual}/runbook#clock-skew`);
-  assert.deepEqual(page.faults, []);
+  assert.deepEqual(page.pageErrors, []);
 });
 
 test("the link of an earlier release opens its section", async () => {
-  const page = await open(browser, `${manual}/deploy/RUNBOOK.md#keys-run-out`);
+  const page = await openPage(browser, `${manual}/deploy/RUNBOOK.md#keys-run-out`);
   const { y } = await page.getByRole("heading", { name: "Idempotency key limit reached" }).boundingBox();
   assert.ok(y > 60 && y < 120, `the heading is at ${y}, not just below the header`);
 });
 
 test("every page fits a phone and loads its images", async () => {
-  const page = await open(browser, manual, { viewport: phone });
+  const page = await openPage(browser, manual, { viewport: phone });
   const addresses = await page.locator("nav.contents a").evaluateAll((links) => links.map((link) => link.href));
   assert.ok(addresses.length > 20);
   for (const address of addresses) {
@@ -47,7 +47,7 @@ test("every page fits a phone and loads its images", async () => {
     }));
     assert.deepEqual(found, { width: phone.width, broken: [] }, address);
   }
-  assert.deepEqual(page.faults, []);
+  assert.deepEqual(page.pageErrors, []);
 });
 
 test("axe finds nothing, on a desktop in light mode and on a phone in dark mode", async () => {
@@ -55,7 +55,7 @@ test("axe finds nothing, on a desktop in light mode and on a phone in dark mode"
     ["light", { width: 1360, height: 900 }, "rgb(255, 255, 255)"],
     ["dark", phone, "rgb(19, 22, 23)"],
   ]) {
-    const page = await open(browser, manual, { colorScheme, viewport });
+    const page = await openPage(browser, manual, { colorScheme, viewport });
     for (const path of ["index", "concepts", "install", "settings", "search?q=restore+a+backup"]) {
       await page.goto(`${manual}/${path}`);
       await page.evaluate(axe);
@@ -70,7 +70,7 @@ test("axe finds nothing, on a desktop in light mode and on a phone in dark mode"
 
 test("the console links to the manual", async () => {
   const [node] = (await startNode()).nodes;
-  const page = await open(browser, node.url);
+  const page = await openPage(browser, node.url);
   await page.locator(".me > button").click();
   const opened = page.context().waitForEvent("page");
   await page.getByRole("link", { name: "Manual", exact: true }).click();

@@ -1,20 +1,20 @@
 // The table of teams, a team's queue, service level targets and the wallboard.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { call, eventually, open, startBrowser, startNode, write } from "./cluster.mjs";
+import { callApi, eventually, openPage, sendCustomerMessage, startBrowser, startNode } from "./cluster.mjs";
 
 const [node] = (await startNode()).nodes;
 const browser = await startBrowser();
 
-await call(node, "PUT", "/teams/weekend", { name: "Weekend", members: [] });
-await call(node, "PUT", "/inboxes/weekend", { name: "Weekend line", assignment: { mode: "rotation", team: "weekend" } });
-await write(node, "Ann Early", "weekend");
-const vip = (await write(node, "Vic Urgent", "weekend")).conversation;
-await call(node, "PUT", `/conversations/${vip.id}/priority`, { priority: 9 });
-await write(node, "Served at once");
+await callApi(node, "PUT", "/teams/weekend", { name: "Weekend", members: [] });
+await callApi(node, "PUT", "/inboxes/weekend", { name: "Weekend line", assignment: { mode: "rotation", team: "weekend" } });
+await sendCustomerMessage(node, "Ann Early", "weekend");
+const vip = (await sendCustomerMessage(node, "Vic Urgent", "weekend")).conversation;
+await callApi(node, "PUT", `/conversations/${vip.id}/priority`, { priority: 9 });
+await sendCustomerMessage(node, "Served at once");
 
 test("teams in trouble come first, columns sort, and a row opens the team's own queue", async () => {
-  const page = await open(browser, `${node.url}/#/now`);
+  const page = await openPage(browser, `${node.url}/#/now`);
   const teams = () => page.locator(".team-table tbody th b").allTextContents();
   await eventually(teams, ["Weekend", "Sales", "Support"]);
   const row = page.getByRole("row", { name: /Weekend/ });
@@ -35,17 +35,17 @@ test("teams in trouble come first, columns sort, and a row opens the team's own 
   );
   await page.getByLabel("Team", { exact: true }).selectOption("sales");
   await page.getByText("No conversations are waiting.").waitFor();
-  assert.deepEqual(page.faults, []);
+  assert.deepEqual(page.pageErrors, []);
 });
 
 test("a target set in the team's form shows as time left, and the inbox's target overrides it", async () => {
-  const page = await open(browser, `${node.url}/#/teams/weekend`);
+  const page = await openPage(browser, `${node.url}/#/teams/weekend`);
   const save = async (seconds, path) => {
     await page.getByRole("switch", { name: /^Service level target/ }).click();
     await page.getByLabel("First reply within").fill(String(seconds));
     await page.getByRole("button", { name: "Save", exact: true }).click();
     const saved = { percent: 80, within_seconds: seconds, hours: "always" };
-    await eventually(async () => (await call(node, "GET", path)).service_level, saved);
+    await eventually(async () => (await callApi(node, "GET", path)).service_level, saved);
     await page.goto(`${node.url}/#/now/weekend`);
   };
   await save(3600, "/teams/weekend");
@@ -54,11 +54,11 @@ test("a target set in the team's form shows as time left, and the inbox's target
   await save(1, "/inboxes/weekend");
   await page.getByRole("row", { name: /Ann Early.* overdue/ }).waitFor();
   await page.locator(".live-figures div", { hasText: "Service level today" }).getByText("0%", { exact: true }).waitFor();
-  assert.deepEqual(page.faults, []);
+  assert.deepEqual(page.pageErrors, []);
 });
 
 test("the wallboard hides the menu, and a burst of events causes few reloads", async () => {
-  const page = await open(browser, `${node.url}/#/now`);
+  const page = await openPage(browser, `${node.url}/#/now`);
   await page.getByRole("link", { name: "Wallboard" }).click();
   const waiting = page.locator(".tiles li", { hasText: "Weekend" }).locator("dd").first();
   await waiting.getByText("2").waitFor();
@@ -68,26 +68,26 @@ test("the wallboard hides the menu, and a burst of events causes few reloads", a
     if (request.url().includes("/v1/reports/overview")) loads++;
   });
   const started = Date.now();
-  for (let n = 0; n < 40; n++) await write(node, `Burst ${n}`, "weekend");
+  for (let n = 0; n < 40; n++) await sendCustomerMessage(node, `Burst ${n}`, "weekend");
   await waiting.getByText("42").waitFor();
   assert.ok(loads <= 2 + (Date.now() - started) / 1000, `${loads} loads in ${Date.now() - started} ms`);
   await page.getByRole("button", { name: "Full screen" }).click();
   await page.waitForFunction(() => document.fullscreenElement !== null);
   await page.getByRole("link", { name: "Close" }).click();
   await page.waitForFunction(() => document.fullscreenElement === null);
-  assert.deepEqual(page.faults, []);
+  assert.deepEqual(page.pageErrors, []);
 });
 
 test("in a large team, every eligible agent looks available, and load counts against the team's limit", async () => {
   const ids = Array.from({ length: 12 }, (_, n) => `big${n}`);
   for (const id of ids) {
-    await call(node, "PUT", `/agents/${id}`, { name: id });
-    await call(node, "PUT", `/agents/${id}/presence`, { status: "available" });
+    await callApi(node, "PUT", `/agents/${id}`, { name: id });
+    await callApi(node, "PUT", `/agents/${id}/presence`, { status: "available" });
   }
-  await call(node, "PUT", "/teams/big", { name: "Big", members: ids.map((agent) => ({ agent })), capacity: { open: 10 } });
-  await call(node, "PUT", "/inboxes/big", { name: "Big", assignment: { mode: "rotation", team: "big" } });
-  await write(node, "One of ten", "big");
-  const page = await open(browser, `${node.url}/#/now/big`);
+  await callApi(node, "PUT", "/teams/big", { name: "Big", members: ids.map((agent) => ({ agent })), capacity: { open: 10 } });
+  await callApi(node, "PUT", "/inboxes/big", { name: "Big", assignment: { mode: "rotation", team: "big" } });
+  await sendCustomerMessage(node, "One of ten", "big");
+  const page = await openPage(browser, `${node.url}/#/now/big`);
   const loaded = page.locator(".turns li", { hasText: "1 of 10" });
   assert.match(await loaded.locator(".meter span").getAttribute("style"), /10%/);
   assert.equal(await page.locator(".turns li.gone").count(), 0);

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { call, eventually, open, startBrowser, startCluster, write } from "./cluster.mjs";
+import { callApi, eventually, openPage, sendCustomerMessage, startBrowser, startCluster } from "./cluster.mjs";
 
 const cluster = await startCluster("--access", "--nodes", "1");
 const browser = await startBrowser();
@@ -12,13 +12,13 @@ const languages = {
   "de-DE": ["Passwort ändern", "Aktuelles Passwort", "Neues Passwort", "Neues Passwort bestätigen", "ist falsch", "wurde geändert"],
 };
 
-for (const [locale, [change, current, fresh, confirm, wrong, done]] of Object.entries(languages)) {
+for (const [locale, [change, current, fresh, confirm, error, done]] of Object.entries(languages)) {
   test(`an agent changes their password from the console, in ${locale}`, async () => {
     const [before, after] = ["correct horse battery", "another long password"];
-    const { path } = await call(node, "POST", "/agents/mallory/invite", {}, admin);
-    const { secret } = await call(node, "POST", "/password", { secret: path.split("#")[1], password: before });
+    const { path } = await callApi(node, "POST", "/agents/mallory/invite", {}, admin);
+    const { secret } = await callApi(node, "POST", "/password", { secret: path.split("#")[1], password: before });
 
-    const page = await open(browser, `${node.url}/change-password`, { locale });
+    const page = await openPage(browser, `${node.url}/change-password`, { locale });
     await page.waitForURL("**/sign-in");
     await page.locator("[name=name]").fill("mallory");
     await page.locator("[name=password]").fill(before);
@@ -30,28 +30,28 @@ for (const [locale, [change, current, fresh, confirm, wrong, done]] of Object.en
     await page.getByLabel(fresh, { exact: true }).fill(after);
     await page.getByLabel(confirm).fill(after);
     await page.getByRole("button", { name: change }).click();
-    await page.getByText(wrong).waitFor();
+    await page.getByText(error).waitFor();
     await page.getByLabel(current).fill(before);
     await page.getByRole("button", { name: change }).click();
     await page.getByText(done).waitFor();
     await page.getByRole("link").click();
     await page.getByRole("button", { name: "Mallory Quinn" }).waitFor();
 
-    await assert.rejects(call(node, "GET", "/self", undefined, { Authorization: `Bearer ${secret}` }), /401/);
-    await call(node, "POST", "/sign-in", { name: "mallory", password: after });
-    assert.deepEqual(page.faults, []);
+    await assert.rejects(callApi(node, "GET", "/self", undefined, { Authorization: `Bearer ${secret}` }), /401/);
+    await callApi(node, "POST", "/sign-in", { name: "mallory", password: after });
+    assert.deepEqual(page.pageErrors, []);
   });
 }
 
 test("an invited agent is told the id to sign in with, and lands in their inbox", async () => {
-  for (const name of ["Ann Lee", "Bob Ray"]) await write(node, name, "sms", admin); // the second turn is Mallory's
-  const { path } = await call(node, "POST", "/agents/mallory/invite", {}, admin);
-  const page = await open(browser, node.url + path);
+  for (const name of ["Ann Lee", "Bob Ray"]) await sendCustomerMessage(node, name, "sms", admin); // the second turn is Mallory's
+  const { path } = await callApi(node, "POST", "/agents/mallory/invite", {}, admin);
+  const page = await openPage(browser, node.url + path);
   for (const field of ["password", "again"]) await page.locator(`[name=${field}]`).fill("a third long password");
   await page.getByRole("button", { name: "Set password" }).click();
   await page.getByText("To sign in again, use your id: mallory").waitFor();
   await page.locator(".long-list li", { hasText: "Bob Ray" }).waitFor();
   await eventually(() => page.title(), "(1) Inbox · Rondo");
   assert.equal(await page.getByText("Settings", { exact: true }).count(), 0);
-  assert.deepEqual(page.faults, []);
+  assert.deepEqual(page.pageErrors, []);
 });

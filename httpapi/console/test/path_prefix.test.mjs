@@ -4,7 +4,7 @@ import { once } from "node:events";
 import { createServer, request } from "node:http";
 import { after, test } from "node:test";
 import { promisify } from "node:util";
-import { call, open, rondo, startBrowser, startNode, write } from "./cluster.mjs";
+import { callApi, openPage, rondoBinary, sendCustomerMessage, startBrowser, startNode } from "./cluster.mjs";
 
 const cluster = await startNode("--access");
 const [node] = cluster.nodes;
@@ -40,12 +40,12 @@ for (const [name, headers, start, cookiePath] of [
   test(`the console and the CLI work under the path prefix of a proxy that ${name}`, async () => {
     const { site, missed } = await startProxy(headers);
     const env = { ...process.env, RONDO_TOKEN: token };
-    const { stdout: invitation } = await promisify(execFile)(rondo, ["agent", "invite", "mallory", "--server", site], { env });
+    const { stdout: invitation } = await promisify(execFile)(rondoBinary, ["agent", "invite", "mallory", "--server", site], { env });
     assert.ok(invitation.startsWith(`${site}/set-password#`), invitation);
     const password = "correct horse battery";
-    await call(node, "POST", "/password", { secret: invitation.trim().split("#")[1], password });
+    await callApi(node, "POST", "/password", { secret: invitation.trim().split("#")[1], password });
 
-    const page = await open(browser, site + start);
+    const page = await openPage(browser, site + start);
     await page.waitForURL(`${site}/sign-in`);
     await page.locator("[name=name]").fill("mallory");
     await page.locator("[name=password]").fill(password);
@@ -55,7 +55,7 @@ for (const [name, headers, start, cookiePath] of [
     assert.equal(cookie.path, cookiePath);
 
     const customer = `Customer ${cookiePath.length}`;
-    await write(node, customer, "sms", admin);
+    await sendCustomerMessage(node, customer, "sms", admin);
     await page.getByRole("link", { name: customer }).first().click();
     await page.locator("h1", { hasText: customer }).waitFor();
 
@@ -68,17 +68,17 @@ for (const [name, headers, start, cookiePath] of [
     // The event stream also notices the end of the session, and its reload can replace the first navigation.
     await page.locator("[name=password]").waitFor();
     assert.equal(page.url(), `${site}/sign-in`);
-    assert.deepEqual([await page.context().cookies(), missed, page.faults], [[], [], []]);
+    assert.deepEqual([await page.context().cookies(), missed, page.pageErrors], [[], [], []]);
   });
 }
 
 test("every screen and tab stays under the path prefix, in its requests and its links", async () => {
   const { site, missed } = await startProxy({ "x-forwarded-prefix": "/tools/rondo" });
-  await call(node, "PUT", "/agents/root", { name: "Root", role: "admin" }, admin);
-  const { path } = await call(node, "POST", "/agents/root/invite", {}, admin);
+  await callApi(node, "PUT", "/agents/root", { name: "Root", role: "admin" }, admin);
+  const { path } = await callApi(node, "POST", "/agents/root/invite", {}, admin);
   const password = "correct horse battery";
-  await call(node, "POST", "/password", { secret: path.split("#")[1], password });
-  const page = await open(browser, `${site}/sign-in`);
+  await callApi(node, "POST", "/password", { secret: path.split("#")[1], password });
+  const page = await openPage(browser, `${site}/sign-in`);
   await page.locator("[name=name]").fill("root");
   await page.locator("[name=password]").fill(password);
   await page.keyboard.press("Enter");
@@ -99,14 +99,14 @@ test("every screen and tab stays under the path prefix, in its requests and its 
     outside.push(...(await links("a[href]")).filter((link) => link.startsWith(new URL(site).origin) && !link.startsWith(`${site}/`)));
   }
   assert.ok(screens.size > 12, [...screens].join("\n"));
-  assert.deepEqual([outside, missed, page.faults], [[], [], []]);
+  assert.deepEqual([outside, missed, page.pageErrors], [[], [], []]);
 });
 
 test("the manual stays under the path prefix of a proxy that sends no header", async () => {
   const { site, missed } = await startProxy({});
-  const page = await open(browser, `${site}/manual`);
+  const page = await openPage(browser, `${site}/manual`);
   await page.getByRole("searchbox").fill("runbook.md");
   await page.keyboard.press("Enter");
   await page.waitForURL(`${site}/manual/runbook`);
-  assert.deepEqual([missed, page.faults], [[], []]);
+  assert.deepEqual([missed, page.pageErrors], [[], []]);
 });

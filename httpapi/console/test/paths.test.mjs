@@ -2,15 +2,15 @@
 // explains the numbers in the test names.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { call, eventually, open, startBrowser, startNode, write } from "./cluster.mjs";
-import { assignees, createDesk, menu, save } from "./desk.mjs";
+import { callApi, eventually, openPage, sendCustomerMessage, startBrowser, startNode } from "./cluster.mjs";
+import { assignNewCustomers, createDesk, openFromMenu, saveChanges } from "./desk.mjs";
 
 const cluster = await startNode();
 const browser = await startBrowser();
 const [node] = cluster.nodes;
 
 /** Clicks on exactly these words, wherever they stand, and counts; typing a name is a step, too. */
-function stepsOn(page) {
+function createClickCounter(page) {
   const steps = {
     taken: 0,
     click: async (words, within = page) => {
@@ -29,34 +29,34 @@ function stepsOn(page) {
   return steps;
 }
 
-const start = (screen, as) => open(browser, `${node.url}/#/${screen}`, { as });
-const assigneeOf = async ({ conversation }) => (await call(node, "GET", `/conversations/${conversation.id}`)).assignee;
-const saved = (page) => page.locator(".save").waitFor({ state: "hidden" });
+const openScreenAs = (screen, as) => openPage(browser, `${node.url}/#/${screen}`, { as });
+const fetchAssignee = async ({ conversation }) => (await callApi(node, "GET", `/conversations/${conversation.id}`)).assignee;
+const waitUntilSaved = (page) => page.locator(".save").waitFor({ state: "hidden" });
 
-const inbox = (id, name, kind, assignment) => call(node, "PUT", `/inboxes/${id}`, { name, channel: { kind }, assignment });
+const putInbox = (id, name, kind, assignment) => callApi(node, "PUT", `/inboxes/${id}`, { name, channel: { kind }, assignment });
 
 test("S1.9 S1.10 S1.11 round robin is turned on for an inbox, with selected members", async () => {
-  await inbox("main", "Main number", "sms", { mode: "manual" });
-  const page = await start("now");
-  const steps = stepsOn(page);
+  await putInbox("main", "Main number", "sms", { mode: "manual" });
+  const page = await openScreenAs("now");
+  const steps = createClickCounter(page);
   await steps.click("Inboxes");
   await steps.click("Main number");
   await steps.click("Round Robin Assignment");
   await steps.click("Manage Members");
   await steps.click("UK Team"); // who is ticked already is left out by it
   await steps.click("Save");
-  await saved(page);
+  await waitUntilSaved(page);
   assert.equal(steps.taken, 6); // there it takes 8
-  const got = [];
-  for (const name of ["Ann", "Bob", "Cem", "Dia"]) got.push(await assigneeOf(await write(node, name, "main")));
-  assert.deepEqual(got, ["chris", "mallory", "chris", "mallory"]);
-  assert.deepEqual(page.faults, []);
+  const received = [];
+  for (const name of ["Ann", "Bob", "Cem", "Dia"]) received.push(await fetchAssignee(await sendCustomerMessage(node, name, "main")));
+  assert.deepEqual(received, ["chris", "mallory", "chris", "mallory"]);
+  assert.deepEqual(page.pageErrors, []);
 });
 
 test("S1.12 a default assignee turns round robin off", async () => {
-  await inbox("second", "Second number", "sms", { mode: "rotation", team: "sales" });
-  const page = await start("now");
-  const steps = stepsOn(page);
+  await putInbox("second", "Second number", "sms", { mode: "rotation", team: "sales" });
+  const page = await openScreenAs("now");
+  const steps = createClickCounter(page);
   await steps.click("Inboxes");
   await steps.click("Second number");
   await page.getByText("This turns round robin off.").waitFor();
@@ -65,77 +65,77 @@ test("S1.12 a default assignee turns round robin off", async () => {
   await steps.click("Mallory Quinn", page.getByRole("dialog"));
   await page.getByRole("dialog").waitFor({ state: "hidden" });
   await steps.click("Save");
-  await saved(page);
+  await waitUntilSaved(page);
   assert.ok(steps.taken <= 6, `${steps.taken} clicks`);
-  for (const name of ["Eva", "Fay"]) assert.equal(await assigneeOf(await write(node, name, "second")), "mallory");
-  assert.deepEqual(page.faults, []);
+  for (const name of ["Eva", "Fay"]) assert.equal(await fetchAssignee(await sendCustomerMessage(node, name, "second")), "mallory");
+  assert.deepEqual(page.pageErrors, []);
 });
 
 test("S2.5 an agent sets themselves away", async () => {
-  const page = await start("inbox", "chris");
-  const steps = stepsOn(page);
+  const page = await openScreenAs("inbox", "chris");
+  const steps = createClickCounter(page);
   await steps.click("Chris Alder");
   await steps.click("Away");
   assert.equal(steps.taken, 2);
   await page.getByText("Your status is now Away.").waitFor();
-  for (const name of ["Gil", "Hal", "Ida"]) assert.notEqual(await assigneeOf(await write(node, name)), "chris");
-  await call(node, "PUT", "/agents/chris/presence", { status: "available" });
-  assert.deepEqual(page.faults, []);
+  for (const name of ["Gil", "Hal", "Ida"]) assert.notEqual(await fetchAssignee(await sendCustomerMessage(node, name)), "chris");
+  await callApi(node, "PUT", "/agents/chris/presence", { status: "available" });
+  assert.deepEqual(page.pageErrors, []);
 });
 
 test("S2.18 a supervisor sets an agent away", async () => {
-  const page = await start("now");
-  const steps = stepsOn(page);
+  const page = await openScreenAs("now");
+  const steps = createClickCounter(page);
   await steps.click("Teams");
   await steps.click("Support");
   await steps.click("Away", page.locator(".members li", { hasText: "Ana Ruiz" }));
   assert.equal(steps.taken, 3);
   await page.getByText("Ana Ruiz is away").waitFor();
-  const { decision } = await write(node, "Jon", "chat");
+  const { decision } = await sendCustomerMessage(node, "Jon", "chat");
   assert.notEqual(decision.offered_to, "ana");
-  assert.deepEqual(page.faults, []);
+  assert.deepEqual(page.pageErrors, []);
 });
 
 test("S4.9 S4.12 a conversation is assigned by name and unassigned", async () => {
-  const written = await write(node, "Kim Lund");
-  const page = await start("inbox/all", "mallory");
-  const steps = stepsOn(page);
+  const written = await sendCustomerMessage(node, "Kim Lund");
+  const page = await openScreenAs("inbox/all", "mallory");
+  const steps = createClickCounter(page);
   await steps.click("Kim Lund");
   await steps.click("Assigned To", page.locator("article"));
   await steps.type("farah");
   await steps.click("Farah Aziz", page.getByRole("dialog"));
   assert.equal(steps.taken, 4);
-  await eventually(() => assigneeOf(written), "farah");
+  await eventually(() => fetchAssignee(written), "farah");
   await steps.press("Unassign Farah Aziz");
-  await eventually(() => assigneeOf(written), null);
+  await eventually(() => fetchAssignee(written), null);
   await page.getByText("Kim Lund is now unassigned.").getByRole("button", { name: "Undo" }).click();
-  await eventually(() => assigneeOf(written), "farah");
-  assert.deepEqual(page.faults, []);
+  await eventually(() => fetchAssignee(written), "farah");
+  assert.deepEqual(page.pageErrors, []);
 });
 
 test("S4.24 S4.27 a follower is notified when the customer writes", async () => {
-  const written = await write(node, "Lou Marsh");
-  await call(node, "PUT", `/conversations/${written.conversation.id}/assignee`, { agent: "chris" });
-  const page = await start("inbox/all", "mallory");
-  const steps = stepsOn(page);
+  const written = await sendCustomerMessage(node, "Lou Marsh");
+  await callApi(node, "PUT", `/conversations/${written.conversation.id}/assignee`, { agent: "chris" });
+  const page = await openScreenAs("inbox/all", "mallory");
+  const steps = createClickCounter(page);
   await steps.click("Lou Marsh");
   await steps.click("Follow", page.locator("article"));
   assert.equal(steps.taken, 2);
   await page.getByRole("button", { name: "Following" }).waitFor();
-  const { contact } = await call(node, "GET", `/conversations/${written.conversation.id}`);
-  const [address] = (await call(node, "GET", `/contacts/${contact}`)).addresses;
-  await call(node, "POST", "/inboxes/sms/messages", { id: "follows", direction: "inbound", from: { address } });
+  const { contact } = await callApi(node, "GET", `/conversations/${written.conversation.id}`);
+  const [address] = (await callApi(node, "GET", `/contacts/${contact}`)).addresses;
+  await callApi(node, "POST", "/inboxes/sms/messages", { id: "follows", direction: "inbound", from: { address } });
   await page.getByRole("link", { name: /^Notifications/ }).click();
   await page.getByText("sent a message (following)").waitFor();
-  assert.deepEqual(page.faults, []);
+  assert.deepEqual(page.pageErrors, []);
 });
 
 test("S4.1 S4.2 S4.4 the inbox lists an agent's own, a team's and a colleague's conversations", async () => {
-  const [hers, nobodys] = [await write(node, "Mia Noor"), await write(node, "Nat Orr")];
-  await call(node, "PUT", `/conversations/${hers.conversation.id}/assignee`, { agent: "uk" });
-  await call(node, "DELETE", `/conversations/${nobodys.conversation.id}/assignee`);
-  const page = await start("inbox", "mallory");
-  const steps = stepsOn(page);
+  const [hers, nobodys] = [await sendCustomerMessage(node, "Mia Noor"), await sendCustomerMessage(node, "Nat Orr")];
+  await callApi(node, "PUT", `/conversations/${hers.conversation.id}/assignee`, { agent: "uk" });
+  await callApi(node, "DELETE", `/conversations/${nobodys.conversation.id}/assignee`);
+  const page = await openScreenAs("inbox", "mallory");
+  const steps = createClickCounter(page);
   const rows = page.locator(".long-list li");
   await steps.click("All");
   await steps.click("Assigned To");
@@ -150,15 +150,15 @@ test("S4.1 S4.2 S4.4 the inbox lists an agent's own, a team's and a colleague's 
   await rows.filter({ hasText: "Nat Orr" }).waitFor();
   await steps.click("Mine");
   await rows.filter({ hasText: "Nat Orr" }).waitFor({ state: "detached" });
-  assert.deepEqual(page.faults, []);
+  assert.deepEqual(page.pageErrors, []);
 });
 
 test("S5.1 S5.2 S5.9 S5.13 an inbox gets an access list, available agents only and a fallback agent", async () => {
-  await inbox("whatsapp", "WhatsApp", "whatsapp", { mode: "rotation", team: "sales", assign_unknown: false });
-  await call(node, "PATCH", "/teams/sales", { rotation: { assign_to: "anyone" } });
-  await call(node, "PATCH", "/agents/mallory", { role: "admin" });
-  const page = await start("now");
-  const steps = stepsOn(page);
+  await putInbox("whatsapp", "WhatsApp", "whatsapp", { mode: "rotation", team: "sales", assign_unknown: false });
+  await callApi(node, "PATCH", "/teams/sales", { rotation: { assign_to: "anyone" } });
+  await callApi(node, "PATCH", "/agents/mallory", { role: "admin" });
+  const page = await openScreenAs("now");
+  const steps = createClickCounter(page);
   await steps.click("Inboxes");
   await page.locator(".rows").getByText("WhatsApp", { exact: true }).first().click();
   steps.taken++;
@@ -172,16 +172,16 @@ test("S5.1 S5.2 S5.9 S5.13 an inbox gets an access list, available agents only a
   for (const name of ["Chris Alder", "Mallory Quinn"]) await steps.click(name, page.getByRole("dialog"));
   await page.keyboard.press("Escape");
   await steps.click("Save");
-  await saved(page);
+  await waitUntilSaved(page);
   assert.ok(steps.taken <= 11, `${steps.taken} clicks`);
 
-  const settings = await call(node, "GET", "/inboxes/whatsapp");
-  assert.deepEqual(settings.access.map((one) => one.agent).sort(), ["chris", "mallory"]);
-  assert.equal(await assigneeOf(await write(node, "Oda", "whatsapp")), "chris");
-  assert.equal(await assigneeOf(await write(node, "Pia", "whatsapp")), "mallory");
-  for (const id of ["chris", "mallory", "uk"]) await call(node, "PUT", `/agents/${id}/presence`, { status: "away" });
-  assert.equal(await assigneeOf(await write(node, "Quy", "whatsapp")), "mallory", "the admin gets what nobody can take");
-  assert.deepEqual(page.faults, []);
+  const settings = await callApi(node, "GET", "/inboxes/whatsapp");
+  assert.deepEqual(settings.access.map((item) => item.agent).sort(), ["chris", "mallory"]);
+  assert.equal(await fetchAssignee(await sendCustomerMessage(node, "Oda", "whatsapp")), "chris");
+  assert.equal(await fetchAssignee(await sendCustomerMessage(node, "Pia", "whatsapp")), "mallory");
+  for (const id of ["chris", "mallory", "uk"]) await callApi(node, "PUT", `/agents/${id}/presence`, { status: "away" });
+  assert.equal(await fetchAssignee(await sendCustomerMessage(node, "Quy", "whatsapp")), "mallory", "the admin gets what nobody can take");
+  assert.deepEqual(page.pageErrors, []);
 });
 
 /** Sets an agent's status on their settings page. */
@@ -194,48 +194,48 @@ async function setStatus(page, agent, status) {
 
 test("S1.3 S1.7 a new team takes turns alphabetically, and then starts again", async () => {
   await createDesk(node, "Pool", ["Zoe", "Abe", "Max"]);
-  const page = await start("teams");
+  const page = await openScreenAs("teams");
   await page.getByLabel("Team name").fill("Letters");
   await page.getByRole("button", { name: "Create team" }).click();
   await page.getByRole("button", { name: "Add members" }).click();
   for (const name of ["Zoe", "Abe", "Max"]) await page.getByRole("dialog").getByRole("button", { name, exact: true }).click();
   await page.keyboard.press("Escape");
-  await save(page);
-  await inbox("letters", "Letters", "sms", { mode: "rotation", team: "letters" });
-  assert.deepEqual(await assignees(node, "letters", 4), ["abe", "max", "zoe", "abe"]);
+  await saveChanges(page);
+  await putInbox("letters", "Letters", "sms", { mode: "rotation", team: "letters" });
+  assert.deepEqual(await assignNewCustomers(node, "letters", 4), ["abe", "max", "zoe", "abe"]);
 });
 
 test("S1.10 choosing another team clears the selected members, and an inbox that serves nobody says so", async () => {
   const id = await createDesk(node, "Old", ["Olga", "Otto"]);
   await createDesk(node, "New", ["Nina"]);
-  const page = await start(`inboxes/${id}`);
+  const page = await openScreenAs(`inboxes/${id}`);
   await page.getByText("Manage Members").click();
   await page.getByRole("checkbox", { name: "Otto" }).uncheck();
-  await save(page);
+  await saveChanges(page);
   await page.getByText("1 of 2 take turns").waitFor();
   await page.getByRole("combobox", { name: "Team", exact: true }).selectOption("New");
-  await save(page);
-  assert.deepEqual(await assignees(node, id, 1), ["nina"]);
+  await saveChanges(page);
+  assert.deepEqual(await assignNewCustomers(node, id, 1), ["nina"]);
 
-  await call(node, "PATCH", `/inboxes/${id}`, { members: [{ agent: "olga" }] });
+  await callApi(node, "PATCH", `/inboxes/${id}`, { members: [{ agent: "olga" }] });
   await page.getByText("No member of New takes turns here").waitFor();
-  const { conversation } = await write(node, "Stuck", id);
+  const { conversation } = await sendCustomerMessage(node, "Stuck", id);
   await page.goto(`${node.url}/#/story/${conversation.id}`);
   await page.getByText("Manage Members excludes every member").waitFor();
 });
 
 test("S2.6 an agent who returns waits for their turn", async () => {
   const id = await createDesk(node, "Return", ["Rae", "Rex", "Roy"]);
-  const page = await start(`teams/${id}`);
+  const page = await openScreenAs(`teams/${id}`);
   const away = page.getByRole("switch", { name: "Rae is away" });
   await away.click();
   await page.getByText("Rae is away and").waitFor();
-  assert.deepEqual(await assignees(node, id, 3), ["rex", "roy", "rex"]);
+  assert.deepEqual(await assignNewCustomers(node, id, 3), ["rex", "roy", "rex"]);
   await away.and(page.locator("[aria-checked=true]")).click();
   await page.getByText("Rae is now available.").waitFor();
-  assert.deepEqual(await assignees(node, id, 3), ["roy", "rae", "rex"]);
+  assert.deepEqual(await assignNewCustomers(node, id, 3), ["roy", "rae", "rex"]);
 
-  await call(node, "PUT", "/agents/rae/presence", { status: "unavailable" });
+  await callApi(node, "PUT", "/agents/rae/presence", { status: "unavailable" });
   await page.locator(".members li", { hasText: "Rae" }).getByText("unavailable").waitFor();
   await away.click();
   await away.and(page.locator("[aria-checked=true]")).click();
@@ -245,30 +245,34 @@ test("S2.6 an agent who returns waits for their turn", async () => {
 test("S2.7 an agent joins and leaves a team that allows it", async () => {
   const id = await createDesk(node, "Open", ["Jay", "Joy"]);
   await createDesk(node, "Closed", ["Jan"]);
-  const admin = await start(`teams/${id}`);
+  const admin = await openScreenAs(`teams/${id}`);
   await admin.getByText("Advanced settings").click();
   await admin.getByLabel("Let agents join and leave this team").click();
-  await save(admin);
-  assert.deepEqual(await assignees(node, id, 1), ["jay"]);
+  await saveChanges(admin);
+  assert.deepEqual(await assignNewCustomers(node, id, 1), ["jay"]);
 
-  const page = await start("", "jan");
+  const page = await openScreenAs("", "jan");
   const teams = page.getByRole("button", { name: "Join or leave teams" });
   await teams.click();
   assert.deepEqual(await page.getByRole("dialog").getByRole("button").allTextContents(), ["Join Open"]);
   await page.getByRole("button", { name: "Join Open" }).click();
   await page.getByText("You joined Open.").waitFor();
-  assert.deepEqual(await assignees(node, id, 3), ["joy", "jan", "jay"]);
+  assert.deepEqual(await assignNewCustomers(node, id, 3), ["joy", "jan", "jay"]);
   await teams.click();
   await page.getByRole("button", { name: "Leave Open" }).click();
   await page.getByText("You left Open.").waitFor();
-  assert.deepEqual(await assignees(node, id, 2), ["joy", "jay"]);
-  assert.deepEqual(page.faults, []);
+  assert.deepEqual(await assignNewCustomers(node, id, 2), ["joy", "jay"]);
+  assert.deepEqual(page.pageErrors, []);
 });
 
 test("S4.6 S4.10 S4.11 reassigning notifies the new and the previous assignee", async () => {
   const id = await createDesk(node, "Handover", ["Hana", "Hugo"]);
-  const { conversation } = await write(node, "Uma Vance", id);
-  const [hana, hugo, admin] = await Promise.all([start("now", "hana"), start("now", "hugo"), start(`story/${conversation.id}`)]);
+  const { conversation } = await sendCustomerMessage(node, "Uma Vance", id);
+  const [hana, hugo, admin] = await Promise.all([
+    openScreenAs("now", "hana"),
+    openScreenAs("now", "hugo"),
+    openScreenAs(`story/${conversation.id}`),
+  ]);
   await admin.getByRole("button", { name: "Assigned To Hana" }).first().click();
   await admin.getByRole("dialog").getByRole("button", { name: "Hugo" }).click();
   await hugo.getByRole("link", { name: "1 notification" }).click();
@@ -281,69 +285,69 @@ test("S4.6 S4.10 S4.11 reassigning notifies the new and the previous assignee", 
 
 test("S4.1 the count of Mine leaves out snoozed conversations, as its list does", async () => {
   const id = await createDesk(node, "Solo", ["Sol"]);
-  const [, { conversation }] = [await write(node, "Awake", id), await write(node, "Asleep", id)];
-  const page = await start("", "sol");
+  const [, { conversation }] = [await sendCustomerMessage(node, "Awake", id), await sendCustomerMessage(node, "Asleep", id)];
+  const page = await openScreenAs("", "sol");
   await page.getByRole("link", { name: "Mine 2" }).waitFor();
-  await call(node, "POST", `/conversations/${conversation.id}/snooze`, { until: new Date(Date.now() + 3_600_000).toISOString() });
+  await callApi(node, "POST", `/conversations/${conversation.id}/snooze`, { until: new Date(Date.now() + 3_600_000).toISOString() });
   await page.getByRole("link", { name: "Mine 1" }).waitFor();
   await eventually(() => page.locator(".long-list li").count(), 1);
 });
 
 test("S5.3 S5.4 S5.5 unknown senders are assigned only while the switch is on", async () => {
   const id = await createDesk(node, "Unknown", ["Ulf"]);
-  const page = await start(`inboxes/${id}`);
+  const page = await openScreenAs(`inboxes/${id}`);
   for (const assignee of [null, "ulf"]) {
     await page.getByLabel("Assign unknown chat").click();
-    await save(page);
-    assert.deepEqual(await assignees(node, id, 1), [assignee]);
+    await saveChanges(page);
+    assert.deepEqual(await assignNewCustomers(node, id, 1), [assignee]);
   }
 });
 
 test("S5.2 S5.7 S5.8 access is given to agents and groups, and Manage Members lists only agents with access", async () => {
   const id = await createDesk(node, "Access", ["Ada", "Alf", "Amy"]);
-  await call(node, "PUT", "/groups/seniors", { name: "Seniors", members: [{ agent: "amy" }] });
-  const page = await start(`inboxes/${id}`);
+  await callApi(node, "PUT", "/groups/seniors", { name: "Seniors", members: [{ agent: "amy" }] });
+  const page = await openScreenAs(`inboxes/${id}`);
   await page.getByRole("button", { name: /^Inbox access/ }).click();
   for (const name of ["Ada", "Seniors Group"]) await page.getByRole("dialog").getByRole("button", { name, exact: true }).click();
   await page.keyboard.press("Escape");
   await page.getByText("Manage Members").click();
   assert.deepEqual(await page.locator(".ticks li bdi").allTextContents(), ["Ada", "Amy"]);
   await page.getByText("1 member without inbox access is not listed.").waitFor();
-  await save(page);
-  assert.deepEqual(await assignees(node, id, 3), ["ada", "amy", "ada"]);
+  await saveChanges(page);
+  assert.deepEqual(await assignNewCustomers(node, id, 3), ["ada", "amy", "ada"]);
 });
 
 test("S5.9 S5.13 only available agents take turns, and the admin gets the rest", async (t) => {
   const id = await createDesk(node, "Cases", ["A", "B", "C", "D"], { team: { rotation: { assign_to: "anyone" } } });
-  await call(node, "PUT", "/agents/boss", { name: "Boss", role: "admin" });
-  const page = await start("now");
-  await menu(page, "Inboxes");
+  await callApi(node, "PUT", "/agents/boss", { name: "Boss", role: "admin" });
+  const page = await openScreenAs("now");
+  await openFromMenu(page, "Inboxes");
   await page.getByRole("link", { name: "Cases line" }).click();
   await page.getByLabel("Assign to available agents only").click();
   await page.getByLabel("If no agent is available").selectOption({ label: "Assign to Boss" });
   await eventually(async () => {
-    const { assign_to, fallback } = (await call(node, "GET", `/teams/${id}`)).rotation;
+    const { assign_to, fallback } = (await callApi(node, "GET", `/teams/${id}`)).rotation;
     return [assign_to, fallback.agent];
   }, ["available", "boss"]);
 
   await t.test("S5.17 everyone is available", async () => {
-    assert.deepEqual(await assignees(node, id, 5), ["a", "b", "c", "d", "a"]);
+    assert.deepEqual(await assignNewCustomers(node, id, 5), ["a", "b", "c", "d", "a"]);
   });
   await t.test("S5.18 A is unavailable and C is on a break", async () => {
     await setStatus(page, "a", "Unavailable");
     await setStatus(page, "c", "On a break");
-    assert.deepEqual(await assignees(node, id, 5), ["b", "d", "b", "d", "b"]);
+    assert.deepEqual(await assignNewCustomers(node, id, 5), ["b", "d", "b", "d", "b"]);
   });
   await t.test("S5.19 B leaves after a turn", async () => {
     await setStatus(page, "b", "Unavailable");
-    assert.deepEqual(await assignees(node, id, 2), ["d", "d"]);
-    assert.equal((await call(node, "GET", "/agents/b")).open, 4, "B keeps their conversations");
+    assert.deepEqual(await assignNewCustomers(node, id, 2), ["d", "d"]);
+    assert.equal((await callApi(node, "GET", "/agents/b")).open, 4, "B keeps their conversations");
   });
   await t.test("S5.20 nobody is available", async () => {
     await setStatus(page, "d", "Away");
-    assert.deepEqual(await assignees(node, id, 1), ["boss"]);
+    assert.deepEqual(await assignNewCustomers(node, id, 1), ["boss"]);
   });
   const durations = await page.getByLabel("Duration").locator("option").allTextContents();
   assert.deepEqual(durations, ["Until changed", "15 min", "1 h", "4 h", "1 day"]);
-  assert.deepEqual(page.faults, []);
+  assert.deepEqual(page.pageErrors, []);
 });

@@ -1,14 +1,14 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { call, open, startBrowser, startNode } from "./cluster.mjs";
-import { assignees, createDesk, save } from "./desk.mjs";
+import { callApi, openPage, startBrowser, startNode } from "./cluster.mjs";
+import { assignNewCustomers, createDesk, saveChanges } from "./desk.mjs";
 
 const [node] = (await startNode()).nodes;
 const browser = await startBrowser();
 
 test("a supervisor sets quotas, even totals and wrap-up time", async () => {
   const id = await createDesk(node, "Quota", ["Ana", "Ben"], { team: { rate: { limit: 9, window_seconds: 60, agents: { ana: 7 } } } });
-  const page = await open(browser, `${node.url}/#/teams/${id}`);
+  const page = await openPage(browser, `${node.url}/#/teams/${id}`);
   await page.getByLabel("Quota period").selectOption("week");
   await page.getByLabel("Assignments per agent").fill("2");
   await page.getByText("Individual quotas").click();
@@ -19,28 +19,28 @@ test("a supervisor sets quotas, even totals and wrap-up time", async () => {
   await page.getByLabel("Catch-up limit").fill("3");
   await page.locator("summary", { hasText: "Advanced settings" }).click();
   await page.getByLabel("Wrap-up time").fill("45");
-  await save(page);
-  const { rate, time_zone, wrap_up_seconds, rotation } = await call(node, "GET", `/teams/${id}`);
+  await saveChanges(page);
+  const { rate, time_zone, wrap_up_seconds, rotation } = await callApi(node, "GET", `/teams/${id}`);
   assert.deepEqual(rate, { limit: 2, window_seconds: 0, period: "week", agents: { ben: 1 } });
   assert.deepEqual([time_zone, wrap_up_seconds, rotation.strategy, rotation.max_catch_up], ["Europe/Berlin", 45, "fewest_given", 3]);
-  assert.deepEqual(await assignees(node, id, 4), ["ana", "ben", "ana", null]);
+  assert.deepEqual(await assignNewCustomers(node, id, 4), ["ana", "ben", "ana", null]);
   await page.getByText("quota reached, 1 of 1 used, 1 this period").waitFor();
 
   await page.getByLabel("Quota period").selectOption("window");
-  await save(page);
-  assert.deepEqual((await call(node, "GET", `/teams/${id}`)).rate, { limit: 2, window_seconds: 3600, agents: { ben: 1 } });
+  await saveChanges(page);
+  assert.deepEqual((await callApi(node, "GET", `/teams/${id}`)).rate, { limit: 2, window_seconds: 3600, agents: { ben: 1 } });
 
   await page.getByLabel("Assignments per agent").fill("");
-  await save(page);
-  assert.equal((await call(node, "GET", `/teams/${id}`)).rate.limit, 0);
+  await saveChanges(page);
+  assert.equal((await callApi(node, "GET", `/teams/${id}`)).rate.limit, 0);
   await page.reload();
   assert.equal(await page.getByLabel("Assignments per agent").inputValue(), "");
-  assert.deepEqual(page.faults, []);
+  assert.deepEqual(page.pageErrors, []);
 });
 
 test("credits and debits apply at once, and the report gives their reasons", async () => {
   const id = await createDesk(node, "Credit", ["Cy", "Dee"]);
-  const page = await open(browser, `${node.url}/#/teams/${id}`);
+  const page = await openPage(browser, `${node.url}/#/teams/${id}`);
   await page.getByText("Credit or debit turns").click();
   await page.getByLabel("Number of turns").fill("2");
   await page.getByRole("button", { name: "Debit turns" }).click();
@@ -50,19 +50,19 @@ test("credits and debits apply at once, and the report gives their reasons", asy
   await page.getByLabel("Reason").fill("<b>no-shows</b>");
   await page.getByRole("button", { name: "Credit turns" }).click();
   await page.getByText("2 extra turns").waitFor();
-  assert.deepEqual(await assignees(node, id, 4), ["dee", "dee", "cy", "dee"]);
+  assert.deepEqual(await assignNewCustomers(node, id, 4), ["dee", "dee", "cy", "dee"]);
 
   await page.goto(`${node.url}/#/reports`);
   await page.getByRole("row", { name: "Dee Credit +2 (credit) <b>no-shows</b>" }).waitFor();
-  assert.deepEqual(page.faults, []);
+  assert.deepEqual(page.pageErrors, []);
 });
 
 test("the report lists required skills with the agents that were skipped", async () => {
   const id = await createDesk(node, "Skills", ["Eve", "Fay"]);
-  await call(node, "PATCH", "/agents/fay", { skills: ["tax"], skill_levels: { tax: 3 } });
+  await callApi(node, "PATCH", "/agents/fay", { skills: ["tax"], skill_levels: { tax: 3 } });
   const requires = { skills: [{ skill: "tax", level: 2 }] };
-  await call(node, "POST", "/conversations", { inbox: id, from: { address: "kim@example.com" }, requires });
-  const page = await open(browser, `${node.url}/#/reports`);
+  await callApi(node, "POST", "/conversations", { inbox: id, from: { address: "kim@example.com" }, requires });
+  const page = await openPage(browser, `${node.url}/#/reports`);
   await page.getByRole("row", { name: "Skill tax ≥ 2 1 0 1" }).waitFor();
-  assert.deepEqual(page.faults, []);
+  assert.deepEqual(page.pageErrors, []);
 });

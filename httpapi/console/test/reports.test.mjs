@@ -1,30 +1,30 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
-import { call, eventually, open, settled, startBrowser, startCluster, write } from "./cluster.mjs";
+import { callApi, eventually, openPage, sendCustomerMessage, startBrowser, startCluster, waitUntilSettled } from "./cluster.mjs";
 
 const cluster = await startCluster();
 const browser = await startBrowser();
 const [node] = cluster.nodes;
-const { members } = await call(node, "GET", "/teams/sales");
+const { members } = await callApi(node, "GET", "/teams/sales");
 const [first] = members.map((member) => member.agent);
-const person = await call(node, "GET", `/agents/${first}`);
-await call(node, "PUT", `/agents/${first}/presence`, { status: "in_break" });
-for (let n = 0; n < 4 * members.length; n++) await write(node, `Fair ${n}`);
+const person = await callApi(node, "GET", `/agents/${first}`);
+await callApi(node, "PUT", `/agents/${first}/presence`, { status: "in_break" });
+for (let n = 0; n < 4 * members.length; n++) await sendCustomerMessage(node, `Fair ${n}`);
 
 test("who was on a break has fewer turns, and the reason stands beside them", async () => {
-  const page = await open(browser, `${node.url}/#/reports/today/sales`);
+  const page = await openPage(browser, `${node.url}/#/reports/today/sales`);
   const row = page.locator(".turns-report tbody tr", { hasText: person.name });
   await row.getByText("4 fewer turns: on a break (4).").waitFor();
-  const [bar, mark] = await row.locator(".bar i").evaluateAll((all) => all.map((one) => one.getBoundingClientRect()));
+  const [bar, mark] = await row.locator(".bar i").evaluateAll((all) => all.map((item) => item.getBoundingClientRect()));
   assert.ok(bar.right < mark.left, "her bar ends before the mark of the fair share");
   await row.getByRole("link", { name: person.name }).click();
   await page.getByRole("heading", { name: person.name }).waitFor();
-  assert.deepEqual(page.faults, []);
+  assert.deepEqual(page.pageErrors, []);
 });
 
 test("the filters apply to the URL and to the CSV export", async () => {
-  const page = await open(browser, `${node.url}/#/reports`, { countsRequests: true });
+  const page = await openPage(browser, `${node.url}/#/reports`, { countsRequests: true });
   const link = page.locator(".turns-report").getByRole("link", { name: "Export CSV" });
   await page.getByRole("combobox", { name: "Team" }).selectOption({ value: "support" });
   await page.getByText("No turns in this period.").waitFor();
@@ -32,7 +32,7 @@ test("the filters apply to the URL and to the CSV export", async () => {
   await link.waitFor();
   await page.getByRole("combobox", { name: "Period" }).selectOption("today");
   await page.waitForURL("**/#/reports/today/sales/-");
-  await settled(page); // the link moves while the section above it loads
+  await waitUntilSettled(page); // the link moves while the section above it loads
   const [download] = await Promise.all([page.waitForEvent("download"), link.click()]);
   assert.equal(download.suggestedFilename(), "turns.csv");
   const [head, ...rows] = readFileSync(await download.path(), "utf8")
@@ -40,15 +40,15 @@ test("the filters apply to the URL and to the CSV export", async () => {
     .split("\r\n");
   assert.match(head, /^agent,name,turns,fair_share,/);
   assert.equal(rows.length, members.length);
-  assert.deepEqual(page.faults, []);
+  assert.deepEqual(page.pageErrors, []);
 });
 
 test("the report counts waiting customers, and compares with the previous period", async () => {
-  await call(node, "PUT", "/teams/night", { name: "Night", service_level: { within_seconds: 1 } });
-  await call(node, "PUT", "/inboxes/night", { name: "Night line", assignment: { mode: "rotation", team: "night" } });
-  const { conversation } = await write(node, "Owl", "night");
-  await eventually(async () => (await call(node, "GET", `/conversations/${conversation.id}`)).service_level.breached, true);
-  const page = await open(browser, "about:blank");
+  await callApi(node, "PUT", "/teams/night", { name: "Night", service_level: { within_seconds: 1 } });
+  await callApi(node, "PUT", "/inboxes/night", { name: "Night line", assignment: { mode: "rotation", team: "night" } });
+  const { conversation } = await sendCustomerMessage(node, "Owl", "night");
+  await eventually(async () => (await callApi(node, "GET", `/conversations/${conversation.id}`)).service_level.breached, true);
+  const page = await openPage(browser, "about:blank");
   await page.route("**/v1/reports/waiting?*", async (route) => {
     const json = await (await route.fetch()).json();
     json.previous.all.came = 4; // a new cluster has no previous period
@@ -69,11 +69,11 @@ test("the report counts waiting customers, and compares with the previous period
   await page.getByRole("rowheader", { name: "Night line" }).waitFor();
   await page.getByLabel("Time counted").selectOption("inbox");
   await page.waitForURL("**/#/reports/week/night/-/inbox");
-  assert.deepEqual(page.faults, []);
+  assert.deepEqual(page.pageErrors, []);
 });
 
 test("agents are in name order until sorted, and their figures can be switched off", async () => {
-  const page = await open(browser, `${node.url}/#/reports/today/sales`);
+  const page = await openPage(browser, `${node.url}/#/reports/today/sales`);
   await page.getByRole("button", { name: "By agent" }).click();
   const names = await page.locator(".turns-report tbody td:first-child").allTextContents();
   assert.deepEqual(names, [...names].sort());
@@ -84,5 +84,5 @@ test("agents are in name order until sorted, and their figures can be switched o
   await page.getByRole("button", { name: "By agent" }).click();
   await page.locator(".breakdown").getByText("Figures per agent are switched off").waitFor();
   assert.equal(await page.getByRole("main").getByText(others[0]).count(), 0);
-  assert.deepEqual(page.faults, []);
+  assert.deepEqual(page.pageErrors, []);
 });

@@ -2,23 +2,23 @@
 // numbers in the test names.
 import assert from "node:assert/strict";
 import { afterEach, test } from "node:test";
-import { call, open, startBrowser, startNode, write } from "./cluster.mjs";
-import { assignees, createDesk, menu } from "./desk.mjs";
+import { callApi, openPage, sendCustomerMessage, startBrowser, startNode } from "./cluster.mjs";
+import { assignNewCustomers, createDesk, openFromMenu } from "./desk.mjs";
 
 const { leader } = await startNode();
 const browser = await startBrowser();
 
-const get = (path) => call(leader, "GET", path);
-const next = async (team) => (await get(`/teams/${team}/rotation`)).next[0];
+const get = (path) => callApi(leader, "GET", path);
+const nextAgent = async (team) => (await get(`/teams/${team}/rotation`)).next[0];
 
 afterEach(async () => {
-  for (const { id } of (await get("/rules")).items) await call(leader, "DELETE", `/rules/${id}`);
+  for (const { id } of (await get("/rules")).items) await callApi(leader, "DELETE", `/rules/${id}`);
 });
 
-const page = await open(browser, leader.url);
+const page = await openPage(browser, leader.url);
 
 async function useTemplate(template) {
-  await menu(page, "Rules");
+  await openFromMenu(page, "Rules");
   const row = page.getByRole("listitem").filter({ has: page.getByText(template, { exact: true }) });
   await row.getByRole("link", { name: "Use Template" }).click();
 }
@@ -27,13 +27,13 @@ async function publish() {
   await page.getByRole("button", { name: "Save and Publish" }).click();
   await page.getByText("Live", { exact: true }).and(page.locator("header *")).waitFor();
   await page.getByText("is now live").waitFor();
-  assert.deepEqual(page.faults, []);
+  assert.deepEqual(page.pageErrors, []);
 }
 
 const select = (name, label) => page.getByLabel(name, { exact: true }).selectOption({ label });
 
 /** Publishes a rule from a template, and returns the number of clicks. A choice from a list counts as one. */
-async function go(template, team, more = async () => 0) {
+async function publishFromTemplate(template, team, more = async () => 0) {
   await useTemplate(template);
   await select("Team", team);
   const extra = await more(page);
@@ -44,20 +44,20 @@ async function go(template, team, more = async () => 0) {
 let opened = 0;
 
 /** Opens a conversation of a new contact in Web chat, whose own team is Support. */
-async function openFor(contact, conversation = {}) {
+async function openConversation(contact, conversation = {}) {
   const id = `opened-${++opened}`;
-  await call(leader, "PUT", `/contacts/${id}`, { name: id, ...contact });
-  await call(leader, "POST", "/conversations", { id, inbox: "chat", contact: id, ...conversation });
+  await callApi(leader, "PUT", `/contacts/${id}`, { name: id, ...contact });
+  await callApi(leader, "POST", "/conversations", { id, inbox: "chat", contact: id, ...conversation });
   return get(`/conversations/${id}`);
 }
 
 /** What the customer was to be told in a conversation. */
-async function toldIn(conversation) {
-  const answer = await fetch(`${leader.url}/v1/events?after=0&types=assignment.message_due&conversation=${conversation}`, {
+async function fetchCustomerMessages(conversation) {
+  const response = await fetch(`${leader.url}/v1/events?after=0&types=assignment.message_due&conversation=${conversation}`, {
     signal: AbortSignal.timeout(10_000),
   });
   let text = "";
-  for await (const part of answer.body.pipeThrough(new TextDecoderStream())) {
+  for await (const part of response.body.pipeThrough(new TextDecoderStream())) {
     text += part;
     const found = /"assignment_message":"([^"]*)"/.exec(text);
     if (found) return found[1];
@@ -65,71 +65,71 @@ async function toldIn(conversation) {
 }
 
 test("S2.8 S3.6 a rule assigns new conversations to a team by round robin", async () => {
-  assert.ok((await go("Assignment: Round Robin", "Sales")) <= 4);
+  assert.ok((await publishFromTemplate("Assignment: Round Robin", "Sales")) <= 4);
   for (const name of ["Ann Lee", "Bob Ray"]) {
-    const expected = await next("sales");
-    const { conversation } = await write(leader, name, "chat"); // whose team is another one
+    const expected = await nextAgent("sales");
+    const { conversation } = await sendCustomerMessage(leader, name, "chat"); // whose team is another one
     assert.equal(conversation.assignee, expected);
   }
 });
 
 test("S2.14 S2.16 qualified leads are assigned to a team, and the rule shows the criteria", async () => {
-  await call(leader, "PUT", "/criteria", { qualified: { field: "contact.tags", op: "has", value: "lead" } });
-  const clicks = await go("Qualified Leads", "Sales", async (page) => {
+  await callApi(leader, "PUT", "/criteria", { qualified: { field: "contact.tags", op: "has", value: "lead" } });
+  const clicks = await publishFromTemplate("Qualified Leads", "Sales", async (page) => {
     const meaning = page.getByRole("region", { name: "Qualification criteria" });
     assert.equal(await meaning.getByLabel("Value").inputValue(), "lead");
     return 0;
   });
   assert.ok(clicks <= 4);
-  const { conversation } = await write(leader, "Carla Nunes", "chat");
+  const { conversation } = await sendCustomerMessage(leader, "Carla Nunes", "chat");
   assert.notEqual(conversation.team, "sales");
-  const expected = await next("sales");
-  await call(leader, "PATCH", `/contacts/${conversation.contact}`, { tags: ["lead"] });
+  const expected = await nextAgent("sales");
+  await callApi(leader, "PATCH", `/contacts/${conversation.contact}`, { tags: ["lead"] });
   assert.equal((await get(`/conversations/${conversation.id}`)).assignee, expected);
 });
 
 test("S2.11 S2.12 replies to an auto message are assigned to a team", async () => {
-  const clicks = await go("Assignment: Round Robin", "Sales", async (page) => {
+  const clicks = await publishFromTemplate("Assignment: Round Robin", "Sales", async (page) => {
     await page.getByLabel("When").selectOption({ label: "a customer replies to an auto message" });
     return 1;
   });
   assert.ok(clicks <= 5);
-  const { conversation: other } = await write(leader, "Dan Fox", "chat");
+  const { conversation: other } = await sendCustomerMessage(leader, "Dan Fox", "chat");
   assert.equal(other.team, "support"); // who writes by herself is not meant
   const customer = { address: "+15559001", name: "Eve Moss" };
-  await call(leader, "POST", "/inboxes/chat/messages", { id: "auto", direction: "outbound", to: customer });
-  const expected = await next("sales");
-  const { conversation } = await call(leader, "POST", "/inboxes/chat/messages", { id: "reply", direction: "inbound", from: customer });
+  await callApi(leader, "POST", "/inboxes/chat/messages", { id: "auto", direction: "outbound", to: customer });
+  const expected = await nextAgent("sales");
+  const { conversation } = await callApi(leader, "POST", "/inboxes/chat/messages", { id: "reply", direction: "inbound", from: customer });
   assert.equal(conversation.assignee, expected);
 });
 
 test("S3.4 S3.11 the Round Robin template assigns a lead and sends the assignment message", async () => {
-  assert.ok((await go("Assignment: Round Robin", "Sales")) <= 4);
-  const expected = await next("sales");
-  const { conversation } = await write(leader, "Finn Orr", "chat");
+  assert.ok((await publishFromTemplate("Assignment: Round Robin", "Sales")) <= 4);
+  const expected = await nextAgent("sales");
+  const { conversation } = await sendCustomerMessage(leader, "Finn Orr", "chat");
   assert.equal(conversation.assignee, expected);
   const { name } = await get(`/agents/${expected}`);
-  assert.equal(await toldIn(conversation.id), `${name} will be helping you today.`);
+  assert.equal(await fetchCustomerMessages(conversation.id), `${name} will be helping you today.`);
 });
 
 test("S3.13 the Online Only template assigns to available agents and sends the assignment message", async () => {
-  assert.ok((await go("Assignment: Round Robin + Online Only", "Sales")) <= 4);
+  assert.ok((await publishFromTemplate("Assignment: Round Robin + Online Only", "Sales")) <= 4);
   const [away, expected] = (await get("/teams/sales/rotation")).next;
-  await call(leader, "PUT", `/agents/${away}/presence`, { status: "away" });
-  const { conversation } = await write(leader, "Gia Holt", "chat");
+  await callApi(leader, "PUT", `/agents/${away}/presence`, { status: "away" });
+  const { conversation } = await sendCustomerMessage(leader, "Gia Holt", "chat");
   assert.equal(conversation.assignee, expected);
-  assert.match(await toldIn(conversation.id), / will be helping you today\.$/);
-  await call(leader, "PUT", `/agents/${away}/presence`, { status: "available" });
+  assert.match(await fetchCustomerMessages(conversation.id), / will be helping you today\.$/);
+  await callApi(leader, "PUT", `/agents/${away}/presence`, { status: "available" });
 });
 
 test("S2.19 S3.9 the Round Robin template skips away agents and ignores capacity", async () => {
   const id = await createDesk(leader, "Plain", ["Pam", "Pat", "Pia"]);
-  await call(leader, "PATCH", "/agents/pam", { limits: { open: 1 } });
-  await call(leader, "PUT", "/agents/pia/presence", { status: "in_break" });
+  await callApi(leader, "PATCH", "/agents/pam", { limits: { open: 1 } });
+  await callApi(leader, "PUT", "/agents/pia/presence", { status: "in_break" });
   await page.goto(`${leader.url}/#/teams/${id}`);
   await page.getByRole("switch", { name: "Pat is away" }).click();
-  await go("Assignment: Round Robin", "Plain", () => page.getByText("all except away agents").waitFor());
-  assert.deepEqual(await assignees(leader, "chat", 4), ["pam", "pia", "pam", "pia"]);
+  await publishFromTemplate("Assignment: Round Robin", "Plain", () => page.getByText("all except away agents").waitFor());
+  assert.deepEqual(await assignNewCustomers(leader, "chat", 4), ["pam", "pia", "pam", "pia"]);
 });
 
 test("a rule's sentence always says which agents it includes", async () => {
@@ -138,23 +138,23 @@ test("a rule's sentence always says which agents it includes", async () => {
     [undefined, "available agents only"], // the team's setting
   ]) {
     const steps = [{ assign: { team: "sales", assign_to } }];
-    await call(leader, "PUT", "/rules/stored", { name: "Stored", on: { on: "conversation_opened" }, steps });
-    await menu(page, "Rules");
+    await callApi(leader, "PUT", "/rules/stored", { name: "Stored", on: { on: "conversation_opened" }, steps });
+    await openFromMenu(page, "Rules");
     await page.locator(".rules li", { hasText: words }).waitFor();
   }
 });
 
 test("S3.11 S3.14 a lead who had to wait gets the edited assignment message", async () => {
   await createDesk(leader, "Night", ["Noa"]);
-  await call(leader, "PUT", "/agents/noa/presence", { status: "unavailable" });
-  await go("Assignment: Round Robin + Online Only", "Night", () =>
+  await callApi(leader, "PUT", "/agents/noa/presence", { status: "unavailable" });
+  await publishFromTemplate("Assignment: Round Robin + Online Only", "Night", () =>
     page.getByRole("textbox", { name: "Assignment message" }).fill("Hello {{contact.name}}, this is {{agent.name}}."),
   );
-  const { conversation } = await write(leader, "Lee", "chat");
+  const { conversation } = await sendCustomerMessage(leader, "Lee", "chat");
   assert.equal(conversation.assignee, null);
   await page.goto(`${leader.url}/#/people/noa`);
   await page.getByRole("button", { name: "Available", exact: true }).click();
-  assert.equal(await toldIn(conversation.id), "Hello Lee, this is Noa.");
+  assert.equal(await fetchCustomerMessages(conversation.id), "Hello Lee, this is Noa.");
 });
 
 test("S3.12 a saved rule applies only once it is published, and the list of inboxes then names it", async () => {
@@ -162,11 +162,11 @@ test("S3.12 a saved rule applies only once it is published, and the list of inbo
   await select("Team", "Sales");
   await page.getByRole("button", { name: "Save", exact: true }).click();
   await page.getByText("This draft is not published yet.").waitFor();
-  assert.equal((await openFor()).team, "support");
+  assert.equal((await openConversation()).team, "support");
   await page.getByRole("button", { name: "Publish", exact: true }).click();
   await page.getByText("This draft is not published yet.").waitFor({ state: "hidden" });
-  assert.equal((await openFor()).team, "sales");
-  await menu(page, "Inboxes");
+  assert.equal((await openConversation()).team, "sales");
+  await openFromMenu(page, "Inboxes");
   await page.getByRole("listitem").filter({ hasText: "Web chat" }).getByText("The rule “Assignment: Round Robin” applies first").waitFor();
 });
 
@@ -175,13 +175,13 @@ test("S1.10 a rule warns if an inbox's selected members exclude its team", async
   await useTemplate("Assignment: Round Robin");
   await select("Team", "Sales");
   await page.getByText(`(Manage Members) of inbox ${id} excludes every member of team "sales"`).waitFor();
-  await call(leader, "DELETE", `/inboxes/${id}`);
+  await callApi(leader, "DELETE", `/inboxes/${id}`);
 });
 
 test("S2.15 the qualification criteria are saved with a new rule, and with a changed one", async () => {
-  await call(leader, "PUT", "/criteria", { qualified: null });
+  await callApi(leader, "PUT", "/criteria", { qualified: null });
   const criteria = page.getByRole("region", { name: "Qualification criteria" });
-  await go("Qualified Leads", "Sales", async () => {
+  await publishFromTemplate("Qualified Leads", "Sales", async () => {
     await criteria.getByRole("button", { name: "Add condition" }).click();
     assert.equal(await page.locator(".save").count(), 1);
   });
@@ -197,9 +197,9 @@ test("S2.15 the qualification criteria are saved with a new rule, and with a cha
 });
 
 for (const [name, template, field, key, of] of [
-  ["S3.15 language", "Assignment: A Team for Each Language", "Teams by language", "de", (language) => openFor({ language })],
-  ["S4.17 lead source", "Assignment: By Source", "Teams by source", "ads", (source) => openFor({}, { attributes: { source } })],
-  ["S4.20 region", "Assignment: By Region", "Teams by region", "eu", (region) => openFor({ region })],
+  ["S3.15 language", "Assignment: A Team for Each Language", "Teams by language", "de", (language) => openConversation({ language })],
+  ["S4.17 lead source", "Assignment: By Source", "Teams by source", "ads", (source) => openConversation({}, { attributes: { source } })],
+  ["S4.20 region", "Assignment: By Region", "Teams by region", "eu", (region) => openConversation({ region })],
 ])
   test(`${name} selects the team, which then takes turns`, async () => {
     await useTemplate(template);
@@ -213,11 +213,11 @@ for (const [name, template, field, key, of] of [
   });
 
 test("S4.18 a tag selects the team", async () => {
-  await go("A Tag Chooses the Team", "Sales", () => page.getByLabel("Tag", { exact: true }).fill("upgrade"));
-  const { id, team } = await openFor();
+  await publishFromTemplate("A Tag Chooses the Team", "Sales", () => page.getByLabel("Tag", { exact: true }).fill("upgrade"));
+  const { id, team } = await openConversation();
   assert.equal(team, "support");
-  const expected = await next("sales");
-  await call(leader, "PUT", `/conversations/${id}/tags/upgrade`, {});
+  const expected = await nextAgent("sales");
+  await callApi(leader, "PUT", `/conversations/${id}/tags/upgrade`, {});
   assert.equal((await get(`/conversations/${id}`)).assignee, expected);
 });
 
@@ -229,30 +229,30 @@ test("S4.19 the time of day selects the agents who are on shift", async () => {
     { name: "now", days, from: hour(-2), to: hour(2), agents: [{ agent: "lev" }] },
     { name: "later", days, from: hour(2), to: hour(6), agents: [{ agent: "eli" }] },
   ];
-  await call(leader, "PUT", "/schedules/rota", { name: "Rota", zone: "UTC", shifts });
-  await go("Assignment: By Shift", "Shifts", () => select("Schedule", "Rota"));
-  assert.deepEqual(await assignees(leader, "chat", 2), ["lev", "lev"]);
+  await callApi(leader, "PUT", "/schedules/rota", { name: "Rota", zone: "UTC", shifts });
+  await publishFromTemplate("Assignment: By Shift", "Shifts", () => select("Schedule", "Rota"));
+  assert.deepEqual(await assignNewCustomers(leader, "chat", 2), ["lev", "lev"]);
 });
 
 test("S4.21 a rule assigns to a specific agent", async () => {
-  await go("Dedicated Agent", "Sales", () => select("Agent", "Mallory Quinn"));
-  assert.deepEqual(await assignees(leader, "sms", 2), ["mallory", "mallory"]);
+  await publishFromTemplate("Dedicated Agent", "Sales", () => select("Agent", "Mallory Quinn"));
+  assert.deepEqual(await assignNewCustomers(leader, "sms", 2), ["mallory", "mallory"]);
 });
 
 test("S4.21 a rule assigns to the agent in a contact field, whose id is on their page", async () => {
   await page.goto(`${leader.url}/#/people/mallory`);
   const id = await page.getByText("Id:").locator("code").textContent();
-  await go("Agent from a Field", "Sales", () => page.getByLabel("Field", { exact: true }).fill("rep"));
-  const withRep = async () => (await openFor({ fields: { rep: id } }, { inbox: "sms" })).assignee;
+  await publishFromTemplate("Agent from a Field", "Sales", () => page.getByLabel("Field", { exact: true }).fill("rep"));
+  const withRep = async () => (await openConversation({ fields: { rep: id } }, { inbox: "sms" })).assignee;
   assert.deepEqual([await withRep(), await withRep()], ["mallory", "mallory"]);
-  assert.equal((await openFor()).team, "sales");
+  assert.equal((await openConversation()).team, "sales");
 });
 
 test("S4.22 a form triggers a rule", async () => {
-  await go("Leads from a Form", "Sales", () => page.getByLabel("Form", { exact: true }).fill("demo"));
-  const expected = await next("sales");
+  await publishFromTemplate("Leads from a Form", "Sales", () => page.getByLabel("Form", { exact: true }).fill("demo"));
+  const expected = await nextAgent("sales");
   const from = { address: "form@example.com", name: "Fern Dale" };
-  await call(leader, "POST", "/inboxes/chat/forms", { id: "f1", form: "demo", from });
+  await callApi(leader, "POST", "/inboxes/chat/forms", { id: "f1", form: "demo", from });
   const { items } = await get("/contacts?limit=200");
   assert.equal(items.find(({ name }) => name === from.name).owner, expected);
 });

@@ -1,19 +1,19 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { call, open, startBrowser, startCluster, write } from "./cluster.mjs";
+import { callApi, openPage, sendCustomerMessage, startBrowser, startCluster } from "./cluster.mjs";
 
 const { leader, others } = await startCluster();
 const browser = await startBrowser();
 const { url } = leader;
 
-const get = (path) => call(leader, "GET", path);
-const put = (path, body) => call(leader, "PUT", path, body);
+const get = (path) => callApi(leader, "GET", path);
+const update = (path, body) => callApi(leader, "PUT", path, body);
 const publish = async (id, body) => {
-  await put(`/rules/${id}`, body);
-  return call(leader, "POST", `/rules/${id}/publish`);
+  await update(`/rules/${id}`, body);
+  return callApi(leader, "POST", `/rules/${id}/publish`);
 };
 /** Waits for something that a page has the cluster do. */
-async function until(holds) {
+async function waitUntil(holds) {
   for (const end = Date.now() + 20_000; !(await holds()); await new Promise((done) => setTimeout(done, 50)))
     assert.ok(Date.now() < end, `in vain: ${holds}`);
 }
@@ -21,9 +21,9 @@ const opened = { on: "conversation_opened" };
 const toSales = [{ assign: { team: "sales" } }];
 
 test("VIPs on WhatsApp go round robin to Sales, and to one person if nobody is there", async () => {
-  await put("/inboxes/whatsapp", { name: "WhatsApp", channel: { kind: "whatsapp" }, assignment: { mode: "rotation", team: "support" } });
-  await put("/contacts/vera", { name: "Vera", addresses: ["+15557001"], tags: ["vip"] });
-  const page = await open(browser, `${url}/#/rules`);
+  await update("/inboxes/whatsapp", { name: "WhatsApp", channel: { kind: "whatsapp" }, assignment: { mode: "rotation", team: "support" } });
+  await update("/contacts/vera", { name: "Vera", addresses: ["+15557001"], tags: ["vip"] });
+  const page = await openPage(browser, `${url}/#/rules`);
   await page.getByRole("link", { name: /^Use Template.*: Round Robin$/ }).click();
   await page.getByLabel("Team", { exact: true }).selectOption("Sales");
   await page.getByLabel("Inbox", { exact: true }).selectOption("WhatsApp");
@@ -35,27 +35,28 @@ test("VIPs on WhatsApp go round robin to Sales, and to one person if nobody is t
   await page.getByText("is now live").waitFor();
 
   const from = { address: "+15557001" };
-  const writes = async (id) => (await call(leader, "POST", "/inboxes/whatsapp/messages", { id, direction: "inbound", from })).conversation;
+  const writes = async (id) =>
+    (await callApi(leader, "POST", "/inboxes/whatsapp/messages", { id, direction: "inbound", from })).conversation;
   const expected = (await get("/teams/sales/rotation")).next[0];
   const first = await writes("w1");
   assert.equal(first.assignee, expected);
-  assert.equal((await write(leader, "Nobody Special", "whatsapp")).conversation.team, "support");
-  for (const { agent } of (await get("/teams/sales")).members) await put(`/agents/${agent}/presence`, { status: "away" });
-  await put("/contacts/wim", { name: "Wim", addresses: ["+15557002"], tags: ["vip"] });
-  const second = await call(leader, "POST", "/inboxes/whatsapp/messages", {
+  assert.equal((await sendCustomerMessage(leader, "Nobody Special", "whatsapp")).conversation.team, "support");
+  for (const { agent } of (await get("/teams/sales")).members) await update(`/agents/${agent}/presence`, { status: "away" });
+  await update("/contacts/wim", { name: "Wim", addresses: ["+15557002"], tags: ["vip"] });
+  const second = await callApi(leader, "POST", "/inboxes/whatsapp/messages", {
     id: "w2",
     direction: "inbound",
     from: { address: "+15557002" },
   });
   assert.equal(second.conversation.assignee, "ana");
-  for (const { agent } of (await get("/teams/sales")).members) await put(`/agents/${agent}/presence`, { status: "available" });
-  assert.deepEqual(page.faults, []);
+  for (const { agent } of (await get("/teams/sales")).members) await update(`/agents/${agent}/presence`, { status: "available" });
+  assert.deepEqual(page.pageErrors, []);
 });
 
 test("what is wrong stands beside its field as one types, and keeps the rule from being published", async () => {
-  await put("/teams/empty", { name: "Empty" });
-  await put("/rules/wrong", { name: "Wrong", on: opened, steps: toSales });
-  const page = await open(browser, `${url}/#/rules/wrong`);
+  await update("/teams/empty", { name: "Empty" });
+  await update("/rules/wrong", { name: "Wrong", on: opened, steps: toSales });
+  const page = await openPage(browser, `${url}/#/rules/wrong`);
   await page.getByLabel("Assignee").selectOption("Empty");
   await page.locator(".rule-steps li .rule-finding", { hasText: "empty" }).waitFor();
   await page.getByText("This rule cannot be published:").waitFor();
@@ -67,22 +68,22 @@ test("what is wrong stands beside its field as one types, and keeps the rule fro
 });
 
 test("a rule is tried on what has come, with the way to each story, before it is in force", async () => {
-  await write(leader, "Olga Tried", "chat");
-  await put("/rules/try", { name: "Try", on: { ...opened, inbox: "chat" }, steps: toSales });
-  const page = await open(browser, `${url}/#/rules/try`);
+  await sendCustomerMessage(leader, "Olga Tried", "chat");
+  await update("/rules/try", { name: "Try", on: { ...opened, inbox: "chat" }, steps: toSales });
+  const page = await openPage(browser, `${url}/#/rules/try`);
   await page.getByRole("button", { name: "Test on the last 100" }).click();
   const all = (await get("/conversations?limit=100")).items;
-  const inChat = all.filter((one) => one.inbox === "chat").length;
+  const inChat = all.filter((item) => item.inbox === "chat").length;
   await page.getByText(`Matches ${inChat} of ${all.length}`).waitFor();
   await page.getByText("Not met: a conversation is opened in Web chat").first().waitFor();
   await page.getByRole("link", { name: "Olga Tried" }).click();
   await page.getByRole("heading", { name: "Olga Tried" }).waitFor();
-  await call(leader, "DELETE", "/rules/try");
+  await callApi(leader, "DELETE", "/rules/try");
 });
 
 test("one sees what publishing changes, and goes back to what was in force", async () => {
   await publish("back", { name: "Back", on: { ...opened, inbox: "sms" }, steps: toSales });
-  const page = await open(browser, `${url}/#/rules/back`);
+  const page = await openPage(browser, `${url}/#/rules/back`);
   await page.getByLabel("Assignee").selectOption("Support");
   await page.getByText("1 change to publish").click();
   await page.locator("del", { hasText: "Sales" }).waitFor();
@@ -94,56 +95,56 @@ test("one sees what publishing changes, and goes back to what was in force", asy
   await page.getByText("Back rolled back to the selected version").waitFor();
   assert.equal((await get("/rules/back")).live.steps[0].assign.team, "sales");
   await page.waitForFunction(() => document.querySelector("[aria-label='Assignee']")?.selectedOptions[0]?.textContent === "Sales");
-  assert.deepEqual(page.faults, []);
+  assert.deepEqual(page.pageErrors, []);
 });
 
 test("two people who write a rule at once lose nothing", async () => {
-  await put("/rules/both", { name: "Both", on: opened, steps: toSales });
-  const [one, two] = await Promise.all([open(browser, `${url}/#/rules/both`), open(browser, `${others[0].url}/#/rules/both`)]);
-  await one.getByLabel("Name", { exact: true }).fill("Ours");
+  await update("/rules/both", { name: "Both", on: opened, steps: toSales });
+  const [item, two] = await Promise.all([openPage(browser, `${url}/#/rules/both`), openPage(browser, `${others[0].url}/#/rules/both`)]);
+  await item.getByLabel("Name", { exact: true }).fill("Ours");
   await two.getByLabel("Assignee").selectOption("Support");
   const save = async (page) => {
     await page.getByRole("button", { name: "Save", exact: true }).click();
     await page.getByText("Draft saved").waitFor();
   };
   await save(two);
-  await one.getByText("changed Steps while you were editing").waitFor();
-  await save(one);
+  await item.getByText("changed Steps while you were editing").waitFor();
+  await save(item);
   const { name, steps } = await get("/rules/both");
   assert.deepEqual([name, steps[0].assign.team], ["Ours", "support"]);
-  await call(leader, "DELETE", "/rules/both");
+  await callApi(leader, "DELETE", "/rules/both");
 });
 
 test("rules are put in order by keys, paused, and removed with a way back", async () => {
-  for (const { id } of (await get("/rules")).items) await call(leader, "DELETE", `/rules/${id}`);
+  for (const { id } of (await get("/rules")).items) await callApi(leader, "DELETE", `/rules/${id}`);
   await publish("one", { name: "One", on: { ...opened, inbox: "sms" }, steps: toSales });
   await publish("two", { name: "Two", on: { ...opened, inbox: "chat" }, steps: toSales });
-  await call(leader, "PATCH", "/rules/two", { steps: [{ assign: { team: "support", otherwise: [{ close: {} }] } }] });
+  await callApi(leader, "PATCH", "/rules/two", { steps: [{ assign: { team: "support", otherwise: [{ close: {} }] } }] });
   const was = await get("/rules/two");
-  const page = await open(browser, url);
+  const page = await openPage(browser, url);
   await page.locator("h1").first().waitFor();
   await page.keyboard.press("g");
   await page.keyboard.press("u");
   await page.getByRole("button", { name: "Move Two up" }).press("Enter");
-  await until(async () => (await get("/rules")).items[0].id === "two");
-  const choose = async (name) => {
+  await waitUntil(async () => (await get("/rules")).items[0].id === "two");
+  const select = async (name) => {
     await page.getByRole("button", { name: "Actions for Two" }).press("Enter");
     await page.getByRole("button", { name, exact: true }).press("Enter");
   };
-  await choose("Pause");
+  await select("Pause");
   await page.getByText("Two paused.").waitFor();
   assert.equal((await get("/rules/two")).state, "paused");
-  await choose("Delete");
+  await select("Delete");
   await page.getByText("Two deleted.").waitFor();
   await page.getByRole("button", { name: "Undo" }).press("Enter");
   await page.getByRole("link", { name: "Two", exact: true }).waitFor();
-  await until(async () => {
+  await waitUntil(async () => {
     const { state, changed } = await get("/rules/two").catch(() => ({}));
     return state === "paused" && changed;
   });
   const { state, live, steps } = await get("/rules/two");
   assert.deepEqual({ state, live, steps }, { state: "paused", live: was.live, steps: was.steps });
-  assert.deepEqual(page.faults, []);
+  assert.deepEqual(page.pageErrors, []);
 });
 
 test("what is written as JSON is kept, and what cannot be read changes nothing", async () => {
@@ -151,8 +152,8 @@ test("what is written as JSON is kept, and what cannot be read changes nothing",
     { label: "a", webhook: { url: "https://example.com/x", save: { plan: "plan" }, otherwise: [{ jump: { to: "b" } }] } },
     { label: "b", close: {} },
   ];
-  await put("/rules/json", { name: "JSON", on: opened, steps });
-  const page = await open(browser, `${url}/#/rules/json`);
+  await update("/rules/json", { name: "JSON", on: opened, steps });
+  const page = await openPage(browser, `${url}/#/rules/json`);
   await page.locator("summary", { hasText: "Advanced settings" }).last().click();
   const text = page.getByLabel("Edit as JSON");
   const written = await text.inputValue();

@@ -4,7 +4,7 @@ import { once } from "node:events";
 import { createServer } from "node:http";
 import { text } from "node:stream/consumers";
 import { after, test } from "node:test";
-import { allowHost, call, eventually, open, startBrowser, startNode, write } from "./cluster.mjs";
+import { allowHost, callApi, eventually, openPage, sendCustomerMessage, startBrowser, startNode } from "./cluster.mjs";
 
 const cluster = await startNode();
 const browser = await startBrowser();
@@ -28,23 +28,23 @@ after(() => slack.close().closeAllConnections());
 const host = `127.0.0.1:${slack.address().port}`;
 await allowHost(cluster, host);
 
-const enter = async (page, label, value) => {
+const fillField = async (page, label, value) => {
   const form = page.locator("form", { hasText: label });
   await form.getByLabel(label).fill(value);
   await form.getByRole("button", { name: "Save" }).click();
 };
 
 test("an admin connects Slack, and an agent who opts in gets a link to the conversation", async () => {
-  await call(node, "PUT", "/agents/noor", { name: "Noor", email: "noor@example.com" });
-  const page = await open(browser, `${node.url}/#/connections`);
+  await callApi(node, "PUT", "/agents/noor", { name: "Noor", email: "noor@example.com" });
+  const page = await openPage(browser, `${node.url}/#/connections`);
   await page.getByLabel("Provider").selectOption({ label: "Notifications by Slack" });
   await page.getByRole("button", { name: "Create connector" }).click();
   await page.getByLabel("Recipient").selectOption({ label: "Noor" });
   await page.getByRole("button", { name: "Send test message" }).click();
   await page.getByText("Bot_token is not set").waitFor();
-  await enter(page, "Bot token", "xoxb-1");
+  await fillField(page, "Bot token", "xoxb-1");
   await page.getByText(/^Set .* ago/).waitFor();
-  await call(node, "PATCH", "/connectors/slack", { settings: { api: `http://${host}` } });
+  await callApi(node, "PATCH", "/connectors/slack", { settings: { api: `http://${host}` } });
   await page.getByRole("button", { name: "Send test message" }).click();
   await page.getByText("Test message sent to Noor.").waitFor();
 
@@ -53,30 +53,30 @@ test("an admin connects Slack, and an agent who opts in gets a link to the conve
     await page.getByRole("switch", { name: `${kind}: Slack` }).click();
   }
   assert.equal(await page.getByRole("switch", { name: /: Email$/ }).count(), 0, "no connector sends email");
-  const chosen = async () => {
-    const { notifications } = await call(node, "GET", "/agents/noor/preferences");
-    return Object.values(notifications).filter((one) => one.slack).length;
+  const selected = async () => {
+    const { notifications } = await callApi(node, "GET", "/agents/noor/preferences");
+    return Object.values(notifications).filter((item) => item.slack).length;
   };
-  await eventually(chosen, 2);
+  await eventually(selected, 2);
 
-  await call(node, "PUT", "/inboxes/vip", { name: "VIP", assignment: { mode: "default_assignee", agent: "noor" } });
-  await call(node, "PUT", "/agents/noor/presence", { status: "available" });
-  await write(node, "Kim Lund", "vip");
+  await callApi(node, "PUT", "/inboxes/vip", { name: "VIP", assignment: { mode: "default_assignee", agent: "noor" } });
+  await callApi(node, "PUT", "/agents/noor/presence", { status: "available" });
+  await sendCustomerMessage(node, "Kim Lund", "vip");
   await eventually(() => posted[1]?.get("text"), "Assigned to you: Kim Lund (VIP)");
   await page.goto(JSON.parse(posted[1].get("blocks"))[0].elements[0].elements[1].url);
   await page.getByRole("heading", { name: /Kim Lund/ }).waitFor();
 });
 
 test("a channel warns before it takes the only webhook, and can relay and send", async () => {
-  await call(node, "PUT", "/connectors/bot", { name: "Bot", kind: "telegram", inbox: "sms" });
-  const page = await open(browser, `${node.url}/#/connections/in/bot`);
+  await callApi(node, "PUT", "/connectors/bot", { name: "Bot", kind: "telegram", inbox: "sms" });
+  const page = await openPage(browser, `${node.url}/#/connections/in/bot`);
   await page.getByText("This provider sends messages to one URL only").waitFor();
-  await enter(page, "Relay URL", `http://${host}/hook`);
+  await fillField(page, "Relay URL", `http://${host}/hook`);
   await page.getByRole("button", { name: "Stop relaying" }).click();
   await page.getByText("This provider sends messages to one URL only").waitFor();
 
   await page.getByRole("switch", { name: "Send the assignment message to customers" }).click();
   await page.getByLabel("Bot token").waitFor();
   await page.locator(".save").getByRole("button", { name: "Save" }).click();
-  await eventually(async () => (await call(node, "GET", "/connectors/bot")).settings.assignment_message, "on");
+  await eventually(async () => (await callApi(node, "GET", "/connectors/bot")).settings.assignment_message, "on");
 });

@@ -1,21 +1,21 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { call, open, startBrowser, startNodes } from "./cluster.mjs";
+import { callApi, openPage, startBrowser, startNodes } from "./cluster.mjs";
 
 const cluster = await startNodes();
 const browser = await startBrowser();
 const { url } = cluster.leader;
 
-const saved = async (page) => {
+const saveAndWait = async (page) => {
   await page.getByRole("button", { name: "Save" }).click();
   await page.locator(".save").waitFor({ state: "hidden" });
 };
-const names = (page, wanted) =>
-  page.waitForFunction((all) => Array.from(document.querySelectorAll(".members li b"), (b) => b.textContent).join() === all, wanted);
-const members = async () => (await call(cluster.leader, "GET", "/teams/first-team")).members.map((one) => one.agent);
+const waitForNames = (page, expected) =>
+  page.waitForFunction((all) => Array.from(document.querySelectorAll(".members li b"), (b) => b.textContent).join() === all, expected);
+const fetchMembers = async () => (await callApi(cluster.leader, "GET", "/teams/first-team")).members.map((member) => member.agent);
 
 test("keys alone lead from an empty cluster to the first assignment", async () => {
-  const page = await open(browser, url);
+  const page = await openPage(browser, url);
   const { keyboard } = page;
   await page.getByText("Add your agents").waitFor();
   await page.waitForFunction(() => document.activeElement?.tagName === "INPUT");
@@ -29,45 +29,45 @@ test("keys alone lead from an empty cluster to the first assignment", async () =
   await page.getByText("Customer 1 assigned to Ana.").waitFor();
   await keyboard.press("Enter");
   await page.getByText("Customer 2 assigned to Ben.").waitFor();
-  assert.deepEqual(page.faults, []);
+  assert.deepEqual(page.pageErrors, []);
 });
 
 test("two people who change a team at once lose nothing, and see each other's change", async () => {
-  const [one, two] = await Promise.all([
-    open(browser, `${url}/#/teams/first-team`),
-    open(browser, `${cluster.others[0].url}/#/teams/first-team`),
+  const [item, two] = await Promise.all([
+    openPage(browser, `${url}/#/teams/first-team`),
+    openPage(browser, `${cluster.others[0].url}/#/teams/first-team`),
   ]);
-  await one.getByRole("button", { name: "Move Chloé up" }).press("Enter");
-  await one.getByRole("button", { name: "Move Chloé up" }).press("Enter"); // the focus goes with her
+  await item.getByRole("button", { name: "Move Chloé up" }).press("Enter");
+  await item.getByRole("button", { name: "Move Chloé up" }).press("Enter"); // the focus goes with her
   await two.getByRole("button", { name: "Remove Ben" }).click();
   await two.getByLabel("Eligible agents").selectOption("not_away");
-  await saved(two);
-  await one.getByText("changed Members and Eligible agents while you were editing").waitFor();
-  await saved(one);
-  assert.deepEqual(await members(), ["chloe", "ana"]);
-  await names(two, "Chloé,Ana");
+  await saveAndWait(two);
+  await item.getByText("changed Members and Eligible agents while you were editing").waitFor();
+  await saveAndWait(item);
+  assert.deepEqual(await fetchMembers(), ["chloe", "ana"]);
+  await waitForNames(two, "Chloé,Ana");
 
-  await one.getByLabel("Eligible agents").selectOption("anyone");
+  await item.getByLabel("Eligible agents").selectOption("anyone");
   await two.getByLabel("Eligible agents").selectOption("available");
-  await saved(two);
-  await one.getByText("also changed Eligible agents, to “Available agents only”").waitFor();
-  await one.getByRole("button", { name: "Use their value" }).click();
-  assert.equal(await one.getByLabel("Eligible agents").inputValue(), "available");
-  assert.deepEqual([...one.faults, ...two.faults], []);
+  await saveAndWait(two);
+  await item.getByText("also changed Eligible agents, to “Available agents only”").waitFor();
+  await item.getByRole("button", { name: "Use their value" }).click();
+  assert.equal(await item.getByLabel("Eligible agents").inputValue(), "available");
+  assert.deepEqual([...item.pageErrors, ...two.pageErrors], []);
 });
 
 test("a save that is refused says why beside its field, and changes nothing", async () => {
-  const page = await open(browser, `${url}/#/teams/first-team`);
+  const page = await openPage(browser, `${url}/#/teams/first-team`);
   await page.getByLabel("Accept timeout").fill("2");
   await page.getByLabel("Assignment method").selectOption("least_open");
   await page.getByRole("button", { name: "Save" }).click();
   await page.locator(".setting", { hasText: "it must be from 5 to 3600" }).waitFor();
-  const { rotation } = await call(cluster.leader, "GET", "/teams/first-team");
+  const { rotation } = await callApi(cluster.leader, "GET", "/teams/first-team");
   assert.deepEqual([rotation.offer_seconds, rotation.strategy], [0, "round_robin"]);
 });
 
 test("a week is painted, and typed", async () => {
-  const page = await open(browser, `${url}/#/schedules`);
+  const page = await openPage(browser, `${url}/#/schedules`);
   await page.getByLabel("Schedule name").fill("Office");
   await page.getByRole("button", { name: "Create schedule" }).click();
   const plot = page.locator(".plot");
@@ -78,61 +78,61 @@ test("a week is painted, and typed", async () => {
   await page.mouse.move(...point(6, 13.5), { steps: 4 });
   await page.mouse.up();
   await page.getByLabel("Office hours on Monday").fill("22-3");
-  await saved(page);
-  const { weekly } = await call(cluster.leader, "GET", "/schedules/office");
+  await saveAndWait(page);
+  const { weekly } = await callApi(cluster.leader, "GET", "/schedules/office");
   assert.deepEqual(weekly, [
     { days: ["mon"], from: "22:00", to: "03:00" },
     { days: ["tue", "wed", "thu", "fri"], from: "09:00", to: "17:00" },
     { days: ["sat", "sun"], from: "10:00", to: "14:00" },
   ]);
-  assert.deepEqual(page.faults, []);
+  assert.deepEqual(page.pageErrors, []);
 });
 
 test("a team is set up like another product, with its inbox and rules, in one change", async () => {
-  const page = await open(browser, `${url}/#/teams/first-team`);
+  const page = await openPage(browser, `${url}/#/teams/first-team`);
   await page.getByLabel("Apply a preset").selectOption("saleshiker");
   await page.getByLabel("Fallback agent").selectOption("ana");
   await page.getByRole("button", { name: "Save" }).click();
   await page.getByText("Preset saleshiker applied.").waitFor();
-  const { rotation } = await call(cluster.leader, "GET", "/teams/first-team");
-  const [inbox] = (await call(cluster.leader, "GET", "/inboxes")).items;
+  const { rotation } = await callApi(cluster.leader, "GET", "/teams/first-team");
+  const [inbox] = (await callApi(cluster.leader, "GET", "/inboxes")).items;
   assert.deepEqual([rotation.fallback.agent, rotation.per, inbox.assignment.when_owner_absent], ["ana", "inbox", "keep"]);
-  assert.deepEqual(page.faults, []);
+  assert.deepEqual(page.pageErrors, []);
 });
 
 test("where each inbox has a ring of its own, one sees whose turn it is in each", async () => {
-  await call(cluster.leader, "PUT", "/inboxes/mail", { name: "Mail", assignment: { mode: "rotation", team: "first-team" } });
-  await call(cluster.leader, "PATCH", "/teams/first-team", { rotation: { per: "inbox", order: "list" } });
+  await callApi(cluster.leader, "PUT", "/inboxes/mail", { name: "Mail", assignment: { mode: "rotation", team: "first-team" } });
+  await callApi(cluster.leader, "PATCH", "/teams/first-team", { rotation: { per: "inbox", order: "list" } });
   const from = { address: "ann@example.com" };
-  const { conversation } = await call(cluster.leader, "POST", "/inboxes/mail/messages", { id: "own-ring", direction: "inbound", from });
-  const { next } = await call(cluster.leader, "GET", "/teams/first-team/rotation?inbox=mail");
-  const page = await open(browser, `${url}/#/now/first-team`);
+  const { conversation } = await callApi(cluster.leader, "POST", "/inboxes/mail/messages", { id: "own-ring", direction: "inbound", from });
+  const { next } = await callApi(cluster.leader, "GET", "/teams/first-team/rotation?inbox=mail");
+  const page = await openPage(browser, `${url}/#/now/first-team`);
   await page.getByLabel("Rotation for").selectOption("mail");
   const first = page.locator(".turns li.first");
   await first.waitFor();
-  const people = (await call(cluster.leader, "GET", "/agents")).items;
+  const people = (await callApi(cluster.leader, "GET", "/agents")).items;
   const named = (id) => people.find((agent) => agent.id === id).name;
   await page.waitForFunction((name) => document.querySelector(".turns li.first")?.textContent.includes(name), named(next[0]));
   assert.notEqual(next[0], conversation.assignee);
-  assert.deepEqual(page.faults, []);
+  assert.deepEqual(page.pageErrors, []);
 });
 
 test("the roster shows who works, with a cover of two hours", async () => {
   const date = new Date(Date.now() + 9 * 86_400_000).toISOString().slice(0, 10);
   const days = ["mon", "tue", "wed", "thu", "fri", "sat", "sun"];
-  await call(cluster.leader, "PUT", "/schedules/covered", {
+  await callApi(cluster.leader, "PUT", "/schedules/covered", {
     name: "Covered",
     zone: "UTC",
     shifts: [{ name: "late", days, from: "14:00", to: "20:00", agents: [{ agent: "ana" }] }],
     exceptions: [{ date, shift: "late", from: "18:00", to: "20:00", agents: [{ agent: "chloe" }] }],
   });
-  const page = await open(browser, `${url}/#/schedules/covered`);
+  const page = await openPage(browser, `${url}/#/schedules/covered`);
   const roster = page.getByRole("region", { name: "Who is on shift" });
   await roster.getByRole("button", { name: "Next week" }).click();
   await roster.getByRole("listitem").filter({ hasText: "18:00–20:00" }).getByText(/^Chlo/).waitFor();
   await roster.getByRole("listitem").filter({ hasText: "14:00–18:00" }).getByText(/^Ana/).waitFor();
   assert.equal(await roster.getByRole("listitem").count(), 8);
-  assert.deepEqual(page.faults, []);
+  assert.deepEqual(page.pageErrors, []);
 });
 
 test("two people swap their duties", async () => {
@@ -145,19 +145,19 @@ test("two people swap their duties", async () => {
     rotate: "daily",
     rotate_from: "2031-03-01",
   };
-  await call(cluster.leader, "PUT", "/schedules/duty", { name: "Duty", zone: "America/New_York", shifts: [shift] });
-  const onAt = async (date) => (await call(cluster.leader, "GET", `/schedules/duty/state?at=${date}T23:30:00Z`)).shifts[0].agents;
+  await callApi(cluster.leader, "PUT", "/schedules/duty", { name: "Duty", zone: "America/New_York", shifts: [shift] });
+  const onAt = async (date) => (await callApi(cluster.leader, "GET", `/schedules/duty/state?at=${date}T23:30:00Z`)).shifts[0].agents;
   const dates = ["2031-03-08", "2031-03-09"]; // clocks change in between
   const before = [await onAt(dates[0]), await onAt(dates[1])];
   assert.notDeepEqual(before[0], before[1]);
-  const page = await open(browser, `${url}/#/schedules/duty`);
+  const page = await openPage(browser, `${url}/#/schedules/duty`);
   await page.getByText("Swap shifts between two agents").click();
-  for (const k of [0, 1]) {
-    await page.getByLabel("Agent on shift").nth(k).selectOption(before[k][0]);
-    await page.locator("details").getByLabel("Date").nth(k).fill(dates[k]);
+  for (const index of [0, 1]) {
+    await page.getByLabel("Agent on shift").nth(index).selectOption(before[index][0]);
+    await page.locator("details").getByLabel("Date").nth(index).fill(dates[index]);
   }
   await page.getByRole("button", { name: "Swap" }).click();
-  await saved(page);
+  await saveAndWait(page);
   assert.deepEqual([await onAt(dates[0]), await onAt(dates[1])], [before[1], before[0]]);
-  assert.deepEqual(page.faults, []);
+  assert.deepEqual(page.pageErrors, []);
 });

@@ -1,34 +1,34 @@
 // The reopen period, pauses after missed offers, suspension, and targets by priority and for later replies.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { call, eventually, open, startBrowser, startNode, write } from "./cluster.mjs";
-import { createDesk, save } from "./desk.mjs";
+import { callApi, eventually, openPage, sendCustomerMessage, startBrowser, startNode } from "./cluster.mjs";
+import { createDesk, saveChanges } from "./desk.mjs";
 
 const [node] = (await startNode()).nodes;
 const browser = await startBrowser();
 
 test("an agent who misses an offer is paused, and resumes with one click", async () => {
   const id = await createDesk(node, "Calls", ["Pia"], { team: { rotation: { offer_seconds: 5 } } });
-  const page = await open(browser, `${node.url}/#/teams/${id}`);
+  const page = await openPage(browser, `${node.url}/#/teams/${id}`);
   await page.getByLabel("Pause after missed offers").fill("1");
-  await save(page);
-  await write(node, "Caller", id);
-  const own = await open(browser, `${node.url}/#/inbox`, { as: "pia" });
+  await saveChanges(page);
+  await sendCustomerMessage(node, "Caller", id);
+  const own = await openPage(browser, `${node.url}/#/inbox`, { as: "pia" });
   await own.getByRole("button", { name: "Resume", exact: true }).click();
-  await eventually(async () => (await call(node, "GET", "/agents/pia")).presence.status, "available");
-  assert.deepEqual([...page.faults, ...own.faults], []);
+  await eventually(async () => (await callApi(node, "GET", "/agents/pia")).presence.status, "available");
+  assert.deepEqual([...page.pageErrors, ...own.pageErrors], []);
 });
 
 test("the forms save a reopen period, a suspension and further targets", async () => {
   const id = await createDesk(node, "Mail", ["Sam"], { inbox: { service_level: { within_seconds: 3600 } } });
-  const page = await open(browser, `${node.url}/#/inboxes/${id}`);
+  const page = await openPage(browser, `${node.url}/#/inboxes/${id}`);
   await page.getByText("Advanced settings").click();
   await page.getByLabel("Reopen period").selectOption({ label: "Never reopen" });
   await page.getByLabel("Later replies within").fill("7200");
   await page.getByRole("button", { name: "Add priority" }).click();
   await page.getByLabel(/^First reply(?! within)/).fill("900");
-  await save(page);
-  const { assignment, service_level: level } = await call(node, "GET", `/inboxes/${id}`);
+  await saveChanges(page);
+  const { assignment, service_level: level } = await callApi(node, "GET", `/inboxes/${id}`);
   assert.deepEqual(
     [assignment.reopen_within_seconds, level.next_within_seconds, level.by_priority],
     [0, 7200, [{ priority: 9, within_seconds: 900, next_within_seconds: null }]],
@@ -36,7 +36,7 @@ test("the forms save a reopen period, a suspension and further targets", async (
 
   await page.goto(`${node.url}/#/people/sam`);
   await page.getByRole("switch", { name: /^Suspended/ }).click();
-  await save(page);
-  assert.equal((await call(node, "GET", "/agents/sam")).suspended, true);
-  assert.deepEqual(page.faults, []);
+  await saveChanges(page);
+  assert.equal((await callApi(node, "GET", "/agents/sam")).suspended, true);
+  assert.deepEqual(page.pageErrors, []);
 });

@@ -2,12 +2,12 @@
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
-import { open } from "./cluster.mjs";
+import { openPage } from "./cluster.mjs";
 
 const tutorial = readFileSync(new URL("../../manual/tutorial.md", import.meta.url), "utf8");
 
 /** Returns `text`, and fails unless the tutorial contains it. */
-function quoted(text) {
+function requireInTutorial(text) {
   assert.ok(tutorial.includes(text), `tutorial.md does not contain: ${text}`);
   return text;
 }
@@ -19,18 +19,18 @@ function quoted(text) {
 export async function followTutorial(browser, node, { screenshot = async () => {}, ...settings } = {}) {
   const unused = new Set(Array.from(tutorial.matchAll(/\*\*(.+?)\*\*/g), ([, name]) => name));
   const label = (name) => {
-    quoted(`**${name}**`);
+    requireInTutorial(`**${name}**`);
     unused.delete(name);
     return name;
   };
-  const page = await open(browser, node.url, settings);
+  const page = await openPage(browser, node.url, settings);
   const control = (role, name) => page.getByRole(role, { name: label(name), exact: true });
   const image = (name, of = page) => {
-    quoted(`(images/tutorial-${name}.webp)`);
+    requireInTutorial(`(images/tutorial-${name}.webp)`);
     return screenshot(`tutorial-${name}`, of);
   };
   const sendAnother = async (customer, agent) => {
-    quoted(`| ${customer} | ${agent} |`);
+    requireInTutorial(`| ${customer} | ${agent} |`);
     await control("button", "Send another test message").click();
     await page.getByText(`${customer} assigned to ${agent}.`).waitFor();
   };
@@ -38,14 +38,14 @@ export async function followTutorial(browser, node, { screenshot = async () => {
   // Steps 1 and 2: add three agents.
   await control("heading", "Add your agents").waitFor();
   for (const name of ["Ana Ruiz", "Ben Carter", "Chloe Martin"]) {
-    await control("textbox", "Name").fill(quoted(name));
+    await control("textbox", "Name").fill(requireInTutorial(name));
     await control("button", "Add").click();
   }
   assert.deepEqual(await page.locator("main option:checked").allTextContents(), [label("SMS"), label("Round robin")]);
 
   // Step 3: send test messages.
   await control("button", "Send a test message").click();
-  await page.getByText(quoted("Customer 1 assigned to Ana Ruiz.")).waitFor();
+  await page.getByText(requireInTutorial("Customer 1 assigned to Ana Ruiz.")).waitFor();
   await sendAnother("Customer 2", "Ben Carter");
   await sendAnother("Customer 3", "Chloe Martin");
   await sendAnother("Customer 4", "Ana Ruiz");
@@ -72,7 +72,7 @@ export async function followTutorial(browser, node, { screenshot = async () => {
   await control("link", "Overview").click();
   await control("heading", "Decisions").waitFor();
   const decision = page.locator(".stream li", { hasText: "Customer 5" });
-  await decision.getByText(quoted("next in rotation, skipped Ben Carter (away)")).waitFor();
+  await decision.getByText(requireInTutorial("next in rotation, skipped Ben Carter (away)")).waitFor();
   await page.locator(".turns li", { hasText: "Ana Ruiz" }).getByText("3", { exact: true }).waitFor(); // open conversations
   await image("overview");
 
@@ -86,7 +86,7 @@ export async function followTutorial(browser, node, { screenshot = async () => {
   await control("link", "Reports").click();
   await control("heading", "Assignment fairness").waitFor();
   const row = (agent) => page.locator(".turns-report tbody tr", { hasText: agent });
-  await row("Ben Carter").getByText(quoted("1 fewer turn: away (1).")).waitFor();
+  await row("Ben Carter").getByText(requireInTutorial("1 fewer turn: away (1).")).waitFor();
   for (const [agent, turns] of Object.entries({ "Ana Ruiz": 3, "Ben Carter": 1, "Chloe Martin": 2 }))
     assert.match(await row(agent).ariaSnapshot(), new RegExp(`${turns} taken, fair share 2\\b`));
   await page.locator(".turns-report").scrollIntoViewIfNeeded();
@@ -99,8 +99,8 @@ export async function followTutorial(browser, node, { screenshot = async () => {
   const [, curl] = /```sh\n(curl .*?)```/s.exec(tutorial);
   execFileSync("sh", ["-c", curl.replace("http://127.0.0.1:4600", node.url)]);
   await control("link", "Overview").click();
-  await page.locator(".stream li", { hasText: quoted("Dana Holt assigned to Ben Carter") }).waitFor();
+  await page.locator(".stream li", { hasText: requireInTutorial("Dana Holt assigned to Ben Carter") }).waitFor();
 
   assert.deepEqual([...unused], [], "labels in tutorial.md that no step uses");
-  assert.deepEqual(page.faults, []);
+  assert.deepEqual(page.pageErrors, []);
 }

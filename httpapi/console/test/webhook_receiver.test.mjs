@@ -8,16 +8,16 @@ import { join } from "node:path";
 import { after, test } from "node:test";
 import { fileURLToPath, pathToFileURL } from "node:url";
 
-const console_ = fileURLToPath(new URL("..", import.meta.url));
+const consoleDir = fileURLToPath(new URL("..", import.meta.url));
 const folder = mkdtempSync(join(tmpdir(), "rondo-receiver-"));
 after(() => rmSync(folder, { recursive: true }));
 
 test("the receiver of the page knows what Rondo has sent", async () => {
-  const [, shown] = /```ts\n(.*?)```/s.exec(readFileSync(join(console_, "../manual/events.md"), "utf8"));
+  const [, shown] = /```ts\n(.*?)```/s.exec(readFileSync(join(consoleDir, "../manual/events.md"), "utf8"));
   writeFileSync(join(folder, "package.json"), '{ "type": "module" }');
   writeFileSync(join(folder, "receiver.ts"), shown);
   const strict = ["--strict", "--target", "es2022", "--module", "nodenext", "--lib", "es2022,dom", "--types", ""];
-  execFileSync(join(console_, "node_modules/.bin/tsc"), [...strict, "receiver.ts"], { cwd: folder, stdio: "inherit" });
+  execFileSync(join(consoleDir, "node_modules/.bin/tsc"), [...strict, "receiver.ts"], { cwd: folder, stdio: "inherit" });
   const { sentByRondo } = await import(pathToFileURL(join(folder, "receiver.js")));
 
   const secret = "whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw";

@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { call, open, startBrowser, startNode } from "./cluster.mjs";
-import { assignees, createDesk } from "./desk.mjs";
+import { callApi, openPage, startBrowser, startNode } from "./cluster.mjs";
+import { assignNewCustomers, createDesk } from "./desk.mjs";
 
 const [node] = (await startNode()).nodes;
 const browser = await startBrowser();
 const team = await createDesk(node, "Trial", ["Ida", "Jon"]);
-await assignees(node, team, 12);
+await assignNewCustomers(node, team, 12);
 
 const tryChanges = async (page) => {
   await page.getByRole("button", { name: "Try on last week" }).click();
@@ -15,7 +15,7 @@ const tryChanges = async (page) => {
 const cells = (dialog, name) => dialog.getByRole("row", { name }).first().getByRole("cell").allTextContents();
 
 test("a team's unsaved capacity is tried on last week, and stays unsaved", async () => {
-  const page = await open(browser, `${node.url}/#/teams/${team}`);
+  const page = await openPage(browser, `${node.url}/#/teams/${team}`);
   await page.getByLabel(/^Capacity/).fill("2");
   const dialog = await tryChanges(page);
   await dialog.getByText("Customers would have waited longer.").waitFor();
@@ -23,7 +23,7 @@ test("a team's unsaved capacity is tried on last week, and stays unsaved", async
   assert.deepEqual(await cells(dialog, /^Never assigned/), ["0", "0", "8"]);
   await dialog.getByRole("button", { name: "Close" }).click();
   await page.getByRole("button", { name: "Discard" }).click();
-  assert.equal((await call(node, "GET", `/teams/${team}`)).capacity.open, null);
+  assert.equal((await callApi(node, "GET", `/teams/${team}`)).capacity.open, null);
 
   await page.getByRole("button", { name: "Estimate" }).click();
   await page.getByText("The team has no capacity").waitFor();
@@ -34,21 +34,21 @@ test("a team's unsaved capacity is tried on last week, and stays unsaved", async
 });
 
 test("an unpublished rule and an unsaved schedule are tried too", async () => {
-  await call(node, "PUT", "/rules/to-ida", {
+  await callApi(node, "PUT", "/rules/to-ida", {
     name: "To Ida",
     on: { on: "conversation_opened", inbox: team },
     steps: [{ assign: { agent: "ida" } }],
   });
-  const page = await open(browser, `${node.url}/#/rules/to-ida`);
+  const page = await openPage(browser, `${node.url}/#/rules/to-ida`);
   const dialog = await tryChanges(page);
   await dialog.locator(".verdict").waitFor();
   assert.deepEqual(await cells(dialog, /^Ida/), ["6", "6", "+612"]);
   await page.keyboard.press("Escape");
-  assert.equal((await call(node, "GET", "/rules/to-ida")).state, "draft");
+  assert.equal((await callApi(node, "GET", "/rules/to-ida")).state, "draft");
 
-  await call(node, "PUT", "/schedules/trial", { name: "Trial", zone: "UTC" });
+  await callApi(node, "PUT", "/schedules/trial", { name: "Trial", zone: "UTC" });
   await page.goto(`${node.url}/#/schedules/trial`);
   await page.getByRole("button", { name: "Add shift" }).click();
   await (await tryChanges(page)).getByText("Customers would have waited about as long.").waitFor();
-  assert.deepEqual(page.faults, []);
+  assert.deepEqual(page.pageErrors, []);
 });

@@ -1,18 +1,18 @@
 import { takesKey } from "../../client/rondo";
-import { api, me, self } from "./api";
-import { shellWord } from "./command";
-import type { Said } from "./said";
+import { api, currentAgentId, currentUser } from "./api";
+import { shellQuote } from "./command";
+import type { RequestDescription } from "./requestDescription";
 
 /**
  * Returns a request as a curl command. It refers to the token by variable and never contains it. Requests that
  * are not idempotent get an idempotency key, so curl can retry them.
  */
-export function curlOf({ name, address, body }: Said): string {
+export function toCurlCommand({ name, address, body }: RequestDescription): string {
   const method = name.slice(0, name.indexOf(" "));
   const words = method === "GET" ? ["curl", "-OJ"] : ["curl", "-X", method]; // GET is only used for downloads
-  if (self.value?.controlled) words.push("-H", '"Authorization: Bearer $RONDO_TOKEN"');
-  else if (me()) words.push("-H", shellWord(`Rondo-Actor: agent:${me()}`));
+  if (currentUser.value?.controlled) words.push("-H", '"Authorization: Bearer $RONDO_TOKEN"');
+  else if (currentAgentId()) words.push("-H", shellQuote(`Rondo-Actor: agent:${currentAgentId()}`));
   if (method === "POST" && takesKey(name)) words.push("--retry", "5", "-H", '"Idempotency-Key: $(date +%s%N)$RANDOM"');
-  if (body !== undefined) words.push("-H", "'Content-Type: application/json'", "-d", shellWord(JSON.stringify(body)));
-  return [...words, shellWord(api.node + address)].join(" ");
+  if (body !== undefined) words.push("-H", "'Content-Type: application/json'", "-d", shellQuote(JSON.stringify(body)));
+  return [...words, shellQuote(api.node + address)].join(" ");
 }

@@ -1,66 +1,66 @@
 import { effect, type Signal, signal } from "@preact/signals";
 import { type Customer, NoAnswer } from "../../client/rondo";
-import { api, may } from "./api";
-import { listen, toldIndex } from "./stream";
+import { api, hasPermission } from "./api";
+import { deliveredIndex, subscribeToEvents } from "./stream";
 
 // Customer names by conversation. Screens request them one at a time, and the lookups are batched.
-const found = new Map<string, Signal<Customer | undefined>>();
-const asked: string[] = [];
+const customerCache = new Map<string, Signal<Customer | undefined>>();
+const pendingIds: string[] = [];
 
-const most = 200;
+const maxBatchSize = 200;
 const timeout = 2_000;
 
-async function readAsked(): Promise<void> {
-  const ids = asked.splice(0, most);
-  if (asked.length) queueMicrotask(readAsked);
-  const query = { conversations: ids.join(","), consistency: "stale", min_index: toldIndex() } as const;
+async function fetchPendingCustomers(): Promise<void> {
+  const ids = pendingIds.splice(0, maxBatchSize);
+  if (pendingIds.length) queueMicrotask(fetchPendingCustomers);
+  const query = { conversations: ids.join(","), consistency: "stale", min_index: deliveredIndex() } as const;
   try {
-    const answer = await api.call("GET /v1/customers", { query });
-    for (const customer of answer.data.items) {
-      const row = found.get(customer.conversation);
+    const response = await api.call("GET /v1/customers", { query });
+    for (const customer of response.data.items) {
+      const row = customerCache.get(customer.conversation);
       if (row) row.value = customer;
     }
-  } catch (wrong) {
-    if (wrong instanceof NoAnswer) for (const id of ids) ask(id);
+  } catch (error) {
+    if (error instanceof NoAnswer) for (const id of ids) requestCustomer(id);
   }
 }
 
-function ask(conversation: string): void {
-  if (!asked.length) queueMicrotask(readAsked);
-  asked.push(conversation);
+function requestCustomer(conversation: string): void {
+  if (!pendingIds.length) queueMicrotask(fetchPendingCustomers);
+  pendingIds.push(conversation);
 }
 
 // A renamed, merged or erased contact must not keep its old name on the screen.
-listen(
+subscribeToEvents(
   ({ type, data }) => {
     if (!type.startsWith("contact.")) return;
-    for (const [id, row] of found) if ([data.contact, data.merged].includes(row.peek()?.contact ?? "")) ask(id);
+    for (const [id, row] of customerCache) if ([data.contact, data.merged].includes(row.peek()?.contact ?? "")) requestCustomer(id);
   },
-  () => found.clear(),
+  () => customerCache.clear(),
 );
 
 /** Returns the customer of a conversation, or undefined while loading or without permission. */
-export function customerOf(conversation: string): Customer | undefined {
-  let row = found.get(conversation);
+export function getCustomer(conversation: string): Customer | undefined {
+  let row = customerCache.get(conversation);
   if (!row) {
     row = signal(undefined);
-    found.set(conversation, row);
-    if (may("contacts.read")) ask(conversation);
+    customerCache.set(conversation, row);
+    if (hasPermission("contacts.read")) requestCustomer(conversation);
   }
   return row.value;
 }
 
 /** Returns the customer's name, or the conversation's origin if there is no name. */
 export function customerName(conversation: string | null): string {
-  const customer = conversation ? customerOf(conversation) : undefined;
+  const customer = conversation ? getCustomer(conversation) : undefined;
   return customer?.name ?? customer?.address ?? customer?.contact ?? "…";
 }
 
 /** Resolves to the customer's name once it has loaded, or to a fallback after a timeout. */
-export function whenNamed(conversation: string): Promise<string> {
+export function loadCustomerName(conversation: string): Promise<string> {
   return new Promise((done) => {
     const stop = effect(() => {
-      if (customerOf(conversation)) done(customerName(conversation));
+      if (getCustomer(conversation)) done(customerName(conversation));
     });
     setTimeout(() => {
       done(customerName(conversation));

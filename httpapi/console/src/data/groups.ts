@@ -1,14 +1,14 @@
 import { computed } from "@preact/signals";
 import type { Group } from "../../client/rondo";
 import { api } from "./api";
-import { live } from "./live";
+import { createLiveSignal } from "./live";
 
-const all = live(
-  async (fresh) => (await api.all("GET /v1/groups", { query: fresh })).items,
+const allGroups = createLiveSignal(
+  async (freshness) => (await api.all("GET /v1/groups", { query: freshness })).items,
   (event) => event.type.startsWith("group.") || event.type === "agent.removed" || event.type.startsWith("team."),
 );
 
 /** Groups by id. */
-export const groups = computed(() => new Map<string, Group>(all.value.value?.map((group) => [group.id, group])));
+export const groups = computed(() => new Map<string, Group>(allGroups.value.value?.map((group) => [group.id, group])));
 
 export const groupName = (id: string) => groups.value.get(id)?.name ?? id;

@@ -6,7 +6,7 @@ import { useLive } from "./live";
 export function useOffers(): Offer[] {
   const offers = useLive(
     "offers",
-    async (fresh) => (await api.all("GET /v1/offers", { query: fresh })).items,
+    async (freshness) => (await api.all("GET /v1/offers", { query: freshness })).items,
     (event) => event.type.startsWith("offer."),
   );
   return offers.value ?? [];

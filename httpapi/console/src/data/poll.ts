@@ -1,18 +1,18 @@
 import { useEffect, useRef, useState } from "preact/hooks";
 
-export interface Polled<T> {
+export interface PolledData<T> {
   /** The latest data, or undefined until the first load. */
   value: T | undefined;
   /** The error of the last load, if it failed. */
-  wrong: unknown;
+  error: unknown;
   /** Reloads immediately. */
-  again: () => void;
+  reload: () => void;
 }
 
 /** Polls while the page is visible. Use it for data that changes without an event. */
-export function usePolled<T>(read: () => Promise<T>, everyMs: number): Polled<T> {
-  const [now, setNow] = useState<{ value: T | undefined; wrong: unknown }>({ value: undefined, wrong: undefined });
-  const again = useRef<() => void>(() => undefined);
+export function usePolled<T>(read: () => Promise<T>, intervalMs: number): PolledData<T> {
+  const [now, setNow] = useState<{ value: T | undefined; error: unknown }>({ value: undefined, error: undefined });
+  const reload = useRef<() => void>(() => undefined);
   useEffect(() => {
     let timer = 0;
     let stopped = false;
@@ -21,20 +21,20 @@ export function usePolled<T>(read: () => Promise<T>, everyMs: number): Polled<T>
       if (!document.hidden) {
         try {
           const value = await read();
-          if (!stopped) setNow({ value, wrong: undefined });
-        } catch (wrong) {
-          if (!stopped) setNow(({ value }) => ({ value, wrong }));
+          if (!stopped) setNow({ value, error: undefined });
+        } catch (error) {
+          if (!stopped) setNow(({ value }) => ({ value, error }));
         }
       }
       clearTimeout(timer);
-      if (!stopped) timer = window.setTimeout(run, everyMs);
+      if (!stopped) timer = window.setTimeout(run, intervalMs);
     };
-    again.current = run;
+    reload.current = run;
     void run();
     return () => {
       stopped = true;
       clearTimeout(timer);
     };
-  }, [everyMs]);
-  return { ...now, again: () => again.current() };
+  }, [intervalMs]);
+  return { ...now, reload: () => reload.current() };
 }

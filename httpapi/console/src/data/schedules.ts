@@ -6,7 +6,7 @@ import { useLive } from "./live";
 export function useSchedules(): Schedule[] | undefined {
   return useLive(
     "schedules",
-    async (fresh) => (await api.all("GET /v1/schedules", { query: fresh })).items,
+    async (freshness) => (await api.all("GET /v1/schedules", { query: freshness })).items,
     (event) => /^(schedule|shift|agent\.removed|group)/.test(event.type),
   ).value;
 }

@@ -1,13 +1,13 @@
 import { signal } from "@preact/signals";
 import { type Event, isBehind } from "../../client/rondo";
-import { api, self } from "./api";
-import { heard } from "./clock";
-import { site } from "./site";
+import { api, currentUser } from "./api";
+import { baseUrl } from "./baseUrl";
+import { syncClock } from "./clock";
 
 // Tabs of the same user share one event stream, because browsers limit connections per host. One tab reads the
 // stream and broadcasts to the others. When it closes, another tab resumes after the last event it received.
 
-type Told =
+type StreamMessage =
   | { kind: "event"; event: Event }
   | { kind: "position"; id: string }
   | { kind: "reset"; id: string }
@@ -23,92 +23,92 @@ export interface StreamState {
   before: string;
 }
 
-export const stream = signal<StreamState>({ node: "", lostAt: undefined, before: "" });
+export const streamState = signal<StreamState>({ node: "", lostAt: undefined, before: "" });
 
 /** All events up to this id have been delivered. */
 let position: string | undefined;
 
 const listeners = new Set<(event: Event) => void>();
-const resets = new Set<() => void>();
+const resetListeners = new Set<() => void>();
 
 /** The min_index that makes a read at least as recent as the delivered events. */
-export const toldIndex = () => Number.parseInt(position ?? "0", 10);
+export const deliveredIndex = () => Number.parseInt(position ?? "0", 10);
 
 /** Calls a listener with each event, once and in order. Returns a function that unsubscribes. */
-export function listen(listener: (event: Event) => void, onReset: () => void): () => void {
+export function subscribeToEvents(listener: (event: Event) => void, onReset: () => void): () => void {
   listeners.add(listener);
-  resets.add(onReset);
+  resetListeners.add(onReset);
   return () => {
     listeners.delete(listener);
-    resets.delete(onReset);
+    resetListeners.delete(onReset);
   };
 }
 
-let reads = false;
+let ownsStream = false;
 /** Whether this tab reads the stream for all tabs. */
-export const reading = () => reads;
+export const isStreamOwner = () => ownsStream;
 
-let begun: () => void = () => {};
+let markStarted: () => void = () => {};
 /** Resolves when the stream has started. Data loaded after that misses no updates. */
-export const streaming = new Promise<void>((done) => {
-  begun = done;
+export const streamStarted = new Promise<void>((done) => {
+  markStarted = done;
 });
 
-function take(told: Told): void {
-  switch (told.kind) {
+function handleMessage(message: StreamMessage): void {
+  switch (message.kind) {
     case "event":
-      if (position && !isBehind(told.event.id, position)) return;
-      position = told.event.id;
-      heard(told.event.time);
-      for (const listener of listeners) listener(told.event);
+      if (position && !isBehind(message.event.id, position)) return;
+      position = message.event.id;
+      syncClock(message.event.time);
+      for (const listener of listeners) listener(message.event);
       return;
     case "position":
-      if (!position || isBehind(told.id, position)) position = told.id;
-      begun();
+      if (!position || isBehind(message.id, position)) position = message.id;
+      markStarted();
       return;
     case "reset":
-      position = told.id; // after a restore, the position can move backwards
-      for (const onReset of resets) onReset();
+      position = message.id; // after a restore, the position can move backwards
+      for (const onReset of resetListeners) onReset();
       return;
     case "state":
-      stream.value = told.state;
+      streamState.value = message.state;
   }
 }
 
 export function startStream(): void {
-  const name = `rondo:${site}:${self.value?.actor}`;
+  const name = `rondo:${baseUrl}:${currentUser.value?.actor}`;
   const channel = new BroadcastChannel(name);
-  const tell = (told: Told) => {
-    channel.postMessage(told);
-    take(told);
+  const broadcast = (message: StreamMessage) => {
+    channel.postMessage(message);
+    handleMessage(message);
   };
-  channel.onmessage = ({ data }: MessageEvent<Told>) => {
-    if (data.kind !== "hello") take(data);
-    else if (reads && position) {
-      channel.postMessage({ kind: "state", state: stream.value } satisfies Told);
-      channel.postMessage({ kind: "position", id: position } satisfies Told);
+  channel.onmessage = ({ data }: MessageEvent<StreamMessage>) => {
+    if (data.kind !== "hello") handleMessage(data);
+    else if (ownsStream && position) {
+      channel.postMessage({ kind: "state", state: streamState.value } satisfies StreamMessage);
+      channel.postMessage({ kind: "position", id: position } satisfies StreamMessage);
     }
   };
   const read = async () => {
-    reads = true;
-    await follow(tell);
-    reads = false;
+    ownsStream = true;
+    await followStream(broadcast);
+    ownsStream = false;
   };
   // The Web Locks API is available only over HTTPS and on localhost.
   if (navigator.locks) void navigator.locks.request(name, read);
   else void read();
-  channel.postMessage({ kind: "hello" } satisfies Told);
+  channel.postMessage({ kind: "hello" } satisfies StreamMessage);
 }
 
-function follow(tell: (told: Told) => void): Promise<void> {
-  const state = (change: Partial<StreamState>) => tell({ kind: "state", state: { ...stream.value, ...change } });
+function followStream(broadcast: (message: StreamMessage) => void): Promise<void> {
+  const state = (change: Partial<StreamState>) => broadcast({ kind: "state", state: { ...streamState.value, ...change } });
   return api.follow(
     {
-      onEvent: (event) => tell({ kind: "event", event }),
-      onPosition: (id) => tell({ kind: "position", id }),
-      onReset: (_, id) => tell({ kind: "reset", id }),
+      onEvent: (event) => broadcast({ kind: "event", event }),
+      onPosition: (id) => broadcast({ kind: "position", id }),
+      onReset: (_, id) => broadcast({ kind: "reset", id }),
       onOpen: (node) => state({ node, lostAt: undefined }),
-      onLost: (node) => state({ node: "", lostAt: stream.value.lostAt ?? Date.now(), before: node }),
+      onLost: (node) => state({ node: "", lostAt: streamState.value.lostAt ?? Date.now(), before: node }),
       onRefused: (problem) => problem.status === 401 && location.reload(), // reloading redirects to the sign-in page
     },
     new AbortController().signal,

@@ -1,22 +1,23 @@
 import type { ComponentChildren } from "preact";
 import { useEffect, useErrorBoundary, useRef } from "preact/hooks";
-import { me, reload, self } from "../data/api";
+import { currentAgentId, currentUser, reloadPage } from "../data/api";
 import { myOffers, unreadConversations, unreadNotifications } from "../data/attention";
-import { known } from "../data/directory";
-import { fill, t } from "../texts";
-import { Banner } from "./Banner";
-import { Find } from "./find/Find";
+import { directoryStatus } from "../data/directory";
+import { interpolate, t } from "../texts";
 import { Navigation } from "./Navigation";
 import { Offers } from "./Offers";
 import { route } from "./route";
-import { home, type Screen, screenAt } from "./screens";
+import { StatusBanner } from "./StatusBanner";
+import { findScreen, homeScreen, type Screen } from "./screens";
+import { Search } from "./search/Search";
 import { Toast } from "./toast";
 
 export function Frame() {
   const [name = "", ...rest] = route.value;
   // Without access control, the role is in the directory. Waiting for it avoids a flash of another role's screens.
-  const roleKnown = Boolean(self.value?.role) || !me() || known.value.ready || Boolean(known.value.wrong);
-  const screen = name === "" ? home() : screenAt(name);
+  const roleKnown =
+    Boolean(currentUser.value?.role) || !currentAgentId() || directoryStatus.value.ready || Boolean(directoryStatus.value.error);
+  const screen = name === "" ? homeScreen() : findScreen(name);
   const main = useRef<HTMLElement>(null);
   const shown = useRef(name);
   useEffect(() => {
@@ -25,19 +26,19 @@ export function Frame() {
     scrollTo(0, 0);
     if (!main.current?.contains(document.activeElement)) main.current?.focus({ preventScroll: true });
   }, [name]);
-  if (!roleKnown) return <Banner />;
+  if (!roleKnown) return <StatusBanner />;
   return (
     <>
       <TabTitle screen={screen} />
-      <Banner />
+      <StatusBanner />
       <Navigation current={screen} skip={() => main.current?.focus()} />
       <main ref={main} tabIndex={-1}>
         <Offers />
-        <Boundary>
-          <Shown screen={screen} rest={rest} />
-        </Boundary>
+        <ErrorBoundary>
+          <ActiveScreen screen={screen} rest={rest} />
+        </ErrorBoundary>
       </main>
-      <Find />
+      <Search />
       <Toast />
     </>
   );
@@ -54,42 +55,42 @@ function TabTitle({ screen }: { screen: Screen | undefined }) {
   return null;
 }
 
-function Shown({ screen, rest }: { screen: Screen | undefined; rest: string[] }) {
+function ActiveScreen({ screen, rest }: { screen: Screen | undefined; rest: string[] }) {
   if (!screen)
     return (
       <div class="empty">
-        <h1>{t.shell.nowhere}</h1>
+        <h1>{t.shell.pageNotFound}</h1>
         <p>
           <a class="link" href="#/">
-            {fill(t.frame.goTo, { screen: home()?.title() ?? "Rondo" })}
+            {interpolate(t.frame.goTo, { screen: homeScreen()?.title() ?? "Rondo" })}
           </a>
         </p>
       </div>
     );
-  if (screen.alone) return <screen.View rest={rest} />;
-  const { ready, wrong } = known.value;
-  if (!ready && wrong) return <NotLoaded wrong={wrong} />;
-  if (!ready && !screen.early) return <Loading title={screen.title()} />;
+  if (screen.worksWithoutDirectory) return <screen.View rest={rest} />;
+  const { ready, error } = directoryStatus.value;
+  if (!ready && error) return <LoadError error={error} />;
+  if (!ready && !screen.rendersWhileLoading) return <Loading title={screen.title()} />;
   return <screen.View rest={rest} />;
 }
 
 /** Replaces a screen that throws while rendering. Without a boundary, each later render would append another copy of the screen. */
-function Boundary({ children }: { children: ComponentChildren }) {
-  const [wrong, reset] = useErrorBoundary((error) => reportError(error));
+function ErrorBoundary({ children }: { children: ComponentChildren }) {
+  const [error, reset] = useErrorBoundary((error) => reportError(error));
   useEffect(() => {
-    if (!wrong) return;
+    if (!error) return;
     addEventListener("hashchange", reset);
     return () => removeEventListener("hashchange", reset);
-  }, [wrong]);
-  return wrong ? <NotLoaded wrong={wrong} /> : children;
+  }, [error]);
+  return error ? <LoadError error={error} /> : children;
 }
 
-export function NotLoaded({ wrong }: { wrong?: unknown }) {
+export function LoadError({ error }: { error?: unknown }) {
   return (
     <div class="empty">
       <h1>{t.shell.notLoaded}</h1>
-      {wrong instanceof Error && <p>{wrong.message}</p>}
-      <button type="button" class="button main" onClick={reload}>
+      {error instanceof Error && <p>{error.message}</p>}
+      <button type="button" class="button main" onClick={reloadPage}>
         {t.shell.tryAgain}
       </button>
     </div>

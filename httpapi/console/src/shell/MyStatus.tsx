@@ -1,11 +1,11 @@
 import { useState } from "preact/hooks";
 import type { Agent } from "../../client/rondo";
-import { act } from "../data/acts";
-import { now } from "../data/clock";
-import { Status } from "../parts/Face";
-import { aboutStatus } from "../parts/presence";
-import { fill, t } from "../texts";
-import { Choice } from "./Choice";
+import { StatusIcon } from "../components/Avatar";
+import { describeStatus } from "../components/presence";
+import { runAction } from "../data/actions";
+import { clusterNow } from "../data/clock";
+import { interpolate, t } from "../texts";
+import { MenuChoice } from "./MenuChoice";
 
 type Presence = Agent["presence"];
 
@@ -13,20 +13,20 @@ const hour = 3_600_000;
 const statuses = ["available", "in_break", "away", "unavailable"] as const;
 
 /** Sets the user's own status, with a reason and a duration. */
-export function MyStatus({ agent: { id, presence }, close }: { agent: Agent; close: () => void }) {
+export function MyStatus({ agent: { id, presence }, onClose }: { agent: Agent; onClose: () => void }) {
   const [reason, setReason] = useState("");
   const [hours, setHours] = useState("0");
   const become = (status: Presence["status"]) => {
-    close();
+    onClose();
     const back = status === "available";
-    const until = !back && hours !== "0" ? new Date(now() + Number(hours) * hour).toISOString() : null;
+    const until = !back && hours !== "0" ? new Date(clusterNow() + Number(hours) * hour).toISOString() : null;
     const body = { status, reason: (!back && reason.trim()) || null, until };
-    const done = back ? t.me.back : fill(t.me.away, { status: t.status[status] ?? status });
-    void act("PUT /v1/agents/{id}/presence", { path: { id }, body }, { done });
+    const successMessage = back ? t.userMenu.back : interpolate(t.userMenu.away, { status: t.status[status] ?? status });
+    void runAction("PUT /v1/agents/{id}/presence", { path: { id }, body }, { successMessage });
   };
   const endWrapUp = () => {
-    close();
-    void act("DELETE /v1/agents/{id}/wrap-up", { path: { id } }, { done: t.quotas.wrapUpEnded });
+    onClose();
+    void runAction("DELETE /v1/agents/{id}/wrap-up", { path: { id } }, { successMessage: t.quotas.wrapUpEnded });
   };
   return (
     <>
@@ -36,22 +36,22 @@ export function MyStatus({ agent: { id, presence }, close }: { agent: Agent; clo
         </button>
       )}
       <label class="set">
-        {t.me.reason}
+        {t.userMenu.reason}
         <input value={reason} maxLength={60} onInput={(event) => setReason(event.currentTarget.value)} />
       </label>
-      <Choice
-        name={t.me.until}
+      <MenuChoice
+        name={t.userMenu.until}
         value={hours}
         options={[
-          ["0", t.me.untilOpen],
+          ["0", t.userMenu.untilOpen],
           ["0.25", t.span.minutes(15)],
           ["1", t.span.hours(1, 0)],
           ["4", t.span.hours(4, 0)],
           ["24", t.span.days(1)],
         ]}
-        choose={setHours}
+        onSelect={setHours}
       />
-      <p class="small dim">{t.me.status}</p>
+      <p class="small dim">{t.userMenu.status}</p>
       {statuses.map((status) => (
         <button
           key={status}
@@ -60,10 +60,10 @@ export function MyStatus({ agent: { id, presence }, close }: { agent: Agent; clo
           aria-pressed={presence.status === status}
           onClick={() => become(status)}
         >
-          <Status of={status} />
+          <StatusIcon status={status} />
           <span>
             {t.status[status]}{" "}
-            <span class="small dim">{presence.status === status && status !== "available" && aboutStatus(presence)}</span>
+            <span class="small dim">{presence.status === status && status !== "available" && describeStatus(presence)}</span>
           </span>
         </button>
       ))}

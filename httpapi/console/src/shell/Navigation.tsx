@@ -1,17 +1,22 @@
+import { Icon } from "../components/Icon";
+import { Logo } from "../components/MiniRing";
 import { unreadConversations, unreadNotifications } from "../data/attention";
-import { Icon } from "../parts/Icon";
-import { Logo } from "../parts/MiniRing";
 import { t } from "../texts";
-import { FindButton } from "./find/Find";
-import { Me } from "./Me";
-import { at } from "./route";
-import { type Entry, home, isSetting, navigation, onPhones, type Screen, screenAt } from "./screens";
+import { routeUrl } from "./route";
+import { findScreen, homeScreen, isSetting, type NavEntry, navigationEntries, phoneNavItemCount, type Screen } from "./screens";
+import { SearchButton } from "./search/Search";
+import { UserMenu } from "./UserMenu";
 
 /** The menu: daily work, then settings. On a phone, the entries that do not fit are in the user menu. */
 export function Navigation({ current, skip }: { current: Screen | undefined; skip: () => void }) {
-  const entries = navigation();
-  const link = (entry: Entry) => (
-    <Link key={entry.at} entry={entry} current={entry.at === current?.at} roomy={entries.indexOf(entry) >= onPhones} />
+  const entries = navigationEntries();
+  const link = (entry: NavEntry) => (
+    <NavLink
+      key={entry.route}
+      entry={entry}
+      current={entry.route === current?.route}
+      desktopOnly={entries.indexOf(entry) >= phoneNavItemCount}
+    />
   );
   const settings = entries.filter(isSetting);
   const notifications = unreadNotifications.value;
@@ -20,31 +25,31 @@ export function Navigation({ current, skip }: { current: Screen | undefined; ski
       <a class="skip" href={location.hash || "#/"} onClick={skip}>
         {t.shell.skip}
       </a>
-      <a class="logo" href={at(home()?.at ?? "")}>
+      <a class="logo" href={routeUrl(homeScreen()?.route ?? "")}>
         <Logo /> Rondo
       </a>
-      <FindButton />
+      <SearchButton />
       {entries.filter((entry) => !isSetting(entry)).map(link)}
       {settings.length > 0 && <p class="nav-heading roomy">{t.frame.settings}</p>}
       {settings.map(link)}
       <span class="grow roomy" />
-      {notifications > 0 && screenAt("inbox") && (
-        <a class="to roomy" href={at("inbox", "told")}>
+      {notifications > 0 && findScreen("inbox") && (
+        <a class="to roomy" href={routeUrl("inbox", "told")}>
           <Icon name="bell" />
           <span class="cut">{t.frame.notifications(notifications)}</span>
         </a>
       )}
-      <Me />
+      <UserMenu />
     </nav>
   );
 }
 
-function Link({ entry, current, roomy }: { entry: Entry; current: boolean; roomy: boolean }) {
-  const unread = entry.at === "inbox" ? unreadConversations.value : 0;
+function NavLink({ entry, current, desktopOnly }: { entry: NavEntry; current: boolean; desktopOnly: boolean }) {
+  const unread = entry.route === "inbox" ? unreadConversations.value : 0;
   return (
     <a
-      class={roomy ? "to roomy" : "to"}
-      href={at(entry.at)}
+      class={desktopOnly ? "to roomy" : "to"}
+      href={routeUrl(entry.route)}
       aria-current={current ? "page" : undefined}
       title={unread ? t.frame.unread(unread) : undefined}
     >

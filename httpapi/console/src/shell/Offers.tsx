@@ -1,13 +1,13 @@
 import type { Offer } from "../../client/rondo";
-import { act } from "../data/acts";
+import { Interpolate } from "../components/Interpolate";
+import { Menu } from "../components/Menu";
+import { runAction } from "../data/actions";
 import { myOffers } from "../data/attention";
-import { now, second } from "../data/clock";
+import { clusterNow, secondTick } from "../data/clock";
 import { customerName } from "../data/customers";
-import { nameOf, rings, teamName } from "../data/directory";
-import { Menu } from "../parts/Menu";
-import { Say } from "../parts/Say";
-import { fill, t } from "../texts";
-import { at } from "./route";
+import { agentName, rings, teamName } from "../data/directory";
+import { interpolate, t } from "../texts";
+import { routeUrl } from "./route";
 
 /** The current agent's open offers. They stay at the top of every screen. */
 export function Offers() {
@@ -18,30 +18,35 @@ export function Offers() {
         {offers.length > 0 && t.frame.offerWaits}
       </p>
       {offers.map((offer) => (
-        <Card key={offer.id} offer={offer} />
+        <OfferCard key={offer.id} offer={offer} />
       ))}
     </div>
   );
 }
 
 /** An offer card with a countdown. */
-function Card({ offer }: { offer: Offer }) {
+function OfferCard({ offer }: { offer: Offer }) {
   const path = { id: offer.id };
   const customer = customerName(offer.conversation);
   const after = rings.value.get(offer.team ?? "")?.next.find((agent) => agent !== offer.agent);
   const accept = async () => {
-    const done = await act("POST /v1/offers/{id}/accept", { path, body: {} } as never, { done: fill(t.act.yours, { customer }) });
-    if (done && offer.conversation) location.hash = at("inbox", "mine", offer.conversation);
+    const done = await runAction("POST /v1/offers/{id}/accept", { path, body: {} } as never, {
+      successMessage: interpolate(t.actions.yours, { customer }),
+    });
+    if (done && offer.conversation) location.hash = routeUrl("inbox", "mine", offer.conversation);
   };
-  const decline = (reason: string) => void act("POST /v1/offers/{id}/decline", { path, body: { reason } }, { done: t.inbox.declined });
+  const decline = (reason: string) =>
+    void runAction("POST /v1/offers/{id}/decline", { path, body: { reason } }, { successMessage: t.inbox.declined });
   return (
     <section class="asked-card" aria-label={`${t.inbox.asked}: ${customer}`}>
-      <Countdown offer={offer} />
+      <OfferCountdown offer={offer} />
       <div class="grow">
         <h2>
-          <Say text={t.inbox.wants} parts={{ customer: <bdi>{customer}</bdi> }} />
+          <Interpolate text={t.inbox.newOffer} values={{ customer: <bdi>{customer}</bdi> }} />
         </h2>
-        <p class="soft">{fill(after ? t.inbox.thenTo : t.inbox.yourTurn, { team: teamName(offer.team), agent: nameOf(after) })}</p>
+        <p class="soft">
+          {interpolate(after ? t.inbox.thenTo : t.inbox.yourTurn, { team: teamName(offer.team), agent: agentName(after) })}
+        </p>
       </div>
       <button type="button" class="button main" data-key="a" onClick={accept}>
         {t.inbox.accept} <kbd>A</kbd>
@@ -75,16 +80,16 @@ function Card({ offer }: { offer: Offer }) {
 }
 
 const radius = 24;
-const around = 2 * Math.PI * radius;
+const circumference = 2 * Math.PI * radius;
 
-function Countdown({ offer }: { offer: Offer }) {
-  second.value;
-  const [made, end] = [Date.parse(offer.made_at ?? ""), Date.parse(offer.expires_at ?? "")];
-  const left = Math.max(0, end - now());
+function OfferCountdown({ offer }: { offer: Offer }) {
+  secondTick.value;
+  const [created, end] = [Date.parse(offer.made_at ?? ""), Date.parse(offer.expires_at ?? "")];
+  const left = Math.max(0, end - clusterNow());
   return (
     <svg class="countdown" width="56" height="56" viewBox="-28 -28 56 56" role="img" aria-label={t.span.seconds(Math.ceil(left / 1000))}>
-      <circle class="edge" r={radius} stroke-dasharray={`${(around * left) / (end - made)} ${around}`} />
-      <circle class="left" r={radius} stroke-dasharray={`${(around * left) / (end - made)} ${around}`} />
+      <circle class="edge" r={radius} stroke-dasharray={`${(circumference * left) / (end - created)} ${circumference}`} />
+      <circle class="left" r={radius} stroke-dasharray={`${(circumference * left) / (end - created)} ${circumference}`} />
       <text y="5">{Math.ceil(left / 1000)}</text>
     </svg>
   );

@@ -1,4 +1,4 @@
-import { site } from "../data/site";
+import { baseUrl } from "../data/baseUrl";
 
 /** The build replaces this with the files that are imported on demand, separated by spaces. See vite.config.ts. */
 const files = "__LAZY_FILES__";
@@ -9,6 +9,6 @@ const files = "__LAZY_FILES__";
  */
 export function preloadScreens(): void {
   if (import.meta.env.DEV) return;
-  for (const href of Array.from(files.matchAll(/\S+/g), ([file]) => `${site}/console/${file}`))
+  for (const href of Array.from(files.matchAll(/\S+/g), ([file]) => `${baseUrl}/console/${file}`))
     document.head.append(Object.assign(document.createElement("link"), { rel: "modulepreload", fetchPriority: "low", href }));
 }

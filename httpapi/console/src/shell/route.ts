@@ -20,19 +20,20 @@ export const route = computed(() =>
 );
 
 /** Builds the URL of a screen. */
-export const at = (...parts: string[]) => `#/${parts.map(encodeURIComponent).join("/")}`;
+export const routeUrl = (...segments: string[]) => `#/${segments.map(encodeURIComponent).join("/")}`;
 
 /** The parameters of a URL, by name. Empty values are left out of links. */
-export type Params = Record<string, string | undefined>;
+export type RouteParams = Record<string, string | undefined>;
 
 /** The parameters after the route, such as { team: "sales" } for #/conversations?team=sales. */
-export const params = computed<Params>(() => Object.fromEntries(new URLSearchParams(/\?(.*)/.exec(hash.value)?.[1])));
+export const routeParams = computed<RouteParams>(() => Object.fromEntries(new URLSearchParams(/\?(.*)/.exec(hash.value)?.[1])));
 
 /** Formats parameters as a query string, without the question mark. Commas stay readable. */
-export const queryString = (given: Params) =>
-  Object.entries(given)
+export const queryString = (params: RouteParams) =>
+  Object.entries(params)
     .flatMap(([name, value]) => (value ? `${name}=${encodeURIComponent(value).replaceAll("%2C", ",")}` : []))
     .join("&");
 
 /** Builds the URL of a screen with parameters. */
-export const atWith = (screen: string, given: Params) => [at(screen), queryString(given)].filter(Boolean).join("?");
+export const routeUrlWithParams = (screen: string, params: RouteParams) =>
+  [routeUrl(screen), queryString(params)].filter(Boolean).join("?");

@@ -1,36 +1,36 @@
 import { signal } from "@preact/signals";
 import type { ComponentChildren } from "preact";
-import type { Change } from "../data/change";
-import { CopyAs } from "../parts/CopyAs";
+import { CopyAsCommandMenu } from "../components/CopyAsCommandMenu";
+import type { WriteRequest } from "../data/writeRequest";
 
-interface Said {
+interface ToastMessage {
   text: ComponentChildren;
   action: { name: string; run: () => void } | undefined;
   /** The request, so that it can be shown as a command. */
-  change: Change | undefined;
+  change: WriteRequest | undefined;
 }
 
-const said = signal<Said | undefined>(undefined);
+const currentToast = signal<ToastMessage | undefined>(undefined);
 let timer = 0;
 
 /** Shows a toast with an optional action. */
-export function say(text: ComponentChildren, action?: Said["action"], change?: Change, durationMs = 8000): void {
-  said.value = { text, action, change };
+export function showToast(text: ComponentChildren, action?: ToastMessage["action"], change?: WriteRequest, durationMs = 8000): void {
+  currentToast.value = { text, action, change };
   clearTimeout(timer);
-  timer = window.setTimeout(leave, durationMs);
+  timer = window.setTimeout(dismissWhenIdle, durationMs);
 }
 
 /** The toast stays open while the user interacts with it. */
-function leave(): void {
-  if (document.querySelector("#toast :is(:hover, :focus)")) timer = window.setTimeout(leave, 2000);
-  else said.value = undefined;
+function dismissWhenIdle(): void {
+  if (document.querySelector("#toast :is(:hover, :focus)")) timer = window.setTimeout(dismissWhenIdle, 2000);
+  else currentToast.value = undefined;
 }
 
 export function Toast() {
-  const now = said.value;
+  const now = currentToast.value;
   const act = () => {
     now?.action?.run();
-    said.value = undefined;
+    currentToast.value = undefined;
   };
   return (
     <div id="toast">
@@ -43,7 +43,7 @@ export function Toast() {
             </button>
           )}
         </p>
-        {now?.change && <CopyAs key={now} of={now.change} />}
+        {now?.change && <CopyAsCommandMenu key={now} request={now.change} />}
       </div>
     </div>
   );

@@ -3,7 +3,7 @@ import type { Texts } from "./en";
 export const accounts: Texts["accounts"] = {
   title: "Firmen",
   one: "Firma",
-  about:
+  description:
     "Kontakte mit derselben E-Mail-Domain oder demselben Firmennamen bilden automatisch eine Firma. Speichern Sie eine Firma, um ihr einen festen Betreuer, mehrere Domains oder Tags zu geben.",
   create: "Neue Firma",
   id: "ID",
@@ -13,7 +13,7 @@ export const accounts: Texts["accounts"] = {
   derived: "Betreuer des ersten Kontakts",
   ownedBy: "betreut von {agent}",
   remove: "Firma löschen",
-  removing: "{account} löschen? Die Kontakte behalten ihre Betreuer.",
+  confirmDelete: "{account} löschen? Die Kontakte behalten ihre Betreuer.",
   fields: { name: "Name", domains: "E-Mail-Domains", owner: "Firmenbetreuer", tags: "Tags" },
   domainsHint: "Beispiel: acme.com, acme.de. Subdomains sind eingeschlossen.",
   settings: "Einstellungen für Firmen",

@@ -2,7 +2,7 @@
 export const accounts = {
   title: "Accounts",
   one: "Account",
-  about:
+  description:
     "Contacts with the same email domain or company form an account automatically. Save an account to give it a fixed owner, several domains or tags.",
   create: "New account",
   id: "ID",
@@ -12,7 +12,7 @@ export const accounts = {
   derived: "Owner of the first contact",
   ownedBy: "owned by {agent}",
   remove: "Delete account",
-  removing: "Delete {account}? Its contacts keep their owners.",
+  confirmDelete: "Delete {account}? Its contacts keep their owners.",
   fields: { name: "Name", domains: "Email domains", owner: "Account owner", tags: "Tags" },
   domainsHint: "For example: acme.com, acme.de. Subdomains are included.",
   settings: "Account settings",

@@ -1,11 +1,11 @@
 import type { Texts } from "./en";
 
-const count = (n: number, one: string, more: string) => (n === 1 ? one : more.replace("{n}", String(n)));
+const plural = (n: number, singular: string, pluralForm: string) => (n === 1 ? singular : pluralForm.replace("{n}", String(n)));
 
 const allHealthy = (nodes: number) =>
   nodes === 1 ? "Der Knoten ist fehlerfrei." : nodes === 2 ? "Beide Knoten sind fehlerfrei." : `Alle ${nodes} Knoten sind fehlerfrei.`;
 const tolerance = (n: number) =>
-  `Der Cluster toleriert ${n === 0 ? "keinen Knotenausfall" : count(n, "1 Knotenausfall", "{n} Knotenausfälle")}.`;
+  `Der Cluster toleriert ${n === 0 ? "keinen Knotenausfall" : plural(n, "1 Knotenausfall", "{n} Knotenausfälle")}.`;
 
 export const cluster: Texts["cluster"] = {
   title: "Cluster",
@@ -17,7 +17,7 @@ export const cluster: Texts["cluster"] = {
   isLeader: "Leader",
   follows: "Follower",
   noVote: "ohne Stimmrecht",
-  silent: "nicht erreichbar",
+  unreachable: "nicht erreichbar",
   state: {
     well: ({ nodes, may_fail }) => `${allHealthy(nodes.length)} ${tolerance(may_fail)}`,
     impaired: ({ may_fail, accepts_work }) =>
@@ -49,7 +49,7 @@ export const cluster: Texts["cluster"] = {
   open: "Die Zugriffskontrolle ist deaktiviert und der Cluster ist von anderen Rechnern erreichbar. Jeder Client hat Vollzugriff.",
   toAccess: "Zugriffskontrolle einrichten",
   paused: {
-    says: "Webhook-Zustellungen sind pausiert. Ausstehende Zustellungen: {n}.",
+    message: "Webhook-Zustellungen sind pausiert. Ausstehende Zustellungen: {n}.",
     resume: "Zustellungen fortsetzen",
     drop: "Fortsetzen und {n} aus der Zeit vor dem Backup verwerfen",
     resumed: "Die Webhook-Zustellungen werden fortgesetzt.",
@@ -63,8 +63,8 @@ export const cluster: Texts["cluster"] = {
     finished: "Das Upgrade ist abgeschlossen. Neue Funktionen sind aktiviert.",
   },
   noRegion: "Keine Region",
-  answersYou: "verbundener Knoten",
-  pace: {
+  connectedNode: "verbundener Knoten",
+  replication: {
     catchesUp: "holt auf, {behind} Rückstand",
     until: "holt auf, {behind} Rückstand, noch etwa {left}",
     stuck: "stockt, {behind} Rückstand",
@@ -77,8 +77,8 @@ export const cluster: Texts["cluster"] = {
     missed: "Der Webhook {webhook} hat Ereignisse verpasst, zuletzt um {time}.",
     look: "Webhook anzeigen",
   },
-  facts: {
-    away: "Netzwerklatenz",
+  metrics: {
+    roundTrip: "Netzwerklatenz",
     lag: "Replikationsrückstand",
     clock: "Zeitabweichung",
     disk: "Datenträger",
@@ -87,12 +87,12 @@ export const cluster: Texts["cluster"] = {
     started: "Laufzeit",
     version: "Version",
   },
-  entries: (n) => (n === 0 ? "keiner" : count(n, "1 Eintrag", "{n} Einträge")),
+  entries: (n) => (n === 0 ? "keiner" : plural(n, "1 Eintrag", "{n} Einträge")),
   clock: (ms) =>
     Math.abs(ms) < 100 ? "synchron" : `geht ${(Math.abs(ms) / 1000).toFixed(1).replace(".", ",")} s ${ms > 0 ? "vor" : "nach"}`,
   freeOf: "{free} von {total} frei",
-  handOver: "Zum Leader machen",
-  handing: "Wird übertragen …",
+  transferLeadership: "Zum Leader machen",
+  transferring: "Wird übertragen …",
   removeIt: "Entfernen",
   remove: "{node} endgültig entfernen",
   removed: "{node} wurde entfernt. Beenden Sie den Prozess, falls er noch läuft.",
@@ -106,7 +106,7 @@ export const cluster: Texts["cluster"] = {
   },
   snapshot: {
     title: "Backup",
-    about: "Laden Sie einen Snapshot des Clusterzustands herunter. Mit „rondo restore“ erstellen Sie daraus einen neuen Cluster.",
+    description: "Laden Sie einen Snapshot des Clusterzustands herunter. Mit „rondo restore“ erstellen Sie daraus einen neuen Cluster.",
     save: "Snapshot herunterladen",
     saved: "{name} wurde heruntergeladen ({size}).",
     gotOf: "{got} von etwa {about}",
@@ -117,7 +117,7 @@ export const cluster: Texts["cluster"] = {
     days: "Geschlossene Konversationen werden nach {n} Tagen ohne Aktivität gelöscht.",
     copied: "Jede Konversation wird zuvor im Backup-Speicher archiviert.",
     noCopy: "Die Konversationen werden nicht archiviert.",
-    forgotten: "Bisher gelöscht: {n}.",
+    deletedSoFar: "Bisher gelöscht: {n}.",
     due: "Zur Löschung fällig: {n}.",
     dueMore: "Zur Löschung fällig: mindestens {n}.",
     stay: "Die Löschung ist ausgesetzt: {problem}",
@@ -159,12 +159,12 @@ export const cluster: Texts["cluster"] = {
     start:
       "Erstellen Sie zuerst Tokens für Ihre Integrationen. Führen Sie dann diesen Befehl auf einem Knoten aus, um die Zugriffskontrolle zu aktivieren. Er gibt das erste Admin-Token einmalig aus.",
     copyStart: "Befehl kopieren",
-    strangers: "Clients, die diesen Knoten in den letzten 24 Stunden ohne Token aufgerufen haben und den Zugriff verlieren",
+    unknownClients: "Clients, die diesen Knoten in den letzten 24 Stunden ohne Token aufgerufen haben und den Zugriff verlieren",
     people: "Benutzer melden sich mit ihrem eigenen Passwort an. Einladungslinks und Rollen verwalten Sie unter",
     tokens: "API-Tokens",
-    about: "Integrationen authentifizieren sich mit einem Token. Die Rolle des Tokens bestimmt die Berechtigungen.",
+    description: "Integrationen authentifizieren sich mit einem Token. Die Rolle des Tokens bestimmt die Berechtigungen.",
     none: "Es gibt noch keine Tokens.",
-    gone: "Dieses Token existiert nicht mehr.",
+    notFound: "Dieses Token existiert nicht mehr.",
     name: "Name des Tokens",
     create: "Token erstellen",
     role: "Rolle",
@@ -177,10 +177,10 @@ export const cluster: Texts["cluster"] = {
     until: "gültig bis {time}",
     secret: "Kopieren Sie dieses Token und bewahren Sie es sicher auf. Es wird nicht erneut angezeigt.",
     copySecret: "Token kopieren",
-    exchange: "Secret erneuern",
-    exchanged: "Das bisherige Secret bleibt noch 24 Stunden gültig.",
+    rotateSecret: "Secret erneuern",
+    secretRotated: "Das bisherige Secret bleibt noch 24 Stunden gültig.",
     revoke: "Token widerrufen",
-    revoking: "Clients, die {token} verwenden, verlieren innerhalb einer Sekunde den Zugriff.",
+    confirmRevoke: "Clients, die {token} verwenden, verlieren innerhalb einer Sekunde den Zugriff.",
     revoked: "{token} wurde widerrufen.",
     all: "Alle",
     forever: "Nie",
@@ -205,14 +205,14 @@ export const cluster: Texts["cluster"] = {
 
   audit: {
     title: "Audit-Log",
-    about: "Hier sehen Sie die Anfragen an den Cluster, die neuesten zuerst.",
+    description: "Hier sehen Sie die Anfragen an den Cluster, die neuesten zuerst.",
     who: "Akteur",
     anybody: "Alle",
     outcome: "Ergebnis",
     outcomes: { any: "Alle", done: "Erfolgreich", refused: "Abgelehnt", failed: "Fehlgeschlagen (evtl. ausgeführt)" },
     none: "Es gibt keine weiteren Einträge.",
     more: "Mehr laden",
-    silent: "Die Einträge von {nodes} konnten nicht geladen werden. Mit „rondo audit“ lesen Sie das Audit-Log aller Knoten.",
+    unreachable: "Die Einträge von {nodes} konnten nicht geladen werden. Mit „rondo audit“ lesen Sie das Audit-Log aller Knoten.",
     attempted: "hat {method} {what} versucht",
     did: {
       PUT: "hat {what} gespeichert",

@@ -3,7 +3,7 @@
 import type { AuditEntry, ClusterHealth, Node, OperatorDeed, TokenPatch, WebhookTrouble } from "../../client/rondo";
 import type { Labels } from "./labels";
 
-const count = (n: number, one: string, more: string) => (n === 1 ? one : more.replace("{n}", String(n)));
+const plural = (n: number, singular: string, pluralForm: string) => (n === 1 ? singular : pluralForm.replace("{n}", String(n)));
 
 /** The fields of the cluster's health that the status line uses. */
 type Health = Pick<ClusterHealth, "nodes" | "voters" | "healthy" | "may_fail" | "accepts_work">;
@@ -11,7 +11,7 @@ type Health = Pick<ClusterHealth, "nodes" | "voters" | "healthy" | "may_fail" | 
 const allHealthy = (nodes: number) =>
   nodes === 1 ? "The node is healthy." : nodes === 2 ? "Both nodes are healthy." : `All ${nodes} nodes are healthy.`;
 const tolerance = (n: number) =>
-  n === 0 ? "The cluster cannot tolerate a node failure." : `The cluster can tolerate ${count(n, "1 node failure", "{n} node failures")}.`;
+  n === 0 ? "The cluster cannot tolerate a node failure." : `The cluster can tolerate ${plural(n, "1 node failure", "{n} node failures")}.`;
 
 export const cluster = {
   title: "Cluster",
@@ -23,7 +23,7 @@ export const cluster = {
   isLeader: "leader",
   follows: "follower",
   noVote: "non-voter",
-  silent: "unreachable",
+  unreachable: "unreachable",
   /** The status line, by cluster state. `unknown` is shown when no node responds. */
   state: {
     well: ({ nodes, may_fail }: Health) => `${allHealthy(nodes.length)} ${tolerance(may_fail)}`,
@@ -55,7 +55,7 @@ export const cluster = {
   open: "Access control is off and this cluster is reachable from other machines. Anyone who can connect has full access.",
   toAccess: "Set up access control",
   paused: {
-    says: "Webhook deliveries are paused. Pending deliveries: {n}.",
+    message: "Webhook deliveries are paused. Pending deliveries: {n}.",
     resume: "Resume deliveries",
     drop: "Resume and discard {n} from before the backup",
     resumed: "Webhook deliveries resumed.",
@@ -68,8 +68,8 @@ export const cluster = {
     finished: "Upgrade finished. New features are enabled.",
   },
   noRegion: "No region",
-  answersYou: "connected node",
-  pace: {
+  connectedNode: "connected node",
+  replication: {
     catchesUp: "catching up, {behind} behind",
     until: "catching up, {behind} behind, about {left} left",
     stuck: "stalled, {behind} behind",
@@ -82,8 +82,8 @@ export const cluster = {
     missed: "Webhook {webhook} missed events, most recently at {time}.",
     look: "View webhook",
   } satisfies Record<WebhookTrouble["trouble"] | "look", string>,
-  facts: {
-    away: "Round-trip time",
+  metrics: {
+    roundTrip: "Round-trip time",
     lag: "Replication lag",
     clock: "Clock skew",
     disk: "Disk",
@@ -92,11 +92,11 @@ export const cluster = {
     started: "Uptime",
     version: "Version",
   },
-  entries: (n: number) => (n === 0 ? "none" : count(n, "1 entry", "{n} entries")),
+  entries: (n: number) => (n === 0 ? "none" : plural(n, "1 entry", "{n} entries")),
   clock: (ms: number) => (Math.abs(ms) < 100 ? "in sync" : `${(Math.abs(ms) / 1000).toFixed(1)} s ${ms > 0 ? "ahead" : "behind"}`),
   freeOf: "{free} of {total} free",
-  handOver: "Transfer leadership",
-  handing: "Transferring…",
+  transferLeadership: "Transfer leadership",
+  transferring: "Transferring…",
   removeIt: "Remove",
   remove: "Remove {node} permanently",
   removed: "{node} removed. Stop its process if it is still running.",
@@ -108,7 +108,7 @@ export const cluster = {
   } satisfies Record<Node["if_removed"], string>,
   snapshot: {
     title: "Backup",
-    about: "Download a snapshot of the cluster’s state. Use “rondo restore” to create a new cluster from it.",
+    description: "Download a snapshot of the cluster’s state. Use “rondo restore” to create a new cluster from it.",
     save: "Download snapshot",
     saved: "Downloaded {name} ({size}).",
     gotOf: "{got} of about {about}",
@@ -119,7 +119,7 @@ export const cluster = {
     days: "Closed conversations are deleted after {n} days of inactivity.",
     copied: "Each conversation is archived to backup storage first.",
     noCopy: "Conversations are not archived.",
-    forgotten: "Deleted so far: {n}.",
+    deletedSoFar: "Deleted so far: {n}.",
     due: "Due for deletion: {n}.",
     dueMore: "Due for deletion: {n} or more.",
     stay: "Deletion is on hold: {problem}",
@@ -161,12 +161,12 @@ export const cluster = {
     start:
       "Create tokens for your integrations first. Then run this command on a node to turn on access control. It prints the first admin token only once.",
     copyStart: "Copy command",
-    strangers: "Clients that sent requests to this node without a token in the last 24 hours and will lose access",
+    unknownClients: "Clients that sent requests to this node without a token in the last 24 hours and will lose access",
     people: "Users sign in with their own password. Manage invitation links and roles under",
     tokens: "API tokens",
-    about: "Integrations authenticate with a token. The token’s role determines its permissions.",
+    description: "Integrations authenticate with a token. The token’s role determines its permissions.",
     none: "No tokens yet.",
-    gone: "This token no longer exists.",
+    notFound: "This token no longer exists.",
     name: "Token name",
     create: "Create token",
     role: "Role",
@@ -179,10 +179,10 @@ export const cluster = {
     until: "expires {time}",
     secret: "Copy this token and store it securely. It will not be shown again.",
     copySecret: "Copy token",
-    exchange: "Rotate secret",
-    exchanged: "The previous secret remains valid for 24 hours.",
+    rotateSecret: "Rotate secret",
+    secretRotated: "The previous secret remains valid for 24 hours.",
     revoke: "Revoke token",
-    revoking: "Clients that use {token} will lose access within a second.",
+    confirmRevoke: "Clients that use {token} will lose access within a second.",
     revoked: "{token} revoked.",
     all: "All",
     forever: "Never",
@@ -207,7 +207,7 @@ export const cluster = {
 
   audit: {
     title: "Audit log",
-    about: "Requests made to the cluster, newest first.",
+    description: "Requests made to the cluster, newest first.",
     who: "Actor",
     anybody: "Anyone",
     outcome: "Outcome",
@@ -219,7 +219,7 @@ export const cluster = {
     } satisfies Record<AuditEntry["outcome"] | "any", string>,
     none: "No more entries.",
     more: "Load more",
-    silent: "Entries from {nodes} could not be loaded. Use “rondo audit” to read the audit log of all nodes.",
+    unreachable: "Entries from {nodes} could not be loaded. Use “rondo audit” to read the audit log of all nodes.",
     attempted: "attempted {method} {what}",
     /** Entries by the last segment of a POST route, or else by HTTP method. */
     did: {

@@ -1,25 +1,25 @@
 import type { Texts } from "./en";
 import { mailboxFields } from "./mailboxes.de";
 
-const count = (n: number, one: string, more: string) => (n === 1 ? one : more.replace("{n}", String(n)));
+const plural = (n: number, singular: string, pluralForm: string) => (n === 1 ? singular : pluralForm.replace("{n}", String(n)));
 
 export const connections: Texts["connections"] = {
   title: "Verbindungen",
-  about: "Empfangen Sie Nachrichten aus Ihren Kanälen und senden Sie Ereignisse an andere Systeme.",
+  description: "Empfangen Sie Nachrichten aus Ihren Kanälen und senden Sie Ereignisse an andere Systeme.",
 
   in: {
     title: "Konnektoren",
-    about: "Empfangen Sie Nachrichten aus WhatsApp, per E-Mail, aus Ihrem Helpdesk und von weiteren Anbietern.",
+    description: "Empfangen Sie Nachrichten aus WhatsApp, per E-Mail, aus Ihrem Helpdesk und von weiteren Anbietern.",
     none: "Es gibt noch keine Konnektoren. Wählen Sie einen Anbieter aus, um die Anleitung zur Einrichtung zu sehen.",
     name: "Name",
     create: "Konnektor erstellen",
     provider: "Anbieter",
     inbox: "Postfach",
     noInbox: "Ein Konnektor liefert Nachrichten an ein Postfach. Erstellen Sie zuerst eines unter",
-    gone: "Dieser Konnektor existiert nicht mehr.",
+    notFound: "Dieser Konnektor existiert nicht mehr.",
     last: "Die letzte Zustellung ist vor {time} eingegangen.",
     never: "Es sind noch keine Zustellungen eingegangen.",
-    refused: (n) => count(n, "1 Zustellung wurde vor {time} abgelehnt.", "{n} Zustellungen wurden abgelehnt (zuletzt vor {time})."),
+    rejected: (n) => plural(n, "1 Zustellung wurde vor {time} abgelehnt.", "{n} Zustellungen wurden abgelehnt (zuletzt vor {time})."),
     why: {
       not_set_up: "Die Einrichtung ist unvollständig.",
       wrong_method: "Die HTTP-Methode war nicht POST.",
@@ -120,10 +120,10 @@ export const connections: Texts["connections"] = {
     },
     public: "Der Anbieter muss diese URL aus dem Internet erreichen können. Geben Sie andernfalls die öffentliche URL Ihres Clusters ein:",
     notPublic: "Der Anbieter benötigt eine aus dem Internet erreichbare HTTPS-URL. Geben Sie die öffentliche URL Ihres Clusters ein:",
-    wordNeeded: "Der Anbieter authentifiziert sich mit einem Verifizierungstoken.",
-    wordHidden: "Das Verifizierungstoken ist festgelegt und kann nicht erneut angezeigt werden.",
+    tokenNeeded: "Der Anbieter authentifiziert sich mit einem Verifizierungstoken.",
+    tokenHidden: "Das Verifizierungstoken ist festgelegt und kann nicht erneut angezeigt werden.",
 
-    abouts: {
+    stepDescriptions: {
       api: "Geben Sie Folgendes ein, um Konversationen im Helpdesk zuzuweisen und verpasste Nachrichten abzurufen:",
       token: "Wenn Sie statt eines OAuth-Clients ein vorhandenes API-Token verwenden, geben Sie Folgendes ein:",
       fetch:
@@ -165,8 +165,8 @@ export const connections: Texts["connections"] = {
     },
     write: "Speichern",
     writing: "Hier einfügen",
-    make: "Token generieren",
-    makeNew: "Neues Token generieren",
+    generateToken: "Token generieren",
+    regenerateToken: "Neues Token generieren",
     shownOnce: "Kopieren Sie das Verifizierungstoken jetzt. Es wird nicht erneut angezeigt.",
     set: "Vor {time} festgelegt.",
     before: "Das bisherige Secret ist bis {time} gültig.",
@@ -193,18 +193,18 @@ export const connections: Texts["connections"] = {
       mapping: "Feldzuordnung (JSON)",
     },
     remove: "Konnektor löschen",
-    removing: "Zustellungen von {name} werden künftig abgelehnt. Bestehende Konversationen bleiben erhalten.",
+    confirmDelete: "Zustellungen von {name} werden künftig abgelehnt. Bestehende Konversationen bleiben erhalten.",
   },
 
   out: {
     title: "Webhooks",
-    about:
+    description:
       "Senden Sie Ereignisse an andere Systeme. Gespeicherte Ereignisse werden der Reihe nach zugestellt, fehlgeschlagene Zustellungen werden wiederholt.",
     none: "Es gibt noch keine Webhooks. Geben Sie eine URL ein und wählen Sie die zu sendenden Ereignisse aus.",
     name: "Name",
     url: "Endpunkt-URL",
     create: "Webhook erstellen",
-    gone: "Dieser Webhook existiert nicht mehr.",
+    notFound: "Dieser Webhook existiert nicht mehr.",
     on: "Zuletzt vor {time} zugestellt.",
     quiet: "Es gab noch keine passenden Ereignisse.",
     offBecause: {
@@ -222,18 +222,18 @@ export const connections: Texts["connections"] = {
     turnOn: "Webhook aktivieren",
     isOn: "Der Webhook wurde aktiviert. Ausstehende Ereignisse werden jetzt gesendet.",
     waits: (n, exact) =>
-      exact ? count(n, "1 Ereignis steht aus.", "{n} Ereignisse stehen aus.") : `Mindestens ${n} Ereignisse stehen aus.`,
-    givenUp: (n) => count(n, "1 Zustellung wurde abgebrochen.", "{n} Zustellungen wurden abgebrochen."),
-    missed: (n) => count(n, "1 Ereignis kann nicht mehr zugestellt werden.", "{n} Ereignisse können nicht mehr zugestellt werden."),
+      exact ? plural(n, "1 Ereignis steht aus.", "{n} Ereignisse stehen aus.") : `Mindestens ${n} Ereignisse stehen aus.`,
+    abandoned: (n) => plural(n, "1 Zustellung wurde abgebrochen.", "{n} Zustellungen wurden abgebrochen."),
+    missed: (n) => plural(n, "1 Ereignis kann nicht mehr zugestellt werden.", "{n} Ereignisse können nicht mehr zugestellt werden."),
 
     secret: "Mit diesem Secret prüfen Sie die Signatur der Zustellungen (Standard Webhooks). Es wird nicht erneut angezeigt.",
     copySecret: "Secret kopieren",
-    exchange: "Secret erneuern",
-    exchanged: "Zustellungen werden noch 24 Stunden lang auch mit dem bisherigen Secret signiert.",
+    rotateSecret: "Secret erneuern",
+    secretRotated: "Zustellungen werden noch 24 Stunden lang auch mit dem bisherigen Secret signiert.",
     two: "Zustellungen werden bis {time} mit beiden Secrets signiert.",
     test: "Testereignis senden",
     testing: "Wird gesendet …",
-    taken: "Das Ereignis wurde in {ms} ms zugestellt.",
+    delivered: "Das Ereignis wurde in {ms} ms zugestellt.",
     notTaken: "Die Zustellung ist fehlgeschlagen: {reason}.",
     reasons: {
       status: "Der Endpunkt hat mit HTTP {status} geantwortet",
@@ -250,10 +250,10 @@ export const connections: Texts["connections"] = {
     all: "Es gibt keine fehlgeschlagenen Zustellungen.",
     behind: "Spätere Ereignisse derselben Konversation warten auf diese Zustellungen.",
     states: { sending: "wird gesendet", retrying: "nächster Versuch um {time}", given_up: "abgebrochen" },
-    tries: (n) => count(n, "1 Versuch", "{n} Versuche"),
-    again: "Erneut senden",
-    allAgain: "Alle erneut senden",
-    sentAgain: "Die Zustellung wird wiederholt.",
+    attempts: (n) => plural(n, "1 Versuch", "{n} Versuche"),
+    resend: "Erneut senden",
+    retryAll: "Alle erneut senden",
+    resent: "Die Zustellung wird wiederholt.",
     drop: "Abgebrochene Zustellungen verwerfen",
     dropped: "Die Zustellungen wurden verworfen.",
 
@@ -276,7 +276,7 @@ export const connections: Texts["connections"] = {
     any: "Alle",
     offHint: "Ereignisse, die bei deaktiviertem Webhook eintreten, werden nach dem Aktivieren gesendet.",
     remove: "Webhook löschen",
-    removing: "{name} erhält keine Ereignisse mehr. Ausstehende Ereignisse werden verworfen.",
+    confirmDelete: "{name} erhält keine Ereignisse mehr. Ausstehende Ereignisse werden verworfen.",
     events: {
       "assignment.changed": "Bearbeiter geändert",
       "conversation.opened": "Konversation eröffnet",
@@ -302,7 +302,7 @@ export const connections: Texts["connections"] = {
 
   hosts: {
     title: "Erlaubte Hosts",
-    about: "Rondo sendet Anfragen nur an diese öffentlichen Hosts und an die Hosts aus der Konfiguration der Knoten.",
+    description: "Rondo sendet Anfragen nur an diese öffentlichen Hosts und an die Hosts aus der Konfiguration der Knoten.",
     disabled: "Die Knoten ignorieren diese Liste. Damit sie gilt, muss der Betrieb auf jedem Knoten „admin_hosts“ auf „on“ setzen.",
     host: "Öffentlicher Host",
     allow: "Host erlauben",
@@ -328,21 +328,21 @@ export const connections: Texts["connections"] = {
     },
     unreachable: "Die Daten des Helpdesks konnten nicht geladen werden.",
     nothing: "Es gibt noch keine Konversation in beiden Systemen.",
-    looking: (n) => count(n, "1 Konversation muss noch geprüft werden.", "{n} Konversationen müssen noch geprüft werden."),
+    looking: (n) => plural(n, "1 Konversation muss noch geprüft werden.", "{n} Konversationen müssen noch geprüft werden."),
     same: "Übereinstimmung: {same} von {all} Konversationen haben in beiden Systemen denselben Bearbeiter.",
-    differ: (n) => count(n, "1 Konversation weicht ab", "{n} Konversationen weichen ab"),
+    differ: (n) => plural(n, "1 Konversation weicht ab", "{n} Konversationen weichen ab"),
     one: "Rondo: {here}, Helpdesk: {there}",
     nobody: "nicht zugewiesen",
-    takeOver: "Offene Konversationen importieren",
+    import: "Offene Konversationen importieren",
     takeOverHint:
       "Importieren Sie beim Umstieg auf Rondo die offenen Konversationen des Helpdesks mit ihren Bearbeitern. Der Helpdesk und die Rotation bleiben unverändert, und Kunden werden nicht benachrichtigt.",
     count: "Importvorschau",
-    takeOverNow: "Import starten",
-    taking: "Import läuft:",
-    taken: "Import abgeschlossen:",
-    wouldTake: "Nur Vorschau:",
-    found: (n) => count(n, "1 offene Konversation wurde gefunden.", "{n} offene Konversationen wurden gefunden."),
-    fates: {
+    startImport: "Import starten",
+    importing: "Import läuft:",
+    imported: "Import abgeschlossen:",
+    previewOnly: "Nur Vorschau:",
+    found: (n) => plural(n, "1 offene Konversation wurde gefunden.", "{n} offene Konversationen wurden gefunden."),
+    outcomes: {
       opened: (n) => `${n} erstellt`,
       given: (n) => `${n} bereits vorhanden und wie im Helpdesk zugewiesen`,
       kept: (n) => `${n} unverändert`,
@@ -350,8 +350,8 @@ export const connections: Texts["connections"] = {
       refused: (n) => `${n} abgelehnt`,
     },
     people: "Zuordnung der Agenten",
-    about: "Agenten werden anhand ihrer E-Mail-Adresse zugeordnet. Verwenden Sie in beiden Systemen dieselbe Adresse.",
-    matched: (n) => count(n, "1 Agent wurde zugeordnet.", "{n} Agenten wurden zugeordnet."),
+    description: "Agenten werden anhand ihrer E-Mail-Adresse zugeordnet. Verwenden Sie in beiden Systemen dieselbe Adresse.",
+    matched: (n) => plural(n, "1 Agent wurde zugeordnet.", "{n} Agenten wurden zugeordnet."),
     onlyHere: "Nur in Rondo (keine Zuweisung im Helpdesk möglich):",
     onlyThere: "Nur im Helpdesk:",
     more: (n) => `${n} weitere`,

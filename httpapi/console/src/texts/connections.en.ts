@@ -4,25 +4,25 @@ import type { Connector, Event } from "../../client/rondo";
 import type { Labels, SomeLabels } from "./labels";
 import { mailboxFields } from "./mailboxes.en";
 
-const count = (n: number, one: string, more: string) => (n === 1 ? one : more.replace("{n}", String(n)));
+const plural = (n: number, singular: string, pluralForm: string) => (n === 1 ? singular : pluralForm.replace("{n}", String(n)));
 
 export const connections = {
   title: "Connections",
-  about: "Receive messages from your channels and send events to other systems.",
+  description: "Receive messages from your channels and send events to other systems.",
 
   in: {
     title: "Connectors",
-    about: "Receive messages from WhatsApp, email, your help desk and other providers.",
+    description: "Receive messages from WhatsApp, email, your help desk and other providers.",
     none: "No connectors yet. Select a provider to see its setup instructions.",
     name: "Name",
     create: "Create connector",
     provider: "Provider",
     inbox: "Inbox",
     noInbox: "A connector delivers messages to an inbox. Create one first under",
-    gone: "This connector no longer exists.",
+    notFound: "This connector no longer exists.",
     last: "Last delivery received {time} ago.",
     never: "No deliveries received yet.",
-    refused: (n: number) => count(n, "1 delivery was rejected {time} ago.", "{n} deliveries were rejected, most recently {time} ago."),
+    rejected: (n: number) => plural(n, "1 delivery was rejected {time} ago.", "{n} deliveries were rejected, most recently {time} ago."),
     /** Why the latest delivery was rejected. */
     why: {
       not_set_up: "The setup is incomplete.",
@@ -126,10 +126,10 @@ export const connections = {
     } as Labels,
     public: "The provider must be able to reach this URL from the internet. If it cannot, enter your cluster’s public URL:",
     notPublic: "The provider requires an HTTPS URL that is reachable from the internet. Enter your cluster’s public URL:",
-    wordNeeded: "The provider authenticates with a verification token.",
-    wordHidden: "The verification token is set and cannot be shown again.",
+    tokenNeeded: "The provider authenticates with a verification token.",
+    tokenHidden: "The verification token is set and cannot be shown again.",
 
-    abouts: {
+    stepDescriptions: {
       api: "To assign conversations in the help desk and fetch missed messages, enter:",
       token: "If you use an existing API token instead of an OAuth client, enter:",
       fetch:
@@ -170,8 +170,8 @@ export const connections = {
     } as Labels,
     write: "Save",
     writing: "Paste here",
-    make: "Generate token",
-    makeNew: "Generate new token",
+    generateToken: "Generate token",
+    regenerateToken: "Generate new token",
     shownOnce: "Copy the token now. It will not be shown again.",
     set: "Set {time} ago.",
     before: "The previous secret is valid until {time}.",
@@ -198,17 +198,17 @@ export const connections = {
       mapping: "Field mapping (JSON)",
     } as Labels,
     remove: "Delete connector",
-    removing: "Deliveries from {name} will be rejected. Existing conversations are kept.",
+    confirmDelete: "Deliveries from {name} will be rejected. Existing conversations are kept.",
   },
 
   out: {
     title: "Webhooks",
-    about: "Send events to other systems. Events are delivered in order after they are committed, and failed deliveries are retried.",
+    description: "Send events to other systems. Events are delivered in order after they are committed, and failed deliveries are retried.",
     none: "No webhooks yet. Enter a URL and select the events to send.",
     name: "Name",
     url: "Endpoint URL",
     create: "Create webhook",
-    gone: "This webhook no longer exists.",
+    notFound: "This webhook no longer exists.",
     on: "Last delivery {time} ago.",
     quiet: "No matching events yet.",
     offBecause: {
@@ -224,18 +224,18 @@ export const connections = {
     } as Labels,
     turnOn: "Enable webhook",
     isOn: "Webhook enabled. Pending events are being sent.",
-    waits: (n: number, exact: boolean) => (exact ? count(n, "1 event pending.", "{n} events pending.") : `At least ${n} events pending.`),
-    givenUp: (n: number) => count(n, "1 delivery was abandoned.", "{n} deliveries were abandoned."),
-    missed: (n: number) => count(n, "1 event was missed and cannot be sent.", "{n} events were missed and cannot be sent."),
+    waits: (n: number, exact: boolean) => (exact ? plural(n, "1 event pending.", "{n} events pending.") : `At least ${n} events pending.`),
+    abandoned: (n: number) => plural(n, "1 delivery was abandoned.", "{n} deliveries were abandoned."),
+    missed: (n: number) => plural(n, "1 event was missed and cannot be sent.", "{n} events were missed and cannot be sent."),
 
     secret: "Use this signing secret to verify deliveries (Standard Webhooks). It will not be shown again.",
     copySecret: "Copy secret",
-    exchange: "Rotate secret",
-    exchanged: "Deliveries are also signed with the previous secret for 24 hours.",
+    rotateSecret: "Rotate secret",
+    secretRotated: "Deliveries are also signed with the previous secret for 24 hours.",
     two: "Deliveries are signed with both secrets until {time}.",
     test: "Send test event",
     testing: "Sending…",
-    taken: "Delivered in {ms} ms.",
+    delivered: "Delivered in {ms} ms.",
     notTaken: "Delivery failed: {reason}.",
     reasons: {
       status: "the endpoint returned HTTP {status}",
@@ -252,10 +252,10 @@ export const connections = {
     all: "All deliveries succeeded.",
     behind: "Later events of the same conversation wait for these deliveries.",
     states: { sending: "sending", retrying: "next retry at {time}", given_up: "abandoned" } as Labels,
-    tries: (n: number) => count(n, "1 attempt", "{n} attempts"),
-    again: "Resend",
-    allAgain: "Retry all",
-    sentAgain: "Queued for redelivery.",
+    attempts: (n: number) => plural(n, "1 attempt", "{n} attempts"),
+    resend: "Resend",
+    retryAll: "Retry all",
+    resent: "Queued for redelivery.",
     drop: "Discard abandoned deliveries",
     dropped: "Deliveries discarded.",
 
@@ -278,7 +278,7 @@ export const connections = {
     any: "All",
     offHint: "Events that occur while the webhook is disabled are sent when you enable it.",
     remove: "Delete webhook",
-    removing: "{name} will receive no more events. Pending events are discarded.",
+    confirmDelete: "{name} will receive no more events. Pending events are discarded.",
     /** The event types offered in the picker. */
     events: {
       "assignment.changed": "Assignee changed",
@@ -305,7 +305,7 @@ export const connections = {
 
   hosts: {
     title: "Allowed hosts",
-    about: "Rondo sends requests only to these public hosts, and to those in the nodes’ configuration.",
+    description: "Rondo sends requests only to these public hosts, and to those in the nodes’ configuration.",
     disabled: "The nodes ignore this list. To use it, your operator sets “admin_hosts” to “on” on every node.",
     host: "Public host",
     allow: "Allow host",
@@ -332,21 +332,21 @@ export const connections = {
     } as Labels,
     unreachable: "Could not load data from the help desk.",
     nothing: "No conversations exist in both systems yet.",
-    looking: (n: number) => count(n, "1 conversation remains to be checked.", "{n} conversations remain to be checked."),
+    looking: (n: number) => plural(n, "1 conversation remains to be checked.", "{n} conversations remain to be checked."),
     same: "match: {same} of {all} conversations have the same assignee in both systems.",
-    differ: (n: number) => count(n, "1 conversation differs", "{n} conversations differ"),
+    differ: (n: number) => plural(n, "1 conversation differs", "{n} conversations differ"),
     one: "Rondo: {here}, help desk: {there}",
     nobody: "unassigned",
-    takeOver: "Import open conversations",
+    import: "Import open conversations",
     takeOverHint:
       "When you switch to Rondo, import the help desk’s open conversations with their assignees. The help desk is not changed, customers are not notified, and no turns are used.",
     count: "Preview import",
-    takeOverNow: "Start import",
-    taking: "Importing:",
-    taken: "Import complete:",
-    wouldTake: "Preview only:",
-    found: (n: number) => count(n, "1 open conversation found.", "{n} open conversations found."),
-    fates: {
+    startImport: "Start import",
+    importing: "Importing:",
+    imported: "Import complete:",
+    previewOnly: "Preview only:",
+    found: (n: number) => plural(n, "1 open conversation found.", "{n} open conversations found."),
+    outcomes: {
       opened: (n: number) => `${n} created`,
       given: (n: number) => `${n} already in Rondo and assigned to match the help desk`,
       kept: (n: number) => `${n} unchanged`,
@@ -354,8 +354,8 @@ export const connections = {
       refused: (n: number) => `${n} rejected`,
     },
     people: "Agent mapping",
-    about: "Agents are matched by email address. Use the same address in both systems.",
-    matched: (n: number) => count(n, "1 agent matched.", "{n} agents matched."),
+    description: "Agents are matched by email address. Use the same address in both systems.",
+    matched: (n: number) => plural(n, "1 agent matched.", "{n} agents matched."),
     onlyHere: "Only in Rondo (cannot be assigned in the help desk):",
     onlyThere: "Only in the help desk:",
     more: (n: number) => `${n} more`,

@@ -37,9 +37,9 @@ export const leads: typeof english = {
     later: "Später entscheiden",
     choose: "Team oder Agenten wählen",
     team: "Team {name}",
-    about:
+    description:
       "In einem Team werden die Kontakte gleichmäßig verteilt. Jede Konversation geht an die für den Kontakt zuständige Person. Ist diese nicht verfügbar oder ausgelastet, wird die Konversation zurück in die Warteschlange gestellt.",
-    removing: "{agent} wird gelöscht. Die Kontakte und Konversationen werden umverteilt.",
+    confirmDelete: "{agent} wird gelöscht. Die Kontakte und Konversationen werden umverteilt.",
     redistribute: "Umverteilen",
     started: "Die Kontakte und Konversationen von {agent} werden umverteilt.",
     running: "Die Umverteilung läuft.",

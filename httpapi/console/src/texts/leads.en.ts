@@ -36,9 +36,9 @@ export const leads = {
     later: "Decide later",
     choose: "Choose a team or an agent",
     team: "Team {name}",
-    about:
+    description:
       "A team shares the contacts evenly. Each conversation goes to its contact’s owner, or is requeued if the owner is unavailable or at capacity.",
-    removing: "This deletes {agent} and redistributes their contacts and conversations.",
+    confirmDelete: "This deletes {agent} and redistributes their contacts and conversations.",
     redistribute: "Redistribute",
     started: "The work of {agent} is being redistributed.",
     running: "A redistribution is under way.",

@@ -33,7 +33,7 @@ export const quotas: typeof english = {
 
   adjust: {
     title: "Zuweisungen gutschreiben oder abziehen",
-    about:
+    description:
       "Mit einer Gutschrift kommt ein Mitglied zuerst an die Reihe, mit einem Abzug setzt es aus. Beides gilt sofort und erscheint im Bericht.",
     agent: "Mitglied",
     turns: "Anzahl der Zuweisungen",

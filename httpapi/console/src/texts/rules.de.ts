@@ -1,18 +1,19 @@
 import type { Texts } from "./en";
 
-const count = (n: number, one: string, more: string) => (n === 1 ? one : more.replace("{n}", String(n)));
+const plural = (n: number, singular: string, pluralForm: string) => (n === 1 ? singular : pluralForm.replace("{n}", String(n)));
 
 export const rules: Texts["rules"] = {
   title: "Regeln",
-  about: "Regeln werden der Reihe nach geprüft, und die erste zutreffende gilt. Trifft keine zu, gelten die Einstellungen des Postfachs.",
+  description:
+    "Regeln werden der Reihe nach geprüft, und die erste zutreffende gilt. Trifft keine zu, gelten die Einstellungen des Postfachs.",
   none: "Es gibt noch keine Regeln, daher gelten die Einstellungen der Postfächer. Wählen Sie eine Vorlage für Ihre erste Regel aus.",
-  gone: "Diese Regel existiert nicht mehr.",
+  notFound: "Diese Regel existiert nicht mehr.",
   readOnly: "Nur die Teamleitung kann Regeln bearbeiten.",
   fromTemplate: "Regel aus einer Vorlage erstellen",
   use: "Vorlage verwenden",
   useWhich: ": {template}",
   fillIn: "Füllen Sie die Pflichtfelder aus, um die Regel anzuzeigen und zu testen.",
-  changeMore: "Anpassen",
+  customise: "Anpassen",
   anything: "Beliebig",
   choose: "Auswählen",
   save: "Speichern",
@@ -36,11 +37,11 @@ export const rules: Texts["rules"] = {
   more: "Aktionen für {rule}",
 
   fields: { name: "Name", on: "Auslöser", when: "Bedingungen", steps: "Schritte", even_if_owned: "Vorrang vor Kundenbetreuer" },
-  lacks: "Erforderlich: {what}.",
+  required: "Erforderlich: {what}.",
   notInForce: "Dieser Entwurf ist noch nicht veröffentlicht.",
-  against: "Diese Regel kann nicht veröffentlicht werden:",
-  andMore: (n) => count(n, "Es gibt 1 weiteren Fehler.", "Es gibt {n} weitere Fehler."),
-  changes: (n) => count(n, "1 unveröffentlichte Änderung", "{n} unveröffentlichte Änderungen"),
+  cannotPublish: "Diese Regel kann nicht veröffentlicht werden:",
+  andMore: (n) => plural(n, "Es gibt 1 weiteren Fehler.", "Es gibt {n} weitere Fehler."),
+  changes: (n) => plural(n, "1 unveröffentlichte Änderung", "{n} unveröffentlichte Änderungen"),
   always: "immer",
 
   when: "Wenn",
@@ -52,9 +53,9 @@ export const rules: Texts["rules"] = {
   addCondition: "Bedingung hinzufügen",
   addGroup: "Gruppe hinzufügen",
   removeCondition: "Bedingung entfernen",
-  howMany: "Verknüpfung",
+  matchType: "Verknüpfung",
   groups: { all: "Alle treffen zu", any: "Mindestens eine trifft zu", none: "Keine trifft zu" },
-  denied: "nicht",
+  negation: "nicht",
   fieldIs: "Feld",
   fieldCalled: "Feldname",
   opIs: "Operator",
@@ -62,7 +63,7 @@ export const rules: Texts["rules"] = {
   addValue: "Wert hinzufügen",
   removeValue: "{value} entfernen",
   someOf: { team: "einem Team", agent: "einem Agenten", schedule: "Zeitplan" },
-  thing: { team: "Team", agent: "Agent", inbox: "Postfach", schedule: "Zeitplan" },
+  resource: { team: "Team", agent: "Agent", inbox: "Postfach", schedule: "Zeitplan" },
 
   addStep: "Schritt hinzufügen",
   removeStep: "Schritt entfernen: {step}",
@@ -75,7 +76,7 @@ export const rules: Texts["rules"] = {
   assignee: "Bearbeiter",
   how: "Zuweisungsmethode",
   asTeam: "mit der Methode des Teams",
-  whoCounts: "Berücksichtigte Agenten",
+  eligibleAgents: "Berücksichtigte Agenten",
   whoAsTeam: "Agenten laut Teameinstellung",
   toField: "den Agenten aus einem Kundenfeld",
   addOtherwise: "Fallback hinzufügen",
@@ -94,7 +95,7 @@ export const rules: Texts["rules"] = {
     opened: "bis {value} öffnet",
     closed: "bis {value} schließt",
   },
-  whoMay: (n) => (n ? `Anforderungen an Agenten (${n})` : "Anforderungen an Agenten"),
+  agentRequirements: (n) => (n ? `Anforderungen an Agenten (${n})` : "Anforderungen an Agenten"),
   may: {
     on_shift: "Im Dienst laut Zeitplan",
     match: { language: "Spricht die Sprache des Kunden", region: "Betreut die Region des Kunden" },
@@ -124,7 +125,7 @@ export const rules: Texts["rules"] = {
   answers: (n, all) => (all ? `Trifft auf ${n} von ${all} zu` : "Noch keine Konversationen"),
   triedBefore: "Die Regel wurde seit diesem Test geändert. Führen Sie den Test erneut aus.",
   notSo: "Nicht erfüllt: {what}",
-  whyNot: "Nicht zutreffend",
+  notMatched: "Nicht zutreffend",
   history: "Versionsverlauf",
   oldest: "Dies ist die älteste aufbewahrte Version.",
   sameAsBefore: "Der Inhalt ist unverändert. Die Regel wurde veröffentlicht, pausiert oder verschoben.",
@@ -150,7 +151,7 @@ export const rules: Texts["rules"] = {
   sentenceIf: "Wenn {on} (Bedingung: {when}): {steps}.",
   nothing: "nichts tun und die übrigen Regeln überspringen",
   next: "{one}, dann {next}",
-  moreSteps: (n) => count(n, "1 weiterer Schritt", "{n} weitere Schritte"),
+  moreSteps: (n) => plural(n, "1 weiterer Schritt", "{n} weitere Schritte"),
   and: " und ",
   or: " oder ",
   not: "nicht ({what})",
@@ -187,7 +188,7 @@ export const rules: Texts["rules"] = {
     shift_ended: "eine Schicht in {schedule} endet",
   },
   where: { inbox: "(Postfach {value})", team: "(Team {value})" },
-  narrow: {
+  filters: {
     tag: "Tag",
     field: "Feld",
     form: "Formular",

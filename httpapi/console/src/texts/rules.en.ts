@@ -4,21 +4,21 @@
 import type { Conversation, ConversationAssignment, RotationSettings, Rule, Step, TagStep, Trigger } from "../../client/rondo";
 import type { Labels, SomeLabels } from "./labels";
 
-const count = (n: number, one: string, more: string) => (n === 1 ? one : more.replace("{n}", String(n)));
+const plural = (n: number, singular: string, pluralForm: string) => (n === 1 ? singular : pluralForm.replace("{n}", String(n)));
 
 type StepKind = Exclude<keyof Step, "label">;
 
 export const rules = {
   title: "Rules",
-  about: "Rules are checked in order, and the first match applies. If none matches, the inbox settings apply.",
+  description: "Rules are checked in order, and the first match applies. If none matches, the inbox settings apply.",
   none: "No rules yet, so each inbox uses its own settings. Choose a template to create your first rule.",
-  gone: "This rule no longer exists.",
+  notFound: "This rule no longer exists.",
   readOnly: "Only supervisors can edit rules.",
   fromTemplate: "Create a rule from a template",
   use: "Use Template",
   useWhich: ": {template}",
   fillIn: "Complete the required fields to preview and test the rule.",
-  changeMore: "Customise",
+  customise: "Customise",
   anything: "Any",
   choose: "Select",
   save: "Save",
@@ -42,11 +42,11 @@ export const rules = {
   more: "Actions for {rule}",
 
   fields: { name: "Name", on: "Trigger", when: "Conditions", steps: "Steps", even_if_owned: "Override owner" },
-  lacks: "Required: {what}.",
+  required: "Required: {what}.",
   notInForce: "This draft is not published yet.",
-  against: "This rule cannot be published:",
-  andMore: (n: number) => count(n, "1 more error.", "{n} more errors."),
-  changes: (n: number) => count(n, "1 change to publish", "{n} changes to publish"),
+  cannotPublish: "This rule cannot be published:",
+  andMore: (n: number) => plural(n, "1 more error.", "{n} more errors."),
+  changes: (n: number) => plural(n, "1 change to publish", "{n} changes to publish"),
   always: "always",
 
   when: "When",
@@ -58,9 +58,9 @@ export const rules = {
   addCondition: "Add condition",
   addGroup: "Add group",
   removeCondition: "Remove condition",
-  howMany: "Match type",
+  matchType: "Match type",
   groups: { all: "Match all", any: "Match any", none: "Match none" },
-  denied: "not",
+  negation: "not",
   fieldIs: "Field",
   fieldCalled: "Field name",
   opIs: "Operator",
@@ -68,7 +68,7 @@ export const rules = {
   addValue: "Add value",
   removeValue: "Remove {value}",
   someOf: { team: "a team", agent: "an agent", schedule: "a schedule" } as Labels,
-  thing: { team: "Team", agent: "Agent", inbox: "Inbox", schedule: "Schedule" },
+  resource: { team: "Team", agent: "Agent", inbox: "Inbox", schedule: "Schedule" },
 
   addStep: "Add step",
   removeStep: "Remove step: {step}",
@@ -81,7 +81,7 @@ export const rules = {
   assignee: "Assignee",
   how: "Assignment method",
   asTeam: "using the team’s method",
-  whoCounts: "Eligible agents",
+  eligibleAgents: "Eligible agents",
   whoAsTeam: "among the team’s eligible agents",
   toField: "the agent in a customer field",
   addOtherwise: "Add fallback",
@@ -100,7 +100,7 @@ export const rules = {
     opened: "until {value} opens",
     closed: "until {value} closes",
   },
-  whoMay: (n: number) => (n ? `Agent requirements (${n})` : "Agent requirements"),
+  agentRequirements: (n: number) => (n ? `Agent requirements (${n})` : "Agent requirements"),
   may: {
     on_shift: "On shift in schedule",
     match: { language: "Speaks the customer’s language", region: "Covers the customer’s region" },
@@ -130,7 +130,7 @@ export const rules = {
   answers: (n: number, all: number) => (all ? `Matches ${n} of ${all}` : "No conversations yet"),
   triedBefore: "The rule has changed since this test. Run the test again.",
   notSo: "Not met: {what}",
-  whyNot: "Not matched",
+  notMatched: "Not matched",
   history: "Version history",
   oldest: "This is the oldest retained version.",
   sameAsBefore: "No content changes. The rule was published, paused or reordered.",
@@ -157,7 +157,7 @@ export const rules = {
   sentenceIf: "When {on} and {when}, {steps}.",
   nothing: "do nothing and skip the remaining rules",
   next: "{one}, then {next}",
-  moreSteps: (n: number) => count(n, "1 more step", "{n} more steps"),
+  moreSteps: (n: number) => plural(n, "1 more step", "{n} more steps"),
   and: " and ",
   or: " or ",
   not: "not ({what})",
@@ -197,7 +197,7 @@ export const rules = {
   /** Appended to a trigger that is limited to an inbox or a team. */
   where: { inbox: "in {value}", team: "for {value}" },
   /** Labels of trigger filters. */
-  narrow: {
+  filters: {
     tag: "Tag",
     field: "Field",
     form: "Form",

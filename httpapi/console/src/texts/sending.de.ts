@@ -3,7 +3,7 @@ import type { Texts } from "./en";
 export const sending: Texts["sending"] = {
   relay: {
     title: "Bisheriges System weiter nutzen",
-    about:
+    description:
       "Dieser Anbieter sendet Nachrichten nur an eine URL, und Rondo speichert ihren Text nicht. Wenn Ihre Agenten diese Nachrichten in einem Helpdesk lesen, verbinden Sie stattdessen den Helpdesk. Geben Sie andernfalls hier die Webhook-URL Ihres bisherigen Systems ein, bevor Sie die URL beim Anbieter ändern.",
     on: "Rondo leitet jede Zustellung an Ihr bisheriges System weiter und gibt dessen Antwort an den Anbieter zurück.",
     stop: "Weiterleitung beenden",
@@ -22,7 +22,7 @@ export const sending: Texts["sending"] = {
   failing: "Der Versand schlägt seit {time} fehl.",
   items: {
     title: "Fehlgeschlagene Vorgänge",
-    about: "Der Konnektor setzt seine übrige Arbeit fort. Ein verworfener Vorgang wird nicht mehr wiederholt.",
+    description: "Der Konnektor setzt seine übrige Arbeit fort. Ein verworfener Vorgang wird nicht mehr wiederholt.",
     count: (n: number) => (n === 1 ? "1 fehlgeschlagener Vorgang" : `${n} fehlgeschlagene Vorgänge`),
     kinds: {
       ticket: "Ticket",
@@ -60,7 +60,7 @@ export const sending: Texts["sending"] = {
   preferences: {
     title: "Benachrichtigungen",
     open: "Benachrichtigungseinstellungen",
-    about: "Wählen Sie aus, wohin jede Art von Benachrichtigung gesendet wird. Änderungen werden sofort gespeichert.",
+    description: "Wählen Sie aus, wohin jede Art von Benachrichtigung gesendet wird. Änderungen werden sofort gespeichert.",
     noAddress: "Für Benachrichtigungen per Slack und E-Mail benötigt dieser Agent eine E-Mail-Adresse.",
     notConnected: "Für Benachrichtigungen per Slack oder E-Mail muss ein Administrator unter Verbindungen einen Konnektor hinzufügen.",
     kind: "Benachrichtigung",

@@ -6,7 +6,7 @@ import type { Labels } from "./labels";
 export const sending = {
   relay: {
     title: "Keep your current system",
-    about:
+    description:
       "This provider sends messages to one URL only, and Rondo does not store their text. If your agents read these messages in a help desk, connect the help desk instead. Otherwise, enter your current system’s webhook URL here before you change the URL at the provider.",
     on: "Rondo passes every delivery on to your current system and returns its response to the provider.",
     stop: "Stop relaying",
@@ -24,7 +24,7 @@ export const sending = {
   failing: "Sending has been failing for {time}.",
   items: {
     title: "Failed items",
-    about: "The connector continues with its other work. Dismissing an item ends its retries.",
+    description: "The connector continues with its other work. Dismissing an item ends its retries.",
     count: (n: number) => (n === 1 ? "1 failed item" : `${n} failed items`),
     kinds: {
       ticket: "Ticket",
@@ -62,7 +62,7 @@ export const sending = {
   preferences: {
     title: "Notifications",
     open: "Notification preferences",
-    about: "Choose where each kind of notification goes. Changes are saved immediately.",
+    description: "Choose where each kind of notification goes. Changes are saved immediately.",
     noAddress: "Slack and email notifications need an email address for this agent.",
     notConnected: "For notifications by Slack or email, an admin must add a connector under Connections.",
     kind: "Notification",

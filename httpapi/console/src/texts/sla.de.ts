@@ -54,7 +54,7 @@ export const sla: Texts["sla"] = {
   queue: {
     position: "Nr.",
     estimate: "Zuweisung in",
-    about: "etwa {time}",
+    approximately: "etwa {time}",
     deadline: "Erste Antwort",
     priority: (n) => `Priorität ${n}`,
     lead: "Lead",
@@ -73,7 +73,7 @@ export const sla: Texts["sla"] = {
   },
   report: {
     title: "Kennzahlen",
-    about: "Zeiten sind Mediane und schließen Kunden ein, die noch warten.",
+    description: "Zeiten sind Mediane und schließen Kunden ein, die noch warten.",
     measures: {
       came: "Konversationen",
       service_level: "Service-Level",

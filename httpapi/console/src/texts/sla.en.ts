@@ -56,7 +56,7 @@ export const sla = {
   queue: {
     position: "No.",
     estimate: "Expected in",
-    about: "about {time}",
+    approximately: "about {time}",
     deadline: "First reply",
     priority: (n: number) => `Priority ${n}`,
     lead: "Lead",
@@ -75,7 +75,7 @@ export const sla = {
   },
   report: {
     title: "Performance",
-    about: "Times are medians, and include customers who are still waiting.",
+    description: "Times are medians, and include customers who are still waiting.",
     measures: {
       came: "Conversations",
       service_level: "Service level",

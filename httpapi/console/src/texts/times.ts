@@ -1,7 +1,7 @@
 import { t } from ".";
 
 /** Formats a duration compactly. */
-export function span(ms: number): string {
+export function formatDuration(ms: number): string {
   const seconds = Math.max(0, Math.floor(ms / 1000));
   const minutes = Math.floor(seconds / 60);
   const hours = Math.floor(minutes / 60);
@@ -12,10 +12,10 @@ export function span(ms: number): string {
 }
 
 /** The browser's regional variant of the console's language, such as en-GB. */
-const locale = () => navigator.languages.find((one) => one.startsWith(t.language)) ?? t.language;
+const locale = () => navigator.languages.find((language) => language.startsWith(t.language)) ?? t.language;
 
 /** Returns a function that formats a time. Creating a formatter takes far longer than using one, so it is kept. */
-function formatter(options: Intl.DateTimeFormatOptions): (date: Date) => string {
+function createFormatter(options: Intl.DateTimeFormatOptions): (date: Date) => string {
   let format: Intl.DateTimeFormat | undefined;
   return (date) => {
     format ??= new Intl.DateTimeFormat(locale(), options);
@@ -23,21 +23,21 @@ function formatter(options: Intl.DateTimeFormatOptions): (date: Date) => string 
   };
 }
 
-const time = formatter({ hour: "2-digit", minute: "2-digit" });
-const dayAndTime = formatter({ hour: "2-digit", minute: "2-digit", day: "numeric", month: "short" });
-const full = formatter({ dateStyle: "full", timeStyle: "long" });
-const dayAndMonth = formatter({ day: "numeric", month: "short", timeZone: "UTC" });
+const time = createFormatter({ hour: "2-digit", minute: "2-digit" });
+const dayAndTime = createFormatter({ hour: "2-digit", minute: "2-digit", day: "numeric", month: "short" });
+const full = createFormatter({ dateStyle: "full", timeStyle: "long" });
+const dayAndMonth = createFormatter({ day: "numeric", month: "short", timeZone: "UTC" });
 
 /** Formats a local time, with the date unless it is today. */
-export function clockTime(iso: string): string {
+export function formatClockTime(iso: string): string {
   const date = new Date(iso);
   return (date.toDateString() === new Date().toDateString() ? time : dayAndTime)(date);
 }
 
-export const fullTime = (iso: string) => full(new Date(iso));
+export const formatFullTime = (iso: string) => full(new Date(iso));
 
 /** Formats a date with its year. */
-export const longDay = formatter({ dateStyle: "long" });
+export const formatLongDate = createFormatter({ dateStyle: "long" });
 
 /** Formats a date such as 2026-12-24 as day and month. */
-export const shortDay = (day: string) => dayAndMonth(new Date(`${day}T12:00:00Z`));
+export const formatShortDate = (day: string) => dayAndMonth(new Date(`${day}T12:00:00Z`));

@@ -1,6 +1,7 @@
 import type { Texts } from "./en";
 
-const count = (n: number, one: string, more: string) => (n === 1 ? one : more.replace("{n}", n.toLocaleString("de")));
+const plural = (n: number, singular: string, pluralForm: string) =>
+  n === 1 ? singular : pluralForm.replace("{n}", n.toLocaleString("de"));
 
 export const whatIf: Texts["whatIf"] = {
   button: "An der letzten Woche testen",
@@ -33,10 +34,10 @@ export const whatIf: Texts["whatIf"] = {
   },
   perAgent: "Konversationen je Agent",
   moreAgents: (n) =>
-    count(n, "Bei 1 weiteren Agenten ändert sich weniger oder nichts.", "Bei {n} weiteren Agenten ändert sich weniger oder nichts."),
+    plural(n, "Bei 1 weiteren Agenten ändert sich weniger oder nichts.", "Bei {n} weiteren Agenten ändert sich weniger oder nichts."),
   alternative: "Wenn Konversationen zur tatsächlichen Zeit enden, statt gleich lange zu dauern",
   differences: (n) =>
-    count(
+    plural(
       n,
       "1 Konversation wird einem anderen Agenten oder zu anderer Zeit zugewiesen",
       "{n} Konversationen werden einem anderen Agenten oder zu anderer Zeit zugewiesen",
@@ -65,7 +66,7 @@ export const whatIf: Texts["whatIf"] = {
 
   staffing: {
     title: "Personalbedarf",
-    about: "Schätzen Sie anhand der letzten acht Wochen, wie viele Agenten das Team in jeder Stunde braucht.",
+    description: "Schätzen Sie anhand der letzten acht Wochen, wie viele Agenten das Team in jeder Stunde braucht.",
     percent: "Ziel (% zugewiesen)",
     within: "Innerhalb (Sekunden)",
     work: "Aufwand (Minuten)",
@@ -74,7 +75,7 @@ export const whatIf: Texts["whatIf"] = {
     reading: "Der Verlauf wird gelesen.",
     gaps: (n) =>
       n
-        ? count(n, "In 1 Stunde der Woche fehlen Agenten.", "In {n} Stunden der Woche fehlen Agenten.")
+        ? plural(n, "In 1 Stunde der Woche fehlen Agenten.", "In {n} Stunden der Woche fehlen Agenten.")
         : "In jeder Stunde gibt es genug Agenten.",
     unknown: "Der Verlauf umfasst noch keine ganze Woche.",
     needed: "Benötigt",
@@ -89,7 +90,7 @@ export const whatIf: Texts["whatIf"] = {
     confirm: "Simulieren",
     simulating: "Die Stunde wird simuliert.",
     trial: (agents, met, runs) =>
-      `${count(agents, "1 Agent erreicht", "{n} Agenten erreichen")} das Ziel in ${met} von ${runs} simulierten Wochen.`,
+      `${plural(agents, "1 Agent erreicht", "{n} Agenten erreichen")} das Ziel in ${met} von ${runs} simulierten Wochen.`,
     faults: {
       no_capacity:
         "Das Team hat keine Kapazitätsgrenze, also müsste nie jemand warten. Geben Sie den Aufwand je Konversation in Minuten an.",

@@ -1,6 +1,7 @@
 import type { SimulationResult } from "../../client/rondo";
 
-const count = (n: number, one: string, more: string) => (n === 1 ? one : more.replace("{n}", n.toLocaleString("en")));
+const plural = (n: number, singular: string, pluralForm: string) =>
+  n === 1 ? singular : pluralForm.replace("{n}", n.toLocaleString("en"));
 
 export const whatIf = {
   button: "Try on last week",
@@ -32,10 +33,10 @@ export const whatIf = {
     fallbacks: "Fallbacks",
   },
   perAgent: "Conversations per agent",
-  moreAgents: (n: number) => count(n, "1 more agent changes less, or not at all.", "{n} more agents change less, or not at all."),
+  moreAgents: (n: number) => plural(n, "1 more agent changes less, or not at all.", "{n} more agents change less, or not at all."),
   alternative: "If conversations close when they really did, instead of lasting as long",
   differences: (n: number) =>
-    count(n, "1 conversation goes to another agent, or at another time", "{n} conversations go to another agent, or at another time"),
+    plural(n, "1 conversation goes to another agent, or at another time", "{n} conversations go to another agent, or at another time"),
   arrived: "Arrived",
   atOnce: "at once",
   after: "after {time}",
@@ -53,7 +54,7 @@ export const whatIf = {
 
   staffing: {
     title: "Staffing",
-    about: "Estimate how many agents the team needs in each hour, from the last eight weeks.",
+    description: "Estimate how many agents the team needs in each hour, from the last eight weeks.",
     percent: "Goal (% assigned)",
     within: "Within (seconds)",
     work: "Work each (minutes)",
@@ -61,7 +62,7 @@ export const whatIf = {
     estimate: "Estimate",
     reading: "Reading the history.",
     gaps: (n: number) =>
-      n ? count(n, "Too few agents in 1 hour of the week.", "Too few agents in {n} hours of the week.") : "Enough agents in every hour.",
+      n ? plural(n, "Too few agents in 1 hour of the week.", "Too few agents in {n} hours of the week.") : "Enough agents in every hour.",
     unknown: "The history does not cover a whole week yet.",
     needed: "Needed",
     missing: "Missing",
@@ -75,7 +76,7 @@ export const whatIf = {
     confirm: "Simulate",
     simulating: "Simulating the hour.",
     trial: (agents: number, met: number, runs: number) =>
-      `${count(agents, "1 agent meets", "{n} agents meet")} the goal in ${met} of ${runs} simulated weeks.`,
+      `${plural(agents, "1 agent meets", "{n} agents meet")} the goal in ${met} of ${runs} simulated weeks.`,
     faults: {
       no_capacity: "The team has no capacity, so nobody would ever wait. Enter the minutes of work per conversation.",
       long_conversations: "Conversations stay open much longer than the work takes. Enter the minutes of work per conversation.",

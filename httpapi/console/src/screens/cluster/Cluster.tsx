@@ -1,29 +1,29 @@
 import type { ComponentType } from "preact";
-import { may } from "../../data/api";
-import { at } from "../../shell/route";
+import { hasPermission } from "../../data/api";
+import { routeUrl } from "../../shell/route";
 import { t } from "../../texts";
-import { Access } from "./Access";
-import { Audit } from "./Audit";
+import { AccessTab } from "./AccessTab";
+import { AuditLog } from "./AuditLog";
 import { Nodes } from "./Nodes";
 import "./cluster.css";
 
 interface Tab {
-  at: string;
+  route: string;
   name: string;
-  right: string;
+  permission: string;
   View: ComponentType<{ id: string | undefined }>;
 }
 
 const tabs = (): Tab[] => [
-  { at: "", name: t.cluster.nodes, right: "cluster.read", View: Nodes },
-  { at: "access", name: t.cluster.tokens.title, right: "access.read", View: Access },
-  { at: "audit", name: t.cluster.audit.title, right: "access.read", View: Audit },
+  { route: "", name: t.cluster.nodes, permission: "cluster.read", View: Nodes },
+  { route: "access", name: t.cluster.tokens.title, permission: "access.read", View: AccessTab },
+  { route: "audit", name: t.cluster.audit.title, permission: "access.read", View: AuditLog },
 ];
 
 /** The Cluster screen: nodes, access control and the audit log. */
 export function Cluster({ rest: [name = "", id] }: { rest: string[] }) {
-  const all = tabs().filter((tab) => may(tab.right));
-  const tab = all.find((one) => one.at === name) ?? all[0];
+  const all = tabs().filter((tab) => hasPermission(tab.permission));
+  const tab = all.find((tab) => tab.route === name) ?? all[0];
   return (
     <>
       {!id && (
@@ -33,9 +33,13 @@ export function Cluster({ rest: [name = "", id] }: { rest: string[] }) {
       )}
       {!id && all.length > 1 && (
         <nav class="tabs" aria-label={t.cluster.title}>
-          {all.map((one) => (
-            <a key={one.at} href={one.at ? at("cluster", one.at) : at("cluster")} aria-current={one === tab ? "page" : undefined}>
-              {one.name}
+          {all.map((item) => (
+            <a
+              key={item.route}
+              href={item.route ? routeUrl("cluster", item.route) : routeUrl("cluster")}
+              aria-current={item === tab ? "page" : undefined}
+            >
+              {item.name}
             </a>
           ))}
         </nav>

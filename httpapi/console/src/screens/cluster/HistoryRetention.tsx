@@ -1,65 +1,67 @@
 import type { HistoryRetention as Kept } from "../../../client/rondo";
-import { api, may } from "../../data/api";
-import { change } from "../../data/change";
+import { NumberField, SettingRow } from "../../components/formControls";
+import { SaveBar } from "../../components/SaveBar";
+import { api, hasPermission } from "../../data/api";
 import { useDraft } from "../../data/draft";
 import { usePolled } from "../../data/poll";
-import { SaveBar } from "../../parts/SaveBar";
-import { NumberField, Setting } from "../../parts/settings";
-import { fill, t } from "../../texts";
-import { longDay } from "../../texts/times";
+import { writeRequest } from "../../data/writeRequest";
+import { interpolate, t } from "../../texts";
+import { formatLongDate } from "../../texts/times";
 
-const everyMs = 10_000;
-const [leastDays, mostDays] = [7, 36_500];
+const pollIntervalMs = 10_000;
+const [minDays, maxDays] = [7, 36_500];
 
-const read = async () => (await api.call("GET /v1/cluster/history-retention", {})).data;
+const fetchHistoryRetention = async () => (await api.call("GET /v1/cluster/history-retention", {})).data;
 
 /** The retention period of events, decisions and presence history. */
 export function HistoryRetention() {
-  const { value, again } = usePolled(read, everyMs);
+  const { value, reload } = usePolled(fetchHistoryRetention, pollIntervalMs);
   if (!value) return null;
-  const words = t.cluster.history;
+  const texts = t.cluster.history;
   return (
-    <section class="part" aria-label={words.title}>
-      <h2>{words.title}</h2>
-      <p>{value.days === null ? words.unlimited : fill(words.days, { n: t.reports.number(value.days) })}</p>
-      {may("cluster.write") && <Fields kept={value} saved={again} />}
+    <section class="part" aria-label={texts.title}>
+      <h2>{texts.title}</h2>
+      <p>{value.days === null ? texts.unlimited : interpolate(texts.days, { n: t.reports.number(value.days) })}</p>
+      {hasPermission("cluster.write") && <HistoryRetentionForm retention={value} onSaved={reload} />}
     </section>
   );
 }
 
-function Fields({ kept, saved }: { kept: Kept; saved: () => void }) {
-  const words = t.cluster.history;
+function HistoryRetentionForm({ retention, onSaved }: { retention: Kept; onSaved: () => void }) {
+  const texts = t.cluster.history;
   const { always, unit, range } = t.cluster.retention;
   const draft = useDraft({
     subject: "history-retention",
-    row: kept,
-    formOf: ({ days }) => ({ days }),
-    read,
+    row: retention,
+    toForm: ({ days }) => ({ days }),
+    read: fetchHistoryRetention,
     change: ({ days }) => {
-      const put = change("PUT /v1/cluster/history-retention", { body: { days } });
-      return { ...put, make: (wishes) => put.make(wishes).finally(saved) };
+      const request = writeRequest("PUT /v1/cluster/history-retention", { body: { days } });
+      return { ...request, send: (options) => request.send(options).finally(onSaved) };
     },
   });
   const { days } = draft.form;
-  const fits = days === null || (days >= leastDays && days <= mostDays);
+  const fits = days === null || (days >= minDays && days <= maxDays);
   return (
     <>
-      <Setting name={words.fields.days} hint={words.hint} fault={draft.faults["/days"]}>
+      <SettingRow name={texts.fields.days} hint={texts.hint} error={draft.fieldErrors["/days"]}>
         <NumberField
           value={days}
-          set={(days) => draft.set({ days })}
-          least={leastDays}
-          most={mostDays}
-          empty={always}
+          onChange={(days) => draft.set({ days })}
+          min={minDays}
+          max={maxDays}
+          placeholder={always}
           unit={days === null ? "" : unit}
         />
-      </Setting>
+      </SettingRow>
       <SaveBar
         draft={draft}
-        names={words.fields}
-        lacks={fits ? "" : fill(range, { least: String(leastDays), most: t.reports.number(mostDays) })}
-        words={(_, value) => (value === null ? always : String(value))}
-        says={fits && days !== null && <p>{fill(words.will, { since: longDay(new Date(Date.now() - days * 24 * 3_600_000)) })}</p>}
+        names={texts.fields}
+        missingInput={fits ? "" : interpolate(range, { least: String(minDays), most: t.reports.number(maxDays) })}
+        formatValue={(_, value) => (value === null ? always : String(value))}
+        notice={
+          fits && days !== null && <p>{interpolate(texts.will, { since: formatLongDate(new Date(Date.now() - days * 24 * 3_600_000)) })}</p>
+        }
       />
     </>
   );

@@ -1,109 +1,111 @@
 import type { ClusterHealth, Retention as Kept } from "../../../client/rondo";
-import { api, may } from "../../data/api";
-import { change } from "../../data/change";
+import { NumberField, SettingRow, Switch } from "../../components/formControls";
+import { SaveBar } from "../../components/SaveBar";
+import { api, hasPermission } from "../../data/api";
 import { useDraft } from "../../data/draft";
 import { usePolled } from "../../data/poll";
-import { SaveBar } from "../../parts/SaveBar";
-import { NumberField, Setting, Switch } from "../../parts/settings";
-import { fill, t } from "../../texts";
-import { longDay } from "../../texts/times";
+import { writeRequest } from "../../data/writeRequest";
+import { interpolate, t } from "../../texts";
+import { formatLongDate } from "../../texts/times";
 
-const everyMs = 10_000;
-const [leastDays, mostDays] = [7, 36_500];
+const pollIntervalMs = 10_000;
+const [minDays, maxDays] = [7, 36_500];
 /** The server counts conversations due for deletion up to this limit. */
-const mostDue = 10_000;
+const maxDueCount = 10_000;
 
 /** The backup destination of the connected node, or "" if the user may not see it. */
-const readPlaces = async () =>
-  may("cluster.debug") ? (await api.call("GET /v1/node/settings", {})).data.items.find((one) => one.key === "backup.to")?.value : "";
+const fetchBackupDestination = async () =>
+  hasPermission("cluster.debug")
+    ? (await api.call("GET /v1/node/settings", {})).data.items.find((nodeSetting) => nodeSetting.key === "backup.to")?.value
+    : "";
 
-const read = async () => (await api.call("GET /v1/cluster/retention", {})).data;
+const fetchRetention = async () => (await api.call("GET /v1/cluster/retention", {})).data;
 
 /** The retention settings for closed conversations. */
 export function Retention({ nodes }: { nodes: ClusterHealth["nodes"] }) {
-  const { value, again } = usePolled(read, everyMs);
+  const { value, reload } = usePolled(fetchRetention, pollIntervalMs);
   if (!value) return null;
-  const words = t.cluster.retention;
+  const texts = t.cluster.retention;
   const { closed_days, archive, forgotten, due, problem } = value;
-  const follow = due && fill(due < mostDue ? words.due : words.dueMore, { n: t.reports.number(due) });
+  const follow = due && interpolate(due < maxDueCount ? texts.due : texts.dueMore, { n: t.reports.number(due) });
   return (
-    <section class="part" aria-label={words.title}>
-      <h2>{words.title}</h2>
+    <section class="part" aria-label={texts.title}>
+      <h2>{texts.title}</h2>
       <p>
         {closed_days === null
-          ? words.forever
-          : [fill(words.days, { n: t.reports.number(closed_days) }), archive === "none" ? words.noCopy : words.copied].join(" ")}
+          ? texts.forever
+          : [interpolate(texts.days, { n: t.reports.number(closed_days) }), archive === "none" ? texts.noCopy : texts.copied].join(" ")}
       </p>
       {problem && (
         <p class="late" role="status">
-          {fill(words.stay, { problem })}
+          {interpolate(texts.stay, { problem })}
         </p>
       )}
       {(forgotten > 0 || due > 0) && (
-        <p class="soft">{[fill(words.forgotten, { n: t.reports.number(forgotten) }), follow].filter(Boolean).join(" ")}</p>
+        <p class="soft">{[interpolate(texts.deletedSoFar, { n: t.reports.number(forgotten) }), follow].filter(Boolean).join(" ")}</p>
       )}
-      {may("cluster.write") && <Fields kept={value} saved={again} backedUp={nodes.some((node) => node.backups)} />}
+      {hasPermission("cluster.write") && <RetentionForm retention={value} onSaved={reload} backedUp={nodes.some((node) => node.backups)} />}
     </section>
   );
 }
 
 interface FieldsProps {
-  kept: Kept;
-  saved: () => void;
+  retention: Kept;
+  onSaved: () => void;
   /** Whether backups are configured. */
   backedUp: boolean;
 }
 
-function Fields({ kept, saved, backedUp }: FieldsProps) {
-  const words = t.cluster.retention;
-  const { value: places = "" } = usePolled(readPlaces, 6 * everyMs);
+function RetentionForm({ retention, onSaved, backedUp }: FieldsProps) {
+  const texts = t.cluster.retention;
+  const { value: places = "" } = usePolled(fetchBackupDestination, 6 * pollIntervalMs);
   const draft = useDraft({
     subject: "retention",
-    row: kept,
-    formOf: ({ closed_days, archive }) => ({ closed_days, copy: archive !== "none" }),
-    read,
+    row: retention,
+    toForm: ({ closed_days, archive }) => ({ closed_days, copy: archive !== "none" }),
+    read: fetchRetention,
     change: ({ closed_days, copy }) => {
-      const put = change("PUT /v1/cluster/retention", { body: { closed_days, archive: closed_days && !copy ? "none" : null } });
-      return { ...put, make: (wishes) => put.make(wishes).finally(saved) };
+      const request = writeRequest("PUT /v1/cluster/retention", { body: { closed_days, archive: closed_days && !copy ? "none" : null } });
+      return { ...request, send: (options) => request.send(options).finally(onSaved) };
     },
   });
-  const { form, set, faults } = draft;
+  const { form, set, fieldErrors } = draft;
   const { closed_days: days, copy } = form;
-  const copyHint = copy ? (backedUp ? words.copyHint : words.noBackups) : words.noCopy;
-  const fits = days === null || (days >= leastDays && days <= mostDays);
+  const copyHint = copy ? (backedUp ? texts.copyHint : texts.noBackups) : texts.noCopy;
+  const fits = days === null || (days >= minDays && days <= maxDays);
   return (
     <>
-      <Setting name={words.fields.closed_days} hint={words.hint} fault={faults["/closed_days"]}>
+      <SettingRow name={texts.fields.closed_days} hint={texts.hint} error={fieldErrors["/closed_days"]}>
         <NumberField
           value={days}
-          set={(closed_days) => set({ closed_days })}
-          least={leastDays}
-          most={mostDays}
-          empty={words.always}
-          unit={days === null ? "" : words.unit}
+          onChange={(closed_days) => set({ closed_days })}
+          min={minDays}
+          max={maxDays}
+          placeholder={texts.always}
+          unit={days === null ? "" : texts.unit}
         />
-      </Setting>
+      </SettingRow>
       {days !== null && (
-        <Setting name={words.fields.copy} hint={copyHint} fault={faults["/archive"]}>
-          <Switch on={copy} turn={(copy) => set({ copy })} />
-        </Setting>
+        <SettingRow name={texts.fields.copy} hint={copyHint} error={fieldErrors["/archive"]}>
+          <Switch checked={copy} onChange={(copy) => set({ copy })} />
+        </SettingRow>
       )}
       <SaveBar
         draft={draft}
-        names={words.fields}
-        lacks={fits ? "" : fill(words.range, { least: String(leastDays), most: t.reports.number(mostDays) })}
-        words={(_, value) => (value === null ? words.always : String(value))}
-        says={fits && <p>{whatFollows(days, copy, places)}</p>}
+        names={texts.fields}
+        missingInput={fits ? "" : interpolate(texts.range, { least: String(minDays), most: t.reports.number(maxDays) })}
+        formatValue={(_, value) => (value === null ? texts.always : String(value))}
+        notice={fits && <p>{describeRetentionEffect(days, copy, places)}</p>}
       />
     </>
   );
 }
 
 /** Describes what saving would delete, and where it would be archived. */
-function whatFollows(days: number | null, copy: boolean, places: string): string {
-  const words = t.cluster.retention;
-  if (days === null) return words.willKeep;
-  const since = longDay(new Date(Date.now() - days * 24 * 3_600_000));
-  const copied = places ? fill(words.willCopyTo, { places }) : words.willCopy;
-  return `${fill(words.will, { since })} ${copy ? copied : words.noCopy}`;
+function describeRetentionEffect(days: number | null, copy: boolean, places: string): string {
+  const texts = t.cluster.retention;
+  if (days === null) return texts.willKeep;
+  const since = formatLongDate(new Date(Date.now() - days * 24 * 3_600_000));
+  const copied = places ? interpolate(texts.willCopyTo, { places }) : texts.willCopy;
+  return `${interpolate(texts.will, { since })} ${copy ? copied : texts.noCopy}`;
 }

@@ -1,22 +1,22 @@
 import { useEffect } from "preact/hooks";
 import type { Token, TokenPatch } from "../../../client/rondo";
-import { api, may } from "../../data/api";
-import { change } from "../../data/change";
+import { CopyableText } from "../../components/CopyableText";
+import { DeleteButton } from "../../components/DeleteButton";
+import { EditableTitle } from "../../components/EditableTitle";
+import { Select, SettingButtonRow, SettingRow, Switch } from "../../components/formControls";
+import { MultiSelect } from "../../components/MultiSelect";
+import { SaveBar } from "../../components/SaveBar";
+import { api, hasPermission } from "../../data/api";
 import { inboxes, teams } from "../../data/directory";
-import { useDraft, wordsOf } from "../../data/draft";
-import { ChooseSome } from "../../parts/ChooseSome";
-import { CopyText } from "../../parts/CopyText";
-import { Remove } from "../../parts/Remove";
-import { SaveBar } from "../../parts/SaveBar";
-import { Select, Setting, SettingButton, Switch } from "../../parts/settings";
-import { Title } from "../../parts/Title";
-import { at } from "../../shell/route";
-import { say } from "../../shell/toast";
-import { fill, t } from "../../texts";
-import { forgetSecret, keepSecret, made } from "./tokens";
-import { useOf } from "./tokenWords";
+import { formatError, useDraft } from "../../data/draft";
+import { writeRequest } from "../../data/writeRequest";
+import { routeUrl } from "../../shell/route";
+import { showToast } from "../../shell/toast";
+import { interpolate, t } from "../../texts";
+import { describeLastUse } from "./tokenDescriptions";
+import { clearSecret, newSecret, storeSecret } from "./tokens";
 
-function formOf({ name, role, acts_for_others, inboxes, teams, expires_at }: Token) {
+function toForm({ name, role, acts_for_others, inboxes, teams, expires_at }: Token) {
   return {
     name,
     role: role as NonNullable<TokenPatch["role"]> | null,
@@ -27,96 +27,105 @@ function formOf({ name, role, acts_for_others, inboxes, teams, expires_at }: Tok
   };
 }
 
-type TokenForm = ReturnType<typeof formOf>;
+type TokenForm = ReturnType<typeof toForm>;
 
 /** Builds a patch of the edited fields. A token expires at the end of the day in the user's time zone. */
-function patchOf(form: TokenForm, changed: Array<keyof TokenForm>): TokenPatch {
+function toPatch(form: TokenForm, changed: Array<keyof TokenForm>): TokenPatch {
   const { expires, ...rest } = form;
-  const own = Object.fromEntries(Object.entries(rest).filter(([key]) => changed.includes(key as keyof TokenForm)));
-  return { ...own, ...(changed.includes("expires") && { expires_at: expires ? new Date(`${expires}T23:59:59`).toISOString() : null }) };
+  const patch = Object.fromEntries(Object.entries(rest).filter(([key]) => changed.includes(key as keyof TokenForm)));
+  return { ...patch, ...(changed.includes("expires") && { expires_at: expires ? new Date(`${expires}T23:59:59`).toISOString() : null }) };
 }
 
 /** The settings of a token: role, scope, secret and expiry. */
 export function TokenSettings({ token }: { token: Token }) {
   const path = { id: token.id };
-  const words = t.cluster.tokens;
+  const texts = t.cluster.tokens;
   const draft = useDraft({
     subject: `tokens/${token.id}`,
     row: token,
-    formOf,
+    toForm,
     read: async () => (await api.call("GET /v1/tokens/{id}", { path })).data,
-    change: (form, changed) => change("PATCH /v1/tokens/{id}", { path, body: patchOf(form, changed) }),
+    change: (form, changed) => writeRequest("PATCH /v1/tokens/{id}", { path, body: toPatch(form, changed) }),
   });
   const { form, set } = draft;
-  const allowed = may("access.write");
+  const allowed = hasPermission("access.write");
   return (
     <div class="access">
       <header class="head">
-        <Title up={["cluster/access", words.title]} name={form.name} set={allowed ? (name) => set({ name }) : undefined} />
-        <p class="soft">{useOf(token)}</p>
+        <EditableTitle
+          backLink={["cluster/access", texts.title]}
+          name={form.name}
+          onChange={allowed ? (name) => set({ name }) : undefined}
+        />
+        <p class="soft">{describeLastUse(token)}</p>
       </header>
-      <Secret token={token} />
+      <NewTokenSecret token={token} />
       <fieldset disabled={!allowed}>
         {form.role && (
-          <Setting name={words.fields.role}>
-            <Select value={form.role} options={words.roles} choose={(role) => set({ role })} />
-          </Setting>
+          <SettingRow name={texts.fields.role}>
+            <Select value={form.role} options={texts.roles} onSelect={(role) => set({ role })} />
+          </SettingRow>
         )}
-        <Setting name={words.fields.acts_for_others}>
-          <Switch on={form.acts_for_others} turn={(acts_for_others) => set({ acts_for_others })} />
-        </Setting>
-        <SettingButton name={words.fields.inboxes}>
-          <ChooseSome name={words.fields.inboxes} of={inboxes.value} chosen={form.inboxes} choose={(ids) => set({ inboxes: ids })} />
-        </SettingButton>
-        <SettingButton name={words.fields.teams}>
-          <ChooseSome name={words.fields.teams} of={teams.value} chosen={form.teams} choose={(ids) => set({ teams: ids })} />
-        </SettingButton>
-        <Setting name={words.fields.expires} hint={!form.expires && words.forever} fault={draft.faults["/expires_at"]}>
+        <SettingRow name={texts.fields.acts_for_others}>
+          <Switch checked={form.acts_for_others} onChange={(acts_for_others) => set({ acts_for_others })} />
+        </SettingRow>
+        <SettingButtonRow name={texts.fields.inboxes}>
+          <MultiSelect
+            name={texts.fields.inboxes}
+            options={inboxes.value}
+            selected={form.inboxes}
+            onSelect={(ids) => set({ inboxes: ids })}
+          />
+        </SettingButtonRow>
+        <SettingButtonRow name={texts.fields.teams}>
+          <MultiSelect name={texts.fields.teams} options={teams.value} selected={form.teams} onSelect={(ids) => set({ teams: ids })} />
+        </SettingButtonRow>
+        <SettingRow name={texts.fields.expires} hint={!form.expires && texts.forever} error={draft.fieldErrors["/expires_at"]}>
           <input type="date" value={form.expires} onInput={(event) => set({ expires: event.currentTarget.value })} />
-        </Setting>
-        {allowed && <Ends token={token} />}
-        <SaveBar draft={draft} names={words.fields} />
+        </SettingRow>
+        {allowed && <TokenActions token={token} />}
+        <SaveBar draft={draft} names={texts.fields} />
       </fieldset>
     </div>
   );
 }
 
 /** Shows a newly created secret once. */
-function Secret({ token }: { token: Token }) {
-  useEffect(() => forgetSecret, []);
-  const secret = made.value?.token === token.id ? made.value.secret : "";
+function NewTokenSecret({ token }: { token: Token }) {
+  useEffect(() => clearSecret, []);
+  const secret = newSecret.value?.token === token.id ? newSecret.value.secret : "";
   if (!secret) return null;
   return (
     <section class="secret" role="status">
       <p>{t.cluster.tokens.secret}</p>
-      <CopyText name={t.cluster.tokens.copySecret} text={secret} />
+      <CopyableText name={t.cluster.tokens.copySecret} text={secret} />
     </section>
   );
 }
 
-function Ends({ token }: { token: Token }) {
-  const words = t.cluster.tokens;
+function TokenActions({ token }: { token: Token }) {
+  const texts = t.cluster.tokens;
   const exchange = async () => {
     try {
-      keepSecret((await api.call("POST /v1/tokens/{id}/exchange", { path: { id: token.id }, body: {} })).data);
-      say(words.exchanged);
+      storeSecret((await api.call("POST /v1/tokens/{id}/exchange", { path: { id: token.id }, body: {} })).data);
+      showToast(texts.secretRotated);
     } catch (error) {
-      say(wordsOf(error));
+      showToast(formatError(error));
     }
   };
   return (
     <p class="part row wrap">
       <button type="button" class="button" onClick={exchange}>
-        {words.exchange}
+        {texts.rotateSecret}
       </button>
-      <Remove
-        name={words.revoke}
-        question={fill(words.revoking, { token: token.name })}
-        call="DELETE /v1/tokens/{id}"
-        given={{ path: { id: token.id } }}
-        done={fill(words.revoked, { token: token.name })}
+      <DeleteButton
+        name={texts.revoke}
+        question={interpolate(texts.confirmRevoke, { token: token.name })}
+        operation="DELETE /v1/tokens/{id}"
+        args={{ path: { id: token.id } }}
+        successMessage={interpolate(texts.revoked, { token: token.name })}
         subject={`tokens/${token.id}`}
-        then={at("cluster", "access")}
+        redirectTo={routeUrl("cluster", "access")}
       />
     </p>
   );

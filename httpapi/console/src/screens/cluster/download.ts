@@ -1,9 +1,9 @@
 /** Downloads a URL to a file and reports the progress. */
 export async function download(address: string, onBytes: (bytes: number) => void): Promise<{ name: string; bytes: number }> {
-  const answer = await fetch(address, { credentials: "include" });
-  if (!answer.ok || !answer.body) throw new Error((await answer.json()).detail);
+  const response = await fetch(address, { credentials: "include" });
+  if (!response.ok || !response.body) throw new Error((await response.json()).detail);
   let bytes = 0;
-  const counted = answer.body.pipeThrough(
+  const counted = response.body.pipeThrough(
     new TransformStream<Uint8Array, Uint8Array>({
       transform(piece, out) {
         bytes += piece.length;
@@ -13,7 +13,7 @@ export async function download(address: string, onBytes: (bytes: number) => void
     }),
   );
   const file = await new Response(counted).blob(); // browsers store large blobs on disk
-  const name = /filename="([^"]+)"/.exec(answer.headers.get("Content-Disposition") ?? "")?.[1] ?? "rondo.snapshot";
+  const name = /filename="([^"]+)"/.exec(response.headers.get("Content-Disposition") ?? "")?.[1] ?? "rondo.snapshot";
   const link = document.createElement("a");
   link.href = URL.createObjectURL(file);
   link.download = name;

@@ -3,10 +3,10 @@ import { t } from "../../texts";
 import { Cluster } from "./Cluster";
 
 export const screen: Screen = {
-  at: "cluster",
+  route: "cluster",
   title: () => t.cluster.title,
-  right: "cluster.read",
+  permission: "cluster.read",
   nav: { icon: "nodes", order: 200, key: "c" },
-  alone: true,
+  worksWithoutDirectory: true,
   View: Cluster,
 };

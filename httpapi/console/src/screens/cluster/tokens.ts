@@ -7,18 +7,18 @@ import { useLive } from "../../data/live";
 export function useTokens(): Token[] | undefined {
   return useLive(
     "tokens",
-    async (fresh) => (await api.all("GET /v1/tokens", { query: fresh })).items,
+    async (freshness) => (await api.all("GET /v1/tokens", { query: freshness })).items,
     (event) => event.type.startsWith("token."),
   ).value;
 }
 
 /** The most recently created secret. It is kept only while its token's page is open. */
-export const made = signal<{ token: string; secret: string } | undefined>(undefined);
+export const newSecret = signal<{ token: string; secret: string } | undefined>(undefined);
 
-export function forgetSecret(): void {
-  made.value = undefined;
+export function clearSecret(): void {
+  newSecret.value = undefined;
 }
 
-export function keepSecret({ id, secret }: Token): void {
-  made.value = secret ? { token: id, secret } : undefined;
+export function storeSecret({ id, secret }: Token): void {
+  newSecret.value = secret ? { token: id, secret } : undefined;
 }

@@ -1,14 +1,14 @@
 import type { Connector } from "../../../client/rondo";
-import { Say } from "../../parts/Say";
-import { Named, Select } from "../../parts/settings";
-import { Since } from "../../parts/time";
-import { fill, t } from "../../texts";
-import type { SetUpProps } from "./form";
-import { Secret } from "./Secret";
+import { InlineLabel, Select } from "../../components/formControls";
+import { Interpolate } from "../../components/Interpolate";
+import { ElapsedTime } from "../../components/time";
+import { interpolate, t } from "../../texts";
+import type { SetupProps } from "./form";
+import { SecretField } from "./SecretField";
 import { SettingFields } from "./SettingFields";
 
 /** The values that each way of signing in to an IMAP server needs, and the host that issues its tokens. */
-export const signIns = {
+export const imapAuthMethods = {
   password: { settings: [], secrets: ["password"], host: "" },
   service_account: { settings: [], secrets: ["service_account"], host: "oauth2.googleapis.com" },
   refresh_token: { settings: ["client_id", "token_url"], secrets: ["client_secret", "refresh_token"], host: "oauth2.googleapis.com" },
@@ -16,23 +16,23 @@ export const signIns = {
 
 type Settings = Connector["settings"];
 
-const authOf = ({ auth }: Settings) => (auth === "service_account" || auth === "refresh_token" ? auth : "password");
+const authMethod = ({ auth }: Settings) => (auth === "service_account" || auth === "refresh_token" ? auth : "password");
 
-export const hostOf = (url: string | undefined, usual: string) => url?.split("/")[2] || usual;
+export const parseHost = (url: string | undefined, defaults: string) => url?.split("/")[2] || defaults;
 
 /** Returns the hosts that the nodes must be allowed to call. */
-function hostsOf(kind: Connector["kind"], settings: Settings): string[] {
-  if (kind !== "imap") return [hostOf(settings.token_url, "login.microsoftonline.com"), hostOf(settings.api, "graph.microsoft.com")];
+function requiredHosts(kind: Connector["kind"], settings: Settings): string[] {
+  if (kind !== "imap") return [parseHost(settings.token_url, "login.microsoftonline.com"), parseHost(settings.api, "graph.microsoft.com")];
   const server = settings.server || "imap.example.com";
-  const { host } = signIns[authOf(settings)];
+  const { host } = imapAuthMethods[authMethod(settings)];
   const withPort = /:\d+$/.test(server) ? server : `${server}:${settings.tls ? 143 : 993}`;
-  return host ? [withPort, hostOf(settings.token_url, host)] : [withPort];
+  return host ? [withPort, parseHost(settings.token_url, host)] : [withPort];
 }
 
 /** The setup steps of a mailbox that Rondo polls. */
-export function MailboxSteps(props: SetUpProps) {
-  const { connector, draft, again } = props;
-  const words = t.mailboxes;
+export function MailboxSteps(props: SetupProps) {
+  const { connector, draft, reload } = props;
+  const texts = t.mailboxes;
   return (
     <>
       {connector.kind === "imap" ? (
@@ -40,46 +40,46 @@ export function MailboxSteps(props: SetUpProps) {
       ) : (
         <>
           <li>
-            <p>{words.register}</p>
+            <p>{texts.register}</p>
             <SettingFields kind={connector.kind} names={["mailbox", "tenant", "client_id"]} draft={draft} />
           </li>
           <li>
-            <Secret connector={connector} name="client_secret" again={again} />
+            <SecretField connector={connector} name="client_secret" reload={reload} />
           </li>
         </>
       )}
       <li>
-        <p>{fill(words.allow, { hosts: hostsOf(connector.kind, draft.form.settings).join(", ") })}</p>
+        <p>{interpolate(texts.allow, { hosts: requiredHosts(connector.kind, draft.form.settings).join(", ") })}</p>
       </li>
       <li>
-        <p>{words.options}</p>
+        <p>{texts.options}</p>
         <SettingFields kind={connector.kind} names={["own", "folders", "sent_folder", "poll_seconds"]} draft={draft} />
       </li>
     </>
   );
 }
 
-function ImapSteps({ connector, draft, again }: SetUpProps) {
-  const words = t.mailboxes;
+function ImapSteps({ connector, draft, reload }: SetupProps) {
+  const texts = t.mailboxes;
   const { settings } = draft.form;
-  const choose = (name: string) => (value: string) => draft.set({ settings: { ...settings, [name]: value } });
-  const signIn = signIns[authOf(settings)];
+  const select = (name: string) => (value: string) => draft.set({ settings: { ...settings, [name]: value } });
+  const signIn = imapAuthMethods[authMethod(settings)];
   return (
     <>
       <li>
-        <p>{words.server}</p>
+        <p>{texts.server}</p>
         <SettingFields kind="imap" names={["server", "username"]} draft={draft} />
-        <Named name={words.encryption}>
-          <Select<string> value={settings.tls ?? ""} options={words.encryptions} choose={choose("tls")} />
-        </Named>
+        <InlineLabel name={texts.encryption}>
+          <Select<string> value={settings.tls ?? ""} options={texts.encryptions} onSelect={select("tls")} />
+        </InlineLabel>
       </li>
       <li>
-        <Named name={words.signIn}>
-          <Select value={authOf(settings)} options={words.signIns} choose={choose("auth")} />
-        </Named>
+        <InlineLabel name={texts.signIn}>
+          <Select value={authMethod(settings)} options={texts.signIns} onSelect={select("auth")} />
+        </InlineLabel>
         <SettingFields kind="imap" names={signIn.settings} draft={draft} />
         {signIn.secrets.map((name) => (
-          <Secret key={name} connector={connector} name={name} again={again} />
+          <SecretField key={name} connector={connector} name={name} reload={reload} />
         ))}
       </li>
     </>
@@ -94,20 +94,20 @@ interface PollingProps {
 }
 
 /** Shows whether a mailbox can be read. */
-export function Polling({ polling: { state, reason, detail, folders }, last, full }: PollingProps) {
-  const words = t.mailboxes;
+export function PollingStatus({ polling: { state, reason, detail, folders }, last, full }: PollingProps) {
+  const texts = t.mailboxes;
   if (state === "failing") {
     return (
       <p class="refused small">
-        <span class="late">{words.reasons[reason ?? ""] ?? words.states.failing}</span>{" "}
-        {full && reason !== "not_set_up" && <span class="hint">{fill(words.detail, { detail: detail ?? "" })}</span>}
+        <span class="late">{texts.reasons[reason ?? ""] ?? texts.states.failing}</span>{" "}
+        {full && reason !== "not_set_up" && <span class="hint">{interpolate(texts.detail, { detail: detail ?? "" })}</span>}
       </p>
     );
   }
   return (
     <span class="soft">
-      {words.states[state]} {full && state === "ok" && fill(words.folders, { folders: folders.join(", ") })}{" "}
-      {last ? <Say text={words.last} parts={{ time: <Since at={last} /> }} /> : words.never}
+      {texts.states[state]} {full && state === "ok" && interpolate(texts.folders, { folders: folders.join(", ") })}{" "}
+      {last ? <Interpolate text={texts.last} values={{ time: <ElapsedTime at={last} /> }} /> : texts.never}
     </span>
   );
 }

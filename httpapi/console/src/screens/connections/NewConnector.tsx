@@ -1,40 +1,40 @@
 import { useState } from "preact/hooks";
+import { CreateForm } from "../../components/CreateForm";
+import { InlineLabel, Select } from "../../components/formControls";
+import { compareNames } from "../../components/ParticipantPicker";
 import { api } from "../../data/api";
+import { baseUrl } from "../../data/baseUrl";
+import { createWithUniqueId } from "../../data/createResource";
 import { inboxes } from "../../data/directory";
-import { make } from "../../data/make";
-import { site } from "../../data/site";
-import { Create } from "../../parts/Create";
-import { byName } from "../../parts/People";
-import { Named, Select } from "../../parts/settings";
-import { at } from "../../shell/route";
+import { routeUrl } from "../../shell/route";
 import { t } from "../../texts";
 import { isNotifier, type Provider } from "./providers";
-import { makeWord } from "./word";
+import { generateVerifyToken } from "./verifyToken";
 
 /** The form that creates a connector. The connector's page has the remaining setup steps. */
 export function NewConnector() {
-  const words = t.connections.in;
+  const texts = t.connections.in;
   const [kind, setKind] = useState<Provider>("whatsapp");
-  const all = [...inboxes.value.values()].sort((one, other) => byName(one.name, other.name));
-  const [chosen, setInbox] = useState<string>();
-  const inbox = chosen ?? all.find((one) => one.channel.kind === kind)?.id ?? all[0]?.id ?? "";
+  const all = [...inboxes.value.values()].sort((a, b) => compareNames(a.name, b.name));
+  const [selected, setInbox] = useState<string>();
+  const inbox = selected ?? all.find((inbox) => inbox.channel.kind === kind)?.id ?? all[0]?.id ?? "";
   const create = async (name: string) => {
-    const body = isNotifier(kind) ? { name, kind, settings: { console: site } } : { name, kind, inbox };
-    const put = (id: string) => api.call("PUT /v1/connectors/{id}", { path: { id }, body }, { create: true });
-    const { data } = await make(name, put);
-    await makeWord(data).catch(() => undefined); // the connector's page offers a retry and shows the error
-    location.hash = at("connections", "in", data.id);
+    const body = isNotifier(kind) ? { name, kind, settings: { console: baseUrl } } : { name, kind, inbox };
+    const update = (id: string) => api.call("PUT /v1/connectors/{id}", { path: { id }, body }, { create: true });
+    const { data } = await createWithUniqueId(name, update);
+    await generateVerifyToken(data).catch(() => undefined); // the connector's page offers a retry and shows the error
+    location.hash = routeUrl("connections", "in", data.id);
   };
   return (
-    <Create name={words.create} field={words.name} create={create} usual={words.names[kind]}>
-      <Named name={words.provider}>
-        <Select value={kind} options={words.kinds} choose={setKind} />
-      </Named>
+    <CreateForm name={texts.create} field={texts.name} create={create} defaultName={texts.names[kind]}>
+      <InlineLabel name={texts.provider}>
+        <Select value={kind} options={texts.kinds} onSelect={setKind} />
+      </InlineLabel>
       {!isNotifier(kind) && (
-        <Named name={words.inbox}>
-          <Select value={inbox} options={Object.fromEntries(all.map((one) => [one.id, one.name]))} choose={setInbox} />
-        </Named>
+        <InlineLabel name={texts.inbox}>
+          <Select value={inbox} options={Object.fromEntries(all.map((inbox) => [inbox.id, inbox.name]))} onSelect={setInbox} />
+        </InlineLabel>
       )}
-    </Create>
+    </CreateForm>
   );
 }

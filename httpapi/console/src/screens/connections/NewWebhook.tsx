@@ -1,32 +1,32 @@
 import { useState } from "preact/hooks";
-import { api, self } from "../../data/api";
-import { make } from "../../data/make";
-import { Create, Fault } from "../../parts/Create";
-import { Named } from "../../parts/settings";
-import { at } from "../../shell/route";
+import { CreateForm, FieldError } from "../../components/CreateForm";
+import { InlineLabel } from "../../components/formControls";
+import { api, currentUser } from "../../data/api";
+import { createWithUniqueId } from "../../data/createResource";
+import { routeUrl } from "../../shell/route";
 import { t } from "../../texts";
-import { keepSecret } from "./shownOnce";
-import { OfInbox, OfTeam, Types, type Wanted } from "./Wanted";
+import { EventTypeSelect, InboxFilter, TeamFilter, type WebhookFilter } from "./eventFilters";
+import { storeSecret } from "./newSecret";
 
 /** The form that creates a webhook. It includes the filters, so that no unwanted event is ever sent. */
 export function NewWebhook() {
-  const words = t.connections.out;
+  const texts = t.connections.out;
   const [url, setUrl] = useState("");
-  const upgraded = (self.value?.semantics ?? 0) >= 10; // an unfinished upgrade rejects these defaults
-  const [wanted, setWanted] = useState<Wanted>({ types: upgraded ? ["assignment.changed"] : [], inbox: null, team: null });
-  const set = (change: Partial<Wanted>) => setWanted({ ...wanted, ...change });
+  const upgraded = (currentUser.value?.semantics ?? 0) >= 10; // an unfinished upgrade rejects these defaults
+  const [filter, setFilter] = useState<WebhookFilter>({ types: upgraded ? ["assignment.changed"] : [], inbox: null, team: null });
+  const set = (change: Partial<WebhookFilter>) => setFilter({ ...filter, ...change });
   const create = async (name: string) => {
-    const body = { name, url: url.trim(), ...(upgraded && { content_type: "application/json" as const }), ...wanted };
-    const { data } = await make(name, (id) => api.call("PUT /v1/webhooks/{id}", { path: { id }, body }, { create: true }));
-    keepSecret(`webhooks/${data.id}`, data.secret);
-    location.hash = at("connections", "out", data.id);
+    const body = { name, url: url.trim(), ...(upgraded && { content_type: "application/json" as const }), ...filter };
+    const { data } = await createWithUniqueId(name, (id) => api.call("PUT /v1/webhooks/{id}", { path: { id }, body }, { create: true }));
+    storeSecret(`webhooks/${data.id}`, data.secret);
+    location.hash = routeUrl("connections", "out", data.id);
   };
   return (
-    <Create name={words.create} field={words.name} create={create}>
-      {(faults) => (
+    <CreateForm name={texts.create} field={texts.name} create={create}>
+      {(fieldErrors) => (
         <>
           <label>
-            {words.url}
+            {texts.url}
             <input
               type="text"
               inputMode="url"
@@ -35,22 +35,22 @@ export function NewWebhook() {
               value={url}
               onInput={(event) => setUrl(event.currentTarget.value)}
             />
-            <Fault text={faults["/url"]} />
+            <FieldError text={fieldErrors["/url"]} />
           </label>
           <div class="choice">
-            <span aria-hidden="true">{words.fields.types}</span>
-            <Types wanted={wanted} set={set} />
+            <span aria-hidden="true">{texts.fields.types}</span>
+            <EventTypeSelect filter={filter} onChange={set} />
           </div>
-          <Named name={words.fields.inbox}>
-            <OfInbox wanted={wanted} set={set} />
-            <Fault text={faults["/inbox"]} />
-          </Named>
-          <Named name={words.fields.team}>
-            <OfTeam wanted={wanted} set={set} />
-            <Fault text={faults["/team"]} />
-          </Named>
+          <InlineLabel name={texts.fields.inbox}>
+            <InboxFilter filter={filter} onChange={set} />
+            <FieldError text={fieldErrors["/inbox"]} />
+          </InlineLabel>
+          <InlineLabel name={texts.fields.team}>
+            <TeamFilter filter={filter} onChange={set} />
+            <FieldError text={fieldErrors["/team"]} />
+          </InlineLabel>
         </>
       )}
-    </Create>
+    </CreateForm>
   );
 }

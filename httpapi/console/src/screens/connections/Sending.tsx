@@ -1,12 +1,12 @@
 import type { Connector } from "../../../client/rondo";
-import { act } from "../../data/acts";
-import { Say } from "../../parts/Say";
-import { Setting, Switch } from "../../parts/settings";
-import { Since } from "../../parts/time";
+import { SettingRow, Switch } from "../../components/formControls";
+import { Interpolate } from "../../components/Interpolate";
+import { ElapsedTime } from "../../components/time";
+import { runAction } from "../../data/actions";
 import { t } from "../../texts";
-import { sentence } from "./Fares";
-import type { SetUpProps } from "./form";
-import { Secret } from "./Secret";
+import { capitalize } from "./ConnectorStatus";
+import type { SetupProps } from "./form";
+import { SecretField } from "./SecretField";
 
 /** The providers that have a single webhook URL and can send to customers, with the secret that sending needs. */
 const channels: Partial<Record<Connector["kind"], { secret?: string }>> = {
@@ -16,22 +16,26 @@ const channels: Partial<Record<Connector["kind"], { secret?: string }>> = {
 };
 
 /** Passes deliveries on to the system that received them before. It precedes the setup steps, which cut that system off. */
-export function Relay({ connector, again }: Omit<SetUpProps, "draft">) {
-  const words = t.sending.relay;
+export function RelaySettings({ connector, reload }: Omit<SetupProps, "draft">) {
+  const texts = t.sending.relay;
   if (!channels[connector.kind] && connector.kind !== "generic") return null;
-  const on = connector.secrets_set.some((one) => one.name === "relay_url");
+  const on = connector.secrets_set.some((storedSecret) => storedSecret.name === "relay_url");
   const stop = async () => {
-    await act("PATCH /v1/connectors/{id}", { path: { id: connector.id }, body: { secrets: { relay_url: "" } } }, { done: words.stopped });
-    again();
+    await runAction(
+      "PATCH /v1/connectors/{id}",
+      { path: { id: connector.id }, body: { secrets: { relay_url: "" } } },
+      { successMessage: texts.stopped },
+    );
+    reload();
   };
   return (
     <details class="part relay" open={on || (!connector.last_event_at && connector.kind !== "generic")}>
-      <summary>{words.title}</summary>
-      <p>{on ? words.on : words.about}</p>
-      <Secret connector={connector} name="relay_url" again={again} />
+      <summary>{texts.title}</summary>
+      <p>{on ? texts.on : texts.description}</p>
+      <SecretField connector={connector} name="relay_url" reload={reload} />
       {on && (
         <button type="button" class="button" onClick={stop}>
-          {words.stop}
+          {texts.stop}
         </button>
       )}
     </details>
@@ -39,18 +43,18 @@ export function Relay({ connector, again }: Omit<SetUpProps, "draft">) {
 }
 
 /** Whether a channel sends the assignment message. */
-export function Replies({ connector, draft: { form, set, faults }, again }: SetUpProps) {
-  const words = t.sending.replies;
+export function AssignmentMessageSettings({ connector, draft: { form, set, fieldErrors }, reload }: SetupProps) {
+  const texts = t.sending.replies;
   const channel = channels[connector.kind];
   if (!channel) return null;
   const on = form.settings.assignment_message === "on";
   return (
     <section class="part relay">
-      <h2>{words.title}</h2>
-      <Setting name={words.send} hint={words.hints[connector.kind]} fault={faults["/settings/assignment_message"]}>
-        <Switch on={on} turn={(send) => set({ settings: { ...form.settings, assignment_message: send ? "on" : "" } })} />
-      </Setting>
-      {on && channel.secret && <Secret connector={connector} name={channel.secret} again={again} />}
+      <h2>{texts.title}</h2>
+      <SettingRow name={texts.send} hint={texts.hints[connector.kind]} error={fieldErrors["/settings/assignment_message"]}>
+        <Switch checked={on} onChange={(send) => set({ settings: { ...form.settings, assignment_message: send ? "on" : "" } })} />
+      </SettingRow>
+      {on && channel.secret && <SecretField connector={connector} name={channel.secret} reload={reload} />}
     </section>
   );
 }
@@ -61,9 +65,9 @@ export function SendFailure({ connector: { send_failure: failure } }: { connecto
   return (
     <p class="refused small">
       <span class="late">
-        <Say text={t.sending.failing} parts={{ time: <Since at={failure.since} /> }} />
+        <Interpolate text={t.sending.failing} values={{ time: <ElapsedTime at={failure.since} /> }} />
       </span>{" "}
-      <span class="hint">{sentence(failure.detail)}</span>
+      <span class="hint">{capitalize(failure.detail)}</span>
     </p>
   );
 }

@@ -10,8 +10,8 @@ interface Props {
 }
 
 /** A connector's text settings, with validation errors. */
-export function SettingFields({ kind, names, draft: { form, set, faults } }: Props) {
-  const words = t.connections.in.settings;
+export function SettingFields({ kind, names, draft: { form, set, fieldErrors } }: Props) {
+  const texts = t.connections.in.settings;
   return (
     <>
       {names.map((name) => {
@@ -25,9 +25,9 @@ export function SettingFields({ kind, names, draft: { form, set, faults } }: Pro
         return (
           // biome-ignore lint/a11y/noLabelWithoutControl: the control is below
           <label key={name}>
-            {words[`${kind}.${name}`] ?? words[name]}
+            {texts[`${kind}.${name}`] ?? texts[name]}
             {name === "mapping" ? <textarea rows={7} {...field} /> : <input type="text" autocomplete="off" {...field} />}
-            {faults[`/settings/${name}`] && <span class="small late">{faults[`/settings/${name}`]}</span>}
+            {fieldErrors[`/settings/${name}`] && <span class="small late">{fieldErrors[`/settings/${name}`]}</span>}
           </label>
         );
       })}

@@ -1,76 +1,80 @@
 import type { Webhook } from "../../../client/rondo";
-import { api, may } from "../../data/api";
-import { change } from "../../data/change";
+import { DeleteButton } from "../../components/DeleteButton";
+import { EditableTitle } from "../../components/EditableTitle";
+import { NotFound } from "../../components/NotFound";
+import { SaveBar } from "../../components/SaveBar";
+import { api, hasPermission } from "../../data/api";
 import { useDraft } from "../../data/draft";
-import { Missing } from "../../parts/Missing";
-import { Remove } from "../../parts/Remove";
-import { SaveBar } from "../../parts/SaveBar";
-import { Title } from "../../parts/Title";
-import { at } from "../../shell/route";
-import { fill, t } from "../../texts";
-import { Course } from "./Course";
-import { Deliveries } from "./Deliveries";
-import { SwitchOn } from "./SwitchOn";
-import { useForgotten } from "./shownOnce";
-import { TryWebhook } from "./TryWebhook";
+import { writeRequest } from "../../data/writeRequest";
+import { routeUrl } from "../../shell/route";
+import { interpolate, t } from "../../texts";
+import { EnableWebhookButton } from "./EnableWebhookButton";
+import { FailedDeliveries } from "./FailedDeliveries";
+import { useClearSecretOnLeave } from "./newSecret";
+import { TestWebhook } from "./TestWebhook";
 import { useWebhook } from "./useWebhooks";
-import { formOf, WebhookFields } from "./WebhookFields";
-import { ExchangeSecret, WebhookSecret } from "./WebhookSecret";
+import { toForm, WebhookFields } from "./WebhookFields";
+import { RotateSecretButton, WebhookSecret } from "./WebhookSecret";
+import { WebhookStatus } from "./WebhookStatus";
 
 /** A webhook's status, settings and failed deliveries. */
 export function WebhookPage({ id }: { id: string }) {
-  const { value: webhook, again } = useWebhook(id);
-  useForgotten();
-  if (!webhook) return <Missing up={["connections", t.connections.title]} text={t.connections.out.gone} />;
-  return <OneWebhook webhook={webhook} again={again} />;
+  const { value: webhook, reload } = useWebhook(id);
+  useClearSecretOnLeave();
+  if (!webhook) return <NotFound backLink={["connections", t.connections.title]} text={t.connections.out.notFound} />;
+  return <WebhookDetails webhook={webhook} reload={reload} />;
 }
 
-function OneWebhook({ webhook, again }: { webhook: Webhook; again: () => void }) {
-  const words = t.connections.out;
+function WebhookDetails({ webhook, reload }: { webhook: Webhook; reload: () => void }) {
+  const texts = t.connections.out;
   const path = { id: webhook.id };
   const draft = useDraft({
     subject: `webhooks/${webhook.id}`,
     row: webhook,
-    formOf,
+    toForm,
     read: async () => (await api.call("GET /v1/webhooks/{id}", { path })).data,
     change: (form, changed) =>
-      change("PATCH /v1/webhooks/{id}", { path, body: Object.fromEntries(changed.map((field) => [field, form[field]])) }),
+      writeRequest("PATCH /v1/webhooks/{id}", { path, body: Object.fromEntries(changed.map((field) => [field, form[field]])) }),
   });
-  const allowed = may("webhooks.write");
+  const allowed = hasPermission("webhooks.write");
   return (
     <div class="connections">
       <header class="head">
-        <Title up={["connections", t.connections.title]} name={draft.form.name} set={allowed ? (name) => draft.set({ name }) : undefined} />
+        <EditableTitle
+          backLink={["connections", t.connections.title]}
+          name={draft.form.name}
+          onChange={allowed ? (name) => draft.set({ name }) : undefined}
+        />
       </header>
       <div class="fares" role="status">
-        <Course webhook={webhook} />
-        {allowed && webhook.off && <SwitchOn webhook={webhook} again={again} />}
+        <WebhookStatus webhook={webhook} />
+        {allowed && webhook.off && <EnableWebhookButton webhook={webhook} reload={reload} />}
       </div>
       {allowed && (
         <>
           <WebhookSecret webhook={webhook} />
-          <TryWebhook id={webhook.id}>
-            <ExchangeSecret id={webhook.id} again={again} />
-          </TryWebhook>
+          <TestWebhook id={webhook.id}>
+            <RotateSecretButton id={webhook.id} reload={reload} />
+          </TestWebhook>
         </>
       )}
-      <Deliveries webhook={webhook} again={again} />
+      <FailedDeliveries webhook={webhook} reload={reload} />
       <fieldset class="part" disabled={!allowed}>
         <WebhookFields draft={draft} />
         {allowed && (
           <p class="part">
-            <Remove
-              name={words.remove}
-              question={fill(words.removing, { name: draft.form.name })}
-              call="DELETE /v1/webhooks/{id}"
-              given={{ path }}
-              done={fill(t.setup.removed, { name: draft.form.name })}
+            <DeleteButton
+              name={texts.remove}
+              question={interpolate(texts.confirmDelete, { name: draft.form.name })}
+              operation="DELETE /v1/webhooks/{id}"
+              args={{ path }}
+              successMessage={interpolate(t.setup.removed, { name: draft.form.name })}
               subject={`webhooks/${webhook.id}`}
-              then={at("connections")}
+              redirectTo={routeUrl("connections")}
             />
           </p>
         )}
-        <SaveBar draft={draft} names={words.fields} done={t.connections.in.saved} />
+        <SaveBar draft={draft} names={texts.fields} successMessage={t.connections.in.saved} />
       </fieldset>
     </div>
   );

@@ -1,29 +1,29 @@
 import type { Webhook } from "../../../client/rondo";
+import { CopyableText } from "../../components/CopyableText";
+import { Interpolate } from "../../components/Interpolate";
+import { Timestamp } from "../../components/time";
 import { api } from "../../data/api";
-import { wordsOf } from "../../data/draft";
-import { CopyText } from "../../parts/CopyText";
-import { Say } from "../../parts/Say";
-import { At } from "../../parts/time";
-import { say } from "../../shell/toast";
+import { formatError } from "../../data/draft";
+import { showToast } from "../../shell/toast";
 import { t } from "../../texts";
-import { keepSecret, shownSecret } from "./shownOnce";
+import { getNewSecret, storeSecret } from "./newSecret";
 
 /** Shows a new signing secret once, and how long the previous one is still used. */
 export function WebhookSecret({ webhook }: { webhook: Webhook }) {
-  const words = t.connections.out;
-  const secret = shownSecret(`webhooks/${webhook.id}`);
-  const until = webhook.secrets.find((one) => one.until)?.until;
+  const texts = t.connections.out;
+  const secret = getNewSecret(`webhooks/${webhook.id}`);
+  const until = webhook.secrets.find((tokenTimes) => tokenTimes.until)?.until;
   return (
     <section class="secret" role="status">
       {secret && (
         <>
-          <p>{words.secret}</p>
-          <CopyText name={words.copySecret} text={secret} />
+          <p>{texts.secret}</p>
+          <CopyableText name={texts.copySecret} text={secret} />
         </>
       )}
       {until && (
         <p class="soft">
-          <Say text={words.two} parts={{ time: <At time={until} /> }} />
+          <Interpolate text={texts.two} values={{ time: <Timestamp time={until} /> }} />
         </p>
       )}
     </section>
@@ -31,21 +31,21 @@ export function WebhookSecret({ webhook }: { webhook: Webhook }) {
 }
 
 /** The button that rotates the signing secret. */
-export function ExchangeSecret({ id, again }: { id: string; again: () => void }) {
-  const words = t.connections.out;
+export function RotateSecretButton({ id, reload }: { id: string; reload: () => void }) {
+  const texts = t.connections.out;
   const exchange = async () => {
     try {
       const { data } = await api.call("POST /v1/webhooks/{id}/exchange", { path: { id }, body: {} });
-      keepSecret(`webhooks/${id}`, data.secret);
-      say(words.exchanged);
+      storeSecret(`webhooks/${id}`, data.secret);
+      showToast(texts.secretRotated);
     } catch (error) {
-      say(wordsOf(error));
+      showToast(formatError(error));
     }
-    again();
+    reload();
   };
   return (
     <button type="button" class="button" onClick={exchange}>
-      {words.exchange}
+      {texts.rotateSecret}
     </button>
   );
 }

@@ -1,7 +1,7 @@
-import { fill, t } from "../../texts";
+import { interpolate, t } from "../../texts";
 
 /** Describes why a delivery failed. */
-export function failureText({ reason, status }: { reason: string | null; status: number | null }): string {
-  const words = t.connections.out.reasons;
-  return fill(words[reason ?? "none"] ?? reason ?? "", { status: String(status ?? "") });
+export function describeDeliveryFailure({ reason, status }: { reason: string | null; status: number | null }): string {
+  const texts = t.connections.out.reasons;
+  return interpolate(texts[reason ?? "none"] ?? reason ?? "", { status: String(status ?? "") });
 }

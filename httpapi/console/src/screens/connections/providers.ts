@@ -1,49 +1,49 @@
 import type { Connector } from "../../../client/rondo";
-import { site } from "../../data/site";
+import { baseUrl } from "../../data/baseUrl";
 
 export type Provider = Connector["kind"];
 
 /** A setup step: either enter values in the console, or enter the URL at the provider. */
-export interface Step {
+export interface SetupStep {
   /** Selects the step's introduction. If omitted, the secret's hint is enough. */
   about?: "api" | "token" | "fetch" | "own" | "mapping";
   settings?: string[];
   secret?: string;
 }
 
-const api: Step = { about: "api", secret: "api_token" };
-const address: Step = {};
+const apiTokenStep: SetupStep = { about: "api", secret: "api_token" };
+const urlStep: SetupStep = {};
 
 /** Some providers reveal their secret only after the URL is entered, so the URL step comes first. */
-const steps: Record<Exclude<Provider, "generic">, Step[]> = {
-  whatsapp: [{ secret: "app_secret" }, address],
-  twilio: [{ secret: "auth_token" }, address, { about: "fetch", settings: ["account", "numbers"] }],
-  chatwoot: [address, { secret: "webhook_secret" }, { ...api, settings: ["site", "account"] }],
-  intercom: [{ secret: "client_secret" }, address, { ...api, settings: ["api"] }],
+const steps: Record<Exclude<Provider, "generic">, SetupStep[]> = {
+  whatsapp: [{ secret: "app_secret" }, urlStep],
+  twilio: [{ secret: "auth_token" }, urlStep, { about: "fetch", settings: ["account", "numbers"] }],
+  chatwoot: [urlStep, { secret: "webhook_secret" }, { ...apiTokenStep, settings: ["site", "account"] }],
+  intercom: [{ secret: "client_secret" }, urlStep, { ...apiTokenStep, settings: ["api"] }],
   zendesk: [
-    address,
+    urlStep,
     { secret: "signing_secret" },
     { about: "api", settings: ["site", "client_id"], secret: "client_secret" },
-    { ...api, about: "token", settings: ["api_email"] },
+    { ...apiTokenStep, about: "token", settings: ["api_email"] },
   ],
-  email: [{ about: "own", settings: ["own"] }, address],
+  email: [{ about: "own", settings: ["own"] }, urlStep],
   imap: [], // see MailboxSteps
   microsoft365: [],
-  telegram: [address],
+  telegram: [urlStep],
   slack: [],
   smtp: [],
 };
 
 /** Returns the setup steps in order. For a generic provider, the mapping determines whether requests are signed. */
-export function stepsOf({ kind, settings }: Pick<Connector, "kind" | "settings">): Step[] {
+export function setupSteps({ kind, settings }: Pick<Connector, "kind" | "settings">): SetupStep[] {
   if (kind !== "generic") return steps[kind];
-  const mapping: Step = { about: "mapping", settings: ["mapping"] };
-  return signs(settings.mapping) ? [mapping, { secret: "signing_secret" }, address] : [mapping, address];
+  const mapping: SetupStep = { about: "mapping", settings: ["mapping"] };
+  return usesSignature(settings.mapping) ? [mapping, { secret: "signing_secret" }, urlStep] : [mapping, urlStep];
 }
 
-export const isAddress = (step: Step) => !step.about && !step.secret;
+export const isUrlStep = (step: SetupStep) => !step.about && !step.secret;
 
-function signs(mapping = ""): boolean {
+function usesSignature(mapping = ""): boolean {
   try {
     return !!JSON.parse(mapping)?.signature?.header;
   } catch {
@@ -52,7 +52,7 @@ function signs(mapping = ""): boolean {
 }
 
 /** The verification token that Rondo generates to authenticate a provider. */
-export const wordOf: Partial<Record<Provider, string>> = {
+export const verifyTokenNames: Partial<Record<Provider, string>> = {
   whatsapp: "verify_token",
   email: "token",
   telegram: "secret_token",
@@ -66,33 +66,35 @@ export const isHelpDesk = (kind: Provider) => kind === "chatwoot" || kind === "i
 export const isNotifier = (kind: Provider) => kind === "slack" || kind === "smtp";
 
 /** Returns a connector's full URL. The user may enter just the cluster's base URL. */
-export function wholeAddress(text: string, connector: string): string {
+export function completeDeliveryUrl(text: string, connector: string): string {
   const bare = /^https?:\/\/[^/?#]+\/?$/.test(text.trim());
-  return bare ? text.trim().replace(/\/$/, "") + pathOf(connector) : text.trim();
+  return bare ? text.trim().replace(/\/$/, "") + deliveryPath(connector) : text.trim();
 }
 
-const pathOf = (connector: string) => `/v1/connectors/${connector}/deliveries`;
+const deliveryPath = (connector: string) => `/v1/connectors/${connector}/deliveries`;
 
-type Addressed = Pick<Connector, "id" | "kind" | "settings" | "address" | "address_from">;
+type DeliveryUrlSource = Pick<Connector, "id" | "kind" | "settings" | "address" | "address_from">;
 
 /** Returns the URL for the provider: the configured one, or one derived from this page's URL. */
-export function addressOf({ id, settings, address, address_from: from }: Addressed): string {
-  if (settings.address) return wholeAddress(settings.address, id);
-  return from === "sign_in" ? address : site + pathOf(id);
+export function deliveryUrl({ id, settings, address, address_from: from }: DeliveryUrlSource): string {
+  if (settings.address) return completeDeliveryUrl(settings.address, id);
+  return from === "sign_in" ? address : baseUrl + deliveryPath(id);
 }
 
 /** Returns the values to enter at the provider, in order. undefined means that the token can no longer be shown. */
-export function entriesOf(connector: Addressed, word: string | undefined) {
-  const url = addressOf(connector);
+export function valuesForProvider(connector: DeliveryUrlSource, verifyToken: string | undefined) {
+  const url = deliveryUrl(connector);
   switch (connector.kind) {
     case "whatsapp":
-      return { callback: url, verify: word };
+      return { callback: url, verify: verifyToken };
     case "email":
-      return { address: url, header: word && `Authorization: Bearer ${word}` };
+      return { address: url, header: verifyToken && `Authorization: Bearer ${verifyToken}` };
     case "telegram":
-      return { command: word && `curl "https://api.telegram.org/bot$TOKEN/setWebhook" -d url=${url} -d secret_token=${word}` };
+      return {
+        command: verifyToken && `curl "https://api.telegram.org/bot$TOKEN/setWebhook" -d url=${url} -d secret_token=${verifyToken}`,
+      };
     case "generic":
-      return { address: signs(connector.settings.mapping) ? url : word && `${url}?token=${word}` };
+      return { address: usesSignature(connector.settings.mapping) ? url : verifyToken && `${url}?token=${verifyToken}` };
     default:
       return { address: url };
   }

@@ -1,13 +1,13 @@
-import { later } from "../../parts/later";
+import { lazyScreen } from "../../components/lazyScreen";
 import type { Screen } from "../../shell/screens";
 import { t } from "../../texts";
 
 const title = () => t.connections.title;
 
 export const screen: Screen = {
-  at: "connections",
+  route: "connections",
   title,
-  right: "connectors.read",
+  permission: "connectors.read",
   nav: { icon: "plug", order: 125, key: "o" },
-  View: later(title, async () => (await import("./Connections")).Connections),
+  View: lazyScreen(title, async () => (await import("./Connections")).Connections),
 };

@@ -1,16 +1,16 @@
 import { useState } from "preact/hooks";
 import { type Contact, type Given, newKey } from "../../../client/rondo";
-import { api, may, me } from "../../data/api";
-import { changesContacts, contactName } from "../../data/contacts";
-import { listPauseMs } from "../../data/counts";
-import { agents, nameOf } from "../../data/directory";
-import { wordsOf } from "../../data/draft";
+import { FilterMenu, type Option, toSortedOptions } from "../../components/FilterMenu";
+import { Menu } from "../../components/Menu";
+import { SearchField } from "../../components/SearchField";
+import { VirtualTable } from "../../components/VirtualTable";
+import { api, currentAgentId, hasPermission } from "../../data/api";
+import { affectsContacts, contactName } from "../../data/contacts";
+import { listThrottleMs } from "../../data/counts";
+import { agentName, agents } from "../../data/directory";
+import { formatError } from "../../data/draft";
 import { usePages } from "../../data/pages";
-import { Facet, type Option, optionsOf } from "../../parts/Facet";
-import { LongTable } from "../../parts/LongTable";
-import { Menu } from "../../parts/Menu";
-import { SearchField } from "../../parts/SearchField";
-import { at, atWith, type Params, params } from "../../shell/route";
+import { type RouteParams, routeParams, routeUrl, routeUrlWithParams } from "../../shell/route";
 import { t } from "../../texts";
 import { AccountPage } from "./AccountPage";
 import { Accounts } from "./Accounts";
@@ -21,74 +21,75 @@ import { Duplicates } from "./Duplicates";
 /** The list of contacts, or the page of one. */
 export function Contacts({ rest: [id] }: { rest: string[] }) {
   if (id) return <ContactPage key={id} id={id} />;
-  const words = t.contacts;
-  const { show, account } = params.value;
+  const texts = t.contacts;
+  const { show, account } = routeParams.value;
   if (account) return <AccountPage key={account} id={account} />;
   const duplicates = show === "duplicates";
   const accounts = show === "accounts";
   return (
     <div class="list-screen">
       <header class="head">
-        <h1>{words.title}</h1>
-        {may("contacts.write") && (
-          <Menu class="button end" name={words.create} button={words.create}>
+        <h1>{texts.title}</h1>
+        {hasPermission("contacts.write") && (
+          <Menu class="button end" name={texts.create} button={texts.create}>
             {() => <NewContact />}
           </Menu>
         )}
       </header>
       <nav class="tabs" aria-label={t.inbox.lists}>
-        <a href={at("contacts")} aria-current={duplicates || accounts ? undefined : "page"}>
-          {words.all}
+        <a href={routeUrl("contacts")} aria-current={duplicates || accounts ? undefined : "page"}>
+          {texts.all}
         </a>
-        <a href={atWith("contacts", { show: "accounts" })} aria-current={accounts ? "page" : undefined}>
+        <a href={routeUrlWithParams("contacts", { show: "accounts" })} aria-current={accounts ? "page" : undefined}>
           {t.accounts.title}
         </a>
-        <a href={atWith("contacts", { show: "duplicates" })} aria-current={duplicates ? "page" : undefined}>
-          {words.duplicates}
+        <a href={routeUrlWithParams("contacts", { show: "duplicates" })} aria-current={duplicates ? "page" : undefined}>
+          {texts.duplicates}
         </a>
       </nav>
-      {duplicates ? <Duplicates /> : accounts ? <Accounts /> : <List />}
+      {duplicates ? <Duplicates /> : accounts ? <Accounts /> : <ContactList />}
     </div>
   );
 }
 
-function List() {
-  const words = t.contacts;
-  const { q, owner, follower, tag, blocked, sort } = params.value;
+function ContactList() {
+  const texts = t.contacts;
+  const { q, owner, follower, tag, blocked, sort } = routeParams.value;
   const filter = { q, owner, follower, tag, blocked, sort };
-  const withChange = (change: Params) => atWith("contacts", { ...params.value, ...change });
+  const withChange = (change: RouteParams) => routeUrlWithParams("contacts", { ...routeParams.value, ...change });
   const facet = (name: keyof typeof filter) => ({
     value: filter[name],
-    set: (value: string | undefined) => location.assign(withChange({ [name]: value })),
+    onChange: (value: string | undefined) => location.assign(withChange({ [name]: value })),
     single: true,
   });
-  const people = (): Option[] => optionsOf(agents.value).toSorted(([one], [other]) => Number(other === me()) - Number(one === me()));
+  const people = (): Option[] =>
+    toSortedOptions(agents.value).toSorted(([item], [other]) => Number(other === currentAgentId()) - Number(item === currentAgentId()));
   return (
     <>
       <fieldset class="list-filters" aria-label={t.lists.filters}>
-        <SearchField name={words.search} value={q ?? ""} set={(text) => location.replace(withChange({ q: text }))} />
-        <Facet name={t.details.owner} options={() => [["none", t.details.noOwner], ...people()]} {...facet("owner")} />
-        <Facet name={t.lists.filter.follower} options={people} {...facet("follower")} />
-        <Facet name={t.lists.filter.tag} options={() => []} free {...facet("tag")} />
-        <Facet name={t.lists.filter.status} options={() => Object.entries(words.statuses)} {...facet("blocked")} />
-        <Facet name={words.sort} options={() => Object.entries(words.sorts)} {...facet("sort")} />
+        <SearchField name={texts.search} value={q ?? ""} onChange={(text) => location.replace(withChange({ q: text }))} />
+        <FilterMenu name={t.details.owner} options={() => [["none", t.details.noOwner], ...people()]} {...facet("owner")} />
+        <FilterMenu name={t.lists.filter.follower} options={people} {...facet("follower")} />
+        <FilterMenu name={t.lists.filter.tag} options={() => []} allowsFreeText {...facet("tag")} />
+        <FilterMenu name={t.lists.filter.status} options={() => Object.entries(texts.statuses)} {...facet("blocked")} />
+        <FilterMenu name={texts.sort} options={() => Object.entries(texts.sorts)} {...facet("sort")} />
       </fieldset>
-      <Matches key={JSON.stringify(filter)} filter={filter} />
+      <MatchingContacts key={JSON.stringify(filter)} filter={filter} />
     </>
   );
 }
 
-function Matches({ filter }: { filter: Params }) {
-  const words = t.contacts;
-  const given = Object.fromEntries(Object.entries(filter).filter(([, value]) => value)) as Given<"GET /v1/contacts">["query"];
+function MatchingContacts({ filter }: { filter: RouteParams }) {
+  const texts = t.contacts;
+  const args = Object.fromEntries(Object.entries(filter).filter(([, value]) => value)) as Given<"GET /v1/contacts">["query"];
   const found = usePages(
     "contacts",
-    async (token, fresh) => {
-      const query = { sort: "-created_at" as const, ...given, limit: 200, ...fresh, ...(token && { page_token: token }) };
+    async (token, freshness) => {
+      const query = { sort: "-created_at" as const, ...args, limit: 200, ...freshness, ...(token && { page_token: token }) };
       return (await api.call("GET /v1/contacts", { query })).data;
     },
-    changesContacts,
-    listPauseMs,
+    affectsContacts,
+    listThrottleMs,
   );
   const { rows = [], more = false } = found.value ?? {};
   const head = (
@@ -101,23 +102,23 @@ function Matches({ filter }: { filter: Params }) {
   );
   return (
     <>
-      <LongTable name={words.title} rows={rows} more={more} onSee={found.look} head={head}>
-        {(contact) => <Cells contact={contact} />}
-      </LongTable>
-      {found.value && !more && !rows.length && <p class="empty">{Object.values(filter).some(Boolean) ? words.noMatch : words.none}</p>}
-      {!found.value && found.wrong && (
+      <VirtualTable name={texts.title} rows={rows} more={more} onVisibleRange={found.look} head={head}>
+        {(contact) => <ContactCells contact={contact} />}
+      </VirtualTable>
+      {found.value && !more && !rows.length && <p class="empty">{Object.values(filter).some(Boolean) ? texts.noMatch : texts.none}</p>}
+      {!found.value && found.error && (
         <p class="empty" role="alert">
-          {t.lists.failed} {wordsOf(found.wrong)}
+          {t.lists.failed} {formatError(found.error)}
         </p>
       )}
     </>
   );
 }
 
-const Cells = ({ contact }: { contact: Contact }) => (
+const ContactCells = ({ contact }: { contact: Contact }) => (
   <>
     <td>
-      <a class="cut" href={at("contacts", contact.id)}>
+      <a class="cut" href={routeUrl("contacts", contact.id)}>
         <bdi>{contactName(contact)}</bdi>
       </a>
       {contact.blocked && <span class="small late">{t.contacts.statuses.true}</span>}
@@ -125,7 +126,7 @@ const Cells = ({ contact }: { contact: Contact }) => (
     <td class="roomy soft">
       <bdi>{contact.addresses.join(", ")}</bdi>
     </td>
-    <td>{contact.owner ? <bdi>{nameOf(contact.owner)}</bdi> : <span class="dim">{t.details.noOwner}</span>}</td>
+    <td>{contact.owner ? <bdi>{agentName(contact.owner)}</bdi> : <span class="dim">{t.details.noOwner}</span>}</td>
     <td class="roomy">
       {contact.tags.map((tag) => (
         <span key={tag} class="tag">
@@ -139,16 +140,16 @@ const Cells = ({ contact }: { contact: Contact }) => (
 function NewContact() {
   // The id survives an erasure, so it is random. It is chosen once, so that submitting twice creates one contact.
   const [id] = useState(newKey);
-  const [wrong, setWrong] = useState<unknown>();
+  const [error, setError] = useState<unknown>();
   const submit = async (event: Event) => {
     event.preventDefault();
     const form = new FormData(event.currentTarget as HTMLFormElement);
     const [name = "", address] = ["name", "address"].map((field) => String(form.get(field)).trim());
     try {
       await api.call("PUT /v1/contacts/{id}", { path: { id }, body: { name, addresses: address ? [address] : [] } });
-      location.hash = at("contacts", id);
+      location.hash = routeUrl("contacts", id);
     } catch (error) {
-      setWrong(error);
+      setError(error);
     }
   };
   return (
@@ -161,9 +162,9 @@ function NewContact() {
         {t.contacts.address}
         <input name="address" />
       </label>
-      {wrong !== undefined && (
+      {error !== undefined && (
         <p class="late" role="alert">
-          {wordsOf(wrong)}
+          {formatError(error)}
         </p>
       )}
       <button type="submit" class="button main">

@@ -1,25 +1,25 @@
 import type { Contact } from "../../../client/rondo";
-import { api, may } from "../../data/api";
+import { ConfirmButton, mergeConfirmation } from "../../components/ContactActions";
+import { api, hasPermission } from "../../data/api";
 import { contactName } from "../../data/contacts";
-import { listPauseMs } from "../../data/counts";
-import { nameOf } from "../../data/directory";
-import { wordsOf } from "../../data/draft";
+import { listThrottleMs } from "../../data/counts";
+import { agentName } from "../../data/directory";
+import { formatError } from "../../data/draft";
 import { useLive } from "../../data/live";
-import { Confirm, merging } from "../../parts/ContactActions";
-import { at } from "../../shell/route";
+import { routeUrl } from "../../shell/route";
 import { t } from "../../texts";
 
 /** The contacts that share an address. Merging a group makes room for the next, so one page is enough. */
 export function Duplicates() {
-  const words = t.contacts;
-  const { value, wrong } = useLive(
+  const texts = t.contacts;
+  const { value, error } = useLive(
     "duplicates",
-    async (fresh) => (await api.call("GET /v1/doubles", { query: { limit: 50, ...fresh } })).data,
+    async (freshness) => (await api.call("GET /v1/doubles", { query: { limit: 50, ...freshness } })).data,
     (event) => event.type.startsWith("contact."),
-    listPauseMs,
+    listThrottleMs,
   );
-  if (!value) return wrong ? <p class="empty">{`${t.lists.failed} ${wordsOf(wrong)}`}</p> : null;
-  if (!value.items.length) return <p class="empty">{words.noSharedAddress}</p>;
+  if (!value) return error ? <p class="empty">{`${t.lists.failed} ${formatError(error)}`}</p> : null;
+  if (!value.items.length) return <p class="empty">{texts.noSharedAddress}</p>;
   return (
     <div class="duplicates">
       {value.items.map(({ address, keep, contacts }) => (
@@ -27,10 +27,10 @@ export function Duplicates() {
           <h2>
             <bdi>{address}</bdi>
           </h2>
-          <MergeList contacts={contacts} into={contacts.find((one) => one.id === keep)} />
+          <MergeList contacts={contacts} into={contacts.find((contact) => contact.id === keep)} />
         </section>
       ))}
-      {value.next_page_token && <p class="soft">{words.moreDuplicates}</p>}
+      {value.next_page_token && <p class="soft">{texts.moreDuplicates}</p>}
     </div>
   );
 }
@@ -42,15 +42,15 @@ export function MergeList({ contacts, into }: { contacts: Contact[]; into: Conta
       {contacts.map((contact) => (
         <li key={contact.id}>
           <span class="grow cut">
-            <a class="link" href={at("contacts", contact.id)}>
+            <a class="link" href={routeUrl("contacts", contact.id)}>
               <bdi>{contactName(contact)}</bdi>
             </a>{" "}
-            <bdi class="small dim">{[...contact.addresses, nameOf(contact.owner)].filter(Boolean).join(" · ")}</bdi>
+            <bdi class="small dim">{[...contact.addresses, agentName(contact.owner)].filter(Boolean).join(" · ")}</bdi>
           </span>
           {contact.id === into?.id ? (
             <span class="tag">{t.contacts.kept}</span>
           ) : (
-            into && may("contacts.erase") && <Confirm name={t.contacts.merge} {...merging(into, contact)} />
+            into && hasPermission("contacts.erase") && <ConfirmButton name={t.contacts.merge} {...mergeConfirmation(into, contact)} />
           )}
         </li>
       ))}

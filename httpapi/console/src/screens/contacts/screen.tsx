@@ -1,14 +1,14 @@
-import { later } from "../../parts/later";
+import { lazyScreen } from "../../components/lazyScreen";
 import type { Screen } from "../../shell/screens";
 import { t } from "../../texts";
 
 const title = () => t.contacts.title;
 
 export const screen: Screen = {
-  at: "contacts",
+  route: "contacts",
   title,
-  right: "contacts.read",
+  permission: "contacts.read",
   nav: { icon: "contact", order: 34, key: "k" },
-  early: true,
-  View: later(title, async () => (await import("./Contacts")).Contacts),
+  rendersWhileLoading: true,
+  View: lazyScreen(title, async () => (await import("./Contacts")).Contacts),
 };

@@ -1,71 +1,71 @@
 import type { ComponentChildren } from "preact";
-import { may } from "../../data/api";
-import { nameOf, teamName } from "../../data/directory";
-import { saidOf } from "../../data/said";
-import { FindPerson } from "../../parts/FindPerson";
-import { Menu } from "../../parts/Menu";
-import { fill, t } from "../../texts";
-import { FindTeam, transferOf } from "../story/PassOn";
-import { priorities } from "../story/priority";
+import { AgentSearch } from "../../components/AgentSearch";
+import { Menu } from "../../components/Menu";
+import { hasPermission } from "../../data/api";
+import { agentName, teamName } from "../../data/directory";
+import { describeRequest } from "../../data/requestDescription";
+import { interpolate, t } from "../../texts";
+import { priorityOptions } from "../timeline/priority";
+import { buildTransferRequest, TeamSearch } from "../timeline/TransferMenu";
 import type { BulkAction } from "./bulk";
-import { type Selection, sizeOf, type Total } from "./selection";
+import { type Selection, selectionSize, type Total } from "./selection";
 
-export const actsInBulk = () => ["conversations.assign", "conversations.tag", "conversations.close"].some(may);
+export const canUseBulkActions = () => ["conversations.assign", "conversations.tag", "conversations.close"].some(hasPermission);
 
 const actions = {
   assign: (agent: string): BulkAction => ({
-    title: fill(t.lists.bulk.titles.assign, { agent: nameOf(agent) }),
-    request: ({ id }, expected) => saidOf("PUT /v1/conversations/{id}/assignee", { path: { id }, body: { agent, ...expected } }),
+    title: interpolate(t.lists.bulk.titles.assign, { agent: agentName(agent) }),
+    request: ({ id }, expected) => describeRequest("PUT /v1/conversations/{id}/assignee", { path: { id }, body: { agent, ...expected } }),
     moves: true,
   }),
   transfer: (team: string): BulkAction => ({
-    title: fill(t.lists.bulk.titles.transfer, { team: teamName(team) }),
-    request: (row, expected) => saidOf(...transferOf(row, team, expected)),
+    title: interpolate(t.lists.bulk.titles.transfer, { team: teamName(team) }),
+    request: (row, expected) => describeRequest(...buildTransferRequest(row, team, expected)),
     moves: true,
   }),
   requeue: (): BulkAction => ({
     title: t.lists.bulk.requeue,
-    request: ({ id }, body) => saidOf("POST /v1/conversations/{id}/requeue", { path: { id }, body }),
+    request: ({ id }, body) => describeRequest("POST /v1/conversations/{id}/requeue", { path: { id }, body }),
     moves: true,
   }),
   tag: (tag: string, adds: boolean): BulkAction => ({
-    title: fill(t.lists.bulk.titles[adds ? "tag" : "untag"], { tag }),
-    request: ({ id }) => saidOf(`${adds ? "PUT" : "DELETE"} /v1/conversations/{id}/tags/{tag}`, { path: { id, tag } }),
+    title: interpolate(t.lists.bulk.titles[adds ? "tag" : "untag"], { tag }),
+    request: ({ id }) => describeRequest(`${adds ? "PUT" : "DELETE"} /v1/conversations/{id}/tags/{tag}`, { path: { id, tag } }),
   }),
   priority: (priority: string): BulkAction => ({
-    title: fill(t.lists.bulk.titles.priority, { priority }),
-    request: ({ id }) => saidOf("PUT /v1/conversations/{id}/priority", { path: { id }, body: { priority: Number(priority) } }),
+    title: interpolate(t.lists.bulk.titles.priority, { priority }),
+    request: ({ id }) => describeRequest("PUT /v1/conversations/{id}/priority", { path: { id }, body: { priority: Number(priority) } }),
   }),
   close: (): BulkAction => ({
     title: t.lists.bulk.titles.close,
-    request: ({ id }) => saidOf("POST /v1/conversations/{id}/close", { path: { id } }),
+    request: ({ id }) => describeRequest("POST /v1/conversations/{id}/close", { path: { id } }),
   }),
 };
 
-type Start = (action: BulkAction) => void;
+type StartBulkAction = (action: BulkAction) => void;
 
 /** The number of matches or, while rows are selected, the actions. It keeps its height, so that the rows do not move. */
-export function BulkBar({ selection, total, start }: { selection: Selection; total: Total | undefined; start: Start }) {
-  const size = sizeOf(selection, total);
-  const words = t.lists;
+export function BulkBar({ selection, total, start }: { selection: Selection; total: Total | undefined; start: StartBulkAction }) {
+  const size = selectionSize(selection, total);
+  const texts = t.lists;
   const some = size.count > 0;
   const shared = new Set(selection.rows.map((row) => row.team));
   return (
     <div class={some ? "bulk-bar on" : "bulk-bar"}>
       <p aria-live={some ? "polite" : "off"}>
-        {some ? <b>{words.selected(size.count, size.exact)}</b> : total && words.conversations(total.count, total.exact)}
+        {some ? <b>{texts.selected(size.count, size.exact)}</b> : total && texts.conversations(total.count, total.exact)}
       </p>
       {some && total && size.count < total.count && (
         <button type="button" class="link" onClick={() => selection.select("all")}>
-          {words.selectMatching(total.count, total.exact)}
+          {texts.selectMatching(total.count, total.exact)}
         </button>
       )}
       {some && (
         <>
           <button type="button" class="link" onClick={() => selection.select([])}>
-            {words.deselect}
+            {texts.deselect}
           </button>
-          <Actions start={start} team={shared.size === 1 ? ([...shared][0] ?? null) : null} />
+          <BulkActions start={start} team={shared.size === 1 ? ([...shared][0] ?? null) : null} />
         </>
       )}
     </div>
@@ -73,9 +73,9 @@ export function BulkBar({ selection, total, start }: { selection: Selection; tot
 }
 
 /** `team` is the team of the selected rows, if they share one. Its members are suggested first. */
-function Actions({ start, team }: { start: Start; team: string | null }) {
-  const words = t.lists.bulk;
-  const menu = (name: string, content: (start: Start) => ComponentChildren) => (
+function BulkActions({ start, team }: { start: StartBulkAction; team: string | null }) {
+  const texts = t.lists.bulk;
+  const menu = (name: string, content: (start: StartBulkAction) => ComponentChildren) => (
     <Menu name={name} button={name}>
       {(close) =>
         content((action) => {
@@ -85,35 +85,35 @@ function Actions({ start, team }: { start: Start; team: string | null }) {
       }
     </Menu>
   );
-  const assigns = may("conversations.assign");
+  const assigns = hasPermission("conversations.assign");
   return (
     <div class="row end">
-      {assigns && menu(words.assign, (go) => <FindPerson team={team} choose={(agent) => go(actions.assign(agent))} />)}
-      {assigns && menu(t.act.passOn, (go) => <FindTeam choose={(team) => go(actions.transfer(team))} />)}
+      {assigns && menu(texts.assign, (goTo) => <AgentSearch team={team} onSelect={(agent) => goTo(actions.assign(agent))} />)}
+      {assigns && menu(t.actions.transfer, (goTo) => <TeamSearch onSelect={(team) => goTo(actions.transfer(team))} />)}
       {assigns && (
         <button type="button" class="button" onClick={() => start(actions.requeue())}>
-          {words.requeue}
+          {texts.requeue}
         </button>
       )}
-      {may("conversations.tag") && menu(words.tag, (go) => <TagForm start={go} />)}
+      {hasPermission("conversations.tag") && menu(texts.tag, (goTo) => <TagForm start={goTo} />)}
       {assigns &&
-        menu(words.priority, (go) =>
-          priorities().map(([value, label]) => (
-            <button key={value} type="button" onClick={() => go(actions.priority(value))}>
+        menu(texts.priority, (goTo) =>
+          priorityOptions().map(([value, label]) => (
+            <button key={value} type="button" onClick={() => goTo(actions.priority(value))}>
               {label}
             </button>
           )),
         )}
-      {may("conversations.close") && (
+      {hasPermission("conversations.close") && (
         <button type="button" class="button" onClick={() => start(actions.close())}>
-          {t.act.close}
+          {t.actions.close}
         </button>
       )}
     </div>
   );
 }
 
-function TagForm({ start }: { start: Start }) {
+function TagForm({ start }: { start: StartBulkAction }) {
   const submit = (event: SubmitEvent) => {
     event.preventDefault();
     const tag = String(new FormData(event.currentTarget as HTMLFormElement).get("tag"));

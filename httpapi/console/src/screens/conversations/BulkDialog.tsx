@@ -1,33 +1,33 @@
 import { useEffect, useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
-import type { Filter } from "../../data/conversationFilter";
-import { wordsOf } from "../../data/draft";
-import { LongTable } from "../../parts/LongTable";
-import { at } from "../../shell/route";
+import { VirtualTable } from "../../components/VirtualTable";
+import type { ConversationFilter } from "../../data/conversationFilter";
+import { formatError } from "../../data/draft";
+import { routeUrl } from "../../shell/route";
 import { t } from "../../texts";
-import { type BulkAction, collect, outcomes, type Result, run } from "./bulk";
-import { type Selection, sizeOf, type Total } from "./selection";
-import { customerOfRow } from "./Table";
+import { type BulkAction, type BulkResult, fetchAllMatches, outcomes, runBulkAction } from "./bulk";
+import { customerOfRow } from "./ConversationTable";
+import { type Selection, selectionSize, type Total } from "./selection";
 
 interface Props {
   action: BulkAction;
   selection: Selection;
   total: Total | undefined;
-  filter: Filter;
+  filter: ConversationFilter;
   done: () => void;
 }
 
 interface Progress {
   phase: "confirming" | "collecting" | "running" | "finished";
   total: number;
-  results: Result[];
-  wrong?: unknown;
+  results: BulkResult[];
+  errorMessage?: unknown;
 }
 
 /** Larger selections are confirmed first, because a bulk action has no undo. */
-const confirmAbove = 20;
+const confirmThreshold = 20;
 
-function useBulk({ action, selection, filter }: Props) {
-  const asks = selection.all || selection.rows.length > confirmAbove;
+function useBulkAction({ action, selection, filter }: Props) {
+  const asks = selection.all || selection.rows.length > confirmThreshold;
   const [progress, setProgress] = useState<Progress>({ phase: asks ? "confirming" : "running", total: selection.rows.length, results: [] });
   const update = (change: Partial<Progress>) => setProgress((before) => ({ ...before, ...change }));
   const stop = useMemo(() => new AbortController(), []);
@@ -36,17 +36,17 @@ function useBulk({ action, selection, filter }: Props) {
     addEventListener("beforeunload", warn);
     try {
       if (selection.all) update({ phase: "collecting", total: 0 });
-      const matches = selection.all ? await collect(filter, stop.signal, (total) => update({ total })) : selection.rows;
+      const matches = selection.all ? await fetchAllMatches(filter, stop.signal, (total) => update({ total })) : selection.rows;
       const rows = matches.filter((row) => selection.has(row.id));
-      let results: Result[] = [];
+      let results: BulkResult[] = [];
       update({ phase: "running", total: rows.length });
-      await run(action, rows, filter.assignee !== undefined, stop.signal, (more) => {
+      await runBulkAction(action, rows, filter.assignee !== undefined, stop.signal, (more) => {
         results = results.concat(more);
         update({ results });
       });
       selection.select(results.flatMap(({ id, outcome }) => (outcome === "changed" || outcome === "unchanged" ? [] : id)));
-    } catch (wrong) {
-      update({ total: 0, wrong: stop.signal.aborted ? undefined : wrong });
+    } catch (error) {
+      update({ total: 0, errorMessage: stop.signal.aborted ? undefined : error });
     }
     removeEventListener("beforeunload", warn);
     update({ phase: "finished" });
@@ -60,14 +60,14 @@ function useBulk({ action, selection, filter }: Props) {
 
 /** Confirms a bulk action, shows its progress, and then the result of each row. Rows that failed stay selected. */
 export function BulkDialog(props: Props) {
-  const { phase, total, results, wrong, start, stop } = useBulk(props);
-  const words = t.lists.bulk;
+  const { phase, total, results, errorMessage, start, stop } = useBulkAction(props);
+  const texts = t.lists.bulk;
   const dialog = useRef<HTMLDialogElement>(null);
   const dismiss = useRef<HTMLButtonElement>(null);
   useLayoutEffect(() => dialog.current?.showModal(), []);
   useEffect(() => dismiss.current?.focus(), [phase]);
   const busy = phase === "collecting" || phase === "running";
-  const size = sizeOf(props.selection, props.total);
+  const size = selectionSize(props.selection, props.total);
   const cancel = (event: Event) => {
     event.preventDefault();
     if (busy) stop();
@@ -75,26 +75,26 @@ export function BulkDialog(props: Props) {
   };
   const summary = outcomes.toReversed().flatMap((outcome) => {
     const n = results.filter((result) => result.outcome === outcome).length;
-    return n ? `${words.outcomes[outcome]}: ${t.lists.number(n)}` : [];
+    return n ? `${texts.outcomes[outcome]}: ${t.lists.number(n)}` : [];
   });
   return (
     <dialog ref={dialog} class="bulk" aria-labelledby="bulk-title" onCancel={cancel} onClose={props.done}>
       <h2 id="bulk-title">{props.action.title}</h2>
       <p role="status">
-        {phase === "confirming" && words.confirm(size.count, size.exact)}
-        {phase === "collecting" && words.collecting(total)}
-        {phase === "running" && words.progress(results.length, total)}
-        {phase === "finished" && (wordsOf(wrong) || summary.join(" · ") || t.lists.unchanged)}
+        {phase === "confirming" && texts.confirm(size.count, size.exact)}
+        {phase === "collecting" && texts.collecting(total)}
+        {phase === "running" && texts.progress(results.length, total)}
+        {phase === "finished" && (formatError(errorMessage) || summary.join(" · ") || t.lists.unchanged)}
       </p>
       {busy && <progress aria-labelledby="bulk-title" {...(phase === "running" && { max: total, value: results.length })} />}
-      {phase === "finished" && results.length > 0 && <Results results={results} />}
+      {phase === "finished" && results.length > 0 && <BulkResults results={results} />}
       <div class="row">
         <button ref={dismiss} type="button" class={phase === "finished" ? "button main" : "button"} onClick={cancel}>
-          {busy ? words.stop : phase === "finished" ? words.done : t.lists.cancel}
+          {busy ? texts.stop : phase === "finished" ? texts.done : t.lists.cancel}
         </button>
         {phase === "confirming" && (
           <button type="button" class="button main" onClick={start}>
-            {words.apply}
+            {texts.apply}
           </button>
         )}
       </div>
@@ -102,30 +102,30 @@ export function BulkDialog(props: Props) {
   );
 }
 
-function Results({ results }: { results: Result[] }) {
-  const words = t.lists.bulk;
+function BulkResults({ results }: { results: BulkResult[] }) {
+  const texts = t.lists.bulk;
   const failedFirst = useMemo(() => outcomes.flatMap((outcome) => results.filter((result) => result.outcome === outcome)), [results]);
   const head = (
     <>
       <th>{t.lists.columns.customer}</th>
-      <th>{words.result}</th>
+      <th>{texts.result}</th>
     </>
   );
   return (
-    <LongTable name={words.results} rows={failedFirst} head={head}>
+    <VirtualTable name={texts.results} rows={failedFirst} head={head}>
       {({ row, outcome, detail }) => (
         <>
           <td>
-            <a class="cut" href={at("story", row.id)}>
+            <a class="cut" href={routeUrl("story", row.id)}>
               <bdi>{customerOfRow(row)}</bdi>
             </a>
           </td>
           <td title={detail}>
-            <div class={outcome === "failed" || outcome === "unknown" ? "late" : ""}>{words.outcomes[outcome]}</div>
+            <div class={outcome === "failed" || outcome === "unknown" ? "late" : ""}>{texts.outcomes[outcome]}</div>
             <span class="small soft">{detail}</span>
           </td>
         </>
       )}
-    </LongTable>
+    </VirtualTable>
   );
 }

@@ -1,38 +1,45 @@
 import { useState } from "preact/hooks";
+import { NotFound } from "../../components/NotFound";
 import { api } from "../../data/api";
-import { conversationsAt, type Filter, filterOf, filterOfView, queryOf, sortOf } from "../../data/conversationFilter";
-import { changesConversations, listPauseMs, useCount } from "../../data/counts";
-import { wordsOf } from "../../data/draft";
+import {
+  type ConversationFilter,
+  conversationsUrl,
+  fromViewFilter,
+  parseFilter,
+  toApiQuery,
+  toSortQuery,
+} from "../../data/conversationFilter";
+import { affectsConversations, listThrottleMs, useConversationCount } from "../../data/counts";
+import { formatError } from "../../data/draft";
 import { useLive } from "../../data/live";
 import { usePages } from "../../data/pages";
-import { Missing } from "../../parts/Missing";
 import { Loading } from "../../shell/Frame";
-import { params } from "../../shell/route";
+import { routeParams } from "../../shell/route";
 import { t } from "../../texts";
 import { BulkBar } from "./BulkBar";
 import { BulkDialog } from "./BulkDialog";
 import type { BulkAction } from "./bulk";
 import "./conversations.css";
+import { ConversationTable } from "./ConversationTable";
 import { Filters } from "./Filters";
 import { useSelection } from "./selection";
-import { Table } from "./Table";
 import { SavedViews, Shortcuts } from "./Views";
 
 /** The list of conversations. The URL holds its filter, or only the id of a saved view. */
 export function Conversations() {
   const views = useLive(
     "views",
-    async (fresh) => (await api.all("GET /v1/views", { query: fresh })).items,
+    async (freshness) => (await api.all("GET /v1/views", { query: freshness })).items,
     (event) => /^(view|team)\./.test(event.type),
   );
-  const { view: id, ...given } = params.value;
-  const view = views.value?.find((one) => one.id === id);
-  const onlyView = id && !Object.keys(given).length;
-  if (onlyView && !views.value && !views.wrong) return <Loading title={t.lists.title} />;
-  if (onlyView && !view) return <Missing key={id} up={["conversations", t.lists.title]} text={t.inbox.noView} />;
-  const filter = onlyView && view ? filterOfView(view) : filterOf(given);
-  const set = (change: Filter) => {
-    location.hash = conversationsAt({ ...filter, ...change, view: view?.id });
+  const { view: id, ...args } = routeParams.value;
+  const view = views.value?.find((view) => view.id === id);
+  const onlyView = id && !Object.keys(args).length;
+  if (onlyView && !views.value && !views.error) return <Loading title={t.lists.title} />;
+  if (onlyView && !view) return <NotFound key={id} backLink={["conversations", t.lists.title]} text={t.inbox.noView} />;
+  const filter = onlyView && view ? fromViewFilter(view) : parseFilter(args);
+  const set = (change: ConversationFilter) => {
+    location.hash = conversationsUrl({ ...filter, ...change, view: view?.id });
   };
   return (
     <div class="list-screen">
@@ -41,37 +48,45 @@ export function Conversations() {
         <SavedViews views={views.value ?? []} view={view} filter={filter} />
       </header>
       <Shortcuts filter={view ? undefined : filter} />
-      <Filters filter={filter} set={set} />
-      <Matches filter={filter} set={set} />
+      <Filters filter={filter} onChange={set} />
+      <MatchingConversations filter={filter} onChange={set} />
     </div>
   );
 }
 
-function Matches({ filter, set }: { filter: Filter; set: (change: Filter) => void }) {
-  const what = JSON.stringify(filter);
+function MatchingConversations({ filter, onChange }: { filter: ConversationFilter; onChange: (change: ConversationFilter) => void }) {
+  const queryKey = JSON.stringify(filter);
   const found = usePages(
-    what,
-    async (token, fresh) => {
-      const query = { ...queryOf(filter), ...sortOf(filter), limit: 200, ...fresh, ...(token && { page_token: token }) };
+    queryKey,
+    async (token, freshness) => {
+      const query = { ...toApiQuery(filter), ...toSortQuery(filter), limit: 200, ...freshness, ...(token && { page_token: token }) };
       return (await api.call("GET /v1/conversations", { query })).data;
     },
-    changesConversations,
-    listPauseMs,
+    affectsConversations,
+    listThrottleMs,
   );
-  const count = useCount(filter);
+  const count = useConversationCount(filter);
   const rows = found.value?.rows ?? [];
   const more = found.value?.more ?? false;
-  const selection = useSelection(JSON.stringify(queryOf(filter)), rows, params.value.select === "all");
+  const selection = useSelection(JSON.stringify(toApiQuery(filter)), rows, routeParams.value.select === "all");
   const [action, setAction] = useState<BulkAction>();
   const total = found.value && !more ? { count: rows.length, exact: true } : count;
   return (
     <>
       <BulkBar selection={selection} total={total} start={setAction} />
-      <Table key={what} rows={rows} more={more} onSee={found.look} selection={selection} filter={filter} set={set} />
+      <ConversationTable
+        key={queryKey}
+        rows={rows}
+        more={more}
+        onVisibleRange={found.look}
+        selection={selection}
+        filter={filter}
+        onChange={onChange}
+      />
       {found.value && !more && !rows.length && <p class="empty">{t.lists.empty}</p>}
-      {!found.value && found.wrong && (
+      {!found.value && found.error && (
         <p class="empty" role="alert">
-          {t.lists.failed} {wordsOf(found.wrong)}
+          {t.lists.failed} {formatError(found.error)}
         </p>
       )}
       {action && <BulkDialog action={action} selection={selection} total={total} filter={filter} done={() => setAction(undefined)} />}

@@ -1,10 +1,10 @@
-import { me } from "../../data/api";
+import { FilterMenu, type Option, toSortedOptions } from "../../components/FilterMenu";
+import { currentAgentId } from "../../data/api";
 import { contactName, useContact } from "../../data/contacts";
-import { conversationsAt, type Filter, type FilterName, filterNames, sameFilter } from "../../data/conversationFilter";
-import { agents, inboxes, nameOf, teams } from "../../data/directory";
-import { Facet, type Option, optionsOf } from "../../parts/Facet";
+import { type ConversationFilter, conversationsUrl, type FilterName, filterNames, isSameFilter } from "../../data/conversationFilter";
+import { agentName, agents, inboxes, teams } from "../../data/directory";
 import { t } from "../../texts";
-import { priorities } from "../story/priority";
+import { priorityOptions } from "../timeline/priority";
 
 const ages = ["5m", "15m", "1h", "4h", "1d", "7d"];
 
@@ -14,27 +14,27 @@ function ageLabel(age: string): string {
   return { s: t.span.seconds(n), m: t.span.minutes(n), h: t.span.hours(n, 0), d: t.span.days(n) }[unit ?? ""] ?? age;
 }
 
-const agentLabel = (id: string) => ({ me: t.lists.me, none: t.lists.nobody })[id] ?? nameOf(id);
+const agentLabel = (id: string) => ({ me: t.lists.me, none: t.lists.nobody })[id] ?? agentName(id);
 
 const agentOptions = (...special: string[]): Option[] => [
-  ...[...special, ...(me() ? ["me"] : [])].map((id): Option => [id, agentLabel(id)]),
-  ...optionsOf(agents.value),
+  ...[...special, ...(currentAgentId() ? ["me"] : [])].map((id): Option => [id, agentLabel(id)]),
+  ...toSortedOptions(agents.value),
 ];
 
-type Settings = Omit<Parameters<typeof Facet>[0], "name" | "value" | "set">;
+type FacetConfig = Omit<Parameters<typeof FilterMenu>[0], "name" | "value" | "onChange">;
 
-const age: Settings = { options: () => ages.map((one) => [one, ageLabel(one)]), label: ageLabel, single: true };
+const age: FacetConfig = { options: () => ages.map((age) => [age, ageLabel(age)]), label: ageLabel, single: true };
 
-const facets: Record<Exclude<FilterName, "contact">, Settings> = {
-  status: { options: () => ["open", "pending", "snoozed", "closed"].map((one) => [one, t.status[one] ?? one]) },
+const facets: Record<Exclude<FilterName, "contact">, FacetConfig> = {
+  status: { options: () => ["open", "pending", "snoozed", "closed"].map((item) => [item, t.status[item] ?? item]) },
   state: { options: () => Object.entries(t.lists.states) },
-  team: { options: () => optionsOf(teams.value) },
-  inbox: { options: () => optionsOf(inboxes.value) },
+  team: { options: () => toSortedOptions(teams.value) },
+  inbox: { options: () => toSortedOptions(inboxes.value) },
   assignee: { options: () => agentOptions("none"), label: agentLabel },
   follower: { options: () => agentOptions(), label: agentLabel },
   direction: { options: () => Object.entries(t.lists.directions), single: true },
-  tag: { options: () => [], free: true },
-  priority: { options: priorities },
+  tag: { options: () => [], allowsFreeText: true },
+  priority: { options: priorityOptions },
   older_than: age,
   sla: { options: () => Object.entries(t.lists.sla) },
   owner: { options: () => agentOptions("none"), label: agentLabel },
@@ -47,31 +47,32 @@ const facets: Record<Exclude<FilterName, "contact">, Settings> = {
 };
 
 /** Filters that come from links and saved views. They are shown only while they are set. */
-const rare: FilterName[] = ["state", "owner", "source", "kind", "unread", "opened_after", "replied", "returned_after"];
+const hiddenFilters: FilterName[] = ["state", "owner", "source", "kind", "unread", "opened_after", "replied", "returned_after"];
 
-export function Filters({ filter, set }: { filter: Filter; set: (change: Filter) => void }) {
+export function Filters({ filter, onChange }: { filter: ConversationFilter; onChange: (change: ConversationFilter) => void }) {
   const shown = { ...filter, status: filter.status === "all" ? undefined : filter.status };
-  const setter = (name: FilterName) => (value: string | undefined) => set({ [name]: value ?? (name === "status" ? "all" : undefined) });
+  const setter = (name: FilterName) => (value: string | undefined) =>
+    onChange({ [name]: value ?? (name === "status" ? "all" : undefined) });
   return (
     <fieldset class="list-filters" aria-label={t.lists.filters}>
       {filterNames.map((name) =>
         name === "contact"
-          ? filter.contact && <ContactFacet key={name} id={filter.contact} set={setter(name)} />
-          : (filter[name] || !rare.includes(name)) && (
-              <Facet key={name} name={t.lists.filter[name]} value={shown[name]} set={setter(name)} {...facets[name]} />
+          ? filter.contact && <ContactFacet key={name} id={filter.contact} onChange={setter(name)} />
+          : (filter[name] || !hiddenFilters.includes(name)) && (
+              <FilterMenu key={name} name={t.lists.filter[name]} value={shown[name]} onChange={setter(name)} {...facets[name]} />
             ),
       )}
       <span class="sort-menu">
-        <Facet
+        <FilterMenu
           name={t.contacts.sort}
           value={filter.sort}
-          set={(sort) => set({ sort })}
+          onChange={(sort) => onChange({ sort })}
           options={() => Object.entries(t.lists.sorts)}
           single
         />
       </span>
-      {!sameFilter(filter, { status: "open" }) && (
-        <a class="link soft" href={conversationsAt({ sort: filter.sort === "queue" ? undefined : filter.sort })}>
+      {!isSameFilter(filter, { status: "open" }) && (
+        <a class="link soft" href={conversationsUrl({ sort: filter.sort === "queue" ? undefined : filter.sort })}>
           {t.lists.reset}
         </a>
       )}
@@ -79,7 +80,14 @@ export function Filters({ filter, set }: { filter: Filter; set: (change: Filter)
   );
 }
 
-function ContactFacet({ id, set }: { id: string; set: (value: string | undefined) => void }) {
+function ContactFacet({ id, onChange }: { id: string; onChange: (value: string | undefined) => void }) {
   const contact = useContact(id).value;
-  return <Facet name={t.lists.filter.contact} value={id} set={set} options={() => (contact ? [[id, contactName(contact)]] : [])} />;
+  return (
+    <FilterMenu
+      name={t.lists.filter.contact}
+      value={id}
+      onChange={onChange}
+      options={() => (contact ? [[id, contactName(contact)]] : [])}
+    />
+  );
 }

@@ -1,19 +1,27 @@
 import { useState } from "preact/hooks";
 import type { View } from "../../../client/rondo";
-import { act } from "../../data/acts";
-import { api, may, me } from "../../data/api";
-import { conversationsAt, type Filter, filterOf, filterOfView, sameFilter, sortOf, viewFilterOf } from "../../data/conversationFilter";
-import { nameOf, teamName, teams } from "../../data/directory";
-import { wordsOf } from "../../data/draft";
-import { make } from "../../data/make";
-import { administers, looksAfter, supervises } from "../../data/roles";
-import { Confirm } from "../../parts/ContactActions";
-import { Icon } from "../../parts/Icon";
-import { Menu } from "../../parts/Menu";
-import { byName } from "../../parts/People";
-import { showChosen } from "../../parts/showChosen";
-import { say } from "../../shell/toast";
-import { fill, t } from "../../texts";
+import { ConfirmButton } from "../../components/ContactActions";
+import { Icon } from "../../components/Icon";
+import { Menu } from "../../components/Menu";
+import { compareNames } from "../../components/ParticipantPicker";
+import { scrollToSelectedTab } from "../../components/scrollToSelectedTab";
+import { runAction } from "../../data/actions";
+import { api, currentAgentId, hasPermission } from "../../data/api";
+import {
+  type ConversationFilter,
+  conversationsUrl,
+  fromViewFilter,
+  isSameFilter,
+  parseFilter,
+  toSortQuery,
+  toViewFilter,
+} from "../../data/conversationFilter";
+import { createWithUniqueId } from "../../data/createResource";
+import { agentName, teamName, teams } from "../../data/directory";
+import { formatError } from "../../data/draft";
+import { canAdminister, canSupervise, canSuperviseTeam } from "../../data/roles";
+import { showToast } from "../../shell/toast";
+import { interpolate, t } from "../../texts";
 
 const shortcuts = {
   open: {},
@@ -25,20 +33,20 @@ const shortcuts = {
   outbound: { direction: "outbound" },
   snoozed: { status: "snoozed" },
   closed: { status: "closed", sort: "-activity" },
-} satisfies Record<keyof typeof t.lists.shortcuts, Filter>;
+} satisfies Record<keyof typeof t.lists.shortcuts, ConversationFilter>;
 
 /** Links to the most common filters. */
-export function Shortcuts({ filter }: { filter: Filter | undefined }) {
+export function Shortcuts({ filter }: { filter: ConversationFilter | undefined }) {
   const usable = (Object.keys(shortcuts) as Array<keyof typeof shortcuts>).filter(
-    (key) => me() || !Object.values<string>(shortcuts[key]).includes("me"),
+    (key) => currentAgentId() || !Object.values<string>(shortcuts[key]).includes("me"),
   );
   return (
-    <nav class="tabs" ref={showChosen} aria-label={t.inbox.lists}>
+    <nav class="tabs" ref={scrollToSelectedTab} aria-label={t.inbox.lists}>
       {usable.map((key) => (
         <a
           key={key}
-          href={conversationsAt(shortcuts[key])}
-          aria-current={filter && sameFilter(filter, filterOf(shortcuts[key])) ? "page" : undefined}
+          href={conversationsUrl(shortcuts[key])}
+          aria-current={filter && isSameFilter(filter, parseFilter(shortcuts[key])) ? "page" : undefined}
         >
           {t.lists.shortcuts[key]}
         </a>
@@ -47,121 +55,135 @@ export function Shortcuts({ filter }: { filter: Filter | undefined }) {
   );
 }
 
-function mayChange({ owner, team }: View): boolean {
+function canEditView({ owner, team }: View): boolean {
   const shared = teams.value.get(team ?? "");
-  return may("views.write") && (administers() || (owner ? owner === me() : shared ? looksAfter(shared) : supervises()));
+  return (
+    hasPermission("views.write") &&
+    (canAdminister() || (owner ? owner === currentAgentId() : shared ? canSuperviseTeam(shared) : canSupervise()))
+  );
 }
 
-const audienceOf = ({ owner, team }: View) =>
-  owner === me() ? t.lists.views.personal : nameOf(owner) || teamName(team) || t.lists.views.everyone;
+const audienceLabel = ({ owner, team }: View) =>
+  owner === currentAgentId() ? t.lists.views.personal : agentName(owner) || teamName(team) || t.lists.views.everyone;
 
 /** The menu of saved views, and the buttons that save, update and delete one. */
-export function SavedViews({ views, view, filter }: { views: View[]; view: View | undefined; filter: Filter }) {
-  const words = t.lists.views;
+export function SavedViews({ views, view, filter }: { views: View[]; view: View | undefined; filter: ConversationFilter }) {
+  const texts = t.lists.views;
   const button = (
     <>
-      <bdi class="cut">{view?.name ?? words.title}</bdi>
+      <bdi class="cut">{view?.name ?? texts.title}</bdi>
       <Icon name="down" />
     </>
   );
   return (
     <div class="row wrap end view-buttons">
-      <Menu name={words.title} button={button}>
+      <Menu name={texts.title} button={button}>
         {(close) => (
           <div class="choices">
             {views
-              .toSorted((one, other) => byName(one.name, other.name))
-              .map((one) => (
+              .toSorted((a, b) => compareNames(a.name, b.name))
+              .map((item) => (
                 <button
-                  key={one.id}
+                  key={item.id}
                   type="button"
-                  aria-current={one === view}
+                  aria-current={item === view}
                   onClick={() => {
                     close();
-                    location.hash = conversationsAt({ view: one.id });
+                    location.hash = conversationsUrl({ view: item.id });
                   }}
                 >
-                  <bdi class="cut grow">{one.name}</bdi> <bdi class="cut small dim">{audienceOf(one)}</bdi>
+                  <bdi class="cut grow">{item.name}</bdi> <bdi class="cut small dim">{audienceLabel(item)}</bdi>
                 </button>
               ))}
-            {!views.length && <p class="small dim">{words.none}</p>}
+            {!views.length && <p class="small dim">{texts.none}</p>}
           </div>
         )}
       </Menu>
-      {view && mayChange(view) && <ChangeView view={view} filter={filter} />}
-      {may("views.write") && (
-        <Menu name={words.save} button={view ? words.saveAs : words.save}>
-          {(close) => <ViewForm filter={filter} close={close} />}
+      {view && canEditView(view) && <EditViewButtons view={view} filter={filter} />}
+      {hasPermission("views.write") && (
+        <Menu name={texts.save} button={view ? texts.saveAs : texts.save}>
+          {(close) => <ViewForm filter={filter} onClose={close} />}
         </Menu>
       )}
     </div>
   );
 }
 
-function ChangeView({ view, filter }: { view: View; filter: Filter }) {
-  const words = t.lists.views;
-  const saved = filterOfView(view);
-  const edited = !sameFilter(saved, filter) || saved.sort !== filter.sort;
+function EditViewButtons({ view, filter }: { view: View; filter: ConversationFilter }) {
+  const texts = t.lists.views;
+  const saved = fromViewFilter(view);
+  const edited = !isSameFilter(saved, filter) || saved.sort !== filter.sort;
   const remove = async () => {
-    if (await act("DELETE /v1/views/{id}", { path: { id: view.id } }, { done: fill(t.setup.removed, { name: view.name }) }))
-      location.hash = conversationsAt(filter);
+    if (
+      await runAction(
+        "DELETE /v1/views/{id}",
+        { path: { id: view.id } },
+        { successMessage: interpolate(t.setup.removed, { name: view.name }) },
+      )
+    )
+      location.hash = conversationsUrl(filter);
   };
   return (
     <>
-      <Menu class={edited ? "button main" : "button"} name={words.edit} button={edited ? words.update : words.edit}>
-        {(close) => <ViewForm view={view} filter={filter} close={close} />}
+      <Menu class={edited ? "button main" : "button"} name={texts.edit} button={edited ? texts.update : texts.edit}>
+        {(close) => <ViewForm view={view} filter={filter} onClose={close} />}
       </Menu>
-      <Confirm name={words.remove} question={fill(words.removing, { name: view.name })} answer={words.removeNow} run={remove} />
+      <ConfirmButton
+        name={texts.remove}
+        question={interpolate(texts.confirmDelete, { name: view.name })}
+        confirmLabel={texts.removeNow}
+        run={remove}
+      />
     </>
   );
 }
 
 /** Lists whom the user may share a view with, as "owner ID", "team ID", or "all". */
-function audiences(view: View | undefined): Array<[string, string]> {
-  const owner = view?.owner ?? me();
-  const own = [...teams.value.values()].filter(looksAfter).sort((one, other) => byName(one.name, other.name));
-  const list = own.map(({ id, name }): [string, string] => [`team ${id}`, fill(t.lists.views.team, { team: name })]);
-  if (supervises()) list.unshift(["all", t.lists.views.everyone]);
-  if (owner) list.unshift([`owner ${owner}`, owner === me() ? t.lists.views.personal : nameOf(owner)]);
+function audienceOptions(view: View | undefined): Array<[string, string]> {
+  const owner = view?.owner ?? currentAgentId();
+  const supervisedTeams = [...teams.value.values()].filter(canSuperviseTeam).sort((a, b) => compareNames(a.name, b.name));
+  const list = supervisedTeams.map(({ id, name }): [string, string] => [`team ${id}`, interpolate(t.lists.views.team, { team: name })]);
+  if (canSupervise()) list.unshift(["all", t.lists.views.everyone]);
+  if (owner) list.unshift([`owner ${owner}`, owner === currentAgentId() ? t.lists.views.personal : agentName(owner)]);
   return list;
 }
 
 /** Saves the filter as a new view or, if `view` is given, in that view. */
-function ViewForm({ view, filter, close }: { view?: View; filter: Filter; close: () => void }) {
-  const words = t.lists.views;
-  const choices = audiences(view);
+function ViewForm({ view, filter, onClose }: { view?: View; filter: ConversationFilter; onClose: () => void }) {
+  const texts = t.lists.views;
+  const choices = audienceOptions(view);
   const first = view?.team ? `team ${view.team}` : view && !view.owner ? "all" : (choices[0]?.[0] ?? "");
   const [name, setName] = useState(view?.name ?? "");
   const [audience, setAudience] = useState(first);
   const [busy, setBusy] = useState(false);
-  const [wrong, setWrong] = useState<unknown>();
+  const [error, setError] = useState<unknown>();
   const submit = async (event: Event) => {
     event.preventDefault();
     if (busy) return;
     const [kind = "", id] = audience.split(" ");
-    const body = { name: name.trim(), filter: viewFilterOf(filter), sort: sortOf(filter).sort ?? null, ...(id && { [kind]: id }) };
+    const body = { name: name.trim(), filter: toViewFilter(filter), sort: toSortQuery(filter).sort ?? null, ...(id && { [kind]: id }) };
     setBusy(true);
     try {
       const { data } = await (view
         ? api.call("PUT /v1/views/{id}", { path: { id: view.id }, body }, { match: `"${view.revision}"` })
         : // The prefix keeps the id apart from those of the built-in views.
-          make(`view ${name}`, (id) => api.call("PUT /v1/views/{id}", { path: { id }, body }, { create: true })));
-      close();
-      if (data.revision !== view?.revision) say(fill(words.saved, { name: data.name }));
-      location.hash = conversationsAt({ ...filter, view: data.id });
+          createWithUniqueId(`view ${name}`, (id) => api.call("PUT /v1/views/{id}", { path: { id }, body }, { create: true })));
+      onClose();
+      if (data.revision !== view?.revision) showToast(interpolate(texts.saved, { name: data.name }));
+      location.hash = conversationsUrl({ ...filter, view: data.id });
     } catch (error) {
-      setWrong(error);
+      setError(error);
       setBusy(false);
     }
   };
   return (
     <form class="menu-form" onSubmit={submit}>
       <label>
-        {words.name}
+        {texts.name}
         <input required maxLength={200} value={name} onInput={(event) => setName(event.currentTarget.value)} />
       </label>
       <label>
-        {words.audience}
+        {texts.audience}
         <select value={audience} onChange={(event) => setAudience(event.currentTarget.value)}>
           {choices.map(([value, label]) => (
             <option key={value} value={value}>
@@ -170,9 +192,9 @@ function ViewForm({ view, filter, close }: { view?: View; filter: Filter; close:
           ))}
         </select>
       </label>
-      {wrong !== undefined && (
+      {error !== undefined && (
         <p class="late" role="alert">
-          {wordsOf(wrong)}
+          {formatError(error)}
         </p>
       )}
       <button type="submit" class="button main">

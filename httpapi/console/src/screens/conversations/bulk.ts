@@ -1,24 +1,24 @@
 import { type Calls, type Conversation, Refusal, type Write, type Written } from "../../../client/rondo";
-import { refusalOf } from "../../data/acts";
-import { api, me } from "../../data/api";
-import { isUnchanged, whereIs } from "../../data/conversationChange";
-import { type Filter, queryOf, sortOf } from "../../data/conversationFilter";
-import { rememberAll } from "../../data/did";
-import type { Said } from "../../data/said";
+import { describeRejection } from "../../data/actions";
+import { api, currentAgentId } from "../../data/api";
+import { describeAssignment, isUnchanged } from "../../data/conversationChange";
+import { type ConversationFilter, toApiQuery, toSortQuery } from "../../data/conversationFilter";
+import type { RequestDescription } from "../../data/requestDescription";
+import { logWrites } from "../../data/writeLog";
 import { t } from "../../texts";
 
 /** A request that is repeated for many conversations. */
 export interface BulkAction {
   title: string;
   /** Returns the request for one conversation. A request that changes the assignee includes `expected` in its body. */
-  request: (row: Conversation, expected: { if_assignee?: string | null }) => Said;
+  request: (row: Conversation, expected: { if_assignee?: string | null }) => RequestDescription;
   /** Whether the action changes the assignee. */
   moves?: boolean;
 }
 
 export const outcomes = ["failed", "unknown", "skipped", "unchanged", "changed"] as const;
 
-export interface Result {
+export interface BulkResult {
   id: string;
   row: Conversation;
   outcome: (typeof outcomes)[number];
@@ -26,13 +26,17 @@ export interface Result {
 }
 
 /** Reads all matches before anything is changed, because a change can move a conversation to a later page. */
-export async function collect(filter: Filter, signal: AbortSignal, progress: (found: number) => void): Promise<Conversation[]> {
+export async function fetchAllMatches(
+  filter: ConversationFilter,
+  signal: AbortSignal,
+  progress: (found: number) => void,
+): Promise<Conversation[]> {
   const rows = new Map<string, Conversation>();
   // The requests follow the list's order, so that the rows at the top get the free slots. Activity changes during the scan.
-  const sort = filter.sort?.endsWith("activity") ? {} : sortOf(filter);
+  const sort = filter.sort?.endsWith("activity") ? {} : toSortQuery(filter);
   let token: string | null = null;
   do {
-    const query: ReturnType<typeof queryOf> = { ...queryOf(filter), ...sort, limit: 200, ...(token && { page_token: token }) };
+    const query: ReturnType<typeof toApiQuery> = { ...toApiQuery(filter), ...sort, limit: 200, ...(token && { page_token: token }) };
     const { data } = await api.call("GET /v1/conversations", { query }, { signal });
     for (const row of data.items) rows.set(row.id, row);
     progress(rows.size);
@@ -50,39 +54,41 @@ const stopTimeoutMs = 3000;
  * Applies an action and reports the results of each batch. Every request has an idempotency key, which the client reuses
  * after a failover. In a list by assignee, a conversation that someone else has reassigned meanwhile is not moved.
  */
-export async function run(
+export async function runBulkAction(
   action: BulkAction,
   rows: Conversation[],
   byAssignee: boolean,
   stop: AbortSignal,
-  report: (results: Result[]) => void,
+  report: (results: BulkResult[]) => void,
 ): Promise<void> {
   const giveUp = new AbortController();
   stop.addEventListener("abort", () => setTimeout(() => giveUp.abort(), stopTimeoutMs));
   let from = 0;
   for (let going = true; going && from < rows.length && !stop.aborted; from += batchSize) {
     const batch = rows.slice(from, from + batchSize);
-    const requests = batch.map((row) => action.request(row, byAssignee || (!me() && row.assignee) ? { if_assignee: row.assignee } : {}));
-    const results = batch.map((row): Result => ({ id: row.id, row, outcome: "unknown", detail: t.lists.bulk.noResponse }));
-    const writes = requests.map((request, k) => writeOf(request, action.moves ? batch[k] : undefined));
+    const requests = batch.map((row) =>
+      action.request(row, byAssignee || (!currentAgentId() && row.assignee) ? { if_assignee: row.assignee } : {}),
+    );
+    const results = batch.map((row): BulkResult => ({ id: row.id, row, outcome: "unknown", detail: t.lists.bulk.noResponse }));
+    const writes = requests.map((request, index) => toBatchWrite(request, action.moves ? batch[index] : undefined));
     try {
       for await (const written of api.batch(writes, { signal: giveUp.signal })) {
         const result = results[written.line - 1];
-        if (result) Object.assign(result, outcomeOf(result.row, written));
+        if (result) Object.assign(result, classifyOutcome(result.row, written));
       }
-    } catch (wrong) {
+    } catch (error) {
       going = false;
-      if (wrong instanceof Refusal) for (const result of results) if (result.outcome === "unknown") result.detail = wrong.message;
+      if (error instanceof Refusal) for (const result of results) if (result.outcome === "unknown") result.detail = error.message;
     }
-    rememberAll(requests.filter((_, k) => results[k]?.outcome === "changed"));
+    logWrites(requests.filter((_, index) => results[index]?.outcome === "changed"));
     report(results);
   }
   report(rows.slice(from).map((row) => ({ id: row.id, row, outcome: "skipped", detail: "" })));
 }
 
-function writeOf({ name, address, body }: Said, moved: Conversation | undefined): Write {
+function toBatchWrite({ name, address, body }: RequestDescription, moved: Conversation | undefined): Write {
   // A user who is no agent counts as automation, which may override a manual unassignment only by naming its revision.
-  const acknowledges = !me() && moved?.assignment.state === "held";
+  const acknowledges = !currentAgentId() && moved?.assignment.state === "held";
   return {
     method: name.split(" ")[0] as Write["method"],
     path: address,
@@ -91,12 +97,12 @@ function writeOf({ name, address, body }: Said, moved: Conversation | undefined)
   };
 }
 
-function outcomeOf(before: Conversation, { refusal, body }: Written): Pick<Result, "outcome" | "detail"> {
+function classifyOutcome(before: Conversation, { refusal, body }: Written): Pick<BulkResult, "outcome" | "detail"> {
   if (refusal?.code === "already_closed") return { outcome: "unchanged", detail: t.lists.where.closed };
   if (refusal?.code === "already_waiting") return { outcome: "unchanged", detail: t.lists.where.queued };
-  if (refusal) return { outcome: "failed", detail: t.lists.bulk.errors[refusal.code] ?? refusalOf(refusal.problem) };
+  if (refusal) return { outcome: "failed", detail: t.lists.bulk.errors[refusal.code] ?? describeRejection(refusal.problem) };
   const { conversation: after = null, warnings = [] } = (body ?? {}) as Partial<Calls["PUT /v1/conversations/{id}/assignee"]["answer"]>;
   const overCapacity = warnings.some((warning) => warning.code === "over_capacity") && t.lists.bulk.overCapacity;
-  const detail = [after && whereIs(after), overCapacity].filter(Boolean).join(" ");
+  const detail = [after && describeAssignment(after), overCapacity].filter(Boolean).join(" ");
   return { outcome: isUnchanged(before, after) ? "unchanged" : "changed", detail };
 }

@@ -1,14 +1,14 @@
-import { later } from "../../parts/later";
+import { lazyScreen } from "../../components/lazyScreen";
 import type { Screen } from "../../shell/screens";
 import { t } from "../../texts";
 
 const title = () => t.lists.title;
 
 export const screen: Screen = {
-  at: "conversations",
+  route: "conversations",
   title,
-  right: "conversations.read",
+  permission: "conversations.read",
   nav: { icon: "list", order: 24, key: "l" },
-  early: true,
-  View: later(title, async () => (await import("./Conversations")).Conversations),
+  rendersWhileLoading: true,
+  View: lazyScreen(title, async () => (await import("./Conversations")).Conversations),
 };

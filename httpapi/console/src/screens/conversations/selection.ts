@@ -15,9 +15,9 @@ export interface Selection {
   select: (ids: string[] | "all") => void;
 }
 
-/** The selected rows of a list. The selection starts again when `what` changes. */
-export function useSelection(what: string, loaded: Conversation[], startWithAll: boolean): Selection {
-  const state = useMemo(() => signal({ all: startWithAll, toggled: new Set<string>() }), [what]);
+/** The selected rows of a list. The selection starts again when `queryKey` changes. */
+export function useSelection(queryKey: string, loaded: Conversation[], startWithAll: boolean): Selection {
+  const state = useMemo(() => signal({ all: startWithAll, toggled: new Set<string>() }), [queryKey]);
   const anchor = useRef("");
   const { all, toggled } = state.value;
   const has = (id: string) => all !== toggled.has(id);
@@ -45,5 +45,5 @@ export interface Total {
   exact: boolean;
 }
 
-export const sizeOf = ({ all, toggled, rows }: Selection, total: Total | undefined): Total =>
+export const selectionSize = ({ all, toggled, rows }: Selection, total: Total | undefined): Total =>
   all && total ? { ...total, count: Math.max(rows.length, total.count - toggled.size) } : { count: rows.length, exact: !all };

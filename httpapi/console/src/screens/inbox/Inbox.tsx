@@ -1,56 +1,56 @@
 import type { Offer } from "../../../client/rondo";
-import { api, me } from "../../data/api";
+import { api, currentAgentId } from "../../data/api";
 import { myOffers } from "../../data/attention";
 import { rings, teamName } from "../../data/directory";
 import { useLive } from "../../data/live";
-import { at } from "../../shell/route";
-import { fill, t } from "../../texts";
-import { Conversation } from "../story/Conversation";
-import { Conversations } from "./Conversations";
+import { routeUrl } from "../../shell/route";
+import { interpolate, t } from "../../texts";
+import { Conversation } from "../timeline/Conversation";
+import { ConversationList } from "./ConversationList";
 import "./inbox.css";
-import { listsOf } from "./lists";
+import { InboxAgentPicker } from "./InboxAgentPicker";
+import { agentLists } from "./lists";
 import { MyTeams } from "./MyTeams";
-import { Tabs, told } from "./Tabs";
-import { Told } from "./Told";
-import { Whose } from "./Whose";
+import { Notifications } from "./Notifications";
+import { notificationsTab, Tabs } from "./Tabs";
 
 /** An agent's conversations and notifications. */
 export function Inbox({ rest }: { rest: string[] }) {
-  if (!me()) return <Whose />;
-  return <Own tab={rest[0] || "mine"} chosen={rest[1] ?? ""} />;
+  if (!currentAgentId()) return <InboxAgentPicker />;
+  return <AgentInbox tab={rest[0] || "mine"} selected={rest[1] ?? ""} />;
 }
 
-function Own({ tab, chosen }: { tab: string; chosen: string }) {
+function AgentInbox({ tab, selected }: { tab: string; selected: string }) {
   const saved = useLive(
     "views",
-    async (fresh) => (await api.all("GET /v1/views", { query: fresh })).items,
+    async (freshness) => (await api.all("GET /v1/views", { query: freshness })).items,
     (event) => event.type.startsWith("view."),
   );
-  const lists = listsOf(saved.value ?? []);
-  const list = lists.find((one) => one.key === tab) ?? { key: tab, name: tab, view: tab, query: {} };
+  const lists = agentLists(saved.value ?? []);
+  const list = lists.find((inboxList) => inboxList.key === tab) ?? { key: tab, name: tab, view: tab, query: {} };
   const open = (id: string) => {
-    location.hash = at("inbox", tab, id);
+    location.hash = routeUrl("inbox", tab, id);
   };
   return (
     <>
       <header class="head">
         <h1>{t.inbox.title}</h1>
-        <p class="soft">{placeOf(me(), myOffers.value)}</p>
+        <p class="soft">{describeRotationPositions(currentAgentId(), myOffers.value)}</p>
         <MyTeams />
       </header>
       <Tabs lists={lists} tab={tab} />
-      {tab === told ? (
-        <Told />
+      {tab === notificationsTab ? (
+        <Notifications />
       ) : (
-        <div class={chosen ? "desk chosen" : "desk"}>
-          <Conversations key={tab} list={list} chosen={chosen} open={open} />
+        <div class={selected ? "desk chosen" : "desk"}>
+          <ConversationList key={tab} list={list} selected={selected} open={open} />
           <div class="detail">
-            {chosen ? (
+            {selected ? (
               <>
-                <a class="back link" href={at("inbox", tab)}>
+                <a class="back link" href={routeUrl("inbox", tab)}>
                   {t.inbox.back}
                 </a>
-                <Conversation key={chosen} id={chosen} />
+                <Conversation key={selected} id={selected} />
               </>
             ) : (
               <p class="empty">{t.inbox.choose}</p>
@@ -63,20 +63,20 @@ function Own({ tab, chosen }: { tab: string; chosen: string }) {
 }
 
 /** Describes the agent's position in each of their teams. */
-function placeOf(agent: string, offers: Offer[]): string {
+function describeRotationPositions(agent: string, offers: Offer[]): string {
   const places = [...rings.value.values()].flatMap((ring) => {
-    const member = ring.members.find((one) => one.agent === agent);
+    const member = ring.members.find((member) => member.agent === agent);
     if (!member) return [];
-    const place = [...new Set(ring.next)].indexOf(agent);
-    const asked = member.reason === "offered" || offers.some((offer) => offer.team === ring.team);
-    const text = asked
+    const position = [...new Set(ring.next)].indexOf(agent);
+    const isOffered = member.reason === "offered" || offers.some((offer) => offer.team === ring.team);
+    const text = isOffered
       ? t.inbox.turn
-      : place === 0
+      : position === 0
         ? t.inbox.next
-        : place > 0
-          ? t.inbox.place(place + 1)
+        : position > 0
+          ? t.inbox.position(position + 1)
           : (t.reason[member.reason ?? ""] ?? "");
-    return text ? [fill(t.inbox.inTeam, { team: teamName(ring.team), place: text })] : [];
+    return text ? [interpolate(t.inbox.inTeam, { team: teamName(ring.team), place: text })] : [];
   });
   return places.join(" · ");
 }

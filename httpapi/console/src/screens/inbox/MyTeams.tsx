@@ -1,16 +1,16 @@
 import type { Team } from "../../../client/rondo";
-import { act } from "../../data/acts";
-import { may, me } from "../../data/api";
+import { Icon } from "../../components/Icon";
+import { Menu } from "../../components/Menu";
+import { compareNames } from "../../components/ParticipantPicker";
+import { runAction } from "../../data/actions";
+import { currentAgentId, hasPermission } from "../../data/api";
 import { teams } from "../../data/directory";
-import { Icon } from "../../parts/Icon";
-import { Menu } from "../../parts/Menu";
-import { byName } from "../../parts/People";
-import { fill, t } from "../../texts";
+import { interpolate, t } from "../../texts";
 
 /** Lets the agent join and leave the teams that allow it. */
 export function MyTeams() {
-  const open = [...teams.value.values()].filter((team) => team.self_join).sort((one, other) => byName(one.name, other.name));
-  if (!open.length || !may("teams.write")) return null;
+  const open = [...teams.value.values()].filter((team) => team.self_join).sort((a, b) => compareNames(a.name, b.name));
+  if (!open.length || !hasPermission("teams.write")) return null;
   return (
     <Menu
       class="button plain end"
@@ -25,7 +25,7 @@ export function MyTeams() {
       {(close) => (
         <div class="choices">
           {open.map((team) => (
-            <Membership key={team.id} team={team} close={close} />
+            <Membership key={team.id} team={team} onClose={close} />
           ))}
         </div>
       )}
@@ -33,20 +33,30 @@ export function MyTeams() {
   );
 }
 
-function Membership({ team, close }: { team: Team; close: () => void }) {
-  const member = team.members.some(({ agent }) => agent === me());
-  const parts = { team: team.name };
-  if (!member && team.seats.includes(me())) return <p class="small dim">{fill(t.frame.throughGroup, parts)}</p>;
-  const path = { id: team.id, agent: me() };
+function Membership({ team, onClose }: { team: Team; onClose: () => void }) {
+  const member = team.members.some(({ agent }) => agent === currentAgentId());
+  const placeholders = { team: team.name };
+  if (!member && team.seats.includes(currentAgentId())) return <p class="small dim">{interpolate(t.frame.throughGroup, placeholders)}</p>;
+  const path = { id: team.id, agent: currentAgentId() };
   const toggle = () => {
-    close();
-    if (member) void act("DELETE /v1/teams/{id}/members/{agent}", { path, body: {} }, { done: fill(t.frame.left, parts) });
-    else void act("PUT /v1/teams/{id}/members/{agent}", { path, body: {} }, { done: fill(t.frame.joined, parts) });
+    onClose();
+    if (member)
+      void runAction(
+        "DELETE /v1/teams/{id}/members/{agent}",
+        { path, body: {} },
+        { successMessage: interpolate(t.frame.left, placeholders) },
+      );
+    else
+      void runAction(
+        "PUT /v1/teams/{id}/members/{agent}",
+        { path, body: {} },
+        { successMessage: interpolate(t.frame.joined, placeholders) },
+      );
   };
   return (
     <button type="button" onClick={toggle}>
       <Icon name={member ? "out" : "plus"} />
-      <span class="cut">{fill(member ? t.frame.leave : t.frame.join, parts)}</span>
+      <span class="cut">{interpolate(member ? t.frame.leave : t.frame.join, placeholders)}</span>
     </button>
   );
 }

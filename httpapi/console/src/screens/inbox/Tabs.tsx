@@ -1,44 +1,44 @@
 import type { Badge } from "../../../client/rondo";
+import { scrollToSelectedTab } from "../../components/scrollToSelectedTab";
 import { api } from "../../data/api";
 import { unreadNotifications } from "../../data/attention";
 import { useLive } from "../../data/live";
-import { showChosen } from "../../parts/showChosen";
-import { at } from "../../shell/route";
+import { routeUrl } from "../../shell/route";
 import { t } from "../../texts";
-import type { List } from "./lists";
+import type { InboxList } from "./lists";
 
 /** The route of the Notifications tab. */
-export const told = "told";
+export const notificationsTab = "told";
 
 /** The view tabs with their counts. */
-export function Tabs({ lists, tab }: { lists: List[]; tab: string }) {
+export function Tabs({ lists, tab }: { lists: InboxList[]; tab: string }) {
   const counts = useCounts(lists);
   return (
-    <nav class="tabs" ref={showChosen} aria-label={t.inbox.lists}>
+    <nav class="tabs" ref={scrollToSelectedTab} aria-label={t.inbox.lists}>
       {lists.map(({ key, name }) => (
-        <a key={key} href={at("inbox", key)} aria-current={key === tab ? "page" : undefined}>
+        <a key={key} href={routeUrl("inbox", key)} aria-current={key === tab ? "page" : undefined}>
           {name} <span class="small dim">{counts?.get(key)}</span>
         </a>
       ))}
-      <a href={at("inbox", told)} aria-current={tab === told ? "page" : undefined}>
-        {t.inbox.told} <span class="small dim">{unreadNotifications.value || ""}</span>
+      <a href={routeUrl("inbox", notificationsTab)} aria-current={tab === notificationsTab ? "page" : undefined}>
+        {t.inbox.notifications} <span class="small dim">{unreadNotifications.value || ""}</span>
       </a>
     </nav>
   );
 }
 
 /** Returns the count of each view. All team counts are fetched in one request. */
-function useCounts(lists: List[]): Map<string, string> | undefined {
+function useCounts(lists: InboxList[]): Map<string, string> | undefined {
   const filters = [...new Set(lists.map((list) => list.query.team))];
   return useLive(
     `counts ${lists.map((list) => list.key)}`,
-    async (fresh) => {
+    async (freshness) => {
       const found = await Promise.all(
         filters.map(async (team) => {
           const of = lists.filter((list) => list.query.team === team);
-          const query = { ids: of.map((list) => list.view).join(","), ...(team && { team }), ...fresh };
+          const query = { ids: of.map((list) => list.view).join(","), ...(team && { team }), ...freshness };
           const { items } = (await api.call("GET /v1/views/counts", { query })).data;
-          return of.map(({ key, view }): [string, string] => [key, badgeOf(items.find((badge) => badge.id === view))]);
+          return of.map(({ key, view }): [string, string] => [key, formatBadge(items.find((badge) => badge.id === view))]);
         }),
       );
       return new Map(found.flat());
@@ -47,4 +47,4 @@ function useCounts(lists: List[]): Map<string, string> | undefined {
   ).value;
 }
 
-const badgeOf = (badge: Badge | undefined) => (badge?.count ? t.lists.number(badge.count, badge.exact) : "");
+const formatBadge = (badge: Badge | undefined) => (badge?.count ? t.lists.number(badge.count, badge.exact) : "");

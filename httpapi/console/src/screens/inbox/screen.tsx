@@ -3,9 +3,9 @@ import { t } from "../../texts";
 import { Inbox } from "./Inbox";
 
 export const screen: Screen = {
-  at: "inbox",
+  route: "inbox",
   title: () => t.inbox.title,
-  right: "conversations.claim",
+  permission: "conversations.claim",
   nav: { icon: "inbox", order: 5, key: "i" },
   View: Inbox,
 };

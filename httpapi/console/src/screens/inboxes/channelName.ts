@@ -1,3 +1,3 @@
 import { t } from "../../texts";
 
-export const kindName = (kind: string | null) => (kind ? (t.inboxes.kinds[kind] ?? kind) : "");
+export const channelName = (kind: string | null) => (kind ? (t.inboxes.kinds[kind] ?? kind) : "");

@@ -3,9 +3,9 @@ import { t } from "../../texts";
 import { Inboxes } from "./Inboxes";
 
 export const screen: Screen = {
-  at: "inboxes",
+  route: "inboxes",
   title: () => t.inboxes.title,
-  right: "inboxes.read",
+  permission: "inboxes.read",
   nav: { icon: "door", order: 120, key: "b" },
   View: Inboxes,
 };

@@ -1,12 +1,12 @@
 import type { TurnAdjustment } from "../../../client/rondo";
-import { actorName, nameOf, teamName } from "../../data/directory";
-import { At } from "../../parts/time";
+import { Timestamp } from "../../components/time";
+import { actorName, agentName, teamName } from "../../data/directory";
 import { t } from "../../texts";
-import { useFirst } from "./first";
+import { useFirstRows } from "./useFirstRows";
 
 /** Lists the turns that supervisors credited or debited, newest first. */
 export function Adjustments({ list }: { list: TurnAdjustment[] }) {
-  const { first, more } = useFirst([...list].reverse());
+  const { first, more } = useFirstRows([...list].reverse());
   if (!list.length) return null;
   const texts = t.quotas.report;
   return (
@@ -23,18 +23,18 @@ export function Adjustments({ list }: { list: TurnAdjustment[] }) {
           </tr>
         </thead>
         <tbody>
-          {first.map((one) => (
-            <tr key={`${one.at} ${one.team} ${one.agent} ${one.kind}`}>
+          {first.map((turnAdjustment) => (
+            <tr key={`${turnAdjustment.at} ${turnAdjustment.team} ${turnAdjustment.agent} ${turnAdjustment.kind}`}>
               <td>
-                <At time={one.at} />
+                <Timestamp time={turnAdjustment.at} />
               </td>
-              <td>{nameOf(one.agent)}</td>
-              <td>{teamName(one.team)}</td>
-              <td>{`${one.turns > 0 ? "+" : "−"}${Math.abs(one.turns)} (${texts.kinds[one.kind]})`}</td>
+              <td>{agentName(turnAdjustment.agent)}</td>
+              <td>{teamName(turnAdjustment.team)}</td>
+              <td>{`${turnAdjustment.turns > 0 ? "+" : "−"}${Math.abs(turnAdjustment.turns)} (${texts.kinds[turnAdjustment.kind]})`}</td>
               <td>
-                <bdi>{one.reason}</bdi>
+                <bdi>{turnAdjustment.reason}</bdi>
               </td>
-              <td>{actorName(one.actor)}</td>
+              <td>{actorName(turnAdjustment.actor)}</td>
             </tr>
           ))}
         </tbody>

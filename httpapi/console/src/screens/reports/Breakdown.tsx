@@ -1,78 +1,84 @@
 import { useState } from "preact/hooks";
 import type { WaitingReport } from "../../../client/rondo";
-import type { Filter } from "../../data/conversationFilter";
+import { compareNames } from "../../components/ParticipantPicker";
+import { ServiceLevelValue } from "../../components/ServiceLevel";
+import { type SortableColumn, useSorting } from "../../components/sorting";
+import { CountLink } from "../../components/TeamMetrics";
+import type { ConversationFilter } from "../../data/conversationFilter";
 import { inboxName, teamName } from "../../data/directory";
-import { Count } from "../../parts/Figures";
-import { byName } from "../../parts/People";
-import { Level } from "../../parts/ServiceLevel";
-import { type Column, useSorting } from "../../parts/sorting";
 import { t } from "../../texts";
-import { useFirst } from "./first";
-import { changeOf, type Group, type Measure, measures, numberOf, textOf } from "./measures";
-import { arrivedAt, type Query } from "./period";
+import { describeChange, formatMeasure, type Measure, type MeasureGroup, measures, measureValue } from "./measures";
+import { openedInPeriodUrl, type ReportQuery } from "./period";
+import { useFirstRows } from "./useFirstRows";
 
 const groupings = ["teams", "inboxes", "agents"] as const;
 type Grouping = (typeof groupings)[number];
 
-interface Row {
+interface BreakdownRow {
   id: string;
   name: string;
-  filter: Filter;
-  now: Group;
-  before?: Group | undefined;
+  filter: ConversationFilter;
+  current: MeasureGroup;
+  previous?: MeasureGroup | undefined;
 }
 
-function rowsOf(groups: Pick<WaitingReport, Grouping>, by: Grouping): Row[] {
-  if (by === "agents") return groups.agents.map((now) => ({ id: now.agent, name: now.name, filter: { assignee: now.agent }, now }));
+function buildRows(groups: Pick<WaitingReport, Grouping>, by: Grouping): BreakdownRow[] {
+  if (by === "agents")
+    return groups.agents.map((current) => ({ id: current.agent, name: current.name, filter: { assignee: current.agent }, current }));
   if (by === "inboxes")
-    return groups.inboxes.map((now) => ({ id: now.inbox, name: inboxName(now.inbox), filter: { inbox: now.inbox }, now }));
-  return groups.teams.map((now) => ({
-    id: now.team ?? "",
-    name: teamName(now.team) || t.sla.noTeam,
-    filter: { team: now.team ?? "none" },
-    now,
+    return groups.inboxes.map((current) => ({
+      id: current.inbox,
+      name: inboxName(current.inbox),
+      filter: { inbox: current.inbox },
+      current,
+    }));
+  return groups.teams.map((current) => ({
+    id: current.team ?? "",
+    name: teamName(current.team) || t.sla.noTeam,
+    filter: { team: current.team ?? "none" },
+    current,
   }));
 }
 
 /** The figures by team, inbox or agent. Rows are in name order until the user sorts them, so that there is no ranking. */
-export function Breakdown({ report, query }: { report: WaitingReport; query: Query }) {
-  const [by, choose] = useState<Grouping>("teams");
-  const previous = report.previous && !report.previous.truncated ? rowsOf(report.previous, by) : [];
-  const before = new Map(previous.map((row) => [row.id, row.now]));
-  const rows = rowsOf(report, by)
-    .map((row) => ({ ...row, before: before.get(row.id) }))
-    .sort((one, other) => byName(one.name, other.name));
+export function Breakdown({ report, query }: { report: WaitingReport; query: ReportQuery }) {
+  const [by, select] = useState<Grouping>("teams");
+  const previous = report.previous && !report.previous.truncated ? buildRows(report.previous, by) : [];
+  const before = new Map(previous.map((row) => [row.id, row.current]));
+  const rows = buildRows(report, by)
+    .map((row) => ({ ...row, previous: before.get(row.id) }))
+    .sort((a, b) => compareNames(a.name, b.name));
   return (
     <div class="breakdown">
       <fieldset class="tabs" aria-label={t.sla.report.by}>
-        {groupings.map((one) => (
-          <button key={one} type="button" aria-current={one === by ? "true" : undefined} onClick={() => choose(one)}>
-            {t.sla.report.groupings[one]}
+        {groupings.map((grouping) => (
+          <button key={grouping} type="button" aria-current={grouping === by ? "true" : undefined} onClick={() => select(grouping)}>
+            {t.sla.report.groupings[grouping]}
           </button>
         ))}
       </fieldset>
       {by === "agents" && !report.per_agent ? (
         <p class="empty">{t.sla.report.agentsOff}</p>
       ) : (
-        <Table key={by} rows={rows} by={by} query={query} />
+        <BreakdownTable key={by} rows={rows} by={by} query={query} />
       )}
     </div>
   );
 }
 
-function Table({ rows, by, query }: { rows: Row[]; by: Grouping; query: Query }) {
+function BreakdownTable({ rows, by, query }: { rows: BreakdownRow[]; by: Grouping; query: ReportQuery }) {
   const shown = measures.filter((measure) => by !== "agents" || measure !== "waited");
-  const columns: Column<Row>[] = [
+  const columns: SortableColumn<BreakdownRow>[] = [
     { key: "name", name: t.setup.name, value: (row) => row.name },
     ...shown.map((measure) => ({
       key: measure,
       name: t.sla.report.measures[measure],
-      value: (row: Row) => numberOf(row.now, measure),
+      value: (row: BreakdownRow) => measureValue(row.current, measure),
       class: "number",
     })),
   ];
   const { sorted, head } = useSorting(rows, columns);
-  const { first, more } = useFirst(sorted);
+  const { first, more } = useFirstRows(sorted);
   return (
     <>
       {/* biome-ignore lint/a11y/noNoninteractiveTabindex: a scrolling table must be reachable by keyboard */}
@@ -86,7 +92,7 @@ function Table({ rows, by, query }: { rows: Row[]; by: Grouping; query: Query })
                   <b>{row.name}</b>
                 </th>
                 {shown.map((measure) => (
-                  <Cell key={measure} row={row} measure={measure} query={query} />
+                  <MeasureCell key={measure} row={row} measure={measure} query={query} />
                 ))}
               </tr>
             ))}
@@ -98,17 +104,17 @@ function Table({ rows, by, query }: { rows: Row[]; by: Grouping; query: Query })
   );
 }
 
-function Cell({ row, measure, query }: { row: Row; measure: Measure; query: Query }) {
-  const value = numberOf(row.now, measure);
-  const change = row.before && changeOf(value, numberOf(row.before, measure), measure);
+function MeasureCell({ row, measure, query }: { row: BreakdownRow; measure: Measure; query: ReportQuery }) {
+  const value = measureValue(row.current, measure);
+  const change = row.previous && describeChange(value, measureValue(row.previous, measure), measure);
   return (
     <td class="number">
       {measure === "came" ? (
-        <Count n={row.now.came} to={arrivedAt(query, row.filter)} />
+        <CountLink n={row.current.came} href={openedInPeriodUrl(query, row.filter)} />
       ) : measure === "service_level" ? (
-        <Level level={row.now.service_level} />
+        <ServiceLevelValue level={row.current.service_level} />
       ) : (
-        textOf(value, measure)
+        formatMeasure(value, measure)
       )}
       {change && <bdi class="change">{change.text}</bdi>}
     </td>

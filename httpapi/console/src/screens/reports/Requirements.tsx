@@ -1,9 +1,9 @@
 import type { TurnsReport } from "../../../client/rondo";
 import { t } from "../../texts";
-import { useFirst } from "./first";
+import { useFirstRows } from "./useFirstRows";
 
 /** Turns "language=de;skill=tax>=2" into "Language de, Skill tax ≥ 2". */
-function describe(requirement: string) {
+function describeRequirement(requirement: string) {
   const kinds: Record<string, string> = t.quotas.requirements.kinds;
   return requirement
     .split(";")
@@ -13,7 +13,7 @@ function describe(requirement: string) {
 
 /** Shows which languages, regions and skills were required, and how often skills were relaxed. */
 export function Requirements({ report: { requirements, relaxed, relaxations } }: { report: TurnsReport }) {
-  const { first, more } = useFirst(requirements);
+  const { first, more } = useFirstRows(requirements);
   if (!requirements.length && !relaxed) return null;
   const texts = t.quotas.requirements;
   return (
@@ -31,12 +31,12 @@ export function Requirements({ report: { requirements, relaxed, relaxations } }:
           </tr>
         </thead>
         <tbody>
-          {first.map((one) => (
-            <tr key={one.requirement}>
-              <td>{describe(one.requirement)}</td>
-              <td>{t.reports.number(one.turns)}</td>
-              <td>{t.reports.number(one.queued)}</td>
-              <td>{t.reports.number(one.skipped)}</td>
+          {first.map((requirementTurns) => (
+            <tr key={requirementTurns.requirement}>
+              <td>{describeRequirement(requirementTurns.requirement)}</td>
+              <td>{t.reports.number(requirementTurns.turns)}</td>
+              <td>{t.reports.number(requirementTurns.queued)}</td>
+              <td>{t.reports.number(requirementTurns.skipped)}</td>
             </tr>
           ))}
         </tbody>

@@ -1,5 +1,5 @@
-import { conversationsAt, type Filter } from "../../data/conversationFilter";
-import { zone } from "../../data/overview";
+import { type ConversationFilter, conversationsUrl } from "../../data/conversationFilter";
+import { userTimeZone } from "../../data/overview";
 
 // Report filters are stored in the URL, so that a report can be shared.
 
@@ -7,65 +7,71 @@ import { zone } from "../../data/overview";
 export const refreshMs = 5000;
 
 /** The preset periods and their lengths in days. */
-export const spans = { today: 1, week: 7, month: 28, year: 365 } as const;
+export const presetDays = { today: 1, week: 7, month: 28, year: 365 } as const;
 
-export type Span = keyof typeof spans;
+export type PresetPeriod = keyof typeof presetDays;
 
-export interface Asked {
+export interface ReportParams {
   /** A preset name or a pair of dates. */
-  period: Span | { from: string; to: string };
+  period: PresetPeriod | { from: string; to: string };
   team: string;
   inbox: string;
   /** Which time counts: always, inbox or a schedule. */
   hours: string;
 }
 
-const everything = "-";
-const isSpan = (word: string): word is Span => word in spans;
+const anySegment = "-";
+const isPresetPeriod = (value: string): value is PresetPeriod => value in presetDays;
 
 /** Parses a route such as month/sales/- or 2026-12-01_2026-12-24. */
-export function askedBy([period = "", team = everything, inbox = everything, hours = "always"]: string[]): Asked {
+export function parseReportRoute([period = "", team = anySegment, inbox = anySegment, hours = "always"]: string[]): ReportParams {
   const days = period.match(/^(\d{4}-\d\d-\d\d)_(\d{4}-\d\d-\d\d)$/);
   return {
-    period: days ? { from: days[1] ?? "", to: days[2] ?? "" } : isSpan(period) ? period : "month",
-    team: team === everything ? "" : team,
-    inbox: inbox === everything ? "" : inbox,
+    period: days ? { from: days[1] ?? "", to: days[2] ?? "" } : isPresetPeriod(period) ? period : "month",
+    team: team === anySegment ? "" : team,
+    inbox: inbox === anySegment ? "" : inbox,
     hours,
   };
 }
 
-export function partsOf({ period, team, inbox, hours }: Asked): string[] {
+export function toRouteSegments({ period, team, inbox, hours }: ReportParams): string[] {
   const days = typeof period === "string" ? period : `${period.from}_${period.to}`;
-  return [days, team || everything, inbox || everything, ...(hours === "always" ? [] : [hours])];
+  return [days, team || anySegment, inbox || anySegment, ...(hours === "always" ? [] : [hours])];
 }
 
 /** Formats a date as YYYY-MM-DD. */
-export function dayText(date: Date): string {
+export function formatIsoDate(date: Date): string {
   const two = (n: number) => String(n).padStart(2, "0");
   return `${date.getFullYear()}-${two(date.getMonth() + 1)}-${two(date.getDate())}`;
 }
 
 /** The first and the last day of a period. */
-export function daysOf(period: Asked["period"], today: Date): { from: string; to: string } {
+export function periodBounds(period: ReportParams["period"], today: Date): { from: string; to: string } {
   if (typeof period !== "string") return period;
   const first = new Date(today);
-  first.setDate(first.getDate() - spans[period] + 1);
-  return { from: dayText(first), to: dayText(today) };
+  first.setDate(first.getDate() - presetDays[period] + 1);
+  return { from: formatIsoDate(first), to: formatIsoDate(today) };
 }
 
 /** Returns the query parameters of both reports, and today's date. */
-export function queryOf(asked: Asked, today: Date) {
-  const { team, inbox } = asked;
-  return { ...daysOf(asked.period, today), today: dayText(today), zone, ...(team && { team }), ...(inbox && { inbox }) };
+export function toReportQuery(params: ReportParams, today: Date) {
+  const { team, inbox } = params;
+  return {
+    ...periodBounds(params.period, today),
+    today: formatIsoDate(today),
+    zone: userTimeZone,
+    ...(team && { team }),
+    ...(inbox && { inbox }),
+  };
 }
 
-export type Query = ReturnType<typeof queryOf>;
+export type ReportQuery = ReturnType<typeof toReportQuery>;
 
 /** Builds the URL of the list of conversations that were opened in a report's period. */
-export function arrivedAt({ from, to, team, inbox }: Query, filter: Filter = {}): string {
+export function openedInPeriodUrl({ from, to, team, inbox }: ReportQuery, filter: ConversationFilter = {}): string {
   const end = new Date(`${to}T00:00`);
   end.setDate(end.getDate() + 1);
-  return conversationsAt({
+  return conversationsUrl({
     status: "all",
     team,
     inbox,
@@ -76,5 +82,5 @@ export function arrivedAt({ from, to, team, inbox }: Query, filter: Filter = {})
 }
 
 /** Builds the URL of the list of conversations whose customer has returned since a report's period began. */
-export const returnedAt = ({ from, team, inbox }: Query) =>
-  conversationsAt({ status: "all", team, inbox, returned_after: new Date(`${from}T00:00`).toISOString() });
+export const returnedSinceUrl = ({ from, team, inbox }: ReportQuery) =>
+  conversationsUrl({ status: "all", team, inbox, returned_after: new Date(`${from}T00:00`).toISOString() });

@@ -1,14 +1,14 @@
-import { later } from "../../parts/later";
+import { lazyScreen } from "../../components/lazyScreen";
 import type { Screen } from "../../shell/screens";
 import { t } from "../../texts";
 
 export const screen: Screen = {
-  at: "reports",
+  route: "reports",
   title: () => t.reports.title,
-  right: "reports.read",
+  permission: "reports.read",
   nav: { icon: "chart", order: 65, key: "r" },
-  early: true,
-  View: later(
+  rendersWhileLoading: true,
+  View: lazyScreen(
     () => t.reports.title,
     async () => (await import("./Reports")).Reports,
   ),

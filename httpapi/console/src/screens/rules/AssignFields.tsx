@@ -1,35 +1,35 @@
 import type { AssignStep } from "../../../client/rondo";
-import { Icon } from "../../parts/Icon";
-import { Say } from "../../parts/Say";
-import { Select, Setting, Switch } from "../../parts/settings";
+import { Select, SettingRow, Switch } from "../../components/formControls";
+import { Icon } from "../../components/Icon";
+import { Interpolate } from "../../components/Interpolate";
 import { t } from "../../texts";
-import { AssignMore, withWord } from "./AssignMore";
-import { Duration } from "./Duration";
-import { Word } from "./fields";
+import { AssignRequirements, withOption } from "./AssignRequirements";
+import { DurationField } from "./DurationField";
+import { InlineInput } from "./fields";
 import type { StepListComponent } from "./nestedSteps";
-import { choicesOf } from "./pick";
-import { split, wordsFor } from "./stepTargets";
+import { resourceOptions } from "./resourceOptions";
+import { prefixOptions, splitOptionValue } from "./stepTargets";
 
 interface Props {
   assign: AssignStep;
-  set: (assign: AssignStep) => void;
+  onChange: (assign: AssignStep) => void;
   at: string;
   StepList: StepListComponent;
 }
 
-function wordOf({ agent, team, owner, field, nobody }: AssignStep): string {
+function toTargetValue({ agent, team, owner, field, nobody }: AssignStep): string {
   if (agent) return `agent:${agent}`;
   if (team) return `team:${team}`;
   return owner ? "owner" : nobody ? "nobody" : field !== undefined ? "field" : "";
 }
 
 /** The fields of an assign step, including its fallback. */
-export function AssignFields({ assign, set, at, StepList }: Props) {
-  const value = wordOf(assign);
+export function AssignFields({ assign, onChange, at, StepList }: Props) {
+  const value = toTargetValue(assign);
   const options: Record<string, string> = {
     ...(!value && { "": t.rules.choose }),
-    ...wordsFor("team", choicesOf("team", assign.team), "{value}"),
-    ...wordsFor("agent", choicesOf("agent", assign.agent), "{value}"),
+    ...prefixOptions("team", resourceOptions("team", assign.team), "{value}"),
+    ...prefixOptions("agent", resourceOptions("agent", assign.agent), "{value}"),
     owner: t.rules.to.owner,
     field: t.rules.toField,
     nobody: t.rules.to.nobody,
@@ -38,46 +38,52 @@ export function AssignFields({ assign, set, at, StepList }: Props) {
   return (
     <div class="grow">
       <div class="rule-node">
-        <Say
+        <Interpolate
           text={t.rules.step.assign}
-          parts={{ to: <Select name={t.rules.assignee} value={value} options={options} choose={(word) => set(givenTo(word, assign))} /> }}
+          values={{
+            to: (
+              <Select name={t.rules.assignee} value={value} options={options} onSelect={(value) => onChange(withTarget(value, assign))} />
+            ),
+          }}
         />
-        {value === "field" && <Word name={t.rules.narrow.field} value={assign.field} set={(field) => set({ ...assign, field })} />}
+        {value === "field" && (
+          <InlineInput name={t.rules.filters.field} value={assign.field} onChange={(field) => onChange({ ...assign, field })} />
+        )}
         {isTeam && (
           <>
             <Select
               name={t.rules.how}
               value={assign.strategy ?? ""}
               options={{ "": t.rules.asTeam, ...t.rules.strategy }}
-              choose={(strategy) => set(withWord(assign, "strategy", strategy))}
+              onSelect={(strategy) => onChange(withOption(assign, "strategy", strategy))}
             />
             <Select
-              name={t.rules.whoCounts}
+              name={t.rules.eligibleAgents}
               value={assign.assign_to ?? ""}
               options={{ "": t.rules.whoAsTeam, ...t.rules.assignTo }}
-              choose={(assign_to) => set(withWord(assign, "assign_to", assign_to))}
+              onSelect={(assign_to) => onChange(withOption(assign, "assign_to", assign_to))}
             />
           </>
         )}
       </div>
-      {isTeam && <AssignMore assign={assign} set={set} />}
-      {value && value !== "nobody" && <KeepOpen assign={assign} set={set} />}
-      {value && value !== "nobody" && <Otherwise assign={assign} set={set} at={at} StepList={StepList} />}
+      {isTeam && <AssignRequirements assign={assign} onChange={onChange} />}
+      {value && value !== "nobody" && <KeepOpenSwitch assign={assign} onChange={onChange} />}
+      {value && value !== "nobody" && <FallbackFields assign={assign} onChange={onChange} at={at} StepList={StepList} />}
     </div>
   );
 }
 
-function KeepOpen({ assign: { keep_open, ...rest }, set }: Omit<Props, "at" | "StepList">) {
+function KeepOpenSwitch({ assign: { keep_open, ...rest }, onChange }: Omit<Props, "at" | "StepList">) {
   return (
-    <Setting name={t.leads.keepOpen}>
-      <Switch on={keep_open ?? false} turn={(on) => set(on ? { ...rest, keep_open: true } : rest)} />
-    </Setting>
+    <SettingRow name={t.leads.keepOpen}>
+      <Switch checked={keep_open ?? false} onChange={(on) => onChange(on ? { ...rest, keep_open: true } : rest)} />
+    </SettingRow>
   );
 }
 
 /** Team options are dropped when the target is not a team. */
-function givenTo(word: string, { otherwise, only_available, fewer_than, keep_open, ...old }: AssignStep): AssignStep {
-  const [kind, id] = split(word);
+function withTarget(value: string, { otherwise, only_available, fewer_than, keep_open, ...old }: AssignStep): AssignStep {
+  const [kind, id] = splitOptionValue(value);
   if (kind === "nobody") return { nobody: true };
   const kept = {
     ...(otherwise && { otherwise }),
@@ -93,17 +99,17 @@ function givenTo(word: string, { otherwise, only_available, fewer_than, keep_ope
 }
 
 /** The fallback, which runs immediately or after a timeout. Without steps, the conversation waits. */
-function Otherwise({ assign, set, at, StepList }: Props) {
+function FallbackFields({ assign, onChange, at, StepList }: Props) {
   const steps = assign.otherwise ?? [];
-  const put = (otherwise: AssignStep["otherwise"]) => {
+  const update = (otherwise: AssignStep["otherwise"]) => {
     const { otherwise: _, only_available: _a, ...rest } = assign;
-    set(otherwise?.length ? { ...assign, otherwise } : rest);
+    onChange(otherwise?.length ? { ...assign, otherwise } : rest);
   };
   // When agents are assigned regardless of status, one is always available.
   const add = () => {
     const { assign_to, ignore_limits: _, ...rest } = assign;
     const strict = assign_to === "anyone" ? { ...rest, assign_to: "available" } : assign;
-    set({ ...strict, otherwise: [{ assign: {} }], ...(!assign.within_seconds && { only_available: true }) });
+    onChange({ ...strict, otherwise: [{ assign: {} }], ...(!assign.within_seconds && { only_available: true }) });
   };
   if (!steps.length)
     return (
@@ -113,27 +119,27 @@ function Otherwise({ assign, set, at, StepList }: Props) {
       </button>
     );
   const timeout = assign.only_available ? "at_once" : "within";
-  const choose = (next: "at_once" | "within") => {
+  const select = (next: "at_once" | "within") => {
     const { only_available: _, within_seconds: _w, ...rest } = assign;
-    set(next === "at_once" ? { ...rest, only_available: true } : { ...rest, within_seconds: 120 });
+    onChange(next === "at_once" ? { ...rest, only_available: true } : { ...rest, within_seconds: 120 });
   };
   return (
     <div class="rule-otherwise">
       <div class="rule-node">
         {assign.team ? (
-          <Select name={t.rules.assignTimeoutIs} value={timeout} options={t.rules.assignTimeout} choose={choose} />
+          <Select name={t.rules.assignTimeoutIs} value={timeout} options={t.rules.assignTimeout} onSelect={select} />
         ) : (
           <span class="rule-word-of">{t.rules.assignTimeout.at_once}</span>
         )}
         {assign.team && timeout === "within" && (
-          <Duration
+          <DurationField
             name={t.rules.assignTimeoutIs}
             seconds={assign.within_seconds ?? 0}
-            set={(within_seconds) => set({ ...assign, within_seconds })}
+            onChange={(within_seconds) => onChange({ ...assign, within_seconds })}
           />
         )}
       </div>
-      <StepList steps={steps} set={put} at={`${at}/otherwise`} />
+      <StepList steps={steps} set={update} at={`${at}/otherwise`} />
     </div>
   );
 }

@@ -4,25 +4,25 @@ import { t } from "../../texts";
 interface Props<T> {
   name: string;
   value: T;
-  set: (value: T) => void;
+  onChange: (value: T) => void;
 }
 
 /** A JSON editor. Input that does not parse is not applied. */
-export function JsonField<T extends object>({ name, value, set }: Props<T>) {
+export function JsonField<T extends object>({ name, value, onChange }: Props<T>) {
   const now = JSON.stringify(value, null, 2);
-  const [typed, setTyped] = useState<{ text: string; of: string }>();
-  const text = typed?.of === now ? typed.text : now;
-  const [wrong, setWrong] = useState("");
+  const [input, setInput] = useState<{ text: string; of: string }>();
+  const text = input?.of === now ? input.text : now;
+  const [error, setError] = useState("");
   const change = (next: string) => {
     try {
       const read: unknown = JSON.parse(next);
       if (typeof read !== "object" || read === null || Array.isArray(read)) throw new Error(t.rules.notAnObject);
-      setWrong("");
-      setTyped({ text: next, of: JSON.stringify(read, null, 2) });
-      set(read as T); // the server validates the shape
+      setError("");
+      setInput({ text: next, of: JSON.stringify(read, null, 2) });
+      onChange(read as T); // the server validates the shape
     } catch (error) {
-      setWrong(String(error instanceof Error ? error.message : error));
-      setTyped({ text: next, of: now });
+      setError(String(error instanceof Error ? error.message : error));
+      setInput({ text: next, of: now });
     }
   };
   return (
@@ -34,7 +34,7 @@ export function JsonField<T extends object>({ name, value, set }: Props<T>) {
         value={text}
         onInput={(event) => change(event.currentTarget.value)}
       />
-      {wrong && <span class="rule-finding late">{wrong}</span>}
+      {error && <span class="rule-finding late">{error}</span>}
     </span>
   );
 }

@@ -1,86 +1,88 @@
 import { useState } from "preact/hooks";
 import type { Template } from "../../../client/rondo";
-import { Icon } from "../../parts/Icon";
-import { Setting } from "../../parts/settings";
-import { Title } from "../../parts/Title";
+import { EditableTitle } from "../../components/EditableTitle";
+import { SettingRow } from "../../components/formControls";
+import { Icon } from "../../components/Icon";
 import { t } from "../../texts";
-import { type Body, bodyOfTemplate } from "./body";
-import { useJudgement } from "./findings";
-import { NewBar } from "./NewBar";
-import { ParameterField, parameterName, startOf } from "./ParameterField";
-import { CriteriaOfPage, Qualified, useCriteria } from "./Qualified";
+import { type Body, templateToRuleBody } from "./body";
+import { useRuleValidation } from "./findings";
+import { NewRuleBar } from "./NewRuleBar";
+import { initialValues, ParameterField, parameterName } from "./ParameterField";
+import { CriteriaContext, QualificationCriteria, useCriteria } from "./QualificationCriteria";
+import { RuleDryRun } from "./RuleDryRun";
 import { RuleFields } from "./RuleFields";
 import { RuleSentence } from "./RuleSentence";
-import { aboutOf, titleOf } from "./Templates";
-import { Trial } from "./Trial";
-import { useFilled } from "./useFilled";
+import { templateDescription, templateTitle } from "./Templates";
+import { useFilledTemplate } from "./useFilledTemplate";
 
 /**
  * Creates a rule from a template. It shows the template's parameters and a summary of the rule. "Customise"
  * switches to the full editor.
  */
 export function NewRule({ template }: { template: Template }) {
-  const [name, setName] = useState(titleOf(template));
-  const [values, setValues] = useState(() => startOf(template));
+  const [name, setName] = useState(templateTitle(template));
+  const [values, setValues] = useState(() => initialValues(template));
   const [event, setEvent] = useState<Body["on"]["on"]>();
   const [own, setOwn] = useState<Body>();
-  const { filled, faults, fresh } = useFilled(template, values);
-  const made = filled && bodyOfTemplate(filled);
-  const body = own ?? (made && event ? { ...made, on: { ...made.on, on: event } } : made);
-  const judgement = useJudgement("-", name, body);
-  const lacks = own ? undefined : template.parameters.find((one) => faults[one.name] || (one.required && !values[one.name]));
+  const { filled, fieldErrors, fresh } = useFilledTemplate(template, values);
+  const created = filled && templateToRuleBody(filled);
+  const body = own ?? (created && event ? { ...created, on: { ...created.on, on: event } } : created);
+  const validation = useRuleValidation("-", name, body);
+  const missingParameter = own
+    ? undefined
+    : template.parameters.find((parameter) => fieldErrors[parameter.name] || (parameter.required && !values[parameter.name]));
   const criteria = useCriteria(body ? body.on.on === "contact_qualified" : template.name === "qualified-leads");
   return (
-    <CriteriaOfPage.Provider value={criteria}>
+    <CriteriaContext.Provider value={criteria}>
       <header class="head">
-        <Title up={["rules", t.rules.title]} name={name} set={setName} />
-        {!own && <p class="soft">{aboutOf(template)}</p>}
+        <EditableTitle backLink={["rules", t.rules.title]} name={name} onChange={setName} />
+        {!own && <p class="soft">{templateDescription(template)}</p>}
       </header>
       <div class="form">
         <div>
           {own ? (
-            <RuleFields body={own} set={(change) => setOwn({ ...own, ...change })} judgement={judgement} />
+            <RuleFields body={own} onChange={(change) => setOwn({ ...own, ...change })} validation={validation} />
           ) : (
             <>
-              {template.parameters.map((one) => (
-                <Setting
-                  key={one.name}
-                  name={parameterName(one, template)}
-                  hint={one.name === "message" && t.rules.aboutMessage}
-                  fault={faults[one.name]}
+              {template.parameters.map((parameter) => (
+                <SettingRow
+                  key={parameter.name}
+                  name={parameterName(parameter, template)}
+                  hint={parameter.name === "message" && t.rules.aboutMessage}
+                  error={fieldErrors[parameter.name]}
                 >
                   <ParameterField
-                    name={parameterName(one, template)}
-                    parameter={one}
+                    name={parameterName(parameter, template)}
+                    parameter={parameter}
                     values={values}
-                    set={(value) => setValues({ ...values, [one.name]: value })}
+                    onChange={(value) => setValues({ ...values, [parameter.name]: value })}
                   />
-                </Setting>
+                </SettingRow>
               ))}
-              <Qualified />
+              <QualificationCriteria />
               {body && <RuleSentence body={body} setEvent={setEvent} />}
-              {judgement?.findings.map((one) => (
-                <p key={one.pointer + one.detail} class={one.severity === "error" ? "late" : "soft"}>
-                  {one.detail}
+              {validation?.findings.map((finding) => (
+                <p key={finding.pointer + finding.detail} class={finding.severity === "error" ? "late" : "soft"}>
+                  {finding.detail}
                 </p>
               ))}
               {body && (
                 <button type="button" class="button plain" onClick={() => setOwn(body)}>
                   <Icon name="plus" />
-                  {t.rules.changeMore}
+                  {t.rules.customise}
                 </button>
               )}
             </>
           )}
-          <NewBar
+          <NewRuleBar
             name={name}
             body={own || fresh ? body : undefined}
-            lacks={lacks && parameterName(lacks, template)}
-            judgement={judgement}
+            missingInput={missingParameter && parameterName(missingParameter, template)}
+            validation={validation}
           />
         </div>
-        <aside class="side">{body ? <Trial id="-" name={name} body={body} /> : <p class="soft">{t.rules.fillIn}</p>}</aside>
+        <aside class="side">{body ? <RuleDryRun id="-" name={name} body={body} /> : <p class="soft">{t.rules.fillIn}</p>}</aside>
       </div>
-    </CriteriaOfPage.Provider>
+    </CriteriaContext.Provider>
   );
 }

@@ -1,47 +1,47 @@
-import { Setting, Switch } from "../../parts/settings";
+import { SettingRow, Switch } from "../../components/formControls";
 import { t } from "../../texts";
 import type { Body } from "./body";
-import { bodyOf } from "./body";
+import { toRuleBody } from "./body";
 import { ConditionFields } from "./ConditionFields";
-import { Findings, type Judgement } from "./findings";
+import { FindingsContext, type RuleValidation } from "./findings";
 import { JsonField } from "./JsonField";
-import { Qualified } from "./Qualified";
+import { QualificationCriteria } from "./QualificationCriteria";
 import { StepList } from "./StepList";
 import { TriggerFields } from "./TriggerFields";
-import { useKeptFocus } from "./useKeptFocus";
+import { useFocusRecovery } from "./useFocusRecovery";
 
 interface Props {
   body: Body;
-  set: (change: Partial<Body>) => void;
-  judgement: Judgement | undefined;
+  onChange: (change: Partial<Body>) => void;
+  validation: RuleValidation | undefined;
 }
 
 /** The rule editor: trigger, conditions and steps. */
-export function RuleFields({ body, set, judgement }: Props) {
-  const { box, onFocusIn } = useKeptFocus<HTMLDivElement>();
+export function RuleFields({ body, onChange, validation }: Props) {
+  const { box, onFocusIn } = useFocusRecovery<HTMLDivElement>();
   return (
-    <Findings.Provider value={judgement?.findings ?? []}>
+    <FindingsContext.Provider value={validation?.findings ?? []}>
       <div ref={box} class="rule" onFocusIn={onFocusIn}>
         <h2>{t.rules.when}</h2>
         <div>
-          <TriggerFields on={body.on} set={(on) => set({ on })} />
-          {body.on.on === "contact_qualified" && <Qualified />}
+          <TriggerFields on={body.on} onChange={(on) => onChange({ on })} />
+          {body.on.on === "contact_qualified" && <QualificationCriteria />}
         </div>
         <h2>{t.rules.if}</h2>
-        <ConditionFields node={body.when} set={(when) => set({ when })} at="/when" />
+        <ConditionFields node={body.when} onChange={(when) => onChange({ when })} at="/when" />
         <h2>{t.rules.thenDo}</h2>
         <div>
-          <StepList steps={body.steps} set={(steps) => set({ steps })} at="/steps" />
+          <StepList steps={body.steps} set={(steps) => onChange({ steps })} at="/steps" />
         </div>
       </div>
       <details class="part">
-        <summary>{t.setup.more}</summary>
-        <Setting name={t.rules.evenIfOwned} hint={t.rules.aboutOwned}>
-          <Switch on={body.even_if_owned} turn={(even_if_owned) => set({ even_if_owned })} />
-        </Setting>
+        <summary>{t.setup.advanced}</summary>
+        <SettingRow name={t.rules.evenIfOwned} hint={t.rules.aboutOwned}>
+          <Switch checked={body.even_if_owned} onChange={(even_if_owned) => onChange({ even_if_owned })} />
+        </SettingRow>
         <p class="soft">{t.rules.asJson}</p>
-        <JsonField name={t.rules.asJson} value={bodyOf(body)} set={(next) => set(bodyOf({ ...body, ...next }))} />
+        <JsonField name={t.rules.asJson} value={toRuleBody(body)} onChange={(next) => onChange(toRuleBody({ ...body, ...next }))} />
       </details>
-    </Findings.Provider>
+    </FindingsContext.Provider>
   );
 }

@@ -1,51 +1,51 @@
 import type { Rule } from "../../../client/rondo";
-import { Icon } from "../../parts/Icon";
-import { Menu } from "../../parts/Menu";
-import { at } from "../../shell/route";
-import { fill, t } from "../../texts";
-import { clockTime } from "../../texts/times";
-import { mayWrite, pause, remove, resume } from "./acts";
-import { ranOf } from "./data";
-import { sayRule } from "./sentence";
+import { Icon } from "../../components/Icon";
+import { Menu } from "../../components/Menu";
+import { routeUrl } from "../../shell/route";
+import { interpolate, t } from "../../texts";
+import { formatClockTime } from "../../texts/times";
+import { canEditRules, deleteRule, pauseRule, resumeRule } from "./actions";
+import { ruleRunStats } from "./data";
+import { describeRule } from "./sentence";
 
 interface Props {
   rule: Rule;
-  place: number;
-  of: number;
+  position: number;
+  total: number;
   dragged: boolean;
   handle: { onPointerDown: (event: PointerEvent) => void };
   step: (by: number) => void;
 }
 
 /** A row of the rule list: summary, state and position. */
-export function RuleRow({ rule, place, of, dragged, handle, step }: Props) {
-  const may = mayWrite();
+export function RuleRow({ rule, position, total, dragged, handle, step }: Props) {
+  const canEdit = canEditRules();
   const name = { rule: rule.name };
   return (
     <li class={dragged ? "dragged" : ""}>
-      {may && (
+      {canEdit && (
         <span class="grip" aria-hidden="true" {...handle}>
           <Icon name="grip" />
         </span>
       )}
-      <span class="dim number">{place}</span>
+      <span class="dim number">{position}</span>
       <span class="grow">
-        <a href={at("rules", rule.id)}>
+        <a href={routeUrl("rules", rule.id)}>
           <b>{rule.name}</b>
         </a>
-        <span class="soft rule-sentence">{sayRule(rule.live ?? rule)}</span>
-        {rule.live && <span class="small dim">{sayRan(rule)}</span>}
+        <span class="soft rule-sentence">{describeRule(rule.live ?? rule)}</span>
+        {rule.live && <span class="small dim">{describeRuns(rule)}</span>}
       </span>
-      <State rule={rule} />
-      {may && (
+      <RuleStateControl rule={rule} />
+      {canEdit && (
         <span class="row">
           <button
             type="button"
             class="button plain icon-only"
             data-by="-1"
-            aria-label={fill(t.rules.up, name)}
-            aria-disabled={place === 1}
-            onClick={() => place > 1 && step(-1)}
+            aria-label={interpolate(t.rules.up, name)}
+            aria-disabled={position === 1}
+            onClick={() => position > 1 && step(-1)}
           >
             <Icon name="up" />
           </button>
@@ -53,25 +53,27 @@ export function RuleRow({ rule, place, of, dragged, handle, step }: Props) {
             type="button"
             class="button plain icon-only"
             data-by="1"
-            aria-label={fill(t.rules.down, name)}
-            aria-disabled={place === of}
-            onClick={() => place < of && step(1)}
+            aria-label={interpolate(t.rules.down, name)}
+            aria-disabled={position === total}
+            onClick={() => position < total && step(1)}
           >
             <Icon name="down" />
           </button>
-          <Acts rule={rule} />
+          <RuleActionsMenu rule={rule} />
         </span>
       )}
     </li>
   );
 }
 
-function sayRan({ id }: Rule): string {
-  const ran = ranOf(id);
-  return ran ? fill(t.rules.ran, { n: String(ran.ran), since: clockTime(ran.since), at: clockTime(ran.last) }) : t.rules.neverRan;
+function describeRuns({ id }: Rule): string {
+  const ran = ruleRunStats(id);
+  return ran
+    ? interpolate(t.rules.ran, { n: String(ran.ran), since: formatClockTime(ran.since), at: formatClockTime(ran.last) })
+    : t.rules.neverRan;
 }
 
-export function State({ rule }: { rule: Rule }) {
+export function RuleStateControl({ rule }: { rule: Rule }) {
   return (
     <span class="row">
       <span class={`tag ${rule.state}`}>{t.rules.states[rule.state]}</span>
@@ -80,8 +82,8 @@ export function State({ rule }: { rule: Rule }) {
   );
 }
 
-function Acts({ rule }: { rule: Rule }) {
-  const name = fill(t.rules.more, { rule: rule.name });
+function RuleActionsMenu({ rule }: { rule: Rule }) {
+  const name = interpolate(t.rules.more, { rule: rule.name });
   return (
     <Menu
       class="button plain icon-only"
@@ -101,18 +103,18 @@ function Acts({ rule }: { rule: Rule }) {
         return (
           <>
             {rule.state === "published" && (
-              <button type="button" onClick={then(pause)}>
+              <button type="button" onClick={then(pauseRule)}>
                 <Icon name="pause" />
                 {t.rules.pause}
               </button>
             )}
             {rule.state === "paused" && (
-              <button type="button" onClick={then(resume)}>
+              <button type="button" onClick={then(resumeRule)}>
                 <Icon name="go" />
                 {t.rules.resume}
               </button>
             )}
-            <button type="button" onClick={then(remove)}>
+            <button type="button" onClick={then(deleteRule)}>
               <Icon name="close" />
               {t.rules.remove}
             </button>

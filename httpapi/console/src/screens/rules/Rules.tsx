@@ -1,10 +1,10 @@
-import { Missing } from "../../parts/Missing";
+import { NotFound } from "../../components/NotFound";
 import { Loading } from "../../shell/Frame";
 import { t } from "../../texts";
-import { mayWrite } from "./acts";
+import { canEditRules } from "./actions";
 import { rules, templates } from "./data";
 import { NewRule } from "./NewRule";
-import { OneRule } from "./OneRule";
+import { RuleEditor } from "./RuleEditor";
 import { RuleList } from "./RuleList";
 import "./rules.css";
 
@@ -13,12 +13,12 @@ export function Rules({ rest: [id, name] }: { rest: string[] }) {
   const all = rules.value.value;
   const known = templates.value.value;
   if (!all || !known) return <Loading title={t.rules.title} />;
-  if (!id || (name && !mayWrite())) return <RuleList rules={all} templates={known} />;
-  const gone = <Missing key={id} up={["rules", t.rules.title]} text={t.rules.gone} />;
+  if (!id || (name && !canEditRules())) return <RuleList rules={all} templates={known} />;
+  const gone = <NotFound key={id} backLink={["rules", t.rules.title]} text={t.rules.notFound} />;
   if (name) {
-    const template = known.find((one) => one.name === name);
+    const template = known.find((template) => template.name === name);
     return template ? <NewRule key={name} template={template} /> : gone;
   }
-  const rule = all.find((one) => one.id === id);
-  return rule ? <OneRule key={id} rule={rule} /> : gone;
+  const rule = all.find((rule) => rule.id === id);
+  return rule ? <RuleEditor key={id} rule={rule} /> : gone;
 }

@@ -1,18 +1,18 @@
 import { useLayoutEffect, useRef } from "preact/hooks";
-import { Icon } from "../../parts/Icon";
-import { Menu } from "../../parts/Menu";
-import { moved, useOrder } from "../../parts/useOrder";
-import { fill, t } from "../../texts";
-import { Wrong } from "./findings";
+import { Icon } from "../../components/Icon";
+import { Menu } from "../../components/Menu";
+import { moveItem, useReorder } from "../../components/useReorder";
+import { interpolate, t } from "../../texts";
+import { FindingList } from "./findings";
 import type { StepListProps } from "./nestedSteps";
 import { newStep } from "./newStep";
 import { StepFields } from "./StepFields";
-import { type StepKind, sayStep, stepKinds } from "./sentence";
+import { describeStep, type StepKind, stepKinds } from "./sentence";
 
 /** A list of steps, which may be nested. */
 export function StepList({ steps, set, at }: StepListProps) {
   const added = useRef(false);
-  const { list, step: move } = useOrder((from, to) => to >= 0 && to < steps.length && set(moved(steps, from, to)));
+  const { list, step: move } = useReorder((from, to) => to >= 0 && to < steps.length && set(moveItem(steps, from, to)));
   useLayoutEffect(() => {
     if (added.current) list.current?.querySelector<HTMLElement>(":scope > li:last-child :is(select, input, button)")?.focus();
     added.current = false;
@@ -25,16 +25,16 @@ export function StepList({ steps, set, at }: StepListProps) {
     <>
       {steps.length > 0 && (
         <ol ref={list} class="rule-steps">
-          {steps.map((step, k) => (
-            <li key={k}>
+          {steps.map((step, index) => (
+            <li key={index}>
               <div class="rule-node">
                 <StepFields
                   StepList={StepList}
                   step={step}
-                  set={(next) => set(steps.map((old, n) => (n === k ? next : old)))}
-                  at={`${at}/${k}`}
+                  onChange={(next) => set(steps.map((old, n) => (n === index ? next : old)))}
+                  at={`${at}/${index}`}
                 />
-                <Wrong at={`${at}/${k}`} />
+                <FindingList at={`${at}/${index}`} />
               </div>
               <span class="row rule-tools">
                 {steps.length > 1 &&
@@ -44,9 +44,9 @@ export function StepList({ steps, set, at }: StepListProps) {
                       type="button"
                       class="button plain icon-only"
                       data-by={by}
-                      aria-label={fill(by < 0 ? t.rules.up : t.rules.down, { rule: sayStep(step) })}
-                      aria-disabled={k + by < 0 || k + by >= steps.length}
-                      onClick={() => move(k, by)}
+                      aria-label={interpolate(by < 0 ? t.rules.up : t.rules.down, { rule: describeStep(step) })}
+                      aria-disabled={index + by < 0 || index + by >= steps.length}
+                      onClick={() => move(index, by)}
                     >
                       <Icon name={by < 0 ? "up" : "down"} />
                     </button>
@@ -54,8 +54,8 @@ export function StepList({ steps, set, at }: StepListProps) {
                 <button
                   type="button"
                   class="button plain icon-only"
-                  aria-label={fill(t.rules.removeStep, { step: sayStep(step) })}
-                  onClick={() => set(steps.filter((_, n) => n !== k))}
+                  aria-label={interpolate(t.rules.removeStep, { step: describeStep(step) })}
+                  onClick={() => set(steps.filter((_, n) => n !== index))}
                 >
                   <Icon name="close" />
                 </button>

@@ -1,12 +1,12 @@
 import { useState } from "preact/hooks";
-import { Icon } from "../../parts/Icon";
-import { Select } from "../../parts/settings";
-import { fill, t } from "../../texts";
-import { choicesOf } from "./pick";
+import { Select } from "../../components/formControls";
+import { Icon } from "../../components/Icon";
+import { interpolate, t } from "../../texts";
+import { resourceOptions } from "./resourceOptions";
 
-type Pair = [key: string, team: string];
+type TeamPair = [key: string, team: string];
 
-const read = (value: string): Pair[] =>
+const parsePairs = (value: string): TeamPair[] =>
   value
     .split(",")
     .filter(Boolean)
@@ -21,38 +21,38 @@ interface Props {
   example: string;
   /** The mapping, such as de=support-de,fr=support-fr. */
   value: string;
-  set: (value: string) => void;
+  onChange: (value: string) => void;
 }
 
 /** Maps languages, regions or sources to teams. */
-export function TeamPairs({ name, example, value, set }: Props) {
-  const [pairs, setPairs] = useState<Pair[]>(() => (value ? read(value) : [["", ""]]));
-  const change = (next: Pair[]) => {
+export function TeamPairs({ name, example, value, onChange }: Props) {
+  const [pairs, setPairs] = useState<TeamPair[]>(() => (value ? parsePairs(value) : [["", ""]]));
+  const change = (next: TeamPair[]) => {
     setPairs(next);
-    set(
+    onChange(
       next
         .filter(([key, team]) => key && team)
         .map((pair) => pair.join("="))
         .join(),
     );
   };
-  const put = (at: number, pair: Pair) => change(pairs.map((old, k) => (k === at ? pair : old)));
+  const update = (at: number, pair: TeamPair) => change(pairs.map((old, index) => (index === at ? pair : old)));
   return (
     <span class="rule-pairs">
-      {pairs.map(([key, team], k) => (
-        <span key={k} class="row">
+      {pairs.map(([key, team], index) => (
+        <span key={index} class="row">
           <input
             type="text"
-            aria-label={fill(t.rules.pairKey, { name, n: String(k + 1) })}
+            aria-label={interpolate(t.rules.pairKey, { name, n: String(index + 1) })}
             placeholder={example}
             value={key}
-            onInput={(event) => put(k, [event.currentTarget.value.replace(/[=,\s]/g, ""), team])}
+            onInput={(event) => update(index, [event.currentTarget.value.replace(/[=,\s]/g, ""), team])}
           />
           <Select
-            name={fill(t.rules.pairTeam, { name, n: String(k + 1) })}
+            name={interpolate(t.rules.pairTeam, { name, n: String(index + 1) })}
             value={team}
-            options={choicesOf("team", team, t.rules.choose)}
-            choose={(chosen) => put(k, [key, chosen])}
+            options={resourceOptions("team", team, t.rules.choose)}
+            onSelect={(selected) => update(index, [key, selected])}
           />
         </span>
       ))}

@@ -1,9 +1,9 @@
 import type { Template } from "../../../client/rondo";
-import { at } from "../../shell/route";
-import { fill, t } from "../../texts";
+import { routeUrl } from "../../shell/route";
+import { interpolate, t } from "../../texts";
 
-export const titleOf = ({ name, title }: Template) => t.rules.templates[name]?.title ?? title;
-export const aboutOf = ({ name, sentence }: Template) => t.rules.templates[name]?.sentence ?? sentence;
+export const templateTitle = ({ name, title }: Template) => t.rules.templates[name]?.title ?? title;
+export const templateDescription = ({ name, sentence }: Template) => t.rules.templates[name]?.sentence ?? sentence;
 
 /** Lists the rule templates. */
 export function Templates({ templates }: { templates: Template[] }) {
@@ -11,15 +11,15 @@ export function Templates({ templates }: { templates: Template[] }) {
     <section class="part">
       <h2>{t.rules.fromTemplate}</h2>
       <ul class="rows templates">
-        {templates.map((one) => (
-          <li key={one.name}>
+        {templates.map((template) => (
+          <li key={template.name}>
             <span class="grow">
-              <b>{titleOf(one)}</b>
-              <span class="soft rule-sentence">{aboutOf(one)}</span>
+              <b>{templateTitle(template)}</b>
+              <span class="soft rule-sentence">{templateDescription(template)}</span>
             </span>
-            <a class="button" href={at("rules", "new", one.name)}>
+            <a class="button" href={routeUrl("rules", "new", template.name)}>
               {t.rules.use}
-              <span class="unseen">{fill(t.rules.useWhich, { template: titleOf(one) })}</span>
+              <span class="unseen">{interpolate(t.rules.useWhich, { template: templateTitle(template) })}</span>
             </a>
           </li>
         ))}

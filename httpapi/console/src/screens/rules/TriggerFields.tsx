@@ -1,74 +1,74 @@
 import type { Trigger } from "../../../client/rondo";
-import { Named, Select } from "../../parts/settings";
+import { InlineLabel, Select } from "../../components/formControls";
 import { t } from "../../texts";
-import { Duration } from "./Duration";
+import { DurationField } from "./DurationField";
 import { schedules } from "./data";
-import { Pick, Word } from "./fields";
-import { Wrong } from "./findings";
-import { isThing, shiftsOf } from "./pick";
+import { InlineInput, ResourceSelect } from "./fields";
+import { FindingList } from "./findings";
+import { isResourceKind, shiftOptions } from "./resourceOptions";
 
-type Member = keyof typeof t.rules.narrow;
+type FilterName = keyof typeof t.rules.filters;
 
-const usual: Member[] = ["inbox", "team"];
+const defaultFilters: FilterName[] = ["inbox", "team"];
 
 /** The filters that each trigger supports. The API schema lists them only in descriptions. */
-const members: Record<Trigger["on"], Member[]> = {
-  conversation_opened: usual,
-  first_inbound_message: usual,
-  reply_to_outbound: usual,
-  conversation_closed: usual,
-  conversation_reopened: usual,
-  tag_applied: ["tag", ...usual],
-  tag_removed: ["tag", ...usual],
+const filtersByTrigger: Record<Trigger["on"], FilterName[]> = {
+  conversation_opened: defaultFilters,
+  first_inbound_message: defaultFilters,
+  reply_to_outbound: defaultFilters,
+  conversation_closed: defaultFilters,
+  conversation_reopened: defaultFilters,
+  tag_applied: ["tag", ...defaultFilters],
+  tag_removed: ["tag", ...defaultFilters],
   field_changed: ["field"],
   contact_qualified: [],
   form_submitted: ["form", "inbox"],
-  no_reply: ["for_seconds", "hours", ...usual],
-  customer_silent: ["for_seconds", "hours", ...usual],
+  no_reply: ["for_seconds", "hours", ...defaultFilters],
+  customer_silent: ["for_seconds", "hours", ...defaultFilters],
   rule: [],
-  presence_changed: ["status", ...usual],
-  schedule_opened: ["schedule", ...usual],
-  schedule_closed: ["schedule", ...usual],
-  shift_ended: ["schedule", "shift", ...usual],
+  presence_changed: ["status", ...defaultFilters],
+  schedule_opened: ["schedule", ...defaultFilters],
+  schedule_closed: ["schedule", ...defaultFilters],
+  shift_ended: ["schedule", "shift", ...defaultFilters],
 };
 
 interface Props {
   on: Trigger;
-  set: (on: Trigger) => void;
+  onChange: (on: Trigger) => void;
 }
 
 /** The trigger of a rule, with its filters. */
-export function TriggerFields({ on, set }: Props) {
-  const choose = (next: Trigger["on"]) => {
-    const kept = Object.fromEntries(members[next].filter((member) => on[member]).map((member) => [member, on[member]]));
-    set({ on: next, ...kept, ...(members[next].includes("for_seconds") && { for_seconds: on.for_seconds || 600 }) });
+export function TriggerFields({ on, onChange }: Props) {
+  const select = (next: Trigger["on"]) => {
+    const kept = Object.fromEntries(filtersByTrigger[next].filter((member) => on[member]).map((member) => [member, on[member]]));
+    onChange({ on: next, ...kept, ...(filtersByTrigger[next].includes("for_seconds") && { for_seconds: on.for_seconds || 600 }) });
   };
   return (
     <div class="rule-node">
-      <Select name={t.rules.when} value={on.on} options={t.rules.on} choose={choose} />
-      {members[on.on].map((member) => (
-        <Named key={member} name={t.rules.narrow[member]}>
-          <Narrow member={member} on={on} set={set} />
-        </Named>
+      <Select name={t.rules.when} value={on.on} options={t.rules.on} onSelect={select} />
+      {filtersByTrigger[on.on].map((member) => (
+        <InlineLabel key={member} name={t.rules.filters[member]}>
+          <TriggerFilter member={member} on={on} onChange={onChange} />
+        </InlineLabel>
       ))}
-      <Wrong at="/on" />
+      <FindingList at="/on" />
     </div>
   );
 }
 
 /** One trigger filter. An empty value removes the filter. */
-function Narrow({ member, on, set }: Props & { member: Member }) {
-  const put = (value: string | number) => {
+function TriggerFilter({ member, on, onChange }: Props & { member: FilterName }) {
+  const update = (value: string | number) => {
     const { [member]: _, ...rest } = on;
-    set(value ? { ...rest, [member]: value } : rest);
+    onChange(value ? { ...rest, [member]: value } : rest);
   };
-  const name = t.rules.narrow[member];
+  const name = t.rules.filters[member];
   const any = t.rules.anything;
-  if (member === "for_seconds") return <Duration name={name} seconds={on.for_seconds ?? 0} set={put} />;
+  if (member === "for_seconds") return <DurationField name={name} seconds={on.for_seconds ?? 0} onChange={update} />;
   if (member === "hours") {
-    const named = [...schedules.value.values()].map((one) => [one.id, one.name]);
+    const named = [...schedules.value.values()].map((schedule) => [schedule.id, schedule.name]);
     const options = { "": t.rules.hours.always, inbox: t.rules.hours.inbox, ...Object.fromEntries(named) };
-    return <Select name={name} value={on.hours === "always" ? "" : (on.hours ?? "")} options={options} choose={put} />;
+    return <Select name={name} value={on.hours === "always" ? "" : (on.hours ?? "")} options={options} onSelect={update} />;
   }
   if (member === "status") {
     const { available, away, unavailable, in_break } = t.status;
@@ -77,12 +77,15 @@ function Narrow({ member, on, set }: Props & { member: Member }) {
         name={name}
         value={on.status ?? ""}
         options={{ "": any, available, away, unavailable, in_break } as Record<string, string>}
-        choose={put}
+        onSelect={update}
       />
     );
   }
-  if (member === "shift") return <Select name={name} value={on.shift ?? ""} options={shiftsOf(on.schedule, on.shift)} choose={put} />;
-  if (isThing(member))
-    return <Pick thing={member} value={on[member]} set={put} empty={member === "schedule" ? t.rules.choose : any} name={name} />;
-  return <Word name={name} value={on[member]} set={put} empty={any} />;
+  if (member === "shift")
+    return <Select name={name} value={on.shift ?? ""} options={shiftOptions(on.schedule, on.shift)} onSelect={update} />;
+  if (isResourceKind(member))
+    return (
+      <ResourceSelect kind={member} value={on[member]} onChange={update} empty={member === "schedule" ? t.rules.choose : any} name={name} />
+    );
+  return <InlineInput name={name} value={on[member]} onChange={update} empty={any} />;
 }

@@ -1,31 +1,31 @@
-import { Select } from "../../parts/settings";
+import { Select } from "../../components/formControls";
 import { t } from "../../texts";
-import { choicesOf, type Thing } from "./pick";
+import { type ResourceKind, resourceOptions } from "./resourceOptions";
 
-interface PickProps {
-  thing: Thing;
+interface ResourceSelectProps {
+  kind: ResourceKind;
   value: string | null | undefined;
-  set: (id: string) => void;
+  onChange: (id: string) => void;
   /** The label of the empty option. */
   empty?: string;
   name?: string;
 }
 
 /** Selects a team, agent, inbox or schedule by name. */
-export function Pick({ thing, value, set, empty = t.rules.choose, name = t.rules.thing[thing] }: PickProps) {
-  return <Select name={name} value={value ?? ""} options={choicesOf(thing, value, empty)} choose={set} />;
+export function ResourceSelect({ kind, value, onChange, empty = t.rules.choose, name = t.rules.resource[kind] }: ResourceSelectProps) {
+  return <Select name={name} value={value ?? ""} options={resourceOptions(kind, value, empty)} onSelect={onChange} />;
 }
 
-interface WordProps {
+interface InlineInputProps {
   name: string;
   value: string | null | undefined;
-  set: (value: string) => void;
+  onChange: (value: string) => void;
   empty?: string;
   wide?: boolean;
 }
 
 /** An inline text field. */
-export function Word({ name, value, set, empty = "", wide = false }: WordProps) {
+export function InlineInput({ name, value, onChange, empty = "", wide = false }: InlineInputProps) {
   return (
     <input
       type="text"
@@ -33,7 +33,7 @@ export function Word({ name, value, set, empty = "", wide = false }: WordProps) 
       aria-label={name}
       placeholder={empty}
       value={value ?? ""}
-      onInput={(event) => set(event.currentTarget.value)}
+      onInput={(event) => onChange(event.currentTarget.value)}
     />
   );
 }

@@ -5,31 +5,31 @@ import { Refusal } from "../../../client/rondo";
 import { api } from "../../data/api";
 import type { Body } from "./body";
 
-type Found = Pick<Finding, "severity" | "pointer" | "detail">;
+type RuleFinding = Pick<Finding, "severity" | "pointer" | "detail">;
 
-export interface Judgement {
-  findings: Found[];
+export interface RuleValidation {
+  findings: RuleFinding[];
   /** The differences from the published version. */
   changes: Change[];
 }
 
 /** Validates the rule on the server as the user types. */
-export function useJudgement(id: string, name: string, body: Body | undefined): Judgement | undefined {
-  const [judgement, setJudgement] = useState<Judgement>();
+export function useRuleValidation(id: string, name: string, body: Body | undefined): RuleValidation | undefined {
+  const [validation, setValidation] = useState<RuleValidation>();
   const text = JSON.stringify(body);
   useEffect(() => {
-    if (!body) return setJudgement(undefined);
+    if (!body) return setValidation(undefined);
     const over = new AbortController();
-    const timer = setTimeout(() => void judge(id, name, body, over.signal).then(setJudgement, () => undefined), 250);
+    const timer = setTimeout(() => void validateRule(id, name, body, over.signal).then(setValidation, () => undefined), 250);
     return () => {
       clearTimeout(timer);
       over.abort();
     };
   }, [id, text]);
-  return judgement;
+  return validation;
 }
 
-async function judge(id: string, name: string, body: Body, signal: AbortSignal): Promise<Judgement> {
+async function validateRule(id: string, name: string, body: Body, signal: AbortSignal): Promise<RuleValidation> {
   try {
     return (await api.call("POST /v1/rules/{id}/lint", { path: { id }, body: { ...body, name: name || "–" } }, { signal })).data;
   } catch (error) {
@@ -43,24 +43,24 @@ async function judge(id: string, name: string, body: Body, signal: AbortSignal):
   }
 }
 
-export const Findings = createContext<Found[]>([]);
+export const FindingsContext = createContext<RuleFinding[]>([]);
 
-const inner = "(?:/(?:all|any)/\\d+|/not)*";
-const node = new RegExp(
-  `^(?:/on|/when${inner}|/steps/\\d+(?:/(?:assign/otherwise|webhook/otherwise|branch/then|branch/else)/\\d+)*(?:/branch/if${inner})?)(?=/|$)`,
+const nestedConditionPattern = "(?:/(?:all|any)/\\d+|/not)*";
+const rulePartPattern = new RegExp(
+  `^(?:/on|/when${nestedConditionPattern}|/steps/\\d+(?:/(?:assign/otherwise|webhook/otherwise|branch/then|branch/else)/\\d+)*(?:/branch/if${nestedConditionPattern})?)(?=/|$)`,
 );
 
 /** Returns the part of the rule that a finding refers to: the trigger, a condition or a step. */
-export const ownerOf = (pointer: string) => node.exec(pointer)?.[0] ?? "";
+export const rulePartPointer = (pointer: string) => rulePartPattern.exec(pointer)?.[0] ?? "";
 
 /** Shows the findings for one part of the rule. */
-export function Wrong({ at }: { at: string }) {
-  const found = useContext(Findings).filter((one) => ownerOf(one.pointer) === at);
+export function FindingList({ at }: { at: string }) {
+  const found = useContext(FindingsContext).filter((found) => rulePartPointer(found.pointer) === at);
   return (
     <>
-      {found.map((one) => (
-        <p key={one.pointer + one.detail} class={one.severity === "error" ? "rule-finding late" : "rule-finding soft"}>
-          {one.detail}
+      {found.map((found) => (
+        <p key={found.pointer + found.detail} class={found.severity === "error" ? "rule-finding late" : "rule-finding soft"}>
+          {found.detail}
         </p>
       ))}
     </>

@@ -1,11 +1,11 @@
 import type { Step } from "../../../client/rondo";
-import { newComparison } from "./Comparison";
-import { onlyOne } from "./pick";
+import { newComparison } from "./ComparisonFields";
+import { soleResourceId } from "./resourceOptions";
 import type { StepKind } from "./sentence";
 
 /** Returns a new step. A field with only one possible choice is prefilled. */
 export function newStep(kind: StepKind): Step {
-  const team = onlyOne("team");
+  const team = soleResourceId("team");
   const steps: { [K in StepKind]: Step[K] } = {
     assign: { team, strategy: "round_robin" },
     add_tag: { tag: "" },
@@ -16,7 +16,7 @@ export function newStep(kind: StepKind): Step {
     send_assignment_message: {},
     add_comment: { note: "" },
     notify: { assignee: true },
-    follow: { agent: onlyOne("agent") },
+    follow: { agent: soleResourceId("agent") },
     close: {},
     reopen: {},
     snooze: { seconds: 3600 },

@@ -1,13 +1,13 @@
-import { later } from "../../parts/later";
+import { lazyScreen } from "../../components/lazyScreen";
 import type { Screen } from "../../shell/screens";
 import { t } from "../../texts";
 
 const title = () => t.rules.title;
 
 export const screen: Screen = {
-  at: "rules",
+  route: "rules",
   title,
-  right: "rules.read",
+  permission: "rules.read",
   nav: { icon: "rule", order: 130, key: "u" },
-  View: later(title, async () => (await import("./Rules")).Rules),
+  View: lazyScreen(title, async () => (await import("./Rules")).Rules),
 };

@@ -1,15 +1,15 @@
 import { useState } from "preact/hooks";
 import type { Schedule } from "../../../client/rondo";
 import { api } from "../../data/api";
-import { now } from "../../data/clock";
-import { nameOf } from "../../data/directory";
-import { type Fresh, useLive } from "../../data/live";
+import { clusterNow } from "../../data/clock";
+import { agentName } from "../../data/directory";
+import { type ReadFreshness, useLive } from "../../data/live";
 import { t } from "../../texts";
-import { dateText } from "./dayName";
-import { instantOf } from "./duties";
+import { formatDate } from "./dayName";
+import { toInstant } from "./duties";
 
 /** A period within one date in which the same agents work a shift. */
-interface Stint {
+interface ShiftPeriod {
   date: string;
   shift: string;
   agents: string[];
@@ -20,11 +20,11 @@ interface Stint {
 /** Lists who works on each date of a week, with the covers and rotations of the saved schedule. */
 export function Roster({ schedule }: { schedule: Schedule }) {
   const [week, setWeek] = useState(0);
-  const today = new Date(now()).toLocaleDateString("en-CA", { timeZone: schedule.zone });
-  const first = daysAfter(today, 7 * week);
-  const stints = useLive(
+  const today = new Date(clusterNow()).toLocaleDateString("en-CA", { timeZone: schedule.zone });
+  const first = addDays(today, 7 * week);
+  const periods = useLive(
     `roster/${schedule.id}/${schedule.revision}/${first}`,
-    (fresh) => stintsOf(schedule, first, fresh),
+    (freshness) => fetchWeekPeriods(schedule, first, freshness),
     (event) => event.type.startsWith("group") || event.type === "agent.changed",
   ).value;
   const clock = new Intl.DateTimeFormat("en-GB", { timeZone: schedule.zone, timeStyle: "short" });
@@ -39,17 +39,17 @@ export function Roster({ schedule }: { schedule: Schedule }) {
           {t.schedules.nextWeek}
         </button>
       </div>
-      {stints?.length === 0 && <p class="soft">{t.schedules.noShifts}</p>}
+      {periods?.length === 0 && <p class="soft">{t.schedules.noShifts}</p>}
       <ul class="rows">
-        {stints?.map(({ date, shift, agents, from, to }) => (
+        {periods?.map(({ date, shift, agents, from, to }) => (
           <li key={`${shift} ${from}`}>
             <span class="grow">
-              <span class="dim">{dateText(date)}</span> <bdi>{shift}</bdi>
+              <span class="dim">{formatDate(date)}</span> <bdi>{shift}</bdi>
             </span>
             <span class="soft" dir="ltr">
               {clock.format(from)}–{clock.format(to).replace("00:00", "24:00")}
             </span>
-            <span class={agents.length ? undefined : "late"}>{agents.length ? t.list(agents.map(nameOf)) : t.schedules.unstaffed}</span>
+            <span class={agents.length ? undefined : "late"}>{agents.length ? t.list(agents.map(agentName)) : t.schedules.unstaffed}</span>
           </li>
         ))}
       </ul>
@@ -57,33 +57,35 @@ export function Roster({ schedule }: { schedule: Schedule }) {
   );
 }
 
-const daysAfter = (date: string, days: number) => new Date(Date.parse(date) + days * 86_400_000).toISOString().slice(0, 10);
+const addDays = (date: string, days: number) => new Date(Date.parse(date) + days * 86_400_000).toISOString().slice(0, 10);
 
 /** Fetches the stints of the seven dates from first on. The node applies covers and rotations. */
-async function stintsOf(schedule: Schedule, first: string, fresh: Fresh): Promise<Stint[]> {
-  const dates = [0, 1, 2, 3, 4, 5, 6].map((day) => daysAfter(first, day));
-  return (await Promise.all(dates.map((date) => stintsOn(schedule, date, fresh)))).flat();
+async function fetchWeekPeriods(schedule: Schedule, first: string, freshness: ReadFreshness): Promise<ShiftPeriod[]> {
+  const dates = [0, 1, 2, 3, 4, 5, 6].map((day) => addDays(first, day));
+  return (await Promise.all(dates.map((date) => fetchDayPeriods(schedule, date, freshness)))).flat();
 }
 
-async function stintsOn({ id, zone }: Schedule, date: string, fresh: Fresh): Promise<Stint[]> {
-  const end = Date.parse(instantOf(daysAfter(date, 1), "00:00", zone));
-  const stints: Stint[] = [];
-  let from = Date.parse(instantOf(date, "00:00", zone));
+async function fetchDayPeriods({ id, zone }: Schedule, date: string, freshness: ReadFreshness): Promise<ShiftPeriod[]> {
+  const end = Date.parse(toInstant(addDays(date, 1), "00:00", zone));
+  const periods: ShiftPeriod[] = [];
+  let from = Date.parse(toInstant(date, "00:00", zone));
   while (from < end) {
     const { data } = await api.call("GET /v1/schedules/{id}/state", {
       path: { id },
-      query: { ...fresh, at: new Date(from).toISOString() },
+      query: { ...freshness, at: new Date(from).toISOString() },
     });
     let on = data.shifts;
     for (const next of data.transitions.length ? data.transitions : [{ at: null, people: [] }]) {
       const to = next.at ? Math.min(Date.parse(next.at), end) : end;
       for (const { name, agents } of from < to ? on : []) {
-        const same = stints.find((one) => one.shift === name && one.to === from && one.agents.join() === agents.join());
+        const same = periods.find(
+          (shiftPeriod) => shiftPeriod.shift === name && shiftPeriod.to === from && shiftPeriod.agents.join() === agents.join(),
+        );
         if (same) same.to = to;
-        else stints.push({ date, shift: name, agents, from, to });
+        else periods.push({ date, shift: name, agents, from, to });
       }
       [from, on] = [to, next.people];
     }
   }
-  return stints;
+  return periods;
 }

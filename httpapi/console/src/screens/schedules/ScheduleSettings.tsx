@@ -1,25 +1,25 @@
 import { useState } from "preact/hooks";
 import type { Schedule } from "../../../client/rondo";
+import { DeleteButton } from "../../components/DeleteButton";
+import { EditableTitle } from "../../components/EditableTitle";
+import { Select, SettingRow, Switch } from "../../components/formControls";
+import { Icon } from "../../components/Icon";
+import { SaveBar } from "../../components/SaveBar";
+import { listTimeZones } from "../../components/timeZones";
+import { SimulateButton, toSimulatedChanges } from "../../components/whatif/SimulateButton";
 import { api } from "../../data/api";
-import { change } from "../../data/change";
 import { type Draft, useDraft } from "../../data/draft";
-import { supervises } from "../../data/roles";
-import { Icon } from "../../parts/Icon";
-import { Remove } from "../../parts/Remove";
-import { SaveBar } from "../../parts/SaveBar";
-import { Select, Setting, Switch } from "../../parts/settings";
-import { Title } from "../../parts/Title";
-import { changesOf, TryButton } from "../../parts/whatif/TryButton";
-import { zones } from "../../parts/zones";
-import { at } from "../../shell/route";
-import { fill, t } from "../../texts";
-import { formOf, gapsOf, merges, patchOf, type ScheduleForm } from "./form";
-import { OtherDays } from "./OtherDays";
+import { canSupervise } from "../../data/roles";
+import { writeRequest } from "../../data/writeRequest";
+import { routeUrl } from "../../shell/route";
+import { interpolate, t } from "../../texts";
+import { fieldMergers, findCoverageGaps, type ScheduleForm, toForm, toPatch } from "./form";
 import { Roster } from "./Roster";
+import { ScheduleExceptions } from "./ScheduleExceptions";
 import { ShiftFields } from "./ShiftFields";
-import { Swap } from "./Swap";
-import { WeekPlot } from "./WeekPlot";
-import { lengthOf } from "./week";
+import { ShiftSwap } from "./ShiftSwap";
+import { WeekGrid } from "./WeekGrid";
+import { totalMinutes } from "./week";
 
 /** The settings of a schedule: office hours and shifts on a weekly grid. */
 export function ScheduleSettings({ schedule }: { schedule: Schedule }) {
@@ -27,100 +27,117 @@ export function ScheduleSettings({ schedule }: { schedule: Schedule }) {
   const draft = useDraft({
     subject: `schedules/${schedule.id}`,
     row: schedule,
-    formOf,
-    merges,
+    toForm,
+    fieldMergers,
     read: async () => (await api.call("GET /v1/schedules/{id}", { path })).data,
-    change: (form, changed) => change("PATCH /v1/schedules/{id}", { path, body: patchOf(form, changed) }),
+    change: (form, changed) => writeRequest("PATCH /v1/schedules/{id}", { path, body: toPatch(form, changed) }),
   });
   const { form, set } = draft;
-  const may = supervises();
+  const canEdit = canSupervise();
   const [brush, setBrush] = useState<number>();
-  const chosen = brush === undefined ? undefined : form.shifts[brush];
-  const words = (field: keyof ScheduleForm, value: unknown) => (field === "presence" ? (value ? t.setup.on : t.setup.off) : String(value));
+  const selected = brush === undefined ? undefined : form.shifts[brush];
+  const formatValue = (field: keyof ScheduleForm, value: unknown) =>
+    field === "presence" ? (value ? t.setup.on : t.setup.off) : String(value);
   return (
     <>
       <header class="head">
-        <Title up={["schedules", t.schedules.title]} name={form.name} set={may ? (name) => set({ name }) : undefined} />
-        <p class="soft">{[schedule.open ? t.schedules.openNow : t.schedules.closedNow, onNow(schedule)].filter(Boolean).join(" ")}</p>
-        {!may && <p class="soft">{t.schedules.readOnly}</p>}
+        <EditableTitle
+          backLink={["schedules", t.schedules.title]}
+          name={form.name}
+          onChange={canEdit ? (name) => set({ name }) : undefined}
+        />
+        <p class="soft">
+          {[schedule.open ? t.schedules.openNow : t.schedules.closedNow, describeCurrentShifts(schedule)].filter(Boolean).join(" ")}
+        </p>
+        {!canEdit && <p class="soft">{t.schedules.readOnly}</p>}
       </header>
-      <fieldset disabled={!may}>
-        <Sum form={form} />
-        <Brushes draft={draft} chosen={brush} choose={setBrush} />
-        {chosen && brush !== undefined && (
+      <fieldset disabled={!canEdit}>
+        <WeeklyHoursSummary form={form} />
+        <BrushPicker draft={draft} selected={brush} onSelect={setBrush} />
+        {selected && brush !== undefined && (
           <ShiftFields
             key={brush}
-            shift={chosen}
-            faults={draft.faults}
+            shift={selected}
+            fieldErrors={draft.fieldErrors}
             at={brush}
-            set={(change) => set({ shifts: form.shifts.map((one, k) => (k === brush ? { ...one, ...change } : one)) })}
+            onChange={(change) => set({ shifts: form.shifts.map((shift, index) => (index === brush ? { ...shift, ...change } : shift)) })}
             remove={() => {
               setBrush(undefined);
-              set({ shifts: form.shifts.filter((_, k) => k !== brush) });
+              set({ shifts: form.shifts.filter((_, index) => index !== brush) });
             }}
           />
         )}
-        <WeekPlot draft={draft} brush={chosen ? brush : undefined} may={may} />
-        <OtherDays draft={draft} schedule={schedule} />
-        <Swap draft={draft} schedule={schedule} />
+        <WeekGrid draft={draft} brush={selected ? brush : undefined} editable={canEdit} />
+        <ScheduleExceptions draft={draft} schedule={schedule} />
+        <ShiftSwap draft={draft} schedule={schedule} />
         <section class="part">
-          <Setting name={t.schedules.fields.zone} fault={draft.faults["/zone"]}>
-            <Select value={form.zone} options={zones(form.zone)} choose={(zone) => set({ zone })} />
-          </Setting>
-          <Setting name={t.schedules.fields.presence} hint={t.schedules.presenceHint}>
-            <Switch on={form.presence} turn={(presence) => set({ presence })} />
-          </Setting>
+          <SettingRow name={t.schedules.fields.zone} error={draft.fieldErrors["/zone"]}>
+            <Select value={form.zone} options={listTimeZones(form.zone)} onSelect={(zone) => set({ zone })} />
+          </SettingRow>
+          <SettingRow name={t.schedules.fields.presence} hint={t.schedules.presenceHint}>
+            <Switch checked={form.presence} onChange={(presence) => set({ presence })} />
+          </SettingRow>
         </section>
-        {may && (
+        {canEdit && (
           <p class="part">
-            <Remove
+            <DeleteButton
               name={t.schedules.remove}
-              question={fill(t.schedules.removing, { schedule: schedule.name })}
-              call="DELETE /v1/schedules/{id}"
-              given={{ path }}
-              done={fill(t.setup.removed, { name: schedule.name })}
+              question={interpolate(t.schedules.confirmDelete, { schedule: schedule.name })}
+              operation="DELETE /v1/schedules/{id}"
+              args={{ path }}
+              successMessage={interpolate(t.setup.removed, { name: schedule.name })}
               subject={`schedules/${schedule.id}`}
-              then={at("schedules")}
+              redirectTo={routeUrl("schedules")}
             />
           </p>
         )}
-        <SaveBar draft={draft} names={t.schedules.fields} words={words} trial={<TryButton changes={() => changesOf(draft.change())} />} />
+        <SaveBar
+          draft={draft}
+          names={t.schedules.fields}
+          formatValue={formatValue}
+          simulateButton={<SimulateButton changes={() => toSimulatedChanges(draft.change())} />}
+        />
       </fieldset>
       {schedule.shifts.length > 0 && <Roster schedule={schedule} />}
     </>
   );
 }
 
-const onNow = (schedule: Schedule) => (schedule.on_shift.length ? fill(t.schedules.onNow, { shifts: t.list(schedule.on_shift) }) : "");
+const describeCurrentShifts = (schedule: Schedule) =>
+  schedule.on_shift.length ? interpolate(t.schedules.onNow, { shifts: t.list(schedule.on_shift) }) : "";
 
 /** Shows the weekly office hours and how many have no shift coverage. */
-function Sum({ form }: { form: ScheduleForm }) {
-  const open = form.weekly.reduce((sum, spans) => sum + lengthOf(spans), 0);
-  const gaps = form.shifts.length ? gapsOf(form).reduce((sum, spans) => sum + lengthOf(spans), 0) : 0;
+function WeeklyHoursSummary({ form }: { form: ScheduleForm }) {
+  const open = form.weekly.reduce((sum, spans) => sum + totalMinutes(spans), 0);
+  const gaps = form.shifts.length ? findCoverageGaps(form).reduce((sum, spans) => sum + totalMinutes(spans), 0) : 0;
   return (
     <p class="soft">
-      {open ? fill(t.schedules.hours, { hours: hoursText(open) }) : form.shifts.length ? t.schedules.asShifts : t.schedules.neverOpen}{" "}
-      {gaps > 0 && <span class="late">{fill(t.schedules.gaps, { hours: hoursText(gaps) })}</span>}
+      {open
+        ? interpolate(t.schedules.hours, { hours: formatHours(open) })
+        : form.shifts.length
+          ? t.schedules.asShifts
+          : t.schedules.neverOpen}{" "}
+      {gaps > 0 && <span class="late">{interpolate(t.schedules.gaps, { hours: formatHours(gaps) })}</span>}
     </p>
   );
 }
 
-const hoursText = (minutes: number) => (minutes / 60).toLocaleString(t.language, { maximumFractionDigits: 2 });
+const formatHours = (minutes: number) => (minutes / 60).toLocaleString(t.language, { maximumFractionDigits: 2 });
 
-interface BrushesProps {
+interface BrushPickerProps {
   draft: Draft<ScheduleForm>;
-  chosen: number | undefined;
-  choose: (brush: number | undefined) => void;
+  selected: number | undefined;
+  onSelect: (brush: number | undefined) => void;
 }
 
 /** Selects what the grid edits: the office hours or a shift. */
-function Brushes({ draft: { form, set }, chosen, choose }: BrushesProps) {
+function BrushPicker({ draft: { form, set }, selected, onSelect }: BrushPickerProps) {
   const add = () => {
     const names = new Set(form.shifts.map((shift) => shift.name));
     let n = form.shifts.length + 1;
-    while (names.has(fill(t.schedules.newShift, { n: String(n) }))) n++;
-    const name = fill(t.schedules.newShift, { n: String(n) });
-    const usual = {
+    while (names.has(interpolate(t.schedules.newShift, { n: String(n) }))) n++;
+    const name = interpolate(t.schedules.newShift, { n: String(n) });
+    const defaults = {
       days: ["mon", "tue", "wed", "thu", "fri"],
       from: "09:00",
       to: "17:00",
@@ -128,18 +145,18 @@ function Brushes({ draft: { form, set }, chosen, choose }: BrushesProps) {
       rotate: "none" as const,
       rotate_from: null,
     };
-    set({ shifts: [...form.shifts, { name, ...usual }] });
-    choose(form.shifts.length);
+    set({ shifts: [...form.shifts, { name, ...defaults }] });
+    onSelect(form.shifts.length);
   };
   return (
     // biome-ignore lint/a11y/useSemanticElements: a fieldset would need a visible legend
     <div class="row wrap brushes" role="group" aria-label={t.schedules.paint}>
       <span class="dim">{t.schedules.paint}</span>
-      <button type="button" class="button" aria-pressed={chosen === undefined} onClick={() => choose(undefined)}>
+      <button type="button" class="button" aria-pressed={selected === undefined} onClick={() => onSelect(undefined)}>
         {t.schedules.opening}
       </button>
-      {form.shifts.map((shift, k) => (
-        <button key={shift.name} type="button" class="button" aria-pressed={chosen === k} onClick={() => choose(k)}>
+      {form.shifts.map((shift, index) => (
+        <button key={shift.name} type="button" class="button" aria-pressed={selected === index} onClick={() => onSelect(index)}>
           {shift.name}
         </button>
       ))}

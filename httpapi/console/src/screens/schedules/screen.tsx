@@ -3,9 +3,9 @@ import { t } from "../../texts";
 import { Schedules } from "./Schedules";
 
 export const screen: Screen = {
-  at: "schedules",
+  route: "schedules",
   title: () => t.schedules.title,
-  right: "schedules.read",
+  permission: "schedules.read",
   nav: { icon: "week", order: 140, key: "s" },
   View: Schedules,
 };

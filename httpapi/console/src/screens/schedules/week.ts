@@ -1,34 +1,34 @@
 import type { ScheduleHours, WeeklyHours } from "../../../client/rondo";
 
 /** A time range in minutes from midnight of its first day. Values above 1440 fall on the next day. */
-export type Span = [from: number, to: number];
+export type TimeRange = [from: number, to: number];
 
 /** The ranges that start on each day, Monday first. */
-export type Week = Span[][];
+export type Week = TimeRange[][];
 
 export const dayMinutes = 1440;
 export const days = ["mon", "tue", "wed", "thu", "fri", "sat", "sun"] as const;
 
-const minutesOf = (text: string) => {
+const parseMinutes = (text: string) => {
   const [hours = 0, minutes = 0] = text.split(":").map(Number);
   return hours * 60 + minutes;
 };
 
-export const spanOf = ({ from, to }: { from: string; to: string }): Span => {
-  const [begin, end] = [minutesOf(from), minutesOf(to)];
+export const toTimeRange = ({ from, to }: { from: string; to: string }): TimeRange => {
+  const [begin, end] = [parseMinutes(from), parseMinutes(to)];
   return [begin, end > begin ? end : end + dayMinutes];
 };
 
 /** Formats minutes as a time such as 09:00. 24:00 is the end of the day; later times wrap to the next day. */
-export function timeOf(minutes: number): string {
+export function formatMinutes(minutes: number): string {
   const within = minutes > dayMinutes ? minutes - dayMinutes : minutes;
   return `${String(Math.floor(within / 60)).padStart(2, "0")}:${String(within % 60).padStart(2, "0")}`;
 }
 
 /** Sorts ranges and merges those that touch, up to a length of one day. */
-export function joined(spans: Span[]): Span[] {
-  const out: Span[] = [];
-  for (const [from, to] of [...spans].sort(([one], [other]) => one - other)) {
+export function mergeRanges(spans: TimeRange[]): TimeRange[] {
+  const out: TimeRange[] = [];
+  for (const [from, to] of [...spans].sort(([item], [other]) => item - other)) {
     const last = out.at(-1);
     if (last && from <= last[1] && Math.max(last[1], to) - last[0] <= dayMinutes) last[1] = Math.max(last[1], to);
     else out.push([from, to]);
@@ -36,30 +36,30 @@ export function joined(spans: Span[]): Span[] {
   return out;
 }
 
-export const without = (spans: Span[], [from, to]: Span): Span[] =>
+export const subtractRange = (spans: TimeRange[], [from, to]: TimeRange): TimeRange[] =>
   spans.flatMap(([begin, end]) =>
     (
       [
         [begin, Math.min(end, from)],
         [Math.max(begin, to), end],
-      ] as Span[]
-    ).filter(([one, other]) => one < other),
+      ] as TimeRange[]
+    ).filter(([item, other]) => item < other),
   );
 
-export const holds = (spans: Span[], minute: number) => spans.some(([from, to]) => minute >= from && minute < to);
+export const containsMinute = (spans: TimeRange[], minute: number) => spans.some(([from, to]) => minute >= from && minute < to);
 
-export function weekOf(hours: ScheduleHours[]): Week {
-  return days.map((day) => joined(hours.filter((one) => one.days.includes(day)).map(spanOf)));
+export function toWeek(hours: ScheduleHours[]): Week {
+  return days.map((day) => mergeRanges(hours.filter((scheduleHours) => scheduleHours.days.includes(day)).map(toTimeRange)));
 }
 
 /** Converts a week to the API's format, grouping days that have the same hours. */
-export function hoursOf(week: Week): WeeklyHours[] {
+export function toApiHours(week: Week): WeeklyHours[] {
   const found = new Map<string, WeeklyHours>();
-  for (const [k, spans] of week.entries())
+  for (const [index, spans] of week.entries())
     for (const [from, to] of spans) {
-      const day = days[k];
+      const day = days[index];
       const key = `${from}-${to}`;
-      const hours = found.get(key) ?? { days: [], from: timeOf(from), to: timeOf(to) };
+      const hours = found.get(key) ?? { days: [], from: formatMinutes(from), to: formatMinutes(to) };
       if (day) hours.days.push(day);
       found.set(key, hours);
     }
@@ -67,25 +67,28 @@ export function hoursOf(week: Week): WeeklyHours[] {
 }
 
 /** Returns the ranges that cover a day, including those that started the day before. */
-export function during(week: Week, day: number): Span[] {
-  const before = (week[(day + 6) % 7] ?? []).map(([from, to]): Span => [Math.max(0, from - dayMinutes), to - dayMinutes]);
-  return joined([...before.filter(([, to]) => to > 0), ...(week[day] ?? []).map(([from, to]): Span => [from, Math.min(to, dayMinutes)])]);
+export function rangesOnDay(week: Week, day: number): TimeRange[] {
+  const before = (week[(day + 6) % 7] ?? []).map(([from, to]): TimeRange => [Math.max(0, from - dayMinutes), to - dayMinutes]);
+  return mergeRanges([
+    ...before.filter(([, to]) => to > 0),
+    ...(week[day] ?? []).map(([from, to]): TimeRange => [from, Math.min(to, dayMinutes)]),
+  ]);
 }
 
 /** Parses hours such as 9-12, 13:30-16. Returns undefined if the text is invalid. */
-export function readSpans(text: string): Span[] | undefined {
-  const spans: Span[] = [];
-  for (const part of text.split(/[,;]/).filter((one) => one.trim())) {
+export function parseRanges(text: string): TimeRange[] | undefined {
+  const spans: TimeRange[] = [];
+  for (const part of text.split(/[,;]/).filter((item) => item.trim())) {
     const found = /^\s*(\d{1,2})(?:[:.h](\d{2}))?\s*[-–—]\s*(\d{1,2})(?:[:.h](\d{2}))?\s*$/.exec(part);
     if (!found) return undefined;
     const [begin, end] = [Number(found[1]) * 60 + Number(found[2] ?? 0), Number(found[3]) * 60 + Number(found[4] ?? 0)];
     if (begin >= dayMinutes || end > dayMinutes || Number(found[2] ?? 0) > 59 || Number(found[4] ?? 0) > 59) return undefined;
     spans.push([begin, end > begin ? end : end + dayMinutes]);
   }
-  return joined(spans);
+  return mergeRanges(spans);
 }
 
-export const textOf = (spans: Span[]) => spans.map(([from, to]) => `${timeOf(from)}–${timeOf(to)}`).join(", ");
+export const formatRanges = (spans: TimeRange[]) => spans.map(([from, to]) => `${formatMinutes(from)}–${formatMinutes(to)}`).join(", ");
 
 /** Returns the total length of the ranges, in minutes. */
-export const lengthOf = (spans: Span[]) => spans.reduce((sum, [from, to]) => sum + to - from, 0);
+export const totalMinutes = (spans: TimeRange[]) => spans.reduce((sum, [from, to]) => sum + to - from, 0);

@@ -1,77 +1,88 @@
 import { useRef, useState } from "preact/hooks";
 import type { Member, Team, TeamMember } from "../../../client/rondo";
+import { AgentLink } from "../../components/AgentLink";
+import { Avatar } from "../../components/Avatar";
+import { AwaySetting } from "../../components/AwaySetting";
+import { InlineLabel, NumberField, Select } from "../../components/formControls";
+import { Icon } from "../../components/Icon";
+import { compareNames, ParticipantPicker, participantKey, participantName, toggleParticipant } from "../../components/ParticipantPicker";
+import { moveItem, useReorder } from "../../components/useReorder";
 import { agents, rings } from "../../data/directory";
 import type { Draft } from "../../data/draft";
 import { groups } from "../../data/groups";
-import { supervises } from "../../data/roles";
-import { Away } from "../../parts/Away";
-import { Face } from "../../parts/Face";
-import { Icon } from "../../parts/Icon";
-import { byName, keyOf, People, participantName, withPerson } from "../../parts/People";
-import { PersonLink } from "../../parts/PersonLink";
-import { Named, NumberField, Select } from "../../parts/settings";
-import { moved, useOrder } from "../../parts/useOrder";
-import { fill, t } from "../../texts";
+import { canSupervise } from "../../data/roles";
+import { interpolate, t } from "../../texts";
 import type { TeamForm } from "./form";
-import { accountOf } from "./Quota";
+import { describeQuotaUsage } from "./Quota";
 
 /** A team's members in rotation order. Moving a member switches the team to custom order. */
 export function Members({ team, draft }: { team: Team; draft: Draft<TeamForm> }) {
   const { form, set } = draft;
   const listed = form.order === "list";
-  const rows = listed ? form.members : [...form.members].sort((one, other) => byName(participantName(one), participantName(other)));
+  const rows = listed ? form.members : [...form.members].sort((a, b) => compareNames(participantName(a), participantName(b)));
   const latest = useRef(rows);
   latest.current = rows;
-  const [said, setSaid] = useState("");
-  const order = useOrder((from, to) => {
-    const one = latest.current[from];
-    if (!one || to < 0 || to >= latest.current.length) return;
-    latest.current = moved(latest.current, from, to);
+  const [message, setMessage] = useState("");
+  const order = useReorder((from, to) => {
+    const teamMember = latest.current[from];
+    if (!teamMember || to < 0 || to >= latest.current.length) return;
+    latest.current = moveItem(latest.current, from, to);
     set({ order: "list", members: latest.current });
-    setSaid(fill(t.teams.moved, { agent: participantName(one), place: String(to + 1), of: String(latest.current.length) }));
+    setMessage(
+      interpolate(t.teams.moved, { agent: participantName(teamMember), place: String(to + 1), of: String(latest.current.length) }),
+    );
   });
   return (
     <section>
       <div class="row wrap">
         <h2>{t.teams.members}</h2>
-        <Named class="end" name={t.teams.fields.order}>
+        <InlineLabel class="end" name={t.teams.fields.order}>
           <Select
             value={form.order}
             options={t.teams.options.order}
-            choose={(by) => set(by === "list" ? { order: by, members: rows } : { order: by })}
+            onSelect={(by) => set(by === "list" ? { order: by, members: rows } : { order: by })}
           />
-        </Named>
+        </InlineLabel>
       </div>
       {!rows.length && <p class="soft">{t.teams.empty}</p>}
       <ol class="rows members" ref={order.list}>
-        {rows.map((row, k) => (
-          <li key={keyOf(row)} class={order.dragged === k ? "dragged" : ""}>
-            <span class="grip" aria-hidden="true" {...order.handle(k)}>
+        {rows.map((row, index) => (
+          <li key={participantKey(row)} class={order.dragged === index ? "dragged" : ""}>
+            <span class="grip" aria-hidden="true" {...order.handle(index)}>
               <Icon name="grip" />
             </span>
-            <Step name={fill(t.teams.up, { agent: participantName(row) })} by={-1} off={k === 0} go={() => order.step(k, -1)} />
-            <Step
-              name={fill(t.teams.down, { agent: participantName(row) })}
-              by={1}
-              off={k === rows.length - 1}
-              go={() => order.step(k, 1)}
+            <MoveButton
+              name={interpolate(t.teams.up, { agent: participantName(row) })}
+              by={-1}
+              disabled={index === 0}
+              onMove={() => order.step(index, -1)}
             />
-            <Entry row={row} team={team} />
+            <MoveButton
+              name={interpolate(t.teams.down, { agent: participantName(row) })}
+              by={1}
+              disabled={index === rows.length - 1}
+              onMove={() => order.step(index, 1)}
+            />
+            <MemberEntry row={row} team={team} />
             {form.strategy === "weighted" && (
               <NumberField
-                name={fill(t.teams.weight, { agent: participantName(row) })}
+                name={interpolate(t.teams.weight, { agent: participantName(row) })}
                 value={row.weight}
-                set={(weight) => set({ members: form.members.map((one) => (one === row ? { ...one, weight: weight ?? 1 } : one)) })}
-                least={1}
-                most={100}
+                onChange={(weight) =>
+                  set({
+                    members: form.members.map((teamMember) => (teamMember === row ? { ...teamMember, weight: weight ?? 1 } : teamMember)),
+                  })
+                }
+                min={1}
+                max={100}
                 unit={t.teams.turnsUnit}
               />
             )}
             <button
               type="button"
               class="button plain icon-only"
-              aria-label={fill(t.setup.takeOut, { agent: participantName(row) })}
-              onClick={() => set({ members: withPerson(form.members, row, false) })}
+              aria-label={interpolate(t.setup.removeAgent, { agent: participantName(row) })}
+              onClick={() => set({ members: toggleParticipant(form.members, row, false) })}
             >
               <Icon name="close" />
             </button>
@@ -79,29 +90,31 @@ export function Members({ team, draft }: { team: Team; draft: Draft<TeamForm> })
         ))}
       </ol>
       <p class="unseen" role="status">
-        {said}
+        {message}
       </p>
       <p class="add">
-        <People
+        <ParticipantPicker
           name={t.teams.add}
           button={t.teams.add}
-          chosen={form.members}
-          choose={(one, on) => set({ members: withPerson<TeamMember>(form.members, { ...one, group: one.group, weight: 1 }, on) })}
+          selected={form.members}
+          onSelect={(participant, on) =>
+            set({ members: toggleParticipant<TeamMember>(form.members, { ...participant, group: participant.group, weight: 1 }, on) })
+          }
         />
       </p>
     </section>
   );
 }
 
-function Step({ name, by, off, go }: { name: string; by: 1 | -1; off: boolean; go: () => void }) {
+function MoveButton({ name, by, disabled, onMove }: { name: string; by: 1 | -1; disabled: boolean; onMove: () => void }) {
   return (
     <button
       type="button"
       class="button plain icon-only step"
       data-by={by}
       aria-label={name}
-      aria-disabled={off}
-      onClick={() => !off && go()}
+      aria-disabled={disabled}
+      onClick={() => !disabled && onMove()}
     >
       <Icon name={by < 0 ? "up" : "down"} />
     </button>
@@ -109,8 +122,8 @@ function Step({ name, by, off, go }: { name: string; by: 1 | -1; off: boolean; g
 }
 
 /** A member: an agent, or a group with its agents. */
-function Entry({ row, team }: { row: TeamMember; team: Team }) {
-  if (row.agent) return <Person id={row.agent} team={team} />;
+function MemberEntry({ row, team }: { row: TeamMember; team: Team }) {
+  if (row.agent) return <MemberAgent id={row.agent} team={team} />;
   const group = groups.value.get(row.group ?? "");
   return (
     <div class="grow">
@@ -122,7 +135,7 @@ function Entry({ row, team }: { row: TeamMember; team: Team }) {
       <ul>
         {group?.members.map(({ agent }) => (
           <li key={agent} class="row">
-            <Person id={agent} team={team} />
+            <MemberAgent id={agent} team={team} />
           </li>
         ))}
       </ul>
@@ -130,23 +143,23 @@ function Entry({ row, team }: { row: TeamMember; team: Team }) {
   );
 }
 
-function Person({ id, team }: { id: string; team: Team }) {
+function MemberAgent({ id, team }: { id: string; team: Team }) {
   const ring = rings.value.get(team.id);
-  const member = ring?.members.find((one) => one.agent === id);
+  const member = ring?.members.find((member) => member.agent === id);
   const agent = agents.value.get(id);
   return (
     <>
-      <Face agent={id} next={ring?.next[0] === id} />
+      <Avatar agent={id} next={ring?.next[0] === id} />
       <span class="grow name">
-        <PersonLink id={id} /> <span class="small dim">{stateOf(member, ring?.next[0] === id)}</span>
+        <AgentLink id={id} /> <span class="small dim">{describeMemberState(member, ring?.next[0] === id)}</span>
       </span>
-      {agent && supervises() && <Away agent={agent} />}
+      {agent && canSupervise() && <AwaySetting agent={agent} />}
     </>
   );
 }
 
-function stateOf(member: Member | undefined, next: boolean): string {
+function describeMemberState(member: Member | undefined, next: boolean): string {
   if (!member) return t.teams.withSave;
   const reason = member.reason && (t.reason[member.reason] ?? member.reason);
-  return [next ? t.teams.isNext : reason, ...accountOf(member)].filter(Boolean).join(", ");
+  return [next ? t.teams.isNext : reason, ...describeQuotaUsage(member)].filter(Boolean).join(", ");
 }

@@ -1,50 +1,53 @@
 import type { Member, Rate, Team } from "../../../client/rondo";
-import { nameOf } from "../../data/directory";
+import { NumberField, Select, SettingRow, Switch } from "../../components/formControls";
+import { compareNames } from "../../components/ParticipantPicker";
+import { listTimeZones } from "../../components/timeZones";
+import { agentName } from "../../data/directory";
 import type { Draft } from "../../data/draft";
-import { byName } from "../../parts/People";
-import { NumberField, Select, Setting, Switch } from "../../parts/settings";
-import { zones } from "../../parts/zones";
-import { fill, t } from "../../texts";
+import { interpolate, t } from "../../texts";
 import type { TeamForm } from "./form";
 
-const usual: Rate = { limit: 10, window_seconds: 0, period: "day" };
+const defaultQuota: Rate = { limit: 10, window_seconds: 0, period: "day" };
 
 /** The settings of the strategy that evens out totals. */
-export function TotalsFields({ draft: { form, set, faults } }: { draft: Draft<TeamForm> }) {
+export function TotalsFields({ draft: { form, set, fieldErrors } }: { draft: Draft<TeamForm> }) {
   const { fields, hints, periods } = t.quotas;
   return (
     <>
-      <Setting name={fields.period}>
-        <Select value={form.period} options={periods} choose={(period) => set({ period })} />
-      </Setting>
-      <Setting name={fields.count_manual}>
-        <Switch on={form.count_manual} turn={(count_manual) => set({ count_manual })} />
-      </Setting>
-      <Setting name={fields.count_owned}>
-        <Switch on={form.count_owned} turn={(count_owned) => set({ count_owned })} />
-      </Setting>
-      <Setting name={fields.max_catch_up} hint={hints.max_catch_up} fault={faults["/rotation/max_catch_up"]}>
-        <NumberField value={form.max_catch_up} set={(n) => set({ max_catch_up: n ?? 0 })} least={1} most={1000} />
-      </Setting>
+      <SettingRow name={fields.period}>
+        <Select value={form.period} options={periods} onSelect={(period) => set({ period })} />
+      </SettingRow>
+      <SettingRow name={fields.count_manual}>
+        <Switch checked={form.count_manual} onChange={(count_manual) => set({ count_manual })} />
+      </SettingRow>
+      <SettingRow name={fields.count_owned}>
+        <Switch checked={form.count_owned} onChange={(count_owned) => set({ count_owned })} />
+      </SettingRow>
+      <SettingRow name={fields.max_catch_up} hint={hints.max_catch_up} error={fieldErrors["/rotation/max_catch_up"]}>
+        <NumberField value={form.max_catch_up} onChange={(n) => set({ max_catch_up: n ?? 0 })} min={1} max={1000} />
+      </SettingRow>
     </>
   );
 }
 
 /** A team's quota or rate limit, and the time zone if any setting needs one. */
-export function QuotaFields({ draft: { form, set, faults }, team }: { draft: Draft<TeamForm>; team: Team }) {
+export function QuotaFields({ draft: { form, set, fieldErrors }, team }: { draft: Draft<TeamForm>; team: Team }) {
   const { fields, hints } = t.quotas;
   const zone = form.time_zone ?? "UTC";
   const ownZone = form.time_zone ?? Intl.DateTimeFormat().resolvedOptions().timeZone;
   return (
     <section class="part">
-      <Setting name={fields.rate} hint={hints.rate}>
-        <Switch on={form.rate !== null} turn={(on) => set(on ? { rate: team.rate ?? usual, time_zone: ownZone } : { rate: null })} />
-      </Setting>
-      {form.rate && <RateFields rate={form.rate} set={(rate) => set({ rate })} faults={faults} seats={team.seats} />}
+      <SettingRow name={fields.rate} hint={hints.rate}>
+        <Switch
+          checked={form.rate !== null}
+          onChange={(on) => set(on ? { rate: team.rate ?? defaultQuota, time_zone: ownZone } : { rate: null })}
+        />
+      </SettingRow>
+      {form.rate && <RateFields rate={form.rate} onChange={(rate) => set({ rate })} fieldErrors={fieldErrors} seats={team.seats} />}
       {(form.rate?.period || form.strategy === "fewest_given") && (
-        <Setting name={fields.time_zone} hint={hints.time_zone} fault={faults["/time_zone"]}>
-          <Select value={zone} options={zones(zone)} choose={(time_zone) => set({ time_zone })} />
-        </Setting>
+        <SettingRow name={fields.time_zone} hint={hints.time_zone} error={fieldErrors["/time_zone"]}>
+          <Select value={zone} options={listTimeZones(zone)} onSelect={(time_zone) => set({ time_zone })} />
+        </SettingRow>
       )}
     </section>
   );
@@ -52,59 +55,65 @@ export function QuotaFields({ draft: { form, set, faults }, team }: { draft: Dra
 
 interface RateProps {
   rate: Rate;
-  set: (rate: Rate) => void;
-  faults: Record<string, string>;
+  onChange: (rate: Rate) => void;
+  fieldErrors: Record<string, string>;
   seats: string[];
 }
 
-function RateFields({ rate, set, faults, seats }: RateProps) {
+function RateFields({ rate, onChange, fieldErrors, seats }: RateProps) {
   const { period, ...sliding } = rate;
   const setOwn = (agent: string, limit: number | null) => {
     const { [agent]: _, ...others } = rate.agents ?? {};
-    set({ ...rate, agents: limit === null ? others : { ...others, [agent]: limit } });
+    onChange({ ...rate, agents: limit === null ? others : { ...others, [agent]: limit } });
   };
   return (
     <>
-      <Setting name={t.quotas.limit} fault={faults["/rate/limit"]}>
+      <SettingRow name={t.quotas.limit} error={fieldErrors["/rate/limit"]}>
         <NumberField
           value={rate.limit || null}
-          set={(n) => set({ ...rate, limit: n ?? 0 })}
-          least={1}
-          most={1000}
-          empty={t.setup.noLimit}
+          onChange={(n) => onChange({ ...rate, limit: n ?? 0 })}
+          min={1}
+          max={1000}
+          placeholder={t.setup.noLimit}
         />
-      </Setting>
-      <Setting name={t.quotas.per}>
+      </SettingRow>
+      <SettingRow name={t.quotas.per}>
         <Select
           value={period ?? "window"}
           options={{ ...t.quotas.periods, window: t.quotas.window }}
-          choose={(per) => set(per === "window" ? { ...sliding, window_seconds: 3600 } : { ...rate, period: per, window_seconds: 0 })}
+          onSelect={(per) =>
+            onChange(per === "window" ? { ...sliding, window_seconds: 3600 } : { ...rate, period: per, window_seconds: 0 })
+          }
         />
-      </Setting>
+      </SettingRow>
       {!period && (
-        <Setting name={t.quotas.windowLength} fault={faults["/rate/window_seconds"]}>
+        <SettingRow name={t.quotas.windowLength} error={fieldErrors["/rate/window_seconds"]}>
           <NumberField
             value={rate.window_seconds || null}
-            set={(n) => set({ ...rate, window_seconds: n ?? 0 })}
-            least={1}
+            onChange={(n) => onChange({ ...rate, window_seconds: n ?? 0 })}
+            min={1}
             unit={t.setup.seconds}
           />
-        </Setting>
+        </SettingRow>
       )}
       <details>
         <summary>{t.quotas.individual}</summary>
         {[...new Set([...seats, ...Object.keys(rate.agents ?? {})])]
-          .sort((one, other) => byName(nameOf(one), nameOf(other)))
+          .sort((a, b) => compareNames(agentName(a), agentName(b)))
           .map((agent) => (
-            <Setting key={agent} name={fill(t.quotas.quotaOf, { agent: nameOf(agent) })} fault={faults[`/rate/agents/${agent}`]}>
+            <SettingRow
+              key={agent}
+              name={interpolate(t.quotas.quotaOf, { agent: agentName(agent) })}
+              error={fieldErrors[`/rate/agents/${agent}`]}
+            >
               <NumberField
                 value={rate.agents?.[agent] ?? null}
-                set={(limit) => setOwn(agent, limit)}
-                least={1}
-                most={1000}
-                empty={String(rate.limit || t.setup.noLimit)}
+                onChange={(limit) => setOwn(agent, limit)}
+                min={1}
+                max={1000}
+                placeholder={String(rate.limit || t.setup.noLimit)}
               />
-            </Setting>
+            </SettingRow>
           ))}
       </details>
     </>
@@ -112,13 +121,13 @@ function RateFields({ rate, set, faults, seats }: RateProps) {
 }
 
 /** Describes a quota in a few words. */
-export const rateText = (rate: Rate | null) =>
+export const describeQuota = (rate: Rate | null) =>
   rate
     ? `${rate.limit || t.quotas.individual} / ${rate.period ? t.quotas.periods[rate.period] : `${rate.window_seconds} ${t.setup.seconds}`}`
     : t.setup.noLimit;
 
 /** Describes a member's use of their quota, and their total. */
-export const accountOf = ({ rate, total }: Member) => [
-  rate ? fill(t.quotas.used, { used: String(rate.used), limit: String(rate.limit) }) : "",
-  total === null ? "" : fill(t.quotas.total, { total: String(total) }),
+export const describeQuotaUsage = ({ rate, total }: Member) => [
+  rate ? interpolate(t.quotas.used, { used: String(rate.used), limit: String(rate.limit) }) : "",
+  total === null ? "" : interpolate(t.quotas.total, { total: String(total) }),
 ];

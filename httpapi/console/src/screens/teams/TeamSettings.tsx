@@ -1,28 +1,28 @@
 import type { Team } from "../../../client/rondo";
-import { api, may as permitted } from "../../data/api";
-import { change } from "../../data/change";
-import { nameOf, rings } from "../../data/directory";
+import { DeleteButton } from "../../components/DeleteButton";
+import { EditableTitle } from "../../components/EditableTitle";
+import { FallbackSelect, fallbackText } from "../../components/FallbackSelect";
+import { NumberField, Select, SettingButtonRow, SettingRow, Switch } from "../../components/formControls";
+import { ParticipantPicker, toggleParticipant } from "../../components/ParticipantPicker";
+import { Ring } from "../../components/Ring";
+import { SaveBar } from "../../components/SaveBar";
+import { formatTarget, ServiceLevelFields } from "../../components/ServiceLevel";
+import { TeamRing } from "../../components/TeamRing";
+import { SimulateButton, toSimulatedChanges } from "../../components/whatif/SimulateButton";
+import { api, hasPermission as permitted } from "../../data/api";
+import { agentName, rings } from "../../data/directory";
 import { type Draft, useDraft } from "../../data/draft";
 import { useOffers } from "../../data/offers";
-import { administers, looksAfter } from "../../data/roles";
-import { Fallback, fallbackText } from "../../parts/Fallback";
-import { OwnRing } from "../../parts/OwnRing";
-import { People, withPerson } from "../../parts/People";
-import { Remove } from "../../parts/Remove";
-import { Ring } from "../../parts/Ring";
-import { SaveBar } from "../../parts/SaveBar";
-import { ServiceLevelFields, targetText } from "../../parts/ServiceLevel";
-import { NumberField, Select, Setting, SettingButton, Switch } from "../../parts/settings";
-import { Title } from "../../parts/Title";
-import { changesOf, TryButton } from "../../parts/whatif/TryButton";
-import { at } from "../../shell/route";
-import { fill, t } from "../../texts";
-import { Adjust } from "./Adjust";
-import { formOf, merges, patchOf, type TeamForm } from "./form";
+import { canAdminister, canSuperviseTeam } from "../../data/roles";
+import { writeRequest } from "../../data/writeRequest";
+import { routeUrl } from "../../shell/route";
+import { interpolate, t } from "../../texts";
+import { ApplyPreset } from "./ApplyPreset";
+import { fieldMergers, type TeamForm, toForm, toPatch } from "./form";
 import { Members } from "./Members";
-import { QuotaFields, rateText, TotalsFields } from "./Quota";
-import { SetUpLike } from "./SetUpLike";
-import { Staffing } from "./Staffing";
+import { describeQuota, QuotaFields, TotalsFields } from "./Quota";
+import { StaffingEstimate } from "./StaffingEstimate";
+import { TurnAdjustments } from "./TurnAdjustments";
 
 /** The settings of a team: members and assignment. */
 export function TeamSettings({ team }: { team: Team }) {
@@ -30,63 +30,67 @@ export function TeamSettings({ team }: { team: Team }) {
   const draft = useDraft({
     subject: `teams/${team.id}`,
     row: team,
-    formOf,
-    merges,
+    toForm,
+    fieldMergers,
     read: async () => (await api.call("GET /v1/teams/{id}", { path })).data,
-    change: (form, changed) => change("PATCH /v1/teams/{id}", { path, body: patchOf(form, changed, team) }),
+    change: (form, changed) => writeRequest("PATCH /v1/teams/{id}", { path, body: toPatch(form, changed, team) }),
   });
-  const may = looksAfter(team);
+  const canEdit = canSuperviseTeam(team);
   return (
     <>
       <header class="head">
-        <Title up={["teams", t.teams.title]} name={draft.form.name} set={may ? (name) => draft.set({ name }) : undefined} />
-        {!may && <p class="soft">{t.teams.readOnly}</p>}
+        <EditableTitle
+          backLink={["teams", t.teams.title]}
+          name={draft.form.name}
+          onChange={canEdit ? (name) => draft.set({ name }) : undefined}
+        />
+        {!canEdit && <p class="soft">{t.teams.readOnly}</p>}
       </header>
       <div class="form">
-        <fieldset disabled={!may}>
+        <fieldset disabled={!canEdit}>
           <Members team={team} draft={draft} />
-          <Turns draft={draft} team={team} />
+          <AssignmentSettings draft={draft} team={team} />
           <QuotaFields draft={draft} team={team} />
           <ServiceLevelFields
             value={draft.form.service_level}
-            set={(service_level) => draft.set({ service_level })}
-            faults={draft.faults}
+            onChange={(service_level) => draft.set({ service_level })}
+            fieldErrors={draft.fieldErrors}
             hint={t.sla.ofTeam}
           />
-          {permitted("reports.read") && <Staffing key={team.id} team={team.id} />}
-          <More draft={draft} />
-          <Adjust team={team} />
-          {administers() && <SetUpLike team={team} />}
-          {administers() && (
+          {permitted("reports.read") && <StaffingEstimate key={team.id} team={team.id} />}
+          <AdvancedSettings draft={draft} />
+          <TurnAdjustments team={team} />
+          {canAdminister() && <ApplyPreset team={team} />}
+          {canAdminister() && (
             <p class="part">
-              <Remove
+              <DeleteButton
                 name={t.teams.remove}
-                question={fill(t.teams.removing, { team: team.name })}
-                call="DELETE /v1/teams/{id}"
-                given={{ path }}
-                done={fill(t.setup.removed, { name: team.name })}
+                question={interpolate(t.teams.confirmDelete, { team: team.name })}
+                operation="DELETE /v1/teams/{id}"
+                args={{ path }}
+                successMessage={interpolate(t.setup.removed, { name: team.name })}
                 subject={`teams/${team.id}`}
-                then={at("teams")}
+                redirectTo={routeUrl("teams")}
               />
             </p>
           )}
           <SaveBar
             draft={draft}
             names={{ ...t.teams.fields, ...t.quotas.fields }}
-            words={wordsOf}
-            trial={<TryButton changes={() => changesOf(draft.change())} team={team.id} />}
+            formatValue={formatFieldValue}
+            simulateButton={<SimulateButton changes={() => toSimulatedChanges(draft.change())} team={team.id} />}
           />
         </fieldset>
-        <TheRing team={team} unsaved={draft.changed.length > 0} />
+        <RotationPreview team={team} unsaved={draft.changed.length > 0} />
       </div>
     </>
   );
 }
 
-function wordsOf(field: keyof TeamForm, value: unknown): string {
+function formatFieldValue(field: keyof TeamForm, value: unknown): string {
   const options = (t.teams.options as Record<string, Record<string, string>>)[field];
-  if (field === "service_level") return targetText(value as TeamForm["service_level"]);
-  if (field === "rate") return rateText(value as TeamForm["rate"]);
+  if (field === "service_level") return formatTarget(value as TeamForm["service_level"]);
+  if (field === "rate") return describeQuota(value as TeamForm["rate"]);
   if (field === "period") return t.quotas.periods[value as TeamForm["period"]];
   if (field === "time_zone") return String(value ?? "UTC");
   if (field === "fallback") return fallbackText(value as TeamForm["fallback"]);
@@ -94,21 +98,21 @@ function wordsOf(field: keyof TeamForm, value: unknown): string {
   return options?.[String(value)] ?? String(value ?? t.setup.noLimit);
 }
 
-function TheRing({ team, unsaved }: { team: Team; unsaved: boolean }) {
+function RotationPreview({ team, unsaved }: { team: Team; unsaved: boolean }) {
   const ring = rings.value.get(team.id);
   const offers = useOffers().filter((offer) => offer.team === team.id);
   return (
     <aside class="side">
       <h2>{t.teams.ring}</h2>
       {ring?.members.length ? (
-        <OwnRing ring={ring}>
+        <TeamRing ring={ring}>
           {(own) => (
             <>
               <Ring ring={own} offers={offers} />
-              <p class="unseen">{own.next[0] && fill(t.now.nextIs, { agent: nameOf(own.next[0]) })}</p>
+              <p class="unseen">{own.next[0] && interpolate(t.overview.nextIs, { agent: agentName(own.next[0]) })}</p>
             </>
           )}
-        </OwnRing>
+        </TeamRing>
       ) : (
         <p class="soft">{t.teams.empty}</p>
       )}
@@ -117,65 +121,65 @@ function TheRing({ team, unsaved }: { team: Team; unsaved: boolean }) {
   );
 }
 
-function Turns({ draft, team }: { draft: Draft<TeamForm>; team: Team }) {
-  const { form, set, faults } = draft;
+function AssignmentSettings({ draft, team }: { draft: Draft<TeamForm>; team: Team }) {
+  const { form, set, fieldErrors } = draft;
   const { fields, hints, options } = t.teams;
   return (
     <section class="part">
       <h2>{t.teams.turns}</h2>
-      <Setting name={fields.strategy}>
-        <Select value={form.strategy} options={options.strategy} choose={(strategy) => set({ strategy })} />
-      </Setting>
+      <SettingRow name={fields.strategy}>
+        <Select value={form.strategy} options={options.strategy} onSelect={(strategy) => set({ strategy })} />
+      </SettingRow>
       {form.strategy === "least_open" && (
-        <Setting name={fields.least_open_by}>
-          <Select value={form.least_open_by} options={options.least_open_by} choose={(least_open_by) => set({ least_open_by })} />
-        </Setting>
+        <SettingRow name={fields.least_open_by}>
+          <Select value={form.least_open_by} options={options.least_open_by} onSelect={(least_open_by) => set({ least_open_by })} />
+        </SettingRow>
       )}
       {form.strategy === "fewest_given" && <TotalsFields draft={draft} />}
-      <Setting name={fields.assign_to}>
-        <Select value={form.assign_to} options={options.assign_to} choose={(assign_to) => set({ assign_to })} />
-      </Setting>
-      <Setting name={fields.offer_seconds} hint={hints.offer_seconds} fault={faults["/rotation/offer_seconds"]}>
+      <SettingRow name={fields.assign_to}>
+        <Select value={form.assign_to} options={options.assign_to} onSelect={(assign_to) => set({ assign_to })} />
+      </SettingRow>
+      <SettingRow name={fields.offer_seconds} hint={hints.offer_seconds} error={fieldErrors["/rotation/offer_seconds"]}>
         <NumberField
           value={form.offer_seconds}
-          set={(seconds) => set({ offer_seconds: seconds ?? 0 })}
-          most={3600}
+          onChange={(seconds) => set({ offer_seconds: seconds ?? 0 })}
+          max={3600}
           unit={t.setup.seconds}
         />
-      </Setting>
+      </SettingRow>
       {form.offer_seconds > 0 && (
-        <Setting name={fields.pause_after_missed} hint={hints.pause_after_missed} fault={faults["/rotation/pause_after_missed"]}>
-          <NumberField value={form.pause_after_missed} set={(n) => set({ pause_after_missed: n ?? 0 })} most={100} />
-        </Setting>
+        <SettingRow name={fields.pause_after_missed} hint={hints.pause_after_missed} error={fieldErrors["/rotation/pause_after_missed"]}>
+          <NumberField value={form.pause_after_missed} onChange={(n) => set({ pause_after_missed: n ?? 0 })} max={100} />
+        </SettingRow>
       )}
-      <Setting name={fields.fallback} fault={faults["/rotation/fallback"]}>
-        <Fallback team={team.id} value={form.fallback} choose={(fallback) => set({ fallback })} />
-      </Setting>
-      <Setting name={fields.when_away}>
-        <Select value={form.when_away} options={options.when_away} choose={(when_away) => set({ when_away })} />
-      </Setting>
-      <Setting name={fields.open} fault={faults["/capacity/open"]}>
-        <NumberField value={form.open} set={(open) => set({ open })} least={1} empty={t.setup.noLimit} />
-      </Setting>
+      <SettingRow name={fields.fallback} error={fieldErrors["/rotation/fallback"]}>
+        <FallbackSelect team={team.id} value={form.fallback} onSelect={(fallback) => set({ fallback })} />
+      </SettingRow>
+      <SettingRow name={fields.when_away}>
+        <Select value={form.when_away} options={options.when_away} onSelect={(when_away) => set({ when_away })} />
+      </SettingRow>
+      <SettingRow name={fields.open} error={fieldErrors["/capacity/open"]}>
+        <NumberField value={form.open} onChange={(open) => set({ open })} min={1} placeholder={t.setup.noLimit} />
+      </SettingRow>
     </section>
   );
 }
 
-function More({ draft }: { draft: Draft<TeamForm> }) {
-  const { form, set, faults } = draft;
+function AdvancedSettings({ draft }: { draft: Draft<TeamForm> }) {
+  const { form, set, fieldErrors } = draft;
   const { fields, hints, options } = t.teams;
   return (
     <details class="part">
-      <summary>{t.setup.more}</summary>
-      <SettingButton name={fields.supervisors} hint={hints.supervisors} fault={faults["/supervisors"]}>
-        <People
+      <summary>{t.setup.advanced}</summary>
+      <SettingButtonRow name={fields.supervisors} hint={hints.supervisors} error={fieldErrors["/supervisors"]}>
+        <ParticipantPicker
           name={fields.supervisors}
-          chosen={form.supervisors.map(({ agent }) => ({ agent, group: null }))}
-          choose={(one, on) =>
+          selected={form.supervisors.map(({ agent }) => ({ agent, group: null }))}
+          onSelect={(participant, on) =>
             set({
-              supervisors: withPerson(
+              supervisors: toggleParticipant(
                 form.supervisors.map(({ agent }) => ({ agent, group: null })),
-                one,
+                participant,
                 on,
               ).map(({ agent }) => ({ agent: agent ?? "" })),
             })
@@ -183,45 +187,45 @@ function More({ draft }: { draft: Draft<TeamForm> }) {
           agentsOnly
           empty={t.setup.nobody}
         />
-      </SettingButton>
-      <Setting name={fields.auto_assign} hint={hints.auto_assign}>
-        <Switch on={form.auto_assign} turn={(auto_assign) => set({ auto_assign })} />
-      </Setting>
-      <Setting name={fields.self_join}>
-        <Switch on={form.self_join} turn={(self_join) => set({ self_join })} />
-      </Setting>
-      <Setting name={fields.on_return}>
-        <Select value={form.on_return} options={options.on_return} choose={(on_return) => set({ on_return })} />
-      </Setting>
-      <Setting name={fields.per}>
-        <Select value={form.per} options={options.per} choose={(per) => set({ per })} />
-      </Setting>
-      <Setting name={t.quotas.fields.wrap_up_seconds} hint={t.quotas.hints.wrap_up_seconds} fault={faults["/wrap_up_seconds"]}>
+      </SettingButtonRow>
+      <SettingRow name={fields.auto_assign} hint={hints.auto_assign}>
+        <Switch checked={form.auto_assign} onChange={(auto_assign) => set({ auto_assign })} />
+      </SettingRow>
+      <SettingRow name={fields.self_join}>
+        <Switch checked={form.self_join} onChange={(self_join) => set({ self_join })} />
+      </SettingRow>
+      <SettingRow name={fields.on_return}>
+        <Select value={form.on_return} options={options.on_return} onSelect={(on_return) => set({ on_return })} />
+      </SettingRow>
+      <SettingRow name={fields.per}>
+        <Select value={form.per} options={options.per} onSelect={(per) => set({ per })} />
+      </SettingRow>
+      <SettingRow name={t.quotas.fields.wrap_up_seconds} hint={t.quotas.hints.wrap_up_seconds} error={fieldErrors["/wrap_up_seconds"]}>
         <NumberField
           value={form.wrap_up_seconds}
-          set={(seconds) => set({ wrap_up_seconds: seconds ?? 0 })}
-          most={3600}
+          onChange={(seconds) => set({ wrap_up_seconds: seconds ?? 0 })}
+          max={3600}
           unit={t.setup.seconds}
         />
-      </Setting>
-      <Setting name={fields.unassign_on_close}>
-        <Switch on={form.unassign_on_close} turn={(unassign_on_close) => set({ unassign_on_close })} />
-      </Setting>
-      <Setting name={fields.alert_after_seconds} hint={hints.alert_after_seconds} fault={faults["/rotation/alert_after_seconds"]}>
+      </SettingRow>
+      <SettingRow name={fields.unassign_on_close}>
+        <Switch checked={form.unassign_on_close} onChange={(unassign_on_close) => set({ unassign_on_close })} />
+      </SettingRow>
+      <SettingRow name={fields.alert_after_seconds} hint={hints.alert_after_seconds} error={fieldErrors["/rotation/alert_after_seconds"]}>
         <NumberField
           value={form.alert_after_seconds}
-          set={(seconds) => set({ alert_after_seconds: seconds ?? 0 })}
+          onChange={(seconds) => set({ alert_after_seconds: seconds ?? 0 })}
           unit={t.setup.seconds}
         />
-      </Setting>
-      <Setting name={fields.assignment_message} hint={hints.assignment_message} fault={faults["/assignment_message"]}>
+      </SettingRow>
+      <SettingRow name={fields.assignment_message} hint={hints.assignment_message} error={fieldErrors["/assignment_message"]}>
         <textarea
           value={form.assignment_message ?? ""}
           maxLength={1000}
           placeholder={t.teams.noMessage}
           onInput={(event) => set({ assignment_message: event.currentTarget.value || null })}
         />
-      </Setting>
+      </SettingRow>
     </details>
   );
 }

@@ -1,14 +1,14 @@
+import { useCountLinks } from "../../components/CountLinks";
+import { CreateForm } from "../../components/CreateForm";
+import { MiniRing } from "../../components/MiniRing";
+import { NotFound } from "../../components/NotFound";
+import { compareNames } from "../../components/ParticipantPicker";
 import { api } from "../../data/api";
-import { nameOf, rings, teams } from "../../data/directory";
-import { make } from "../../data/make";
-import { administers } from "../../data/roles";
-import { useCountLinks } from "../../parts/CountLinks";
-import { Create } from "../../parts/Create";
-import { MiniRing } from "../../parts/MiniRing";
-import { Missing } from "../../parts/Missing";
-import { byName } from "../../parts/People";
-import { at, atWith } from "../../shell/route";
-import { fill, t } from "../../texts";
+import { createWithUniqueId } from "../../data/createResource";
+import { agentName, rings, teams } from "../../data/directory";
+import { canAdminister } from "../../data/roles";
+import { routeUrl, routeUrlWithParams } from "../../shell/route";
+import { interpolate, t } from "../../texts";
 import { TeamSettings } from "./TeamSettings";
 import "./teams.css";
 
@@ -16,22 +16,24 @@ import "./teams.css";
 export function Teams({ rest: [id] }: { rest: string[] }) {
   const team = id ? teams.value.get(id) : undefined;
   if (team) return <TeamSettings key={team.id} team={team} />;
-  if (id) return <Missing key={id} up={["teams", t.teams.title]} text={t.teams.gone} />;
-  return <List />;
+  if (id) return <NotFound key={id} backLink={["teams", t.teams.title]} text={t.teams.notFound} />;
+  return <TeamList />;
 }
 
-function List() {
+function TeamList() {
   const countLinks = useCountLinks("team");
-  const all = [...teams.value.values()].sort((one, other) => byName(one.name, other.name));
+  const all = [...teams.value.values()].sort((a, b) => compareNames(a.name, b.name));
   const create = async (name: string) => {
-    const answer = await make(name, (id) => api.call("PUT /v1/teams/{id}", { path: { id }, body: { name } }, { create: true }));
-    location.hash = at("teams", answer.data.id);
+    const response = await createWithUniqueId(name, (id) =>
+      api.call("PUT /v1/teams/{id}", { path: { id }, body: { name } }, { create: true }),
+    );
+    location.hash = routeUrl("teams", response.data.id);
   };
   return (
     <>
       <header class="head">
         <h1>{t.teams.title}</h1>
-        <p class="soft">{t.teams.about}</p>
+        <p class="soft">{t.teams.description}</p>
       </header>
       <ul class="rows">
         {all.map((team) => {
@@ -39,12 +41,12 @@ function List() {
           return (
             <li key={team.id}>
               <MiniRing ring={ring} />
-              <a class="grow cut" href={at("teams", team.id)}>
+              <a class="grow cut" href={routeUrl("teams", team.id)}>
                 <b>{team.name}</b>
               </a>
-              <span class="soft">{ring?.next[0] && fill(t.now.nextIs, { agent: nameOf(ring.next[0]) })}</span>
+              <span class="soft">{ring?.next[0] && interpolate(t.overview.nextIs, { agent: agentName(ring.next[0]) })}</span>
               <span class="count-links">
-                <a class="link" href={atWith("people", { team: team.id })}>
+                <a class="link" href={routeUrlWithParams("people", { team: team.id })}>
                   {t.setup.people(team.seats.length)}
                 </a>
               </span>
@@ -54,7 +56,7 @@ function List() {
         })}
       </ul>
       {!all.length && <p class="soft">{t.teams.none}</p>}
-      {administers() && <Create name={t.teams.create} field={t.teams.name} create={create} />}
+      {canAdminister() && <CreateForm name={t.teams.create} field={t.teams.name} create={create} />}
     </>
   );
 }

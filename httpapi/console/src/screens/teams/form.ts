@@ -1,10 +1,10 @@
 import type { Calls, ListedAgent, Rate, Team, TeamMember } from "../../../client/rondo";
+import { participantKey } from "../../components/ParticipantPicker";
+import type { ServiceLevelForm } from "../../components/ServiceLevel";
 import { mergeLists } from "../../data/merge";
-import { keyOf } from "../../parts/People";
-import type { ServiceLevelForm } from "../../parts/ServiceLevel";
 
 /** The editable fields of a team, flattened. */
-export function formOf(team: Team) {
+export function toForm(team: Team) {
   const { order, strategy, least_open_by, assign_to, offer_seconds, fallback, on_return, per, alert_after_seconds } = team.rotation;
   const rotation = { order, strategy, least_open_by, assign_to, offer_seconds, fallback, on_return, per, alert_after_seconds };
   const { period, count_manual, count_owned, max_catch_up } = team.rotation;
@@ -30,11 +30,11 @@ export function formOf(team: Team) {
   };
 }
 
-export type TeamForm = ReturnType<typeof formOf>;
+export type TeamForm = ReturnType<typeof toForm>;
 
-export const merges = { members: mergeLists<TeamMember>(keyOf), supervisors: mergeLists<ListedAgent>(keyOf) };
+export const fieldMergers = { members: mergeLists<TeamMember>(participantKey), supervisors: mergeLists<ListedAgent>(participantKey) };
 
-const ofRotation: Array<keyof TeamForm> = [
+const rotationFields: Array<keyof TeamForm> = [
   "order",
   "strategy",
   "least_open_by",
@@ -59,12 +59,12 @@ function ratePatch(rate: Rate, saved: Rate | null) {
 }
 
 /** Builds the patch that saves the given fields. */
-export function patchOf(form: TeamForm, changed: Array<keyof TeamForm>, saved: Team): Calls["PATCH /v1/teams/{id}"]["body"] {
+export function toPatch(form: TeamForm, changed: Array<keyof TeamForm>, saved: Team): Calls["PATCH /v1/teams/{id}"]["body"] {
   const pick = (keys: Array<keyof TeamForm>) => Object.fromEntries(keys.map((key) => [key, form[key]]));
-  const own = changed.filter((key) => key !== "open" && !ofRotation.includes(key));
-  const rotation = changed.filter((key) => ofRotation.includes(key));
+  const plainFields = changed.filter((key) => key !== "open" && !rotationFields.includes(key));
+  const rotation = changed.filter((key) => rotationFields.includes(key));
   return {
-    ...pick(own),
+    ...pick(plainFields),
     ...(rotation.length && { rotation: pick(rotation) }),
     ...(changed.includes("open") && { capacity: { open: form.open } }),
     ...(changed.includes("rate") && form.rate && { rate: ratePatch(form.rate, saved.rate) }),

@@ -1,13 +1,13 @@
 import { teams } from "../../data/directory";
-import { looksAfter } from "../../data/roles";
+import { canSuperviseTeam } from "../../data/roles";
 import type { Screen } from "../../shell/screens";
 import { t } from "../../texts";
 import { Teams } from "./Teams";
 
 export const screen: Screen = {
-  at: "teams",
+  route: "teams",
   title: () => t.teams.title,
-  right: "teams.read",
-  nav: { icon: "team", order: 110, key: "t", forAgent: () => [...teams.value.values()].some(looksAfter) },
+  permission: "teams.read",
+  nav: { icon: "team", order: 110, key: "t", forAgent: () => [...teams.value.values()].some(canSuperviseTeam) },
   View: Teams,
 };

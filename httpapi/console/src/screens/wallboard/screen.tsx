@@ -1,13 +1,13 @@
-import { later } from "../../parts/later";
+import { lazyScreen } from "../../components/lazyScreen";
 import type { Screen } from "../../shell/screens";
 import { t } from "../../texts";
 
 export const screen: Screen = {
-  at: "wallboard",
+  route: "wallboard",
   title: () => t.sla.wallboard.title,
-  right: "teams.read",
-  early: true,
-  View: later(
+  permission: "teams.read",
+  rendersWhileLoading: true,
+  View: lazyScreen(
     () => t.sla.wallboard.title,
     async () => (await import("./Wallboard")).Wallboard,
   ),

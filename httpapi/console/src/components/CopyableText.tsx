@@ -1,0 +1,26 @@
+import { useState } from "preact/hooks";
+import { t } from "../texts";
+import { copyToClipboard } from "./clipboard";
+import { Icon } from "./Icon";
+
+/** Text with a copy button. */
+export function CopyableText({ name, text }: { name: string; text: string }) {
+  const [copied, setCopied] = useState("");
+  const isCopied = copied === text;
+  return (
+    <div class="copy-text">
+      <button
+        type="button"
+        class="button"
+        onClick={async (event) => setCopied((await copyToClipboard(text, event.currentTarget)) ? text : "")}
+      >
+        <Icon name={isCopied ? "done" : "copy"} />
+        {name}
+      </button>
+      <span class="unseen" role="status">
+        {isCopied && t.copy.copied}
+      </span>
+      <pre>{text}</pre>
+    </div>
+  );
+}

@@ -1,0 +1,58 @@
+import type { ComponentChildren } from "preact";
+import { useLayoutEffect, useRef, useState } from "preact/hooks";
+
+interface Props {
+  class?: string;
+  name: string;
+  button: ComponentChildren;
+  /** The keyboard shortcut that opens the menu. */
+  hotkey?: string;
+  /** Renders the content. `close` closes the menu. */
+  children: (close: () => void) => ComponentChildren;
+}
+
+/** A button that opens a popover. Escape or a click outside closes it. */
+export function Menu({ class: className = "button", name, button, hotkey, children }: Props) {
+  const [open, setOpen] = useState(false);
+  const dialog = useRef<HTMLDialogElement>(null);
+  const opener = useRef<HTMLButtonElement>(null);
+  useLayoutEffect(() => {
+    if (!open || !dialog.current || !opener.current) return;
+    dialog.current.showModal();
+    const from = opener.current.getBoundingClientRect();
+    const own = dialog.current.getBoundingClientRect();
+    const left = document.dir === "rtl" ? from.right - own.width : from.left;
+    const below = from.bottom + 6 + own.height < innerHeight;
+    dialog.current.style.left = `${Math.max(8, Math.min(innerWidth - own.width - 8, left))}px`;
+    dialog.current.style.top = `${Math.max(8, below ? from.bottom + 6 : from.top - own.height - 6)}px`;
+  }, [open]);
+  // The browser returns the focus to the button before it fires the close event.
+  const close = () => dialog.current?.close();
+  return (
+    <>
+      <button
+        ref={opener}
+        type="button"
+        class={className}
+        data-key={hotkey}
+        aria-haspopup="dialog"
+        aria-expanded={open}
+        onClick={() => setOpen(true)}
+      >
+        {button}
+      </button>
+      {open && (
+        // biome-ignore lint/a11y/useKeyWithClickEvents: Escape closes a dialog by itself
+        <dialog
+          ref={dialog}
+          class="menu"
+          aria-label={name}
+          onClose={() => setOpen(false)}
+          onClick={(event) => event.target === dialog.current && close()}
+        >
+          {children(close)}
+        </dialog>
+      )}
+    </>
+  );
+}

@@ -1,0 +1,45 @@
+import { t } from "../texts";
+import { Icon } from "./Icon";
+import { Menu } from "./Menu";
+import { compareNames } from "./ParticipantPicker";
+
+interface Props {
+  name: string;
+  /** The options, by id. */
+  options: Map<string, { id: string; name: string }>;
+  /** The selected ids. An empty list means all. */
+  selected: string[];
+  onSelect: (ids: string[]) => void;
+}
+
+/** A multi-select menu with an "All" option. */
+export function MultiSelect({ name, options, selected, onSelect }: Props) {
+  const all = [...options.values()].sort((a, b) => compareNames(a.name, b.name));
+  const summary = selected.length ? t.list(selected.map((id) => options.get(id)?.name ?? id)) : t.cluster.tokens.all;
+  const toggle = (id: string) => onSelect(selected.includes(id) ? selected.filter((item) => item !== id) : [...selected, id]);
+  return (
+    <Menu
+      name={name}
+      button={
+        <>
+          <span class="unseen">{name}: </span>
+          <span class="cut">{summary}</span>
+          <Icon name="down" />
+        </>
+      }
+    >
+      {() => (
+        <div class="choices">
+          <button type="button" aria-pressed={!selected.length} onClick={() => onSelect([])}>
+            {t.cluster.tokens.all}
+          </button>
+          {all.map((item) => (
+            <button key={item.id} type="button" aria-pressed={selected.includes(item.id)} onClick={() => toggle(item.id)}>
+              <span class="cut">{item.name}</span>
+            </button>
+          ))}
+        </div>
+      )}
+    </Menu>
+  );
+}

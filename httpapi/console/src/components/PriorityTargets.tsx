@@ -1,0 +1,69 @@
+import type { ServiceLevel } from "../../client/rondo";
+import { interpolate, t } from "../texts";
+import { InlineLabel, NumberField, SettingButtonRow } from "./formControls";
+
+type Entry = NonNullable<ServiceLevel["by_priority"]>[number];
+
+interface Props {
+  level: Pick<ServiceLevel, "by_priority" | "within_seconds">;
+  onChange: (entries: Entry[]) => void;
+  fieldErrors: Record<string, string>;
+}
+
+/** The times of a service level target for higher priorities. */
+export function PriorityTargets({ level, onChange, fieldErrors }: Props) {
+  // During a rolling upgrade, an older node may respond without the list.
+  const entries = level.by_priority ?? [];
+  const unused = [9, 8, 7, 6, 5, 4, 3, 2, 1].find((priority) => !entries.some((entry) => entry.priority === priority));
+  const change = (at: number, part: Partial<Entry>) =>
+    onChange(entries.map((entry, index) => (index === at ? { ...entry, ...part } : entry)));
+  const fieldError = Object.entries(fieldErrors).find(([pointer]) => pointer.startsWith("/service_level/by_priority"))?.[1];
+  return (
+    <>
+      <SettingButtonRow name={t.sla.byPriority} hint={t.sla.byPriorityHint} error={fieldError}>
+        <button
+          type="button"
+          class="button"
+          disabled={!unused}
+          onClick={() =>
+            unused && onChange([...entries, { priority: unused, within_seconds: level.within_seconds, next_within_seconds: null }])
+          }
+        >
+          {t.sla.addPriority}
+        </button>
+      </SettingButtonRow>
+      {entries.map((entry, at) => (
+        <div key={at} class="setting entry">
+          <InlineLabel name={t.sla.fromPriority}>
+            <NumberField value={entry.priority} onChange={(n) => change(at, { priority: n ?? 0 })} min={1} max={9} />
+          </InlineLabel>
+          <InlineLabel name={t.sla.firstReply}>
+            <NumberField
+              value={entry.within_seconds}
+              onChange={(n) => change(at, { within_seconds: n ?? 0 })}
+              min={1}
+              unit={t.setup.seconds}
+            />
+          </InlineLabel>
+          <InlineLabel name={t.sla.laterReplies}>
+            <NumberField
+              value={entry.next_within_seconds}
+              onChange={(next_within_seconds) => change(at, { next_within_seconds })}
+              min={1}
+              placeholder="–"
+              unit={t.setup.seconds}
+            />
+          </InlineLabel>
+          <button
+            type="button"
+            class="button"
+            aria-label={interpolate(t.sla.removePriority, { priority: String(entry.priority) })}
+            onClick={() => onChange(entries.filter((_, index) => index !== at))}
+          >
+            {t.sla.remove}
+          </button>
+        </div>
+      ))}
+    </>
+  );
+}

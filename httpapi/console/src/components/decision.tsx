@@ -1,0 +1,92 @@
+import type { ComponentChildren } from "preact";
+import type { Decision } from "../../client/rondo";
+import { customerName } from "../data/customers";
+import { actorName, agentName, teamName } from "../data/directory";
+import { routeUrl } from "../shell/route";
+import { findScreen } from "../shell/screens";
+import { interpolate, t } from "../texts";
+import { formatClockTime } from "../texts/times";
+import { Interpolate } from "./Interpolate";
+import { Timestamp } from "./time";
+
+/** The customer's name as a link to the conversation's timeline. */
+export function CustomerLink({ conversation }: { conversation: string | null }) {
+  const name = <bdi>{customerName(conversation)}</bdi>;
+  if (!conversation || !findScreen("story")) return <b>{name}</b>;
+  return (
+    <a href={routeUrl("story", conversation)}>
+      <b>{name}</b>
+    </a>
+  );
+}
+
+/** Summarises a decision in one line. */
+export function DecisionHeadline({ decision }: { decision: Decision }) {
+  const placeholders: Record<string, ComponentChildren> = {
+    customer: <CustomerLink conversation={decision.conversation} />,
+    agent: <b>{agentName(decision.offered_to ?? decision.assignee)}</b>,
+    team: <bdi>{teamName(decision.team)}</bdi>,
+  };
+  return <Interpolate text={decisionHeadline(decision)} values={placeholders} />;
+}
+
+function decisionHeadline(decision: Decision): string {
+  if (decision.offered_to) return t.decision.offered;
+  if (decision.assignee) return t.decision.to;
+  if (decision.kind === "unassign") return t.decision.held;
+  return decision.team ? t.decision.waits : t.decision.waitsAnywhere;
+}
+
+const maxNamed = 3;
+
+/** Returns the reason for a decision, including the skipped agents. */
+export function explainDecision(decision: Decision): string {
+  const team = teamName(decision.team);
+  const noted = (["turn_credited", "fewest_given"] as const).find((note) => decision.notes.includes(note));
+  const method = noted ? t.quotas.how[noted] : t.decision.how[decision.offered_to ? "rotation" : decision.kind];
+  const cause = decision.assignee || decision.offered_to ? "" : (t.cause[decision.reason ?? ""] ?? "");
+  const explanation = decision.said ? interpolate(t.decision.said, { said: decision.said.replaceAll("_", " ") }) : "";
+  const placeholders = { by: actorName(decision.actor), before: agentName(decision.previous_assignee), team };
+  const all = [
+    interpolate(method ?? "", placeholders),
+    decision.kind === "unassign" ? "" : interpolate(cause, placeholders),
+    describeSkipped(decision),
+    explanation,
+  ];
+  return all.filter(Boolean).join(", ");
+}
+
+function describeSkipped(decision: Decision): string {
+  const people = decision.passed_over
+    .slice(0, maxNamed)
+    .map((passed) =>
+      interpolate(t.decision.skippedAgent, { agent: agentName(passed.agent), reason: t.reason[passed.reason] ?? passed.reason }),
+    );
+  const counted = Object.values(decision.passed_over_counts).reduce((sum, n) => sum + n, 0);
+  const more = Math.max(decision.passed_over.length, counted) - people.length;
+  if (more > 0) people.push(t.decision.skippedMore(more));
+  return people.length ? interpolate(t.decision.skipped, { people: t.list(people) }) : "";
+}
+
+/** Replaces the UTC times in a sentence from the API with local times. */
+export const withLocalTimes = (sentence: string) =>
+  sentence.replace(/(\d{4}-\d\d-\d\d) (\d\d:\d\d:\d\d) UTC/g, (_, day, time) => formatClockTime(`${day}T${time}Z`));
+
+/** Classifies a decision for display: a turn, a wait, or neither. */
+export function DecisionDot({ decision }: { decision: Decision | null }) {
+  const waits = decision && !decision.assignee && !decision.offered_to && decision.kind !== "unassign";
+  return <span class={decision?.consumed_turn ? "dot turn" : waits ? "dot waits" : "dot"} />;
+}
+
+export function DecisionLine({ decision, isNew }: { decision: Decision; isNew: boolean }) {
+  return (
+    <li class={isNew ? "new" : ""} data-decision={decision.id}>
+      <DecisionDot decision={decision} />
+      <span>
+        <DecisionHeadline decision={decision} />
+      </span>
+      <Timestamp class="small dim" time={decision.at} />
+      <span class="why">{explainDecision(decision)}</span>
+    </li>
+  );
+}

@@ -1,0 +1,61 @@
+import { type CallName, type Calls, type Given, NoAnswer, type Problem, Refusal } from "../../client/rondo";
+import { showToast } from "../shell/toast";
+import { interpolate, t } from "../texts";
+import { api } from "./api";
+import { agentName } from "./directory";
+import { writeRequest } from "./writeRequest";
+
+interface ActionFeedback<N extends CallName> {
+  /** The toast shown if the write changed something. A function derives it from the response, and can report no change. */
+  successMessage?: string | ((response: Calls[N]["answer"]) => string | { unchanged: string });
+  /** Undoes the change. It receives the response. */
+  undo?: (response: Calls[N]["answer"]) => void;
+  /** The expected revision. The write is rejected if the resource has changed since. */
+  seenRevision?: number;
+}
+
+/** Operations on these resources emit an event for every change, so a write without an event changed nothing. */
+const emitsEvents = /^\w+ \/v1\/(accounts|agents|contacts|conversations|decisions|groups|inboxes|offers|rules|schedules|teams|views)\//;
+const emitsNoEvents = /\/(sessions|invite|identity|calendar|heartbeat|qualify|read)$/;
+
+/**
+ * Sends a write, retrying with the same idempotency key while no node responds, and shows the outcome in a
+ * toast. A write that changed nothing says so instead, and offers no undo, which would revert an earlier change.
+ * Returns whether the write succeeded.
+ */
+export async function runAction<N extends CallName>(name: N, args: Given<N>, feedback: ActionFeedback<N> = {}): Promise<boolean> {
+  const request = writeRequest(name, args);
+  const { successMessage, undo, seenRevision } = feedback;
+  let response: Calls[N]["answer"] | undefined;
+  try {
+    const { data, eventless } = await api.call(name, args, seenRevision === undefined ? {} : { match: `"${seenRevision}"` });
+    response = data;
+    if (eventless && emitsEvents.test(name) && !emitsNoEvents.test(name)) {
+      if (successMessage) showToast(t.actions.unchanged);
+      return true;
+    }
+  } catch (error) {
+    if (!(error instanceof NoAnswer && error.outcome === "committed")) {
+      showToast(describeError(error));
+      return false;
+    }
+  }
+  const text = typeof successMessage === "function" ? response && successMessage(response) : successMessage;
+  if (!text) return true;
+  if (typeof text !== "string") showToast(text.unchanged);
+  else showToast(text, undo && response !== undefined ? { name: t.actions.undo, run: () => undo(response) } : undefined, request);
+  return true;
+}
+
+function describeError(error: unknown): string {
+  if (error instanceof Refusal) return describeRejection(error.problem);
+  return error instanceof NoAnswer && error.outcome === "unknown" ? t.actions.unknown : t.actions.failed;
+}
+
+/** Returns the message for a rejection. If another agent claimed first, it names that agent. */
+export function describeRejection(problem: Problem): string {
+  if (problem.code === "already_assigned" && problem.assignee)
+    return interpolate(t.actions.tooLate, { agent: agentName(problem.assignee) });
+  if (problem.code === "offer_ended") return t.actions.offerEnded;
+  return problem.errors?.[0]?.detail ?? problem.detail;
+}

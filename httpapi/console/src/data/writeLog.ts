@@ -1,0 +1,22 @@
+import { signal } from "@preact/signals";
+import type { CallName, Given } from "../../client/rondo";
+import { describeRequest, type RequestDescription } from "./requestDescription";
+
+/** The writes made from this tab, oldest first. */
+export const writeLog = signal<RequestDescription[]>([]);
+
+const maxEntries = 200;
+
+/** Dry runs and background requests, which are left out of the script. */
+const unloggedOperations = /\/(preview|lint|try|simulations|staffing|read|sign-out)$/;
+
+/** Secrets must never appear in the script. */
+const containsSecret = (body: unknown) => typeof body === "object" && body !== null && ("secret" in body || "secrets" in body);
+
+export function logWrite<N extends CallName>(name: N, args: Given<N>): void {
+  if (!unloggedOperations.test(name) && !containsSecret(args.body)) logWrites([describeRequest(name, args)]);
+}
+
+export function logWrites(writes: RequestDescription[]): void {
+  writeLog.value = [...writeLog.value, ...writes].slice(-maxEntries);
+}

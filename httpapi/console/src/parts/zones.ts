@@ -1,5 +1,0 @@
-/** Returns the names of all time zones, including the chosen one. */
-export const zones = (chosen: string): Record<string, string> => {
-  const all = [...new Set([chosen, "UTC", ...Intl.supportedValuesOf("timeZone")])];
-  return Object.fromEntries(all.map((zone) => [zone, zone.replaceAll("_", " ")]));
-};

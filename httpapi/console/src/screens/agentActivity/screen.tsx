@@ -1,0 +1,10 @@
+import type { Screen } from "../../shell/screens";
+import { t } from "../../texts";
+import { AgentActivity } from "./AgentActivity";
+
+export const screen: Screen = {
+  route: "person",
+  title: () => t.agentActivity.title,
+  permission: "decisions.read",
+  View: ({ rest }) => <AgentActivity key={rest[0]} id={rest[0] ?? ""} />,
+};

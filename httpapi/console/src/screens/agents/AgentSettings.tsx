@@ -1,0 +1,251 @@
+import { useState } from "preact/hooks";
+import type { Agent } from "../../../client/rondo";
+import { StatusIcon } from "../../components/Avatar";
+import { setPresence } from "../../components/AwaySetting";
+import { CommaListField, findListError } from "../../components/CommaListField";
+import { EditableTitle } from "../../components/EditableTitle";
+import { InlineLabel, NumberField, Select, SettingRow, Switch } from "../../components/formControls";
+import { SaveBar } from "../../components/SaveBar";
+import { runAction } from "../../data/actions";
+import { api, currentAgentId, currentUser, hasPermission } from "../../data/api";
+import { baseUrl } from "../../data/baseUrl";
+import { clusterNow } from "../../data/clock";
+import { agentLoadUrl } from "../../data/conversationFilter";
+import { teamName } from "../../data/directory";
+import { formatError, useDraft } from "../../data/draft";
+import { canAdminister, canSupervise } from "../../data/roles";
+import { writeRequest } from "../../data/writeRequest";
+import { routeUrl } from "../../shell/route";
+import { findScreen } from "../../shell/screens";
+import { interpolate, t } from "../../texts";
+import { languageName, PresenceLabel } from "./agentLabels";
+import { DeleteAgent, RedistributeHoldings, useHoldings } from "./Holdings";
+import { NotificationPreferences } from "./NotificationPreferences";
+import { ReassignActions } from "./ReassignActions";
+
+function toForm({ name, email, role, onboarded, suspended, languages, skills, skill_levels, regions, limits }: Agent) {
+  return { name, email, role, onboarded, suspended, languages, skills, skill_levels, regions, open: limits.open };
+}
+
+type AgentForm = ReturnType<typeof toForm>;
+
+/** An agent's status and settings. */
+export function AgentSettings({ agent }: { agent: Agent }) {
+  const path = { id: agent.id };
+  const draft = useDraft({
+    subject: `agents/${agent.id}`,
+    row: agent,
+    toForm,
+    read: async () => (await api.call("GET /v1/agents/{id}", { path })).data,
+    change: (form, changed) => {
+      const plainFields = changed.filter((key) => key !== "open").map((key) => [key, form[key]]);
+      // A merge patch keeps the levels that it does not name, so those of removed skills are cleared.
+      const levels = Object.keys({ ...agent.skill_levels, ...form.skill_levels }).map((skill) => [
+        skill,
+        form.skills.includes(skill) ? form.skill_levels[skill] : null,
+      ]);
+      const relevels = levels.length > 0 && changed.some((key) => key === "skills" || key === "skill_levels");
+      const body = {
+        ...Object.fromEntries(plainFields),
+        ...(relevels && { skill_levels: Object.fromEntries(levels) }),
+        ...(changed.includes("open") && { limits: { open: form.open } }),
+      };
+      return writeRequest("PATCH /v1/agents/{id}", { path, body });
+    },
+  });
+  return (
+    <>
+      <header class="head">
+        <EditableTitle
+          backLink={["people", t.agents.title]}
+          name={draft.form.name}
+          onChange={canAdminister() ? (name) => draft.set({ name }) : undefined}
+        />
+        {!canAdminister() && <p class="soft">{t.agents.readOnly}</p>}
+      </header>
+      <div class="form">
+        <div>
+          {(canSupervise() || agent.id === currentAgentId()) && <StatusControls agent={agent} />}
+          <fieldset disabled={!canAdminister()}>
+            <AgentFields form={draft.form} onChange={draft.set} fieldErrors={draft.fieldErrors} />
+            {canAdminister() && <AccountActions agent={agent} />}
+            <SaveBar draft={draft} names={{ ...t.agents.fields, skill_levels: t.accounts.levels }} formatValue={formatFieldValue} />
+          </fieldset>
+          {(canSupervise() || agent.id === currentAgentId()) && <NotificationPreferences agent={agent} />}
+        </div>
+        <AgentSummary agent={agent} />
+      </div>
+    </>
+  );
+}
+
+function formatFieldValue(field: keyof AgentForm, value: unknown): string {
+  if (field === "role") return t.agents.roles[String(value)] ?? String(value);
+  if (field === "skill_levels")
+    return Object.entries(value as object)
+      .map((pair) => pair.join(" "))
+      .join(", ");
+  if (typeof value === "boolean") return value ? t.setup.on : t.setup.off;
+  return Array.isArray(value) ? value.join(", ") : String(value ?? "–");
+}
+
+const minute = 60_000;
+
+/** Sets the agent's status immediately, optionally for a limited time. */
+function StatusControls({ agent }: { agent: Agent }) {
+  const [minutes, setMinutes] = useState("0");
+  const become = (status: Agent["presence"]["status"]) => {
+    const until = status !== "available" && minutes !== "0" ? new Date(clusterNow() + Number(minutes) * minute).toISOString() : null;
+    void setPresence(agent, status, { until });
+  };
+  return (
+    <section class="row wrap statuses" aria-label={t.agents.status}>
+      {(["available", "in_break", "away", "unavailable"] as const).map((status) => (
+        <button key={status} type="button" class="button" aria-pressed={agent.presence.status === status} onClick={() => become(status)}>
+          <StatusIcon status={status} />
+          {t.status[status]}
+        </button>
+      ))}
+      <InlineLabel name={t.agents.until}>
+        <Select
+          value={minutes}
+          options={{ 0: t.agents.open_end, 15: t.span.minutes(15), 60: t.span.hours(1, 0), 240: t.span.hours(4, 0), 1440: t.span.days(1) }}
+          onSelect={(value) => setMinutes(String(value))}
+        />
+      </InlineLabel>
+    </section>
+  );
+}
+
+interface FieldsProps {
+  form: AgentForm;
+  onChange: (change: Partial<AgentForm>) => void;
+  fieldErrors: Record<string, string>;
+}
+
+function AgentFields({ form, onChange, fieldErrors }: FieldsProps) {
+  const { fields, hints, roles } = t.agents;
+  // Only these three roles can be assigned. An agent who has another role still shows it.
+  const shown = Object.fromEntries(["agent", "supervisor", "admin", form.role].map((role) => [role, roles[role] ?? role])) as Record<
+    Agent["role"],
+    string
+  >;
+  return (
+    <section>
+      <SettingRow name={fields.email} error={fieldErrors["/email"]}>
+        <input type="email" value={form.email ?? ""} onInput={(event) => onChange({ email: event.currentTarget.value || null })} />
+      </SettingRow>
+      <SettingRow name={fields.role} hint={hints.role} error={fieldErrors["/role"]}>
+        <Select value={form.role} options={shown} onSelect={(role) => onChange({ role })} />
+      </SettingRow>
+      <SettingRow name={fields.onboarded} hint={hints.onboarded}>
+        <Switch checked={form.onboarded} onChange={(onboarded) => onChange({ onboarded })} />
+      </SettingRow>
+      <SettingRow name={fields.suspended} hint={hints.suspended}>
+        <Switch checked={form.suspended} onChange={(suspended) => onChange({ suspended })} />
+      </SettingRow>
+      <SettingRow name={fields.open} error={fieldErrors["/limits/open"]}>
+        <NumberField value={form.open} onChange={(open) => onChange({ open })} min={1} placeholder={t.setup.noLimit} />
+      </SettingRow>
+      {(["languages", "skills", "regions"] as const).map((key) => (
+        <SettingRow
+          key={key}
+          name={fields[key]}
+          hint={(key === "languages" && form.languages.map(languageName).join(", ")) || hints[key]}
+          error={findListError(fieldErrors, `/${key}`)}
+        >
+          <CommaListField values={form[key]} onChange={(words) => onChange({ [key]: words })} />
+        </SettingRow>
+      ))}
+      {form.skills.map((skill) => (
+        <SettingRow key={skill} name={interpolate(t.accounts.levelOf, { skill })} error={fieldErrors[`/skill_levels/${skill}`]}>
+          <NumberField
+            value={form.skill_levels[skill] ?? 1}
+            onChange={(level) => onChange({ skill_levels: { ...form.skill_levels, [skill]: level ?? 1 } })}
+            min={1}
+            max={10}
+          />
+        </SettingRow>
+      ))}
+    </section>
+  );
+}
+
+/** Account actions: invite, sign out and delete. */
+function AccountActions({ agent }: { agent: Agent }) {
+  const [link, setLink] = useState("");
+  const holdings = useHoldings(agent.id);
+  const path = { id: agent.id };
+  const invite = async () => {
+    try {
+      const response = await api.call("POST /v1/agents/{id}/invite", { path: { id: agent.id }, body: {} });
+      setLink(response.data.path ? baseUrl + response.data.path : "");
+    } catch (error) {
+      setLink(formatError(error));
+    }
+  };
+  const signOut = () =>
+    runAction("DELETE /v1/agents/{id}/sessions", { path }, { successMessage: interpolate(t.agents.signedOut, { agent: agent.name }) });
+  return (
+    <>
+      {holdings && <RedistributeHoldings holdings={holdings} />}
+      <section class="part">
+        <p class="row wrap">
+          <button type="button" class="button" onClick={invite}>
+            {t.agents.invite}
+          </button>
+          {currentUser.value?.controlled && hasPermission("sessions.end") && (
+            <button type="button" class="button" onClick={signOut}>
+              {t.agents.signOut}
+            </button>
+          )}
+          <DeleteAgent agent={agent} holdings={holdings} />
+        </p>
+        <p class="link-made" role="status">
+          {link && (
+            <>
+              {interpolate(t.agents.linkIs, { id: agent.id })} <code>{link}</code>
+            </>
+          )}
+        </p>
+      </section>
+    </>
+  );
+}
+
+function AgentSummary({ agent }: { agent: Agent }) {
+  return (
+    <aside class="side">
+      <p>
+        <PresenceLabel agent={agent} />
+      </p>
+      <p>
+        <a class="link" href={agentLoadUrl(agent.id)}>
+          {t.agents.has(agent.open)}
+        </a>
+      </p>
+      {agent.open > 0 && <ReassignActions agent={agent} />}
+      <p class="soft">
+        {agent.teams.map((team, index) => (
+          <span key={team}>
+            {index > 0 && ", "}
+            <a class="link" href={routeUrl("teams", team)}>
+              {teamName(team)}
+            </a>
+          </span>
+        ))}
+        {!agent.teams.length && t.agents.noTeam}
+      </p>
+      <p class="soft">
+        {t.agents.id} <code>{agent.id}</code>
+      </p>
+      {findScreen("person") && (
+        <p>
+          <a class="link" href={routeUrl("person", agent.id)}>
+            {t.agents.day}
+          </a>
+        </p>
+      )}
+    </aside>
+  );
+}

@@ -1,0 +1,87 @@
+import { CreateForm } from "../../components/CreateForm";
+import { NotFound } from "../../components/NotFound";
+import { compareNames } from "../../components/ParticipantPicker";
+import { api } from "../../data/api";
+import { createWithUniqueId } from "../../data/createResource";
+import { agentName, agents } from "../../data/directory";
+import { groups } from "../../data/groups";
+import { canAdminister } from "../../data/roles";
+import { routeUrl, routeUrlWithParams } from "../../shell/route";
+import { t } from "../../texts";
+import { AgentSettings } from "./AgentSettings";
+import { GroupSettings } from "./GroupSettings";
+import { RedistributeHoldings, useHoldings } from "./Holdings";
+import "./agents.css";
+import { AgentTable } from "./AgentTable";
+
+/** The page of an agent who does not exist, with whatever a deleted agent still owns. */
+function DeletedAgentPage({ id }: { id: string }) {
+  const holdings = useHoldings(id);
+  return (
+    <>
+      <NotFound backLink={["people", t.agents.title]} text={t.agents.notFound} />
+      {holdings?.deleted && <RedistributeHoldings holdings={holdings} />}
+    </>
+  );
+}
+
+/** The list of agents and groups, or the settings of one. */
+export function AgentsScreen({ rest: [id, group] }: { rest: string[] }) {
+  const found = group !== undefined ? groups.value.get(group) : undefined;
+  if (found) return <GroupSettings key={found.id} group={found} />;
+  const agent = id && group === undefined ? agents.value.get(id) : undefined;
+  if (agent) return <AgentSettings key={agent.id} agent={agent} />;
+  if (id && group === undefined) return <DeletedAgentPage key={id} id={id} />;
+  if (id) return <NotFound key={group ?? id} backLink={["people", t.agents.title]} text={t.agents.notFound} />;
+  const all = [...agents.value.values()].sort((a, b) => compareNames(a.name, b.name));
+  const free = all.filter((agent) => agent.presence.status === "available").length;
+  return (
+    <>
+      <header class="head">
+        <h1>{t.agents.title}</h1>
+        {all.length > 0 && (
+          <a class="link soft" href={routeUrlWithParams("people", { status: "available" })}>
+            {t.agents.available(free, all.length)}
+          </a>
+        )}
+      </header>
+      {all.length > 0 ? <AgentTable all={all} /> : <p class="soft">{t.agents.none}</p>}
+      {canAdminister() && <CreateForm name={t.agents.create} field={t.agents.name} create={createAgent} />}
+      <GroupList />
+    </>
+  );
+}
+
+async function createAgent(name: string): Promise<void> {
+  const response = await createWithUniqueId(name, (id) =>
+    api.call("PUT /v1/agents/{id}", { path: { id }, body: { name } }, { create: true }),
+  );
+  location.hash = routeUrl("people", response.data.id);
+}
+
+function GroupList() {
+  const all = [...groups.value.values()].sort((a, b) => compareNames(a.name, b.name));
+  const create = async (name: string) => {
+    const response = await createWithUniqueId(name, (id) =>
+      api.call("PUT /v1/groups/{id}", { path: { id }, body: { name } }, { create: true }),
+    );
+    location.hash = routeUrl("people", "groups", response.data.id);
+  };
+  return (
+    <section class="part">
+      <h2>{t.agents.groups}</h2>
+      <p class="soft">{t.agents.aboutGroups}</p>
+      <ul class="rows">
+        {all.map((group) => (
+          <li key={group.id}>
+            <a href={routeUrl("people", "groups", group.id)}>
+              <b>{group.name}</b>
+            </a>
+            <span class="soft grow">{t.list(group.members.map((listedAgent) => agentName(listedAgent.agent)))}</span>
+          </li>
+        ))}
+      </ul>
+      {canAdminister() && <CreateForm name={t.agents.createGroup} field={t.agents.groupName} create={create} />}
+    </section>
+  );
+}

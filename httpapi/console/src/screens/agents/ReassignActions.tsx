@@ -1,0 +1,35 @@
+import type { Agent } from "../../../client/rondo";
+import { ConfirmButton } from "../../components/ContactActions";
+import { runAction } from "../../data/actions";
+import { currentAgentId, hasPermission } from "../../data/api";
+import { conversationsUrl } from "../../data/conversationFilter";
+import { canSupervise } from "../../data/roles";
+import { interpolate, t } from "../../texts";
+
+/** The two ways to hand over an absent agent's conversations: release them all, or choose in the list where they go. */
+export function ReassignActions({ agent }: { agent: Agent }) {
+  const placeholders = { agent: agent.name };
+  const release = () =>
+    runAction(
+      "POST /v1/agents/{id}/release",
+      { path: { id: agent.id }, body: { to: "requeue" } },
+      { successMessage: interpolate(t.agents.released, placeholders) },
+    );
+  return (
+    <div class="row wrap hand-over">
+      {(canSupervise() || agent.id === currentAgentId()) && hasPermission("agents.presence") && (
+        <ConfirmButton
+          name={t.agents.release}
+          question={interpolate(t.lists.releasing, placeholders)}
+          confirmLabel={t.lists.releaseNow}
+          run={release}
+        />
+      )}
+      {hasPermission("conversations.assign") && (
+        <a class="button" href={conversationsUrl({ assignee: agent.id, select: "all" })}>
+          {t.lists.reassignAll}
+        </a>
+      )}
+    </div>
+  );
+}

@@ -1,0 +1,95 @@
+import { useEffect, useRef, useState } from "preact/hooks";
+import type { AuditEntry } from "../../../client/rondo";
+import { InlineLabel, Select } from "../../components/formControls";
+import { Timestamp } from "../../components/time";
+import { actorName, agents } from "../../data/directory";
+import { formatError } from "../../data/draft";
+import { interpolate, t } from "../../texts";
+import { type AuditFilters, type AuditPage, fetchAuditPage } from "./auditLines";
+
+/** The audit log, merged from all nodes. */
+export function AuditLog() {
+  const texts = t.cluster.audit;
+  const [filters, setFilters] = useState<AuditFilters>({ actor: "", outcome: "any" });
+  const [read, setRead] = useState<AuditPage>();
+  const [busy, setBusy] = useState(false);
+  const [error, setError] = useState("");
+  const expected = useRef(filters);
+  const loadMore = async (from: AuditPage | undefined) => {
+    expected.current = filters;
+    setBusy(true);
+    setError("");
+    try {
+      const next = await fetchAuditPage(filters, from?.before ?? "");
+      if (expected.current !== filters) return; // the filters changed during the request
+      setRead({ ...next, lines: [...(from?.lines ?? []), ...next.lines] });
+    } catch (error) {
+      setError(formatError(error));
+    }
+    setBusy(false);
+  };
+  useEffect(() => void loadMore(undefined), [filters]);
+  const people = Object.fromEntries([...agents.value.values()].map(({ id, name }) => [`agent:${id}`, name]));
+  return (
+    <div class="access">
+      <p class="soft">{texts.description}</p>
+      <div class="row wrap filters">
+        <InlineLabel name={texts.who}>
+          <Select
+            value={filters.actor}
+            options={{ "": texts.anybody, ...people }}
+            onSelect={(actor) => setFilters({ ...filters, actor })}
+          />
+        </InlineLabel>
+        <InlineLabel name={texts.outcome}>
+          <Select value={filters.outcome} options={texts.outcomes} onSelect={(outcome) => setFilters({ ...filters, outcome })} />
+        </InlineLabel>
+      </div>
+      {read && read.silent.length > 0 && <p>{interpolate(texts.unreachable, { nodes: t.list(read.silent) })}</p>}
+      <ol class="audit">
+        {read?.lines.map((line) => (
+          <AuditRow key={line.node + line.time} line={line} />
+        ))}
+      </ol>
+      <p class="wrong" role="alert">
+        {error}
+      </p>
+      {read && !read.before && <p class="soft">{texts.none}</p>}
+      {read?.before && (
+        <button type="button" class="button" aria-disabled={busy} onClick={() => !busy && loadMore(read)}>
+          {texts.more}
+        </button>
+      )}
+    </div>
+  );
+}
+
+function AuditRow({ line }: { line: AuditEntry }) {
+  const { time, actor, via, address, node, outcome, code } = line;
+  const texts = t.cluster.audit;
+  return (
+    <li>
+      <Timestamp time={time} class="dim" />
+      <span>
+        <b>{actorName(actor)}</b> {describeAuditedRequest(line)}
+        {outcome !== "done" && (
+          <span class="late">
+            {" "}
+            {texts.outcomes[outcome]} ({code})
+          </span>
+        )}
+      </span>
+      <span class="small dim">{[via !== "asserted" && via, interpolate(texts.from, { address, node })].filter(Boolean).join(", ")}</span>
+    </li>
+  );
+}
+
+/** Describes a request from its method and route. */
+function describeAuditedRequest({ method, route, outcome, ids = {} }: AuditEntry): string {
+  const parts = route.replace(/^\/v1\//, "").split("/");
+  const action = method === "POST" && parts.length > 1 ? (parts.pop() ?? "") : "";
+  const resource = parts.map((part) => part.replace(/^\{(.*)\}$/, (all, name) => ids[name] ?? all)).join("/");
+  if (outcome !== "done") return interpolate(t.cluster.audit.attempted, { method, what: action ? `${resource}/${action}` : resource });
+  const texts = t.cluster.audit.did;
+  return interpolate(texts[action] ?? texts[action || method !== "POST" ? method : "PUT"] ?? method, { what: resource, deed: action });
+}

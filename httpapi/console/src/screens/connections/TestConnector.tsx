@@ -1,0 +1,75 @@
+import { useState } from "preact/hooks";
+import type { Connector, ConnectorTrialResult } from "../../../client/rondo";
+import { AssignmentPreview } from "../../components/AssignmentPreview";
+import { api } from "../../data/api";
+import { formatError } from "../../data/draft";
+import { t } from "../../texts";
+import { capitalize } from "./ConnectorStatus";
+
+/** Dry-runs a sample message through a connector and shows who would be assigned. */
+export function TestConnector({ connector: { id, kind } }: { connector: Connector }) {
+  const texts = t.connections.in;
+  const [result, setResult] = useState<ConnectorTrialResult>();
+  const [sample, setSample] = useState("");
+  const [error, setError] = useState("");
+  const [busy, setBusy] = useState(false);
+  const send = async () => {
+    if (busy) return;
+    setBusy(true);
+    setError("");
+    try {
+      setResult((await api.call("POST /v1/connectors/{id}/test", { path: { id }, body: sample.trim() ? { sample } : {} })).data);
+    } catch (error) {
+      setResult(undefined);
+      setError(formatError(error));
+    }
+    setBusy(false);
+  };
+  return (
+    <div class="trial">
+      {kind === "generic" && (
+        <label>
+          {texts.sample}
+          <textarea rows={4} spellcheck={false} value={sample} onInput={(event) => setSample(event.currentTarget.value)} />
+        </label>
+      )}
+      <p class="row wrap deeds">
+        <button type="button" class="button" onClick={send} aria-disabled={busy}>
+          {texts.try}
+        </button>
+        <span class="small dim">{texts.tryHint}</span>
+      </p>
+      <div role="status">{result && <ConnectorTestResult result={result} />}</div>
+      <p class="wrong" role="alert">
+        {error}
+      </p>
+    </div>
+  );
+}
+
+function ConnectorTestResult({ result: { missing: all, preview, explanation } }: { result: ConnectorTrialResult }) {
+  const texts = t.connections.in;
+  const missing = all.filter((connectorMissing) => !preview || connectorMissing.code !== "nobody"); // the preview already explains this
+  return (
+    <>
+      {missing.length > 0 && (
+        <>
+          <p class="late">{texts.first}</p>
+          <ul class="missing">
+            {missing.map((connectorMissing) => (
+              <li key={connectorMissing.code + connectorMissing.name}>{describeMissingStep(connectorMissing)}</li>
+            ))}
+          </ul>
+        </>
+      )}
+      {preview ? <AssignmentPreview decision={preview.decision} /> : <p>{explanation}</p>}
+    </>
+  );
+}
+
+/** Describes a missing setup step, using the labels of the setup form where possible. */
+function describeMissingStep({ code, name, detail }: ConnectorTrialResult["missing"][number]) {
+  const texts = t.connections.in;
+  const secret = texts.secrets[name];
+  return code === "no_secret" && secret ? `${secret}: ${texts.stepBelow}` : `${capitalize(detail)}.`;
+}

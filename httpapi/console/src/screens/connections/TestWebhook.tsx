@@ -1,0 +1,47 @@
+import type { ComponentChildren } from "preact";
+import { useState } from "preact/hooks";
+import type { WebhookTest } from "../../../client/rondo";
+import { api } from "../../data/api";
+import { formatError } from "../../data/draft";
+import { interpolate, t } from "../../texts";
+import { describeDeliveryFailure } from "./failure";
+
+interface Props {
+  id: string;
+  /** Additional actions. */
+  children: ComponentChildren;
+}
+
+/** Sends a test event and shows the result. */
+export function TestWebhook({ id, children }: Props) {
+  const texts = t.connections.out;
+  const [message, setMessage] = useState("");
+  const [busy, setBusy] = useState(false);
+  const send = async () => {
+    if (busy) return;
+    setBusy(true);
+    setMessage(texts.testing);
+    try {
+      setMessage(describeTestResult((await api.call("POST /v1/webhooks/{id}/test", { path: { id } })).data));
+    } catch (error) {
+      setMessage(formatError(error));
+    }
+    setBusy(false);
+  };
+  return (
+    <p class="row wrap deeds">
+      <button type="button" class="button" onClick={send} aria-disabled={busy}>
+        {texts.test}
+      </button>
+      {children}
+      <span role="status">{message}</span>
+    </p>
+  );
+}
+
+function describeTestResult(test: WebhookTest): string {
+  const texts = t.connections.out;
+  return test.taken
+    ? interpolate(texts.delivered, { ms: String(test.took_ms) })
+    : interpolate(texts.notTaken, { reason: describeDeliveryFailure(test) });
+}

@@ -1,0 +1,31 @@
+import { Avatar, StatusIcon } from "../../components/Avatar";
+import { NoTeams } from "../../components/NoTeams";
+import { agents } from "../../data/directory";
+import { viewAs } from "../../data/viewAs";
+import { t } from "../../texts";
+
+/** Selects whose inbox to view while access control is off. The user keeps their permissions. */
+export function InboxAgentPicker() {
+  const all = [...agents.value.values()];
+  return (
+    <>
+      <header class="head">
+        <h1>{t.inbox.title}</h1>
+        {all.length > 0 && <p class="soft">{t.inbox.selectAgent}</p>}
+      </header>
+      {all.length === 0 && <NoTeams />}
+      <ul class="rows whose">
+        {all.map((agent) => (
+          <li key={agent.id}>
+            <Avatar agent={agent.id} />
+            <button type="button" class="link grow start" onClick={() => viewAs(agent.id, true)}>
+              {agent.name}
+            </button>
+            <StatusIcon status={agent.presence.status} />
+            <span class="small dim">{t.status[agent.presence.status]}</span>
+          </li>
+        ))}
+      </ul>
+    </>
+  );
+}

@@ -1,0 +1,59 @@
+import { Timestamp } from "../../components/time";
+import { runAction } from "../../data/actions";
+import { api, currentAgentId } from "../../data/api";
+import { customerName } from "../../data/customers";
+import { actorName, teamName } from "../../data/directory";
+import { useLive } from "../../data/live";
+import { NotificationSwitches } from "../../shell/NotificationSwitches";
+import { routeUrl } from "../../shell/route";
+import { interpolate, t } from "../../texts";
+
+/** These kinds follow the name after a colon. The others continue the sentence that the name starts. */
+const kindsAfterColon = ["waiting", "rule", "new_work"];
+
+/** An agent's notifications and notification settings. */
+export function Notifications() {
+  const path = { id: currentAgentId() };
+  const notifications = useLive(
+    "told",
+    async (freshness) => (await api.call("GET /v1/agents/{id}/notifications", { path, query: { limit: 100, ...freshness } })).data,
+    (event) => event.data.notices.length > 0 || event.type.startsWith("notifications."),
+  );
+  const rows = notifications.value?.items ?? [];
+  const newest = rows[0]?.id;
+  return (
+    <div class="told">
+      <p class="row wrap">
+        <NotificationSwitches class="row" />
+        {newest && Boolean(notifications.value?.unread) && (
+          <button
+            type="button"
+            class="button end"
+            onClick={() => void runAction("POST /v1/agents/{id}/notifications/read", { path, body: { up_to: newest } })}
+          >
+            {t.inbox.read}
+          </button>
+        )}
+      </p>
+      {notifications.value && !rows.length && <p class="empty">{t.inbox.notTold}</p>}
+      <ul class="rows">
+        {rows.map((row) => (
+          <li key={row.id} class={row.read ? "soft" : "unread"}>
+            <span class="grow">
+              {row.conversation ? (
+                <a href={routeUrl("story", row.conversation)}>
+                  <bdi>{customerName(row.conversation)}</bdi>
+                </a>
+              ) : (
+                row.team && teamName(row.team)
+              )}
+              {kindsAfterColon.includes(row.kind) ? ": " : " "}
+              {interpolate(t.notice[row.kind] ?? row.kind, { by: actorName(row.actor ?? "") })}
+            </span>
+            <Timestamp class="small dim" time={row.at} />
+          </li>
+        ))}
+      </ul>
+    </div>
+  );
+}

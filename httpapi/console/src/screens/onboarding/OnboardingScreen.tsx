@@ -1,0 +1,226 @@
+import { useEffect, useRef, useState } from "preact/hooks";
+import type { Agent, Rotation } from "../../../client/rondo";
+import { Select } from "../../components/formControls";
+import { Icon } from "../../components/Icon";
+import { Interpolate } from "../../components/Interpolate";
+import { compareNames } from "../../components/ParticipantPicker";
+import { Ring } from "../../components/Ring";
+import { agentName, agents, rings, teams } from "../../data/directory";
+import { formatError } from "../../data/draft";
+import { routeUrl } from "../../shell/route";
+import { interpolate, t } from "../../texts";
+import { FirstTeam, type NewAgent } from "./firstTeam";
+import "./onboarding.css";
+
+const strategies = ["round_robin", "least_open"] as const;
+
+/** Leaves out bots, and the admin account from `rondo init`, whose name is its id. */
+const takesTurns = (agent: Pick<Agent, "id" | "name" | "kind" | "role">) =>
+  agent.kind !== "bot" && !(agent.role === "admin" && agent.name === agent.id);
+
+/** The first-run screen: add agents and send a test message. */
+export function OnboardingScreen() {
+  const first = useRef(new FirstTeam()).current;
+  const [people, setPeople] = useState<NewAgent[]>(() =>
+    [...agents.value.values()].filter(takesTurns).map(({ id, name }) => ({ id, name })),
+  );
+  const [kind, setKind] = useState("sms");
+  const [strategy, setStrategy] = useState<(typeof strategies)[number]>("round_robin");
+  const [message, setMessage] = useState<{ agent: string | null; count: number }>();
+  const [error, setError] = useState("");
+  const [busy, setBusy] = useState(false);
+
+  if (teams.value.size && !first.team && !busy) return <ExistingSetupNotice />;
+  const ring = rings.value.get(first.team) ?? buildPreviewRing([...people].sort((a, b) => compareNames(a.name, b.name)));
+  const attempt = async (work: () => Promise<void>) => {
+    if (busy) return;
+    setBusy(true);
+    setError("");
+    await work().catch((error) => setError(formatError(error)));
+    setBusy(false);
+  };
+  const write = () =>
+    people.length > 0 &&
+    attempt(async () => {
+      await first.create({ people, team: t.onboarding.team, inbox: t.inboxes.kinds[kind] ?? kind, kind, strategy });
+      const count = (message?.count ?? 0) + 1;
+      setMessage({ agent: await first.sendTestMessage(interpolate(t.onboarding.customer, { n: String(count) })), count });
+    });
+  const tidy = () =>
+    attempt(async () => {
+      await first.closeTestConversations();
+      location.hash = routeUrl("now", first.team);
+    });
+  return (
+    <div class="begin">
+      <Ring ring={ring} offers={[]} />
+      <section>
+        <h1>{t.onboarding.who}</h1>
+        <p class="soft">{t.onboarding.how}</p>
+        <AgentNamesField people={people} fixed={first.team !== ""} onChange={setPeople} />
+        {!first.team && (
+          <p class="soft sentence">
+            <Interpolate
+              text={t.onboarding.share}
+              values={{
+                kind: <Select name={t.inboxes.fields.kind} value={kind} options={t.inboxes.kinds} onSelect={setKind} />,
+                strategy: (
+                  <Select
+                    name={t.teams.fields.strategy}
+                    value={strategy}
+                    options={{ round_robin: t.teams.options.strategy.round_robin, least_open: t.teams.options.strategy.least_open }}
+                    onSelect={setStrategy}
+                  />
+                ),
+              }}
+            />
+          </p>
+        )}
+        <button type="button" class="button main" aria-disabled={busy || !people.length} onClick={write}>
+          {message ? t.onboarding.another : t.onboarding.sendTest}
+        </button>
+        <p role="status" class="got">
+          {message &&
+            (message.agent ? (
+              <Interpolate
+                text={t.onboarding.has}
+                values={{
+                  agent: <b>{agentName(message.agent)}</b>,
+                  customer: interpolate(t.onboarding.customer, { n: String(message.count) }),
+                }}
+              />
+            ) : (
+              t.onboarding.waits
+            ))}
+        </p>
+        <p role="alert" class="wrong">
+          {error}
+        </p>
+        {message && (
+          <p class="row wrap">
+            <button type="button" class="button" aria-disabled={busy} onClick={tidy}>
+              {t.onboarding.closeTests}
+            </button>
+            <a class="link" href={routeUrl("teams", first.team)}>
+              {t.onboarding.settings}
+            </a>
+            <a class="link" href={routeUrl("connections")}>
+              {t.onboarding.connect}
+            </a>
+          </p>
+        )}
+      </section>
+    </div>
+  );
+}
+
+/** Returns an agent's id once the directory has loaded their name. */
+const loadedAgentId = ({ id, name }: NewAgent) => (id && agents.value.has(id) ? id : name);
+
+/** Builds a preview rotation of agents that have not been saved yet. */
+const buildPreviewRing = (people: NewAgent[]): Rotation => ({
+  team: t.onboarding.team,
+  strategy: "round_robin",
+  order: "name",
+  per: "team",
+  order_stale: false,
+  cursors: [],
+  credits: [],
+  next: people.map(loadedAgentId),
+  members: people.map((newAgent, position) => ({
+    agent: loadedAgentId(newAgent),
+    eligible: true,
+    reason: null,
+    position,
+    draining: false,
+    allowance: null,
+    next_allowance_at: null,
+    open: 0,
+    capacity: null,
+    rate: null,
+    total: null,
+    skips: 0,
+    credited: 0,
+  })),
+  waiting: { count: 0, oldest_since: null, alerted: false },
+});
+
+interface AgentNamesFieldProps {
+  people: NewAgent[];
+  /** Once the team exists, agents can be added here but not removed. */
+  fixed: boolean;
+  onChange: (people: NewAgent[]) => void;
+}
+
+function AgentNamesField({ people, fixed, onChange }: AgentNamesFieldProps) {
+  const [text, setText] = useState("");
+  const input = useRef<HTMLInputElement>(null);
+  useEffect(() => {
+    const frame = requestAnimationFrame(() => input.current?.focus()); // after Frame has focused the screen
+    return () => cancelAnimationFrame(frame);
+  }, []);
+  const add = (event: Event) => {
+    event.preventDefault();
+    const names = text.split(",").map((name) => name.trim());
+    const fresh = [...new Set(names)].filter((name) => name && !people.some((newAgent) => newAgent.name === name));
+    onChange([...people, ...fresh.map((name) => ({ name }))]);
+    setText("");
+    input.current?.focus();
+  };
+  return (
+    <>
+      <form class="names" onSubmit={add}>
+        <input
+          ref={input}
+          type="text"
+          class="grow"
+          aria-label={t.setup.name}
+          placeholder={t.setup.name}
+          value={text}
+          onInput={(event) => setText(event.currentTarget.value)}
+        />
+        <button type="submit" class="button">
+          {t.onboarding.add}
+        </button>
+      </form>
+      <ul class="chosen">
+        {people.map((newAgent) => (
+          <li key={newAgent.name} class="tag">
+            <bdi>{newAgent.name}</bdi>
+            {!(fixed && newAgent.id) && (
+              <button
+                type="button"
+                class="button plain"
+                aria-label={interpolate(t.setup.removeAgent, { agent: newAgent.name })}
+                onClick={() => {
+                  onChange(people.filter((other) => other !== newAgent));
+                  input.current?.focus();
+                }}
+              >
+                <Icon name="close" />
+              </button>
+            )}
+          </li>
+        ))}
+      </ul>
+    </>
+  );
+}
+
+function ExistingSetupNotice() {
+  return (
+    <div class="empty">
+      <h1>{t.onboarding.already}</h1>
+      <p>
+        <a class="link" href={routeUrl("now")}>
+          {interpolate(t.frame.goTo, { screen: t.overview.title })}
+        </a>
+      </p>
+      <p>
+        <a class="link" href={routeUrl("teams")}>
+          {t.teams.title}
+        </a>
+      </p>
+    </div>
+  );
+}

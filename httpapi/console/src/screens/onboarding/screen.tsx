@@ -1,0 +1,20 @@
+import { effect } from "@preact/signals";
+import { directoryStatus, teams } from "../../data/directory";
+import { canAdminister } from "../../data/roles";
+import { route, routeUrl } from "../../shell/route";
+import type { Screen } from "../../shell/screens";
+import { t } from "../../texts";
+import { OnboardingScreen } from "./OnboardingScreen";
+
+export const screen: Screen = {
+  route: "start",
+  title: () => t.onboarding.title,
+  permission: "teams.write",
+  View: OnboardingScreen,
+};
+
+// The console opens on this screen if the cluster has no teams.
+effect(() => {
+  const empty = directoryStatus.value.ready && !teams.value.size;
+  if (empty && route.value[0] === "" && canAdminister()) location.replace(routeUrl("start"));
+});

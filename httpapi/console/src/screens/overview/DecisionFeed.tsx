@@ -1,0 +1,75 @@
+import { useLayoutEffect, useRef, useState } from "preact/hooks";
+import type { Decision } from "../../../client/rondo";
+import { DecisionLine } from "../../components/decision";
+import { Icon } from "../../components/Icon";
+import { api } from "../../data/api";
+import { deliveredIndex, streamStarted, subscribeToEvents } from "../../data/stream";
+import { t } from "../../texts";
+
+const max = 60;
+
+/** Lists the latest decisions. */
+export function DecisionFeed({ decisions, fresh }: ReturnType<typeof useDecisions>) {
+  const [held, setHeld] = useState<Decision[]>();
+  const shown = held ?? decisions ?? [];
+  const behind = held ? (decisions ?? []).findIndex((decision) => decision.id === held[0]?.id) : 0;
+  return (
+    <aside class="side" aria-label={t.overview.decisions}>
+      <div class="row">
+        <h2>{t.overview.decisions}</h2>
+        {behind !== 0 && <span class="small dim">{t.overview.held(behind < 0 ? max : behind)}</span>}
+        <button type="button" class="button plain end" onClick={() => setHeld(held ? undefined : decisions)}>
+          <Icon name={held ? "go" : "pause"} />
+          {held ? t.overview.resume : t.overview.pause}
+        </button>
+      </div>
+      {decisions?.length === 0 && <p class="soft">{t.overview.noDecisions}</p>}
+      <ol class="stream">
+        {shown.map((decision) => (
+          <DecisionLine key={decision.id} decision={decision} isNew={fresh.has(decision.id)} />
+        ))}
+      </ol>
+    </aside>
+  );
+}
+
+/** The latest decisions of a team or of all teams, newest first, updated from the event stream. */
+export function useDecisions(team: string | undefined) {
+  const [loaded, setLoaded] = useState<{ team: string | undefined; list: Decision[] }>();
+  const fresh = useRef(new Set<string>()).current;
+  useLayoutEffect(() => {
+    let current = true;
+    const update = (more: Decision[]) =>
+      current && setLoaded((before) => ({ team, list: mergeDecisions(before && before.team === team ? before.list : [], more) }));
+    const read = async () => {
+      const query = { sort: "-id", limit: max, ...(team && { team }), consistency: "stale", min_index: deliveredIndex() } as const;
+      update((await api.call("GET /v1/decisions", { query })).data.items);
+    };
+    const silence = subscribeToEvents(
+      ({ data }) => {
+        if (!data.decision || (team && data.decision.team !== team)) return;
+        fresh.add(data.decision.id);
+        update([data.decision]);
+      },
+      () => void read(),
+    );
+    streamStarted.then(read).catch(() => update([])); // the URL may name a team that does not exist
+    return () => {
+      current = false;
+      silence();
+    };
+  }, [fresh, team]);
+  return { decisions: loaded?.team === team ? loaded?.list : undefined, fresh };
+}
+
+/** Sorts newest first and removes duplicates, because a decision can come from both the stream and the list. */
+function mergeDecisions(before: Decision[], more: Decision[]): Decision[] {
+  const all = new Map([...before, ...more].map((decision) => [decision.id, decision]));
+  return [...all.values()].sort((a, b) => compareIds(b.id, a.id)).slice(0, max);
+}
+
+function compareIds(first: string, second: string): number {
+  const [a = 0, b = 0] = first.split(".").map(Number);
+  const [c = 0, d = 0] = second.split(".").map(Number);
+  return a - c || b - d;
+}

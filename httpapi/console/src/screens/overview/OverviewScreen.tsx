@@ -1,0 +1,108 @@
+import type { Rotation } from "../../../client/rondo";
+import { Select } from "../../components/formControls";
+import { Icon } from "../../components/Icon";
+import { NoTeams } from "../../components/NoTeams";
+import { compareNames } from "../../components/ParticipantPicker";
+import { Ring } from "../../components/Ring";
+import { TeamMetrics } from "../../components/TeamMetrics";
+import { TeamRing } from "../../components/TeamRing";
+import { directoryStatus, rings, teamName, teams } from "../../data/directory";
+import { useOffers } from "../../data/offers";
+import { useOverview } from "../../data/overview";
+import { Loading } from "../../shell/Frame";
+import { routeUrl } from "../../shell/route";
+import { t } from "../../texts";
+import { DecisionFeed, useDecisions } from "./DecisionFeed";
+import "./overview.css";
+import { type Queue, QueueList, useQueue } from "./QueueList";
+import { RotationList } from "./RotationList";
+import { TeamTable } from "./TeamTable";
+
+/** The Overview screen: all teams in a table, and the rotation and queue of the chosen or only team. */
+export function OverviewScreen({ rest: [team = ""] }: { rest: string[] }) {
+  const { value: report, error } = useOverview();
+  const selected = rings.value.get(team);
+  // The team's lists load alongside the directory, on the assumption that the team exists.
+  const requested = directoryStatus.value.ready ? selected?.team : team || undefined;
+  const [first, other] = rings.value.values();
+  const only = other ? undefined : first;
+  const decisions = useDecisions(requested);
+  const queue = useQueue(requested ?? only?.team);
+  if (!directoryStatus.value.ready) return <Loading title={t.overview.title} />;
+  const ring = selected ?? only;
+  const figures = selected ? report?.teams.find((row) => row.team === team) : report?.all;
+  return (
+    <>
+      <header class="head">
+        {selected ? <TeamTitle team={team} /> : <h1>{t.overview.title}</h1>}
+        {rings.value.size > 0 && (
+          <a class="button end roomy" href={routeUrl("wallboard")}>
+            <Icon name="out" />
+            {t.sla.wallboard.title}
+          </a>
+        )}
+      </header>
+      {error ? <p class="late">{String((error as Error).message)}</p> : null}
+      {rings.value.size === 0 ? (
+        <NoTeams />
+      ) : (
+        <>
+          <div class="now-figures">{figures && <TeamMetrics metrics={figures} team={selected?.team} />}</div>
+          <div class="now">
+            <div>
+              {!selected && report && <TeamTable rows={report.teams} />}
+              {ring && <TeamPanel ring={ring} queue={queue} />}
+            </div>
+            <DecisionFeed key={selected?.team} {...decisions} />
+          </div>
+        </>
+      )}
+    </>
+  );
+}
+
+function TeamTitle({ team }: { team: string }) {
+  const all = [...teams.value.values()].sort((a, b) => compareNames(a.name, b.name));
+  return (
+    <>
+      <h1>
+        <a class="link dim" href={routeUrl("now")}>
+          {t.overview.title}
+        </a>
+        <span class="dim"> / </span>
+        <bdi>{teamName(team)}</bdi>
+      </h1>
+      {all.length > 1 && (
+        <Select
+          name={t.sla.overview.team}
+          value={team}
+          options={Object.fromEntries(all.map((team) => [team.id, team.name]))}
+          onSelect={(id) => {
+            location.hash = routeUrl("now", id);
+          }}
+        />
+      )}
+    </>
+  );
+}
+
+function TeamPanel({ ring, queue }: { ring: Rotation; queue: Queue }) {
+  const offers = useOffers().filter((offer) => offer.team === ring.team);
+  return (
+    <>
+      {ring.members.length ? (
+        <TeamRing ring={ring}>
+          {(own) => (
+            <section class="board">
+              <Ring ring={own} offers={offers} />
+              <RotationList ring={own} offers={offers} />
+            </section>
+          )}
+        </TeamRing>
+      ) : (
+        <p class="empty">{t.overview.empty}</p>
+      )}
+      <QueueList team={ring.team} value={queue} />
+    </>
+  );
+}

@@ -1,0 +1,101 @@
+import type { Conversation } from "../../../client/rondo";
+import { CustomerLink } from "../../components/decision";
+import { TimeLeft } from "../../components/TimeLeft";
+import { ElapsedTime } from "../../components/time";
+import { api } from "../../data/api";
+import { inboxName, teamName } from "../../data/directory";
+import { type ReadFreshness, useLive } from "../../data/live";
+import { throttleMs, waitingStates, waitingUrl } from "../../data/overview";
+import { interpolate, t } from "../../texts";
+import { formatDuration } from "../../texts/times";
+
+const max = 50;
+
+/** Reads the head of a team's queue, between the offered conversations and those that no rotation will assign. */
+async function fetchQueue(team: string, freshness: ReadFreshness) {
+  const list = async (query: object) =>
+    (await api.call("GET /v1/conversations", { query: { team, limit: max, ...query, ...freshness } })).data;
+  const [queued, others] = await Promise.all([
+    list({ state: ["waiting"], sort: "queue" }),
+    list({ state: waitingStates.filter((state) => state !== "waiting"), status: ["open"], sort: "opened_at" }),
+  ]);
+  const offered = (expected: boolean) => others.items.filter((row) => (row.assignment.state === "offered") === expected);
+  return { rows: [...offered(true), ...queued.items, ...offered(false)], more: Boolean(queued.next_page_token ?? others.next_page_token) };
+}
+
+/** Keeps the head of a team's queue up to date. */
+export function useQueue(team: string | undefined) {
+  return useLive(
+    `waits ${team}`,
+    async (freshness) => (team ? fetchQueue(team, freshness) : undefined),
+    // A decision of another team may have taken a conversation out of this queue.
+    ({ data }) => data.conversation !== null && (data.team === team || data.decision !== null),
+    throttleMs,
+  ).value;
+}
+
+export type Queue = ReturnType<typeof useQueue>;
+
+/** Lists a team's unassigned conversations in the order in which they will be served. */
+export function QueueList({ team, value }: { team: string; value: Queue }) {
+  const rows = value?.rows ?? [];
+  const { queue } = t.sla;
+  return (
+    <section class="part waits">
+      <div class="row">
+        <h2>{t.overview.waits}</h2>
+        {rows.length > 0 && (
+          <a class="link end" href={waitingUrl({ team })}>
+            {value?.more ? queue.all : queue.asList}
+          </a>
+        )}
+      </div>
+      {value && !rows.length && <p class="soft">{t.overview.nothingWaits}</p>}
+      {rows.length > 0 && (
+        <table>
+          <thead>
+            <tr>
+              <th class="place">{queue.position}</th>
+              <th>{t.overview.customer}</th>
+              <th class="roomy">{t.overview.reason}</th>
+              <th class="roomy">{t.overview.inbox}</th>
+              <th class="number">{t.overview.waitTime}</th>
+              <th class="number roomy">{queue.estimate}</th>
+              <th class="number">{queue.deadline}</th>
+            </tr>
+          </thead>
+          <tbody>
+            {rows.map((row) => (
+              <QueueRow key={row.id} row={row} />
+            ))}
+          </tbody>
+        </table>
+      )}
+    </section>
+  );
+}
+
+function QueueRow({ row }: { row: Conversation }) {
+  const estimate = row.estimated_wait_seconds;
+  return (
+    <tr>
+      <td class="place dim">{row.queue_position ?? "–"}</td>
+      <td>
+        <CustomerLink conversation={row.id} /> {row.priority > 0 && <span class="tag">{t.sla.queue.priority(row.priority)}</span>}
+      </td>
+      <td class="roomy soft">{describeWaitReason(row)}</td>
+      <td class="roomy soft">{row.inbox ? inboxName(row.inbox) : t.sla.queue.lead}</td>
+      <td class="number">
+        <ElapsedTime at={row.assignment.since} />
+      </td>
+      <td class="number roomy soft">
+        {estimate === null ? "–" : interpolate(t.sla.queue.approximately, { time: formatDuration(estimate * 1000) })}
+      </td>
+      <td class="number">{row.service_level ? <TimeLeft conversation={row} /> : <span class="dim">–</span>}</td>
+    </tr>
+  );
+}
+
+function describeWaitReason({ assignment: { state, reason }, team }: Conversation): string {
+  return state === "offered" ? t.overview.offerPending : interpolate(t.cause[reason ?? ""] ?? reason ?? "", { team: teamName(team) });
+}

@@ -1,0 +1,104 @@
+import type { AgentTurns } from "../../../client/rondo";
+import { compareNames } from "../../components/ParticipantPicker";
+import { useSorting } from "../../components/sorting";
+import { api } from "../../data/api";
+import { useLive } from "../../data/live";
+import { routeUrl } from "../../shell/route";
+import { findScreen } from "../../shell/screens";
+import { interpolate, t } from "../../texts";
+import { Adjustments } from "./Adjustments";
+import { CsvExportLink, RetentionWarning } from "./CsvExportLink";
+import { explainTurnDifference, listOwnActions } from "./fairness";
+import { type ReportQuery, refreshMs } from "./period";
+import { Requirements } from "./Requirements";
+import { useFirstRows } from "./useFirstRows";
+
+/** Compares each agent's turns with their fair share and explains the difference. */
+export function FairnessReport({ query: { today: _, ...query }, live }: { query: ReportQuery; live: boolean }) {
+  const found = useLive(
+    `turns ${JSON.stringify(query)}`,
+    async (freshness) => (await api.call("GET /v1/reports/turns", { query: { ...query, ...freshness } })).data,
+    (event) =>
+      live && (event.data.decision !== null || event.type.startsWith("turn.") || event.type === "conversation.requirement_relaxed"),
+    refreshMs,
+  );
+  const report = found.value;
+  const { sorted: agents, head } = useSorting(
+    [...(report?.agents ?? [])].sort((a, b) => compareNames(a.name, b.name)),
+    [
+      { key: "agent", name: t.reports.agent, value: (agentTurns) => agentTurns.name },
+      { key: "turns", name: t.reports.turnsTaken, value: (agentTurns) => agentTurns.turns, class: "bars" },
+      { key: "difference", name: t.reports.difference, value: (agentTurns) => agentTurns.difference },
+    ],
+  );
+  const { first, more } = useFirstRows(agents);
+  if (!report) return null; // the previous section shows the error
+  const max = Math.max(1, ...agents.map((agentTurns) => Math.max(agentTurns.turns, agentTurns.fair_share)));
+  return (
+    <section class="part turns-report">
+      <div class="row wrap">
+        <h2>{t.reports.turns}</h2>
+        <span class="soft grow">{t.reports.taken(report.turns)}</span>
+        {agents.length > 0 && <CsvExportLink report="turns" query={query} />}
+      </div>
+      <RetentionWarning report={report} />
+      {report.to_account_owners > 0 && (
+        <p class="soft">{interpolate(t.accounts.toOwners, { n: t.reports.number(report.to_account_owners) })}</p>
+      )}
+      {!report.per_agent && <p class="soft">{t.sla.report.agentsOff}</p>}
+      {agents.length > 0 && (
+        <p class="row small soft">
+          <i class="fair-mark" aria-hidden="true" />
+          {t.reports.fair}
+        </p>
+      )}
+      {agents.length > 0 && (
+        <table>
+          {head}
+          <tbody>
+            {first.map((agentTurns) => (
+              <FairnessRow key={agentTurns.agent} agentTurns={agentTurns} max={max} />
+            ))}
+          </tbody>
+        </table>
+      )}
+      {more}
+      <Adjustments list={report.adjustments} />
+      <Requirements report={report} />
+    </section>
+  );
+}
+
+function FairnessRow({ agentTurns, max }: { agentTurns: AgentTurns; max: number }) {
+  const share = (n: number) => `${(100 * n) / max}%`;
+  const day = findScreen("person") && routeUrl("person", agentTurns.agent);
+  return (
+    <tr>
+      <td>
+        {day ? (
+          <a href={day}>
+            <b>{agentTurns.name}</b>
+          </a>
+        ) : (
+          <b>{agentTurns.name}</b>
+        )}
+      </td>
+      <td class="bars">
+        <a class="took" {...(day && { href: day, tabIndex: -1 })}>
+          <span class="bar">
+            <i style={{ inlineSize: share(agentTurns.turns) }} />
+            <i class="fair-mark" style={{ insetInlineStart: share(agentTurns.fair_share) }} />
+          </span>
+          <span class="small soft">{t.reports.of(agentTurns.turns, t.reports.number(agentTurns.fair_share))}</span>
+        </a>
+      </td>
+      <td class="why">
+        {explainTurnDifference(agentTurns)}
+        {agentTurns.actions.length > 0 && <div class="small soft">{listOwnActions(agentTurns)}</div>}
+        {agentTurns.as_account_owner > 0 && (
+          <div class="small soft">{interpolate(t.accounts.asOwner, { n: t.reports.number(agentTurns.as_account_owner) })}</div>
+        )}
+      </td>
+    </tr>
+  );
+}

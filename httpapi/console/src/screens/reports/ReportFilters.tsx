@@ -1,0 +1,96 @@
+import { Select } from "../../components/formControls";
+import { compareNames } from "../../components/ParticipantPicker";
+import { useClockOptions } from "../../components/ServiceLevel";
+import { clusterNow } from "../../data/clock";
+import { inboxes, teams } from "../../data/directory";
+import { routeUrl } from "../../shell/route";
+import { t } from "../../texts";
+import { type PresetPeriod, periodBounds, presetDays, type ReportParams, toRouteSegments } from "./period";
+
+/** The period, team and inbox filters, and the choice of clock. */
+export function ReportFilters({ params }: { params: ReportParams }) {
+  const goTo = (other: Partial<ReportParams>) => {
+    location.hash = routeUrl("reports", ...toRouteSegments({ ...params, ...other }));
+  };
+  const clocks = useClockOptions(params.hours);
+  const days = periodBounds(params.period, new Date(clusterNow()));
+  const isCustomPeriod = typeof params.period !== "string";
+  const select = (value: string) => goTo({ period: value === "own" ? days : (value as PresetPeriod) });
+  const day = (end: "from" | "to", value: string) => {
+    if (!value) return;
+    const next = { ...days, [end]: value };
+    goTo({ period: next.from <= next.to ? next : { from: value, to: value } });
+  };
+  return (
+    <form class="pick" onSubmit={(event) => event.preventDefault()}>
+      <label>
+        <span class="small dim">{t.reports.period}</span>
+        <select value={isCustomPeriod ? "own" : String(params.period)} onChange={(event) => select(event.currentTarget.value)}>
+          {Object.keys(presetDays).map((value) => (
+            <option key={value} value={value}>
+              {t.reports.periods[value]}
+            </option>
+          ))}
+          <option value="own">{t.reports.periods.own}</option>
+        </select>
+      </label>
+      {isCustomPeriod && (
+        <>
+          <label>
+            <span class="small dim">{t.reports.from}</span>
+            <input type="date" value={days.from} onChange={(event) => day("from", event.currentTarget.value)} />
+          </label>
+          <label>
+            <span class="small dim">{t.reports.to}</span>
+            <input type="date" value={days.to} onChange={(event) => day("to", event.currentTarget.value)} />
+          </label>
+        </>
+      )}
+      <ResourceFilter
+        name={t.reports.team}
+        all={t.reports.allTeams}
+        value={params.team}
+        rows={[...teams.value.values()]}
+        onSelect={(team) => goTo({ team })}
+      />
+      <ResourceFilter
+        name={t.reports.inbox}
+        all={t.reports.allInboxes}
+        value={params.inbox}
+        rows={[...inboxes.value.values()]}
+        onSelect={(inbox) => goTo({ inbox })}
+      />
+      {/* biome-ignore lint/a11y/noLabelWithoutControl: Select renders the control */}
+      <label>
+        <span class="small dim">{t.sla.hours}</span>
+        <Select value={params.hours} options={clocks} onSelect={(hours) => goTo({ hours })} />
+      </label>
+    </form>
+  );
+}
+
+interface ResourceFilterProps {
+  name: string;
+  all: string;
+  value: string;
+  rows: { id: string; name: string }[];
+  onSelect: (id: string) => void;
+}
+
+function ResourceFilter({ name, all, value, rows, onSelect }: ResourceFilterProps) {
+  return (
+    <label>
+      <span class="small dim">{name}</span>
+      <select value={value} onChange={(event) => onSelect(event.currentTarget.value)}>
+        <option value="">{all}</option>
+        {rows
+          .sort((a, b) => compareNames(a.name, b.name))
+          .map((row) => (
+            <option key={row.id} value={row.id}>
+              {row.name}
+            </option>
+          ))}
+      </select>
+    </label>
+  );
+}

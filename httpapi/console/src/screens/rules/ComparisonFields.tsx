@@ -1,0 +1,178 @@
+import type { Condition, RuleField } from "../../../client/rondo";
+import { InlineLabel, NumberField, Select } from "../../components/formControls";
+import { Icon } from "../../components/Icon";
+import { interpolate, t } from "../../texts";
+import { fields } from "./data";
+import { InlineInput, ResourceSelect } from "./fields";
+import { isResourceKind, type ResourceKind } from "./resourceOptions";
+import { customFieldPrefix, describeValue } from "./sentence";
+
+/** The most commonly used fields, listed first. */
+export const newComparison = (): Condition => ({ field: "contact.vip", op: "is", value: "true" });
+
+const listOperators = ["in", "not_in", "has_any", "has_all"];
+const unaryOperators = ["set", "not_set"];
+const dateOperators = ["before", "after", "on_or_before", "on_or_after"];
+const operatorsWithoutCase = [...unaryOperators, ...dateOperators, "at_least", "at_most", "more_than", "less_than"];
+
+interface Props {
+  node: Condition;
+  onChange: (node: Condition) => void;
+}
+
+/** A single condition: field, operator and value. */
+export function ComparisonFields({ node, onChange }: Props) {
+  const known = fields.value.value ?? [];
+  const field = known.find((ruleField) => ruleField.name === customFieldPrefix(node.field ?? ""));
+  const options = Object.fromEntries(known.map((ruleField) => [ruleField.name, fieldName(ruleField)]));
+  if (!field) options[node.field ?? ""] = node.field ?? "";
+  const select = (name: string) => {
+    const next = known.find((ruleField) => ruleField.name === name);
+    if (next) onChange({ field: name, ...adaptComparison(next, next.operators[0] ?? "is", undefined) });
+  };
+  const own = field?.name.endsWith(".") ? field.name : "";
+  return (
+    <>
+      <Select name={t.rules.fieldIs} value={field?.name ?? node.field ?? ""} options={options} onSelect={select} />
+      {own && (
+        <InlineInput
+          name={t.rules.fieldCalled}
+          value={node.field?.slice(own.length)}
+          onChange={(name) => onChange({ ...node, field: own + name })}
+          empty={t.rules.fieldCalled}
+        />
+      )}
+      {field?.of && isResourceKind(field.of) && (
+        <ResourceSelect
+          kind={field.of}
+          value={node.of}
+          onChange={(of) => onChange(withSubject(node, of))}
+          empty={field.of_required ? t.rules.choose : (t.rules.ownOf[field.of] ?? "")}
+        />
+      )}
+      {field && field.type !== "yes_no" && (
+        <Select
+          name={t.rules.opIs}
+          value={node.op ?? ""}
+          options={Object.fromEntries(field.operators.map((op) => [op, t.rules.op[op] ?? op]))}
+          onSelect={(op) => onChange({ field: node.field ?? "", ...(node.of && { of: node.of }), ...adaptComparison(field, op, node) })}
+        />
+      )}
+      {field && !unaryOperators.includes(node.op ?? "") && <OperandFields field={field} node={node} onChange={onChange} />}
+      {field?.any_case && !operatorsWithoutCase.includes(node.op ?? "") && (
+        <InlineLabel name={t.accounts.anyCase}>
+          <input
+            type="checkbox"
+            checked={node.any_case ?? false}
+            onChange={(event) => onChange(withAnyCase(node, event.currentTarget.checked))}
+          />
+        </InlineLabel>
+      )}
+    </>
+  );
+}
+
+function fieldName({ name, of }: RuleField): string {
+  const placeholders = { of: t.rules.someOf[of ?? ""] ?? "", name: "…" };
+  return interpolate(t.rules.yesNo[name]?.[0] ?? t.rules.field[name] ?? name, placeholders);
+}
+
+const withSubject = ({ of: _, ...rest }: Condition, of: string): Condition => (of ? { ...rest, of } : rest);
+
+const withAnyCase = ({ any_case: _, ...rest }: Condition, on: boolean): Condition => (on ? { ...rest, any_case: true } : rest);
+
+/** Adapts a condition to a new field or operator, keeping the values that are still valid. */
+function adaptComparison(field: RuleField, op: string, old: Condition | undefined): Condition {
+  const values = old?.values ?? (old?.value ? [old.value] : []);
+  if (unaryOperators.includes(op)) return { op };
+  const next = listOperators.includes(op)
+    ? { op, values: values.length ? values : [defaultValue(field)] }
+    : { op, value: values[0] ?? defaultValue(field) };
+  return withAnyCase(next, Boolean(old?.any_case) && !operatorsWithoutCase.includes(op));
+}
+
+const defaultValue = ({ type, values }: RuleField) => values[0] ?? (type === "yes_no" ? "true" : type === "number" ? "1" : "");
+
+function OperandFields({ field, node, onChange }: Props & { field: RuleField }) {
+  if (dateOperators.includes(node.op ?? ""))
+    return (
+      <InlineInput
+        name={t.rules.valueIs}
+        value={node.value}
+        onChange={(value) => onChange({ ...node, value })}
+        empty={t.accounts.dateExample}
+      />
+    );
+  if (!listOperators.includes(node.op ?? ""))
+    return <ValueInput field={field} value={node.value ?? ""} onChange={(value) => onChange({ ...node, value })} />;
+  const values = node.values ?? [];
+  const update = (next: string[]) => onChange({ ...node, values: next });
+  return (
+    <>
+      {values.map((value, index) => (
+        <span key={index} class="row one-of">
+          <ValueInput field={field} value={value} onChange={(next) => update(values.map((old, n) => (n === index ? next : old)))} />
+          {values.length > 1 && (
+            <button
+              type="button"
+              class="button plain icon-only"
+              aria-label={interpolate(t.rules.removeValue, { value: describeValue(field.name, value) })}
+              onClick={() => update(values.filter((_, n) => n !== index))}
+            >
+              <Icon name="close" />
+            </button>
+          )}
+        </span>
+      ))}
+      <button
+        type="button"
+        class="button plain icon-only"
+        aria-label={t.rules.addValue}
+        onClick={() => update([...values, defaultValue(field)])}
+      >
+        <Icon name="plus" />
+      </button>
+    </>
+  );
+}
+
+const resourceKindByField: Record<string, ResourceKind> = {
+  "conversation.inbox": "inbox",
+  "conversation.team": "team",
+  "conversation.assignee": "agent",
+  "contact.owner": "agent",
+  "contact.account_owner": "agent",
+};
+
+/** The value input. It is a select if the field has a fixed set of values. */
+function ValueInput({ field, value, onChange }: { field: RuleField; value: string; onChange: (value: string) => void }) {
+  const name = t.rules.valueIs;
+  const resourceKind = resourceKindByField[field.name];
+  if (field.type === "yes_no")
+    return (
+      <Select name={name} value={value} options={{ true: t.rules.yes, false: t.rules.no } as Record<string, string>} onSelect={onChange} />
+    );
+  if (resourceKind) return <ResourceSelect kind={resourceKind} value={value} onChange={onChange} />;
+  const few = field.name === "conversation.channel" ? Object.keys(t.inboxes.kinds) : field.values;
+  if (few.length) {
+    const options = [...new Set([...few, value])].filter((item) => item || !value);
+    return (
+      <Select
+        name={name}
+        value={value}
+        options={Object.fromEntries(options.map((option) => [option, describeValue(field.name, option) || t.rules.choose]))}
+        onSelect={onChange}
+      />
+    );
+  }
+  if (field.type === "number")
+    return (
+      <NumberField
+        name={name}
+        value={value === "" ? null : Number(value)}
+        onChange={(n) => onChange(String(n ?? ""))}
+        {...(field.max !== null && { max: field.max })}
+      />
+    );
+  return <InlineInput name={name} value={value} onChange={onChange} />;
+}

@@ -1,0 +1,87 @@
+import { useContext, useEffect, useState } from "preact/hooks";
+import { publishRuleChanges, SimulateButton } from "../../components/whatif/SimulateButton";
+import { api } from "../../data/api";
+import { createWithUniqueId } from "../../data/createResource";
+import { formatError } from "../../data/draft";
+import { routeUrl } from "../../shell/route";
+import { showToast } from "../../shell/toast";
+import { interpolate, t } from "../../texts";
+import type { Body } from "./body";
+import type { RuleValidation } from "./findings";
+import { PublishErrors } from "./PublishBar";
+import { CriteriaContext, saveCriteria } from "./QualificationCriteria";
+
+interface Props {
+  name: string;
+  /** undefined while the template is incomplete, invalid or loading. */
+  body: Body | undefined;
+  /** The required field that is still empty, if any. */
+  missingInput: string | undefined;
+  validation: RuleValidation | undefined;
+}
+
+/** Saves a new rule as a draft or publishes it. */
+export function NewRuleBar({ name, body, missingInput, validation }: Props) {
+  const criteria = useContext(CriteriaContext);
+  const [busy, setBusy] = useState(false);
+  const [waiting, setWaiting] = useState<{ publish: boolean }>();
+  const [error, setError] = useState("");
+  const errors = validation?.findings.filter((finding) => finding.severity === "error") ?? [];
+  const save = async (publish: boolean) => {
+    if (busy) return;
+    setError(missingInput ? interpolate(t.rules.required, { what: missingInput }) : "");
+    setWaiting(missingInput || body ? undefined : { publish });
+    if (missingInput || !body || (publish && errors.length)) return;
+    setBusy(true);
+    try {
+      if (await saveCriteria(criteria)) await saveNewRule(name, body, publish);
+    } catch (error) {
+      setError(formatError(error));
+    } finally {
+      setBusy(false);
+    }
+  };
+  // A click made before the template has loaded is applied once it has.
+  useEffect(() => {
+    if (waiting && body) void save(waiting.publish);
+  }, [waiting, body !== undefined]);
+  return (
+    <section class="save" aria-label={t.setup.unsaved}>
+      <div class="grow">
+        <PublishErrors errors={errors.map((finding) => finding.detail)} />
+        <p role="alert">{error}</p>
+      </div>
+      {body && !missingInput && errors.length === 0 && (
+        <SimulateButton changes={() => publishRuleChanges(`draft-${Date.now()}`, { name, ...body })} />
+      )}
+      <button type="button" class="button plain" aria-disabled={busy} onClick={() => void save(false)}>
+        {t.rules.save}
+      </button>
+      <button
+        type="button"
+        class="button"
+        aria-disabled={busy || errors.length > 0}
+        aria-describedby="against"
+        onClick={() => void save(true)}
+      >
+        {t.rules.publish}
+      </button>
+    </section>
+  );
+}
+
+/** Ids that are reserved as routes under /v1/rules. */
+const reservedIds = ["order", "fields", "templates"];
+
+async function saveNewRule(name: string, body: Body, publish: boolean): Promise<void> {
+  const id = await createWithUniqueId(name, async (expected) => {
+    const free = reservedIds.includes(expected) ? `${expected}-rule` : expected;
+    const path = `/v1/rules/${free}`;
+    const changes = [{ method: "PUT" as const, path, body: { name, ...body }, if_match: "0" }];
+    const inForce = { method: "POST" as const, path: `${path}/publish` };
+    await api.call("POST /v1/changes", { body: { changes: publish ? [...changes, inForce] : changes } });
+    return free;
+  });
+  location.hash = routeUrl("rules", id);
+  showToast(publish ? interpolate(t.rules.published, { rule: name }) : t.rules.saved);
+}

@@ -1,0 +1,120 @@
+import { useEffect, useState } from "preact/hooks";
+import type { Preset, PresetParameter, Team } from "../../../client/rondo";
+import { Select, SettingRow, Switch } from "../../components/formControls";
+import { compareNames } from "../../components/ParticipantPicker";
+import { runAction } from "../../data/actions";
+import { api } from "../../data/api";
+import { agents, inboxes } from "../../data/directory";
+import { formatError } from "../../data/draft";
+import { interpolate, t } from "../../texts";
+
+/** Applies a preset, which reproduces another product's settings and rules, to a team and its inboxes. */
+export function ApplyPreset({ team }: { team: Team }) {
+  const [presets, setPresets] = useState<Preset[]>([]);
+  const [name, setName] = useState("");
+  useEffect(() => {
+    api.call("GET /v1/presets", { query: { consistency: "stale" } }).then(
+      ({ data }) => setPresets(data.items),
+      () => {}, // without presets, the control is not needed
+    );
+  }, []);
+  const preset = presets.find((preset) => preset.name === name);
+  if (!presets.length) return null;
+  return (
+    <section class="part">
+      <SettingRow name={t.teams.applyPreset} hint={preset?.title ?? t.teams.likeHint}>
+        <Select
+          value={name}
+          options={{ "": t.teams.presetNone, ...Object.fromEntries(presets.map((preset) => [preset.name, preset.name])) }}
+          onSelect={setName}
+        />
+      </SettingRow>
+      {preset && <PresetForm key={name} preset={preset} team={team} onClose={() => setName("")} />}
+    </section>
+  );
+}
+
+interface PresetFormProps {
+  preset: Preset;
+  team: Team;
+  onClose: () => void;
+}
+
+function PresetForm({ preset, team, onClose }: PresetFormProps) {
+  const all = [...inboxes.value.values()].sort((a, b) => compareNames(a.name, b.name));
+  const [selected, setSelected] = useState(() => new Set(all.filter((inbox) => inbox.assignment.team === team.id).map(({ id }) => id)));
+  const [admin, setAdmin] = useState("");
+  const [values, setValues] = useState<Record<string, string>>({});
+  const [error, setError] = useState("");
+  const people = Object.fromEntries([...agents.value.values()].map((agent) => [agent.id, agent.name]));
+  const pick = (id: string, on: boolean) => setSelected(new Set(on ? [...selected, id] : [...selected].filter((item) => item !== id)));
+  const save = async () => {
+    const set = Object.entries(values).map(([parameter, value]) => `${parameter}=${value}`);
+    const query = { team: team.id, inboxes: [...selected].join(","), set: set.join(","), ...(admin && { admin }) };
+    setError("");
+    try {
+      const { data } = await api.call("GET /v1/presets/{name}", { path: { name: preset.name }, query });
+      const done = await runAction(
+        "POST /v1/changes",
+        { body: { changes: data.changes } },
+        { successMessage: interpolate(t.teams.presetApplied, { preset: preset.name }) },
+      );
+      if (done) onClose();
+    } catch (error) {
+      setError(formatError(error));
+    }
+  };
+  return (
+    <>
+      {all.map((inbox) => (
+        <SettingRow key={inbox.id} name={interpolate(t.teams.presetInbox, { inbox: inbox.name })}>
+          <Switch checked={selected.has(inbox.id)} onChange={(on) => pick(inbox.id, on)} />
+        </SettingRow>
+      ))}
+      {preset.needs_admin && (
+        <SettingRow name={t.teams.presetFallbackAgent}>
+          <Select value={admin} options={{ "": t.rules.choose, ...people }} onSelect={setAdmin} />
+        </SettingRow>
+      )}
+      {preset.parameters.map((parameter) => (
+        <PresetParameterField
+          key={parameter.name}
+          parameter={parameter}
+          value={values[parameter.name]}
+          onChange={(value) => setValues({ ...values, [parameter.name]: value })}
+        />
+      ))}
+      <p role="alert" class="late">
+        {error}
+      </p>
+      <p class="row">
+        <button type="button" class="button main" aria-disabled={preset.needs_admin && !admin} onClick={save}>
+          {t.setup.save}
+        </button>
+        <button type="button" class="button plain" onClick={onClose}>
+          {t.setup.discard}
+        </button>
+      </p>
+    </>
+  );
+}
+
+interface PresetParameterProps {
+  parameter: PresetParameter;
+  /** The entered text, or undefined before any input. */
+  value: string | undefined;
+  onChange: (value: string) => void;
+}
+
+function PresetParameterField({ parameter, value = parameter.default, onChange }: PresetParameterProps) {
+  const yes = parameter.default === "true" || parameter.default === "false";
+  return (
+    <SettingRow name={parameter.name.replaceAll("_", " ")} hint={parameter.about}>
+      {yes ? (
+        <Switch checked={value === "true"} onChange={(on) => onChange(String(on))} />
+      ) : (
+        <input type="text" value={value} onInput={(event) => onChange(event.currentTarget.value)} />
+      )}
+    </SettingRow>
+  );
+}

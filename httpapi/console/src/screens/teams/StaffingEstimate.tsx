@@ -1,0 +1,169 @@
+import { useState } from "preact/hooks";
+import type { Calls, StaffingHour, StaffingResult } from "../../../client/rondo";
+import { JobStatus, jobErrorCode } from "../../components/whatif/JobStatus";
+import { formatWait } from "../../components/whatif/SimulationComparison";
+import { api } from "../../data/api";
+import { useJob } from "../../data/job";
+import { interpolate, t } from "../../texts";
+
+type StaffingRequest = Calls["POST /v1/staffing"]["body"];
+
+const days = ["mon", "tue", "wed", "thu", "fri", "sat", "sun"];
+const formatHour = (hour: number) => `${String(hour).padStart(2, "0")}:00`;
+const dayName = (day: string) => t.reports.days[days.indexOf(day)] ?? day;
+
+/** Estimates the agents that a team needs in each hour of the week, and draws them over its shifts. */
+export function StaffingEstimate({ team }: { team: string }) {
+  const texts = t.whatIf.staffing;
+  const [request, setRequest] = useState<StaffingRequest>();
+  const job = useJob(request && ((signal) => api.call("POST /v1/staffing", { body: request }, { signal })), [request]);
+  const estimate = (event: SubmitEvent) => {
+    event.preventDefault();
+    const form = new FormData(event.currentTarget as HTMLFormElement);
+    const number = (name: string) => Number(form.get(name));
+    const zone = Intl.DateTimeFormat().resolvedOptions().timeZone;
+    setRequest({ team, zone, percent: number("percent"), within_seconds: number("within"), work_seconds: Math.round(60 * number("work")) });
+  };
+  return (
+    <section class="part staffing">
+      <h2>{texts.title}</h2>
+      <p class="soft">{texts.description}</p>
+      <form class="add" onSubmit={estimate}>
+        <label>
+          {texts.percent}
+          <input type="number" name="percent" min={1} max={99} defaultValue="80" required />
+        </label>
+        <label>
+          {texts.within}
+          <input type="number" name="within" min={0} max={86400} defaultValue="120" required />
+        </label>
+        <label>
+          {texts.work}
+          <input type="number" name="work" min={0.1} max={1440} step={0.1} placeholder={texts.measured} />
+        </label>
+        <button type="submit" class="button">
+          {texts.estimate}
+        </button>
+      </form>
+      {request && job.result && <StaffingWeek result={job.result} request={request} />}
+      {request &&
+        !job.result &&
+        (texts.faults[jobErrorCode(job)] ? (
+          <p role="alert">{texts.faults[jobErrorCode(job)]}</p>
+        ) : (
+          <JobStatus job={job} label={texts.reading} />
+        ))}
+    </section>
+  );
+}
+
+/** The agents to compare the need with: those on a shift or, without shifts, those who were available. */
+const staffedAgents = (hour: StaffingHour) => hour.scheduled ?? Math.round(hour.available ?? 0);
+
+function StaffingWeek({ result, request }: { result: StaffingResult; request: StaffingRequest }) {
+  const texts = t.whatIf.staffing;
+  const { hours, workload } = result;
+  const max = Math.max(1, ...hours.flatMap((hour) => [hour.needed, staffedAgents(hour)]));
+  const gaps = hours.filter((hour) => hour.needed > staffedAgents(hour));
+  const cover = hours[0]?.scheduled === null ? texts.available : texts.scheduled;
+  return (
+    <>
+      <p role="status">
+        <b>{texts.gaps(gaps.length)}</b> {hours.some((hour) => !hour.weeks) && texts.unknown}
+      </p>
+      <p class="row wrap key small soft">
+        {Object.entries({ need: texts.needed, lack: texts.missing, cover }).map(([className, name]) => (
+          <span key={className}>
+            <i class={className} />
+            {name}
+          </span>
+        ))}
+      </p>
+      {days.map((day) => (
+        <div key={day} class="staffed-day">
+          <span>{dayName(day)}</span>
+          {hours
+            .filter((hour) => hour.day === day)
+            .map((hour) => (
+              <StaffingHourCell key={hour.hour} hour={hour} max={max} cover={cover} />
+            ))}
+        </div>
+      ))}
+      <div class="staffed-day axis" aria-hidden="true">
+        <span />
+        {hours.slice(0, 24).map(({ hour }) => (
+          <span key={hour}>{hour % 3 === 0 && String(hour).padStart(2, "0")}</span>
+        ))}
+      </div>
+      <HourSimulation hours={hours.filter((hour) => hour.needed > 0)} request={request} />
+      <p class="small soft">
+        {interpolate(texts.basis, {
+          n: t.sla.number(workload.conversations),
+          time: formatWait(workload.handling_seconds),
+          slots: String(workload.slots),
+        })}{" "}
+        {workload.patience_seconds === null ? texts.patient : interpolate(texts.impatient, { time: formatWait(workload.patience_seconds) })}{" "}
+        {interpolate(texts.assumed, { zone: result.zone.replaceAll("_", " ") })}
+      </p>
+    </>
+  );
+}
+
+function StaffingHourCell({ hour, max, cover }: { hour: StaffingHour; max: number; cover: string }) {
+  const { needed } = hour;
+  const present = staffedAgents(hour);
+  const share = (n: number) => `${(100 * n) / max}%`;
+  const label = `${dayName(hour.day)} ${formatHour(hour.hour)}. ${t.whatIf.staffing.needed}: ${hour.weeks ? needed : "?"}. ${cover}: ${present}.`;
+  return (
+    <div class="staffed" role="img" aria-label={label} title={label}>
+      <i class="cover" style={{ blockSize: share(present) }} />
+      {needed > present && <i class="lack" style={{ blockSize: share(needed) }} />}
+      <i class="need" style={{ blockSize: share(Math.min(needed, present)) }} />
+      {needed > 0 && (
+        <span class={needed > present ? "late" : ""} style={{ insetBlockEnd: share(needed) }}>
+          {needed}
+        </span>
+      )}
+    </div>
+  );
+}
+
+/** Simulates one hour many times, to show how certain its estimate is. */
+function HourSimulation({ hours, request }: { hours: StaffingHour[]; request: StaffingRequest }) {
+  const texts = t.whatIf.staffing;
+  const [body, setBody] = useState<StaffingRequest>();
+  const job = useJob(body && ((signal) => api.call("POST /v1/staffing", { body }, { signal })), [body]);
+  const confirmation = job.result?.confirmation;
+  const nameOf = (hour: StaffingHour) => `${hour.day} ${formatHour(hour.hour)}`;
+  const peak = Math.max(...hours.map((hour) => hour.arrivals));
+  const simulate = (event: SubmitEvent) => {
+    event.preventDefault();
+    setBody({ ...request, at: String(new FormData(event.currentTarget as HTMLFormElement).get("at")) });
+  };
+  if (!hours.length) return null;
+  return (
+    <>
+      <form class="add" onSubmit={simulate}>
+        <label>
+          {texts.hour}
+          <select name="at">
+            {hours.map((hour) => (
+              <option key={nameOf(hour)} value={nameOf(hour)} selected={body ? body.at === nameOf(hour) : hour.arrivals === peak}>
+                {dayName(hour.day)} {formatHour(hour.hour)}
+              </option>
+            ))}
+          </select>
+        </label>
+        <button type="submit" class="button">
+          {texts.confirm}
+        </button>
+      </form>
+      {body && !confirmation && <JobStatus job={job} label={texts.simulating} />}
+      <div class="trials" role="status">
+        {confirmation?.trials.map((trial) => (
+          <p key={trial.agents}>{texts.trial(trial.agents, trial.met, confirmation.runs)}</p>
+        ))}
+      </div>
+    </>
+  );
+}

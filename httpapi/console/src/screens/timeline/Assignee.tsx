@@ -1,0 +1,90 @@
+import type { Conversation } from "../../../client/rondo";
+import { AgentSearch } from "../../components/AgentSearch";
+import { Avatar } from "../../components/Avatar";
+import { Icon } from "../../components/Icon";
+import { Menu } from "../../components/Menu";
+import { runAction } from "../../data/actions";
+import { currentAgentId, hasPermission } from "../../data/api";
+import { toastForChange } from "../../data/conversationChange";
+import { customerName } from "../../data/customers";
+import { agentName, inboxes } from "../../data/directory";
+import { canUndoDecision, restoreAssignee } from "../../data/undo";
+import { interpolate, t } from "../../texts";
+
+/** Whether the user may move a conversation. An inbox can reserve other agents' conversations for supervisors. */
+export const canReassign = ({ inbox, team, assignee }: Conversation) =>
+  hasPermission("conversations.assign") &&
+  (!assignee ||
+    assignee === currentAgentId() ||
+    canUndoDecision(team) ||
+    inboxes.value.get(inbox ?? "")?.assignment.reassign !== "supervisors");
+
+/** Assigns a conversation manually, which uses no turn. */
+export const assignManually = (row: Conversation, agent: string) =>
+  void runAction(
+    "PUT /v1/conversations/{id}/assignee",
+    { path: { id: row.id }, body: { agent } },
+    {
+      successMessage: toastForChange(row, interpolate(t.actions.assigned, { agent: agentName(agent), customer: customerName(row.id) })),
+      undo: () => restoreAssignee(row),
+    },
+  );
+
+/** Shows the assignee, editable in place. */
+export function Assignee({ row }: { row: Conversation }) {
+  const { assignee } = row;
+  const who = assignee ? (
+    <>
+      <Avatar agent={assignee} /> <b>{agentName(assignee)}</b>
+    </>
+  ) : (
+    t.inbox.nobody
+  );
+  if (row.status === "closed" || !canReassign(row))
+    return (
+      <span class="row">
+        {t.timeline.assignedTo} {who}
+      </span>
+    );
+  const unassign = () =>
+    void runAction(
+      "DELETE /v1/conversations/{id}/assignee",
+      { path: { id: row.id }, body: { if_assignee: assignee } },
+      { successMessage: interpolate(t.actions.unassigned, { customer: customerName(row.id) }), undo: () => restoreAssignee(row) },
+    );
+  return (
+    <span class="row">
+      <Menu
+        class="button plain"
+        name={t.timeline.assignedTo}
+        button={
+          <>
+            {t.timeline.assignedTo} {who}
+            <Icon name="down" />
+          </>
+        }
+      >
+        {(close) => (
+          <AgentSearch
+            except={assignee}
+            team={row.team}
+            onSelect={(agent) => {
+              close();
+              assignManually(row, agent);
+            }}
+          />
+        )}
+      </Menu>
+      {assignee && (
+        <button
+          type="button"
+          class="button plain icon-only"
+          aria-label={interpolate(t.actions.unassign, { agent: agentName(assignee) })}
+          onClick={unassign}
+        >
+          <Icon name="close" />
+        </button>
+      )}
+    </span>
+  );
+}

@@ -1,0 +1,123 @@
+import { useRef } from "preact/hooks";
+import type { Decision, Conversation as Row, Story, StoryMoment } from "../../../client/rondo";
+import { DecisionDiagram } from "../../components/DecisionDiagram";
+import { DecisionDot, explainDecision, withLocalTimes } from "../../components/decision";
+import { Timestamp } from "../../components/time";
+import { api } from "../../data/api";
+import { clusterNow } from "../../data/clock";
+import { customerName } from "../../data/customers";
+import { actorName, agentName, inboxName } from "../../data/directory";
+import { useLive } from "../../data/live";
+import { canUndoDecision, undoDecision } from "../../data/undo";
+import { interpolate, isolateBidi, t } from "../../texts";
+import { Assignee } from "./Assignee";
+import { ConversationActions } from "./ConversationActions";
+import { DetailsPanel } from "./DetailsPanel";
+import { ReplyLink } from "./ReplyLink";
+import { describeState } from "./state";
+import "./timeline.css";
+
+/** A conversation's assignee, actions, timeline and details. */
+export function Conversation({ id }: { id: string }) {
+  const shown = useRef<Row | undefined>(undefined);
+  const found = useLive(
+    `story ${id}`,
+    async (freshness) => {
+      const [row, timeline] = await Promise.all([
+        api.call("GET /v1/conversations/{id}", { path: { id }, query: freshness }),
+        api.call("GET /v1/conversations/{id}/story", { path: { id }, query: freshness }),
+      ]);
+      return { row: row.data, timeline: timeline.data };
+    },
+    ({ type, data }) =>
+      data.conversation === id ||
+      (type.startsWith("contact.") && (!shown.current || [data.contact, data.merged].includes(shown.current.contact))),
+  );
+  shown.current = found.value?.row;
+  if (!found.value) return found.error ? <p class="empty">{t.timeline.notFound}</p> : null;
+  const { row, timeline } = found.value;
+  return (
+    <article class="conversation">
+      <header class="head">
+        <h1>
+          <bdi>{customerName(id)}</bdi>
+        </h1>
+        <span class="tag">{describeState(row)}</span>
+        <ConversationActions row={row} />
+      </header>
+      <div class="conversation-body">
+        <div>
+          <div class="facts row wrap soft">
+            <Assignee row={row} />
+            <ReplyLink row={row} />
+          </div>
+          <Timeline timeline={timeline} closed={row.status === "closed"} />
+        </div>
+        <DetailsPanel row={row} timeline={timeline} />
+      </div>
+    </article>
+  );
+}
+
+/** The API undoes a decision for 24 hours. */
+const undoMs = 86_400_000;
+
+/** Only a decision that assigned or unassigned the conversation can be undone. */
+const canUndo = ({ at, team, assignee, previous_assignee }: Decision) =>
+  Boolean(assignee ?? previous_assignee) && clusterNow() - Date.parse(at) < undoMs && canUndoDecision(team);
+
+function Timeline({ timeline, closed }: { timeline: Story; closed: boolean }) {
+  const last = timeline.moments.findLast((entry) => entry.decision)?.id;
+  return (
+    <>
+      {timeline.truncated && <p class="small dim">{t.timeline.truncated}</p>}
+      <ol class="story">
+        {timeline.moments.map((entry) => (
+          <li key={entry.id}>
+            <Timestamp class="small dim" time={entry.at} />
+            <DecisionDot decision={entry.decision} />
+            <div>
+              <TimelineEntry entry={entry} conversation={timeline.conversation} />
+              {entry.decision && <DecisionDiagram decision={entry.decision} />}
+              {entry.id === last && !closed && entry.decision && canUndo(entry.decision) && (
+                <button type="button" class="link small" data-key="u" onClick={() => entry.decision && undoDecision(entry.decision)}>
+                  {t.actions.undoDecision}
+                </button>
+              )}
+            </div>
+          </li>
+        ))}
+      </ol>
+    </>
+  );
+}
+
+/** Replaces the conversation id with the customer's name. Only events without a short timeline text mention the id. */
+const withCustomerName = (sentence: string, id: string) =>
+  sentence
+    .replaceAll(`Conversation ${id}`, () => isolateBidi(customerName(id)))
+    .replaceAll(`conversation ${id}`, () => isolateBidi(customerName(id)));
+
+/** A timeline entry. The API provides English sentences; other languages use `timeline.entry`. */
+function TimelineEntry({ entry, conversation }: { entry: StoryMoment; conversation: string }) {
+  const inbox = inboxName(entry.decision?.inbox);
+  const template = (inbox && t.timeline.entryInInbox[entry.event]) || t.timeline.entry[entry.event];
+  if (!template) return <p>{withCustomerName(withLocalTimes(entry.sentence), conversation)}</p>;
+  const { decision } = entry;
+  const agent = agentName(decision?.offered_to ?? decision?.assignee);
+  const sentence = [template, decision && !template.includes("{agent}") && describeOutcome(decision)].filter(Boolean).join(" ");
+  const why = decision && entry.event !== "conversation.unassigned" && explainDecision(decision);
+  return (
+    <p>
+      {interpolate(sentence, { by: actorName(entry.actor), agent, inbox })}{" "}
+      {why && <span class="soft">{interpolate(t.timeline.why, { why })}</span>}
+    </p>
+  );
+}
+
+/** Returns the text for the result of a decision that an event triggered. */
+function describeOutcome(decision: Decision): string {
+  if (decision.offered_to) return t.timeline.outcome.offered;
+  if (decision.assignee) return t.timeline.outcome.assigned;
+  return decision.kind === "unassign" ? "" : t.timeline.outcome.unassigned;
+}

@@ -1,0 +1,94 @@
+import type { Conversation } from "../../../client/rondo";
+import { Icon } from "../../components/Icon";
+import { runAction } from "../../data/actions";
+import { currentAgentId, hasPermission } from "../../data/api";
+import { customerName } from "../../data/customers";
+import { agents } from "../../data/directory";
+import { canUndoDecision, restoreAssignee } from "../../data/undo";
+import { interpolate, t } from "../../texts";
+import { canReassign } from "./Assignee";
+import { LeadActions } from "./Lead";
+import { SnoozeMenu } from "./SnoozeMenu";
+import { TransferMenu } from "./TransferMenu";
+
+/** The action buttons of a conversation. An action that its status or kind rules out is not offered. */
+export function ConversationActions({ row }: { row: Conversation }) {
+  const open = row.status !== "closed";
+  return (
+    <div class="row wrap end">
+      {currentAgentId() && open && !row.assignee && hasPermission("conversations.claim") && <ClaimButton row={row} />}
+      {row.kind === "lead" && <LeadActions row={row} />}
+      {currentAgentId() && open && canTakeOver(row) && <TakeOverButton row={row} />}
+      {currentAgentId() && hasPermission("contacts.follow") && <FollowButton row={row} />}
+      {open && canReassign(row) && <TransferMenu row={row} />}
+      {open && row.status !== "pending" && row.kind !== "lead" && hasPermission("conversations.close") && <SnoozeMenu row={row} />}
+      {(open || row.kind !== "lead") && hasPermission("conversations.close") && <CloseButton row={row} />}
+    </div>
+  );
+}
+
+function ClaimButton({ row }: { row: Conversation }) {
+  const claim = () =>
+    void runAction(
+      "POST /v1/conversations/{id}/claim",
+      { path: { id: row.id }, body: { agent: currentAgentId() } },
+      { successMessage: interpolate(t.actions.yours, { customer: customerName(row.id) }), undo: () => restoreAssignee(row) },
+    );
+  return (
+    <button type="button" class="button main" data-key="c" onClick={claim}>
+      {t.actions.claim} <kbd>C</kbd>
+    </button>
+  );
+}
+
+/** Only supervisors can take a conversation from a bot. */
+const canTakeOver = (row: Conversation) =>
+  row.assignee !== null &&
+  row.assignee !== currentAgentId() &&
+  canReassign(row) &&
+  (agents.value.get(row.assignee)?.kind !== "bot" || canUndoDecision(row.team));
+
+/** Takes a conversation from its assignee. It fails if the assignee is no longer the one on the screen. */
+function TakeOverButton({ row }: { row: Conversation }) {
+  const take = () =>
+    void runAction(
+      "PUT /v1/conversations/{id}/assignee",
+      { path: { id: row.id }, body: { agent: currentAgentId(), if_assignee: row.assignee } },
+      { successMessage: interpolate(t.actions.yours, { customer: customerName(row.id) }), undo: () => restoreAssignee(row) },
+    );
+  return (
+    <button type="button" class="button" onClick={take}>
+      {t.details.takeOver}
+    </button>
+  );
+}
+
+function FollowButton({ row }: { row: Conversation }) {
+  const path = { id: row.id, agent: currentAgentId() };
+  const follows = row.followers.includes(currentAgentId());
+  const toggleFollow = () =>
+    follows
+      ? runAction("DELETE /v1/conversations/{id}/followers/{agent}", { path })
+      : runAction("PUT /v1/conversations/{id}/followers/{agent}", { path });
+  return (
+    <button type="button" class="button" data-key="f" aria-pressed={follows} onClick={toggleFollow}>
+      <Icon name="eye" />
+      {follows ? t.actions.follows : t.actions.follow} <kbd>F</kbd>
+    </button>
+  );
+}
+
+function CloseButton({ row }: { row: Conversation }) {
+  const path = { id: row.id };
+  const reopen = () => void runAction("POST /v1/conversations/{id}/reopen", { path }, { successMessage: t.actions.reopened });
+  const successMessage = interpolate(t.actions.closed, { customer: customerName(row.id) });
+  const close = () =>
+    void runAction("POST /v1/conversations/{id}/close", { path }, { successMessage, ...(row.kind !== "lead" && { undo: reopen }) });
+  const open = row.status !== "closed";
+  return (
+    <button type="button" class="button" data-key="e" onClick={open ? close : reopen}>
+      <Icon name={open ? "done" : "pass"} />
+      {open ? t.actions.close : t.actions.reopen} <kbd>E</kbd>
+    </button>
+  );
+}

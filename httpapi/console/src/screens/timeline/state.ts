@@ -1,0 +1,9 @@
+import type { Conversation } from "../../../client/rondo";
+import { interpolate, t } from "../../texts";
+import { formatClockTime } from "../../texts/times";
+
+/** Returns a conversation's status or, if it is open and unassigned, what it is waiting for. */
+export function describeState({ status, snoozed_until, assignment: { state } }: Conversation): string {
+  if (status === "snoozed" && snoozed_until) return interpolate(t.lists.snoozedUntil, { time: formatClockTime(snoozed_until) });
+  return (status === "open" && state && state !== "assigned" ? t.lists.states[state] : t.status[status]) ?? status;
+}

@@ -1,0 +1,53 @@
+import { useEffect, useRef } from "preact/hooks";
+import { runAction } from "../data/actions";
+import { connectionProblem, currentAgentId, hasPermission } from "../data/api";
+import { secondTick } from "../data/clock";
+import { agents } from "../data/directory";
+import { streamState } from "../data/stream";
+import { interpolate, t } from "../texts";
+import { formatDuration } from "../texts/times";
+import { showToast } from "./toast";
+
+/** The delay before the banner appears. An election is normally over sooner. */
+const bannerDelayMs = 1500;
+
+/** Warns when data may be stale or the user is paused, and reports a failover to another node. */
+export function StatusBanner() {
+  const { lostAt, node, before } = streamState.value;
+  const announced = useRef("");
+  useEffect(() => {
+    if (!node || !before || node === before || announced.current === node) return;
+    announced.current = node;
+    showToast(interpolate(t.shell.failedOver, { before: before.replace(/^https?:\/\//, ""), node: node.replace(/^https?:\/\//, "") }));
+  }, [node, before]);
+  secondTick.value;
+  const since = lostAt ?? connectionProblem.value?.since;
+  const text = lostAt ? t.shell.noNode : t.shell.noLeader;
+  const shown = since !== undefined && Date.now() - since > bannerDelayMs;
+  return (
+    <div id="banner" role="status">
+      {shown ? interpolate(text, { time: formatDuration(Date.now() - since) }) : <PausedBanner />}
+    </div>
+  );
+}
+
+/** Lets a user who was paused after missed offers become available again. */
+function PausedBanner() {
+  const presence = agents.value.get(currentAgentId())?.presence;
+  if (presence?.reason !== "missed_offers" || !hasPermission("agents.presence")) return null;
+  const body = { status: "available", lease_seconds: presence.lease_seconds } as const;
+  return (
+    <p class="row wrap">
+      {t.userMenu.paused}
+      <button
+        type="button"
+        class="button"
+        onClick={() =>
+          void runAction("PUT /v1/agents/{id}/presence", { path: { id: currentAgentId() }, body }, { successMessage: t.userMenu.back })
+        }
+      >
+        {t.userMenu.resume}
+      </button>
+    </p>
+  );
+}

@@ -1,0 +1,135 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { callApi, openPage, sendCustomerMessage, startBrowser, startCluster } from "./cluster.mjs";
+
+const cluster = await startCluster();
+const browser = await startBrowser();
+
+const decisionLines = (page) => page.locator(".stream li b:first-child").allTextContents();
+
+test("a decision is on the screen within 200 ms, and the leader may die", async () => {
+  const page = await openPage(browser, cluster.leader.url);
+  await page.getByText("No decisions yet").waitFor();
+
+  // From the time that the leader has stamped to the moment at which the line stands there.
+  await page.evaluate(() => {
+    window.took = [];
+    const note = ([change]) => window.took.push(Date.now() - Date.parse(change.target.querySelector("time").dateTime));
+    new MutationObserver(note).observe(document.querySelector(".stream"), { childList: true });
+  });
+  for (let n = 1; n <= 5; n++) {
+    await sendCustomerMessage(cluster.others[0], `Before ${n}`);
+    await page.locator(".stream li", { hasText: `Before ${n}` }).waitFor();
+  }
+  const took = await page.evaluate(() => window.took.sort((a, b) => a - b));
+  assert.ok(took.length >= 5 && took[0] < 200, `decisions were on the screen after ${took} ms`);
+
+  process.kill(cluster.leader.pid, "SIGKILL");
+  for (let n = 1; n <= 5; n++) {
+    for (let attempts = 0; ; attempts++) {
+      const failed = await sendCustomerMessage(cluster.others[n % 2], `After ${n}`).catch((error) => error);
+      if (!(failed instanceof Error)) break;
+      assert.ok(attempts < 50, String(failed));
+      await new Promise((done) => setTimeout(done, 100));
+    }
+  }
+  await page.locator(".stream li", { hasText: "After 5" }).waitFor();
+  await page.getByText("No updates were missed").waitFor();
+  const names = (await decisionLines(page)).filter((name) => /^(Before|After) \d$/.test(name));
+  const expected = ["After 5", "After 4", "After 3", "After 2", "After 1", "Before 5", "Before 4", "Before 3", "Before 2", "Before 1"];
+  assert.deepEqual(names, expected, "each decision stands there once, in order");
+  assert.deepEqual(page.pageErrors, []);
+});
+
+test("what people write stays text", async () => {
+  const page = await openPage(browser, `${cluster.others[0].url}/#/now/sales`);
+  const name = "<img src=x onerror=\"document.title='broken'\"><b>Bobby</b>";
+  await sendCustomerMessage(cluster.others[0], name);
+  await page.getByText(name).first().waitFor();
+  assert.equal(await page.locator("img").count(), 0);
+  assert.match(await page.title(), /^Overview/);
+  assert.deepEqual(page.pageErrors, []);
+});
+
+test("while everybody is asked the ring says so", async () => {
+  const [, node] = cluster.others;
+  const { members } = await callApi(node, "GET", "/teams/support");
+  const page = await openPage(browser, `${node.url}/#/now/support`);
+  const centre = page.locator(".ring .centre");
+  for (const [n] of members.entries()) await sendCustomerMessage(node, `Asks ${n}`, "chat");
+  await centre.getByText(/offers? pending/).waitFor();
+  assert.equal((await centre.textContent()).includes("No one"), false);
+  assert.deepEqual(page.pageErrors, []);
+});
+
+test("whose name one chooses can be set away, and says why she was back", async () => {
+  const [, node] = cluster.others;
+  const until = new Date(Date.now() + 1500).toISOString();
+  await callApi(node, "PUT", "/agents/farah/presence", { status: "in_break", until });
+  const page = await openPage(browser, `${node.url}/#/now/support`);
+  await page.locator(".turns").getByText("Farah Aziz").click();
+  await page.getByText("status expired").first().waitFor();
+  await page.getByRole("switch", { name: "Away" }).click();
+  await page.getByText("Farah Aziz is away").waitFor();
+  assert.equal((await callApi(node, "GET", "/agents/farah")).presence.status, "away");
+});
+
+test("that there are no decisions is said only when they were read", async () => {
+  const page = await openPage(browser, "about:blank");
+  let respond = () => {};
+  const requested = new Promise((done) => {
+    respond = done;
+  });
+  let goOn = () => {};
+  await page.route("**/v1/decisions?*", async (route) => {
+    respond();
+    await new Promise((done) => {
+      goOn = done;
+    });
+    await route.fulfill({ json: { items: [], next_page_token: null } });
+  });
+  await page.goto(`${cluster.others[1].url}/#/now/support`);
+  await requested;
+  await page.locator(".turns").waitFor();
+  const empty = page.getByText("No decisions yet");
+  assert.equal(await empty.count(), 0);
+  goOn();
+  await empty.waitFor();
+});
+
+test("no name round the ring stands on another one, or leaves the picture", async () => {
+  const [, node] = cluster.others;
+  const names = ["Maximiliane Oberhuber", "Jean-Baptiste Lamarck", "Ingrid Søndergaard-Holm", "Ann Li"];
+  const ids = Array.from({ length: 25 }, (_, n) => `ring${n}`);
+  await Promise.all(ids.map((id, n) => callApi(node, "PUT", `/agents/${id}`, { name: names[n % names.length] })));
+  const fill = (count) =>
+    callApi(node, "PUT", "/teams/around", { name: "Around", members: ids.slice(0, count).map((agent) => ({ agent })) });
+  await fill(3);
+  const screens = [
+    { width: 1700, height: 900 },
+    { width: 390, height: 844 },
+  ];
+  const pages = await Promise.all(
+    screens.map((viewport) => openPage(browser, `${node.url}/#/now/around`, { viewport, reducedMotion: "reduce" })),
+  );
+  for (const count of [3, 9, 11, 25]) {
+    await fill(count);
+    for (const page of pages) {
+      await page.waitForFunction((expected) => document.querySelectorAll(".ring .seat").length === expected, count);
+      assert.deepEqual(await page.evaluate(findOverlappingLabels), [], `${count} people in ${page.viewportSize().width} pixels`);
+    }
+  }
+});
+
+/** The names that stand on another one, or beside the picture. */
+function findOverlappingLabels() {
+  const picture = document.querySelector(".ring-box").getBoundingClientRect();
+  const names = [...document.querySelectorAll(".ring .name")].map((text) => [text.textContent, text.getBoundingClientRect()]);
+  const meet = (a, b) => a.left < b.right && b.left < a.right && a.top < b.bottom && b.top < a.bottom;
+  return names
+    .filter(
+      ([, box], index) =>
+        box.left < picture.left || box.right > picture.right || names.some(([, other], n) => n !== index && meet(box, other)),
+    )
+    .map(([name]) => name);
+}
