@@ -7,8 +7,7 @@ import { preloadScreens } from "./shell/preload";
 import { startShortcuts } from "./shell/shortcuts";
 import { setTheme, theme } from "./shell/theme";
 import { showToast } from "./shell/toast";
-import "./shell/tokens.css";
-import "./shell/base.css";
+import "./styles";
 import { interpolate, loadTexts, t } from "./texts";
 
 setTheme(theme.value);

@@ -8,9 +8,8 @@ import { agentName } from "../data/directory";
 import { useLive } from "../data/live";
 import { routeUrlWithParams } from "../shell/route";
 import { interpolate, t } from "../texts";
-import { AddValueField, Chips } from "./Chips";
-import "./details.css";
 import { AgentSearch } from "./AgentSearch";
+import { AddValueField, Chips } from "./Chips";
 import { Icon } from "./Icon";
 import { Menu } from "./Menu";
 

@@ -2,7 +2,6 @@ import type { Count } from "../../client/rondo";
 import { conversationsUrl } from "../data/conversationFilter";
 import { useConversationCount } from "../data/counts";
 import { t } from "../texts";
-import "./lists.css";
 
 /** Loads the counts of all teams or inboxes, and returns a function that renders the links of one. */
 export function useCountLinks(by: "team" | "inbox") {

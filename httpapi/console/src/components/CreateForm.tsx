@@ -3,7 +3,6 @@ import type { ComponentChildren } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
 import { formatError, getFieldErrors } from "../data/draft";
 import { Icon } from "./Icon";
-import "./settings.css";
 
 /** The button label of the form that should receive the focus. */
 const focusTarget = signal("");

@@ -2,7 +2,6 @@ import { useState } from "preact/hooks";
 import { matchesSearch } from "../data/search";
 import { t } from "../texts";
 import { Icon } from "./Icon";
-import "./lists.css";
 import { Menu } from "./Menu";
 import { compareNames } from "./ParticipantPicker";
 

@@ -5,7 +5,6 @@ import { overdueUrl, waitingUrl } from "../data/overview";
 import { routeUrl, routeUrlWithParams } from "../shell/route";
 import { findScreen } from "../shell/screens";
 import { t } from "../texts";
-import "./figures.css";
 import { formatGoal, ServiceLevelValue } from "./ServiceLevel";
 import { ElapsedTime } from "./time";
 

@@ -1,7 +1,6 @@
 import type { ComponentChildren } from "preact";
 import { useEffect } from "preact/hooks";
 import { Icon } from "./Icon";
-import "./lists.css";
 import { useVirtualWindow } from "./useVirtualWindow";
 
 interface Props<T> {

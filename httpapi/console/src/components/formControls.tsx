@@ -1,5 +1,4 @@
 import type { ComponentChildren } from "preact";
-import "./settings.css";
 
 interface SettingProps {
   name: ComponentChildren;

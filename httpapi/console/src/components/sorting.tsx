@@ -1,5 +1,4 @@
 import { useState } from "preact/hooks";
-import "./figures.css";
 import { Icon } from "./Icon";
 import { compareNames } from "./ParticipantPicker";
 

@@ -6,7 +6,6 @@ import type { RequestDescription } from "../../data/requestDescription";
 import { t } from "../../texts";
 import { JobStatus } from "./JobStatus";
 import { SimulationComparison } from "./SimulationComparison";
-import "./whatif.css";
 
 type SimulationRequest = Calls["POST /v1/simulations"]["body"];
 type SimulatedChanges = NonNullable<SimulationRequest["changes"]>;

@@ -14,7 +14,6 @@ import { routeUrl } from "../../shell/route";
 import { findScreen } from "../../shell/screens";
 import { interpolate, t } from "../../texts";
 import { formatClockTime } from "../../texts/times";
-import "./agentActivity.css";
 
 const day = 86_400_000;
 

@@ -9,10 +9,9 @@ import { canAdminister } from "../../data/roles";
 import { routeUrl, routeUrlWithParams } from "../../shell/route";
 import { t } from "../../texts";
 import { AgentSettings } from "./AgentSettings";
+import { AgentTable } from "./AgentTable";
 import { GroupSettings } from "./GroupSettings";
 import { RedistributeHoldings, useHoldings } from "./Holdings";
-import "./agents.css";
-import { AgentTable } from "./AgentTable";
 
 /** The page of an agent who does not exist, with whatever a deleted agent still owns. */
 function DeletedAgentPage({ id }: { id: string }) {

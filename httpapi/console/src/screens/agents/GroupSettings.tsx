@@ -2,6 +2,7 @@ import type { Group, Participant } from "../../../client/rondo";
 import { AgentLink } from "../../components/AgentLink";
 import { Avatar } from "../../components/Avatar";
 import { DeleteButton } from "../../components/DeleteButton";
+import { EditableTitle } from "../../components/EditableTitle";
 import { Icon } from "../../components/Icon";
 import { ParticipantPicker, participantKey, toggleParticipant } from "../../components/ParticipantPicker";
 import { SaveBar } from "../../components/SaveBar";
@@ -11,8 +12,6 @@ import { useDraft } from "../../data/draft";
 import { mergeLists } from "../../data/merge";
 import { canAdminister } from "../../data/roles";
 import { writeRequest } from "../../data/writeRequest";
-import "../../components/settings.css";
-import { EditableTitle } from "../../components/EditableTitle";
 import { routeUrl } from "../../shell/route";
 import { interpolate, t } from "../../texts";
 

@@ -5,7 +5,6 @@ import { t } from "../../texts";
 import { AccessTab } from "./AccessTab";
 import { AuditLog } from "./AuditLog";
 import { Nodes } from "./Nodes";
-import "./cluster.css";
 
 interface Tab {
   route: string;

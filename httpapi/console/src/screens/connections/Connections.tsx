@@ -5,7 +5,6 @@ import { ConnectorPage } from "./ConnectorPage";
 import { Connectors } from "./Connectors";
 import { WebhookPage } from "./WebhookPage";
 import { Webhooks } from "./Webhooks";
-import "./connections.css";
 
 /** The Connections screen: the lists of connectors and webhooks, or the page of one. */
 export function Connections({ rest: [direction, id] }: { rest: string[] }) {

@@ -15,7 +15,6 @@ import { t } from "../../texts";
 import { AccountPage } from "./AccountPage";
 import { Accounts } from "./Accounts";
 import { ContactPage } from "./ContactPage";
-import "./contacts.css";
 import { Duplicates } from "./Duplicates";
 
 /** The list of contacts, or the page of one. */

@@ -19,7 +19,6 @@ import { t } from "../../texts";
 import { BulkBar } from "./BulkBar";
 import { BulkDialog } from "./BulkDialog";
 import type { BulkAction } from "./bulk";
-import "./conversations.css";
 import { ConversationTable } from "./ConversationTable";
 import { Filters } from "./Filters";
 import { useSelection } from "./selection";

@@ -7,7 +7,6 @@ import { routeUrl } from "../../shell/route";
 import { interpolate, t } from "../../texts";
 import { Conversation } from "../timeline/Conversation";
 import { ConversationList } from "./ConversationList";
-import "./inbox.css";
 import { InboxAgentPicker } from "./InboxAgentPicker";
 import { agentLists } from "./lists";
 import { MyTeams } from "./MyTeams";

@@ -13,7 +13,6 @@ import { interpolate, t } from "../../texts";
 import { channelName } from "./channelName";
 import { InboxSettings } from "./InboxSettings";
 import { OverridingRulesNotice, useAssigningRules } from "./OverridingRulesNotice";
-import "./inboxes.css";
 
 /** The list of inboxes, or the settings of one. */
 export function Inboxes({ rest: [id] }: { rest: string[] }) {

@@ -10,7 +10,6 @@ import { formatError } from "../../data/draft";
 import { routeUrl } from "../../shell/route";
 import { interpolate, t } from "../../texts";
 import { FirstTeam, type NewAgent } from "./firstTeam";
-import "./onboarding.css";
 
 const strategies = ["round_robin", "least_open"] as const;
 

@@ -13,7 +13,6 @@ import { Loading } from "../../shell/Frame";
 import { routeUrl } from "../../shell/route";
 import { t } from "../../texts";
 import { DecisionFeed, useDecisions } from "./DecisionFeed";
-import "./overview.css";
 import { type Queue, QueueList, useQueue } from "./QueueList";
 import { RotationList } from "./RotationList";
 import { TeamTable } from "./TeamTable";

@@ -6,10 +6,9 @@ import { clusterNow } from "../../data/clock";
 import { useLive } from "../../data/live";
 import { canAdminister } from "../../data/roles";
 import { t } from "../../texts";
+import { FairnessReport } from "./FairnessReport";
 import { parseReportRoute, toReportQuery } from "./period";
 import { ReportFilters } from "./ReportFilters";
-import "./reports.css";
-import { FairnessReport } from "./FairnessReport";
 import { WaitTimeReport } from "./WaitTimeReport";
 
 /** The Reports screen: volume, service levels, wait times and assignment fairness. */

@@ -1,6 +1,5 @@
 import { useLayoutEffect, useMemo } from "preact/hooks";
 import uPlot from "uplot";
-import "uplot/dist/uPlot.min.css";
 import type { WaitingReport } from "../../../client/rondo";
 import { CountLink } from "../../components/TeamMetrics";
 import { useWidth } from "../../components/useWidth";

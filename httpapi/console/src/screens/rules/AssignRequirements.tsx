@@ -1,8 +1,7 @@
 import type { AssignStep, Requirement } from "../../../client/rondo";
 import { Chips } from "../../components/Chips";
-import { agentName } from "../../data/directory";
-import "../../components/details.css";
 import { NumberField, SettingButtonRow, SettingRow, Switch } from "../../components/formControls";
+import { agentName } from "../../data/directory";
 import { t } from "../../texts";
 import { InlineInput, ResourceSelect } from "./fields";
 import { SkillFields } from "./SkillFields";

@@ -6,7 +6,6 @@ import { rules, templates } from "./data";
 import { NewRule } from "./NewRule";
 import { RuleEditor } from "./RuleEditor";
 import { RuleList } from "./RuleList";
-import "./rules.css";
 
 /** The Rules screen: the list, an existing rule, or a new rule from a template. */
 export function Rules({ rest: [id, name] }: { rest: string[] }) {

@@ -9,7 +9,6 @@ import { Loading } from "../../shell/Frame";
 import { routeUrl } from "../../shell/route";
 import { t } from "../../texts";
 import { ScheduleSettings } from "./ScheduleSettings";
-import "./schedules.css";
 
 export const browserTimeZone = () => Intl.DateTimeFormat().resolvedOptions().timeZone;
 

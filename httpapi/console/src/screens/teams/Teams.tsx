@@ -10,7 +10,6 @@ import { canAdminister } from "../../data/roles";
 import { routeUrl, routeUrlWithParams } from "../../shell/route";
 import { interpolate, t } from "../../texts";
 import { TeamSettings } from "./TeamSettings";
-import "./teams.css";
 
 /** The list of teams, or the settings of one. */
 export function Teams({ rest: [id] }: { rest: string[] }) {

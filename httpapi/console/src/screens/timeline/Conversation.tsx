@@ -15,7 +15,6 @@ import { ConversationActions } from "./ConversationActions";
 import { DetailsPanel } from "./DetailsPanel";
 import { ReplyLink } from "./ReplyLink";
 import { describeState } from "./state";
-import "./timeline.css";
 
 /** A conversation's assignee, actions, timeline and details. */
 export function Conversation({ id }: { id: string }) {

@@ -6,7 +6,6 @@ import { useOverview, waitingUrl } from "../../data/overview";
 import { routeParams, routeUrl } from "../../shell/route";
 import { interpolate, t } from "../../texts";
 import { formatClockTime } from "../../texts/times";
-import "./wallboard.css";
 
 /** The overview for a shared screen: large figures, no menu and no customer data. `?team=a,b` limits it to some teams. */
 export function Wallboard() {

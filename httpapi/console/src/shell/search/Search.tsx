@@ -2,7 +2,6 @@ import { signal } from "@preact/signals";
 import { useEffect, useLayoutEffect, useRef } from "preact/hooks";
 import { Icon } from "../../components/Icon";
 import { t } from "../../texts";
-import "./search.css";
 import type { ResultGroup, SearchResult } from "./results";
 import { useSearchResults } from "./useSearchResults";
 

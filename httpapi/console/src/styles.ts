@@ -1,0 +1,26 @@
+// The style sheets in cascade order. They are listed here, so that renaming a module cannot change that order.
+import "./shell/search/search.css";
+import "./components/settings.css";
+import "./screens/cluster/cluster.css";
+import "./components/details.css";
+import "./screens/timeline/timeline.css";
+import "./screens/inbox/inbox.css";
+import "./components/lists.css";
+import "./screens/inboxes/inboxes.css";
+import "./components/figures.css";
+import "./screens/overview/overview.css";
+import "./screens/agents/agents.css";
+import "./screens/agentActivity/agentActivity.css";
+import "./components/whatif/whatif.css";
+import "./screens/schedules/schedules.css";
+import "./screens/onboarding/onboarding.css";
+import "./screens/teams/teams.css";
+import "./shell/tokens.css";
+import "./shell/base.css";
+import "./screens/connections/connections.css";
+import "./screens/contacts/contacts.css";
+import "./screens/conversations/conversations.css";
+import "./screens/reports/reports.css";
+import "uplot/dist/uPlot.min.css";
+import "./screens/rules/rules.css";
+import "./screens/wallboard/wallboard.css";
