@@ -202,4 +202,4 @@ func (w *copyWatch) screen(ctx context.Context, peer wire.Claim) error {
 	return fmt.Errorf("%s at %s: %w", peer.NodeID, peer.Address, wire.ErrCopy)
 }
 
-func (w *copyWatch) note() copyNote { return copyNote{w.aside.Load() != nil, w.lives()} }
+func (w *copyWatch) note() (isClone bool, clones []uint64) { return w.aside.Load() != nil, w.lives() }

@@ -85,7 +85,8 @@ type ProcessNote struct {
 
 	Purged storage.PurgeMark `cbor:"55,keyasint,omitempty"`
 
-	placementNote
+	ReadReplica bool   `cbor:"40,keyasint,omitempty"`
+	GaveTo      string `cbor:"41,keyasint,omitempty"`
 }
 
 // A PaceNote is the leader's view of the replication progress of a node that responded recently.
@@ -106,22 +107,6 @@ type BackupNote struct {
 	Unkept       string `cbor:"4,keyasint,omitempty"` // why conversation retention is blocked, or ""
 }
 
-// A leaderPlace is a node's current leader and its address, for members that have moved and can
-// reach only this node. The first release omits it.
-type leaderPlace struct {
-	Leader        string `cbor:"7,keyasint,omitempty"`
-	LeaderAddress string `cbor:"8,keyasint,omitempty"`
-}
-
-// leadership describes the leader and its view of the other nodes.
-type leadership struct {
-	leaderPlace
-
-	// Paces is the followers' replication progress, if this node is the leader. Older releases
-	// omit it.
-	Paces []PaceNote `cbor:"14,keyasint,omitempty"`
-}
-
 // moreStats holds the fields that only members report.
 type moreStats struct {
 	Asker       uint8  `cbor:"1,keyasint,omitempty"` // membership status of the requester; see standing
@@ -134,18 +119,22 @@ type moreStats struct {
 	// Semantics is the highest supported feature level; 0 for the first release.
 	Semantics uint32 `cbor:"6,keyasint,omitempty"`
 
-	leadership
+	// The current leader, for members that have moved and can reach only this node. The first
+	// release omits it.
+	Leader        string `cbor:"7,keyasint,omitempty"`
+	LeaderAddress string `cbor:"8,keyasint,omitempty"`
+
+	// Paces is the followers' replication progress, if this node is the leader. Older releases
+	// omit it.
+	Paces []PaceNote `cbor:"14,keyasint,omitempty"`
 
 	// Life is a random id of the process, because PIDs repeat in containers. It is 0 for the
 	// first release.
 	Life uint64 `cbor:"9,keyasint,omitempty"`
 
 	ProcessNote
-	copyNote
-}
 
-// A copyNote is what a node knows about cloned nodes; see copyWatch. Older releases omit it.
-type copyNote struct {
+	// See copyWatch. Older releases omit these fields.
 	Copy   bool     `cbor:"135,keyasint,omitempty"` // this node is a copy
 	Copies []uint64 `cbor:"136,keyasint,omitempty"` // the Life of each process that it knows to be a copy
 }

@@ -124,25 +124,20 @@ type Identity struct {
 // sends them to the leader, and the replica stores and applies them. All methods are safe for
 // concurrent use.
 type Group struct {
-	id        uint64
-	life      *lifetime
-	replica   *replica
-	proposer  *proposer
-	keeper    *keeper
-	overview  *overview
-	upgrade   *upgrade
-	questions questions
-	succession
-
-	// Members manages the group's membership.
-	Members *Members
-}
-
-// succession holds the components that change the leader.
-type succession struct {
+	id             uint64
+	life           *lifetime
+	replica        *replica
+	proposer       *proposer
+	keeper         *keeper
+	overview       *overview
+	upgrade        *upgrade
+	questions      questions
 	handover       *handover
 	earlyCandidate *earlyCandidate
 	doubt          *doubtfulTail
+
+	// Members manages the group's membership.
+	Members *Members
 }
 
 // OpenGroup starts group 0 from its disk.

@@ -21,17 +21,12 @@ type ration struct {
 	present map[uint32]bool
 	given   map[rationSeat][]int64
 
-	freed map[uint32]uint64 // the number of what gave an agent a place last: it is filled behind that
-	rationLimits
-	earlier int64 // time of the entry before
-}
-
-// The rationLimits are those of now, by handle; no kind shares one with another.
-type rationLimits struct {
+	freed   map[uint32]uint64                // the number of what gave an agent a place last: it is filled behind that
 	limits  map[uint32]*uint32               // of agents
 	shares  map[uint32]*fsm.CapacitySettings // of teams and inboxes
 	members map[uint32][]uint32              // of teams
 	rates   map[uint32]fsm.RateSettings      // of teams
+	earlier int64                            // time of the entry before
 }
 
 type rationSeat struct{ team, agent uint32 }
@@ -44,7 +39,7 @@ type rationTalk struct {
 
 func newRation(j *judged, s *store.State) *ration {
 	r := &ration{judged: j, ids: map[string]uint32{}, talks: map[store.ConversationHandle]*rationTalk{}, present: map[uint32]bool{}, given: map[rationSeat][]int64{}, freed: map[uint32]uint64{},
-		rationLimits: rationLimits{map[uint32]*uint32{}, map[uint32]*fsm.CapacitySettings{}, map[uint32][]uint32{}, map[uint32]fsm.RateSettings{}}}
+		limits: map[uint32]*uint32{}, shares: map[uint32]*fsm.CapacitySettings{}, members: map[uint32][]uint32{}, rates: map[uint32]fsm.RateSettings{}}
 	for i := range rationingAgents {
 		row, _ := s.Agents.ByID(rationed(i))
 		r.ids[string(row.ID)] = uint32(row.Handle)

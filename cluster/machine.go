@@ -20,12 +20,18 @@ import (
 // It implements raft.BatchingFSM because a plain raft.FSM cannot snapshot an idle log after a
 // configuration change.
 type machine struct {
-	logger hclog.Logger
-	owner
+	logger  hclog.Logger
+	fatal   func(error)           // called when the node must stop; returns
+	adopt   func(id string) error // called with the cluster id found in the log
+	observe func(*raft.Log)       // called with each applied command, in order; may be nil
 
-	mu    sync.Mutex // held while applying, cloning or restoring
-	state *store.State
-	past
+	// settled receives an entry's outcomes before readers can see its effects.
+	settled func([]fsm.Item, []store.Outcome)
+
+	mu     sync.Mutex // held while applying, cloning or restoring
+	state  *store.State
+	tip    atomic.Pointer[tip] // lock-free: every request reads it and must not wait for an apply
+	trail  trail
 	faults faults
 
 	views   views
@@ -42,22 +48,6 @@ type faults struct {
 	restore error // the last error from restoring a snapshot
 }
 
-// An owner holds a machine's callbacks.
-type owner struct {
-	fatal   func(error)           // called when the node must stop; returns
-	adopt   func(id string) error // called with the cluster id found in the log
-	observe func(*raft.Log)       // called with each applied command, in order; may be nil
-
-	// settled receives an entry's outcomes before readers can see its effects.
-	settled func([]fsm.Item, []store.Outcome)
-}
-
-// past holds metadata about the applied log.
-type past struct {
-	tip   atomic.Pointer[tip] // lock-free: every request reads it and must not wait for an apply
-	trail trail
-}
-
 // A tip describes the newest applied entry.
 type tip struct {
 	index, term uint64 // 0 if the entry came from a snapshot
@@ -70,7 +60,7 @@ type tip struct {
 var started = time.Now()
 
 func newMachine(logger hclog.Logger, fatal func(error), adopt func(string) error) *machine {
-	m := &machine{logger: logger, owner: owner{fatal: fatal, adopt: adopt}, state: store.NewState(), marked: make(chan *store.State, 1)}
+	m := &machine{logger: logger, fatal: fatal, adopt: adopt, state: store.NewState(), marked: make(chan *store.State, 1)}
 	m.tip.Store(&tip{})
 	m.views.begin(nil)
 	m.applied.changed = make(chan struct{})

@@ -168,7 +168,7 @@ func TestBlankNodeVotesForFounders(t *testing.T) {
 	}
 	defer disk.Close()
 	gate, heard := &gate{disk: disk}, 0
-	gate.group.Store(&Group{succession: succession{doubt: &doubtfulTail{disk: disk}}, Members: &Members{standing: &standing{copies: &copyWatch{}}}})
+	gate.group.Store(&Group{doubt: &doubtfulTail{disk: disk}, Members: &Members{standing: &standing{copies: &copyWatch{}}}})
 	b := newRequestFilter(wire.Transport{}, gate.supports, nil, func(id, address string) {
 		if id == "n2" && address == "new-n2" {
 			heard++

@@ -33,22 +33,17 @@ type NodeStatus struct {
 
 // A Condition is a node's health, from its own report and this node's observations.
 type Condition struct {
-	Healthy     bool
-	Reason      string        // why it is unhealthy
-	Lag         uint64        // entries behind the newest that any node knows
-	LastContact time.Duration // since its last leader contact; 0 for the leader
-	Skew        time.Duration // how far its clock is ahead
-	Pace        Pace
-	Place
-	DiskRoom
-	ProcessNote
-}
-
-// A Place is a node's location and role.
-type Place struct {
+	Healthy      bool
+	Reason       string        // why it is unhealthy
+	Lag          uint64        // entries behind the newest that any node knows
+	LastContact  time.Duration // since its last leader contact; 0 for the leader
+	Skew         time.Duration // how far its clock is ahead
+	Pace         Pace
 	Zone, Region string
 	RoundTrip    time.Duration // from the reporting node; 0 if unknown or the same node
 	ReadReplica  bool          // never a voter
+	DiskRoom
+	ProcessNote
 }
 
 // A Check is one readiness check.
@@ -114,11 +109,12 @@ func (o *overview) stats() Stats {
 
 func (o *overview) moreStats() moreStats {
 	address, leader := o.replica.raft.LeaderWithID()
-	more := moreStats{Life: o.self.life, Semantics: o.self.Semantics, HearsLeader: leader != "", leadership: leadership{leaderPlace{string(leader), string(address)}, o.notes.paces()},
+	more := moreStats{Life: o.self.life, Semantics: o.self.Semantics, HearsLeader: leader != "",
+		Leader: string(leader), LeaderAddress: string(address), Paces: o.notes.paces(),
 		SkewMs:      time.Duration(o.clocks.skew.Load()).Milliseconds(),
 		DiskRoom:    o.space.room(),
 		ProcessNote: ProcessNote{StartedMs: o.replica.began.UnixMilli(), LogEnd: logEndOf(o.replica.raft), OpenGossip: o.self.OpenGossip, DefaultHosts: o.self.DefaultHosts}}
-	more.placementNote = placementNote{o.self.ReadReplica, o.space.handover.given.lately()}
+	more.ReadReplica, more.GaveTo = o.self.ReadReplica, o.space.handover.given.lately()
 	if newest := o.replica.newest.Load(); newest != nil {
 		more.Snapshot = *newest
 	}
@@ -142,7 +138,7 @@ func (o *overview) moreStats() moreStats {
 	if err := o.standing.reason(); err != nil {
 		more.Standing = err.Error()
 	}
-	more.copyNote = o.standing.copies.note()
+	more.Copy, more.Copies = o.standing.copies.note()
 	return more
 }
 
@@ -180,7 +176,8 @@ func (o *overview) nodes(ctx context.Context) []NodeStatus {
 	state := o.replica.machine.Latest()
 	for i := range list {
 		row, announced := state.Nodes.Known(store.NodeID(list[i].ID))
-		list[i].HTTP, list[i].Place = row.HTTP, Place{row.Zone, row.Region, o.peers.distances.of(list[i].ID), placementOf(state.Nodes, list[i].ID, answers[i]).readReplica}
+		list[i].HTTP, list[i].Zone, list[i].Region = row.HTTP, row.Zone, row.Region
+		list[i].RoundTrip, list[i].ReadReplica = o.peers.distances.of(list[i].ID), placementOf(state.Nodes, list[i].ID, answers[i]).readReplica
 		if answers[i] != nil {
 			list[i].Pace = paces[list[i].ID].since(answers[i].Applied)
 		}

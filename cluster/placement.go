@@ -11,12 +11,6 @@ type placement struct {
 	gaveTo       string // target of its recent deliberate leadership transfer
 }
 
-// A placementNote is the placement part of Stats. Older releases omit it.
-type placementNote struct {
-	ReadReplica bool   `cbor:"40,keyasint,omitempty"`
-	GaveTo      string `cbor:"41,keyasint,omitempty"`
-}
-
 // placementOf combines a server's response, which may be nil, with its row in the node table.
 func placementOf(nodes store.Nodes, id string, answer *Stats) placement {
 	row, announced := nodes.Known(store.NodeID(id))

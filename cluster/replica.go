@@ -39,21 +39,14 @@ type replica struct {
 
 	heartbeats *heartbeats
 
-	startup
-	diskNotes
-	causes causes
-}
-
-// diskNotes caches the keeper's last view of the disk.
-type diskNotes struct {
-	newest atomic.Pointer[SnapshotNote]      // nil if there is no snapshot, or not read yet
-	purged atomic.Pointer[storage.PurgeMark] // nil if not read yet
-}
-
-// startup describes how a replica was started.
-type startup struct {
 	restored uint64 // index of the snapshot that it was started from, or 0
 	began    time.Time
+
+	// The keeper's last view of the disk.
+	newest atomic.Pointer[SnapshotNote]      // nil if there is no snapshot, or not read yet
+	purged atomic.Pointer[storage.PurgeMark] // nil if not read yet
+
+	causes causes
 }
 
 // openReplica starts Raft from the disk. Raft sends leadership changes to notify and blocks
@@ -61,7 +54,7 @@ type startup struct {
 func openReplica(o GroupOptions, stopping <-chan struct{}, notify chan<- bool) (*replica, error) {
 	r := &replica{
 		self:    raft.ServerID(o.Self.ID),
-		startup: startup{began: o.Wall()},
+		began:   o.Wall(),
 		machine: newMachine(o.Logger, mustStop(o.Logger, o.Fatal), o.Disk.AdoptClusterID),
 		futures: pendingFutures{stopping: stopping},
 		timing:  o.Timing,

@@ -81,14 +81,9 @@ type Disk struct {
 	identity *identity
 	progress *Progress
 	release  func() error // runs once
-	volume
-}
-
-// A volume is where a disk is stored.
-type volume struct {
-	dir   string // "" in memory
-	space func() (Space, error)
-	bird  *canary // nil in memory
+	dir      string       // "" in memory
+	space    func() (Space, error)
+	bird     *canary // nil in memory
 
 	syncTime func() time.Duration
 }

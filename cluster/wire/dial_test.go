@@ -60,7 +60,7 @@ func TestRaftReachesTheNodeOrNobody(t *testing.T) {
 // oldNode answers a caller as a node of the first release: who it is, without a
 // look at whom he is looking for.
 func oldNode(id string, conn net.Conn) {
-	old := Options{NodeID: id, ClusterID: cluster(""), Gate: openGate{}, Limits: Limits{HelloTimeout: testDeadline}}
+	old := Options{NodeID: id, ClusterID: cluster(""), Gate: openGate{}, HelloTimeout: testDeadline}
 	if _, theirs, err := old.receive(conn); err == nil {
 		theirs.To = ""
 		_ = old.answer(conn, theirs, nil)

@@ -50,11 +50,6 @@ type Options struct {
 	// Listener replaces the listening socket, for simulation.
 	Listener net.Listener
 
-	Limits
-}
-
-// Limits bounds the resources that peers can use.
-type Limits struct {
 	// MaxConnections bounds the accepted connections; 0 means 256.
 	MaxConnections int
 	// HelloTimeout bounds the TLS handshake, and then the hello; 0 means 5 s.

@@ -128,7 +128,7 @@ func tcpPair(t *testing.T) (near, far net.Conn) {
 
 // TestProbe: only nobody at all refuses.
 func TestProbe(t *testing.T) {
-	ours, theirs := Options{}, listen(t, Options{NodeID: "b", Limits: Limits{MaxConnections: 1}})
+	ours, theirs := Options{}, listen(t, Options{NodeID: "b", MaxConnections: 1})
 	address := theirs.Addr().String()
 	for range 3 { // a full port is no dead one
 		if err := ours.Probe(within(t), address); err != nil {

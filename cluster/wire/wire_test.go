@@ -315,7 +315,7 @@ func TestBadOpeningsAreClosedWithALogLine(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			log := newLines()
-			l := listen(t, Options{Logger: log.logger(), Limits: Limits{HelloTimeout: 200 * time.Millisecond}})
+			l := listen(t, Options{Logger: log.logger(), HelloTimeout: 200 * time.Millisecond})
 			conn, err := net.Dial("tcp", l.Addr().String())
 			if err != nil {
 				t.Fatal(err)
@@ -337,7 +337,7 @@ func TestBadOpeningsAreClosedWithALogLine(t *testing.T) {
 
 func TestConnectionsAreLimited(t *testing.T) {
 	log := newLines()
-	l := listen(t, Options{Limits: Limits{MaxConnections: 2}, Logger: log.logger()})
+	l := listen(t, Options{MaxConnections: 2, Logger: log.logger()})
 	l.Handle(echo)
 	ctx := within(t)
 	first, second := pool(t, Options{}), pool(t, Options{})
