@@ -13,38 +13,38 @@ import (
 // nodeAddresses collects candidate addresses of the other nodes. Any of them may be stale, so a
 // connection counts only if the expected node responds (wire.Options.Find).
 type nodeAddresses struct {
-	self       Voter   // no other node can be at this node's address
-	configured []Voter // from the configuration
-	rumours    rumours
-	replica    atomic.Pointer[replica] // nil while Raft is being started
+	self        Voter   // no other node can be at this node's address
+	configured  []Voter // from the configuration
+	gossipHints gossipHints
+	replica     atomic.Pointer[replica] // nil while Raft is being started
 
-	mu   sync.Mutex
-	told map[string]string // by id: addresses learned from vote requests and from other nodes' reports of their leader
+	mu       sync.Mutex
+	reported map[string]string // by id: addresses learned from vote requests and from other nodes' reports of their leader
 }
 
-func newWhereabouts(self Voter, configured []Voter) *nodeAddresses {
-	return &nodeAddresses{self: self, configured: configured, told: map[string]string{}}
+func newNodeAddresses(self Voter, configured []Voter) *nodeAddresses {
+	return &nodeAddresses{self: self, configured: configured, reported: map[string]string{}}
 }
 
-// hear records an address that a member reported for itself or for its leader.
-func (w *nodeAddresses) hear(id, address string) {
+// recordReported records an address that a member reported for itself or for its leader.
+func (w *nodeAddresses) recordReported(id, address string) {
 	r := w.replica.Load()
 	if r == nil || !slices.ContainsFunc(r.servers(), func(s raft.Server) bool { return string(s.ID) == id }) {
 		return
 	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.told[id] = address
+	w.reported[id] = address
 }
 
-func (w *nodeAddresses) heard(id string) string {
+func (w *nodeAddresses) reportedAddress(id string) string {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	return w.told[id]
+	return w.reported[id]
 }
 
-// find implements wire.Options.Find. The replicated address comes first.
-func (w *nodeAddresses) find(id string) []string {
+// addressesOf implements wire.Options.Find. The replicated address comes first.
+func (w *nodeAddresses) addressesOf(id string) []string {
 	var found []string
 	add := func(address string) {
 		if address != "" && address != w.self.Address && !slices.Contains(found, address) {
@@ -54,7 +54,7 @@ func (w *nodeAddresses) find(id string) []string {
 	r := w.replica.Load()
 	if r != nil {
 		for _, s := range r.servers() {
-			if string(s.ID) == id && s.Address != nowhere(s.ID) {
+			if string(s.ID) == id && s.Address != placeholderAddress(s.ID) {
 				add(string(s.Address))
 			}
 		}
@@ -62,8 +62,8 @@ func (w *nodeAddresses) find(id string) []string {
 			add(string(address))
 		}
 	}
-	add(w.heard(id))
-	for _, heard := range w.rumours.list() {
+	add(w.reportedAddress(id))
+	for _, heard := range w.gossipHints.list() {
 		if heard.id == id {
 			add(heard.address)
 		}
@@ -81,13 +81,13 @@ func (w *nodeAddresses) find(id string) []string {
 	return found
 }
 
-// everywhere returns the candidate addresses of all nodes.
-func (w *nodeAddresses) everywhere() []string {
+// allAddresses returns the candidate addresses of all nodes.
+func (w *nodeAddresses) allAddresses() []string {
 	ids := map[string]bool{}
 	for _, v := range w.configured {
 		ids[v.ID] = true
 	}
-	for _, heard := range w.rumours.list() {
+	for _, heard := range w.gossipHints.list() {
 		ids[heard.id] = true
 	}
 	if r := w.replica.Load(); r != nil {
@@ -101,14 +101,16 @@ func (w *nodeAddresses) everywhere() []string {
 	var all []string
 	for id, there := range ids {
 		if there && id != w.self.ID {
-			all = append(all, w.find(id)...)
+			all = append(all, w.addressesOf(id)...)
 		}
 	}
 	slices.Sort(all)
 	return slices.Compact(all)
 }
 
-// nowhere returns a placeholder address for a server whose address was taken over by another
+// placeholderAddress returns a placeholder address for a server whose address was taken over by another
 // server. Raft requires a unique address for each server. The placeholder has no port, so
 // dialling it fails.
-func nowhere(id raft.ServerID) raft.ServerAddress { return raft.ServerAddress("unknown/" + id) }
+func placeholderAddress(id raft.ServerID) raft.ServerAddress {
+	return raft.ServerAddress("unknown/" + id)
+}

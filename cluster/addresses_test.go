@@ -15,8 +15,8 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// moves starts a stopped machine's disk at another address.
-func (w *world) moves(n *simNode, address string) *simNode {
+// restartAtAddress starts a stopped machine's disk at another address.
+func (w *testCluster) restartAtAddress(n *simNode, address string) *simNode {
 	w.t.Helper()
 	moved := &simNode{name: address, id: n.id, disk: n.disk}
 	if moved.id == "" {
@@ -28,7 +28,7 @@ func (w *world) moves(n *simNode, address string) *simNode {
 }
 
 // awaitAddresses waits until Raft's configuration has every node where it is.
-func (w *world) awaitAddresses(ctx context.Context) {
+func (w *testCluster) awaitAddresses(ctx context.Context) {
 	w.t.Helper()
 	w.await(ctx, "all addresses to be known", func() bool {
 		l := w.leader()
@@ -40,75 +40,75 @@ func (w *world) awaitAddresses(ctx context.Context) {
 	})
 }
 
-// TestAllMoved: after a power cut some or all machines come back with their disks,
+// TestClusterRecoversWhenAllAddressesChange: after a power cut some or all machines come back with their disks,
 // under new addresses. They find each other by gossip, and elect a leader.
-func TestAllMoved(t *testing.T) {
+func TestClusterRecoversWhenAllAddressesChange(t *testing.T) {
 	for count := 1; count <= 3; count++ {
 		t.Run(fmt.Sprint(count, " of 3"), func(t *testing.T) {
-			inWorld(t, 79, func(ctx context.Context, t *testing.T, w *world, _ *simNode) {
+			withCluster(t, 79, func(ctx context.Context, t *testing.T, w *testCluster, _ *simNode) {
 				for _, n := range w.nodes {
 					w.stop(n)
 				}
 				for i, n := range slices.Clone(w.nodes) {
 					if i < count {
-						w.moves(n, "new-"+n.name)
+						w.restartAtAddress(n, "new-"+n.name)
 					} else {
 						w.bootAs(n, Bootstrap{})
 					}
 				}
 				for _, n := range w.nodes {
-					w.hears(n)
+					w.enableDiscovery(n)
 				}
-				began := time.Now()
+				start := time.Now()
 				w.awaitLeader(ctx)
-				if took := time.Since(began); took > 10*time.Second {
+				if took := time.Since(start); took > 10*time.Second {
 					t.Errorf("a leader after %s", took)
 				}
 				w.awaitAddresses(ctx)
-				w.mustOn(ctx, w.nodes[0], open("c"))
-				w.settle(ctx)
+				w.mustProposeOn(ctx, w.nodes[0], openConversation("c"))
+				w.healAndConverge(ctx)
 			})
 		})
 	}
 }
 
-// TestMovedWithoutGossip: who has moved calls who has not, and that says where it is.
+// TestMovedNodeIsFoundWithoutGossip: who has moved calls who has not, and that says where it is.
 // One that stayed is enough for all to find each other.
-func TestMovedWithoutGossip(t *testing.T) {
+func TestMovedNodeIsFoundWithoutGossip(t *testing.T) {
 	for count := 1; count <= 2; count++ {
 		t.Run(fmt.Sprint(count, " of 3"), func(t *testing.T) {
-			inWorld(t, 81, func(ctx context.Context, t *testing.T, w *world, _ *simNode) {
+			withCluster(t, 81, func(ctx context.Context, t *testing.T, w *testCluster, _ *simNode) {
 				for _, n := range w.nodes {
 					w.stop(n)
 				}
 				for i, n := range slices.Clone(w.nodes) {
 					if i < count {
-						w.moves(n, "new-"+n.name)
+						w.restartAtAddress(n, "new-"+n.name)
 					} else {
 						w.bootAs(n, Bootstrap{})
 					}
 				}
 				w.awaitLeader(ctx)
 				w.awaitAddresses(ctx)
-				w.settle(ctx)
+				w.healAndConverge(ctx)
 			})
 		})
 	}
 }
 
-// TestAllMovedUnheard: every address has changed, and nobody hears of anybody. The
+// TestAllAddressesChangeWithoutDiscovery: every address has changed, and nobody hears of anybody. The
 // log and the line on the leader say what to do; done on one node, it helps all.
-func TestAllMovedUnheard(t *testing.T) {
-	inWorld(t, 82, func(ctx context.Context, t *testing.T, w *world, _ *simNode) {
+func TestAllAddressesChangeWithoutDiscovery(t *testing.T) {
+	withCluster(t, 82, func(ctx context.Context, t *testing.T, w *testCluster, _ *simNode) {
 		for _, n := range w.nodes {
 			w.stop(n)
 		}
 		for _, n := range slices.Clone(w.nodes) {
-			w.moves(n, "new-"+n.name)
+			w.restartAtAddress(n, "new-"+n.name)
 		}
 		const detail = "n2 (last at n2), n3 (last at n3). Start them. If their addresses have changed, put the new address of one of them in this node's gossip.join"
 		w.await(ctx, "the log to say what to do", func() bool { return strings.Contains(w.log.tail(), detail) })
-		if line := checkOf(w.nodes[0], "leader"); line.OK || !strings.Contains(line.Detail, detail) {
+		if line := findHealthCheck(w.nodes[0], "leader"); line.OK || !strings.Contains(line.Detail, detail) {
 			t.Error(line)
 		}
 		n := w.nodes[0]
@@ -116,9 +116,9 @@ func TestAllMovedUnheard(t *testing.T) {
 		w.bootAs(n, Bootstrap{InitialVoters: []Voter{{"n1", "new-n1"}, {"n2", "new-n2"}, {"n3", "new-n3"}}})
 		w.awaitLeader(ctx)
 		w.awaitAddresses(ctx)
-		w.settle(ctx)
-		sleep(ctx, 2*standingEvery)
-		if line := checkOf(n, "leader"); !line.OK {
+		w.healAndConverge(ctx)
+		sleep(ctx, 2*membershipCheckInterval)
+		if line := findHealthCheck(n, "leader"); !line.OK {
 			t.Error(line)
 		}
 	})
@@ -126,21 +126,21 @@ func TestAllMovedUnheard(t *testing.T) {
 
 // TestAddressesAreSwapped: each machine comes back under the address of another.
 func TestAddressesAreSwapped(t *testing.T) {
-	inWorld(t, 80, func(ctx context.Context, t *testing.T, w *world, _ *simNode) {
+	withCluster(t, 80, func(ctx context.Context, t *testing.T, w *testCluster, _ *simNode) {
 		old := slices.Clone(w.nodes)
 		for _, n := range old {
 			w.stop(n)
 		}
 		for i, n := range old {
-			w.moves(n, old[(i+1)%3].name)
+			w.restartAtAddress(n, old[(i+1)%3].name)
 		}
 		for _, n := range w.nodes {
-			w.hears(n)
+			w.enableDiscovery(n)
 		}
 		w.awaitLeader(ctx)
 		w.awaitAddresses(ctx)
-		w.mustOn(ctx, w.nodes[0], open("c"))
-		w.settle(ctx)
+		w.mustProposeOn(ctx, w.nodes[0], openConversation("c"))
+		w.healAndConverge(ctx)
 	})
 }
 
@@ -148,14 +148,14 @@ func TestAddressesAreSwapped(t *testing.T) {
 // with its disk under the address of the dead one. It is taken in, the dead one can
 // be removed, and a new node still gets a vote.
 func TestMovedToADeadMembersAddress(t *testing.T) {
-	inWorld(t, 77, func(ctx context.Context, t *testing.T, w *world, leader *simNode) {
-		dead, mover := w.others(leader)[0], w.others(leader)[1]
+	withCluster(t, 77, func(ctx context.Context, t *testing.T, w *testCluster, leader *simNode) {
+		dead, mover := w.nodesExcept(leader)[0], w.nodesExcept(leader)[1]
 		w.stop(dead)
 		w.stop(mover)
 		w.nodes = []*simNode{leader, mover}
-		moved := w.moves(mover, dead.name)
-		w.hears(leader)
-		w.hears(moved)
+		moved := w.restartAtAddress(mover, dead.name)
+		w.enableDiscovery(leader)
+		w.enableDiscovery(moved)
 		w.awaitLeader(ctx)
 		w.await(ctx, "the mover to be known at its address", func() bool {
 			return slices.Contains(w.awaitLeader(ctx).group().replica.servers(),
@@ -166,9 +166,9 @@ func TestMovedToADeadMembersAddress(t *testing.T) {
 				t.Errorf("%s at %q: healthy %v, %s", n.ID, n.Cluster, n.Healthy, n.Reason)
 			}
 		}
-		w.arrives("n9")
+		w.startEmptyNode("n9")
 		w.await(ctx, "the new node to be taken in", func() bool {
-			_, others := roll(w.awaitLeader(ctx))
+			_, others := configuredMembers(w.awaitLeader(ctx))
 			return slices.Contains(others, "n9")
 		})
 		if err := w.awaitLeader(ctx).group().Members.Remove(ctx, dead.name); err != nil {
@@ -178,31 +178,31 @@ func TestMovedToADeadMembersAddress(t *testing.T) {
 	})
 }
 
-// TestNameOfADeadMemberLeadsToAnother: three of five machines are down, and the name
+// TestDeadMembersNameResolvesToAnotherNode: three of five machines are down, and the name
 // of one leads to a machine that is up. Two machines of five acknowledge nothing.
-func TestNameOfADeadMemberLeadsToAnother(t *testing.T) {
-	isLong(t)
+func TestDeadMembersNameResolvesToAnotherNode(t *testing.T) {
+	skipIfShort(t)
 	synctest.Test(t, func(t *testing.T) {
 		ctx, cancel := context.WithTimeout(t.Context(), 3*time.Hour)
 		defer cancel()
-		w := newWorld(t, 5, 78)
+		w := newTestCluster(t, 5, 78)
 		defer w.close()
 		w.setUpTeam(ctx, 2, nil)
-		w.settle(ctx)
+		w.healAndConverge(ctx)
 		for _, n := range w.nodes[2:] {
 			w.stop(n)
 		}
-		w.stale.Store(&map[string]string{"n3": "n2"})
+		w.staleNames.Store(&map[string]string{"n3": "n2"})
 		sleep(ctx, 5*time.Second)
 		try, cancelTry := context.WithTimeout(ctx, 2*time.Minute)
-		outcome, _, err := w.do(try, only(w.nodes[0]), 3*time.Second, same(open("c-lost")), "lost")
+		outcome, _, err := w.proposeWithRetry(try, always(w.nodes[0]), 3*time.Second, constantCommand(openConversation("c-lost")), "lost")
 		cancelTry()
 		if err == nil {
 			t.Errorf("two machines of five have acknowledged: %+v", outcome)
 		}
 		w.stop(w.nodes[0])
 		w.stop(w.nodes[1])
-		w.stale.Store(nil)
+		w.staleNames.Store(nil)
 		for _, n := range w.nodes[2:] {
 			w.boot(n)
 		}
@@ -217,73 +217,73 @@ func TestNameOfADeadMemberLeadsToAnother(t *testing.T) {
 	})
 }
 
-// TestGuessedGossip: gossip is looked for where members are, and not where a machine of
+// TestGossipAddressesAreGuessedFromMembers: gossip is looked for where members are, and not where a machine of
 // another cluster has the address of one that is gone.
-func TestGuessedGossip(t *testing.T) {
-	inWorld(t, 85, func(ctx context.Context, t *testing.T, w *world, _ *simNode) {
+func TestGossipAddressesAreGuessedFromMembers(t *testing.T) {
+	withCluster(t, 85, func(ctx context.Context, t *testing.T, w *testCluster, _ *simNode) {
 		for i, n := range slices.Clone(w.nodes) {
 			w.stop(n)
-			w.hears(w.moves(n, fmt.Sprintf("h%d:4601", i+1)))
+			w.enableDiscovery(w.restartAtAddress(n, fmt.Sprintf("h%d:4601", i+1)))
 		}
 		for _, n := range w.nodes {
-			w.hears(n)
+			w.enableDiscovery(n)
 		}
 		w.awaitAddresses(ctx)
-		w.settle(ctx)
+		w.healAndConverge(ctx)
 		gone := w.nodes[2]
 		w.stop(gone)
 		w.nodes[2] = &simNode{name: gone.name, id: "m1", disk: storage.NewMemDisk(86)}
 		w.bootAs(w.nodes[2], Bootstrap{InitialVoters: []Voter{{"m1", gone.name}}})
-		w.await(ctx, "the other cluster", func() bool { return w.nodes[2].group().replica.leads() })
+		w.await(ctx, "the other cluster", func() bool { return w.nodes[2].group().replica.isLeader() })
 
-		node := w.nodes[0].life.Load()
+		node := w.nodes[0].node.Load()
 		node.options.Gossip = &GossipOptions{Bind: "h1:4602"}
-		if got := (&discovery{node: node}).guesses(); !slices.Equal(got, []string{"h2:4602"}) {
+		if got := (&discovery{node: node}).guessGossipAddresses(); !slices.Equal(got, []string{"h2:4602"}) {
 			t.Errorf("gossip may be at %v", got)
 		}
 	})
 }
 
-// TestLyingGossip has a wrong address for every member, and a node that is not there.
+// TestWrongGossipAddressesAreIgnored has a wrong address for every member, and a node that is not there.
 // Nobody moves, and a new node is taken in all the same.
-func TestLyingGossip(t *testing.T) {
-	inWorld(t, 83, func(ctx context.Context, t *testing.T, w *world, _ *simNode) {
-		w.arrives("n9")
+func TestWrongGossipAddressesAreIgnored(t *testing.T) {
+	withCluster(t, 83, func(ctx context.Context, t *testing.T, w *testCluster, _ *simNode) {
+		w.startEmptyNode("n9")
 		for _, n := range w.nodes {
-			n.group().Members.suggest(func() []suggestion {
-				return []suggestion{{"n0", "n1"}, {"n1", "n2"}, {"n2", "n3"}, {"n3", "n1"}, {"n5", "n5"}, {"n9", "n9"}}
+			n.group().Members.setHintSource(func() []nodeHint {
+				return []nodeHint{{"n0", "n1"}, {"n1", "n2"}, {"n2", "n3"}, {"n3", "n1"}, {"n5", "n5"}, {"n9", "n9"}}
 			})
 		}
 		w.await(ctx, "the new node to be taken in", func() bool {
-			_, others := roll(w.awaitLeader(ctx))
+			_, others := configuredMembers(w.awaitLeader(ctx))
 			return slices.Contains(others, "n9")
 		})
 		w.awaitAddresses(ctx)
-		w.settle(ctx)
+		w.healAndConverge(ctx)
 	})
 }
 
-// TestCopyOfAMember: a copy of a member's disk runs on another machine, with the same
+// TestClonedMemberIsKeptOut: a copy of a member's disk runs on another machine, with the same
 // PID. While the original answers, nobody follows the copy.
-func TestCopyOfAMember(t *testing.T) {
-	inWorld(t, 84, func(ctx context.Context, t *testing.T, w *world, leader *simNode) {
-		original := w.others(leader)[0]
+func TestClonedMemberIsKeptOut(t *testing.T) {
+	withCluster(t, 84, func(ctx context.Context, t *testing.T, w *testCluster, leader *simNode) {
+		original := w.nodesExcept(leader)[0]
 		w.stop(original)
 		image := original.disk
 		original.disk = image.Crash()
 		twin := &simNode{name: "copy", id: original.name, disk: image.Crash()}
 		w.boot(original)
 		w.bootAs(twin, Bootstrap{})
-		if _, err := w.awaitLeader(ctx).group().Members.Add(ctx, original.name, "copy"); codeOf(err) != CodeIDTaken {
+		if _, err := w.awaitLeader(ctx).group().Members.Add(ctx, original.name, "copy"); errorCode(err) != CodeIDTaken {
 			t.Errorf("the copy is followed: %v", err)
 		}
 		for _, address := range []string{"0.0.0.0:4601", "[::]:4601", ":4601"} {
-			if _, err := w.awaitLeader(ctx).group().Members.Add(ctx, "", address); codeOf(err) != CodeMalformed {
+			if _, err := w.awaitLeader(ctx).group().Members.Add(ctx, "", address); errorCode(err) != CodeMalformed {
 				t.Errorf("add %s: %v", address, err)
 			}
 		}
 		sleep(ctx, time.Minute)
-		if _, others := roll(leader); len(others) > 0 || !slices.ContainsFunc(leader.group().replica.servers(), func(s raft.Server) bool { return string(s.Address) == original.name }) {
+		if _, others := configuredMembers(leader); len(others) > 0 || !slices.ContainsFunc(leader.group().replica.servers(), func(s raft.Server) bool { return string(s.Address) == original.name }) {
 			t.Errorf("the servers are %v", leader.group().replica.servers())
 		}
 		w.stop(twin)

@@ -27,11 +27,11 @@ func (c Check) Advisory() bool {
 	return slices.Contains([]string{diskCheck, keysCheck, votersCheck, gossipCheck, timeCheck, identityCheck}, c.Name)
 }
 
-// hasKeyRoom fails on the leader while the idempotency key limit rejects new work.
-func (o *overview) hasKeyRoom() Check {
+// keyLimitCheck fails on the leader while the idempotency key limit rejects new work.
+func (o *statusReporter) keyLimitCheck() Check {
 	s := o.replica.machine.Latest()
 	c := Check{keysCheck, true, fmt.Sprintf("%d of %d idempotency keys", s.Keys.Len(), s.Settings.MaxKeys)}
-	if o.replica.leads() && uint64(s.Keys.Len()) >= s.Settings.MaxKeys {
+	if o.replica.isLeader() && uint64(s.Keys.Len()) >= s.Settings.MaxKeys {
 		c.OK = false
 		c.Detail = fmt.Sprintf("the limit of %d idempotency keys is reached, so new messages are rejected: raise it with rondo cluster limits, "+
 			"or wait until older keys expire (/manual/runbook#idempotency-key-limit-reached)", s.Settings.MaxKeys)
@@ -39,18 +39,18 @@ func (o *overview) hasKeyRoom() Check {
 	return c
 }
 
-// votesGiven fails on the leader while a node waits to be added or promoted. Until then the
+// pendingPromotionCheck fails on the leader while a node waits to be added or promoted. Until then the
 // cluster tolerates fewer failures than its number of nodes suggests.
-func (p *autopilot) votesGiven() Check {
-	if !p.members.leads() {
+func (p *autopilot) pendingPromotionCheck() Check {
+	if !p.members.isLeader() {
 		return Check{votersCheck, true, "checked by the leader"}
 	}
 	servers, nodes := p.members.replica.servers(), p.members.replica.machine.Latest().Nodes
-	if due := dueVoters(p.members.book.configured(servers, nodes), p.policy); len(due) > 0 {
+	if due := votersDueForPromotion(p.members.health.configuredServers(servers, nodes), p.policy); len(due) > 0 {
 		return Check{votersCheck, false, fmt.Sprintf("waiting for %s to become a voter, which takes %s of good health",
 			strings.Join(due, " and "), p.policy.StableFor)}
 	}
-	for _, n := range p.rumours.gossiped() {
+	for _, n := range p.gossipHints.peerMetadata() {
 		member := slices.ContainsFunc(servers, func(s raft.Server) bool { return string(s.ID) == n.ID })
 		if !member && !n.HasState && n.ClusterID == "" && !nodes.IsForgotten(store.NodeID(n.ID)) {
 			return notJoinedCheck(n.ID, n.ClusterAddr)
@@ -64,39 +64,39 @@ func notJoinedCheck(id, address string) Check {
 	return Check{votersCheck, false, fmt.Sprintf("waiting for %s to join; if it does not, run rondo cluster add %s to see why", id, address)}
 }
 
-// configured returns the servers of Raft's configuration with their placement. It includes those
+// configuredServers returns the servers of Raft's configuration with their placement. It includes those
 // added since the last survey.
-func (b *book) configured(servers []raft.Server, nodes store.Nodes) []server {
-	surveyed := b.known()
-	list := make([]server, len(servers))
+func (b *healthTracker) configuredServers(servers []raft.Server, nodes store.Nodes) []serverStatus {
+	surveyed := b.lastPoll()
+	list := make([]serverStatus, len(servers))
 	for i, s := range servers {
-		list[i] = server{id: string(s.ID), voter: s.Suffrage == raft.Voter, placement: placementOf(nodes, string(s.ID), nil)}
-		if at := slices.IndexFunc(surveyed, func(known server) bool { return known.id == list[i].id }); at >= 0 {
+		list[i] = serverStatus{id: string(s.ID), voter: s.Suffrage == raft.Voter, placement: placementOf(nodes, string(s.ID), nil)}
+		if at := slices.IndexFunc(surveyed, func(known serverStatus) bool { return known.id == list[i].id }); at >= 0 {
 			list[i].readReplica = surveyed[at].readReplica
 		}
 	}
 	return list
 }
 
-// dueVoters returns the non-voters that would be promoted if all servers were stable.
-func dueVoters(servers []server, p MembershipPolicy) (due []string) {
+// votersDueForPromotion returns the non-voters that would be promoted if all servers were stable.
+func votersDueForPromotion(servers []serverStatus, p MembershipPolicy) (due []string) {
 	servers = slices.Clone(servers)
 	for i := range servers {
 		servers[i].healthy, servers[i].healthyFor, servers[i].announced = true, p.StableFor, true
 	}
-	for next, found := nextVoter(servers, p); found; next, found = nextVoter(servers, p) {
+	for next, found := nextToPromote(servers, p); found; next, found = nextToPromote(servers, p) {
 		due = append(due, next.id)
-		servers[slices.IndexFunc(servers, func(s server) bool { return s.id == next.id })].voter = true
+		servers[slices.IndexFunc(servers, func(s serverStatus) bool { return s.id == next.id })].voter = true
 	}
 	return due
 }
 
-// oneCluster fails while gossip shows nodes of another cluster. Behind one load balancer, two
+// singleClusterCheck fails while gossip shows nodes of another cluster. Behind one load balancer, two
 // clusters would each keep their own order of turns.
-func (o *overview) oneCluster() Check {
+func (o *statusReporter) singleClusterCheck() Check {
 	var others []string
-	for _, n := range o.standing.where.rumours.gossiped() {
-		if own := o.cluster(); own != "" && n.ClusterID != "" && n.ClusterID != own {
+	for _, n := range o.membership.addresses.gossipHints.peerMetadata() {
+		if own := o.clusterID(); own != "" && n.ClusterID != "" && n.ClusterID != own {
 			others = append(others, n.ID)
 		}
 	}

@@ -12,31 +12,31 @@ import (
 )
 
 func TestVotersCheckFailsWhileAPromotionIsDue(t *testing.T) {
-	inGrowingWorld(t, 860, func(ctx context.Context, t *testing.T, w *world) {
+	withGrowingCluster(t, 860, func(ctx context.Context, t *testing.T, w *testCluster) {
 		first := w.nodes[0]
 		members := func(count int) func() bool {
 			return func() bool { return len(first.group().replica.servers()) == count }
 		}
-		w.arrives("n2")
+		w.startEmptyNode("n2")
 		w.await(ctx, "the second node", members(2))
-		if c := checkOf(first, votersCheck); !c.OK {
+		if c := findHealthCheck(first, votersCheck); !c.OK {
 			t.Errorf("a second node gets no vote, but: %v", c)
 		}
-		w.arrives("n3")
+		w.startEmptyNode("n3")
 		w.await(ctx, "the third node", members(3))
-		if c := checkOf(first, votersCheck); c.OK || !c.Advisory() || !strings.Contains(c.Detail, "n2") || !strings.Contains(c.Detail, "n3") {
+		if c := findHealthCheck(first, votersCheck); c.OK || !c.Advisory() || !strings.Contains(c.Detail, "n2") || !strings.Contains(c.Detail, "n3") {
 			t.Error(c)
 		}
-		w.await(ctx, "the check to pass", func() bool { return checkOf(first, votersCheck).OK })
-		if voters, _ := roll(first); len(voters) != 3 {
+		w.await(ctx, "the check to pass", func() bool { return findHealthCheck(first, votersCheck).OK })
+		if voters, _ := configuredMembers(first); len(voters) != 3 {
 			t.Errorf("the check passes with the voters %v", voters)
 		}
 	})
 }
 
 func TestKeysCheckFailsAtTheLimit(t *testing.T) {
-	inWorld(t, 861, func(ctx context.Context, t *testing.T, w *world, leader *simNode) {
-		if c := checkOf(leader, keysCheck); !c.OK {
+	withCluster(t, 861, func(ctx context.Context, t *testing.T, w *testCluster, leader *simNode) {
+		if c := findHealthCheck(leader, keysCheck); !c.OK {
 			t.Error(c)
 		}
 		for _, n := range w.nodes {
@@ -45,11 +45,11 @@ func TestKeysCheckFailsAtTheLimit(t *testing.T) {
 			m.state.Settings.MaxKeys = uint64(m.state.Keys.Len())
 			m.mu.Unlock()
 		}
-		outcome, _, err := leader.group().Propose(ctx, itemOf(open("c"), "over"))
-		if c := checkOf(leader, keysCheck); err != nil || outcome.Rejection == nil || c.OK {
+		outcome, _, err := leader.group().Propose(ctx, newItem(openConversation("c"), "over"))
+		if c := findHealthCheck(leader, keysCheck); err != nil || outcome.Rejection == nil || c.OK {
 			t.Errorf("%v, %v, %v", err, outcome.Rejection, c)
 		}
-		wantDetail(t, checkOf(leader, keysCheck).Detail, "new messages are rejected: raise it with rondo cluster limits, or wait until older keys expire")
+		wantDetail(t, findHealthCheck(leader, keysCheck).Detail, "new messages are rejected: raise it with rondo cluster limits, or wait until older keys expire")
 	})
 }
 
@@ -61,20 +61,20 @@ func wantDetail(t *testing.T, detail, want string) {
 }
 
 func TestAdviceWording(t *testing.T) {
-	var space spaceWatch
+	var space diskSpaceMonitor
 	space.full.Store(true)
-	inWorld(t, 862, func(_ context.Context, t *testing.T, _ *world, leader *simNode) {
-		space.disk = leader.group().keeper.disk
-		wantDetail(t, space.check().Detail, "nearly full: free up space on the data volume")
+	withCluster(t, 862, func(_ context.Context, t *testing.T, _ *testCluster, leader *simNode) {
+		space.disk = leader.group().snapshotter.disk
+		wantDetail(t, space.healthCheck().Detail, "nearly full: free up space on the data volume")
 	})
 	wantDetail(t, notJoinedCheck("n3", "10.0.0.3:4601").Detail, "n3 to join; if it does not, run rondo cluster add 10.0.0.3:4601 to see why")
 	wantDetail(t, otherClusterCheck([]string{"n5", "n4"}).Detail, "(n4, n5). If they should belong to this one, move their data directories aside")
-	wantDetail(t, wiped("n2").detail, "n2 is a member, but its disk is empty")
-	wantDetail(t, removedNode("n2").detail, "n2 was removed from its cluster: stop it")
+	wantDetail(t, wipedNodeError("n2").detail, "n2 is a member, but its disk is empty")
+	wantDetail(t, removedNodeError("n2").detail, "n2 was removed from its cluster: stop it")
 }
 
 func TestStartErrorWording(t *testing.T) {
-	unreadable := whyNoStart(errors.New("failed to load any existing snapshots"), nil)
+	unreadable := explainStartError(errors.New("failed to load any existing snapshots"), nil)
 	wantDetail(t, unreadable.Error(), "no snapshot in groups/0/snapshots can be read: check the disk, move the data directory aside, start this node with a new id")
 
 	entry := fsm.EncodeEntry(fsm.Entry{MinSemantics: 1})

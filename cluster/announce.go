@@ -13,36 +13,36 @@ import (
 )
 
 const (
-	// arrivalTimeout bounds one attempt to reach the leader.
-	arrivalTimeout = 10 * time.Second
+	// announceTimeout bounds one attempt to reach the leader.
+	announceTimeout = 10 * time.Second
 
-	// longestSilence is the maximum backoff between attempts to announce this node.
-	longestSilence = time.Minute
+	// maxAnnounceBackoff is the maximum backoff between attempts to announce this node.
+	maxAnnounceBackoff = time.Minute
 
-	// replicaSemantics is the feature level that added read replicas to the node table.
-	replicaSemantics = 5
+	// readReplicaFeatureLevel is the feature level that added read replicas to the node table.
+	readReplicaFeatureLevel = 5
 )
 
-// An arrival runs whenever this node learns of a new leader. First it waits for a fence, after
+// An announcer runs whenever this node learns of a new leader. First it waits for a fence, after
 // which the node has every acknowledged write: a restarted node has only its snapshot and cannot
 // tell from its log how far the cluster is. Then it updates this node's row in the node table,
 // so that other nodes can find it.
-type arrival struct {
+type announcer struct {
 	self     fsm.AnnounceNode
 	proposer *proposer
-	machine  *machine
-	leader   *leaderWatch
+	machine  *stateMachine
+	leader   *leaderChangeNotifier
 	logger   hclog.Logger
 
 	caughtUp atomic.Bool
 }
 
 // run loops until ctx ends.
-func (a *arrival) run(ctx context.Context) {
+func (a *announcer) run(ctx context.Context) {
 	pause := 10 * retryPause
 	for ctx.Err() == nil {
-		changed, applied := a.leader.next(), a.machine.applied.next()
-		if err := a.arrive(ctx); err != nil {
+		changed, applied := a.leader.nextChange(), a.machine.applied.nextAdvance()
+		if err := a.catchUpAndAnnounce(ctx); err != nil {
 			a.logger.Debug("not caught up or announced yet", "error", err)
 			sleep(ctx, 10*retryPause)
 			continue
@@ -50,23 +50,23 @@ func (a *arrival) run(ctx context.Context) {
 		if err := a.announce(ctx); err != nil {
 			a.logger.Warn("failed to announce this node; other nodes may not find it", "error", err, "next_try_in", pause)
 			sleep(ctx, pause)
-			pause = min(2*pause, longestSilence)
+			pause = min(2*pause, maxAnnounceBackoff)
 			continue
 		}
 		select {
 		case <-changed:
 			a.caughtUp.Store(false)
-		case <-a.unsaid(applied):
+		case <-a.retryIfReplicaUnannounced(applied):
 		case <-ctx.Done():
 		}
 	}
 }
 
-func (a *arrival) arrive(ctx context.Context) error {
+func (a *announcer) catchUpAndAnnounce(ctx context.Context) error {
 	if a.caughtUp.Load() {
 		return nil
 	}
-	ctx, cancel := context.WithTimeout(WithOperator(ctx), arrivalTimeout)
+	ctx, cancel := context.WithTimeout(WithOperator(ctx), announceTimeout)
 	defer cancel()
 	if _, err := a.proposer.fence(ctx); err != nil {
 		return fmt.Errorf("catch up: %w", err)
@@ -76,17 +76,17 @@ func (a *arrival) arrive(ctx context.Context) error {
 }
 
 // announce writes this node's addresses to the replicated node table.
-func (a *arrival) announce(ctx context.Context) error {
+func (a *announcer) announce(ctx context.Context) error {
 	state, self := a.machine.Latest(), a.self
-	if state.Semantics < replicaSemantics {
+	if state.Semantics < readReplicaFeatureLevel {
 		self.ReadReplica = false // older releases cannot decode the field; the leader gets it from Stats
 	}
-	if row, ok := state.Nodes.Get(self.ID); ok && sameNode(row, self) {
+	if row, ok := state.Nodes.Get(self.ID); ok && matchesAnnouncement(row, self) {
 		return nil
 	}
-	ctx, cancel := context.WithTimeout(WithOperator(ctx), arrivalTimeout)
+	ctx, cancel := context.WithTimeout(WithOperator(ctx), announceTimeout)
 	defer cancel()
-	outcome, _, err := a.proposer.propose(ctx, fsm.NewItem(self, principalNode, "", mintedKey()))
+	outcome, _, err := a.proposer.propose(ctx, fsm.NewItem(self, principalNode, "", newIdempotencyKey()))
 	if err == nil && outcome.Rejection != nil {
 		err = outcome.Rejection
 	}
@@ -96,16 +96,16 @@ func (a *arrival) announce(ctx context.Context) error {
 	return nil
 }
 
-// unsaid returns applied if this node is a read replica that the feature level does not yet
+// retryIfReplicaUnannounced returns applied if this node is a read replica that the feature level does not yet
 // allow to announce that, so that the caller retries after the next entry.
-func (a *arrival) unsaid(applied <-chan struct{}) <-chan struct{} {
+func (a *announcer) retryIfReplicaUnannounced(applied <-chan struct{}) <-chan struct{} {
 	if row, _ := a.machine.Latest().Nodes.Get(a.self.ID); row.ReadReplica == a.self.ReadReplica {
 		return nil
 	}
 	return applied
 }
 
-func sameNode(row store.Node, want fsm.AnnounceNode) bool {
+func matchesAnnouncement(row store.Node, want fsm.AnnounceNode) bool {
 	row.Revision = 0
 	return row == store.Node{ID: want.ID, HTTP: want.HTTP, Cluster: want.Cluster, Zone: want.Zone,
 		Region: want.Region, Version: want.Version, Semantics: want.Semantics, ReadReplica: want.ReadReplica}

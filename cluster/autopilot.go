@@ -17,23 +17,23 @@ import (
 // changed addresses, promotes stable nodes and, if configured, removes dead ones. It makes one
 // change per round.
 type autopilot struct {
-	members *membership
+	members *membershipChanger
 	policy  MembershipPolicy
 	logger  hclog.Logger
 
-	rumours *rumours
-	told    map[string]string // last warning logged per node, to avoid repeats
+	gossipHints      *gossipHints
+	loggedRejections map[string]string // last warning logged per node, to avoid repeats
 }
 
-// pilotTimeout bounds one round.
-const pilotTimeout = 10 * time.Second
+// autopilotTimeout bounds one round.
+const autopilotTimeout = 10 * time.Second
 
 // run loops until ctx ends.
 func (p *autopilot) run(ctx context.Context) {
 	for ctx.Err() == nil {
-		if p.members.leads() {
-			round, cancel := context.WithTimeout(ctx, pilotTimeout)
-			if err := p.round(round); err != nil && ctx.Err() == nil {
+		if p.members.isLeader() {
+			round, cancel := context.WithTimeout(ctx, autopilotTimeout)
+			if err := p.reconcile(round); err != nil && ctx.Err() == nil {
 				p.logger.Debug("no membership change", "error", err)
 			}
 			cancel()
@@ -42,45 +42,45 @@ func (p *autopilot) run(ctx context.Context) {
 	}
 }
 
-// round makes at most one change. A problem with one node does not block changes to others.
-func (p *autopilot) round(ctx context.Context) error {
+// reconcile makes at most one change. A problem with one node does not block changes to others.
+func (p *autopilot) reconcile(ctx context.Context) error {
 	m := p.members
 	select {
-	case m.turn <- struct{}{}:
-		defer func() { <-m.turn }()
+	case m.lock <- struct{}{}:
+		defer func() { <-m.lock }()
 	case <-ctx.Done():
 		return fmt.Errorf("wait for another membership change: %w", ctx.Err())
 	}
-	servers := m.book.survey(ctx)
-	forgotten, failed := p.forgetGone(ctx)
+	servers := m.health.pollServers(ctx)
+	forgotten, failed := p.finishRemovals(ctx)
 	if forgotten {
 		return failed
 	}
-	heard, err := p.listen(ctx, servers)
+	heard, err := p.applySuggestions(ctx, servers)
 	if failed = errors.Join(failed, err); heard {
 		return failed
 	}
-	voted, err := p.changeVotes(ctx, servers)
+	voted, err := p.promoteOrDemote(ctx, servers)
 	if failed = errors.Join(failed, err); voted {
 		return failed
 	}
-	if s, ok := nextDead(servers, p.policy); ok {
+	if s, ok := nextDeadServer(servers, p.policy); ok {
 		p.logger.Warn("removing a node that has been unreachable for too long", "id", s.id, "silent_for", s.silentFor.Round(time.Second))
-		_, err := m.remove(ctx, s.id)
+		_, err := m.removeNode(ctx, s.id)
 		failed = errors.Join(failed, err)
 	}
 	return failed
 }
 
-// changeVotes promotes or demotes one node, if needed.
-func (p *autopilot) changeVotes(ctx context.Context, servers []server) (done bool, err error) {
+// promoteOrDemote promotes or demotes one node, if needed.
+func (p *autopilot) promoteOrDemote(ctx context.Context, servers []serverStatus) (done bool, err error) {
 	m := p.members
-	s, found := nextVoter(servers, p.policy)
+	s, found := nextToPromote(servers, p.policy)
 	if !found {
-		s, found = nextExchange(servers, p.policy)
+		s, found = nextToPromoteForBalance(servers, p.policy)
 	}
 	if found {
-		if err := m.change(ctx, func(index uint64) raft.IndexFuture {
+		if err := m.changeConfiguration(ctx, func(index uint64) raft.IndexFuture {
 			return m.replica.raft.AddVoter(raft.ServerID(s.id), raft.ServerAddress(s.address), index, enqueueTimeout)
 		}); err != nil {
 			return true, fmt.Errorf("promote %s to voter: %w", s.id, err)
@@ -88,24 +88,24 @@ func (p *autopilot) changeVotes(ctx context.Context, servers []server) (done boo
 		p.logger.Info("promoted a node to voter", "id", s.id, "region", s.region, "stable_for", s.healthyFor.Round(time.Millisecond))
 		return true, nil
 	}
-	s, found = nextSurplus(servers, string(m.replica.self))
+	s, found = nextToDemote(servers, string(m.replica.self))
 	switch {
 	case !found:
 		return false, nil
 	case s.id == string(m.replica.self): // the next leader demotes this node
-		return true, m.handover.transfer(ctx, anybody)
+		return true, m.transfer.transfer(ctx, anySuccessor)
 	}
-	if err := takeVote(ctx, m, raft.ServerID(s.id)); err != nil {
+	if err := demoteVoter(ctx, m, raft.ServerID(s.id)); err != nil {
 		return true, err
 	}
 	p.logger.Info("demoted a node to non-voter", "id", s.id, "region", s.region, "read_replica", s.readReplica)
 	return true, nil
 }
 
-// forgetGone completes removals that a previous leader left unfinished.
-func (p *autopilot) forgetGone(ctx context.Context) (done bool, err error) {
+// finishRemovals completes removals that a previous leader left unfinished.
+func (p *autopilot) finishRemovals(ctx context.Context) (done bool, err error) {
 	m := p.members
-	gone, ok := p.gone()
+	gone, ok := p.findRemovedNode()
 	if !ok {
 		return false, nil
 	}
@@ -113,14 +113,14 @@ func (p *autopilot) forgetGone(ctx context.Context) (done bool, err error) {
 	if _, err := m.proposer.fence(ctx); err != nil {
 		return false, err
 	}
-	if again, ok := p.gone(); !ok || again != gone {
+	if again, ok := p.findRemovedNode(); !ok || again != gone {
 		return false, nil
 	}
-	return true, m.forget(ctx, string(gone))
+	return true, m.recordRemoval(ctx, string(gone))
 }
 
-// gone returns a node that is in the node table but not in Raft's configuration.
-func (p *autopilot) gone() (store.NodeID, bool) {
+// findRemovedNode returns a node that is in the node table but not in Raft's configuration.
+func (p *autopilot) findRemovedNode() (store.NodeID, bool) {
 	servers := map[store.NodeID]bool{}
 	for _, s := range p.members.replica.servers() {
 		servers[store.NodeID(s.ID)] = true
@@ -133,25 +133,25 @@ func (p *autopilot) gone() (store.NodeID, bool) {
 	return "", false
 }
 
-// listen acts on the addresses suggested by gossip and by members' announcements.
-func (p *autopilot) listen(ctx context.Context, servers []server) (done bool, err error) {
-	members := map[string]server{}
+// applySuggestions acts on the addresses suggested by gossip and by members' announcements.
+func (p *autopilot) applySuggestions(ctx context.Context, servers []serverStatus) (done bool, err error) {
+	members := map[string]serverStatus{}
 	for _, s := range servers {
 		members[s.id] = s
 	}
 	for _, s := range p.suggestions(servers) {
 		known, isMember := members[s.id]
 		if isMember && known.address == s.address {
-			delete(p.told, s.id)
+			delete(p.loggedRejections, s.id)
 			continue
 		}
-		_, failed := p.members.add(ctx, s.id, s.address)
+		_, failed := p.members.addNode(ctx, s.id, s.address)
 		var no *Refusal
 		switch {
 		case failed == nil:
 			return true, err
 		case errors.As(failed, &no):
-			p.say(s.id, no)
+			p.logRejection(s.id, no)
 		default:
 			err = errors.Join(err, failed)
 		}
@@ -161,8 +161,8 @@ func (p *autopilot) listen(ctx context.Context, servers []server) (done bool, er
 
 // suggestions returns the nodes seen by gossip, followed by announced member addresses that
 // gossip does not cover.
-func (p *autopilot) suggestions(servers []server) []suggestion {
-	list := slices.Clone(p.rumours.list())
+func (p *autopilot) suggestions(servers []serverStatus) []nodeHint {
+	list := slices.Clone(p.gossipHints.list())
 	spoken := map[string]bool{}
 	for _, s := range list {
 		spoken[s.id] = true
@@ -170,23 +170,23 @@ func (p *autopilot) suggestions(servers []server) []suggestion {
 	nodes := p.members.replica.machine.Latest().Nodes
 	for _, s := range servers {
 		if row, ok := nodes.Known(store.NodeID(s.id)); ok && !spoken[s.id] && row.Cluster != s.address {
-			list = append(list, suggestion{s.id, row.Cluster})
+			list = append(list, nodeHint{s.id, row.Cluster})
 		}
 	}
 	return list
 }
 
-// maxTold limits the size of autopilot.told.
-const maxTold = 1024
+// maxLoggedRejections limits the size of autopilot.told.
+const maxLoggedRejections = 1024
 
-// say logs that a node cannot join, once per reason.
-func (p *autopilot) say(id string, no *Refusal) {
-	if p.told[id] == no.code {
+// logRejection logs that a node cannot join, once per reason.
+func (p *autopilot) logRejection(id string, no *Refusal) {
+	if p.loggedRejections[id] == no.code {
 		return
 	}
-	if len(p.told) >= maxTold {
-		clear(p.told)
+	if len(p.loggedRejections) >= maxLoggedRejections {
+		clear(p.loggedRejections)
 	}
-	p.told[id] = no.code
+	p.loggedRejections[id] = no.code
 	p.logger.Warn("node cannot join the cluster", "id", id, "reason", no.code, "detail", no.detail)
 }

@@ -21,35 +21,35 @@ import (
 // difference matters only for the error that a caller gets.
 
 const (
-	// maxWaiting is the capacity of a node's queue. Further requests are rejected.
-	maxWaiting = 4096
+	// maxQueued is the capacity of a node's queue. Further requests are rejected.
+	maxQueued = 4096
 
-	// maxWaitingOperators is the capacity of the operator queue, which is served first so that
+	// maxQueuedOperators is the capacity of the operator queue, which is served first so that
 	// operators can reach an overloaded node.
-	maxWaitingOperators = 256
+	maxQueuedOperators = 256
 
 	retryPause = 20 * time.Millisecond
 )
 
 // A proposal is one caller's request: an item or a fence.
 type proposal struct {
-	cargo
-	first bool // in the operator queue
-	sender
-	ctx   context.Context
-	since time.Time // when it was queued
-	state atomic.Uint32
-	done  chan result // buffered, capacity 1
+	sequencedItem
+	operator bool // in the operator queue
+	proposalOrigin
+	ctx      context.Context
+	queuedAt time.Time // when it was queued
+	state    atomic.Uint32
+	done     chan proposalResult // buffered, capacity 1
 
-	// unsure is set if an earlier attempt may have appended the item. Only the batcher uses it.
-	unsure bool
+	// maybeAppended is set if an earlier attempt may have appended the item. Only the batcher uses it.
+	maybeAppended bool
 
-	// obstacle is the error of the last attempt, reported if the caller gives up.
-	obstacle atomic.Pointer[error]
+	// lastErr is the error of the last attempt, reported if the caller gives up.
+	lastErr atomic.Pointer[error]
 }
 
-// A result is a proposal's outcome and the index of a locally applied entry at or after it.
-type result struct {
+// A proposalResult is a proposal's outcome and the index of a locally applied entry at or after it.
+type proposalResult struct {
 	outcome store.Outcome
 	index   uint64
 	err     *Error
@@ -57,20 +57,20 @@ type result struct {
 
 // The states of a proposal.
 const (
-	waiting  uint32 = iota // not in any log
-	underWay               // possibly in a log
-	givenUp                // abandoned by its caller while waiting
+	proposalQueued    uint32 = iota // not in any log
+	proposalInFlight                // possibly in a log
+	proposalAbandoned               // abandoned by its caller while waiting
 )
 
 func newProposal(ctx context.Context, it *fsm.Item) *proposal {
-	p := &proposal{cargo: cargo{item: it}, first: isOperator(ctx), sender: senderOf(ctx), ctx: ctx, since: time.Now(), done: make(chan result, 1)}
+	p := &proposal{sequencedItem: sequencedItem{item: it}, operator: isOperator(ctx), proposalOrigin: originOf(ctx), ctx: ctx, queuedAt: time.Now(), done: make(chan proposalResult, 1)}
 	if it != nil {
-		p.size = sizeOf(it)
+		p.size = itemSize(it)
 	}
 	return p
 }
 
-func sizeOf(it *fsm.Item) int {
+func itemSize(it *fsm.Item) int {
 	return itemOverhead + len(it.Body) + len(it.Key) + len(it.Principal) + len(it.Via)
 }
 
@@ -82,35 +82,35 @@ const entryOverhead = 64
 
 // await returns the result, or abandons the proposal when the caller's context ends or the
 // batcher stops.
-func (p *proposal) await(stopped <-chan struct{}) result {
+func (p *proposal) await(stopped <-chan struct{}) proposalResult {
 	select {
 	case r := <-p.done:
 		return r
 	case <-p.ctx.Done():
-		return p.giveUp(p.whyLate())
+		return p.abandon(p.timeoutCause())
 	case <-stopped:
-		return p.giveUp(CodeShuttingDown, errStopping)
+		return p.abandon(CodeShuttingDown, errStopping)
 	}
 }
 
-// giveUp abandons the proposal, unless its result has just arrived.
-func (p *proposal) giveUp(code string, cause error) result {
-	e := rejected(code, cause)
-	if p.item != nil && !p.state.CompareAndSwap(waiting, givenUp) {
+// abandon abandons the proposal, unless its result has just arrived.
+func (p *proposal) abandon(code string, cause error) proposalResult {
+	e := newRejectedError(code, cause)
+	if p.item != nil && !p.state.CompareAndSwap(proposalQueued, proposalAbandoned) {
 		e.outcome = Unknown
 	}
 	select {
 	case r := <-p.done:
 		return r
 	default:
-		return result{err: e}
+		return proposalResult{err: e}
 	}
 }
 
-// whyLate returns the error code and cause for a caller that timed out.
-func (p *proposal) whyLate() (code string, cause error) {
+// timeoutCause returns the error code and cause for a caller that timed out.
+func (p *proposal) timeoutCause() (code string, cause error) {
 	cause = context.Cause(p.ctx)
-	obstacle := p.obstacle.Load()
+	obstacle := p.lastErr.Load()
 	switch {
 	case obstacle == nil:
 		return CodeDeadline, cause
@@ -126,36 +126,36 @@ func (p *proposal) whyLate() (code string, cause error) {
 
 // fail completes a proposal that will not be retried.
 func (p *proposal) fail(code string, cause error) {
-	e := rejected(code, cause)
-	if p.item != nil && p.state.Load() == underWay {
+	e := newRejectedError(code, cause)
+	if p.item != nil && p.state.Load() == proposalInFlight {
 		e.outcome = Unknown
 	}
-	p.done <- result{err: e}
+	p.done <- proposalResult{err: e}
 }
 
-// take marks the proposal as possibly appended, unless its caller has given up.
-func (p *proposal) take() bool {
-	return p.state.CompareAndSwap(waiting, underWay) || p.state.Load() == underWay
+// markInFlight marks the proposal as possibly appended, unless its caller has given up.
+func (p *proposal) markInFlight() bool {
+	return p.state.CompareAndSwap(proposalQueued, proposalInFlight) || p.state.Load() == proposalInFlight
 }
 
-// putBack undoes take after a failed attempt. Invariant: unsure is never cleared.
-func (p *proposal) putBack(err error) {
-	p.obstacle.Store(&err)
+// markQueued undoes take after a failed attempt. Invariant: unsure is never cleared.
+func (p *proposal) markQueued(err error) {
+	p.lastErr.Store(&err)
 	if errors.Is(err, errUncertain) {
-		p.unsure = true
+		p.maybeAppended = true
 	}
-	if !p.unsure {
-		p.state.CompareAndSwap(underWay, waiting)
+	if !p.maybeAppended {
+		p.state.CompareAndSwap(proposalInFlight, proposalQueued)
 	}
 }
 
 // A batch is a set of proposals sent together, operator proposals first.
 type batch []*proposal
 
-// split separates operator proposals from the others, preserving order.
-func (b batch) split() (operators, others batch) {
+// splitOperators separates operator proposals from the others, preserving order.
+func (b batch) splitOperators() (operators, others batch) {
 	for _, p := range b {
-		if p.first {
+		if p.operator {
 			operators = append(operators, p)
 		} else {
 			others = append(others, p)
@@ -191,11 +191,11 @@ func (b batch) items() []fsm.Item {
 func (b batch) succeed(outcomes []store.Outcome, index uint64) {
 	next := 0
 	for _, p := range b {
-		r := result{index: index}
+		r := proposalResult{index: index}
 		if p.item != nil {
 			r.outcome = outcomes[next]
 			next++
-			r.err = p.afterthought(r.outcome)
+			r.err = p.outcomeError(r.outcome)
 		}
 		p.done <- r
 	}
@@ -204,18 +204,18 @@ func (b batch) succeed(outcomes []store.Outcome, index uint64) {
 // fail completes every proposal with a final error.
 func (b batch) fail(code string, err error) {
 	for _, p := range b {
-		p.putBack(err)
+		p.markQueued(err)
 		p.fail(code, err)
 	}
 }
 
-// afterthought converts outcomes that do not come from the state machine's command into errors.
-func (p *proposal) afterthought(o store.Outcome) *Error {
+// outcomeError converts outcomes that do not come from the state machine's command into errors.
+func (p *proposal) outcomeError(o store.Outcome) *Error {
 	switch {
-	case p.unsure && isExpired(o):
+	case p.maybeAppended && isExpired(o):
 		// This copy was rejected, but an earlier one may have been applied and its key expired.
 		return &Error{CodeDeadline, Unknown, retryAfter, o.Rejection}
-	case p.unsure && isDiskFull(o):
+	case p.maybeAppended && isDiskFull(o):
 		return &Error{CodeDiskFull, Unknown, diskFullRetry, o.Rejection}
 	case isDiskFull(o):
 		return &Error{CodeDiskFull, Rejected, diskFullRetry, o.Rejection}

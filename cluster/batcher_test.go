@@ -16,63 +16,65 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// A fakeCarrier answers as a test tells it to, and remembers what it was given.
-type fakeCarrier struct {
-	answer func(ctx context.Context, try int, items []fsm.Item) (carried, error)
-	wide   int // steady window; 0 is 1
-	far    int // how many batches may be under way where each has far to go
+// A fakeBatchSender answers as a test tells it to, and remembers what it was given.
+type fakeBatchSender struct {
+	respond      func(ctx context.Context, try int, items []fsm.Item) (batchResult, error)
+	steadyWindow int // steady window; 0 is 1
+	maxWindow    int // how many batches may be under way where each has far to go
 
-	mu      sync.Mutex
-	batches [][]fsm.Item
-	flying  int
-	most    int // batches under way at once
+	mu          sync.Mutex
+	batches     [][]fsm.Item
+	inFlight    int
+	maxInFlight int // batches under way at once
 }
 
-func (c *fakeCarrier) carry(ctx context.Context, items []fsm.Item, _ senders) (carried, error) {
+func (c *fakeBatchSender) send(ctx context.Context, items []fsm.Item, _ batchOrigins) (batchResult, error) {
 	c.mu.Lock()
 	c.batches = append(c.batches, slices.Clone(items))
 	try := len(c.batches)
-	c.flying++
-	c.most = max(c.most, c.flying)
+	c.inFlight++
+	c.maxInFlight = max(c.maxInFlight, c.inFlight)
 	c.mu.Unlock()
 	defer func() {
 		c.mu.Lock()
-		c.flying--
+		c.inFlight--
 		c.mu.Unlock()
 	}()
-	return c.answer(ctx, try, items)
+	return c.respond(ctx, try, items)
 }
 
-func (c *fakeCarrier) retry() <-chan struct{} { return nil }
+func (c *fakeBatchSender) retrySignal() <-chan struct{} { return nil }
 
-func (c *fakeCarrier) window() (steady, most int) { return c.wide, max(c.wide, c.far) }
+func (c *fakeBatchSender) inFlightLimits() (steady, limit int) {
+	return c.steadyWindow, max(c.steadyWindow, c.maxWindow)
+}
 
-func (c *fakeCarrier) count() int {
+func (c *fakeBatchSender) batchCount() int {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return len(c.batches)
 }
 
-// accept is the answer of a leader that applies everything; it takes d.
-func accept(d time.Duration) func(context.Context, int, []fsm.Item) (carried, error) {
-	return func(ctx context.Context, try int, items []fsm.Item) (carried, error) {
+// acceptAfter is the answer of a leader that applies everything; it takes d.
+func acceptAfter(d time.Duration) func(context.Context, int, []fsm.Item) (batchResult, error) {
+	return func(ctx context.Context, try int, items []fsm.Item) (batchResult, error) {
 		sleep(ctx, d)
 		outcomes := make([]store.Outcome, len(items))
 		for i := range items {
 			outcomes[i].Seq = uint64(len(items[i].Body))
 		}
-		return carried{outcomes, uint64(try)}, nil
+		return batchResult{outcomes, uint64(try)}, nil
 	}
 }
 
-// inBubble runs a batcher on a fake carrier in virtual time.
-func inBubble(t *testing.T, c *fakeCarrier, f func(t *testing.T, b *batcher)) {
+// withBatcher runs a batcher on a fake carrier in virtual time.
+func withBatcher(t *testing.T, c *fakeBatchSender, f func(t *testing.T, b *batcher)) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
-		life := newLifetime()
+		life := newTaskGroup()
 		b := newBatcher(life, c)
 		defer func() {
-			life.end()
+			life.cancel()
 			life.running.Wait()
 		}()
 		f(t, b)
@@ -92,9 +94,9 @@ func itemOfSize(bytes int) *fsm.Item {
 	return &fsm.Item{Body: body}
 }
 
-func TestBatcherCarriesWhatWaitsAtOnce(t *testing.T) {
-	c := &fakeCarrier{answer: accept(10 * time.Millisecond)}
-	inBubble(t, c, func(t *testing.T, b *batcher) {
+func TestBatcherSendsQueuedProposalsTogether(t *testing.T) {
+	c := &fakeBatchSender{respond: acceptAfter(10 * time.Millisecond)}
+	withBatcher(t, c, func(t *testing.T, b *batcher) {
 		var calling sync.WaitGroup
 		for i := range 500 {
 			calling.Go(func() {
@@ -110,11 +112,11 @@ func TestBatcherCarriesWhatWaitsAtOnce(t *testing.T) {
 			})
 		}
 		calling.Wait()
-		if c.most != 1 {
-			t.Errorf("%d batches were under way at once, want 1", c.most)
+		if c.maxInFlight != 1 {
+			t.Errorf("%d batches were under way at once, want 1", c.maxInFlight)
 		}
 		// One for the first that came, and what waited behind it: 400 items need two.
-		if n := c.count(); n > 4 {
+		if n := c.batchCount(); n > 4 {
 			t.Errorf("500 proposals took %d batches", n)
 		}
 	})
@@ -123,44 +125,44 @@ func TestBatcherCarriesWhatWaitsAtOnce(t *testing.T) {
 // TestBatcherSendsAhead: where a batch has far to go, a call waits for its own round trip and
 // hardly for those of others, and calls that come together still share a batch.
 func TestBatcherSendsAhead(t *testing.T) {
-	const trip = 100 * time.Millisecond
-	c := &fakeCarrier{answer: accept(trip), wide: 1, far: 64}
-	inBubble(t, c, func(t *testing.T, b *batcher) {
+	const rtt = 100 * time.Millisecond
+	c := &fakeBatchSender{respond: acceptAfter(rtt), steadyWindow: 1, maxWindow: 64}
+	withBatcher(t, c, func(t *testing.T, b *batcher) {
 		var calling sync.WaitGroup
 		for i := range 500 {
 			calling.Go(func() {
 				sleep(t.Context(), time.Duration(i)*time.Millisecond)
-				began := time.Now()
+				start := time.Now()
 				p := newProposal(t.Context(), itemOfSize(i))
 				b.submit(p)
 				if r := b.await(p); r.err != nil || r.outcome.Seq != uint64(i) {
 					t.Errorf("call %d got the outcome %d, %v", i, r.outcome.Seq, r.err)
 				}
-				if took := time.Since(began); took > trip+sendAhead {
-					t.Errorf("call %d took %s, want %s and at most %s", i, took, trip, sendAhead)
+				if took := time.Since(start); took > rtt+sendAheadInterval {
+					t.Errorf("call %d took %s, want %s and at most %s", i, took, rtt, sendAheadInterval)
 				}
 			})
 		}
 		calling.Wait()
-		if most := int(trip/sendAhead) + 1; c.most > most || c.count() > int(500*time.Millisecond/sendAhead)+1 {
-			t.Errorf("%d batches in half a second, %d at once, want one every %s", c.count(), c.most, sendAhead)
+		if limit := int(rtt/sendAheadInterval) + 1; c.maxInFlight > limit || c.batchCount() > int(500*time.Millisecond/sendAheadInterval)+1 {
+			t.Errorf("%d batches in half a second, %d at once, want one every %s", c.batchCount(), c.maxInFlight, sendAheadInterval)
 		}
 	})
 }
 
-// TestBatcherKeepsItsWindow: as many batches are under way as the carrier wants,
+// TestBatcherRespectsInFlightLimit: as many batches are under way as the carrier wants,
 // those that fail are carried again, and each call gets the outcome of its own.
-func TestBatcherKeepsItsWindow(t *testing.T) {
-	yes := accept(10 * time.Millisecond)
-	c := &fakeCarrier{wide: 2}
-	c.answer = func(ctx context.Context, try int, items []fsm.Item) (carried, error) {
+func TestBatcherRespectsInFlightLimit(t *testing.T) {
+	yes := acceptAfter(10 * time.Millisecond)
+	c := &fakeBatchSender{steadyWindow: 2}
+	c.respond = func(ctx context.Context, try int, items []fsm.Item) (batchResult, error) {
 		done, err := yes(ctx, try, items)
 		if try%3 == 0 {
-			return carried{}, errors.New("not sent")
+			return batchResult{}, errors.New("not sent")
 		}
 		return done, err
 	}
-	inBubble(t, c, func(t *testing.T, b *batcher) {
+	withBatcher(t, c, func(t *testing.T, b *batcher) {
 		var calling sync.WaitGroup
 		for i := range 300 {
 			calling.Go(func() {
@@ -173,16 +175,16 @@ func TestBatcherKeepsItsWindow(t *testing.T) {
 			})
 		}
 		calling.Wait()
-		if c.most != 2 {
-			t.Errorf("%d batches were under way at once, want 2", c.most)
+		if c.maxInFlight != 2 {
+			t.Errorf("%d batches were under way at once, want 2", c.maxInFlight)
 		}
 	})
 }
 
 // TestBatcherSharesFences: readers that wait cost nothing more than one.
 func TestBatcherSharesFences(t *testing.T) {
-	c := &fakeCarrier{answer: accept(10 * time.Millisecond)}
-	inBubble(t, c, func(t *testing.T, b *batcher) {
+	c := &fakeBatchSender{respond: acceptAfter(10 * time.Millisecond)}
+	withBatcher(t, c, func(t *testing.T, b *batcher) {
 		var calling sync.WaitGroup
 		for range 1000 {
 			calling.Go(func() {
@@ -194,13 +196,13 @@ func TestBatcherSharesFences(t *testing.T) {
 			})
 		}
 		calling.Wait()
-		if n := c.count(); n != 2 {
+		if n := c.batchCount(); n != 2 {
 			t.Errorf("1000 fences took %d batches, want 2", n)
 		}
 	})
 }
 
-func TestBatchesKeepToTheBoundsOfAnEntry(t *testing.T) {
+func TestBatchesRespectEntryLimits(t *testing.T) {
 	room := fsm.MaxEntryBytes - entryOverhead
 	for name, test := range map[string]struct {
 		size, count int
@@ -211,8 +213,8 @@ func TestBatchesKeepToTheBoundsOfAnEntry(t *testing.T) {
 		"a bit over half":   {room/2 - itemOverhead + 1, 9},
 	} {
 		t.Run(name, func(t *testing.T) {
-			c := &fakeCarrier{answer: accept(time.Millisecond)}
-			inBubble(t, c, func(t *testing.T, b *batcher) {
+			c := &fakeBatchSender{respond: acceptAfter(time.Millisecond)}
+			withBatcher(t, c, func(t *testing.T, b *batcher) {
 				var calling sync.WaitGroup
 				for range test.count {
 					calling.Go(func() {
@@ -263,53 +265,53 @@ func encodedText(t *testing.T, n int) []byte {
 
 // outcomeCase is one way a proposal can end, on a carrier that does as told.
 type outcomeCase struct {
-	answer  func(ctx context.Context, try int, items []fsm.Item) (carried, error)
+	respond func(ctx context.Context, try int, items []fsm.Item) (batchResult, error)
 	timeout time.Duration // of the caller; 0: a minute
 	code    string        // "": committed
 	outcome string
 }
 
-func fails(errs ...error) func(context.Context, int, []fsm.Item) (carried, error) {
-	return func(_ context.Context, try int, items []fsm.Item) (carried, error) {
+func failWith(errs ...error) func(context.Context, int, []fsm.Item) (batchResult, error) {
+	return func(_ context.Context, try int, items []fsm.Item) (batchResult, error) {
 		if err := errs[min(try, len(errs))-1]; err != nil {
-			return carried{}, err
+			return batchResult{}, err
 		}
-		return carried{make([]store.Outcome, len(items)), uint64(try)}, nil
+		return batchResult{make([]store.Outcome, len(items)), uint64(try)}, nil
 	}
 }
 
-func expires(context.Context, int, []fsm.Item) (carried, error) {
-	return carried{[]store.Outcome{{Rejection: &store.Rejection{Reason: store.Expired}}}, 1}, nil
+func respondExpired(context.Context, int, []fsm.Item) (batchResult, error) {
+	return batchResult{[]store.Outcome{{Rejection: &store.Rejection{Reason: store.Expired}}}, 1}, nil
 }
 
-func hangs(ctx context.Context, _ int, _ []fsm.Item) (carried, error) {
+func hangUntilCancelled(ctx context.Context, _ int, _ []fsm.Item) (batchResult, error) {
 	<-ctx.Done()
-	return carried{}, errors.Join(errUncertain, ctx.Err())
+	return batchResult{}, errors.Join(errUncertain, ctx.Err())
 }
 
-// TestWhatBecomesOfAProposal: committed, rejected and unknown are never mixed up.
-func TestWhatBecomesOfAProposal(t *testing.T) {
+// TestProposalOutcomes: committed, rejected and unknown are never mixed up.
+func TestProposalOutcomes(t *testing.T) {
 	certain, lost := errors.New("not sent"), fmt.Errorf("answer lost: %w", errUncertain)
 	for name, test := range map[string]outcomeCase{
-		"committed":                          {answer: fails(nil)},
-		"committed at the third try":         {answer: fails(certain, lost, nil)},
-		"never appended, then time is up":    {answer: fails(certain), code: CodeDeadline, outcome: Rejected},
-		"no leader":                          {answer: fails(errNoLeader), code: CodeNoLeader, outcome: Rejected},
-		"cut off":                            {answer: fails(errCutOff), code: CodeNoLeader, outcome: Rejected, timeout: time.Hour},
-		"answer lost, then cut off":          {answer: fails(lost, errCutOff), code: CodeNoLeader, outcome: Unknown, timeout: time.Hour},
-		"no leader in office":                {answer: fails(errNotReady), code: CodeNotReady, outcome: Rejected},
-		"answer lost":                        {answer: fails(lost), code: CodeDeadline, outcome: Unknown},
-		"answer lost, then no leader":        {answer: fails(lost, errNoLeader), code: CodeNoLeader, outcome: Unknown},
-		"under way when time is up":          {answer: hangs, timeout: time.Second, code: CodeDeadline, outcome: Unknown},
-		"not understood":                     {answer: fails(errNotUnderstood), code: CodeNotUnderstood, outcome: Rejected},
-		"answer lost, then not understood":   {answer: fails(lost, errNotUnderstood), code: CodeNotUnderstood, outcome: Unknown},
-		"answer lost, then a copy is late":   {answer: lostThenExpired, code: CodeDeadline, outcome: Unknown},
-		"late from the first":                {answer: expires},
-		"the caller has gone before it went": {answer: fails(nil), timeout: -1, code: CodeDeadline, outcome: Rejected},
+		"committed":                          {respond: failWith(nil)},
+		"committed at the third try":         {respond: failWith(certain, lost, nil)},
+		"never appended, then time is up":    {respond: failWith(certain), code: CodeDeadline, outcome: Rejected},
+		"no leader":                          {respond: failWith(errNoLeader), code: CodeNoLeader, outcome: Rejected},
+		"cut off":                            {respond: failWith(errPartitioned), code: CodeNoLeader, outcome: Rejected, timeout: time.Hour},
+		"answer lost, then cut off":          {respond: failWith(lost, errPartitioned), code: CodeNoLeader, outcome: Unknown, timeout: time.Hour},
+		"no leader in office":                {respond: failWith(errNotReady), code: CodeNotReady, outcome: Rejected},
+		"answer lost":                        {respond: failWith(lost), code: CodeDeadline, outcome: Unknown},
+		"answer lost, then no leader":        {respond: failWith(lost, errNoLeader), code: CodeNoLeader, outcome: Unknown},
+		"under way when time is up":          {respond: hangUntilCancelled, timeout: time.Second, code: CodeDeadline, outcome: Unknown},
+		"not understood":                     {respond: failWith(errNotUnderstood), code: CodeNotUnderstood, outcome: Rejected},
+		"answer lost, then not understood":   {respond: failWith(lost, errNotUnderstood), code: CodeNotUnderstood, outcome: Unknown},
+		"answer lost, then a copy is late":   {respond: lostThenExpired, code: CodeDeadline, outcome: Unknown},
+		"late from the first":                {respond: respondExpired},
+		"the caller has gone before it went": {respond: failWith(nil), timeout: -1, code: CodeDeadline, outcome: Rejected},
 	} {
 		t.Run(name, func(t *testing.T) {
-			c := &fakeCarrier{answer: test.answer}
-			inBubble(t, c, func(t *testing.T, b *batcher) {
+			c := &fakeBatchSender{respond: test.respond}
+			withBatcher(t, c, func(t *testing.T, b *batcher) {
 				timeout := test.timeout
 				if timeout == 0 {
 					timeout = time.Minute - retryPause/3 // not in the very moment of a try
@@ -330,16 +332,16 @@ func TestWhatBecomesOfAProposal(t *testing.T) {
 	}
 }
 
-func lostThenExpired(ctx context.Context, try int, items []fsm.Item) (carried, error) {
+func lostThenExpired(ctx context.Context, try int, items []fsm.Item) (batchResult, error) {
 	if try == 1 {
-		return carried{}, errUncertain
+		return batchResult{}, errUncertain
 	}
-	return expires(ctx, try, items)
+	return respondExpired(ctx, try, items)
 }
 
 // TestFenceIsNeverUnknown: a fence changes nothing, so there is nothing to know.
 func TestFenceIsNeverUnknown(t *testing.T) {
-	inBubble(t, &fakeCarrier{answer: fails(errUncertain)}, func(t *testing.T, b *batcher) {
+	withBatcher(t, &fakeBatchSender{respond: failWith(errUncertain)}, func(t *testing.T, b *batcher) {
 		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
 		defer cancel()
 		p := newProposal(ctx, nil)
@@ -350,28 +352,28 @@ func TestFenceIsNeverUnknown(t *testing.T) {
 	})
 }
 
-func TestTooLargeIsRefusedAtOnce(t *testing.T) {
-	c := &fakeCarrier{answer: fails(nil)}
-	inBubble(t, c, func(t *testing.T, b *batcher) {
+func TestOversizedItemIsRejectedImmediately(t *testing.T) {
+	c := &fakeBatchSender{respond: failWith(nil)}
+	withBatcher(t, c, func(t *testing.T, b *batcher) {
 		p := newProposal(t.Context(), itemOfSize(fsm.MaxEntryBytes-entryOverhead-itemOverhead+1))
 		b.submit(p)
-		if r := b.await(p); r.err == nil || r.err.Code() != CodeTooLarge || r.err.Outcome() != Rejected || c.count() != 0 {
-			t.Errorf("got %v after %d batches", r.err, c.count())
+		if r := b.await(p); r.err == nil || r.err.Code() != CodeTooLarge || r.err.Outcome() != Rejected || c.batchCount() != 0 {
+			t.Errorf("got %v after %d batches", r.err, c.batchCount())
 		}
 	})
 }
 
-// TestFullQueueTurnsAway: what a node holds for others is bounded, also while it
+// TestFullQueueRejectsProposals: what a node holds for others is bounded, also while it
 // can carry nothing.
-func TestFullQueueTurnsAway(t *testing.T) {
-	c := &fakeCarrier{answer: hangs}
-	inBubble(t, c, func(t *testing.T, b *batcher) {
+func TestFullQueueRejectsProposals(t *testing.T) {
+	c := &fakeBatchSender{respond: hangUntilCancelled}
+	withBatcher(t, c, func(t *testing.T, b *batcher) {
 		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 		defer cancel()
 		var busy, late int
 		var mu sync.Mutex
 		var calling sync.WaitGroup
-		for range 4 * maxWaiting {
+		for range 4 * maxQueued {
 			calling.Go(func() {
 				p := newProposal(ctx, itemOfSize(1))
 				b.submit(p)
@@ -387,8 +389,8 @@ func TestFullQueueTurnsAway(t *testing.T) {
 			})
 		}
 		calling.Wait()
-		if late < maxWaiting || late > 2*maxWaiting || busy+late != 4*maxWaiting {
-			t.Errorf("%d were held and %d turned away, of %d", late, busy, 4*maxWaiting)
+		if late < maxQueued || late > 2*maxQueued || busy+late != 4*maxQueued {
+			t.Errorf("%d were held and %d turned away, of %d", late, busy, 4*maxQueued)
 		}
 	})
 }
@@ -396,16 +398,16 @@ func TestFullQueueTurnsAway(t *testing.T) {
 // TestOperatorsGoFirst: with everything full they are still taken, and carried in
 // the next batch, before all that waits; and their queue has an end, too.
 func TestOperatorsGoFirst(t *testing.T) {
-	c := &fakeCarrier{answer: func(ctx context.Context, try int, items []fsm.Item) (carried, error) {
+	c := &fakeBatchSender{respond: func(ctx context.Context, try int, items []fsm.Item) (batchResult, error) {
 		if try == 1 {
-			return accept(time.Minute)(ctx, try, items) // virtual; the flood comes meanwhile
+			return acceptAfter(time.Minute)(ctx, try, items) // virtual; the flood comes meanwhile
 		}
-		return accept(0)(ctx, try, items)
+		return acceptAfter(0)(ctx, try, items)
 	}}
-	inBubble(t, c, func(t *testing.T, b *batcher) {
+	withBatcher(t, c, func(t *testing.T, b *batcher) {
 		ctx := t.Context()
-		flood := make([]*proposal, 0, maxWaiting+1)
-		for i := range maxWaiting + 1 {
+		flood := make([]*proposal, 0, maxQueued+1)
+		for i := range maxQueued + 1 {
 			flood = append(flood, newProposal(ctx, itemOfSize(1)))
 			b.submit(flood[i])
 			if i == 0 {
@@ -418,7 +420,7 @@ func TestOperatorsGoFirst(t *testing.T) {
 			t.Fatalf("the queue is not full: %+v", r)
 		}
 		var calls []*proposal
-		for range maxWaitingOperators {
+		for range maxQueuedOperators {
 			p := newProposal(WithOperator(ctx), itemOfSize(2))
 			b.submit(p)
 			calls = append(calls, p)
@@ -441,11 +443,11 @@ func TestOperatorsGoFirst(t *testing.T) {
 	})
 }
 
-// TestNobodyIsCarriedAfterHeHasGone: what its caller has given up is not sent
+// TestAbandonedProposalIsNotResent: what its caller has given up is not sent
 // again, so that a long trouble leaves no backlog behind it.
-func TestNobodyIsCarriedAfterHeHasGone(t *testing.T) {
-	c := &fakeCarrier{answer: fails(errUncertain)}
-	inBubble(t, c, func(t *testing.T, b *batcher) {
+func TestAbandonedProposalIsNotResent(t *testing.T) {
+	c := &fakeBatchSender{respond: failWith(errUncertain)}
+	withBatcher(t, c, func(t *testing.T, b *batcher) {
 		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
 		defer cancel()
 		p := newProposal(ctx, itemOfSize(1))
@@ -454,20 +456,20 @@ func TestNobodyIsCarriedAfterHeHasGone(t *testing.T) {
 			t.Fatalf("got %v, want unknown", r.err)
 		}
 		sleep(t.Context(), time.Second)
-		before := c.count()
+		before := c.batchCount()
 		sleep(t.Context(), time.Minute)
-		if after := c.count(); after != before {
+		if after := c.batchCount(); after != before {
 			t.Errorf("carried %d times more after its caller had gone", after-before)
 		}
 	})
 }
 
-// TestClosingAnswersEverybody: those under way are unknown, the others rejected,
+// TestCloseCompletesAllProposals: those under way are unknown, the others rejected,
 // and nobody waits for ever, however late he came.
-func TestClosingAnswersEverybody(t *testing.T) {
-	c := &fakeCarrier{answer: hangs}
+func TestCloseCompletesAllProposals(t *testing.T) {
+	c := &fakeBatchSender{respond: hangUntilCancelled}
 	synctest.Test(t, func(t *testing.T) {
-		life := newLifetime()
+		life := newTaskGroup()
 		b := newBatcher(life, c)
 		first := newProposal(context.Background(), itemOfSize(1))
 		b.submit(first)
@@ -483,7 +485,7 @@ func TestClosingAnswersEverybody(t *testing.T) {
 			})
 		}
 		synctest.Wait()
-		life.end()
+		life.cancel()
 		if r := b.await(first); r.err == nil || r.err.Code() != CodeShuttingDown || r.err.Outcome() != Unknown {
 			t.Errorf("got %v, want shutting_down, unknown", r.err)
 		}

@@ -34,8 +34,8 @@ type Bootstrap struct {
 	Expect int
 }
 
-// founder returns the id of the initial voter that bootstraps, or "" without InitialVoters.
-func (b Bootstrap) founder() string {
+// founderID returns the id of the initial voter that bootstraps, or "" without InitialVoters.
+func (b Bootstrap) founderID() string {
 	if len(b.InitialVoters) == 0 {
 		return ""
 	}
@@ -56,9 +56,9 @@ const bootstrapPause = 250 * time.Millisecond
 func (n *Node) bootstrap() {
 	last := ""
 	for n.ctx.Err() == nil && n.group.replica.raft.LastIndex() == 0 {
-		voters, reason := n.mayBootstrap()
+		voters, reason := n.bootstrapVoters()
 		if voters != nil {
-			err := n.writeFirst(voters)
+			err := n.writeInitialConfiguration(voters)
 			if err == nil {
 				n.options.Logger.Info("bootstrapped a new cluster", "voters", len(voters), "cluster", n.disk.ClusterID())
 				return
@@ -68,44 +68,44 @@ func (n *Node) bootstrap() {
 		if reason != last {
 			n.options.Logger.Info("waiting for a cluster", "because", reason)
 			last = reason
-			n.group.overview.notes.waiting.Store(&reason)
+			n.group.overview.sources.waiting.Store(&reason)
 		}
 		sleep(n.ctx, bootstrapPause)
 	}
 }
 
-// mayBootstrap returns the voters if this node should write the first configuration now, and
+// bootstrapVoters returns the voters if this node should write the first configuration now, and
 // otherwise the reason why not.
-func (n *Node) mayBootstrap() (voters []Voter, reason string) {
+func (n *Node) bootstrapVoters() (voters []Voter, reason string) {
 	b := n.options.Bootstrap
 	switch {
 	case len(b.InitialVoters) > 0:
-		return n.mayBootstrapVoters(b.InitialVoters)
-	case b.Expect > 0 && n.peers.enabled():
-		return n.peers.mayBootstrap(b.Expect)
+		return n.checkInitialVoters(b.InitialVoters)
+	case b.Expect > 0 && n.discovery.enabled():
+		return n.discovery.bootstrapVoters(b.Expect)
 	default:
 		return nil, "bootstrap is not configured: waiting to be added to a cluster; to create one, set cluster.bootstrap_expect on each of its voters"
 	}
 }
 
-func (n *Node) mayBootstrapVoters(voters []Voter) ([]Voter, string) {
-	self, founder := string(n.options.Self.ID), n.options.Bootstrap.founder()
-	if len(voters) == 1 && founder == self && n.peers.enabled() {
-		return n.peers.mayBootstrapAlone(voters)
+func (n *Node) checkInitialVoters(voters []Voter) ([]Voter, string) {
+	self, founder := string(n.options.Self.ID), n.options.Bootstrap.founderID()
+	if len(voters) == 1 && founder == self && n.discovery.enabled() {
+		return n.discovery.soleBootstrapVoter(voters)
 	}
 	var missing []string
 	for _, v := range voters {
 		if v.ID == self {
 			continue
 		}
-		s, err := askStats(n.ctx, n.pool.CallNode, n.group.id, v.ID)
+		s, err := requestStats(n.ctx, n.pool.CallNode, n.group.id, v.ID)
 		switch {
 		case errors.Is(err, wire.ErrOtherNode):
 			return nil, fmt.Sprintf("expected %s at %s, but another node responded: correct cluster.initial_voters", v.ID, v.Address)
 		case err != nil:
 			missing = append(missing, v.ID+" at "+v.Address)
 		case founder != self: // the founder may have just bootstrapped, so state is no objection
-		case s.More.ReadReplica:
+		case s.Member.ReadReplica:
 			return nil, fmt.Sprintf("node %s is a read replica and cannot vote: remove it from cluster.initial_voters", v.ID)
 		case s.HasState || s.ClusterID != "":
 			return nil, fmt.Sprintf("node %s belongs to an existing cluster: add this node to that cluster", v.ID)
@@ -122,8 +122,8 @@ func (n *Node) mayBootstrapVoters(voters []Voter) ([]Voter, string) {
 	return voters, ""
 }
 
-// writeFirst generates and stores the cluster id, and writes the first configuration.
-func (n *Node) writeFirst(voters []Voter) error {
+// writeInitialConfiguration generates and stores the cluster id, and writes the first configuration.
+func (n *Node) writeInitialConfiguration(voters []Voter) error {
 	if has, err := n.disk.HasState(); err != nil || has {
 		return errors.Join(errors.New("this node already has state"), err)
 	}

@@ -31,7 +31,7 @@ func TestBootstrapInAnyOrder(t *testing.T) {
 				synctest.Test(t, func(t *testing.T) {
 					ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 					defer cancel()
-					w := newDarkWorld(t, 3, 71)
+					w := newStoppedCluster(t, 3, 71)
 					defer w.close()
 					for _, i := range order {
 						voters := w.voters()
@@ -39,7 +39,7 @@ func TestBootstrapInAnyOrder(t *testing.T) {
 						w.bootAs(w.nodes[i], Bootstrap{InitialVoters: voters})
 						sleep(ctx, pause)
 					}
-					checkOneCluster(t, w, w.settle(ctx))
+					checkOneCluster(t, w, w.healAndConverge(ctx))
 				})
 			})
 		}
@@ -47,11 +47,11 @@ func TestBootstrapInAnyOrder(t *testing.T) {
 }
 
 // checkOneCluster: every node has the same first configuration and the same id.
-func checkOneCluster(t *testing.T, w *world, s *store.State) {
+func checkOneCluster(t *testing.T, w *testCluster, s *store.State) {
 	t.Helper()
 	var first raft.Log
 	for _, n := range w.nodes {
-		disk := n.group().keeper.disk
+		disk := n.group().snapshotter.disk
 		if id := disk.ClusterID(); id == "" || id != s.ClusterID {
 			t.Errorf("%s is in cluster %q, the state says %q", n.name, id, s.ClusterID)
 		}
@@ -73,8 +73,8 @@ func checkOneCluster(t *testing.T, w *world, s *store.State) {
 
 // TestRestartDoesNotBootstrapAgain, whoever comes back first.
 func TestRestartDoesNotBootstrapAgain(t *testing.T) {
-	inWorld(t, 72, func(ctx context.Context, t *testing.T, w *world, _ *simNode) {
-		before := w.settle(ctx)
+	withCluster(t, 72, func(ctx context.Context, t *testing.T, w *testCluster, _ *simNode) {
+		before := w.healAndConverge(ctx)
 		for round := range 3 {
 			for _, n := range w.nodes {
 				w.stop(n)
@@ -83,7 +83,7 @@ func TestRestartDoesNotBootstrapAgain(t *testing.T) {
 				w.boot(w.nodes[(i+round)%3])
 				sleep(ctx, time.Second)
 			}
-			after := w.settle(ctx)
+			after := w.healAndConverge(ctx)
 			checkOneCluster(t, w, after)
 			if after.ClusterID != before.ClusterID || after.Agents.Len() != before.Agents.Len() {
 				t.Fatalf("cluster %s with %d agents became %s with %d", before.ClusterID, before.Agents.Len(), after.ClusterID, after.Agents.Len())
@@ -98,8 +98,8 @@ func TestRestartDoesNotBootstrapAgain(t *testing.T) {
 func TestWipedNodeDoesNotBootstrap(t *testing.T) {
 	for name, up := range map[string]int{"alone": 0, "with one of the others": 1, "with all": 2} {
 		t.Run(name, func(t *testing.T) {
-			inWorld(t, 73, func(ctx context.Context, t *testing.T, w *world, _ *simNode) {
-				before := w.settle(ctx)
+			withCluster(t, 73, func(ctx context.Context, t *testing.T, w *testCluster, _ *simNode) {
+				before := w.healAndConverge(ctx)
 				for _, n := range w.nodes {
 					w.stop(n)
 				}
@@ -109,7 +109,7 @@ func TestWipedNodeDoesNotBootstrap(t *testing.T) {
 					w.boot(n)
 				}
 				sleep(ctx, time.Minute)
-				if id := wiped.group().keeper.disk.ClusterID(); id != "" && id != before.ClusterID {
+				if id := wiped.group().snapshotter.disk.ClusterID(); id != "" && id != before.ClusterID {
 					t.Fatalf("it founded cluster %s", id)
 				}
 				if up == 1 && w.leader() != nil {
@@ -118,13 +118,13 @@ func TestWipedNodeDoesNotBootstrap(t *testing.T) {
 				for _, n := range w.nodes[1+up:] {
 					w.boot(n)
 				}
-				w.await(ctx, "the wiped node to know", func() bool { return codeOf(wiped.group().Members.Standing()) == CodeNodeWiped })
+				w.await(ctx, "the wiped node to know", func() bool { return errorCode(wiped.group().Members.Standing()) == CodeNodeWiped })
 				sleep(ctx, time.Minute)
 				if last := wiped.group().replica.raft.LastIndex(); last != 0 {
 					t.Errorf("it has %d entries", last)
 				}
 				w.nodes = w.nodes[1:]
-				after := w.settle(ctx)
+				after := w.healAndConverge(ctx)
 				w.nodes = append([]*simNode{wiped}, w.nodes...)
 				if after.ClusterID != before.ClusterID || after.Agents.Len() != before.Agents.Len() {
 					t.Errorf("cluster %s became %s", before.ClusterID, after.ClusterID)
@@ -136,7 +136,7 @@ func TestWipedNodeDoesNotBootstrap(t *testing.T) {
 
 // TestEmptiedQuorumDoesNotBootstrap: the voter that does not respond may be the one with the data.
 func TestEmptiedQuorumDoesNotBootstrap(t *testing.T) {
-	inWorld(t, 86, func(ctx context.Context, t *testing.T, w *world, _ *simNode) {
+	withCluster(t, 86, func(ctx context.Context, t *testing.T, w *testCluster, _ *simNode) {
 		for _, n := range w.nodes {
 			w.stop(n)
 		}
@@ -161,7 +161,7 @@ func TestMinorityDoesNotBootstrap(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
 		defer cancel()
-		w := newDarkWorld(t, 3, 74)
+		w := newStoppedCluster(t, 3, 74)
 		defer w.close()
 		w.bootAs(w.nodes[0], Bootstrap{InitialVoters: w.voters(), WithQuorum: true})
 		sleep(ctx, time.Minute)
@@ -171,19 +171,19 @@ func TestMinorityDoesNotBootstrap(t *testing.T) {
 		w.boot(w.nodes[2])
 		w.await(ctx, "a leader", func() bool { return w.nodes[0].group().Latest().ClusterID != "" })
 		w.boot(w.nodes[1])
-		checkOneCluster(t, w, w.settle(ctx))
+		checkOneCluster(t, w, w.healAndConverge(ctx))
 	})
 }
 
-// TestOneMachineIsNoMajority: two of five machines are there, and the name of a third
+// TestOneNodeUnderTwoNamesIsNoQuorum: two of five machines are there, and the name of a third
 // leads to one of them. They found nothing, and say why, until the third is there.
-func TestOneMachineIsNoMajority(t *testing.T) {
+func TestOneNodeUnderTwoNamesIsNoQuorum(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		ctx, cancel := context.WithTimeout(t.Context(), 10*time.Minute)
 		defer cancel()
-		w := newDarkWorld(t, 5, 85)
+		w := newStoppedCluster(t, 5, 85)
 		defer w.close()
-		w.stale.Store(&map[string]string{"n3": "n2"})
+		w.staleNames.Store(&map[string]string{"n3": "n2"})
 		w.boot(w.nodes[0])
 		w.boot(w.nodes[1])
 		w.await(ctx, "the log to say why", func() bool {
@@ -193,36 +193,36 @@ func TestOneMachineIsNoMajority(t *testing.T) {
 		if last := w.nodes[0].group().replica.raft.LastIndex(); last != 0 {
 			t.Errorf("two machines of five wrote %d entries", last)
 		}
-		w.stale.Store(nil)
+		w.staleNames.Store(nil)
 		for _, n := range w.nodes[2:] {
 			w.boot(n)
 		}
 		w.await(ctx, "a cluster", func() bool { return w.nodes[0].group().Latest().ClusterID != "" })
-		checkOneCluster(t, w, w.settle(ctx))
+		checkOneCluster(t, w, w.healAndConverge(ctx))
 	})
 }
 
-// TestNodeOfAnotherClusterIsRefused by frames and by Raft, in both directions.
-func TestNodeOfAnotherClusterIsRefused(t *testing.T) {
-	inWorld(t, 75, func(ctx context.Context, t *testing.T, w *world, leader *simNode) {
-		other := newDarkWorld(t, 1, 76)
+// TestNodeOfAnotherClusterIsRejected by frames and by Raft, in both directions.
+func TestNodeOfAnotherClusterIsRejected(t *testing.T) {
+	withCluster(t, 75, func(ctx context.Context, t *testing.T, w *testCluster, leader *simNode) {
+		other := newStoppedCluster(t, 1, 76)
 		other.net = w.net
 		stranger := other.nodes[0]
 		stranger.name = "n9"
 		other.boot(stranger)
 		defer other.close()
-		theirs := other.settle(ctx).ClusterID
-		if ours := w.settle(ctx).ClusterID; theirs == ours || theirs == "" {
+		theirs := other.healAndConverge(ctx).ClusterID
+		if ours := w.healAndConverge(ctx).ClusterID; theirs == ours || theirs == "" {
 			t.Fatalf("clusters %q and %q", ours, theirs)
 		}
 		other.await(ctx, "the stranger's log to rest", func() bool { return stranger.group().Upgrade().Semantics == store.Semantics })
 		before := stranger.group().replica.raft.LastIndex()
 
-		_, err := stranger.life.Load().pool.Call(ctx, leader.name, wire.Frame{Kind: wire.Stats})
+		_, err := stranger.node.Load().pool.Call(ctx, leader.name, wire.Frame{Kind: wire.Stats})
 		if !errors.Is(err, wire.ErrOtherCluster) {
 			t.Errorf("the stranger asks us: %v", err)
 		}
-		_, err = leader.life.Load().pool.Call(ctx, stranger.name, wire.Frame{Kind: wire.Stats})
+		_, err = leader.node.Load().pool.Call(ctx, stranger.name, wire.Frame{Kind: wire.Stats})
 		if !errors.Is(err, wire.ErrOtherCluster) {
 			t.Errorf("we ask the stranger: %v", err)
 		}
@@ -230,15 +230,15 @@ func TestNodeOfAnotherClusterIsRefused(t *testing.T) {
 		if err := leader.group().replica.raft.AddNonvoter("n9", "n9", 0, 0).Error(); err != nil {
 			t.Fatal(err)
 		}
-		w.mustOn(ctx, leader, open("c"))
+		w.mustProposeOn(ctx, leader, openConversation("c"))
 		sleep(ctx, 30*time.Second)
 		if last := stranger.group().replica.raft.LastIndex(); last != before {
 			t.Errorf("the stranger's log grew from %d to %d", before, last)
 		}
-		if got := other.settle(ctx); got.ClusterID != theirs || got.Conversations.Len() != 0 {
+		if got := other.healAndConverge(ctx); got.ClusterID != theirs || got.Conversations.Len() != 0 {
 			t.Errorf("the stranger became %s", got.ClusterID)
 		}
-		w.mustOn(ctx, leader, open("d"))
+		w.mustProposeOn(ctx, leader, openConversation("d"))
 	})
 }
 

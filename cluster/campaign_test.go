@@ -20,9 +20,9 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// A story is one world and what happens to it. The seed fixes the faults and the
+// A scenario is one world and what happens to it. The seed fixes the faults and the
 // load, though not the order of goroutines.
-type story struct {
+type scenario struct {
 	Seed    uint64
 	Nodes   int
 	Changes int  // of leader
@@ -39,7 +39,7 @@ type story struct {
 	Light   bool   // only the clients that the linearizability model knows, and batches
 }
 
-func (s story) String() string {
+func (s scenario) String() string {
 	name := fmt.Sprintf("seed=%d_nodes=%d_changes=%d_clocks=%t", s.Seed, s.Nodes, s.Changes, s.Clocks)
 	if s.Faults != nil {
 		name = fmt.Sprintf("seed=%d_nodes=%d_swarm_light=%t", s.Seed, s.Nodes, s.Light)
@@ -50,75 +50,75 @@ func (s story) String() string {
 	return name
 }
 
-// farApart is the distance of nodes in different regions.
-const farApart = 40 * time.Millisecond
+// multiRegionDelay is the distance of nodes in different regions.
+const multiRegionDelay = 40 * time.Millisecond
 
-// ordinaryStories force 2,000 changes of leader and a few more.
-func ordinaryStories() (stories []story, changes int) {
+// defaultScenarios force 2,000 changes of leader and a few more.
+func defaultScenarios() (scenarios []scenario, changes int) {
 	count, each := 20, 105
 	if raceEnabled || testing.Short() {
 		count, each = 4, 40
 	}
 	for i := range count {
-		s := story{Seed: uint64(i + 1), Nodes: 3, Changes: each, Clocks: i%2 == 1}
+		s := scenario{Seed: uint64(i + 1), Nodes: 3, Changes: each, Clocks: i%2 == 1}
 		if i%4 == 3 {
 			s.Nodes = 5
 		}
-		stories, changes = append(stories, s), changes+each
+		scenarios, changes = append(scenarios, s), changes+each
 	}
 	// These do less in the same time, so they count for none of the floors.
 	for i := range count / 4 {
-		stories = append(stories, story{Seed: uint64(101 + i), Nodes: 3 + 2*(i%2), Changes: each / 2, Clocks: i%2 == 1, Apart: farApart})
+		scenarios = append(scenarios, scenario{Seed: uint64(101 + i), Nodes: 3 + 2*(i%2), Changes: each / 2, Clocks: i%2 == 1, Apart: multiRegionDelay})
 	}
 	for i := range count / 4 {
-		stories = append(stories, tourOfFaults(uint64(201+i)))
+		scenarios = append(scenarios, allFaultsScenario(uint64(201+i)))
 	}
-	return stories, changes
+	return scenarios, changes
 }
 
 // TestSimulation: see scripts/TESTING.md.
 func TestSimulation(t *testing.T) {
 	defer debug.SetGCPercent(debug.SetGCPercent(400)) // many small worlds
-	if sweep(t) {
+	if runRequestedSeeds(t) {
 		return
 	}
-	total := &tellings{}
-	stories, wanted := ordinaryStories()
+	total := &scenarioTotals{}
+	scenarios, wanted := defaultScenarios()
 	t.Run("worlds", func(t *testing.T) {
-		for _, s := range stories {
+		for _, s := range scenarios {
 			t.Run(s.String(), func(t *testing.T) {
 				t.Parallel()
-				r := s.tell(t)
-				r.void(t, s)
+				r := s.runAndVerify(t)
+				r.requireCoverage(t, s)
 				total.add(r)
 			})
 		}
 	})
 	t.Log(total)
-	total.void(t, wanted)
+	total.requireCoverage(t, wanted)
 }
 
-// tell runs the story in a bubble of virtual time and judges it outside, where
+// runAndVerify runs the story in a bubble of virtual time and judges it outside, where
 // time is real. If anything is wrong, everything that is known is saved.
-func (s story) tell(t *testing.T) told {
-	e := &evidence{Story: s}
+func (s scenario) runAndVerify(t *testing.T) scenarioStats {
+	e := &simulationRecord{Story: s}
 	defer func() {
 		if t.Failed() {
 			e.save(t)
 		}
 	}()
-	r := s.bubble(t, e)
-	verdict := e.judge()
-	for _, wrong := range verdict.wrong {
-		t.Error(wrong)
+	r := s.runInVirtualTime(t, e)
+	verdict := e.verify()
+	for _, violations := range verdict.violations {
+		t.Error(violations)
 	}
-	r.counts, r.removals, r.sentOn, r.loadClient = verdict.counts, verdict.removals, verdict.sentOn, verdict.loadClient
+	r.counts, r.removals, r.rerouted, r.coverage = verdict.counts, verdict.removals, verdict.rerouted, verdict.coverage
 	t.Log(r)
 	return r
 }
 
-// bubble runs the story in virtual time.
-func (s story) bubble(t *testing.T, e *evidence) (r told) {
+// runInVirtualTime runs the story in virtual time.
+func (s scenario) runInVirtualTime(t *testing.T, e *simulationRecord) (r scenarioStats) {
 	synctest.Test(t, func(t *testing.T) { r = s.run(t, e) })
 	return r
 }
@@ -127,15 +127,15 @@ func (s story) bubble(t *testing.T, e *evidence) (r told) {
 // not recovered by then is stuck.
 const recoveryTime = 5 * time.Minute
 
-// build starts the nodes of the story. The first violation of an invariant calls abort.
-func (s story) build(ctx context.Context, t *testing.T, abort func()) *storm {
+// startCluster starts the nodes of the story. The first violation of an invariant calls abort.
+func (s scenario) startCluster(ctx context.Context, t *testing.T, abort func()) *simulation {
 	size := s.Nodes
 	if s.Extra != "" {
 		size++
 	}
-	w := newDarkWorld(t, size, s.Seed)
-	w.apart = s.Apart
-	w.standApart()
+	w := newStoppedCluster(t, size, s.Seed)
+	w.linkDelay = s.Apart
+	w.applyLinkDelay()
 	w.snapshots = SnapshotPolicy{Commands: 60, TrailingBytes: 1, Every: 200 * time.Millisecond}
 	if s.Faults != nil {
 		w.members = MembershipPolicy{StableFor: 500 * time.Millisecond, Every: 500 * time.Millisecond, MaxVoters: s.Nodes}
@@ -143,13 +143,13 @@ func (s story) build(ctx context.Context, t *testing.T, abort func()) *storm {
 	for _, n := range w.nodes[s.Nodes:] {
 		n.joins, n.readReplica = true, s.Extra == extraReplica
 	}
-	storm := &storm{world: w, history: newHistory(), ctx: ctx, began: time.Now(), logbook: newLogbook(), story: s}
-	w.monitor = newMonitor(storm.logbook, func(violation string) {
+	storm := &simulation{testCluster: w, history: newClientHistory(), ctx: ctx, began: time.Now(), appliedLog: newAppliedLog(), scenario: s}
+	w.monitor = newInvariantMonitor(storm.appliedLog, func(violation string) {
 		t.Errorf("%s (at %s)", violation, time.Since(storm.began))
 		w.log.frozen.Store(true)
 		abort()
 	})
-	w.monitor.elected = storm.elected
+	w.monitor.onElected = storm.slowFirstSyncOfLeader
 	for _, n := range w.nodes {
 		w.boot(n)
 	}
@@ -157,76 +157,76 @@ func (s story) build(ctx context.Context, t *testing.T, abort func()) *storm {
 }
 
 // run returns what was done, and leaves what was seen in e.
-func (s story) run(t *testing.T, e *evidence) (r told) {
+func (s scenario) run(t *testing.T, e *simulationRecord) (r scenarioStats) {
 	limit := 4 * time.Hour
 	if s.Faults != nil {
 		limit = s.Lasts + recoveryTime
 	}
 	ctx, cancel := context.WithTimeout(t.Context(), limit)
-	storm := s.build(ctx, t, cancel)
-	w := storm.world
+	storm := s.startCluster(ctx, t, cancel)
+	w := storm.testCluster
 	var working sync.WaitGroup
 	defer func() { // also when the test has been ended inside
 		cancel()
 		working.Wait()
-		e.keep(storm)
+		e.collect(storm)
 		w.close()
 		time.Sleep(time.Minute) //tidy:sleep virtual time: goroutines that wait for late messages end
 	}()
-	storm.setUp()
+	storm.setUpTeams()
 	for _, n := range w.nodes[s.Nodes:] {
-		storm.add(n)
+		storm.addNode(n)
 	}
 
 	load, stopLoad := context.WithCancel(ctx)
 	defer stopLoad()
-	settle := storm.work(load, &working)
+	settle := storm.startClients(load, &working)
 	if s.Clocks {
-		working.Go(func() { storm.strobe(load, rand.New(rand.NewPCG(s.Seed, 300))) })
+		working.Go(func() { storm.skewClocksRandomly(load, rand.New(rand.NewPCG(s.Seed, 300))) })
 	}
 	if s.Faults == nil {
-		r.changes = storm.torment(s.Changes, leaderFaults())
+		r.changes = storm.forceLeaderChanges(s.Changes, leaderFaults())
 	} else {
-		r.changes = storm.swarm(load, &working)
+		r.changes = storm.injectRandomFaults(load, &working)
 	}
 	stopLoad()
-	storm.calm()
+	storm.healFaults()
 	working.Wait()
 	settle()
 
-	began := time.Now().UnixMilli()
-	state := w.settle(ctx)
-	e.final = snapshotOf(t, state)
+	start := time.Now().UnixMilli()
+	state := w.healAndConverge(ctx)
+	e.final = encodeSnapshot(t, state)
 	// The last entry was stamped at some moment of settle, which a late connection can stretch to seconds.
-	nearest := min(max(state.NowMs, began), time.Now().UnixMilli())
-	if drift := time.Duration(state.NowMs-nearest) * time.Millisecond; drift.Abs() > mostDrift {
+	nearest := min(max(state.NowMs, start), time.Now().UnixMilli())
+	if drift := time.Duration(state.NowMs-nearest) * time.Millisecond; drift.Abs() > maxDrift {
 		t.Errorf("the cluster's time is off the honest clocks by %s", drift)
 	}
 	h := storm.history
-	r.ops, r.unknown, r.settled, r.again = len(h.ops), h.unknown, h.settled, h.again
-	r.reads, r.byFault, r.virtual = h.count(opRead, "")+h.count(opStale, ""), h.byFault, time.Since(storm.began)
+	r.ops, r.unknown, r.settled, r.retries = len(h.ops), h.unknown, h.settled, h.retries
+	r.reads, r.byFault, r.virtual = h.countOps(opRead, "")+h.countOps(opStale, ""), h.byFault, time.Since(storm.began)
 	r.batches = len(h.batches)
 	r.taken, r.installed = w.log.snapshots()
 	return r
 }
 
-// A told is what a story has done.
-type told struct {
-	changes, ops, reads, unknown, settled, again, taken, installed, removals, sentOn, batches int
+// A scenarioStats is what a story has done.
+type scenarioStats struct {
+	changes, ops, reads, unknown, settled, retries, taken, installed, removals, rerouted, batches int
 
-	counts     ringCounts
-	loadClient seenCounts
-	byFault    map[string]int
-	virtual    time.Duration
+	counts   ringCounts
+	coverage coverageCounts
+	byFault  map[string]int
+	virtual  time.Duration
 }
 
-func (r told) String() string {
+func (r scenarioStats) String() string {
 	return fmt.Sprintf("%d leader changes, %d calls, %d reads, %d batches; %d answers unknown, %d of them settled, %d asked twice; %+v; %d snapshots taken, %d installed; %d agents removed, %d conversations sent on; %s of virtual time",
-		r.changes, r.ops, r.reads, r.batches, r.unknown, r.settled, r.again, r.counts, r.taken, r.installed, r.removals, r.sentOn, r.virtual.Round(time.Second))
+		r.changes, r.ops, r.reads, r.batches, r.unknown, r.settled, r.retries, r.counts, r.taken, r.installed, r.removals, r.rerouted, r.virtual.Round(time.Second))
 }
 
-// void fails a story that did too little to prove anything.
-func (r told) void(t *testing.T, s story) {
+// requireCoverage fails a story that did too little to prove anything.
+func (r scenarioStats) requireCoverage(t *testing.T, s scenario) {
 	t.Helper()
 	if s.Faults != nil {
 		if r.ops < 20 || r.batches == 0 {
@@ -243,7 +243,7 @@ func (r told) void(t *testing.T, s story) {
 		"passed over":      r.counts.passed < s.Changes/4,
 		"unknown outcomes": r.unknown < s.Changes/20,
 		"unknown, settled": r.settled < s.Changes/20,
-		"asked twice":      r.again == 0,
+		"asked twice":      r.retries == 0,
 		"snapshots":        r.taken < s.Changes/10,
 	} {
 		if tooFew {
@@ -252,42 +252,42 @@ func (r told) void(t *testing.T, s story) {
 	}
 }
 
-// A tellings adds up stories.
-type tellings struct {
+// A scenarioTotals adds up stories.
+type scenarioTotals struct {
 	mu  sync.Mutex
-	sum told
+	sum scenarioStats
 }
 
-func (t *tellings) add(r told) {
+func (t *scenarioTotals) add(r scenarioStats) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	s := &t.sum
 	s.changes, s.ops, s.reads = s.changes+r.changes, s.ops+r.ops, s.reads+r.reads
-	s.unknown, s.settled, s.again = s.unknown+r.unknown, s.settled+r.settled, s.again+r.again
+	s.unknown, s.settled, s.retries = s.unknown+r.unknown, s.settled+r.settled, s.retries+r.retries
 	s.taken, s.installed, s.virtual = s.taken+r.taken, s.installed+r.installed, s.virtual+r.virtual
-	s.removals, s.sentOn, s.batches = s.removals+r.removals, s.sentOn+r.sentOn, s.batches+r.batches
+	s.removals, s.rerouted, s.batches = s.removals+r.removals, s.rerouted+r.rerouted, s.batches+r.batches
 	s.counts = s.counts.plus(r.counts)
 	if s.byFault == nil {
-		s.byFault, s.loadClient = map[string]int{}, seenCounts{}
+		s.byFault, s.coverage = map[string]int{}, coverageCounts{}
 	}
-	s.loadClient.add(r.loadClient)
+	s.coverage.add(r.coverage)
 	for name, n := range r.byFault {
 		s.byFault[name] += n
 	}
 }
 
-func (t *tellings) String() string {
+func (t *scenarioTotals) String() string {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	var faults []string
 	for _, name := range slices.Sorted(maps.Keys(t.sum.byFault)) {
 		faults = append(faults, fmt.Sprintf("%d x %s", t.sum.byFault[name], name))
 	}
-	return fmt.Sprintf("%s; %s; %v", t.sum, strings.Join(faults, ", "), t.sum.loadClient)
+	return fmt.Sprintf("%s; %s; %v", t.sum, strings.Join(faults, ", "), t.sum.coverage)
 }
 
-// void: one story alone may go by without one thing or the other.
-func (t *tellings) void(test *testing.T, wanted int) {
+// requireCoverage: one story alone may go by without one thing or the other.
+func (t *scenarioTotals) requireCoverage(test *testing.T, wanted int) {
 	test.Helper()
 	if t.sum.changes < wanted {
 		test.Errorf("void: %d changes of leader, want %d", t.sum.changes, wanted)
@@ -301,10 +301,10 @@ func (t *tellings) void(test *testing.T, wanted int) {
 	if t.sum.installed < wanted/50 {
 		test.Errorf("void: %d snapshots were installed", t.sum.installed)
 	}
-	if t.sum.removals < wanted/50 || t.sum.sentOn == 0 {
-		test.Errorf("void: %d agents were removed, %d conversations sent on", t.sum.removals, t.sum.sentOn)
+	if t.sum.removals < wanted/50 || t.sum.rerouted == 0 {
+		test.Errorf("void: %d agents were removed, %d conversations sent on", t.sum.removals, t.sum.rerouted)
 	}
-	for _, void := range bustleVoid(t.sum.loadClient, wanted) {
+	for _, void := range missingCoverage(t.sum.coverage, wanted) {
 		test.Errorf("void: %s", void)
 	}
 	for _, f := range slices.Concat(leaderFaults(), swarmFaults()) {
@@ -314,51 +314,51 @@ func (t *tellings) void(test *testing.T, wanted int) {
 	}
 }
 
-// mostDrift is how far the cluster's time may be off the honest clocks. A leader that
+// maxDrift is how far the cluster's time may be off the honest clocks. A leader that
 // hears two clocks takes the one nearer to what it expects, and what it expects is as
 // late as the newest entry was when it arrived: a second, on a paused node.
-const mostDrift = 1500 * time.Millisecond
+const maxDrift = 1500 * time.Millisecond
 
-// A logbook is the log as the nodes have applied it.
-type logbook struct {
+// A appliedLog is the log as the nodes have applied it.
+type appliedLog struct {
 	mu      sync.Mutex
-	entries map[uint64]logged
+	entries map[uint64]appliedEntry
 }
 
-// A logged entry is what a node had at an index when it applied it.
-type logged struct {
+// A appliedEntry entry is what a node had at an index when it applied it.
+type appliedEntry struct {
 	Index, Term uint64
 	Data        []byte
 }
 
-func newLogbook() *logbook { return &logbook{entries: map[uint64]logged{}} }
+func newAppliedLog() *appliedLog { return &appliedLog{entries: map[uint64]appliedEntry{}} }
 
-// keep returns the entry that was applied first at this index, and whether it is this one.
-func (a *logbook) keep(entry *raft.Log) (first logged, isNew bool) {
+// recordFirst returns the entry that was applied first at this index, and whether it is this one.
+func (a *appliedLog) recordFirst(entry *raft.Log) (first appliedEntry, isNew bool) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	first, known := a.entries[entry.Index]
 	if !known {
-		first = logged{entry.Index, entry.Term, bytes.Clone(entry.Data)}
+		first = appliedEntry{entry.Index, entry.Term, bytes.Clone(entry.Data)}
 		a.entries[entry.Index] = first
 	}
 	return first, !known
 }
 
-func (a *logbook) list() []logged {
+func (a *appliedLog) list() []appliedEntry {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	return slices.SortedFunc(maps.Values(a.entries), func(x, y logged) int { return int(x.Index) - int(y.Index) })
+	return slices.SortedFunc(maps.Values(a.entries), func(x, y appliedEntry) int { return int(x.Index) - int(y.Index) })
 }
 
-// replay makes the state of a log, with nothing but package fsm.
-func replay(entries []logged) (s *store.State, wrong []string) {
+// replayEntries makes the state of a log, with nothing but package fsm.
+func replayEntries(entries []appliedEntry) (s *store.State, violations []string) {
 	s = store.NewState()
-	return s, replayOn(s, entries)
+	return s, replayEntriesOn(s, entries)
 }
 
-// replayOn goes on from a state.
-func replayOn(s *store.State, entries []logged) (wrong []string) {
+// replayEntriesOn goes on from a state.
+func replayEntriesOn(s *store.State, entries []appliedEntry) (violations []string) {
 	stamp, term, now := int64(0), uint64(0), int64(0)
 	for _, e := range entries {
 		entry, err := fsm.DecodeEntry(e.Data)
@@ -367,20 +367,20 @@ func replayOn(s *store.State, entries []logged) (wrong []string) {
 			_, err = fsm.Apply(s, e.Index, entry)
 		}
 		if err != nil {
-			return append(wrong, fmt.Sprintf("entry %d: %v", e.Index, err))
+			return append(violations, fmt.Sprintf("entry %d: %v", e.Index, err))
 		}
 		// The first of a term is stamped by a leader that may not have applied all
 		// that came before; everything after it knows better.
 		if s.NowMs < now || e.Term == term && entry.TimeMs < stamp {
-			wrong = append(wrong, fmt.Sprintf("time runs back: entry %d of term %d is stamped %d, after %d", e.Index, e.Term, entry.TimeMs, stamp))
+			violations = append(violations, fmt.Sprintf("time runs back: entry %d of term %d is stamped %d, after %d", e.Index, e.Term, entry.TimeMs, stamp))
 		}
 		stamp, term = s.NowMs, e.Term
 	}
-	return wrong
+	return violations
 }
 
-// isLong skips a test under -short.
-func isLong(t *testing.T) {
+// skipIfShort skips a test under -short.
+func skipIfShort(t *testing.T) {
 	t.Helper()
 	if testing.Short() {
 		t.Skip("long test: run scripts/test --all")

@@ -21,12 +21,12 @@ const (
 
 	// A check of the whole state takes longer as the state grows. For every slowCheck that it
 	// took, it waits one more interval, which keeps it below 2% of a CPU at the default interval.
-	// mostIntervals keeps the wait below the two hours of the alert RondoStatesNotCompared.
-	slowCheck     = 12 * time.Second
-	mostIntervals = 6
+	// maxCheckIntervals keeps the wait below the two hours of the alert RondoStatesNotCompared.
+	slowCheck         = 12 * time.Second
+	maxCheckIntervals = 6
 
-	// checkpointLook is the polling interval for due checkpoints and new reports.
-	checkpointLook = time.Second
+	// checkpointPollInterval is the polling interval for due checkpoints and new reports.
+	checkpointPollInterval = time.Second
 
 	// reportTimeout bounds one attempt to report a hash.
 	reportTimeout = 10 * time.Second
@@ -34,13 +34,13 @@ const (
 
 // checkInterval returns the time between runs of a check that last took the given time.
 func checkInterval(every, took time.Duration) time.Duration {
-	return every * min(1+took/slowCheck, mostIntervals)
+	return every * min(1+took/slowCheck, maxCheckIntervals)
 }
 
-// errDrifted is the fatal error of a node whose state differs from the others'.
-var errDrifted = errors.New("this node's state has diverged from the cluster")
+// errDiverged is the fatal error of a node whose state differs from the others'.
+var errDiverged = errors.New("this node's state has diverged from the cluster")
 
-// checkpoints detects state divergence (fsm.Checkpoint). The leader periodically appends a
+// checkpointer detects state divergence (fsm.Checkpoint). The leader periodically appends a
 // checkpoint. Every node hashes its state as of that entry in the background and reports the
 // hash. A node that differs from a quorum stops, because it would serve wrong reads and, as
 // leader, make wrong decisions.
@@ -53,60 +53,60 @@ var errDrifted = errors.New("this node's state has diverged from the cluster")
 // The hash covers the event history only through the stored value of its hash chain, so every
 // node also recomputes the chain periodically. That check is local, and also runs during
 // upgrades and while idle.
-type checkpoints struct {
+type checkpointer struct {
 	self        store.NodeID
-	every       time.Duration
+	interval    time.Duration
 	replica     *replica
 	proposer    *proposer
 	leaderState *leaderState
 	logger      hclog.Logger
 
-	mu   sync.Mutex
-	own  store.CheckpointReport
-	at   uint64 // index of the checkpoint that own belongs to; 0: none
-	told string // last mismatch logged
+	mu         sync.Mutex
+	own        store.CheckpointReport
+	at         uint64 // index of the checkpoint that own belongs to; 0: none
+	lastLogged string // last mismatch logged
 }
 
 // run loops until ctx ends.
-func (c *checkpoints) run(ctx context.Context) {
+func (c *checkpointer) run(ctx context.Context) {
 	begun := time.Now() // wait a full interval first
 	verified := time.Now()
 	var chainTook, hashTook time.Duration
 	for ctx.Err() == nil {
-		if now := time.Now(); now.Sub(verified) >= checkInterval(c.every, chainTook) {
+		if now := time.Now(); now.Sub(verified) >= checkInterval(c.interval, chainTook) {
 			c.verifyChain()
 			verified, chainTook = time.Now(), time.Since(now)
 		}
 		select {
-		case s := <-c.replica.machine.marked:
+		case s := <-c.replica.machine.checkpointState:
 			if fsm.Comparable(s) {
-				hashTook = c.hash(ctx, s)
+				hashTook = c.hashAndReport(ctx, s)
 			}
 		default:
 		}
-		if !c.leaderState.ready() {
+		if !c.leaderState.isReady() {
 			begun = time.Now()
 		}
-		if c.comparable() {
-			if c.isDue(begun, checkInterval(c.every, hashTook)) {
+		if c.canCompareStates() {
+			if c.isDue(begun, checkInterval(c.interval, hashTook)) {
 				begun = time.Now()
-				c.begin(ctx)
+				c.proposeCheckpoint(ctx)
 			}
-			c.judge()
+			c.stopIfDiverged()
 		}
-		sleep(ctx, checkpointLook)
+		sleep(ctx, checkpointPollInterval)
 	}
 }
 
 // verifyChain stops this node if its event history no longer matches the hash chain.
-func (c *checkpoints) verifyChain() {
+func (c *checkpointer) verifyChain() {
 	m := c.replica.machine
 	if err := fsm.VerifyChain(m.Latest()); err != nil {
-		_ = m.giveUp(fmt.Errorf("%w: %w; test the machine's memory, then start the node again: it rebuilds its state from disk", errDrifted, err))
+		_ = m.failFatally(fmt.Errorf("%w: %w; test the machine's memory, then start the node again: it rebuilds its state from disk", errDiverged, err))
 	}
 }
 
-func (c *checkpoints) comparable() bool {
+func (c *checkpointer) canCompareStates() bool {
 	m := c.replica.machine
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -115,27 +115,27 @@ func (c *checkpoints) comparable() bool {
 
 // isDue reports whether this node is the leader, the interval has passed, and events were
 // recorded since the last checkpoint. An idle cluster stays idle.
-func (c *checkpoints) isDue(begun time.Time, interval time.Duration) bool {
-	if !c.leaderState.ready() {
+func (c *checkpointer) isDue(begun time.Time, interval time.Duration) bool {
+	if !c.leaderState.isReady() {
 		return false
 	}
-	last, changed := c.newest()
+	last, changed := c.latestCheckpoint()
 	return changed && time.Since(begun) >= min(interval, time.Minute) &&
 		c.replica.machine.nowMs()-last.BegunMs >= interval.Milliseconds()
 }
 
-// newest returns the latest checkpoint, whose reports are immutable, and whether events were
+// latestCheckpoint returns the latest checkpoint, whose reports are immutable, and whether events were
 // recorded since.
-func (c *checkpoints) newest() (point store.Checkpoint, changed bool) {
+func (c *checkpointer) latestCheckpoint() (point store.Checkpoint, changed bool) {
 	m := c.replica.machine
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	return m.state.Checkpoint, m.state.Records.Newest().Index > m.state.Checkpoint.Index
 }
 
-// setAside passes a state to run, replacing an unconsumed one. It never blocks, because there is
+// queueForHashing passes a state to run, replacing an unconsumed one. It never blocks, because there is
 // only one sender.
-func setAside(marked chan *store.State, s *store.State) {
+func queueForHashing(marked chan *store.State, s *store.State) {
 	select {
 	case <-marked:
 	default:
@@ -143,23 +143,23 @@ func setAside(marked chan *store.State, s *store.State) {
 	marked <- s
 }
 
-func (c *checkpoints) begin(ctx context.Context) {
+func (c *checkpointer) proposeCheckpoint(ctx context.Context) {
 	if err := c.propose(ctx, fsm.BeginCheckpoint{}); err != nil {
 		c.logger.Warn("failed to start a checkpoint", "error", err)
 	}
 }
 
-// hash hashes s and reports the result. It returns how long the hashing took.
-func (c *checkpoints) hash(ctx context.Context, s *store.State) time.Duration {
-	index, began := s.Checkpoint.Index, time.Now()
+// hashAndReport hashes s and reports the result. It returns how long the hashing took.
+func (c *checkpointer) hashAndReport(ctx context.Context, s *store.State) time.Duration {
+	index, start := s.Checkpoint.Index, time.Now()
 	report := store.CheckpointReport{Node: c.self, Hash: fsm.Digest(s)}
-	took := time.Since(began)
+	took := time.Since(start)
 	c.mu.Lock()
 	c.own, c.at = report, index
 	c.mu.Unlock()
-	c.logger.Debug("checkpoint", "index", index, "hash", short(report.Hash), "took", took.Round(time.Millisecond))
+	c.logger.Debug("checkpoint", "index", index, "hash", shortHash(report.Hash), "took", took.Round(time.Millisecond))
 	for ctx.Err() == nil {
-		if point, _ := c.newest(); point.Index != index {
+		if point, _ := c.latestCheckpoint(); point.Index != index {
 			break // superseded by the next checkpoint
 		}
 		err := c.propose(ctx, fsm.ReportCheckpoint{Node: c.self, Index: index, Hash: report.Hash})
@@ -167,33 +167,33 @@ func (c *checkpoints) hash(ctx context.Context, s *store.State) time.Duration {
 			break
 		}
 		c.logger.Debug("failed to report the checkpoint hash; will retry", "error", err)
-		sleep(ctx, checkpointLook)
+		sleep(ctx, checkpointPollInterval)
 	}
 	return took
 }
 
-func (c *checkpoints) propose(ctx context.Context, command fsm.Command) error {
+func (c *checkpointer) propose(ctx context.Context, command fsm.Command) error {
 	ctx, cancel := context.WithTimeout(ctx, reportTimeout)
 	defer cancel()
-	outcome, _, err := c.proposer.propose(ctx, fsm.NewItem(command, principalNode, "", mintedKey()))
+	outcome, _, err := c.proposer.propose(ctx, fsm.NewItem(command, principalNode, "", newIdempotencyKey()))
 	if err == nil && outcome.Rejection != nil {
 		err = outcome.Rejection
 	}
 	return err
 }
 
-// judge compares this node's hash with the reports, and stops the node if it has diverged.
-func (c *checkpoints) judge() {
+// stopIfDiverged compares this node's hash with the reports, and stops the node if it has diverged.
+func (c *checkpointer) stopIfDiverged() {
 	v := c.verdict()
-	if v.drifted {
-		_ = c.replica.machine.giveUp(fmt.Errorf("%w: %s; stop the node, remove it from the cluster, and rejoin it with an empty data directory and a new node_id; "+
-			"keep the old directory for diagnosis (faulty memory, a faulty disk, or a bug in Rondo)", errDrifted, v.detail))
+	if v.diverged {
+		_ = c.replica.machine.failFatally(fmt.Errorf("%w: %s; stop the node, remove it from the cluster, and rejoin it with an empty data directory and a new node_id; "+
+			"keep the old directory for diagnosis (faulty memory, a faulty disk, or a bug in Rondo)", errDiverged, v.detail))
 		return
 	}
 	c.mu.Lock()
-	news := !v.ok && c.told != v.detail
+	news := !v.ok && c.lastLogged != v.detail
 	if news {
-		c.told = v.detail
+		c.lastLogged = v.detail
 	}
 	c.mu.Unlock()
 	if news {
@@ -201,17 +201,17 @@ func (c *checkpoints) judge() {
 	}
 }
 
-// check returns the "checkpoint" health check.
-func (c *checkpoints) check() Check {
-	if !c.comparable() {
+// healthCheck returns the "checkpoint" health check.
+func (c *checkpointer) healthCheck() Check {
+	if !c.canCompareStates() {
 		return Check{"checkpoint", true, "states are compared once every node has announced the same version, and the feature level is above 1"}
 	}
 	v := c.verdict()
 	return Check{"checkpoint", v.ok, v.detail}
 }
 
-func (c *checkpoints) verdict() verdict {
-	point, _ := c.newest()
+func (c *checkpointer) verdict() checkpointVerdict {
+	point, _ := c.latestCheckpoint()
 	voters := map[store.NodeID]bool{}
 	for _, s := range c.replica.servers() {
 		if s.Suffrage == raft.Voter {
@@ -224,22 +224,22 @@ func (c *checkpoints) verdict() verdict {
 	if c.at == point.Index && c.at > 0 {
 		own = &c.own.Hash
 	}
-	return judge(point, c.self, own, voters)
+	return evaluateCheckpoint(point, c.self, own, voters)
 }
 
-// A verdict is the result of a checkpoint for this node.
-type verdict struct {
-	ok      bool
-	drifted bool // the node certainly differs from a quorum
-	detail  string
+// A checkpointVerdict is the result of a checkpoint for this node.
+type checkpointVerdict struct {
+	ok       bool
+	diverged bool // the node certainly differs from a quorum
+	detail   string
 }
 
-// judge evaluates a checkpoint for node self. own is the hash that this process computed, or
+// evaluateCheckpoint evaluates a checkpoint for node self. own is the hash that this process computed, or
 // nil. A hash reported before a restart causes only a warning, because the leader may have
 // replaced the state since.
-func judge(point store.Checkpoint, self store.NodeID, own *[32]byte, voters map[store.NodeID]bool) verdict {
+func evaluateCheckpoint(point store.Checkpoint, self store.NodeID, own *[32]byte, voters map[store.NodeID]bool) checkpointVerdict {
 	if point.Index == 0 {
-		return verdict{ok: true, detail: "the nodes have not compared their states yet"}
+		return checkpointVerdict{ok: true, detail: "the nodes have not compared their states yet"}
 	}
 	count, reported := map[[32]byte]int{}, 0
 	var before *[32]byte // reported by this node, possibly before a restart
@@ -256,24 +256,24 @@ func judge(point store.Checkpoint, self store.NodeID, own *[32]byte, voters map[
 		if 2*count[r.Hash] <= len(voters) {
 			continue
 		}
-		agree := fmt.Sprintf("%d of %d voters had the hash %s at entry %d", count[r.Hash], len(voters), short(r.Hash), point.Index)
+		agree := fmt.Sprintf("%d of %d voters had the hash %s at entry %d", count[r.Hash], len(voters), shortHash(r.Hash), point.Index)
 		switch {
 		case own != nil && *own != r.Hash:
-			return verdict{drifted: true, detail: agree + " but this node has " + short(*own)}
+			return checkpointVerdict{diverged: true, detail: agree + " but this node has " + shortHash(*own)}
 		case own == nil && before != nil && *before != r.Hash:
-			return verdict{detail: agree + ", but this node had " + short(*before) + " before its restart; it is compared again at the next checkpoint"}
+			return checkpointVerdict{detail: agree + ", but this node had " + shortHash(*before) + " before its restart; it is compared again at the next checkpoint"}
 		case own == nil:
-			return verdict{ok: true, detail: agree + "; this node caught up later and is compared at the next checkpoint"}
+			return checkpointVerdict{ok: true, detail: agree + "; this node caught up later and is compared at the next checkpoint"}
 		default:
-			return verdict{ok: true, detail: agree + ", and this node matches"}
+			return checkpointVerdict{ok: true, detail: agree + ", and this node matches"}
 		}
 	}
 	if len(count) > 1 {
-		return verdict{detail: fmt.Sprintf("%d voters reported %d different hashes at entry %d, and no quorum agrees: some nodes have diverged; compare their logs",
+		return checkpointVerdict{detail: fmt.Sprintf("%d voters reported %d different hashes at entry %d, and no quorum agrees: some nodes have diverged; compare their logs",
 			reported, len(count), point.Index)}
 	}
-	return verdict{ok: true, detail: fmt.Sprintf("%d of %d voters have reported their hash at entry %d", reported, len(voters), point.Index)}
+	return checkpointVerdict{ok: true, detail: fmt.Sprintf("%d of %d voters have reported their hash at entry %d", reported, len(voters), point.Index)}
 }
 
-// short abbreviates a hash for display.
-func short(hash [32]byte) string { return hex.EncodeToString(hash[:8]) }
+// shortHash abbreviates a hash for display.
+func shortHash(hash [32]byte) string { return hex.EncodeToString(hash[:8]) }

@@ -11,7 +11,7 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-func TestJudge(t *testing.T) {
+func TestEvaluateCheckpoint(t *testing.T) {
 	a, b, c := [32]byte{0xaa}, [32]byte{0xbb}, [32]byte{0xcc}
 	voters := map[store.NodeID]bool{"n1": true, "n2": true, "n3": true}
 	reports := func(hashes ...[32]byte) store.Checkpoint {
@@ -40,8 +40,8 @@ func TestJudge(t *testing.T) {
 		"it came later":           {reports(a, a, a), nil, true, false, "caught up later"},
 		"who has no vote":         {reports(a, b, b, a), &b, true, false, "2 of 3"},
 	} {
-		got := judge(test.point, "n1", test.own, voters)
-		if got.ok != test.ok || got.drifted != test.drifted || !strings.Contains(got.detail, test.says) {
+		got := evaluateCheckpoint(test.point, "n1", test.own, voters)
+		if got.ok != test.ok || got.diverged != test.drifted || !strings.Contains(got.detail, test.says) {
 			t.Errorf("%s: %+v", name, got)
 		}
 	}
@@ -54,7 +54,7 @@ func TestCheckpoint(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		ctx, cancel := context.WithTimeout(t.Context(), 30*time.Minute)
 		defer cancel()
-		w := newDarkWorld(t, 3, 5)
+		w := newStoppedCluster(t, 3, 5)
 		defer w.close()
 		w.checkpoint = 10 * time.Second
 		for _, n := range w.nodes {
@@ -64,41 +64,41 @@ func TestCheckpoint(t *testing.T) {
 		w.setUpTeam(ctx, 3, nil)
 		for range 4 {
 			w.crash(w.awaitLeader(ctx))
-			w.must(ctx, presence(0, "away"))
-			w.must(ctx, presence(0, "available"))
-			w.awaitAgreement(ctx)
+			w.mustPropose(ctx, setPresence(0, "away"))
+			w.mustPropose(ctx, setPresence(0, "available"))
+			w.awaitCheckpointAgreement(ctx)
 		}
-		w.bury(0)
+		w.closeCrashedNodes(0)
 
-		drifted := w.others(w.awaitLeader(ctx))[0]
+		drifted := w.nodesExcept(w.awaitLeader(ctx))[0]
 		m := drifted.group().replica.machine
 		m.mu.Lock()
-		row, _ := m.state.Agents.ByID(agentCalled(1))
+		row, _ := m.state.Agents.ByID(agentID(1))
 		row.Name += "?"
 		m.state.Agents.Put(row)
 		m.mu.Unlock()
-		w.must(ctx, presence(0, "away"))
+		w.mustPropose(ctx, setPresence(0, "away"))
 		const advice = "stop the node, remove it from the cluster, and rejoin it with an empty data directory and a new node_id"
 		select {
-		case err := <-drifted.life.Load().Fatal():
+		case err := <-drifted.node.Load().Fatal():
 			if !strings.Contains(err.Error(), advice) {
 				t.Errorf("%v", err)
 			}
-			if !errors.Is(err, errDrifted) || !strings.Contains(err.Error(), "had the hash") || !strings.Contains(err.Error(), "this node has") {
+			if !errors.Is(err, errDiverged) || !strings.Contains(err.Error(), "had the hash") || !strings.Contains(err.Error(), "this node has") {
 				t.Errorf("%v", err)
 			}
 		case <-ctx.Done():
 			t.Fatal("nobody has noticed")
 		}
 		leader := w.awaitLeader(ctx, drifted)
-		w.mustOn(ctx, leader, open("after"))
-		for _, n := range w.others(drifted) {
+		w.mustProposeOn(ctx, leader, openConversation("after"))
+		for _, n := range w.nodesExcept(drifted) {
 			select {
-			case err := <-n.life.Load().Fatal():
+			case err := <-n.node.Load().Fatal():
 				t.Errorf("%s stops, too: %v", n.name, err)
 			default:
 			}
-			if c := checkOf(n, "checkpoint"); !c.OK {
+			if c := findHealthCheck(n, "checkpoint"); !c.OK {
 				t.Errorf("%s: %s", n.name, c.Detail)
 			}
 		}
@@ -107,24 +107,24 @@ func TestCheckpoint(t *testing.T) {
 		if err := leader.group().Members.Remove(ctx, drifted.name); err != nil {
 			t.Fatal(err)
 		}
-		w.nodes = w.others(drifted)
-		if _, err := leader.group().Members.Add(ctx, "n4", w.arrives("n4").name); err != nil {
+		w.nodes = w.nodesExcept(drifted)
+		if _, err := leader.group().Members.Add(ctx, "n4", w.startEmptyNode("n4").name); err != nil {
 			t.Fatal(err)
 		}
 		w.awaitVoters(ctx, leader, 3)
-		w.mustOn(ctx, leader, open("replaced"))
-		w.awaitAgreement(ctx)
+		w.mustProposeOn(ctx, leader, openConversation("replaced"))
+		w.awaitCheckpointAgreement(ctx)
 	})
 }
 
-// awaitAgreement waits until a new checkpoint has the reports of all.
-func (w *world) awaitAgreement(ctx context.Context) {
+// awaitCheckpointAgreement waits until a new checkpoint has the reports of all.
+func (w *testCluster) awaitCheckpointAgreement(ctx context.Context) {
 	w.t.Helper()
 	leader := w.awaitLeader(ctx)
 	before := leader.group().Latest().Checkpoint
 	w.await(ctx, "a checkpoint that all agree on", func() bool {
 		for _, n := range w.nodes {
-			if point := n.group().Latest().Checkpoint; point.Index <= before.Index || !strings.Contains(checkOf(n, "checkpoint").Detail, "3 of 3 voters had") {
+			if point := n.group().Latest().Checkpoint; point.Index <= before.Index || !strings.Contains(findHealthCheck(n, "checkpoint").Detail, "3 of 3 voters had") {
 				return false
 			}
 		}
@@ -132,26 +132,26 @@ func (w *world) awaitAgreement(ctx context.Context) {
 	})
 }
 
-// TestBrokenChainStopsANode without a second opinion: the cluster is in the middle of an upgrade,
+// TestBrokenHashChainStopsANode without a second opinion: the cluster is in the middle of an upgrade,
 // when no hashes are compared.
-func TestBrokenChainStopsANode(t *testing.T) {
-	isLong(t)
-	inUpgrade(t, ByHand, func(ctx context.Context, w *world, upgrade func(*simNode)) {
+func TestBrokenHashChainStopsANode(t *testing.T) {
+	skipIfShort(t)
+	withOldReleaseCluster(t, ByHand, func(ctx context.Context, w *testCluster, upgrade func(*simNode)) {
 		upgrade(w.nodes[0])
-		damaged := w.nodes[0].life.Load()
+		damaged := w.nodes[0].node.Load()
 		m := damaged.group.replica.machine
 		m.mu.Lock()
 		m.state.Chain[0] ^= 1
 		m.mu.Unlock()
-		w.must(ctx, presence(0, "away"))
+		w.mustPropose(ctx, setPresence(0, "away"))
 		sleep(ctx, defaultCheckpoint+time.Minute)
 		for _, n := range w.nodes {
 			var err error
 			select {
-			case err = <-n.life.Load().Fatal():
+			case err = <-n.node.Load().Fatal():
 			default:
 			}
-			if broken := n.life.Load() == damaged; broken && !errors.Is(err, store.ErrChain) || !broken && err != nil {
+			if broken := n.node.Load() == damaged; broken && !errors.Is(err, store.ErrChain) || !broken && err != nil {
 				t.Errorf("%s, damaged %t, stops with %v", n.name, broken, err)
 			}
 		}

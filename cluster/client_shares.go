@@ -10,38 +10,38 @@ import (
 // Fair queueing: when more is queued than fits in one entry, each client gets an equal share of
 // the entry, however much it sends and through whichever node.
 
-type senderKey struct{}
+type clientContextKey struct{}
 
 // WithClient attributes a request to a client, identified by a short string. Requests without
 // one count as coming from this node.
 func WithClient(ctx context.Context, client string) context.Context {
-	return context.WithValue(ctx, senderKey{}, client)
+	return context.WithValue(ctx, clientContextKey{}, client)
 }
 
 func clientOf(ctx context.Context) string {
-	client, _ := ctx.Value(senderKey{}).(string)
+	client, _ := ctx.Value(clientContextKey{}).(string)
 	return client[:min(len(client), maxClientBytes)]
 }
 
 // maxClientBytes limits the length of a client id in a frame.
 const maxClientBytes = 64
 
-// senders is the metadata that the leader needs about a batch's items: how many at the front
+// batchOrigins is the metadata that the leader needs about a batch's items: how many at the front
 // have operator priority, and the client of each.
-type senders struct {
-	operators int
-	clients   []string
-	marks     []Mark // nil if no item has a mark
-	behind    []bool // items that must share an entry with their predecessor; nil if none
+type batchOrigins struct {
+	operators         int
+	clients           []string
+	traces            []Mark // nil if no item has a mark
+	continuesSequence []bool // items that must share an entry with their predecessor; nil if none
 }
 
-func (b batch) senders() (from senders) {
-	from.marks, from.behind = b.marks(), b.behind()
+func (b batch) senders() (from batchOrigins) {
+	from.traces, from.continuesSequence = b.requestTraces(), b.continuationFlags()
 	for _, p := range b {
 		if p.item == nil {
 			continue
 		}
-		if p.first {
+		if p.operator {
 			from.operators++
 		}
 		from.clients = append(from.clients, p.from)
@@ -49,19 +49,19 @@ func (b batch) senders() (from senders) {
 	return from
 }
 
-// client returns the client of item i. The first release sends no clients, so all items from
+// clientAt returns the client of item i. The first release sends no clients, so all items from
 // such a node share one.
-func (r proposeRequest) client(i int, node string) string {
+func (r proposeRequest) clientAt(i int, node string) string {
 	if len(r.Clients) == 0 || r.Clients[i] == "" {
 		return node
 	}
 	return r.Clients[i]
 }
 
-// inTurn orders a batch round robin by client, with ties in arrival order. Fences, which take no
+// roundRobinByClient orders a batch round robin by client, with ties in arrival order. Fences, which take no
 // space, come first, then operators. A sequence is placed by its first item and uses one round
 // per item.
-func (b batch) inTurn() batch {
+func (b batch) roundRobinByClient() batch {
 	if len(b) <= fsm.MaxEntryItems && b.size() <= fsm.MaxEntryBytes {
 		return b // everything fits
 	}
@@ -69,12 +69,12 @@ func (b batch) inTurn() batch {
 	sent := map[string]int{}
 	turn := 0
 	for _, p := range b {
-		if !p.behind {
+		if !p.continuesSequence {
 			turn = 0
 		}
-		if !p.first && p.item != nil {
+		if !p.operator && p.item != nil {
 			sent[p.from]++
-			if !p.behind {
+			if !p.continuesSequence {
 				turn = sent[p.from]
 			}
 		}

@@ -17,8 +17,8 @@ import (
 // send is in the next entry but one: the one that is under way, and then theirs.
 func TestClientsShareTheLog(t *testing.T) {
 	const flooding, others = 3000, 100
-	c := &fakeCarrier{answer: accept(10 * time.Millisecond)}
-	inBubble(t, c, func(t *testing.T, b *batcher) {
+	c := &fakeBatchSender{respond: acceptAfter(10 * time.Millisecond)}
+	withBatcher(t, c, func(t *testing.T, b *batcher) {
 		var calling sync.WaitGroup
 		call := func(client string, size int) {
 			calling.Go(func() {
@@ -33,7 +33,7 @@ func TestClientsShareTheLog(t *testing.T) {
 			call("flood", 1)
 		}
 		sleep(t.Context(), 25*time.Millisecond)
-		before := c.count()
+		before := c.batchCount()
 		for i := range others {
 			call(fmt.Sprint("client ", i), 100)
 		}
@@ -45,19 +45,19 @@ func TestClientsShareTheLog(t *testing.T) {
 			}
 		}
 		if served != others {
-			t.Errorf("%d of %d others are in the next of %d entries", served, others, c.count())
+			t.Errorf("%d of %d others are in the next of %d entries", served, others, c.batchCount())
 		}
 	})
 }
 
-// TestTurns: the first item of each client comes before the second of any, each
+// TestBatchIsRoundRobinByClient: the first item of each client comes before the second of any, each
 // client's own stay in order, and operators go before all.
-func TestTurns(t *testing.T) {
+func TestBatchIsRoundRobinByClient(t *testing.T) {
 	var held batch
 	add := func(client string, n int, first bool) {
 		for i := range n {
 			p := newProposal(WithClient(t.Context(), client), itemOfSize(i))
-			p.first = first
+			p.operator = first
 			held = append(held, p)
 		}
 	}
@@ -66,7 +66,7 @@ func TestTurns(t *testing.T) {
 	add("b", 2, false)
 	add("c", 1, false)
 	var got []string
-	for _, p := range held.inTurn()[:8] {
+	for _, p := range held.roundRobinByClient()[:8] {
 		got = append(got, fmt.Sprint(p.from, len(p.item.Body)))
 	}
 	if want := []string{"operator0", "operator1", "a0", "b0", "c0", "a1", "b1", "a2"}; !slices.Equal(got, want) {
@@ -74,30 +74,30 @@ func TestTurns(t *testing.T) {
 	}
 }
 
-// TestClientsTravel: the leader learns whose an item is, and the first release, on
+// TestClientIDsAreForwarded: the leader learns whose an item is, and the first release, on
 // either side, is none the worse for it.
-func TestClientsTravel(t *testing.T) {
+func TestClientIDsAreForwarded(t *testing.T) {
 	const trace = "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01"
 	ours := batch{
-		newProposal(WithOperator(WithClient(t.Context(), "192.0.2.1")), ptr(itemOf(open("a"), "a"))),
+		newProposal(WithOperator(WithClient(t.Context(), "192.0.2.1")), ptr(newItem(openConversation("a"), "a"))),
 		newProposal(WithClient(t.Context(), strings.Repeat("x", 1000)), nil),
-		newProposal(WithMark(WithClient(t.Context(), "192.0.2.2"), Mark{"r2", trace}), ptr(itemOf(open("b"), "b"))),
-		newProposal(context.Background(), ptr(itemOf(open("c"), "c"))),
+		newProposal(WithMark(WithClient(t.Context(), "192.0.2.2"), Mark{"r2", trace}), ptr(newItem(openConversation("b"), "b"))),
+		newProposal(context.Background(), ptr(newItem(openConversation("c"), "c"))),
 	}
 	from := ours.senders()
-	request := proposeRequest{ours.items(), uint32(from.operators), from.clients, from.marks, from.behind}
-	got, err := readRequest(proposeFrame(t, request))
+	request := proposeRequest{ours.items(), uint32(from.operators), from.clients, from.traces, from.continuesSequence}
+	got, err := decodeProposeRequest(proposeFrame(t, request))
 	if err != nil {
 		t.Fatal(err)
 	}
 	for i, want := range []string{"192.0.2.1", "192.0.2.2", "n2"} {
-		if client := got.client(i, "n2"); client != want {
+		if client := got.clientAt(i, "n2"); client != want {
 			t.Errorf("item %d is of %q, want %q", i, client, want)
 		}
 	}
 
 	for i, want := range []Mark{{}, {"r2", trace}, {}} {
-		if mark := got.mark(i); mark != want {
+		if mark := got.traceAt(i); mark != want {
 			t.Errorf("item %d is marked %v, want %v", i, mark, want)
 		}
 	}
@@ -111,11 +111,11 @@ func TestClientsTravel(t *testing.T) {
 	if err := frameDecoding.Unmarshal(proposeFrame(t, request).Payload, &old); err != nil || len(old.Items) != 3 || old.Operators != 1 {
 		t.Errorf("the first release reads %d items, %d of operators, %v", len(old.Items), old.Operators, err)
 	}
-	if got, err = readRequest(proposeFrame(t, old)); err != nil || got.client(2, "n2") != "n2" {
-		t.Errorf("of the first release: %v, of %q", err, got.client(2, "n2"))
+	if got, err = decodeProposeRequest(proposeFrame(t, old)); err != nil || got.clientAt(2, "n2") != "n2" {
+		t.Errorf("of the first release: %v, of %q", err, got.clientAt(2, "n2"))
 	}
 	request.Clients = request.Clients[1:]
-	if _, err := readRequest(proposeFrame(t, request)); err == nil {
+	if _, err := decodeProposeRequest(proposeFrame(t, request)); err == nil {
 		t.Error("a client is missing, and nobody notices")
 	}
 }

@@ -9,10 +9,10 @@ import (
 // cannot read a quorum of clocks.
 const maxLoneJump = 10 * time.Second
 
-// A clock provides the leader's timestamps: the state's time at the start of the term plus
+// A clusterClock provides the leader's timestamps: the state's time at the start of the term plus
 // monotonic time since. Invariant: it never goes back or stops. While it is ahead of the nodes'
 // wall clocks, it runs at half speed.
-type clock struct {
+type clusterClock struct {
 	baseMs  int64
 	aheadMs int64 // lead over the nodes' wall clocks when it was set
 	since   time.Time
@@ -23,23 +23,23 @@ type clockReading struct {
 	stateMs    int64   // the state's time; 0 before the first entry
 	estimateMs int64   // this node's estimate of the current cluster time
 	clocksMs   []int64 // the nodes' wall clocks, this node's first
-	majority   int     // size of a quorum
+	quorum     int     // size of a quorum
 }
 
 // newClock sets a leader's clock. With a quorum of readings it advances to their median, because
 // the cluster may have been down for hours; see time_leap.go for the limit. Otherwise it advances
 // by at most maxLoneJump.
-func newClock(r clockReading, now time.Time) clock {
+func newClock(r clockReading, now time.Time) clusterClock {
 	target := r.clocksMs[0]
-	if len(r.clocksMs) >= r.majority {
+	if len(r.clocksMs) >= r.quorum {
 		target = r.median()
 	} else if r.stateMs > 0 {
 		target = min(target, r.stateMs+maxLoneJump.Milliseconds())
 	}
 	if r.stateMs > target {
-		return clock{baseMs: r.stateMs, aheadMs: r.stateMs - target, since: now}
+		return clusterClock{baseMs: r.stateMs, aheadMs: r.stateMs - target, since: now}
 	}
-	return clock{baseMs: target, since: now}
+	return clusterClock{baseMs: target, since: now}
 }
 
 // median returns the median clock. With an even count it picks the middle reading nearer to the
@@ -47,32 +47,32 @@ func newClock(r clockReading, now time.Time) clock {
 func (r clockReading) median() int64 {
 	sorted := slices.Sorted(slices.Values(r.clocksMs))
 	lower, upper := sorted[(len(sorted)-1)/2], sorted[len(sorted)/2]
-	if r.stateMs > 0 && distance(upper, r.estimateMs) < distance(lower, r.estimateMs) {
+	if r.stateMs > 0 && absDifference(upper, r.estimateMs) < absDifference(lower, r.estimateMs) {
 		return upper
 	}
 	return lower
 }
 
-// doubtful reports whether the clocks are far from the estimate, because the cluster was down or
+// isFarFromEstimate reports whether the clocks are far from the estimate, because the cluster was down or
 // the clocks are wrong.
-func (r clockReading) doubtful() bool {
-	return r.stateMs > 0 && distance(r.median(), r.estimateMs) > skewLimit.Milliseconds()
+func (r clockReading) isFarFromEstimate() bool {
+	return r.stateMs > 0 && absDifference(r.median(), r.estimateMs) > skewLimit.Milliseconds()
 }
 
-func distance(a, b int64) int64 { return max(a-b, b-a) }
+func absDifference(a, b int64) int64 { return max(a-b, b-a) }
 
-// atLeast advances the clock, if needed, so that it reads at least ms at now. The advance counts
+// advanceTo advances the clock, if needed, so that it reads at least ms at now. The advance counts
 // as lead over the wall clocks.
-func (c clock) atLeast(ms int64, now time.Time) clock {
+func (c clusterClock) advanceTo(ms int64, now time.Time) clusterClock {
 	if missing := ms - c.nowMs(now); missing > 0 {
 		elapsed := max(now.Sub(c.since).Milliseconds(), 0)
-		return clock{baseMs: ms, aheadMs: max(c.aheadMs-elapsed/2, 0) + missing, since: now}
+		return clusterClock{baseMs: ms, aheadMs: max(c.aheadMs-elapsed/2, 0) + missing, since: now}
 	}
 	return c
 }
 
 // nowMs returns the timestamp for an entry.
-func (c clock) nowMs(now time.Time) int64 {
+func (c clusterClock) nowMs(now time.Time) int64 {
 	elapsed := max(now.Sub(c.since).Milliseconds(), 0)
 	if elapsed < 2*c.aheadMs {
 		return c.baseMs + elapsed/2

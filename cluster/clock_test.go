@@ -49,7 +49,7 @@ func TestClockOfANewTerm(t *testing.T) {
 // TestClockAheadRunsAtHalfSpeed until the nodes' clocks have caught up.
 func TestClockAheadRunsAtHalfSpeed(t *testing.T) {
 	at := time.Now()
-	c := newClock(clockReading{stateMs: 5000, clocksMs: []int64{3000, 3000}, majority: 2}, at)
+	c := newClock(clockReading{stateMs: 5000, clocksMs: []int64{3000, 3000}, quorum: 2}, at)
 	for _, step := range []struct{ afterMs, want int64 }{{0, 5000}, {1000, 5500}, {3998, 6999}, {4000, 7000}, {5000, 8000}, {9000, 12000}} {
 		if got := c.nowMs(at.Add(time.Duration(step.afterMs) * time.Millisecond)); got != step.want {
 			t.Errorf("after %d ms it is %d, want %d", step.afterMs, got, step.want)
@@ -69,12 +69,12 @@ func TestClockNeverGoesBack(t *testing.T) {
 			if c.nowMs(at) < state {
 				t.Fatalf("the term begins at %d, the state was at %d", c.nowMs(at), state)
 			}
-			if len(clocks) < r.majority && state > 0 && c.nowMs(at) > state+maxLoneJump.Milliseconds() {
+			if len(clocks) < r.quorum && state > 0 && c.nowMs(at) > state+maxLoneJump.Milliseconds() {
 				t.Fatalf("a clock alone moved the time from %d to %d", state, c.nowMs(at))
 			}
 			if rapid.Bool().Draw(t, "applied on the way") {
 				seen := c.nowMs(at) + rapid.Int64Range(-10_000, hourMs).Draw(t, "stamp")
-				if c = c.atLeast(seen, at); c.nowMs(at) < seen {
+				if c = c.advanceTo(seen, at); c.nowMs(at) < seen {
 					t.Fatalf("shows %d after an entry of %d", c.nowMs(at), seen)
 				}
 			}
@@ -93,7 +93,7 @@ func TestClockNeverGoesBack(t *testing.T) {
 	})
 }
 
-func TestSkewOf(t *testing.T) {
+func TestSkewFromMedian(t *testing.T) {
 	const h = time.Hour
 	for name, test := range map[string]struct {
 		ahead []time.Duration // of every clock, our own first
@@ -109,7 +109,7 @@ func TestSkewOf(t *testing.T) {
 		"four, ours is fast":         {[]time.Duration{0, h, h + 1, h + 2}, h},
 		"five, ours is fast":         {[]time.Duration{0, h, h + 1, h + 2, h + 3}, h + 1},
 	} {
-		if got := skewOf(test.ahead); got != test.want {
+		if got := skewFromMedian(test.ahead); got != test.want {
 			t.Errorf("%s: %s, want %s", name, got, test.want)
 		}
 	}
@@ -123,16 +123,16 @@ func TestNodeWithAWrongClock(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				ctx, cancel := context.WithTimeout(t.Context(), 10*time.Minute)
 				defer cancel()
-				w := newWorld(t, 3, 7)
+				w := newTestCluster(t, 3, 7)
 				defer w.close()
-				wrong := w.awaitLeader(ctx)
-				w.must(ctx, anyCommand(w, ctx))
-				before := wrong.group().Latest().NowMs
-				wrong.skew.Store(int64(skew))
-				w.awaitLeader(ctx, wrong)
-				w.await(ctx, "its health to say so", func() bool { return !checkOf(wrong, "clock").OK })
-				for _, n := range w.others(wrong) {
-					if c := checkOf(n, "clock"); !c.OK {
+				violations := w.awaitLeader(ctx)
+				w.mustPropose(ctx, newAgentCommand(w, ctx))
+				before := violations.group().Latest().NowMs
+				violations.skew.Store(int64(skew))
+				w.awaitLeader(ctx, violations)
+				w.await(ctx, "its health to say so", func() bool { return !findHealthCheck(violations, "clock").OK })
+				for _, n := range w.nodesExcept(violations) {
+					if c := findHealthCheck(n, "clock"); !c.OK {
 						t.Errorf("%s: %+v", n.name, c)
 					}
 				}
@@ -144,12 +144,12 @@ func TestNodeWithAWrongClock(t *testing.T) {
 					w.awaitLeader(ctx, leader)
 					w.net.Heal()
 				}
-				state := w.settle(ctx)
+				state := w.healAndConverge(ctx)
 				if drift := time.Duration(state.NowMs-time.Now().UnixMilli()) * time.Millisecond; drift.Abs() > time.Second || state.NowMs < before {
 					t.Errorf("the cluster's time is off by %s", drift)
 				}
-				wrong.skew.Store(0)
-				w.await(ctx, "its health to be well again", func() bool { return checkOf(wrong, "clock").OK })
+				violations.skew.Store(0)
+				w.await(ctx, "its health to be well again", func() bool { return findHealthCheck(violations, "clock").OK })
 			})
 		})
 	}
@@ -159,10 +159,10 @@ func TestNodeWithAWrongClock(t *testing.T) {
 // suspended, and are set right one after the other while the cluster runs. It follows,
 // under the leader that it has, and nobody is taken for gone because of that.
 func TestAllClocksLeap(t *testing.T) {
-	inWorld(t, 57, func(ctx context.Context, t *testing.T, w *world, leader *simNode) {
+	withCluster(t, 57, func(ctx context.Context, t *testing.T, w *testCluster, leader *simNode) {
 		lease := uint32(300)
-		w.must(ctx, fsm.PutPresence{Agent: "a0", Status: "available", LeaseSeconds: &lease})
-		for _, n := range append(w.others(leader), leader) {
+		w.mustPropose(ctx, fsm.PutPresence{Agent: "a0", Status: "available", LeaseSeconds: &lease})
+		for _, n := range append(w.nodesExcept(leader), leader) {
 			n.skew.Store(int64(time.Hour))
 			sleep(ctx, time.Second)
 		}
@@ -172,8 +172,8 @@ func TestAllClocksLeap(t *testing.T) {
 		if more := leader.group().replica.raft.LastIndex() - before; more > 10 {
 			t.Errorf("%d entries in a quiet minute", more)
 		}
-		w.must(ctx, open("c"))
-		right, state := time.Now().Add(time.Hour), w.settle(ctx)
+		w.mustPropose(ctx, openConversation("c"))
+		right, state := time.Now().Add(time.Hour), w.healAndConverge(ctx)
 		if off := right.Sub(time.UnixMilli(state.NowMs)); off.Abs() > 2*time.Second {
 			t.Errorf("the cluster's time is %s behind the clocks", off)
 		}
@@ -183,16 +183,16 @@ func TestAllClocksLeap(t *testing.T) {
 	})
 }
 
-// TestNightOff: a cluster that was off follows the nodes' clocks at once, and what
+// TestClusterTimeCatchesUpAfterShutdown: a cluster that was off follows the nodes' clocks at once, and what
 // expired meanwhile has expired.
-func TestNightOff(t *testing.T) {
+func TestClusterTimeCatchesUpAfterShutdown(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		ctx, cancel := context.WithTimeout(t.Context(), 24*time.Hour)
 		defer cancel()
-		w := newWorld(t, 3, 8)
+		w := newTestCluster(t, 3, 8)
 		defer w.close()
-		w.must(ctx, anyCommand(w, ctx))
-		before := w.settle(ctx).NowMs
+		w.mustPropose(ctx, newAgentCommand(w, ctx))
+		before := w.healAndConverge(ctx).NowMs
 		for _, n := range w.nodes {
 			w.stop(n)
 		}
@@ -200,7 +200,7 @@ func TestNightOff(t *testing.T) {
 		for _, n := range w.nodes {
 			w.boot(n)
 		}
-		state := w.settle(ctx)
+		state := w.healAndConverge(ctx)
 		if off := time.Duration(state.NowMs-before) * time.Millisecond; off < 12*time.Hour || off > 12*time.Hour+time.Minute {
 			t.Errorf("the cluster's time went on by %s in a night of 12 h", off)
 		}

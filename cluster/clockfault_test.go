@@ -21,9 +21,9 @@ func TestTwoWrongClocksOfFive(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				ctx, cancel := context.WithTimeout(t.Context(), 10*time.Minute)
 				defer cancel()
-				w := newWorld(t, 5, 71)
+				w := newTestCluster(t, 5, 71)
 				defer w.close()
-				w.settle(ctx)
+				w.healAndConverge(ctx)
 				for _, n := range w.nodes[:2] {
 					n.skew.Store(int64(skew))
 				}
@@ -34,7 +34,7 @@ func TestTwoWrongClocksOfFive(t *testing.T) {
 					w.net.Heal()
 					sleep(ctx, 300*time.Millisecond)
 				}
-				state := w.settle(ctx)
+				state := w.healAndConverge(ctx)
 				if drift := time.Duration(state.NowMs-time.Now().UnixMilli()) * time.Millisecond; drift.Abs() > time.Second {
 					t.Errorf("the cluster's time is off by %s", drift)
 				}
@@ -43,23 +43,23 @@ func TestTwoWrongClocksOfFive(t *testing.T) {
 	}
 }
 
-// TestClocksDecideNothing: the same workload is played to a cluster whose clocks are
+// TestWallClocksDoNotAffectDecisions: the same workload is played to a cluster whose clocks are
 // right and to one in which a clock is an hour fast, one an hour slow and one jumps
 // about, with the same changes of leader; every decision is the same.
-func TestClocksDecideNothing(t *testing.T) {
-	var honest, wrong []string
-	synctest.Test(t, func(t *testing.T) { honest = playDecisions(t, func(*world, int) {}) })
+func TestWallClocksDoNotAffectDecisions(t *testing.T) {
+	var honest, skewClocks []string
+	synctest.Test(t, func(t *testing.T) { honest = playDecisions(t, func(*testCluster, int) {}) })
 	synctest.Test(t, func(t *testing.T) {
-		wrong = playDecisions(t, func(w *world, step int) {
+		skewClocks = playDecisions(t, func(w *testCluster, step int) {
 			w.nodes[0].skew.Store(int64(time.Hour))
 			w.nodes[1].skew.Store(-int64(time.Hour))
 			w.nodes[2].skew.Store(int64(time.Duration(step%5-2) * 30 * time.Minute))
 		})
 	})
-	for i := range max(len(honest), len(wrong)) {
-		if i >= len(honest) || i >= len(wrong) || honest[i] != wrong[i] {
+	for i := range max(len(honest), len(skewClocks)) {
+		if i >= len(honest) || i >= len(skewClocks) || honest[i] != skewClocks[i] {
 			t.Fatalf("decision %d of %d and %d is another one with other clocks: %q and %q",
-				i, len(honest), len(wrong), honest[min(i, len(honest)):min(i+1, len(honest))], wrong[min(i, len(wrong)):min(i+1, len(wrong))])
+				i, len(honest), len(skewClocks), honest[min(i, len(honest)):min(i+1, len(honest))], skewClocks[min(i, len(skewClocks)):min(i+1, len(skewClocks))])
 		}
 	}
 	if len(honest) < 150 {
@@ -69,15 +69,15 @@ func TestClocksDecideNothing(t *testing.T) {
 
 // playDecisions plays a workload, one call after the other, and returns what was
 // decided, without times and ids.
-func playDecisions(t *testing.T, wrong func(w *world, step int)) (decisions []string) {
+func playDecisions(t *testing.T, skewClocks func(w *testCluster, step int)) (decisions []string) {
 	ctx, cancel := context.WithTimeout(t.Context(), time.Hour)
 	defer cancel()
-	w := newWorld(t, 3, 72)
+	w := newTestCluster(t, 3, 72)
 	defer w.close()
 	w.setUpTeam(ctx, 4, &store.RotationSettings{DrainBurst: new(uint32)})
 	rng := rand.New(rand.NewPCG(72, 1))
 	for step := range 240 {
-		wrong(w, step)
+		skewClocks(w, step)
 		if step%40 == 39 {
 			leader := w.awaitLeader(ctx)
 			w.net.Isolate(leader.name)
@@ -85,15 +85,15 @@ func playDecisions(t *testing.T, wrong func(w *world, step int)) (decisions []st
 			w.net.Heal()
 		}
 		var c fsm.Command
-		switch dice := rng.IntN(10); {
-		case dice < 2 && step%10 > 0:
-			c = presence(rng.IntN(4), []string{"away", "available"}[rng.IntN(2)])
-		case dice == 2 && step%10 > 0:
-			c = fsm.RequeueConversation{Conversation: conversation(step - step%10)}
+		switch roll := rng.IntN(10); {
+		case roll < 2 && step%10 > 0:
+			c = setPresence(rng.IntN(4), []string{"away", "available"}[rng.IntN(2)])
+		case roll == 2 && step%10 > 0:
+			c = fsm.RequeueConversation{Conversation: conversationID(step - step%10)}
 		default:
-			c = open(conversation(step))
+			c = openConversation(conversationID(step))
 		}
-		outcome, _, err := w.do(ctx, only(w.nodes[step%3]), 3*time.Second, same(c), fmt.Sprint("step-", step))
+		outcome, _, err := w.proposeWithRetry(ctx, always(w.nodes[step%3]), 3*time.Second, constantCommand(c), fmt.Sprint("step-", step))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -101,7 +101,7 @@ func playDecisions(t *testing.T, wrong func(w *world, step int)) (decisions []st
 			decisions = append(decisions, fmt.Sprint(step, outcome.Rejection.Reason))
 		}
 	}
-	state := w.settle(ctx)
+	state := w.healAndConverge(ctx)
 	for rec := range state.Records.From(store.RecordID{}) {
 		if d := rec.Decision; d != nil {
 			decision, was := *d, store.FormerState{}

@@ -11,8 +11,8 @@ import (
 )
 
 const (
-	// clocksEvery is how often the nodes compare their clocks.
-	clocksEvery = 5 * time.Second
+	// clockCompareInterval is how often the nodes compare their clocks.
+	clockCompareInterval = 5 * time.Second
 
 	// skewWarning and skewLimit bound a clock's offset from the median. Beyond skewWarning the
 	// node logs a warning; beyond skewLimit it is not ready and gives up leadership. Wall clocks
@@ -21,12 +21,12 @@ const (
 	skewLimit   = 10 * time.Second
 )
 
-// A clockWatch compares this node's wall clock with the others'.
-type clockWatch struct {
+// A clockMonitor compares this node's wall clock with the others'.
+type clockMonitor struct {
 	wall        func() time.Time
 	peers       *peerClient
 	replica     *replica
-	handover    *handover
+	transfer    *leadershipTransfer
 	leaderState *leaderState
 	proposer    *proposer
 	maxLeap     time.Duration // see Upkeep
@@ -38,72 +38,72 @@ type clockWatch struct {
 }
 
 // run loops until ctx ends.
-func (w *clockWatch) run(ctx context.Context) {
+func (w *clockMonitor) run(ctx context.Context) {
 	warned, slow, astray := false, false, false
 	for ctx.Err() == nil {
-		ahead, majority := w.compare(ctx)
-		skew := skewOf(ahead)
+		ahead, quorum := w.compareClocks(ctx)
+		skew := skewFromMedian(ahead)
 		w.skew.Store(int64(skew))
 		off := skew.Abs() > skewWarning
 		if off && !warned {
 			w.logger.Warn("clock skew detected: synchronise this node's clock (NTP)", "fast_by", skew)
 		}
 		warned = off
-		if skew.Abs() > skewLimit && w.replica.leads() {
-			w.giveUp(ctx)
+		if skew.Abs() > skewLimit && w.replica.isLeader() {
+			w.transferToBetterClock(ctx)
 		}
 		was := slow
-		if slow = w.leaderState.ready() && w.clusterIsSlow(ahead, majority); slow && was {
+		if slow = w.leaderState.isReady() && w.clusterIsSlow(ahead, quorum); slow && was {
 			w.logger.Warn("node clocks jumped forward or the machines were suspended; advancing cluster time")
-			w.leaderState.leave() // the leader re-initialises its clock from a quorum
+			w.leaderState.stepDown() // the leader re-initialises its clock from a quorum
 			slow = false
 		}
 		if !slow {
-			astray = watchOffset(w, astray)
+			astray = logOffsetFailure(w, astray)
 		}
-		stampIdle(ctx, w)
-		sleep(ctx, clocksEvery)
+		appendIdleTimestamp(ctx, w)
+		sleep(ctx, clockCompareInterval)
 	}
 }
 
 // clusterIsSlow reports whether a new term would advance cluster time by more than the tolerated
 // skew. The leader's clock cannot detect this, because monotonic time stops while a machine is
 // suspended.
-func (w *clockWatch) clusterIsSlow(ahead []time.Duration, majority int) bool {
+func (w *clockMonitor) clusterIsSlow(ahead []time.Duration, quorum int) bool {
 	r := clockReading{stateMs: w.replica.machine.Latest().NowMs, estimateMs: w.replica.machine.nowMs()}
 	for _, by := range ahead {
 		r.clocksMs = append(r.clocksMs, w.wall().Add(-by).UnixMilli())
 	}
-	return len(ahead) >= majority && r.doubtful() && r.median() > r.estimateMs && !w.leaps(r)
+	return len(ahead) >= quorum && r.isFarFromEstimate() && r.median() > r.estimateMs && !w.isLeap(r)
 }
 
-// giveUp transfers leadership to a voter with a better clock, if there is one.
-func (w *clockWatch) giveUp(ctx context.Context) {
-	ctx, cancel := context.WithTimeout(ctx, clocksEvery)
+// transferToBetterClock transfers leadership to a voter with a better clock, if there is one.
+func (w *clockMonitor) transferToBetterClock(ctx context.Context) {
+	ctx, cancel := context.WithTimeout(ctx, clockCompareInterval)
 	defer cancel()
 	own := time.Duration(w.skew.Load())
-	better := func(r report) bool {
+	better := func(r voterStats) bool {
 		// The voter's skew is this node's skew minus this node's lead over the voter.
-		theirs := own - w.ahead(r)
+		theirs := own - w.leadOver(r)
 		return theirs.Abs() <= skewLimit
 	}
-	if err := w.handover.transfer(ctx, better); err != nil {
+	if err := w.transfer.transfer(ctx, better); err != nil {
 		w.logger.Warn("leader's clock is skewed and leadership transfer failed", "fast_by", own, "error", err)
 	}
 }
 
-// compare returns this clock's lead over each responding voter, itself first, and the size of a
+// compareClocks returns this clock's lead over each responding voter, itself first, and the size of a
 // quorum.
-func (w *clockWatch) compare(ctx context.Context) (ahead []time.Duration, majority int) {
+func (w *clockMonitor) compareClocks(ctx context.Context) (ahead []time.Duration, quorum int) {
 	ctx, cancel := context.WithTimeout(ctx, statsTimeout)
 	defer cancel()
-	answers, asked, voters := w.peers.voters(ctx)
+	responses, asked, voters := w.peers.pollVoters(ctx)
 	ahead = append(ahead, 0)
 	for range asked {
 		select {
-		case r := <-answers:
+		case r := <-responses:
 			if r.err == nil {
-				ahead = append(ahead, w.ahead(r))
+				ahead = append(ahead, w.leadOver(r))
 			}
 		case <-ctx.Done():
 		}
@@ -111,14 +111,14 @@ func (w *clockWatch) compare(ctx context.Context) (ahead []time.Duration, majori
 	return ahead, voters/2 + 1
 }
 
-// ahead is how far this node's clock is ahead of a voter's.
-func (w *clockWatch) ahead(r report) time.Duration {
+// leadOver is how far this node's clock is ahead of a voter's.
+func (w *clockMonitor) leadOver(r voterStats) time.Duration {
 	return w.wall().Add(-time.Since(r.at)).Sub(time.UnixMilli(r.stats.ClockMs))
 }
 
-// skewOf returns the first clock's offset from the median, given its lead over each clock. With
+// skewFromMedian returns the first clock's offset from the median, given its lead over each clock. With
 // an even count, both middle clocks count as correct.
-func skewOf(ahead []time.Duration) time.Duration {
+func skewFromMedian(ahead []time.Duration) time.Duration {
 	sorted := slices.Sorted(slices.Values(ahead))
 	lower, upper := sorted[(len(sorted)-1)/2], sorted[len(sorted)/2]
 	if lower.Abs() < upper.Abs() {
@@ -127,7 +127,7 @@ func skewOf(ahead []time.Duration) time.Duration {
 	return upper
 }
 
-func (w *clockWatch) check() Check {
+func (w *clockMonitor) healthCheck() Check {
 	skew := time.Duration(w.skew.Load()).Round(time.Millisecond)
 	return Check{"clock", skew.Abs() <= skewLimit, fmt.Sprintf("offset from the other nodes' clocks: %s (positive means ahead)", skew)}
 }

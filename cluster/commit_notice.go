@@ -7,9 +7,9 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// noticeTries is how often, over about 60 ms, a follower offers a commit notice to Raft while
+// maxNoticeAttempts is how often, over about 60 ms, a follower offers a commit notice to Raft while
 // the entry has not arrived. After that it waits for Raft's own commit message.
-const noticeTries = 6
+const maxNoticeAttempts = 6
 
 // A commitNotice piggybacks the leader's commit index on each response to a follower. Without it
 // the follower would learn the index only with the next entry or after CommitTimeout, which
@@ -27,11 +27,11 @@ type commitNotice struct {
 	Address   []byte `cbor:"5,keyasint"` // the leader's, in Raft's encoding
 }
 
-// noticeOf returns a notice, or nil if this node is not the leader.
-func noticeOf(r *replica, t raft.Transport) *commitNotice {
+// newCommitNotice returns a notice, or nil if this node is not the leader.
+func newCommitNotice(r *replica, t raft.Transport) *commitNotice {
 	term := r.raft.CurrentTerm()
-	leads := r.leads()
-	index, entryTerm := r.machine.newest()
+	leads := r.isLeader()
+	index, entryTerm := r.machine.lastApplied()
 	if !leads || r.raft.CurrentTerm() != term || index == 0 {
 		return nil
 	}
@@ -48,16 +48,16 @@ func (n *commitNotice) request() *raft.AppendEntriesRequest {
 	}
 }
 
-// apply waits until this node has applied index. notice is nil if the leader runs an older
+// awaitApplied waits until this node has applied index. notice is nil if the leader runs an older
 // release, which sends a separate message.
-func (c *forwarder) apply(ctx context.Context, index uint64, notice *commitNotice) error {
+func (c *forwarder) awaitApplied(ctx context.Context, index uint64, notice *commitNotice) error {
 	pause := time.Millisecond
-	for try := 0; notice != nil && notice.Index >= index && try < noticeTries && c.replica.machine.applied.now() < index; try++ {
-		answer, err := c.tellRaft(ctx, notice.request())
+	for try := 0; notice != nil && notice.Index >= index && try < maxNoticeAttempts && c.replica.machine.applied.current() < index; try++ {
+		response, err := c.injectRPC(ctx, notice.request())
 		if err != nil {
 			break // Raft is busy and will learn the index from the leader
 		}
-		if heard, ok := answer.(*raft.AppendEntriesResponse); ok && heard.Success {
+		if heard, ok := response.(*raft.AppendEntriesResponse); ok && heard.Success {
 			break
 		}
 		sleep(ctx, pause) // the entry has not arrived yet

@@ -10,27 +10,27 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// TestFollowerAnswersAtOnce also when nothing else happens, and not only when Raft
+// TestFollowerRespondsWithoutCommitDelay also when nothing else happens, and not only when Raft
 // next tells it what is committed.
-func TestFollowerAnswersAtOnce(t *testing.T) {
+func TestFollowerRespondsWithoutCommitDelay(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		ctx, cancel := context.WithTimeout(t.Context(), 10*time.Minute)
 		defer cancel()
-		w := newDarkWorld(t, 3, 81)
+		w := newStoppedCluster(t, 3, 81)
 		defer w.close()
 		w.timing.Commit = 2 * time.Second
 		for _, n := range w.nodes {
 			w.boot(n)
 		}
 		w.setUpTeam(ctx, 3, nil)
-		w.settle(ctx)
+		w.healAndConverge(ctx)
 		leader := w.awaitLeader(ctx)
-		for _, n := range w.others(leader) {
+		for _, n := range w.nodesExcept(leader) {
 			for i := range 5 {
 				sleep(ctx, 20*time.Second) // no entries, no traffic but heartbeats
-				began := time.Now()
-				w.mustOn(ctx, n, open(conversation(i)))
-				if took := time.Since(began); took > 20*time.Millisecond {
+				start := time.Now()
+				w.mustProposeOn(ctx, n, openConversation(conversationID(i)))
+				if took := time.Since(start); took > 20*time.Millisecond {
 					t.Errorf("%s took %s for a call", n.name, took)
 				}
 			}
@@ -38,15 +38,15 @@ func TestFollowerAnswersAtOnce(t *testing.T) {
 	})
 }
 
-// TestNoticeIsTrue: only a leader gives one, it says nothing that is not committed, and a node
+// TestCommitNoticeCoversOnlyCommittedEntries: only a leader gives one, it says nothing that is not committed, and a node
 // whose log differs refuses it.
-func TestNoticeIsTrue(t *testing.T) {
-	inWorld(t, 82, func(ctx context.Context, t *testing.T, w *world, leader *simNode) {
-		follower := w.others(leader)[0]
+func TestCommitNoticeCoversOnlyCommittedEntries(t *testing.T) {
+	withCluster(t, 82, func(ctx context.Context, t *testing.T, w *testCluster, leader *simNode) {
+		follower := w.nodesExcept(leader)[0]
 		if n := follower.group().proposer.notice(); n != nil {
 			t.Errorf("a follower says what is committed: %+v", n)
 		}
-		index := w.mustOn(ctx, leader, open("c")).Index
+		index := w.mustProposeOn(ctx, leader, openConversation("c")).Index
 		notice := leader.group().proposer.notice()
 		if notice == nil || notice.Index != index || notice.Term != leader.group().replica.raft.CurrentTerm() {
 			t.Fatalf("after entry %d: %+v", index, notice)
@@ -59,13 +59,13 @@ func TestNoticeIsTrue(t *testing.T) {
 			"another entry at this index": func(r *raft.AppendEntriesRequest) { r.PrevLogTerm += 7 },
 			"an entry it lacks":           func(r *raft.AppendEntriesRequest) { r.PrevLogEntry += 7 },
 		} {
-			wrong := notice.request()
-			change(wrong)
-			wrong.LeaderCommitIndex = before + 100
-			answer, err := follower.group().forwarder().tellRaft(ctx, wrong)
-			response, ok := answer.(*raft.AppendEntriesResponse)
+			violations := notice.request()
+			change(violations)
+			violations.LeaderCommitIndex = before + 100
+			result, err := follower.group().forwarder().injectRPC(ctx, violations)
+			response, ok := result.(*raft.AppendEntriesResponse)
 			if after := follower.group().replica.raft.CommitIndex(); err != nil || !ok || response.Success || after > index {
-				t.Errorf("%s: answer %+v, %v, commit %d to %d", name, answer, err, before, after)
+				t.Errorf("%s: answer %+v, %v, commit %d to %d", name, result, err, before, after)
 			}
 		}
 		w.net.Isolate(leader.name)
@@ -73,26 +73,26 @@ func TestNoticeIsTrue(t *testing.T) {
 		if n := leader.group().proposer.notice(); n != nil {
 			t.Errorf("a node that lost leadership says what is committed: %+v", n)
 		}
-		w.settle(ctx)
+		w.healAndConverge(ctx)
 	})
 }
 
-// TestEveryCallIsAnsweredAtOnce: of two calls that end one after the other, neither waits until
+// TestConsecutiveRequestsHaveNoCommitDelay: of two calls that end one after the other, neither waits until
 // Raft next tells its node what is committed.
-func TestEveryCallIsAnsweredAtOnce(t *testing.T) {
+func TestConsecutiveRequestsHaveNoCommitDelay(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		ctx, cancel := context.WithTimeout(t.Context(), 10*time.Minute)
 		defer cancel()
-		w := newDarkWorld(t, 3, 83)
+		w := newStoppedCluster(t, 3, 83)
 		defer w.close()
 		w.timing.Commit = 2 * time.Second
 		for _, n := range w.nodes {
 			w.boot(n)
 		}
 		w.setUpTeam(ctx, 3, nil)
-		w.settle(ctx)
+		w.healAndConverge(ctx)
 		leader := w.awaitLeader(ctx)
-		n := w.others(leader)[0]
+		n := w.nodesExcept(leader)[0]
 		w.net.Delay(leader.name, n.name, 5*time.Millisecond)
 		for step := range 60 {
 			// Between two calls; then nothing. The second ends while its node hears
@@ -102,12 +102,12 @@ func TestEveryCallIsAnsweredAtOnce(t *testing.T) {
 			for i := range 2 {
 				calling.Go(func() {
 					sleep(ctx, time.Duration(i)*gap)
-					began := time.Now()
-					c := conversation(2*step + i)
-					if _, _, err := w.do(ctx, only(n), 10*time.Second, same(open(c)), string(c)); err != nil {
+					start := time.Now()
+					c := conversationID(2*step + i)
+					if _, _, err := w.proposeWithRetry(ctx, always(n), 10*time.Second, constantCommand(openConversation(c)), string(c)); err != nil {
 						t.Error(err)
 					}
-					if took := time.Since(began); took > 200*time.Millisecond {
+					if took := time.Since(start); took > 200*time.Millisecond {
 						t.Errorf("call %d of two with %s between them took %s", i, gap, took)
 					}
 				})
@@ -118,4 +118,4 @@ func TestEveryCallIsAnsweredAtOnce(t *testing.T) {
 }
 
 // forwarder is what carries the calls of this node.
-func (g *Group) forwarder() *forwarder { return g.proposer.batcher.carrier.(*forwarder) }
+func (g *Group) forwarder() *forwarder { return g.proposer.batcher.sender.(*forwarder) }

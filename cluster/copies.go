@@ -14,10 +14,10 @@ import (
 	"github.com/rondohq/rondo/cluster/wire"
 )
 
-// copyEvery is how often a node looks for its original, and how often a copy reports itself.
-const copyEvery = time.Second
+// cloneCheckInterval is how often a node looks for its original, and how often a copy reports itself.
+const cloneCheckInterval = time.Second
 
-// A copyWatch keeps cloned machines out of the cluster. A clone has its original's id, data and
+// A cloneDetector keeps cloned machines out of the cluster. A clone has its original's id, data and
 // certificate, so on its own it looks exactly like a member that has moved. The difference is that
 // the original still responds at the member's address in Raft's configuration, called its seat.
 //
@@ -26,43 +26,43 @@ const copyEvery = time.Second
 //
 // Both sides enforce this, because either may be unable to reach the original. The copy marks its
 // disk, which survives restarts. The other nodes reject its process.
-type copyWatch struct {
-	self        wire.Claim
+type cloneDetector struct {
+	self        wire.NodeClaim
 	disk        *storage.Disk
 	peers       *peerClient
 	leaderState *leaderState
-	where       *nodeAddresses
+	addresses   *nodeAddresses
 	logger      hclog.Logger
 
-	looked chan struct{}           // closed once this node has looked for its original, if it has moved
-	aside  atomic.Pointer[Refusal] // set if this node is a copy
+	firstCheckDone chan struct{}           // closed once this node has looked for its original, if it has moved
+	rejection      atomic.Pointer[Refusal] // set if this node is a copy
 
 	marked atomic.Bool // the node can find out from its original and from another node at once
 
-	sightings
+	knownClones
 }
 
-// A copyReport is the payload of a Stats request from a node that may be a copy. Older releases
+// A cloneReport is the payload of a Stats request from a node that may be a copy. Older releases
 // ignore it.
-type copyReport struct {
-	wire.Claim
+type cloneReport struct {
+	wire.NodeClaim
 	Certain bool `cbor:"4,keyasint,omitempty"`
 }
 
-func newCopyWatch(o GroupOptions, peers *peerClient, leaderState *leaderState) *copyWatch {
-	w := &copyWatch{
-		self: wire.Claim{NodeID: string(o.Self.ID), Address: o.Self.Cluster, Life: o.Self.life},
-		disk: o.Disk, peers: peers, leaderState: leaderState, where: o.where, logger: o.Logger,
-		looked: make(chan struct{}), sightings: sightings{log: o.Logger, seen: map[wire.Claim]time.Time{}, cleared: map[string]clearance{}},
+func newCloneDetector(o GroupOptions, peers *peerClient, leaderState *leaderState) *cloneDetector {
+	w := &cloneDetector{
+		self: wire.NodeClaim{NodeID: string(o.Self.ID), Address: o.Self.Cluster, Incarnation: o.Self.incarnation},
+		disk: o.Disk, peers: peers, leaderState: leaderState, addresses: o.addresses, logger: o.Logger,
+		firstCheckDone: make(chan struct{}), knownClones: knownClones{log: o.Logger, seen: map[wire.NodeClaim]time.Time{}, cleared: map[string]verifiedMove{}},
 	}
-	if evidence := storage.CopyMark(o.Disk); evidence != "" {
-		w.stepAside(evidence)
+	if evidence := storage.CloneEvidence(o.Disk); evidence != "" {
+		w.rejectAllRequests(evidence)
 	}
 	return w
 }
 
-// seat returns a member's address in Raft's configuration, or "".
-func (w *copyWatch) seat(id string) string {
+// configuredAddress returns a member's address in Raft's configuration, or "".
+func (w *cloneDetector) configuredAddress(id string) string {
 	for _, s := range w.peers.replica.servers() {
 		if string(s.ID) == id {
 			return string(s.Address)
@@ -71,91 +71,91 @@ func (w *copyWatch) seat(id string) string {
 	return ""
 }
 
-// displaced reports whether another process with the claimant's id and with data responds at its
+// isOriginalRunning reports whether another process with the claimant's id and with data responds at its
 // seat. A node of another cluster never counts, because the handshake rejects it.
-func (w *copyWatch) displaced(ctx context.Context, c wire.Claim) bool {
-	seat := w.seat(c.NodeID)
-	if seat == "" {
+func (w *cloneDetector) isOriginalRunning(ctx context.Context, c wire.NodeClaim) bool {
+	configuredAddress := w.configuredAddress(c.NodeID)
+	if configuredAddress == "" {
 		return false
 	}
-	holder, err := w.peers.whoIsAt(ctx, seat)
-	return err == nil && holder.NodeID == c.NodeID && holder.More.Life != c.Life && holder.HasState && !holder.More.Copy
+	holder, err := w.peers.fetchStatsAt(ctx, configuredAddress)
+	return err == nil && holder.NodeID == c.NodeID && holder.Member.Incarnation != c.Incarnation && holder.HasState && !holder.Member.IsClone
 }
 
 // run loops until ctx ends. A copy that advertises its original's address never hears a leader,
 // unless it is the only voter, so a node in its seat looks only at the start and without a leader.
-func (w *copyWatch) run(ctx context.Context, s *standing) {
-	moved := func() bool { return w.seat(w.self.NodeID) != w.self.Address }
+func (w *cloneDetector) run(ctx context.Context, s *membershipStatus) {
+	moved := func() bool { return w.configuredAddress(w.self.NodeID) != w.self.Address }
 	if moved() {
-		w.look(ctx)
+		w.checkForOriginal(ctx)
 	}
-	close(w.looked)
+	close(w.firstCheckDone)
 	for first := true; ctx.Err() == nil; first = false {
-		switch lost := s.lost.Load(); {
-		case w.aside.Load() != nil, lost != nil && lost.code == CodeNodeWiped:
-			w.report(ctx)
-		case first || moved() || !w.peers.replica.hearsLeader():
-			w.look(ctx)
+		switch lost := s.removal.Load(); {
+		case w.rejection.Load() != nil, lost != nil && lost.code == CodeNodeWiped:
+			w.notifyPeers(ctx)
+		case first || moved() || !w.peers.replica.hasLeaderContact():
+			w.checkForOriginal(ctx)
 			// A copy from before its original moved looks at the wrong seat. The others know the
 			// right one, but screen only new connections.
-			if w.seat(w.self.NodeID) != "" && moved() && !w.peers.replica.hearsLeader() {
-				w.report(ctx)
+			if w.configuredAddress(w.self.NodeID) != "" && moved() && !w.peers.replica.hasLeaderContact() {
+				w.notifyPeers(ctx)
 			}
 		}
-		sleep(ctx, copyEvery)
+		sleep(ctx, cloneCheckInterval)
 	}
 }
 
-func (w *copyWatch) look(ctx context.Context) {
-	if w.aside.Load() == nil && w.displaced(ctx, w.self) {
-		w.mark("the original responded at " + w.seat(w.self.NodeID))
+func (w *cloneDetector) checkForOriginal(ctx context.Context) {
+	if w.rejection.Load() == nil && w.isOriginalRunning(ctx, w.self) {
+		w.markAsClone("the original responded at " + w.configuredAddress(w.self.NodeID))
 	}
 }
 
-// believe marks this node as a copy if another node says so. A node without a leader may have an
+// acceptPeerVerdict marks this node as a copy if another node says so. A node without a leader may have an
 // outdated configuration, and is not believed.
-func (w *copyWatch) believe(other Stats) {
-	if !other.More.HearsLeader || w.aside.Load() != nil || !slices.Contains(other.More.Copies, w.self.Life) {
+func (w *cloneDetector) acceptPeerVerdict(other Stats) {
+	if !other.Member.HasLeaderContact || w.rejection.Load() != nil || !slices.Contains(other.Member.Clones, w.self.Incarnation) {
 		return
 	}
 	evidence := other.NodeID + " saw both nodes running"
-	if w.seat(w.self.NodeID) == w.self.Address {
+	if w.configuredAddress(w.self.NodeID) == w.self.Address {
 		evidence += "; its address has not changed, so it is probably the original, and the cluster may have lost writes"
 	}
-	w.mark(evidence)
+	w.markAsClone(evidence)
 }
 
-// mark takes this node out of the cluster permanently.
-func (w *copyWatch) mark(evidence string) {
+// markAsClone takes this node out of the cluster permanently.
+func (w *cloneDetector) markAsClone(evidence string) {
 	if w.marked.Swap(true) {
 		return
 	}
-	if err := storage.MarkCopy(w.disk, evidence); err != nil {
+	if err := storage.MarkAsClone(w.disk, evidence); err != nil {
 		w.logger.Error("failed to mark the data directory as a copy; do not start this node again", "error", err)
 	}
-	w.stepAside(evidence)
-	w.leaderState.leave()
-	_ = w.peers.replica.hangUp() // ends the Raft connections that were admitted earlier
+	w.rejectAllRequests(evidence)
+	w.leaderState.stepDown()
+	_ = w.peers.replica.abortRPCs() // ends the Raft connections that were admitted earlier
 }
 
-// stepAside rejects all requests. The node that is kept out may be the original, which a clone has
+// rejectAllRequests rejects all requests. The node that is kept out may be the original, which a clone has
 // replaced, and so hold the last copy of writes that the clone lacks.
-func (w *copyWatch) stepAside(evidence string) {
-	no := refusal(CodeNotMember, "this node is a copy of %s (%s) and takes no part in the cluster: stop it, and %s", w.self.NodeID, evidence, storage.CopyAdvice)
-	w.aside.Store(no)
+func (w *cloneDetector) rejectAllRequests(evidence string) {
+	no := newMembershipError(CodeNotMember, "this node is a copy of %s (%s) and takes no part in the cluster: stop it, and %s", w.self.NodeID, evidence, storage.CopyAdvice)
+	w.rejection.Store(no)
 	w.logger.Error("this node is a copy of another node", "detail", no.detail)
 }
 
-// report tells all known addresses about this process, so that they raise the alert.
-func (w *copyWatch) report(ctx context.Context) {
-	payload, err := frameEncoding.Marshal(copyReport{w.self, w.aside.Load() != nil})
+// notifyPeers tells all known addresses about this process, so that they raise the alert.
+func (w *cloneDetector) notifyPeers(ctx context.Context) {
+	payload, err := frameEncoding.Marshal(cloneReport{w.self, w.rejection.Load() != nil})
 	if err != nil {
 		return
 	}
-	ctx, cancel := context.WithTimeout(ctx, copyEvery)
+	ctx, cancel := context.WithTimeout(ctx, cloneCheckInterval)
 	defer cancel()
 	var calling sync.WaitGroup
-	for _, address := range slices.Concat(w.where.everywhere(), w.where.find(w.self.NodeID)) {
+	for _, address := range slices.Concat(w.addresses.allAddresses(), w.addresses.addressesOf(w.self.NodeID)) {
 		calling.Go(func() {
 			_, _ = w.peers.pool.Call(ctx, address, wire.Frame{Group: w.peers.group, Kind: wire.Stats, Payload: payload}) // repeated every second
 		})
@@ -163,43 +163,45 @@ func (w *copyWatch) report(ctx context.Context) {
 	calling.Wait()
 }
 
-// hear handles the payload of a Stats request from node from.
-func (w *copyWatch) hear(ctx context.Context, from string, payload []byte) {
-	var r copyReport
-	if len(payload) == 0 || frameDecoding.Unmarshal(payload, &r) != nil || r.NodeID != from || r.Life == w.self.Life {
+// handleReport handles the payload of a Stats request from node from.
+func (w *cloneDetector) handleReport(ctx context.Context, from string, payload []byte) {
+	var r cloneReport
+	if len(payload) == 0 || frameDecoding.Unmarshal(payload, &r) != nil || r.NodeID != from || r.Incarnation == w.self.Incarnation {
 		return
 	}
-	if r.Certain || w.displaced(ctx, r.Claim) {
-		w.remember(r.Claim)
+	if r.Certain || w.isOriginalRunning(ctx, r.NodeClaim) {
+		w.recordClone(r.NodeClaim)
 	}
 }
 
-// original waits until this node has looked for its original, and reports whether it found none.
-func (w *copyWatch) original(ctx context.Context) bool {
+// awaitIsOriginal waits until this node has looked for its original, and reports whether it found none.
+func (w *cloneDetector) awaitIsOriginal(ctx context.Context) bool {
 	select {
-	case <-w.looked:
-		return w.aside.Load() == nil
+	case <-w.firstCheckDone:
+		return w.rejection.Load() == nil
 	case <-ctx.Done():
 		return false
 	}
 }
 
-// screen rejects a connection if either end is a copy.
-func (w *copyWatch) screen(ctx context.Context, peer wire.Claim) error {
+// rejectClones rejects a connection if either end is a copy.
+func (w *cloneDetector) rejectClones(ctx context.Context, peer wire.NodeClaim) error {
 	switch {
-	case !w.original(ctx):
-		return fmt.Errorf("%s at %s: %w", w.self.NodeID, w.self.Address, wire.ErrCopy)
-	case peer.Life == 0 || peer.Address == w.seat(peer.NodeID):
+	case !w.awaitIsOriginal(ctx):
+		return fmt.Errorf("%s at %s: %w", w.self.NodeID, w.self.Address, wire.ErrClone)
+	case peer.Incarnation == 0 || peer.Address == w.configuredAddress(peer.NodeID):
 		return nil
-	case w.knows(peer.Life):
+	case w.isKnownClone(peer.Incarnation):
 	case w.isCleared(peer):
 		return nil
-	case !w.displaced(ctx, peer): // it has moved
+	case !w.isOriginalRunning(ctx, peer): // it has moved
 		w.markCleared(peer)
 		return nil
 	}
-	w.remember(peer)
-	return fmt.Errorf("%s at %s: %w", peer.NodeID, peer.Address, wire.ErrCopy)
+	w.recordClone(peer)
+	return fmt.Errorf("%s at %s: %w", peer.NodeID, peer.Address, wire.ErrClone)
 }
 
-func (w *copyWatch) note() (isClone bool, clones []uint64) { return w.aside.Load() != nil, w.lives() }
+func (w *cloneDetector) cloneStatus() (isClone bool, clones []uint64) {
+	return w.rejection.Load() != nil, w.incarnations()
+}

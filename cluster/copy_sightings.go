@@ -15,79 +15,81 @@ import (
 )
 
 const (
-	// copySilence is how long after its last sign of life a copy is still reported.
-	copySilence = 5 * time.Second
+	// cloneReportTTL is how long after its last sign of life a copy is still reported.
+	cloneReportTTL = 5 * time.Second
 
-	// maxCopies limits the copies that a node remembers.
-	maxCopies = 64
+	// maxClones limits the copies that a node remembers.
+	maxClones = 64
 )
 
-// sightings is what a node has found out about processes outside their seats; see copyWatch. It is
+// knownClones is what a node has found out about processes outside their seats; see cloneDetector. It is
 // safe for concurrent use.
-type sightings struct {
+type knownClones struct {
 	log hclog.Logger
 
 	mu      sync.Mutex
-	seen    map[wire.Claim]time.Time // other nodes' copies, and their last sign of life
-	cleared map[string]clearance     // by node id
+	seen    map[wire.NodeClaim]time.Time // other nodes' copies, and their last sign of life
+	cleared map[string]verifiedMove      // by node id
 }
 
-// A clearance caches that nobody else responded at the seat of a process that has moved. Without
+// A verifiedMove caches that nobody else responded at the seat of a process that has moved. Without
 // it, every connection would wait for the old address to time out.
-type clearance struct {
+type verifiedMove struct {
 	life  uint64
 	until time.Time
 }
 
-func (s *sightings) isCleared(c wire.Claim) bool {
+func (s *knownClones) isCleared(c wire.NodeClaim) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	last := s.cleared[c.NodeID]
-	return last.life == c.Life && time.Now().Before(last.until)
+	return last.life == c.Incarnation && time.Now().Before(last.until)
 }
 
-func (s *sightings) markCleared(c wire.Claim) {
+func (s *knownClones) markCleared(c wire.NodeClaim) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if len(s.cleared) >= maxCopies {
+	if len(s.cleared) >= maxClones {
 		clear(s.cleared)
 	}
-	s.cleared[c.NodeID] = clearance{c.Life, time.Now().Add(copySilence)}
+	s.cleared[c.NodeID] = verifiedMove{c.Incarnation, time.Now().Add(cloneReportTTL)}
 }
 
-// remember records a sign of life of a copy.
-func (s *sightings) remember(c wire.Claim) {
+// recordClone records a sign of life of a copy.
+func (s *knownClones) recordClone(c wire.NodeClaim) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if _, known := s.seen[c]; !known {
 		s.log.Warn("two running nodes have the same id; the copy is kept out", "id", c.NodeID, "copy", c.Address,
 			"detail", "acknowledged writes may be lost if the two ever took turns as the member; stop the copy, and "+storage.CopyAdvice)
-		if len(s.seen) >= maxCopies {
-			delete(s.seen, slices.MinFunc(slices.Collect(maps.Keys(s.seen)), func(a, b wire.Claim) int { return s.seen[a].Compare(s.seen[b]) }))
+		if len(s.seen) >= maxClones {
+			delete(s.seen, slices.MinFunc(slices.Collect(maps.Keys(s.seen)), func(a, b wire.NodeClaim) int { return s.seen[a].Compare(s.seen[b]) }))
 		}
 	}
 	s.seen[c] = time.Now()
 }
 
-// knows reports whether the process with the given Life was found to be a copy.
-func (s *sightings) knows(life uint64) bool { return slices.Contains(s.lives(), life) }
+// isKnownClone reports whether the process with the given Incarnation was found to be a copy.
+func (s *knownClones) isKnownClone(incarnation uint64) bool {
+	return slices.Contains(s.incarnations(), incarnation)
+}
 
-func (s *sightings) lives() (lives []uint64) {
+func (s *knownClones) incarnations() (incarnations []uint64) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for c := range s.seen {
-		lives = append(lives, c.Life)
+		incarnations = append(incarnations, c.Incarnation)
 	}
-	return lives
+	return incarnations
 }
 
-// check fails while a copy of any node is running.
-func (s *sightings) check() Check {
+// healthCheck fails while a copy of any node is running.
+func (s *knownClones) healthCheck() Check {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	var running []string
 	for c, at := range s.seen {
-		if time.Since(at) < copySilence {
+		if time.Since(at) < cloneReportTTL {
 			running = append(running, c.NodeID+" at "+c.Address)
 		}
 	}

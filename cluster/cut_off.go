@@ -8,26 +8,26 @@ import (
 	"time"
 )
 
-// cutOffEvery is how often a node without a leader checks whether it can reach a quorum.
-const cutOffEvery = 100 * time.Millisecond
+// partitionCheckInterval is how often a node without a leader checks whether it can reach a quorum.
+const partitionCheckInterval = 100 * time.Millisecond
 
-// errCutOff means that waiting for a leader is currently pointless.
-var errCutOff = errors.New("this node cannot reach a quorum")
+// errPartitioned means that waiting for a leader is currently pointless.
+var errPartitioned = errors.New("this node cannot reach a quorum")
 
-// A cutOff detects that a leaderless node cannot reach a quorum, because of a partition or
+// A partitionDetector detects that a leaderless node cannot reach a quorum, because of a partition or
 // because the others are down. Requests then fail immediately instead of waiting for an
 // election, so that clients can try another node.
-type cutOff struct {
+type partitionDetector struct {
 	replica *replica
 	peers   *peerClient
-	leader  *leaderWatch
+	leader  *leaderChangeNotifier
 
-	why atomic.Pointer[error] // nil while the node has a leader or reaches a quorum
+	cause atomic.Pointer[error] // nil while the node has a leader or reaches a quorum
 }
 
 // reason returns nil unless this node is cut off.
-func (c *cutOff) reason() error {
-	if why := c.why.Load(); why != nil {
+func (c *partitionDetector) reason() error {
+	if why := c.cause.Load(); why != nil {
 		return *why
 	}
 	return nil
@@ -35,49 +35,49 @@ func (c *cutOff) reason() error {
 
 // run loops until ctx ends. A node that has never had a leader is not cut off: its cluster is
 // still starting.
-func (c *cutOff) run(ctx context.Context) {
+func (c *partitionDetector) run(ctx context.Context) {
 	ever := false
 	for ctx.Err() == nil {
-		changed := c.leader.next()
-		if c.replica.hearsLeader() {
+		changed := c.leader.nextChange()
+		if c.replica.hasLeaderContact() {
 			ever = true
-			c.why.Store(nil)
+			c.cause.Store(nil)
 		} else if ever {
-			c.look(ctx)
+			c.probeVoters(ctx)
 		}
-		rest(ctx, cutOffEvery, changed)
+		sleepUntilWoken(ctx, partitionCheckInterval, changed)
 	}
 }
 
-// look probes the voters, twice, because a busy machine may respond late.
-func (c *cutOff) look(ctx context.Context) {
-	reached, voters := c.reached(ctx, statsTimeout)
-	if reached < quorum(voters) {
-		reached, voters = c.reached(ctx, statsTimeout/2)
+// probeVoters probes the voters, twice, because a busy machine may respond late.
+func (c *partitionDetector) probeVoters(ctx context.Context) {
+	reached, voters := c.countReachableVoters(ctx, statsTimeout)
+	if reached < quorumSize(voters) {
+		reached, voters = c.countReachableVoters(ctx, statsTimeout/2)
 	}
-	if reached >= quorum(voters) {
-		c.why.Store(nil)
+	if reached >= quorumSize(voters) {
+		c.cause.Store(nil)
 		return
 	}
-	why := fmt.Errorf("%w: it reaches %d of %d voters, and %d are needed. The other nodes may still be available: send the request to one of them", errCutOff, reached, voters, quorum(voters))
-	c.why.Store(&why)
+	why := fmt.Errorf("%w: it reaches %d of %d voters, and %d are needed. The other nodes may still be available: send the request to one of them", errPartitioned, reached, voters, quorumSize(voters))
+	c.cause.Store(&why)
 }
 
-// reached counts responding voters, stopping at a quorum.
-func (c *cutOff) reached(ctx context.Context, timeout time.Duration) (reached, voters int) {
+// countReachableVoters counts responding voters, stopping at a quorum.
+func (c *partitionDetector) countReachableVoters(ctx context.Context, timeout time.Duration) (reached, voters int) {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
-	answers, asked, voters := c.peers.voters(ctx)
+	responses, asked, voters := c.peers.pollVoters(ctx)
 	reached = voters - asked // this node, if it votes
 	for range asked {
 		select {
-		case a := <-answers:
+		case a := <-responses:
 			if a.err == nil {
 				reached++
 			}
 		case <-ctx.Done():
 		}
-		if reached >= quorum(voters) {
+		if reached >= quorumSize(voters) {
 			break
 		}
 	}

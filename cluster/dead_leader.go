@@ -13,9 +13,9 @@ import (
 )
 
 const (
-	// probes is how often the leader's port is probed. A dying process may close its listener
+	// probeCount is how often the leader's port is probed. A dying process may close its listener
 	// after its connections, much later on a busy machine.
-	probes       = 20
+	probeCount   = 20
 	probePause   = 10 * time.Millisecond
 	probeTimeout = 500 * time.Millisecond
 
@@ -23,15 +23,15 @@ const (
 	// two vote writes take, so the first candidate has won by then.
 	candidateStagger = 40 * time.Millisecond
 
-	// candidateDoubt, plus one round trip, is the extra wait when another node is already a
+	// rivalCandidateDelay, plus one round trip, is the extra wait when another node is already a
 	// candidate. That node may have won, with its first heartbeat in flight.
-	candidateDoubt = 100 * time.Millisecond
+	rivalCandidateDelay = 100 * time.Millisecond
 
-	// standTimeout bounds the wait for Raft to accept the request to start an election.
-	standTimeout = 200 * time.Millisecond
+	// startElectionTimeout bounds the wait for Raft to accept the request to start an election.
+	startElectionTimeout = 200 * time.Millisecond
 )
 
-// An earlyCandidate starts an election as soon as the leader's process is known to be dead,
+// An fastFailover starts an election as soon as the leader's process is known to be dead,
 // instead of waiting for the heartbeat timeouts (480 to 850 ms). When a process dies, the kernel
 // immediately closes its connections and refuses new ones.
 //
@@ -49,48 +49,48 @@ const (
 // and a wrongly deposed leader cannot commit, because its voters are in a later term. Nothing
 // relies on leader leases: linearizable reads are log entries too (Group.Fence), and
 // VerifyLeader is never used.
-type earlyCandidate struct {
-	replica *replica
-	leader  *leaderWatch
-	links   Connections
-	logger  hclog.Logger
+type fastFailover struct {
+	replica     *replica
+	leader      *leaderChangeNotifier
+	connections Connections
+	logger      hclog.Logger
 
-	farthest func() time.Duration // round-trip time to the farthest voter
+	farthestRTT func() time.Duration // round-trip time to the farthest voter
 
-	mu         sync.Mutex     // serialises senders on suspicions
-	suspicions chan suspicion // holds only the newest suspicion
-	stood      uint64         // the latest term in which this node started an election
+	mu               sync.Mutex           // serialises senders on suspicions
+	suspicions       chan leaderSuspicion // holds only the newest suspicion
+	lastElectionTerm uint64               // the latest term in which this node started an election
 }
 
-// A suspicion claims that the leader of a term is dead.
-type suspicion struct {
+// A leaderSuspicion claims that the leader of a term is dead.
+type leaderSuspicion struct {
 	term    uint64
 	leader  raft.ServerID
 	address raft.ServerAddress
 
 	silent bool // a quorum has lost contact; the process may be alive
-	place  int  // this node's rank among the nodes that confirmed it
+	rank   int  // this node's rank among the nodes that confirmed it
 }
 
-func newEarlyCandidate(o GroupOptions, r *replica, leader *leaderWatch, farthest func() time.Duration) *earlyCandidate {
-	return &earlyCandidate{
-		replica: r, leader: leader, links: o.Connections, logger: o.Logger, farthest: farthest, suspicions: make(chan suspicion, 1),
+func newFastFailover(o GroupOptions, r *replica, leader *leaderChangeNotifier, farthest func() time.Duration) *fastFailover {
+	return &fastFailover{
+		replica: r, leader: leader, connections: o.Connections, logger: o.Logger, farthestRTT: farthest, suspicions: make(chan leaderSuspicion, 1),
 	}
 }
 
-// lost reports that a node closed a connection. It does not block.
-func (h *earlyCandidate) lost(id string) {
+// onConnectionLost reports that a node closed a connection. It does not block.
+func (h *fastFailover) onConnectionLost(id string) {
 	term := h.replica.raft.CurrentTerm()
 	address, leader := h.replica.raft.LeaderWithID()
 	if string(leader) != id || leader == h.replica.self {
 		return
 	}
-	h.suspect(suspicion{term: term, leader: leader, address: address})
+	h.queueSuspicion(leaderSuspicion{term: term, leader: leader, address: address})
 }
 
-// suspect queues s for run, keeping only the newest term. A node has several connections to its
+// queueSuspicion queues s for run, keeping only the newest term. A node has several connections to its
 // leader, so a stale suspicion may still be queued when the next leader dies.
-func (h *earlyCandidate) suspect(s suspicion) {
+func (h *fastFailover) queueSuspicion(s leaderSuspicion) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	select {
@@ -104,12 +104,12 @@ func (h *earlyCandidate) suspect(s suspicion) {
 }
 
 // run handles suspicions one at a time until ctx ends.
-func (h *earlyCandidate) run(ctx context.Context) {
+func (h *fastFailover) run(ctx context.Context) {
 	for {
 		select {
 		case s := <-h.suspicions:
-			if h.inherits(ctx, s) {
-				h.stand(ctx, s)
+			if h.awaitCandidacy(ctx, s) {
+				h.startElection(ctx, s)
 			}
 		case <-ctx.Done():
 			return
@@ -117,48 +117,48 @@ func (h *earlyCandidate) run(ctx context.Context) {
 	}
 }
 
-// inherits waits for this node's turn and reports whether it should start an election.
-func (h *earlyCandidate) inherits(ctx context.Context, s suspicion) bool {
-	if h.stood >= s.term {
+// awaitCandidacy waits for this node's turn and reports whether it should start an election.
+func (h *fastFailover) awaitCandidacy(ctx context.Context, s leaderSuspicion) bool {
+	if h.lastElectionTerm >= s.term {
 		return false
 	}
-	place := s.place
+	place := s.rank
 	if !s.silent {
 		var voter bool
-		if place, voter = placeAmong(h.replica.servers(), h.replica.self, s.leader); !voter {
+		if place, voter = candidateRank(h.replica.servers(), h.replica.self, s.leader); !voter {
 			return false
 		}
-		if err := h.dead(ctx, string(s.address)); err != nil {
+		if err := h.confirmDead(ctx, string(s.address)); err != nil {
 			h.logger.Info("leader closed a connection but is not confirmed dead", "leader", string(s.leader), "reason", err)
 			return false
 		}
 	}
-	sleep(ctx, time.Duration(place)*(candidateStagger+2*h.farthest()))
-	return h.vacant(ctx, s) && ctx.Err() == nil
+	sleep(ctx, time.Duration(place)*(candidateStagger+2*h.farthestRTT()))
+	return h.isStillLeaderless(ctx, s) && ctx.Err() == nil
 }
 
-func (h *earlyCandidate) stand(ctx context.Context, s suspicion) {
-	h.stood = h.replica.raft.CurrentTerm()
+func (h *fastFailover) startElection(ctx context.Context, s leaderSuspicion) {
+	h.lastElectionTerm = h.replica.raft.CurrentTerm()
 	if s.silent {
-		h.logger.Warn("a quorum has lost contact with the leader; starting an election", "leader", string(s.leader), "term", h.stood)
+		h.logger.Warn("a quorum has lost contact with the leader; starting an election", "leader", string(s.leader), "term", h.lastElectionTerm)
 	} else {
-		h.logger.Warn("leader process is down; starting an election", "leader", string(s.leader), "address", string(s.address), "term", h.stood)
+		h.logger.Warn("leader process is down; starting an election", "leader", string(s.leader), "address", string(s.address), "term", h.lastElectionTerm)
 	}
-	ctx, cancel := context.WithTimeout(ctx, standTimeout)
+	ctx, cancel := context.WithTimeout(ctx, startElectionTimeout)
 	defer cancel()
-	if err := h.links.Stand(ctx); err != nil {
+	if err := h.connections.StartElection(ctx); err != nil {
 		h.logger.Warn("failed to start an election", "error", err)
 	}
 }
 
 var errListening = errors.New("its port is open")
 
-// dead returns nil if address refuses connections, and otherwise what happened instead.
-func (h *earlyCandidate) dead(ctx context.Context, address string) error {
+// confirmDead returns nil if address refuses connections, and otherwise what happened instead.
+func (h *fastFailover) confirmDead(ctx context.Context, address string) error {
 	ctx, cancel := context.WithTimeout(ctx, probeTimeout)
 	defer cancel()
-	for range probes {
-		switch err := h.links.Probe(ctx, address); {
+	for range probeCount {
+		switch err := h.connections.Probe(ctx, address); {
 		case errors.Is(err, syscall.ECONNREFUSED):
 			return nil
 		case err != nil:
@@ -169,18 +169,18 @@ func (h *earlyCandidate) dead(ctx context.Context, address string) error {
 	return errListening
 }
 
-// vacant reports whether there is still no new leader. A current candidate is given time to win.
-func (h *earlyCandidate) vacant(ctx context.Context, s suspicion) bool {
+// isStillLeaderless reports whether there is still no new leader. A current candidate is given time to win.
+func (h *fastFailover) isStillLeaderless(ctx context.Context, s leaderSuspicion) bool {
 	r := h.replica.raft
 	now := r.CurrentTerm()
 	if now == s.term {
 		_, leader := r.LeaderWithID()
 		return r.State() == raft.Follower && (leader == s.leader || leader == "")
 	}
-	ctx, cancel := context.WithTimeout(ctx, candidateDoubt+h.farthest())
+	ctx, cancel := context.WithTimeout(ctx, rivalCandidateDelay+h.farthestRTT())
 	defer cancel()
 	for ctx.Err() == nil {
-		changed := h.leader.next()
+		changed := h.leader.nextChange()
 		if _, leader := r.LeaderWithID(); leader != "" {
 			return false
 		}
@@ -192,9 +192,9 @@ func (h *earlyCandidate) vacant(ctx context.Context, s suspicion) bool {
 	return r.State() == raft.Follower && r.CurrentTerm() == now
 }
 
-// placeAmong returns self's rank by id among the voters other than the leader, and whether self
+// candidateRank returns self's rank by id among the voters other than the leader, and whether self
 // is a voter.
-func placeAmong(servers []raft.Server, self, leader raft.ServerID) (place int, voter bool) {
+func candidateRank(servers []raft.Server, self, leader raft.ServerID) (place int, voter bool) {
 	voter = slices.ContainsFunc(servers, func(s raft.Server) bool { return s.ID == self && s.Suffrage == raft.Voter })
 	for _, s := range servers {
 		if s.Suffrage == raft.Voter && s.ID != leader && s.ID < self {

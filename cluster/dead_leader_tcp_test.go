@@ -24,13 +24,13 @@ import (
 const (
 	realTimeout = 2 * time.Minute // a fifth of what slowTiming takes to miss a leader
 
-	// heirChild tells a copy of this test binary to be a node: its directory, and the
+	// childNodeEnv tells a copy of this test binary to be a node: its directory, and the
 	// ports of all.
-	heirChild = "RONDO_TEST_HEIR_CHILD"
+	childNodeEnv = "RONDO_TEST_HEIR_CHILD"
 )
 
 // openSlowNode opens a node on TCP that would miss a dead leader after ten minutes.
-func openSlowNode(t *testing.T, i int, ports []string, dir string, host Host, logger hclog.Logger) *Node {
+func openSlowNode(t *testing.T, i int, ports []string, dir string, host Environment, logger hclog.Logger) *Node {
 	t.Helper()
 	var voters []Voter
 	for j, p := range ports {
@@ -61,19 +61,19 @@ func closeSlowNodes(t *testing.T, nodes ...*Node) {
 	}
 }
 
-// leadFirst makes a founder the first leader; its own heartbeat would take minutes.
-func leadFirst(ctx context.Context, t *testing.T, founder *Node) {
+// electFounder makes a founder the first leader; its own heartbeat would take minutes.
+func electFounder(ctx context.Context, t *testing.T, founder *Node) {
 	t.Helper()
 	for len(founder.group.replica.servers()) == 0 && ctx.Err() == nil {
 		sleep(ctx, 5*time.Millisecond)
 	}
-	if err := founder.group.earlyCandidate.links.Stand(ctx); err != nil {
+	if err := founder.group.failover.connections.StartElection(ctx); err != nil {
 		t.Fatal(err)
 	}
 }
 
-// allHave waits until the nodes have all that has been acknowledged.
-func allHave(ctx context.Context, t *testing.T, nodes ...*Node) {
+// awaitReplicated waits until the nodes have all that has been acknowledged.
+func awaitReplicated(ctx context.Context, t *testing.T, nodes ...*Node) {
 	t.Helper()
 	for _, n := range nodes {
 		if _, err := n.group.Fence(ctx); err != nil {
@@ -87,11 +87,11 @@ func allHave(ctx context.Context, t *testing.T, nodes ...*Node) {
 // known to have won. Then both wait for their heartbeat, which takes ten minutes here, and
 // the test begins anew.
 func TestKilledLeaderIsReplacedAtOnce(t *testing.T) {
-	if told := os.Getenv(heirChild); told != "" {
+	if told := os.Getenv(childNodeEnv); told != "" {
 		leadUntilKilled(t, told)
 	}
 	for range 5 {
-		if replacedAtOnce(t) {
+		if isKilledLeaderReplacedQuickly(t) {
 			return
 		}
 		t.Log("nobody leads")
@@ -105,22 +105,22 @@ func leadUntilKilled(t *testing.T, told string) {
 	ctx, cancel := context.WithTimeout(t.Context(), realTimeout)
 	defer cancel()
 	dir, ports, _ := strings.Cut(told, ",")
-	leadFirst(ctx, t, openSlowNode(t, 0, strings.Split(ports, ","), dir, Host{}, hclog.NewNullLogger()))
+	electFounder(ctx, t, openSlowNode(t, 0, strings.Split(ports, ","), dir, Environment{}, hclog.NewNullLogger()))
 	_, err := io.Copy(io.Discard, os.Stdin) // until our parent is gone
 	t.Fatalf("nobody killed this process: %v", err)
 }
 
-// replacedAtOnce kills a leader, and says whether another serves long before a heartbeat
+// isKilledLeaderReplacedQuickly kills a leader, and says whether another serves long before a heartbeat
 // is missed.
-func replacedAtOnce(t *testing.T) bool {
+func isKilledLeaderReplacedQuickly(t *testing.T) bool {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), realTimeout)
 	defer cancel()
 	ports := freePorts(t, 3)
-	heirs := []*Node{openSlowNode(t, 1, ports, t.TempDir(), Host{}, hclog.NewNullLogger()), openSlowNode(t, 2, ports, t.TempDir(), Host{}, hclog.NewNullLogger())}
-	defer closeSlowNodes(t, heirs...)
+	successors := []*Node{openSlowNode(t, 1, ports, t.TempDir(), Environment{}, hclog.NewNullLogger()), openSlowNode(t, 2, ports, t.TempDir(), Environment{}, hclog.NewNullLogger())}
+	defer closeSlowNodes(t, successors...)
 	child := exec.Command(os.Args[0], "-test.run=^"+t.Name()+"$")
-	child.Env = append(os.Environ(), heirChild+"="+t.TempDir()+","+strings.Join(ports, ","))
+	child.Env = append(os.Environ(), childNodeEnv+"="+t.TempDir()+","+strings.Join(ports, ","))
 	stdin, err := child.StdinPipe()
 	if err == nil {
 		err = child.Start()
@@ -129,8 +129,8 @@ func replacedAtOnce(t *testing.T) bool {
 		t.Fatal(err)
 	}
 	defer stdin.Close()
-	allHave(ctx, t, heirs...)
-	if _, leader := heirs[0].group.replica.raft.LeaderWithID(); leader != "a" {
+	awaitReplicated(ctx, t, successors...)
+	if _, leader := successors[0].group.replica.raft.LeaderWithID(); leader != "a" {
 		t.Fatalf("void: %q leads", leader)
 	}
 	if err := child.Process.Kill(); err != nil {
@@ -142,8 +142,8 @@ func replacedAtOnce(t *testing.T) bool {
 	}
 	ctx, cancel = context.WithTimeout(t.Context(), realTimeout/6)
 	defer cancel()
-	for _, heir := range heirs {
-		if _, err := heir.group.Fence(ctx); err != nil {
+	for _, successor := range successors {
+		if _, err := successor.group.Fence(ctx); err != nil {
 			return false
 		}
 	}
@@ -155,36 +155,36 @@ func TestLeaderThatEndsAConnectionStays(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), realTimeout)
 	defer cancel()
 	ports := freePorts(t, 3)
-	dials, log := &keptDials{}, &lineWatch{found: make(chan struct{}, 64), line: "not confirmed dead"}
+	dials, log := &recordingDialer{}, &logLineWatcher{found: make(chan struct{}, 64), line: "not confirmed dead"}
 	logger := hclog.New(&hclog.LoggerOptions{Output: log})
-	heirs := []*Node{openSlowNode(t, 1, ports, t.TempDir(), Host{}, logger), openSlowNode(t, 2, ports, t.TempDir(), Host{}, logger)}
-	leader := openSlowNode(t, 0, ports, t.TempDir(), Host{Dial: dials.dial}, hclog.NewNullLogger())
-	defer closeSlowNodes(t, append(heirs, leader)...)
-	leadFirst(ctx, t, leader)
-	allHave(ctx, t, heirs...)
+	successors := []*Node{openSlowNode(t, 1, ports, t.TempDir(), Environment{}, logger), openSlowNode(t, 2, ports, t.TempDir(), Environment{}, logger)}
+	leader := openSlowNode(t, 0, ports, t.TempDir(), Environment{Dial: dials.dial}, hclog.NewNullLogger())
+	defer closeSlowNodes(t, append(successors, leader)...)
+	electFounder(ctx, t, leader)
+	awaitReplicated(ctx, t, successors...)
 	before := leader.group.replica.raft.CurrentTerm()
 
 	dials.closeAll()
-	for range heirs {
+	for range successors {
 		select {
 		case <-log.found:
 		case <-ctx.Done():
 			t.Fatal("the heirs did not look whether the leader is dead")
 		}
 	}
-	allHave(ctx, t, append(heirs, leader)...)
-	if now := leader.group.replica.raft.CurrentTerm(); now != before || !leader.group.replica.leads() {
+	awaitReplicated(ctx, t, append(successors, leader)...)
+	if now := leader.group.replica.raft.CurrentTerm(); now != before || !leader.group.replica.isLeader() {
 		t.Errorf("term %d became %d since a connection was closed", before, now)
 	}
 }
 
-// keptDials keeps the connections that it made.
-type keptDials struct {
+// recordingDialer keeps the connections that it made.
+type recordingDialer struct {
 	mu    sync.Mutex
 	conns []net.Conn
 }
 
-func (k *keptDials) dial(ctx context.Context, address string) (net.Conn, error) {
+func (k *recordingDialer) dial(ctx context.Context, address string) (net.Conn, error) {
 	var d net.Dialer
 	conn, err := d.DialContext(ctx, "tcp", address)
 	if err != nil {
@@ -197,7 +197,7 @@ func (k *keptDials) dial(ctx context.Context, address string) (net.Conn, error) 
 }
 
 // closeAll leaves to Raft what was closed already.
-func (k *keptDials) closeAll() {
+func (k *recordingDialer) closeAll() {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	for _, c := range k.conns {
@@ -205,13 +205,13 @@ func (k *keptDials) closeAll() {
 	}
 }
 
-// A lineWatch tells of every line of a log with something in it.
-type lineWatch struct {
+// A logLineWatcher tells of every line of a log with something in it.
+type logLineWatcher struct {
 	line  string
 	found chan struct{}
 }
 
-func (l *lineWatch) Write(p []byte) (int, error) {
+func (l *logLineWatcher) Write(p []byte) (int, error) {
 	if strings.Contains(string(p), l.line) {
 		l.found <- struct{}{}
 	}

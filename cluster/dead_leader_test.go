@@ -20,12 +20,12 @@ import (
 // slowTiming is so patient that whoever leads after seconds was told of a death.
 var slowTiming = Timing{10 * time.Minute, 10 * time.Minute, 10 * time.Minute, 50 * time.Millisecond}
 
-func inSlowWorld(t *testing.T, size int, seed uint64, f func(ctx context.Context, w *world, leader *simNode)) {
+func withSlowCluster(t *testing.T, size int, seed uint64, f func(ctx context.Context, w *testCluster, leader *simNode)) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
 		ctx, cancel := context.WithTimeout(t.Context(), 24*time.Hour)
 		defer cancel()
-		w := newDarkWorld(t, size, seed)
+		w := newStoppedCluster(t, size, seed)
 		defer w.close()
 		w.timing = slowTiming
 		for _, n := range w.nodes {
@@ -33,12 +33,12 @@ func inSlowWorld(t *testing.T, size int, seed uint64, f func(ctx context.Context
 		}
 		first := w.nodes[0] // by itself it would take more than ten minutes, which are long even here
 		w.await(ctx, "a founder", func() bool { return len(first.group().replica.servers()) > 0 })
-		if err := first.group().earlyCandidate.links.Stand(ctx); err != nil {
+		if err := first.group().failover.connections.StartElection(ctx); err != nil {
 			w.t.Fatal(err)
 		}
 		w.await(ctx, "a leader", func() bool { return w.leader() != nil })
 		w.setUpTeam(ctx, 3, nil)
-		w.settle(ctx)
+		w.healAndConverge(ctx)
 		f(ctx, w, w.awaitLeader(ctx))
 	})
 }
@@ -50,17 +50,17 @@ func (n *simNode) term() uint64 { return n.group().replica.raft.CurrentTerm() }
 func TestDeadLeaderIsReplacedAtOnce(t *testing.T) {
 	for _, size := range []int{3, 5} {
 		t.Run(fmt.Sprint(size), func(t *testing.T) {
-			inSlowWorld(t, size, 84, func(ctx context.Context, w *world, leader *simNode) {
+			withSlowCluster(t, size, 84, func(ctx context.Context, w *testCluster, leader *simNode) {
 				for range size / 2 {
 					term, died := leader.term(), time.Now()
 					leader.host.Crash()
-					w.nodes = w.others(leader)
+					w.nodes = w.nodesExcept(leader)
 					defer func(dead *simNode) { w.nodes = append(w.nodes, dead) }(leader)
 					leader = w.awaitLeader(ctx)
 					if leader != w.nodes[0] || leader.term() != term+1 || time.Since(died) > time.Second {
 						w.t.Errorf("after %s %s leads in term %d; want %s in term %d", time.Since(died), leader.name, leader.term(), w.nodes[0].name, term+1)
 					}
-					w.mustOn(ctx, leader, presence(0, "away"))
+					w.mustProposeOn(ctx, leader, setPresence(0, "away"))
 					w.await(ctx, "all to have it", func() bool { // or the first may lack it, and cannot win
 						return !slices.ContainsFunc(w.nodes, func(n *simNode) bool {
 							return n.group().replica.raft.LastIndex() < leader.group().replica.raft.LastIndex()
@@ -72,13 +72,13 @@ func TestDeadLeaderIsReplacedAtOnce(t *testing.T) {
 	}
 }
 
-// TestNewestDeathIsLookedInto: a leader that dies while the death of the one before is
+// TestLatestLeaderFailureIsInvestigated: a leader that dies while the death of the one before is
 // still being looked into, which a second connection had told of, is not forgotten.
-func TestNewestDeathIsLookedInto(t *testing.T) {
+func TestLatestLeaderFailureIsInvestigated(t *testing.T) {
 	for _, told := range [][]uint64{{2, 3}, {3, 2}, {2, 3, 2}, {3}} {
-		h := &earlyCandidate{suspicions: make(chan suspicion, 1)}
+		h := &fastFailover{suspicions: make(chan leaderSuspicion, 1)}
 		for _, term := range told {
-			h.suspect(suspicion{term: term})
+			h.queueSuspicion(leaderSuspicion{term: term})
 		}
 		if s := <-h.suspicions; s.term != 3 || len(h.suspicions) != 0 {
 			t.Errorf("told of deaths in terms %d: looks into %d, and %d more", told, s.term, len(h.suspicions))
@@ -86,13 +86,13 @@ func TestNewestDeathIsLookedInto(t *testing.T) {
 	}
 }
 
-// TestCandidateThatLacksEntriesIsFollowed: the first cannot win, since the other has more
+// TestNextCandidateRunsWhenFirstLacksEntries: the first cannot win, since the other has more
 // of the log, and the other does not wait for a heartbeat then.
-func TestCandidateThatLacksEntriesIsFollowed(t *testing.T) {
-	inSlowWorld(t, 3, 85, func(ctx context.Context, w *world, leader *simNode) {
-		others, term := w.others(leader), leader.term()
+func TestNextCandidateRunsWhenFirstLacksEntries(t *testing.T) {
+	withSlowCluster(t, 3, 85, func(ctx context.Context, w *testCluster, leader *simNode) {
+		others, term := w.nodesExcept(leader), leader.term()
 		w.net.CutOneWay(leader.name, others[0].name)
-		w.mustOn(ctx, leader, presence(0, "away"))
+		w.mustProposeOn(ctx, leader, setPresence(0, "away"))
 		w.await(ctx, "the other to have it", func() bool {
 			return others[1].group().replica.raft.LastIndex() == leader.group().replica.raft.LastIndex()
 		})
@@ -110,28 +110,28 @@ func TestCandidateThatLacksEntriesIsFollowed(t *testing.T) {
 	})
 }
 
-// TestCandidateStandsForNothingElse than a refusal by the leader of its term, and once.
-func TestCandidateStandsForNothingElse(t *testing.T) {
-	inSlowWorld(t, 3, 86, func(ctx context.Context, w *world, leader *simNode) {
-		others := w.others(leader)
+// TestFastFailoverNeedsADeadLeader than a refusal by the leader of its term, and once.
+func TestFastFailoverNeedsADeadLeader(t *testing.T) {
+	withSlowCluster(t, 3, 86, func(ctx context.Context, w *testCluster, leader *simNode) {
+		others := w.nodesExcept(leader)
 		var stood, probed atomic.Int64
-		told := func(on *simNode, lost string, answer error) (int64, int64) {
+		told := func(on *simNode, lost string, response error) (int64, int64) {
 			stood.Store(0)
 			probed.Store(0)
-			h := on.group().earlyCandidate
-			h.links.Probe = func(_ context.Context, address string) error {
+			h := on.group().failover
+			h.connections.Probe = func(_ context.Context, address string) error {
 				if address != leader.name {
 					t.Errorf("looked at %s, the leader is %s", address, leader.name)
 				}
 				probed.Add(1)
-				return answer
+				return response
 			}
-			h.links.Stand = func(context.Context) error { stood.Add(1); return nil }
-			h.lost(lost)
+			h.connections.StartElection = func(context.Context) error { stood.Add(1); return nil }
+			h.onConnectionLost(lost)
 			sleep(ctx, 5*time.Second)
 			return probed.Load(), stood.Load()
 		}
-		refused := fmt.Errorf("probe: %w", os.NewSyscallError("connect", syscall.ECONNREFUSED))
+		rejected := fmt.Errorf("probe: %w", os.NewSyscallError("connect", syscall.ECONNREFUSED))
 		for _, c := range []struct {
 			name           string
 			on             *simNode
@@ -139,16 +139,16 @@ func TestCandidateStandsForNothingElse(t *testing.T) {
 			answer         error
 			probed, stands int64
 		}{
-			{"the port is open", others[0], leader.name, nil, probes, 0},
+			{"the port is open", others[0], leader.name, nil, probeCount, 0},
 			{"time-out", others[0], leader.name, context.DeadlineExceeded, 1, 0},
 			{"reset", others[0], leader.name, syscall.ECONNRESET, 1, 0},
 			{"no route", others[0], leader.name, syscall.EHOSTUNREACH, 1, 0},
-			{"another follower is lost", others[0], others[1].name, refused, 0, 0},
-			{"the leader itself is told", leader, leader.name, refused, 0, 0},
-			{"the leader loses a follower", leader, others[0].name, refused, 0, 0},
-			{"dead", others[0], leader.name, refused, 1, 1},
-			{"dead, told again in the same term", others[0], leader.name, refused, 0, 0},
-			{"dead, the second candidate", others[1], leader.name, refused, 1, 1},
+			{"another follower is lost", others[0], others[1].name, rejected, 0, 0},
+			{"the leader itself is told", leader, leader.name, rejected, 0, 0},
+			{"the leader loses a follower", leader, others[0].name, rejected, 0, 0},
+			{"dead", others[0], leader.name, rejected, 1, 1},
+			{"dead, told again in the same term", others[0], leader.name, rejected, 0, 0},
+			{"dead, the second candidate", others[1], leader.name, rejected, 1, 1},
 		} {
 			if probed, stands := told(c.on, c.lost, c.answer); probed != c.probed || stands != c.stands {
 				t.Errorf("%s: looked %d times and stood %d times, want %d and %d", c.name, probed, stands, c.probed, c.stands)
@@ -157,13 +157,13 @@ func TestCandidateStandsForNothingElse(t *testing.T) {
 	})
 }
 
-// TestCandidateOfAnOlderTerm: while it looked, leadership was handed over.
-func TestCandidateOfAnOlderTerm(t *testing.T) {
-	inSlowWorld(t, 3, 87, func(ctx context.Context, w *world, leader *simNode) {
+// TestFastFailoverIgnoresOlderTerm: while it looked, leadership was handed over.
+func TestFastFailoverIgnoresOlderTerm(t *testing.T) {
+	withSlowCluster(t, 3, 87, func(ctx context.Context, w *testCluster, leader *simNode) {
 		var looked atomic.Bool // later ones are of the world's end
-		for _, n := range w.others(leader) {
-			h := n.group().earlyCandidate
-			h.links.Probe = func(context.Context, string) error {
+		for _, n := range w.nodesExcept(leader) {
+			h := n.group().failover
+			h.connections.Probe = func(context.Context, string) error {
 				if looked.Swap(true) {
 					return nil
 				}
@@ -173,13 +173,13 @@ func TestCandidateOfAnOlderTerm(t *testing.T) {
 				w.awaitLeader(ctx, leader)
 				return syscall.ECONNREFUSED
 			}
-			h.links.Stand = func(context.Context) error {
+			h.connections.StartElection = func(context.Context) error {
 				t.Errorf("%s stands against a leader that has followed", n.name)
 				return nil
 			}
 		}
 		term := leader.term()
-		w.others(leader)[1].group().earlyCandidate.lost(leader.name)
+		w.nodesExcept(leader)[1].group().failover.onConnectionLost(leader.name)
 		next := w.awaitLeader(ctx, leader)
 		sleep(ctx, 5*time.Second)
 		if w.leader() != next || next.term() != term+1 {
@@ -188,51 +188,51 @@ func TestCandidateOfAnOlderTerm(t *testing.T) {
 	})
 }
 
-// TestMistakeCostsOneElection: both followers are made to believe that the leader is
+// TestFalseSuspicionCostsOneElection: both followers are made to believe that the leader is
 // dead while it lives. It is deposed once, and nothing is lost.
-func TestMistakeCostsOneElection(t *testing.T) {
-	inSlowWorld(t, 3, 88, func(ctx context.Context, w *world, leader *simNode) {
+func TestFalseSuspicionCostsOneElection(t *testing.T) {
+	withSlowCluster(t, 3, 88, func(ctx context.Context, w *testCluster, leader *simNode) {
 		term := leader.term()
-		for _, n := range w.others(leader) {
-			n.group().earlyCandidate.links.Probe = func(context.Context, string) error { return syscall.ECONNREFUSED }
-			n.group().earlyCandidate.lost(leader.name)
+		for _, n := range w.nodesExcept(leader) {
+			n.group().failover.connections.Probe = func(context.Context, string) error { return syscall.ECONNREFUSED }
+			n.group().failover.onConnectionLost(leader.name)
 		}
 		next := w.awaitLeader(ctx, leader)
-		w.mustOn(ctx, leader, presence(0, "away"))
+		w.mustProposeOn(ctx, leader, setPresence(0, "away"))
 		sleep(ctx, 5*time.Second)
-		if w.leader() != next || next.term() != term+1 || next != w.others(leader)[0] {
+		if w.leader() != next || next.term() != term+1 || next != w.nodesExcept(leader)[0] {
 			t.Errorf("%s leads in term %d after one mistake in term %d", next.name, next.term(), term)
 		}
-		w.settle(ctx)
+		w.healAndConverge(ctx)
 	})
 }
 
-// TestPlaceOfACandidate among the voters that may follow.
-func TestPlaceOfACandidate(t *testing.T) {
+// TestCandidateRank among the voters that may follow.
+func TestCandidateRank(t *testing.T) {
 	servers := []raft.Server{{ID: "d"}, {ID: "b", Suffrage: raft.Nonvoter}, {ID: "c"}, {ID: "a"}, {ID: "e"}}
 	for id, want := range map[raft.ServerID]int{"d": 1, "c": 0, "e": 2} {
-		if place, voter := placeAmong(servers, id, "a"); place != want || !voter {
+		if place, voter := candidateRank(servers, id, "a"); place != want || !voter {
 			t.Errorf("%s: place %d, voter %t; want place %d", id, place, voter, want)
 		}
 	}
 	for _, id := range []raft.ServerID{"b", "z"} {
-		if _, voter := placeAmong(servers, id, "a"); voter {
+		if _, voter := candidateRank(servers, id, "a"); voter {
 			t.Errorf("%s may stand and is no voter", id)
 		}
 	}
 }
 
-// TestStandGivesUp when Raft is busy for too long, or the node stops.
-func TestStandGivesUp(t *testing.T) {
+// TestStartElectionTimesOut when Raft is busy for too long, or the node stops.
+func TestStartElectionTimesOut(t *testing.T) {
 	done := make(chan struct{})
 	b := newRequestFilter(wire.Transport{}, nil, nil, nil, done)
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
-	if err := b.stand(ctx); !errors.Is(err, context.Canceled) {
+	if err := b.startElection(ctx); !errors.Is(err, context.Canceled) {
 		t.Errorf("busy: %v", err)
 	}
 	close(done)
-	if err := b.stand(t.Context()); !errors.Is(err, errStopping) {
+	if err := b.startElection(t.Context()); !errors.Is(err, errStopping) {
 		t.Errorf("stopping: %v", err)
 	}
 }

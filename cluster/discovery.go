@@ -39,41 +39,41 @@ const remedyAfter = 15 * time.Second
 // bootstraps. An address that drops packets takes ten seconds to fail.
 const firstJoinTimeout = 3 * time.Second
 
-func discover(n *Node) (*discovery, error) {
+func startDiscovery(n *Node) (*discovery, error) {
 	d := &discovery{node: n}
 	o := n.options.Gossip
 	if o == nil {
 		return d, nil
 	}
 	g, err := gossip.Start(gossip.Options{
-		NodeID: string(n.options.Self.ID), Bind: o.Bind, Advertise: o.Advertise, Join: o.Join, Guess: d.guesses,
+		NodeID: string(n.options.Self.ID), Bind: o.Bind, Advertise: o.Advertise, Join: o.Join, Guess: d.guessGossipAddresses,
 		Label: o.Label, Keys: o.Keys, Meta: d.meta(), Logger: n.options.Logger.Named("gossip"),
 	})
 	if err != nil {
 		return nil, fmt.Errorf("start gossip: %w", err)
 	}
 	d.gossip = g
-	n.group.Members.suggest(d.suggestions)
-	n.group.Members.where.rumours.peers.Store(g)
-	n.running.Go(d.keepMeta)
+	n.group.Members.setHintSource(d.suggestions)
+	n.group.Members.addresses.gossipHints.peers.Store(g)
+	n.running.Go(d.publishMeta)
 	return d, nil
 }
 
-// guesses returns the hosts of responding members with this node's gossip port, since most
+// guessGossipAddresses returns the hosts of responding members with this node's gossip port, since most
 // clusters use one port everywhere. Unverified addresses are left out: they may now belong to
 // another cluster, and gossip would merge the two.
-func (d *discovery) guesses() []string {
+func (d *discovery) guessGossipAddresses() []string {
 	n := d.node
 	_, port, err := net.SplitHostPort(cmp.Or(n.options.Gossip.Advertise, n.options.Gossip.Bind))
 	if err != nil {
 		return nil
 	}
-	addresses := n.group.Members.where.everywhere()
+	addresses := n.group.Members.addresses.allAddresses()
 	found := make([]string, len(addresses))
 	var asking sync.WaitGroup
 	for i, address := range addresses {
 		asking.Go(func() {
-			s, err := askStats(n.ctx, n.pool.Call, n.group.id, address)
+			s, err := requestStats(n.ctx, n.pool.Call, n.group.id, address)
 			if host, _, errHost := net.SplitHostPort(address); err == nil && errHost == nil && s.ClusterID == n.disk.ClusterID() {
 				found[i] = net.JoinHostPort(host, port)
 			}
@@ -86,18 +86,18 @@ func (d *discovery) guesses() []string {
 
 // SetGossipKeys changes the gossip keys of a running node; see gossip.Gossip.SetKeys.
 func SetGossipKeys(n *Node, k gossip.Keys) error {
-	if !n.peers.enabled() {
+	if !n.discovery.enabled() {
 		return nil
 	}
-	return n.peers.gossip.SetKeys(k)
+	return n.discovery.gossip.SetKeys(k)
 }
 
 // GossipAddresses returns the gossip addresses of the running nodes, including n.
 func GossipAddresses(n *Node) []string {
-	if !n.peers.enabled() {
+	if !n.discovery.enabled() {
 		return nil
 	}
-	return gossip.Addresses(n.peers.gossip)
+	return gossip.Addresses(n.discovery.gossip)
 }
 
 func (d *discovery) enabled() bool { return d.gossip != nil }
@@ -114,13 +114,13 @@ func (d *discovery) meta() gossip.Meta {
 	return gossip.Meta{
 		ID: string(self.ID), ClusterAddr: self.Cluster, HTTPAddr: self.HTTP,
 		Expect: bootstrap.Expect, Joining: bootstrap.Expect == 0 && len(bootstrap.InitialVoters) == 0,
-		Founder:   bootstrap.founder() == string(self.ID),
+		Founder:   bootstrap.founderID() == string(self.ID),
 		ClusterID: d.node.disk.ClusterID(), HasState: d.node.group.replica.raft.LastIndex() > 0,
 	}
 }
 
-// keepMeta publishes changes to this node's metadata.
-func (d *discovery) keepMeta() {
+// publishMeta publishes changes to this node's metadata.
+func (d *discovery) publishMeta() {
 	for d.node.ctx.Err() == nil {
 		if err := d.gossip.SetMeta(d.meta()); err != nil {
 			d.node.options.Logger.Error("failed to publish gossip metadata", "error", err)
@@ -130,17 +130,17 @@ func (d *discovery) keepMeta() {
 }
 
 // suggestions returns all other nodes visible in gossip.
-func (d *discovery) suggestions() []suggestion {
-	var list []suggestion
+func (d *discovery) suggestions() []nodeHint {
+	var list []nodeHint
 	for _, m := range d.gossip.Peers() {
 		if m.ClusterAddr != "" {
-			list = append(list, suggestion{m.ID, m.ClusterAddr})
+			list = append(list, nodeHint{m.ID, m.ClusterAddr})
 		}
 	}
 	return list
 }
 
-func (d *discovery) mayBootstrap(expect int) ([]Voter, string) {
+func (d *discovery) bootstrapVoters(expect int) ([]Voter, string) {
 	if expect == 1 && !d.awaitFirstJoin() {
 		return nil, "the node is stopping"
 	}
@@ -161,9 +161,9 @@ func (d *discovery) mayBootstrap(expect int) ([]Voter, string) {
 	return voters, ""
 }
 
-// mayBootstrapAlone returns voters, which lists only this node, unless gossip shows another node
+// soleBootstrapVoter returns voters, which lists only this node, unless gossip shows another node
 // that creates a cluster.
-func (d *discovery) mayBootstrapAlone(voters []Voter) ([]Voter, string) {
+func (d *discovery) soleBootstrapVoter(voters []Voter) ([]Voter, string) {
 	if !d.awaitFirstJoin() {
 		return nil, "the node is stopping"
 	}
@@ -178,7 +178,7 @@ func (d *discovery) mayBootstrapAlone(voters []Voter) ([]Voter, string) {
 // the other. It returns false if the node is stopping.
 func (d *discovery) awaitFirstJoin() bool {
 	select {
-	case <-gossip.Tried(d.gossip):
+	case <-gossip.FirstJoinDone(d.gossip):
 	case <-time.After(firstJoinTimeout):
 	case <-d.node.ctx.Done():
 	}

@@ -42,53 +42,53 @@ func (p SpacePolicy) withDefaults() SpacePolicy {
 	return p
 }
 
-// soft returns the free space that a volume of the given size needs.
-func (p SpacePolicy) soft(total uint64) uint64 {
+// requiredFreeBytes returns the free space that a volume of the given size needs.
+func (p SpacePolicy) requiredFreeBytes(total uint64) uint64 {
 	return min(p.SoftBytes, total/100*p.SoftPercent)
 }
 
-// full reports whether a volume is full. To avoid flapping, a full volume stays full until it
+// isFull reports whether a volume is full. To avoid flapping, a full volume stays full until it
 // has space for the reserve and a margin.
-func (p SpacePolicy) full(s storage.Space, was bool) bool {
+func (p SpacePolicy) isFull(s storage.Space, was bool) bool {
 	if !s.Known {
 		return false
 	}
-	soft := p.soft(s.Total)
+	soft := p.requiredFreeBytes(s.Total)
 	if was {
 		return s.Free < soft+soft/10+p.ReserveBytes
 	}
 	return s.Free < soft
 }
 
-// A spaceWatch rejects work before a disk is completely full, because a failed write stops the
-// node (storage.Guard). A leader with a full disk transfers leadership. If no quorum has space,
+// A diskSpaceMonitor rejects work before a disk is completely full, because a failed write stops the
+// node (storage.FailStopGuard). A leader with a full disk transfers leadership. If no quorum has space,
 // the leader accepts only vital commands (fsm.Vital), such as operator commands, presence and
 // closing.
-type spaceWatch struct {
+type diskSpaceMonitor struct {
 	disk     *storage.Disk
 	reserve  *storage.Reserve // nil: none
 	policy   atomic.Pointer[SpacePolicy]
 	replica  *replica
 	peers    *peerClient
-	handover *handover
+	transfer *leadershipTransfer
 	logger   hclog.Logger
 
-	full    atomic.Bool                   // this node's disk
-	volume  atomic.Pointer[storage.Space] // the latest reading
-	crowded atomic.Bool                   // on the leader: no quorum has space
+	full             atomic.Bool                   // this node's disk
+	volume           atomic.Pointer[storage.Space] // the latest reading
+	quorumLacksSpace atomic.Bool                   // on the leader: no quorum has space
 }
 
-func newSpaceWatch(o GroupOptions, r *replica, peers *peerClient, h *handover) *spaceWatch {
-	w := &spaceWatch{disk: o.Disk, replica: r, peers: peers, handover: h, logger: o.Logger}
-	w.follow(o.Upkeep.Space)
+func newDiskSpaceMonitor(o GroupOptions, r *replica, peers *peerClient, h *leadershipTransfer) *diskSpaceMonitor {
+	w := &diskSpaceMonitor{disk: o.Disk, replica: r, peers: peers, transfer: h, logger: o.Logger}
+	w.setPolicy(o.Upkeep.Space)
 	if o.Upkeep.Space.ReserveBytes > 0 {
 		w.reserve = o.Disk.Reserve(o.Upkeep.Space.ReserveBytes)
 	}
 	return w
 }
 
-// follow applies a new policy. The reserve keeps its size.
-func (w *spaceWatch) follow(p SpacePolicy) {
+// setPolicy applies a new policy. The reserve keeps its size.
+func (w *diskSpaceMonitor) setPolicy(p SpacePolicy) {
 	p = p.withDefaults()
 	w.policy.Store(&p)
 }
@@ -104,34 +104,34 @@ const (
 )
 
 // run loops until ctx ends.
-func (w *spaceWatch) run(ctx context.Context) {
+func (w *diskSpaceMonitor) run(ctx context.Context) {
 	for ctx.Err() == nil {
-		if err := w.look(); err != nil {
+		if err := w.checkFreeSpace(); err != nil {
 			w.logger.Warn("failed to read free disk space", "error", err)
 		}
-		if w.replica.leads() {
-			w.lead(ctx)
+		if w.replica.isLeader() {
+			w.handleFullDisksAsLeader(ctx)
 		} else {
-			w.crowded.Store(false)
+			w.quorumLacksSpace.Store(false)
 		}
 		sleep(ctx, w.policy.Load().Every)
 	}
 }
 
-// look reads the free space and allocates or releases the reserve.
-func (w *spaceWatch) look() error {
+// checkFreeSpace reads the free space and allocates or releases the reserve.
+func (w *diskSpaceMonitor) checkFreeSpace() error {
 	s, err := w.disk.Space()
 	if err != nil || !s.Known {
 		return err
 	}
 	policy, was := w.policy.Load(), w.full.Load()
-	full := policy.full(s, was)
+	full := policy.isFull(s, was)
 	w.volume.Store(&s)
 	w.full.Store(full)
 	switch {
 	case full && !was:
 		w.logger.Error("disk is nearly full: free up space; new work is rejected unless a quorum of nodes has space",
-			"free_bytes", s.Free, "needed_bytes", policy.soft(s.Total))
+			"free_bytes", s.Free, "needed_bytes", policy.requiredFreeBytes(s.Total))
 	case was && !full:
 		w.logger.Info("disk has enough free space again", "free_bytes", s.Free)
 	}
@@ -140,38 +140,38 @@ func (w *spaceWatch) look() error {
 		return nil
 	case full:
 		return w.reserve.Release()
-	case !w.reserve.Held() && s.Free > policy.ReserveBytes+2*policy.soft(s.Total):
-		return w.reserve.Hold()
+	case !w.reserve.Held() && s.Free > policy.ReserveBytes+2*policy.requiredFreeBytes(s.Total):
+		return w.reserve.Allocate()
 	}
 	return nil
 }
 
-// lead handles full disks on the leader.
-func (w *spaceWatch) lead(ctx context.Context) {
+// handleFullDisksAsLeader handles full disks on the leader.
+func (w *diskSpaceMonitor) handleFullDisksAsLeader(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, max(w.policy.Load().Every, statsTimeout))
 	defer cancel()
 	if !w.full.Load() {
-		w.crowded.Store(!w.majorityHasRoom(ctx))
+		w.quorumLacksSpace.Store(!w.quorumHasSpace(ctx))
 		return
 	}
-	w.crowded.Store(true)
-	err := w.handover.transfer(ctx, func(r report) bool { return !r.stats.More.DiskFull })
+	w.quorumLacksSpace.Store(true)
+	err := w.transfer.transfer(ctx, func(r voterStats) bool { return !r.stats.Member.DiskFull })
 	if err != nil && !errors.Is(err, ErrNoSuccessor) && ctx.Err() == nil {
 		w.logger.Warn("leader's disk is full and leadership transfer failed", "error", err)
 	}
 }
 
-// majorityHasRoom reports whether a quorum has disk space. Unreachable nodes do not count as
+// quorumHasSpace reports whether a quorum has disk space. Unreachable nodes do not count as
 // full.
-func (w *spaceWatch) majorityHasRoom(ctx context.Context) bool {
-	answers, asked, voters := w.peers.voters(ctx)
+func (w *diskSpaceMonitor) quorumHasSpace(ctx context.Context) bool {
+	responses, asked, voters := w.peers.pollVoters(ctx)
 	room, full := 1, 0
 	for range asked {
 		select {
-		case r := <-answers:
+		case r := <-responses:
 			switch {
 			case r.err != nil:
-			case r.stats.More.DiskFull:
+			case r.stats.Member.DiskFull:
 				full++
 			default:
 				room++
@@ -187,10 +187,10 @@ func (w *spaceWatch) majorityHasRoom(ctx context.Context) bool {
 func Cramped(g *Group) bool {
 	w := g.overview.space
 	s, err := w.disk.Space()
-	return err == nil && s.Known && s.Free < w.policy.Load().soft(s.Total)/2
+	return err == nil && s.Known && s.Free < w.policy.Load().requiredFreeBytes(s.Total)/2
 }
 
-func (w *spaceWatch) room() DiskRoom {
+func (w *diskSpaceMonitor) diskUsage() DiskRoom {
 	room := DiskRoom{DiskFull: w.full.Load(), SyncUs: w.disk.SyncTime().Microseconds()}
 	if volume := w.volume.Load(); volume != nil {
 		room.DiskFree, room.DiskTotal = volume.Free, volume.Total
@@ -198,43 +198,43 @@ func (w *spaceWatch) room() DiskRoom {
 	return room
 }
 
-func (w *spaceWatch) check() Check {
-	c := Check{diskCheck, !w.full.Load(), fmt.Sprintf("%d MiB free", w.room().DiskFree>>20)}
+func (w *diskSpaceMonitor) healthCheck() Check {
+	c := Check{diskCheck, !w.full.Load(), fmt.Sprintf("%d MiB free", w.diskUsage().DiskFree>>20)}
 	if !c.OK {
 		c.Detail += "; nearly full: free up space on the data volume"
 	}
 	return c
 }
 
-// admit returns the items that are appended now, and marks the positions of the rejected
+// admitItems returns the items that are appended now, and marks the positions of the rejected
 // ones. behind marks the items that continue a sequence; nil means that none does.
 //
 // Invariant: after a rejected item, nothing else of its sequence takes effect, or a retry
 // would apply the sequence out of order. A repeated item has no effect, so it may pass.
-func (w *spaceWatch) admit(items []fsm.Item, behind []bool, view func() *store.State) (admitted []fsm.Item, refused []bool) {
-	if !w.crowded.Load() || len(items) == 0 {
+func (w *diskSpaceMonitor) admitItems(items []fsm.Item, behind []bool, view func() *store.State) (admitted []fsm.Item, rejected []bool) {
+	if !w.quorumLacksSpace.Load() || len(items) == 0 {
 		return items, nil
 	}
 	s, blocked := view(), false
-	refused = make([]bool, len(items))
+	rejected = make([]bool, len(items))
 	for i, it := range items {
 		blocked = blocked && behind != nil && behind[i]
 		if fsm.Repeated(s, it) || !blocked && fsm.Vital(it) {
 			admitted = append(admitted, it)
 		} else {
-			refused[i], blocked = true, true
+			rejected[i], blocked = true, true
 		}
 	}
-	return admitted, refused
+	return admitted, rejected
 }
 
-// merge interleaves the outcomes of admitted items with rejections for the others.
-func merge(outcomes []store.Outcome, refused []bool) []store.Outcome {
-	if refused == nil {
+// mergeDiskFullRejections interleaves the outcomes of admitted items with rejections for the others.
+func mergeDiskFullRejections(outcomes []store.Outcome, rejected []bool) []store.Outcome {
+	if rejected == nil {
 		return outcomes
 	}
-	all := make([]store.Outcome, 0, len(refused))
-	for _, no := range refused {
+	all := make([]store.Outcome, 0, len(rejected))
+	for _, no := range rejected {
 		if no {
 			all = append(all, store.Outcome{Rejection: &store.Rejection{Reason: reasonDiskFull, Detail: diskFullText}})
 			continue

@@ -14,7 +14,7 @@ import (
 
 var (
 	fullDisk  = storage.Space{Free: 1 << 20, Total: 100 << 30, Known: true}
-	roomyDisk = storage.Space{Free: 50 << 30, Total: 100 << 30, Known: true}
+	emptyDisk = storage.Space{Free: 50 << 30, Total: 100 << 30, Known: true}
 )
 
 func TestSpacePolicy(t *testing.T) {
@@ -32,21 +32,21 @@ func TestSpacePolicy(t *testing.T) {
 		"just above again":            {storage.Space{Free: 520 << 20, Total: 1 << 40, Known: true}, true, true},
 		"room for the reserve again":  {storage.Space{Free: 700 << 20, Total: 1 << 40, Known: true}, true, false},
 	} {
-		if got := p.full(test.space, test.was); got != test.want {
+		if got := p.isFull(test.space, test.was); got != test.want {
 			t.Errorf("%s: %v, want %v", name, got, test.want)
 		}
 	}
 }
 
-// TestFullLeaderHandsOver to a node with room, and work goes on.
-func TestFullLeaderHandsOver(t *testing.T) {
-	inWorld(t, 71, func(ctx context.Context, t *testing.T, w *world, leader *simNode) {
+// TestLeaderWithFullDiskTransfersLeadership to a node with room, and work goes on.
+func TestLeaderWithFullDiskTransfersLeadership(t *testing.T) {
+	withCluster(t, 71, func(ctx context.Context, t *testing.T, w *testCluster, leader *simNode) {
 		leader.disk.SetSpace(fullDisk)
 		w.await(ctx, "another leader", func() bool {
 			next := w.awaitLeader(ctx)
 			return next != leader
 		})
-		outcome, failed := propose(ctx, leader, 5*time.Second, open("through-the-full-one"), "k")
+		outcome, failed := propose(ctx, leader, 5*time.Second, openConversation("through-the-full-one"), "k")
 		if failed != nil || outcome.Rejection != nil {
 			t.Errorf("work through the full node: %v %v", failed, outcome.Rejection)
 		}
@@ -61,14 +61,14 @@ func TestFullLeaderHandsOver(t *testing.T) {
 	})
 }
 
-// TestNoMajorityHasRoom: new work is refused through every node, for sure; what is
+// TestWritesAreRejectedWhenQuorumDisksAreFull: new work is refused through every node, for sure; what is
 // vital and what was done before goes on; with room, all does.
-func TestNoMajorityHasRoom(t *testing.T) {
-	inWorld(t, 72, func(ctx context.Context, t *testing.T, w *world, leader *simNode) {
+func TestWritesAreRejectedWhenQuorumDisksAreFull(t *testing.T) {
+	withCluster(t, 72, func(ctx context.Context, t *testing.T, w *testCluster, leader *simNode) {
 		ctx, cancel := context.WithTimeout(ctx, time.Minute)
 		defer cancel()
-		w.must(ctx, open("before"))
-		done, failed := propose(ctx, leader, 5*time.Second, open("done"), "its key")
+		w.mustPropose(ctx, openConversation("before"))
+		done, failed := propose(ctx, leader, 5*time.Second, openConversation("done"), "its key")
 		if failed != nil {
 			t.Fatal(failed)
 		}
@@ -80,7 +80,7 @@ func TestNoMajorityHasRoom(t *testing.T) {
 			w.await(ctx, "work to be refused by "+n.name, func() bool {
 				tries++ // under a key of its own each: a known one would be answered
 				id := fmt.Sprintf("new-%s-%d", n.name, tries)
-				_, failed := propose(ctx, n, 5*time.Second, open(store.ConversationID(id)), id)
+				_, failed := propose(ctx, n, 5*time.Second, openConversation(store.ConversationID(id)), id)
 				if failed == nil {
 					return false
 				}
@@ -91,13 +91,13 @@ func TestNoMajorityHasRoom(t *testing.T) {
 			})
 			for key, c := range map[string]fsm.Command{
 				"close " + n.name: fsm.CloseConversation{Conversation: "before"},
-				"away " + n.name:  fsm.PutPresence{Agent: agentCalled(0), Status: "unavailable"},
+				"away " + n.name:  fsm.PutPresence{Agent: agentID(0), Status: "unavailable"},
 			} {
 				if _, failed := propose(ctx, n, 5*time.Second, c, key); failed != nil {
 					t.Errorf("%s through %s: %v", key, n.name, failed)
 				}
 			}
-			again, failed := propose(ctx, n, 5*time.Second, open("done"), "its key")
+			again, failed := propose(ctx, n, 5*time.Second, openConversation("done"), "its key")
 			if failed != nil || !again.Replayed || again.Seq != done.Seq {
 				t.Errorf("a retry of what was done, through %s: %+v %v", n.name, again, failed)
 			}
@@ -106,10 +106,10 @@ func TestNoMajorityHasRoom(t *testing.T) {
 			}
 		}
 		for _, n := range w.nodes {
-			n.disk.SetSpace(roomyDisk)
+			n.disk.SetSpace(emptyDisk)
 		}
 		w.await(ctx, "work to go on", func() bool {
-			_, failed := propose(ctx, w.nodes[0], 5*time.Second, open("after"), "after")
+			_, failed := propose(ctx, w.nodes[0], 5*time.Second, openConversation("after"), "after")
 			return failed == nil
 		})
 	})
@@ -118,9 +118,9 @@ func TestNoMajorityHasRoom(t *testing.T) {
 // TestFullDiskKeepsTheOrder: behind an item that is rejected for space, a vital item of the same
 // sequence is rejected too, so a retry applies both in order. Other sequences are not affected.
 func TestFullDiskKeepsTheOrder(t *testing.T) {
-	inWorld(t, 73, func(ctx context.Context, t *testing.T, w *world, leader *simNode) {
-		w.must(ctx, open("c"))
-		w.must(ctx, fsm.CloseConversation{Conversation: "c"})
+	withCluster(t, 73, func(ctx context.Context, t *testing.T, w *testCluster, leader *simNode) {
+		w.mustPropose(ctx, openConversation("c"))
+		w.mustPropose(ctx, fsm.CloseConversation{Conversation: "c"})
 		setSpace := func(space storage.Space) {
 			for _, n := range w.nodes {
 				n.disk.SetSpace(space)
@@ -129,26 +129,26 @@ func TestFullDiskKeepsTheOrder(t *testing.T) {
 		}
 		for _, n := range w.nodes {
 			items := []fsm.Item{
-				itemOf(presence(0, "away"), n.name+"away"),
-				itemOf(fsm.ReopenConversation{Conversation: "c"}, n.name+"reopen"),
-				itemOf(fsm.CloseConversation{Conversation: "c"}, n.name+"close"),
-				itemOf(presence(0, "away"), n.name+"away"),
+				newItem(setPresence(0, "away"), n.name+"away"),
+				newItem(fsm.ReopenConversation{Conversation: "c"}, n.name+"reopen"),
+				newItem(fsm.CloseConversation{Conversation: "c"}, n.name+"close"),
+				newItem(setPresence(0, "away"), n.name+"away"),
 			}
 			setSpace(fullDisk)
-			if got, want := resultsOf(ctx, n, items[:3]), []string{"ok", CodeDiskFull, CodeDiskFull}; !slices.Equal(got, want) {
+			if got, want := proposeAllInOrder(ctx, n, items[:3]), []string{"ok", CodeDiskFull, CodeDiskFull}; !slices.Equal(got, want) {
 				t.Errorf("through %s: %q, want %q", n.name, got, want)
 			}
 			space := w.awaitLeader(ctx).group().overview.space
-			other := itemOf(presence(1, "away"), "another sequence")
-			_, refused := space.admit(append(items, other), []bool{false, true, true, true, false}, w.leader().group().Latest)
-			if want := []bool{false, true, true, false, false}; !slices.Equal(refused, want) {
-				t.Errorf("with a repeated item and another sequence, %v are rejected, want %v", refused, want)
+			other := newItem(setPresence(1, "away"), "another sequence")
+			_, rejected := space.admitItems(append(items, other), []bool{false, true, true, true, false}, w.leader().group().Latest)
+			if want := []bool{false, true, true, false, false}; !slices.Equal(rejected, want) {
+				t.Errorf("with a repeated item and another sequence, %v are rejected, want %v", rejected, want)
 			}
-			setSpace(roomyDisk)
-			if got, want := resultsOf(ctx, n, items[:3]), []string{"ok", "ok", "ok"}; !slices.Equal(got, want) {
+			setSpace(emptyDisk)
+			if got, want := proposeAllInOrder(ctx, n, items[:3]), []string{"ok", "ok", "ok"}; !slices.Equal(got, want) {
 				t.Errorf("again through %s: %q, want %q", n.name, got, want)
 			}
-			if c, _ := w.settle(ctx).Conversations.ByID("c"); c.Status != store.StatusClosed {
+			if c, _ := w.healAndConverge(ctx).Conversations.ByID("c"); c.Status != store.StatusClosed {
 				t.Errorf("through %s: the conversation is not closed", n.name)
 			}
 		}

@@ -9,121 +9,121 @@ import (
 )
 
 const (
-	// tripsCounted is the number of recent round trips whose minimum estimates a node's
+	// rttSampleCount is the number of recent round trips whose minimum estimates a node's
 	// distance. Load can only lengthen a round trip.
-	tripsCounted = 12
+	rttSampleCount = 12
 
-	// slowFor is the window over which the slowest round trip is taken.
-	slowFor = time.Minute
+	// slowestRTTWindow is the window over which the slowest round trip is taken.
+	slowestRTTWindow = time.Minute
 
-	// maxTrips limits the samples kept per node.
-	maxTrips = 128
+	// maxRTTSamples limits the samples kept per node.
+	maxRTTSamples = 128
 
-	// farTrip is the round-trip time from which a node counts as being in another site.
-	farTrip = 10 * time.Millisecond
+	// remoteRTT is the round-trip time from which a node counts as being in another site.
+	remoteRTT = 10 * time.Millisecond
 )
 
-// distances records round-trip times to the other nodes.
-type distances struct {
-	mu sync.Mutex
-	to map[string][]trip
+// rttTracker records round-trip times to the other nodes.
+type rttTracker struct {
+	mu      sync.Mutex
+	samples map[string][]rttSample
 }
 
-type trip struct {
+type rttSample struct {
 	at      time.Time
 	took    time.Duration
 	opening bool // includes connection setup; counts only until there is another sample
 }
 
-func (d *distances) note(id string, took time.Duration) {
+func (d *rttTracker) recordRTT(id string, took time.Duration) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	if d.to == nil {
-		d.to = map[string][]trip{}
+	if d.samples == nil {
+		d.samples = map[string][]rttSample{}
 	}
-	list := append(d.to[id], trip{time.Now(), took, len(d.to[id]) == 0})
+	list := append(d.samples[id], rttSample{time.Now(), took, len(d.samples[id]) == 0})
 	old := 0
 	if len(list) > 1 && list[0].opening {
 		old = 1
 	}
-	for len(list)-old > maxTrips || len(list)-old > tripsCounted && time.Since(list[old].at) > slowFor {
+	for len(list)-old > maxRTTSamples || len(list)-old > rttSampleCount && time.Since(list[old].at) > slowestRTTWindow {
 		old++
 	}
-	d.to[id] = slices.Clone(list[old:])
+	d.samples[id] = slices.Clone(list[old:])
 }
 
-// of returns the round-trip time to a node, or 0 if unknown.
-func (d *distances) of(id string) time.Duration {
+// rtt returns the round-trip time to a node, or 0 if unknown.
+func (d *rttTracker) rtt(id string) time.Duration {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	list := d.to[id]
+	list := d.samples[id]
 	if len(list) == 0 {
 		return 0
 	}
-	return slices.MinFunc(list[max(0, len(list)-tripsCounted):], byLength).took
+	return slices.MinFunc(list[max(0, len(list)-rttSampleCount):], compareRTT).took
 }
 
-// sure is like of, but returns 0 until the node has responded more than once.
-func (d *distances) sure(id string) time.Duration {
+// confirmedRTT is like of, but returns 0 until the node has responded more than once.
+func (d *rttTracker) confirmedRTT(id string) time.Duration {
 	d.mu.Lock()
-	once := len(d.to[id]) == 1 && d.to[id][0].opening
+	once := len(d.samples[id]) == 1 && d.samples[id][0].opening
 	d.mu.Unlock()
 	if once {
 		return 0
 	}
-	return d.of(id)
+	return d.rtt(id)
 }
 
-// slowest returns the second-longest round trip to a node in the last minute. A single outlier
+// slowestRTT returns the second-longest round trip to a node in the last minute. A single outlier
 // may be due to a network interruption.
-func (d *distances) slowest(id string) time.Duration {
+func (d *rttTracker) slowestRTT(id string) time.Duration {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	sorted := slices.SortedFunc(slices.Values(d.to[id]), byLength)
+	sorted := slices.SortedFunc(slices.Values(d.samples[id]), compareRTT)
 	if len(sorted) < 2 {
 		return 0
 	}
 	return sorted[len(sorted)-2].took
 }
 
-func byLength(a, b trip) int { return cmp.Compare(a.took, b.took) }
+func compareRTT(a, b rttSample) int { return cmp.Compare(a.took, b.took) }
 
-// farthestVoter returns the round-trip time to the farthest voter, or 0 if all are near.
-func (p *peerClient) farthestVoter() time.Duration { return p.longest(p.distances.sure) }
+// farthestVoterRTT returns the round-trip time to the farthest voter, or 0 if all are near.
+func (p *peerClient) farthestVoterRTT() time.Duration { return p.maxOverVoters(p.rtts.confirmedRTT) }
 
-// slowestVoter returns the worst response time of any voter, or 0 if it is negligible.
-func (p *peerClient) slowestVoter() time.Duration { return p.longest(p.distances.slowest) }
+// slowestVoterRTT returns the worst response time of any voter, or 0 if it is negligible.
+func (p *peerClient) slowestVoterRTT() time.Duration { return p.maxOverVoters(p.rtts.slowestRTT) }
 
-func (p *peerClient) longest(to func(id string) time.Duration) (longest time.Duration) {
+func (p *peerClient) maxOverVoters(to func(id string) time.Duration) (longest time.Duration) {
 	others, _ := p.replica.peers()
 	for _, other := range others {
 		if other.voter {
 			longest = max(longest, to(other.id))
 		}
 	}
-	if longest < farTrip {
+	if longest < remoteRTT {
 		return 0
 	}
 	return longest
 }
 
-// nearMajority reports whether the nearby voters form a quorum.
-func (p *peerClient) nearMajority() bool {
+// hasNearbyQuorum reports whether the nearby voters form a quorum.
+func (p *peerClient) hasNearbyQuorum() bool {
 	others, voters := p.replica.peers()
 	near := 1
 	for _, other := range others {
-		if other.voter && p.distances.of(other.id) < farTrip {
+		if other.voter && p.rtts.rtt(other.id) < remoteRTT {
 			near++
 		}
 	}
 	return near > voters/2
 }
 
-// overDistances returns the background tasks that a multi-region group needs.
-func overDistances(o GroupOptions, c *earlyCandidate, peers *peerClient, leader *leaderWatch) []func(context.Context) {
-	tuner := &timeoutTuner{replica: peers.replica, peers: peers, leader: leader, least: o.Timing, logger: o.Logger}
-	silent := &silentLeader{c, peers}
-	links := &openLinks{peers.replica, peers, o.Transport}
+// multiRegionTasks returns the background tasks that a multi-region group needs.
+func multiRegionTasks(o GroupOptions, c *fastFailover, peers *peerClient, leader *leaderChangeNotifier) []func(context.Context) {
+	tuner := &timeoutTuner{replica: peers.replica, peers: peers, leader: leader, minTiming: o.Timing, logger: o.Logger}
+	silent := &silentLeaderDetector{c, peers}
+	links := &connectionWarmer{peers.replica, peers, o.Transport}
 	if !o.Timing.isDefault() {
 		return []func(context.Context){links.run} // explicit timeouts disable adaptive timing
 	}

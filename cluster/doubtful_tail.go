@@ -16,8 +16,8 @@ import (
 )
 
 const (
-	// doubtEvery is how often a node with a doubtful log tail asks the other voters.
-	doubtEvery = 100 * time.Millisecond
+	// tailCheckInterval is how often a node with a doubtful log tail asks the other voters.
+	tailCheckInterval = 100 * time.Millisecond
 
 	// logCheck names the health check that fails while the tail is doubtful.
 	logCheck = "log"
@@ -46,7 +46,7 @@ func logEndOf(r *raft.Raft) (end logEnd) {
 	return end
 }
 
-// A doubtfulTail withholds the vote of a node that may have lost the end of its log
+// A lostTailGuard withholds the vote of a node that may have lost the end of its log
 // (storage.Disk.Doubt). One disk cannot tell a torn write from an acknowledged write that was
 // damaged later. In the second case the node's vote could elect a leader that lacks a committed entry.
 //
@@ -54,7 +54,7 @@ func logEndOf(r *raft.Raft) (end logEnd) {
 // has every committed entry that the node may have lost. Such an entry is also on another voter,
 // so it is enough that no other voter has a later log. Waiting only for that, and not for a
 // leader, lets a cluster restart after all its nodes lost power in the middle of a write.
-type doubtfulTail struct {
+type lostTailGuard struct {
 	disk     *storage.Disk
 	replica  *replica
 	peers    *peerClient
@@ -67,12 +67,12 @@ type doubtfulTail struct {
 	silent []string          // the voters that did not respond when they were last asked
 }
 
-func newDoubtfulTail(o GroupOptions, r *replica, peers *peerClient, p *proposer) *doubtfulTail {
-	return &doubtfulTail{disk: o.Disk, replica: r, peers: peers, proposer: p, logger: o.Logger, term: r.raft.CurrentTerm(), ends: map[string]logEnd{}}
+func newLostTailGuard(o GroupOptions, r *replica, peers *peerClient, p *proposer) *lostTailGuard {
+	return &lostTailGuard{disk: o.Disk, replica: r, peers: peers, proposer: p, logger: o.Logger, term: r.raft.CurrentTerm(), ends: map[string]logEnd{}}
 }
 
-// supports reports whether this node may vote for a candidate.
-func (d *doubtfulTail) supports(candidate string, end logEnd) bool {
+// mayVoteFor reports whether this node may vote for a candidate.
+func (d *lostTailGuard) mayVoteFor(candidate string, end logEnd) bool {
 	// The leader of a later term had every committed entry, and so has a log that ends in that term.
 	if d.disk.Doubt() == "" || end.Term > d.term {
 		return true
@@ -87,33 +87,33 @@ func (d *doubtfulTail) supports(candidate string, end logEnd) bool {
 }
 
 // run returns when the doubt is over or ctx ends.
-func (d *doubtfulTail) run(ctx context.Context) {
+func (d *lostTailGuard) run(ctx context.Context) {
 	if others, _ := d.replica.peers(); d.disk.Doubt() != "" && len(others) == 0 {
 		d.logger.Warn("this node has the only copy of the log, so its last acknowledged writes may be lost: check that clients' latest requests took effect")
 	}
 	for d.disk.Doubt() != "" && ctx.Err() == nil {
-		if d.replica.hearsLeader() && d.repaired(ctx) {
-			if err := d.disk.ClearDoubt(); err == nil { // a disk failure stops the node
+		if d.replica.hasLeaderContact() && d.confirmLogRepaired(ctx) {
+			if err := d.disk.ClearTailDoubt(); err == nil { // a disk failure stops the node
 				d.logger.Info("the log is complete: this node votes normally again")
 			}
 			return
 		}
-		d.ask(ctx)
-		sleep(ctx, doubtEvery)
+		d.pollLogEnds(ctx)
+		sleep(ctx, tailCheckInterval)
 	}
 }
 
-// repaired applies an entry that was appended after this node started. The log then matches the
+// confirmLogRepaired applies an entry that was appended after this node started. The log then matches the
 // leader's beyond everything that this node acknowledged before.
-func (d *doubtfulTail) repaired(ctx context.Context) bool {
-	ctx, cancel := context.WithTimeout(WithOperator(ctx), arrivalTimeout)
+func (d *lostTailGuard) confirmLogRepaired(ctx context.Context) bool {
+	ctx, cancel := context.WithTimeout(WithOperator(ctx), announceTimeout)
 	defer cancel()
 	_, err := d.proposer.fence(ctx)
 	return err == nil
 }
 
-func (d *doubtfulTail) ask(ctx context.Context) {
-	reports, asked, _ := d.peers.voters(ctx)
+func (d *lostTailGuard) pollLogEnds(ctx context.Context) {
+	reports, asked, _ := d.peers.pollVoters(ctx)
 	var silent []string
 	for range asked {
 		r := <-reports
@@ -121,7 +121,7 @@ func (d *doubtfulTail) ask(ctx context.Context) {
 			silent = append(silent, r.peer.id)
 			continue
 		}
-		end := r.stats.More.LogEnd
+		end := r.stats.Member.LogEnd
 		if end == (logEnd{}) && r.stats.HasState {
 			end = logEnd{d.term, r.stats.LastIndex} // an earlier release reports no term: assume the latest that matters
 		}
@@ -135,8 +135,8 @@ func (d *doubtfulTail) ask(ctx context.Context) {
 	d.silent = silent
 }
 
-// checks returns a failing health check while the node is in doubt, and none otherwise.
-func (d *doubtfulTail) checks() []Check {
+// healthChecks returns a failing health check while the node is in doubt, and none otherwise.
+func (d *lostTailGuard) healthChecks() []Check {
 	reason := d.disk.Doubt()
 	if reason == "" {
 		return nil

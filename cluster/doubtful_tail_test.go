@@ -11,9 +11,9 @@ import (
 	"github.com/rondohq/rondo/cluster/storage"
 )
 
-// loseTail leaves a stopped node without the entries from an index on, and with a broken last
+// truncateLogTail leaves a stopped node without the entries from an index on, and with a broken last
 // record in its journal. With index 0 the broken record is all that the node loses.
-func loseTail(ctx context.Context, t *testing.T, n *simNode, from uint64) {
+func truncateLogTail(ctx context.Context, t *testing.T, n *simNode, from uint64) {
 	t.Helper()
 	for doubt := ""; doubt == ""; {
 		disk, err := storage.OpenMem(n.disk, storage.Options{NodeID: n.name})
@@ -41,29 +41,29 @@ func loseTail(ctx context.Context, t *testing.T, n *simNode, from uint64) {
 // An entry is acknowledged by the leader and one follower, which then loses it. That follower and
 // the third node are a quorum, and neither has the entry.
 func TestDoubtfulTailDoesNotOutvoteAGoodCopy(t *testing.T) {
-	inWorld(t, 3220, func(ctx context.Context, t *testing.T, w *world, leader *simNode) {
-		damaged, away := w.others(leader)[0], w.others(leader)[1]
+	withCluster(t, 3220, func(ctx context.Context, t *testing.T, w *testCluster, leader *simNode) {
+		damaged, away := w.nodesExcept(leader)[0], w.nodesExcept(leader)[1]
 		w.stop(away)
-		w.mustOn(ctx, leader, open(conversation(0)))
+		w.mustProposeOn(ctx, leader, openConversation(conversationID(0)))
 		index := leader.group().Latest().Index
 		w.stop(damaged)
 		w.stop(leader)
-		loseTail(ctx, t, damaged, index)
+		truncateLogTail(ctx, t, damaged, index)
 
 		w.boot(away)
 		for range 2 { // the doubt outlasts a restart
 			w.boot(damaged)
 			sleep(ctx, 10*time.Second)
 			for _, n := range []*simNode{damaged, away} { // an early candidate skips the pre-vote
-				if err := n.group().earlyCandidate.links.Stand(ctx); err != nil {
+				if err := n.group().failover.connections.StartElection(ctx); err != nil {
 					t.Fatal(err)
 				}
 				sleep(ctx, time.Second)
 			}
-			if damaged.group().replica.leads() || away.group().replica.leads() {
+			if damaged.group().replica.isLeader() || away.group().replica.isLeader() {
 				t.Fatal("a node without the acknowledged entry was elected")
 			}
-			if c := checkOf(damaged, logCheck); c.OK || !strings.Contains(c.Detail, "Start "+leader.name+", which may have the missing entries") {
+			if c := findHealthCheck(damaged, logCheck); c.OK || !strings.Contains(c.Detail, "Start "+leader.name+", which may have the missing entries") {
 				t.Errorf("the node's health says %+v", c)
 			}
 			for _, status := range away.group().Nodes(ctx) {
@@ -76,10 +76,10 @@ func TestDoubtfulTailDoesNotOutvoteAGoodCopy(t *testing.T) {
 
 		w.boot(damaged)
 		w.boot(leader)
-		if s := w.settle(ctx); s.Conversations.Len() != 1 {
+		if s := w.healAndConverge(ctx); s.Conversations.Len() != 1 {
 			t.Error("the acknowledged conversation is lost")
 		}
-		w.await(ctx, "the doubt to end", func() bool { return checkOf(damaged, logCheck).Name == "" })
+		w.await(ctx, "the doubt to end", func() bool { return findHealthCheck(damaged, logCheck).Name == "" })
 		w.stop(leader)
 		w.awaitLeader(ctx) // the repaired node votes again
 		w.boot(leader)
@@ -88,21 +88,21 @@ func TestDoubtfulTailDoesNotOutvoteAGoodCopy(t *testing.T) {
 
 // Every node doubts its log, and the logs differ in length.
 func TestClusterRestartsWhenEveryTailIsDoubtful(t *testing.T) {
-	inWorld(t, 3221, func(ctx context.Context, t *testing.T, w *world, leader *simNode) {
-		damaged, away := w.others(leader)[0], w.others(leader)[1]
+	withCluster(t, 3221, func(ctx context.Context, t *testing.T, w *testCluster, leader *simNode) {
+		damaged, away := w.nodesExcept(leader)[0], w.nodesExcept(leader)[1]
 		w.stop(away)
-		w.mustOn(ctx, leader, open(conversation(0)))
+		w.mustProposeOn(ctx, leader, openConversation(conversationID(0)))
 		index := leader.group().Latest().Index
 		w.stop(damaged)
 		w.stop(leader)
-		loseTail(ctx, t, damaged, index)
-		loseTail(ctx, t, away, 0)
-		loseTail(ctx, t, leader, 0)
+		truncateLogTail(ctx, t, damaged, index)
+		truncateLogTail(ctx, t, away, 0)
+		truncateLogTail(ctx, t, leader, 0)
 		for _, n := range []*simNode{away, damaged, leader} {
 			w.boot(n)
 			sleep(ctx, 3*time.Second)
 		}
-		if s := w.settle(ctx); s.Conversations.Len() != 1 {
+		if s := w.healAndConverge(ctx); s.Conversations.Len() != 1 {
 			t.Error("the acknowledged conversation is lost")
 		}
 	})

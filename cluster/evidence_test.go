@@ -16,78 +16,78 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-var replayDir = flag.String("replay", "", "a folder that a failed simulation has saved, for TestReplay")
+var replayDir = flag.String("replay", "", "a folder that a failed simulation has saved, for TestReplaySavedSimulation")
 
 // Evidence is all that is known of a story when it is over. It is judged from
 // itself alone, so that a saved one is judged as the fresh one was.
-type evidence struct {
-	Story   story
-	Ops     []*op
-	Entries []logged `json:"-"` // in a file of their own, a line each
-	Watched map[int][]watched
+type simulationRecord struct {
+	Story   scenario
+	Ops     []*clientOp
+	Entries []appliedEntry `json:"-"` // in a file of their own, a line each
+	Watched map[int][]watchedRecord
 	Batches []sentBatch
-	Faults  []faultTime
+	Faults  []injectedFault
 	Wrong   []string // seen while it ran
 
 	final []byte // snapshot of what all nodes came to, if they did
 	tail  string // of the nodes' logs
 }
 
-// keep takes over what a storm has seen.
-func (e *evidence) keep(s *storm) {
-	e.Entries, e.tail = s.logbook.list(), s.log.tail()
+// collect takes over what a storm has seen.
+func (e *simulationRecord) collect(s *simulation) {
+	e.Entries, e.tail = s.appliedLog.list(), s.log.tail()
 	violations := s.monitor.violations()
-	s.history.note(func() {
+	s.history.withLock(func() {
 		e.Faults, e.Batches = s.faults, s.history.batches
-		e.Ops, e.Watched, e.Wrong = slices.Clone(s.history.ops), s.history.watched, slices.Concat(violations, s.history.wrong)
+		e.Ops, e.Watched, e.Wrong = slices.Clone(s.history.ops), s.history.watched, slices.Concat(violations, s.history.violations)
 	})
 }
 
-// A judgement is what is wrong, and what was counted on the way.
-type judgement struct {
-	counts ringCounts
-	wrong  []string
+// A verificationResult is what is wrong, and what was counted on the way.
+type verificationResult struct {
+	counts     ringCounts
+	violations []string
 
-	removals, sentOn int // of agents; of conversations by removals and releases
-	loadClient       seenCounts
+	removals, rerouted int // of agents; of conversations by removals and releases
+	coverage           coverageCounts
 }
 
-// judge holds what the clients saw against the log, and the log against the rules.
-func (e *evidence) judge() judgement {
-	j := judgement{wrong: slices.Clone(e.Wrong)}
+// verify holds what the clients saw against the log, and the log against the rules.
+func (e *simulationRecord) verify() verificationResult {
+	j := verificationResult{violations: slices.Clone(e.Wrong)}
 	final, err := e.finalIndex()
 	if err != nil {
-		j.wrong = append(j.wrong, err.Error())
+		j.violations = append(j.violations, err.Error())
 		return j
 	}
 	// The last ticks may come after the nodes were found to agree.
-	end, _ := slices.BinarySearchFunc(e.Entries, final+1, func(l logged, index uint64) int { return cmp.Compare(l.Index, index) })
-	state, wrong := replay(e.Entries[:end])
-	j.wrong = append(j.wrong, wrong...)
-	if len(wrong) > 0 {
+	end, _ := slices.BinarySearchFunc(e.Entries, final+1, func(l appliedEntry, index uint64) int { return cmp.Compare(l.Index, index) })
+	state, violations := replayEntries(e.Entries[:end])
+	j.violations = append(j.violations, violations...)
+	if len(violations) > 0 {
 		return j
 	}
 	if e.final != nil {
 		var b bytes.Buffer
 		if err := state.WriteSnapshot(&b); err != nil || !bytes.Equal(b.Bytes(), e.final) {
-			j.wrong = append(j.wrong, fmt.Sprintf("the nodes agree on a state that the log does not lead to (index %d, %v)", state.Index, err))
+			j.violations = append(j.violations, fmt.Sprintf("the nodes agree on a state that the log does not lead to (index %d, %v)", state.Index, err))
 		}
 	}
-	j.wrong = append(j.wrong, replayOn(state, e.Entries[end:])...)
-	j.counts, wrong = recount(state)
-	j.wrong = append(j.wrong, wrong...)
-	j.removals, j.sentOn, wrong = judgeDepartures(state)
-	j.wrong = append(j.wrong, wrong...)
+	j.violations = append(j.violations, replayEntriesOn(state, e.Entries[end:])...)
+	j.counts, violations = checkRotation(state)
+	j.violations = append(j.violations, violations...)
+	j.removals, j.rerouted, violations = checkAgentRemovals(state)
+	j.violations = append(j.violations, violations...)
 	log := replayLog(e.Entries)
-	loadClient := judgeLoadClient(log)
-	j.loadClient, j.wrong = loadClient.counts, append(j.wrong, loadClient.wrong...)
-	j.wrong = append(j.wrong, e.judgeLabels(state)...)
-	j.wrong = append(j.wrong, e.judgeWatchers(state)...)
-	j.wrong = append(j.wrong, judgeBatches(log, e.Batches)...)
-	ops := place(log, e.Ops)
-	for team := range stormTeams {
-		if err := linearizable(ops, team, viewOf(state, team)); err != nil {
-			j.wrong = append(j.wrong, err.Error())
+	loadClient := checkWorkloads(log)
+	j.coverage, j.violations = loadClient.counts, append(j.violations, loadClient.violations...)
+	j.violations = append(j.violations, e.verifyAcknowledgedWrites(state)...)
+	j.violations = append(j.violations, e.verifyWatchers(state)...)
+	j.violations = append(j.violations, checkBatches(log, e.Batches)...)
+	ops := resolveUnknownOps(log, e.Ops)
+	for team := range simTeams {
+		if err := checkLinearizable(ops, team, teamViewOf(state, team)); err != nil {
+			j.violations = append(j.violations, err.Error())
 		}
 	}
 	return j
@@ -95,7 +95,7 @@ func (e *evidence) judge() judgement {
 
 // finalIndex returns the index of the state that all nodes came to, or the last of
 // all if they did not.
-func (e *evidence) finalIndex() (uint64, error) {
+func (e *simulationRecord) finalIndex() (uint64, error) {
 	if e.final == nil {
 		return math.MaxUint64 - 1, nil
 	}
@@ -106,14 +106,14 @@ func (e *evidence) finalIndex() (uint64, error) {
 	return state.Index, nil
 }
 
-// judgeLabels: what was acknowledged is there, once, under the decision that was
+// verifyAcknowledgedWrites: what was acknowledged is there, once, under the decision that was
 // told; what was said not to have happened is not.
-func (e *evidence) judgeLabels(s *store.State) (wrong []string) {
+func (e *simulationRecord) verifyAcknowledgedWrites(s *store.State) (violations []string) {
 	type label struct{ team, label int }
 	there := map[label]store.RecordID{}
 	teams := map[store.InboxHandle]int{}
-	for team := range stormTeams {
-		inbox, _ := s.Inboxes.ByID(inboxCalled(team))
+	for team := range simTeams {
+		inbox, _ := s.Inboxes.ByID(inboxID(team))
 		teams[inbox.Handle] = team
 	}
 	for c := range s.Conversations.All() {
@@ -122,7 +122,7 @@ func (e *evidence) judgeLabels(s *store.State) (wrong []string) {
 		}
 		at := label{teams[c.Inbox], labelOf(c)}
 		if old, twice := there[at]; twice {
-			wrong = append(wrong, fmt.Sprintf("applied twice: conversation %d of team %d, decided as %s and again", at.label, at.team, old))
+			violations = append(violations, fmt.Sprintf("applied twice: conversation %d of team %d, decided as %s and again", at.label, at.team, old))
 		}
 		rec, _ := s.Records.At(c.Opening)
 		there[at] = rec.ID
@@ -134,36 +134,36 @@ func (e *evidence) judgeLabels(s *store.State) (wrong []string) {
 		switch {
 		case o.Kind != opOpen:
 		case o.End == endNever && ok:
-			wrong = append(wrong, fmt.Sprintf("%s was answered as rejected, and stands there as %s", o.Key, decision))
+			violations = append(violations, fmt.Sprintf("%s was answered as rejected, and stands there as %s", o.Key, decision))
 		case o.End == endDone && !ok:
-			wrong = append(wrong, fmt.Sprintf("lost: %s was acknowledged as %s", o.Key, o.Decision))
+			violations = append(violations, fmt.Sprintf("lost: %s was acknowledged as %s", o.Key, o.Decision))
 		case o.End == endDone && decision != o.Decision:
-			wrong = append(wrong, fmt.Sprintf("%s was acknowledged as %s and stands there as %s", o.Key, o.Decision, decision))
+			violations = append(violations, fmt.Sprintf("%s was acknowledged as %s and stands there as %s", o.Key, o.Decision, decision))
 		case o.End == endDone && decisions[decision] != "":
-			wrong = append(wrong, fmt.Sprintf("%s and %s were both told of decision %s", o.Key, decisions[decision], decision))
+			violations = append(violations, fmt.Sprintf("%s and %s were both told of decision %s", o.Key, decisions[decision], decision))
 		case o.End == endDone:
 			decisions[decision] = o.Key
 		}
 	}
-	return wrong
+	return violations
 }
 
-// judgeWatchers: each has seen the records from the first on, without a gap, a
+// verifyWatchers: each has seen the records from the first on, without a gap, a
 // repetition, or another order.
-func (e *evidence) judgeWatchers(s *store.State) (wrong []string) {
-	var all []watched
+func (e *simulationRecord) verifyWatchers(s *store.State) (violations []string) {
+	var all []watchedRecord
 	for rec := range s.Records.From(store.RecordID{}) {
-		all = append(all, watched{rec.ID, rec.Seq, rec.Event.String()})
+		all = append(all, watchedRecord{rec.ID, rec.Seq, rec.Event.String()})
 	}
 	for number, seen := range e.Watched {
 		for i, w := range seen {
 			if i >= len(all) || all[i] != w {
-				wrong = append(wrong, fmt.Sprintf("watcher %d saw %v as its number %d, which is not what stands there", number, w, i))
+				violations = append(violations, fmt.Sprintf("watcher %d saw %v as its number %d, which is not what stands there", number, w, i))
 				break
 			}
 		}
 	}
-	return wrong
+	return violations
 }
 
 const (
@@ -174,7 +174,7 @@ const (
 )
 
 // save writes everything into a folder and says where.
-func (e *evidence) save(t *testing.T) {
+func (e *simulationRecord) save(t *testing.T) {
 	t.Helper()
 	dir := t.ArtifactDir()
 	if artifacts := flag.Lookup("test.artifacts"); artifacts == nil || artifacts.Value.String() != "true" {
@@ -188,10 +188,10 @@ func (e *evidence) save(t *testing.T) {
 		t.Errorf("save what was seen: %v", err)
 		return
 	}
-	t.Logf("saved: look at it again with  go test ./cluster -run TestReplay -replay %s", dir)
+	t.Logf("saved: look at it again with  go test ./cluster -run TestReplaySavedSimulation -replay %s", dir)
 }
 
-func (e *evidence) write(dir string) error {
+func (e *simulationRecord) write(dir string) error {
 	head, err := json.MarshalIndent(e, "", " ")
 	if err != nil {
 		return err
@@ -212,12 +212,12 @@ func (e *evidence) write(dir string) error {
 	return err
 }
 
-func readEvidence(dir string) (*evidence, error) {
+func readSimulationRecord(dir string) (*simulationRecord, error) {
 	head, err := os.ReadFile(filepath.Join(dir, evidenceFile))
 	if err != nil {
 		return nil, err
 	}
-	e := &evidence{}
+	e := &simulationRecord{}
 	if err := json.Unmarshal(head, e); err != nil {
 		return nil, err
 	}
@@ -226,7 +226,7 @@ func readEvidence(dir string) (*evidence, error) {
 		return nil, err
 	}
 	for decoder := json.NewDecoder(bytes.NewReader(lines)); decoder.More(); {
-		var entry logged
+		var entry appliedEntry
 		if err := decoder.Decode(&entry); err != nil {
 			return nil, err
 		}

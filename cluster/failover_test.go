@@ -14,7 +14,7 @@ func TestLeaderCutOff(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 		defer cancel()
-		w := newWorld(t, 3, 1)
+		w := newTestCluster(t, 3, 1)
 		defer w.close()
 		w.setUpTeam(ctx, 3, nil)
 
@@ -27,13 +27,13 @@ func TestLeaderCutOff(t *testing.T) {
 			if n == old && i >= 3 {
 				n = w.nodes[(i+1)%3]
 			}
-			if outcome := w.mustOn(ctx, n, open(conversation(i))); !outcome.Created {
-				t.Fatalf("%s: %+v", conversation(i), outcome)
+			if outcome := w.mustProposeOn(ctx, n, openConversation(conversationID(i))); !outcome.Created {
+				t.Fatalf("%s: %+v", conversationID(i), outcome)
 			}
-			if got := assigneeOf(n.group().Latest(), conversation(i)); got != fmt.Sprintf("a%d", i%3) {
-				t.Errorf("%s went to %s, want a%d", conversation(i), got, i%3)
+			if got := assigneeOf(n.group().Latest(), conversationID(i)); got != fmt.Sprintf("a%d", i%3) {
+				t.Errorf("%s went to %s, want a%d", conversationID(i), got, i%3)
 			}
 		}
-		w.settle(ctx)
+		w.healAndConverge(ctx)
 	})
 }

@@ -14,24 +14,24 @@ import (
 
 // bootDamaged flips a bit on the disk of a node that is down, and starts the node. The node
 // may refuse to start, or stop later, but only with storage.ErrCorrupt.
-func (s *storm) bootDamaged(n *simNode, part storage.MemPart) {
+func (s *simulation) bootDamaged(n *simNode, part storage.MemPart) {
 	s.t.Helper()
 	where := storage.MemFaults{Disk: n.disk}.FlipBit(part, s.rng)
-	s.record("bit flipped", n.nodeID()+": "+where)
-	s.monitor.locked(func() { s.monitor.damaged = n.nodeID() })
+	s.recordFault("bit flipped", n.nodeID()+": "+where)
+	s.monitor.withLock(func() { s.monitor.damaged = n.nodeID() })
 	switch err := s.start(n, Bootstrap{InitialVoters: s.voters()}); {
 	case errors.Is(err, storage.ErrCorrupt):
-		s.record("damaged node refuses to start", n.nodeID())
+		s.recordFault("damaged node refuses to start", n.nodeID())
 	case err != nil:
 		s.t.Fatalf("%s does not report the damage to %s as corruption: %v", n.nodeID(), where, err)
 	}
 }
 
-// survives waits until a damaged node has caught up or has stopped.
-func (s *storm) survives(n *simNode) bool {
+// survivesDamage waits until a damaged node has caught up or has stopped.
+func (s *simulation) survivesDamage(n *simNode) bool {
 	s.t.Helper()
-	down := func() bool { return n.life.Load() == nil || n.process.Load().corrupt.Load() }
-	if err := s.insist(s.rng, func(ctx context.Context, _ *Group) (err error) {
+	down := func() bool { return n.node.Load() == nil || n.process.Load().corrupt.Load() }
+	if err := s.retryUntilSuccess(s.rng, func(ctx context.Context, _ *Group) (err error) {
 		if !down() {
 			_, err = n.group().Fence(ctx)
 		}
@@ -42,20 +42,20 @@ func (s *storm) survives(n *simNode) bool {
 	return !down()
 }
 
-// damagedFile damages the log, the term or vote, or the newest snapshot of a node. If the node
+// injectFileDamage damages the log, the term or vote, or the newest snapshot of a node. If the node
 // runs with the damage, it is asked to lead and to serve a follower that is behind. It is
 // replaced in any case, because the damage may be found at any later time.
-func damagedFile(s *storm, _ *simNode) {
+func injectFileDamage(s *simulation, _ *simNode) {
 	s.awaitSteady()
-	n := anyOf(s.rng, s.nodes)
+	n := randomElement(s.rng, s.nodes)
 	if s.rng.IntN(2) == 0 {
 		s.stop(n)
 	} else {
 		s.powerOff(n)
 	}
-	s.bootDamaged(n, anyOf(s.rng, []storage.MemPart{storage.MemEntry, storage.MemEntry, storage.MemTermOrVote, storage.MemSnapshot, storage.MemSnapshotMeta}))
-	if s.survives(n) {
-		behind := anyOf(s.rng, s.others(n))
+	s.bootDamaged(n, randomElement(s.rng, []storage.MemPart{storage.MemEntry, storage.MemEntry, storage.MemTermOrVote, storage.MemSnapshot, storage.MemSnapshotMeta}))
+	if s.survivesDamage(n) {
+		behind := randomElement(s.rng, s.nodesExcept(n))
 		s.net.Isolate(behind.name)
 		attempt, cancel := context.WithTimeout(s.ctx, 2*time.Second)
 		_, _ = n.group().Members.Transfer(attempt, n.nodeID()) // refused if it has no vote
@@ -63,16 +63,16 @@ func damagedFile(s *storm, _ *simNode) {
 		s.net.Heal()
 		sleep(s.ctx, time.Second)
 	}
-	s.replace(n, func() {})
+	s.replaceNode(n, func() {})
 }
 
-// damagedJournalTail lets a bare quorum acknowledge entries, and damages the last of them on one
+// injectWALTailDamage lets a bare quorum acknowledge entries, and damages the last of them on one
 // node of that quorum while the others are down. The damaged node and the nodes that are behind
 // are a quorum too, and must not elect a leader that lacks the entry.
-func damagedJournalTail(s *storm, _ *simNode) {
+func injectWALTailDamage(s *simulation, _ *simNode) {
 	leader := s.awaitSteady()
-	voters, _ := roll(leader)
-	followers := slices.DeleteFunc(s.others(leader), func(n *simNode) bool { return !slices.Contains(voters, n.nodeID()) })
+	voters, _ := configuredMembers(leader)
+	followers := slices.DeleteFunc(s.nodesExcept(leader), func(n *simNode) bool { return !slices.Contains(voters, n.nodeID()) })
 	s.rng.Shuffle(len(followers), func(i, j int) { followers[i], followers[j] = followers[j], followers[i] })
 	behind, holders := followers[:len(followers)/2], append(slices.Clone(followers[len(followers)/2:]), leader)
 	for _, n := range behind {
@@ -84,7 +84,7 @@ func damagedJournalTail(s *storm, _ *simNode) {
 	_, _ = leader.group().Fence(attempt) // fails if the weather has deposed the leader
 	cancel()
 
-	damaged := anyOf(s.rng, holders)
+	damaged := randomElement(s.rng, holders)
 	holders = slices.DeleteFunc(holders, func(n *simNode) bool { return n == damaged })
 	s.powerOff(damaged)
 	for _, n := range holders {
@@ -95,30 +95,30 @@ func damagedJournalTail(s *storm, _ *simNode) {
 	}
 	s.net.Heal()
 	s.bootDamaged(damaged, storage.MemJournalTail)
-	sleep(s.ctx, between(s.rng, time.Second, 4*time.Second))
+	sleep(s.ctx, randomDuration(s.rng, time.Second, 4*time.Second))
 	for _, n := range holders {
 		s.boot(n)
 	}
-	if !s.survives(damaged) {
-		s.replace(damaged, func() {})
+	if !s.survivesDamage(damaged) {
+		s.replaceNode(damaged, func() {})
 	}
 	s.awaitSteady()
-	s.monitor.locked(func() { s.monitor.damaged = "" })
+	s.monitor.withLock(func() { s.monitor.damaged = "" })
 }
 
-// diskRolledBack starts a node from an earlier copy of its disk. Raft does not survive that if
+// injectDiskRollback starts a node from an earlier copy of its disk. Raft does not survive that if
 // the node then forms a quorum with a node that is behind, or votes twice in a term. So the node
 // starts only after all others have caught up with a leader.
-func diskRolledBack(s *storm, _ *simNode) {
+func injectDiskRollback(s *simulation, _ *simNode) {
 	s.awaitSteady()
-	n := anyOf(s.rng, s.nodes)
+	n := randomElement(s.rng, s.nodes)
 	earlier := storage.MemFaults{Disk: n.disk}.Copy()
-	s.anyLeaderFault()
+	s.injectRandomLeaderFault()
 	s.awaitSteady()
 	s.powerOff(n)
-	s.awaitCaughtUp(s.others(n))
+	s.awaitCaughtUp(s.nodesExcept(n))
 	n.disk = earlier
-	s.monitor.locked(func() { delete(s.monitor.terms, n.nodeID()) })
+	s.monitor.withLock(func() { delete(s.monitor.terms, n.nodeID()) })
 	s.boot(n)
 	s.awaitSteady()
 }

@@ -11,12 +11,12 @@ import (
 	"github.com/rondohq/rondo/cluster/storage"
 )
 
-// insist repeats a request, through any node that runs, until it succeeds. It returns the
+// retryUntilSuccess repeats a request, through any node that runs, until it succeeds. It returns the
 // last error if the story ends before.
-func (s *storm) insist(rng *rand.Rand, request func(context.Context, *Group) error) (err error) {
+func (s *simulation) retryUntilSuccess(rng *rand.Rand, request func(context.Context, *Group) error) (err error) {
 	for ; s.ctx.Err() == nil; sleep(s.ctx, 100*time.Millisecond) {
 		attempt, cancel := context.WithTimeout(s.ctx, 3*time.Second)
-		err = request(attempt, s.alive(rng).group)
+		err = request(attempt, s.randomLiveNode(rng).group)
 		cancel()
 		if err == nil {
 			return nil
@@ -25,10 +25,10 @@ func (s *storm) insist(rng *rand.Rand, request func(context.Context, *Group) err
 	return fmt.Errorf("%w, after: %w", s.ctx.Err(), err)
 }
 
-// add makes a running, empty node a member.
-func (s *storm) add(n *simNode) {
+// addNode makes a running, empty node a member.
+func (s *simulation) addNode(n *simNode) {
 	s.t.Helper()
-	if err := s.insist(s.rng, func(ctx context.Context, g *Group) error {
+	if err := s.retryUntilSuccess(s.rng, func(ctx context.Context, g *Group) error {
 		_, err := g.Members.Add(ctx, n.nodeID(), n.name)
 		return err
 	}); err != nil {
@@ -36,15 +36,15 @@ func (s *storm) add(n *simNode) {
 	}
 }
 
-// replace is the documented repair: remove the node, and join an empty one under a new id. It
+// replaceNode is the documented repair: remove the node, and join an empty one under a new id. It
 // calls meanwhile during the removal, and again before the new node has its vote.
-func (s *storm) replace(n *simNode, meanwhile func()) {
+func (s *simulation) replaceNode(n *simNode, meanwhile func()) {
 	s.t.Helper()
 	id, rng := n.nodeID(), rand.New(rand.NewPCG(s.rng.Uint64(), 0))
 	removed := make(chan error, 1)
 	go func() {
-		removed <- s.insist(rng, func(ctx context.Context, g *Group) error {
-			if err := g.Members.Remove(ctx, id); codeOf(err) != CodeUnknownNode {
+		removed <- s.retryUntilSuccess(rng, func(ctx context.Context, g *Group) error {
+			if err := g.Members.Remove(ctx, id); errorCode(err) != CodeUnknownNode {
 				return err
 			}
 			return nil // by an earlier attempt
@@ -54,40 +54,40 @@ func (s *storm) replace(n *simNode, meanwhile func()) {
 	if err := <-removed; err != nil {
 		s.t.Fatalf("remove %s: %v", id, err)
 	}
-	if n.life.Load() != nil {
+	if n.node.Load() != nil {
 		s.powerOff(n)
 	}
 	s.joined++
 	n.id, n.disk = fmt.Sprintf("%s-%d", n.name, s.joined), storage.NewMemDisk(s.rng.Uint64())
 	n.disk.SetWriteDelay(time.Millisecond)
 	s.boot(n)
-	s.add(n)
+	s.addNode(n)
 	meanwhile()
 	s.awaitSteady()
 }
 
-// nodeReplaced replaces any node, the leader included, while leaders fail.
-func nodeReplaced(s *storm, _ *simNode) {
+// injectNodeReplacement replaces any node, the leader included, while leaders fail.
+func injectNodeReplacement(s *simulation, _ *simNode) {
 	s.awaitSteady()
-	s.replace(anyOf(s.rng, s.nodes), func() {
-		sleep(s.ctx, between(s.rng, time.Millisecond, 500*time.Millisecond))
+	s.replaceNode(randomElement(s.rng, s.nodes), func() {
+		sleep(s.ctx, randomDuration(s.rng, time.Millisecond, 500*time.Millisecond))
 		if leader := s.leader(); leader != nil && s.rng.IntN(3) > 0 {
 			if s.rng.IntN(2) == 0 {
 				s.crash(leader)
 				return
 			}
 			s.net.Isolate(leader.name)
-			sleep(s.ctx, between(s.rng, 200*time.Millisecond, 2*time.Second))
+			sleep(s.ctx, randomDuration(s.rng, 200*time.Millisecond, 2*time.Second))
 			s.net.Heal()
 		}
 	})
 }
 
-// replicaSwitched restarts nodes with another read_replica setting, so that the one read
+// injectReadReplicaSwitch restarts nodes with another read_replica setting, so that the one read
 // replica of the world is another node, and the vote moves. It needs story.Extra.
-func replicaSwitched(s *storm, _ *simNode) {
+func injectReadReplicaSwitch(s *simulation, _ *simNode) {
 	s.awaitSteady()
-	next := anyOf(s.rng, s.nodes)
+	next := randomElement(s.rng, s.nodes)
 	for _, n := range s.nodes {
 		if n.readReplica != (n == next) {
 			s.stop(n)
@@ -95,21 +95,21 @@ func replicaSwitched(s *storm, _ *simNode) {
 			s.boot(n)
 		}
 	}
-	s.anyLeaderFault()
+	s.injectRandomLeaderFault()
 	s.awaitSteady()
 }
 
 // awaitSteady waits until the cluster has all its voters and every node has caught up. It
 // returns the leader.
-func (s *storm) awaitSteady() *simNode {
+func (s *simulation) awaitSteady() *simNode {
 	s.t.Helper()
 	s.await(s.ctx, "all voters, and no vote for a read replica", func() bool {
 		leader := s.leader()
 		if leader == nil {
 			return false
 		}
-		voters, _ := roll(leader)
-		return len(voters) == s.story.Nodes &&
+		voters, _ := configuredMembers(leader)
+		return len(voters) == s.scenario.Nodes &&
 			!slices.ContainsFunc(s.nodes, func(n *simNode) bool { return n.readReplica && slices.Contains(voters, n.nodeID()) })
 	})
 	s.awaitCaughtUp(s.nodes)
@@ -118,12 +118,12 @@ func (s *storm) awaitSteady() *simNode {
 
 // awaitCaughtUp waits until each node has applied an entry that was written after the call, and
 // has no doubt about its log.
-func (s *storm) awaitCaughtUp(nodes []*simNode) {
+func (s *simulation) awaitCaughtUp(nodes []*simNode) {
 	s.t.Helper()
 	for _, n := range nodes {
-		if err := s.insist(s.rng, func(ctx context.Context, _ *Group) error {
+		if err := s.retryUntilSuccess(s.rng, func(ctx context.Context, _ *Group) error {
 			_, err := n.group().Fence(ctx)
-			if doubt := n.life.Load().disk.Doubt(); err == nil && doubt != "" {
+			if doubt := n.node.Load().disk.Doubt(); err == nil && doubt != "" {
 				return errors.New(doubt)
 			}
 			return err

@@ -12,11 +12,11 @@ import (
 type fault struct {
 	name  string
 	nodes int // the fewest it takes
-	do    func(s *storm, leader *simNode)
+	do    func(s *simulation, leader *simNode)
 }
 
-// A faultTime is when a fault happened, for the record.
-type faultTime struct {
+// A injectedFault is when a fault happened, for the record.
+type injectedFault struct {
 	At   time.Duration
 	Name string
 	Node string // the leader at that time, or the node that was hit
@@ -25,57 +25,57 @@ type faultTime struct {
 // leaderFaults each depose the leader, or try to.
 func leaderFaults() []fault {
 	return []fault{
-		{"isolated leader", 3, func(s *storm, leader *simNode) { s.net.Isolate(leader.name) }},
-		{"leader hears nothing", 3, func(s *storm, leader *simNode) {
-			for _, n := range s.others(leader) {
+		{"isolated leader", 3, func(s *simulation, leader *simNode) { s.net.Isolate(leader.name) }},
+		{"leader hears nothing", 3, func(s *simulation, leader *simNode) {
+			for _, n := range s.nodesExcept(leader) {
 				s.net.CutOneWay(n.name, leader.name)
 			}
 		}},
-		{"leader is not heard", 3, func(s *storm, leader *simNode) {
-			for _, n := range s.others(leader) {
+		{"leader is not heard", 3, func(s *simulation, leader *simNode) {
+			for _, n := range s.nodesExcept(leader) {
 				s.net.CutOneWay(leader.name, n.name)
 			}
 		}},
-		{"halves", 5, halves},
-		{"bridge", 5, bridge},
-		{"leader loses power", 3, func(s *storm, leader *simNode) { s.crash(leader) }},
-		{"two lose power", 3, func(s *storm, leader *simNode) {
+		{"halves", 5, injectMinorityPartition},
+		{"bridge", 5, injectBridgePartition},
+		{"leader loses power", 3, func(s *simulation, leader *simNode) { s.crash(leader) }},
+		{"two lose power", 3, func(s *simulation, leader *simNode) {
 			s.crash(leader)
 			s.crash(s.nodes[s.rng.IntN(len(s.nodes))])
 		}},
-		{"all lose power", 3, func(s *storm, _ *simNode) {
+		{"all lose power", 3, func(s *simulation, _ *simNode) {
 			for _, n := range s.nodes {
 				s.crash(n)
 			}
 		}},
-		{"paused leader", 3, paused},
-		{"hung disk", 3, func(s *storm, leader *simNode) {
+		{"paused leader", 3, injectLeaderPause},
+		{"hung disk", 3, func(s *simulation, leader *simNode) {
 			leader.disk.SetWriteDelay(800 * time.Millisecond)
 			sleep(s.ctx, 200*time.Millisecond)
 			s.crash(leader)
 		}},
-		{"slow network, then a crash", 3, slowThenCrash},
-		{"handed over", 3, handedOver},
-		{"handed over", 3, handedOver},
-		{"stopped in good order", 3, stopped},
-		{"follower falls behind", 3, fallsBehind},
+		{"slow network, then a crash", 3, injectSlowDiskThenCrash},
+		{"handed over", 3, injectLeadershipTransfer},
+		{"handed over", 3, injectLeadershipTransfer},
+		{"stopped in good order", 3, injectLeaderStop},
+		{"follower falls behind", 3, injectLaggingFollower},
 	}
 }
 
-// calm ends what a fault has left behind.
-func (s *storm) calm() {
+// healFaults ends what a fault has left behind.
+func (s *simulation) healFaults() {
 	s.net.Heal()
 	for i, n := range s.nodes {
 		n.disk.SetWriteDelay(time.Millisecond)
 		for _, other := range s.nodes[:i] {
-			s.net.Delay(n.name, other.name, s.apart)
+			s.net.Delay(n.name, other.name, s.linkDelay)
 		}
 	}
 }
 
-// halves cuts five nodes into three and two, the leader among the two.
-func halves(s *storm, leader *simNode) {
-	others := s.others(leader)
+// injectMinorityPartition cuts five nodes into three and two, the leader among the two.
+func injectMinorityPartition(s *simulation, leader *simNode) {
+	others := s.nodesExcept(leader)
 	s.rng.Shuffle(len(others), func(i, j int) { others[i], others[j] = others[j], others[i] })
 	for _, here := range []*simNode{leader, others[0]} {
 		for _, there := range others[1:] {
@@ -84,9 +84,9 @@ func halves(s *storm, leader *simNode) {
 	}
 }
 
-// bridge cuts five nodes into two and two, and one that both can reach.
-func bridge(s *storm, leader *simNode) {
-	others := s.others(leader)
+// injectBridgePartition cuts five nodes into two and two, and one that both can reach.
+func injectBridgePartition(s *simulation, leader *simNode) {
+	others := s.nodesExcept(leader)
 	s.rng.Shuffle(len(others), func(i, j int) { others[i], others[j] = others[j], others[i] })
 	for _, here := range []*simNode{leader, others[0]} {
 		for _, there := range others[2:] {
@@ -97,36 +97,36 @@ func bridge(s *storm, leader *simNode) {
 	s.net.Isolate(leader.name) // the bridge may have kept it in office
 }
 
-// paused is a leader that stands still and then goes on as if nothing had been:
+// injectLeaderPause is a leader that stands still and then goes on as if nothing had been:
 // what it wrote and what was written to it arrives late, its disk waits too, and
 // its wall clock has jumped.
-func paused(s *storm, leader *simNode) {
+func injectLeaderPause(s *simulation, leader *simNode) {
 	const pause = 700 * time.Millisecond
-	for _, n := range s.others(leader) {
+	for _, n := range s.nodesExcept(leader) {
 		s.net.Delay(leader.name, n.name, pause)
 	}
 	leader.disk.SetWriteDelay(pause)
 	sleep(s.ctx, pause)
 }
 
-func slowThenCrash(s *storm, leader *simNode) {
-	for _, n := range s.others(leader) {
-		s.net.Delay(leader.name, n.name, s.apart+40*time.Millisecond)
+func injectSlowDiskThenCrash(s *simulation, leader *simNode) {
+	for _, n := range s.nodesExcept(leader) {
+		s.net.Delay(leader.name, n.name, s.linkDelay+40*time.Millisecond)
 	}
 	sleep(s.ctx, 300*time.Millisecond)
-	for _, n := range s.others(leader) {
-		s.net.Delay(leader.name, n.name, s.apart)
+	for _, n := range s.nodesExcept(leader) {
+		s.net.Delay(leader.name, n.name, s.linkDelay)
 	}
 	s.crash(leader)
 }
 
-func handedOver(s *storm, leader *simNode) {
+func injectLeadershipTransfer(s *simulation, leader *simNode) {
 	if err := leader.group().Transfer(s.ctx); err != nil {
 		s.net.Isolate(leader.name) // nobody to take over just now
 	}
 }
 
-func stopped(s *storm, leader *simNode) {
+func injectLeaderStop(s *simulation, leader *simNode) {
 	if err := leader.group().Transfer(s.ctx); err != nil {
 		return
 	}
@@ -135,27 +135,27 @@ func stopped(s *storm, leader *simNode) {
 	s.boot(leader)
 }
 
-// fallsBehind keeps a follower away until it needs a snapshot, and then cuts off
+// injectLaggingFollower keeps a follower away until it needs a snapshot, and then cuts off
 // the leader.
-func fallsBehind(s *storm, leader *simNode) {
-	other := s.others(leader)[s.rng.IntN(len(s.nodes)-1)]
+func injectLaggingFollower(s *simulation, leader *simNode) {
+	other := s.nodesExcept(leader)[s.rng.IntN(len(s.nodes)-1)]
 	s.net.Isolate(other.name)
-	s.outlast(leader, other)
+	s.compactLogBeyond(leader, other)
 	s.net.Heal()
 	sleep(s.ctx, 300*time.Millisecond)
 	s.net.Isolate(leader.name)
 }
 
-// outlast makes the leader cut its log beyond what the other node has: at the
+// compactLogBeyond makes the leader cut its log beyond what the other node has: at the
 // snapshot before its newest, and behind the entries it keeps in any case.
-func (s *storm) outlast(leader, other *simNode) {
+func (s *simulation) compactLogBeyond(leader, other *simNode) {
 	for range 3 {
-		first, err := leader.group().keeper.disk.Logs().FirstIndex()
+		first, err := leader.group().snapshotter.disk.Logs().FirstIndex()
 		if err != nil || first > other.group().replica.raft.LastIndex()+1 {
 			return
 		}
 		for range 70 {
-			if _, err := leader.group().Fence(s.ctx); err != nil || !leader.group().replica.leads() {
+			if _, err := leader.group().Fence(s.ctx); err != nil || !leader.group().replica.isLeader() {
 				return
 			}
 		}
@@ -165,15 +165,15 @@ func (s *storm) outlast(leader, other *simNode) {
 	}
 }
 
-// strobe sets the clock of a node wrong, again and again: by a millisecond or by two
+// skewClocksRandomly sets the clock of a node wrong, again and again: by a millisecond or by two
 // hours, fast or slow, all sizes alike, and now and then right. It is one node, so
 // that even those who are left when others are cut off have more right clocks than
 // wrong ones, or as many.
-func (s *storm) strobe(load context.Context, rng *rand.Rand) {
+func (s *simulation) skewClocksRandomly(load context.Context, rng *rand.Rand) {
 	node := s.nodes[rng.IntN(len(s.nodes))]
 	for ; load.Err() == nil; sleep(load, time.Duration(rng.IntN(1500))*time.Millisecond) {
-		wrong := time.Duration(math.Pow(2*3600_000, rng.Float64())) * time.Millisecond
-		node.skew.Store(int64([]time.Duration{wrong, wrong, -wrong, -wrong, 0}[rng.IntN(5)]))
+		violations := time.Duration(math.Pow(2*3600_000, rng.Float64())) * time.Millisecond
+		node.skew.Store(int64([]time.Duration{violations, violations, -violations, -violations, 0}[rng.IntN(5)]))
 	}
 	node.skew.Store(0)
 }

@@ -17,22 +17,22 @@ const (
 	slowNewLeaders    = "slow sync after an election"
 )
 
-var allWeather = []string{unevenConnections, slowSyncs, slowNewLeaders}
+var allLatencyFaults = []string{unevenConnections, slowSyncs, slowNewLeaders}
 
 const (
-	// longestLag exceeds the 10 s after which Raft's transport gives up an RPC.
-	longestLag = 15 * time.Second
+	// maxInjectedLag exceeds the 10 s after which Raft's transport gives up an RPC.
+	maxInjectedLag = 15 * time.Second
 
 	// smallPacket is the size up to which a lossy link loses nothing, as with a wrong MTU.
 	// Heartbeats pass, so the leader stays in office while its other requests are late.
 	smallPacket = 200
 
-	// longestSync stays below storage.DefaultOpLimit, at which a node stops.
-	longestSync = 3 * time.Second
+	// maxInjectedSync stays below storage.DefaultOpLimit, at which a node stops.
+	maxInjectedSync = 3 * time.Second
 )
 
-// weather draws the delays of connections and syncs. It may be used from any goroutine.
-type weather struct {
+// latencyInjector draws the delays of connections and syncs. It may be used from any goroutine.
+type latencyInjector struct {
 	mu  sync.Mutex
 	rng *rand.Rand // nil: the weather is fair
 
@@ -44,42 +44,42 @@ type weather struct {
 	delivered time.Time // when the last packet that was lost arrives
 }
 
-func (s *storm) startWeather(load context.Context, working *sync.WaitGroup) {
-	w := &s.weather
-	w.locked(func() { w.rng = rand.New(rand.NewPCG(s.story.Seed, 1200)) })
+func (s *simulation) startLatencyFaults(load context.Context, working *sync.WaitGroup) {
+	w := &s.latency
+	w.withLock(func() { w.rng = rand.New(rand.NewPCG(s.scenario.Seed, 1200)) })
 	s.net.SetLag(w.lag)
 	working.Go(func() {
 		<-load.Done()
-		w.locked(func() { w.rng = nil })
+		w.withLock(func() { w.rng = nil })
 	})
-	if slices.Contains(s.story.Weather, unevenConnections) {
-		working.Go(func() { s.redrawLags(load, rand.New(rand.NewPCG(s.story.Seed, 1300))) })
+	if slices.Contains(s.scenario.Weather, unevenConnections) {
+		working.Go(func() { s.redrawLags(load, rand.New(rand.NewPCG(s.scenario.Seed, 1300))) })
 	}
-	if slices.Contains(s.story.Weather, slowSyncs) {
-		working.Go(func() { s.slowDownSyncs(load, rand.New(rand.NewPCG(s.story.Seed, 1400))) })
+	if slices.Contains(s.scenario.Weather, slowSyncs) {
+		working.Go(func() { s.slowDownSyncs(load, rand.New(rand.NewPCG(s.scenario.Seed, 1400))) })
 	}
 }
 
-func (w *weather) locked(f func()) {
+func (w *latencyInjector) withLock(f func()) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	f()
 }
 
 // redrawLags gives every connection a new delay every few seconds, or none at all.
-func (s *storm) redrawLags(load context.Context, rng *rand.Rand) {
-	for ; load.Err() == nil; sleep(load, between(rng, 300*time.Millisecond, 3*time.Second)) {
+func (s *simulation) redrawLags(load context.Context, rng *rand.Rand) {
+	for ; load.Err() == nil; sleep(load, randomDuration(rng, 300*time.Millisecond, 3*time.Second)) {
 		var lags map[sim.Stream]time.Duration
 		if rng.IntN(3) > 0 {
 			lags = map[sim.Stream]time.Duration{}
-			s.record(unevenConnections, "")
+			s.recordFault(unevenConnections, "")
 		}
-		s.weather.locked(func() { s.weather.lags = lags })
+		s.latency.withLock(func() { s.latency.lags = lags })
 	}
 }
 
 // lag implements sim.Lag.
-func (w *weather) lag(stream sim.Stream, bytes int) time.Duration {
+func (w *latencyInjector) lag(stream sim.Stream, bytes int) time.Duration {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if w.rng == nil {
@@ -87,17 +87,17 @@ func (w *weather) lag(stream sim.Stream, bytes int) time.Duration {
 	}
 	lag, drawn := w.lags[stream]
 	if !drawn && w.lags != nil {
-		switch dice := w.rng.IntN(100); {
-		case dice < 2:
-			lag = between(w.rng, 500*time.Millisecond, longestLag)
-		case dice < 50:
-			lag = between(w.rng, 5*time.Millisecond, 500*time.Millisecond)
+		switch roll := w.rng.IntN(100); {
+		case roll < 2:
+			lag = randomDuration(w.rng, 500*time.Millisecond, maxInjectedLag)
+		case roll < 50:
+			lag = randomDuration(w.rng, 5*time.Millisecond, 500*time.Millisecond)
 		}
 		w.lags[stream] = lag
 	}
 	// A lost packet holds up its stream until it is retransmitted, mostly beyond the RPC timeout.
 	if (stream.From == w.lossy || stream.To == w.lossy) && bytes > smallPacket && w.rng.IntN(3) == 0 {
-		lag += longestLag - between(w.rng, 500*time.Millisecond, longestLag)
+		lag += maxInjectedLag - randomDuration(w.rng, 500*time.Millisecond, maxInjectedLag)
 		if arrives := time.Now().Add(lag); arrives.After(w.delivered) {
 			w.delivered = arrives
 		}
@@ -107,35 +107,35 @@ func (w *weather) lag(stream sim.Stream, bytes int) time.Duration {
 
 // setLossy makes the connections of a machine lose packets; "" ends that. It returns when the
 // packets that were lost so far will have arrived.
-func (w *weather) setLossy(name string) (delivered time.Time) {
-	w.locked(func() { w.lossy, delivered = name, w.delivered })
+func (w *latencyInjector) setLossy(name string) (delivered time.Time) {
+	w.withLock(func() { w.lossy, delivered = name, w.delivered })
 	return delivered
 }
 
-func (s *storm) slowDownSyncs(load context.Context, rng *rand.Rand) {
-	for ; load.Err() == nil; sleep(load, between(rng, 100*time.Millisecond, 3*time.Second)) {
-		p := anyOf(rng, s.nodes).process.Load()
-		s.record(slowSyncs, p.id)
-		p.disk.SlowSync(between(rng, 50*time.Millisecond, longestSync))
+func (s *simulation) slowDownSyncs(load context.Context, rng *rand.Rand) {
+	for ; load.Err() == nil; sleep(load, randomDuration(rng, 100*time.Millisecond, 3*time.Second)) {
+		p := randomElement(rng, s.nodes).process.Load()
+		s.recordFault(slowSyncs, p.id)
+		p.disk.SlowSync(randomDuration(rng, 50*time.Millisecond, maxInjectedSync))
 	}
 }
 
-// elected slows down the first sync of most new leaders. If a node is down, the sync tends to
+// slowFirstSyncOfLeader slows down the first sync of most new leaders. If a node is down, the sync tends to
 // end when that node comes back: two recoveries that coincide are rare by chance, and are
 // where stale state meets new state.
-func (s *storm) elected(p *process) {
+func (s *simulation) slowFirstSyncOfLeader(p *monitoredProcess) {
 	var takes time.Duration
-	s.weather.locked(func() {
-		switch rng, down := s.weather.rng, time.Until(s.weather.recovery); {
-		case rng == nil || !slices.Contains(s.story.Weather, slowNewLeaders) || rng.IntN(4) == 0:
+	s.latency.withLock(func() {
+		switch rng, down := s.latency.rng, time.Until(s.latency.recovery); {
+		case rng == nil || !slices.Contains(s.scenario.Weather, slowNewLeaders) || rng.IntN(4) == 0:
 		case down > 0 && rng.IntN(4) > 0:
 			takes = down + time.Duration(rng.IntN(200))*time.Millisecond
 		default:
-			takes = between(rng, 50*time.Millisecond, longestSync)
+			takes = randomDuration(rng, 50*time.Millisecond, maxInjectedSync)
 		}
 	})
 	if takes > 0 {
-		s.record(slowNewLeaders, p.id)
+		s.recordFault(slowNewLeaders, p.id)
 		p.disk.SlowSync(takes)
 	}
 }

@@ -13,21 +13,21 @@ import (
 )
 
 const (
-	// forwardLimit bounds one attempt through a remote leader. A slower leader has probably lost
+	// forwardTimeout bounds one attempt through a remote leader. A slower leader has probably lost
 	// its quorum without noticing.
-	forwardLimit = 5 * time.Second
+	forwardTimeout = 5 * time.Second
 
 	// forwardWindow is the number of batches that a follower has in flight: one in the log and
 	// one in the leader's queue.
 	forwardWindow = 2
 
-	// farWindow is the maximum number of batches in flight over a long distance.
-	farWindow = 64
+	// remoteWindow is the maximum number of batches in flight over a long distance.
+	remoteWindow = 64
 
-	// appendLimit bounds one attempt on the leader itself. Raft responds as long as it runs, and
+	// appendTimeout bounds one attempt on the leader itself. Raft responds as long as it runs, and
 	// the disk watchdog stops a node after 10 s, so an earlier retry would only duplicate the
 	// items in the log.
-	appendLimit = 15 * time.Second
+	appendTimeout = 15 * time.Second
 )
 
 // A forwarder delivers batches to the leader: to the local log if this node is the ready leader,
@@ -35,83 +35,83 @@ const (
 type forwarder struct {
 	replica     *replica
 	leaderState *leaderState
-	leader      *leaderWatch
+	leader      *leaderChangeNotifier
 	peers       *peerClient
-	space       *spaceWatch
-	cutOff      *cutOff
+	space       *diskSpaceMonitor
+	partition   *partitionDetector
 
-	tellRaft func(ctx context.Context, request any) (response any, err error) // see Connections
+	injectRPC func(ctx context.Context, request any) (response any, err error) // see Connections
 }
 
-// carry implements carrier.
-func (c *forwarder) carry(ctx context.Context, items []fsm.Item, from senders) (carried, error) {
-	if stamp, leads := c.leaderState.stamp(c.replica.raft.CurrentTerm()); leads {
-		ctx, cancel := context.WithTimeout(ctx, appendLimit)
+// send implements carrier.
+func (c *forwarder) send(ctx context.Context, items []fsm.Item, from batchOrigins) (batchResult, error) {
+	if stamp, leads := c.leaderState.timestampForTerm(c.replica.raft.CurrentTerm()); leads {
+		ctx, cancel := context.WithTimeout(ctx, appendTimeout)
 		defer cancel()
-		return c.append(ctx, stamp, items, from)
+		return c.appendAdmitted(ctx, stamp, items, from)
 	}
-	if why := c.cutOff.reason(); why != nil {
-		return carried{}, why
+	if why := c.partition.reason(); why != nil {
+		return batchResult{}, why
 	}
-	ctx, cancel := context.WithTimeout(ctx, forwardLimit)
+	ctx, cancel := context.WithTimeout(ctx, forwardTimeout)
 	defer cancel()
 	// Stop waiting when the leader changes. Subscribe before reading the leader, or a change in
 	// between would be missed.
-	asking, stop := c.leader.until(ctx)
+	asking, stop := c.leader.contextUntilChange(ctx)
 	defer stop()
 	_, id := c.replica.raft.LeaderWithID()
 	switch id {
 	case "":
-		return carried{}, errNoLeader
+		return batchResult{}, errNoLeader
 	case c.replica.self:
-		return carried{}, errNotReady
+		return batchResult{}, errNotReady
 	}
-	done, err := c.forward(asking, id, proposeRequest{items, uint32(from.operators), from.clients, from.marks, from.behind})
+	done, err := c.forward(asking, id, proposeRequest{items, uint32(from.operators), from.clients, from.traces, from.continuesSequence})
 	if err != nil {
-		return carried{}, err
+		return batchResult{}, err
 	}
-	if err := c.apply(ctx, done.Index, done.Committed); err != nil {
-		return carried{}, fmt.Errorf("%w: %w", err, errUncertain)
+	if err := c.awaitApplied(ctx, done.Index, done.Committed); err != nil {
+		return batchResult{}, fmt.Errorf("%w: %w", err, errUncertain)
 	}
-	return carried{done.Outcomes, done.Index}, nil
+	return batchResult{done.Outcomes, done.Index}, nil
 }
 
-// window implements carrier. A leader has one entry in flight; proposals that arrive meanwhile
+// inFlightLimits implements carrier. A leader has one entry in flight; proposals that arrive meanwhile
 // enlarge the next one. A follower sends its next batch while the previous one is being written,
 // so that it is already queued on the leader; otherwise each request would wait for two entries.
 //
 // Over a long distance that would cost a full extra round trip, so more batches are pipelined.
-func (c *forwarder) window() (steady, most int) {
-	if c.replica.leads() {
-		if c.peers.nearMajority() {
+func (c *forwarder) inFlightLimits() (steady, limit int) {
+	if c.replica.isLeader() {
+		if c.peers.hasNearbyQuorum() {
 			return 1, 1
 		}
-		return 1, farWindow
+		return 1, remoteWindow
 	}
-	if _, leader := c.replica.raft.LeaderWithID(); c.peers.distances.of(string(leader)) < farTrip {
+	if _, leader := c.replica.raft.LeaderWithID(); c.peers.rtts.rtt(string(leader)) < remoteRTT {
 		return forwardWindow, forwardWindow
 	}
-	return forwardWindow, farWindow
+	return forwardWindow, remoteWindow
 }
 
-// append appends the items that the disk space policy admits. If none remain it appends a fence,
+// appendAdmitted appends the items that the disk space policy admits. If none remain it appends a fence,
 // because rejections also need an index.
-func (c *forwarder) append(ctx context.Context, stamp int64, items []fsm.Item, from senders) (carried, error) {
-	defer c.replica.causes.await(items, from.marks)()
-	admitted, refused := c.space.admit(items, from.behind, c.replica.machine.Latest)
+func (c *forwarder) appendAdmitted(ctx context.Context, stamp int64, items []fsm.Item, from batchOrigins) (batchResult, error) {
+	defer c.replica.traces.trackPending(items, from.traces)()
+	admitted, rejected := c.space.admitItems(items, from.continuesSequence, c.replica.machine.Latest)
 	done, err := c.replica.append(ctx, stamp, admitted)
 	if err != nil {
-		return carried{}, err
+		return batchResult{}, err
 	}
-	return carried{merge(done.outcomes, refused), done.index}, nil
+	return batchResult{mergeDiskFullRejections(done.outcomes, rejected), done.index}, nil
 }
 
-// retry implements carrier.
-func (c *forwarder) retry() <-chan struct{} { return c.leader.next() }
+// retrySignal implements carrier.
+func (c *forwarder) retrySignal() <-chan struct{} { return c.leader.nextChange() }
 
 // forward sends items to the leader and returns their outcomes.
-func (c *forwarder) forward(ctx context.Context, leader raft.ServerID, request proposeRequest) (proposeAnswer, error) {
-	var done proposeAnswer
+func (c *forwarder) forward(ctx context.Context, leader raft.ServerID, request proposeRequest) (proposeResponse, error) {
+	var done proposeResponse
 	f := wire.Frame{Kind: wire.Fence, Hops: 1}
 	if len(request.Items) > 0 {
 		payload, err := frameEncoding.Marshal(request)
@@ -120,23 +120,23 @@ func (c *forwarder) forward(ctx context.Context, leader raft.ServerID, request p
 		}
 		f.Kind, f.Payload = wire.Propose, payload
 	}
-	reply, err := c.peers.call(ctx, leader, f)
+	response, err := c.peers.send(ctx, leader, f)
 	switch {
 	case errors.Is(err, wire.ErrNotSent):
 		return done, fmt.Errorf("forward to the leader: %w", err)
 	case err != nil:
 		return done, fmt.Errorf("forward to the leader: %w: %w", err, errUncertain)
 	}
-	switch reply.ErrorCode {
+	switch response.ErrorCode {
 	case "":
 	case codeNotLeader, wire.CodeNotReady:
-		return done, fmt.Errorf("forward to the leader: %s", reply.ErrorText)
+		return done, fmt.Errorf("forward to the leader: %s", response.ErrorText)
 	case codeBadFrame:
-		return done, fmt.Errorf("forward to the leader: %s: %w", reply.ErrorText, errNotUnderstood)
+		return done, fmt.Errorf("forward to the leader: %s: %w", response.ErrorText, errNotUnderstood)
 	default:
-		return done, fmt.Errorf("forward to the leader: %s: %w", reply.ErrorText, errUncertain)
+		return done, fmt.Errorf("forward to the leader: %s: %w", response.ErrorText, errUncertain)
 	}
-	if err := frameDecoding.Unmarshal(reply.Payload, &done); err != nil {
+	if err := frameDecoding.Unmarshal(response.Payload, &done); err != nil {
 		return done, fmt.Errorf("decode the leader's response: %w: %w", err, errUncertain)
 	}
 	if len(done.Outcomes) != len(request.Items) {

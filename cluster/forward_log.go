@@ -9,18 +9,18 @@ import (
 // slowForward is the latency above which the leader logs forwarded requests.
 const slowForward = time.Second
 
-// mark returns the Mark of item i. Older releases send none.
-func (r proposeRequest) mark(i int) Mark {
-	if len(r.Marks) == 0 {
+// traceAt returns the Mark of item i. Older releases send none.
+func (r proposeRequest) traceAt(i int) Mark {
+	if len(r.Traces) == 0 {
 		return Mark{}
 	}
-	return r.Marks[i].bounded()
+	return r.Traces[i].truncated()
 }
 
 // logForwarded logs each forwarded request, at debug level unless it was slow or failed. The
 // forwarding node retries failures.
-func (d *proposer) logForwarded(from string, marks []Mark, reply wire.Frame, took time.Duration) {
-	failed, slow := reply.ErrorCode != "", took >= slowForward
+func (d *proposer) logForwarded(from string, marks []Mark, response wire.Frame, took time.Duration) {
+	failed, slow := response.ErrorCode != "", took >= slowForward
 	if !failed && !slow && !d.logger.IsDebug() {
 		return
 	}
@@ -34,7 +34,7 @@ func (d *proposer) logForwarded(from string, marks []Mark, reply wire.Frame, too
 		}
 		switch {
 		case failed:
-			d.logger.Info("forwarded request failed", append(fields, "error", reply.ErrorText)...)
+			d.logger.Info("forwarded request failed", append(fields, "error", response.ErrorText)...)
 		case slow:
 			d.logger.Warn("slow forwarded request", fields...)
 		default:

@@ -19,9 +19,9 @@ import (
 // respond. After that it assumes that they run its own version.
 const foundingTimeout = 2 * time.Second
 
-// isNew reports whether nothing but elections has happened in a cluster. An upgraded or
+// isNewCluster reports whether nothing but elections has happened in a cluster. An upgraded or
 // restored cluster is never new: its nodes have announced themselves.
-func isNew(s *store.State) bool {
+func isNewCluster(s *store.State) bool {
 	if s.Semantics > store.FirstSemantics || s.Forgotten.Any() {
 		return false
 	}
@@ -33,15 +33,15 @@ func isNew(s *store.State) bool {
 	return true
 }
 
-// found raises a new cluster to the highest feature level that its founding members
+// initFeatureLevel raises a new cluster to the highest feature level that its founding members
 // support. The caller has applied every committed entry.
-func (i *leaderTerm) found(ctx context.Context, c clock) error {
-	if i.self.Semantics == store.FirstSemantics || !isNew(i.replica.machine.Latest()) {
+func (i *leaderTerm) initFeatureLevel(ctx context.Context, c clusterClock) error {
+	if i.self.Semantics == store.FirstSemantics || !isNewCluster(i.replica.machine.Latest()) {
 		return nil
 	}
-	level, err := i.commonLevel(ctx)
+	level, err := i.commonFeatureLevel(ctx)
 	if err == nil && level > store.FirstSemantics {
-		_, err = i.appendOwn(ctx, c, fsm.RaiseSemantics{To: level, Founding: true})
+		_, err = i.appendDirect(ctx, c, fsm.RaiseSemantics{To: level, Founding: true})
 	}
 	if err != nil {
 		return fmt.Errorf("set the feature level of the new cluster: %w", err)
@@ -49,17 +49,17 @@ func (i *leaderTerm) found(ctx context.Context, c clock) error {
 	return nil
 }
 
-// commonLevel returns the lowest feature level among the voters that respond. They must be
+// commonFeatureLevel returns the lowest feature level among the voters that respond. They must be
 // a quorum: a silent voter may run an older release, which stops at a level it does not
 // know, and the cluster has to survive that.
-func (i *leaderTerm) commonLevel(ctx context.Context) (uint32, error) {
+func (i *leaderTerm) commonFeatureLevel(ctx context.Context) (uint32, error) {
 	level, responded := i.self.Semantics, map[string]bool{string(i.self.ID): true}
 	for deadline := time.Now().Add(foundingTimeout); ctx.Err() == nil; sleep(ctx, retryPause) {
-		reports, asked, voters := i.peers.voters(ctx)
+		reports, asked, voters := i.peers.pollVoters(ctx)
 		for range asked {
 			if r := <-reports; r.err == nil {
 				responded[r.peer.id] = true
-				level = min(level, max(r.stats.More.Semantics, store.FirstSemantics))
+				level = min(level, max(r.stats.Member.FeatureLevel, store.FirstSemantics))
 			}
 		}
 		if len(responded) >= voters || len(responded) > voters/2 && time.Now().After(deadline) {

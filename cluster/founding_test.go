@@ -16,7 +16,7 @@ import (
 // TestNewClusterStartsAtItsFinalLevel: from the first instant, no write, read or readiness
 // check sees a feature level below the highest that the founding members share.
 func TestNewClusterStartsAtItsFinalLevel(t *testing.T) {
-	isLong(t)
+	skipIfShort(t)
 	const previous = store.Semantics - 1
 	for name, test := range map[string]struct {
 		third  uint32        // feature level of the third node
@@ -34,12 +34,12 @@ func TestNewClusterStartsAtItsFinalLevel(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				ctx, cancel := context.WithTimeout(t.Context(), time.Hour)
 				defer cancel()
-				w := newDarkWorld(t, 3, 92)
+				w := newStoppedCluster(t, 3, 92)
 				defer w.close()
 				var clients sync.WaitGroup
 				for _, n := range w.nodes[:2] {
 					w.bootAs(n, Bootstrap{InitialVoters: w.voters(), WithQuorum: test.late == time.Minute})
-					firstRequests(ctx, t, &clients, n, test.want)
+					sendFirstRequests(ctx, t, &clients, n, test.want)
 				}
 				sleep(ctx, test.late)
 				w.nodes[2].release = test.third
@@ -58,8 +58,8 @@ func TestNewClusterStartsAtItsFinalLevel(t *testing.T) {
 	}
 }
 
-// firstRequests writes, reads and polls readiness on a node that has just started.
-func firstRequests(ctx context.Context, t *testing.T, clients *sync.WaitGroup, n *simNode, want uint32) {
+// sendFirstRequests writes, reads and polls readiness on a node that has just started.
+func sendFirstRequests(ctx context.Context, t *testing.T, clients *sync.WaitGroup, n *simNode, want uint32) {
 	g := n.group()
 	ctx, cancel := context.WithTimeout(ctx, 30*time.Second)
 	check := func(what string, index uint64, err error) {
@@ -69,7 +69,7 @@ func firstRequests(ctx context.Context, t *testing.T, clients *sync.WaitGroup, n
 	}
 	var requests sync.WaitGroup
 	requests.Go(func() {
-		_, index, err := g.Propose(ctx, itemOf(fsm.PutContact{ID: "first", Name: "First"}, n.name))
+		_, index, err := g.Propose(ctx, newItem(fsm.PutContact{ID: "first", Name: "First"}, n.name))
 		check("the first write", index, err)
 	})
 	requests.Go(func() {
@@ -77,7 +77,7 @@ func firstRequests(ctx context.Context, t *testing.T, clients *sync.WaitGroup, n
 		check("the first read", index, err)
 	})
 	requests.Go(func() {
-		for ; !checkOf(n, "applied").OK && ctx.Err() == nil; sleep(ctx, time.Millisecond) {
+		for ; !findHealthCheck(n, "applied").OK && ctx.Err() == nil; sleep(ctx, time.Millisecond) {
 			if s := g.Upgrade(); want == store.Semantics && (s.Behind != "" || s.Next != s.Semantics) {
 				t.Errorf("%s reports an upgrade: %+v", n.name, s)
 				return
@@ -92,7 +92,7 @@ func firstRequests(ctx context.Context, t *testing.T, clients *sync.WaitGroup, n
 }
 
 // wantRollbackWindow upgrades the older founding member: from then on it is an ordinary upgrade.
-func wantRollbackWindow(ctx context.Context, w *world, level uint32) {
+func wantRollbackWindow(ctx context.Context, w *testCluster, level uint32) {
 	older := w.nodes[2]
 	w.stop(older)
 	older.release = 0
@@ -101,8 +101,8 @@ func wantRollbackWindow(ctx context.Context, w *world, level uint32) {
 	w.crash(w.awaitLeader(ctx))
 	sleep(ctx, time.Minute)
 	for _, n := range w.nodes {
-		if s := n.group().Upgrade(); s.Semantics != level || s.ClosesMs == 0 || !checkOf(n, "applied").OK {
-			w.t.Errorf("%s: %+v and %+v, want a ready node and an open rollback window", n.name, s, checkOf(n, "applied"))
+		if s := n.group().Upgrade(); s.Semantics != level || s.ClosesMs == 0 || !findHealthCheck(n, "applied").OK {
+			w.t.Errorf("%s: %+v and %+v, want a ready node and an open rollback window", n.name, s, findHealthCheck(n, "applied"))
 		}
 	}
 }
@@ -119,14 +119,14 @@ func TestRestoredClusterIsNotNew(t *testing.T) {
 		{fsm.BeginTerm{Node: "n2", Term: 3, ClusterID: "old"}, true},
 		{fsm.AnnounceNode{ID: "n1", HTTP: "a:1", Cluster: "a:2", Semantics: 1}, false},
 	} {
-		if _, err := fsm.Apply(state, state.Index+1, fsm.NewEntry(state.Semantics, 0, []fsm.Item{itemOf(step.command, fmt.Sprint(i))})); err != nil {
+		if _, err := fsm.Apply(state, state.Index+1, fsm.NewEntry(state.Semantics, 0, []fsm.Item{newItem(step.command, fmt.Sprint(i))})); err != nil {
 			t.Fatal(err)
 		}
-		if isNew(state) != step.isNew {
+		if isNewCluster(state) != step.isNew {
 			t.Errorf("after %T: new is %t", step.command, !step.isNew)
 		}
 	}
-	if fsm.Refound(state, "restored"); isNew(state) {
+	if fsm.Refound(state, "restored"); isNewCluster(state) {
 		t.Error("a restored cluster counts as new")
 	}
 }

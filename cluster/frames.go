@@ -21,15 +21,15 @@ type proposeRequest struct {
 	// unknown fields.
 	Clients []string `cbor:"3,keyasint,omitempty"`
 
-	// Marks identifies the request of each item, if any has a mark. Older releases ignore it.
-	Marks []Mark `cbor:"4,keyasint,omitempty"`
+	// Traces identifies the request of each item, if any has a mark. Older releases ignore it.
+	Traces []Mark `cbor:"4,keyasint,omitempty"`
 
-	// Behind flags the items that must directly follow their predecessor in the same entry; see
+	// ContinuesSequence flags the items that must directly follow their predecessor in the same entry; see
 	// in_order.go. An older leader ignores it.
-	Behind []bool `cbor:"5,keyasint,omitempty"`
+	ContinuesSequence []bool `cbor:"5,keyasint,omitempty"`
 }
 
-type proposeAnswer struct {
+type proposeResponse struct {
 	Outcomes []store.Outcome `cbor:"1,keyasint"`
 	Index    uint64          `cbor:"2,keyasint"`
 
@@ -49,7 +49,7 @@ type Stats struct {
 	HasState  bool   `cbor:"8,keyasint"` // Raft has written to its disk
 	Leader    bool   `cbor:"9,keyasint"` // it is the leader and is ready
 
-	More moreStats `cbor:"20,keyasint,omitempty"`
+	Member memberStats `cbor:"20,keyasint,omitempty"`
 }
 
 // DiskRoom describes a node's data volume.
@@ -62,17 +62,17 @@ type DiskRoom struct {
 	SyncUs    int64  `cbor:"23,keyasint,omitempty"` // duration of the latest small write and sync
 }
 
-// A SnapshotNote describes a node's newest snapshot.
-type SnapshotNote struct {
+// A SnapshotInfo describes a node's newest snapshot.
+type SnapshotInfo struct {
 	AtMs  int64  `cbor:"1,keyasint,omitempty"` // 0: there is none
 	Index uint64 `cbor:"2,keyasint,omitempty"`
 	Bytes int64  `cbor:"3,keyasint,omitempty"`
 }
 
-// A ProcessNote describes a node's process. Older releases omit it.
-type ProcessNote struct {
+// A ProcessInfo describes a node's process. Older releases omit it.
+type ProcessInfo struct {
 	StartedMs int64        `cbor:"10,keyasint,omitempty"`
-	Snapshot  SnapshotNote `cbor:"11,keyasint,omitempty"`
+	Snapshot  SnapshotInfo `cbor:"11,keyasint,omitempty"`
 	Failing   []Check      `cbor:"12,keyasint,omitempty"` // failing readiness checks
 	Backups   BackupNote   `cbor:"13,keyasint,omitempty"`
 
@@ -85,12 +85,12 @@ type ProcessNote struct {
 
 	Purged storage.PurgeMark `cbor:"55,keyasint,omitempty"`
 
-	ReadReplica bool   `cbor:"40,keyasint,omitempty"`
-	GaveTo      string `cbor:"41,keyasint,omitempty"`
+	ReadReplica   bool   `cbor:"40,keyasint,omitempty"`
+	TransferredTo string `cbor:"41,keyasint,omitempty"`
 }
 
-// A PaceNote is the leader's view of the replication progress of a node that responded recently.
-type PaceNote struct {
+// A ReplicationReport is the leader's view of the replication progress of a node that responded recently.
+type ReplicationReport struct {
 	ID        string `cbor:"1,keyasint"`
 	Does      string `cbor:"2,keyasint"` // see Pace
 	Newest    uint64 `cbor:"3,keyasint"` // the index that the node had to reach to have no lag at that time
@@ -107,40 +107,40 @@ type BackupNote struct {
 	Unkept       string `cbor:"4,keyasint,omitempty"` // why conversation retention is blocked, or ""
 }
 
-// moreStats holds the fields that only members report.
-type moreStats struct {
-	Asker       uint8  `cbor:"1,keyasint,omitempty"` // membership status of the requester; see standing
-	HearsLeader bool   `cbor:"2,keyasint,omitempty"`
-	ContactMs   int64  `cbor:"3,keyasint,omitempty"` // time since the last leader contact
-	SkewMs      int64  `cbor:"4,keyasint,omitempty"` // how far its clock is ahead
-	Standing    string `cbor:"5,keyasint,omitempty"` // why it is no longer a member
+// memberStats holds the fields that only members report.
+type memberStats struct {
+	RequesterStatus  uint8  `cbor:"1,keyasint,omitempty"` // membership status of the requester; see standing
+	HasLeaderContact bool   `cbor:"2,keyasint,omitempty"`
+	ContactMs        int64  `cbor:"3,keyasint,omitempty"` // time since the last leader contact
+	SkewMs           int64  `cbor:"4,keyasint,omitempty"` // how far its clock is ahead
+	RemovalReason    string `cbor:"5,keyasint,omitempty"` // why it is no longer a member
 	DiskRoom
 
-	// Semantics is the highest supported feature level; 0 for the first release.
-	Semantics uint32 `cbor:"6,keyasint,omitempty"`
+	// FeatureLevel is the highest supported feature level; 0 for the first release.
+	FeatureLevel uint32 `cbor:"6,keyasint,omitempty"`
 
 	// The current leader, for members that have moved and can reach only this node. The first
 	// release omits it.
 	Leader        string `cbor:"7,keyasint,omitempty"`
 	LeaderAddress string `cbor:"8,keyasint,omitempty"`
 
-	// Paces is the followers' replication progress, if this node is the leader. Older releases
+	// Replication is the followers' replication progress, if this node is the leader. Older releases
 	// omit it.
-	Paces []PaceNote `cbor:"14,keyasint,omitempty"`
+	Replication []ReplicationReport `cbor:"14,keyasint,omitempty"`
 
-	// Life is a random id of the process, because PIDs repeat in containers. It is 0 for the
+	// Incarnation is a random id of the process, because PIDs repeat in containers. It is 0 for the
 	// first release.
-	Life uint64 `cbor:"9,keyasint,omitempty"`
+	Incarnation uint64 `cbor:"9,keyasint,omitempty"`
 
-	ProcessNote
+	ProcessInfo
 
-	// See copyWatch. Older releases omit these fields.
-	Copy   bool     `cbor:"135,keyasint,omitempty"` // this node is a copy
-	Copies []uint64 `cbor:"136,keyasint,omitempty"` // the Life of each process that it knows to be a copy
+	// See cloneDetector. Older releases omit these fields.
+	IsClone bool     `cbor:"135,keyasint,omitempty"` // this node is a copy
+	Clones  []uint64 `cbor:"136,keyasint,omitempty"` // the Incarnation of each process that it knows to be a copy
 }
 
-func (s Stats) sameProcess(other Stats) bool {
-	return s.NodeID == other.NodeID && s.PID == other.PID && s.More.Life == other.More.Life
+func (s Stats) isSameProcess(other Stats) bool {
+	return s.NodeID == other.NodeID && s.PID == other.PID && s.Member.Incarnation == other.Member.Incarnation
 }
 
 // Error codes of responses. The first and the last guarantee that nothing was appended.
@@ -148,7 +148,7 @@ const (
 	codeNotLeader = "not_leader"
 	codeUncertain = "uncertain"
 	codeBadFrame  = "bad_frame"
-	codeRefused   = "refused"
+	codeRejected  = "refused"
 )
 
 // Invariant: the decoder accepts every item that a log entry can hold.
@@ -160,12 +160,12 @@ var (
 	}.DecMode()
 )
 
-func answer(payload any) wire.Frame {
+func responseFrame(payload any) wire.Frame {
 	data, err := frameEncoding.Marshal(payload)
 	if err != nil {
-		return refuse(codeUncertain, err.Error())
+		return errorFrame(codeUncertain, err.Error())
 	}
 	return wire.Frame{Payload: data}
 }
 
-func refuse(code, text string) wire.Frame { return wire.Frame{ErrorCode: code, ErrorText: text} }
+func errorFrame(code, text string) wire.Frame { return wire.Frame{ErrorCode: code, ErrorText: text} }

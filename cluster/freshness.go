@@ -9,13 +9,13 @@ import (
 )
 
 // Applied returns the index that this node has applied. It is safe for concurrent use.
-func Applied(g *Group) uint64 { return g.replica.machine.applied.now() }
+func Applied(g *Group) uint64 { return g.replica.machine.applied.current() }
 
 // Age bounds the staleness of Latest: it contains every write acknowledged longer ago than that.
 // Age is the time since the start of the newest request that completed on this node. Time since
 // the last leader contact would not be a bound, because a follower does not know what it is
 // missing.
-func Age(g *Group) time.Duration { return g.proposer.behind.age() }
+func Age(g *Group) time.Duration { return g.proposer.freshness.age() }
 
 // Copy returns a private copy of the latest state, to which the caller may apply entries for a
 // dry run. Each copy causes copy-on-write work for the machine, so callers must limit how many
@@ -27,19 +27,19 @@ func Copy(g *Group) *store.State {
 	return m.state.Clone()
 }
 
-// A milestone is the start time of the newest request that completed on this node.
-type milestone struct{ at atomic.Pointer[time.Time] }
+// A freshnessTracker is the start time of the newest request that completed on this node.
+type freshnessTracker struct{ at atomic.Pointer[time.Time] }
 
-// reached records that a request that started at began has completed.
-func (m *milestone) reached(began time.Time) {
-	for at := m.at.Load(); at == nil || at.Before(began); at = m.at.Load() {
-		if m.at.CompareAndSwap(at, &began) {
+// recordCompleted records that a request that started at began has completed.
+func (m *freshnessTracker) recordCompleted(start time.Time) {
+	for at := m.at.Load(); at == nil || at.Before(start); at = m.at.Load() {
+		if m.at.CompareAndSwap(at, &start) {
 			return
 		}
 	}
 }
 
-func (m *milestone) age() time.Duration {
+func (m *freshnessTracker) age() time.Duration {
 	at := m.at.Load()
 	if at == nil {
 		return math.MaxInt64

@@ -7,29 +7,29 @@ import (
 	"time"
 )
 
-// TestAge: what a node has is as old as the beginning of the newest call that has
+// TestStaleness: what a node has is as old as the beginning of the newest call that has
 // ended there, whatever it heard of its leader since.
-func TestAge(t *testing.T) {
-	var m milestone
+func TestStaleness(t *testing.T) {
+	var m freshnessTracker
 	if m.age() != math.MaxInt64 {
 		t.Error("a node that knows nothing is not old without end")
 	}
-	inWorld(t, 44, func(ctx context.Context, t *testing.T, w *world, leader *simNode) {
-		follower := w.others(leader)[0]
-		began := time.Now()
+	withCluster(t, 44, func(ctx context.Context, t *testing.T, w *testCluster, leader *simNode) {
+		follower := w.nodesExcept(leader)[0]
+		start := time.Now()
 		if _, err := follower.group().Fence(ctx); err != nil {
 			t.Fatal(err)
 		}
-		if age := Age(follower.group()); age > time.Since(began) {
-			t.Errorf("%s old right after a fence of %s", age, time.Since(began))
+		if age := Age(follower.group()); age > time.Since(start) {
+			t.Errorf("%s old right after a fence of %s", age, time.Since(start))
 		}
 		sleep(ctx, 5*time.Second) // the leader is heard all the time
-		if age := Age(follower.group()); age < 5*time.Second || age > time.Since(began) {
+		if age := Age(follower.group()); age < 5*time.Second || age > time.Since(start) {
 			t.Errorf("%s old, 5 s after a fence", age)
 		}
 		// An older call that ends later makes nothing older.
 		before := Age(follower.group())
-		follower.group().proposer.behind.reached(began.Add(-time.Second))
+		follower.group().proposer.freshness.recordCompleted(start.Add(-time.Second))
 		if age := Age(follower.group()); age != before {
 			t.Errorf("%s old, and %s a moment before", age, before)
 		}

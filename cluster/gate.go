@@ -10,41 +10,41 @@ import (
 	"github.com/rondohq/rondo/cluster/wire"
 )
 
-// A gate decides which peers Raft may talk to (standing.admit), reports whether the local disk
+// A peerGate decides which peers Raft may talk to (standing.admit), reports whether the local disk
 // is blank (never written by Raft), and is notified of closed connections.
-type gate struct {
+type peerGate struct {
 	disk    *storage.Disk
-	self    wire.Claim
+	self    wire.NodeClaim
 	written atomic.Bool // never reset
 	group   atomic.Pointer[Group]
 }
 
-var _ wire.Screener = (*gate)(nil)
+var _ wire.CloneScreener = (*peerGate)(nil)
 
 var errStarting = errors.New("this node is starting")
 
 // Admit implements wire.Gate.
-func (g *gate) Admit(id string, blank bool) error {
+func (g *peerGate) Admit(id string, blank bool) error {
 	group := g.group.Load()
 	if group == nil {
 		return errStarting
 	}
-	return group.Members.standing.admit(id, blank)
+	return group.Members.status.admitPeer(id, blank)
 }
 
-// Claim implements wire.Screener.
-func (g *gate) Claim() wire.Claim { return g.self }
+// Claim implements wire.CloneScreener.
+func (g *peerGate) Claim() wire.NodeClaim { return g.self }
 
-// Screen implements wire.Screener.
-func (g *gate) Screen(peer wire.Claim) error {
+// Screen implements wire.CloneScreener.
+func (g *peerGate) Screen(peer wire.NodeClaim) error {
 	if group := g.group.Load(); group != nil {
-		return group.Members.standing.copies.screen(group.life.ctx, peer)
+		return group.Members.status.clones.rejectClones(group.tasks.ctx, peer)
 	}
 	return nil // Admit rejects Raft connections, and no frames are served yet
 }
 
 // Blank implements wire.Gate. An unreadable disk is not blank.
-func (g *gate) Blank() bool {
+func (g *peerGate) Blank() bool {
 	if g.written.Load() {
 		return false
 	}
@@ -55,19 +55,19 @@ func (g *gate) Blank() bool {
 	return true
 }
 
-// supports reports whether this node may vote for a candidate. A blank disk cannot tell a new node
+// mayVoteFor reports whether this node may vote for a candidate. A blank disk cannot tell a new node
 // from one that voted, acknowledged entries and was then wiped, so a blank node votes only for the
 // founder of a new cluster. Later it receives the log first.
-func (g *gate) supports(candidate string, end logEnd) bool {
+func (g *peerGate) mayVoteFor(candidate string, end logEnd) bool {
 	if end.Index > foundersIndex && g.Blank() {
 		return false
 	}
 	group := g.group.Load()
-	return group != nil && group.Members.standing.copies.aside.Load() == nil && group.doubt.supports(candidate, end)
+	return group != nil && group.Members.status.clones.rejection.Load() == nil && group.tailGuard.mayVoteFor(candidate, end)
 }
 
 // raft returns nil until the group is open. No connection is admitted before that.
-func (g *gate) raft() *raft.Raft {
+func (g *peerGate) raft() *raft.Raft {
 	if group := g.group.Load(); group != nil {
 		return group.replica.raft
 	}
@@ -75,8 +75,8 @@ func (g *gate) raft() *raft.Raft {
 }
 
 // Lost implements wire.Gate.
-func (g *gate) Lost(id string) {
+func (g *peerGate) Lost(id string) {
 	if group := g.group.Load(); group != nil {
-		group.earlyCandidate.lost(id)
+		group.failover.onConnectionLost(id)
 	}
 }

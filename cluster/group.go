@@ -33,8 +33,8 @@ func (t Timing) isDefault() bool {
 	return t.Heartbeat == LANTiming.Heartbeat && t.Election == LANTiming.Election
 }
 
-// A Caller sends frames to other nodes; see wire.Pool.
-type Caller interface {
+// A FrameSender sends frames to other nodes; see wire.Pool.
+type FrameSender interface {
 	Call(ctx context.Context, address string, f wire.Frame) (wire.Frame, error)
 	CallNode(ctx context.Context, id string, f wire.Frame) (wire.Frame, error)
 }
@@ -65,19 +65,19 @@ type GroupOptions struct {
 // Connections holds the transports to the other nodes.
 type Connections struct {
 	Transport raft.Transport
-	Pool      Caller
+	Pool      FrameSender
 
 	// Probe checks whether an address accepts connections; see wire.Options.Probe.
 	Probe func(ctx context.Context, address string) error
-	// Stand makes the local Raft start an election immediately; see requestFilter.stand.
-	Stand func(ctx context.Context) error
-	// TellRaft passes a request to the local Raft as if it came from another node.
-	TellRaft func(ctx context.Context, request any) (response any, err error)
+	// StartElection makes the local Raft start an election immediately; see requestFilter.stand.
+	StartElection func(ctx context.Context) error
+	// InjectRPC passes a request to the local Raft as if it came from another node.
+	InjectRPC func(ctx context.Context, request any) (response any, err error)
 
-	where      *nodeAddresses
-	heartbeats *heartbeats
+	addresses  *nodeAddresses
+	heartbeats *heartbeatBuffer
 	history    *historyGuard
-	copies     *copyWatch // set by OpenGroup
+	clones     *cloneDetector // set by OpenGroup
 }
 
 // Upkeep configures background maintenance. The zero value uses the defaults.
@@ -100,7 +100,7 @@ func (u Upkeep) withDefaults() Upkeep {
 		u.Checkpoint = defaultCheckpoint
 	}
 	if u.WayBack == 0 {
-		u.WayBack = wayBack
+		u.WayBack = defaultDowngradeWindow
 	}
 	return u
 }
@@ -117,24 +117,24 @@ type Identity struct {
 	// DefaultHosts: the HTTP port is private to the machine, and http.allowed_hosts is not set.
 	DefaultHosts bool
 
-	life uint64 // distinguishes processes with the same node id; see OpenNode
+	incarnation uint64 // distinguishes processes with the same node id; see OpenNode
 }
 
 // A Group is one replicated state on this node. The proposer accepts proposals, the forwarder
 // sends them to the leader, and the replica stores and applies them. All methods are safe for
 // concurrent use.
 type Group struct {
-	id             uint64
-	life           *lifetime
-	replica        *replica
-	proposer       *proposer
-	keeper         *keeper
-	overview       *overview
-	upgrade        *upgrade
-	questions      questions
-	handover       *handover
-	earlyCandidate *earlyCandidate
-	doubt          *doubtfulTail
+	id           uint64
+	tasks        *taskGroup
+	replica      *replica
+	proposer     *proposer
+	snapshotter  *snapshotter
+	overview     *statusReporter
+	upgrade      *upgrader
+	peerRequests peerRequests
+	transfer     *leadershipTransfer
+	failover     *fastFailover
+	tailGuard    *lostTailGuard
 
 	// Members manages the group's membership.
 	Members *Members
@@ -149,53 +149,53 @@ func OpenGroup(o GroupOptions) (*Group, error) {
 		o.Wall = time.Now
 	}
 	o.Upkeep = o.Upkeep.withDefaults()
-	life := newLifetime()
+	life := newTaskGroup()
 	notify := make(chan bool, 64)
 	r, err := openReplica(o, life.ctx.Done(), notify)
 	if err != nil {
-		life.end()
+		life.cancel()
 		return nil, err
 	}
-	g := &Group{life: life, replica: r, questions: questions{self: string(o.Self.ID)}}
-	leader := newLeaderWatch()
-	leader.follow(r.raft, life)
+	g := &Group{tasks: life, replica: r, peerRequests: peerRequests{self: string(o.Self.ID)}}
+	leader := newLeaderChangeNotifier()
+	leader.observeRaft(r.raft, life)
 	peers := &peerClient{pool: o.Pool, group: g.id, replica: r}
-	g.questions.peers = peers
+	g.peerRequests.peers = peers
 	leaderState := newLeaderState()
-	o.copies = newCopyWatch(o, peers, leaderState)
-	g.earlyCandidate = newEarlyCandidate(o, r, leader, peers.farthestVoter)
-	g.handover = &handover{replica: r, peers: peers, leader: leader, logger: o.Logger, turn: make(chan struct{}, 1)}
-	space := newSpaceWatch(o, r, peers, g.handover)
-	cutOff := &cutOff{replica: r, peers: peers, leader: leader}
-	forwarder := &forwarder{replica: r, leaderState: leaderState, leader: leader, peers: peers, space: space, cutOff: cutOff, tellRaft: o.TellRaft}
+	o.clones = newCloneDetector(o, peers, leaderState)
+	g.failover = newFastFailover(o, r, leader, peers.farthestVoterRTT)
+	g.transfer = &leadershipTransfer{replica: r, peers: peers, leader: leader, logger: o.Logger, lock: make(chan struct{}, 1)}
+	space := newDiskSpaceMonitor(o, r, peers, g.transfer)
+	cutOff := &partitionDetector{replica: r, peers: peers, leader: leader}
+	forwarder := &forwarder{replica: r, leaderState: leaderState, leader: leader, peers: peers, space: space, partition: cutOff, injectRPC: o.InjectRPC}
 	g.proposer = &proposer{
 		batcher: newBatcher(life, forwarder), machine: r.machine, leaderState: leaderState,
-		notice: func() *commitNotice { return noticeOf(r, o.Transport) }, logger: o.Logger,
+		notice: func() *commitNotice { return newCommitNotice(r, o.Transport) }, logger: o.Logger,
 	}
-	g.keeper, g.doubt = newKeeper(o, r, g.Fence), newDoubtfulTail(o, r, peers, g.proposer)
-	arrival := &arrival{self: o.Self.AnnounceNode, proposer: g.proposer, machine: r.machine, leader: leader, logger: o.Logger}
-	clocks := &clockWatch{wall: o.Wall, peers: peers, replica: r, handover: g.handover, leaderState: leaderState, proposer: g.proposer, maxLeap: o.Upkeep.MaxLeap, logger: o.Logger}
-	points := &checkpoints{self: o.Self.ID, every: o.Upkeep.Checkpoint, replica: r, proposer: g.proposer, leaderState: leaderState, logger: o.Logger}
-	g.upgrade = &upgrade{self: o.Self, way: o.Upkeep.WayBack, replica: r, peers: peers, proposer: g.proposer, leaderState: leaderState, logger: o.Logger}
-	replay := newReplayWatch(r, o.Logger)
-	g.overview = &overview{
-		self: o.Self, cluster: o.Disk.ClusterID, replica: r, leaderState: leaderState, peers: peers,
-		arrival: arrival, clocks: clocks, space: space, notes: partNotes{checks: []func() Check{replay.check, points.check}, doubt: g.doubt},
+	g.snapshotter, g.tailGuard = newSnapshotter(o, r, g.Fence), newLostTailGuard(o, r, peers, g.proposer)
+	arrival := &announcer{self: o.Self.AnnounceNode, proposer: g.proposer, machine: r.machine, leader: leader, logger: o.Logger}
+	clocks := &clockMonitor{wall: o.Wall, peers: peers, replica: r, transfer: g.transfer, leaderState: leaderState, proposer: g.proposer, maxLeap: o.Upkeep.MaxLeap, logger: o.Logger}
+	points := &checkpointer{self: o.Self.ID, interval: o.Upkeep.Checkpoint, replica: r, proposer: g.proposer, leaderState: leaderState, logger: o.Logger}
+	g.upgrade = &upgrader{self: o.Self, downgradeWindow: o.Upkeep.WayBack, replica: r, peers: peers, proposer: g.proposer, leaderState: leaderState, logger: o.Logger}
+	replay := newReplayMonitor(r, o.Logger)
+	g.overview = &statusReporter{
+		self: o.Self, clusterID: o.Disk.ClusterID, replica: r, leaderState: leaderState, peers: peers,
+		announcer: arrival, clocks: clocks, space: space, sources: statusSources{checks: []func() Check{replay.healthCheck, points.healthCheck}, tailGuard: g.tailGuard},
 	}
 	g.Members = openMembers(o, g, peers, leaderState, leader)
-	g.overview.standing, g.overview.notes.paces = g.Members.standing, g.Members.pilot.members.book.paces
+	g.overview.membership, g.overview.sources.replication = g.Members.status, g.Members.autopilot.members.health.replicationReports
 	leaderTerm := &leaderTerm{
-		self: o.Self, cluster: o.Disk.ClusterID, replica: r, peers: peers,
-		leaderState: leaderState, leader: leader, proposer: g.proposer, clocks: clocks, copies: o.copies, logger: o.Logger,
+		self: o.Self, clusterID: o.Disk.ClusterID, replica: r, peers: peers,
+		leaderState: leaderState, leader: leader, proposer: g.proposer, clocks: clocks, clones: o.clones, logger: o.Logger,
 	}
-	if err := g.keeper.inspect(); err != nil {
+	if err := g.snapshotter.detectSnapshotFallback(); err != nil {
 		return nil, errors.Join(err, g.Close())
 	}
-	life.running.Go(func() { leaderTerm.watch(life.ctx, notify) })
-	life.running.Go(func() { o.copies.run(life.ctx, g.Members.standing) })
+	life.running.Go(func() { leaderTerm.watchLeadership(life.ctx, notify) })
+	life.running.Go(func() { o.clones.run(life.ctx, g.Members.status) })
 	life.running.Go(func() { g.upgrade.run(life.ctx, g.Members.memberClient.finishUpgrade) })
-	for _, run := range append(overDistances(o, g.earlyCandidate, peers, leader),
-		g.keeper.run, g.doubt.run, g.earlyCandidate.run, arrival.run, clocks.run, cutOff.run, points.run, space.run, replay.run, g.Members.pilot.run, g.Members.standing.run, g.Members.regions.run,
+	for _, run := range append(multiRegionTasks(o, g.failover, peers, leader),
+		g.snapshotter.run, g.tailGuard.run, g.failover.run, arrival.run, clocks.run, cutOff.run, points.run, space.run, replay.run, g.Members.autopilot.run, g.Members.status.run, g.Members.regions.run,
 	) {
 		life.running.Go(func() { run(life.ctx) })
 	}
@@ -205,23 +205,23 @@ func OpenGroup(o GroupOptions) (*Group, error) {
 // Handler returns the handler for frames from other nodes.
 func (g *Group) Handler() wire.Handler {
 	return func(ctx context.Context, from string, f wire.Frame) wire.Frame {
-		if g.Members.standing.bars(from, f) {
-			return refuse(wire.CodeNotReady, errRemovedPeer.Error())
+		if g.Members.status.isFromRemovedNode(from, f) {
+			return errorFrame(wire.CodeNotReady, errRemovedPeer.Error())
 		}
 		switch f.Kind {
 		case wire.Propose, wire.Fence:
 			return g.proposer.serve(ctx, from, f)
 		case wire.Stats:
-			g.Members.standing.copies.hear(ctx, from, f.Payload)
+			g.Members.status.clones.handleReport(ctx, from, f.Payload)
 			stats := g.overview.stats()
-			stats.More.Asker = g.Members.standing.tell(from)
-			return answer(stats)
+			stats.Member.RequesterStatus = g.Members.status.statusOf(from)
+			return responseFrame(stats)
 		case wire.Members:
 			return g.Members.memberClient.serve(ctx, f)
 		case wire.Question:
-			return g.questions.serve(ctx, f)
+			return g.peerRequests.serve(ctx, f)
 		default:
-			return refuse(codeBadFrame, fmt.Sprintf("frame kind %d is unknown to this binary", f.Kind))
+			return errorFrame(codeBadFrame, fmt.Sprintf("frame kind %d is unknown to this binary", f.Kind))
 		}
 	}
 }
@@ -230,10 +230,10 @@ func (g *Group) Handler() wire.Handler {
 // applied entry at or after it. It sets NotAfterMs and gives up when ctx ends. Any error is an
 // *Error.
 func (g *Group) Propose(ctx context.Context, it fsm.Item) (store.Outcome, uint64, error) {
-	if err := g.Members.out(); err != nil {
+	if err := g.Members.notMemberError(); err != nil {
 		return store.Outcome{}, 0, err
 	}
-	if no, index, err := g.upgrade.refuse(ctx, it); no != nil || err != nil {
+	if no, index, err := g.upgrade.rejectIfNotEnabled(ctx, it); no != nil || err != nil {
 		return store.Outcome{Rejection: no}, index, err
 	}
 	return g.proposer.propose(ctx, it)
@@ -246,7 +246,7 @@ func (g *Group) Propose(ctx context.Context, it fsm.Item) (store.Outcome, uint64
 // Raft's VerifyLeader is not sufficient: it counts heartbeats that were in flight before the
 // call.
 func (g *Group) Fence(ctx context.Context) (uint64, error) {
-	if err := g.Members.out(); err != nil {
+	if err := g.Members.notMemberError(); err != nil {
 		return 0, err
 	}
 	return g.proposer.fence(ctx)
@@ -256,7 +256,7 @@ func (g *Group) Fence(ctx context.Context) (uint64, error) {
 // *Error.
 func (g *Group) WaitApplied(ctx context.Context, index uint64) error {
 	if err := g.replica.machine.applied.wait(ctx, index); err != nil {
-		return rejected(CodeDeadline, err)
+		return newRejectedError(CodeDeadline, err)
 	}
 	return nil
 }
@@ -274,7 +274,7 @@ func (g *Group) Upgrade() UpgradeStatus { return g.upgrade.status(g.Latest()) }
 
 // Changed returns a channel that is closed when this node next applies an entry. To miss no
 // change, get the channel, read Latest, and then wait.
-func (g *Group) Changed() <-chan struct{} { return g.replica.machine.applied.next() }
+func (g *Group) Changed() <-chan struct{} { return g.replica.machine.applied.nextAdvance() }
 
 // CaughtUp reports whether this node has caught up with the leader at least once since it
 // started. Until then its state may be older than before the restart, so it must not serve reads
@@ -285,28 +285,30 @@ func (g *Group) CaughtUp() bool { return g.proposer.knowsTime.Load() && g.Member
 
 // Nodes returns the status of every server, in the order of Raft's configuration. It waits up to
 // half a second for each.
-func (g *Group) Nodes(ctx context.Context) []NodeStatus { return g.overview.nodes(ctx) }
+func (g *Group) Nodes(ctx context.Context) []NodeStatus { return g.overview.nodeStatuses(ctx) }
 
 // Health returns this node's readiness checks.
-func (g *Group) Health() []Check { return append(g.overview.health(), g.keeper.check()) }
+func (g *Group) Health() []Check {
+	return append(g.overview.healthChecks(), g.snapshotter.healthCheck())
+}
 
 // Transfer transfers leadership to a reachable, caught-up voter and returns once this node has
 // stepped down. It does nothing on a follower, and returns ErrNoSuccessor if there is no such
 // voter.
-func (g *Group) Transfer(ctx context.Context) error { return g.handover.transfer(ctx, anybody) }
+func (g *Group) Transfer(ctx context.Context) error { return g.transfer.transfer(ctx, anySuccessor) }
 
 // Snapshot takes a snapshot and compacts the log. It fails during a leadership transfer or an
 // uncommitted membership change; retry in that case.
-func (g *Group) Snapshot() error { return g.keeper.take(g.life.ctx) }
+func (g *Group) Snapshot() error { return g.snapshotter.takeSnapshot(g.tasks.ctx) }
 
 // Close fails pending requests and shuts down Raft. It does not transfer leadership; see
 // Transfer. If Raft does not stop within 10 s, Close returns an error and leaks Raft's
 // goroutines.
 func (g *Group) Close() error {
-	g.life.end()
+	g.tasks.cancel()
 	<-g.proposer.batcher.stopped
 	err := g.replica.close()
-	if !within(stopTimeout, g.life.running.Wait) {
+	if !runWithTimeout(stopTimeout, g.tasks.running.Wait) {
 		err = errors.Join(err, errors.New("parts of the group are still running"))
 	}
 	return err

@@ -12,50 +12,50 @@ import (
 )
 
 const (
-	transferTries = 3
+	maxTransferAttempts = 3
 
-	// transferLag is how many entries a successor may be behind.
-	transferLag = 64
+	// maxTransferLag is how many entries a successor may be behind.
+	maxTransferLag = 64
 )
 
 // ErrNoSuccessor says that no other voter is reachable and caught up.
 var ErrNoSuccessor = errors.New("no other voter is reachable and caught up")
 
-// A handover transfers leadership. It picks the successor itself, because Raft may pick a dead
+// A leadershipTransfer transfers leadership. It picks the successor itself, because Raft may pick a dead
 // peer that it has never reached.
-type handover struct {
+type leadershipTransfer struct {
 	replica *replica
 	peers   *peerClient
-	leader  *leaderWatch
+	leader  *leaderChangeNotifier
 	logger  hclog.Logger
 
-	turn  chan struct{} // held during a transfer, so that the next one sees in stuck how it ended
+	lock  chan struct{} // held during a transfer, so that the next one sees in stuck how it ended
 	stuck stuckTransfers
-	given givenAway
+	last  lastTransfer
 }
 
-// givenPeace is how long the preferred region is ignored after a deliberate leadership transfer.
-const givenPeace = 10 * time.Minute
+// manualTransferGrace is how long the preferred region is ignored after a deliberate leadership transfer.
+const manualTransferGrace = 10 * time.Minute
 
-// givenAway records the target of this node's last deliberate transfer (by request, at shutdown,
-// or due to a fault), so that regionWatch does not undo it.
-type givenAway struct {
+// lastTransfer records the target of this node's last deliberate transfer (by request, at shutdown,
+// or due to a fault), so that preferredRegionMonitor does not undo it.
+type lastTransfer struct {
 	mu sync.Mutex
 	to string
 	at time.Time
 }
 
-func (g *givenAway) note(to string) {
+func (g *lastTransfer) record(to string) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	g.to, g.at = to, time.Now()
 }
 
-// lately returns the target of the last transfer, or "" after givenPeace.
-func (g *givenAway) lately() string {
+// recentTarget returns the target of the last transfer, or "" after manualTransferGrace.
+func (g *lastTransfer) recentTarget() string {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	if time.Since(g.at) > givenPeace {
+	if time.Since(g.at) > manualTransferGrace {
 		return ""
 	}
 	return g.to
@@ -95,15 +95,15 @@ func (s *stuckTransfers) has(term uint64, to string, wholeLog bool) bool {
 
 // transfer implements Group.Transfer. It picks the reachable, caught-up voter with the longest
 // log among those that suits accepts.
-func (h *handover) transfer(ctx context.Context, suits func(report) bool) error {
+func (h *leadershipTransfer) transfer(ctx context.Context, isSuitable func(voterStats) bool) error {
 	var err error
-	for range transferTries {
-		if !h.replica.leads() {
+	for range maxTransferAttempts {
+		if !h.replica.isLeader() {
 			return nil
 		}
-		to, failed := h.transferOnce(ctx, suits)
-		if failed == nil || to != "" && !h.replica.leads() { // the transfer succeeded although Raft reported an error
-			h.given.note(to)
+		to, failed := h.transferOnce(ctx, isSuitable)
+		if failed == nil || to != "" && !h.replica.isLeader() { // the transfer succeeded although Raft reported an error
+			h.last.record(to)
 		}
 		if err = failed; err == nil || ctx.Err() != nil {
 			return err
@@ -115,25 +115,27 @@ func (h *handover) transfer(ctx context.Context, suits func(report) bool) error 
 
 // transferOnce makes one attempt. It returns the target even on error, because the target may
 // have become the leader anyway.
-func (h *handover) transferOnce(ctx context.Context, suits func(report) bool) (to string, err error) {
+func (h *leadershipTransfer) transferOnce(ctx context.Context, isSuitable func(voterStats) bool) (to string, err error) {
 	select {
-	case h.turn <- struct{}{}:
+	case h.lock <- struct{}{}:
 	case <-ctx.Done():
 		return "", fmt.Errorf("wait for another leadership transfer: %w", ctx.Err())
 	}
-	defer func() { <-h.turn }()
-	if !h.replica.leads() {
+	defer func() { <-h.lock }()
+	if !h.replica.isLeader() {
 		return "", raft.ErrNotLeader
 	}
 	term, last := h.replica.raft.CurrentTerm(), h.replica.raft.LastIndex()
-	successor, ok := h.successor(ctx, func(r report) bool { return suits(r) && !h.stuck.has(term, r.peer.id, r.stats.LastIndex >= last) })
+	successor, ok := h.pickSuccessor(ctx, func(r voterStats) bool {
+		return isSuitable(r) && !h.stuck.has(term, r.peer.id, r.stats.LastIndex >= last)
+	})
 	if !ok {
 		return "", ErrNoSuccessor
 	}
-	changed := h.leader.next()
+	changed := h.leader.nextChange()
 	future := h.replica.raft.LeadershipTransferToServer(raft.ServerID(successor.id), raft.ServerAddress(successor.address))
 	if err := h.replica.await(ctx, future); err != nil {
-		if !notAppended(err) { // notAppended errors mean that the transfer never started
+		if !isCertainlyNotAppended(err) { // isCertainlyNotAppended errors mean that the transfer never started
 			h.stuck.add(term, successor.id)
 		}
 		return successor.id, fmt.Errorf("transfer leadership to %s: %w", successor.id, err)
@@ -147,21 +149,21 @@ func (h *handover) transferOnce(ctx context.Context, suits func(report) bool) (t
 	}
 }
 
-// successor picks the target. It returns early when a voter has the whole log.
-func (h *handover) successor(ctx context.Context, suits func(report) bool) (best peer, found bool) {
-	last, most := h.replica.raft.LastIndex(), uint64(0)
+// pickSuccessor picks the target. It returns early when a voter has the whole log.
+func (h *leadershipTransfer) pickSuccessor(ctx context.Context, isSuitable func(voterStats) bool) (best peer, found bool) {
+	last, limit := h.replica.raft.LastIndex(), uint64(0)
 	ctx, cancel := context.WithTimeout(ctx, statsTimeout)
 	defer cancel()
-	answers, asked, _ := h.peers.voters(ctx)
+	responses, asked, _ := h.peers.pollVoters(ctx)
 	for range asked {
 		select {
-		case a := <-answers:
+		case a := <-responses:
 			switch {
-			case a.err != nil, a.stats.More.ReadReplica, a.stats.LastIndex+transferLag < last, !suits(a):
+			case a.err != nil, a.stats.Member.ReadReplica, a.stats.LastIndex+maxTransferLag < last, !isSuitable(a):
 			case a.stats.LastIndex >= last:
 				return a.peer, true
-			case !found || a.stats.LastIndex > most:
-				best, found, most = a.peer, true, a.stats.LastIndex
+			case !found || a.stats.LastIndex > limit:
+				best, found, limit = a.peer, true, a.stats.LastIndex
 			}
 		case <-ctx.Done():
 			return best, found
@@ -170,4 +172,4 @@ func (h *handover) successor(ctx context.Context, suits func(report) bool) (best
 	return best, found
 }
 
-func anybody(report) bool { return true }
+func anySuccessor(voterStats) bool { return true }

@@ -11,9 +11,9 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// pauses runs f under a load of calls through every node and returns the longest
+// longestRequestDuring runs f under a load of calls through every node and returns the longest
 // call. Each call is patient and must succeed.
-func pauses(ctx context.Context, t *testing.T, w *world, through []*simNode, f func()) time.Duration {
+func longestRequestDuring(ctx context.Context, t *testing.T, w *testCluster, through []*simNode, f func()) time.Duration {
 	t.Helper()
 	load, stop := context.WithCancel(ctx)
 	var calling sync.WaitGroup
@@ -22,13 +22,13 @@ func pauses(ctx context.Context, t *testing.T, w *world, through []*simNode, f f
 	for _, n := range through {
 		calling.Go(func() {
 			for i := 0; load.Err() == nil; i++ {
-				began := time.Now()
-				id := store.ConversationID(n.name + string(conversation(i)))
-				if outcome, failed := propose(ctx, n, 5*time.Second, open(id), string(id)); failed != nil || outcome.Rejection != nil {
+				start := time.Now()
+				id := store.ConversationID(n.name + string(conversationID(i)))
+				if outcome, failed := propose(ctx, n, 5*time.Second, openConversation(id), string(id)); failed != nil || outcome.Rejection != nil {
 					t.Errorf("%s: %v %v", n.name, failed, outcome.Rejection)
 				}
 				mu.Lock()
-				longest = max(longest, time.Since(began))
+				longest = max(longest, time.Since(start))
 				mu.Unlock()
 				sleep(load, 2*time.Millisecond)
 			}
@@ -45,8 +45,8 @@ func pauses(ctx context.Context, t *testing.T, w *world, through []*simNode, f f
 // TestTransferBeforeAStop: nobody notices a node that stops in good order, while a
 // leader that dies costs an election.
 func TestTransferBeforeAStop(t *testing.T) {
-	inWorld(t, 61, func(ctx context.Context, t *testing.T, w *world, leader *simNode) {
-		handed := pauses(ctx, t, w, w.others(leader), func() {
+	withCluster(t, 61, func(ctx context.Context, t *testing.T, w *testCluster, leader *simNode) {
+		handed := longestRequestDuring(ctx, t, w, w.nodesExcept(leader), func() {
 			if err := leader.group().Transfer(ctx); err != nil {
 				t.Error(err)
 			}
@@ -56,11 +56,11 @@ func TestTransferBeforeAStop(t *testing.T) {
 			t.Errorf("a transfer kept a call waiting for %s, an election takes %s", handed, LANTiming.Heartbeat)
 		}
 		w.boot(leader)
-		w.settle(ctx)
+		w.healAndConverge(ctx)
 		sleep(ctx, time.Second)
 		leader = w.awaitLeader(ctx)
 		// The load through the others alone: their calls are all that must succeed.
-		died := pauses(ctx, t, w, w.others(leader), func() { w.net.Isolate(leader.name) })
+		died := longestRequestDuring(ctx, t, w, w.nodesExcept(leader), func() { w.net.Isolate(leader.name) })
 		if died < LANTiming.Heartbeat {
 			t.Errorf("void: an election took only %s", died)
 		}
@@ -68,33 +68,33 @@ func TestTransferBeforeAStop(t *testing.T) {
 	})
 }
 
-// TestTransferGoesToWhoCanLead, never to a node that is dead, or far behind, which
+// TestTransferPicksCaughtUpVoter, never to a node that is dead, or far behind, which
 // is what Raft itself might choose.
-func TestTransferGoesToWhoCanLead(t *testing.T) {
-	inWorld(t, 62, func(ctx context.Context, t *testing.T, w *world, leader *simNode) {
-		dead := w.others(leader)[0]
+func TestTransferPicksCaughtUpVoter(t *testing.T) {
+	withCluster(t, 62, func(ctx context.Context, t *testing.T, w *testCluster, leader *simNode) {
+		dead := w.nodesExcept(leader)[0]
 		w.stop(dead)
 		for range 6 {
 			leader = w.awaitLeader(ctx)
-			began := time.Now()
+			start := time.Now()
 			if err := leader.group().Transfer(ctx); err != nil {
 				t.Fatal(err)
 			}
 			next := w.awaitLeader(ctx, leader)
-			if took := time.Since(began); took > LANTiming.Heartbeat {
+			if took := time.Since(start); took > LANTiming.Heartbeat {
 				t.Errorf("from %s to %s took %s", leader.name, next.name, took)
 			}
 			sleep(ctx, time.Second)
 		}
 	})
-	inWorld(t, 63, func(ctx context.Context, t *testing.T, w *world, leader *simNode) {
-		behind, able := w.others(leader)[0], w.others(leader)[1]
+	withCluster(t, 63, func(ctx context.Context, t *testing.T, w *testCluster, leader *simNode) {
+		behind, able := w.nodesExcept(leader)[0], w.nodesExcept(leader)[1]
 		w.net.Cut(leader.name, behind.name)
-		for i := range 2 * transferLag {
-			w.mustOn(ctx, leader, open(conversation(i)))
+		for i := range 2 * maxTransferLag {
+			w.mustProposeOn(ctx, leader, openConversation(conversationID(i)))
 		}
 		w.net.Heal() // it answers at once and has not caught up yet
-		successor, ok := leader.group().handover.successor(ctx, anybody)
+		successor, ok := leader.group().transfer.pickSuccessor(ctx, anySuccessor)
 		if !ok || successor.id != able.name {
 			t.Errorf("the successor is %q, want %s", successor.id, able.name)
 		}
@@ -103,33 +103,33 @@ func TestTransferGoesToWhoCanLead(t *testing.T) {
 
 // TestCloseOfACutOffNode does not wait for calls that nobody answers.
 func TestCloseOfACutOffNode(t *testing.T) {
-	inWorld(t, 65, func(ctx context.Context, t *testing.T, w *world, leader *simNode) {
-		for _, n := range []*simNode{leader, w.others(leader)[0]} {
+	withCluster(t, 65, func(ctx context.Context, t *testing.T, w *testCluster, leader *simNode) {
+		for _, n := range []*simNode{leader, w.nodesExcept(leader)[0]} {
 			w.net.Isolate(n.name)
 			sleep(ctx, 500*time.Millisecond)
-			began := time.Now()
+			start := time.Now()
 			w.stop(n)
-			if took := time.Since(began); took > time.Second {
+			if took := time.Since(start); took > time.Second {
 				t.Errorf("%s took %s to close", n.name, took)
 			}
 			w.net.Heal()
 			w.boot(n)
-			w.settle(ctx)
+			w.healAndConverge(ctx)
 		}
 	})
 }
 
-// TestTransferToNobody says so, and the node leads on if it still can.
-func TestTransferToNobody(t *testing.T) {
-	inWorld(t, 64, func(ctx context.Context, t *testing.T, w *world, leader *simNode) {
-		if err := leader.group().handover.transfer(ctx, func(report) bool { return false }); !errors.Is(err, ErrNoSuccessor) {
+// TestTransferWithoutSuccessorFails says so, and the node leads on if it still can.
+func TestTransferWithoutSuccessorFails(t *testing.T) {
+	withCluster(t, 64, func(ctx context.Context, t *testing.T, w *testCluster, leader *simNode) {
+		if err := leader.group().transfer.transfer(ctx, func(voterStats) bool { return false }); !errors.Is(err, ErrNoSuccessor) {
 			t.Errorf("got %v, want ErrNoSuccessor", err)
 		}
 		if w.leader() != leader {
 			t.Error("it does not lead any more")
 		}
-		w.mustOn(ctx, leader, open("c"))
-		follower := w.others(leader)[0]
+		w.mustProposeOn(ctx, leader, openConversation("c"))
+		follower := w.nodesExcept(leader)[0]
 		if err := follower.group().Transfer(ctx); err != nil {
 			t.Errorf("a follower has nothing to hand over: %v", err)
 		}
@@ -139,13 +139,13 @@ func TestTransferToNobody(t *testing.T) {
 	})
 }
 
-// TestNoSecondTransferToASlowOne: Raft's goroutine for a transfer may hang for ever
+// TestNoSecondTransferToASlowNode: Raft's goroutine for a transfer may hang for ever
 // if there is another one to a node that did not take the last of the log in time.
-func TestNoSecondTransferToASlowOne(t *testing.T) {
-	inWorld(t, 66, func(ctx context.Context, t *testing.T, w *world, leader *simNode) {
-		slow := w.others(leader)[0]
-		to := func(r report) bool { return r.peer.id == slow.name }
-		handover := leader.group().handover
+func TestNoSecondTransferToASlowNode(t *testing.T) {
+	withCluster(t, 66, func(ctx context.Context, t *testing.T, w *testCluster, leader *simNode) {
+		slow := w.nodesExcept(leader)[0]
+		to := func(r voterStats) bool { return r.peer.id == slow.name }
+		handover := leader.group().transfer
 		// It answers in time, and takes entries too late for a transfer: the connection
 		// that Raft uses is the one that is slow.
 		leader.disk.SetWriteDelay(0)
@@ -160,7 +160,7 @@ func TestNoSecondTransferToASlowOne(t *testing.T) {
 			}
 		})
 		_, first := handover.transferOnce(ctx, to)
-		_, again := handover.successor(ctx, func(r report) bool {
+		_, again := handover.pickSuccessor(ctx, func(r voterStats) bool {
 			return to(r) && !handover.stuck.has(leader.group().replica.raft.CurrentTerm(), r.peer.id, true)
 		})
 		_, second := handover.transferOnce(ctx, to)
@@ -173,21 +173,21 @@ func TestNoSecondTransferToASlowOne(t *testing.T) {
 			t.Errorf("the second transfer: %v, want ErrNoSuccessor", second)
 		}
 		slow.disk.SetWriteDelay(time.Millisecond)
-		w.settle(ctx)
+		w.healAndConverge(ctx)
 	})
 }
 
-// TestTransfersTakeTurns: a transfer that begins during another one must not choose the successor
+// TestTransfersAreSerialized: a transfer that begins during another one must not choose the successor
 // that the first is about to find too slow.
-func TestTransfersTakeTurns(t *testing.T) {
-	inWorld(t, 67, func(ctx context.Context, t *testing.T, w *world, leader *simNode) {
-		slow := w.others(leader)[0]
+func TestTransfersAreSerialized(t *testing.T) {
+	withCluster(t, 67, func(ctx context.Context, t *testing.T, w *testCluster, leader *simNode) {
+		slow := w.nodesExcept(leader)[0]
 		slow.disk.SetWriteDelay(4 * LANTiming.Election)
-		w.mustOn(ctx, leader, open(conversation(0)))
+		w.mustProposeOn(ctx, leader, openConversation(conversationID(0)))
 		results := make(chan error, 2)
 		for range 2 {
 			go func() {
-				_, err := leader.group().handover.transferOnce(ctx, func(r report) bool { return r.peer.id == slow.name })
+				_, err := leader.group().transfer.transferOnce(ctx, func(r voterStats) bool { return r.peer.id == slow.name })
 				results <- err
 			}()
 		}
@@ -195,7 +195,7 @@ func TestTransfersTakeTurns(t *testing.T) {
 			t.Errorf("the transfers ended with %v and %v, want a timeout and ErrNoSuccessor", first, second)
 		}
 		slow.disk.SetWriteDelay(time.Millisecond)
-		w.settle(ctx)
+		w.healAndConverge(ctx)
 
 		// A leader that keeps its term must not be left without a successor for ever.
 		sleep(ctx, stuckRetry)

@@ -8,21 +8,21 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// heartbeats holds the leader's latest heartbeat until Raft's main loop has time for it.
+// heartbeatBuffer holds the leader's latest heartbeat until Raft's main loop has time for it.
 //
 // Invariant: only the main loop changes term and state. The transport therefore responds to a
 // heartbeat itself, so that a follower with a stalled disk does not cost the leader its lease.
-type heartbeats struct {
+type heartbeatBuffer struct {
 	mu      sync.Mutex
 	newest  *raft.AppendEntriesRequest // the latest one of the highest term
 	at      time.Time                  // when newest arrived
 	pending chan struct{}              // signals that Raft has not seen newest
 }
 
-func newHeartbeats() *heartbeats { return &heartbeats{pending: make(chan struct{}, 1)} }
+func newHeartbeatBuffer() *heartbeatBuffer { return &heartbeatBuffer{pending: make(chan struct{}, 1)} }
 
 // receive never blocks.
-func (h *heartbeats) receive(request *raft.AppendEntriesRequest) {
+func (h *heartbeatBuffer) receive(request *raft.AppendEntriesRequest) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	if h.newest != nil && request.Term < h.newest.Term {
@@ -35,7 +35,7 @@ func (h *heartbeats) receive(request *raft.AppendEntriesRequest) {
 	}
 }
 
-func (h *heartbeats) last() (*raft.AppendEntriesRequest, time.Time) {
+func (h *heartbeatBuffer) last() (*raft.AppendEntriesRequest, time.Time) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	return h.newest, h.at
@@ -48,7 +48,7 @@ func (f *requestFilter) deliverHeartbeats() {
 		case <-f.heartbeats.pending:
 			request, _ := f.heartbeats.last()
 			if f.history.checkLeader(request.ID, request.Term) == nil {
-				_, _ = f.tellRaft(context.Background(), request) // the sender already has its response
+				_, _ = f.injectRPC(context.Background(), request) // the sender already has its response
 			}
 		case <-f.done:
 			return

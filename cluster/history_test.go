@@ -28,10 +28,10 @@ const (
 	endNever   = "never"   // the cluster said that it had not happened and would not
 )
 
-// An op is one call of a client, as the client saw it. Conversations are known by
+// An clientOp is one call of a client, as the client saw it. Conversations are known by
 // a number that the client gave them, in an attribute, so that a conversation that
 // nobody was told of can be told from one that was made twice.
-type op struct {
+type clientOp struct {
 	Client    int
 	Kind      string
 	Team      int
@@ -68,16 +68,16 @@ type teamView struct {
 
 const (
 	firstLabelRune = 0x100 // beyond what JSON escapes
-	fateNone       = '.'
-	fateWaiting    = 'a'
-	fateClosed     = 'A'
+	stateNone      = '.'
+	stateWaiting   = 'a'
+	stateClosed    = 'A'
 )
 
-func fate(assignee int, closed bool) byte {
+func encodeConversationState(assignee int, closed bool) byte {
 	if closed {
-		return byte(fateClosed + assignee + 1)
+		return byte(stateClosed + assignee + 1)
 	}
-	return byte(fateWaiting + assignee + 1)
+	return byte(stateWaiting + assignee + 1)
 }
 
 // labelOf reads the client's number off a conversation.
@@ -90,11 +90,11 @@ func labelOf(c store.Conversation) int {
 	return -1
 }
 
-func teamCalled(team int) store.TeamID   { return store.TeamID(fmt.Sprintf("team%d", team)) }
-func inboxCalled(team int) store.InboxID { return store.InboxID(fmt.Sprintf("inbox%d", team)) }
+func teamID(team int) store.TeamID   { return store.TeamID(fmt.Sprintf("team%d", team)) }
+func inboxID(team int) store.InboxID { return store.InboxID(fmt.Sprintf("inbox%d", team)) }
 
-// agentOf is an agent's place in its team.
-func agentOf(s *store.State, h store.AgentHandle) int {
+// agentIndex is an agent's place in its team.
+func agentIndex(s *store.State, h store.AgentHandle) int {
 	if h == 0 {
 		return nobody
 	}
@@ -103,23 +103,23 @@ func agentOf(s *store.State, h store.AgentHandle) int {
 	if err != nil {
 		return nobody
 	}
-	return number % stormAgents
+	return number % simAgents
 }
 
-// viewOf is what a client would put together from the API.
-func viewOf(s *store.State, team int) *teamView {
-	row, _ := s.Teams.ByID(teamCalled(team))
-	inbox, _ := s.Inboxes.ByID(inboxCalled(team))
+// teamViewOf is what a client would put together from the API.
+func teamViewOf(s *store.State, team int) *teamView {
+	row, _ := s.Teams.ByID(teamID(team))
+	inbox, _ := s.Inboxes.ByID(inboxID(team))
 	v := &teamView{Last: nobody}
-	for i := range stormAgents {
+	for i := range simAgents {
 		mark := "-"
-		if a, _ := s.Agents.ByID(agentCalled(team*stormAgents + i)); a.Presence.Status == rotation.StatusAvailable {
+		if a, _ := s.Agents.ByID(agentID(team*simAgents + i)); a.Presence.Status == rotation.StatusAvailable {
 			mark = "+"
 		}
 		v.Available += mark
 	}
 	for cursor := range s.Cursors.OfTeam(row.Handle) {
-		v.Last = agentOf(s, cursor.Agent)
+		v.Last = agentIndex(s, cursor.Agent)
 	}
 	for c := range s.Conversations.Queue(row.Handle) {
 		v.Queue += string(rune(firstLabelRune + labelOf(c)))
@@ -131,66 +131,68 @@ func viewOf(s *store.State, team int) *teamView {
 			continue
 		}
 		for len(fates) <= label {
-			fates = append(fates, fateNone)
+			fates = append(fates, stateNone)
 		}
-		fates[label] = fate(agentOf(s, c.Assignment.Assignee), c.Status == store.StatusClosed)
+		fates[label] = encodeConversationState(agentIndex(s, c.Assignment.Assignee), c.Status == store.StatusClosed)
 	}
 	v.Fates = string(fates)
 	return v
 }
 
-// A history is what all clients saw.
-type history struct {
-	mu      sync.Mutex
-	ops     []*op
-	labels  [stormTeams]int          // given so far
-	known   [stormTeams][]acquainted // conversations that were acknowledged
-	watched map[int][]watched        // what each watcher saw, in order
-	wrong   []string                 // seen at once
-	unknown int                      // answers that said so
-	settled int                      // calls that said unknown and were told in the end
-	again   int                      // calls that were asked twice and answered alike
-	batches []sentBatch
-	byFault map[string]int
+// A clientHistory is what all clients saw.
+type clientHistory struct {
+	mu         sync.Mutex
+	ops        []*clientOp
+	labels     [simTeams]int                 // given so far
+	known      [simTeams][]knownConversation // conversations that were acknowledged
+	watched    map[int][]watchedRecord       // what each watcher saw, in order
+	violations []string                      // seen at once
+	unknown    int                           // answers that said so
+	settled    int                           // calls that said unknown and were told in the end
+	retries    int                           // calls that were asked twice and answered alike
+	batches    []sentBatch
+	byFault    map[string]int
 }
 
-// An acquainted conversation is one that a client may act on.
-type acquainted struct {
+// An knownConversation conversation is one that a client may act on.
+type knownConversation struct {
 	label int
 	id    store.ConversationID
 }
 
-// A watched record is what a watcher keeps of it.
-type watched struct {
+// A watchedRecord record is what a watcher keeps of it.
+type watchedRecord struct {
 	ID    store.RecordID
 	Seq   uint64
 	Event string
 }
 
-func newHistory() *history { return &history{watched: map[int][]watched{}, byFault: map[string]int{}} }
+func newClientHistory() *clientHistory {
+	return &clientHistory{watched: map[int][]watchedRecord{}, byFault: map[string]int{}}
+}
 
-func (h *history) note(f func()) {
+func (h *clientHistory) withLock(f func()) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	f()
 }
 
-func (h *history) accuse(format string, args ...any) {
-	h.note(func() { h.wrong = append(h.wrong, fmt.Sprintf(format, args...)) })
+func (h *clientHistory) addViolation(format string, args ...any) {
+	h.withLock(func() { h.violations = append(h.violations, fmt.Sprintf(format, args...)) })
 }
 
 // newLabel numbers the next conversation of a team.
-func (h *history) newLabel(team int) (label int) {
-	h.note(func() {
+func (h *clientHistory) newLabel(team int) (label int) {
+	h.withLock(func() {
 		label = h.labels[team]
 		h.labels[team]++
 	})
 	return label
 }
 
-// recent returns one of the conversations that were acknowledged last.
-func (h *history) recent(team, back int) (c acquainted, ok bool) {
-	h.note(func() {
+// recentConversation returns one of the conversations that were acknowledged last.
+func (h *clientHistory) recentConversation(team, back int) (c knownConversation, ok bool) {
+	h.withLock(func() {
 		if n := len(h.known[team]); n > 0 {
 			c, ok = h.known[team][max(0, n-1-back)], true
 		}
@@ -198,8 +200,8 @@ func (h *history) recent(team, back int) (c acquainted, ok bool) {
 	return c, ok
 }
 
-// count returns how many ops of a kind ended so; "" is any.
-func (h *history) count(kind, end string) (n int) {
+// countOps returns how many ops of a kind ended so; "" is any.
+func (h *clientHistory) countOps(kind, end string) (n int) {
 	for _, o := range h.ops {
 		if (kind == "" || o.Kind == kind) && (end == "" || o.End == end) {
 			n++

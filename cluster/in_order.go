@@ -23,19 +23,19 @@ const (
 	maxSequenceBytes = fsm.MaxEntryBytes / 4
 )
 
-// A cargo is a proposal's item and its position in a sequence.
-type cargo struct {
-	item   *fsm.Item // nil for a fence
-	size   int
-	next   *proposal // next in the sequence; nil for the last
-	behind bool      // not the first in its sequence
+// A sequencedItem is a proposal's item and its position in a sequence.
+type sequencedItem struct {
+	item              *fsm.Item // nil for a fence
+	size              int
+	next              *proposal // next in the sequence; nil for the last
+	continuesSequence bool      // not the first in its sequence
 }
 
-// follow makes p the next proposal in c's sequence.
-func (c *cargo) follow(p *proposal) { c.next, p.behind = p, true }
+// linkNext makes p the next proposal in c's sequence.
+func (c *sequencedItem) linkNext(p *proposal) { c.next, p.continuesSequence = p, true }
 
-// sequence returns the number and size of the items from c to the end of its sequence.
-func (c *cargo) sequence() (items, bytes int) {
+// remainingSequence returns the number and size of the items from c to the end of its sequence.
+func (c *sequencedItem) remainingSequence() (items, bytes int) {
 	items, bytes = 1, c.size
 	for p := c.next; p != nil; p = p.next {
 		items, bytes = items+1, bytes+p.size
@@ -50,30 +50,30 @@ func (p *proposal) failSequence(code string, cause error) {
 	}
 }
 
-// with appends p's sequence to the batch.
-func (b batch) with(p *proposal) batch {
+// appendSequence appends p's sequence to the batch.
+func (b batch) appendSequence(p *proposal) batch {
 	for ; p != nil; p = p.next {
 		b = append(b, p)
 	}
 	return b
 }
 
-// middle returns a position near the middle of b at which a sequence starts, or 0 if b is a single
+// splitPoint returns a position near the middle of b at which a sequence starts, or 0 if b is a single
 // sequence.
-func (b batch) middle() (at int) {
+func (b batch) splitPoint() (at int) {
 	for i, p := range b {
-		if !p.behind && (at == 0 || i <= len(b)/2) {
+		if !p.continuesSequence && (at == 0 || i <= len(b)/2) {
 			at = i
 		}
 	}
 	return at
 }
 
-// behind flags the items that continue a sequence, or returns nil if none does.
-func (b batch) behind() (list []bool) {
+// continuationFlags flags the items that continue a sequence, or returns nil if none does.
+func (b batch) continuationFlags() (list []bool) {
 	for _, p := range b {
 		if p.item != nil {
-			list = append(list, p.behind)
+			list = append(list, p.continuesSequence)
 		}
 	}
 	if !slices.Contains(list, true) {
@@ -86,17 +86,17 @@ func (b batch) behind() (list []bool) {
 // told for each item, in order. A final rejection does not stop later items. After a retryable
 // failure, no later sequence is proposed. When the queue is full it waits instead of failing.
 func ProposeInOrder(ctx context.Context, g *Group, items []fsm.Item, told func(store.Outcome, uint64, error)) {
-	var blocker *result
+	var blocker *proposalResult
 	for len(items) > 0 {
-		n := sequenceOf(items)
-		var results []result
+		n := sequenceLength(items)
+		var results []proposalResult
 		if blocker == nil {
 			results = proposeSequence(ctx, g, items[:n])
 		} else {
-			results = slices.Repeat([]result{blocker.behind()}, n)
+			results = slices.Repeat([]proposalResult{blocker.blockedResult()}, n)
 		}
 		for _, r := range results {
-			if blocker == nil && r.blocks() {
+			if blocker == nil && r.blocksLaterItems() {
 				blocker = new(r)
 			}
 			if r.err != nil {
@@ -109,29 +109,29 @@ func ProposeInOrder(ctx context.Context, g *Group, items []fsm.Item, told func(s
 	}
 }
 
-// blocks reports whether the caller will send the item again, so that later items must wait.
-func (r result) blocks() bool {
+// blocksLaterItems reports whether the caller will send the item again, so that later items must wait.
+func (r proposalResult) blocksLaterItems() bool {
 	if r.err == nil {
 		return r.outcome.Retryable()
 	}
 	return r.err.code != CodeTooLarge // clients retry every other error
 }
 
-// behind returns the result of an item that was not proposed because r blocks it.
-func (r result) behind() result {
+// blockedResult returns the result of an item that was not proposed because r blocks it.
+func (r proposalResult) blockedResult() proposalResult {
 	if r.err == nil {
-		return result{outcome: store.Outcome{Rejection: r.outcome.Rejection}, index: r.index}
+		return proposalResult{outcome: store.Outcome{Rejection: r.outcome.Rejection}, index: r.index}
 	}
 	e := *r.err
 	e.outcome, e.cause = Rejected, fmt.Errorf("an earlier item has no outcome: %w", e.cause)
-	return result{err: &e}
+	return proposalResult{err: &e}
 }
 
-// sequenceOf returns how many leading items fit in one sequence.
-func sequenceOf(items []fsm.Item) (n int) {
+// sequenceLength returns how many leading items fit in one sequence.
+func sequenceLength(items []fsm.Item) (n int) {
 	bytes := 0
 	for n < len(items) && n < maxSequence {
-		if bytes += sizeOf(&items[n]); n > 0 && bytes > maxSequenceBytes {
+		if bytes += itemSize(&items[n]); n > 0 && bytes > maxSequenceBytes {
 			break
 		}
 		n++
@@ -140,15 +140,15 @@ func sequenceOf(items []fsm.Item) (n int) {
 }
 
 // proposeSequence proposes items that fit into a sequence, and returns their results.
-func proposeSequence(ctx context.Context, g *Group, items []fsm.Item) []result {
-	results := make([]result, len(items))
-	sent := make([]*result, 0, len(items)) // results of the items that are sent
+func proposeSequence(ctx context.Context, g *Group, items []fsm.Item) []proposalResult {
+	results := make([]proposalResult, len(items))
+	sent := make([]*proposalResult, 0, len(items)) // results of the items that are sent
 	sequence := make([]fsm.Item, 0, len(items))
 	for i, it := range items {
 		switch {
-		case i > 0 && results[i-1].blocks():
+		case i > 0 && results[i-1].blocksLaterItems():
 			results[i] = results[i-1] // rejected before the log, so certainly not applied
-		case mayTravel(ctx, g, it, &results[i]):
+		case canPropose(ctx, g, it, &results[i]):
 			sequence, sent = append(sequence, it), append(sent, &results[i])
 		}
 	}
@@ -160,35 +160,35 @@ func proposeSequence(ctx context.Context, g *Group, items []fsm.Item) []result {
 	return results
 }
 
-// mayTravel reports whether an item can be proposed, and otherwise stores its result in r.
-func mayTravel(ctx context.Context, g *Group, it fsm.Item, r *result) bool {
-	err := g.Members.out()
+// canPropose reports whether an item can be proposed, and otherwise stores its result in r.
+func canPropose(ctx context.Context, g *Group, it fsm.Item, r *proposalResult) bool {
+	err := g.Members.notMemberError()
 	if err == nil {
-		r.outcome.Rejection, r.index, err = g.upgrade.refuse(ctx, it)
+		r.outcome.Rejection, r.index, err = g.upgrade.rejectIfNotEnabled(ctx, it)
 	}
 	if err == nil {
-		err = readable(it)
+		err = checkItemDecodable(it)
 	}
 	if err != nil && !errors.As(err, &r.err) {
-		r.err = rejected(CodeDeadline, err)
+		r.err = newRejectedError(CodeDeadline, err)
 	}
 	return err == nil && r.outcome.Rejection == nil
 }
 
 // proposeSequence sends items as one sequence and returns their results.
-func (d *proposer) proposeSequence(ctx context.Context, items []fsm.Item) (results []result) {
-	if err := d.learnTime(ctx); err != nil {
+func (d *proposer) proposeSequence(ctx context.Context, items []fsm.Item) (results []proposalResult) {
+	if err := d.awaitClusterTime(ctx); err != nil {
 		var e *Error
 		if !errors.As(err, &e) {
-			e = rejected(CodeDeadline, err)
+			e = newRejectedError(CodeDeadline, err)
 		}
-		return slices.Repeat([]result{{err: e}}, len(items))
+		return slices.Repeat([]proposalResult{{err: e}}, len(items))
 	}
 	for try := 0; ; try++ {
 		notAfter := d.machine.nowMs() + store.MintedKeyLifeMs
 		for i := range items {
 			items[i].NotAfterMs = notAfter
-			items[i].Follows = i > 0 && d.machine.applied.semantics.Load() >= fsm.FollowsSince
+			items[i].Follows = i > 0 && d.machine.applied.featureLevel.Load() >= fsm.FollowsSince
 		}
 		results = d.submitSequence(ctx, items)
 		switch {
@@ -197,7 +197,7 @@ func (d *proposer) proposeSequence(ctx context.Context, items []fsm.Item) (resul
 		case results[0].err != nil && results[0].err.code == CodeTooBusy:
 			sleep(ctx, retryPause) // the queue was full
 			try--
-		case try < restamps && slices.ContainsFunc(results, func(r result) bool { return r.err == nil && isExpired(r.outcome) }):
+		case try < maxRestamps && slices.ContainsFunc(results, func(r proposalResult) bool { return r.err == nil && isExpired(r.outcome) }):
 			// As in propose.
 		default:
 			return results
@@ -205,19 +205,19 @@ func (d *proposer) proposeSequence(ctx context.Context, items []fsm.Item) (resul
 	}
 }
 
-func (d *proposer) submitSequence(ctx context.Context, items []fsm.Item) []result {
-	began := time.Now()
+func (d *proposer) submitSequence(ctx context.Context, items []fsm.Item) []proposalResult {
+	start := time.Now()
 	sequence := make([]*proposal, len(items))
 	for i := range items {
 		if sequence[i] = newProposal(ctx, &items[i]); i > 0 {
-			sequence[i-1].follow(sequence[i])
+			sequence[i-1].linkNext(sequence[i])
 		}
 	}
 	d.batcher.submit(sequence[0])
-	results := make([]result, len(items))
+	results := make([]proposalResult, len(items))
 	for i, p := range sequence {
 		if results[i] = d.batcher.await(p); results[i].err == nil {
-			d.behind.reached(began)
+			d.freshness.recordCompleted(start)
 		}
 	}
 	return results

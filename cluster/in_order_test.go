@@ -14,14 +14,14 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// TestOrderOutlivesLeaders: what one caller proposes in order takes effect in that order,
+// TestOrderSurvivesLeaderChanges: what one caller proposes in order takes effect in that order,
 // each thing once, through a follower with a long way to go, beside others who fill the
 // entries, while two leaders die.
-func TestOrderOutlivesLeaders(t *testing.T) {
-	inWorld(t, 51, func(ctx context.Context, t *testing.T, w *world, leader *simNode) {
-		w.apart = 30 * time.Millisecond
-		w.standApart()
-		through := w.others(leader)[0]
+func TestOrderSurvivesLeaderChanges(t *testing.T) {
+	withCluster(t, 51, func(ctx context.Context, t *testing.T, w *testCluster, leader *simNode) {
+		w.linkDelay = 30 * time.Millisecond
+		w.applyLinkDelay()
+		through := w.nodesExcept(leader)[0]
 		ctx, cancel := context.WithTimeout(ctx, time.Minute)
 		defer cancel()
 		crowd, leave := context.WithCancel(ctx)
@@ -29,14 +29,14 @@ func TestOrderOutlivesLeaders(t *testing.T) {
 		for i := range 2 * fsm.MaxEntryItems {
 			others.Go(func() {
 				for n := 0; crowd.Err() == nil; n++ {
-					_, _, _ = through.group().Propose(crowd, itemOf(fsm.PutGroup{ID: store.GroupID(fmt.Sprint("g", i)), Name: "G"}, fmt.Sprint("other", i, ".", n)))
+					_, _, _ = through.group().Propose(crowd, newItem(fsm.PutGroup{ID: store.GroupID(fmt.Sprint("g", i)), Name: "G"}, fmt.Sprint("other", i, ".", n)))
 				}
 			})
 		}
 		const all = 1000
 		items := make([]fsm.Item, all)
 		for i := range items {
-			items[i] = itemOf(fsm.PutContact{ID: store.ContactID(fmt.Sprint("c", i)), Name: "C"}, fmt.Sprint("mine", i))
+			items[i] = newItem(fsm.PutContact{ID: store.ContactID(fmt.Sprint("c", i)), Name: "C"}, fmt.Sprint("mine", i))
 		}
 		heard, died, last := 0, 0, uint64(0)
 		ProposeInOrder(WithClient(ctx, "import"), through.group(), items, func(out store.Outcome, _ uint64, err error) {
@@ -61,17 +61,17 @@ func TestOrderOutlivesLeaders(t *testing.T) {
 	})
 }
 
-// TestNothingBehindTheUnknown: where an item has no outcome, what follows is not tried.
-func TestNothingBehindTheUnknown(t *testing.T) {
-	inWorld(t, 52, func(ctx context.Context, t *testing.T, w *world, leader *simNode) {
-		for _, n := range w.others(leader) {
+// TestSequenceStopsAtUnknownOutcome: where an item has no outcome, what follows is not tried.
+func TestSequenceStopsAtUnknownOutcome(t *testing.T) {
+	withCluster(t, 52, func(ctx context.Context, t *testing.T, w *testCluster, leader *simNode) {
+		for _, n := range w.nodesExcept(leader) {
 			w.stop(n)
 		}
 		ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
 		defer cancel()
 		items := make([]fsm.Item, 3*maxSequence)
 		for i := range items {
-			items[i] = itemOf(fsm.PutContact{ID: store.ContactID(fmt.Sprint("c", i)), Name: "C"}, fmt.Sprint(i))
+			items[i] = newItem(fsm.PutContact{ID: store.ContactID(fmt.Sprint("c", i)), Name: "C"}, fmt.Sprint(i))
 		}
 		var outcomes []string
 		ProposeInOrder(ctx, leader.group(), items, func(_ store.Outcome, _ uint64, err error) {
@@ -86,7 +86,7 @@ func TestNothingBehindTheUnknown(t *testing.T) {
 		if !slices.Equal(outcomes, want) {
 			t.Errorf("the outcomes are %q", outcomes)
 		}
-		for _, n := range w.others(leader) {
+		for _, n := range w.nodesExcept(leader) {
 			w.boot(n)
 		}
 	})
@@ -103,10 +103,10 @@ func TestSequencesStayTogether(t *testing.T) {
 	last := sequence
 	for range maxSequence - 1 {
 		p := newProposal(WithClient(t.Context(), "import"), itemOfSize(2))
-		last.follow(p)
+		last.linkNext(p)
 		last = p
 	}
-	now, rest := cut(held.with(sequence))
+	now, rest := splitAtEntryLimit(held.appendSequence(sequence))
 	var at []int
 	for i, it := range now.items() {
 		if len(it.Body) == 2 {
@@ -116,13 +116,13 @@ func TestSequencesStayTogether(t *testing.T) {
 	if len(now) != fsm.MaxEntryItems || len(rest) != maxSequence || len(at) != maxSequence || at[0] != 100 || at[maxSequence-1] != 100+maxSequence-1 {
 		t.Errorf("%d travel and %d wait, and the sequence has the places %v", len(now), len(rest), at)
 	}
-	if now, rest = cut(append(held[:fsm.MaxEntryItems-1:fsm.MaxEntryItems-1], batch{}.with(sequence)...)); len(now)+len(rest) != fsm.MaxEntryItems-1+maxSequence {
+	if now, rest = splitAtEntryLimit(append(held[:fsm.MaxEntryItems-1:fsm.MaxEntryItems-1], batch{}.appendSequence(sequence)...)); len(now)+len(rest) != fsm.MaxEntryItems-1+maxSequence {
 		t.Errorf("%d travel and %d wait: some are lost", len(now), len(rest))
 	}
 }
 
-// resultsOf proposes items in order, and returns the error code, rejection or "ok" of each.
-func resultsOf(ctx context.Context, n *simNode, items []fsm.Item) (results []string) {
+// proposeAllInOrder proposes items in order, and returns the error code, rejection or "ok" of each.
+func proposeAllInOrder(ctx context.Context, n *simNode, items []fsm.Item) (results []string) {
 	ProposeInOrder(ctx, n.group(), items, func(out store.Outcome, _ uint64, err error) {
 		var failed *Error
 		switch {
@@ -140,38 +140,38 @@ func resultsOf(ctx context.Context, n *simNode, items []fsm.Item) (results []str
 // TestUpgradeGateKeepsTheOrder: upgrade_unfinished is final and stops no other item. If the gate
 // cannot reach the leader, the item has no outcome, and the items behind it are not proposed.
 func TestUpgradeGateKeepsTheOrder(t *testing.T) {
-	inUpgrade(t, ByHand, func(ctx context.Context, w *world, upgrade func(*simNode)) {
+	withOldReleaseCluster(t, ByHand, func(ctx context.Context, w *testCluster, upgrade func(*simNode)) {
 		upgrade(w.nodes[0])
 		n := w.nodes[0]
-		got := resultsOf(ctx, n, []fsm.Item{itemOf(newer, "new"), itemOf(fsm.PutContact{ID: "a", Name: "A"}, "a")})
+		got := proposeAllInOrder(ctx, n, []fsm.Item{newItem(newerLevelCommand, "new"), newItem(fsm.PutContact{ID: "a", Name: "A"}, "a")})
 		if want := []string{string(store.UpgradeUnfinished), "ok"}; !slices.Equal(got, want) {
 			t.Errorf("%q, want %q", got, want)
 		}
 
 		b := n.group().proposer.batcher
 		synctest.Wait() // nothing else uses the carrier now
-		b.carrier = failingFences{b.carrier}
-		got = resultsOf(ctx, n, []fsm.Item{itemOf(fsm.PutContact{ID: "b", Name: "B"}, "b"), itemOf(newer, "new"), itemOf(fsm.PutContact{ID: "c", Name: "C"}, "c")})
+		b.sender = fenceFailingSender{b.sender}
+		got = proposeAllInOrder(ctx, n, []fsm.Item{newItem(fsm.PutContact{ID: "b", Name: "B"}, "b"), newItem(newerLevelCommand, "new"), newItem(fsm.PutContact{ID: "c", Name: "C"}, "c")})
 		if want := []string{"ok", CodeNoLeader, CodeNoLeader}; !slices.Equal(got, want) {
 			t.Errorf("%q, want %q", got, want)
 		}
 	})
 }
 
-// failingFences is a carrier that is cut off for fences, and reconnected for items.
-type failingFences struct{ carrier }
+// fenceFailingSender is a carrier that is cut off for fences, and reconnected for items.
+type fenceFailingSender struct{ batchSender }
 
-func (f failingFences) carry(ctx context.Context, items []fsm.Item, from senders) (carried, error) {
+func (f fenceFailingSender) send(ctx context.Context, items []fsm.Item, from batchOrigins) (batchResult, error) {
 	if len(items) == 0 {
-		return carried{}, errCutOff
+		return batchResult{}, errPartitioned
 	}
-	return f.carrier.carry(ctx, items, from)
+	return f.batchSender.send(ctx, items, from)
 }
 
 // TestKeyLimitKeepsTheOrder: after too_many_keys, later sequences are not proposed. Idempotency
 // keys may expire in between, and those items would overtake the rejected ones.
 func TestKeyLimitKeepsTheOrder(t *testing.T) {
-	inWorld(t, 53, func(ctx context.Context, t *testing.T, w *world, leader *simNode) {
+	withCluster(t, 53, func(ctx context.Context, t *testing.T, w *testCluster, leader *simNode) {
 		for _, n := range w.nodes {
 			m := n.group().replica.machine
 			m.mu.Lock()
@@ -180,11 +180,11 @@ func TestKeyLimitKeepsTheOrder(t *testing.T) {
 		}
 		items := make([]fsm.Item, 2*maxSequence)
 		for i := range items {
-			items[i] = itemOf(fsm.PutContact{ID: store.ContactID(fmt.Sprint("c", i)), Name: "C"}, fmt.Sprint(i))
+			items[i] = newItem(fsm.PutContact{ID: store.ContactID(fmt.Sprint("c", i)), Name: "C"}, fmt.Sprint(i))
 		}
-		items[0] = itemOf(fsm.OpenConversation{ID: "c", Inbox: "i", Contact: "c"}, "0") // the others are rejected only for following it
+		items[0] = newItem(fsm.OpenConversation{ID: "c", Inbox: "i", Contact: "c"}, "0") // the others are rejected only for following it
 		before := leader.group().Latest().Seq
-		if got := resultsOf(ctx, leader, items); !slices.Equal(got, slices.Repeat([]string{string(store.TooManyKeys)}, len(items))) {
+		if got := proposeAllInOrder(ctx, leader, items); !slices.Equal(got, slices.Repeat([]string{string(store.TooManyKeys)}, len(items))) {
 			t.Errorf("%q", got)
 		}
 		if proposed := leader.group().Latest().Seq - before; proposed != maxSequence {

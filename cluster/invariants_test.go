@@ -16,7 +16,7 @@ import (
 	"github.com/rondohq/rondo/cluster/storage"
 )
 
-// A monitor checks Raft's invariants on the nodes of a world, at the moment when a node acts:
+// A invariantMonitor checks Raft's invariants on the nodes of a world, at the moment when a node acts:
 //
 //   - At most one node leads a term, and only one command is ever written for an index and term.
 //   - A node's term never decreases, also across restarts.
@@ -24,14 +24,14 @@ import (
 //     command at an index.
 //   - A process never goes back to an earlier state.
 //   - No process stops with a fatal error, unless it has detected damage that was injected.
-type monitor struct {
-	logbook *logbook
-	report  func(violation string) // told the first violation; must not block
-	elected func(p *process)       // told of each new leader before it writes; nil: nobody is
-	newest  atomic.Pointer[Node]   // the process that was started last
+type invariantMonitor struct {
+	appliedLog *appliedLog
+	report     func(violation string)    // told the first violation; must not block
+	onElected  func(p *monitoredProcess) // told of each new leader before it writes; nil: nobody is
+	newest     atomic.Pointer[Node]      // the process that was started last
 
 	mu      sync.Mutex
-	wrong   []string
+	found   []string
 	leaders map[uint64]string // node id by term
 	terms   map[string]uint64 // the highest durable term by node id
 	damaged string            // id of the node whose disk was damaged
@@ -46,52 +46,52 @@ type writtenEntry struct {
 	holders  []string // ids of the nodes on which it has been durable
 }
 
-func newMonitor(book *logbook, report func(string)) *monitor {
-	return &monitor{
-		logbook: book, report: report, leaders: map[uint64]string{}, terms: map[string]uint64{},
+func newInvariantMonitor(log *appliedLog, report func(string)) *invariantMonitor {
+	return &invariantMonitor{
+		appliedLog: log, report: report, leaders: map[uint64]string{}, terms: map[string]uint64{},
 		written: map[entryID]*writtenEntry{}, voters: map[entryID][]string{},
 	}
 }
 
-// violated keeps the first violation only, because the later ones follow from it. The caller
+// reportViolation keeps the first violation only, because the later ones follow from it. The caller
 // holds the mutex.
-func (m *monitor) violated(format string, args ...any) {
-	if len(m.wrong) == 0 {
-		m.wrong = append(m.wrong, fmt.Sprintf(format, args...))
-		m.report(m.wrong[0])
+func (m *invariantMonitor) reportViolation(format string, args ...any) {
+	if len(m.found) == 0 {
+		m.found = append(m.found, fmt.Sprintf(format, args...))
+		m.report(m.found[0])
 	}
 }
 
-func (m *monitor) locked(f func()) {
+func (m *invariantMonitor) withLock(f func()) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	f()
 }
 
-func (m *monitor) violations() (list []string) {
-	m.locked(func() { list = slices.Clone(m.wrong) })
+func (m *invariantMonitor) violations() (list []string) {
+	m.withLock(func() { list = slices.Clone(m.found) })
 	return list
 }
 
-func (m *monitor) leads(id string, term uint64) {
-	m.locked(func() {
+func (m *invariantMonitor) observeLeader(id string, term uint64) {
+	m.withLock(func() {
 		if other, taken := m.leaders[term]; taken && other != id {
-			m.violated("two leaders in term %d: %s and %s", term, other, id)
+			m.reportViolation("two leaders in term %d: %s and %s", term, other, id)
 		}
 		m.leaders[term] = id
 	})
 }
 
-func (m *monitor) hasTerm(id string, term uint64) {
-	m.locked(func() {
+func (m *invariantMonitor) observeTerm(id string, term uint64) {
+	m.withLock(func() {
 		if term < m.terms[id] {
-			m.violated("the term of %s went back from %d to %d", id, m.terms[id], term)
+			m.reportViolation("the term of %s went back from %d to %d", id, m.terms[id], term)
 		}
 		m.terms[id] = term
 	})
 }
 
-func (m *monitor) stored(id string, entry *raft.Log) {
+func (m *invariantMonitor) observeStored(id string, entry *raft.Log) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	at := entryID{entry.Index, entry.Term}
@@ -107,7 +107,7 @@ func (m *monitor) stored(id string, entry *raft.Log) {
 	}
 	w := m.written[at]
 	if w.checksum != checksum {
-		m.violated("two different entries have index %d and term %d, on %v and %s", at.index, at.term, w.holders, id)
+		m.reportViolation("two different entries have index %d and term %d, on %v and %s", at.index, at.term, w.holders, id)
 	}
 	if !slices.Contains(w.holders, id) {
 		w.holders = append(w.holders, id)
@@ -123,22 +123,22 @@ func votersOf(servers []raft.Server) (ids []string) {
 	return ids
 }
 
-// applied checks a command that a node applies after the configuration at index configured.
-func (m *monitor) applied(id string, entry *raft.Log, configured uint64) {
-	first, isNew := m.logbook.keep(entry)
+// observeApplied checks a command that a node applies after the configuration at index configured.
+func (m *invariantMonitor) observeApplied(id string, entry *raft.Log, configured uint64) {
+	first, isNew := m.appliedLog.recordFirst(entry)
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	switch {
 	case first.Term != entry.Term || !bytes.Equal(first.Data, entry.Data):
-		m.violated("%s applied entry %d of term %d, where another entry, of term %d, was applied before", id, entry.Index, entry.Term, first.Term)
-	case isNew && !m.onQuorum(entryID{entry.Index, entry.Term}, configured):
-		m.violated("%s applied entry %d of term %d, which was never durable on a quorum", id, entry.Index, entry.Term)
+		m.reportViolation("%s applied entry %d of term %d, where another entry, of term %d, was applied before", id, entry.Index, entry.Term, first.Term)
+	case isNew && !m.isStoredOnQuorum(entryID{entry.Index, entry.Term}, configured):
+		m.reportViolation("%s applied entry %d of term %d, which was never durable on a quorum", id, entry.Index, entry.Term)
 	}
 }
 
-// onQuorum accepts a quorum of any configuration from index configured on: a leader counts by
+// isStoredOnQuorum accepts a quorum of any configuration from index configured on: a leader counts by
 // the newest configuration in its log, which may come after the entry.
-func (m *monitor) onQuorum(entry entryID, configured uint64) bool {
+func (m *invariantMonitor) isStoredOnQuorum(entry entryID, configured uint64) bool {
 	w := m.written[entry]
 	for at, voters := range m.voters {
 		if w == nil || at.index < configured {
@@ -152,9 +152,9 @@ func (m *monitor) onQuorum(entry entryID, configured uint64) bool {
 	return false
 }
 
-// A process is one life of a node as the monitor sees it.
-type process struct {
-	monitor *monitor
+// A monitoredProcess is one life of a node as the monitor sees it.
+type monitoredProcess struct {
+	monitor *invariantMonitor
 	id      string
 	disk    storage.MemFaults
 	node    atomic.Pointer[Node] // nil while it starts
@@ -166,33 +166,33 @@ type process struct {
 	ended chan struct{} // closed when it is crashed or stopped; its errors no longer count
 }
 
-// watch begins to watch a node that is about to start.
-func (m *monitor) watch(n *simNode) *process {
+// watchNode begins to watch a node that is about to start.
+func (m *invariantMonitor) watchNode(n *simNode) *monitoredProcess {
 	disk, host := n.disk, n.host
-	p := &process{monitor: m, id: n.nodeID(), disk: storage.MemFaults{Disk: disk}, ended: make(chan struct{})}
+	p := &monitoredProcess{monitor: m, id: n.nodeID(), disk: storage.MemFaults{Disk: disk}, ended: make(chan struct{})}
 	p.kill = func() {
 		disk.Crash()
 		host.Crash()
 	}
 	p.disk.Watch(storage.MemWatcher{
-		Term:  func(term uint64) { m.hasTerm(p.id, term) },
-		Entry: func(entry *raft.Log) { m.stored(p.id, entry) },
+		Term:  func(term uint64) { m.observeTerm(p.id, term) },
+		Entry: func(entry *raft.Log) { m.observeStored(p.id, entry) },
 	})
 	n.process.Store(p)
 	return p
 }
 
-func (p *process) started(node *Node) {
+func (p *monitoredProcess) onStarted(node *Node) {
 	m, r := p.monitor, node.group.replica.raft
 	p.node.Store(node)
 	m.newest.Store(node)
-	m.hasTerm(p.id, r.CurrentTerm())
+	m.observeTerm(p.id, r.CurrentTerm())
 	// Raft calls the filter of an observer on the goroutine that changes the state.
 	r.RegisterObserver(raft.NewObserver(nil, false, func(o *raft.Observation) bool {
 		if state, ok := o.Data.(raft.RaftState); ok && state == raft.Leader {
-			m.leads(p.id, r.CurrentTerm())
-			if m.elected != nil {
-				m.elected(p)
+			m.observeLeader(p.id, r.CurrentTerm())
+			if m.onElected != nil {
+				m.onElected(p)
 			}
 		}
 		return false
@@ -200,42 +200,42 @@ func (p *process) started(node *Node) {
 	go func() {
 		select {
 		case err := <-node.Fatal():
-			p.stopped(err)
+			p.onFatal(err)
 		case <-p.ended:
 		}
 	}()
 }
 
-// restored is called when a snapshot has replaced the state, before anything more is applied.
-func (p *process) restored() {
+// onRestored is called when a snapshot has replaced the state, before anything more is applied.
+func (p *monitoredProcess) onRestored() {
 	node := p.node.Load()
 	if node == nil {
 		return // it starts from this snapshot
 	}
 	index := node.group.Latest().Index
 	if last := p.index.Swap(index); index < last {
-		p.monitor.locked(func() {
-			p.monitor.violated("the state of %s went back: a snapshot at entry %d replaced the state at entry %d", p.id, index, last)
+		p.monitor.withLock(func() {
+			p.monitor.reportViolation("the state of %s went back: a snapshot at entry %d replaced the state at entry %d", p.id, index, last)
 		})
 	}
 }
 
-// applied is Host.Observe.
-func (p *process) applied(entry *raft.Log) {
+// onApplied is Host.Observe.
+func (p *monitoredProcess) onApplied(entry *raft.Log) {
 	if last := p.index.Swap(entry.Index); entry.Index <= last {
-		p.monitor.locked(func() {
-			p.monitor.violated("the state of %s went back: it applied entry %d after entry %d", p.id, entry.Index, last)
+		p.monitor.withLock(func() {
+			p.monitor.reportViolation("the state of %s went back: it applied entry %d after entry %d", p.id, entry.Index, last)
 		})
 	}
 	configured := uint64(0)
 	if node := p.node.Load(); node != nil {
-		configured = node.group.replica.machine.applied.configuredAt()
+		configured = node.group.replica.machine.applied.configurationIndex()
 	}
-	p.monitor.applied(p.id, entry, configured)
+	p.monitor.observeApplied(p.id, entry, configured)
 }
 
-// stopped receives a fatal error, on which a real process exits.
-func (p *process) stopped(err error) {
+// onFatal receives a fatal error, on which a real process exits.
+func (p *monitoredProcess) onFatal(err error) {
 	select {
 	case <-p.ended:
 		return
@@ -243,17 +243,17 @@ func (p *process) stopped(err error) {
 	}
 	p.end()
 	p.kill()
-	p.monitor.locked(func() {
+	p.monitor.withLock(func() {
 		if p.monitor.damaged == p.id && errors.Is(err, storage.ErrCorrupt) {
 			p.corrupt.Store(true)
 			return
 		}
-		p.monitor.violated("%s stopped: %v", p.id, err)
+		p.monitor.reportViolation("%s stopped: %v", p.id, err)
 	})
 }
 
 // end may be called on nil, in a world without a monitor.
-func (p *process) end() {
+func (p *monitoredProcess) end() {
 	if p != nil {
 		p.once.Do(func() { close(p.ended) })
 	}
@@ -264,42 +264,42 @@ func TestMonitorReportsViolations(t *testing.T) {
 	command := func(index, term uint64, data string) *raft.Log {
 		return &raft.Log{Index: index, Term: term, Data: []byte(data)}
 	}
-	on := func(m *monitor, id string) *process {
-		return &process{monitor: m, id: id, kill: func() {}, ended: make(chan struct{})}
+	on := func(m *invariantMonitor, id string) *monitoredProcess {
+		return &monitoredProcess{monitor: m, id: id, kill: func() {}, ended: make(chan struct{})}
 	}
 	for _, test := range []struct {
 		want    string
-		observe func(m *monitor)
+		observe func(m *invariantMonitor)
 	}{
-		{"", func(m *monitor) { on(m, "c").applied(command(2, 2, "x")) }},
-		{"", func(m *monitor) { m.damaged = "a"; on(m, "a").stopped(storage.ErrCorrupt) }},
-		{"two leaders in term 2", func(m *monitor) { m.leads("b", 2) }},
-		{"went back from 2 to 1", func(m *monitor) { m.hasTerm("a", 1) }},
-		{"two different entries", func(m *monitor) { m.stored("c", command(2, 2, "y")) }},
-		{"another entry", func(m *monitor) { on(m, "c").applied(command(2, 3, "y")) }},
-		{"never durable on a quorum", func(m *monitor) {
-			m.stored("a", command(3, 2, "y"))
-			m.stored("read replica", command(3, 2, "y"))
-			on(m, "a").applied(command(3, 2, "y"))
+		{"", func(m *invariantMonitor) { on(m, "c").onApplied(command(2, 2, "x")) }},
+		{"", func(m *invariantMonitor) { m.damaged = "a"; on(m, "a").onFatal(storage.ErrCorrupt) }},
+		{"two leaders in term 2", func(m *invariantMonitor) { m.observeLeader("b", 2) }},
+		{"went back from 2 to 1", func(m *invariantMonitor) { m.observeTerm("a", 1) }},
+		{"two different entries", func(m *invariantMonitor) { m.observeStored("c", command(2, 2, "y")) }},
+		{"another entry", func(m *invariantMonitor) { on(m, "c").onApplied(command(2, 3, "y")) }},
+		{"never durable on a quorum", func(m *invariantMonitor) {
+			m.observeStored("a", command(3, 2, "y"))
+			m.observeStored("read replica", command(3, 2, "y"))
+			on(m, "a").onApplied(command(3, 2, "y"))
 		}},
-		{"the state of c went back", func(m *monitor) {
+		{"the state of c went back", func(m *invariantMonitor) {
 			p := on(m, "c")
-			p.applied(command(2, 2, "x"))
-			p.applied(command(2, 2, "x"))
+			p.onApplied(command(2, 2, "x"))
+			p.onApplied(command(2, 2, "x"))
 		}},
-		{"b stopped", func(m *monitor) { m.damaged = "a"; on(m, "b").stopped(storage.ErrCorrupt) }},
-		{"a stopped", func(m *monitor) { m.damaged = "a"; on(m, "a").stopped(ErrSplitHistory) }},
+		{"b stopped", func(m *invariantMonitor) { m.damaged = "a"; on(m, "b").onFatal(storage.ErrCorrupt) }},
+		{"a stopped", func(m *invariantMonitor) { m.damaged = "a"; on(m, "a").onFatal(ErrSplitHistory) }},
 	} {
 		got := ""
-		m := newMonitor(newLogbook(), func(violation string) { got = violation })
-		m.stored("a", &raft.Log{Index: 1, Term: 1, Type: raft.LogConfiguration, Data: raft.EncodeConfiguration(raft.Configuration{
+		m := newInvariantMonitor(newAppliedLog(), func(violation string) { got = violation })
+		m.observeStored("a", &raft.Log{Index: 1, Term: 1, Type: raft.LogConfiguration, Data: raft.EncodeConfiguration(raft.Configuration{
 			Servers: []raft.Server{{ID: "a"}, {ID: "b"}, {ID: "c"}, {ID: "read replica", Suffrage: raft.Nonvoter}},
 		})})
-		m.hasTerm("a", 2)
-		m.leads("a", 2)
-		m.stored("a", command(2, 2, "x"))
-		m.stored("b", command(2, 2, "x"))
-		on(m, "a").applied(command(2, 2, "x"))
+		m.observeTerm("a", 2)
+		m.observeLeader("a", 2)
+		m.observeStored("a", command(2, 2, "x"))
+		m.observeStored("b", command(2, 2, "x"))
+		on(m, "a").onApplied(command(2, 2, "x"))
 		test.observe(m)
 		if (got == "") != (test.want == "") || !strings.Contains(got, test.want) {
 			t.Errorf("reported %q, want %q", got, test.want)

@@ -11,37 +11,37 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// A seenCounts counts what was seen, by name.
-type seenCounts map[string]int
+// A coverageCounts counts what was seen, by name.
+type coverageCounts map[string]int
 
-func (t seenCounts) add(more seenCounts) {
+func (t coverageCounts) add(more coverageCounts) {
 	for name, n := range more {
 		t[name] += n
 	}
 }
 
-// bustleFloors are how many of each all stories together must have seen, for one
+// minContactCoverage are how many of each all stories together must have seen, for one
 // change of leader. They are far below what is usual;
 // of what is rare, the short run need not have seen any.
-var bustleFloors = map[string]float64{
+var minContactCoverage = map[string]float64{
 	"bursts": 0.1, "bursts across a change of leader": 0.02, "messages that were sent twice": 0.1,
 	"contests won by a person": 0.01, "contests won by automation": 0.01, "automation told that a person decided": 0.02,
 	"merges": 0.005, "erasures": 0.005, "erased texts": 0.01, "texts that stay": 0.1, "reopenings": 0.01, "woken by time": 0.005,
 	"handed off": 0.005, "undone": 0.003, "notices": 0.5, "notices to followers": 0.003, "alerts of what is held": 0.005,
 }
 
-// A judged collects what is wrong and what was counted.
-type judged struct {
-	counts seenCounts
-	wrong  []string
+// A logChecker collects what is wrong and what was counted.
+type logChecker struct {
+	counts     coverageCounts
+	violations []string
 }
 
-func (j *judged) accuse(format string, args ...any) {
-	j.wrong = append(j.wrong, fmt.Sprintf(format, args...))
+func (j *logChecker) addViolation(format string, args ...any) {
+	j.violations = append(j.violations, fmt.Sprintf(format, args...))
 }
 
-// A carriedOut item is one that the log has carriedOut out or refused for the first time.
-type carriedOut struct {
+// A appliedItem item is one that the log has appliedItem out or refused for the first time.
+type appliedItem struct {
 	store.Outcome
 	key       string
 	principal string
@@ -54,7 +54,7 @@ type carriedOut struct {
 type replayedLog struct {
 	state   *store.State
 	records []store.Record
-	items   []carriedOut
+	items   []appliedItem
 	erased  []string // texts that told who somebody was
 	broken  bool     // it cannot be applied to its end
 	entries []replayedEntry
@@ -66,7 +66,7 @@ type replayedEntry struct {
 	nowMs int64
 }
 
-func replayLog(entries []logged) replayedLog {
+func replayLog(entries []appliedEntry) replayedLog {
 	c := replayedLog{state: store.NewState()}
 	gone := map[store.ContactHandle][]string{}
 	for _, e := range entries {
@@ -81,11 +81,11 @@ func replayLog(entries []logged) replayedLog {
 			switch command := commands[i].(type) {
 			case fsm.EraseContact:
 				contact, _ := c.state.Contacts.ByID(command.Contact)
-				c.erased = slices.Concat(c.erased, gone[contact.Handle], textsOf(c.state, contact))
+				c.erased = slices.Concat(c.erased, gone[contact.Handle], personalDataOf(c.state, contact))
 			case fsm.MergeContacts:
 				from, _ := c.state.Contacts.ByID(command.From)
 				into, _ := c.state.Contacts.ByID(command.Contact)
-				gone[into.Handle] = slices.Concat(gone[into.Handle], gone[from.Handle], textsOf(c.state, from))
+				gone[into.Handle] = slices.Concat(gone[into.Handle], gone[from.Handle], personalDataOf(c.state, from))
 			}
 		}
 		outcomes, err := fsm.Apply(c.state, e.Index, entry)
@@ -97,7 +97,7 @@ func replayLog(entries []logged) replayedLog {
 		for i, o := range outcomes {
 			if !isExpired(o) {
 				item := entry.Items[i]
-				c.items = append(c.items, carriedOut{o, string(item.Key), item.Principal, e.Term, c.state.NowMs, commands[i]})
+				c.items = append(c.items, appliedItem{o, string(item.Key), item.Principal, e.Term, c.state.NowMs, commands[i]})
 			}
 		}
 	}
@@ -105,32 +105,32 @@ func replayLog(entries []logged) replayedLog {
 	return c
 }
 
-// judgeLoadClient judges what the log has done to the loadClient's contacts and
+// checkWorkloads judges what the log has done to the loadClient's contacts and
 // conversations. A log that cannot be applied is judged by itself.
-func judgeLoadClient(c replayedLog) judged {
-	j := judged{counts: seenCounts{}}
+func checkWorkloads(c replayedLog) logChecker {
+	j := logChecker{counts: coverageCounts{}}
 	if c.broken {
 		return j
 	}
-	j.bursts(c)
-	j.contests(c)
-	j.overwritten(c)
-	j.merged(c)
-	j.erased(c)
-	j.ruling(c)
-	j.rations(c)
-	j.drawnRules(c)
-	j.courtship(c)
-	told := newBustleRecords(c.state)
+	j.checkMessageBursts(c)
+	j.checkClaimRaces(c)
+	j.checkOverwrittenDecisions(c)
+	j.checkMergedContacts(c)
+	j.checkErasedContacts(c)
+	j.checkRules(c)
+	j.checkCapacityLimits(c)
+	j.checkRandomRules(c)
+	j.checkOffers(c)
+	told := newRecordChecker(c.state)
 	for _, rec := range c.records {
-		told.step(&j, rec)
+		told.checkRecord(&j, rec)
 	}
-	told.end(&j)
+	told.checkFinalState(&j)
 	return j
 }
 
-// textsOf is what tells who a contact is.
-func textsOf(s *store.State, contact store.Contact) []string {
+// personalDataOf is what tells who a contact is.
+func personalDataOf(s *store.State, contact store.Contact) []string {
 	texts := slices.Clone(contact.Addresses)
 	if contact.Name != "" {
 		texts = append(texts, contact.Name)
@@ -145,9 +145,9 @@ func textsOf(s *store.State, contact store.Contact) []string {
 	return texts
 }
 
-// bursts: whoever writes several times has one conversation, which took one turn,
+// checkMessageBursts: whoever writes several times has one conversation, which took one turn,
 // and each message is told once.
-func (j *judged) bursts(log replayedLog) {
+func (j *logChecker) checkMessageBursts(log replayedLog) {
 	type burst struct {
 		conversations map[uint64]bool
 		terms         map[uint64]bool
@@ -156,7 +156,7 @@ func (j *judged) bursts(log replayedLog) {
 	all := map[string]*burst{}
 	for _, it := range log.items {
 		c, ok := it.command.(fsm.ReceiveMessage)
-		name, _, is := cutBurst(c.ID)
+		name, _, is := parseBurstMessageID(c.ID)
 		if !ok || !is {
 			continue
 		}
@@ -167,7 +167,7 @@ func (j *judged) bursts(log replayedLog) {
 		}
 		switch {
 		case it.Rejection != nil:
-			j.accuse("message %s of somebody unknown was refused: %v", c.ID, it.Rejection)
+			j.addViolation("message %s of somebody unknown was refused: %v", c.ID, it.Rejection)
 			continue
 		case it.Replayed:
 			j.counts["messages that were sent twice"]++
@@ -184,13 +184,13 @@ func (j *judged) bursts(log replayedLog) {
 			j.counts["bursts across a change of leader"]++
 		}
 		if len(b.conversations) != 1 || b.opened != 1 {
-			j.accuse("%s has %d conversations, of which %d were opened, want one", name, len(b.conversations), b.opened)
+			j.addViolation("%s has %d conversations, of which %d were opened, want one", name, len(b.conversations), b.opened)
 		}
 	}
 	told, turns := map[string]int{}, map[string]int{}
 	last := map[store.ConversationHandle][]string{} // turns since its opening, and until its last message
 	for _, rec := range log.records {
-		name, _, is := cutBurst(rec.MessageID)
+		name, _, is := parseBurstMessageID(rec.MessageID)
 		opens := rec.Event == store.ConversationOpened
 		if is && (opens || rec.Event == store.MessageReceived || rec.Event == store.ConversationReopened) {
 			told[rec.MessageID]++
@@ -208,18 +208,18 @@ func (j *judged) bursts(log replayedLog) {
 	}
 	for message, n := range told {
 		if n != 1 {
-			j.accuse("message %s is told %d times", message, n)
+			j.addViolation("message %s is told %d times", message, n)
 		}
 	}
 	for name, n := range turns {
 		if n > 1 {
-			j.accuse("%s took %d turns", name, n)
+			j.addViolation("%s took %d turns", name, n)
 		}
 	}
 }
 
-// cutBurst takes the id of a message apart.
-func cutBurst(id string) (burst, message string, ok bool) {
+// parseBurstMessageID takes the id of a message apart.
+func parseBurstMessageID(id string) (burst, message string, ok bool) {
 	if !strings.HasPrefix(id, "burst-") {
 		return "", "", false
 	}
@@ -227,47 +227,47 @@ func cutBurst(id string) (burst, message string, ok bool) {
 	return id[:at], id[at+1:], true
 }
 
-// contests: of a claim and of automation that knew the newest decision, never both
+// checkClaimRaces: of a claim and of automation that knew the newest decision, never both
 // have won; and if neither has, somebody else was before them.
-func (j *judged) contests(log replayedLog) {
-	byKey := map[string]carriedOut{}
+func (j *logChecker) checkClaimRaces(log replayedLog) {
+	byKey := map[string]appliedItem{}
 	for _, it := range log.items {
 		if _, known := byKey[it.key]; !known {
 			byKey[it.key] = it
 		}
 	}
 	for number := range len(log.items) {
-		claim, claimed := byKey[string(bustleKey(contestKey(number, sideClaim)).Bytes())]
-		assign, assigned := byKey[string(bustleKey(contestKey(number, sideAgent)).Bytes())]
+		claim, claimed := byKey[string(workloadKey(claimRaceKey(number, sideClaim)).Bytes())]
+		assign, assigned := byKey[string(workloadKey(claimRaceKey(number, sideAgent)).Bytes())]
 		if !claimed || !assigned {
 			continue
 		}
 		switch {
 		case claim.Rejection == nil && assign.Rejection == nil:
-			j.accuse("contest %d about %v: the claim won as %s, and automation won as %s", number, assign.command, claim.Decision, assign.Decision)
+			j.addViolation("contest %d about %v: the claim won as %s, and automation won as %s", number, assign.command, claim.Decision, assign.Decision)
 		case claim.Rejection == nil:
 			j.counts["contests won by a person"]++
 		case assign.Rejection == nil:
 			j.counts["contests won by automation"]++
 		case claim.Rejection.Reason == store.AlreadyAssigned && claim.Rejection.Decision.String() == assign.command.(fsm.AssignConversation).IfDecision:
-			j.accuse("contest %d about %v: nobody won, and the claim lost to the decision it was about", number, assign.command)
+			j.addViolation("contest %d about %v: nobody won, and the claim lost to the decision it was about", number, assign.command)
 		}
 		for _, lost := range []*store.Rejection{claim.Rejection, assign.Rejection} {
 			if lost != nil && (lost.Reason == store.AlreadyAssigned || lost.Reason == store.DecisionChanged) && (lost.Decision == store.RecordID{} || lost.SinceMs == 0) {
-				j.accuse("contest %d: who lost is not told by which decision: %+v", number, *lost)
+				j.addViolation("contest %d: who lost is not told by which decision: %+v", number, *lost)
 			}
 		}
 	}
 }
 
-// overwritten: what a program did to a person's decision, it did knowing it.
-func (j *judged) overwritten(log replayedLog) {
-	bySeq := map[uint64]carriedOut{}
+// checkOverwrittenDecisions: what a program did to a person's decision, it did knowing it.
+func (j *logChecker) checkOverwrittenDecisions(log replayedLog) {
+	bySeq := map[uint64]appliedItem{}
 	for _, it := range log.items {
 		if it.Rejection != nil && it.Rejection.Reason == store.DecidedByPerson {
 			j.counts["automation told that a person decided"]++
 			if it.Rejection.By == "" || (it.Rejection.Decision == store.RecordID{}) {
-				j.accuse("%s is told that a person decided, and not who and when: %+v", it.principal, *it.Rejection)
+				j.addViolation("%s is told that a person decided, and not who and when: %+v", it.principal, *it.Rejection)
 			}
 		}
 		if !it.Replayed && it.Rejection == nil {
@@ -292,7 +292,7 @@ func (j *judged) overwritten(log replayedLog) {
 		switch c := it.command.(type) {
 		case fsm.AssignConversation:
 			if believes = c.IfDecision; believes != "" && believes != before.ID.String() {
-				j.accuse("%s was made by %s, who believed in %s and not in %s", rec.ID, it.principal, believes, before.ID)
+				j.addViolation("%s was made by %s, who believed in %s and not in %s", rec.ID, it.principal, believes, before.ID)
 			}
 		case fsm.RequeueConversation, fsm.TransferConversation:
 		case fsm.UndoDecision:
@@ -301,13 +301,13 @@ func (j *judged) overwritten(log replayedLog) {
 			continue
 		}
 		if decided != "" && believes != decided {
-			j.accuse("%s of %s overwrites decision %s of a person", rec.ID, it.principal, decided)
+			j.addViolation("%s of %s overwrites decision %s of a person", rec.ID, it.principal, decided)
 		}
 	}
 }
 
-// merged: all that a contact ever had belongs to whom it is part of now.
-func (j *judged) merged(log replayedLog) {
+// checkMergedContacts: all that a contact ever had belongs to whom it is part of now.
+func (j *logChecker) checkMergedContacts(log replayedLog) {
 	into := map[store.ContactHandle]store.ContactHandle{}
 	had := map[store.ConversationHandle]store.ContactHandle{}
 	for _, rec := range log.records {
@@ -328,17 +328,17 @@ func (j *judged) merged(log replayedLog) {
 			owner = into[owner]
 		}
 		if c.Contact != owner {
-			j.accuse("conversation %s belongs to contact %d, and should to %d, of which its own is a part", c.ID, c.Contact, owner)
+			j.addViolation("conversation %s belongs to contact %d, and should to %d, of which its own is a part", c.ID, c.Contact, owner)
 		}
 	}
 }
 
-// erased: of whom nobody has written since, nothing is left in the state; what was
+// checkErasedContacts: of whom nobody has written since, nothing is left in the state; what was
 // not erased is, which shows that it would be found.
-func (j *judged) erased(log replayedLog) {
+func (j *logChecker) checkErasedContacts(log replayedLog) {
 	var b bytes.Buffer
 	if err := log.state.WriteSnapshot(&b); err != nil {
-		j.accuse("write the last state: %v", err)
+		j.addViolation("write the last state: %v", err)
 		return
 	}
 	texts := map[string]bool{}
@@ -348,7 +348,7 @@ func (j *judged) erased(log replayedLog) {
 	for text := range texts {
 		j.counts["erased texts"]++
 		if bytes.Contains(b.Bytes(), []byte(text)) {
-			j.accuse("%q was erased and is still in the state", text)
+			j.addViolation("%q was erased and is still in the state", text)
 		}
 	}
 	for contact := range log.state.Contacts.All() {
@@ -360,17 +360,17 @@ func (j *judged) erased(log replayedLog) {
 	}
 }
 
-// bustleVoid names what has happened too seldom for so many changes of leader. Of what a
+// missingCoverage names what has happened too seldom for so many changes of leader. Of what a
 // run so short would see a few times at best it asks nothing: chance would decide.
-func bustleVoid(counts seenCounts, changes int) (void []string) {
+func missingCoverage(counts coverageCounts, changes int) (void []string) {
 	const few = 5
-	floors := maps.Clone(bustleFloors)
-	maps.Copy(floors, rulingFloors)
-	maps.Copy(floors, rationingFloors)
-	maps.Copy(floors, capriceFloors)
-	maps.Copy(floors, courtingFloors)
-	for _, name := range slices.Sorted(maps.Keys(floors)) {
-		if floor := int(floors[name] * float64(changes)); floor >= few && counts[name] < floor {
+	minimums := maps.Clone(minContactCoverage)
+	maps.Copy(minimums, minRuleCoverage)
+	maps.Copy(minimums, minCapacityCoverage)
+	maps.Copy(minimums, minRandomRuleCoverage)
+	maps.Copy(minimums, minOfferCoverage)
+	for _, name := range slices.Sorted(maps.Keys(minimums)) {
+		if floor := int(minimums[name] * float64(changes)); floor >= few && counts[name] < floor {
 			void = append(void, fmt.Sprintf("%d %s, want %d", counts[name], name, floor))
 		}
 	}

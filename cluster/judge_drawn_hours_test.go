@@ -9,15 +9,15 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// A drawnHours is a drawn schedule as its commands, one after the other, leave it, and
+// A scheduleModel is a drawn schedule as its commands, one after the other, leave it, and
 // what must have been told of it.
-type drawnHours struct {
-	open  bool
-	turns []store.Flip
-	told  []string
+type scheduleModel struct {
+	open        bool
+	transitions []store.Flip
+	expected    []string
 }
 
-func (h *drawnHours) tell(opens bool, dueMs int64) {
+func (h *scheduleModel) expectTransition(opens bool, dueMs int64) {
 	if opens == h.open {
 		return
 	}
@@ -26,39 +26,39 @@ func (h *drawnHours) tell(opens bool, dueMs int64) {
 	if opens {
 		event = store.ScheduleOpened
 	}
-	h.told = append(h.told, fmt.Sprintf("%s at %d", event, dueMs))
+	h.expected = append(h.expected, fmt.Sprintf("%s at %d", event, dueMs))
 }
 
-// pass does what is due at a time.
-func (h *drawnHours) pass(nowMs int64) {
-	for len(h.turns) > 0 && h.turns[0].AtMs <= nowMs {
-		h.tell(h.turns[0].On == 1, h.turns[0].AtMs)
-		h.turns = h.turns[1:]
+// advanceTo does what is due at a time.
+func (h *scheduleModel) advanceTo(nowMs int64) {
+	for len(h.transitions) > 0 && h.transitions[0].AtMs <= nowMs {
+		h.expectTransition(h.transitions[0].On == 1, h.transitions[0].AtMs)
+		h.transitions = h.transitions[1:]
 	}
 }
 
-// foresee is what a command says at a time, about what was as about what will be.
-func (h *drawnHours) foresee(ahead store.Horizon, nowMs int64) {
-	h.pass(nowMs)
+// applyHorizon is what a command says at a time, about what was as about what will be.
+func (h *scheduleModel) applyHorizon(ahead store.Horizon, nowMs int64) {
+	h.advanceTo(nowMs)
 	on := ahead.On
-	for h.turns = ahead.Flips; len(h.turns) > 0 && h.turns[0].AtMs <= nowMs; h.turns = h.turns[1:] {
-		on = h.turns[0].On
+	for h.transitions = ahead.Flips; len(h.transitions) > 0 && h.transitions[0].AtMs <= nowMs; h.transitions = h.transitions[1:] {
+		on = h.transitions[0].On
 	}
-	h.tell(on == 1, 0)
+	h.expectTransition(on == 1, 0)
 }
 
-// drawnHours: each turn of a schedule that is there is told once, in order, as due at
+// checkRandomSchedules: each turn of a schedule that is there is told once, in order, as due at
 // its moment and in the first entry that has come to it; nothing is told of one that
 // was replaced before, or removed.
-func (j *judged) drawnHours(log replayedLog) {
-	all := map[store.ScheduleHandle]*drawnHours{}
+func (j *logChecker) checkRandomSchedules(log replayedLog) {
+	all := map[store.ScheduleHandle]*scheduleModel{}
 	for _, it := range log.items {
 		handle := store.ScheduleHandle(it.Subject.Handle)
 		if it.Replayed || it.Rejection != nil || it.Subject.Noun != store.NounSchedule {
 			continue
 		}
 		if put, puts := it.command.(fsm.PutSchedule); puts && all[handle] == nil && strings.HasPrefix(string(put.ID), "ks") {
-			all[handle] = &drawnHours{}
+			all[handle] = &scheduleModel{}
 		}
 		h := all[handle]
 		if h == nil {
@@ -66,11 +66,11 @@ func (j *judged) drawnHours(log replayedLog) {
 		}
 		switch c := it.command.(type) {
 		case fsm.PutSchedule:
-			h.foresee(c.Ahead, it.nowMs)
+			h.applyHorizon(c.Ahead, it.nowMs)
 		case fsm.ExtendSchedule:
-			h.foresee(c.Ahead, it.nowMs)
+			h.applyHorizon(c.Ahead, it.nowMs)
 		case fsm.DeleteSchedule:
-			h.foresee(store.Horizon{}, it.nowMs)
+			h.applyHorizon(store.Horizon{}, it.nowMs)
 			j.counts["schedules removed"]++
 		}
 	}
@@ -82,7 +82,7 @@ func (j *judged) drawnHours(log replayedLog) {
 			switch {
 			case rec.FromMs == 0:
 			case rec.TimeMs < rec.FromMs, before.TimeMs >= rec.FromMs && before.ID.Index != rec.ID.Index:
-				j.accuse("record %s tells at %d the turn of %d: record %s of before is of %d", rec.ID, rec.TimeMs, rec.FromMs, before.ID, before.TimeMs)
+				j.addViolation("record %s tells at %d the turn of %d: record %s of before is of %d", rec.ID, rec.TimeMs, rec.FromMs, before.ID, before.TimeMs)
 			default:
 				j.counts["turns of drawn schedules"]++
 			}
@@ -90,9 +90,9 @@ func (j *judged) drawnHours(log replayedLog) {
 		before = rec
 	}
 	for handle, h := range all {
-		h.pass(log.state.NowMs)
-		if !slices.Equal(told[handle], h.told) {
-			j.accuse("schedule %d: told is %v, and should be %v", handle, told[handle], h.told)
+		h.advanceTo(log.state.NowMs)
+		if !slices.Equal(told[handle], h.expected) {
+			j.addViolation("schedule %d: told is %v, and should be %v", handle, told[handle], h.expected)
 		}
 	}
 }

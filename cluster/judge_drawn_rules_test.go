@@ -9,24 +9,24 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// capriceFloors are how many of each all stories together must have seen, for one
+// minRandomRuleCoverage are how many of each all stories together must have seen, for one
 // change of leader.
-var capriceFloors = map[string]float64{
+var minRandomRuleCoverage = map[string]float64{
 	"drawn rules that ran": 0.06, "drawn rules that waited": 0.05, "waits that went on": 0.05, "waits that went on when their time had come": 0.02,
 	"openings whose answer is known": 0.02, "drafts put in force": 0.03, "rules rolled back": 0.004, "rules paused": 0.005, "rules removed": 0.005,
 	"turns of drawn schedules": 0.04, "schedules removed": 0.004, "webhooks answered": 0.005,
 }
 
-// A drawnRule is a rule as its commands, one after the other, leave it.
-type drawnRule struct {
+// A ruleModel is a rule as its commands, one after the other, leave it.
+type ruleModel struct {
 	place       int
 	draft, live int // their numbers; 0: none
 	inForce     bool
 	kept        map[uint64]int // the draft of each revision
 }
 
-// A drawnRun is a run as its records tell it.
-type drawnRun struct {
+// A ruleRunModel is a run as its records tell it.
+type ruleRunModel struct {
 	rule         store.RuleHandle
 	draft        int    // with which it began
 	seq          uint64 // when it did
@@ -35,13 +35,13 @@ type drawnRun struct {
 	ended        bool
 }
 
-// ruleJudge judges the rules that drawnRules has drawn. What is in force it knows from
+// randomRuleChecker judges the rules that drawnRules has drawn. What is in force it knows from
 // the commands, and never from rows, editions or what a record says.
-type ruleJudge struct {
-	*judged
-	rules  map[store.RuleHandle]*drawnRule
+type randomRuleChecker struct {
+	*logChecker
+	rules  map[store.RuleHandle]*ruleModel
 	bodies map[int]store.RuleBody // of drafts
-	runs   map[store.RunHandle]*drawnRun
+	runs   map[store.RunHandle]*ruleRunModel
 	newest map[store.ConversationHandle]store.Record // decision
 	opened *store.Record                             // by the command at hand
 	inbox  map[store.InboxHandle]store.InboxID
@@ -49,8 +49,8 @@ type ruleJudge struct {
 	looped []uint64 // the entry of each run that took all the steps it may
 }
 
-// spent says whether such runs have used up an entry. Timers that are due then wait for the next.
-func (f *ruleJudge) spent(entry uint64) bool {
+// isEntryBudgetSpent says whether such runs have used up an entry. Timers that are due then wait for the next.
+func (f *randomRuleChecker) isEntryBudgetSpent(entry uint64) bool {
 	steps := 0
 	for _, index := range f.looped {
 		if index == entry {
@@ -60,33 +60,33 @@ func (f *ruleJudge) spent(entry uint64) bool {
 	return steps >= fsm.StepsPerEntry
 }
 
-func (j *judged) drawnRules(log replayedLog) {
-	f := &ruleJudge{judged: j, rules: map[store.RuleHandle]*drawnRule{}, bodies: map[int]store.RuleBody{}, runs: map[store.RunHandle]*drawnRun{},
+func (j *logChecker) checkRandomRules(log replayedLog) {
+	f := &randomRuleChecker{logChecker: j, rules: map[store.RuleHandle]*ruleModel{}, bodies: map[int]store.RuleBody{}, runs: map[store.RunHandle]*ruleRunModel{},
 		newest: map[store.ConversationHandle]store.Record{}, inbox: map[store.InboxHandle]store.InboxID{}}
 	for i := range 2 {
-		row, _ := log.state.Inboxes.ByID(capriceInbox(i))
+		row, _ := log.state.Inboxes.ByID(randomRuleInboxID(i))
 		f.inbox[row.Handle] = row.ID
 	}
 	next, before := 0, store.Record{}
 	for _, rec := range log.records {
 		if rec.Seq != before.Seq {
-			f.answered(before.Seq)
+			f.checkFirstMatchingRule(before.Seq)
 		}
 		for ; next < len(log.items) && log.items[next].Seq <= rec.Seq; next++ {
 			if it := log.items[next]; !it.Replayed && it.Rejection == nil {
-				f.govern(it)
+				f.applyRuleCommand(it)
 			}
 		}
-		f.step(rec, before)
+		f.checkRecord(rec, before)
 		before = rec
 	}
-	f.answered(before.Seq)
-	f.end(log.state)
-	j.drawnHours(log)
+	f.checkFirstMatchingRule(before.Seq)
+	f.checkFinalState(log.state)
+	j.checkRandomSchedules(log)
 }
 
-// govern notes what a command has put in force.
-func (f *ruleJudge) govern(it carriedOut) {
+// applyRuleCommand notes what a command has put in force.
+func (f *randomRuleChecker) applyRuleCommand(it appliedItem) {
 	c, puts := it.command.(fsm.PutRule)
 	handle := store.RuleHandle(it.Subject.Handle)
 	rule := f.rules[handle]
@@ -97,7 +97,7 @@ func (f *ruleJudge) govern(it carriedOut) {
 		}
 		_, _ = fmt.Sscanf(c.Steps[0].AddTag.Tag, "draft-%d", &number)
 		if rule == nil {
-			rule = &drawnRule{place: place, kept: map[uint64]int{}}
+			rule = &ruleModel{place: place, kept: map[uint64]int{}}
 			f.rules[handle] = rule
 		}
 		rule.draft, f.bodies[number] = number, c.RuleBody
@@ -125,9 +125,9 @@ func (f *ruleJudge) govern(it carriedOut) {
 	rule.kept[it.Seq] = rule.draft
 }
 
-func (f *ruleJudge) step(rec, before store.Record) {
+func (f *randomRuleChecker) checkRecord(rec, before store.Record) {
 	if rec.Run != 0 {
-		f.goOn(rec, before)
+		f.checkRunProgress(rec, before)
 	}
 	if _, ours := f.inbox[rec.Inbox]; !ours || rec.Conversation == 0 {
 		return
@@ -141,37 +141,37 @@ func (f *ruleJudge) step(rec, before store.Record) {
 	run, newest := f.runs[rec.Run], f.newest[rec.Conversation]
 	byPerson := newest.Decision != nil && strings.HasPrefix(newest.Actor, "agent:") && newest.Event == newest.Decision.Trigger
 	if run != nil && strings.HasPrefix(rec.Actor, "rule:") && byPerson && newest.Seq > run.seq {
-		f.accuse("record %s of %s overwrites decision %s of %s, which was made since the run began", rec.ID, rec.Actor, newest.ID, newest.Actor)
+		f.addViolation("record %s of %s overwrites decision %s of %s, which was made since the run began", rec.ID, rec.Actor, newest.ID, newest.Actor)
 	}
 	f.newest[rec.Conversation] = rec
 }
 
-// goOn: a run begins with what is in force, keeps to it, goes on when its time has
+// checkRunProgress: a run begins with what is in force, keeps to it, goes on when its time has
 // come, and ends once.
-func (f *ruleJudge) goOn(rec, before store.Record) {
+func (f *randomRuleChecker) checkRunProgress(rec, before store.Record) {
 	rule := f.rules[rec.Rule]
 	run := f.runs[rec.Run]
 	if run == nil {
-		run = &drawnRun{rule: rec.Rule, seq: rec.Seq, conversation: rec.Conversation}
+		run = &ruleRunModel{rule: rec.Rule, seq: rec.Seq, conversation: rec.Conversation}
 		f.runs[rec.Run] = run
 		if rule != nil {
 			run.draft = rule.live
 			f.counts["drawn rules that ran"]++
 			if !rule.inForce {
-				f.accuse("record %s: run %d of rule %d begins, which is not in force", rec.ID, rec.Run, rec.Rule)
+				f.addViolation("record %s: run %d of rule %d begins, which is not in force", rec.ID, rec.Run, rec.Rule)
 			}
 		}
 	}
 	if run.ended {
-		f.accuse("record %s: run %d goes on behind its end", rec.ID, rec.Run)
+		f.addViolation("record %s: run %d goes on behind its end", rec.ID, rec.Run)
 	}
 	for _, tag := range rec.Tags {
 		if rule != nil && strings.HasPrefix(tag, "draft-") && tag != draftTag(run.draft) {
-			f.accuse("record %s: run %d began with draft %d of its rule, and now puts the tag %s", rec.ID, rec.Run, run.draft, tag)
+			f.addViolation("record %s: run %d began with draft %d of its rule, and now puts the tag %s", rec.ID, rec.Run, run.draft, tag)
 		}
 	}
 	if run.waits != nil && rule != nil {
-		f.waited(rec, before, *run.waits)
+		f.checkRunResumeTime(rec, before, *run.waits)
 	}
 	run.waits = nil
 	switch rec.Event {
@@ -190,8 +190,8 @@ func (f *ruleJudge) goOn(rec, before store.Record) {
 	}
 }
 
-// waited judges when a run goes on that has said until when it waits.
-func (f *ruleJudge) waited(rec, before, waits store.Record) {
+// checkRunResumeTime judges when a run goes on that has said until when it waits.
+func (f *randomRuleChecker) checkRunResumeTime(rec, before, waits store.Record) {
 	ends := rec.Event == store.RuleRan && (rec.Outcome == fsm.OutcomeRemoved || rec.Outcome == fsm.OutcomeEnded)
 	if !ends {
 		f.counts["waits that went on"]++
@@ -199,18 +199,18 @@ func (f *ruleJudge) waited(rec, before, waits store.Record) {
 	forTime := (waits.UntilMs-waits.TimeMs)/1000%2 == 1
 	switch {
 	case waits.UntilMs == 0:
-	case before.TimeMs >= waits.UntilMs && before.ID.Index != rec.ID.Index && !f.spent(before.ID.Index):
-		f.accuse("record %s: run %d goes on too late: it waited until %d, and record %s of before is of %d", rec.ID, rec.Run, waits.UntilMs, before.ID, before.TimeMs)
+	case before.TimeMs >= waits.UntilMs && before.ID.Index != rec.ID.Index && !f.isEntryBudgetSpent(before.ID.Index):
+		f.addViolation("record %s: run %d goes on too late: it waited until %d, and record %s of before is of %d", rec.ID, rec.Run, waits.UntilMs, before.ID, before.TimeMs)
 	case forTime && rec.TimeMs < waits.UntilMs && !ends:
-		f.accuse("record %s: run %d goes on at %d, and was to wait until %d", rec.ID, rec.Run, rec.TimeMs, waits.UntilMs)
+		f.addViolation("record %s: run %d goes on at %d, and was to wait until %d", rec.ID, rec.Run, rec.TimeMs, waits.UntilMs)
 	case forTime && !ends:
 		f.counts["waits that went on when their time had come"]++
 	}
 }
 
-// answered: what is opened is answered by the first rule in force that has no
+// checkFirstMatchingRule: what is opened is answered by the first rule in force that has no
 // condition, or by one before it, and by no other.
-func (f *ruleJudge) answered(seq uint64) {
+func (f *randomRuleChecker) checkFirstMatchingRule(seq uint64) {
 	rec := f.opened
 	f.opened = nil
 	if rec == nil || rec.Seq != seq {
@@ -218,7 +218,7 @@ func (f *ruleJudge) answered(seq uint64) {
 	}
 	var may []store.RuleHandle
 	must := false
-	for place := 0; place < capriceRules && !must; place++ {
+	for place := 0; place < randomRuleCount && !must; place++ {
 		for handle, rule := range f.rules {
 			body := f.bodies[rule.live]
 			if rule.place == place && rule.inForce && body.On.On == store.OnOpened && body.On.Inbox == f.inbox[rec.Inbox] {
@@ -236,33 +236,33 @@ func (f *ruleJudge) answered(seq uint64) {
 		f.counts["openings whose answer is known"]++
 	}
 	if len(did) > 1 || must && len(did) == 0 || len(did) == 1 && !slices.Contains(may, did[0]) {
-		f.accuse("record %s: rules %v answer to the opening, and of %v the first one may, and must: %t", rec.ID, did, may, must)
+		f.addViolation("record %s: rules %v answer to the opening, and of %v the first one may, and must: %t", rec.ID, did, may, must)
 	}
 }
 
-// end: what waits is there, and nothing else; what is left to a rule has one; and
+// checkFinalState: what waits is there, and nothing else; what is left to a rule has one; and
 // nothing waits for what has come.
-func (f *ruleJudge) end(s *store.State) {
+func (f *randomRuleChecker) checkFinalState(s *store.State) {
 	awaited := map[store.ConversationHandle]bool{}
 	for run := range s.Runs.All() {
 		awaited[run.Conversation] = true
 		if told := f.runs[run.Handle]; told == nil || told.ended {
-			f.accuse("run %d of rule %d is there, and was never told, or has ended", run.Handle, run.Rule)
+			f.addViolation("run %d of rule %d is there, and was never told, or has ended", run.Handle, run.Rule)
 		}
 		schedule, there := s.Schedules.Get(run.Pending.Schedule)
 		open := there && schedule.Open(s.NowMs)
 		if run.Pending.For == store.PendingOpened && open || run.Pending.For == store.PendingClosed && !open {
-			f.accuse("run %d of rule %d waits for schedule %s to be as it is", run.Handle, run.Rule, schedule.ID)
+			f.addViolation("run %d of rule %d waits for schedule %s to be as it is", run.Handle, run.Rule, schedule.ID)
 		}
 	}
 	for handle, run := range f.runs {
 		if _, there := s.Runs.Get(handle); !run.ended && !there {
-			f.accuse("run %d of rule %d has begun and not ended, and is not there", handle, run.rule)
+			f.addViolation("run %d of rule %d has begun and not ended, and is not there", handle, run.rule)
 		}
 	}
 	for c := range s.Conversations.All() {
 		if c.Status == store.StatusOpen && c.Assignment.Cause == store.CauseRule && !awaited[c.Handle] {
-			f.accuse("conversation %s is left to a rule for ever", c.ID)
+			f.addViolation("conversation %s is left to a rule for ever", c.ID)
 		}
 	}
 }

@@ -8,8 +8,8 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// courtTimes are what the steps of escalations count from.
-type courtTimes struct {
+// escalationTimes are what the steps of escalations count from.
+type escalationTimes struct {
 	teamMs    int64           // since when the team has it, a person decided, or somebody answered
 	givenMs   int64           // since when somebody has it
 	offeredMs int64           // first offer since
@@ -26,9 +26,9 @@ func stepKey(team store.TeamHandle, step fsm.EscalationSettings) string {
 	return fmt.Sprint(team, step.When, step.AfterSeconds, step.Do)
 }
 
-// heed notes what steps count from, behind a record; holder is the principal who has
+// updateEscalationTimes notes what steps count from, behind a record; holder is the principal who has
 // the conversation then.
-func (t *courtTalk) heed(rec store.Record, holder string) {
+func (t *offerConversationModel) updateEscalationTimes(rec store.Record, holder string) {
 	switch rec.Event {
 	case store.ConversationOpened, store.MessageReceived, store.ConversationReopened:
 		if t.messageMs == 0 && rec.MessageID != "" {
@@ -71,8 +71,8 @@ func (t *courtTalk) heed(rec store.Record, holder string) {
 	}
 }
 
-// since returns when what a step waits for began; false: it is not so.
-func (t *courtTalk) since(step fsm.EscalationSettings) (int64, bool) {
+// escalationStart returns when what a step waits for began; false: it is not so.
+func (t *offerConversationModel) escalationStart(step fsm.EscalationSettings) (int64, bool) {
 	assigned := t.givenMs != 0 && t.holder != 0
 	from := max(t.teamMs, t.givenMs)
 	switch step.When {
@@ -90,41 +90,41 @@ func (t *courtTalk) since(step fsm.EscalationSettings) (int64, bool) {
 	}
 }
 
-// escalated judges a step: once an episode, and not before its time.
-func (k *courtship) escalated(rec store.Record, talk *courtTalk) {
+// checkEscalation judges a step: once an episode, and not before its time.
+func (k *offerChecker) checkEscalation(rec store.Record, conversation *offerConversationModel) {
 	team := k.teams[rec.Team]
 	if team == nil || int(rec.Escalation) > len(team.Escalations) || rec.Escalation == 0 {
-		k.accuse("record %s does step %d of team %d, which has no such", rec.ID, rec.Escalation, rec.Team)
+		k.addViolation("record %s does step %d of team %d, which has no such", rec.ID, rec.Escalation, rec.Team)
 		return
 	}
 	step := team.Escalations[rec.Escalation-1]
 	k.counts["escalations"]++
 	k.counts["escalations: "+step.When+" "+step.Do]++
 	key := stepKey(rec.Team, step)
-	if talk.done[key] {
-		k.accuse("record %s does %s %s of conversation %d a second time in an episode", rec.ID, step.When, step.Do, rec.Conversation)
+	if conversation.done[key] {
+		k.addViolation("record %s does %s %s of conversation %d a second time in an episode", rec.ID, step.When, step.Do, rec.Conversation)
 	}
-	if talk.done == nil {
-		talk.done = map[string]bool{}
+	if conversation.done == nil {
+		conversation.done = map[string]bool{}
 	}
-	talk.done[key] = true
-	if since, counts := talk.since(step); !counts || rec.TimeMs < since+int64(step.AfterSeconds)*1000 {
-		k.accuse("record %s does %s %s of conversation %d at %d, less than %d s after %d, or it is not so", rec.ID, step.When, step.Do, rec.Conversation, rec.TimeMs, step.AfterSeconds, since)
+	conversation.done[key] = true
+	if since, counts := conversation.escalationStart(step); !counts || rec.TimeMs < since+int64(step.AfterSeconds)*1000 {
+		k.addViolation("record %s does %s %s of conversation %d at %d, less than %d s after %d, or it is not so", rec.ID, step.When, step.Do, rec.Conversation, rec.TimeMs, step.AfterSeconds, since)
 	}
 }
 
-// overdue: no step is left undone whose time has come.
-func (k *courtship) overdue(at replayedEntry, handle store.ConversationHandle, talk *courtTalk) {
-	team := k.teams[talk.team]
-	if team == nil || k.entry < team.changed+settled || k.entry < talk.touched+2 {
+// checkNoOverdueEscalation: no step is left undone whose time has come.
+func (k *offerChecker) checkNoOverdueEscalation(at replayedEntry, handle store.ConversationHandle, conversation *offerConversationModel) {
+	team := k.teams[conversation.team]
+	if team == nil || k.entry < team.changed+settled || k.entry < conversation.touched+2 {
 		return // what is due at once is done in the next entry
 	}
 	for _, step := range team.Escalations {
-		since, counts := talk.since(step)
-		if !counts || at.nowMs < since+int64(step.AfterSeconds)*1000 || talk.done[stepKey(talk.team, step)] {
+		since, counts := conversation.escalationStart(step)
+		if !counts || at.nowMs < since+int64(step.AfterSeconds)*1000 || conversation.done[stepKey(conversation.team, step)] {
 			continue
 		}
-		k.accuse("after entry %d, at %d, %s %s was not done for conversation %d, which is so since %d", at.index, at.nowMs, step.When, step.Do, handle, since)
-		talk.touched = k.entry + 1<<20 // once is enough
+		k.addViolation("after entry %d, at %d, %s %s was not done for conversation %d, which is so since %d", at.index, at.nowMs, step.When, step.Do, handle, since)
+		conversation.touched = k.entry + 1<<20 // once is enough
 	}
 }

@@ -6,20 +6,20 @@ import (
 	"github.com/rondohq/rondo/rotation"
 )
 
-// rationingFloors are how many of each all stories together must have seen, for one
+// minCapacityCoverage are how many of each all stories together must have seen, for one
 // change of leader.
-var rationingFloors = map[string]float64{
+var minCapacityCoverage = map[string]float64{
 	"given under a rate": 0.1, "rates that slid": 0.05, "passed over by a rate": 0.1, "passed over at a limit": 0.05, "limits changed": 0.02,
 }
 
-// A ration counts anew, from the records and the commands alone, who has what open
+// A capacityChecker counts anew, from the records and the commands alone, who has what open
 // and who was given what of late; it looks at no row, verdict, tally or window.
-type ration struct {
-	*judged
-	ids     map[string]uint32 // handles, by agent, team and inbox
-	talks   map[store.ConversationHandle]*rationTalk
-	present map[uint32]bool
-	given   map[rationSeat][]int64
+type capacityChecker struct {
+	*logChecker
+	ids           map[string]uint32 // handles, by agent, team and inbox
+	conversations map[store.ConversationHandle]*capacityConversationModel
+	present       map[uint32]bool
+	assignedAt    map[teamAgentKey][]int64
 
 	freed   map[uint32]uint64                // the number of what gave an agent a place last: it is filled behind that
 	limits  map[uint32]*uint32               // of agents
@@ -29,52 +29,52 @@ type ration struct {
 	earlier int64                            // time of the entry before
 }
 
-type rationSeat struct{ team, agent uint32 }
+type teamAgentKey struct{ team, agent uint32 }
 
-// A rationTalk is a conversation that is open. Nobody has it if assignee is 0.
-type rationTalk struct {
+// A capacityConversationModel is a conversation that is open. Nobody has it if assignee is 0.
+type capacityConversationModel struct {
 	team, inbox, assignee uint32
 	waits                 bool
 }
 
-func newRation(j *judged, s *store.State) *ration {
-	r := &ration{judged: j, ids: map[string]uint32{}, talks: map[store.ConversationHandle]*rationTalk{}, present: map[uint32]bool{}, given: map[rationSeat][]int64{}, freed: map[uint32]uint64{},
+func newCapacityChecker(j *logChecker, s *store.State) *capacityChecker {
+	r := &capacityChecker{logChecker: j, ids: map[string]uint32{}, conversations: map[store.ConversationHandle]*capacityConversationModel{}, present: map[uint32]bool{}, assignedAt: map[teamAgentKey][]int64{}, freed: map[uint32]uint64{},
 		limits: map[uint32]*uint32{}, shares: map[uint32]*fsm.CapacitySettings{}, members: map[uint32][]uint32{}, rates: map[uint32]fsm.RateSettings{}}
-	for i := range rationingAgents {
-		row, _ := s.Agents.ByID(rationed(i))
+	for i := range capacityAgents {
+		row, _ := s.Agents.ByID(capacityAgentID(i))
 		r.ids[string(row.ID)] = uint32(row.Handle)
 	}
-	for i := range rationingRates {
-		team, _ := s.Teams.ByID(rationedTeam(i))
-		inbox, _ := s.Inboxes.ByID(rationedInbox(i))
+	for i := range capacityRates {
+		team, _ := s.Teams.ByID(capacityTeamID(i))
+		inbox, _ := s.Inboxes.ByID(capacityInboxID(i))
 		r.ids[string(team.ID)], r.ids[string(inbox.ID)] = uint32(team.Handle), uint32(inbox.Handle)
-		r.rates[uint32(team.Handle)] = rationingRates[i]
+		r.rates[uint32(team.Handle)] = capacityRates[i]
 	}
 	delete(r.ids, "") // what the story did not come to
 	return r
 }
 
-// rations: automation gives nobody more than each of the limits and the rate
+// checkCapacityLimits: automation gives nobody more than each of the limits and the rate
 // allow, passes over for one of them only who has come to it, and leaves nothing
 // waiting that somebody has a place for.
-func (j *judged) rations(log replayedLog) {
-	r, next := newRation(j, log.state), 0
+func (j *logChecker) checkCapacityLimits(log replayedLog) {
+	r, next := newCapacityChecker(j, log.state), 0
 	for i, rec := range log.records {
 		for ; next < len(log.items) && log.items[next].Seq <= rec.Seq; next++ {
 			if it := log.items[next]; !it.Replayed && it.Rejection == nil {
-				r.settle(it.command, it.Seq)
+				r.applyLimits(it.command, it.Seq)
 			}
 		}
-		r.step(rec)
+		r.checkRecord(rec)
 		if i+1 == len(log.records) || log.records[i+1].ID.Index != rec.ID.Index {
-			r.waitsInVain(rec)
+			r.checkNothingAssignableWaits(rec)
 			r.earlier = rec.TimeMs
 		}
 	}
 }
 
-// settle notes the limits of now.
-func (r *ration) settle(c fsm.Command, seq uint64) {
+// applyLimits notes the limits of now.
+func (r *capacityChecker) applyLimits(c fsm.Command, seq uint64) {
 	switch c := c.(type) {
 	case fsm.PutAgent:
 		if agent := r.ids[string(c.ID)]; agent != 0 {
@@ -92,119 +92,119 @@ func (r *ration) settle(c fsm.Command, seq uint64) {
 	case fsm.PutInbox:
 		if inbox := r.ids[string(c.ID)]; inbox != 0 {
 			r.shares[inbox] = c.Capacity
-			for i := range rationingAgents {
-				r.freed[r.ids[string(rationed(i))]] = seq
+			for i := range capacityAgents {
+				r.freed[r.ids[string(capacityAgentID(i))]] = seq
 			}
 		}
 	}
 }
 
-func (r *ration) step(rec store.Record) {
+func (r *capacityChecker) checkRecord(rec store.Record) {
 	if rec.Event == store.PresenceChanged {
 		r.present[uint32(rec.Agent)] = rec.Status == rotation.StatusAvailable
 	}
 	if _, ours := r.rates[uint32(rec.Team)]; !ours || rec.Conversation == 0 {
 		return
 	}
-	talk := r.talks[rec.Conversation]
-	if talk == nil {
-		talk = &rationTalk{inbox: uint32(rec.Inbox)}
+	conversation := r.conversations[rec.Conversation]
+	if conversation == nil {
+		conversation = &capacityConversationModel{inbox: uint32(rec.Inbox)}
 	}
-	r.talks[rec.Conversation] = talk
+	r.conversations[rec.Conversation] = conversation
 	if d := rec.Decision; d != nil {
-		r.freed[talk.assignee] = rec.Seq
-		talk.assignee, talk.waits = 0, false // it does not count twice
-		talk.team = uint32(rec.Team)
-		r.passed(rec, talk)
-		r.gave(rec, talk)
-		talk.assignee = uint32(d.Assignee)
-		talk.waits = d.Cause == store.NoOneAvailable || d.Cause == store.QueueAhead
+		r.freed[conversation.assignee] = rec.Seq
+		conversation.assignee, conversation.waits = 0, false // it does not count twice
+		conversation.team = uint32(rec.Team)
+		r.checkSkipped(rec, conversation)
+		r.checkAssignment(rec, conversation)
+		conversation.assignee = uint32(d.Assignee)
+		conversation.waits = d.Cause == store.NoOneAvailable || d.Cause == store.QueueAhead
 	}
 	if rec.Event == store.ConversationIsClosed {
-		r.freed[talk.assignee] = rec.Seq
-		delete(r.talks, rec.Conversation)
+		r.freed[conversation.assignee] = rec.Seq
+		delete(r.conversations, rec.Conversation)
 	}
 }
 
-// gave judges what automation has given.
-func (r *ration) gave(rec store.Record, talk *rationTalk) {
+// checkAssignment judges what automation has given.
+func (r *capacityChecker) checkAssignment(rec store.Record, conversation *capacityConversationModel) {
 	d := rec.Decision
 	if d.Assignee == 0 || d.Assignee == d.Before || d.Kind != store.DecidedRotation && d.Kind != store.DecidedLeastOpen {
 		return
 	}
-	seat := rationSeat{uint32(rec.Team), uint32(d.Assignee)}
-	rate := r.rates[seat.team]
-	if n := r.ofLate(seat, rec.TimeMs); n >= int(rate.Limit) {
-		r.accuse("record %s gives agent %d the %dth within %d s of team %d, which allows %d", rec.ID, d.Assignee, n+1, rate.WindowSeconds, rec.Team, rate.Limit)
+	key := teamAgentKey{uint32(rec.Team), uint32(d.Assignee)}
+	rate := r.rates[key.team]
+	if n := r.assignmentsInWindow(key, rec.TimeMs); n >= int(rate.Limit) {
+		r.addViolation("record %s gives agent %d the %dth within %d s of team %d, which allows %d", rec.ID, d.Assignee, n+1, rate.WindowSeconds, rec.Team, rate.Limit)
 	}
-	if over := r.reached(talk, seat.agent); over != "" {
-		r.accuse("record %s gives agent %d something, who has come to the limit %s", rec.ID, d.Assignee, over)
+	if over := r.reachedLimit(conversation, key.agent); over != "" {
+		r.addViolation("record %s gives agent %d something, who has come to the limit %s", rec.ID, d.Assignee, over)
 	}
 	r.counts["given under a rate"]++
 	if d.Trigger == store.WindowPassed {
 		r.counts["rates that slid"]++
-		if n := r.ofLate(seat, r.earlier); n < int(rate.Limit) {
-			r.accuse("record %s gives agent %d something because a window has passed, and she had had %d of %d in the entry before", rec.ID, d.Assignee, n, rate.Limit)
+		if n := r.assignmentsInWindow(key, r.earlier); n < int(rate.Limit) {
+			r.addViolation("record %s gives agent %d something because a window has passed, and she had had %d of %d in the entry before", rec.ID, d.Assignee, n, rate.Limit)
 		}
 	}
-	r.given[seat] = append(r.given[seat], rec.TimeMs)
+	r.assignedAt[key] = append(r.assignedAt[key], rec.TimeMs)
 }
 
-// passed judges why members were passed over.
-func (r *ration) passed(rec store.Record, talk *rationTalk) {
+// checkSkipped judges why members were passed over.
+func (r *capacityChecker) checkSkipped(rec store.Record, conversation *capacityConversationModel) {
 	for _, p := range rec.Decision.Passed {
-		seat := rationSeat{uint32(rec.Team), uint32(p.Agent)}
+		key := teamAgentKey{uint32(rec.Team), uint32(p.Agent)}
 		switch p.Verdict {
 		case rotation.RateLimited: // timers fire one after the other: hers may be behind this
 			r.counts["passed over by a rate"]++
-			if n := r.ofLate(seat, r.earlier); n < int(r.rates[seat.team].Limit) {
-				r.accuse("record %s passes over agent %d by her rate, and she had %d of %d within the window", rec.ID, p.Agent, n, r.rates[seat.team].Limit)
+			if n := r.assignmentsInWindow(key, r.earlier); n < int(r.rates[key.team].Limit) {
+				r.addViolation("record %s passes over agent %d by her rate, and she had %d of %d within the window", rec.ID, p.Agent, n, r.rates[key.team].Limit)
 			}
 		case rotation.AtCapacity:
 			r.counts["passed over at a limit"]++
-			if r.reached(talk, seat.agent) == "" && r.freed[seat.agent] != rec.Seq {
-				r.accuse("record %s passes over agent %d at a limit, and she has a place", rec.ID, p.Agent)
+			if r.reachedLimit(conversation, key.agent) == "" && r.freed[key.agent] != rec.Seq {
+				r.addViolation("record %s passes over agent %d at a limit, and she has a place", rec.ID, p.Agent)
 			}
 		}
 	}
 }
 
-// waitsInVain: at the end of an entry nothing waits that somebody may be given.
-func (r *ration) waitsInVain(rec store.Record) {
-	for handle, talk := range r.talks {
-		if !talk.waits {
+// checkNothingAssignableWaits: at the end of an entry nothing waits that somebody may be given.
+func (r *capacityChecker) checkNothingAssignableWaits(rec store.Record) {
+	for handle, conversation := range r.conversations {
+		if !conversation.waits {
 			continue
 		}
-		for _, agent := range r.members[talk.team] {
-			if r.present[agent] && r.reached(talk, agent) == "" && r.ofLate(rationSeat{talk.team, agent}, rec.TimeMs) < int(r.rates[talk.team].Limit) {
-				r.accuse("after entry %d conversation %d waits in team %d, and agent %d is there and may be given it", rec.ID.Index, handle, talk.team, agent)
+		for _, agent := range r.members[conversation.team] {
+			if r.present[agent] && r.reachedLimit(conversation, agent) == "" && r.assignmentsInWindow(teamAgentKey{conversation.team, agent}, rec.TimeMs) < int(r.rates[conversation.team].Limit) {
+				r.addViolation("after entry %d conversation %d waits in team %d, and agent %d is there and may be given it", rec.ID.Index, handle, conversation.team, agent)
 			}
 		}
 	}
 }
 
-// ofLate counts what a member was given within the window that ends at a time.
-func (r *ration) ofLate(seat rationSeat, ms int64) (n int) {
-	for _, at := range r.given[seat] {
-		if at > ms-int64(r.rates[seat.team].WindowSeconds)*1000 {
+// assignmentsInWindow counts what a member was given within the window that ends at a time.
+func (r *capacityChecker) assignmentsInWindow(key teamAgentKey, ms int64) (n int) {
+	for _, at := range r.assignedAt[key] {
+		if at > ms-int64(r.rates[key.team].WindowSeconds)*1000 {
 			n++
 		}
 	}
 	return n
 }
 
-// reached names a limit that an agent has come to; "" if she has a place.
-func (r *ration) reached(of *rationTalk, agent uint32) string {
+// reachedLimit names a limit that an agent has come to; "" if she has a place.
+func (r *capacityChecker) reachedLimit(of *capacityConversationModel, agent uint32) string {
 	var all, inTeam, inInbox uint32
-	for _, talk := range r.talks {
-		if talk.assignee != agent {
+	for _, conversation := range r.conversations {
+		if conversation.assignee != agent {
 			continue
 		}
 		all++
-		if talk.team == of.team {
+		if conversation.team == of.team {
 			inTeam++
 		}
-		if talk.inbox == of.inbox {
+		if conversation.inbox == of.inbox {
 			inInbox++
 		}
 	}
@@ -212,7 +212,7 @@ func (r *ration) reached(of *rationTalk, agent uint32) string {
 		of    string
 		n     uint32
 		limit *uint32
-	}{{"of her own", all, r.limits[agent]}, {"of the team", inTeam, r.share(of.team, agent)}, {"of the inbox", inInbox, r.share(of.inbox, agent)}} {
+	}{{"of her own", all, r.limits[agent]}, {"of the team", inTeam, r.capacityOf(of.team, agent)}, {"of the inbox", inInbox, r.capacityOf(of.inbox, agent)}} {
 		if place.limit != nil && place.n >= *place.limit {
 			return place.of
 		}
@@ -220,8 +220,8 @@ func (r *ration) reached(of *rationTalk, agent uint32) string {
 	return ""
 }
 
-// share returns how many of a team or of an inbox an agent may have.
-func (r *ration) share(of, agent uint32) *uint32 {
+// capacityOf returns how many of a team or of an inbox an agent may have.
+func (r *capacityChecker) capacityOf(of, agent uint32) *uint32 {
 	c := r.shares[of]
 	if c == nil {
 		return nil

@@ -10,23 +10,23 @@ import (
 	"github.com/rondohq/rondo/rotation"
 )
 
-// loadClientRecords are what the records of a loadClient tell, one after the other: who is
+// recordChecker are what the records of a loadClient tell, one after the other: who is
 // there, who has what, who follows whom. It shares no code with fsm.
-type loadClientRecords struct {
-	state     *store.State
-	inboxes   map[store.InboxHandle]bool
-	agents    map[string]store.AgentHandle // by principal
-	created   map[store.AgentHandle]bool   // under faults, a queue can fill before the supervisor exists
-	there     map[store.AgentHandle]bool
-	followers map[store.ContactHandle]map[store.AgentHandle]bool
-	threads   map[store.ConversationHandle]*bustleThread
-	undone    map[store.RecordID]bool
-	refunded  map[store.RecordID]int
-	listed    map[store.AgentHandle][]store.RecordID // whom a list should name
+type recordChecker struct {
+	state         *store.State
+	inboxes       map[store.InboxHandle]bool
+	agents        map[string]store.AgentHandle // by principal
+	created       map[store.AgentHandle]bool   // under faults, a queue can fill before the supervisor exists
+	existing      map[store.AgentHandle]bool
+	followers     map[store.ContactHandle]map[store.AgentHandle]bool
+	conversations map[store.ConversationHandle]*conversationModel
+	undone        map[store.RecordID]bool
+	refunded      map[store.RecordID]int
+	listed        map[store.AgentHandle][]store.RecordID // whom a list should name
 }
 
-// A bustleThread is one conversation.
-type bustleThread struct {
+// A conversationModel is one conversation.
+type conversationModel struct {
 	newest  store.Record // with a decision
 	holder  store.AgentHandle
 	kept    bool // since a decision gave it to holder, nobody has given it up
@@ -34,30 +34,30 @@ type bustleThread struct {
 	untilMs int64 // snoozed
 }
 
-func newBustleRecords(s *store.State) *loadClientRecords {
-	b := &loadClientRecords{state: s, inboxes: map[store.InboxHandle]bool{},
-		agents: map[string]store.AgentHandle{}, there: map[store.AgentHandle]bool{}, created: map[store.AgentHandle]bool{},
-		followers: map[store.ContactHandle]map[store.AgentHandle]bool{}, threads: map[store.ConversationHandle]*bustleThread{},
+func newRecordChecker(s *store.State) *recordChecker {
+	b := &recordChecker{state: s, inboxes: map[store.InboxHandle]bool{},
+		agents: map[string]store.AgentHandle{}, existing: map[store.AgentHandle]bool{}, created: map[store.AgentHandle]bool{},
+		followers: map[store.ContactHandle]map[store.AgentHandle]bool{}, conversations: map[store.ConversationHandle]*conversationModel{},
 		undone: map[store.RecordID]bool{}, refunded: map[store.RecordID]int{}, listed: map[store.AgentHandle][]store.RecordID{}}
-	for _, id := range bustleInboxes {
+	for _, id := range contactWorkloadInboxes {
 		inbox, _ := s.Inboxes.ByID(id)
 		b.inboxes[inbox.Handle] = true
 	}
-	for i := range bustleAgents {
-		agent, _ := s.Agents.ByID(bustler(i))
+	for i := range contactWorkloadAgents {
+		agent, _ := s.Agents.ByID(contactWorkloadAgentID(i))
 		b.agents[principalOf(agent.ID)] = agent.Handle
 	}
-	bot, _ := s.Agents.ByID(bustleBot)
+	bot, _ := s.Agents.ByID(contactWorkloadBot)
 	b.agents[principalOf(bot.ID)] = bot.Handle
 	return b
 }
 
-func (b *loadClientRecords) step(j *judged, rec store.Record) {
+func (b *recordChecker) checkRecord(j *logChecker, rec store.Record) {
 	switch rec.Event {
 	case store.AgentChanged:
 		b.created[rec.Agent] = true
 	case store.PresenceChanged:
-		b.there[rec.Agent] = rec.Status == rotation.StatusAvailable
+		b.existing[rec.Agent] = rec.Status == rotation.StatusAvailable
 	case store.ContactFollowed:
 		if b.followers[rec.Contact] == nil {
 			b.followers[rec.Contact] = map[store.AgentHandle]bool{}
@@ -77,22 +77,22 @@ func (b *loadClientRecords) step(j *judged, rec store.Record) {
 		delete(b.followers, rec.Other)
 	case store.TurnRefunded:
 		if b.refunded[rec.Refunds]++; b.refunded[rec.Refunds] > 1 {
-			j.accuse("record %s gives back the turn of %s, which was given back", rec.ID, rec.Refunds)
+			j.addViolation("record %s gives back the turn of %s, which was given back", rec.ID, rec.Refunds)
 		}
 	}
 	switch {
 	case b.inboxes[rec.Inbox]:
-		thread := b.threads[rec.Conversation]
-		if thread == nil {
-			thread = &bustleThread{}
-			b.threads[rec.Conversation] = thread
+		conversation := b.conversations[rec.Conversation]
+		if conversation == nil {
+			conversation = &conversationModel{}
+			b.conversations[rec.Conversation] = conversation
 		}
-		b.undo(j, rec, *thread)
-		told := b.told(rec, *thread)
-		thread.step(j, rec, b.there)
-		b.notices(j, rec, told)
+		b.checkUndo(j, rec, *conversation)
+		told := b.expectedNotifications(rec, *conversation)
+		conversation.applyRecord(j, rec, b.existing)
+		b.checkNotifications(j, rec, told)
 	case rec.Event == store.QueueWaiting || rec.Event == store.QueueAlert: // of other teams too: they have no supervisor
-		b.notices(j, rec, b.told(rec, bustleThread{}))
+		b.checkNotifications(j, rec, b.expectedNotifications(rec, conversationModel{}))
 	default: // who supervises is told of teams that have nobody for it
 		for _, n := range rec.Notices {
 			b.listed[n.Agent] = append(b.listed[n.Agent], rec.ID)
@@ -100,27 +100,27 @@ func (b *loadClientRecords) step(j *judged, rec store.Record) {
 	}
 }
 
-// undo: what is taken back was the newest decision, and is taken back once: its
+// checkUndo: what is taken back was the newest decision, and is taken back once: its
 // assignee is who had the conversation before it.
-func (b *loadClientRecords) undo(j *judged, rec store.Record, thread bustleThread) {
+func (b *recordChecker) checkUndo(j *logChecker, rec store.Record, conversation conversationModel) {
 	if rec.Decision == nil || rec.Event != store.DecisionUndone {
 		return
 	}
 	j.counts["undone"]++
-	was := thread.newest
+	was := conversation.newest
 	switch {
 	case rec.Undoes != was.ID:
-		j.accuse("record %s takes back %s, and the newest decision was %s", rec.ID, rec.Undoes, was.ID)
+		j.addViolation("record %s takes back %s, and the newest decision was %s", rec.ID, rec.Undoes, was.ID)
 	case b.undone[was.ID]:
-		j.accuse("record %s takes back %s for the second time", rec.ID, was.ID)
+		j.addViolation("record %s takes back %s for the second time", rec.ID, was.ID)
 	case was.Decision.Former != nil && was.Decision.Former.State == store.StateAssigned && was.Decision.Former.Status != store.StatusClosed && rec.Decision.Assignee != was.Decision.Before:
-		j.accuse("record %s takes back %s and gives it to agent %d, not to %d who had it", rec.ID, was.ID, rec.Decision.Assignee, was.Decision.Before)
+		j.addViolation("record %s takes back %s and gives it to agent %d, not to %d who had it", rec.ID, was.ID, rec.Decision.Assignee, was.Decision.Before)
 	}
 	b.undone[was.ID] = true
 }
 
-// step goes on with one conversation.
-func (t *bustleThread) step(j *judged, rec store.Record, there map[store.AgentHandle]bool) {
+// applyRecord goes on with one conversation.
+func (t *conversationModel) applyRecord(j *logChecker, rec store.Record, there map[store.AgentHandle]bool) {
 	d := rec.Decision
 	switch rec.Event {
 	case store.ConversationOpened:
@@ -135,7 +135,7 @@ func (t *bustleThread) step(j *judged, rec store.Record, there map[store.AgentHa
 		if rec.Actor == "system:timer" {
 			j.counts["woken by time"]++
 			if t.untilMs == 0 || rec.TimeMs < t.untilMs {
-				j.accuse("record %s wakes at %d what is snoozed until %d", rec.ID, rec.TimeMs, t.untilMs)
+				j.addViolation("record %s wakes at %d what is snoozed until %d", rec.ID, rec.TimeMs, t.untilMs)
 			}
 		}
 		t.untilMs, t.kept = 0, false
@@ -152,11 +152,11 @@ func (t *bustleThread) step(j *judged, rec store.Record, there map[store.AgentHa
 	}
 	switch {
 	case d.Turn && t.kept:
-		j.accuse("record %s: automation gives what agent %d has to agent %d, and nobody gave it up", rec.ID, t.holder, d.Assignee)
+		j.addViolation("record %s: automation gives what agent %d has to agent %d, and nobody gave it up", rec.ID, t.holder, d.Assignee)
 	case d.Turn && t.pending:
-		j.accuse("record %s takes a turn for what is pending", rec.ID)
+		j.addViolation("record %s takes a turn for what is pending", rec.ID)
 	case rec.Event == store.ConversationReopened && d.Assignee != 0 && d.Kind != store.DecidedBot && d.Kind != store.DecidedClaim && !there[d.Assignee]: // who opens it herself may be absent
-		j.accuse("record %s reopens and gives it to agent %d, who is absent", rec.ID, d.Assignee)
+		j.addViolation("record %s reopens and gives it to agent %d, who is absent", rec.ID, d.Assignee)
 	}
 	if d.Assignee != 0 && d.Kind != store.DecidedBot && d.Kind != store.DecidedTransfer {
 		t.pending = false
@@ -164,8 +164,8 @@ func (t *bustleThread) step(j *judged, rec store.Record, there map[store.AgentHa
 	t.newest, t.holder, t.kept = rec, d.Assignee, d.Assignee != 0
 }
 
-// told says whom a record is to be told, and as what.
-func (b *loadClientRecords) told(rec store.Record, thread bustleThread) map[store.AgentHandle]store.NoticeKind {
+// expectedNotifications says whom a record is to be told, and as what.
+func (b *recordChecker) expectedNotifications(rec store.Record, conversation conversationModel) map[store.AgentHandle]store.NoticeKind {
 	list := map[store.AgentHandle]store.NoticeKind{}
 	add := func(agent store.AgentHandle, kind store.NoticeKind) {
 		if _, already := list[agent]; agent != 0 && !already && b.agents[rec.Actor] != agent {
@@ -174,7 +174,7 @@ func (b *loadClientRecords) told(rec store.Record, thread bustleThread) map[stor
 	}
 	wrote := rec.Event == store.MessageReceived || rec.Event == store.ConversationReopened && rec.MessageID != "" ||
 		rec.Event == store.ConversationOpened
-	holder := thread.holder
+	holder := conversation.holder
 	if d := rec.Decision; d != nil {
 		holder = d.Assignee
 		switch {
@@ -193,7 +193,7 @@ func (b *loadClientRecords) told(rec store.Record, thread bustleThread) map[stor
 			add(agent, store.NoticeFollowed)
 		}
 	}
-	switch boss := b.agents[principalOf(bustler(0))]; rec.Event {
+	switch boss := b.agents[principalOf(contactWorkloadAgentID(0))]; rec.Event {
 	case store.HeldAlert:
 		add(boss, store.NoticeHeld)
 	case store.QueueWaiting, store.QueueAlert:
@@ -204,10 +204,10 @@ func (b *loadClientRecords) told(rec store.Record, thread bustleThread) map[stor
 	return list
 }
 
-// notices: everybody whom it concerns is told of a record once, the actor
+// checkNotifications: everybody whom it concerns is told of a record once, the actor
 // never, and nobody of what she does not want to hear.
-func (b *loadClientRecords) notices(j *judged, rec store.Record, want map[store.AgentHandle]store.NoticeKind) {
-	deaf, unlisted := b.agents[principalOf(bustler(3))], b.agents[principalOf(bustler(2))]
+func (b *recordChecker) checkNotifications(j *logChecker, rec store.Record, want map[store.AgentHandle]store.NoticeKind) {
+	deaf, unlisted := b.agents[principalOf(contactWorkloadAgentID(3))], b.agents[principalOf(contactWorkloadAgentID(2))]
 	maps.DeleteFunc(want, func(agent store.AgentHandle, kind store.NoticeKind) bool {
 		return agent == deaf && kind == store.NoticeFollowed
 	})
@@ -215,10 +215,10 @@ func (b *loadClientRecords) notices(j *judged, rec store.Record, want map[store.
 	for _, n := range rec.Notices {
 		j.counts["notices"]++
 		if _, twice := got[n.Agent]; twice {
-			j.accuse("record %s is told to agent %d twice", rec.ID, n.Agent)
+			j.addViolation("record %s is told to agent %d twice", rec.ID, n.Agent)
 		}
 		if n.Agent == b.agents[rec.Actor] {
-			j.accuse("record %s of %s is told to herself", rec.ID, rec.Actor)
+			j.addViolation("record %s of %s is told to herself", rec.ID, rec.Actor)
 		}
 		got[n.Agent] = n.Kind
 		switch n.Kind {
@@ -232,13 +232,13 @@ func (b *loadClientRecords) notices(j *judged, rec store.Record, want map[store.
 		}
 	}
 	if !maps.Equal(got, want) {
-		j.accuse("record %s, %s of %s: told to %v, want %v", rec.ID, rec.Event, rec.Actor, got, want)
+		j.addViolation("record %s, %s of %s: told to %v, want %v", rec.ID, rec.Event, rec.Actor, got, want)
 	}
 }
 
-// end: the lists hold what was told, each once, the newest of it; nothing sleeps
+// checkFinalState: the lists hold what was told, each once, the newest of it; nothing sleeps
 // beyond its time; every turn that was taken back is given back.
-func (b *loadClientRecords) end(j *judged) {
+func (b *recordChecker) checkFinalState(j *logChecker) {
 	for principal, agent := range b.agents {
 		var rows []store.RecordID
 		for n := range b.state.Notifications.Of(agent) {
@@ -247,16 +247,16 @@ func (b *loadClientRecords) end(j *judged) {
 		want := b.listed[agent]
 		want = want[max(0, len(want)-fsm.MaxNotifications):]
 		if !slices.Equal(rows, want) {
-			j.accuse("the list of %s has %d rows, and %d records were to be in it", principal, len(rows), len(want))
+			j.addViolation("the list of %s has %d rows, and %d records were to be in it", principal, len(rows), len(want))
 		}
 	}
 	for c := range b.state.Conversations.All() {
 		if c.Status == store.StatusSnoozed && c.UntilMs <= b.state.NowMs {
-			j.accuse("conversation %s was snoozed until %d, and it is %d", c.ID, c.UntilMs, b.state.NowMs)
+			j.addViolation("conversation %s was snoozed until %d, and it is %d", c.ID, c.UntilMs, b.state.NowMs)
 		}
-		thread := b.threads[c.Handle]
-		if thread != nil && strings.HasPrefix(string(c.ID), "b") && c.Assignment.Assignee != thread.holder {
-			j.accuse("conversation %s is with agent %d, and the last decision gave it to %d", c.ID, c.Assignment.Assignee, thread.holder)
+		conversation := b.conversations[c.Handle]
+		if conversation != nil && strings.HasPrefix(string(c.ID), "b") && c.Assignment.Assignee != conversation.holder {
+			j.addViolation("conversation %s is with agent %d, and the last decision gave it to %d", c.ID, c.Assignment.Assignee, conversation.holder)
 		}
 	}
 }

@@ -14,17 +14,17 @@ import (
 	"github.com/rondohq/rondo/fsm"
 )
 
-// A playedPeer takes the place of a stopped node, so that a test decides what the one real node
+// A scriptedPeer takes the place of a stopped node, so that a test decides what the one real node
 // receives and when. It sends requests unchanged, as an earlier release does.
-type playedPeer struct {
+type scriptedPeer struct {
 	*raft.NetworkTransport
 	header raft.RPCHeader
 }
 
-// play stops a node and listens in its place until the test ends.
-func play(t *testing.T, w *world, n *simNode) playedPeer {
+// replaceWithScriptedPeer stops a node and listens in its place until the test ends.
+func replaceWithScriptedPeer(t *testing.T, w *testCluster, n *simNode) scriptedPeer {
 	t.Helper()
-	cluster := n.life.Load().disk.ClusterID()
+	cluster := n.node.Load().disk.ClusterID()
 	w.stop(n)
 	host := w.net.Host(n.name)
 	socket, err := host.Listen()
@@ -38,13 +38,13 @@ func play(t *testing.T, w *world, n *simNode) playedPeer {
 	if err != nil {
 		t.Fatal(err)
 	}
-	transport := wire.NewTransport(listener.RaftLayer(advertised(n.name)), wire.TransportConfig{})
+	transport := wire.NewTransport(listener.RaftLayer(advertisedAddr(n.name)), wire.TransportConfig{})
 	t.Cleanup(func() { _, _ = transport.Close(), listener.Close() })
-	return playedPeer{transport.NetworkTransport, raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax, ID: []byte(n.name), Addr: []byte(n.name)}}
+	return scriptedPeer{transport.NetworkTransport, raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax, ID: []byte(n.name), Addr: []byte(n.name)}}
 }
 
 // send returns when the node has processed the request.
-func (p playedPeer) send(t *testing.T, to *simNode, request raft.AppendEntriesRequest) (accepted bool) {
+func (p scriptedPeer) send(t *testing.T, to *simNode, request raft.AppendEntriesRequest) (accepted bool) {
 	t.Helper()
 	request.RPCHeader = p.header
 	var response raft.AppendEntriesResponse
@@ -56,7 +56,7 @@ func (p playedPeer) send(t *testing.T, to *simNode, request raft.AppendEntriesRe
 }
 
 // nextRequest returns the next request of type T, and fails all others.
-func nextRequest[T any](p playedPeer) (raft.RPC, *T) {
+func nextRequest[T any](p scriptedPeer) (raft.RPC, *T) {
 	for {
 		rpc := <-p.Consumer()
 		if request, ok := rpc.Command.(*T); ok {
@@ -66,13 +66,13 @@ func nextRequest[T any](p playedPeer) (raft.RPC, *T) {
 	}
 }
 
-// amongPlayed runs f with one real follower whose two peers are played.
-func amongPlayed(t *testing.T, seed uint64, f func(ctx context.Context, t *testing.T, w *world, n *simNode, a, b playedPeer)) {
+// withScriptedPeers runs f with one real follower whose two peers are played.
+func withScriptedPeers(t *testing.T, seed uint64, f func(ctx context.Context, t *testing.T, w *testCluster, n *simNode, a, b scriptedPeer)) {
 	t.Helper()
-	inWorld(t, seed, func(ctx context.Context, t *testing.T, w *world, leader *simNode) {
-		n, other := w.others(leader)[0], w.others(leader)[1]
+	withCluster(t, seed, func(ctx context.Context, t *testing.T, w *testCluster, leader *simNode) {
+		n, other := w.nodesExcept(leader)[0], w.nodesExcept(leader)[1]
 		w.net.Isolate(n.name) // so that it does not see the leader die
-		a, b := play(t, w, other), play(t, w, leader)
+		a, b := replaceWithScriptedPeer(t, w, other), replaceWithScriptedPeer(t, w, leader)
 		sleep(ctx, 15*time.Second)
 		w.stop(n)
 		w.net.Heal()
@@ -83,14 +83,14 @@ func amongPlayed(t *testing.T, seed uint64, f func(ctx context.Context, t *testi
 
 func lastEntry(t *testing.T, n *simNode) (entry raft.Log) {
 	t.Helper()
-	if err := n.life.Load().disk.Logs().GetLog(n.group().replica.raft.LastIndex(), &entry); err != nil {
+	if err := n.node.Load().disk.Logs().GetLog(n.group().replica.raft.LastIndex(), &entry); err != nil {
 		t.Fatal(err)
 	}
 	return entry
 }
 
 func TestLateVoteDoesNotWinALaterTerm(t *testing.T) {
-	amongPlayed(t, 3201, func(_ context.Context, t *testing.T, _ *world, n *simNode, a, b playedPeer) {
+	withScriptedPeers(t, 3201, func(_ context.Context, t *testing.T, _ *testCluster, n *simNode, a, b scriptedPeer) {
 		rpc, preVote := nextRequest[raft.RequestPreVoteRequest](a)
 		rpc.Respond(&raft.RequestPreVoteResponse{Term: preVote.Term, Granted: true}, nil)
 		rpc, vote := nextRequest[raft.RequestVoteRequest](a)
@@ -98,14 +98,14 @@ func TestLateVoteDoesNotWinALaterTerm(t *testing.T) {
 		b.send(t, n, raft.AppendEntriesRequest{Term: vote.Term + 1})
 		rpc.Respond(&raft.RequestVoteResponse{Term: vote.Term, Granted: true}, nil)
 		sleep(t.Context(), 20*time.Millisecond)
-		if r := n.group().replica; r.leads() {
+		if r := n.group().replica; r.isLeader() {
 			t.Errorf("a vote of term %d made the node leader of term %d", vote.Term, r.raft.CurrentTerm())
 		}
 	})
 }
 
 func TestLatePreVoteDoesNotLowerTheTerm(t *testing.T) {
-	amongPlayed(t, 3202, func(_ context.Context, t *testing.T, _ *world, n *simNode, a, b playedPeer) {
+	withScriptedPeers(t, 3202, func(_ context.Context, t *testing.T, _ *testCluster, n *simNode, a, b scriptedPeer) {
 		rpc, preVote := nextRequest[raft.RequestPreVoteRequest](a)
 		b.send(t, n, raft.AppendEntriesRequest{Term: preVote.Term + 2})
 		rpc.Respond(&raft.RequestPreVoteResponse{Term: preVote.Term + 1}, nil)
@@ -119,7 +119,7 @@ func TestLatePreVoteDoesNotLowerTheTerm(t *testing.T) {
 // A leader that paused after a failed request sends the end of its log from before the pause with
 // its commit index from after the pause.
 func TestFollowerCommitsOnlyWhatMatches(t *testing.T) {
-	amongPlayed(t, 3203, func(_ context.Context, t *testing.T, _ *world, n *simNode, a, b playedPeer) {
+	withScriptedPeers(t, 3203, func(_ context.Context, t *testing.T, _ *testCluster, n *simNode, a, b scriptedPeer) {
 		last, r := lastEntry(t, n), n.group().replica.raft
 		term := r.CurrentTerm()
 		uncommitted := &raft.Log{Index: last.Index + 1, Term: term + 1, Type: raft.LogCommand, Data: fsm.EncodeEntry(fsm.NewEntry(1, 1, nil))}
@@ -144,7 +144,7 @@ func saveSnapshot(t *testing.T, n *simNode) savedSnapshot {
 	if err := n.group().Snapshot(); err != nil {
 		t.Fatal(err)
 	}
-	logStore := n.life.Load().disk.Snapshots()
+	logStore := n.node.Load().disk.Snapshots()
 	list, err := logStore.List()
 	if err != nil {
 		t.Fatal(err)
@@ -161,7 +161,7 @@ func saveSnapshot(t *testing.T, n *simNode) savedSnapshot {
 	return savedSnapshot{meta, data}
 }
 
-func (p playedPeer) install(to *simNode, term uint64, s savedSnapshot) error {
+func (p scriptedPeer) install(to *simNode, term uint64, s savedSnapshot) error {
 	var response raft.InstallSnapshotResponse
 	err := p.InstallSnapshot(raft.ServerID(to.name), "", &raft.InstallSnapshotRequest{
 		RPCHeader: p.header, SnapshotVersion: s.meta.Version, Term: term, LastLogIndex: s.meta.Index, LastLogTerm: s.meta.Term,
@@ -178,22 +178,22 @@ func (p playedPeer) install(to *simNode, term uint64, s savedSnapshot) error {
 func TestLateSnapshotIsNotInstalled(t *testing.T) {
 	for name, writes := range map[string]int{"inside the log": 5, "before the log": 700} {
 		t.Run(name, func(t *testing.T) {
-			inWorld(t, 3204, func(ctx context.Context, t *testing.T, w *world, leader *simNode) {
-				n, old := w.others(leader)[0], saveSnapshot(t, leader)
-				w.must(ctx, open(conversation(0)))
+			withCluster(t, 3204, func(ctx context.Context, t *testing.T, w *testCluster, leader *simNode) {
+				n, old := w.nodesExcept(leader)[0], saveSnapshot(t, leader)
+				w.mustPropose(ctx, openConversation(conversationID(0)))
 				var next raft.Log
-				if err := leader.life.Load().disk.Logs().GetLog(old.meta.Index+1, &next); err != nil {
+				if err := leader.node.Load().disk.Logs().GetLog(old.meta.Index+1, &next); err != nil {
 					t.Fatal(err)
 				}
 				for i := range writes {
-					w.must(ctx, open(conversation(i+1)))
+					w.mustPropose(ctx, openConversation(conversationID(i+1)))
 				}
-				before := w.settle(ctx).Index
-				if first, _ := n.life.Load().disk.Logs().FirstIndex(); first > next.Index != (writes > 5) {
+				before := w.healAndConverge(ctx).Index
+				if first, _ := n.node.Load().disk.Logs().FirstIndex(); first > next.Index != (writes > 5) {
 					t.Fatalf("the log begins at %d, and the snapshot ends at %d", first, old.meta.Index)
 				}
-				w.stop(w.others(leader)[1])
-				played := play(t, w, leader)
+				w.stop(w.nodesExcept(leader)[1])
+				played := replaceWithScriptedPeer(t, w, leader)
 				term := n.group().replica.raft.CurrentTerm() + 1
 				if err := played.install(n, term, old); err != nil {
 					t.Errorf("the leader would send the snapshot again: %v", err)
@@ -225,18 +225,18 @@ func TestSkipCompacted(t *testing.T) {
 }
 
 func TestStalledFollowersCauseNoElection(t *testing.T) {
-	inWorld(t, 3205, func(ctx context.Context, t *testing.T, w *world, leader *simNode) {
+	withCluster(t, 3205, func(ctx context.Context, t *testing.T, w *testCluster, leader *simNode) {
 		term := leader.group().replica.raft.CurrentTerm()
-		for _, n := range w.others(leader) {
+		for _, n := range w.nodesExcept(leader) {
 			n.disk.SetWriteDelay(time.Second)
 		}
 		for i := range 5 {
-			w.mustOn(ctx, leader, open(conversation(i)))
+			w.mustProposeOn(ctx, leader, openConversation(conversationID(i)))
 		}
-		if r := leader.group().replica; !r.leads() || r.raft.CurrentTerm() != term {
+		if r := leader.group().replica; !r.isLeader() || r.raft.CurrentTerm() != term {
 			t.Errorf("the term went from %d to %d", term, r.raft.CurrentTerm())
 		}
-		for _, n := range w.others(leader) {
+		for _, n := range w.nodesExcept(leader) {
 			n.disk.SetWriteDelay(time.Millisecond)
 		}
 	})
@@ -244,9 +244,9 @@ func TestStalledFollowersCauseNoElection(t *testing.T) {
 
 // An address can change hands within a term. Raft by itself would take the second candidate for the first.
 func TestOneVotePerTermWhateverTheAddress(t *testing.T) {
-	amongPlayed(t, 3206, func(_ context.Context, t *testing.T, _ *world, n *simNode, a, b playedPeer) {
+	withScriptedPeers(t, 3206, func(_ context.Context, t *testing.T, _ *testCluster, n *simNode, a, b scriptedPeer) {
 		last, term := lastEntry(t, n), n.group().replica.raft.CurrentTerm()+1
-		for i, from := range []playedPeer{a, a, b} {
+		for i, from := range []scriptedPeer{a, a, b} {
 			request := raft.RequestVoteRequest{RPCHeader: from.header, Term: term, LastLogIndex: last.Index, LastLogTerm: last.Term}
 			request.Addr = a.header.Addr
 			var response raft.RequestVoteResponse
@@ -259,11 +259,11 @@ func TestOneVotePerTermWhateverTheAddress(t *testing.T) {
 
 // Raft's pause between failed requests grows to 10 s. The outages end at different points of it.
 func TestReturningFollowerGetsEntriesAtOnce(t *testing.T) {
-	inWorld(t, 3207, func(ctx context.Context, t *testing.T, w *world, leader *simNode) {
-		n := w.others(leader)[0]
+	withCluster(t, 3207, func(ctx context.Context, t *testing.T, w *testCluster, leader *simNode) {
+		n := w.nodesExcept(leader)[0]
 		for i, away := range []time.Duration{23 * time.Second, 27 * time.Second, 5 * time.Minute} {
 			w.stop(n)
-			w.mustOn(ctx, leader, open(conversation(i)))
+			w.mustProposeOn(ctx, leader, openConversation(conversationID(i)))
 			sleep(ctx, away)
 			w.boot(n)
 			sleep(ctx, LANTiming.Heartbeat)
@@ -276,16 +276,16 @@ func TestReturningFollowerGetsEntriesAtOnce(t *testing.T) {
 
 // With a heartbeat timeout of ten minutes, the leader's next heartbeat is a minute away.
 func TestReturningFollowerDoesNotWaitForAHeartbeat(t *testing.T) {
-	inWorld(t, 3209, func(ctx context.Context, t *testing.T, w *world, leader *simNode) {
+	withCluster(t, 3209, func(ctx context.Context, t *testing.T, w *testCluster, leader *simNode) {
 		for _, n := range w.nodes {
 			w.stop(n)
 		}
 		w.timing = slowTiming
-		n := w.others(leader)[0]
+		n := w.nodesExcept(leader)[0]
 		w.boot(leader)
-		w.boot(w.others(leader)[1])
-		leadFirst(ctx, t, leader.life.Load())
-		w.mustOn(ctx, leader, open(conversation(0)))
+		w.boot(w.nodesExcept(leader)[1])
+		electFounder(ctx, t, leader.node.Load())
+		w.mustProposeOn(ctx, leader, openConversation(conversationID(0)))
 		sleep(ctx, 25*time.Second)
 		w.boot(n)
 		sleep(ctx, time.Second)
@@ -297,8 +297,8 @@ func TestReturningFollowerDoesNotWaitForAHeartbeat(t *testing.T) {
 
 // A leader rejects writes until its successor has responded to TimeoutNow.
 func TestFrozenSuccessorDoesNotBlockWrites(t *testing.T) {
-	inWorld(t, 3208, func(ctx context.Context, t *testing.T, w *world, leader *simNode) {
-		frozen, r := w.others(leader)[0], leader.group().replica.raft
+	withCluster(t, 3208, func(ctx context.Context, t *testing.T, w *testCluster, leader *simNode) {
+		frozen, r := w.nodesExcept(leader)[0], leader.group().replica.raft
 		w.net.Isolate(frozen.name)
 		if err := r.LeadershipTransferToServer(raft.ServerID(frozen.name), "").Error(); err == nil {
 			t.Fatal("the transfer succeeded")

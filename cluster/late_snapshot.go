@@ -7,7 +7,7 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// skipsSnapshot responds to a snapshot that this node does not need, and reports whether it did.
+// maybeSkipSnapshot responds to a snapshot that this node does not need, and reports whether it did.
 //
 // Raft installs every snapshot that a leader sends. A copy that was delayed in the network would
 // turn the state and the configuration back. So Raft is first asked whether its log contains the
@@ -15,8 +15,8 @@ import (
 //
 // Invariant: the caller passes no other request from the network to Raft until this returns, so
 // the log cannot grow past the snapshot between the question and the installation.
-func (f *requestFilter) skipsSnapshot(rpc raft.RPC, request *raft.InstallSnapshotRequest) bool {
-	response, err := f.tellRaft(context.Background(), &raft.AppendEntriesRequest{
+func (f *requestFilter) maybeSkipSnapshot(rpc raft.RPC, request *raft.InstallSnapshotRequest) bool {
+	response, err := f.injectRPC(context.Background(), &raft.AppendEntriesRequest{
 		RPCHeader: request.RPCHeader, Term: request.Term,
 		PrevLogEntry: request.LastLogIndex, PrevLogTerm: request.LastLogTerm, LeaderCommitIndex: request.LastLogIndex,
 	})
@@ -41,7 +41,7 @@ func (f *requestFilter) skipsSnapshot(rpc raft.RPC, request *raft.InstallSnapsho
 // skipCompacted removes from a request the entries before first, the first index of this node's log.
 //
 // Those entries are committed, so they equal the leader's. Raft would reject the request because
-// it cannot compare them, and the leader would fall back to a snapshot that skipsSnapshot skips,
+// it cannot compare them, and the leader would fall back to a snapshot that maybeSkipSnapshot skips,
 // without end.
 func skipCompacted(request *raft.AppendEntriesRequest, first uint64) {
 	if first <= 1 || request.PrevLogEntry >= first {

@@ -23,41 +23,41 @@ type leaderState struct {
 	mu    sync.Mutex
 	held  bool
 	term  uint64
-	clock clock
+	clock clusterClock
 	asked time.Time // when the time was last read
 }
 
 func newLeaderState() *leaderState { return &leaderState{} }
 
-func (o *leaderState) take(term uint64, c clock) {
+func (o *leaderState) becomeReady(term uint64, c clusterClock) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	o.held, o.term, o.clock, o.asked = true, term, c, time.Now()
 }
 
-func (o *leaderState) leave() {
+func (o *leaderState) stepDown() {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	o.held = false
 }
 
-func (o *leaderState) ready() bool {
+func (o *leaderState) isReady() bool {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	return o.held
 }
 
-// now returns the cluster time if this node is the ready leader. Unlike stamp, it does not count
+// clusterTime returns the cluster time if this node is the ready leader. Unlike stamp, it does not count
 // as a sign that the leader is running.
-func (o *leaderState) now() (ms int64, ok bool) {
+func (o *leaderState) clusterTime() (ms int64, ok bool) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	return o.clock.nowMs(time.Now()), o.held
 }
 
-// stamp returns the cluster time if this node is the ready leader in term. The term is checked
+// timestampForTerm returns the cluster time if this node is the ready leader in term. The term is checked
 // because the node may have lost and regained leadership without having been notified yet.
-func (o *leaderState) stamp(term uint64) (ms int64, ok bool) {
+func (o *leaderState) timestampForTerm(term uint64) (ms int64, ok bool) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	now := time.Now()
@@ -69,22 +69,22 @@ func (o *leaderState) stamp(term uint64) (ms int64, ok bool) {
 	return o.clock.nowMs(now), true
 }
 
-// A leaderWatch signals changes of the known leader. It is safe for concurrent use.
-type leaderWatch struct {
-	mu    sync.Mutex
-	reign context.Context // cancelled at the next leader change
-	end   context.CancelFunc
+// A leaderChangeNotifier signals changes of the known leader. It is safe for concurrent use.
+type leaderChangeNotifier struct {
+	mu        sync.Mutex
+	leaderCtx context.Context // cancelled at the next leader change
+	cancel    context.CancelFunc
 }
 
-func newLeaderWatch() *leaderWatch {
-	w := &leaderWatch{}
-	w.reign, w.end = context.WithCancel(context.Background())
+func newLeaderChangeNotifier() *leaderChangeNotifier {
+	w := &leaderChangeNotifier{}
+	w.leaderCtx, w.cancel = context.WithCancel(context.Background())
 	return w
 }
 
-// follow observes Raft until the group stops. The observer drops events instead of blocking
+// observeRaft observes Raft until the group stops. The observer drops events instead of blocking
 // Raft, which is harmless because changes coalesce.
-func (w *leaderWatch) follow(r *raft.Raft, life *lifetime) {
+func (w *leaderChangeNotifier) observeRaft(r *raft.Raft, tasks *taskGroup) {
 	seen := make(chan raft.Observation, 16)
 	observer := raft.NewObserver(seen, false, func(o *raft.Observation) bool {
 		now, ok := o.Data.(raft.LeaderObservation)
@@ -94,37 +94,37 @@ func (w *leaderWatch) follow(r *raft.Raft, life *lifetime) {
 		return ok
 	})
 	r.RegisterObserver(observer)
-	life.running.Go(func() {
+	tasks.running.Go(func() {
 		defer r.DeregisterObserver(observer)
 		for {
 			select {
 			case <-seen:
-				w.announce()
-			case <-life.ctx.Done():
+				w.notifyChange()
+			case <-tasks.ctx.Done():
 				return
 			}
 		}
 	})
 }
 
-func (w *leaderWatch) announce() {
+func (w *leaderChangeNotifier) notifyChange() {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.end()
-	w.reign, w.end = context.WithCancel(context.Background())
+	w.cancel()
+	w.leaderCtx, w.cancel = context.WithCancel(context.Background())
 }
 
-// next returns a channel that is closed at the next change.
-func (w *leaderWatch) next() <-chan struct{} {
+// nextChange returns a channel that is closed at the next change.
+func (w *leaderChangeNotifier) nextChange() <-chan struct{} {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	return w.reign.Done()
+	return w.leaderCtx.Done()
 }
 
-// until returns a context that also ends when the leader changes.
-func (w *leaderWatch) until(ctx context.Context) (context.Context, context.CancelFunc) {
+// contextUntilChange returns a context that also ends when the leader changes.
+func (w *leaderChangeNotifier) contextUntilChange(ctx context.Context) (context.Context, context.CancelFunc) {
 	w.mu.Lock()
-	reign := w.reign
+	reign := w.leaderCtx
 	w.mu.Unlock()
 	ctx, cancel := context.WithCancel(ctx)
 	stop := context.AfterFunc(reign, cancel)

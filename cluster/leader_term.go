@@ -21,55 +21,55 @@ const principalNode = "system:node"
 // and later appends an empty entry whenever a timer in the state is due.
 type leaderTerm struct {
 	self        Identity
-	cluster     func() string // returns the cluster id from the disk
+	clusterID   func() string // returns the cluster id from the disk
 	replica     *replica
 	peers       *peerClient
 	leaderState *leaderState
-	leader      *leaderWatch
+	leader      *leaderChangeNotifier
 	proposer    *proposer
-	clocks      *clockWatch
-	copies      *copyWatch
+	clocks      *clockMonitor
+	clones      *cloneDetector
 	logger      hclog.Logger
 }
 
-// watch starts and ends terms as Raft reports them. Raft blocks until notify is read, so only
+// watchLeadership starts and ends terms as Raft reports them. Raft blocks until notify is read, so only
 // lead, which ends with its context, may wait for Raft.
-func (i *leaderTerm) watch(ctx context.Context, notify <-chan bool) {
+func (i *leaderTerm) watchLeadership(ctx context.Context, notify <-chan bool) {
 	end := func() {}
 	defer func() { end() }()
 	for {
 		select {
 		case leads := <-notify:
 			end()
-			i.leaderState.leave()
+			i.leaderState.stepDown()
 			end = func() {}
 			if leads {
-				end = i.begin(ctx)
+				end = i.startLeading(ctx)
 			}
 		case <-ctx.Done():
-			i.leaderState.leave()
+			i.leaderState.stepDown()
 			return
 		}
 	}
 }
 
-// begin runs lead in the background until the returned function is called.
-func (i *leaderTerm) begin(ctx context.Context) func() {
+// startLeading runs lead in the background until the returned function is called.
+func (i *leaderTerm) startLeading(ctx context.Context) func() {
 	ctx, cancel := context.WithCancel(ctx)
 	var leading sync.WaitGroup
-	leading.Go(func() { i.lead(ctx) })
+	leading.Go(func() { i.runLeaderDuties(ctx) })
 	return func() {
 		cancel()
 		leading.Wait()
 	}
 }
 
-func (i *leaderTerm) lead(ctx context.Context) {
-	for ctx.Err() == nil && i.replica.leads() && i.copies.original(ctx) {
+func (i *leaderTerm) runLeaderDuties(ctx context.Context) {
+	for ctx.Err() == nil && i.replica.isLeader() && i.clones.awaitIsOriginal(ctx) {
 		term := i.replica.raft.CurrentTerm()
-		err := i.takeLeadership(ctx, term)
+		err := i.appendFirstEntry(ctx, term)
 		if err == nil {
-			i.tick(ctx, term)
+			i.proposeTimerTicks(ctx, term)
 			continue // after a process pause the node may still be the leader
 		}
 		i.logger.Warn("new leader is not ready yet; retrying", "term", term, "error", err)
@@ -77,14 +77,14 @@ func (i *leaderTerm) lead(ctx context.Context) {
 	}
 }
 
-// takeLeadership appends the first entry of the term. Once that succeeds, this node has applied
+// appendFirstEntry appends the first entry of the term. Once that succeeds, this node has applied
 // all earlier committed entries.
-func (i *leaderTerm) takeLeadership(ctx context.Context, term uint64) error {
-	clusterID := i.cluster()
+func (i *leaderTerm) appendFirstEntry(ctx context.Context, term uint64) error {
+	clusterID := i.clusterID()
 	if clusterID == "" {
 		return errors.New("this node has no cluster id: the cluster was never bootstrapped")
 	}
-	c, err := i.setClock(ctx)
+	c, err := i.newTermClock(ctx)
 	if err != nil {
 		return err
 	}
@@ -92,43 +92,43 @@ func (i *leaderTerm) takeLeadership(ctx context.Context, term uint64) error {
 		Node: i.self.ID, Term: term, Version: i.self.Version,
 		Semantics: i.self.Semantics, Collation: i.self.Collation, ClusterID: clusterID,
 	}
-	index, err := i.appendOwn(ctx, c, begin)
+	index, err := i.appendDirect(ctx, c, begin)
 	if err != nil {
 		return err
 	}
-	if err := i.found(ctx, c); err != nil {
+	if err := i.initFeatureLevel(ctx, c); err != nil {
 		return err
 	}
 
 	// Entries of earlier terms, with later timestamps, may have been applied meanwhile.
-	i.leaderState.take(term, c.atLeast(i.replica.machine.Latest().NowMs, time.Now()))
+	i.leaderState.becomeReady(term, c.advanceTo(i.replica.machine.Latest().NowMs, time.Now()))
 	i.logger.Info("became leader", "term", term, "index", index)
-	i.leader.announce() // wake the batcher
+	i.leader.notifyChange() // wake the batcher
 	return nil
 }
 
-// setClock returns the clock for a new term.
-func (i *leaderTerm) setClock(ctx context.Context) (clock, error) {
-	r, m := i.askClocks(ctx), i.replica.machine
+// newTermClock returns the clock for a new term.
+func (i *leaderTerm) newTermClock(ctx context.Context) (clusterClock, error) {
+	r, m := i.readVoterClocks(ctx), i.replica.machine
 	if i.clocks.mayLeap(r) {
 		// After a restart the state is as old as the last snapshot until the log is applied.
 		if err := i.replica.await(ctx, i.replica.raft.Barrier(enqueueTimeout)); err != nil {
-			return clock{}, fmt.Errorf("apply the log: %w", err)
+			return clusterClock{}, fmt.Errorf("apply the log: %w", err)
 		}
-		r = i.askClocks(ctx)
+		r = i.readVoterClocks(ctx)
 	}
-	if i.clocks.leaps(r) {
-		return clock{baseMs: m.nowMs(), since: time.Now()}, ctx.Err()
+	if i.clocks.isLeap(r) {
+		return clusterClock{baseMs: m.nowMs(), since: time.Now()}, ctx.Err()
 	}
 	return newClock(r, time.Now()), ctx.Err()
 }
 
-// appendOwn appends a command directly to the log, because the proposer serves only a ready
+// appendDirect appends a command directly to the log, because the proposer serves only a ready
 // leader. It returns the index of the entry.
-func (i *leaderTerm) appendOwn(ctx context.Context, c clock, command fsm.Command) (uint64, error) {
-	it, nowMs := fsm.NewItem(command, principalNode, "", mintedKey()), c.nowMs(time.Now())
+func (i *leaderTerm) appendDirect(ctx context.Context, c clusterClock, command fsm.Command) (uint64, error) {
+	it, nowMs := fsm.NewItem(command, principalNode, "", newIdempotencyKey()), c.nowMs(time.Now())
 	it.NotAfterMs = nowMs + store.MintedKeyLifeMs
-	ctx, cancel := context.WithTimeout(ctx, appendLimit)
+	ctx, cancel := context.WithTimeout(ctx, appendTimeout)
 	defer cancel()
 	done, err := i.replica.append(ctx, nowMs, []fsm.Item{it})
 	if err != nil {
@@ -140,12 +140,12 @@ func (i *leaderTerm) appendOwn(ctx context.Context, c clock, command fsm.Command
 	return done.index, nil
 }
 
-// tick proposes an empty entry whenever a timer is due.
-func (i *leaderTerm) tick(ctx context.Context, term uint64) {
+// proposeTimerTicks proposes an empty entry whenever a timer is due.
+func (i *leaderTerm) proposeTimerTicks(ctx context.Context, term uint64) {
 	for ctx.Err() == nil {
-		applied := i.replica.machine.applied.next()
-		due, ok := i.replica.machine.nextDue()
-		now, leads := i.leaderState.stamp(term)
+		applied := i.replica.machine.applied.nextAdvance()
+		due, ok := i.replica.machine.nextTimerDue()
+		now, leads := i.leaderState.timestampForTerm(term)
 		if !leads {
 			return
 		}
@@ -164,26 +164,26 @@ func (i *leaderTerm) tick(ctx context.Context, term uint64) {
 			}
 			continue
 		}
-		rest(ctx, min(wait, leadershipPulse), applied)
+		sleepUntilWoken(ctx, min(wait, leadershipPulse), applied)
 	}
 }
 
-// askClocks reads the wall clocks of the voters that respond in time. If a quorum agrees with
+// readVoterClocks reads the wall clocks of the voters that respond in time. If a quorum agrees with
 // the estimate it does not wait for the rest, which often include the dead leader. Otherwise it
 // waits for all, because two wrong clocks can be the majority of the first three of five.
-func (i *leaderTerm) askClocks(ctx context.Context) clockReading {
+func (i *leaderTerm) readVoterClocks(ctx context.Context) clockReading {
 	ctx, cancel := context.WithTimeout(ctx, statsTimeout)
 	defer cancel()
-	answers, asked, voters := i.peers.voters(ctx)
-	r := clockReading{clocksMs: []int64{i.clocks.wall().UnixMilli()}, majority: voters/2 + 1}
+	responses, asked, voters := i.peers.pollVoters(ctx)
+	r := clockReading{clocksMs: []int64{i.clocks.wall().UnixMilli()}, quorum: voters/2 + 1}
 	r.stateMs = i.replica.machine.Latest().NowMs
 	r.estimateMs = i.replica.machine.nowMs()
 	for range asked {
-		if len(r.clocksMs) >= r.majority && !r.doubtful() {
+		if len(r.clocksMs) >= r.quorum && !r.isFarFromEstimate() {
 			break
 		}
 		select {
-		case a := <-answers:
+		case a := <-responses:
 			if a.err == nil {
 				r.clocksMs = append(r.clocksMs, a.stats.ClockMs)
 			}
@@ -195,7 +195,7 @@ func (i *leaderTerm) askClocks(ctx context.Context) clockReading {
 	return r
 }
 
-// mintedKey returns a new idempotency key for a command of this node.
-func mintedKey() store.IdempotencyKey {
+// newIdempotencyKey returns a new idempotency key for a command of this node.
+func newIdempotencyKey() store.IdempotencyKey {
 	return store.IdempotencyKey{Source: store.KeyMinted, Text: uuid.NewString()}
 }

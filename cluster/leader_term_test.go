@@ -11,19 +11,19 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// drainWorld has a team of which everybody is away while five conversations come.
+// setUpWaitingQueue has a team of which everybody is away while five conversations come.
 // Who comes back takes one at once and one every ten seconds.
-func drainWorld(ctx context.Context, w *world) {
+func setUpWaitingQueue(ctx context.Context, w *testCluster) {
 	w.t.Helper()
 	one, interval, never := uint32(1), uint32(10), uint32(0)
 	team := fsm.PutTeam{ID: "team", Name: "Team", Members: []fsm.TeamMember{{Agent: "a0"}, {Agent: "a1"}, {Agent: "a2"}},
 		Rotation: &store.RotationSettings{DrainBurst: &one, DrainIntervalSeconds: &interval, AlertAfterSeconds: &never}}
-	w.must(ctx, team)
+	w.mustPropose(ctx, team)
 	for i := range 3 {
-		w.must(ctx, presence(i, "away"))
+		w.mustPropose(ctx, setPresence(i, "away"))
 	}
 	for i := range 5 {
-		w.must(ctx, open(conversation(i)))
+		w.mustPropose(ctx, openConversation(conversationID(i)))
 	}
 }
 
@@ -32,9 +32,9 @@ func drainWorld(ctx context.Context, w *world) {
 func TestTimersFireWithoutACommand(t *testing.T) {
 	for name, failover := range map[string]bool{"one leader": false, "through a failover": true} {
 		t.Run(name, func(t *testing.T) {
-			inWorld(t, 51, func(ctx context.Context, t *testing.T, w *world, leader *simNode) {
-				drainWorld(ctx, w)
-				w.must(ctx, presence(0, "available"))
+			withCluster(t, 51, func(ctx context.Context, t *testing.T, w *testCluster, leader *simNode) {
+				setUpWaitingQueue(ctx, w)
+				w.mustPropose(ctx, setPresence(0, "available"))
 				back := time.Now()
 				if failover {
 					sleep(ctx, 25*time.Second)
@@ -43,7 +43,7 @@ func TestTimersFireWithoutACommand(t *testing.T) {
 				}
 				sleep(ctx, 60*time.Second-time.Since(back))
 				var taken []time.Duration
-				state := w.settle(ctx)
+				state := w.healAndConverge(ctx)
 				for rec := range state.Records.From(store.RecordID{}) {
 					if rec.Decision != nil && rec.Decision.Assignee != 0 {
 						taken = append(taken, time.UnixMilli(rec.TimeMs).Sub(back))
@@ -66,30 +66,30 @@ func TestTimersFireWithoutACommand(t *testing.T) {
 
 // TestTimerDueWhileNobodyLed fires as soon as somebody does.
 func TestTimerDueWhileNobodyLed(t *testing.T) {
-	inWorld(t, 52, func(ctx context.Context, t *testing.T, w *world, leader *simNode) {
-		drainWorld(ctx, w)
-		w.must(ctx, presence(0, "available"))
+	withCluster(t, 52, func(ctx context.Context, t *testing.T, w *testCluster, leader *simNode) {
+		setUpWaitingQueue(ctx, w)
+		w.mustPropose(ctx, setPresence(0, "available"))
 		for _, n := range w.nodes {
 			w.net.Isolate(n.name)
 		}
 		sleep(ctx, 15*time.Second)
 		w.net.Heal()
 		n := w.awaitLeader(ctx)
-		w.await(ctx, "the timer to fire", func() bool { return n.group().Latest().Timers.Len() > 0 && assignedOf(n) == 2 })
+		w.await(ctx, "the timer to fire", func() bool { return n.group().Latest().Timers.Len() > 0 && countAssigned(n) == 2 })
 	})
 }
 
-// TestTickBehindASlowWrite: a timer is due while the leader's disk takes seconds over an
+// TestTimerTickDuringSlowWrite: a timer is due while the leader's disk takes seconds over an
 // entry, but not so long that it counts as broken. The leader goes on afterwards.
-func TestTickBehindASlowWrite(t *testing.T) {
-	inWorld(t, 55, func(ctx context.Context, t *testing.T, w *world, leader *simNode) {
-		drainWorld(ctx, w)
-		w.must(ctx, presence(0, "available"))
+func TestTimerTickDuringSlowWrite(t *testing.T) {
+	withCluster(t, 55, func(ctx context.Context, t *testing.T, w *testCluster, leader *simNode) {
+		setUpWaitingQueue(ctx, w)
+		w.mustPropose(ctx, setPresence(0, "available"))
 		sleep(ctx, 9*time.Second) // the next is taken in a second
 		leader.disk.SetWriteDelay(8 * time.Second)
 		slow := make(chan *Error, 1)
 		go func() {
-			_, failed := propose(ctx, leader, time.Minute, open("slow"), "slow")
+			_, failed := propose(ctx, leader, time.Minute, openConversation("slow"), "slow")
 			slow <- failed
 		}()
 		sleep(ctx, 100*time.Millisecond)
@@ -100,11 +100,11 @@ func TestTickBehindASlowWrite(t *testing.T) {
 		soon, cancel := context.WithTimeout(ctx, time.Minute)
 		defer cancel()
 		w.awaitLeader(soon)
-		w.await(soon, "the timer to fire", func() bool { return assignedOf(leader) >= 2 })
+		w.await(soon, "the timer to fire", func() bool { return countAssigned(leader) >= 2 })
 	})
 }
 
-func assignedOf(n *simNode) (count int) {
+func countAssigned(n *simNode) (count int) {
 	for rec := range n.group().Latest().Records.From(store.RecordID{}) {
 		if rec.Decision != nil && rec.Decision.Assignee != 0 {
 			count++
@@ -117,24 +117,24 @@ func assignedOf(n *simNode) (count int) {
 // of what the nodes did for themselves expire within two minutes. Its nodes are
 // slow, so that hours cost little.
 func TestIdleClusterProposesNothing(t *testing.T) {
-	isLong(t)
+	skipIfShort(t)
 	synctest.Test(t, func(t *testing.T) {
 		ctx, cancel := context.WithTimeout(t.Context(), 24*time.Hour)
 		defer cancel()
-		w := newDarkWorld(t, 3, 53)
+		w := newStoppedCluster(t, 3, 53)
 		defer w.close()
 		w.timing = Timing{Heartbeat: 20 * time.Second, Election: 20 * time.Second, Lease: 10 * time.Second, Commit: time.Second}
 		for _, n := range w.nodes {
 			w.boot(n)
 		}
 		w.setUpTeam(ctx, 3, nil)
-		w.settle(ctx)
+		w.healAndConverge(ctx)
 		leader := w.awaitLeader(ctx)
-		began := leader.group().replica.raft.LastIndex()
+		start := leader.group().replica.raft.LastIndex()
 		sleep(ctx, 5*time.Minute)
 		quiet := leader.group().replica.raft.LastIndex()
-		if quiet == began || quiet > began+12 {
-			t.Errorf("%d entries while keys expired", quiet-began)
+		if quiet == start || quiet > start+12 {
+			t.Errorf("%d entries while keys expired", quiet-start)
 		}
 		night := 3 * time.Hour
 		if raceEnabled {
@@ -146,19 +146,19 @@ func TestIdleClusterProposesNothing(t *testing.T) {
 				t.Errorf("%s: the log grew from %d to %d in a quiet night", n.name, quiet, last)
 			}
 		}
-		if due, ok := leader.group().replica.machine.nextDue(); !ok || time.Until(time.UnixMilli(due)) < 12*time.Hour {
+		if due, ok := leader.group().replica.machine.nextTimerDue(); !ok || time.Until(time.UnixMilli(due)) < 12*time.Hour {
 			t.Errorf("next due %s, %t", time.UnixMilli(due), ok)
 		}
 	})
 }
 
-// TestFirstOfATermIsItsBegin: a leader writes nothing before it has taken office,
+// TestTermStartsWithLeadershipEntry: a leader writes nothing before it has taken office,
 // and what it stamps from then on is never earlier.
-func TestFirstOfATermIsItsBegin(t *testing.T) {
+func TestTermStartsWithLeadershipEntry(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		ctx, cancel := context.WithTimeout(t.Context(), 10*time.Minute)
 		defer cancel()
-		w := newDarkWorld(t, 3, 54)
+		w := newStoppedCluster(t, 3, 54)
 		defer w.close()
 		w.snapshots = SnapshotPolicy{} // the whole log stays
 		for _, n := range w.nodes {
@@ -170,8 +170,8 @@ func TestFirstOfATermIsItsBegin(t *testing.T) {
 		for _, n := range w.nodes {
 			calling.Go(func() {
 				for i := 0; load.Err() == nil; i++ {
-					key := n.name + string(conversation(i))
-					if _, _, err := w.do(ctx, only(n), time.Second, same(open(store.ConversationID(key))), key); err != nil {
+					key := n.name + string(conversationID(i))
+					if _, _, err := w.proposeWithRetry(ctx, always(n), time.Second, constantCommand(openConversation(store.ConversationID(key))), key); err != nil {
 						t.Error(err)
 					}
 				}
@@ -186,13 +186,13 @@ func TestFirstOfATermIsItsBegin(t *testing.T) {
 		}
 		stop()
 		calling.Wait()
-		w.settle(ctx)
+		w.healAndConverge(ctx)
 		checkTerms(t, w, 8)
 	})
 }
 
 // checkTerms looks through the logs on all disks, which hold so many terms.
-func checkTerms(t *testing.T, w *world, least int) {
+func checkTerms(t *testing.T, w *testCluster, minimum int) {
 	t.Helper()
 	for _, n := range w.nodes {
 		term, stamp, checked := uint64(0), int64(0), 0
@@ -213,7 +213,7 @@ func checkTerms(t *testing.T, w *world, least int) {
 			}
 			term, stamp = log.Term, entry.TimeMs
 		}
-		if checked < least {
+		if checked < minimum {
 			t.Errorf("void: only %d terms stand in the log of %s", checked, n.name)
 		}
 	}

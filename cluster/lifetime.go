@@ -8,23 +8,23 @@ import (
 	"github.com/rondohq/rondo/cluster/stopwatch"
 )
 
-// A lifetime tracks a group's background goroutines, which end when it does.
-type lifetime struct {
+// A taskGroup tracks a group's background goroutines, which end when it does.
+type taskGroup struct {
 	ctx     context.Context
-	end     context.CancelFunc
+	cancel  context.CancelFunc
 	running sync.WaitGroup
 }
 
-func newLifetime() *lifetime {
+func newTaskGroup() *taskGroup {
 	ctx, cancel := context.WithCancel(context.Background())
-	return &lifetime{ctx: ctx, end: cancel}
+	return &taskGroup{ctx: ctx, cancel: cancel}
 }
 
 // sleep returns after d, or when ctx ends.
-func sleep(ctx context.Context, d time.Duration) { rest(ctx, d, nil) }
+func sleep(ctx context.Context, d time.Duration) { sleepUntilWoken(ctx, d, nil) }
 
-// rest is like sleep, but also returns when woken is closed.
-func rest(ctx context.Context, d time.Duration, woken <-chan struct{}) {
+// sleepUntilWoken is like sleep, but also returns when woken is closed.
+func sleepUntilWoken(ctx context.Context, d time.Duration, woken <-chan struct{}) {
 	timer := time.NewTimer(d)
 	defer timer.Stop()
 	select {
@@ -34,9 +34,9 @@ func rest(ctx context.Context, d time.Duration, woken <-chan struct{}) {
 	}
 }
 
-// within runs f and reports whether it returned within d of process run time. Otherwise its
+// runWithTimeout runs f and reports whether it returned within d of process run time. Otherwise its
 // goroutine leaks, so use it only during shutdown.
-func within(d time.Duration, f func()) bool {
+func runWithTimeout(d time.Duration, f func()) bool {
 	done := make(chan struct{})
 	go func() {
 		f()

@@ -31,16 +31,16 @@ type modelState struct {
 // whose outcome is unknown is right in any way it may have happened.
 var rotationModel = porcupine.Model{
 	Init: func() any {
-		return modelState{teamView: teamView{Available: strings.Repeat("+", stormAgents), Last: nobody}}
+		return modelState{teamView: teamView{Available: strings.Repeat("+", simAgents), Last: nobody}}
 	},
-	Step:              func(state, input, _ any) (bool, any) { return state.(modelState).step(input.(*op)) },
+	Step:              func(state, input, _ any) (bool, any) { return state.(modelState).step(input.(*clientOp)) },
 	Hash:              func(state any) uint64 { return state.(modelState).Seq },
-	DescribeOperation: func(input, _ any) string { return fmt.Sprintf("%+v", *input.(*op)) },
+	DescribeOperation: func(input, _ any) string { return fmt.Sprintf("%+v", *input.(*clientOp)) },
 }
 
-// linearizable judges the calls that concern a team. final is what stands in the
+// checkLinearizable judges the calls that concern a team. final is what stands in the
 // end: a read after everything.
-func linearizable(ops []*op, team int, final *teamView) error {
+func checkLinearizable(ops []*clientOp, team int, final *teamView) error {
 	last := int64(0)
 	for _, o := range ops {
 		last = max(last, o.Return, o.Call)
@@ -57,7 +57,7 @@ func linearizable(ops []*op, team int, final *teamView) error {
 		list = append(list, porcupine.Operation{ClientId: o.Client, Input: o, Call: o.Call, Return: until})
 	}
 	if final != nil {
-		read := &op{Kind: opRead, Team: team, End: endDone, Seq: math.MaxUint64, View: final}
+		read := &clientOp{Kind: opRead, Team: team, End: endDone, Seq: math.MaxUint64, View: final}
 		list = append(list, porcupine.Operation{Input: read, Call: last + 1, Return: last + 2})
 	}
 	switch porcupine.CheckOperationsTimeout(rotationModel, list, linearTimeout) {
@@ -70,12 +70,12 @@ func linearizable(ops []*op, team int, final *teamView) error {
 	}
 }
 
-// place gives the calls whose outcome is unknown the place that they have in the
+// resolveUnknownOps gives the calls whose outcome is unknown the place that they have in the
 // log, which is the same on all nodes, and leaves out those that are not in it.
 // Then one order is tried, that of the log: without it the hundred calls that were
 // settled in the end or never may each have happened at any time, and none is found
 // in minutes.
-func place(log replayedLog, ops []*op) []*op {
+func resolveUnknownOps(log replayedLog, ops []*clientOp) []*clientOp {
 	if log.broken {
 		return ops // it is judged by itself
 	}
@@ -85,7 +85,7 @@ func place(log replayedLog, ops []*op) []*op {
 			at[it.key] = it.Seq
 		}
 	}
-	var placed []*op
+	var placed []*clientOp
 	for _, o := range ops {
 		if o.End == endUnknown {
 			known := *o
@@ -98,12 +98,12 @@ func place(log replayedLog, ops []*op) []*op {
 			placed = append(placed, o)
 		}
 	}
-	return rank(placed)
+	return rankByLogOrder(placed)
 }
 
-// rank numbers the calls of each team in the order of the log: a change stands
+// rankByLogOrder numbers the calls of each team in the order of the log: a change stands
 // behind the one before it, and a read behind all that its view has.
-func rank(ops []*op) []*op {
+func rankByLogOrder(ops []*clientOp) []*clientOp {
 	changes := map[int][]uint64{} // Seqs of a team's
 	for _, o := range ops {
 		if o.Kind != opRead && o.Kind != opStale {
@@ -113,7 +113,7 @@ func rank(ops []*op) []*op {
 	for _, list := range changes {
 		slices.Sort(list)
 	}
-	ranked := make([]*op, 0, len(ops))
+	ranked := make([]*clientOp, 0, len(ops))
 	for _, o := range ops {
 		before, found := slices.BinarySearch(changes[o.Team], o.Seq)
 		if found && (o.Kind == opRead || o.Kind == opStale) {
@@ -126,7 +126,7 @@ func rank(ops []*op) []*op {
 	return ranked
 }
 
-func (m modelState) step(o *op) (bool, modelState) {
+func (m modelState) step(o *clientOp) (bool, modelState) {
 	reads := o.Kind == opRead || o.Kind == opStale
 	if o.rank > 0 {
 		if o.rank != m.Rank+1 {
@@ -145,46 +145,46 @@ func (m modelState) step(o *op) (bool, modelState) {
 	if reads {
 		return *o.View == m.teamView, m
 	}
-	var refused store.Reason
+	var rejected store.Reason
 	assignee, holder := nobody, ""
 	switch o.Kind {
 	case opOpen:
-		if m.fate(o.Label) != fateNone {
+		if m.conversationState(o.Label) != stateNone {
 			return false, m
 		}
 		assignee = m.enqueue(o.Label)
 	case opPresence:
 		m.Available = m.Available[:o.Agent] + map[bool]string{true: "+", false: "-"}[o.Available] + m.Available[o.Agent+1:]
-		for m.Queue != "" && m.next() != nobody {
+		for m.Queue != "" && m.nextAgent() != nobody {
 			r, size := utf8.DecodeRuneInString(m.Queue)
 			m.Queue = m.Queue[size:]
-			m.turn(int(r) - firstLabelRune)
+			m.assignNextTurn(int(r) - firstLabelRune)
 		}
 	default:
-		f := m.fate(o.Label)
-		if f == fateNone {
+		f := m.conversationState(o.Label)
+		if f == stateNone {
 			return false, m
 		}
-		refused, holder, assignee = m.act(o, f)
+		rejected, holder, assignee = m.applyAction(o, f)
 	}
 	if o.End != endDone {
 		return true, m
 	}
-	decides := refused == "" && (o.Kind == opOpen || o.Kind == opRequeue)
-	return o.Refused == refused && (holder == "" || o.Holder == holder) && (!decides || o.Assignee == assignee), m
+	decides := rejected == "" && (o.Kind == opOpen || o.Kind == opRequeue)
+	return o.Refused == rejected && (holder == "" || o.Holder == holder) && (!decides || o.Assignee == assignee), m
 }
 
-// act is a claim, a close or a requeue of a conversation that exists.
-func (m *modelState) act(o *op, f byte) (refused store.Reason, holder string, assignee int) {
-	closed := f < fateWaiting
-	waits, has := f == fateWaiting, int(f)-fateWaiting-1
+// applyAction is a claim, a close or a requeue of a conversation that exists.
+func (m *modelState) applyAction(o *clientOp, f byte) (rejected store.Reason, holder string, assignee int) {
+	closed := f < stateWaiting
+	waits, has := f == stateWaiting, int(f)-stateWaiting-1
 	switch {
 	case closed && o.Kind == opClose:
 		return store.AlreadyClosed, "", nobody
 	case closed:
 		return store.ConversationClosed, "", nobody
 	case o.Kind == opClaim && !waits && has != o.Agent:
-		return store.AlreadyAssigned, string(agentCalled(o.Team*stormAgents + has)), nobody
+		return store.AlreadyAssigned, string(agentID(o.Team*simAgents + has)), nobody
 	case o.Kind == opRequeue && waits:
 		return store.AlreadyWaiting, "", nobody
 	}
@@ -193,11 +193,11 @@ func (m *modelState) act(o *op, f byte) (refused store.Reason, holder string, as
 	}
 	switch o.Kind {
 	case opClaim:
-		m.set(o.Label, fate(o.Agent, false))
+		m.setConversationState(o.Label, encodeConversationState(o.Agent, false))
 	case opClose:
-		m.set(o.Label, fate(has, true))
+		m.setConversationState(o.Label, encodeConversationState(has, true))
 	case opRequeue:
-		if m.next() == has {
+		if m.nextAgent() == has {
 			m.Last = has // skipped, unless the ring comes round to the agent again
 		}
 		return "", "", m.enqueue(o.Label)
@@ -207,74 +207,74 @@ func (m *modelState) act(o *op, f byte) (refused store.Reason, holder string, as
 
 // enqueue gives a conversation to whoever's turn it is, or lets it wait.
 func (m *modelState) enqueue(label int) (assignee int) {
-	if m.Queue == "" && m.next() != nobody {
-		return m.turn(label)
+	if m.Queue == "" && m.nextAgent() != nobody {
+		return m.assignNextTurn(label)
 	}
 	m.Queue += string(rune(firstLabelRune + label))
-	m.set(label, fateWaiting)
+	m.setConversationState(label, stateWaiting)
 	return nobody
 }
 
-func (m *modelState) turn(label int) (assignee int) {
-	m.Last = m.next()
-	m.set(label, fate(m.Last, false))
+func (m *modelState) assignNextTurn(label int) (assignee int) {
+	m.Last = m.nextAgent()
+	m.setConversationState(label, encodeConversationState(m.Last, false))
 	return m.Last
 }
 
-// next is whose turn it is.
-func (m *modelState) next() int {
-	for i := range stormAgents {
-		if at := (m.Last + 1 + i) % stormAgents; m.Available[at] == '+' {
+// nextAgent is whose turn it is.
+func (m *modelState) nextAgent() int {
+	for i := range simAgents {
+		if at := (m.Last + 1 + i) % simAgents; m.Available[at] == '+' {
 			return at
 		}
 	}
 	return nobody
 }
 
-func (m *modelState) fate(label int) byte {
+func (m *modelState) conversationState(label int) byte {
 	if label >= len(m.Fates) {
-		return fateNone
+		return stateNone
 	}
 	return m.Fates[label]
 }
 
-func (m *modelState) set(label int, f byte) {
+func (m *modelState) setConversationState(label int, f byte) {
 	fates := []byte(m.Fates)
 	for len(fates) <= label {
-		fates = append(fates, fateNone)
+		fates = append(fates, stateNone)
 	}
 	fates[label] = f
 	m.Fates = string(fates)
 }
 
-// TestModelSaysNo to histories that are wrong in one thing each.
-func TestModelSaysNo(t *testing.T) {
-	full := strings.Repeat("+", stormAgents)
-	open := func(label, assignee int, seq uint64, call, back int64) *op {
-		return &op{Kind: opOpen, Label: label, End: endDone, Seq: seq, Call: call, Return: back, Assignee: assignee}
+// TestModelRejectsInvalidHistories to histories that are wrong in one thing each.
+func TestModelRejectsInvalidHistories(t *testing.T) {
+	full := strings.Repeat("+", simAgents)
+	open := func(label, assignee int, seq uint64, call, back int64) *clientOp {
+		return &clientOp{Kind: opOpen, Label: label, End: endDone, Seq: seq, Call: call, Return: back, Assignee: assignee}
 	}
-	read := func(fates string, last int, seq uint64, call, back int64) *op {
-		return &op{Kind: opRead, End: endDone, Seq: seq, Call: call, Return: back,
+	read := func(fates string, last int, seq uint64, call, back int64) *clientOp {
+		return &clientOp{Kind: opRead, End: endDone, Seq: seq, Call: call, Return: back,
 			View: &teamView{Available: full, Last: last, Fates: fates}}
 	}
-	unknown := &op{Kind: opOpen, Label: 1, End: endUnknown, Call: 30}
+	unknown := &clientOp{Kind: opOpen, Label: 1, End: endUnknown, Call: 30}
 	for name, test := range map[string]struct {
-		ops   []*op
+		ops   []*clientOp
 		right bool
 	}{
-		"in turn":                             {[]*op{open(0, 0, 1, 1, 2), open(1, 1, 2, 3, 4)}, true},
-		"a turn skipped":                      {[]*op{open(0, 0, 1, 1, 2), open(1, 2, 2, 3, 4)}, false},
-		"against real time":                   {[]*op{open(0, 1, 2, 1, 2), open(1, 0, 1, 3, 4)}, false},
-		"concurrent":                          {[]*op{open(0, 1, 2, 1, 9), open(1, 0, 1, 3, 4)}, true},
-		"a read of it":                        {[]*op{open(0, 0, 1, 1, 2), read("b", 0, 1, 3, 4)}, true},
-		"a stale read":                        {[]*op{open(0, 0, 1, 1, 2), read("", nobody, 0, 3, 4)}, false},
-		"unknown and seen":                    {[]*op{open(0, 0, 1, 1, 2), unknown, read("bc", 1, 5, 33, 34)}, true},
-		"unknown and not seen":                {[]*op{open(0, 0, 1, 1, 2), unknown, read("b", 0, 5, 33, 34)}, true},
-		"unknown, seen and gone":              {[]*op{open(0, 0, 1, 1, 2), unknown, read("bc", 1, 5, 33, 34), read("b", 0, 6, 35, 36)}, false},
-		"seen before it was asked for":        {[]*op{open(0, 0, 1, 1, 2), read("bc", 1, 5, 3, 4), unknown}, false},
-		"an acknowledged one that is missing": {[]*op{open(0, 0, 1, 1, 2), open(1, 1, 2, 3, 4), read("b", 0, 9, 33, 34)}, false},
+		"in turn":                             {[]*clientOp{open(0, 0, 1, 1, 2), open(1, 1, 2, 3, 4)}, true},
+		"a turn skipped":                      {[]*clientOp{open(0, 0, 1, 1, 2), open(1, 2, 2, 3, 4)}, false},
+		"against real time":                   {[]*clientOp{open(0, 1, 2, 1, 2), open(1, 0, 1, 3, 4)}, false},
+		"concurrent":                          {[]*clientOp{open(0, 1, 2, 1, 9), open(1, 0, 1, 3, 4)}, true},
+		"a read of it":                        {[]*clientOp{open(0, 0, 1, 1, 2), read("b", 0, 1, 3, 4)}, true},
+		"a stale read":                        {[]*clientOp{open(0, 0, 1, 1, 2), read("", nobody, 0, 3, 4)}, false},
+		"unknown and seen":                    {[]*clientOp{open(0, 0, 1, 1, 2), unknown, read("bc", 1, 5, 33, 34)}, true},
+		"unknown and not seen":                {[]*clientOp{open(0, 0, 1, 1, 2), unknown, read("b", 0, 5, 33, 34)}, true},
+		"unknown, seen and gone":              {[]*clientOp{open(0, 0, 1, 1, 2), unknown, read("bc", 1, 5, 33, 34), read("b", 0, 6, 35, 36)}, false},
+		"seen before it was asked for":        {[]*clientOp{open(0, 0, 1, 1, 2), read("bc", 1, 5, 3, 4), unknown}, false},
+		"an acknowledged one that is missing": {[]*clientOp{open(0, 0, 1, 1, 2), open(1, 1, 2, 3, 4), read("b", 0, 9, 33, 34)}, false},
 	} {
-		if err := linearizable(test.ops, 0, nil); (err == nil) != test.right {
+		if err := checkLinearizable(test.ops, 0, nil); (err == nil) != test.right {
 			t.Errorf("%s: %v", name, err)
 		}
 	}

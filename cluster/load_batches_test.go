@@ -19,7 +19,7 @@ type sentBatch struct {
 
 // sendBatches sends one batch after another through ProposeInOrder. A few are too long for one
 // entry. A batch that fails is sent again whole, with the same keys, through any node.
-func (s *storm) sendBatches(load context.Context, rng *rand.Rand) {
+func (s *simulation) sendBatches(load context.Context, rng *rand.Rand) {
 	for number := 0; load.Err() == nil; number++ {
 		size := 2 + rng.IntN(6)
 		if rng.IntN(25) == 0 {
@@ -31,34 +31,34 @@ func (s *storm) sendBatches(load context.Context, rng *rand.Rand) {
 		}
 		for !s.tryBatch(b, rng) {
 			if sleep(s.ctx, 20*time.Millisecond); s.ctx.Err() != nil {
-				s.history.accuse("batch %d: no outcome until the end", number)
+				s.history.addViolation("batch %d: no outcome until the end", number)
 				return
 			}
 		}
-		s.history.note(func() { s.history.batches = append(s.history.batches, b) })
+		s.history.withLock(func() { s.history.batches = append(s.history.batches, b) })
 		sleep(load, time.Duration(rng.IntN(4000))*time.Millisecond)
 	}
 }
 
 // tryBatch fills in b.Seqs, and reports whether every item was acknowledged.
-func (s *storm) tryBatch(b sentBatch, rng *rand.Rand) (complete bool) {
+func (s *simulation) tryBatch(b sentBatch, rng *rand.Rand) (complete bool) {
 	items := make([]fsm.Item, len(b.Keys))
 	for i, key := range b.Keys {
-		items[i] = itemOf(fsm.PutGroup{ID: "batched", Name: key}, key)
+		items[i] = newItem(fsm.PutGroup{ID: "batched", Name: key}, key)
 	}
 	attempt, cancel := context.WithTimeout(s.ctx, time.Duration(20+rng.IntN(1500))*time.Millisecond)
 	defer cancel()
 	at, complete := 0, true
-	ProposeInOrder(attempt, s.alive(rng).group, items, func(outcome store.Outcome, _ uint64, err error) {
+	ProposeInOrder(attempt, s.randomLiveNode(rng).group, items, func(outcome store.Outcome, _ uint64, err error) {
 		switch {
 		case errors.Is(err, errNotUnderstood):
-			s.history.accuse("%s failed although all nodes run the same version: %v", b.Keys[at], err)
+			s.history.addViolation("%s failed although all nodes run the same version: %v", b.Keys[at], err)
 		case err != nil || isExpired(outcome):
 			complete = false
 		case outcome.Rejection != nil:
-			s.history.accuse("%s was rejected: %v", b.Keys[at], outcome.Rejection)
+			s.history.addViolation("%s was rejected: %v", b.Keys[at], outcome.Rejection)
 		case b.Seqs[at] != 0 && b.Seqs[at] != outcome.Seq:
-			s.history.accuse("%s was acknowledged as command %d and as command %d", b.Keys[at], b.Seqs[at], outcome.Seq)
+			s.history.addViolation("%s was acknowledged as command %d and as command %d", b.Keys[at], b.Seqs[at], outcome.Seq)
 		default:
 			b.Seqs[at] = outcome.Seq
 		}
@@ -67,9 +67,9 @@ func (s *storm) tryBatch(b sentBatch, rng *rand.Rand) (complete bool) {
 	return complete
 }
 
-// judgeBatches checks that the log applies each item of a batch once, as the command that was
+// checkBatches checks that the log applies each item of a batch once, as the command that was
 // acknowledged, and after the item before it.
-func judgeBatches(log replayedLog, batches []sentBatch) (wrong []string) {
+func checkBatches(log replayedLog, batches []sentBatch) (violations []string) {
 	if log.broken {
 		return nil // reported by replay
 	}
@@ -83,11 +83,11 @@ func judgeBatches(log replayedLog, batches []sentBatch) (wrong []string) {
 		for i, key := range b.Keys {
 			switch seqs := applied[string(clientKey(key).Bytes())]; {
 			case len(seqs) != 1 || seqs[0] != b.Seqs[i]:
-				wrong = append(wrong, fmt.Sprintf("%s was acknowledged as command %d, and the log applies it as %v", key, b.Seqs[i], seqs))
+				violations = append(violations, fmt.Sprintf("%s was acknowledged as command %d, and the log applies it as %v", key, b.Seqs[i], seqs))
 			case i > 0 && b.Seqs[i] <= b.Seqs[i-1]:
-				wrong = append(wrong, fmt.Sprintf("out of order: %s was applied before %s", key, b.Keys[i-1]))
+				violations = append(violations, fmt.Sprintf("out of order: %s was applied before %s", key, b.Keys[i-1]))
 			}
 		}
 	}
-	return wrong
+	return violations
 }

@@ -13,101 +13,101 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// A loadClient is a client that does what people and programs do with contacts and
+// A contactWorkload is a client that does what people and programs do with contacts and
 // conversations, in two inboxes of its own, of which a bot has one: bursts of
 // messages, claims against automation, snoozes, handoffs, transfers, undoing,
 // merging, erasing, following. One thing after the other is done until its
 // outcome is known, and what is meant to meet is sent through several nodes at
 // once, so that the log can be judged.
-type loadClient struct {
-	*storm
-	rng    *rand.Rand
-	number int     // of the next burst or contest
-	calls  int     // made one after the other
-	guests []guest // whose bursts are over, and whom nobody has erased
+type contactWorkload struct {
+	*simulation
+	rng      *rand.Rand
+	number   int           // of the next burst or contest
+	requests int           // made one after the other
+	contacts []testContact // whose bursts are over, and whom nobody has erased
 }
 
-// A guest is a contact, under every address that has become theirs.
-type guest []string
+// A testContact is a contact, under every address that has become theirs.
+type testContact []string
 
 // The world of a loadClient: b0 supervises, the others are members.
 const (
-	bustleAgents = 4
-	bustleBot    = store.AgentID("bbot")
+	contactWorkloadAgents = 4
+	contactWorkloadBot    = store.AgentID("bbot")
 )
 
-var bustleInboxes = []store.InboxID{"bi", "bp"}
+var contactWorkloadInboxes = []store.InboxID{"bi", "bp"}
 
-func bustler(i int) store.AgentID                { return store.AgentID(fmt.Sprintf("b%d", i)) }
-func bustleKey(text string) store.IdempotencyKey { return clientKey("loadClient-" + text) }
-func principalOf(agent store.AgentID) string     { return "agent:" + string(agent) }
+func contactWorkloadAgentID(i int) store.AgentID   { return store.AgentID(fmt.Sprintf("b%d", i)) }
+func workloadKey(text string) store.IdempotencyKey { return clientKey("loadClient-" + text) }
+func principalOf(agent store.AgentID) string       { return "agent:" + string(agent) }
 
 // Nothing else in a world has such an address, such a name or such a value.
-func guestAddress(n int) string { return fmt.Sprintf("zq%05d@guests.test", n) }
-func guestName(n int) string    { return fmt.Sprintf("Zq%05d Quetzalcoatl", n) }
-func guestWish(n int) string    { return fmt.Sprintf("wants-zq%05d-back", n) }
+func contactAddress(n int) string   { return fmt.Sprintf("zq%05d@guests.test", n) }
+func contactName(n int) string      { return fmt.Sprintf("Zq%05d Quetzalcoatl", n) }
+func contactAttribute(n int) string { return fmt.Sprintf("wants-zq%05d-back", n) }
 
-func burstMessage(burst, message int) string    { return fmt.Sprintf("burst-%05d-%d", burst, message) }
-func contestKey(number int, side string) string { return fmt.Sprintf("contest-%d-%s", number, side) }
+func burstMessageID(burst, message int) string    { return fmt.Sprintf("burst-%05d-%d", burst, message) }
+func claimRaceKey(number int, side string) string { return fmt.Sprintf("contest-%d-%s", number, side) }
 
 const (
 	sideClaim = "claim"
 	sideAgent = "assign" // by automation that names the decision it knows
 )
 
-func (b *loadClient) run(load context.Context) {
-	for _, c := range b.world() {
-		b.ask("system:test", c)
+func (b *contactWorkload) run(load context.Context) {
+	for _, c := range b.setupCommands() {
+		b.propose("system:test", c)
 	}
 	for ; load.Err() == nil; sleep(load, time.Duration(b.rng.IntN(400))*time.Millisecond) {
 		switch b.rng.IntN(10) {
 		case 0, 1:
-			b.burst(load)
+			b.sendMessageBurst(load)
 		case 2:
-			b.contest()
+			b.raceClaimWithAutomation()
 		default:
-			b.act()
+			b.doRandomAction()
 		}
 	}
 }
 
-func (b *loadClient) world() (list []fsm.Command) {
+func (b *contactWorkload) setupCommands() (list []fsm.Command) {
 	put := func(id store.AgentID, kind, role string) {
 		list = append(list, fsm.PutAgent{ID: id, Name: string(id), Kind: kind, Role: role, SortKey: sortKey(string(id)), Collation: collation.Version})
 	}
-	put(bustleBot, "bot", "agent")
-	put(bustler(0), "person", "supervisor")
+	put(contactWorkloadBot, "bot", "agent")
+	put(contactWorkloadAgentID(0), "person", "supervisor")
 	soon := uint32(2)
-	one := fsm.PutTeam{ID: "b1", Name: "One", Supervisors: []fsm.ListedAgent{{Agent: bustler(0)}}, HeldAlertSeconds: &soon}
-	for i := 1; i < bustleAgents; i++ {
-		put(bustler(i), "person", "agent")
-		one.Members = append(one.Members, fsm.TeamMember{Agent: bustler(i)})
-		list = append(list, fsm.PutPresence{Agent: bustler(i), Status: "available"})
+	one := fsm.PutTeam{ID: "b1", Name: "One", Supervisors: []fsm.ListedAgent{{Agent: contactWorkloadAgentID(0)}}, HeldAlertSeconds: &soon}
+	for i := 1; i < contactWorkloadAgents; i++ {
+		put(contactWorkloadAgentID(i), "person", "agent")
+		one.Members = append(one.Members, fsm.TeamMember{Agent: contactWorkloadAgentID(i)})
+		list = append(list, fsm.PutPresence{Agent: contactWorkloadAgentID(i), Status: "available"})
 	}
 	two := one
 	two.ID, two.Name, two.Members = "b2", "Two", one.Members[1:]
 	off := false
 	deaf := &fsm.ChannelPreferences{List: &off, Stream: &off, Webhook: &off}
 	return append(list, one, two,
-		fsm.PutInbox{ID: bustleInboxes[0], Name: "Inbox", Assignment: fsm.InboxAssignment{Mode: "rotation", Team: "b1"}},
-		fsm.PutInbox{ID: bustleInboxes[1], Name: "Bot's", Assignment: fsm.InboxAssignment{Mode: "rotation", Team: "b1", Bot: bustleBot}},
-		fsm.PutPreferences{Agent: bustler(2), Notifications: fsm.NoticePreferences{Message: &fsm.ChannelPreferences{List: &off}}},
-		fsm.PutPreferences{Agent: bustler(3), Notifications: fsm.NoticePreferences{Followed: deaf}})
+		fsm.PutInbox{ID: contactWorkloadInboxes[0], Name: "Inbox", Assignment: fsm.InboxAssignment{Mode: "rotation", Team: "b1"}},
+		fsm.PutInbox{ID: contactWorkloadInboxes[1], Name: "Bot's", Assignment: fsm.InboxAssignment{Mode: "rotation", Team: "b1", Bot: contactWorkloadBot}},
+		fsm.PutPreferences{Agent: contactWorkloadAgentID(2), Notifications: fsm.NoticePreferences{Message: &fsm.ChannelPreferences{List: &off}}},
+		fsm.PutPreferences{Agent: contactWorkloadAgentID(3), Notifications: fsm.NoticePreferences{Followed: deaf}})
 }
 
-// ask does one thing until its outcome is known.
-func (b *loadClient) ask(principal string, c fsm.Command) store.Outcome {
-	b.calls++
-	return b.send(b.rng.IntN(len(b.nodes)), principal, c, fmt.Sprint(b.calls))
+// propose does one thing until its outcome is known.
+func (b *contactWorkload) propose(principal string, c fsm.Command) store.Outcome {
+	b.requests++
+	return b.proposeVia(b.rng.IntN(len(b.nodes)), principal, c, fmt.Sprint(b.requests))
 }
 
-// send asks for something until its outcome is known, first at the node with that
+// proposeVia asks for something until its outcome is known, first at the node with that
 // number, and with one key always. It may run in several goroutines.
-func (b *loadClient) send(first int, principal string, c fsm.Command, key string) store.Outcome {
+func (b *contactWorkload) proposeVia(first int, principal string, c fsm.Command, key string) store.Outcome {
 	for at := first; b.ctx.Err() == nil; at++ {
-		if node := b.nodes[at%len(b.nodes)].life.Load(); node != nil {
+		if node := b.nodes[at%len(b.nodes)].node.Load(); node != nil {
 			attempt, cancel := context.WithTimeout(b.ctx, 700*time.Millisecond)
-			outcome, _, err := node.group.Propose(attempt, fsm.NewItem(c, principal, "", bustleKey(key)))
+			outcome, _, err := node.group.Propose(attempt, fsm.NewItem(c, principal, "", workloadKey(key)))
 			cancel()
 			if err == nil && !isExpired(outcome) {
 				return outcome
@@ -115,23 +115,23 @@ func (b *loadClient) send(first int, principal string, c fsm.Command, key string
 		}
 		sleep(b.ctx, 5*time.Millisecond)
 	}
-	b.history.accuse("loadClient %s %T: no outcome until the end", key, c)
+	b.history.addViolation("loadClient %s %T: no outcome until the end", key, c)
 	return store.Outcome{Result: store.Result{}, Rejection: &store.Rejection{}}
 }
 
-// burst is somebody unknown who writes several times within an instant, or within
+// sendMessageBurst is somebody unknown who writes several times within an instant, or within
 // half a second; each message arrives at another node, and one of them twice.
-func (b *loadClient) burst(load context.Context) {
-	number, inbox := b.number, bustleInboxes[b.rng.IntN(3)/2]
+func (b *contactWorkload) sendMessageBurst(load context.Context) {
+	number, inbox := b.number, contactWorkloadInboxes[b.rng.IntN(3)/2]
 	b.number++
 	within := []time.Duration{time.Millisecond, time.Millisecond, 600 * time.Millisecond}[b.rng.IntN(3)]
 	deliver := func(message, at int, after time.Duration) func() {
-		c := fsm.ReceiveMessage{Inbox: inbox, ID: burstMessage(number, message),
-			From:          store.Sender{Address: guestAddress(number), Name: guestName(number)},
+		c := fsm.ReceiveMessage{Inbox: inbox, ID: burstMessageID(number, message),
+			From:          store.Sender{Address: contactAddress(number), Name: contactName(number)},
 			MintedContact: store.ContactID(fmt.Sprintf("bc%d-%d", number, at)), MintedID: store.ConversationID(fmt.Sprintf("bm%d-%d", number, at))}
 		return func() {
 			sleep(load, after)
-			b.send(at, "connector:test", c, c.ID)
+			b.proposeVia(at, "connector:test", c, c.ID)
 		}
 	}
 	var arriving sync.WaitGroup
@@ -140,19 +140,19 @@ func (b *loadClient) burst(load context.Context) {
 	}
 	arriving.Go(deliver(0, 1, 0))
 	arriving.Wait()
-	b.guests = append(b.guests, guest{guestAddress(number)})
+	b.contacts = append(b.contacts, testContact{contactAddress(number)})
 }
 
-// contest lets a person claim what a person has given up, while programs want to
+// raceClaimWithAutomation lets a person claim what a person has given up, while programs want to
 // give it to somebody: one that knows the newest decision, one that knows an older
 // one, and one that knows nothing.
-func (b *loadClient) contest() {
-	c, ok := b.newest(func(c store.Conversation) bool { return c.Status == store.StatusOpen })
+func (b *contactWorkload) raceClaimWithAutomation() {
+	c, ok := b.recentConversation(func(c store.Conversation) bool { return c.Status == store.StatusOpen })
 	if !ok {
 		return
 	}
-	before := b.decision(c)
-	given := b.ask(principalOf(bustler(0)), fsm.UnassignConversation{Conversation: c.ID})
+	before := b.latestDecision(c)
+	given := b.propose(principalOf(contactWorkloadAgentID(0)), fsm.UnassignConversation{Conversation: c.ID})
 	if given.Rejection != nil {
 		return
 	}
@@ -163,13 +163,13 @@ func (b *loadClient) contest() {
 		at, after := b.rng.IntN(len(b.nodes)), time.Duration(b.rng.IntN(20))*time.Millisecond
 		meeting.Go(func() {
 			sleep(b.ctx, after)
-			b.send(at, principal, c, contestKey(number, side))
+			b.proposeVia(at, principal, c, claimRaceKey(number, side))
 		})
 	}
 	assign := func(decision string) fsm.Command {
-		return fsm.AssignConversation{Conversation: c.ID, Agent: bustler(3), IfDecision: decision}
+		return fsm.AssignConversation{Conversation: c.ID, Agent: contactWorkloadAgentID(3), IfDecision: decision}
 	}
-	side(sideClaim, principalOf(bustler(claimer)), fsm.ClaimConversation{Conversation: c.ID, Agent: bustler(claimer)})
+	side(sideClaim, principalOf(contactWorkloadAgentID(claimer)), fsm.ClaimConversation{Conversation: c.ID, Agent: contactWorkloadAgentID(claimer)})
 	side(sideAgent, "system:robot", assign(given.Decision.String()))
 	side("blind", "system:blind", assign(""))
 	if before != given.Decision {
@@ -178,19 +178,19 @@ func (b *loadClient) contest() {
 	meeting.Wait()
 }
 
-func (b *loadClient) decision(c store.Conversation) store.RecordID {
-	rec, _ := b.alive(b.rng).group.Latest().Records.At(c.Decided)
+func (b *contactWorkload) latestDecision(c store.Conversation) store.RecordID {
+	rec, _ := b.randomLiveNode(b.rng).group.Latest().Records.At(c.Decided)
 	return rec.ID
 }
 
-// newest returns one of the newest conversations of guests that a node knows.
-func (b *loadClient) newest(fits func(store.Conversation) bool) (store.Conversation, bool) {
-	state := b.alive(b.rng).group.Latest()
-	for range min(len(b.guests), 8) {
-		of := b.guests[len(b.guests)-1-b.rng.IntN(min(len(b.guests), 12))]
+// recentConversation returns one of the newest conversations of guests that a node knows.
+func (b *contactWorkload) recentConversation(fits func(store.Conversation) bool) (store.Conversation, bool) {
+	state := b.randomLiveNode(b.rng).group.Latest()
+	for range min(len(b.contacts), 8) {
+		of := b.contacts[len(b.contacts)-1-b.rng.IntN(min(len(b.contacts), 12))]
 		contact, _ := state.Contacts.ByAddress(of[0])
-		for i := range bustleInboxes {
-			inbox, _ := state.Inboxes.ByID(bustleInboxes[(i+len(b.guests))%len(bustleInboxes)])
+		for i := range contactWorkloadInboxes {
+			inbox, _ := state.Inboxes.ByID(contactWorkloadInboxes[(i+len(b.contacts))%len(contactWorkloadInboxes)])
 			if c, ok := state.Conversations.LatestOf(contact.Handle, inbox.Handle); ok && fits(c) {
 				return c, true
 			}
@@ -199,30 +199,30 @@ func (b *loadClient) newest(fits func(store.Conversation) bool) (store.Conversat
 	return store.Conversation{}, false
 }
 
-// act does one thing of those that people do all day.
-func (b *loadClient) act() {
-	someone := bustler(1 + b.rng.IntN(bustleAgents-1))
+// doRandomAction does one thing of those that people do all day.
+func (b *contactWorkload) doRandomAction() {
+	someone := contactWorkloadAgentID(1 + b.rng.IntN(contactWorkloadAgents-1))
 	if b.rng.IntN(5) == 0 {
 		status := []string{"available", "available", "away"}[b.rng.IntN(3)]
-		b.ask(principalOf(someone), fsm.PutPresence{Agent: someone, Status: status})
+		b.propose(principalOf(someone), fsm.PutPresence{Agent: someone, Status: status})
 		return
 	}
-	if len(b.guests) < 3 {
+	if len(b.contacts) < 3 {
 		return
 	}
 	if b.rng.IntN(3) == 0 {
-		b.withContacts(someone)
+		b.doContactAction(someone)
 		return
 	}
-	c, ok := b.newest(func(store.Conversation) bool { return true })
+	c, ok := b.recentConversation(func(store.Conversation) bool { return true })
 	if !ok {
 		return
 	}
-	principal := []string{principalOf(someone), principalOf(bustler(0)), "system:robot"}[b.rng.IntN(3)]
-	b.ask(principal, b.draw(c, someone))
+	principal := []string{principalOf(someone), principalOf(contactWorkloadAgentID(0)), "system:robot"}[b.rng.IntN(3)]
+	b.propose(principal, b.randomCommand(c, someone))
 }
 
-func (b *loadClient) draw(c store.Conversation, someone store.AgentID) fsm.Command {
+func (b *contactWorkload) randomCommand(c store.Conversation, someone store.AgentID) fsm.Command {
 	switch b.rng.IntN(14) {
 	case 0, 1:
 		return fsm.CloseConversation{Conversation: c.ID}
@@ -240,7 +240,7 @@ func (b *loadClient) draw(c store.Conversation, someone store.AgentID) fsm.Comma
 	case 9:
 		return fsm.TransferConversation{Conversation: c.ID, Team: []store.TeamID{"b1", "b2"}[b.rng.IntN(2)]}
 	case 10:
-		return fsm.UndoDecision{Decision: b.decision(c).String()}
+		return fsm.UndoDecision{Decision: b.latestDecision(c).String()}
 	case 11:
 		return fsm.UnassignConversation{Conversation: c.ID}
 	default:
@@ -248,40 +248,40 @@ func (b *loadClient) draw(c store.Conversation, someone store.AgentID) fsm.Comma
 	}
 }
 
-// withContacts does something about the guests themselves, who write again most of
+// doContactAction does something about the guests themselves, who write again most of
 // the time: that wakes or opens what they have.
-func (b *loadClient) withContacts(someone store.AgentID) {
-	state := b.alive(b.rng).group.Latest()
-	at := max(0, len(b.guests)-1-b.rng.IntN(12))
-	one := b.guests[at]
+func (b *contactWorkload) doContactAction(someone store.AgentID) {
+	state := b.randomLiveNode(b.rng).group.Latest()
+	at := max(0, len(b.contacts)-1-b.rng.IntN(12))
+	one := b.contacts[at]
 	contact, _ := state.Contacts.ByAddress(one[0])
-	switch dice := b.rng.IntN(20); {
-	case dice < 2:
-		b.guests = slices.Delete(b.guests, at, at+1)
-		b.ask(principalOf(bustler(0)), fsm.EraseContact{Contact: contact.ID})
-	case dice < 5 && at > 0 && len(one) < 5:
-		into, _ := state.Contacts.ByAddress(b.guests[at-1][0])
-		if b.ask(principalOf(bustler(0)), fsm.MergeContacts{Contact: into.ID, From: contact.ID}).Rejection == nil {
-			b.guests[at-1] = slices.Concat(b.guests[at-1], one)
-			b.guests = slices.Delete(b.guests, at, at+1)
+	switch roll := b.rng.IntN(20); {
+	case roll < 2:
+		b.contacts = slices.Delete(b.contacts, at, at+1)
+		b.propose(principalOf(contactWorkloadAgentID(0)), fsm.EraseContact{Contact: contact.ID})
+	case roll < 5 && at > 0 && len(one) < 5:
+		into, _ := state.Contacts.ByAddress(b.contacts[at-1][0])
+		if b.propose(principalOf(contactWorkloadAgentID(0)), fsm.MergeContacts{Contact: into.ID, From: contact.ID}).Rejection == nil {
+			b.contacts[at-1] = slices.Concat(b.contacts[at-1], one)
+			b.contacts = slices.Delete(b.contacts, at, at+1)
 		}
-	case dice < 7:
-		b.ask("system:test", fsm.OpenConversation{MintedID: store.ConversationID(fmt.Sprintf("bo%d", b.calls)), Inbox: bustleInboxes[0],
-			Contact: contact.ID, Attributes: map[string]string{"wish": wishOf(one)}})
-	case dice < 12:
-		b.ask(principalOf(someone), fsm.FollowContact{Contact: contact.ID, Agent: someone})
-	case dice < 13:
-		b.ask(principalOf(someone), fsm.UnfollowContact{Contact: contact.ID, Agent: someone})
+	case roll < 7:
+		b.propose("system:test", fsm.OpenConversation{MintedID: store.ConversationID(fmt.Sprintf("bo%d", b.requests)), Inbox: contactWorkloadInboxes[0],
+			Contact: contact.ID, Attributes: map[string]string{"wish": attributeOf(one)}})
+	case roll < 12:
+		b.propose(principalOf(someone), fsm.FollowContact{Contact: contact.ID, Agent: someone})
+	case roll < 13:
+		b.propose(principalOf(someone), fsm.UnfollowContact{Contact: contact.ID, Agent: someone})
 	default:
-		b.ask("connector:test", fsm.ReceiveMessage{Inbox: bustleInboxes[0], ID: fmt.Sprintf("again-%d", b.calls),
+		b.propose("connector:test", fsm.ReceiveMessage{Inbox: contactWorkloadInboxes[0], ID: fmt.Sprintf("again-%d", b.requests),
 			From:          store.Sender{Address: one[b.rng.IntN(len(one))]},
-			MintedContact: store.ContactID(fmt.Sprintf("ba%d", b.calls)), MintedID: store.ConversationID(fmt.Sprintf("bn%d", b.calls))})
+			MintedContact: store.ContactID(fmt.Sprintf("ba%d", b.requests)), MintedID: store.ConversationID(fmt.Sprintf("bn%d", b.requests))})
 	}
 }
 
-// wishOf is a value that tells of one guest only.
-func wishOf(one guest) string {
+// attributeOf is a value that tells of one guest only.
+func attributeOf(one testContact) string {
 	var number int
 	_, _ = fmt.Sscanf(one[0], "zq%05d@", &number)
-	return guestWish(number)
+	return contactAttribute(number)
 }

@@ -12,7 +12,7 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// drawnRules is a client with two inboxes whose rules and schedules are drawn at
+// randomRuleWorkload is a client with two inboxes whose rules and schedules are drawn at
 // random: well formed and not sensible. They are put in force, paused, rolled back
 // and removed, while customers write and people take what rules have in hand. It does
 // one thing after the other until its outcome is known, as a loadClient does.
@@ -20,103 +20,105 @@ import (
 // Every draft begins with a tag of its own, so that a record tells which draft it was
 // that had an effect. Waits last an odd number of seconds and assignments an even one,
 // so that a record tells what a run waits for.
-type drawnRules struct {
-	*loadClient
-	drafts int
-	guests int
+type randomRuleWorkload struct {
+	*contactWorkload
+	drafts   int
+	contacts int
 }
 
 const (
-	capriceTeam   = store.TeamID("kt")
-	capriceAgents = 3
-	capriceRules  = 4
-	capriceKeys   = 3_000_000 // its calls are numbered from here
+	randomRuleTeam   = store.TeamID("kt")
+	randomRuleAgents = 3
+	randomRuleCount  = 4
+	randomRuleKeys   = 3_000_000 // its calls are numbered from here
 )
 
-func capricious(i int) store.AgentID         { return store.AgentID(fmt.Sprintf("k%d", i)) }
-func capriceInbox(i int) store.InboxID       { return store.InboxID(fmt.Sprintf("ki%d", i)) }
-func capriceRule(i int) store.RuleID         { return store.RuleID(fmt.Sprintf("kr%d", i)) }
-func capriceHours(i int) store.ScheduleID    { return store.ScheduleID(fmt.Sprintf("ks%d", i)) }
-func capriceTalk(n int) store.ConversationID { return store.ConversationID(fmt.Sprintf("km%d", n)) }
+func randomRuleAgentID(i int) store.AgentID   { return store.AgentID(fmt.Sprintf("k%d", i)) }
+func randomRuleInboxID(i int) store.InboxID   { return store.InboxID(fmt.Sprintf("ki%d", i)) }
+func randomRuleID(i int) store.RuleID         { return store.RuleID(fmt.Sprintf("kr%d", i)) }
+func randomScheduleID(i int) store.ScheduleID { return store.ScheduleID(fmt.Sprintf("ks%d", i)) }
+func randomRuleConversationID(n int) store.ConversationID {
+	return store.ConversationID(fmt.Sprintf("km%d", n))
+}
 
 // draftTag is what only the draft with a number puts.
 func draftTag(n int) string { return fmt.Sprintf("draft-%d", n) }
 
-func newCaprice(s *storm, seed uint64) *drawnRules {
-	return &drawnRules{loadClient: &loadClient{storm: s, rng: rand.New(rand.NewPCG(seed, 800))}}
+func newRandomRuleWorkload(s *simulation, seed uint64) *randomRuleWorkload {
+	return &randomRuleWorkload{contactWorkload: &contactWorkload{simulation: s, rng: rand.New(rand.NewPCG(seed, 800))}}
 }
 
-func (k *drawnRules) run(load context.Context) {
-	k.calls = capriceKeys
-	team := fsm.PutTeam{ID: capriceTeam, Name: "Capricious", Rotation: &store.RotationSettings{DrainBurst: new(uint32)}}
-	for i := range capriceAgents {
-		id := capricious(i)
-		k.ask("system:test", fsm.PutAgent{ID: id, Name: string(id), SortKey: sortKey(string(id)), Collation: collation.Version})
+func (k *randomRuleWorkload) run(load context.Context) {
+	k.requests = randomRuleKeys
+	team := fsm.PutTeam{ID: randomRuleTeam, Name: "Capricious", Rotation: &store.RotationSettings{DrainBurst: new(uint32)}}
+	for i := range randomRuleAgents {
+		id := randomRuleAgentID(i)
+		k.propose("system:test", fsm.PutAgent{ID: id, Name: string(id), SortKey: sortKey(string(id)), Collation: collation.Version})
 		team.Members = append(team.Members, fsm.TeamMember{Agent: id})
 	}
-	k.ask("system:test", team)
+	k.propose("system:test", team)
 	for i := range 2 {
-		k.ask("system:test", fsm.PutInbox{ID: capriceInbox(i), Name: "Capricious", Assignment: fsm.InboxAssignment{Mode: "rotation", Team: capriceTeam}})
-		k.ask("system:test", k.hours(i))
+		k.propose("system:test", fsm.PutInbox{ID: randomRuleInboxID(i), Name: "Capricious", Assignment: fsm.InboxAssignment{Mode: "rotation", Team: randomRuleTeam}})
+		k.propose("system:test", k.randomSchedule(i))
 	}
-	for i := range capriceRules {
-		k.ask("system:test", k.rule(i))
-		k.ask("system:test", fsm.PublishRule{ID: capriceRule(i)})
+	for i := range randomRuleCount {
+		k.propose("system:test", k.randomRule(i))
+		k.propose("system:test", fsm.PublishRule{ID: randomRuleID(i)})
 	}
 	for ; load.Err() == nil; sleep(load, time.Duration(k.rng.IntN(1400))*time.Millisecond) {
-		k.answer()
-		switch dice := k.rng.IntN(20); {
-		case dice < 7:
-			k.arrive()
-		case dice < 14:
-			k.govern()
+		k.sendWebhookResult()
+		switch roll := k.rng.IntN(20); {
+		case roll < 7:
+			k.openConversations()
+		case roll < 14:
+			k.changeRuleOrSchedule()
 		default:
-			k.meddle()
+			k.doManualAction()
 		}
 	}
 }
 
-// arrive is one who writes, or several at once, each through another node.
-func (k *drawnRules) arrive() {
+// openConversations is one who writes, or several at once, each through another node.
+func (k *randomRuleWorkload) openConversations() {
 	var arriving sync.WaitGroup
 	for at := range 1 + k.rng.IntN(2) {
-		k.guests++
-		c := fsm.ReceiveMessage{Inbox: capriceInbox(k.rng.IntN(3) / 2), ID: fmt.Sprintf("drawnRules-%d", k.guests),
-			From:          store.Sender{Address: fmt.Sprintf("drawnRules%d@guests.test", k.guests)},
-			MintedContact: store.ContactID(fmt.Sprintf("kc%d", k.guests)), MintedID: capriceTalk(k.guests)}
-		arriving.Go(func() { k.send(at, "connector:test", c, c.ID) })
+		k.contacts++
+		c := fsm.ReceiveMessage{Inbox: randomRuleInboxID(k.rng.IntN(3) / 2), ID: fmt.Sprintf("drawnRules-%d", k.contacts),
+			From:          store.Sender{Address: fmt.Sprintf("drawnRules%d@guests.test", k.contacts)},
+			MintedContact: store.ContactID(fmt.Sprintf("kc%d", k.contacts)), MintedID: randomRuleConversationID(k.contacts)}
+		arriving.Go(func() { k.proposeVia(at, "connector:test", c, c.ID) })
 	}
 	arriving.Wait()
 }
 
-// govern changes a rule or a schedule, or what is in force of it.
-func (k *drawnRules) govern() {
-	i := k.rng.IntN(capriceRules)
-	id := capriceRule(i)
+// changeRuleOrSchedule changes a rule or a schedule, or what is in force of it.
+func (k *randomRuleWorkload) changeRuleOrSchedule() {
+	i := k.rng.IntN(randomRuleCount)
+	id := randomRuleID(i)
 	switch k.rng.IntN(12) {
 	case 0, 1, 2:
-		k.ask("system:test", k.rule(i))
+		k.propose("system:test", k.randomRule(i))
 	case 3, 4:
-		k.ask("system:test", fsm.PublishRule{ID: id})
+		k.propose("system:test", fsm.PublishRule{ID: id})
 	case 5:
-		k.ask("system:test", fsm.PauseRule{ID: id})
+		k.propose("system:test", fsm.PauseRule{ID: id})
 	case 6:
-		k.ask("system:test", fsm.ResumeRule{ID: id})
+		k.propose("system:test", fsm.ResumeRule{ID: id})
 	case 7:
-		k.ask("system:test", fsm.RollBackRule{ID: id, Revision: k.revision(id)})
+		k.propose("system:test", fsm.RollBackRule{ID: id, Revision: k.randomRevision(id)})
 	case 8:
-		k.ask("system:test", fsm.DeleteRule{ID: id})
-		k.ask("system:test", k.rule(i))
+		k.propose("system:test", fsm.DeleteRule{ID: id})
+		k.propose("system:test", k.randomRule(i))
 	case 9, 10:
-		k.ask("system:test", k.hours(k.rng.IntN(2)))
+		k.propose("system:test", k.randomSchedule(k.rng.IntN(2)))
 	default:
-		k.ask("system:test", fsm.DeleteSchedule{ID: capriceHours(k.rng.IntN(2))})
+		k.propose("system:test", fsm.DeleteSchedule{ID: randomScheduleID(k.rng.IntN(2))})
 	}
 }
 
-// revision draws one that a node knows to be kept.
-func (k *drawnRules) revision(id store.RuleID) uint64 {
-	state := k.alive(k.rng).group.Latest()
+// randomRevision draws one that a node knows to be kept.
+func (k *randomRuleWorkload) randomRevision(id store.RuleID) uint64 {
+	state := k.randomLiveNode(k.rng).group.Latest()
 	row, _ := state.Rules.ByID(id)
 	kept := []uint64{1}
 	for r := range state.Revisions.Of(store.Subject{Noun: store.NounRule, Handle: uint64(row.Handle)}) {
@@ -125,48 +127,48 @@ func (k *drawnRules) revision(id store.RuleID) uint64 {
 	return kept[k.rng.IntN(len(kept))]
 }
 
-// meddle is what people do with what rules have in hand.
-func (k *drawnRules) meddle() {
-	id, who := capriceTalk(max(1, k.guests-k.rng.IntN(6))), capricious(k.rng.IntN(capriceAgents))
+// doManualAction is what people do with what rules have in hand.
+func (k *randomRuleWorkload) doManualAction() {
+	id, who := randomRuleConversationID(max(1, k.contacts-k.rng.IntN(6))), randomRuleAgentID(k.rng.IntN(randomRuleAgents))
 	principal := principalOf(who)
 	switch k.rng.IntN(8) {
 	case 0, 1:
-		k.ask(principal, fsm.ClaimConversation{Conversation: id, Agent: who})
+		k.propose(principal, fsm.ClaimConversation{Conversation: id, Agent: who})
 	case 2:
-		k.ask(principal, fsm.CloseConversation{Conversation: id})
+		k.propose(principal, fsm.CloseConversation{Conversation: id})
 	case 3:
-		k.ask(principal, fsm.ReopenConversation{Conversation: id})
+		k.propose(principal, fsm.ReopenConversation{Conversation: id})
 	case 4:
-		k.ask(principal, fsm.UnassignConversation{Conversation: id})
+		k.propose(principal, fsm.UnassignConversation{Conversation: id})
 	case 5:
-		k.ask("system:test", fsm.AddMessage{Conversation: id, ID: fmt.Sprintf("drawnRules-answer-%d", k.calls), Direction: "outbound",
-			MintedID: store.ConversationID(fmt.Sprintf("kn%d", k.calls))})
+		k.propose("system:test", fsm.AddMessage{Conversation: id, ID: fmt.Sprintf("drawnRules-answer-%d", k.requests), Direction: "outbound",
+			MintedID: store.ConversationID(fmt.Sprintf("kn%d", k.requests))})
 	default:
-		k.ask(principal, fsm.PutPresence{Agent: who, Status: []string{"available", "available", "away"}[k.rng.IntN(3)]})
+		k.propose(principal, fsm.PutPresence{Agent: who, Status: []string{"available", "available", "away"}[k.rng.IntN(3)]})
 	}
 }
 
-// answer brings a run what its webhook has answered, if one was called, now and then
+// sendWebhookResult brings a run what its webhook has answered, if one was called, now and then
 // twice.
-func (k *drawnRules) answer() {
-	for due := range fsm.DueWebhooks(k.alive(k.rng).group.Latest()) {
+func (k *randomRuleWorkload) sendWebhookResult() {
+	for due := range fsm.DueWebhooks(k.randomLiveNode(k.rng).group.Latest()) {
 		c := fsm.AnswerRun{WebhookTry: due.WebhookTry, OK: true, Status: 200, Values: map[string]string{"data.f": "a"}}
 		if k.rng.IntN(2) == 0 {
 			c = fsm.AnswerRun{WebhookTry: due.WebhookTry, Status: 500, Failure: store.WebhookStatus}
 		}
 		for range 1 + k.rng.IntN(2) {
-			k.ask("system:test", c)
+			k.propose("system:test", c)
 		}
 		return
 	}
 }
 
-// hours draws a schedule, which turns at any moment. What a node computes of it may
+// randomSchedule draws a schedule, which turns at any moment. What a node computes of it may
 // begin a while ago.
-func (k *drawnRules) hours(i int) fsm.Command {
-	state := k.alive(k.rng).group.Latest()
-	id, now := capriceHours(i), state.NowMs-k.rng.Int64N(1500)
-	ahead := store.Horizon{Zones: fmt.Sprintf("test-%d", k.calls), FromMs: now, On: uint32(k.rng.IntN(2))}
+func (k *randomRuleWorkload) randomSchedule(i int) fsm.Command {
+	state := k.randomLiveNode(k.rng).group.Latest()
+	id, now := randomScheduleID(i), state.NowMs-k.rng.Int64N(1500)
+	ahead := store.Horizon{Zones: fmt.Sprintf("test-%d", k.requests), FromMs: now, On: uint32(k.rng.IntN(2))}
 	at, on := now, ahead.On
 	for range k.rng.IntN(12) {
 		at += []int64{1, 700, 3100, 9000}[k.rng.IntN(4)]
@@ -179,38 +181,38 @@ func (k *drawnRules) hours(i int) fsm.Command {
 	if row, known := state.Schedules.ByID(id); known && k.rng.IntN(2) == 0 {
 		return fsm.ExtendSchedule{ID: id, Revision: row.Revision, Ahead: ahead}
 	}
-	return fsm.PutSchedule{ID: id, Name: fmt.Sprintf("Hours %d", k.calls), Zone: "Europe/Berlin", Ahead: ahead}
+	return fsm.PutSchedule{ID: id, Name: fmt.Sprintf("Hours %d", k.requests), Zone: "Europe/Berlin", Ahead: ahead}
 }
 
-// rule draws a draft. Its place is always the same.
-func (k *drawnRules) rule(i int) fsm.Command {
+// randomRule draws a draft. Its place is always the same.
+func (k *randomRuleWorkload) randomRule(i int) fsm.Command {
 	k.drafts++
-	body := store.RuleBody{On: k.trigger(), Steps: append([]store.Step{{AddTag: &store.TagStep{Tag: draftTag(k.drafts)}}}, k.steps(2)...)}
+	body := store.RuleBody{On: k.randomTrigger(), Steps: append([]store.Step{{AddTag: &store.TagStep{Tag: draftTag(k.drafts)}}}, k.randomSteps(2)...)}
 	if k.rng.IntN(4) == 0 {
-		body.When = k.condition()
+		body.When = k.randomCondition()
 	}
 	body.Steps[0].Label = "top"
-	return fsm.PutRule{ID: capriceRule(i), Name: "Caprice", Place: new(uint32(500 + i)), RuleBody: body}
+	return fsm.PutRule{ID: randomRuleID(i), Name: "Caprice", Place: new(uint32(500 + i)), RuleBody: body}
 }
 
-func (k *drawnRules) trigger() store.Trigger {
-	on := store.Trigger{Inbox: capriceInbox(k.rng.IntN(3) / 2)}
-	switch dice := k.rng.IntN(14); {
-	case dice < 6:
+func (k *randomRuleWorkload) randomTrigger() store.Trigger {
+	on := store.Trigger{Inbox: randomRuleInboxID(k.rng.IntN(3) / 2)}
+	switch roll := k.rng.IntN(14); {
+	case roll < 6:
 		on.On = store.OnOpened
-	case dice == 6:
+	case roll == 6:
 		on.On = store.OnFirstInbound
-	case dice == 7:
+	case roll == 7:
 		on.On = store.OnClosed
-	case dice == 8:
+	case roll == 8:
 		on.On = store.OnReopened
-	case dice == 9:
+	case roll == 9:
 		on.On, on.ForSeconds = store.OnNoReply, uint32(2+k.rng.IntN(4))
-	case dice == 10:
+	case roll == 10:
 		on.On, on.Tag = store.OnTagApplied, "ruled"
-	case dice == 11:
-		on.On, on.Schedule = store.OnScheduleOpened, capriceHours(k.rng.IntN(2))
-	case dice == 12:
+	case roll == 11:
+		on.On, on.Schedule = store.OnScheduleOpened, randomScheduleID(k.rng.IntN(2))
+	case roll == 12:
 		on.On, on.Status = store.OnPresence, "away"
 	default:
 		return store.Trigger{On: store.OnRule}
@@ -218,41 +220,41 @@ func (k *drawnRules) trigger() store.Trigger {
 	return on
 }
 
-func (k *drawnRules) condition() *store.Condition {
+func (k *randomRuleWorkload) randomCondition() *store.Condition {
 	list := []store.Condition{
-		{Field: "conversation.tags", Op: "has", Value: "ruled"}, {Field: "team.eligible", Of: string(capriceTeam), Op: "is", Value: "true"},
-		{Field: "schedule.open", Of: string(capriceHours(k.rng.IntN(2))), Op: "is", Value: "true"}, {Field: "contact.new", Op: "is", Value: "true"},
-		{Field: "team.queue_length", Of: string(capriceTeam), Op: "at_most", Value: "2"}, {Field: "conversation.assignee", Op: "set"},
+		{Field: "conversation.tags", Op: "has", Value: "ruled"}, {Field: "team.eligible", Of: string(randomRuleTeam), Op: "is", Value: "true"},
+		{Field: "schedule.open", Of: string(randomScheduleID(k.rng.IntN(2))), Op: "is", Value: "true"}, {Field: "contact.new", Op: "is", Value: "true"},
+		{Field: "team.queue_length", Of: string(randomRuleTeam), Op: "at_most", Value: "2"}, {Field: "conversation.assignee", Op: "set"},
 	}
 	a, b := list[k.rng.IntN(len(list))], list[k.rng.IntN(len(list))]
 	return []*store.Condition{&a, {All: []store.Condition{a, b}}, {Any: []store.Condition{a, b}}, {Not: &a}}[k.rng.IntN(4)]
 }
 
-func (k *drawnRules) steps(deep int) (steps []store.Step) {
+func (k *randomRuleWorkload) randomSteps(deep int) (steps []store.Step) {
 	for range 1 + k.rng.IntN(3) {
-		steps = append(steps, k.step(deep))
+		steps = append(steps, k.randomStep(deep))
 	}
 	return steps
 }
 
-func (k *drawnRules) step(deep int) store.Step {
+func (k *randomRuleWorkload) randomStep(deep int) store.Step {
 	otherwise := func() []store.Step {
 		if deep == 0 {
 			return nil
 		}
-		return k.steps(deep - 1)
+		return k.randomSteps(deep - 1)
 	}
 	switch k.rng.IntN(21) {
 	case 0, 1, 2, 3:
-		return store.Step{Assign: &store.AssignStep{Team: capriceTeam, WithinSeconds: uint32(2 * k.rng.IntN(3)), Otherwise: otherwise()}}
+		return store.Step{Assign: &store.AssignStep{Team: randomRuleTeam, WithinSeconds: uint32(2 * k.rng.IntN(3)), Otherwise: otherwise()}}
 	case 4:
-		return store.Step{Assign: &store.AssignStep{Agent: capricious(k.rng.IntN(capriceAgents)), OnlyAvailable: k.rng.IntN(2) == 0}}
+		return store.Step{Assign: &store.AssignStep{Agent: randomRuleAgentID(k.rng.IntN(randomRuleAgents)), OnlyAvailable: k.rng.IntN(2) == 0}}
 	case 5:
 		return store.Step{Assign: &store.AssignStep{Nobody: true}}
 	case 6, 7:
 		return store.Step{Wait: &store.WaitStep{Seconds: uint32(1 + 2*k.rng.IntN(3))}}
 	case 8, 9:
-		return store.Step{Wait: &store.WaitStep{Schedule: capriceHours(k.rng.IntN(2)), Until: []string{"opened", "closed"}[k.rng.IntN(2)]}}
+		return store.Step{Wait: &store.WaitStep{Schedule: randomScheduleID(k.rng.IntN(2)), Until: []string{"opened", "closed"}[k.rng.IntN(2)]}}
 	case 10:
 		return store.Step{AddTag: &store.TagStep{Tag: "ruled"}}
 	case 11:
@@ -264,9 +266,9 @@ func (k *drawnRules) step(deep int) store.Step {
 	case 14:
 		return store.Step{Jump: &store.JumpStep{To: "top"}}
 	case 15:
-		return store.Step{TriggerRule: &store.RuleStep{Rule: capriceRule(k.rng.IntN(capriceRules))}}
+		return store.Step{TriggerRule: &store.RuleStep{Rule: randomRuleID(k.rng.IntN(randomRuleCount))}}
 	case 16:
-		return store.Step{Branch: &store.BranchStep{If: k.condition(), Then: append(otherwise(), store.Step{SetPriority: &store.PriorityStep{Priority: 1}})}}
+		return store.Step{Branch: &store.BranchStep{If: k.randomCondition(), Then: append(otherwise(), store.Step{SetPriority: &store.PriorityStep{Priority: 1}})}}
 	default:
 		return store.Step{Webhook: &store.WebhookStep{URL: "https://crm.example/", TimeoutSeconds: 5, Retries: 1, Save: map[string]string{"f": "data.f"}, Otherwise: otherwise()}}
 	}

@@ -12,121 +12,123 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// A rationing is a client with two teams that have rates, and limits that change all
+// A capacityWorkload is a client with two teams that have rates, and limits that change all
 // the time: of each agent, each team and each inbox. More comes than may be given, so
 // windows have to slide and places to become free before it is, while leaders die and
 // clocks jump. It does one thing after the other until its outcome is known, as a
 // loadClient does.
-type rationing struct {
-	*loadClient
+type capacityWorkload struct {
+	*contactWorkload
 	opened int
 }
 
 const (
-	rationingAgents = 3
-	rationingKeys   = 2_000_000 // its calls are numbered from here
+	capacityAgents = 3
+	capacityKeys   = 2_000_000 // its calls are numbered from here
 )
 
-// rationingRates are the rates of the teams, which stay as they are.
-var rationingRates = []fsm.RateSettings{{Limit: 2, WindowSeconds: 15}, {Limit: 3, WindowSeconds: 11}}
+// capacityRates are the rates of the teams, which stay as they are.
+var capacityRates = []fsm.RateSettings{{Limit: 2, WindowSeconds: 15}, {Limit: 3, WindowSeconds: 11}}
 
-func rationed(i int) store.AgentID            { return store.AgentID(fmt.Sprintf("q%d", i)) }
-func rationedTeam(i int) store.TeamID         { return store.TeamID(fmt.Sprintf("qt%d", i)) }
-func rationedInbox(i int) store.InboxID       { return store.InboxID(fmt.Sprintf("qi%d", i)) }
-func rationedTalk(n int) store.ConversationID { return store.ConversationID(fmt.Sprintf("qm%d", n)) }
-func newRationing(s *storm, seed uint64) *rationing {
-	return &rationing{loadClient: &loadClient{storm: s, rng: rand.New(rand.NewPCG(seed, 700))}}
+func capacityAgentID(i int) store.AgentID { return store.AgentID(fmt.Sprintf("q%d", i)) }
+func capacityTeamID(i int) store.TeamID   { return store.TeamID(fmt.Sprintf("qt%d", i)) }
+func capacityInboxID(i int) store.InboxID { return store.InboxID(fmt.Sprintf("qi%d", i)) }
+func capacityConversationID(n int) store.ConversationID {
+	return store.ConversationID(fmt.Sprintf("qm%d", n))
+}
+func newCapacityWorkload(s *simulation, seed uint64) *capacityWorkload {
+	return &capacityWorkload{contactWorkload: &contactWorkload{simulation: s, rng: rand.New(rand.NewPCG(seed, 700))}}
 }
 
-func (r *rationing) run(load context.Context) {
-	r.calls = rationingKeys
-	for i := range rationingAgents {
-		r.ask("system:test", r.agent(i))
-		r.ask("system:test", fsm.PutPresence{Agent: rationed(i), Status: "available"})
+func (r *capacityWorkload) run(load context.Context) {
+	r.requests = capacityKeys
+	for i := range capacityAgents {
+		r.propose("system:test", r.randomAgent(i))
+		r.propose("system:test", fsm.PutPresence{Agent: capacityAgentID(i), Status: "available"})
 	}
-	r.ask("system:test", fsm.PutContact{ID: "qp", Name: "Contact"})
-	for i := range rationingRates {
-		r.ask("system:test", r.team(i))
-		r.ask("system:test", r.inbox(i))
+	r.propose("system:test", fsm.PutContact{ID: "qp", Name: "Contact"})
+	for i := range capacityRates {
+		r.propose("system:test", r.randomTeam(i))
+		r.propose("system:test", r.randomInbox(i))
 	}
 	for ; load.Err() == nil; sleep(load, time.Duration(r.rng.IntN(1200))*time.Millisecond) {
 		if r.rng.IntN(5) < 3 {
-			r.arrive()
+			r.openConversations()
 			continue
 		}
-		r.meddle()
+		r.doManualAction()
 	}
 }
 
-// arrive opens some conversations at once, each through another node.
-func (r *rationing) arrive() {
+// openConversations opens some conversations at once, each through another node.
+func (r *capacityWorkload) openConversations() {
 	var arriving sync.WaitGroup
 	for at := range 1 + r.rng.IntN(3) {
 		r.opened++
-		c := fsm.OpenConversation{MintedID: rationedTalk(r.opened), Inbox: rationedInbox(r.rng.IntN(len(rationingRates))), Contact: "qp"}
-		arriving.Go(func() { r.send(at, "connector:test", c, string(c.MintedID)) })
+		c := fsm.OpenConversation{MintedID: capacityConversationID(r.opened), Inbox: capacityInboxID(r.rng.IntN(len(capacityRates))), Contact: "qp"}
+		arriving.Go(func() { r.proposeVia(at, "connector:test", c, string(c.MintedID)) })
 	}
 	arriving.Wait()
 }
 
-// limit draws one: often none, and else so low that it is reached.
-func (r *rationing) limit(of ...uint32) *uint32 {
+// randomLimit draws one: often none, and else so low that it is reached.
+func (r *capacityWorkload) randomLimit(of ...uint32) *uint32 {
 	if n := of[r.rng.IntN(len(of))]; n > 0 {
 		return &n
 	}
 	return nil
 }
 
-func (r *rationing) agent(i int) fsm.Command {
-	id := rationed(i)
+func (r *capacityWorkload) randomAgent(i int) fsm.Command {
+	id := capacityAgentID(i)
 	return fsm.PutAgent{ID: id, Name: string(id), SortKey: sortKey(string(id)), Collation: collation.Version,
-		Limits: &fsm.LimitSettings{Open: r.limit(0, 0, 4, 6, 9)}}
+		Limits: &fsm.LimitSettings{Open: r.randomLimit(0, 0, 4, 6, 9)}}
 }
 
-func (r *rationing) capacity(of ...uint32) *fsm.CapacitySettings {
-	c := &fsm.CapacitySettings{Open: r.limit(of...)}
-	if n := r.limit(of...); n != nil && r.rng.IntN(2) == 0 {
-		c.Agents = map[store.AgentID]uint32{rationed(1): *n}
+func (r *capacityWorkload) randomCapacity(of ...uint32) *fsm.CapacitySettings {
+	c := &fsm.CapacitySettings{Open: r.randomLimit(of...)}
+	if n := r.randomLimit(of...); n != nil && r.rng.IntN(2) == 0 {
+		c.Agents = map[store.AgentID]uint32{capacityAgentID(1): *n}
 	}
 	return c
 }
 
-func (r *rationing) team(i int) fsm.Command {
-	team := fsm.PutTeam{ID: rationedTeam(i), Name: "Rationed", Rate: &rationingRates[i], Capacity: r.capacity(0, 0, 3, 5),
+func (r *capacityWorkload) randomTeam(i int) fsm.Command {
+	team := fsm.PutTeam{ID: capacityTeamID(i), Name: "Rationed", Rate: &capacityRates[i], Capacity: r.randomCapacity(0, 0, 3, 5),
 		Rotation: &store.RotationSettings{DrainBurst: new(uint32), Strategy: []string{"round_robin", "least_open", "weighted"}[r.rng.IntN(3)]}}
-	for at := i; at < rationingAgents; at++ { // the second team lacks one
-		team.Members = append(team.Members, fsm.TeamMember{Agent: rationed(at), Weight: new(uint32(at + 1))})
+	for at := i; at < capacityAgents; at++ { // the second team lacks one
+		team.Members = append(team.Members, fsm.TeamMember{Agent: capacityAgentID(at), Weight: new(uint32(at + 1))})
 	}
 	return team
 }
 
-func (r *rationing) inbox(i int) fsm.Command {
-	return fsm.PutInbox{ID: rationedInbox(i), Name: "Rationed", Capacity: r.capacity(0, 0, 0, 4, 6),
-		Assignment: fsm.InboxAssignment{Mode: "rotation", Team: rationedTeam(i)}}
+func (r *capacityWorkload) randomInbox(i int) fsm.Command {
+	return fsm.PutInbox{ID: capacityInboxID(i), Name: "Rationed", Capacity: r.randomCapacity(0, 0, 0, 4, 6),
+		Assignment: fsm.InboxAssignment{Mode: "rotation", Team: capacityTeamID(i)}}
 }
 
-// meddle is what people do, who know neither limits nor rates.
-func (r *rationing) meddle() {
-	id, who := rationedTalk(max(1, r.opened-r.rng.IntN(14))), rationed(r.rng.IntN(rationingAgents))
+// doManualAction is what people do, who know neither limits nor rates.
+func (r *capacityWorkload) doManualAction() {
+	id, who := capacityConversationID(max(1, r.opened-r.rng.IntN(14))), capacityAgentID(r.rng.IntN(capacityAgents))
 	principal := principalOf(who)
 	switch r.rng.IntN(16) {
 	case 0, 1, 2, 3, 4, 5, 6:
-		r.ask(principal, fsm.CloseConversation{Conversation: id})
+		r.propose(principal, fsm.CloseConversation{Conversation: id})
 	case 7:
-		r.ask(principal, fsm.ClaimConversation{Conversation: id, Agent: who})
+		r.propose(principal, fsm.ClaimConversation{Conversation: id, Agent: who})
 	case 8:
-		r.ask(principal, fsm.RequeueConversation{Conversation: id})
+		r.propose(principal, fsm.RequeueConversation{Conversation: id})
 	case 9:
-		r.ask(principal, fsm.TransferConversation{Conversation: id, Team: rationedTeam(r.rng.IntN(len(rationingRates)))})
+		r.propose(principal, fsm.TransferConversation{Conversation: id, Team: capacityTeamID(r.rng.IntN(len(capacityRates)))})
 	case 10:
-		r.ask(principal, fsm.UnassignConversation{Conversation: id})
+		r.propose(principal, fsm.UnassignConversation{Conversation: id})
 	case 11, 12:
-		r.ask(principal, fsm.PutPresence{Agent: who, Status: []string{"available", "available", "away"}[r.rng.IntN(3)]})
+		r.propose(principal, fsm.PutPresence{Agent: who, Status: []string{"available", "available", "away"}[r.rng.IntN(3)]})
 	case 13:
-		r.ask("system:test", r.agent(r.rng.IntN(rationingAgents)))
+		r.propose("system:test", r.randomAgent(r.rng.IntN(capacityAgents)))
 	case 14:
-		r.ask("system:test", r.team(r.rng.IntN(len(rationingRates))))
+		r.propose("system:test", r.randomTeam(r.rng.IntN(len(capacityRates))))
 	default:
-		r.ask("system:test", r.inbox(r.rng.IntN(len(rationingRates))))
+		r.propose("system:test", r.randomInbox(r.rng.IntN(len(capacityRates))))
 	}
 }

@@ -11,49 +11,49 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// An upheaval is a client that changes everything that can be configured about
+// An settingsWorkload is a client that changes everything that can be configured about
 // two teams of its own, beside those that the model knows: people come and go,
 // are released and removed, hold leases, groups and inboxes change, turns are
 // given back. What it is told does not matter; what the log makes of it is
 // judged by rules that hold whatever the order was.
-type upheaval struct {
-	*storm
-	rng   *rand.Rand
-	calls int
+type settingsWorkload struct {
+	*simulation
+	rng      *rand.Rand
+	requests int
 }
 
-const upheavalAgents = 6
+const settingsAgents = 6
 
-func (u *upheaval) run(load context.Context) {
-	for _, c := range u.world() {
+func (u *settingsWorkload) run(load context.Context) {
+	for _, c := range u.setupCommands() {
 		u.send(c)
 	}
 	for ; load.Err() == nil; sleep(load, time.Duration(u.rng.IntN(400))*time.Millisecond) {
-		u.send(u.draw())
+		u.send(u.randomCommand())
 	}
 }
 
 // send asks once, at any node. Half of what is drawn is refused, and some of it
 // is never answered.
-func (u *upheaval) send(c fsm.Command) {
-	u.calls++
+func (u *settingsWorkload) send(c fsm.Command) {
+	u.requests++
 	attempt, cancel := context.WithTimeout(u.ctx, time.Second)
 	defer cancel()
-	_, _, _ = u.alive(u.rng).group.Propose(attempt, itemOf(c, fmt.Sprintf("upheaval-%d", u.calls)))
+	_, _, _ = u.randomLiveNode(u.rng).group.Propose(attempt, newItem(c, fmt.Sprintf("upheaval-%d", u.requests)))
 }
 
-func (u *upheaval) world() (list []fsm.Command) {
-	for i := range upheavalAgents {
-		list = append(list, u.put(i))
+func (u *settingsWorkload) setupCommands() (list []fsm.Command) {
+	for i := range settingsAgents {
+		list = append(list, u.putAgent(i))
 	}
-	return append(list, u.group(), u.team("h2"), u.team("h1"), u.inbox())
+	return append(list, u.randomGroup(), u.randomTeam("h2"), u.randomTeam("h1"), u.randomInbox())
 }
 
-func (u *upheaval) agent() store.AgentID {
-	return store.AgentID(fmt.Sprintf("h%d", u.rng.IntN(upheavalAgents)))
+func (u *settingsWorkload) randomAgentID() store.AgentID {
+	return store.AgentID(fmt.Sprintf("h%d", u.rng.IntN(settingsAgents)))
 }
 
-func (u *upheaval) put(i int) fsm.Command {
+func (u *settingsWorkload) putAgent(i int) fsm.Command {
 	id := store.AgentID(fmt.Sprintf("h%d", i))
 	c := fsm.PutAgent{ID: id, Name: string(id), SortKey: sortKey(string(id)), Collation: collation.Version}
 	if u.rng.IntN(2) == 0 {
@@ -62,9 +62,9 @@ func (u *upheaval) put(i int) fsm.Command {
 	return c
 }
 
-func (u *upheaval) group() fsm.Command {
+func (u *settingsWorkload) randomGroup() fsm.Command {
 	c := fsm.PutGroup{ID: "hg", Name: "Group"}
-	for i := range upheavalAgents {
+	for i := range settingsAgents {
 		if u.rng.IntN(2) == 0 {
 			c.Members = append(c.Members, fsm.ListedAgent{Agent: store.AgentID(fmt.Sprintf("h%d", i))})
 		}
@@ -72,71 +72,71 @@ func (u *upheaval) group() fsm.Command {
 	return c
 }
 
-// team puts one that goes on to the other, or to one agent, if nobody is there.
-func (u *upheaval) team(id store.TeamID) fsm.Command {
+// randomTeam puts one that goes on to the other, or to one agent, if nobody is there.
+func (u *settingsWorkload) randomTeam(id store.TeamID) fsm.Command {
 	one := func(words ...string) string { return words[u.rng.IntN(len(words))] }
 	dwell, soon := uint32(u.rng.IntN(3)), uint32(u.rng.IntN(20))
 	rotation := &store.RotationSettings{Strategy: one("round_robin", "least_open"), Order: one("name", "list", "least_recently_assigned"),
 		OnReturn: one("wait_turn", "next"), ExcludeTags: []string{"spam"}}
 	if id == "h1" && u.rng.IntN(2) == 0 {
 		rotation.Fallback = &store.FallbackSettings{To: "team", Team: "h2", AfterSeconds: &soon,
-			Then: &store.FallbackSettings{To: "agent", Agent: u.agent(), AfterSeconds: &soon}}
+			Then: &store.FallbackSettings{To: "agent", Agent: u.randomAgentID(), AfterSeconds: &soon}}
 	}
 	return fsm.PutTeam{ID: id, Name: "Team", Members: []fsm.TeamMember{{Group: "hg"}}, Rotation: rotation,
 		WhenAway: one("keep", "next_message", "at_once"), DwellSeconds: &dwell}
 }
 
-func (u *upheaval) inbox() fsm.Command {
+func (u *settingsWorkload) randomInbox() fsm.Command {
 	c := fsm.PutInbox{ID: "hi", Name: "Inbox", Assignment: fsm.InboxAssignment{Mode: "rotation",
 		Team: store.TeamID(fmt.Sprintf("h%d", 1+u.rng.IntN(2))), WhenOwnerAbsent: []string{"reassign", "keep", "wait"}[u.rng.IntN(3)], LastAssignee: u.rng.IntN(2) == 0}}
 	if u.rng.IntN(2) == 0 {
-		c.Access = []fsm.RosterEntry{{Group: "hg"}, {Agent: u.agent()}}
+		c.Access = []fsm.RosterEntry{{Group: "hg"}, {Agent: u.randomAgentID()}}
 	}
 	return c
 }
 
-func (u *upheaval) draw() fsm.Command {
+func (u *settingsWorkload) randomCommand() fsm.Command {
 	seconds := uint32(10 + u.rng.IntN(20))
 	ahead := func() string {
 		return time.Now().Add(time.Duration(1+u.rng.IntN(60)) * time.Second).UTC().Format(time.RFC3339)
 	}
 	switch u.rng.IntN(20) {
 	case 0:
-		return u.put(u.rng.IntN(upheavalAgents))
+		return u.putAgent(u.rng.IntN(settingsAgents))
 	case 1:
-		return u.group()
+		return u.randomGroup()
 	case 2:
-		return u.team(store.TeamID(fmt.Sprintf("h%d", 1+u.rng.IntN(2))))
+		return u.randomTeam(store.TeamID(fmt.Sprintf("h%d", 1+u.rng.IntN(2))))
 	case 3:
-		return u.inbox()
+		return u.randomInbox()
 	case 4:
-		return fsm.DeleteAgent{ID: u.agent(), Conversations: []string{"requeue", "keep"}[u.rng.IntN(2)]}
+		return fsm.DeleteAgent{ID: u.randomAgentID(), Conversations: []string{"requeue", "keep"}[u.rng.IntN(2)]}
 	case 5:
 		return fsm.DeleteTeam{ID: store.TeamID(fmt.Sprintf("h%d", 1+u.rng.IntN(2)))}
 	case 6:
-		return fsm.ReleaseAgent{Agent: u.agent(), To: "requeue", Until: ahead()}
+		return fsm.ReleaseAgent{Agent: u.randomAgentID(), To: "requeue", Until: ahead()}
 	case 7:
-		return fsm.PutPresence{Agent: u.agent(), Status: "away", From: ahead()}
+		return fsm.PutPresence{Agent: u.randomAgentID(), Status: "away", From: ahead()}
 	case 8, 9:
-		return fsm.PutPresence{Agent: u.agent(), Status: "available", LeaseSeconds: &seconds}
+		return fsm.PutPresence{Agent: u.randomAgentID(), Status: "available", LeaseSeconds: &seconds}
 	case 10:
-		return fsm.PutPresence{Agent: u.agent(), Status: []string{"available", "away", "in_break"}[u.rng.IntN(3)]}
+		return fsm.PutPresence{Agent: u.randomAgentID(), Status: []string{"available", "away", "in_break"}[u.rng.IntN(3)]}
 	case 11:
 		return fsm.RenewPresence{Agents: []store.AgentID{"h0", "h1", "h2"}}
 	case 12:
-		return fsm.PutContact{ID: "hp", Name: "Contact", Addresses: []string{"+1"}, Owner: u.agent()}
+		return fsm.PutContact{ID: "hp", Name: "Contact", Addresses: []string{"+1"}, Owner: u.randomAgentID()}
 	case 13:
 		return fsm.DeleteContactOwner{Contact: "hp"}
 	case 14:
-		return u.onNewest()
+		return u.randomConversationCommand()
 	default:
-		return u.message()
+		return u.randomMessage()
 	}
 }
 
-func (u *upheaval) message() fsm.Command {
-	c := fsm.ReceiveMessage{Inbox: "hi", ID: fmt.Sprint(u.calls), From: store.Sender{Address: fmt.Sprintf("+%d", 1+u.rng.IntN(9))},
-		MintedContact: store.ContactID(fmt.Sprintf("hc%d", u.calls)), MintedID: store.ConversationID(fmt.Sprintf("hm%d", u.calls))}
+func (u *settingsWorkload) randomMessage() fsm.Command {
+	c := fsm.ReceiveMessage{Inbox: "hi", ID: fmt.Sprint(u.requests), From: store.Sender{Address: fmt.Sprintf("+%d", 1+u.rng.IntN(9))},
+		MintedContact: store.ContactID(fmt.Sprintf("hc%d", u.requests)), MintedID: store.ConversationID(fmt.Sprintf("hm%d", u.requests))}
 	switch u.rng.IntN(5) {
 	case 0:
 		c.Tags = []string{"spam"}
@@ -146,9 +146,9 @@ func (u *upheaval) message() fsm.Command {
 	return c
 }
 
-// onNewest does something to one of the upheaval's own conversations.
-func (u *upheaval) onNewest() fsm.Command {
-	state := u.alive(u.rng).group.Latest()
+// randomConversationCommand does something to one of the upheaval's own conversations.
+func (u *settingsWorkload) randomConversationCommand() fsm.Command {
+	state := u.randomLiveNode(u.rng).group.Latest()
 	inbox, _ := state.Inboxes.ByID("hi")
 	for c := range state.Conversations.Back(store.ConversationHandle(1) << 62) {
 		if c.Inbox != inbox.Handle || u.rng.IntN(3) == 0 {
@@ -166,12 +166,12 @@ func (u *upheaval) onNewest() fsm.Command {
 			}
 		}
 	}
-	return u.message()
+	return u.randomMessage()
 }
 
-// judgeDepartures: nobody who was removed is given anything, every chore has
+// checkAgentRemovals: nobody who was removed is given anything, every chore has
 // ended, and nothing waits where nobody serves.
-func judgeDepartures(s *store.State) (removals, sentOn int, wrong []string) {
+func checkAgentRemovals(s *store.State) (removals, rerouted int, violations []string) {
 	removed := map[store.AgentHandle]bool{}
 	for rec := range s.Records.From(store.RecordID{}) {
 		switch rec.Event {
@@ -184,23 +184,23 @@ func judgeDepartures(s *store.State) (removals, sentOn int, wrong []string) {
 		switch d := rec.Decision; {
 		case d == nil:
 		case removed[d.Assignee]:
-			wrong = append(wrong, fmt.Sprintf("record %s: %s gives to an agent who was removed", rec.ID, d.Kind))
+			violations = append(violations, fmt.Sprintf("record %s: %s gives to an agent who was removed", rec.ID, d.Kind))
 		case d.Trigger == store.AgentRemoved || d.Trigger == store.AgentReleased || d.Trigger == store.TeamRemoved:
-			sentOn++
+			rerouted++
 		}
 	}
 	for agent := range removed {
 		for team := range s.Members.TeamsOf(agent) {
-			wrong = append(wrong, fmt.Sprintf("agent %d was removed and is in team %d", agent, team))
+			violations = append(violations, fmt.Sprintf("agent %d was removed and is in team %d", agent, team))
 		}
 	}
 	if n := s.Chores.Len(); n > 0 {
-		wrong = append(wrong, fmt.Sprintf("%d chores have not ended", n))
+		violations = append(violations, fmt.Sprintf("%d chores have not ended", n))
 	}
 	for q := range s.Queues.All() {
 		if team, _ := s.Teams.Get(q.Team); team.Removed {
-			wrong = append(wrong, fmt.Sprintf("%d conversations wait in team %s, which was removed", q.Waiting, team.ID))
+			violations = append(violations, fmt.Sprintf("%d conversations wait in team %s, which was removed", q.Waiting, team.ID))
 		}
 	}
-	return removals, sentOn, wrong
+	return removals, rerouted, violations
 }

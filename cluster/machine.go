@@ -14,81 +14,81 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// A machine applies the Raft log to the state and provides views of it. It is the only bridge
+// A stateMachine applies the Raft log to the state and provides views of it. It is the only bridge
 // between Raft and package fsm.
 //
 // It implements raft.BatchingFSM because a plain raft.FSM cannot snapshot an idle log after a
 // configuration change.
-type machine struct {
-	logger  hclog.Logger
-	fatal   func(error)           // called when the node must stop; returns
-	adopt   func(id string) error // called with the cluster id found in the log
-	observe func(*raft.Log)       // called with each applied command, in order; may be nil
+type stateMachine struct {
+	logger         hclog.Logger
+	fatal          func(error)           // called when the node must stop; returns
+	adoptClusterID func(id string) error // called with the cluster id found in the log
+	observe        func(*raft.Log)       // called with each applied command, in order; may be nil
 
-	// settled receives an entry's outcomes before readers can see its effects.
-	settled func([]fsm.Item, []store.Outcome)
+	// onOutcomes receives an entry's outcomes before readers can see its effects.
+	onOutcomes func([]fsm.Item, []store.Outcome)
 
-	mu     sync.Mutex // held while applying, cloning or restoring
-	state  *store.State
-	tip    atomic.Pointer[tip] // lock-free: every request reads it and must not wait for an apply
-	trail  trail
-	faults faults
+	mu         sync.Mutex // held while applying, cloning or restoring
+	state      *store.State
+	tip        atomic.Pointer[lastAppliedEntry] // lock-free: every request reads it and must not wait for an apply
+	logSamples logSampler
+	errs       machineErrors
 
-	views   views
-	applied progress
-	load    tally
+	views   stateViews
+	applied appliedIndex
+	load    logVolumeCounter
 
-	// marked holds the state at the newest checkpoint until it is hashed.
-	marked chan *store.State
+	// checkpointState holds the state at the newest checkpoint until it is hashed.
+	checkpointState chan *store.State
 }
 
-// faults records a machine's errors.
-type faults struct {
+// machineErrors records a machine's errors.
+type machineErrors struct {
 	apply   error // once set, no further entry is applied
 	restore error // the last error from restoring a snapshot
 }
 
-// A tip describes the newest applied entry.
-type tip struct {
+// A lastAppliedEntry describes the newest applied entry.
+type lastAppliedEntry struct {
 	index, term uint64 // 0 if the entry came from a snapshot
 	commands    int
 	nowMs       int64         // the cluster's time
 	at          time.Duration // when it was applied, relative to started
 }
 
-// started is the origin of monotonic readings in this process.
-var started = time.Now()
+// processStart is the origin of monotonic readings in this process.
+var processStart = time.Now()
 
-func newMachine(logger hclog.Logger, fatal func(error), adopt func(string) error) *machine {
-	m := &machine{logger: logger, fatal: fatal, adopt: adopt, state: store.NewState(), marked: make(chan *store.State, 1)}
-	m.tip.Store(&tip{})
-	m.views.begin(nil)
+func newStateMachine(logger hclog.Logger, fatal func(error), adopt func(string) error) *stateMachine {
+	m := &stateMachine{logger: logger, fatal: fatal, adoptClusterID: adopt, state: store.NewState(), checkpointState: make(chan *store.State, 1)}
+	m.tip.Store(&lastAppliedEntry{})
+	m.views.reset(nil)
 	m.applied.changed = make(chan struct{})
-	m.applied.semantics.Store(m.state.Semantics)
+	m.applied.featureLevel.Store(m.state.Semantics)
 	return m
 }
 
 // Apply implements raft.FSM; Raft calls ApplyBatch instead.
-func (m *machine) Apply(entry *raft.Log) any { return m.ApplyBatch([]*raft.Log{entry})[0] }
+func (m *stateMachine) Apply(entry *raft.Log) any { return m.ApplyBatch([]*raft.Log{entry})[0] }
 
 // ApplyBatch implements raft.BatchingFSM. The response to each command is its []fsm.Outcome, or
 // an error after a fatal failure.
-func (m *machine) ApplyBatch(logs []*raft.Log) []any {
-	answers := make([]any, len(logs))
-	var load logLoad
+func (m *stateMachine) ApplyBatch(logs []*raft.Log) []any {
+	responses := make([]any, len(logs))
+	var load logVolume
 	for i, entry := range logs {
 		if entry.Type == raft.LogConfiguration {
-			m.applied.configure(entry.Index)
+			m.applied.setConfigurationIndex(entry.Index)
 		}
 		if entry.Type == raft.LogCommand {
 			outcomes, err := m.applyOne(entry)
 			if err != nil {
 				for ; i < len(logs); i++ {
-					answers[i] = err
+					responses[i] = err
 				}
 				break
 			}
-			answers[i] = outcomes
+			responses[i] = outcomes
 			load.commands += uint64(len(outcomes))
 		}
 		load.entries++
@@ -98,22 +98,22 @@ func (m *machine) ApplyBatch(logs []*raft.Log) []any {
 		}
 	}
 	m.load.add(load)
-	return answers
+	return responses
 }
 
 // applyOne applies an entry. After one entry fails it rejects all later ones, because skipping
 // an entry would make this node diverge. Recovery needs a newer binary or a replacement node.
-func (m *machine) applyOne(entry *raft.Log) (outcomes []store.Outcome, err error) {
+func (m *stateMachine) applyOne(entry *raft.Log) (outcomes []store.Outcome, err error) {
 	decoded, err := fsm.DecodeEntry(entry.Data)
 	founded := ""
 	if err == nil {
-		outcomes, founded, err = m.change(entry, decoded)
+		outcomes, founded, err = m.applyToState(entry, decoded)
 	}
 	if err == nil && founded != "" {
-		err = m.adopt(founded)
+		err = m.adoptClusterID(founded)
 	}
 	if err != nil {
-		return nil, m.giveUp(fmt.Errorf("apply entry %d of term %d: %w", entry.Index, entry.Term, err))
+		return nil, m.failFatally(fmt.Errorf("apply entry %d of term %d: %w", entry.Index, entry.Term, err))
 	}
 	if m.observe != nil {
 		m.observe(entry)
@@ -121,26 +121,26 @@ func (m *machine) applyOne(entry *raft.Log) (outcomes []store.Outcome, err error
 	return outcomes, nil
 }
 
-// change applies an entry to the state. founded is the cluster id if this entry sets it.
-func (m *machine) change(entry *raft.Log, decoded fsm.Entry) (outcomes []store.Outcome, founded string, err error) {
+// applyToState applies an entry to the state. founded is the cluster id if this entry sets it.
+func (m *stateMachine) applyToState(entry *raft.Log, decoded fsm.Entry) (outcomes []store.Outcome, founded string, err error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	if m.faults.apply != nil {
-		return nil, "", m.faults.apply
+	if m.errs.apply != nil {
+		return nil, "", m.errs.apply
 	}
-	leaveToBorrowers(m)
+	detachFromBorrowers(m)
 	known := m.state.ClusterID != ""
 	if outcomes, err = fsm.Apply(m.state, entry.Index, decoded); err != nil {
 		return nil, "", err
 	}
-	if m.settled != nil {
-		m.settled(decoded.Items, outcomes)
+	if m.onOutcomes != nil {
+		m.onOutcomes(decoded.Items, outcomes)
 	}
-	m.tip.Store(&tip{entry.Index, entry.Term, len(outcomes), m.state.NowMs, time.Since(started)})
-	m.trail.add(entry.Index, m.state.NowMs, len(entry.Data))
-	m.applied.semantics.Store(m.state.Semantics)
+	m.tip.Store(&lastAppliedEntry{entry.Index, entry.Term, len(outcomes), m.state.NowMs, time.Since(processStart)})
+	m.logSamples.add(entry.Index, m.state.NowMs, len(entry.Data))
+	m.applied.featureLevel.Store(m.state.Semantics)
 	if m.state.Checkpoint.Index == entry.Index {
-		setAside(m.marked, m.state.Clone())
+		queueForHashing(m.checkpointState, m.state.Clone())
 	}
 	if !known {
 		founded = m.state.ClusterID
@@ -148,14 +148,14 @@ func (m *machine) change(entry *raft.Log, decoded fsm.Entry) (outcomes []store.O
 	return outcomes, founded, nil
 }
 
-// giveUp records and reports the first fatal error, and returns it.
-func (m *machine) giveUp(reason error) error {
+// failFatally records and reports the first fatal error, and returns it.
+func (m *stateMachine) failFatally(reason error) error {
 	m.mu.Lock()
-	first := m.faults.apply == nil
+	first := m.errs.apply == nil
 	if first {
-		m.faults.apply = reason
+		m.errs.apply = reason
 	}
-	reason = m.faults.apply
+	reason = m.errs.apply
 	m.mu.Unlock()
 	if first {
 		m.fatal(reason)
@@ -163,39 +163,39 @@ func (m *machine) giveUp(reason error) error {
 	return reason
 }
 
-// newest returns the newest applied entry. Index 0 means that it came from a snapshot and its
+// lastApplied returns the newest applied entry. Index 0 means that it came from a snapshot and its
 // term is unknown.
-func (m *machine) newest() (index, term uint64) {
+func (m *stateMachine) lastApplied() (index, term uint64) {
 	t := m.tip.Load()
 	return t.index, t.term
 }
 
 // nowMs estimates the cluster time from the newest entry and monotonic time. It avoids the wall
 // clock, which may be wrong.
-func (m *machine) nowMs() int64 {
+func (m *stateMachine) nowMs() int64 {
 	t := m.tip.Load()
-	return t.nowMs + (time.Since(started) - t.at).Milliseconds()
+	return t.nowMs + (time.Since(processStart) - t.at).Milliseconds()
 }
 
-// nextDue returns when the state's next timer is due; see fsm.NextDue.
-func (m *machine) nextDue() (ms int64, ok bool) {
+// nextTimerDue returns when the state's next timer is due; see fsm.NextDue.
+func (m *stateMachine) nextTimerDue() (ms int64, ok bool) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	return m.state.NextDue()
 }
 
-// progress tracks the applied index and lets callers wait for it.
-type progress struct {
+// appliedIndex tracks the applied index and lets callers wait for it.
+type appliedIndex struct {
 	mu      sync.Mutex
 	index   uint64
 	changed chan struct{} // closed at the next advance
 
 	configured uint64 // index of the newest Raft configuration
 
-	semantics atomic.Uint32 // current feature level
+	featureLevel atomic.Uint32 // current feature level
 }
 
-func (p *progress) now() uint64 {
+func (p *appliedIndex) current() uint64 {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return p.index
@@ -203,7 +203,7 @@ func (p *progress) now() uint64 {
 
 // advance raises the applied index and never lowers it. If a restored snapshot is older, readers
 // wait.
-func (p *progress) advance(index uint64) {
+func (p *appliedIndex) advance(index uint64) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if index > p.index {
@@ -213,15 +213,15 @@ func (p *progress) advance(index uint64) {
 	p.changed = make(chan struct{})
 }
 
-// next returns a channel that is closed at the next advance.
-func (p *progress) next() <-chan struct{} {
+// nextAdvance returns a channel that is closed at the next advance.
+func (p *appliedIndex) nextAdvance() <-chan struct{} {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return p.changed
 }
 
 // wait returns when index has been applied here, or ctx has ended.
-func (p *progress) wait(ctx context.Context, index uint64) error {
+func (p *appliedIndex) wait(ctx context.Context, index uint64) error {
 	for {
 		p.mu.Lock()
 		reached, changed := p.index >= index, p.changed

@@ -15,17 +15,17 @@ type Mark struct {
 	Trace   string `cbor:"2,keyasint,omitempty"` // the traceparent, or ""
 }
 
-type markKey struct{}
+type traceContextKey struct{}
 
 // WithMark attaches m to a request's context.
 func WithMark(ctx context.Context, m Mark) context.Context {
-	return context.WithValue(ctx, markKey{}, m)
+	return context.WithValue(ctx, traceContextKey{}, m)
 }
 
-// A sender is the origin of a proposal.
-type sender struct {
-	from string // the client
-	mark Mark
+// A proposalOrigin is the origin of a proposal.
+type proposalOrigin struct {
+	from  string // the client
+	trace Mark
 }
 
 // Size limits of a mark in a frame.
@@ -34,23 +34,23 @@ const (
 	maxTraceBytes   = 55
 )
 
-func (m Mark) bounded() Mark {
+func (m Mark) truncated() Mark {
 	return Mark{m.Request[:min(len(m.Request), maxRequestBytes)], m.Trace[:min(len(m.Trace), maxTraceBytes)]}
 }
 
-func senderOf(ctx context.Context) sender {
-	mark, _ := ctx.Value(markKey{}).(Mark)
-	return sender{clientOf(ctx), mark.bounded()}
+func originOf(ctx context.Context) proposalOrigin {
+	mark, _ := ctx.Value(traceContextKey{}).(Mark)
+	return proposalOrigin{clientOf(ctx), mark.truncated()}
 }
 
-// marks returns the mark of each item, or nil if no item has one.
-func (b batch) marks() []Mark {
+// requestTraces returns the mark of each item, or nil if no item has one.
+func (b batch) requestTraces() []Mark {
 	var list []Mark
 	marked := false
 	for _, p := range b {
 		if p.item != nil {
-			list = append(list, p.mark)
-			marked = marked || p.mark != Mark{}
+			list = append(list, p.trace)
+			marked = marked || p.trace != Mark{}
 		}
 	}
 	if !marked {
@@ -59,23 +59,23 @@ func (b batch) marks() []Mark {
 	return list
 }
 
-// causes maps recent commands to their requests, so that follow-up work such as a rule's webhook
+// commandTraces maps recent commands to their requests, so that follow-up work such as a rule's webhook
 // can be traced to its cause. Only the leader has this data, and only for its own term.
-type causes struct {
+type commandTraces struct {
 	mu      sync.Mutex
 	awaited map[string]Mark // by idempotency key, until the item is applied
-	recent  [recentCauses]struct {
+	recent  [recentTraceCount]struct {
 		seq  uint64
 		mark Mark
 	}
 }
 
-// recentCauses is how many commands are remembered.
-const recentCauses = 4096
+// recentTraceCount is how many commands are remembered.
+const recentTraceCount = 4096
 
-// await records the marks of items that are about to be appended. Call forget afterwards,
+// trackPending records the marks of items that are about to be appended. Call forget afterwards,
 // whatever the outcome.
-func (c *causes) await(items []fsm.Item, marks []Mark) (forget func()) {
+func (c *commandTraces) trackPending(items []fsm.Item, marks []Mark) (forget func()) {
 	if len(marks) != len(items) {
 		return func() {}
 	}
@@ -96,8 +96,8 @@ func (c *causes) await(items []fsm.Item, marks []Mark) (forget func()) {
 	}
 }
 
-// applied is called for each entry before readers can see its effects.
-func (c *causes) applied(items []fsm.Item, outcomes []store.Outcome) {
+// recordApplied is called for each entry before readers can see its effects.
+func (c *commandTraces) recordApplied(items []fsm.Item, outcomes []store.Outcome) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if len(c.awaited) == 0 {
@@ -105,7 +105,7 @@ func (c *causes) applied(items []fsm.Item, outcomes []store.Outcome) {
 	}
 	for i, it := range items {
 		if mark, ok := c.awaited[string(it.Key)]; ok {
-			at := &c.recent[outcomes[i].Seq%recentCauses]
+			at := &c.recent[outcomes[i].Seq%recentTraceCount]
 			at.seq, at.mark = outcomes[i].Seq, mark
 		}
 	}
@@ -114,10 +114,10 @@ func (c *causes) applied(items []fsm.Item, outcomes []store.Outcome) {
 // MarkOf returns the mark of command seq if it is recent and this node was the leader then. It
 // is safe for concurrent use.
 func MarkOf(g *Group, seq uint64) Mark {
-	c := &g.replica.causes
+	c := &g.replica.traces
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if at := c.recent[seq%recentCauses]; at.seq == seq {
+	if at := c.recent[seq%recentTraceCount]; at.seq == seq {
 		return at.mark
 	}
 	return Mark{}

@@ -11,12 +11,12 @@ import (
 // Group metrics go to the process-wide go-metrics sink, like Raft's. Without a sink they are
 // discarded. Durations are in seconds.
 
-// measureWait records how long the first proposal of a batch was queued.
-func measureWait(since time.Time) {
+// recordQueueWait records how long the first proposal of a batch was queued.
+func recordQueueWait(since time.Time) {
 	metrics.AddSample([]string{"rondo", "batch", "wait_seconds"}, float32(time.Since(since).Seconds()))
 }
 
-func measureSnapshot(took time.Duration) {
+func recordSnapshotDuration(took time.Duration) {
 	metrics.AddSample([]string{"rondo", "snapshot", "duration_seconds"}, float32(took.Seconds()))
 }
 
@@ -24,7 +24,9 @@ func countLeaderChange() { metrics.IncrCounter([]string{"rondo", "leader", "chan
 
 // Queued returns the number of requests queued on this node for the leader. It is safe for
 // concurrent use.
-func Queued(g *Group) int { return len(g.proposer.batcher.queue) + len(g.proposer.batcher.first) }
+func Queued(g *Group) int {
+	return len(g.proposer.batcher.queue) + len(g.proposer.batcher.operatorQueue)
+}
 
 // A StoredSnapshot is the newest snapshot on this node's disk.
 type StoredSnapshot struct {
@@ -36,7 +38,7 @@ type StoredSnapshot struct {
 // NewestSnapshot returns the newest snapshot on this node's disk, or false if there is none or
 // listing fails. It is safe for concurrent use.
 func NewestSnapshot(g *Group) (StoredSnapshot, bool) {
-	list, err := g.keeper.disk.Snapshots().List()
+	list, err := g.snapshotter.disk.Snapshots().List()
 	if err != nil || len(list) == 0 {
 		return StoredSnapshot{}, false
 	}

@@ -87,7 +87,7 @@ func (r *Refusal) Error() string { return r.detail }
 // Code returns the error code.
 func (r *Refusal) Code() string { return r.code }
 
-func refusal(code, format string, args ...any) *Refusal {
+func newMembershipError(code, format string, args ...any) *Refusal {
 	return &Refusal{code, fmt.Sprintf(format, args...)}
 }
 
@@ -98,17 +98,17 @@ func refusal(code, format string, args ...any) *Refusal {
 type Members struct {
 	self         string
 	memberClient *memberClient
-	pilot        *autopilot
-	standing     *standing
-	where        *nodeAddresses
-	regions      *regionWatch
+	autopilot    *autopilot
+	status       *membershipStatus
+	addresses    *nodeAddresses
+	regions      *preferredRegionMonitor
 }
 
 // Add adds the node at a cluster address as a non-voter, which is promoted once it is stable
 // (MembershipPolicy). If id is set, the node must have that id. Add also updates the address of
 // a member that has moved.
 func (m *Members) Add(ctx context.Context, id, address string) (string, error) {
-	done, err := m.memberClient.ask(ctx, memberRequest{Act: actAdd, ID: id, Address: address})
+	done, err := m.memberClient.sendToLeader(ctx, memberRequest{Action: actionAdd, ID: id, Address: address})
 	return done.ID, err
 }
 
@@ -116,7 +116,7 @@ func (m *Members) Add(ctx context.Context, id, address string) (string, error) {
 // transfers leadership first. Remove is rejected if too few healthy voters would remain. It is
 // idempotent.
 func (m *Members) Remove(ctx context.Context, id string) error {
-	_, err := m.memberClient.ask(ctx, memberRequest{Act: actRemove, ID: id})
+	_, err := m.memberClient.sendToLeader(ctx, memberRequest{Action: actionRemove, ID: id})
 	return err
 }
 
@@ -132,7 +132,7 @@ func (m *Members) Leave(ctx context.Context) error {
 // Transfer transfers leadership to the node to, or to the best voter if to is "". It returns the
 // new leader.
 func (m *Members) Transfer(ctx context.Context, to string) (string, error) {
-	done, err := m.memberClient.ask(ctx, memberRequest{Act: actTransfer, ID: to})
+	done, err := m.memberClient.sendToLeader(ctx, memberRequest{Action: actionTransfer, ID: to})
 	return done.ID, err
 }
 
@@ -141,71 +141,73 @@ func (m *Members) Transfer(ctx context.Context, to string) (string, error) {
 func (m *Members) FinishUpgrade(ctx context.Context) error {
 	u := m.memberClient.members.upgrade
 	if s := u.status(u.replica.machine.Latest()); s.Behind != "" {
-		return refusal(CodeUpgradeUnfinished, "%s", s.Behind) // an older leader does not know about the upgrade
+		return newMembershipError(CodeUpgradeUnfinished, "%s", s.Behind) // an older leader does not know about the upgrade
 	}
-	_, err := m.memberClient.ask(ctx, memberRequest{Act: actFinish})
+	_, err := m.memberClient.sendToLeader(ctx, memberRequest{Action: actionFinishUpgrade})
 	return err
 }
 
 // AcceptTime advances cluster time to the nodes' clocks after a leap that was held back; see
 // Upkeep.MaxLeap. It is idempotent.
 func (m *Members) AcceptTime(ctx context.Context) error {
-	_, err := m.memberClient.ask(ctx, memberRequest{Act: actAcceptTime})
+	_, err := m.memberClient.sendToLeader(ctx, memberRequest{Action: actionAcceptTime})
 	return err
 }
 
 // Standing returns a *Refusal with instructions if this node is no longer a member, and
 // otherwise nil.
-func (m *Members) Standing() error { return m.standing.reason() }
+func (m *Members) Standing() error { return m.status.removalError() }
 
-// out is Standing as a request error, with an outcome.
-func (m *Members) out() error {
+// notMemberError is Standing as a request error, with an outcome.
+func (m *Members) notMemberError() error {
 	if err := m.Standing(); err != nil {
-		return rejected(CodeNotMember, err)
+		return newRejectedError(CodeNotMember, err)
 	}
 	return nil
 }
 
-// suggest sets the source of candidate nodes.
-func (m *Members) suggest(heard func() []suggestion) { m.where.rumours.heard.Store(&heard) }
-
-// A suggestion is an unverified node id and address.
-type suggestion struct{ id, address string }
-
-// rumours provides gossip's suggestions. It is empty until gossip has started.
-type rumours struct {
-	heard atomic.Pointer[func() []suggestion]
-	peers atomic.Pointer[gossip.Gossip]
+// setHintSource sets the source of candidate nodes.
+func (m *Members) setHintSource(heard func() []nodeHint) {
+	m.addresses.gossipHints.source.Store(&heard)
 }
 
-// gossiped returns what the other nodes in gossip publish about themselves.
-func (r *rumours) gossiped() []gossip.Meta {
+// A nodeHint is an unverified node id and address.
+type nodeHint struct{ id, address string }
+
+// gossipHints provides gossip's suggestions. It is empty until gossip has started.
+type gossipHints struct {
+	source atomic.Pointer[func() []nodeHint]
+	peers  atomic.Pointer[gossip.Gossip]
+}
+
+// peerMetadata returns what the other nodes in gossip publish about themselves.
+func (r *gossipHints) peerMetadata() []gossip.Meta {
 	if g := r.peers.Load(); g != nil {
 		return g.Peers()
 	}
 	return nil
 }
 
-func (r *rumours) list() []suggestion {
-	if heard := r.heard.Load(); heard != nil {
+func (r *gossipHints) list() []nodeHint {
+	if heard := r.source.Load(); heard != nil {
 		return (*heard)()
 	}
 	return nil
 }
 
 // openMembers wires up the membership components, which run with the group.
-func openMembers(o GroupOptions, g *Group, peers *peerClient, leaderState *leaderState, leader *leaderWatch) *Members {
-	o.where.replica.Store(g.replica)
+func openMembers(o GroupOptions, g *Group, peers *peerClient, leaderState *leaderState, leader *leaderChangeNotifier) *Members {
+	o.addresses.replica.Store(g.replica)
 	policy := o.Members.Policy.withDefaults()
-	standing := &standing{self: o.Self.ID, replica: g.replica, peers: peers, leaderState: leaderState, options: o.Members, where: o.where, copies: o.copies, logger: o.Logger}
-	changes := &membership{
-		replica: g.replica, disk: o.Disk, peers: peers, leaderState: leaderState, proposer: g.proposer, handover: g.handover, upgrade: g.upgrade,
-		logger: o.Logger, turn: make(chan struct{}, 1),
-		book: &book{replica: g.replica, peers: peers, overview: g.overview, policy: policy},
+	standing := &membershipStatus{self: o.Self.ID, replica: g.replica, peers: peers, leaderState: leaderState, options: o.Members, addresses: o.addresses, clones: o.clones, logger: o.Logger}
+	changes := &membershipChanger{
+		replica: g.replica, disk: o.Disk, peers: peers, leaderState: leaderState, proposer: g.proposer, transfer: g.transfer, upgrade: g.upgrade,
+		logger: o.Logger, lock: make(chan struct{}, 1),
+		health: &healthTracker{replica: g.replica, peers: peers, overview: g.overview, policy: policy},
 	}
-	pilot := &autopilot{members: changes, policy: policy, rumours: &o.where.rumours, logger: o.Logger, told: map[string]string{}}
-	memberClient := &memberClient{replica: g.replica, peers: peers, leader: leader, standing: standing, members: changes}
-	g.overview.notes.checks = append(g.overview.notes.checks, pilot.votesGiven)
-	regions := &regionWatch{members: changes, leader: leader}
-	return &Members{self: string(o.Self.ID), memberClient: memberClient, pilot: pilot, standing: standing, where: o.where, regions: regions}
+	pilot := &autopilot{members: changes, policy: policy, gossipHints: &o.addresses.gossipHints, logger: o.Logger, loggedRejections: map[string]string{}}
+	memberClient := &memberClient{replica: g.replica, peers: peers, leader: leader, status: standing, members: changes}
+	g.overview.sources.checks = append(g.overview.sources.checks, pilot.pendingPromotionCheck)
+	regions := &preferredRegionMonitor{members: changes, leader: leader}
+	return &Members{self: string(o.Self.ID), memberClient: memberClient, autopilot: pilot, status: standing, addresses: o.addresses, regions: regions}
 }

@@ -7,21 +7,21 @@ import (
 	"time"
 )
 
-// TestBookCountsWhatItLookedAt: a node is silent since it was first asked in vain. A
+// TestHealthTrackerCountsSilenceFromFirstPoll: a node is silent since it was first asked in vain. A
 // leader that stood still for a weekend must not remove who is a moment later than it.
-func TestBookCountsWhatItLookedAt(t *testing.T) {
+func TestHealthTrackerCountsSilenceFromFirstPoll(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		ctx, cancel := context.WithTimeout(t.Context(), time.Hour)
 		defer cancel()
-		w := newWorld(t, 3, 204)
+		w := newTestCluster(t, 3, 204)
 		defer w.close()
-		w.settle(ctx)
+		w.healAndConverge(ctx)
 		leader := w.awaitLeader(ctx)
-		gone := w.others(leader)[0]
-		own := leader.group().Members.pilot.members.book
-		book := &book{replica: own.replica, peers: own.peers, overview: own.overview, policy: own.policy}
+		gone := w.nodesExcept(leader)[0]
+		own := leader.group().Members.autopilot.members.health
+		book := &healthTracker{replica: own.replica, peers: own.peers, overview: own.overview, policy: own.policy}
 		silence := func() time.Duration {
-			for _, s := range book.survey(ctx) {
+			for _, s := range book.pollServers(ctx) {
 				if s.id == gone.name {
 					return s.silentFor
 				}
@@ -31,11 +31,11 @@ func TestBookCountsWhatItLookedAt(t *testing.T) {
 		}
 		silence()
 		w.stop(gone)
-		sleep(ctx, surveyGap/2)
-		if got := silence(); got < surveyGap/2 {
-			t.Errorf("it was silent for %s, want %s at least", got, surveyGap/2)
+		sleep(ctx, maxPollGap/2)
+		if got := silence(); got < maxPollGap/2 {
+			t.Errorf("it was silent for %s, want %s at least", got, maxPollGap/2)
 		}
-		sleep(ctx, 2*surveyGap)
+		sleep(ctx, 2*maxPollGap)
 		if got := silence(); got > time.Second {
 			t.Errorf("it was silent for %s, and nobody had asked it", got)
 		}

@@ -10,24 +10,24 @@ import (
 // conditional on a configuration index, and its removal of dead servers bypasses our safety
 // checks.
 
-// A server is a server of Raft's configuration as its leader sees it.
-type server struct {
+// A serverStatus is a server of Raft's configuration as its leader sees it.
+type serverStatus struct {
 	id, address string
 	voter       bool
-	healthy     bool          // reachable, in contact with the leader, and not far behind
-	healthyFor  time.Duration // without interruption
-	silentFor   time.Duration // since its last response
-	applied     uint64        // at its last response; 0: no response in this term
-	behind      uint64        // replication lag in entries at that time
-	pace        Pace          // at its last response
+	healthy     bool              // reachable, in contact with the leader, and not far behind
+	healthyFor  time.Duration     // without interruption
+	silentFor   time.Duration     // since its last response
+	applied     uint64            // at its last response; 0: no response in this term
+	behind      uint64            // replication lag in entries at that time
+	replication ReplicationStatus // at its last response
 
 	placement
 }
 
-// census counts voters.
-type census struct{ voters, healthy int }
+// voterCounts counts voters.
+type voterCounts struct{ voters, healthy int }
 
-func count(servers []server) (c census) {
+func countVoters(servers []serverStatus) (c voterCounts) {
 	for _, s := range servers {
 		if s.voter {
 			c.voters++
@@ -39,31 +39,31 @@ func count(servers []server) (c census) {
 	return c
 }
 
-func quorum(voters int) int { return voters/2 + 1 }
+func quorumSize(voters int) int { return voters/2 + 1 }
 
-// mayRemove returns why a server must not be removed, or nil. A quorum of the remaining voters
+// checkRemoval returns why a server must not be removed, or nil. A quorum of the remaining voters
 // must be healthy, or the cluster could no longer commit.
-func mayRemove(servers []server, id string) *Refusal {
-	at := slices.IndexFunc(servers, func(s server) bool { return s.id == id })
+func checkRemoval(servers []serverStatus, id string) *Refusal {
+	at := slices.IndexFunc(servers, func(s serverStatus) bool { return s.id == id })
 	switch {
 	case at < 0:
-		return refusal(CodeUnknownNode, "there is no node %q in the cluster", id)
+		return newMembershipError(CodeUnknownNode, "there is no node %q in the cluster", id)
 	case !servers[at].voter:
 		return nil
 	}
-	left := count(slices.Concat(servers[:at], servers[at+1:]))
+	left := countVoters(slices.Concat(servers[:at], servers[at+1:]))
 	switch {
 	case left.voters == 0:
-		return refusal(CodeLastVoter, "%s is the only voter and cannot be removed. Add another node and wait until it is a voter, or shut down the cluster", id)
-	case left.healthy < quorum(left.voters):
-		return refusal(CodeNoQuorum, "without %s only %d of %d voters would be healthy, and a quorum needs %d. Restore the other nodes, or remove the dead ones first",
-			id, left.healthy, left.voters, quorum(left.voters))
+		return newMembershipError(CodeLastVoter, "%s is the only voter and cannot be removed. Add another node and wait until it is a voter, or shut down the cluster", id)
+	case left.healthy < quorumSize(left.voters):
+		return newMembershipError(CodeNoQuorum, "without %s only %d of %d voters would be healthy, and a quorum needs %d. Restore the other nodes, or remove the dead ones first",
+			id, left.healthy, left.voters, quorumSize(left.voters))
 	}
 	return nil
 }
 
-// readyForVote returns the non-voters that are eligible for promotion.
-func readyForVote(servers []server, p MembershipPolicy) (ready []server) {
+// promotableServers returns the non-voters that are eligible for promotion.
+func promotableServers(servers []serverStatus, p MembershipPolicy) (ready []serverStatus) {
 	for _, s := range servers {
 		if !s.voter && !s.readReplica && s.announced && s.healthy && s.healthyFor >= p.StableFor {
 			ready = append(ready, s)
@@ -72,41 +72,41 @@ func readyForVote(servers []server, p MembershipPolicy) (ready []server) {
 	return ready
 }
 
-// nextVoter returns the non-voter to promote next. The number of voters, not counting read
+// nextToPromote returns the non-voter to promote next. The number of voters, not counting read
 // replicas, stays odd and at most MaxVoters. Nodes in locations with the fewest voters come
 // first, then the longest stable.
-func nextVoter(servers []server, p MembershipPolicy) (server, bool) {
-	now, ready := count(servers), readyForVote(servers, p)
-	s, regions := spreadOf(servers, ready)
+func nextToPromote(servers []serverStatus, p MembershipPolicy) (serverStatus, bool) {
+	now, ready := countVoters(servers), promotableServers(servers, p)
+	s, regions := distributionOf(servers, ready)
 	goal := min(s.all+len(ready), p.MaxVoters)
 	if goal%2 == 0 {
 		goal--
 	}
 	if regions {
-		goal = s.goal(goal)
+		goal = s.targetVoters(goal)
 	}
-	if len(ready) == 0 || s.all >= goal || now.healthy+1 < quorum(now.voters+1) {
-		return server{}, false
+	if len(ready) == 0 || s.all >= goal || now.healthy+1 < quorumSize(now.voters+1) {
+		return serverStatus{}, false
 	}
-	return slices.MinFunc(ready, s.emptiest), true
+	return slices.MinFunc(ready, s.compareCandidates), true
 }
 
 // minVotersKept is the minimum number of voters that automatic removal leaves.
 const minVotersKept = 3
 
-// nextDead returns a server that has been unreachable for too long.
-func nextDead(servers []server, p MembershipPolicy) (server, bool) {
+// nextDeadServer returns a server that has been unreachable for too long.
+func nextDeadServer(servers []serverStatus, p MembershipPolicy) (serverStatus, bool) {
 	if p.RemoveDeadAfter <= 0 {
-		return server{}, false
+		return serverStatus{}, false
 	}
-	voters := count(servers).voters
+	voters := countVoters(servers).voters
 	for _, s := range servers {
 		if s.silentFor < p.RemoveDeadAfter || s.voter && voters <= minVotersKept {
 			continue
 		}
-		if mayRemove(servers, s.id) == nil {
+		if checkRemoval(servers, s.id) == nil {
 			return s, true
 		}
 	}
-	return server{}, false
+	return serverStatus{}, false
 }

@@ -14,22 +14,22 @@ import (
 // A memberRequest is the payload of a wire.Members frame. Field and action numbers must never
 // change.
 type memberRequest struct {
-	Act     uint8  `cbor:"1,keyasint"`
+	Action  uint8  `cbor:"1,keyasint"`
 	ID      string `cbor:"2,keyasint,omitempty"`
 	Address string `cbor:"3,keyasint,omitempty"`
 }
 
 const (
-	actAdd      = 1
-	actRemove   = 2
-	actTransfer = 3
-	actFinish   = 4 // finish the upgrade
+	actionAdd           = 1
+	actionRemove        = 2
+	actionTransfer      = 3
+	actionFinishUpgrade = 4 // finish the upgrade
 
-	actAcceptTime = 135
+	actionAcceptTime = 135
 )
 
-// A memberAnswer is the result of a memberRequest: the affected node, or a rejection.
-type memberAnswer struct {
+// A memberResponse is the result of a memberRequest: the affected node, or a rejection.
+type memberResponse struct {
 	ID     string `cbor:"1,keyasint,omitempty"`
 	Code   string `cbor:"2,keyasint,omitempty"`
 	Detail string `cbor:"3,keyasint,omitempty"`
@@ -38,27 +38,27 @@ type memberAnswer struct {
 // A memberClient sends membership requests to the leader. On the leader it serves the requests
 // of other nodes.
 type memberClient struct {
-	replica  *replica
-	peers    *peerClient
-	leader   *leaderWatch
-	standing *standing
-	members  *membership
+	replica *replica
+	peers   *peerClient
+	leader  *leaderChangeNotifier
+	status  *membershipStatus
+	members *membershipChanger
 }
 
-// ask executes a request on the leader, retrying until ctx ends.
-func (c *memberClient) ask(ctx context.Context, r memberRequest) (memberAnswer, error) {
-	if err := c.standing.reason(); err != nil {
-		return memberAnswer{}, err
+// sendToLeader executes a request on the leader, retrying until ctx ends.
+func (c *memberClient) sendToLeader(ctx context.Context, r memberRequest) (memberResponse, error) {
+	if err := c.status.removalError(); err != nil {
+		return memberResponse{}, err
 	}
 	outcome := Rejected
 	from := raft.ServerID("") // the leader at the time of a transfer whose response was lost
 	for {
-		changed := c.leader.next()
+		changed := c.leader.nextChange()
 		_, leads := c.replica.raft.LeaderWithID()
-		if hasMoved(r, from, leads) {
-			return memberAnswer{ID: string(leads)}, nil
+		if hasLeadershipMoved(r, from, leads) {
+			return memberResponse{ID: string(leads)}, nil
 		}
-		done, err := c.try(ctx, r)
+		done, err := c.sendOnce(ctx, r)
 		var no *Refusal
 		switch {
 		case err == nil:
@@ -80,39 +80,39 @@ func (c *memberClient) ask(ctx context.Context, r memberRequest) (memberAnswer, 
 	}
 }
 
-// hasMoved reports whether an untargeted transfer succeeded although its response was lost. A
+// hasLeadershipMoved reports whether an untargeted transfer succeeded although its response was lost. A
 // retry would make the new leader transfer again.
-func hasMoved(r memberRequest, from, leads raft.ServerID) bool {
-	return r.Act == actTransfer && r.ID == "" && from != "" && leads != "" && leads != from
+func hasLeadershipMoved(r memberRequest, from, leads raft.ServerID) bool {
+	return r.Action == actionTransfer && r.ID == "" && from != "" && leads != "" && leads != from
 }
 
-// try makes one attempt. Any error other than a Refusal is retryable.
-func (c *memberClient) try(ctx context.Context, r memberRequest) (done memberAnswer, err error) {
+// sendOnce makes one attempt. Any error other than a Refusal is retryable.
+func (c *memberClient) sendOnce(ctx context.Context, r memberRequest) (done memberResponse, err error) {
 	_, id := c.replica.raft.LeaderWithID()
 	switch id {
 	case "":
 		return done, errNoLeader
 	case c.replica.self:
-		return c.members.carryOut(ctx, r)
+		return c.members.execute(ctx, r)
 	}
 	payload, err := frameEncoding.Marshal(r)
 	if err != nil {
 		return done, fmt.Errorf("encode the request: %w", err)
 	}
-	asking, stop := c.leader.until(ctx)
+	asking, stop := c.leader.contextUntilChange(ctx)
 	defer stop()
-	reply, err := c.peers.call(asking, id, wire.Frame{Kind: wire.Members, Hops: 1, Payload: payload})
+	response, err := c.peers.send(asking, id, wire.Frame{Kind: wire.Members, Hops: 1, Payload: payload})
 	switch {
 	case errors.Is(err, wire.ErrNotSent):
 		return done, fmt.Errorf("ask the leader: %w", err)
 	case err != nil:
 		return done, fmt.Errorf("ask the leader: %w: %w", err, errUncertain)
-	case reply.ErrorCode == codeUncertain:
-		return done, fmt.Errorf("ask the leader: %s: %w", reply.ErrorText, errUncertain)
-	case reply.ErrorCode != "":
-		return done, fmt.Errorf("ask the leader: %s", reply.ErrorText)
+	case response.ErrorCode == codeUncertain:
+		return done, fmt.Errorf("ask the leader: %s: %w", response.ErrorText, errUncertain)
+	case response.ErrorCode != "":
+		return done, fmt.Errorf("ask the leader: %s", response.ErrorText)
 	}
-	if err := frameDecoding.Unmarshal(reply.Payload, &done); err != nil {
+	if err := frameDecoding.Unmarshal(response.Payload, &done); err != nil {
 		return done, fmt.Errorf("decode the leader's response: %w: %w", err, errUncertain)
 	}
 	if done.Code != "" {
@@ -123,7 +123,7 @@ func (c *memberClient) try(ctx context.Context, r memberRequest) (done memberAns
 
 // finishUpgrade runs on the leader.
 func (c *memberClient) finishUpgrade(ctx context.Context) error {
-	_, err := c.members.carryOut(ctx, memberRequest{Act: actFinish})
+	_, err := c.members.execute(ctx, memberRequest{Action: actionFinishUpgrade})
 	return err
 }
 
@@ -131,17 +131,17 @@ func (c *memberClient) finishUpgrade(ctx context.Context) error {
 func (c *memberClient) serve(ctx context.Context, f wire.Frame) wire.Frame {
 	var r memberRequest
 	if err := frameDecoding.Unmarshal(f.Payload, &r); err != nil {
-		return refuse(codeBadFrame, "decode the request: "+err.Error())
+		return errorFrame(codeBadFrame, "decode the request: "+err.Error())
 	}
-	done, err := c.members.carryOut(ctx, r)
+	done, err := c.members.execute(ctx, r)
 	var no *Refusal
 	switch {
 	case errors.As(err, &no):
-		return answer(memberAnswer{Code: no.code, Detail: no.detail})
+		return responseFrame(memberResponse{Code: no.code, Detail: no.detail})
 	case errors.Is(err, errUncertain):
-		return refuse(codeUncertain, err.Error())
+		return errorFrame(codeUncertain, err.Error())
 	case err != nil:
-		return refuse(codeNotLeader, err.Error())
+		return errorFrame(codeNotLeader, err.Error())
 	}
-	return answer(done)
+	return responseFrame(done)
 }

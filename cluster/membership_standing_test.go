@@ -11,15 +11,15 @@ import (
 // TestNewNodeIsNotTakenForWiped adds an empty node while its question to a distant member is in
 // flight. That member responds that it knows the node, which by then has announced itself.
 func TestNewNodeIsNotTakenForWiped(t *testing.T) {
-	inWorld(t, 231, func(ctx context.Context, t *testing.T, w *world, leader *simNode) {
+	withCluster(t, 231, func(ctx context.Context, t *testing.T, w *testCluster, leader *simNode) {
 		n := &simNode{name: "n4", joins: true, disk: storage.NewMemDisk(4)}
 		w.nodes = append(w.nodes, n)
-		w.net.Delay(n.name, w.others(leader)[0].name, 75*time.Millisecond)
+		w.net.Delay(n.name, w.nodesExcept(leader)[0].name, 75*time.Millisecond)
 		w.boot(n)
 		if _, err := leader.group().Members.Add(ctx, n.name, n.name); err != nil {
 			t.Fatal(err)
 		}
-		sleep(ctx, 3*standingEvery)
+		sleep(ctx, 3*membershipCheckInterval)
 		if err := n.group().Members.Standing(); err != nil {
 			t.Errorf("the new node has left the cluster: %v", err)
 		}

@@ -16,72 +16,72 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// inGrowingWorld is a cluster of one, n1, that hears of every machine there is.
-func inGrowingWorld(t *testing.T, seed uint64, f func(ctx context.Context, t *testing.T, w *world)) {
+// withGrowingCluster is a cluster of one, n1, that hears of every machine there is.
+func withGrowingCluster(t *testing.T, seed uint64, f func(ctx context.Context, t *testing.T, w *testCluster)) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
 		ctx, cancel := context.WithTimeout(t.Context(), 3*time.Hour)
 		defer cancel()
-		w := newDarkWorld(t, 1, seed)
+		w := newStoppedCluster(t, 1, seed)
 		defer w.close()
 		w.boot(w.nodes[0])
-		w.hears(w.nodes[0])
+		w.enableDiscovery(w.nodes[0])
 		w.setUpTeam(ctx, 3, nil)
 		f(ctx, t, w)
 	})
 }
 
-// hears lets a node know of all machines that run.
-func (w *world) hears(n *simNode) {
-	all := func() (list []suggestion) {
-		for _, other := range w.machines() {
-			if other != n && other.life.Load() != nil {
+// enableDiscovery lets a node know of all machines that run.
+func (w *testCluster) enableDiscovery(n *simNode) {
+	all := func() (list []nodeHint) {
+		for _, other := range w.allNodes() {
+			if other != n && other.node.Load() != nil {
 				id := other.id
 				if id == "" {
 					id = other.name
 				}
-				list = append(list, suggestion{id, other.name})
+				list = append(list, nodeHint{id, other.name})
 			}
 		}
 		return list
 	}
-	n.group().Members.suggest(all)
+	n.group().Members.setHintSource(all)
 }
 
-var worldMu sync.Mutex // of world.nodes, in tests that grow
+var nodesMu sync.Mutex // of world.nodes, in tests that grow
 
-func (w *world) machines() []*simNode {
-	worldMu.Lock()
-	defer worldMu.Unlock()
+func (w *testCluster) allNodes() []*simNode {
+	nodesMu.Lock()
+	defer nodesMu.Unlock()
 	return slices.Clone(w.nodes)
 }
 
-// arrives starts an empty machine.
-func (w *world) arrives(name string) *simNode {
+// startEmptyNode starts an empty machine.
+func (w *testCluster) startEmptyNode(name string) *simNode {
 	n := &simNode{name: name, disk: storage.NewMemDisk(uint64(len(name)) + w.rng.Uint64())}
 	n.disk.SetWriteDelay(time.Millisecond)
 	w.bootAs(n, Bootstrap{})
-	worldMu.Lock()
+	nodesMu.Lock()
 	w.nodes = append(w.nodes, n)
-	worldMu.Unlock()
-	w.hears(n)
+	nodesMu.Unlock()
+	w.enableDiscovery(n)
 	return n
 }
 
-// goes removes a node through another, and takes its machine away.
-func (w *world) goes(ctx context.Context, through, n *simNode) {
+// removeNode removes a node through another, and takes its machine away.
+func (w *testCluster) removeNode(ctx context.Context, through, n *simNode) {
 	w.t.Helper()
 	if err := through.group().Members.Remove(ctx, n.name); err != nil {
 		w.t.Fatalf("remove %s: %v", n.name, err)
 	}
-	w.await(ctx, n.name+" to know", func() bool { return codeOf(n.group().Members.Standing()) == CodeNotMember })
-	worldMu.Lock()
+	w.await(ctx, n.name+" to know", func() bool { return errorCode(n.group().Members.Standing()) == CodeNotMember })
+	nodesMu.Lock()
 	w.nodes = slices.DeleteFunc(w.nodes, func(other *simNode) bool { return other == n })
-	worldMu.Unlock()
+	nodesMu.Unlock()
 	w.stop(n)
 }
 
-func codeOf(err error) string {
+func errorCode(err error) string {
 	var no *Refusal
 	if errors.As(err, &no) {
 		return no.Code()
@@ -89,8 +89,8 @@ func codeOf(err error) string {
 	return ""
 }
 
-// roll is the configuration as a node sees it: its voters and the others.
-func roll(n *simNode) (voters, others []string) {
+// configuredMembers is the configuration as a node sees it: its voters and the others.
+func configuredMembers(n *simNode) (voters, others []string) {
 	for _, s := range n.group().replica.servers() {
 		if s.Suffrage == raft.Voter {
 			voters = append(voters, string(s.ID))
@@ -101,10 +101,10 @@ func roll(n *simNode) (voters, others []string) {
 	return voters, others
 }
 
-func (w *world) awaitVoters(ctx context.Context, n *simNode, count int) {
+func (w *testCluster) awaitVoters(ctx context.Context, n *simNode, count int) {
 	w.t.Helper()
 	w.await(ctx, fmt.Sprint(count, " voters"), func() bool {
-		voters, others := roll(n)
+		voters, others := configuredMembers(n)
 		return len(voters) == count && len(others) == 0
 	})
 }
@@ -113,28 +113,28 @@ func (w *world) awaitVoters(ctx context.Context, n *simNode, count int) {
 // founder leaving on the way. Nobody who retries fails; nothing is lost or done
 // twice.
 func TestGrowAndShrink(t *testing.T) {
-	isLong(t)
-	inGrowingWorld(t, 201, func(ctx context.Context, t *testing.T, w *world) {
-		load := startLoad(ctx, w)
-		w.arrives("n2")
-		w.arrives("n3")
+	skipIfShort(t)
+	withGrowingCluster(t, 201, func(ctx context.Context, t *testing.T, w *testCluster) {
+		load := startBackgroundWriter(ctx, w)
+		w.startEmptyNode("n2")
+		w.startEmptyNode("n3")
 		w.awaitVoters(ctx, w.nodes[0], 3)
-		w.arrives("n4")
-		w.arrives("n5")
+		w.startEmptyNode("n4")
+		w.startEmptyNode("n5")
 		w.awaitVoters(ctx, w.nodes[0], 5)
-		checkNodeTable(t, w.settle(ctx), 5, 0)
+		checkNodeTable(t, w.healAndConverge(ctx), 5, 0)
 		// The leader goes first, through itself.
 		leader := w.awaitLeader(ctx)
-		w.goes(ctx, leader, leader)
-		w.goes(ctx, w.nodes[0], w.nodes[3])
-		w.goes(ctx, w.nodes[1], w.nodes[0])
-		w.goes(ctx, w.nodes[0], w.nodes[1])
+		w.removeNode(ctx, leader, leader)
+		w.removeNode(ctx, w.nodes[0], w.nodes[3])
+		w.removeNode(ctx, w.nodes[1], w.nodes[0])
+		w.removeNode(ctx, w.nodes[0], w.nodes[1])
 		sleep(ctx, time.Minute)
 		load.stop(t)
-		s := w.settle(ctx)
+		s := w.healAndConverge(ctx)
 		checkNodeTable(t, s, 1, 4)
 		load.check(t, s)
-		if voters, others := roll(w.nodes[0]); len(voters) != 1 || len(others) != 0 {
+		if voters, others := configuredMembers(w.nodes[0]); len(voters) != 1 || len(others) != 0 {
 			t.Errorf("left are %v and %v", voters, others)
 		}
 	})
@@ -147,8 +147,8 @@ func checkNodeTable(t *testing.T, s *store.State, known, forgotten int) {
 	}
 }
 
-// A memberLoad is a client that opens conversations through whoever is there.
-type memberLoad struct {
+// A backgroundWriter is a client that opens conversations through whoever is there.
+type backgroundWriter struct {
 	quit context.CancelFunc
 	done sync.WaitGroup
 	mu   sync.Mutex
@@ -156,21 +156,21 @@ type memberLoad struct {
 	errs []error
 }
 
-func startLoad(ctx context.Context, w *world) *memberLoad {
+func startBackgroundWriter(ctx context.Context, w *testCluster) *backgroundWriter {
 	run, quit := context.WithCancel(ctx)
-	l := &memberLoad{quit: quit, acks: map[store.ConversationID]store.RecordID{}}
+	l := &backgroundWriter{quit: quit, acks: map[store.ConversationID]store.RecordID{}}
 	for worker := range 3 {
 		l.done.Go(func() {
 			for i := 0; run.Err() == nil; i++ {
 				turn := i
 				pick := func() *simNode {
 					turn++
-					all := w.machines()
+					all := w.allNodes()
 					return all[(turn+worker)%len(all)]
 				}
 				id := store.ConversationID(fmt.Sprintf("load%d-%d", worker, i))
-				outcome, _, err := w.do(ctx, running(pick), time.Second, same(open(id)), string(id))
-				l.note(id, outcome, err)
+				outcome, _, err := w.proposeWithRetry(ctx, skipStoppedNodes(pick), time.Second, constantCommand(openConversation(id)), string(id))
+				l.recordResult(id, outcome, err)
 				sleep(run, 30*time.Millisecond)
 			}
 		})
@@ -178,18 +178,18 @@ func startLoad(ctx context.Context, w *world) *memberLoad {
 	return l
 }
 
-// running skips machines that are being taken away.
-func running(pick func() *simNode) func() *simNode {
+// skipStoppedNodes skips machines that are being taken away.
+func skipStoppedNodes(pick func() *simNode) func() *simNode {
 	return func() *simNode {
 		for {
-			if n := pick(); n.life.Load() != nil {
+			if n := pick(); n.node.Load() != nil {
 				return n
 			}
 		}
 	}
 }
 
-func (l *memberLoad) note(id store.ConversationID, outcome store.Outcome, err error) {
+func (l *backgroundWriter) recordResult(id store.ConversationID, outcome store.Outcome, err error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	switch {
@@ -202,7 +202,7 @@ func (l *memberLoad) note(id store.ConversationID, outcome store.Outcome, err er
 	}
 }
 
-func (l *memberLoad) stop(t *testing.T) {
+func (l *backgroundWriter) stop(t *testing.T) {
 	t.Helper()
 	l.quit()
 	l.done.Wait()
@@ -211,7 +211,7 @@ func (l *memberLoad) stop(t *testing.T) {
 	}
 }
 
-func (l *memberLoad) check(t *testing.T, s *store.State) {
+func (l *backgroundWriter) check(t *testing.T, s *store.State) {
 	t.Helper()
 	if len(l.acks) < 100 {
 		t.Errorf("void: only %d calls", len(l.acks))
@@ -228,34 +228,34 @@ func (l *memberLoad) check(t *testing.T, s *store.State) {
 	}
 }
 
-// TestNoVoteBeforeItIsEarned: a node that joins has no vote while it is behind,
+// TestNoPromotionBeforeNodeIsStable: a node that joins has no vote while it is behind,
 // nor before it has been stable for ten seconds.
-func TestNoVoteBeforeItIsEarned(t *testing.T) {
-	inGrowingWorld(t, 202, func(ctx context.Context, t *testing.T, w *world) {
+func TestNoPromotionBeforeNodeIsStable(t *testing.T) {
+	withGrowingCluster(t, 202, func(ctx context.Context, t *testing.T, w *testCluster) {
 		leader := w.nodes[0]
-		began := time.Now()
-		w.arrives("n2")
-		lame := w.arrives("n3")
-		w.await(ctx, "n3 to be added", func() bool { _, others := roll(leader); return slices.Contains(others, "n3") })
+		start := time.Now()
+		w.startEmptyNode("n2")
+		lame := w.startEmptyNode("n3")
+		w.await(ctx, "n3 to be added", func() bool { _, others := configuredMembers(leader); return slices.Contains(others, "n3") })
 		w.net.Cut(leader.name, lame.name)
 		for i := range 400 {
-			w.mustOn(ctx, leader, open(conversation(i)))
+			w.mustProposeOn(ctx, leader, openConversation(conversationID(i)))
 		}
 		sleep(ctx, time.Minute)
-		if voters, _ := roll(leader); len(voters) != 1 {
+		if voters, _ := configuredMembers(leader); len(voters) != 1 {
 			t.Fatalf("%v vote, and n3 hears nothing", voters)
 		}
 		w.net.Heal()
 		healed := time.Now()
 		w.await(ctx, "n3 to vote", func() bool {
-			voters, _ := roll(leader)
+			voters, _ := configuredMembers(leader)
 			return slices.Contains(voters, "n3")
 		})
-		if behind := leader.group().replica.raft.LastIndex() - lame.group().replica.machine.applied.now(); behind > 250 {
+		if behind := leader.group().replica.raft.LastIndex() - lame.group().replica.machine.applied.current(); behind > 250 {
 			t.Errorf("it votes and is %d entries behind", behind)
 		}
 		if since := time.Since(healed); since < 10*time.Second {
-			t.Errorf("it votes %s after it could catch up, %s after it came", since, time.Since(began))
+			t.Errorf("it votes %s after it could catch up, %s after it came", since, time.Since(start))
 		}
 	})
 }
@@ -263,18 +263,18 @@ func TestNoVoteBeforeItIsEarned(t *testing.T) {
 // TestUnreachableJoiner: it is refused, or, should it vanish later, stays without
 // a vote; the cluster decides on all the while.
 func TestUnreachableJoiner(t *testing.T) {
-	inGrowingWorld(t, 203, func(ctx context.Context, t *testing.T, w *world) {
+	withGrowingCluster(t, 203, func(ctx context.Context, t *testing.T, w *testCluster) {
 		leader := w.nodes[0]
-		if _, err := leader.group().Members.Add(ctx, "n9", "n9"); codeOf(err) != CodeUnreachable {
+		if _, err := leader.group().Members.Add(ctx, "n9", "n9"); errorCode(err) != CodeUnreachable {
 			t.Errorf("a node that is not there: %v", err)
 		}
-		w.arrives("n2")
-		ghost := w.arrives("n3")
-		w.await(ctx, "n3 to be added", func() bool { _, others := roll(leader); return slices.Contains(others, "n3") })
+		w.startEmptyNode("n2")
+		ghost := w.startEmptyNode("n3")
+		w.await(ctx, "n3 to be added", func() bool { _, others := configuredMembers(leader); return slices.Contains(others, "n3") })
 		w.stop(ghost)
 		sleep(ctx, 5*time.Minute)
-		w.mustOn(ctx, leader, open("c"))
-		if voters, others := roll(leader); len(voters) != 1 || len(others) != 2 {
+		w.mustProposeOn(ctx, leader, openConversation("c"))
+		if voters, others := configuredMembers(leader); len(voters) != 1 || len(others) != 2 {
 			t.Errorf("voters %v, others %v", voters, others)
 		}
 		if err := leader.group().Members.Remove(ctx, "n3"); err != nil {

@@ -2,8 +2,8 @@ package cluster
 
 import "time"
 
-// Figures holds a group's Raft metrics. Other metrics come from the state; see Latest.
-type Figures struct {
+// RaftMetrics holds a group's Raft metrics. Other metrics come from the state; see Latest.
+type RaftMetrics struct {
 	Applied   uint64 // Raft index
 	Committed uint64 // as far as this node knows
 	LastLog   uint64
@@ -28,11 +28,11 @@ type Prospects struct {
 	Upgrade UpgradeStatus
 
 	// Members is the ready leader's view of the nodes; nil on other nodes.
-	Members []MemberFigures
+	Members []MemberMetrics
 }
 
-// MemberFigures is the leader's view of one node.
-type MemberFigures struct {
+// MemberMetrics is the leader's view of one node.
+type MemberMetrics struct {
 	ID      string
 	Voter   bool
 	Healthy bool // reachable, in contact with the leader, and not far behind
@@ -57,14 +57,14 @@ func (p Prospects) MayFail() (more, voters int) {
 			}
 		}
 	}
-	return max(0, healthy-quorum(voters)), voters
+	return max(0, healthy-quorumSize(voters)), voters
 }
 
-// FiguresOf returns g's Figures. It is safe for concurrent use, also during Close.
-func FiguresOf(g *Group) Figures {
-	r, load := g.replica, g.replica.machine.load.now()
-	f := Figures{
-		Applied: r.machine.applied.now(), Committed: r.raft.CommitIndex(), LastLog: r.raft.LastIndex(), Leads: r.leads(),
+// FiguresOf returns g's RaftMetrics. It is safe for concurrent use, also during Close.
+func FiguresOf(g *Group) RaftMetrics {
+	r, load := g.replica, g.replica.machine.load.current()
+	f := RaftMetrics{
+		Applied: r.machine.applied.current(), Committed: r.raft.CommitIndex(), LastLog: r.raft.LastIndex(), Leads: r.isLeader(),
 		ClockSkew:             time.Duration(g.overview.clocks.skew.Load()),
 		CommandsSinceSnapshot: load.commands, BytesSinceSnapshot: load.bytes,
 	}
@@ -81,12 +81,12 @@ func FiguresOf(g *Group) Figures {
 // ProspectsOf returns g's Prospects. It is safe for concurrent use, also during Close.
 func ProspectsOf(g *Group) Prospects {
 	space := g.overview.space
-	p := Prospects{NowMs: g.replica.machine.nowMs(), Disk: space.room(), Upgrade: g.Upgrade()}
-	p.DiskNeeded = space.policy.Load().soft(p.Disk.DiskTotal)
-	if members := g.Members.pilot.members; members.leads() {
-		for _, s := range members.book.known() {
-			p.Members = append(p.Members, MemberFigures{
-				s.id, s.voter, s.healthy, s.behind, s.applied > 0 && s.silentFor < surveyGap, s.pace.Lag, g.overview.peers.distances.of(s.id),
+	p := Prospects{NowMs: g.replica.machine.nowMs(), Disk: space.diskUsage(), Upgrade: g.Upgrade()}
+	p.DiskNeeded = space.policy.Load().requiredFreeBytes(p.Disk.DiskTotal)
+	if members := g.Members.autopilot.members; members.isLeader() {
+		for _, s := range members.health.lastPoll() {
+			p.Members = append(p.Members, MemberMetrics{
+				s.id, s.voter, s.healthy, s.behind, s.applied > 0 && s.silentFor < maxPollGap, s.replication.Lag, g.overview.peers.rtts.rtt(s.id),
 			})
 		}
 	}

@@ -28,12 +28,12 @@ type NodeOptions struct {
 	Upkeep    Upkeep
 	Members   MembershipPolicy
 	Logger    hclog.Logger
-	Host      Host
+	Host      Environment
 }
 
-// Host lets the simulation replace or observe a node's environment. Nil fields use the real
+// Environment lets the simulation replace or observe a node's environment. Nil fields use the real
 // environment.
-type Host struct {
+type Environment struct {
 	Disk     *storage.Disk
 	Listener net.Listener
 	Dial     func(ctx context.Context, address string) (net.Conn, error)
@@ -48,23 +48,23 @@ type Host struct {
 // A Node is one member of the cluster: its disk, port, connections and group. All methods are
 // safe for concurrent use.
 type Node struct {
-	options  NodeOptions
-	disk     *storage.Disk
-	listener *wire.Listener
-	pool     *wire.Pool
-	group    *Group
-	peers    *discovery
-	fatal    chan error
-	ctx      context.Context
-	stop     context.CancelFunc
-	running  sync.WaitGroup
+	options   NodeOptions
+	disk      *storage.Disk
+	listener  *wire.Listener
+	pool      *wire.Pool
+	group     *Group
+	discovery *discovery
+	fatal     chan error
+	ctx       context.Context
+	stop      context.CancelFunc
+	running   sync.WaitGroup
 }
 
 // OpenNode starts a node. It serves as soon as a leader is known; a new cluster
 // is bootstrapped in the background, by one node (see Bootstrap).
 func OpenNode(o NodeOptions) (*Node, error) {
 	ctx, cancel := context.WithCancel(context.Background())
-	o.Self.life = rand.Uint64()
+	o.Self.incarnation = rand.Uint64()
 	n := &Node{options: o, fatal: make(chan error, 1), ctx: ctx, stop: cancel}
 	if err := n.open(); err != nil {
 		return nil, errors.Join(err, n.Close())
@@ -80,17 +80,17 @@ func (n *Node) open() (err error) {
 			return fmt.Errorf("open data directory: %w", err)
 		}
 		n.disk, err = storage.Open(o.DataDir, storage.Options{
-			NodeID: string(o.Self.ID), Logger: o.Logger.Named("storage"), Fatal: n.die, Verify: VerifyLog, Progress: o.Host.Progress,
+			NodeID: string(o.Self.ID), Logger: o.Logger.Named("storage"), Fatal: n.reportFatal, Verify: VerifyLog, Progress: o.Host.Progress,
 		})
 		if err != nil {
 			return fmt.Errorf("open data directory: %w", err)
 		}
 	}
-	gate := &gate{disk: n.disk, self: wire.Claim{NodeID: string(o.Self.ID), Address: o.Self.Cluster, Life: o.Self.life}}
-	where := newWhereabouts(Voter{string(o.Self.ID), o.Self.Cluster}, o.Bootstrap.InitialVoters)
+	gate := &peerGate{disk: n.disk, self: wire.NodeClaim{NodeID: string(o.Self.ID), Address: o.Self.Cluster, Incarnation: o.Self.incarnation}}
+	where := newNodeAddresses(Voter{string(o.Self.ID), o.Self.Cluster}, o.Bootstrap.InitialVoters)
 	options := wire.Options{
 		NodeID: string(o.Self.ID), ClusterID: n.disk.ClusterID, Adopt: n.disk.AdoptClusterID,
-		Gate: gate, Find: where.find, TLS: o.Host.TLS,
+		Gate: gate, Find: where.addressesOf, TLS: o.Host.TLS,
 		Logger: o.Logger.Named("wire"), Dial: o.Host.Dial, Listener: o.Host.Listener,
 	}
 	if n.listener, err = wire.Listen(o.Bind, options); err != nil {
@@ -99,15 +99,15 @@ func (n *Node) open() (err error) {
 	if n.pool, err = wire.NewPool(options); err != nil {
 		return fmt.Errorf("open connections: %w", err)
 	}
-	layer := n.listener.RaftLayer(advertised(o.Self.Cluster))
-	transport := newRequestFilter(wire.NewTransport(layer, wire.TransportConfig{Logger: newRaftLog(o.Logger), Raft: gate.raft}), gate.supports, n.disk.Progress().Expect, where.hear, n.ctx.Done())
-	transport.history = &historyGuard{n.disk.Logs(), gate.raft, mustStop(o.Logger, n.quarantine)}
+	layer := n.listener.RaftLayer(advertisedAddr(o.Self.Cluster))
+	transport := newRequestFilter(wire.NewTransport(layer, wire.TransportConfig{Logger: newRaftLogFilter(o.Logger), Raft: gate.raft}), gate.mayVoteFor, n.disk.Progress().Expect, where.recordReported, n.ctx.Done())
+	transport.history = &historyGuard{n.disk.Logs(), gate.raft, logThenFatal(o.Logger, n.quarantine)}
 	transport.OnHeartbeat(transport.heartbeats.receive)
 	n.running.Go(transport.run)
 	n.running.Go(transport.deliverHeartbeats)
 	n.group, err = OpenGroup(GroupOptions{
-		Self: o.Self, Disk: n.disk, Connections: Connections{transport, n.pool, options.Probe, transport.stand, transport.tellRaft, where, transport.heartbeats, transport.history, nil}, Timing: o.Timing,
-		Logger: o.Logger, Upkeep: o.Upkeep, Wall: o.Host.Wall, Observe: o.Host.Observe, Fatal: n.die,
+		Self: o.Self, Disk: n.disk, Connections: Connections{transport, n.pool, options.Probe, transport.startElection, transport.injectRPC, where, transport.heartbeats, transport.history, nil}, Timing: o.Timing,
+		Logger: o.Logger, Upkeep: o.Upkeep, Wall: o.Host.Wall, Observe: o.Host.Observe, Fatal: n.reportFatal,
 		Members: MembersOptions{Policy: o.Members, Blank: gate.Blank},
 	})
 	if err != nil {
@@ -115,21 +115,21 @@ func (n *Node) open() (err error) {
 	}
 	gate.group.Store(n.group)
 	n.listener.Handle(n.group.Handler())
-	n.peers, err = discover(n)
+	n.discovery, err = startDiscovery(n)
 	return err
 }
 
-// advertised is an unresolved address for Raft, so that a host name stays valid when its IP
+// advertisedAddr is an unresolved address for Raft, so that a host name stays valid when its IP
 // address changes.
-type advertised string
+type advertisedAddr string
 
 // Network implements net.Addr.
-func (advertised) Network() string { return "tcp" }
+func (advertisedAddr) Network() string { return "tcp" }
 
-func (a advertised) String() string { return string(a) }
+func (a advertisedAddr) String() string { return string(a) }
 
-// die reports the first reason why this node must stop.
-func (n *Node) die(err error) {
+// reportFatal reports the first reason why this node must stop.
+func (n *Node) reportFatal(err error) {
 	select {
 	case n.fatal <- err:
 	default:
@@ -139,7 +139,7 @@ func (n *Node) die(err error) {
 // quarantine stops the node for good. A supervisor would restart it within seconds, and the
 // leader would then overwrite what may be the only copy of acknowledged writes.
 func (n *Node) quarantine(reason error) {
-	n.die(errors.Join(reason, storage.Quarantine(n.disk, reason)))
+	n.reportFatal(errors.Join(reason, storage.Quarantine(n.disk, reason)))
 }
 
 // Fatal delivers the error that requires an immediate restart. The caller should exit without
@@ -154,8 +154,8 @@ func (n *Node) Group() *Group { return n.group }
 func (n *Node) Close() error {
 	n.stop()
 	var errs []error
-	if n.peers != nil {
-		errs = append(errs, n.peers.close())
+	if n.discovery != nil {
+		errs = append(errs, n.discovery.close())
 	}
 	n.running.Wait()
 	if n.group != nil {

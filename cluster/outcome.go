@@ -51,14 +51,14 @@ func (e *Error) Outcome() string { return e.outcome }
 // key.
 func (e *Error) RetryAfter() time.Duration { return e.retry }
 
-func rejected(code string, cause error) *Error {
+func newRejectedError(code string, cause error) *Error {
 	return &Error{code, Rejected, retryAfter, cause}
 }
 
 var (
 	errNoLeader      = errors.New("no leader is known; a quorum of nodes must be running and able to reach each other")
 	errStopping      = errors.New("this node is shutting down")
-	errQueue         = errors.New("too many requests are queued on this node")
+	errQueueFull     = errors.New("too many requests are queued on this node")
 	errNotReady      = errors.New("the new leader is not ready yet")
 	errNotUnderstood = errors.New("the command is unknown to this version: upgrade every node")
 

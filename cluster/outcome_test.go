@@ -19,16 +19,16 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// inWorld runs a story on a cluster of three with a leader, in virtual time.
-func inWorld(t *testing.T, seed uint64, f func(ctx context.Context, t *testing.T, w *world, leader *simNode)) {
+// withCluster runs a story on a cluster of three with a leader, in virtual time.
+func withCluster(t *testing.T, seed uint64, f func(ctx context.Context, t *testing.T, w *testCluster, leader *simNode)) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
 		ctx, cancel := context.WithTimeout(t.Context(), time.Hour)
 		defer cancel()
-		w := newWorld(t, 3, seed)
+		w := newTestCluster(t, 3, seed)
 		defer w.close()
 		w.setUpTeam(ctx, 3, nil)
-		w.settle(ctx)
+		w.healAndConverge(ctx)
 		f(ctx, t, w, w.awaitLeader(ctx))
 	})
 }
@@ -37,7 +37,7 @@ func inWorld(t *testing.T, seed uint64, f func(ctx context.Context, t *testing.T
 func propose(ctx context.Context, n *simNode, timeout time.Duration, c fsm.Command, key string) (store.Outcome, *Error) {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
-	outcome, _, err := n.group().Propose(ctx, itemOf(c, key))
+	outcome, _, err := n.group().Propose(ctx, newItem(c, key))
 	var failed *Error
 	if err != nil && !errors.As(err, &failed) {
 		failed = &Error{"not an *Error: " + err.Error(), "", 0, err}
@@ -45,71 +45,73 @@ func propose(ctx context.Context, n *simNode, timeout time.Duration, c fsm.Comma
 	return outcome, failed
 }
 
-// A mishap is what happens to a call on its way.
-type mishap struct {
+// A requestFailureCase is what happens to a call on its way.
+type requestFailureCase struct {
 	// before makes the trouble and says which node is asked.
-	before  func(ctx context.Context, w *world, leader *simNode) *simNode
-	while   func(ctx context.Context, w *world, leader *simNode) // it is under way
-	code    string                                               // "": committed at the first call
+	before  func(ctx context.Context, w *testCluster, leader *simNode) *simNode
+	while   func(ctx context.Context, w *testCluster, leader *simNode) // it is under way
+	code    string                                                     // "": committed at the first call
 	outcome string
 
 	timeout time.Duration // of the caller; 0: so short that he sees no new leader come
 }
 
-var mishaps = map[string]mishap{
+var requestFailureCases = map[string]requestFailureCase{
 	"none, on the leader": {before: onLeader},
 	"none, on a follower": {before: onFollower},
-	"the leader dies first": {before: func(ctx context.Context, w *world, leader *simNode) *simNode {
+	"the leader dies first": {before: func(ctx context.Context, w *testCluster, leader *simNode) *simNode {
 		w.stop(leader)
-		return w.others(leader)[0]
+		return w.nodesExcept(leader)[0]
 	}},
-	"the leader hands over first": {before: func(ctx context.Context, w *world, leader *simNode) *simNode {
+	"the leader hands over first": {before: func(ctx context.Context, w *testCluster, leader *simNode) *simNode {
 		if err := leader.group().Transfer(ctx); err != nil {
 			w.t.Error(err)
 		}
 		return leader
 	}},
-	"the leader is cut off meanwhile": {before: func(ctx context.Context, w *world, leader *simNode) *simNode {
+	"the leader is cut off meanwhile": {before: func(ctx context.Context, w *testCluster, leader *simNode) *simNode {
 		w.net.Isolate(leader.name)
 		return leader
 	}, code: CodeNoLeader, outcome: Unknown, timeout: 2 * LANTiming.Lease},
-	"the follower is cut off first": {before: func(ctx context.Context, w *world, leader *simNode) *simNode {
-		n := w.others(leader)[0]
+	"the follower is cut off first": {before: func(ctx context.Context, w *testCluster, leader *simNode) *simNode {
+		n := w.nodesExcept(leader)[0]
 		w.net.Isolate(n.name)
-		w.await(ctx, "it to see that", func() bool { return !checkOf(n, "leader").OK })
+		w.await(ctx, "it to see that", func() bool { return !findHealthCheck(n, "leader").OK })
 		return n
 	}, code: CodeNoLeader, outcome: Rejected},
-	"the leader's answer is lost": {before: func(ctx context.Context, w *world, leader *simNode) *simNode {
-		n := w.others(leader)[0]
+	"the leader's answer is lost": {before: func(ctx context.Context, w *testCluster, leader *simNode) *simNode {
+		n := w.nodesExcept(leader)[0]
 		w.net.CutOneWay(leader.name, n.name)
 		return n
 	}, code: CodeDeadline, outcome: Unknown},
-	"no majority": {before: func(ctx context.Context, w *world, leader *simNode) *simNode {
-		for _, n := range w.others(leader) {
+	"no majority": {before: func(ctx context.Context, w *testCluster, leader *simNode) *simNode {
+		for _, n := range w.nodesExcept(leader) {
 			w.stop(n)
 		}
-		w.await(ctx, "it to see that", func() bool { return !leader.group().replica.leads() })
+		w.await(ctx, "it to see that", func() bool { return !leader.group().replica.isLeader() })
 		return leader
 	}, code: CodeNoLeader, outcome: Rejected},
-	"the node stops meanwhile": {before: onCutLeader, while: func(ctx context.Context, w *world, leader *simNode) {
+	"the node stops meanwhile": {before: onIsolatedLeader, while: func(ctx context.Context, w *testCluster, leader *simNode) {
 		w.stop(leader)
 	}, code: CodeShuttingDown, outcome: Unknown},
 }
 
-func onLeader(_ context.Context, _ *world, leader *simNode) *simNode   { return leader }
-func onFollower(_ context.Context, w *world, leader *simNode) *simNode { return w.others(leader)[0] }
-func onCutLeader(_ context.Context, w *world, leader *simNode) *simNode {
+func onLeader(_ context.Context, _ *testCluster, leader *simNode) *simNode { return leader }
+func onFollower(_ context.Context, w *testCluster, leader *simNode) *simNode {
+	return w.nodesExcept(leader)[0]
+}
+func onIsolatedLeader(_ context.Context, w *testCluster, leader *simNode) *simNode {
 	w.net.Isolate(leader.name)
 	return leader
 }
 
-// TestMishaps: whatever happens, a call ends as exactly one of committed, rejected
+// TestRequestOutcomesUnderFailures: whatever happens, a call ends as exactly one of committed, rejected
 // or unknown, what is called rejected has not happened, and a client that asks
 // again with its key has it done once.
-func TestMishaps(t *testing.T) {
-	for name, m := range mishaps {
+func TestRequestOutcomesUnderFailures(t *testing.T) {
+	for name, m := range requestFailureCases {
 		t.Run(name, func(t *testing.T) {
-			inWorld(t, 31, func(ctx context.Context, t *testing.T, w *world, leader *simNode) {
+			withCluster(t, 31, func(ctx context.Context, t *testing.T, w *testCluster, leader *simNode) {
 				n := m.before(ctx, w, leader)
 				timeout := cmp.Or(m.timeout, 250*time.Millisecond)
 				if m.code == "" || m.while != nil {
@@ -122,7 +124,7 @@ func TestMishaps(t *testing.T) {
 						m.while(ctx, w, leader)
 					})
 				}
-				_, failed := propose(ctx, n, timeout, open("c"), "key")
+				_, failed := propose(ctx, n, timeout, openConversation("c"), "key")
 				calling.Wait()
 				switch {
 				case m.code == "" && failed != nil:
@@ -131,19 +133,19 @@ func TestMishaps(t *testing.T) {
 					t.Fatalf("got %v, want %s, %s", failed, m.code, m.outcome)
 				}
 				for _, n := range w.nodes {
-					if n.life.Load() == nil {
+					if n.node.Load() == nil {
 						w.boot(n)
 					}
 				}
-				state := w.settle(ctx)
+				state := w.healAndConverge(ctx)
 				if m.outcome == Rejected && state.Conversations.Len() != 0 {
 					t.Error("it was rejected and has happened")
 				}
-				outcome, failed := propose(ctx, w.nodes[0], 10*time.Second, open("c"), "key")
+				outcome, failed := propose(ctx, w.nodes[0], 10*time.Second, openConversation("c"), "key")
 				if failed != nil || outcome.Rejection != nil {
 					t.Fatalf("asked again: %v %v", failed, outcome.Rejection)
 				}
-				if state = w.settle(ctx); state.Conversations.Len() != 1 {
+				if state = w.healAndConverge(ctx); state.Conversations.Len() != 1 {
 					t.Errorf("%d conversations, want 1", state.Conversations.Len())
 				}
 			})
@@ -151,17 +153,17 @@ func TestMishaps(t *testing.T) {
 	}
 }
 
-// TestUnknownIsAppliedOnce: the answer is lost, the command is in the log, and its
+// TestRetryAfterUnknownOutcomeAppliesOnce: the answer is lost, the command is in the log, and its
 // repetition gets what became of it.
-func TestUnknownIsAppliedOnce(t *testing.T) {
-	inWorld(t, 32, func(ctx context.Context, t *testing.T, w *world, leader *simNode) {
-		follower := w.others(leader)[0]
+func TestRetryAfterUnknownOutcomeAppliesOnce(t *testing.T) {
+	withCluster(t, 32, func(ctx context.Context, t *testing.T, w *testCluster, leader *simNode) {
+		follower := w.nodesExcept(leader)[0]
 		w.net.CutOneWay(leader.name, follower.name)
-		if _, failed := propose(ctx, follower, 200*time.Millisecond, open("c"), "key"); failed == nil || failed.Outcome() != Unknown {
+		if _, failed := propose(ctx, follower, 200*time.Millisecond, openConversation("c"), "key"); failed == nil || failed.Outcome() != Unknown {
 			t.Fatalf("got %v, want unknown", failed)
 		}
 		w.net.Heal()
-		again, failed := propose(ctx, follower, 10*time.Second, open("c"), "key")
+		again, failed := propose(ctx, follower, 10*time.Second, openConversation("c"), "key")
 		if failed != nil || !again.Replayed || !again.Created {
 			t.Errorf("got %+v %v, want the first outcome, replayed", again, failed)
 		}
@@ -171,44 +173,44 @@ func TestUnknownIsAppliedOnce(t *testing.T) {
 // TestNodeThatDoesNotKnowTheTime asks before it stamps what it sends, or it would
 // come too late; its callers notice nothing.
 func TestNodeThatDoesNotKnowTheTime(t *testing.T) {
-	inWorld(t, 33, func(ctx context.Context, t *testing.T, w *world, leader *simNode) {
-		late := w.others(leader)[0]
+	withCluster(t, 33, func(ctx context.Context, t *testing.T, w *testCluster, leader *simNode) {
+		late := w.nodesExcept(leader)[0]
 		w.stop(late)
 		sleep(ctx, 10*time.Minute)
-		w.mustOn(ctx, leader, open(conversation(1)))
+		w.mustProposeOn(ctx, leader, openConversation(conversationID(1)))
 		w.boot(late)
 		// It knows the leader before it knows what has happened: slow entries, quick
 		// frames.
 		late.disk.SetWriteDelay(200 * time.Millisecond)
 		// Raft waits up to ten seconds before it tries again who was away for long.
-		outcome, failed := propose(ctx, late, 30*time.Second, open(conversation(2)), "key")
+		outcome, failed := propose(ctx, late, 30*time.Second, openConversation(conversationID(2)), "key")
 		if failed != nil || !outcome.Created {
 			t.Errorf("got %+v %v, want a new conversation", outcome, failed)
 		}
 		late.disk.SetWriteDelay(time.Millisecond)
 		// Should it be wrong all the same, it finds out by the answer.
-		late.group().replica.machine.setBack(10 * time.Minute)
-		outcome, failed = propose(ctx, late, 10*time.Second, open(conversation(4)), "another key")
+		late.group().replica.machine.rewindClock(10 * time.Minute)
+		outcome, failed = propose(ctx, late, 10*time.Second, openConversation(conversationID(4)), "another key")
 		if failed != nil || !outcome.Created {
 			t.Errorf("got %+v %v, want a new conversation", outcome, failed)
 		}
 		// And when nothing ever tells it, it says so instead of trying for ever.
 		d := &proposer{machine: late.group().replica.machine}
 		d.knowsTime.Store(true)
-		life := newLifetime()
-		c := &fakeCarrier{answer: expires}
+		life := newTaskGroup()
+		c := &fakeBatchSender{respond: respondExpired}
 		d.batcher = newBatcher(life, c)
-		outcome, _, err := d.propose(ctx, itemOf(open(conversation(3)), "other"))
-		life.end()
+		outcome, _, err := d.propose(ctx, newItem(openConversation(conversationID(3)), "other"))
+		life.cancel()
 		life.running.Wait()
-		if err != nil || !isExpired(outcome) || c.count() != restamps+1 {
-			t.Errorf("got %+v %v after %d tries", outcome, err, c.count())
+		if err != nil || !isExpired(outcome) || c.batchCount() != maxRestamps+1 {
+			t.Errorf("got %+v %v after %d tries", outcome, err, c.batchCount())
 		}
 	})
 }
 
-// setBack makes a machine believe that it is earlier.
-func (m *machine) setBack(d time.Duration) {
+// rewindClock makes a machine believe that it is earlier.
+func (m *stateMachine) rewindClock(d time.Duration) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	later := *m.tip.Load()
@@ -219,20 +221,20 @@ func (m *machine) setBack(d time.Duration) {
 // TestItemsDoNotOutliveTheirKeys: a node that believes to be in the future cannot
 // make an item that is applied after its key is forgotten.
 func TestItemsDoNotOutliveTheirKeys(t *testing.T) {
-	inWorld(t, 34, func(ctx context.Context, t *testing.T, w *world, leader *simNode) {
-		it := itemOf(open("c"), "key")
+	withCluster(t, 34, func(ctx context.Context, t *testing.T, w *testCluster, leader *simNode) {
+		it := newItem(openConversation("c"), "key")
 		it.NotAfterMs = math.MaxInt64
-		reply := serveItems(t, ctx, leader, it)
-		if reply.ErrorCode != "" {
-			t.Fatal(reply.ErrorText)
+		response := serveItems(t, ctx, leader, it)
+		if response.ErrorCode != "" {
+			t.Fatal(response.ErrorText)
 		}
-		var done proposeAnswer
-		if err := frameDecoding.Unmarshal(reply.Payload, &done); err != nil {
+		var done proposeResponse
+		if err := frameDecoding.Unmarshal(response.Payload, &done); err != nil {
 			t.Fatal(err)
 		}
 		_, entry, _ := commandAt(t, leader, done.Index)
-		if got, most := entry.Items[0].NotAfterMs, entry.TimeMs+store.MintedKeyLifeMs; got > most {
-			t.Errorf("the item lives until %d, its key until %d", got, most)
+		if got, limit := entry.Items[0].NotAfterMs, entry.TimeMs+store.MintedKeyLifeMs; got > limit {
+			t.Errorf("the item lives until %d, its key until %d", got, limit)
 		}
 	})
 }
@@ -249,7 +251,7 @@ func serveItems(t *testing.T, ctx context.Context, n *simNode, items ...fsm.Item
 // commandAt reads an entry of the log, if it is a command of ours.
 func commandAt(t *testing.T, n *simNode, index uint64) (log raft.Log, entry fsm.Entry, ok bool) {
 	t.Helper()
-	if err := n.group().keeper.disk.Logs().GetLog(index, &log); err != nil {
+	if err := n.group().snapshotter.disk.Logs().GetLog(index, &log); err != nil {
 		if errors.Is(err, raft.ErrLogNotFound) {
 			return log, entry, false // a snapshot was installed: there is a gap
 		}
@@ -268,21 +270,21 @@ func commandAt(t *testing.T, n *simNode, index uint64) (log raft.Log, entry fsm.
 // TestBadFramesReachNoLog: what another node sends is checked before anything else
 // is done with it, since one bad item would stop every node.
 func TestBadFramesReachNoLog(t *testing.T) {
-	inWorld(t, 35, func(ctx context.Context, t *testing.T, w *world, leader *simNode) {
-		unknown, garbage := itemOf(open("c"), "a"), itemOf(open("c"), "b")
+	withCluster(t, 35, func(ctx context.Context, t *testing.T, w *testCluster, leader *simNode) {
+		unknown, garbage := newItem(openConversation("c"), "a"), newItem(openConversation("c"), "b")
 		unknown.Kind = 60000
 		garbage.Body = []byte{0x61, 0xff} // not UTF-8
 		many := make([]fsm.Item, fsm.MaxEntryItems+1)
 		for i := range many {
-			many[i] = itemOf(open(conversation(i)), fmt.Sprint(i))
+			many[i] = newItem(openConversation(conversationID(i)), fmt.Sprint(i))
 		}
-		w.settle(ctx)
+		w.healAndConverge(ctx)
 		before := leader.group().replica.raft.LastIndex()
 		for name, got := range map[string]wire.Frame{
 			"an unknown kind":  serveItems(t, ctx, leader, unknown),
 			"a wrong body":     serveItems(t, ctx, leader, garbage),
 			"too many items":   serveItems(t, ctx, leader, many...),
-			"one of two wrong": serveItems(t, ctx, leader, itemOf(open("d"), "d"), unknown),
+			"one of two wrong": serveItems(t, ctx, leader, newItem(openConversation("d"), "d"), unknown),
 			"not CBOR":         leader.group().Handler()(ctx, "n9", wire.Frame{Kind: wire.Propose, Payload: []byte("hello")}),
 			"an unknown frame": leader.group().Handler()(ctx, "n9", wire.Frame{Kind: 200}),
 		} {
@@ -290,8 +292,8 @@ func TestBadFramesReachNoLog(t *testing.T) {
 				t.Errorf("%s: %q %q, want %q", name, got.ErrorCode, got.ErrorText, codeBadFrame)
 			}
 		}
-		follower := w.others(leader)[0]
-		if got := serveItems(t, ctx, follower, itemOf(open("c"), "e")); got.ErrorCode != codeNotLeader {
+		follower := w.nodesExcept(leader)[0]
+		if got := serveItems(t, ctx, follower, newItem(openConversation("c"), "e")); got.ErrorCode != codeNotLeader {
 			t.Errorf("a follower answers %q, want %q", got.ErrorCode, codeNotLeader)
 		}
 		if after := leader.group().replica.raft.LastIndex(); after != before {
@@ -305,7 +307,7 @@ func TestBadFramesReachNoLog(t *testing.T) {
 				t.Errorf("%s: %v, want not_understood", n.name, err)
 			}
 		}
-		large := open("c").(fsm.OpenConversation)
+		large := openConversation("c").(fsm.OpenConversation)
 		large.Attributes = map[string]string{"a": strings.Repeat("x", fsm.MaxEntryBytes)}
 		if _, failed := propose(ctx, follower, time.Second, large, "large"); failed == nil || failed.Code() != CodeTooLarge || failed.Outcome() != Rejected {
 			t.Errorf("got %v, want too_large", failed)
@@ -316,10 +318,10 @@ func TestBadFramesReachNoLog(t *testing.T) {
 // TestSlowDiskOfTheLeader: an append that takes long is waited for, and not put
 // into the log a second time.
 func TestSlowDiskOfTheLeader(t *testing.T) {
-	inWorld(t, 36, func(ctx context.Context, t *testing.T, w *world, leader *simNode) {
+	withCluster(t, 36, func(ctx context.Context, t *testing.T, w *testCluster, leader *simNode) {
 		before := leader.group().replica.raft.LastIndex()
 		leader.disk.SetWriteDelay(7 * time.Second)
-		outcome, failed := propose(ctx, leader, 30*time.Second, open("c"), "key")
+		outcome, failed := propose(ctx, leader, 30*time.Second, openConversation("c"), "key")
 		leader.disk.SetWriteDelay(time.Millisecond)
 		if failed != nil || !outcome.Created {
 			t.Fatalf("got %+v %v", outcome, failed)
@@ -339,16 +341,16 @@ func TestSlowDiskOfTheLeader(t *testing.T) {
 func TestGroupCommit(t *testing.T) {
 	for _, where := range []string{"leader", "follower"} {
 		t.Run(where, func(t *testing.T) {
-			inWorld(t, 37, func(ctx context.Context, t *testing.T, w *world, leader *simNode) {
+			withCluster(t, 37, func(ctx context.Context, t *testing.T, w *testCluster, leader *simNode) {
 				n := leader
 				if where == "follower" {
-					n = w.others(leader)[0]
+					n = w.nodesExcept(leader)[0]
 				}
 				before := leader.group().replica.raft.LastIndex()
 				var calling sync.WaitGroup
 				for i := range 500 {
 					calling.Go(func() {
-						if outcome, failed := propose(ctx, n, 10*time.Second, open(conversation(i)), fmt.Sprint(i)); failed != nil || !outcome.Created {
+						if outcome, failed := propose(ctx, n, 10*time.Second, openConversation(conversationID(i)), fmt.Sprint(i)); failed != nil || !outcome.Created {
 							t.Errorf("%+v %v", outcome, failed)
 						}
 					})
@@ -364,7 +366,7 @@ func TestGroupCommit(t *testing.T) {
 				if n := leader.group().replica.raft.LastIndex() - before; n > 8 {
 					t.Errorf("500 proposals and 500 fences took %d entries", n)
 				}
-				if got := w.settle(ctx).Conversations.Len(); got != 500 {
+				if got := w.healAndConverge(ctx).Conversations.Len(); got != 500 {
 					t.Errorf("%d conversations", got)
 				}
 			})

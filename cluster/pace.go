@@ -8,9 +8,9 @@ import (
 
 // The replication states of a node that responded recently.
 const (
-	KeepsUp   = "keeps_up"   // it has every entry older than behindAfter
-	CatchesUp = "catches_up" // it lags, and is gaining or has only just fallen behind
-	Stuck     = "stuck"      // it lags, and has not gained for stuckAfter
+	ReplicationCurrent    = "keeps_up"   // it has every entry older than behindAfter
+	ReplicationCatchingUp = "catches_up" // it lags, and is gaining or has only just fallen behind
+	ReplicationStuck      = "stuck"      // it lags, and has not gained for stuckAfter
 )
 
 const (
@@ -23,101 +23,101 @@ const (
 	slowSync = 100 * time.Millisecond
 )
 
-// A Pace is a node's replication progress as seen by the leader.
-type Pace struct {
-	Does      string // KeepsUp, CatchesUp or Stuck; "" if unknown
+// A ReplicationStatus is a node's replication progress as seen by the leader.
+type ReplicationStatus struct {
+	Does      string // ReplicationCurrent, ReplicationCatchingUp or ReplicationStuck; "" if unknown
 	Lag       Lag
 	PerSecond uint64 // bytes per second by which the lag shrinks; 0 if it does not, or unknown
 }
 
-// since returns the pace given the node's current applied index. The node may have caught up
+// statusAt returns the pace given the node's current applied index. The node may have caught up
 // since the note.
-func (n PaceNote) since(applied uint64) Pace {
+func (n ReplicationReport) statusAt(applied uint64) ReplicationStatus {
 	if n.Does != "" && applied >= n.Newest {
-		return Pace{Does: KeepsUp}
+		return ReplicationStatus{Does: ReplicationCurrent}
 	}
-	return Pace{n.Does, Lag{n.Newest - min(n.Newest, applied), n.Bytes, time.Duration(n.AgeMs) * time.Millisecond}, n.PerSecond}
+	return ReplicationStatus{n.Does, Lag{n.Newest - min(n.Newest, applied), n.Bytes, time.Duration(n.AgeMs) * time.Millisecond}, n.PerSecond}
 }
 
 // Left estimates the time until the node has caught up, or returns 0 if unknown.
-func (p Pace) Left() time.Duration {
+func (p ReplicationStatus) Left() time.Duration {
 	if p.PerSecond == 0 {
 		return 0
 	}
 	return time.Duration(float64(p.Lag.Bytes) / float64(p.PerSecond) * float64(time.Second))
 }
 
-// A chase holds lag samples since a node fell behind, covering at most stuckAfter.
-type chase struct{ steps []step }
+// A lagSamples holds lag samples since a node fell behind, covering at most stuckAfter.
+type lagSamples struct{ samples []lagSample }
 
-type step struct {
-	at    time.Time
-	lacks uint64 // bytes
+type lagSample struct {
+	at      time.Time
+	missing uint64 // bytes
 }
 
-// see records a node's lag after each response.
-func (c *chase) see(now time.Time, lag Lag) {
+// record records a node's lag after each response.
+func (c *lagSamples) record(now time.Time, lag Lag) {
 	if lag.Age < behindAfter {
-		c.steps = nil
+		c.samples = nil
 		return
 	}
-	c.steps = append(c.steps, step{now, lag.Bytes})
+	c.samples = append(c.samples, lagSample{now, lag.Bytes})
 	old := 0
-	for old+1 < len(c.steps) && now.Sub(c.steps[old+1].at) >= stuckAfter {
+	for old+1 < len(c.samples) && now.Sub(c.samples[old+1].at) >= stuckAfter {
 		old++
 	}
-	c.steps = slices.Delete(c.steps, 0, old)
+	c.samples = slices.Delete(c.samples, 0, old)
 }
 
-// pace evaluates the samples. A node is catching up if its lag is smaller than stuckAfter ago,
+// replicationStatus evaluates the samples. A node is catching up if its lag is smaller than stuckAfter ago,
 // or at least a quarter below its peak.
-func (c *chase) pace(lag Lag) Pace {
-	if len(c.steps) == 0 {
-		return Pace{Does: KeepsUp, Lag: lag}
+func (c *lagSamples) replicationStatus(lag Lag) ReplicationStatus {
+	if len(c.samples) == 0 {
+		return ReplicationStatus{Does: ReplicationCurrent, Lag: lag}
 	}
-	first, last, worst := c.steps[0], c.steps[len(c.steps)-1], c.steps[0]
-	for _, s := range c.steps {
-		if s.lacks >= worst.lacks {
+	first, last, worst := c.samples[0], c.samples[len(c.samples)-1], c.samples[0]
+	for _, s := range c.samples {
+		if s.missing >= worst.missing {
 			worst = s
 		}
 	}
-	closer := last.lacks < first.lacks || last.lacks < worst.lacks/4*3
+	closer := last.missing < first.missing || last.missing < worst.missing/4*3
 	if !closer && last.at.Sub(first.at) >= stuckAfter {
-		return Pace{Does: Stuck, Lag: lag}
+		return ReplicationStatus{Does: ReplicationStuck, Lag: lag}
 	}
-	p := Pace{Does: CatchesUp, Lag: lag}
+	p := ReplicationStatus{Does: ReplicationCatchingUp, Lag: lag}
 	if took := last.at.Sub(worst.at); took > 0 {
-		p.PerSecond = uint64(float64(worst.lacks-last.lacks) / took.Seconds())
+		p.PerSecond = uint64(float64(worst.missing-last.missing) / took.Seconds())
 	}
 	return p
 }
 
-// says explains why a lagging node is unhealthy, or returns "" if it keeps up.
-func (p Pace) says(answer *Stats, newest uint64) string {
+// describeLag explains why a lagging node is unhealthy, or returns "" if it keeps up.
+func (p ReplicationStatus) describeLag(response *Stats, newest uint64) string {
 	switch left := p.Left(); {
-	case p.Does == Stuck:
-		return fmt.Sprintf("replication is stuck %s behind: %s", inWords(p.Lag.Bytes), whatHolds(answer, newest))
-	case p.Does == CatchesUp && left > 0:
-		return fmt.Sprintf("catching up: %s behind, about %s left", inWords(p.Lag.Bytes), max(left, time.Second).Round(time.Second))
-	case p.Does == CatchesUp:
-		return fmt.Sprintf("catching up: %s behind", inWords(p.Lag.Bytes))
+	case p.Does == ReplicationStuck:
+		return fmt.Sprintf("replication is stuck %s behind: %s", formatBytes(p.Lag.Bytes), likelyBottleneck(response, newest))
+	case p.Does == ReplicationCatchingUp && left > 0:
+		return fmt.Sprintf("catching up: %s behind, about %s left", formatBytes(p.Lag.Bytes), max(left, time.Second).Round(time.Second))
+	case p.Does == ReplicationCatchingUp:
+		return fmt.Sprintf("catching up: %s behind", formatBytes(p.Lag.Bytes))
 	}
 	return ""
 }
 
-// whatHolds names the likely cause of stuck replication.
-func whatHolds(answer *Stats, newest uint64) string {
-	switch sync := time.Duration(answer.More.SyncUs) * time.Microsecond; {
+// likelyBottleneck names the likely cause of stuck replication.
+func likelyBottleneck(response *Stats, newest uint64) string {
+	switch sync := time.Duration(response.Member.SyncUs) * time.Microsecond; {
 	case sync >= slowSync:
 		return fmt.Sprintf("a disk sync takes %s; move the data directory to a faster disk", sync.Round(time.Millisecond))
-	case answer.LastIndex >= newest:
+	case response.LastIndex >= newest:
 		return "the node has all entries but is not applying them; give it more CPU"
 	}
 	return "the log arrives too slowly; give the node a faster network link to the leader"
 }
 
-// inWords formats a byte count in KiB or MiB.
-func inWords(bytes uint64) string {
+// formatBytes formats a byte count in KiB or MiB.
+func formatBytes(bytes uint64) string {
 	if bytes < 1<<20 {
 		return fmt.Sprintf("%d KiB", (bytes+1<<10-1)>>10)
 	}

@@ -5,9 +5,9 @@ import (
 	"time"
 )
 
-// TestPace: who is behind is stuck when it has come no closer for half a minute, whatever is
+// TestReplicationStatus: who is behind is stuck when it has come no closer for half a minute, whatever is
 // written meanwhile, and not before.
-func TestPace(t *testing.T) {
+func TestReplicationStatus(t *testing.T) {
 	const mb = 1_000_000
 	constant := func(int) uint64 { return 18 * mb }
 	shrinks := func(perSecond uint64) func(int) uint64 {
@@ -20,82 +20,82 @@ func TestPace(t *testing.T) {
 		does    string
 		left    time.Duration
 	}{
-		{"it has just come back", constant, 0, CatchesUp, 0},
-		{"it gets nothing, for a moment", constant, 29, CatchesUp, 0},
-		{"it gets nothing", constant, 30, Stuck, 0},
-		{"it gets nothing for long", constant, 3000, Stuck, 0},
-		{"it gets less than is written", func(s int) uint64 { return 18*mb + uint64(s)*mb }, 60, Stuck, 0},
-		{"it catches up", shrinks(mb / 2), 12, CatchesUp, 24 * time.Second},
-		{"it catches up slowly, for long", shrinks(1000), 600, CatchesUp, 17400 * time.Second},
-		{"it has caught up", shrinks(mb), 18, KeepsUp, 0},
+		{"it has just come back", constant, 0, ReplicationCatchingUp, 0},
+		{"it gets nothing, for a moment", constant, 29, ReplicationCatchingUp, 0},
+		{"it gets nothing", constant, 30, ReplicationStuck, 0},
+		{"it gets nothing for long", constant, 3000, ReplicationStuck, 0},
+		{"it gets less than is written", func(s int) uint64 { return 18*mb + uint64(s)*mb }, 60, ReplicationStuck, 0},
+		{"it catches up", shrinks(mb / 2), 12, ReplicationCatchingUp, 24 * time.Second},
+		{"it catches up slowly, for long", shrinks(1000), 600, ReplicationCatchingUp, 17400 * time.Second},
+		{"it has caught up", shrinks(mb), 18, ReplicationCurrent, 0},
 		{"much is written, and then it catches up", func(s int) uint64 {
 			return mb + uint64(min(s, 10))*2*mb - uint64(max(0, s-10))*mb/2
-		}, 31, CatchesUp, 21 * time.Second},
+		}, 31, ReplicationCatchingUp, 21 * time.Second},
 	} {
-		var c chase
-		var got Pace
-		began := time.Now()
+		var c lagSamples
+		var got ReplicationStatus
+		start := time.Now()
 		for s := range test.seconds + 1 {
 			lag := Lag{Bytes: test.lacks(s), Age: time.Minute}
 			if lag.Bytes == 0 {
 				lag = Lag{}
 			}
-			c.see(began.Add(time.Duration(s)*time.Second), lag)
-			got = c.pace(lag)
+			c.record(start.Add(time.Duration(s)*time.Second), lag)
+			got = c.replicationStatus(lag)
 		}
 		if got.Does != test.does || got.Left().Round(time.Second) != test.left {
 			t.Errorf("%s: %s, %s left; want %s, %s", test.name, got.Does, got.Left(), test.does, test.left)
 		}
-		if len(c.steps) > 32 {
-			t.Errorf("%s: it remembers %d steps", test.name, len(c.steps))
+		if len(c.samples) > 32 {
+			t.Errorf("%s: it remembers %d steps", test.name, len(c.samples))
 		}
 	}
 }
 
-// TestPaceOfWhoLacksNothingOld: a node far away lacks what was written just now.
-func TestPaceOfWhoLacksNothingOld(t *testing.T) {
-	var c chase
+// TestRemoteNodeCountsAsCurrent: a node far away lacks what was written just now.
+func TestRemoteNodeCountsAsCurrent(t *testing.T) {
+	var c lagSamples
 	lag := Lag{Entries: 900, Bytes: 9 << 20, Age: behindAfter - time.Millisecond}
 	for s := range 100 {
-		c.see(time.Now().Add(time.Duration(s)*time.Second), lag)
+		c.record(time.Now().Add(time.Duration(s)*time.Second), lag)
 	}
-	if got := c.pace(lag); got != (Pace{Does: KeepsUp, Lag: lag}) {
+	if got := c.replicationStatus(lag); got != (ReplicationStatus{Does: ReplicationCurrent, Lag: lag}) {
 		t.Errorf("%+v", got)
 	}
 }
 
-// TestNoteOfAPaceGrowsOld: a node may have caught up since its leader looked.
-func TestNoteOfAPaceGrowsOld(t *testing.T) {
-	note := PaceNote{ID: "n2", Does: Stuck, Newest: 100, Bytes: 5000, AgeMs: 60_000}
-	if got, want := note.since(40), (Pace{Does: Stuck, Lag: Lag{60, 5000, time.Minute}}); got != want {
+// TestStaleReplicationReport: a node may have caught up since its leader looked.
+func TestStaleReplicationReport(t *testing.T) {
+	note := ReplicationReport{ID: "n2", Does: ReplicationStuck, Newest: 100, Bytes: 5000, AgeMs: 60_000}
+	if got, want := note.statusAt(40), (ReplicationStatus{Does: ReplicationStuck, Lag: Lag{60, 5000, time.Minute}}); got != want {
 		t.Errorf("%+v, want %+v", got, want)
 	}
-	if got, want := note.since(100), (Pace{Does: KeepsUp}); got != want {
+	if got, want := note.statusAt(100), (ReplicationStatus{Does: ReplicationCurrent}); got != want {
 		t.Errorf("%+v, want %+v", got, want)
 	}
-	if got := (PaceNote{}).since(40); got.Does != "" {
+	if got := (ReplicationReport{}).statusAt(40); got.Does != "" {
 		t.Errorf("a leader of an older version says nothing, and it is told that it %s", got.Does)
 	}
 }
 
-// TestPaceInWords: a node that is behind is not healthy, and one that is stuck says where to look.
-func TestPaceInWords(t *testing.T) {
-	stuck := Pace{Does: Stuck, Lag: Lag{70, 18 << 20, time.Minute}}
+// TestDescribeReplicationLag: a node that is behind is not healthy, and one that is stuck says where to look.
+func TestDescribeReplicationLag(t *testing.T) {
+	stuck := ReplicationStatus{Does: ReplicationStuck, Lag: Lag{70, 18 << 20, time.Minute}}
 	for want, test := range map[string]struct {
-		pace   Pace
+		pace   ReplicationStatus
 		answer Stats
 	}{
-		"catching up: 12.0 MiB behind, about 20s left": {Pace{CatchesUp, Lag{9, 12 << 20, time.Minute}, 12 << 20 / 20}, Stats{}},
-		"catching up: 1 KiB behind":                    {Pace{CatchesUp, Lag{9, 700, time.Minute}, 0}, Stats{}},
+		"catching up: 12.0 MiB behind, about 20s left": {ReplicationStatus{ReplicationCatchingUp, Lag{9, 12 << 20, time.Minute}, 12 << 20 / 20}, Stats{}},
+		"catching up: 1 KiB behind":                    {ReplicationStatus{ReplicationCatchingUp, Lag{9, 700, time.Minute}, 0}, Stats{}},
 		"replication is stuck 18.0 MiB behind: the log arrives too slowly; give the node a faster network link to the leader": {stuck, Stats{LastIndex: 30}},
 		"replication is stuck 18.0 MiB behind: the node has all entries but is not applying them; give it more CPU":           {stuck, Stats{LastIndex: 100}},
 		"replication is stuck 18.0 MiB behind: a disk sync takes 800ms; move the data directory to a faster disk": {stuck,
-			Stats{LastIndex: 30, More: moreStats{DiskRoom: DiskRoom{SyncUs: 800_000}}}},
-		"": {Pace{Does: KeepsUp, Lag: Lag{900, 9 << 20, time.Second}}, Stats{}},
+			Stats{LastIndex: 30, Member: memberStats{DiskRoom: DiskRoom{SyncUs: 800_000}}}},
+		"": {ReplicationStatus{Does: ReplicationCurrent, Lag: Lag{900, 9 << 20, time.Second}}, Stats{}},
 	} {
-		n := NodeStatus{Condition: Condition{Pace: test.pace}}
-		test.answer.Applied, test.answer.HasState, test.answer.More.HearsLeader = 30, true, true
-		n.judge(&test.answer, true, 100)
+		n := NodeStatus{NodeHealth: NodeHealth{Pace: test.pace}}
+		test.answer.Applied, test.answer.HasState, test.answer.Member.HasLeaderContact = 30, true, true
+		n.setHealth(&test.answer, true, 100)
 		if n.Reason != want || n.Healthy != (want == "") {
 			t.Errorf("%q, healthy: %v; want %q", n.Reason, n.Healthy, want)
 		}

@@ -10,24 +10,24 @@ import (
 	"github.com/rondohq/rondo/fsm"
 )
 
-// placed reads a cluster, the leader first: each word is REGION or REGION/ZONE, with marks behind
+// parsePlacedServers reads a cluster, the leader first: each word is REGION or REGION/ZONE, with marks behind
 // it for a node that does not vote (.), is sick (-), is well since a moment ago (~), is behind (<), has
 // a full disk (#), is a read replica (r), or has handed over to the leader on purpose (!).
-func placed(text string) (list []server) {
+func parsePlacedServers(text string) (list []serverStatus) {
 	for i, word := range strings.Fields(text) {
 		where := strings.TrimRight(word, ".-~<#r!")
 		marks := word[len(where):]
 		region, zone, _ := strings.Cut(where, "/")
-		s := server{id: string(rune('a' + i)), voter: !strings.Contains(marks, "."), healthy: !strings.Contains(marks, "-"), healthyFor: time.Minute}
+		s := serverStatus{id: string(rune('a' + i)), voter: !strings.Contains(marks, "."), healthy: !strings.Contains(marks, "-"), healthyFor: time.Minute}
 		s.placement = placement{announced: true, region: region, zone: zone, unfit: strings.Contains(marks, "#"), readReplica: strings.Contains(marks, "r")}
 		if strings.Contains(marks, "~") {
 			s.healthyFor = time.Second
 		}
 		if strings.Contains(marks, "<") {
-			s.behind = transferLag + 1
+			s.behind = maxTransferLag + 1
 		}
 		if strings.Contains(marks, "!") {
-			s.gaveTo = "a"
+			s.transferredTo = "a"
 		}
 		list = append(list, s)
 	}
@@ -48,51 +48,51 @@ func TestPreferredSuccessor(t *testing.T) {
 		{"eu", "us eu- eu", "c"},
 		{"eu", "us eu! eu", ""}, // somebody wants the leader where it is
 	} {
-		got, ok := preferredSuccessor(placed(c.nodes), "a", strings.Fields(c.preferred))
+		got, ok := preferredSuccessor(parsePlacedServers(c.nodes), "a", strings.Fields(c.preferred))
 		if got.id != c.want || ok != (c.want != "") {
 			t.Errorf("%q is preferred, and there are %q: to %q (%v), want %q", c.preferred, c.nodes, got.id, ok, c.want)
 		}
 	}
 }
 
-// TestReturnsGrowRare: a leadership that does not stay is brought back at once the first
+// TestFailbackBacksOff: a leadership that does not stay is brought back at once the first
 // time, then after pauses that double, and soon again after a quiet time.
-func TestReturnsGrowRare(t *testing.T) {
-	var r returns
+func TestFailbackBacksOff(t *testing.T) {
+	var r failbackBackoff
 	now := time.Now()
-	r.see(now, 0, 1)
-	for i, pause := range []time.Duration{0, time.Minute, 2 * time.Minute, 4 * time.Minute, 8 * time.Minute, longestReturnPause, longestReturnPause} {
-		r.see(now, 1, 1)
-		if !r.mayTry(now.Add(pause)) || pause > 0 && r.mayTry(now.Add(pause-time.Second)) {
+	r.recordLeaderRank(now, 0, 1)
+	for i, pause := range []time.Duration{0, time.Minute, 2 * time.Minute, 4 * time.Minute, 8 * time.Minute, maxReturnPause, maxReturnPause} {
+		r.recordLeaderRank(now, 1, 1)
+		if !r.isRetryDue(now.Add(pause)) || pause > 0 && r.isRetryDue(now.Add(pause-time.Second)) {
 			t.Errorf("after %d times it may be tried after %s, want %s", i+1, r.pause, pause)
 		}
 		now = now.Add(pause + 10*time.Second)
-		r.see(now, 0, 1)
+		r.recordLeaderRank(now, 0, 1)
 		now = now.Add(10 * time.Second)
 	}
-	r.see(now, 1, 2)
-	if !r.mayTry(now) {
+	r.recordLeaderRank(now, 1, 2)
+	if !r.isRetryDue(now) {
 		t.Error("other regions are preferred now, and it waits because of the old ones")
 	}
-	r.see(now, 0, 2)
-	r.see(now, 1, 2)
-	r.see(now.Add(time.Second), 0, 2)
-	if now = now.Add(time.Hour); !r.mayTry(now) {
+	r.recordLeaderRank(now, 0, 2)
+	r.recordLeaderRank(now, 1, 2)
+	r.recordLeaderRank(now.Add(time.Second), 0, 2)
+	if now = now.Add(time.Hour); !r.isRetryDue(now) {
 		t.Error("it waits for an hour")
 	}
-	if r.see(now, 1, 2); !r.mayTry(now) {
+	if r.recordLeaderRank(now, 1, 2); !r.isRetryDue(now) {
 		t.Error("it waits after a quiet hour")
 	}
 }
 
-// TestLeaderComesBack: the region of the leader is cut off, another one leads, it heals, and
+// TestLeaderReturnsToPreferredRegion: the region of the leader is cut off, another one leads, it heals, and
 // the leader is back soon, by one hand-over that no writer notices.
-func TestLeaderComesBack(t *testing.T) {
-	isLong(t)
+func TestLeaderReturnsToPreferredRegion(t *testing.T) {
+	skipIfShort(t)
 	synctest.Test(t, func(t *testing.T) {
 		ctx, cancel := context.WithTimeout(t.Context(), time.Hour)
 		defer cancel()
-		w := newDarkWorld(t, 3, 71)
+		w := newStoppedCluster(t, 3, 71)
 		defer w.close()
 		for i, n := range w.nodes {
 			n.region = []string{"asia", "eu", "us"}[i]
@@ -100,7 +100,7 @@ func TestLeaderComesBack(t *testing.T) {
 		}
 		w.setUpTeam(ctx, 3, nil)
 		eu, us := w.nodes[1], w.nodes[2]
-		w.must(ctx, fsm.PreferRegions{Regions: []string{"eu", "us"}})
+		w.mustPropose(ctx, fsm.PreferRegions{Regions: []string{"eu", "us"}})
 		w.await(ctx, "the leader to stand in the preferred region", func() bool { return w.leader() == eu })
 
 		w.net.Isolate(eu.name)
@@ -110,9 +110,9 @@ func TestLeaderComesBack(t *testing.T) {
 		w.net.Heal()
 		healed, term, longest := time.Now(), us.group().replica.raft.CurrentTerm(), time.Duration(0)
 		for i := 0; w.leader() != eu || time.Since(healed) < 40*time.Second; i++ {
-			began := time.Now()
-			w.mustOn(ctx, w.nodes[i%3], open(conversation(i)))
-			longest = max(longest, time.Since(began))
+			start := time.Now()
+			w.mustProposeOn(ctx, w.nodes[i%3], openConversation(conversationID(i)))
+			longest = max(longest, time.Since(start))
 			if w.leader() != eu && time.Since(healed) > 30*time.Second {
 				t.Fatalf("%s after it healed the leader is not back", time.Since(healed))
 			}
@@ -129,10 +129,10 @@ func TestLeaderComesBack(t *testing.T) {
 		if _, err := eu.group().Members.Transfer(ctx, us.name); err != nil {
 			t.Fatal(err)
 		}
-		sleep(ctx, givenPeace/2)
+		sleep(ctx, manualTransferGrace/2)
 		if w.leader() != us {
 			t.Error("somebody has made another node the leader, and it did not stay")
 		}
-		w.settle(ctx)
+		w.healAndConverge(ctx)
 	})
 }

@@ -13,14 +13,14 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// restamps limits the retries of an item that this node gave a wrong deadline.
-const restamps = 3
+// maxRestamps limits the retries of an item that this node gave a wrong deadline.
+const maxRestamps = 3
 
 // A proposer accepts proposals from local callers and from nodes that consider this node the
 // leader.
 type proposer struct {
 	batcher     *batcher
-	machine     *machine
+	machine     *stateMachine
 	leaderState *leaderState
 	notice      func() *commitNotice
 	logger      hclog.Logger
@@ -29,15 +29,15 @@ type proposer struct {
 	// be a day old, and its items would be rejected as expired.
 	knowsTime atomic.Bool
 
-	behind milestone // see Age
+	freshness freshnessTracker // see Age
 }
 
 // propose implements Group.Propose.
 func (d *proposer) propose(ctx context.Context, it fsm.Item) (store.Outcome, uint64, error) {
-	if err := readable(it); err != nil {
+	if err := checkItemDecodable(it); err != nil {
 		return store.Outcome{}, 0, err
 	}
-	if err := d.learnTime(ctx); err != nil {
+	if err := d.awaitClusterTime(ctx); err != nil {
 		return store.Outcome{}, 0, err
 	}
 	for try := 0; ; try++ {
@@ -46,7 +46,7 @@ func (d *proposer) propose(ctx context.Context, it fsm.Item) (store.Outcome, uin
 		switch {
 		case r.err != nil:
 			return store.Outcome{}, 0, r.err
-		case isExpired(r.outcome) && try < restamps && ctx.Err() == nil:
+		case isExpired(r.outcome) && try < maxRestamps && ctx.Err() == nil:
 			// The item was never applied, and expired only because this node's cluster time was
 			// stale. Applying the entry has corrected that.
 			continue
@@ -56,16 +56,16 @@ func (d *proposer) propose(ctx context.Context, it fsm.Item) (store.Outcome, uin
 	}
 }
 
-// readable rejects an item that this node could not decode from the log.
-func readable(it fsm.Item) error {
+// checkItemDecodable rejects an item that this node could not decode from the log.
+func checkItemDecodable(it fsm.Item) error {
 	if _, err := fsm.DecodeItem(it); err != nil {
-		return rejected(CodeNotUnderstood, fmt.Errorf("%w: %w", err, errNotUnderstood))
+		return newRejectedError(CodeNotUnderstood, fmt.Errorf("%w: %w", err, errNotUnderstood))
 	}
 	return nil
 }
 
-// learnTime waits until this node has a recent cluster time.
-func (d *proposer) learnTime(ctx context.Context) error {
+// awaitClusterTime waits until this node has a recent cluster time.
+func (d *proposer) awaitClusterTime(ctx context.Context) error {
 	if d.knowsTime.Load() {
 		return nil
 	}
@@ -83,13 +83,13 @@ func (d *proposer) fence(ctx context.Context) (uint64, error) {
 	return r.index, nil
 }
 
-func (d *proposer) submit(ctx context.Context, it *fsm.Item) result {
-	began := time.Now()
+func (d *proposer) submit(ctx context.Context, it *fsm.Item) proposalResult {
+	start := time.Now()
 	p := newProposal(ctx, it)
 	d.batcher.submit(p)
 	r := d.batcher.await(p)
 	if r.err == nil {
-		d.behind.reached(began)
+		d.freshness.recordCompleted(start)
 	}
 	return r
 }
@@ -97,13 +97,13 @@ func (d *proposer) submit(ctx context.Context, it *fsm.Item) result {
 // serve handles a frame from another node. Only a ready leader accepts it; forwarding it again
 // could create a loop.
 func (d *proposer) serve(ctx context.Context, from string, f wire.Frame) wire.Frame {
-	began := time.Now()
-	if !d.leaderState.ready() {
-		return refuse(codeNotLeader, errNotReady.Error())
+	start := time.Now()
+	if !d.leaderState.isReady() {
+		return errorFrame(codeNotLeader, errNotReady.Error())
 	}
-	request, err := readRequest(f)
+	request, err := decodeProposeRequest(f)
 	if err != nil {
-		return refuse(codeBadFrame, err.Error())
+		return errorFrame(codeBadFrame, err.Error())
 	}
 	proposals := make([]*proposal, 0, len(request.Items)+1)
 	operator := WithOperator(ctx)
@@ -113,9 +113,9 @@ func (d *proposer) serve(ctx context.Context, from string, f wire.Frame) wire.Fr
 			lane = operator
 		}
 		p := newProposal(lane, &request.Items[i])
-		p.sender = sender{request.client(i, from), request.mark(i)}
-		if i < len(request.Behind) && request.Behind[i] {
-			proposals[i-1].follow(p)
+		p.proposalOrigin = proposalOrigin{request.clientAt(i, from), request.traceAt(i)}
+		if i < len(request.ContinuesSequence) && request.ContinuesSequence[i] {
+			proposals[i-1].linkNext(p)
 		}
 		proposals = append(proposals, p)
 	}
@@ -124,18 +124,18 @@ func (d *proposer) serve(ctx context.Context, from string, f wire.Frame) wire.Fr
 		proposals = append(proposals, newProposal(operator, nil))
 	}
 	for _, p := range proposals {
-		if !p.behind {
+		if !p.continuesSequence {
 			d.batcher.submit(p)
 		}
 	}
-	reply := d.gather(proposals)
-	d.logForwarded(from, request.Marks, reply, time.Since(began))
-	return reply
+	response := d.awaitAll(proposals)
+	d.logForwarded(from, request.Traces, response, time.Since(start))
+	return response
 }
 
-// readRequest decodes a request and rejects items that this node could not decode from the log,
+// decodeProposeRequest decodes a request and rejects items that this node could not decode from the log,
 // since one such item would block all others.
-func readRequest(f wire.Frame) (request proposeRequest, err error) {
+func decodeProposeRequest(f wire.Frame) (request proposeRequest, err error) {
 	if f.Kind == wire.Fence {
 		return request, nil
 	}
@@ -148,10 +148,10 @@ func readRequest(f wire.Frame) (request proposeRequest, err error) {
 	if n := len(request.Clients); n > 0 && n != len(request.Items) {
 		return request, fmt.Errorf("%d clients for %d items", n, len(request.Items))
 	}
-	if n := len(request.Marks); n > 0 && n != len(request.Items) {
+	if n := len(request.Traces); n > 0 && n != len(request.Items) {
 		return request, fmt.Errorf("%d marks for %d items", n, len(request.Items))
 	}
-	if n := len(request.Behind); n > 0 && (n != len(request.Items) || request.Behind[0]) {
+	if n := len(request.ContinuesSequence); n > 0 && (n != len(request.Items) || request.ContinuesSequence[0]) {
 		return request, fmt.Errorf("invalid sequence flags: %d for %d items, or the first item is flagged", n, len(request.Items))
 	}
 	for _, it := range request.Items {
@@ -162,10 +162,10 @@ func readRequest(f wire.Frame) (request proposeRequest, err error) {
 	return request, nil
 }
 
-// gather waits for all proposals. If any may have been appended while another was not, the whole
+// awaitAll waits for all proposals. If any may have been appended while another was not, the whole
 // response is uncertain and the follower retries.
-func (d *proposer) gather(proposals []*proposal) wire.Frame {
-	reply := proposeAnswer{}
+func (d *proposer) awaitAll(proposals []*proposal) wire.Frame {
+	response := proposeResponse{}
 	failed, sure := error(nil), 0
 	for _, p := range proposals {
 		r := d.batcher.await(p)
@@ -180,17 +180,17 @@ func (d *proposer) gather(proposals []*proposal) wire.Frame {
 			continue
 		}
 		if p.item != nil {
-			reply.Outcomes = append(reply.Outcomes, r.outcome)
+			response.Outcomes = append(response.Outcomes, r.outcome)
 		}
-		reply.Index = max(reply.Index, r.index)
+		response.Index = max(response.Index, r.index)
 	}
 	switch {
 	case failed == nil:
-		reply.Committed = d.notice()
-		return answer(reply)
+		response.Committed = d.notice()
+		return responseFrame(response)
 	case sure == len(proposals):
-		return refuse(codeNotLeader, failed.Error())
+		return errorFrame(codeNotLeader, failed.Error())
 	default:
-		return refuse(codeUncertain, failed.Error())
+		return errorFrame(codeUncertain, failed.Error())
 	}
 }

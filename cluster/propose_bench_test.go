@@ -24,7 +24,7 @@ import (
 //	go test ./cluster -run '^$' -bench Propose -benchtime 2s
 func BenchmarkPropose(b *testing.B) {
 	nodes := openTCPNodes(b)
-	leader := slices.IndexFunc(nodes, func(n *Node) bool { return n.group.replica.leads() })
+	leader := slices.IndexFunc(nodes, func(n *Node) bool { return n.group.replica.isLeader() })
 	for where, n := range map[string]*Node{"leader": nodes[leader], "follower": nodes[(leader+1)%3]} {
 		for _, callers := range []int{1, 16, 64, 256} {
 			b.Run(fmt.Sprintf("%s/callers=%d", where, callers), func(b *testing.B) { benchmarkPropose(b, n.group, callers) })
@@ -40,13 +40,13 @@ func benchmarkPropose(b *testing.B, g *Group, callers int) {
 	left.Store(int64(b.N))
 	before := g.replica.raft.LastIndex()
 	b.ResetTimer()
-	began := time.Now()
+	start := time.Now()
 	var calling sync.WaitGroup
 	for c := range callers {
 		calling.Go(func() {
 			for left.Add(-1) >= 0 {
 				start, id := time.Now(), fmt.Sprintf("b%d", benchmarked.Add(1))
-				if _, _, err := g.Propose(b.Context(), itemOf(open(store.ConversationID(id)), id)); err != nil {
+				if _, _, err := g.Propose(b.Context(), newItem(openConversation(store.ConversationID(id)), id)); err != nil {
 					b.Error(err)
 					return
 				}
@@ -56,7 +56,7 @@ func benchmarkPropose(b *testing.B, g *Group, callers int) {
 	}
 	calling.Wait()
 	all := slices.Sorted(slices.Values(slices.Concat(took...)))
-	b.ReportMetric(float64(len(all))/time.Since(began).Seconds(), "opens/s")
+	b.ReportMetric(float64(len(all))/time.Since(start).Seconds(), "opens/s")
 	b.ReportMetric(float64(all[len(all)/2].Microseconds())/1000, "ms-p50")
 	b.ReportMetric(float64(all[len(all)*99/100].Microseconds())/1000, "ms-p99")
 	b.ReportMetric(float64(len(all))/float64(g.replica.raft.LastIndex()-before), "opens/entry")
@@ -99,13 +99,13 @@ func setUpBench(ctx context.Context, b *testing.B, g *Group) {
 	team := fsm.PutTeam{ID: "team", Name: "Team"}
 	commands := []fsm.Command{fsm.PutContact{ID: "contact", Name: "Contact"}}
 	for i := range 5 {
-		id := agentCalled(i)
-		commands = append(commands, fsm.PutAgent{ID: id, Name: string(id), SortKey: sortKey(string(id)), Collation: collation.Version}, presence(i, "available"))
+		id := agentID(i)
+		commands = append(commands, fsm.PutAgent{ID: id, Name: string(id), SortKey: sortKey(string(id)), Collation: collation.Version}, setPresence(i, "available"))
 		team.Members = append(team.Members, fsm.TeamMember{Agent: id})
 	}
 	commands = append(commands, team, fsm.PutInbox{ID: "inbox", Name: "Inbox", Assignment: fsm.InboxAssignment{Mode: "rotation", Team: "team"}})
 	for i, c := range commands {
-		if outcome, _, err := g.Propose(ctx, itemOf(c, fmt.Sprintf("setup-%d", i))); err != nil || outcome.Rejection != nil {
+		if outcome, _, err := g.Propose(ctx, newItem(c, fmt.Sprintf("setup-%d", i))); err != nil || outcome.Rejection != nil {
 			b.Fatalf("%T: %v %v", c, err, outcome.Rejection)
 		}
 	}

@@ -30,9 +30,9 @@ const (
 	purgeFenceTimeout = 10 * time.Second
 )
 
-// purgeDue reports whether this node's disk has to be purged. It goes by the cluster's time,
+// isPurgeDue reports whether this node's disk has to be purged. It goes by the cluster's time,
 // which also advances while the cluster is idle or the node is down.
-func purgeDue(k *keeper) bool {
+func isPurgeDue(k *snapshotter) bool {
 	m := k.replica.machine
 	m.mu.Lock()
 	requested, started := m.state.Purge.Index, m.state.NowMs != 0
@@ -56,24 +56,24 @@ func purgeDue(k *keeper) bool {
 }
 
 // purge takes two snapshots, so that a fallback remains, and removes everything older.
-func purge(ctx context.Context, k *keeper) error {
-	began := time.Now()
-	mark, err := settledState(ctx, k)
+func purge(ctx context.Context, k *snapshotter) error {
+	start := time.Now()
+	mark, err := awaitErasuresApplied(ctx, k)
 	if err != nil {
 		return err
 	}
-	if err := k.take(ctx); err != nil {
+	if err := k.takeSnapshot(ctx); err != nil {
 		return err
 	}
 	sleep(ctx, purgeGrace)
 	// The entry of this fence keeps the log from becoming empty, even in an idle cluster.
-	if err := fenceFor(ctx, k); err != nil {
+	if err := fenceForPurge(ctx, k); err != nil {
 		return err
 	}
-	if err := k.take(ctx); err != nil {
+	if err := k.takeSnapshot(ctx); err != nil {
 		return err
 	}
-	fallback, err := fallbackFrom(k.disk, mark.Index)
+	fallback, err := fallbackSnapshotIndex(k.disk, mark.Index)
 	if err != nil {
 		return err
 	}
@@ -83,13 +83,13 @@ func purge(ctx context.Context, k *keeper) error {
 	if err := k.disk.Purger.SetMark(mark); err != nil {
 		return err
 	}
-	k.note()
+	k.refreshSnapshotInfo()
 	k.replica.purged.Store(&mark)
-	k.logger.Info("disk purged", "through_index", mark.Index, "took", time.Since(began).Round(time.Millisecond))
+	k.logger.Info("disk purged", "through_index", mark.Index, "took", time.Since(start).Round(time.Millisecond))
 	return nil
 }
 
-func fenceFor(ctx context.Context, k *keeper) error {
+func fenceForPurge(ctx context.Context, k *snapshotter) error {
 	ctx, cancel := context.WithTimeout(ctx, purgeFenceTimeout)
 	defer cancel()
 	if _, err := k.fence(ctx); err != nil {
@@ -98,11 +98,11 @@ func fenceFor(ctx context.Context, k *keeper) error {
 	return nil
 }
 
-// settledState waits until this node has applied every acknowledged erasure completely, and
+// awaitErasuresApplied waits until this node has applied every acknowledged erasure completely, and
 // returns the mark of that state.
-func settledState(ctx context.Context, k *keeper) (storage.PurgeMark, error) {
+func awaitErasuresApplied(ctx context.Context, k *snapshotter) (storage.PurgeMark, error) {
 	for {
-		if err := fenceFor(ctx, k); err != nil {
+		if err := fenceForPurge(ctx, k); err != nil {
 			return storage.PurgeMark{}, err
 		}
 		if s := k.replica.machine.Latest(); !fsm.Erasing(s) {
@@ -112,9 +112,9 @@ func settledState(ctx context.Context, k *keeper) (storage.PurgeMark, error) {
 	}
 }
 
-// fallbackFrom returns the index of the oldest snapshot at or after floor, provided that it and a
+// fallbackSnapshotIndex returns the index of the oldest snapshot at or after floor, provided that it and a
 // newer snapshot are both intact.
-func fallbackFrom(disk *storage.Disk, floor uint64) (uint64, error) {
+func fallbackSnapshotIndex(disk *storage.Disk, floor uint64) (uint64, error) {
 	list, err := disk.Snapshots().List()
 	if err != nil {
 		return 0, fmt.Errorf("list snapshots: %w", err)

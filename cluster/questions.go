@@ -12,32 +12,32 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// An Answerer handles a request from another node's API layer. The bytes are opaque to this
+// An PeerRequestHandler handles a request from another node's API layer. The bytes are opaque to this
 // package.
-type Answerer func(ctx context.Context, question []byte) ([]byte, error)
+type PeerRequestHandler func(ctx context.Context, request []byte) ([]byte, error)
 
-// questions carries requests between the API layers of nodes over the cluster port, which only
+// peerRequests carries requests between the API layers of nodes over the cluster port, which only
 // members can reach.
-type questions struct {
-	self     string
-	peers    *peerClient
-	answerer atomic.Pointer[Answerer]
+type peerRequests struct {
+	self    string
+	peers   *peerClient
+	handler atomic.Pointer[PeerRequestHandler]
 }
 
 // AnswerQuestions sets the handler for Ask. Until it is set, requests fail as not ready.
-func AnswerQuestions(g *Group, by Answerer) { g.questions.answerer.Store(&by) }
+func AnswerQuestions(g *Group, by PeerRequestHandler) { g.peerRequests.handler.Store(&by) }
 
-// Ask sends a request to another node. ErrRefused means that the node rejected it; after any
+// Ask sends a request to another node. ErrPeerRejected means that the node rejected it; after any
 // other error the node may have handled it.
-func Ask(ctx context.Context, g *Group, node store.NodeID, question []byte) ([]byte, error) {
-	reply, err := g.questions.peers.call(ctx, raft.ServerID(node), wire.Frame{Kind: wire.Question, Payload: question})
+func Ask(ctx context.Context, g *Group, node store.NodeID, request []byte) ([]byte, error) {
+	response, err := g.peerRequests.peers.send(ctx, raft.ServerID(node), wire.Frame{Kind: wire.Question, Payload: request})
 	switch {
 	case err != nil:
 		return nil, fmt.Errorf("ask node %s: %w", node, err)
-	case reply.ErrorCode != "":
-		return nil, fmt.Errorf("ask node %s: %w: %s", node, ErrRefused, reply.ErrorText)
+	case response.ErrorCode != "":
+		return nil, fmt.Errorf("ask node %s: %w: %s", node, ErrPeerRejected, response.ErrorText)
 	}
-	return reply.Payload, nil
+	return response.Payload, nil
 }
 
 // OtherNodes returns the ids of the other members.
@@ -49,17 +49,17 @@ func OtherNodes(g *Group) (ids []store.NodeID) {
 	return ids
 }
 
-// ErrRefused means that a node rejected a request sent with Ask.
-var ErrRefused = errors.New("request rejected")
+// ErrPeerRejected means that a node rejected a request sent with Ask.
+var ErrPeerRejected = errors.New("request rejected")
 
-func (q *questions) serve(ctx context.Context, f wire.Frame) wire.Frame {
-	answerer := q.answerer.Load()
-	if answerer == nil {
-		return refuse(wire.CodeNotReady, "node "+q.self+" is still starting")
+func (q *peerRequests) serve(ctx context.Context, f wire.Frame) wire.Frame {
+	handler := q.handler.Load()
+	if handler == nil {
+		return errorFrame(wire.CodeNotReady, "node "+q.self+" is still starting")
 	}
-	done, err := (*answerer)(ctx, f.Payload)
+	done, err := (*handler)(ctx, f.Payload)
 	if err != nil {
-		return refuse(codeRefused, err.Error())
+		return errorFrame(codeRejected, err.Error())
 	}
 	return wire.Frame{Payload: done}
 }

@@ -15,7 +15,7 @@ type pendingFutures struct {
 	stopping <-chan struct{} // closed when the group is closing
 
 	mu      sync.Mutex
-	owed    int
+	pending int
 	settled chan struct{} // if not nil, closed when no futures are pending
 }
 
@@ -23,10 +23,10 @@ type pendingFutures struct {
 // the group is closed.
 func (l *pendingFutures) await(ctx context.Context, f raft.Future) error {
 	answered := make(chan error, 1)
-	l.enter()
+	l.increment()
 	go func() {
 		answered <- f.Error()
-		l.strike()
+		l.decrement()
 	}()
 	var gaveUp error
 	select {
@@ -46,26 +46,26 @@ func (l *pendingFutures) await(ctx context.Context, f raft.Future) error {
 	}
 }
 
-func (l *pendingFutures) enter() {
+func (l *pendingFutures) increment() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.owed++
+	l.pending++
 }
 
-func (l *pendingFutures) strike() {
+func (l *pendingFutures) decrement() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.owed--
-	if l.owed == 0 && l.settled != nil {
+	l.pending--
+	if l.pending == 0 && l.settled != nil {
 		close(l.settled)
 		l.settled = nil
 	}
 }
 
-// settle waits at most d until no futures are pending.
-func (l *pendingFutures) settle(d time.Duration) bool {
+// awaitNonePending waits at most d until no futures are pending.
+func (l *pendingFutures) awaitNonePending(d time.Duration) bool {
 	l.mu.Lock()
-	if l.owed == 0 {
+	if l.pending == 0 {
 		l.mu.Unlock()
 		return true
 	}

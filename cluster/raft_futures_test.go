@@ -30,8 +30,8 @@ func (f *stuckFSM) Apply(*raft.Log) any {
 func (*stuckFSM) Snapshot() (raft.FSMSnapshot, error) { return nil, errors.New("none") }
 func (*stuckFSM) Restore(io.ReadCloser) error         { return errors.New("none") }
 
-// bareRaft is one server that leads itself, without anything of ours.
-func bareRaft(t *testing.T, m raft.FSM) *raft.Raft {
+// newSingleNodeRaft is one server that leads itself, without anything of ours.
+func newSingleNodeRaft(t *testing.T, m raft.FSM) *raft.Raft {
 	t.Helper()
 	logStore := raft.NewInmemStore()
 	address, transport := raft.NewInmemTransport("")
@@ -64,19 +64,19 @@ func TestFuturesOfRaftMayHang(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
 	defer cancel()
 	f := &stuckFSM{entered: make(chan struct{}, 1), release: make(chan struct{})}
-	r := bareRaft(t, f)
-	answers := make(chan struct{}, 50)
-	for i := range cap(answers) {
+	r := newSingleNodeRaft(t, f)
+	responses := make(chan struct{}, 50)
+	for i := range cap(responses) {
 		future := r.Apply([]byte("x"), time.Second)
 		go func() {
 			_ = future.Error()
-			answers <- struct{}{}
+			responses <- struct{}{}
 		}()
 		if i == 0 {
 			<-f.entered // the others are handed over behind it, one by one
 		}
 	}
-	for r.AppliedIndex() < uint64(cap(answers)) && ctx.Err() == nil {
+	for r.AppliedIndex() < uint64(cap(responses)) && ctx.Err() == nil {
 		sleep(ctx, time.Millisecond) // until Raft has handed them all to the FSM
 	}
 	down := r.Shutdown()
@@ -86,10 +86,10 @@ func TestFuturesOfRaftMayHang(t *testing.T) {
 	}
 	// Nothing of Raft runs any more: who has no answer now never gets one. Those
 	// that have it need a moment to say so.
-	hanging := cap(answers)
+	hanging := cap(responses)
 	for said := true; said && hanging > 0; {
 		select {
-		case <-answers:
+		case <-responses:
 			hanging--
 		case <-time.After(300 * time.Millisecond):
 			said = false
@@ -98,29 +98,29 @@ func TestFuturesOfRaftMayHang(t *testing.T) {
 	if hanging == 0 {
 		t.Error("all futures were answered: the library may have been mended, and the pendingFutures may be simpler")
 	}
-	t.Logf("%d of %d futures were never answered", hanging, cap(answers))
+	t.Logf("%d of %d futures were never answered", hanging, cap(responses))
 }
 
-// A silentFuture never answers until it is told to.
-type silentFuture chan error
+// A blockingFuture never answers until it is told to.
+type blockingFuture chan error
 
-func (f silentFuture) Error() error { return <-f }
+func (f blockingFuture) Error() error { return <-f }
 
-func TestLedgerDoesNotWaitForSilence(t *testing.T) {
+func TestPendingFuturesDoNotBlockShutdown(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		stopping := make(chan struct{})
 		l := &pendingFutures{stopping: stopping}
 		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
 		defer cancel()
-		silent := make(silentFuture)
+		silent := make(blockingFuture)
 		if err := l.await(ctx, silent); !errors.Is(err, context.DeadlineExceeded) {
 			t.Errorf("got %v, want the deadline", err)
 		}
-		if l.settle(time.Second) {
+		if l.awaitNonePending(time.Second) {
 			t.Error("settled though an answer is owed")
 		}
 		close(stopping)
-		other := make(silentFuture, 1)
+		other := make(blockingFuture, 1)
 		if err := l.await(t.Context(), other); !errors.Is(err, raft.ErrRaftShutdown) {
 			t.Errorf("got %v, want the shutdown", err)
 		}
@@ -129,11 +129,11 @@ func TestLedgerDoesNotWaitForSilence(t *testing.T) {
 			sleep(t.Context(), 100*time.Millisecond)
 			other <- nil
 		}()
-		began := time.Now()
-		if !l.settle(time.Second) || time.Since(began) != 100*time.Millisecond {
-			t.Errorf("settled after %s", time.Since(began))
+		start := time.Now()
+		if !l.awaitNonePending(time.Second) || time.Since(start) != 100*time.Millisecond {
+			t.Errorf("settled after %s", time.Since(start))
 		}
-		answered := make(silentFuture, 1)
+		answered := make(blockingFuture, 1)
 		answered <- fmt.Errorf("no: %w", raft.ErrNotLeader)
 		if err := l.await(t.Context(), answered); !errors.Is(err, raft.ErrNotLeader) && !errors.Is(err, raft.ErrRaftShutdown) {
 			t.Errorf("got %v", err)
@@ -148,29 +148,29 @@ func TestLedgerDoesNotWaitForSilence(t *testing.T) {
 func TestCloseWithAStuckMachine(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), 30*time.Second)
 	defer cancel()
-	w := newWorld(t, 1, 3)
+	w := newTestCluster(t, 1, 3)
 	n := w.awaitLeader(ctx)
-	w.must(ctx, anyCommand(w, ctx))
+	w.mustPropose(ctx, newAgentCommand(w, ctx))
 	g := n.group()
 
 	last := g.replica.raft.LastIndex()
 	g.replica.machine.mu.Lock()
-	answers := make(chan error, 20)
-	for i := range cap(answers) {
-		it := itemOf(presence(0, "away"), fmt.Sprint(i))
+	responses := make(chan error, 20)
+	for i := range cap(responses) {
+		it := newItem(setPresence(0, "away"), fmt.Sprint(i))
 		go func() {
 			_, _, err := g.Propose(context.Background(), it)
-			answers <- err
+			responses <- err
 		}()
 	}
 	for g.replica.raft.LastIndex() == last && ctx.Err() == nil {
 		sleep(ctx, time.Millisecond)
 	}
 	closed := make(chan error, 1)
-	go func() { closed <- n.life.Load().Close() }()
-	for range cap(answers) {
+	go func() { closed <- n.node.Load().Close() }()
+	for range cap(responses) {
 		select {
-		case err := <-answers:
+		case err := <-responses:
 			var failed *Error
 			if !errors.As(err, &failed) || failed.Code() != CodeShuttingDown {
 				t.Errorf("got %v, want shutting_down", err)
@@ -192,7 +192,7 @@ func TestCloseWithAStuckMachine(t *testing.T) {
 		t.Fatal("the node did not close")
 	}
 	var late *Error
-	if _, _, err := g.Propose(ctx, itemOf(presence(0, "away"), "late")); !errors.As(err, &late) || late.Code() != CodeShuttingDown || late.Outcome() != Rejected {
+	if _, _, err := g.Propose(ctx, newItem(setPresence(0, "away"), "late")); !errors.As(err, &late) || late.Code() != CodeShuttingDown || late.Outcome() != Rejected {
 		t.Errorf("a call after the end: %v", err)
 	}
 	if _, err := g.Fence(ctx); err == nil {
@@ -204,7 +204,7 @@ func TestCloseWithAStuckMachine(t *testing.T) {
 // drift from the others.
 func TestMachineStopsAtWhatItCannotApply(t *testing.T) {
 	var fatal []error
-	m := newMachine(hclog.NewNullLogger(), func(err error) { fatal = append(fatal, err) }, func(string) error { return nil })
+	m := newStateMachine(hclog.NewNullLogger(), func(err error) { fatal = append(fatal, err) }, func(string) error { return nil })
 	entry := func(index uint64, data []byte) *raft.Log {
 		return &raft.Log{Index: index, Term: 1, Type: raft.LogCommand, Data: data}
 	}
@@ -212,13 +212,13 @@ func TestMachineStopsAtWhatItCannotApply(t *testing.T) {
 	bad := append([]byte(nil), good...)
 	bad[len(bad)-1]++
 	newer := fsm.EncodeEntry(fsm.Entry{MinSemantics: store.Semantics + 1, TimeMs: 2000})
-	for _, wrong := range [][]byte{bad, newer} {
-		m.state, m.faults, fatal = store.NewState(), faults{}, nil
-		answers := m.ApplyBatch([]*raft.Log{entry(2, good), entry(3, wrong), entry(4, good)})
-		if _, ok := answers[0].([]store.Outcome); !ok {
-			t.Errorf("the first got %v", answers[0])
+	for _, violations := range [][]byte{bad, newer} {
+		m.state, m.errs, fatal = store.NewState(), machineErrors{}, nil
+		responses := m.ApplyBatch([]*raft.Log{entry(2, good), entry(3, violations), entry(4, good)})
+		if _, ok := responses[0].([]store.Outcome); !ok {
+			t.Errorf("the first got %v", responses[0])
 		}
-		for i, a := range append(answers[1:], m.Apply(entry(5, good))) {
+		for i, a := range append(responses[1:], m.Apply(entry(5, good))) {
 			if _, ok := a.(error); !ok {
 				t.Errorf("entry %d got %v, want an error", i+3, a)
 			}

@@ -12,33 +12,33 @@ import (
 	"github.com/hashicorp/go-hclog"
 )
 
-// A raftLog filters Raft's log output. Raft warns about routine events, such as a first start or
-// a leader change, and repeats errors about a down node several times per second. raftLog lowers
+// A raftLogFilter filters Raft's log output. Raft warns about routine events, such as a first start or
+// a leader change, and repeats errors about a down node several times per second. raftLogFilter lowers
 // the former and limits the latter to once a minute. At debug level nothing is suppressed.
-type raftLog struct {
+type raftLogFilter struct {
 	hclog.Logger
 
-	mu   sync.Mutex
-	told map[string]*telling
+	mu     sync.Mutex
+	recent map[string]*repeatedMessage
 }
 
-// A telling tracks a repeated message about one node.
-type telling struct {
-	at   time.Time // when it was last logged
-	more int       // occurrences suppressed since
+// A repeatedMessage tracks a repeated message about one node.
+type repeatedMessage struct {
+	at         time.Time // when it was last logged
+	suppressed int       // occurrences suppressed since
 }
 
-func newRaftLog(l hclog.Logger) *raftLog {
-	return &raftLog{Logger: l.Named("raft"), told: map[string]*telling{}}
+func newRaftLogFilter(l hclog.Logger) *raftLogFilter {
+	return &raftLogFilter{Logger: l.Named("raft"), recent: map[string]*repeatedMessage{}}
 }
 
 const (
-	tellEvery   = time.Minute
-	tellingsMax = 1000 // the table is reset at this size
+	repeatLogInterval   = time.Minute
+	maxRepeatedMessages = 1000 // the table is reset at this size
 )
 
-// usual maps the messages that Raft logs in a healthy cluster to a lower level.
-var usual = map[string]hclog.Level{
+// routineMessages maps the messages that Raft logs in a healthy cluster to a lower level.
+var routineMessages = map[string]hclog.Level{
 	"peer has newer term, stopping replication":           hclog.Info,  // after a leadership transfer, or on a slow leader
 	"no known peers, aborting election":                   hclog.Debug, // an empty node; bootstrap logs what it waits for
 	"appendEntries rejected, sending older logs":          hclog.Debug, // normal for a new follower
@@ -51,8 +51,8 @@ var usual = map[string]hclog.Level{
 	"heartbeat timeout reached, not part of a stable configuration or a non-voter, not triggering a leader election": hclog.Info,
 }
 
-// repeated lists the messages that recur while a node is down or isolated.
-var repeated = map[string]bool{
+// rateLimitedMessages lists the messages that recur while a node is down or isolated.
+var rateLimitedMessages = map[string]bool{
 	"heartbeat timeout reached, starting election":                  true,
 	"Election timeout reached, restarting election":                 true,
 	"entering candidate state":                                      true,
@@ -69,26 +69,26 @@ var repeated = map[string]bool{
 }
 
 // Info implements hclog.Logger.
-func (l *raftLog) Info(message string, args ...any) { l.tell(hclog.Info, message, args) }
+func (l *raftLogFilter) Info(message string, args ...any) { l.logFiltered(hclog.Info, message, args) }
 
 // Warn implements hclog.Logger.
-func (l *raftLog) Warn(message string, args ...any) { l.tell(hclog.Warn, message, args) }
+func (l *raftLogFilter) Warn(message string, args ...any) { l.logFiltered(hclog.Warn, message, args) }
 
 // Error implements hclog.Logger.
-func (l *raftLog) Error(message string, args ...any) { l.tell(hclog.Error, message, args) }
+func (l *raftLogFilter) Error(message string, args ...any) { l.logFiltered(hclog.Error, message, args) }
 
-func (l *raftLog) tell(level hclog.Level, message string, args []any) {
-	if now, ok := usual[message]; ok {
+func (l *raftLogFilter) logFiltered(level hclog.Level, message string, args []any) {
+	if now, ok := routineMessages[message]; ok {
 		level = now
 	}
-	if slices.ContainsFunc(args, isUnsure) {
+	if slices.ContainsFunc(args, isMembershipUnknownError) {
 		level = min(level, hclog.Info)
 	}
-	if closedByUs(message, args) {
+	if isLocalCloseError(message, args) {
 		level = hclog.Debug
 	}
-	if level > hclog.Debug && repeated[message] {
-		more, again := l.again(message, args)
+	if level > hclog.Debug && rateLimitedMessages[message] {
+		more, again := l.isRepeat(message, args)
 		switch {
 		case again:
 			level = hclog.Debug
@@ -99,9 +99,9 @@ func (l *raftLog) tell(level hclog.Level, message string, args []any) {
 	l.Log(level, message, args...)
 }
 
-// again reports whether a message about a node was logged recently. If not, more is the number
+// isRepeat reports whether a message about a node was logged recently. If not, more is the number
 // suppressed since.
-func (l *raftLog) again(message string, args []any) (more int, again bool) {
+func (l *raftLogFilter) isRepeat(message string, args []any) (more int, again bool) {
 	about := message
 	if len(args) > 1 {
 		if _, isError := args[1].(error); !isError { // errors contain ephemeral ports, so they differ each time
@@ -110,31 +110,31 @@ func (l *raftLog) again(message string, args []any) (more int, again bool) {
 	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if len(l.told) > tellingsMax {
-		clear(l.told)
+	if len(l.recent) > maxRepeatedMessages {
+		clear(l.recent)
 	}
-	t := l.told[about]
+	t := l.recent[about]
 	if t == nil {
-		t = &telling{}
-		l.told[about] = t
+		t = &repeatedMessage{}
+		l.recent[about] = t
 	}
-	if !t.at.IsZero() && time.Since(t.at) < tellEvery {
-		t.more++
+	if !t.at.IsZero() && time.Since(t.at) < repeatLogInterval {
+		t.suppressed++
 		return 0, true
 	}
-	more, t.more, t.at = t.more, 0, time.Now()
+	more, t.suppressed, t.at = t.suppressed, 0, time.Now()
 	return more, false
 }
 
-// isUnsure detects errUnsure: a new leader rejects empty nodes for the few milliseconds until it
+// isMembershipUnknownError detects errMembershipUnknown: a new leader rejects empty nodes for the few milliseconds until it
 // is ready, and Raft retries.
-func isUnsure(arg any) bool {
+func isMembershipUnknownError(arg any) bool {
 	err, ok := arg.(error)
-	return ok && errors.Is(err, errUnsure)
+	return ok && errors.Is(err, errMembershipUnknown)
 }
 
-// closedByUs detects errors caused by this node closing its connections at shutdown.
-func closedByUs(message string, args []any) bool {
+// isLocalCloseError detects errors caused by this node closing its connections at shutdown.
+func isLocalCloseError(message string, args []any) bool {
 	if message != "failed to decode incoming command" || len(args) < 2 {
 		return false
 	}

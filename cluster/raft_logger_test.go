@@ -15,10 +15,10 @@ import (
 
 // What belongs to every start is no warning, and what is said many times a second is
 // written once a minute, for each node, with how often it came.
-func TestRaftLog(t *testing.T) {
+func TestRaftLogFilter(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var out bytes.Buffer
-		l := newRaftLog(hclog.New(&hclog.LoggerOptions{Name: "n1", Output: &out, DisableTime: true}))
+		l := newRaftLogFilter(hclog.New(&hclog.LoggerOptions{Name: "n1", Output: &out, DisableTime: true}))
 		l.Warn("failed to get previous log", "previous-index", 1)
 		l.Warn("heartbeat timeout reached, starting election", "last-leader-addr", "a:1")
 		l.Error("failed to decode incoming command", "error", fmt.Errorf("read: %w", net.ErrClosed))
@@ -48,7 +48,7 @@ func TestRaftLog(t *testing.T) {
 
 func TestEmptyNodeBeforeLeadershipIsNoError(t *testing.T) {
 	var out strings.Builder
-	newRaftLog(hclog.New(&hclog.LoggerOptions{Output: &out})).Error("failed to appendEntries to", "peer", "n2", "error", errors.Join(errUnsure))
+	newRaftLogFilter(hclog.New(&hclog.LoggerOptions{Output: &out})).Error("failed to appendEntries to", "peer", "n2", "error", errors.Join(errMembershipUnknown))
 	if !strings.Contains(out.String(), "[INFO]") {
 		t.Errorf("logged %q", out.String())
 	}

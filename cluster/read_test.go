@@ -13,8 +13,8 @@ import (
 )
 
 func TestWaitApplied(t *testing.T) {
-	inWorld(t, 41, func(ctx context.Context, t *testing.T, w *world, leader *simNode) {
-		follower := w.others(leader)[0]
+	withCluster(t, 41, func(ctx context.Context, t *testing.T, w *testCluster, leader *simNode) {
+		follower := w.nodesExcept(leader)[0]
 		index, err := leader.group().Fence(ctx)
 		if err != nil {
 			t.Fatal(err)
@@ -24,23 +24,23 @@ func TestWaitApplied(t *testing.T) {
 		}
 		short, cancel := context.WithTimeout(ctx, time.Second)
 		defer cancel()
-		began := time.Now()
+		start := time.Now()
 		err = follower.group().WaitApplied(short, index+1000)
 		var failed *Error
-		if !errors.As(err, &failed) || failed.Code() != CodeDeadline || failed.Outcome() != Rejected || time.Since(began) != time.Second {
-			t.Errorf("got %v after %s", err, time.Since(began))
+		if !errors.As(err, &failed) || failed.Code() != CodeDeadline || failed.Outcome() != Rejected || time.Since(start) != time.Second {
+			t.Errorf("got %v after %s", err, time.Since(start))
 		}
 		// Whoever waits is woken by the entry, not by the clock.
 		var waiting sync.WaitGroup
 		for _, n := range w.nodes {
 			waiting.Go(func() {
-				began := time.Now()
-				if err := n.group().WaitApplied(ctx, index+1); err != nil || time.Since(began) > time.Second {
-					t.Errorf("%s: %v after %s", n.name, err, time.Since(began))
+				start := time.Now()
+				if err := n.group().WaitApplied(ctx, index+1); err != nil || time.Since(start) > time.Second {
+					t.Errorf("%s: %v after %s", n.name, err, time.Since(start))
 				}
 			})
 		}
-		w.mustOn(ctx, leader, open("c"))
+		w.mustProposeOn(ctx, leader, openConversation("c"))
 		waiting.Wait()
 	})
 }
@@ -48,21 +48,21 @@ func TestWaitApplied(t *testing.T) {
 // TestReadYourWrites: the index that a call returns is applied on the node that
 // was called, and a fence there sees what was acknowledged on another.
 func TestReadYourWrites(t *testing.T) {
-	inWorld(t, 42, func(ctx context.Context, t *testing.T, w *world, leader *simNode) {
+	withCluster(t, 42, func(ctx context.Context, t *testing.T, w *testCluster, leader *simNode) {
 		for i, n := range append(w.nodes, w.nodes...) {
-			_, index, err := n.group().Propose(ctx, itemOf(open(conversation(i)), string(conversation(i))))
+			_, index, err := n.group().Propose(ctx, newItem(openConversation(conversationID(i)), string(conversationID(i))))
 			if err != nil {
 				t.Fatal(err)
 			}
-			if _, ok := n.group().View(index).Conversations.ByID(conversation(i)); !ok {
+			if _, ok := n.group().View(index).Conversations.ByID(conversationID(i)); !ok {
 				t.Errorf("%s does not see its own write at %d", n.name, index)
 			}
-			for _, other := range w.others(n) {
+			for _, other := range w.nodesExcept(n) {
 				fence, err := other.group().Fence(ctx)
 				if err != nil {
 					t.Fatal(err)
 				}
-				if _, ok := other.group().View(fence).Conversations.ByID(conversation(i)); !ok {
+				if _, ok := other.group().View(fence).Conversations.ByID(conversationID(i)); !ok {
 					t.Errorf("%s does not see at %d what %s acknowledged at %d", other.name, fence, n.name, index)
 				}
 			}
@@ -70,18 +70,18 @@ func TestReadYourWrites(t *testing.T) {
 	})
 }
 
-// TestViewsAreSharedAndStay: readers of one moment get one clone, and what happens
+// TestViewsAreSharedAndImmutable: readers of one moment get one clone, and what happens
 // later does not change it.
-func TestViewsAreSharedAndStay(t *testing.T) {
-	inWorld(t, 43, func(ctx context.Context, t *testing.T, w *world, leader *simNode) {
+func TestViewsAreSharedAndImmutable(t *testing.T) {
+	withCluster(t, 43, func(ctx context.Context, t *testing.T, w *testCluster, leader *simNode) {
 		g := leader.group()
-		w.mustOn(ctx, leader, open("c1"))
+		w.mustProposeOn(ctx, leader, openConversation("c1"))
 		index, err := g.Fence(ctx)
 		if err != nil {
 			t.Fatal(err)
 		}
 		first := g.View(index)
-		before := snapshotOf(t, first)
+		before := encodeSnapshot(t, first)
 		var reading sync.WaitGroup
 		for range 50 {
 			reading.Go(func() {
@@ -98,12 +98,12 @@ func TestViewsAreSharedAndStay(t *testing.T) {
 				}
 			})
 		}
-		w.mustOn(ctx, leader, open("c2"))
+		w.mustProposeOn(ctx, leader, openConversation("c2"))
 		reading.Wait()
 		if _, ok := g.Latest().Conversations.ByID("c2"); !ok {
 			t.Error("the latest view lacks the newest conversation")
 		}
-		if after := snapshotOf(t, first); string(after) != string(before) {
+		if after := encodeSnapshot(t, first); string(after) != string(before) {
 			t.Error("a view changed after it was handed out")
 		}
 	})
@@ -112,33 +112,33 @@ func TestViewsAreSharedAndStay(t *testing.T) {
 // TestRestartedNodeKnowsThatItIsBehind: it has gone back in time, and says so
 // until it has heard from a leader and caught up.
 func TestRestartedNodeKnowsThatItIsBehind(t *testing.T) {
-	inWorld(t, 44, func(ctx context.Context, t *testing.T, w *world, leader *simNode) {
-		n := w.others(leader)[0]
-		w.await(ctx, "it to be ready", func() bool { return healthy(n) && n.group().overview.arrival.caughtUp.Load() })
+	withCluster(t, 44, func(ctx context.Context, t *testing.T, w *testCluster, leader *simNode) {
+		n := w.nodesExcept(leader)[0]
+		w.await(ctx, "it to be ready", func() bool { return isHealthy(n) && n.group().overview.announcer.caughtUp.Load() })
 		w.stop(n)
-		w.mustOn(ctx, leader, open("c"))
+		w.mustProposeOn(ctx, leader, openConversation("c"))
 		w.boot(n)
 		w.net.Isolate(n.name)
 		for range 100 {
-			if n.group().overview.arrival.caughtUp.Load() || healthy(n) {
+			if n.group().overview.announcer.caughtUp.Load() || isHealthy(n) {
 				t.Fatalf("it calls itself ready: %+v", n.group().Health())
 			}
 			sleep(ctx, 50*time.Millisecond)
 		}
 		w.net.Heal()
 		w.await(ctx, "it to be ready again", func() bool {
-			if !n.group().overview.arrival.caughtUp.Load() {
+			if !n.group().overview.announcer.caughtUp.Load() {
 				return false
 			}
 			if _, ok := n.group().Latest().Conversations.ByID("c"); !ok {
 				t.Fatal("it calls itself caught up and is not")
 			}
-			return healthy(n)
+			return isHealthy(n)
 		})
 	})
 }
 
-func healthy(n *simNode) bool {
+func isHealthy(n *simNode) bool {
 	for _, c := range n.group().Health() {
 		if !c.OK {
 			return false
@@ -149,33 +149,33 @@ func healthy(n *simNode) bool {
 
 // TestPartitionedNodeIsNotReady, be it follower or leader, and is again soon after.
 func TestPartitionedNodeIsNotReady(t *testing.T) {
-	inWorld(t, 45, func(ctx context.Context, t *testing.T, w *world, leader *simNode) {
-		for _, n := range []*simNode{leader, w.others(leader)[0]} {
-			w.await(ctx, "all to be ready", func() bool { return healthy(w.nodes[0]) && healthy(w.nodes[1]) && healthy(w.nodes[2]) })
+	withCluster(t, 45, func(ctx context.Context, t *testing.T, w *testCluster, leader *simNode) {
+		for _, n := range []*simNode{leader, w.nodesExcept(leader)[0]} {
+			w.await(ctx, "all to be ready", func() bool { return isHealthy(w.nodes[0]) && isHealthy(w.nodes[1]) && isHealthy(w.nodes[2]) })
 			w.net.Isolate(n.name)
 			cut := time.Now()
-			w.await(ctx, "it to see that", func() bool { return !healthy(n) && !n.group().overview.arrival.caughtUp.Load() })
+			w.await(ctx, "it to see that", func() bool { return !isHealthy(n) && !n.group().overview.announcer.caughtUp.Load() })
 			if time.Since(cut) > staleContact {
 				t.Errorf("%s called itself ready for %s", n.name, time.Since(cut))
 			}
 			for range 20 {
-				if healthy(n) || n.group().overview.arrival.caughtUp.Load() {
+				if isHealthy(n) || n.group().overview.announcer.caughtUp.Load() {
 					t.Errorf("%s calls itself ready: %+v", n.name, n.group().Health())
 				}
 				sleep(ctx, 100*time.Millisecond)
 			}
 			w.net.Heal()
 		}
-		w.await(ctx, "all to be ready", func() bool { return healthy(w.nodes[0]) && healthy(w.nodes[1]) && healthy(w.nodes[2]) })
+		w.await(ctx, "all to be ready", func() bool { return isHealthy(w.nodes[0]) && isHealthy(w.nodes[1]) && isHealthy(w.nodes[2]) })
 	})
 }
 
-// TestNodes: every node tells the same story of all, and who does not answer is
+// TestNodeStatusesAgree: every node tells the same story of all, and who does not answer is
 // not left out.
-func TestNodes(t *testing.T) {
-	inWorld(t, 46, func(ctx context.Context, t *testing.T, w *world, leader *simNode) {
+func TestNodeStatusesAgree(t *testing.T) {
+	withCluster(t, 46, func(ctx context.Context, t *testing.T, w *testCluster, leader *simNode) {
 		w.await(ctx, "all to be announced", func() bool { return leader.group().Latest().Nodes.Len() == 3 })
-		away := w.others(leader)[1]
+		away := w.nodesExcept(leader)[1]
 		for _, cut := range []bool{false, true} {
 			if cut {
 				w.net.Isolate(away.name)
@@ -200,7 +200,7 @@ func TestNodes(t *testing.T) {
 				if dead := cut && n == away; got.Healthy == dead || (got.Reason != "") != dead {
 					t.Errorf("%s is healthy: %v, because %q", n.name, got.Healthy, got.Reason)
 				}
-				if got.Applied, got.Condition = 0, (Condition{}); !reflect.DeepEqual(got, want) {
+				if got.Applied, got.NodeHealth = 0, (NodeHealth{}); !reflect.DeepEqual(got, want) {
 					t.Errorf("got %+v, want %+v", got, want)
 				}
 			}
@@ -208,18 +208,18 @@ func TestNodes(t *testing.T) {
 	})
 }
 
-// TestAnnouncementThatIsRefused (it has no addresses) is tried again, ever more rarely.
-func TestAnnouncementThatIsRefused(t *testing.T) {
-	isLong(t)
-	inWorld(t, 47, func(ctx context.Context, t *testing.T, w *world, leader *simNode) {
-		bad := leader.group().overview.arrival
-		life := newLifetime()
-		a := &arrival{self: fsm.AnnounceNode{ID: "n9"}, proposer: bad.proposer, machine: bad.machine, leader: bad.leader, logger: bad.logger}
-		w.settle(ctx)
+// TestRejectedAnnouncementIsRetried (it has no addresses) is tried again, ever more rarely.
+func TestRejectedAnnouncementIsRetried(t *testing.T) {
+	skipIfShort(t)
+	withCluster(t, 47, func(ctx context.Context, t *testing.T, w *testCluster, leader *simNode) {
+		bad := leader.group().overview.announcer
+		life := newTaskGroup()
+		a := &announcer{self: fsm.AnnounceNode{ID: "n9"}, proposer: bad.proposer, machine: bad.machine, leader: bad.leader, logger: bad.logger}
+		w.healAndConverge(ctx)
 		before := leader.group().replica.raft.LastIndex()
 		life.running.Go(func() { a.run(life.ctx) })
 		sleep(ctx, 10*time.Minute)
-		life.end()
+		life.cancel()
 		life.running.Wait()
 		if n := leader.group().replica.raft.LastIndex() - before; n < 5 || n > 40 {
 			t.Errorf("%d entries in ten minutes", n)
@@ -232,7 +232,7 @@ func TestAnnouncementThatIsRefused(t *testing.T) {
 // a fence is an entry of its own: nothing that was under way before can stand for a
 // majority.
 func TestFenceOfALeaderThatIsCutOff(t *testing.T) {
-	inWorld(t, 84, func(ctx context.Context, t *testing.T, w *world, leader *simNode) {
+	withCluster(t, 84, func(ctx context.Context, t *testing.T, w *testCluster, leader *simNode) {
 		before := leader.group().replica.raft.LastIndex()
 		index, err := leader.group().Fence(ctx)
 		if err != nil || index <= before {
@@ -244,20 +244,20 @@ func TestFenceOfALeaderThatIsCutOff(t *testing.T) {
 		if index, err := leader.group().Fence(soon); err == nil {
 			t.Errorf("a leader that is cut off answered a fence at %d", index)
 		}
-		if !leader.group().replica.leads() {
+		if !leader.group().replica.isLeader() {
 			t.Error("void: it knew already")
 		}
 		w.net.Heal()
-		w.settle(ctx)
+		w.healAndConverge(ctx)
 	})
 }
 
-// TestCopyIsTheCallers: what is applied to a copy reaches nobody.
-func TestCopyIsTheCallers(t *testing.T) {
-	inWorld(t, 43, func(ctx context.Context, t *testing.T, w *world, leader *simNode) {
-		w.mustOn(ctx, leader, open("c1"))
+// TestClonedStateIsPrivate: what is applied to a copy reaches nobody.
+func TestClonedStateIsPrivate(t *testing.T) {
+	withCluster(t, 43, func(ctx context.Context, t *testing.T, w *testCluster, leader *simNode) {
+		w.mustProposeOn(ctx, leader, openConversation("c1"))
 		scratch := Copy(leader.group())
-		out, err := fsm.Rehearse(scratch, itemOf(open("c2"), "try"))
+		out, err := fsm.Rehearse(scratch, newItem(openConversation("c2"), "try"))
 		if err != nil || out[0].Rejection != nil {
 			t.Fatalf("%+v, %v", out, err)
 		}

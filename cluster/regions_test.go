@@ -10,9 +10,9 @@ import (
 	"github.com/rondohq/rondo/fsm"
 )
 
-// farApart gives the links between three regions their round trips, with each node in the
+// setRegionRTTs gives the links between three regions their round trips, with each node in the
 // region that its place says.
-func (w *world) farApart(regions []int, roundTrips [3][3]time.Duration) {
+func (w *testCluster) setRegionRTTs(regions []int, roundTrips [3][3]time.Duration) {
 	for i, a := range w.nodes {
 		for j, b := range w.nodes[:i] {
 			w.net.Delay(a.name, b.name, roundTrips[regions[i]][regions[j]]/2)
@@ -20,7 +20,7 @@ func (w *world) farApart(regions []int, roundTrips [3][3]time.Duration) {
 	}
 }
 
-func evenly(roundTrip time.Duration) (all [3][3]time.Duration) {
+func uniformRTTs(roundTrip time.Duration) (all [3][3]time.Duration) {
 	for i := range all {
 		for j := range all {
 			if i != j {
@@ -31,17 +31,17 @@ func evenly(roundTrip time.Duration) (all [3][3]time.Duration) {
 	return all
 }
 
-// TestFarApart: with the settings of a node that is told nothing, a leader stays however far
+// TestLeaderIsStableAcrossDistantRegions: with the settings of a node that is told nothing, a leader stays however far
 // apart the regions are, and somebody else leads soon after it is gone.
-func TestFarApart(t *testing.T) {
-	isLong(t)
+func TestLeaderIsStableAcrossDistantRegions(t *testing.T) {
+	skipIfShort(t)
 	for _, roundTrip := range []time.Duration{2 * time.Millisecond, 90 * time.Millisecond, 160 * time.Millisecond, 300 * time.Millisecond} {
 		t.Run(roundTrip.String(), func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				ctx, cancel := context.WithTimeout(t.Context(), time.Hour)
 				defer cancel()
-				w := newDarkWorld(t, 3, 7)
-				w.farApart([]int{0, 1, 2}, evenly(roundTrip))
+				w := newStoppedCluster(t, 3, 7)
+				w.setRegionRTTs([]int{0, 1, 2}, uniformRTTs(roundTrip))
 				for _, n := range w.nodes {
 					w.boot(n)
 				}
@@ -50,47 +50,47 @@ func TestFarApart(t *testing.T) {
 				leader := w.awaitLeader(ctx)
 				term := leader.group().replica.raft.CurrentTerm()
 				for i := range 240 {
-					w.mustOn(ctx, w.nodes[i%3], open(conversation(i)))
+					w.mustProposeOn(ctx, w.nodes[i%3], openConversation(conversationID(i)))
 					sleep(ctx, 500*time.Millisecond)
 				}
 				if now := leader.group().replica.raft.CurrentTerm(); now != term {
 					t.Errorf("%d elections in two minutes without a failure", now-term)
 				}
 				w.net.Isolate(leader.name)
-				began := time.Now()
+				start := time.Now()
 				w.awaitLeader(ctx, leader)
-				t.Logf("another node leads after %s", time.Since(began))
-				if took := time.Since(began); took > 2*time.Second+2*roundTrip {
+				t.Logf("another node leads after %s", time.Since(start))
+				if took := time.Since(start); took > 2*time.Second+2*roundTrip {
 					t.Errorf("nobody leads for %s", took)
 				}
-				w.settle(ctx)
+				w.healAndConverge(ctx)
 			})
 		})
 	}
 }
 
-// TestCutOff: who calls a node that is cut off, the leader or another one, is told within two
+// TestPartitionedNodeFailsFast: who calls a node that is cut off, the leader or another one, is told within two
 // seconds; its state can still be read, and it takes calls again soon after the network is mended.
-func TestCutOff(t *testing.T) {
+func TestPartitionedNodeFailsFast(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		ctx, cancel := context.WithTimeout(t.Context(), time.Hour)
 		defer cancel()
-		w := newDarkWorld(t, 3, 8)
-		w.farApart([]int{0, 1, 2}, evenly(160*time.Millisecond))
+		w := newStoppedCluster(t, 3, 8)
+		w.setRegionRTTs([]int{0, 1, 2}, uniformRTTs(160*time.Millisecond))
 		for _, n := range w.nodes {
 			w.boot(n)
 		}
 		defer w.close()
 		w.setUpTeam(ctx, 3, nil)
-		w.settle(ctx)
+		w.healAndConverge(ctx)
 		leader := w.awaitLeader(ctx)
-		for i, n := range []*simNode{w.others(leader)[0], leader} {
+		for i, n := range []*simNode{w.nodesExcept(leader)[0], leader} {
 			w.net.Isolate(n.name)
 			for k := range 3 { // the first hangs on to the leader that there was
-				began := time.Now()
-				_, _, err := n.group().Propose(ctx, fsm.NewItem(open(conversation(10*i+k)), "test", "", mintedKey()))
+				start := time.Now()
+				_, _, err := n.group().Propose(ctx, fsm.NewItem(openConversation(conversationID(10*i+k)), "test", "", newIdempotencyKey()))
 				var failed *Error
-				if took := time.Since(began); !errors.As(err, &failed) || failed.Code() != CodeNoLeader || took > 2*time.Second {
+				if took := time.Since(start); !errors.As(err, &failed) || failed.Code() != CodeNoLeader || took > 2*time.Second {
 					t.Errorf("%s: call %d ended with %v after %s, want %s within two seconds", n.name, k, err, took, CodeNoLeader)
 				}
 			}
@@ -99,8 +99,8 @@ func TestCutOff(t *testing.T) {
 			}
 			w.net.Heal()
 			sleep(ctx, 20*time.Second)
-			w.mustOn(ctx, n, open(conversation(10*i+9)))
+			w.mustProposeOn(ctx, n, openConversation(conversationID(10*i+9)))
 		}
-		w.settle(ctx)
+		w.healAndConverge(ctx)
 	})
 }

@@ -9,9 +9,9 @@ import (
 	"github.com/hashicorp/go-hclog"
 )
 
-// A replayWatch reports the progress of log replay after startup. Raft applies nothing until a
+// A replayMonitor reports the progress of log replay after startup. Raft applies nothing until a
 // leader confirms the commit index, so timing starts then.
-type replayWatch struct {
+type replayMonitor struct {
 	replica *replica
 	logger  hclog.Logger
 
@@ -22,37 +22,37 @@ type replayWatch struct {
 	done  bool
 }
 
-// replayEvery is how often progress is logged.
-const replayEvery = 2 * time.Second
+// replayLogInterval is how often progress is logged.
+const replayLogInterval = 2 * time.Second
 
-func newReplayWatch(r *replica, logger hclog.Logger) *replayWatch {
-	w := &replayWatch{replica: r, logger: logger, first: r.machine.applied.now(), goal: r.raft.LastIndex()}
+func newReplayMonitor(r *replica, logger hclog.Logger) *replayMonitor {
+	w := &replayMonitor{replica: r, logger: logger, first: r.machine.applied.current(), goal: r.raft.LastIndex()}
 	w.done = w.goal <= w.first
 	return w
 }
 
 // run ends when the log has been replayed, or with ctx.
-func (w *replayWatch) run(ctx context.Context) {
-	tell := time.NewTicker(replayEvery)
+func (w *replayMonitor) run(ctx context.Context) {
+	tell := time.NewTicker(replayLogInterval)
 	defer tell.Stop()
 	for {
-		applied := w.replica.machine.applied.next()
-		if w.look() {
+		applied := w.replica.machine.applied.nextAdvance()
+		if w.reportProgress() {
 			return
 		}
 		select {
 		case <-applied:
 		case <-tell.C:
-			w.logger.Info("replaying the log", "progress", w.check().Detail)
+			w.logger.Info("replaying the log", "progress", w.healthCheck().Detail)
 		case <-ctx.Done():
 			return
 		}
 	}
 }
 
-// look reports whether replay has finished.
-func (w *replayWatch) look() bool {
-	now := w.replica.machine.applied.now()
+// reportProgress reports whether replay has finished.
+func (w *replayMonitor) reportProgress() bool {
+	now := w.replica.machine.applied.current()
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if w.began.IsZero() && now > w.first {
@@ -67,8 +67,8 @@ func (w *replayWatch) look() bool {
 	return w.done
 }
 
-func (w *replayWatch) check() Check {
-	now := w.replica.machine.applied.now()
+func (w *replayMonitor) healthCheck() Check {
+	now := w.replica.machine.applied.current()
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	switch {

@@ -8,16 +8,16 @@ import (
 	"time"
 )
 
-// TestReplayIsTold: a node that was started waits for a leader, says so, and says
+// TestReplayProgressIsReported: a node that was started waits for a leader, says so, and says
 // when it has applied what its log held.
-func TestReplayIsTold(t *testing.T) {
+func TestReplayProgressIsReported(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 		defer cancel()
-		w := newWorld(t, 3, 73)
+		w := newTestCluster(t, 3, 73)
 		defer w.close()
 		w.setUpTeam(ctx, 3, nil)
-		w.settle(ctx)
+		w.healAndConverge(ctx)
 		for _, n := range w.nodes {
 			w.stop(n)
 		}

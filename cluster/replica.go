@@ -30,48 +30,48 @@ const (
 // A replica is this node's copy of the group: the Raft log and the machine that applies it. It
 // appends only on the leader, and does not check readiness (see leader_ready.go).
 type replica struct {
-	self    raft.ServerID
-	raft    *raft.Raft
-	machine *machine
-	futures pendingFutures
-	timing  Timing
-	hangUp  func() error // aborts Raft's outgoing RPCs
+	self      raft.ServerID
+	raft      *raft.Raft
+	machine   *stateMachine
+	futures   pendingFutures
+	timing    Timing
+	abortRPCs func() error // aborts Raft's outgoing RPCs
 
-	heartbeats *heartbeats
+	heartbeats *heartbeatBuffer
 
-	restored uint64 // index of the snapshot that it was started from, or 0
-	began    time.Time
+	restored  uint64 // index of the snapshot that it was started from, or 0
+	startedAt time.Time
 
 	// The keeper's last view of the disk.
-	newest atomic.Pointer[SnapshotNote]      // nil if there is no snapshot, or not read yet
-	purged atomic.Pointer[storage.PurgeMark] // nil if not read yet
+	newestSnapshot atomic.Pointer[SnapshotInfo]      // nil if there is no snapshot, or not read yet
+	purged         atomic.Pointer[storage.PurgeMark] // nil if not read yet
 
-	causes causes
+	traces commandTraces
 }
 
 // openReplica starts Raft from the disk. Raft sends leadership changes to notify and blocks
 // until they are read.
 func openReplica(o GroupOptions, stopping <-chan struct{}, notify chan<- bool) (*replica, error) {
 	r := &replica{
-		self:    raft.ServerID(o.Self.ID),
-		began:   o.Wall(),
-		machine: newMachine(o.Logger, mustStop(o.Logger, o.Fatal), o.Disk.AdoptClusterID),
-		futures: pendingFutures{stopping: stopping},
-		timing:  o.Timing,
-		hangUp:  func() error { return nil },
+		self:      raft.ServerID(o.Self.ID),
+		startedAt: o.Wall(),
+		machine:   newStateMachine(o.Logger, logThenFatal(o.Logger, o.Fatal), o.Disk.AdoptClusterID),
+		futures:   pendingFutures{stopping: stopping},
+		timing:    o.Timing,
+		abortRPCs: func() error { return nil },
 
 		heartbeats: o.heartbeats,
 	}
-	r.machine.observe, r.machine.settled = o.Observe, r.causes.applied
+	r.machine.observe, r.machine.onOutcomes = o.Observe, r.traces.recordApplied
 	if t, ok := o.Transport.(raft.WithClose); ok {
-		r.hangUp = t.Close
+		r.abortRPCs = t.Close
 	}
 	var err error
 	if r.raft, err = startRaft(o, r.machine, notify); err != nil {
-		return nil, whyNoStart(err, unreadable(r.machine))
+		return nil, explainStartError(err, lastRestoreError(r.machine))
 	}
 	// Raft silently falls back to an older snapshot.
-	if err := unreadable(r.machine); curesNothing(err) {
+	if err := lastRestoreError(r.machine); isUnrelatedToDamage(err) {
 		return nil, errors.Join(err, r.close())
 	}
 	if r.restored, err = strconv.ParseUint(r.raft.Stats()["last_snapshot_index"], 10, 64); err != nil {
@@ -80,19 +80,19 @@ func openReplica(o GroupOptions, stopping <-chan struct{}, notify chan<- bool) (
 	return r, nil
 }
 
-// mustStop returns a function that logs why the node must stop, and then calls fatal.
-func mustStop(logger hclog.Logger, fatal func(error)) func(error) {
+// logThenFatal returns a function that logs why the node must stop, and then calls fatal.
+func logThenFatal(logger hclog.Logger, fatal func(error)) func(error) {
 	return func(err error) {
 		logger.Error("this node must stop", "error", err)
 		fatal(err)
 	}
 }
 
-// whyNoStart adds instructions to Raft's error when no snapshot can be read. restore is the
+// explainStartError adds instructions to Raft's error when no snapshot can be read. restore is the
 // error from restoring the last intact snapshot, or nil.
-func whyNoStart(err, restore error) error {
+func explainStartError(err, restore error) error {
 	switch {
-	case curesNothing(restore):
+	case isUnrelatedToDamage(restore):
 		return restore
 	case strings.Contains(err.Error(), "failed to load any existing snapshots"):
 		err = errors.New("no snapshot in groups/0/snapshots can be read: check the disk, move the data directory aside, start this node " +
@@ -102,15 +102,15 @@ func whyNoStart(err, restore error) error {
 	return errors.Join(fmt.Errorf("start Raft: %w", err), restore)
 }
 
-// curesNothing reports whether a restore error is not due to damage, so that an older snapshot
+// isUnrelatedToDamage reports whether a restore error is not due to damage, so that an older snapshot
 // would not help.
-func curesNothing(restore error) bool {
+func isUnrelatedToDamage(restore error) bool {
 	return errors.Is(restore, archive.ErrNewer) || errors.Is(restore, storage.ErrOtherCluster)
 }
 
 // startRaft starts Raft. Raft panics if it falls back to an older snapshot that the log does not
 // reach; startRaft returns that as an error.
-func startRaft(o GroupOptions, m *machine, notify chan<- bool) (r *raft.Raft, err error) {
+func startRaft(o GroupOptions, m *stateMachine, notify chan<- bool) (r *raft.Raft, err error) {
 	defer func() {
 		if p := recover(); p != nil {
 			err = fmt.Errorf("the log does not continue the snapshot that could be read (%v): "+
@@ -133,53 +133,53 @@ func raftConfig(o GroupOptions, notify chan<- bool) *raft.Config {
 	c.BatchApplyCh = false
 	c.SnapshotThreshold = math.MaxUint64
 	c.SnapshotInterval = 24 * time.Hour
-	c.TrailingLogs = neverCut
+	c.TrailingLogs = noRaftCompaction
 	c.ShutdownOnRemove = false
 	c.NoLegacyTelemetry = true
 	c.NotifyCh = notify
-	c.Logger = newRaftLog(o.Logger)
+	c.Logger = newRaftLogFilter(o.Logger)
 	return c
 }
 
 // append appends the items as one timestamped entry and waits for their outcomes. Invariant: no
 // item is applied later than its idempotency key is retained, whatever the sender's idea of the
 // time.
-func (r *replica) append(ctx context.Context, stampMs int64, items []fsm.Item) (carried, error) {
+func (r *replica) append(ctx context.Context, stampMs int64, items []fsm.Item) (batchResult, error) {
 	for i := range items {
 		items[i].NotAfterMs = min(items[i].NotAfterMs, stampMs+store.MintedKeyLifeMs)
 	}
-	data := fsm.EncodeEntry(fsm.NewEntry(r.machine.applied.semantics.Load(), stampMs, items))
-	if err := understood(data); err != nil {
-		return carried{}, err
+	data := fsm.EncodeEntry(fsm.NewEntry(r.machine.applied.featureLevel.Load(), stampMs, items))
+	if err := checkEntryDecodable(data); err != nil {
+		return batchResult{}, err
 	}
 	future := r.raft.Apply(data, enqueueTimeout)
 	if err := r.await(ctx, future); err != nil {
-		if notAppended(err) {
-			return carried{}, err
+		if isCertainlyNotAppended(err) {
+			return batchResult{}, err
 		}
-		return carried{}, fmt.Errorf("%w: %w", err, errUncertain)
+		return batchResult{}, fmt.Errorf("%w: %w", err, errUncertain)
 	}
 	switch response := future.Response().(type) {
 	case []store.Outcome:
-		return carried{response, future.Index()}, nil
+		return batchResult{response, future.Index()}, nil
 	default:
-		return carried{}, fmt.Errorf("the entry could not be applied: %v: %w", response, errUncertain)
+		return batchResult{}, fmt.Errorf("the entry could not be applied: %v: %w", response, errUncertain)
 	}
 }
 
-// understood verifies that an entry can be decoded before it is appended, because an undecodable
+// checkEntryDecodable verifies that an entry can be decoded before it is appended, because an undecodable
 // entry stops the whole cluster. Its commands were checked on arrival; see propose and
-// readRequest.
-func understood(data []byte) error {
+// decodeProposeRequest.
+func checkEntryDecodable(data []byte) error {
 	if _, err := fsm.DecodeEntry(data); err != nil {
 		return fmt.Errorf("read own entry: %w: %w", err, errNotUnderstood)
 	}
 	return nil
 }
 
-// notAppended reports whether a Raft error guarantees that the entry is not and never will be in
+// isCertainlyNotAppended reports whether a Raft error guarantees that the entry is not and never will be in
 // any log. All other errors mean an unknown outcome.
-func notAppended(err error) bool {
+func isCertainlyNotAppended(err error) bool {
 	return errors.Is(err, raft.ErrNotLeader) ||
 		errors.Is(err, raft.ErrEnqueueTimeout) ||
 		errors.Is(err, raft.ErrLeadershipTransferInProgress)
@@ -212,11 +212,11 @@ func (r *replica) servers() []raft.Server {
 	return r.raft.GetConfiguration().Configuration().Servers
 }
 
-func (r *replica) leads() bool { return r.raft.State() == raft.Leader }
+func (r *replica) isLeader() bool { return r.raft.State() == raft.Leader }
 
-// hearsLeader reports whether this node is the leader or had recent leader contact. Raft takes
+// hasLeaderContact reports whether this node is the leader or had recent leader contact. Raft takes
 // up to twice as long to drop a leader.
-func (r *replica) hearsLeader() bool {
+func (r *replica) hasLeaderContact() bool {
 	_, leader := r.raft.LeaderWithID()
 	return leader != "" && (leader == r.self || time.Since(r.lastContact()) < r.raft.ReloadableConfig().HeartbeatTimeout)
 }
@@ -225,10 +225,10 @@ func (r *replica) hearsLeader() bool {
 // (within the lease if there is no quorum) but possibly never afterwards. It also aborts RPCs to
 // unresponsive nodes, each of which would block for ten seconds.
 func (r *replica) close() error {
-	r.futures.settle(2 * r.timing.Heartbeat)
+	r.futures.awaitNonePending(2 * r.timing.Heartbeat)
 	down := r.raft.Shutdown()
-	err := r.hangUp()
-	if !within(stopTimeout, func() { err = errors.Join(err, down.Error()) }) {
+	err := r.abortRPCs()
+	if !runWithTimeout(stopTimeout, func() { err = errors.Join(err, down.Error()) }) {
 		return fmt.Errorf("shut down Raft: timed out after %s", stopTimeout)
 	}
 	if err != nil {

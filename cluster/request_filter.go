@@ -18,21 +18,21 @@ import (
 // The transport is embedded so that Raft finds all its optional interfaces.
 type requestFilter struct {
 	wire.Transport
-	supports func(candidate string, end logEnd) bool // reports whether this node may vote for candidate
-	expect   func(bytes int64)                       // called with the size of an incoming snapshot
-	hear     func(id, address string)
-	rpcs     chan raft.RPC
-	done     <-chan struct{}
+	mayVoteFor     func(candidate string, end logEnd) bool // reports whether this node may vote for candidate
+	expectSnapshot func(bytes int64)                       // called with the size of an incoming snapshot
+	recordAddress  func(id, address string)
+	rpcs           chan raft.RPC
+	done           <-chan struct{}
 
-	heartbeats *heartbeats
+	heartbeats *heartbeatBuffer
 	history    *historyGuard
 }
 
 // foundersIndex is the index of the only entry a founder has: the configuration.
 const foundersIndex = 1
 
-func newRequestFilter(t wire.Transport, supports func(string, logEnd) bool, expect func(int64), hear func(id, address string), done <-chan struct{}) *requestFilter {
-	return &requestFilter{Transport: t, supports: supports, expect: expect, hear: hear, rpcs: make(chan raft.RPC), done: done, heartbeats: newHeartbeats()}
+func newRequestFilter(t wire.Transport, supports func(string, logEnd) bool, expect func(int64), recordAddress func(id, address string), done <-chan struct{}) *requestFilter {
+	return &requestFilter{Transport: t, mayVoteFor: supports, expectSnapshot: expect, recordAddress: recordAddress, rpcs: make(chan raft.RPC), done: done, heartbeats: newHeartbeatBuffer()}
 }
 
 // Consumer implements raft.Transport.
@@ -49,7 +49,7 @@ func (f *requestFilter) run() {
 	for {
 		select {
 		case rpc := <-f.Transport.Consumer():
-			if f.protectsLog(rpc) || f.refuses(rpc) {
+			if f.interceptUnsafeRPC(rpc) || f.maybeRejectVote(rpc) {
 				continue
 			}
 			select {
@@ -63,36 +63,36 @@ func (f *requestFilter) run() {
 	}
 }
 
-// stand makes the local Raft start an election immediately, without a pre-vote, by sending it
+// startElection makes the local Raft start an election immediately, without a pre-vote, by sending it
 // TimeoutNow. That would make a leader step down, so the caller must know that this node is not
 // the leader.
-func (f *requestFilter) stand(ctx context.Context) error {
-	_, err := f.tellRaft(ctx, &raft.TimeoutNowRequest{RPCHeader: raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax}})
+func (f *requestFilter) startElection(ctx context.Context) error {
+	_, err := f.injectRPC(ctx, &raft.TimeoutNowRequest{RPCHeader: raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax}})
 	return err
 }
 
-// tellRaft passes a request to the local Raft as if it came from another node, and returns the
+// injectRPC passes a request to the local Raft as if it came from another node, and returns the
 // response.
-func (f *requestFilter) tellRaft(ctx context.Context, request any) (response any, err error) {
-	answer := make(chan raft.RPCResponse, 1)
+func (f *requestFilter) injectRPC(ctx context.Context, request any) (response any, err error) {
+	result := make(chan raft.RPCResponse, 1)
 	select {
-	case f.rpcs <- raft.RPC{Command: request, RespChan: answer}:
+	case f.rpcs <- raft.RPC{Command: request, RespChan: result}:
 	case <-f.done:
 		return nil, errStopping
 	case <-ctx.Done():
 		return nil, fmt.Errorf("send a request to the local Raft: %w", ctx.Err())
 	}
 	select {
-	case a := <-answer:
+	case a := <-result:
 		return a.Response, a.Error
 	case <-f.done:
 		return nil, errStopping
 	}
 }
 
-// protectsLog corrects or intercepts a request with which Raft would damage this node's history,
+// interceptUnsafeRPC corrects or intercepts a request with which Raft would damage this node's history,
 // and reports whether it has responded.
-func (f *requestFilter) protectsLog(rpc raft.RPC) bool {
+func (f *requestFilter) interceptUnsafeRPC(rpc raft.RPC) bool {
 	switch request := rpc.Command.(type) {
 	case *raft.AppendEntriesRequest:
 		if err := f.history.checkLeader(request.ID, request.Term); err != nil {
@@ -104,28 +104,28 @@ func (f *requestFilter) protectsLog(rpc raft.RPC) bool {
 			skipCompacted(request, first)
 		}
 	case *raft.InstallSnapshotRequest:
-		return f.skipsSnapshot(rpc, request)
+		return f.maybeSkipSnapshot(rpc, request)
 	}
 	return false
 }
 
-// refuses denies a vote request if this node must not support the candidate, and reports whether
+// maybeRejectVote denies a vote request if this node must not support the candidate, and reports whether
 // it did.
-func (f *requestFilter) refuses(rpc raft.RPC) bool {
+func (f *requestFilter) maybeRejectVote(rpc raft.RPC) bool {
 	switch request := rpc.Command.(type) {
 	case *raft.InstallSnapshotRequest:
-		f.expect(request.Size)
+		f.expectSnapshot(request.Size)
 	case *raft.RequestVoteRequest:
-		f.hear(string(request.ID), string(request.Addr))
-		if !f.supports(string(request.ID), logEnd{request.LastLogTerm, request.LastLogIndex}) {
+		f.recordAddress(string(request.ID), string(request.Addr))
+		if !f.mayVoteFor(string(request.ID), logEnd{request.LastLogTerm, request.LastLogIndex}) {
 			rpc.Respond(&raft.RequestVoteResponse{RPCHeader: request.RPCHeader, Term: request.Term}, nil)
 			return true
 		}
 		// Raft records a vote by the candidate's address, which another node may take over.
 		request.Addr = slices.Concat(request.Addr, []byte{0}, request.ID)
 	case *raft.RequestPreVoteRequest:
-		f.hear(string(request.ID), string(request.Addr))
-		if !f.supports(string(request.ID), logEnd{request.LastLogTerm, request.LastLogIndex}) {
+		f.recordAddress(string(request.ID), string(request.Addr))
+		if !f.mayVoteFor(string(request.ID), logEnd{request.LastLogTerm, request.LastLogIndex}) {
 			rpc.Respond(&raft.RequestPreVoteResponse{RPCHeader: request.RPCHeader, Term: request.Term}, nil)
 			return true
 		}
@@ -136,7 +136,7 @@ func (f *requestFilter) refuses(rpc raft.RPC) bool {
 // RequestPreVote implements raft.WithPreVote. A candidate votes for itself without asking the
 // transport, so a node that must not have its own vote is kept from getting the others'.
 func (f *requestFilter) RequestPreVote(id raft.ServerID, target raft.ServerAddress, request *raft.RequestPreVoteRequest, response *raft.RequestPreVoteResponse) error {
-	if !f.supports(string(request.ID), logEnd{request.LastLogTerm, request.LastLogIndex}) {
+	if !f.mayVoteFor(string(request.ID), logEnd{request.LastLogTerm, request.LastLogIndex}) {
 		response.Term = request.Term
 		return nil
 	}
@@ -145,7 +145,7 @@ func (f *requestFilter) RequestPreVote(id raft.ServerID, target raft.ServerAddre
 
 // RequestVote implements raft.Transport, like RequestPreVote. TimeoutNow skips the pre-vote.
 func (f *requestFilter) RequestVote(id raft.ServerID, target raft.ServerAddress, request *raft.RequestVoteRequest, response *raft.RequestVoteResponse) error {
-	if !f.supports(string(request.ID), logEnd{request.LastLogTerm, request.LastLogIndex}) {
+	if !f.mayVoteFor(string(request.ID), logEnd{request.LastLogTerm, request.LastLogIndex}) {
 		response.Term = request.Term
 		return nil
 	}

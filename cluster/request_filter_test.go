@@ -8,11 +8,11 @@ import (
 	"github.com/rondohq/rondo/cluster/wire"
 )
 
-// TestRequestFilterTellsTheSize of a snapshot that begins to come, which Raft tells nobody.
-func TestRequestFilterTellsTheSize(t *testing.T) {
+// TestRequestFilterReportsSnapshotSize of a snapshot that begins to come, which Raft tells nobody.
+func TestRequestFilterReportsSnapshotSize(t *testing.T) {
 	told := int64(0)
 	f := newRequestFilter(wire.Transport{}, nil, func(bytes int64) { told = bytes }, nil, nil)
-	if f.refuses(raft.RPC{Command: &raft.InstallSnapshotRequest{Size: 7}}) || told != 7 {
+	if f.maybeRejectVote(raft.RPC{Command: &raft.InstallSnapshotRequest{Size: 7}}) || told != 7 {
 		t.Errorf("told %d bytes, want 7, and nothing refused", told)
 	}
 }

@@ -4,6 +4,6 @@ package cluster
 // defaults, and the reserve keeps its size. It is safe for concurrent use.
 func Retune(g *Group, snapshots SnapshotPolicy, space SpacePolicy) {
 	space.ReserveBytes = g.overview.space.policy.Load().ReserveBytes
-	g.keeper.follow(snapshots)
-	g.overview.space.follow(space)
+	g.snapshotter.setPolicy(snapshots)
+	g.overview.space.setPolicy(space)
 }

@@ -7,12 +7,12 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// A ring recomputes whose turn it was in one team from the records alone, by the
+// A ringModel recomputes whose turn it was in one team from the records alone, by the
 // rules as a person would tell them: agents in the order of their names, the next
 // available one after who took the last turn, going round; with nobody available
 // it waits, and what waits is served oldest first, before anything new. It shares
 // no code with fsm or rotation. It knows no drain allowance: the teams have none.
-type ring struct {
+type ringModel struct {
 	available []bool
 	last      int // who took the last turn, nobody before the first
 	queue     []store.ConversationHandle
@@ -28,24 +28,24 @@ func (c ringCounts) plus(d ringCounts) ringCounts {
 	return ringCounts{c.turns + d.turns, c.waits + d.waits, c.served + d.served, c.passed + d.passed, c.claims + d.claims}
 }
 
-// recount goes through all records. It returns what was counted, and what is
+// checkRotation goes through all records. It returns what was counted, and what is
 // wrong.
-func recount(s *store.State) (total ringCounts, wrong []string) {
-	rings := map[store.TeamHandle]*ring{}
+func checkRotation(s *store.State) (total ringCounts, violations []string) {
+	rings := map[store.TeamHandle]*ringModel{}
 	teams := map[store.AgentHandle]store.TeamHandle{}
-	for team := range stormTeams {
-		row, _ := s.Teams.ByID(teamCalled(team))
-		rings[row.Handle] = &ring{last: nobody, available: make([]bool, stormAgents), holders: map[store.ConversationHandle]int{},
+	for team := range simTeams {
+		row, _ := s.Teams.ByID(teamID(team))
+		rings[row.Handle] = &ringModel{last: nobody, available: make([]bool, simAgents), holders: map[store.ConversationHandle]int{},
 			seen: map[store.ConversationHandle]bool{}, closed: map[store.ConversationHandle]bool{}}
-		for i := range stormAgents {
-			a, _ := s.Agents.ByID(agentCalled(team*stormAgents + i))
+		for i := range simAgents {
+			a, _ := s.Agents.ByID(agentID(team*simAgents + i))
 			teams[a.Handle] = row.Handle
 		}
 	}
 	var before store.Record
 	for rec := range s.Records.From(store.RecordID{}) {
 		if rec.ID.Compare(before.ID) <= 0 || rec.Seq < before.Seq || rec.TimeMs < before.TimeMs {
-			wrong = append(wrong, fmt.Sprintf("record %s (seq %d, %d ms) comes after %s (seq %d, %d ms)",
+			violations = append(violations, fmt.Sprintf("record %s (seq %d, %d ms) comes after %s (seq %d, %d ms)",
 				rec.ID, rec.Seq, rec.TimeMs, before.ID, before.Seq, before.TimeMs))
 		}
 		before = rec
@@ -57,31 +57,31 @@ func recount(s *store.State) (total ringCounts, wrong []string) {
 		if r == nil {
 			continue
 		}
-		if err := r.step(rec, agentOf(s, rec.Agent), assigneeIn(s, rec)); err != "" {
-			wrong = append(wrong, fmt.Sprintf("record %s: %s", rec.ID, err))
+		if err := r.checkRecord(rec, agentIndex(s, rec.Agent), assigneeIn(s, rec)); err != "" {
+			violations = append(violations, fmt.Sprintf("record %s: %s", rec.ID, err))
 			break // everything after it would be wrong too
 		}
 	}
 	for _, r := range rings {
-		if len(wrong) == 0 && len(r.queue) > 0 && r.next() != nobody {
-			wrong = append(wrong, fmt.Sprintf("%d conversations wait though somebody is available", len(r.queue)))
+		if len(violations) == 0 && len(r.queue) > 0 && r.nextAgent() != nobody {
+			violations = append(violations, fmt.Sprintf("%d conversations wait though somebody is available", len(r.queue)))
 		}
 		total = total.plus(r.counts)
 	}
-	return total, wrong
+	return total, violations
 }
 
 func assigneeIn(s *store.State, rec store.Record) int {
 	if rec.Decision == nil {
 		return nobody
 	}
-	return agentOf(s, rec.Decision.Assignee)
+	return agentIndex(s, rec.Decision.Assignee)
 }
 
-func (r *ring) step(rec store.Record, agent, assignee int) string {
+func (r *ringModel) checkRecord(rec store.Record, agent, assignee int) string {
 	switch rec.Event {
 	case store.PresenceChanged:
-		if len(r.queue) > 0 && r.next() != nobody {
+		if len(r.queue) > 0 && r.nextAgent() != nobody {
 			return fmt.Sprintf("%d wait and were not served before it", len(r.queue))
 		}
 		r.available[agent] = rec.Status.String() == "available"
@@ -90,7 +90,7 @@ func (r *ring) step(rec store.Record, agent, assignee int) string {
 			return "closed twice"
 		}
 		r.closed[rec.Conversation] = true
-		r.leave(rec.Conversation)
+		r.dequeue(rec.Conversation)
 	case store.ConversationOpened:
 		if r.seen[rec.Conversation] {
 			return "opened twice"
@@ -105,29 +105,29 @@ func (r *ring) step(rec store.Record, agent, assignee int) string {
 	case rec.Decision.Kind == store.DecidedClaim:
 		r.counts.claims++
 		r.holders[rec.Conversation] = assignee
-		r.leave(rec.Conversation)
+		r.dequeue(rec.Conversation)
 		return ""
 	case assignee == nobody:
-		return r.wait(rec)
+		return r.checkQueued(rec)
 	default:
-		return r.turn(rec, assignee)
+		return r.checkTurn(rec, assignee)
 	}
 }
 
-func (r *ring) leave(c store.ConversationHandle) {
+func (r *ringModel) dequeue(c store.ConversationHandle) {
 	r.queue = slices.DeleteFunc(r.queue, func(h store.ConversationHandle) bool { return h == c })
 }
 
-func (r *ring) wait(rec store.Record) string {
-	if r.next() != nobody {
-		return fmt.Sprintf("waits though agent %d is available", r.next())
+func (r *ringModel) checkQueued(rec store.Record) string {
+	if r.nextAgent() != nobody {
+		return fmt.Sprintf("waits though agent %d is available", r.nextAgent())
 	}
 	r.queue = append(r.queue, rec.Conversation)
 	r.counts.waits++
 	return ""
 }
 
-func (r *ring) turn(rec store.Record, assignee int) string {
+func (r *ringModel) checkTurn(rec store.Record, assignee int) string {
 	switch waits := slices.Index(r.queue, rec.Conversation); {
 	case waits > 0:
 		return "is served before what waited longer"
@@ -137,10 +137,10 @@ func (r *ring) turn(rec store.Record, assignee int) string {
 	case len(r.queue) > 0:
 		return fmt.Sprintf("overtakes %d that wait", len(r.queue))
 	}
-	want := r.next()
+	want := r.nextAgent()
 	if had, ok := r.holders[rec.Conversation]; ok && had == want {
 		r.last = had // skipped, unless the ring comes round to the agent again
-		want = r.next()
+		want = r.nextAgent()
 	}
 	r.holders[rec.Conversation] = want
 	if assignee != want {
@@ -154,8 +154,8 @@ func (r *ring) turn(rec store.Record, assignee int) string {
 	return ""
 }
 
-// next is who may be picked next.
-func (r *ring) next() int {
+// nextAgent is who may be picked next.
+func (r *ringModel) nextAgent() int {
 	for i := range r.available {
 		if at := (r.last + 1 + i) % len(r.available); r.available[at] {
 			return at

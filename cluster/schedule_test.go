@@ -13,67 +13,67 @@ import (
 )
 
 const (
-	turnEveryMs = 60_000
-	turnCount   = 15
+	transitionIntervalMs = 60_000
+	transitionCount      = 15
 )
 
 // What a schedule does in turn: closed, open with the early shift, open with the late.
-var turnCycle = []uint32{0, 0b011, 0b101}
+var transitionCycle = []uint32{0, 0b011, 0b101}
 
-// turnsFrom is a horizon with a turn a minute.
-func turnsFrom(ms int64) store.Horizon {
-	ahead := store.Horizon{Zones: "test", FromMs: ms, UntilMs: ms + 24*3600*1000, On: turnCycle[0]}
-	for i := range turnCount {
-		ahead.Flips = append(ahead.Flips, store.Flip{AtMs: ms + int64(i+1)*turnEveryMs, On: turnCycle[(i+1)%len(turnCycle)]})
+// horizonFrom is a horizon with a turn a minute.
+func horizonFrom(ms int64) store.Horizon {
+	ahead := store.Horizon{Zones: "test", FromMs: ms, UntilMs: ms + 24*3600*1000, On: transitionCycle[0]}
+	for i := range transitionCount {
+		ahead.Flips = append(ahead.Flips, store.Flip{AtMs: ms + int64(i+1)*transitionIntervalMs, On: transitionCycle[(i+1)%len(transitionCycle)]})
 	}
 	return ahead
 }
 
-// TestTurnsAcrossFailovers: a schedule turns each minute, and around each turn the
+// TestScheduleTransitionsAcrossFailovers: a schedule turns each minute, and around each turn the
 // leader is cut off, crashes or goes on. Each turn is told once, in order, with the
 // moment at which it was due, by an entry that is not older than that; nothing that
 // has come since stands before it; and what comes while the schedule is closed waits
 // for the next turn, with whoever leads then.
-func TestTurnsAcrossFailovers(t *testing.T) {
-	isLong(t)
+func TestScheduleTransitionsAcrossFailovers(t *testing.T) {
+	skipIfShort(t)
 	synctest.Test(t, func(t *testing.T) {
 		ctx, cancel := context.WithTimeout(t.Context(), 2*time.Hour)
 		defer cancel()
-		w := newWorld(t, 3, 41)
+		w := newTestCluster(t, 3, 41)
 		defer w.close()
 		w.setUpTeam(ctx, 3, nil)
-		leaderState := fsm.PutSchedule{ID: "office", Name: "Office", Zone: "UTC", Ahead: turnsFrom(w.awaitLeader(ctx).group().Latest().NowMs)}
+		leaderState := fsm.PutSchedule{ID: "office", Name: "Office", Zone: "UTC", Ahead: horizonFrom(w.awaitLeader(ctx).group().Latest().NowMs)}
 		for i, name := range []string{"early", "late"} {
-			leaderState.Shifts = append(leaderState.Shifts, fsm.Shift{Name: name, Days: []string{"mon"}, From: "00:00", To: "24:00", Agents: []fsm.RosterEntry{{Agent: agentCalled(i)}}})
+			leaderState.Shifts = append(leaderState.Shifts, fsm.Shift{Name: name, Days: []string{"mon"}, From: "00:00", To: "24:00", Agents: []fsm.RosterEntry{{Agent: agentID(i)}}})
 		}
-		w.must(ctx, leaderState)
-		w.must(ctx, fsm.PutInbox{ID: "inbox", Name: "Inbox", Assignment: fsm.InboxAssignment{Mode: "rotation", Team: "team", Hours: "office", OutsideHours: "wait"}})
+		w.mustPropose(ctx, leaderState)
+		w.mustPropose(ctx, fsm.PutInbox{ID: "inbox", Name: "Inbox", Assignment: fsm.InboxAssignment{Mode: "rotation", Team: "team", Hours: "office", OutsideHours: "wait"}})
 
 		failovers := 0
 		for i, turn := range leaderState.Ahead.Flips {
-			passUntil(turn.AtMs - turnEveryMs/2)
-			w.must(ctx, open(conversation(i)))
-			passUntil(turn.AtMs - int64(i%5)*250) // up to a second before it, and right at it
-			failovers += w.trouble(ctx, i)
+			sleepUntil(turn.AtMs - transitionIntervalMs/2)
+			w.mustPropose(ctx, openConversation(conversationID(i)))
+			sleepUntil(turn.AtMs - int64(i%5)*250) // up to a second before it, and right at it
+			failovers += w.disruptLeader(ctx, i)
 		}
-		passUntil(leaderState.Ahead.Flips[turnCount-1].AtMs + 1000)
-		s := w.settle(ctx)
-		if failovers < turnCount/2 {
+		sleepUntil(leaderState.Ahead.Flips[transitionCount-1].AtMs + 1000)
+		s := w.healAndConverge(ctx)
+		if failovers < transitionCount/2 {
 			t.Errorf("void: %d changes of leaders", failovers)
 		}
-		checkTurns(t, s, leaderState.Ahead)
+		checkScheduleTransitions(t, s, leaderState.Ahead)
 		checkOfficeHours(t, s, leaderState.Ahead)
 	})
 }
 
-// passUntil lets virtual time pass.
-func passUntil(ms int64) {
+// sleepUntil lets virtual time pass.
+func sleepUntil(ms int64) {
 	time.Sleep(time.Until(time.UnixMilli(ms))) //tidy:sleep time is virtual, and what is due in it is what the test is about
 }
 
-// trouble takes the leader away, in two rounds of three, and waits until another one
+// disruptLeader takes the leader away, in two rounds of three, and waits until another one
 // serves.
-func (w *world) trouble(ctx context.Context, round int) (failovers int) {
+func (w *testCluster) disruptLeader(ctx context.Context, round int) (failovers int) {
 	old := w.awaitLeader(ctx)
 	switch round % 3 {
 	case 0:
@@ -89,8 +89,8 @@ func (w *world) trouble(ctx context.Context, round int) (failovers int) {
 	return 1
 }
 
-// checkTurns holds what was told against the horizon.
-func checkTurns(t *testing.T, s *store.State, ahead store.Horizon) {
+// checkScheduleTransitions holds what was told against the horizon.
+func checkScheduleTransitions(t *testing.T, s *store.State, ahead store.Horizon) {
 	t.Helper()
 	row, _ := s.Schedules.ByID("office")
 	var want, got []string
@@ -122,7 +122,7 @@ func checkTurns(t *testing.T, s *store.State, ahead store.Horizon) {
 				t.Errorf("%v %s was told %d ms before it was due, of schedule %d", rec.Event, rec.Shift, rec.FromMs-rec.TimeMs, rec.Schedule)
 			}
 		default:
-			if next := turned + turnEveryMs; rec.TimeMs >= next && next <= ahead.Flips[turnCount-1].AtMs {
+			if next := turned + transitionIntervalMs; rec.TimeMs >= next && next <= ahead.Flips[transitionCount-1].AtMs {
 				t.Errorf("%v of %d ms stands before the turn of %d ms", rec.Event, rec.TimeMs-ahead.FromMs, next-ahead.FromMs)
 			}
 		}
@@ -150,13 +150,13 @@ func checkOfficeHours(t *testing.T, s *store.State, ahead store.Horizon) {
 		switch isOpen := ahead.At(came)&1 == 1; {
 		case isOpen && rec.TimeMs != came:
 			t.Errorf("what came at %d ms, while it was open, was assigned at %d ms", came-ahead.FromMs, rec.TimeMs-ahead.FromMs)
-		case !isOpen && (rec.TimeMs < turn.AtMs || rec.TimeMs >= turn.AtMs+turnEveryMs):
+		case !isOpen && (rec.TimeMs < turn.AtMs || rec.TimeMs >= turn.AtMs+transitionIntervalMs):
 			t.Errorf("what came at %d ms, while it was closed, was assigned at %d ms", came-ahead.FromMs, rec.TimeMs-ahead.FromMs)
 		case !isOpen:
 			waited++
 		}
 	}
-	if len(opened) != 0 || waited < turnCount/len(turnCycle) {
+	if len(opened) != 0 || waited < transitionCount/len(transitionCycle) {
 		t.Errorf("%d conversations were never assigned, %d waited for it to open", len(opened), waited)
 	}
 }

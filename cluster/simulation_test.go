@@ -27,9 +27,9 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// A world is a whole cluster in virtual time: real nodes with real Raft and the
+// A testCluster is a whole cluster in virtual time: real nodes with real Raft and the
 // real cluster port, on a memory network and disks that can be crashed.
-type world struct {
+type testCluster struct {
 	t         *testing.T
 	net       *sim.Net
 	rng       *rand.Rand
@@ -38,20 +38,20 @@ type world struct {
 	timing    Timing
 	members   MembershipPolicy
 	log       *logTail
-	monitor   *monitor // checks Raft's invariants; nil: nobody does
+	monitor   *invariantMonitor // checks Raft's invariants; nil: nobody does
 
-	checkpoint time.Duration
-	wayBack    time.Duration
-	maxLeap    time.Duration
+	checkpoint      time.Duration
+	downgradeWindow time.Duration
+	maxLeap         time.Duration
 
-	apart time.Duration // the delay of every line, when nothing is wrong
+	linkDelay time.Duration // the delay of every line, when nothing is wrong
 
-	stale atomic.Pointer[map[string]string] // names that lead to another machine; nil: none
+	staleNames atomic.Pointer[map[string]string] // names that lead to another machine; nil: none
 }
 
-// leadsTo is where a name leads.
-func (w *world) leadsTo(name string) string {
-	if stale := w.stale.Load(); stale != nil {
+// resolveName is where a name leads.
+func (w *testCluster) resolveName(name string) string {
+	if stale := w.staleNames.Load(); stale != nil {
 		return cmp.Or((*stale)[name], name)
 	}
 	return name
@@ -63,43 +63,43 @@ type simNode struct {
 	id      string // of the node; "" is name
 	disk    *storage.MemDisk
 	host    *sim.Host
-	life    atomic.Pointer[Node]
+	node    atomic.Pointer[Node]
 	log     *nodeLog
-	zombies []zombie     // cut off, to be shut down a while later
-	skew    atomic.Int64 // time.Duration by which its clock is fast
+	crashed []crashedNode // cut off, to be shut down a while later
+	skew    atomic.Int64  // time.Duration by which its clock is fast
 
 	applyTime atomic.Int64 // time.Duration that it takes to apply an entry
 
-	joins   bool                    // it is added to the running cluster, and is no initial voter
-	process atomic.Pointer[process] // the current life as the monitor sees it; nil without a monitor
+	joins   bool                             // it is added to the running cluster, and is no initial voter
+	process atomic.Pointer[monitoredProcess] // the current life as the monitor sees it; nil without a monitor
 
 	release uint32 // which semantics its binary says to know; 0: the newest
 
 	placement // region, zone and readReplica, as its configuration has them
 }
 
-func (n *simNode) group() *Group { return n.life.Load().group }
+func (n *simNode) group() *Group { return n.node.Load().group }
 
-// A zombie is a life of a machine that a crash has cut off.
-type zombie struct {
+// A crashedNode is a life of a machine that a crash has cut off.
+type crashedNode struct {
 	node *Node
 	died time.Time
 }
 
-// newWorld makes a cluster of size nodes called n1, n2, ... and starts them.
-func newWorld(t *testing.T, size int, seed uint64) *world {
+// newTestCluster makes a cluster of size nodes called n1, n2, ... and starts them.
+func newTestCluster(t *testing.T, size int, seed uint64) *testCluster {
 	t.Helper()
-	w := newDarkWorld(t, size, seed)
+	w := newStoppedCluster(t, size, seed)
 	for _, n := range w.nodes {
 		w.boot(n)
 	}
 	return w
 }
 
-// newDarkWorld makes the machines and starts none.
-func newDarkWorld(t *testing.T, size int, seed uint64) *world {
+// newStoppedCluster makes the machines and starts none.
+func newStoppedCluster(t *testing.T, size int, seed uint64) *testCluster {
 	t.Helper()
-	w := &world{
+	w := &testCluster{
 		t: t, net: sim.NewNet(), rng: rand.New(rand.NewPCG(seed, 1)), log: &logTail{}, timing: LANTiming,
 		snapshots: SnapshotPolicy{Commands: 150, TrailingBytes: 1, Every: 200 * time.Millisecond},
 	}
@@ -111,16 +111,16 @@ func newDarkWorld(t *testing.T, size int, seed uint64) *world {
 	return w
 }
 
-// standApart gives every line the delay of the world.
-func (w *world) standApart() {
+// applyLinkDelay gives every line the delay of the world.
+func (w *testCluster) applyLinkDelay() {
 	for i, n := range w.nodes {
 		for _, other := range w.nodes[:i] {
-			w.net.Delay(n.name, other.name, w.apart)
+			w.net.Delay(n.name, other.name, w.linkDelay)
 		}
 	}
 }
 
-func (w *world) voters() (voters []Voter) {
+func (w *testCluster) voters() (voters []Voter) {
 	for _, n := range w.nodes {
 		if !n.joins {
 			voters = append(voters, Voter{n.name, n.name})
@@ -129,12 +129,12 @@ func (w *world) voters() (voters []Voter) {
 	return voters
 }
 
-func (w *world) boot(n *simNode) {
+func (w *testCluster) boot(n *simNode) {
 	w.t.Helper()
 	w.bootAs(n, Bootstrap{InitialVoters: w.voters()})
 }
 
-func (w *world) bootAs(n *simNode, b Bootstrap) {
+func (w *testCluster) bootAs(n *simNode, b Bootstrap) {
 	w.t.Helper()
 	if err := w.start(n, b); err != nil {
 		w.t.Fatalf("start %s: %v", n.name, err)
@@ -144,7 +144,7 @@ func (w *world) bootAs(n *simNode, b Bootstrap) {
 func (n *simNode) nodeID() string { return cmp.Or(n.id, n.name) }
 
 // start returns why the node refuses to start, if it does.
-func (w *world) start(n *simNode, b Bootstrap) (err error) {
+func (w *testCluster) start(n *simNode, b Bootstrap) (err error) {
 	n.host = w.net.Host(n.name)
 	defer func() {
 		if err != nil {
@@ -162,27 +162,27 @@ func (w *world) start(n *simNode, b Bootstrap) (err error) {
 		}
 	}
 	options := storage.Options{NodeID: id, Verify: VerifyLog}
-	var p *process
+	var p *monitoredProcess
 	if w.monitor != nil {
-		p = w.monitor.watch(n)
-		options.Fatal, observe = p.stopped, p.applied
+		p = w.monitor.watchNode(n)
+		options.Fatal, observe = p.onFatal, p.onApplied
 	}
 	disk, err := storage.OpenMem(n.disk, options)
 	if err != nil {
 		return err
 	}
-	host, semantics := n.host, cmp.Or(n.release, store.Semantics)
+	host, featureLevel := n.host, cmp.Or(n.release, store.Semantics)
 	n.log = &nodeLog{logTail: w.log, process: p}
 	node, err := OpenNode(NodeOptions{
 		Self: Identity{AnnounceNode: fsm.AnnounceNode{ID: store.NodeID(id), HTTP: n.name + ":http",
-			Cluster: n.name, Version: fmt.Sprint("v", semantics), Semantics: semantics,
+			Cluster: n.name, Version: fmt.Sprint("v", featureLevel), Semantics: featureLevel,
 			Region: n.region, Zone: n.zone, ReadReplica: n.readReplica}, PID: 1, Collation: collation.Version},
 		Bootstrap: b,
 		Timing:    w.timing,
-		Upkeep:    Upkeep{Snapshots: w.snapshots, Checkpoint: w.checkpoint, WayBack: w.wayBack, MaxLeap: w.maxLeap}, Members: w.members,
+		Upkeep:    Upkeep{Snapshots: w.snapshots, Checkpoint: w.checkpoint, WayBack: w.downgradeWindow, MaxLeap: w.maxLeap}, Members: w.members,
 		Logger: hclog.New(&hclog.LoggerOptions{Name: n.name, Level: hclog.Info, Output: n.log}),
-		Host: Host{Disk: disk, Listener: socket,
-			Dial:    func(ctx context.Context, to string) (net.Conn, error) { return host.Dial(ctx, w.leadsTo(to)) },
+		Host: Environment{Disk: disk, Listener: socket,
+			Dial:    func(ctx context.Context, to string) (net.Conn, error) { return host.Dial(ctx, w.resolveName(to)) },
 			Wall:    func() time.Time { return time.Now().Add(time.Duration(n.skew.Load())) },
 			Observe: observe},
 	})
@@ -190,40 +190,40 @@ func (w *world) start(n *simNode, b Bootstrap) (err error) {
 		return err
 	}
 	if p != nil {
-		p.started(node)
+		p.onStarted(node)
 	}
-	n.life.Store(node)
+	n.node.Store(node)
 	return nil
 }
 
 // crash cuts the power of a machine and starts it again at once from what its
 // disk had kept. The old process lives on, unable to reach anybody, until the
 // burial: Raft may leave futures hanging when it is shut down under load.
-func (w *world) crash(n *simNode) {
+func (w *testCluster) crash(n *simNode) {
 	w.t.Helper()
 	w.cutPower(n)
 	w.boot(n)
 }
 
 // powerOff is a crash after which the machine stays down until boot.
-func (w *world) powerOff(n *simNode) {
+func (w *testCluster) powerOff(n *simNode) {
 	w.cutPower(n)
 	n.host.Crash()
-	n.life.Store(nil)
+	n.node.Store(nil)
 }
 
-func (w *world) cutPower(n *simNode) {
+func (w *testCluster) cutPower(n *simNode) {
 	n.process.Load().end()
 	n.disk = n.disk.Crash()
-	n.zombies = append(n.zombies, zombie{n.life.Load(), time.Now()})
+	n.crashed = append(n.crashed, crashedNode{n.node.Load(), time.Now()})
 	n.log.mute.Store(true)
 }
 
-// bury shuts down the zombies that died some time ago.
-func (w *world) bury(ago time.Duration) {
+// closeCrashedNodes shuts down the zombies that died some time ago.
+func (w *testCluster) closeCrashedNodes(ago time.Duration) {
 	w.t.Helper()
 	for _, n := range w.nodes {
-		n.zombies = slices.DeleteFunc(n.zombies, func(z zombie) bool {
+		n.crashed = slices.DeleteFunc(n.crashed, func(z crashedNode) bool {
 			if time.Since(z.died) < ago {
 				return false
 			}
@@ -236,33 +236,33 @@ func (w *world) bury(ago time.Duration) {
 }
 
 // stop ends a node in good order; boot starts it again.
-func (w *world) stop(n *simNode) {
+func (w *testCluster) stop(n *simNode) {
 	w.t.Helper()
 	n.process.Load().end()
-	if err := n.life.Load().Close(); err != nil {
+	if err := n.node.Load().Close(); err != nil {
 		w.t.Errorf("close %s: %v", n.name, err)
 	}
 	n.host.Crash()
-	n.life.Store(nil)
+	n.node.Store(nil)
 }
 
-func (w *world) close() {
+func (w *testCluster) close() {
 	w.t.Helper()
 	if w.t.Failed() {
 		w.t.Logf("the last of the nodes' logs:\n%s", w.log.tail())
 	}
-	w.bury(0)
+	w.closeCrashedNodes(0)
 	for _, n := range w.nodes {
-		if n.life.Load() != nil {
+		if n.node.Load() != nil {
 			n.log.mute.Store(true)
 			w.stop(n)
 		}
 	}
 }
 
-func (w *world) leader() *simNode {
+func (w *testCluster) leader() *simNode {
 	for _, n := range w.nodes {
-		if n.life.Load() != nil && n.group().replica.leads() && n.group().overview.leaderState.ready() {
+		if n.node.Load() != nil && n.group().replica.isLeader() && n.group().overview.leaderState.isReady() {
 			return n
 		}
 	}
@@ -270,7 +270,7 @@ func (w *world) leader() *simNode {
 }
 
 // awaitLeader waits until somebody is in office who is none of those.
-func (w *world) awaitLeader(ctx context.Context, not ...*simNode) *simNode {
+func (w *testCluster) awaitLeader(ctx context.Context, not ...*simNode) *simNode {
 	w.t.Helper()
 	var found *simNode
 	w.await(ctx, "a leader", func() bool {
@@ -281,7 +281,7 @@ func (w *world) awaitLeader(ctx context.Context, not ...*simNode) *simNode {
 }
 
 // await looks every few milliseconds of virtual time until yes says so.
-func (w *world) await(ctx context.Context, what string, yes func() bool) {
+func (w *testCluster) await(ctx context.Context, what string, yes func() bool) {
 	w.t.Helper()
 	for !yes() {
 		if ctx.Err() != nil {
@@ -291,8 +291,8 @@ func (w *world) await(ctx context.Context, what string, yes func() bool) {
 	}
 }
 
-// others are all nodes but one.
-func (w *world) others(not *simNode) []*simNode {
+// nodesExcept are all nodes but one.
+func (w *testCluster) nodesExcept(not *simNode) []*simNode {
 	return slices.DeleteFunc(slices.Clone(w.nodes), func(n *simNode) bool { return n == not })
 }
 
@@ -300,16 +300,16 @@ func clientKey(text string) store.IdempotencyKey {
 	return store.IdempotencyKey{Source: store.KeyClient, Scope: "system:test", Text: text}
 }
 
-func itemOf(c fsm.Command, key string) fsm.Item {
+func newItem(c fsm.Command, key string) fsm.Item {
 	return fsm.NewItem(c, "system:test", "", clientKey(key))
 }
 
-// do proposes a command until it has an outcome, as a client that retries with
+// proposeWithRetry proposes a command until it has an outcome, as a client that retries with
 // its key does, on a node of pick each time, waiting for patience at most.
-func (w *world) do(ctx context.Context, pick func() *simNode, timeout time.Duration, c func() fsm.Command, key string) (outcome store.Outcome, unknown int, err error) {
+func (w *testCluster) proposeWithRetry(ctx context.Context, pick func() *simNode, timeout time.Duration, c func() fsm.Command, key string) (outcome store.Outcome, unknown int, err error) {
 	for {
 		attempt, cancel := context.WithTimeout(ctx, timeout)
-		outcome, _, err = pick().group().Propose(attempt, itemOf(c(), key))
+		outcome, _, err = pick().group().Propose(attempt, newItem(c(), key))
 		cancel()
 		var failed *Error
 		if err == nil || ctx.Err() != nil || !errors.As(err, &failed) {
@@ -322,27 +322,27 @@ func (w *world) do(ctx context.Context, pick func() *simNode, timeout time.Durat
 	}
 }
 
-func only(n *simNode) func() *simNode         { return func() *simNode { return n } }
-func same(c fsm.Command) func() fsm.Command   { return func() fsm.Command { return c } }
-func sortKey(name string) cbor.ByteString     { return cbor.ByteString(collation.Key(name)) }
-func agentCalled(i int) store.AgentID         { return store.AgentID(fmt.Sprintf("a%d", i)) }
-func conversation(i int) store.ConversationID { return store.ConversationID(fmt.Sprintf("c%d", i)) }
-func open(id store.ConversationID) fsm.Command {
+func always(n *simNode) func() *simNode                { return func() *simNode { return n } }
+func constantCommand(c fsm.Command) func() fsm.Command { return func() fsm.Command { return c } }
+func sortKey(name string) cbor.ByteString              { return cbor.ByteString(collation.Key(name)) }
+func agentID(i int) store.AgentID                      { return store.AgentID(fmt.Sprintf("a%d", i)) }
+func conversationID(i int) store.ConversationID        { return store.ConversationID(fmt.Sprintf("c%d", i)) }
+func openConversation(id store.ConversationID) fsm.Command {
 	return fsm.OpenConversation{ID: id, Inbox: "inbox", Contact: "contact"}
 }
-func presence(agent int, s string) fsm.Command {
-	return fsm.PutPresence{Agent: agentCalled(agent), Status: s}
+func setPresence(agent int, s string) fsm.Command {
+	return fsm.PutPresence{Agent: agentID(agent), Status: s}
 }
 
-// must does what no client loses: the setting up.
-func (w *world) must(ctx context.Context, c fsm.Command) store.Outcome {
+// mustPropose does what no client loses: the setting up.
+func (w *testCluster) mustPropose(ctx context.Context, c fsm.Command) store.Outcome {
 	w.t.Helper()
-	return w.mustOn(ctx, w.nodes[0], c)
+	return w.mustProposeOn(ctx, w.nodes[0], c)
 }
 
-func (w *world) mustOn(ctx context.Context, n *simNode, c fsm.Command) store.Outcome {
+func (w *testCluster) mustProposeOn(ctx context.Context, n *simNode, c fsm.Command) store.Outcome {
 	w.t.Helper()
-	outcome, _, err := w.do(ctx, only(n), 3*time.Second, same(c), fmt.Sprintf("must-%d", w.rng.Uint64()))
+	outcome, _, err := w.proposeWithRetry(ctx, always(n), 3*time.Second, constantCommand(c), fmt.Sprintf("must-%d", w.rng.Uint64()))
 	if err != nil || outcome.Rejection != nil {
 		w.t.Fatalf("%T: %v %v", c, err, outcome.Rejection)
 	}
@@ -350,18 +350,18 @@ func (w *world) mustOn(ctx context.Context, n *simNode, c fsm.Command) store.Out
 }
 
 // setUpTeam makes agents a0, a1, ... available, in one team with one inbox.
-func (w *world) setUpTeam(ctx context.Context, agents int, settings *store.RotationSettings) {
+func (w *testCluster) setUpTeam(ctx context.Context, agents int, settings *store.RotationSettings) {
 	w.t.Helper()
 	team := fsm.PutTeam{ID: "team", Name: "Team", Rotation: settings}
 	for i := range agents {
-		id := agentCalled(i)
-		w.must(ctx, fsm.PutAgent{ID: id, Name: string(id), SortKey: sortKey(string(id)), Collation: collation.Version})
-		w.must(ctx, presence(i, "available"))
+		id := agentID(i)
+		w.mustPropose(ctx, fsm.PutAgent{ID: id, Name: string(id), SortKey: sortKey(string(id)), Collation: collation.Version})
+		w.mustPropose(ctx, setPresence(i, "available"))
 		team.Members = append(team.Members, fsm.TeamMember{Agent: id})
 	}
-	w.must(ctx, team)
-	w.must(ctx, fsm.PutInbox{ID: "inbox", Name: "Inbox", Assignment: fsm.InboxAssignment{Mode: "rotation", Team: "team"}})
-	w.must(ctx, fsm.PutContact{ID: "contact", Name: "Contact"})
+	w.mustPropose(ctx, team)
+	w.mustPropose(ctx, fsm.PutInbox{ID: "inbox", Name: "Inbox", Assignment: fsm.InboxAssignment{Mode: "rotation", Team: "team"}})
+	w.mustPropose(ctx, fsm.PutContact{ID: "contact", Name: "Contact"})
 }
 
 func assigneeOf(s *store.State, id store.ConversationID) string {
@@ -370,9 +370,9 @@ func assigneeOf(s *store.State, id store.ConversationID) string {
 	return string(a.ID)
 }
 
-// settle heals everything and returns the state all nodes have come to, byte for
+// healAndConverge heals everything and returns the state all nodes have come to, byte for
 // byte the same.
-func (w *world) settle(ctx context.Context) *store.State {
+func (w *testCluster) healAndConverge(ctx context.Context) *store.State {
 	w.t.Helper()
 	w.net.Heal()
 	for {
@@ -380,8 +380,8 @@ func (w *world) settle(ctx context.Context) *store.State {
 		newest := uint64(0)
 		for _, n := range w.nodes {
 			index, err := n.group().Fence(ctx)
-			for errors.Is(err, errCutOff) && ctx.Err() == nil { // it has not looked since
-				sleep(ctx, cutOffEvery)
+			for errors.Is(err, errPartitioned) && ctx.Err() == nil { // it has not looked since
+				sleep(ctx, partitionCheckInterval)
 				index, err = n.group().Fence(ctx)
 			}
 			if err != nil {
@@ -399,9 +399,9 @@ func (w *world) settle(ctx context.Context) *store.State {
 		if other >= 0 {
 			continue // something came in between; look again
 		}
-		first := snapshotOf(w.t, states[0])
+		first := encodeSnapshot(w.t, states[0])
 		for i, s := range states {
-			if !bytes.Equal(first, snapshotOf(w.t, s)) {
+			if !bytes.Equal(first, encodeSnapshot(w.t, s)) {
 				w.t.Fatalf("%s and %s differ at index %d", w.nodes[0].name, w.nodes[i].name, s.Index)
 			}
 		}
@@ -409,7 +409,7 @@ func (w *world) settle(ctx context.Context) *store.State {
 	}
 }
 
-func snapshotOf(t *testing.T, s *store.State) []byte {
+func encodeSnapshot(t *testing.T, s *store.State) []byte {
 	t.Helper()
 	var b bytes.Buffer
 	if err := s.WriteSnapshot(&b); err != nil {
@@ -434,7 +434,7 @@ type nodeLog struct {
 	*logTail
 	mute atomic.Bool // it is dead, and has nothing to say that matters
 
-	process *process // told of each restored snapshot; nil: nobody is
+	process *monitoredProcess // told of each restored snapshot; nil: nobody is
 }
 
 func (l *nodeLog) Write(p []byte) (int, error) {
@@ -442,7 +442,7 @@ func (l *nodeLog) Write(p []byte) (int, error) {
 		return len(p), nil
 	}
 	if l.process != nil && bytes.Contains(p, []byte("snapshot restored")) {
-		l.process.restored()
+		l.process.onRestored()
 	}
 	return l.logTail.Write(p)
 }
@@ -480,15 +480,15 @@ func (l *logTail) snapshots() (taken, installed int) {
 	return l.taken, l.installs
 }
 
-// anyCommand makes agent a0 and returns a command about it.
-func anyCommand(w *world, ctx context.Context) fsm.Command {
+// newAgentCommand makes agent a0 and returns a command about it.
+func newAgentCommand(w *testCluster, ctx context.Context) fsm.Command {
 	w.t.Helper()
-	w.must(ctx, fsm.PutAgent{ID: "a0", Name: "A0", SortKey: sortKey("A0"), Collation: collation.Version})
-	return presence(0, "available")
+	w.mustPropose(ctx, fsm.PutAgent{ID: "a0", Name: "A0", SortKey: sortKey("A0"), Collation: collation.Version})
+	return setPresence(0, "available")
 }
 
-// checkOf is one line of a node's health.
-func checkOf(n *simNode, name string) Check {
+// findHealthCheck is one line of a node's health.
+func findHealthCheck(n *simNode, name string) Check {
 	for _, c := range n.group().Health() {
 		if c.Name == name {
 			return c

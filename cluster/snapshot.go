@@ -54,7 +54,7 @@ func (p SnapshotPolicy) withDefaults() SnapshotPolicy {
 	return p
 }
 
-func (p SnapshotPolicy) wants(load logLoad) bool {
+func (p SnapshotPolicy) isSnapshotDue(load logVolume) bool {
 	return load.commands > p.Commands || load.bytes > p.Bytes
 }
 
@@ -69,47 +69,47 @@ const (
 	historyPerRow  = 256 // bytes of event history that cost as much as a row
 )
 
-// affordable reports whether a snapshot of so many rows stays within its share of the CPU. The
+// isWithinCPUBudget reports whether a snapshot of so many rows stays within its share of the CPU. The
 // last one took the given time, and ended rested ago.
-func affordable(load logLoad, rows uint64, took, rested time.Duration) bool {
+func isWithinCPUBudget(load logVolume, rows uint64, took, rested time.Duration) bool {
 	return rested >= restFactor*took || load.commands*rowsPerCommand >= rows
 }
 
 // stateRows measures the size of the state by its large tables.
-func stateRows(m *machine) uint64 {
+func stateRows(m *stateMachine) uint64 {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	s := m.state
 	return uint64(s.Keys.Len() + s.Conversations.Len() + s.Contacts.Len() + s.Members.Len() + s.Records.Bytes()/historyPerRow)
 }
 
-// trailing converts TrailingBytes to a number of entries, using the average entry size since the
+// trailingEntries converts TrailingBytes to a number of entries, using the average entry size since the
 // last snapshot.
-func (p SnapshotPolicy) trailing(load logLoad) uint64 {
-	const fewest, most = 128, 65536
+func (p SnapshotPolicy) trailingEntries(load logVolume) uint64 {
+	const fewest, limit = 128, 65536
 	average := uint64(4 << 10)
 	if load.entries > 0 {
 		average = max(load.bytes/load.entries, 64)
 	}
-	return min(max(p.TrailingBytes/average, fewest), most)
+	return min(max(p.TrailingBytes/average, fewest), limit)
 }
 
-// logLoad is the amount of log that a snapshot would cover.
-type logLoad struct{ entries, commands, bytes uint64 }
+// logVolume is the amount of log that a snapshot would cover.
+type logVolume struct{ entries, commands, bytes uint64 }
 
-// A tally adds up what has been applied since the last snapshot.
-type tally struct {
+// A logVolumeCounter adds up what has been applied since the last snapshot.
+type logVolumeCounter struct {
 	mu   sync.Mutex
-	load logLoad
+	load logVolume
 }
 
-func (t *tally) now() logLoad {
+func (t *logVolumeCounter) current() logVolume {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	return t.load
 }
 
-func (t *tally) add(l logLoad) {
+func (t *logVolumeCounter) add(l logVolume) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.load.entries += l.entries
@@ -117,8 +117,8 @@ func (t *tally) add(l logLoad) {
 	t.load.bytes += l.bytes
 }
 
-// settle subtracts the load that a snapshot covers.
-func (t *tally) settle(l logLoad) {
+// subtract subtracts the load that a snapshot covers.
+func (t *logVolumeCounter) subtract(l logVolume) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.load.entries -= min(l.entries, t.load.entries)
@@ -128,26 +128,26 @@ func (t *tally) settle(l logLoad) {
 
 // Snapshot implements raft.FSM. Raft blocks Apply meanwhile, so it only clones the state;
 // Persist writes the clone concurrently with later entries.
-func (m *machine) Snapshot() (raft.FSMSnapshot, error) {
+func (m *stateMachine) Snapshot() (raft.FSMSnapshot, error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	if m.faults.apply != nil {
-		return nil, m.faults.apply
+	if m.errs.apply != nil {
+		return nil, m.errs.apply
 	}
-	holds := m.load.now()
-	return persisted{m.state.Clone(), func() { m.load.settle(holds) }}, nil
+	holds := m.load.current()
+	return fsmSnapshot{m.state.Clone(), func() { m.load.subtract(holds) }}, nil
 }
 
-// A persisted is a state to be written as a snapshot. stored is called once it is durable.
-type persisted struct {
-	state  *store.State
-	stored func()
+// A fsmSnapshot is a state to be written as a snapshot. stored is called once it is durable.
+type fsmSnapshot struct {
+	state    *store.State
+	onStored func()
 }
 
 // Persist implements raft.FSMSnapshot. It compresses the snapshot, because Raft sends snapshots
 // unchanged.
-func (p persisted) Persist(sink raft.SnapshotSink) error {
-	storage.IsWriting(sink)
+func (p fsmSnapshot) Persist(sink raft.SnapshotSink) error {
+	storage.MarkAsLocalSnapshot(sink)
 	if err := archive.Write(sink, p.state); err != nil {
 		if cancelErr := sink.Cancel(); cancelErr != nil {
 			return fmt.Errorf("%w (and cancel: %w)", err, cancelErr)
@@ -157,45 +157,45 @@ func (p persisted) Persist(sink raft.SnapshotSink) error {
 	if err := sink.Close(); err != nil {
 		return fmt.Errorf("finish snapshot: %w", err)
 	}
-	p.stored()
+	p.onStored()
 	return nil
 }
 
 // Release implements raft.FSMSnapshot.
-func (persisted) Release() {}
+func (fsmSnapshot) Release() {}
 
 // Restore implements raft.FSM. It replaces the state only after the whole snapshot is verified.
-func (m *machine) Restore(r io.ReadCloser) error {
+func (m *stateMachine) Restore(r io.ReadCloser) error {
 	defer r.Close()
-	id := storage.IsLoading(r)
+	id := storage.MarkAsLoading(r)
 	s, err := archive.Read(r)
 	// A cluster that has never had a leader has no id.
 	if err == nil && s.ClusterID != "" {
-		err = m.adopt(s.ClusterID)
+		err = m.adoptClusterID(s.ClusterID)
 	}
 	if err != nil {
 		err = fmt.Errorf("restore snapshot %s: %w", id, err)
 		m.mu.Lock()
-		m.faults.restore = err
+		m.errs.restore = err
 		m.mu.Unlock()
 		return err
 	}
 	m.mu.Lock()
 	m.state = s
-	m.applied.semantics.Store(s.Semantics)
-	m.tip.Store(&tip{nowMs: s.NowMs, at: time.Since(started)})
-	m.trail = newTrail(s.Index, s.NowMs)
-	m.views.begin(nil)
+	m.applied.featureLevel.Store(s.Semantics)
+	m.tip.Store(&lastAppliedEntry{nowMs: s.NowMs, at: time.Since(processStart)})
+	m.logSamples = newLogSampler(s.Index, s.NowMs)
+	m.views.reset(nil)
 	m.mu.Unlock()
-	m.load.settle(m.load.now())
+	m.load.subtract(m.load.current())
 	m.applied.advance(s.Index)
 	m.logger.Info("snapshot restored", "index", s.Index, "conversations", s.Conversations.Len())
 	return nil
 }
 
-// unreadable returns the last error from restoring a snapshot, or nil.
-func unreadable(m *machine) error {
+// lastRestoreError returns the last error from restoring a snapshot, or nil.
+func lastRestoreError(m *stateMachine) error {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	return m.faults.restore
+	return m.errs.restore
 }

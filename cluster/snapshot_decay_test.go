@@ -42,37 +42,37 @@ func withThreeSnapshots(t *testing.T, test func(ctx context.Context, n *Node, sn
 // TestDecayedSnapshotIsReplaced: damage is found when a follower needs the snapshot, or by the
 // periodic check. Health reports it until another snapshot has been taken.
 func TestDecayedSnapshotIsReplaced(t *testing.T) {
-	isLong(t)
+	skipIfShort(t)
 	for _, needed := range []bool{true, false} {
 		withThreeSnapshots(t, func(ctx context.Context, n *Node, snapshots []string, _ func()) {
-			keeper, id, wait := n.group.keeper, filepath.Base(snapshots[2]), scrubEvery
-			damage(t, snapshots[2])
+			keeper, id, wait := n.group.snapshotter, filepath.Base(snapshots[2]), scrubInterval
+			damageSnapshot(t, snapshots[2])
 			if needed {
 				wait = 0
-				if _, _, err := keeper.disk.Snapshots().Open(id); err == nil || !strings.Contains(keeper.check().Detail, id) || !strings.Contains(keeper.check().Detail, "#corrupt-data-directory") {
-					t.Errorf("opening returns %v, and health says %q", err, keeper.check().Detail)
+				if _, _, err := keeper.disk.Snapshots().Open(id); err == nil || !strings.Contains(keeper.healthCheck().Detail, id) || !strings.Contains(keeper.healthCheck().Detail, "#corrupt-data-directory") {
+					t.Errorf("opening returns %v, and health says %q", err, keeper.healthCheck().Detail)
 				}
 			}
 			sleep(ctx, wait+3*time.Second)
 			list, err := keeper.disk.Snapshots().List()
-			if err != nil || len(list) == 0 || list[0].ID == id || list[0].ID == filepath.Base(snapshots[1]) || strings.Contains(keeper.check().Detail, "#corrupt-data-directory") {
-				t.Errorf("needed %v: %s was not replaced (%v); health says %q", needed, id, err, keeper.check().Detail)
+			if err != nil || len(list) == 0 || list[0].ID == id || list[0].ID == filepath.Base(snapshots[1]) || strings.Contains(keeper.healthCheck().Detail, "#corrupt-data-directory") {
+				t.Errorf("needed %v: %s was not replaced (%v); health says %q", needed, id, err, keeper.healthCheck().Detail)
 			}
 		})
 	}
 }
 
-// TestLogIsNotCutAtDecayedSnapshot: the log continues the newest older snapshot that is intact,
+// TestLogIsNotCompactedAtCorruptSnapshot: the log continues the newest older snapshot that is intact,
 // also when nobody has noticed the damage before.
-func TestLogIsNotCutAtDecayedSnapshot(t *testing.T) {
+func TestLogIsNotCompactedAtCorruptSnapshot(t *testing.T) {
 	withThreeSnapshots(t, func(_ context.Context, n *Node, snapshots []string, more func()) {
-		disk := n.group.keeper.disk
+		disk := n.group.snapshotter.disk
 		list, err := disk.Snapshots().List()
 		if err != nil {
 			t.Error(err)
 			return
 		}
-		damage(t, snapshots[2])
+		damageSnapshot(t, snapshots[2])
 		more()
 		if first, err := disk.Logs().FirstIndex(); err != nil || first > list[1].Index+1 {
 			t.Errorf("the log begins at %d, and the intact older snapshot ends at %d (%v)", first, list[1].Index, err)
@@ -80,12 +80,12 @@ func TestLogIsNotCutAtDecayedSnapshot(t *testing.T) {
 	})
 }
 
-func TestDecayedSnapshotIsReported(t *testing.T) {
+func TestCorruptSnapshotIsReported(t *testing.T) {
 	withThreeSnapshots(t, func(_ context.Context, n *Node, snapshots []string, _ func()) {
-		keeper, id := n.group.keeper, filepath.Base(snapshots[2])
-		damage(t, snapshots[2])
-		if _, _, err := keeper.disk.Snapshots().Open(id); err == nil || !strings.Contains(keeper.check().Detail, id+", is damaged and not replaced yet: wait for the next snapshot (/manual/backup-and-restore#corrupt-data-directory)") {
-			t.Errorf("opening returns %v, and health says %q", err, keeper.check().Detail)
+		keeper, id := n.group.snapshotter, filepath.Base(snapshots[2])
+		damageSnapshot(t, snapshots[2])
+		if _, _, err := keeper.disk.Snapshots().Open(id); err == nil || !strings.Contains(keeper.healthCheck().Detail, id+", is damaged and not replaced yet: wait for the next snapshot (/manual/backup-and-restore#corrupt-data-directory)") {
+			t.Errorf("opening returns %v, and health says %q", err, keeper.healthCheck().Detail)
 		}
 	})
 }

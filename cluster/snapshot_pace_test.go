@@ -13,14 +13,14 @@ func TestSnapshotsArePacedBySize(t *testing.T) {
 	policy := SnapshotPolicy{}.withDefaults()
 	for _, rows := range []uint64{1000, 1_000_000, 50_000_000} {
 		for _, perSecond := range []uint64{100, 20_000} {
-			var load logLoad
+			var load logVolume
 			var took, rested, busy time.Duration
 			for now := time.Duration(0); now < day; now, rested = now+time.Second, rested+time.Second {
 				load.commands += perSecond
 				if load.commands > max(policy.Commands, rows/rowsPerCommand)+perSecond {
 					t.Fatalf("%d rows, %d a second: %d commands since the last snapshot", rows, perSecond, load.commands)
 				}
-				if policy.wants(load) && affordable(load, rows, took, rested) {
+				if policy.isSnapshotDue(load) && isWithinCPUBudget(load, rows, took, rested) {
 					took, rested = time.Duration(rows)*perRow, 0
 					load.commands, now, busy = perSecond*uint64(took/time.Second), now+took, busy+took
 				}

@@ -23,21 +23,21 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// TestSnapshotOfAQuietLog shows the trap with a plain FSM, and that the machine is
+// TestSnapshotOfAnIdleLog shows the trap with a plain FSM, and that the machine is
 // not in it: after a change of configuration no command comes, and a snapshot is
 // wanted all the same.
-func TestSnapshotOfAQuietLog(t *testing.T) {
+func TestSnapshotOfAnIdleLog(t *testing.T) {
 	for name, test := range map[string]struct {
-		fsm  func(m *machine) raft.FSM
+		fsm  func(m *stateMachine) raft.FSM
 		want string
 	}{
-		"plain FSM": {func(m *machine) raft.FSM { return struct{ raft.FSM }{m} }, "cannot take snapshot now"},
-		"machine":   {func(m *machine) raft.FSM { return m }, ""},
+		"plain FSM": {func(m *stateMachine) raft.FSM { return struct{ raft.FSM }{m} }, "cannot take snapshot now"},
+		"machine":   {func(m *stateMachine) raft.FSM { return m }, ""},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				m := newMachine(hclog.NewNullLogger(), func(err error) { t.Error(err) }, func(string) error { return nil })
-				r := bareRaft(t, test.fsm(m))
+				m := newStateMachine(hclog.NewNullLogger(), func(err error) { t.Error(err) }, func(string) error { return nil })
+				r := newSingleNodeRaft(t, test.fsm(m))
 				defer func() {
 					if err := r.Shutdown().Error(); err != nil {
 						t.Error(err)
@@ -63,9 +63,9 @@ func TestSnapshotAfterMembershipChange(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 		defer cancel()
-		w := newWorld(t, 3, 21)
+		w := newTestCluster(t, 3, 21)
 		defer w.close()
-		w.settle(ctx)
+		w.healAndConverge(ctx)
 		leader := w.awaitLeader(ctx)
 		if err := leader.group().replica.raft.AddNonvoter("n9", "n9", 0, 0).Error(); err != nil {
 			t.Fatal(err)
@@ -77,18 +77,18 @@ func TestSnapshotAfterMembershipChange(t *testing.T) {
 	})
 }
 
-// TestSnapshotReachesWhoWasAway while writes go on.
-func TestSnapshotReachesWhoWasAway(t *testing.T) {
+// TestSnapshotReachesReturningFollower while writes go on.
+func TestSnapshotReachesReturningFollower(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
 		defer cancel()
-		w := newWorld(t, 3, 22)
+		w := newTestCluster(t, 3, 22)
 		defer w.close()
 		w.setUpTeam(ctx, 3, nil)
 		leader := w.awaitLeader(ctx)
-		away := w.others(leader)[0]
+		away := w.nodesExcept(leader)[0]
 		w.net.Isolate(away.name)
-		write := func(i int) { w.mustOn(ctx, leader, open(conversation(i))) }
+		write := func(i int) { w.mustProposeOn(ctx, leader, openConversation(conversationID(i))) }
 		i := 0
 		for ; firstIndex(t, leader) <= away.group().replica.raft.LastIndex()+1; i++ {
 			write(i)
@@ -98,10 +98,10 @@ func TestSnapshotReachesWhoWasAway(t *testing.T) {
 			write(i)
 			i++
 		}
-		if state := w.settle(ctx); state.Conversations.Len() != i {
+		if state := w.healAndConverge(ctx); state.Conversations.Len() != i {
 			t.Errorf("%d conversations, want %d", state.Conversations.Len(), i)
 		}
-		outcome, _, err := w.do(ctx, only(away), time.Second, same(open(conversation(0))), "new key")
+		outcome, _, err := w.proposeWithRetry(ctx, always(away), time.Second, constantCommand(openConversation(conversationID(0))), "new key")
 		if err != nil || outcome.Created {
 			t.Errorf("the node that was away: %+v, %v", outcome, err)
 		}
@@ -110,7 +110,7 @@ func TestSnapshotReachesWhoWasAway(t *testing.T) {
 
 func firstIndex(t *testing.T, n *simNode) uint64 {
 	t.Helper()
-	index, err := n.group().keeper.disk.Logs().FirstIndex()
+	index, err := n.group().snapshotter.disk.Logs().FirstIndex()
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -122,17 +122,17 @@ func TestRestartFromSnapshot(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
 		defer cancel()
-		w := newWorld(t, 3, 23)
+		w := newTestCluster(t, 3, 23)
 		defer w.close()
 		w.setUpTeam(ctx, 3, nil)
-		first, _, err := w.do(ctx, only(w.nodes[0]), time.Second, same(open("c")), "the key")
+		first, _, err := w.proposeWithRetry(ctx, always(w.nodes[0]), time.Second, constantCommand(openConversation("c")), "the key")
 		if err != nil {
 			t.Fatal(err)
 		}
 		for i := range 400 {
-			w.must(ctx, open(conversation(i)))
+			w.mustPropose(ctx, openConversation(conversationID(i)))
 		}
-		before := w.settle(ctx)
+		before := w.healAndConverge(ctx)
 		for _, n := range w.nodes {
 			w.stop(n)
 		}
@@ -142,11 +142,11 @@ func TestRestartFromSnapshot(t *testing.T) {
 				t.Errorf("%s did not start from a snapshot", n.name)
 			}
 		}
-		after := w.settle(ctx)
+		after := w.healAndConverge(ctx)
 		if after.Conversations.Len() != 401 || after.ClusterID != before.ClusterID || after.Index < before.Index {
 			t.Errorf("%d conversations in cluster %s at %d; before %s at %d", after.Conversations.Len(), after.ClusterID, after.Index, before.ClusterID, before.Index)
 		}
-		again, _, err := w.do(ctx, only(w.nodes[1]), time.Second, same(open("c")), "the key")
+		again, _, err := w.proposeWithRetry(ctx, always(w.nodes[1]), time.Second, constantCommand(openConversation("c")), "the key")
 		if err != nil || !again.Replayed || again.Decision != first.Decision {
 			t.Errorf("the key was forgotten: %+v, %v", again, err)
 		}
@@ -159,13 +159,13 @@ func TestRestartKeepsTheLog(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
 		defer cancel()
-		w := newWorld(t, 3, 24)
+		w := newTestCluster(t, 3, 24)
 		defer w.close()
-		w.settle(ctx)
+		w.healAndConverge(ctx)
 		if err := w.awaitLeader(ctx).group().Transfer(ctx); err != nil {
 			t.Fatal(err)
 		}
-		w.settle(ctx)
+		w.healAndConverge(ctx)
 		for _, n := range w.nodes {
 			w.await(ctx, "a snapshot on "+n.name, func() bool { return n.group().Snapshot() == nil })
 			w.stop(n)
@@ -176,7 +176,7 @@ func TestRestartKeepsTheLog(t *testing.T) {
 				t.Errorf("the log of %s begins at %d after a restart, want 1", n.name, got)
 			}
 		}
-		w.settle(ctx)
+		w.healAndConverge(ctx)
 	})
 }
 
@@ -196,7 +196,7 @@ func openDiskNode(t *testing.T, dir string, log io.Writer) (*Node, error) {
 		Timing:    LANTiming,
 		Upkeep:    Upkeep{Snapshots: SnapshotPolicy{TrailingBytes: 1, Every: time.Second}},
 		Logger:    hclog.New(&hclog.LoggerOptions{Level: hclog.Info, Output: log}),
-		Host: Host{Listener: socket,
+		Host: Environment{Listener: socket,
 			Dial: func(ctx context.Context, to string) (net.Conn, error) { return host.Dial(ctx, to) }},
 	})
 }
@@ -230,7 +230,7 @@ func TestDamagedSnapshot(t *testing.T) {
 			}
 		}
 		snapshotMore(3)
-		if first, err := n.group.keeper.disk.Logs().FirstIndex(); err != nil || first < 140 {
+		if first, err := n.group.snapshotter.disk.Logs().FirstIndex(); err != nil || first < 140 {
 			t.Fatalf("the log begins at %d: it was not cut (%v)", first, err)
 		}
 		putAgent(ctx, t, n, agents)
@@ -239,7 +239,7 @@ func TestDamagedSnapshot(t *testing.T) {
 			t.Fatal(err)
 		}
 		snapshots := snapshotsIn(t, dir)
-		damage(t, snapshots[2])
+		damageSnapshot(t, snapshots[2])
 
 		if n, err = openDiskNode(t, dir, log); err != nil {
 			t.Fatal(err)
@@ -251,7 +251,7 @@ func TestDamagedSnapshot(t *testing.T) {
 		if got := n.group.View(index).Agents.Len(); got != agents {
 			t.Errorf("%d agents came back, want %d", got, agents)
 		}
-		for n.group.keeper.disk.DamagedSnapshot() != "" && ctx.Err() == nil {
+		for n.group.snapshotter.disk.DamagedSnapshot() != "" && ctx.Err() == nil {
 			sleep(ctx, 100*time.Millisecond) // until the damaged one is replaced
 		}
 		if !strings.Contains(log.tail(), "the newest snapshot cannot be read and an older one is used: check the disk") {
@@ -263,8 +263,8 @@ func TestDamagedSnapshot(t *testing.T) {
 		}
 
 		snapshots = snapshotsIn(t, dir)
-		damage(t, snapshots[2])
-		damage(t, snapshots[1])
+		damageSnapshot(t, snapshots[2])
+		damageSnapshot(t, snapshots[1])
 		if n, err = openDiskNode(t, dir, log); err == nil {
 			t.Error("the node started with a hole in its log", n.Close())
 		} else if !strings.Contains(err.Error(), "directory aside") {
@@ -275,7 +275,7 @@ func TestDamagedSnapshot(t *testing.T) {
 
 func putAgent(ctx context.Context, t *testing.T, n *Node, i int) {
 	t.Helper()
-	it := itemOf(fsm.PutAgent{ID: agentCalled(i), Name: "A", SortKey: sortKey("A"), Collation: collation.Version}, fmt.Sprint(i))
+	it := newItem(fsm.PutAgent{ID: agentID(i), Name: "A", SortKey: sortKey("A"), Collation: collation.Version}, fmt.Sprint(i))
 	if outcome, _, err := n.group.Propose(ctx, it); err != nil || !outcome.Created {
 		t.Fatalf("%+v %v", outcome, err)
 	}
@@ -291,7 +291,7 @@ func snapshotsIn(t *testing.T, dir string) []string {
 	return list
 }
 
-func damage(t *testing.T, snapshot string) {
+func damageSnapshot(t *testing.T, snapshot string) {
 	t.Helper()
 	file := filepath.Join(snapshot, "state.bin")
 	data, err := os.ReadFile(file)
@@ -320,12 +320,12 @@ func (*fakeSink) Close() error  { return nil }
 func (*fakeSink) Cancel() error { return nil }
 func (*fakeSink) ID() string    { return "fake" }
 
-// TestFailedSnapshotIsWantedAgain: only what has reached the disk counts as done.
-func TestFailedSnapshotIsWantedAgain(t *testing.T) {
-	m := newMachine(hclog.NewNullLogger(), func(err error) { t.Error(err) }, func(string) error { return nil })
+// TestFailedSnapshotIsRetried: only what has reached the disk counts as done.
+func TestFailedSnapshotIsRetried(t *testing.T) {
+	m := newStateMachine(hclog.NewNullLogger(), func(err error) { t.Error(err) }, func(string) error { return nil })
 	apply := func(index uint64) {
 		m.Apply(&raft.Log{Index: index, Type: raft.LogCommand, Data: fsm.EncodeEntry(fsm.Entry{MinSemantics: store.Semantics,
-			Items: []fsm.Item{itemOf(fsm.PutContact{ID: store.ContactID(fmt.Sprint(index)), Name: "C"}, fmt.Sprint(index))}})})
+			Items: []fsm.Item{newItem(fsm.PutContact{ID: store.ContactID(fmt.Sprint(index)), Name: "C"}, fmt.Sprint(index))}})})
 	}
 	persist := func(full bool, meanwhile uint64) error {
 		s, err := m.Snapshot()
@@ -337,18 +337,18 @@ func TestFailedSnapshotIsWantedAgain(t *testing.T) {
 		return s.Persist(&fakeSink{full: full})
 	}
 	apply(1)
-	if err := persist(true, 2); err == nil || m.load.now().commands != 2 {
-		t.Errorf("after a failure %d commands are to be snapshotted, want 2 (%v)", m.load.now().commands, err)
+	if err := persist(true, 2); err == nil || m.load.current().commands != 2 {
+		t.Errorf("after a failure %d commands are to be snapshotted, want 2 (%v)", m.load.current().commands, err)
 	}
-	if err := persist(false, 3); err != nil || m.load.now().commands != 1 || m.load.now().entries != 1 {
-		t.Errorf("after a success %+v are left, want one (%v)", m.load.now(), err)
+	if err := persist(false, 3); err != nil || m.load.current().commands != 1 || m.load.current().entries != 1 {
+		t.Errorf("after a success %+v are left, want one (%v)", m.load.current(), err)
 	}
 }
 
 // TestSnapshotBeforeTheFirstTerm knows no cluster, and can be restored.
 func TestSnapshotBeforeTheFirstTerm(t *testing.T) {
 	adopted := []string{}
-	m := newMachine(hclog.NewNullLogger(), func(err error) { t.Error(err) }, func(id string) error {
+	m := newStateMachine(hclog.NewNullLogger(), func(err error) { t.Error(err) }, func(id string) error {
 		adopted = append(adopted, id)
 		return nil
 	})
@@ -371,19 +371,19 @@ func TestSnapshotBeforeTheFirstTerm(t *testing.T) {
 	}
 }
 
-func TestTrailing(t *testing.T) {
+func TestTrailingEntries(t *testing.T) {
 	p := SnapshotPolicy{}.withDefaults()
 	for name, test := range map[string]struct {
-		load logLoad
+		load logVolume
 		want uint64
 	}{
-		"nothing known": {logLoad{}, 64 << 20 / (4 << 10)},
-		"fat entries":   {logLoad{entries: 10, commands: 2560, bytes: 10 * 256 << 10}, 256},
-		"the fattest":   {logLoad{entries: 1, commands: 256, bytes: 64 << 20}, 128},
-		"tiny entries":  {logLoad{entries: 100, bytes: 100 * 20}, 65536},
-		"ordinary ones": {logLoad{entries: 100, commands: 800, bytes: 100 * 2048}, 64 << 20 / 2048},
+		"nothing known": {logVolume{}, 64 << 20 / (4 << 10)},
+		"fat entries":   {logVolume{entries: 10, commands: 2560, bytes: 10 * 256 << 10}, 256},
+		"the fattest":   {logVolume{entries: 1, commands: 256, bytes: 64 << 20}, 128},
+		"tiny entries":  {logVolume{entries: 100, bytes: 100 * 20}, 65536},
+		"ordinary ones": {logVolume{entries: 100, commands: 800, bytes: 100 * 2048}, 64 << 20 / 2048},
 	} {
-		if got := p.trailing(test.load); got != test.want {
+		if got := p.trailingEntries(test.load); got != test.want {
 			t.Errorf("%s: %d entries, want %d", name, got, test.want)
 		}
 	}

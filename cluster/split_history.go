@@ -27,7 +27,7 @@ type historyGuard struct {
 // DeleteRange implements raft.LogStore.
 //
 // Invariant: Raft deletes only a suffix that conflicts with the leader's log, since the keeper
-// compacts the log (see neverCut).
+// compacts the log (see noRaftCompaction).
 func (g *historyGuard) DeleteRange(first, last uint64) error {
 	if applied := g.raft().AppliedIndex(); first <= applied {
 		return g.stop("the leader replaces entry %d, and this node has applied up to entry %d", first, applied)

@@ -18,7 +18,7 @@ import (
 func wantSplitHistory(t *testing.T, n *simNode) {
 	t.Helper()
 	select {
-	case err := <-n.life.Load().Fatal():
+	case err := <-n.node.Load().Fatal():
 		if !errors.Is(err, ErrSplitHistory) {
 			t.Errorf("the node stopped with: %v", err)
 		}
@@ -27,20 +27,20 @@ func wantSplitHistory(t *testing.T, n *simNode) {
 	}
 }
 
-// afterRollback runs f with a follower that has applied its whole log, and a played leader of a
+// withRolledBackLeader runs f with a follower that has applied its whole log, and a played leader of a
 // later term, as a node whose disk was rolled back can become.
-func afterRollback(t *testing.T, f func(t *testing.T, n *simNode, leader playedPeer, term uint64, applied savedSnapshot)) {
+func withRolledBackLeader(t *testing.T, f func(t *testing.T, n *simNode, leader scriptedPeer, term uint64, applied savedSnapshot)) {
 	t.Helper()
-	inWorld(t, 3210, func(_ context.Context, t *testing.T, w *world, leader *simNode) {
-		n := w.others(leader)[0]
+	withCluster(t, 3210, func(_ context.Context, t *testing.T, w *testCluster, leader *simNode) {
+		n := w.nodesExcept(leader)[0]
 		applied := saveSnapshot(t, n)
-		w.stop(w.others(leader)[1])
-		f(t, n, play(t, w, leader), n.group().replica.raft.CurrentTerm()+5, applied)
+		w.stop(w.nodesExcept(leader)[1])
+		f(t, n, replaceWithScriptedPeer(t, w, leader), n.group().replica.raft.CurrentTerm()+5, applied)
 	})
 }
 
 func TestReplacingAnAppliedEntryIsFatal(t *testing.T) {
-	afterRollback(t, func(t *testing.T, n *simNode, leader playedPeer, term uint64, applied savedSnapshot) {
+	withRolledBackLeader(t, func(t *testing.T, n *simNode, leader scriptedPeer, term uint64, applied savedSnapshot) {
 		index, before := applied.meta.Index, lastEntry(t, n)
 		if leader.send(t, n, raft.AppendEntriesRequest{
 			Term: term, PrevLogEntry: index - 1, PrevLogTerm: applied.meta.Term, Entries: []*raft.Log{{Index: index, Term: term, Type: raft.LogNoop}},
@@ -55,7 +55,7 @@ func TestReplacingAnAppliedEntryIsFatal(t *testing.T) {
 }
 
 func TestSnapshotOfAnotherHistoryIsFatal(t *testing.T) {
-	afterRollback(t, func(t *testing.T, n *simNode, leader playedPeer, term uint64, applied savedSnapshot) {
+	withRolledBackLeader(t, func(t *testing.T, n *simNode, leader scriptedPeer, term uint64, applied savedSnapshot) {
 		other := *applied.meta
 		other.Term = term
 		if err := leader.install(n, term, savedSnapshot{&other, applied.data}); err == nil {
@@ -68,8 +68,8 @@ func TestSnapshotOfAnotherHistoryIsFatal(t *testing.T) {
 func TestSecondLeaderOfATermIsFatal(t *testing.T) {
 	for name, prev := range map[string]uint64{"heartbeat": 0, "entries": 1} {
 		t.Run(name, func(t *testing.T) {
-			inWorld(t, 3211, func(_ context.Context, t *testing.T, w *world, leader *simNode) {
-				other := play(t, w, w.others(leader)[0])
+			withCluster(t, 3211, func(_ context.Context, t *testing.T, w *testCluster, leader *simNode) {
+				other := replaceWithScriptedPeer(t, w, w.nodesExcept(leader)[0])
 				request := raft.AppendEntriesRequest{RPCHeader: other.header, Term: leader.group().replica.raft.CurrentTerm(), PrevLogEntry: prev}
 				_ = other.AppendEntries(raft.ServerID(leader.name), "", &request, &raft.AppendEntriesResponse{})
 				wantSplitHistory(t, leader)
@@ -78,14 +78,14 @@ func TestSecondLeaderOfATermIsFatal(t *testing.T) {
 	}
 }
 
-// A decayingLog is damaged from a moment on.
-type decayingLog struct {
+// A corruptibleLog is damaged from a moment on.
+type corruptibleLog struct {
 	raft.LogStore
 	damaged atomic.Bool
 	read    chan struct{}
 }
 
-func (l *decayingLog) GetLog(index uint64, entry *raft.Log) error {
+func (l *corruptibleLog) GetLog(index uint64, entry *raft.Log) error {
 	if l.damaged.Load() {
 		close(l.read)
 		return storage.ErrCorrupt
@@ -103,7 +103,7 @@ func TestDamagedEntryDoesNotPanicRaft(t *testing.T) {
 			t.Fatal(err)
 		}
 		var running atomic.Pointer[raft.Raft]
-		log := &decayingLog{LogStore: store, read: make(chan struct{})}
+		log := &corruptibleLog{LogStore: store, read: make(chan struct{})}
 		r, err := raft.NewRaft(config, &raft.MockFSM{}, &historyGuard{LogStore: log, raft: running.Load}, store, snapshots, transport)
 		if err != nil {
 			t.Fatal(err)

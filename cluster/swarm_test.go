@@ -23,24 +23,24 @@ const (
 // swarmFaults are drawn in swarm worlds, beside the leaderFaults.
 func swarmFaults() []fault {
 	return []fault{
-		{"election storm", 3, electionStorm},
-		{"leader outage", 3, leaderOutage},
-		{"lossy link", 3, lossyLink},
-		{"node replaced", 3, nodeReplaced},
-		{"read replica switched", 3, replicaSwitched},
-		{"damaged file", 3, damagedFile},
-		{"damaged journal tail", 3, damagedJournalTail},
-		{"disk rolled back", 3, diskRolledBack},
+		{"election storm", 3, injectElectionStorm},
+		{"leader outage", 3, injectLeaderOutage},
+		{"lossy link", 3, injectLossyLink},
+		{"node replaced", 3, injectNodeReplacement},
+		{"read replica switched", 3, injectReadReplicaSwitch},
+		{"damaged file", 3, injectFileDamage},
+		{"damaged journal tail", 3, injectWALTailDamage},
+		{"disk rolled back", 3, injectDiskRollback},
 	}
 }
 
-// storyOf derives a world from a seed alone. One in eight is a world of leader faults under
+// scenarioFromSeed derives a world from a seed alone. One in eight is a world of leader faults under
 // the full load. The others are swarm worlds, most of them under the light load.
-func storyOf(seed uint64) story {
+func scenarioFromSeed(seed uint64) scenario {
 	rng := rand.New(rand.NewPCG(seed, 1000))
-	s := story{Seed: seed, Nodes: 3 + 2*(rng.IntN(4)/3)}
+	s := scenario{Seed: seed, Nodes: 3 + 2*(rng.IntN(4)/3)}
 	if rng.IntN(5) == 0 {
-		s.Apart = farApart
+		s.Apart = multiRegionDelay
 	}
 	if seed%8 == 0 {
 		s.Changes, s.Clocks = 30, rng.IntN(2) == 0
@@ -49,21 +49,21 @@ func storyOf(seed uint64) story {
 	s.Lasts, s.Light = 20*time.Second, seed%16 != 4
 	s.Extra = []string{"", "", extraReplica, extraSpare}[rng.IntN(4)]
 	for len(s.Faults) == 0 {
-		s.Faults = subset(rng, faultNames(swarmFaults()), 0.25)
+		s.Faults = randomSubset(rng, faultNames(swarmFaults()), 0.25)
 	}
 	if s.Extra == "" && slices.Contains(s.Faults, "read replica switched") {
 		s.Extra = extraReplica
 	}
-	s.Faults = append(s.Faults, subset(rng, faultNames(leaderFaults()), 0.07)...)
-	s.Weather = subset(rng, allWeather, 0.5)
+	s.Faults = append(s.Faults, randomSubset(rng, faultNames(leaderFaults()), 0.07)...)
+	s.Weather = randomSubset(rng, allLatencyFaults, 0.5)
 	return s
 }
 
-// tourOfFaults is a swarm world in which each of the swarmFaults happens once.
-func tourOfFaults(seed uint64) story {
-	return story{
+// allFaultsScenario is a swarm world in which each of the swarmFaults happens once.
+func allFaultsScenario(seed uint64) scenario {
+	return scenario{
 		Seed: seed, Nodes: 3 + 2*int(seed%4/3), Light: true, Extra: []string{extraSpare, extraReplica}[seed%2],
-		Faults: faultNames(swarmFaults()), Weather: allWeather,
+		Faults: faultNames(swarmFaults()), Weather: allLatencyFaults,
 	}
 }
 
@@ -74,93 +74,93 @@ func faultNames(faults []fault) (names []string) {
 	return slices.Compact(names)
 }
 
-func subset(rng *rand.Rand, names []string, share float64) []string {
+func randomSubset(rng *rand.Rand, names []string, share float64) []string {
 	return slices.DeleteFunc(slices.Clone(names), func(string) bool { return rng.Float64() >= share })
 }
 
-// between draws a duration log-uniformly: every order of magnitude is equally likely.
-func between(rng *rand.Rand, least, most time.Duration) time.Duration {
-	return time.Duration(float64(least) * math.Pow(float64(most)/float64(least), rng.Float64()))
+// randomDuration draws a duration log-uniformly: every order of magnitude is equally likely.
+func randomDuration(rng *rand.Rand, minimum, limit time.Duration) time.Duration {
+	return time.Duration(float64(minimum) * math.Pow(float64(limit)/float64(minimum), rng.Float64()))
 }
 
-func anyOf[T any](rng *rand.Rand, list []T) T { return list[rng.IntN(len(list))] }
+func randomElement[T any](rng *rand.Rand, list []T) T { return list[rng.IntN(len(list))] }
 
-// swarm injects each fault of the story once, and then random ones until the time is up. It
+// injectRandomFaults injects each fault of the story once, and then random ones until the time is up. It
 // returns the number of leader changes.
-func (s *storm) swarm(load context.Context, working *sync.WaitGroup) (changes int) {
+func (s *simulation) injectRandomFaults(load context.Context, working *sync.WaitGroup) (changes int) {
 	faults := slices.DeleteFunc(slices.Concat(leaderFaults(), swarmFaults()), func(f fault) bool {
-		return !slices.Contains(s.story.Faults, f.name) || len(s.nodes) < f.nodes
+		return !slices.Contains(s.scenario.Faults, f.name) || len(s.nodes) < f.nodes
 	})
 	s.rng.Shuffle(len(faults), func(i, j int) { faults[i], faults[j] = faults[j], faults[i] })
-	s.startWeather(load, working)
-	for round, end := 0, time.Now().Add(s.story.Lasts); round < len(faults) || time.Now().Before(end); round++ {
-		f := anyOf(s.rng, faults)
+	s.startLatencyFaults(load, working)
+	for round, end := 0, time.Now().Add(s.scenario.Lasts); round < len(faults) || time.Now().Before(end); round++ {
+		f := randomElement(s.rng, faults)
 		if round < len(faults) {
 			f = faults[round]
 		}
-		s.injectAndCalm(f)
-		s.bury(5 * time.Second)
+		s.injectAndHeal(f)
+		s.closeCrashedNodes(5 * time.Second)
 	}
-	s.monitor.locked(func() { changes = len(s.monitor.leaders) - 1 })
+	s.monitor.withLock(func() { changes = len(s.monitor.leaders) - 1 })
 	return changes
 }
 
-func (s *storm) injectAndCalm(f fault) {
+func (s *simulation) injectAndHeal(f fault) {
 	sleep(s.ctx, time.Duration(s.rng.IntN(300))*time.Millisecond)
 	leader := s.awaitLeader(s.ctx)
 	term := s.term()
 	s.inject(f, leader)
-	s.awaitChange(term, between(s.rng, 100*time.Millisecond, 2*time.Second))
-	s.calm()
+	s.awaitLeaderChange(term, randomDuration(s.rng, 100*time.Millisecond, 2*time.Second))
+	s.healFaults()
 }
 
-// anyLeaderFault injects one of the leaderFaults in the middle of another fault.
-func (s *storm) anyLeaderFault() {
-	if f := anyOf(s.rng, leaderFaults()); len(s.nodes) >= f.nodes {
-		s.injectAndCalm(f)
+// injectRandomLeaderFault injects one of the leaderFaults in the middle of another fault.
+func (s *simulation) injectRandomLeaderFault() {
+	if f := randomElement(s.rng, leaderFaults()); len(s.nodes) >= f.nodes {
+		s.injectAndHeal(f)
 	}
 }
 
-// electionStorm makes voters stand for election in quick succession, as they do when they
+// injectElectionStorm makes voters stand for election in quick succession, as they do when they
 // suspect that the leader has died.
-func electionStorm(s *storm, _ *simNode) {
-	pace := between(s.rng, 30*time.Millisecond, 500*time.Millisecond)
+func injectElectionStorm(s *simulation, _ *simNode) {
+	pace := randomDuration(s.rng, 30*time.Millisecond, 500*time.Millisecond)
 	for range 5 + s.rng.IntN(20) {
-		n := anyOf(s.rng, s.nodes)
+		n := randomElement(s.rng, s.nodes)
 		if g := n.group(); g.replica.raft.State() == raft.Follower && slices.Contains(votersOf(g.replica.servers()), n.nodeID()) {
-			attempt, cancel := context.WithTimeout(s.ctx, standTimeout)
-			_ = g.earlyCandidate.links.Stand(attempt) // Raft may be waiting for its disk
+			attempt, cancel := context.WithTimeout(s.ctx, startElectionTimeout)
+			_ = g.failover.connections.StartElection(attempt) // Raft may be waiting for its disk
 			cancel()
 		}
 		sleep(s.ctx, time.Duration(s.rng.Int64N(int64(pace))))
 	}
 }
 
-// leaderOutage takes the network from the leader, then the power, and keeps it down for a while.
+// injectLeaderOutage takes the network from the leader, then the power, and keeps it down for a while.
 // It comes back with entries that no other node has.
-func leaderOutage(s *storm, leader *simNode) {
+func injectLeaderOutage(s *simulation, leader *simNode) {
 	s.net.Isolate(leader.name)
-	attempt, cancel := context.WithTimeout(s.ctx, between(s.rng, 5*time.Millisecond, 300*time.Millisecond))
+	attempt, cancel := context.WithTimeout(s.ctx, randomDuration(s.rng, 5*time.Millisecond, 300*time.Millisecond))
 	_, _ = leader.group().Fence(attempt) // an entry that cannot be committed
 	cancel()
 	s.powerOff(leader)
 	s.net.Heal()
-	down := between(s.rng, 200*time.Millisecond, 2500*time.Millisecond)
-	s.weather.locked(func() { s.weather.recovery = time.Now().Add(down) })
+	down := randomDuration(s.rng, 200*time.Millisecond, 2500*time.Millisecond)
+	s.latency.withLock(func() { s.latency.recovery = time.Now().Add(down) })
 	sleep(s.ctx, down)
 	s.boot(leader)
 }
 
-// lossyLink makes the connections of one follower lose packets, and waits until those arrive.
+// injectLossyLink makes the connections of one follower lose packets, and waits until those arrive.
 // Most of the time the follower has fallen behind before.
-func lossyLink(s *storm, leader *simNode) {
-	n := anyOf(s.rng, s.others(leader))
+func injectLossyLink(s *simulation, leader *simNode) {
+	n := randomElement(s.rng, s.nodesExcept(leader))
 	if s.rng.IntN(4) > 0 {
 		s.net.Isolate(n.name)
-		s.outlast(leader, n)
+		s.compactLogBeyond(leader, n)
 		s.net.Heal()
 	}
-	s.weather.setLossy(n.name)
-	sleep(s.ctx, between(s.rng, 300*time.Millisecond, 3*time.Second))
-	sleep(s.ctx, time.Until(s.weather.setLossy("")))
+	s.latency.setLossy(n.name)
+	sleep(s.ctx, randomDuration(s.rng, 300*time.Millisecond, 3*time.Second))
+	sleep(s.ctx, time.Until(s.latency.setLossy("")))
 }

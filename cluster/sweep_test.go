@@ -20,32 +20,32 @@ var (
 	simulateWith  = flag.String("with", "", "of a range of seeds, run only the worlds that have all these faults and kinds of weather, separated by commas")
 )
 
-// worldTimeout is the real time after which one world counts as hung.
-const worldTimeout = 3 * time.Minute
+// simulationTimeout is the real time after which one world counts as hung.
+const simulationTimeout = 3 * time.Minute
 
-// sweep runs the worlds that the flags ask for, and reports whether they ask for any. Each
+// runRequestedSeeds runs the worlds that the flags ask for, and reports whether they ask for any. Each
 // world of a range gets a process of its own, so that a panic or a hang fails that seed alone.
-func sweep(t *testing.T) bool {
+func runRequestedSeeds(t *testing.T) bool {
 	if *simulateSeeds == 0 && *simulateFor == 0 {
 		if *simulateSeed > 0 {
-			s := storyOf(*simulateSeed)
+			s := scenarioFromSeed(*simulateSeed)
 			fmt.Printf("%s: faults %q, weather %q, extra node %q\n", s, s.Faults, s.Weather, s.Extra)
-			s.tell(t)
+			s.runAndVerify(t)
 		}
 		return *simulateSeed > 0
 	}
-	first, count, began := max(*simulateSeed, 1), *simulateSeeds, time.Now()
+	first, count, start := max(*simulateSeed, 1), *simulateSeeds, time.Now()
 	if count == 0 {
 		count = math.MaxUint64
 	}
 	var failed []uint64
 	var cpu time.Duration
 	seed, passed := first, 0
-	for ; seed-first < count && (*simulateFor == 0 || time.Since(began) < *simulateFor); seed++ {
+	for ; seed-first < count && (*simulateFor == 0 || time.Since(start) < *simulateFor); seed++ {
 		if len(failed) > 0 && flag.Lookup("test.failfast").Value.String() == "true" {
 			break
 		}
-		if !storyOf(seed).has(*simulateWith) {
+		if !scenarioFromSeed(seed).includesFaults(*simulateWith) {
 			continue
 		}
 		took, err := runInProcess(seed)
@@ -57,7 +57,7 @@ func sweep(t *testing.T) bool {
 		}
 	}
 	fmt.Printf("seeds %d to %d: %d passed, %d failed; %s of CPU in %s\n", first, seed-1, passed, len(failed),
-		cpu.Round(time.Second), time.Since(began).Round(time.Second))
+		cpu.Round(time.Second), time.Since(start).Round(time.Second))
 	switch {
 	case len(failed) > 0:
 		t.Errorf("these seeds failed: %v", failed)
@@ -67,20 +67,20 @@ func sweep(t *testing.T) bool {
 	return true
 }
 
-// has reports whether the story draws from every fault and kind of weather in a list.
-func (s story) has(list string) bool {
+// includesFaults reports whether the story draws from every fault and kind of weather in a list.
+func (s scenario) includesFaults(list string) bool {
 	return list == "" || !slices.ContainsFunc(strings.Split(list, ","), func(name string) bool {
 		return !slices.Contains(s.Faults, name) && !slices.Contains(s.Weather, name)
 	})
 }
 
-// complaint finds the first thing that a failed world printed.
-var complaint = regexp.MustCompile(`(?m)^(?:\s+\w+_test\.go:\d+: |panic: |fatal error: ).*`)
+// failurePattern finds the first thing that a failed world printed.
+var failurePattern = regexp.MustCompile(`(?m)^(?:\s+\w+_test\.go:\d+: |panic: |fatal error: ).*`)
 
 // runInProcess runs one world in a new process of this test binary, and returns its CPU time.
 // The output of a world that fails is kept in a file that the error names.
 func runInProcess(seed uint64) (cpu time.Duration, err error) {
-	world := exec.Command(os.Args[0], "-test.run=^TestSimulation$", "-test.v", "-test.timeout="+worldTimeout.String(),
+	world := exec.Command(os.Args[0], "-test.run=^TestSimulation$", "-test.v", "-test.timeout="+simulationTimeout.String(),
 		fmt.Sprint("-seed=", seed), fmt.Sprint("-log-lines=", *logLines))
 	world.Env = append(os.Environ(), "GOMAXPROCS=1") // a second thread mostly spins in virtual time
 	out, err := world.CombinedOutput()
@@ -91,7 +91,7 @@ func runInProcess(seed uint64) (cpu time.Duration, err error) {
 	if err == nil {
 		return cpu, nil
 	}
-	why := strings.TrimSpace(string(complaint.Find(out)))
+	why := strings.TrimSpace(string(failurePattern.Find(out)))
 	file, saveErr := os.CreateTemp("", fmt.Sprintf("rondo-seed-%d-*.log", seed))
 	if saveErr == nil {
 		defer file.Close()

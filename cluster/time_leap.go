@@ -15,68 +15,68 @@ const (
 	// offsetLimit is how far cluster time may be from the nodes' clocks before the check fails.
 	offsetLimit = time.Minute
 
-	// idleStamp is the longest time without an entry. Otherwise the restart of an idle cluster
+	// idleTimestampInterval is the longest time without an entry. Otherwise the restart of an idle cluster
 	// would look like a leap.
-	idleStamp = 12 * time.Hour
+	idleTimestampInterval = 12 * time.Hour
 
-	// leapSemantics is the feature level from which leaps are held back. Until then a leader may
+	// leapGuardFeatureLevel is the feature level from which leaps are held back. Until then a leader may
 	// run a release that takes every leap.
-	leapSemantics = 8
+	leapGuardFeatureLevel = 8
 )
 
-// leaps reports whether the clocks are too far beyond every time that is known to be right: the
+// isLeap reports whether the clocks are too far beyond every time that is known to be right: the
 // estimate, the time of a restore, and the time that an operator confirmed.
-func (w *clockWatch) leaps(r clockReading) bool {
+func (w *clockMonitor) isLeap(r clockReading) bool {
 	s := w.replica.machine.Latest()
 	known := max(r.estimateMs, s.Settings.Outgoing.PausedMs, w.acceptedMs.Load())
-	return w.maxLeap > 0 && s.Semantics >= leapSemantics && r.median()-known > w.maxLeap.Milliseconds()
+	return w.maxLeap > 0 && s.Semantics >= leapGuardFeatureLevel && r.median()-known > w.maxLeap.Milliseconds()
 }
 
 // mayLeap is leaps for a new leader that may not have applied its log yet.
-func (w *clockWatch) mayLeap(r clockReading) bool {
+func (w *clockMonitor) mayLeap(r clockReading) bool {
 	const firstTerm = foundersIndex + 1 // the configuration and Raft's no-op
 	return w.maxLeap > 0 && w.replica.raft.LastIndex() > firstTerm && r.median()-r.estimateMs > w.maxLeap.Milliseconds()
 }
 
-// stampIdle appends an empty entry if this node is the leader of a long idle cluster.
-func stampIdle(ctx context.Context, w *clockWatch) {
-	if m := w.replica.machine; w.maxLeap > 0 && w.leaderState.ready() && m.nowMs()-m.tip.Load().nowMs > idleStamp.Milliseconds() {
-		ctx, cancel := context.WithTimeout(WithOperator(ctx), clocksEvery)
+// appendIdleTimestamp appends an empty entry if this node is the leader of a long idle cluster.
+func appendIdleTimestamp(ctx context.Context, w *clockMonitor) {
+	if m := w.replica.machine; w.maxLeap > 0 && w.leaderState.isReady() && m.nowMs()-m.tip.Load().nowMs > idleTimestampInterval.Milliseconds() {
+		ctx, cancel := context.WithTimeout(WithOperator(ctx), clockCompareInterval)
 		defer cancel()
 		_, _ = w.proposer.fence(ctx) // retried in the next round
 	}
 }
 
-// agreed returns the median of the nodes' clocks, as of the last comparison.
-func (w *clockWatch) agreed() time.Time { return w.wall().Add(-time.Duration(w.skew.Load())) }
+// medianTime returns the median of the nodes' clocks, as of the last comparison.
+func (w *clockMonitor) medianTime() time.Time { return w.wall().Add(-time.Duration(w.skew.Load())) }
 
-// offset returns how far cluster time is ahead of the nodes' clocks, or false if this node is not
+// clusterTimeOffset returns how far cluster time is ahead of the nodes' clocks, or false if this node is not
 // the ready leader. A follower's estimate is too low while it catches up.
-func (w *clockWatch) offset() (time.Duration, bool) {
-	ms, leads := w.leaderState.now()
-	return time.UnixMilli(ms).Sub(w.agreed()), leads
+func (w *clockMonitor) clusterTimeOffset() (time.Duration, bool) {
+	ms, leads := w.leaderState.clusterTime()
+	return time.UnixMilli(ms).Sub(w.medianTime()), leads
 }
 
 // timeCheck compares cluster time with the nodes' clocks.
-func (w *clockWatch) timeCheck() Check {
-	offset, leads := w.offset()
+func (w *clockMonitor) timeCheck() Check {
+	offset, leads := w.clusterTimeOffset()
 	if !leads {
 		return Check{timeCheck, true, "checked by the leader"}
 	}
 	if offset.Abs() <= offsetLimit {
 		return Check{timeCheck, true, fmt.Sprintf("cluster time differs from the clocks by %s", offset.Round(time.Millisecond))}
 	}
-	now := w.agreed().UTC().Format("2006-01-02 15:04 UTC")
+	now := w.medianTime().UTC().Format("2006-01-02 15:04 UTC")
 	if offset < 0 {
 		return Check{timeCheck, false, fmt.Sprintf("cluster time is %s behind the nodes' clocks, which read %s, so schedules and expiry are late. If the clocks "+
-			"are wrong, correct them. If they are right, run: rondo cluster accept-time", spanText(-offset), now)}
+			"are wrong, correct them. If they are right, run: rondo cluster accept-time", formatDuration(-offset), now)}
 	}
 	return Check{timeCheck, false, fmt.Sprintf("cluster time is %s ahead of the nodes' clocks, which read %s. If the clocks are wrong, correct them. Otherwise "+
-		"it runs at half speed for %s; to go back sooner, see /manual/backup-and-restore#undo-a-leap-in-time", spanText(offset), now, spanText(offset, offset))}
+		"it runs at half speed for %s; to go back sooner, see /manual/backup-and-restore#undo-a-leap-in-time", formatDuration(offset), now, formatDuration(offset, offset))}
 }
 
-// spanText formats the sum of durations in days, or to the minute if it is under two days.
-func spanText(parts ...time.Duration) string {
+// formatDuration formats the sum of durations in days, or to the minute if it is under two days.
+func formatDuration(parts ...time.Duration) string {
 	const day = 24 * 60
 	var minutes int64
 	for _, d := range parts {
@@ -88,8 +88,8 @@ func spanText(parts ...time.Duration) string {
 	return fmt.Sprintf("%d h %d min", minutes/60, minutes%60)
 }
 
-// watchOffset logs when the time check starts to fail, and returns whether it fails.
-func watchOffset(w *clockWatch, failed bool) bool {
+// logOffsetFailure logs when the time check starts to fail, and returns whether it fails.
+func logOffsetFailure(w *clockMonitor, failed bool) bool {
 	c := w.timeCheck()
 	if !c.OK && !failed {
 		w.logger.Error("cluster time differs from the nodes' clocks", "detail", c.Detail)
@@ -99,22 +99,22 @@ func watchOffset(w *clockWatch, failed bool) bool {
 
 // acceptLeap implements Members.AcceptTime on the leader. It begins the term again, which also
 // extends the agents' presence leases.
-func (w *clockWatch) acceptLeap(ctx context.Context) error {
-	switch offset, leads := w.offset(); {
+func (w *clockMonitor) acceptLeap(ctx context.Context) error {
+	switch offset, leads := w.clusterTimeOffset(); {
 	case !leads:
 		return errNotReady
 	case offset > offsetLimit:
-		return refusal(CodeTimeAhead, "%s", w.timeCheck().Detail)
+		return newMembershipError(CodeTimeAhead, "%s", w.timeCheck().Detail)
 	case offset >= -offsetLimit:
 		return nil
 	}
-	w.acceptedMs.Store(w.agreed().UnixMilli())
-	w.logger.Info("an operator confirmed the nodes' clocks; advancing cluster time", "to", w.agreed().UTC())
-	w.leaderState.leave()
-	for ctx.Err() == nil && w.replica.leads() && !w.leaderState.ready() {
+	w.acceptedMs.Store(w.medianTime().UnixMilli())
+	w.logger.Info("an operator confirmed the nodes' clocks; advancing cluster time", "to", w.medianTime().UTC())
+	w.leaderState.stepDown()
+	for ctx.Err() == nil && w.replica.isLeader() && !w.leaderState.isReady() {
 		sleep(ctx, retryPause)
 	}
-	if !w.timeCheck().OK || !w.leaderState.ready() {
+	if !w.timeCheck().OK || !w.leaderState.isReady() {
 		return fmt.Errorf("advance cluster time: %w", errUncertain)
 	}
 	return nil
@@ -123,7 +123,7 @@ func (w *clockWatch) acceptLeap(ctx context.Context) error {
 // Current is like Group.CaughtUp, but also holds for a ready leader before its first fence, which
 // is when the leader's background jobs start. It is safe for concurrent use.
 func Current(g *Group) bool {
-	return g.CaughtUp() || g.overview.leaderState.ready() && g.Members.Standing() == nil
+	return g.CaughtUp() || g.overview.leaderState.isReady() && g.Members.Standing() == nil
 }
 
 // ClockTrusted reports whether this node's wall clock is known not to have leapt ahead of cluster
@@ -135,12 +135,12 @@ func ClockTrusted(g *Group) bool {
 
 // TimeOffset returns how far cluster time is ahead of the nodes' clocks, or false if this node is
 // not the leader. It is safe for concurrent use.
-func TimeOffset(g *Group) (time.Duration, bool) { return g.overview.clocks.offset() }
+func TimeOffset(g *Group) (time.Duration, bool) { return g.overview.clocks.clusterTimeOffset() }
 
 // ClockTime returns the median of the nodes' clocks, and whether this node's estimate of cluster
 // time is far behind it. The estimate is too low until the node has caught up. It is safe for
 // concurrent use.
 func ClockTime(g *Group) (now time.Time, behind bool) {
-	now = g.overview.clocks.agreed()
+	now = g.overview.clocks.medianTime()
 	return now, now.Sub(time.UnixMilli(g.replica.machine.nowMs())) > offsetLimit
 }

@@ -12,13 +12,13 @@ import (
 
 const testDay = 24 * time.Hour
 
-// inGuardedWorld runs f on a cluster that holds back leaps of more than three days.
-func inGuardedWorld(t *testing.T, size int, f func(ctx context.Context, t *testing.T, w *world)) {
+// withLeapGuardedCluster runs f on a cluster that holds back leaps of more than three days.
+func withLeapGuardedCluster(t *testing.T, size int, f func(ctx context.Context, t *testing.T, w *testCluster)) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
 		ctx, cancel := context.WithTimeout(t.Context(), 200*testDay)
 		defer cancel()
-		w := newDarkWorld(t, size, 850)
+		w := newStoppedCluster(t, size, 850)
 		w.maxLeap = 3 * testDay
 		defer w.close()
 		for _, n := range w.nodes {
@@ -30,7 +30,7 @@ func inGuardedWorld(t *testing.T, size int, f func(ctx context.Context, t *testi
 }
 
 // restartAll stops all nodes for the given time, and starts them with clocks that are fast by skew.
-func (w *world) restartAll(ctx context.Context, off, skew time.Duration) {
+func (w *testCluster) restartAll(ctx context.Context, off, skew time.Duration) {
 	for _, n := range w.nodes {
 		w.stop(n)
 	}
@@ -41,51 +41,51 @@ func (w *world) restartAll(ctx context.Context, off, skew time.Duration) {
 	}
 }
 
-// wantTime checks that cluster time is ahead of the true time by offset, and that the leader's
+// wantClusterTime checks that cluster time is ahead of the true time by offset, and that the leader's
 // check fails with problem, or passes if that is "".
-func (w *world) wantTime(ctx context.Context, offset time.Duration, problem string) {
+func (w *testCluster) wantClusterTime(ctx context.Context, offset time.Duration, problem string) {
 	w.t.Helper()
-	sleep(ctx, 4*clocksEvery)
-	if got := time.Until(time.UnixMilli(w.settle(ctx).NowMs)); (got - offset).Abs() > time.Minute {
+	sleep(ctx, 4*clockCompareInterval)
+	if got := time.Until(time.UnixMilli(w.healAndConverge(ctx).NowMs)); (got - offset).Abs() > time.Minute {
 		w.t.Errorf("cluster time is ahead by %s, want %s", got, offset)
 	}
-	if c := checkOf(w.awaitLeader(ctx), timeCheck); c.OK != (problem == "") || !strings.Contains(c.Detail, problem) {
+	if c := findHealthCheck(w.awaitLeader(ctx), timeCheck); c.OK != (problem == "") || !strings.Contains(c.Detail, problem) {
 		w.t.Errorf("got %v, want %q", c, problem)
 	}
 }
 
 func TestWrongClocksDoNotMoveClusterTime(t *testing.T) {
 	for _, size := range []int{1, 3} {
-		inGuardedWorld(t, size, func(ctx context.Context, t *testing.T, w *world) {
+		withLeapGuardedCluster(t, size, func(ctx context.Context, t *testing.T, w *testCluster) {
 			w.restartAll(ctx, 0, 400*testDay)
-			w.wantTime(ctx, 0, "400 days behind the nodes' clocks")
-			w.must(ctx, open("c"))
+			w.wantClusterTime(ctx, 0, "400 days behind the nodes' clocks")
+			w.mustPropose(ctx, openConversation("c"))
 			if ClockTrusted(w.nodes[0].group()) {
 				t.Error("the wrong clock is trusted")
 			}
 			w.restartAll(ctx, 0, 0)
-			w.wantTime(ctx, 0, "")
+			w.wantClusterTime(ctx, 0, "")
 			for _, n := range w.nodes { // the clocks jump while the cluster runs
 				n.skew.Store(int64(400 * testDay))
 			}
-			w.wantTime(ctx, 0, "If they are right, run: rondo cluster accept-time")
+			w.wantClusterTime(ctx, 0, "If they are right, run: rondo cluster accept-time")
 		})
 	}
 }
 
 func TestLongShutdownNeedsOneConfirmation(t *testing.T) {
-	inGuardedWorld(t, 3, func(ctx context.Context, t *testing.T, w *world) {
+	withLeapGuardedCluster(t, 3, func(ctx context.Context, t *testing.T, w *testCluster) {
 		for range 3 { // the short shutdowns add up to more than the limit, and there is no snapshot
 			w.restartAll(ctx, 2*testDay, 0)
-			w.wantTime(ctx, 0, "")
+			w.wantClusterTime(ctx, 0, "")
 		}
 		w.restartAll(ctx, 90*testDay, 0)
-		w.wantTime(ctx, -90*testDay, "90 days behind")
+		w.wantClusterTime(ctx, -90*testDay, "90 days behind")
 		for range 2 {
-			if err := w.others(w.awaitLeader(ctx))[0].group().Members.AcceptTime(ctx); err != nil {
+			if err := w.nodesExcept(w.awaitLeader(ctx))[0].group().Members.AcceptTime(ctx); err != nil {
 				t.Fatal(err)
 			}
-			w.wantTime(ctx, 0, "")
+			w.wantClusterTime(ctx, 0, "")
 		}
 		if !ClockTrusted(w.nodes[0].group()) {
 			t.Error("the confirmed clock is not trusted")
@@ -94,27 +94,27 @@ func TestLongShutdownNeedsOneConfirmation(t *testing.T) {
 }
 
 func TestClusterTimeAheadIsReported(t *testing.T) {
-	inGuardedWorld(t, 1, func(ctx context.Context, t *testing.T, w *world) {
+	withLeapGuardedCluster(t, 1, func(ctx context.Context, t *testing.T, w *testCluster) {
 		w.restartAll(ctx, 0, 5*time.Minute)
-		w.settle(ctx)
+		w.healAndConverge(ctx)
 		w.restartAll(ctx, 0, 0)
-		w.wantTime(ctx, 5*time.Minute, "0 h 5 min ahead")
-		if err := w.nodes[0].group().Members.AcceptTime(ctx); codeOf(err) != CodeTimeAhead {
+		w.wantClusterTime(ctx, 5*time.Minute, "0 h 5 min ahead")
+		if err := w.nodes[0].group().Members.AcceptTime(ctx); errorCode(err) != CodeTimeAhead {
 			t.Errorf("accepting an earlier time: %v", err)
 		}
 		sleep(ctx, 10*time.Minute)
-		w.wantTime(ctx, 0, "")
+		w.wantClusterTime(ctx, 0, "")
 	})
 }
 
 func TestIdleLeaderStampsTheTime(t *testing.T) {
-	inGuardedWorld(t, 1, func(ctx context.Context, t *testing.T, w *world) {
+	withLeapGuardedCluster(t, 1, func(ctx context.Context, t *testing.T, w *testCluster) {
 		m := w.nodes[0].group().replica.machine
-		before, idle := m.applied.now(), *m.tip.Load()
-		idle.nowMs, idle.at = idle.nowMs-idleStamp.Milliseconds(), idle.at-idleStamp
+		before, idle := m.applied.current(), *m.tip.Load()
+		idle.nowMs, idle.at = idle.nowMs-idleTimestampInterval.Milliseconds(), idle.at-idleTimestampInterval
 		m.tip.Store(&idle)
-		sleep(ctx, 4*clocksEvery)
-		if got := m.applied.now() - before; got != 1 {
+		sleep(ctx, 4*clockCompareInterval)
+		if got := m.applied.current() - before; got != 1 {
 			t.Errorf("%d entries after an idle half day, want 1", got)
 		}
 	})
@@ -124,13 +124,13 @@ func TestLeapsAreTakenDuringAnUpgrade(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		ctx, cancel := context.WithTimeout(t.Context(), time.Hour)
 		defer cancel()
-		w := newDarkWorld(t, 1, 851)
-		w.maxLeap, w.wayBack, w.nodes[0].release = testDay, ByHand, leapSemantics-1
+		w := newStoppedCluster(t, 1, 851)
+		w.maxLeap, w.downgradeWindow, w.nodes[0].release = testDay, ByHand, leapGuardFeatureLevel-1
 		defer w.close()
 		w.boot(w.nodes[0])
-		w.settle(ctx)
+		w.healAndConverge(ctx)
 		w.nodes[0].release = store.Semantics
 		w.restartAll(ctx, 0, 9*testDay)
-		w.wantTime(ctx, 9*testDay, "")
+		w.wantClusterTime(ctx, 9*testDay, "")
 	})
 }

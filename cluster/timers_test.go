@@ -19,25 +19,25 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// crowd is how many timers are due in one moment.
-func crowd() int {
+// dueTimerCount is how many timers are due in one moment.
+func dueTimerCount() int {
 	if raceEnabled || testing.Short() {
 		return 10_000
 	}
 	return 100_000
 }
 
-// mostEntries is how many of the hundreds of entries that the timers take may come
+// maxTimerEntries is how many of the hundreds of entries that the timers take may come
 // before that of a command. Two are usual.
-const mostEntries = 16
+const maxTimerEntries = 16
 
-// crowdedState has as many teams, in each of which one conversation waits, with an
+// stateWithManyTimers has as many teams, in each of which one conversation waits, with an
 // alert to be told at a moment of its own within the minute.
-func crowdedState(nowMs int64) *store.State {
+func stateWithManyTimers(nowMs int64) *store.State {
 	s := store.NewState()
 	s.Index, s.Seq, s.NowMs, s.ClusterID, s.Collation = 10, 10, nowMs, "crowded", collation.Version
 	s.Contacts.Put(store.Contact{Handle: 1, ID: "contact", Name: "Contact", Revision: 1})
-	n := crowd()
+	n := dueTimerCount()
 	s.LastHandle, s.LastSmall = uint64(n+1), uint32(2*n)
 	for i := range n {
 		team, inbox := store.TeamHandle(i+1), store.InboxHandle(n+i+1)
@@ -45,7 +45,7 @@ func crowdedState(nowMs int64) *store.State {
 		s.Teams.Put(store.Team{Handle: team, ID: store.TeamID(fmt.Sprint("t", i)), Name: "T",
 			Rotation: store.Rotation{AlertAfterMs: 1, DrainIntervalMs: 1000}, Revision: 1})
 		s.Inboxes.Put(store.Inbox{Handle: inbox, ID: store.InboxID(fmt.Sprint("i", i)), Name: "I", Mode: store.ModeRotation, Team: team, Revision: 1})
-		s.Conversations.Put(store.Conversation{Handle: store.ConversationHandle(i + 2), ID: conversation(i), Inbox: inbox, Contact: 1,
+		s.Conversations.Put(store.Conversation{Handle: store.ConversationHandle(i + 2), ID: conversationID(i), Inbox: inbox, Contact: 1,
 			Assignment: store.Assignment{State: store.StateWaiting, Cause: store.NoMembers, SinceMs: due - 1, Team: team, QueueSeq: uint64(i + 1)},
 			OpenedMs:   due - 1, Revision: 1})
 		s.Queues.Put(store.Queue{Team: team, Waiting: 1, SinceMs: due - 1, AlertMs: due})
@@ -54,21 +54,21 @@ func crowdedState(nowMs int64) *store.State {
 	return s
 }
 
-// TestCrowdOfTimers: a cluster comes back after an hour, and 100,000 timers are due
+// TestManyTimersDueAtOnce: a cluster comes back after an hour, and 100,000 timers are due
 // at once. All fire, once each, in the order in which they were due, 256 an entry at
 // most; and a command that comes meanwhile stands in the log after a few entries,
 // however many timers are left.
-func TestCrowdOfTimers(t *testing.T) {
-	isLong(t)
+func TestManyTimersDueAtOnce(t *testing.T) {
+	skipIfShort(t)
 	var snapshot bytes.Buffer
 	synctest.Test(t, func(t *testing.T) {
 		ctx, cancel := context.WithTimeout(t.Context(), time.Hour)
 		defer cancel()
-		state := crowdedState(time.Now().Add(-time.Hour).UnixMilli())
+		state := stateWithManyTimers(time.Now().Add(-time.Hour).UnixMilli())
 		if err := archive.Write(&snapshot, state); err != nil {
 			t.Fatal(err)
 		}
-		w := newDarkWorld(t, 3, 81)
+		w := newStoppedCluster(t, 3, 81)
 		w.snapshots = SnapshotPolicy{}
 		for _, n := range w.nodes {
 			installSnapshot(t, w, n, snapshot.Bytes())
@@ -85,18 +85,18 @@ func TestCrowdOfTimers(t *testing.T) {
 		}
 		served, longest := 0, uint64(0)
 		for left() && ctx.Err() == nil {
-			before := leader.group().replica.machine.applied.now()
-			outcome := w.mustOn(ctx, leader, fsm.PutContact{ID: store.ContactID(fmt.Sprint("p", served)), Name: "P"})
+			before := leader.group().replica.machine.applied.current()
+			outcome := w.mustProposeOn(ctx, leader, fsm.PutContact{ID: store.ContactID(fmt.Sprint("p", served)), Name: "P"})
 			longest = max(longest, outcome.Index-before)
 			served++
 		}
-		if served < crowd()/fsm.StepsPerEntry/4 {
+		if served < dueTimerCount()/fsm.StepsPerEntry/4 {
 			t.Errorf("void: %d commands were served meanwhile", served)
 		}
-		if longest > mostEntries {
+		if longest > maxTimerEntries {
 			t.Errorf("a command waited for %d entries", longest)
 		}
-		checkAlerts(t, w.settle(ctx), state)
+		checkAlerts(t, w.healAndConverge(ctx), state)
 		t.Logf("%d commands were served meanwhile, each within %d entries", served, longest)
 	})
 }
@@ -119,8 +119,8 @@ func checkAlerts(t *testing.T, s, before *store.State) {
 		}
 		at++
 	}
-	if at != len(order) || at != crowd() {
-		t.Errorf("%d alerts were told, want %d", len(order), crowd())
+	if at != len(order) || at != dueTimerCount() {
+		t.Errorf("%d alerts were told, want %d", len(order), dueTimerCount())
 	}
 	for index, n := range inEntry {
 		if n > fsm.StepsPerEntry {
@@ -130,7 +130,7 @@ func checkAlerts(t *testing.T, s, before *store.State) {
 }
 
 // installSnapshot puts a snapshot onto the disk of a node that has never run.
-func installSnapshot(t *testing.T, w *world, n *simNode, data []byte) {
+func installSnapshot(t *testing.T, w *testCluster, n *simNode, data []byte) {
 	t.Helper()
 	var servers raft.Configuration
 	for _, v := range w.voters() {

@@ -7,72 +7,72 @@ import (
 )
 
 const (
-	// markEvery and markBytes are the minimum spacing of a trail's marks.
-	markEvery = 100 * time.Millisecond
-	markBytes = 64 << 10
+	// minSampleInterval and minSampleBytes are the minimum spacing of a trail's marks.
+	minSampleInterval = 100 * time.Millisecond
+	minSampleBytes    = 64 << 10
 
-	// trailSharpness is a trail's resolution: the gap between two marks, unless it is a single
-	// step, is less than 1/trailSharpness of the time and bytes after them.
-	trailSharpness = 20
+	// sampleResolution is a trail's resolution: the gap between two marks, unless it is a single
+	// step, is less than 1/sampleResolution of the time and bytes after them.
+	sampleResolution = 20
 
-	// maxMarks suffices for a century of maximum-size entries.
-	maxMarks = 2048
+	// maxLogSamples suffices for a century of maximum-size entries.
+	maxLogSamples = 2048
 
-	// entryBurden approximates Raft's overhead per entry, in bytes.
-	entryBurden = 64
+	// raftEntryOverhead approximates Raft's overhead per entry, in bytes.
+	raftEntryOverhead = 64
 )
 
-// A trail samples the times and sizes of log entries, so that replication lag can be expressed
+// A logSampler samples the times and sizes of log entries, so that replication lag can be expressed
 // in bytes and seconds without reading the log. Older marks are thinned out, with an error of at
 // most 5%.
 //
 // It starts at the first entry that this process applied, or at a snapshot. For older entries it
 // returns lower bounds.
-type trail struct {
-	marks  []mark
-	newest mark
+type logSampler struct {
+	samples []logSample
+	newest  logSample
 }
 
-// A mark records an entry's cluster time and the cumulative log size since the trail began.
-type mark struct {
+// A logSample records an entry's cluster time and the cumulative log size since the trail began.
+type logSample struct {
 	index uint64
 	atMs  int64
 	bytes uint64
 }
 
-// newTrail starts a trail after the given entry.
-func newTrail(index uint64, atMs int64) trail {
-	m := mark{index: index, atMs: atMs}
-	return trail{marks: []mark{m}, newest: m}
+// newLogSampler starts a trail after the given entry.
+func newLogSampler(index uint64, atMs int64) logSampler {
+	m := logSample{index: index, atMs: atMs}
+	return logSampler{samples: []logSample{m}, newest: m}
 }
 
 // add records the next entry.
-func (t *trail) add(index uint64, atMs int64, size int) {
-	t.newest = mark{index, atMs, t.newest.bytes + uint64(size) + entryBurden}
-	if len(t.marks) > 0 {
-		last := t.marks[len(t.marks)-1]
-		if atMs-last.atMs < markEvery.Milliseconds() && t.newest.bytes-last.bytes < markBytes {
+func (t *logSampler) add(index uint64, atMs int64, size int) {
+	t.newest = logSample{index, atMs, t.newest.bytes + uint64(size) + raftEntryOverhead}
+	if len(t.samples) > 0 {
+		last := t.samples[len(t.samples)-1]
+		if atMs-last.atMs < minSampleInterval.Milliseconds() && t.newest.bytes-last.bytes < minSampleBytes {
 			return
 		}
 	}
-	if len(t.marks) >= maxMarks {
-		t.thinOut()
+	if len(t.samples) >= maxLogSamples {
+		t.downsample()
 	}
-	t.marks = append(t.marks, t.newest)
+	t.samples = append(t.samples, t.newest)
 }
 
-// thinOut drops each mark whose neighbours are close together relative to their age.
-func (t *trail) thinOut() {
-	kept := t.marks[:1]
-	for i, m := range t.marks[1 : len(t.marks)-1] {
-		last, next := kept[len(kept)-1], t.marks[i+2]
-		near := (next.atMs-last.atMs)*trailSharpness < t.newest.atMs-m.atMs
-		small := (next.bytes-last.bytes)*trailSharpness < t.newest.bytes-m.bytes
+// downsample drops each mark whose neighbours are close together relative to their age.
+func (t *logSampler) downsample() {
+	kept := t.samples[:1]
+	for i, m := range t.samples[1 : len(t.samples)-1] {
+		last, next := kept[len(kept)-1], t.samples[i+2]
+		near := (next.atMs-last.atMs)*sampleResolution < t.newest.atMs-m.atMs
+		small := (next.bytes-last.bytes)*sampleResolution < t.newest.bytes-m.bytes
 		if !near || !small {
 			kept = append(kept, m)
 		}
 	}
-	t.marks = append(kept, t.marks[len(t.marks)-1])
+	t.samples = append(kept, t.samples[len(t.samples)-1])
 }
 
 // A Lag is a node's replication lag relative to the leader's applied index.
@@ -82,12 +82,12 @@ type Lag struct {
 	Age     time.Duration // age of the oldest missing entry
 }
 
-// after returns the lag, at cluster time nowMs, of a node with the given applied index.
-func (t *trail) after(applied uint64, nowMs int64) Lag {
+// lagAfter returns the lag, at cluster time nowMs, of a node with the given applied index.
+func (t *logSampler) lagAfter(applied uint64, nowMs int64) Lag {
 	if applied >= t.newest.index {
 		return Lag{}
 	}
-	oldest := t.marks[max(0, t.next(applied+1)-1)]
+	oldest := t.samples[max(0, t.firstSampleAfter(applied+1)-1)]
 	return Lag{
 		Entries: t.newest.index - applied, Bytes: t.newest.bytes - t.bytesUpTo(applied),
 		Age: time.Duration(max(0, nowMs-oldest.atMs)) * time.Millisecond,
@@ -95,28 +95,28 @@ func (t *trail) after(applied uint64, nowMs int64) Lag {
 }
 
 // lagBehind returns the lag behind m of a node with the given applied index.
-func lagBehind(m *machine, applied uint64) Lag {
+func lagBehind(m *stateMachine, applied uint64) Lag {
 	now := m.nowMs()
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	return m.trail.after(applied, now)
+	return m.logSamples.lagAfter(applied, now)
 }
 
-// next returns the position of the first mark after index.
-func (t *trail) next(index uint64) int {
-	at, _ := slices.BinarySearchFunc(t.marks, index+1, func(m mark, from uint64) int { return cmp.Compare(m.index, from) })
+// firstSampleAfter returns the position of the first mark after index.
+func (t *logSampler) firstSampleAfter(index uint64) int {
+	at, _ := slices.BinarySearchFunc(t.samples, index+1, func(m logSample, from uint64) int { return cmp.Compare(m.index, from) })
 	return at
 }
 
 // bytesUpTo interpolates the cumulative log size at index.
-func (t *trail) bytesUpTo(index uint64) uint64 {
-	next := t.next(index)
+func (t *logSampler) bytesUpTo(index uint64) uint64 {
+	next := t.firstSampleAfter(index)
 	if next == 0 {
 		return 0
 	}
-	from, to := t.marks[next-1], t.newest
-	if next < len(t.marks) {
-		to = t.marks[next]
+	from, to := t.samples[next-1], t.newest
+	if next < len(t.samples) {
+		to = t.samples[next]
 	}
 	return from.bytes + (to.bytes-from.bytes)*(index-from.index)/(to.index-from.index)
 }

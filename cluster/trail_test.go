@@ -6,12 +6,12 @@ import (
 	"time"
 )
 
-// TestTrail: what it says of any entry is right to a twentieth, whatever was
+// TestLogSamplerAccuracy: what it says of any entry is right to a twentieth, whatever was
 // written and however long ago, and it stays small.
-func TestTrail(t *testing.T) {
+func TestLogSamplerAccuracy(t *testing.T) {
 	const entries = 300_000
 	rng := rand.New(rand.NewPCG(20, 1))
-	var kept trail
+	var kept logSampler
 	at, bytes := make([]int64, entries+1), make([]uint64, entries+1)
 	now := int64(1_700_000_000_000)
 	at[0] = now
@@ -29,10 +29,10 @@ func TestTrail(t *testing.T) {
 			size = 256 << 10
 		}
 		kept.add(uint64(i), now, size)
-		at[i], bytes[i] = now, bytes[i-1]+uint64(size)+entryBurden
+		at[i], bytes[i] = now, bytes[i-1]+uint64(size)+raftEntryOverhead
 	}
-	if len(kept.marks) > maxMarks {
-		t.Errorf("it keeps %d marks", len(kept.marks))
+	if len(kept.samples) > maxLogSamples {
+		t.Errorf("it keeps %d marks", len(kept.samples))
 	}
 	now += 1000
 	for range 20_000 {
@@ -40,39 +40,39 @@ func TestTrail(t *testing.T) {
 		if rng.IntN(2) == 0 { // of the newest as often as of all the others
 			has = entries - 1 - rng.IntN(3000)
 		}
-		got := kept.after(uint64(has), now)
+		got := kept.lagAfter(uint64(has), now)
 		if want := uint64(entries - has); got.Entries != want {
 			t.Fatalf("a node at %d lacks %d entries, want %d", has, got.Entries, want)
 		}
 		want := bytes[entries] - bytes[has]
-		if off := max(got.Bytes, want) - min(got.Bytes, want); off > want/20+markBytes+256<<10 {
+		if off := max(got.Bytes, want) - min(got.Bytes, want); off > want/20+minSampleBytes+256<<10 {
 			t.Fatalf("a node at %d lacks %d bytes, want %d", has, got.Bytes, want)
 		}
 		age := time.Duration(now-at[has+1]) * time.Millisecond
-		if off := (got.Age - age).Abs(); off > age/20+markEvery {
+		if off := (got.Age - age).Abs(); off > age/20+minSampleInterval {
 			t.Fatalf("a node at %d lacks what is %s old, want %s", has, got.Age, age)
 		}
 	}
-	if got := kept.after(entries, now); got != (Lag{}) {
+	if got := kept.lagAfter(entries, now); got != (Lag{}) {
 		t.Errorf("who has everything lacks %+v", got)
 	}
 }
 
-// TestTrailBeginsBehindASnapshot: of what came before, it tells the least that it may be.
-func TestTrailBeginsBehindASnapshot(t *testing.T) {
-	kept := newTrail(1000, 50_000)
-	if got := kept.after(10, 60_000); got != (Lag{Entries: 990, Age: 10 * time.Second}) {
+// TestLogSamplerStartsAfterSnapshot: of what came before, it tells the least that it may be.
+func TestLogSamplerStartsAfterSnapshot(t *testing.T) {
+	kept := newLogSampler(1000, 50_000)
+	if got := kept.lagAfter(10, 60_000); got != (Lag{Entries: 990, Age: 10 * time.Second}) {
 		t.Errorf("before the first entry: %+v", got)
 	}
 	kept.add(1001, 58_000, 936)
-	if got := kept.after(10, 60_000); got != (Lag{Entries: 991, Bytes: 1000, Age: 10 * time.Second}) {
+	if got := kept.lagAfter(10, 60_000); got != (Lag{Entries: 991, Bytes: 1000, Age: 10 * time.Second}) {
 		t.Errorf("a node that lacks the snapshot: %+v", got)
 	}
-	if got := kept.after(1000, 60_000); got != (Lag{Entries: 1, Bytes: 1000, Age: 2 * time.Second}) {
+	if got := kept.lagAfter(1000, 60_000); got != (Lag{Entries: 1, Bytes: 1000, Age: 2 * time.Second}) {
 		t.Errorf("a node that has the snapshot: %+v", got)
 	}
-	var empty trail
-	if got := empty.after(0, 60_000); got != (Lag{}) {
+	var empty logSampler
+	if got := empty.lagAfter(0, 60_000); got != (Lag{}) {
 		t.Errorf("nothing was written: %+v", got)
 	}
 }

@@ -14,34 +14,34 @@ import (
 )
 
 const (
-	// wayBack is the default downgrade window after the last member is upgraded.
-	wayBack = 24 * time.Hour
+	// defaultDowngradeWindow is the default downgrade window after the last member is upgraded.
+	defaultDowngradeWindow = 24 * time.Hour
 
 	// ByHand, as Upkeep.WayBack, keeps the downgrade window open until FinishUpgrade is called.
 	ByHand time.Duration = -1
 
-	// upgradeLook is how often the leader checks whether an upgrade can be finished.
-	upgradeLook = time.Second
+	// upgradeCheckInterval is how often the leader checks whether an upgrade can be finished.
+	upgradeCheckInterval = time.Second
 )
 
-// An upgrade raises the feature level (see fsm.RaiseSemantics) on the leader, once every member
+// An upgrader raises the feature level (see fsm.RaiseSemantics) on the leader, once every member
 // supports it and the downgrade window has passed or an operator requests it.
-type upgrade struct {
-	self        Identity
-	way         time.Duration // the downgrade window, or ByHand
-	replica     *replica
-	peers       *peerClient
-	proposer    *proposer
-	leaderState *leaderState
-	logger      hclog.Logger
+type upgrader struct {
+	self            Identity
+	downgradeWindow time.Duration // the downgrade window, or ByHand
+	replica         *replica
+	peers           *peerClient
+	proposer        *proposer
+	leaderState     *leaderState
+	logger          hclog.Logger
 
 	mu    sync.Mutex
-	since announced
+	since versionChanges
 }
 
-// announced tracks when a node last changed its version. The node table cannot tell: a node
+// versionChanges tracks when a node last changed its version. The node table cannot tell: a node
 // also announces itself when only its address has changed.
-type announced struct {
+type versionChanges struct {
 	seen   store.RecordID // newest record at the last look
 	rows   map[store.NodeID]store.Node
 	lastMs int64
@@ -56,20 +56,20 @@ type UpgradeStatus struct {
 }
 
 // run loops until ctx ends. finish must call u.finish while excluding membership changes.
-func (u *upgrade) run(ctx context.Context, finish func(context.Context) error) {
+func (u *upgrader) run(ctx context.Context, finish func(context.Context) error) {
 	for ctx.Err() == nil {
-		if s := u.status(u.replica.machine.Latest()); u.leaderState.ready() && s.ClosesMs != 0 && u.replica.machine.nowMs() >= s.ClosesMs {
+		if s := u.status(u.replica.machine.Latest()); u.leaderState.isReady() && s.ClosesMs != 0 && u.replica.machine.nowMs() >= s.ClosesMs {
 			if err := finish(ctx); err != nil && ctx.Err() == nil {
 				u.logger.Debug("the upgrade is not finished yet", "error", err)
 			}
 		}
-		sleep(ctx, upgradeLook)
+		sleep(ctx, upgradeCheckInterval)
 	}
 }
 
 // status implements Group.Upgrade.
-func (u *upgrade) status(state *store.State) UpgradeStatus {
-	if isNew(state) {
+func (u *upgrader) status(state *store.State) UpgradeStatus {
+	if isNewCluster(state) {
 		return UpgradeStatus{Semantics: state.Semantics, Next: state.Semantics}
 	}
 	s := UpgradeStatus{Semantics: state.Semantics, Next: u.self.Semantics}
@@ -93,8 +93,8 @@ func (u *upgrade) status(state *store.State) UpgradeStatus {
 		s.Next = state.Semantics
 		return s
 	}
-	if upgradedMs := u.lastUpgradeMs(state); s.Behind == "" && u.way != ByHand {
-		s.ClosesMs = upgradedMs + u.way.Milliseconds()
+	if upgradedMs := u.lastUpgradeMs(state); s.Behind == "" && u.downgradeWindow != ByHand {
+		s.ClosesMs = upgradedMs + u.downgradeWindow.Milliseconds()
 	}
 	return s
 }
@@ -102,7 +102,7 @@ func (u *upgrade) status(state *store.State) UpgradeStatus {
 // lastUpgradeMs returns when a node last changed its version. In doubt it returns a later
 // time, which keeps the rollback window open for longer: the first look of a process counts
 // every announcement. An announcement whose record was deleted is older than the window.
-func (u *upgrade) lastUpgradeMs(state *store.State) int64 {
+func (u *upgrader) lastUpgradeMs(state *store.State) int64 {
 	u.mu.Lock()
 	defer u.mu.Unlock()
 	newest := state.Records.Newest()
@@ -112,7 +112,7 @@ func (u *upgrade) lastUpgradeMs(state *store.State) int64 {
 	rows := map[store.NodeID]store.Node{}
 	for row := range state.Nodes.All() {
 		rows[row.ID] = row
-		if was := u.since.rows[row.ID]; !row.Forgotten && row != was && !onlyMoved(state, u.since.seen, was, row) {
+		if was := u.since.rows[row.ID]; !row.Forgotten && row != was && !hasKeptVersion(state, u.since.seen, was, row) {
 			u.since.lastMs = max(u.since.lastMs, state.Records.TimeOf(row.Revision))
 		}
 	}
@@ -120,10 +120,10 @@ func (u *upgrade) lastUpgradeMs(state *store.State) int64 {
 	return u.since.lastMs
 }
 
-// onlyMoved reports whether a node has certainly kept its version since the record seen.
+// hasKeptVersion reports whether a node has certainly kept its version since the record seen.
 // Builds may share a version string, so the feature level is compared too. Two announcements
 // may be a rollback and a second upgrade.
-func onlyMoved(state *store.State, seen store.RecordID, was, now store.Node) bool {
+func hasKeptVersion(state *store.State, seen store.RecordID, was, now store.Node) bool {
 	if was.Version != now.Version || was.Semantics != now.Semantics || state.Forgotten.Misses(seen) {
 		return false
 	}
@@ -138,21 +138,21 @@ func onlyMoved(state *store.State, seen store.RecordID, was, now store.Node) boo
 // finish raises the feature level to the highest that every member supports. All members must
 // respond: one that is down could return with the older version and would stop at the first new
 // entry.
-func (u *upgrade) finish(ctx context.Context) error {
+func (u *upgrader) finish(ctx context.Context) error {
 	s := u.status(u.replica.machine.Latest())
 	switch {
 	case s.Next == s.Semantics && s.Behind != "":
-		return refusal(CodeUpgradeUnfinished, "%s", s.Behind)
+		return newMembershipError(CodeUpgradeUnfinished, "%s", s.Behind)
 	case s.Next == s.Semantics:
 		return nil
 	}
-	if err := u.confirm(ctx, s.Next); err != nil {
+	if err := u.confirmMembersSupport(ctx, s.Next); err != nil {
 		return err
 	}
-	raise := fsm.NewItem(fsm.RaiseSemantics{To: s.Next}, principalNode, "", mintedKey())
+	raise := fsm.NewItem(fsm.RaiseSemantics{To: s.Next}, principalNode, "", newIdempotencyKey())
 	outcome, _, err := u.proposer.propose(ctx, raise)
 	if err == nil && outcome.Rejection != nil {
-		err = refusal(CodeUpgradeUnfinished, "%s", outcome.Rejection.Detail)
+		err = newMembershipError(CodeUpgradeUnfinished, "%s", outcome.Rejection.Detail)
 	}
 	if err != nil {
 		return fmt.Errorf("raise the feature level to %d: %w", s.Next, err)
@@ -161,8 +161,8 @@ func (u *upgrade) finish(ctx context.Context) error {
 	return nil
 }
 
-// confirm verifies that the running process of every member supports the feature level.
-func (u *upgrade) confirm(ctx context.Context, semantics uint32) error {
+// confirmMembersSupport verifies that the running process of every member supports the feature level.
+func (u *upgrader) confirmMembersSupport(ctx context.Context, featureLevel uint32) error {
 	servers := u.replica.servers()
 	errs := make([]error, len(servers))
 	var asking sync.WaitGroup
@@ -171,11 +171,11 @@ func (u *upgrade) confirm(ctx context.Context, semantics uint32) error {
 			continue
 		}
 		asking.Go(func() {
-			switch found, err := u.peers.stats(ctx, server.ID); {
+			switch found, err := u.peers.fetchStats(ctx, server.ID); {
 			case err != nil:
-				errs[i] = refusal(CodeUpgradeUnfinished, "%s is unreachable: start it, or remove it if it is permanently lost (rondo cluster remove %s)", server.ID, server.ID)
-			case found.More.Semantics < semantics:
-				errs[i] = refusal(CodeUpgradeUnfinished, "%s runs %s: upgrade it first", server.ID, found.Version)
+				errs[i] = newMembershipError(CodeUpgradeUnfinished, "%s is unreachable: start it, or remove it if it is permanently lost (rondo cluster remove %s)", server.ID, server.ID)
+			case found.Member.FeatureLevel < featureLevel:
+				errs[i] = newMembershipError(CodeUpgradeUnfinished, "%s runs %s: upgrade it first", server.ID, found.Version)
 			}
 		})
 	}
@@ -188,14 +188,14 @@ func (u *upgrade) confirm(ctx context.Context, semantics uint32) error {
 	return nil
 }
 
-// refuse returns a rejection and a locally applied index if the item needs a feature level not
+// rejectIfNotEnabled returns a rejection and a locally applied index if the item needs a feature level not
 // enabled yet, and otherwise nil.
-func (u *upgrade) refuse(ctx context.Context, it fsm.Item) (*store.Rejection, uint64, error) {
-	if u.replica.machine.applied.semantics.Load() >= u.self.Semantics {
+func (u *upgrader) rejectIfNotEnabled(ctx context.Context, it fsm.Item) (*store.Rejection, uint64, error) {
+	if u.replica.machine.applied.featureLevel.Load() >= u.self.Semantics {
 		return nil, 0, nil // no upgrade is in progress, so skip decoding the item
 	}
 	need := it.Needs()
-	if need <= store.FirstSemantics || need <= u.replica.machine.applied.semantics.Load() || need > u.self.Semantics {
+	if need <= store.FirstSemantics || need <= u.replica.machine.applied.featureLevel.Load() || need > u.self.Semantics {
 		return nil, 0, nil // the proposer rejects undecodable items
 	}
 	index, err := u.proposer.fence(ctx) // this node may be behind
@@ -203,13 +203,13 @@ func (u *upgrade) refuse(ctx context.Context, it fsm.Item) (*store.Rejection, ui
 		return nil, 0, err
 	}
 	if state := u.replica.machine.Latest(); need > state.Semantics {
-		return &store.Rejection{Reason: store.UpgradeUnfinished, Detail: u.unfinished(state)}, index, nil
+		return &store.Rejection{Reason: store.UpgradeUnfinished, Detail: u.explainUnfinished(state)}, index, nil
 	}
 	return nil, 0, nil
 }
 
-// unfinished explains why a feature is still disabled.
-func (u *upgrade) unfinished(state *store.State) string {
+// explainUnfinished explains why a feature is still disabled.
+func (u *upgrader) explainUnfinished(state *store.State) string {
 	s := u.status(state)
 	switch {
 	case s.Behind != "":

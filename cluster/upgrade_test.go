@@ -13,52 +13,52 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// inUpgrade makes a cluster of the first release, and a way to start a node anew
+// withOldReleaseCluster makes a cluster of the first release, and a way to start a node anew
 // with today's.
-func inUpgrade(t *testing.T, wayBack time.Duration, f func(ctx context.Context, w *world, upgrade func(*simNode))) {
+func withOldReleaseCluster(t *testing.T, downgradeWindow time.Duration, f func(ctx context.Context, w *testCluster, upgrade func(*simNode))) {
 	synctest.Test(t, func(t *testing.T) {
 		ctx, cancel := context.WithTimeout(t.Context(), 3*time.Hour)
 		defer cancel()
-		w := newDarkWorld(t, 3, 91)
+		w := newStoppedCluster(t, 3, 91)
 		defer w.close()
-		w.wayBack = wayBack
+		w.downgradeWindow = downgradeWindow
 		for _, n := range w.nodes {
 			n.release = store.FirstSemantics
 			w.boot(n)
 		}
 		w.setUpTeam(ctx, 2, nil)
-		w.settle(ctx)
+		w.healAndConverge(ctx)
 		f(ctx, w, func(n *simNode) {
 			w.stop(n)
 			n.release = 0
 			w.boot(n)
 			w.await(ctx, "it to announce itself", func() bool {
-				row, _ := w.settle(ctx).Nodes.Known(store.NodeID(n.name))
+				row, _ := w.healAndConverge(ctx).Nodes.Known(store.NodeID(n.name))
 				return row.Semantics == store.Semantics
 			})
 		})
 	})
 }
 
-// newer is a command that the first release does not know.
-var newer = fsm.RaiseSemantics{To: store.Semantics}
+// newerLevelCommand is a command that the first release does not know.
+var newerLevelCommand = fsm.RaiseSemantics{To: store.Semantics}
 
 // TestUpgrade: until the last node is upgraded, and for as long after that as the way
 // back is open, nothing is
 // written that the older version cannot read; who asks for it is told who is behind,
 // and when the way back closes.
 func TestUpgrade(t *testing.T) {
-	isLong(t)
-	inUpgrade(t, 5*time.Minute, func(ctx context.Context, w *world, upgrade func(*simNode)) {
-		refused := func(n *simNode, says string) {
+	skipIfShort(t)
+	withOldReleaseCluster(t, 5*time.Minute, func(ctx context.Context, w *testCluster, upgrade func(*simNode)) {
+		rejected := func(n *simNode, says string) {
 			t.Helper()
-			outcome, failed := propose(ctx, n, time.Minute, newer, says)
+			outcome, failed := propose(ctx, n, time.Minute, newerLevelCommand, says)
 			if failed != nil || outcome.Rejection == nil || outcome.Rejection.Reason != store.UpgradeUnfinished || !strings.Contains(outcome.Rejection.Detail, says) {
 				t.Fatalf("%v %+v, want a refusal that says %q", failed, outcome.Rejection, says)
 			}
 		}
 		upgrade(w.nodes[0])
-		refused(w.nodes[0], "n2 runs v1, n3 runs v1")
+		rejected(w.nodes[0], "n2 runs v1, n3 runs v1")
 		var no *Refusal
 		if err := w.nodes[0].group().Members.FinishUpgrade(ctx); !errors.As(err, &no) || no.Code() != CodeUpgradeUnfinished {
 			t.Fatalf("finished with nodes behind: %v", err)
@@ -68,15 +68,15 @@ func TestUpgrade(t *testing.T) {
 		if s := w.nodes[1].group().Upgrade(); s.Behind != "" || s.Semantics != 1 || s.Next != store.Semantics || s.ClosesMs == 0 {
 			t.Fatalf("all are upgraded: %+v", s)
 		}
-		refused(w.nodes[2], "finish-upgrade")
-		before := w.settle(ctx)
+		rejected(w.nodes[2], "finish-upgrade")
+		before := w.healAndConverge(ctx)
 		sleep(ctx, 4*time.Minute)
-		if after := w.settle(ctx); after.Semantics != store.FirstSemantics || after.Seq > before.Seq+10 {
+		if after := w.healAndConverge(ctx); after.Semantics != store.FirstSemantics || after.Seq > before.Seq+10 {
 			t.Fatalf("before the way back closes: semantics %d, %d more items", after.Semantics, after.Seq-before.Seq)
 		}
 
 		// Who is away at that moment may come back with the older version.
-		away := w.others(w.awaitLeader(ctx))[0]
+		away := w.nodesExcept(w.awaitLeader(ctx))[0]
 		w.stop(away)
 		sleep(ctx, 2*time.Minute)
 		leader := w.awaitLeader(ctx, away)
@@ -87,54 +87,54 @@ func TestUpgrade(t *testing.T) {
 			t.Fatalf("finished without %s: %v", away.name, err)
 		}
 		w.boot(away)
-		w.await(ctx, "the end of the upgrade", func() bool { return w.settle(ctx).Semantics == store.Semantics })
-		if outcome, failed := propose(ctx, away, time.Minute, newer, "again"); failed != nil || outcome.Rejection != nil {
+		w.await(ctx, "the end of the upgrade", func() bool { return w.healAndConverge(ctx).Semantics == store.Semantics })
+		if outcome, failed := propose(ctx, away, time.Minute, newerLevelCommand, "again"); failed != nil || outcome.Rejection != nil {
 			t.Fatalf("what is new is refused still: %v %+v", failed, outcome.Rejection)
 		}
 	})
 }
 
-// TestMovesDoNotKeepTheWayBackOpen: a node that is found elsewhere now, as a container is
+// TestAddressChangeKeepsDowngradeDeadline: a node that is found elsewhere now, as a container is
 // after each restart, was not upgraded by that.
-func TestMovesDoNotKeepTheWayBackOpen(t *testing.T) {
-	isLong(t)
-	inUpgrade(t, 10*time.Minute, func(ctx context.Context, w *world, upgrade func(*simNode)) {
+func TestAddressChangeKeepsDowngradeDeadline(t *testing.T) {
+	skipIfShort(t)
+	withOldReleaseCluster(t, 10*time.Minute, func(ctx context.Context, w *testCluster, upgrade func(*simNode)) {
 		for _, n := range w.nodes {
 			upgrade(n)
 		}
 		for i := range 5 {
 			sleep(ctx, 4*time.Minute)
 			leader := w.awaitLeader(ctx)
-			moving := w.others(leader)[0]
+			moving := w.nodesExcept(leader)[0]
 			w.stop(moving)
-			w.moves(moving, fmt.Sprint("pod-", i))
+			w.restartAtAddress(moving, fmt.Sprint("pod-", i))
 			w.awaitAddresses(ctx)
 		}
-		if s := w.settle(ctx); s.Semantics != store.Semantics {
+		if s := w.healAndConverge(ctx); s.Semantics != store.Semantics {
 			t.Errorf("after 20 minutes semantics %d are in force: %+v", s.Semantics, w.awaitLeader(ctx).group().Upgrade())
 		}
 	})
 }
 
-// TestUpgradeByHand: it is finished when somebody says so, through any node, and not
+// TestManualUpgradeFinish: it is finished when somebody says so, through any node, and not
 // before.
-func TestUpgradeByHand(t *testing.T) {
-	isLong(t)
-	inUpgrade(t, ByHand, func(ctx context.Context, w *world, upgrade func(*simNode)) {
+func TestManualUpgradeFinish(t *testing.T) {
+	skipIfShort(t)
+	withOldReleaseCluster(t, ByHand, func(ctx context.Context, w *testCluster, upgrade func(*simNode)) {
 		for _, n := range w.nodes {
 			upgrade(n)
 		}
 		sleep(ctx, 10*time.Minute)
-		if s := w.settle(ctx); s.Semantics != store.FirstSemantics {
+		if s := w.healAndConverge(ctx); s.Semantics != store.FirstSemantics {
 			t.Fatalf("semantics %d are in force", s.Semantics)
 		}
-		follower := w.others(w.awaitLeader(ctx))[0]
+		follower := w.nodesExcept(w.awaitLeader(ctx))[0]
 		for range 2 {
 			if err := follower.group().Members.FinishUpgrade(ctx); err != nil {
 				t.Fatal(err)
 			}
 		}
-		if s := w.settle(ctx); s.Semantics != store.Semantics {
+		if s := w.healAndConverge(ctx); s.Semantics != store.Semantics {
 			t.Fatalf("semantics %d are in force", s.Semantics)
 		}
 	})
@@ -143,17 +143,17 @@ func TestUpgradeByHand(t *testing.T) {
 // TestSecondUpgradeAttempt: the rollback window starts again when a node that was rolled back
 // is upgraded a second time. That also holds on a node that did not see the rollback happen.
 func TestSecondUpgradeAttempt(t *testing.T) {
-	isLong(t)
+	skipIfShort(t)
 	const window = 3 * time.Minute
-	inUpgrade(t, window, func(ctx context.Context, w *world, upgradeNode func(*simNode)) {
+	withOldReleaseCluster(t, window, func(ctx context.Context, w *testCluster, upgradeNode func(*simNode)) {
 		for _, n := range w.nodes {
 			upgradeNode(n)
 		}
 		leader := w.awaitLeader(ctx)
-		absent := &upgrade{self: leader.group().upgrade.self, way: window, replica: leader.group().replica}
-		absent.status(w.settle(ctx))
+		absent := &upgrader{self: leader.group().upgrade.self, downgradeWindow: window, replica: leader.group().replica}
+		absent.status(w.healAndConverge(ctx))
 
-		doubted := w.others(leader)[0]
+		doubted := w.nodesExcept(leader)[0]
 		w.stop(doubted)
 		doubted.release = store.FirstSemantics
 		w.boot(doubted)
@@ -162,11 +162,11 @@ func TestSecondUpgradeAttempt(t *testing.T) {
 			t.Errorf("the window closes while a node is behind: %+v", s)
 		}
 		sleep(ctx, window+time.Minute)
-		earliest := w.settle(ctx).NowMs + window.Milliseconds()
+		earliest := w.healAndConverge(ctx).NowMs + window.Milliseconds()
 		upgradeNode(doubted)
 		sleep(ctx, time.Minute)
 
-		state := w.settle(ctx)
+		state := w.healAndConverge(ctx)
 		for name, s := range map[string]UpgradeStatus{"leader": leader.group().Upgrade(), "absent node": absent.status(state)} {
 			if s.Semantics != store.FirstSemantics || s.ClosesMs < earliest {
 				t.Errorf("%s: %+v, want an open window until %d or later", name, s, earliest)
@@ -178,14 +178,14 @@ func TestSecondUpgradeAttempt(t *testing.T) {
 // TestUpgradeWithTheSameVersionString: development builds all have one version string, so the
 // feature level has to tell an upgrade from a move.
 func TestUpgradeWithTheSameVersionString(t *testing.T) {
-	state, u := store.NewState(), &upgrade{}
+	state, u := store.NewState(), &upgrader{}
 	for i, step := range []struct {
 		address string
 		level   uint32
 		wantMs  int64
 	}{{"a:1", 1, 1000}, {"a:1", 2, 2000}, {"b:1", 2, 2000}, {"b:1", 1, 4000}, {"c:1", 2, 5000}} {
 		nowMs := int64(i+1) * 1000
-		it := itemOf(fsm.AnnounceNode{ID: "n1", HTTP: step.address, Cluster: step.address, Version: "(devel)", Semantics: step.level}, fmt.Sprint(i))
+		it := newItem(fsm.AnnounceNode{ID: "n1", HTTP: step.address, Cluster: step.address, Version: "(devel)", Semantics: step.level}, fmt.Sprint(i))
 		it.NotAfterMs = nowMs
 		if _, err := fsm.Apply(state, state.Index+1, fsm.NewEntry(state.Semantics, nowMs, []fsm.Item{it})); err != nil {
 			t.Fatal(err)

@@ -12,32 +12,32 @@ import (
 // machine never waits for a borrower: if one is still reading at the next entry, the borrower
 // keeps that state and the machine continues with a clone.
 
-// lendUpTo is the maximum number of commands in the newest entry for which the state is lent.
+// maxLendCommands is the maximum number of commands in the newest entry for which the state is lent.
 // The callers of a larger entry would not all finish before the next one.
-const lendUpTo = 16
+const maxLendCommands = 16
 
-// views tracks the readers of a machine.
-type views struct {
-	last      atomic.Pointer[view]
+// stateViews tracks the readers of a machine.
+type stateViews struct {
+	last      atomic.Pointer[stateView]
 	borrowers *atomic.Int64 // borrowers of the current state; replaced and incremented under the machine's lock
 }
 
-// begin resets the borrowers when the machine gets a new state. last may be nil.
-func (v *views) begin(last *view) {
+// reset resets the borrowers when the machine gets a new state. last may be nil.
+func (v *stateViews) reset(last *stateView) {
 	v.last.Store(last)
 	v.borrowers = new(atomic.Int64)
 }
 
-// A view is a clone of the state and its Raft index. That index may exceed the state's own,
+// A stateView is a clone of the state and its Raft index. That index may exceed the state's own,
 // because configuration entries do not change the state.
-type view struct {
+type stateView struct {
 	state   *store.State
 	applied uint64
 }
 
 // View returns a clone at least as new as index, which must have been applied. Concurrent
 // readers share one clone.
-func (m *machine) View(index uint64) *store.State {
+func (m *stateMachine) View(index uint64) *store.State {
 	if v := m.views.last.Load(); v != nil && v.applied >= index {
 		return v.state
 	}
@@ -50,25 +50,25 @@ func (m *machine) View(index uint64) *store.State {
 			return last
 		}
 	}
-	v := &view{store.ViewOf(m.state, last), max(m.applied.now(), index)}
+	v := &stateView{store.ViewOf(m.state, last), max(m.applied.current(), index)}
 	m.views.last.Store(v)
 	return v.state
 }
 
 // Latest returns a view of everything that has been applied.
-func (m *machine) Latest() *store.State { return m.View(m.applied.now()) }
+func (m *stateMachine) Latest() *store.State { return m.View(m.applied.current()) }
 
 // Borrow is like Group.View, but the caller must call giveBack exactly once when done. Index 0
 // means the latest state. It is safe for concurrent use.
-func Borrow(g *Group, index uint64) (s *store.State, giveBack func()) {
+func Borrow(g *Group, index uint64) (s *store.State, release func()) {
 	return borrow(g.replica.machine, index)
 }
 
-func borrow(m *machine, index uint64) (s *store.State, giveBack func()) {
+func borrow(m *stateMachine, index uint64) (s *store.State, release func()) {
 	if index == 0 {
-		index = m.applied.now()
+		index = m.applied.current()
 	}
-	if v := m.views.last.Load(); v != nil && v.applied >= index || m.tip.Load().commands > lendUpTo {
+	if v := m.views.last.Load(); v != nil && v.applied >= index || m.tip.Load().commands > maxLendCommands {
 		return m.View(index), func() {}
 	}
 	m.mu.Lock()
@@ -78,13 +78,13 @@ func borrow(m *machine, index uint64) (s *store.State, giveBack func()) {
 	return m.state, func() { borrowers.Add(-1) }
 }
 
-// leaveToBorrowers gives the machine exclusive ownership of a state that it may modify. The
+// detachFromBorrowers gives the machine exclusive ownership of a state that it may modify. The
 // caller holds the lock.
-func leaveToBorrowers(m *machine) {
+func detachFromBorrowers(m *stateMachine) {
 	if m.views.borrowers.Load() == 0 {
 		return
 	}
-	left := &view{m.state, m.applied.now()}
+	left := &stateView{m.state, m.applied.current()}
 	m.state = store.Successor(m.state)
-	m.views.begin(left)
+	m.views.reset(left)
 }

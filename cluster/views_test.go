@@ -15,60 +15,60 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// lender returns a machine without Raft, and a function that has it apply an entry with so many
+// newStandaloneMachine returns a machine without Raft, and a function that has it apply an entry with so many
 // new contacts.
-func lender(t *testing.T) (m *machine, apply func(contacts int)) {
-	m = newMachine(hclog.NewNullLogger(), func(err error) { t.Error(err) }, func(string) error { return nil })
+func newStandaloneMachine(t *testing.T) (m *stateMachine, apply func(contacts int)) {
+	m = newStateMachine(hclog.NewNullLogger(), func(err error) { t.Error(err) }, func(string) error { return nil })
 	made := 0
 	return m, func(contacts int) {
 		items := make([]fsm.Item, contacts)
 		for i := range items {
 			made++
 			id := fmt.Sprint("contact-", made)
-			items[i] = itemOf(fsm.PutContact{ID: store.ContactID(id), Name: "Ann"}, id)
+			items[i] = newItem(fsm.PutContact{ID: store.ContactID(id), Name: "Ann"}, id)
 			items[i].NotAfterMs = 1000
 		}
 		data := fsm.EncodeEntry(fsm.NewEntry(store.FirstSemantics, 1000, items))
-		m.Apply(&raft.Log{Index: m.applied.now() + 1, Term: 1, Type: raft.LogCommand, Data: data})
+		m.Apply(&raft.Log{Index: m.applied.current() + 1, Term: 1, Type: raft.LogCommand, Data: data})
 	}
 }
 
 // TestBorrowersCostNoClone: where each gives the state back before the next entry, it is never cloned.
 func TestBorrowersCostNoClone(t *testing.T) {
-	m, apply := lender(t)
+	m, apply := newStandaloneMachine(t)
 	own := m.state
 	for n := 1; n <= 3; n++ {
-		apply(lendUpTo)
-		s, giveBack := borrow(m, 0)
-		if s != own || s.Contacts.Len() != n*lendUpTo {
+		apply(maxLendCommands)
+		s, release := borrow(m, 0)
+		if s != own || s.Contacts.Len() != n*maxLendCommands {
 			t.Fatalf("entry %d: the state was cloned, or has %d contacts", n, s.Contacts.Len())
 		}
-		giveBack()
+		release()
 	}
-	apply(lendUpTo + 1)
-	if s, _ := borrow(m, m.applied.now()); s == own || s != m.Latest() {
+	apply(maxLendCommands + 1)
+	if s, _ := borrow(m, m.applied.current()); s == own || s != m.Latest() {
 		t.Error("the callers of a large entry do not share a view")
 	}
 }
 
-// TestBorrowerKeepsHisState: neither entries nor a snapshot change it, or wait for him.
-func TestBorrowerKeepsHisState(t *testing.T) {
-	m, apply := lender(t)
+// TestBorrowedStateIsImmutable: neither entries nor a snapshot change it, or wait for him.
+func TestBorrowedStateIsImmutable(t *testing.T) {
+	m, apply := newStandaloneMachine(t)
 	apply(1)
 	_, early := borrow(m, 0)
 	kept, late := borrow(m, 0)
-	before := snapshotOf(t, kept)
+	before := encodeSnapshot(t, kept)
 	early()
 	apply(1)
 	next, _ := borrow(m, 0)
 	late() // of the state before: it must not count for this one
 	apply(1)
-	if !bytes.Equal(snapshotOf(t, kept), before) || next.Contacts.Len() != 2 || m.Latest().Contacts.Len() != 3 {
+	if !bytes.Equal(encodeSnapshot(t, kept), before) || next.Contacts.Len() != 2 || m.Latest().Contacts.Len() != 3 {
 		t.Errorf("the borrowers have %d and %d contacts, the machine %d", kept.Contacts.Len(), next.Contacts.Len(), m.Latest().Contacts.Len())
 	}
 
 	apply(1)
-	_, giveBack := borrow(m, 0)
+	_, release := borrow(m, 0)
 	var saved bytes.Buffer
 	if err := archive.Write(&saved, m.Latest()); err != nil {
 		t.Fatal(err)
@@ -77,24 +77,24 @@ func TestBorrowerKeepsHisState(t *testing.T) {
 		t.Fatal(err)
 	}
 	restored, _ := borrow(m, 0)
-	giveBack()
+	release()
 	if apply(1); restored.Contacts.Len() != 4 {
 		t.Errorf("the borrower of a restored state has %d contacts", restored.Contacts.Len())
 	}
 }
 
-// TestBorrowersBesideEntries: the race detector watches, and the machine comes to the same state
+// TestBorrowConcurrentWithApply: the race detector watches, and the machine comes to the same state
 // as one that nobody reads.
-func TestBorrowersBesideEntries(t *testing.T) {
+func TestBorrowConcurrentWithApply(t *testing.T) {
 	const entries = 300
-	m, apply := lender(t)
-	unread, applyUnread := lender(t)
+	m, apply := newStandaloneMachine(t)
+	unread, applyUnread := newStandaloneMachine(t)
 	indexes := make(chan uint64)
 	var reading sync.WaitGroup
 	for range 3 {
 		reading.Go(func() {
 			for index := range indexes {
-				s, giveBack := borrow(m, index)
+				s, release := borrow(m, index)
 				if index%7 == 0 {
 					m.Latest() // a clone writes to the state that is lent
 				}
@@ -102,18 +102,18 @@ func TestBorrowersBesideEntries(t *testing.T) {
 				if err != nil || s.Index < index || uint64(s.Contacts.Len()) != s.Index {
 					t.Errorf("asked for entry %d, got %d with %d contacts: %v", index, s.Index, s.Contacts.Len(), err)
 				}
-				giveBack()
+				release()
 			}
 		})
 	}
 	for range entries {
 		apply(1)
 		applyUnread(1)
-		indexes <- m.applied.now()
+		indexes <- m.applied.current()
 	}
 	close(indexes)
 	reading.Wait()
-	if !bytes.Equal(snapshotOf(t, m.Latest()), snapshotOf(t, unread.Latest())) {
+	if !bytes.Equal(encodeSnapshot(t, m.Latest()), encodeSnapshot(t, unread.Latest())) {
 		t.Error("the borrowers have changed what the machine has")
 	}
 }

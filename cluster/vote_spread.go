@@ -11,22 +11,22 @@ import (
 // severalRegions is the minimum number of regions needed to survive the loss of one.
 const severalRegions = 3
 
-// A spread is the distribution of voters over regions.
-type spread struct {
-	votes map[string]int // by region
-	room  map[string]int // voters plus eligible non-voters, by region
-	all   int
-	zones map[placeName]int // votes by zone
+// A voterDistribution is the distribution of voters over regions.
+type voterDistribution struct {
+	votes      map[string]int // by region
+	candidates map[string]int // voters plus eligible non-voters, by region
+	all        int
+	zones      map[location]int // votes by zone
 }
 
-type placeName struct{ region, zone string }
+type location struct{ region, zone string }
 
-func (p placement) place() placeName { return placeName{p.region, p.zone} }
+func (p placement) location() location { return location{p.region, p.zone} }
 
-// spreadOf counts the voters and the eligible non-voters in ready. ok reports whether regions
+// distributionOf counts the voters and the eligible non-voters in ready. ok reports whether regions
 // apply.
-func spreadOf(servers, ready []server) (s spread, ok bool) {
-	s = spread{votes: map[string]int{}, room: map[string]int{}, zones: map[placeName]int{}}
+func distributionOf(servers, ready []serverStatus) (s voterDistribution, ok bool) {
+	s = voterDistribution{votes: map[string]int{}, candidates: map[string]int{}, zones: map[location]int{}}
 	regions := map[string]bool{}
 	ok = true
 	for _, one := range servers {
@@ -36,106 +36,106 @@ func spreadOf(servers, ready []server) (s spread, ok bool) {
 		if one.voter {
 			s.all++
 			s.votes[one.region]++
-			s.room[one.region]++
-			s.zones[one.place()]++
+			s.candidates[one.region]++
+			s.zones[one.location()]++
 		}
 		regions[one.region] = true
 		ok = ok && (one.region != "" || !one.announced && !one.voter)
 	}
 	for _, one := range ready {
-		s.room[one.region]++
+		s.candidates[one.region]++
 	}
 	delete(regions, "")
 	return s, ok && len(regions) >= severalRegions
 }
 
-// spare returns how many voter failures a cluster of that size tolerates.
-func spare(voters int) int { return voters - quorum(voters) }
+// failureTolerance returns how many voter failures a cluster of that size tolerates.
+func failureTolerance(voters int) int { return voters - quorumSize(voters) }
 
-// excess returns how many voters the largest region has beyond the tolerated loss.
-func (s spread) excess() int {
-	most := 0
+// excessVoters returns how many voters the largest region has beyond the tolerated loss.
+func (s voterDistribution) excessVoters() int {
+	limit := 0
 	for _, n := range s.votes {
-		most = max(most, n)
+		limit = max(limit, n)
 	}
-	return max(0, most-spare(s.all))
+	return max(0, limit-failureTolerance(s.all))
 }
 
-// can reports whether that many voters can be placed so that any region may be lost.
-func (s spread) can(voters int) bool {
+// canSurviveRegionLoss reports whether that many voters can be placed so that any region may be lost.
+func (s voterDistribution) canSurviveRegionLoss(voters int) bool {
 	sum := 0
-	for _, n := range s.room {
-		sum += min(n, spare(voters))
+	for _, n := range s.candidates {
+		sum += min(n, failureTolerance(voters))
 	}
 	return sum >= voters
 }
 
-// goal returns the target number of voters: odd, at most limit, and small enough to be spread.
+// targetVoters returns the target number of voters: odd, at most limit, and small enough to be spread.
 // Three are preferred to fewer even if they cannot be spread.
-func (s spread) goal(limit int) int {
+func (s voterDistribution) targetVoters(limit int) int {
 	for n := limit; n > minVotersKept; n -= 2 {
-		if s.can(n) {
+		if s.canSurviveRegionLoss(n) {
 			return n
 		}
 	}
 	return min(limit, minVotersKept)
 }
 
-// emptiest orders promotion candidates by fewest voters in their location, then by longest
+// compareCandidates orders promotion candidates by fewest voters in their location, then by longest
 // stability.
-func (s spread) emptiest(a, b server) int {
-	return cmp.Or(cmp.Compare(s.votes[a.region], s.votes[b.region]), cmp.Compare(s.zones[a.place()], s.zones[b.place()]),
+func (s voterDistribution) compareCandidates(a, b serverStatus) int {
+	return cmp.Or(cmp.Compare(s.votes[a.region], s.votes[b.region]), cmp.Compare(s.zones[a.location()], s.zones[b.location()]),
 		cmp.Compare(b.healthyFor, a.healthyFor), cmp.Compare(a.id, b.id))
 }
 
-// nextExchange returns a server to promote beyond the target because a region has too many
-// voters. nextSurplus then demotes one from that region.
-func nextExchange(servers []server, p MembershipPolicy) (server, bool) {
-	ready := readyForVote(servers, p)
-	s, ok := spreadOf(servers, ready)
-	now := count(servers)
-	if !ok || now.voters != s.all || s.all < minVotersKept || s.all%2 == 0 || s.excess() == 0 || !s.can(s.all) || now.healthy+1 < quorum(now.voters+1) {
-		return server{}, false
+// nextToPromoteForBalance returns a server to promote beyond the target because a region has too many
+// voters. nextToDemote then demotes one from that region.
+func nextToPromoteForBalance(servers []serverStatus, p MembershipPolicy) (serverStatus, bool) {
+	ready := promotableServers(servers, p)
+	s, ok := distributionOf(servers, ready)
+	now := countVoters(servers)
+	if !ok || now.voters != s.all || s.all < minVotersKept || s.all%2 == 0 || s.excessVoters() == 0 || !s.canSurviveRegionLoss(s.all) || now.healthy+1 < quorumSize(now.voters+1) {
+		return serverStatus{}, false
 	}
-	ready = slices.DeleteFunc(ready, func(one server) bool { return s.votes[one.region] >= spare(s.all) })
+	ready = slices.DeleteFunc(ready, func(one serverStatus) bool { return s.votes[one.region] >= failureTolerance(s.all) })
 	if len(ready) == 0 {
-		return server{}, false
+		return serverStatus{}, false
 	}
-	return slices.MinFunc(ready, s.emptiest), true
+	return slices.MinFunc(ready, s.compareCandidates), true
 }
 
-// nextSurplus returns the voter to demote: a read replica, or a voter of the largest region if
+// nextToDemote returns the voter to demote: a read replica, or a voter of the largest region if
 // the count is even and the spread improves. Invariant: a cluster that tolerates a failure still
 // does afterwards.
-func nextSurplus(servers []server, self string) (server, bool) {
-	s, ok := spreadOf(servers, nil)
-	var list []server
+func nextToDemote(servers []serverStatus, self string) (serverStatus, bool) {
+	s, ok := distributionOf(servers, nil)
+	var list []serverStatus
 	for _, one := range servers {
-		if !one.voter || mayRemove(servers, one.id) != nil || !staysSpare(servers) {
+		if !one.voter || checkRemoval(servers, one.id) != nil || !staysFaultTolerant(servers) {
 			continue
 		}
-		if one.readReplica || ok && one.id != self && s.all == count(servers).voters && s.all > minVotersKept && s.all%2 == 0 && s.without(one).excess() < s.excess() {
+		if one.readReplica || ok && one.id != self && s.all == countVoters(servers).voters && s.all > minVotersKept && s.all%2 == 0 && s.without(one).excessVoters() < s.excessVoters() {
 			list = append(list, one)
 		}
 	}
 	if len(list) == 0 {
-		return server{}, false
+		return serverStatus{}, false
 	}
-	return slices.MinFunc(list, func(a, b server) int {
-		return cmp.Or(first(a.readReplica, b.readReplica), first(!a.healthy, !b.healthy), cmp.Compare(s.zones[b.place()], s.zones[a.place()]),
+	return slices.MinFunc(list, func(a, b serverStatus) int {
+		return cmp.Or(compareTrueFirst(a.readReplica, b.readReplica), compareTrueFirst(!a.healthy, !b.healthy), cmp.Compare(s.zones[b.location()], s.zones[a.location()]),
 			cmp.Compare(a.healthyFor, b.healthyFor), cmp.Compare(b.id, a.id))
 	}), true
 }
 
-// staysSpare reports whether a cluster that tolerates a failure still would with one voter
+// staysFaultTolerant reports whether a cluster that tolerates a failure still would with one voter
 // fewer.
-func staysSpare(servers []server) bool {
-	voters := count(servers).voters
-	return spare(voters) == 0 || spare(voters-1) > 0
+func staysFaultTolerant(servers []serverStatus) bool {
+	voters := countVoters(servers).voters
+	return failureTolerance(voters) == 0 || failureTolerance(voters-1) > 0
 }
 
-func (s spread) without(one server) spread {
-	left := spread{votes: map[string]int{}, all: s.all - 1}
+func (s voterDistribution) without(one serverStatus) voterDistribution {
+	left := voterDistribution{votes: map[string]int{}, all: s.all - 1}
 	for region, n := range s.votes {
 		left.votes[region] = n
 	}
@@ -143,8 +143,8 @@ func (s spread) without(one server) spread {
 	return left
 }
 
-// first orders true before false.
-func first(a, b bool) int {
+// compareTrueFirst orders true before false.
+func compareTrueFirst(a, b bool) int {
 	switch {
 	case a == b:
 		return 0

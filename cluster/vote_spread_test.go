@@ -8,22 +8,22 @@ import (
 	"pgregory.net/rapid"
 )
 
-// changeVotes lets the leader, the first server, give and take votes until it leaves them.
-func changeVotes(servers []server, p MembershipPolicy) (steps []string, ends bool) {
-	at := func(s server) *server {
-		return &servers[slices.IndexFunc(servers, func(one server) bool { return one.id == s.id })]
+// simulateVoterChanges lets the leader, the first server, give and take votes until it leaves them.
+func simulateVoterChanges(servers []serverStatus, p MembershipPolicy) (steps []string, ends bool) {
+	at := func(s serverStatus) *serverStatus {
+		return &servers[slices.IndexFunc(servers, func(one serverStatus) bool { return one.id == s.id })]
 	}
 	for range 5 * MaxServers {
-		give, found := nextVoter(servers, p)
+		give, found := nextToPromote(servers, p)
 		if !found {
-			give, found = nextExchange(servers, p)
+			give, found = nextToPromoteForBalance(servers, p)
 		}
 		if found {
 			at(give).voter = true
 			steps = append(steps, "+"+give.id)
 			continue
 		}
-		take, found := nextSurplus(servers, servers[0].id)
+		take, found := nextToDemote(servers, servers[0].id)
 		if !found {
 			return steps, true
 		}
@@ -33,7 +33,7 @@ func changeVotes(servers []server, p MembershipPolicy) (steps []string, ends boo
 	return steps, false
 }
 
-func TestVotesAreSpread(t *testing.T) {
+func TestVotersAreSpreadOverRegions(t *testing.T) {
 	for _, c := range []struct{ nodes, steps string }{
 		{"eu eu. eu. us. asia.", "+d +e"},                   // one in each region: of five votes eu would have three
 		{"eu eu. us. us. asia.", "+c +e +b +d"},             // two, two and one
@@ -56,34 +56,34 @@ func TestVotesAreSpread(t *testing.T) {
 		{"/1 /1. /2.", "+c +b"},                             // zones without regions
 		{"eu eu eu us. asia. .", "+d +e"},                   // who does not say its region: they do not count
 	} {
-		steps, ends := changeVotes(placed(c.nodes), MembershipPolicy{}.withDefaults())
+		steps, ends := simulateVoterChanges(parsePlacedServers(c.nodes), MembershipPolicy{}.withDefaults())
 		if got := strings.Join(steps, " "); got != c.steps || !ends {
 			t.Errorf("%s: %q, want %q", c.nodes, got, c.steps)
 		}
 	}
 }
 
-// TestVotesComeToRest: however the nodes stand, the changes end; then no region has a majority
+// TestVoterChangesConverge: however the nodes stand, the changes end; then no region has a majority
 // if the nodes allow it, no step was unsafe, and the leader and every healthy majority stay.
-func TestVotesComeToRest(t *testing.T) {
+func TestVoterChangesConverge(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		words := rapid.SliceOfN(rapid.SampledFrom(strings.Fields("eu eu/2 eu. eu/2. eu- us us. us.~ us- usr asia asia. asia.r sa. sa")), 1, MaxServers-1).Draw(t, "nodes")
-		servers := placed(strings.Join(append([]string{"eu"}, words...), " "))
+		servers := parsePlacedServers(strings.Join(append([]string{"eu"}, words...), " "))
 		policy := MembershipPolicy{MaxVoters: rapid.IntRange(1, 7).Draw(t, "max voters")}.withDefaults()
-		before := count(servers)
-		steps, ends := changeVotes(servers, policy)
+		before := countVoters(servers)
+		steps, ends := simulateVoterChanges(servers, policy)
 		if !ends {
 			t.Fatalf("%v go on for ever: %v", words, steps)
 		}
-		now := count(servers)
-		if !servers[0].voter || before.healthy >= quorum(before.voters) && now.healthy < quorum(now.voters) {
+		now := countVoters(servers)
+		if !servers[0].voter || before.healthy >= quorumSize(before.voters) && now.healthy < quorumSize(now.voters) {
 			t.Errorf("%v: %v leaves %+v of %+v", words, steps, now, before)
 		}
-		if spare(before.voters) > 0 && spare(now.voters) == 0 {
+		if failureTolerance(before.voters) > 0 && failureTolerance(now.voters) == 0 {
 			t.Errorf("%v: %v leaves no spare", words, steps)
 		}
-		s, counts := spreadOf(servers, readyForVote(servers, policy))
-		if counts && s.all == now.voters && s.all%2 == 1 && s.can(s.all) && s.excess() > 0 && now.healthy+1 >= quorum(now.voters+1) {
+		s, counts := distributionOf(servers, promotableServers(servers, policy))
+		if counts && s.all == now.voters && s.all%2 == 1 && s.canSurviveRegionLoss(s.all) && s.excessVoters() > 0 && now.healthy+1 >= quorumSize(now.voters+1) {
 			t.Errorf("%v: after %v a region has too many: %v", words, steps, s.votes)
 		}
 	})

@@ -12,26 +12,26 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// A sighting is what somebody was shown under an id, and where first.
-type sighting struct{ content, node string }
+// A seenRecord is what somebody was shown under an id, and where first.
+type seenRecord struct{ content, node string }
 
-// A watch follows the records of every node, through all its lives, as a stream of
+// A recordWatcher follows the records of every node, through all its lives, as a stream of
 // events does.
-type watch struct {
+type recordWatcher struct {
 	t    *testing.T
 	mu   sync.Mutex
-	seen map[store.RecordID]sighting
+	seen map[store.RecordID]seenRecord
 }
 
-// follow returns the ids that a node has shown, in the order it did, once ctx has
+// followNode returns the ids that a node has shown, in the order it did, once ctx has
 // ended.
-func (o *watch) follow(ctx context.Context, n *simNode) (ids []store.RecordID) {
+func (o *recordWatcher) followNode(ctx context.Context, n *simNode) (ids []store.RecordID) {
 	var last store.RecordID
 	for {
 		g := n.group()
 		changed := g.Changed()
 		for rec := range g.Latest().Records.From(store.RecordID{Index: last.Index, N: last.N + 1}) {
-			o.note(rec, n.name)
+			o.checkConsistent(rec, n.name)
 			ids, last = append(ids, rec.ID), rec.ID
 		}
 		if ctx.Err() != nil {
@@ -46,8 +46,8 @@ func (o *watch) follow(ctx context.Context, n *simNode) (ids []store.RecordID) {
 	}
 }
 
-// note: an id stands for the same everywhere and for ever.
-func (o *watch) note(rec store.Record, node string) {
+// checkConsistent: an id stands for the same everywhere and for ever.
+func (o *recordWatcher) checkConsistent(rec store.Record, node string) {
 	decision := rec.Decision
 	rec.Decision = nil
 	content := fmt.Sprintf("%+v", rec)
@@ -58,35 +58,35 @@ func (o *watch) note(rec store.Record, node string) {
 	defer o.mu.Unlock()
 	first, known := o.seen[rec.ID]
 	if !known {
-		o.seen[rec.ID] = sighting{content, node}
+		o.seen[rec.ID] = seenRecord{content, node}
 	} else if first.content != content {
 		o.t.Errorf("%s shows under %s\n%s\nand %s has shown\n%s", node, rec.ID, content, first.node, first.content)
 	}
 }
 
-// TestWatch: whoever follows the events of any node, through crashes of leaders,
+// TestWatchersSeeConsistentEvents: whoever follows the events of any node, through crashes of leaders,
 // restarts from snapshots and cuts of the network, is shown what the records hold
 // at the end, in that order, and never anything that is taken back.
-func TestWatch(t *testing.T) {
-	isLong(t)
+func TestWatchersSeeConsistentEvents(t *testing.T) {
+	skipIfShort(t)
 	for seed := range uint64(3) {
 		synctest.Test(t, func(t *testing.T) {
 			ctx, cancel := context.WithTimeout(t.Context(), 20*time.Minute)
 			defer cancel()
-			w := newWorld(t, 3, 900+seed)
+			w := newTestCluster(t, 3, 900+seed)
 			defer w.close()
 			w.awaitLeader(ctx)
 			w.setUpTeam(ctx, 3, nil)
-			o := &watch{t: t, seen: map[store.RecordID]sighting{}}
+			o := &recordWatcher{t: t, seen: map[store.RecordID]seenRecord{}}
 			watching, stop := context.WithCancel(ctx)
 			shown := make([][]store.RecordID, len(w.nodes))
 			var watchers sync.WaitGroup
 			for i, n := range w.nodes {
-				watchers.Go(func() { shown[i] = o.follow(watching, n) })
+				watchers.Go(func() { shown[i] = o.followNode(watching, n) })
 			}
 			anybody := func() *simNode { return w.nodes[w.rng.IntN(len(w.nodes))] }
 			for i := range 240 {
-				outcome, _, err := w.do(ctx, anybody, time.Second, same(open(conversation(i))), fmt.Sprint("open-", i))
+				outcome, _, err := w.proposeWithRetry(ctx, anybody, time.Second, constantCommand(openConversation(conversationID(i))), fmt.Sprint("open-", i))
 				if err != nil || outcome.Rejection != nil {
 					t.Fatal(err, outcome.Rejection)
 				}
@@ -96,12 +96,12 @@ func TestWatch(t *testing.T) {
 				case 30:
 					w.crash(anybody())
 				}
-				w.bury(time.Minute)
+				w.closeCrashedNodes(time.Minute)
 			}
-			final := w.settle(ctx)
+			final := w.healAndConverge(ctx)
 			var want []store.RecordID
 			for rec := range final.Records.From(store.RecordID{}) {
-				o.note(rec, "the end")
+				o.checkConsistent(rec, "the end")
 				want = append(want, rec.ID)
 			}
 			stop()

@@ -14,8 +14,8 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// stateOf returns a state with so many contacts.
-func stateOf(t *testing.T, contacts int) *store.State {
+// stateWithContacts returns a state with so many contacts.
+func stateWithContacts(t *testing.T, contacts int) *store.State {
 	t.Helper()
 	s := store.NewState()
 	s.ClusterID = "cluster"
@@ -31,7 +31,7 @@ func stateOf(t *testing.T, contacts int) *store.State {
 	return s
 }
 
-func bare(t *testing.T, s *store.State) []byte {
+func encodeHeaderless(t *testing.T, s *store.State) []byte {
 	t.Helper()
 	var b bytes.Buffer
 	if err := s.WriteSnapshot(&b); err != nil {
@@ -40,7 +40,7 @@ func bare(t *testing.T, s *store.State) []byte {
 	return b.Bytes()
 }
 
-func written(t *testing.T, s *store.State) []byte {
+func encodeArchive(t *testing.T, s *store.State) []byte {
 	t.Helper()
 	var b bytes.Buffer
 	if err := Write(&b, s); err != nil {
@@ -52,32 +52,32 @@ func written(t *testing.T, s *store.State) []byte {
 // TestRoundTrip: what is read is what was written, from every format there was.
 func TestRoundTrip(t *testing.T) {
 	for _, contacts := range []int{0, 1, 5000} {
-		s := stateOf(t, contacts)
+		s := stateWithContacts(t, contacts)
 		packed, err := zstd.NewWriter(nil)
 		if err != nil {
 			t.Fatal(err)
 		}
 		for name, stream := range map[string][]byte{
-			"today":            written(t, s),
-			"compressed early": packed.EncodeAll(bare(t, s), nil),
-			"bare":             bare(t, s),
+			"today":            encodeArchive(t, s),
+			"compressed early": packed.EncodeAll(encodeHeaderless(t, s), nil),
+			"bare":             encodeHeaderless(t, s),
 		} {
 			got, err := Read(bytes.NewReader(stream))
 			if err != nil {
 				t.Fatalf("%d contacts, %s: %v", contacts, name, err)
 			}
-			if !bytes.Equal(bare(t, got), bare(t, s)) {
+			if !bytes.Equal(encodeHeaderless(t, got), encodeHeaderless(t, s)) {
 				t.Errorf("%d contacts, %s: the state differs", contacts, name)
 			}
 		}
-		h, sizes, err := Check(bytes.NewReader(written(t, s)))
+		h, sizes, err := Check(bytes.NewReader(encodeArchive(t, s)))
 		if len(sizes) == 0 {
 			t.Error("it says nothing of its tables")
 		}
 		if err != nil || h != HeaderOf(s) {
 			t.Errorf("%d contacts: %+v, %v, want %+v", contacts, h, err, HeaderOf(s))
 		}
-		if h, err := ReadHeader(bytes.NewReader(written(t, s))); err != nil || h != HeaderOf(s) {
+		if h, err := ReadHeader(bytes.NewReader(encodeArchive(t, s))); err != nil || h != HeaderOf(s) {
 			t.Errorf("%d contacts: header alone: %+v, %v", contacts, h, err)
 		}
 	}
@@ -85,7 +85,7 @@ func TestRoundTrip(t *testing.T) {
 
 // TestEveryFlippedBitIsNoticed, and every lost and every added byte.
 func TestEveryFlippedBitIsNoticed(t *testing.T) {
-	whole := written(t, stateOf(t, 3))
+	whole := encodeArchive(t, stateWithContacts(t, 3))
 	wantRefused := func(what string, stream []byte) {
 		t.Helper()
 		if _, err := Read(bytes.NewReader(stream)); err == nil {
@@ -105,17 +105,17 @@ func TestEveryFlippedBitIsNoticed(t *testing.T) {
 	wantRefused("twice", append(bytes.Clone(whole), whole...))
 }
 
-// TestChainIsVerified although every checksum is valid. The header's chain, which operators
+// TestHashChainIsVerified although every checksum is valid. The header's chain, which operators
 // compare, must be the state's.
-func TestChainIsVerified(t *testing.T) {
-	intact, altered := stateOf(t, 3), stateOf(t, 3)
+func TestHashChainIsVerified(t *testing.T) {
+	intact, altered := stateWithContacts(t, 3), stateWithContacts(t, 3)
 	altered.Chain[0]++
 	if err := Write(io.Discard, altered); !errors.Is(err, store.ErrChain) {
 		t.Errorf("writing a broken chain: %v", err)
 	}
 	for want, s := range map[error]*store.State{store.ErrChain: altered, ErrDamaged: intact} {
 		var stream bytes.Buffer
-		if err := write(&stream, HeaderOf(altered), s); err != nil {
+		if err := writeWithHeader(&stream, HeaderOf(altered), s); err != nil {
 			t.Fatal(err)
 		}
 		_, errRead := Read(bytes.NewReader(stream.Bytes()))
@@ -126,14 +126,14 @@ func TestChainIsVerified(t *testing.T) {
 	}
 }
 
-// TestNewerIsNamed: a downgraded binary says what to do.
-func TestNewerIsNamed(t *testing.T) {
+// TestNewerFormatErrorSaysWhatToDo: a downgraded binary says what to do.
+func TestNewerFormatErrorSaysWhatToDo(t *testing.T) {
 	for name, h := range map[string]Header{
 		"format":       {Format: Format + 1},
 		"state format": {Format: Format, StateFormat: store.SnapshotFormat + 1},
 		"semantics":    {Format: Format, Semantics: store.Semantics + 1},
 	} {
-		if err := h.check(); !errors.Is(err, ErrNewer) || !strings.Contains(err.Error(), "a newer version wrote the snapshot: upgrade this binary") {
+		if err := h.checkRestorable(); !errors.Is(err, ErrNewer) || !strings.Contains(err.Error(), "a newer version wrote the snapshot: upgrade this binary") {
 			t.Errorf("%s: %v", name, err)
 		}
 	}
@@ -150,10 +150,10 @@ func (w *failingWriter) Write(p []byte) (int, error) {
 	return len(p), nil
 }
 
-// TestWriteTellsOfEveryFailure of the disk underneath, wherever it comes.
-func TestWriteTellsOfEveryFailure(t *testing.T) {
-	s := stateOf(t, 200)
-	whole := written(t, s)
+// TestWriteReportsEveryFailure of the disk underneath, wherever it comes.
+func TestWriteReportsEveryFailure(t *testing.T) {
+	s := stateWithContacts(t, 200)
+	whole := encodeArchive(t, s)
 	for room := 0; room < len(whole); room += 1 + room/8 {
 		if err := Write(&failingWriter{room}, s); !errors.Is(err, errFull) {
 			t.Errorf("room for %d of %d bytes: %v", room, len(whole), err)

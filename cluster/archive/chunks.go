@@ -68,10 +68,10 @@ func (w *chunkWriter) close(to io.Writer) error {
 
 // A chunkReader reads chunks, verifies the checksum, and rejects trailing data.
 type chunkReader struct {
-	in   io.Reader
-	sum  hash.Hash
-	left uint32 // of this chunk
-	end  error  // io.EOF once the checksum is verified
+	in        io.Reader
+	sum       hash.Hash
+	remaining uint32 // of this chunk
+	end       error  // io.EOF once the checksum is verified
 }
 
 // Read implements io.Reader.
@@ -79,24 +79,24 @@ func (r *chunkReader) Read(p []byte) (int, error) {
 	if r.end != nil {
 		return 0, r.end
 	}
-	if r.left == 0 {
+	if r.remaining == 0 {
 		var head [4]byte
-		if err := r.full(head[:]); err != nil {
+		if err := r.readFull(head[:]); err != nil {
 			return 0, r.stop(err)
 		}
 		r.sum.Write(head[:])
-		switch r.left = binary.BigEndian.Uint32(head[:]); {
-		case r.left == 0:
-			return 0, r.stop(r.verify())
-		case r.left > maxChunkBytes:
-			return 0, r.stop(fmt.Errorf("a chunk of %d bytes: %w", r.left, ErrDamaged))
+		switch r.remaining = binary.BigEndian.Uint32(head[:]); {
+		case r.remaining == 0:
+			return 0, r.stop(r.verifyChecksum())
+		case r.remaining > maxChunkBytes:
+			return 0, r.stop(fmt.Errorf("a chunk of %d bytes: %w", r.remaining, ErrDamaged))
 		}
 	}
-	n, err := r.in.Read(p[:min(len(p), int(r.left))])
+	n, err := r.in.Read(p[:min(len(p), int(r.remaining))])
 	r.sum.Write(p[:n])
-	r.left -= uint32(n)
+	r.remaining -= uint32(n)
 	if err != nil {
-		return n, r.stop(lost(err))
+		return n, r.stop(damagedIfTruncated(err))
 	}
 	return n, nil
 }
@@ -106,9 +106,9 @@ func (r *chunkReader) stop(err error) error {
 	return err
 }
 
-func (r *chunkReader) verify() error {
+func (r *chunkReader) verifyChecksum() error {
 	var want [sha256.Size]byte
-	if err := r.full(want[:]); err != nil {
+	if err := r.readFull(want[:]); err != nil {
 		return err
 	}
 	if want != [sha256.Size]byte(r.sum.Sum(nil)) {
@@ -124,13 +124,13 @@ func (r *chunkReader) verify() error {
 	}
 }
 
-func (r *chunkReader) full(p []byte) error {
+func (r *chunkReader) readFull(p []byte) error {
 	_, err := io.ReadFull(r.in, p)
-	return lost(err)
+	return damagedIfTruncated(err)
 }
 
-// lost converts an unexpected EOF to ErrDamaged.
-func lost(err error) error {
+// damagedIfTruncated converts an unexpected EOF to ErrDamaged.
+func damagedIfTruncated(err error) error {
 	if errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) {
 		return fmt.Errorf("its end is missing: %w", ErrDamaged)
 	}

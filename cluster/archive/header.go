@@ -54,17 +54,17 @@ func HeaderOf(s *store.State) Header {
 // ChainText returns the hash chain in hexadecimal.
 func (h Header) ChainText() string { return hex.EncodeToString(h.Chain[:]) }
 
-// describes verifies the header against the state that follows it. Operators see the header's
+// checkMatches verifies the header against the state that follows it. Operators see the header's
 // chain, while the records are verified against the state's.
-func (h Header) describes(m store.Meta) error {
+func (h Header) checkMatches(m store.Meta) error {
 	if h.Format > 0 && (h.Chain != m.Chain || h.Index != m.Index || h.ClusterID != m.ClusterID) {
 		return fmt.Errorf("its header and its state differ in cluster, index or hash chain: %w", ErrDamaged)
 	}
 	return nil
 }
 
-// check rejects a snapshot that this binary cannot restore, before the body is read.
-func (h Header) check() error {
+// checkRestorable rejects a snapshot that this binary cannot restore, before the body is read.
+func (h Header) checkRestorable() error {
 	switch {
 	case h.Format > Format:
 		return fmt.Errorf("its format is %d, and this binary supports %d: %w", h.Format, Format, ErrNewer)
@@ -87,8 +87,8 @@ var (
 	}.DecMode()
 )
 
-// codecReady returns an error if the codec rejected its options.
-func codecReady() error {
+// codecInitError returns an error if the codec rejected its options.
+func codecInitError() error {
 	if err := errors.Join(errEncoding, errDecoding); err != nil {
 		return fmt.Errorf("set up the snapshot codec: %w", err)
 	}

@@ -21,34 +21,34 @@ import (
 // or those of r.
 func Read(r io.Reader) (*store.State, error) {
 	in := bufio.NewReaderSize(r, chunkBytes)
-	body, h, err := open(in)
+	body, h, err := openStream(in)
 	if err != nil {
 		return nil, err
 	}
-	z, err := unpack(body)
+	z, err := decompress(body)
 	if err != nil {
 		return nil, err
 	}
 	defer z.Close()
-	aside, finish := inOrder()
+	enqueue, finish := startWorker()
 	defer finish()
-	s, err := store.ReadSnapshotAside(z, aside, finish)
+	s, err := store.ReadSnapshotAside(z, enqueue, finish)
 	if err != nil {
-		return nil, cause(body, err)
+		return nil, preferStreamError(body, err)
 	}
 	// The state ends with its own checksum, so nothing but the end of the stream may remain.
 	if n, err := io.Copy(io.Discard, z); err != nil || n > 0 {
-		return nil, cause(body, errors.Join(err, fmt.Errorf("%d bytes follow the state: %w", n, ErrDamaged)))
+		return nil, preferStreamError(body, errors.Join(err, fmt.Errorf("%d bytes follow the state: %w", n, ErrDamaged)))
 	}
-	if err := h.describes(s.Meta); err != nil {
+	if err := h.checkMatches(s.Meta); err != nil {
 		return nil, err
 	}
 	return s, nil
 }
 
-// inOrder starts a worker goroutine. aside queues a function to run on it, in order, and finish
+// startWorker starts a worker goroutine. aside queues a function to run on it, in order, and finish
 // waits for all of them.
-func inOrder() (aside func(func()), finish func()) {
+func startWorker() (enqueue func(func()), finish func()) {
 	given, done := make(chan func(), store.MaxAside), make(chan struct{})
 	go func() {
 		defer close(done)
@@ -64,42 +64,42 @@ func inOrder() (aside func(func()), finish func()) {
 // is derived from the state, and Format is 0.
 func Check(r io.Reader) (Header, []store.TableSize, error) {
 	in := bufio.NewReaderSize(r, chunkBytes)
-	body, h, err := open(in)
+	body, h, err := openStream(in)
 	if err != nil {
 		return h, nil, err
 	}
-	z, err := unpack(body)
+	z, err := decompress(body)
 	if err != nil {
 		return h, nil, err
 	}
 	defer z.Close()
 	meta, sizes, err := store.ScanSnapshot(z)
 	if err != nil {
-		return h, sizes, cause(body, err)
+		return h, sizes, preferStreamError(body, err)
 	}
 	if n, err := io.Copy(io.Discard, z); err != nil || n > 0 {
-		return h, sizes, cause(body, errors.Join(err, fmt.Errorf("%d bytes follow the state: %w", n, ErrDamaged)))
+		return h, sizes, preferStreamError(body, errors.Join(err, fmt.Errorf("%d bytes follow the state: %w", n, ErrDamaged)))
 	}
 	if h.Format == 0 {
 		h = Header{ClusterID: meta.ClusterID, Index: meta.Index, Term: meta.Term, Seq: meta.Seq,
 			TimeMs: meta.NowMs, Semantics: meta.Semantics, Chain: meta.Chain}
 	}
-	return h, sizes, h.describes(meta)
+	return h, sizes, h.checkMatches(meta)
 }
 
 // ReadHeader reads no more than the header, and verifies nothing. An early
 // snapshot without one gives ErrDamaged.
 func ReadHeader(r io.Reader) (Header, error) {
-	_, h, err := open(bufio.NewReader(r))
+	_, h, err := openStream(bufio.NewReader(r))
 	if err == nil && h.Format == 0 {
 		err = fmt.Errorf("it has no header: %w", ErrDamaged)
 	}
 	return h, err
 }
 
-// open reads the header, if there is one, and returns a reader of the body.
-func open(in *bufio.Reader) (io.Reader, Header, error) {
-	if err := codecReady(); err != nil {
+// openStream reads the header, if there is one, and returns a reader of the body.
+func openStream(in *bufio.Reader) (io.Reader, Header, error) {
+	if err := codecInitError(); err != nil {
 		return nil, Header{}, err
 	}
 	start, err := in.Peek(len(magic))
@@ -111,7 +111,7 @@ func open(in *bufio.Reader) (io.Reader, Header, error) {
 	}
 	body := &chunkReader{in: in, sum: sha256.New()}
 	prefix := make([]byte, len(magic)+4)
-	if err := body.full(prefix); err != nil {
+	if err := body.readFull(prefix); err != nil {
 		return nil, Header{}, err
 	}
 	n := binary.BigEndian.Uint32(prefix[len(magic):])
@@ -119,7 +119,7 @@ func open(in *bufio.Reader) (io.Reader, Header, error) {
 		return nil, Header{}, fmt.Errorf("a header of %d bytes: %w", n, ErrDamaged)
 	}
 	head := make([]byte, n)
-	if err := body.full(head); err != nil {
+	if err := body.readFull(head); err != nil {
 		return nil, Header{}, err
 	}
 	body.sum.Write(prefix)
@@ -128,17 +128,17 @@ func open(in *bufio.Reader) (io.Reader, Header, error) {
 	if err := decoding.Unmarshal(head, &h); err != nil {
 		return nil, Header{}, fmt.Errorf("its header: %w: %w", err, ErrDamaged)
 	}
-	return body, h, h.check()
+	return body, h, h.checkRestorable()
 }
 
 var zstdMagic = []byte{0x28, 0xb5, 0x2f, 0xfd}
 
-// unpack decompresses r. It also accepts the uncompressed legacy format.
-func unpack(r io.Reader) (io.ReadCloser, error) {
+// decompress decompresses r. It also accepts the uncompressed legacy format.
+func decompress(r io.Reader) (io.ReadCloser, error) {
 	in := bufio.NewReaderSize(r, chunkBytes)
 	start, err := in.Peek(len(zstdMagic))
 	if err != nil {
-		return nil, fmt.Errorf("read snapshot: %w", lost(err))
+		return nil, fmt.Errorf("read snapshot: %w", damagedIfTruncated(err))
 	}
 	if !bytes.Equal(start, zstdMagic) {
 		return io.NopCloser(in), nil
@@ -150,9 +150,9 @@ func unpack(r io.Reader) (io.ReadCloser, error) {
 	return z.IOReadCloser(), nil
 }
 
-// cause prefers a stream error to the decoding error that it caused. It reads to the end to
+// preferStreamError prefers a stream error to the decoding error that it caused. It reads to the end to
 // verify the outer checksum; if that matches, err is genuine.
-func cause(body io.Reader, err error) error {
+func preferStreamError(body io.Reader, err error) error {
 	chunks, ok := body.(*chunkReader)
 	if !ok {
 		return err

@@ -20,11 +20,11 @@ func Write(w io.Writer, s *store.State) error {
 	if err := fsm.VerifyChain(s); err != nil {
 		return fmt.Errorf("write snapshot: %w", err)
 	}
-	return write(w, HeaderOf(s), s)
+	return writeWithHeader(w, HeaderOf(s), s)
 }
 
-func write(w io.Writer, h Header, s *store.State) error {
-	if err := codecReady(); err != nil {
+func writeWithHeader(w io.Writer, h Header, s *store.State) error {
+	if err := codecInitError(); err != nil {
 		return err
 	}
 	head, err := encoding.Marshal(h)

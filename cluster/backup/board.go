@@ -8,72 +8,72 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// keptRuns is the number of recent runs kept for status queries.
-const keptRuns = 20
+// maxRetainedRuns is the number of recent runs kept for status queries.
+const maxRetainedRuns = 20
 
-// A board holds a Keeper's status of destinations and runs.
-type board struct {
+// A statusBoard holds a Keeper's status of destinations and runs.
+type statusBoard struct {
 	sync.Mutex
-	standings map[string]*Standing // by place
-	runs      []*Run               // the newest last
-	unkept    unkept
+	statuses    map[string]*DestinationStatus // by place
+	runs        []*Run                        // the newest last
+	lastArchive archiveResult
 }
 
-// standing returns the status of a destination. The caller holds the lock.
-func (b *board) standing(p *Place) *Standing {
-	s := b.standings[p.String()]
+// statusOf returns the status of a destination. The caller holds the lock.
+func (b *statusBoard) statusOf(p *Place) *DestinationStatus {
+	s := b.statuses[p.String()]
 	if s == nil {
-		s = &Standing{}
-		b.standings[p.String()] = s
+		s = &DestinationStatus{}
+		b.statuses[p.String()] = s
 	}
 	s.Place = p
 	return s
 }
 
-func (b *board) succeeded(p *Place, e Entry) {
+func (b *statusBoard) recordSuccess(p *Place, e Entry) {
 	b.Lock()
 	defer b.Unlock()
-	s := b.standing(p)
+	s := b.statusOf(p)
 	s.Newest, s.Looked, s.Problem = e, time.Now(), ""
 }
 
-// isDue reports whether p should be checked, because its removal list may be stale or the last
+// isRefreshDue reports whether p should be checked, because its removal list may be stale or the last
 // check is old.
-func (b *board) isDue(p *Place, c Cluster) bool {
+func (b *statusBoard) isRefreshDue(p *Place, c Cluster) bool {
 	b.Lock()
-	at := *b.standing(p)
+	at := *b.statusOf(p)
 	b.Unlock()
 	now := time.Now()
 	return !now.Before(at.next) || !now.Before(at.rested) && store.HappenedSince(c.Latest(), at.noted, removalEvents...)
 }
 
-func (b *board) remember(r *Run) *Run {
+func (b *statusBoard) addRun(r *Run) *Run {
 	b.Lock()
 	defer b.Unlock()
-	b.runs = append(b.runs[max(0, len(b.runs)+1-keptRuns):], r)
+	b.runs = append(b.runs[max(0, len(b.runs)+1-maxRetainedRuns):], r)
 	return r
 }
 
-// runOf returns the newest run of a backup.
-func (b *board) runOf(name string) (Run, bool) {
+// latestRun returns the newest run of a backup.
+func (b *statusBoard) latestRun(name string) (Run, bool) {
 	b.Lock()
 	defer b.Unlock()
 	for _, r := range slices.Backward(b.runs) {
 		if r.Name == name {
-			return r.copy(), true
+			return r.clone(), true
 		}
 	}
 	return Run{}, false
 }
 
-func (b *board) copyOf(r *Run) Run {
+func (b *statusBoard) cloneRun(r *Run) Run {
 	b.Lock()
 	defer b.Unlock()
-	return r.copy()
+	return r.clone()
 }
 
-func (r *Run) copy() Run {
+func (r *Run) clone() Run {
 	told := *r
-	told.Parts, told.draft = slices.Clone(r.Parts), Draft{}
+	told.Parts, told.pending = slices.Clone(r.Parts), PendingBackup{}
 	return told
 }

@@ -18,13 +18,13 @@ import (
 )
 
 const (
-	answerTimeout = 30 * time.Second // for a response to begin, and for a transfer to move
-	attempts      = 3                // of one request; pauses between them grow
+	responseTimeout = 30 * time.Second // for a response to begin, and for a transfer to move
+	maxAttempts     = 3                // of one request; pauses between them grow
 )
 
-// A bucket is a store in S3-compatible storage, below a prefix. It cannot rename: a copy would
+// A bucketStore is a store in S3-compatible storage, below a prefix. It cannot rename: a copy would
 // be an object that nobody has verified, and a versioned bucket would keep both.
-type bucket struct {
+type bucketStore struct {
 	client       minio.Core
 	name, prefix string
 	writer       string // random; marks the objects that were uploaded through this value
@@ -32,7 +32,7 @@ type bucket struct {
 }
 
 // openBucket opens a destination given as "bucket/prefix".
-func openBucket(rest string, o S3) (*bucket, error) {
+func openBucket(rest string, o S3) (*bucketStore, error) {
 	name, prefix, _ := strings.Cut(rest, "/")
 	if name == "" {
 		return nil, fmt.Errorf("backup.to: %s%s has no bucket name: use s3://bucket/prefix", bucketScheme, rest)
@@ -40,7 +40,7 @@ func openBucket(rest string, o S3) (*bucket, error) {
 	if prefix = strings.Trim(prefix, "/"); prefix != "" {
 		prefix += "/"
 	}
-	o = o.orUsual()
+	o = o.withEnvDefaults()
 	endpoint, err := o.endpoint()
 	if err != nil {
 		return nil, err
@@ -54,27 +54,27 @@ func openBucket(rest string, o S3) (*bucket, error) {
 	if err != nil {
 		return nil, fmt.Errorf("prepare the connection: %w", err)
 	}
-	transport.DialContext = dialWithStallTimeout(cmp.Or(o.stallTimeout, answerTimeout))
+	transport.DialContext = dialWithStallTimeout(cmp.Or(o.stallTimeout, responseTimeout))
 	client, err := minio.New(endpoint.Host, &minio.Options{
 		Creds: credentials.New(o.provider()), Secure: secure, Region: o.Region,
-		BucketLookup: lookup, Transport: transport, MaxRetries: attempts,
+		BucketLookup: lookup, Transport: transport, MaxRetries: maxAttempts,
 	})
 	if err != nil {
 		return nil, fmt.Errorf("backup.s3_endpoint: %w", err)
 	}
-	return &bucket{minio.Core{Client: client}, name, prefix, rand.Text(), o.Role}, nil
+	return &bucketStore{minio.Core{Client: client}, name, prefix, rand.Text(), o.Role}, nil
 }
 
-func (b *bucket) list(ctx context.Context) ([]file, error) {
+func (b *bucketStore) list(ctx context.Context) ([]objectInfo, error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel() // ends the listing where an error ended the loop
-	var list []file
+	var list []objectInfo
 	for o := range b.client.ListObjectsIter(ctx, b.name, minio.ListObjectsOptions{Prefix: b.prefix}) {
 		if o.Err != nil {
-			return nil, b.explain(o.Err)
+			return nil, b.explainError(o.Err)
 		}
 		if name := strings.TrimPrefix(o.Key, b.prefix); name != "" && !strings.Contains(name, "/") {
-			list = append(list, file{name, o.Size, o.LastModified})
+			list = append(list, objectInfo{name, o.Size, o.LastModified})
 		}
 	}
 	if ctx.Err() != nil { // the client then ends the listing early, without an error
@@ -83,20 +83,20 @@ func (b *bucket) list(ctx context.Context) ([]file, error) {
 	return list, nil
 }
 
-func (b *bucket) open(ctx context.Context, name string) (io.ReadCloser, error) {
+func (b *bucketStore) open(ctx context.Context, name string) (io.ReadCloser, error) {
 	body, _, _, err := b.client.GetObject(ctx, b.name, b.prefix+name, minio.GetObjectOptions{})
 	if err != nil {
-		return nil, b.explain(err)
+		return nil, b.explainError(err)
 	}
 	return body, nil
 }
 
 // discard implements store. It removes the object's version if it may, so that a versioned
 // bucket keeps nothing of a failed backup.
-func (b *bucket) discard(ctx context.Context, name string) error {
+func (b *bucketStore) discard(ctx context.Context, name string) error {
 	o, err := b.client.StatObject(ctx, b.name, b.prefix+name, minio.StatObjectOptions{})
 	if err != nil || o.UserMetadata[writerKey] != b.writer {
-		return b.explain(err)
+		return b.explainError(err)
 	}
 	if o.VersionID != "" && b.client.RemoveObject(ctx, b.name, b.prefix+name, minio.RemoveObjectOptions{VersionID: o.VersionID}) == nil {
 		return nil
@@ -104,16 +104,16 @@ func (b *bucket) discard(ctx context.Context, name string) error {
 	return b.remove(ctx, name)
 }
 
-func (b *bucket) remove(ctx context.Context, name string) error {
-	err := b.explain(b.client.RemoveObject(ctx, b.name, b.prefix+name, minio.RemoveObjectOptions{}))
+func (b *bucketStore) remove(ctx context.Context, name string) error {
+	err := b.explainError(b.client.RemoveObject(ctx, b.name, b.prefix+name, minio.RemoveObjectOptions{}))
 	if errors.Is(err, ErrNotFound) {
 		return nil
 	}
 	return err
 }
 
-// explain adds a suggested fix to a storage error.
-func (b *bucket) explain(err error) error {
+// explainError adds a suggested fix to a storage error.
+func (b *bucketStore) explainError(err error) error {
 	if err == nil || errors.Is(err, errNoRole) {
 		return err
 	}

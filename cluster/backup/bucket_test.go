@@ -8,15 +8,15 @@ import (
 	"testing"
 )
 
-// TestBucketMistakes: each names the setting and what to do.
-func TestBucketMistakes(t *testing.T) {
-	right := storage(t)
+// TestBucketConfigurationErrors: each names the setting and what to do.
+func TestBucketConfigurationErrors(t *testing.T) {
+	right := testS3Options(t)
 	closed, err := freePort()
 	if err != nil {
 		t.Fatal(err)
 	}
 	credentials := filepath.Join(t.TempDir(), "credentials")
-	put(t, credentials, []byte("[default]\nregion = x\n"))
+	writeFile(t, credentials, []byte("[default]\nregion = x\n"))
 	for _, c := range []struct {
 		about, where, says string
 		change             func(*S3)
@@ -42,7 +42,7 @@ func TestBucketMistakes(t *testing.T) {
 			if c.about == "the bucket" {
 				return // SeaweedFS makes one for who writes
 			}
-			if _, err := p.Write(t.Context(), draftOf(t, 5)); err == nil || !strings.Contains(err.Error(), c.says) {
+			if _, err := p.Write(t.Context(), newPendingBackup(t, 5)); err == nil || !strings.Contains(err.Error(), c.says) {
 				t.Errorf("write: %v\nwant %q", err, c.says)
 			}
 		})
@@ -51,10 +51,10 @@ func TestBucketMistakes(t *testing.T) {
 
 // TestCredentialsFile is read for each use, so new keys need no restart.
 func TestCredentialsFile(t *testing.T) {
-	o := storage(t)
+	o := testS3Options(t)
 	file := filepath.Join(t.TempDir(), "credentials")
 	keys := func(secret string) {
-		put(t, file, []byte("[default]\naws_access_key_id = "+o.AccessKey+"\naws_secret_access_key = "+secret+"\n"))
+		writeFile(t, file, []byte("[default]\naws_access_key_id = "+o.AccessKey+"\naws_secret_access_key = "+secret+"\n"))
 	}
 	keys("old")
 	p, err := Open("s3://"+serverBucket+"/credentials", Options{S3: S3{Endpoint: o.Endpoint, Region: o.Region, CredentialsFile: file}})
@@ -70,24 +70,24 @@ func TestCredentialsFile(t *testing.T) {
 	}
 }
 
-// TestUsualVariables count where the settings say nothing.
-func TestUsualVariables(t *testing.T) {
+// TestAWSEnvironmentDefaults count where the settings say nothing.
+func TestAWSEnvironmentDefaults(t *testing.T) {
 	for name, value := range map[string]string{
 		"AWS_ENDPOINT_URL_S3": "https://a.example", "AWS_REGION": "r", "AWS_ACCESS_KEY_ID": "k", "AWS_SECRET_ACCESS_KEY": "s", "AWS_SESSION_TOKEN": "t",
 	} {
 		t.Setenv(name, value)
 	}
-	if got, want := (S3{}).orUsual(), (S3{Endpoint: "https://a.example", Region: "r", AccessKey: "k", SecretKey: "s", SessionToken: "t"}); got != want {
+	if got, want := (S3{}).withEnvDefaults(), (S3{Endpoint: "https://a.example", Region: "r", AccessKey: "k", SecretKey: "s", SessionToken: "t"}); got != want {
 		t.Errorf("%+v, want %+v", got, want)
 	}
 	set := S3{Endpoint: "https://b.example", Region: "q", AccessKey: "l", SecretKey: "u"}
-	if got := set.orUsual(); got != set {
+	if got := set.withEnvDefaults(); got != set {
 		t.Errorf("%+v, want %+v", got, set)
 	}
 	if err := os.Unsetenv("AWS_ACCESS_KEY_ID"); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := (&keys{S3{}.orUsual()}).Retrieve(); err == nil || !strings.Contains(err.Error(), "AWS_ACCESS_KEY_ID") {
+	if _, err := (&credentialProvider{S3{}.withEnvDefaults()}).Retrieve(); err == nil || !strings.Contains(err.Error(), "AWS_ACCESS_KEY_ID") {
 		t.Errorf("no credentials: %v", err)
 	}
 }

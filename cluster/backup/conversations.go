@@ -17,21 +17,21 @@ import (
 // Conversations deleted by retention are archived next to the backups as JSON Lines, each line
 // starting with the conversation's id. These files are never deleted.
 const (
-	conversationsStart = "rondo-conversations-"
-	conversationsEnd   = ".ndjson.zst"
+	conversationsPrefix = "rondo-conversations-"
+	conversationsSuffix = ".ndjson.zst"
 
-	// failureCounts is how long a failed archive write is reported. The leader retries much
+	// archiveFailureTTL is how long a failed archive write is reported. The leader retries much
 	// sooner.
-	failureCounts = 15 * time.Minute
+	archiveFailureTTL = 15 * time.Minute
 )
 
 var conversationsPattern = regexp.MustCompile(`^rondo-conversations-\d{8}T\d{6}Z-[0-9A-Za-z]+-\d+\.ndjson\.zst(\.age)?$`)
 
 // conversationsName returns the name of a file with conversations of s. Names sort by time.
 func conversationsName(at time.Time, s *store.State, encrypted bool) string {
-	name := fmt.Sprintf("%s%s-%s-%d%s", conversationsStart, at.UTC().Format(nameTime), shortCluster(s.ClusterID), s.Index, conversationsEnd)
+	name := fmt.Sprintf("%s%s-%s-%d%s", conversationsPrefix, at.UTC().Format(nameTimeLayout), shortCluster(s.ClusterID), s.Index, conversationsSuffix)
 	if encrypted {
-		name += encryptedEnd
+		name += encryptedSuffix
 	}
 	return name
 }
@@ -42,45 +42,45 @@ func (k *Keeper) KeepConversations(ctx context.Context, s *store.State, write fu
 	plan := k.plan.Load()
 	err := ErrNoPlaces
 	if len(plan.Places) > 0 {
-		err = held(k)
+		err = pausedError(k)
 	}
 	if err == nil {
-		err = plan.keepConversations(ctx, s, write)
+		err = plan.archiveConversations(ctx, s, write)
 	}
 	k.board.Lock()
 	defer k.board.Unlock()
-	k.board.unkept = unkept{err, time.Now()}
+	k.board.lastArchive = archiveResult{err, time.Now()}
 	return err
 }
 
-// keepConversations finishes the files only when all destinations have one, so that retries for
+// archiveConversations finishes the files only when all destinations have one, so that retries for
 // a failing destination do not fill the others with duplicates.
-func (p *Plan) keepConversations(ctx context.Context, s *store.State, write func(io.Writer) error) error {
+func (p *Plan) archiveConversations(ctx context.Context, s *store.State, write func(io.Writer) error) error {
 	name := conversationsName(time.Now(), s, len(p.Recipients) > 0)
-	var files []*filing
+	var files []*fileWriter
 	defer func() {
 		for _, f := range files {
-			f.drop(ctx)
+			f.discard(ctx)
 		}
 	}()
-	for _, place := range p.Places {
-		f := newFiling(place, name, nil)
+	for _, destination := range p.Places {
+		f := newFileWriter(destination, name, nil)
 		files = append(files, f)
-		if err := f.write(ctx, false, func(w io.Writer) error { return pack(w, p.Recipients, write) }); err != nil {
-			return fmt.Errorf("write %s to %s: %w", name, place, err)
+		if err := f.write(ctx, false, func(w io.Writer) error { return compressAndEncrypt(w, p.Recipients, write) }); err != nil {
+			return fmt.Errorf("write %s to %s: %w", name, destination, err)
 		}
 	}
 	for len(files) > 0 {
 		if err := files[0].finish(ctx); err != nil {
-			return fmt.Errorf("write %s to %s: %w", name, files[0].place, err)
+			return fmt.Errorf("write %s to %s: %w", name, files[0].destination, err)
 		}
 		files = files[1:]
 	}
 	return nil
 }
 
-// pack compresses write's output, and encrypts it if there are recipients.
-func pack(w io.Writer, to []age.Recipient, write func(io.Writer) error) error {
+// compressAndEncrypt compresses write's output, and encrypts it if there are recipients.
+func compressAndEncrypt(w io.Writer, to []age.Recipient, write func(io.Writer) error) error {
 	var sealed io.WriteCloser
 	if len(to) > 0 {
 		var err error
@@ -114,14 +114,14 @@ func Unkept(k *Keeper) error {
 	}
 	k.board.Lock()
 	defer k.board.Unlock()
-	if time.Since(k.board.unkept.at) > failureCounts { // another node must be the leader by now
+	if time.Since(k.board.lastArchive.at) > archiveFailureTTL { // another node must be the leader by now
 		return nil
 	}
-	return k.board.unkept.err
+	return k.board.lastArchive.err
 }
 
-// unkept is the result and time of the last archive write.
-type unkept struct {
+// archiveResult is the result and time of the last archive write.
+type archiveResult struct {
 	err error
 	at  time.Time
 }

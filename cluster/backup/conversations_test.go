@@ -14,8 +14,8 @@ import (
 	"github.com/rondohq/rondo/fsm"
 )
 
-// lines returns what writes conversations; each text is "id opened_at status".
-func lines(texts ...string) func(io.Writer) error {
+// conversationWriter returns what writes conversations; each text is "id opened_at status".
+func conversationWriter(texts ...string) func(io.Writer) error {
 	return func(w io.Writer) error {
 		for _, text := range texts {
 			var id, at, status string
@@ -30,24 +30,24 @@ func lines(texts ...string) func(io.Writer) error {
 	}
 }
 
-func forgetting(t *testing.T) *history {
-	h := newHistory(t, time.Now())
-	h.do(fsm.PutRetention{ClosedDays: 7})
+func newRetentionFixture(t *testing.T) *stateFixture {
+	h := newStateFixture(t, time.Now())
+	h.apply(fsm.PutRetention{ClosedDays: 7})
 	return h
 }
 
-// TestKeepConversations: what was kept is found again by its id, the newest copy of each, whether
+// TestArchiveConversations: what was kept is found again by its id, the newest copy of each, whether
 // it is encrypted or not; and no part of the backups takes such a file for one.
-func TestKeepConversations(t *testing.T) {
-	key, to := identity(t)
-	places(t, func(t *testing.T, p *Place) {
-		h, plan := forgetting(t), Plan{Places: []*Place{p}, Keep: Rule{Last: 1}}
-		k := keeperOf(t, h)
+func TestArchiveConversations(t *testing.T) {
+	key, to := newIdentityFile(t)
+	forEachDestination(t, func(t *testing.T, p *Place) {
+		h, plan := newRetentionFixture(t), Plan{Places: []*Place{p}, Keep: Rule{Last: 1}}
+		k := newTestScheduler(t, h)
 		k.Follow(plan)
 		keep := func(texts ...string) {
 			t.Helper()
 			h.Index++
-			if err := k.KeepConversations(t.Context(), h.State, lines(texts...)); err != nil {
+			if err := k.KeepConversations(t.Context(), h.State, conversationWriter(texts...)); err != nil {
 				t.Fatal(err)
 			}
 		}
@@ -80,11 +80,11 @@ func TestKeepConversations(t *testing.T) {
 			t.Errorf("without a key: %v", err)
 		}
 
-		files := names(t, p)
-		if _, err := p.Thin(t.Context(), h.State, plan.Keep); err != nil {
+		files := listFileNames(t, p)
+		if _, err := p.Prune(t.Context(), h.State, plan.Keep); err != nil {
 			t.Fatal(err)
 		}
-		if left := names(t, p); len(files) != 6 || !slices.Equal(left, files) {
+		if left := listFileNames(t, p); len(files) != 6 || !slices.Equal(left, files) {
 			t.Errorf("of %q are left %q", files, left)
 		}
 		if list, err := p.List(t.Context()); err != nil || len(list) != 0 {
@@ -93,19 +93,19 @@ func TestKeepConversations(t *testing.T) {
 		if _, err := p.Read(t.Context(), files[0], key); err == nil {
 			t.Errorf("%s is read as a backup", files[0])
 		}
-		replace(t, p, files[0], func(b []byte) []byte { return b[:len(b)/2] })
+		corruptFile(t, p, files[0], func(b []byte) []byte { return b[:len(b)/2] })
 		if err := find("c10", key, ""); err == nil {
 			t.Error("half a file is whole")
 		}
 	})
 }
 
-// TestKeepConversationsFails: where one place fails none has a copy, and it is known why nothing is
+// TestArchiveConversationsFails: where one place fails none has a copy, and it is known why nothing is
 // forgotten, as long as copies are wanted.
-func TestKeepConversationsFails(t *testing.T) {
-	h := forgetting(t)
+func TestArchiveConversationsFails(t *testing.T) {
+	h := newRetentionFixture(t)
 	good, later := t.TempDir(), filepath.Join(t.TempDir(), "later")
-	k := keeperOf(t, h)
+	k := newTestScheduler(t, h)
 	says := func(what, want string) {
 		t.Helper()
 		if err := Unkept(k); err == nil != (want == "") || err != nil && !strings.Contains(err.Error(), want) {
@@ -113,32 +113,32 @@ func TestKeepConversationsFails(t *testing.T) {
 		}
 	}
 	says("before it leads, without a place", "backup.to")
-	if err := k.KeepConversations(t.Context(), h.State, lines()); !errors.Is(err, ErrNoPlaces) {
+	if err := k.KeepConversations(t.Context(), h.State, conversationWriter()); !errors.Is(err, ErrNoPlaces) {
 		t.Errorf("without a place: %v", err)
 	}
-	k.Follow(planOf(t, good, later))
+	k.Follow(newTestPlan(t, good, later))
 	for range 2 {
-		if err := k.KeepConversations(t.Context(), h.State, lines("c1 2025-01-01 closed")); err == nil || !strings.Contains(err.Error(), later) {
+		if err := k.KeepConversations(t.Context(), h.State, conversationWriter("c1 2025-01-01 closed")); err == nil || !strings.Contains(err.Error(), later) {
 			t.Errorf("without its folder: %v", err)
 		}
 	}
 	says("a place fails", "create the directory")
-	if left := names(t, k.plan.Load().Places[0]); len(left) != 0 {
+	if left := listFileNames(t, k.plan.Load().Places[0]); len(left) != 0 {
 		t.Errorf("the other place has %q", left)
 	}
 	if err := os.Mkdir(later, 0o700); err != nil {
 		t.Fatal(err)
 	}
-	if err := k.KeepConversations(t.Context(), h.State, lines("c1 2025-01-01 closed")); err != nil {
+	if err := k.KeepConversations(t.Context(), h.State, conversationWriter("c1 2025-01-01 closed")); err != nil {
 		t.Error(err)
 	}
 	says("all is well", "")
 	for _, p := range k.plan.Load().Places {
-		if has := names(t, p); len(has) != 2 {
+		if has := listFileNames(t, p); len(has) != 2 {
 			t.Errorf("%s has %q", p, has)
 		}
 	}
 	k.Follow(Plan{})
-	h.do(fsm.PutRetention{ClosedDays: 7, Archive: fsm.ArchiveNone})
+	h.apply(fsm.PutRetention{ClosedDays: 7, Archive: fsm.ArchiveNone})
 	says("no copy is wanted", "")
 }

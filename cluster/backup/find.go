@@ -24,19 +24,19 @@ type Copy struct {
 // FindConversation returns the archived conversations with an id, oldest first; ids can be
 // reused. If a conversation is in several files, the newest file wins. On error, the list covers
 // the files that could be read.
-func FindConversation(ctx context.Context, places []*Place, id, identityFile string) ([]Copy, error) {
-	have, errs := conversationFiles(ctx, places)
+func FindConversation(ctx context.Context, destinations []*Place, id, identityFile string) ([]Copy, error) {
+	have, errs := conversationFiles(ctx, destinations)
 	name, err := json.Marshal(id)
 	if err != nil {
 		return nil, fmt.Errorf("look for %q: %w", id, err)
 	}
-	begins := fmt.Appendf(nil, `{"id":%s,`, name)
+	prefix := fmt.Appendf(nil, `{"id":%s,`, name)
 	var list []Copy
 	for _, f := range have {
 		var failed error
-		for _, place := range f.places {
-			found, err := search(ctx, place, f.name, identityFile, begins)
-			list = merge(list, found)
+		for _, destination := range f.destinations {
+			found, err := searchFile(ctx, destination, f.name, identityFile, prefix)
+			list = mergeNewerCopies(list, found)
 			if failed = errors.Join(failed, err); err == nil {
 				failed = nil
 				break
@@ -46,18 +46,18 @@ func FindConversation(ctx context.Context, places []*Place, id, identityFile str
 			errs = append(errs, failed)
 		}
 	}
-	if more := len(errs) - maxToldErrors; more > 0 {
-		errs = append(errs[:maxToldErrors], fmt.Errorf("%d more files could not be read", more))
+	if more := len(errs) - maxReportedErrors; more > 0 {
+		errs = append(errs[:maxReportedErrors], fmt.Errorf("%d more files could not be read", more))
 	}
 	return list, errors.Join(errs...)
 }
 
-// maxToldErrors limits the read errors reported, which usually share one cause.
-const maxToldErrors = 5
+// maxReportedErrors limits the read errors reported, which usually share one cause.
+const maxReportedErrors = 5
 
-// merge adds the copies from a newer file. Copies with the same opening time are the same
+// mergeNewerCopies adds the copies from a newer file. Copies with the same opening time are the same
 // conversation.
-func merge(list, newer []Copy) []Copy {
+func mergeNewerCopies(list, newer []Copy) []Copy {
 	for _, c := range newer {
 		at := slices.IndexFunc(list, func(old Copy) bool { return openedAt(old) == openedAt(c) })
 		if at < 0 {
@@ -79,15 +79,15 @@ func openedAt(c Copy) string {
 	return row.OpenedAt
 }
 
-// A placed is a file and the destinations that have it.
-type placed struct {
-	name   string
-	places []*Place
+// A locatedFile is a file and the destinations that have it.
+type locatedFile struct {
+	name         string
+	destinations []*Place
 }
 
 // conversationFiles lists the files with conversations, the oldest first.
-func conversationFiles(ctx context.Context, places []*Place) (list []placed, errs []error) {
-	for _, p := range places {
+func conversationFiles(ctx context.Context, destinations []*Place) (list []locatedFile, errs []error) {
+	for _, p := range destinations {
 		files, err := p.files.list(ctx)
 		if err != nil {
 			errs = append(errs, fmt.Errorf("list %s: %w", p, err))
@@ -96,25 +96,25 @@ func conversationFiles(ctx context.Context, places []*Place) (list []placed, err
 			if !conversationsPattern.MatchString(f.name) {
 				continue
 			}
-			at := slices.IndexFunc(list, func(known placed) bool { return known.name == f.name })
+			at := slices.IndexFunc(list, func(known locatedFile) bool { return known.name == f.name })
 			if at < 0 {
-				at, list = len(list), append(list, placed{name: f.name})
+				at, list = len(list), append(list, locatedFile{name: f.name})
 			}
-			list[at].places = append(list[at].places, p)
+			list[at].destinations = append(list[at].destinations, p)
 		}
 	}
-	slices.SortFunc(list, func(a, b placed) int { return strings.Compare(a.name, b.name) })
+	slices.SortFunc(list, func(a, b locatedFile) int { return strings.Compare(a.name, b.name) })
 	return list, errs
 }
 
-// search returns the lines of a file that start with begins.
-func search(ctx context.Context, p *Place, name, identityFile string, begins []byte) (found []Copy, err error) {
+// searchFile returns the lines of a file that start with begins.
+func searchFile(ctx context.Context, p *Place, name, identityFile string, prefix []byte) (found []Copy, err error) {
 	body, err := p.read(ctx, name, identityFile)
 	if err != nil {
 		return nil, err
 	}
 	defer body.Close()
-	z, err := zstd.NewReader(&interrupted{ctx, body}, zstd.WithDecoderConcurrency(1))
+	z, err := zstd.NewReader(&contextReader{ctx, body}, zstd.WithDecoderConcurrency(1))
 	if err != nil {
 		return nil, fmt.Errorf("read %s in %s: %w", name, p, err)
 	}
@@ -125,13 +125,13 @@ func search(ctx context.Context, p *Place, name, identityFile string, begins []b
 		if errors.Is(err, io.EOF) && len(line) == 0 {
 			return found, nil
 		}
-		if err == nil && bytes.HasPrefix(line, begins) && !json.Valid(line) {
+		if err == nil && bytes.HasPrefix(line, prefix) && !json.Valid(line) {
 			err = ErrDamaged
 		}
 		if err != nil {
 			return found, fmt.Errorf("read %s in %s: %w", name, p, err)
 		}
-		if bytes.HasPrefix(line, begins) {
+		if bytes.HasPrefix(line, prefix) {
 			found = append(found, Copy{name, p, bytes.TrimSpace(line)})
 		}
 	}

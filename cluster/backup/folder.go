@@ -11,52 +11,52 @@ import (
 	"syscall"
 )
 
-// A folder is a store in a local or mounted directory.
-type folder string
+// A directoryStore is a store in a local or mounted directory.
+type directoryStore string
 
-func (d folder) list(context.Context) ([]file, error) {
+func (d directoryStore) list(context.Context) ([]objectInfo, error) {
 	entries, err := os.ReadDir(string(d))
 	if err != nil {
-		return nil, d.explain(err)
+		return nil, d.explainError(err)
 	}
-	var list []file
+	var list []objectInfo
 	for _, e := range entries {
 		info, err := e.Info()
 		if errors.Is(err, fs.ErrNotExist) || err == nil && !info.Mode().IsRegular() {
 			continue
 		}
 		if err != nil {
-			return nil, d.explain(err)
+			return nil, d.explainError(err)
 		}
-		list = append(list, file{e.Name(), info.Size(), info.ModTime()})
+		list = append(list, objectInfo{e.Name(), info.Size(), info.ModTime()})
 	}
 	return list, nil
 }
 
-func (d folder) open(_ context.Context, name string) (io.ReadCloser, error) {
+func (d directoryStore) open(_ context.Context, name string) (io.ReadCloser, error) {
 	f, err := os.Open(filepath.Join(string(d), name))
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, ErrNotFound
 	}
 	if err != nil {
-		return nil, d.explain(err)
+		return nil, d.explainError(err)
 	}
 	return f, nil
 }
 
 // create implements store. It never creates the directory: if a volume is not mounted, backups
 // would fill the underlying disk.
-func (d folder) create(ctx context.Context, name string, write func(io.Writer) error) (err error) {
+func (d directoryStore) create(ctx context.Context, name string, write func(io.Writer) error) (err error) {
 	f, err := os.OpenFile(filepath.Join(string(d), name), os.O_CREATE|os.O_TRUNC|os.O_WRONLY, 0o600)
 	if err != nil {
-		return d.explain(err)
+		return d.explainError(err)
 	}
 	defer func() {
 		if err != nil {
-			err = errors.Join(d.explain(err), f.Close(), os.Remove(f.Name()))
+			err = errors.Join(d.explainError(err), f.Close(), os.Remove(f.Name()))
 		}
 	}()
-	if err := write(&cancelled{ctx, f}); err != nil {
+	if err := write(&contextWriter{ctx, f}); err != nil {
 		return err
 	}
 	if err := f.Sync(); err != nil {
@@ -68,35 +68,35 @@ func (d folder) create(ctx context.Context, name string, write func(io.Writer) e
 	return d.sync()
 }
 
-func (d folder) rename(_ context.Context, from, to string) error {
+func (d directoryStore) rename(_ context.Context, from, to string) error {
 	if err := os.Rename(filepath.Join(string(d), from), filepath.Join(string(d), to)); err != nil {
-		return d.explain(err)
+		return d.explainError(err)
 	}
 	return d.sync()
 }
 
-func (d folder) remove(_ context.Context, name string) error {
+func (d directoryStore) remove(_ context.Context, name string) error {
 	err := os.Remove(filepath.Join(string(d), name))
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return d.explain(err)
+		return d.explainError(err)
 	}
 	return nil
 }
 
 // discard implements store. Temporary names are unique, so the file is the caller's.
-func (d folder) discard(ctx context.Context, name string) error { return d.remove(ctx, name) }
+func (d directoryStore) discard(ctx context.Context, name string) error { return d.remove(ctx, name) }
 
 // sync makes directory entries durable.
-func (d folder) sync() error {
+func (d directoryStore) sync() error {
 	f, err := os.Open(string(d))
 	if err != nil {
-		return d.explain(err)
+		return d.explainError(err)
 	}
 	return errors.Join(f.Sync(), f.Close())
 }
 
-// explain adds a suggested fix to a file system error.
-func (d folder) explain(err error) error {
+// explainError adds a suggested fix to a file system error.
+func (d directoryStore) explainError(err error) error {
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
 		return fmt.Errorf("%w: create the directory and make it writable for the rondo user, or correct backup.to", err)

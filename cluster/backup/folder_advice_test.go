@@ -7,9 +7,9 @@ import (
 )
 
 func TestMissingFolderSaysWhatToDo(t *testing.T) {
-	var place folder
+	var destination directoryStore
 	const want = "create the directory and make it writable for the rondo user, or correct backup.to"
-	if err := place.explain(fs.ErrNotExist); !strings.HasSuffix(err.Error(), want) {
+	if err := destination.explainError(fs.ErrNotExist); !strings.HasSuffix(err.Error(), want) {
 		t.Errorf("got %q, want %q", err, want)
 	}
 }

@@ -17,7 +17,7 @@ func TestFolderSyncs(t *testing.T) {
 		"create syncs the file after writing": func(t *testing.T, dir, fifo string) error {
 			symlink(t, fifo, filepath.Join(dir, "file"))
 			written := false
-			err := folder(dir).create(t.Context(), "file", func(w io.Writer) error {
+			err := directoryStore(dir).create(t.Context(), "file", func(w io.Writer) error {
 				_, err := w.Write([]byte("data"))
 				written = true
 				return err
@@ -31,13 +31,13 @@ func TestFolderSyncs(t *testing.T) {
 			self := filepath.Join(dir, "self")
 			symlink(t, ".", self)
 			symlink(t, fifo, filepath.Join(dir, "next"))
-			return folder(self).create(t.Context(), "file", func(io.Writer) error { return os.Rename(filepath.Join(dir, "next"), self) })
+			return directoryStore(self).create(t.Context(), "file", func(io.Writer) error { return os.Rename(filepath.Join(dir, "next"), self) })
 		},
 		"rename syncs the directory afterwards": func(t *testing.T, dir, fifo string) error {
 			self := filepath.Join(dir, "self")
 			symlink(t, ".", self)
 			symlink(t, fifo, filepath.Join(dir, "next"))
-			return folder(self).rename(t.Context(), "next", "self")
+			return directoryStore(self).rename(t.Context(), "next", "self")
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

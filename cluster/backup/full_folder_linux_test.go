@@ -32,13 +32,13 @@ func TestFullFolder(t *testing.T) {
 	if err := os.WriteFile(ballast, make([]byte, 64<<10), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := p.Write(t.Context(), draftOf(t, 5)); !errors.Is(err, syscall.ENOSPC) || !strings.Contains(err.Error(), "backup.keep_last") || len(names(t, p)) != 1 {
-		t.Errorf("%v, left %v", err, names(t, p))
+	if _, err := p.Write(t.Context(), newPendingBackup(t, 5)); !errors.Is(err, syscall.ENOSPC) || !strings.Contains(err.Error(), "backup.keep_last") || len(listFileNames(t, p)) != 1 {
+		t.Errorf("%v, left %v", err, listFileNames(t, p))
 	}
 	if err := os.Remove(ballast); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := p.Write(t.Context(), draftOf(t, 5)); err != nil {
+	if _, err := p.Write(t.Context(), newPendingBackup(t, 5)); err != nil {
 		t.Errorf("with room: %v", err)
 	}
 }

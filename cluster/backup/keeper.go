@@ -13,12 +13,12 @@ import (
 )
 
 const (
-	retryAfter = 5 * time.Minute  // after a failed backup
-	lookAgain  = 5 * time.Minute  // between checks of an unchanged destination
-	lookRetry  = 30 * time.Second // after a failed check
-	lookPause  = time.Second      // between polls of the state
-	lookShare  = 10               // a check is followed by a pause this many times its duration
-	putTimeout = 2 * time.Minute  // for small files
+	retryAfter            = 5 * time.Minute  // after a failed backup
+	statusRefreshInterval = 5 * time.Minute  // between checks of an unchanged destination
+	statusRetryInterval   = 30 * time.Second // after a failed check
+	statusPollInterval    = time.Second      // between polls of the state
+	statusPauseFactor     = 10               // a check is followed by a pause this many times its duration
+	putTimeout            = 2 * time.Minute  // for small files
 )
 
 // A Cluster is a Keeper's view of its node. It must be safe for concurrent use.
@@ -36,8 +36,8 @@ type Cluster interface {
 // ErrHeld means that the node must not write to the destinations; see Cluster.Held.
 var ErrHeld = errors.New("backups are on hold")
 
-// held returns an ErrHeld with the reason, or nil.
-func held(k *Keeper) error {
+// pausedError returns an ErrHeld with the reason, or nil.
+func pausedError(k *Keeper) error {
 	if why := k.cluster.Held(); why != "" {
 		return fmt.Errorf("%w: %s", ErrHeld, why)
 	}
@@ -54,12 +54,12 @@ type Keeper struct {
 	changed chan struct{} // signals a new plan
 
 	slot  chan struct{} // one backup at a time
-	board board
+	board statusBoard
 }
 
 // NewKeeper returns a Keeper for the named node. It starts no goroutines; see Look and Watch.
 func NewKeeper(node string, c Cluster, p Plan, log hclog.Logger) *Keeper {
-	k := &Keeper{node: node, cluster: c, log: log, changed: make(chan struct{}, 1), slot: make(chan struct{}, 1), board: board{standings: map[string]*Standing{}}}
+	k := &Keeper{node: node, cluster: c, log: log, changed: make(chan struct{}, 1), slot: make(chan struct{}, 1), board: statusBoard{statuses: map[string]*DestinationStatus{}}}
 	k.plan.Store(&p)
 	return k
 }
@@ -81,23 +81,23 @@ func (k *Keeper) Changed() <-chan struct{} { return k.changed }
 func (k *Keeper) Look(ctx context.Context) time.Duration {
 	plan := k.plan.Load()
 	if len(plan.Places) == 0 {
-		return lookAgain // Changed interrupts the wait
+		return statusRefreshInterval // Changed interrupts the wait
 	}
-	if held(k) != nil {
-		return lookPause
+	if pausedError(k) != nil {
+		return statusPollInterval
 	}
 	k.slot <- struct{}{}
 	defer func() { <-k.slot }()
 	rest := plan.Every
 	var due []*Place
 	for _, p := range plan.Places {
-		list, err := listSoon(ctx, p)
+		list, err := listWithTimeout(ctx, p)
 		if err != nil {
-			k.failed(p, err)
+			k.recordFailure(p, err)
 			rest = min(rest, retryAfter)
 			continue
 		}
-		wait, now := plan.due(list, k.cluster.Latest().ClusterID, time.Now())
+		wait, now := plan.nextBackupDue(list, k.cluster.Latest().ClusterID, time.Now())
 		if now {
 			due = append(due, p)
 		}
@@ -106,9 +106,9 @@ func (k *Keeper) Look(ctx context.Context) time.Duration {
 	if len(due) == 0 || ctx.Err() != nil {
 		return rest
 	}
-	run, err := draft(ctx, k, plan, due)
+	run, err := prepareBackup(ctx, k, plan, due)
 	if err == nil {
-		err = run.do(ctx, k)
+		err = run.execute(ctx, k)
 	} else {
 		k.log.Error("backup failed: cannot read the cluster state", "error", err)
 	}
@@ -118,7 +118,7 @@ func (k *Keeper) Look(ctx context.Context) time.Duration {
 	return rest
 }
 
-func listSoon(ctx context.Context, p *Place) ([]Entry, error) {
+func listWithTimeout(ctx context.Context, p *Place) ([]Entry, error) {
 	ctx, cancel := context.WithTimeout(ctx, putTimeout)
 	defer cancel()
 	return p.List(ctx)
@@ -129,24 +129,24 @@ var ErrBusy = errors.New("a backup or verification is in progress on this node; 
 
 // Begin starts a backup to all destinations and returns once its name is known. The backup runs
 // under ctx, which may outlive the request context asking.
-func (k *Keeper) Begin(ctx, asking context.Context) (Run, error) {
+func (k *Keeper) Begin(ctx, requestCtx context.Context) (Run, error) {
 	plan := k.plan.Load()
 	if len(plan.Places) == 0 {
 		return Run{}, ErrNoPlaces
 	}
-	return begin(ctx, k, func() (*Run, error) { return draft(asking, k, plan, plan.Places) })
+	return startRun(ctx, k, func() (*Run, error) { return prepareBackup(requestCtx, k, plan, plan.Places) })
 }
 
 // BeginVerify starts verifying a backup in all destinations that have it.
-func (k *Keeper) BeginVerify(ctx, asking context.Context, name string) (Run, error) {
+func (k *Keeper) BeginVerify(ctx, requestCtx context.Context, name string) (Run, error) {
 	plan := k.plan.Load()
 	if len(plan.Places) == 0 {
 		return Run{}, ErrNoPlaces
 	}
-	return begin(ctx, k, func() (*Run, error) { return verification(asking, k, plan, name) })
+	return startRun(ctx, k, func() (*Run, error) { return prepareVerification(requestCtx, k, plan, name) })
 }
 
-func begin(ctx context.Context, k *Keeper, prepare func() (*Run, error)) (Run, error) {
+func startRun(ctx context.Context, k *Keeper, prepare func() (*Run, error)) (Run, error) {
 	select {
 	case k.slot <- struct{}{}:
 	default:
@@ -159,10 +159,10 @@ func begin(ctx context.Context, k *Keeper, prepare func() (*Run, error)) (Run, e
 	}
 	go func() {
 		defer func() { <-k.slot }()
-		_ = run.do(ctx, k) // errors are recorded in the run
+		_ = run.execute(ctx, k) // errors are recorded in the run
 	}()
-	return k.board.copyOf(run), nil
+	return k.board.cloneRun(run), nil
 }
 
 // RunOf returns the newest run of a backup on this node.
-func (k *Keeper) RunOf(name string) (Run, bool) { return k.board.runOf(name) }
+func (k *Keeper) RunOf(name string) (Run, bool) { return k.board.latestRun(name) }

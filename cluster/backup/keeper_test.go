@@ -15,30 +15,30 @@ import (
 )
 
 // Read and Latest make a history a Cluster.
-func (h *history) Read(context.Context) (*store.State, error) { return h.Clone(), nil }
-func (h *history) Held() string                               { return "" }
-func (h *history) Latest() *store.State                       { return h.Clone() }
+func (h *stateFixture) Read(context.Context) (*store.State, error) { return h.Clone(), nil }
+func (h *stateFixture) Held() string                               { return "" }
+func (h *stateFixture) Latest() *store.State                       { return h.Clone() }
 
-func keeperOf(t *testing.T, c Cluster, folders ...string) *Keeper {
+func newTestScheduler(t *testing.T, c Cluster, folders ...string) *Keeper {
 	t.Helper()
-	return NewKeeper("n1", c, planOf(t, folders...), hclog.NewNullLogger())
+	return NewKeeper("n1", c, newTestPlan(t, folders...), hclog.NewNullLogger())
 }
 
-func planOf(t *testing.T, folders ...string) Plan {
+func newTestPlan(t *testing.T, folders ...string) Plan {
 	t.Helper()
 	p := Plan{Every: 24 * time.Hour, Keep: Rule{Last: 2}}
 	for _, dir := range folders {
-		place, err := Open(dir, Options{})
+		destination, err := Open(dir, Options{})
 		if err != nil {
 			t.Fatal(err)
 		}
-		p.Places = append(p.Places, place)
+		p.Places = append(p.Places, destination)
 	}
 	return p
 }
 
-// TestDue: one backup in each period, whoever made it, and the next one when that ends.
-func TestDue(t *testing.T) {
+// TestNextBackupDue: one backup in each period, whoever made it, and the next one when that ends.
+func TestNextBackupDue(t *testing.T) {
 	at := func(clock string) time.Time {
 		parsed, err := time.Parse("2006-01-02 15:04", "2026-12-23 "+clock)
 		if err != nil {
@@ -62,32 +62,32 @@ func TestDue(t *testing.T) {
 		if c.last != "" {
 			list = []Entry{{Time: at(c.last), Cluster: "a", Verified: true}}
 		}
-		if rest, due := plan.due(list, "a", at(c.now)); due != c.due || rest != c.rest {
+		if rest, due := plan.nextBackupDue(list, "a", at(c.now)); due != c.due || rest != c.rest {
 			t.Errorf("at %s, after %q: %v, %v; want %v, %v", c.now, c.last, due, rest, c.due, c.rest)
 		}
-		if _, due := plan.due([]Entry{{Time: at(c.now), Cluster: "a"}}, "a", at(c.now)); !due {
+		if _, due := plan.nextBackupDue([]Entry{{Time: at(c.now), Cluster: "a"}}, "a", at(c.now)); !due {
 			t.Error("a backup that was not verified counts")
 		}
-		if _, due := plan.due(list, "b", at(c.now)); !due {
+		if _, due := plan.nextBackupDue(list, "b", at(c.now)); !due {
 			t.Error("another cluster's backup counts")
 		}
 	}
 }
 
-// TestLook: the leader makes what is due in every place, once; a place that fails stops no
+// TestTakeDueBackups: the leader makes what is due in every place, once; a place that fails stops no
 // other one, is told of, and is tried again soon.
-func TestLook(t *testing.T) {
-	h := newHistory(t, time.Now())
+func TestTakeDueBackups(t *testing.T) {
+	h := newStateFixture(t, time.Now())
 	good, missing := t.TempDir(), filepath.Join(t.TempDir(), "later")
-	k := keeperOf(t, h, missing, good)
+	k := newTestScheduler(t, h, missing, good)
 	if rest := k.Look(t.Context()); rest != retryAfter {
 		t.Errorf("it rests for %v after a failure, want %v", rest, retryAfter)
 	}
-	standings, _ := k.Standings()
-	if s := standings[0]; s.Failures != 1 || !strings.Contains(s.Problem, "create the directory") || !s.Newest.Time.IsZero() {
+	statuses, _ := k.Standings()
+	if s := statuses[0]; s.Failures != 1 || !strings.Contains(s.Problem, "create the directory") || !s.Newest.Time.IsZero() {
 		t.Errorf("where there is no folder: %+v", s)
 	}
-	if s := standings[1]; s.Failures != 0 || s.Problem != "" || !s.Newest.Verified {
+	if s := statuses[1]; s.Failures != 0 || s.Problem != "" || !s.Newest.Verified {
 		t.Errorf("where there is one: %+v", s)
 	}
 	if err := os.Mkdir(missing, 0o700); err != nil {
@@ -96,8 +96,8 @@ func TestLook(t *testing.T) {
 	if rest := k.Look(t.Context()); rest <= retryAfter && time.Until(time.Now().Truncate(day).Add(day)) > retryAfter {
 		t.Errorf("it rests for %v when all is well", rest)
 	}
-	if standings, _ = k.Standings(); standings[0].Problem != "" || !standings[0].Newest.Verified {
-		t.Errorf("once there is a folder: %+v", standings[0])
+	if statuses, _ = k.Standings(); statuses[0].Problem != "" || !statuses[0].Newest.Verified {
+		t.Errorf("once there is a folder: %+v", statuses[0])
 	}
 	k.Look(t.Context())
 	for _, p := range k.plan.Load().Places {
@@ -107,14 +107,14 @@ func TestLook(t *testing.T) {
 	}
 }
 
-// TestBegin: a backup that somebody asks for, alone, and what there is to say of it.
-func TestBegin(t *testing.T) {
-	h := newHistory(t, time.Now())
-	k := keeperOf(t, h)
+// TestStartBackup: a backup that somebody asks for, alone, and what there is to say of it.
+func TestStartBackup(t *testing.T) {
+	h := newStateFixture(t, time.Now())
+	k := newTestScheduler(t, h)
 	if _, err := k.Begin(t.Context(), t.Context()); !errors.Is(err, ErrNoPlaces) {
 		t.Errorf("without places: %v", err)
 	}
-	k.Follow(planOf(t, t.TempDir()))
+	k.Follow(newTestPlan(t, t.TempDir()))
 	k.slot <- struct{}{}
 	if _, err := k.Begin(t.Context(), t.Context()); !errors.Is(err, ErrBusy) {
 		t.Errorf("while another one is made: %v", err)

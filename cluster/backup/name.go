@@ -29,21 +29,21 @@ func (e Entry) compare(other Entry) int {
 }
 
 const (
-	nameTime       = "20060102T150405Z"
-	clusterLetters = 8
-	snapshotEnd    = ".snapshot"
-	encryptedEnd   = ".age"
-	partialEnd     = ".partial" // an incomplete or interrupted file
-	sumEnd         = ".sha256"  // a backup's checksum, in sha256sum format
+	nameTimeLayout  = "20060102T150405Z"
+	clusterIDLength = 8
+	snapshotSuffix  = ".snapshot"
+	encryptedSuffix = ".age"
+	partialSuffix   = ".partial" // an incomplete or interrupted file
+	checksumSuffix  = ".sha256"  // a backup's checksum, in sha256sum format
 )
 
 var namePattern = regexp.MustCompile(`^rondo-(\d{8}T\d{6}Z)-([0-9A-Za-z]+)-(\d+)\.snapshot(\.age)?$`)
 
-// nameOf returns the name of a backup. Names sort by time.
-func nameOf(at time.Time, cluster string, index uint64, encrypted bool) string {
-	name := fmt.Sprintf("rondo-%s-%s-%d%s", at.UTC().Format(nameTime), shortCluster(cluster), index, snapshotEnd)
+// backupName returns the name of a backup. Names sort by time.
+func backupName(at time.Time, cluster string, index uint64, encrypted bool) string {
+	name := fmt.Sprintf("rondo-%s-%s-%d%s", at.UTC().Format(nameTimeLayout), shortCluster(cluster), index, snapshotSuffix)
 	if encrypted {
-		name += encryptedEnd
+		name += encryptedSuffix
 	}
 	return name
 }
@@ -55,20 +55,20 @@ func shortCluster(id string) string {
 		if r >= '0' && r <= '9' || r >= 'a' && r <= 'z' || r >= 'A' && r <= 'Z' {
 			short = append(short, r)
 		}
-		if len(short) == clusterLetters {
+		if len(short) == clusterIDLength {
 			break
 		}
 	}
 	return cmp.Or(string(short), "unknown")
 }
 
-// entryOf parses a file name. ok is false unless it names a complete backup.
-func entryOf(f file) (e Entry, ok bool) {
+// parseEntry parses a file name. ok is false unless it names a complete backup.
+func parseEntry(f objectInfo) (e Entry, ok bool) {
 	part := namePattern.FindStringSubmatch(f.name)
 	if part == nil {
 		return e, false
 	}
-	at, err := time.Parse(nameTime, part[1])
+	at, err := time.Parse(nameTimeLayout, part[1])
 	if err != nil {
 		return e, false
 	}

@@ -16,12 +16,12 @@ var ErrNotFound = errors.New("there is no such backup")
 
 // A Place is a backup destination. It is safe for concurrent use.
 type Place struct {
-	where string
-	files objectStore
+	location string
+	files    objectStore
 }
 
-// A file is an object in a destination.
-type file struct {
+// A objectInfo is an object in a destination.
+type objectInfo struct {
 	name    string
 	bytes   int64
 	changed time.Time
@@ -29,7 +29,7 @@ type file struct {
 
 // An objectStore keeps files under plain names.
 type objectStore interface {
-	list(ctx context.Context) ([]file, error)
+	list(ctx context.Context) ([]objectInfo, error)
 	open(ctx context.Context, name string) (io.ReadCloser, error)
 
 	// create stores write's output durably and atomically under name.
@@ -72,22 +72,22 @@ const bucketScheme = "s3://"
 
 // Open returns the destination where, either /a/folder or s3://bucket/prefix. It does no I/O, so
 // problems with the destination appear at first use.
-func Open(where string, o Options) (*Place, error) {
-	if rest, ok := strings.CutPrefix(where, bucketScheme); ok {
+func Open(location string, o Options) (*Place, error) {
+	if rest, ok := strings.CutPrefix(location, bucketScheme); ok {
 		b, err := openBucket(rest, o.S3)
 		if err != nil {
 			return nil, err
 		}
-		return &Place{where, b}, nil
+		return &Place{location, b}, nil
 	}
-	if !filepath.IsAbs(where) {
-		return nil, fmt.Errorf("backup.to: %q is not a backup destination: use an absolute path or s3://bucket/prefix", where)
+	if !filepath.IsAbs(location) {
+		return nil, fmt.Errorf("backup.to: %q is not a backup destination: use an absolute path or s3://bucket/prefix", location)
 	}
-	return &Place{filepath.Clean(where), folder(filepath.Clean(where))}, nil
+	return &Place{filepath.Clean(location), directoryStore(filepath.Clean(location))}, nil
 }
 
 // String returns the place as it is written in the settings. It holds no secret.
-func (p *Place) String() string { return p.where }
+func (p *Place) String() string { return p.location }
 
 // List returns the backups, oldest first. It omits incomplete files, and lists a complete upload
 // that was not read back as unverified.
@@ -96,19 +96,19 @@ func (p *Place) List(ctx context.Context) ([]Entry, error) {
 	if err != nil {
 		return nil, fmt.Errorf("list %s: %w", p, err)
 	}
-	return entriesOf(files), nil
+	return parseEntries(files), nil
 }
 
-// entriesOf finds the backups among files, the oldest first.
-func entriesOf(files []file) []Entry {
+// parseEntries finds the backups among files, the oldest first.
+func parseEntries(files []objectInfo) []Entry {
 	summed := map[string]bool{}
 	for _, f := range files {
 		summed[f.name] = true
 	}
 	var list []Entry
 	for _, f := range files {
-		if e, ok := entryOf(f); ok {
-			e.Verified = summed[f.name+sumEnd]
+		if e, ok := parseEntry(f); ok {
+			e.Verified = summed[f.name+checksumSuffix]
 			list = append(list, e)
 		}
 	}
@@ -116,32 +116,32 @@ func entriesOf(files []file) []Entry {
 	return list
 }
 
-// A Found is a backup and its destination.
-type Found struct {
+// A LocatedEntry is a backup and its destination.
+type LocatedEntry struct {
 	Entry
 	Place *Place
 }
 
 // ListAll returns the backups of several destinations, oldest first. On error, the list covers
 // the destinations that could be read.
-func ListAll(ctx context.Context, places []*Place) ([]Found, error) {
-	var all []Found
+func ListAll(ctx context.Context, destinations []*Place) ([]LocatedEntry, error) {
+	var all []LocatedEntry
 	var errs []error
-	for _, p := range places {
+	for _, p := range destinations {
 		list, err := p.List(ctx)
 		errs = append(errs, err)
 		for _, e := range list {
-			all = append(all, Found{e, p})
+			all = append(all, LocatedEntry{e, p})
 		}
 	}
-	slices.SortStableFunc(all, func(a, b Found) int { return a.compare(b.Entry) })
+	slices.SortStableFunc(all, func(a, b LocatedEntry) int { return a.compare(b.Entry) })
 	return all, errors.Join(errs...)
 }
 
 // Read opens a backup as a stream for package archive. An encrypted backup is decrypted with the
 // age identity in identityFile, which may otherwise be "". The caller closes the reader.
 func (p *Place) Read(ctx context.Context, name, identityFile string) (io.ReadCloser, error) {
-	if _, ok := entryOf(file{name: name}); !ok {
+	if _, ok := parseEntry(objectInfo{name: name}); !ok {
 		return nil, fmt.Errorf("%q is not a backup name: see rondo backup list", name)
 	}
 	return p.read(ctx, name, identityFile)
@@ -153,7 +153,7 @@ func (p *Place) read(ctx context.Context, name, identityFile string) (io.ReadClo
 	if err != nil {
 		return nil, fmt.Errorf("read %s in %s: %w", name, p, err)
 	}
-	if !strings.HasSuffix(name, encryptedEnd) {
+	if !strings.HasSuffix(name, encryptedSuffix) {
 		return body, nil
 	}
 	plain, err := decrypt(body, identityFile)

@@ -27,26 +27,26 @@ func snapshotOf(t *testing.T, index uint64) []byte {
 	return b.Bytes()
 }
 
-func put(t *testing.T, path string, body []byte) {
+func writeFile(t *testing.T, path string, body []byte) {
 	t.Helper()
 	if err := os.WriteFile(path, body, 0o600); err != nil {
 		t.Fatal(err)
 	}
 }
 
-// identity makes an identity file, and returns it with its recipient.
-func identity(t *testing.T) (path string, to *age.X25519Recipient) {
+// newIdentityFile makes an identity file, and returns it with its recipient.
+func newIdentityFile(t *testing.T) (path string, to *age.X25519Recipient) {
 	t.Helper()
 	id, err := age.GenerateX25519Identity()
 	if err != nil {
 		t.Fatal(err)
 	}
 	path = filepath.Join(t.TempDir(), "identity.txt")
-	put(t, path, []byte("# made by a test\n"+id.String()+"\n"))
+	writeFile(t, path, []byte("# made by a test\n"+id.String()+"\n"))
 	return path, id.Recipient()
 }
 
-func encrypted(t *testing.T, body []byte, to age.Recipient) []byte {
+func encrypt(t *testing.T, body []byte, to age.Recipient) []byte {
 	t.Helper()
 	var b bytes.Buffer
 	w, err := age.Encrypt(&b, to)
@@ -66,16 +66,16 @@ func encrypted(t *testing.T, body []byte, to age.Recipient) []byte {
 // nothing else in the folder counts.
 func TestReadingAFolder(t *testing.T) {
 	dir := t.TempDir()
-	key, to := identity(t)
+	key, to := newIdentityFile(t)
 	at := time.Date(2026, 12, 23, 3, 0, 0, 0, time.UTC)
-	plain, sealed := nameOf(at, "0b5c9d1e-77aa", 7, false), nameOf(at.Add(-time.Hour), "0b5c9d1e-77aa", 6, true)
+	plain, sealed := backupName(at, "0b5c9d1e-77aa", 7, false), backupName(at.Add(-time.Hour), "0b5c9d1e-77aa", 6, true)
 	if plain != "rondo-20261223T030000Z-0b5c9d1e-7.snapshot" {
 		t.Errorf("it is called %s", plain)
 	}
-	put(t, filepath.Join(dir, plain), snapshotOf(t, 7))
-	put(t, filepath.Join(dir, sealed), encrypted(t, snapshotOf(t, 6), to))
-	put(t, filepath.Join(dir, nameOf(at, "x", 9, false)+partialEnd), []byte("half"))
-	put(t, filepath.Join(dir, "notes.txt"), []byte("mine"))
+	writeFile(t, filepath.Join(dir, plain), snapshotOf(t, 7))
+	writeFile(t, filepath.Join(dir, sealed), encrypt(t, snapshotOf(t, 6), to))
+	writeFile(t, filepath.Join(dir, backupName(at, "x", 9, false)+partialSuffix), []byte("half"))
+	writeFile(t, filepath.Join(dir, "notes.txt"), []byte("mine"))
 
 	p, err := Open(dir, Options{})
 	if err != nil {
@@ -98,12 +98,12 @@ func TestReadingAFolder(t *testing.T) {
 			t.Errorf("%s holds %+v, %v", e.Name, h, err)
 		}
 	}
-	other, _ := identity(t)
+	other, _ := newIdentityFile(t)
 	for _, c := range []struct{ name, identity, says string }{
 		{sealed, "", "--identity"},
 		{sealed, other, "was not encrypted to"},
 		{sealed, filepath.Join(dir, "notes.txt"), "is not an age identity file"},
-		{nameOf(at, "x", 8, false), "", ErrNotFound.Error()},
+		{backupName(at, "x", 8, false), "", ErrNotFound.Error()},
 		{"../" + plain, "", "is not a backup name"},
 	} {
 		if body, err := p.Read(t.Context(), c.name, c.identity); err == nil || !strings.Contains(err.Error(), c.says) {
@@ -112,17 +112,17 @@ func TestReadingAFolder(t *testing.T) {
 	}
 }
 
-// TestPlacesThatAreNone are refused with what to write instead.
-func TestPlacesThatAreNone(t *testing.T) {
-	for where, says := range map[string]string{
+// TestInvalidDestinationsAreRejected are refused with what to write instead.
+func TestInvalidDestinationsAreRejected(t *testing.T) {
+	for location, says := range map[string]string{
 		"backups":    "use an absolute path",
 		"":           "use an absolute path",
 		"s3://":      "has no bucket name",
 		"s3:///x":    "has no bucket name",
 		"s3://b/one": "backup.s3_endpoint",
 	} {
-		if _, err := Open(where, Options{S3: S3{Endpoint: "ftp://nowhere"}}); err == nil || !strings.Contains(err.Error(), says) {
-			t.Errorf("%q: %v, want %q", where, err, says)
+		if _, err := Open(location, Options{S3: S3{Endpoint: "ftp://nowhere"}}); err == nil || !strings.Contains(err.Error(), says) {
+			t.Errorf("%q: %v, want %q", location, err, says)
 		}
 	}
 	p, err := Open(filepath.Join(t.TempDir(), "missing"), Options{})

@@ -38,8 +38,8 @@ func ParseRecipients(texts []string) ([]age.Recipient, error) {
 	return list, nil
 }
 
-// due reports whether a destination needs a backup now, and otherwise the time until it does.
-func (p *Plan) due(list []Entry, cluster string, now time.Time) (time.Duration, bool) {
+// nextBackupDue reports whether a destination needs a backup now, and otherwise the time until it does.
+func (p *Plan) nextBackupDue(list []Entry, cluster string, now time.Time) (time.Duration, bool) {
 	slot := now.Truncate(p.Every)
 	cluster = shortCluster(cluster)
 	made := slices.ContainsFunc(list, func(e Entry) bool { return e.Verified && e.Cluster == cluster && !e.Time.Before(slot) })

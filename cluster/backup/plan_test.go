@@ -11,20 +11,20 @@ import (
 // TestRecipients: every kind of key that is accepted can also decrypt, and what could not be
 // encrypted to is rejected with the configuration, not at the first backup.
 func TestRecipients(t *testing.T) {
-	classicFile, classic := identity(t)
+	classicFile, classic := newIdentityFile(t)
 	hybrid, err := age.GenerateHybridIdentity()
 	if err != nil {
 		t.Fatal(err)
 	}
 	hybridFile := filepath.Join(t.TempDir(), "identity.txt")
-	put(t, hybridFile, []byte("# public key: "+hybrid.Recipient().String()+"\n"+hybrid.String()+"\n"))
+	writeFile(t, hybridFile, []byte("# public key: "+hybrid.Recipient().String()+"\n"+hybrid.String()+"\n"))
 	for text, file := range map[string]string{classic.String(): classicFile, hybrid.Recipient().String(): hybridFile} {
 		to, err := ParseRecipients([]string{text})
 		if err != nil {
 			t.Fatal(err)
 		}
-		p := planOf(t, t.TempDir()).Places[0]
-		e, err := p.Write(t.Context(), draftOf(t, 5, to...))
+		p := newTestPlan(t, t.TempDir()).Places[0]
+		e, err := p.Write(t.Context(), newPendingBackup(t, 5, to...))
 		if err != nil || !e.Encrypted {
 			t.Fatalf("wrote %+v, %v", e, err)
 		}

@@ -14,37 +14,37 @@ import (
 // removalEvents are the events that can make the removal list stale.
 var removalEvents = []store.Event{store.ContactErased, store.TokenRevoked, store.TokenChanged, store.SecretExpired}
 
-// clocksDiffer is the allowance for clock skew: the leader timestamps changes, but another node
+// clockSkewMargin is the allowance for clock skew: the leader timestamps changes, but another node
 // may have named the backup.
-const clocksDiffer = time.Minute
+const clockSkewMargin = time.Minute
 
-// NoteRemoved updates node's removal list from s and returns the backups. It depends only on the
+// UpdateRemovals updates node's removal list from s and returns the backups. It depends only on the
 // state, so it also covers changes made while the destination was unavailable.
-func (p *Place) NoteRemoved(ctx context.Context, s *store.State, node string) ([]Entry, error) {
+func (p *Place) UpdateRemovals(ctx context.Context, s *store.State, node string) ([]Entry, error) {
 	backups, err := p.List(ctx)
 	if err != nil {
 		return nil, err
 	}
-	lists, err := p.readRemoved(ctx)
+	lists, err := p.readRemovalLists(ctx)
 	if err != nil {
 		return backups, err
 	}
-	own := removedStart + node + removedEnd
-	all := union(slices.Collect(maps.Values(lists))...)
+	own := removalsPrefix + node + removalsSuffix
+	all := mergeRemovals(slices.Collect(maps.Values(lists))...)
 	if len(backups) > 0 {
-		since := backups[0].Time.Add(-clocksDiffer)
-		all = union(all, erased(s, since), revoked(s, since, all)).needed(since)
+		since := backups[0].Time.Add(-clockSkewMargin)
+		all = mergeRemovals(all, erasedContactsSince(s, since), revokedSecretsSince(s, since, all)).stillNeeded(since)
 	} else {
-		all = union()
+		all = mergeRemovals()
 	}
-	if before, written := lists[own]; !written && len(backups) > 0 || written && !same(before, all) {
+	if before, written := lists[own]; !written && len(backups) > 0 || written && !equalRemovals(before, all) {
 		all.UpToDate = time.Now().UTC().Truncate(time.Second)
-		if err := p.writeRemoved(ctx, own, all); err != nil {
+		if err := p.writeRemovalList(ctx, own, all); err != nil {
 			return backups, err
 		}
 	}
 	for name := range lists {
-		id := strings.TrimSuffix(strings.TrimPrefix(name, removedStart), removedEnd)
+		id := strings.TrimSuffix(strings.TrimPrefix(name, removalsPrefix), removalsSuffix)
 		if _, member := s.Nodes.Known(store.NodeID(id)); member || name == own {
 			continue
 		}
@@ -55,22 +55,22 @@ func (p *Place) NoteRemoved(ctx context.Context, s *store.State, node string) ([
 	return backups, nil
 }
 
-func same(a, b Removed) bool {
+func equalRemovals(a, b RemovalList) bool {
 	return slices.EqualFunc(a.Contacts, b.Contacts, func(a, b ErasedContact) bool { return a.ID == b.ID && a.Time.Equal(b.Time) }) &&
 		slices.EqualFunc(a.Tokens, b.Tokens, func(a, b RevokedSecrets) bool { return a.key() == b.key() && a.Time.Equal(b.Time) })
 }
 
-// needed drops the entries that no backup can still contain. Revoked tokens stay, because the
+// stillNeeded drops the entries that no backup can still contain. Revoked tokens stay, because the
 // state has no revocation time.
-func (r Removed) needed(since time.Time) Removed {
+func (r RemovalList) stillNeeded(since time.Time) RemovalList {
 	r.Contacts = slices.DeleteFunc(r.Contacts, func(c ErasedContact) bool { return c.Time.Before(since) })
 	r.Tokens = slices.DeleteFunc(r.Tokens, func(t RevokedSecrets) bool { return t.Revision == 0 && t.Time.Before(since) })
 	return r
 }
 
-// erased lists the contacts erased since the given time, including contacts merged into them,
+// erasedContactsSince lists the contacts erased since the given time, including contacts merged into them,
 // which older backups still contain.
-func erased(s *store.State, since time.Time) (r Removed) {
+func erasedContactsSince(s *store.State, since time.Time) (r RemovalList) {
 	for row := range fsm.EndedContacts(s.Contacts) {
 		end := row
 		for end.MergedInto != 0 {
@@ -83,8 +83,8 @@ func erased(s *store.State, since time.Time) (r Removed) {
 	return r
 }
 
-// revoked lists the token secrets that are invalid or about to expire, except those in known.
-func revoked(s *store.State, since time.Time, known Removed) (r Removed) {
+// revokedSecretsSince lists the token secrets that are invalid or about to expire, except those in known.
+func revokedSecretsSince(s *store.State, since time.Time, known RemovalList) (r RemovalList) {
 	noted := map[RevokedSecrets]bool{}
 	for _, t := range known.Tokens {
 		noted[t.key()] = true

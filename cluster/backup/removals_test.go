@@ -11,19 +11,19 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// A history is a state to which things happen, one second after the other.
-type history struct {
+// A stateFixture is a state to which things happen, one second after the other.
+type stateFixture struct {
 	*store.State
 	t *testing.T
 }
 
-func newHistory(t *testing.T, at time.Time) *history {
+func newStateFixture(t *testing.T, at time.Time) *stateFixture {
 	s := store.NewState()
 	s.ClusterID, s.NowMs, s.Semantics = "0b5c9d1e-77aa", at.UnixMilli(), store.Semantics
-	return &history{s, t}
+	return &stateFixture{s, t}
 }
 
-func (h *history) do(commands ...fsm.Command) {
+func (h *stateFixture) apply(commands ...fsm.Command) {
 	h.t.Helper()
 	for _, c := range commands {
 		key := store.IdempotencyKey{Source: store.KeyMinted, Text: fmt.Sprint(h.Index)}
@@ -36,7 +36,7 @@ func (h *history) do(commands ...fsm.Command) {
 	}
 }
 
-func (r Removed) text() string {
+func (r RemovalList) text() string {
 	var lines []string
 	for _, c := range r.Contacts {
 		lines = append(lines, c.ID)
@@ -47,22 +47,22 @@ func (r Removed) text() string {
 	return strings.Join(lines, " ")
 }
 
-// TestNoteRemoved: the list has what older backups may still hold, whoever writes it, for
+// TestUpdateRemovals: the list has what older backups may still hold, whoever writes it, for
 // as long as there is one; and of a token which secrets are still good.
-func TestNoteRemoved(t *testing.T) {
+func TestUpdateRemovals(t *testing.T) {
 	p, err := Open(t.TempDir(), Options{})
 	if err != nil {
 		t.Fatal(err)
 	}
-	h := newHistory(t, time.Date(2026, 12, 23, 9, 0, 0, 0, time.UTC))
+	h := newStateFixture(t, time.Date(2026, 12, 23, 9, 0, 0, 0, time.UTC))
 	keep := uint32(3600)
 	secret := func(letter string) fsm.NewSecret { return fsm.NewSecret{SHA256: strings.Repeat(letter, 64)} }
-	h.do(fsm.AnnounceNode{ID: "n1", HTTP: "a:1", Cluster: "a:2", Version: "1", Semantics: store.Semantics},
+	h.apply(fsm.AnnounceNode{ID: "n1", HTTP: "a:1", Cluster: "a:2", Version: "1", Semantics: store.Semantics},
 		fsm.PutContact{ID: "ann", Name: "Ann"}, fsm.PutContact{ID: "ann2", Name: "Ann"}, fsm.PutContact{ID: "bob", Name: "Bob"},
 		fsm.PutToken{ID: "crm", Name: "CRM", Role: "admin", NewSecret: secret("a")}, fsm.PutToken{ID: "old", Name: "Old", Role: "admin", NewSecret: secret("b")})
-	note := func(node, want string) Removed {
+	note := func(node, want string) RemovalList {
 		t.Helper()
-		if _, err := p.NoteRemoved(t.Context(), h.State, node); err != nil {
+		if _, err := p.UpdateRemovals(t.Context(), h.State, node); err != nil {
 			t.Fatal(err)
 		}
 		r, err := ReadRemoved(t.Context(), p)
@@ -71,12 +71,12 @@ func TestNoteRemoved(t *testing.T) {
 		}
 		return r
 	}
-	h.do(fsm.EraseContact{Contact: "bob"})
+	h.apply(fsm.EraseContact{Contact: "bob"})
 	note("n1", "") // there is no backup that could hold him
 
 	backup := func(at int64) Entry {
 		t.Helper()
-		e, err := p.Write(t.Context(), Draft{State: h.State, At: time.UnixMilli(at)})
+		e, err := p.Write(t.Context(), PendingBackup{State: h.State, At: time.UnixMilli(at)})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -85,20 +85,20 @@ func TestNoteRemoved(t *testing.T) {
 	first := backup(h.NowMs + 2*time.Minute.Milliseconds())
 	h.NowMs += 10 * time.Minute.Milliseconds()
 	note("n1", "")
-	h.do(fsm.MergeContacts{Contact: "ann", From: "ann2"}, fsm.EraseContact{Contact: "ann"})
+	h.apply(fsm.MergeContacts{Contact: "ann", From: "ann2"}, fsm.EraseContact{Contact: "ann"})
 	note("n2", "ann ann2")
-	h.do(fsm.DeleteToken{ID: "old"}, fsm.ExchangeToken{ID: "crm", KeepSeconds: &keep, NewSecret: secret("c")})
+	h.apply(fsm.DeleteToken{ID: "old"}, fsm.ExchangeToken{ID: "crm", KeepSeconds: &keep, NewSecret: secret("c")})
 	r := note("n1", "ann ann2 old<09:10:11 crm<09:10:11")
 	if crm := r.Tokens[1]; crm.Time.Sub(crm.MadeBefore) != time.Hour {
 		t.Errorf("the secret before is good for an hour still, and the list says %+v", crm)
 	}
-	if got := r.Since(h.at().Add(time.Minute)).text(); got != "crm<09:10:11" {
+	if got := r.Since(h.now().Add(time.Minute)).text(); got != "crm<09:10:11" {
 		t.Errorf("a backup made now needs %q", got)
 	}
-	written := names(t, p)
+	written := listFileNames(t, p)
 	note("n1", r.text())
-	if !slices.Equal(written, names(t, p)) || !slices.Contains(written, "rondo-removed-n1.json") {
-		t.Errorf("the files are %v, and were %v", names(t, p), written)
+	if !slices.Equal(written, listFileNames(t, p)) || !slices.Contains(written, "rondo-removed-n1.json") {
+		t.Errorf("the files are %v, and were %v", listFileNames(t, p), written)
 	}
 	if slices.Contains(written, "rondo-removed-n2.json") {
 		t.Error("n2 is no member, and its list is still there")
@@ -112,22 +112,22 @@ func TestNoteRemoved(t *testing.T) {
 	note("n1", "old<09:10:11 crm<09:10:11")
 }
 
-func (h *history) at() time.Time { return time.UnixMilli(h.NowMs).UTC() }
+func (h *stateFixture) now() time.Time { return time.UnixMilli(h.NowMs).UTC() }
 
 // TestErasedTwice: after a restore, a caller can use the id of an erased contact again. If that
 // contact is erased too, restoring a backup from between the erasures must not bring it back.
 func TestErasedTwice(t *testing.T) {
-	p := planOf(t, t.TempDir()).Places[0]
+	p := newTestPlan(t, t.TempDir()).Places[0]
 	began := time.Date(2026, 12, 23, 9, 0, 0, 0, time.UTC)
 	for round, node := range []string{"n1", "n2"} {
-		h := newHistory(t, began.Add(time.Duration(round)*time.Hour)) // a state from before the contact existed
-		h.do(fsm.PutContact{ID: "crm-7", Name: "Ann"})
+		h := newStateFixture(t, began.Add(time.Duration(round)*time.Hour)) // a state from before the contact existed
+		h.apply(fsm.PutContact{ID: "crm-7", Name: "Ann"})
 		backup := h.Clone()
-		if _, err := p.Write(t.Context(), Draft{State: backup, At: h.at()}); err != nil {
+		if _, err := p.Write(t.Context(), PendingBackup{State: backup, At: h.now()}); err != nil {
 			t.Fatal(err)
 		}
-		h.do(fsm.EraseContact{Contact: "crm-7"})
-		if _, err := p.NoteRemoved(t.Context(), h.State, node); err != nil {
+		h.apply(fsm.EraseContact{Contact: "crm-7"})
+		if _, err := p.UpdateRemovals(t.Context(), h.State, node); err != nil {
 			t.Fatal(err)
 		}
 		list, err := ReadRemoved(t.Context(), p)

@@ -17,16 +17,16 @@ import (
 // Each node writes its own removal list, so nodes never overwrite each other's entries. The
 // effective list is their union.
 const (
-	removedStart = "rondo-removed-"
-	removedEnd   = ".json"
+	removalsPrefix = "rondo-removed-"
+	removalsSuffix = ".json"
 
-	removedFormat = 1 // newer formats are rejected
+	removalsFormat = 1 // newer formats are rejected
 )
 
-// Removed lists the erasures and revocations since a destination's oldest backup. A restore
+// RemovalList lists the erasures and revocations since a destination's oldest backup. A restore
 // applies them again, which is idempotent and ignores unknown ids. It contains only ids and
 // times.
-type Removed struct {
+type RemovalList struct {
 	Format   int              `json:"format"`
 	UpToDate time.Time        `json:"up_to_date"` // time of the last write
 	Contacts []ErasedContact  `json:"contacts"`
@@ -52,20 +52,20 @@ type RevokedSecrets struct {
 
 // ReadRemoved returns the union of all nodes' removal lists. If there are none, the result is
 // empty and UpToDate is zero.
-func ReadRemoved(ctx context.Context, p *Place) (Removed, error) {
-	lists, err := p.readRemoved(ctx)
-	return union(slices.Collect(maps.Values(lists))...), err
+func ReadRemoved(ctx context.Context, p *Place) (RemovalList, error) {
+	lists, err := p.readRemovalLists(ctx)
+	return mergeRemovals(slices.Collect(maps.Values(lists))...), err
 }
 
-// readRemoved returns the lists by the names of their files.
-func (p *Place) readRemoved(ctx context.Context) (map[string]Removed, error) {
+// readRemovalLists returns the lists by the names of their files.
+func (p *Place) readRemovalLists(ctx context.Context) (map[string]RemovalList, error) {
 	files, err := p.files.list(ctx)
 	if err != nil {
 		return nil, fmt.Errorf("list %s: %w", p, err)
 	}
-	lists := map[string]Removed{}
+	lists := map[string]RemovalList{}
 	for _, f := range files {
-		if !strings.HasPrefix(f.name, removedStart) || !strings.HasSuffix(f.name, removedEnd) {
+		if !strings.HasPrefix(f.name, removalsPrefix) || !strings.HasSuffix(f.name, removalsSuffix) {
 			continue
 		}
 		text, err := p.readAll(ctx, f.name)
@@ -75,25 +75,25 @@ func (p *Place) readRemoved(ctx context.Context) (map[string]Removed, error) {
 		if err != nil {
 			return nil, err
 		}
-		var list Removed
+		var list RemovalList
 		if err := json.Unmarshal(text, &list); err != nil {
 			return nil, fmt.Errorf("read %s in %s: %w; delete the file, and its node writes it again", f.name, p, err)
 		}
-		if list.Format > removedFormat {
-			return nil, fmt.Errorf("%s in %s has format %d, and this binary supports %d: upgrade this binary", f.name, p, list.Format, removedFormat)
+		if list.Format > removalsFormat {
+			return nil, fmt.Errorf("%s in %s has format %d, and this binary supports %d: upgrade this binary", f.name, p, list.Format, removalsFormat)
 		}
 		lists[f.name] = list
 	}
 	return lists, nil
 }
 
-// writeRemoved replaces the list of one node.
-func (p *Place) writeRemoved(ctx context.Context, name string, list Removed) error {
+// writeRemovalList replaces the list of one node.
+func (p *Place) writeRemovalList(ctx context.Context, name string, list RemovalList) error {
 	text, err := json.MarshalIndent(list, "", " ")
 	if err != nil {
 		return fmt.Errorf("write %s: %w", name, err)
 	}
-	partial := stagingName(p.files, name, partialEnd) // each node has its own
+	partial := stagingName(p.files, name, partialSuffix) // each node has its own
 	err = p.files.create(ctx, partial, func(w io.Writer) error {
 		_, err := io.Copy(w, bytes.NewReader(append(text, '\n')))
 		return err
@@ -108,8 +108,8 @@ func (p *Place) writeRemoved(ctx context.Context, name string, list Removed) err
 }
 
 // Since returns the removals at or after at, which a backup of that time may still contain.
-func (r Removed) Since(at time.Time) Removed {
-	since := Removed{Format: r.Format, UpToDate: r.UpToDate}
+func (r RemovalList) Since(at time.Time) RemovalList {
+	since := RemovalList{Format: r.Format, UpToDate: r.UpToDate}
 	for _, c := range r.Contacts {
 		if !c.Time.Before(at) {
 			since.Contacts = append(since.Contacts, c)
@@ -123,11 +123,11 @@ func (r Removed) Since(at time.Time) Removed {
 	return since
 }
 
-// union merges lists into a deterministic order. For a contact the latest erasure wins, because
+// mergeRemovals merges lists into a deterministic order. For a contact the latest erasure wins, because
 // every earlier backup may contain the contact. For a token the earliest time wins, because its
 // secrets are invalid from then on.
-func union(lists ...Removed) Removed {
-	all := Removed{Format: removedFormat, Contacts: []ErasedContact{}, Tokens: []RevokedSecrets{}}
+func mergeRemovals(lists ...RemovalList) RemovalList {
+	all := RemovalList{Format: removalsFormat, Contacts: []ErasedContact{}, Tokens: []RevokedSecrets{}}
 	contacts, tokens := map[string]ErasedContact{}, map[RevokedSecrets]RevokedSecrets{}
 	for _, r := range lists {
 		if r.UpToDate.After(all.UpToDate) {

@@ -11,10 +11,10 @@ import (
 // start on Monday. A backup is kept if any part selects it.
 type Rule struct{ Last, Hourly, Daily, Weekly int }
 
-// Drop returns the backups to delete from list, which is sorted oldest first. Backups of another
+// SelectExpired returns the backups to delete from list, which is sorted oldest first. Backups of another
 // cluster, such as those from before a restore, are deleted only once this cluster's backups
 // satisfy the whole rule, and only if they are older than all of those.
-func (r Rule) Drop(list []Entry, cluster string) (drop []Entry) {
+func (r Rule) SelectExpired(list []Entry, cluster string) (drop []Entry) {
 	cluster = shortCluster(cluster)
 	var own []Entry
 	for _, e := range list {
@@ -23,23 +23,23 @@ func (r Rule) Drop(list []Entry, cluster string) (drop []Entry) {
 		}
 	}
 	// An unverified backup is kept like any other, but never takes the place of a verified one.
-	keep, _ := r.keep(own)
-	good, full := r.keep(slices.DeleteFunc(slices.Clone(own), func(e Entry) bool { return !e.Verified }))
+	keep, _ := r.selectKept(own)
+	good, full := r.selectKept(slices.DeleteFunc(slices.Clone(own), func(e Entry) bool { return !e.Verified }))
 	maps.Copy(keep, good)
 	for _, e := range list {
 		switch {
 		case e.Cluster == cluster && !keep[e.Name]:
 			drop = append(drop, e)
-		case e.Cluster != cluster && full && e.Time.Before(oldest(own, keep)):
+		case e.Cluster != cluster && full && e.Time.Before(oldestKept(own, keep)):
 			drop = append(drop, e)
 		}
 	}
 	return drop
 }
 
-// keep selects among one cluster's backups. full reports whether every part of the rule is
+// selectKept selects among one cluster's backups. full reports whether every part of the rule is
 // satisfied.
-func (r Rule) keep(own []Entry) (keep map[string]bool, full bool) {
+func (r Rule) selectKept(own []Entry) (keep map[string]bool, full bool) {
 	keep, full = map[string]bool{}, true
 	for _, part := range []struct {
 		want   int
@@ -76,7 +76,7 @@ const (
 	week = 7 * day
 )
 
-func oldest(list []Entry, keep map[string]bool) time.Time {
+func oldestKept(list []Entry, keep map[string]bool) time.Time {
 	i := slices.IndexFunc(list, func(e Entry) bool { return keep[e.Name] })
 	if i < 0 {
 		return time.Time{}

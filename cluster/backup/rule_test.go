@@ -8,8 +8,8 @@ import (
 	"time"
 )
 
-// made lists backups of a cluster by their times, such as "12-23 06", the oldest first.
-func made(cluster string, times ...string) (list []Entry) {
+// entriesAt lists backups of a cluster by their times, such as "12-23 06", the oldest first.
+func entriesAt(cluster string, times ...string) (list []Entry) {
 	for _, text := range times {
 		at, err := time.Parse("2006-01-02 15", "2026-"+text)
 		if err != nil {
@@ -20,8 +20,8 @@ func made(cluster string, times ...string) (list []Entry) {
 	return list
 }
 
-// TestRule: what is kept of a list, in words.
-func TestRule(t *testing.T) {
+// TestRetentionPolicy: what is kept of a list, in words.
+func TestRetentionPolicy(t *testing.T) {
 	// 2026-12-21 is a Monday.
 	usual := []string{"12-05 00", "12-06 00", "12-07 00", "12-13 00", "12-20 18", "12-21 00", "12-21 12", "12-22 00", "12-22 12", "12-23 00", "12-23 06"}
 	for _, c := range []struct {
@@ -30,19 +30,19 @@ func TestRule(t *testing.T) {
 		list  []Entry
 		keeps []string
 	}{
-		{"the newest", Rule{Last: 2}, made("a", usual...), []string{"a 12-23 00", "a 12-23 06"}},
-		{"the last of each day", Rule{Daily: 3}, made("a", usual...), []string{"a 12-21 12", "a 12-22 12", "a 12-23 06"}},
-		{"the last of each week, which ends on Sunday", Rule{Weekly: 4}, made("a", usual...), []string{"a 12-06 00", "a 12-13 00", "a 12-20 18", "a 12-23 06"}},
-		{"what any part wants", Rule{Last: 3, Daily: 2, Weekly: 2}, made("a", usual...), []string{"a 12-20 18", "a 12-22 12", "a 12-23 00", "a 12-23 06"}},
-		{"days without a backup do not count, so an outage drops nothing", Rule{Daily: 2}, made("a", "01-02 00", "12-23 00"), []string{"a 01-02 00", "a 12-23 00"}},
-		{"fewer than it wants", Rule{Last: 9, Daily: 9, Weekly: 9}, made("a", usual...), nil},
+		{"the newest", Rule{Last: 2}, entriesAt("a", usual...), []string{"a 12-23 00", "a 12-23 06"}},
+		{"the last of each day", Rule{Daily: 3}, entriesAt("a", usual...), []string{"a 12-21 12", "a 12-22 12", "a 12-23 06"}},
+		{"the last of each week, which ends on Sunday", Rule{Weekly: 4}, entriesAt("a", usual...), []string{"a 12-06 00", "a 12-13 00", "a 12-20 18", "a 12-23 06"}},
+		{"what any part wants", Rule{Last: 3, Daily: 2, Weekly: 2}, entriesAt("a", usual...), []string{"a 12-20 18", "a 12-22 12", "a 12-23 00", "a 12-23 06"}},
+		{"days without a backup do not count, so an outage drops nothing", Rule{Daily: 2}, entriesAt("a", "01-02 00", "12-23 00"), []string{"a 01-02 00", "a 12-23 00"}},
+		{"fewer than it wants", Rule{Last: 9, Daily: 9, Weekly: 9}, entriesAt("a", usual...), nil},
 		{"none", Rule{Last: 1}, nil, nil},
-		{"another cluster's, while this one's are few", Rule{Last: 2}, slices.Concat(made("b", "12-01 00", "12-02 00"), made("a", "12-03 00")), nil},
+		{"another cluster's, while this one's are few", Rule{Last: 2}, slices.Concat(entriesAt("b", "12-01 00", "12-02 00"), entriesAt("a", "12-03 00")), nil},
 		{"another cluster's older ones, once this one's are enough", Rule{Last: 2},
-			slices.Concat(made("b", "12-01 00"), made("a", "12-03 00", "12-04 00"), made("b", "12-05 00")), []string{"a 12-03 00", "a 12-04 00", "b 12-05 00"}},
+			slices.Concat(entriesAt("b", "12-01 00"), entriesAt("a", "12-03 00", "12-04 00"), entriesAt("b", "12-05 00")), []string{"a 12-03 00", "a 12-04 00", "b 12-05 00"}},
 	} {
 		dropped := map[string]bool{}
-		for _, e := range c.rule.Drop(c.list, "a") {
+		for _, e := range c.rule.SelectExpired(c.list, "a") {
 			dropped[e.Name] = true
 		}
 		var kept, want []string
@@ -61,14 +61,14 @@ func TestRule(t *testing.T) {
 	}
 }
 
-// TestRuleNeverDropsTheNewest, whatever it says and whenever backups were made.
-func TestRuleNeverDropsTheNewest(t *testing.T) {
+// TestRetentionNeverDropsTheNewest, whatever it says and whenever backups were made.
+func TestRetentionNeverDropsTheNewest(t *testing.T) {
 	var list []Entry
 	for hours := range 24 * 80 {
 		at := time.Date(2026, 9, 1, hours, 0, 0, 0, time.UTC)
 		list = append(list, Entry{Name: fmt.Sprint(at), Time: at, Cluster: "a", Verified: true})
 		rule := Rule{Last: 1 + hours%3, Daily: hours % 5, Weekly: hours % 4}
-		dropped := rule.Drop(list, "a")
+		dropped := rule.SelectExpired(list, "a")
 		if slices.ContainsFunc(dropped, func(e Entry) bool { return e.Time.Equal(at) }) {
 			t.Fatalf("%+v drops the newest, %v", rule, at)
 		}
@@ -78,13 +78,13 @@ func TestRuleNeverDropsTheNewest(t *testing.T) {
 	}
 }
 
-// TestUnverifiedDisplacesNothing: uploads that were never verified do not push good backups out.
-func TestUnverifiedDisplacesNothing(t *testing.T) {
+// TestUnverifiedBackupsDoNotCountForRetention: uploads that were never verified do not push good backups out.
+func TestUnverifiedBackupsDoNotCountForRetention(t *testing.T) {
 	var list []Entry
 	for i, name := range []string{"old unverified", "old good", "good", "unverified", "newest good"} {
 		list = append(list, Entry{Name: name, Cluster: "a", Time: time.Unix(int64(i), 0), Verified: name[len(name)-4:] == "good"})
 	}
-	if drop := (Rule{Last: 2}).Drop(list, "a"); len(drop) != 2 || drop[0] != list[0] || drop[1] != list[1] {
+	if drop := (Rule{Last: 2}).SelectExpired(list, "a"); len(drop) != 2 || drop[0] != list[0] || drop[1] != list[1] {
 		t.Errorf("it drops %+v, want the two old ones", drop)
 	}
 }
@@ -95,7 +95,7 @@ func TestFrequentBackups(t *testing.T) {
 	var list []Entry
 	for end := now.Add(3 * day); now.Before(end); now = now.Add(5 * time.Minute) {
 		list = append(list, Entry{Name: now.Format("02 15:04"), Time: now, Cluster: "a", Verified: true})
-		drop := rule.Drop(list, "a")
+		drop := rule.SelectExpired(list, "a")
 		list = slices.DeleteFunc(list, func(e Entry) bool { return slices.Contains(drop, e) })
 	}
 	if len(list) != 2+23+8 {

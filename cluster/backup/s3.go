@@ -31,11 +31,11 @@ type S3 struct {
 	Role         bool
 	RoleEndpoint string
 
-	stallTimeout time.Duration // 0: answerTimeout
+	stallTimeout time.Duration // 0: responseTimeout
 }
 
-// orUsual fills empty fields from the environment.
-func (o S3) orUsual() S3 {
+// withEnvDefaults fills empty fields from the environment.
+func (o S3) withEnvDefaults() S3 {
 	o.Endpoint = cmp.Or(o.Endpoint, os.Getenv("AWS_ENDPOINT_URL_S3"), os.Getenv("AWS_ENDPOINT_URL"))
 	o.Region = cmp.Or(o.Region, os.Getenv("AWS_REGION"), os.Getenv("AWS_DEFAULT_REGION"))
 	if o.AccessKey == "" && o.SecretKey == "" && o.CredentialsFile == "" {
@@ -65,26 +65,26 @@ func (o S3) endpoint() (*url.URL, error) {
 // provider returns the source of the credentials.
 func (o S3) provider() credentials.Provider {
 	if o.Role {
-		return newRole(o)
+		return newRoleProvider(o)
 	}
-	return &keys{from: o}
+	return &credentialProvider{from: o}
 }
 
-// keys provides the current credentials.
-type keys struct{ from S3 }
+// credentialProvider provides the current credentials.
+type credentialProvider struct{ from S3 }
 
-var _ credentials.Provider = (*keys)(nil)
+var _ credentials.Provider = (*credentialProvider)(nil)
 
 // IsExpired implements credentials.Provider: a file may have changed.
-func (k *keys) IsExpired() bool { return k.from.CredentialsFile != "" }
+func (k *credentialProvider) IsExpired() bool { return k.from.CredentialsFile != "" }
 
 // RetrieveWithCredContext implements credentials.Provider.
-func (k *keys) RetrieveWithCredContext(*credentials.CredContext) (credentials.Value, error) {
+func (k *credentialProvider) RetrieveWithCredContext(*credentials.CredContext) (credentials.Value, error) {
 	return k.Retrieve()
 }
 
 // Retrieve implements credentials.Provider.
-func (k *keys) Retrieve() (credentials.Value, error) {
+func (k *credentialProvider) Retrieve() (credentials.Value, error) {
 	v := credentials.Value{AccessKeyID: k.from.AccessKey, SecretAccessKey: k.from.SecretKey, SessionToken: k.from.SessionToken, SignerType: credentials.SignatureV4}
 	if k.from.CredentialsFile != "" {
 		profile := cmp.Or(os.Getenv("AWS_PROFILE"), "default")

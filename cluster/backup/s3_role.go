@@ -15,12 +15,12 @@ const roleTimeout = 10 * time.Second
 
 var errNoRole = errors.New("cannot get the credentials of the IAM role")
 
-// A role provides temporary credentials, and renews them before they expire. The standard AWS_*
+// A roleProvider provides temporary credentials, and renews them before they expire. The standard AWS_*
 // variables select the source: a web identity token (IRSA), a container credentials endpoint (ECS,
 // EKS Pod Identity), or else the instance metadata service.
-type role struct{ *credentials.IAM }
+type roleProvider struct{ *credentials.IAM }
 
-func newRole(o S3) role {
+func newRoleProvider(o S3) roleProvider {
 	// The link-local services speak plain HTTP and must never be reached through a proxy. STS uses
 	// HTTPS and may need one.
 	proxy := func(r *http.Request) (*url.URL, error) {
@@ -30,11 +30,11 @@ func newRole(o S3) role {
 		return http.ProxyFromEnvironment(r)
 	}
 	client := &http.Client{Timeout: roleTimeout, Transport: &http.Transport{Proxy: proxy, DisableKeepAlives: true}}
-	return role{&credentials.IAM{Client: client, Endpoint: o.RoleEndpoint, Region: o.Region}}
+	return roleProvider{&credentials.IAM{Client: client, Endpoint: o.RoleEndpoint, Region: o.Region}}
 }
 
 // RetrieveWithCredContext implements credentials.Provider.
-func (r role) RetrieveWithCredContext(c *credentials.CredContext) (credentials.Value, error) {
+func (r roleProvider) RetrieveWithCredContext(c *credentials.CredContext) (credentials.Value, error) {
 	v, err := r.IAM.RetrieveWithCredContext(c)
 	if err == nil && (v.AccessKeyID == "" || v.SecretAccessKey == "") {
 		err = errors.New("the response has no keys")

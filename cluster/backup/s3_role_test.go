@@ -11,28 +11,28 @@ import (
 	"time"
 )
 
-// A roleIssuer mocks the services that issue temporary credentials, and a bucket that accepts only
+// A mockCredentialIssuer mocks the services that issue temporary credentials, and a bucket that accepts only
 // the newest ones.
-type roleIssuer struct {
+type mockCredentialIssuer struct {
 	issued  atomic.Int64
 	lasts   time.Duration
 	options S3
 }
 
-func newRoleIssuer(t *testing.T, lasts time.Duration) *roleIssuer {
+func newMockCredentialIssuer(t *testing.T, lasts time.Duration) *mockCredentialIssuer {
 	t.Helper()
 	for _, name := range []string{"WEB_IDENTITY_TOKEN_FILE", "CONTAINER_CREDENTIALS_RELATIVE_URI", "CONTAINER_CREDENTIALS_FULL_URI",
 		"CONTAINER_AUTHORIZATION_TOKEN", "CONTAINER_AUTHORIZATION_TOKEN_FILE", "ACCESS_KEY_ID", "SECRET_ACCESS_KEY", "SHARED_CREDENTIALS_FILE"} {
 		t.Setenv("AWS_"+name, "")
 	}
-	i := &roleIssuer{lasts: lasts}
+	i := &mockCredentialIssuer{lasts: lasts}
 	server := httptest.NewServer(i)
 	t.Cleanup(server.Close)
 	i.options = S3{Endpoint: server.URL, Region: "here", PathStyle: true, Role: true, RoleEndpoint: server.URL}
 	return i
 }
 
-func (i *roleIssuer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+func (i *mockCredentialIssuer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	const roles = "/latest/meta-data/iam/security-credentials/"
 	issue := func(format string) {
 		n := i.issued.Add(1)
@@ -58,7 +58,7 @@ func (i *roleIssuer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 }
 
 // listTwice lists a bucket twice and returns the first error.
-func (i *roleIssuer) listTwice(t *testing.T, bucket string) error {
+func (i *mockCredentialIssuer) listTwice(t *testing.T, bucket string) error {
 	t.Helper()
 	p, err := Open("s3://"+bucket, Options{S3: i.options})
 	for n := 0; n < 2 && err == nil; n++ {
@@ -69,7 +69,7 @@ func (i *roleIssuer) listTwice(t *testing.T, bucket string) error {
 
 func TestRoleCredentials(t *testing.T) {
 	token := filepath.Join(t.TempDir(), "token")
-	put(t, token, []byte("workload"))
+	writeFile(t, token, []byte("workload"))
 	for source, prepare := range map[string]func(*testing.T, *S3){
 		"instance":     func(*testing.T, *S3) {},
 		"web identity": func(t *testing.T, _ *S3) { t.Setenv("AWS_WEB_IDENTITY_TOKEN_FILE", token) },
@@ -81,7 +81,7 @@ func TestRoleCredentials(t *testing.T) {
 		// Valid credentials are reused, and expired ones are renewed.
 		for lasts, want := range map[time.Duration]int64{time.Hour: 1, -time.Hour: 2} {
 			t.Run(fmt.Sprint(source, " ", lasts), func(t *testing.T) {
-				i := newRoleIssuer(t, lasts)
+				i := newMockCredentialIssuer(t, lasts)
 				prepare(t, &i.options)
 				if err := i.listTwice(t, "bucket"); err != nil || i.issued.Load() != want {
 					t.Errorf("credentials were issued %d times, want %d: %v", i.issued.Load(), want, err)
@@ -92,7 +92,7 @@ func TestRoleCredentials(t *testing.T) {
 }
 
 func TestRoleErrors(t *testing.T) {
-	i := newRoleIssuer(t, time.Hour)
+	i := newMockCredentialIssuer(t, time.Hour)
 	want := func(bucket, says string) {
 		t.Helper()
 		if err := i.listTwice(t, bucket); err == nil || !strings.Contains(err.Error(), says) {

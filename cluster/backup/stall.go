@@ -22,7 +22,7 @@ type stallConn struct {
 
 func dialWithStallTimeout(timeout time.Duration) func(context.Context, string, string) (net.Conn, error) {
 	return func(ctx context.Context, network, address string) (net.Conn, error) {
-		conn, err := (&net.Dialer{Timeout: answerTimeout / attempts}).DialContext(ctx, network, address)
+		conn, err := (&net.Dialer{Timeout: responseTimeout / maxAttempts}).DialContext(ctx, network, address)
 		if err != nil {
 			return nil, err
 		}
@@ -31,13 +31,13 @@ func dialWithStallTimeout(timeout time.Duration) func(context.Context, string, s
 }
 
 // Read implements net.Conn.
-func (c stallConn) Read(p []byte) (int, error) { return c.move(c.Conn.Read, p) }
+func (c stallConn) Read(p []byte) (int, error) { return c.transferWithDeadline(c.Conn.Read, p) }
 
 // Write implements net.Conn.
-func (c stallConn) Write(p []byte) (int, error) { return c.move(c.Conn.Write, p) }
+func (c stallConn) Write(p []byte) (int, error) { return c.transferWithDeadline(c.Conn.Write, p) }
 
-// move extends both deadlines, because net/http waits in Read for the whole of an upload.
-func (c stallConn) move(transfer func([]byte) (int, error), p []byte) (int, error) {
+// transferWithDeadline extends both deadlines, because net/http waits in Read for the whole of an upload.
+func (c stallConn) transferWithDeadline(transfer func([]byte) (int, error), p []byte) (int, error) {
 	if err := c.SetDeadline(time.Now().Add(c.timeout)); err != nil {
 		return 0, err
 	}

@@ -7,8 +7,8 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// A Standing is this node's status of one destination.
-type Standing struct {
+// A DestinationStatus is this node's status of one destination.
+type DestinationStatus struct {
 	Place    *Place
 	Newest   Entry     // the last verified backup; zero if none is known
 	Looked   time.Time // when the place was last read; zero: never
@@ -21,40 +21,40 @@ type Standing struct {
 	next   time.Time      // latest time of the next check
 }
 
-// Late reports whether a backup was missed and the following one is due.
-func (s Standing) Late(every time.Duration, now time.Time) bool {
+// IsOverdue reports whether a backup was missed and the following one is due.
+func (s DestinationStatus) IsOverdue(every time.Duration, now time.Time) bool {
 	return !s.Looked.IsZero() && now.Sub(s.Newest.Time) > 2*every
 }
 
 // Standings returns the status of each destination and the backup interval.
-func (k *Keeper) Standings() ([]Standing, time.Duration) {
+func (k *Keeper) Standings() ([]DestinationStatus, time.Duration) {
 	plan := k.plan.Load()
 	k.board.Lock()
 	defer k.board.Unlock()
-	list := make([]Standing, 0, len(plan.Places))
+	list := make([]DestinationStatus, 0, len(plan.Places))
 	for _, p := range plan.Places {
-		list = append(list, *k.board.standing(p))
+		list = append(list, *k.board.statusOf(p))
 	}
 	return list, plan.Every
 }
 
-func (k *Keeper) failed(p *Place, err error) {
+func (k *Keeper) recordFailure(p *Place, err error) {
 	k.log.Error("backup failed", "place", p, "error", err)
 	k.board.Lock()
 	defer k.board.Unlock()
-	s := k.board.standing(p)
+	s := k.board.statusOf(p)
 	s.Failures, s.Problem = s.Failures+1, err.Error()
 }
 
 // Watch maintains the removal lists and reads each destination's last verified backup, until ctx
 // ends. Every node runs it, because a directory may be local to the node.
 func (k *Keeper) Watch(ctx context.Context) {
-	ticker := time.NewTicker(lookPause)
+	ticker := time.NewTicker(statusPollInterval)
 	defer ticker.Stop()
 	for {
 		for _, p := range k.plan.Load().Places {
-			if held(k) == nil && k.board.isDue(p, k.cluster) {
-				k.note(ctx, p)
+			if pausedError(k) == nil && k.board.isRefreshDue(p, k.cluster) {
+				k.refreshDestination(ctx, p)
 			}
 		}
 		select {
@@ -65,31 +65,31 @@ func (k *Keeper) Watch(ctx context.Context) {
 	}
 }
 
-// note checks a destination and updates its removal list.
-func (k *Keeper) note(ctx context.Context, p *Place) {
+// refreshDestination checks a destination and updates its removal list.
+func (k *Keeper) refreshDestination(ctx context.Context, p *Place) {
 	began, s := time.Now(), k.cluster.Latest()
 	if s.ClusterID == "" {
 		return // the node has not joined yet
 	}
-	asking, cancel := context.WithTimeout(ctx, putTimeout)
+	requestCtx, cancel := context.WithTimeout(ctx, putTimeout)
 	defer cancel()
-	list, err := p.NoteRemoved(asking, s, k.node)
+	list, err := p.UpdateRemovals(requestCtx, s, k.node)
 	if ctx.Err() != nil {
 		return
 	}
 	k.board.Lock()
 	defer k.board.Unlock()
-	at := k.board.standing(p)
+	at := k.board.statusOf(p)
 	if err != nil {
 		if at.Unnoted != err.Error() {
 			k.log.Warn("failed to update the list of erasures and revocations stored with the backups", "place", p, "error", err)
 		}
-		at.Unnoted, at.rested, at.next = err.Error(), time.Now().Add(lookRetry), time.Now().Add(lookRetry)
+		at.Unnoted, at.rested, at.next = err.Error(), time.Now().Add(statusRetryInterval), time.Now().Add(statusRetryInterval)
 		return
 	}
-	rest := lookShare * time.Since(began)
+	rest := statusPauseFactor * time.Since(began)
 	at.Looked, at.Unnoted, at.noted = time.Now(), "", s.Records.Newest()
-	at.rested, at.next = at.Looked.Add(rest), at.Looked.Add(max(rest, lookAgain))
+	at.rested, at.next = at.Looked.Add(rest), at.Looked.Add(max(rest, statusRefreshInterval))
 	for _, e := range list {
 		if e.Verified && e.Cluster == shortCluster(s.ClusterID) {
 			at.Newest = e

@@ -42,8 +42,8 @@ func TestMain(m *testing.M) {
 	os.Exit(code)
 }
 
-// storage returns how the server is reached, which all tests share.
-func storage(t *testing.T) S3 {
+// testS3Options returns how the server is reached, which all tests share.
+func testS3Options(t *testing.T) S3 {
 	t.Helper()
 	program, err := exec.LookPath("weed")
 	if err != nil && os.Getenv("RONDO_TEST_STRICT") != "1" {
@@ -59,10 +59,10 @@ func storage(t *testing.T) S3 {
 	return server.s3
 }
 
-// bucketFor returns a place of the test's own on the server.
-func bucketFor(t *testing.T) *Place {
+// newTestBucket returns a place of the test's own on the server.
+func newTestBucket(t *testing.T) *Place {
 	t.Helper()
-	p, err := Open(bucketScheme+serverBucket+"/"+strings.ReplaceAll(t.Name(), "/", "-")+"/", Options{S3: storage(t)})
+	p, err := Open(bucketScheme+serverBucket+"/"+strings.ReplaceAll(t.Name(), "/", "-")+"/", Options{S3: testS3Options(t)})
 	if err != nil {
 		t.Fatal(err)
 	}

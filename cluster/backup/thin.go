@@ -14,19 +14,19 @@ import (
 // writer may be slow.
 const abandonedAfter = 2 * day
 
-// Thin deletes the backups that rule does not keep, and the remains of interrupted backups.
-func (p *Place) Thin(ctx context.Context, s *store.State, rule Rule) ([]Entry, error) {
+// Prune deletes the backups that rule does not keep, and the remains of interrupted backups.
+func (p *Place) Prune(ctx context.Context, s *store.State, rule Rule) ([]Entry, error) {
 	files, err := p.files.list(ctx)
 	if err != nil {
 		return nil, fmt.Errorf("list %s: %w", p, err)
 	}
-	dropped := rule.Drop(entriesOf(files), s.ClusterID)
+	dropped := rule.SelectExpired(parseEntries(files), s.ClusterID)
 	var names []string
 	for _, e := range dropped {
-		names = append(names, e.Name, e.Name+sumEnd) // backup first: without its checksum file it would be listed as unverified
+		names = append(names, e.Name, e.Name+checksumSuffix) // backup first: without its checksum file it would be listed as unverified
 	}
 	for _, f := range files {
-		if time.Since(f.changed) > abandonedAfter && abandoned(f.name, files) {
+		if time.Since(f.changed) > abandonedAfter && isAbandoned(f.name, files) {
 			names = append(names, f.name)
 		}
 	}
@@ -35,7 +35,7 @@ func (p *Place) Thin(ctx context.Context, s *store.State, rule Rule) ([]Entry, e
 			return dropped, fmt.Errorf("remove %s from %s: %w", name, p, err)
 		}
 	}
-	if b, ok := p.files.(*bucket); ok {
+	if b, ok := p.files.(*bucketStore); ok {
 		if err := b.abortUploads(ctx, time.Now().Add(-abandonedAfter)); err != nil {
 			return dropped, fmt.Errorf("abort incomplete uploads in %s: %w", p, err)
 		}
@@ -43,11 +43,11 @@ func (p *Place) Thin(ctx context.Context, s *store.State, rule Rule) ([]Entry, e
 	return dropped, nil
 }
 
-// abandoned reports whether Rondo wrote the file and it belongs to no backup.
-func abandoned(name string, files []file) bool {
+// isAbandoned reports whether Rondo wrote the file and it belongs to no backup.
+func isAbandoned(name string, files []objectInfo) bool {
 	if !strings.HasPrefix(name, "rondo-") {
 		return false
 	}
-	of, isSum := strings.CutSuffix(name, sumEnd)
-	return strings.HasSuffix(name, partialEnd) || isSum && !slices.ContainsFunc(files, func(f file) bool { return f.name == of })
+	of, isSum := strings.CutSuffix(name, checksumSuffix)
+	return strings.HasSuffix(name, partialSuffix) || isSum && !slices.ContainsFunc(files, func(f objectInfo) bool { return f.name == of })
 }

@@ -30,7 +30,7 @@ const (
 // Invariant: the object is visible only after complete, and then whole.
 type upload struct {
 	ctx    context.Context
-	bucket *bucket
+	bucket *bucketStore
 	key    string
 
 	pending []byte
@@ -39,9 +39,9 @@ type upload struct {
 }
 
 // create implements store.
-func (b *bucket) create(ctx context.Context, name string, write func(io.Writer) error) error {
+func (b *bucketStore) create(ctx context.Context, name string, write func(io.Writer) error) error {
 	u := &upload{ctx: ctx, bucket: b, key: b.prefix + name}
-	err := write(&cancelled{ctx, u})
+	err := write(&contextWriter{ctx, u})
 	if err == nil {
 		err = u.complete()
 	}
@@ -56,7 +56,7 @@ func (b *bucket) create(ctx context.Context, name string, write func(io.Writer) 
 	if cause := context.Cause(ctx); cause != nil {
 		return cause
 	}
-	return b.explain(err)
+	return b.explainError(err)
 }
 
 // Write implements io.Writer.
@@ -114,7 +114,7 @@ func (u *upload) complete() error {
 // abortUploads aborts Rondo's multipart uploads that were started before a time. A killed node
 // leaves them behind; no listing of objects shows them, but their parts are billed. If the
 // storage or the credentials do not allow it, they are left to a lifecycle rule.
-func (b *bucket) abortUploads(ctx context.Context, before time.Time) error {
+func (b *bucketStore) abortUploads(ctx context.Context, before time.Time) error {
 	var err error
 	for u := range b.client.ListIncompleteUploads(ctx, b.name, b.prefix, true) { // must be drained
 		name := strings.TrimPrefix(u.Key, b.prefix)
@@ -123,7 +123,7 @@ func (b *bucket) abortUploads(ctx context.Context, before time.Time) error {
 			u.Err = b.client.AbortMultipartUpload(ctx, b.name, u.Key, u.UploadID)
 		}
 		if code := minio.ToErrorResponse(u.Err).Code; code != "AccessDenied" && code != "NotImplemented" && code != "NoSuchUpload" {
-			err = errors.Join(err, b.explain(u.Err))
+			err = errors.Join(err, b.explainError(u.Err))
 		}
 	}
 	return err

@@ -18,11 +18,11 @@ import (
 	"github.com/minio/minio-go/v7"
 )
 
-// behind returns the test's place on the server, reached through a proxy. The proxy forwards
+// bucketBehindProxy returns the test's place on the server, reached through a proxy. The proxy forwards
 // every request for which intercept returns false.
-func behind(t *testing.T, intercept func(http.ResponseWriter, *http.Request) bool) *Place {
+func bucketBehindProxy(t *testing.T, intercept func(http.ResponseWriter, *http.Request) bool) *Place {
 	t.Helper()
-	o := storage(t)
+	o := testS3Options(t)
 	target, err := url.Parse(o.Endpoint)
 	if err != nil {
 		t.Fatal(err)
@@ -35,21 +35,21 @@ func behind(t *testing.T, intercept func(http.ResponseWriter, *http.Request) boo
 	}))
 	t.Cleanup(proxy.Close)
 	o.Endpoint = proxy.URL
-	p, err := Open(bucketFor(t).String(), Options{S3: o})
+	p, err := Open(newTestBucket(t).String(), Options{S3: o})
 	if err != nil {
 		t.Fatal(err)
 	}
 	return p
 }
 
-// twoParts returns data that needs a multipart upload.
-func twoParts() []byte {
+// multipartData returns data that needs a multipart upload.
+func multipartData() []byte {
 	data := make([]byte, partBytes+1000)
 	_, _ = rand.NewChaCha8([32]byte{1}).Read(data)
 	return data
 }
 
-func writing(data []byte) func(io.Writer) error {
+func writerOf(data []byte) func(io.Writer) error {
 	return func(w io.Writer) error {
 		_, err := w.Write(data)
 		return err
@@ -58,7 +58,7 @@ func writing(data []byte) func(io.Writer) error {
 
 func incompleteUploads(t *testing.T, p *Place) (keys []string) {
 	t.Helper()
-	b := p.files.(*bucket)
+	b := p.files.(*bucketStore)
 	for u := range b.client.ListIncompleteUploads(t.Context(), b.name, b.prefix, true) {
 		if u.Err != nil {
 			t.Fatal(u.Err)
@@ -72,7 +72,7 @@ func incompleteUploads(t *testing.T, p *Place) (keys []string) {
 // copy. The object that is read back is the one that is kept, and its checksum file comes last.
 func TestStrictStorage(t *testing.T) {
 	requests := make(chan string, 100)
-	p := behind(t, func(w http.ResponseWriter, r *http.Request) bool {
+	p := bucketBehindProxy(t, func(w http.ResponseWriter, r *http.Request) bool {
 		requests <- r.Method + " " + r.URL.Path[strings.LastIndex(r.URL.Path, "/")+1:]
 		rejected := r.Method == http.MethodPut && (r.Header.Get("Content-Md5") == "" || r.Header.Get("X-Amz-Copy-Source") != "")
 		if rejected {
@@ -80,8 +80,8 @@ func TestStrictStorage(t *testing.T) {
 		}
 		return rejected
 	})
-	h := newHistory(t, time.Now())
-	e, err := p.Write(t.Context(), Draft{State: h.State, At: h.at()})
+	h := newStateFixture(t, time.Now())
+	e, err := p.Write(t.Context(), PendingBackup{State: h.State, At: h.now()})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -89,14 +89,14 @@ func TestStrictStorage(t *testing.T) {
 	for len(requests) > 0 {
 		got = append(got, <-requests)
 	}
-	if want := []string{"GET " + e.Name + sumEnd, "PUT " + e.Name, "GET " + e.Name, "PUT " + e.Name + sumEnd}; !slices.Equal(got, want) {
+	if want := []string{"GET " + e.Name + checksumSuffix, "PUT " + e.Name, "GET " + e.Name, "PUT " + e.Name + checksumSuffix}; !slices.Equal(got, want) {
 		t.Errorf("requests %q, want %q", got, want)
 	}
-	if _, err := p.NoteRemoved(t.Context(), h.State, "n1"); err != nil {
+	if _, err := p.UpdateRemovals(t.Context(), h.State, "n1"); err != nil {
 		t.Error(err)
 	}
-	data := twoParts()
-	if err := p.files.create(t.Context(), "large", writing(data)); err != nil {
+	data := multipartData()
+	if err := p.files.create(t.Context(), "large", writerOf(data)); err != nil {
 		t.Fatal(err)
 	}
 	if stored, err := p.readAll(t.Context(), "large"); err != nil || !bytes.Equal(stored, data) {
@@ -107,7 +107,7 @@ func TestStrictStorage(t *testing.T) {
 // TestListingCutShort: the client ends a listing without an error when its context has ended.
 // Taken for complete, the listing would hide backups and lists of erased contacts.
 func TestListingCutShort(t *testing.T) {
-	p := bucketFor(t)
+	p := newTestBucket(t)
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
 	if list, err := p.List(ctx); !errors.Is(err, context.Canceled) {
@@ -118,19 +118,19 @@ func TestListingCutShort(t *testing.T) {
 // TestIncompleteUploads: an interrupted upload is aborted and shows no object, whatever the
 // error. Uploads of a killed node are aborted once they are old, and those of others never.
 func TestIncompleteUploads(t *testing.T) {
-	p := bucketFor(t)
+	p := newTestBucket(t)
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
 	for _, interrupt := range []func() error{func() error { return io.ErrUnexpectedEOF }, func() error { cancel(); return nil }} {
-		err := p.files.create(ctx, "rondo-interrupted", func(w io.Writer) error { return errors.Join(writing(twoParts())(w), interrupt()) })
-		if objects, uploads := names(t, p), incompleteUploads(t, p); err == nil || len(objects)+len(uploads) != 0 {
+		err := p.files.create(ctx, "rondo-interrupted", func(w io.Writer) error { return errors.Join(writerOf(multipartData())(w), interrupt()) })
+		if objects, uploads := listFileNames(t, p), incompleteUploads(t, p); err == nil || len(objects)+len(uploads) != 0 {
 			t.Errorf("got %v, and it left the objects %v and the uploads %v", err, objects, uploads)
 		}
 	}
 
 	// The proxy lists the uploads, since only it can say that they are days old.
 	aborted := make(chan string, 10)
-	p = behind(t, func(w http.ResponseWriter, r *http.Request) bool {
+	p = bucketBehindProxy(t, func(w http.ResponseWriter, r *http.Request) bool {
 		switch query := r.URL.Query(); {
 		case query.Has("uploads"):
 			list := "<ListMultipartUploadsResult>"
@@ -146,7 +146,7 @@ func TestIncompleteUploads(t *testing.T) {
 		}
 		return true
 	})
-	if _, err := p.Thin(t.Context(), draftOf(t, 1).State, Rule{Last: 1}); err != nil || len(aborted) != 1 || <-aborted != "rondo-old" {
+	if _, err := p.Prune(t.Context(), newPendingBackup(t, 1).State, Rule{Last: 1}); err != nil || len(aborted) != 1 || <-aborted != "rondo-old" {
 		t.Errorf("got %v; want rondo-old aborted, and nothing else", err)
 	}
 }
@@ -154,22 +154,22 @@ func TestIncompleteUploads(t *testing.T) {
 // TestVersionedBucket: a backup is stored once, and one that fails its verification leaves
 // neither a version nor a delete marker.
 func TestVersionedBucket(t *testing.T) {
-	p, err := Open(bucketScheme+"versioned", Options{S3: storage(t)})
+	p, err := Open(bucketScheme+"versioned", Options{S3: testS3Options(t)})
 	if err != nil {
 		t.Fatal(err)
 	}
-	b := p.files.(*bucket)
+	b := p.files.(*bucketStore)
 	if err := b.client.MakeBucket(t.Context(), b.name, minio.MakeBucketOptions{}); err != nil && minio.ToErrorResponse(err).StatusCode != http.StatusConflict {
 		t.Fatal(err)
 	}
 	if err := b.client.EnableVersioning(t.Context(), b.name); err != nil {
 		t.Fatal(err)
 	}
-	e, err := p.Write(t.Context(), draftOf(t, 5))
+	e, err := p.Write(t.Context(), newPendingBackup(t, 5))
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := (&Place{"liar", liar{b}}).Write(t.Context(), draftOf(t, 6)); err == nil {
+	if _, err := (&Place{"liar", corruptingStore{b}}).Write(t.Context(), newPendingBackup(t, 6)); err == nil {
 		t.Error("a damaged object passed")
 	}
 	var versions []string
@@ -179,7 +179,7 @@ func TestVersionedBucket(t *testing.T) {
 		}
 		versions = append(versions, o.Key)
 	}
-	if want := []string{e.Name, e.Name + sumEnd}; !slices.Equal(versions, want) {
+	if want := []string{e.Name, e.Name + checksumSuffix}; !slices.Equal(versions, want) {
 		t.Errorf("versions %q, want %q", versions, want)
 	}
 }
@@ -187,15 +187,15 @@ func TestVersionedBucket(t *testing.T) {
 // TestSameBackupTwice: two nodes that back up one state in the same second use one name, and
 // encrypted copies differ. Neither node may replace or delete the other's good copy.
 func TestSameBackupTwice(t *testing.T) {
-	key, to := identity(t)
-	first, second := bucketFor(t), bucketFor(t)
-	d := draftOf(t, 5, to)
+	key, to := newIdentityFile(t)
+	first, second := newTestBucket(t), newTestBucket(t)
+	d := newPendingBackup(t, 5, to)
 	uploaded := false
-	overtaken := &Place{"overtaken", afterCreate{first.files, func() {
+	overtaken := &Place{"overtaken", createHookStore{first.files, func() {
 		uploaded = second.files.create(t.Context(), d.Name(), func(w io.Writer) error { return writeArchive(w, d) }) == nil
 	}}}
-	if _, err := overtaken.Write(t.Context(), d); err == nil || !uploaded || len(names(t, first)) != 1 {
-		t.Fatalf("got %v and %v; want an error, and the other node's upload", err, names(t, first))
+	if _, err := overtaken.Write(t.Context(), d); err == nil || !uploaded || len(listFileNames(t, first)) != 1 {
+		t.Fatalf("got %v and %v; want an error, and the other node's upload", err, listFileNames(t, first))
 	}
 	if list, err := first.List(t.Context()); err != nil || list[0].Verified {
 		t.Errorf("without its checksum it is listed as %+v, %v", list, err)
@@ -203,7 +203,7 @@ func TestSameBackupTwice(t *testing.T) {
 	if _, err := second.Write(t.Context(), d); err != nil {
 		t.Fatal(err)
 	}
-	if e, err := (&Place{"liar", liar{first.files}}).Write(t.Context(), d); err != nil || !e.Verified || e.Bytes == 0 {
+	if e, err := (&Place{"liar", corruptingStore{first.files}}).Write(t.Context(), d); err != nil || !e.Verified || e.Bytes == 0 {
 		t.Errorf("the backup that is there gives %+v, %v", e, err)
 	}
 	if err := first.Verify(t.Context(), d.Name(), key, nil); err != nil {
@@ -211,12 +211,12 @@ func TestSameBackupTwice(t *testing.T) {
 	}
 }
 
-type afterCreate struct {
+type createHookStore struct {
 	objectStore
 	then func()
 }
 
-func (a afterCreate) create(ctx context.Context, name string, write func(io.Writer) error) error {
+func (a createHookStore) create(ctx context.Context, name string, write func(io.Writer) error) error {
 	defer a.then()
 	return a.objectStore.create(ctx, name, write)
 }

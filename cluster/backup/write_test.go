@@ -16,8 +16,8 @@ import (
 	"github.com/rondohq/rondo/cluster/archive"
 )
 
-// places are where each test of writing goes: a folder, and a bucket if there is a server.
-func places(t *testing.T, run func(*testing.T, *Place)) {
+// forEachDestination are where each test of writing goes: a folder, and a bucket if there is a server.
+func forEachDestination(t *testing.T, run func(*testing.T, *Place)) {
 	t.Run("folder", func(t *testing.T) {
 		p, err := Open(t.TempDir(), Options{})
 		if err != nil {
@@ -25,19 +25,19 @@ func places(t *testing.T, run func(*testing.T, *Place)) {
 		}
 		run(t, p)
 	})
-	t.Run("bucket", func(t *testing.T) { run(t, bucketFor(t)) })
+	t.Run("bucket", func(t *testing.T) { run(t, newTestBucket(t)) })
 }
 
-func draftOf(t *testing.T, index uint64, to ...age.Recipient) Draft {
+func newPendingBackup(t *testing.T, index uint64, to ...age.Recipient) PendingBackup {
 	t.Helper()
 	s, err := archive.Read(bytes.NewReader(snapshotOf(t, index)))
 	if err != nil {
 		t.Fatal(err)
 	}
-	return Draft{State: s, At: time.Date(2026, 12, 23, 3, 0, int(index), 0, time.UTC), Recipients: to}
+	return PendingBackup{State: s, At: time.Date(2026, 12, 23, 3, 0, int(index), 0, time.UTC), Recipients: to}
 }
 
-func names(t *testing.T, p *Place) (names []string) {
+func listFileNames(t *testing.T, p *Place) (names []string) {
 	t.Helper()
 	files, err := p.files.list(t.Context())
 	if err != nil {
@@ -49,8 +49,8 @@ func names(t *testing.T, p *Place) (names []string) {
 	return names
 }
 
-// replace puts something else under a name, as a bad disk would.
-func replace(t *testing.T, p *Place, name string, change func([]byte) []byte) {
+// corruptFile puts something else under a name, as a bad disk would.
+func corruptFile(t *testing.T, p *Place, name string, change func([]byte) []byte) {
 	t.Helper()
 	body, err := p.readAll(t.Context(), name)
 	if err != nil {
@@ -68,12 +68,12 @@ func replace(t *testing.T, p *Place, name string, change func([]byte) []byte) {
 // TestWriteAndVerify: a backup is whole, verified and readable, encrypted or not; and
 // damage is found.
 func TestWriteAndVerify(t *testing.T) {
-	key, to := identity(t)
-	places(t, func(t *testing.T, p *Place) {
-		var steps []Step
-		plain := draftOf(t, 5)
-		plain.Moved = func(s Step, _ int64) { steps = append(steps, s) }
-		for _, d := range []Draft{plain, draftOf(t, 6, to)} {
+	key, to := newIdentityFile(t)
+	forEachDestination(t, func(t *testing.T, p *Place) {
+		var steps []Phase
+		plain := newPendingBackup(t, 5)
+		plain.OnProgress = func(s Phase, _ int64) { steps = append(steps, s) }
+		for _, d := range []PendingBackup{plain, newPendingBackup(t, 6, to)} {
 			e, err := p.Write(t.Context(), d)
 			if err != nil {
 				t.Fatal(err)
@@ -84,7 +84,7 @@ func TestWriteAndVerify(t *testing.T) {
 			if err := p.Verify(t.Context(), e.Name, key, nil); err != nil {
 				t.Error(err)
 			}
-			replace(t, p, e.Name, func(b []byte) []byte { b[len(b)/2] ^= 1; return b })
+			corruptFile(t, p, e.Name, func(b []byte) []byte { b[len(b)/2] ^= 1; return b })
 			if err := p.Verify(t.Context(), e.Name, "", nil); err == nil || !strings.Contains(err.Error(), "damaged") {
 				t.Errorf("a flipped bit in %s: %v", e.Name, err)
 			}
@@ -93,8 +93,8 @@ func TestWriteAndVerify(t *testing.T) {
 			t.Errorf("it told of %v", steps)
 		}
 		list, err := p.List(t.Context())
-		if err != nil || len(list) != 2 || !list[0].Verified || !list[1].Verified || len(names(t, p)) != 4 {
-			t.Errorf("%+v, %v, %v", list, names(t, p), err)
+		if err != nil || len(list) != 2 || !list[0].Verified || !list[1].Verified || len(listFileNames(t, p)) != 4 {
+			t.Errorf("%+v, %v, %v", list, listFileNames(t, p), err)
 		}
 	})
 }
@@ -102,11 +102,11 @@ func TestWriteAndVerify(t *testing.T) {
 // TestInterruptedWrite leaves nothing.
 func TestInterruptedWrite(t *testing.T) {
 	stopped := errors.New("the node stops")
-	places(t, func(t *testing.T, p *Place) {
-		for _, when := range []Step{Writing, ReadingBack} {
+	forEachDestination(t, func(t *testing.T, p *Place) {
+		for _, when := range []Phase{Writing, ReadingBack} {
 			ctx, cancel := context.WithCancelCause(t.Context())
-			d := draftOf(t, 5)
-			d.Moved = func(s Step, _ int64) {
+			d := newPendingBackup(t, 5)
+			d.OnProgress = func(s Phase, _ int64) {
 				if s == when {
 					cancel(stopped)
 				}
@@ -114,17 +114,17 @@ func TestInterruptedWrite(t *testing.T) {
 			if _, err := p.Write(ctx, d); !errors.Is(err, stopped) {
 				t.Errorf("%s: %v", when, err)
 			}
-			if left := names(t, p); len(left) != 0 {
+			if left := listFileNames(t, p); len(left) != 0 {
 				t.Errorf("%s: it left %v", when, left)
 			}
 		}
 	})
 }
 
-// A liar is a place that does not keep what it is given.
-type liar struct{ objectStore }
+// A corruptingStore is a place that does not keep what it is given.
+type corruptingStore struct{ objectStore }
 
-func (l liar) create(ctx context.Context, name string, write func(io.Writer) error) error {
+func (l corruptingStore) create(ctx context.Context, name string, write func(io.Writer) error) error {
 	return l.objectStore.create(ctx, name, func(w io.Writer) error {
 		var b bytes.Buffer
 		if err := write(&b); err != nil {
@@ -136,53 +136,53 @@ func (l liar) create(ctx context.Context, name string, write func(io.Writer) err
 	})
 }
 
-// TestReadBack: a place that keeps something else is found out before the backup counts.
-func TestReadBack(t *testing.T) {
-	_, to := identity(t)
-	places(t, func(t *testing.T, honest *Place) {
-		p := &Place{"liar", liar{honest.files}}
+// TestReadBackDetectsCorruption: a place that keeps something else is found out before the backup counts.
+func TestReadBackDetectsCorruption(t *testing.T) {
+	_, to := newIdentityFile(t)
+	forEachDestination(t, func(t *testing.T, honest *Place) {
+		p := &Place{"liar", corruptingStore{honest.files}}
 		if r, ok := honest.files.(renamer); ok {
 			p.files = struct {
 				objectStore
 				renamer
 			}{p.files, r}
 		}
-		for _, d := range []Draft{draftOf(t, 5), draftOf(t, 6, to)} {
-			if _, err := p.Write(t.Context(), d); !errors.Is(err, ErrDamaged) && !errors.Is(err, archive.ErrDamaged) || len(names(t, p)) != 0 {
-				t.Errorf("%v, left %v", err, names(t, p))
+		for _, d := range []PendingBackup{newPendingBackup(t, 5), newPendingBackup(t, 6, to)} {
+			if _, err := p.Write(t.Context(), d); !errors.Is(err, ErrDamaged) && !errors.Is(err, archive.ErrDamaged) || len(listFileNames(t, p)) != 0 {
+				t.Errorf("%v, left %v", err, listFileNames(t, p))
 			}
 		}
 	})
 }
 
-// TestThin removes what the rule drops, and what was abandoned, and nothing that is not
+// TestPrune removes what the rule drops, and what was abandoned, and nothing that is not
 // ours.
-func TestThin(t *testing.T) {
+func TestPrune(t *testing.T) {
 	dir := t.TempDir()
 	p, err := Open(dir, Options{})
 	if err != nil {
 		t.Fatal(err)
 	}
-	var last Draft
+	var last PendingBackup
 	for index := range uint64(4) {
-		last = draftOf(t, index+1)
+		last = newPendingBackup(t, index+1)
 		if _, err := p.Write(t.Context(), last); err != nil {
 			t.Fatal(err)
 		}
 	}
 	long := time.Now().Add(-abandonedAfter - time.Hour)
-	for _, name := range []string{"rondo-x.snapshot.abc" + partialEnd, "rondo-y.snapshot" + sumEnd, "notes" + partialEnd, "notes" + sumEnd} {
-		put(t, filepath.Join(dir, name), nil)
+	for _, name := range []string{"rondo-x.snapshot.abc" + partialSuffix, "rondo-y.snapshot" + checksumSuffix, "notes" + partialSuffix, "notes" + checksumSuffix} {
+		writeFile(t, filepath.Join(dir, name), nil)
 		if err := os.Chtimes(filepath.Join(dir, name), long, long); err != nil {
 			t.Fatal(err)
 		}
 	}
-	put(t, filepath.Join(dir, "rondo-z.snapshot.abc"+partialEnd), nil) // is being written
-	dropped, err := p.Thin(t.Context(), last.State, Rule{Last: 2})
+	writeFile(t, filepath.Join(dir, "rondo-z.snapshot.abc"+partialSuffix), nil) // is being written
+	dropped, err := p.Prune(t.Context(), last.State, Rule{Last: 2})
 	if err != nil || len(dropped) != 2 {
 		t.Errorf("dropped %v, %v", dropped, err)
 	}
-	if left := names(t, p); len(left) != 2*2+3 {
+	if left := listFileNames(t, p); len(left) != 2*2+3 {
 		t.Errorf("left %v", left)
 	}
 }

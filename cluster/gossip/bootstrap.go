@@ -17,15 +17,15 @@ const (
 	Wait Verdict = iota
 	// Bootstrap means that this node, and no other, writes the first configuration.
 	Bootstrap
-	// Refuse means that the servers are misconfigured and an operator must fix that.
-	Refuse
+	// Reject means that the servers are misconfigured and an operator must fix that.
+	Reject
 )
 
 func (v Verdict) String() string {
 	switch v {
 	case Bootstrap:
 		return "bootstrap"
-	case Refuse:
+	case Reject:
 		return "refuse"
 	default:
 		return "wait"
@@ -52,17 +52,17 @@ func SeenHash(metas []Meta) []byte {
 	return h.Sum(nil)[:seenHashBytes]
 }
 
-// Show returns the hash that a node must publish now, and its updated promise. promised starts
+// HashToPublish returns the hash that a node must publish now, and its updated promise. promised starts
 // as nil and lasts for the life of the process.
 //
 // Invariant: a node that sees a complete list (exactly expect servers, none with state) promises
 // that list and never publishes another complete one. Bootstrapping needs the promise of every
 // server in the list, so two overlapping lists cannot both be bootstrapped, however late gossip
 // is. A restart withdraws the promise.
-func Show(promised []byte, expect int, metas []Meta) (show, newPromise []byte) {
+func HashToPublish(promised []byte, expect int, metas []Meta) (show, newPromise []byte) {
 	servers, _ := splitJoining(metas)
 	hash := SeenHash(servers)
-	if len(servers) != expect || slices.ContainsFunc(metas, stateful) {
+	if len(servers) != expect || slices.ContainsFunc(metas, hasState) {
 		return hash, promised
 	}
 	if promised == nil {
@@ -84,13 +84,13 @@ func Decide(self string, expect int, metas []Meta) Decision {
 		return d
 	}
 	metas, joining := splitJoining(metas)
-	if reason := misconfigured(expect, metas); reason != "" {
-		return Decision{Verdict: Refuse, Reason: reason}
+	if reason := describeMisconfiguration(expect, metas); reason != "" {
+		return Decision{Verdict: Reject, Reason: reason}
 	}
 	if len(metas) < expect {
-		d := waiting("%d of the %d expected servers are visible (%s)", len(metas), expect, ids(metas))
+		d := waitDecision("%d of the %d expected servers are visible (%s)", len(metas), expect, joinIDs(metas))
 		if len(joining) > 0 {
-			d.Reason += fmt.Sprintf("; nodes without bootstrap_expect are not counted (%s)", ids(joining))
+			d.Reason += fmt.Sprintf("; nodes without bootstrap_expect are not counted (%s)", joinIDs(joining))
 		}
 		return d
 	}
@@ -98,29 +98,29 @@ func Decide(self string, expect int, metas []Meta) Decision {
 	for _, m := range metas {
 		switch {
 		case m.ClusterAddr == "":
-			return waiting("node %q has not published its cluster address yet", m.ID)
+			return waitDecision("node %q has not published its cluster address yet", m.ID)
 		case !bytes.Equal(m.SeenHash, hash):
-			d := waiting("node %q has not seen all servers yet (%s)", m.ID, ids(metas))
+			d := waitDecision("node %q has not seen all servers yet (%s)", m.ID, joinIDs(metas))
 			behind := slices.DeleteFunc(slices.Clone(metas), func(m Meta) bool { return bytes.Equal(m.SeenHash, hash) })
-			d.Remedy = fmt.Sprintf("restart %s: a node keeps the first complete server list that it sees, even if a server is gone", ids(behind))
+			d.Remedy = fmt.Sprintf("restart %s: a node keeps the first complete server list that it sees, even if a server is gone", joinIDs(behind))
 			return d
 		}
 	}
 	if metas[0].ID != self {
-		return waiting("waiting for node %q, the smallest id, to bootstrap", metas[0].ID)
+		return waitDecision("waiting for node %q, the smallest id, to bootstrap", metas[0].ID)
 	}
-	return Decision{Verdict: Bootstrap, Reason: fmt.Sprintf("all %d expected servers agree on the list (%s)", expect, ids(metas)), Voters: metas}
+	return Decision{Verdict: Bootstrap, Reason: fmt.Sprintf("all %d expected servers agree on the list (%s)", expect, joinIDs(metas)), Voters: metas}
 }
 
 // DecideAlone returns the verdict for a node whose initial_voters lists only itself, given the other
 // visible nodes. The node bootstraps unless one of them has a cluster or is about to create one.
 func DecideAlone(peers []Meta) Decision {
 	peers = sortedByID(peers)
-	if i := slices.IndexFunc(peers, stateful); i >= 0 {
-		return waiting("node %q has state: waiting to be contacted by its cluster", peers[i].ID)
+	if i := slices.IndexFunc(peers, hasState); i >= 0 {
+		return waitDecision("node %q has state: waiting to be contacted by its cluster", peers[i].ID)
 	}
 	if i := slices.IndexFunc(peers, func(m Meta) bool { return m.Founder || m.Expect == 1 }); i >= 0 {
-		return Decision{Verdict: Refuse, Reason: fmt.Sprintf("node %q would create a cluster too: "+
+		return Decision{Verdict: Reject, Reason: fmt.Sprintf("node %q would create a cluster too: "+
 			"list the same cluster.initial_voters on all nodes, or keep the bootstrap setting on only one", peers[i].ID)}
 	}
 	return Decision{Verdict: Bootstrap, Reason: "no other node creates a cluster"}
@@ -129,22 +129,22 @@ func DecideAlone(peers []Meta) Decision {
 // waitForOthers returns the reasons to wait that do not depend on the number of servers.
 func waitForOthers(self string, expect int, metas []Meta) (Decision, bool) {
 	if expect <= 0 {
-		return waiting("bootstrap_expect is not set: waiting to be contacted by a cluster"), true
+		return waitDecision("bootstrap_expect is not set: waiting to be contacted by a cluster"), true
 	}
-	if i := slices.IndexFunc(metas, stateful); i >= 0 {
+	if i := slices.IndexFunc(metas, hasState); i >= 0 {
 		if metas[i].ID == self {
-			return waiting("this node has state and never bootstraps"), true
+			return waitDecision("this node has state and never bootstraps"), true
 		}
-		return waiting("node %q has state: waiting to be contacted by its cluster", metas[i].ID), true
+		return waitDecision("node %q has state: waiting to be contacted by its cluster", metas[i].ID), true
 	}
 	if !slices.ContainsFunc(metas, func(m Meta) bool { return m.ID == self }) {
-		return waiting("this node does not see itself in gossip yet"), true
+		return waitDecision("this node does not see itself in gossip yet"), true
 	}
 	return Decision{}, false
 }
 
-// misconfigured describes a configuration error, or returns "". metas must be sorted.
-func misconfigured(expect int, metas []Meta) string {
+// describeMisconfiguration describes a configuration error, or returns "". metas must be sorted.
+func describeMisconfiguration(expect int, metas []Meta) string {
 	addresses := map[string]string{}
 	for i, m := range metas {
 		switch {
@@ -161,7 +161,7 @@ func misconfigured(expect int, metas []Meta) string {
 		addresses[m.ClusterAddr] = m.ID
 	}
 	if len(metas) > expect {
-		return fmt.Sprintf("%d servers are visible and %d expected (%s): stop the extra servers and restart the others, or set bootstrap_expect to %d everywhere", len(metas), expect, ids(metas), len(metas))
+		return fmt.Sprintf("%d servers are visible and %d expected (%s): stop the extra servers and restart the others, or set bootstrap_expect to %d everywhere", len(metas), expect, joinIDs(metas), len(metas))
 	}
 	return ""
 }
@@ -178,9 +178,9 @@ func splitJoining(metas []Meta) (servers, joining []Meta) {
 	return servers, joining
 }
 
-func stateful(m Meta) bool { return m.HasState || m.ClusterID != "" }
+func hasState(m Meta) bool { return m.HasState || m.ClusterID != "" }
 
-func waiting(format string, args ...any) Decision {
+func waitDecision(format string, args ...any) Decision {
 	return Decision{Verdict: Wait, Reason: fmt.Sprintf(format, args...)}
 }
 
@@ -188,7 +188,7 @@ func sortedByID(metas []Meta) []Meta {
 	return slices.SortedFunc(slices.Values(metas), func(a, b Meta) int { return strings.Compare(a.ID, b.ID) })
 }
 
-func ids(metas []Meta) string {
+func joinIDs(metas []Meta) string {
 	var names []string
 	for _, m := range metas {
 		names = append(names, m.ID)

@@ -9,8 +9,8 @@ import (
 	"pgregory.net/rapid"
 )
 
-// servers makes metas that agree on expect and show each other.
-func servers(expect int, names ...string) []Meta {
+// agreeingServers makes metas that agree on expect and show each other.
+func agreeingServers(expect int, names ...string) []Meta {
 	var metas []Meta
 	for _, name := range names {
 		metas = append(metas, Meta{ID: name, ClusterAddr: name + ":4601", Expect: expect})
@@ -22,7 +22,7 @@ func servers(expect int, names ...string) []Meta {
 	return metas
 }
 
-func change(metas []Meta, id string, f func(*Meta)) []Meta {
+func withChangedMeta(metas []Meta, id string, f func(*Meta)) []Meta {
 	metas = slices.Clone(metas)
 	for i := range metas {
 		if metas[i].ID == id {
@@ -41,9 +41,9 @@ func TestDecideAlone(t *testing.T) {
 		"no peers":                       {nil, Bootstrap, ""},
 		"joining nodes":                  {[]Meta{{ID: "n2", Joining: true}, {ID: "n3", Joining: true}}, Bootstrap, ""},
 		"a joining node of old releases": {[]Meta{{ID: "n2"}}, Bootstrap, ""},
-		"nodes that expect three":        {servers(3, "n2", "n3"), Bootstrap, ""},
-		"another founder":                {[]Meta{{ID: "n2", Joining: true}, {ID: "n3", Founder: true}}, Refuse, `node "n3" would create a cluster too`},
-		"a node that expects one":        {servers(1, "n2"), Refuse, `node "n2" would create a cluster too`},
+		"nodes that expect three":        {agreeingServers(3, "n2", "n3"), Bootstrap, ""},
+		"another founder":                {[]Meta{{ID: "n2", Joining: true}, {ID: "n3", Founder: true}}, Reject, `node "n3" would create a cluster too`},
+		"a node that expects one":        {agreeingServers(1, "n2"), Reject, `node "n2" would create a cluster too`},
 		"a founder with a cluster":       {[]Meta{{ID: "n2", Founder: true, HasState: true}}, Wait, `node "n2" has state`},
 	} {
 		if got := DecideAlone(c.peers); got.Verdict != c.want || !strings.Contains(got.Reason, c.reason) {
@@ -53,7 +53,7 @@ func TestDecideAlone(t *testing.T) {
 }
 
 func TestDecide(t *testing.T) {
-	three := servers(3, "n1", "n2", "n3")
+	three := agreeingServers(3, "n1", "n2", "n3")
 	joining := []Meta{{ID: "n0", ClusterAddr: "n0:4601", SeenHash: SeenHash(nil), Joining: true}}
 	for name, c := range map[string]struct {
 		self   string
@@ -65,31 +65,31 @@ func TestDecide(t *testing.T) {
 		"all agree, the smallest":      {"n1", 3, three, Bootstrap, "n1, n2, n3"},
 		"all agree, another":           {"n2", 3, three, Wait, `"n1"`},
 		"order does not matter":        {"n1", 3, []Meta{three[2], three[0], three[1]}, Bootstrap, ""},
-		"a single server":              {"n1", 1, servers(1, "n1"), Bootstrap, ""},
-		"too few":                      {"n1", 3, servers(3, "n1", "n2"), Wait, "2 of the 3"},
-		"too many":                     {"n1", 3, servers(3, "n1", "n2", "n3", "n4"), Refuse, "4 servers are visible and 3 expected"},
+		"a single server":              {"n1", 1, agreeingServers(1, "n1"), Bootstrap, ""},
+		"too few":                      {"n1", 3, agreeingServers(3, "n1", "n2"), Wait, "2 of the 3"},
+		"too many":                     {"n1", 3, agreeingServers(3, "n1", "n2", "n3", "n4"), Reject, "4 servers are visible and 3 expected"},
 		"not asked for":                {"n1", 0, three, Wait, "bootstrap_expect"},
 		"nobody visible":               {"n1", 3, nil, Wait, "itself"},
 		"self not visible":             {"n0", 3, three, Wait, "itself"},
-		"another list is shown":        {"n1", 3, change(three, "n3", func(m *Meta) { m.SeenHash = SeenHash(three[1:]) }), Wait, `"n3"`},
-		"own list not shown yet":       {"n1", 3, change(three, "n1", func(m *Meta) { m.SeenHash = nil }), Wait, `"n1"`},
-		"one has state":                {"n1", 3, change(three, "n3", func(m *Meta) { m.HasState = true }), Wait, `"n3" has state`},
-		"one has a cluster":            {"n1", 3, change(three, "n3", func(m *Meta) { m.ClusterID = "blue" }), Wait, `"n3" has state`},
-		"self has state":               {"n1", 3, change(three, "n1", func(m *Meta) { m.HasState = true }), Wait, "this node has state"},
-		"state and too many":           {"n1", 2, change(three, "n3", func(m *Meta) { m.HasState = true }), Wait, "has state"},
-		"other expectations":           {"n1", 3, change(three, "n2", func(m *Meta) { m.Expect = 5 }), Refuse, "expects 5 servers and this node 3"},
-		"one id twice":                 {"n1", 3, servers(3, "n1", "n2", "n2"), Refuse, `two servers have the id "n2"`},
-		"one address twice":            {"n1", 3, change(three, "n3", func(m *Meta) { m.ClusterAddr = "n2:4601" }), Refuse, "same cluster address"},
-		"one address twice, no hash":   {"n1", 3, change(three, "n3", func(m *Meta) { m.ClusterAddr, m.SeenHash = "n2:4601", nil }), Refuse, "same cluster address"},
-		"no address yet":               {"n1", 3, change(three, "n3", func(m *Meta) { m.ClusterAddr = "" }), Wait, "cluster address"},
+		"another list is shown":        {"n1", 3, withChangedMeta(three, "n3", func(m *Meta) { m.SeenHash = SeenHash(three[1:]) }), Wait, `"n3"`},
+		"own list not shown yet":       {"n1", 3, withChangedMeta(three, "n1", func(m *Meta) { m.SeenHash = nil }), Wait, `"n1"`},
+		"one has state":                {"n1", 3, withChangedMeta(three, "n3", func(m *Meta) { m.HasState = true }), Wait, `"n3" has state`},
+		"one has a cluster":            {"n1", 3, withChangedMeta(three, "n3", func(m *Meta) { m.ClusterID = "blue" }), Wait, `"n3" has state`},
+		"self has state":               {"n1", 3, withChangedMeta(three, "n1", func(m *Meta) { m.HasState = true }), Wait, "this node has state"},
+		"state and too many":           {"n1", 2, withChangedMeta(three, "n3", func(m *Meta) { m.HasState = true }), Wait, "has state"},
+		"other expectations":           {"n1", 3, withChangedMeta(three, "n2", func(m *Meta) { m.Expect = 5 }), Reject, "expects 5 servers and this node 3"},
+		"one id twice":                 {"n1", 3, agreeingServers(3, "n1", "n2", "n2"), Reject, `two servers have the id "n2"`},
+		"one address twice":            {"n1", 3, withChangedMeta(three, "n3", func(m *Meta) { m.ClusterAddr = "n2:4601" }), Reject, "same cluster address"},
+		"one address twice, no hash":   {"n1", 3, withChangedMeta(three, "n3", func(m *Meta) { m.ClusterAddr, m.SeenHash = "n2:4601", nil }), Reject, "same cluster address"},
+		"no address yet":               {"n1", 3, withChangedMeta(three, "n3", func(m *Meta) { m.ClusterAddr = "" }), Wait, "cluster address"},
 		"one that cannot be read":      {"n1", 3, append(slices.Clone(three[:2]), Meta{ID: "n3"}), Wait, `"n3"`},
-		"one too many, not read":       {"n1", 3, append(slices.Clone(three), Meta{ID: "n4"}), Refuse, "4 servers"},
-		"two that told no address":     {"n1", 3, change(change(three, "n2", func(m *Meta) { m.ClusterAddr = "" }), "n3", func(m *Meta) { m.ClusterAddr = "" }), Wait, "n2"},
+		"one too many, not read":       {"n1", 3, append(slices.Clone(three), Meta{ID: "n4"}), Reject, "4 servers"},
+		"two that told no address":     {"n1", 3, withChangedMeta(withChangedMeta(three, "n2", func(m *Meta) { m.ClusterAddr = "" }), "n3", func(m *Meta) { m.ClusterAddr = "" }), Wait, "n2"},
 		"a joining node":               {"n1", 3, slices.Concat(three, joining), Bootstrap, "(n1, n2, n3)"},
 		"too few, and a joining node":  {"n1", 3, slices.Concat(three[:2], joining), Wait, "without bootstrap_expect are not counted (n0)"},
-		"a joining node with state":    {"n1", 3, change(slices.Concat(three, joining), "n0", func(m *Meta) { m.HasState = true }), Wait, `"n0" has state`},
-		"one with initial voters":      {"n1", 3, change(three, "n2", func(m *Meta) { m.Expect = 0 }), Refuse, `"n2" has initial_voters`},
-		"names of which one is prefix": {"n1", 3, servers(3, "n1", "n10", "n2"), Bootstrap, ""},
+		"a joining node with state":    {"n1", 3, withChangedMeta(slices.Concat(three, joining), "n0", func(m *Meta) { m.HasState = true }), Wait, `"n0" has state`},
+		"one with initial voters":      {"n1", 3, withChangedMeta(three, "n2", func(m *Meta) { m.Expect = 0 }), Reject, `"n2" has initial_voters`},
+		"names of which one is prefix": {"n1", 3, agreeingServers(3, "n1", "n10", "n2"), Bootstrap, ""},
 	} {
 		t.Run(name, func(t *testing.T) {
 			got := Decide(c.self, c.expect, c.metas)
@@ -107,8 +107,8 @@ func TestDecide(t *testing.T) {
 }
 
 func TestRemedyNamesEveryNodeToRestart(t *testing.T) {
-	metas := servers(3, "n2", "n3", "n4")
-	metas[0].SeenHash = SeenHash(servers(3, "n1", "n2", "n3"))
+	metas := agreeingServers(3, "n2", "n3", "n4")
+	metas[0].SeenHash = SeenHash(agreeingServers(3, "n1", "n2", "n3"))
 	metas[1].SeenHash = metas[0].SeenHash
 	if d := Decide("n4", 3, metas); !strings.HasPrefix(d.Remedy, "restart n2, n3:") {
 		t.Errorf("%s; %s", d.Reason, d.Remedy)
@@ -116,21 +116,21 @@ func TestRemedyNamesEveryNodeToRestart(t *testing.T) {
 }
 
 func TestSeenHashTellsListsApart(t *testing.T) {
-	if string(SeenHash(servers(2, "a", "bc"))) == string(SeenHash(servers(2, "ab", "c"))) {
+	if string(SeenHash(agreeingServers(2, "a", "bc"))) == string(SeenHash(agreeingServers(2, "ab", "c"))) {
 		t.Error("names run into each other")
 	}
 }
 
-// cloud is servers that hear of each other late, partly, and never all.
-type cloud struct {
-	names    []string
-	told     map[string]Meta            // what each tells now
-	heard    map[string]map[string]Meta // what each has heard, perhaps long ago
-	promised map[string][]byte
+// gossipModel is servers that hear of each other late, partly, and never all.
+type gossipModel struct {
+	names     []string
+	published map[string]Meta            // what each tells now
+	received  map[string]map[string]Meta // what each has heard, perhaps long ago
+	promised  map[string][]byte
 }
 
-func newCloud(expect, count int) *cloud {
-	c := &cloud{told: map[string]Meta{}, heard: map[string]map[string]Meta{}, promised: map[string][]byte{}}
+func newGossipModel(expect, count int) *gossipModel {
+	c := &gossipModel{published: map[string]Meta{}, received: map[string]map[string]Meta{}, promised: map[string][]byte{}}
 	for i := range count {
 		name := fmt.Sprintf("n%d", i)
 		c.add(Meta{ID: name, ClusterAddr: name, Expect: expect})
@@ -138,24 +138,24 @@ func newCloud(expect, count int) *cloud {
 	return c
 }
 
-func (c *cloud) add(m Meta) {
+func (c *gossipModel) add(m Meta) {
 	c.names = append(c.names, m.ID)
-	c.told[m.ID] = m
-	c.heard[m.ID] = map[string]Meta{}
+	c.published[m.ID] = m
+	c.received[m.ID] = map[string]Meta{}
 }
 
-func (c *cloud) view(name string) []Meta {
-	view := []Meta{c.told[name]}
-	for _, m := range c.heard[name] {
+func (c *gossipModel) view(name string) []Meta {
+	view := []Meta{c.published[name]}
+	for _, m := range c.received[name] {
 		view = append(view, m)
 	}
 	return view
 }
 
-func (c *cloud) publish(name string) {
-	m := c.told[name]
-	m.SeenHash, c.promised[name] = Show(c.promised[name], m.Expect, c.view(name))
-	c.told[name] = m
+func (c *gossipModel) publish(name string) {
+	m := c.published[name]
+	m.SeenHash, c.promised[name] = HashToPublish(c.promised[name], m.Expect, c.view(name))
+	c.published[name] = m
 }
 
 // TestNeverTwoFirstConfigurations: whatever part of the news arrives, however
@@ -166,7 +166,7 @@ func TestNeverTwoFirstConfigurations(t *testing.T) {
 	bootstraps := 0
 	rapid.Check(t, func(t *rapid.T) {
 		expect := rapid.IntRange(1, 4).Draw(t, "expect")
-		c := newCloud(expect, rapid.IntRange(expect, 2*expect-1).Draw(t, "servers"))
+		c := newGossipModel(expect, rapid.IntRange(expect, 2*expect-1).Draw(t, "servers"))
 		if rapid.Bool().Draw(t, "with a joining node") {
 			c.add(Meta{ID: "joining", ClusterAddr: "joining", Joining: true})
 		}
@@ -175,18 +175,18 @@ func TestNeverTwoFirstConfigurations(t *testing.T) {
 			a, b := rapid.SampledFrom(c.names).Draw(t, "a"), rapid.SampledFrom(c.names).Draw(t, "b")
 			switch rapid.IntRange(0, 9).Draw(t, "what") {
 			case 0, 1, 2:
-				delete(c.heard[a], b)
+				delete(c.received[a], b)
 			case 3, 4, 5, 6:
 				if a != b {
-					c.heard[a][b] = c.told[b]
+					c.received[a][b] = c.published[b]
 				}
 			default:
 				c.publish(a)
 			}
 			// A node that has written does not tell of its state here: the
 			// worst case, in which nobody ever hears of it.
-			if d := Decide(a, c.told[a].Expect, c.view(a)); d.Verdict == Bootstrap {
-				written[a] = ids(d.Voters)
+			if d := Decide(a, c.published[a].Expect, c.view(a)); d.Verdict == Bootstrap {
+				written[a] = joinIDs(d.Voters)
 				bootstraps++
 			}
 		}
@@ -199,12 +199,12 @@ func TestNeverTwoFirstConfigurations(t *testing.T) {
 	}
 }
 
-// TestPromiseOutlivesTheView: n0 bootstraps with n1 and is never heard of
+// TestBootstrapPromiseSurvivesMemberLoss: n0 bootstraps with n1 and is never heard of
 // again; n1 then meets n2 and must not bootstrap with it.
-func TestPromiseOutlivesTheView(t *testing.T) {
-	c := newCloud(2, 3)
+func TestBootstrapPromiseSurvivesMemberLoss(t *testing.T) {
+	c := newGossipModel(2, 3)
 	hear := func(who, of string) {
-		c.heard[who][of] = c.told[of]
+		c.received[who][of] = c.published[of]
 		c.publish(who)
 	}
 	hear("n1", "n0")
@@ -212,7 +212,7 @@ func TestPromiseOutlivesTheView(t *testing.T) {
 	if d := Decide("n0", 2, c.view("n0")); d.Verdict != Bootstrap {
 		t.Fatalf("%s: %s", d.Verdict, d.Reason)
 	}
-	delete(c.heard["n1"], "n0")
+	delete(c.received["n1"], "n0")
 	hear("n2", "n1")
 	hear("n1", "n2")
 	if d := Decide("n1", 2, c.view("n1")); d.Verdict != Wait || !strings.Contains(d.Reason, `"n1"`) || !strings.Contains(d.Remedy, "restart") {

@@ -26,10 +26,10 @@ import (
 )
 
 const (
-	joinEvery     = time.Second
-	rejoinEvery   = 30 * time.Second
-	joinWarnAfter = 10 * time.Second
-	updateTimeout = time.Second
+	joinInterval   = time.Second
+	rejoinInterval = 30 * time.Second
+	joinWarnAfter  = 10 * time.Second
+	updateTimeout  = time.Second
 	// After this long the id of a dead node may come back at another address.
 	reclaimAfter = 10 * time.Second
 	maxJoin      = 256
@@ -64,8 +64,8 @@ type Options struct {
 type Gossip struct {
 	options Options
 	list    *memberlist.Memberlist
-	ring    *memberlist.Keyring
-	table   *table
+	keyring *memberlist.Keyring
+	table   *memberTable
 	tried   chan struct{} // closed after the first attempt to join every address
 	ctx     context.Context
 	cancel  context.CancelFunc
@@ -92,11 +92,11 @@ func Start(o Options) (*Gossip, error) {
 		return nil, fmt.Errorf("start gossip: set up codec: %w", err)
 	}
 	o.Join = slices.Clone(o.Join)
-	t := newTable(o.NodeID, o.Logger)
+	t := newMemberTable(o.NodeID, o.Logger)
 	if err := t.setOwn(o.Meta); err != nil {
 		return nil, fmt.Errorf("start gossip: %w", err)
 	}
-	c, err := config(o, t)
+	c, err := memberlistConfig(o, t)
 	if err != nil {
 		return nil, fmt.Errorf("start gossip: %w", err)
 	}
@@ -105,14 +105,14 @@ func Start(o Options) (*Gossip, error) {
 		return nil, fmt.Errorf("start gossip on %s: %w", o.Bind, err)
 	}
 	ctx, cancel := context.WithCancel(context.Background())
-	g := &Gossip{options: o, list: list, ring: c.Keyring, table: t, tried: make(chan struct{}), ctx: ctx, cancel: cancel}
-	g.running.Go(g.publish)
+	g := &Gossip{options: o, list: list, keyring: c.Keyring, table: t, tried: make(chan struct{}), ctx: ctx, cancel: cancel}
+	g.running.Go(g.publishLoop)
 	// Not awaited, because a join in progress cannot be interrupted.
-	go g.join()
+	go g.joinLoop()
 	return g, nil
 }
 
-func config(o Options, t *table) (*memberlist.Config, error) {
+func memberlistConfig(o Options, t *memberTable) (*memberlist.Config, error) {
 	if o.NodeID == "" {
 		return nil, errors.New("node id is empty")
 	}
@@ -135,18 +135,18 @@ func config(o Options, t *table) (*memberlist.Config, error) {
 		if err != nil {
 			return nil, fmt.Errorf("advertise address %q: %w", o.Advertise, err)
 		}
-		if everyAddress(advertise.IP) || advertise.Port == 0 {
+		if isWildcard(advertise.IP) || advertise.Port == 0 {
 			return nil, fmt.Errorf("others cannot reach this node at %q: set gossip.advertise to an address of this machine, with its port", o.Advertise)
 		}
 		c.AdvertiseAddr, c.AdvertisePort = advertise.IP.String(), advertise.Port
-	case everyAddress(bind.IP):
+	case isWildcard(bind.IP):
 		if c.AdvertiseAddr, err = sockaddr.GetPrivateIP(); err != nil || c.AdvertiseAddr == "" {
 			return nil, fmt.Errorf("%q is a wildcard address, and no address to advertise was found: set gossip.advertise (%w)",
 				o.Bind, cmp.Or(err, errors.New("no private IP address")))
 		}
 	}
 	c.Label = o.Label
-	if err := o.Keys.encrypt(c); err != nil {
+	if err := o.Keys.configureEncryption(c); err != nil {
 		return nil, err
 	}
 	c.DeadNodeReclaimTime = reclaimAfter
@@ -155,8 +155,8 @@ func config(o Options, t *table) (*memberlist.Config, error) {
 	return c, nil
 }
 
-// everyAddress reports whether ip is a wildcard address.
-func everyAddress(ip net.IP) bool { return ip == nil || ip.IsUnspecified() }
+// isWildcard reports whether ip is a wildcard address.
+func isWildcard(ip net.IP) bool { return ip == nil || ip.IsUnspecified() }
 
 // Addr returns the advertised host:port.
 func (g *Gossip) Addr() string { return g.table.ownAddress() }
@@ -174,21 +174,21 @@ func (g *Gossip) SetMeta(m Meta) error {
 	if err := g.table.setOwn(m); err != nil {
 		return err
 	}
-	g.table.tell()
+	g.table.notifyChanged()
 	return nil
 }
 
 // Leave announces this node's departure, waiting at most timeout, and closes.
 func (g *Gossip) Leave(timeout time.Duration) error {
-	return g.end(func() error { return g.list.Leave(timeout) })
+	return g.shutdown(func() error { return g.list.Leave(timeout) })
 }
 
 // Close stops immediately, without notifying other nodes.
-func (g *Gossip) Close() error { return g.end(func() error { return nil }) }
+func (g *Gossip) Close() error { return g.shutdown(func() error { return nil }) }
 
-// end shuts down once; later calls return the first result. It waits for OnChange to return, so
+// shutdown shuts down once; later calls return the first result. It waits for OnChange to return, so
 // OnChange must not call it.
-func (g *Gossip) end(goodbye func() error) error {
+func (g *Gossip) shutdown(goodbye func() error) error {
 	g.endOnce.Do(func() {
 		g.cancel()
 		g.running.Wait()
@@ -199,8 +199,8 @@ func (g *Gossip) end(goodbye func() error) error {
 	return g.endErr
 }
 
-// publish propagates local changes and calls OnChange for remote ones.
-func (g *Gossip) publish() {
+// publishLoop propagates local changes and calls OnChange for remote ones.
+func (g *Gossip) publishLoop() {
 	var published []byte
 	for {
 		select {
@@ -208,7 +208,7 @@ func (g *Gossip) publish() {
 		case <-g.ctx.Done():
 			return
 		}
-		if raw := g.table.show(); !bytes.Equal(raw, published) {
+		if raw := g.table.updateSeenHash(); !bytes.Equal(raw, published) {
 			published = raw
 			// A timeout only means that the update has not propagated yet.
 			if err := g.list.UpdateNode(updateTimeout); err != nil {
@@ -219,17 +219,17 @@ func (g *Gossip) publish() {
 	}
 }
 
-// Tried returns a channel that is closed once g has tried every address in Options.Join. Peers then
+// FirstJoinDone returns a channel that is closed once g has tried every address in Options.Join. Peers then
 // includes the nodes that responded.
-func Tried(g *Gossip) <-chan struct{} { return g.tried }
+func FirstJoinDone(g *Gossip) <-chan struct{} { return g.tried }
 
-func (g *Gossip) join() {
+func (g *Gossip) joinLoop() {
 	markTried := sync.OnceFunc(func() { close(g.tried) })
 	defer markTried()
 	if len(g.options.Join) == 0 {
 		return
 	}
-	go g.guess()
+	go g.joinGuessedAddresses()
 	begin, joined, warned := time.Now(), false, false
 	// A node whose join list names only itself, such as a shared seed node, is not missing any
 	// peer.
@@ -240,15 +240,15 @@ func (g *Gossip) join() {
 		others := len(g.Peers())
 		switch {
 		case others > 0 && !joined:
-			g.options.Logger.Info("found other nodes", "nodes", ids(g.Peers()))
+			g.options.Logger.Info("found other nodes", "nodes", joinIDs(g.Peers()))
 			joined, warned = true, false
 		case others == 0 && !warned && (joined || namesOthers && time.Since(begin) > joinWarnAfter):
 			g.options.Logger.Warn("no gossip peer is reachable; retrying", "join", strings.Join(g.options.Join, ", "), "error", err)
 			joined, warned = false, true
 		}
-		pause := joinEvery
+		pause := joinInterval
 		if others > 0 {
-			pause = rejoinEvery
+			pause = rejoinInterval
 		}
 		select {
 		case <-time.After(pause):
@@ -258,9 +258,9 @@ func (g *Gossip) join() {
 	}
 }
 
-// guess tries the fallback addresses while there are no peers. It runs concurrently with join,
+// joinGuessedAddresses tries the fallback addresses while there are no peers. It runs concurrently with join,
 // where each stale address takes ten seconds to time out.
-func (g *Gossip) guess() {
+func (g *Gossip) joinGuessedAddresses() {
 	for g.ctx.Err() == nil {
 		if len(g.Peers()) == 0 {
 			for _, address := range g.options.Guess() {
@@ -271,7 +271,7 @@ func (g *Gossip) guess() {
 			}
 		}
 		select {
-		case <-time.After(joinEvery):
+		case <-time.After(joinInterval):
 		case <-g.ctx.Done():
 		}
 	}

@@ -14,14 +14,14 @@ import (
 
 const testDeadline = 30 * time.Second
 
-type member struct {
+type testMember struct {
 	*Gossip
 	changed chan struct{}
 }
 
-func startMember(t *testing.T, id string, o Options) *member {
+func startMember(t *testing.T, id string, o Options) *testMember {
 	t.Helper()
-	m := &member{changed: make(chan struct{}, 1)}
+	m := &testMember{changed: make(chan struct{}, 1)}
 	o.NodeID = id
 	o.Bind = "127.0.0.1:0"
 	o.Meta.ClusterAddr = id + ":4601"
@@ -45,7 +45,7 @@ func startMember(t *testing.T, id string, o Options) *member {
 }
 
 // wait looks at each change until ok.
-func (m *member) wait(t *testing.T, what string, ok func() bool) {
+func (m *testMember) wait(t *testing.T, what string, ok func() bool) {
 	t.Helper()
 	deadline := time.After(testDeadline)
 	for !ok() {
@@ -57,9 +57,9 @@ func (m *member) wait(t *testing.T, what string, ok func() bool) {
 	}
 }
 
-// TestToldAddress: the others are told an address that they can use, or the node does
+// TestAdvertisedAddress: the others are told an address that they can use, or the node does
 // not start and says what to set.
-func TestToldAddress(t *testing.T) {
+func TestAdvertisedAddress(t *testing.T) {
 	for _, c := range []struct{ bind, advertise, want string }{
 		{"[::]:0", "", ""},
 		{"0.0.0.0:0", "", ""},
@@ -89,8 +89,8 @@ func TestToldAddress(t *testing.T) {
 	}
 }
 
-// TestStaleJoin: nobody is at the addresses that a node was told to join any more.
-func TestStaleJoin(t *testing.T) {
+// TestStaleJoinAddresses: nobody is at the addresses that a node was told to join any more.
+func TestStaleJoinAddresses(t *testing.T) {
 	there := startMember(t, "a", Options{})
 	stale, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -103,13 +103,13 @@ func TestStaleJoin(t *testing.T) {
 		}
 	}()
 	b := startMember(t, "b", Options{Join: []string{stale.Addr().String()}, Guess: func() []string { return []string{there.Addr()} }})
-	b.wait(t, "b finds a", func() bool { return names(b.Peers()) == "a" })
+	b.wait(t, "b finds a", func() bool { return joinNames(b.Peers()) == "a" })
 }
 
-// TestSlowGuesses: the machines at the old addresses are gone, and each takes seconds to
+// TestSlowGuessedAddresses: the machines at the old addresses are gone, and each takes seconds to
 // say nothing. Who was told a good address is found there nevertheless, as soon as
 // somebody is there.
-func TestSlowGuesses(t *testing.T) {
+func TestSlowGuessedAddresses(t *testing.T) {
 	var gone []string
 	for range 3 {
 		silent, err := net.Listen("tcp", "127.0.0.1:0") // nobody accepts
@@ -139,17 +139,17 @@ func TestSlowGuesses(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer a.Close()
-	b.wait(t, "b finds a", func() bool { return names(b.Peers()) == "a" })
-	if took := time.Since(began); took > 8*joinEvery {
+	b.wait(t, "b finds a", func() bool { return joinNames(b.Peers()) == "a" })
+	if took := time.Since(began); took > 8*joinInterval {
 		t.Errorf("b found a after %s", took)
 	}
 }
 
-func names(metas []Meta) string { return ids(metas) }
+func joinNames(metas []Meta) string { return joinIDs(metas) }
 
 func TestThreeServersAgreeWhoBootstraps(t *testing.T) {
 	n1 := startMember(t, "n1", Options{Meta: Meta{Expect: 3}})
-	var all []*member
+	var all []*testMember
 	all = append(all, n1)
 	for _, id := range []string{"n2", "n3"} {
 		// Its own address in the list, and one that nobody listens on, as in
@@ -158,7 +158,7 @@ func TestThreeServersAgreeWhoBootstraps(t *testing.T) {
 	}
 	n1.wait(t, "n1 may bootstrap", func() bool {
 		d := Decide("n1", 3, n1.Members())
-		return d.Verdict == Bootstrap && names(d.Voters) == "n1, n2, n3" && d.Voters[2].ClusterAddr == "n3:4601"
+		return d.Verdict == Bootstrap && joinNames(d.Voters) == "n1, n2, n3" && d.Voters[2].ClusterAddr == "n3:4601"
 	})
 	for _, m := range all[1:] {
 		m.wait(t, "the others leave it to n1", func() bool {
@@ -174,13 +174,13 @@ func TestThreeServersAgreeWhoBootstraps(t *testing.T) {
 			return strings.Contains(Decide(m.options.NodeID, 3, m.Members()).Reason, "has state")
 		})
 	}
-	if got := names(n1.Peers()); got != "n2, n3" {
+	if got := joinNames(n1.Peers()); got != "n2, n3" {
 		t.Errorf("peers of n1: %s", got)
 	}
 	if err := all[2].Leave(5 * time.Second); err != nil {
 		t.Fatal(err)
 	}
-	n1.wait(t, "n3 has left", func() bool { return names(n1.Peers()) == "n2" })
+	n1.wait(t, "n3 has left", func() bool { return joinNames(n1.Peers()) == "n2" })
 	if err := errors.Join(all[2].Leave(time.Second), all[2].Close()); err != nil {
 		t.Errorf("leaving twice: %v", err)
 	}
@@ -199,10 +199,10 @@ func TestJoinKeepsTrying(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer late.Close()
-	joiner.wait(t, "the late one is found", func() bool { return names(joiner.Peers()) == "n1" })
+	joiner.wait(t, "the late one is found", func() bool { return joinNames(joiner.Peers()) == "n1" })
 }
 
-func TestStrangersAreKeptOut(t *testing.T) {
+func TestForeignNodesCannotJoin(t *testing.T) {
 	key := []byte("0123456789abcdef")
 	for name, o := range map[string]Options{
 		"another label": {Label: "red", Keys: Keys{Secret: key}},
@@ -217,7 +217,7 @@ func TestStrangersAreKeptOut(t *testing.T) {
 			if _, err := stranger.list.Join([]string{n1.Addr()}); err == nil {
 				t.Error("a stranger joined")
 			}
-			if got := names(n1.Peers()) + names(stranger.Peers()); got != "" {
+			if got := joinNames(n1.Peers()) + joinNames(stranger.Peers()); got != "" {
 				t.Errorf("they see %s", got)
 			}
 			friend := startMember(t, "n3", Options{Label: "blue", Keys: Keys{Secret: key}})
@@ -228,7 +228,7 @@ func TestStrangersAreKeptOut(t *testing.T) {
 	}
 }
 
-func TestMetaTravelsWholeAndIsBounded(t *testing.T) {
+func TestMetaPropagatesAndIsBounded(t *testing.T) {
 	want := Meta{ID: "n1", ClusterAddr: "10.0.0.1:4601", HTTPAddr: "10.0.0.1:4600", Expect: 3, HasState: true, ClusterID: "blue", SeenHash: SeenHash(nil), Joining: true, Founder: true}
 	raw, err := want.encode()
 	if err != nil {
@@ -255,7 +255,7 @@ func TestMetaTravelsWholeAndIsBounded(t *testing.T) {
 	}
 }
 
-func TestBadOptionsAreRefused(t *testing.T) {
+func TestBadOptionsAreRejected(t *testing.T) {
 	for name, o := range map[string]Options{
 		"no id":      {Bind: "127.0.0.1:0"},
 		"short key":  {NodeID: "n1", Bind: "127.0.0.1:0", Keys: Keys{Secret: []byte("short")}},
@@ -272,7 +272,7 @@ func TestBadOptionsAreRefused(t *testing.T) {
 }
 
 func TestUnreadableNodeIsCounted(t *testing.T) {
-	table := newTable("n1", hclog.NewNullLogger())
+	table := newMemberTable("n1", hclog.NewNullLogger())
 	table.NotifyJoin(&memberlist.Node{Name: "n2", Meta: []byte{0xff}})
 	if got := table.members(); len(got) != 1 || got[0].ID != "n2" || got[0].SeenHash != nil {
 		t.Fatalf("%+v", got)

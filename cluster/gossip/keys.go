@@ -32,7 +32,7 @@ func (k Keys) CanFollow(started Keys) bool {
 	return (len(k.Secret) == 0) == (len(started.Secret) == 0) && (len(k.all()) > 0 || len(started.all()) == 0) && k.Optional == started.Optional
 }
 
-func (k Keys) check() error {
+func (k Keys) validate() error {
 	for _, key := range k.all() {
 		if memberlist.ValidateKey(key) != nil {
 			return fmt.Errorf("a gossip key has %d bytes; it must have 16, 24 or 32", len(key))
@@ -41,9 +41,9 @@ func (k Keys) check() error {
 	return nil
 }
 
-// encrypt sets the encryption options of c.
-func (k Keys) encrypt(c *memberlist.Config) error {
-	if err := k.check(); err != nil {
+// configureEncryption sets the encryption options of c.
+func (k Keys) configureEncryption(c *memberlist.Config) error {
+	if err := k.validate(); err != nil {
 		return err
 	}
 	ring, err := memberlist.NewKeyring(nil, nil)
@@ -53,11 +53,11 @@ func (k Keys) encrypt(c *memberlist.Config) error {
 	c.Keyring = ring
 	c.GossipVerifyOutgoing = len(k.Secret) > 0
 	c.GossipVerifyIncoming = len(k.Secret) > 0 && !k.Optional
-	return k.fill(ring)
+	return k.syncKeyring(ring)
 }
 
-// fill makes ring contain exactly these keys, with Secret as the primary.
-func (k Keys) fill(ring *memberlist.Keyring) error {
+// syncKeyring makes ring contain exactly these keys, with Secret as the primary.
+func (k Keys) syncKeyring(ring *memberlist.Keyring) error {
 	all := k.all()
 	for _, key := range all {
 		if err := ring.AddKey(key); err != nil {
@@ -88,10 +88,10 @@ func (g *Gossip) SetKeys(k Keys) error {
 	if !k.CanFollow(g.options.Keys) {
 		return ErrRestart
 	}
-	if err := k.check(); err != nil {
+	if err := k.validate(); err != nil {
 		return err
 	}
-	if err := k.fill(g.ring); err != nil {
+	if err := k.syncKeyring(g.keyring); err != nil {
 		return fmt.Errorf("change gossip keys: %w", err)
 	}
 	return nil

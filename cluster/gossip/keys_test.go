@@ -24,12 +24,12 @@ func TestFromPlainToKeys(t *testing.T) {
 	}
 	for i := range len(steps) - 1 {
 		before, after := startMember(t, "n1", Options{Keys: steps[i]}), startMember(t, "n2", Options{Keys: steps[i+1]})
-		for _, pair := range [][2]*member{{before, after}, {after, before}} {
+		for _, pair := range [][2]*testMember{{before, after}, {after, before}} {
 			if _, err := pair[0].list.Join([]string{pair[1].Addr()}); err != nil {
 				t.Errorf("step %d to %d: %s does not reach %s: %v", i, i+1, pair[0].options.NodeID, pair[1].options.NodeID, err)
 			}
 		}
-		before.wait(t, "both are seen", func() bool { return names(before.Peers()) == "n2" && names(after.Peers()) == "n1" })
+		before.wait(t, "both are seen", func() bool { return joinNames(before.Peers()) == "n2" && joinNames(after.Peers()) == "n1" })
 	}
 }
 

@@ -26,7 +26,7 @@ type Meta struct {
 	// HasState is set if Raft has written to the node's disk.
 	HasState  bool   `cbor:"5,keyasint,omitempty"`
 	ClusterID string `cbor:"6,keyasint,omitempty"`
-	// SeenHash is the hash of the node's server list (see Show). Gossip sets it.
+	// SeenHash is the hash of the node's server list (see HashToPublish). Gossip sets it.
 	SeenHash []byte `cbor:"7,keyasint,omitempty"`
 	// Joining is set if the node has no bootstrap settings and waits to be added to a cluster.
 	// Expect cannot show this: it is also 0 with initial_voters.

@@ -11,10 +11,10 @@ import (
 
 const maxMembers = 1024
 
-// table holds the known members. Memberlist calls it with its own locks held, so it only records
+// memberTable holds the known members. Memberlist calls it with its own locks held, so it only records
 // changes and wakes the publishing goroutine.
-type table struct {
-	silent
+type memberTable struct {
+	noopDelegate
 	self    string
 	logger  hclog.Logger
 	changed chan struct{}
@@ -26,12 +26,12 @@ type table struct {
 	nodes    map[string]Meta
 }
 
-func newTable(self string, logger hclog.Logger) *table {
-	return &table{self: self, logger: logger, changed: make(chan struct{}, 1), nodes: map[string]Meta{}, address: map[string]string{}}
+func newMemberTable(self string, logger hclog.Logger) *memberTable {
+	return &memberTable{self: self, logger: logger, changed: make(chan struct{}, 1), nodes: map[string]Meta{}, address: map[string]string{}}
 }
 
 // setOwn sets this node's metadata after checking that it fits, including the hash.
-func (t *table) setOwn(m Meta) error {
+func (t *memberTable) setOwn(m Meta) error {
 	m.ID = t.self
 	m.SeenHash = make([]byte, seenHashBytes)
 	if _, err := m.encode(); err != nil {
@@ -44,7 +44,7 @@ func (t *table) setOwn(m Meta) error {
 	return nil
 }
 
-func (t *table) ownAddress() string {
+func (t *memberTable) ownAddress() string {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	return t.address[t.self]
@@ -57,15 +57,15 @@ func Addresses(g *Gossip) []string {
 	return slices.Sorted(maps.Values(g.table.address))
 }
 
-func (t *table) members() []Meta {
+func (t *memberTable) members() []Meta {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	return t.sorted()
+	return t.sortedMembers()
 }
 
-// sorted requires the mutex. For this node it returns the current metadata, which may not have
+// sortedMembers requires the mutex. For this node it returns the current metadata, which may not have
 // propagated yet.
-func (t *table) sorted() []Meta {
+func (t *memberTable) sortedMembers() []Meta {
 	metas := make([]Meta, 0, len(t.nodes))
 	for id, m := range t.nodes {
 		if id == t.self {
@@ -76,23 +76,23 @@ func (t *table) sorted() []Meta {
 	return sortedByID(metas)
 }
 
-// show stores the hash of the visible or promised list in this node's metadata, and returns the
+// updateSeenHash stores the hash of the visible or promised list in this node's metadata, and returns the
 // hash.
-func (t *table) show() []byte {
+func (t *memberTable) updateSeenHash() []byte {
 	t.mu.Lock()
-	t.own.SeenHash, t.promised = Show(t.promised, t.own.Expect, t.sorted())
+	t.own.SeenHash, t.promised = HashToPublish(t.promised, t.own.Expect, t.sortedMembers())
 	t.mu.Unlock()
 	return t.NodeMeta(MaxMetaBytes)
 }
 
-func (t *table) tell() {
+func (t *memberTable) notifyChanged() {
 	select {
 	case t.changed <- struct{}{}:
 	default:
 	}
 }
 
-func (t *table) note(n *memberlist.Node) {
+func (t *memberTable) recordNode(n *memberlist.Node) {
 	m, err := decodeMeta(n.Meta)
 	if err != nil || m.ID != n.Name {
 		t.logger.Warn("cannot decode a node's gossip metadata; it may run another version", "node", n.Name, "error", err)
@@ -107,33 +107,33 @@ func (t *table) note(n *memberlist.Node) {
 	}
 	t.address[n.Name] = n.Address() // a memberlist.Node is safe to read only during this callback
 	t.nodes[n.Name] = m
-	t.tell()
+	t.notifyChanged()
 }
 
 // NotifyJoin is called by memberlist.
-func (t *table) NotifyJoin(n *memberlist.Node) { t.note(n) }
+func (t *memberTable) NotifyJoin(n *memberlist.Node) { t.recordNode(n) }
 
 // NotifyUpdate is called by memberlist.
-func (t *table) NotifyUpdate(n *memberlist.Node) { t.note(n) }
+func (t *memberTable) NotifyUpdate(n *memberlist.Node) { t.recordNode(n) }
 
 // NotifyLeave is called by memberlist, for the dead as well.
-func (t *table) NotifyLeave(n *memberlist.Node) {
+func (t *memberTable) NotifyLeave(n *memberlist.Node) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	delete(t.nodes, n.Name)
 	if n.Name != t.self {
 		delete(t.address, n.Name)
 	}
-	t.tell()
+	t.notifyChanged()
 }
 
 // NotifyConflict is called by memberlist.
-func (t *table) NotifyConflict(existing, other *memberlist.Node) {
+func (t *memberTable) NotifyConflict(existing, other *memberlist.Node) {
 	t.logger.Error("duplicate node id: stop one of the nodes and give it a unique id", "node", existing.Name, "address", existing.Address(), "other_address", other.Address())
 }
 
 // NodeMeta is called by memberlist.
-func (t *table) NodeMeta(limit int) []byte {
+func (t *memberTable) NodeMeta(limit int) []byte {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	raw, err := t.own.encode()
@@ -145,10 +145,10 @@ func (t *table) NodeMeta(limit int) []byte {
 	return raw
 }
 
-// silent implements the unused methods of memberlist.Delegate.
-type silent struct{}
+// noopDelegate implements the unused methods of memberlist.Delegate.
+type noopDelegate struct{}
 
-func (silent) NotifyMsg([]byte)                {}
-func (silent) GetBroadcasts(int, int) [][]byte { return nil }
-func (silent) LocalState(bool) []byte          { return nil }
-func (silent) MergeRemoteState([]byte, bool)   {}
+func (noopDelegate) NotifyMsg([]byte)                {}
+func (noopDelegate) GetBroadcasts(int, int) [][]byte { return nil }
+func (noopDelegate) LocalState(bool) []byte          { return nil }
+func (noopDelegate) MergeRemoteState([]byte, bool)   {}

@@ -10,8 +10,8 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// ErrMoved means that a node has run in the data directory since it was read.
-var ErrMoved = errors.New("the node has run since its data directory was read: stop it and try again")
+// ErrDirectoryChanged means that a node has run in the data directory since it was read.
+var ErrDirectoryChanged = errors.New("the node has run since its data directory was read: stop it and try again")
 
 // Found turns s's data directory into that of the first node of a new cluster with s's state.
 // The node keeps its id, and address is its advertised cluster address. The old content is moved
@@ -25,10 +25,10 @@ func (s *Survivor) Found(clusterID, address string, removed ...store.Node) (kept
 		NodeID: s.NodeID, ClusterID: clusterID, Address: address,
 		Index: s.State.Index, Term: max(s.State.Term, s.Term),
 		Write: func(w io.Writer) error { return archive.Write(w, s.State) },
-		Still: func() error {
-			now, err := stampOf(s.dir)
-			if err == nil && now != s.stamp {
-				err = ErrMoved
+		CheckUnchanged: func() error {
+			now, err := fingerprintDir(s.dir)
+			if err == nil && now != s.fingerprint {
+				err = ErrDirectoryChanged
 			}
 			return err
 		},

@@ -8,8 +8,8 @@ import (
 	"time"
 )
 
-// answerTimeout is how long a member may take to accept a connection.
-const answerTimeout = 3 * time.Second
+// dialTimeout is how long a member may take to accept a connection.
+const dialTimeout = 3 * time.Second
 
 // Answering returns the members whose cluster ports still accept connections. It contacts no
 // other address.
@@ -18,7 +18,7 @@ func Answering(ctx context.Context, members []Member) (alive []Member) {
 	var asked sync.WaitGroup
 	for i, m := range members {
 		asked.Go(func() {
-			dialer := net.Dialer{Timeout: answerTimeout}
+			dialer := net.Dialer{Timeout: dialTimeout}
 			if c, err := dialer.DialContext(ctx, "tcp", m.Address); err == nil {
 				answers[i] = true
 				_ = c.Close()

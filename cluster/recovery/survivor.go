@@ -15,8 +15,8 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// ErrNothing means that a data directory holds no cluster state.
-var ErrNothing = errors.New("there is nothing to recover")
+// ErrNoState means that a data directory holds no cluster state.
+var ErrNoState = errors.New("there is nothing to recover")
 
 // A Survivor is the content of a stopped node's data directory.
 //
@@ -35,8 +35,8 @@ type Survivor struct {
 
 	Quarantine error // why the node must not run on this directory again, or nil
 
-	dir   string
-	stamp stamp
+	dir         string
+	fingerprint dirFingerprint
 }
 
 // A Member is another node of the old cluster.
@@ -46,27 +46,27 @@ type Member struct {
 }
 
 // Read reads a stopped node's data directory. It returns storage.ErrLocked if the node is
-// running, ErrNothing, or a disk error.
+// running, ErrNoState, or a disk error.
 func Read(dir string) (s *Survivor, err error) {
 	id, err := storage.NodeIDOf(dir)
 	if err != nil {
 		return nil, err
 	}
 	if id == "" {
-		return nil, fmt.Errorf("%w: %s is not the data directory of a node that has been part of a cluster", ErrNothing, dir)
+		return nil, fmt.Errorf("%w: %s is not the data directory of a node that has been part of a cluster", ErrNoState, dir)
 	}
 	disk, err := storage.Open(dir, storage.Options{NodeID: id})
 	if err != nil {
 		return nil, err
 	}
 	s = &Survivor{NodeID: id, State: store.NewState(), Doubt: disk.Doubt(), Quarantine: storage.CheckQuarantine(dir), dir: dir}
-	if err := errors.Join(s.read(disk), disk.Close(), storage.KeepOwner(dir)); err != nil {
+	if err := errors.Join(s.read(disk), disk.Close(), storage.ChownToDirectoryOwner(dir)); err != nil {
 		return nil, err
 	}
 	if s.State.ClusterID == "" {
-		return nil, fmt.Errorf("%w: no leader had been elected when %s was last written", ErrNothing, dir)
+		return nil, fmt.Errorf("%w: no leader had been elected when %s was last written", ErrNoState, dir)
 	}
-	s.stamp, err = stampOf(dir)
+	s.fingerprint, err = fingerprintDir(dir)
 	return s, err
 }
 
@@ -75,7 +75,7 @@ func (s *Survivor) read(disk *storage.Disk) error {
 	if err != nil {
 		return err
 	}
-	if members, err = s.replay(disk.Logs(), members); err != nil {
+	if members, err = s.replayLog(disk.Logs(), members); err != nil {
 		return err
 	}
 	for _, server := range members.Servers {
@@ -108,8 +108,8 @@ func (s *Survivor) readSnapshot(snapshots raft.SnapshotStore) (members raft.Conf
 	return members, damaged
 }
 
-// replay applies all log entries after the snapshot.
-func (s *Survivor) replay(logs raft.LogStore, members raft.Configuration) (raft.Configuration, error) {
+// replayLog applies all log entries after the snapshot.
+func (s *Survivor) replayLog(logs raft.LogStore, members raft.Configuration) (raft.Configuration, error) {
 	first, errFirst := logs.FirstIndex()
 	last, errLast := logs.LastIndex()
 	if err := errors.Join(errFirst, errLast); err != nil {
@@ -156,16 +156,16 @@ func decodeMembers(data []byte) (members raft.Configuration, err error) {
 	return raft.DecodeConfiguration(data), nil
 }
 
-// A stamp tells whether a node has run in a data directory since it was read.
-type stamp struct {
+// A dirFingerprint tells whether a node has run in a data directory since it was read.
+type dirFingerprint struct {
 	changed time.Time
 	bytes   int64
 }
 
-func stampOf(dir string) (stamp, error) {
+func fingerprintDir(dir string) (dirFingerprint, error) {
 	info, err := os.Stat(filepath.Join(dir, "groups", "0", "raft.db"))
 	if err != nil {
-		return stamp{}, fmt.Errorf("stat the log: %w", err)
+		return dirFingerprint{}, fmt.Errorf("stat the log: %w", err)
 	}
-	return stamp{info.ModTime(), info.Size()}, nil
+	return dirFingerprint{info.ModTime(), info.Size()}, nil
 }

@@ -45,17 +45,17 @@ func (c *memConn) RemoteAddr() net.Addr { return Addr(c.peer.host.name) }
 
 func (c *memConn) Read(p []byte) (int, error) {
 	n, err := c.in.read(p)
-	return n, c.wrap("read", err)
+	return n, c.wrapError("read", err)
 }
 
 func (c *memConn) Write(p []byte) (int, error) {
 	written, lag := 0, c.lag(len(p))
 	for {
-		delay, cut := c.host.net.path(link{c.host.name, c.peer.host.name})
+		delay, cut := c.host.net.linkState(link{c.host.name, c.peer.host.name})
 		n, err := c.out.write(p[written:], delay+lag, cut)
 		written += n
 		if err != nil || written == len(p) {
-			return written, c.wrap("write", err)
+			return written, c.wrapError("write", err)
 		}
 	}
 }
@@ -73,12 +73,12 @@ func (c *memConn) lag(bytes int) time.Duration {
 
 // Close sends the end of the stream after what was written, unless it is lost.
 func (c *memConn) Close() error {
-	delay, cut := c.host.net.path(link{c.host.name, c.peer.host.name})
+	delay, cut := c.host.net.linkState(link{c.host.name, c.peer.host.name})
 	c.out.closeWrite(delay, cut)
 	if c.in.closeRead() {
-		return c.wrap("close", net.ErrClosed)
+		return c.wrapError("close", net.ErrClosed)
 	}
-	c.forget()
+	c.unregister()
 	return nil
 }
 
@@ -107,9 +107,9 @@ func (c *memConn) reset() {
 	}
 }
 
-// forget unregisters the connection once both ends are closed. Until then, faults must still
+// unregister unregisters the connection once both ends are closed. Until then, faults must still
 // affect it.
-func (c *memConn) forget() {
+func (c *memConn) unregister() {
 	n := c.host.net
 	n.mu.Lock()
 	defer n.mu.Unlock()
@@ -119,8 +119,8 @@ func (c *memConn) forget() {
 	}
 }
 
-// wrap leaves io.EOF bare, as readers compare it.
-func (c *memConn) wrap(op string, err error) error {
+// wrapError leaves io.EOF bare, as readers compare it.
+func (c *memConn) wrapError(op string, err error) error {
 	if err == nil || errors.Is(err, io.EOF) {
 		return err
 	}
@@ -130,11 +130,11 @@ func (c *memConn) wrap(op string, err error) error {
 // pipe is one direction of a connection. All waits use its condition variable, which is
 // signalled on each change and by timers.
 type pipe struct {
-	mu    sync.Mutex
-	cond  *sync.Cond
-	parts []part
-	bytes int
-	state pipeState
+	mu       sync.Mutex
+	cond     *sync.Cond
+	segments []segment
+	bytes    int
+	state    pipeState
 
 	readBy, writeBy deadline
 }
@@ -147,8 +147,8 @@ type pipeState struct {
 	hole        bool // bytes were lost, nothing after them is delivered
 }
 
-// part is the data of one write, or the end of the stream.
-type part struct {
+// segment is the data of one write, or the end of the stream.
+type segment struct {
 	data []byte
 	end  bool
 	at   time.Time
@@ -159,7 +159,7 @@ type deadline struct {
 	timer *time.Timer
 }
 
-func (d *deadline) passed() bool { return !d.at.IsZero() && !time.Now().Before(d.at) }
+func (d *deadline) hasPassed() bool { return !d.at.IsZero() && !time.Now().Before(d.at) }
 
 func newPipe() *pipe {
 	p := &pipe{}
@@ -174,13 +174,13 @@ func (p *pipe) read(b []byte) (int, error) {
 		switch {
 		case p.state.readClosed:
 			return 0, net.ErrClosed
-		case p.readBy.passed():
+		case p.readBy.hasPassed():
 			return 0, os.ErrDeadlineExceeded
-		case len(p.parts) > 0 && !time.Now().Before(p.parts[0].at):
-			if p.parts[0].end {
+		case len(p.segments) > 0 && !time.Now().Before(p.segments[0].at):
+			if p.segments[0].end {
 				return 0, io.EOF
 			}
-			return p.take(b), nil
+			return p.consume(b), nil
 		case p.state.wasReset:
 			return 0, syscall.ECONNRESET
 		}
@@ -188,13 +188,13 @@ func (p *pipe) read(b []byte) (int, error) {
 	}
 }
 
-// take requires the mutex and a part that has arrived.
-func (p *pipe) take(b []byte) int {
-	n := copy(b, p.parts[0].data)
-	p.parts[0].data = p.parts[0].data[n:]
+// consume requires the mutex and a part that has arrived.
+func (p *pipe) consume(b []byte) int {
+	n := copy(b, p.segments[0].data)
+	p.segments[0].data = p.segments[0].data[n:]
 	p.bytes -= n
-	if len(p.parts[0].data) == 0 {
-		p.parts = p.parts[1:]
+	if len(p.segments[0].data) == 0 {
+		p.segments = p.segments[1:]
 	}
 	p.cond.Broadcast()
 	return n
@@ -208,7 +208,7 @@ func (p *pipe) write(b []byte, delay time.Duration, cut bool) (int, error) {
 		switch {
 		case p.state.writeClosed:
 			return 0, net.ErrClosed
-		case p.writeBy.passed():
+		case p.writeBy.hasPassed():
 			return 0, os.ErrDeadlineExceeded
 		case p.state.wasReset:
 			return 0, syscall.ECONNRESET
@@ -220,7 +220,7 @@ func (p *pipe) write(b []byte, delay time.Duration, cut bool) (int, error) {
 		case p.bytes < pipeBytes:
 			n := min(len(b), pipeBytes-p.bytes)
 			if n > 0 {
-				p.send(part{data: append([]byte(nil), b[:n]...)}, delay)
+				p.send(segment{data: append([]byte(nil), b[:n]...)}, delay)
 			}
 			return n, nil
 		}
@@ -229,22 +229,22 @@ func (p *pipe) write(b []byte, delay time.Duration, cut bool) (int, error) {
 }
 
 // send requires the mutex. Parts arrive in order.
-func (p *pipe) send(next part, delay time.Duration) {
+func (p *pipe) send(next segment, delay time.Duration) {
 	next.at = time.Now().Add(delay)
-	if last := len(p.parts) - 1; last >= 0 && next.at.Before(p.parts[last].at) {
-		next.at = p.parts[last].at
+	if last := len(p.segments) - 1; last >= 0 && next.at.Before(p.segments[last].at) {
+		next.at = p.segments[last].at
 	}
-	p.parts = append(p.parts, next)
+	p.segments = append(p.segments, next)
 	p.bytes += len(next.data)
 	if wait := time.Until(next.at); wait > 0 {
-		time.AfterFunc(wait, p.tell)
+		time.AfterFunc(wait, p.wakeWaiters)
 	}
 	p.cond.Broadcast()
 }
 
-// tell takes the mutex before signalling, so that a goroutine that has just checked the time
+// wakeWaiters takes the mutex before signalling, so that a goroutine that has just checked the time
 // cannot miss the wakeup.
-func (p *pipe) tell() {
+func (p *pipe) wakeWaiters() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.cond.Broadcast()
@@ -260,7 +260,7 @@ func (p *pipe) closeWrite(delay time.Duration, cut bool) {
 	if cut || p.state.hole {
 		p.state.hole = true
 	} else {
-		p.send(part{end: true}, delay)
+		p.send(segment{end: true}, delay)
 	}
 	p.cond.Broadcast()
 }
@@ -271,7 +271,7 @@ func (p *pipe) closeRead() bool {
 	defer p.mu.Unlock()
 	was := p.state.readClosed
 	p.state.readClosed = true
-	p.parts, p.bytes = nil, 0
+	p.segments, p.bytes = nil, 0
 	p.cond.Broadcast()
 	return was
 }
@@ -280,11 +280,11 @@ func (p *pipe) reset() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.state.wasReset = true
-	p.parts, p.bytes = nil, 0
+	p.segments, p.bytes = nil, 0
 	p.cond.Broadcast()
 }
 
-func (p *pipe) lost() bool {
+func (p *pipe) hasLostBytes() bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return p.state.hole
@@ -305,7 +305,7 @@ func (p *pipe) setDeadline(d *deadline, t time.Time) {
 	}
 	d.at = t
 	if wait := time.Until(t); !t.IsZero() && wait > 0 {
-		d.timer = time.AfterFunc(wait, p.tell)
+		d.timer = time.AfterFunc(wait, p.wakeWaiters)
 	}
 	p.cond.Broadcast()
 }

@@ -128,7 +128,7 @@ func (n *Net) Heal() {
 	defer n.mu.Unlock()
 	clear(n.cuts)
 	for c := range n.conns {
-		if c.in.lost() || c.out.lost() {
+		if c.in.hasLostBytes() || c.out.hasLostBytes() {
 			c.reset()
 		}
 	}
@@ -161,8 +161,8 @@ func (n *Net) SetLag(lag Lag) {
 	n.lag = lag
 }
 
-// path returns the current delay and cut state of a link.
-func (n *Net) path(l link) (delay time.Duration, cut bool) {
+// linkState returns the current delay and cut state of a link.
+func (n *Net) linkState(l link) (delay time.Duration, cut bool) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	_, cut = n.cuts[l]
@@ -179,7 +179,7 @@ func wakeDials(n *Net) {
 func (h *Host) crash() {
 	h.crashed = true
 	if h.listener != nil {
-		h.listener.shut()
+		h.listener.closeLocked()
 	}
 	for c := range h.net.conns {
 		if c.host == h || c.peer.host == h {
@@ -204,7 +204,7 @@ func (h *Host) Listen() (net.Listener, error) {
 	switch {
 	case h.crashed:
 		return nil, fmt.Errorf("listen on %s: %w", h.name, ErrHostCrashed)
-	case h.listener != nil && !h.listener.isShut():
+	case h.listener != nil && !h.listener.isClosed():
 		return nil, fmt.Errorf("listen on %s: %w", h.name, syscall.EADDRINUSE)
 	}
 	h.listener = &memListener{
@@ -237,8 +237,8 @@ func (h *Host) Dial(ctx context.Context, to string) (net.Conn, error) {
 // tryDial returns a connection, an error, or what to wait for.
 func (h *Host) tryDial(ctx context.Context, to string) (net.Conn, <-chan struct{}, error) {
 	n := h.net
-	there, cutThere := n.path(link{h.name, to})
-	back, cutBack := n.path(link{to, h.name})
+	there, cutThere := n.linkState(link{h.name, to})
+	back, cutBack := n.linkState(link{to, h.name})
 	if there+back > 0 && !cutThere && !cutBack {
 		timer := time.NewTimer(there + back)
 		defer timer.Stop()
@@ -258,12 +258,12 @@ func (h *Host) tryDial(ctx context.Context, to string) (net.Conn, <-chan struct{
 		return nil, nil, ErrHostCrashed
 	case cutThere || cutBack:
 		return nil, n.changed, nil
-	case target == nil || target.crashed || target.listener == nil || target.listener.isShut():
+	case target == nil || target.crashed || target.listener == nil || target.listener.isClosed():
 		return nil, nil, syscall.ECONNREFUSED
 	}
 	n.dialed++
 	near, far := newConnPair(h, target, n.dialed)
-	if !target.listener.offer(far) {
+	if !target.listener.enqueue(far) {
 		return nil, nil, syscall.ECONNREFUSED
 	}
 	n.conns[near], n.conns[far] = struct{}{}, struct{}{}
@@ -297,13 +297,13 @@ func (l *memListener) Accept() (net.Conn, error) {
 func (l *memListener) Close() error {
 	l.host.net.mu.Lock()
 	defer l.host.net.mu.Unlock()
-	l.shut()
+	l.closeLocked()
 	return nil
 }
 
-// shut requires the network's mutex, like offer, so no connection is queued after the queue is
+// closeLocked requires the network's mutex, like offer, so no connection is queued after the queue is
 // drained.
-func (l *memListener) shut() {
+func (l *memListener) closeLocked() {
 	l.once.Do(func() { close(l.closed) })
 	for {
 		select {
@@ -315,7 +315,7 @@ func (l *memListener) shut() {
 	}
 }
 
-func (l *memListener) offer(c *memConn) bool {
+func (l *memListener) enqueue(c *memConn) bool {
 	select {
 	case l.queue <- c:
 		return true
@@ -324,7 +324,7 @@ func (l *memListener) offer(c *memConn) bool {
 	}
 }
 
-func (l *memListener) isShut() bool {
+func (l *memListener) isClosed() bool {
 	select {
 	case <-l.closed:
 		return true

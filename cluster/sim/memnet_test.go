@@ -12,8 +12,8 @@ import (
 	"time"
 )
 
-// pair is a connection from a to b.
-func pair(t *testing.T, n *Net) (near, far net.Conn) {
+// newTestConnPair is a connection from a to b.
+func newTestConnPair(t *testing.T, n *Net) (near, far net.Conn) {
 	t.Helper()
 	l, err := n.Listen("b")
 	must(t, err)
@@ -37,8 +37,8 @@ func send(t *testing.T, c net.Conn, text string) {
 	must(t, err)
 }
 
-// expect reads text within a virtual second.
-func expect(t *testing.T, c net.Conn, text string) {
+// wantRead reads text within a virtual second.
+func wantRead(t *testing.T, c net.Conn, text string) {
 	t.Helper()
 	must(t, c.SetReadDeadline(time.Now().Add(time.Second)))
 	b := make([]byte, len(text))
@@ -47,7 +47,7 @@ func expect(t *testing.T, c net.Conn, text string) {
 	}
 }
 
-func expectError(t *testing.T, c net.Conn, want error) {
+func wantReadError(t *testing.T, c net.Conn, want error) {
 	t.Helper()
 	must(t, c.SetReadDeadline(time.Now().Add(time.Second)))
 	if n, err := c.Read(make([]byte, 1)); !errors.Is(err, want) {
@@ -57,16 +57,16 @@ func expectError(t *testing.T, c net.Conn, want error) {
 
 func TestConnCarriesBytesAndEnds(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		near, far := pair(t, NewNet())
+		near, far := newTestConnPair(t, NewNet())
 		send(t, near, "hello")
-		expect(t, far, "hel")
-		expect(t, far, "lo")
+		wantRead(t, far, "hel")
+		wantRead(t, far, "lo")
 		send(t, far, "back")
-		expect(t, near, "back")
+		wantRead(t, near, "back")
 		send(t, near, "last")
 		must(t, near.Close())
-		expect(t, far, "last")
-		expectError(t, far, io.EOF)
+		wantRead(t, far, "last")
+		wantReadError(t, far, io.EOF)
 		if _, err := far.Write([]byte("x")); !errors.Is(err, syscall.EPIPE) {
 			t.Errorf("write to a closed peer: %v", err)
 		}
@@ -81,7 +81,7 @@ func TestConnCarriesBytesAndEnds(t *testing.T) {
 
 func TestDeadlinesEndWaits(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		near, far := pair(t, NewNet())
+		near, far := newTestConnPair(t, NewNet())
 		begin := time.Now()
 		must(t, near.SetDeadline(begin.Add(time.Minute)))
 		if _, err := near.Read(make([]byte, 1)); !errors.Is(err, os.ErrDeadlineExceeded) {
@@ -112,55 +112,55 @@ func TestDelayTakesItsTimeAndKeepsOrder(t *testing.T) {
 		n := NewNet()
 		n.Delay("a", "b", 100*time.Millisecond)
 		begin := time.Now()
-		near, far := pair(t, n)
+		near, far := newTestConnPair(t, n)
 		if took := time.Since(begin); took != 200*time.Millisecond {
 			t.Fatalf("dialing took %s", took)
 		}
 		send(t, near, "1")
 		n.Delay("a", "b", 0)
 		send(t, near, "2")
-		expect(t, far, "12")
+		wantRead(t, far, "12")
 		if took := time.Since(begin); took != 300*time.Millisecond {
 			t.Fatalf("arrived after %s", took)
 		}
 	})
 }
 
-func TestCutLosesAndHealResets(t *testing.T) {
+func TestPartitionDropsBytesAndHealResets(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n := NewNet()
-		near, far := pair(t, n)
+		near, far := newTestConnPair(t, n)
 		n.Cut("a", "b")
 		send(t, near, "into the void")
-		expectError(t, far, os.ErrDeadlineExceeded)
+		wantReadError(t, far, os.ErrDeadlineExceeded)
 		n.Heal()
-		expectError(t, far, syscall.ECONNRESET)
+		wantReadError(t, far, syscall.ECONNRESET)
 		if _, err := near.Write([]byte("x")); !errors.Is(err, syscall.ECONNRESET) {
 			t.Errorf("write after lost bytes: %v", err)
 		}
 	})
 }
 
-func TestCutThatLostNothingIsNotNoticed(t *testing.T) {
+func TestIdleConnectionSurvivesPartition(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n := NewNet()
-		near, far := pair(t, n)
+		near, far := newTestConnPair(t, n)
 		n.Cut("a", "b")
 		n.Heal()
 		send(t, near, "x")
-		expect(t, far, "x")
+		wantRead(t, far, "x")
 	})
 }
 
-func TestCutOneWay(t *testing.T) {
+func TestOneWayPartition(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n := NewNet()
-		near, far := pair(t, n)
+		near, far := newTestConnPair(t, n)
 		n.CutOneWay("a", "b")
 		send(t, near, "lost")
-		expectError(t, far, os.ErrDeadlineExceeded)
+		wantReadError(t, far, os.ErrDeadlineExceeded)
 		send(t, far, "heard")
-		expect(t, near, "heard")
+		wantRead(t, near, "heard")
 		ctx, cancel := context.WithTimeout(context.Background(), time.Second)
 		defer cancel()
 		if _, err := n.Dial(ctx, "b", "a"); !errors.Is(err, context.DeadlineExceeded) {
@@ -169,19 +169,19 @@ func TestCutOneWay(t *testing.T) {
 	})
 }
 
-func TestCloseIsLostInACut(t *testing.T) {
+func TestCloseIsLostInAPartition(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n := NewNet()
-		near, far := pair(t, n)
+		near, far := newTestConnPair(t, n)
 		n.Isolate("a")
 		must(t, near.Close())
-		expectError(t, far, os.ErrDeadlineExceeded)
+		wantReadError(t, far, os.ErrDeadlineExceeded)
 		n.Heal()
-		expectError(t, far, syscall.ECONNRESET)
+		wantReadError(t, far, syscall.ECONNRESET)
 	})
 }
 
-func TestDialWaitsForTheCutToHeal(t *testing.T) {
+func TestDialWaitsForPartitionToHeal(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n := NewNet()
 		_, err := n.Listen("b")
@@ -220,8 +220,8 @@ func TestCrashResetsAndRefuses(t *testing.T) {
 		_, err = n.Dial(context.Background(), "a", "b")
 		must(t, err)
 		again := n.Host("b")
-		expectError(t, near, syscall.ECONNRESET)
-		expectError(t, far, syscall.ECONNRESET)
+		wantReadError(t, near, syscall.ECONNRESET)
+		wantReadError(t, far, syscall.ECONNRESET)
 		if _, err := l.Accept(); !errors.Is(err, net.ErrClosed) {
 			t.Errorf("accept on a dead host: %v", err)
 		}
@@ -244,7 +244,7 @@ func TestCrashResetsAndRefuses(t *testing.T) {
 func TestNetForgetsClosedConnections(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n := NewNet()
-		near, far := pair(t, n)
+		near, far := newTestConnPair(t, n)
 		must(t, near.Close())
 		must(t, far.Close())
 		if len(n.conns) != 0 {
@@ -256,9 +256,9 @@ func TestNetForgetsClosedConnections(t *testing.T) {
 	})
 }
 
-// TestNothingFollowsAHole: a write that found the cut, and lost its bytes only
+// TestNoDeliveryAfterLostBytes: a write that found the cut, and lost its bytes only
 // after Heal had looked, must not leave a stream with a gap in it.
-func TestNothingFollowsAHole(t *testing.T) {
+func TestNoDeliveryAfterLostBytes(t *testing.T) {
 	p := newPipe()
 	for _, cut := range []bool{true, false} {
 		if n, err := p.write([]byte("x"), 0, cut); n != 1 || err != nil {
@@ -266,8 +266,8 @@ func TestNothingFollowsAHole(t *testing.T) {
 		}
 	}
 	p.closeWrite(0, false)
-	if len(p.parts) != 0 {
-		t.Fatalf("%d parts follow a hole", len(p.parts))
+	if len(p.segments) != 0 {
+		t.Fatalf("%d parts follow a hole", len(p.segments))
 	}
 }
 
@@ -292,10 +292,10 @@ func TestLaggingConnectionIsOvertakenAndDeliversAfterClose(t *testing.T) {
 			send(t, near, text)
 			must(t, near.Close())
 		}
-		expect(t, far[1], "second")
-		expectError(t, far[0], os.ErrDeadlineExceeded)
+		wantRead(t, far[1], "second")
+		wantReadError(t, far[0], os.ErrDeadlineExceeded)
 		time.Sleep(12 * time.Second) //tidy:sleep virtual time
-		expect(t, far[0], "first")
-		expectError(t, far[0], io.EOF)
+		wantRead(t, far[0], "first")
+		wantReadError(t, far[0], io.EOF)
 	})
 }

@@ -26,7 +26,7 @@ func (f *countFSM) Apply(*raft.Log) any                 { f.applied++; return f.
 func (f *countFSM) Snapshot() (raft.FSMSnapshot, error) { return nil, errors.New("not in this test") }
 func (f *countFSM) Restore(io.ReadCloser) error         { return errors.New("not in this test") }
 
-type node struct {
+type testNode struct {
 	name  string
 	host  *sim.Host
 	mem   *storage.MemDisk
@@ -45,7 +45,7 @@ func must(t *testing.T, err error) {
 	}
 }
 
-func boot(t *testing.T, n *sim.Net, name string, mem *storage.MemDisk) *node {
+func bootNode(t *testing.T, n *sim.Net, name string, mem *storage.MemDisk) *testNode {
 	t.Helper()
 	host := n.Host(name)
 	socket, err := host.Listen()
@@ -74,10 +74,10 @@ func boot(t *testing.T, n *sim.Net, name string, mem *storage.MemDisk) *node {
 	fsm := &countFSM{}
 	r, err := raft.NewRaft(c, fsm, d.Logs(), d.Stable(), d.Snapshots(), trans)
 	must(t, err)
-	return &node{name: name, host: host, mem: mem, disk: d, port: port, trans: trans, pool: pool, raft: r, fsm: fsm}
+	return &testNode{name: name, host: host, mem: mem, disk: d, port: port, trans: trans, pool: pool, raft: r, fsm: fsm}
 }
 
-func (n *node) stop(t *testing.T) {
+func (n *testNode) stop(t *testing.T) {
 	t.Helper()
 	must(t, n.raft.Shutdown().Error())
 	must(t, n.trans.Close())
@@ -86,8 +86,8 @@ func (n *node) stop(t *testing.T) {
 	must(t, n.disk.Close())
 }
 
-// lead waits in virtual time for a leader among nodes.
-func lead(t *testing.T, nodes map[string]*node, without string) *node {
+// awaitLeader waits in virtual time for a leader among nodes.
+func awaitLeader(t *testing.T, nodes map[string]*testNode, without string) *testNode {
 	t.Helper()
 	for begin := time.Now(); time.Since(begin) < time.Minute; <-time.After(10 * time.Millisecond) {
 		for _, n := range nodes {
@@ -100,14 +100,14 @@ func lead(t *testing.T, nodes map[string]*node, without string) *node {
 	return nil
 }
 
-func start(t *testing.T, n *sim.Net, count int) map[string]*node {
+func startNodes(t *testing.T, n *sim.Net, count int) map[string]*testNode {
 	t.Helper()
-	nodes := map[string]*node{}
+	nodes := map[string]*testNode{}
 	var configuration raft.Configuration
 	for i := range count {
 		name := fmt.Sprintf("n%d", i+1)
 		configuration.Servers = append(configuration.Servers, raft.Server{ID: raft.ServerID(name), Address: raft.ServerAddress(name)})
-		nodes[name] = boot(t, n, name, storage.NewMemDisk(uint64(i)))
+		nodes[name] = bootNode(t, n, name, storage.NewMemDisk(uint64(i)))
 	}
 	must(t, nodes["n1"].disk.AdoptClusterID("blue"))
 	must(t, nodes["n1"].raft.BootstrapCluster(configuration).Error())
@@ -121,27 +121,27 @@ func start(t *testing.T, n *sim.Net, count int) map[string]*node {
 func TestRaftRunsOnTheSimulatedNetwork(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n := sim.NewNet()
-		nodes := start(t, n, 3)
+		nodes := startNodes(t, n, 3)
 		acknowledged := 0
-		apply := func(leader *node, times int) {
+		apply := func(leader *testNode, times int) {
 			for range times {
 				must(t, leader.raft.Apply([]byte("x"), time.Second).Error())
 				acknowledged++
 			}
 		}
-		first := lead(t, nodes, "")
+		first := awaitLeader(t, nodes, "")
 		apply(first, 20)
 		n.Isolate(first.name)
-		second := lead(t, nodes, first.name)
+		second := awaitLeader(t, nodes, first.name)
 		apply(second, 20)
 		n.Heal()
 
 		image := second.mem.Crash()
 		second.host.Crash()
-		reborn := boot(t, n, second.name, image)
+		reborn := bootNode(t, n, second.name, image)
 		second.stop(t)
 		nodes[second.name] = reborn
-		third := lead(t, nodes, "")
+		third := awaitLeader(t, nodes, "")
 		apply(third, 20)
 		must(t, third.raft.Barrier(time.Second).Error())
 		<-time.After(5 * time.Second)
@@ -165,7 +165,7 @@ func TestRaftRunsOnTheSimulatedNetwork(t *testing.T) {
 func TestFramesInVirtualTime(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n := sim.NewNet()
-		a, b := boot(t, n, "a", storage.NewMemDisk(1)), boot(t, n, "b", storage.NewMemDisk(2))
+		a, b := bootNode(t, n, "a", storage.NewMemDisk(1)), bootNode(t, n, "b", storage.NewMemDisk(2))
 		call := func(within time.Duration) (wire.Frame, error) {
 			ctx, cancel := context.WithTimeout(context.Background(), within)
 			defer cancel()

@@ -8,9 +8,9 @@ import (
 	"time"
 )
 
-// looks is the number of clock samples per timeout. Each interval counts at most twice its
+// ticksPerTimer is the number of clock samples per timeout. Each interval counts at most twice its
 // nominal length, so one pause uses less than a tenth of the timeout.
-const looks = 20
+const ticksPerTimer = 20
 
 // A Timer fires after the process has run for a given time. It may be stopped from any
 // goroutine.
@@ -18,22 +18,22 @@ type Timer struct {
 	now func() time.Time
 	f   func()
 
-	mu     sync.Mutex
-	timer  *time.Timer
-	left   time.Duration
-	step   time.Duration // until the next look
-	looked time.Time
-	over   bool
+	mu        sync.Mutex
+	timer     *time.Timer
+	remaining time.Duration
+	step      time.Duration // until the next look
+	lastTick  time.Time
+	done      bool
 }
 
 // AfterFunc is like time.AfterFunc, but excludes the time during which the process was paused.
 func AfterFunc(d time.Duration, f func()) *Timer { return afterFunc(d, f, time.Now) }
 
 func afterFunc(d time.Duration, f func(), now func() time.Time) *Timer {
-	t := &Timer{now: now, f: f, left: d, step: max(d/looks, 1), looked: now()}
+	t := &Timer{now: now, f: f, remaining: d, step: max(d/ticksPerTimer, 1), lastTick: now()}
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	t.timer = time.AfterFunc(t.step, t.look)
+	t.timer = time.AfterFunc(t.step, t.tick)
 	return t
 }
 
@@ -41,32 +41,32 @@ func afterFunc(d time.Duration, f func(), now func() time.Time) *Timer {
 func (t *Timer) Stop() {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	t.over = true
+	t.done = true
 	t.timer.Stop()
 }
 
-func (t *Timer) look() {
-	if t.up() {
+func (t *Timer) tick() {
+	if t.advanceAndCheckExpired() {
 		t.f()
 	}
 }
 
-// up adds the elapsed time and reports whether the timer has expired. If not, it schedules the
+// advanceAndCheckExpired adds the elapsed time and reports whether the timer has expired. If not, it schedules the
 // next sample.
-func (t *Timer) up() bool {
+func (t *Timer) advanceAndCheckExpired() bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if t.over {
+	if t.done {
 		return false
 	}
 	now := t.now()
-	t.left -= min(now.Sub(t.looked), 2*t.step)
-	t.looked = now
-	if t.left <= 0 {
-		t.over = true
+	t.remaining -= min(now.Sub(t.lastTick), 2*t.step)
+	t.lastTick = now
+	if t.remaining <= 0 {
+		t.done = true
 		return true
 	}
-	t.step = min(t.step, t.left)
+	t.step = min(t.step, t.remaining)
 	t.timer.Reset(t.step)
 	return false
 }

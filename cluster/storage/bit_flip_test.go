@@ -24,15 +24,15 @@ var (
 	flipCount = flag.Int("flips", 1000, "number of bits that TestBitFlips flips")
 )
 
-// smallJournal keeps a thousand starts quick, and goes around several times in writeHistory.
-const smallJournal = 32 * journalPage
+// smallWALBytes keeps a thousand starts quick, and goes around several times in writeHistory.
+const smallWALBytes = 32 * walPageBytes
 
-// A directory is the content of the files of a data directory, by relative path.
-type directory map[string][]byte
+// A dirContents is the content of the files of a data directory, by relative path.
+type dirContents map[string][]byte
 
-func readDirectory(t *testing.T, dir string) directory {
+func readDirectory(t *testing.T, dir string) dirContents {
 	t.Helper()
-	files := directory{}
+	files := dirContents{}
 	must(t, fs.WalkDir(os.DirFS(dir), ".", func(path string, e fs.DirEntry, err error) error {
 		if err == nil && !e.IsDir() && path != lockFile && path != canaryFile { // nothing reads these two
 			files[path], err = os.ReadFile(filepath.Join(dir, path))
@@ -42,7 +42,7 @@ func readDirectory(t *testing.T, dir string) directory {
 	return files
 }
 
-func (d directory) write(t *testing.T, dir string) {
+func (d dirContents) write(t *testing.T, dir string) {
 	t.Helper()
 	must(t, os.RemoveAll(dir))
 	for path, content := range d {
@@ -54,12 +54,12 @@ func (d directory) write(t *testing.T, dir string) {
 // writeHistory gives a directory what a node has after some time: entries of every kind, a
 // truncated and a compacted log, votes and three snapshots. It returns the directory as a kill
 // and as a clean stop leave it.
-func writeHistory(t *testing.T, rng *rand.Rand) (afterKill, afterStop directory) {
+func writeHistory(t *testing.T, rng *rand.Rand) (afterKill, afterStop dirContents) {
 	t.Helper()
 	dir := t.TempDir()
-	d, err := openDir(dir, Options{NodeID: "n1"}, smallJournal)
+	d, err := openDir(dir, Options{NodeID: "n1"}, smallWALBytes)
 	must(t, err)
-	must(t, errors.Join(d.AdoptClusterID("c1"), d.raise("earlier"), d.ClearDoubt()))
+	must(t, errors.Join(d.AdoptClusterID("c1"), d.recordDoubt("earlier"), d.ClearTailDoubt()))
 	var last uint64
 	appendSome := func(term uint64, records int) {
 		for range records {
@@ -84,7 +84,7 @@ func writeHistory(t *testing.T, rng *rand.Rand) (afterKill, afterStop directory)
 		must(t, d.Stable().SetUint64([]byte(keyLastVoteTerm), term))
 		must(t, d.Stable().Set([]byte(keyLastVoteCand), fmt.Appendf(nil, "10.0.0.%d:4601\x00n%[1]d", term)))
 		appendSome(term, 20)
-		must(t, install(d.Snapshots(), last-4, term))
+		must(t, installSnapshot(d.Snapshots(), last-4, term))
 		snapshots = append(snapshots, last-4)
 		must(t, d.Logs().DeleteRange(last-1, last))
 		last -= 2
@@ -92,30 +92,30 @@ func writeHistory(t *testing.T, rng *rand.Rand) (afterKill, afterStop directory)
 	must(t, d.Logs().DeleteRange(1, snapshots[1]))
 	appendSome(3, 40)
 	// Bolt catches up in the background. A copy is a possible crash only if bolt stood still.
-	for settled := false; !settled; {
+	for flushed := false; !flushed; {
 		appendSome(3, 3)
 		afterKill = readDirectory(t, dir)
-		settled = maps.EqualFunc(afterKill, readDirectory(t, dir), bytes.Equal)
+		flushed = maps.EqualFunc(afterKill, readDirectory(t, dir), bytes.Equal)
 	}
 	must(t, d.Close())
 	return afterKill, readDirectory(t, dir)
 }
 
-// A recollection is everything that Raft reads from a disk.
-type recollection struct {
+// A recoveredState is everything that Raft reads from a disk.
+type recoveredState struct {
 	promises  string // term, vote and ids
 	snapshots []string
 	from      uint64 // index of the first of snapshots
-	log       plainLog
+	log       logModel
 	doubt     bool
 }
 
-func recollect(dir string) (r recollection, err error) {
+func readRecoveredState(dir string) (r recoveredState, err error) {
 	id, err := NodeIDOf(dir) // as rondo recover and node_id = "auto" do
 	if err != nil {
 		return r, err
 	}
-	d, err := openDir(dir, Options{NodeID: id}, smallJournal)
+	d, err := openDir(dir, Options{NodeID: id}, smallWALBytes)
 	if err != nil {
 		return r, err
 	}
@@ -129,7 +129,7 @@ func recollect(dir string) (r recollection, err error) {
 	if err := errors.Join(errTerm, errVoteTerm, errVote, errList, errFirst, errLast); err != nil {
 		return r, fmt.Errorf("it opened, and then: %s", err.Error())
 	}
-	r = recollection{promises: fmt.Sprintf("%q %q %d %d %x", d.NodeID(), d.ClusterID(), term, voteTerm, vote), log: plainLog{}, doubt: d.Doubt() != ""}
+	r = recoveredState{promises: fmt.Sprintf("%q %q %d %d %x", d.NodeID(), d.ClusterID(), term, voteTerm, vote), log: logModel{}, doubt: d.Doubt() != ""}
 	for _, listed := range list {
 		meta, source, err := d.Snapshots().Open(listed.ID)
 		if err != nil {
@@ -151,8 +151,8 @@ func recollect(dir string) (r recollection, err error) {
 	return r, nil
 }
 
-// outcomeOf compares what a damaged directory gives with what the intact one gave.
-func outcomeOf(got recollection, err error, want recollection) string {
+// classifyRecovery compares what a damaged directory gives with what the intact one gave.
+func classifyRecovery(got recoveredState, err error, want recoveredState) string {
 	switch {
 	case errors.Is(err, ErrCorrupt):
 		return "refused"
@@ -194,9 +194,9 @@ func liveBytes(t *testing.T, path string, content []byte) [][]int {
 		return offsets
 	}
 	switch filepath.Base(path) {
-	case journalName:
-		s := scanFirst(content)
-		needed, err := s.unsettled()
+	case walFileName:
+		s := scanFirstGeneration(content)
+		needed, err := s.unflushedRecords()
 		must(t, err)
 		var all, last []int
 		for _, r := range needed {
@@ -215,13 +215,13 @@ func liveBytes(t *testing.T, path string, content []byte) [][]int {
 		var headers, elements, branches, rows []int
 		for id := 2; id < len(f.seen); id++ {
 			page := content[id*size:][:size]
-			if !f.seen[id] || native.Uint64(page) != uint64(id) {
+			if !f.seen[id] || nativeEndian.Uint64(page) != uint64(id) {
 				continue
 			}
 			used := span(id*size, len(bytes.TrimRight(page, "\x00")))
-			end := boltPageHeader + boltElement*int(native.Uint16(page[10:]))
+			end := boltPageHeader + boltElement*int(nativeEndian.Uint16(page[10:]))
 			headers, elements, rows = append(headers, used[:boltPageHeader]...), append(elements, used[boltPageHeader:end]...), append(rows, used[end:]...)
-			if native.Uint16(page[8:]) == boltBranch {
+			if nativeEndian.Uint16(page[8:]) == boltBranch {
 				branches = append(branches, used...)
 			}
 		}
@@ -241,9 +241,9 @@ func boltTree(t *testing.T, content []byte) (*boltFile, uint64) {
 	return f, root
 }
 
-// quickDir returns a temporary directory, in memory where the system has such a file system:
+// fastTempDir returns a temporary directory, in memory where the system has such a file system:
 // every start syncs a dozen times.
-func quickDir(t *testing.T) string {
+func fastTempDir(t *testing.T) string {
 	t.Helper()
 	dir, err := os.MkdirTemp("/dev/shm", "rondo-test-")
 	if err != nil {
@@ -257,17 +257,17 @@ func quickDir(t *testing.T) string {
 // silently change or lose anything that the node has acknowledged, and none may cause a panic.
 func TestBitFlips(t *testing.T) {
 	type target struct {
-		files   directory
-		want    recollection
+		files   dirContents
+		want    recoveredState
 		path    string
 		offsets []int
 	}
-	rng, dir := rand.New(rand.NewPCG(*flipSeed, 0)), filepath.Join(quickDir(t), "data")
+	rng, dir := rand.New(rand.NewPCG(*flipSeed, 0)), filepath.Join(fastTempDir(t), "data")
 	afterKill, afterStop := writeHistory(t, rng)
 	var targets []target
-	for _, files := range []directory{afterKill, afterStop} {
+	for _, files := range []dirContents{afterKill, afterStop} {
 		files.write(t, dir)
-		want, err := recollect(dir)
+		want, err := readRecoveredState(dir)
 		if err != nil || want.doubt || len(want.snapshots) != SnapshotsRetained || len(want.log) < 100 {
 			t.Fatalf("the intact directory gives %d snapshots, %d entries, doubt %v: %v", len(want.snapshots), len(want.log), want.doubt, err)
 		}
@@ -284,11 +284,11 @@ func TestBitFlips(t *testing.T) {
 		target.files[target.path][at] ^= 1 << bit
 		target.files.write(t, dir)
 		target.files[target.path][at] ^= 1 << bit
-		got, err := recollect(dir)
-		outcome := outcomeOf(got, err, target.want)
+		got, err := readRecoveredState(dir)
+		outcome := classifyRecovery(got, err, target.want)
 		if outcome == "refused" { // restarting must not make the node forget the damage
-			got, err = recollect(dir)
-			if again := outcomeOf(got, err, target.want); again != outcome {
+			got, err = readRecoveredState(dir)
+			if again := classifyRecovery(got, err, target.want); again != outcome {
 				outcome = "WRONG: refused, and then " + again
 			}
 		}

@@ -23,7 +23,7 @@ const (
 	boltIsBucket = 0x01
 )
 
-var native = binary.NativeEndian
+var nativeEndian = binary.NativeEndian
 
 // checkBolt verifies the structure of raft.db before bbolt opens it, and returns ErrCorrupt if
 // it is damaged. bbolt trusts its pages: on a damaged one it panics in a goroutine of its own,
@@ -48,7 +48,7 @@ func checkBolt(path string) error {
 	}
 	// bbolt makes a file without buckets, and raft-boltdb adds both in transaction 2.
 	if f.transaction > 1 && !(slices.Contains(f.buckets, "conf") && slices.Contains(f.buckets, "logs")) {
-		return corrupt("the buckets are %q, not conf and logs", f.buckets)
+		return corruptError("the buckets are %q, not conf and logs", f.buckets)
 	}
 	return nil
 }
@@ -77,7 +77,7 @@ type boltRow struct {
 
 func (f *boltFile) read(at, length uint64) ([]byte, error) {
 	if at+length > f.size {
-		return nil, corrupt("the file is truncated: it has %d bytes and needs at least %d", f.size, at+length)
+		return nil, corruptError("the file is truncated: it has %d bytes and needs at least %d", f.size, at+length)
 	}
 	b := make([]byte, length)
 	_, err := f.file.ReadAt(b, int64(at))
@@ -96,33 +96,33 @@ func (f *boltFile) readMetas() (root uint64, err error) {
 		}
 		sum := fnv.New64a()
 		_, _ = sum.Write(meta[:56]) // it never fails
-		if sum.Sum64() != native.Uint64(meta[56:]) {
-			return 0, corrupt("meta page %d fails its checksum", page)
+		if sum.Sum64() != nativeEndian.Uint64(meta[56:]) {
+			return 0, corruptError("meta page %d fails its checksum", page)
 		}
-		f.pageSize = uint64(native.Uint32(meta[8:]))
-		if transaction := native.Uint64(meta[48:]); transaction >= f.transaction {
-			f.transaction, root, pages = transaction, native.Uint64(meta[16:]), native.Uint64(meta[40:])
+		f.pageSize = uint64(nativeEndian.Uint32(meta[8:]))
+		if transaction := nativeEndian.Uint64(meta[48:]); transaction >= f.transaction {
+			f.transaction, root, pages = transaction, nativeEndian.Uint64(meta[16:]), nativeEndian.Uint64(meta[40:])
 		}
 	}
 	if pages*f.pageSize > f.size {
-		return 0, corrupt("the file is truncated: it has %d bytes and needs at least %d", f.size, pages*f.pageSize)
+		return 0, corruptError("the file is truncated: it has %d bytes and needs at least %d", f.size, pages*f.pageSize)
 	}
 	f.seen = make([]bool, pages)
 	return root, nil
 }
 
-// page reads a page with its overflow pages. No page is in the tree twice.
-func (f *boltFile) page(id uint64) ([]byte, error) {
+// readPage reads a page with its overflow pages. No page is in the tree twice.
+func (f *boltFile) readPage(id uint64) ([]byte, error) {
 	if id < 2 || id >= uint64(len(f.seen)) {
-		return nil, corrupt("page %d is outside the file", id)
+		return nil, corruptError("page %d is outside the file", id)
 	}
 	page, err := f.read(id*f.pageSize, f.pageSize)
 	if err != nil {
 		return nil, err
 	}
-	end := id + 1 + uint64(native.Uint32(page[12:]))
-	if native.Uint64(page) != id || end > uint64(len(f.seen)) || slices.Contains(f.seen[id:end], true) {
-		return nil, corrupt("the header of page %d is damaged, or the page is used twice", id)
+	end := id + 1 + uint64(nativeEndian.Uint32(page[12:]))
+	if nativeEndian.Uint64(page) != id || end > uint64(len(f.seen)) || slices.Contains(f.seen[id:end], true) {
+		return nil, corruptError("the header of page %d is damaged, or the page is used twice", id)
 	}
 	for i := id; i < end; i++ {
 		f.seen[i] = true
@@ -134,24 +134,24 @@ func (f *boltFile) page(id uint64) ([]byte, error) {
 }
 
 func (f *boltFile) walk(id uint64, span boltSpan) error {
-	page, err := f.page(id)
+	page, err := f.readPage(id)
 	if err != nil {
 		return err
 	}
-	rows, err := boltRows(page, span, f.pageSize)
+	rows, err := parseBoltRows(page, span, f.pageSize)
 	if err != nil {
-		return corrupt("page %d is damaged: %w", id, err)
+		return corruptError("page %d is damaged: %w", id, err)
 	}
 	for i, row := range rows {
 		switch {
-		case native.Uint16(page[8:]) == boltBranch:
+		case nativeEndian.Uint16(page[8:]) == boltBranch:
 			below := boltSpan{row.key, span.limit, span.buckets}
 			if i+1 < len(rows) {
 				below.limit = rows[i+1].key
 			}
 			err = f.walk(row.child, below)
 		case span.buckets:
-			err = f.bucket(row)
+			err = f.checkBucket(row)
 		}
 		if err != nil {
 			return err
@@ -160,26 +160,26 @@ func (f *boltFile) walk(id uint64, span boltSpan) error {
 	return nil
 }
 
-func (f *boltFile) bucket(row boltRow) error {
+func (f *boltFile) checkBucket(row boltRow) error {
 	f.buckets = append(f.buckets, string(row.key))
 	switch size := len(row.value); {
 	case size == boltBucket:
-		return f.walk(native.Uint64(row.value), boltSpan{})
-	case size < boltBucket+boltPageHeader || native.Uint64(row.value) != 0 || native.Uint16(row.value[boltBucket+8:]) != boltLeaf:
-		return corrupt("the header of bucket %q is damaged", row.key)
+		return f.walk(nativeEndian.Uint64(row.value), boltSpan{})
+	case size < boltBucket+boltPageHeader || nativeEndian.Uint64(row.value) != 0 || nativeEndian.Uint16(row.value[boltBucket+8:]) != boltLeaf:
+		return corruptError("the header of bucket %q is damaged", row.key)
 	}
-	if _, err := boltRows(row.value[boltBucket:], boltSpan{}, 0); err != nil {
-		return corrupt("bucket %q is damaged: %w", row.key, err)
+	if _, err := parseBoltRows(row.value[boltBucket:], boltSpan{}, 0); err != nil {
+		return corruptError("bucket %q is damaged: %w", row.key, err)
 	}
 	return nil
 }
 
-// boltRows reads the elements of a page, of which at most slack bytes are unused.
+// parseBoltRows reads the elements of a page, of which at most slack bytes are unused.
 //
 // Invariants of bbolt that this relies on: keys and values follow the elements in order and
 // without gaps, so a wrong count, position or size shows. Unused bytes are zero.
-func boltRows(page []byte, span boltSpan, slack uint64) ([]boltRow, error) {
-	kind, count, size := native.Uint16(page[8:]), uint64(native.Uint16(page[10:])), uint64(len(page))
+func parseBoltRows(page []byte, span boltSpan, slack uint64) ([]boltRow, error) {
+	kind, count, size := nativeEndian.Uint16(page[8:]), uint64(nativeEndian.Uint16(page[10:])), uint64(len(page))
 	used := boltPageHeader + count*boltElement
 	if kind != boltBranch && kind != boltLeaf || used > size {
 		return nil, fmt.Errorf("it has type %d and %d rows", kind, count)
@@ -190,13 +190,13 @@ func boltRows(page []byte, span boltSpan, slack uint64) ([]boltRow, error) {
 		element, row := page[at:], &rows[i]
 		var valueSize uint64
 		if kind == boltLeaf {
-			row.flags, valueSize = native.Uint32(element), uint64(native.Uint32(element[12:]))
+			row.flags, valueSize = nativeEndian.Uint32(element), uint64(nativeEndian.Uint32(element[12:]))
 			element = element[4:]
 		} else {
-			row.child = native.Uint64(element[8:])
+			row.child = nativeEndian.Uint64(element[8:])
 		}
-		keySize := uint64(native.Uint32(element[4:]))
-		if at+uint64(native.Uint32(element)) != used || keySize == 0 || used+keySize+valueSize > size {
+		keySize := uint64(nativeEndian.Uint32(element[4:]))
+		if at+uint64(nativeEndian.Uint32(element)) != used || keySize == 0 || used+keySize+valueSize > size {
 			return nil, fmt.Errorf("row %d is out of place", i)
 		}
 		if kind == boltLeaf && (row.flags&boltIsBucket != 0) != span.buckets {

@@ -21,7 +21,7 @@ const wipeChunk = 4 << 20
 // page does not reach may then be overwritten by bbolt's own next commit, so zeroing it, even
 // halfway, is as safe as that commit. The freelist is never stored (see openUnchecked).
 type wipeableBolt struct {
-	bolt roomyBolt
+	bolt reserveBackedBolt
 	path string
 
 	mu     sync.RWMutex
@@ -93,7 +93,7 @@ func (b *wipeableBolt) Close() error {
 
 // wipeFreePages overwrites with zeros every page that is free when it is called and not reused
 // since. The log stays in use: it is blocked for one chunk at a time, and not during a sync.
-func wipeFreePages(ctx context.Context, b *wipeableBolt, guard *Guard) (err error) {
+func wipeFreePages(ctx context.Context, b *wipeableBolt, guard *FailStopGuard) (err error) {
 	file, err := os.OpenFile(b.path, os.O_RDWR, 0)
 	if err != nil {
 		return err
@@ -103,9 +103,9 @@ func wipeFreePages(ctx context.Context, b *wipeableBolt, guard *Guard) (err erro
 	if err != nil {
 		return err
 	}
-	w := wiper{bolt: b, file: file}
+	w := freePageWiper{bolt: b, file: file}
 	for at := uint64(0); at < uint64(info.Size()); at += wipeChunk {
-		if err := errors.Join(ctx.Err(), guard.refusal()); err != nil {
+		if err := errors.Join(ctx.Err(), guard.stoppedError()); err != nil {
 			return err
 		}
 		if err := w.wipe(at, min(at+wipeChunk, uint64(info.Size()))); err != nil {
@@ -118,7 +118,7 @@ func wipeFreePages(ctx context.Context, b *wipeableBolt, guard *Guard) (err erro
 	return nil
 }
 
-type wiper struct {
+type freePageWiper struct {
 	bolt *wipeableBolt
 	file *os.File
 	live *boltFile // the last walk of the tree
@@ -126,7 +126,7 @@ type wiper struct {
 
 // wipe zeroes the free pages between two offsets. Pages that are zero already are not written, so
 // a hole in the file stays a hole.
-func (w *wiper) wipe(from, to uint64) error {
+func (w *freePageWiper) wipe(from, to uint64) error {
 	w.bolt.mu.Lock()
 	defer w.bolt.mu.Unlock()
 	if w.bolt.closed {
@@ -155,7 +155,7 @@ func (w *wiper) wipe(from, to uint64) error {
 
 // findLivePages walks the tree unless nothing was committed since the last walk. A damaged tree
 // is an error: pages behind the damage would look free.
-func (w *wiper) findLivePages() error {
+func (w *freePageWiper) findLivePages() error {
 	info, err := w.file.Stat()
 	if err != nil {
 		return err

@@ -9,34 +9,34 @@ import (
 )
 
 const (
-	canaryFile  = "canary"
-	canaryEvery = 2 * time.Second
+	canaryFile     = "canary"
+	canaryInterval = 2 * time.Second
 )
 
-// A canary writes and syncs a few bytes every two seconds, so that an idle node notices a hung
+// A diskCanary writes and syncs a few bytes every two seconds, so that an idle node notices a hung
 // or failed disk. Otherwise a leader with such a disk would keep sending heartbeats.
-type canary struct {
+type diskCanary struct {
 	stop  chan struct{}
 	ended chan struct{}
 	took  atomic.Int64 // time.Duration of the last write
 }
 
-// keepCanary starts a canary under g. It stops when a write fails.
-func keepCanary(dir string, g *Guard, reserve *Reserve) *canary {
-	c := &canary{stop: make(chan struct{}), ended: make(chan struct{})}
+// startCanary starts a canary under g. It stops when a write fails.
+func startCanary(dir string, g *FailStopGuard, reserve *Reserve) *diskCanary {
+	c := &diskCanary{stop: make(chan struct{}), ended: make(chan struct{})}
 	go func() {
 		defer close(c.ended)
-		ticker := time.NewTicker(canaryEvery)
+		ticker := time.NewTicker(canaryInterval)
 		defer ticker.Stop()
 		for {
 			select {
 			case <-ticker.C:
-				began := time.Now()
-				write := func() error { return sing(filepath.Join(dir, canaryFile)) }
-				if g.write("write canary", func() error { return reserve.makeRoom(write) }) != nil {
+				start := time.Now()
+				write := func() error { return writeCanaryFile(filepath.Join(dir, canaryFile)) }
+				if g.write("write canary", func() error { return reserve.retryAfterRelease(write) }) != nil {
 					return // the guard has reported the failure
 				}
-				c.took.Store(int64(time.Since(began)))
+				c.took.Store(int64(time.Since(start)))
 			case <-c.stop:
 				return
 			}
@@ -45,15 +45,15 @@ func keepCanary(dir string, g *Guard, reserve *Reserve) *canary {
 	return c
 }
 
-// latest returns the duration of the latest write, or 0 if there is no canary.
-func (c *canary) latest() time.Duration {
+// lastWriteDuration returns the duration of the latest write, or 0 if there is no canary.
+func (c *diskCanary) lastWriteDuration() time.Duration {
 	if c == nil {
 		return 0
 	}
 	return time.Duration(c.took.Load())
 }
 
-func sing(path string) error {
+func writeCanaryFile(path string) error {
 	f, err := os.OpenFile(path, os.O_CREATE|os.O_WRONLY, fileMode)
 	if err != nil {
 		return err
@@ -63,9 +63,9 @@ func sing(path string) error {
 }
 
 // close waits for a write in progress, unless the disk is hung.
-func (c *canary) close() {
+func (c *diskCanary) close() {
 	close(c.stop)
-	timer := time.NewTimer(canaryEvery)
+	timer := time.NewTimer(canaryInterval)
 	defer timer.Stop()
 	select {
 	case <-c.ended:

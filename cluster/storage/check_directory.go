@@ -21,37 +21,37 @@ func HasCluster(dir string) bool {
 // files show. It does not verify the log or the snapshots. It only reads, and may be called while
 // the directory is open.
 func CheckDirectory(dir, nodeID string) error {
-	if interrupted(dir) {
-		return interruption(dir)
+	if isReplaceInterrupted(dir) {
+		return interruptedReplaceError(dir)
 	}
 	if err := CheckQuarantine(dir); err != nil {
 		return err
 	}
-	if evidence, _ := dirFiles(groupDir(dir)).read(copyFile); evidence != "" {
+	if evidence, _ := dirFiles(groupDir(dir)).read(cloneFile); evidence != "" {
 		return fmt.Errorf("%s is a copy of another node's data directory (%s): do not start it, and %s", dir, evidence, CopyAdvice)
 	}
-	_, err := identify(unwritten{dirFiles(dir)}, dir, nodeID)
+	_, err := loadIdentity(readOnlyFiles{dirFiles(dir)}, dir, nodeID)
 	return err
 }
 
-// identify opens the ids of data directory dir and checks that they fit its content.
-func identify(f files, dir, nodeID string) (*identity, error) {
+// loadIdentity opens the ids of data directory dir and checks that they fit its content.
+func loadIdentity(f metadataFiles, dir, nodeID string) (*diskIdentity, error) {
 	_, statErr := os.Stat(filepath.Join(groupDir(dir), "raft.db"))
 	ident, err := openIdentity(f, nodeID, statErr == nil)
 	if err != nil {
 		return nil, fmt.Errorf("open data directory %s: %w", dir, err)
 	}
-	if errors.Is(statErr, fs.ErrNotExist) && ident.cluster() != "" {
-		return nil, corrupt("open data directory %s: groups/0/raft.db is missing", dir)
+	if errors.Is(statErr, fs.ErrNotExist) && ident.currentClusterID() != "" {
+		return nil, corruptError("open data directory %s: groups/0/raft.db is missing", dir)
 	}
 	return ident, nil
 }
 
-func interruption(dir string) error {
+func interruptedReplaceError(dir string) error {
 	return fmt.Errorf("%w in %s: run the same rondo restore or rondo recover command again to continue", ErrInterrupted, dir)
 }
 
-// unwritten discards writes.
-type unwritten struct{ files }
+// readOnlyFiles discards writes.
+type readOnlyFiles struct{ metadataFiles }
 
-func (unwritten) write(string, string) error { return nil }
+func (readOnlyFiles) write(string, string) error { return nil }

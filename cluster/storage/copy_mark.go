@@ -1,15 +1,15 @@
 package storage
 
-// copyFile is in the group's directory, so it is set aside with the state that it is about.
-const copyFile = "copy"
+// cloneFile is in the group's directory, so it is set aside with the state that it is about.
+const cloneFile = "copy"
 
-// MarkCopy durably records that the disk is a copy of a running node's disk, and how that is
+// MarkAsClone durably records that the disk is a copy of a running node's disk, and how that is
 // known.
-func MarkCopy(d *Disk, evidence string) error { return d.doubt.files.write(copyFile, evidence) }
+func MarkAsClone(d *Disk, evidence string) error { return d.tailDoubt.files.write(cloneFile, evidence) }
 
-// CopyMark returns the evidence that MarkCopy recorded, or "". An unreadable mark counts as one.
-func CopyMark(d *Disk) string {
-	evidence, err := d.doubt.files.read(copyFile)
+// CloneEvidence returns the evidence that MarkAsClone recorded, or "". An unreadable mark counts as one.
+func CloneEvidence(d *Disk) string {
+	evidence, err := d.tailDoubt.files.read(cloneFile)
 	if err != nil {
 		return err.Error()
 	}

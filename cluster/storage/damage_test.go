@@ -29,11 +29,11 @@ func withBolt(t *testing.T, dir string, change func(*raftboltdb.BoltStore)) {
 	must(t, store.Close())
 }
 
-func wantRefused(t *testing.T, dir, says string) {
+func wantOpenError(t *testing.T, dir, wantText string) {
 	t.Helper()
 	for range 2 {
-		if _, err := recollect(dir); !errors.Is(err, ErrCorrupt) || !strings.Contains(err.Error(), says) || !strings.Contains(err.Error(), dir) {
-			t.Fatalf("want ErrCorrupt with %q and the directory, got %v", says, err)
+		if _, err := readRecoveredState(dir); !errors.Is(err, ErrCorrupt) || !strings.Contains(err.Error(), wantText) || !strings.Contains(err.Error(), dir) {
+			t.Fatalf("want ErrCorrupt with %q and the directory, got %v", wantText, err)
 		}
 	}
 }
@@ -42,9 +42,9 @@ func wantRefused(t *testing.T, dir, says string) {
 // A damaged page number that points to an earlier version of a page has this effect.
 func TestLostRowsAreNoticed(t *testing.T) {
 	afterKill, afterStop := writeHistory(t, rand.New(rand.NewPCG(1, 0)))
-	dir := filepath.Join(quickDir(t), "data")
+	dir := filepath.Join(fastTempDir(t), "data")
 	afterStop.write(t, dir)
-	whole, err := recollect(dir)
+	whole, err := readRecoveredState(dir)
 	must(t, err)
 	_, last := whole.log.bounds()
 	rows := func(from, to uint64) func() {
@@ -61,14 +61,14 @@ func TestLostRowsAreNoticed(t *testing.T) {
 	remove := func(path string) func() { return func() { must(t, os.RemoveAll(filepath.Join(dir, path))) } }
 	truncate := func(size int64) func() { return func() { must(t, os.Truncate(filepath.Join(dir, boltPath), size)) } }
 	for name, c := range map[string]struct {
-		files  directory
+		files  dirContents
 		damage func()
 		says   string
 	}{
 		"last entry":              {afterStop, rows(last, last), "the log ended with entry"},
-		"last entries and mark":   {afterKill, rows(last-20, markIndex), "the log ended with entry"},
+		"last entries and mark":   {afterKill, rows(last-20, markerIndex), "the log ended with entry"},
 		"entry after snapshot":    {afterStop, rows(whole.from+1, whole.from+1), "neither in the log nor in a snapshot"},
-		"entries before journal":  {afterKill, rows(whole.from+5, markIndex-1), "neither in the log nor in a snapshot"},
+		"entries before journal":  {afterKill, rows(whole.from+5, markerIndex-1), "neither in the log nor in a snapshot"},
 		"snapshots":               {afterStop, remove("groups/0/snapshots"), "entry 1 is neither"},
 		"term":                    {afterStop, key(keyCurrentTerm), "CurrentTerm is missing"},
 		"term of the vote":        {afterKill, key(keyLastVoteTerm), "LastVoteTerm is missing"},
@@ -80,13 +80,13 @@ func TestLostRowsAreNoticed(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			c.files.write(t, dir)
 			c.damage()
-			wantRefused(t, dir, c.says)
+			wantOpenError(t, dir, c.says)
 		})
 	}
 }
 
-// TestEveryFieldOfAnEntryIsSealed also covers Raft's own entries, which have no command.
-func TestEveryFieldOfAnEntryIsSealed(t *testing.T) {
+// TestEveryEntryFieldIsChecksummed also covers Raft's own entries, which have no command.
+func TestEveryEntryFieldIsChecksummed(t *testing.T) {
 	for name, damage := range map[string]func(*raft.Log){
 		"term": func(l *raft.Log) { l.Term++ },
 		"type": func(l *raft.Log) { l.Type = raft.LogNoop },
@@ -95,22 +95,22 @@ func TestEveryFieldOfAnEntryIsSealed(t *testing.T) {
 		"seal": func(l *raft.Log) { l.Extensions = l.Extensions[1:] },
 	} {
 		raw := NewMemDisk(1).Logs()
-		must(t, sealedLogs{raw}.StoreLog(&raft.Log{Index: 1, Term: 1, Type: raft.LogConfiguration, Data: []byte("x"), AppendedAt: time.Unix(1, 0)}))
+		must(t, checksummedLogs{raw}.StoreLog(&raft.Log{Index: 1, Term: 1, Type: raft.LogConfiguration, Data: []byte("x"), AppendedAt: time.Unix(1, 0)}))
 		var l raft.Log
 		must(t, raw.GetLog(1, &l))
 		damage(&l)
 		must(t, raw.StoreLog(&l))
-		if err := (sealedLogs{raw}).GetLog(1, &l); !errors.Is(err, ErrCorrupt) {
+		if err := (checksummedLogs{raw}).GetLog(1, &l); !errors.Is(err, ErrCorrupt) {
 			t.Errorf("%s was changed, and reading returns %v", name, err)
 		}
 	}
 }
 
-// TestSealsDoNotPileUp: a leader of an older release sends entries with the seal it has stored.
-func TestSealsDoNotPileUp(t *testing.T) {
-	leader, follower := NewMemDisk(1).Logs(), sealedLogs{NewMemDisk(2).Logs()}
+// TestChecksumsDoNotAccumulate: a leader of an older release sends entries with the seal it has stored.
+func TestChecksumsDoNotAccumulate(t *testing.T) {
+	leader, follower := NewMemDisk(1).Logs(), checksummedLogs{NewMemDisk(2).Logs()}
 	l := &raft.Log{Index: 1, Term: 1, Data: []byte("x")}
-	must(t, sealedLogs{leader}.StoreLog(l))
+	must(t, checksummedLogs{leader}.StoreLog(l))
 	if l.Extensions != nil {
 		t.Error("the caller's entry was changed")
 	}
@@ -120,12 +120,12 @@ func TestSealsDoNotPileUp(t *testing.T) {
 	}
 }
 
-// TestOlderReleaseInBetween does to a directory what a release without checksums does: it
+// TestDowngradeAndUpgradeKeepDirectoryValid does to a directory what a release without checksums does: it
 // reads term and vote, truncates the log, appends, votes and takes a snapshot. None of that is
 // damage.
-func TestOlderReleaseInBetween(t *testing.T) {
+func TestDowngradeAndUpgradeKeepDirectoryValid(t *testing.T) {
 	_, afterStop := writeHistory(t, rand.New(rand.NewPCG(1, 0)))
-	dir := filepath.Join(quickDir(t), "data")
+	dir := filepath.Join(fastTempDir(t), "data")
 	afterStop.write(t, dir)
 	var last uint64
 	withBolt(t, dir, func(b *raftboltdb.BoltStore) {
@@ -137,12 +137,12 @@ func TestOlderReleaseInBetween(t *testing.T) {
 		}
 		last = end - 3
 		must(t, errors.Join(b.SetUint64([]byte(keyCurrentTerm), 4), b.SetUint64([]byte(keyLastVoteTerm), 4), b.Set([]byte(keyLastVoteCand), []byte("n2")),
-			b.DeleteRange(last, end), b.StoreLogs(entries(last, last, 4, "old"))))
+			b.DeleteRange(last, end), b.StoreLogs(makeEntries(last, last, 4, "old"))))
 	})
 	snapshots, err := openSnapshots(groupDir(dir), hclog.NewNullLogger())
-	must(t, errors.Join(err, install(snapshots, last, 4)))
+	must(t, errors.Join(err, installSnapshot(snapshots, last, 4)))
 	for range 2 {
-		got, err := recollect(dir)
+		got, err := readRecoveredState(dir)
 		if _, end := got.log.bounds(); err != nil || got.doubt || end != last || got.from != last || !strings.HasSuffix(got.promises, "4 4 6e32") {
 			t.Fatalf("log ends at %d and snapshot at %d of %d, promises %q, doubt %v: %v", end, got.from, last, got.promises, got.doubt, err)
 		}
@@ -155,15 +155,15 @@ func TestOlderReleaseInBetween(t *testing.T) {
 		}
 	}
 	files.write(t, dir)
-	if got, err := recollect(dir); err != nil || got.from >= last {
+	if got, err := readRecoveredState(dir); err != nil || got.from >= last {
 		t.Errorf("it starts from the snapshot at %d, whose metadata was changed: %v", got.from, err)
 	}
 }
 
-// TestDecayWhileOpen: damage to raft.db after the start stops the node without a panic.
-func TestDecayWhileOpen(t *testing.T) {
+// TestCorruptionWhileOpenStopsNode: damage to raft.db after the start stops the node without a panic.
+func TestCorruptionWhileOpenStopsNode(t *testing.T) {
 	_, afterStop := writeHistory(t, rand.New(rand.NewPCG(1, 0)))
-	dir := filepath.Join(quickDir(t), "data")
+	dir := filepath.Join(fastTempDir(t), "data")
 	for name, damage := range map[string]func(*os.File) error{
 		"zeroed": func(f *os.File) error {
 			_, err := f.WriteAt(make([]byte, len(afterStop[boltPath])), int64(2*os.Getpagesize()))
@@ -173,7 +173,7 @@ func TestDecayWhileOpen(t *testing.T) {
 	} {
 		afterStop.write(t, dir)
 		var fatal error
-		d, err := openDir(dir, Options{NodeID: "n1", Fatal: func(err error) { fatal = err }}, smallJournal)
+		d, err := openDir(dir, Options{NodeID: "n1", Fatal: func(err error) { fatal = err }}, smallWALBytes)
 		must(t, err)
 		file, err := os.OpenFile(filepath.Join(dir, boltPath), os.O_WRONLY, 0)
 		must(t, errors.Join(err, damage(file), file.Close()))
@@ -190,13 +190,13 @@ func TestDecayWhileOpen(t *testing.T) {
 // reported and no longer offered, and the next one removes it.
 func TestDamagedSnapshotIsWithdrawn(t *testing.T) {
 	_, afterStop := writeHistory(t, rand.New(rand.NewPCG(1, 0)))
-	dir := filepath.Join(quickDir(t), "data")
+	dir := filepath.Join(fastTempDir(t), "data")
 	for _, path := range slices.Sorted(maps.Keys(afterStop)) {
 		if !strings.Contains(path, "snapshots/3-") {
 			continue
 		}
 		afterStop.write(t, dir)
-		d, err := openDir(dir, Options{NodeID: "n1"}, smallJournal)
+		d, err := openDir(dir, Options{NodeID: "n1"}, smallWALBytes)
 		must(t, err)
 		must(t, os.WriteFile(filepath.Join(dir, path), afterStop[path][1:], fileMode))
 		id := filepath.Base(filepath.Dir(path))
@@ -206,7 +206,7 @@ func TestDamagedSnapshotIsWithdrawn(t *testing.T) {
 			t.Errorf("%s: opening returns %v; %d are listed (%v), and %q is reported", path, errOpen, len(list), err, d.DamagedSnapshot())
 		}
 		last, err := d.Logs().LastIndex()
-		must(t, errors.Join(err, install(d.Snapshots(), last, 3)))
+		must(t, errors.Join(err, installSnapshot(d.Snapshots(), last, 3)))
 		if d.DamagedSnapshot() != "" || exists(filepath.Join(dir, filepath.Dir(path))) {
 			t.Errorf("%s: the damaged snapshot remains after the next one", path)
 		}
@@ -214,11 +214,11 @@ func TestDamagedSnapshotIsWithdrawn(t *testing.T) {
 	}
 }
 
-// TestSnapshotInMemoryIsSealed: the store of a MemDisk has no checksum of its own.
-func TestSnapshotInMemoryIsSealed(t *testing.T) {
+// TestSnapshotInMemoryIsChecksummed: the store of a MemDisk has no checksum of its own.
+func TestSnapshotInMemoryIsChecksummed(t *testing.T) {
 	mem := NewMemDisk(1)
 	d := openMem(t, mem)
-	must(t, install(d.Snapshots(), 5, 1))
+	must(t, installSnapshot(d.Snapshots(), 5, 1))
 	mem = mem.Crash()
 	mem.image.snapshots[0] = &memSnapshot{meta: mem.image.snapshots[0].meta, data: []byte("stale")}
 	if _, err := OpenMem(mem, Options{NodeID: "n1"}); !errors.Is(err, ErrCorrupt) || !strings.Contains(err.Error(), "no snapshot") {

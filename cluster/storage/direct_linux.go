@@ -9,7 +9,7 @@ import (
 
 // directBytes is the size of one direct write. It fits the largest record, so that killing the
 // process cannot tear a record.
-const directBytes = JournalBytes / 4
+const directBytes = WALBytes / 4
 
 // A directFile bypasses the page cache (O_DIRECT). The journal is never read while it is
 // written, and a direct write is faster than flushing a dirty page. It still needs a sync,
@@ -21,22 +21,22 @@ type directFile struct {
 
 // openDirect opens a zero-filled journal for direct I/O. It returns nil if the volume does not
 // support that; some report it only at the first write.
-func openDirect(path string) (journalFile, error) {
+func openDirect(path string) (walFile, error) {
 	f, err := os.OpenFile(path, os.O_WRONLY|syscall.O_DIRECT, 0)
 	if err != nil {
-		return nil, unlessUnsupported(err)
+		return nil, ignoreUnsupported(err)
 	}
-	room := make([]byte, directBytes+journalPage)
-	skip := -uintptr(unsafe.Pointer(&room[0])) % journalPage //nolint:gosec // the address is only looked at
+	room := make([]byte, directBytes+walPageBytes)
+	skip := -uintptr(unsafe.Pointer(&room[0])) % walPageBytes //nolint:gosec // the address is only looked at
 	direct := directFile{syncedFile{f}, room[skip:][:directBytes]}
 	// Writing the second page detects disks with a larger block size.
-	if _, err := direct.WriteAt(make([]byte, journalPage), journalPage); err != nil {
-		return nil, errors.Join(unlessUnsupported(err), f.Close())
+	if _, err := direct.WriteAt(make([]byte, walPageBytes), walPageBytes); err != nil {
+		return nil, errors.Join(ignoreUnsupported(err), f.Close())
 	}
 	return direct, nil
 }
 
-func unlessUnsupported(err error) error {
+func ignoreUnsupported(err error) error {
 	if errors.Is(err, syscall.EINVAL) || errors.Is(err, errors.ErrUnsupported) {
 		return nil
 	}

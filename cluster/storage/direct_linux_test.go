@@ -13,20 +13,20 @@ import (
 
 // A journal holds what was written, from memory at any address and of any number of pages, also
 // where its pages were in the cache before.
-func TestJournalFile(t *testing.T) {
+func TestWALFile(t *testing.T) {
 	const size = 3 * directBytes
-	files := journalAt(filepath.Join(t.TempDir(), "journal"))
+	files := walPath(filepath.Join(t.TempDir(), "journal"))
 	file, err := files.create(size)
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer file.Close()
 	want := make([]byte, size)
-	for page, length := range []int{journalPage, directBytes, directBytes + journalPage, 2 * directBytes} {
+	for page, length := range []int{walPageBytes, directBytes, directBytes + walPageBytes, 2 * directBytes} {
 		content := make([]byte, length+1)[1:]
 		_, _ = rand.Read(content)
-		copy(want[page*journalPage:], content)
-		n, err := file.WriteAt(content, int64(page)*journalPage)
+		copy(want[page*walPageBytes:], content)
+		n, err := file.WriteAt(content, int64(page)*walPageBytes)
 		if err = errors.Join(err, file.Sync()); err != nil || n != length {
 			t.Fatalf("%d of %d bytes are written: %v", n, length, err)
 		}
@@ -46,23 +46,23 @@ func TestNoDirectWrites(t *testing.T) {
 	}
 }
 
-// TestJournalFileSyncs: an entry is acknowledged only after the kernel has synced the journal.
+// TestWALFileSyncs: an entry is acknowledged only after the kernel has synced the journal.
 // The file's descriptor is redirected to /dev/null, which takes every write and rejects every
 // sync, so a Sync that does not reach the kernel is the only way to succeed.
-func TestJournalFileSyncs(t *testing.T) {
+func TestWALFileSyncs(t *testing.T) {
 	null, err := os.OpenFile(os.DevNull, os.O_WRONLY, 0)
 	must(t, err)
 	defer null.Close()
-	for _, file := range []journalFile{syncedFile{null}, directFile{syncedFile: syncedFile{null}}} {
+	for _, file := range []walFile{syncedFile{null}, directFile{syncedFile: syncedFile{null}}} {
 		if err := file.Sync(); !errors.Is(err, syscall.EINVAL) {
 			t.Errorf("%T does not sync: %v", file, err)
 		}
 	}
-	journal, err := newJournal(NewMemDisk(1).Logs(), journalAt(filepath.Join(t.TempDir(), journalName)), smallJournal)
+	wal, err := newWAL(NewMemDisk(1).Logs(), walPath(filepath.Join(t.TempDir(), walFileName)), smallWALBytes)
 	must(t, err)
-	defer journal.Close()
-	must(t, syscall.Dup3(int(null.Fd()), int(journal.file.(interface{ Fd() uintptr }).Fd()), syscall.O_CLOEXEC))
-	if err := journal.StoreLogs(entries(1, 1, 1, "x")); !errors.Is(err, syscall.EINVAL) {
-		t.Errorf("%T acknowledged an entry without a sync: %v", journal.file, err)
+	defer wal.Close()
+	must(t, syscall.Dup3(int(null.Fd()), int(wal.file.(interface{ Fd() uintptr }).Fd()), syscall.O_CLOEXEC))
+	if err := wal.StoreLogs(makeEntries(1, 1, 1, "x")); !errors.Is(err, syscall.EINVAL) {
+		t.Errorf("%T acknowledged an entry without a sync: %v", wal.file, err)
 	}
 }

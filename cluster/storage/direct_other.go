@@ -3,4 +3,4 @@
 package storage
 
 // openDirect returns nil: direct I/O is used only on Linux.
-func openDirect(string) (journalFile, error) { return nil, nil }
+func openDirect(string) (walFile, error) { return nil, nil }

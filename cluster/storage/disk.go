@@ -58,11 +58,11 @@ type Stores struct {
 	Snapshots raft.SnapshotStore
 }
 
-// Protect wraps raw stores in this package's decorators: fail-stop, watchdog and checksums
-// (Guard), atomic votes, and a log reset after an installed snapshot. Close the guard before the
+// DecorateStores wraps raw stores in this package's decorators: fail-stop, watchdog and checksums
+// (FailStopGuard), atomic votes, and a log reset after an installed snapshot. Close the guard before the
 // raw stores.
-func Protect(raw Stores, o Options) (Stores, *Guard) {
-	guard := NewGuard(o.OpLimit, o.Fatal)
+func DecorateStores(raw Stores, o Options) (Stores, *FailStopGuard) {
+	guard := NewFailStopGuard(o.OpLimit, o.Fatal)
 	logs := GuardLogs(guard, raw.Logs, o.Verify)
 	return Stores{
 		Logs:      logs,
@@ -73,17 +73,17 @@ func Protect(raw Stores, o Options) (Stores, *Guard) {
 
 // Disk is a node's opened and decorated storage. It is safe for concurrent use.
 type Disk struct {
-	*doubt
+	*tailDoubt
 	SnapshotHealth
 	Purger   *Purger
 	stores   Stores
-	guard    *Guard
-	identity *identity
+	guard    *FailStopGuard
+	identity *diskIdentity
 	progress *Progress
 	release  func() error // runs once
 	dir      string       // "" in memory
 	space    func() (Space, error)
-	bird     *canary // nil in memory
+	canary   *diskCanary // nil in memory
 
 	syncTime func() time.Duration
 }
@@ -96,14 +96,14 @@ type Disk struct {
 //	lock                 held while open; contains the PID
 //	reserve              space released when the volume is nearly full
 //	groups/0/raft.db     log and votes (bolt)
-//	groups/0/journal     write-ahead log; exists while open (Journal)
+//	groups/0/journal     write-ahead log; exists while open (WAL)
 //	groups/0/doubt       whether the log may have lost its end (Disk.Doubt)
 //	groups/0/purged      how far deleted data has been purged (PurgeMark)
 //	groups/0/snapshots/  the last three snapshots
 //
 // It rejects a directory that another process holds (ErrLocked), that belongs to another node
 // (ErrOtherNode), that has Raft state but no node-id, or that is damaged (ErrCorrupt).
-func Open(dir string, o Options) (*Disk, error) { return openDir(dir, o, JournalBytes) }
+func Open(dir string, o Options) (*Disk, error) { return openDir(dir, o, WALBytes) }
 
 func (o Options) withDefaults() Options {
 	if o.Logger == nil {
@@ -115,7 +115,7 @@ func (o Options) withDefaults() Options {
 	return o
 }
 
-func openDir(dir string, o Options, journalBytes int64) (*Disk, error) {
+func openDir(dir string, o Options, walBytes int64) (*Disk, error) {
 	if err := makeDir(dir); err != nil {
 		return nil, err
 	}
@@ -123,7 +123,7 @@ func openDir(dir string, o Options, journalBytes int64) (*Disk, error) {
 	if err != nil {
 		return nil, err
 	}
-	disk, err := openLocked(dir, o.withDefaults(), journalBytes, lock)
+	disk, err := openLocked(dir, o.withDefaults(), walBytes, lock)
 	if err != nil {
 		return nil, errors.Join(err, lock.release())
 	}
@@ -132,12 +132,12 @@ func openDir(dir string, o Options, journalBytes int64) (*Disk, error) {
 
 func groupDir(dir string) string { return filepath.Join(dir, "groups", "0") }
 
-func openLocked(dir string, o Options, journalBytes int64, lock *dirLock) (*Disk, error) {
-	if interrupted(dir) {
-		return nil, interruption(dir)
+func openLocked(dir string, o Options, walBytes int64, lock *dirLock) (*Disk, error) {
+	if isReplaceInterrupted(dir) {
+		return nil, interruptedReplaceError(dir)
 	}
 	group := groupDir(dir)
-	ident, err := identify(dirFiles(dir), dir, o.NodeID)
+	ident, err := loadIdentity(dirFiles(dir), dir, o.NodeID)
 	if err != nil {
 		return nil, err
 	}
@@ -151,7 +151,7 @@ func openLocked(dir string, o Options, journalBytes int64, lock *dirLock) (*Disk
 		return nil, err
 	}
 	reserve := &Reserve{path: filepath.Join(dir, reserveFile)}
-	bolt := &wipeableBolt{bolt: roomyBolt{store, reserve}, path: filepath.Join(group, "raft.db")}
+	bolt := &wipeableBolt{bolt: reserveBackedBolt{store, reserve}, path: filepath.Join(group, "raft.db")}
 	snapshots, err := openSnapshots(group, o.Logger)
 	if err != nil {
 		return nil, errors.Join(err, bolt.Close())
@@ -162,23 +162,23 @@ func openLocked(dir string, o Options, journalBytes int64, lock *dirLock) (*Disk
 			return nil, errors.Join(err, bolt.Close())
 		}
 	}
-	if err := roomToReplay(dir, reserve, journalAt(filepath.Join(group, journalName))); err != nil {
+	if err := freeSpaceForReplay(dir, reserve, walPath(filepath.Join(group, walFileName))); err != nil {
 		return nil, errors.Join(err, bolt.Close())
 	}
-	disk, err := assemble(medium{
+	disk, err := assembleDisk(backingStores{
 		raw: Stores{Logs: bolt, Stable: bolt, Snapshots: snapshots}, group: dirFiles(group), snapshotDir: filepath.Join(group, "snapshots"),
-		journal: journalAt(filepath.Join(group, journalName)), journalBytes: journalBytes,
+		wal: walPath(filepath.Join(group, walFileName)), walBytes: walBytes,
 		bolt: bolt, dropSnapshots: func(before uint64) error { return dropSnapshotsIn(filepath.Join(group, "snapshots"), before) },
 	}, ident, o)
 	if err != nil {
 		return nil, errors.Join(fmt.Errorf("open the log in %s: %w", group, err), bolt.Close())
 	}
-	disk.dir, disk.bird = dir, keepCanary(dir, disk.guard, reserve)
+	disk.dir, disk.canary = dir, startCanary(dir, disk.guard, reserve)
 	disk.space = func() (Space, error) { return spaceOf(dir) }
-	disk.syncTime = func() time.Duration { return disk.bird.latest() }
+	disk.syncTime = func() time.Duration { return disk.canary.lastWriteDuration() }
 	closeLog := disk.release
 	disk.release = sync.OnceValue(func() error {
-		disk.bird.close()
+		disk.canary.close()
 		return errors.Join(closeLog(), bolt.Close(), lock.release())
 	})
 	return disk, nil
@@ -195,8 +195,8 @@ func OpenMem(mem *MemDisk, o Options) (*Disk, error) {
 	if err != nil {
 		return nil, fmt.Errorf("open disk in memory: %w", err)
 	}
-	disk, err := assemble(medium{
-		raw: mem.Stores(), group: mem.files(), journal: memJournal{mem}, journalBytes: memJournalBytes,
+	disk, err := assembleDisk(backingStores{
+		raw: mem.Stores(), group: mem.files(), wal: memWAL{mem}, walBytes: memWALBytes,
 		dropSnapshots: func(before uint64) error { return dropSnapshotsOf(mem, before) },
 	}, ident, o.withDefaults())
 	if err != nil {
@@ -301,11 +301,11 @@ func (d *Disk) Progress() *Progress { return d.progress }
 func (d *Disk) NodeID() string { return d.identity.nodeID }
 
 // ClusterID is the cluster this disk belongs to, "" until AdoptClusterID.
-func (d *Disk) ClusterID() string { return d.identity.cluster() }
+func (d *Disk) ClusterID() string { return d.identity.currentClusterID() }
 
 // AdoptClusterID durably assigns the disk to a cluster. Adopting the same id again has no
 // effect; a different id fails with ErrOtherCluster.
-func (d *Disk) AdoptClusterID(id string) error { return d.identity.adopt(id) }
+func (d *Disk) AdoptClusterID(id string) error { return d.identity.adoptClusterID(id) }
 
 // HasState reports whether Raft has ever written to the disk. A node with state never
 // bootstraps.

@@ -15,7 +15,7 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-func open(t *testing.T, dir, node string) *Disk {
+func openTestDisk(t *testing.T, dir, node string) *Disk {
 	t.Helper()
 	d, err := Open(dir, Options{NodeID: node, Fatal: func(err error) { t.Errorf("fatal: %v", err) }})
 	if err != nil {
@@ -40,7 +40,7 @@ func openMem(t *testing.T, mem *MemDisk) *Disk {
 
 func TestDiskKeepsWhatWasWritten(t *testing.T) {
 	dir := t.TempDir()
-	d := open(t, dir, "n1")
+	d := openTestDisk(t, dir, "n1")
 	if has, err := d.HasState(); err != nil || has {
 		t.Fatalf("new disk has state: %v, %v", has, err)
 	}
@@ -63,7 +63,7 @@ func TestDiskKeepsWhatWasWritten(t *testing.T) {
 	if err := d.Close(); err != nil {
 		t.Fatal(err)
 	}
-	again := open(t, dir, "n1")
+	again := openTestDisk(t, dir, "n1")
 	if has, err := again.HasState(); err != nil || !has {
 		t.Fatalf("state is lost: %v, %v", has, err)
 	}
@@ -78,21 +78,21 @@ func TestDiskKeepsWhatWasWritten(t *testing.T) {
 // nil0 is what FileSnapshotStore needs of a transport: to encode no peers.
 var _, nil0 = raft.NewInmemTransport("")
 
-func TestDiskRefusesAnotherNode(t *testing.T) {
+func TestDiskRejectsAnotherNode(t *testing.T) {
 	dir := t.TempDir()
-	if err := open(t, dir, "n1").Close(); err != nil {
+	if err := openTestDisk(t, dir, "n1").Close(); err != nil {
 		t.Fatal(err)
 	}
 	_, err := Open(dir, Options{NodeID: "n2"})
 	if !errors.Is(err, ErrOtherNode) || !strings.Contains(err.Error(), `"n1"`) || !strings.Contains(err.Error(), `"n2"`) {
 		t.Fatalf("want ErrOtherNode naming both, got %v", err)
 	}
-	open(t, dir, "n1")
+	openTestDisk(t, dir, "n1")
 }
 
-func TestDiskRefusesStateWithoutNodeID(t *testing.T) {
+func TestDiskRejectsStateWithoutNodeID(t *testing.T) {
 	dir := t.TempDir()
-	if err := open(t, dir, "n1").Close(); err != nil {
+	if err := openTestDisk(t, dir, "n1").Close(); err != nil {
 		t.Fatal(err)
 	}
 	if err := os.Remove(filepath.Join(dir, "node-id")); err != nil {
@@ -103,7 +103,7 @@ func TestDiskRefusesStateWithoutNodeID(t *testing.T) {
 	}
 }
 
-func TestDiskRefusesBadIDs(t *testing.T) {
+func TestDiskRejectsBadIDs(t *testing.T) {
 	for _, id := range []string{"", "a b", "a\n", strings.Repeat("x", maxIDBytes+1)} {
 		if _, err := Open(t.TempDir(), Options{NodeID: id}); err == nil {
 			t.Errorf("node id %q was taken", id)
@@ -113,7 +113,7 @@ func TestDiskRefusesBadIDs(t *testing.T) {
 
 func TestDiskAdoptsOneClusterForEver(t *testing.T) {
 	dir := t.TempDir()
-	d := open(t, dir, "n1")
+	d := openTestDisk(t, dir, "n1")
 	if id := d.ClusterID(); id != "" {
 		t.Fatalf("new disk is of cluster %q", id)
 	}
@@ -125,7 +125,7 @@ func TestDiskAdoptsOneClusterForEver(t *testing.T) {
 	if err := d.Close(); err != nil {
 		t.Fatal(err)
 	}
-	again := open(t, dir, "n1")
+	again := openTestDisk(t, dir, "n1")
 	if err := again.AdoptClusterID("c2"); !errors.Is(err, ErrOtherCluster) || !strings.Contains(err.Error(), "disk belongs to another cluster") {
 		t.Fatalf("want ErrOtherCluster, got %v", err)
 	}
@@ -136,7 +136,7 @@ func TestDiskAdoptsOneClusterForEver(t *testing.T) {
 
 func TestDiskRemovesUnfinishedSnapshots(t *testing.T) {
 	dir := t.TempDir()
-	if err := open(t, dir, "n1").Close(); err != nil {
+	if err := openTestDisk(t, dir, "n1").Close(); err != nil {
 		t.Fatal(err)
 	}
 	left := filepath.Join(dir, "groups", "0", "snapshots", "1-1-1.tmp")
@@ -154,9 +154,9 @@ func TestDiskRemovesUnfinishedSnapshots(t *testing.T) {
 	}
 }
 
-// TestDiskRefusesSecondProcess starts a real second process: a lock that only
+// TestDiskRejectsSecondProcess starts a real second process: a lock that only
 // works inside one process protects nothing.
-func TestDiskRefusesSecondProcess(t *testing.T) {
+func TestDiskRejectsSecondProcess(t *testing.T) {
 	if dir := os.Getenv("RONDO_TEST_LOCK_DIR"); dir != "" {
 		_, err := Open(dir, Options{NodeID: "n1"})
 		if errors.Is(err, ErrLocked) {
@@ -166,8 +166,8 @@ func TestDiskRefusesSecondProcess(t *testing.T) {
 		t.Fatalf("second process was let in: %v", err)
 	}
 	dir := t.TempDir()
-	d := open(t, dir, "n1")
-	child := exec.Command(os.Args[0], "-test.run=^TestDiskRefusesSecondProcess$", "-test.v")
+	d := openTestDisk(t, dir, "n1")
+	child := exec.Command(os.Args[0], "-test.run=^TestDiskRejectsSecondProcess$", "-test.v")
 	child.Env = append(os.Environ(), "RONDO_TEST_LOCK_DIR="+dir)
 	out, err := child.CombinedOutput()
 	if err != nil || !strings.Contains(string(out), "held by process "+strconv.Itoa(os.Getpid())) {
@@ -176,7 +176,7 @@ func TestDiskRefusesSecondProcess(t *testing.T) {
 	if err := d.Close(); err != nil {
 		t.Fatal(err)
 	}
-	open(t, dir, "n1")
+	openTestDisk(t, dir, "n1")
 }
 
 func TestOpenMemKeepsIdentityRules(t *testing.T) {
@@ -225,7 +225,7 @@ func TestIdentityErrorsSayWhatToDo(t *testing.T) {
 		{"cluster-id", "\n", "the file is empty; restore the id"},
 	} {
 		dir := t.TempDir()
-		must(t, open(t, dir, "n1").Close())
+		must(t, openTestDisk(t, dir, "n1").Close())
 		must(t, os.WriteFile(filepath.Join(dir, test.file), []byte(test.content), 0o600))
 		if _, err := Open(dir, Options{NodeID: "n1"}); err == nil || !strings.Contains(err.Error(), test.want) {
 			t.Errorf("%s with %q: got %v, want %q", test.file, test.content, err, test.want)

@@ -13,10 +13,10 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// busyDisk writes records of many sizes, some of them all zeros, through several laps and
+// crashAfterManyWrites writes records of many sizes, some of them all zeros, through several laps and
 // generations, and kills the node. It returns the disk, the journal as it was before the last
 // record, the offsets of that record, and the last index.
-func busyDisk(t *testing.T, seed uint64) (left *MemDisk, before []byte, from, to int, last uint64) {
+func crashAfterManyWrites(t *testing.T, seed uint64) (left *MemDisk, before []byte, from, to int, last uint64) {
 	t.Helper()
 	rng, mem := rand.New(rand.NewPCG(seed, 0)), NewMemDisk(seed)
 	d, err := OpenMem(mem, Options{NodeID: "n1"})
@@ -26,24 +26,24 @@ func busyDisk(t *testing.T, seed uint64) (left *MemDisk, before []byte, from, to
 		must(t, d.Logs().StoreLog(&raft.Log{Index: last, Term: 1, Data: bytes.Repeat([]byte{content}, size)}))
 	}
 	for range rng.IntN(120) {
-		store([]int{10, journalPage - 130 + rng.IntN(60), rng.IntN(60000)}[rng.IntN(3)], []byte{0, filler, 'x'}[rng.IntN(3)])
+		store([]int{10, walPageBytes - 130 + rng.IntN(60), rng.IntN(60000)}[rng.IntN(3)], []byte{0, filler, 'x'}[rng.IntN(3)])
 		if rng.IntN(40) == 0 {
 			must(t, d.Logs().DeleteRange(last, last))
 			last--
 		}
 	}
-	before, err = memJournal{mem}.read()
+	before, err = memWAL{mem}.read()
 	must(t, err)
 	store([]int{10, 9000}[rng.IntN(2)], 'y')
 	left = mem.Crash()
 	_ = d.Close() // reports the crash
-	s := scanFirst(left.image.journal)
+	s := scanFirstGeneration(left.image.wal)
 	to = (s.next+len(before)-1)%len(before) + 1
-	return left, before, to - int(pagesFor(s.last().logs))*journalPage, to, last
+	return left, before, to - int(pagesFor(s.lastRecord().logs))*walPageBytes, to, last
 }
 
-// TestDoubt: every kind of damage to the last record raises a doubt, and a kill alone does not.
-func TestDoubt(t *testing.T) {
+// TestDamagedWALTailRaisesDoubt: every kind of damage to the last record raises a doubt, and a kill alone does not.
+func TestDamagedWALTailRaisesDoubt(t *testing.T) {
 	flip := func(at int) func(_, _ []byte) { return func(record, _ []byte) { record[at] ^= 4 } }
 	for name, damage := range map[string]func(record, old []byte){
 		"none":                nil,
@@ -53,20 +53,20 @@ func TestDoubt(t *testing.T) {
 		"length":              flip(32),
 		"checksum":            flip(checksumAt),
 		"entry":               flip(recordHeader + entryBytes),
-		"first sector zeroed": func(record, _ []byte) { copy(record, make([]byte, sector)) },
-		"first sector lost":   func(record, old []byte) { copy(record, old[:sector]) },
-		"all but one sector":  func(record, old []byte) { copy(record, old[:len(old)-sector]) },
+		"first sector zeroed": func(record, _ []byte) { copy(record, make([]byte, sectorBytes)) },
+		"first sector lost":   func(record, old []byte) { copy(record, old[:sectorBytes]) },
+		"all but one sector":  func(record, old []byte) { copy(record, old[:len(old)-sectorBytes]) },
 		"record zeroed":       func(record, _ []byte) { copy(record, make([]byte, len(record))) },
 		"record overwritten":  func(record, _ []byte) { copy(record, bytes.Repeat([]byte("?"), len(record))) },
 	} {
 		t.Run(name, func(t *testing.T) {
 			for seed := range uint64(15) {
 				synctest.Test(t, func(t *testing.T) {
-					mem, before, from, to, want := busyDisk(t, seed)
+					mem, before, from, to, want := crashAfterManyWrites(t, seed)
 					if damage != nil {
-						damage(mem.image.journal[from:to], before[from:to])
+						damage(mem.image.wal[from:to], before[from:to])
 					}
-					if bytes.Equal(mem.image.journal, before) {
+					if bytes.Equal(mem.image.wal, before) {
 						return // zeros replaced zeros: no disk can tell that from a record never written
 					}
 					d := openMem(t, mem)
@@ -81,14 +81,14 @@ func TestDoubt(t *testing.T) {
 	}
 }
 
-// TestDoubtLastsUntilCleared: a journal of zeros raises a doubt, which survives restarts.
-func TestDoubtLastsUntilCleared(t *testing.T) {
+// TestTailDoubtLastsUntilCleared: a journal of zeros raises a doubt, which survives restarts.
+func TestTailDoubtLastsUntilCleared(t *testing.T) {
 	dir := t.TempDir()
-	d := open(t, dir, "n1")
-	must(t, errors.Join(d.Logs().StoreLogs(entries(1, 3, 1, "x")), d.Close()))
-	open(t, dir, "n1")
-	dir = killed(t, dir)
-	file, err := journalAt(groupDir(dir) + "/" + journalName).create(JournalBytes)
+	d := openTestDisk(t, dir, "n1")
+	must(t, errors.Join(d.Logs().StoreLogs(makeEntries(1, 3, 1, "x")), d.Close()))
+	openTestDisk(t, dir, "n1")
+	dir = copyAsIfKilled(t, dir)
+	file, err := walPath(groupDir(dir) + "/" + walFileName).create(WALBytes)
 	must(t, errors.Join(err, file.Close()))
 	for restart, want := range []bool{true, true, false} {
 		var log bytes.Buffer
@@ -98,30 +98,30 @@ func TestDoubtLastsUntilCleared(t *testing.T) {
 			t.Errorf("start %d: doubt is %q, and the log says %q", restart, d.Doubt(), log.String())
 		}
 		if restart == 1 {
-			must(t, errors.Join(d.ClearDoubt(), d.ClearDoubt()))
+			must(t, errors.Join(d.ClearTailDoubt(), d.ClearTailDoubt()))
 		}
 		must(t, d.Close())
 	}
 }
 
-// TestDoubtIsRecordedFirst: if the doubt cannot be recorded, the evidence stays.
-func TestDoubtIsRecordedFirst(t *testing.T) {
+// TestTailDoubtIsRecordedBeforeReplay: if the doubt cannot be recorded, the evidence stays.
+func TestTailDoubtIsRecordedBeforeReplay(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		mem, _, from, _, _ := busyDisk(t, 1)
-		mem.image.journal[from] ^= 1
-		evidence := slices.Clone(mem.image.journal)
-		if _, err := replayJournal(mem.Logs(), memJournal{mem}, func(string) error { return errBroken }); !errors.Is(err, errBroken) {
+		mem, _, from, _, _ := crashAfterManyWrites(t, 1)
+		mem.image.wal[from] ^= 1
+		evidence := slices.Clone(mem.image.wal)
+		if _, err := replayWAL(mem.Logs(), memWAL{mem}, func(string) error { return errBroken }); !errors.Is(err, errBroken) {
 			t.Fatalf("replay returned %v", err)
 		}
-		if !bytes.Equal(evidence, mem.image.journal) || openMem(t, mem).Doubt() == "" {
+		if !bytes.Equal(evidence, mem.image.wal) || openMem(t, mem).Doubt() == "" {
 			t.Error("the next start has no doubt")
 		}
 	})
 }
 
-// TestJournalOfAnOlderRelease: it has zeros for filler, no trailers and no first record, which
+// TestWALOfAnOlderRelease: it has zeros for filler, no trailers and no first record, which
 // is no reason for doubt. A damaged record is.
-func TestJournalOfAnOlderRelease(t *testing.T) {
+func TestWALOfAnOlderRelease(t *testing.T) {
 	for name, c := range map[string]struct {
 		records, flip int // flip: an offset in the last record, or 0
 		want          string
@@ -132,18 +132,18 @@ func TestJournalOfAnOlderRelease(t *testing.T) {
 		"damaged entry":      {2, recordHeader + 9, "1/1"},
 	} {
 		mem, g := NewMemDisk(1), newGeneration()
-		must(t, errors.Join(mem.files().write(nodeIDFile, "n1"), putMark(mem.Logs(), mark{generation: g, pages: memJournalBytes / journalPage})))
-		mem.image.entries[0].Data, mem.image.journal = []byte(markText), make([]byte, memJournalBytes)
+		must(t, errors.Join(mem.files().write(nodeIDFile, "n1"), putWALMarker(mem.Logs(), walMarker{generation: g, pages: memWALBytes / walPageBytes})))
+		mem.image.entries[0].Data, mem.image.wal = []byte(markerText), make([]byte, memWALBytes)
 		for i := range uint64(c.records) {
-			page, err := record{generation: g, number: i + 1, logs: entries(i+1, i+1, 1, "x")}.appendTo(nil)
+			page, err := walRecord{generation: g, number: i + 1, logs: makeEntries(i+1, i+1, 1, "x")}.appendTo(nil)
 			must(t, err)
-			copy(mem.image.journal[i*journalPage:], page[:journalPage-trailerBytes])
+			copy(mem.image.wal[i*walPageBytes:], page[:walPageBytes-trailerBytes])
 		}
 		if c.flip > 0 {
-			mem.image.journal[journalPage+c.flip] ^= 1
+			mem.image.wal[walPageBytes+c.flip] ^= 1
 		}
 		d := openMem(t, mem)
-		if got := logOf(t, d.Logs()); got != c.want || (d.Doubt() != "") != (c.flip > 0) {
+		if got := formatLog(t, d.Logs()); got != c.want || (d.Doubt() != "") != (c.flip > 0) {
 			t.Errorf("%s: the log is %q, and doubt is %q", name, got, d.Doubt())
 		}
 	}

@@ -17,13 +17,13 @@ var (
 	ErrClosed = errors.New("disk is closed")
 )
 
-// Guard makes a disk fail-stop. It reports the first operation that fails or exceeds the time
+// FailStopGuard makes a disk fail-stop. It reports the first operation that fails or exceeds the time
 // limit (in process run time), and rejects all later writes. A failed fsync is never retried:
 // the kernel may have dropped the dirty pages, so a retry could falsely succeed.
 //
 // One guard covers all stores of a disk. It is safe for concurrent use and holds no lock during
 // an operation.
-type Guard struct {
+type FailStopGuard struct {
 	limit time.Duration
 	fatal func(error)
 
@@ -32,38 +32,38 @@ type Guard struct {
 	closed bool
 }
 
-// NewGuard makes a guard. A limit of 0 means DefaultOpLimit. Fatal is called
+// NewFailStopGuard makes a guard. A limit of 0 means DefaultOpLimit. Fatal is called
 // at most once, with the first failure; see Options.Fatal.
-func NewGuard(limit time.Duration, fatal func(error)) *Guard {
+func NewFailStopGuard(limit time.Duration, fatal func(error)) *FailStopGuard {
 	if limit <= 0 {
 		limit = DefaultOpLimit
 	}
 	if fatal == nil {
 		fatal = func(error) {}
 	}
-	return &Guard{limit: limit, fatal: fatal}
+	return &FailStopGuard{limit: limit, fatal: fatal}
 }
 
 // Failure returns the first failure, or nil.
-func (g *Guard) Failure() error {
+func (g *FailStopGuard) Failure() error {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	return g.failed
 }
 
 // Close rejects later operations with ErrClosed and stops reporting errors of those in progress.
-func (g *Guard) Close() {
+func (g *FailStopGuard) Close() {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	g.closed = true
 }
 
 // write runs one operation that changes the disk.
-func (g *Guard) write(op string, f func() error) error {
-	if err := g.refusal(); err != nil {
+func (g *FailStopGuard) write(op string, f func() error) error {
+	if err := g.stoppedError(); err != nil {
 		return fmt.Errorf("%s: %w", op, err)
 	}
-	err := g.watched(op, f)
+	err := g.runWithWatchdog(op, f)
 	if err != nil {
 		err = fmt.Errorf("%s: %w", op, err)
 		g.fail(err)
@@ -76,13 +76,13 @@ func (g *Guard) write(op string, f func() error) error {
 	return nil
 }
 
-// finish runs a write of already acknowledged data, which is allowed even while the disk is
+// writeAcknowledged runs a write of already acknowledged data, which is allowed even while the disk is
 // closing.
-func (g *Guard) finish(op string, f func() error) error {
+func (g *FailStopGuard) writeAcknowledged(op string, f func() error) error {
 	if failure := g.Failure(); failure != nil {
 		return fmt.Errorf("%s: %w (%w)", op, ErrStopped, failure)
 	}
-	err := g.watched(op, f)
+	err := g.runWithWatchdog(op, f)
 	if err != nil {
 		err = fmt.Errorf("%s: %w", op, err)
 		g.fail(err)
@@ -92,15 +92,15 @@ func (g *Guard) finish(op string, f func() error) error {
 
 // read runs a read operation; fine identifies errors that are normal results. Reads are allowed
 // after a failure, because Raft panics if it cannot read an entry that it knows exists.
-func (g *Guard) read(op string, f func() error, fine func(error) bool) error {
+func (g *FailStopGuard) read(op string, f func() error, isExpected func(error) bool) error {
 	g.mu.Lock()
 	closed := g.closed
 	g.mu.Unlock()
 	if closed {
 		return fmt.Errorf("%s: %w", op, ErrClosed)
 	}
-	err := g.watched(op, f)
-	if err == nil || fine(err) {
+	err := g.runWithWatchdog(op, f)
+	if err == nil || isExpected(err) {
 		return err
 	}
 	err = fmt.Errorf("%s: %w", op, err)
@@ -108,17 +108,17 @@ func (g *Guard) read(op string, f func() error, fine func(error) bool) error {
 	return err
 }
 
-func (g *Guard) watched(op string, f func() error) error {
+func (g *FailStopGuard) runWithWatchdog(op string, f func() error) error {
 	timer := stopwatch.AfterFunc(g.limit, func() {
 		g.fail(fmt.Errorf("%s has not returned for %s: the disk is hung, and the node stops so that it cannot block the cluster; check the disk, then restart the node", op, g.limit))
 	})
 	defer timer.Stop()
-	began := time.Now()
-	defer func() { measure(op, time.Since(began)) }()
+	start := time.Now()
+	defer func() { recordOpDuration(op, time.Since(start)) }()
 	return f()
 }
 
-func (g *Guard) refusal() error {
+func (g *FailStopGuard) stoppedError() error {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	switch {
@@ -130,7 +130,7 @@ func (g *Guard) refusal() error {
 	return nil
 }
 
-func (g *Guard) fail(err error) {
+func (g *FailStopGuard) fail(err error) {
 	g.mu.Lock()
 	first := g.failed == nil && !g.closed
 	if first {

@@ -22,7 +22,7 @@ type brokenStore struct {
 	writes    int
 }
 
-func (b *brokenStore) step() error {
+func (b *brokenStore) maybeFail() error {
 	if b.hang != nil {
 		<-b.hang
 	}
@@ -35,23 +35,23 @@ func (b *brokenStore) step() error {
 
 func (b *brokenStore) StoreLog(l *raft.Log) error { return b.StoreLogs([]*raft.Log{l}) }
 func (b *brokenStore) StoreLogs(l []*raft.Log) error {
-	return errors.Join(b.step(), b.InmemStore.StoreLogs(l))
+	return errors.Join(b.maybeFail(), b.InmemStore.StoreLogs(l))
 }
 func (b *brokenStore) DeleteRange(x, y uint64) error {
-	return errors.Join(b.step(), b.InmemStore.DeleteRange(x, y))
+	return errors.Join(b.maybeFail(), b.InmemStore.DeleteRange(x, y))
 }
 func (b *brokenStore) Set(k, v []byte) error {
-	return errors.Join(b.step(), b.InmemStore.Set(k, v))
+	return errors.Join(b.maybeFail(), b.InmemStore.Set(k, v))
 }
 func (b *brokenStore) SetUint64(k []byte, v uint64) error {
-	return errors.Join(b.step(), b.InmemStore.SetUint64(k, v))
+	return errors.Join(b.maybeFail(), b.InmemStore.SetUint64(k, v))
 }
-func (b *brokenStore) FirstIndex() (uint64, error) { return 1, b.step() }
-func (b *brokenStore) LastIndex() (uint64, error)  { return 1, b.step() }
+func (b *brokenStore) FirstIndex() (uint64, error) { return 1, b.maybeFail() }
+func (b *brokenStore) LastIndex() (uint64, error)  { return 1, b.maybeFail() }
 func (b *brokenStore) IsMonotonic() bool           { return b.monotonic }
 
-func protect(b *brokenStore, o Options) (Stores, *Guard) {
-	return Protect(Stores{Logs: b, Stable: b, Snapshots: raft.NewInmemSnapshotStore()}, o)
+func decorateBrokenStore(b *brokenStore, o Options) (Stores, *FailStopGuard) {
+	return DecorateStores(Stores{Logs: b, Stable: b, Snapshots: raft.NewInmemSnapshotStore()}, o)
 }
 
 func TestGuardStopsAtTheFirstError(t *testing.T) {
@@ -68,7 +68,7 @@ func TestGuardStopsAtTheFirstError(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			b := &brokenStore{InmemStore: raft.NewInmemStore()}
 			var fatal []error
-			s, _ := protect(b, Options{Fatal: func(err error) { fatal = append(fatal, err) }})
+			s, _ := decorateBrokenStore(b, Options{Fatal: func(err error) { fatal = append(fatal, err) }})
 			b.broken.Store(true)
 			if err := op(s); !errors.Is(err, errBroken) {
 				t.Fatalf("want the disk's error, got %v", err)
@@ -89,9 +89,9 @@ func TestGuardStopsAtTheFirstError(t *testing.T) {
 	}
 }
 
-func TestGuardTakesTheTermOfADyingNode(t *testing.T) {
+func TestGuardAcceptsTermWriteAfterFailure(t *testing.T) {
 	b := &brokenStore{InmemStore: raft.NewInmemStore()}
-	s, guard := protect(b, Options{})
+	s, guard := decorateBrokenStore(b, Options{})
 	b.broken.Store(true)
 	// Raft panics on this error; see GuardStable.
 	if err := s.Stable.SetUint64([]byte(keyCurrentTerm), 9); err != nil {
@@ -100,12 +100,12 @@ func TestGuardTakesTheTermOfADyingNode(t *testing.T) {
 	if guard.Failure() == nil {
 		t.Fatal("the failed write went unnoticed")
 	}
-	well, wellGuard := protect(&brokenStore{InmemStore: raft.NewInmemStore()}, Options{})
-	wellGuard.Close()
-	if err := well.Stable.SetUint64([]byte(keyCurrentTerm), 9); err != nil {
+	healthy, healthyGuard := decorateBrokenStore(&brokenStore{InmemStore: raft.NewInmemStore()}, Options{})
+	healthyGuard.Close()
+	if err := healthy.Stable.SetUint64([]byte(keyCurrentTerm), 9); err != nil {
 		t.Errorf("a heartbeat after the close would end the process: %v", err)
 	}
-	if err := well.Stable.SetUint64([]byte(keyLastVoteTerm), 9); !errors.Is(err, ErrClosed) {
+	if err := healthy.Stable.SetUint64([]byte(keyLastVoteTerm), 9); !errors.Is(err, ErrClosed) {
 		t.Errorf("a vote after the close: %v", err)
 	}
 	b.broken.Store(false)
@@ -119,7 +119,7 @@ func TestGuardReportsAHungDisk(t *testing.T) {
 		b := &brokenStore{InmemStore: raft.NewInmemStore(), hang: make(chan struct{})}
 		fatal := make(chan error, 2)
 		begin := time.Now()
-		s, _ := protect(b, Options{Fatal: func(err error) { fatal <- err }})
+		s, _ := decorateBrokenStore(b, Options{Fatal: func(err error) { fatal <- err }})
 		done := make(chan error, 1)
 		go func() { done <- s.Logs.StoreLog(&raft.Log{Index: 1}) }()
 		err := <-fatal
@@ -141,7 +141,7 @@ func TestGuardIsQuietInTimeAndAfterClose(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		mem := NewMemDisk(1)
 		mem.SetWriteDelay(DefaultOpLimit - time.Millisecond)
-		s, guard := Protect(mem.Stores(), Options{Fatal: func(err error) { t.Errorf("fatal: %v", err) }})
+		s, guard := DecorateStores(mem.Stores(), Options{Fatal: func(err error) { t.Errorf("fatal: %v", err) }})
 		if err := s.Logs.StoreLog(&raft.Log{Index: 1}); err != nil {
 			t.Fatal(err)
 		}
@@ -162,8 +162,8 @@ func TestGuardIsQuietInTimeAndAfterClose(t *testing.T) {
 	})
 }
 
-func TestGuardMissingIsAnAnswer(t *testing.T) {
-	s, guard := Protect(NewMemDisk(1).Stores(), Options{})
+func TestGuardTreatsNotFoundAsNormal(t *testing.T) {
+	s, guard := DecorateStores(NewMemDisk(1).Stores(), Options{})
 	if err := s.Logs.GetLog(1, &raft.Log{}); !errors.Is(err, raft.ErrLogNotFound) {
 		t.Fatal(err)
 	}
@@ -193,8 +193,8 @@ func TestGuardFindsCorruption(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			var fatal error
-			guard := NewGuard(0, func(err error) { fatal = err })
-			logs := GuardLogs(guard, oneEntry{&c.entry}, verify)
+			guard := NewFailStopGuard(0, func(err error) { fatal = err })
+			logs := GuardLogs(guard, constantLogStore{&c.entry}, verify)
 			err := logs.GetLog(5, &raft.Log{})
 			if errors.Is(err, ErrCorrupt) != c.corrupt || errors.Is(fatal, ErrCorrupt) != c.corrupt {
 				t.Fatalf("error %v, fatal %v", err, fatal)
@@ -203,25 +203,25 @@ func TestGuardFindsCorruption(t *testing.T) {
 	}
 }
 
-// oneEntry answers every index with the same entry.
-type oneEntry struct{ entry *raft.Log }
+// constantLogStore answers every index with the same entry.
+type constantLogStore struct{ entry *raft.Log }
 
-func (oneEntry) FirstIndex() (uint64, error)          { return 1, nil }
-func (oneEntry) LastIndex() (uint64, error)           { return 1, nil }
-func (o oneEntry) GetLog(_ uint64, l *raft.Log) error { *l = *o.entry; return nil }
-func (oneEntry) StoreLog(*raft.Log) error             { return nil }
-func (oneEntry) StoreLogs([]*raft.Log) error          { return nil }
-func (oneEntry) DeleteRange(uint64, uint64) error     { return nil }
+func (constantLogStore) FirstIndex() (uint64, error)          { return 1, nil }
+func (constantLogStore) LastIndex() (uint64, error)           { return 1, nil }
+func (o constantLogStore) GetLog(_ uint64, l *raft.Log) error { *l = *o.entry; return nil }
+func (constantLogStore) StoreLog(*raft.Log) error             { return nil }
+func (constantLogStore) StoreLogs([]*raft.Log) error          { return nil }
+func (constantLogStore) DeleteRange(uint64, uint64) error     { return nil }
 
 func TestDecoratorsForwardOptionalInterfaces(t *testing.T) {
 	for _, want := range []bool{true, false} {
-		s, _ := protect(&brokenStore{InmemStore: raft.NewInmemStore(), monotonic: want}, Options{})
+		s, _ := decorateBrokenStore(&brokenStore{InmemStore: raft.NewInmemStore(), monotonic: want}, Options{})
 		m, ok := s.Logs.(raft.MonotonicLogStore)
 		if !ok || m.IsMonotonic() != want {
 			t.Errorf("IsMonotonic hidden (%v) or not %v", !ok, want)
 		}
 	}
-	s, _ := Protect(NewMemDisk(1).Stores(), Options{})
+	s, _ := DecorateStores(NewMemDisk(1).Stores(), Options{})
 	if s.Logs.(raft.MonotonicLogStore).IsMonotonic() {
 		t.Error("a log that allows gaps calls itself monotonic")
 	}

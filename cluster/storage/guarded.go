@@ -16,14 +16,14 @@ var ErrNewer = errors.New("log entry was written by a newer version")
 var _ raft.MonotonicLogStore = (*guardedLogs)(nil)
 
 type guardedLogs struct {
-	guard  *Guard
+	guard  *FailStopGuard
 	raw    raft.LogStore
 	verify func(*raft.Log) error
 }
 
 // GuardLogs wraps a log store in g. verify, if not nil, is called with each command that GetLog
 // reads. Every error except raft.ErrLogNotFound is fatal.
-func GuardLogs(g *Guard, raw raft.LogStore, verify func(*raft.Log) error) raft.LogStore {
+func GuardLogs(g *FailStopGuard, raw raft.LogStore, verify func(*raft.Log) error) raft.LogStore {
 	if verify == nil {
 		verify = func(*raft.Log) error { return nil }
 	}
@@ -34,7 +34,7 @@ func (l *guardedLogs) FirstIndex() (index uint64, err error) {
 	err = l.guard.read("read first log index", func() (err error) {
 		index, err = l.raw.FirstIndex()
 		return err
-	}, never)
+	}, noErrorExpected)
 	return index, err
 }
 
@@ -42,7 +42,7 @@ func (l *guardedLogs) LastIndex() (index uint64, err error) {
 	err = l.guard.read("read last log index", func() (err error) {
 		index, err = l.raw.LastIndex()
 		return err
-	}, never)
+	}, noErrorExpected)
 	return index, err
 }
 
@@ -52,7 +52,7 @@ func (l *guardedLogs) GetLog(index uint64, log *raft.Log) error {
 			return err
 		}
 		if log.Index != index {
-			return corrupt("found entry %d at index %d", log.Index, index)
+			return corruptError("found entry %d at index %d", log.Index, index)
 		}
 		if log.Type != raft.LogCommand {
 			return nil
@@ -61,7 +61,7 @@ func (l *guardedLogs) GetLog(index uint64, log *raft.Log) error {
 		case errors.Is(err, ErrNewer):
 			return fmt.Errorf("index %d: %w", index, err)
 		case err != nil:
-			return corrupt("index %d: %w", index, err)
+			return corruptError("index %d: %w", index, err)
 		}
 		return nil
 	}, func(err error) bool { return errors.Is(err, raft.ErrLogNotFound) })
@@ -86,7 +86,7 @@ func (l *guardedLogs) IsMonotonic() bool {
 }
 
 type guardedStable struct {
-	guard *Guard
+	guard *FailStopGuard
 	raw   raft.StableStore
 }
 
@@ -96,7 +96,7 @@ type guardedStable struct {
 // once the guard has failed or is closed, a write of the term succeeds without being stored.
 // That is safe: a node makes promises only through votes and entries, and both are rejected by
 // then.
-func GuardStable(g *Guard, raw raft.StableStore) raft.StableStore {
+func GuardStable(g *FailStopGuard, raw raft.StableStore) raft.StableStore {
 	return &guardedStable{guard: g, raw: raw}
 }
 
@@ -128,7 +128,7 @@ func (s *guardedStable) GetUint64(key []byte) (val uint64, err error) {
 	return val, err
 }
 
-func never(error) bool { return false }
+func noErrorExpected(error) bool { return false }
 
 // isNotFound also compares the error text, as Raft does, because Raft's in-memory stores have no
 // sentinel error.

@@ -12,13 +12,13 @@ const snapshotSlack = 6
 
 // GuardSnapshots wraps snapshot writes in g. Reads are not guarded, because Raft falls back to
 // an older snapshot.
-func GuardSnapshots(g *Guard, raw raft.SnapshotStore) raft.SnapshotStore {
+func GuardSnapshots(g *FailStopGuard, raw raft.SnapshotStore) raft.SnapshotStore {
 	return &guardedSnapshots{raw, g}
 }
 
 type guardedSnapshots struct {
 	raft.SnapshotStore
-	guard *Guard
+	guard *FailStopGuard
 }
 
 // Create implements raft.SnapshotStore.
@@ -35,7 +35,7 @@ func (s *guardedSnapshots) Create(version raft.SnapshotVersion, index, term uint
 
 type guardedSink struct {
 	raft.SnapshotSink
-	guard *Guard
+	guard *FailStopGuard
 }
 
 // Write implements io.Writer.
@@ -49,21 +49,21 @@ func (s *guardedSink) Write(p []byte) (n int, err error) {
 
 // Close makes the snapshot durable.
 func (s *guardedSink) Close() error {
-	slow := &Guard{limit: snapshotSlack * s.guard.limit, fatal: s.guard.fail}
-	if err := s.guard.refusal(); err != nil {
+	slow := &FailStopGuard{limit: snapshotSlack * s.guard.limit, fatal: s.guard.fail}
+	if err := s.guard.stoppedError(); err != nil {
 		return fmt.Errorf("sync snapshot: %w", err)
 	}
 	return slow.write("sync snapshot", s.SnapshotSink.Close)
 }
 
 // guardFiles wraps writes of the small metadata files in g.
-func guardFiles(g *Guard, raw files) files { return guardedFiles{raw, g} }
+func guardFiles(g *FailStopGuard, raw metadataFiles) metadataFiles { return guardedFiles{raw, g} }
 
 type guardedFiles struct {
-	files
-	guard *Guard
+	metadataFiles
+	guard *FailStopGuard
 }
 
 func (f guardedFiles) write(name, content string) error {
-	return f.guard.write("write "+name, func() error { return f.files.write(name, content) })
+	return f.guard.write("write "+name, func() error { return f.metadataFiles.write(name, content) })
 }

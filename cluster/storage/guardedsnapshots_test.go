@@ -51,7 +51,7 @@ func TestGuardStopsAtASnapshotThatFails(t *testing.T) {
 		t.Run(at, func(t *testing.T) {
 			mem := NewMemDisk(1)
 			var fatal error
-			s, _ := Protect(Stores{mem.Logs(), mem.Stable(), brokenSnapshots{mem.Snapshots(), at}}, Options{Fatal: func(err error) { fatal = err }})
+			s, _ := DecorateStores(Stores{mem.Logs(), mem.Stable(), brokenSnapshots{mem.Snapshots(), at}}, Options{Fatal: func(err error) { fatal = err }})
 			_, trans := raft.NewInmemTransport("a")
 			sink, err := s.Snapshots.Create(1, 1, 1, raft.Configuration{}, 1, trans)
 			if err == nil {
@@ -71,8 +71,8 @@ func TestGuardStopsAtASnapshotThatFails(t *testing.T) {
 	}
 }
 
-// TestCanary: a disk that is gone is noticed on a node that writes nothing.
-func TestCanary(t *testing.T) {
+// TestCanaryDetectsFailedIdleDisk: a disk that is gone is noticed on a node that writes nothing.
+func TestCanaryDetectsFailedIdleDisk(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		dir := filepath.Join(t.TempDir(), "data")
 		fatal := make(chan error, 1)

@@ -26,18 +26,18 @@ var (
 	ErrOtherCluster = errors.New("disk belongs to another cluster")
 )
 
-// files stores small files, each replaced atomically and durably.
-type files interface {
+// metadataFiles stores small files, each replaced atomically and durably.
+type metadataFiles interface {
 	// read returns "" for a file that is not there.
 	read(name string) (string, error)
 	// write returns once the content survives a crash.
 	write(name, content string) error
 }
 
-// identity holds a disk's node and cluster ids. The mutex is never held during I/O, because
+// diskIdentity holds a disk's node and cluster ids. The mutex is never held during I/O, because
 // connection handshakes read the cluster id and must not wait for the disk.
-type identity struct {
-	files    files
+type diskIdentity struct {
+	files    metadataFiles
 	nodeID   string
 	adopting chan struct{} // semaphore that serialises writes
 
@@ -45,7 +45,7 @@ type identity struct {
 	clusterID string
 }
 
-func openIdentity(f files, nodeID string, hasLog bool) (*identity, error) {
+func openIdentity(f metadataFiles, nodeID string, hasLog bool) (*diskIdentity, error) {
 	if err := checkID("node id", nodeID); err != nil {
 		return nil, err
 	}
@@ -67,13 +67,13 @@ func openIdentity(f files, nodeID string, hasLog bool) (*identity, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &identity{files: f, nodeID: nodeID, clusterID: clusterID, adopting: make(chan struct{}, 1)}, nil
+	return &diskIdentity{files: f, nodeID: nodeID, clusterID: clusterID, adopting: make(chan struct{}, 1)}, nil
 }
 
-// compare checks the two files against their copies in the stable store, and makes the copies
+// checkAgainstStable checks the two files against their copies in the stable store, and makes the copies
 // that are missing. The files have no checksum of their own, since people and every release
 // read them. It is called once, while the disk is opened.
-func (i *identity) compare(stable raft.StableStore) error {
+func (i *diskIdentity) checkAgainstStable(stable raft.StableStore) error {
 	for _, f := range []struct {
 		name, id string
 		other    error
@@ -87,39 +87,39 @@ func (i *identity) compare(stable raft.StableStore) error {
 				return fmt.Errorf("copy %s into raft.db: %w", f.name, err)
 			}
 		case string(kept) != f.id:
-			return corrupt("%w: its file %s says %q, and raft.db says %q; put the file back if it was changed, otherwise", f.other, f.name, f.id, kept)
+			return corruptError("%w: its file %s says %q, and raft.db says %q; put the file back if it was changed, otherwise", f.other, f.name, f.id, kept)
 		}
 	}
-	i.files = copiedFiles{i.files, stable}
+	i.files = mirroredFiles{i.files, stable}
 	return nil
 }
 
-// copiedFiles copies what is written to a file into the stable store.
-type copiedFiles struct {
-	files
+// mirroredFiles copies what is written to a file into the stable store.
+type mirroredFiles struct {
+	metadataFiles
 	stable raft.StableStore
 }
 
-func (f copiedFiles) write(name, content string) error {
-	if err := f.files.write(name, content); err != nil {
+func (f mirroredFiles) write(name, content string) error {
+	if err := f.metadataFiles.write(name, content); err != nil {
 		return err
 	}
 	return f.stable.Set([]byte(name), []byte(content))
 }
 
-func (i *identity) cluster() string {
+func (i *diskIdentity) currentClusterID() string {
 	i.mu.Lock()
 	defer i.mu.Unlock()
 	return i.clusterID
 }
 
-func (i *identity) adopt(id string) error {
+func (i *diskIdentity) adoptClusterID(id string) error {
 	if err := checkID("cluster id", id); err != nil {
 		return err
 	}
 	i.adopting <- struct{}{}
 	defer func() { <-i.adopting }()
-	switch ours := i.cluster(); ours {
+	switch ours := i.currentClusterID(); ours {
 	case id:
 		return nil
 	case "":

@@ -80,17 +80,17 @@ func (s *repairingSink) Close() error {
 	// Raft may finish a snapshot of its own while one from a leader is installed.
 	s.store.mu.Lock()
 	defer s.store.mu.Unlock()
-	_, err := beginAtNewest(s.store.SnapshotStore, s.store.logs)
+	_, err := resetLogToNewestSnapshot(s.store.SnapshotStore, s.store.logs)
 	return err
 }
 
-// beginAtNewest deletes the log up to the newest snapshot's index, unless the log contains the
+// resetLogToNewestSnapshot deletes the log up to the newest snapshot's index, unless the log contains the
 // snapshot's last entry. In that case Raft's log matching property guarantees all earlier
 // entries, so nothing is deleted and older snapshots stay usable. That always holds for a node's
 // own snapshots.
 //
 // It returns the index of the newest snapshot, or 0 if there is none.
-func beginAtNewest(snapshots raft.SnapshotStore, logs raft.LogStore) (uint64, error) {
+func resetLogToNewestSnapshot(snapshots raft.SnapshotStore, logs raft.LogStore) (uint64, error) {
 	list, err := snapshots.List()
 	if err != nil {
 		return 0, fmt.Errorf("list snapshots: %w", err)
@@ -148,7 +148,7 @@ func RepairLog(snapshots raft.SnapshotStore, logs raft.LogStore) (repaired bool,
 	if err != nil {
 		return false, err
 	}
-	newest, err := beginAtNewest(snapshots, logs)
+	newest, err := resetLogToNewestSnapshot(snapshots, logs)
 	if err != nil {
 		return false, err
 	}

@@ -21,15 +21,15 @@ const (
 	neverCommitted         = "never committed"
 )
 
-func entries(from, to, term uint64, data string) (list []*raft.Log) {
+func makeEntries(from, to, term uint64, data string) (list []*raft.Log) {
 	for i := from; i <= to; i++ {
 		list = append(list, &raft.Log{Index: i, Term: term, Data: []byte(data)})
 	}
 	return list
 }
 
-// install does what Raft does with a snapshot that a leader sends.
-func install(snapshots raft.SnapshotStore, index, term uint64) error {
+// installSnapshot does what Raft does with a snapshot that a leader sends.
+func installSnapshot(snapshots raft.SnapshotStore, index, term uint64) error {
 	_, trans := raft.NewInmemTransport("z")
 	sink, err := snapshots.Create(raft.SnapshotVersionMax, index, term, installConfiguration, 1, trans)
 	if err != nil {
@@ -41,9 +41,9 @@ func install(snapshots raft.SnapshotStore, index, term uint64) error {
 	return sink.Close()
 }
 
-// logOf returns the log as text, "index/term" and a "!" behind what was never
+// formatLog returns the log as text, "index/term" and a "!" behind what was never
 // committed.
-func logOf(t *testing.T, logs raft.LogStore) string {
+func formatLog(t *testing.T, logs raft.LogStore) string {
 	t.Helper()
 	first, err := logs.FirstIndex()
 	must(t, err)
@@ -66,19 +66,19 @@ func logOf(t *testing.T, logs raft.LogStore) string {
 	return strings.Join(list, " ")
 }
 
-// A diary is a state machine that remembers what it was told.
-type diary struct {
+// A recordingFSM is a state machine that remembers what it was told.
+type recordingFSM struct {
 	mu   sync.Mutex
 	seen []string
 }
 
-func (d *diary) note(what string) {
+func (d *recordingFSM) record(what string) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	d.seen = append(d.seen, what)
 }
 
-func (d *diary) count(what string) (n int) {
+func (d *recordingFSM) count(what string) (n int) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	for _, s := range d.seen {
@@ -89,56 +89,56 @@ func (d *diary) count(what string) (n int) {
 	return n
 }
 
-func (d *diary) Apply(l *raft.Log) any               { d.note(string(l.Data)); return nil }
-func (*diary) Snapshot() (raft.FSMSnapshot, error)   { return oneByte{}, nil }
-func (d *diary) Restore(r io.ReadCloser) (err error) { d.note("snapshot"); return r.Close() }
+func (d *recordingFSM) Apply(l *raft.Log) any               { d.record(string(l.Data)); return nil }
+func (*recordingFSM) Snapshot() (raft.FSMSnapshot, error)   { return oneByteSnapshot{}, nil }
+func (d *recordingFSM) Restore(r io.ReadCloser) (err error) { d.record("snapshot"); return r.Close() }
 
-// TestNothingStaleIsHandedOut: a node that was another leader's follower gets a
+// TestSupersededEntriesAreNotReplicated: a node that was another leader's follower gets a
 // snapshot, and then leads. Whoever follows it gets only what was committed.
-func TestNothingStaleIsHandedOut(t *testing.T) {
+func TestSupersededEntriesAreNotReplicated(t *testing.T) {
 	for name, c := range map[string]struct {
 		own      func(*testing.T, *Disk) // what the node has of its own, behind entries 1 to 64
 		restores int                     // of the node, as a follower
 	}{
 		"its log ends below the snapshot": {func(t *testing.T, d *Disk) {
-			must(t, d.Logs().StoreLog(entries(65, 65, 2, neverCommitted)[0]))
+			must(t, d.Logs().StoreLog(makeEntries(65, 65, 2, neverCommitted)[0]))
 		}, 1},
 		"its log reaches beyond the snapshot": {func(t *testing.T, d *Disk) {
-			must(t, d.Logs().StoreLogs(entries(65, 520, 2, neverCommitted)))
+			must(t, d.Logs().StoreLogs(makeEntries(65, 520, 2, neverCommitted)))
 		}, 1},
 		"its log parts right behind a snapshot": {func(t *testing.T, d *Disk) {
-			must(t, install(d.Snapshots(), tailSnapshot, tailTerm))
-			must(t, d.Logs().StoreLogs(entries(501, 520, 4, neverCommitted)))
+			must(t, installSnapshot(d.Snapshots(), tailSnapshot, tailTerm))
+			must(t, d.Logs().StoreLogs(makeEntries(501, 520, 4, neverCommitted)))
 		}, 1},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			a, b, f := newTailNode(t, "A", 4), newTailNode(t, "B", 5), newTailNode(t, "C", 1)
-			must(t, a.disk.Logs().StoreLogs(entries(2, 64, 1, "good")))
+			must(t, a.disk.Logs().StoreLogs(makeEntries(2, 64, 1, "good")))
 			c.own(t, a.disk)
 			must(t, b.disk.Logs().DeleteRange(1, 1))
-			must(t, b.disk.Logs().StoreLogs(slices.Concat(entries(401, 500, tailTerm, "good"), entries(501, 510, 5, "good"))))
-			must(t, install(b.disk.Snapshots(), tailSnapshot, tailTerm))
+			must(t, b.disk.Logs().StoreLogs(slices.Concat(makeEntries(401, 500, tailTerm, "good"), makeEntries(501, 510, 5, "good"))))
+			must(t, installSnapshot(b.disk.Snapshots(), tailSnapshot, tailTerm))
 
-			join(a, b)
+			connectNodes(a, b)
 			b.start(t)
 			a.start(t)
-			until(t, "the node has the log of the leader", func() bool {
-				return a.diary.count("good") == 10 && a.raft.LastIndex() == b.raft.LastIndex()
+			waitUntil(t, "the node has the log of the leader", func() bool {
+				return a.fsm.count("good") == 10 && a.raft.LastIndex() == b.raft.LastIndex()
 			})
-			if got := a.diary.count("snapshot"); got != c.restores {
+			if got := a.fsm.count("snapshot"); got != c.restores {
 				t.Errorf("the node has restored %d snapshots, want %d", got, c.restores)
 			}
 			a.trans.DisconnectAll()
 			b.trans.DisconnectAll()
 
-			join(a, f)
+			connectNodes(a, f)
 			f.start(t)
-			until(t, "the third node has what the second sent to the first", func() bool { return f.diary.count("good") >= 10 })
-			if n := a.diary.count(neverCommitted) + f.diary.count(neverCommitted); n > 0 {
+			waitUntil(t, "the third node has what the second sent to the first", func() bool { return f.fsm.count("good") >= 10 })
+			if n := a.fsm.count(neverCommitted) + f.fsm.count(neverCommitted); n > 0 {
 				t.Errorf("%d entries were applied that were never committed", n)
 			}
-			if f.diary.count("snapshot") != 1 {
+			if f.fsm.count("snapshot") != 1 {
 				t.Error("the third node did without the snapshot: this test proves nothing")
 			}
 		})
@@ -148,7 +148,7 @@ func TestNothingStaleIsHandedOut(t *testing.T) {
 type tailNode struct {
 	id    string
 	disk  *Disk
-	diary *diary
+	fsm   *recordingFSM
 	trans *raft.InmemTransport
 	raft  *raft.Raft
 }
@@ -160,7 +160,7 @@ func newTailNode(t *testing.T, id string, term uint64) *tailNode {
 	must(t, disk.Logs().StoreLog(&raft.Log{Index: 1, Term: 1, Type: raft.LogConfiguration, Data: raft.EncodeConfiguration(installConfiguration)}))
 	must(t, disk.Stable().SetUint64([]byte(keyCurrentTerm), term))
 	_, trans := raft.NewInmemTransport(raft.ServerAddress(id))
-	return &tailNode{id: id, disk: disk, diary: &diary{}, trans: trans}
+	return &tailNode{id: id, disk: disk, fsm: &recordingFSM{}, trans: trans}
 }
 
 func (n *tailNode) start(t *testing.T) {
@@ -170,20 +170,20 @@ func (n *tailNode) start(t *testing.T) {
 	c.HeartbeatTimeout, c.ElectionTimeout, c.LeaderLeaseTimeout = 500*time.Millisecond, 500*time.Millisecond, 250*time.Millisecond
 	c.TrailingLogs = 1 << 62
 	var err error
-	n.raft, err = raft.NewRaft(c, n.diary, n.disk.Logs(), n.disk.Stable(), n.disk.Snapshots(), n.trans)
+	n.raft, err = raft.NewRaft(c, n.fsm, n.disk.Logs(), n.disk.Stable(), n.disk.Snapshots(), n.trans)
 	must(t, err)
 	t.Cleanup(func() { must(t, n.raft.Shutdown().Error()) })
 }
 
-func join(a, b *tailNode) {
+func connectNodes(a, b *tailNode) {
 	a.trans.Connect(b.trans.LocalAddr(), b.trans)
 	b.trans.Connect(a.trans.LocalAddr(), a.trans)
 }
 
-func until(t *testing.T, what string, yes func() bool) {
+func waitUntil(t *testing.T, what string, condition func() bool) {
 	t.Helper()
 	deadline := time.After(testDeadline)
-	for !yes() {
+	for !condition() {
 		select {
 		case <-time.After(5 * time.Millisecond):
 		case <-deadline:
@@ -192,26 +192,26 @@ func until(t *testing.T, what string, yes func() bool) {
 	}
 }
 
-// leftOn describes the log of a disk as a crash has left it: what bolt has, and what the
+// describeCrashedLog describes the log of a disk as a crash has left it: what bolt has, and what the
 // journal has beyond that.
-func leftOn(t *testing.T, mem *MemDisk) string {
+func describeCrashedLog(t *testing.T, mem *MemDisk) string {
 	t.Helper()
 	var list []string
-	mem.read(func(i *image) {
+	mem.read(func(i *diskImage) {
 		for _, l := range i.entries {
-			if l.Index != markIndex {
+			if l.Index != markerIndex {
 				list = append(list, fmt.Sprintf("%d/%d", l.Index, l.Term))
 			}
 		}
 	})
-	m, found, err := findMark(mem.Logs())
+	m, found, err := findWALMarker(mem.Logs())
 	must(t, err)
 	if !found {
 		return strings.Join(append(list, "no mark"), " ")
 	}
-	content, err := memJournal{mem}.read()
+	content, err := memWAL{mem}.read()
 	must(t, err)
-	records, err := scanJournal(content, m.generation).unsettled()
+	records, err := scanWAL(content, m.generation).unflushedRecords()
 	must(t, err)
 	for _, r := range records {
 		list = append(list, fmt.Sprintf("journal %d/%d", r.logs[0].Index, r.logs[0].Term))
@@ -219,9 +219,9 @@ func leftOn(t *testing.T, mem *MemDisk) string {
 	return strings.Join(list, " ")
 }
 
-// TestInstallDiesAtEveryStep: whatever a crash leaves of an installation, the next
+// TestInstallSurvivesCrashAtEveryStep: whatever a crash leaves of an installation, the next
 // start makes good, or the snapshot is not there and nothing is lost.
-func TestInstallDiesAtEveryStep(t *testing.T) {
+func TestInstallSurvivesCrashAtEveryStep(t *testing.T) {
 	const step = time.Millisecond
 	seen := map[string]bool{}
 	for _, tail := range []uint64{65, 503} {
@@ -230,16 +230,16 @@ func TestInstallDiesAtEveryStep(t *testing.T) {
 				synctest.Test(t, func(t *testing.T) {
 					mem := NewMemDisk(seed)
 					d := openMem(t, mem)
-					must(t, d.Logs().StoreLogs(slices.Concat(entries(1, 62, 1, "good"), entries(63, tail, 2, neverCommitted))))
-					before := logOf(t, d.Logs())
+					must(t, d.Logs().StoreLogs(slices.Concat(makeEntries(1, 62, 1, "good"), makeEntries(63, tail, 2, neverCommitted))))
+					before := formatLog(t, d.Logs())
 					mem.SetWriteDelay(step)
 					done := make(chan error, 1)
-					go func() { done <- install(d.Snapshots(), tailSnapshot, tailTerm) }()
+					go func() { done <- installSnapshot(d.Snapshots(), tailSnapshot, tailTerm) }()
 					time.Sleep(after) //tidy:sleep virtual time
 					next := mem.Crash()
 					installed := <-done == nil
 					next.SetWriteDelay(0)
-					seen[leftOn(t, next)] = true
+					seen[describeCrashedLog(t, next)] = true
 
 					d = openMem(t, next)
 					list, err := d.Snapshots().List()
@@ -251,7 +251,7 @@ func TestInstallDiesAtEveryStep(t *testing.T) {
 							want += " 501/2! 502/2! 503/2!"
 						}
 					}
-					if got := logOf(t, d.Logs()); got != want {
+					if got := formatLog(t, d.Logs()); got != want {
 						t.Errorf("died %s after the begin of the installation: the log is %.200s, want %.200s", after, got, want)
 					}
 					if installed && len(list) == 0 {
@@ -278,18 +278,18 @@ func TestOpenRepairsTheLog(t *testing.T) {
 		snapshots []uint64
 		want      string
 	}{
-		"a tail below the snapshot":     {[][]*raft.Log{entries(64, 65, 2, neverCommitted)}, []uint64{500}, "500/3"},
-		"and the log goes on behind it": {[][]*raft.Log{entries(64, 65, 2, neverCommitted), entries(501, 502, 3, "")}, []uint64{500}, "500/3 501/3 502/3"},
-		"and has a snapshot of its own": {[][]*raft.Log{entries(64, 65, 2, neverCommitted), entries(501, 503, 3, "")}, []uint64{500, 502}, "501/3 502/3 503/3"},
+		"a tail below the snapshot":     {[][]*raft.Log{makeEntries(64, 65, 2, neverCommitted)}, []uint64{500}, "500/3"},
+		"and the log goes on behind it": {[][]*raft.Log{makeEntries(64, 65, 2, neverCommitted), makeEntries(501, 502, 3, "")}, []uint64{500}, "500/3 501/3 502/3"},
+		"and has a snapshot of its own": {[][]*raft.Log{makeEntries(64, 65, 2, neverCommitted), makeEntries(501, 503, 3, "")}, []uint64{500, 502}, "501/3 502/3 503/3"},
 		"a tail that was overwritten at the snapshot": {
-			[][]*raft.Log{entries(498, 499, 2, neverCommitted), anchor, entries(501, 501, 3, "")}, []uint64{500}, "500/3 501/3",
+			[][]*raft.Log{makeEntries(498, 499, 2, neverCommitted), anchor, makeEntries(501, 501, 3, "")}, []uint64{500}, "500/3 501/3",
 		},
 		"and has a later snapshot of its own": {
-			[][]*raft.Log{entries(498, 499, 2, neverCommitted), anchor, entries(501, 502, 3, "")}, []uint64{500, 501}, "500/3 501/3 502/3",
+			[][]*raft.Log{makeEntries(498, 499, 2, neverCommitted), anchor, makeEntries(501, 502, 3, "")}, []uint64{500, 501}, "500/3 501/3 502/3",
 		},
-		"snapshots of its own":        {[][]*raft.Log{entries(498, 503, 3, "")}, []uint64{499, 502}, "498/3 499/3 500/3 501/3 502/3 503/3"},
-		"a leader's term began there": {[][]*raft.Log{entries(498, 499, 2, ""), begun, entries(501, 501, 3, "")}, []uint64{500}, "498/2 499/2 500/3 501/3"},
-		"no snapshot":                 {[][]*raft.Log{entries(1, 3, 1, "")}, nil, "1/1 2/1 3/1"},
+		"snapshots of its own":        {[][]*raft.Log{makeEntries(498, 503, 3, "")}, []uint64{499, 502}, "498/3 499/3 500/3 501/3 502/3 503/3"},
+		"a leader's term began there": {[][]*raft.Log{makeEntries(498, 499, 2, ""), begun, makeEntries(501, 501, 3, "")}, []uint64{500}, "498/2 499/2 500/3 501/3"},
+		"no snapshot":                 {[][]*raft.Log{makeEntries(1, 3, 1, "")}, nil, "1/1 2/1 3/1"},
 		"a new cluster":               {nil, []uint64{1}, ""},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -299,21 +299,21 @@ func TestOpenRepairsTheLog(t *testing.T) {
 				must(t, mem.Logs().StoreLogs(logs))
 			}
 			for _, index := range c.snapshots {
-				must(t, install(mem.Snapshots(), index, tailTerm))
+				must(t, installSnapshot(mem.Snapshots(), index, tailTerm))
 			}
 			d := openMem(t, mem)
-			if got := logOf(t, d.Logs()); got != c.want {
+			if got := formatLog(t, d.Logs()); got != c.want {
 				t.Errorf("the log is %s, want %s", got, c.want)
 			}
 		})
 	}
 }
 
-// TestSnapshotsBeforeTheAnchorAreNoWayBack: Raft would fall back to one, and take the
+// TestSnapshotsBeforeTheAnchorAreNotListed: Raft would fall back to one, and take the
 // anchor for the entry that follows it.
-func TestSnapshotsBeforeTheAnchorAreNoWayBack(t *testing.T) {
+func TestSnapshotsBeforeTheAnchorAreNotListed(t *testing.T) {
 	d := openMem(t, NewMemDisk(1))
-	must(t, d.Logs().StoreLogs(entries(490, 499, 3, "")))
+	must(t, d.Logs().StoreLogs(makeEntries(490, 499, 3, "")))
 	indexes := func() (list []uint64) {
 		all, err := d.Snapshots().List()
 		must(t, err)
@@ -322,27 +322,27 @@ func TestSnapshotsBeforeTheAnchorAreNoWayBack(t *testing.T) {
 		}
 		return list
 	}
-	must(t, install(d.Snapshots(), 498, 3))
-	must(t, install(d.Snapshots(), 499, 3))
+	must(t, installSnapshot(d.Snapshots(), 498, 3))
+	must(t, installSnapshot(d.Snapshots(), 499, 3))
 	if got := indexes(); !slices.Equal(got, []uint64{499, 498}) {
 		t.Errorf("the node can begin at %v, want both that it has taken", got)
 	}
-	must(t, install(d.Snapshots(), 500, 3))
+	must(t, installSnapshot(d.Snapshots(), 500, 3))
 	if got := indexes(); !slices.Equal(got, []uint64{500}) {
 		t.Errorf("the node can begin at %v, want the installed one alone", got)
 	}
 }
 
-// TestALeadersFirstEntryIsDated, also on the disk and on that of a follower: it is
+// TestLeadersFirstEntryHasTimestamp, also on the disk and on that of a follower: it is
 // what tells it from an anchor, and a node must not lose its log for it.
-func TestALeadersFirstEntryIsDated(t *testing.T) {
+func TestLeadersFirstEntryHasTimestamp(t *testing.T) {
 	a, b := newInstallNode(t, "A", boltStores(t)), newInstallNode(t, "B", boltStores(t))
 	connect(a, b)
 	a.start(t, "A", 1<<62)
 	b.start(t, "B", 1<<62)
 	leader := waitForLeader(t, a, b)
 	must(t, leader.raft.Barrier(testDeadline).Error())
-	until(t, "both have the entry", func() bool { return a.raft.LastIndex() >= 2 && b.raft.LastIndex() >= 2 })
+	waitUntil(t, "both have the entry", func() bool { return a.raft.LastIndex() >= 2 && b.raft.LastIndex() >= 2 })
 	for _, n := range []*installNode{a, b} {
 		var first raft.Log
 		must(t, n.stores.Logs.GetLog(2, &first))

@@ -24,42 +24,42 @@ type countingFSM struct {
 }
 
 func (f *countingFSM) ApplyBatch(l []*raft.Log) []any {
-	f.tell()
+	f.notifyChanged()
 	return make([]any, len(l))
 }
 func (f *countingFSM) Apply(*raft.Log) any                 { return nil }
-func (f *countingFSM) Snapshot() (raft.FSMSnapshot, error) { return oneByte{}, nil }
+func (f *countingFSM) Snapshot() (raft.FSMSnapshot, error) { return oneByteSnapshot{}, nil }
 func (f *countingFSM) Restore(r io.ReadCloser) error {
 	_, err := io.Copy(io.Discard, r)
 	f.mu.Lock()
 	f.restores++
 	f.mu.Unlock()
-	f.tell()
+	f.notifyChanged()
 	return err
 }
 
-func (f *countingFSM) tell() {
+func (f *countingFSM) notifyChanged() {
 	select {
 	case f.changed <- struct{}{}:
 	default:
 	}
 }
 
-func (f *countingFSM) restored() int {
+func (f *countingFSM) restoreCount() int {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	return f.restores
 }
 
-type oneByte struct{}
+type oneByteSnapshot struct{}
 
-func (oneByte) Persist(s raft.SnapshotSink) error {
+func (oneByteSnapshot) Persist(s raft.SnapshotSink) error {
 	if _, err := s.Write([]byte("x")); err != nil {
 		return errors.Join(err, s.Cancel())
 	}
 	return s.Close()
 }
-func (oneByte) Release() {}
+func (oneByteSnapshot) Release() {}
 
 type installNode struct {
 	raft   *raft.Raft
@@ -155,11 +155,11 @@ func testInstall(t *testing.T, stores func(*testing.T) Stores, fix bool) {
 	const loops = 50
 	deadline := time.After(testDeadline)
 	for {
-		restored, caughtUp := c.fsm.restored(), c.raft.AppliedIndex() >= more.Index() && c.raft.LastIndex() == leader.raft.LastIndex()
+		restored, caughtUp := c.fsm.restoreCount(), c.raft.AppliedIndex() >= more.Index() && c.raft.LastIndex() == leader.raft.LastIndex()
 		switch {
 		case !fix && restored > loops:
 			return
-		case !fix && caughtUp && c.fsm.restored() <= loops:
+		case !fix && caughtUp && c.fsm.restoreCount() <= loops:
 			t.Fatalf("caught up after %d restores: the trap was not sprung, this test proves nothing", restored)
 		case fix && caughtUp:
 			if restored != 1 {

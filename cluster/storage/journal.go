@@ -10,19 +10,19 @@ import (
 )
 
 const (
-	// JournalBytes is the size of the journal. One write may use at most a quarter of it, and
+	// WALBytes is the size of the journal. One write may use at most a quarter of it, and
 	// bolt may lag by at most half.
-	JournalBytes = 8 << 20
+	WALBytes = 8 << 20
 
-	// maxBehind is the maximum number of entries by which bolt may lag.
-	maxBehind = 16384
+	// maxBacklogEntries is the maximum number of entries by which bolt may lag.
+	maxBacklogEntries = 16384
 
-	// moveAfter is how long entries are batched before they are moved to bolt, unless the
+	// flushDelay is how long entries are batched before they are moved to bolt, unless the
 	// journal is filling up. A lightly loaded cluster uses 10% less CPU than with 50 ms.
-	moveAfter = 500 * time.Millisecond
+	flushDelay = 500 * time.Millisecond
 )
 
-// A Journal is a write-ahead log in front of bolt, and a raft.LogStore. An entry is durable
+// A WAL is a write-ahead log in front of bolt, and a raft.LogStore. An entry is durable
 // after one sync of the journal, whereas a bolt commit takes two. Entries move to bolt in
 // background batches and are read from memory until then.
 //
@@ -32,58 +32,58 @@ const (
 // replayed.
 //
 // No mutex is held during I/O.
-type Journal struct {
+type WAL struct {
 	bolt  raft.LogStore
-	guard *Guard // nil until watch
-	files journalFiles
-	file  journalFile
+	guard *FailStopGuard // nil until watch
+	files walStorage
+	file  walFile
 
 	writing chan struct{} // semaphore that serialises changes to the log
-	ring    *ring         // guarded by writing
-	behind  *backlog
+	ring    *walRing      // guarded by writing
+	backlog *flushBacklog
 
 	first, last atomic.Uint64 // of the log; 0: it is empty
 }
 
-// newJournal starts a journal. Bolt must have all entries and no mark.
-func newJournal(bolt raft.LogStore, files journalFiles, size int64) (*Journal, error) {
+// newWAL starts a journal. Bolt must have all entries and no mark.
+func newWAL(bolt raft.LogStore, files walStorage, size int64) (*WAL, error) {
 	file, err := files.create(size)
 	if err != nil {
 		return nil, fmt.Errorf("create journal: %w", err)
 	}
-	ring, err := newRing(file, size/journalPage)
+	ring, err := newWALRing(file, size/walPageBytes)
 	if err != nil {
 		return nil, errors.Join(fmt.Errorf("create journal: %w", err), file.Close(), files.remove())
 	}
-	j := &Journal{
+	j := &WAL{
 		bolt: bolt, files: files, file: file, writing: make(chan struct{}, 1),
-		ring: ring, behind: newBacklog(bolt.StoreLogs),
+		ring: ring, backlog: newFlushBacklog(bolt.StoreLogs),
 	}
-	if err := j.begin(); err != nil {
+	if err := j.startGeneration(); err != nil {
 		return nil, errors.Join(err, file.Close())
 	}
 	return j, nil
 }
 
-// watch puts background writes under g. Call it once, before the first entry.
-func (j *Journal) watch(g *Guard) {
+// setGuard puts background writes under g. Call it once, before the first entry.
+func (j *WAL) setGuard(g *FailStopGuard) {
 	j.guard = g
-	j.behind.store = func(logs []*raft.Log) error {
-		return g.finish("move log entries", func() error { return j.bolt.StoreLogs(logs) })
+	j.backlog.store = func(logs []*raft.Log) error {
+		return g.writeAcknowledged("move log entries", func() error { return j.bolt.StoreLogs(logs) })
 	}
 }
 
-// begin starts a generation. Bolt must have all entries and no mark.
-func (j *Journal) begin() error {
+// startGeneration starts a generation. Bolt must have all entries and no mark.
+func (j *WAL) startGeneration() error {
 	first, errFirst := j.bolt.FirstIndex()
-	end, errLast := endOf(j.bolt)
+	end, errLast := logEndOf(j.bolt)
 	if err := errors.Join(errFirst, errLast); err != nil {
 		return fmt.Errorf("read the first and last log index: %w", err)
 	}
-	if err := j.ring.begin(end); err != nil {
+	if err := j.ring.startGeneration(end); err != nil {
 		return err
 	}
-	if err := putMark(j.bolt, mark{generation: j.ring.generation, pages: j.ring.pages}); err != nil {
+	if err := putWALMarker(j.bolt, walMarker{generation: j.ring.generation, pages: j.ring.pages}); err != nil {
 		return err
 	}
 	j.first.Store(first)
@@ -92,51 +92,51 @@ func (j *Journal) begin() error {
 }
 
 // FirstIndex implements raft.LogStore.
-func (j *Journal) FirstIndex() (uint64, error) { return j.first.Load(), nil }
+func (j *WAL) FirstIndex() (uint64, error) { return j.first.Load(), nil }
 
 // LastIndex implements raft.LogStore.
-func (j *Journal) LastIndex() (uint64, error) { return j.last.Load(), nil }
+func (j *WAL) LastIndex() (uint64, error) { return j.last.Load(), nil }
 
 // GetLog implements raft.LogStore. What it returns shares no memory with the log.
-func (j *Journal) GetLog(index uint64, log *raft.Log) error {
-	switch found := j.behind.find(index); {
+func (j *WAL) GetLog(index uint64, log *raft.Log) error {
+	switch found := j.backlog.find(index); {
 	case found != nil:
 		*log = *copyEntry(found)
 		return nil
-	case index == markIndex:
+	case index == markerIndex:
 		return raft.ErrLogNotFound
 	}
 	return j.bolt.GetLog(index, log)
 }
 
 // StoreLog implements raft.LogStore.
-func (j *Journal) StoreLog(log *raft.Log) error { return j.StoreLogs([]*raft.Log{log}) }
+func (j *WAL) StoreLog(log *raft.Log) error { return j.StoreLogs([]*raft.Log{log}) }
 
 // StoreLogs stores the entries durably and atomically. It blocks while bolt lags too far. A
 // batch too large for the journal is written directly to bolt.
-func (j *Journal) StoreLogs(logs []*raft.Log) error {
+func (j *WAL) StoreLogs(logs []*raft.Log) error {
 	if len(logs) == 0 {
 		return nil
 	}
 	j.writing <- struct{}{}
 	defer func() { <-j.writing }()
 	pages := pagesFor(logs)
-	if pages > j.ring.largest() || len(logs) > maxBehind {
-		return j.without(func() error { return j.bolt.StoreLogs(logs) })
+	if pages > j.ring.maxRecordPages() || len(logs) > maxBacklogEntries {
+		return j.withWALFlushed(func() error { return j.bolt.StoreLogs(logs) })
 	}
-	settled, err := j.behind.await(func(settled uint64, behind int) bool {
-		return j.ring.fits(pages, settled) && behind+len(logs) <= maxBehind
+	flushed, err := j.backlog.await(func(flushed uint64, behind int) bool {
+		return j.ring.fits(pages, flushed) && behind+len(logs) <= maxBacklogEntries
 	})
 	if err != nil {
 		return err
 	}
-	if err := j.ring.write(logs, settled); err != nil {
-		j.behind.fail(err)
+	if err := j.ring.appendEntries(logs, flushed); err != nil {
+		j.backlog.fail(err)
 		return err
 	}
-	j.behind.add(logs, j.ring.number)
-	if j.ring.fillsUp() {
-		j.behind.urge()
+	j.backlog.add(logs, j.ring.number)
+	if j.ring.isFillingUp() {
+		j.backlog.requestFlush()
 	}
 	if first := j.first.Load(); first == 0 || logs[0].Index < first {
 		j.first.Store(logs[0].Index)
@@ -146,12 +146,12 @@ func (j *Journal) StoreLogs(logs []*raft.Log) error {
 }
 
 // DeleteRange implements raft.LogStore.
-func (j *Journal) DeleteRange(first, last uint64) error {
+func (j *WAL) DeleteRange(first, last uint64) error {
 	j.writing <- struct{}{}
 	defer func() { <-j.writing }()
-	return j.without(func() error {
+	return j.withWALFlushed(func() error {
 		if last >= j.ring.end.index {
-			if err := j.ring.retire(); err != nil {
+			if err := j.ring.writeFinalRecord(); err != nil {
 				return err
 			}
 		}
@@ -159,42 +159,42 @@ func (j *Journal) DeleteRange(first, last uint64) error {
 	})
 }
 
-// without runs change on bolt with the journal flushed and the mark removed. The caller holds
+// withWALFlushed runs change on bolt with the journal flushed and the mark removed. The caller holds
 // writing.
-func (j *Journal) without(change func() error) error {
-	err := j.behind.settle()
+func (j *WAL) withWALFlushed(change func() error) error {
+	err := j.backlog.flushAll()
 	if err == nil {
-		err = deleteMark(j.bolt)
+		err = deleteWALMarker(j.bolt)
 	}
 	if err == nil {
 		err = change()
 	}
 	if err == nil {
-		err = j.begin()
+		err = j.startGeneration()
 	}
 	if err != nil {
-		j.behind.fail(err)
+		j.backlog.fail(err)
 	}
 	return err
 }
 
 // Close flushes the journal to bolt and removes it, so that a release without a journal can open
-// the log. After a failure it leaves the files for the next start. A nil Journal has nothing to
+// the log. After a failure it leaves the files for the next start. A nil WAL has nothing to
 // close.
-func (j *Journal) Close() error {
+func (j *WAL) Close() error {
 	switch {
 	case j == nil:
 		return nil
 	case j.guard != nil && j.guard.Failure() != nil:
-		j.behind.fail(ErrClosed)
+		j.backlog.fail(ErrClosed)
 		return j.file.Close()
 	}
 	j.writing <- struct{}{}
 	defer func() { <-j.writing }()
-	err := j.behind.settle()
+	err := j.backlog.flushAll()
 	if err == nil {
-		j.behind.fail(ErrClosed)
-		err = deleteMark(j.bolt)
+		j.backlog.fail(ErrClosed)
+		err = deleteWALMarker(j.bolt)
 	}
 	if err = errors.Join(err, j.file.Close()); err != nil {
 		return fmt.Errorf("close journal: %w", err)

@@ -7,35 +7,35 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// A backlog holds in memory the entries that are in the journal but not yet in bolt, and moves
+// A flushBacklog holds in memory the entries that are in the journal but not yet in bolt, and moves
 // them in the background. It is safe for concurrent use and holds no lock during I/O.
-type backlog struct {
+type flushBacklog struct {
 	store func([]*raft.Log) error // writes to bolt
 
-	mu      sync.Mutex
-	logs    []*raft.Log          // in arrival order
-	newest  map[uint64]*raft.Log // by index
-	number  uint64               // of the last record of the journal
-	settled uint64               // bolt has all records up to this one
-	moving  bool                 // a goroutine is moving entries
-	hurry   chan struct{}        // signals that the batching delay should be skipped
-	changed chan struct{}        // closed at the next change, and replaced
-	failure error                // once set, nothing more is written
+	mu       sync.Mutex
+	logs     []*raft.Log          // in arrival order
+	newest   map[uint64]*raft.Log // by index
+	number   uint64               // of the last record of the journal
+	flushed  uint64               // bolt has all records up to this one
+	flushing bool                 // a goroutine is moving entries
+	flushNow chan struct{}        // signals that the batching delay should be skipped
+	changed  chan struct{}        // closed at the next change, and replaced
+	failure  error                // once set, nothing more is written
 }
 
-func newBacklog(store func([]*raft.Log) error) *backlog {
-	return &backlog{store: store, newest: map[uint64]*raft.Log{}, hurry: make(chan struct{}, 1), changed: make(chan struct{})}
+func newFlushBacklog(store func([]*raft.Log) error) *flushBacklog {
+	return &flushBacklog{store: store, newest: map[uint64]*raft.Log{}, flushNow: make(chan struct{}, 1), changed: make(chan struct{})}
 }
 
 // find returns an entry that bolt may lack, or nil.
-func (b *backlog) find(index uint64) *raft.Log {
+func (b *flushBacklog) find(index uint64) *raft.Log {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	return b.newest[index]
 }
 
 // add queues the entries of the journal's next record.
-func (b *backlog) add(logs []*raft.Log, number uint64) {
+func (b *flushBacklog) add(logs []*raft.Log, number uint64) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	b.number = number
@@ -44,47 +44,47 @@ func (b *backlog) add(logs []*raft.Log, number uint64) {
 		b.logs = append(b.logs, l)
 		b.newest[l.Index] = l
 	}
-	if !b.moving {
-		b.moving = true
-		go b.move()
+	if !b.flushing {
+		b.flushing = true
+		go b.flushLoop()
 	}
 }
 
-// settle waits until bolt has all entries.
-func (b *backlog) settle() error {
+// flushAll waits until bolt has all entries.
+func (b *flushBacklog) flushAll() error {
 	_, err := b.await(func(_ uint64, behind int) bool { return behind == 0 })
 	return err
 }
 
 // await blocks until enough returns true. settled is the last record that bolt has.
-func (b *backlog) await(enough func(settled uint64, behind int) bool) (settled uint64, err error) {
+func (b *flushBacklog) await(enough func(flushed uint64, behind int) bool) (flushed uint64, err error) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	for b.failure == nil && !enough(b.settled, len(b.logs)) {
+	for b.failure == nil && !enough(b.flushed, len(b.logs)) {
 		changed := b.changed
-		b.urge()
+		b.requestFlush()
 		b.mu.Unlock()
 		<-changed
 		b.mu.Lock()
 	}
-	return b.settled, b.failure
+	return b.flushed, b.failure
 }
 
-// urge skips the batching delay.
-func (b *backlog) urge() {
+// requestFlush skips the batching delay.
+func (b *flushBacklog) requestFlush() {
 	select {
-	case b.hurry <- struct{}{}:
+	case b.flushNow <- struct{}{}:
 	default:
 	}
 }
 
-// move writes entries to bolt until the backlog is empty.
-func (b *backlog) move() {
+// flushLoop writes entries to bolt until the backlog is empty.
+func (b *flushBacklog) flushLoop() {
 	for more := true; more; {
-		timer := time.NewTimer(moveAfter)
+		timer := time.NewTimer(flushDelay)
 		select {
 		case <-timer.C:
-		case <-b.hurry:
+		case <-b.flushNow:
 			timer.Stop()
 		}
 		b.mu.Lock()
@@ -97,39 +97,39 @@ func (b *backlog) move() {
 			b.fail(err)
 			return
 		}
-		more = b.moved(logs, number)
+		more = b.markFlushed(logs, number)
 	}
 }
 
-// moved drops the entries up to record number and reports whether more remain.
-func (b *backlog) moved(logs []*raft.Log, number uint64) (more bool) {
+// markFlushed drops the entries up to record number and reports whether more remain.
+func (b *flushBacklog) markFlushed(logs []*raft.Log, number uint64) (more bool) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	b.settled = number
+	b.flushed = number
 	b.logs = append([]*raft.Log(nil), b.logs[len(logs):]...)
 	for _, l := range logs {
 		if b.newest[l.Index] == l {
 			delete(b.newest, l.Index)
 		}
 	}
-	b.moving = len(b.logs) > 0
-	b.change()
-	return b.moving
+	b.flushing = len(b.logs) > 0
+	b.notifyWaiters()
+	return b.flushing
 }
 
 // fail records the first write failure. Entries in the backlog remain readable.
-func (b *backlog) fail(err error) {
+func (b *flushBacklog) fail(err error) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if b.failure == nil {
 		b.failure = err
 	}
-	b.change()
-	b.urge()
+	b.notifyWaiters()
+	b.requestFlush()
 }
 
-// change wakes all waiters. The caller holds the lock.
-func (b *backlog) change() {
+// notifyWaiters wakes all waiters. The caller holds the lock.
+func (b *flushBacklog) notifyWaiters() {
 	close(b.changed)
 	b.changed = make(chan struct{})
 }

@@ -8,20 +8,20 @@ import (
 	"path/filepath"
 )
 
-// journalFiles creates, reads and removes a log's journal file.
-type journalFiles interface {
+// walStorage creates, reads and removes a log's journal file.
+type walStorage interface {
 	// read returns nil if there is no journal.
 	read() ([]byte, error)
 	// create durably creates a zero-filled file. On error it leaves nothing behind.
-	create(size int64) (journalFile, error)
+	create(size int64) (walFile, error)
 	// remove does nothing if there is no journal.
 	remove() error
 }
 
-// journalAt is the path of a journal on a real disk.
-type journalAt string
+// walPath is the path of a journal on a real disk.
+type walPath string
 
-func (j journalAt) read() ([]byte, error) {
+func (j walPath) read() ([]byte, error) {
 	content, err := os.ReadFile(string(j))
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
@@ -32,7 +32,7 @@ func (j journalAt) read() ([]byte, error) {
 	return content, nil
 }
 
-func (j journalAt) create(size int64) (journalFile, error) {
+func (j walPath) create(size int64) (walFile, error) {
 	f, err := os.OpenFile(string(j), os.O_CREATE|os.O_TRUNC|os.O_WRONLY, fileMode)
 	if err != nil {
 		return nil, err
@@ -43,7 +43,7 @@ func (j journalAt) create(size int64) (journalFile, error) {
 	if err == nil {
 		err = syncDir(filepath.Dir(string(j)))
 	}
-	var direct journalFile
+	var direct walFile
 	if err == nil {
 		direct, err = openDirect(string(j))
 	}
@@ -57,7 +57,7 @@ func (j journalAt) create(size int64) (journalFile, error) {
 	return direct, nil
 }
 
-func (j journalAt) remove() error {
+func (j walPath) remove() error {
 	if err := os.Remove(string(j)); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return fmt.Errorf("remove journal: %w", err)
 	}

@@ -7,12 +7,12 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-const journalName = "journal"
+const walFileName = "journal"
 
-// openJournal replays a journal left by a crash into bolt and starts a new one. If there is no
+// openWAL replays a journal left by a crash into bolt and starts a new one. If there is no
 // space for a journal it returns nil, and bolt is used directly.
-func openJournal(bolt raft.LogStore, files journalFiles, size int64, doubt *doubt, logger hclog.Logger) (*Journal, error) {
-	entries, err := replayJournal(bolt, files, doubt.raise)
+func openWAL(bolt raft.LogStore, files walStorage, size int64, doubt *tailDoubt, logger hclog.Logger) (*WAL, error) {
+	entries, err := replayWAL(bolt, files, doubt.recordDoubt)
 	if err != nil {
 		return nil, err
 	}
@@ -22,48 +22,48 @@ func openJournal(bolt raft.LogStore, files journalFiles, size int64, doubt *doub
 	if entries > 0 {
 		logger.Info("replayed the write-ahead log (journal) into raft.db after an unclean shutdown", "entries", entries)
 	}
-	journal, err := newJournal(bolt, files, size)
-	if outOfRoom(err) {
+	wal, err := newWAL(bolt, files, size)
+	if isOutOfSpace(err) {
 		logger.Warn("no disk space for the write-ahead log (journal); writes are slower until the next start", "bytes", size, "error", err)
 		return nil, nil
 	}
-	return journal, err
+	return wal, err
 }
 
-// sealedLog is the log on bolt and its journal, which may be nil. Entries are sealed above the
+// newChecksummedLog is the log on bolt and its journal, which may be nil. Entries are sealed above the
 // journal, so they keep their seals whichever release replays it.
-func sealedLog(bolt raft.LogStore, journal *Journal) raft.LogStore {
-	if journal == nil {
-		return sealedLogs{bolt}
+func newChecksummedLog(bolt raft.LogStore, wal *WAL) raft.LogStore {
+	if wal == nil {
+		return checksummedLogs{bolt}
 	}
-	return sealedLogs{journal}
+	return checksummedLogs{wal}
 }
 
-// protectJournaled is Protect for stores whose log has a journal, or none.
-func protectJournaled(raw Stores, journal *Journal, o Options) (Stores, *Guard) {
-	raw.Logs = sealedLog(raw.Logs, journal)
-	stores, guard := Protect(raw, o)
-	if journal != nil {
-		journal.watch(guard)
+// decorateStoresWithWAL is DecorateStores for stores whose log has a journal, or none.
+func decorateStoresWithWAL(raw Stores, wal *WAL, o Options) (Stores, *FailStopGuard) {
+	raw.Logs = newChecksummedLog(raw.Logs, wal)
+	stores, guard := DecorateStores(raw, o)
+	if wal != nil {
+		wal.setGuard(guard)
 	}
 	return stores, guard
 }
 
-// roomToReplay releases the reserve if a crash left a journal on a full disk, so that bolt has
+// freeSpaceForReplay releases the reserve if a crash left a journal on a full disk, so that bolt has
 // space for the replay.
-func roomToReplay(dir string, reserve *Reserve, journal journalAt) error {
-	if !exists(string(journal)) {
+func freeSpaceForReplay(dir string, reserve *Reserve, wal walPath) error {
+	if !exists(string(wal)) {
 		return nil
 	}
 	space, err := spaceOf(dir)
-	if err != nil || !space.Known || space.Free >= 4*JournalBytes {
+	if err != nil || !space.Known || space.Free >= 4*WALBytes {
 		return err
 	}
 	return reserve.Release()
 }
 
-// whileAlive ignores ErrCrashed, which is expected when a crashed MemDisk is closed.
-func whileAlive(err error) error {
+// ignoreCrashed ignores ErrCrashed, which is expected when a crashed MemDisk is closed.
+func ignoreCrashed(err error) error {
 	if errors.Is(err, ErrCrashed) {
 		return nil
 	}

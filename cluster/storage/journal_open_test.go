@@ -15,31 +15,31 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// killed returns a copy of a data directory as it is while its node runs: what the node would
+// copyAsIfKilled returns a copy of a data directory as it is while its node runs: what the node would
 // leave if it were killed now.
-func killed(t *testing.T, dir string) string {
+func copyAsIfKilled(t *testing.T, dir string) string {
 	t.Helper()
 	to := filepath.Join(t.TempDir(), "data")
 	must(t, os.CopyFS(to, os.DirFS(dir)))
 	return to
 }
 
-// TestJournalOnADisk: the file is there while the directory is open, for its owner alone, and
+// TestWALOnRealDisk: the file is there while the directory is open, for its owner alone, and
 // holds what a killed node has acknowledged.
-func TestJournalOnADisk(t *testing.T) {
+func TestWALOnRealDisk(t *testing.T) {
 	dir := t.TempDir()
-	path := filepath.Join(dir, "groups", "0", journalName)
-	d := open(t, dir, "n1")
-	must(t, d.Logs().StoreLogs(entries(1, 9, 1, "early")))
+	path := filepath.Join(dir, "groups", "0", walFileName)
+	d := openTestDisk(t, dir, "n1")
+	must(t, d.Logs().StoreLogs(makeEntries(1, 9, 1, "early")))
 	must(t, d.Logs().DeleteRange(8, 9))
-	must(t, d.Logs().StoreLogs(entries(8, 12, 2, "late")))
+	must(t, d.Logs().StoreLogs(makeEntries(8, 12, 2, "late")))
 	info, err := os.Stat(path)
 	must(t, err)
-	if info.Mode() != fileMode || info.Size() != JournalBytes {
+	if info.Mode() != fileMode || info.Size() != WALBytes {
 		t.Errorf("the journal has mode %s and %d bytes", info.Mode(), info.Size())
 	}
 	const want = "1/1 2/1 3/1 4/1 5/1 6/1 7/1 8/2 9/2 10/2 11/2 12/2"
-	if got := logOf(t, open(t, killed(t, dir), "n1").Logs()); got != want {
+	if got := formatLog(t, openTestDisk(t, copyAsIfKilled(t, dir), "n1").Logs()); got != want {
 		t.Errorf("a killed node has %s, want %s", got, want)
 	}
 	must(t, d.Close())
@@ -48,37 +48,37 @@ func TestJournalOnADisk(t *testing.T) {
 	}
 	bolt, err := openBolt(filepath.Join(dir, "groups", "0", "raft.db"))
 	must(t, err)
-	if got := logOf(t, bolt); got != want {
+	if got := formatLog(t, bolt); got != want {
 		t.Errorf("bolt alone has %s, want %s", got, want)
 	}
 	must(t, bolt.Close())
 }
 
-// leaveJournal writes entries 1 to 4 into a journal alone, each into a record of its own.
-func leaveJournal(t *testing.T, group string) {
+// writeUnflushedWAL writes entries 1 to 4 into a journal alone, each into a record of its own.
+func writeUnflushedWAL(t *testing.T, group string) {
 	t.Helper()
 	bolt, err := openBolt(filepath.Join(group, "raft.db"))
 	must(t, err)
-	file, err := journalAt(filepath.Join(group, journalName)).create(JournalBytes)
+	file, err := walPath(filepath.Join(group, walFileName)).create(WALBytes)
 	must(t, err)
-	r, err := newRing(file, JournalBytes/journalPage)
+	r, err := newWALRing(file, WALBytes/walPageBytes)
 	must(t, err)
-	must(t, r.begin(logEnd{}))
-	must(t, putMark(bolt, mark{generation: r.generation, pages: r.pages}))
+	must(t, r.startGeneration(logEnd{}))
+	must(t, putWALMarker(bolt, walMarker{generation: r.generation, pages: r.pages}))
 	for i := range uint64(4) {
-		must(t, r.write(entries(i+1, i+1, 1, "entry"), 0))
+		must(t, r.appendEntries(makeEntries(i+1, i+1, 1, "entry"), 0))
 	}
 	must(t, errors.Join(file.Close(), bolt.Close()))
 }
 
-// TestJournalDamaged: what a crash may leave is mended, and all else is refused with what to do.
-func TestJournalDamaged(t *testing.T) {
+// TestDamagedWAL: what a crash may leave is mended, and all else is refused with what to do.
+func TestDamagedWAL(t *testing.T) {
 	dir := t.TempDir()
-	must(t, open(t, dir, "n1").Close())
-	leaveJournal(t, filepath.Join(dir, "groups", "0"))
+	must(t, openTestDisk(t, dir, "n1").Close())
+	writeUnflushedWAL(t, filepath.Join(dir, "groups", "0"))
 	flip := func(page int) func([]byte) []byte {
 		return func(b []byte) []byte {
-			b[page*journalPage+recordHeader] ^= 1
+			b[page*walPageBytes+recordHeader] ^= 1
 			return b
 		}
 	}
@@ -91,11 +91,11 @@ func TestJournalDamaged(t *testing.T) {
 		"a record before it is damaged": {flip(2), "record 2 of its journal is damaged, and 4 comes after it", ErrCorrupt},
 		"the file is cut off":           {func(b []byte) []byte { return b[:len(b)/2] }, "its journal has 4194304 bytes, not 8388608", ErrCorrupt},
 		"all of the log is zeroed":      {func(b []byte) []byte { return make([]byte, len(b)) }, "none of its records can be read", ErrCorrupt},
-		"the file is gone":              {nil, "put the file back", ErrNoJournal},
+		"the file is gone":              {nil, "put the file back", ErrNoWAL},
 	} {
 		t.Run(name, func(t *testing.T) {
-			left := killed(t, dir)
-			path := filepath.Join(left, "groups", "0", journalName)
+			left := copyAsIfKilled(t, dir)
+			path := filepath.Join(left, "groups", "0", walFileName)
 			content, err := os.ReadFile(path)
 			must(t, err)
 			must(t, os.Remove(path))
@@ -111,7 +111,7 @@ func TestJournalDamaged(t *testing.T) {
 					continue
 				}
 				must(t, err)
-				if got := logOf(t, again.Logs()); got != c.want {
+				if got := formatLog(t, again.Logs()); got != c.want {
 					t.Errorf("the log is %s, want %s", got, c.want)
 				}
 				must(t, again.Close())
@@ -120,13 +120,13 @@ func TestJournalDamaged(t *testing.T) {
 	}
 }
 
-// TestNewerJournal: a later version may write another format.
-func TestNewerJournal(t *testing.T) {
+// TestNewerWALFormatIsRejected: a later version may write another format.
+func TestNewerWALFormatIsRejected(t *testing.T) {
 	mem := NewMemDisk(1)
-	must(t, putMark(mem.Logs(), mark{}))
+	must(t, putWALMarker(mem.Logs(), walMarker{}))
 	newer := mem.image.entries[0]
 	newer.Extensions[0]++
-	newer.Data = markData(newer.Extensions)
+	newer.Data = walMarkerData(newer.Extensions)
 	if _, err := OpenMem(mem, Options{NodeID: "n1"}); !errors.Is(err, ErrOtherNode) {
 		t.Fatalf("a log without a node: %v", err)
 	}
@@ -136,78 +136,78 @@ func TestNewerJournal(t *testing.T) {
 	}
 }
 
-// fullDisk has room for no journal.
-type fullDisk struct{ memJournal }
+// fullWALStorage has room for no journal.
+type fullWALStorage struct{ memWAL }
 
-func (fullDisk) create(int64) (journalFile, error) {
-	return nil, &os.PathError{Op: "write", Path: journalName, Err: syscall.ENOSPC}
+func (fullWALStorage) create(int64) (walFile, error) {
+	return nil, &os.PathError{Op: "write", Path: walFileName, Err: syscall.ENOSPC}
 }
 
-func TestNoRoomForAJournal(t *testing.T) {
+func TestNoSpaceForWAL(t *testing.T) {
 	mem := NewMemDisk(1)
 	var log bytes.Buffer
-	journal, err := openJournal(mem.Logs(), fullDisk{memJournal{mem}}, memJournalBytes, openDoubt(mem.files()), hclog.New(&hclog.LoggerOptions{Output: &log}))
+	wal, err := openWAL(mem.Logs(), fullWALStorage{memWAL{mem}}, memWALBytes, openTailDoubt(mem.files()), hclog.New(&hclog.LoggerOptions{Output: &log}))
 	must(t, err)
-	if journal != nil || !strings.Contains(log.String(), "no disk space for the write-ahead log") {
-		t.Fatalf("journal %v, log %q", journal, log.String())
+	if wal != nil || !strings.Contains(log.String(), "no disk space for the write-ahead log") {
+		t.Fatalf("journal %v, log %q", wal, log.String())
 	}
-	stores, _ := protectJournaled(mem.Stores(), journal, Options{})
-	must(t, stores.Logs.StoreLogs(entries(1, 2, 1, "")))
-	must(t, journal.Close())
-	if got := leftOn(t, mem); got != "1/1 2/1 no mark" {
+	stores, _ := decorateStoresWithWAL(mem.Stores(), wal, Options{})
+	must(t, stores.Logs.StoreLogs(makeEntries(1, 2, 1, "")))
+	must(t, wal.Close())
+	if got := describeCrashedLog(t, mem); got != "1/1 2/1 no mark" {
 		t.Errorf("bolt has %s", got)
 	}
 }
 
-// slowBolt takes entries only while its door is open.
-type slowBolt struct {
+// gatedBolt takes entries only while its door is open.
+type gatedBolt struct {
 	raft.LogStore
-	door chan error
+	gate chan error
 }
 
-func (s slowBolt) StoreLogs(logs []*raft.Log) error {
-	if logs[0].Index != markIndex {
-		if err := <-s.door; err != nil {
+func (s gatedBolt) StoreLogs(logs []*raft.Log) error {
+	if logs[0].Index != markerIndex {
+		if err := <-s.gate; err != nil {
 			return err
 		}
 	}
 	return s.LogStore.StoreLogs(logs)
 }
 
-func (s slowBolt) StoreLog(l *raft.Log) error { return s.StoreLogs([]*raft.Log{l}) }
+func (s gatedBolt) StoreLog(l *raft.Log) error { return s.StoreLogs([]*raft.Log{l}) }
 
-// behindSlowBolt is a guarded log on a journal whose bolt does not move.
-func behindSlowBolt(t *testing.T, size int64) (logs raft.LogStore, journal *Journal, door chan error, fatal chan error) {
+// newWALOnGatedBolt is a guarded log on a journal whose bolt does not move.
+func newWALOnGatedBolt(t *testing.T, size int64) (logs raft.LogStore, wal *WAL, gate chan error, fatal chan error) {
 	t.Helper()
 	mem := NewMemDisk(1)
-	door, fatal = make(chan error), make(chan error, 2)
-	journal, err := newJournal(slowBolt{mem.Logs(), door}, memJournal{mem}, size)
+	gate, fatal = make(chan error), make(chan error, 2)
+	wal, err := newWAL(gatedBolt{mem.Logs(), gate}, memWAL{mem}, size)
 	must(t, err)
-	stores, _ := protectJournaled(mem.Stores(), journal, Options{Fatal: func(err error) { fatal <- err }})
-	return stores.Logs, journal, door, fatal
+	stores, _ := decorateStoresWithWAL(mem.Stores(), wal, Options{Fatal: func(err error) { fatal <- err }})
+	return stores.Logs, wal, gate, fatal
 }
 
-// TestJournalIsBounded: whoever writes waits when bolt is too far behind, by bytes or by
+// TestWALBacklogIsBounded: whoever writes waits when bolt is too far behind, by bytes or by
 // entries, and goes on when it moves.
-func TestJournalIsBounded(t *testing.T) {
+func TestWALBacklogIsBounded(t *testing.T) {
 	for name, c := range map[string]struct {
 		size   int64
 		each   uint64 // entries in a call
 		most   int    // calls that do not wait
 		length int    // of an entry
 	}{
-		"bytes":   {memJournalBytes, 1, 16, 3*journalPage + 1},
-		"entries": {JournalBytes, maxBehind / 4, 4, 1},
+		"bytes":   {memWALBytes, 1, 16, 3*walPageBytes + 1},
+		"entries": {WALBytes, maxBacklogEntries / 4, 4, 1},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				logs, journal, door, _ := behindSlowBolt(t, c.size)
+				logs, wal, gate, _ := newWALOnGatedBolt(t, c.size)
 				stored := make(chan int, 100)
 				go func() {
 					defer close(stored)
 					for i := range c.most + 3 {
 						first := uint64(i)*c.each + 1
-						must(t, logs.StoreLogs(entries(first, first+c.each-1, 1, strings.Repeat("x", c.length))))
+						must(t, logs.StoreLogs(makeEntries(first, first+c.each-1, 1, strings.Repeat("x", c.length))))
 						stored <- i
 					}
 				}()
@@ -215,46 +215,46 @@ func TestJournalIsBounded(t *testing.T) {
 				if len(stored) != c.most {
 					t.Errorf("%d calls came back while bolt stood still, want %d", len(stored), c.most)
 				}
-				close(door)
+				close(gate)
 				for range stored {
 				}
-				must(t, journal.Close())
+				must(t, wal.Close())
 			})
 		})
 	}
 }
 
-// TestJournalStopsTheNode: a background write that fails or hangs does what one in front
+// TestWALFlushFailureStopsTheNode: a background write that fails or hangs does what one in front
 // would, and what was acknowledged stays readable and in the journal.
-func TestJournalStopsTheNode(t *testing.T) {
+func TestWALFlushFailureStopsTheNode(t *testing.T) {
 	for name, outcome := range map[string]error{"fails": errBroken, "hangs": nil} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				logs, journal, door, fatal := behindSlowBolt(t, memJournalBytes)
-				began := time.Now()
-				must(t, logs.StoreLogs(entries(1, 3, 1, "kept")))
+				logs, wal, gate, fatal := newWALOnGatedBolt(t, memWALBytes)
+				start := time.Now()
+				must(t, logs.StoreLogs(makeEntries(1, 3, 1, "kept")))
 				if outcome != nil {
-					door <- outcome
+					gate <- outcome
 				}
 				err := <-fatal
-				if took := time.Since(began); outcome == nil && took != moveAfter+DefaultOpLimit {
+				if took := time.Since(start); outcome == nil && took != flushDelay+DefaultOpLimit {
 					t.Errorf("reported after %s", took)
 				}
 				if !strings.Contains(err.Error(), "move log entries") || !errors.Is(err, outcome) && outcome != nil {
 					t.Errorf("the node ends for %v", err)
 				}
-				if err := logs.StoreLogs(entries(4, 4, 1, "")); !errors.Is(err, ErrStopped) {
+				if err := logs.StoreLogs(makeEntries(4, 4, 1, "")); !errors.Is(err, ErrStopped) {
 					t.Errorf("written after the failure: %v", err)
 				}
-				if got := logOf(t, logs); got != "1/1 2/1 3/1" {
+				if got := formatLog(t, logs); got != "1/1 2/1 3/1" {
 					t.Errorf("the log reads %s", got)
 				}
-				must(t, journal.Close())
-				close(door)
+				must(t, wal.Close())
+				close(gate)
 				synctest.Wait()
-				content, err := journal.files.read()
+				content, err := wal.files.read()
 				must(t, err)
-				records, err := scanJournal(content, journal.ring.generation).unsettled()
+				records, err := scanWAL(content, wal.ring.generation).unflushedRecords()
 				must(t, err)
 				if len(records) != 1 || len(records[0].logs) != 3 {
 					t.Errorf("the journal has %v for the next start", records)
@@ -264,45 +264,45 @@ func TestJournalStopsTheNode(t *testing.T) {
 	}
 }
 
-// TestForgedRecord: what customers write lies in the journal, too, and must not pass for a
+// TestForgedWALRecordIsIgnored: what customers write lies in the journal, too, and must not pass for a
 // record: it does not know the generation.
-func TestForgedRecord(t *testing.T) {
-	forged, err := record{generation: newGeneration(), number: 99, logs: entries(1, 1, 1, "forged")}.appendTo(nil)
+func TestForgedWALRecordIsIgnored(t *testing.T) {
+	forged, err := walRecord{generation: newGeneration(), number: 99, logs: makeEntries(1, 1, 1, "forged")}.appendTo(nil)
 	must(t, err)
 	g := newGeneration()
-	page := append(make([]byte, journalPage-recordHeader-entryBytes+4), forged...)
-	whole, err := record{generation: g, number: 1, logs: []*raft.Log{{Index: 1, Data: page}}}.appendTo(nil)
+	page := append(make([]byte, walPageBytes-recordHeader-entryBytes+4), forged...)
+	whole, err := walRecord{generation: g, number: 1, logs: []*raft.Log{{Index: 1, Data: page}}}.appendTo(nil)
 	must(t, err)
-	if !bytes.Equal(whole[journalPage:journalPage+len(forged)], forged) {
+	if !bytes.Equal(whole[walPageBytes:walPageBytes+len(forged)], forged) {
 		t.Fatal("the forged record begins no page: this test proves nothing")
 	}
 	whole[recordHeader] ^= 1 // the true one is only half there
-	records, err := scanJournal(whole, g).unsettled()
+	records, err := scanWAL(whole, g).unflushedRecords()
 	if err != nil || len(records) > 0 {
 		t.Errorf("found %v, %v", records, err)
 	}
 }
 
-// TestJournalMakesRoomInTime: bolt is asked for more before anybody has to wait, and not with
+// TestWALFlushesBeforeItIsFull: bolt is asked for more before anybody has to wait, and not with
 // each entry.
-func TestJournalMakesRoomInTime(t *testing.T) {
+func TestWALFlushesBeforeItIsFull(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		logs, journal, door, _ := behindSlowBolt(t, memJournalBytes)
-		began, calls := time.Now(), uint64(0)
+		logs, wal, gate, _ := newWALOnGatedBolt(t, memWALBytes)
+		start, calls := time.Now(), uint64(0)
 		for moved := false; !moved; {
 			calls++
-			must(t, logs.StoreLogs(entries(calls, calls, 1, strings.Repeat("x", 3*journalPage+1))))
+			must(t, logs.StoreLogs(makeEntries(calls, calls, 1, strings.Repeat("x", 3*walPageBytes+1))))
 			synctest.Wait()
 			select {
-			case door <- nil:
+			case gate <- nil:
 				moved = true
 			default:
 			}
 		}
-		if took := time.Since(began); took != 0 || calls != 9 {
+		if took := time.Since(start); took != 0 || calls != 9 {
 			t.Errorf("bolt was written to after %d entries and %s, want 9 at once", calls, took)
 		}
-		close(door)
-		must(t, journal.Close())
+		close(gate)
+		must(t, wal.Close())
 	})
 }

@@ -11,7 +11,7 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// A record is the data of one StoreLogs call. It is atomic, like a bolt transaction. It starts
+// A walRecord is the data of one StoreLogs call. It is atomic, like a bolt transaction. It starts
 // on a new page, so writing it cannot damage earlier records:
 //
 //	generation  16 bytes  records of other generations are ignored
@@ -26,15 +26,15 @@ import (
 // Numbers are big endian. An entry consists of index and term (8 bytes each), type (1), time
 // (15, as marshalled by time.Time in UTC), and data and extensions, each preceded by its length
 // (4).
-type record struct {
-	generation generation
+type walRecord struct {
+	generation walGeneration
 	number     uint64
-	settled    uint64
+	flushed    uint64
 	logs       []*raft.Log
-	trailer    trailer // the zero value if it is missing or damaged
+	trailer    walTrailer // the zero value if it is missing or damaged
 }
 
-// A trailer shows that a record was written even if its header is lost, and whether anything was
+// A walTrailer shows that a record was written even if its header is lost, and whether anything was
 // written after it:
 //
 //	generation  16 bytes
@@ -44,19 +44,19 @@ type record struct {
 //	checksum     4 bytes  CRC-32C of the trailer
 //
 // Older releases write no trailer and skip it as padding.
-type trailer struct {
-	generation generation
+type walTrailer struct {
+	generation walGeneration
 	number     uint64
 	following  uint32
 	end        logEnd
 }
 
-// A generation is random, so that neither stale data nor user-supplied data can be mistaken for
+// A walGeneration is random, so that neither stale data nor user-supplied data can be mistaken for
 // a record.
-type generation [16]byte
+type walGeneration [16]byte
 
 const (
-	journalPage  = 4096
+	walPageBytes = 4096
 	recordHeader = 40
 	trailerBytes = 48
 	checksumAt   = 36
@@ -70,13 +70,13 @@ const (
 
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
-func newGeneration() (g generation) {
+func newGeneration() (g walGeneration) {
 	_, _ = rand.Read(g[:]) // it never fails
 	return g
 }
 
 // resembles reports whether b starts with this generation, give or take a few damaged bytes.
-func (g generation) resembles(b []byte) bool {
+func (g walGeneration) resembles(b []byte) bool {
 	same := 0
 	for i := range g {
 		if b[i] == g[i] {
@@ -92,14 +92,14 @@ func pagesFor(logs []*raft.Log) int64 {
 	for _, l := range logs {
 		size += int64(entryBytes + len(l.Data) + len(l.Extensions))
 	}
-	return (size + journalPage - 1) / journalPage
+	return (size + walPageBytes - 1) / walPageBytes
 }
 
 // appendTo appends the record to b, which is empty, up to the end of a page.
-func (r record) appendTo(b []byte) ([]byte, error) {
+func (r walRecord) appendTo(b []byte) ([]byte, error) {
 	b = append(b, r.generation[:]...)
 	b = binary.BigEndian.AppendUint64(b, r.number)
-	b = binary.BigEndian.AppendUint64(b, r.settled)
+	b = binary.BigEndian.AppendUint64(b, r.flushed)
 	b = append(b, make([]byte, recordHeader-len(b))...)
 	for _, l := range r.logs {
 		b = binary.BigEndian.AppendUint64(b, l.Index)
@@ -116,8 +116,8 @@ func (r record) appendTo(b []byte) ([]byte, error) {
 		}
 	}
 	binary.BigEndian.PutUint32(b[checksumAt-4:], uint32(len(b)-recordHeader))
-	binary.BigEndian.PutUint32(b[checksumAt:], checksum(b))
-	at := int(pagesFor(r.logs))*journalPage - trailerBytes
+	binary.BigEndian.PutUint32(b[checksumAt:], recordChecksum(b))
+	at := int(pagesFor(r.logs))*walPageBytes - trailerBytes
 	b = append(b, make([]byte, at-len(b))...)
 	b = append(b, r.generation[:]...)
 	b = binary.BigEndian.AppendUint64(b, r.number)
@@ -126,21 +126,21 @@ func (r record) appendTo(b []byte) ([]byte, error) {
 }
 
 // readTrailer reads the trailer that b ends with.
-func readTrailer(b []byte) (t trailer, ok bool) {
+func readTrailer(b []byte) (t walTrailer, ok bool) {
 	b = b[len(b)-trailerBytes:]
 	if crc32.Checksum(b[:trailerBytes-4], castagnoli) != binary.BigEndian.Uint32(b[trailerBytes-4:]) {
 		return t, false
 	}
-	return trailer{generation(b), binary.BigEndian.Uint64(b[16:]), binary.BigEndian.Uint32(b[24:]), readLogEnd(b[28:])}, true
+	return walTrailer{walGeneration(b), binary.BigEndian.Uint64(b[16:]), binary.BigEndian.Uint32(b[24:]), readLogEnd(b[28:])}, true
 }
 
-func checksum(whole []byte) uint32 {
+func recordChecksum(whole []byte) uint32 {
 	return crc32.Update(crc32.Checksum(whole[:checksumAt], castagnoli), castagnoli, whole[recordHeader:])
 }
 
 // readRecord decodes the record at the start of b. ok is false if the record is incomplete or of
 // another generation.
-func readRecord(b []byte, g generation) (r record, pages int, ok bool) {
+func readRecord(b []byte, g walGeneration) (r walRecord, pages int, ok bool) {
 	if len(b) < recordHeader || !bytes.Equal(b[:len(g)], g[:]) {
 		return r, 0, false
 	}
@@ -149,18 +149,18 @@ func readRecord(b []byte, g generation) (r record, pages int, ok bool) {
 		return r, 0, false
 	}
 	whole := b[:recordHeader+length]
-	if checksum(whole) != binary.BigEndian.Uint32(b[checksumAt:]) {
+	if recordChecksum(whole) != binary.BigEndian.Uint32(b[checksumAt:]) {
 		return r, 0, false
 	}
-	r = record{generation: g, number: binary.BigEndian.Uint64(b[16:]), settled: binary.BigEndian.Uint64(b[24:])}
+	r = walRecord{generation: g, number: binary.BigEndian.Uint64(b[16:]), flushed: binary.BigEndian.Uint64(b[24:])}
 	r.logs, ok = readEntries(whole[recordHeader:])
-	if pages = int(pagesFor(r.logs)); pages*journalPage <= len(b) {
-		if t, found := readTrailer(b[:pages*journalPage]); found && t.generation == g && t.number == r.number {
+	if pages = int(pagesFor(r.logs)); pages*walPageBytes <= len(b) {
+		if t, found := readTrailer(b[:pages*walPageBytes]); found && t.generation == g && t.number == r.number {
 			r.trailer = t
 			return r, pages, ok
 		}
 	}
-	return r, (len(whole) + journalPage - 1) / journalPage, ok
+	return r, (len(whole) + walPageBytes - 1) / walPageBytes, ok
 }
 
 func readEntries(b []byte) (logs []*raft.Log, ok bool) {

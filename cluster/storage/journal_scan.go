@@ -6,73 +6,73 @@ import (
 	"slices"
 )
 
-// A scan is what a journal file holds of one generation.
-type scan struct {
+// A walScan is what a journal file holds of one generation.
+type walScan struct {
 	content    []byte
-	generation generation
-	records    []record // the intact ones, by number
-	next       int      // offset of the page after the last intact record
-	broken     bool     // a page starts like a record of this generation and is not one
-	announced  uint64   // the highest record number in a trailer
+	generation walGeneration
+	records    []walRecord // the intact ones, by number
+	next       int         // offset of the page after the last intact record
+	broken     bool        // a page starts like a record of this generation and is not one
+	announced  uint64      // the highest record number in a trailer
 }
 
-func scanJournal(content []byte, g generation) *scan {
-	s := &scan{content: content, generation: g}
-	for end := journalPage; end <= len(content); end += journalPage {
+func scanWAL(content []byte, g walGeneration) *walScan {
+	s := &walScan{content: content, generation: g}
+	for end := walPageBytes; end <= len(content); end += walPageBytes {
 		if t, ok := readTrailer(content[:end]); ok && t.generation == g {
 			s.announced = max(s.announced, t.number)
 		}
 	}
 	var newest uint64
-	for at := 0; at+journalPage <= len(content); {
+	for at := 0; at+walPageBytes <= len(content); {
 		if r, pages, ok := readRecord(content[at:], g); ok {
 			s.records = append(s.records, r)
-			at += pages * journalPage
+			at += pages * walPageBytes
 			if r.number >= newest {
 				newest, s.next = r.number, at%len(content)
 			}
 			continue
 		}
 		s.broken = s.broken || g.resembles(content[at:])
-		at += journalPage
+		at += walPageBytes
 	}
-	slices.SortFunc(s.records, func(a, b record) int { return cmp.Compare(a.number, b.number) })
+	slices.SortFunc(s.records, func(a, b walRecord) int { return cmp.Compare(a.number, b.number) })
 	return s
 }
 
-// last returns the newest intact record, or the zero value.
-func (s *scan) last() record {
+// lastRecord returns the newest intact record, or the zero value.
+func (s *walScan) lastRecord() walRecord {
 	if len(s.records) == 0 {
-		return record{}
+		return walRecord{}
 	}
 	return s.records[len(s.records)-1]
 }
 
-// unsettled returns the records that bolt may lack, in order.
+// unflushedRecords returns the records that bolt may lack, in order.
 //
 // Each record was synced before the next one was written, so only the last one can be torn.
 // A record that is missing before an intact one was damaged.
-func (s *scan) unsettled() ([]record, error) {
-	last := s.last()
-	found := slices.DeleteFunc(slices.Clone(s.records), func(r record) bool { return r.number <= last.settled })
+func (s *walScan) unflushedRecords() ([]walRecord, error) {
+	last := s.lastRecord()
+	found := slices.DeleteFunc(slices.Clone(s.records), func(r walRecord) bool { return r.number <= last.flushed })
 	for i, r := range found {
-		if want := last.settled + uint64(i) + 1; r.number != want {
-			return nil, corrupt("record %d of its journal is damaged, and %d comes after it", want, last.number)
+		if want := last.flushed + uint64(i) + 1; r.number != want {
+			return nil, corruptError("record %d of its journal is damaged, and %d comes after it", want, last.number)
 		}
 	}
 	return found, nil
 }
 
-// doubt returns why a record may have followed the last intact one, or "".
+// lostTailReason returns why a record may have followed the last intact one, or "".
 //
 // Invariants: the ring overwrites the file in ascending order, so what remains of an old record
 // is all of it or its end, never its header without its body. A framed journal starts with a
 // record of the current generation. A new record begins after the last one, or at the front.
 //
 // A last record whose pages have all reverted to their previous content leaves no trace.
-func (s *scan) doubt(framed bool) string {
+func (s *walScan) lostTailReason(framed bool) string {
 	switch {
-	case s.broken, s.announced > s.last().number:
+	case s.broken, s.announced > s.lastRecord().number:
 		return "a record of the journal is torn or damaged"
 	case !framed:
 		return ""
@@ -80,19 +80,19 @@ func (s *scan) doubt(framed bool) string {
 	if _, _, ok := readRecord(s.content, s.generation); !ok {
 		return "the first record of the journal is missing"
 	}
-	if t := s.last().trailer; t.following != crc32.Checksum(s.content[s.next:][:journalPage], castagnoli) {
+	if t := s.lastRecord().trailer; t.following != crc32.Checksum(s.content[s.next:][:walPageBytes], castagnoli) {
 		return "the end of the journal is torn or damaged"
 	}
 	return ""
 }
 
-// scanFirst scans the generation of the first record in the file. It returns nil if that
+// scanFirstGeneration scans the generation of the first record in the file. It returns nil if that
 // record is not intact.
-func scanFirst(content []byte) *scan {
-	var g generation
+func scanFirstGeneration(content []byte) *walScan {
+	var g walGeneration
 	copy(g[:], content)
 	if _, _, ok := readRecord(content, g); !ok {
 		return nil
 	}
-	return scanJournal(content, g)
+	return scanWAL(content, g)
 }

@@ -17,24 +17,24 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// plainLog is what a log should hold: a model without a journal, files or time.
-type plainLog map[uint64]string
+// logModel is what a log should hold: a model without a journal, files or time.
+type logModel map[uint64]string
 
-func (p plainLog) store(logs []*raft.Log) plainLog {
+func (p logModel) store(logs []*raft.Log) logModel {
 	next := maps.Clone(p)
 	for _, l := range logs {
-		next[l.Index] = tell(l)
+		next[l.Index] = formatEntry(l)
 	}
 	return next
 }
 
-func (p plainLog) deleted(first, last uint64) plainLog {
+func (p logModel) deleted(first, last uint64) logModel {
 	next := maps.Clone(p)
 	maps.DeleteFunc(next, func(i uint64, _ string) bool { return first <= i && i <= last })
 	return next
 }
 
-func (p plainLog) bounds() (first, last uint64) {
+func (p logModel) bounds() (first, last uint64) {
 	indexes := slices.Sorted(maps.Keys(p))
 	if len(indexes) == 0 {
 		return 0, 0
@@ -42,20 +42,20 @@ func (p plainLog) bounds() (first, last uint64) {
 	return indexes[0], indexes[len(indexes)-1]
 }
 
-func tell(l *raft.Log) string {
+func formatEntry(l *raft.Log) string {
 	return fmt.Sprintf("%d/%d type %d at %d: %d bytes, %x, %x", l.Index, l.Term, l.Type, l.AppendedAt.UnixNano(),
 		len(l.Data), crc32.Checksum(l.Data, castagnoli), l.Extensions)
 }
 
-// readPlain reads a whole log, and checks that its ends are where it says.
-func readPlain(t *testing.T, logs raft.LogStore, upTo uint64) plainLog {
+// readLogModel reads a whole log, and checks that its ends are where it says.
+func readLogModel(t *testing.T, logs raft.LogStore, upTo uint64) logModel {
 	t.Helper()
-	found := plainLog{}
+	found := logModel{}
 	for i := range upTo + 2 {
 		var l raft.Log
 		switch err := logs.GetLog(i, &l); {
 		case err == nil:
-			found[i] = tell(&l)
+			found[i] = formatEntry(&l)
 		case !errors.Is(err, raft.ErrLogNotFound):
 			t.Fatal(err)
 		}
@@ -69,73 +69,73 @@ func readPlain(t *testing.T, logs raft.LogStore, upTo uint64) plainLog {
 	return found
 }
 
-// fuse crashes a disk at its nth step: everything that changes the disk is one.
-type fuse struct {
+// crashInjector crashes a disk at its nth step: everything that changes the disk is one.
+type crashInjector struct {
 	raft.LogStore
-	memJournal
+	memWAL
 	left atomic.Int64
 }
 
-func newFuse(mem *MemDisk, steps int64) *fuse {
-	f := &fuse{LogStore: mem.Logs(), memJournal: memJournal{mem}}
+func newCrashInjector(mem *MemDisk, steps int64) *crashInjector {
+	f := &crashInjector{LogStore: mem.Logs(), memWAL: memWAL{mem}}
 	f.left.Store(steps)
 	return f
 }
 
-func (f *fuse) step() {
+func (f *crashInjector) countDown() {
 	if f.left.Add(-1) == 0 {
 		f.disk.Crash()
 	}
 }
 
-func (f *fuse) StoreLogs(logs []*raft.Log) error {
-	f.step()
+func (f *crashInjector) StoreLogs(logs []*raft.Log) error {
+	f.countDown()
 	return f.LogStore.StoreLogs(logs)
 }
 
-func (f *fuse) StoreLog(l *raft.Log) error { return f.StoreLogs([]*raft.Log{l}) }
+func (f *crashInjector) StoreLog(l *raft.Log) error { return f.StoreLogs([]*raft.Log{l}) }
 
-func (f *fuse) DeleteRange(first, last uint64) error {
-	f.step()
+func (f *crashInjector) DeleteRange(first, last uint64) error {
+	f.countDown()
 	return f.LogStore.DeleteRange(first, last)
 }
 
-func (f *fuse) create(size int64) (journalFile, error) {
-	f.step()
-	_, err := f.memJournal.create(size)
+func (f *crashInjector) create(size int64) (walFile, error) {
+	f.countDown()
+	_, err := f.memWAL.create(size)
 	return f, err
 }
 
-func (f *fuse) remove() error {
-	f.step()
-	return f.memJournal.remove()
+func (f *crashInjector) remove() error {
+	f.countDown()
+	return f.memWAL.remove()
 }
 
-func (f *fuse) WriteAt(content []byte, at int64) (int, error) {
-	f.step()
-	return f.memJournal.WriteAt(content, at)
+func (f *crashInjector) WriteAt(content []byte, at int64) (int, error) {
+	f.countDown()
+	return f.memWAL.WriteAt(content, at)
 }
 
-func (f *fuse) Sync() error {
-	f.step()
-	return f.memJournal.Sync()
+func (f *crashInjector) Sync() error {
+	f.countDown()
+	return f.memWAL.Sync()
 }
 
-// A life is one run of a node on a disk, until it stops or the power fails.
-type life struct {
+// A walWorkload is one run of a node on a disk, until it stops or the power fails.
+type walWorkload struct {
 	t    *testing.T
 	rng  *rand.Rand
-	logs *Journal
-	want plainLog
+	logs *WAL
+	want logModel
 	top  uint64 // the highest index that was ever used
 	full bool   // it fills the journal, and never cuts the log
 }
 
-// live does random things until one fails, and returns what the log may hold then: as it was
+// runUntilCrash does random things until one fails, and returns what the log may hold then: as it was
 // before that, or as it should have become.
-func (l *life) live(changes int) (before, after plainLog, died bool) {
+func (l *walWorkload) runUntilCrash(changes int) (before, after logModel, died bool) {
 	for range changes {
-		next, err := l.change()
+		next, err := l.applyRandomChange()
 		if err != nil {
 			if !errors.Is(err, ErrCrashed) {
 				l.t.Fatal(err)
@@ -143,17 +143,17 @@ func (l *life) live(changes int) (before, after plainLog, died bool) {
 			return l.want, next, true
 		}
 		l.want = next
-		if got := readPlain(l.t, l.logs, l.top); !maps.Equal(got, l.want) {
+		if got := readLogModel(l.t, l.logs, l.top); !maps.Equal(got, l.want) {
 			l.t.Fatalf("the log has %v, want %v", got, l.want)
 		}
 		if l.rng.IntN(4) == 0 {
-			time.Sleep(time.Duration(l.rng.Int64N(int64(2 * moveAfter)))) //tidy:sleep virtual time
+			time.Sleep(time.Duration(l.rng.Int64N(int64(2 * flushDelay)))) //tidy:sleep virtual time
 		}
 	}
 	return l.want, l.want, false
 }
 
-func (l *life) change() (plainLog, error) {
+func (l *walWorkload) applyRandomChange() (logModel, error) {
 	first, last := l.want.bounds()
 	if cut := l.rng.IntN(8); cut < 2 && first > 0 && !l.full {
 		from, to := first, first+l.rng.Uint64N(last-first+1) // what a snapshot holds
@@ -162,11 +162,11 @@ func (l *life) change() (plainLog, error) {
 		}
 		return l.want.deleted(from, to), l.logs.DeleteRange(from, to)
 	}
-	logs := l.entries(last + 1)
+	logs := l.randomEntries(last + 1)
 	return l.want.store(logs), l.logs.StoreLogs(logs)
 }
 
-func (l *life) entries(from uint64) (logs []*raft.Log) {
+func (l *walWorkload) randomEntries(from uint64) (logs []*raft.Log) {
 	size, n := []int{0, 10, 5000, 40000, 150000}[l.rng.IntN(5)], 1+l.rng.IntN(4)
 	if l.full {
 		size, n = 120000, 1
@@ -186,26 +186,26 @@ func (l *life) entries(from uint64) (logs []*raft.Log) {
 	return logs
 }
 
-// TestJournalDiesAtEveryStep: whatever it was doing when the power failed, and at the start
+// TestWALSurvivesCrashAtEveryStep: whatever it was doing when the power failed, and at the start
 // after that, the log has what was acknowledged, nothing that was cut, and of the last change
 // all or nothing.
-func TestJournalDiesAtEveryStep(t *testing.T) {
+func TestWALSurvivesCrashAtEveryStep(t *testing.T) {
 	var died, replayed int
 	for seed := range uint64(40) {
 		synctest.Test(t, func(t *testing.T) {
 			rng := rand.New(rand.NewPCG(seed, 0))
-			mem, want, top := NewMemDisk(seed), plainLog{}, uint64(0)
+			mem, want, top := NewMemDisk(seed), logModel{}, uint64(0)
 			mem.SetWriteDelay(time.Duration(rng.Int64N(3)) * time.Millisecond)
 			maybe := want
 			for range 12 {
-				f := newFuse(mem, 1+rng.Int64N(60))
-				entries, err := replayJournal(f, f, func(string) error { return nil })
+				f := newCrashInjector(mem, 1+rng.Int64N(60))
+				entries, err := replayWAL(f, f, func(string) error { return nil })
 				if entries > 0 {
 					replayed++
 				}
-				var journal *Journal
+				var wal *WAL
 				if err == nil {
-					journal, err = newJournal(f, f, memJournalBytes)
+					wal, err = newWAL(f, f, memWALBytes)
 				}
 				if err != nil { // it died while it started
 					if !errors.Is(err, ErrCrashed) {
@@ -214,16 +214,16 @@ func TestJournalDiesAtEveryStep(t *testing.T) {
 					mem = mem.Crash()
 					continue
 				}
-				got := readPlain(t, journal, top)
+				got := readLogModel(t, wal, top)
 				if !maps.Equal(got, want) && !maps.Equal(got, maybe) {
 					t.Fatalf("seed %d: after a crash the log has %v, want %v or %v", seed, got, want, maybe)
 				}
-				l := &life{t: t, rng: rng, logs: journal, want: got, top: top, full: rng.IntN(2) == 0}
+				l := &walWorkload{t: t, rng: rng, logs: wal, want: got, top: top, full: rng.IntN(2) == 0}
 				var dead bool
-				want, maybe, dead = l.live(rng.IntN(25))
+				want, maybe, dead = l.runUntilCrash(rng.IntN(25))
 				top = l.top
 				if !dead {
-					err := journal.Close()
+					err := wal.Close()
 					dead = errors.Is(err, ErrCrashed)
 					if err != nil && !dead {
 						t.Fatal(err)
@@ -231,8 +231,8 @@ func TestJournalDiesAtEveryStep(t *testing.T) {
 				}
 				if dead {
 					died++
-					_ = journal.Close() // it says again why
-				} else if left := leftOn(t, mem); !strings.HasSuffix(left, "no mark") || mem.image.journal != nil {
+					_ = wal.Close() // it says again why
+				} else if left := describeCrashedLog(t, mem); !strings.HasSuffix(left, "no mark") || mem.image.wal != nil {
 					t.Fatalf("a stop in good order left %s", left)
 				}
 				mem = mem.Crash()

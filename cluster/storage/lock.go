@@ -27,13 +27,13 @@ func lockDir(dir string) (*dirLock, error) {
 	}
 	err = syscall.Flock(int(f.Fd()), syscall.LOCK_EX|syscall.LOCK_NB)
 	if errors.Is(err, syscall.EWOULDBLOCK) {
-		holder := readHolder(f)
+		holder := readLockHolder(f)
 		return nil, errors.Join(fmt.Errorf("%w: %s is held by process %s; stop it, or give this node its own data directory", ErrLocked, dir, holder), f.Close())
 	}
 	if err != nil {
 		return nil, errors.Join(fmt.Errorf("lock data directory: %w", err), f.Close())
 	}
-	if err := writeHolder(f); err != nil {
+	if err := writeLockHolder(f); err != nil {
 		return nil, errors.Join(fmt.Errorf("write lock file: %w", err), f.Close())
 	}
 	return &dirLock{file: f}, nil
@@ -55,11 +55,11 @@ func Holder(dir string) (file string, pid int) {
 	if syscall.Flock(int(f.Fd()), syscall.LOCK_SH|syscall.LOCK_NB) == nil {
 		return "", 0
 	}
-	pid, _ = strconv.Atoi(readHolder(f))
+	pid, _ = strconv.Atoi(readLockHolder(f))
 	return file, pid
 }
 
-func writeHolder(f *os.File) error {
+func writeLockHolder(f *os.File) error {
 	if err := f.Truncate(0); err != nil {
 		return err
 	}
@@ -67,7 +67,7 @@ func writeHolder(f *os.File) error {
 	return err
 }
 
-func readHolder(f *os.File) string {
+func readLockHolder(f *os.File) string {
 	b, err := io.ReadAll(io.LimitReader(f, 32))
 	pid := strings.TrimSpace(string(b))
 	if err != nil || pid == "" {

@@ -15,7 +15,7 @@ type logEnd struct{ index, term uint64 }
 
 const logEndBytes = 16
 
-func endOf(logs raft.LogStore) (logEnd, error) {
+func logEndOf(logs raft.LogStore) (logEnd, error) {
 	last, err := logs.LastIndex()
 	if err != nil || last == 0 {
 		return logEnd{}, err
@@ -43,7 +43,7 @@ func (e logEnd) check(logs raft.LogStore) error {
 	var entry raft.Log
 	switch err := logs.GetLog(e.index, &entry); {
 	case errors.Is(err, raft.ErrLogNotFound), err == nil && entry.Term != e.term:
-		return corrupt("the log ended with entry %d of term %d, which raft.db no longer has", e.index, e.term)
+		return corruptError("the log ended with entry %d of term %d, which raft.db no longer has", e.index, e.term)
 	default:
 		return err
 	}

@@ -9,9 +9,9 @@ import (
 	"testing"
 )
 
-// TestMakeRoom: a write that finds no room takes that of the reserve, once. A failed sync is
+// TestFullDiskReleasesReserve: a write that finds no room takes that of the reserve, once. A failed sync is
 // not tried again.
-func TestMakeRoom(t *testing.T) {
+func TestFullDiskReleasesReserve(t *testing.T) {
 	noRoom := &fs.PathError{Op: "write", Path: "raft.db", Err: syscall.ENOSPC}
 	unsynced := &fs.PathError{Op: "sync", Path: "raft.db", Err: syscall.ENOSPC}
 	broken := &fs.PathError{Op: "write", Path: "raft.db", Err: syscall.EIO}
@@ -32,10 +32,10 @@ func TestMakeRoom(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			reserve := &Reserve{filepath.Join(t.TempDir(), reserveFile), 1 << 10}
 			if test.held {
-				must(t, reserve.Hold())
+				must(t, reserve.Allocate())
 			}
 			calls := 0
-			err := reserve.makeRoom(func() error { calls++; return test.results[calls-1] })
+			err := reserve.retryAfterRelease(func() error { calls++; return test.results[calls-1] })
 			if !errors.Is(err, test.want) || calls != len(test.results) {
 				t.Errorf("%v after %d calls, want %v after %d", err, calls, test.want, len(test.results))
 			}

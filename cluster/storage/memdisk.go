@@ -22,40 +22,40 @@ var ErrCrashed = errors.New("disk has crashed")
 // waiting.
 type MemDisk struct {
 	mu      sync.Mutex
-	image   image
+	image   diskImage
 	delay   time.Duration
-	stall   stall
+	stall   slowSync
 	space   Space
 	rng     *rand.Rand
 	pending []*pendingWrite
-	journal unsynced
+	wal     unsyncedWrites
 	crashed chan struct{}
 }
 
-// image is what survives a crash. Entries and snapshots in it are never
+// diskImage is what survives a crash. Entries and snapshots in it are never
 // changed, only replaced, so copying the containers copies the image.
-type image struct {
+type diskImage struct {
 	entries   []*raft.Log // by index, gaps allowed
 	values    map[string][]byte
 	files     map[string]string
 	snapshots []*memSnapshot // newest first
-	journal   []byte         // nil: there is none
-	tail      fragment       // the newest record with entries in the journal
+	wal       []byte         // nil: there is none
+	tail      walWrite       // the newest record with entries in the journal
 	watcher   MemWatcher     // not copied
 }
 
 // pendingWrite is a write that has started but not returned.
-type pendingWrite struct{ apply func(*image) }
+type pendingWrite struct{ apply func(*diskImage) }
 
 // NewMemDisk returns an empty disk. The seed determines which writes in flight survive a crash.
 func NewMemDisk(seed uint64) *MemDisk {
-	return newMemDisk(rand.New(rand.NewPCG(seed, 0)), image{
+	return newMemDisk(rand.New(rand.NewPCG(seed, 0)), diskImage{
 		values: map[string][]byte{},
 		files:  map[string]string{},
 	})
 }
 
-func newMemDisk(rng *rand.Rand, img image) *MemDisk {
+func newMemDisk(rng *rand.Rand, img diskImage) *MemDisk {
 	return &MemDisk{image: img, rng: rng, crashed: make(chan struct{})}
 }
 
@@ -100,7 +100,7 @@ func (d *MemDisk) Crash() *MemDisk {
 			}
 		}
 		d.pending = nil
-		d.image.journal = d.journal.tear(d.image.journal, d.rng)
+		d.image.wal = d.wal.applyTorn(d.image.wal, d.rng)
 		close(d.crashed)
 	}
 	next := newMemDisk(rand.New(rand.NewPCG(d.rng.Uint64(), d.rng.Uint64())), d.image.clone())
@@ -122,7 +122,7 @@ func (d *MemDisk) Stable() raft.StableStore { return memStable{d} }
 // Snapshots is the raw snapshot store; it retains SnapshotsRetained.
 func (d *MemDisk) Snapshots() raft.SnapshotStore { return memSnapshots{d} }
 
-func (d *MemDisk) files() files { return memFiles{d} }
+func (d *MemDisk) files() metadataFiles { return memFiles{d} }
 
 // isCrashed requires the mutex.
 func (d *MemDisk) isCrashed() bool {
@@ -134,13 +134,13 @@ func (d *MemDisk) isCrashed() bool {
 	}
 }
 
-func (d *MemDisk) read(f func(*image)) {
+func (d *MemDisk) read(f func(*diskImage)) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	f(&d.image)
 }
 
-func (d *MemDisk) write(apply func(*image)) error {
+func (d *MemDisk) write(apply func(*diskImage)) error {
 	d.mu.Lock()
 	if d.isCrashed() {
 		d.mu.Unlock()
@@ -177,13 +177,13 @@ func (d *MemDisk) finish(w *pendingWrite) error {
 	return nil
 }
 
-func (i *image) clone() image {
-	return image{
+func (i *diskImage) clone() diskImage {
+	return diskImage{
 		entries:   slices.Clone(i.entries),
 		values:    maps.Clone(i.values),
 		files:     maps.Clone(i.files),
 		snapshots: slices.Clone(i.snapshots),
-		journal:   slices.Clone(i.journal),
+		wal:       slices.Clone(i.wal),
 		tail:      i.tail,
 	}
 }
@@ -191,10 +191,10 @@ func (i *image) clone() image {
 type memFiles struct{ disk *MemDisk }
 
 func (f memFiles) read(name string) (content string, err error) {
-	f.disk.read(func(i *image) { content = i.files[name] })
+	f.disk.read(func(i *diskImage) { content = i.files[name] })
 	return content, nil
 }
 
 func (f memFiles) write(name, content string) error {
-	return f.disk.write(func(i *image) { i.files[name] = content })
+	return f.disk.write(func(i *diskImage) { i.files[name] = content })
 }

@@ -12,7 +12,7 @@ import (
 	"pgregory.net/rapid"
 )
 
-func TestMemDiskKeepsWhatReturned(t *testing.T) {
+func TestMemDiskKeepsCompletedWrites(t *testing.T) {
 	disk := NewMemDisk(1)
 	must(t, disk.Logs().StoreLog(&raft.Log{Index: 1, Term: 1, Data: []byte("a")}))
 	must(t, disk.Stable().Set([]byte("k"), []byte("v")))
@@ -63,9 +63,9 @@ func TestMemDiskKeepsWhatReturned(t *testing.T) {
 	}
 }
 
-// TestMemDiskLosesOrKeepsWhatWasUnderWay: both must happen, the same seed must
+// TestMemDiskLosesOrKeepsInFlightWrites: both must happen, the same seed must
 // choose the same, and the writer learns nothing.
-func TestMemDiskLosesOrKeepsWhatWasUnderWay(t *testing.T) {
+func TestMemDiskLosesOrKeepsInFlightWrites(t *testing.T) {
 	outcome := func(seed uint64) (kept bool) {
 		synctest.Test(t, func(t *testing.T) {
 			disk := NewMemDisk(seed)
@@ -135,9 +135,9 @@ func TestMemDiskRetainsSnapshots(t *testing.T) {
 	}
 }
 
-// TestMemDiskIsBolt: whatever is written, the disk in memory answers as bolt
+// TestMemDiskBehavesLikeBolt: whatever is written, the disk in memory answers as bolt
 // does, or the simulation tests another product.
-func TestMemDiskIsBolt(t *testing.T) {
+func TestMemDiskBehavesLikeBolt(t *testing.T) {
 	rapid.Check(t, func(rt *rapid.T) {
 		bolt := boltStores(t)
 		mem := NewMemDisk(1).Stores()
@@ -154,28 +154,28 @@ func TestMemDiskIsBolt(t *testing.T) {
 				v := []byte(rapid.StringN(0, 2, -1).Draw(rt, "value"))
 				must(t, errors.Join(bolt.Stable.Set([]byte("k"), v), mem.Stable.Set([]byte("k"), v)))
 			}
-			if diff := cmp.Diff(look(bolt), look(mem)); diff != "" {
+			if diff := cmp.Diff(observeStores(bolt), observeStores(mem)); diff != "" {
 				rt.Fatalf("bolt (-) and memory (+) differ:\n%s", diff)
 			}
 		}
 	})
 }
 
-func look(s Stores) []any {
+func observeStores(s Stores) []any {
 	first, err1 := s.Logs.FirstIndex()
 	last, err2 := s.Logs.LastIndex()
 	value, err3 := s.Stable.Get([]byte("k"))
 	_, err4 := s.Stable.GetUint64([]byte("absent"))
-	seen := []any{first, last, string(value), text(err1), text(err2), text(err3), text(err4)}
+	seen := []any{first, last, string(value), errorText(err1), errorText(err2), errorText(err3), errorText(err4)}
 	for i := uint64(1); i <= 12; i++ {
 		var l raft.Log
 		err := s.Logs.GetLog(i, &l)
-		seen = append(seen, l.Term, string(l.Data), text(err))
+		seen = append(seen, l.Term, string(l.Data), errorText(err))
 	}
 	return seen
 }
 
-func text(err error) string {
+func errorText(err error) string {
 	if err == nil {
 		return ""
 	}

@@ -20,26 +20,26 @@ type MemWatcher struct {
 	Entry func(*raft.Log) // may see an entry twice: in the journal, and then in the log
 }
 
-func (w MemWatcher) stored(logs []*raft.Log) {
+func (w MemWatcher) notifyStored(logs []*raft.Log) {
 	for _, l := range logs {
-		if w.Entry != nil && l.Index != markIndex {
+		if w.Entry != nil && l.Index != markerIndex {
 			w.Entry(l)
 		}
 	}
 }
 
 // Watch sets the watcher. The disk that Crash returns has none.
-func (f MemFaults) Watch(w MemWatcher) { f.Disk.read(func(i *image) { i.watcher = w }) }
+func (f MemFaults) Watch(w MemWatcher) { f.Disk.read(func(i *diskImage) { i.watcher = w }) }
 
-// A stall is one slow sync. Writes that begin during it finish after it and in order, as
+// A slowSync is one slow sync. Writes that begin during it finish after it and in order, as
 // transactions of bolt do.
-type stall struct {
+type slowSync struct {
 	next  time.Duration // duration of the next write; 0: not slow
 	until time.Time
 }
 
 // delay returns how long a write takes that begins now.
-func (s *stall) delay(usual time.Duration) time.Duration {
+func (s *slowSync) delay(usual time.Duration) time.Duration {
 	switch now := time.Now(); {
 	case s.next > 0:
 		s.until, s.next = now.Add(s.next), 0
@@ -86,7 +86,7 @@ const (
 // FlipBit flips one bit in a part of a disk that no node has open. It returns where, or "" if
 // the part is empty.
 func (f MemFaults) FlipBit(part MemPart, rng *rand.Rand) (where string) {
-	f.Disk.read(func(i *image) {
+	f.Disk.read(func(i *diskImage) {
 		switch part {
 		case MemEntry:
 			where = i.damageEntry(rng)
@@ -101,8 +101,8 @@ func (f MemFaults) FlipBit(part MemPart, rng *rand.Rand) (where string) {
 	return where
 }
 
-// flipped returns a copy, since copies of an image share their entries and snapshots.
-func flipped(b []byte, rng *rand.Rand) []byte {
+// withFlippedBit returns a copy, since copies of an image share their entries and snapshots.
+func withFlippedBit(b []byte, rng *rand.Rand) []byte {
 	b = bytes.Clone(b)
 	b[rng.IntN(len(b))] ^= 1 << rng.IntN(8)
 	return b
@@ -111,7 +111,7 @@ func flipped(b []byte, rng *rand.Rand) []byte {
 // lowBit is a bit that turns a number into a plausible one.
 func lowBit(rng *rand.Rand) uint64 { return 1 << rng.IntN(6) }
 
-func (i *image) damageEntry(rng *rand.Rand) string {
+func (i *diskImage) damageEntry(rng *rand.Rand) string {
 	if len(i.entries) == 0 {
 		return ""
 	}
@@ -119,12 +119,12 @@ func (i *image) damageEntry(rng *rand.Rand) string {
 	entry := copyEntry(i.entries[at])
 	i.entries[at] = entry
 	field := "term"
-	switch dice := rng.IntN(4); {
-	case dice == 0 && len(entry.Data) > 0:
-		field, entry.Data = "data", flipped(entry.Data, rng)
-	case dice == 1 && len(entry.Extensions) > 0:
-		field, entry.Extensions = "extensions", flipped(entry.Extensions, rng)
-	case dice == 2:
+	switch roll := rng.IntN(4); {
+	case roll == 0 && len(entry.Data) > 0:
+		field, entry.Data = "data", withFlippedBit(entry.Data, rng)
+	case roll == 1 && len(entry.Extensions) > 0:
+		field, entry.Extensions = "extensions", withFlippedBit(entry.Extensions, rng)
+	case roll == 2:
 		field, entry.Type = "type", entry.Type^1<<rng.IntN(3)
 	default:
 		entry.Term ^= lowBit(rng)
@@ -132,7 +132,7 @@ func (i *image) damageEntry(rng *rand.Rand) string {
 	return fmt.Sprintf("the %s of entry %d", field, entry.Index)
 }
 
-func (i *image) damageStable(rng *rand.Rand) string {
+func (i *diskImage) damageStable(rng *rand.Rand) string {
 	var keys []string
 	for key, value := range i.values {
 		if len(value) > 0 {
@@ -144,25 +144,25 @@ func (i *image) damageStable(rng *rand.Rand) string {
 	}
 	slices.Sort(keys)
 	key := keys[rng.IntN(len(keys))]
-	i.values[key] = flipped(i.values[key], rng)
+	i.values[key] = withFlippedBit(i.values[key], rng)
 	return key
 }
 
-func (i *image) damageSnapshot(part MemPart, rng *rand.Rand) string {
+func (i *diskImage) damageSnapshot(part MemPart, rng *rand.Rand) string {
 	if len(i.snapshots) == 0 {
 		return ""
 	}
 	snapshot := *i.snapshots[0]
 	i.snapshots[0] = &snapshot
 	meta, field := &snapshot.meta, "term"
-	switch dice := rng.IntN(4); {
+	switch roll := rng.IntN(4); {
 	case part == MemSnapshot:
-		field, snapshot.data = "data", flipped(snapshot.data, rng)
-	case dice == 0:
+		field, snapshot.data = "data", withFlippedBit(snapshot.data, rng)
+	case roll == 0:
 		field, meta.Index = "index", meta.Index^lowBit(rng)
-	case dice == 1:
+	case roll == 1:
 		field, meta.ConfigurationIndex = "configuration index", meta.ConfigurationIndex^lowBit(rng)
-	case dice == 2:
+	case roll == 2:
 		field, meta.Configuration = "members", meta.Configuration.Clone()
 		meta.Configuration.Servers[rng.IntN(len(meta.Configuration.Servers))].Suffrage ^= 1
 	default:
@@ -172,7 +172,7 @@ func (i *image) damageSnapshot(part MemPart, rng *rand.Rand) string {
 }
 
 // damageTail avoids zero bytes, because most of a record's page is padding that nothing reads.
-func (i *image) damageTail(rng *rand.Rand) string {
+func (i *diskImage) damageTail(rng *rand.Rand) string {
 	if len(i.tail.content) == 0 {
 		return ""
 	}
@@ -180,6 +180,6 @@ func (i *image) damageTail(rng *rand.Rand) string {
 	for i.tail.content[at] == 0 {
 		at = rng.IntN(len(i.tail.content))
 	}
-	i.journal[i.tail.at+int64(at)] ^= 1 << rng.IntN(8)
+	i.wal[i.tail.at+int64(at)] ^= 1 << rng.IntN(8)
 	return fmt.Sprintf("byte %d of the last journal record", at)
 }

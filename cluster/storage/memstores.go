@@ -17,7 +17,7 @@ import (
 type memLogs struct{ disk *MemDisk }
 
 func (l memLogs) FirstIndex() (index uint64, err error) {
-	l.disk.read(func(i *image) {
+	l.disk.read(func(i *diskImage) {
 		if len(i.entries) > 0 {
 			index = i.entries[0].Index
 		}
@@ -26,7 +26,7 @@ func (l memLogs) FirstIndex() (index uint64, err error) {
 }
 
 func (l memLogs) LastIndex() (index uint64, err error) {
-	l.disk.read(func(i *image) {
+	l.disk.read(func(i *diskImage) {
 		if n := len(i.entries); n > 0 {
 			index = i.entries[n-1].Index
 		}
@@ -36,8 +36,8 @@ func (l memLogs) LastIndex() (index uint64, err error) {
 
 func (l memLogs) GetLog(index uint64, log *raft.Log) error {
 	var found *raft.Log
-	l.disk.read(func(i *image) {
-		if at, ok := i.find(index); ok {
+	l.disk.read(func(i *diskImage) {
+		if at, ok := i.findEntry(index); ok {
 			found = i.entries[at]
 		}
 	})
@@ -55,18 +55,18 @@ func (l memLogs) StoreLogs(logs []*raft.Log) error {
 	for i, log := range logs {
 		copies[i] = copyEntry(log)
 	}
-	return l.disk.write(func(i *image) {
+	return l.disk.write(func(i *diskImage) {
 		for _, log := range copies {
-			i.put(log)
+			i.putEntry(log)
 		}
-		i.watcher.stored(copies)
+		i.watcher.notifyStored(copies)
 	})
 }
 
 func (l memLogs) DeleteRange(first, last uint64) error {
-	return l.disk.write(func(i *image) {
-		from, _ := i.find(first)
-		to, found := i.find(last)
+	return l.disk.write(func(i *diskImage) {
+		from, _ := i.findEntry(first)
+		to, found := i.findEntry(last)
 		if found {
 			to++
 		}
@@ -76,14 +76,14 @@ func (l memLogs) DeleteRange(first, last uint64) error {
 	})
 }
 
-func (i *image) find(index uint64) (int, bool) {
+func (i *diskImage) findEntry(index uint64) (int, bool) {
 	return slices.BinarySearchFunc(i.entries, index, func(l *raft.Log, index uint64) int {
 		return cmp.Compare(l.Index, index)
 	})
 }
 
-func (i *image) put(log *raft.Log) {
-	at, found := i.find(log.Index)
+func (i *diskImage) putEntry(log *raft.Log) {
+	at, found := i.findEntry(log.Index)
 	if found {
 		i.entries[at] = log
 		return
@@ -106,7 +106,7 @@ type memStable struct{ disk *MemDisk }
 
 func (s memStable) Set(key, val []byte) error {
 	k, v := string(key), bytes.Clone(val)
-	return s.disk.write(func(i *image) {
+	return s.disk.write(func(i *diskImage) {
 		i.values[k] = v
 		if k == keyCurrentTerm && len(v) >= 8 && i.watcher.Term != nil {
 			i.watcher.Term(binary.BigEndian.Uint64(v))
@@ -119,7 +119,7 @@ func (s memStable) SetUint64(key []byte, val uint64) error {
 }
 
 func (s memStable) Get(key []byte) (val []byte, err error) {
-	s.disk.read(func(i *image) {
+	s.disk.read(func(i *diskImage) {
 		v, ok := i.values[string(key)]
 		if !ok {
 			err = raftboltdb.ErrKeyNotFound
@@ -164,7 +164,7 @@ func (s memSnapshots) Create(version raft.SnapshotVersion, index, term uint64, c
 }
 
 func (s memSnapshots) List() (list []*raft.SnapshotMeta, err error) {
-	s.disk.read(func(i *image) {
+	s.disk.read(func(i *diskImage) {
 		for _, snapshot := range i.snapshots {
 			meta := snapshot.meta
 			list = append(list, &meta)
@@ -175,7 +175,7 @@ func (s memSnapshots) List() (list []*raft.SnapshotMeta, err error) {
 
 func (s memSnapshots) Open(id string) (*raft.SnapshotMeta, io.ReadCloser, error) {
 	var found *memSnapshot
-	s.disk.read(func(i *image) {
+	s.disk.read(func(i *diskImage) {
 		for _, snapshot := range i.snapshots {
 			if snapshot.meta.ID == id {
 				found = snapshot
@@ -213,10 +213,10 @@ func (s *memSink) Close() error {
 	s.done = true
 	s.meta.Size = int64(s.data.Len())
 	snapshot := &memSnapshot{meta: s.meta, data: s.data.Bytes()}
-	return s.disk.write(func(i *image) { i.keep(snapshot) })
+	return s.disk.write(func(i *diskImage) { i.addSnapshot(snapshot) })
 }
 
-func (i *image) keep(snapshot *memSnapshot) {
+func (i *diskImage) addSnapshot(snapshot *memSnapshot) {
 	kept := slices.DeleteFunc(slices.Clone(i.snapshots), func(s *memSnapshot) bool { return s.meta.ID == snapshot.meta.ID })
 	kept = append(kept, snapshot)
 	slices.SortFunc(kept, func(a, b *memSnapshot) int {

@@ -7,9 +7,9 @@ import (
 	metrics "github.com/hashicorp/go-metrics/compat"
 )
 
-// measure records the duration of a disk operation. Label cardinality is bounded: op is a fixed
+// recordOpDuration records the duration of a disk operation. Label cardinality is bounded: op is a fixed
 // name, or includes one of Raft's three stable store keys.
-func measure(op string, took time.Duration) {
+func recordOpDuration(op string, took time.Duration) {
 	metrics.AddSampleWithLabels([]string{"rondo", "disk", "operation_seconds"}, float32(took.Seconds()),
 		[]metrics.Label{{Name: "operation", Value: strings.ReplaceAll(op, " ", "_")}})
 }

@@ -25,9 +25,9 @@ type Foundation struct {
 	// Write writes the snapshot. An error rolls back the operation.
 	Write func(io.Writer) error
 
-	// Still is an optional precondition that Replace checks after locking the directory. An
+	// CheckUnchanged is an optional precondition that Replace checks after locking the directory. An
 	// error leaves the directory unchanged.
-	Still func() error
+	CheckUnchanged func() error
 }
 
 // Found initialises dir, which must be empty or absent, as the data directory of a single-voter
@@ -36,28 +36,28 @@ type Foundation struct {
 // A crash leaves a directory without a node-id, which Open rejects. Found returns ErrLocked for
 // the directory of a running node, ErrNotEmpty, or a disk error.
 func Found(dir string, f Foundation) error {
-	if err := f.check(); err != nil {
+	if err := f.validate(); err != nil {
 		return err
 	}
 	if err := os.MkdirAll(dir, dirMode); err != nil {
 		return fmt.Errorf("make data directory: %w", err)
 	}
-	if err := wantEmpty(dir); err != nil {
+	if err := checkEmpty(dir); err != nil {
 		return err
 	}
 	lock, err := lockDir(dir)
 	if err != nil {
 		return err
 	}
-	if err := f.found(dir); err != nil {
-		return errors.Join(err, clear(dir), lock.release())
+	if err := f.initDirectory(dir); err != nil {
+		return errors.Join(err, removePartialInit(dir), lock.release())
 	}
-	return errors.Join(lock.release(), KeepOwner(dir))
+	return errors.Join(lock.release(), ChownToDirectoryOwner(dir))
 }
 
-// wantEmpty returns ErrLocked if a node is running in dir, and ErrNotEmpty if dir has other
+// checkEmpty returns ErrLocked if a node is running in dir, and ErrNotEmpty if dir has other
 // content.
-func wantEmpty(dir string) error {
+func checkEmpty(dir string) error {
 	entries, err := os.ReadDir(dir)
 	if err != nil {
 		return fmt.Errorf("read data directory: %w", err)
@@ -83,8 +83,8 @@ func wantEmpty(dir string) error {
 	return fmt.Errorf("%w: %s contains %s; use an empty directory, or move its contents away first", ErrNotEmpty, dir, found[0])
 }
 
-// clear removes the files of a failed Found from a previously empty directory.
-func clear(dir string) error {
+// removePartialInit removes the files of a failed Found from a previously empty directory.
+func removePartialInit(dir string) error {
 	var errs []error
 	for _, name := range []string{"groups", clusterIDFile, nodeIDFile, lockFile} {
 		errs = append(errs, os.RemoveAll(filepath.Join(dir, name)))
@@ -92,8 +92,8 @@ func clear(dir string) error {
 	return errors.Join(errs...)
 }
 
-// found writes the node id last, because that file makes the directory valid.
-func (f Foundation) found(dir string) error {
+// initDirectory writes the node id last, because that file makes the directory valid.
+func (f Foundation) initDirectory(dir string) error {
 	group := groupDir(dir)
 	if err := os.MkdirAll(group, dirMode); err != nil {
 		return fmt.Errorf("make group directory: %w", err)
@@ -102,7 +102,7 @@ func (f Foundation) found(dir string) error {
 	if err != nil {
 		return err
 	}
-	if err := errors.Join(f.fill(group, bolt), bolt.Close()); err != nil {
+	if err := errors.Join(f.writeInitialState(group, bolt), bolt.Close()); err != nil {
 		return err
 	}
 	for _, d := range []string{group, filepath.Dir(group), dir} {
@@ -116,8 +116,8 @@ func (f Foundation) found(dir string) error {
 	return dirFiles(dir).write(nodeIDFile, f.NodeID)
 }
 
-// fill writes the term, the ids and the snapshot.
-func (f Foundation) fill(group string, bolt raft.StableStore) error {
+// writeInitialState writes the term, the ids and the snapshot.
+func (f Foundation) writeInitialState(group string, bolt raft.StableStore) error {
 	stable, _, err := openStable(bolt)
 	if err != nil {
 		return err
@@ -126,14 +126,14 @@ func (f Foundation) fill(group string, bolt raft.StableStore) error {
 	if err := stable.SetUint64([]byte(keyCurrentTerm), f.Term); err != nil {
 		return fmt.Errorf("write the term: %w", err)
 	}
-	if err := (&identity{nodeID: f.NodeID, clusterID: f.ClusterID}).compare(stable); err != nil {
+	if err := (&diskIdentity{nodeID: f.NodeID, clusterID: f.ClusterID}).checkAgainstStable(stable); err != nil {
 		return err
 	}
 	raw, err := openSnapshots(group, hclog.NewNullLogger())
 	if err != nil {
 		return err
 	}
-	store, err := sealSnapshots(raw, filepath.Join(group, "snapshots"), stable)
+	store, err := newChecksummedSnapshots(raw, filepath.Join(group, "snapshots"), stable)
 	if err != nil {
 		return err
 	}

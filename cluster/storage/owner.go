@@ -10,9 +10,9 @@ import (
 	"syscall"
 )
 
-// KeepOwner changes the owner of all files in a data directory to the directory's owner.
+// ChownToDirectoryOwner changes the owner of all files in a data directory to the directory's owner.
 // Otherwise the node's user could not read files that an operator wrote as root.
-func KeepOwner(dir string) error {
+func ChownToDirectoryOwner(dir string) error {
 	info, err := os.Stat(dir)
 	if err != nil {
 		return fmt.Errorf("read the owner of the data directory: %w", err)

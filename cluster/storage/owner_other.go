@@ -2,5 +2,5 @@
 
 package storage
 
-// KeepOwner does nothing on platforms without Unix file ownership.
-func KeepOwner(string) error { return nil }
+// ChownToDirectoryOwner does nothing on platforms without Unix file ownership.
+func ChownToDirectoryOwner(string) error { return nil }

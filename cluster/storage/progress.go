@@ -10,8 +10,8 @@ import (
 	"github.com/hashicorp/go-hclog"
 )
 
-// progressEvery is how often the progress of a snapshot is logged.
-const progressEvery = 2 * time.Second
+// progressLogInterval is how often the progress of a snapshot is logged.
+const progressLogInterval = 2 * time.Second
 
 // The snapshot operations that Progress reports.
 const (
@@ -27,19 +27,19 @@ const (
 type Progress struct {
 	logger hclog.Logger
 
-	mu       sync.Mutex
-	step     string
-	passages []*passage
-	expected int64 // size of the next snapshot that the leader sends; 0: not known
+	mu        sync.Mutex
+	step      string
+	transfers []*snapshotTransfer
+	expected  int64 // size of the next snapshot that the leader sends; 0: not known
 }
 
-// A passage is a snapshot operation in progress.
-type passage struct {
-	what  string
-	bytes int64
-	size  int64 // 0: not known
-	began time.Time
-	told  time.Time
+// A snapshotTransfer is a snapshot operation in progress.
+type snapshotTransfer struct {
+	kind     string
+	bytes    int64
+	size     int64 // 0: not known
+	began    time.Time
+	loggedAt time.Time
 }
 
 // NewProgress returns a Progress that logs to logger, which may be nil.
@@ -74,60 +74,60 @@ func (p *Progress) Now() (text string, replacing bool) {
 	if p.step != "" {
 		parts = append(parts, p.step)
 	}
-	for _, s := range p.passages {
+	for _, s := range p.transfers {
 		parts = append(parts, s.String())
-		replacing = replacing || s.what == Loading || s.what == Receiving
+		replacing = replacing || s.kind == Loading || s.kind == Receiving
 	}
 	return strings.Join(parts, "; "), replacing
 }
 
 // String describes a passage; the caller holds the lock.
-func (s *passage) String() string {
+func (s *snapshotTransfer) String() string {
 	const mib = 1 << 20
 	took := time.Since(s.began)
 	rate := float64(s.bytes) / max(took.Seconds(), 0.001)
 	if s.size <= 0 {
-		return fmt.Sprintf("%s: %.1f MiB, %.1f MiB/s", s.what, float64(s.bytes)/mib, rate/mib)
+		return fmt.Sprintf("%s: %.1f MiB, %.1f MiB/s", s.kind, float64(s.bytes)/mib, rate/mib)
 	}
-	text := fmt.Sprintf("%s: %.1f of %.1f MiB, %.1f MiB/s", s.what, float64(s.bytes)/mib, float64(s.size)/mib, rate/mib)
+	text := fmt.Sprintf("%s: %.1f of %.1f MiB, %.1f MiB/s", s.kind, float64(s.bytes)/mib, float64(s.size)/mib, rate/mib)
 	if left := s.size - s.bytes; s.bytes > 0 && left > 0 {
 		text += fmt.Sprintf(", about %s left", time.Duration(float64(left)/rate*float64(time.Second)).Round(time.Second))
 	}
 	return text
 }
 
-// begin starts tracking a passage. A size of 0 means unknown.
-func (p *Progress) begin(what string, size int64) *passage {
+// beginTransfer starts tracking a passage. A size of 0 means unknown.
+func (p *Progress) beginTransfer(what string, size int64) *snapshotTransfer {
 	now := time.Now()
-	s := &passage{what: what, size: size, began: now, told: now}
+	s := &snapshotTransfer{kind: what, size: size, began: now, loggedAt: now}
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if what == Receiving {
 		s.size, p.expected = p.expected, 0
 	}
-	p.passages = append(p.passages, s)
+	p.transfers = append(p.transfers, s)
 	return s
 }
 
-// turn corrects the kind of a passage once it is known.
-func (p *Progress) turn(s *passage, what string) {
+// setTransferKind corrects the kind of a passage once it is known.
+func (p *Progress) setTransferKind(s *snapshotTransfer, what string) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if what == Writing {
 		s.size = 0 // the expected size was that of another snapshot
 	}
-	s.what = what
+	s.kind = what
 }
 
-// add counts bytes and logs the progress of a long passage. It runs on the copying goroutine, so
+// addBytes counts bytes and logs the progress of a long passage. It runs on the copying goroutine, so
 // a hung passage appears on /readyz but not in the log.
-func (p *Progress) add(s *passage, n int) {
+func (p *Progress) addBytes(s *snapshotTransfer, n int) {
 	p.mu.Lock()
 	s.bytes += int64(n)
-	tell := time.Since(s.told) >= progressEvery
+	tell := time.Since(s.loggedAt) >= progressLogInterval
 	text := ""
 	if tell {
-		s.told = time.Now()
+		s.loggedAt = time.Now()
 		text = s.String()
 	}
 	p.mu.Unlock()
@@ -136,11 +136,11 @@ func (p *Progress) add(s *passage, n int) {
 	}
 }
 
-// end stops tracking a passage. It is idempotent.
-func (p *Progress) end(s *passage) {
+// endTransfer stops tracking a passage. It is idempotent.
+func (p *Progress) endTransfer(s *snapshotTransfer) {
 	p.mu.Lock()
-	long := s.told.After(s.began) && slices.Contains(p.passages, s)
-	p.passages = slices.DeleteFunc(p.passages, func(other *passage) bool { return other == s })
+	long := s.loggedAt.After(s.began) && slices.Contains(p.transfers, s)
+	p.transfers = slices.DeleteFunc(p.transfers, func(other *snapshotTransfer) bool { return other == s })
 	text, took := s.String(), time.Since(s.began)
 	p.mu.Unlock()
 	if long {

@@ -20,14 +20,14 @@ func TestProgress(t *testing.T) {
 		d, err := OpenMem(NewMemDisk(1), Options{NodeID: "n1", Progress: p})
 		must(t, err)
 		defer d.Close()
-		says := func(want string, replacing bool) {
+		wantText := func(want string, replacing bool) {
 			t.Helper()
 			if got, now := p.Now(); got != want || now != replacing {
 				t.Errorf("it says %q (replacing %v), want %q (%v)", got, now, want, replacing)
 			}
 		}
 		const mib = 1 << 20
-		says("", false)
+		wantText("", false)
 		p.Expect(8 * mib)
 		sink, err := d.Snapshots().Create(raft.SnapshotVersionMax, 5, 3, raft.Configuration{}, 1, nil)
 		must(t, err)
@@ -36,25 +36,25 @@ func TestProgress(t *testing.T) {
 			_, err := sink.Write(make([]byte, mib))
 			must(t, err)
 		}
-		says("receiving a snapshot from the leader: 4.0 of 8.0 MiB, 1.0 MiB/s, about 4s left", true)
+		wantText("receiving a snapshot from the leader: 4.0 of 8.0 MiB, 1.0 MiB/s, about 4s left", true)
 		if got := strings.Count(log.String(), "snapshot transfer in progress"); got != 2 {
 			t.Errorf("told %d times in 4 s, want every 2 s:\n%s", got, log.String())
 		}
 		must(t, sink.Close())
-		says("", false)
+		wantText("", false)
 		if !strings.Contains(log.String(), "snapshot transfer finished") || !strings.Contains(log.String(), "took=4s") {
 			t.Errorf("its end is not told:\n%s", log.String())
 		}
 
 		own, err := d.Snapshots().Create(raft.SnapshotVersionMax, 6, 3, raft.Configuration{}, 1, nil)
 		must(t, err)
-		IsWriting(own)
+		MarkAsLocalSnapshot(own)
 		time.Sleep(time.Second) //tidy:sleep virtual time: the rate is what is tested
 		_, err = own.Write(make([]byte, 2*mib))
 		must(t, err)
-		says("writing a snapshot: 2.0 MiB, 2.0 MiB/s", false)
+		wantText("writing a snapshot: 2.0 MiB, 2.0 MiB/s", false)
 		must(t, own.Cancel())
-		says("", false)
+		wantText("", false)
 
 		list, err := d.Snapshots().List()
 		must(t, err)
@@ -63,15 +63,15 @@ func TestProgress(t *testing.T) {
 		time.Sleep(time.Second) //tidy:sleep virtual time: the rate is what is tested
 		_, err = io.ReadFull(source, make([]byte, mib))
 		must(t, err)
-		says("sending a snapshot to a follower: 1.0 of 4.0 MiB, 1.0 MiB/s, about 3s left", false)
-		IsLoading(wrapped{source})
-		says("loading a snapshot: 1.0 of 4.0 MiB, 1.0 MiB/s, about 3s left", true)
+		wantText("sending a snapshot to a follower: 1.0 of 4.0 MiB, 1.0 MiB/s, about 3s left", false)
+		MarkAsLoading(wrappedSource{source})
+		wantText("loading a snapshot: 1.0 of 4.0 MiB, 1.0 MiB/s, about 3s left", true)
 		must(t, source.Close())
-		says("", false)
+		wantText("", false)
 	})
 }
 
-// A wrapped source is how Raft hands one to its state machine.
-type wrapped struct{ io.ReadCloser }
+// A wrappedSource source is how Raft hands one to its state machine.
+type wrappedSource struct{ io.ReadCloser }
 
-func (w wrapped) WrappedReadCloser() io.ReadCloser { return w.ReadCloser }
+func (w wrappedSource) WrappedReadCloser() io.ReadCloser { return w.ReadCloser }

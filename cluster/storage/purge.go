@@ -29,11 +29,11 @@ func (m PurgeMark) text() string {
 
 // A Purger removes deleted data from the files of a disk. One goroutine uses it at a time.
 type Purger struct {
-	files   files
-	guard   *Guard
-	stores  Stores
-	journal *Journal      // nil: there is none
-	bolt    *wipeableBolt // nil in memory
+	files  metadataFiles
+	guard  *FailStopGuard
+	stores Stores
+	wal    *WAL          // nil: there is none
+	bolt   *wipeableBolt // nil in memory
 
 	dropSnapshots func(before uint64) error
 }
@@ -67,8 +67,8 @@ func (p *Purger) Purge(ctx context.Context, index uint64) error {
 	if err := DeleteUpTo(p.stores.Logs, index); err != nil {
 		return err
 	}
-	if p.journal != nil {
-		if err := p.guard.write("wipe journal", func() error { return wipeJournal(p.journal) }); err != nil {
+	if p.wal != nil {
+		if err := p.guard.write("wipe journal", func() error { return wipeWAL(p.wal) }); err != nil {
 			return err
 		}
 	}
@@ -101,27 +101,27 @@ func dropSnapshotsIn(dir string, before uint64) error {
 }
 
 func dropSnapshotsOf(mem *MemDisk, before uint64) error {
-	return mem.write(func(i *image) {
+	return mem.write(func(i *diskImage) {
 		i.snapshots = slices.DeleteFunc(slices.Clone(i.snapshots), func(s *memSnapshot) bool { return s.meta.Index < before })
 	})
 }
 
-// wipeJournal overwrites all records of the journal, once bolt has their entries.
-func wipeJournal(j *Journal) error {
+// wipeWAL overwrites all records of the journal, once bolt has their entries.
+func wipeWAL(j *WAL) error {
 	j.writing <- struct{}{}
 	defer func() { <-j.writing }()
-	return j.without(func() error {
+	return j.withWALFlushed(func() error {
 		// A start verifies the newest record of the generation at the front of the file. A
 		// half-wiped generation could end with a record whose entry the log no longer has.
 		r := j.ring
-		if err := r.begin(r.end); err != nil {
+		if err := r.startGeneration(r.end); err != nil {
 			return err
 		}
-		rest := bytes.Repeat([]byte{filler}, int(r.pages-r.next)*journalPage)
-		if _, err := r.file.WriteAt(rest, r.next*journalPage); err != nil {
+		rest := bytes.Repeat([]byte{filler}, int(r.pages-r.next)*walPageBytes)
+		if _, err := r.file.WriteAt(rest, r.next*walPageBytes); err != nil {
 			return fmt.Errorf("write journal: %w", err)
 		}
-		sum := crc32.Checksum(rest[:journalPage], castagnoli)
+		sum := crc32.Checksum(rest[:walPageBytes], castagnoli)
 		for page := r.next; page < r.pages; page++ {
 			r.sums[page] = sum
 		}

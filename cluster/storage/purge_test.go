@@ -15,7 +15,7 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-const planted = "Zyxwvut"
+const plantedName = "Zyxwvut"
 
 // fillForPurge leaves the planted name in a snapshot at 10 and in entries up to 20, and takes
 // snapshots without the name at 20 and 30.
@@ -24,7 +24,7 @@ func fillForPurge(t *testing.T, d *Disk, repeat int) {
 	for _, part := range []struct {
 		last       uint64
 		data, snap string
-	}{{10, planted, planted}, {20, planted, "state"}, {30, "kept", "state"}} {
+	}{{10, plantedName, plantedName}, {20, plantedName, "state"}, {30, "kept", "state"}} {
 		for index := part.last - 9; index <= part.last; index++ {
 			must(t, d.Logs().StoreLog(purgeEntry(index, strings.Repeat(part.data, repeat))))
 		}
@@ -39,8 +39,8 @@ func purgeEntry(index uint64, data string) *raft.Log {
 	return &raft.Log{Index: index, Term: 1, Type: raft.LogCommand, Data: []byte(data)}
 }
 
-// wantContinued checks that the log continues every snapshot up to last, and that a fallback is left.
-func wantContinued(t *testing.T, d *Disk, last uint64) {
+// wantLogContinuesSnapshots checks that the log continues every snapshot up to last, and that a fallback is left.
+func wantLogContinuesSnapshots(t *testing.T, d *Disk, last uint64) {
 	t.Helper()
 	list, err := d.Snapshots().List()
 	if err != nil || len(list) < 2 {
@@ -58,7 +58,7 @@ func filesWithName(t *testing.T, dir string) (names []string) {
 			return err
 		}
 		content, err := os.ReadFile(path)
-		if bytes.Contains(content, []byte(planted)) {
+		if bytes.Contains(content, []byte(plantedName)) {
 			names = append(names, e.Name())
 		}
 		return err
@@ -69,9 +69,9 @@ func filesWithName(t *testing.T, dir string) (names []string) {
 // The log is written and read during the purge, so bbolt reuses free pages while they are wiped.
 func TestPurgeWipesEveryFile(t *testing.T) {
 	dir := t.TempDir()
-	d := open(t, dir, "n1")
+	d := openTestDisk(t, dir, "n1")
 	fillForPurge(t, d, 50_000) // several chunks
-	must(t, d.Purger.journal.behind.settle())
+	must(t, d.Purger.wal.backlog.flushAll())
 	if got := strings.Join(filesWithName(t, groupDir(dir)), " "); got != "journal raft.db state.bin" {
 		t.Fatalf("before the purge the name is in %q", got)
 	}
@@ -80,7 +80,7 @@ func TestPurgeWipesEveryFile(t *testing.T) {
 	busy.Go(func() {
 		for running := true; running; last++ {
 			err := errors.Join(d.Logs().StoreLog(purgeEntry(last+1, strings.Repeat("new", 3000))),
-				d.Purger.journal.behind.settle(), d.Logs().GetLog(25, new(raft.Log)))
+				d.Purger.wal.backlog.flushAll(), d.Logs().GetLog(25, new(raft.Log)))
 			select {
 			case <-done:
 				running = false
@@ -95,19 +95,19 @@ func TestPurgeWipesEveryFile(t *testing.T) {
 	err := d.Purger.Purge(t.Context(), 20)
 	close(done)
 	busy.Wait()
-	must(t, errors.Join(err, d.Purger.journal.behind.settle()))
+	must(t, errors.Join(err, d.Purger.wal.backlog.flushAll()))
 	if names := filesWithName(t, groupDir(dir)); names != nil {
 		t.Errorf("after the purge the name is in %v", names)
 	}
-	again := open(t, killed(t, dir), "n1")
-	wantContinued(t, again, last)
+	again := openTestDisk(t, copyAsIfKilled(t, dir), "n1")
+	wantLogContinuesSnapshots(t, again, last)
 	if reason := again.Doubt(); reason != "" {
 		t.Errorf("the wiped journal is doubted: %s", reason)
 	}
 }
 
 // Every write takes a millisecond, and the power fails in the middle of each in turn.
-func TestPurgeDiesAtEveryStep(t *testing.T) {
+func TestPurgeSurvivesCrashAtEveryStep(t *testing.T) {
 	for seed := range uint64(8) {
 		for step, finished := 0, false; !finished; step++ {
 			synctest.Test(t, func(t *testing.T) {
@@ -125,10 +125,10 @@ func TestPurgeDiesAtEveryStep(t *testing.T) {
 				time.Sleep(time.Second) //tidy:sleep fake time lets the journal's timer end
 
 				again := openMem(t, left)
-				wantContinued(t, again, 30)
+				wantLogContinuesSnapshots(t, again, 30)
 				must(t, again.Purger.Purge(t.Context(), 20))
-				wantContinued(t, again, 30)
-				if first, _ := again.Logs().FirstIndex(); first != 21 || bytes.Contains(left.image.journal, []byte(planted)) {
+				wantLogContinuesSnapshots(t, again, 30)
+				if first, _ := again.Logs().FirstIndex(); first != 21 || bytes.Contains(left.image.wal, []byte(plantedName)) {
 					t.Errorf("seed %d, step %d: the repeated purge left the log from %d on, or the journal", seed, step, first)
 				}
 			})
@@ -138,7 +138,7 @@ func TestPurgeDiesAtEveryStep(t *testing.T) {
 
 func TestDamagedPurgeMarkIsDue(t *testing.T) {
 	dir := t.TempDir()
-	p := open(t, dir, "n1").Purger
+	p := openTestDisk(t, dir, "n1").Purger
 	if _, found := p.Mark(); found {
 		t.Error("a new disk has a mark")
 	}

@@ -14,15 +14,15 @@ import (
 const (
 	foundingDir = "founding" // staging directory for the new state
 	keptFile    = "kept"     // in foundingDir: names the directory for the old state
-	keptStart   = "old-"
+	keptPrefix  = "old-"
 )
 
 // ErrInterrupted means that a Replace of the data directory was interrupted.
 var ErrInterrupted = errors.New("the creation of a new cluster was interrupted")
 
-// moved lists the parts of a data directory that belong to one cluster. The node id is moved out
+// movedEntries lists the parts of a data directory that belong to one cluster. The node id is moved out
 // first and moved in last, because Open rejects the directory without it.
-var moved = []string{nodeIDFile, clusterIDFile, "groups"}
+var movedEntries = []string{nodeIDFile, clusterIDFile, "groups"}
 
 // Replace is like Found, but dir may already hold a node's state. That state is moved to the
 // subdirectory kept ("" if there was none), which is never deleted automatically.
@@ -31,7 +31,7 @@ var moved = []string{nodeIDFile, clusterIDFile, "groups"}
 // offline, from one process. After a crash, Open rejects the directory and FinishReplace
 // completes the operation.
 func Replace(dir string, f Foundation) (kept string, err error) {
-	if err := f.check(); err != nil {
+	if err := f.validate(); err != nil {
 		return "", err
 	}
 	if err := makeDir(dir); err != nil {
@@ -41,9 +41,9 @@ func Replace(dir string, f Foundation) (kept string, err error) {
 	if err != nil {
 		return "", err
 	}
-	defer func() { err = errors.Join(err, lock.release(), KeepOwner(dir)) }()
-	if f.Still != nil {
-		if err := f.Still(); err != nil {
+	defer func() { err = errors.Join(err, lock.release(), ChownToDirectoryOwner(dir)) }()
+	if f.CheckUnchanged != nil {
+		if err := f.CheckUnchanged(); err != nil {
 			return "", err
 		}
 	}
@@ -51,14 +51,14 @@ func Replace(dir string, f Foundation) (kept string, err error) {
 	if err := os.RemoveAll(founding); err != nil {
 		return "", fmt.Errorf("remove the files of an earlier attempt: %w", err)
 	}
-	used := slices.ContainsFunc(moved, func(name string) bool { return exists(filepath.Join(dir, name)) })
+	used := slices.ContainsFunc(movedEntries, func(name string) bool { return exists(filepath.Join(dir, name)) })
 	if used {
-		kept = keptStart + time.Now().UTC().Format("20060102T150405.000Z")
+		kept = keptPrefix + time.Now().UTC().Format("20060102T150405.000Z")
 	}
-	if err := f.prepare(founding, kept); err != nil {
+	if err := f.stage(founding, kept); err != nil {
 		return "", errors.Join(err, os.RemoveAll(founding))
 	}
-	return kept, swap(dir, kept)
+	return kept, installStagedState(dir, kept)
 }
 
 // SetAside empties dir for a new node by moving its contents to the subdirectory kept, which is
@@ -68,15 +68,15 @@ func SetAside(dir string) (kept string, err error) {
 	if err != nil {
 		return "", err
 	}
-	defer func() { err = errors.Join(err, lock.release(), KeepOwner(dir)) }()
+	defer func() { err = errors.Join(err, lock.release(), ChownToDirectoryOwner(dir)) }()
 	entries, err := os.ReadDir(dir)
-	kept = keptStart + time.Now().UTC().Format("20060102T150405.000Z")
+	kept = keptPrefix + time.Now().UTC().Format("20060102T150405.000Z")
 	if err := errors.Join(err, os.Mkdir(filepath.Join(dir, kept), dirMode)); err != nil {
 		return "", fmt.Errorf("keep the old state: %w", err)
 	}
 	var names []string
 	for _, e := range entries {
-		if name := e.Name(); name != lockFile && name != nodeIDFile && name != "lost+found" && !strings.HasPrefix(name, keptStart) {
+		if name := e.Name(); name != lockFile && name != nodeIDFile && name != "lost+found" && !strings.HasPrefix(name, keptPrefix) {
 			names = append(names, name)
 		}
 	}
@@ -89,15 +89,15 @@ func SetAside(dir string) (kept string, err error) {
 	return kept, errors.Join(syncDir(filepath.Join(dir, kept)), syncDir(dir))
 }
 
-func (f Foundation) check() error {
+func (f Foundation) validate() error {
 	if f.Index == 0 || f.Term == 0 {
 		return fmt.Errorf("create a cluster at index %d of term %d: the snapshot is empty", f.Index, f.Term)
 	}
 	return errors.Join(checkID("node id", f.NodeID), checkID("cluster id", f.ClusterID))
 }
 
-// prepare writes the complete new state to the staging directory.
-func (f Foundation) prepare(founding, kept string) error {
+// stage writes the complete new state to the staging directory.
+func (f Foundation) stage(founding, kept string) error {
 	if err := os.Mkdir(founding, dirMode); err != nil {
 		return fmt.Errorf("create the directory for the new cluster: %w", err)
 	}
@@ -106,32 +106,34 @@ func (f Foundation) prepare(founding, kept string) error {
 			return err
 		}
 	}
-	return f.found(founding)
+	return f.initDirectory(founding)
 }
 
 // FinishReplace completes a Replace that was interrupted after the new state was staged. It
 // returns the directory of the old state, and whether there was anything to complete.
 func FinishReplace(dir string) (kept string, finished bool, err error) {
-	if !interrupted(dir) {
+	if !isReplaceInterrupted(dir) {
 		return "", false, nil
 	}
 	lock, err := lockDir(dir)
 	if err != nil {
 		return "", false, err
 	}
-	defer func() { err = errors.Join(err, lock.release(), KeepOwner(dir)) }()
+	defer func() { err = errors.Join(err, lock.release(), ChownToDirectoryOwner(dir)) }()
 	if kept, err = dirFiles(filepath.Join(dir, foundingDir)).read(keptFile); err != nil {
 		return "", false, err
 	}
-	return kept, true, swap(dir, kept)
+	return kept, true, installStagedState(dir, kept)
 }
 
-// interrupted reports whether a complete staged state has not been installed.
-func interrupted(dir string) bool { return exists(filepath.Join(dir, foundingDir, nodeIDFile)) }
+// isReplaceInterrupted reports whether a complete staged state has not been installed.
+func isReplaceInterrupted(dir string) bool {
+	return exists(filepath.Join(dir, foundingDir, nodeIDFile))
+}
 
-// swap installs the staged state. It is idempotent: only parts that are still in the staging
+// installStagedState installs the staged state. It is idempotent: only parts that are still in the staging
 // directory are exchanged.
-func swap(dir, kept string) error {
+func installStagedState(dir, kept string) error {
 	founding := filepath.Join(dir, foundingDir)
 	away := filepath.Join(dir, kept)
 	if kept != "" {
@@ -139,7 +141,7 @@ func swap(dir, kept string) error {
 			return fmt.Errorf("keep the old state: %w", err)
 		}
 	}
-	for _, name := range moved {
+	for _, name := range movedEntries {
 		if kept == "" || !exists(filepath.Join(founding, name)) || !exists(filepath.Join(dir, name)) {
 			continue
 		}
@@ -150,7 +152,7 @@ func swap(dir, kept string) error {
 			return err
 		}
 	}
-	for _, name := range slices.Backward(moved) {
+	for _, name := range slices.Backward(movedEntries) {
 		err := os.Rename(filepath.Join(founding, name), filepath.Join(dir, name))
 		if err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return fmt.Errorf("install the new state: %w", err)

@@ -8,9 +8,9 @@ import (
 	"testing"
 )
 
-// TestReplaceIsFinished: wherever the exchange of two states is cut off, a node refuses the
+// TestInterruptedReplaceIsFinished: wherever the exchange of two states is cut off, a node refuses the
 // directory, and the exchange goes on to the same end.
-func TestReplaceIsFinished(t *testing.T) {
+func TestInterruptedReplaceIsFinished(t *testing.T) {
 	for cut := range 6 {
 		dir := t.TempDir()
 		f := Foundation{NodeID: "n1", ClusterID: "old", Address: "127.0.0.1:1", Index: 1, Term: 1, Write: func(w io.Writer) error {
@@ -22,7 +22,7 @@ func TestReplaceIsFinished(t *testing.T) {
 		}
 		f.ClusterID = "new"
 		founding := filepath.Join(dir, foundingDir)
-		if err := f.prepare(founding, "old-1"); err != nil {
+		if err := f.stage(founding, "old-1"); err != nil {
 			t.Fatal(err)
 		}
 		if err := os.Mkdir(filepath.Join(dir, "old-1"), dirMode); err != nil {

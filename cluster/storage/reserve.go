@@ -15,7 +15,7 @@ type Space struct {
 }
 
 // A Reserve is a ballast file that is deleted when the volume is nearly full, so that operator
-// commands can still be written. Only one goroutine may call Hold; any may call Release.
+// commands can still be written. Only one goroutine may call Allocate; any may call Release.
 type Reserve struct {
 	path  string
 	bytes uint64
@@ -32,8 +32,8 @@ func (r *Reserve) Held() bool {
 // Bytes is how large the reserve is when it is held.
 func (r *Reserve) Bytes() uint64 { return r.bytes }
 
-// Hold allocates the reserve's blocks, on any file system. On error it leaves nothing behind.
-func (r *Reserve) Hold() error {
+// Allocate allocates the reserve's blocks, on any file system. On error it leaves nothing behind.
+func (r *Reserve) Allocate() error {
 	if r.bytes == 0 || r.Held() {
 		return nil
 	}

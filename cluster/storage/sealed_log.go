@@ -10,20 +10,20 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// sealBytes is the size of a seal: a CRC-32C that follows what it protects.
-const sealBytes = 4
+// checksumBytes is the size of a seal: a CRC-32C that follows what it protects.
+const checksumBytes = 4
 
-// sealedLogs appends a checksum to the Extensions of every stored entry, and verifies and strips
+// checksummedLogs appends a checksum to the Extensions of every stored entry, and verifies and strips
 // it on read.
 //
 // Older releases write no Extensions and ignore those they read. Their entries have only the
 // checksum inside the command (Options.Verify). As leaders they send stored entries unchanged,
 // so an entry may arrive already sealed.
-type sealedLogs struct{ raft.LogStore }
+type checksummedLogs struct{ raft.LogStore }
 
-// entrySum covers everything that Raft or isAnchor relies on. Of AppendedAt that is only
+// entryChecksum covers everything that Raft or isAnchor relies on. Of AppendedAt that is only
 // whether it is set.
-func entrySum(l *raft.Log, extensions []byte) uint32 {
+func entryChecksum(l *raft.Log, extensions []byte) uint32 {
 	var room [22]byte
 	head := binary.BigEndian.AppendUint64(room[:0], l.Index)
 	head = binary.BigEndian.AppendUint64(head, l.Term)
@@ -35,37 +35,37 @@ func entrySum(l *raft.Log, extensions []byte) uint32 {
 	return crc32.Update(crc32.Update(crc32.Checksum(room[:], castagnoli), castagnoli, l.Data), castagnoli, extensions)
 }
 
-func isSealed(l *raft.Log) bool {
-	at := len(l.Extensions) - sealBytes
-	return at >= 0 && binary.BigEndian.Uint32(l.Extensions[at:]) == entrySum(l, l.Extensions[:at])
+func hasChecksum(l *raft.Log) bool {
+	at := len(l.Extensions) - checksumBytes
+	return at >= 0 && binary.BigEndian.Uint32(l.Extensions[at:]) == entryChecksum(l, l.Extensions[:at])
 }
 
-func (s sealedLogs) StoreLog(log *raft.Log) error { return s.StoreLogs([]*raft.Log{log}) }
+func (s checksummedLogs) StoreLog(log *raft.Log) error { return s.StoreLogs([]*raft.Log{log}) }
 
 // StoreLogs seals copies: Raft goes on using the entries that it passes.
-func (s sealedLogs) StoreLogs(logs []*raft.Log) error {
+func (s checksummedLogs) StoreLogs(logs []*raft.Log) error {
 	copies, sealed := make([]raft.Log, len(logs)), make([]*raft.Log, len(logs))
 	for i, l := range logs {
 		copies[i], sealed[i] = *l, &copies[i]
-		if !isSealed(l) {
-			copies[i].Extensions = binary.BigEndian.AppendUint32(slices.Clip(l.Extensions), entrySum(l, l.Extensions))
+		if !hasChecksum(l) {
+			copies[i].Extensions = binary.BigEndian.AppendUint32(slices.Clip(l.Extensions), entryChecksum(l, l.Extensions))
 		}
 	}
 	return s.LogStore.StoreLogs(sealed)
 }
 
-func (s sealedLogs) GetLog(index uint64, log *raft.Log) error {
+func (s checksummedLogs) GetLog(index uint64, log *raft.Log) error {
 	*log = raft.Log{} // a field that damage has removed must not keep an earlier value
 	if err := s.LogStore.GetLog(index, log); err != nil {
 		return err
 	}
 	switch size := len(log.Extensions); {
 	case log.Index != index:
-		return corrupt("found entry %d at index %d", log.Index, index)
-	case size > 0 && !isSealed(log):
-		return corrupt("log entry %d fails its checksum", index)
-	case size > sealBytes:
-		log.Extensions = log.Extensions[:size-sealBytes]
+		return corruptError("found entry %d at index %d", log.Index, index)
+	case size > 0 && !hasChecksum(log):
+		return corruptError("log entry %d fails its checksum", index)
+	case size > checksumBytes:
+		log.Extensions = log.Extensions[:size-checksumBytes]
 	default:
 		log.Extensions = nil
 	}
@@ -91,9 +91,9 @@ func checkLog(logs raft.LogStore, from, through uint64) error {
 		missing := errors.Is(err, raft.ErrLogNotFound) || err == nil && index > 1 && isAnchor(&entry)
 		switch {
 		case missing && from == 0 && through > 0:
-			return corrupt("no snapshot in groups/0/snapshots can be read, and the log lacks entry %d", index)
+			return corruptError("no snapshot in groups/0/snapshots can be read, and the log lacks entry %d", index)
 		case missing:
-			return corrupt("entry %d is neither in the log nor in a snapshot that can be read", index)
+			return corruptError("entry %d is neither in the log nor in a snapshot that can be read", index)
 		case err != nil:
 			return err
 		}

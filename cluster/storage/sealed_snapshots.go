@@ -26,28 +26,28 @@ type SnapshotHealth interface {
 	DamagedSnapshot() string
 }
 
-// sealedSnapshots verifies snapshots against their checksums whenever they are listed or read.
-type sealedSnapshots struct {
-	raw  raft.SnapshotStore
-	sums *snapshotSums
-	dir  string // of the snapshots; "" in memory
+// checksummedSnapshots verifies snapshots against their checksums whenever they are listed or read.
+type checksummedSnapshots struct {
+	raw       raft.SnapshotStore
+	checksums *snapshotChecksums
+	dir       string // of the snapshots; "" in memory
 
 	mu      sync.Mutex
 	newest  string // id, damaged or not
 	damaged map[string]bool
 }
 
-func sealSnapshots(raw raft.SnapshotStore, dir string, stable raft.StableStore) (*sealedSnapshots, error) {
-	sums, err := openSums(stable)
+func newChecksummedSnapshots(raw raft.SnapshotStore, dir string, stable raft.StableStore) (*checksummedSnapshots, error) {
+	sums, err := openSnapshotChecksums(stable)
 	if err != nil {
 		return nil, err
 	}
-	return &sealedSnapshots{raw: raw, sums: sums, dir: dir, damaged: map[string]bool{}}, nil
+	return &checksummedSnapshots{raw: raw, checksums: sums, dir: dir, damaged: map[string]bool{}}, nil
 }
 
-// inspect is called once, while the disk is opened. It returns the index of the newest snapshot
+// verifyAtStartup is called once, while the disk is opened. It returns the index of the newest snapshot
 // that is intact, and that of the newest one of all; 0 means none.
-func (s *sealedSnapshots) inspect() (intact, newest uint64, err error) {
+func (s *checksummedSnapshots) verifyAtStartup() (intact, newest uint64, err error) {
 	list, err := s.raw.List()
 	if err != nil {
 		return 0, 0, fmt.Errorf("list snapshots: %w", err)
@@ -71,10 +71,10 @@ func (s *sealedSnapshots) inspect() (intact, newest uint64, err error) {
 		}
 	}
 	for _, m := range list {
-		switch sum, err := s.read(m.ID); {
+		switch sum, err := s.computeChecksum(m.ID); {
 		case errors.Is(err, ErrCorrupt):
-		case err == nil && len(s.sums.of(m.ID)) == 0: // of an older release: protect it from now on
-			return m.Index, newest, s.sums.add(sum)
+		case err == nil && len(s.checksums.forID(m.ID)) == 0: // of an older release: protect it from now on
+			return m.Index, newest, s.checksums.add(sum)
 		default:
 			return m.Index, newest, err
 		}
@@ -96,7 +96,7 @@ func snapshotNames(dir string) (names []string, err error) {
 }
 
 // List implements raft.SnapshotStore. It leaves out damaged snapshots.
-func (s *sealedSnapshots) List() ([]*raft.SnapshotMeta, error) {
+func (s *checksummedSnapshots) List() ([]*raft.SnapshotMeta, error) {
 	s.mu.Lock()
 	newest := s.newest
 	s.mu.Unlock()
@@ -110,7 +110,7 @@ func (s *sealedSnapshots) List() ([]*raft.SnapshotMeta, error) {
 		s.damaged[newest] = true
 	}
 	return slices.DeleteFunc(list, func(m *raft.SnapshotMeta) bool {
-		if !s.sums.agrees(m.ID, m) {
+		if !s.checksums.matchesMeta(m.ID, m) {
 			s.damaged[m.ID] = true
 		}
 		return s.damaged[m.ID]
@@ -118,7 +118,7 @@ func (s *sealedSnapshots) List() ([]*raft.SnapshotMeta, error) {
 }
 
 // Open implements raft.SnapshotStore.
-func (s *sealedSnapshots) Open(id string) (*raft.SnapshotMeta, io.ReadCloser, error) {
+func (s *checksummedSnapshots) Open(id string) (*raft.SnapshotMeta, io.ReadCloser, error) {
 	source, err := s.open(id)
 	if err != nil {
 		return nil, nil, err
@@ -126,53 +126,53 @@ func (s *sealedSnapshots) Open(id string) (*raft.SnapshotMeta, io.ReadCloser, er
 	return source.meta, source, nil
 }
 
-func (s *sealedSnapshots) open(id string) (*sealedSource, error) {
+func (s *checksummedSnapshots) open(id string) (*checksummedSource, error) {
 	meta, content, err := s.raw.Open(id)
 	switch {
 	case errors.Is(err, syscall.EMFILE), errors.Is(err, syscall.ENFILE), errors.Is(err, os.ErrPermission):
 		return nil, fmt.Errorf("open snapshot %s: %w", id, err) // says nothing about its content
 	case err != nil:
-		return nil, s.condemn(id, err)
-	case !s.sums.agrees(id, meta):
-		return nil, errors.Join(s.condemn(id, errors.New("its metadata fails its checksum")), content.Close())
+		return nil, s.markDamaged(id, err)
+	case !s.checksums.matchesMeta(id, meta):
+		return nil, errors.Join(s.markDamaged(id, errors.New("its metadata fails its checksum")), content.Close())
 	}
-	return &sealedSource{ReadCloser: content, store: s, meta: meta}, nil
+	return &checksummedSource{ReadCloser: content, store: s, meta: meta}, nil
 }
 
-func (s *sealedSnapshots) read(id string) (snapshotSum, error) {
+func (s *checksummedSnapshots) computeChecksum(id string) (snapshotChecksum, error) {
 	source, err := s.open(id)
 	if err != nil {
-		return snapshotSum{}, err
+		return snapshotChecksum{}, err
 	}
 	_, err = io.Copy(io.Discard, source)
 	return source.sum(), errors.Join(err, source.Close())
 }
 
-func (s *sealedSnapshots) condemn(id string, why error) error {
+func (s *checksummedSnapshots) markDamaged(id string, why error) error {
 	s.RejectSnapshot(id)
-	return damagedSnapshot{fmt.Errorf("snapshot %s is damaged: %w", id, why)}
+	return damagedSnapshotError{fmt.Errorf("snapshot %s is damaged: %w", id, why)}
 }
 
-// A damagedSnapshot is an ErrCorrupt without its advice: a running node replaces the snapshot.
-type damagedSnapshot struct{ error }
+// A damagedSnapshotError is an ErrCorrupt without its advice: a running node replaces the snapshot.
+type damagedSnapshotError struct{ error }
 
-func (damagedSnapshot) Is(target error) bool { return target == ErrCorrupt }
+func (damagedSnapshotError) Is(target error) bool { return target == ErrCorrupt }
 
 // VerifySnapshot implements SnapshotHealth.
-func (s *sealedSnapshots) VerifySnapshot(id string) error {
-	_, err := s.read(id)
+func (s *checksummedSnapshots) VerifySnapshot(id string) error {
+	_, err := s.computeChecksum(id)
 	return err
 }
 
 // RejectSnapshot implements SnapshotHealth.
-func (s *sealedSnapshots) RejectSnapshot(id string) {
+func (s *checksummedSnapshots) RejectSnapshot(id string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.damaged[id] = true
 }
 
 // DamagedSnapshot implements SnapshotHealth.
-func (s *sealedSnapshots) DamagedSnapshot() string {
+func (s *checksummedSnapshots) DamagedSnapshot() string {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.damaged[s.newest] {
@@ -182,18 +182,18 @@ func (s *sealedSnapshots) DamagedSnapshot() string {
 }
 
 // Create implements raft.SnapshotStore.
-func (s *sealedSnapshots) Create(version raft.SnapshotVersion, index, term uint64, configuration raft.Configuration, configurationIndex uint64, trans raft.Transport) (raft.SnapshotSink, error) {
+func (s *checksummedSnapshots) Create(version raft.SnapshotVersion, index, term uint64, configuration raft.Configuration, configurationIndex uint64, trans raft.Transport) (raft.SnapshotSink, error) {
 	sink, err := s.raw.Create(version, index, term, configuration, configurationIndex, trans)
 	if err != nil {
 		return nil, err
 	}
 	meta := raft.SnapshotMeta{Index: index, Term: term, Configuration: configuration.Clone(), ConfigurationIndex: configurationIndex}
-	return &sealedSink{SnapshotSink: sink, store: s, meta: meta}, nil
+	return &checksummedSink{SnapshotSink: sink, store: s, meta: meta}, nil
 }
 
-// stored notes a new snapshot, and deletes the damaged ones that it replaces. The store would
+// recordStored notes a new snapshot, and deletes the damaged ones that it replaces. The store would
 // keep them in place of intact ones, or for ever.
-func (s *sealedSnapshots) stored(id string, index uint64) error {
+func (s *checksummedSnapshots) recordStored(id string, index uint64) error {
 	s.mu.Lock()
 	delete(s.damaged, id)
 	if _, newest, _ := parseSnapshotID(s.newest); index >= newest {
@@ -215,16 +215,16 @@ func (s *sealedSnapshots) stored(id string, index uint64) error {
 	return err
 }
 
-type sealedSink struct {
+type checksummedSink struct {
 	raft.SnapshotSink
-	store *sealedSnapshots
+	store *checksummedSnapshots
 	meta  raft.SnapshotMeta
 	data  uint32
 	done  bool
 }
 
 // Write implements io.Writer.
-func (s *sealedSink) Write(p []byte) (int, error) {
+func (s *checksummedSink) Write(p []byte) (int, error) {
 	n, err := s.SnapshotSink.Write(p)
 	s.data = crc32.Update(s.data, castagnoli, p[:n])
 	s.meta.Size += int64(n)
@@ -232,38 +232,40 @@ func (s *sealedSink) Write(p []byte) (int, error) {
 }
 
 // Cancel implements raft.SnapshotSink.
-func (s *sealedSink) Cancel() error {
+func (s *checksummedSink) Cancel() error {
 	s.done = true
 	return s.SnapshotSink.Cancel()
 }
 
 // Close stores the checksum first, so that no crash leaves the snapshot without one.
-func (s *sealedSink) Close() error {
+func (s *checksummedSink) Close() error {
 	if s.done {
 		return nil
 	}
 	s.done = true
-	if err := s.store.sums.add(snapshotSum{s.ID(), metaSum(&s.meta), s.data}); err != nil {
+	if err := s.store.checksums.add(snapshotChecksum{s.ID(), metaChecksum(&s.meta), s.data}); err != nil {
 		return errors.Join(err, s.SnapshotSink.Cancel())
 	}
 	if err := s.SnapshotSink.Close(); err != nil {
 		return err
 	}
-	return s.store.stored(s.ID(), s.meta.Index)
+	return s.store.recordStored(s.ID(), s.meta.Index)
 }
 
-type sealedSource struct {
+type checksummedSource struct {
 	io.ReadCloser
-	store *sealedSnapshots
+	store *checksummedSnapshots
 	meta  *raft.SnapshotMeta
 	size  int64 // read so far
 	data  uint32
 }
 
-func (s *sealedSource) sum() snapshotSum { return snapshotSum{s.meta.ID, metaSum(s.meta), s.data} }
+func (s *checksummedSource) sum() snapshotChecksum {
+	return snapshotChecksum{s.meta.ID, metaChecksum(s.meta), s.data}
+}
 
 // Read withholds the last bytes of a damaged snapshot, so that no follower receives all of it.
-func (s *sealedSource) Read(p []byte) (int, error) {
+func (s *checksummedSource) Read(p []byte) (int, error) {
 	n, err := s.ReadCloser.Read(p)
 	s.data = crc32.Update(s.data, castagnoli, p[:n])
 	s.size += int64(n)
@@ -271,10 +273,10 @@ func (s *sealedSource) Read(p []byte) (int, error) {
 	case errors.Is(err, os.ErrClosed), err == nil && s.size < s.meta.Size:
 		return n, err
 	case err != nil && !errors.Is(err, io.EOF):
-		return 0, s.store.condemn(s.meta.ID, err)
+		return 0, s.store.markDamaged(s.meta.ID, err)
 	}
-	if sums := s.store.sums.of(s.meta.ID); s.size != s.meta.Size || len(sums) > 0 && !slices.Contains(sums, s.sum()) {
-		return 0, s.store.condemn(s.meta.ID, errors.New("its content fails its checksum"))
+	if sums := s.store.checksums.forID(s.meta.ID); s.size != s.meta.Size || len(sums) > 0 && !slices.Contains(sums, s.sum()) {
+		return 0, s.store.markDamaged(s.meta.ID, errors.New("its content fails its checksum"))
 	}
 	return n, err
 }

@@ -11,7 +11,7 @@ import (
 
 const numberBytes = 8
 
-// sealedStable stores every value followed by a checksum of key and value.
+// checksummedStable stores every value followed by a checksum of key and value.
 //
 // Releases without seals read only the first 8 bytes of a number. They take a sealed candidate
 // for another node, which only makes them deny a second vote in that term. Raft rewrites the
@@ -19,39 +19,39 @@ const numberBytes = 8
 //
 // Invariants: the term exists before any value is sealed. While the term is sealed, the vote's
 // two keys exist and are sealed. A missing key is therefore detected.
-type sealedStable struct {
+type checksummedStable struct {
 	raw  raft.StableStore
 	busy chan struct{} // held while a number is written
 }
 
-func seal(key string, value []byte) []byte {
+func appendChecksum(key string, value []byte) []byte {
 	return binary.BigEndian.AppendUint32(slices.Clip(value), crc32.Update(crc32.Checksum([]byte(key), castagnoli), castagnoli, value))
 }
 
-func unseal(key string, stored []byte) (value []byte, ok bool) {
-	if len(stored) < sealBytes {
+func stripChecksum(key string, stored []byte) (value []byte, ok bool) {
+	if len(stored) < checksumBytes {
 		return nil, false
 	}
-	value = stored[:len(stored)-sealBytes]
-	return value, slices.Equal(seal(key, value), stored)
+	value = stored[:len(stored)-checksumBytes]
+	return value, slices.Equal(appendChecksum(key, value), stored)
 }
 
 // openStable verifies term and vote, and seals them if an older release or nobody wrote them.
-// It returns where the log ended if the node was stopped cleanly; see recordEnd.
-func openStable(raw raft.StableStore) (s *sealedStable, end logEnd, err error) {
-	s = &sealedStable{raw: raw, busy: make(chan struct{}, 1)}
+// It returns where the log ended if the node was stopped cleanly; see recordLogEnd.
+func openStable(raw raft.StableStore) (s *checksummedStable, end logEnd, err error) {
+	s = &checksummedStable{raw: raw, busy: make(chan struct{}, 1)}
 	term, err := raw.Get([]byte(keyCurrentTerm))
 	switch {
 	case err != nil && !isNotFound(err):
 		return nil, end, fmt.Errorf("read the term: %w", err)
 	case err != nil:
-		return s, end, s.create()
+		return s, end, s.initEmpty()
 	case len(term) == numberBytes:
-		return s, end, s.upgrade(term)
+		return s, end, s.addChecksums(term)
 	}
 	for _, key := range []string{keyLastVoteCand, keyLastVoteTerm, keyCurrentTerm} {
 		if term, err = s.Get([]byte(key)); err != nil && isNotFound(err) {
-			err = corrupt("%s is missing from raft.db", key)
+			err = corruptError("%s is missing from raft.db", key)
 		}
 		if err != nil {
 			return nil, end, err
@@ -63,34 +63,34 @@ func openStable(raw raft.StableStore) (s *sealedStable, end logEnd, err error) {
 	return s, end, nil
 }
 
-// create writes term 0 and no vote, which Raft takes for a new node.
-func (s *sealedStable) create() error {
+// initEmpty writes term 0 and no vote, which Raft takes for a new node.
+func (s *checksummedStable) initEmpty() error {
 	for _, key := range []string{keyLastVoteCand, keyLastVoteTerm} {
 		if _, err := s.raw.Get([]byte(key)); err == nil {
-			return corrupt("%s is missing from raft.db", keyCurrentTerm)
+			return corruptError("%s is missing from raft.db", keyCurrentTerm)
 		}
 	}
 	term := make([]byte, numberBytes)
 	if err := s.raw.Set([]byte(keyCurrentTerm), term); err != nil {
 		return fmt.Errorf("write the term: %w", err)
 	}
-	return s.upgrade(term)
+	return s.addChecksums(term)
 }
 
-// upgrade seals the vote, and then the term.
-func (s *sealedStable) upgrade(term []byte) error {
+// addChecksums seals the vote, and then the term.
+func (s *checksummedStable) addChecksums(term []byte) error {
 	for _, key := range []string{keyLastVoteCand, keyLastVoteTerm} {
 		value, err := s.raw.Get([]byte(key))
 		if err != nil && !isNotFound(err) {
 			return fmt.Errorf("read the vote: %w", err)
 		}
-		switch _, sealed := unseal(key, value); {
+		switch _, sealed := stripChecksum(key, value); {
 		case sealed:
 			continue
 		case key == keyLastVoteTerm && err != nil:
 			value = make([]byte, numberBytes)
 		case key == keyLastVoteTerm && len(value) != numberBytes:
-			return corrupt("%s in raft.db fails its checksum", key)
+			return corruptError("%s in raft.db fails its checksum", key)
 		}
 		if err := s.Set([]byte(key), value); err != nil {
 			return fmt.Errorf("add a checksum to the vote: %w", err)
@@ -99,9 +99,9 @@ func (s *sealedStable) upgrade(term []byte) error {
 	return s.Set([]byte(keyCurrentTerm), term)
 }
 
-// recordEnd stores the end of the log for a stopped node, which has no journal to hold it. The
+// recordLogEnd stores the end of the log for a stopped node, which has no journal to hold it. The
 // end is stored after the term, so that every release withdraws it by starting Raft.
-func (s *sealedStable) recordEnd(end logEnd) error {
+func (s *checksummedStable) recordLogEnd(end logEnd) error {
 	s.busy <- struct{}{}
 	defer func() { <-s.busy }()
 	term, err := s.GetUint64([]byte(keyCurrentTerm))
@@ -114,33 +114,35 @@ func (s *sealedStable) recordEnd(end logEnd) error {
 	return nil
 }
 
-func (s *sealedStable) Set(key, value []byte) error { return s.raw.Set(key, seal(string(key), value)) }
+func (s *checksummedStable) Set(key, value []byte) error {
+	return s.raw.Set(key, appendChecksum(string(key), value))
+}
 
-func (s *sealedStable) Get(key []byte) ([]byte, error) {
+func (s *checksummedStable) Get(key []byte) ([]byte, error) {
 	stored, err := s.raw.Get(key)
 	if err != nil {
 		return nil, err
 	}
-	value, ok := unseal(string(key), stored)
+	value, ok := stripChecksum(string(key), stored)
 	if !ok {
-		return nil, corrupt("%s in raft.db fails its checksum", key)
+		return nil, corruptError("%s in raft.db fails its checksum", key)
 	}
 	return value, nil
 }
 
-func (s *sealedStable) SetUint64(key []byte, value uint64) error {
+func (s *checksummedStable) SetUint64(key []byte, value uint64) error {
 	s.busy <- struct{}{}
 	defer func() { <-s.busy }()
 	return s.Set(key, binary.BigEndian.AppendUint64(nil, value))
 }
 
-func (s *sealedStable) GetUint64(key []byte) (uint64, error) {
+func (s *checksummedStable) GetUint64(key []byte) (uint64, error) {
 	value, err := s.Get(key)
 	switch {
 	case err != nil:
 		return 0, err
 	case len(value) < numberBytes:
-		return 0, corrupt("%s in raft.db is not a number", key)
+		return 0, corruptError("%s in raft.db is not a number", key)
 	}
 	return binary.BigEndian.Uint64(value), nil
 }

@@ -31,7 +31,7 @@ func TestMain(m *testing.M) {
 	}
 	mem := NewMemDisk(1)
 	mem.SetWriteDelay(writerDelay)
-	stores, _ := Protect(mem.Stores(), Options{OpLimit: writerLimit, Fatal: func(err error) {
+	stores, _ := DecorateStores(mem.Stores(), Options{OpLimit: writerLimit, Fatal: func(err error) {
 		fmt.Println("fatal:", err)
 		os.Exit(1)
 	}})
@@ -47,9 +47,9 @@ func TestMain(m *testing.M) {
 	}
 }
 
-// TestAFrozenProcessBlamesNoDisk: it was stopped in the middle of a write for longer
+// TestPausedProcessIsNoDiskFailure: it was stopped in the middle of a write for longer
 // than a disk may take.
-func TestAFrozenProcessBlamesNoDisk(t *testing.T) {
+func TestPausedProcessIsNoDiskFailure(t *testing.T) {
 	writer := exec.Command(os.Args[0])
 	writer.Env = append(os.Environ(), slowWriter+"=1")
 	alive, err := writer.StdinPipe()

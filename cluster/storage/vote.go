@@ -26,16 +26,16 @@ type atomicVotes struct{ raft.StableStore }
 
 func (s *atomicVotes) SetUint64(key []byte, val uint64) error {
 	if string(key) == keyLastVoteTerm {
-		if err := s.blank(val); err != nil {
+		if err := s.clearCandidate(val); err != nil {
 			return err
 		}
 	}
 	return s.StableStore.SetUint64(key, val)
 }
 
-// blank clears the candidate, unless the stored vote is for the same term, where clearing would
+// clearCandidate clears the candidate, unless the stored vote is for the same term, where clearing would
 // allow a second vote.
-func (s *atomicVotes) blank(term uint64) error {
+func (s *atomicVotes) clearCandidate(term uint64) error {
 	last, err := s.GetUint64([]byte(keyLastVoteTerm))
 	if err != nil && !isNotFound(err) {
 		return fmt.Errorf("read the previous vote: %w", err)

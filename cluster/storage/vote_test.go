@@ -32,18 +32,18 @@ func (c *crashingStable) SetUint64(k []byte, v uint64) error {
 	return c.StableStore.SetUint64(k, v)
 }
 
-// vote does what Raft does to save a vote: two writes.
-func vote(s raft.StableStore, term uint64, candidate string) error {
+// persistVote does what Raft does to save a vote: two writes.
+func persistVote(s raft.StableStore, term uint64, candidate string) error {
 	if err := s.SetUint64([]byte(keyLastVoteTerm), term); err != nil {
 		return err
 	}
 	return s.Set([]byte(keyLastVoteCand), []byte(candidate))
 }
 
-// TestVoteTorn crashes a voter at every write of its vote for Y in term 6,
+// TestTornVoteWrite crashes a voter at every write of its vote for Y in term 6,
 // after a vote for X in term 5, and then lets X, whose log is hopelessly old,
 // ask a real Raft node for its vote in term 6.
-func TestVoteTorn(t *testing.T) {
+func TestTornVoteWrite(t *testing.T) {
 	for _, kind := range []string{"bolt", "inmem", "memdisk"} {
 		for _, fix := range []bool{false, true} {
 			granted := 0
@@ -100,9 +100,9 @@ func voteAfterCrash(t *testing.T, logs raft.LogStore, raw raft.StableStore, fix 
 	}
 	must(t, logs.StoreLogs(entries))
 	must(t, raw.SetUint64([]byte(keyCurrentTerm), 5))
-	must(t, vote(decorate(raw), 5, "X"))
+	must(t, persistVote(decorate(raw), 5, "X"))
 	must(t, raw.SetUint64([]byte(keyCurrentTerm), 6))
-	if err := vote(decorate(&crashingStable{raw, writes}), 6, "Y"); err == nil && writes < 2 {
+	if err := persistVote(decorate(&crashingStable{raw, writes}), 6, "Y"); err == nil && writes < 2 {
 		t.Fatal("the crash did not happen")
 	}
 	address, trans := raft.NewInmemTransport("V")
@@ -117,14 +117,14 @@ func voteAfterCrash(t *testing.T, logs raft.LogStore, raw raft.StableStore, fix 
 	must(t, err)
 	defer func() { must(t, node.Shutdown().Error()) }()
 	ask := func(index, term uint64) bool {
-		var answer raft.RequestVoteResponse
+		var response raft.RequestVoteResponse
 		must(t, xTrans.RequestVote("V", address, &raft.RequestVoteRequest{
 			RPCHeader:    raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax, ID: []byte("X"), Addr: []byte("X")},
 			Term:         6,
 			LastLogIndex: index,
 			LastLogTerm:  term,
-		}, &answer))
-		return answer.Granted
+		}, &response))
+		return response.Granted
 	}
 	stale = ask(1, 1)
 	// With the whole vote for Y on disk X gets nothing, however good its log.
@@ -134,7 +134,7 @@ func voteAfterCrash(t *testing.T, logs raft.LogStore, raw raft.StableStore, fix 
 
 func TestAtomicVotesKeepsAVoteOfTheSameTerm(t *testing.T) {
 	s := AtomicVotes(NewMemDisk(1).Stable())
-	must(t, vote(s, 6, "Y"))
+	must(t, persistVote(s, 6, "Y"))
 	must(t, s.SetUint64([]byte(keyLastVoteTerm), 6))
 	if candidate, err := s.Get([]byte(keyLastVoteCand)); err != nil || string(candidate) != "Y" {
 		t.Fatalf("vote for %q, %v", candidate, err)
@@ -155,7 +155,7 @@ func TestAtomicVotesReadsBlankAsNone(t *testing.T) {
 
 func TestAtomicVotesReportsABrokenDisk(t *testing.T) {
 	s := AtomicVotes(&crashingStable{NewMemDisk(1).Stable(), 0})
-	if err := vote(s, 1, "X"); err == nil {
+	if err := persistVote(s, 1, "X"); err == nil {
 		t.Fatal("a vote was saved on a broken disk")
 	}
 }

@@ -8,37 +8,37 @@ import (
 )
 
 const (
-	// burdenTime is the target transfer time of one RPC: short enough to meet the transport's
+	// targetRPCDuration is the target transfer time of one RPC: short enough to meet the transport's
 	// timeout, and long enough to keep the link busy.
-	burdenTime = time.Second
+	targetRPCDuration = time.Second
 
-	leastBurden = 64 << 10
-	firstBurden = 256 << 10
-	mostBurden  = 16 << 20
+	minWindowBytes     = 64 << 10
+	initialWindowBytes = 256 << 10
+	maxWindowBytes     = 16 << 20
 )
 
-// A burden limits the bytes in flight to one node. Raft limits only the number of entries and
+// A sendWindow limits the bytes in flight to one node. Raft limits only the number of entries and
 // uses a fixed timeout, so on a slow link 64 large entries would time out and be resent forever.
-type burden struct {
+type sendWindow struct {
 	mu    sync.Mutex
 	bytes int // 0: the bandwidth is unknown
 }
 
-func (b *burden) most() int {
+func (b *sendWindow) maxBytes() int {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if b.bytes == 0 {
-		return firstBurden
+		return initialWindowBytes
 	}
 	return b.bytes
 }
 
-// cut returns the entries that may be sent now, at least one, and their size.
-func (b *burden) cut(entries []*raft.Log) (now []*raft.Log, bytes int) {
-	most := b.most()
+// limitEntries returns the entries that may be sent now, at least one, and their size.
+func (b *sendWindow) limitEntries(entries []*raft.Log) (now []*raft.Log, bytes int) {
+	limit := b.maxBytes()
 	for i, entry := range entries {
 		size := len(entry.Data) + len(entry.Extensions)
-		if i > 0 && bytes+size > most {
+		if i > 0 && bytes+size > limit {
 			return entries[:i], bytes
 		}
 		bytes += size
@@ -46,18 +46,18 @@ func (b *burden) cut(entries []*raft.Log) (now []*raft.Log, bytes int) {
 	return entries, bytes
 }
 
-// learn updates the bandwidth estimate. Only large RPCs are informative, and a failure means
+// updateEstimate updates the bandwidth estimate. Only large RPCs are informative, and a failure means
 // that the RPC was too large.
-func (b *burden) learn(bytes int, took time.Duration, err error) {
-	most := b.most()
-	if bytes < most/2 {
+func (b *sendWindow) updateEstimate(bytes int, took time.Duration, err error) {
+	limit := b.maxBytes()
+	if bytes < limit/2 {
 		return
 	}
-	next := most / 2
+	next := limit / 2
 	if err == nil {
-		next = int(float64(bytes) * burdenTime.Seconds() / max(took, time.Millisecond).Seconds())
+		next = int(float64(bytes) * targetRPCDuration.Seconds() / max(took, time.Millisecond).Seconds())
 	}
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	b.bytes = min(max(next, leastBurden), mostBurden)
+	b.bytes = min(max(next, minWindowBytes), maxWindowBytes)
 }

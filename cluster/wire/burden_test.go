@@ -8,7 +8,7 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-func logs(count, bytes int) []*raft.Log {
+func makeEntries(count, bytes int) []*raft.Log {
 	list := make([]*raft.Log, count)
 	for i := range list {
 		list[i] = &raft.Log{Index: uint64(i + 1), Data: make([]byte, bytes)}
@@ -16,19 +16,19 @@ func logs(count, bytes int) []*raft.Log {
 	return list
 }
 
-// TestBurdenFollowsTheLink: 18 MB of large entries pass a thin link, no call takes so long that
+// TestSendWindowAdaptsToBandwidth: 18 MB of large entries pass a thin link, no call takes so long that
 // it would be given up, and the link is busy most of the time.
-func TestBurdenFollowsTheLink(t *testing.T) {
-	const perSecond, trip = 5 << 20 / 8, 160 * time.Millisecond // 5 Mbit/s
-	var b burden
-	all, took := logs(72, 256<<10), time.Duration(0)
+func TestSendWindowAdaptsToBandwidth(t *testing.T) {
+	const perSecond, rtt = 5 << 20 / 8, 160 * time.Millisecond // 5 Mbit/s
+	var b sendWindow
+	all, took := makeEntries(72, 256<<10), time.Duration(0)
 	for left := all; len(left) > 0; {
-		now, bytes := b.cut(left[:min(len(left), 64)])
-		call := trip + time.Duration(bytes)*time.Second/perSecond
+		now, bytes := b.limitEntries(left[:min(len(left), 64)])
+		call := rtt + time.Duration(bytes)*time.Second/perSecond
 		if call > 3*time.Second {
 			t.Fatalf("a call with %d entries takes %s", len(now), call)
 		}
-		b.learn(bytes, call, nil)
+		b.updateEstimate(bytes, call, nil)
 		left, took = left[len(now):], took+call
 	}
 	if best := time.Duration(72*256<<10) * time.Second / perSecond; took > best*3/2 {
@@ -36,11 +36,11 @@ func TestBurdenFollowsTheLink(t *testing.T) {
 	}
 }
 
-func TestBurdenOfAGoodLink(t *testing.T) {
-	var b burden
+func TestSendWindowOnFastLink(t *testing.T) {
+	var b sendWindow
 	for range 10 {
-		now, bytes := b.cut(logs(64, 100<<10))
-		b.learn(bytes, 5*time.Millisecond, nil)
+		now, bytes := b.limitEntries(makeEntries(64, 100<<10))
+		b.updateEstimate(bytes, 5*time.Millisecond, nil)
 		if len(now) == 64 {
 			return
 		}
@@ -48,16 +48,16 @@ func TestBurdenOfAGoodLink(t *testing.T) {
 	t.Error("a fast link gets less than a call holds")
 }
 
-func TestBurdenAfterFailures(t *testing.T) {
-	var b burden
+func TestSendWindowAfterFailures(t *testing.T) {
+	var b sendWindow
 	for range 20 {
-		_, bytes := b.cut(logs(64, 100<<10))
-		b.learn(bytes, 10*time.Second, errors.New("i/o timeout"))
+		_, bytes := b.limitEntries(makeEntries(64, 100<<10))
+		b.updateEstimate(bytes, 10*time.Second, errors.New("i/o timeout"))
 	}
-	if now, _ := b.cut(logs(64, 100<<10)); len(now) != 1 {
+	if now, _ := b.limitEntries(makeEntries(64, 100<<10)); len(now) != 1 {
 		t.Errorf("%d large entries are sent at once over a link that carries none", len(now))
 	}
-	if now, _ := b.cut(nil); len(now) != 0 {
+	if now, _ := b.limitEntries(nil); len(now) != 0 {
 		t.Errorf("%d entries of none", len(now))
 	}
 }

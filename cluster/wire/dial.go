@@ -24,7 +24,7 @@ func (o *Options) dialNode(ctx context.Context, id string, proto byte, group uin
 	}
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	results := make(chan dialed, len(addresses))
+	results := make(chan dialResult, len(addresses))
 	next := time.NewTimer(0)
 	defer next.Stop()
 	var errs []error
@@ -34,17 +34,17 @@ func (o *Options) dialNode(ctx context.Context, id string, proto byte, group uin
 			if begun == len(addresses) {
 				continue
 			}
-			to := callee{id, addresses[begun]}
+			to := dialTarget{id, addresses[begun]}
 			begun++
 			go func() {
 				conn, theirs, err := o.dial(ctx, to, proto, group)
-				results <- dialed{conn, theirs, err}
+				results <- dialResult{conn, theirs, err}
 			}()
 			next.Reset(headStart)
 		case d := <-results:
 			if d.err == nil {
 				cancel()
-				discard(results, begun-len(errs)-1)
+				closeRemainingDials(results, begun-len(errs)-1)
 				return d.conn, d.theirs, nil
 			}
 			errs = append(errs, d.err)
@@ -54,15 +54,15 @@ func (o *Options) dialNode(ctx context.Context, id string, proto byte, group uin
 	return nil, hello{}, errors.Join(errs...)
 }
 
-// dialed is the result of dialling one address.
-type dialed struct {
+// dialResult is the result of dialling one address.
+type dialResult struct {
 	conn   net.Conn
 	theirs hello
 	err    error
 }
 
-// discard closes the connections of the remaining dials.
-func discard(results <-chan dialed, count int) {
+// closeRemainingDials closes the connections of the remaining dials.
+func closeRemainingDials(results <-chan dialResult, count int) {
 	for range count {
 		if d := <-results; d.err == nil {
 			_ = d.conn.Close()
@@ -70,11 +70,11 @@ func discard(results <-chan dialed, count int) {
 	}
 }
 
-// A callee is a connection target. An empty node accepts any node at the address; an empty
+// A dialTarget is a connection target. An empty node accepts any node at the address; an empty
 // address is looked up by node id.
-type callee struct{ node, address string }
+type dialTarget struct{ node, address string }
 
-func (c callee) String() string {
+func (c dialTarget) String() string {
 	switch {
 	case c.node == "":
 		return c.address
@@ -86,24 +86,24 @@ func (c callee) String() string {
 }
 
 // dial connects and exchanges hellos, within both ctx's deadline and HelloTimeout.
-func (o *Options) dial(ctx context.Context, to callee, proto byte, group uint64) (net.Conn, hello, error) {
-	conn, err := o.connect(ctx, to.address)
+func (o *Options) dial(ctx context.Context, to dialTarget, proto byte, group uint64) (net.Conn, hello, error) {
+	conn, err := o.dialWithTLS(ctx, to.address)
 	if err != nil {
 		return nil, hello{}, fmt.Errorf("dial %s: %w", to, err)
 	}
 	stop := context.AfterFunc(ctx, func() { _ = conn.Close() })
-	theirs, err := o.greet(conn, proto, group, to.node)
+	theirs, err := o.clientHandshake(conn, proto, group, to.node)
 	if err == nil {
-		err = identify(conn, theirs.NodeID)
+		err = verifyPeerID(conn, theirs.NodeID)
 	}
 	if err == nil && to.node != "" {
-		err = o.screen(theirs)
+		err = o.rejectClones(theirs)
 	}
 	if !stop() && err == nil {
 		err = context.Cause(ctx)
 	}
 	if err != nil {
-		return nil, hello{}, errors.Join(fmt.Errorf("dial %s: %w", to, notAccepted(err)), conn.Close())
+		return nil, hello{}, errors.Join(fmt.Errorf("dial %s: %w", to, explainTLSAlert(err)), conn.Close())
 	}
 	return conn, theirs, nil
 }

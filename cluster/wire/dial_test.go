@@ -13,21 +13,21 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// leadsTo is an Options.Find that has these addresses for every node.
-func leadsTo(addresses ...string) func(string) []string {
+// fixedAddresses is an Options.Find that has these addresses for every node.
+func fixedAddresses(addresses ...string) func(string) []string {
 	return func(string) []string { return addresses }
 }
 
-// TestRaftReachesTheNodeOrNobody: the address of c leads to b. Whatever Raft wants of
+// TestRaftDialRejectsWrongNode: the address of c leads to b. Whatever Raft wants of
 // c, b does not answer for it, nor adopts a cluster that called somebody else.
-func TestRaftReachesTheNodeOrNobody(t *testing.T) {
+func TestRaftDialRejectsWrongNode(t *testing.T) {
 	stop := make(chan struct{})
 	defer close(stop)
 	adopted := atomic.Bool{}
-	b := listen(t, Options{NodeID: "b", Adopt: func(string) error { adopted.Store(true); return nil }})
-	tb := transport(t, b)
-	go answerVotes(tb, stop)
-	ta := transport(t, listen(t, Options{NodeID: "a", ClusterID: cluster("blue"), Find: leadsTo(b.Addr().String())}))
+	b := newTestListener(t, Options{NodeID: "b", Adopt: func(string) error { adopted.Store(true); return nil }})
+	tb := newTestTransport(t, b)
+	go grantAllVotes(tb, stop)
+	ta := newTestTransport(t, newTestListener(t, Options{NodeID: "a", ClusterID: fixedClusterID("blue"), Find: fixedAddresses(b.Addr().String())}))
 	for call, c := range map[string]func(id raft.ServerID) error{
 		"vote": func(id raft.ServerID) error {
 			return ta.RequestVote(id, tb.LocalAddr(), &raft.RequestVoteRequest{}, &raft.RequestVoteResponse{})
@@ -52,23 +52,23 @@ func TestRaftReachesTheNodeOrNobody(t *testing.T) {
 	if adopted.Load() {
 		t.Error("b has adopted the cluster of a caller who looked for c")
 	}
-	if err := ask(ta, tb); err != nil || !adopted.Load() {
+	if err := requestVote(ta, tb); err != nil || !adopted.Load() {
 		t.Errorf("b itself: %v, adopted: %v", err, adopted.Load())
 	}
 }
 
-// oldNode answers a caller as a node of the first release: who it is, without a
+// serveAsOldRelease answers a caller as a node of the first release: who it is, without a
 // look at whom he is looking for.
-func oldNode(id string, conn net.Conn) {
-	old := Options{NodeID: id, ClusterID: cluster(""), Gate: openGate{}, HelloTimeout: testDeadline}
-	if _, theirs, err := old.receive(conn); err == nil {
+func serveAsOldRelease(id string, conn net.Conn) {
+	old := Options{NodeID: id, ClusterID: fixedClusterID(""), Gate: allowAllGate{}, HelloTimeout: testDeadline}
+	if _, theirs, err := old.readHello(conn); err == nil {
 		theirs.To = ""
-		_ = old.answer(conn, theirs, nil)
+		_ = old.replyToHello(conn, theirs, nil)
 	}
 }
 
-// dialsAmong reaches machines in memory, each after its pause; "" never answers.
-func dialsAmong(t *testing.T, machines map[string]string, pause map[string]time.Duration) Options {
+// inMemoryDialOptions reaches machines in memory, each after its pause; "" never answers.
+func inMemoryDialOptions(t *testing.T, machines map[string]string, pause map[string]time.Duration) Options {
 	t.Helper()
 	o, err := Options{NodeID: "a", Dial: func(ctx context.Context, address string) (net.Conn, error) {
 		id, ok := machines[address]
@@ -82,7 +82,7 @@ func dialsAmong(t *testing.T, machines map[string]string, pause map[string]time.
 		}
 		ours, theirs := net.Pipe()
 		if id != "" {
-			go oldNode(id, theirs)
+			go serveAsOldRelease(id, theirs)
 		}
 		return ours, nil
 	}}.withDefaults()
@@ -96,15 +96,15 @@ func dialsAmong(t *testing.T, machines map[string]string, pause map[string]time.
 // another node, and a machine that says nothing.
 func TestNodeIsFoundAtAnyAddress(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		o := dialsAmong(t, map[string]string{"stale": "b", "silent": "", "new": "c"}, nil)
+		o := inMemoryDialOptions(t, map[string]string{"stale": "b", "silent": "", "new": "c"}, nil)
 		dial := func(addresses ...string) (string, time.Duration, error) {
-			o.Find = leadsTo(addresses...)
-			began := time.Now()
+			o.Find = fixedAddresses(addresses...)
+			start := time.Now()
 			conn, theirs, err := o.dialNode(t.Context(), "c", protoRaft, 0)
 			if err == nil {
 				_ = conn.Close()
 			}
-			return theirs.NodeID, time.Since(began), err
+			return theirs.NodeID, time.Since(start), err
 		}
 		if id, took, err := dial("nowhere", "stale", "silent", "new"); err != nil || id != "c" || took != headStart {
 			t.Errorf("found %q after %s, error %v", id, took, err)
@@ -122,15 +122,15 @@ func TestNodeIsFoundAtAnyAddress(t *testing.T) {
 // is found each time, though the other would answer sooner.
 func TestFirstAddressComesFirst(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		o := dialsAmong(t, map[string]string{"original": "c", "copy": "c"}, map[string]time.Duration{"original": headStart - time.Millisecond})
-		o.Find = leadsTo("original", "copy")
-		began := time.Now()
+		o := inMemoryDialOptions(t, map[string]string{"original": "c", "copy": "c"}, map[string]time.Duration{"original": headStart - time.Millisecond})
+		o.Find = fixedAddresses("original", "copy")
+		start := time.Now()
 		conn, _, err := o.dialNode(t.Context(), "c", protoFrames, 0)
 		if err != nil {
 			t.Fatal(err)
 		}
 		_ = conn.Close()
-		if took := time.Since(began); took != headStart-time.Millisecond {
+		if took := time.Since(start); took != headStart-time.Millisecond {
 			t.Errorf("found after %s: the copy", took)
 		}
 	})

@@ -19,7 +19,7 @@ type Kind uint8
 
 // The kinds of frames. Kind 0 is a keepalive and gets no response.
 const (
-	kindSign Kind = iota
+	kindKeepalive Kind = iota
 	Propose
 	Fence
 	Stats
@@ -79,8 +79,8 @@ var (
 	}.DecMode()
 )
 
-// codecReady returns an error if the codec rejected its options.
-func codecReady() error {
+// codecInitError returns an error if the codec rejected its options.
+func codecInitError() error {
 	if err := errors.Join(encErr, decErr); err != nil {
 		return fmt.Errorf("set up frame codec: %w", err)
 	}

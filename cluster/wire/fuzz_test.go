@@ -58,7 +58,7 @@ func FuzzHello(f *testing.F) {
 		if err := readMessage(bytes.NewReader(raw), maxHelloBytes, &theirs); err != nil {
 			return
 		}
-		if err := ours.check(theirs, "x"); err == nil && (theirs.NodeID == "" || theirs.ClusterID != "" && theirs.ClusterID != "c") {
+		if err := ours.validatePeer(theirs, "x"); err == nil && (theirs.NodeID == "" || theirs.ClusterID != "" && theirs.ClusterID != "c") {
 			t.Fatalf("let in: %+v", theirs)
 		}
 	})

@@ -30,10 +30,10 @@ var (
 	ErrVersion = errors.New("peer uses an incompatible version of the cluster protocol")
 	// ErrOtherNode means that a node other than the expected one responded.
 	ErrOtherNode = errors.New("another node responded")
-	// ErrCopy is the error of Screener.Screen for a connection from or to a copy of a node.
-	ErrCopy = errors.New("the node is a copy of another node")
-	// ErrRefused means that the peer rejected the hello.
-	ErrRefused = errors.New("peer refused the connection")
+	// ErrClone is the error of CloneScreener.Screen for a connection from or to a copy of a node.
+	ErrClone = errors.New("the node is a copy of another node")
+	// ErrRejected means that the peer rejected the hello.
+	ErrRejected = errors.New("peer refused the connection")
 )
 
 // hello is the handshake message that each side sends first.
@@ -42,36 +42,36 @@ type hello struct {
 	NodeID    string    `cbor:"2,keyasint,omitempty"`
 	Versions  [2]uint64 `cbor:"3,keyasint"`
 	Group     uint64    `cbor:"4,keyasint,omitempty"`
-	// Refusal is the reason why the accepting side rejects the connection.
-	Refusal string `cbor:"5,keyasint,omitempty"`
+	// Rejection is the reason why the accepting side rejects the connection.
+	Rejection string `cbor:"5,keyasint,omitempty"`
 	// Blank is set if Raft has never written to the sender's disk.
 	Blank bool `cbor:"6,keyasint,omitempty"`
 	// To is the node id that the dialler expects, or "" for any. The first release neither sends
 	// nor checks it, so the dialler also checks the id in the response.
 	To string `cbor:"7,keyasint,omitempty"`
-	// Address and Life describe the sender's process; see Claim. Older releases omit them.
-	Address string `cbor:"135,keyasint,omitempty"`
-	Life    uint64 `cbor:"136,keyasint,omitempty"`
+	// Address and Incarnation describe the sender's process; see Claim. Older releases omit them.
+	Address     string `cbor:"135,keyasint,omitempty"`
+	Incarnation uint64 `cbor:"136,keyasint,omitempty"`
 }
 
-// A Claim is a process's statement that it is a node. A cloned machine claims the same NodeID as
-// its original, and has the same certificate, but another Life.
-type Claim struct {
-	NodeID  string `cbor:"1,keyasint"`
-	Address string `cbor:"2,keyasint"` // its advertised cluster address
-	Life    uint64 `cbor:"3,keyasint"` // a random id of the process; 0 for older releases
+// A NodeClaim is a process's statement that it is a node. A cloned machine claims the same NodeID as
+// its original, and has the same certificate, but another Incarnation.
+type NodeClaim struct {
+	NodeID      string `cbor:"1,keyasint"`
+	Address     string `cbor:"2,keyasint"` // its advertised cluster address
+	Incarnation uint64 `cbor:"3,keyasint"` // a random id of the process; 0 for older releases
 }
 
-func (o *Options) hello(group uint64) hello {
+func (o *Options) newHello(group uint64) hello {
 	h := hello{ClusterID: o.ClusterID(), NodeID: o.NodeID, Versions: [2]uint64{minVersion, maxVersion}, Group: group, Blank: o.Gate.Blank()}
-	if s, ok := o.Gate.(Screener); ok {
-		h.Address, h.Life = s.Claim().Address, s.Claim().Life
+	if s, ok := o.Gate.(CloneScreener); ok {
+		h.Address, h.Incarnation = s.Claim().Address, s.Claim().Incarnation
 	}
 	return h
 }
 
-// check validates the peer's hello. It is symmetric, so both sides reach the same result.
-func (ours hello) check(theirs hello, address string) error {
+// validatePeer validates the peer's hello. It is symmetric, so both sides reach the same result.
+func (ours hello) validatePeer(theirs hello, address string) error {
 	switch {
 	case theirs.NodeID == "" || len(theirs.NodeID) > maxHelloID || len(theirs.ClusterID) > maxHelloID:
 		return fmt.Errorf("%w hello from %s: node id of %d bytes, cluster id of %d bytes", ErrMalformed, address, len(theirs.NodeID), len(theirs.ClusterID))
@@ -85,19 +85,19 @@ func (ours hello) check(theirs hello, address string) error {
 		return fmt.Errorf("%w: %q at %s, not %q", ErrOtherNode, theirs.NodeID, address, ours.To)
 	case theirs.To != "" && theirs.To != ours.NodeID:
 		return fmt.Errorf("%w: %q at %s expected %q, but this is %q", ErrOtherNode, theirs.NodeID, address, theirs.To, ours.NodeID)
-	case theirs.Refusal != "":
-		return fmt.Errorf("%w: node %q at %s says: %s", ErrRefused, theirs.NodeID, address, theirs.Refusal)
+	case theirs.Rejection != "":
+		return fmt.Errorf("%w: node %q at %s says: %s", ErrRejected, theirs.NodeID, address, theirs.Rejection)
 	}
 	return nil
 }
 
-// greet performs the dialler's handshake with node to, or with any node if to is "". It clears
+// clientHandshake performs the dialler's handshake with node to, or with any node if to is "". It clears
 // the connection's deadline.
-func (o *Options) greet(conn net.Conn, proto byte, group uint64, to string) (hello, error) {
+func (o *Options) clientHandshake(conn net.Conn, proto byte, group uint64, to string) (hello, error) {
 	if err := conn.SetDeadline(time.Now().Add(o.HelloTimeout)); err != nil {
 		return hello{}, fmt.Errorf("greet: %w", err)
 	}
-	ours := o.hello(group)
+	ours := o.newHello(group)
 	ours.To = to
 	raw, err := encodeMessage(ours, maxHelloBytes)
 	if err != nil {
@@ -110,14 +110,14 @@ func (o *Options) greet(conn net.Conn, proto byte, group uint64, to string) (hel
 	if err := readMessage(conn, maxHelloBytes, &theirs); err != nil {
 		return hello{}, fmt.Errorf("read hello: %w", err)
 	}
-	if err := ours.check(theirs, conn.RemoteAddr().String()); err != nil {
+	if err := ours.validatePeer(theirs, conn.RemoteAddr().String()); err != nil {
 		return hello{}, err
 	}
 	return theirs, conn.SetDeadline(time.Time{})
 }
 
-// receive reads the protocol byte and the peer's hello on an accepted connection.
-func (o *Options) receive(conn net.Conn) (proto byte, theirs hello, err error) {
+// readHello reads the protocol byte and the peer's hello on an accepted connection.
+func (o *Options) readHello(conn net.Conn) (proto byte, theirs hello, err error) {
 	if err := conn.SetDeadline(time.Now().Add(o.HelloTimeout)); err != nil {
 		return 0, hello{}, fmt.Errorf("read hello: %w", err)
 	}
@@ -137,14 +137,14 @@ func (o *Options) receive(conn net.Conn) (proto byte, theirs hello, err error) {
 	return first[0], theirs, nil
 }
 
-// answer sends this node's hello, including any rejection. It returns an error if the connection
+// replyToHello sends this node's hello, including any rejection. It returns an error if the connection
 // must be closed.
-func (o *Options) answer(conn net.Conn, theirs hello, refusal error) error {
-	ours := o.hello(theirs.Group)
-	if refusal != nil {
-		ours.Refusal = refusal.Error()[:min(len(refusal.Error()), 256)]
+func (o *Options) replyToHello(conn net.Conn, theirs hello, rejection error) error {
+	ours := o.newHello(theirs.Group)
+	if rejection != nil {
+		ours.Rejection = rejection.Error()[:min(len(rejection.Error()), 256)]
 	}
-	verdict := errors.Join(ours.check(theirs, conn.RemoteAddr().String()), refusal)
+	verdict := errors.Join(ours.validatePeer(theirs, conn.RemoteAddr().String()), rejection)
 	raw, err := encodeMessage(ours, maxHelloBytes)
 	if err == nil {
 		_, err = conn.Write(raw)

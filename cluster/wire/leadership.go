@@ -13,8 +13,8 @@ const (
 	// timeoutNowLimit is how long a successor may take to respond, in addition to the round trip.
 	timeoutNowLimit = 500 * time.Millisecond
 
-	// leadershipEvery is how often a held request checks on its leader and on the node.
-	leadershipEvery = 250 * time.Millisecond
+	// leadershipPollInterval is how often a held request checks on its leader and on the node.
+	leadershipPollInterval = 250 * time.Millisecond
 )
 
 var errDeposed = errors.New("the term of this request has ended")
@@ -29,24 +29,24 @@ func (t Transport) checkTerm(request *raft.AppendEntriesRequest) error {
 	return nil
 }
 
-// holdFailure returns a request's error only when the node's heartbeats are not failing, or when
+// delayErrorUntilReachable returns a request's error only when the node's heartbeats are not failing, or when
 // this node no longer replicates to it.
 //
 // Raft doubles its pause after each failed request, up to 10 s, and a heartbeat's response does not
 // end the pause. With the failure held, Raft counts few failures per outage, so a node that returns
 // gets entries immediately.
-func (t Transport) holdFailure(id raft.ServerID, header raft.RPCHeader, term uint64, err error) error {
-	pulse := t.links.of(id).pulse
+func (t Transport) delayErrorUntilReachable(id raft.ServerID, header raft.RPCHeader, term uint64, err error) error {
+	pulse := t.links.forNode(id).heartbeats
 	for err != nil && t.replicatesTo(id, term) {
-		failing, _, changed := pulse.failing()
+		failing, _, changed := pulse.failureState()
 		if !failing {
 			break
 		}
 		select {
 		case <-changed:
-		case <-time.After(leadershipEvery):
-			if _, busy, _ := pulse.failing(); !busy { // Raft's next heartbeat may be seconds away
-				_ = pulse.measure(func() error {
+		case <-time.After(leadershipPollInterval):
+			if _, busy, _ := pulse.failureState(); !busy { // Raft's next heartbeat may be seconds away
+				_ = pulse.timeRPC(func() error {
 					return t.NetworkTransport.AppendEntries(id, "", &raft.AppendEntriesRequest{RPCHeader: header, Term: term}, &raft.AppendEntriesResponse{})
 				})
 			}
@@ -66,7 +66,7 @@ func (t Transport) replicatesTo(id raft.ServerID, term uint64) bool {
 func (t Transport) TimeoutNow(id raft.ServerID, target raft.ServerAddress, request *raft.TimeoutNowRequest, _ *raft.TimeoutNowResponse) error {
 	result := make(chan error, 1)
 	go func() { result <- t.NetworkTransport.TimeoutNow(id, target, request, &raft.TimeoutNowResponse{}) }()
-	limit := timeoutNowLimit + 3*t.links.of(id).pulse.slowestTrip() // a new connection takes two more
+	limit := timeoutNowLimit + 3*t.links.forNode(id).heartbeats.slowestRTT() // a new connection takes two more
 	select {
 	case err := <-result:
 		return err

@@ -69,28 +69,28 @@ type Gate interface {
 	Lost(nodeID string)
 }
 
-// A Screener is a Gate that tells nodes from their copies.
-type Screener interface {
+// A CloneScreener is a Gate that tells nodes from their copies.
+type CloneScreener interface {
 	// Claim returns this node's claim, which is sent to the peer.
-	Claim() Claim
+	Claim() NodeClaim
 	// Screen checks the peer of every connection that is addressed to a node id, incoming or
 	// outgoing. An error rejects the connection. Screen may block while it calls addresses,
 	// because such calls are not screened.
-	Screen(peer Claim) error
+	Screen(peer NodeClaim) error
 }
 
-func (o *Options) screen(theirs hello) error {
-	if s, ok := o.Gate.(Screener); ok {
-		return s.Screen(Claim{theirs.NodeID, theirs.Address, theirs.Life})
+func (o *Options) rejectClones(theirs hello) error {
+	if s, ok := o.Gate.(CloneScreener); ok {
+		return s.Screen(NodeClaim{theirs.NodeID, theirs.Address, theirs.Incarnation})
 	}
 	return nil
 }
 
-type openGate struct{}
+type allowAllGate struct{}
 
-func (openGate) Blank() bool              { return false }
-func (openGate) Admit(string, bool) error { return nil }
-func (openGate) Lost(string)              {}
+func (allowAllGate) Blank() bool              { return false }
+func (allowAllGate) Admit(string, bool) error { return nil }
+func (allowAllGate) Lost(string)              {}
 
 func (o Options) withDefaults() (Options, error) {
 	if o.NodeID == "" || len(o.NodeID) > maxHelloID {
@@ -100,7 +100,7 @@ func (o Options) withDefaults() (Options, error) {
 		o.ClusterID = func() string { return "" }
 	}
 	if o.Gate == nil {
-		o.Gate = openGate{}
+		o.Gate = allowAllGate{}
 	}
 	if o.Find == nil {
 		o.Find = func(string) []string { return nil }
@@ -117,7 +117,7 @@ func (o Options) withDefaults() (Options, error) {
 	if o.HelloTimeout <= 0 {
 		o.HelloTimeout = defaultHelloTimeout
 	}
-	return o, codecReady()
+	return o, codecInitError()
 }
 
 func dialTCP(ctx context.Context, address string) (net.Conn, error) {
@@ -162,7 +162,7 @@ func Listen(address string, o Options) (*Listener, error) {
 		conns:   map[net.Conn]struct{}{},
 		layers:  map[uint64]*raftLayer{},
 	}
-	l.running.Go(l.accept)
+	l.running.Go(l.acceptLoop)
 	return l, nil
 }
 
@@ -198,7 +198,7 @@ func (l *Listener) Close() error {
 		_ = conn.Close()
 	}
 	for _, layer := range layers {
-		layer.shut()
+		layer.closeAll()
 	}
 	if errors.Is(err, net.ErrClosed) {
 		err = nil
@@ -222,11 +222,11 @@ func (l *Listener) wait() error {
 	}
 }
 
-func (l *Listener) accept() {
+func (l *Listener) acceptLoop() {
 	for {
 		conn, err := l.socket.Accept()
 		if err == nil {
-			l.admit(conn)
+			l.startServing(conn)
 			continue
 		}
 		if l.ctx.Err() != nil {
@@ -241,7 +241,7 @@ func (l *Listener) accept() {
 	}
 }
 
-func (l *Listener) admit(conn net.Conn) {
+func (l *Listener) startServing(conn net.Conn) {
 	tracked := l.track(conn)
 	if tracked == nil {
 		l.options.Logger.Warn("rejected a connection: the cluster port is at its connection limit or closing", "from", conn.RemoteAddr().String(), "max_connections", l.options.MaxConnections)
@@ -255,7 +255,7 @@ func (l *Listener) admit(conn net.Conn) {
 		case errors.Is(err, errNoTLS):
 			// The peer retries in plaintext, or logs an error if it requires TLS.
 			l.options.Logger.Debug("closed a connection on the cluster port", "from", conn.RemoteAddr().String(), "error", err)
-		case errors.Is(err, ErrCopy):
+		case errors.Is(err, ErrClone):
 			// A copy may call for days, and Screen logs it once.
 			l.options.Logger.Debug("closed a connection on the cluster port", "from", conn.RemoteAddr().String(), "error", err)
 		case errors.Is(err, ErrOtherNode):
@@ -287,11 +287,11 @@ func (l *Listener) track(conn net.Conn) *trackedConn {
 // serve greets the peer, then serves frames until the connection ends, or
 // hands the connection to Raft, which closes it.
 func (l *Listener) serve(tracked *trackedConn) error {
-	conn, err := l.options.secure(tracked)
+	conn, err := l.options.serverTLSHandshake(tracked)
 	var proto byte
 	var theirs hello
 	if err == nil {
-		proto, theirs, err = l.options.receive(conn)
+		proto, theirs, err = l.options.readHello(conn)
 	}
 	if errors.Is(err, io.EOF) {
 		// A port probe.
@@ -301,18 +301,18 @@ func (l *Listener) serve(tracked *trackedConn) error {
 		return errors.Join(err, tracked.Close())
 	}
 	var layer *raftLayer
-	refusal := l.options.admits(conn, theirs.NodeID)
-	if ours := l.options.hello(0); refusal == nil && theirs.To != "" && ours.check(theirs, "") == nil {
-		refusal = l.options.screen(theirs)
+	rejection := l.options.checkTLSPolicy(conn, theirs.NodeID)
+	if ours := l.options.newHello(0); rejection == nil && theirs.To != "" && ours.validatePeer(theirs, "") == nil {
+		rejection = l.options.rejectClones(theirs)
 	}
-	if refusal == nil && proto == protoRaft && (theirs.To == "" || theirs.To == l.options.NodeID) {
-		layer, refusal = l.admitRaft(theirs)
+	if rejection == nil && proto == protoRaft && (theirs.To == "" || theirs.To == l.options.NodeID) {
+		layer, rejection = l.admitRaft(theirs)
 	}
-	if err := l.options.answer(conn, theirs, refusal); err != nil {
+	if err := l.options.replyToHello(conn, theirs, rejection); err != nil {
 		return errors.Join(err, conn.Close())
 	}
 	if layer != nil {
-		return layer.offer(&watchedConn{Conn: conn, node: theirs.NodeID, lost: l.options.Gate.Lost})
+		return layer.handToRaft(&closeReportingConn{Conn: conn, node: theirs.NodeID, onLost: l.options.Gate.Lost})
 	}
 	return newFrameConn(conn, theirs.NodeID, l.currentHandler).serve(l.ctx)
 }

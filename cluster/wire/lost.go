@@ -10,43 +10,43 @@ import (
 	"syscall"
 )
 
-// A watchedConn reports, once, that the peer closed an incoming Raft connection. A local close
+// A closeReportingConn reports, once, that the peer closed an incoming Raft connection. A local close
 // or a timeout is not reported. The kernel closes the connections of a dying process long before
 // any timeout, but a live process can also close one (see Probe).
-type watchedConn struct {
+type closeReportingConn struct {
 	net.Conn
-	node string
-	lost func(nodeID string)
-	once sync.Once
+	node   string
+	onLost func(nodeID string)
+	once   sync.Once
 }
 
-func (w *watchedConn) Read(p []byte) (int, error) {
+func (w *closeReportingConn) Read(p []byte) (int, error) {
 	n, err := w.Conn.Read(p)
-	w.judge(err)
+	w.reportIfPeerClosed(err)
 	return n, err
 }
 
-func (w *watchedConn) Write(p []byte) (int, error) {
+func (w *closeReportingConn) Write(p []byte) (int, error) {
 	n, err := w.Conn.Write(p)
-	w.judge(err)
+	w.reportIfPeerClosed(err)
 	return n, err
 }
 
 // Close suppresses the report, because later read errors are caused locally.
-func (w *watchedConn) Close() error {
+func (w *closeReportingConn) Close() error {
 	w.once.Do(func() {})
 	return w.Conn.Close()
 }
 
-func (w *watchedConn) judge(err error) {
-	if err != nil && endedByPeer(err) {
-		w.once.Do(func() { w.lost(w.node) })
+func (w *closeReportingConn) reportIfPeerClosed(err error) {
+	if err != nil && isClosedByPeer(err) {
+		w.once.Do(func() { w.onLost(w.node) })
 	}
 }
 
-// endedByPeer reports whether err means that the peer closed the connection, with or without a
+// isClosedByPeer reports whether err means that the peer closed the connection, with or without a
 // TLS close_notify.
-func endedByPeer(err error) bool {
+func isClosedByPeer(err error) bool {
 	return errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) ||
 		errors.Is(err, syscall.ECONNRESET) || errors.Is(err, syscall.EPIPE)
 }

@@ -9,13 +9,13 @@ import (
 	"time"
 )
 
-// A lossGate is told of whom a port lost.
-type lossGate struct {
-	openGate
-	told func(string)
+// A lostPeerGate is told of whom a port lost.
+type lostPeerGate struct {
+	allowAllGate
+	onLost func(string)
 }
 
-func (g lossGate) Lost(id string) { g.told(id) }
+func (g lostPeerGate) Lost(id string) { g.onLost(id) }
 
 // watchedPair is a server that tells of whom it lost, and a node that has called it
 // over Raft, by the connection it did that with.
@@ -23,19 +23,19 @@ func watchedPair(t *testing.T, o Options) (lost <-chan string, client net.Conn) 
 	t.Helper()
 	stop := make(chan struct{})
 	t.Cleanup(func() { close(stop) })
-	told := make(chan string, 8)
-	o.NodeID, o.Gate = "server", lossGate{told: func(id string) { told <- id }}
-	server := listen(t, o)
-	ts := transport(t, server)
-	go answerVotes(ts, stop)
-	dials := &countDials{}
-	from := listen(t, Options{NodeID: "caller", TLS: o.TLS, Dial: dials.dial})
-	if err := ask(transport(t, from), ts); err != nil {
+	reported := make(chan string, 8)
+	o.NodeID, o.Gate = "server", lostPeerGate{onLost: func(id string) { reported <- id }}
+	server := newTestListener(t, o)
+	ts := newTestTransport(t, server)
+	go grantAllVotes(ts, stop)
+	dials := &recordingDialer{}
+	from := newTestListener(t, Options{NodeID: "caller", TLS: o.TLS, Dial: dials.dial})
+	if err := requestVote(newTestTransport(t, from), ts); err != nil {
 		t.Fatal(err)
 	}
 	dials.mu.Lock()
 	defer dials.mu.Unlock()
-	return told, dials.conns[0]
+	return reported, dials.conns[0]
 }
 
 func wantLost(t *testing.T, lost <-chan string) {
@@ -50,9 +50,9 @@ func wantLost(t *testing.T, lost <-chan string) {
 	}
 }
 
-// TestPeerThatEndsIsTold: by an end of file, by a reset, and under TLS without the
+// TestPeerCloseIsReported: by an end of file, by a reset, and under TLS without the
 // farewell that a process that is killed does not send.
-func TestPeerThatEndsIsTold(t *testing.T) {
+func TestPeerCloseIsReported(t *testing.T) {
 	t.Run("end of file", func(t *testing.T) {
 		lost, conn := watchedPair(t, Options{})
 		if err := conn.Close(); err != nil {
@@ -80,17 +80,17 @@ func TestPeerThatEndsIsTold(t *testing.T) {
 	})
 }
 
-// TestOwnCloseIsNotTold: neither when Raft closes a connection, nor when the port
+// TestLocalCloseIsNotReported: neither when Raft closes a connection, nor when the port
 // does underneath it.
-func TestOwnCloseIsNotTold(t *testing.T) {
+func TestLocalCloseIsNotReported(t *testing.T) {
 	for name, end := range map[string]func(outer, inner net.Conn) error{
 		"Raft": func(outer, _ net.Conn) error { return outer.Close() },
 		"port": func(_, inner net.Conn) error { return inner.Close() },
 	} {
 		t.Run(name, func(t *testing.T) {
 			near, far := tcpPair(t)
-			told := 0
-			watched := &watchedConn{Conn: near, node: "caller", lost: func(string) { told++ }}
+			reported := 0
+			watched := &closeReportingConn{Conn: near, node: "caller", onLost: func(string) { reported++ }}
 			read := make(chan error)
 			go func() {
 				_, err := watched.Read(make([]byte, 1))
@@ -99,8 +99,8 @@ func TestOwnCloseIsNotTold(t *testing.T) {
 			if err := end(watched, near); err != nil {
 				t.Fatal(err)
 			}
-			if err := <-read; !errors.Is(err, net.ErrClosed) || told != 0 {
-				t.Errorf("told %d times of a connection that we closed (%v)", told, err)
+			if err := <-read; !errors.Is(err, net.ErrClosed) || reported != 0 {
+				t.Errorf("told %d times of a connection that we closed (%v)", reported, err)
 			}
 			if err := far.Close(); err != nil {
 				t.Fatal(err)
@@ -128,20 +128,20 @@ func tcpPair(t *testing.T) (near, far net.Conn) {
 
 // TestProbe: only nobody at all refuses.
 func TestProbe(t *testing.T) {
-	ours, theirs := Options{}, listen(t, Options{NodeID: "b", MaxConnections: 1})
+	ours, theirs := Options{}, newTestListener(t, Options{NodeID: "b", MaxConnections: 1})
 	address := theirs.Addr().String()
 	for range 3 { // a full port is no dead one
-		if err := ours.Probe(within(t), address); err != nil {
+		if err := ours.Probe(testContext(t), address); err != nil {
 			t.Fatal(err)
 		}
 	}
 	if err := theirs.Close(); err != nil {
 		t.Fatal(err)
 	}
-	if err := ours.Probe(within(t), address); !errors.Is(err, syscall.ECONNREFUSED) {
+	if err := ours.Probe(testContext(t), address); !errors.Is(err, syscall.ECONNREFUSED) {
 		t.Errorf("want a refusal, got %v", err)
 	}
-	ctx, cancel := context.WithCancel(within(t))
+	ctx, cancel := context.WithCancel(testContext(t))
 	cancel()
 	if err := ours.Probe(ctx, address); err == nil || errors.Is(err, syscall.ECONNREFUSED) {
 		t.Errorf("who gave up was refused: %v", err)

@@ -12,25 +12,25 @@ import (
 )
 
 func TestNothingListensIsNotSent(t *testing.T) {
-	gone := listen(t, Options{})
+	gone := newTestListener(t, Options{})
 	address := gone.Addr().String()
 	if err := gone.Close(); err != nil {
 		t.Fatal(err)
 	}
-	_, err := pool(t, Options{}).Call(within(t), address, Frame{Kind: Propose})
+	_, err := newTestPool(t, Options{}).Call(testContext(t), address, Frame{Kind: Propose})
 	wantOutcome(t, err, ErrNotSent)
 }
 
 func TestBadRequestsAreNotSent(t *testing.T) {
-	l := listen(t, Options{})
+	l := newTestListener(t, Options{})
 	l.Handle(echo)
-	p := pool(t, Options{})
-	_, err := p.Call(within(t), l.Addr().String(), Frame{Kind: Propose, Payload: make([]byte, MaxFrameBytes)})
+	p := newTestPool(t, Options{})
+	_, err := p.Call(testContext(t), l.Addr().String(), Frame{Kind: Propose, Payload: make([]byte, MaxFrameBytes)})
 	wantOutcome(t, err, ErrNotSent)
 	if !errors.Is(err, ErrTooLarge) {
 		t.Errorf("want ErrTooLarge, got %v", err)
 	}
-	_, err = p.Call(within(t), l.Addr().String(), Frame{})
+	_, err = p.Call(testContext(t), l.Addr().String(), Frame{})
 	wantOutcome(t, err, ErrNotSent)
 	ended, cancel := context.WithCancel(context.Background())
 	cancel()
@@ -39,32 +39,32 @@ func TestBadRequestsAreNotSent(t *testing.T) {
 	if err := p.Close(); err != nil {
 		t.Fatal(err)
 	}
-	_, err = p.Call(within(t), l.Addr().String(), Frame{Kind: Propose})
+	_, err = p.Call(testContext(t), l.Addr().String(), Frame{Kind: Propose})
 	wantOutcome(t, err, ErrNotSent)
 	if !errors.Is(err, ErrClosed) {
 		t.Errorf("want ErrClosed, got %v", err)
 	}
 }
 
-// TestUnansweredIsLost: the handler has it, and then the connection breaks,
+// TestRequestWithoutResponseIsLost: the handler has it, and then the connection breaks,
 // the caller's patience ends, or the pool is closed.
-func TestUnansweredIsLost(t *testing.T) {
-	for name, end := range map[string]func(dials *countDials, p *Pool, cancel func()){
-		"connection breaks": func(d *countDials, _ *Pool, _ func()) { d.all()[0].Close() },
-		"caller gives up":   func(_ *countDials, _ *Pool, cancel func()) { cancel() },
-		"pool is closed":    func(_ *countDials, p *Pool, _ func()) { p.Close() },
+func TestRequestWithoutResponseIsLost(t *testing.T) {
+	for name, end := range map[string]func(dials *recordingDialer, p *Pool, cancel func()){
+		"connection breaks": func(d *recordingDialer, _ *Pool, _ func()) { d.all()[0].Close() },
+		"caller gives up":   func(_ *recordingDialer, _ *Pool, cancel func()) { cancel() },
+		"pool is closed":    func(_ *recordingDialer, p *Pool, _ func()) { p.Close() },
 	} {
 		t.Run(name, func(t *testing.T) {
-			l := listen(t, Options{})
+			l := newTestListener(t, Options{})
 			got := make(chan struct{})
 			l.Handle(func(ctx context.Context, _ string, _ Frame) Frame {
 				close(got)
 				<-ctx.Done()
 				return Frame{}
 			})
-			dials := &countDials{}
-			p := pool(t, Options{Dial: dials.dial})
-			ctx, cancel := context.WithCancel(within(t))
+			dials := &recordingDialer{}
+			p := newTestPool(t, Options{Dial: dials.dial})
+			ctx, cancel := context.WithCancel(testContext(t))
 			defer cancel()
 			failed := make(chan error, 1)
 			go func() {
@@ -113,20 +113,20 @@ func (g *gatedConn) Close() error {
 // that one is lost and the others were not sent.
 func TestOnlyWhatReachedTheWriterIsLost(t *testing.T) {
 	const waiting = 20
-	l := listen(t, Options{})
+	l := newTestListener(t, Options{})
 	l.Handle(echo)
 	gate := &gatedConn{writing: make(chan struct{}, 1), broken: make(chan struct{})}
 	first := true
-	dials := &countDials{wrap: func(c net.Conn) net.Conn {
+	dials := &recordingDialer{wrap: func(c net.Conn) net.Conn {
 		if !first {
-			return failing{c}
+			return writeFailingConn{c}
 		}
 		first = false
 		gate.Conn = c
 		return gate
 	}}
-	p := pool(t, Options{Dial: dials.dial})
-	if _, err := p.Call(within(t), l.Addr().String(), Frame{Kind: Stats}); err != nil {
+	p := newTestPool(t, Options{Dial: dials.dial})
+	if _, err := p.Call(testContext(t), l.Addr().String(), Frame{Kind: Stats}); err != nil {
 		t.Fatal(err)
 	}
 	gate.mu.Lock()
@@ -140,14 +140,14 @@ func TestOnlyWhatReachedTheWriterIsLost(t *testing.T) {
 		}()
 		return failed
 	}
-	stuck := call(within(t))
+	stuck := call(testContext(t))
 	<-gate.writing
 	short, cancel := context.WithTimeout(context.Background(), 50*time.Millisecond)
 	defer cancel()
 	wantOutcome(t, <-call(short), ErrNotSent)
 	var behind []chan error
 	for range waiting {
-		behind = append(behind, call(within(t)))
+		behind = append(behind, call(testContext(t)))
 	}
 	gate.Close()
 	wantOutcome(t, <-stuck, ErrLost)
@@ -159,30 +159,30 @@ func TestOnlyWhatReachedTheWriterIsLost(t *testing.T) {
 // TestTakenButUnwrittenIsNotSent: the writer has taken the call and not begun
 // it when the connection ends; then it must not begin it any more.
 func TestTakenButUnwrittenIsNotSent(t *testing.T) {
-	c := newPeer()
+	c := newPeerConn()
 	failed := make(chan error, 1)
 	go func() {
-		_, err := c.call(within(t), Frame{Kind: Propose})
+		_, err := c.roundTrip(testContext(t), Frame{Kind: Propose})
 		failed <- err
 	}()
 	taken := <-c.out
-	c.end(errors.New("broken by the test"))
+	c.failPending(errors.New("broken by the test"))
 	wantOutcome(t, <-failed, ErrNotSent)
 	if taken.claim() {
 		t.Error("was sent after it was reported as not sent")
 	}
 }
 
-// failing is a connection that cannot be greeted over.
-type failing struct{ net.Conn }
+// writeFailingConn is a connection that cannot be greeted over.
+type writeFailingConn struct{ net.Conn }
 
-func (failing) Write([]byte) (int, error) { return 0, net.ErrClosed }
+func (writeFailingConn) Write([]byte) (int, error) { return 0, net.ErrClosed }
 
 // TestOutcomeIsExact breaks connections at random under load: what was not
 // sent was never handled, and what was answered was handled once.
 func TestOutcomeIsExact(t *testing.T) {
 	const workers, callsEach = 16, 150
-	l := listen(t, Options{})
+	l := newTestListener(t, Options{})
 	var mu sync.Mutex
 	handled := map[uint64]int{}
 	l.Handle(func(_ context.Context, _ string, f Frame) Frame {
@@ -191,9 +191,9 @@ func TestOutcomeIsExact(t *testing.T) {
 		handled[binary.BigEndian.Uint64(f.Payload)]++
 		return Frame{Payload: f.Payload}
 	})
-	dials := &countDials{}
-	p := pool(t, Options{Dial: dials.dial})
-	ctx := within(t)
+	dials := &recordingDialer{}
+	p := newTestPool(t, Options{Dial: dials.dial})
+	ctx := testContext(t)
 	outcomes := map[uint64]error{}
 	var calls sync.WaitGroup
 	for w := range uint64(workers) {
@@ -201,9 +201,9 @@ func TestOutcomeIsExact(t *testing.T) {
 			random := rand.New(rand.NewPCG(1, w))
 			for i := range uint64(callsEach) {
 				id := w*callsEach + i
-				answer, err := p.Call(ctx, l.Addr().String(), Frame{Kind: Propose, Payload: binary.BigEndian.AppendUint64(nil, id)})
-				if err == nil && binary.BigEndian.Uint64(answer.Payload) != id {
-					t.Errorf("call %d got the answer of %d", id, binary.BigEndian.Uint64(answer.Payload))
+				response, err := p.Call(ctx, l.Addr().String(), Frame{Kind: Propose, Payload: binary.BigEndian.AppendUint64(nil, id)})
+				if err == nil && binary.BigEndian.Uint64(response.Payload) != id {
+					t.Errorf("call %d got the answer of %d", id, binary.BigEndian.Uint64(response.Payload))
 				}
 				mu.Lock()
 				outcomes[id] = err

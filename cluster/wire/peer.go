@@ -15,8 +15,8 @@ import (
 // errBroken marks failures caused by a broken connection.
 var errBroken = errors.New("connection is broken")
 
-// peer is one pooled connection. It is never reused after it ends.
-type peer struct {
+// peerConn is one pooled connection. It is never reused after it ends.
+type peerConn struct {
 	// ready is closed when dialling has finished; see dialErr.
 	ready   chan struct{}
 	dialErr error
@@ -24,38 +24,38 @@ type peer struct {
 	done   chan struct{}
 	endErr error
 
-	out   chan outgoing
+	out   chan outgoingFrame
 	slots chan struct{}
 
 	mu      sync.Mutex
 	lastID  uint64
-	pending map[uint64]*call
+	pending map[uint64]*pendingRequest
 }
 
-// call is a request in flight. It is claimed exactly once: by the writer just before sending, or
+// pendingRequest is a request in flight. It is claimed exactly once: by the writer just before sending, or
 // by the caller, who abandons it unsent.
-type call struct {
-	answer chan Frame
-	state  atomic.Uint32
+type pendingRequest struct {
+	response chan Frame
+	state    atomic.Uint32
 }
 
 const (
-	callSent  = 1
-	callGiven = 2
+	requestSent      = 1
+	requestAbandoned = 2
 )
 
-func newPeer() *peer {
-	return &peer{
+func newPeerConn() *peerConn {
+	return &peerConn{
 		ready: make(chan struct{}),
 		done:  make(chan struct{}),
-		out:   make(chan outgoing),
+		out:   make(chan outgoingFrame),
 		// Match the peer's handler limit, so that it never has to stop reading.
 		slots:   make(chan struct{}, maxHandlers),
-		pending: map[uint64]*call{},
+		pending: map[uint64]*pendingRequest{},
 	}
 }
 
-func (c *peer) call(ctx context.Context, f Frame) (Frame, error) {
+func (c *peerConn) roundTrip(ctx context.Context, f Frame) (Frame, error) {
 	select {
 	case c.slots <- struct{}{}:
 		defer func() { <-c.slots }()
@@ -64,11 +64,11 @@ func (c *peer) call(ctx context.Context, f Frame) (Frame, error) {
 	case <-ctx.Done():
 		return Frame{}, fmt.Errorf("%w: %d requests to this node are in flight: %w", ErrNotSent, maxHandlers, ctx.Err())
 	}
-	k := &call{answer: make(chan Frame, 1)}
+	k := &pendingRequest{response: make(chan Frame, 1)}
 	f.ID = c.register(k)
 	defer c.unregister(f.ID)
 	var err error
-	if f.DeadlineMS, err = remaining(ctx); err != nil {
+	if f.DeadlineMS, err = remainingMs(ctx); err != nil {
 		return Frame{}, fmt.Errorf("%w: %w", ErrNotSent, err)
 	}
 	raw, err := encodeFrame(f)
@@ -76,20 +76,20 @@ func (c *peer) call(ctx context.Context, f Frame) (Frame, error) {
 		return Frame{}, fmt.Errorf("%w: %w", ErrNotSent, err)
 	}
 	select {
-	case c.out <- outgoing{raw: raw, claim: func() bool { return k.state.CompareAndSwap(0, callSent) }}:
+	case c.out <- outgoingFrame{raw: raw, claim: func() bool { return k.state.CompareAndSwap(0, requestSent) }}:
 	case <-c.done:
 		return Frame{}, fmt.Errorf("%w: %w", ErrNotSent, c.endErr)
 	case <-ctx.Done():
 		return Frame{}, fmt.Errorf("%w: %w", ErrNotSent, ctx.Err())
 	}
-	return c.await(ctx, k)
+	return c.awaitResponse(ctx, k)
 }
 
-func (c *peer) await(ctx context.Context, k *call) (Frame, error) {
+func (c *peerConn) awaitResponse(ctx context.Context, k *pendingRequest) (Frame, error) {
 	var err error
 	select {
-	case answer := <-k.answer:
-		return answer, nil
+	case response := <-k.response:
+		return response, nil
 	case <-c.done:
 		err = c.endErr
 	case <-ctx.Done():
@@ -97,17 +97,17 @@ func (c *peer) await(ctx context.Context, k *call) (Frame, error) {
 	}
 	// Prefer a response that has already arrived.
 	select {
-	case answer := <-k.answer:
-		return answer, nil
+	case response := <-k.response:
+		return response, nil
 	default:
 	}
-	if k.state.CompareAndSwap(0, callGiven) {
+	if k.state.CompareAndSwap(0, requestAbandoned) {
 		return Frame{}, fmt.Errorf("%w: %w", ErrNotSent, err)
 	}
 	return Frame{}, fmt.Errorf("%w: %w", ErrLost, err)
 }
 
-func (c *peer) register(k *call) uint64 {
+func (c *peerConn) register(k *pendingRequest) uint64 {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.lastID++
@@ -115,30 +115,30 @@ func (c *peer) register(k *call) uint64 {
 	return c.lastID
 }
 
-func (c *peer) unregister(id uint64) {
+func (c *peerConn) unregister(id uint64) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	delete(c.pending, id)
 }
 
 // run carries frames until the connection breaks or ctx ends, and returns why.
-func (c *peer) run(ctx context.Context, conn net.Conn) error {
+func (c *peerConn) run(ctx context.Context, conn net.Conn) error {
 	ctx, cancel := context.WithCancelCause(ctx)
 	stop := context.AfterFunc(ctx, func() { _ = conn.Close() })
 	defer stop()
 	var writing sync.WaitGroup
 	writing.Go(func() { cancel(writeAll(ctx, conn, c.out)) })
-	err := c.read(conn)
+	err := c.readLoop(conn)
 	cancel(err)
 	writing.Wait()
 	// Report the first cause; closing makes the other direction fail too.
 	return errors.Join(context.Cause(ctx), ignoreClosed(conn.Close()))
 }
 
-func (c *peer) read(conn net.Conn) error {
+func (c *peerConn) readLoop(conn net.Conn) error {
 	r := bufio.NewReader(conn)
 	for {
-		if err := conn.SetReadDeadline(time.Now().Add(silentAfter)); err != nil {
+		if err := conn.SetReadDeadline(time.Now().Add(keepaliveTimeout)); err != nil {
 			return fmt.Errorf("read frames: %w", err)
 		}
 		f, err := readFrame(r)
@@ -148,25 +148,25 @@ func (c *peer) read(conn net.Conn) error {
 		if err != nil {
 			return fmt.Errorf("read frames: %w", err)
 		}
-		if f.Kind != kindSign {
+		if f.Kind != kindKeepalive {
 			c.deliver(f)
 		}
 	}
 }
 
 // deliver passes a response to its caller, or drops it if the caller is gone.
-func (c *peer) deliver(f Frame) {
+func (c *peerConn) deliver(f Frame) {
 	c.mu.Lock()
 	k := c.pending[f.ID]
 	delete(c.pending, f.ID)
 	c.mu.Unlock()
 	if k != nil {
-		k.answer <- f
+		k.response <- f
 	}
 }
 
-// end fails all pending calls. Nothing is delivered or claimed afterwards.
-func (c *peer) end(err error) {
+// failPending fails all pending calls. Nothing is delivered or claimed afterwards.
+func (c *peerConn) failPending(err error) {
 	c.endErr = fmt.Errorf("%w: %w", errBroken, err)
 	close(c.done)
 }

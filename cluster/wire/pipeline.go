@@ -18,9 +18,9 @@ const maxPipelined = 64
 // no entries although its heartbeats look healthy. This wrapper closes the library's pipeline as
 // soon as Raft has received a failure, which unblocks the send and makes Raft start again.
 type pipeline struct {
-	library raft.AppendPipeline
-	burden  *burden
-	answers chan raft.AppendFuture
+	inner     raft.AppendPipeline
+	window    *sendWindow
+	responses chan raft.AppendFuture
 
 	bytes atomic.Int64  // in flight
 	freed chan struct{} // signals that capacity was freed
@@ -30,14 +30,14 @@ type pipeline struct {
 	done  chan struct{}
 }
 
-func newPipeline(library raft.AppendPipeline, b *burden) *pipeline {
+func newPipeline(inner raft.AppendPipeline, b *sendWindow) *pipeline {
 	p := &pipeline{
-		library: library, burden: b, answers: make(chan raft.AppendFuture),
+		inner: inner, window: b, responses: make(chan raft.AppendFuture),
 		freed: make(chan struct{}, 1), done: make(chan struct{}),
 	}
 	p.close = sync.OnceValue(func() error {
 		close(p.done)
-		return library.Close()
+		return inner.Close()
 	})
 	go p.run()
 	return p
@@ -46,10 +46,10 @@ func newPipeline(library raft.AppendPipeline, b *burden) *pipeline {
 // AppendEntries implements raft.AppendPipeline. It truncates the request's entries to the link's
 // capacity, and Raft reads from the request how many were sent.
 func (p *pipeline) AppendEntries(request *raft.AppendEntriesRequest, response *raft.AppendEntriesResponse) (raft.AppendFuture, error) {
-	entries, bytes := p.burden.cut(request.Entries)
+	entries, bytes := p.window.limitEntries(request.Entries)
 	request.Entries = entries
 	LimitCommit(request)
-	for before := p.bytes.Load(); before > 0 && before+int64(bytes) > int64(p.burden.most()); before = p.bytes.Load() {
+	for before := p.bytes.Load(); before > 0 && before+int64(bytes) > int64(p.window.maxBytes()); before = p.bytes.Load() {
 		p.full.Store(true)
 		select {
 		case <-p.freed:
@@ -58,11 +58,11 @@ func (p *pipeline) AppendEntries(request *raft.AppendEntriesRequest, response *r
 		}
 	}
 	p.bytes.Add(int64(bytes))
-	return p.library.AppendEntries(request, response) //nolint:wrapcheck // for Raft, as Raft's own
+	return p.inner.AppendEntries(request, response) //nolint:wrapcheck // for Raft, as Raft's own
 }
 
 // Consumer implements raft.AppendPipeline.
-func (p *pipeline) Consumer() <-chan raft.AppendFuture { return p.answers }
+func (p *pipeline) Consumer() <-chan raft.AppendFuture { return p.responses }
 
 // Close implements raft.AppendPipeline.
 func (p *pipeline) Close() error { return p.close() }
@@ -70,10 +70,10 @@ func (p *pipeline) Close() error { return p.close() }
 func (p *pipeline) run() {
 	for {
 		select {
-		case answer := <-p.library.Consumer():
-			good := p.settle(answer)
+		case response := <-p.inner.Consumer():
+			good := p.completeResponse(response)
 			select {
-			case p.answers <- answer:
+			case p.responses <- response:
 			case <-p.done:
 				return
 			}
@@ -87,20 +87,20 @@ func (p *pipeline) run() {
 	}
 }
 
-// settle frees a response's capacity and reports whether Raft continues after it.
-func (p *pipeline) settle(answer raft.AppendFuture) (good bool) {
-	err := answer.Error()
+// completeResponse frees a response's capacity and reports whether Raft continues after it.
+func (p *pipeline) completeResponse(response raft.AppendFuture) (good bool) {
+	err := response.Error()
 	bytes := 0
-	for _, entry := range answer.Request().Entries {
+	for _, entry := range response.Request().Entries {
 		bytes += len(entry.Data) + len(entry.Extensions)
 	}
 	if p.full.Swap(false) {
-		p.burden.learn(int(p.bytes.Load()), time.Since(answer.Start()), err)
+		p.window.updateEstimate(int(p.bytes.Load()), time.Since(response.Start()), err)
 	}
 	p.bytes.Add(-int64(bytes))
 	select {
 	case p.freed <- struct{}{}:
 	default:
 	}
-	return err == nil && answer.Response().Success
+	return err == nil && response.Response().Success
 }

@@ -18,11 +18,11 @@ func memTransport(t *testing.T, network *sim.Net, id string) Transport {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return transport(t, listen(t, Options{NodeID: id, Listener: socket, Dial: host.Dial, Find: func(peer string) []string { return []string{peer} }}))
+	return newTestTransport(t, newTestListener(t, Options{NodeID: id, Listener: socket, Dial: host.Dial, Find: func(peer string) []string { return []string{peer} }}))
 }
 
-// refuseEntries answers every call for entries with no.
-func refuseEntries(trans Transport, stop <-chan struct{}) {
+// rejectAllEntries answers every call for entries with no.
+func rejectAllEntries(trans Transport, stop <-chan struct{}) {
 	for {
 		select {
 		case rpc := <-trans.Consumer():
@@ -37,8 +37,8 @@ func refuseEntries(trans Transport, stop <-chan struct{}) {
 // until the first that is no success. It says whether the sender comes to an end.
 func sendAsRaft(p raft.AppendPipeline, timeout time.Duration) (ended bool) {
 	go func() {
-		for answer := range p.Consumer() {
-			if answer.Error() != nil || !answer.Response().Success {
+		for response := range p.Consumer() {
+			if response.Error() != nil || !response.Response().Success {
 				return
 			}
 		}
@@ -47,7 +47,7 @@ func sendAsRaft(p raft.AppendPipeline, timeout time.Duration) (ended bool) {
 	go func() {
 		defer close(sent)
 		for range 10 * maxPipelined {
-			request := &raft.AppendEntriesRequest{Term: 1, PrevLogEntry: 7, PrevLogTerm: 1, Entries: logs(1, 10)}
+			request := &raft.AppendEntriesRequest{Term: 1, PrevLogEntry: 7, PrevLogTerm: 1, Entries: makeEntries(1, 10)}
 			if _, err := p.AppendEntries(request, new(raft.AppendEntriesResponse)); err != nil {
 				return
 			}
@@ -61,16 +61,16 @@ func sendAsRaft(p raft.AppendPipeline, timeout time.Duration) (ended bool) {
 	}
 }
 
-// TestPipelineComesToAnEnd: Raft is told when a follower refuses entries, also while it is about
+// TestPipelineEndsOnRejection: Raft is told when a follower refuses entries, also while it is about
 // to send more. With the library's pipeline it would wait for ever, and the follower get nothing.
-func TestPipelineComesToAnEnd(t *testing.T) {
+func TestPipelineEndsOnRejection(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		stop := make(chan struct{})
 		defer close(stop)
 		network := sim.NewNet()
 		ta, tb := memTransport(t, network, "a"), memTransport(t, network, "b")
-		go refuseEntries(tb, stop)
-		ta.links.of("b").pulse.trip = time.Second
+		go rejectAllEntries(tb, stop)
+		ta.links.forNode("b").heartbeats.rtt = time.Second
 
 		trap, err := ta.NetworkTransport.AppendEntriesPipeline("b", "nowhere")
 		if err != nil {
@@ -100,7 +100,7 @@ func TestPipelineIsBounded(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		network := sim.NewNet()
 		ta, tb := memTransport(t, network, "a"), memTransport(t, network, "b")
-		ta.links.of("b").pulse.trip = time.Second
+		ta.links.forNode("b").heartbeats.rtt = time.Second
 		p, err := ta.AppendEntriesPipeline("b", "nowhere")
 		if err != nil {
 			t.Fatal(err)
@@ -108,7 +108,7 @@ func TestPipelineIsBounded(t *testing.T) {
 		sent, ended := make(chan int, 100), make(chan error, 1)
 		go func() {
 			for {
-				request := &raft.AppendEntriesRequest{Term: 1, PrevLogEntry: 7, PrevLogTerm: 1, Entries: logs(64, 50<<10)}
+				request := &raft.AppendEntriesRequest{Term: 1, PrevLogEntry: 7, PrevLogTerm: 1, Entries: makeEntries(64, 50<<10)}
 				if _, err := p.AppendEntries(request, new(raft.AppendEntriesResponse)); err != nil {
 					ended <- err
 					return
@@ -117,8 +117,8 @@ func TestPipelineIsBounded(t *testing.T) {
 			}
 		}()
 		rpc := <-tb.Consumer() // and no answer
-		if first := <-sent; first != firstBurden/(50<<10) {
-			t.Errorf("%d entries of 50 KiB went at once, want %d", first, firstBurden/(50<<10))
+		if first := <-sent; first != initialWindowBytes/(50<<10) {
+			t.Errorf("%d entries of 50 KiB went at once, want %d", first, initialWindowBytes/(50<<10))
 		}
 		time.Sleep(time.Second) //tidy:sleep virtual time
 		synctest.Wait()

@@ -27,7 +27,7 @@ type Pool struct {
 	running sync.WaitGroup
 
 	mu    sync.Mutex
-	peers map[callee]*peer
+	peers map[dialTarget]*peerConn
 }
 
 // NewPool makes a pool; of the options it uses NodeID, ClusterID, Find, TLS,
@@ -38,7 +38,7 @@ func NewPool(o Options) (*Pool, error) {
 		return nil, fmt.Errorf("make pool: %w", err)
 	}
 	ctx, cancel := context.WithCancelCause(context.Background())
-	return &Pool{options: o, ctx: ctx, cancel: cancel, peers: map[callee]*peer{}}, nil
+	return &Pool{options: o, ctx: ctx, cancel: cancel, peers: map[dialTarget]*peerConn{}}, nil
 }
 
 // Call sends a frame to whichever node is at address and waits for the response until ctx ends,
@@ -48,31 +48,31 @@ func NewPool(o Options) (*Pool, error) {
 // Every error matches exactly one of ErrNotSent and ErrLost. It may also wrap ErrOtherCluster,
 // ErrVersion, ErrTooLarge, ErrClosed or the context's error.
 func (p *Pool) Call(ctx context.Context, address string, f Frame) (Frame, error) {
-	return p.call(ctx, callee{address: address}, f)
+	return p.send(ctx, dialTarget{address: address}, f)
 }
 
 // CallNode is like Call, but looks up node id with Options.Find. An error may also wrap
 // ErrOtherNode or ErrNoAddress.
 func (p *Pool) CallNode(ctx context.Context, id string, f Frame) (Frame, error) {
-	return p.call(ctx, callee{node: id}, f)
+	return p.send(ctx, dialTarget{node: id}, f)
 }
 
-func (p *Pool) call(ctx context.Context, to callee, f Frame) (Frame, error) {
-	ctx, cancel := context.WithTimeout(ctx, maxCallDuration)
+func (p *Pool) send(ctx context.Context, to dialTarget, f Frame) (Frame, error) {
+	ctx, cancel := context.WithTimeout(ctx, maxRequestDuration)
 	defer cancel()
-	if f.Kind == kindSign {
+	if f.Kind == kindKeepalive {
 		return Frame{}, fmt.Errorf("call %s: %w: %w frame: kind 0", to, ErrNotSent, ErrMalformed)
 	}
 	var err error
 	// Retry once on a new connection if the old one broke before anything was sent.
 	for range 2 {
-		var c *peer
-		if c, err = p.peer(ctx, to); err != nil {
+		var c *peerConn
+		if c, err = p.connTo(ctx, to); err != nil {
 			return Frame{}, fmt.Errorf("call %s: %w: %w", to, ErrNotSent, err)
 		}
-		var answer Frame
-		if answer, err = c.call(ctx, f); err == nil {
-			return answer, nil
+		var response Frame
+		if response, err = c.roundTrip(ctx, f); err == nil {
+			return response, nil
 		}
 		if !errors.Is(err, errBroken) || !errors.Is(err, ErrNotSent) {
 			break
@@ -90,8 +90,8 @@ func (p *Pool) Close() error {
 	return nil
 }
 
-// peer returns the connection to a callee, when it is ready.
-func (p *Pool) peer(ctx context.Context, to callee) (*peer, error) {
+// connTo returns the connection to a callee, when it is ready.
+func (p *Pool) connTo(ctx context.Context, to dialTarget) (*peerConn, error) {
 	c, err := p.findOrDial(to)
 	if err != nil {
 		return nil, err
@@ -104,7 +104,7 @@ func (p *Pool) peer(ctx context.Context, to callee) (*peer, error) {
 	}
 }
 
-func (p *Pool) findOrDial(to callee) (*peer, error) {
+func (p *Pool) findOrDial(to dialTarget) (*peerConn, error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.ctx.Err() != nil {
@@ -116,13 +116,13 @@ func (p *Pool) findOrDial(to callee) (*peer, error) {
 	if len(p.peers) >= p.options.MaxConnections {
 		return nil, fmt.Errorf("there are already connections to %d nodes", len(p.peers))
 	}
-	c := newPeer()
+	c := newPeerConn()
 	p.peers[to] = c
 	p.running.Go(func() { p.serve(to, c) })
 	return c, nil
 }
 
-func (p *Pool) forget(to callee, c *peer) {
+func (p *Pool) removeConn(to dialTarget, c *peerConn) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.peers[to] == c {
@@ -131,7 +131,7 @@ func (p *Pool) forget(to callee, c *peer) {
 }
 
 // serve lives as long as one connection.
-func (p *Pool) serve(to callee, c *peer) {
+func (p *Pool) serve(to dialTarget, c *peerConn) {
 	ctx, cancel := context.WithTimeout(p.ctx, p.options.HelloTimeout)
 	var conn net.Conn
 	var err error
@@ -143,22 +143,22 @@ func (p *Pool) serve(to callee, c *peer) {
 	cancel()
 	if err != nil {
 		// Remove the connection first, so that callers that retry get a new one.
-		p.forget(to, c)
+		p.removeConn(to, c)
 		c.dialErr = err
 		close(c.ready)
 		return
 	}
 	close(c.ready)
 	err = c.run(p.ctx, conn)
-	p.forget(to, c)
-	c.end(err)
+	p.removeConn(to, c)
+	c.failPending(err)
 }
 
-// remaining returns the deadline to send to the peer, in milliseconds.
-func remaining(ctx context.Context) (uint64, error) {
+// remainingMs returns the deadline to send to the peer, in milliseconds.
+func remainingMs(ctx context.Context) (uint64, error) {
 	deadline, ok := ctx.Deadline()
 	if !ok {
-		return uint64(maxCallDuration / time.Millisecond), nil
+		return uint64(maxRequestDuration / time.Millisecond), nil
 	}
 	left := time.Until(deadline)
 	if left <= 0 {

@@ -8,22 +8,22 @@ import (
 )
 
 const (
-	// nearTrip is the longest round trip at which Raft waits for each response.
-	nearTrip = 20 * time.Millisecond
+	// maxNearRTT is the longest round trip at which Raft waits for each response.
+	maxNearRTT = 20 * time.Millisecond
 
-	// answerGrace is how long a slow node counts as reachable after its last response. Responses
+	// responseGrace is how long a slow node counts as reachable after its last response. Responses
 	// arrive at the heartbeat rate at any distance. Raft's own lease starts after that.
-	answerGrace = 150 * time.Millisecond
+	responseGrace = 150 * time.Millisecond
 
-	// slowestFades sets the decay of the slowest round trip: 1/slowestFades per response, a
+	// slowestRTTDecay sets the decay of the slowest round trip: 1/slowestRTTDecay per response, a
 	// half-life of about 30 s at the heartbeat rate.
-	slowestFades = 1024
+	slowestRTTDecay = 1024
 
 	// maxHeartbeats limits the heartbeats in flight to one node.
 	maxHeartbeats = 8
 )
 
-// A pulse keeps the heartbeat rate to one node constant at any round-trip time.
+// A heartbeatPacer keeps the heartbeat rate to one node constant at any round-trip time.
 //
 // Raft sends a heartbeat only after the previous response. From a round trip of 125 ms, the
 // leader's lease would expire between responses, and one lost packet would look like a leader
@@ -31,58 +31,58 @@ const (
 // counts as reachable while earlier responses keep arriving.
 //
 // This affects only the leader's lease. Writes and linearizable reads need responses to entries.
-type pulse struct {
-	mu       sync.Mutex
-	term     uint64
-	trip     time.Duration // round-trip time of the last successful RPC
-	slowest  time.Duration // the longest recent round trip
-	heard    time.Time     // time of the last response, or when the term's first one is due
-	failed   error         // the last error, unless the node has responded since
-	underWay int
-	changed  chan struct{} // closed, and replaced, when a call has ended
+type heartbeatPacer struct {
+	mu           sync.Mutex
+	term         uint64
+	rtt          time.Duration // round-trip time of the last successful RPC
+	slowestSeen  time.Duration // the longest recent round trip
+	lastResponse time.Time     // time of the last response, or when the term's first one is due
+	failed       error         // the last error, unless the node has responded since
+	inFlight     int
+	changed      chan struct{} // closed, and replaced, when a call has ended
 }
 
-func newPulse() *pulse { return &pulse{changed: make(chan struct{})} }
+func newHeartbeatPacer() *heartbeatPacer { return &heartbeatPacer{changed: make(chan struct{})} }
 
-// slow reports whether responses can be too slow to wait for individually.
-func (p *pulse) slow() bool { return p.slowestTrip() >= nearTrip }
+// isSlow reports whether responses can be too slow to wait for individually.
+func (p *heartbeatPacer) isSlow() bool { return p.slowestRTT() >= maxNearRTT }
 
-func (p *pulse) slowestTrip() time.Duration {
+func (p *heartbeatPacer) slowestRTT() time.Duration {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	return p.slowest
+	return p.slowestSeen
 }
 
-// failing reports whether the latest call has failed, and whether another is under way. The
+// failureState reports whether the latest call has failed, and whether another is under way. The
 // channel is closed when the next call ends.
-func (p *pulse) failing() (failing, busy bool, changed <-chan struct{}) {
+func (p *heartbeatPacer) failureState() (failing, busy bool, changed <-chan struct{}) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	return p.failed != nil, p.underWay > 0, p.changed
+	return p.failed != nil, p.inFlight > 0, p.changed
 }
 
-// far reports whether responses are consistently that slow.
-func (p *pulse) far() bool {
+// isRemote reports whether responses are consistently that slow.
+func (p *heartbeatPacer) isRemote() bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	return p.trip >= nearTrip
+	return p.rtt >= maxNearRTT
 }
 
-// measure runs an RPC that the node handles immediately, and records its round-trip time.
-func (p *pulse) measure(call func() error) error {
+// timeRPC runs an RPC that the node handles immediately, and records its round-trip time.
+func (p *heartbeatPacer) timeRPC(call func() error) error {
 	p.mu.Lock()
-	p.underWay++
+	p.inFlight++
 	p.mu.Unlock()
-	began := time.Now()
+	start := time.Now()
 	err := call()
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.underWay--
+	p.inFlight--
 	switch {
 	case err == nil:
-		p.trip, p.heard, p.failed = time.Since(began), time.Now(), nil
-		p.slowest = max(p.trip, p.slowest-p.slowest/slowestFades)
-	case began.After(p.heard): // otherwise a later RPC has succeeded
+		p.rtt, p.lastResponse, p.failed = time.Since(start), time.Now(), nil
+		p.slowestSeen = max(p.rtt, p.slowestSeen-p.slowestSeen/slowestRTTDecay)
+	case start.After(p.lastResponse): // otherwise a later RPC has succeeded
 		p.failed = err
 	}
 	close(p.changed)
@@ -90,20 +90,20 @@ func (p *pulse) measure(call func() error) error {
 	return err
 }
 
-// beat sends a heartbeat. For a slow node it returns before the response, as long as earlier
+// sendHeartbeat sends a heartbeat. For a slow node it returns before the response, as long as earlier
 // responses arrive in time.
-func (p *pulse) beat(term uint64, call func() error) error {
-	if !p.slow() {
-		return p.measure(call)
+func (p *heartbeatPacer) sendHeartbeat(term uint64, call func() error) error {
+	if !p.isSlow() {
+		return p.timeRPC(call)
 	}
-	if p.begin(term) {
-		go func() { _ = p.measure(call) }() // the pulse keeps the error
+	if p.tryStartHeartbeat(term) {
+		go func() { _ = p.timeRPC(call) }() // the pulse keeps the error
 	}
-	pause := time.NewTimer(nearTrip)
+	pause := time.NewTimer(maxNearRTT)
 	defer pause.Stop()
 	<-pause.C
 	for {
-		known, changed, err := p.look()
+		known, changed, err := p.reachability()
 		if known {
 			return err
 		}
@@ -111,24 +111,24 @@ func (p *pulse) beat(term uint64, call func() error) error {
 	}
 }
 
-// begin reports whether another heartbeat may be in flight.
-func (p *pulse) begin(term uint64) bool {
+// tryStartHeartbeat reports whether another heartbeat may be in flight.
+func (p *heartbeatPacer) tryStartHeartbeat(term uint64) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.term != term {
-		p.term, p.heard, p.failed = term, time.Now().Add(p.slowest), nil
+		p.term, p.lastResponse, p.failed = term, time.Now().Add(p.slowestSeen), nil
 	}
-	return p.underWay < maxHeartbeats
+	return p.inFlight < maxHeartbeats
 }
 
-// look reports whether the node's reachability is known, and the error if it is unreachable.
-func (p *pulse) look() (known bool, changed <-chan struct{}, err error) {
+// reachability reports whether the node's reachability is known, and the error if it is unreachable.
+func (p *heartbeatPacer) reachability() (known bool, changed <-chan struct{}, err error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	switch {
 	case p.failed != nil:
 		return true, nil, p.failed
-	case p.underWay == 0, time.Since(p.heard) < answerGrace:
+	case p.inFlight == 0, time.Since(p.lastResponse) < responseGrace:
 		return true, nil, nil
 	}
 	return false, p.changed, nil

@@ -9,7 +9,7 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-func transport(t *testing.T, l *Listener) Transport {
+func newTestTransport(t *testing.T, l *Listener) Transport {
 	t.Helper()
 	trans := NewTransport(l.RaftLayer(l.Addr()), TransportConfig{Timeout: testDeadline})
 	t.Cleanup(func() {
@@ -20,8 +20,8 @@ func transport(t *testing.T, l *Listener) Transport {
 	return trans
 }
 
-func TestTransportHidesNothing(t *testing.T) {
-	var trans raft.Transport = transport(t, listen(t, Options{}))
+func TestTransportKeepsOptionalInterfaces(t *testing.T) {
+	var trans raft.Transport = newTestTransport(t, newTestListener(t, Options{}))
 	if _, ok := trans.(raft.WithPreVote); !ok {
 		t.Error("pre-vote is hidden: Raft would switch it off in silence")
 	}
@@ -33,8 +33,8 @@ func TestTransportHidesNothing(t *testing.T) {
 	}
 }
 
-// answerVotes grants everything and says on which connection nothing came.
-func answerVotes(trans Transport, stop <-chan struct{}) {
+// grantAllVotes grants everything and says on which connection nothing came.
+func grantAllVotes(trans Transport, stop <-chan struct{}) {
 	for {
 		select {
 		case rpc := <-trans.Consumer():
@@ -45,7 +45,7 @@ func answerVotes(trans Transport, stop <-chan struct{}) {
 	}
 }
 
-func ask(from, to Transport) error {
+func requestVote(from, to Transport) error {
 	var id string
 	ports.Range(func(key, address any) bool {
 		if address == string(to.LocalAddr()) {
@@ -53,9 +53,9 @@ func ask(from, to Transport) error {
 		}
 		return id == ""
 	})
-	var answer raft.RequestVoteResponse
-	err := from.RequestVote(raft.ServerID(id), "nowhere", &raft.RequestVoteRequest{Term: 1}, &answer)
-	if err == nil && !answer.Granted {
+	var response raft.RequestVoteResponse
+	err := from.RequestVote(raft.ServerID(id), "nowhere", &raft.RequestVoteRequest{Term: 1}, &response)
+	if err == nil && !response.Granted {
 		return errors.New("not granted")
 	}
 	return err
@@ -64,26 +64,26 @@ func ask(from, to Transport) error {
 func TestRaftAndFramesShareThePort(t *testing.T) {
 	stop := make(chan struct{})
 	defer close(stop)
-	a, b := listen(t, Options{NodeID: "a", ClusterID: cluster("blue")}), listen(t, Options{NodeID: "b", ClusterID: cluster("blue")})
+	a, b := newTestListener(t, Options{NodeID: "a", ClusterID: fixedClusterID("blue")}), newTestListener(t, Options{NodeID: "b", ClusterID: fixedClusterID("blue")})
 	b.Handle(echo)
-	ta, tb := transport(t, a), transport(t, b)
-	go answerVotes(tb, stop)
+	ta, tb := newTestTransport(t, a), newTestTransport(t, b)
+	go grantAllVotes(tb, stop)
 	for range 3 {
-		if err := ask(ta, tb); err != nil {
+		if err := requestVote(ta, tb); err != nil {
 			t.Fatal(err)
 		}
-		if _, err := pool(t, Options{NodeID: "a"}).Call(within(t), b.Addr().String(), Frame{Kind: Propose}); err != nil {
+		if _, err := newTestPool(t, Options{NodeID: "a"}).Call(testContext(t), b.Addr().String(), Frame{Kind: Propose}); err != nil {
 			t.Fatal(err)
 		}
 	}
 }
 
-func TestRaftOfAnotherClusterIsRefused(t *testing.T) {
-	log := newLines()
-	a := listen(t, Options{NodeID: "a", ClusterID: cluster("red")})
-	b := listen(t, Options{NodeID: "b", ClusterID: cluster("blue"), Logger: log.logger()})
-	ta, tb := transport(t, a), transport(t, b)
-	if err := ask(ta, tb); !errors.Is(err, ErrOtherCluster) {
+func TestRaftOfAnotherClusterIsRejected(t *testing.T) {
+	log := newLogBuffer()
+	a := newTestListener(t, Options{NodeID: "a", ClusterID: fixedClusterID("red")})
+	b := newTestListener(t, Options{NodeID: "b", ClusterID: fixedClusterID("blue"), Logger: log.logger()})
+	ta, tb := newTestTransport(t, a), newTestTransport(t, b)
+	if err := requestVote(ta, tb); !errors.Is(err, ErrOtherCluster) {
 		t.Fatalf("want ErrOtherCluster, got %v", err)
 	}
 	log.wait(t, ErrOtherCluster.Error())
@@ -94,7 +94,7 @@ func TestEmptyNodeAdoptsTheLeadersCluster(t *testing.T) {
 	defer close(stop)
 	var id atomic.Value
 	id.Store("")
-	b := listen(t, Options{
+	b := newTestListener(t, Options{
 		NodeID:    "b",
 		ClusterID: func() string { return id.Load().(string) },
 		Adopt: func(clusterID string) error {
@@ -105,18 +105,18 @@ func TestEmptyNodeAdoptsTheLeadersCluster(t *testing.T) {
 			return nil
 		},
 	})
-	tb := transport(t, b)
-	go answerVotes(tb, stop)
-	failing := transport(t, listen(t, Options{NodeID: "c", ClusterID: cluster("broken")}))
-	if err := ask(failing, tb); !errors.Is(err, ErrRefused) || !strings.Contains(err.Error(), "disk is full") {
-		t.Fatalf("want ErrRefused with the reason, got %v", err)
+	tb := newTestTransport(t, b)
+	go grantAllVotes(tb, stop)
+	failing := newTestTransport(t, newTestListener(t, Options{NodeID: "c", ClusterID: fixedClusterID("broken")}))
+	if err := requestVote(failing, tb); !errors.Is(err, ErrRejected) || !strings.Contains(err.Error(), "disk is full") {
+		t.Fatalf("want ErrRejected with the reason, got %v", err)
 	}
-	blue := transport(t, listen(t, Options{NodeID: "a", ClusterID: cluster("blue")}))
-	if err := ask(blue, tb); err != nil || id.Load() != "blue" {
+	blue := newTestTransport(t, newTestListener(t, Options{NodeID: "a", ClusterID: fixedClusterID("blue")}))
+	if err := requestVote(blue, tb); err != nil || id.Load() != "blue" {
 		t.Fatalf("cluster id %v, %v", id.Load(), err)
 	}
-	red := transport(t, listen(t, Options{NodeID: "d", ClusterID: cluster("red")}))
-	if err := ask(red, tb); !errors.Is(err, ErrOtherCluster) || id.Load() != "blue" {
+	red := newTestTransport(t, newTestListener(t, Options{NodeID: "d", ClusterID: fixedClusterID("red")}))
+	if err := requestVote(red, tb); !errors.Is(err, ErrOtherCluster) || id.Load() != "blue" {
 		t.Fatalf("cluster id %v, %v", id.Load(), err)
 	}
 }
@@ -126,11 +126,11 @@ func TestEmptyNodeAdoptsTheLeadersCluster(t *testing.T) {
 func TestLayerCloseEndsItsConnections(t *testing.T) {
 	stop := make(chan struct{})
 	defer close(stop)
-	a, b := listen(t, Options{NodeID: "a"}), listen(t, Options{NodeID: "b"})
+	a, b := newTestListener(t, Options{NodeID: "a"}), newTestListener(t, Options{NodeID: "b"})
 	b.Handle(echo)
-	ta, tb := transport(t, a), transport(t, b)
-	go answerVotes(tb, stop)
-	if err := ask(ta, tb); err != nil {
+	ta, tb := newTestTransport(t, a), newTestTransport(t, b)
+	go grantAllVotes(tb, stop)
+	if err := requestVote(ta, tb); err != nil {
 		t.Fatal(err)
 	}
 	b.mu.Lock()
@@ -144,16 +144,16 @@ func TestLayerCloseEndsItsConnections(t *testing.T) {
 		t.Errorf("left open: %v, %v", layer.conns, b.conns)
 	}
 	b.mu.Unlock()
-	if err := ask(ta, tb); err == nil {
+	if err := requestVote(ta, tb); err == nil {
 		t.Error("a closed transport answered")
 	}
 	// The port itself serves on, and so does a new transport.
-	if _, err := pool(t, Options{NodeID: "a"}).Call(within(t), b.Addr().String(), Frame{Kind: Propose}); err != nil {
+	if _, err := newTestPool(t, Options{NodeID: "a"}).Call(testContext(t), b.Addr().String(), Frame{Kind: Propose}); err != nil {
 		t.Error(err)
 	}
-	again := transport(t, b)
-	go answerVotes(again, stop)
-	if err := ask(ta, again); err != nil {
+	again := newTestTransport(t, b)
+	go grantAllVotes(again, stop)
+	if err := requestVote(ta, again); err != nil {
 		t.Error(err)
 	}
 }
@@ -163,16 +163,16 @@ func TestTLSWrapsBothProtocols(t *testing.T) {
 	config.Required = true
 	stop := make(chan struct{})
 	defer close(stop)
-	a, b := listen(t, Options{NodeID: "a", TLS: config}), listen(t, Options{NodeID: "b", TLS: config})
+	a, b := newTestListener(t, Options{NodeID: "a", TLS: config}), newTestListener(t, Options{NodeID: "b", TLS: config})
 	b.Handle(echo)
-	ta, tb := transport(t, a), transport(t, b)
-	go answerVotes(tb, stop)
-	if err := ask(ta, tb); err != nil {
+	ta, tb := newTestTransport(t, a), newTestTransport(t, b)
+	go grantAllVotes(tb, stop)
+	if err := requestVote(ta, tb); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := pool(t, Options{TLS: config}).Call(within(t), b.Addr().String(), Frame{Kind: Propose}); err != nil {
+	if _, err := newTestPool(t, Options{TLS: config}).Call(testContext(t), b.Addr().String(), Frame{Kind: Propose}); err != nil {
 		t.Fatal(err)
 	}
-	_, err := pool(t, Options{}).Call(within(t), b.Addr().String(), Frame{Kind: Propose})
+	_, err := newTestPool(t, Options{}).Call(testContext(t), b.Addr().String(), Frame{Kind: Propose})
 	wantOutcome(t, err, ErrNotSent)
 }

@@ -36,7 +36,7 @@ func (l *Listener) GroupLayer(group uint64, advertise net.Addr) raft.StreamLayer
 	l.layers[group] = layer
 	l.mu.Unlock()
 	if older != nil {
-		older.shut()
+		older.closeAll()
 	}
 	return layer
 }
@@ -73,12 +73,12 @@ func (r *raftLayer) Close() error {
 		delete(l.layers, r.group)
 	}
 	l.mu.Unlock()
-	r.shut()
+	r.closeAll()
 	return nil
 }
 
 // Dial opens a Raft connection, including the hello, within timeout. The address that Raft's
-// transport passes is a node id (see byID).
+// transport passes is a node id (see idAddressProvider).
 func (r *raftLayer) Dial(id raft.ServerAddress, timeout time.Duration) (net.Conn, error) {
 	if timeout <= 0 {
 		timeout = defaultRaftTimeout
@@ -99,8 +99,8 @@ func (r *raftLayer) Dial(id raft.ServerAddress, timeout time.Duration) (net.Conn
 	return tracked, nil
 }
 
-// offer blocks until Raft accepts the connection and takes ownership of it.
-func (r *raftLayer) offer(conn net.Conn) error {
+// handToRaft blocks until Raft accepts the connection and takes ownership of it.
+func (r *raftLayer) handToRaft(conn net.Conn) error {
 	tracked := r.track(conn)
 	if tracked == nil {
 		return errors.Join(ErrClosed, conn.Close())
@@ -130,7 +130,7 @@ func (r *raftLayer) track(conn net.Conn) net.Conn {
 	return t
 }
 
-func (r *raftLayer) shut() {
+func (r *raftLayer) closeAll() {
 	r.mu.Lock()
 	conns := r.conns
 	r.conns = nil

@@ -37,7 +37,7 @@ type TLS struct {
 // config returns the configuration for one connection, on either side. Host name verification is
 // off, because identify checks the node id instead.
 func (t *TLS) config() *tls.Config {
-	own, authorities := t.Credentials()
+	own, roots := t.Credentials()
 	return &tls.Config{
 		MinVersion:             tls.VersionTLS13,
 		Certificates:           []tls.Certificate{*own},
@@ -45,22 +45,22 @@ func (t *TLS) config() *tls.Config {
 		SessionTicketsDisabled: true, // the trusted CAs may have changed since the ticket was issued
 		InsecureSkipVerify:     true, // VerifyConnection verifies
 		VerifyConnection: func(s tls.ConnectionState) error {
-			return VerifyNode(s.PeerCertificates, authorities)
+			return VerifyNode(s.PeerCertificates, roots)
 		},
 	}
 }
 
 // VerifyNode verifies a certificate chain for use by a node. A client-only certificate is
 // rejected.
-func VerifyNode(chain []*x509.Certificate, authorities *x509.CertPool) error {
-	if len(chain) == 0 || authorities == nil {
+func VerifyNode(chain []*x509.Certificate, roots *x509.CertPool) error {
+	if len(chain) == 0 || roots == nil {
 		return errors.New("no certificate, or no CA to verify it with")
 	}
 	between := x509.NewCertPool()
 	for _, c := range chain[1:] {
 		between.AddCert(c)
 	}
-	_, err := chain[0].Verify(x509.VerifyOptions{Roots: authorities, Intermediates: between, KeyUsages: []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth}})
+	_, err := chain[0].Verify(x509.VerifyOptions{Roots: roots, Intermediates: between, KeyUsages: []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth}})
 	if err != nil {
 		return fmt.Errorf("verify the certificate of %q: %w", chain[0].Subject.CommonName, err)
 	}
@@ -76,9 +76,9 @@ func Names(c *x509.Certificate, nodeID string) bool {
 	return c.Subject.CommonName == nodeID || slices.Contains(c.DNSNames, nodeID) && !slices.Contains(c.Subject.OrganizationalUnit, OneNode)
 }
 
-// identify checks the peer's claimed node id against its certificate. A plaintext connection has
+// verifyPeerID checks the peer's claimed node id against its certificate. A plaintext connection has
 // none to check.
-func identify(conn net.Conn, nodeID string) error {
+func verifyPeerID(conn net.Conn, nodeID string) error {
 	secure, ok := conn.(*tls.Conn)
 	if !ok {
 		return nil
@@ -89,16 +89,16 @@ func identify(conn net.Conn, nodeID string) error {
 	return nil
 }
 
-// admits applies the TLS policy to an accepted connection after its hello.
-func (o *Options) admits(conn net.Conn, nodeID string) error {
+// checkTLSPolicy applies the TLS policy to an accepted connection after its hello.
+func (o *Options) checkTLSPolicy(conn net.Conn, nodeID string) error {
 	if _, secure := conn.(*tls.Conn); !secure && o.TLS != nil && o.TLS.Required {
 		return errPlain
 	}
-	return identify(conn, nodeID)
+	return verifyPeerID(conn, nodeID)
 }
 
-// secure performs the server's TLS handshake if the peer starts one.
-func (o *Options) secure(conn net.Conn) (net.Conn, error) {
+// serverTLSHandshake performs the server's TLS handshake if the peer starts one.
+func (o *Options) serverTLSHandshake(conn net.Conn) (net.Conn, error) {
 	if o.TLS == nil {
 		return conn, nil
 	}
@@ -109,7 +109,7 @@ func (o *Options) secure(conn net.Conn) (net.Conn, error) {
 	if _, err := io.ReadFull(conn, first); err != nil {
 		return nil, fmt.Errorf("read first byte: %w", err)
 	}
-	conn = &begunConn{conn, first}
+	conn = &prefixedConn{conn, first}
 	if first[0] != tlsHandshake {
 		return conn, nil
 	}
@@ -120,8 +120,8 @@ func (o *Options) secure(conn net.Conn) (net.Conn, error) {
 	return secure, nil
 }
 
-// connect dials and performs the client's TLS handshake.
-func (o *Options) connect(ctx context.Context, address string) (net.Conn, error) {
+// dialWithTLS dials and performs the client's TLS handshake.
+func (o *Options) dialWithTLS(ctx context.Context, address string) (net.Conn, error) {
 	conn, err := o.Dial(ctx, address)
 	if err != nil || o.TLS == nil {
 		return conn, err
@@ -135,7 +135,7 @@ func (o *Options) connect(ctx context.Context, address string) (net.Conn, error)
 	_ = conn.Close()
 	// A peer without TLS closes the connection; a peer with TLS sends an alert.
 	switch {
-	case !endedByPeer(err):
+	case !isClosedByPeer(err):
 		return nil, fmt.Errorf("TLS: %w", err)
 	case o.TLS.Required:
 		return nil, fmt.Errorf(`TLS: %w; the peer may not have TLS enabled: set cluster.tls = "optional" on all nodes first`, err)
@@ -143,8 +143,8 @@ func (o *Options) connect(ctx context.Context, address string) (net.Conn, error)
 	return o.Dial(ctx, address)
 }
 
-// notAccepted adds an explanation to a TLS alert from the peer.
-func notAccepted(err error) error {
+// explainTLSAlert adds an explanation to a TLS alert from the peer.
+func explainTLSAlert(err error) error {
 	var alert *net.OpError
 	if errors.As(err, &alert) && alert.Op == "remote error" {
 		return fmt.Errorf("%w: the peer rejected this node's certificate; see the peer's log", err)
@@ -152,14 +152,14 @@ func notAccepted(err error) error {
 	return err
 }
 
-// A begunConn is a connection whose first bytes have been read already. One goroutine
+// A prefixedConn is a connection whose first bytes have been read already. One goroutine
 // reads it.
-type begunConn struct {
+type prefixedConn struct {
 	net.Conn
 	first []byte
 }
 
-func (b *begunConn) Read(p []byte) (int, error) {
+func (b *prefixedConn) Read(p []byte) (int, error) {
 	if len(b.first) == 0 {
 		return b.Conn.Read(p)
 	}

@@ -12,14 +12,14 @@ import (
 )
 
 const (
-	maxHandlers     = 1024
-	maxCallDuration = time.Minute
-	writeTimeout    = 10 * time.Second
+	maxHandlers        = 1024
+	maxRequestDuration = time.Minute
+	writeTimeout       = 10 * time.Second
 
-	// Both sides send a keepalive every signEvery, so that silence means a dead peer rather than
+	// Both sides send a keepalive every keepaliveInterval, so that silence means a dead peer rather than
 	// a slow handler.
-	signEvery   = 2 * time.Second
-	silentAfter = 3 * signEvery
+	keepaliveInterval = 2 * time.Second
+	keepaliveTimeout  = 3 * keepaliveInterval
 )
 
 // Handler handles one frame from node from. Each call has its own goroutine, with at most 1,024
@@ -30,20 +30,20 @@ type Handler func(ctx context.Context, from string, f Frame) Frame
 
 // frameConn is one accepted connection that carries frames.
 type frameConn struct {
-	conn    net.Conn
-	from    string
-	handler func() Handler
-	answers chan outgoing
-	slots   chan struct{}
+	conn      net.Conn
+	from      string
+	handler   func() Handler
+	responses chan outgoingFrame
+	slots     chan struct{}
 }
 
 func newFrameConn(conn net.Conn, from string, handler func() Handler) *frameConn {
 	return &frameConn{
-		conn:    conn,
-		from:    from,
-		handler: handler,
-		answers: make(chan outgoing),
-		slots:   make(chan struct{}, maxHandlers),
+		conn:      conn,
+		from:      from,
+		handler:   handler,
+		responses: make(chan outgoingFrame),
+		slots:     make(chan struct{}, maxHandlers),
 	}
 }
 
@@ -57,9 +57,9 @@ func (c *frameConn) serve(parent context.Context) error {
 		// Closing unblocks the reader.
 		defer c.conn.Close()
 		// The reader reports the cause.
-		_ = writeAll(ctx, c.conn, c.answers)
+		_ = writeAll(ctx, c.conn, c.responses)
 	})
-	err := c.read(ctx, &working)
+	err := c.readLoop(ctx, &working)
 	cancel()
 	closeErr := ignoreClosed(c.conn.Close())
 	working.Wait()
@@ -69,17 +69,17 @@ func (c *frameConn) serve(parent context.Context) error {
 	return errors.Join(fmt.Errorf("serve frames of node %q: %w", c.from, err), closeErr)
 }
 
-func (c *frameConn) read(ctx context.Context, working *sync.WaitGroup) error {
+func (c *frameConn) readLoop(ctx context.Context, working *sync.WaitGroup) error {
 	r := bufio.NewReader(c.conn)
 	for {
-		if err := c.conn.SetReadDeadline(time.Now().Add(silentAfter)); err != nil {
+		if err := c.conn.SetReadDeadline(time.Now().Add(keepaliveTimeout)); err != nil {
 			return err
 		}
 		f, err := readFrame(r)
 		if err != nil {
 			return err
 		}
-		if f.Kind == kindSign {
+		if f.Kind == kindKeepalive {
 			continue
 		}
 		// Blocking here stops reading, which applies backpressure to the peer.
@@ -90,21 +90,21 @@ func (c *frameConn) read(ctx context.Context, working *sync.WaitGroup) error {
 		}
 		working.Go(func() {
 			defer func() { <-c.slots }()
-			c.answer(ctx, f, c.handler())
+			c.handleRequest(ctx, f, c.handler())
 		})
 	}
 }
 
-func (c *frameConn) answer(ctx context.Context, f Frame, h Handler) {
-	answer := Frame{ErrorCode: CodeNotReady, ErrorText: "the node is starting and serves no frames yet; try again"}
+func (c *frameConn) handleRequest(ctx context.Context, f Frame, h Handler) {
+	response := Frame{ErrorCode: CodeNotReady, ErrorText: "the node is starting and serves no frames yet; try again"}
 	if h != nil {
-		left := time.Duration(min(f.DeadlineMS, uint64(maxCallDuration/time.Millisecond))) * time.Millisecond
+		left := time.Duration(min(f.DeadlineMS, uint64(maxRequestDuration/time.Millisecond))) * time.Millisecond
 		ctx, cancel := context.WithTimeout(ctx, left)
 		defer cancel()
-		answer = h(ctx, c.from, f)
+		response = h(ctx, c.from, f)
 	}
-	answer.ID, answer.Kind = f.ID, f.Kind
-	raw, err := encodeFrame(answer)
+	response.ID, response.Kind = f.ID, f.Kind
+	raw, err := encodeFrame(response)
 	if err != nil {
 		raw, err = encodeFrame(Frame{ID: f.ID, Group: f.Group, Kind: f.Kind, ErrorCode: CodeTooLarge, ErrorText: err.Error()})
 	}
@@ -112,7 +112,7 @@ func (c *frameConn) answer(ctx context.Context, f Frame, h Handler) {
 		return
 	}
 	select {
-	case c.answers <- outgoing{raw: raw}:
+	case c.responses <- outgoingFrame{raw: raw}:
 	case <-ctx.Done():
 	}
 }

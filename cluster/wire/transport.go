@@ -31,7 +31,7 @@ type TransportConfig struct {
 // Entries are pipelined to distant nodes and sent one RPC at a time to nearby ones.
 type Transport struct {
 	*raft.NetworkTransport
-	links *links
+	links *linkTable
 	raft  func() *raft.Raft
 }
 
@@ -47,8 +47,8 @@ func NewTransport(layer raft.StreamLayer, c TransportConfig) Transport {
 	if c.Raft == nil {
 		c.Raft = func() *raft.Raft { return nil }
 	}
-	return Transport{raft: c.Raft, links: &links{to: map[raft.ServerID]*link{}}, NetworkTransport: raft.NewNetworkTransportWithConfig(&raft.NetworkTransportConfig{
-		ServerAddressProvider: byID{},
+	return Transport{raft: c.Raft, links: &linkTable{to: map[raft.ServerID]*linkStats{}}, NetworkTransport: raft.NewNetworkTransportWithConfig(&raft.NetworkTransportConfig{
+		ServerAddressProvider: idAddressProvider{},
 		Logger:                c.Logger,
 		Stream:                layer,
 		MaxPool:               raftMaxPool,
@@ -88,43 +88,43 @@ func LimitCommit(request *raft.AppendEntriesRequest) {
 // AppendEntries implements raft.Transport. It truncates the request's entries to the link's
 // capacity, and Raft reads from the request how many were sent.
 func (t Transport) AppendEntries(id raft.ServerID, target raft.ServerAddress, request *raft.AppendEntriesRequest, response *raft.AppendEntriesResponse) error {
-	link := t.links.of(id)
+	link := t.links.forNode(id)
 	if isHeartbeat(request) {
 		sent := *request
 		response.Term, response.Success = sent.Term, true // safety does not depend on heartbeat responses
-		return link.pulse.beat(sent.Term, func() error {
-			var answer raft.AppendEntriesResponse
-			return t.NetworkTransport.AppendEntries(id, target, &sent, &answer)
+		return link.heartbeats.sendHeartbeat(sent.Term, func() error {
+			var response raft.AppendEntriesResponse
+			return t.NetworkTransport.AppendEntries(id, target, &sent, &response)
 		})
 	}
 	if err := t.checkTerm(request); err != nil {
 		return err
 	}
-	entries, bytes := link.burden.cut(request.Entries)
+	entries, bytes := link.window.limitEntries(request.Entries)
 	request.Entries = entries
 	LimitCommit(request)
-	began := time.Now()
+	start := time.Now()
 	err := t.NetworkTransport.AppendEntries(id, target, request, response)
-	link.burden.learn(bytes, time.Since(began), err)
-	return t.holdFailure(id, request.RPCHeader, request.Term, err)
+	link.window.updateEstimate(bytes, time.Since(start), err)
+	return t.delayErrorUntilReachable(id, request.RPCHeader, request.Term, err)
 }
 
 // InstallSnapshot implements raft.Transport.
 func (t Transport) InstallSnapshot(id raft.ServerID, target raft.ServerAddress, request *raft.InstallSnapshotRequest, response *raft.InstallSnapshotResponse, data io.Reader) error {
-	return t.holdFailure(id, request.RPCHeader, request.Term, t.NetworkTransport.InstallSnapshot(id, target, request, response, data))
+	return t.delayErrorUntilReachable(id, request.RPCHeader, request.Term, t.NetworkTransport.InstallSnapshot(id, target, request, response, data))
 }
 
 // AppendEntriesPipeline implements raft.Transport.
 func (t Transport) AppendEntriesPipeline(id raft.ServerID, target raft.ServerAddress) (raft.AppendPipeline, error) {
-	link := t.links.of(id)
-	if !link.pulse.far() {
+	link := t.links.forNode(id)
+	if !link.heartbeats.isRemote() {
 		return nil, raft.ErrPipelineReplicationNotSupported
 	}
-	library, err := t.NetworkTransport.AppendEntriesPipeline(id, target)
+	inner, err := t.NetworkTransport.AppendEntriesPipeline(id, target)
 	if err != nil {
 		return nil, err //nolint:wrapcheck // for Raft, as Raft's own
 	}
-	return checkedPipeline{newPipeline(library, link.burden), t.checkTerm}, nil
+	return checkedPipeline{newPipeline(inner, link.window), t.checkTerm}, nil
 }
 
 // A checkedPipeline applies Transport.checkTerm to pipelined requests.
@@ -144,35 +144,35 @@ func (p checkedPipeline) AppendEntries(request *raft.AppendEntriesRequest, respo
 // RequestVote implements raft.Transport. It measures the round trip, so that a new leader knows
 // the distance to its voters.
 func (t Transport) RequestVote(id raft.ServerID, target raft.ServerAddress, request *raft.RequestVoteRequest, response *raft.RequestVoteResponse) error {
-	return t.links.of(id).pulse.measure(func() error {
+	return t.links.forNode(id).heartbeats.timeRPC(func() error {
 		return t.NetworkTransport.RequestVote(id, target, request, response)
 	})
 }
 
-// links holds the link statistics of each node.
-type links struct {
+// linkTable holds the link statistics of each node.
+type linkTable struct {
 	mu sync.Mutex
-	to map[raft.ServerID]*link
+	to map[raft.ServerID]*linkStats
 }
 
-type link struct {
-	pulse  *pulse
-	burden *burden
+type linkStats struct {
+	heartbeats *heartbeatPacer
+	window     *sendWindow
 }
 
-func (l *links) of(id raft.ServerID) *link {
+func (l *linkTable) forNode(id raft.ServerID) *linkStats {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if l.to[id] == nil {
-		l.to[id] = &link{newPulse(), &burden{}}
+		l.to[id] = &linkStats{newHeartbeatPacer(), &sendWindow{}}
 	}
 	return l.to[id]
 }
 
-// byID implements raft.ServerAddressProvider: raftLayer.Dial gets the id, and looks
+// idAddressProvider implements raft.ServerAddressProvider: raftLayer.Dial gets the id, and looks
 // for its addresses.
-type byID struct{}
+type idAddressProvider struct{}
 
-func (byID) ServerAddr(id raft.ServerID) (raft.ServerAddress, error) {
+func (idAddressProvider) ServerAddr(id raft.ServerID) (raft.ServerAddress, error) {
 	return raft.ServerAddress(id), nil
 }

@@ -11,7 +11,7 @@ import (
 // TestRaftSeesWhichEntriesWereSent: Raft counts the entries of its request as replicated, so the
 // request must lose the entries that did not fit. The follower must not be told to commit them either.
 func TestRaftSeesWhichEntriesWereSent(t *testing.T) {
-	from, to := transport(t, listen(t, Options{NodeID: "cut-a"})), transport(t, listen(t, Options{NodeID: "cut-b"}))
+	from, to := newTestTransport(t, newTestListener(t, Options{NodeID: "cut-a"})), newTestTransport(t, newTestListener(t, Options{NodeID: "cut-b"}))
 	received := make(chan *raft.AppendEntriesRequest, 1)
 	go func() {
 		rpc := <-to.Consumer()
@@ -20,7 +20,7 @@ func TestRaftSeesWhichEntriesWereSent(t *testing.T) {
 	}()
 	request := raft.AppendEntriesRequest{Term: 1, PrevLogEntry: 7, PrevLogTerm: 1, LeaderCommitIndex: 20}
 	for i := range uint64(5) {
-		request.Entries = append(request.Entries, &raft.Log{Index: 8 + i, Term: 1, Data: make([]byte, firstBurden/2)})
+		request.Entries = append(request.Entries, &raft.Log{Index: 8 + i, Term: 1, Data: make([]byte, initialWindowBytes/2)})
 	}
 	if err := from.AppendEntries("cut-b", "", &request, &raft.AppendEntriesResponse{}); err != nil {
 		t.Fatal(err)
@@ -46,7 +46,7 @@ func TestDeposedLeaderSendsNothing(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer r.Shutdown()
-	from := transport(t, listen(t, Options{NodeID: "deposed"}))
+	from := newTestTransport(t, newTestListener(t, Options{NodeID: "deposed"}))
 	from.raft = func() *raft.Raft { return r }
 	request := raft.AppendEntriesRequest{Term: 4, PrevLogEntry: 7}
 	if err := from.AppendEntries("nobody", "", &request, &raft.AppendEntriesResponse{}); !errors.Is(err, errDeposed) {

@@ -18,16 +18,16 @@ import (
 
 const testDeadline = 20 * time.Second
 
-// lines is a log that can be waited for.
-type lines struct {
+// logBuffer is a log that can be waited for.
+type logBuffer struct {
 	mu  sync.Mutex
 	buf bytes.Buffer
 	ch  chan struct{}
 }
 
-func newLines() *lines { return &lines{ch: make(chan struct{}, 1)} }
+func newLogBuffer() *logBuffer { return &logBuffer{ch: make(chan struct{}, 1)} }
 
-func (l *lines) Write(p []byte) (int, error) {
+func (l *logBuffer) Write(p []byte) (int, error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	select {
@@ -37,7 +37,7 @@ func (l *lines) Write(p []byte) (int, error) {
 	return l.buf.Write(p)
 }
 
-func (l *lines) wait(t *testing.T, part string) {
+func (l *logBuffer) wait(t *testing.T, part string) {
 	t.Helper()
 	deadline := time.After(testDeadline)
 	for {
@@ -55,9 +55,9 @@ func (l *lines) wait(t *testing.T, part string) {
 	}
 }
 
-func (l *lines) logger() hclog.Logger { return hclog.New(&hclog.LoggerOptions{Output: l}) }
+func (l *logBuffer) logger() hclog.Logger { return hclog.New(&hclog.LoggerOptions{Output: l}) }
 
-func cluster(id string) func() string { return func() string { return id } }
+func fixedClusterID(id string) func() string { return func() string { return id } }
 
 // ports are the addresses of the listeners of all tests, by their nodes' ids.
 var ports sync.Map
@@ -69,7 +69,7 @@ func findPort(id string) []string {
 	return nil
 }
 
-func listen(t *testing.T, o Options) *Listener {
+func newTestListener(t *testing.T, o Options) *Listener {
 	t.Helper()
 	if o.NodeID == "" {
 		o.NodeID = "server"
@@ -90,7 +90,7 @@ func listen(t *testing.T, o Options) *Listener {
 	return l
 }
 
-func pool(t *testing.T, o Options) *Pool {
+func newTestPool(t *testing.T, o Options) *Pool {
 	t.Helper()
 	if o.NodeID == "" {
 		o.NodeID = "client"
@@ -103,7 +103,7 @@ func pool(t *testing.T, o Options) *Pool {
 	return p
 }
 
-func within(t *testing.T) context.Context {
+func testContext(t *testing.T) context.Context {
 	ctx, cancel := context.WithTimeout(context.Background(), testDeadline)
 	t.Cleanup(cancel)
 	return ctx
@@ -114,14 +114,14 @@ func echo(_ context.Context, from string, f Frame) Frame {
 	return f
 }
 
-// countDials also keeps the connections, so that a test can break them.
-type countDials struct {
+// recordingDialer also keeps the connections, so that a test can break them.
+type recordingDialer struct {
 	mu    sync.Mutex
 	conns []net.Conn
 	wrap  func(net.Conn) net.Conn
 }
 
-func (c *countDials) dial(ctx context.Context, address string) (net.Conn, error) {
+func (c *recordingDialer) dial(ctx context.Context, address string) (net.Conn, error) {
 	var d net.Dialer
 	conn, err := d.DialContext(ctx, "tcp", address)
 	if err != nil {
@@ -136,17 +136,17 @@ func (c *countDials) dial(ctx context.Context, address string) (net.Conn, error)
 	return conn, nil
 }
 
-func (c *countDials) all() []net.Conn {
+func (c *recordingDialer) all() []net.Conn {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return append([]net.Conn(nil), c.conns...)
 }
 
-// TestCallsShareOneConnection: many calls in flight, answered in the reverse
+// TestRequestsShareOneConnection: many calls in flight, answered in the reverse
 // of the order they came in, each to its caller, over one connection.
-func TestCallsShareOneConnection(t *testing.T) {
+func TestRequestsShareOneConnection(t *testing.T) {
 	const n = 500
-	l := listen(t, Options{})
+	l := newTestListener(t, Options{})
 	var all sync.WaitGroup
 	all.Add(n)
 	turn := make([]chan struct{}, n+1)
@@ -163,9 +163,9 @@ func TestCallsShareOneConnection(t *testing.T) {
 		close(turn[i-1])
 		return echo(t.Context(), from, f)
 	})
-	dials := &countDials{}
-	p := pool(t, Options{Dial: dials.dial})
-	ctx := within(t)
+	dials := &recordingDialer{}
+	p := newTestPool(t, Options{Dial: dials.dial})
+	ctx := testContext(t)
 	var calls sync.WaitGroup
 	for i := range n {
 		calls.Go(func() {
@@ -183,7 +183,7 @@ func TestCallsShareOneConnection(t *testing.T) {
 }
 
 func TestCallCarriesItsDeadline(t *testing.T) {
-	l := listen(t, Options{})
+	l := newTestListener(t, Options{})
 	left := make(chan time.Duration, 1)
 	l.Handle(func(ctx context.Context, _ string, f Frame) Frame {
 		deadline, _ := ctx.Deadline()
@@ -191,33 +191,33 @@ func TestCallCarriesItsDeadline(t *testing.T) {
 		<-ctx.Done()
 		return Frame{ErrorCode: "late"}
 	})
-	p := pool(t, Options{})
+	p := newTestPool(t, Options{})
 	ctx, cancel := context.WithTimeout(context.Background(), 300*time.Millisecond)
 	defer cancel()
 	// Who is faster at the deadline is anybody's guess.
-	answer, err := p.Call(ctx, l.Addr().String(), Frame{Kind: Fence})
-	if !errors.Is(err, ErrLost) && answer.ErrorCode != "late" {
-		t.Errorf("answer %+v, error %v", answer, err)
+	response, err := p.Call(ctx, l.Addr().String(), Frame{Kind: Fence})
+	if !errors.Is(err, ErrLost) && response.ErrorCode != "late" {
+		t.Errorf("answer %+v, error %v", response, err)
 	}
 	if got := <-left; got > 300*time.Millisecond || got < 0 {
 		t.Errorf("the handler had %s", got)
 	}
 }
 
-func TestCallAnsweredBeforeHandle(t *testing.T) {
-	l := listen(t, Options{})
-	answer, err := pool(t, Options{}).Call(within(t), l.Addr().String(), Frame{Kind: Stats})
-	if err != nil || answer.ErrorCode != CodeNotReady {
-		t.Fatalf("%+v, %v", answer, err)
+func TestRequestBeforeHandlerIsSet(t *testing.T) {
+	l := newTestListener(t, Options{})
+	response, err := newTestPool(t, Options{}).Call(testContext(t), l.Addr().String(), Frame{Kind: Stats})
+	if err != nil || response.ErrorCode != CodeNotReady {
+		t.Fatalf("%+v, %v", response, err)
 	}
 }
 
 func TestCallReconnects(t *testing.T) {
-	l := listen(t, Options{})
+	l := newTestListener(t, Options{})
 	l.Handle(echo)
-	dials := &countDials{}
-	p := pool(t, Options{Dial: dials.dial})
-	ctx := within(t)
+	dials := &recordingDialer{}
+	p := newTestPool(t, Options{Dial: dials.dial})
+	ctx := testContext(t)
 	for i := range 3 {
 		for {
 			_, err := p.Call(ctx, l.Addr().String(), Frame{Kind: Stats})
@@ -237,23 +237,23 @@ func TestCallReconnects(t *testing.T) {
 	}
 }
 
-func TestAnswerTooLargeIsAnAnswer(t *testing.T) {
-	l := listen(t, Options{})
+func TestOversizedResponseReturnsErrorCode(t *testing.T) {
+	l := newTestListener(t, Options{})
 	l.Handle(func(context.Context, string, Frame) Frame { return Frame{Payload: make([]byte, MaxFrameBytes)} })
-	answer, err := pool(t, Options{}).Call(within(t), l.Addr().String(), Frame{Kind: Stats})
-	if err != nil || answer.ErrorCode != CodeTooLarge {
-		t.Fatalf("%+v, %v", answer.ErrorCode, err)
+	response, err := newTestPool(t, Options{}).Call(testContext(t), l.Addr().String(), Frame{Kind: Stats})
+	if err != nil || response.ErrorCode != CodeTooLarge {
+		t.Fatalf("%+v, %v", response.ErrorCode, err)
 	}
 }
 
-func TestOtherClusterIsRefusedOnBothSides(t *testing.T) {
-	log := newLines()
-	l := listen(t, Options{ClusterID: cluster("blue"), Logger: log.logger()})
+func TestOtherClusterIsRejectedOnBothSides(t *testing.T) {
+	log := newLogBuffer()
+	l := newTestListener(t, Options{ClusterID: fixedClusterID("blue"), Logger: log.logger()})
 	l.Handle(func(context.Context, string, Frame) Frame {
 		t.Error("a frame of another cluster was handled")
 		return Frame{}
 	})
-	_, err := pool(t, Options{ClusterID: cluster("red")}).Call(within(t), l.Addr().String(), Frame{Kind: Propose})
+	_, err := newTestPool(t, Options{ClusterID: fixedClusterID("red")}).Call(testContext(t), l.Addr().String(), Frame{Kind: Propose})
 	if !errors.Is(err, ErrOtherCluster) || !errors.Is(err, ErrNotSent) {
 		t.Fatalf("want ErrOtherCluster and ErrNotSent, got %v", err)
 	}
@@ -266,28 +266,28 @@ func TestOtherClusterIsRefusedOnBothSides(t *testing.T) {
 	log.wait(t, "belongs to another cluster")
 	log.wait(t, "check the addresses in the configuration")
 	for _, ids := range [][2]string{{"", "red"}, {"red", ""}, {"", ""}, {"red", "red"}} {
-		l := listen(t, Options{ClusterID: cluster(ids[0])})
+		l := newTestListener(t, Options{ClusterID: fixedClusterID(ids[0])})
 		l.Handle(echo)
-		if _, err := pool(t, Options{ClusterID: cluster(ids[1])}).Call(within(t), l.Addr().String(), Frame{Kind: Propose}); err != nil {
+		if _, err := newTestPool(t, Options{ClusterID: fixedClusterID(ids[1])}).Call(testContext(t), l.Addr().String(), Frame{Kind: Propose}); err != nil {
 			t.Errorf("%q was refused: %v", ids, err)
 		}
 	}
 }
 
-func TestOtherVersionIsRefused(t *testing.T) {
+func TestOtherVersionIsRejected(t *testing.T) {
 	ours := hello{NodeID: "a", Versions: [2]uint64{2, 3}}
 	for _, c := range []struct {
 		theirs [2]uint64
 		ok     bool
 	}{{[2]uint64{1, 1}, false}, {[2]uint64{1, 2}, true}, {[2]uint64{3, 9}, true}, {[2]uint64{4, 9}, false}} {
-		err := ours.check(hello{NodeID: "b", Versions: c.theirs}, "x")
+		err := ours.validatePeer(hello{NodeID: "b", Versions: c.theirs}, "x")
 		if (err == nil) != c.ok || err != nil && !errors.Is(err, ErrVersion) {
 			t.Errorf("versions %v: %v", c.theirs, err)
 		}
 	}
 }
 
-func TestBadOpeningsAreClosedWithALogLine(t *testing.T) {
+func TestBadHandshakesAreClosedAndLogged(t *testing.T) {
 	good, err := encodeMessage(hello{NodeID: "x", Versions: [2]uint64{1, 1}}, maxHelloBytes)
 	if err != nil {
 		t.Fatal(err)
@@ -314,8 +314,8 @@ func TestBadOpeningsAreClosedWithALogLine(t *testing.T) {
 		"duplicate field": {append(bytes.Clone(frames), 0, 0, 0, 5, 0xa2, 3, 1, 3, 1), "malformed"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			log := newLines()
-			l := listen(t, Options{Logger: log.logger(), HelloTimeout: 200 * time.Millisecond})
+			log := newLogBuffer()
+			l := newTestListener(t, Options{Logger: log.logger(), HelloTimeout: 200 * time.Millisecond})
 			conn, err := net.Dial("tcp", l.Addr().String())
 			if err != nil {
 				t.Fatal(err)
@@ -336,23 +336,23 @@ func TestBadOpeningsAreClosedWithALogLine(t *testing.T) {
 }
 
 func TestConnectionsAreLimited(t *testing.T) {
-	log := newLines()
-	l := listen(t, Options{MaxConnections: 2, Logger: log.logger()})
+	log := newLogBuffer()
+	l := newTestListener(t, Options{MaxConnections: 2, Logger: log.logger()})
 	l.Handle(echo)
-	ctx := within(t)
-	first, second := pool(t, Options{}), pool(t, Options{})
+	ctx := testContext(t)
+	first, second := newTestPool(t, Options{}), newTestPool(t, Options{})
 	for _, p := range []*Pool{first, second} {
 		if _, err := p.Call(ctx, l.Addr().String(), Frame{Kind: Stats}); err != nil {
 			t.Fatal(err)
 		}
 	}
-	if _, err := pool(t, Options{}).Call(ctx, l.Addr().String(), Frame{Kind: Stats}); !errors.Is(err, ErrNotSent) {
+	if _, err := newTestPool(t, Options{}).Call(ctx, l.Addr().String(), Frame{Kind: Stats}); !errors.Is(err, ErrNotSent) {
 		t.Fatalf("a third connection: %v", err)
 	}
 	log.wait(t, "max_connections=2")
 	// A place that becomes free is given away again.
 	second.Close()
-	third := pool(t, Options{})
+	third := newTestPool(t, Options{})
 	for {
 		_, err := third.Call(ctx, l.Addr().String(), Frame{Kind: Stats})
 		if err == nil {
@@ -368,14 +368,14 @@ func TestConnectionsAreLimited(t *testing.T) {
 // hold itself back.
 func TestHandlersAreLimited(t *testing.T) {
 	const sent = maxHandlers + 200
-	l := listen(t, Options{})
-	var running, most atomic.Int64
+	l := newTestListener(t, Options{})
+	var running, limit atomic.Int64
 	var once sync.Once
 	full, release := make(chan struct{}), make(chan struct{})
 	l.Handle(func(context.Context, string, Frame) Frame {
 		n := running.Add(1)
 		defer running.Add(-1)
-		for old := most.Load(); n > old && !most.CompareAndSwap(old, n); old = most.Load() {
+		for old := limit.Load(); n > old && !limit.CompareAndSwap(old, n); old = limit.Load() {
 		}
 		if n == maxHandlers {
 			once.Do(func() { close(full) })
@@ -387,7 +387,7 @@ func TestHandlersAreLimited(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	conn, _, err := o.dial(within(t), callee{address: l.Addr().String()}, protoFrames, 0)
+	conn, _, err := o.dial(testContext(t), dialTarget{address: l.Addr().String()}, protoFrames, 0)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -405,16 +405,16 @@ func TestHandlersAreLimited(t *testing.T) {
 	}
 	<-full
 	close(release)
-	for answers := 0; answers < sent; {
+	for responses := 0; responses < sent; {
 		f, err := readFrame(conn)
 		if err != nil {
 			t.Fatal(err)
 		}
-		if f.Kind != kindSign {
-			answers++
+		if f.Kind != kindKeepalive {
+			responses++
 		}
 	}
-	if got := most.Load(); got != maxHandlers {
+	if got := limit.Load(); got != maxHandlers {
 		t.Fatalf("%d handlers at once, want %d", got, maxHandlers)
 	}
 }

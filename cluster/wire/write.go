@@ -10,9 +10,9 @@ import (
 
 const maxWriteBatch = 64
 
-// outgoing is a frame waiting to be sent. claim, if set, is called just before the first byte is
+// outgoingFrame is a frame waiting to be sent. claim, if set, is called just before the first byte is
 // written; false cancels the frame.
-type outgoing struct {
+type outgoingFrame struct {
 	raw   []byte
 	claim func() bool
 }
@@ -20,16 +20,16 @@ type outgoing struct {
 // writeAll is the only writer of a frame connection, which avoids holding a mutex while blocked
 // on the peer. It writes the frames from out in batches, and a keepalive when idle. It returns
 // when ctx ends or a write fails.
-func writeAll(ctx context.Context, conn net.Conn, out <-chan outgoing) error {
-	sign, err := encodeFrame(Frame{Kind: kindSign})
+func writeAll(ctx context.Context, conn net.Conn, out <-chan outgoingFrame) error {
+	sign, err := encodeFrame(Frame{Kind: kindKeepalive})
 	if err != nil {
 		return err
 	}
 	w := bufio.NewWriter(conn)
-	timer := time.NewTicker(signEvery)
+	timer := time.NewTicker(keepaliveInterval)
 	defer timer.Stop()
 	for {
-		next := outgoing{raw: sign}
+		next := outgoingFrame{raw: sign}
 		select {
 		case next = <-out:
 		case <-timer.C:
@@ -45,7 +45,7 @@ func writeAll(ctx context.Context, conn net.Conn, out <-chan outgoing) error {
 	}
 }
 
-func writeBatch(w *bufio.Writer, next outgoing, out <-chan outgoing) error {
+func writeBatch(w *bufio.Writer, next outgoingFrame, out <-chan outgoingFrame) error {
 	for range maxWriteBatch {
 		if next.claim == nil || next.claim() {
 			if _, err := w.Write(next.raw); err != nil {
