@@ -95,7 +95,7 @@ func (p *autopilot) promoteOrDemote(ctx context.Context, servers []serverStatus)
 	case s.id == string(m.replica.self): // the next leader demotes this node
 		return true, m.transfer.transfer(ctx, anySuccessor)
 	}
-	if err := demoteVoter(ctx, m, raft.ServerID(s.id)); err != nil {
+	if err := m.demoteVoter(ctx, raft.ServerID(s.id)); err != nil {
 		return true, err
 	}
 	p.logger.Info("demoted a node to non-voter", "id", s.id, "region", s.region, "read_replica", s.readReplica)

@@ -59,9 +59,9 @@ func (w *clockMonitor) run(ctx context.Context) {
 			slow = false
 		}
 		if !slow {
-			astray = logOffsetFailure(w, astray)
+			astray = w.logOffsetFailure(astray)
 		}
-		appendIdleTimestamp(ctx, w)
+		w.appendIdleTimestamp(ctx)
 		sleep(ctx, clockCompareInterval)
 	}
 }

@@ -55,7 +55,7 @@ func newCloneDetector(o GroupOptions, peers *peerClient, leaderState *leaderStat
 		disk: o.Disk, peers: peers, leaderState: leaderState, addresses: o.addresses, logger: o.Logger,
 		firstCheckDone: make(chan struct{}), knownClones: knownClones{log: o.Logger, seen: map[wire.NodeClaim]time.Time{}, cleared: map[string]verifiedMove{}},
 	}
-	if evidence := storage.CloneEvidence(o.Disk); evidence != "" {
+	if evidence := o.Disk.CloneEvidence(); evidence != "" {
 		w.rejectAllRequests(evidence)
 	}
 	return w
@@ -130,7 +130,7 @@ func (w *cloneDetector) markAsClone(evidence string) {
 	if w.marked.Swap(true) {
 		return
 	}
-	if err := storage.MarkAsClone(w.disk, evidence); err != nil {
+	if err := w.disk.MarkAsClone(evidence); err != nil {
 		w.logger.Error("failed to mark the data directory as a copy; do not start this node again", "error", err)
 	}
 	w.rejectAllRequests(evidence)

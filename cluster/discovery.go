@@ -97,7 +97,7 @@ func GossipAddresses(n *Node) []string {
 	if !n.discovery.enabled() {
 		return nil
 	}
-	return gossip.Addresses(n.discovery.gossip)
+	return n.discovery.gossip.Addresses()
 }
 
 func (d *discovery) enabled() bool { return d.gossip != nil }
@@ -178,7 +178,7 @@ func (d *discovery) soleBootstrapVoter(voters []Voter) ([]Voter, string) {
 // the other. It returns false if the node is stopping.
 func (d *discovery) awaitFirstJoin() bool {
 	select {
-	case <-gossip.FirstJoinDone(d.gossip):
+	case <-d.gossip.FirstJoinDone():
 	case <-time.After(firstJoinTimeout):
 	case <-d.node.ctx.Done():
 	}

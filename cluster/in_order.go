@@ -91,7 +91,7 @@ func ProposeInOrder(ctx context.Context, g *Group, items []fsm.Item, told func(s
 		n := sequenceLength(items)
 		var results []proposalResult
 		if blocker == nil {
-			results = proposeSequence(ctx, g, items[:n])
+			results = g.proposeSequence(ctx, items[:n])
 		} else {
 			results = slices.Repeat([]proposalResult{blocker.blockedResult()}, n)
 		}
@@ -140,7 +140,7 @@ func sequenceLength(items []fsm.Item) (n int) {
 }
 
 // proposeSequence proposes items that fit into a sequence, and returns their results.
-func proposeSequence(ctx context.Context, g *Group, items []fsm.Item) []proposalResult {
+func (g *Group) proposeSequence(ctx context.Context, items []fsm.Item) []proposalResult {
 	results := make([]proposalResult, len(items))
 	sent := make([]*proposalResult, 0, len(items)) // results of the items that are sent
 	sequence := make([]fsm.Item, 0, len(items))
@@ -148,7 +148,7 @@ func proposeSequence(ctx context.Context, g *Group, items []fsm.Item) []proposal
 		switch {
 		case i > 0 && results[i-1].blocksLaterItems():
 			results[i] = results[i-1] // rejected before the log, so certainly not applied
-		case canPropose(ctx, g, it, &results[i]):
+		case g.canPropose(ctx, it, &results[i]):
 			sequence, sent = append(sequence, it), append(sent, &results[i])
 		}
 	}
@@ -161,7 +161,7 @@ func proposeSequence(ctx context.Context, g *Group, items []fsm.Item) []proposal
 }
 
 // canPropose reports whether an item can be proposed, and otherwise stores its result in r.
-func canPropose(ctx context.Context, g *Group, it fsm.Item, r *proposalResult) bool {
+func (g *Group) canPropose(ctx context.Context, it fsm.Item, r *proposalResult) bool {
 	err := g.Members.notMemberError()
 	if err == nil {
 		r.outcome.Rejection, r.index, err = g.upgrade.rejectIfNotEnabled(ctx, it)

@@ -128,7 +128,7 @@ func (m *stateMachine) applyToState(entry *raft.Log, decoded fsm.Entry) (outcome
 	if m.errs.apply != nil {
 		return nil, "", m.errs.apply
 	}
-	detachFromBorrowers(m)
+	m.detachFromBorrowers()
 	known := m.state.ClusterID != ""
 	if outcomes, err = fsm.Apply(m.state, entry.Index, decoded); err != nil {
 		return nil, "", err

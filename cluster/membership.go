@@ -179,7 +179,7 @@ func (m *membershipChanger) removeNode(ctx context.Context, id string) (memberRe
 		if string(s.ID) != id || s.Suffrage != raft.Voter {
 			continue
 		}
-		if err := demoteVoter(ctx, m, s.ID); err != nil {
+		if err := m.demoteVoter(ctx, s.ID); err != nil {
 			return done, err
 		}
 	}
@@ -192,7 +192,7 @@ func (m *membershipChanger) removeNode(ctx context.Context, id string) (memberRe
 	return done, m.recordRemoval(ctx, id)
 }
 
-func demoteVoter(ctx context.Context, m *membershipChanger, id raft.ServerID) error {
+func (m *membershipChanger) demoteVoter(ctx context.Context, id raft.ServerID) error {
 	if err := m.changeConfiguration(ctx, func(index uint64) raft.IndexFuture {
 		return m.replica.raft.DemoteVoter(id, index, enqueueTimeout)
 	}); err != nil {

@@ -120,7 +120,7 @@ func (l *serverHealth) recordReplication(now time.Time, response Stats, newest u
 	}
 	lag := Lag{}
 	if response.Applied < newest {
-		lag = lagBehind(m, response.Applied)
+		lag = m.lagBehind(response.Applied)
 	}
 	l.applied = response.Applied
 	l.lagSamples.record(now, lag)

@@ -139,7 +139,7 @@ func (n *Node) reportFatal(err error) {
 // quarantine stops the node for good. A supervisor would restart it within seconds, and the
 // leader would then overwrite what may be the only copy of acknowledged writes.
 func (n *Node) quarantine(reason error) {
-	n.reportFatal(errors.Join(reason, storage.Quarantine(n.disk, reason)))
+	n.reportFatal(errors.Join(reason, n.disk.Quarantine(reason)))
 }
 
 // Fatal delivers the error that requires an immediate restart. The caller should exit without

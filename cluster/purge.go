@@ -32,7 +32,7 @@ const (
 
 // isPurgeDue reports whether this node's disk has to be purged. It goes by the cluster's time,
 // which also advances while the cluster is idle or the node is down.
-func isPurgeDue(k *snapshotter) bool {
+func (k *snapshotter) isPurgeDue() bool {
 	m := k.replica.machine
 	m.mu.Lock()
 	requested, started := m.state.Purge.Index, m.state.NowMs != 0
@@ -56,9 +56,9 @@ func isPurgeDue(k *snapshotter) bool {
 }
 
 // purge takes two snapshots, so that a fallback remains, and removes everything older.
-func purge(ctx context.Context, k *snapshotter) error {
+func (k *snapshotter) purge(ctx context.Context) error {
 	start := time.Now()
-	mark, err := awaitErasuresApplied(ctx, k)
+	mark, err := k.awaitErasuresApplied(ctx)
 	if err != nil {
 		return err
 	}
@@ -67,7 +67,7 @@ func purge(ctx context.Context, k *snapshotter) error {
 	}
 	sleep(ctx, purgeGrace)
 	// The entry of this fence keeps the log from becoming empty, even in an idle cluster.
-	if err := fenceForPurge(ctx, k); err != nil {
+	if err := k.fenceForPurge(ctx); err != nil {
 		return err
 	}
 	if err := k.takeSnapshot(ctx); err != nil {
@@ -89,7 +89,7 @@ func purge(ctx context.Context, k *snapshotter) error {
 	return nil
 }
 
-func fenceForPurge(ctx context.Context, k *snapshotter) error {
+func (k *snapshotter) fenceForPurge(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, purgeFenceTimeout)
 	defer cancel()
 	if _, err := k.fence(ctx); err != nil {
@@ -100,9 +100,9 @@ func fenceForPurge(ctx context.Context, k *snapshotter) error {
 
 // awaitErasuresApplied waits until this node has applied every acknowledged erasure completely, and
 // returns the mark of that state.
-func awaitErasuresApplied(ctx context.Context, k *snapshotter) (storage.PurgeMark, error) {
+func (k *snapshotter) awaitErasuresApplied(ctx context.Context) (storage.PurgeMark, error) {
 	for {
-		if err := fenceForPurge(ctx, k); err != nil {
+		if err := k.fenceForPurge(ctx); err != nil {
 			return storage.PurgeMark{}, err
 		}
 		if s := k.replica.machine.Latest(); !fsm.Erasing(s) {

@@ -68,10 +68,10 @@ func openReplica(o GroupOptions, stopping <-chan struct{}, notify chan<- bool) (
 	}
 	var err error
 	if r.raft, err = startRaft(o, r.machine, notify); err != nil {
-		return nil, explainStartError(err, lastRestoreError(r.machine))
+		return nil, explainStartError(err, r.machine.lastRestoreError())
 	}
 	// Raft silently falls back to an older snapshot.
-	if err := lastRestoreError(r.machine); isUnrelatedToDamage(err) {
+	if err := r.machine.lastRestoreError(); isUnrelatedToDamage(err) {
 		return nil, errors.Join(err, r.close())
 	}
 	if r.restored, err = strconv.ParseUint(r.raft.Stats()["last_snapshot_index"], 10, 64); err != nil {

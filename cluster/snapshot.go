@@ -76,7 +76,7 @@ func isWithinCPUBudget(load logVolume, rows uint64, took, rested time.Duration) 
 }
 
 // stateRows measures the size of the state by its large tables.
-func stateRows(m *stateMachine) uint64 {
+func (m *stateMachine) stateRows() uint64 {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	s := m.state
@@ -194,7 +194,7 @@ func (m *stateMachine) Restore(r io.ReadCloser) error {
 }
 
 // lastRestoreError returns the last error from restoring a snapshot, or nil.
-func lastRestoreError(m *stateMachine) error {
+func (m *stateMachine) lastRestoreError() error {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	return m.errs.restore

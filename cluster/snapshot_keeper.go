@@ -59,7 +59,7 @@ func (k *snapshotter) detectSnapshotFallback() error {
 		return fmt.Errorf("list snapshots: %w", err)
 	}
 	for _, s := range list { // these have valid checksums, but their content may not have been restored
-		if s.Index > k.replica.restored && lastRestoreError(k.replica.machine) != nil {
+		if s.Index > k.replica.restored && k.replica.machine.lastRestoreError() != nil {
 			k.disk.RejectSnapshot(s.ID)
 		}
 	}
@@ -90,8 +90,8 @@ func (k *snapshotter) run(ctx context.Context) {
 				k.ended, k.took = time.Now(), time.Since(start)
 			}
 		}
-		if err == nil && isPurgeDue(k) {
-			err = purge(ctx, k)
+		if err == nil && k.isPurgeDue() {
+			err = k.purge(ctx)
 		}
 		if err == nil || ctx.Err() != nil {
 			pause = k.policy.Load().Every
@@ -108,7 +108,7 @@ func (k *snapshotter) run(ctx context.Context) {
 func (k *snapshotter) isSnapshotDue() bool {
 	m := k.replica.machine
 	load := m.load.current()
-	return k.policy.Load().isSnapshotDue(load) && isWithinCPUBudget(load, stateRows(m), k.took, time.Since(k.ended))
+	return k.policy.Load().isSnapshotDue(load) && isWithinCPUBudget(load, m.stateRows(), k.took, time.Since(k.ended))
 }
 
 // scrubNewestSnapshot verifies the newest snapshot when that is due, and reports whether it is damaged. The

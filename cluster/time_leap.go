@@ -39,7 +39,7 @@ func (w *clockMonitor) mayLeap(r clockReading) bool {
 }
 
 // appendIdleTimestamp appends an empty entry if this node is the leader of a long idle cluster.
-func appendIdleTimestamp(ctx context.Context, w *clockMonitor) {
+func (w *clockMonitor) appendIdleTimestamp(ctx context.Context) {
 	if m := w.replica.machine; w.maxLeap > 0 && w.leaderState.isReady() && m.nowMs()-m.tip.Load().nowMs > idleTimestampInterval.Milliseconds() {
 		ctx, cancel := context.WithTimeout(WithOperator(ctx), clockCompareInterval)
 		defer cancel()
@@ -89,7 +89,7 @@ func formatDuration(parts ...time.Duration) string {
 }
 
 // logOffsetFailure logs when the time check starts to fail, and returns whether it fails.
-func logOffsetFailure(w *clockMonitor, failed bool) bool {
+func (w *clockMonitor) logOffsetFailure(failed bool) bool {
 	c := w.timeCheck()
 	if !c.OK && !failed {
 		w.logger.Error("cluster time differs from the nodes' clocks", "detail", c.Detail)

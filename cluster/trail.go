@@ -95,7 +95,7 @@ func (t *logSampler) lagAfter(applied uint64, nowMs int64) Lag {
 }
 
 // lagBehind returns the lag behind m of a node with the given applied index.
-func lagBehind(m *stateMachine, applied uint64) Lag {
+func (m *stateMachine) lagBehind(applied uint64) Lag {
 	now := m.nowMs()
 	m.mu.Lock()
 	defer m.mu.Unlock()

@@ -61,10 +61,10 @@ func (m *stateMachine) Latest() *store.State { return m.View(m.applied.current()
 // Borrow is like Group.View, but the caller must call giveBack exactly once when done. Index 0
 // means the latest state. It is safe for concurrent use.
 func Borrow(g *Group, index uint64) (s *store.State, release func()) {
-	return borrow(g.replica.machine, index)
+	return g.replica.machine.borrow(index)
 }
 
-func borrow(m *stateMachine, index uint64) (s *store.State, release func()) {
+func (m *stateMachine) borrow(index uint64) (s *store.State, release func()) {
 	if index == 0 {
 		index = m.applied.current()
 	}
@@ -80,7 +80,7 @@ func borrow(m *stateMachine, index uint64) (s *store.State, release func()) {
 
 // detachFromBorrowers gives the machine exclusive ownership of a state that it may modify. The
 // caller holds the lock.
-func detachFromBorrowers(m *stateMachine) {
+func (m *stateMachine) detachFromBorrowers() {
 	if m.views.borrowers.Load() == 0 {
 		return
 	}

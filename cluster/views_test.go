@@ -39,14 +39,14 @@ func TestBorrowersCostNoClone(t *testing.T) {
 	own := m.state
 	for n := 1; n <= 3; n++ {
 		apply(maxLendCommands)
-		s, release := borrow(m, 0)
+		s, release := m.borrow(0)
 		if s != own || s.Contacts.Len() != n*maxLendCommands {
 			t.Fatalf("entry %d: the state was cloned, or has %d contacts", n, s.Contacts.Len())
 		}
 		release()
 	}
 	apply(maxLendCommands + 1)
-	if s, _ := borrow(m, m.applied.current()); s == own || s != m.Latest() {
+	if s, _ := m.borrow(m.applied.current()); s == own || s != m.Latest() {
 		t.Error("the callers of a large entry do not share a view")
 	}
 }
@@ -55,12 +55,12 @@ func TestBorrowersCostNoClone(t *testing.T) {
 func TestBorrowedStateIsImmutable(t *testing.T) {
 	m, apply := newStandaloneMachine(t)
 	apply(1)
-	_, early := borrow(m, 0)
-	kept, late := borrow(m, 0)
+	_, early := m.borrow(0)
+	kept, late := m.borrow(0)
 	before := encodeSnapshot(t, kept)
 	early()
 	apply(1)
-	next, _ := borrow(m, 0)
+	next, _ := m.borrow(0)
 	late() // of the state before: it must not count for this one
 	apply(1)
 	if !bytes.Equal(encodeSnapshot(t, kept), before) || next.Contacts.Len() != 2 || m.Latest().Contacts.Len() != 3 {
@@ -68,7 +68,7 @@ func TestBorrowedStateIsImmutable(t *testing.T) {
 	}
 
 	apply(1)
-	_, release := borrow(m, 0)
+	_, release := m.borrow(0)
 	var saved bytes.Buffer
 	if err := archive.Write(&saved, m.Latest()); err != nil {
 		t.Fatal(err)
@@ -76,7 +76,7 @@ func TestBorrowedStateIsImmutable(t *testing.T) {
 	if err := m.Restore(io.NopCloser(&saved)); err != nil {
 		t.Fatal(err)
 	}
-	restored, _ := borrow(m, 0)
+	restored, _ := m.borrow(0)
 	release()
 	if apply(1); restored.Contacts.Len() != 4 {
 		t.Errorf("the borrower of a restored state has %d contacts", restored.Contacts.Len())
@@ -94,7 +94,7 @@ func TestBorrowConcurrentWithApply(t *testing.T) {
 	for range 3 {
 		reading.Go(func() {
 			for index := range indexes {
-				s, release := borrow(m, index)
+				s, release := m.borrow(index)
 				if index%7 == 0 {
 					m.Latest() // a clone writes to the state that is lent
 				}

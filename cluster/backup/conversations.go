@@ -42,7 +42,7 @@ func (k *Keeper) KeepConversations(ctx context.Context, s *store.State, write fu
 	plan := k.plan.Load()
 	err := ErrNoPlaces
 	if len(plan.Places) > 0 {
-		err = pausedError(k)
+		err = k.pausedError()
 	}
 	if err == nil {
 		err = plan.archiveConversations(ctx, s, write)

@@ -35,7 +35,7 @@ func FindConversation(ctx context.Context, destinations []*Place, id, identityFi
 	for _, f := range have {
 		var failed error
 		for _, destination := range f.destinations {
-			found, err := searchFile(ctx, destination, f.name, identityFile, prefix)
+			found, err := destination.searchFile(ctx, f.name, identityFile, prefix)
 			list = mergeNewerCopies(list, found)
 			if failed = errors.Join(failed, err); err == nil {
 				failed = nil
@@ -108,7 +108,7 @@ func conversationFiles(ctx context.Context, destinations []*Place) (list []locat
 }
 
 // searchFile returns the lines of a file that start with begins.
-func searchFile(ctx context.Context, p *Place, name, identityFile string, prefix []byte) (found []Copy, err error) {
+func (p *Place) searchFile(ctx context.Context, name, identityFile string, prefix []byte) (found []Copy, err error) {
 	body, err := p.read(ctx, name, identityFile)
 	if err != nil {
 		return nil, err

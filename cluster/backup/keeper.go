@@ -37,7 +37,7 @@ type Cluster interface {
 var ErrHeld = errors.New("backups are on hold")
 
 // pausedError returns an ErrHeld with the reason, or nil.
-func pausedError(k *Keeper) error {
+func (k *Keeper) pausedError() error {
 	if why := k.cluster.Held(); why != "" {
 		return fmt.Errorf("%w: %s", ErrHeld, why)
 	}
@@ -83,7 +83,7 @@ func (k *Keeper) Look(ctx context.Context) time.Duration {
 	if len(plan.Places) == 0 {
 		return statusRefreshInterval // Changed interrupts the wait
 	}
-	if pausedError(k) != nil {
+	if k.pausedError() != nil {
 		return statusPollInterval
 	}
 	k.slot <- struct{}{}
@@ -91,7 +91,7 @@ func (k *Keeper) Look(ctx context.Context) time.Duration {
 	rest := plan.Every
 	var due []*Place
 	for _, p := range plan.Places {
-		list, err := listWithTimeout(ctx, p)
+		list, err := p.listWithTimeout(ctx)
 		if err != nil {
 			k.recordFailure(p, err)
 			rest = min(rest, retryAfter)
@@ -106,7 +106,7 @@ func (k *Keeper) Look(ctx context.Context) time.Duration {
 	if len(due) == 0 || ctx.Err() != nil {
 		return rest
 	}
-	run, err := prepareBackup(ctx, k, plan, due)
+	run, err := k.prepareBackup(ctx, plan, due)
 	if err == nil {
 		err = run.execute(ctx, k)
 	} else {
@@ -118,7 +118,7 @@ func (k *Keeper) Look(ctx context.Context) time.Duration {
 	return rest
 }
 
-func listWithTimeout(ctx context.Context, p *Place) ([]Entry, error) {
+func (p *Place) listWithTimeout(ctx context.Context) ([]Entry, error) {
 	ctx, cancel := context.WithTimeout(ctx, putTimeout)
 	defer cancel()
 	return p.List(ctx)
@@ -134,7 +134,7 @@ func (k *Keeper) Begin(ctx, requestCtx context.Context) (Run, error) {
 	if len(plan.Places) == 0 {
 		return Run{}, ErrNoPlaces
 	}
-	return startRun(ctx, k, func() (*Run, error) { return prepareBackup(requestCtx, k, plan, plan.Places) })
+	return k.startRun(ctx, func() (*Run, error) { return k.prepareBackup(requestCtx, plan, plan.Places) })
 }
 
 // BeginVerify starts verifying a backup in all destinations that have it.
@@ -143,10 +143,10 @@ func (k *Keeper) BeginVerify(ctx, requestCtx context.Context, name string) (Run,
 	if len(plan.Places) == 0 {
 		return Run{}, ErrNoPlaces
 	}
-	return startRun(ctx, k, func() (*Run, error) { return prepareVerification(requestCtx, k, plan, name) })
+	return k.startRun(ctx, func() (*Run, error) { return k.prepareVerification(requestCtx, plan, name) })
 }
 
-func startRun(ctx context.Context, k *Keeper, prepare func() (*Run, error)) (Run, error) {
+func (k *Keeper) startRun(ctx context.Context, prepare func() (*Run, error)) (Run, error) {
 	select {
 	case k.slot <- struct{}{}:
 	default:

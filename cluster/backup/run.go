@@ -28,13 +28,13 @@ type DestinationProgress struct {
 }
 
 // prepareBackup prepares a backup of the current state.
-func prepareBackup(ctx context.Context, k *Keeper, plan *Plan, to []*Place) (*Run, error) {
+func (k *Keeper) prepareBackup(ctx context.Context, plan *Plan, to []*Place) (*Run, error) {
 	at := time.Now().UTC().Truncate(time.Second) // before the state is taken
 	s, err := k.cluster.Read(ctx)
 	if err != nil {
 		return nil, err
 	}
-	if err := pausedError(k); err != nil {
+	if err := k.pausedError(); err != nil {
 		return nil, err
 	}
 	d := PendingBackup{State: s, At: at, Recipients: plan.Recipients}
@@ -42,7 +42,7 @@ func prepareBackup(ctx context.Context, k *Keeper, plan *Plan, to []*Place) (*Ru
 }
 
 // prepareVerification prepares the verification of a backup.
-func prepareVerification(ctx context.Context, k *Keeper, plan *Plan, name string) (*Run, error) {
+func (k *Keeper) prepareVerification(ctx context.Context, plan *Plan, name string) (*Run, error) {
 	var have []*Place
 	for _, p := range plan.Places {
 		list, err := p.List(ctx)

@@ -53,7 +53,7 @@ func (k *Keeper) Watch(ctx context.Context) {
 	defer ticker.Stop()
 	for {
 		for _, p := range k.plan.Load().Places {
-			if pausedError(k) == nil && k.board.isRefreshDue(p, k.cluster) {
+			if k.pausedError() == nil && k.board.isRefreshDue(p, k.cluster) {
 				k.refreshDestination(ctx, p)
 			}
 		}

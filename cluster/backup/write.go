@@ -90,7 +90,7 @@ func (f *fileWriter) checkNameUnused(ctx context.Context) error {
 	if f.partial != f.name {
 		return nil
 	}
-	sum, err := readChecksum(ctx, f.destination, f.name)
+	sum, err := f.destination.readChecksum(ctx, f.name)
 	if err == nil && sum != "" {
 		return errExists
 	}
@@ -201,7 +201,7 @@ func (p *Place) Verify(ctx context.Context, name, identityFile string, onProgres
 	if !ok {
 		return fmt.Errorf("%q is not a backup name: see rondo backup list", name)
 	}
-	want, err := readChecksum(ctx, p, name)
+	want, err := p.readChecksum(ctx, name)
 	if err != nil {
 		return err
 	}
@@ -210,7 +210,7 @@ func (p *Place) Verify(ctx context.Context, name, identityFile string, onProgres
 		err = fmt.Errorf("its checksum does not match %s%s: %w", name, checksumSuffix, ErrDamaged)
 	}
 	if err == nil && e.Encrypted && identityFile != "" {
-		err = verifyDecrypted(ctx, p, name, identityFile)
+		err = p.verifyDecrypted(ctx, name, identityFile)
 	}
 	if err != nil {
 		return fmt.Errorf("%s in %s: %w", name, p, err)
@@ -218,7 +218,7 @@ func (p *Place) Verify(ctx context.Context, name, identityFile string, onProgres
 	return nil
 }
 
-func verifyDecrypted(ctx context.Context, p *Place, name, identityFile string) error {
+func (p *Place) verifyDecrypted(ctx context.Context, name, identityFile string) error {
 	body, err := p.Read(ctx, name, identityFile)
 	if err != nil {
 		return err
@@ -228,7 +228,7 @@ func verifyDecrypted(ctx context.Context, p *Place, name, identityFile string) e
 }
 
 // readChecksum returns the checksum beside a backup; "" if there is none.
-func readChecksum(ctx context.Context, p *Place, name string) (string, error) {
+func (p *Place) readChecksum(ctx context.Context, name string) (string, error) {
 	text, err := p.readAll(ctx, name+checksumSuffix)
 	if errors.Is(err, ErrNotFound) {
 		return "", nil

@@ -221,7 +221,7 @@ func (g *Gossip) publishLoop() {
 
 // FirstJoinDone returns a channel that is closed once g has tried every address in Options.Join. Peers then
 // includes the nodes that responded.
-func FirstJoinDone(g *Gossip) <-chan struct{} { return g.tried }
+func (g *Gossip) FirstJoinDone() <-chan struct{} { return g.tried }
 
 func (g *Gossip) joinLoop() {
 	markTried := sync.OnceFunc(func() { close(g.tried) })

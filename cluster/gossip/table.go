@@ -51,7 +51,7 @@ func (t *memberTable) ownAddress() string {
 }
 
 // Addresses returns the gossip addresses of the live nodes, including this one, sorted.
-func Addresses(g *Gossip) []string {
+func (g *Gossip) Addresses() []string {
 	g.table.mu.Lock()
 	defer g.table.mu.Unlock()
 	return slices.Sorted(maps.Values(g.table.address))

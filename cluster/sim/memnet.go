@@ -132,7 +132,7 @@ func (n *Net) Heal() {
 			c.reset()
 		}
 	}
-	wakeDials(n)
+	n.wakeDials()
 }
 
 // Delay sets the one-way latency between a and b. Bytes in flight keep their arrival time.
@@ -170,7 +170,7 @@ func (n *Net) linkState(l link) (delay time.Duration, cut bool) {
 }
 
 // wakeDials makes hanging dials look again. The caller holds the mutex.
-func wakeDials(n *Net) {
+func (n *Net) wakeDials() {
 	close(n.changed)
 	n.changed = make(chan struct{})
 }
@@ -186,7 +186,7 @@ func (h *Host) crash() {
 			c.reset()
 		}
 	}
-	wakeDials(h.net)
+	h.net.wakeDials()
 }
 
 // Crash ends the host: its listener and its connections are gone, peers see a

@@ -93,7 +93,7 @@ func (b *wipeableBolt) Close() error {
 
 // wipeFreePages overwrites with zeros every page that is free when it is called and not reused
 // since. The log stays in use: it is blocked for one chunk at a time, and not during a sync.
-func wipeFreePages(ctx context.Context, b *wipeableBolt, guard *FailStopGuard) (err error) {
+func (b *wipeableBolt) wipeFreePages(ctx context.Context, guard *FailStopGuard) (err error) {
 	file, err := os.OpenFile(b.path, os.O_RDWR, 0)
 	if err != nil {
 		return err

@@ -197,13 +197,13 @@ func OpenMem(mem *MemDisk, o Options) (*Disk, error) {
 	}
 	disk, err := assembleDisk(backingStores{
 		raw: mem.Stores(), group: mem.files(), wal: memWAL{mem}, walBytes: memWALBytes,
-		dropSnapshots: func(before uint64) error { return dropSnapshotsOf(mem, before) },
+		dropSnapshots: func(before uint64) error { return mem.DropSnapshots(before) },
 	}, ident, o.withDefaults())
 	if err != nil {
 		return nil, fmt.Errorf("open disk in memory: %w", err)
 	}
-	disk.space = func() (Space, error) { return memSpace(mem), nil }
-	disk.syncTime = func() time.Duration { return memDelay(mem) }
+	disk.space = func() (Space, error) { return mem.Space(), nil }
+	disk.syncTime = func() time.Duration { return mem.WriteDelay() }
 	return disk, nil
 }
 

@@ -66,7 +66,7 @@ func (d *MemDisk) SetSpace(s Space) {
 	d.space = s
 }
 
-func memSpace(d *MemDisk) Space {
+func (d *MemDisk) Space() Space {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	return d.space
@@ -80,7 +80,7 @@ func (d *MemDisk) SetWriteDelay(delay time.Duration) {
 	d.delay = delay
 }
 
-func memDelay(d *MemDisk) time.Duration {
+func (d *MemDisk) WriteDelay() time.Duration {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	return d.delay

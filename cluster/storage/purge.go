@@ -68,14 +68,14 @@ func (p *Purger) Purge(ctx context.Context, index uint64) error {
 		return err
 	}
 	if p.wal != nil {
-		if err := p.guard.write("wipe journal", func() error { return wipeWAL(p.wal) }); err != nil {
+		if err := p.guard.write("wipe journal", func() error { return p.wal.wipe() }); err != nil {
 			return err
 		}
 	}
 	if p.bolt == nil {
 		return nil
 	}
-	return wipeFreePages(ctx, p.bolt, p.guard)
+	return p.bolt.wipeFreePages(ctx, p.guard)
 }
 
 // dropSnapshotsIn deletes the snapshots before an index, damaged ones included. Each is first
@@ -100,14 +100,14 @@ func dropSnapshotsIn(dir string, before uint64) error {
 	return syncDir(dir)
 }
 
-func dropSnapshotsOf(mem *MemDisk, before uint64) error {
+func (mem *MemDisk) DropSnapshots(before uint64) error {
 	return mem.write(func(i *diskImage) {
 		i.snapshots = slices.DeleteFunc(slices.Clone(i.snapshots), func(s *memSnapshot) bool { return s.meta.Index < before })
 	})
 }
 
-// wipeWAL overwrites all records of the journal, once bolt has their entries.
-func wipeWAL(j *WAL) error {
+// wipe overwrites all records of the journal, once bolt has their entries.
+func (j *WAL) wipe() error {
 	j.writing <- struct{}{}
 	defer func() { <-j.writing }()
 	return j.withWALFlushed(func() error {

@@ -7,7 +7,7 @@ const quarantineFile = "quarantined"
 
 // Quarantine durably records why a node must not run on this disk again. The disk can still be
 // opened, so that an operator can read what it holds. It does nothing for a disk in memory.
-func Quarantine(d *Disk, reason error) error {
+func (d *Disk) Quarantine(reason error) error {
 	if d.dir == "" {
 		return nil
 	}
