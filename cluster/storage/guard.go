@@ -3,8 +3,11 @@ package storage
 import (
 	"errors"
 	"fmt"
+	"strings"
 	"sync"
 	"time"
+
+	metrics "github.com/hashicorp/go-metrics/compat"
 
 	"github.com/rondohq/rondo/cluster/stopwatch"
 )
@@ -140,4 +143,11 @@ func (g *FailStopGuard) fail(err error) {
 	if first {
 		g.fatal(err)
 	}
+}
+
+// recordOpDuration records the duration of a disk operation. Label cardinality is bounded: op is a fixed
+// name, or includes one of Raft's three stable store keys.
+func recordOpDuration(op string, took time.Duration) {
+	metrics.AddSampleWithLabels([]string{"rondo", "disk", "operation_seconds"}, float32(took.Seconds()),
+		[]metrics.Label{{Name: "operation", Value: strings.ReplaceAll(op, " ", "_")}})
 }

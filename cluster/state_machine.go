@@ -2,6 +2,7 @@ package cluster
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"sync"
 	"sync/atomic"
@@ -10,6 +11,7 @@ import (
 	"github.com/hashicorp/go-hclog"
 	"github.com/hashicorp/raft"
 
+	"github.com/rondohq/rondo/cluster/storage"
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/store"
 )
@@ -235,4 +237,14 @@ func (p *appliedIndex) wait(ctx context.Context, index uint64) error {
 			return fmt.Errorf("wait until entry %d is applied: %w", index, ctx.Err())
 		}
 	}
+}
+
+// VerifyLog verifies the checksum of a command read from the log; raft-boltdb has none. An entry
+// written by a newer version is reported as such, not as damage, because the fix differs.
+func VerifyLog(entry *raft.Log) error {
+	err := fsm.VerifyEntry(entry.Data)
+	if errors.Is(err, fsm.ErrNewer) {
+		return fmt.Errorf("%w: %w", storage.ErrNewer, err)
+	}
+	return err
 }
