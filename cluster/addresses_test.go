@@ -11,7 +11,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"github.com/rondohq/rondo/cluster/storage"
+	"github.com/rondohq/rondo/cluster/storage/memdisk"
 	"github.com/rondohq/rondo/fsm/store"
 )
 
@@ -232,7 +232,7 @@ func TestGossipAddressesAreGuessedFromMembers(t *testing.T) {
 		w.healAndConverge(ctx)
 		gone := w.nodes[2]
 		w.stop(gone)
-		w.nodes[2] = &simNode{name: gone.name, id: "m1", disk: storage.NewMemDisk(86)}
+		w.nodes[2] = &simNode{name: gone.name, id: "m1", disk: memdisk.New(86)}
 		w.bootAs(w.nodes[2], Bootstrap{InitialVoters: []Voter{{"m1", gone.name}}})
 		w.await(ctx, "the other cluster", func() bool { return w.nodes[2].group().replica.isLeader() })
 

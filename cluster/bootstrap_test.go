@@ -15,7 +15,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/rondohq/rondo/cluster/gossip"
-	"github.com/rondohq/rondo/cluster/storage"
+	"github.com/rondohq/rondo/cluster/storage/memdisk"
 	"github.com/rondohq/rondo/cluster/wire"
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/collation"
@@ -104,7 +104,7 @@ func TestWipedNodeDoesNotBootstrap(t *testing.T) {
 					w.stop(n)
 				}
 				wiped := w.nodes[0]
-				wiped.disk = storage.NewMemDisk(99)
+				wiped.disk = memdisk.New(99)
 				for _, n := range w.nodes[:1+up] {
 					w.boot(n)
 				}
@@ -141,7 +141,7 @@ func TestEmptiedQuorumDoesNotBootstrap(t *testing.T) {
 			w.stop(n)
 		}
 		for i, n := range w.nodes[:2] {
-			n.disk = storage.NewMemDisk(uint64(i))
+			n.disk = memdisk.New(uint64(i))
 			w.boot(n)
 		}
 		w.await(ctx, "both nodes to log the missing voter", func() bool {

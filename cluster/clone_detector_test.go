@@ -8,7 +8,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/rondohq/rondo/cluster/storage"
+	"github.com/rondohq/rondo/cluster/storage/memdisk"
 )
 
 // cloneNode stops n and returns a machine with a copy of its disk at another address. Neither runs.
@@ -121,7 +121,7 @@ func TestOtherClusterAtTheOldAddress(t *testing.T) {
 		old := w.nodesExcept(leader)[0]
 		moved := w.cloneNode(old)
 		w.nodes[slices.Index(w.nodes, old)] = moved
-		stranger := &simNode{name: old.name, disk: storage.NewMemDisk(99)}
+		stranger := &simNode{name: old.name, disk: memdisk.New(99)}
 		w.bootAs(stranger, Bootstrap{InitialVoters: []Voter{{old.name, old.name}}})
 		w.await(ctx, "the other cluster", func() bool { return stranger.group().Latest().ClusterID != "" })
 		w.bootAs(moved, Bootstrap{})
@@ -163,7 +163,7 @@ func TestTwoMachinesClaimOneMove(t *testing.T) {
 
 func TestEmptyNodeWithAMembersIDIsReported(t *testing.T) {
 	withCluster(t, 844, func(ctx context.Context, _ *testing.T, w *testCluster, _ *simNode) {
-		twin := &simNode{name: "twin", id: "n2", disk: storage.NewMemDisk(1)}
+		twin := &simNode{name: "twin", id: "n2", disk: memdisk.New(1)}
 		w.boot(twin)
 		w.awaitIdentityStatus(ctx, false)
 		w.stop(twin)

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/rondohq/rondo/cluster/storage"
+	"github.com/rondohq/rondo/cluster/storage/memdisk"
 )
 
 // These faults stay within the fault model. Invariant: each begins in a steady cluster and
@@ -14,9 +15,9 @@ import (
 
 // bootDamaged flips a bit on the disk of a node that is down, and starts the node. The node
 // may refuse to start, or stop later, but only with storage.ErrCorrupt.
-func (s *simulation) bootDamaged(n *simNode, part storage.MemPart) {
+func (s *simulation) bootDamaged(n *simNode, part memdisk.Part) {
 	s.t.Helper()
-	where := storage.MemFaults{Disk: n.disk}.FlipBit(part, s.rng)
+	where := n.disk.FlipBit(part, s.rng)
 	s.recordFault("bit flipped", n.nodeID()+": "+where)
 	s.monitor.withLock(func() { s.monitor.damaged = n.nodeID() })
 	switch err := s.start(n, Bootstrap{InitialVoters: s.voters()}); {
@@ -53,7 +54,7 @@ func injectFileDamage(s *simulation, _ *simNode) {
 	} else {
 		s.powerOff(n)
 	}
-	s.bootDamaged(n, randomElement(s.rng, []storage.MemPart{storage.MemEntry, storage.MemEntry, storage.MemTermOrVote, storage.MemSnapshot, storage.MemSnapshotMeta}))
+	s.bootDamaged(n, randomElement(s.rng, []memdisk.Part{memdisk.PartEntry, memdisk.PartEntry, memdisk.PartTermOrVote, memdisk.PartSnapshot, memdisk.PartSnapshotMeta}))
 	if s.survivesDamage(n) {
 		behind := randomElement(s.rng, s.nodesExcept(n))
 		s.net.Isolate(behind.name)
@@ -94,7 +95,7 @@ func injectWALTailDamage(s *simulation, _ *simNode) {
 		s.stop(n) // a torn write here would be a second fault
 	}
 	s.net.Heal()
-	s.bootDamaged(damaged, storage.MemJournalTail)
+	s.bootDamaged(damaged, memdisk.PartWALTail)
 	sleep(s.ctx, randomDuration(s.rng, time.Second, 4*time.Second))
 	for _, n := range holders {
 		s.boot(n)
@@ -112,7 +113,7 @@ func injectWALTailDamage(s *simulation, _ *simNode) {
 func injectDiskRollback(s *simulation, _ *simNode) {
 	s.awaitSteady()
 	n := randomElement(s.rng, s.nodes)
-	earlier := storage.MemFaults{Disk: n.disk}.Copy()
+	earlier := n.disk.Copy()
 	s.injectRandomLeaderFault()
 	s.awaitSteady()
 	s.powerOff(n)

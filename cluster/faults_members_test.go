@@ -8,7 +8,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/rondohq/rondo/cluster/storage"
+	"github.com/rondohq/rondo/cluster/storage/memdisk"
 )
 
 // retryUntilSuccess repeats a request, through any node that runs, until it succeeds. It returns the
@@ -58,7 +58,7 @@ func (s *simulation) replaceNode(n *simNode, meanwhile func()) {
 		s.powerOff(n)
 	}
 	s.joined++
-	n.id, n.disk = fmt.Sprintf("%s-%d", n.name, s.joined), storage.NewMemDisk(s.rng.Uint64())
+	n.id, n.disk = fmt.Sprintf("%s-%d", n.name, s.joined), memdisk.New(s.rng.Uint64())
 	n.disk.SetWriteDelay(time.Millisecond)
 	s.boot(n)
 	s.addNode(n)

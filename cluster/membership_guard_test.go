@@ -10,6 +10,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/rondohq/rondo/cluster/storage"
+	"github.com/rondohq/rondo/cluster/storage/memdisk"
 	"github.com/rondohq/rondo/cluster/wire"
 )
 
@@ -84,7 +85,7 @@ func TestDuplicateMembersAreRejected(t *testing.T) {
 		members := leader.group().Members
 		twin := w.startEmptyNode("n9")
 		w.stop(twin)
-		twin.id, twin.disk = "n2", storage.NewMemDisk(5)
+		twin.id, twin.disk = "n2", memdisk.New(5)
 		w.bootAs(twin, Bootstrap{})
 		if _, err := members.Add(ctx, "", "n9"); errorCode(err) != CodeNodeWiped {
 			t.Errorf("a second n2, empty: %v", err)
@@ -96,7 +97,7 @@ func TestDuplicateMembersAreRejected(t *testing.T) {
 			t.Errorf("a member again: %v", err)
 		}
 		w.stop(twin)
-		twin.id, twin.disk = "", storage.NewMemDisk(6)
+		twin.id, twin.disk = "", memdisk.New(6)
 		w.bootAs(twin, Bootstrap{InitialVoters: []Voter{{"n9", "n9"}}})
 		w.await(ctx, "n9 to found a cluster of its own", func() bool { return twin.group().Latest().ClusterID != "" })
 		if _, err := members.Add(ctx, "", "n9"); errorCode(err) != CodeOtherCluster {
@@ -162,7 +163,7 @@ func TestReplaceDeadNode(t *testing.T) {
 
 // TestBlankNodeVotesForFounders and for nobody else.
 func TestBlankNodeVotesForFounders(t *testing.T) {
-	disk, err := storage.OpenMem(storage.NewMemDisk(1), storage.Options{NodeID: "n1"})
+	disk, err := storage.OpenMem(memdisk.New(1), storage.Options{NodeID: "n1"})
 	if err != nil {
 		t.Fatal(err)
 	}

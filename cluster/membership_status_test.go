@@ -5,14 +5,14 @@ import (
 	"testing"
 	"time"
 
-	"github.com/rondohq/rondo/cluster/storage"
+	"github.com/rondohq/rondo/cluster/storage/memdisk"
 )
 
 // TestNewNodeIsNotTakenForWiped adds an empty node while its question to a distant member is in
 // flight. That member responds that it knows the node, which by then has announced itself.
 func TestNewNodeIsNotTakenForWiped(t *testing.T) {
 	withCluster(t, 231, func(ctx context.Context, t *testing.T, w *testCluster, leader *simNode) {
-		n := &simNode{name: "n4", joins: true, disk: storage.NewMemDisk(4)}
+		n := &simNode{name: "n4", joins: true, disk: memdisk.New(4)}
 		w.nodes = append(w.nodes, n)
 		w.net.Delay(n.name, w.nodesExcept(leader)[0].name, 75*time.Millisecond)
 		w.boot(n)

@@ -12,7 +12,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"github.com/rondohq/rondo/cluster/storage"
+	"github.com/rondohq/rondo/cluster/storage/memdisk"
 	"github.com/rondohq/rondo/fsm/store"
 )
 
@@ -58,7 +58,7 @@ func (w *testCluster) allNodes() []*simNode {
 
 // startEmptyNode starts an empty machine.
 func (w *testCluster) startEmptyNode(name string) *simNode {
-	n := &simNode{name: name, disk: storage.NewMemDisk(uint64(len(name)) + w.rng.Uint64())}
+	n := &simNode{name: name, disk: memdisk.New(uint64(len(name)) + w.rng.Uint64())}
 	n.disk.SetWriteDelay(time.Millisecond)
 	w.bootAs(n, Bootstrap{})
 	nodesMu.Lock()

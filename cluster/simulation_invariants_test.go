@@ -14,6 +14,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/rondohq/rondo/cluster/storage"
+	"github.com/rondohq/rondo/cluster/storage/memdisk"
 )
 
 // A invariantMonitor checks Raft's invariants on the nodes of a world, at the moment when a node acts:
@@ -156,7 +157,7 @@ func (m *invariantMonitor) isStoredOnQuorum(entry entryID, configured uint64) bo
 type monitoredProcess struct {
 	monitor *invariantMonitor
 	id      string
-	disk    storage.MemFaults
+	disk    *memdisk.Disk
 	node    atomic.Pointer[Node] // nil while it starts
 	index   atomic.Uint64        // of the last command in its state
 	corrupt atomic.Bool          // it has stopped because it detected the injected damage
@@ -169,12 +170,12 @@ type monitoredProcess struct {
 // watchNode begins to watch a node that is about to start.
 func (m *invariantMonitor) watchNode(n *simNode) *monitoredProcess {
 	disk, host := n.disk, n.host
-	p := &monitoredProcess{monitor: m, id: n.nodeID(), disk: storage.MemFaults{Disk: disk}, ended: make(chan struct{})}
+	p := &monitoredProcess{monitor: m, id: n.nodeID(), disk: disk, ended: make(chan struct{})}
 	p.kill = func() {
 		disk.Crash()
 		host.Crash()
 	}
-	p.disk.Watch(storage.MemWatcher{
+	p.disk.Watch(memdisk.Watcher{
 		Term:  func(term uint64) { m.observeTerm(p.id, term) },
 		Entry: func(entry *raft.Log) { m.observeStored(p.id, entry) },
 	})

@@ -22,6 +22,7 @@ import (
 
 	"github.com/rondohq/rondo/cluster/sim"
 	"github.com/rondohq/rondo/cluster/storage"
+	"github.com/rondohq/rondo/cluster/storage/memdisk"
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/collation"
 	"github.com/rondohq/rondo/fsm/store"
@@ -61,7 +62,7 @@ func (w *testCluster) resolveName(name string) string {
 type simNode struct {
 	name    string // of the machine: its address
 	id      string // of the node; "" is name
-	disk    *storage.MemDisk
+	disk    *memdisk.Disk
 	host    *sim.Host
 	node    atomic.Pointer[Node]
 	log     *nodeLog
@@ -104,7 +105,7 @@ func newStoppedCluster(t *testing.T, size int, seed uint64) *testCluster {
 		snapshots: SnapshotPolicy{Commands: 150, TrailingBytes: 1, Every: 200 * time.Millisecond},
 	}
 	for i := range size {
-		n := &simNode{name: fmt.Sprintf("n%d", i+1), disk: storage.NewMemDisk(seed + uint64(i))}
+		n := &simNode{name: fmt.Sprintf("n%d", i+1), disk: memdisk.New(seed + uint64(i))}
 		n.disk.SetWriteDelay(time.Millisecond)
 		w.nodes = append(w.nodes, n)
 	}

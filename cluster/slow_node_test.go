@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/rondohq/rondo/cluster/sim"
-	"github.com/rondohq/rondo/cluster/storage"
 	"github.com/rondohq/rondo/fsm"
 )
 
@@ -20,7 +19,7 @@ func TestAdviceOnStuckReplication(t *testing.T) {
 			n.disk.SetWriteDelay(8 * time.Second)
 			return func() {
 				w.stop(n)
-				n.disk = storage.MemFaults{Disk: n.disk}.Copy()
+				n.disk = n.disk.Copy()
 				n.disk.SetWriteDelay(time.Millisecond)
 				w.boot(n)
 			}

@@ -1,7 +1,7 @@
 // Package sim provides an in-memory network for simulation in virtual time. Links can be cut or
 // delayed, and hosts crashed, under the real cluster code.
 //
-// It knows nothing about Raft, frames or disks (see storage.MemDisk), and has no randomness of
+// It knows nothing about Raft, frames or disks (see memdisk.Disk), and has no randomness of
 // its own.
 //
 // It blocks only on condition variables, channels and timers, so it runs under testing/synctest,

@@ -15,6 +15,7 @@ import (
 
 	"github.com/rondohq/rondo/cluster/sim"
 	"github.com/rondohq/rondo/cluster/storage"
+	"github.com/rondohq/rondo/cluster/storage/memdisk"
 	"github.com/rondohq/rondo/cluster/wire"
 )
 
@@ -29,7 +30,7 @@ func (f *countFSM) Restore(io.ReadCloser) error         { return errors.New("not
 type testNode struct {
 	name  string
 	host  *sim.Host
-	mem   *storage.MemDisk
+	mem   *memdisk.Disk
 	disk  *storage.Disk
 	port  *wire.Listener
 	trans wire.Transport
@@ -45,7 +46,7 @@ func must(t *testing.T, err error) {
 	}
 }
 
-func bootNode(t *testing.T, n *sim.Net, name string, mem *storage.MemDisk) *testNode {
+func bootNode(t *testing.T, n *sim.Net, name string, mem *memdisk.Disk) *testNode {
 	t.Helper()
 	host := n.Host(name)
 	socket, err := host.Listen()
@@ -107,7 +108,7 @@ func startNodes(t *testing.T, n *sim.Net, count int) map[string]*testNode {
 	for i := range count {
 		name := fmt.Sprintf("n%d", i+1)
 		configuration.Servers = append(configuration.Servers, raft.Server{ID: raft.ServerID(name), Address: raft.ServerAddress(name)})
-		nodes[name] = bootNode(t, n, name, storage.NewMemDisk(uint64(i)))
+		nodes[name] = bootNode(t, n, name, memdisk.New(uint64(i)))
 	}
 	must(t, nodes["n1"].disk.AdoptClusterID("blue"))
 	must(t, nodes["n1"].raft.BootstrapCluster(configuration).Error())
@@ -165,7 +166,7 @@ func TestRaftRunsOnTheSimulatedNetwork(t *testing.T) {
 func TestFramesInVirtualTime(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n := sim.NewNet()
-		a, b := bootNode(t, n, "a", storage.NewMemDisk(1)), bootNode(t, n, "b", storage.NewMemDisk(2))
+		a, b := bootNode(t, n, "a", memdisk.New(1)), bootNode(t, n, "b", memdisk.New(2))
 		call := func(within time.Duration) (wire.Frame, error) {
 			ctx, cancel := context.WithTimeout(context.Background(), within)
 			defer cancel()

@@ -9,7 +9,7 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// A backingStores holds the parts that differ between a directory and a MemDisk.
+// A backingStores holds the parts that differ between a directory and a MemDevice.
 type backingStores struct {
 	raw         Stores
 	wal         walStorage

@@ -27,7 +27,7 @@ func CheckDirectory(dir, nodeID string) error {
 	if err := CheckQuarantine(dir); err != nil {
 		return err
 	}
-	if evidence, _ := dirFiles(groupDir(dir)).read(cloneFile); evidence != "" {
+	if evidence, _ := dirFiles(groupDir(dir)).ReadFile(cloneFile); evidence != "" {
 		return fmt.Errorf("%s is a copy of another node's data directory (%s): do not start it, and %s", dir, evidence, CopyAdvice)
 	}
 	_, err := loadIdentity(readOnlyFiles{dirFiles(dir)}, dir, nodeID)
@@ -54,4 +54,4 @@ func interruptedReplaceError(dir string) error {
 // readOnlyFiles discards writes.
 type readOnlyFiles struct{ metadataFiles }
 
-func (readOnlyFiles) write(string, string) error { return nil }
+func (readOnlyFiles) WriteFile(string, string) error { return nil }

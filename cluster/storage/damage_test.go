@@ -16,6 +16,8 @@ import (
 	"github.com/hashicorp/raft"
 	raftboltdb "github.com/hashicorp/raft-boltdb/v2"
 	"go.etcd.io/bbolt"
+
+	"github.com/rondohq/rondo/cluster/storage/memdisk"
 )
 
 const boltPath = "groups/0/raft.db"
@@ -94,7 +96,7 @@ func TestEveryEntryFieldIsChecksummed(t *testing.T) {
 		"time": func(l *raft.Log) { l.AppendedAt = time.Time{} },
 		"seal": func(l *raft.Log) { l.Extensions = l.Extensions[1:] },
 	} {
-		raw := NewMemDisk(1).Logs()
+		raw := memdisk.New(1).Logs()
 		must(t, checksummedLogs{raw}.StoreLog(&raft.Log{Index: 1, Term: 1, Type: raft.LogConfiguration, Data: []byte("x"), AppendedAt: time.Unix(1, 0)}))
 		var l raft.Log
 		must(t, raw.GetLog(1, &l))
@@ -108,7 +110,7 @@ func TestEveryEntryFieldIsChecksummed(t *testing.T) {
 
 // TestChecksumsDoNotAccumulate: a leader of an older release sends entries with the seal it has stored.
 func TestChecksumsDoNotAccumulate(t *testing.T) {
-	leader, follower := NewMemDisk(1).Logs(), checksummedLogs{NewMemDisk(2).Logs()}
+	leader, follower := memdisk.New(1).Logs(), checksummedLogs{memdisk.New(2).Logs()}
 	l := &raft.Log{Index: 1, Term: 1, Data: []byte("x")}
 	must(t, checksummedLogs{leader}.StoreLog(l))
 	if l.Extensions != nil {
@@ -214,13 +216,13 @@ func TestDamagedSnapshotIsWithdrawn(t *testing.T) {
 	}
 }
 
-// TestSnapshotInMemoryIsChecksummed: the store of a MemDisk has no checksum of its own.
+// TestSnapshotInMemoryIsChecksummed: the store of a memdisk.Disk has no checksum of its own.
 func TestSnapshotInMemoryIsChecksummed(t *testing.T) {
-	mem := NewMemDisk(1)
+	mem := memdisk.New(1)
 	d := openMem(t, mem)
 	must(t, installSnapshot(d.Snapshots(), 5, 1))
 	mem = mem.Crash()
-	mem.image.snapshots[0] = &memSnapshot{meta: mem.image.snapshots[0].meta, data: []byte("stale")}
+	mem.Image.Snapshots[0] = &memdisk.Snapshot{Meta: mem.Image.Snapshots[0].Meta, Data: []byte("stale")}
 	if _, err := OpenMem(mem, Options{NodeID: "n1"}); !errors.Is(err, ErrCorrupt) || !strings.Contains(err.Error(), "no snapshot") {
 		t.Errorf("opening returns %v", err)
 	}

@@ -9,6 +9,8 @@ import (
 	"path/filepath"
 	"syscall"
 	"testing"
+
+	"github.com/rondohq/rondo/cluster/storage/memdisk"
 )
 
 // A journal holds what was written, from memory at any address and of any number of pages, also
@@ -16,7 +18,7 @@ import (
 func TestWALFile(t *testing.T) {
 	const size = 3 * directBytes
 	files := walPath(filepath.Join(t.TempDir(), "journal"))
-	file, err := files.create(size)
+	file, err := files.CreateWAL(size)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -30,7 +32,7 @@ func TestWALFile(t *testing.T) {
 		if err = errors.Join(err, file.Sync()); err != nil || n != length {
 			t.Fatalf("%d of %d bytes are written: %v", n, length, err)
 		}
-		if got, err := files.read(); err != nil || !bytes.Equal(got, want) {
+		if got, err := files.ReadWAL(); err != nil || !bytes.Equal(got, want) {
 			t.Fatalf("%d bytes are not read as they were written: %v", length, err)
 		}
 	}
@@ -58,7 +60,7 @@ func TestWALFileSyncs(t *testing.T) {
 			t.Errorf("%T does not sync: %v", file, err)
 		}
 	}
-	wal, err := newWAL(NewMemDisk(1).Logs(), walPath(filepath.Join(t.TempDir(), walFileName)), smallWALBytes)
+	wal, err := newWAL(memdisk.New(1).Logs(), walPath(filepath.Join(t.TempDir(), walFileName)), smallWALBytes)
 	must(t, err)
 	defer wal.Close()
 	must(t, syscall.Dup3(int(null.Fd()), int(wal.file.(interface{ Fd() uintptr }).Fd()), syscall.O_CLOEXEC))

@@ -184,29 +184,6 @@ func openLocked(dir string, o Options, walBytes int64, lock *dirLock) (*Disk, er
 	return disk, nil
 }
 
-// OpenMem opens a disk in memory with the same identity rules, checks and
-// decorators as Open, so that simulations run what production runs.
-func OpenMem(mem *MemDisk, o Options) (*Disk, error) {
-	hasLog, err := raft.HasExistingState(mem.Logs(), mem.Stable(), mem.Snapshots())
-	if err != nil {
-		return nil, fmt.Errorf("look for Raft state: %w", err)
-	}
-	ident, err := openIdentity(mem.files(), o.NodeID, hasLog)
-	if err != nil {
-		return nil, fmt.Errorf("open disk in memory: %w", err)
-	}
-	disk, err := assembleDisk(backingStores{
-		raw: mem.Stores(), group: mem.files(), wal: memWAL{mem}, walBytes: memWALBytes,
-		dropSnapshots: func(before uint64) error { return mem.DropSnapshots(before) },
-	}, ident, o.withDefaults())
-	if err != nil {
-		return nil, fmt.Errorf("open disk in memory: %w", err)
-	}
-	disk.space = func() (Space, error) { return mem.Space(), nil }
-	disk.syncTime = func() time.Duration { return mem.WriteDelay() }
-	return disk, nil
-}
-
 // openBolt checks raft.db and opens it. A new file gets its name only when it is complete, so
 // that a crash leaves nothing that looks like damage.
 func openBolt(path string) (*raftboltdb.BoltStore, error) {

@@ -11,8 +11,12 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/google/go-cmp/cmp"
 	"github.com/hashicorp/go-hclog"
 	"github.com/hashicorp/raft"
+	"pgregory.net/rapid"
+
+	"github.com/rondohq/rondo/cluster/storage/memdisk"
 )
 
 func openTestDisk(t *testing.T, dir, node string) *Disk {
@@ -30,7 +34,7 @@ func openTestDisk(t *testing.T, dir, node string) *Disk {
 }
 
 // openMem opens a disk in memory until the test ends.
-func openMem(t *testing.T, mem *MemDisk) *Disk {
+func openMem(t *testing.T, mem *memdisk.Disk) *Disk {
 	t.Helper()
 	d, err := OpenMem(mem, Options{NodeID: "n1"})
 	must(t, err)
@@ -180,7 +184,7 @@ func TestDiskRejectsSecondProcess(t *testing.T) {
 }
 
 func TestOpenMemKeepsIdentityRules(t *testing.T) {
-	mem := NewMemDisk(1)
+	mem := memdisk.New(1)
 	d, err := OpenMem(mem, Options{NodeID: "n1"})
 	if err != nil {
 		t.Fatal(err)
@@ -242,3 +246,52 @@ func TestLogWithoutItsSnapshotSaysWhy(t *testing.T) {
 		t.Errorf("got %v, want %q", err, want)
 	}
 }
+
+// TestMemDiskBehavesLikeBolt: whatever is written, the disk in memory answers as bolt
+// does, or the simulation tests another product.
+func TestMemDiskBehavesLikeBolt(t *testing.T) {
+	rapid.Check(t, func(rt *rapid.T) {
+		bolt := boltStores(t)
+		mem := rawStores(memdisk.New(1))
+		index := rapid.Uint64Range(1, 12)
+		for range rapid.IntRange(1, 6).Draw(rt, "steps") {
+			switch rapid.IntRange(0, 2).Draw(rt, "op") {
+			case 0:
+				logs := []*raft.Log{{Index: index.Draw(rt, "index"), Term: index.Draw(rt, "term"), Data: []byte("d")}}
+				must(t, errors.Join(bolt.Logs.StoreLogs(logs), mem.Logs.StoreLogs(logs)))
+			case 1:
+				from, to := index.Draw(rt, "from"), index.Draw(rt, "to")
+				must(t, errors.Join(bolt.Logs.DeleteRange(from, to), mem.Logs.DeleteRange(from, to)))
+			case 2:
+				v := []byte(rapid.StringN(0, 2, -1).Draw(rt, "value"))
+				must(t, errors.Join(bolt.Stable.Set([]byte("k"), v), mem.Stable.Set([]byte("k"), v)))
+			}
+			if diff := cmp.Diff(observeStores(bolt), observeStores(mem)); diff != "" {
+				rt.Fatalf("bolt (-) and memory (+) differ:\n%s", diff)
+			}
+		}
+	})
+}
+
+func observeStores(s Stores) []any {
+	first, err1 := s.Logs.FirstIndex()
+	last, err2 := s.Logs.LastIndex()
+	value, err3 := s.Stable.Get([]byte("k"))
+	_, err4 := s.Stable.GetUint64([]byte("absent"))
+	seen := []any{first, last, string(value), errorText(err1), errorText(err2), errorText(err3), errorText(err4)}
+	for i := uint64(1); i <= 12; i++ {
+		var l raft.Log
+		err := s.Logs.GetLog(i, &l)
+		seen = append(seen, l.Term, string(l.Data), errorText(err))
+	}
+	return seen
+}
+
+func errorText(err error) string {
+	if err == nil {
+		return ""
+	}
+	return err.Error()
+}
+
+func rawStores(mem *memdisk.Disk) Stores { return Stores{mem.Logs(), mem.Stable(), mem.Snapshots()} }

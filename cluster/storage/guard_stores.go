@@ -194,6 +194,6 @@ type guardedFiles struct {
 	guard *FailStopGuard
 }
 
-func (f guardedFiles) write(name, content string) error {
-	return f.guard.write("write "+name, func() error { return f.metadataFiles.write(name, content) })
+func (f guardedFiles) WriteFile(name, content string) error {
+	return f.guard.write("write "+name, func() error { return f.metadataFiles.WriteFile(name, content) })
 }

@@ -12,6 +12,8 @@ import (
 	"time"
 
 	"github.com/hashicorp/raft"
+
+	"github.com/rondohq/rondo/cluster/storage/memdisk"
 )
 
 var errBroken = errors.New("input/output error")
@@ -143,9 +145,9 @@ func TestGuardReportsAHungDisk(t *testing.T) {
 
 func TestGuardIsQuietInTimeAndAfterClose(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		mem := NewMemDisk(1)
+		mem := memdisk.New(1)
 		mem.SetWriteDelay(DefaultOpLimit - time.Millisecond)
-		s, guard := DecorateStores(mem.Stores(), Options{Fatal: func(err error) { t.Errorf("fatal: %v", err) }})
+		s, guard := DecorateStores(rawStores(mem), Options{Fatal: func(err error) { t.Errorf("fatal: %v", err) }})
 		if err := s.Logs.StoreLog(&raft.Log{Index: 1}); err != nil {
 			t.Fatal(err)
 		}
@@ -167,7 +169,7 @@ func TestGuardIsQuietInTimeAndAfterClose(t *testing.T) {
 }
 
 func TestGuardTreatsNotFoundAsNormal(t *testing.T) {
-	s, guard := DecorateStores(NewMemDisk(1).Stores(), Options{})
+	s, guard := DecorateStores(rawStores(memdisk.New(1)), Options{})
 	if err := s.Logs.GetLog(1, &raft.Log{}); !errors.Is(err, raft.ErrLogNotFound) {
 		t.Fatal(err)
 	}
@@ -225,7 +227,7 @@ func TestDecoratorsForwardOptionalInterfaces(t *testing.T) {
 			t.Errorf("IsMonotonic hidden (%v) or not %v", !ok, want)
 		}
 	}
-	s, _ := DecorateStores(NewMemDisk(1).Stores(), Options{})
+	s, _ := DecorateStores(rawStores(memdisk.New(1)), Options{})
 	if s.Logs.(raft.MonotonicLogStore).IsMonotonic() {
 		t.Error("a log that allows gaps calls itself monotonic")
 	}
@@ -268,7 +270,7 @@ func (s brokenSink) Close() error {
 func TestGuardStopsAtASnapshotThatFails(t *testing.T) {
 	for _, at := range []string{"create", "write", "close", "nowhere"} {
 		t.Run(at, func(t *testing.T) {
-			mem := NewMemDisk(1)
+			mem := memdisk.New(1)
 			var fatal error
 			s, _ := DecorateStores(Stores{mem.Logs(), mem.Stable(), brokenSnapshots{mem.Snapshots(), at}}, Options{Fatal: func(err error) { fatal = err }})
 			_, trans := raft.NewInmemTransport("a")

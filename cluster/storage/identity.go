@@ -28,10 +28,10 @@ var (
 
 // metadataFiles stores small files, each replaced atomically and durably.
 type metadataFiles interface {
-	// read returns "" for a file that is not there.
-	read(name string) (string, error)
-	// write returns once the content survives a crash.
-	write(name, content string) error
+	// ReadFile returns "" for a file that is not there.
+	ReadFile(name string) (string, error)
+	// WriteFile returns once the content survives a crash.
+	WriteFile(name, content string) error
 }
 
 // diskIdentity holds a disk's node and cluster ids. The mutex is never held during I/O, because
@@ -49,7 +49,7 @@ func openIdentity(f metadataFiles, nodeID string, hasLog bool) (*diskIdentity, e
 	if err := checkID("node id", nodeID); err != nil {
 		return nil, err
 	}
-	found, err := f.read(nodeIDFile)
+	found, err := f.ReadFile(nodeIDFile)
 	if err != nil {
 		return nil, err
 	}
@@ -57,13 +57,13 @@ func openIdentity(f metadataFiles, nodeID string, hasLog bool) (*diskIdentity, e
 	case found == "" && hasLog:
 		return nil, fmt.Errorf("%w: there is Raft state but no %s file; put the file back with the id this node had, or move the directory aside and start with a new id", ErrOtherNode, nodeIDFile)
 	case found == "":
-		if err := f.write(nodeIDFile, nodeID); err != nil {
+		if err := f.WriteFile(nodeIDFile, nodeID); err != nil {
 			return nil, err
 		}
 	case found != nodeID:
 		return nil, fmt.Errorf("%w: its file %s says %q and this node is %q; use the directory of %q, or change the node id back. If the file was damaged, write %q into it. To start without the data, for example after a trial, move the directory aside", ErrOtherNode, nodeIDFile, found, nodeID, nodeID, nodeID)
 	}
-	clusterID, err := f.read(clusterIDFile)
+	clusterID, err := f.ReadFile(clusterIDFile)
 	if err != nil {
 		return nil, err
 	}
@@ -100,8 +100,8 @@ type mirroredFiles struct {
 	stable raft.StableStore
 }
 
-func (f mirroredFiles) write(name, content string) error {
-	if err := f.metadataFiles.write(name, content); err != nil {
+func (f mirroredFiles) WriteFile(name, content string) error {
+	if err := f.metadataFiles.WriteFile(name, content); err != nil {
 		return err
 	}
 	return f.stable.Set([]byte(name), []byte(content))
@@ -126,7 +126,7 @@ func (i *diskIdentity) adoptClusterID(id string) error {
 	default:
 		return fmt.Errorf("%w: its file %s says %q, and this is %q; put the file back if it was changed, or, to move the node to this cluster, move the directory aside and start with a new id", ErrOtherCluster, clusterIDFile, ours, id)
 	}
-	if err := i.files.write(clusterIDFile, id); err != nil {
+	if err := i.files.WriteFile(clusterIDFile, id); err != nil {
 		return fmt.Errorf("adopt cluster id: %w", err)
 	}
 	i.mu.Lock()
@@ -145,7 +145,7 @@ func checkID(what, id string) error {
 // dirFiles keeps files in a directory of the real disk.
 type dirFiles string
 
-func (d dirFiles) read(name string) (string, error) {
+func (d dirFiles) ReadFile(name string) (string, error) {
 	b, err := os.ReadFile(filepath.Join(string(d), name))
 	if errors.Is(err, fs.ErrNotExist) {
 		return "", nil
@@ -160,7 +160,7 @@ func (d dirFiles) read(name string) (string, error) {
 	return content, nil
 }
 
-func (d dirFiles) write(name, content string) error {
+func (d dirFiles) WriteFile(name, content string) error {
 	path := filepath.Join(string(d), name)
 	if err := writeSynced(path+".tmp", content); err != nil {
 		return fmt.Errorf("write %s: %w", name, err)
@@ -198,7 +198,7 @@ func syncDir(dir string) error {
 
 // NodeIDOf returns the node id stored in data directory dir, or "" if there is none. It only
 // reads, and may be called while the directory is open.
-func NodeIDOf(dir string) (string, error) { return dirFiles(dir).read(nodeIDFile) }
+func NodeIDOf(dir string) (string, error) { return dirFiles(dir).ReadFile(nodeIDFile) }
 
 // ClusterIDOf returns the id of the cluster that data directory dir belongs to, or "" if none.
-func ClusterIDOf(dir string) (string, error) { return dirFiles(dir).read(clusterIDFile) }
+func ClusterIDOf(dir string) (string, error) { return dirFiles(dir).ReadFile(clusterIDFile) }

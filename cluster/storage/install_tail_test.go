@@ -13,6 +13,8 @@ import (
 
 	"github.com/hashicorp/go-hclog"
 	"github.com/hashicorp/raft"
+
+	"github.com/rondohq/rondo/cluster/storage/memdisk"
 )
 
 // The snapshot that the tests of this file install, and an entry that no majority had.
@@ -155,7 +157,7 @@ type tailNode struct {
 
 func newTailNode(t *testing.T, id string, term uint64) *tailNode {
 	t.Helper()
-	disk, err := OpenMem(NewMemDisk(1), Options{NodeID: id})
+	disk, err := OpenMem(memdisk.New(1), Options{NodeID: id})
 	must(t, err)
 	must(t, disk.Logs().StoreLog(&raft.Log{Index: 1, Term: 1, Type: raft.LogConfiguration, Data: raft.EncodeConfiguration(installConfiguration)}))
 	must(t, disk.Stable().SetUint64([]byte(keyCurrentTerm), term))
@@ -194,11 +196,11 @@ func waitUntil(t *testing.T, what string, condition func() bool) {
 
 // describeCrashedLog describes the log of a disk as a crash has left it: what bolt has, and what the
 // journal has beyond that.
-func describeCrashedLog(t *testing.T, mem *MemDisk) string {
+func describeCrashedLog(t *testing.T, mem *memdisk.Disk) string {
 	t.Helper()
 	var list []string
-	mem.read(func(i *diskImage) {
-		for _, l := range i.entries {
+	mem.Inspect(func(i *memdisk.Image) {
+		for _, l := range i.Entries {
 			if l.Index != markerIndex {
 				list = append(list, fmt.Sprintf("%d/%d", l.Index, l.Term))
 			}
@@ -209,7 +211,7 @@ func describeCrashedLog(t *testing.T, mem *MemDisk) string {
 	if !found {
 		return strings.Join(append(list, "no mark"), " ")
 	}
-	content, err := memWAL{mem}.read()
+	content, err := mem.ReadWAL()
 	must(t, err)
 	records, err := scanWAL(content, m.generation).unflushedRecords()
 	must(t, err)
@@ -228,7 +230,7 @@ func TestInstallSurvivesCrashAtEveryStep(t *testing.T) {
 		for after := step / 2; after < 10*step; after += step {
 			for seed := range uint64(8) {
 				synctest.Test(t, func(t *testing.T) {
-					mem := NewMemDisk(seed)
+					mem := memdisk.New(seed)
 					d := openMem(t, mem)
 					must(t, d.Logs().StoreLogs(slices.Concat(makeEntries(1, 62, 1, "good"), makeEntries(63, tail, 2, neverCommitted))))
 					before := formatLog(t, d.Logs())
@@ -293,7 +295,7 @@ func TestOpenRepairsTheLog(t *testing.T) {
 		"a new cluster":               {nil, []uint64{1}, ""},
 	} {
 		t.Run(name, func(t *testing.T) {
-			mem := NewMemDisk(1)
+			mem := memdisk.New(1)
 			must(t, openMem(t, mem).Close())
 			for _, logs := range c.logs {
 				must(t, mem.Logs().StoreLogs(logs))
@@ -312,7 +314,7 @@ func TestOpenRepairsTheLog(t *testing.T) {
 // TestSnapshotsBeforeTheAnchorAreNotListed: Raft would fall back to one, and take the
 // anchor for the entry that follows it.
 func TestSnapshotsBeforeTheAnchorAreNotListed(t *testing.T) {
-	d := openMem(t, NewMemDisk(1))
+	d := openMem(t, memdisk.New(1))
 	must(t, d.Logs().StoreLogs(makeEntries(490, 499, 3, "")))
 	indexes := func() (list []uint64) {
 		all, err := d.Snapshots().List()

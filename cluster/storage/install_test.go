@@ -12,6 +12,8 @@ import (
 	"github.com/hashicorp/go-hclog"
 	"github.com/hashicorp/raft"
 	raftboltdb "github.com/hashicorp/raft-boltdb/v2"
+
+	"github.com/rondohq/rondo/cluster/storage/memdisk"
 )
 
 const testDeadline = 30 * time.Second
@@ -116,7 +118,7 @@ func TestInstallLivelock(t *testing.T) {
 	for kind, stores := range map[string]func(*testing.T) Stores{
 		"inmem":   inmemStores,
 		"bolt":    boltStores,
-		"memdisk": func(*testing.T) Stores { return NewMemDisk(1).Stores() },
+		"memdisk": func(*testing.T) Stores { return rawStores(memdisk.New(1)) },
 	} {
 		for _, fix := range []bool{false, true} {
 			t.Run(fmt.Sprintf("%s/decorated=%v", kind, fix), func(t *testing.T) {
@@ -216,7 +218,7 @@ func TestRepairInstallsKeepsWhatFits(t *testing.T) {
 		"cancelled conflict": {[]*raft.Log{{Index: 5, Term: 2}}, 2, false},
 	} {
 		t.Run(name, func(t *testing.T) {
-			disk := NewMemDisk(1)
+			disk := memdisk.New(1)
 			must(t, disk.Logs().StoreLogs(c.logs))
 			store := RepairInstalls(disk.Snapshots(), disk.Logs())
 			sink, err := store.Create(1, 5, 3, raft.Configuration{}, 1, nil)
@@ -249,7 +251,7 @@ func TestInstallOnADiskRepairsTheLog(t *testing.T) {
 		"directory": func() (*Disk, error) {
 			return Open(filepath.Join(t.TempDir(), "data"), Options{NodeID: "n1"})
 		},
-		"memory": func() (*Disk, error) { return OpenMem(NewMemDisk(1), Options{NodeID: "n1"}) },
+		"memory": func() (*Disk, error) { return OpenMem(memdisk.New(1), Options{NodeID: "n1"}) },
 	} {
 		t.Run(name, func(t *testing.T) {
 			d, err := open()

@@ -110,10 +110,10 @@ func (f Foundation) initDirectory(dir string) error {
 			return err
 		}
 	}
-	if err := dirFiles(dir).write(clusterIDFile, f.ClusterID); err != nil {
+	if err := dirFiles(dir).WriteFile(clusterIDFile, f.ClusterID); err != nil {
 		return err
 	}
-	return dirFiles(dir).write(nodeIDFile, f.NodeID)
+	return dirFiles(dir).WriteFile(nodeIDFile, f.NodeID)
 }
 
 // writeInitialState writes the term, the ids and the snapshot.

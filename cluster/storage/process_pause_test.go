@@ -14,6 +14,8 @@ import (
 	"time"
 
 	"github.com/hashicorp/raft"
+
+	"github.com/rondohq/rondo/cluster/storage/memdisk"
 )
 
 // slowWriter makes this test binary a process that writes all the time, to a disk that
@@ -29,9 +31,9 @@ func TestMain(m *testing.M) {
 	if os.Getenv(slowWriter) == "" {
 		os.Exit(m.Run())
 	}
-	mem := NewMemDisk(1)
+	mem := memdisk.New(1)
 	mem.SetWriteDelay(writerDelay)
-	stores, _ := DecorateStores(mem.Stores(), Options{OpLimit: writerLimit, Fatal: func(err error) {
+	stores, _ := DecorateStores(rawStores(mem), Options{OpLimit: writerLimit, Fatal: func(err error) {
 		fmt.Println("fatal:", err)
 		os.Exit(1)
 	}})

@@ -9,6 +9,8 @@ import (
 
 	"github.com/hashicorp/go-hclog"
 	"github.com/hashicorp/raft"
+
+	"github.com/rondohq/rondo/cluster/storage/memdisk"
 )
 
 // TestProgress: what is on its way is told with how far, how fast and how long
@@ -17,7 +19,7 @@ func TestProgress(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var log strings.Builder
 		p := NewProgress(hclog.New(&hclog.LoggerOptions{Output: &log, Level: hclog.Info}))
-		d, err := OpenMem(NewMemDisk(1), Options{NodeID: "n1", Progress: p})
+		d, err := OpenMem(memdisk.New(1), Options{NodeID: "n1", Progress: p})
 		must(t, err)
 		defer d.Close()
 		wantText := func(want string, replacing bool) {

@@ -9,7 +9,6 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"slices"
 )
 
 // A PurgeMark says how far a disk is purged: it holds nothing that had been deleted from the state
@@ -41,7 +40,7 @@ type Purger struct {
 // Mark returns the stored mark, if there is one. A damaged mark reads as the zero mark, so the
 // next purge is due at once and replaces it.
 func (p *Purger) Mark() (m PurgeMark, found bool) {
-	text, err := p.files.read(purgeMarkFile)
+	text, err := p.files.ReadFile(purgeMarkFile)
 	if err == nil && text == "" {
 		return PurgeMark{}, false
 	}
@@ -52,7 +51,7 @@ func (p *Purger) Mark() (m PurgeMark, found bool) {
 }
 
 // SetMark stores a mark durably.
-func (p *Purger) SetMark(m PurgeMark) error { return p.files.write(purgeMarkFile, m.text()) }
+func (p *Purger) SetMark(m PurgeMark) error { return p.files.WriteFile(purgeMarkFile, m.text()) }
 
 // Purge deletes the snapshots before index and the log through index, and overwrites what the
 // journal and raft.db still hold of deleted entries. The caller has verified the snapshot at index
@@ -98,12 +97,6 @@ func dropSnapshotsIn(dir string, before uint64) error {
 		}
 	}
 	return syncDir(dir)
-}
-
-func (mem *MemDisk) DropSnapshots(before uint64) error {
-	return mem.write(func(i *diskImage) {
-		i.snapshots = slices.DeleteFunc(slices.Clone(i.snapshots), func(s *memSnapshot) bool { return s.meta.Index < before })
-	})
 }
 
 // wipe overwrites all records of the journal, once bolt has their entries.

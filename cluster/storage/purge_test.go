@@ -13,6 +13,8 @@ import (
 	"time"
 
 	"github.com/hashicorp/raft"
+
+	"github.com/rondohq/rondo/cluster/storage/memdisk"
 )
 
 const plantedName = "Zyxwvut"
@@ -111,7 +113,7 @@ func TestPurgeSurvivesCrashAtEveryStep(t *testing.T) {
 	for seed := range uint64(8) {
 		for step, finished := 0, false; !finished; step++ {
 			synctest.Test(t, func(t *testing.T) {
-				mem := NewMemDisk(seed)
+				mem := memdisk.New(seed)
 				d, err := OpenMem(mem, Options{NodeID: "n1"})
 				must(t, err)
 				fillForPurge(t, d, 100)
@@ -128,7 +130,7 @@ func TestPurgeSurvivesCrashAtEveryStep(t *testing.T) {
 				wantLogContinuesSnapshots(t, again, 30)
 				must(t, again.Purger.Purge(t.Context(), 20))
 				wantLogContinuesSnapshots(t, again, 30)
-				if first, _ := again.Logs().FirstIndex(); first != 21 || bytes.Contains(left.image.wal, []byte(plantedName)) {
+				if first, _ := again.Logs().FirstIndex(); first != 21 || bytes.Contains(left.Image.WAL, []byte(plantedName)) {
 					t.Errorf("seed %d, step %d: the repeated purge left the log from %d on, or the journal", seed, step, first)
 				}
 			})

@@ -11,12 +11,12 @@ func (d *Disk) Quarantine(reason error) error {
 	if d.dir == "" {
 		return nil
 	}
-	return dirFiles(groupDir(d.dir)).write(quarantineFile, reason.Error())
+	return dirFiles(groupDir(d.dir)).WriteFile(quarantineFile, reason.Error())
 }
 
 // CheckQuarantine returns an error with the reason if a data directory is quarantined.
 func CheckQuarantine(dir string) error {
-	reason, err := dirFiles(groupDir(dir)).read(quarantineFile)
+	reason, err := dirFiles(groupDir(dir)).ReadFile(quarantineFile)
 	if reason != "" {
 		return fmt.Errorf("%s is quarantined: %s", dir, reason)
 	}
@@ -29,12 +29,12 @@ const cloneFile = "copy"
 // MarkAsClone durably records that the disk is a copy of a running node's disk, and how that is
 // known.
 func (d *Disk) MarkAsClone(evidence string) error {
-	return d.tailDoubt.files.write(cloneFile, evidence)
+	return d.tailDoubt.files.WriteFile(cloneFile, evidence)
 }
 
 // CloneEvidence returns the evidence that MarkAsClone recorded, or "". An unreadable mark counts as one.
 func (d *Disk) CloneEvidence() string {
-	evidence, err := d.tailDoubt.files.read(cloneFile)
+	evidence, err := d.tailDoubt.files.ReadFile(cloneFile)
 	if err != nil {
 		return err.Error()
 	}

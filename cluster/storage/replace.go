@@ -102,7 +102,7 @@ func (f Foundation) stage(founding, kept string) error {
 		return fmt.Errorf("create the directory for the new cluster: %w", err)
 	}
 	if kept != "" {
-		if err := dirFiles(founding).write(keptFile, kept); err != nil {
+		if err := dirFiles(founding).WriteFile(keptFile, kept); err != nil {
 			return err
 		}
 	}
@@ -120,7 +120,7 @@ func FinishReplace(dir string) (kept string, finished bool, err error) {
 		return "", false, err
 	}
 	defer func() { err = errors.Join(err, lock.release(), ChownToDirectoryOwner(dir)) }()
-	if kept, err = dirFiles(filepath.Join(dir, foundingDir)).read(keptFile); err != nil {
+	if kept, err = dirFiles(filepath.Join(dir, foundingDir)).ReadFile(keptFile); err != nil {
 		return "", false, err
 	}
 	return kept, true, installStagedState(dir, kept)

@@ -44,7 +44,7 @@ func TestInterruptedReplaceIsFinished(t *testing.T) {
 			t.Errorf("cut off after %d moves: %q, %v, %v", cut, kept, finished, err)
 		}
 		for at, want := range map[string]string{dir: "new", filepath.Join(dir, kept): "old"} {
-			if id, err := dirFiles(at).read(clusterIDFile); err != nil || id != want || !exists(filepath.Join(at, "groups", "0", "raft.db")) {
+			if id, err := dirFiles(at).ReadFile(clusterIDFile); err != nil || id != want || !exists(filepath.Join(at, "groups", "0", "raft.db")) {
 				t.Errorf("cut off after %d moves, %s is of %q: %v", cut, at, id, err)
 			}
 		}

@@ -9,6 +9,8 @@ import (
 	"github.com/hashicorp/go-hclog"
 	"github.com/hashicorp/raft"
 	raftboltdb "github.com/hashicorp/raft-boltdb/v2"
+
+	"github.com/rondohq/rondo/cluster/storage/memdisk"
 )
 
 // crashingStable lets a number of writes through and loses the rest, which is
@@ -20,14 +22,14 @@ type crashingStable struct {
 
 func (c *crashingStable) Set(k, v []byte) error {
 	if c.left--; c.left < 0 {
-		return ErrCrashed
+		return memdisk.ErrCrashed
 	}
 	return c.StableStore.Set(k, v)
 }
 
 func (c *crashingStable) SetUint64(k []byte, v uint64) error {
 	if c.left--; c.left < 0 {
-		return ErrCrashed
+		return memdisk.ErrCrashed
 	}
 	return c.StableStore.SetUint64(k, v)
 }
@@ -76,7 +78,7 @@ func voteStores(t *testing.T, kind string) (raft.LogStore, raft.StableStore) {
 		s := raft.NewInmemStore()
 		return s, s
 	case "memdisk":
-		d := NewMemDisk(1)
+		d := memdisk.New(1)
 		return d.Logs(), d.Stable()
 	}
 	s, err := raftboltdb.NewBoltStore(filepath.Join(t.TempDir(), "raft.db"))
@@ -133,7 +135,7 @@ func voteAfterCrash(t *testing.T, logs raft.LogStore, raw raft.StableStore, fix 
 }
 
 func TestAtomicVotesKeepsAVoteOfTheSameTerm(t *testing.T) {
-	s := AtomicVotes(NewMemDisk(1).Stable())
+	s := AtomicVotes(memdisk.New(1).Stable())
 	must(t, persistVote(s, 6, "Y"))
 	must(t, s.SetUint64([]byte(keyLastVoteTerm), 6))
 	if candidate, err := s.Get([]byte(keyLastVoteCand)); err != nil || string(candidate) != "Y" {
@@ -154,7 +156,7 @@ func TestAtomicVotesReadsBlankAsNone(t *testing.T) {
 }
 
 func TestAtomicVotesReportsABrokenDisk(t *testing.T) {
-	s := AtomicVotes(&crashingStable{NewMemDisk(1).Stable(), 0})
+	s := AtomicVotes(&crashingStable{memdisk.New(1).Stable(), 0})
 	if err := persistVote(s, 1, "X"); err == nil {
 		t.Fatal("a vote was saved on a broken disk")
 	}
@@ -170,7 +172,7 @@ func must(t *testing.T, err error) {
 // TestVoteOfADiskIsNotTorn: what AtomicVotes promises holds for the disk as a node
 // gets it, not only for the decorator.
 func TestVoteOfADiskIsNotTorn(t *testing.T) {
-	mem := NewMemDisk(1)
+	mem := memdisk.New(1)
 	open := func() *Disk {
 		d, err := OpenMem(mem, Options{NodeID: "n1"})
 		if err != nil {

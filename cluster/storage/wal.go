@@ -47,13 +47,13 @@ type WAL struct {
 
 // newWAL starts a journal. Bolt must have all entries and no mark.
 func newWAL(bolt raft.LogStore, files walStorage, size int64) (*WAL, error) {
-	file, err := files.create(size)
+	file, err := files.CreateWAL(size)
 	if err != nil {
 		return nil, fmt.Errorf("create journal: %w", err)
 	}
 	ring, err := newWALRing(file, size/walPageBytes)
 	if err != nil {
-		return nil, errors.Join(fmt.Errorf("create journal: %w", err), file.Close(), files.remove())
+		return nil, errors.Join(fmt.Errorf("create journal: %w", err), file.Close(), files.RemoveWAL())
 	}
 	j := &WAL{
 		bolt: bolt, files: files, file: file, writing: make(chan struct{}, 1),
@@ -199,5 +199,5 @@ func (j *WAL) Close() error {
 	if err = errors.Join(err, j.file.Close()); err != nil {
 		return fmt.Errorf("close journal: %w", err)
 	}
-	return j.files.remove()
+	return j.files.RemoveWAL()
 }

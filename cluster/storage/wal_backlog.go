@@ -1,6 +1,7 @@
 package storage
 
 import (
+	"bytes"
 	"sync"
 	"time"
 
@@ -132,4 +133,13 @@ func (b *flushBacklog) fail(err error) {
 func (b *flushBacklog) notifyWaiters() {
 	close(b.changed)
 	b.changed = make(chan struct{})
+}
+
+func copyEntry(log *raft.Log) *raft.Log {
+	c := *log
+	c.Data = bytes.Clone(log.Data)
+	c.Extensions = bytes.Clone(log.Extensions)
+	// Strip the monotonic reading, as a real disk would.
+	c.AppendedAt = log.AppendedAt.Round(0)
+	return &c
 }

@@ -10,18 +10,18 @@ import (
 
 // walStorage creates, reads and removes a log's journal file.
 type walStorage interface {
-	// read returns nil if there is no journal.
-	read() ([]byte, error)
-	// create durably creates a zero-filled file. On error it leaves nothing behind.
-	create(size int64) (walFile, error)
-	// remove does nothing if there is no journal.
-	remove() error
+	// ReadWAL returns nil if there is no journal.
+	ReadWAL() ([]byte, error)
+	// CreateWAL durably creates a zero-filled file. On error it leaves nothing behind.
+	CreateWAL(size int64) (walFile, error)
+	// RemoveWAL does nothing if there is no journal.
+	RemoveWAL() error
 }
 
 // walPath is the path of a journal on a real disk.
 type walPath string
 
-func (j walPath) read() ([]byte, error) {
+func (j walPath) ReadWAL() ([]byte, error) {
 	content, err := os.ReadFile(string(j))
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
@@ -32,7 +32,7 @@ func (j walPath) read() ([]byte, error) {
 	return content, nil
 }
 
-func (j walPath) create(size int64) (walFile, error) {
+func (j walPath) CreateWAL(size int64) (walFile, error) {
 	f, err := os.OpenFile(string(j), os.O_CREATE|os.O_TRUNC|os.O_WRONLY, fileMode)
 	if err != nil {
 		return nil, err
@@ -49,7 +49,7 @@ func (j walPath) create(size int64) (walFile, error) {
 	}
 	switch {
 	case err != nil:
-		return nil, errors.Join(err, f.Close(), j.remove())
+		return nil, errors.Join(err, f.Close(), j.RemoveWAL())
 	case direct == nil:
 		return syncedFile{f}, nil
 	}
@@ -57,7 +57,7 @@ func (j walPath) create(size int64) (walFile, error) {
 	return direct, nil
 }
 
-func (j walPath) remove() error {
+func (j walPath) RemoveWAL() error {
 	if err := os.Remove(string(j)); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return fmt.Errorf("remove journal: %w", err)
 	}

@@ -62,9 +62,9 @@ func freeSpaceForReplay(dir string, reserve *Reserve, wal walPath) error {
 	return reserve.Release()
 }
 
-// ignoreCrashed ignores ErrCrashed, which is expected when a crashed MemDisk is closed.
+// ignoreCrashed ignores memdisk.ErrCrashed, which is expected when a crashed disk is closed.
 func ignoreCrashed(err error) error {
-	if errors.Is(err, ErrCrashed) {
+	if crashed := (interface{ DiskCrashed() })(nil); errors.As(err, &crashed) {
 		return nil
 	}
 	return err

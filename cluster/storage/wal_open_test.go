@@ -13,6 +13,8 @@ import (
 
 	"github.com/hashicorp/go-hclog"
 	"github.com/hashicorp/raft"
+
+	"github.com/rondohq/rondo/cluster/storage/memdisk"
 )
 
 // copyAsIfKilled returns a copy of a data directory as it is while its node runs: what the node would
@@ -59,7 +61,7 @@ func writeUnflushedWAL(t *testing.T, group string) {
 	t.Helper()
 	bolt, err := openBolt(filepath.Join(group, "raft.db"))
 	must(t, err)
-	file, err := walPath(filepath.Join(group, walFileName)).create(WALBytes)
+	file, err := walPath(filepath.Join(group, walFileName)).CreateWAL(WALBytes)
 	must(t, err)
 	r, err := newWALRing(file, WALBytes/walPageBytes)
 	must(t, err)
@@ -122,36 +124,36 @@ func TestDamagedWAL(t *testing.T) {
 
 // TestNewerWALFormatIsRejected: a later version may write another format.
 func TestNewerWALFormatIsRejected(t *testing.T) {
-	mem := NewMemDisk(1)
+	mem := memdisk.New(1)
 	must(t, putWALMarker(mem.Logs(), walMarker{}))
-	newer := mem.image.entries[0]
+	newer := mem.Image.Entries[0]
 	newer.Extensions[0]++
 	newer.Data = walMarkerData(newer.Extensions)
 	if _, err := OpenMem(mem, Options{NodeID: "n1"}); !errors.Is(err, ErrOtherNode) {
 		t.Fatalf("a log without a node: %v", err)
 	}
-	must(t, mem.files().write(nodeIDFile, "n1"))
+	must(t, mem.WriteFile(nodeIDFile, "n1"))
 	if _, err := OpenMem(mem, Options{NodeID: "n1"}); !errors.Is(err, ErrNewer) || !strings.Contains(err.Error(), "start the version that ran last") {
 		t.Fatalf("a newer journal: %v", err)
 	}
 }
 
 // fullWALStorage has room for no journal.
-type fullWALStorage struct{ memWAL }
+type fullWALStorage struct{ walStorage }
 
-func (fullWALStorage) create(int64) (walFile, error) {
+func (fullWALStorage) CreateWAL(int64) (walFile, error) {
 	return nil, &os.PathError{Op: "write", Path: walFileName, Err: syscall.ENOSPC}
 }
 
 func TestNoSpaceForWAL(t *testing.T) {
-	mem := NewMemDisk(1)
+	mem := memdisk.New(1)
 	var log bytes.Buffer
-	wal, err := openWAL(mem.Logs(), fullWALStorage{memWAL{mem}}, memWALBytes, openTailDoubt(mem.files()), hclog.New(&hclog.LoggerOptions{Output: &log}))
+	wal, err := openWAL(mem.Logs(), fullWALStorage{mem}, memWALBytes, openTailDoubt(mem), hclog.New(&hclog.LoggerOptions{Output: &log}))
 	must(t, err)
 	if wal != nil || !strings.Contains(log.String(), "no disk space for the write-ahead log") {
 		t.Fatalf("journal %v, log %q", wal, log.String())
 	}
-	stores, _ := decorateStoresWithWAL(mem.Stores(), wal, Options{})
+	stores, _ := decorateStoresWithWAL(rawStores(mem), wal, Options{})
 	must(t, stores.Logs.StoreLogs(makeEntries(1, 2, 1, "")))
 	must(t, wal.Close())
 	if got := describeCrashedLog(t, mem); got != "1/1 2/1 no mark" {
@@ -179,11 +181,11 @@ func (s gatedBolt) StoreLog(l *raft.Log) error { return s.StoreLogs([]*raft.Log{
 // newWALOnGatedBolt is a guarded log on a journal whose bolt does not move.
 func newWALOnGatedBolt(t *testing.T, size int64) (logs raft.LogStore, wal *WAL, gate chan error, fatal chan error) {
 	t.Helper()
-	mem := NewMemDisk(1)
+	mem := memdisk.New(1)
 	gate, fatal = make(chan error), make(chan error, 2)
-	wal, err := newWAL(gatedBolt{mem.Logs(), gate}, memWAL{mem}, size)
+	wal, err := newWAL(gatedBolt{mem.Logs(), gate}, mem, size)
 	must(t, err)
-	stores, _ := decorateStoresWithWAL(mem.Stores(), wal, Options{Fatal: func(err error) { fatal <- err }})
+	stores, _ := decorateStoresWithWAL(rawStores(mem), wal, Options{Fatal: func(err error) { fatal <- err }})
 	return stores.Logs, wal, gate, fatal
 }
 
@@ -252,7 +254,7 @@ func TestWALFlushFailureStopsTheNode(t *testing.T) {
 				must(t, wal.Close())
 				close(gate)
 				synctest.Wait()
-				content, err := wal.files.read()
+				content, err := wal.files.ReadWAL()
 				must(t, err)
 				records, err := scanWAL(content, wal.ring.generation).unflushedRecords()
 				must(t, err)

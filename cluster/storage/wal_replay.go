@@ -17,7 +17,7 @@ func replayWAL(bolt raft.LogStore, files walStorage, recordDoubt func(reason str
 	if err != nil {
 		return 0, err
 	}
-	content, err := files.read()
+	content, err := files.ReadWAL()
 	if err != nil {
 		return 0, err
 	}
@@ -29,7 +29,7 @@ func replayWAL(bolt raft.LogStore, files walStorage, recordDoubt func(reason str
 				return 0, err
 			}
 		}
-		return 0, files.remove()
+		return 0, files.RemoveWAL()
 	}
 	if entries, err = replayRecords(bolt, content, m, recordDoubt); err != nil {
 		return 0, err
@@ -37,7 +37,7 @@ func replayWAL(bolt raft.LogStore, files walStorage, recordDoubt func(reason str
 	if err := deleteWALMarker(bolt); err != nil {
 		return 0, err
 	}
-	return entries, files.remove()
+	return entries, files.RemoveWAL()
 }
 
 func replayRecords(bolt raft.LogStore, content []byte, m walMarker, recordDoubt func(reason string) error) (entries int, err error) {

@@ -9,8 +9,9 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// walFile is a file whose size never changes.
-type walFile interface {
+// walFile is a file whose size never changes. It is an alias, so that package memdisk can
+// declare the same type.
+type walFile = interface {
 	WriteAt(content []byte, at int64) (int, error)
 	// Sync returns once all that was written survives a crash.
 	Sync() error

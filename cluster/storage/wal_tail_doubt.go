@@ -25,7 +25,7 @@ type tailDoubt struct {
 
 func openTailDoubt(f metadataFiles) *tailDoubt {
 	d := &tailDoubt{files: f, busy: make(chan struct{}, 1)}
-	reason, err := f.read(doubtFile)
+	reason, err := f.ReadFile(doubtFile)
 	switch {
 	case err != nil:
 		reason = "the file that records doubt about the journal cannot be read"
@@ -50,7 +50,7 @@ func (d *tailDoubt) ClearTailDoubt() error {
 	if d.Doubt() == "" {
 		return nil
 	}
-	if err := d.files.write(doubtFile, noDoubt); err != nil {
+	if err := d.files.WriteFile(doubtFile, noDoubt); err != nil {
 		return fmt.Errorf("clear the doubt about the log: %w", err)
 	}
 	d.reason.Store("")
@@ -59,7 +59,7 @@ func (d *tailDoubt) ClearTailDoubt() error {
 
 // recordDoubt durably records a doubt. It is called only while the disk is being opened.
 func (d *tailDoubt) recordDoubt(reason string) error {
-	if err := d.files.write(doubtFile, reason); err != nil {
+	if err := d.files.WriteFile(doubtFile, reason); err != nil {
 		return fmt.Errorf("record the doubt about the log: %w", err)
 	}
 	d.reason.Store(reason)

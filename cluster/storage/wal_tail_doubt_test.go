@@ -11,14 +11,16 @@ import (
 
 	"github.com/hashicorp/go-hclog"
 	"github.com/hashicorp/raft"
+
+	"github.com/rondohq/rondo/cluster/storage/memdisk"
 )
 
 // crashAfterManyWrites writes records of many sizes, some of them all zeros, through several laps and
 // generations, and kills the node. It returns the disk, the journal as it was before the last
 // record, the offsets of that record, and the last index.
-func crashAfterManyWrites(t *testing.T, seed uint64) (left *MemDisk, before []byte, from, to int, last uint64) {
+func crashAfterManyWrites(t *testing.T, seed uint64) (left *memdisk.Disk, before []byte, from, to int, last uint64) {
 	t.Helper()
-	rng, mem := rand.New(rand.NewPCG(seed, 0)), NewMemDisk(seed)
+	rng, mem := rand.New(rand.NewPCG(seed, 0)), memdisk.New(seed)
 	d, err := OpenMem(mem, Options{NodeID: "n1"})
 	must(t, err)
 	store := func(size int, content byte) {
@@ -32,12 +34,12 @@ func crashAfterManyWrites(t *testing.T, seed uint64) (left *MemDisk, before []by
 			last--
 		}
 	}
-	before, err = memWAL{mem}.read()
+	before, err = mem.ReadWAL()
 	must(t, err)
 	store([]int{10, 9000}[rng.IntN(2)], 'y')
 	left = mem.Crash()
 	_ = d.Close() // reports the crash
-	s := scanFirstGeneration(left.image.wal)
+	s := scanFirstGeneration(left.Image.WAL)
 	to = (s.next+len(before)-1)%len(before) + 1
 	return left, before, to - int(pagesFor(s.lastRecord().logs))*walPageBytes, to, last
 }
@@ -53,9 +55,9 @@ func TestDamagedWALTailRaisesDoubt(t *testing.T) {
 		"length":              flip(32),
 		"checksum":            flip(checksumAt),
 		"entry":               flip(recordHeader + entryBytes),
-		"first sector zeroed": func(record, _ []byte) { copy(record, make([]byte, sectorBytes)) },
-		"first sector lost":   func(record, old []byte) { copy(record, old[:sectorBytes]) },
-		"all but one sector":  func(record, old []byte) { copy(record, old[:len(old)-sectorBytes]) },
+		"first sector zeroed": func(record, _ []byte) { copy(record, make([]byte, memdisk.SectorBytes)) },
+		"first sector lost":   func(record, old []byte) { copy(record, old[:memdisk.SectorBytes]) },
+		"all but one sector":  func(record, old []byte) { copy(record, old[:len(old)-memdisk.SectorBytes]) },
 		"record zeroed":       func(record, _ []byte) { copy(record, make([]byte, len(record))) },
 		"record overwritten":  func(record, _ []byte) { copy(record, bytes.Repeat([]byte("?"), len(record))) },
 	} {
@@ -64,9 +66,9 @@ func TestDamagedWALTailRaisesDoubt(t *testing.T) {
 				synctest.Test(t, func(t *testing.T) {
 					mem, before, from, to, want := crashAfterManyWrites(t, seed)
 					if damage != nil {
-						damage(mem.image.wal[from:to], before[from:to])
+						damage(mem.Image.WAL[from:to], before[from:to])
 					}
-					if bytes.Equal(mem.image.wal, before) {
+					if bytes.Equal(mem.Image.WAL, before) {
 						return // zeros replaced zeros: no disk can tell that from a record never written
 					}
 					d := openMem(t, mem)
@@ -88,7 +90,7 @@ func TestTailDoubtLastsUntilCleared(t *testing.T) {
 	must(t, errors.Join(d.Logs().StoreLogs(makeEntries(1, 3, 1, "x")), d.Close()))
 	openTestDisk(t, dir, "n1")
 	dir = copyAsIfKilled(t, dir)
-	file, err := walPath(groupDir(dir) + "/" + walFileName).create(WALBytes)
+	file, err := walPath(groupDir(dir) + "/" + walFileName).CreateWAL(WALBytes)
 	must(t, errors.Join(err, file.Close()))
 	for restart, want := range []bool{true, true, false} {
 		var log bytes.Buffer
@@ -108,12 +110,12 @@ func TestTailDoubtLastsUntilCleared(t *testing.T) {
 func TestTailDoubtIsRecordedBeforeReplay(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		mem, _, from, _, _ := crashAfterManyWrites(t, 1)
-		mem.image.wal[from] ^= 1
-		evidence := slices.Clone(mem.image.wal)
-		if _, err := replayWAL(mem.Logs(), memWAL{mem}, func(string) error { return errBroken }); !errors.Is(err, errBroken) {
+		mem.Image.WAL[from] ^= 1
+		evidence := slices.Clone(mem.Image.WAL)
+		if _, err := replayWAL(mem.Logs(), mem, func(string) error { return errBroken }); !errors.Is(err, errBroken) {
 			t.Fatalf("replay returned %v", err)
 		}
-		if !bytes.Equal(evidence, mem.image.wal) || openMem(t, mem).Doubt() == "" {
+		if !bytes.Equal(evidence, mem.Image.WAL) || openMem(t, mem).Doubt() == "" {
 			t.Error("the next start has no doubt")
 		}
 	})
@@ -131,16 +133,16 @@ func TestWALOfAnOlderRelease(t *testing.T) {
 		"damaged generation": {2, 5, "1/1"},
 		"damaged entry":      {2, recordHeader + 9, "1/1"},
 	} {
-		mem, g := NewMemDisk(1), newGeneration()
-		must(t, errors.Join(mem.files().write(nodeIDFile, "n1"), putWALMarker(mem.Logs(), walMarker{generation: g, pages: memWALBytes / walPageBytes})))
-		mem.image.entries[0].Data, mem.image.wal = []byte(markerText), make([]byte, memWALBytes)
+		mem, g := memdisk.New(1), newGeneration()
+		must(t, errors.Join(mem.WriteFile(nodeIDFile, "n1"), putWALMarker(mem.Logs(), walMarker{generation: g, pages: memWALBytes / walPageBytes})))
+		mem.Image.Entries[0].Data, mem.Image.WAL = []byte(markerText), make([]byte, memWALBytes)
 		for i := range uint64(c.records) {
 			page, err := walRecord{generation: g, number: i + 1, logs: makeEntries(i+1, i+1, 1, "x")}.appendTo(nil)
 			must(t, err)
-			copy(mem.image.wal[i*walPageBytes:], page[:walPageBytes-trailerBytes])
+			copy(mem.Image.WAL[i*walPageBytes:], page[:walPageBytes-trailerBytes])
 		}
 		if c.flip > 0 {
-			mem.image.wal[walPageBytes+c.flip] ^= 1
+			mem.Image.WAL[walPageBytes+c.flip] ^= 1
 		}
 		d := openMem(t, mem)
 		if got := formatLog(t, d.Logs()); got != c.want || (d.Doubt() != "") != (c.flip > 0) {

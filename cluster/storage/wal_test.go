@@ -15,6 +15,8 @@ import (
 	"time"
 
 	"github.com/hashicorp/raft"
+
+	"github.com/rondohq/rondo/cluster/storage/memdisk"
 )
 
 // logModel is what a log should hold: a model without a journal, files or time.
@@ -72,19 +74,19 @@ func readLogModel(t *testing.T, logs raft.LogStore, upTo uint64) logModel {
 // crashInjector crashes a disk at its nth step: everything that changes the disk is one.
 type crashInjector struct {
 	raft.LogStore
-	memWAL
+	memdisk.WAL
 	left atomic.Int64
 }
 
-func newCrashInjector(mem *MemDisk, steps int64) *crashInjector {
-	f := &crashInjector{LogStore: mem.Logs(), memWAL: memWAL{mem}}
+func newCrashInjector(mem *memdisk.Disk, steps int64) *crashInjector {
+	f := &crashInjector{LogStore: mem.Logs(), WAL: memdisk.WAL{Disk: mem}}
 	f.left.Store(steps)
 	return f
 }
 
 func (f *crashInjector) countDown() {
 	if f.left.Add(-1) == 0 {
-		f.disk.Crash()
+		f.Crash()
 	}
 }
 
@@ -100,25 +102,25 @@ func (f *crashInjector) DeleteRange(first, last uint64) error {
 	return f.LogStore.DeleteRange(first, last)
 }
 
-func (f *crashInjector) create(size int64) (walFile, error) {
+func (f *crashInjector) CreateWAL(size int64) (walFile, error) {
 	f.countDown()
-	_, err := f.memWAL.create(size)
+	_, err := f.WAL.CreateWAL(size)
 	return f, err
 }
 
-func (f *crashInjector) remove() error {
+func (f *crashInjector) RemoveWAL() error {
 	f.countDown()
-	return f.memWAL.remove()
+	return f.WAL.RemoveWAL()
 }
 
 func (f *crashInjector) WriteAt(content []byte, at int64) (int, error) {
 	f.countDown()
-	return f.memWAL.WriteAt(content, at)
+	return f.WAL.WriteAt(content, at)
 }
 
 func (f *crashInjector) Sync() error {
 	f.countDown()
-	return f.memWAL.Sync()
+	return f.WAL.Sync()
 }
 
 // A walWorkload is one run of a node on a disk, until it stops or the power fails.
@@ -137,7 +139,7 @@ func (l *walWorkload) runUntilCrash(changes int) (before, after logModel, died b
 	for range changes {
 		next, err := l.applyRandomChange()
 		if err != nil {
-			if !errors.Is(err, ErrCrashed) {
+			if !errors.Is(err, memdisk.ErrCrashed) {
 				l.t.Fatal(err)
 			}
 			return l.want, next, true
@@ -194,7 +196,7 @@ func TestWALSurvivesCrashAtEveryStep(t *testing.T) {
 	for seed := range uint64(40) {
 		synctest.Test(t, func(t *testing.T) {
 			rng := rand.New(rand.NewPCG(seed, 0))
-			mem, want, top := NewMemDisk(seed), logModel{}, uint64(0)
+			mem, want, top := memdisk.New(seed), logModel{}, uint64(0)
 			mem.SetWriteDelay(time.Duration(rng.Int64N(3)) * time.Millisecond)
 			maybe := want
 			for range 12 {
@@ -208,7 +210,7 @@ func TestWALSurvivesCrashAtEveryStep(t *testing.T) {
 					wal, err = newWAL(f, f, memWALBytes)
 				}
 				if err != nil { // it died while it started
-					if !errors.Is(err, ErrCrashed) {
+					if !errors.Is(err, memdisk.ErrCrashed) {
 						t.Fatal(err)
 					}
 					mem = mem.Crash()
@@ -224,7 +226,7 @@ func TestWALSurvivesCrashAtEveryStep(t *testing.T) {
 				top = l.top
 				if !dead {
 					err := wal.Close()
-					dead = errors.Is(err, ErrCrashed)
+					dead = errors.Is(err, memdisk.ErrCrashed)
 					if err != nil && !dead {
 						t.Fatal(err)
 					}
@@ -232,7 +234,7 @@ func TestWALSurvivesCrashAtEveryStep(t *testing.T) {
 				if dead {
 					died++
 					_ = wal.Close() // it says again why
-				} else if left := describeCrashedLog(t, mem); !strings.HasSuffix(left, "no mark") || mem.image.wal != nil {
+				} else if left := describeCrashedLog(t, mem); !strings.HasSuffix(left, "no mark") || mem.Image.WAL != nil {
 					t.Fatalf("a stop in good order left %s", left)
 				}
 				mem = mem.Crash()

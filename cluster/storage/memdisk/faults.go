@@ -1,4 +1,4 @@
-package storage
+package memdisk
 
 import (
 	"bytes"
@@ -10,26 +10,23 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// MemFaults injects faults into a MemDisk and observes what becomes durable on it.
-type MemFaults struct{ Disk *MemDisk }
-
-// A MemWatcher is notified of each durable write. It is called with the disk locked, so it must
+// A Watcher is notified of each durable write. It is called with the disk locked, so it must
 // neither block nor use the disk. Nil fields are skipped.
-type MemWatcher struct {
+type Watcher struct {
 	Term  func(uint64)
 	Entry func(*raft.Log) // may see an entry twice: in the journal, and then in the log
 }
 
-func (w MemWatcher) notifyStored(logs []*raft.Log) {
+func (i *Image) notifyStored(logs []*raft.Log) {
 	for _, l := range logs {
-		if w.Entry != nil && l.Index != markerIndex {
-			w.Entry(l)
+		if i.watcher.Entry != nil && l.Index != i.markerIndex {
+			i.watcher.Entry(l)
 		}
 	}
 }
 
 // Watch sets the watcher. The disk that Crash returns has none.
-func (f MemFaults) Watch(w MemWatcher) { f.Disk.read(func(i *diskImage) { i.watcher = w }) }
+func (d *Disk) Watch(w Watcher) { d.Inspect(func(i *Image) { i.watcher = w }) }
 
 // A slowSync is one slow sync. Writes that begin during it finish after it and in order, as
 // transactions of bolt do.
@@ -53,48 +50,47 @@ func (s *slowSync) delay(usual time.Duration) time.Duration {
 
 // SlowSync sets the duration of the next write. It does nothing during another slow sync, so
 // that slow syncs do not add up to a hung disk.
-func (f MemFaults) SlowSync(takes time.Duration) {
-	f.Disk.mu.Lock()
-	defer f.Disk.mu.Unlock()
-	if time.Now().After(f.Disk.stall.until) {
-		f.Disk.stall.next = takes
+func (d *Disk) SlowSync(takes time.Duration) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if time.Now().After(d.stall.until) {
+		d.stall.next = takes
 	}
 }
 
 // Copy returns a disk with what is durable now, like a snapshot of a volume.
-func (f MemFaults) Copy() *MemDisk {
-	d := f.Disk
+func (d *Disk) Copy() *Disk {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	copied := newMemDisk(rand.New(rand.NewPCG(d.rng.Uint64(), d.rng.Uint64())), d.image.clone())
+	copied := newDisk(rand.New(rand.NewPCG(d.rng.Uint64(), d.rng.Uint64())), d.Image.clone())
 	copied.delay = d.delay
 	return copied
 }
 
-// A MemPart is a part of a MemDisk that can be damaged.
-type MemPart int
+// A Part is a part of a Disk that can be damaged.
+type Part int
 
-// The parts of a MemDisk.
+// The parts of a Disk.
 const (
-	MemEntry MemPart = iota
-	MemTermOrVote
-	MemSnapshot
-	MemSnapshotMeta
-	MemJournalTail // the newest record with entries
+	PartEntry Part = iota
+	PartTermOrVote
+	PartSnapshot
+	PartSnapshotMeta
+	PartWALTail // the newest record with entries
 )
 
 // FlipBit flips one bit in a part of a disk that no node has open. It returns where, or "" if
 // the part is empty.
-func (f MemFaults) FlipBit(part MemPart, rng *rand.Rand) (where string) {
-	f.Disk.read(func(i *diskImage) {
+func (d *Disk) FlipBit(part Part, rng *rand.Rand) (where string) {
+	d.Inspect(func(i *Image) {
 		switch part {
-		case MemEntry:
+		case PartEntry:
 			where = i.damageEntry(rng)
-		case MemTermOrVote:
+		case PartTermOrVote:
 			where = i.damageStable(rng)
-		case MemSnapshot, MemSnapshotMeta:
+		case PartSnapshot, PartSnapshotMeta:
 			where = i.damageSnapshot(part, rng)
-		case MemJournalTail:
+		case PartWALTail:
 			where = i.damageTail(rng)
 		}
 	})
@@ -111,13 +107,13 @@ func withFlippedBit(b []byte, rng *rand.Rand) []byte {
 // lowBit is a bit that turns a number into a plausible one.
 func lowBit(rng *rand.Rand) uint64 { return 1 << rng.IntN(6) }
 
-func (i *diskImage) damageEntry(rng *rand.Rand) string {
-	if len(i.entries) == 0 {
+func (i *Image) damageEntry(rng *rand.Rand) string {
+	if len(i.Entries) == 0 {
 		return ""
 	}
-	at := rng.IntN(len(i.entries))
-	entry := copyEntry(i.entries[at])
-	i.entries[at] = entry
+	at := rng.IntN(len(i.Entries))
+	entry := copyEntry(i.Entries[at])
+	i.Entries[at] = entry
 	field := "term"
 	switch roll := rng.IntN(4); {
 	case roll == 0 && len(entry.Data) > 0:
@@ -132,7 +128,7 @@ func (i *diskImage) damageEntry(rng *rand.Rand) string {
 	return fmt.Sprintf("the %s of entry %d", field, entry.Index)
 }
 
-func (i *diskImage) damageStable(rng *rand.Rand) string {
+func (i *Image) damageStable(rng *rand.Rand) string {
 	var keys []string
 	for key, value := range i.values {
 		if len(value) > 0 {
@@ -148,16 +144,16 @@ func (i *diskImage) damageStable(rng *rand.Rand) string {
 	return key
 }
 
-func (i *diskImage) damageSnapshot(part MemPart, rng *rand.Rand) string {
-	if len(i.snapshots) == 0 {
+func (i *Image) damageSnapshot(part Part, rng *rand.Rand) string {
+	if len(i.Snapshots) == 0 {
 		return ""
 	}
-	snapshot := *i.snapshots[0]
-	i.snapshots[0] = &snapshot
-	meta, field := &snapshot.meta, "term"
+	snapshot := *i.Snapshots[0]
+	i.Snapshots[0] = &snapshot
+	meta, field := &snapshot.Meta, "term"
 	switch roll := rng.IntN(4); {
-	case part == MemSnapshot:
-		field, snapshot.data = "data", withFlippedBit(snapshot.data, rng)
+	case part == PartSnapshot:
+		field, snapshot.Data = "data", withFlippedBit(snapshot.Data, rng)
 	case roll == 0:
 		field, meta.Index = "index", meta.Index^lowBit(rng)
 	case roll == 1:
@@ -172,7 +168,7 @@ func (i *diskImage) damageSnapshot(part MemPart, rng *rand.Rand) string {
 }
 
 // damageTail avoids zero bytes, because most of a record's page is padding that nothing reads.
-func (i *diskImage) damageTail(rng *rand.Rand) string {
+func (i *Image) damageTail(rng *rand.Rand) string {
 	if len(i.tail.content) == 0 {
 		return ""
 	}
@@ -180,6 +176,6 @@ func (i *diskImage) damageTail(rng *rand.Rand) string {
 	for i.tail.content[at] == 0 {
 		at = rng.IntN(len(i.tail.content))
 	}
-	i.wal[i.tail.at+int64(at)] ^= 1 << rng.IntN(8)
+	i.WAL[i.tail.at+int64(at)] ^= 1 << rng.IntN(8)
 	return fmt.Sprintf("byte %d of the last journal record", at)
 }

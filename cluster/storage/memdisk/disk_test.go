@@ -1,4 +1,4 @@
-package storage
+package memdisk
 
 import (
 	"errors"
@@ -9,11 +9,10 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	"github.com/hashicorp/raft"
-	"pgregory.net/rapid"
 )
 
-func TestMemDiskKeepsCompletedWrites(t *testing.T) {
-	disk := NewMemDisk(1)
+func TestKeepsCompletedWrites(t *testing.T) {
+	disk := New(1)
 	must(t, disk.Logs().StoreLog(&raft.Log{Index: 1, Term: 1, Data: []byte("a")}))
 	must(t, disk.Stable().Set([]byte("k"), []byte("v")))
 	sink, err := disk.Snapshots().Create(1, 1, 1, raft.Configuration{}, 1, nil)
@@ -63,12 +62,12 @@ func TestMemDiskKeepsCompletedWrites(t *testing.T) {
 	}
 }
 
-// TestMemDiskLosesOrKeepsInFlightWrites: both must happen, the same seed must
+// TestLosesOrKeepsInFlightWrites: both must happen, the same seed must
 // choose the same, and the writer learns nothing.
-func TestMemDiskLosesOrKeepsInFlightWrites(t *testing.T) {
+func TestLosesOrKeepsInFlightWrites(t *testing.T) {
 	outcome := func(seed uint64) (kept bool) {
 		synctest.Test(t, func(t *testing.T) {
-			disk := NewMemDisk(seed)
+			disk := New(seed)
 			disk.SetWriteDelay(time.Millisecond)
 			done := make(chan error, 1)
 			go func() { done <- disk.Logs().StoreLogs([]*raft.Log{{Index: 1}, {Index: 2}}) }()
@@ -103,8 +102,8 @@ func TestMemDiskLosesOrKeepsInFlightWrites(t *testing.T) {
 	}
 }
 
-func TestMemDiskSharesNoMemory(t *testing.T) {
-	disk := NewMemDisk(1)
+func TestSharesNoMemory(t *testing.T) {
+	disk := New(1)
 	in := &raft.Log{Index: 1, Data: []byte("kept")}
 	must(t, disk.Logs().StoreLog(in))
 	in.Data[0] = 'X'
@@ -117,8 +116,8 @@ func TestMemDiskSharesNoMemory(t *testing.T) {
 	}
 }
 
-func TestMemDiskRetainsSnapshots(t *testing.T) {
-	disk := NewMemDisk(1)
+func TestRetainsSnapshots(t *testing.T) {
+	disk := New(1)
 	for _, index := range []uint64{3, 1, 5, 4, 2} {
 		sink, err := disk.Snapshots().Create(1, index, 1, raft.Configuration{}, 1, nil)
 		must(t, err)
@@ -135,49 +134,9 @@ func TestMemDiskRetainsSnapshots(t *testing.T) {
 	}
 }
 
-// TestMemDiskBehavesLikeBolt: whatever is written, the disk in memory answers as bolt
-// does, or the simulation tests another product.
-func TestMemDiskBehavesLikeBolt(t *testing.T) {
-	rapid.Check(t, func(rt *rapid.T) {
-		bolt := boltStores(t)
-		mem := NewMemDisk(1).Stores()
-		index := rapid.Uint64Range(1, 12)
-		for range rapid.IntRange(1, 6).Draw(rt, "steps") {
-			switch rapid.IntRange(0, 2).Draw(rt, "op") {
-			case 0:
-				logs := []*raft.Log{{Index: index.Draw(rt, "index"), Term: index.Draw(rt, "term"), Data: []byte("d")}}
-				must(t, errors.Join(bolt.Logs.StoreLogs(logs), mem.Logs.StoreLogs(logs)))
-			case 1:
-				from, to := index.Draw(rt, "from"), index.Draw(rt, "to")
-				must(t, errors.Join(bolt.Logs.DeleteRange(from, to), mem.Logs.DeleteRange(from, to)))
-			case 2:
-				v := []byte(rapid.StringN(0, 2, -1).Draw(rt, "value"))
-				must(t, errors.Join(bolt.Stable.Set([]byte("k"), v), mem.Stable.Set([]byte("k"), v)))
-			}
-			if diff := cmp.Diff(observeStores(bolt), observeStores(mem)); diff != "" {
-				rt.Fatalf("bolt (-) and memory (+) differ:\n%s", diff)
-			}
-		}
-	})
-}
-
-func observeStores(s Stores) []any {
-	first, err1 := s.Logs.FirstIndex()
-	last, err2 := s.Logs.LastIndex()
-	value, err3 := s.Stable.Get([]byte("k"))
-	_, err4 := s.Stable.GetUint64([]byte("absent"))
-	seen := []any{first, last, string(value), errorText(err1), errorText(err2), errorText(err3), errorText(err4)}
-	for i := uint64(1); i <= 12; i++ {
-		var l raft.Log
-		err := s.Logs.GetLog(i, &l)
-		seen = append(seen, l.Term, string(l.Data), errorText(err))
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
 	}
-	return seen
-}
-
-func errorText(err error) string {
-	if err == nil {
-		return ""
-	}
-	return err.Error()
 }

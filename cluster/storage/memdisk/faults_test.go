@@ -1,4 +1,4 @@
-package storage
+package memdisk
 
 import (
 	"slices"
@@ -10,11 +10,11 @@ import (
 
 func TestWritesWaitBehindASlowSync(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		d := NewMemDisk(1)
+		d := New(1)
 		d.SetWriteDelay(time.Millisecond)
 		var terms []uint64
-		MemFaults{d}.Watch(MemWatcher{Term: func(term uint64) { terms = append(terms, term) }})
-		MemFaults{d}.SlowSync(time.Second)
+		d.Watch(Watcher{Term: func(term uint64) { terms = append(terms, term) }})
+		d.SlowSync(time.Second)
 		var writing sync.WaitGroup
 		for term := range uint64(3) {
 			writing.Go(func() {
@@ -24,7 +24,7 @@ func TestWritesWaitBehindASlowSync(t *testing.T) {
 			})
 			time.Sleep(100 * time.Millisecond) //tidy:sleep virtual time
 		}
-		if _, err := (MemFaults{d}).Copy().Stable().GetUint64([]byte(keyCurrentTerm)); err == nil {
+		if _, err := d.Copy().Stable().GetUint64([]byte(keyCurrentTerm)); err == nil {
 			t.Error("a write became durable during the slow sync")
 		}
 		writing.Wait()
