@@ -49,7 +49,7 @@ type batcher struct {
 	finished   chan batchAttempt // receives each finished attempt
 }
 
-// An batchAttempt is the result of sending a batch once: the proposals that are still pending, and why.
+// A batchAttempt is the result of sending a batch once: the proposals that are still pending, and why.
 type batchAttempt struct {
 	batch batch
 	err   error

@@ -67,7 +67,7 @@ func acceptAfter(d time.Duration) func(context.Context, int, []fsm.Item) (batchR
 	}
 }
 
-// withBatcher runs a batcher on a fake carrier in virtual time.
+// withBatcher runs a batcher on a fake batchSender in virtual time.
 func withBatcher(t *testing.T, c *fakeBatchSender, f func(t *testing.T, b *batcher)) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
@@ -150,7 +150,7 @@ func TestBatcherSendsAhead(t *testing.T) {
 	})
 }
 
-// TestBatcherRespectsInFlightLimit: as many batches are under way as the carrier wants,
+// TestBatcherRespectsInFlightLimit: as many batches are under way as the batchSender wants,
 // those that fail are carried again, and each call gets the outcome of its own.
 func TestBatcherRespectsInFlightLimit(t *testing.T) {
 	yes := acceptAfter(10 * time.Millisecond)
@@ -263,7 +263,7 @@ func encodedText(t *testing.T, n int) []byte {
 	return b
 }
 
-// outcomeCase is one way a proposal can end, on a carrier that does as told.
+// outcomeCase is one way a proposal can end, on a batchSender that does as told.
 type outcomeCase struct {
 	respond func(ctx context.Context, try int, items []fsm.Item) (batchResult, error)
 	timeout time.Duration // of the caller; 0: a minute

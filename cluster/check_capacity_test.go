@@ -13,7 +13,7 @@ var minCapacityCoverage = map[string]float64{
 }
 
 // A capacityChecker counts anew, from the records and the commands alone, who has what open
-// and who was given what of late; it looks at no row, verdict, tally or window.
+// and who was given what of late; it looks at no row, verdict, counter or window.
 type capacityChecker struct {
 	*logChecker
 	ids           map[string]uint32 // handles, by agent, team and inbox

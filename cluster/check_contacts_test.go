@@ -40,7 +40,7 @@ func (j *logChecker) addViolation(format string, args ...any) {
 	j.violations = append(j.violations, fmt.Sprintf(format, args...))
 }
 
-// A appliedItem item is one that the log has appliedItem out or refused for the first time.
+// An appliedItem is an item that the log has applied or rejected for the first time.
 type appliedItem struct {
 	store.Outcome
 	key       string
@@ -105,7 +105,7 @@ func replayLog(entries []appliedEntry) replayedLog {
 	return c
 }
 
-// checkWorkloads judges what the log has done to the loadClient's contacts and
+// checkWorkloads judges what the log has done to the contactWorkload's contacts and
 // conversations. A log that cannot be applied is judged by itself.
 func checkWorkloads(c replayedLog) logChecker {
 	j := logChecker{counts: coverageCounts{}}

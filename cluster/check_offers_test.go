@@ -14,7 +14,7 @@ var minOfferCoverage = map[string]float64{
 	"answers that came too late": 0.01, "answers of somebody else": 0.004, "escalations": 0.03, "offers behind a pause": 0.005,
 }
 
-// A offerChecker judges the offers of a courting. Who is asked, until when, and who was,
+// An offerChecker judges the offers of an offerWorkload. Who is asked, until when, and who was,
 // it knows from the records and the commands, and never from rows or timers.
 type offerChecker struct {
 	*logChecker
@@ -26,7 +26,7 @@ type offerChecker struct {
 	entry         uint64 // how many entries have passed
 }
 
-// A offerTeamModel is a team as its newest command has put it.
+// An offerTeamModel is a team as its newest command has put it.
 type offerTeamModel struct {
 	fsm.PutTeam
 	changed uint64 // the number of the entry
@@ -40,7 +40,7 @@ type offerModel struct {
 	endedMs      int64
 }
 
-// A offerConversationModel is a conversation of theirs.
+// An offerConversationModel is a conversation of theirs.
 type offerConversationModel struct {
 	team     store.TeamHandle
 	holder   store.AgentHandle

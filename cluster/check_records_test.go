@@ -10,7 +10,7 @@ import (
 	"github.com/rondohq/rondo/rotation"
 )
 
-// recordChecker are what the records of a loadClient tell, one after the other: who is
+// A recordChecker tracks what the records of a contactWorkload tell, one after the other: who is
 // there, who has what, who follows whom. It shares no code with fsm.
 type recordChecker struct {
 	state         *store.State

@@ -27,7 +27,7 @@ type clockReading struct {
 }
 
 // newClock sets a leader's clock. With a quorum of readings it advances to their median, because
-// the cluster may have been down for hours; see time_leap.go for the limit. Otherwise it advances
+// the cluster may have been down for hours; see clock_leap.go for the limit. Otherwise it advances
 // by at most maxLoneJump.
 func newClock(r clockReading, now time.Time) clusterClock {
 	target := r.clocksMs[0]

@@ -10,6 +10,6 @@
 // today; the design allows several.
 //
 // README.md traces a write through the files, and lists the pitfalls of the Raft library. Read it
-// first, then batch.go, forward.go, replica.go and machine.go. scripts/TESTING.md describes the
+// first, then batch.go, forward.go, replica.go and state_machine.go. scripts/TESTING.md describes the
 // tests in virtual time.
 package cluster

@@ -31,7 +31,7 @@ const (
 	startElectionTimeout = 200 * time.Millisecond
 )
 
-// An fastFailover starts an election as soon as the leader's process is known to be dead,
+// A fastFailover starts an election as soon as the leader's process is known to be dead,
 // instead of waiting for the heartbeat timeouts (480 to 850 ms). When a process dies, the kernel
 // immediately closes its connections and refuses new ones.
 //

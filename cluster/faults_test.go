@@ -15,7 +15,7 @@ type fault struct {
 	do    func(s *simulation, leader *simNode)
 }
 
-// A injectedFault is when a fault happened, for the record.
+// An injectedFault is when a fault happened, for the record.
 type injectedFault struct {
 	At   time.Duration
 	Name string

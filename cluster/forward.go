@@ -43,7 +43,7 @@ type forwarder struct {
 	injectRPC func(ctx context.Context, request any) (response any, err error) // see Connections
 }
 
-// send implements carrier.
+// send implements batchSender.
 func (c *forwarder) send(ctx context.Context, items []fsm.Item, from batchOrigins) (batchResult, error) {
 	if stamp, leads := c.leaderState.timestampForTerm(c.replica.raft.CurrentTerm()); leads {
 		ctx, cancel := context.WithTimeout(ctx, appendTimeout)
@@ -76,7 +76,7 @@ func (c *forwarder) send(ctx context.Context, items []fsm.Item, from batchOrigin
 	return batchResult{done.Outcomes, done.Index}, nil
 }
 
-// inFlightLimits implements carrier. A leader has one entry in flight; proposals that arrive meanwhile
+// inFlightLimits implements batchSender. A leader has one entry in flight; proposals that arrive meanwhile
 // enlarge the next one. A follower sends its next batch while the previous one is being written,
 // so that it is already queued on the leader; otherwise each request would wait for two entries.
 //
@@ -106,7 +106,7 @@ func (c *forwarder) appendAdmitted(ctx context.Context, stamp int64, items []fsm
 	return batchResult{mergeDiskFullRejections(done.outcomes, rejected), done.index}, nil
 }
 
-// retrySignal implements carrier.
+// retrySignal implements batchSender.
 func (c *forwarder) retrySignal() <-chan struct{} { return c.leader.nextChange() }
 
 // forward sends items to the leader and returns their outcomes.

@@ -25,7 +25,7 @@ type proposeRequest struct {
 	Traces []Mark `cbor:"4,keyasint,omitempty"`
 
 	// ContinuesSequence flags the items that must directly follow their predecessor in the same entry; see
-	// in_order.go. An older leader ignores it.
+	// propose_in_order.go. An older leader ignores it.
 	ContinuesSequence []bool `cbor:"5,keyasint,omitempty"`
 }
 
@@ -92,7 +92,7 @@ type ProcessInfo struct {
 // A ReplicationReport is the leader's view of the replication progress of a node that responded recently.
 type ReplicationReport struct {
 	ID        string `cbor:"1,keyasint"`
-	Does      string `cbor:"2,keyasint"` // see Pace
+	Does      string `cbor:"2,keyasint"` // see ReplicationStatus
 	Newest    uint64 `cbor:"3,keyasint"` // the index that the node had to reach to have no lag at that time
 	Bytes     uint64 `cbor:"4,keyasint,omitempty"`
 	AgeMs     int64  `cbor:"5,keyasint,omitempty"`
@@ -109,7 +109,7 @@ type BackupNote struct {
 
 // memberStats holds the fields that only members report.
 type memberStats struct {
-	RequesterStatus  uint8  `cbor:"1,keyasint,omitempty"` // membership status of the requester; see standing
+	RequesterStatus  uint8  `cbor:"1,keyasint,omitempty"` // membership status of the requester; see membershipStatus
 	HasLeaderContact bool   `cbor:"2,keyasint,omitempty"`
 	ContactMs        int64  `cbor:"3,keyasint,omitempty"` // time since the last leader contact
 	SkewMs           int64  `cbor:"4,keyasint,omitempty"` // how far its clock is ahead

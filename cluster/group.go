@@ -69,7 +69,7 @@ type Connections struct {
 
 	// Probe checks whether an address accepts connections; see wire.Options.Probe.
 	Probe func(ctx context.Context, address string) error
-	// StartElection makes the local Raft start an election immediately; see requestFilter.stand.
+	// StartElection makes the local Raft start an election immediately; see requestFilter.startElection.
 	StartElection func(ctx context.Context) error
 	// InjectRPC passes a request to the local Raft as if it came from another node.
 	InjectRPC func(ctx context.Context, request any) (response any, err error)

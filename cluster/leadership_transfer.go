@@ -94,7 +94,7 @@ func (s *stuckTransfers) has(term uint64, to string, wholeLog bool) bool {
 }
 
 // transfer implements Group.Transfer. It picks the reachable, caught-up voter with the longest
-// log among those that suits accepts.
+// log among those that isSuitable accepts.
 func (h *leadershipTransfer) transfer(ctx context.Context, isSuitable func(voterStats) bool) error {
 	var err error
 	for range maxTransferAttempts {

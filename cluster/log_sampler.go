@@ -7,11 +7,11 @@ import (
 )
 
 const (
-	// minSampleInterval and minSampleBytes are the minimum spacing of a trail's marks.
+	// minSampleInterval and minSampleBytes are the minimum spacing of a logSampler's samples.
 	minSampleInterval = 100 * time.Millisecond
 	minSampleBytes    = 64 << 10
 
-	// sampleResolution is a trail's resolution: the gap between two marks, unless it is a single
+	// sampleResolution is a logSampler's resolution: the gap between two samples, unless it is a single
 	// step, is less than 1/sampleResolution of the time and bytes after them.
 	sampleResolution = 20
 
@@ -33,14 +33,14 @@ type logSampler struct {
 	newest  logSample
 }
 
-// A logSample records an entry's cluster time and the cumulative log size since the trail began.
+// A logSample records an entry's cluster time and the cumulative log size since the logSampler began.
 type logSample struct {
 	index uint64
 	atMs  int64
 	bytes uint64
 }
 
-// newLogSampler starts a trail after the given entry.
+// newLogSampler starts a logSampler after the given entry.
 func newLogSampler(index uint64, atMs int64) logSampler {
 	m := logSample{index: index, atMs: atMs}
 	return logSampler{samples: []logSample{m}, newest: m}
@@ -61,7 +61,7 @@ func (t *logSampler) add(index uint64, atMs int64, size int) {
 	t.samples = append(t.samples, t.newest)
 }
 
-// downsample drops each mark whose neighbours are close together relative to their age.
+// downsample drops each sample whose neighbours are close together relative to their age.
 func (t *logSampler) downsample() {
 	kept := t.samples[:1]
 	for i, m := range t.samples[1 : len(t.samples)-1] {
@@ -102,7 +102,7 @@ func (m *stateMachine) lagBehind(applied uint64) Lag {
 	return m.logSamples.lagAfter(applied, now)
 }
 
-// firstSampleAfter returns the position of the first mark after index.
+// firstSampleAfter returns the position of the first sample after index.
 func (t *logSampler) firstSampleAfter(index uint64) int {
 	at, _ := slices.BinarySearchFunc(t.samples, index+1, func(m logSample, from uint64) int { return cmp.Compare(m.index, from) })
 	return at

@@ -181,7 +181,7 @@ func (s *membershipStatus) pollAllAddresses(ctx context.Context) []Stats {
 // a whole cluster starts.
 const missingVoterWarnAfter = 10 * time.Second
 
-// An missingVoters tracks the voters that a leaderless node cannot find. If all addresses have changed
+// missingVoters tracks the voters that a leaderless node cannot find. If all addresses have changed
 // and the join list is stale too, only an operator can help, so the node logs instructions. One
 // goroutine writes it.
 type missingVoters struct {

@@ -149,7 +149,7 @@ func TestUpgradeGateKeepsTheOrder(t *testing.T) {
 		}
 
 		b := n.group().proposer.batcher
-		synctest.Wait() // nothing else uses the carrier now
+		synctest.Wait() // nothing else uses the batchSender now
 		b.sender = fenceFailingSender{b.sender}
 		got = proposeAllInOrder(ctx, n, []fsm.Item{newItem(fsm.PutContact{ID: "b", Name: "B"}, "b"), newItem(newerLevelCommand, "new"), newItem(fsm.PutContact{ID: "c", Name: "C"}, "c")})
 		if want := []string{"ok", CodeNoLeader, CodeNoLeader}; !slices.Equal(got, want) {
@@ -158,7 +158,7 @@ func TestUpgradeGateKeepsTheOrder(t *testing.T) {
 	})
 }
 
-// fenceFailingSender is a carrier that is cut off for fences, and reconnected for items.
+// fenceFailingSender is a batchSender that is cut off for fences, and reconnected for items.
 type fenceFailingSender struct{ batchSender }
 
 func (f fenceFailingSender) send(ctx context.Context, items []fsm.Item, from batchOrigins) (batchResult, error) {

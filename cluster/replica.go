@@ -42,7 +42,7 @@ type replica struct {
 	restored  uint64 // index of the snapshot that it was started from, or 0
 	startedAt time.Time
 
-	// The keeper's last view of the disk.
+	// The snapshotter's last view of the disk.
 	newestSnapshot atomic.Pointer[SnapshotInfo]      // nil if there is no snapshot, or not read yet
 	purged         atomic.Pointer[storage.PurgeMark] // nil if not read yet
 
@@ -121,7 +121,7 @@ func startRaft(o GroupOptions, m *stateMachine, notify chan<- bool) (r *raft.Raf
 }
 
 // raftConfig returns Raft's configuration. Raft's batching is off because the batcher does that.
-// The keeper triggers snapshots, because Raft counts entries and each entry holds many commands.
+// The snapshotter triggers snapshots, because Raft counts entries and each entry holds many commands.
 func raftConfig(o GroupOptions, notify chan<- bool) *raft.Config {
 	c := raft.DefaultConfig()
 	c.LocalID = raft.ServerID(o.Self.ID)

@@ -28,7 +28,7 @@ const (
 	endNever   = "never"   // the cluster said that it had not happened and would not
 )
 
-// An clientOp is one call of a client, as the client saw it. Conversations are known by
+// A clientOp is one call of a client, as the client saw it. Conversations are known by
 // a number that the client gave them, in an attribute, so that a conversation that
 // nobody was told of can be told from one that was made twice.
 type clientOp struct {
@@ -154,13 +154,13 @@ type clientHistory struct {
 	byFault    map[string]int
 }
 
-// An knownConversation conversation is one that a client may act on.
+// A knownConversation is a conversation that a client may act on.
 type knownConversation struct {
 	label int
 	id    store.ConversationID
 }
 
-// A watchedRecord record is what a watcher keeps of it.
+// A watchedRecord is what a watcher keeps of a record.
 type watchedRecord struct {
 	ID    store.RecordID
 	Seq   uint64

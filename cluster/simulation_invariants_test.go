@@ -17,7 +17,7 @@ import (
 	"github.com/rondohq/rondo/cluster/storage/memdisk"
 )
 
-// A invariantMonitor checks Raft's invariants on the nodes of a world, at the moment when a node acts:
+// An invariantMonitor checks Raft's invariants on the nodes of a world, at the moment when a node acts:
 //
 //   - At most one node leads a term, and only one command is ever written for an index and term.
 //   - A node's term never decreases, also across restarts.

@@ -33,7 +33,7 @@ type simulationRecord struct {
 	tail  string // of the nodes' logs
 }
 
-// collect takes over what a storm has seen.
+// collect takes over what a simulation has seen.
 func (e *simulationRecord) collect(s *simulation) {
 	e.Entries, e.tail = s.appliedLog.list(), s.log.tail()
 	violations := s.monitor.violations()
@@ -118,7 +118,7 @@ func (e *simulationRecord) verifyAcknowledgedWrites(s *store.State) (violations 
 	}
 	for c := range s.Conversations.All() {
 		if labelOf(c) < 0 {
-			continue // of an upheaval
+			continue // of a settingsWorkload
 		}
 		at := label{teams[c.Inbox], labelOf(c)}
 		if old, twice := there[at]; twice {

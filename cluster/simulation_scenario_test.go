@@ -30,7 +30,7 @@ type scenario struct {
 
 	Apart time.Duration // half a round trip between any two nodes; 0: they stand side by side
 
-	// A story with Faults is a swarm world (swarm_test.go): it draws from these faults alone, and
+	// A scenario with Faults is a swarm world (simulation_random_faults_test.go): it draws from these faults alone, and
 	// ends after Lasts of virtual time instead of after Changes.
 	Faults  []string
 	Weather []string
@@ -319,13 +319,13 @@ func (t *scenarioTotals) requireCoverage(test *testing.T, wanted int) {
 // late as the newest entry was when it arrived: a second, on a paused node.
 const maxDrift = 1500 * time.Millisecond
 
-// A appliedLog is the log as the nodes have applied it.
+// An appliedLog is the log as the nodes have applied it.
 type appliedLog struct {
 	mu      sync.Mutex
 	entries map[uint64]appliedEntry
 }
 
-// A appliedEntry entry is what a node had at an index when it applied it.
+// An appliedEntry is what a node had at an index when it applied it.
 type appliedEntry struct {
 	Index, Term uint64
 	Data        []byte

@@ -26,7 +26,7 @@ const scrubInterval = 10 * time.Minute
 // A snapshotter triggers snapshots and compacts the log. The machine writes the snapshots
 // (snapshot.go).
 //
-// Raft would keep a fixed number of trailing entries. The keeper instead keeps the log back to
+// Raft would keep a fixed number of trailing entries. The snapshotter instead keeps the log back to
 // at least the second-newest snapshot, because Raft falls back to that one if the newest is
 // unreadable.
 type snapshotter struct {
@@ -49,7 +49,7 @@ func newSnapshotter(o GroupOptions, r *replica, fence func(context.Context) (uin
 	return k
 }
 
-// noRaftCompaction, as Raft's TrailingLogs, leaves compaction to the keeper.
+// noRaftCompaction, as Raft's TrailingLogs, leaves compaction to the snapshotter.
 const noRaftCompaction = math.MaxUint64
 
 // detectSnapshotFallback detects whether Raft silently fell back to an older snapshot. Call it before run.

@@ -26,7 +26,7 @@ type historyGuard struct {
 
 // DeleteRange implements raft.LogStore.
 //
-// Invariant: Raft deletes only a suffix that conflicts with the leader's log, since the keeper
+// Invariant: Raft deletes only a suffix that conflicts with the leader's log, since the snapshotter
 // compacts the log (see noRaftCompaction).
 func (g *historyGuard) DeleteRange(first, last uint64) error {
 	if applied := g.raft().AppliedIndex(); first <= applied {

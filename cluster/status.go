@@ -61,7 +61,7 @@ const (
 	maxLag = 1000
 )
 
-// An statusReporter reports the health of this node and of the others.
+// A statusReporter reports the health of this node and of the others.
 type statusReporter struct {
 	self        Identity
 	clusterID   func() string

@@ -58,7 +58,7 @@ func (m *stateMachine) View(index uint64) *store.State {
 // Latest returns a view of everything that has been applied.
 func (m *stateMachine) Latest() *store.State { return m.View(m.applied.current()) }
 
-// Borrow is like Group.View, but the caller must call giveBack exactly once when done. Index 0
+// Borrow is like Group.View, but the caller must call release exactly once when done. Index 0
 // means the latest state. It is safe for concurrent use.
 func Borrow(g *Group, index uint64) (s *store.State, release func()) {
 	return g.replica.machine.borrow(index)

@@ -16,7 +16,7 @@ import (
 // the time: of each agent, each team and each inbox. More comes than may be given, so
 // windows have to slide and places to become free before it is, while leaders die and
 // clocks jump. It does one thing after the other until its outcome is known, as a
-// loadClient does.
+// contactWorkload does.
 type capacityWorkload struct {
 	*contactWorkload
 	opened int

@@ -30,7 +30,7 @@ type contactWorkload struct {
 // A testContact is a contact, under every address that has become theirs.
 type testContact []string
 
-// The world of a loadClient: b0 supervises, the others are members.
+// The world of a contactWorkload: b0 supervises, the others are members.
 const (
 	contactWorkloadAgents = 4
 	contactWorkloadBot    = store.AgentID("bbot")

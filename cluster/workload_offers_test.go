@@ -12,10 +12,10 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// A offerWorkload is a client with two teams that offer what comes, and one that gives
+// An offerWorkload is a client with two teams that offer what comes, and one that gives
 // and escalates. Offers are accepted, declined and left alone, answered twice at
 // once, at their deadline and by others; people come and go, and decide something
-// else. It does one thing after the other until its outcome is known, as a loadClient
+// else. It does one thing after the other until its outcome is known, as a contactWorkload
 // does.
 type offerWorkload struct {
 	*contactWorkload

@@ -15,7 +15,7 @@ import (
 // randomRuleWorkload is a client with two inboxes whose rules and schedules are drawn at
 // random: well formed and not sensible. They are put in force, paused, rolled back
 // and removed, while customers write and people take what rules have in hand. It does
-// one thing after the other until its outcome is known, as a loadClient does.
+// one thing after the other until its outcome is known, as a contactWorkload does.
 //
 // Every draft begins with a tag of its own, so that a record tells which draft it was
 // that had an effect. Waits last an odd number of seconds and assignments an even one,

@@ -14,7 +14,7 @@ import (
 // A ruleWorkload is a client with an inbox in which rules say who gets what, and a team of
 // its own: people publish, pause and rewrite rules while customers write, agents
 // come, go and claim, and a schedule opens and closes every few seconds. It does one
-// thing after the other until its outcome is known, as a loadClient does.
+// thing after the other until its outcome is known, as a contactWorkload does.
 type ruleWorkload struct {
 	*contactWorkload
 	contacts int

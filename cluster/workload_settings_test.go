@@ -11,7 +11,7 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// An settingsWorkload is a client that changes everything that can be configured about
+// A settingsWorkload is a client that changes everything that can be configured about
 // two teams of its own, beside those that the model knows: people come and go,
 // are released and removed, hold leases, groups and inboxes change, turns are
 // given back. What it is told does not matter; what the log makes of it is
@@ -146,7 +146,7 @@ func (u *settingsWorkload) randomMessage() fsm.Command {
 	return c
 }
 
-// randomConversationCommand does something to one of the upheaval's own conversations.
+// randomConversationCommand does something to one of the settingsWorkload's own conversations.
 func (u *settingsWorkload) randomConversationCommand() fsm.Command {
 	state := u.randomLiveNode(u.rng).group.Latest()
 	inbox, _ := state.Inboxes.ByID("hi")

@@ -20,7 +20,7 @@ type Place struct {
 	files    objectStore
 }
 
-// A objectInfo is an object in a destination.
+// An objectInfo is an object in a destination.
 type objectInfo struct {
 	name    string
 	bytes   int64

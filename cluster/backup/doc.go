@@ -6,6 +6,6 @@
 // The package never changes the state and does not choose which node takes backups. The snapshot
 // format is in cluster/archive.
 //
-// Start with place.go (destinations), then name.go, removed.go, conversations.go, write.go,
-// folder.go, bucket.go and upload.go.
+// Start with destination.go, then name.go, removal_list.go, conversations.go, write.go,
+// directory.go, bucket.go and upload.go.
 package backup

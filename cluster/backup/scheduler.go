@@ -128,7 +128,7 @@ func (p *Place) listWithTimeout(ctx context.Context) ([]Entry, error) {
 var ErrBusy = errors.New("a backup or verification is in progress on this node; try again when it has finished")
 
 // Begin starts a backup to all destinations and returns once its name is known. The backup runs
-// under ctx, which may outlive the request context asking.
+// under ctx, which may outlive requestCtx.
 func (k *Keeper) Begin(ctx, requestCtx context.Context) (Run, error) {
 	plan := k.plan.Load()
 	if len(plan.Places) == 0 {

@@ -268,7 +268,7 @@ func (c *hashingCounter) Write(p []byte) (int, error) {
 	return c.sum.Write(p)
 }
 
-// An contextReader reader ends when its context does.
+// A contextReader ends when its context does.
 type contextReader struct {
 	ctx context.Context
 	io.Reader
@@ -282,7 +282,7 @@ func (i *contextReader) Read(p []byte) (int, error) {
 	return i.Reader.Read(p)
 }
 
-// A contextWriter writer ends when its context does.
+// A contextWriter ends when its context does.
 type contextWriter struct {
 	ctx context.Context
 	io.Writer

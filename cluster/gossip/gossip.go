@@ -4,7 +4,7 @@
 // It does not determine membership (Raft's configuration does) and carries no commands. Safety
 // never depends on gossip being correct or timely.
 //
-// See gossip.go (the service), table.go (known members), meta.go (published metadata), keys.go
+// See gossip.go (the service), member_table.go (known members), meta.go (published metadata), keys.go
 // (encryption) and bootstrap.go (the bootstrap decision).
 package gossip
 

@@ -5,5 +5,5 @@
 // It does not use Raft's RecoverCluster, which keeps the cluster's identity and would let a lost
 // node return and vote. With a new cluster id, such a node is rejected.
 //
-// Start with survivor.go, then others.go and found.go.
+// Start with survivor.go, then reachable.go and create_cluster.go.
 package recovery

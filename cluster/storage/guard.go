@@ -93,7 +93,7 @@ func (g *FailStopGuard) writeAcknowledged(op string, f func() error) error {
 	return err
 }
 
-// read runs a read operation; fine identifies errors that are normal results. Reads are allowed
+// read runs a read operation; isExpected identifies errors that are normal results. Reads are allowed
 // after a failure, because Raft panics if it cannot read an entry that it knows exists.
 func (g *FailStopGuard) read(op string, f func() error, isExpected func(error) bool) error {
 	g.mu.Lock()

@@ -83,7 +83,7 @@ func (p *Progress) Now() (text string, replacing bool) {
 	return strings.Join(parts, "; "), replacing
 }
 
-// String describes a passage; the caller holds the lock.
+// String describes a transfer; the caller holds the lock.
 func (s *snapshotTransfer) String() string {
 	const mib = 1 << 20
 	took := time.Since(s.began)
@@ -98,7 +98,7 @@ func (s *snapshotTransfer) String() string {
 	return text
 }
 
-// beginTransfer starts tracking a passage. A size of 0 means unknown.
+// beginTransfer starts tracking a transfer. A size of 0 means unknown.
 func (p *Progress) beginTransfer(what string, size int64) *snapshotTransfer {
 	now := time.Now()
 	s := &snapshotTransfer{kind: what, size: size, began: now, loggedAt: now}
@@ -111,7 +111,7 @@ func (p *Progress) beginTransfer(what string, size int64) *snapshotTransfer {
 	return s
 }
 
-// setTransferKind corrects the kind of a passage once it is known.
+// setTransferKind corrects the kind of a transfer once it is known.
 func (p *Progress) setTransferKind(s *snapshotTransfer, what string) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -121,8 +121,8 @@ func (p *Progress) setTransferKind(s *snapshotTransfer, what string) {
 	s.kind = what
 }
 
-// addBytes counts bytes and logs the progress of a long passage. It runs on the copying goroutine, so
-// a hung passage appears on /readyz but not in the log.
+// addBytes counts bytes and logs the progress of a long transfer. It runs on the copying goroutine, so
+// a hung transfer appears on /readyz but not in the log.
 func (p *Progress) addBytes(s *snapshotTransfer, n int) {
 	p.mu.Lock()
 	s.bytes += int64(n)
@@ -138,7 +138,7 @@ func (p *Progress) addBytes(s *snapshotTransfer, n int) {
 	}
 }
 
-// endTransfer stops tracking a passage. It is idempotent.
+// endTransfer stops tracking a transfer. It is idempotent.
 func (p *Progress) endTransfer(s *snapshotTransfer) {
 	p.mu.Lock()
 	long := s.loggedAt.After(s.began) && slices.Contains(p.transfers, s)

@@ -73,7 +73,7 @@ func TestProgress(t *testing.T) {
 	})
 }
 
-// A wrappedSource source is how Raft hands one to its state machine.
+// A wrappedSource is how Raft hands a snapshot to its state machine.
 type wrappedSource struct{ io.ReadCloser }
 
 func (w wrappedSource) WrappedReadCloser() io.ReadCloser { return w.ReadCloser }

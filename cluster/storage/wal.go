@@ -27,7 +27,7 @@ const (
 // background batches and are read from memory until then.
 //
 // Invariant: whenever the journal may hold entries that bolt lacks, a mark in bolt names the
-// journal's generation (journal_mark.go). Any other change to the log flushes the journal,
+// journal's generation (wal_marker.go). Any other change to the log flushes the journal,
 // deletes the mark, changes bolt and starts a new generation, so a truncated entry can never be
 // replayed.
 //

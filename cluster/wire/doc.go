@@ -9,6 +9,6 @@
 // It does report exactly whether a failed request may have been sent (ErrLost) or was not
 // (ErrNotSent).
 //
-// Start with frame.go, hello.go and listener.go. Then read raftlayer.go and lost.go for Raft,
-// server.go and pool.go for frames, and secure.go for TLS.
+// Start with frame.go, hello.go and listener.go. Then read raft_layer.go and peer_close.go for Raft,
+// server.go and pool.go for frames, and tls.go for TLS.
 package wire

@@ -97,7 +97,7 @@ func (p *heartbeatPacer) sendHeartbeat(term uint64, call func() error) error {
 		return p.timeRPC(call)
 	}
 	if p.tryStartHeartbeat(term) {
-		go func() { _ = p.timeRPC(call) }() // the pulse keeps the error
+		go func() { _ = p.timeRPC(call) }() // the heartbeatPacer keeps the error
 	}
 	pause := time.NewTimer(maxNearRTT)
 	defer pause.Stop()

@@ -90,7 +90,7 @@ func (p *Pool) Close() error {
 	return nil
 }
 
-// connTo returns the connection to a callee, when it is ready.
+// connTo returns the connection to a dialTarget, when it is ready.
 func (p *Pool) connTo(ctx context.Context, to dialTarget) (*peerConn, error) {
 	c, err := p.findOrDial(to)
 	if err != nil {

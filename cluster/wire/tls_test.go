@@ -15,7 +15,7 @@ import (
 	"time"
 )
 
-// An testCA signs the certificates of a test.
+// A testCA signs the certificates of a test.
 type testCA struct {
 	certificate *x509.Certificate
 	key         *ecdsa.PrivateKey

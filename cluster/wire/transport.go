@@ -69,7 +69,7 @@ func (Transport) SetHeartbeatHandler(func(raft.RPC)) {}
 
 // OnHeartbeat makes the transport respond to each heartbeat immediately, however busy Raft is, and
 // pass it to receive instead of Consumer. Receive must not block. The response only shows that
-// the node is reachable; see pulse.
+// the node is reachable; see heartbeatPacer.
 func (t Transport) OnHeartbeat(receive func(*raft.AppendEntriesRequest)) {
 	t.NetworkTransport.SetHeartbeatHandler(func(rpc raft.RPC) {
 		request := rpc.Command.(*raft.AppendEntriesRequest) // nothing else is a heartbeat
