@@ -15,7 +15,7 @@ import (
 // backend adapts the node to httpapi.Cluster. Errors of package cluster already implement
 // httpapi.Unavailable.
 type backend struct {
-	proposer
+	group    *cluster.Group
 	secured  encryption
 	host     *hostWarnings // nil: the host was not checked
 	draining atomic.Bool
@@ -26,17 +26,14 @@ var (
 	_ httpapi.Unavailable = (*cluster.Error)(nil)
 )
 
-// A proposer implements httpapi.Proposer.
-type proposer struct{ group *cluster.Group }
-
 // Propose implements httpapi.Proposer.
-func (p proposer) Propose(ctx context.Context, it fsm.Item) (store.Outcome, uint64, error) {
-	return p.group.Propose(lane(ctx), it)
+func (b *backend) Propose(ctx context.Context, it fsm.Item) (store.Outcome, uint64, error) {
+	return b.group.Propose(lane(ctx), it)
 }
 
 // ProposeInOrder implements httpapi.Proposer.
-func (p proposer) ProposeInOrder(ctx context.Context, items []fsm.Item, told func(store.Outcome, uint64, error)) {
-	cluster.ProposeInOrder(lane(ctx), p.group, items, told)
+func (b *backend) ProposeInOrder(ctx context.Context, items []fsm.Item, told func(store.Outcome, uint64, error)) {
+	cluster.ProposeInOrder(lane(ctx), b.group, items, told)
 }
 
 // Read implements httpapi.Cluster.

@@ -21,11 +21,7 @@ type BackupConfig struct {
 	KeepWeekly   int      `toml:"keep_weekly"`
 	Recipients   []string `toml:"recipients"` // empty disables encryption
 
-	BackupStorage
-}
-
-// BackupStorage configures access to S3-compatible storage. See backup.S3.
-type BackupStorage struct {
+	// Access to S3-compatible storage; see backup.S3.
 	Endpoint        string `toml:"s3_endpoint"`
 	Region          string `toml:"s3_region"`
 	PathStyle       bool   `toml:"s3_path_style"`

@@ -33,15 +33,17 @@ type Config struct {
 	Raft           RaftConfig    `toml:"raft"`
 	Disk           DiskConfig    `toml:"disk"`
 
-	Surroundings
-}
-
-// Place is the node's location and role.
-type Place struct {
+	// The node's location and role.
 	Zone   string `toml:"zone"`
 	Region string `toml:"region"`
 
 	ReadReplica bool `toml:"read_replica"` // never a voter
+
+	LogFormat string `toml:"log_format"`
+	Webhooks
+	Audit  AuditConfig  `toml:"audit"`
+	OIDC   OIDCConfig   `toml:"oidc"`
+	Backup BackupConfig `toml:"backup"`
 }
 
 // DiskConfig sets when the volume of data_dir counts as full.
@@ -81,15 +83,12 @@ type ClusterConfig struct {
 	FinishUpgrade string `toml:"finish_upgrade"` // when the downgrade window closes
 	MaxLeapDays   int    `toml:"max_leap_days"`  // 0: no limit
 
-	ClusterBootstrap
-	ClusterTLS
-}
-
-// ClusterBootstrap configures how a new cluster is created; see cluster.Bootstrap.
-type ClusterBootstrap struct {
+	// How a new cluster is created; see cluster.Bootstrap.
 	InitialVoters       []VoterConfig `toml:"initial_voters"`
 	BootstrapExpect     int           `toml:"bootstrap_expect"`
 	BootstrapWithQuorum bool          `toml:"bootstrap_with_quorum"`
+
+	ClusterTLS
 }
 
 // VoterConfig names a node of a new cluster.
@@ -130,9 +129,9 @@ func Defaults() Config {
 			EventHeartbeatSeconds: int(httpapi.DefaultHeartbeat.Seconds()), MaxEventStreams: httpapi.DefaultMaxStreams,
 			MaxConnections: defaultConnections, HTTPTLS: HTTPTLS{TLS: tlsRequired},
 		},
-		Cluster:      ClusterConfig{Listen: "127.0.0.1:4601", MaxVoters: 5, StableMs: 10_000, MaxLeapDays: 3, FinishUpgrade: finishAfterADay, ClusterTLS: ClusterTLS{TLS: tlsOff}},
-		Gossip:       GossipConfig{Label: "rondo", GossipKeys: GossipKeys{Encrypt: tlsRequired}},
-		Surroundings: Surroundings{Logs: Logs{LogFormat: logText}, Webhooks: Webhooks{AdminHosts: adminHostsAuto}, Audit: AuditConfig{KeepDays: 365}, Backup: defaultBackups},
+		Cluster:   ClusterConfig{Listen: "127.0.0.1:4601", MaxVoters: 5, StableMs: 10_000, MaxLeapDays: 3, FinishUpgrade: finishAfterADay, ClusterTLS: ClusterTLS{TLS: tlsOff}},
+		Gossip:    GossipConfig{Label: "rondo", GossipKeys: GossipKeys{Encrypt: tlsRequired}},
+		LogFormat: logText, Webhooks: Webhooks{AdminHosts: adminHostsAuto}, Audit: AuditConfig{KeepDays: 365}, Backup: defaultBackups,
 
 		Disk: DiskConfig{SoftFreeMiB: 512, SoftFreePercent: 5, ReserveMiB: 64},
 		Raft: RaftConfig{
@@ -246,7 +245,7 @@ func (c *Config) Check() error {
 	if hclog.LevelFromString(c.LogLevel) == hclog.NoLevel {
 		add("log_level is %q: use trace, debug, info, warn or error", c.LogLevel)
 	}
-	errs = append(errs, c.Logs.check()...)
+	errs = append(errs, c.checkLogFormat()...)
 	for _, a := range c.addresses() {
 		if err := checkAddress(a.value, a.listens && !c.InsecureListen && !sealed(c)); err != nil {
 			add("%s is %q: %w", a.key, a.value, err)

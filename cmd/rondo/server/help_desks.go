@@ -14,7 +14,7 @@ import (
 // newHelpDesks returns the job that syncs help desks while this node is the leader.
 func newHelpDesks(c Config, hosts egress.Hosts, group *cluster.Group, keys *keyring.Keys, logger hclog.Logger) *desksync.Keeper {
 	at := leaderAdapter{group, store.NodeID(c.NodeID)}
-	missed := httpapi.Missed(&backend{proposer: proposer{group}})
+	missed := httpapi.Missed(&backend{group: group})
 	return desksync.New(desksync.Options{
 		Cluster: at, Hosts: hosts, Logger: logger.Named("help-desks"),
 		Read: httpapi.ReadAddresses,

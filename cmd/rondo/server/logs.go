@@ -9,20 +9,15 @@ import (
 	"github.com/hashicorp/go-hclog"
 )
 
-// Logs configures logging.
-type Logs struct {
-	LogFormat string `toml:"log_format"`
-}
-
 // The values of log_format.
 const (
 	logText = "text"
 	logJSON = "json"
 )
 
-func (l Logs) check() (errs []error) {
-	if l.LogFormat != logText && l.LogFormat != logJSON {
-		errs = append(errs, fmt.Errorf("log_format is %q: use %s or %s", l.LogFormat, logText, logJSON))
+func (c *Config) checkLogFormat() (errs []error) {
+	if c.LogFormat != logText && c.LogFormat != logJSON {
+		errs = append(errs, fmt.Errorf("log_format is %q: use %s or %s", c.LogFormat, logText, logJSON))
 	}
 	return errs
 }

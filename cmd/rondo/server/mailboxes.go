@@ -19,7 +19,7 @@ func newMailboxes(c Config, hosts func() egress.Hosts, group *cluster.Group, key
 	at := leaderAdapter{group, store.NodeID(c.NodeID)}
 	keeper := mailbox.New(mailbox.Options{
 		Cluster: at, Hosts: hosts, Vault: httpapi.ConnectorVault(keys, at), Logger: logger.Named("mailboxes"),
-		Taker: ingest.Taker{Cluster: &backend{proposer: proposer{group}}, Read: httpapi.ReadAddresses},
+		Taker: ingest.Taker{Cluster: &backend{group: group}, Read: httpapi.ReadAddresses},
 		Open: func(connector store.Connector, name string) (string, error) {
 			return httpapi.ConnectorSecret(keys, connector, name, at.Latest().NowMs)
 		},

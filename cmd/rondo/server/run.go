@@ -72,7 +72,7 @@ func Run(ctx context.Context, c Config, version string, log io.Writer, sup Super
 	if err != nil || node == nil {
 		return errors.Join(err, port.close())
 	}
-	b, members, reload := &backend{proposer: proposer{node.Group()}, secured: secured, host: &hostWarnings{logger: logger}}, newOperator(c.NodeID, node.Group().Members), newReloader(c, logger)
+	b, members, reload := &backend{group: node.Group(), secured: secured, host: &hostWarnings{logger: logger}}, newOperator(c.NodeID, node.Group().Members), newReloader(c, logger)
 	hooks, err := newWebhooks(c, node.Group(), trusted.Keys, registry, logger)
 	trail, errTrail := openAudit(reload, node.Group(), registry, logger.Named("audit"))
 	if err := errors.Join(err, errTrail, newBackups(reload, b, registry, logger.Named("backup")), registerFigures(registry, node.Group(), c, version), secured.measure(registry)); err != nil {

@@ -23,17 +23,6 @@ import (
 	"github.com/rondohq/rondo/httpapi/webhook/deliver"
 )
 
-// Surroundings groups the settings for external systems.
-type Surroundings struct {
-	Place
-	Logs
-	Webhooks
-	Audit AuditConfig `toml:"audit"`
-	OIDC  OIDCConfig  `toml:"oidc"`
-
-	Backup BackupConfig `toml:"backup"`
-}
-
 // Webhooks configures outgoing requests. Use the same values on all nodes, because any node can
 // become the leader, which sends the requests.
 type Webhooks struct {
